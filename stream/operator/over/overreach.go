@@ -52,6 +52,7 @@ func (c *OverCall) looks() (back, ahead reach) {
 		return c.Frame.looks()
 	case !c.Shifts || c.Func != OverLag && c.Func != OverLead:
 		back.all, ahead.all = true, true
+	case c.Shift == 0: // the row itself, NULL or not
 	case c.Func == OverLag == (c.Shift > 0):
 		back.rows, back.all = magnitude(c.Shift), c.IgnoreNulls
 	default:
