@@ -84,7 +84,7 @@ func FuzzParse(f *testing.F) {
 	for _, s := range []string{
 		"$.a[*] ? (@.b > 1 && exists(@.c)).type()", "strict $.**{1 to last}", `$ ? (@ starts with "a")`,
 		`-($x + 1) * 2`, `$."a\u0062" like_regex "a" flag "i"`, "$[0, 1 to last - 1]",
-		"(1 == 1) is unknown",
+		"(1 == 1) is unknown", "-$.**",
 	} {
 		f.Add(s)
 	}
@@ -94,9 +94,10 @@ func FuzzParse(f *testing.F) {
 		if err != nil {
 			return
 		}
-		list, _, _ := p.Query(doc, value.JSON{}, nil)
+		list, _, failure := p.Query(doc, value.JSON{}, nil)
+		// As in PostgreSQL, a sign passes over what is no number if it is only asked for any item.
 		ok, _, err := p.Exists(doc, value.JSON{}, nil)
-		if err == nil && ok && len(list) == 0 {
+		if err == nil && failure == nil && ok && len(list) == 0 {
 			t.Fatalf("%q has items, and has none", s)
 		}
 	})
