@@ -83,8 +83,15 @@ func TestParallelViewsEqualOracle(t *testing.T) {
 var times = flag.Int("streamtest.n", 1, "run every property on this many times the usual draws")
 
 // check runs a property for some hundreds of draws with -streamtest.n 2; usually for half of them.
+// Where a seed is given, each hundred starts from another one.
 func check(t *testing.T, hundreds int, property func(t *rapid.T)) {
+	seed := flag.Lookup("rapid.seed").Value
+	first := seed.(flag.Getter).Get().(uint64)
+	defer seed.Set(fmt.Sprint(first))
 	for i := range (hundreds**times + 1) / 2 {
+		if first != 0 {
+			seed.Set(fmt.Sprint(first + uint64(i)<<32))
+		}
 		t.Run(fmt.Sprint(i), func(t *testing.T) { rapid.Check(t, property) })
 	}
 }
