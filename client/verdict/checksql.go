@@ -15,7 +15,7 @@ import (
 // checkSQL binds the text of an evidence file against the definitions that it proves, and
 // returns an error unless that gives exactly the plan that was evaluated, and the text asks for no
 // other height than the one that is proven. No relation that the text could mean instead may stand
-// earlier in the search path.
+// earlier in the search path, and no function that a call could mean may be left out.
 func checkSQL(rep *verify.Report, want []byte) error {
 	q, err := bindText(rep)
 	if err != nil {
@@ -29,6 +29,9 @@ func checkSQL(rep *verify.Report, want []byte) error {
 			return fmt.Errorf("it may mean another relation %q, which stands earlier in the search path",
 				n.Name)
 		}
+	}
+	if q.Functions && !slices.Equal(q.Callable, rep.Callable) || !q.Functions && rep.Callable != nil {
+		return errors.New("the file does not have exactly the functions that its calls can mean")
 	}
 	if !bytes.Equal(plan.EncodeAs(uint32(want[0]), q.Plan), want) {
 		return errors.New("it gives another plan")
@@ -49,9 +52,12 @@ func bindText(rep *verify.Report) (*sql.Select, error) {
 		known = append(known, &alone)
 		next = max(next, d.ID+1)
 	}
-	cat, err := catalog.LoadSchemas(rep.Schemas, known, nil, nil, next)
+	for _, f := range rep.Functions {
+		next = max(next, f.ID+1)
+	}
+	cat, err := catalog.LoadSchemas(rep.Schemas, known, rep.Functions, nil, next)
 	if err != nil {
 		return nil, err
 	}
-	return sql.Query(rep.SQL, cat, sql.Options{Path: rep.Path})
+	return sql.Query(rep.SQL, cat, sql.Options{Path: rep.Path, Schemas: true})
 }

@@ -109,7 +109,7 @@ func render(rep *verify.Report) *Verdict {
 		v.CompleteFrom = append(v.CompleteFrom, p.String())
 	}
 	for _, x := range rep.Indexes {
-		v.Through = append(v.Through, x.Name+": "+x.SQL)
+		v.Through = append(v.Through, strings.TrimSuffix(x.Name+": "+x.SQL, ": ")) // of a constraint
 	}
 	v.ReliedOn, v.Header = rep.ReliedOn(), newest(rep)
 	if rep.Path != nil {

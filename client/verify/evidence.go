@@ -26,18 +26,21 @@ const (
 // other kinds has these added.
 const (
 	FormatVersion = 0
-	FormatIndexes = 1  // it goes through indexes
-	FormatLogs    = 2  // it has rows of streams
-	FormatNames   = 4  // it proves what names mean, in a network that has schemas
-	FormatViews   = 8  // it has the queries of plain views that the text names
-	FormatLong    = 16 // its chain of trust has long links
-	FormatOld     = 32 // its header is proven by a newer one
-	FormatKeys    = 64 // its ranges are narrowed by parts of keys
+	FormatIndexes = 1   // it goes through indexes
+	FormatLogs    = 2   // it has rows of streams
+	FormatNames   = 4   // it proves what names mean, in a network that has schemas
+	FormatViews   = 8   // it has the queries of plain views that the text names
+	FormatLong    = 16  // its chain of trust has long links
+	FormatOld     = 32  // its header is proven by a newer one
+	FormatKeys    = 64  // its ranges are narrowed by parts of keys
+	FormatMore    = 128 // a second byte follows, with the kinds below
+
+	FormatFunctions = 1 << 8 // it has the functions of the catalog that the text calls
 )
 
 // formats are all kinds that this program reads.
 const formats = FormatIndexes | FormatLogs | FormatNames | FormatViews | FormatLong |
-	FormatOld | FormatKeys
+	FormatOld | FormatKeys | FormatMore | FormatFunctions
 
 // magic opens every evidence file.
 const magic = "WEIREVID"
@@ -72,6 +75,8 @@ type Evidence struct {
 	Names *Names // nil: the text names relations of the schema public alone
 	// Views are the plain views in the text, and those in their queries, ascending by id.
 	Views []Relation
+	// Overloads are the functions of the catalog that calls in the text can mean, ascending by name.
+	Overloads []Overloads
 	// Keys says that ranges are narrowed by the first columns of a key also where the plan does not
 	// read all of it: see access.Keyed. Files of older releases have the whole relation then.
 	Keys      bool
@@ -117,6 +122,10 @@ func Build(e *Evidence) ([]byte, error) {
 	if e.Keys {
 		b[len(magic)] |= FormatKeys
 	}
+	if len(e.Overloads) > 0 {
+		b[len(magic)] |= FormatMore
+		b = append(b, FormatFunctions>>8)
+	}
 	b = wire.AppendShort(b, []byte(e.ChainID))
 	b = append(b, e.GenesisHash[:]...)
 	b = wire.AppendBlob(b, []byte(e.SQL))
@@ -133,7 +142,7 @@ func Build(e *Evidence) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	b = e.Chain.Append(e.appendViews(e.Names.append(e.appendLogs(b))))
+	b = e.Chain.Append(e.appendOverloads(e.appendViews(e.Names.append(e.appendLogs(b)))))
 	if e.Old != nil {
 		b = e.Old.append(comet.AppendHeader(b, &e.Old.Header))
 	}
@@ -157,7 +166,7 @@ func Decode(b []byte) (*Evidence, error) {
 	if string(r.Take(len(magic))) != magic {
 		return nil, refusal.New(refusal.Malformed, "this is not an evidence file")
 	}
-	format := r.U8()
+	format := decodeFormat(r)
 	if r.Err() == nil && format&^formats != 0 {
 		return nil, refusal.New(refusal.Version,
 			"the file has format %d, which this program does not know: install a newer release", format)
@@ -186,6 +195,9 @@ func Decode(b []byte) (*Evidence, error) {
 	if format&FormatViews != 0 {
 		e.Views = decodeViews(r)
 	}
+	if format&FormatFunctions != 0 {
+		e.Overloads = decodeOverloads(r)
+	}
 	e.Chain = comet.DecodeChain(r)
 	if r.Err() == nil && e.Chain.Long() != (format&FormatLong != 0) {
 		r.Fail(refusal.Malformed, "the format does not say whether the file has long links")
@@ -199,6 +211,18 @@ func Decode(b []byte) (*Evidence, error) {
 		return nil, err
 	}
 	return e, nil
+}
+
+func decodeFormat(r *wire.Reader) uint16 {
+	format := uint16(r.U8())
+	if format&FormatMore == 0 {
+		return format
+	}
+	more := uint16(r.U8())
+	if more == 0 {
+		r.Fail(refusal.Malformed, "the second byte of the format is 0")
+	}
+	return format | more<<8
 }
 
 func (e *Evidence) decodeRelations(r *wire.Reader) {

@@ -65,6 +65,9 @@ type Report struct {
 	HeaderTime time.Time
 	Relations  []*catalog.Relation
 	Views      []*catalog.Relation // plain views that the text names, with their queries
+	// Functions are all functions of the catalog that have one of the names Callable.
+	Functions []*catalog.Function
+	Callable  []catalog.Name
 	// Path is the search path along which names are looked up, nil for public alone. Schemas are
 	// those that the path and the relations name, Missing are names that a schema does not have.
 	Path    []string

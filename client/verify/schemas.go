@@ -117,6 +117,12 @@ func (e *Evidence) names(l *ledger, rep *Report) error {
 				def.Schema)
 		}
 	}
+	for _, name := range rep.Callable {
+		if !ids[name.Schema] {
+			return refusal.New(refusal.Catalog,
+				"function %q is in schema %d, of which the file proves no name", name.Name, name.Schema)
+		}
+	}
 	if e.Names == nil {
 		return nil
 	}
@@ -130,6 +136,12 @@ func (e *Evidence) names(l *ledger, rep *Report) error {
 		rep.Missing = append(rep.Missing, m.Name)
 	}
 	return nil
+}
+
+// uses reports whether a relation or a function of the file is in a schema.
+func (r *Report) uses(schema uint32) bool {
+	return slices.ContainsFunc(r.named(), func(d *catalog.Relation) bool { return d.Schema == schema }) ||
+		slices.ContainsFunc(r.Callable, func(n catalog.Name) bool { return n.Schema == schema })
 }
 
 // schemas proves the schemas of the file, and that none of the path is left out or of no use.
@@ -158,9 +170,7 @@ func (e *Evidence) schemas(l *ledger, rep *Report, ids map[uint32]bool) error {
 			ids[id] = true
 			rep.Schemas = append(rep.Schemas, &catalog.Schema{ID: id, Name: s.Name})
 		}
-		if !inPath && !slices.ContainsFunc(rep.named(), func(def *catalog.Relation) bool {
-			return def.Schema == id && id != catalog.Public
-		}) {
+		if !inPath && (id == catalog.Public || !rep.uses(id)) {
 			return refusal.New(refusal.Catalog, "the query does not need schema %q", s.Name)
 		}
 	}

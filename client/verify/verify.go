@@ -49,6 +49,9 @@ func Verify(file []byte, root comet.Root, opts Options) (rep *Report, err error)
 	if err := e.views(l, rep); err != nil {
 		return nil, err
 	}
+	if err := e.overloads(l, rep); err != nil {
+		return nil, err
+	}
 	if err := e.names(l, rep); err != nil {
 		return nil, err
 	}

@@ -22,12 +22,6 @@ import (
 // Errors: *api.Error for what cannot be proven; those of relations that do not answer;
 // app.ErrProofTooLarge; those of a damaged store, some of them as panics for app.Recover.
 func Of(snap *app.Snapshot, st *sql.Select, text string) (*verify.Evidence, error) {
-	if st.Functions {
-		return nil, &api.Error{
-			SQLState: "0A000", Message: "a query that calls a user-defined function cannot be proven",
-			Hint: "Write the expression out instead of calling the function, or prove a view.",
-		}
-	}
 	if why, ok := errors.AsType[*refusal.Error](verify.Provable(st.Plan)); ok {
 		return nil, &api.Error{SQLState: "0A000", Message: why.Reason}
 	}
@@ -45,6 +39,9 @@ func Of(snap *app.Snapshot, st *sql.Select, text string) (*verify.Evidence, erro
 		return nil, err
 	}
 	if err := proveViews(e, snap, st.Views); err != nil {
+		return nil, err
+	}
+	if err := proveFunctions(e, snap, st); err != nil {
 		return nil, err
 	}
 	if err := proveNames(e, snap, st); err != nil {

@@ -9,8 +9,8 @@ import (
 	"weir/stream/sql"
 )
 
-// proveNames proves which relations the names of a query mean: the schemas of its search path and
-// of the relations that it reads, and that no relation of one of its names stands earlier in the
+// proveNames proves which relations the names of a query mean: the schemas of its search path, of
+// what it reads and of what it calls, and that no relation of one of its names stands earlier in the
 // path. A query over public alone needs none of that.
 func proveNames(e *verify.Evidence, snap *app.Snapshot, st *sql.Select) error {
 	n := &verify.Names{Path: st.Path}
@@ -20,6 +20,9 @@ func proveNames(e *verify.Evidence, snap *app.Snapshot, st *sql.Select) error {
 	schemas := slices.Clone(n.Path)
 	for _, r := range append(slices.Clip(e.Relations), e.Views...) {
 		schemas = append(schemas, snap.Catalog.SchemaName(snap.Catalog.ByID(r.ID).Schema))
+	}
+	for _, o := range e.Overloads {
+		schemas = append(schemas, snap.Catalog.SchemaName(o.Schema))
 	}
 	slices.Sort(schemas)
 	for _, name := range slices.Compact(schemas) {

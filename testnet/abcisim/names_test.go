@@ -21,10 +21,11 @@ func TestNamesAreProven(t *testing.T) {
 		{Key: "orgs", Vals: []string{"alpha", "beta"}},
 	}})
 	x.tablesOf("alpha", "beta")
+	x.functionsOf("alpha", "beta")
 	snap := x.nodes[0].app.Snapshot()
 	file := func(text string, path []string, change func(e *verify.Evidence)) error {
 		t.Helper()
-		e, err := evidence.Of(snap, queryAs(t, snap, text, sql.Options{Path: path}), text)
+		e, err := evidence.Of(snap, queryAs(t, snap, text, sql.Options{Path: path, Schemas: true}), text)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -38,7 +39,7 @@ func TestNamesAreProven(t *testing.T) {
 		_, err = verdict.Under(b, s.root(), verify.Options{})
 		return err
 	}
-	for _, c := range nameCases(t, snap) {
+	for _, c := range append(nameCases(t, snap), functionCases(t, snap)...) {
 		err := file(c.text, c.path, c.change)
 		if c.says == "" && err != nil ||
 			c.says != "" && (err == nil || !strings.Contains(err.Error(), c.says)) {
@@ -101,6 +102,45 @@ func nameCases(t *testing.T, snap *app.Snapshot) []nameCase {
 			"a search path of no schema", "TABLE t", along("alpha"),
 			func(e *verify.Evidence) { e.Names.Path = nil }, "the search path is empty",
 		},
+	}
+}
+
+// functionCases are files about calls: a node must not choose which function they mean.
+func functionCases(t *testing.T, snap *app.Snapshot) []nameCase {
+	both, beta := []string{"alpha", "beta"}, []string{"beta"}
+	const call = "SELECT f(id) FROM t"
+	same := func(*verify.Evidence) {}
+	return []nameCase{
+		{"a function", call, both, same, ""},
+		{"a function with its schema", "SELECT beta.f(1)", nil, same, ""},
+		{"a function with named arguments", "SELECT f(x => 1)", both, same, ""},
+		{"a function behind a schema without it", call, []string{"alpha_shop", "beta"}, same, ""},
+		{"no functions", call, both, func(e *verify.Evidence) { e.Overloads = nil }, "does not exist"},
+		{"an overload left out", call, both, func(e *verify.Evidence) {
+			e.Overloads[0].Leaves = e.Overloads[0].Leaves[1:]
+		}, "it is not proven which functions"},
+		{"another function's leaf", call, both, func(e *verify.Evidence) {
+			e.Overloads[0].Leaves[0] = e.Overloads[1].Leaves[0]
+		}, "is not proven"},
+		{"a schema that hides the function", "SELECT f(1)", beta, func(e *verify.Evidence) {
+			e.Names.Path, e.Names.Schemas = both, proofs(t, snap, "alpha", "beta")
+		}, "the functions that its calls can mean"},
+		{"functions of no use", "SELECT f(1)", beta, func(e *verify.Evidence) {
+			e.SQL = "SELECT 1 + 4 AS f"
+		}, "the functions that its calls can mean"},
+	}
+}
+
+// functionsOf makes two functions f for each organisation, which differ from those of the others.
+func (x *script) functionsOf(orgs ...string) {
+	x.t.Helper()
+	for _, org := range orgs {
+		x.actor = x.acts(&datadriven.TestData{CmdArgs: []datadriven.CmdArg{{Key: "as", Vals: []string{org}}}})
+		said := x.exec("CREATE FUNCTION f(x int) RETURNS int LANGUAGE SQL RETURN x + length('"+org+"');"+
+			"CREATE FUNCTION f(x bigint) RETURNS bigint LANGUAGE SQL RETURN -x", false)
+		if strings.Contains(said, "ERROR") {
+			x.t.Fatal(said)
+		}
 	}
 }
 

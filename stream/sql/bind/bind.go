@@ -72,6 +72,8 @@ func bindBy(
 	}
 	slices.Sort(b.Views)
 	info.Views = slices.Compact(b.Views)
+	slices.SortFunc(b.Callable, catalog.Name.Compare)
+	info.Callable = slices.Compact(b.Callable)
 	for i, t := range b.Params {
 		if t.Kind == value.Null {
 			return nil, b.Errorf(0, scope.StateIndeterminate,

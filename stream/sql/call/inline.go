@@ -15,12 +15,11 @@ import (
 func (b *Binder) UserCall(
 	at int, name string, args []scope.Scalar, c *expression.Place,
 ) (scope.Scalar, error) {
-	list := b.Catalog.Functions(name)
 	s, err := b.Apply(at, name, args...)
-	if err == nil || len(list) == 0 || b.AsError(err).SQLState != "42883" {
+	if err == nil || b.AsError(err).SQLState != "42883" {
 		return s, err
 	}
-	f, ferr := b.overload(at, list, args)
+	f, ferr := b.overload(at, b.Overloads(b.Catalog, name), args)
 	if ferr != nil {
 		return scope.Scalar{}, ferr
 	}
@@ -44,7 +43,7 @@ func (b *Binder) overload(at int, list []*catalog.Function, args []scope.Scalar)
 		exact, ok := true, true
 		for i, a := range args {
 			t := f.Args[i].Type
-			same := value.Of(a.Type().Kind) == t
+			same := a.Type().Kind == t.Kind && (a.Type().Elem == t.Elem || t.Elem == value.Null)
 			exact = exact && (same || a.Untyped() && t.Kind == value.Text)
 			ok = ok && (same || a.Untyped() || library.ImplicitlyCastable(a.Type(), t))
 		}

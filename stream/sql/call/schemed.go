@@ -30,7 +30,7 @@ func (b *Binder) schemeCall(f *ast.FuncCall, parts []string, c *expression.Place
 	if err != nil {
 		return scope.Scalar{}, err
 	}
-	fn, err := b.overload(at, b.Catalog.Within(schema).Functions(parts[1]), args)
+	fn, err := b.overload(at, b.Overloads(b.Catalog.Within(schema), parts[1]), args)
 	if err != nil {
 		return scope.Scalar{}, err
 	}

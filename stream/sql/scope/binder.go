@@ -76,6 +76,7 @@ type Binder struct {
 	Lateness int64                     // allowed_lateness of the view in microseconds; 0: none
 	Logical  plan.Node                 // the last finished plan, before it was rewritten
 	Called   bool                      // a function of the catalog was called
+	Callable []catalog.Name            // see Overloads
 	Views    []uint32                  // plain views whose queries were put in place
 	enums    map[int]*catalog.Relation // that the statement has met, by number
 	InPlain  bool                      // the query is a plain view's: those that it names stay names

@@ -5,6 +5,7 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/stream/catalog"
 	"weir/stream/fn/library"
 )
 
@@ -20,6 +21,14 @@ func (b *Binder) IsSet(f *ast.FuncCall) bool {
 func (b *Binder) IsAggregate(name string) bool {
 	f := library.AggregateNamed(name)
 	return f != nil && !(f.Later && b.Options.Former)
+}
+
+// Overloads returns the functions of a catalog that a name can mean, and notes where it has looked.
+func (b *Binder) Overloads(cat *catalog.Catalog, name string) []*catalog.Function {
+	for _, schema := range cat.Path() {
+		b.Callable = append(b.Callable, catalog.Name{Schema: schema, Name: name})
+	}
+	return cat.Functions(name)
 }
 
 // CalledName is the name of the function that a call means. Those of json are those of jsonb, which

@@ -43,6 +43,9 @@ type Info struct {
 	AtCommit AtCommit
 	// Functions: the statement has taken over bodies of functions of the catalog.
 	Functions bool
+	// Callable are the names, each in a schema, among whose functions its calls were resolved,
+	// ascending.
+	Callable []catalog.Name
 	// Views are the plain views whose queries the statement has taken over, ascending.
 	Views []uint32
 	// Path is that of the Options. Missing are the names that were looked up in schemas of it and are
