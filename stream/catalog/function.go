@@ -134,9 +134,9 @@ func AppendFunction(b []byte, f *Function) []byte {
 	b = canon.AppendUvarint(b, uint64(len(f.Args)))
 	for _, a := range f.Args {
 		b = canon.AppendString(b, a.Name)
-		b = append(b, byte(a.Type.Kind), a.Type.Precision, a.Type.Scale)
+		b = appendArgumentType(b, a.Type)
 	}
-	b = append(b, byte(f.Result.Kind), f.Result.Precision, f.Result.Scale)
+	b = appendArgumentType(b, f.Result)
 	b = canon.AppendBool(b, f.Strict)
 	b = canon.AppendString(b, f.Body)
 	b = canon.AppendUvarint(b, uint64(f.Functions))
@@ -171,9 +171,21 @@ func DecodeFunction(b []byte) (*Function, error) {
 	return f, nil
 }
 
+// appendArgumentType appends kind, precision and scale; of an array the kind of its elements stands
+// for the precision.
+func appendArgumentType(b []byte, t value.Type) []byte {
+	if t.Kind == value.Array {
+		return append(b, byte(t.Kind), byte(t.Elem), 0)
+	}
+	return append(b, byte(t.Kind), t.Precision, t.Scale)
+}
+
 func readType(rd *canon.Reader) value.Type {
 	t := value.Type{Kind: value.Kind(rd.Byte()), Precision: rd.Byte(), Scale: rd.Byte()}
-	if t.Kind > value.JSONB {
+	if t.Kind == value.Array {
+		t = value.Type{Kind: t.Kind, Elem: value.Kind(t.Precision)}
+	}
+	if t.Kind > value.Array || t.Elem > value.JSONB {
 		rd.Fail(canon.ErrValue)
 	}
 	return t

@@ -96,7 +96,7 @@ func (b *Binder) functionShape(s *ast.CreateFunctionStmt, f *catalog.Function) e
 				return b.Errorf(at, "42P13", "parameter name %q used more than once", p.Name)
 			}
 		}
-		f.Args = append(f.Args, catalog.Argument{Name: p.Name, Type: value.Of(t.Kind)})
+		f.Args = append(f.Args, catalog.Argument{Name: p.Name, Type: b.plainType(t)})
 	}
 	if s.ReturnType == nil {
 		return b.Errorf(at, "42P13", "function result type must be specified")
@@ -105,8 +105,16 @@ func (b *Binder) functionShape(s *ast.CreateFunctionStmt, f *catalog.Function) e
 		return b.Unsupported(at, "a function that returns rows is", "")
 	}
 	t, err := b.TypeName(s.ReturnType)
-	f.Result = value.Of(t.Kind)
+	f.Result = b.plainType(t)
 	return err
+}
+
+// plainType is a type without its modifier. Older rules forget the elements of an array too.
+func (b *Binder) plainType(t value.Type) value.Type {
+	if !b.Options.Programs {
+		return value.Of(t.Kind)
+	}
+	return value.Type{Kind: t.Kind, Elem: t.Elem}
 }
 
 // functionOptions reads what stands behind the parameters and returns the text of the body.
