@@ -43,18 +43,30 @@ func (l *lines) flush(whole bool) error {
 
 // entries makes lines of the entries of a table or a view.
 type entries struct {
-	out   *lines
+	out      *lines
+	old, now reader
+}
+
+// reader reads the entries of one state.
+type reader struct {
 	shown []int
 	types []value.Type
 	shape *row.Shape // where entries may be of older versions
 }
 
-func newEntries(p *point, out *lines) (*entries, error) {
-	e := &entries{out: out, shown: p.shown}
+func newEntries(from, to *point, out *lines) (e *entries, err error) {
+	e = &entries{out: out}
+	if e.old, err = newReader(from); err == nil {
+		e.now, err = newReader(to)
+	}
+	return e, err
+}
+
+func newReader(p *point) (e reader, err error) {
+	e.shown = p.shown
 	for _, c := range p.def.Columns {
 		e.types = append(e.types, c.Type)
 	}
-	var err error
 	if p.def.Grows() {
 		e.shape, err = row.NewShape(p.def.Growth())
 	}
@@ -63,11 +75,11 @@ func newEntries(p *point, out *lines) (*entries, error) {
 
 // add gives the old row of a key before the new one, and neither if they look the same.
 func (e *entries) add(c *proof.Change) error {
-	minus, old, err := e.read(c.Old)
+	minus, old, err := e.old.read(c.Old)
 	if err != nil {
 		return err
 	}
-	plus, now, err := e.read(c.New)
+	plus, now, err := e.now.read(c.New)
 	if err != nil {
 		return err
 	}
@@ -83,7 +95,7 @@ func (e *entries) add(c *proof.Change) error {
 
 func same(a, b *string) bool { return a == b || a != nil && b != nil && *a == *b }
 
-func (e *entries) read(entry []byte) (weight uint64, texts []*string, err error) {
+func (e *reader) read(entry []byte) (weight uint64, texts []*string, err error) {
 	if entry == nil {
 		return 0, nil, nil
 	}

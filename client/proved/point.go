@@ -95,8 +95,8 @@ func (w *follower) move(ctx context.Context, head *follow.Head) (*point, error) 
 		return nil, &api.Error{
 			SQLState: "42P01", Message: fmt.Sprintf("relation %q was dropped %s", old.Name, when),
 		}
-	case p.def.Stored() && units.RowsOf(p.def) != units.RowsOf(old):
-		return nil, ended("55000", old, "was truncated or replaced "+when)
+	case p.def.Stored() && p.def.Kind != catalog.Table && units.RowsOf(p.def) != units.RowsOf(old):
+		return nil, ended("55000", old, "was replaced "+when)
 	case !w.sameColumns(p.def):
 		return nil, ended("55000", old, "has got other columns "+when)
 	}

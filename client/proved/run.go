@@ -64,7 +64,7 @@ func (m *moved) add(out *lines) error {
 	if !m.to.def.Stored() {
 		return m.to.addRows(m.rows, out)
 	}
-	rows, err := newEntries(m.to, out)
+	rows, err := newEntries(m.to, m.to, out)
 	for i := 0; i < len(m.changes) && err == nil; i++ {
 		err = rows.add(&m.changes[i])
 	}

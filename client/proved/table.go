@@ -51,7 +51,7 @@ func one(q ranges.Tree) ranges.Request { return ranges.Request{Trees: []ranges.T
 
 // table gives the changes of a table or a view, in the order of keys.
 func (w *follower) table(ctx context.Context, next *point, out *lines) error {
-	rows, err := newEntries(next, out)
+	rows, err := newEntries(w.at, next, out)
 	if err != nil {
 		return err
 	}
@@ -60,14 +60,14 @@ func (w *follower) table(ctx context.Context, next *point, out *lines) error {
 	if !w.scan {
 		if old = w.at.side(); !old.there {
 			old = none()
-		} else {
+		} else if old.unit == now.unit {
 			question.Known = &ranges.Known{Height: w.at.height(), Root: old.root}
 		}
 	}
 	var changes []proof.Change
 	proven := false
 	err = w.ask(ctx, now.head, one(question), func(p *part) (err error) {
-		if proven = old.there && (p.Kind == ranges.Unchanged || p.Kind == ranges.Changes); !proven {
+		if proven = question.Known != nil && (p.Kind == ranges.Unchanged || p.Kind == ranges.Changes); !proven {
 			return now.take(p)
 		}
 		changes, err = now.difference(old, p)
@@ -112,8 +112,8 @@ func (s *side) difference(old *side, p *part) ([]proof.Change, error) {
 	return changes, nil
 }
 
-// compare finds the changes where no node has a difference to give: it is longer than the rows, or
-// one of the states never had any.
+// compare finds the changes where no node has a difference to give: it is longer than the rows,
+// one of the states never had any, or the table has got new storage, as by TRUNCATE.
 func (w *follower) compare(
 	ctx context.Context, old, now *side, visit func(*proof.Change) error,
 ) error {

@@ -31,10 +31,13 @@ func (s *Server) mayRead(r *http.Request, q *ranges.Request, cat *catalog.Catalo
 			wanted = append(wanted, id)
 		case units.KindRows, units.KindIndex, units.KindJudged:
 			def := relationOf(cat, u)
+			if def == nil {
+				def = s.formerTable(cat, u, q.Height)
+			}
 			if def == nil { // dropped since
 				return &api.Error{
 					Status: http.StatusNotFound, SQLState: "42P01",
-					Message: "these rows are gone: the relation was dropped, truncated or made anew",
+					Message: "these rows are gone: the relation was dropped or made anew",
 				}
 			}
 			wanted = append(wanted, def.ID)
@@ -49,6 +52,19 @@ func (s *Server) mayRead(r *http.Request, q *ranges.Request, cat *catalog.Catalo
 		if err := s.MayRead(r, q.Height, id); err != nil {
 			return err
 		}
+	}
+	return nil
+}
+
+// formerTable is the table whose rows a unit held at a height, before TRUNCATE or a load gave it
+// other storage; nil if that table is not in the catalog any more.
+func (s *Server) formerTable(cat *catalog.Catalog, u proof.Unit, height int64) *catalog.Relation {
+	then, err := s.App.SnapshotAt(height)
+	if err != nil {
+		return nil
+	}
+	if def := relationOf(then.Catalog, u); def != nil && def.Kind == catalog.Table {
+		return cat.ByID(def.ID)
 	}
 	return nil
 }

@@ -38,7 +38,7 @@ func TestProve(t *testing.T) {
 	grown := w.run(t, "ALTER TABLE t ADD COLUMN more int DEFAULT 5")
 	last := w.run(t, "UPDATE t SET more = 6 WHERE id = 1", "INSERT INTO t VALUES (0, NULL, 1)",
 		"DELETE FROM t WHERE id > 2", "DELETE FROM t", "INSERT INTO t VALUES (5, 'c', 1)",
-		"INSERT INTO s VALUES ('2026-01-05', 4)")
+		"TRUNCATE t", "INSERT INTO t VALUES (6, 'd', 1)", "INSERT INTO s VALUES ('2026-01-05', 4)")
 	span := []string{"--from", fmt.Sprint(first), "--to", fmt.Sprint(last), "--output", "csv"}
 	prove := append([]string{"--prove", "--trust", w.genesis}, span...)
 	for _, relation := range []string{
@@ -408,7 +408,7 @@ func testEnds(t *testing.T, w *world) {
 		{"ALTER MATERIALIZED VIEW %s_v SUSPEND", "was suspended "},
 		{
 			"CREATE OR REPLACE MATERIALIZED VIEW %[1]s_v AS SELECT id + 1 AS id FROM %[1]s",
-			"was truncated or replaced ",
+			"was replaced ",
 		},
 	} {
 		name := fmt.Sprint("gone", i)
