@@ -9,8 +9,8 @@
 // made in the same transaction as its rows needs no rule of its own, and what takes the rows only
 // has to see that the table is still the same: Fits.
 //
-// What it must never do: change a relation; let anybody read a load. References are not judged
-// here: a parent could go before the rows are attached.
+// What it must never do: change a relation; let anybody read a load. Foreign keys get their entries
+// here, and are judged when the rows are attached: a parent could come or go until then.
 //
 // Invariant: the rows of a load have the numbers of their places in it, so the order in which parts
 // come changes nothing, and a part that comes twice is refused.

@@ -113,7 +113,7 @@ func (l *Load) Few() bool { return l.Rows <= table.StatementRows }
 // constraints are judged at once: nothing leaves a load, so what is equal stays so.
 func judging(def *catalog.Relation, storage uint64) *catalog.Relation {
 	out := *def
-	out.Storage, out.References, out.Comments = storage, nil, nil
+	out.Storage, out.Comments = storage, nil
 	out.Uniques = slices.Clone(def.Uniques)
 	for i := range out.Uniques {
 		u := &out.Uniques[i]
@@ -128,6 +128,7 @@ func shape(def *catalog.Relation) []byte {
 	out.ID, out.Schema, out.Name, out.Owner, out.SQL = 0, 0, "", "", ""
 	out.Version, out.Oldest = 1, 0 // columns say which of them they came with
 	out.KeyName, out.Uses, out.Versioned, out.Uniques = "", nil, false, nil
+	out.References = nil                // they are judged when a table takes the rows
 	out.PlanCodec, out.Functions = 0, 0 // what they change is in the expressions
 	out.Columns = slices.Clone(def.Columns)
 	for i := range out.Columns {
@@ -140,6 +141,13 @@ func shape(def *catalog.Relation) []byte {
 	}
 	slices.SortFunc(out.Checks, func(x, y catalog.Check) int { return bytes.Compare(x.Expr, y.Expr) })
 	return catalog.AppendDefinition(nil, &out)
+}
+
+// Refers reports whether a load has the entries of exactly the foreign keys of a table.
+func (l *Load) Refers(table *catalog.Relation) bool {
+	return slices.EqualFunc(l.Def.References, table.References, func(a, b part.Reference) bool {
+		return a.ID == b.ID
+	})
 }
 
 // Fits reports whether rows that were judged by one definition are good for a table, and gives the

@@ -129,7 +129,7 @@ func defined(s *staged.State, op *weirv1.Stage) (*catalog.Relation, *tx.Reject) 
 		return nil, tx.RejectSQL("0A000", "the table of a load must be new and without sequences")
 	}
 	def := *st.Relation
-	def.ID, def.Version, def.SQL = 0, max(def.Version, 1), op.GetTable()
+	def.ID, def.Version, def.SQL, def.References = 0, max(def.Version, 1), op.GetTable(), nil
 	return &def, nil
 }
 
@@ -233,8 +233,8 @@ func TooMany(def *catalog.Relation, empty bool) *tx.Reject {
 	rej.Hint = "Copy them into a new table and rename that, or copy them in parts."
 	if empty {
 		rej = tx.RejectSQL("0A000", "cannot copy more than "+most+" rows into "+
-			strconv.Quote(def.Name)+" at once: it has foreign keys or a history")
-		rej.Hint = "Copy them in parts, or add the foreign keys after the rows."
+			strconv.Quote(def.Name)+" at once: it has a history, or foreign keys that are new")
+		rej.Hint = "Copy them in parts, or commit the foreign keys first."
 	}
 	return rej
 }

@@ -25,6 +25,7 @@ type watch struct {
 	indexes  []*catalog.Index    // that follow its rows at once, so that statements can read them
 	known    *tx.Reject          // why constraints do not know all rows
 	where    conditions
+	orphans  bool // rows need no parents yet
 }
 
 // Watch returns what judges the constraints of a table beside its key; nil: it has none, and no
@@ -44,12 +45,12 @@ func (j *Judge) Watch(rel *agreed.Relation) table.Watcher {
 }
 
 // Alone returns what judges the unique constraints of a table that has no indexes and no children
-// yet; nil: it has none.
+// yet, and makes the entries of its foreign keys, for Parents; nil: it has none of both.
 func Alone(s *staged.State, def *catalog.Relation) table.Watcher {
-	if len(def.Uniques) == 0 {
+	if len(def.Uniques)+len(def.References) == 0 {
 		return nil
 	}
-	return &watch{j: New(s, false, nil), def: def}
+	return &watch{j: New(s, false, nil), def: def, orphans: true}
 }
 
 // conditions are those of partial unique indexes, decoded, by their bytes.
@@ -119,6 +120,9 @@ func (w *watch) Came(key, entry []byte, vals, old []value.Datum) *tx.Reject {
 		}
 		w.j.s.Judged(w.def, f.ID).Set(append(entryKey(picked), key...), []byte{1})
 		w.j.s.Budget.Take(1)
+		if w.orphans {
+			continue
+		}
 		if old != nil {
 			if was, _ := pick(old, f.Columns); slices.EqualFunc(was, picked, same) {
 				continue // its parent was judged when the row got it

@@ -5,6 +5,7 @@ import (
 
 	"weir/app/agreed"
 	"weir/app/bulk"
+	"weir/app/constraint"
 	"weir/app/dml"
 	"weir/app/staged"
 	"weir/app/tx"
@@ -21,8 +22,8 @@ import (
 // before COPY, and before what reads the rows.
 //
 // An empty table takes the load's storage for its own, whatever its size. Up to table.StatementRows
-// rows are inserted like any others where that is not enough: beside other rows, or where a view, a
-// history or a foreign key follows them.
+// rows are inserted like any others beside other rows, and where a view, a history or a foreign key
+// follows them.
 func (d *Body) attach(s *sql.Attach) *tx.Reject {
 	rel, rej := d.s.Target(s.Table, sql.PrivInsert)
 	if rej != nil {
@@ -39,10 +40,9 @@ func (d *Body) attach(s *sql.Attach) *tx.Reject {
 	}
 	d.Rows = int64(l.Rows)
 	few, empty := l.Few(), isEmpty(d.s, def)
-	follows := len(def.References) > 0 || def.Versioned
-	views := len(d.s.Catalog().Next().Readers(def.ID)) > 0
+	followed := len(def.References) > 0 || len(d.s.Catalog().Next().Readers(def.ID)) > 0
 	switch {
-	case empty && !follows && !(views && few):
+	case empty && !def.Versioned && l.Refers(def) && !(followed && few):
 		return d.exchange(l, def, uniques)
 	case few:
 		return d.insertLoad(l, rel)
@@ -82,6 +82,9 @@ func (d *Body) exchange(l *bulk.Load, def *catalog.Relation, uniques []part.Uniq
 		if v := meta.Get(key); v == nil || binary.BigEndian.Uint64(v) < l.Next {
 			meta.Set(key, binary.BigEndian.AppendUint64(nil, l.Next))
 		}
+	}
+	if rej := constraint.Parents(d.s, d.s.Relation(def.ID)); rej != nil {
+		return rej
 	}
 	return d.makeIndexes(anew)
 }

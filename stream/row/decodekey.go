@@ -24,6 +24,18 @@ func DecodeKey(types []value.Type, b []byte) ([]value.Datum, error) {
 	return ds, nil
 }
 
+// KeyLength is the length of the key of the given column types with which b begins.
+func KeyLength(types []value.Type, b []byte) (int, error) {
+	r := reader{b: b}
+	r.require(r.byte() == KeyTag)
+	for _, t := range types {
+		r.keyDatum(t)
+	}
+	n := len(b) - len(r.b)
+	r.b = nil
+	return n, r.end()
+}
+
 // DecodeKeyInto appends the columns of a decoded key to cols. On an error some of cols have
 // grown: the caller discards them.
 func DecodeKeyInto(cols []*value.Vec, b []byte) error {
