@@ -123,6 +123,9 @@ func (t *Trial) Run(text string, path []string, from Draws) (done *Done, rej *tx
 		defer t.aside(before)()
 	}
 	if done, rej = t.run(stmt, from); rej != nil {
+		if tx.ShownError(rej) == nil { // no body carries it, so it costs validators nothing
+			*t.s.Budget = before
+		}
 		return nil, rej
 	}
 	if own {

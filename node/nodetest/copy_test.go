@@ -12,6 +12,8 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"weir/app/auth"
+	"weir/app/constraint"
+	"weir/app/table"
 	"weir/node/nodetest"
 )
 
@@ -124,6 +126,103 @@ func TestCopyInParts(t *testing.T) {
 	}
 	c.leaves(connect)
 	c.meets(connect())
+}
+
+// A table with foreign keys takes more rows than a statement inserts. Parents are judged when it
+// takes them: those of the same transaction count, those that have gone meanwhile do not.
+func TestLargeCopyWithForeignKeys(t *testing.T) {
+	c := large(t)
+	const rows = constraint.MaxParents + 1
+	children := func(parents int) io.Reader {
+		var b strings.Builder
+		for i := range rows {
+			fmt.Fprintf(&b, "%d\t%d\n", i, i%parents+1)
+		}
+		return strings.NewReader(b.String())
+	}
+	c.run("CREATE TABLE parent (id int PRIMARY KEY, v text)",
+		"CREATE TABLE child (id int PRIMARY KEY, of int REFERENCES parent ON DELETE CASCADE)",
+		"INSERT INTO parent SELECT g, '' FROM generate_series(1, 2) g")
+	_, err := c.copies("child", children(3))
+	refused(t, err, "23503", `"child_of_fkey"`, "")
+
+	c.run("BEGIN", "TRUNCATE parent, child")
+	if _, err := c.copies("parent", numbered(1, rows)); err != nil {
+		t.Fatal(err)
+	}
+	c.run("SAVEPOINT s")
+	_, err = c.copies("child", children(constraint.MaxParents+1))
+	refused(t, err, "54000", "more than 100000 different rows", "")
+	c.run("ROLLBACK TO s")
+	if _, err := c.copies("child", children(constraint.MaxParents)); err != nil {
+		t.Fatal(err)
+	}
+	c.run("COMMIT", "DELETE FROM parent WHERE id = 1")
+	c.ask(fmt.Sprint(rows-2), "SELECT count(*) FROM child")
+	_, err = c.Exec(t.Context(), "INSERT INTO child VALUES (0, 1)")
+	refused(t, err, "23503", `"child_of_fkey"`, "")
+}
+
+// Tables are made and filled from queries that read or make more rows than validators compute.
+func TestLargeSelects(t *testing.T) {
+	c := large(t)
+	const rows = table.StatementRows + 1
+	c.run("CREATE TABLE source (id int PRIMARY KEY, v text)", "CREATE TYPE side AS ENUM ('a', 'b')",
+		"CREATE TABLE totals (n bigint, twice bigint GENERATED ALWAYS AS (2 * n) STORED, at int DEFAULT 7)")
+	if _, err := c.copies("source", numbered(1, rows)); err != nil {
+		t.Fatal(err)
+	}
+	c.run("BEGIN", "INSERT INTO totals (n) VALUES (1)",
+		"CREATE TABLE made AS SELECT id, 'b'::side AS s, id::numeric(9,1) AS n FROM source",
+		"ALTER TABLE made RENAME TO kept", "COMMIT")
+	c.ask("100001 b 100001.0", "SELECT concat_ws(' ', count(*), min(s), max(n)) FROM kept")
+	c.run("SELECT id % 2 AS odd, count(*) AS n INTO counted FROM source GROUP BY 1",
+		"CREATE TABLE nothing AS SELECT * FROM source WHERE v = ''")
+	c.ask("50001", "SELECT n FROM counted WHERE odd = 1")
+	c.ask("0", "SELECT count(*) FROM nothing")
+	tag, err := c.Exec(t.Context(), "INSERT INTO totals (n) SELECT count(*) FROM source")
+	if err != nil || tag.String() != "INSERT 0 1" {
+		t.Fatal(tag, err)
+	}
+	c.ask("200002 7", "SELECT concat_ws(' ', twice, at) FROM totals WHERE n > 1")
+
+	_, err = c.Exec(t.Context(), "INSERT INTO source SELECT -id, v FROM source")
+	refused(t, err, "54000", "it has rows already", "")
+	c.run("BEGIN ISOLATION LEVEL SERIALIZABLE")
+	_, err = c.Exec(t.Context(), "CREATE TABLE unseen AS TABLE source")
+	refused(t, err, "54000", "100000", "")
+}
+
+// large connects to a new network.
+func large(t *testing.T) *copier {
+	if testing.Short() {
+		t.Skip("runs a validator for some seconds")
+	}
+	c, err := pgx.Connect(t.Context(), nodetest.Start(t).DSN("weir"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = c.Close(context.Background()) })
+	return &copier{c, t}
+}
+
+// The ids that one node gives ascend, whether statements stand in blocks or not.
+func TestIDsAscend(t *testing.T) {
+	c := large(t)
+	c.run("CREATE TABLE t (id serial PRIMARY KEY, v int)", "BEGIN", "INSERT INTO t (v) VALUES (1)", "COMMIT",
+		"INSERT INTO t (v) VALUES (2)", "BEGIN", "INSERT INTO t (v) VALUES (3)", "COMMIT")
+	c.ask("1,2,3", "SELECT string_agg(id::text, ',' ORDER BY v) FROM t")
+	c.run("INSERT INTO t (v) SELECT 4", "BEGIN", "INSERT INTO t (v) VALUES (5)", "COMMIT")
+	c.ask("1,2,3,4,5", "SELECT string_agg(v::text, ',' ORDER BY id) FROM t")
+}
+
+// A block that has failed says so before a statement is looked at.
+func TestFailedBlockComesFirst(t *testing.T) {
+	c := large(t)
+	c.run("BEGIN")
+	_, _ = c.Exec(t.Context(), "SELECT 1/0")
+	_, err := c.Exec(t.Context(), "SELECT * FROM nowhere")
+	refused(t, err, "25P02", "current transaction is aborted", "")
 }
 
 // leaves copies with clients that go away in the middle, more often than an organisation can have

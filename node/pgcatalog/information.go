@@ -2,6 +2,7 @@ package pgcatalog
 
 import (
 	"maps"
+	"strconv"
 
 	"weir/node/pgcatalog/types"
 	"weir/stream/catalog"
@@ -74,7 +75,7 @@ func (t *tables) infoColumns() (out []row) {
 				"column_name": c.Name, "ordinal_position": n + 1, "is_nullable": nullable,
 				"udt_catalog": t.Database, "udt_schema": "pg_catalog",
 				"is_self_referencing": "NO", "is_identity": "NO", "is_generated": "NEVER",
-				"is_updatable": updatable,
+				"is_updatable": updatable, "identity_cycle": "NO", "dtd_identifier": strconv.Itoa(n + 1),
 			}
 			maps.Copy(line, identities[column{r.ID, i}])
 			if text := DefaultText(along(t.Catalog(), t.Path), r, i); c.Computed {

@@ -6,16 +6,11 @@ import (
 	"strings"
 	"time"
 
-	"weir/node/pgcatalog/written"
 	"weir/node/pgwire"
 	"weir/node/session/diagram"
 	"weir/node/session/refusal"
-	"weir/stream/catalog"
 	"weir/stream/engine"
-	"weir/stream/expr"
-	"weir/stream/plan"
 	"weir/stream/sql"
-	"weir/stream/state"
 	"weir/stream/value"
 )
 
@@ -40,7 +35,7 @@ func (s *session) explain(
 		text = g.Text()
 	}
 	if st.Query && st.Format == sql.FormatText && st.What != sql.ExplainLogical {
-		for _, line := range reads(state, st.Plan) {
+		for _, line := range diagram.Reads(state, st.Plan) {
 			text += line + "\n"
 		}
 	}
@@ -116,35 +111,4 @@ func (s *session) analyzed(
 	g.Info = append(g.Info, fmt.Sprintf("rows: %d", a.Len()),
 		fmt.Sprintf("time: %.3f ms", time.Since(start).Seconds()*1000))
 	return g, nil
-}
-
-// indexes tells a planner which indexes there are; it reads none of them.
-type indexes struct{ State }
-
-// Index implements engine.Indexes.
-func (indexes) Index(uint32) state.Reader { return nil }
-
-// Key implements engine.Keys.
-func (x indexes) Key(relation uint32) []int { return x.Catalog().ByID(relation).Key }
-
-// reads says what of stored relations a query does not read as a whole, a line each.
-func reads(state State, p plan.Node) (out []string) {
-	for _, at := range engine.Paths(p, indexes{state}) {
-		def := state.Catalog().ByID(at.Relation)
-		if def == nil || at.Whole() && !at.First() {
-			continue
-		}
-		what := "a range"
-		if at.First() {
-			what = "the first rows"
-		}
-		by := "its key"
-		if at.Index != nil {
-			by = "index " + expr.QuoteIdent(at.Index.Name) + " " + written.IndexColumns(def, at.Index)
-		} else if def.Kind == catalog.Table {
-			by += " " + written.Columns(def, def.Key)
-		}
-		out = append(out, fmt.Sprintf("Reads %s of %s by %s", what, expr.QuoteIdent(def.Name), by))
-	}
-	return out
 }

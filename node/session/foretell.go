@@ -71,7 +71,7 @@ func (s *session) told(
 func (s *session) foretells(cat *catalog.Catalog, stmt sql.Statement, one buffer.Statement) bool {
 	_, temporary := sql.Temporary(cat, stmt)
 	return temporary || s.block.Private() || s.Foretell && counts(stmt, one) ||
-		s.Locks.Any() && skips(stmt, one.Text)
+		s.Locks.Any() && skips(stmt, one.Text) || s.Leases.Serves(stmt)
 }
 
 // counts reports whether a statement tells more than its text.

@@ -5,6 +5,7 @@ import (
 
 	"weir/node/pgwire"
 	"weir/node/session/calls"
+	"weir/stream/sql"
 	"weir/stream/value"
 )
 
@@ -48,7 +49,7 @@ func (s *session) Run(ctx context.Context, text string, do func(context.Context)
 	defer func() { ended(s.TxStatus()) }()
 	ctx, cancel := s.vars.Timed(ctx)
 	defer cancel()
-	err := s.allowed(nil)
+	err := s.allowed(&sql.Raw{})
 	if err == nil {
 		err = do(ctx)
 	}

@@ -1,17 +1,17 @@
 package session
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
-	"weir/node/session/refusal"
-
-	loads "weir/app/bulk"
 	"weir/node/pgwire"
 	"weir/node/session/block"
 	"weir/node/session/buffer"
 	"weir/node/session/bulk"
-	"weir/stream/catalog"
+	"weir/node/session/kind"
+	"weir/node/session/refusal"
+	"weir/node/settings"
 	"weir/stream/sql"
 )
 
@@ -35,15 +35,13 @@ func (s *session) large(ctx context.Context, st *sql.Copy) (*bulk.Load, error) {
 		return nil, nil
 	}
 	return bulk.New(ctx, to, s.role, t, now.Now(), now.TxLimits(), func() error {
-		return s.crowded(ctx, now, t.Def, t.Into)
+		return s.crowded(ctx, now, t)
 	}), nil
 }
 
 // crowded refuses more rows than a table takes at once that cannot exchange all of them.
-func (s *session) crowded(
-	ctx context.Context, state State, def *catalog.Relation, name string,
-) error {
-	stmt, err := s.bindText(state, "SELECT 1 FROM "+name+" LIMIT 1")
+func (s *session) crowded(ctx context.Context, state State, t *bulk.Target) error {
+	stmt, err := s.bindText(state, "SELECT 1 FROM "+t.Into+" LIMIT 1")
 	if err != nil {
 		return err
 	}
@@ -52,10 +50,7 @@ func (s *session) crowded(
 		return refusal.OfQuery(err)
 	}
 	defer a.Free()
-	if empty := len(a.Rows().Rows) == 0; !empty || len(def.References) > 0 || def.Versioned {
-		return loads.TooMany(def, empty)
-	}
-	return nil
+	return t.Takes(a.Len() == 0)
 }
 
 // load takes the rows of a COPY in parts and gives them to their table.
@@ -63,15 +58,61 @@ func (s *session) load(
 	ctx context.Context, st *sql.Copy, l *bulk.Load, data []byte, more pgwire.CopyData,
 	out pgwire.RowWriter,
 ) (string, error) {
-	err := l.Copy(bulk.FormatOf(st), data, more)
+	err := s.loaded(ctx, l, l.Copy(bulk.FormatOf(st), data, more), out)
+	return fmt.Sprintf("COPY %d", l.Rows), bulk.InLine(err, st, nil)
+}
+
+// loaded attaches a load whose parts were sent without an error, and drops any other.
+func (s *session) loaded(ctx context.Context, l *bulk.Load, err error, out pgwire.RowWriter) error {
+	s.Leases.Loaded(l.Table())
 	if s.wrote = max(s.wrote, l.Height); err == nil {
 		err = s.attach(ctx, l, out)
 	}
-	if err == nil {
-		return fmt.Sprintf("COPY %d", l.Rows), nil
+	if err != nil {
+		l.Drop()
 	}
-	l.Drop()
-	return "", bulk.InLine(err, st, nil)
+	return err
+}
+
+// selected loads the answer of a statement's query, if that was too much for validators. They do
+// not see what it has read, so SERIALIZABLE keeps the refusal.
+func (s *session) selected(ctx context.Context, b *bound, refused error, out pgwire.RowWriter) (
+	tag string, err error,
+) {
+	sel := bulk.SelectedOf(b.stmt, b.state.Catalog(), refused)
+	if sel == nil || s.vars.Level() == settings.Serializable {
+		return "", refused
+	}
+	if s.Open(ctx) {
+		defer func() { err = cmp.Or(err, s.End(ctx, err != nil)) }()
+	}
+	if _, ok := s.Sender.(bulk.Sender); !ok || !s.tries() {
+		return "", refused
+	}
+	state, err := s.newest(ctx)
+	if err != nil {
+		return "", err
+	}
+	a, err := s.answered(ctx, &Query{&sql.Select{Plan: sel.Source}, state}, out)
+	if err != nil {
+		return "", err
+	}
+	defer a.Free()
+	if sel.Create != "" {
+		if _, err := s.try(ctx, buffer.Statement{Text: sel.Create}, &sql.CreateTable{}, out); err != nil {
+			return "", err
+		}
+		state = s.block.Trial
+	}
+	into, err := s.bindText(state, sel.Copy)
+	if err != nil || a.Len() == 0 {
+		return kind.Tag(b.stmt, 0), err
+	}
+	l, err := s.large(ctx, into.(*sql.Copy))
+	if l == nil {
+		return "", cmp.Or(err, refused)
+	}
+	return kind.Tag(b.stmt, int64(a.Len())), s.loaded(ctx, l, l.Select(ctx, sel, a), out)
 }
 
 // attach gives a table the rows of a load: in a block with what else that does.

@@ -76,19 +76,29 @@ func (n *Sessions) Answer(ctx context.Context, q *Query) (*Held, []*pgwire.Error
 // rowsAtOnce is how many rows of an answer are made ready for the client at a time.
 const rowsAtOnce = 1024
 
-// selectRows answers a query, with notices about what is missing first.
-func (s *session) selectRows(ctx context.Context, q *Query, out pgwire.RowWriter) (string, error) {
+// answered answers a query, and gives the notices about what is missing. The caller frees it.
+func (s *session) answered(ctx context.Context, q *Query, out pgwire.RowWriter) (*Held, error) {
 	if err := q.State.MayRead(s.role, q.Plan); err != nil {
-		return "", err
+		return nil, err
 	}
 	a, missing, err := s.Answer(ctx, q)
+	if err != nil {
+		return nil, err
+	}
+	if err := tell(missing, out); err != nil {
+		a.Free()
+		return nil, err
+	}
+	return a, nil
+}
+
+// selectRows sends the answer of a query.
+func (s *session) selectRows(ctx context.Context, q *Query, out pgwire.RowWriter) (string, error) {
+	a, err := s.answered(ctx, q, out)
 	if err != nil {
 		return "", err
 	}
 	defer a.Free()
-	if err := tell(missing, out); err != nil {
-		return "", err
-	}
 	for lo := 0; lo < a.Len(); lo += rowsAtOnce {
 		if ctx.Err() != nil {
 			return "", context.Cause(ctx)

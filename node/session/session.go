@@ -240,17 +240,14 @@ func (s *session) source(state State, own []string) pgcatalog.Source {
 }
 
 // allowed refuses everything but the end of a block that has failed.
-func (s *session) allowed(stmt sql.Statement) error {
+// It comes before any other error but one of syntax, as in PostgreSQL.
+func (s *session) allowed(raw *sql.Raw) error {
 	if s.status != pgwire.TxFailed {
 		return nil
 	}
-	switch st := stmt.(type) {
-	case *sql.Rollback, *sql.Commit:
+	switch firstWord(raw) {
+	case "ROLLBACK", "ABORT", "COMMIT", "END":
 		return nil
-	case *sql.Savepoint:
-		if st.Do == sql.SavepointRollback {
-			return nil
-		}
 	}
 	return &pgwire.Error{
 		SQLState: "25P02",

@@ -79,6 +79,9 @@ func (t *statement) Prepare(ctx context.Context, oids []uint32) (pgwire.Prepared
 }
 
 func (t *statement) prepare(ctx context.Context, oids []uint32) (*prepared, error) {
+	if err := t.s.allowed(t.raw); err != nil {
+		return nil, err
+	}
 	var declared []value.Type
 	raw := t.raw
 	text, oids := phrase.WithoutVoid(raw.Text, oids)
@@ -110,7 +113,7 @@ func (t *statement) prepare(ctx context.Context, oids []uint32) (*prepared, erro
 	if !b.system {
 		p.cat, p.over = b.state.Catalog(), b
 	}
-	return p, t.s.allowed(p.stmt)
+	return p, nil
 }
 
 // prepared is one bound statement of a session.
@@ -211,7 +214,7 @@ func (p *prepared) run(ctx context.Context, args []value.Datum, out pgwire.RowWr
 	string, error,
 ) {
 	s := p.s
-	if err := s.allowed(p.stmt); err != nil {
+	if err := s.allowed(p.raw); err != nil {
 		return "", err
 	}
 	if err := s.writable(p.stmt); err != nil {
@@ -272,10 +275,14 @@ func (p *prepared) run(ctx context.Context, args []value.Datum, out pgwire.RowWr
 			return s.append(ctx, state, st, out)
 		}
 	}
-	if kind.Changes(stmt) {
-		return s.statement(ctx, p, b, args, out)
+	if !kind.Changes(stmt) {
+		return s.control(ctx, stmt, out)
 	}
-	return s.control(ctx, stmt, out)
+	tag, err := s.statement(ctx, p, b, args, out)
+	if err != nil {
+		return s.selected(ctx, b, err, out)
+	}
+	return tag, nil
 }
 
 // statement sends a statement that changes tables or the catalog, or buffers it in a block.
@@ -345,6 +352,9 @@ func (s *session) send(ctx context.Context, w Write) (*Outcome, error) {
 	}
 	s.wrote = max(s.wrote, done.Height)
 	s.drew(done.Drawn)
+	if w.Ahead == nil {
+		s.Leases.Passed(done.Drawn)
+	}
 	return done, nil
 }
 

@@ -28,24 +28,24 @@ func (s *session) Joins(one pgwire.Statement) bool {
 // changesRows reports whether a text is one of INSERT, UPDATE and DELETE, before it is bound: what
 // comes behind DDL may need it.
 func changesRows(raw *sql.Raw) bool {
+	word := firstWord(raw)
+	return word == "INSERT" || word == "UPDATE" || word == "DELETE"
+}
+
+func firstWord(raw *sql.Raw) string {
 	word, _, _ := strings.Cut(raw.Canonical, " ")
-	switch strings.ToUpper(word) {
-	case "INSERT", "UPDATE", "DELETE":
-		return true
-	}
-	return false
+	return strings.ToUpper(word)
 }
 
 // Together implements pgwire.Joiner: the calls are one body, or several if one cannot carry them.
-// So
-// the answers are those of the block that decided it.
+// So the answers are those of the block that decided it.
 func (s *session) Together(ctx context.Context, calls []pgwire.Call) (
 	_ []pgwire.Answer, err error,
 ) {
 	ctx, cancel := s.vars.Timed(ctx)
 	defer cancel()
 	held := s.Locks.Any() // rows for which one of them may have to wait
-	if s.status != 0 || held && len(calls) == 1 {
+	if s.status != 0 || len(calls) == 1 && (held || s.alone(calls[0].Prepared.(*prepared).stmt)) {
 		return s.oneByOne(ctx, calls)
 	}
 	var answers []pgwire.Answer
@@ -74,6 +74,13 @@ func (s *session) Together(ctx context.Context, calls []pgwire.Call) (
 		return nil, Refusal(err)
 	}
 	return m.answers, nil
+}
+
+// alone reports whether an INSERT may need more than validators do for it: numbers of a lease, or
+// its query answered here.
+func (s *session) alone(stmt sql.Statement) bool {
+	st, ok := stmt.(*sql.Insert)
+	return ok && st.Kind == catalog.Table && (st.Rows == nil || s.Leases.Serves(st))
 }
 
 // message is what becomes one body, and the answers of those that were sent before it.

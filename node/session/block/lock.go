@@ -28,11 +28,10 @@ func (b *Block) Run(ctx context.Context, one buffer.Statement) (*Ran, error) {
 			return done, b.memory.Hold(b.room, t.Size())
 		}
 		wants, free := b.wants(ctx, t, one, done, err)
-		if wants == nil {
+		if undo(); wants == nil {
 			b.catch(one, err)
 			return nil, err
 		}
-		undo()
 		if err := b.locks.Wait(ctx, b.owner, *wants); err != nil {
 			return nil, err
 		}

@@ -8,10 +8,12 @@ import (
 	"fmt"
 	"time"
 
+	"weir/app/constraint"
 	"weir/app/table"
 	"weir/app/tx"
 	"weir/node/pgwire"
 	"weir/node/pgwire/format"
+	"weir/stream/catalog"
 	"weir/stream/row"
 	"weir/stream/value"
 )
@@ -234,13 +236,17 @@ func (l *Load) Attach() string {
 	return fmt.Sprintf("COPY %s FROM 'load:%d'", l.target.Into, l.id)
 }
 
-// Work is what that statement does at most, if the rows are inserted beside others.
+// Work is what that statement does at most: it inserts few rows, and judges the parents of many.
 func (l *Load) Work() uint64 {
 	if l.Rows > table.StatementRows {
-		return 0
+		parents := len(l.target.Def.References) * (constraint.MaxParents + 1)
+		return min(uint64(parents*constraint.ParentWork), l.limits.Work)
 	}
 	return uint64(l.Rows) * uint64(4+2*len(l.target.Def.Uniques)+2*len(l.target.Def.References))
 }
+
+// Table is the one that the rows are for.
+func (l *Load) Table() *catalog.Relation { return l.target.Def }
 
 // Number is that of the load.
 func (l *Load) Number() uint64 { return l.id }

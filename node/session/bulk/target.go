@@ -81,6 +81,15 @@ func TargetOf(
 	return t
 }
 
+// Takes refuses more rows than one statement inserts, unless the table can exchange all of its rows
+// for them.
+func (t *Target) Takes(empty bool) error {
+	if !empty || t.Def.Versioned || len(t.Def.References) > 0 && t.part.Relation == 0 {
+		return bulk.TooMany(t.Def, empty)
+	}
+	return nil
+}
+
 // describe is the CREATE TABLE of a table as far as its rows are judged by it.
 func describe(def *catalog.Relation, cat *catalog.Catalog) string {
 	var parts []string
