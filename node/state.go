@@ -227,6 +227,9 @@ func (s sender) Stage(ctx context.Context, role string, p *tx.Part, began int64)
 	return done.Ops[0].Height, nil
 }
 
+// Shared implements bulk.Sender.
+func (s sender) Shared() bool { return s.hub.Shared() }
+
 // Number implements session.Sender.
 func (s sender) Number(writes bool) uint64 { return s.gate.Number(writes) }
 

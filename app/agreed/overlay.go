@@ -21,6 +21,7 @@ type Overlay struct {
 	written ordered // the keys of cur
 	stale   bool    // written has others too
 	size    int64   // see Size
+	absent  []byte  // base has no key from this one on; nil: not known
 }
 
 // write remembers what a key was before it was written.
@@ -40,9 +41,25 @@ func (o *Overlay) Get(key []byte) []byte {
 	if v, ok := o.cur[string(key)]; ok {
 		return v
 	}
+	if o.absent != nil && bytes.Compare(key, o.absent) >= 0 {
+		return nil
+	}
 	var out []byte
 	o.base.ProbeSorted([][]byte{key}, func(_ int, v []byte) { out = bytes.Clone(v) })
 	return out
+}
+
+// Appends says that keys from this one on are about to be written. If base has none of them, Get
+// need not ask it for each.
+func (o *Overlay) Appends(from []byte) {
+	none := true
+	o.base.Scan(from, nil, func(_, _ []byte) bool {
+		none = false
+		return false
+	})
+	if none {
+		o.absent = from
+	}
 }
 
 // Set writes key; a nil value deletes it. The overlay keeps value.
@@ -98,10 +115,17 @@ func (o *Overlay) Undo(mark int) {
 // Net returns the writes as one sorted batch. Deletions of keys that base does not hold, and
 // writes of what base holds already, are left out, so that equal state gives an equal batch.
 func (o *Overlay) Net() []state.Change {
-	keys := slices.Sorted(maps.Keys(o.cur))
-	probe := make([][]byte, len(keys))
+	keys, size := make([]string, 0, len(o.cur)), 0
+	for _, w := range o.journal { // rows often come in the order of their keys, which sorts at once
+		if !w.present {
+			keys, size = append(keys, w.key), size+len(w.key)
+		}
+	}
+	slices.Sort(keys)
+	probe, arena := make([][]byte, len(keys)), make([]byte, 0, size)
 	for i, k := range keys {
-		probe[i] = []byte(k)
+		arena = append(arena, k...)
+		probe[i] = arena[len(arena)-len(k) : len(arena) : len(arena)]
 	}
 	out := make([]state.Change, 0, len(keys))
 	o.base.ProbeSorted(probe, func(i int, old []byte) {

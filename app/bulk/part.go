@@ -214,6 +214,9 @@ func (p *Part) Write(s *staged.State) *tx.Reject {
 			rej.Row = uint32(i + 1)
 			return rej
 		}
+		if i == 0 {
+			w.Appends(vals)
+		}
 		next++
 	}
 	l.Rows, l.Bytes = l.Rows+uint64(p.op.GetRows()), l.Bytes+p.bytes

@@ -13,7 +13,7 @@ type stageEffect struct{ rows, size int }
 func (e stageEffect) apply(b *Block, _ int) tx.OpResult {
 	b.payload += e.size
 	b.rows += uint64(e.rows)
-	return tx.OpResult{Rows: int64(e.rows), Height: b.height}
+	return tx.OpResult{Rows: int64(e.rows), Height: b.height, Part: true}
 }
 
 // checkStage judges the rows of a part, or drops a load.

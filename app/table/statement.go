@@ -8,6 +8,7 @@ import (
 	"weir/app/tx"
 	"weir/internal/invariant"
 	"weir/stream/expr"
+	"weir/stream/row"
 	"weir/stream/sql"
 	"weir/stream/value"
 )
@@ -339,4 +340,9 @@ const StatementRows = 100_000
 func TooManyRows() *tx.Reject {
 	return tx.RejectSQL("54000", "the statement reads or writes more than "+
 		strconv.Itoa(StatementRows)+" rows")
+}
+
+func keyOf(parts []value.Datum) ([]byte, *tx.Reject) {
+	key := row.AppendKeyDatums(nil, parts)
+	return key, checkKey(key)
 }

@@ -24,6 +24,7 @@ type Writer struct {
 	delta   *batch.Builder
 	history *history // nil: the table keeps none
 	env     expr.Env
+	scratch []byte // in which rows are encoded
 	// computed are the expressions of columns that are GENERATED ALWAYS AS ... STORED, by their
 	// places; nil: there are none.
 	computed map[int]expr.Expr
@@ -118,6 +119,13 @@ func (w *Writer) Insert(vals []value.Datum, upsert bool) *tx.Reject {
 	return w.put(key, vals, was)
 }
 
+// Appends says that rows with keys behind that of one row are likely to follow it.
+func (w *Writer) Appends(vals []value.Datum) {
+	if key, rej := w.key(vals); rej == nil {
+		w.overlay.Appends(key)
+	}
+}
+
 // took notes a row that the statement has found, without its number: nobody has seen that.
 func (w *Writer) took(vals []value.Datum) {
 	if c := w.rel.Def.RowNumber(); c >= 0 && w.Shown != nil {
@@ -196,7 +204,8 @@ func (w *Writer) duplicate(key []byte) *tx.Reject {
 
 // put writes a row under key, which is free, in the place of old; nil: of none.
 func (w *Writer) put(key []byte, vals, old []value.Datum) *tx.Reject {
-	entry := w.rel.Shape.AppendEntryDatums(nil, w.rel.Def.Version, 1, vals)
+	w.scratch = w.rel.Shape.AppendEntryDatums(w.scratch[:0], w.rel.Def.Version, 1, vals)
+	entry := slices.Clone(w.scratch)
 	w.pay(entry)
 	w.overlay.Set(key, entry)
 	if !w.Unfollowed {
@@ -272,7 +281,8 @@ func (w *Writer) size(vals []value.Datum) int {
 	if w.history != nil {
 		vals = w.rel.Def.VersionOf(vals, w.history.now, false)
 	}
-	return len(row.AppendRowDatums(nil, vals))
+	w.scratch = row.AppendRowDatums(w.scratch[:0], vals)
+	return len(w.scratch)
 }
 
 func (w *Writer) isKey(col int) bool {
@@ -286,24 +296,22 @@ func (w *Writer) isKey(col int) bool {
 
 // key encodes the primary key of a row.
 func (w *Writer) key(vals []value.Datum) ([]byte, *tx.Reject) {
-	parts := make([]value.Datum, len(w.rel.Def.Key))
-	for i, k := range w.rel.Def.Key {
-		parts[i] = vals[k]
+	w.scratch = append(w.scratch[:0], row.KeyTag)
+	for _, k := range w.rel.Def.Key {
+		w.scratch = row.AppendKeyDatum(w.scratch, vals[k])
 	}
-	if w.history != nil {
-		if _, rej := keyOf(append(parts, value.NewTimestampTZ(w.history.now))); rej != nil {
-			return nil, rej
-		}
+	n := len(w.scratch)
+	if w.history != nil { // whose keys have the time too
+		w.scratch = row.AppendKeyDatum(w.scratch, value.NewTimestampTZ(w.history.now))
 	}
-	return keyOf(parts)
+	return slices.Clone(w.scratch[:n]), checkKey(w.scratch)
 }
 
-func keyOf(parts []value.Datum) ([]byte, *tx.Reject) {
-	key := row.AppendKeyDatums(nil, parts)
+func checkKey(key []byte) *tx.Reject {
 	if len(key) > row.MaxKeyBytes {
-		return nil, tx.RejectSQL("54000", "a key exceeds the length limit")
+		return tx.RejectSQL("54000", "a key exceeds the length limit")
 	}
-	return key, nil
+	return nil
 }
 
 // checkRow judges a CHECK constraint over a row: NULL passes, as in PostgreSQL.

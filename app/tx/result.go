@@ -29,6 +29,7 @@ type OpResult struct {
 	FirstOffset uint64
 	Height      int64 // of the block that applied it: an earlier one for a resend
 	Resend      bool
+	Part        bool // of a load
 	// OnTimeFrom is set where rows are late because their producer is new, or back, and others are
 	// further on: rows from this time on, in microseconds since 1970 UTC, would have been on time.
 	OnTimeFrom *int64

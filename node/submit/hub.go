@@ -20,6 +20,7 @@ type Hub struct {
 	blocks  []*app.Committed // the last ones, ascending by height
 	heights chan struct{}    // closed and replaced at every block
 	height  int64
+	shared  int64 // the last height with a transaction that is no part of a load
 }
 
 // waiter waits for the fate of a transaction that is valid until a height.
@@ -45,6 +46,9 @@ func (h *Hub) Committed(c *app.Committed) {
 			w.fate <- r // has room for one, and gets one
 		}
 		delete(h.waiting, r.Hash)
+		if len(r.Ops) != 1 || !r.Ops[0].Part {
+			h.shared = c.Height
+		}
 	}
 	h.expire(uint64(c.Height))
 	if h.blocks = append(h.blocks, withoutRows(c)); len(h.blocks) > KeptBlocks {
@@ -53,6 +57,16 @@ func (h *Hub) Committed(c *app.Committed) {
 	h.height = c.Height
 	close(h.heights)
 	h.heights = make(chan struct{})
+}
+
+// sharedBlocks is for how many blocks a writer counts as present.
+const sharedBlocks = 16
+
+// Shared reports whether the last blocks had other transactions than parts of loads.
+func (h *Hub) Shared() bool {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return h.height-h.shared < sharedBlocks
 }
 
 // expire tells those whose transaction can be in no later block. Pools drop it without a word.

@@ -34,6 +34,8 @@ type Sender interface {
 	// Stage returns after the block that has taken a part. A refusal is a *tx.Reject. began is what
 	// now() gives in defaults.
 	Stage(ctx context.Context, role string, p *tx.Part, began int64) (height int64, err error)
+	// Shared reports whether the last blocks had other transactions than parts.
+	Shared() bool
 }
 
 // Load is a load of one session.
@@ -213,7 +215,7 @@ func (l *Load) await() error {
 	l.sent = l.sent[1:]
 	done := <-one.done
 	l.Height = max(l.Height, done.height)
-	l.pace.took(done.took, int(l.limits.BatchRows))
+	l.pace.took(done.took, l.to.Shared(), int(l.limits.BatchRows))
 	err := done.err
 	if rej := tx.AsReject(err); rej != nil && rej.Row > 0 && int(rej.Row) <= len(one.lines) {
 		return &RowError{one.first + int(one.lines[rej.Row-1]), err}
