@@ -150,6 +150,9 @@ func (b *Block) Reader(u Unit) Reader {
 	return empty{}
 }
 
+// Run runs n independent pieces of work on the processors that the ledger hashes with.
+func (b *Block) Run(n int, work func(i int)) { b.ledger.each(n, work) }
+
 // Log returns a log as the block has it so far, nil when it does not exist.
 func (b *Block) Log(u Unit) *eventlog.Log {
 	if c := b.get(u); c != nil {

@@ -26,7 +26,7 @@ func (b *Block) flush() {
 	seg := engine.Segment{
 		Height: b.height, BlockTime: b.now,
 		Wide: b.x.Rules.WideRows, Deltas: b.segment, Watermarks: used, Relations: b.x.BlockRows(b.ledger),
-		CallWork: agreed.CallWork(b.x.Rules, &b.x.Params),
+		CallWork: agreed.CallWork(b.x.Rules, &b.x.Params), Runner: b.ledger,
 	}
 	if b.x.Rules.CallWork {
 		seg.Budget, seg.Freeing = viewBudget{b}, &b.freeing

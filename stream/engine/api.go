@@ -52,9 +52,10 @@ type Segment struct {
 	// Budget says what each view may do in the step; nil: whatever Limits allow.
 	Budget Budget
 	// Freeing, if set, is how many entries of state may be forgotten in this step and others, and is
-	// lowered by it; as many as are written may go beside them. It needs a Budget, under which views
-	// run one after the other.
+	// lowered by it; as many as are written may go beside them.
 	Freeing *int64
+	// Runner, if set, runs views side by side that get many rows. It changes no result.
+	Runner Runner
 	// Watermarks of streams, each as it is used at the end of the segment (capped by block
 	// time). A stream that is missing keeps the watermark that it had.
 	Watermarks map[uint32][]int64

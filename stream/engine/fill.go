@@ -189,13 +189,15 @@ func (e *Engine) Fill(id uint32, env Env, maxRows int) (*FillResult, error) {
 	if env.Work > 0 {
 		tooMuch = env.Work + 1
 	}
-	o := e.guard(v, seg, tooMuch, func(in uint32) operator.Delta {
+	a := &attempt{view: v, rows: env.Relations.Relation(id), errors: env.Relations.Relation(v.errors)}
+	a.source = func(in uint32) operator.Delta {
 		d, r := deltas[in], e.input(v, in)
 		if done {
 			d.Marks = e.marksOf(r.def.ID)
 		}
 		return v.scans.adapt(in, r, d)
-	})
+	}
+	o := e.guard(a, seg, tooMuch)
 	if o.failed != "" {
 		v.prog.Circuit.Discard()
 		e.suspend(v, o.failed)

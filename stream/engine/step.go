@@ -116,21 +116,17 @@ func (e *Engine) advance(r *relation, marks ...int64) (moves bool) {
 func (e *Engine) stepLevel(
 	views []*view, seg Segment, deltas map[uint32]operator.Delta, res *Result,
 ) {
-	outs := make([]outcome, len(views))
-	run := e.cfg.Runner
-	if seg.Budget != nil {
-		run = serial{} // what one view has done is not there for the next
-	}
-	run.Run(len(views), func(i int) {
-		v := views[i]
-		if v.reason != "" {
-			return
+	all := make([]attempt, len(views))
+	for i, v := range views {
+		if all[i].view = v; v.reason != "" {
+			continue
 		}
 		if e.inputSuspended(v) {
-			outs[i].failed = ReasonInput
-			return
+			all[i].out.failed = ReasonInput
+			continue
 		}
-		outs[i] = e.budgeted(v, seg, func(id uint32) operator.Delta {
+		all[i].rows, all[i].errors = seg.Relations.Relation(v.id), seg.Relations.Relation(v.errors)
+		all[i].source = func(id uint32) operator.Delta {
 			r := e.input(v, id)
 			d := deltas[r.def.ID]
 			d.Marks = e.marksOf(r.def.ID)
@@ -138,27 +134,44 @@ func (e *Engine) stepLevel(
 				d = v.fill.live(id, r, d)
 			}
 			return v.scans.adapt(id, r, d)
-		})
-	})
-	for i, v := range views {
-		e.settle(v, outs[i], deltas, res)
+		}
+	}
+	e.runAhead(all, seg, deltas)
+	for i := range all {
+		if all[i].source != nil {
+			e.inTurn(&all[i], seg)
+		}
+	}
+	for i := range all {
+		e.settle(all[i].view, all[i].out, deltas, res)
 	}
 }
 
-// budgeted runs a view within what it may do.
-func (e *Engine) budgeted(
-	v *view, seg Segment, source func(uint32) operator.Delta,
-) outcome {
+// inTurn runs a view within what it may do, unless it has done that ahead.
+func (e *Engine) inTurn(a *attempt, seg Segment) {
+	var left, tooMuch int64
+	if seg.Budget != nil {
+		left = max(0, seg.Budget.Left(a.view.id))
+		tooMuch = left + 1
+	}
+	switch {
+	case a.ran && a.holds(seg, left):
+		if seg.Freeing != nil {
+			*seg.Freeing += a.left - a.freeing
+		}
+	case a.ran:
+		a.view.prog.Circuit.Discard()
+		fallthrough
+	default:
+		a.out = e.guard(a, seg, tooMuch)
+	}
 	if seg.Budget == nil {
-		return e.guard(v, seg, 0, source)
+		return
 	}
-	left := max(0, seg.Budget.Left(v.id))
-	o := e.guard(v, seg, left+1, source)
-	if o.failed == "" {
-		left = o.res.Meter.Rows
+	if a.out.failed == "" {
+		left = a.out.res.Meter.Rows
 	}
-	seg.Budget.Spent(v.id, left)
-	return o
+	seg.Budget.Spent(a.view.id, left)
 }
 
 // settle takes the outcome of one view over into the step.
@@ -186,15 +199,14 @@ func (e *Engine) settle(v *view, o outcome, deltas map[uint32]operator.Delta, re
 // outcome is what running one view gave: a result, or the reason of its failure.
 type outcome struct {
 	res    ViewResult
+	forgot int64 // entries of state
 	failed string
 }
 
 // guard runs a view's circuit and sinks. A failure is this view's alone, and the same at every
 // validator: what a circuit does follows from rows and plan. Only trouble of this node's disk
 // passes. tooMuch is as in operator.Context.
-func (e *Engine) guard(
-	v *view, seg Segment, tooMuch int64, source func(uint32) operator.Delta,
-) (o outcome) {
+func (e *Engine) guard(a *attempt, seg Segment, tooMuch int64) (o outcome) {
 	defer func() {
 		switch r := recover().(type) {
 		case nil:
@@ -206,17 +218,15 @@ func (e *Engine) guard(
 			o = outcome{failed: ReasonInternal}
 		}
 	}()
-	o.res = e.run(v, seg, tooMuch, source)
-	return o
+	return e.run(a, seg, tooMuch)
 }
 
 // SinkWork is how many units a row counts that a view writes, where calls count: it is hashed.
 const SinkWork = 4
 
 // run steps a view's circuit and nets its outputs against the stored relations.
-func (e *Engine) run(
-	v *view, seg Segment, tooMuch int64, source func(uint32) operator.Delta,
-) ViewResult {
+func (e *Engine) run(a *attempt, seg Segment, tooMuch int64) outcome {
+	v := a.view
 	ctx := &operator.Context{
 		Env:    fn.Env{Now: seg.BlockTime, Meter: fn.NewMeter(seg.CallWork, math.MaxInt64)},
 		Errors: operator.NewErrors(), MaxRows: e.cfg.Limits.MaxStepRows, Wide: seg.Wide,
@@ -228,7 +238,7 @@ func (e *Engine) run(
 		tooMuch = math.MaxInt64
 	}
 	ctx.Env.Meter = fn.NewMeter(seg.CallWork, tooMuch-1)
-	out, work := v.prog.Circuit.Step(ctx, source)
+	out, work := v.prog.Circuit.Step(ctx, a.source)
 	rows, sunk := out.Rows, ctx.Count(out.Rows)
 	if len(moved) > 0 {
 		if rows != nil {
@@ -239,8 +249,8 @@ func (e *Engine) run(
 	if ctx.Env.Meter != nil {
 		ctx.Afford(SinkWork * sunk) // before they are written
 	}
-	w := v.sink.Write(rows, seg.Relations.Relation(v.id), ctx.Errors)
-	ew := v.errSink.Write(ctx.Errors.Rows(), seg.Relations.Relation(v.errors), nil)
+	w := v.sink.Write(rows, a.rows, ctx.Errors)
+	ew := v.errSink.Write(ctx.Errors.Rows(), a.errors, nil)
 	written := ctx.Count(w.Delta)
 	if sunk = min(sunk, written); len(moved) == 0 {
 		sunk = written
@@ -252,12 +262,12 @@ func (e *Engine) run(
 		RowsIn: work.In, RowsOut: int64(w.Delta.Len), Rows: work.Rows + ctx.Inner + sunk,
 		StateEntries: ctx.Entries, StateBytes: ctx.Bytes,
 	}
-	return ViewResult{
+	return outcome{forgot: ctx.Forgotten, res: ViewResult{
 		ID: v.id, Changes: w.Changes, Delta: w.Delta,
 		ErrorsID: v.errors, ErrorChanges: ew.Changes, ErrorDelta: ew.Delta,
 		ErrorCount: ew.Weight, Marks: keepMarks(out.Marks), Meter: m,
 		OverBudget: m.Rows > e.cfg.Limits.StepRows, Filling: v.fill != nil,
-	}
+	}}
 }
 
 // keepMarks drops marks that say nothing.

@@ -19,6 +19,7 @@ func (c *Context) MayForget() int {
 func (c *Context) Forgot(n int) {
 	if c.Freeing != nil {
 		*c.Freeing -= int64(n)
+		c.Forgotten += int64(n)
 	}
 }
 

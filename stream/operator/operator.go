@@ -70,6 +70,8 @@ type Context struct {
 	// block, since each is written down as gone; nil: all that can be. See Free. Rows that leave a
 	// state to be put out are work instead.
 	Freeing *int64
+	// Forgotten counts the entries by which it was lowered.
+	Forgotten int64
 	// Inner counts the rows that left operators inside of operators.
 	Inner int64
 	// Entries and Bytes count the state entries written, in their canonical encoding.

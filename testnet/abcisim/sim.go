@@ -93,6 +93,14 @@ type node struct {
 
 func newNode() *node { return &node{store: store.NewMemory(), dieAt: -1, rules: 1} }
 
+// backwards stands for several processors: views run ahead, in another order than that of their
+// turns, and the same way in each run.
+func backwards(n int, f func(i int)) {
+	for i := n - 1; i >= 0; i-- {
+		f(i)
+	}
+}
+
 // death is what a node panics with at a named step.
 type death struct{ point string }
 
@@ -444,7 +452,7 @@ func (s *sim) start(n *node) (err error) {
 		Domain:   s.world.domain, Store: n.store, CrashPoint: n.point, Versions: n.versions,
 		Window:   n.window,
 		OnCommit: n.committed, Wants: func([32]byte) bool { return n.committed != nil },
-		SnapshotBlocks: n.snapshots,
+		SnapshotBlocks: n.snapshots, Each: backwards,
 	})
 	return err
 }

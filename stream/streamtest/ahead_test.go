@@ -1,0 +1,56 @@
+package streamtest
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"pgregory.net/rapid"
+
+	"weir/stream/engine"
+)
+
+// pot is work that all views of a step share.
+type pot struct{ left int64 }
+
+func (p *pot) Left(uint32) int64          { return p.left }
+func (p *pot) Spent(_ uint32, work int64) { p.left -= work }
+
+// TestViewsSideBySideChangeNothing: under shared allowances that are often too small, views that
+// run side by side write, spend, forget and fail exactly as one after the other.
+func TestViewsSideBySideChangeNothing(t *testing.T) {
+	check(t, 4, func(t *rapid.T) {
+		h := histories().Draw(t, "history")
+		for i := range 3 {
+			h.views = append(h.views, newView(10+i, agg(tumble(scan(events)), 4, 5, i%2+1)))
+		}
+		inTurn, beside := newWorld(h.views), newWorld(h.views)
+		beside.run = parallel{}
+		beside.eng = beside.engine(engine.Limits{})
+		for i, s := range h.steps {
+			work := rapid.OneOf(rapid.Int64Range(0, 600), rapid.Just[int64](1<<20)).Draw(t, "work")
+			freeing := rapid.Int64Range(0, 100).Draw(t, "freeing")
+			if want, got := inTurn.traced(s, work, freeing), beside.traced(s, work, freeing); got != want {
+				t.Fatalf("step %d side by side:\n%s\nin turn:\n%s", i, got, want)
+			}
+		}
+	})
+}
+
+// traced runs a step and tells all that validators would agree on.
+func (w *world) traced(s step, work, freeing int64) string {
+	seg, budget := w.segment(s), &pot{work}
+	seg.Budget, seg.Freeing, seg.CallWork = budget, &freeing, 10_000
+	res, err := w.eng.Step(seg)
+	must(err)
+	var out strings.Builder
+	fmt.Fprintln(&out, budget.left, freeing, res.Suspensions)
+	for _, v := range res.Views {
+		fmt.Fprintf(&out, "%d %x %x %v %+v\n", v.ID, v.Changes, v.ErrorChanges, v.Marks, v.Meter)
+	}
+	w.commit(s, res)
+	w.eng.Save(func(view uint32, stream int, key, val []byte) {
+		fmt.Fprintf(&out, "%d %d %x %x\n", view, stream, key, val)
+	})
+	return out.String()
+}
