@@ -180,7 +180,7 @@ type columnNode int
 
 func (c columnNode) eval(r *run, sel []int32, _ int) fn.Operand {
 	v := r.b.Cols[c]
-	if sel != nil {
+	if sel != nil && len(sel) != v.Len() { // it ascends, so as many rows as there are are all
 		v = v.Gather(sel)
 	}
 	return fn.Column(v)

@@ -42,6 +42,16 @@ func NewEntries(n, keySize int) *Entries {
 	}
 }
 
+// KeySize is about how many bytes some columns of n rows take in the key of one.
+func KeySize(cols []*value.Vec, n int) (size int) {
+	for _, c := range cols {
+		if size += 9; c.Type.Kind.Class() == value.ClassBytes && n > 0 {
+			size += int(c.Offs[n]-c.Offs[0])/n - 5
+		}
+	}
+	return size
+}
+
 func (e *Entries) Len() int { return len(e.ends) }
 
 // Reset empties the list for another step and keeps its memory.

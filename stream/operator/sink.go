@@ -53,11 +53,15 @@ func (s *Sink) Write(b *batch.Batch, stored state.Reader, errs *Errors) Written 
 		return Written{Delta: batch.FromRows(s.types, nil, nil)}
 	}
 	b = s.canonical(b)
-	e := s.entries(b, errs)
+	widest, size := row.Bounds(b.Cols, b.Len)
+	e := s.entries(b, errs, widest > row.MaxRow)
+	if w, ok := s.appended(b, e, size, stored); ok {
+		return w
+	}
 	groups, keys := e.Grouped()
 	w := writer{
-		b: b, e: e, changes: make([]state.Change, 0, len(groups)),
-		arena: make([]byte, 0, 96*len(groups)+16), stored: batch.NewBuilder(s.types, 0),
+		b: b, e: e, rows: row.NewEncoder(b.Cols), changes: make([]state.Change, 0, len(groups)),
+		arena: make([]byte, 0, (size/max(b.Len, 1)+2)*len(groups)+16), stored: batch.NewBuilder(s.types, 0),
 		from: make([]int32, 0, b.Len), weights: make([]int64, 0, b.Len),
 	}
 	stored.ProbeSorted(keys, func(i int, old []byte) { w.one(keys[i], groups[i], old) })
@@ -84,17 +88,18 @@ func (s *Sink) canonical(b *batch.Batch) *batch.Batch {
 // Variable reports whether equal values of a type can have different representations.
 func Variable(t value.Type) bool { return agg.Variable(t) }
 
-// entries encodes key of each row; rows over a limit become errors.
-func (s *Sink) entries(b *batch.Batch, errs *Errors) *Entries {
-	e := NewEntries(b.Len, 32)
+// entries encodes key of each row; rows over a limit become errors. Only if some may be wide are
+// they measured.
+func (s *Sink) entries(b *batch.Batch, errs *Errors, wide bool) *Entries {
 	cols := make([]*value.Vec, len(s.key))
 	for i, c := range s.key {
 		cols[i] = b.Cols[c]
 	}
+	e := NewEntries(b.Len, 1+KeySize(cols, b.Len))
 	for i := range b.Len {
 		start := len(e.Arena)
 		e.Arena = row.AppendKey(e.Arena, cols, i)
-		if errs != nil && (len(e.Arena)-start > row.MaxKey || row.Size(b.Cols, i) > row.MaxRow) {
+		if errs != nil && (len(e.Arena)-start > row.MaxKey || wide && row.Size(b.Cols, i) > row.MaxRow) {
 			e.Arena = e.Arena[:start]
 			errs.Add(SinkOp, SinkExpression, value.StateTooLarge, b.Cols, i, b.Weight(i))
 			continue
@@ -124,6 +129,7 @@ func (e *Entries) Grouped() (groups [][]int32, keys [][]byte) {
 type writer struct {
 	b       *batch.Batch
 	e       *Entries
+	rows    *row.Encoder
 	changes []state.Change
 	arena   []byte
 	weight  int64
@@ -180,7 +186,7 @@ func (w *writer) one(key []byte, group []int32, old []byte) {
 func (w *writer) fresh(key []byte, at int32) {
 	i, weight, start := w.e.Rows[at], w.e.Weights[at], len(w.arena)
 	w.arena = binary.AppendUvarint(w.arena, uint64(weight))
-	w.arena = row.AppendRow(w.arena, w.b.Cols, int(i))
+	w.arena = w.rows.Append(w.arena, int(i))
 	value := w.arena[start:len(w.arena):len(w.arena)]
 	w.changes = append(w.changes, state.Change{Key: key, Value: value})
 	w.from, w.weights = append(w.from, i), append(w.weights, weight)
@@ -190,7 +196,7 @@ func (w *writer) fresh(key []byte, at int32) {
 // add adds weight to the candidate that equals row i of the batch.
 func (w *writer) add(i int32, weight int64) {
 	start := len(w.arena)
-	w.arena = row.AppendRow(w.arena, w.b.Cols, int(i))
+	w.arena = w.rows.Append(w.arena, int(i))
 	enc := w.arena[start:len(w.arena):len(w.arena)]
 	for k := range w.cand {
 		if bytes.Equal(w.cand[k].row, enc) {

@@ -80,6 +80,9 @@ func (m *Matcher) Find(text string, from int) (loc []int, err *value.Error) {
 		m.loc = append(m.loc[:0], from+i, from+i+len(m.re.literal))
 		return m.loc, nil
 	}
+	if loc, ok := m.findStraight(from); ok {
+		return loc, nil
+	}
 	begin, err := m.leftmost(from, false)
 	if begin < 0 || err != nil {
 		return nil, err
@@ -144,12 +147,15 @@ func (m *Matcher) leftmost(from int, any bool) (int, *value.Error) {
 
 // skip returns the next place from which a match can start, or the end.
 func (m *Matcher) skip(pos int) int {
-	from := pos
-	for pos < len(m.text) {
-		r, n := rune(m.text[pos]), 1
-		if r >= utf8.RuneSelf {
-			r, n = utf8.DecodeRuneInString(m.text[pos:])
+	from, text, starts := pos, m.text, &m.re.starts
+	for {
+		for pos < len(text) && !starts[text[pos]] {
+			pos++
 		}
+		if pos == len(text) || text[pos] < utf8.RuneSelf {
+			break
+		}
+		r, n := utf8.DecodeRuneInString(text[pos:])
 		if m.re.first.has(r) {
 			break
 		}

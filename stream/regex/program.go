@@ -44,8 +44,10 @@ type Regexp struct {
 	root    *node
 	prog    []instruction
 	groups  int
-	literal string // that the whole pattern is; "" if it is more or empty
-	first   *class // the characters that a match can start with; nil: any place
+	literal string    // that the whole pattern is; "" if it is more or empty
+	first   *class    // the characters that a match can start with; nil: any place
+	starts  [256]bool // the bytes with which one of first can start
+	strides []stride  // nil: it is not straight
 }
 
 // Groups returns the number of capturing parentheses.
@@ -75,6 +77,14 @@ func Compile(pattern, flags string) (*Regexp, *value.Error) {
 	}
 	re.literal = literalOf(root)
 	re.first = re.firstOf()
+	for c := 0; c < len(re.starts) && re.first != nil; c++ {
+		if c < utf8.RuneSelf {
+			re.starts[c] = re.first.has(rune(c))
+		} else {
+			re.starts[c] = len(re.first.ranges) > 0
+		}
+	}
+	re.strides = straightOf(root)
 	return re, nil
 }
 

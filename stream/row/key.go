@@ -184,11 +184,13 @@ func appendDigits(dst []byte, d value.Decimal) (digits []byte, exp int) {
 
 // Bytes: 00 becomes 00 FF, and 00 01 ends the value.
 func appendKeyBytes[T string | []byte](dst []byte, s T) []byte {
-	for i := 0; i < len(s); i++ {
-		if s[i] == 0 {
-			dst = append(dst, 0, 0xFF)
-		} else {
-			dst = append(dst, s[i])
+	at := len(dst)
+	if dst = append(dst, s...); bytes.IndexByte(dst[at:], 0) >= 0 { // few have one
+		dst = dst[:at]
+		for i := 0; i < len(s); i++ {
+			if dst = append(dst, s[i]); s[i] == 0 {
+				dst = append(dst, 0xFF)
+			}
 		}
 	}
 	return append(dst, 0, 1)

@@ -136,7 +136,7 @@ func floatWidth(k value.Kind) int {
 	return 8
 }
 
-func varintLen(v int64) int   { return uvarintLen(uint64(v)<<1 ^ uint64(v>>63)) }
+func varintLen(v int64) int   { return uvarintLen(zigzag(v)) }
 func uvarintLen(v uint64) int { return (bits.Len64(v|1) + 6) / 7 }
 
 // AppendEntry appends the value of a relation's entry: the weight (at least 1) as a varint, then

@@ -105,6 +105,9 @@ func (d Decimal) Cmp(e Decimal) int {
 	if d.Scale == e.Scale {
 		return d.Coef.Cmp(e.Coef)
 	}
+	if x, y, ok := alignSmall(d, e); ok {
+		return x.Cmp(y)
+	}
 	ds, es := d.Sign(), e.Sign()
 	if ds != es {
 		if ds < es {
@@ -117,6 +120,21 @@ func (d Decimal) Cmp(e Decimal) int {
 		return b.cmp(a)
 	}
 	return a.cmp(b)
+}
+
+// alignSmall returns the coefficients of d and e at their common scale, if each takes one product
+// of 64 bits.
+func alignSmall(d, e Decimal) (a, b Int128, ok bool) {
+	x, xok := d.Coef.Int64()
+	y, yok := e.Coef.Int64()
+	switch by := int(d.Scale) - int(e.Scale); {
+	case !xok || !yok || by > 18 || by < -18:
+		return a, b, false
+	case by < 0:
+		return mulInt64(x, int64(pow10[-by][0])), e.Coef, true
+	default:
+		return d.Coef, mulInt64(y, int64(pow10[by][0])), true
+	}
 }
 
 // align returns the magnitudes of d and e at their common (greater) scale.
@@ -160,9 +178,7 @@ func (d Decimal) Mul(e Decimal) (Decimal, *Error) {
 	if d.small() && e.small() && scale <= MaxPrecision {
 		x, _ := d.Coef.Int64()
 		y, _ := e.Coef.Int64()
-		if p := mulInt64(x, y); p.mag().wide().cmp(pow10[MaxPrecision]) < 0 {
-			return Decimal{p, uint8(scale)}, nil
-		}
+		return Decimal{mulInt64(x, y), uint8(scale)}, nil // at most 2^124, which has 38 digits
 	}
 	p := mul128(d.Coef.mag(), e.Coef.mag())
 	return fitDecimal(d.Coef.Hi < 0 != (e.Coef.Hi < 0), p, scale)

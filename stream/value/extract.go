@@ -32,8 +32,24 @@ func unitUnsupported(name string, k Kind) *Error {
 // Extract returns the field of a date, time, timestamp, timestamptz or interval as a numeric
 // with the scale that PostgreSQL gives: 6 for second and epoch (0 of a date), 3 for millisecond.
 // Errors: 22023 for an unknown field, 0A000 for one that the type does not have.
-func Extract(field string, d Datum) (Decimal, *Error) {
-	u, ok := unitByName(field)
+func Extract(field string, d Datum) (Decimal, *Error) { return DateFieldNamed(field).Of(d) }
+
+// DateField is a field of Extract whose name has been looked up.
+type DateField struct {
+	name  string
+	unit  unit
+	known bool
+}
+
+// DateFieldNamed looks a field up.
+func DateFieldNamed(name string) DateField {
+	u, known := unitByName(name)
+	return DateField{name, u, known}
+}
+
+// Of is Extract.
+func (f DateField) Of(d Datum) (Decimal, *Error) {
+	field, u, ok := f.name, f.unit, f.known
 	if !ok {
 		return Decimal{}, unitUnknown(field, d.Kind)
 	}

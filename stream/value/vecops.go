@@ -285,12 +285,16 @@ func (v *Vec) gatherBytes(z *Vec, sel []int32) {
 		total += int(v.Offs[s+1] - v.Offs[s])
 	}
 	invariant.Check(uint64(total) <= math.MaxUint32, "column of %d bytes", total)
-	z.Offs = make([]uint32, 1, len(sel)+1)
-	z.Bytes = make([]byte, 0, total)
-	for _, s := range sel {
-		z.Bytes = append(z.Bytes, v.Bytes[v.Offs[s]:v.Offs[s+1]]...)
-		z.Offs = append(z.Offs, uint32(len(z.Bytes)))
+	offs, bytes := make([]uint32, len(sel)+1), make([]byte, 0, total)
+	var from, to uint32 // neighbours that are not copied yet
+	for i, s := range sel {
+		if v.Offs[s] != to {
+			bytes, from = append(bytes, v.Bytes[from:to]...), v.Offs[s]
+		}
+		to = v.Offs[s+1]
+		offs[i+1] = uint32(len(bytes)) + to - from
 	}
+	z.Offs, z.Bytes = offs, append(bytes, v.Bytes[from:to]...)
 }
 
 // Slice returns values lo..hi-1, sharing storage. Offs of the result need not start at 0.

@@ -9,6 +9,20 @@ import (
 
 // castFunctions are the casts among integers, numeric and boolean, from date to the timestamps
 // and between these, and of every kind to text.
+func castToNumeric(c *fn.KernelCall) {
+	a, t := c.Args[0], c.Ctx.Type
+	for i := range c.Out.Decs {
+		d := value.DecimalFromInt64(a.Vec.Ints[i&a.Mask])
+		if t.Precision != 0 {
+			var err *value.Error
+			if d, err = d.Rescale(t.Precision, t.Scale); err != nil {
+				c.Fail(i, err)
+			}
+		}
+		c.Out.Decs[i] = d
+	}
+}
+
 func castFunctions() []*fn.Form {
 	var fs []*fn.Form
 	add := func(from, to value.Kind, call fn.Scalar) *fn.Form {
@@ -27,7 +41,7 @@ func castFunctions() []*fn.Form {
 		add(from, value.Numeric, func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			d, err := value.DecimalFromInt64(a[0].I).Rescale(x.Type.Precision, x.Type.Scale)
 			return value.NewDecimal(d), err
-		})
+		}).Fast(castToNumeric)
 		add(value.Numeric, from, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			v, ok := a[0].D.Int64()
 			return numbers.IntResult(from, v, ok)

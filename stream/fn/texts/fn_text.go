@@ -190,12 +190,35 @@ func searchFunctions() []*fn.Form {
 		fn.Define("split_part", t, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			s, err := splitPart(a[0].S, a[1].S, a[2].I)
 			return value.NewText(s), err
-		}, t, t, i4).
+		}, t, t, i4).Building(appendPart).
 			Says("Splits a text at a separator and gives the part with a number, counted from the end if "+
 				"it is negative.",
 				"split_part('abc,def,ghi', ',', 2)", "def").
 			Shows("split_part('abc,def,ghi', ',', -1)", "ghi"),
 	}
+}
+
+// appendPart is split_part. Fields are short, so a separator of one byte is sought without a call.
+func appendPart(_ *fn.Context, dst []byte, args []fn.Operand, i int) ([]byte, *value.Error) {
+	s, sep, n := args[0].Text(i), args[1].Text(i), args[2].Vec.Ints[i&args[2].Mask]
+	if len(sep) != 1 || n <= 0 {
+		part, err := splitPart(string(s), string(sep), n)
+		return append(dst, part...), err
+	}
+	from := 0
+	for at, c := range s {
+		if c != sep[0] {
+			continue
+		}
+		if n--; n == 0 {
+			return append(dst, s[from:at]...), nil
+		}
+		from = at + 1
+	}
+	if n == 1 {
+		dst = append(dst, s[from:]...)
+	}
+	return dst, nil
 }
 
 // splitPart returns field n (from 1; negative: from the end) of s cut at sep.

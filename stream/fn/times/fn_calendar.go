@@ -17,7 +17,7 @@ func calendarFunctions() []*fn.Form {
 			fn.Define("extract", n, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 				d, err := value.Extract(a[0].S, a[1])
 				return value.NewDecimal(d), err
-			}, value.Text, k).
+			}, value.Text, k).Fast(extractAll).
 				Says("Gets a field of a date, a time or an interval as a numeric.",
 					"extract(hour FROM timestamp '2001-02-16 20:38:40')", "20").
 				Shows("extract(epoch FROM interval '1 day 2 hours')", "93600.000000"),
@@ -137,5 +137,23 @@ func makers() []*fn.Form {
 				return value.NewTimestampTZ(v), err
 			}, f8).
 			Shows("to_timestamp(1284352323)", "2010-09-13 04:32:03+00"),
+	}
+}
+
+// extractAll is extract for many rows, which looks a constant field up once.
+func extractAll(c *fn.KernelCall) {
+	names, of := c.Args[0], c.Args[1]
+	var field value.DateField
+	for i := range c.Out.Decs {
+		if c.Out.IsNull(i) {
+			continue
+		}
+		if names.Mask != 0 || field == (value.DateField{}) {
+			field = value.DateFieldNamed(string(names.Text(i)))
+		}
+		var err *value.Error
+		if c.Out.Decs[i], err = field.Of(of.Vec.Datum(i & of.Mask)); err != nil {
+			c.Fail(i, err)
+		}
 	}
 }

@@ -1,6 +1,7 @@
 package times
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 
@@ -191,13 +192,13 @@ func appendTime[T string | []byte](x *fn.Context, dst []byte, format T, f *field
 	if len(format) > fn.MaxTimeFormat {
 		return nil, fn.ErrTimeFormat
 	}
-	parts, ok := x.Kept.([]timePart)
+	kept, ok := x.Kept.(*keptFormat)
 	if !ok || string(format) != x.KeptFor {
 		x.KeptFor = string(format)
-		parts = parseTimeFormat(x.KeptFor)
-		x.Kept = parts
+		kept = newKeptFormat(x.KeptFor)
+		x.Kept = kept
 	}
-	from := len(dst)
+	parts, from := kept.parts, len(dst)
 	for i := range parts {
 		p := &parts[i]
 		if p.word == "" {
@@ -452,8 +453,52 @@ func timeFormat(k fn.Shape, take func(d *value.Datum) fields) *fn.Form {
 			return value.NewText(string(b)), nil
 		}, k, value.Text).Building(
 		func(x *fn.Context, dst []byte, args []fn.Operand, i int) ([]byte, *value.Error) {
-			d := args[0].Vec.Datum(i & args[0].Mask)
+			times, format := args[0], args[1]
+			if k != value.Interval && format.Mask == 0 {
+				if text := sameText(x, times, i); text != nil {
+					return append(dst, text...), nil
+				}
+			}
+			d := times.Vec.Datum(i & times.Mask)
 			f := take(&d)
-			return appendTime(x, dst, args[1].Text(i), &f)
+			out, err := appendTime(x, dst, format.Text(i), &f)
+			if kept, ok := x.Kept.(*keptFormat); ok && out != nil {
+				kept.from, kept.last = d.I-(d.I%kept.grain+kept.grain)%kept.grain, out[len(dst):]
+			}
+			return out, err
 		})
+}
+
+// keptFormat is the last format, taken apart, with the last text that it gave.
+type keptFormat struct {
+	parts []timePart
+	grain int64  // it shows nothing that changes within so many microseconds
+	from  int64  // the first time that has the last text
+	last  []byte // nil: none
+}
+
+func newKeptFormat(format string) *keptFormat {
+	k := &keptFormat{parts: parseTimeFormat(format), grain: value.MicrosPerDay}
+	for _, p := range k.parts {
+		switch {
+		case p.word == "MS" || p.word == "US" || strings.HasPrefix(p.word, "FF"):
+			k.grain = 1
+		case strings.HasPrefix(p.word, "SS"):
+			k.grain = min(k.grain, value.MicrosPerSecond)
+		case p.word == "MI" || strings.HasPrefix(p.word, "HH") ||
+			slices.Contains([]string{"AM", "A.M.", "PM", "P.M."}, p.word):
+			k.grain = min(k.grain, value.MicrosPerMinute)
+		}
+	}
+	return k
+}
+
+// sameText is the text of time i if the format gave it for the time before, as it mostly has for
+// the rows of a stream.
+func sameText(x *fn.Context, times fn.Operand, i int) []byte {
+	k, ok := x.Kept.(*keptFormat)
+	if t := times.Vec.Ints[i&times.Mask]; ok && t >= k.from && uint64(t-k.from) < uint64(k.grain) {
+		return k.last
+	}
+	return nil
 }

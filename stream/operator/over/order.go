@@ -87,8 +87,10 @@ type laid struct {
 
 // lay encodes a delta.
 func (o *Order) lay(ctx *operator.Context, b *batch.Batch) *laid {
-	l := &laid{b: b, e: ctx.NewEntries(b.Len, 64), cuts: make([]cut, 0, b.Len)}
-	ties := o.ties()
+	_, size := row.Bounds(b.Cols, b.Len)
+	size = size/max(b.Len, 1) + 2 + operator.KeySize(b.Cols, b.Len) // a column is in a key once
+	l := &laid{b: b, e: ctx.NewEntries(b.Len, size), cuts: make([]cut, 0, b.Len)}
+	ties, rows := o.ties(), row.NewEncoder(b.Cols)
 	for i := range b.Len {
 		start := uint32(len(l.e.Arena))
 		a := append(l.e.Arena, row.KeyTag)
@@ -104,7 +106,7 @@ func (o *Order) lay(ctx *operator.Context, b *batch.Batch) *laid {
 			a = row.AppendKeyColumn(a, b.Cols[c], i)
 		}
 		at.row = uint32(len(a)) - start
-		l.e.Arena = row.AppendRow(a, b.Cols, i)
+		l.e.Arena = rows.Append(a, i)
 		l.e.Close(i, b.Weight(i))
 		l.cuts = append(l.cuts, at)
 	}

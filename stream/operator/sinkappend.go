@@ -1,0 +1,43 @@
+package operator
+
+import (
+	"bytes"
+	"encoding/binary"
+
+	"weir/stream/batch"
+	"weir/stream/row"
+	"weir/stream/state"
+)
+
+// appended writes a delta that only adds rows whose keys ascend where the relation has none, as the
+// rows of a stream do: without sorting, grouping and probing. ok is false for any other.
+func (s *Sink) appended(b *batch.Batch, e *Entries, size int, stored state.Reader) (_ Written, ok bool) {
+	n := int32(e.Len())
+	if n == 0 || int(n) != b.Len {
+		return Written{}, false
+	}
+	w := Written{}
+	for i := range n {
+		if e.Weights[i] <= 0 || i > 0 && bytes.Compare(e.Key(i-1), e.Key(i)) >= 0 {
+			return Written{}, false
+		}
+		w.Weight += e.Weights[i]
+	}
+	ok = true
+	stored.Scan(e.Key(0), append(bytes.Clone(e.Key(n-1)), 0), func(_, _ []byte) bool {
+		ok = false
+		return false
+	})
+	if !ok {
+		return Written{}, false
+	}
+	w.Changes = make([]state.Change, n)
+	arena, rows := make([]byte, 0, size+int(n)+8), row.NewEncoder(b.Cols)
+	for i := range n {
+		start := len(arena)
+		arena = rows.Append(binary.AppendUvarint(arena, uint64(e.Weights[i])), int(i))
+		w.Changes[i] = state.Change{Key: e.Key(i), Value: arena[start:len(arena):len(arena)]}
+	}
+	w.Delta = &batch.Batch{Cols: b.Cols, Len: b.Len, Weights: e.Weights, AppendOnly: true}
+	return w, true
+}

@@ -1,0 +1,55 @@
+package regex
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"pgregory.net/rapid"
+)
+
+// TestStraightEqualsGeneral: one pass finds the match and the groups that the general search does.
+func TestStraightEqualsGeneral(t *testing.T) {
+	atoms := rapid.SampledFrom([]string{"a", "b", "=", "é", ".", "[ab]", "[^a]", "[^=é]", `\d`})
+	counts := rapid.SampledFrom([]string{"", "", "", "*", "+", "?", "{2}", "{1,2}", "*?"})
+	places := rapid.SampledFrom([]string{"", "", "", "", "", "^", "$", `\y`, "()"})
+	straight := 0
+	rapid.Check(t, func(t *rapid.T) {
+		for range 100 {
+			pattern := ""
+			for range rapid.IntRange(1, 4).Draw(t, "parts") {
+				part := atoms.Draw(t, "atom") + counts.Draw(t, "count") + places.Draw(t, "place")
+				pattern = []string{pattern + part, pattern + "(" + part + ")", "(" + pattern + part + ")"}[rapid.IntRange(0, 2).Draw(t, "group")]
+			}
+			re, err := Compile(pattern, rapid.SampledFrom([]string{"", "i", "n"}).Draw(t, "flags"))
+			if err != nil || re.strides == nil {
+				continue
+			}
+			straight++
+			general := *re
+			general.strides = nil
+			for range 5 {
+				text := rapid.StringOfN(rapid.SampledFrom([]rune("aab=é1A\n")), 0, 10, -1).Draw(t, "text")
+				got, _ := re.Matcher().Find(text, 0)
+				if want, _ := general.Matcher().Find(text, 0); !slices.Equal(got, want) {
+					t.Fatalf("%q in %q: %v, want %v", pattern, text, got, want)
+				}
+			}
+		}
+	})
+	if straight < 1000 {
+		t.Errorf("only %d patterns were straight", straight)
+	}
+}
+
+// A straight pattern that fails late at every place costs no more than the general search.
+func TestStraightStaysLinear(t *testing.T) {
+	re, _ := Compile("([a-z]+)@", "")
+	m, text := re.Matcher(), strings.Repeat("a", 3000)+" b@"
+	if loc, err := m.Find(text, 0); err != nil || !slices.Equal(loc, []int{3001, 3003, 3001, 3002}) {
+		t.Fatal(loc, err)
+	}
+	if m.Spent() > 12*len(text) {
+		t.Errorf("%d steps for %d bytes", m.Spent(), len(text))
+	}
+}
