@@ -7,6 +7,9 @@ import (
 )
 
 func (c *compiler) aggregate(op int, n *plan.Aggregate) (built, error) {
+	if out, ok, err := c.sessionGroups(n); ok || err != nil {
+		return out, err
+	}
 	in, err := c.node(n.Input)
 	if err != nil {
 		return in, err
@@ -23,7 +26,7 @@ func (c *compiler) aggregate(op int, n *plan.Aggregate) (built, error) {
 	for i, call := range n.Calls {
 		calls[i] = group.Call{Call: AggCall(call), Name: n.Names[len(n.GroupBy)+i]}
 	}
-	appendOnly := plan.Derive(n.Input).AppendOnly
+	appendOnly := c.plain(n.Input) || plan.Derive(n.Input).AppendOnly
 	a := group.NewAggregate(op, in.types, n.GroupBy, first, appendOnly, calls)
 	return c.add(a, 0, timed, in.at), nil
 }

@@ -28,12 +28,29 @@ type Program struct {
 }
 
 // Compile builds a fresh circuit, with empty state, for a plan. Sort may stand at the root only.
-func Compile(root plan.Node) (*Program, error) {
+func Compile(root plan.Node) (*Program, error) { return compile(root, compiler{}) }
+
+// fusedCodec is the plan codec from which on a view has one operator for sessions and their
+// aggregate. The operators of a view are agreed on, so older views keep theirs.
+const fusedCodec = 2
+
+// View is Compile for a view that was defined with a plan codec.
+func View(root plan.Node, codec uint32) (*Program, error) {
+	return compile(root, compiler{fused: codec >= fusedCodec})
+}
+
+// Once is Compile for a circuit that steps once, over rows of relations: no row that a scan gives
+// is ever taken back, and what only later steps would read need not be kept.
+func Once(root plan.Node) (*Program, error) {
+	return compile(root, compiler{once: true, fused: true})
+}
+
+func compile(root plan.Node, c compiler) (*Program, error) {
 	p := &Program{Fields: root.Schema()}
 	if s, ok := root.(*plan.Sort); ok {
 		p.Sort, root = s, s.Input
 	}
-	c := compiler{shared: map[string]built{}}
+	c.shared = map[string]built{}
 	if _, err := c.node(root); err != nil {
 		return nil, err
 	}
@@ -63,6 +80,24 @@ type compiler struct {
 	shared map[string]built
 	rows   *compiler // what this one builds a clock for, nil if it builds no clock
 	frame  *frame    // the recursion whose body is built, nil if none is
+	once   bool      // see Once
+	fused  bool      // see View
+}
+
+// plain reports whether a subtree gives all its rows in one step, and takes none back.
+func (c *compiler) plain(n plan.Node) bool {
+	if !c.once || c.frame != nil || c.rows != nil {
+		return false
+	}
+	switch n := n.(type) {
+	case *plan.Scan:
+		return true
+	case *plan.Join:
+		return n.Kind == plan.InnerJoin && c.plain(n.Left) && c.plain(n.Right)
+	case *plan.Filter, *plan.Project:
+		return c.plain(n.Children()[0])
+	}
+	return false
 }
 
 // built is what a compiled subtree gives to its parent.

@@ -46,6 +46,11 @@ func (c *compiler) join(op int, n *plan.Join) (built, error) {
 			return l, err
 		}
 	}
+	if c.plain(n) {
+		if once := join.NewOnce(spec); once != nil {
+			return c.add(once, 0, timed, l.at, r.at), nil
+		}
+	}
 	return c.add(joinOperator(n, spec), 0, timed[:len(n.Schema())], l.at, r.at), nil
 }
 

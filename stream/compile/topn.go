@@ -15,7 +15,7 @@ func (c *compiler) topN(n *plan.TopN) (built, error) {
 	spec := over.TopNSpec{
 		Order: order, Freed: freed, Kind: over.RankKind(n.Kind), Limit: n.Limit,
 		Offset: n.Offset, Numbered: n.Numbered, Timed: -1,
-		AppendOnly: plan.Derive(n.Input).AppendOnly,
+		AppendOnly: c.plain(n.Input) || plan.Derive(n.Input).AppendOnly,
 	}
 	timed := make([]bool, len(n.Schema()))
 	for _, p := range n.PartitionBy {

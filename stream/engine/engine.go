@@ -40,6 +40,7 @@ type relation struct {
 // view is the running part of a view.
 type view struct {
 	id      uint32
+	codec   uint32 // of the plan
 	plan    plan.Node
 	prog    *compile.Program
 	sink    *operator.Sink
@@ -130,14 +131,14 @@ func (r *relation) base() (err error) {
 }
 
 func (e *Engine) compile(def *catalog.Relation, p plan.Node) (*view, error) {
-	prog, err := compile.Compile(p)
+	prog, err := compile.View(p, def.PlanCodec)
 	if err != nil {
 		return nil, err
 	}
 	if prog.Sort != nil {
 		return nil, &compile.Unsupported{Message: "ORDER BY and LIMIT in a view cannot run"}
 	}
-	v := &view{id: def.ID, plan: p, prog: prog, level: 1, scans: versionsOf(p)}
+	v := &view{id: def.ID, plan: p, codec: def.PlanCodec, prog: prog, level: 1, scans: versionsOf(p)}
 	v.next = def.Kind == catalog.Successor
 	for _, id := range prog.Inputs {
 		if e.input(v, id) == nil {
@@ -222,7 +223,7 @@ func (e *Engine) Suspend(id uint32, reason string) ([]Suspension, error) {
 // suspend drops the state of a view and stops it; with no reason it only starts over.
 func (e *Engine) suspend(v *view, reason string) {
 	v.reason = reason
-	fresh, err := compile.Compile(v.plan)
+	fresh, err := compile.View(v.plan, v.codec)
 	invariant.Check(err == nil, "engine: plan of view %d no longer compiles", v.id)
 	v.prog = fresh
 	v.fill = nil

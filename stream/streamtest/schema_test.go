@@ -106,7 +106,9 @@ func (v view) errors() uint32 { return v.id + 1 }
 
 // define is the definition of the view.
 func (v view) define() *catalog.Relation {
-	return &catalog.Relation{ID: v.id, Name: fmt.Sprint("v", v.id), Kind: catalog.View, Key: v.key}
+	return &catalog.Relation{
+		ID: v.id, Name: fmt.Sprint("v", v.id), Kind: catalog.View, Key: v.key, PlanCodec: 2,
+	}
 }
 
 // scan reads the view with the marks that its rows carry.

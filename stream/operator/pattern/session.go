@@ -94,7 +94,7 @@ func (s *Session) Step(ctx *operator.Context, in []operator.Delta) operator.Delt
 }
 
 func (s *Session) step(ctx *operator.Context, b *batch.Batch) *batch.Batch {
-	d := s.encode(ctx, b)
+	d := s.encode(ctx, b, true)
 	if len(d.Order) == 0 {
 		return nil
 	}
@@ -110,9 +110,9 @@ func (s *Session) step(ctx *operator.Context, b *batch.Batch) *batch.Batch {
 	return w.assemble(b)
 }
 
-// encode writes partition ++ time ++ row for every row; cuts are where the time starts. A row
-// whose time has no end a gap later is an error.
-func (s *Session) encode(ctx *operator.Context, b *batch.Batch) operator.Keyed {
+// encode writes partition ++ time for every row, and with whole the row, each of which is then
+// there once; cuts are where the time starts. A row whose time has no end a gap later is an error.
+func (s *Session) encode(ctx *operator.Context, b *batch.Batch, whole bool) operator.Keyed {
 	k := operator.Keyed{
 		Batch: b, Entries: operator.NewEntries(b.Len, 64), Cuts: make([]uint32, 0, b.Len),
 	}
@@ -133,10 +133,14 @@ func (s *Session) encode(ctx *operator.Context, b *batch.Batch) operator.Keyed {
 		k.Entries.Arena = row.AppendKey(k.Entries.Arena, parts, i)
 		k.Cuts = append(k.Cuts, uint32(len(k.Entries.Arena)-start))
 		k.Entries.Arena = row.AppendKeyColumn(k.Entries.Arena, b.Cols[s.time], i)
-		k.Entries.Arena = row.AppendRow(k.Entries.Arena, b.Cols, i)
+		if whole {
+			k.Entries.Arena = row.AppendRow(k.Entries.Arena, b.Cols, i)
+		}
 		k.Entries.Close(i, b.Weight(i))
 	}
-	k.Order = k.Entries.Net(k.Entries.Sorted())
+	if k.Order = k.Entries.Sorted(); whole {
+		k.Order = k.Entries.Net(k.Order)
+	}
 	return k
 }
 

@@ -294,7 +294,7 @@ func (w *sessionWalk) assemble(b *batch.Batch) *batch.Batch {
 
 // settle writes the sessions that came and went.
 func (s *Session) settle(ctx *operator.Context, w *sessionWalk) {
-	var open, ends, starts operator.ChangeList
+	var writes sessionWrites
 	each := func(list *operator.Entries, note func(part, start, end []byte)) {
 		for i := range list.Len() {
 			key := list.Key(int32(i))
@@ -302,27 +302,39 @@ func (s *Session) settle(ctx *operator.Context, w *sessionWalk) {
 			note(key[:n], key[n:n+operator.TimeBytes], key[n+operator.TimeBytes:])
 		}
 	}
-	each(&w.gone, func(part, start, end []byte) {
-		open.Remove(part, start)
-		if s.timed {
-			ends.Remove(end, part, start)
-			starts.Remove(start, part)
+	each(&w.gone, func(part, start, end []byte) { writes.remove(s, part, start, end) })
+	each(&w.made, func(part, start, end []byte) { writes.put(ctx, s, part, start, end) })
+	writes.apply(ctx, s)
+}
+
+// sessionWrites are the sessions that came and went, for the states that have them.
+type sessionWrites struct{ open, ends, starts operator.ChangeList }
+
+func (w *sessionWrites) remove(s *Session, part, start, end []byte) {
+	w.open.Remove(part, start)
+	if s.timed {
+		w.ends.Remove(end, part, start)
+		w.starts.Remove(start, part)
+	}
+}
+
+// put adds a session; kept is its end, and whatever stands behind that.
+func (w *sessionWrites) put(ctx *operator.Context, s *Session, part, start, kept []byte) {
+	w.open.Put(kept, part, start)
+	if end := kept[:operator.TimeBytes]; s.timed {
+		w.ends.Put(operator.Present, end, part, start)
+		if ctx.Freeing == nil {
+			end = operator.Present
 		}
-	})
-	each(&w.made, func(part, start, end []byte) {
-		open.Put(end, part, start)
-		if s.timed {
-			ends.Put(operator.Present, end, part, start)
-			if ctx.Freeing == nil {
-				end = operator.Present
-			}
-			starts.Put(end, start, part)
-		}
-	})
+		w.starts.Put(end, start, part)
+	}
+}
+
+func (w *sessionWrites) apply(ctx *operator.Context, s *Session) {
 	for _, x := range [...]struct {
 		run  *state.Runs
 		list *operator.ChangeList
-	}{{&s.open, &open}, {&s.ends, &ends}, {&s.starts.Runs, &starts}} {
+	}{{&s.open, &w.open}, {&s.ends, &w.ends}, {&s.starts.Runs, &w.starts}} {
 		writes := x.list.Sorted()
 		x.run.Apply(writes)
 		ctx.Wrote(writes)

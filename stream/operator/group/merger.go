@@ -1,0 +1,64 @@
+package group
+
+import (
+	"slices"
+
+	"weir/stream/fn/aggregates"
+	"weir/stream/value"
+)
+
+// Merger is a Keeper of which two can become one, as when sessions meet.
+type Merger interface {
+	Keeper
+	// AddTimes takes row i in so many times, at least once.
+	AddTimes(cols []*value.Vec, i int, times int64)
+	// Merge takes in all rows of another Merger of the same call.
+	Merge(other Merger)
+}
+
+// mergedDigits is the greatest precision of numerics of which no count of rows overflows the sum.
+const mergedDigits = 18
+
+// NewMerger returns the Merger of a call whose result cannot fail; nil for any other.
+func NewMerger(c Call, in []value.Type) Merger {
+	if c.Distinct || len(c.OrderBy) > 0 {
+		return nil
+	}
+	if c.Func == aggregates.Sum || c.Func == aggregates.Avg {
+		if t := in[c.Arg]; t.Kind == value.Numeric && (t.Precision == 0 || t.Precision > mergedDigits) {
+			return nil
+		}
+	}
+	m, _ := NewAccumulator(c, in).(Merger)
+	return m
+}
+
+func (f *countFold) AddTimes(cols []*value.Vec, i int, times int64) {
+	if f.call.takes(cols, i) {
+		f.n += times
+	}
+}
+
+func (f *countFold) Merge(other Merger) { f.n += other.(*countFold).n }
+
+func (f *sumFold) AddTimes(cols []*value.Vec, i int, times int64) { f.add(cols, i, times) }
+
+func (f *sumFold) Merge(other Merger) {
+	for _, o := range other.(*sumFold).parts {
+		k, ok := slices.BinarySearchFunc(f.parts, o.scale,
+			func(p scaleSum, scale uint8) int { return int(p.scale) - int(scale) })
+		if !ok {
+			f.parts = slices.Insert(f.parts, k, scaleSum{scale: o.scale})
+		}
+		p := &f.parts[k]
+		p.n, p.total, f.n = p.n+o.n, p.total.Add(o.total), f.n+o.n
+	}
+}
+
+func (f *extremeFold) AddTimes(cols []*value.Vec, i int, _ int64) { f.Add(cols, i) }
+
+func (f *extremeFold) Merge(other Merger) {
+	if d := other.(*extremeFold).best; !d.IsNull() && (f.best.IsNull() || f.beyond(d)) {
+		f.best = d
+	}
+}

@@ -1,0 +1,104 @@
+package join
+
+import (
+	"math/bits"
+	"slices"
+
+	"weir/stream/batch"
+	"weir/stream/operator"
+	"weir/stream/value"
+)
+
+// Once is an inner join by equal keys in a circuit that steps once. It keeps nothing: the shorter
+// side is hashed, and the other one passes by. Equal keys must be identical values.
+type Once struct {
+	*Join // for keys whose hashes collide too often
+	spec  JoinSpec
+}
+
+// NewOnce returns the operator; nil if the join needs more than it does.
+func NewOnce(s JoinSpec) *Once {
+	if len(s.LeftKeys) == 0 || s.Residual != nil || s.Band != nil || s.Timed > 0 {
+		return nil
+	}
+	for i, c := range s.LeftKeys {
+		if l, r := s.Left[c], s.Right[s.RightKeys[i]]; l.Kind != r.Kind ||
+			operator.Variable(l) || operator.Variable(r) || l.Kind == value.Numeric && l != r {
+			return nil
+		}
+	}
+	return &Once{NewJoin(s), s}
+}
+
+// Step implements Operator.
+func (j *Once) Step(ctx *operator.Context, in []operator.Delta) operator.Delta {
+	l, r := in[0].Rows, in[1].Rows
+	if l == nil || r == nil {
+		return operator.Delta{}
+	}
+	if l.Weights != nil && r.Weights != nil { // whose products Join judges
+		return j.Join.Step(ctx, in)
+	}
+	var left, right []int32
+	var ok bool
+	if lk, rk := l.Project(j.spec.LeftKeys), r.Project(j.spec.RightKeys); l.Len < r.Len {
+		left, right, ok = equalKeys(ctx, lk, rk)
+	} else {
+		right, left, ok = equalKeys(ctx, rk, lk)
+	}
+	if !ok {
+		return j.Join.Step(ctx, in)
+	}
+	out, other := l.Select(left), r.Select(right)
+	out.Cols, out.Ord = append(out.Cols, other.Cols...), nil
+	out.AppendOnly = l.AppendOnly && r.AppendOnly
+	if other.Weights != nil {
+		out.Weights = other.Weights
+	}
+	return operator.Delta{Rows: operator.RowsOrNil(out)}
+}
+
+// missesMax is how many rows with other keys a row meets in its chain, on average, before hashing
+// is given up.
+const missesMax = 16
+
+// equalKeys lists the pairs of rows with equal keys, none of them NULL.
+func equalKeys(ctx *operator.Context, short, long *batch.Batch) (of, to []int32, ok bool) {
+	mask := uint64(1)<<bits.Len(uint(2*short.Len)) - 1
+	heads, next, known := make([]int32, mask+1), make([]int32, short.Len), hashes(short)
+	for i, h := range known {
+		if !slices.ContainsFunc(short.Cols, func(c *value.Vec) bool { return c.IsNull(i) }) {
+			next[i], heads[h&mask] = heads[h&mask], int32(i+1)
+		}
+	}
+	of, to = make([]int32, 0, long.Len), make([]int32, 0, long.Len)
+	misses := missesMax * (long.Len + short.Len)
+	for i, h := range hashes(long) {
+		for k := heads[h&mask] - 1; k >= 0; k = next[k] - 1 {
+			if known[k] == h && sameKey(short, int(k), long, i) {
+				of, to = append(of, k), append(to, int32(i))
+			} else if misses--; misses < 0 {
+				return nil, nil, false
+			}
+		}
+		ctx.Bound(len(of))
+	}
+	return of, to, true
+}
+
+func hashes(keys *batch.Batch) []uint64 {
+	out := make([]uint64, keys.Len)
+	for _, c := range keys.Cols {
+		c.HashInto(out)
+	}
+	return out
+}
+
+func sameKey(a *batch.Batch, i int, b *batch.Batch, k int) bool {
+	for c, v := range a.Cols {
+		if !v.Identical(i, b.Cols[c], k) {
+			return false
+		}
+	}
+	return true
+}

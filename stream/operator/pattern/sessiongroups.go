@@ -1,0 +1,173 @@
+package pattern
+
+import (
+	"bytes"
+
+	"weir/stream/batch"
+	"weir/stream/operator"
+	"weir/stream/operator/group"
+	"weir/stream/state"
+	"weir/stream/value"
+	"weir/stream/window"
+)
+
+// SessionGroups is a Session over rows that only come, with the aggregate that groups by session in
+// it. It keeps no rows: a session has a partial result of each call behind its end, and sessions
+// that meet merge them. So a row costs the same however long its session is, and -old +new goes out
+// for each session, not for each of its rows.
+//
+// States are those of Session without its rows.
+type SessionGroups struct {
+	sessions *Session
+	groupBy  []int // columns of Session's output: of the partition, window_start, window_end
+	types    []value.Type
+	now, old []group.Merger // of the session that is being made, of one that it takes in
+}
+
+// NewSessionGroups returns the operator; nil if a call cannot be merged, or equal values of a
+// partition can differ. Calls read columns of the input.
+func NewSessionGroups(s *Session, groupBy []int, calls []group.Call) *SessionGroups {
+	g := &SessionGroups{sessions: s, groupBy: groupBy}
+	for _, c := range groupBy {
+		if g.types = append(g.types, s.types[c]); operator.Variable(s.types[c]) {
+			return nil
+		}
+	}
+	for _, c := range calls {
+		m := group.NewMerger(c, s.in)
+		if m == nil {
+			return nil
+		}
+		g.types = append(g.types, c.Type)
+		g.now, g.old = append(g.now, m), append(g.old, group.NewMerger(c, s.in))
+	}
+	return g
+}
+
+// Name implements Operator.
+func (g *SessionGroups) Name() string { return "session_aggregate" }
+
+// Types implements Operator.
+func (g *SessionGroups) Types() []value.Type { return g.types }
+
+// States implements Operator.
+func (g *SessionGroups) States() []state.Operator { return g.sessions.States()[1:] }
+
+// Step implements Operator.
+func (g *SessionGroups) Step(ctx *operator.Context, in []operator.Delta) operator.Delta {
+	var out operator.Delta
+	if b := in[0].Rows; b != nil {
+		d := g.sessions.encode(ctx, b, false)
+		w := &groupWalk{
+			SessionGroups: g, ctx: ctx, d: d, open: g.sessions.open.Version().Cursor(),
+			out: batch.NewBuilder(g.types, len(d.Order)/2),
+		}
+		for i := 0; i < len(d.Order); {
+			i = w.cluster(i)
+		}
+		w.writes.apply(ctx, g.sessions)
+		out.Rows = operator.RowsOrNil(w.out.Batch())
+	}
+	g.sessions.free(ctx, in[0])
+	if marks := g.sessions.outMarks(ctx, in[0]); marks != nil {
+		for i := range g.types {
+			if out.Marks = append(out.Marks, window.None); i < len(g.groupBy) {
+				out.Marks[i] = marks[g.groupBy[i]]
+			}
+		}
+	}
+	return out
+}
+
+// groupWalk goes through a delta in the order of partitions and times.
+type groupWalk struct {
+	*SessionGroups
+	ctx        *operator.Context
+	d          operator.Keyed
+	open       state.Cursor
+	out        *batch.Builder
+	writes     sessionWrites
+	arena      []byte
+	start, end int64 // of the session that is being made
+}
+
+// cluster makes the session of entry i, out of all rows and sessions that it reaches, and returns
+// the first entry behind it.
+func (w *groupWalk) cluster(i int) int {
+	s, b, first := w.sessions, w.d.Batch, w.d.Order[i]
+	key, row := w.d.Entries.Key(first), int(w.d.Entries.Rows[first])
+	part, times := key[:len(key)-operator.TimeBytes], b.Cols[s.time].Ints
+	w.start, w.end = times[row], times[row]+s.gap
+	for _, m := range w.now {
+		m.Reset()
+	}
+	w.open.Seek(key)
+	if before := w.open; before.Back() {
+		if k, v, ok := before.Under(part); ok && operator.KeyTime(v) > w.start {
+			w.take(part, k, v, row)
+		}
+	}
+	for {
+		if k, v, ok := w.open.Under(part); ok && operator.KeyTime(k[len(part):]) < w.end {
+			w.take(part, k, v, row)
+			w.open.Next()
+			continue
+		}
+		if i == len(w.d.Order) {
+			break
+		}
+		at := w.d.Order[i]
+		r := int(w.d.Entries.Rows[at])
+		if times[r] >= w.end || !bytes.HasPrefix(w.d.Entries.Key(at), part) {
+			break
+		}
+		for _, m := range w.now {
+			m.AddTimes(b.Cols, r, w.d.Entries.Weights[at])
+		}
+		w.end, i = max(w.end, times[r]+s.gap), i+1
+	}
+	kind, from := s.in[s.time].Kind, len(w.arena)
+	w.arena = appendTime(appendTime(w.arena, kind, w.start), kind, w.end)
+	for _, m := range w.now {
+		w.arena = m.Append(w.arena)
+	}
+	made := w.arena[from:len(w.arena):len(w.arena)]
+	w.writes.put(w.ctx, s, part, made[:operator.TimeBytes], made[operator.TimeBytes:])
+	w.emit(w.now, row, w.start, w.end, 1)
+	return i
+}
+
+// take takes a stored session into the one that is being made; row is one of its partition.
+func (w *groupWalk) take(part, key, stored []byte, row int) {
+	start, end := operator.KeyTime(key[len(part):]), operator.KeyTime(stored)
+	w.start, w.end = min(w.start, start), max(w.end, end)
+	rest := stored[operator.TimeBytes:]
+	for c, m := range w.old {
+		rest = m.Load(rest)
+		w.now[c].Merge(m)
+	}
+	w.writes.remove(w.sessions, part, key[len(part):], stored[:operator.TimeBytes])
+	w.emit(w.old, row, start, end, -1)
+}
+
+func (w *groupWalk) emit(calls []group.Merger, row int, start, end, weight int64) {
+	w.ctx.Bound(w.out.Len() + 1)
+	for i, c := range w.groupBy {
+		switch c - len(w.sessions.in) {
+		case 0:
+			w.out.Cols[i].AppendInt(start)
+		case 1:
+			w.out.Cols[i].AppendInt(end)
+		default:
+			w.out.Cols[i].AppendFrom(w.d.Batch.Cols[c], row)
+		}
+	}
+	for i, m := range calls {
+		d, err := m.Result()
+		if err != nil { // by weights that no number of rows reaches
+			panic(operator.TooManyRows{})
+		}
+		w.out.Cols[len(w.groupBy)+i].AppendDatum(d)
+	}
+	w.out.Close(weight)
+}
