@@ -1,6 +1,7 @@
 package bench
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -10,7 +11,6 @@ import (
 
 	"weir/client"
 	"weir/client/api"
-	"weir/stream/value"
 )
 
 // Figure is one measured number.
@@ -28,6 +28,9 @@ type Config struct {
 	Phase   time.Duration // how long each of the four phases lasts
 	Writers int           // concurrent lanes in the throughput phase
 	Batch   int           // rows in a batch of the throughput phase
+	Rows    string        // small or nexmark; "": small
+	// Metrics are the URLs of the validators' metrics; without them no costs are told.
+	Metrics []string
 }
 
 // The bounds of a configuration.
@@ -46,6 +49,8 @@ func (c *Config) Check() error {
 		return fmt.Errorf("%d writers, but there must be 1 to %d", c.Writers, MaxWriters)
 	case c.Batch < 1 || c.Batch > client.MaxBatchRows:
 		return fmt.Errorf("a batch of %d rows, but it must be 1 to %d", c.Batch, client.MaxBatchRows)
+	case loads[c.Rows].source == nil:
+		return fmt.Errorf("rows %q are not known: they must be small or nexmark", c.Rows)
 	}
 	return nil
 }
@@ -65,7 +70,7 @@ func Network(ctx context.Context, cfg Config) ([]Figure, error) {
 	if err != nil {
 		return nil, err
 	}
-	for _, sql := range declare(stream) {
+	for _, sql := range loads[cfg.Rows].declare(stream) {
 		if _, err := signer.Exec(ctx, sql); err != nil {
 			return nil, err
 		}
@@ -93,33 +98,6 @@ func Network(ctx context.Context, cfg Config) ([]Figure, error) {
 		}
 	}
 	return figures, nil
-}
-
-// views are the names of the views that declare makes.
-var views = []string{"totals", "most", "hours"}
-
-// viewed ends the name of the stream that three views read.
-const viewed = "_viewed"
-
-// declare is the DDL of a benchmark: two equal streams, one of which three views read: totals
-// per place, the greatest amount per place, and counts per place and hour on window close.
-func declare(stream string) []string {
-	columns := " (id bigint, place text, amount int, at timestamp, " +
-		"WATERMARK FOR at AS at - INTERVAL '1 minute')"
-	v := stream + viewed
-	view := func(name, query string) string {
-		return fmt.Sprintf("CREATE MATERIALIZED VIEW %s_%s AS %s", v, name, query)
-	}
-	return []string{
-		"CREATE STREAM " + stream + columns,
-		"CREATE STREAM " + v + columns,
-		view("totals", "SELECT place, count(*) AS n, sum(amount) AS total FROM "+v+
-			" GROUP BY place"),
-		view("most", "SELECT place, max(amount) AS most FROM "+v+" GROUP BY place"),
-		view("hours", "SELECT window_start, window_end, place, count(*) AS n, "+
-			"avg(amount) AS mean FROM TUMBLE("+v+", at, INTERVAL '1 hour') "+
-			"GROUP BY window_start, window_end, place EMIT ON WINDOW CLOSE"),
-	}
 }
 
 // idle counts the blocks of a phase without load.
@@ -152,9 +130,10 @@ func latency(ctx context.Context, c *client.Client, cfg Config, stream string) (
 	}
 	defer w.Close()
 	var took []time.Duration
+	next := loads[cfg.Rows].source(0, w.Schema())
 	for end := time.Now().Add(cfg.Phase); time.Now().Before(end); {
 		start := time.Now()
-		if err := w.Write(rows(w.Schema(), len(took), 1)); err != nil {
+		if err := w.Write(next(1)); err != nil {
 			return nil, err
 		}
 		if err := w.Flush(); err != nil {
@@ -177,6 +156,10 @@ func throughput(
 	var acknowledged int
 	var first error
 	var wg sync.WaitGroup
+	before, err := usedBy(ctx, cfg.Metrics)
+	if err != nil {
+		return nil, err
+	}
 	start := time.Now()
 	for i := range cfg.Writers {
 		wg.Go(func() {
@@ -198,7 +181,9 @@ func throughput(
 	if strings.HasSuffix(stream, viewed) {
 		name = "throughput, three views live"
 	}
-	return []Figure{{name, rate, "events/s"}}, first
+	after, err := usedBy(ctx, cfg.Metrics)
+	costs := after.since(before, name, acknowledged, len(cfg.Metrics))
+	return append([]Figure{{name, rate, "events/s"}}, costs...), cmp.Or(first, err)
 }
 
 // flood is one writer of the throughput phase. Writers prefer different nodes.
@@ -220,33 +205,12 @@ func flood(
 		return err
 	}
 	defer w.Close()
-	for n := 0; time.Now().Before(end); n += cfg.Batch {
-		if err := w.Write(rows(w.Schema(), n, cfg.Batch)); err != nil {
+	for next := loads[cfg.Rows].source(i, w.Schema()); time.Now().Before(end); {
+		if err := w.Write(next(cfg.Batch)); err != nil {
 			return err
 		}
 	}
 	return w.Flush()
-}
-
-// places is how many places events come from; firstTime is the event time of the first one, and
-// each is a tenth of a second after the one before.
-const (
-	places    = 200
-	firstTime = 1_700_000_000_000_000
-	pace      = 100_000
-)
-
-// rows makes n rows from number first on.
-func rows(s *client.Schema, first, n int) []*value.Vec {
-	cols := s.NewColumns(n)
-	for i := range n {
-		k := first + i
-		cols[0].AppendInt(int64(k))
-		cols[1].AppendBytes(fmt.Appendf(nil, "place %d", k*7919%places))
-		cols[2].AppendInt(int64(k * 31 % 1000))
-		cols[3].AppendInt(firstTime + int64(k)*pace)
-	}
-	return cols
 }
 
 // quantile returns the q-quantile of sorted samples by the nearest-rank method, 0 of none.

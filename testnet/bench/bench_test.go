@@ -55,6 +55,23 @@ func TestNetwork(t *testing.T) {
 	}
 }
 
+func TestMedians(t *testing.T) {
+	got := MediansOf([][]Figure{{{"a", 9, "s"}}, {{"a", 1, "s"}}, {{"a", 2, "s"}}, {{"a", 4, "s"}}})
+	if want := (Median{Figure{"a", 3, "s"}, 1, 9}); len(got) != 1 || got[0] != want {
+		t.Errorf("%v, want %v", got, want)
+	}
+}
+
+// Batches of bids have as many rows as are asked for, with all columns of Nexmark's.
+func TestBids(t *testing.T) {
+	next := bids.source(0, nil)
+	for _, n := range []int{1, 46, 47, 8192} {
+		if cols := next(n); len(cols) != 7 || cols[4].Len() != n || len(cols[4].Text(0)) < 30 {
+			t.Errorf("%d rows: %d columns of %d", n, len(cols), cols[0].Len())
+		}
+	}
+}
+
 func TestQuantile(t *testing.T) {
 	hundred := make([]time.Duration, 100)
 	for i := range hundred {

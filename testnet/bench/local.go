@@ -3,6 +3,7 @@ package bench
 import (
 	"context"
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"time"
@@ -64,6 +65,9 @@ func Local(ctx context.Context, nodes int, weir string, cfg Config) (
 			return err
 		}
 		cfg.Nodes, cfg.Role = net.URLs(), testnet.OwnerRole
+		for _, n := range net.Nodes {
+			cfg.Metrics = append(cfg.Metrics, fmt.Sprintf("http://127.0.0.1:%d/metrics", n.Ports.Metrics))
+		}
 		if cfg.Key, err = client.HomeKeys(net.Dir).Load(testnet.OwnerKey); err != nil {
 			return err
 		}

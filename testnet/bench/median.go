@@ -1,0 +1,41 @@
+package bench
+
+import (
+	"os"
+	"runtime"
+	"slices"
+	"strings"
+)
+
+// Median is a figure of several runs: its Value is their median.
+type Median struct {
+	Figure
+	Least float64 `json:"least"`
+	Most  float64 `json:"most"`
+}
+
+// MediansOf sums up runs that have the same figures in the same order.
+func MediansOf(runs [][]Figure) []Median {
+	out := make([]Median, len(runs[0]))
+	for i, f := range runs[0] {
+		values := make([]float64, len(runs))
+		for r := range runs {
+			values[r] = runs[r][i].Value
+		}
+		slices.Sort(values)
+		f.Value = (values[(len(values)-1)/2] + values[len(values)/2]) / 2
+		out[i] = Median{f, values[0], values[len(values)-1]}
+	}
+	return out
+}
+
+// Machine says on what figures were measured.
+func Machine() Figure {
+	what := runtime.GOOS + "/" + runtime.GOARCH + ", " + runtime.Version()
+	info, _ := os.ReadFile("/proc/cpuinfo") // other systems go without the model
+	if _, rest, ok := strings.Cut(string(info), "model name\t: "); ok {
+		model, _, _ := strings.Cut(rest, "\n")
+		what = model + ", " + what
+	}
+	return Figure{"machine", float64(runtime.GOMAXPROCS(0)), "cores: " + what}
+}
