@@ -11,6 +11,7 @@ import (
 
 	"weir/app/agreed"
 	"weir/app/auth"
+	"weir/app/columns"
 	"weir/app/execute"
 	"weir/app/members"
 	"weir/app/pool"
@@ -73,6 +74,8 @@ type App struct {
 	seen   atomic.Pointer[tx.Verifier] // remembers what it has verified
 	pool   atomic.Pointer[pool.Pool]   // nil before the first block
 
+	columns *columns.Cache // of the queries over published snapshots
+
 	genesis   *auth.Genesis  // between InitChain and the first Commit
 	state     *agreed.State  // in memory; owned by FinalizeBlock
 	pending   *execute.Block // executed, not yet committed
@@ -102,7 +105,7 @@ func New(cfg Config) (a *App, err error) {
 	if cfg.Log == nil {
 		cfg.Log = slog.New(slog.DiscardHandler)
 	}
-	a = &App{cfg: cfg}
+	a = &App{cfg: cfg, columns: columns.New(columns.Bytes)}
 	if err := a.open(); err != nil || a.state == nil {
 		return a, err // without a checkpoint, InitChain makes the state
 	}
@@ -178,7 +181,10 @@ func (a *App) Ledger() *ledger.Ledger { return a.ledger() }
 // Snapshot is the last committed state, nil before the first block.
 func (a *App) Snapshot() *agreed.Snapshot { return a.published.Load() }
 
-func (a *App) publish(s *agreed.Snapshot) { a.published.Store(s) }
+func (a *App) publish(s *agreed.Snapshot) {
+	s.Cached(a.columns)
+	a.published.Store(s)
+}
 
 // Durable is the height of the last durable checkpoint, 0 if there is none.
 func (a *App) Durable() int64 { return int64(a.ledger().Durable()) }

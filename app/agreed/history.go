@@ -90,22 +90,39 @@ func rowTypes(def *catalog.Relation) []value.Type {
 func readAppend(log *eventlog.Log, at uint64, stream *Relation) (
 	*leaf.Leaf, []*value.Vec, error,
 ) {
+	lf, _, err := readLeaf(log, at, stream)
+	if err != nil {
+		return nil, nil, err
+	}
+	cols, err := readPayload(log, at, stream, lf)
+	return lf, cols, err
+}
+
+// readLeaf reads what the log says of an Append, with the bytes of that.
+func readLeaf(log *eventlog.Log, at uint64, stream *Relation) (*leaf.Leaf, []byte, error) {
 	raw, err := log.Leaf(at)
 	if err != nil {
 		return nil, nil, fmt.Errorf("leaf %d of stream %d: %w", at, stream.Def.ID, err)
 	}
 	lf, err := leaf.Decode(raw)
 	invariant.Check(err == nil, "batch %d of stream %d is damaged", at, stream.Def.ID)
+	return lf, raw, nil
+}
+
+// readPayload reads the rows of an Append.
+func readPayload(log *eventlog.Log, at uint64, stream *Relation, lf *leaf.Leaf) (
+	[]*value.Vec, error,
+) {
 	payload, err := log.Payload(at)
 	if errors.Is(err, eventlog.ErrErased) { // after the height that is read
-		return nil, nil, tx.RejectSQL("55000", fmt.Sprintf(
+		return nil, tx.RejectSQL("55000", fmt.Sprintf(
 			"rows of %q with weir_offset BETWEEN %d AND %d were erased since", stream.Def.Name,
 			lf.FirstOffset, lf.FirstOffset+uint64(lf.Rows)-1))
 	}
 	if err != nil {
-		return nil, nil, fmt.Errorf("payload %d of stream %d: %w", at, stream.Def.ID, err)
+		return nil, fmt.Errorf("payload %d of stream %d: %w", at, stream.Def.ID, err)
 	}
 	cols, _, err := stream.Log.Decode(lf.Schema, payload, int(lf.Rows))
 	invariant.Check(err == nil, "payload %d of stream %d is damaged", at, stream.Def.ID)
-	return lf, cols, nil
+	return cols, nil
 }

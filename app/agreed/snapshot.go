@@ -4,6 +4,7 @@ import (
 	"maps"
 
 	"weir/app/auth"
+	"weir/app/columns"
 	"weir/app/rules"
 	"weir/app/tx"
 	"weir/app/units"
@@ -30,6 +31,7 @@ type Snapshot struct {
 	entries  map[uint32]uint64  // of the state of views
 	erased   map[uint32][]Erased
 	indexes  map[uint32][]*catalog.Index // by relation: those that have every row
+	columns  *columns.Cache              // nil: none
 	still    stillState
 }
 
@@ -110,7 +112,7 @@ func (s *Snapshot) Env() engine.Env {
 	return engine.Env{
 		BlockTime: s.TimeMicros, Wide: s.rules.WideRows, Watermarks: s.Marks(),
 		Relations: snapshotRows{s}, History: History{s.Version.Log, s.rels, s.erasures},
-		Indexes: s, MaxRows: QueryRows, CallWork: CallWork(s.rules, &s.params),
+		Indexes: s, Pieces: pieces{s}, MaxRows: QueryRows, CallWork: CallWork(s.rules, &s.params),
 	}
 }
 

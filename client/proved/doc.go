@@ -10,8 +10,8 @@
 // are fetched side by side, piece by piece, and compared here.
 //
 // A difference proves a unit, not a name. So the catalog of each height comes along, verified: a
-// relation that was dropped, replaced or suspended ends the feed, whatever its old rows prove. A table
-// that has got new storage goes on: both states are compared.
+// relation that was dropped, replaced or suspended ends the feed, whatever its old rows prove.
+// A table that has got new storage goes on: both states are compared.
 //
 // Invariant: what is delivered for a step depends on its two heights alone, not on the nodes, nor
 // on how often it was interrupted. Whoever comes back with the last whole height goes on there.

@@ -67,7 +67,8 @@ func (w *follower) table(ctx context.Context, next *point, out *lines) error {
 	var changes []proof.Change
 	proven := false
 	err = w.ask(ctx, now.head, one(question), func(p *part) (err error) {
-		if proven = question.Known != nil && (p.Kind == ranges.Unchanged || p.Kind == ranges.Changes); !proven {
+		proven = question.Known != nil && (p.Kind == ranges.Unchanged || p.Kind == ranges.Changes)
+		if !proven {
 			return now.take(p)
 		}
 		changes, err = now.difference(old, p)

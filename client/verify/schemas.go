@@ -140,7 +140,8 @@ func (e *Evidence) names(l *ledger, rep *Report) error {
 
 // uses reports whether a relation or a function of the file is in a schema.
 func (r *Report) uses(schema uint32) bool {
-	return slices.ContainsFunc(r.named(), func(d *catalog.Relation) bool { return d.Schema == schema }) ||
+	has := func(def *catalog.Relation) bool { return def.Schema == schema }
+	return slices.ContainsFunc(r.named(), has) ||
 		slices.ContainsFunc(r.Callable, func(n catalog.Name) bool { return n.Schema == schema })
 }
 

@@ -10,8 +10,8 @@ import (
 )
 
 // proveNames proves which relations the names of a query mean: the schemas of its search path, of
-// what it reads and of what it calls, and that no relation of one of its names stands earlier in the
-// path. A query over public alone needs none of that.
+// what it reads and of what it calls, and that no relation of one of its names stands earlier in
+// the path. A query over public alone needs none of that.
 func proveNames(e *verify.Evidence, snap *app.Snapshot, st *sql.Select) error {
 	n := &verify.Names{Path: st.Path}
 	if n.Path == nil {

@@ -168,7 +168,8 @@ func TestLargeSelects(t *testing.T) {
 	c := large(t)
 	const rows = table.StatementRows + 1
 	c.run("CREATE TABLE source (id int PRIMARY KEY, v text)", "CREATE TYPE side AS ENUM ('a', 'b')",
-		"CREATE TABLE totals (n bigint, twice bigint GENERATED ALWAYS AS (2 * n) STORED, at int DEFAULT 7)")
+		"CREATE TABLE totals (n bigint, twice bigint GENERATED ALWAYS AS (2 * n) STORED, "+
+			"at int DEFAULT 7)")
 	if _, err := c.copies("source", numbered(1, rows)); err != nil {
 		t.Fatal(err)
 	}
@@ -209,7 +210,8 @@ func large(t *testing.T) *copier {
 // The ids that one node gives ascend, whether statements stand in blocks or not.
 func TestIDsAscend(t *testing.T) {
 	c := large(t)
-	c.run("CREATE TABLE t (id serial PRIMARY KEY, v int)", "BEGIN", "INSERT INTO t (v) VALUES (1)", "COMMIT",
+	c.run("CREATE TABLE t (id serial PRIMARY KEY, v int)",
+		"BEGIN", "INSERT INTO t (v) VALUES (1)", "COMMIT",
 		"INSERT INTO t (v) VALUES (2)", "BEGIN", "INSERT INTO t (v) VALUES (3)", "COMMIT")
 	c.ask("1,2,3", "SELECT string_agg(id::text, ',' ORDER BY v) FROM t")
 	c.run("INSERT INTO t (v) SELECT 4", "BEGIN", "INSERT INTO t (v) VALUES (5)", "COMMIT")

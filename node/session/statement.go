@@ -227,14 +227,8 @@ func (p *prepared) run(ctx context.Context, args []value.Datum, out pgwire.RowWr
 		return "", err
 	}
 	stmt, state := b.stmt, b.state
-	for _, n := range stmt.Common().Notices {
-		err := out.Notice(&pgwire.Error{
-			Severity: "NOTICE", SQLState: n.SQLState, Message: n.Message, Detail: n.Detail,
-			Hint: n.Hint,
-		})
-		if err != nil {
-			return "", err
-		}
+	if err := tellBound(stmt, out); err != nil {
+		return "", err
 	}
 	if b.system && setting.Sets(p.raw.Text) {
 		out = &variables.Rows{RowWriter: out, Place: s.place()}
@@ -370,6 +364,20 @@ func writeOf(rows []Rows, list []buffer.Statement) Write {
 		w.Numbers = append(w.Numbers, numbers)
 	}
 	return w
+}
+
+// tellBound gives the notices that binding a statement has made.
+func tellBound(stmt sql.Statement, out pgwire.RowWriter) error {
+	for _, n := range stmt.Common().Notices {
+		err := out.Notice(&pgwire.Error{
+			Severity: "NOTICE", SQLState: n.SQLState, Message: n.Message, Detail: n.Detail,
+			Hint: n.Hint,
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func tell(notices []*pgwire.Error, out pgwire.RowWriter) error {

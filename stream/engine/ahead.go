@@ -72,7 +72,9 @@ func (e *Engine) runAhead(all []attempt, seg Segment, deltas map[uint32]operator
 }
 
 // busyOnes are the attempts that can run ahead; with many, only those that get many rows.
-func (e *Engine) busyOnes(all []attempt, deltas map[uint32]operator.Delta, many bool) (out []*attempt) {
+func (e *Engine) busyOnes(all []attempt, deltas map[uint32]operator.Delta, many bool) (
+	out []*attempt,
+) {
 	for i := range all {
 		v, rows := all[i].view, 0
 		if all[i].source == nil || v.fill != nil {

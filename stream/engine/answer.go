@@ -1,6 +1,8 @@
 package engine
 
 import (
+	"slices"
+
 	"weir/stream/batch"
 	"weir/stream/operator"
 	"weir/stream/plan"
@@ -60,13 +62,20 @@ func (a *Answer) Rows() *Rows {
 	return r
 }
 
+// fewRows is the greatest LIMIT under which equal rows are not merged first.
+const fewRows = 1000
+
 // collect orders and cuts the rows of the answer, and lets the others go.
 func (a *Answer) collect(ctx *operator.Context, b *batch.Batch, sort *plan.Sort) error {
 	if b == nil {
 		return nil
 	}
 	ctx.CheckInterrupt()
-	b = b.Consolidate()
+	// The first few are found among equal rows as well, unless some of these cancel.
+	few := sort != nil && !sort.Ties && sort.Limit >= 0 && max(sort.Limit, sort.Offset) <= fewRows
+	if !few || slices.ContainsFunc(b.Weights, func(w int64) bool { return w <= 0 }) {
+		b = b.Consolidate()
+	}
 	if err := a.pick(ctx, b, sort); err != nil {
 		return err
 	}

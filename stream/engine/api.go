@@ -137,6 +137,9 @@ type Env struct {
 	Relations  state.Relations
 	History    History
 	Indexes    Indexes // nil: none, and ranges are read whole
+	// Pieces, if set, reads only the columns that a query needs, and lets it run by operators that
+	// keep nothing. Blocks have none: what their statements cost is agreed.
+	Pieces Pieces
 	// MaxRows bounds the rows read, the rows that leave any operator, and the answer; 0: no
 	// bound.
 	MaxRows  int64

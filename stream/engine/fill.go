@@ -256,11 +256,7 @@ func readStored(r *relation, c cursor, env Env, limit int) (*batch.Batch, cursor
 			c.done = false
 			return false
 		}
-		w, err := r.decode(b.Cols, entry)
-		if err != nil {
-			panic(operator.Conflict{Reason: "a stored entry does not decode"})
-		}
-		b.Close(int64(w))
+		r.add(b, entry)
 		last = append(last[:0:0], key...)
 		return true
 	})
@@ -268,12 +264,20 @@ func readStored(r *relation, c cursor, env Env, limit int) (*batch.Batch, cursor
 	return b.Batch(), c
 }
 
-// decode appends the row of a stored entry.
-func (r *relation) decode(cols []*value.Vec, entry []byte) (weight uint64, err error) {
+// add appends the row of a stored entry, and returns its weight.
+func (r *relation) add(b *batch.Builder, entry []byte) int64 {
+	var weight uint64
+	var err error
 	if r.shape != nil {
-		return r.shape.DecodeEntryInto(cols, entry)
+		weight, err = r.shape.DecodeEntryInto(b.Cols, entry)
+	} else {
+		weight, err = row.DecodeEntryInto(b.Cols, entry)
 	}
-	return row.DecodeEntryInto(cols, entry)
+	if err != nil {
+		panic(operator.Conflict{Reason: "a stored entry does not decode"})
+	}
+	b.Close(int64(weight))
+	return int64(weight)
 }
 
 // append encodes a cursor: done, offset, then the key behind a presence byte.

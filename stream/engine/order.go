@@ -29,13 +29,32 @@ func ordered(ctx *operator.Context, b *batch.Batch, sort *plan.Sort, visible []i
 	if sort.Limit < 0 || need < 0 || need >= int64(b.Len) {
 		rows = upTo(b.Len)
 	} else {
-		rows = first(b.Len, int(need), compare)
+		rows = first(b.Len, int(need), byFirstKey(b, sort.Keys, compare))
 		if sort.Ties && need > 0 {
 			rows = withPeers(b, sort.Keys, slices.MaxFunc(rows, compare))
 		}
 	}
 	slices.SortFunc(rows, compare)
 	return rows
+}
+
+// byFirstKey is compare, which it calls only where integers of the first sort key are equal.
+func byFirstKey(
+	b *batch.Batch, keys []plan.SortKey, compare func(x, y int32) int,
+) func(x, y int32) int {
+	if len(keys) == 0 || b.Cols[keys[0].Col].Ints == nil || b.Cols[keys[0].Col].Nulls != nil {
+		return compare
+	}
+	ints, desc := b.Cols[keys[0].Col].Ints, keys[0].Desc
+	return func(x, y int32) int {
+		switch {
+		case ints[x] == ints[y]:
+			return compare(x, y)
+		case ints[x] < ints[y] != desc:
+			return -1
+		}
+		return 1
+	}
 }
 
 func upTo(n int) []int32 {
@@ -93,6 +112,9 @@ func compareRows(b *batch.Batch, keys []plan.SortKey, visible []int, x, y int) i
 		if d := b.Cols[at].CompareAt(x, b.Cols[at], y); d != 0 {
 			return d
 		}
+	}
+	if operator.IdenticalRows(b.Cols, x, y) {
+		return 0
 	}
 	return bytes.Compare(row.AppendRow(nil, b.Cols, x), row.AppendRow(nil, b.Cols, y))
 }

@@ -103,16 +103,12 @@ func (e *Engine) readPaths(
 			if over = int64(b.Len()) >= budget; over {
 				return false
 			}
-			w, err := r.decode(b.Cols, entry)
-			if err != nil {
-				panic(operator.Conflict{Reason: "a stored entry does not decode"})
-			}
-			b.Close(int64(w))
+			w := r.add(b, entry)
 			if b.Len()%interruptEvery == 0 {
 				ctx.CheckInterrupt()
 			}
 			if first != nil && end == nil {
-				end, _ = first.Next(last(b.Cols), int64(w))
+				end, _ = first.Next(last(b.Cols), w)
 			}
 			return true
 		})

@@ -83,7 +83,11 @@ func (env *Env) pay(c *circuit.Circuit, ctx *operator.Context) {
 }
 
 func (e *Engine) query(p plan.Node, env Env) (*Answer, error) {
-	prog, err := compile.Compile(p)
+	build := compile.Compile
+	if env.Pieces != nil {
+		build = compile.Once
+	}
+	prog, err := build(p)
 	if err != nil {
 		return nil, err
 	}
@@ -141,15 +145,21 @@ func (e *Engine) inputs(ctx *operator.Context, p plan.Node, prog *compile.Progra
 		}
 		var rows *batch.Batch
 		var err error
-		if r.def.Stored() {
+		read, done := int64(0), false
+		if env.Pieces != nil && env.observe == nil && columnsSince(r.def, scans[id]) == nil {
+			rows, read, done, err = e.readPieces(ctx, p, r, paths, spans, env, budget)
+		}
+		switch {
+		case done:
+		case r.def.Stored():
 			rows, err = e.readPaths(ctx, r, paths, env, budget)
-		} else {
+		default:
 			rows, err = e.readLog(ctx, r, offsets(spans, id), env, budget)
 		}
 		if err != nil {
 			return nil, err
 		}
-		budget -= int64(rows.Len)
+		budget -= max(read, int64(rows.Len))
 		if ctx.Watch != nil {
 			ctx.Held += rows.Size()
 		}

@@ -26,7 +26,10 @@ const probeLimit = 32
 func (t *LocalTable) Assign(ctx *Context, cols []*value.Vec, n int) []int32 {
 	t.of = Resize(t.of, n)
 	t.First = t.First[:0]
-	if len(cols) == 0 || !t.number(ctx, canonicalColumns(cols, n), n) {
+	if len(cols) == 0 { // one group
+		clear(t.of)
+		t.First = append(t.First, 0)[:min(n, 1)]
+	} else if !t.number(ctx, canonicalColumns(cols, n), n) {
 		t.numberBySort(ctx, cols, n)
 	}
 	ctx.CheckInterrupt()
@@ -63,6 +66,9 @@ func CanonicalVec(c *value.Vec, n int) *value.Vec {
 
 // number fills of and first; it gives up when the hashes collide too often.
 func (t *LocalTable) number(ctx *Context, cols []*value.Vec, n int) bool {
+	if c := cols[0]; len(cols) == 1 && c.Ints != nil && c.Nulls == nil && t.numberNear(c.Ints[:n]) {
+		return true
+	}
 	size := 1 << bits.Len(uint(2*n+1))
 	t.slots = Resize(t.slots, size)
 	clear(t.slots)
@@ -91,6 +97,32 @@ func (t *LocalTable) number(ctx *Context, cols []*value.Vec, n int) bool {
 				break
 			}
 		}
+	}
+	return true
+}
+
+// numberNear is number for integers that lie so close together that each has a slot of its own, as
+// ids mostly do.
+func (t *LocalTable) numberNear(ints []int64) bool {
+	if len(ints) == 0 {
+		return false
+	}
+	least, most := ints[0], ints[0]
+	for _, v := range ints {
+		least, most = min(least, v), max(most, v)
+	}
+	if uint64(most-least) > 2*uint64(len(ints)) {
+		return false
+	}
+	t.slots = Resize(t.slots, int(most-least)+1)
+	clear(t.slots)
+	for i, v := range ints {
+		slot := &t.slots[v-least]
+		if *slot == 0 {
+			t.First = append(t.First, int32(i))
+			*slot = int32(len(t.First))
+		}
+		t.of[i] = *slot - 1
 	}
 	return true
 }

@@ -61,8 +61,9 @@ func (s *Sink) Write(b *batch.Batch, stored state.Reader, errs *Errors) Written 
 	groups, keys := e.Grouped()
 	w := writer{
 		b: b, e: e, rows: row.NewEncoder(b.Cols), changes: make([]state.Change, 0, len(groups)),
-		arena: make([]byte, 0, (size/max(b.Len, 1)+2)*len(groups)+16), stored: batch.NewBuilder(s.types, 0),
-		from: make([]int32, 0, b.Len), weights: make([]int64, 0, b.Len),
+		arena:  make([]byte, 0, (size/max(b.Len, 1)+2)*len(groups)+16),
+		stored: batch.NewBuilder(s.types, 0),
+		from:   make([]int32, 0, b.Len), weights: make([]int64, 0, b.Len),
 	}
 	stored.ProbeSorted(keys, func(i int, old []byte) { w.one(keys[i], groups[i], old) })
 	return Written{Changes: w.changes, Delta: w.delta(), Weight: w.weight}

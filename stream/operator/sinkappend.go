@@ -11,7 +11,9 @@ import (
 
 // appended writes a delta that only adds rows whose keys ascend where the relation has none, as the
 // rows of a stream do: without sorting, grouping and probing. ok is false for any other.
-func (s *Sink) appended(b *batch.Batch, e *Entries, size int, stored state.Reader) (_ Written, ok bool) {
+func (s *Sink) appended(b *batch.Batch, e *Entries, size int, stored state.Reader) (
+	_ Written, ok bool,
+) {
 	n := int32(e.Len())
 	if n == 0 || int(n) != b.Len {
 		return Written{}, false

@@ -6,7 +6,7 @@ import "unicode/utf8"
 // only single characters, as often as it can, and what follows a repetition cannot go on with it.
 // From one place such a pattern has one way, which finds the match and its groups at once.
 
-// stride is a part of a straight pattern: a run of characters, an assertion, or the edge of a group.
+// stride is a part of a straight pattern: a run of characters, an assertion, or a group's edge.
 type stride struct {
 	set      *class
 	min, max int

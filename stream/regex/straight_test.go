@@ -19,7 +19,9 @@ func TestStraightEqualsGeneral(t *testing.T) {
 			pattern := ""
 			for range rapid.IntRange(1, 4).Draw(t, "parts") {
 				part := atoms.Draw(t, "atom") + counts.Draw(t, "count") + places.Draw(t, "place")
-				pattern = []string{pattern + part, pattern + "(" + part + ")", "(" + pattern + part + ")"}[rapid.IntRange(0, 2).Draw(t, "group")]
+				pattern = rapid.SampledFrom([]string{
+					pattern + part, pattern + "(" + part + ")", "(" + pattern + part + ")",
+				}).Draw(t, "group")
 			}
 			re, err := Compile(pattern, rapid.SampledFrom([]string{"", "i", "n"}).Draw(t, "flags"))
 			if err != nil || re.strides == nil {

@@ -12,6 +12,7 @@ import (
 	"weir/stream/plan"
 	"weir/stream/row"
 	"weir/stream/state"
+	"weir/stream/streamtest/machine"
 	"weir/stream/value"
 	"weir/stream/window"
 )
@@ -233,12 +234,16 @@ func (w *world) Rows(id uint32, after int64, limit int) (*batch.Batch, int64, bo
 	return b.Batch(), int64(to) - 1, to < len(rows), nil
 }
 
-// env is what queries and backfills see.
+// env is what queries and backfills see: those of sessions and those of blocks, by turns.
 func (w *world) env() engine.Env {
-	return engine.Env{
+	env := engine.Env{
 		Relations: w.mem, History: w, BlockTime: w.now,
 		Watermarks: map[uint32][]int64{events: {w.mark}},
 	}
+	if len(w.rows[events])%2 == 0 {
+		return machine.InPieces(w.eng, env)
+	}
+	return env
 }
 
 // eventMarks are the marks of the stream's row space when its watermark is w.

@@ -135,7 +135,8 @@ func functionCases(t *testing.T, snap *app.Snapshot) []nameCase {
 func (x *script) functionsOf(orgs ...string) {
 	x.t.Helper()
 	for _, org := range orgs {
-		x.actor = x.acts(&datadriven.TestData{CmdArgs: []datadriven.CmdArg{{Key: "as", Vals: []string{org}}}})
+		d := &datadriven.TestData{CmdArgs: []datadriven.CmdArg{{Key: "as", Vals: []string{org}}}}
+		x.actor = x.acts(d)
 		said := x.exec("CREATE FUNCTION f(x int) RETURNS int LANGUAGE SQL RETURN x + length('"+org+"');"+
 			"CREATE FUNCTION f(x bigint) RETURNS bigint LANGUAGE SQL RETURN -x", false)
 		if strings.Contains(said, "ERROR") {

@@ -1,6 +1,7 @@
 package texts
 
 import (
+	"bytes"
 	"strings"
 	"unicode/utf8"
 
@@ -56,6 +57,24 @@ func likeFunctions() []*fn.Form {
 	}
 }
 
+// plainLike returns the test of a pattern that is a text with at most a % at each end; nil for any
+// other.
+func plainLike(pattern []byte) (test func(text, part []byte) bool, part []byte) {
+	part, anyStart := bytes.CutPrefix(pattern, []byte("%"))
+	part, anyEnd := bytes.CutSuffix(part, []byte("%"))
+	switch {
+	case len(pattern) > MaxPattern || bytes.ContainsAny(part, `%_\`):
+		return nil, nil
+	case anyStart && anyEnd:
+		return bytes.Contains, part
+	case anyStart:
+		return bytes.HasSuffix, part
+	case anyEnd:
+		return bytes.HasPrefix, part
+	}
+	return bytes.Equal, part
+}
+
 func likePlain(name string, fold, not bool) *fn.Form {
 	t := value.Text
 	return fn.Define(name, value.Bool,
@@ -64,8 +83,19 @@ func likePlain(name string, fold, not bool) *fn.Form {
 			return value.NewBool(ok != not), err
 		}, t, t).Fast(func(c *fn.KernelCall) {
 		s, p := c.Args[0], c.Args[1]
+		var plain func(text, part []byte) bool
+		var part []byte
+		if p.Mask == 0 && !fold {
+			plain, part = plainLike(p.Vec.Text(0))
+		}
 		for i := range c.Rows {
-			ok, err := like(s.Vec.Text(i&s.Mask), p.Vec.Text(i&p.Mask), fold)
+			var ok bool
+			var err *value.Error
+			if text := s.Vec.Text(i & s.Mask); plain != nil {
+				ok = plain(text, part)
+			} else {
+				ok, err = like(text, p.Vec.Text(i&p.Mask), fold)
+			}
 			if ok != not {
 				c.Out.Ints[i] = 1
 			}

@@ -61,7 +61,7 @@ func (m *Machine) Exec(text string) error {
 		return err
 	}
 	for _, raw := range raws {
-		st, err := sql.Bind(raw, m.Cat, sql.Options{Role: "r"})
+		st, err := sql.Bind(raw, m.Cat, sql.Options{Role: "r", PlanCodec: 2})
 		if err != nil {
 			return err
 		}
@@ -273,9 +273,9 @@ func (m *Machine) View(name string) []oracle.Row {
 }
 
 func (m *Machine) env() engine.Env {
-	return engine.Env{
+	return InPieces(m.Eng, engine.Env{
 		BlockTime: m.Now, Relations: m.store, History: m, Watermarks: m.marks,
-	}
+	})
 }
 
 // Rows implements engine.History.

@@ -1,0 +1,49 @@
+package columns
+
+import (
+	"testing"
+
+	"weir/stream/batch"
+	"weir/stream/value"
+)
+
+// Rows that were erased are not read from the cache as of an earlier height.
+func TestErasedRowsAreNotServed(t *testing.T) {
+	c := New(Bytes)
+	c.Erased(7, 100)
+	if c.At(7, 99) != nil || c.At(7, 100) != c || c.At(8, 99) != c {
+		t.Error("the cache serves other heights than those from the erasure on")
+	}
+}
+
+// TestCache: a piece is decoded again for a column that is new, and once the pieces that were used
+// later have filled the cache.
+func TestCache(t *testing.T) {
+	const rows, two = 100, 2 * (pieceBytes + 8*100)
+	for most, want := range map[int64]int{two: 3, two - 1: 5} {
+		c, decoded := New(most), 0
+		get := func(id uint32, column int) {
+			t.Helper()
+			b, _ := c.Get(Name{Relation: id}, []int{column}, func() (*batch.Batch, error) {
+				decoded++
+				all := &batch.Batch{Len: rows}
+				for i := range int64(2) {
+					all.Cols = append(all.Cols, value.NewVecLen(value.Of(value.Int8), rows))
+					all.Cols[i].Ints[0] = 10*int64(id) + i
+				}
+				return all, nil
+			})
+			if got := b.Cols[0].Ints[0]; got != 10*int64(id)+int64(column) || c.size > most {
+				t.Errorf("column %d of piece %d begins with %d; %d bytes", column, id, got, c.size)
+			}
+		}
+		get(1, 0)
+		get(2, 0)
+		get(1, 0)
+		get(2, 0)
+		get(2, 1)
+		if decoded != want {
+			t.Errorf("with %d bytes pieces were decoded %d times, want %d", most, decoded, want)
+		}
+	}
+}
