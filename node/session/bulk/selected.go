@@ -6,8 +6,6 @@ import (
 	"strings"
 
 	"weir/app/tx"
-	"weir/node/pgwire"
-	"weir/node/session/refusal"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/expr"
@@ -31,7 +29,8 @@ type Selected struct {
 // SelectedOf returns what to do instead of a statement that has ended in an error; nil: the error
 // stands.
 func SelectedOf(stmt sql.Statement, cat *catalog.Catalog, err error) *Selected {
-	if e, ok := refusal.Of(err).(*pgwire.Error); !ok || e.SQLState != "54000" ||
+	// Only a rejection has left nothing behind.
+	if rej := tx.AsReject(err); rej == nil || rej.SQLState != "54000" ||
 		stmt.Common().Draws || len(stmt.Common().Parts) > 0 {
 		return nil
 	}
