@@ -379,10 +379,7 @@ func newHome(t *testing.T, n *network) *network {
 	if err != nil {
 		t.Fatal(err)
 	}
-	port := 24_000 + 10*(os.Getpid()%500)
-	for !claim(port, 1) {
-		port += 10
-	}
+	port := freePorts(t)
 	h, err := consensus.InitHome(consensus.InitOptions{
 		Home: t.TempDir(), Port: port, Genesis: genesis, Peers: []string{n.peer},
 	})

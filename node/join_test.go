@@ -97,7 +97,7 @@ func makeHomes(t *testing.T) (homes []consensus.Home, keys []ed25519.PrivateKey,
 	if err != nil {
 		t.Fatal(err)
 	}
-	for base = 20_000; !claim(base, 5); base += 10 {
+	for base = 18_000; !claim(base, 5); base += 10 {
 		if base > 30_000 {
 			t.Fatal("no free ports")
 		}

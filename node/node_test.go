@@ -43,7 +43,7 @@ type network struct {
 // freePorts finds four free ports in a row, below those that the system hands out to connections.
 func freePorts(t *testing.T) int {
 	t.Helper()
-	for base := 12_000 + 10*(os.Getpid()%500); base < 20_000; base += 10 {
+	for base := 16_000 + 10*(os.Getpid()%100); base < 20_000; base += 10 {
 		if claim(base, 1) {
 			return base
 		}

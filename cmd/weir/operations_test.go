@@ -60,7 +60,7 @@ func (o *operated) during(f func()) {
 
 func newOperated(t *testing.T) *operated {
 	t.Helper()
-	ports, err := testnet.FreePortsFrom(13_000+10*(os.Getpid()%300), 1)
+	ports, err := testnet.FreePortsFrom(13_000+10*(os.Getpid()%50), 1)
 	if err != nil {
 		t.Fatal(err)
 	}

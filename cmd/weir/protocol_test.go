@@ -21,7 +21,7 @@ func TestDevMovesToVersion2(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs a validator")
 	}
-	ports, err := testnet.FreePortsFrom(16_000+10*(os.Getpid()%300), 1)
+	ports, err := testnet.FreePortsFrom(14_500+10*(os.Getpid()%50), 1)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -145,7 +145,7 @@ func old(t *testing.T, dir string) string {
 // begin makes a network with a program, in which each node has a copy of its own.
 func begin(t *testing.T, program, dir string) *testnet.Network {
 	t.Helper()
-	ports, err := testnet.FreePortsFrom(22_000+20*(os.Getpid()%200), 4)
+	ports, err := testnet.FreePortsFrom(20_000+40*(os.Getpid()%8), 4)
 	if err != nil {
 		t.Fatal(err)
 	}
