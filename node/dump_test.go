@@ -6,7 +6,8 @@ import (
 	"testing"
 )
 
-// TestDumpRestores: what pg_dump writes brings tables, their rows and views back.
+// TestDumpRestores: what pg_dump writes brings tables, their rows, views, types, functions and
+// schemas back, each with its owner.
 func TestDumpRestores(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs a validator for some seconds")
@@ -29,18 +30,22 @@ func TestDumpRestores(t *testing.T) {
 	n.psql(t, psql, `CREATE TABLE parent (id int PRIMARY KEY, code text UNIQUE);
 		CREATE TABLE child (p int REFERENCES parent ON DELETE CASCADE, name varchar(9) NOT NULL);
 		CREATE VIEW pair AS SELECT code, name FROM parent JOIN child ON p = id;
+		CREATE SCHEMA other; CREATE TYPE mood AS ENUM ('sad', 'ok');
+		CREATE FUNCTION twice(a int) RETURNS int RETURN a * 2;
 		INSERT INTO parent VALUES (1, 'x'); INSERT INTO child VALUES (1, 'n');`)
-	const look = "TABLE pair; \\d child"
+	const look = "TABLE pair; SELECT twice(21), 'ok'::mood; \\d child"
 	before := n.psql(t, psql, look)
-	out, err := exec.CommandContext(t.Context(), dump, "--no-owner", "-d", n.url()).CombinedOutput()
+	out, err := exec.CommandContext(t.Context(), dump, "-d", n.url()).CombinedOutput()
 	if err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
-	n.psql(t, psql, "DROP VIEW pair; DROP TABLE child; DROP TABLE parent;")
+	n.psql(t, psql, `DROP VIEW pair; DROP TABLE child; DROP TABLE parent;
+		DROP SCHEMA other; DROP TYPE mood; DROP FUNCTION twice;`)
 	if said := n.psql(t, psql, string(out)); strings.Contains(said, "ERROR") {
 		t.Error(said)
 	}
-	if after := n.psql(t, psql, look); after != before || !strings.Contains(after, "REFERENCES") {
+	if after := n.psql(t, psql, look); after != before || !strings.Contains(after, "REFERENCES") ||
+		strings.Contains(after, "ERROR") {
 		t.Errorf("before:\n%s\nafter:\n%s", before, after)
 	}
 }

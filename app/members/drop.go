@@ -51,6 +51,16 @@ func (s *State) dropPart(name string) *tx.Reject {
 			owned = r.Name
 		}
 	}
+	for _, r := range s.Catalog.Types() {
+		if r.Owner == name {
+			owned = "type " + r.Name
+		}
+	}
+	for _, schema := range s.Catalog.Schemas() {
+		if schema.Owner == name && owned == "" {
+			owned = "schema " + schema.Name
+		}
+	}
 	for _, f := range s.Catalog.Functions("") {
 		if f.Owner == name {
 			owned = "function " + f.Name

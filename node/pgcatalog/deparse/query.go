@@ -70,15 +70,27 @@ func Qualified(query string, schema func(relation string) string) string {
 	return b.String() + query[at:]
 }
 
-// Body takes the body out of a CREATE FUNCTION: the text behind AS.
+// Body takes the body out of a CREATE FUNCTION: the text behind AS, or a SELECT of what stands
+// behind RETURN.
 func Body(statement string) string {
 	toks, err := parse.Tokens(statement)
 	if err != nil {
 		return ""
 	}
+	depth := 0 // an argument may be named return
 	for i, t := range toks {
-		if i > 0 && t.Kind == parse.String && toks[i-1].Kind == parse.Word && toks[i-1].Text == "as" {
+		after := func(word string) bool {
+			return i > 0 && depth == 0 && toks[i-1].Kind == parse.Word && toks[i-1].Text == word
+		}
+		switch {
+		case t.Kind == parse.String && after("as"):
 			return t.Text
+		case after("return"):
+			return "SELECT " + statement[t.Start:]
+		case statement[t.Start] == '(':
+			depth++
+		case statement[t.Start] == ')':
+			depth--
 		}
 	}
 	return ""

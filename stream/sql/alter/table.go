@@ -154,14 +154,9 @@ func (c *change) column(name string) (int, error) {
 	return i, nil
 }
 
-func (c *change) owner(n *ast.RoleSpec) error {
-	if n.Roletype == ast.ROLESPEC_PUBLIC {
-		return c.Errorf(c.at, scope.StateNoObject, "role \"public\" does not exist")
-	}
-	if c.next.Owner = c.Options.Role; n.Roletype == ast.ROLESPEC_CSTRING {
-		c.next.Owner = n.Rolename
-	}
-	return nil
+func (c *change) owner(n *ast.RoleSpec) (err error) {
+	c.next.Owner, err = c.newOwner(c.at, n)
+	return err
 }
 
 // end judges the definition that the forms have made.

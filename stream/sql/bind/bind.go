@@ -224,6 +224,8 @@ func (b *Binder) programs(tree ast.Stmt) (statement.Statement, error) {
 		return b.CreateEnum(s)
 	case *ast.AlterEnumStmt:
 		return b.AlterEnum(s)
+	case *ast.AlterOwnerStmt:
+		return b.Owner(s)
 	}
 	return nil, nil
 }

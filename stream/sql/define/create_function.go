@@ -277,7 +277,7 @@ func (b *Binder) dropFunction(s *ast.DropStmt) (statement.Statement, error) {
 		if !ok {
 			return nil, b.Errorf(b.Raw.Offset, scope.StateSyntax, "malformed DROP FUNCTION")
 		}
-		f, err := b.droppedFunction(o, s.MissingOk)
+		f, err := b.FunctionNamed(o, s.MissingOk)
 		if err != nil {
 			return nil, err
 		}
@@ -288,7 +288,9 @@ func (b *Binder) dropFunction(s *ast.DropStmt) (statement.Statement, error) {
 	return st, nil
 }
 
-func (b *Binder) droppedFunction(o *ast.ObjectWithArgs, missingOK bool) (
+// FunctionNamed finds the function that a statement names. With missingOK it is nil if there is
+// none.
+func (b *Binder) FunctionNamed(o *ast.ObjectWithArgs, missingOK bool) (
 	*catalog.Function, error,
 ) {
 	want, in := &catalog.Function{Name: scope.LastPart(o.Objname)}, b.Catalog

@@ -1,0 +1,77 @@
+package alter
+
+import (
+	"github.com/multigres/multigres/go/common/parser/ast"
+
+	"weir/stream/sql/scope"
+	"weir/stream/sql/statement"
+)
+
+// Owner binds OWNER TO of types, functions and schemas, which pg_dump writes behind each of them.
+// It returns nil for any other object.
+func (b *Binder) Owner(s *ast.AlterOwnerStmt) (statement.Statement, error) {
+	at := b.Raw.Offset
+	owner, err := b.newOwner(at, s.Newowner)
+	if err != nil {
+		return nil, err
+	}
+	switch o := s.Object.(type) {
+	case *ast.NodeList:
+		if s.ObjectType == ast.OBJECT_TYPE {
+			return b.typeOwner(o, owner)
+		}
+	case *ast.ObjectWithArgs:
+		if s.ObjectType == ast.OBJECT_FUNCTION {
+			f, err := b.FunctionNamed(o, false)
+			if err != nil {
+				return nil, err
+			}
+			return b.sameOwner("ALTER FUNCTION", "function", f.Owner, owner)
+		}
+	case *ast.String:
+		if s.ObjectType == ast.OBJECT_SCHEMA {
+			id, err := b.Schema(o.SVal, at)
+			if err != nil {
+				return nil, err
+			}
+			if schema := b.Catalog.SchemaByID(id); schema != nil {
+				return b.sameOwner("ALTER SCHEMA", "schema", schema.Owner, owner)
+			}
+		}
+	}
+	return nil, nil
+}
+
+// newOwner is the role that OWNER TO names.
+func (b *Binder) newOwner(at int, n *ast.RoleSpec) (string, error) {
+	switch n.Roletype {
+	case ast.ROLESPEC_PUBLIC:
+		return "", b.Errorf(at, scope.StateNoObject, "role \"public\" does not exist")
+	case ast.ROLESPEC_CSTRING:
+		return n.Rolename, nil
+	}
+	return b.Options.Role, nil
+}
+
+func (b *Binder) typeOwner(list *ast.NodeList, owner string) (statement.Statement, error) {
+	_, name, old, err := b.typeNamed(list)
+	if err != nil {
+		return nil, err
+	}
+	if old == nil {
+		return nil, b.Errorf(b.Raw.Offset, scope.StateNoObject, "type %q does not exist", name)
+	}
+	next := *old
+	next.Owner = owner
+	return &statement.Alter{What: "ALTER TYPE", Relation: &next}, nil
+}
+
+// sameOwner accepts the owner that an object has, which changes nothing and, as in PostgreSQL,
+// needs no right.
+func (b *Binder) sameOwner(tag, kind, has, named string) (statement.Statement, error) {
+	if has != named {
+		return nil, b.Unsupported(b.Raw.Offset, "changing the owner of a "+kind+" is",
+			"Create it as its owner, or restore a dump with --no-owner.")
+	}
+	return &statement.Alter{What: tag}, nil
+}
