@@ -34,23 +34,39 @@ func (n *assembly) listen(ctx context.Context, start func(string, func() error))
 			return err
 		}
 	}
-	if err := n.listenPG(ctx, start, keeper, secured); err != nil {
-		return err
-	}
-	n.listenMetrics(ctx, start)
-	return n.listenHTTP(ctx, start, keeper, secured)
-}
-
-func (n *assembly) listenPG(
-	ctx context.Context, start func(string, func() error), keeper *doors.Doors, secured *tls.Config,
-) error {
-	if n.opts.PG == "" {
-		return nil
-	}
-	ln, err := net.Listen("tcp", n.opts.PG)
+	// Both ports are open before either answers: a client that has reached one finds the other.
+	pg, err := open(n.opts.PG)
 	if err != nil {
 		return fmt.Errorf("listen for PostgreSQL clients: %w", err)
 	}
+	web, err := open(n.opts.HTTP)
+	if err != nil {
+		if pg != nil {
+			_ = pg.Close()
+		}
+		return fmt.Errorf("listen for the HTTP API: %w", err)
+	}
+	n.listenMetrics(ctx, start)
+	if pg != nil {
+		n.servePG(ctx, start, pg, keeper, secured)
+	}
+	if web != nil {
+		n.serveHTTP(ctx, start, web, keeper, secured)
+	}
+	return nil
+}
+
+// open listens on an address, or returns nil for an empty one.
+func open(address string) (net.Listener, error) {
+	if address == "" {
+		return nil, nil
+	}
+	return net.Listen("tcp", address)
+}
+
+func (n *assembly) servePG(ctx context.Context, start func(string, func() error), ln net.Listener,
+	keeper *doors.Doors, secured *tls.Config,
+) {
 	srv := pgwire.New(pgwire.Config{
 		Backend: n.wire(ctx), Keeper: keeper, TLS: secured,
 		ParseText: answers.ParseText, Version: Version, Logger: n.opts.Log,
@@ -62,19 +78,11 @@ func (n *assembly) listenPG(
 		defer done()
 		_ = srv.Shutdown(stop) // whoever is still here had the time to end
 	})
-	return nil
 }
 
-func (n *assembly) listenHTTP(
-	ctx context.Context, start func(string, func() error), keeper *doors.Doors, secured *tls.Config,
-) error {
-	if n.opts.HTTP == "" {
-		return nil
-	}
-	ln, err := net.Listen("tcp", n.opts.HTTP)
-	if err != nil {
-		return fmt.Errorf("listen for the HTTP API: %w", err)
-	}
+func (n *assembly) serveHTTP(ctx context.Context, start func(string, func() error), ln net.Listener,
+	keeper *doors.Doors, secured *tls.Config,
+) {
 	back := n.backend()
 	api := httpapi.Options{
 		Log: n.opts.Log, Routes: n.routes(back), TLS: keeper.Asks(secured),
@@ -88,7 +96,6 @@ func (n *assembly) listenHTTP(
 	}
 	srv := httpapi.New(back, api)
 	start("serve the HTTP API", func() error { return srv.Serve(ctx, ln) })
-	return nil
 }
 
 // routes are the paths that other rooms answer on the HTTP port.

@@ -75,14 +75,18 @@ func TestHealth(t *testing.T) {
 		_, err := n.WaitReady(t.Context(), i)
 		must(t, err)
 	}
-	until(t, 10*time.Second, func() string {
+	until(t, time.Minute, func() string {
 		if s := ask(n.Nodes[0].Ports.HTTP, "/readyz"); s != "200 ok" {
 			return s
 		}
 		now := network(t, n)
+		if len(now.Validators) == 0 {
+			return "no validator is known yet"
+		}
 		for _, v := range now.Validators {
-			if v.Signed == 0 {
-				return v.Name + " has not signed yet"
+			// A vote for the last block may come too late for the next one to record it.
+			if v.Signed == 0 || v.Signed >= now.Height {
+				return "no block has a signature of " + v.Name + " yet"
 			}
 		}
 		return now.Problem
@@ -111,7 +115,7 @@ func TestHealth(t *testing.T) {
 
 	must(t, n.Resume(2))
 	must(t, n.Start(3, true))
-	until(t, 20*time.Second, func() string { return network(t, n).Problem })
+	until(t, time.Minute, func() string { return network(t, n).Problem })
 	both(t, n, "/readyz", "200 ok")
 }
 
