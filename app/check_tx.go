@@ -40,7 +40,7 @@ func (a *App) CheckTx(_ context.Context, r *abci.RequestCheckTx) (*abci.Response
 		err = tx.Rejectf(tx.CodeNonceUsed, "the transaction was already applied in block %d", o.Height)
 	}
 	if err == nil {
-		return &abci.ResponseCheckTx{}, nil
+		return &abci.ResponseCheckTx{Data: t.Hash[:]}, nil // by which nodes name it
 	}
 	if rej := tx.AsReject(err); rej != nil {
 		return refusedTx(rej), nil

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	abci "github.com/cometbft/cometbft/abci/types"
-	cmttypes "github.com/cometbft/cometbft/types"
+	"google.golang.org/protobuf/encoding/protowire"
 
 	"weir/app/auth"
 	"weir/app/pool"
@@ -22,7 +22,7 @@ func (a *App) PrepareProposal(_ context.Context, r *abci.RequestPrepareProposal)
 		return &abci.ResponsePrepareProposal{}, nil
 	}
 	txs, err := pool.Select(open, b, r.Txs, r.MaxTxBytes, func(n int) int64 {
-		return cmttypes.ComputeProtoSizeForTxs([]cmttypes.Tx{make([]byte, n)})
+		return int64(protowire.SizeTag(1) + protowire.SizeBytes(n)) // in a block
 	})
 	if err != nil {
 		return nil, err

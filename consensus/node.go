@@ -12,10 +12,8 @@ import (
 	cmtdb "github.com/cometbft/cometbft-db"
 	abci "github.com/cometbft/cometbft/abci/types"
 	cfg "github.com/cometbft/cometbft/config"
-	"github.com/cometbft/cometbft/mempool"
 	"github.com/cometbft/cometbft/node"
 	"github.com/cometbft/cometbft/p2p"
-	protomem "github.com/cometbft/cometbft/proto/tendermint/mempool"
 	"github.com/cometbft/cometbft/proxy"
 	sm "github.com/cometbft/cometbft/state"
 	blocks "github.com/cometbft/cometbft/store"
@@ -24,6 +22,7 @@ import (
 
 	"weir/consensus/alarm"
 	"weir/consensus/attendance"
+	"weir/consensus/gossip"
 	"weir/consensus/headers"
 	"weir/consensus/history"
 	"weir/consensus/peers"
@@ -62,6 +61,7 @@ type Node struct {
 	past   *history.Reactor
 	alarm  *alarm.Alarm
 	book   *attendance.Book
+	pool   *gossip.Pool
 	fetch  fetch
 	copied map[string]store // those of storeNames
 	opened []cmtdb.DB
@@ -82,14 +82,7 @@ func Start(ctx context.Context, c Config) (_ *Node, err error) {
 	if err != nil {
 		return nil, fmt.Errorf("consensus: genesis: %w", err)
 	}
-	n := &Node{copied: map[string]store{}, persistent: conf.P2P.PersistentPeers}
-	n.book = attendance.New()
-	if conf.FilterPeers {
-		// CometBFT dials a persistent peer again at once when that has hung up, and without a pause if
-		// it does so because it does not know this node. Redial waits.
-		conf.P2P.PersistentPeers = ""
-	}
-	n.alarm = alarm.New(n.fetch.ended.Load)
+	n := newNode(conf, c.Chunks)
 	defer func() {
 		if err != nil { // CometBFT leaves them open
 			for _, db := range n.opened {
@@ -109,18 +102,18 @@ func Start(ctx context.Context, c Config) (_ *Node, err error) {
 	if c.Logger == nil {
 		c.Logger = slog.New(slog.DiscardHandler)
 	}
-	n.fetch.chunks = c.Chunks
 	log := alarm.Logger{To: c.Logger, Alarm: n.alarm}
 	n.source = headers.New(genesis, conf.StateSync, log, c.Trusted, n.alarm.Raise)
 	fetched := &fetchApp{Application: c.App, fetch: &n.fetch}
 	app := &versionApp{Application: fetched, node: n}
 	app.of, _ = c.App.(Versioned)
-	watched := n.book.Watch(newTurns(app, n, conf.Consensus), c.Executed)
+	n.pool = gossip.NewPool(n.book.Watch(newTurns(app, n, conf.Consensus), c.Executed), conf.Mempool)
 	n.node, err = node.NewNodeWithContext(ctx, conf, signs, key,
-		proxy.NewConnSyncLocalClientCreator(watched),
+		proxy.NewConnSyncLocalClientCreator(n.pool),
 		func() (*types.GenesisDoc, error) { return genesis, nil },
 		n.provider(&c), metricsTo(c.Metrics, conf.Instrumentation),
-		log, n.fetch.option, n.pastOption, node.StateProvider(&provider{Source: n.source, node: n}))
+		log, n.fetch.option, n.pastOption, n.gossipOption,
+		node.StateProvider(&provider{Source: n.source, node: n}))
 	app.of = nil // CometBFT has read the record for good
 	if err = errors.Join(err, n.fetch.failed); err != nil {
 		return nil, fmt.Errorf("consensus: build node: %w", err)
@@ -142,6 +135,25 @@ func Start(ctx context.Context, c Config) (_ *Node, err error) {
 		return nil, fmt.Errorf("consensus: start node: %w", err)
 	}
 	return n, nil
+}
+
+// newNode returns a node before anything is opened. It may take the peers out of conf.
+func newNode(conf *cfg.Config, chunks Chunks) *Node {
+	n := &Node{copied: map[string]store{}, persistent: conf.P2P.PersistentPeers}
+	n.book, n.alarm, n.fetch.chunks = attendance.New(), alarm.New(n.fetch.ended.Load), chunks
+	if conf.FilterPeers {
+		// CometBFT dials a persistent peer again at once when that has hung up, and without a pause if
+		// it does so because it does not know this node. Redial waits.
+		conf.P2P.PersistentPeers = ""
+	}
+	return n
+}
+
+// gossipOption is a node.Option: transactions go by the node's own pool.
+func (n *Node) gossipOption(of *node.Node) {
+	r := n.pool.Attach(of.Mempool())
+	r.SetLogger(of.Logger)
+	node.CustomReactors(map[string]p2p.Reactor{gossip.ReactorName: r})(of)
 }
 
 func nodeKey(home string, c *cfg.Config) (*p2p.NodeKey, error) {
@@ -224,27 +236,14 @@ func (n *Node) Err() error { return n.alarm.Err() }
 // SubmitTx offers raw to this node's pool and returns CheckTx's verdict. An error is the
 // pool's own refusal (full, too large, known already) or the end of ctx.
 func (n *Node) SubmitTx(ctx context.Context, raw []byte) (code uint32, log string, err error) {
-	done := make(chan *abci.ResponseCheckTx, 1)
-	err = n.node.Mempool().CheckTx(raw, func(r *abci.ResponseCheckTx) { done <- r },
-		mempool.TxInfo{})
+	if err := ctx.Err(); err != nil {
+		return 0, "", err
+	}
+	res, err := n.pool.Submit(ctx, raw)
 	if err != nil {
 		return 0, "", fmt.Errorf("consensus: submit: %w", err)
 	}
-	select {
-	case r := <-done:
-		return r.Code, r.Log, nil
-	case <-ctx.Done():
-		return 0, "", ctx.Err()
-	}
-}
-
-// SendAgain sends all peers a transaction that this node's pool holds. The pool sends each one
-// once,
-// and a peer whose pool was full has forgotten it.
-func (n *Node) SendAgain(raw []byte) {
-	n.node.Switch().TryBroadcast(p2p.Envelope{
-		ChannelID: mempool.MempoolChannel, Message: &protomem.Txs{Txs: [][]byte{raw}},
-	})
+	return res.Code, res.Log, nil
 }
 
 // Status is a node's standing. Height is that of the last stored block; judge health by its

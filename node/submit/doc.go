@@ -1,6 +1,6 @@
 // Package submit takes signed bodies into the network and tells whoever waits what became of them.
 //
-//	signed elsewhere ----------> Submitter --> app.Offer --> CometBFT's pool --> a block
+//	signed elsewhere ----------> Submitter --> app.Offer --> the node's pool --> a block
 //	rows, statements --> Gateway --'  ^                                            |
 //	                                  '----------------- Hub <-- app.Commit <------'
 //

@@ -16,7 +16,6 @@ const KeptBlocks = 4096
 type Hub struct {
 	mu      sync.Mutex
 	waiting map[[32]byte][]waiter
-	offered map[[32]byte]*offered
 	blocks  []*app.Committed // the last ones, ascending by height
 	heights chan struct{}    // closed and replaced at every block
 	height  int64
@@ -32,7 +31,7 @@ type waiter struct {
 // NewHub returns one that has seen no block.
 func NewHub() *Hub {
 	return &Hub{
-		waiting: map[[32]byte][]waiter{}, offered: map[[32]byte]*offered{},
+		waiting: map[[32]byte][]waiter{},
 		heights: make(chan struct{}),
 	}
 }
@@ -174,4 +173,11 @@ func (h *Hub) Reach(ctx context.Context, height int64) error {
 			return ctx.Err()
 		}
 	}
+}
+
+// next is closed with the next block.
+func (h *Hub) next() <-chan struct{} {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return h.heights
 }

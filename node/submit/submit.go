@@ -2,7 +2,6 @@ package submit
 
 import (
 	"context"
-	"crypto/sha256"
 	"errors"
 	"fmt"
 	"strings"
@@ -19,8 +18,6 @@ import (
 // Chain is what a Submitter needs of CometBFT.
 type Chain interface {
 	SubmitTx(ctx context.Context, raw []byte) (code uint32, log string, err error)
-	// SendAgain sends all peers a transaction that the pool holds.
-	SendAgain(raw []byte)
 	// Results returns what became of the transactions of a committed block, unless this node does not
 	// keep that.
 	Results(height int64) (did []*abci.ExecTxResult, kept bool, err error)
@@ -91,7 +88,6 @@ func (s *Submitter) post(ctx context.Context, raw []byte) (
 	if rej != nil {
 		return known(app.TxResult{Hash: offered.Hash, Rejected: rej})
 	}
-	s.hub.pooled(offered.Hash, raw)
 	s.wake()
 	return fate, forget, nil
 }
@@ -103,7 +99,7 @@ func known(r app.TxResult) (fate <-chan app.TxResult, forget func(), err error) 
 	return c, func() {}, nil
 }
 
-// pass puts a transaction into CometBFT's pool. One that the pool holds already is fine: its fate
+// pass puts a transaction into the node's pool. One that the pool holds already is fine: its fate
 // is being waited for. The pool looks at its own limits before it asks the application.
 func (s *Submitter) pass(ctx context.Context, raw []byte) (*tx.Reject, error) {
 	code, log, err := s.chain.SubmitTx(ctx, raw)
@@ -138,18 +134,13 @@ func (s *Submitter) wake() {
 	}
 }
 
-// Run passes on what has waited for its predecessors, and sends again what no block takes, until
-// ctx
-// ends.
+// Run passes on what has waited for its predecessors, until ctx ends.
 func (s *Submitter) Run(ctx context.Context) {
 	for {
 		select {
 		case <-s.hub.next():
 			if s.since.Load() == 0 && !s.chain.CatchingUp() {
 				s.since.Store(uint64(s.hub.Height()))
-			}
-			for _, raw := range s.hub.late() {
-				s.chain.SendAgain(raw)
 			}
 			continue
 		case <-s.release:
@@ -161,10 +152,7 @@ func (s *Submitter) Run(ctx context.Context) {
 			if err != nil {
 				break
 			}
-			var rej *tx.Reject
-			if rej, err = s.pass(ctx, raw); err == nil && rej == nil {
-				s.hub.pooled(sha256.Sum256(raw), raw)
-			}
+			_, err = s.pass(ctx, raw)
 		}
 		if len(txs) > 0 {
 			s.wake() // the next ones may be next now

@@ -36,7 +36,6 @@ type byHand struct {
 	bodies int  // that came into blocks
 	lossy  bool // what is submitted is lost
 	full   bool
-	again  int // how often something was sent again
 	kept   map[int64]decided
 	asked  int // how many blocks were read
 	behind bool
@@ -153,14 +152,6 @@ func (b *byHand) SubmitTx(ctx context.Context, raw []byte) (uint32, string, erro
 		b.pool = append(b.pool, raw)
 	}
 	return 0, "", nil
-}
-
-// SendAgain implements Chain: peers have room by now.
-func (b *byHand) SendAgain(raw []byte) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	b.again++
-	b.pool = append(b.pool, raw)
 }
 
 // set changes what the pool does.
@@ -319,30 +310,6 @@ func TestLostBodyIsSignedAnew(t *testing.T) {
 	b.set(false, false)
 	b.blocksUntil(all.Wait)
 	b.wantRows("a", 20)
-}
-
-// TestRefusedByPeersIsSentAgain: a transaction that stays in this node's pool, because those of the
-// validators were full, is sent again and applies, without another signature.
-func TestRefusedByPeersIsSentAgain(t *testing.T) {
-	b := newByHand(t, auth.ProtocolVersion)
-	ctx, cancel := context.WithCancel(t.Context())
-	defer cancel()
-	go b.gate.sub.Run(ctx)
-	b.set(true, false)
-	before, one := b.bodies, 1
-	b.blocksUntil(func() {
-		if _, err := b.insert(t.Context(), "a", &one, time.Minute); err != nil {
-			t.Error(err)
-		}
-	})
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	if b.again != 1 || b.bodies != before+1 {
-		t.Errorf("it was sent again %d times, and %d bodies came into blocks", b.again, b.bodies-before)
-	}
-	if b.hub.late(); len(b.hub.offered) != 0 {
-		t.Errorf("%d transactions are kept for nobody", len(b.hub.offered))
-	}
 }
 
 // TestCanceledInsertIsNeverAppliedLater: a wish that comes too late gets the verdict.

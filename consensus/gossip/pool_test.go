@@ -1,0 +1,144 @@
+package gossip
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"testing"
+
+	abci "github.com/cometbft/cometbft/abci/types"
+	cfg "github.com/cometbft/cometbft/config"
+	"github.com/cometbft/cometbft/mempool"
+)
+
+// rings reports whether CometBFT is told to begin a block.
+func (m *member) rings() bool {
+	select {
+	case <-m.theirs.TxsAvailable():
+		return true
+	default:
+		return false
+	}
+}
+
+// TestBlocksBeginWhileSomethingWaits, and only then.
+func TestBlocksBeginWhileSomethingWaits(t *testing.T) {
+	m := newMember(t, nil)
+	step := func(when string, rings bool, txs ...string) {
+		t.Helper()
+		if got := m.rings(); got != rings || !slices.Equal(m.proposes(), txs) {
+			t.Errorf("%s: it rings: %v, and proposes %v", when, got, m.proposes())
+		}
+	}
+	m.commit()
+	step("at first", false)
+	m.submit("a", "b")
+	step("with two", true, "a", "b")
+	m.commit("a")
+	step("with one left", true, "b")
+	m.commit("b")
+	step("with none left", false)
+	m.submit("c")
+	step("with another", true, "c")
+	m.app.refuses.Store(true)
+	m.commit()
+	step("after it has expired", false)
+	if err := m.theirs.CheckTx(bell, nil, mempool.TxInfo{}); err != nil {
+		t.Fatal(err)
+	}
+	step("after a client has sent the bell", false)
+}
+
+// TestTransactionByRPC: what CometBFT's own pool takes is proposed once, and leaves both.
+func TestTransactionByRPC(t *testing.T) {
+	m := newMember(t, nil)
+	code := func(tx string) (code uint32) {
+		err := m.theirs.CheckTx([]byte(tx), func(r *abci.ResponseCheckTx) { code = r.Code },
+			mempool.TxInfo{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return code
+	}
+	if code("a") != 0 || code("a") != 0 || !m.rings() {
+		t.Fatal("it is not taken")
+	}
+	m.holds("a")
+	m.commit("a")
+	if code("a") != codeRefused || m.theirs.Size() != 0 {
+		t.Error("it is taken after its block")
+	}
+	m.holds()
+}
+
+// TestLimitsOfThePool: at n and n+1.
+func TestLimitsOfThePool(t *testing.T) {
+	m := newMember(t, func(c *cfg.MempoolConfig) { c.Size, c.MaxTxsBytes, c.MaxTxBytes = 3, 100, 50 })
+	submit := func(first byte, size int) error {
+		_, err := m.pool.Submit(t.Context(), append(make([]byte, size-1), first))
+		return err
+	}
+	full := func(err error) bool { return errors.As(err, &mempool.ErrMempoolIsFull{}) }
+	if err := submit(0, 51); !errors.As(err, &mempool.ErrTxTooLarge{}) {
+		t.Error("a transaction that is too large:", err)
+	}
+	if err := errors.Join(submit(1, 50), submit(2, 49)); err != nil {
+		t.Fatal(err)
+	}
+	if err := submit(1, 50); !errors.Is(err, mempool.ErrTxInCache) {
+		t.Error("the same again:", err)
+	}
+	if !full(submit(3, 2)) || submit(3, 1) != nil {
+		t.Error("the limit is not 100 bytes")
+	}
+	m.commit(m.proposes()[0])
+	if submit(4, 1) != nil || !full(submit(5, 1)) {
+		t.Error("the limit is not three transactions")
+	}
+	if n, size := len(m.pool.order), m.pool.bytes; n != 3 || size != 51 {
+		t.Errorf("it has %d transactions, %d bytes", n, size)
+	}
+}
+
+// TestLimitsOfWhatIsTriedAgain: at n and n+1.
+func TestLimitsOfWhatIsTriedAgain(t *testing.T) {
+	for size, want := range map[int]int{1: refusedCount, refusedBytes / 8: 8} {
+		var r refusals
+		one := refusal{&entry{raw: make([]byte, size)}, retries}
+		for range want + 1 {
+			r.add(one)
+		}
+		if len(r.list) != want {
+			t.Errorf("%d of %d bytes are kept", len(r.list), size)
+		}
+	}
+}
+
+// executing remembers the transactions of a block, and rejects them.
+type executing struct {
+	abci.BaseApplication
+	txs [][]byte
+}
+
+func (a *executing) FinalizeBlock(_ context.Context, r *abci.RequestFinalizeBlock) (
+	*abci.ResponseFinalizeBlock, error,
+) {
+	a.txs = r.Txs
+	return &abci.ResponseFinalizeBlock{TxResults: []*abci.ExecTxResult{{Code: 3}, {Code: 3}}}, nil
+}
+
+// TestBlockGetsTheSlicesOfThePool, and what it has rejected may come again.
+func TestBlockGetsTheSlicesOfThePool(t *testing.T) {
+	m, app, raw := newMember(t, nil), &executing{}, []byte("a")
+	m.pool.Application = app
+	if _, err := m.pool.Submit(t.Context(), raw); err != nil {
+		t.Fatal(err)
+	}
+	m.commit("b", "a")
+	if string(app.txs[0]) != "b" || &app.txs[1][0] != &raw[0] {
+		t.Errorf("the application got %q", app.txs)
+	}
+	m.holds()
+	m.submit("a")
+	m.holds("a")
+}
