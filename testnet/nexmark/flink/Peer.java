@@ -1,0 +1,157 @@
+import com.sun.management.OperatingSystemMXBean;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Set;
+import org.apache.flink.api.common.typeinfo.TypeInformation;
+import org.apache.flink.configuration.ConfigOption;
+import org.apache.flink.configuration.Configuration;
+import org.apache.flink.connector.datagen.source.DataGeneratorSource;
+import org.apache.flink.connector.datagen.source.GeneratorFunction;
+import org.apache.flink.table.api.TableDescriptor;
+import org.apache.flink.table.api.TableEnvironment;
+import org.apache.flink.table.connector.ChangelogMode;
+import org.apache.flink.table.connector.source.DynamicTableSource;
+import org.apache.flink.table.connector.source.ScanTableSource;
+import org.apache.flink.table.connector.source.SourceProvider;
+import org.apache.flink.table.data.GenericRowData;
+import org.apache.flink.table.data.RowData;
+import org.apache.flink.table.data.StringData;
+import org.apache.flink.table.data.TimestampData;
+import org.apache.flink.table.factories.DynamicTableSourceFactory;
+import org.apache.flink.table.functions.ScalarFunction;
+import org.apache.flink.table.types.DataType;
+
+/**
+ * Peer EVENTS_FILE QUERIES_FILE QUERY N RUNS runs a query of Nexmark in a Flink of one process and one slot, with
+ * its state on the heap. For each run it prints the processor microseconds per event of what 3N events cost
+ * beyond N, so that starting, planning and compiling do not count. The query "read" only makes the rows.
+ */
+public final class Peer {
+    static final OperatingSystemMXBean SYSTEM = (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
+
+    // Flink's tasks run in this process, so they see these.
+    static Path file;
+    static volatile long events;
+    static volatile Object kept;
+
+    public static void main(String[] args) throws Exception {
+        file = Path.of(args[0]);
+        String text = Files.readString(Path.of(args[1])), query = args[2];
+        long n = Long.parseLong(args[3]);
+        seconds(text, query, n / 2);
+        for (int run = Integer.parseInt(args[4]); run > 0; run--) {
+            double less = seconds(text, query, n), more = seconds(text, query, 3 * n);
+            System.out.println("us " + (more - less) * 1e6 / (2 * n));
+        }
+        System.exit(0);
+    }
+
+    static double seconds(String text, String query, long n) throws Exception {
+        events = n;
+        System.gc(); // of the run before
+        long before = SYSTEM.getProcessCpuTime();
+        if (query.equals("read")) {
+            Reader reader = new Reader();
+            for (long i = 0; i < n; i++) kept = reader.map(i);
+        } else {
+            run(text, query);
+        }
+        return (SYSTEM.getProcessCpuTime() - before) / 1e9;
+    }
+
+    /** The settings are those that the benchmark's authors give Flink, but for the state, which is faster so. */
+    static void run(String text, String query) throws Exception {
+        TableEnvironment tables = TableEnvironment.create(Configuration.fromMap(Map.of(
+                "parallelism.default", "1",
+                "state.backend.type", "hashmap",
+                "pipeline.object-reuse", "true",
+                "table.exec.mini-batch.enabled", "true",
+                "table.exec.mini-batch.allow-latency", "2s",
+                "table.exec.mini-batch.size", "50000",
+                "table.optimizer.distinct-agg.split.enabled", "true",
+                "taskmanager.memory.network.max", "256m",
+                "taskmanager.memory.managed.size", "512m")));
+        tables.createTemporarySystemFunction("count_char", CountChar.class);
+        for (String statement : part(text, "schema").split(";")) {
+            if (!statement.isBlank()) tables.executeSql(statement);
+        }
+        tables.sqlQuery(part(text, query)).executeInsert(TableDescriptor.forConnector("blackhole").build()).await();
+    }
+
+    /** The lines between "-- NAME" and the next such line. */
+    static String part(String text, String name) {
+        return text.split("(?m)^-- " + name + "\n")[1].split("(?m)^-- q\\d+\n")[0];
+    }
+
+    public static final class CountChar extends ScalarFunction {
+        public long eval(String text, String letter) {
+            long n = 0;
+            for (int at = text.indexOf(letter); at >= 0; at = text.indexOf(letter, at + 1)) n++;
+            return n;
+        }
+    }
+
+    /** Makes a row of each event: its kind, then a person, an auction and a bid, of which two are NULL. */
+    static final class Reader implements GeneratorFunction<Long, RowData> {
+        static final String[] COLUMNS = {"nsssssts", "nssnnttnns", "nnnssts"}; // number, string, time
+
+        transient FileChannel channel;
+        transient ByteBuffer in;
+
+        @Override
+        public RowData map(Long number) throws IOException {
+            if (in == null) {
+                channel = FileChannel.open(file);
+                in = ByteBuffer.allocate(1 << 18).flip();
+            }
+            if (in.remaining() < 1 << 12) {
+                channel.read(in.compact());
+                in.flip();
+            }
+            int kind = in.get();
+            String columns = COLUMNS[kind];
+            GenericRowData event = new GenericRowData(4), row = new GenericRowData(columns.length());
+            for (int i = 0; i < columns.length(); i++) {
+                row.setField(i, switch (columns.charAt(i)) {
+                    case 'n' -> in.getLong();
+                    case 't' -> TimestampData.fromEpochMillis(in.getLong() / 1000);
+                    default -> text(in.getShort());
+                });
+            }
+            event.setField(0, kind);
+            event.setField(1 + kind, row);
+            return event;
+        }
+
+        StringData text(int length) {
+            String text = new String(in.array(), in.position(), length, StandardCharsets.ISO_8859_1);
+            in.position(in.position() + length);
+            return StringData.fromString(text);
+        }
+    }
+
+    /** The connector "events". */
+    public static final class Events implements DynamicTableSourceFactory {
+        public String factoryIdentifier() { return "events"; }
+        public Set<ConfigOption<?>> requiredOptions() { return Set.of(); }
+        public Set<ConfigOption<?>> optionalOptions() { return Set.of(); }
+        public DynamicTableSource createDynamicTableSource(Context c) { return new Table(c.getPhysicalRowDataType()); }
+    }
+
+    record Table(DataType row) implements ScanTableSource {
+        public ChangelogMode getChangelogMode() { return ChangelogMode.insertOnly(); }
+        public DynamicTableSource copy() { return this; }
+        public String asSummaryString() { return "events"; }
+
+        public ScanRuntimeProvider getScanRuntimeProvider(ScanContext c) {
+            TypeInformation<RowData> type = c.createTypeInformation(row);
+            return SourceProvider.of(new DataGeneratorSource<>(new Reader(), events, type));
+        }
+    }
+}
