@@ -16,7 +16,7 @@ import (
 func rewriting() bool { return flag.Lookup("rewrite").Value.String() == "true" }
 
 // TestGoldenAppHashes runs recorded blocks and compares every app hash with the committed ones.
-// A change of a file is a change of the agreed rules, which only a draft allows.
+// A change of an app hash is a change of the agreed rules, which a frozen version does not allow.
 // scripts/determinism runs this test with other numbers of threads and for other processors.
 func TestGoldenAppHashes(t *testing.T) {
 	for version := rules.First; version <= rules.Newest; version++ {
@@ -32,6 +32,7 @@ func compareHashes(t *testing.T, version uint32, file string) {
 		if err != nil {
 			t.Fatal(err)
 		}
+		record(t, s)
 		for i, block := range s.history {
 			h := sha256.New()
 			for _, raw := range block.txs {

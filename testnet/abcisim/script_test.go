@@ -158,6 +158,7 @@ func newScript(t *testing.T, d *datadriven.TestData) *script {
 		}
 		x.nodes = append(x.nodes, n)
 	}
+	record(t, x.sim)
 	return x
 }
 

@@ -370,11 +370,7 @@ func (n *node) executeOrDie(height int64, b decided) (hash []byte, codes []uint3
 
 // execute runs one block on a node.
 func (n *node) execute(height int64, b decided) (appHash []byte, codes []uint32, err error) {
-	header := sha256.Sum256(fmt.Append(nil, height, b.time.UnixMicro()))
-	r, err := n.app.FinalizeBlock(context.Background(), &abci.RequestFinalizeBlock{
-		Txs: b.txs, Height: height, Time: b.time, Hash: header[:],
-		DecidedLastCommit: b.votes, Misbehavior: b.faults,
-	})
+	r, err := n.app.FinalizeBlock(context.Background(), b.request(height))
 	if err != nil {
 		return nil, nil, fmt.Errorf("FinalizeBlock: %w", err)
 	}
@@ -394,6 +390,23 @@ func (n *node) execute(height int64, b decided) (appHash []byte, codes []uint32,
 			height, n.rules, next)
 	}
 	return r.AppHash, codes, nil
+}
+
+// request is the block as CometBFT gives it to the application.
+func (b *decided) request(height int64) *abci.RequestFinalizeBlock {
+	header := sha256.Sum256(fmt.Append(nil, height, b.time.UnixMicro()))
+	return &abci.RequestFinalizeBlock{
+		Txs: b.txs, Height: height, Time: b.time, Hash: header[:],
+		DecidedLastCommit: b.votes, Misbehavior: b.faults,
+	}
+}
+
+// genesis is what CometBFT takes from the genesis file.
+func (s *sim) genesis() *abci.RequestInitChain {
+	return &abci.RequestInitChain{
+		ChainId: s.world.domain.ChainID, AppStateBytes: s.world.appState, Time: start,
+		InitialHeight: 1,
+	}
 }
 
 func sameUpdate(a, b abci.ValidatorUpdate) bool { return a.String() == b.String() }
@@ -467,10 +480,7 @@ func (s *sim) open(n *node) error {
 	if err != nil || info.LastBlockHeight > 0 {
 		return err
 	}
-	res, err := a.InitChain(context.Background(), &abci.RequestInitChain{
-		ChainId: s.world.domain.ChainID, AppStateBytes: s.world.appState, Time: start,
-		InitialHeight: 1,
-	})
+	res, err := a.InitChain(context.Background(), s.genesis())
 	n.rules = uint64(rules.First)
 	if err == nil && res.ConsensusParams != nil {
 		n.rules = res.ConsensusParams.Version.App

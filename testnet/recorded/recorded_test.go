@@ -1,0 +1,163 @@
+package recorded
+
+import (
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"google.golang.org/protobuf/reflect/protoreflect"
+
+	"weir/app"
+	"weir/app/tx"
+	"weir/app/units"
+	weirv1 "weir/proto/weir/v1"
+	"weir/stream/catalog"
+	"weir/stream/plan"
+)
+
+// TestVersion2 executes the chains of version 2. A failure is a change of rules that are frozen:
+// networks that run by them would fork. scripts/determinism runs it on other processors too.
+func TestVersion2(t *testing.T) {
+	files, err := filepath.Glob("testdata/version2/*.chain")
+	if err != nil {
+		t.Fatal(err)
+	}
+	seen, blocks := used{}, 0
+	for _, file := range files {
+		c, err := Read(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		var last *catalog.Catalog
+		err = c.Replay(t.Context(), func(b Block, s *app.Snapshot) {
+			if blocks++; s.Rules().Version != 2 {
+				return
+			}
+			seen.block(t, b, s)
+			if s.Catalog != last {
+				seen.catalog(t, s)
+			}
+			last = s.Catalog
+		})
+		if err != nil {
+			t.Errorf("%s: %v", file, err)
+		}
+	}
+	t.Logf("%d chains, %d blocks", len(files), blocks)
+	missing := slices.DeleteFunc(allKinds(), func(kind string) bool { return seen[kind] })
+	if len(missing) > 0 {
+		t.Errorf("no chain has: %s", strings.Join(missing, ", "))
+	}
+}
+
+// TestOtherResultIsFound: a replay compares more than the app hash.
+func TestOtherResultIsFound(t *testing.T) {
+	c, err := Read("testdata/version2/home.chain")
+	if err != nil {
+		t.Fatal(err)
+	}
+	b := c.Blocks[slices.IndexFunc(c.Blocks, func(b Block) bool { return len(b.Request.Txs) > 0 })]
+	b.Agreed.TxResults[0].Code++
+	want := fmt.Sprintf("block %d: it gives", b.Request.Height)
+	if err := c.Replay(t.Context(), nil); err == nil || !strings.HasPrefix(err.Error(), want) {
+		t.Errorf("it says: %v", err)
+	}
+}
+
+// used are the kinds of things that chains have.
+type used map[string]bool
+
+func (u used) add(format string, args ...any) { u[fmt.Sprintf(format, args...)] = true }
+
+func (u used) block(t *testing.T, b Block, s *app.Snapshot) {
+	for i, raw := range b.Request.Txs {
+		if b.Agreed.TxResults[i].Code != 0 {
+			continue
+		}
+		body, err := tx.Decode(raw, s.TxLimits())
+		if err != nil {
+			t.Fatal(err)
+		}
+		u.fields(body.Header.ProtoReflect())
+	}
+	for _, r := range s.Version.Units() {
+		u.add("unit %02x", r.Unit[0])
+	}
+	s.Reader(units.KindMeta).Scan(nil, nil, func(key, _ []byte) bool {
+		u.add("counter %02x", key[1])
+		return true
+	})
+	if len(b.Request.Misbehavior) > 0 {
+		u.add("misbehaviour")
+	}
+	if len(b.Agreed.ValidatorUpdates) > 0 {
+		u.add("other validators")
+	}
+}
+
+func (u used) fields(m protoreflect.Message) {
+	m.Range(func(f protoreflect.FieldDescriptor, v protoreflect.Value) bool {
+		u.add("field %s.%s", m.Descriptor().Name(), f.Name())
+		switch {
+		case f.Message() != nil && f.IsList():
+			for i := range v.List().Len() {
+				u.fields(v.List().Get(i).Message())
+			}
+		case f.Message() != nil:
+			u.fields(v.Message())
+		}
+		return true
+	})
+}
+
+func (u used) catalog(t *testing.T, s *app.Snapshot) {
+	s.Reader(units.KindCatalog).Scan(nil, nil, func(key, _ []byte) bool {
+		if key[0] == units.Tag {
+			u.add("leaf %02x", key[5])
+		} else {
+			u.add("class of names %d", key[5])
+		}
+		return true
+	})
+	all, _ := s.Catalog.InOrder()
+	for _, def := range slices.Concat(all, s.Catalog.Successors()) {
+		if u.add("relation of kind %d", def.Kind); def.Kind != catalog.View {
+			continue
+		}
+		p, err := plan.Decode(def.Plan)
+		if err != nil {
+			t.Fatal(err)
+		}
+		plan.Walk(p, func(n plan.Node) { u.add("%T", n) })
+	}
+}
+
+// allKinds is what version 2 has.
+func allKinds() []string {
+	all := []string{"misbehaviour", "other validators"}
+	list := func(prefix, words string) {
+		for word := range strings.FieldsSeq(words) {
+			all = append(all, prefix+word)
+		}
+	}
+	list("unit ", "01 02 03 05 06 07 10 11 12 40 50 51 60")
+	list("counter ", "01 02 03 04 05 07 08 09 0a 0b 0c")
+	list("leaf ", "01 02 03 04 05 06 07")
+	list("class of names ", "1 2 5")
+	list("relation of kind ", "1 2 3 4 5 6 7 8 9 10 11 12")
+	list("*plan.", "Scan Filter Project Window Aggregate EmitOnClose Join UnionAll Values SetOp TopN "+
+		"Over Session Temporal Lateness Flatten Recursive Self Asof Match")
+	messages := weirv1.File_weir_v1_header_proto.Messages()
+	for i := range messages.Len() {
+		m := messages.Get(i)
+		for k := range m.Fields().Len() {
+			all = append(all, fmt.Sprintf("field %s.%s", m.Name(), m.Fields().Get(k).Name()))
+		}
+	}
+	// Validators of version 2 refuse the operation run.
+	return slices.DeleteFunc(all, func(kind string) bool {
+		return kind == "field Operation.run" || strings.HasPrefix(kind, "field Run.")
+	})
+}
