@@ -140,6 +140,9 @@ type Env struct {
 	// Pieces, if set, reads only the columns that a query needs, and lets it run by operators that
 	// keep nothing. Blocks have none: what their statements cost is agreed.
 	Pieces Pieces
+	// PartRows is how many rows of Pieces a step takes at least, where a query can run in several; 0:
+	// the default.
+	PartRows int
 	// MaxRows bounds the rows read, the rows that leave any operator, and the answer; 0: no
 	// bound.
 	MaxRows  int64

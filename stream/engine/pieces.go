@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"math/bits"
 	"slices"
 
 	"weir/stream/access"
@@ -44,14 +45,18 @@ const sieveRows = 64
 // gives the rows and the errors that it gives over the whole relation.
 type reading struct {
 	ctx    *operator.Context
+	space  []value.Type // the relation's row space
 	need   []int
+	bounds []access.Bound // over need
+	sel    []int32
 	filter *expr.Program // over need; nil: none, or one that passes most rows
 	left   int64         // rows that may still be read
 	parts  []*batch.Batch
+	kept   int // rows in parts
 }
 
-func newReading(ctx *operator.Context, p plan.Node, relation uint32, budget int64) *reading {
-	r, scans := &reading{ctx: ctx, left: budget}, 0
+func newReading(ctx *operator.Context, p plan.Node, of *relation, budget int64) *reading {
+	r, relation, scans := &reading{ctx: ctx, space: of.types, left: budget}, of.def.ID, 0
 	var pred expr.Expr
 	plan.Walk(p, func(n plan.Node) {
 		if f, ok := n.(*plan.Filter); ok {
@@ -68,6 +73,7 @@ func newReading(ctx *operator.Context, p plan.Node, relation uint32, budget int6
 		r.need = slices.Compact(r.need)
 	} else if pred != nil && !expr.Draws(pred) {
 		r.filter, _ = expr.Compile(pred) // the circuit has compiled it
+		r.bounds = access.Bounds(p, relation)
 	}
 	return r
 }
@@ -78,6 +84,11 @@ func (r *reading) take(b *batch.Batch) bool {
 	if r.left -= int64(b.Len); r.left < 0 {
 		return false
 	}
+	if b.Len >= sieveRows {
+		if b = r.within(b); b == nil {
+			return true
+		}
+	}
 	if r.filter != nil && b.Len >= sieveRows {
 		if sel, errs := r.filter.Filter(b, r.ctx.Env); len(errs) == 0 && len(sel) <= b.Len/2 {
 			b = b.Select(sel)
@@ -85,38 +96,66 @@ func (r *reading) take(b *batch.Batch) bool {
 			r.filter = nil
 		}
 	}
-	r.parts = append(r.parts, b)
+	r.parts, r.kept = append(r.parts, b), r.kept+b.Len
 	return true
 }
 
-// rows are all pieces in the row space of the relation. Columns that no scan reads have no values.
-func (r *reading) rows(space []value.Type) *batch.Batch {
+// within leaves out rows that lie outside the bounds, where that is most of them; nil if all do.
+func (r *reading) within(b *batch.Batch) *batch.Batch {
+	for _, bound := range r.bounds {
+		col := b.Cols[bound.Column]
+		if col.Nulls != nil {
+			continue
+		}
+		if bound.From > bound.To {
+			return nil
+		}
+		r.sel = operator.Resize(r.sel, b.Len)
+		sel, n, width := r.sel, 0, uint64(bound.To-bound.From)
+		for i, x := range col.Ints[:b.Len] {
+			_, outside := bits.Sub64(width, uint64(x-bound.From), 0) // a branch would be guessed wrong
+			sel[n], n = int32(i), n+1-int(outside)
+		}
+		if n == 0 {
+			return nil
+		}
+		if n <= b.Len/2 {
+			b = b.Select(sel[:n])
+		}
+	}
+	return b
+}
+
+// rows are some pieces in the row space of the relation. Columns that no scan reads have no values.
+func (r *reading) rows(pieces []*batch.Batch) *batch.Batch {
 	types := make([]value.Type, len(r.need))
 	for i, c := range r.need {
-		types[i] = space[c]
+		types[i] = r.space[c]
 	}
-	all := *batch.Concat(types, r.parts...)
-	cols := make([]*value.Vec, len(space))
-	for c, t := range space {
-		if cols[c] = value.NewVec(t, 0); slices.Contains(r.need, c) {
-			cols[c] = all.Cols[slices.Index(r.need, c)]
+	all := *batch.Concat(types, pieces...)
+	cols := make([]*value.Vec, len(r.space))
+	for c, t := range r.space {
+		if i := slices.Index(r.need, c); i >= 0 {
+			cols[c] = all.Cols[i]
+		} else {
+			cols[c] = value.NewVec(t, 0)
 		}
 	}
 	all.Cols = cols
 	return &all
 }
 
-// readPieces reads a relation through Env.Pieces; ok is false if the query reads little of it, by
-// an index or up to a LIMIT. read is how many rows it has looked at.
-func (e *Engine) readPieces(
+// readPieces reads a relation through Env.Pieces; nil if the query reads little of it, by an index
+// or up to a LIMIT.
+func readPieces(
 	ctx *operator.Context, p plan.Node, r *relation, paths []access.Path, spans []access.Span, env Env,
 	budget int64,
-) (rows *batch.Batch, read int64, ok bool, err error) {
-	to := newReading(ctx, p, r.def.ID, budget)
+) (_ *reading, err error) {
+	to := newReading(ctx, p, r, budget)
 	if r.def.Stored() {
 		paths, _ = pathsOf(paths, r.def.ID)
 		if slices.ContainsFunc(paths, func(p access.Path) bool { return p.Index != nil || p.First() }) {
-			return nil, 0, false, nil
+			return nil, nil
 		}
 		for i := 0; i < len(paths) && to.left >= 0; i++ {
 			env.Pieces.Stored(r.def.ID, paths[i].Lo, paths[i].Hi, to.need, to.take)
@@ -127,8 +166,5 @@ func (e *Engine) readPieces(
 	if err == nil && to.left < 0 {
 		err = ErrTooManyRows
 	}
-	if err != nil {
-		return nil, 0, true, err
-	}
-	return to.rows(r.types), budget - to.left, true, nil
+	return to, err
 }

@@ -2,6 +2,7 @@ package engine
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"math"
@@ -102,7 +103,7 @@ func (e *Engine) query(p plan.Node, env Env) (*Answer, error) {
 			env.Calls.Interrupt = ctx.CheckInterrupt
 		}
 	}
-	deltas, err := e.inputs(ctx, p, prog, env)
+	in, err := e.inputs(ctx, p, prog, env)
 	if err != nil {
 		return nil, err
 	}
@@ -110,7 +111,11 @@ func (e *Engine) query(p plan.Node, env Env) (*Answer, error) {
 	if env.observe != nil {
 		env.observe(prog.Circuit)
 	}
-	out, _ := prog.Circuit.Step(ctx, func(id uint32) operator.Delta { return deltas[id] })
+	rows, inParts := evaluate(ctx, p, prog, in, env)
+	if inParts && ctx.Errors.Rows() != nil { // those of the other relations came with each part
+		env.PartRows = math.MaxInt32
+		return e.query(p, env)
+	}
 	res := &Answer{Types: prog.Circuit.Types(), Visible: plan.Visible(prog.Fields)}
 	for _, f := range prog.Fields {
 		res.Names = append(res.Names, f.Name)
@@ -122,18 +127,33 @@ func (e *Engine) query(p plan.Node, env Env) (*Answer, error) {
 		}
 		res.Fault = firstError(errs)
 	}
-	return res, res.collect(ctx, out.Rows, prog.Sort)
+	return res, res.collect(ctx, rows, prog.Sort)
+}
+
+// evaluate steps the circuit of a query through what it has read.
+func evaluate(
+	ctx *operator.Context, p plan.Node, prog *compile.Program, in map[uint32]*input, env Env,
+) (rows *batch.Batch, inParts bool) {
+	least := cmp.Or(env.PartRows, partRows)
+	large, others := largest(prog.Inputs, in, least)
+	if large != 0 && env.Budget == nil && prog.Partwise() && !plan.Draws(p) {
+		whole(ctx, prog.Inputs, in, large)
+		return partwise(ctx, prog.Circuit, in, large, others, least), true
+	}
+	whole(ctx, prog.Inputs, in, 0)
+	out, _ := prog.Circuit.Step(ctx, func(id uint32) operator.Delta { return in[id].delta })
+	return out.Rows, false
 }
 
 // inputs reads what a query needs of each relation.
 func (e *Engine) inputs(ctx *operator.Context, p plan.Node, prog *compile.Program, env Env) (
-	map[uint32]operator.Delta, error,
+	map[uint32]*input, error,
 ) {
 	budget := env.Budget.Within(env.MaxRows)
 	if budget == 0 {
 		budget = math.MaxInt32
 	}
-	deltas, scans := map[uint32]operator.Delta{}, versionsOf(p)
+	in, scans := map[uint32]*input{}, versionsOf(p)
 	paths, spans := Paths(p, env.Indexes), []access.Span(nil)
 	if env.Indexes != nil {
 		spans = access.Spans(p)
@@ -143,31 +163,32 @@ func (e *Engine) inputs(ctx *operator.Context, p plan.Node, prog *compile.Progra
 		if r == nil {
 			return nil, ErrUnknown
 		}
+		if env.Pieces != nil && env.observe == nil && columnsSince(r.def, scans[id]) == nil {
+			read, err := readPieces(ctx, p, r, paths, spans, env, budget)
+			if err != nil {
+				return nil, err
+			}
+			if read != nil {
+				in[id], budget = &input{operator.Delta{Marks: e.queryMarks(r, env)}, read}, read.left
+				continue
+			}
+		}
 		var rows *batch.Batch
 		var err error
-		read, done := int64(0), false
-		if env.Pieces != nil && env.observe == nil && columnsSince(r.def, scans[id]) == nil {
-			rows, read, done, err = e.readPieces(ctx, p, r, paths, spans, env, budget)
-		}
-		switch {
-		case done:
-		case r.def.Stored():
+		if r.def.Stored() {
 			rows, err = e.readPaths(ctx, r, paths, env, budget)
-		default:
+		} else {
 			rows, err = e.readLog(ctx, r, offsets(spans, id), env, budget)
 		}
 		if err != nil {
 			return nil, err
 		}
-		budget -= max(read, int64(rows.Len))
-		if ctx.Watch != nil {
-			ctx.Held += rows.Size()
-		}
-		deltas[id] = scans.adapt(id, r, operator.Delta{
+		budget -= int64(rows.Len)
+		in[id] = &input{delta: scans.adapt(id, r, operator.Delta{
 			Rows: emptyOr(rows), Marks: e.queryMarks(r, env),
-		})
+		})}
 	}
-	return deltas, nil
+	return in, nil
 }
 
 // firstError is the first scalar error of a query's error rows in canonical order, so that it

@@ -1,6 +1,7 @@
 package abcisim
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -45,6 +46,44 @@ func TestCachedColumnsChangeNoAnswer(t *testing.T) {
 		said := x.query("SELECT count(*) FROM t WHERE 1 / (id - 2000) > 0")
 		if !strings.Contains(said, "22012") {
 			t.Errorf("a row that fails its filter: %s", said)
+		}
+	}
+}
+
+// A query sums up a large relation in parts, and leaves out rows by bounds of integers and times.
+// Its answers and errors are those that the verifier computes from all rows at once.
+func TestPartsChangeNoAnswer(t *testing.T) {
+	x := newScript(t, &datadriven.TestData{Cmd: "network"})
+	x.known = true
+	setup := `CREATE STREAM s (id int, k int, n bigint, day date, f float8);
+		CREATE TABLE few (id int PRIMARY KEY, k int, far bigint, name text);
+		INSERT INTO few VALUES (1, 1, 1, 'a'), (2, 1, 4000000000, 'b'), (3, 3, 3, 'a'), (4, 9, 3, 'c');`
+	for part := range 6 {
+		setup += fmt.Sprintf(`INSERT INTO s SELECT g, g %% 5, nullif(g %% 7 - 3, %d),
+			date '2026-01-01' + g / 100, 1.0 / g FROM generate_series(%d, %d) g;`,
+			part, 1000*part+1, 1000*part+1000)
+	}
+	if said := x.exec(setup, false); strings.Contains(said, "ERROR") {
+		t.Fatal(said)
+	}
+	for text, want := range map[string]string{
+		"SELECT count(*), min(n), max(n), min(id), max(day), sum(f) FROM s":                "6000",
+		"SELECT k, count(*), min(n), max(-id) FROM s GROUP BY k HAVING count(*) > 1000":    "1200",
+		"SELECT id, count(*) FROM s GROUP BY id ORDER BY id DESC LIMIT 2":                  "5999",
+		"SELECT 1 / (count(*) - 3000) FROM s":                                              "0",
+		"SELECT count(*), sum(n) FROM s WHERE day >= '2026-01-12' AND day < '2026-01-13'":  "100",
+		"SELECT count(*) FROM s WHERE n > 2":                                               "714",
+		"SELECT count(*) FROM s WHERE id > 5 AND id < 3":                                   "0",
+		"SELECT count(*) FROM s WHERE id > 10 AND 1 / (id - 5) = 0":                        "5990",
+		"SELECT count(*) FROM s WHERE 1 / (id - 5) = 0 AND id > 10":                        "22012",
+		"SELECT name, count(*), sum(n) FROM s JOIN few USING (k) GROUP BY name":            "2400",
+		"SELECT name, count(*) FROM few JOIN s ON s.n = few.far GROUP BY name":             "714",
+		"SELECT count(*) FROM s JOIN few USING (k) WHERE 1 / (few.id - 2) > 0":             "22012",
+		"SELECT count(*) FROM s JOIN (SELECT * FROM few WHERE id = 7) f USING (k)":         "0",
+		"SELECT count(DISTINCT k), percentile_disc(0.5) WITHIN GROUP (ORDER BY id) FROM s": "3000",
+	} {
+		if said := x.query(text); !strings.Contains(said, want) {
+			t.Errorf("%s: %s", text, said)
 		}
 	}
 }

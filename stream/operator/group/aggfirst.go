@@ -15,6 +15,7 @@ type firstSlot struct {
 	order agg.Order
 	last  bool
 	best  []int32 // per local group: the row of the delta that is beyond all others, -1: none
+	tops  []int64 // of bestInts: the values of these rows
 	set   bool    // there is one in hand
 	key   []byte  // of the one in hand
 	rest  []byte
@@ -40,6 +41,10 @@ func (f *firstSlot) step(b *batch.Batch, of []int32, groups int) {
 	if len(f.order.Keys) > 0 {
 		ints = nil
 	}
+	if ints != nil && f.order.Filter < 0 && !f.order.Extra && b.Cols[f.order.Args[0]].Nulls == nil {
+		f.bestInts(ints, of)
+		return
+	}
 	for i, g := range of {
 		if !f.order.Takes(b.Cols, i) {
 			continue
@@ -58,6 +63,20 @@ func (f *firstSlot) step(b *batch.Batch, of []int32, groups int) {
 			}
 		}
 		f.best[g] = int32(i)
+	}
+}
+
+// bestInts is step over integers of which every one counts.
+func (f *firstSlot) bestInts(ints []int64, of []int32) {
+	f.tops = operator.Resize(f.tops, len(f.best))
+	best, tops, flip := f.best, f.tops, int64(-1) // the least has the greatest complement
+	if f.last {
+		flip = 0
+	}
+	for i, g := range of {
+		if x := ints[i] ^ flip; best[g] < 0 || x > tops[g] {
+			best[g], tops[g] = int32(i), x
+		}
 	}
 }
 

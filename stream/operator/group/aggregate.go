@@ -140,6 +140,10 @@ func (a *Aggregate) step(ctx *operator.Context, b *batch.Batch) *batch.Batch {
 func (a *Aggregate) countRows(b *batch.Batch, of []int32, groups int) {
 	a.local = operator.Resize(a.local, groups)
 	clear(a.local)
+	if b.Weights == nil && groups == 1 {
+		a.local[0] = int64(len(of))
+		return
+	}
 	if b.Weights == nil {
 		for _, g := range of {
 			a.local[g]++

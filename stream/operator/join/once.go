@@ -9,10 +9,10 @@ import (
 	"weir/stream/value"
 )
 
-// Once is an inner join by equal keys in a circuit that steps once. It keeps nothing: the shorter
-// side is hashed, and the other one passes by. Equal keys must be identical values.
+// Once is an inner join by equal keys of what comes in one step. It keeps nothing: the shorter side
+// is hashed, and the other one passes by. Equal keys must be identical values.
 type Once struct {
-	*Join // for keys whose hashes collide too often
+	*Join // describes it, and never steps
 	spec  JoinSpec
 }
 
@@ -37,7 +37,7 @@ func (j *Once) Step(ctx *operator.Context, in []operator.Delta) operator.Delta {
 		return operator.Delta{}
 	}
 	if l.Weights != nil && r.Weights != nil { // whose products Join judges
-		return j.Join.Step(ctx, in)
+		return NewJoin(j.spec).Step(ctx, in)
 	}
 	var left, right []int32
 	var ok bool
@@ -46,16 +46,28 @@ func (j *Once) Step(ctx *operator.Context, in []operator.Delta) operator.Delta {
 	} else {
 		right, left, ok = equalKeys(ctx, rk, lk)
 	}
-	if !ok {
-		return j.Join.Step(ctx, in)
+	if !ok { // the hashes collide too often
+		return NewJoin(j.spec).Step(ctx, in)
 	}
-	out, other := l.Select(left), r.Select(right)
-	out.Cols, out.Ord = append(out.Cols, other.Cols...), nil
+	out, other := selected(l, left), selected(r, right)
+	out.Cols, out.Ord = slices.Concat(out.Cols, other.Cols), nil
 	out.AppendOnly = l.AppendOnly && r.AppendOnly
 	if other.Weights != nil {
 		out.Weights = other.Weights
 	}
-	return operator.Delta{Rows: operator.RowsOrNil(out)}
+	return operator.Delta{Rows: operator.RowsOrNil(&out)}
+}
+
+// selected is Select without a copy where each row has met one other, as by a foreign key.
+func selected(b *batch.Batch, rows []int32) batch.Batch {
+	all := len(rows) == b.Len
+	for i := 0; all && i < len(rows); i++ {
+		all = rows[i] == int32(i)
+	}
+	if all {
+		return *b
+	}
+	return *b.Select(rows)
 }
 
 // missesMax is how many rows with other keys a row meets in its chain, on average, before hashing
@@ -64,6 +76,9 @@ const missesMax = 16
 
 // equalKeys lists the pairs of rows with equal keys, none of them NULL.
 func equalKeys(ctx *operator.Context, short, long *batch.Batch) (of, to []int32, ok bool) {
+	if of, to, ok = nearKeys(ctx, short, long); ok {
+		return of, to, true
+	}
 	mask := uint64(1)<<bits.Len(uint(2*short.Len)) - 1
 	heads, next, known := make([]int32, mask+1), make([]int32, short.Len), hashes(short)
 	for i, h := range known {
@@ -82,6 +97,38 @@ func equalKeys(ctx *operator.Context, short, long *batch.Batch) (of, to []int32,
 			}
 		}
 		ctx.Bound(len(of))
+	}
+	return of, to, true
+}
+
+// nearKeys is equalKeys for one column of integers that lie so close together that each has a slot
+// of its own, as ids mostly do.
+func nearKeys(ctx *operator.Context, short, long *batch.Batch) (of, to []int32, ok bool) {
+	a, b := short.Cols[0], long.Cols[0]
+	if len(short.Cols) > 1 || a.Ints == nil || b.Ints == nil || a.Nulls != nil || b.Nulls != nil {
+		return nil, nil, false
+	}
+	keys := a.Ints[:short.Len]
+	least := slices.Min(keys)
+	width := uint64(slices.Max(keys) - least)
+	if width > uint64(short.Len+long.Len) {
+		return nil, nil, false
+	}
+	heads, next := make([]int32, width+1), make([]int32, short.Len)
+	for i, x := range keys {
+		next[i], heads[x-least] = heads[x-least], int32(i+1)
+	}
+	of, to = make([]int32, 0, long.Len), make([]int32, 0, long.Len)
+	for i, x := range b.Ints[:long.Len] {
+		if uint64(x-least) > width {
+			continue
+		}
+		for k := heads[x-least] - 1; k >= 0; k = next[k] - 1 {
+			of, to = append(of, k), append(to, int32(i))
+		}
+		if len(of) > long.Len { // up to there, the rows that came in are as many
+			ctx.Bound(len(of))
+		}
 	}
 	return of, to, true
 }

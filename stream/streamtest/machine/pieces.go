@@ -8,9 +8,10 @@ import (
 	"weir/stream/engine"
 )
 
-// InPieces returns an Env under which queries run as those of a node's sessions do.
+// InPieces returns an Env under which queries run as those of a node's sessions do. Each row is
+// a piece, so that small relations are taken in parts too.
 func InPieces(e *engine.Engine, env engine.Env) engine.Env {
-	env.Pieces = pieces{e, env}
+	env.Pieces, env.PartRows = pieces{e, env}, 1
 	return env
 }
 
@@ -21,7 +22,16 @@ type pieces struct {
 
 // Stored implements engine.Pieces.
 func (p pieces) Stored(id uint32, lo, hi []byte, need []int, visit func(*batch.Batch) bool) {
-	visit(p.e.Decode(id, p.env.Relations.Relation(id), lo, hi).Project(need))
+	eachRow(p.e.Decode(id, p.env.Relations.Relation(id), lo, hi).Project(need), visit)
+}
+
+func eachRow(b *batch.Batch, visit func(*batch.Batch) bool) bool {
+	for i := range b.Len {
+		if !visit(b.Slice(i, i+1)) {
+			return false
+		}
+	}
+	return true
 }
 
 // Logged implements engine.Pieces.
@@ -30,7 +40,7 @@ func (p pieces) Logged(
 ) error {
 	for after := at.From - 1; after < at.To; {
 		b, next, more, err := p.env.History.Rows(id, after, int(min(at.To-after-1, math.MaxInt32-1)+1))
-		if err != nil || b != nil && b.Len > 0 && !visit(b.Project(need)) || !more {
+		if err != nil || b != nil && !eachRow(b.Project(need), visit) || !more {
 			return err
 		}
 		after = next
