@@ -14,5 +14,8 @@ func Checked(s *Snapshot, table uint32) (done bool, fault *tx.Reject) {
 	if c == nil {
 		return true, nil
 	}
+	if said := s.Fault(table); c.Fault != nil && said != nil {
+		return true, said
+	}
 	return c.Fault != nil, c.Fault
 }

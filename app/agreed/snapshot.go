@@ -83,6 +83,14 @@ func (s *Snapshot) Alike(other *Snapshot) bool {
 		})
 }
 
+// Fault is Relation.Fault of a table.
+func (s *Snapshot) Fault(table uint32) *tx.Reject {
+	if r := s.rels[table]; r != nil {
+		return r.Fault
+	}
+	return nil
+}
+
 // Params are the agreed parameters.
 func (s *Snapshot) Params() auth.Parameters { return s.params }
 

@@ -53,6 +53,9 @@ type Relation struct {
 	Checks    []*expr.Program   // the same, compiled
 	Log       *logrows.Stream   // of a stream: reads its batches
 	Producers window.Watermarks // one per watermark of a stream
+	// Fault says which row has taken the constraints of a table away that came later, if this process
+	// has seen it. It is no agreed state.
+	Fault *tx.Reject
 	// Marked is the relation that shows a stream's rows under its watermarks: the stream itself, or
 	// <stream>_on_time.
 	Marked uint32

@@ -2,6 +2,7 @@ package constraint
 
 import (
 	"slices"
+	"strconv"
 
 	"weir/app/agreed"
 	"weir/app/staged"
@@ -118,17 +119,29 @@ func LoadChecking(meta *agreed.Overlay, of uint32) *Checking {
 	c.Read = rd.Bytes()
 	if rd.Bool() {
 		c.Until = rd.Varint()
-		c.Fault = tx.RejectSQL(string(rd.Take(5)), rd.String())
-		c.Fault.Detail = rd.String()
-		c.Fault.Object = tx.Object{
+		c.Fault = broken(string(rd.Take(5)), tx.Object{
 			Schema: rd.String(), Table: rd.String(), Column: rd.String(), Constraint: rd.String(),
-		}
+		})
 	}
 	invariant.Check(rd.Close() == nil, "what is being checked in table %d does not decode", of)
 	return c
 }
 
-// Save writes it to the meta unit.
+// broken words a fault as the state has it.
+func broken(sqlState string, of tx.Object) *tx.Reject {
+	what := "a new constraint"
+	switch {
+	case of.Constraint != "":
+		what = "constraint " + strconv.Quote(of.Constraint)
+	case of.Column != "":
+		what = "the not-null constraint of column " + strconv.Quote(of.Column)
+	}
+	rej := tx.RejectSQL(sqlState, what+" is violated by some row")
+	rej.Object = of
+	return rej
+}
+
+// Save writes it to the meta unit: of a fault not the words, which may change with a release.
 func (c *Checking) Save(meta *agreed.Overlay, of uint32) {
 	b := canon.AppendUvarint(nil, uint64(len(c.Uniques)))
 	for _, id := range c.Uniques {
@@ -149,9 +162,7 @@ func (c *Checking) Save(meta *agreed.Overlay, of uint32) {
 	b = canon.AppendBool(canon.AppendString(b, c.Read), c.Fault != nil)
 	if f := c.Fault; f != nil {
 		b = append(canon.AppendVarint(b, c.Until), f.SQLState...)
-		for _, text := range []string{
-			f.Message, f.Detail, f.Schema, f.Table, f.Column, f.Constraint,
-		} {
+		for _, text := range []string{f.Schema, f.Table, f.Column, f.Constraint} {
 			b = canon.AppendString(b, text)
 		}
 	}

@@ -120,7 +120,10 @@ func (d *Body) Run(stmt sql.Statement) (steps []Step, rej *tx.Reject) {
 		return nil, rej
 	}
 	defer d.own(stmt)
-	rej = d.define(stmt)
+	before := d.s.Catalog()
+	if rej = d.define(stmt); rej == nil {
+		rej = d.fits(before)
+	}
 	return d.steps, rej
 }
 

@@ -45,6 +45,7 @@ func (b *Block) checkSome(c *constraint.Checking, id uint32) *constraint.Checkin
 			b.x.Catalog = s.Catalog
 			s.Do(b)
 		}
+		b.x.Relations[id].Fault = rej // the relation is new, so no reader has it yet
 	}
 	c.Save(b.meta, id)
 	return c

@@ -19,8 +19,8 @@ const NoWatermark = math.MinInt64
 // Limits of what a leaf holds; the transaction's limits are the same or lower.
 const (
 	MaxNameBytes = 64
-	MaxRows      = 8192
-	MaxMarks     = 8 // watermarks of a stream
+	MaxRows      = 1 << 20 // the most that the parameter batch_rows may be
+	MaxMarks     = 8       // watermarks of a stream
 )
 
 // Leaf is one Append as it was applied.

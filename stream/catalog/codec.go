@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"math"
+	"slices"
 
 	"weir/internal/canon"
 	"weir/stream/value"
@@ -43,7 +44,8 @@ var (
 //	checks (name, SQL, expression), plan codec version, function library version,
 //	retention: microseconds, bytes
 //
-// A definition with a storage id has format 4, and behind that:
+// A definition has format 4 if any of the following is not zero. So has one from version 1, which
+// has no storage id, once it gets a schema or a constraint:
 //
 //	storage u64, schema u32, bits (1 late rows are shown), constraints, state entries (0),
 //	oldest version that clients write by, number of an enum, uses u32 each, comments (kind,
@@ -53,7 +55,8 @@ var (
 // constraints. Numbers are unsigned varints and lists and strings carry their length before them,
 // where nothing else is said.
 func AppendDefinition(b []byte, r *Relation) []byte {
-	b = append(b, formatOf(r))
+	format := len(b)
+	b = append(b, definitionFormat)
 	b = canon.AppendU32(b, r.ID)
 	b = append(b, byte(r.Kind))
 	b = canon.AppendU32(b, r.Of)
@@ -105,17 +108,12 @@ func AppendDefinition(b []byte, r *Relation) []byte {
 	b = canon.AppendUvarint(b, uint64(r.Functions))
 	b = canon.AppendUvarint(b, uint64(r.Retention.Micros))
 	b = canon.AppendUvarint(b, r.Retention.Bytes)
-	if r.Storage == 0 {
-		return b
+	end := len(b)
+	if b = appendStored(b, r); !slices.ContainsFunc(b[end:], func(x byte) bool { return x != 0 }) {
+		return b[:end]
 	}
-	return appendStored(b, r)
-}
-
-func formatOf(r *Relation) byte {
-	if r.Storage == 0 {
-		return definitionFormat
-	}
-	return definitionStored
+	b[format] = definitionStored
+	return b
 }
 
 // What rows of a relation do, in a definition leaf.
@@ -194,10 +192,13 @@ func DecodeDefinition(b []byte) (*Relation, error) {
 	return r, nil
 }
 
+// widest is the number of columns of <stream>_late at most, which no other relation exceeds.
+const widest = MaxColumns + NumHidden + MaxWatermarks
+
 // readShape reads columns, key and inputs.
 func readShape(rd *canon.Reader, r *Relation) {
 	n := rd.Count()
-	if n > MaxColumns+NumHidden+1 {
+	if n > widest {
 		rd.Fail(canon.ErrValue)
 		return
 	}

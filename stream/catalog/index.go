@@ -187,7 +187,7 @@ func DecodeIndex(b []byte) (*Index, error) {
 		rd.Fail(errFormat)
 	}
 	x := &Index{ID: rd.U32(), Of: rd.U32(), Name: rd.String(), SQL: rd.String()}
-	x.Columns = part.ReadIndexColumns(rd, MaxIndexColumns, MaxColumns-1)
+	x.Columns = part.ReadIndexColumns(rd, MaxIndexColumns, widest-1)
 	if rd.Len() > 0 {
 		x.Where = []byte(rd.String())
 	}

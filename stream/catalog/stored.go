@@ -30,7 +30,7 @@ func readStored(rd *canon.Reader, r *Relation) {
 	bits := rd.Byte()
 	r.ShowsLate = bits == bitShowsLate
 	readConstraints(rd, r)
-	if r.Storage == 0 || bits > bitShowsLate || r.ShowsLate && r.Kind != Stream || rd.Byte() != 0 {
+	if bits > bitShowsLate || r.ShowsLate && r.Kind != Stream || rd.Byte() != 0 {
 		rd.Fail(canon.ErrValue)
 	}
 	readUses(rd, r)

@@ -35,17 +35,18 @@ type script struct {
 	done *app.Committed           // the last block of the first node
 	seqs map[tx.Lane]*scriptedSeq // lanes, without a role those of the writer "script"
 	// places are the lanes of its positions, by the relation that they are about.
-	places map[uint32]scriptedSeq
-	rows   int    // inserted by the command rows
-	as     int    // schema version of batches; 0: the newest
-	fleet  bool   // the role that sends: else weir
-	whole  bool   // one bad row refuses a body
-	actor  *actor // who signs, in a network of organisations
-	work   int    // that bodies with SQL declare; 0: all that a block may do
-	bits   int    // exactly so many zero bits begin the signing digests; 0: any
-	cast   cast
-	path   []string // along which names are looked up; nil: that of the role
-	known  bool     // its blocks have been checked before
+	places   map[uint32]scriptedSeq
+	rows     int    // inserted by the command rows
+	as       int    // schema version of batches; 0: the newest
+	fleet    bool   // the role that sends: else weir
+	whole    bool   // one bad row refuses a body
+	actor    *actor // who signs, in a network of organisations
+	work     int    // that bodies with SQL declare; 0: all that a block may do
+	bits     int    // exactly so many zero bits begin the signing digests; 0: any
+	cast     cast
+	path     []string         // along which names are looked up; nil: that of the role
+	compared *catalog.Catalog // the last one that was compared with the ledger
+	known    bool             // its blocks have been checked before
 }
 
 type scriptedSeq struct {
@@ -467,6 +468,12 @@ func (x *script) block(txs [][]byte) {
 	}
 	if err := checkIndexes(x.nodes[0].app.Snapshot()); err != nil {
 		x.t.Fatal(err)
+	}
+	if snap := x.nodes[0].app.Snapshot(); snap.Catalog != x.compared {
+		if err := checkStored(snap); err != nil {
+			x.t.Fatal(err)
+		}
+		x.compared = snap.Catalog
 	}
 }
 

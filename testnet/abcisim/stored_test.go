@@ -1,0 +1,113 @@
+package abcisim
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/cockroachdb/datadriven"
+
+	"weir/app"
+	"weir/app/define"
+	"weir/app/rules"
+	"weir/stream/catalog"
+)
+
+// restarting is a script whose second node starts from the checkpoint of each block.
+func restarting(t *testing.T, version uint32, more ...datadriven.CmdArg) *script {
+	return newScript(t, &datadriven.TestData{Cmd: "network", CmdArgs: append(more,
+		datadriven.CmdArg{Key: "version", Vals: []string{fmt.Sprint(version)}},
+		datadriven.CmdArg{Key: "checkpoint_blocks", Vals: []string{"1"}},
+	)})
+}
+
+// stores runs a statement, wants something in its answer, and restarts the second node.
+func (x *script) stores(text, want string) {
+	x.t.Helper()
+	if got := x.exec(text, false); !strings.Contains(got, want) {
+		x.t.Fatalf("%.200s\n%.200s, want %s", text, got, want)
+	}
+	x.block(nil)
+	if err := x.crash(x.nodes[1]); err != nil {
+		x.t.Fatal(err)
+	}
+}
+
+func numberedList(n int, format string) string {
+	list := make([]string, n)
+	for i := range list {
+		list[i] = fmt.Sprintf(format, i)
+	}
+	return strings.Join(list, ", ")
+}
+
+// TestLongDefinitionIsRefused: a plan, a definition or a function that no leaf can hold stopped all
+// validators.
+func TestLongDefinitionIsRefused(t *testing.T) {
+	for version := rules.First; version <= rules.Newest; version++ {
+		x := restarting(t, version)
+		x.stores("CREATE TABLE d (id int PRIMARY KEY, body text)", "ok")
+		x.stores("CREATE FUNCTION f(t text) RETURNS boolean LANGUAGE sql RETURN t = '"+
+			strings.Repeat("x", 60_000)+"'", "ok")
+		calls := numberedList(20, "f(body || '%d')")
+		for _, text := range []string{
+			"CREATE MATERIALIZED VIEW v AS SELECT id, coalesce(" + calls + ") AS c FROM d",
+			"CREATE TABLE c (body text PRIMARY KEY CHECK (coalesce(" + calls + ")))",
+			"CREATE FUNCTION g(body text) RETURNS boolean LANGUAGE sql RETURN coalesce(" + calls + ")",
+		} {
+			x.stores(text, "54000")
+		}
+	}
+}
+
+// TestLimitOfLeaves: at n and n+1.
+func TestLimitOfLeaves(t *testing.T) {
+	x := restarting(t, rules.Newest)
+	x.stores("CREATE TABLE d (id int PRIMARY KEY, body text)", "ok")
+	x.stores("CREATE FUNCTION f(t text) RETURNS boolean LANGUAGE sql RETURN t = '"+
+		strings.Repeat("x", 60_000)+"'", "ok")
+	view := func(name string, more int) string {
+		return fmt.Sprintf("CREATE MATERIALIZED VIEW %s AS SELECT id, coalesce(%s, body = '%s') AS c "+
+			"FROM d", name, numberedList(16, "f(body || '%d')"), strings.Repeat("y", 20_000+more))
+	}
+	x.stores(view("a", 0), "ok")
+	left := define.MaxLeafBytes - len(x.nodes[0].app.Snapshot().Catalog.Lookup("a").Plan)
+	x.stores(view("b", left), "ok")
+	x.stores(view("c", left+1), "has 1000001 bytes, more than 1000000")
+}
+
+// TestWidestRelationsOpenAgain: a node could not start with what these statements had stored.
+func TestWidestRelationsOpenAgain(t *testing.T) {
+	x := restarting(t, rules.Newest)
+	marks := catalog.MaxWatermarks
+	x.stores(fmt.Sprintf("CREATE STREAM s (%s, %s, %s)", numberedList(marks, "t%d timestamp"),
+		numberedList(catalog.MaxColumns-marks, "c%d int"),
+		numberedList(marks, "WATERMARK FOR t%[1]d AS t%[1]d")), "ok")
+	x.stores("CREATE TABLE k ("+numberedList(catalog.MaxColumns-1, "c%d int")+")", "ok")
+	x.stores("ALTER TABLE k ADD COLUMN z int", "ok")
+	x.stores("CREATE INDEX ON k (z)", "ok")
+	x.stores("ALTER TABLE k ADD UNIQUE (z)", "ok")
+	x.stores("CREATE TABLE child (z int REFERENCES k (z))", "ok")
+	x.stores("INSERT INTO k (z) VALUES (1)", "ok 1")
+	x.stores("INSERT INTO child VALUES (1)", "ok 1")
+}
+
+// TestWordsOfAFaultAreNoState: a node that has seen a row break a constraint has the refusal; one
+// that has started since names the constraint.
+func TestWordsOfAFaultAreNoState(t *testing.T) {
+	x := restarting(t, rules.Newest)
+	x.known = true
+	x.stores("CREATE TABLE t (id int PRIMARY KEY)", "ok")
+	x.stores("INSERT INTO t SELECT generate_series(1, 100000)", "ok")
+	x.stores("INSERT INTO t VALUES (0)", "ok")
+	x.stores("ALTER TABLE t ADD CONSTRAINT small CHECK (id < 7)", "ok")
+	for i, want := range []string{
+		`check constraint "small" of relation "t" is violated by some row`,
+		`constraint "small" is violated by some row`,
+	} {
+		_, fault := app.Checked(x.nodes[i].app.Snapshot(), x.id("t"))
+		if fault == nil || fault.SQLState != "23514" || fault.Message != want {
+			t.Errorf("node %d says %+v", i, fault)
+		}
+	}
+}
