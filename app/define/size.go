@@ -2,6 +2,7 @@ package define
 
 import (
 	"fmt"
+	"slices"
 
 	"weir/app/tx"
 	"weir/stream/catalog"
@@ -23,7 +24,7 @@ func (d *Body) fits(before *catalog.Catalog) *tx.Reject {
 	if !d.s.X.Rules.Storage {
 		most = firstLeafBytes
 	}
-	name, size := d.s.Catalog().LongestSince(before)
+	name, size := longest(d.s.Catalog(), before)
 	if size <= most {
 		return nil
 	}
@@ -31,4 +32,30 @@ func (d *Body) fits(before *catalog.Catalog) *tx.Reject {
 		name, size, most))
 	rej.Hint = "Each call of an SQL function repeats its body: use fewer calls, or shorter constants."
 	return rej
+}
+
+// longest returns the name and the bytes of the longest leaf that a catalog has and an earlier one
+// does not.
+func longest(now, before *catalog.Catalog) (name string, size int) {
+	note := func(of string, n int) {
+		if n > size {
+			name, size = of, n
+		}
+	}
+	for _, r := range slices.Concat(now.All(), now.Types(), now.Successors()) {
+		if before.ByID(r.ID) != r {
+			note(r.Name, max(len(catalog.AppendDefinition(nil, r)), len(r.Plan)))
+		}
+	}
+	for _, f := range now.Functions("") {
+		if before.FunctionByID(f.ID) != f {
+			note(f.Name, len(catalog.AppendFunction(nil, f)))
+		}
+	}
+	for _, x := range now.Indexes(0) {
+		if before.IndexByID(x.ID) != x {
+			note(x.Name, len(catalog.AppendIndex(nil, x)))
+		}
+	}
+	return name, size
 }
