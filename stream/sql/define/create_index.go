@@ -77,11 +77,25 @@ func (b *Binder) indexCondition(s *ast.IndexStmt, r *catalog.Relation) ([]byte, 
 	if err != nil {
 		return nil, err
 	}
-	if expr.CanFail(e) || expr.Draws(e) {
+	if expr.CanFail(expr.Rewrite(e, castConstant)) || expr.Draws(e) {
 		return nil, b.Unsupported(s.WhereClause.Location(), "a condition of an index that can fail is",
 			"Use comparisons, IN, LIKE and IS NULL.")
 	}
 	return expr.AppendExpr(nil, e), nil
+}
+
+// castConstant is the value of a constant that is cast, as 0 is to be compared with a numeric.
+func castConstant(e expr.Expr) expr.Expr {
+	c, ok := e.(*expr.Call)
+	if !ok || !strings.HasPrefix(string(c.Fn), "cast") || len(c.Args) != 1 {
+		return e
+	}
+	if _, ok := c.Args[0].(expr.Const); ok {
+		if d, err := expr.EvalRow(c, nil, expr.Env{}); err == nil {
+			return expr.Const{D: d, T: c.T}
+		}
+	}
+	return e
 }
 
 // plainIndex refuses what an index of another kind would be.
