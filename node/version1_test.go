@@ -7,7 +7,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"strings"
+	"regexp"
 	"testing"
 
 	"github.com/jackc/pgx/v5"
@@ -29,7 +29,7 @@ func TestVersion1(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs a validator for some seconds")
 	}
-	n := openVersion1(t)
+	n := openKept(t, version1)
 	genesis := readFile(t, filepath.Join(n.home, "config", "genesis.json"))
 	root, err := verify.ParseTrust("", genesis)
 	if err != nil {
@@ -42,7 +42,7 @@ func TestVersion1(t *testing.T) {
 
 	n.start(t)
 	c := n.connect(t)
-	asksVersion1(t, c)
+	asksKept(t, c, version1)
 	run(t, c, "CREATE TABLE",
 		"CREATE TABLE protocol_upgrade (version integer PRIMARY KEY, height bigint, note text)")
 	ownValidators(t, n.home, c)
@@ -71,7 +71,7 @@ func TestVersion1(t *testing.T) {
 	}
 	n.start(t)
 	c = n.connect(t)
-	asksVersion1(t, c)
+	asksKept(t, c, version1)
 	run(t, c, "INSERT 0 1", "INSERT INTO meters (meter, city, price) VALUES ('m5', 'Bergen', 1)")
 	var meters int
 	err = c.QueryRow(t.Context(), "SELECT meters FROM city_totals WHERE city = 'Bergen'").Scan(&meters)
@@ -80,11 +80,14 @@ func TestVersion1(t *testing.T) {
 	}
 }
 
-// openVersion1 unpacks the home and gives it ports of its own.
-func openVersion1(t *testing.T) *network {
+// listening are the two addresses of CometBFT in config.toml.
+var listening = regexp.MustCompile(`(?m)^laddr = "tcp://127\.0\.0\.1:\d+"`)
+
+// openKept unpacks the home of a folder and gives it ports of its own.
+func openKept(t *testing.T, folder string) *network {
 	t.Helper()
 	n := &network{home: t.TempDir(), history: config.DefaultLedger().HistoryBlocks}
-	r, err := zstd.NewReader(bytes.NewReader(readFile(t, version1, "home.tar.zst")))
+	r, err := zstd.NewReader(bytes.NewReader(readFile(t, folder, "home.tar.zst")))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -95,9 +98,11 @@ func openVersion1(t *testing.T) *network {
 	port := freePorts(t)
 	n.pg, n.http = loopback(port+2), loopback(port+3)
 	file := filepath.Join(n.home, "config", "config.toml")
-	text := strings.NewReplacer("127.0.0.1:26656", loopback(port), "127.0.0.1:26657",
-		loopback(port+1)).
-		Replace(string(readFile(t, file)))
+	next := port
+	text := listening.ReplaceAllStringFunc(string(readFile(t, file)), func(string) string {
+		next++
+		return `laddr = "tcp://` + loopback(next-1) + `"`
+	})
 	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
@@ -145,10 +150,10 @@ func readFile(t *testing.T, path ...string) []byte {
 	return data
 }
 
-// asksVersion1 asks the questions and compares the answers.
-func asksVersion1(t *testing.T, c *pgx.Conn) {
+// asksKept asks the questions of a folder and compares the answers.
+func asksKept(t *testing.T, c *pgx.Conn, folder string) {
 	t.Helper()
-	results, err := c.PgConn().Exec(t.Context(), string(readFile(t, version1, "ask.sql"))).ReadAll()
+	results, err := c.PgConn().Exec(t.Context(), string(readFile(t, folder, "ask.sql"))).ReadAll()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -169,7 +174,7 @@ func asksVersion1(t *testing.T, c *pgx.Conn) {
 		}
 	}
 	w.Flush()
-	if want := readFile(t, version1, "expected.csv"); !bytes.Equal(got.Bytes(), want) {
-		t.Errorf("the home of version 1 answers\n%s\nnot\n%s", got.Bytes(), want)
+	if want := readFile(t, folder, "expected.csv"); !bytes.Equal(got.Bytes(), want) {
+		t.Errorf("the home of %s answers\n%s\nnot\n%s", folder, got.Bytes(), want)
 	}
 }

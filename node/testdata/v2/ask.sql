@@ -1,0 +1,14 @@
+SELECT count(*) AS readings, sum(kwh) FROM readings;
+SELECT count(*) FROM readings_late;
+SELECT * FROM cities ORDER BY id;
+SELECT * FROM meters ORDER BY meter;
+SELECT meter, price, weir_deleted FROM meters_history ORDER BY meter, weir_valid_from;
+SELECT * FROM places ORDER BY meter;
+SELECT at, words FROM grid.notes ORDER BY at;
+SELECT count(*), sum(square) FROM grid.parts;
+SELECT count(*), sum(kwh) FROM usage_hourly;
+SELECT * FROM bills ORDER BY 1, 2;
+SELECT meter, kwh, rn FROM top_meters ORDER BY meter, rn;
+SELECT count(*), sum(n) FROM sessions;
+SELECT * FROM city_totals ORDER BY city;
+SELECT obj_description('meters'::regclass, 'pg_class');

@@ -1,0 +1,86 @@
+package node_test
+
+import (
+	"flag"
+	"testing"
+
+	abci "github.com/cometbft/cometbft/abci/types"
+
+	"weir/client/verdict"
+	"weir/client/verify"
+	"weir/consensus"
+	"weir/node/home"
+	"weir/node/maintenance"
+	"weir/testnet/recorded"
+)
+
+// version2 is to version 2 what version1 is to the first. Its file make says how it was made.
+const version2 = "testdata/v2"
+
+var recordTo = flag.String("chain", "", "folder to which TestVersion2 writes the chain of its home")
+
+// TestVersion2 opens a home of version 2: its blocks execute again to the hashes they had, it
+// answers the same, evidence of then verifies, and it goes on.
+func TestVersion2(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs a validator for some seconds")
+	}
+	n := openKept(t, version2)
+	root, err := verify.ParseTrust("", readFile(t, n.home, "config", "genesis.json"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for file, rows := range map[string]int{"view.weir": 3, "stream.weir": 4, "functions.weir": 3} {
+		v, err := verdict.Under(readFile(t, version2, file), root, verify.Options{})
+		if err != nil || len(v.Answer.Rows) != rows {
+			t.Errorf("%s: %+v, %v", file, v, err)
+		}
+	}
+	if *recordTo != "" {
+		recordHome(t, n.home)
+	}
+	n.start(t)
+	c := n.connect(t)
+	asksKept(t, c, version2)
+	run(t, c, "INSERT 0 1", "INSERT INTO cities (name) VALUES ('Bodø')")
+	run(t, c, "INSERT 0 1", "INSERT INTO meters (meter, city) SELECT 'm4', max(id) FROM cities")
+	var meters int
+	err = c.QueryRow(t.Context(), "SELECT meters FROM city_totals WHERE city = 'Bodø'").Scan(&meters)
+	if err != nil || meters != 1 {
+		t.Errorf("the views have %d meters in Bodø after a new one: %v", meters, err)
+	}
+	if err := n.stop(); err != nil {
+		t.Fatal(err)
+	}
+	r, err := maintenance.Audit(t.Context(), n.home, maintenance.AuditOptions{From: 1})
+	if err != nil || r.Fault != nil {
+		t.Errorf("executed again: %+v, %v", r, err)
+	}
+}
+
+// recordHome keeps the blocks of a home: they have what sessions and the loader send.
+func recordHome(t *testing.T, dir string) {
+	must := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	gen, err := home.ReadGenesis(dir)
+	must(err)
+	c := recorded.Chain{Start: recorded.Start{Domain: gen.Domain, Founders: gen.Founders}}
+	c.Init, err = consensus.Genesis(dir)
+	must(err)
+	stores, err := consensus.OpenStores(dir)
+	must(err)
+	for h := int64(1); h < stores.Height(); h++ {
+		b := recorded.Block{Agreed: &abci.ResponseFinalizeBlock{}}
+		b.Request, err = stores.Request(h)
+		must(err)
+		b.Agreed.AppHash, _, err = stores.Agreed(h)
+		must(err)
+		c.Blocks = append(c.Blocks, b)
+	}
+	must(stores.Close())
+	must(c.Keep(t.Context(), *recordTo, "home"))
+}
