@@ -117,6 +117,27 @@ func (r *payloadReader) ints(t value.Type, n, k int) *value.Vec {
 	return v
 }
 
+func (r *payloadReader) steps(t value.Type, n, k int) *value.Vec {
+	if k == 0 {
+		return value.NewVecLen(t, n)
+	}
+	at := r.varint()
+	f := r.frame(k - 1)
+	if r.bad {
+		return nil
+	}
+	v := value.NewVecLen(t, n)
+	r.fill(v.Ints[1:k], f, math.MinInt64, math.MaxInt64)
+	least, most := at, at
+	for i, step := range v.Ints[:k] {
+		at += step
+		v.Ints[i], least, most = at, min(least, at), max(most, at)
+	}
+	lo, hi := t.Kind.IntRange()
+	r.must(least >= lo && most <= hi, "a value is out of range")
+	return v
+}
+
 func (r *payloadReader) bools(t value.Type, n, k int) *value.Vec {
 	b := r.take((k + 7) / 8)
 	if r.bad {

@@ -29,7 +29,7 @@ func (e *PayloadError) Unwrap() error { return ErrMalformed }
 // SQLState returns 22P03, invalid_binary_representation.
 func (e *PayloadError) SQLState() string { return value.StateBadBinary }
 
-// DecodePayload decodes what EncodePayload makes of columns of the given types, and nothing else:
+// DecodePayload decodes what Format.Payload makes of columns of the given types, and nothing else:
 // ranges, typmods, text and canonical form are all checked. Errors are *PayloadError, or
 // *value.Error with SQLSTATE 54000 for more than maxRows rows. The columns share no storage with
 // b. They take at most 200 bytes of memory for a byte of b (a NULL numeric: 24 for a bit).
@@ -38,7 +38,15 @@ func (e *PayloadError) SQLState() string { return value.StateBadBinary }
 func DecodePayload(types []value.Type, b []byte, maxRows int) (
 	cols []*value.Vec, rows int, err error,
 ) {
-	r := payloadReader{reader: reader{b: b}, column: -1}
+	return DecodeColumns(types, b, maxRows, nil)
+}
+
+// DecodeColumns is DecodePayload for who needs only the columns j with need[j]; nil needs all. The
+// others may be nil, and then nothing has judged them: this is for payloads that were accepted.
+func DecodeColumns(types []value.Type, b []byte, maxRows int, need []bool) (
+	cols []*value.Vec, rows int, err error,
+) {
+	r := payloadReader{reader: reader{b: b}, column: -1, need: need}
 	rows, err = r.start(payloadRows, maxRows)
 	if err != nil {
 		return nil, 0, err
@@ -50,7 +58,7 @@ func DecodePayload(types []value.Type, b []byte, maxRows int) (
 	return cols, rows, nil
 }
 
-// DecodeChanges decodes what EncodeChanges makes, as DecodePayload.
+// DecodeChanges decodes what Format.Changes makes, as DecodePayload.
 func DecodeChanges(types []value.Type, b []byte, maxRows int) (
 	ops []Op, cols []*value.Vec, rows int, err error,
 ) {
@@ -70,6 +78,8 @@ func DecodeChanges(types []value.Type, b []byte, maxRows int) (
 // payloadReader is a reader that knows where and why it failed first.
 type payloadReader struct {
 	reader
+	format Format
+	need   []bool
 	column int
 	why    string
 }
@@ -95,8 +105,9 @@ func (r *payloadReader) err() error {
 	return nil
 }
 
-func (r *payloadReader) start(format byte, maxRows int) (rows int, err error) {
-	r.must(r.byte() == format, "the first byte names another format")
+func (r *payloadReader) start(kind byte, maxRows int) (rows int, err error) {
+	r.format = FormatOf(r.b)
+	r.must(r.byte() == r.format.first(kind), "the first byte names another format")
 	n := r.uvarint()
 	if err := r.err(); err != nil {
 		return 0, err
@@ -135,7 +146,11 @@ func (r *payloadReader) columns(types []value.Type, n int) ([]*value.Vec, error)
 	cols := make([]*value.Vec, len(types))
 	for j, t := range types {
 		r.column = j
-		cols[j] = r.col(t, n)
+		if r.format == Format1 {
+			cols[j] = r.col(t, n)
+		} else {
+			cols[j] = r.measured(t, n, r.need == nil || r.need[j])
+		}
 		if err := r.err(); err != nil {
 			return nil, err
 		}
@@ -148,9 +163,27 @@ func (r *payloadReader) columns(types []value.Type, n int) ([]*value.Vec, error)
 	return cols, nil
 }
 
+// measured reads a column that has its length before it, or passes over it.
+func (r *payloadReader) measured(t value.Type, n int, needed bool) *value.Vec {
+	length := r.uvarint()
+	if !r.must(length <= uint64(len(r.b)), "the column is longer than the payload") {
+		return nil
+	}
+	var v *value.Vec
+	rest := r.b[length:]
+	if needed {
+		r.b = r.b[:length]
+		v = r.col(t, n)
+		r.must(len(r.b) == 0, "the column is shorter than its length")
+	}
+	r.b = rest
+	return v
+}
+
 // col reads a column of n rows. Storage is made only after the bytes that fill it are seen.
 func (r *payloadReader) col(t value.Type, n int) *value.Vec {
-	if !r.must(t.Kind.Valid() && r.byte() == codecOf(t.Kind), "the codec is not one of its type") {
+	if !r.must(t.Kind.Valid() && r.byte() == r.format.codecOf(t.Kind),
+		"the codec is not one of its type") {
 		return nil
 	}
 	nulls, k := r.nullBits(n)
@@ -158,7 +191,9 @@ func (r *payloadReader) col(t value.Type, n int) *value.Vec {
 		return nil
 	}
 	var v *value.Vec
-	switch codecOf(t.Kind) {
+	switch r.format.codecOf(t.Kind) {
+	case codecSteps:
+		v = r.steps(t, n, k)
 	case codecFrame:
 		v = r.ints(t, n, k)
 	case codecBits:

@@ -103,30 +103,43 @@ func seed(f *testing.F, encode func(types []value.Type, rows [][]value.Datum) []
 }
 
 func FuzzPayload(f *testing.F) {
-	seed(f, func(types []value.Type, rows [][]value.Datum) []byte {
-		return row.EncodePayload(valuetest.Columns(types, rows), len(rows))
-	})
+	for _, format := range formats {
+		seed(f, func(types []value.Type, rows [][]value.Datum) []byte {
+			return format.Payload(valuetest.Columns(types, rows), len(rows))
+		})
+	}
 	f.Fuzz(func(t *testing.T, kinds, b []byte) {
 		types := fuzzTypes(kinds)
+		need := make([]bool, len(types))
+		for j := range need {
+			need[j] = (j+len(b))%2 == 0
+		}
+		some, _, skipping := row.DecodeColumns(types, b, 1<<16, need)
 		cols, n, err := row.DecodePayload(types, b, 1<<16)
 		if err != nil {
 			return
 		}
 		checkColumns(t, types, cols, n)
-		if again := row.EncodePayload(cols, n); !bytes.Equal(again, b) {
+		if skipping != nil {
+			t.Fatalf("%x is refused if columns are passed over: %v", b, skipping)
+		}
+		sameNeeded(t, some, cols, need)
+		if again := row.FormatOf(b).Payload(cols, n); !bytes.Equal(again, b) {
 			t.Fatalf("%x became %x", b, again)
 		}
 	})
 }
 
 func FuzzChanges(f *testing.F) {
-	seed(f, func(types []value.Type, rows [][]value.Datum) []byte {
-		ops := make([]row.Op, len(rows))
-		for i := range ops {
-			ops[i] = row.Op(1 + i%3)
-		}
-		return row.EncodeChanges(ops, valuetest.Columns(types, rows), len(rows))
-	})
+	for _, format := range formats {
+		seed(f, func(types []value.Type, rows [][]value.Datum) []byte {
+			ops := make([]row.Op, len(rows))
+			for i := range ops {
+				ops[i] = row.Op(1 + i%3)
+			}
+			return format.Changes(ops, valuetest.Columns(types, rows), len(rows))
+		})
+	}
 	f.Fuzz(func(t *testing.T, kinds, b []byte) {
 		types := fuzzTypes(kinds)
 		ops, cols, n, err := row.DecodeChanges(types, b, 1<<16)
@@ -134,7 +147,7 @@ func FuzzChanges(f *testing.F) {
 			return
 		}
 		checkColumns(t, types, cols, n)
-		if again := row.EncodeChanges(ops, cols, n); !bytes.Equal(again, b) {
+		if again := row.FormatOf(b).Changes(ops, cols, n); !bytes.Equal(again, b) {
 			t.Fatalf("%x became %x", b, again)
 		}
 	})

@@ -3,19 +3,42 @@ package row
 import (
 	"encoding/binary"
 	"math/bits"
+	"slices"
 
 	"weir/internal/invariant"
 	"weir/stream/value"
 )
 
-// First bytes of a payload. Later layouts take other numbers.
+// Format is a layout of payloads. In each, the bytes follow from the values.
+type Format uint8
+
+// The formats. Which ones a network takes is a matter of its rules.
+const (
+	Format1 Format = 1
+	// Format2 has the length of each column before it, and timestamps as the steps between them.
+	Format2 Format = 2
+)
+
+// First bytes of a payload in Format1. Those of Format2 are the next two.
 const (
 	payloadRows    = 1 // columns only: what an Append carries
 	payloadChanges = 2 // an op per row, then columns: what a Change carries
 )
 
-// Codec bytes of columns. Each kind has one codec today, so the bytes of a column follow from its
-// values; another coding of a kind will be another number.
+// first is the byte that a payload of rows or of changes begins with.
+func (f Format) first(kind byte) byte { return kind + 2*byte(f-Format1) }
+
+// FormatOf is the format that a payload says it has; Format1 if it names none.
+func FormatOf(payload []byte) Format {
+	if len(payload) > 0 &&
+		(payload[0] == Format2.first(payloadRows) || payload[0] == Format2.first(payloadChanges)) {
+		return Format2
+	}
+	return Format1
+}
+
+// Codec bytes of columns. Each kind has one codec in a format, so the bytes of a column follow from
+// its values; another coding of a kind will be another number.
 const (
 	codecFrame    = 1 // integers, date, time, timestamps: distance from the least, 1 2 4 8 bytes
 	codecBits     = 2 // bool: a bit each
@@ -25,14 +48,18 @@ const (
 	codecFixed    = 6 // uuid: 16 bytes each
 	codecInterval = 7 // months, days and microseconds, a frame each
 	codecOps      = 8 // ops of changes: two bits each
+	codecSteps    = 9 // timestamps in Format2: the first, then a frame of the steps to each next
 )
 
 // codecOf returns the codec of a column of kind k.
-func codecOf(k value.Kind) byte {
+func (f Format) codecOf(k value.Kind) byte {
 	switch k.Class() {
 	case value.ClassInt:
 		if k == value.Bool {
 			return codecBits
+		}
+		if f == Format2 && (k == value.Timestamp || k == value.TimestampTZ) {
+			return codecSteps
 		}
 		return codecFrame
 	case value.ClassDecimal:
@@ -59,17 +86,25 @@ const (
 	OpDelete Op = 3 // only the key's columns count
 )
 
-// EncodePayload encodes n rows of 1..MaxColumns columns of n values each. It panics on other
-// shapes. Values must be valid for their columns' types, or DecodePayload will refuse the result.
-func EncodePayload(cols []*value.Vec, n int) []byte {
-	dst := append(make([]byte, 0, roomFor(cols, n)), payloadRows)
-	return appendColumns(binary.AppendUvarint(dst, uint64(n)), cols, n)
+// EncodePayload is Format1.Payload, which every network takes.
+func EncodePayload(cols []*value.Vec, n int) []byte { return Format1.Payload(cols, n) }
+
+// EncodeChanges is Format1.Changes.
+func EncodeChanges(ops []Op, cols []*value.Vec, n int) []byte {
+	return Format1.Changes(ops, cols, n)
 }
 
-// EncodeChanges encodes n changes: ops[i] applies to row i of cols.
-func EncodeChanges(ops []Op, cols []*value.Vec, n int) []byte {
+// Payload encodes n rows of 1..MaxColumns columns of n values each. It panics on other
+// shapes. Values must be valid for their columns' types, or DecodePayload will refuse the result.
+func (f Format) Payload(cols []*value.Vec, n int) []byte {
+	dst := append(make([]byte, 0, roomFor(cols, n)), f.first(payloadRows))
+	return f.appendColumns(binary.AppendUvarint(dst, uint64(n)), cols, n)
+}
+
+// Changes encodes n changes: ops[i] applies to row i of cols.
+func (f Format) Changes(ops []Op, cols []*value.Vec, n int) []byte {
 	invariant.Check(len(ops) == n, "%d ops for %d rows", len(ops), n)
-	dst := append(make([]byte, 0, roomFor(cols, n)+n/4), payloadChanges)
+	dst := append(make([]byte, 0, roomFor(cols, n)+n/4), f.first(payloadChanges))
 	dst = append(binary.AppendUvarint(dst, uint64(n)), codecOps)
 	start := len(dst)
 	dst = appendZeros(dst, (n+3)/4)
@@ -77,7 +112,7 @@ func EncodeChanges(ops []Op, cols []*value.Vec, n int) []byte {
 		invariant.Check(op >= OpInsert && op <= OpDelete, "op %d", op)
 		dst[start+i/4] |= byte(op) << (i & 3 * 2)
 	}
-	return appendColumns(dst, cols, n)
+	return f.appendColumns(dst, cols, n)
 }
 
 // roomFor guesses the size of a payload, rarely too low: values of 4 bytes, and all texts.
@@ -95,16 +130,20 @@ func roomFor(cols []*value.Vec, n int) int {
 	return size
 }
 
-func appendColumns(dst []byte, cols []*value.Vec, n int) []byte {
+func (f Format) appendColumns(dst []byte, cols []*value.Vec, n int) []byte {
 	invariant.Check(n >= 0 && len(cols) > 0 && len(cols) <= MaxColumns,
 		"payload of %d rows, %d columns", n, len(cols))
 	dst = binary.AppendUvarint(dst, uint64(len(cols)))
 	scratch := make([]int64, 0, n)
 	for _, c := range cols {
 		invariant.Check(c.Len() == n, "column of %d values in a payload of %d rows", c.Len(), n)
-		dst = append(dst, codecOf(c.Type.Kind))
-		dst = appendNullBits(dst, c)
-		dst, scratch = appendColumn(dst, scratch[:0], c)
+		start, codec := len(dst), f.codecOf(c.Type.Kind)
+		dst = appendNullBits(append(dst, codec), c)
+		dst, scratch = appendColumn(dst, scratch[:0], c, codec)
+		if f == Format2 {
+			var length [binary.MaxVarintLen64]byte
+			dst = slices.Insert(dst, start, binary.AppendUvarint(length[:0], uint64(len(dst)-start))...)
+		}
 	}
 	return dst
 }
@@ -128,8 +167,11 @@ func appendNullBits(dst []byte, c *value.Vec) []byte {
 
 // appendColumn appends the values of c that are not NULL. scratch is empty storage for integers,
 // handed back grown.
-func appendColumn(dst []byte, scratch []int64, c *value.Vec) (out []byte, grown []int64) {
-	switch codecOf(c.Type.Kind) {
+func appendColumn(dst []byte, scratch []int64, c *value.Vec, codec byte) ([]byte, []int64) {
+	switch codec {
+	case codecSteps:
+		scratch = collect(scratch, c, func(i int) int64 { return c.Ints[i] })
+		return appendSteps(dst, scratch), scratch
 	case codecFrame:
 		if !c.HasNulls() {
 			return appendFrame(dst, c.Ints), scratch
@@ -184,6 +226,18 @@ func appendBits(dst []byte, vs []int64) []byte {
 		dst[start+i/8] |= byte(v) << (i & 7)
 	}
 	return dst
+}
+
+// appendSteps appends nothing for no values, or the first as a zigzag varint and a frame of the
+// differences from each to the next, modulo 2^64. It overwrites vs.
+func appendSteps(dst []byte, vs []int64) []byte {
+	if len(vs) == 0 {
+		return dst
+	}
+	for i := len(vs) - 1; i > 0; i-- {
+		vs[i] -= vs[i-1]
+	}
+	return appendFrame(binary.AppendVarint(dst, vs[0]), vs[1:])
 }
 
 // appendFrame appends nothing for no values, or the least value as a zigzag varint, the width w

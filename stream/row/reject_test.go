@@ -21,7 +21,7 @@ type rejection struct {
 func rejectedIntegers() []rejection {
 	return []rejection{
 		{value.Of(value.Int2), "01 01 01 | 01 00 | 02 01 00", ""},
-		{value.Of(value.Int2), "03 01 01 | 01 00 | 02 01 00", "another format"},
+		{value.Of(value.Int2), "05 01 01 | 01 00 | 02 01 00", "another format"},
 		{value.Of(value.Int2), "02 01 01 | 01 00 | 02 01 00", "another format"},
 		{value.Of(value.Int2), "01 8100 01 | 01 00 | 02 01 00", "shortest form"},
 		{value.Of(value.Int2), "01 01 02 | 01 00 | 02 01 00", "number of columns"},

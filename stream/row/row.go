@@ -128,6 +128,23 @@ func Size(cols []*value.Vec, i int) int {
 	return n
 }
 
+// Longest is a size that no row of cols exceeds, found column by column.
+func Longest(cols []*value.Vec) int {
+	const number = 3 * binary.MaxVarintLen64 // an interval; numerics and lengths take less
+	n := (len(cols)+7)/8 + len(cols)*number
+	for _, c := range cols {
+		if c.Type.Kind.Class() != value.ClassBytes {
+			continue
+		}
+		most := uint32(0)
+		for i := range c.Len() {
+			most = max(most, c.Offs[i+1]-c.Offs[i])
+		}
+		n += int(most)
+	}
+	return n
+}
+
 // floatWidth is the number of bytes of a float kind.
 func floatWidth(k value.Kind) int {
 	if k == value.Float4 {

@@ -185,7 +185,8 @@ func example(t *testing.T) (types []value.Type, rows [][]value.Datum) {
 }
 
 func TestVectors(t *testing.T) {
-	var keys, rows, payloads []vector
+	var keys, rows []vector
+	payloads := map[row.Format][]vector{}
 	single := func(types []value.Type, ds []value.Datum) {
 		name := types[0].String()
 		if len(types) > 1 {
@@ -203,10 +204,12 @@ func TestVectors(t *testing.T) {
 		}
 	}
 	whole := func(name string, types []value.Type, all [][]value.Datum) {
-		b := row.EncodePayload(valuetest.Columns(types, all), len(all))
-		payloads = append(payloads, newVector(name, types, all, b))
-		if _, _, err := row.DecodePayload(types, b, len(all)); err != nil {
-			t.Errorf("payload %x of %v: %v", b, all, err)
+		for _, f := range formats {
+			b := f.Payload(valuetest.Columns(types, all), len(all))
+			payloads[f] = append(payloads[f], newVector(name, types, all, b))
+			if _, _, err := row.DecodePayload(types, b, len(all)); err != nil {
+				t.Errorf("payload %x of %v: %v", b, all, err)
+			}
 		}
 	}
 	types, all := example(t)
@@ -215,12 +218,14 @@ func TestVectors(t *testing.T) {
 	}
 	whole("example", types, all)
 	ops := []row.Op{row.OpUpsert, row.OpDelete}
-	changes := newVector("example of changes", types, all,
-		row.EncodeChanges(ops, valuetest.Columns(types, all), len(all)))
-	for _, op := range ops {
-		changes.Ops = append(changes.Ops, int(op))
+	for _, f := range formats {
+		changes := newVector("example of changes", types, all,
+			f.Changes(ops, valuetest.Columns(types, all), len(all)))
+		for _, op := range ops {
+			changes.Ops = append(changes.Ops, int(op))
+		}
+		payloads[f] = append(payloads[f], changes)
 	}
-	payloads = append(payloads, changes)
 	whole("no rows", types, nil)
 	for _, d := range domains(t) {
 		one, column := []value.Type{d.typ}, [][]value.Datum{}
@@ -236,5 +241,6 @@ func TestVectors(t *testing.T) {
 	}
 	golden(t, "key.json", keys)
 	golden(t, "row.json", rows)
-	golden(t, "payload.json", payloads)
+	golden(t, "payload.json", payloads[row.Format1])
+	golden(t, "payload2.json", payloads[row.Format2])
 }
