@@ -95,11 +95,12 @@ func sortedBytewise(keys []plan.SortKey, cols []int, rows []Row) []Row {
 		Row
 		bytes []byte
 	}
-	sorted := make([]encodedRow, len(rows))
+	// Sorting anything but pointers adds 25 KB to the verifier in the browser.
+	all, sorted := make([]encodedRow, len(rows)), make([]*encodedRow, len(rows))
 	for i, r := range rows {
-		sorted[i] = encodedRow{r, encoded(cols, r)}
+		all[i], sorted[i] = encodedRow{r, encoded(cols, r)}, &all[i]
 	}
-	slices.SortStableFunc(sorted, func(a, b encodedRow) int {
+	slices.SortStableFunc(sorted, func(a, b *encodedRow) int {
 		if c := compareRows(keys, cols, a.Row, b.Row); c != 0 {
 			return c
 		}

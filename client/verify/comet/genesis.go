@@ -64,12 +64,13 @@ func ParseGenesis(raw []byte) (*Genesis, error) {
 	if doc["validators"] == nil || json.Unmarshal(doc["validators"], &list) != nil || len(list) == 0 {
 		return nil, refusal.New(refusal.Trust, "the genesis document names no validators")
 	}
+	var set []*Validator // sorting anything but pointers adds 25 KB to the verifier in the browser
 	for _, item := range list {
 		v, err := genesisValidator(item)
 		if err != nil {
 			return nil, err
 		}
-		g.Set = append(g.Set, v)
+		set = append(set, &v)
 		var named struct {
 			Name string `json:"name"`
 		}
@@ -78,7 +79,10 @@ func ParseGenesis(raw []byte) (*Genesis, error) {
 			g.Named[v.Address()] = named.Name
 		}
 	}
-	slices.SortStableFunc(g.Set, func(a, b Validator) int { return compareValidators(&a, &b) })
+	slices.SortStableFunc(set, compareValidators)
+	for _, v := range set {
+		g.Set = append(g.Set, *v)
+	}
 	if _, err := g.Set.Check(); err != nil {
 		return nil, err
 	}
