@@ -32,8 +32,9 @@ func (w *Writer) ChangeAt(
 
 // encode makes the payload of a batch.
 func (w *Writer) encode(ops []row.Op, cols []*value.Vec, rows int) []byte {
+	format := tx.RowFormat(w.signer.rules)
 	if !w.schema.IsTable() {
-		return row.EncodePayload(cols, rows)
+		return format.Payload(cols, rows)
 	}
 	if ops == nil {
 		put := w.Put()
@@ -42,7 +43,7 @@ func (w *Writer) encode(ops []row.Op, cols []*value.Vec, rows int) []byte {
 			ops[i] = put
 		}
 	}
-	return row.EncodeChanges(ops, cols, rows)
+	return format.Changes(ops, cols, rows)
 }
 
 // Refused reports whether the network has refused a batch because of one of its rows: a value, a

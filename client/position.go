@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"weir/app/rules"
 	"weir/app/tx"
 	"weir/client/api"
 	"weir/client/pause"
@@ -44,6 +45,19 @@ type Position struct {
 type Unplaced struct {
 	Rows uint64            // of the lane
 	Last [tx.HashSize]byte // payload hash of its last batch
+}
+
+// EndsWith reports whether the lane's last batch was one of these rows of a stream, as a Writer
+// sends them under some version of the rules.
+func (u *Unplaced) EndsWith(cols []*value.Vec) bool {
+	for version := rules.First; version <= rules.Newest; version++ {
+		by := rules.For(version)
+		spec := tx.Spec{Payload: tx.RowFormat(by).Payload(cols, cols[0].Len())}
+		if spec.Pack(by); sha256.Sum256(spec.Payload) == u.Last {
+			return true
+		}
+	}
+	return false
 }
 
 // placed is the lane in which a writer's positions change.

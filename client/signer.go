@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"weir/app/rules"
 	"weir/app/tx"
 	"weir/client/api"
 	"weir/client/pause"
@@ -31,6 +32,7 @@ type Signer struct {
 	key    *Key
 	role   string
 	domain tx.Domain
+	rules  rules.Rules // as the signer began: what they allow, later ones do
 	// patience is how long an undecided transaction is sent again.
 	patience time.Duration
 	height   atomic.Int64 // highest block that this signer heard of
@@ -44,7 +46,7 @@ func (c *Client) NewSigner(ctx context.Context, key *Key, role string) (*Signer,
 		return nil, err
 	}
 	s := &Signer{client: c, key: key, role: role, patience: DefaultPatience}
-	s.domain.ChainID = st.ChainID
+	s.domain.ChainID, s.rules = st.ChainID, rules.For(uint32(st.ProtocolVersion))
 	if copy(s.domain.GenesisHash[:], st.GenesisHash) != tx.HashSize ||
 		len(st.GenesisHash) != tx.HashSize {
 		return nil, fmt.Errorf("%s does not report the hash of its genesis file", c.Node())

@@ -28,7 +28,8 @@ const MaxInFlight = 16
 // fullPayload is how many bytes of payload a load gives to a batch: two fit a block.
 const fullPayload = 400 << 10
 
-// maxPayload is the longest payload that fits a transaction of 512 KiB beside its header.
+// maxPayload is the longest payload that fits a transaction of 512 KiB beside its header. It
+// counts before packing: how rows are cut must not depend on how well they pack.
 const maxPayload = 480 << 10
 
 // WriterConfig says whose lane a Writer owns.
@@ -53,7 +54,7 @@ type WriterConfig struct {
 // Writer sends signed batches of one lane to a stream or a table, each exactly once. Only one
 // goroutine may call it, and only one Writer may own a lane at a time.
 //
-//	Write -> [ number, encode, sign ] -> in flight, at most n -> receipts
+//	Write -> [ number, encode, pack, sign ] -> in flight, at most n -> receipts
 //	              ^ blocks when n are under way
 type Writer struct {
 	signer *Signer
@@ -252,13 +253,14 @@ func (w *Writer) add(b *body, payload []byte, rows uint32, end bool) {
 		Writer: w.config.Writer, FirstSeq: w.seq + 1, Rows: rows,
 		Previous: w.last, Payload: payload, Close: end,
 	}
+	spec.Pack(w.signer.rules)
 	if w.schema.IsTable() {
-		b.add(tx.ChangeOp(spec), payload)
+		b.add(tx.ChangeOp(spec), spec.Payload)
 	} else {
-		b.add(tx.AppendOp(spec), payload)
+		b.add(tx.AppendOp(spec), spec.Payload)
 	}
 	w.seq += uint64(rows)
-	w.last = sha256.Sum256(payload)
+	w.last = sha256.Sum256(spec.Payload)
 }
 
 // send submits one body until the network has decided it. The same bytes go again after a lost

@@ -79,6 +79,35 @@ func TestLoad(t *testing.T) {
 	}
 }
 
+// TestWriterPacks: batches are packed where the network's version allows it, and only there.
+func TestWriterPacks(t *testing.T) {
+	send := func(version uint32) *memnet.Lane {
+		n := newNetwork(t, memnet.DefaultRoom)
+		n.Version = version
+		c, key := dial(t, serve(t, n, 0, 0))
+		w, err := c.NewWriter(t.Context(), client.WriterConfig{
+			Key: key, Role: "ops", Writer: "p0", Relation: "readings",
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		src, err := client.NewCSV(strings.NewReader(readings(3000)), w.Schema())
+		if err == nil {
+			_, err = client.Load(t.Context(), w, src, client.LoadConfig{BatchRows: 1000})
+		}
+		if err = errors.Join(err, w.Close()); err != nil {
+			t.Fatal(err)
+		}
+		checkRows(t, n, 3000)
+		return n.LaneOf("ops", "p0")
+	}
+	silent, first, second := send(0), send(1), send(2)
+	if silent.Newer != 0 || first.Newer != 0 || second.Newer == 0 || second.Bytes > first.Bytes/2 {
+		t.Errorf("version 1 got %d bytes and %d batches that it refuses; version 2 got %d bytes",
+			first.Bytes, silent.Newer+first.Newer, second.Bytes)
+	}
+}
+
 // Whatever connections break, every row is in once and in order: with room for early batches,
 // with too little, and with none, where every early batch is refused as a gap.
 func TestExactlyOnceUnderTrouble(t *testing.T) {

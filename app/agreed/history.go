@@ -94,7 +94,7 @@ func readAppend(log *eventlog.Log, at uint64, stream *Relation) (
 	if err != nil {
 		return nil, nil, err
 	}
-	cols, err := readPayload(log, at, stream, lf)
+	cols, err := readPayload(log, at, stream, lf, nil)
 	return lf, cols, err
 }
 
@@ -109,8 +109,8 @@ func readLeaf(log *eventlog.Log, at uint64, stream *Relation) (*leaf.Leaf, []byt
 	return lf, raw, nil
 }
 
-// readPayload reads the rows of an Append.
-func readPayload(log *eventlog.Log, at uint64, stream *Relation, lf *leaf.Leaf) (
+// readPayload reads the rows of an Append, at least the columns that are needed; nil: all.
+func readPayload(log *eventlog.Log, at uint64, stream *Relation, lf *leaf.Leaf, need []bool) (
 	[]*value.Vec, error,
 ) {
 	payload, err := log.Payload(at)
@@ -122,7 +122,7 @@ func readPayload(log *eventlog.Log, at uint64, stream *Relation, lf *leaf.Leaf) 
 	if err != nil {
 		return nil, fmt.Errorf("payload %d of stream %d: %w", at, stream.Def.ID, err)
 	}
-	cols, _, err := stream.Log.Decode(lf.Schema, payload, int(lf.Rows))
+	cols, _, err := stream.Log.DecodeSome(lf.Schema, payload, int(lf.Rows), need)
 	invariant.Check(err == nil, "payload %d of stream %d is damaged", at, stream.Def.ID)
 	return cols, nil
 }

@@ -76,6 +76,8 @@ func (s pieces) Logged(
 		return fmt.Errorf("stream %d: %w", stream.Def.ID, err)
 	}
 	kept := s.columns.At(stream.Def.ID, s.Version.Height())
+	kind := rel.Def.Shown()
+	columnsNeeded := stream.Log.Needs(kind, need)
 	for gone := s.erasures(stream.Def.ID); ok && i < log.Size(); i++ {
 		if e := entries.ErasedAt(gone, i); e != nil {
 			i = e.End - 1
@@ -92,11 +94,10 @@ func (s pieces) Logged(
 			name.Hash = sha256.Sum256(raw) // it has the hash of the payload
 		}
 		b, err := cache.Get(name, need, func() (*batch.Batch, error) {
-			cols, err := readPayload(log, i, stream, lf)
+			cols, err := readPayload(log, i, stream, lf, columnsNeeded)
 			if err != nil {
 				return nil, err
 			}
-			kind := rel.Def.Shown()
 			return stream.Log.Rows(cols, lf, kind, logrows.Select(lf, kind, -1, math.MaxInt)), nil
 		})
 		if err != nil || !visit(b) {

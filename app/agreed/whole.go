@@ -18,14 +18,16 @@ import (
 func (r *Relation) Reject(out *value.Bitmap, cols []*value.Vec, n int, version uint32,
 	env expr.Env,
 ) {
-	sent := cols[:r.Shape.Width(version)]
-	for i := range n {
-		if !out.Get(i) && (r.Log.Missing(cols, i) || row.Size(sent, i) > row.MaxRowBytes) {
-			out.Set(i)
-		}
-	}
 	if n == 0 {
 		return
+	}
+	sent := cols[:r.Shape.Width(version)]
+	if r.Log.AnyMissing(cols) || row.Longest(sent) > row.MaxRowBytes {
+		for i := range n {
+			if !out.Get(i) && (r.Log.Missing(cols, i) || row.Size(sent, i) > row.MaxRowBytes) {
+				out.Set(i)
+			}
+		}
 	}
 	for _, p := range r.Checks {
 		res, errs := p.Eval(&batch.Batch{Cols: cols, Len: n}, env)

@@ -61,7 +61,7 @@ func (c *Cache) At(stream uint32, height uint64) *Cache {
 	return c
 }
 
-// Get returns some columns of a piece. If one is not there, decode gives all of them.
+// Get returns some columns of a piece. If one is not there, decode gives at least those.
 func (c *Cache) Get(name Name, need []int, decode func() (*batch.Batch, error)) (
 	*batch.Batch, error,
 ) {

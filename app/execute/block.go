@@ -11,6 +11,7 @@ import (
 	"weir/app/lane"
 	"weir/app/locks"
 	"weir/app/members"
+	"weir/app/packed"
 	"weir/app/staged"
 	"weir/app/tx"
 	"weir/app/units"
@@ -37,7 +38,8 @@ type Block struct {
 	meta, auth, lanes, catalogLeaves, producers, kept *agreed.Overlay
 
 	segment  map[uint32][]*batch.Batch // deltas of base relations since the last step
-	payload  int                       // bytes of payload that applied
+	read     map[uint32]bool           // relations that views read; nil until somebody asks
+	payload  int                       // bytes of payload that applied, unpacked
 	rows     uint64                    // work beside it: see agreed.Work
 	changed  bool                      // something under the app hash was written
 	upgraded bool                      // the block is the first of a version of the rules
@@ -47,6 +49,8 @@ type Block struct {
 	fillLeft int64                     // rows of history that views may still read in this block
 	viewed   *agreed.SharedWork        // what the views did together
 	freeing  int64                     // entries that views may still forget in this block
+
+	frames packed.Decoder // unpacks one payload after the other
 
 	wants   func(hash [32]byte) bool // whose RETURNING rows to keep; nil: nobody's
 	results []tx.Result

@@ -2,7 +2,6 @@ package execute
 
 import (
 	"math"
-	"slices"
 
 	"weir/app/agreed"
 	"weir/app/leaf"
@@ -22,7 +21,7 @@ type appendEffect struct {
 	rel     *agreed.Relation
 	t       *tx.Tx
 	batch   *tx.Batch
-	payload []byte
+	payload []byte // as it was sent, and as the log keeps it
 	cols    []*value.Vec
 	judged  window.Verdict
 	out     value.Bitmap // rejected rows, for whatever reason
@@ -36,7 +35,7 @@ func (b *Block) checkAppend(t *tx.Tx, in *tx.Batch) (effect, *tx.Reject) {
 		return nil, rej
 	}
 	e := &appendEffect{rel: rel, t: t, batch: in, payload: t.Payloads[in.Operation]}
-	if e.cols, rej = b.decodeRows(rel, in, e.payload); rej != nil {
+	if e.cols, rej = b.decodeRows(rel, t, in); rej != nil {
 		return nil, rej
 	}
 	e.judge(b)
@@ -47,14 +46,15 @@ func (b *Block) checkAppend(t *tx.Tx, in *tx.Batch) (effect, *tx.Reject) {
 }
 
 // decodeRows decodes the columns of a batch.
-func (b *Block) decodeRows(rel *agreed.Relation, in *tx.Batch, payload []byte) (
+func (b *Block) decodeRows(rel *agreed.Relation, t *tx.Tx, in *tx.Batch) (
 	[]*value.Vec, *tx.Reject,
 ) {
-	if in.Compression != 0 {
-		return nil, tx.Rejectf(tx.CodeUnknownCompression, "compressed payloads are not supported yet")
+	raw, rej := b.unpack(t, in)
+	if rej != nil {
+		return nil, rej
 	}
-	cols, n, err := rel.Log.Decode(in.SchemaVersion, payload, int(in.Rows))
-	if err != nil || b.strange(cols) {
+	cols, n, err := rel.Log.DecodeUnpacked(in.SchemaVersion, raw, int(in.Rows), nil)
+	if err != nil || b.strange(raw, cols) {
 		return nil, tx.Rejectf(tx.CodeBadPayload, "the payload cannot be decoded as rows of %q",
 			rel.Def.Name)
 	}
@@ -63,11 +63,6 @@ func (b *Block) decodeRows(rel *agreed.Relation, in *tx.Batch, payload []byte) (
 			n, in.Rows)
 	}
 	return cols, nil
-}
-
-// strange reports whether rows have numbers in a jsonb that version 1 of the rules does not know.
-func (b *Block) strange(cols []*value.Vec) bool {
-	return !b.x.Rules.Exact && slices.ContainsFunc(cols, (*value.Vec).HasWideJSON)
 }
 
 // judge finds the rows that are late or rejected.
@@ -106,11 +101,13 @@ func (e *appendEffect) apply(b *Block, txIndex int) tx.OpResult {
 		Height: b.height, Tx: uint32(txIndex), Op: uint8(e.batch.Operation), TimeMicros: b.now,
 		FirstOffset: b.ledger.Log(units.Log(id)).Next(), Rows: e.batch.Rows,
 		StreamMark: leaf.NoWatermark, ProducerMark: leaf.NoWatermark,
-		Late: leaf.NewBitmap(n, func(i int) bool {
-			return e.judged.Late.Get(i) && !e.out.Get(i)
-		}),
-		Rejected:   leaf.NewBitmap(n, e.out.Get),
 		HeaderHash: e.t.Body, PayloadHash: e.batch.PayloadHash,
+	}
+	if e.judged.Late.Any() {
+		lf.Late = leaf.NewBitmap(n, func(i int) bool { return e.judged.Late.Get(i) && !e.out.Get(i) })
+	}
+	if e.out.Any() {
+		lf.Rejected = leaf.NewBitmap(n, e.out.Get)
 	}
 	for i, m := range e.judged.StreamBefore {
 		lf.SetMark(i, leaf.Marks{Stream: m, Producer: e.judged.ProducerBefore[i]})
@@ -119,7 +116,7 @@ func (e *appendEffect) apply(b *Block, txIndex int) tx.OpResult {
 	index, _, err := b.ledger.Append(units.Log(id), lf.Append(nil), e.batch.Rows, e.payload)
 	invariant.Check(err == nil, "the log of stream %d refused an append: %v", id, err)
 	b.keep().Grow(id, index, lf.FirstOffset, len(e.payload))
-	b.payload += len(e.payload)
+	b.payload += int(e.batch.RawLength) // a restart has to unpack and decode all of it
 	b.rows += uint64(n)
 	b.changed = true
 	e.show(b, &lf)
@@ -134,6 +131,10 @@ func (e *appendEffect) apply(b *Block, txIndex int) tx.OpResult {
 // show adds the rows to the segment, for each relation of the stream those that it shows.
 func (e *appendEffect) show(b *Block, lf *leaf.Leaf) {
 	def := e.rel.Def
+	if lf.Late.Count()+lf.Rejected.Count() < int(lf.Rows) && !hasStatement(e.t) && !b.isRead(def.ID) {
+		b.stageUnread(def.ID)
+		return
+	}
 	rows := e.rows(lf, def.Shown())
 	b.stage(def.ID, rows)
 	if len(lf.Late) > 0 || len(lf.Rejected) > 0 {

@@ -25,7 +25,7 @@ func TestVersion1RefusesWideNumbers(t *testing.T) {
 		for version := rules.First; version <= rules.Newest; version++ {
 			b := &Block{x: agreed.NewState(version, auth.Parameters{})}
 			for _, v := range []*value.Vec{plain, array} {
-				if got := b.strange([]*value.Vec{v}); got != (wide && version == 1) {
+				if got := b.strange(nil, []*value.Vec{v}); got != (wide && version == 1) {
 					t.Errorf("version %d, %s %s: %v", version, v.Type, text, got)
 				}
 			}

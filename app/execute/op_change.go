@@ -20,12 +20,12 @@ func (b *Block) checkChange(t *tx.Tx, in *tx.Batch) (effect, *tx.Reject) {
 	if rej != nil {
 		return nil, rej
 	}
-	if in.Compression != 0 {
-		return nil, tx.Rejectf(tx.CodeUnknownCompression, "compressed payloads are not supported yet")
+	raw, rej := b.unpack(t, in)
+	if rej != nil {
+		return nil, rej
 	}
-	ops, cols, n, err := table.DecodeChanges(rel, in.SchemaVersion, t.Payloads[in.Operation],
-		int(in.Rows))
-	if err != nil || b.strange(cols) {
+	ops, cols, n, err := table.DecodeChanges(rel, in.SchemaVersion, raw, int(in.Rows))
+	if err != nil || b.strange(raw, cols) {
 		return nil, tx.Rejectf(tx.CodeBadPayload, "the payload cannot be decoded as changes of %q",
 			rel.Def.Name)
 	}

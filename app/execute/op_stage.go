@@ -25,7 +25,7 @@ func (b *Block) checkStage(t *tx.Tx) (effect, *tx.Reject) {
 		}
 		return dropped{l}, nil
 	}
-	raw, rej := t.Unpacked()
+	raw, rej := t.UnpackPart(&b.frames)
 	if rej != nil {
 		return nil, rej
 	}

@@ -19,6 +19,7 @@ import (
 // ledger. Nothing happens if there are no deltas, no watermark has moved and no row of a view is
 // due by the clock.
 func (b *Block) flush() {
+	b.read = nil
 	used := b.watermarks()
 	if len(b.segment) == 0 && maps.EqualFunc(used, b.x.Used, slices.Equal) && !b.x.Engine.Due(b.now) {
 		return
@@ -53,6 +54,31 @@ func (b *Block) stage(relation uint32, delta *batch.Batch) {
 	if delta.Len > 0 {
 		b.segment[relation] = append(b.segment[relation], delta)
 	}
+}
+
+// stageUnread notes that rows came to a stream that no view reads. The engine steps as if it had
+// them, so that leaving them out changes nothing that is agreed.
+func (b *Block) stageUnread(stream uint32) {
+	if _, ok := b.segment[stream]; !ok {
+		b.segment[stream] = nil
+	}
+}
+
+// isRead reports whether a view or a successor, in whatever state, reads a stream or a relation
+// beside it. The answer holds to the end of the segment, but not in a body with statements.
+func (b *Block) isRead(stream uint32) bool {
+	if b.read == nil {
+		b.read = map[uint32]bool{}
+		for _, r := range append(b.x.Catalog.All(), b.x.Catalog.Successors()...) {
+			for _, id := range r.Inputs {
+				b.read[id] = true
+				if in := b.x.Catalog.ByID(id); in != nil {
+					b.read[in.Of] = true
+				}
+			}
+		}
+	}
+	return b.read[stream]
 }
 
 // watermarks are those of all streams as they are used now: capped by block time.

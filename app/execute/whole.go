@@ -7,7 +7,7 @@ import (
 
 // refuse refuses an Append that is whole if one of its rows is rejected.
 func (e *appendEffect) refuse(b *Block) *tx.Reject {
-	if !e.batch.Whole {
+	if !e.batch.Whole || !e.out.Any() {
 		return nil
 	}
 	for i := range int(e.batch.Rows) {
@@ -38,6 +38,9 @@ func (e overtaken) apply(b *Block, txIndex int) tx.OpResult {
 // behind is the effect of a judged Append. It tells of others that are further on where the stream
 // has one watermark: of several each may leave other rows behind.
 func (e *appendEffect) behind(b *Block) effect {
+	if !e.judged.Late.Any() {
+		return e
+	}
 	late := false
 	for i := range int(e.batch.Rows) {
 		late = late || e.judged.Late.Get(i) && !e.out.Get(i)

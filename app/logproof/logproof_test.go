@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"weir/app/logproof"
+	"weir/ledger/proof"
 	"weir/stream/access"
 	"weir/stream/catalog"
 	"weir/stream/row"
@@ -233,5 +234,18 @@ func TestLimit(t *testing.T) {
 		if _, err := w.log().Prove(w.q, less); !errors.Is(err, logproof.ErrTooLarge) {
 			t.Errorf("%d bytes in %d: %v", size, less, err)
 		}
+	}
+}
+
+// TestUnpackedSize: payloads count as a verifier has to hold them, and too many are not unpacked.
+func TestUnpackedSize(t *testing.T) {
+	largest := []byte("\x28\xb5\x2f\xfd\xa0\x00\x00\x00\x04") // declares 64 MiB
+	p := logproof.Proof{Payloads: [][]byte{largest, largest}}
+	for _, tooLarge := range []bool{false, true} {
+		_, err := p.Verify(proof.Hash{}, nil, logproof.Question{})
+		if p.Size() < logproof.MaxSize || errors.Is(err, logproof.ErrTooLarge) != tooLarge {
+			t.Errorf("%d bytes: %v", p.Size(), err)
+		}
+		p.Payloads = append(p.Payloads, []byte{1})
 	}
 }

@@ -22,7 +22,7 @@ func (l Log) Upto(q Question, limit int) (last int64, err error) {
 			if err != nil {
 				return 0, err
 			}
-			size += len(payload)
+			size += sizeOf(payload)
 		}
 		if size > limit && some && int64(lf.FirstOffset) > q.Span.Offset.From {
 			return int64(lf.FirstOffset) - 1, nil

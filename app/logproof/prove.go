@@ -36,7 +36,7 @@ type Log struct {
 	Erased func(leaf uint64) *Erased
 }
 
-// Prove makes the proof of an answer, of at most limit bytes.
+// Prove makes the proof of an answer, with a Size of at most limit.
 //
 // Errors: *Forgotten, *Erased, ErrTooLarge, and those of eventlog.Log.
 func (l Log) Prove(q Question, limit int) (*Proof, error) {
@@ -67,7 +67,7 @@ func (l Log) Prove(q Question, limit int) (*Proof, error) {
 			return nil, err
 		}
 		p.Payloads = append(p.Payloads, payload)
-		size += len(payload)
+		size += sizeOf(payload)
 	}
 	if size > limit {
 		return nil, ErrTooLarge

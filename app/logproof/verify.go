@@ -7,6 +7,7 @@ import (
 
 	"weir/app/leaf"
 	"weir/app/logrows"
+	"weir/app/packed"
 	"weir/ledger/proof"
 	"weir/stream/batch"
 )
@@ -18,14 +19,21 @@ type Proof struct {
 	Payloads [][]byte
 }
 
-// Size is the number of bytes of a proof.
+// MaxSize is the greatest Size that is verified. It holds any one batch.
+const MaxSize = 2 * packed.MaxSize
+
+// Size is the number of bytes of a proof with its payloads unpacked, which is what a verifier has
+// to hold; it stops counting above MaxSize.
 func (p *Proof) Size() int {
 	n := len(p.Leaves)
 	for _, b := range p.Payloads {
-		n += len(b)
+		n = min(n+sizeOf(b), MaxSize+1)
 	}
 	return n
 }
+
+// sizeOf is what a payload counts for.
+func sizeOf(payload []byte) int { return max(len(payload), packed.Length(payload)) }
 
 // Batch are the rows of a relation that one leaf brought, in the relation's row space.
 type Batch struct {
@@ -36,6 +44,9 @@ type Batch struct {
 // Verify returns every batch of the log with this unit root that has a row of the answer, whole:
 // the plan's own filters leave out what lies beside the span.
 func (p *Proof) Verify(root proof.Hash, s *logrows.Stream, q Question) ([]Batch, error) {
+	if p.Size() > MaxSize {
+		return nil, ErrTooLarge
+	}
 	raw, err := proof.DecodeLeaves(p.Leaves)
 	if err != nil {
 		return nil, err

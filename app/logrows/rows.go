@@ -36,14 +36,15 @@ func shows(lf *leaf.Leaf, kind catalog.Kind, i int) bool {
 }
 
 // Rows returns selected rows of a batch in the row space of the kind of relation that shows them.
-// cols are all rows of the batch, as Decode gives them; the result may share them.
+// cols are all rows of the batch, as Decode gives them; the result may share them. Columns
+// that DecodeSome has left out stay nil.
 func (s *Stream) Rows(cols []*value.Vec, lf *leaf.Leaf, kind catalog.Kind, sel []int32,
 ) *batch.Batch {
 	b := &batch.Batch{
 		Len: len(sel), AppendOnly: true, Cols: make([]*value.Vec, 0, len(cols)+catalog.NumHidden+1),
 	}
 	for _, c := range cols {
-		if len(sel) < int(lf.Rows) {
+		if c != nil && len(sel) < int(lf.Rows) {
 			c = c.Gather(sel)
 		}
 		b.Cols = append(b.Cols, c)

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"weir/app/leaf"
+	"weir/app/packed"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/row"
@@ -40,26 +41,70 @@ func Checks(def *catalog.Relation) ([]expr.Expr, error) {
 	return out, nil
 }
 
-// Decode decodes a payload of some schema version, of at most rows rows, and fills the columns that
-// came later. A batch without rows, which only closes its producer, has no payload; its columns are
-// empty.
+// Decode decodes a payload as a log keeps it, packed or not, of some schema version and of at most
+// rows rows, and fills the columns that came later. A batch without rows, which only closes its
+// producer, has no payload; its columns are empty.
 //
-// Errors: those of row.DecodePayload.
+// Errors: packed.Error, and those of row.DecodePayload.
 func (s *Stream) Decode(version uint32, payload []byte, rows int) ([]*value.Vec, int, error) {
-	if rows == 0 && len(payload) == 0 {
+	return s.DecodeSome(version, payload, rows, nil)
+}
+
+// DecodeSome is Decode for who needs only some columns, as row.DecodeColumns.
+func (s *Stream) DecodeSome(version uint32, payload []byte, rows int, need []bool) (
+	cols []*value.Vec, n int, err error,
+) {
+	if packed.Is(payload) {
+		if payload, err = new(packed.Decoder).Unpack(payload, packed.MaxSize); err != nil {
+			return nil, 0, err
+		}
+	}
+	return s.DecodeUnpacked(version, payload, rows, need)
+}
+
+// DecodeUnpacked is DecodeSome for bytes that must not be a frame.
+func (s *Stream) DecodeUnpacked(version uint32, raw []byte, rows int, need []bool) (
+	[]*value.Vec, int, error,
+) {
+	if rows == 0 && len(raw) == 0 {
 		return s.Shape.Pad(nil, 0), 0, nil
 	}
-	cols, n, err := row.DecodePayload(s.Shape.Types[:s.Shape.Width(version)], payload, rows)
+	cols, n, err := row.DecodeColumns(s.Shape.Types[:s.Shape.Width(version)], raw, rows, need)
 	if err != nil {
 		return nil, 0, err
 	}
 	return s.Shape.Pad(cols, n), n, nil
 }
 
+// Needs says which columns of the stream Rows must have to give some of the row space of a kind of
+// relation; nil for all.
+func (s *Stream) Needs(kind catalog.Kind, shown []int) []bool {
+	if kind == catalog.Rejected || kind == catalog.Late { // what they add is found from the row
+		return nil
+	}
+	need := make([]bool, len(s.Shape.Types))
+	for _, c := range shown {
+		if c < len(need) {
+			need[c] = true
+		}
+	}
+	return need
+}
+
 // Missing reports whether row i has a NULL in a NOT NULL column.
 func (s *Stream) Missing(cols []*value.Vec, i int) bool {
 	for c, def := range s.Def.Columns {
 		if def.NotNull && cols[c].IsNull(i) {
+			return true
+		}
+	}
+	return false
+}
+
+// AnyMissing reports whether some row is Missing.
+func (s *Stream) AnyMissing(cols []*value.Vec) bool {
+	for c := range s.Def.Columns {
+		if s.Def.Columns[c].NotNull && cols[c].HasNulls() {
 			return true
 		}
 	}

@@ -31,6 +31,7 @@ type Block struct {
 	bodies    map[[tx.HashSize]byte]bool
 	nonces    map[nonceOf]bool
 	bytes     uint64
+	unpacked  uint64
 	work      uint64
 	count     uint32
 	members   Members // who take turns; nil: the roles do
@@ -73,6 +74,7 @@ func (b *Block) Add(t *tx.Tx) error {
 		b.nonces[nonceOf{t.Signer(), t.Header.GetNonce()}] = true
 	}
 	b.bytes += uint64(len(t.Raw))
+	b.unpacked += t.Unpacked
 	b.work += t.Work()
 	b.count++
 	return nil
@@ -82,6 +84,9 @@ func (b *Block) fits(t *tx.Tx) error {
 	switch {
 	case b.bytes+uint64(len(t.Raw)) > b.limits.Bytes:
 		return tx.Rejectf(tx.CodeBlockTooLarge, "the block has more than %d bytes", b.limits.Bytes)
+	case b.unpacked+t.Unpacked > b.limits.Tx.BlockUnpacked(b.limits.Bytes):
+		return tx.Rejectf(tx.CodeBlockTooLarge, "the block unpacks to more than %d bytes",
+			b.limits.Tx.BlockUnpacked(b.limits.Bytes))
 	case b.work+t.Work() > b.limits.Work:
 		return tx.Rejectf(tx.CodeBlockWork, "the block has more than %d units of work", b.limits.Work)
 	case b.count >= b.limits.Transactions:

@@ -14,6 +14,9 @@ const (
 // Rules are the features of a version.
 type Rules struct {
 	Version uint32
+	// PackedBodies: a payload may be a Zstandard frame, and have its rows in format 2. What a body and
+	// a block unpack to is bounded.
+	PackedBodies bool
 	// CountedParameters: in state, the parameters have their number before them, so that there can
 	// be more.
 	CountedParameters bool
@@ -68,6 +71,7 @@ type Rules struct {
 func For(version uint32) Rules {
 	r := Rules{Version: version, PlanCodec: 1}
 	if version >= 2 {
+		r.PackedBodies = true
 		r.PlanCodec = 2
 		r.CountedParameters = true
 		r.Storage = true

@@ -37,7 +37,7 @@ type Batch struct {
 
 // readOperations checks every operation and lists the ones with a lane.
 func (t *Tx) readOperations(lim Limits) *Reject {
-	if rej := unpackTexts(t.Header, lim); rej != nil {
+	if rej := t.unpackTexts(lim); rej != nil {
 		return rej
 	}
 	lanes := map[Lane]bool{}
@@ -87,7 +87,7 @@ func (t *Tx) readOperations(lim Limits) *Reject {
 		t.Batches = append(t.Batches, b)
 		t.sealed = append(t.sealed, sealed{i, b.PayloadLength, b.PayloadHash})
 	}
-	return nil
+	return t.readUnpacked(lim)
 }
 
 // checkLaneless checks an operation that has no lane.

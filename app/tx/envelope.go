@@ -41,6 +41,7 @@ type Tx struct {
 	Laneless bool          // some operation has no lane, so the nonce guards the body
 	Stage    *weirv1.Stage // the only operation, if it is a part of a load
 	Declared uint64        // units of work that its SQL may do; 0 without any, or without such rules
+	Unpacked uint64        // bytes of its payloads and packed texts, unpacked; 0 without such rules
 
 	// Stamp is how many leading bits of the signing digest are zero, once Verify has seen it.
 	Stamp int
@@ -48,7 +49,11 @@ type Tx struct {
 	headerBytes []byte
 	signature   []byte
 	sealed      []sealed // the operations with a payload, in order
+	texts       int      // bytes of those that came packed
 }
+
+// Memory is about how many bytes the transaction holds: its own, and its texts once unpacked.
+func (t *Tx) Memory() int { return len(t.Raw) + t.texts }
 
 // sealed is what an operation says of its payload.
 type sealed struct {

@@ -234,7 +234,7 @@ func TestUnpack(t *testing.T) {
 		t.Fatal(err)
 	}
 	plain := []byte(strings.Repeat("a long row, ", 1000))
-	enc, err := zstd.NewWriter(nil)
+	enc, err := zstd.NewWriter(nil, zstd.WithEncoderCRC(false))
 	if err != nil {
 		t.Fatal(err)
 	}

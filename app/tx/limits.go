@@ -1,6 +1,10 @@
 package tx
 
-import "weir/app/rules"
+import (
+	"math"
+
+	"weir/app/rules"
+)
 
 // Limits are the bounds that every replica applies to a transaction. They are agreed state: a
 // network has the same ones everywhere, from its genesis on.
@@ -63,3 +67,17 @@ const FullBatches = 16
 
 // BodyRows is how many rows all batches of a body may have together.
 func (l *Limits) BodyRows() uint64 { return FullBatches * uint64(l.BatchRows) }
+
+// BodyUnpacked is how many bytes the payloads of a body may have together, unpacked. What fits a
+// transaction as it is may always be packed.
+func (l *Limits) BodyUnpacked() uint64 { return max(uint64(l.RawPayload), uint64(l.TxBytes)) }
+
+// BlockGrowth is how many times its greatest size a block may have, unpacked.
+const BlockGrowth = 4
+
+// BlockUnpacked is the greatest sum of Tx.Unpacked in a block of at most so many bytes. Every body
+// fits an empty block.
+func (l *Limits) BlockUnpacked(blockBytes uint64) uint64 {
+	grown := BlockGrowth * min(blockBytes, math.MaxUint64/BlockGrowth)
+	return max(grown, l.BodyUnpacked()+uint64(l.TextBytes))
+}

@@ -3,8 +3,6 @@ package tx
 import (
 	"crypto/sha256"
 
-	"github.com/klauspost/compress/s2"
-
 	weirv1 "weir/proto/weir/v1"
 )
 
@@ -20,13 +18,6 @@ type Part struct {
 	Rows          uint32 // 0: the load is dropped
 	Payload       []byte
 	Raw           uint32 // bytes of it before Pack; 0: it is not packed
-}
-
-// Pack compresses the payload, if that makes it shorter.
-func (p *Part) Pack() {
-	if packed := s2.EncodeSnappyBetter(nil, p.Payload); len(packed) < len(p.Payload) {
-		p.Payload, p.Raw = packed, uint32(len(p.Payload))
-	}
 }
 
 // StageOp makes the operation that brings a part of a load, or drops one.

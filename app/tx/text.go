@@ -1,37 +1,11 @@
 package tx
 
 import (
-	"math"
-	"sync"
 	"unicode/utf8"
 
-	"github.com/klauspost/compress/zstd"
-
+	"weir/app/packed"
 	weirv1 "weir/proto/weir/v1"
 )
-
-// packedFrom is how long the texts of a body are together to be worth a frame.
-const packedFrom = 1 << 10
-
-// maxWindow is how far back a frame may point. All texts lie within it.
-const maxWindow = 4 << 20
-
-// texts packs and unpacks the texts of statements. Both start no goroutine.
-var texts = sync.OnceValue(func() (c struct {
-	*zstd.Encoder
-	*zstd.Decoder
-},
-) {
-	var err error
-	if c.Encoder, err = zstd.NewWriter(nil, zstd.WithEncoderConcurrency(1)); err == nil {
-		c.Decoder, err = zstd.NewReader(nil, zstd.WithDecoderConcurrency(0),
-			zstd.WithDecoderMaxMemory(maxWindow), zstd.WithDecodeAllCapLimit(true))
-	}
-	if err != nil {
-		panic(err) // the options are constant
-	}
-	return c
-})
 
 // Pack compresses the texts of a header's statements where that makes it shorter, and the rules
 // know it. Those of a driver's batch are almost the same.
@@ -40,14 +14,14 @@ func Pack(h *weirv1.Header, lim Limits) {
 	for _, op := range h.GetOperations() {
 		all = append(all, op.GetStatement().GetSql()...)
 	}
-	if !lim.Rules.Programs || len(all) < packedFrom || len(all) > lim.TextBytes {
+	if !lim.Rules.Programs || len(all) > lim.TextBytes {
 		return
 	}
-	packed := texts().EncodeAll(all, nil)
-	if len(packed) > len(all)/2 { // each length takes some bytes, too
+	frame := pack(all)
+	if frame == nil || len(frame) > len(all)/2 { // each length takes some bytes, too
 		return
 	}
-	h.Texts = packed
+	h.Texts = frame
 	for _, op := range h.GetOperations() {
 		if s := op.GetStatement(); s.GetSql() != "" {
 			s.Length, s.Sql = uint32(len(s.GetSql())), ""
@@ -57,22 +31,23 @@ func Pack(h *weirv1.Header, lim Limits) {
 
 // unpackTexts puts the texts that come compressed where the others are. What they declare is judged
 // before any memory is taken for them.
-func unpackTexts(h *weirv1.Header, lim Limits) *Reject {
-	sum := 0
+func (t *Tx) unpackTexts(lim Limits) *Reject {
+	h, sum := t.Header, int64(0)
 	for _, op := range h.GetOperations() {
-		sum = min(sum+int(op.GetStatement().GetLength()), math.MaxInt32)
+		sum += int64(op.GetStatement().GetLength())
 	}
-	if sum > lim.TextBytes {
+	if sum > int64(lim.TextBytes) {
 		return Rejectf(CodeStatementTooLong, "the SQL texts have %d bytes, more than %d", sum,
 			lim.TextBytes)
 	}
 	if sum == 0 && len(h.GetTexts()) == 0 {
 		return nil
 	}
-	all, err := texts().DecodeAll(h.GetTexts(), make([]byte, 0, sum))
-	if err != nil || len(all) != sum {
-		return Rejectf(CodeBadPayload, "the SQL texts do not unpack to %d bytes", sum)
+	all, err := new(packed.Decoder).Exactly(h.GetTexts(), int(sum))
+	if err != nil {
+		return Rejectf(CodeBadPayload, "the SQL texts do not unpack to %d bytes: %v", sum, err)
 	}
+	t.Unpacked, t.texts = uint64(sum), len(all)
 	rest := string(all)
 	for i, op := range h.GetOperations() {
 		s := op.GetStatement()

@@ -1,42 +1,70 @@
 package tx
 
 import (
-	"fmt"
-
-	"github.com/klauspost/compress/zstd"
-
-	"weir/internal/invariant"
+	"weir/app/packed"
 	weirv1 "weir/proto/weir/v1"
 )
 
-// Unpacker decompresses payloads. Safe for concurrent use; it starts no goroutine.
-type Unpacker struct{ zstd *zstd.Decoder }
-
-// NewUnpacker makes an Unpacker that holds at most lim.RawPayload bytes per payload.
-func NewUnpacker(lim Limits) (*Unpacker, error) {
-	d, err := zstd.NewReader(nil,
-		zstd.WithDecoderConcurrency(1),
-		zstd.WithDecoderMaxMemory(uint64(lim.RawPayload)),
-		zstd.WithDecodeAllCapLimit(true))
-	if err != nil {
-		return nil, fmt.Errorf("set up decompression: %w", err)
+// readUnpacked adds the payloads to what the body unpacks to, by what its header declares. No
+// frame is looked at before its block is executed, and then none gives more.
+func (t *Tx) readUnpacked(lim Limits) *Reject {
+	if !lim.Rules.PackedBodies {
+		return nil
 	}
-	return &Unpacker{d}, nil
+	sum := uint64(t.Stage.GetPayloadLength())
+	if raw := t.Stage.GetRawLength(); raw != 0 {
+		sum = uint64(raw)
+	}
+	for i := range t.Batches {
+		sum += uint64(t.Batches[i].RawLength)
+	}
+	if sum > lim.BodyUnpacked() {
+		return Rejectf(CodePayloadTooLarge, "the payloads unpack to %d bytes together, more than %d",
+			sum, lim.BodyUnpacked())
+	}
+	t.Unpacked += sum
+	return nil
 }
+
+// Unpack returns the payload of the batch, which is one of t, as it was before Spec.Pack. It lies
+// in t or in d.
+func (b *Batch) Unpack(t *Tx, d *packed.Decoder) ([]byte, *Reject) {
+	if b.Compression == weirv1.Compression_COMPRESSION_NONE {
+		return t.Payloads[b.Operation], nil
+	}
+	return t.unpack(d, b.Operation, b.RawLength)
+}
+
+// UnpackPart returns the payload of a part of a load as it was before Part.Pack. It lies in t or
+// in d.
+func (t *Tx) UnpackPart(d *packed.Decoder) ([]byte, *Reject) {
+	if t.Stage.GetRawLength() == 0 {
+		return t.Payloads[0], nil
+	}
+	return t.unpack(d, 0, t.Stage.GetRawLength())
+}
+
+func (t *Tx) unpack(d *packed.Decoder, operation int, n uint32) ([]byte, *Reject) {
+	raw, err := d.Exactly(t.Payloads[operation], int(n))
+	if err != nil {
+		return nil, Rejectf(CodeBadPayload,
+			"the payload of operation %d does not unpack to %d bytes: %v", operation, n, err)
+	}
+	return raw, nil
+}
+
+// Unpacker decompresses payloads, each into memory of its own. Safe for concurrent use.
+type Unpacker struct{}
+
+// NewUnpacker makes an Unpacker. It needs no limits: Decode has applied them.
+func NewUnpacker(Limits) (*Unpacker, error) { return &Unpacker{}, nil }
 
 // Payload returns the rows of a batch of t as they were before compression, exactly
 // b.RawLength bytes, or a *Reject. An uncompressed payload is returned as it lies in t.
-func (u *Unpacker) Payload(t *Tx, b *Batch) ([]byte, error) {
-	packed := t.Payloads[b.Operation]
-	if b.Compression == weirv1.Compression_COMPRESSION_NONE {
-		return packed, nil
-	}
-	invariant.Check(b.Compression == weirv1.Compression_COMPRESSION_ZSTD,
-		"compression %d passed the header check", b.Compression)
-	raw, err := u.zstd.DecodeAll(packed, make([]byte, 0, b.RawLength))
-	if err != nil || len(raw) != int(b.RawLength) {
-		return nil, Rejectf(CodeBadPayload,
-			"the payload of operation %d does not unpack to %d bytes", b.Operation, b.RawLength)
+func (*Unpacker) Payload(t *Tx, b *Batch) ([]byte, error) {
+	raw, rej := b.Unpack(t, new(packed.Decoder))
+	if rej != nil {
+		return nil, rej
 	}
 	return raw, nil
 }

@@ -8,7 +8,7 @@ import (
 // CacheLimits bound what a Verifier remembers. The greatest memory is twice Bytes.
 type CacheLimits struct {
 	Transactions int // per generation; one that came in two slices counts twice
-	Bytes        int // of raw transactions, per generation
+	Bytes        int // by Tx.Memory, per generation
 }
 
 // DefaultCacheLimits returns limits that hold a full pool.
@@ -119,7 +119,7 @@ func (v *Verifier) remember(t *Tx, raw []byte) {
 	if v.young.at[&raw[0]] == t || v.cache.Transactions < 1 {
 		return
 	}
-	size := len(raw)
+	size := t.Memory()
 	if &raw[0] != &t.Raw[0] && v.young.txs[t.Hash] == nil {
 		size += len(t.Raw)
 	}

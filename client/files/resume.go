@@ -15,7 +15,6 @@ import (
 
 	"weir/client"
 	"weir/client/detect"
-	"weir/stream/row"
 	"weir/stream/value"
 )
 
@@ -212,7 +211,7 @@ func (f *File) resumeCounted() error {
 		for i, col := range tail.cols {
 			batch[i] = col.Slice(rows-n, rows)
 		}
-		if sha256.Sum256(row.EncodePayload(batch, n)) != lane.Last {
+		if !lane.EndsWith(batch) {
 			continue
 		}
 		f.mark.head = f.checked[0].ends[0]

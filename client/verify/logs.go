@@ -64,8 +64,11 @@ func (e *Evidence) logRows(
 		relation uint32
 		leaf     uint64
 	}
-	seen := map[batch]bool{}
+	seen, size := map[batch]bool{}, 0
 	for i, span := range spans {
+		if size += e.Logs[i].Size(); size > MaxFile {
+			return refusal.New(refusal.TooLarge, "the batches unpack to more than %d bytes", MaxFile)
+		}
 		def := byID(rep.Relations, span.Relation)
 		of := def
 		if def.Kind != catalog.Stream {

@@ -16,7 +16,6 @@ import (
 	"weir/node/session"
 	weirv1 "weir/proto/weir/v1"
 	"weir/stream/catalog"
-	"weir/stream/row"
 	"weir/stream/value"
 )
 
@@ -147,7 +146,7 @@ func (s *Sender) operations(
 			Close: jobs[0].closes, Whole: v.Rules().WholeAppends && !jobs[0].closes,
 		}
 		if r.N > 0 {
-			spec.Payload = row.EncodePayload(r.Cols, r.N)
+			spec.SetRows(v.Rules(), r.Cols, r.N)
 			payloads = append(payloads, spec.Payload)
 		} else if head.Closed {
 			return nil, errClosed

@@ -7,6 +7,7 @@ import (
 	"weir/app"
 	"weir/app/leaf"
 	"weir/app/logrows"
+	"weir/app/packed"
 	"weir/ledger"
 	"weir/ledger/eventlog"
 	"weir/stream/catalog"
@@ -76,7 +77,7 @@ func (c *appends) rows(now *app.Snapshot, log *eventlog.Log, u ledger.Unit, inde
 	if a.cols, _, err = a.stream.Decode(lf.Schema, payload, int(lf.Rows)); err != nil {
 		return nil, fmt.Errorf("payload %d: %w", index, err)
 	}
-	a.size = int64(len(payload))/max(1, int64(lf.Rows)) + 1
+	a.size = int64(packed.Length(payload))/max(1, int64(lf.Rows)) + 1
 	c.kept = append([]*appended{a}, c.kept[:min(len(c.kept), appendsKept-1)]...)
 	return a, nil
 }

@@ -10,7 +10,6 @@ import (
 	"weir/app"
 	"weir/app/tx"
 	weirv1 "weir/proto/weir/v1"
-	"weir/stream/row"
 	"weir/stream/value"
 )
 
@@ -186,12 +185,13 @@ func (l *line) batch(r Rows) (op *weirv1.Operation, payload []byte, end mark) {
 	if !rules.Exact {
 		r.Cols = former(r.Cols)
 	}
-	payload = row.EncodePayload(r.Cols, r.N)
-	return tx.AppendOp(tx.Spec{
+	spec := tx.Spec{
 		Relation: r.Relation, SchemaVersion: r.Version, Writer: l.lane.Writer,
 		FirstSeq: l.end.seq + 1, Rows: uint32(r.N), Previous: l.end.hash,
-		Payload: payload, Whole: rules.WholeAppends,
-	}), payload, mark{l.end.seq + uint64(r.N), sha256.Sum256(payload)}
+		Whole: rules.WholeAppends,
+	}
+	spec.SetRows(rules, r.Cols, r.N)
+	return tx.AppendOp(spec), spec.Payload, mark{l.end.seq + uint64(r.N), sha256.Sum256(spec.Payload)}
 }
 
 // revives reports whether a body that was given up would apply behind a batch. It takes equal rows

@@ -11,6 +11,8 @@ import (
 	"sync"
 	"time"
 
+	"weir/app/packed"
+	"weir/app/rules"
 	"weir/app/tx"
 	"weir/client"
 	"weir/client/api"
@@ -21,6 +23,9 @@ import (
 // Network is a chain of one process, safe for concurrent use. A batch that comes too early waits
 // until the earlier ones are in, as in a node's buffer.
 type Network struct {
+	// Version of the rules that it says it has; set it before anybody asks.
+	Version uint32
+
 	domain tx.Domain
 	rel    api.Relation
 	types  []value.Type
@@ -39,6 +44,8 @@ type Network struct {
 type Lane struct {
 	Closed bool
 	Rows   [][]value.Datum
+	Newer  int // batches that were packed, or of format 2
+	Bytes  int // of payloads, as they were sent
 
 	seq  uint64
 	last [tx.HashSize]byte
@@ -57,8 +64,9 @@ func New(rel api.Relation, room int) (*Network, error) {
 		return nil, err
 	}
 	return &Network{
-		domain: tx.Domain{ChainID: "memory", GenesisHash: sha256.Sum256([]byte("memory"))},
-		rel:    rel, types: schema.Types, height: 1, room: room,
+		Version: rules.Newest,
+		domain:  tx.Domain{ChainID: "memory", GenesisHash: sha256.Sum256([]byte("memory"))},
+		rel:     rel, types: schema.Types, height: 1, room: room,
 		lanes: map[string]*Lane{}, nonces: map[uint64]bool{}, changed: make(chan struct{}),
 	}, nil
 }
@@ -164,9 +172,16 @@ func (n *Network) appendBatch(ctx context.Context, t *tx.Tx) (*api.Receipt, erro
 func (n *Network) apply(l *Lane, id string, t *tx.Tx) (*api.Receipt, error) {
 	b := t.Batches[0]
 	if b.Rows > 0 {
-		cols, rows, err := row.DecodePayload(n.types, t.Payloads[0], 8192)
+		raw, rej := b.Unpack(t, new(packed.Decoder))
+		if rej != nil {
+			return rejected(t, rej.Code), nil
+		}
+		cols, rows, err := row.DecodePayload(n.types, raw, 8192)
 		if err != nil || rows != int(b.Rows) {
 			return rejected(t, tx.CodeBadPayload), nil
+		}
+		if l.Bytes += int(b.PayloadLength); b.Compression != 0 || row.FormatOf(raw) != row.Format1 {
+			l.Newer++
 		}
 		for i := range rows {
 			ds := make([]value.Datum, len(cols))
@@ -200,7 +215,7 @@ func (n *Network) Status(context.Context) (*api.Status, error) {
 	defer n.mu.Unlock()
 	return &api.Status{
 		ChainID: n.domain.ChainID, GenesisHash: n.domain.GenesisHash[:],
-		Height: n.height, BlockTime: time.Unix(n.height, 0),
+		Height: n.height, BlockTime: time.Unix(n.height, 0), ProtocolVersion: int64(n.Version),
 	}, nil
 }
 

@@ -14,7 +14,6 @@ import (
 	"weir/node/pgwire"
 	"weir/node/pgwire/format"
 	"weir/stream/catalog"
-	"weir/stream/row"
 	"weir/stream/value"
 )
 
@@ -180,9 +179,12 @@ func (l *Load) flush() error {
 func (l *Load) send(cols []*value.Vec, lines []int32) error {
 	p, n := l.target.part, len(lines)
 	p.Load, p.First, p.Rows = l.id, uint64(l.Rows)+1, uint32(n)
-	p.Payload = row.EncodePayload(cols, n)
-	p.Pack()
-	if len(p.Payload) > l.limits.TxBytes-partRoom-len(p.Table) && n > 1 {
+	p.Payload = tx.RowFormat(l.limits.Rules).Payload(cols, n)
+	long := len(p.Payload) > int(l.limits.RawPayload)
+	if !long {
+		p.Pack()
+	}
+	if (long || len(p.Payload) > l.limits.TxBytes-partRoom-len(p.Table)) && n > 1 {
 		for _, half := range [2][2]int{{0, n / 2}, {n / 2, n}} {
 			some := make([]*value.Vec, len(cols))
 			for i, v := range cols {

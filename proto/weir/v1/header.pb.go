@@ -901,7 +901,7 @@ type Stage struct {
 	Rows          uint32                 `protobuf:"varint,7,opt,name=rows,proto3" json:"rows,omitempty"`                                        // 0: the load is dropped
 	PayloadHash   []byte                 `protobuf:"bytes,8,opt,name=payload_hash,json=payloadHash,proto3" json:"payload_hash,omitempty"`        // SHA-256 of the payload as transmitted
 	PayloadLength uint32                 `protobuf:"varint,9,opt,name=payload_length,json=payloadLength,proto3" json:"payload_length,omitempty"` // bytes as transmitted
-	RawLength     uint32                 `protobuf:"varint,10,opt,name=raw_length,json=rawLength,proto3" json:"raw_length,omitempty"`            // bytes before Snappy has packed them; 0: it has not
+	RawLength     uint32                 `protobuf:"varint,10,opt,name=raw_length,json=rawLength,proto3" json:"raw_length,omitempty"`            // bytes before they were packed; 0: they were not
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }

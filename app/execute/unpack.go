@@ -1,0 +1,29 @@
+package execute
+
+import (
+	"slices"
+
+	"weir/app/tx"
+	"weir/stream/row"
+	"weir/stream/value"
+)
+
+// packs reports whether payloads may be packed, and of format 2. Not in the first block of such
+// rules: it was proposed under the old ones, so nothing has bounded what it unpacks to.
+func (b *Block) packs() bool { return b.x.Rules.PackedBodies && !b.upgraded }
+
+// unpack returns the bytes of a batch's rows. They are good until the next payload is unpacked.
+func (b *Block) unpack(t *tx.Tx, in *tx.Batch) ([]byte, *tx.Reject) {
+	if in.Compression != 0 && !b.packs() {
+		return nil, tx.Rejectf(tx.CodeUnknownCompression,
+			"compressed payloads need version 2 of the rules")
+	}
+	return in.Unpack(t, &b.frames)
+}
+
+// strange reports whether a payload with these rows has what version 1 of the rules does not know:
+// another format, or wide numbers in a jsonb.
+func (b *Block) strange(raw []byte, cols []*value.Vec) bool {
+	return !b.packs() && row.FormatOf(raw) != row.Format1 ||
+		!b.x.Rules.Exact && slices.ContainsFunc(cols, (*value.Vec).HasWideJSON)
+}

@@ -1,0 +1,226 @@
+package abcisim
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"strings"
+	"testing"
+
+	"weir/app/rules"
+	"weir/app/tx"
+	weirv1 "weir/proto/weir/v1"
+	"weir/stream/batch"
+	"weir/stream/row"
+	"weir/stream/value"
+)
+
+const visits = "CREATE STREAM visits (at timestamp, url text NOT NULL, n int, " +
+	"WATERMARK FOR at AS at)"
+
+// visitRows are 200 rows of visits from a minute on, some of them late and some without a url.
+func visitRows(minute int) []*value.Vec {
+	var rows [][]value.Datum
+	for i := range 200 {
+		at := start.UnixMicro() - 3600e6 + int64(minute)*60e6 + int64(i)*1000
+		url := value.NewText(fmt.Sprint("https://example.org/item/", i%7))
+		switch i % 50 {
+		case 3:
+			at -= 600e6
+		case 4:
+			url = value.NullDatum
+		}
+		rows = append(rows, []value.Datum{value.NewTimestamp(at), url, value.NewInt4(int32(i))})
+	}
+	types := []value.Type{value.Of(value.Timestamp), value.Of(value.Text), value.Of(value.Int4)}
+	return batch.FromRows(types, rows, nil).Cols
+}
+
+// packedSpec is a payload in its frame.
+func packedSpec(t *testing.T, payload []byte) tx.Spec {
+	s := tx.Spec{Payload: payload}
+	if s.Pack(rules.For(2)); s.RawLength == 0 {
+		t.Fatalf("%d bytes are not packed", len(payload))
+	}
+	return s
+}
+
+// batchOf200 sends a payload of 200 rows as the next of a relation's lane, and returns the code.
+func (x *script) batchOf200(relation string, s tx.Spec) uint32 {
+	def := x.nodes[0].app.Snapshot().Catalog.Find(relation)
+	lane, writer := x.lane(def.ID)
+	s.Relation, s.SchemaVersion, s.Writer = def.ID, 1, writer
+	s.FirstSeq, s.Rows, s.Previous = lane.last+1, 200, lane.hash
+	op := tx.AppendOp(s)
+	if !def.Log() {
+		op = tx.ChangeOp(s)
+	}
+	x.block([][]byte{x.sign([]*weirv1.Operation{op}, s.Payload)})
+	if rej := x.done.Txs[0].Rejected; rej != nil {
+		return rej.Code
+	}
+	lane.last, lane.hash = lane.last+200, sha256.Sum256(s.Payload)
+	return 0
+}
+
+// TestPackedRows: however rows are sent, views, history and proofs have the same of them, also
+// after a restart.
+func TestPackedRows(t *testing.T) {
+	answers := func(format row.Format, pack bool) string {
+		x := begin(t, "network backfill_rows=8192")
+		send := func(relation string, payload []byte) {
+			s := tx.Spec{Payload: payload}
+			if pack {
+				s = packedSpec(t, payload)
+			}
+			if code := x.batchOf200(relation, s); code != 0 {
+				t.Fatalf("format %d, packed %v: code %d", format, pack, code)
+			}
+		}
+		out := x.exec(visits+"; CREATE TABLE last (at timestamp, url text, n int PRIMARY KEY)", false)
+		ops := make([]row.Op, 200)
+		for minute := range 3 {
+			send("visits", format.Payload(visitRows(minute), 200))
+			for i := range ops {
+				ops[i] = row.OpUpsert
+			}
+			send("last", format.Changes(ops, visitRows(minute), 200))
+			out += x.exec([]string{
+				"CREATE MATERIALIZED VIEW urls AS SELECT url, max(at), sum(n) FROM visits GROUP BY url",
+				"ALTER STREAM visits ADD COLUMN site text DEFAULT 'old'",
+				"CREATE MATERIALIZED VIEW sites AS SELECT site, count(*) FROM visits_on_time GROUP BY site",
+			}[minute], false)
+			if err := x.crash(x.nodes[1]); err != nil {
+				t.Fatal(err)
+			}
+		}
+		for _, q := range []string{
+			"SELECT * FROM urls ORDER BY 1", "SELECT * FROM sites", "SELECT count(*) FROM visits",
+			"SELECT sum(n) FROM visits", "SELECT max(site), max(weir_offset) FROM visits_on_time",
+			"SELECT * FROM visits WHERE weir_offset BETWEEN 195 AND 205 ORDER BY weir_offset",
+			"SELECT n FROM visits_late ORDER BY 1", "SELECT n, weir_reason FROM visits_rejected ORDER BY 1",
+			"SELECT max(at), count(url) FROM last",
+		} {
+			out += x.query(q)
+		}
+		return out
+	}
+	want := answers(row.Format1, false)
+	if strings.Contains(want, "ERROR") || !strings.Contains(want, "NOT_NULL") {
+		t.Fatal(want)
+	}
+	for _, c := range []struct {
+		format row.Format
+		pack   bool
+	}{{row.Format1, true}, {row.Format2, false}, {row.Format2, true}} {
+		if got := answers(c.format, c.pack); got != want {
+			t.Errorf("%+v:\n%s\nwant:\n%s", c, got, want)
+		}
+	}
+}
+
+// TestPackedRefused: a payload is one frame of rows exactly when its header says so.
+func TestPackedRefused(t *testing.T) {
+	x := begin(t, "network")
+	x.exec(visits, false)
+	raw := row.Format2.Payload(visitRows(0), 200)
+	with := func(change func(*tx.Spec)) tx.Spec {
+		s := packedSpec(t, raw)
+		change(&s)
+		return s
+	}
+	for name, s := range map[string]tx.Spec{
+		"longer than said":  with(func(s *tx.Spec) { s.RawLength-- }),
+		"shorter than said": with(func(s *tx.Spec) { s.RawLength++ }),
+		"a byte behind it":  with(func(s *tx.Spec) { s.Payload = append(s.Payload, 0) }),
+		"no frame":          with(func(s *tx.Spec) { s.Payload = raw }),
+		"said to be none":   with(func(s *tx.Spec) { s.Compression, s.RawLength = 0, 0 }),
+		"no rows in it":     packedSpec(t, make([]byte, 5000)),
+		"a frame in a frame": with(func(s *tx.Spec) {
+			n := len(s.Payload)
+			head := fmt.Appendf(nil, "\x28\xb5\x2f\xfd\xa0%s\x00\x00%s\x00",
+				[]byte{byte(n), byte(n >> 8)}, []byte{byte(n<<3 | 1), byte(n >> 5)})
+			s.Payload, s.RawLength = append(head, s.Payload...), uint32(n)
+		}),
+	} {
+		if code := x.batchOf200("visits", s); code != tx.CodeBadPayload {
+			t.Errorf("%s: code %d", name, code)
+		}
+	}
+	if code := x.batchOf200("visits", packedSpec(t, raw)); code != 0 {
+		t.Errorf("the rows themselves: code %d", code)
+	}
+}
+
+// TestPackedAroundUpgrade: frames and format 2 are refused by version 1, and in the first block of
+// version 2, whose proposal nobody has bounded.
+func TestPackedAroundUpgrade(t *testing.T) {
+	for _, c := range []struct {
+		spec tx.Spec
+		code uint32
+	}{
+		{packedSpec(t, row.EncodePayload(visitRows(0), 200)), tx.CodeUnknownCompression},
+		{tx.Spec{Payload: row.Format2.Payload(visitRows(0), 200)}, tx.CodeBadPayload},
+	} {
+		x := begin(t, "network version=1")
+		x.exec(visits+
+			"; CREATE TABLE protocol_upgrade (version integer PRIMARY KEY, height bigint, note text);"+
+			"INSERT INTO protocol_upgrade VALUES (2, 6, 'soon')", false)
+		for height := 4; height <= 7; height++ {
+			if height == 7 {
+				c.code = 0
+			}
+			if code := x.batchOf200("visits", c.spec); code != c.code {
+				t.Errorf("height %d: code %d, want %d", height, code, c.code)
+			}
+		}
+	}
+}
+
+// TestPackedWork: checkpoints come by what a restart has to decode, not by what was sent.
+func TestPackedWork(t *testing.T) {
+	raw := row.Format2.Payload(visitRows(0), 200)
+	checkpoints := func(s tx.Spec) (at []uint64) {
+		x := begin(t, "network checkpoint_work=100000")
+		x.exec(visits, false)
+		for range 20 {
+			x.batchOf200("visits", s)
+			at = append(at, uint64(x.nodes[0].app.Durable()))
+		}
+		return at
+	}
+	plain, packed := checkpoints(tx.Spec{Payload: raw}), checkpoints(packedSpec(t, raw))
+	if fmt.Sprint(plain) != fmt.Sprint(packed) || plain[0] == plain[len(plain)-1] {
+		t.Errorf("checkpoints at %v, but with packing at %v", plain, packed)
+	}
+}
+
+// TestFirstReader: rows are left out of a step only while nothing reads them. Each block is checked
+// against the oracle.
+func TestFirstReader(t *testing.T) {
+	x := begin(t, "network backfill_rows=8192")
+	statement := func(text string) []byte {
+		return x.sign([]*weirv1.Operation{tx.StatementOp(text)}, nil)
+	}
+	x.work = 1000
+	x.exec("CREATE STREAM a (n int); CREATE STREAM b (n int)", false)
+	rows := func(stream string, n int) []byte {
+		def := x.nodes[0].app.Snapshot().Catalog.Find(stream)
+		op, payload, _ := x.batchOf(def, [][]value.Datum{{value.NewInt4(int32(n))}})
+		return x.sign([]*weirv1.Operation{op}, payload)
+	}
+	x.block([][]byte{
+		rows("a", 1), statement("CREATE MATERIALIZED VIEW v AS SELECT sum(n) AS n FROM a"), rows("a", 2),
+	})
+	x.block([][]byte{rows("a", 4), rows("b", 10)})
+	if got := x.query("SELECT n FROM v"); got != "  7\n" {
+		t.Errorf("the view has %q", got)
+	}
+	x.block([][]byte{
+		rows("b", 20), statement("CREATE OR REPLACE MATERIALIZED VIEW v AS SELECT sum(n) AS n FROM b"),
+		rows("b", 40),
+	})
+	x.block([][]byte{rows("a", 8), rows("b", 80)})
+	if got := x.query("SELECT n FROM v"); got != "  150\n" {
+		t.Errorf("its successor has %q", got)
+	}
+}
