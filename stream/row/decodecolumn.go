@@ -167,7 +167,7 @@ func (r *payloadReader) decimals(t value.Type, n, k int) *value.Vec {
 	if r.bad {
 		return nil
 	}
-	ints := make([]int64, k)
+	ints := r.scratch(k)
 	lo, hi := coefRange(t)
 	r.fill(ints, f, lo, hi)
 	v := value.NewVecLen(t, n)
@@ -284,10 +284,13 @@ func (r *payloadReader) floats(t value.Type, n, k int) *value.Vec {
 
 // byteValues reads k values and gives NULLs empty ones.
 func (r *payloadReader) byteValues(t value.Type, n, k int, nulls value.Bitmap) *value.Vec {
-	lengths := make([]int64, 0)
-	total := 16 * k
+	lengths, total := r.scratch(n), 16*k
 	if t.Kind != value.UUID {
-		lengths, total = r.lengths(k)
+		total = r.lengths(lengths[:k])
+	} else {
+		for i := range lengths[:k] {
+			lengths[i] = 16
+		}
 	}
 	if r.bad || total > len(r.b) {
 		r.must(false, "the bytes end early")
@@ -295,16 +298,10 @@ func (r *payloadReader) byteValues(t value.Type, n, k int, nulls value.Bitmap) *
 	}
 	data := bytes.Clone(r.take(total))
 	offs := make([]uint32, n+1)
-	at, next := uint32(0), 0
-	for i := range n {
-		if nulls == nil || !nulls.Get(i) {
-			if t.Kind == value.UUID {
-				at += 16
-			} else {
-				at += uint32(lengths[next])
-				next++
-			}
-		}
+	spread(lengths, k, nulls)
+	at := uint32(0)
+	for i, length := range lengths {
+		at += uint32(length)
 		offs[i+1] = at
 	}
 	v := value.NewVecBytes(t, offs, data, nulls)
@@ -312,19 +309,18 @@ func (r *payloadReader) byteValues(t value.Type, n, k int, nulls value.Bitmap) *
 	return v
 }
 
-// lengths reads the lengths of k values, none of which exceeds the bytes that are left.
-func (r *payloadReader) lengths(k int) (lengths []int64, total int) {
-	f := r.frame(k)
+// lengths reads the lengths of some values, none of which exceeds the bytes that are left.
+func (r *payloadReader) lengths(lengths []int64) (total int) {
+	f := r.frame(len(lengths))
 	if r.bad {
-		return nil, 0
+		return 0
 	}
-	lengths = make([]int64, k)
 	r.fill(lengths, f, 0, int64(min(len(r.b), math.MaxInt32)))
 	sum := uint64(0) // k and each length are below 2^31
 	for _, l := range lengths {
 		sum += uint64(l)
 	}
-	return lengths, int(min(sum, math.MaxInt32))
+	return int(min(sum, math.MaxInt32))
 }
 
 // checkBytes checks a whole column of text at once: the characters of all values in a row are
@@ -370,7 +366,7 @@ func (r *payloadReader) intervals(t value.Type, n, k int) *value.Vec {
 			return nil
 		}
 		if part == 0 {
-			v, ints = value.NewVecLen(t, n), make([]int64, k)
+			v, ints = value.NewVecLen(t, n), r.scratch(k)
 		}
 		ivs := v.Ivs[:k]
 		if part == 2 {

@@ -82,6 +82,15 @@ type payloadReader struct {
 	need   []bool
 	column int
 	why    string
+	spare  []int64 // see scratch
+}
+
+// scratch is room for k integers, until the next call.
+func (r *payloadReader) scratch(k int) []int64 {
+	if len(r.spare) < k {
+		r.spare = make([]int64, k)
+	}
+	return r.spare[:k]
 }
 
 const cutShort = "the bytes end early, or a number is not in its shortest form"
