@@ -9,6 +9,7 @@ import (
 	"weir/app/tx"
 	"weir/client"
 	"weir/client/api"
+	"weir/stream/value/valuetest"
 	"weir/testnet/memnet"
 )
 
@@ -99,6 +100,17 @@ func TestWriterPacks(t *testing.T) {
 			t.Fatal(err)
 		}
 		checkRows(t, n, 3000)
+		lane, err := c.Lane(t.Context(), api.LaneID{Role: "ops", Writer: "p0", Relation: "readings"})
+		if err != nil {
+			t.Fatal(err)
+		}
+		// A load finds where such a lane ends in its file, whichever version has got the rows.
+		end, rows := client.Unplaced{Last: [32]byte(lane.LastPayloadHash)}, n.LaneOf("ops", "p0").Rows
+		for from, want := range map[int]bool{2000: true, 2001: false} {
+			if end.EndsWith(valuetest.Columns(w.Schema().Types, rows[from:])) != want {
+				t.Errorf("version %d, rows from %d on: the last batch is found: %v", version, from, !want)
+			}
+		}
 		return n.LaneOf("ops", "p0")
 	}
 	silent, first, second := send(0), send(1), send(2)

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"math/rand/v2"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -230,13 +231,16 @@ func serveNotes(t *testing.T) (*network, *server) {
 	})
 	s := n.serve(t)
 	c := n.connect(t)
-	run(t, c, "CREATE STREAM", "CREATE STREAM notes (id int, note text)")
+	run(t, c, "CREATE STREAM", "CREATE STREAM notes (id int, note bytea)")
 	const rows = 8
+	noise := rand.NewChaCha8([32]byte{}) // which no packing shrinks
 	for i := range 105 {
 		sql, args := "INSERT INTO notes VALUES ", []any{}
 		for j := range rows {
 			sql += fmt.Sprintf("(%d, $%d),", rows*i+j, j+1)
-			args = append(args, strings.Repeat(fmt.Sprintf("%9d ", rows*i+j), 6000))
+			note := make([]byte, 60_000)
+			_, _ = noise.Read(note)
+			args = append(args, note)
 		}
 		run(t, c, "INSERT 0 8", strings.TrimSuffix(sql, ","), args...)
 	}
