@@ -9,6 +9,7 @@ import (
 	"weir/app/tx"
 	"weir/client"
 	"weir/client/api"
+	"weir/stream/value/valuetest"
 	"weir/testnet/memnet"
 )
 
@@ -76,6 +77,46 @@ func TestLoad(t *testing.T) {
 	checkRows(t, n, 150)
 	if _, err = load(t, c, key, readings(20), false); err == nil {
 		t.Error("a shorter file than the lane is taken")
+	}
+}
+
+// TestWriterPacks: batches are packed where the network's version allows it, and only there.
+func TestWriterPacks(t *testing.T) {
+	send := func(version uint32) *memnet.Lane {
+		n := newNetwork(t, memnet.DefaultRoom)
+		n.Version = version
+		c, key := dial(t, serve(t, n, 0, 0))
+		w, err := c.NewWriter(t.Context(), client.WriterConfig{
+			Key: key, Role: "ops", Writer: "p0", Relation: "readings",
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		src, err := client.NewCSV(strings.NewReader(readings(3000)), w.Schema())
+		if err == nil {
+			_, err = client.Load(t.Context(), w, src, client.LoadConfig{BatchRows: 1000})
+		}
+		if err = errors.Join(err, w.Close()); err != nil {
+			t.Fatal(err)
+		}
+		checkRows(t, n, 3000)
+		lane, err := c.Lane(t.Context(), api.LaneID{Role: "ops", Writer: "p0", Relation: "readings"})
+		if err != nil {
+			t.Fatal(err)
+		}
+		// A load finds where such a lane ends in its file, whichever version has got the rows.
+		end, rows := client.Unplaced{Last: [32]byte(lane.LastPayloadHash)}, n.LaneOf("ops", "p0").Rows
+		for from, want := range map[int]bool{2000: true, 2001: false} {
+			if end.EndsWith(valuetest.Columns(w.Schema().Types, rows[from:])) != want {
+				t.Errorf("version %d, rows from %d on: the last batch is found: %v", version, from, !want)
+			}
+		}
+		return n.LaneOf("ops", "p0")
+	}
+	silent, first, second := send(0), send(1), send(2)
+	if silent.Newer != 0 || first.Newer != 0 || second.Newer == 0 || second.Bytes > first.Bytes/2 {
+		t.Errorf("version 1 got %d bytes and %d batches that it refuses; version 2 got %d bytes",
+			first.Bytes, silent.Newer+first.Newer, second.Bytes)
 	}
 }
 
