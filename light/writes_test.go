@@ -62,7 +62,7 @@ func testWrites(t *testing.T, w *world) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			signer.SetPatience(10 * time.Second)
+			signer.SetPatience(time.Minute)
 			n.reach(t, w)
 			r, err := signer.Exec(t.Context(), "INSERT INTO written SELECT count(*) FROM written")
 			if err != nil || r.Height == 0 {

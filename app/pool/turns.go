@@ -66,7 +66,7 @@ func (p *Pool) share(t *tx.Tx) string {
 
 // full refuses a transaction where the pool has no room, or no more for its organisation.
 func (p *Pool) full(t *tx.Tx) error {
-	if len(p.order) >= p.limits.Transactions || p.bytes+len(t.Raw) > p.limits.Bytes {
+	if len(p.order) >= p.limits.Transactions || p.bytes+t.Memory() > p.limits.Bytes {
 		return tx.Rejectf(tx.CodePoolFull, "the pool of this node is full: %d transactions, %d bytes",
 			len(p.order), p.bytes)
 	}
@@ -76,7 +76,7 @@ func (p *Pool) full(t *tx.Tx) error {
 	org := p.share(t)
 	u := p.shares[org]
 	if u.count < int(p.members.Of(org, uint64(p.limits.Transactions))) &&
-		u.bytes+len(t.Raw) <= int(p.members.Of(org, uint64(p.limits.Bytes))) {
+		u.bytes+t.Memory() <= int(p.members.Of(org, uint64(p.limits.Bytes))) {
 		return nil
 	}
 	return tx.Rejectf(tx.CodePoolFull, "organisation %q has filled its part of this node's pool: "+
@@ -87,6 +87,6 @@ func (p *Pool) full(t *tx.Tx) error {
 func (p *Pool) hold(t *tx.Tx) {
 	p.order = append(p.order, t)
 	p.held[t.Hash] = true
-	p.bytes += len(t.Raw)
-	add(p.shares, p.share(t), 1, len(t.Raw))
+	p.bytes += t.Memory()
+	add(p.shares, p.share(t), 1, t.Memory())
 }

@@ -1,7 +1,9 @@
 package pool
 
 import (
+	"crypto/ed25519"
 	"fmt"
+	"strings"
 	"testing"
 
 	"weir/app/tx"
@@ -26,5 +28,28 @@ func TestBlockUnpacked(t *testing.T) {
 		}
 		wantCode(t, b.Add(declaring(mib, 1<<20+1)), tx.CodeBlockTooLarge)
 		wantCode(t, b.Add(declaring(mib, 1<<20)), 0)
+	}
+}
+
+// TestPackedTextsFillThePool: a small body keeps its texts in memory as they are unpacked.
+func TestPackedTextsFillThePool(t *testing.T) {
+	lim, text := DefaultLimits(), "SELECT '"+strings.Repeat("x", 400_000)+"'"
+	lim.Bytes = 1_000_000
+	p := newPool(lim, mapState{})
+	for i, code := range []uint32{0, 0, tx.CodePoolFull} {
+		h := &weirv1.Header{
+			Role: "weir", ValidUntil: 100, Nonce: uint64(i + 1),
+			Operations: []*weirv1.Operation{tx.StatementOp(text)},
+		}
+		tx.Pack(h, tx.DefaultLimits())
+		raw, err := tx.Sign(ed25519.NewKeyFromSeed(make([]byte, 32)), tx.Domain{ChainID: "c"}, h, nil)
+		if err != nil || len(raw) > 1000 {
+			t.Fatalf("%d bytes, %v", len(raw), err)
+		}
+		body, err := open(raw)
+		if err != nil {
+			t.Fatal(err)
+		}
+		check(t, p, body, code)
 	}
 }

@@ -29,7 +29,7 @@ func (w *waiting) add(t *tx.Tx) error {
 	if slices.ContainsFunc(w.order, func(o *tx.Tx) bool { return o.Hash == t.Hash }) {
 		return nil
 	}
-	n := len(t.Raw)
+	n := t.Memory()
 	full := w.bytes+n > w.limits.WaitingBytes ||
 		w.signers[t.Signer()].bytes+n > w.limits.WaitingPerSigner
 	for i := range t.Batches {
@@ -64,7 +64,7 @@ func (w *waiting) expire(height uint64) {
 }
 
 func (w *waiting) count(t *tx.Tx, sign int) {
-	n := sign * len(t.Raw)
+	n := sign * t.Memory()
 	w.bytes += n
 	add(w.signers, t.Signer(), sign, n)
 	for i := range t.Batches {

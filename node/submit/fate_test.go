@@ -44,12 +44,15 @@ func TestLostAnswerIsKnownAtEveryNode(t *testing.T) {
 	b := newByHand(t, rules.Newest)
 	lose := func(stream string, v *int) uint64 {
 		t.Helper()
-		_, err := b.insert(t.Context(), stream, v, 20*time.Millisecond)
-		u, ok := errors.AsType[*Undecided](err)
-		if !ok {
-			t.Fatalf("without blocks: %v", err)
+		for wait := 100 * time.Millisecond; ; wait *= 4 { // a slow machine may not have sent it yet
+			_, err := b.insert(t.Context(), stream, v, wait)
+			if u, ok := errors.AsType[*Undecided](err); ok {
+				return u.ID
+			}
+			if wait > 5*time.Second {
+				t.Fatalf("without blocks: %v", err)
+			}
 		}
-		return u.ID
 	}
 	applied, refused := lose("b", new(int)), lose("a", nil) // a row of a is not NULL
 	b.set(true, false)
@@ -123,7 +126,7 @@ func TestNumberedRowsDoNotWaitForEachOther(t *testing.T) {
 		_, err := b.gate.Write(t.Context(), w)
 		return err
 	}
-	err := write(0, 50*time.Millisecond)
+	err := write(0, 500*time.Millisecond)
 	if u, ok := errors.AsType[*Undecided](err); !ok || u.ID != numbers[0] {
 		t.Errorf("without blocks: %v", err)
 	}

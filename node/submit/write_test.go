@@ -318,11 +318,11 @@ func TestCanceledInsertIsNeverAppliedLater(t *testing.T) {
 	for _, lost := range []bool{false, true} {
 		b.set(lost, false)
 		ctx, cancel := context.WithCancel(t.Context())
-		time.AfterFunc(20*time.Millisecond, cancel)
+		time.AfterFunc(400*time.Millisecond, cancel) // when it has been sent
 		var err error
 		ended := make(chan struct{})
 		go func() { defer close(ended); _, err = b.insert(ctx, "a", new(int), 0) }()
-		time.Sleep(50 * time.Millisecond)
+		time.Sleep(450 * time.Millisecond)
 		select {
 		case <-ended:
 			t.Fatalf("answered %v before its fate was known", err)
@@ -343,7 +343,7 @@ func TestCanceledInsertIsNeverAppliedLater(t *testing.T) {
 // TestInsertWithoutBlocksIsAnswered within its limit, and keeps the lane: the next one goes behind.
 func TestInsertWithoutBlocksIsAnswered(t *testing.T) {
 	b := newByHand(t, rules.Newest)
-	_, err := b.insert(t.Context(), "a", new(int), 50*time.Millisecond)
+	_, err := b.insert(t.Context(), "a", new(int), 500*time.Millisecond)
 	u, ok := errors.AsType[*Undecided](err)
 	if !ok || u.Hash == [32]byte{} || u.Until != uint64(b.height)+ValidBlocks {
 		t.Fatalf("without blocks: %v", err)

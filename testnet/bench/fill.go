@@ -15,7 +15,7 @@ type FillConfig struct {
 	Nodes []string // base URLs
 	Key   *client.Key
 	Role  string // needs CREATE; the key must be allowed any writer
-	Bytes uint64 // of payload, about
+	Bytes uint64 // of payload before packing, about
 	// Progress is called with the bytes of payload that were acknowledged since the last call.
 	Progress func(bytes uint64)
 }
@@ -91,7 +91,7 @@ func Fill(ctx context.Context, cfg FillConfig) (rows uint64, err error) {
 // fillBatch is the rows of a batch: about a megabyte.
 const fillBatch = 5000
 
-// fillRows makes a batch from row number first on. Texts differ, so that nothing shrinks them.
+// fillRows makes a batch from row number first on. Texts differ, so that packing only halves them.
 func fillRows(s *client.Schema, first uint64) []*value.Vec {
 	cols := s.NewColumns(fillBatch)
 	note := make([]byte, 0, noteBytes)
