@@ -11,7 +11,7 @@ func (c *Cursor) Back() bool {
 	}
 	at, ok := c.v.previous(c.at)
 	if ok {
-		l := c.v.at(at)
+		l := c.v.open(at)
 		c.at = at
 		c.pos, _ = l.back(l.last()) // a chunk has an entry
 	}

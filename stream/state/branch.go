@@ -3,6 +3,7 @@ package state
 import (
 	"bytes"
 	"encoding/binary"
+	"math/bits"
 )
 
 // Sizes of branches, in chunks.
@@ -12,23 +13,65 @@ const (
 	branchMin  = 8
 )
 
-// branch is a run of chunks, immutable once it is made, with the first keys of them packed beside
-// each other: a search reads these and no chunk.
+// branch is a run of chunks with the first keys of them packed beside each other: a search reads
+// these and no chunk. Its entries never change once it is made; which chunks are in memory does.
 type branch struct {
-	links   []link
-	lows    []byte   // the first keys
-	shared  int      // bytes that all of them start with
-	heads   []uint64 // of each first key, what follows those
-	entries int
-	bytes   int
+	links  []link
+	lows   []byte   // the first keys
+	shared int      // bytes that all of them start with
+	heads  []uint64 // of each first key, what follows those
+	size
+	census census
 }
 
-// link is a chunk, with the sizes that sharing it needs to know.
+// size is how much some chunks have.
+type size struct {
+	entries int
+	bytes   int // of keys and values; a guess for chunks that were opened and not read since
+	cost    int // see costOf
+}
+
+func (s *size) add(o size) {
+	s.entries, s.bytes, s.cost = s.entries+o.entries, s.bytes+o.bytes, s.cost+o.cost
+}
+
+func (s *size) sub(o size) { s.add(size{-o.entries, -o.bytes, -o.cost}) }
+
+// EntryCost is what an entry costs at least.
+const EntryCost = 128
+
+// costOf is what an entry costs with a key and a value of these lengths: its bytes in a stored
+// page, and EntryCost at least. Stored pages know the cost of their children and not their bytes,
+// so it is the size that a node can tell of a state that it has not read.
+func costOf(key, value int) int {
+	if key+value <= EntryCost-2 {
+		return EntryCost
+	}
+	return key + value + (bits.Len(uint(key|1))+6)/7 + (bits.Len(uint(value|1))+6)/7
+}
+
+// sizeOf is the size of one entry.
+func sizeOf(key, value []byte) size {
+	return size{1, len(key) + len(value), costOf(len(key), len(value))}
+}
+
+// link is a chunk, with the sizes that sharing it needs to know. It fills one cache line.
 type link struct {
 	chunk
-	entries, bytes uint32
-	lowEnd         uint32 // where its first key ends in lows
+	bytes, cost uint32
+	lowEnd      uint32 // where its first key ends in lows
+	entries     uint16
+	turn        uint8 // of its Runs when it was written
+	used        bool  // a key was sought in it since the hand of the pot last came by
 }
+
+func newLink(c chunk, s size, turn uint8) link {
+	return link{
+		chunk: c, entries: uint16(s.entries), bytes: uint32(s.bytes), cost: uint32(s.cost), turn: turn,
+	}
+}
+
+func (l *link) size() size { return size{int(l.entries), int(l.bytes), int(l.cost)} }
 
 // low returns the first key of chunk i.
 func (br *branch) low(i int) []byte {
@@ -42,16 +85,15 @@ func (br *branch) low(i int) []byte {
 // newBranch makes a branch of links whose first keys are lows.
 func newBranch(links []link, lows [][]byte) *branch {
 	br := &branch{links: append([]link(nil), links...), heads: make([]uint64, len(links))}
-	size := 0
+	n := 0
 	for _, low := range lows {
-		size += len(low)
+		n += len(low)
 	}
-	br.lows = make([]byte, 0, size)
+	br.lows = make([]byte, 0, n)
 	br.shared = common(lows[0], lows[len(lows)-1])
 	for i := range br.links {
 		l := &br.links[i]
-		br.entries += int(l.entries)
-		br.bytes += int(l.bytes)
+		br.add(l.size())
 		br.heads[i] = head(lows[i][br.shared:])
 		br.lows = append(br.lows, lows[i]...)
 		l.lowEnd = uint32(len(br.lows))

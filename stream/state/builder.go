@@ -13,6 +13,7 @@ type builder struct {
 	lows  [][]byte // their first keys
 	open  draft    // entries that have no chunk yet
 
+	turn  uint8 // of what it writes
 	old   Version
 	at    place   // chunks of old before this one are taken over or replaced
 	fresh *branch // a copy of the branch at which at is: its chunks are written in place
@@ -28,15 +29,15 @@ func (r *Runs) build() *builder {
 	if r.scratch == nil {
 		r.scratch = &builder{}
 	}
-	r.scratch.begin(r.cur)
+	r.scratch.begin(r.cur, r.turn)
 	return r.scratch
 }
 
 // begin empties the builder, of whatever it may have been left with.
-func (b *builder) begin(old Version) {
+func (b *builder) begin(old Version, turn uint8) {
 	b.open.reset()
 	*b = builder{
-		links: b.links[:0], lows: b.lows[:0], open: b.open, old: old,
+		links: b.links[:0], lows: b.lows[:0], open: b.open, old: old, turn: turn,
 		ops: b.ops[:0], patches: b.patches,
 	}
 }
@@ -126,7 +127,7 @@ func (b *builder) enter(to place) bool {
 		return false
 	}
 	br := *b.old.branches[to.branch]
-	br.links = slices.Clone(br.links)
+	br.links, br.census = slices.Clone(br.links), census{}
 	b.fresh = &br
 	return true
 }
@@ -152,6 +153,9 @@ func (b *builder) shareLinks(br *branch, from, to int) {
 	for i := from; i < to; i++ {
 		l := &br.links[i]
 		if b.wants() {
+			if l.away() {
+				b.old.shelf.bring([]absent{{br: br, chunk: i}})
+			}
 			b.copy(&l.chunk, spot{}, l.last())
 			continue
 		}
@@ -168,8 +172,8 @@ func (b *builder) seal() { b.flush(b.open.len()) }
 // flush closes the first n entries of the open chunk as a chunk of their own.
 func (b *builder) flush(n int) {
 	if n > 0 {
-		p := b.open.cut(n)
-		b.push(link{chunk{base: p}, uint32(n), uint32(p.bytes()), 0}, nil)
+		s := b.open.size(n)
+		b.push(newLink(chunk{base: b.open.cut(n)}, s, b.turn), nil)
 	}
 }
 
@@ -199,14 +203,14 @@ func (b *builder) grow(br *branch) {
 		b.v.branches = make([]*branch, 0, n+n/16+1)
 	}
 	b.v.branches = append(b.v.branches, br)
-	b.v.entries += br.entries
-	b.v.bytes += br.bytes
+	b.v.add(br.size)
 }
 
 func (b *builder) finish() Version {
 	b.seal()
 	b.cut(len(b.links))
 	v := b.v
+	v.shelf = b.old.shelf
 	// What it keeps must not hold on to old versions, nor to much memory.
 	clear(b.links[:cap(b.links)])
 	clear(b.lows[:cap(b.lows)])

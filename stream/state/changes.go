@@ -42,13 +42,20 @@ func (v Version) Changes(before Version, visit func(key, value []byte)) {
 func (c *Cursor) skipShared(d *Cursor) bool {
 	a, b := c.v.at(c.at), d.v.at(d.at)
 	if a == nil || b == nil || !a.base.is(b.base) || !a.patch.is(b.patch) ||
-		c.pos != d.pos || c.pos != a.start() {
+		c.pos != d.pos || c.pos != a.start() ||
+		a.away() && !bytes.Equal(c.v.low(c.at), d.v.low(d.at)) {
 		return false
 	}
-	if c.at.chunk == 0 && d.at.chunk == 0 && c.v.branches[c.at.branch] == d.v.branches[d.at.branch] {
-		c.enter(place{branch: c.at.branch + 1})
-		d.enter(place{branch: d.at.branch + 1})
-		return true
+	if c.at.chunk == 0 && d.at.chunk == 0 {
+		these, those, n := c.v.branches[c.at.branch:], d.v.branches[d.at.branch:], 0
+		for n < len(these) && n < len(those) && these[n] == those[n] {
+			n++
+		}
+		if n > 0 {
+			c.enter(place{branch: c.at.branch + n})
+			d.enter(place{branch: d.at.branch + n})
+			return true
+		}
 	}
 	c.enter(c.v.next(c.at))
 	d.enter(d.v.next(d.at))

@@ -17,7 +17,8 @@ func (v Version) Cursor() Cursor {
 	return c
 }
 
-// enter moves to the first entry of a chunk, of which there is one.
+// enter moves to the first entry of a chunk, of which there is one. A chunk that is away stays so:
+// it comes back without a patch, so that its first spot is known.
 func (c *Cursor) enter(at place) {
 	c.at, c.pos = at, spot{}
 	if l := c.v.at(at); l != nil {
@@ -33,7 +34,7 @@ func (c *Cursor) Seek(key []byte) {
 	if next := c.v.find(key, c.at); next != c.at {
 		c.at, c.pos = next, spot{}
 	}
-	l := c.v.at(c.at)
+	l := c.v.use(c.at)
 	c.move(l, l.settle(l.seek(key, c.pos).spot))
 }
 
@@ -50,12 +51,18 @@ func (c *Cursor) Entry() (key, value []byte) {
 	if l == nil {
 		return nil, nil
 	}
+	if l.away() {
+		c.v.readOn(c.at)
+	}
 	return l.entry(c.pos)
 }
 
 // Next moves one entry on.
 func (c *Cursor) Next() {
 	if l := c.v.at(c.at); l != nil {
+		if l.away() {
+			c.v.readOn(c.at)
+		}
 		c.move(l, l.next(c.pos))
 	}
 }

@@ -6,9 +6,12 @@
 //   - Relations (tables, views): one ordered keyspace each. The engine probes them with sorted
 //     keys, scans ranges, and hands out one sorted net batch per relation and step. The ledger's
 //     Merkle trees satisfy the interface; so does Mem.
-//   - Operator state: typed and in memory, owned by the operators; it leaves this process only
-//     as canonical sorted entries at a checkpoint: all of them, or the net difference of two
+//   - Operator state: sorted runs, owned by the operators; it leaves this process only as
+//     canonical sorted entries at a checkpoint: all of them, or the net difference of two
 //     versions. Memory layout is never hashed.
+//
+// What a checkpoint has may leave memory, and comes back from a Store when it is read (away.go);
+// a Pot decides when (pot.go). Outside this package that shows in time and in Usage alone.
 //
 // There is no per-key Get on either: batches of sorted keys are merged, not looked up.
 package state

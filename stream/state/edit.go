@@ -25,6 +25,7 @@ func (r *Runs) edit(
 	n int, key func(i int) []byte, f func(i int, old []byte) (value []byte, write bool),
 ) {
 	v, none, b := r.cur, &link{}, r.build()
+	v.fetch(n, key)
 	ahead := lookahead{v: v, n: n, key: key}
 	for i := 0; i < n; {
 		at, from := ahead.find(i), spot{}
@@ -32,7 +33,7 @@ func (r *Runs) edit(
 		if l == nil {
 			l = none
 		}
-		e := edited{at: at, link: l, entries: int(l.entries), size: int(l.bytes)}
+		e := edited{at: at, link: l, comes: l.size()}
 		end := len(v.branches) == 0 || v.at(v.next(at)) == nil // nothing is behind this chunk
 		for ; i < n && ahead.find(i) == at; i++ {
 			k := key(i)
@@ -77,18 +78,18 @@ func (b *builder) grows(
 type edited struct {
 	at place
 	*link
-	entries, size int // that it comes to
-	rewrites      bool
-	from          spot // when it rewrites: entries of the old chunk before this one are in the builder
+	comes    size // that it comes to
+	rewrites bool
+	from     spot // when it rewrites: entries of the old chunk before this one are in the builder
 }
 
 // add adds a write; old is what the key had.
 func (e *edited) add(b *builder, o *op, old []byte) {
 	if old != nil {
-		e.entries, e.size = e.entries-1, e.size-len(o.key)-len(old)
+		e.comes.sub(sizeOf(o.key, old))
 	}
 	if o.value != nil {
-		e.entries, e.size = e.entries+1, e.size+len(o.key)+len(o.value)
+		e.comes.add(sizeOf(o.key, o.value))
 	}
 	if e.rewrites {
 		e.write(b, o)
@@ -129,25 +130,32 @@ func (e *edited) write(b *builder, o *op) {
 // patch gives the chunk a patch with the writes that were collected, if it stays of a good size and
 // can stand where it is.
 func (e *edited) patch(b *builder) bool {
-	if e.entries < chunkMin || e.entries > chunkMax || b.patched(e.link) > patchMax {
+	if n := e.comes.entries; n < chunkMin || n > chunkMax || b.patched(e.link) > patchMax {
 		return false
 	}
 	low := b.old.branches[e.at.branch].low(e.at.chunk)
 	if bytes.Compare(b.ops[0].key, low) >= 0 && b.enter(e.at) {
 		to := &b.fresh.links[e.at.chunk]
-		b.fresh.entries += e.entries - int(to.entries)
-		b.fresh.bytes += e.size - int(to.bytes)
-		to.patch, to.entries, to.bytes = b.patch(&e.chunk), uint32(e.entries), uint32(e.size)
+		b.fresh.sub(to.size())
+		b.fresh.add(e.comes)
+		*to = e.patched(b)
 	} else {
 		if b.shareUpTo(e.at); b.wants() {
 			return false
 		}
 		b.replace(e.at)
 		b.seal()
-		b.push(link{chunk{e.base, b.patch(&e.chunk)}, uint32(e.entries), uint32(e.size), 0}, nil)
+		b.push(e.patched(b), nil)
 	}
 	b.ops, b.wrote = b.ops[:0], true
 	return true
+}
+
+// patched is the chunk with a new patch.
+func (e *edited) patched(b *builder) link {
+	l := newLink(chunk{e.base, b.patch(&e.chunk)}, e.comes, b.turn)
+	l.lowEnd, l.used = e.lowEnd, e.used
+	return l
 }
 
 // patched is how many entries the patch of l has under b.ops, at most.

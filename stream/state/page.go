@@ -53,14 +53,6 @@ func (p page) value(i int) []byte {
 	return value
 }
 
-// bytes is the size of keys and values.
-func (p page) bytes() int {
-	if len(p) == 0 {
-		return 0
-	}
-	return len(p) - int(p.start(0))
-}
-
 // seek returns the first entry of p, from on, whose key is not below key, and whether it is key.
 func (p page) seek(key []byte, from int) (i int, found bool) {
 	n := p.len()
@@ -184,6 +176,15 @@ func (d *draft) copy(p page, from, to int) {
 
 // key returns key i.
 func (d *draft) key(i int) []byte { return d.data[d.ends[2*i]:d.ends[2*i+1]] }
+
+// size is that of the first n entries.
+func (d *draft) size(n int) size {
+	s := size{entries: n, bytes: int(d.ends[2*n])}
+	for ends := d.ends[:2*n+1]; len(ends) > 2; ends = ends[2:] {
+		s.cost += costOf(int(ends[1]-ends[0]), int(ends[2]-ends[1]))
+	}
+	return s
+}
 
 // cut makes a page of the first n entries, of which there is one at least, and keeps the rest.
 func (d *draft) cut(n int) page {

@@ -17,16 +17,21 @@ import "bytes"
 // between, and the garbage collector sees few pointers. Cost for each touched chunk: one patch, a
 // share of its branch, and of the root (a pointer for some thousands of entries) per Apply; it is
 // made for batches. What a write copies does not grow with the state.
+//
+// Versions may be read by several goroutines at once, unless the Runs is in a Pot: reading brings
+// chunks back then, and all its versions belong to one goroutine at a time.
 type Runs struct {
 	cur, accepted Version
 	scratch       *builder
+	turn          uint8 // counts checkpoints, and goes round: see Pot
+	usage         Usage
 }
 
 // Version is one immutable version of a Runs. The zero value is empty.
 type Version struct {
 	branches []*branch
-	entries  int
-	bytes    int
+	size
+	shelf *shelf // nil: no chunk has ever left memory
 }
 
 // Version returns the current version, writes that are not accepted included.
@@ -41,7 +46,8 @@ func (r *Runs) Accept() { r.accepted = r.cur }
 // Discard implements Operator.
 func (r *Runs) Discard() { r.cur = r.accepted }
 
-// Size implements Operator: of the accepted version; bytes are those of keys and values.
+// Size implements Operator: of the accepted version; bytes are those of keys and values, and in
+// part a guess after Open.
 func (r *Runs) Size() (entries, bytes int) { return r.accepted.entries, r.accepted.bytes }
 
 // Save implements Operator.
@@ -51,7 +57,7 @@ func (r *Runs) Save(visit func(key, value []byte)) {
 
 // Load implements Operator. Keys must come in strictly ascending order.
 func (r *Runs) Load(next func() (key, value []byte, ok bool)) error {
-	var b builder
+	b := builder{turn: r.turn}
 	var last []byte
 	for n := 0; ; n++ {
 		key, value, ok := next()
@@ -85,7 +91,7 @@ func (r *Runs) FreeBelow(bound []byte) int {
 		return 0
 	}
 	at := v.find(bound, place{})
-	c, b := v.at(at), r.build()
+	c, b := v.open(at), r.build()
 	b.at = v.next(at)
 	b.copy(&c.chunk, c.seek(bound, spot{}).spot, c.last())
 	b.shareUpTo(place{branch: len(v.branches)})
@@ -156,7 +162,7 @@ func (v Version) find(key []byte, from place) place {
 	return from
 }
 
-// at returns the chunk at a place, nil behind the last.
+// at returns the chunk at a place, nil behind the last. It may be away: see open.
 func (v Version) at(p place) *link {
 	if p.branch >= len(v.branches) {
 		return nil
@@ -197,6 +203,7 @@ func (v Version) Len() int { return v.entries }
 // ProbeSorted implements Reader.
 func (v Version) ProbeSorted(keys [][]byte, visit func(i int, value []byte)) {
 	ahead := lookahead{v: v, n: len(keys), key: func(i int) []byte { return keys[i] }}
+	v.fetch(ahead.n, ahead.key)
 	at, from := place{}, spot{}
 	for i, key := range keys {
 		if next := ahead.find(i); next != at {
@@ -216,7 +223,7 @@ func (v Version) ProbeSorted(keys [][]byte, visit func(i int, value []byte)) {
 // Scan implements Reader.
 func (v Version) Scan(lo, hi []byte, visit func(key, value []byte) bool) {
 	at := v.find(lo, place{})
-	c := v.at(at)
+	c := v.use(at)
 	if c == nil {
 		return
 	}
@@ -225,7 +232,7 @@ func (v Version) Scan(lo, hi []byte, visit func(key, value []byte) bool) {
 	}
 	for from := c.settle(c.seek(lo, spot{}).spot); c != nil && c.each(from, below); {
 		at = v.next(at)
-		if c = v.at(at); c != nil {
+		if c = v.open(at); c != nil {
 			from = c.start()
 		}
 	}

@@ -35,3 +35,13 @@ type Operator interface {
 	// Size returns entries and approximate bytes, for metering and EXPLAIN.
 	Size() (entries, bytes int)
 }
+
+// Entries is how many entries some states count as in agreed limits: their cost in units of
+// EntryCost, so that long ones are not free. It depends on their accepted content alone.
+func Entries(states []Operator) uint64 {
+	cost := 0
+	for _, s := range states {
+		cost += s.Accepted().cost
+	}
+	return uint64(cost / EntryCost)
+}
