@@ -166,22 +166,22 @@ func (b *Block) Log(u Unit) *eventlog.Log {
 // of every operator's state as of that checkpoint, and the root of the journal since. It comes
 // after all changes and before Root, and waits until the checkpoint before is written and packed.
 //
-// Damaged pages of operator state are a Fault.
+// Pages of operator state that are damaged, or could not be written, are a Fault.
 func (b *Block) Checkpoint(height uint64) {
 	b.change()
 	l := b.ledger
 	s := &checkpoint{height: height, set: map[Unit]Hash{}}
 	s.failed = l.Wait()
 	b.pageIDs(s)
-	p, j := l.packs(), b.journalNow()
-	if p.err != nil {
-		invariant.Raise(fmt.Errorf("%w: %w", layout.ErrCorrupt, p.err))
+	p, err := l.packs()
+	if err != nil {
+		invariant.Raise(err)
 	}
-	s.states = maps.Clone(p.states)
-	s.fresh, s.orphans = slices.Clone(p.fresh), p.orphans
+	j := b.journalNow()
+	s.states, s.orphans = maps.Clone(p.States), p.orphans
 	if j.state.Entries() > 0 {
 		s.states[layout.JournalUnit] = j.state
-		s.fresh = append(s.fresh, b.journalPages()...)
+		s.fresh = b.journalPages()
 	}
 	for _, u := range slices.SortedFunc(maps.Keys(s.states), Unit.Compare) {
 		s.set[u] = s.states[u].Root()

@@ -37,8 +37,8 @@ type checkpoint struct {
 	set     map[Unit]Hash         // page ids and operator state under the app hash
 	states  map[Unit]*pages.State // of operators as of the checkpoint before, and the journal
 	seq     atomic.Uint32         // of the next page of a tree
-	fresh   []layout.StatePage    // state pages, of one batch, that the last checkpoint does not have
-	orphans []pages.Loc           // those that only it has
+	fresh   []layout.StatePage    // pages of the journal
+	orphans []pages.Loc           // pages of states that only the last checkpoint has
 	failed  error                 // the writing of the checkpoint before
 }
 
@@ -58,15 +58,15 @@ func (s *checkpoint) replace(top *tree.Top, set map[Unit]*Hash) {
 // start writes a checkpoint, beside the blocks that follow if it may. There is no other one
 // under way: Block.Checkpoint has waited for it.
 func (l *Ledger) start(v *Version, s *checkpoint, recent []*layout.Changes) error {
-	parts, next := l.journal.parts, newJournal(v.height)
-	l.journal = next
+	parts := l.journal.parts
+	l.journal = newJournal(v.height)
 	if s.failed != nil {
 		return s.failed
 	}
 	if l.opts.Go == nil {
 		err := l.write(v, s, recent)
 		if err == nil {
-			l.packNow(parts, next)
+			err = l.packNow(parts)
 		}
 		return err
 	}
@@ -76,7 +76,7 @@ func (l *Ledger) start(v *Version, s *checkpoint, recent []*layout.Changes) erro
 	l.opts.Go(func() {
 		err := l.write(v, s, recent)
 		if err == nil {
-			l.packNow(parts, next)
+			err = l.packNow(parts)
 		}
 		//weir:goroutine the job's only result, into a channel that has room for it
 		done <- err
@@ -123,7 +123,6 @@ func (l *Ledger) write(v *Version, s *checkpoint, recent []*layout.Changes) (err
 		return err
 	}
 	l.cache.AdmitAll(w.fresh)
-	l.stateCache.Turn(s.fresh, s.orphans)
 	l.durable.Store(&durable{version: v.trimmed(), states: s.states})
 	l.opts.CrashPoint(PointRecord)
 	if err := l.prune(); err != nil {

@@ -63,6 +63,9 @@ func fsckWorld(t *testing.T) *store.Memory {
 			t.Fatal(err)
 		}
 	}
+	if err := cutAbove(kv, l.Durable()); err != nil { // what is packed for the next checkpoint
+		t.Fatal(err)
+	}
 	return kv
 }
 

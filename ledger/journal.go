@@ -31,16 +31,22 @@ type journal struct {
 	parts  [][]pages.Change     // its entries, a part for each block that changed something
 	bytes  int                  // of keys and values
 	batch  uint64               // of its pages
-	seq    *atomic.Uint32       // of the next page, shared with those that are packed
+	seq    *atomic.Uint32       // of the next page
 }
+
+// journalSeq is the place of a journal's first page in its batch. Before it lie the pages that are
+// packed meanwhile and written earlier, so that what is written later has greater keys.
+const journalSeq = 1 << 31
 
 // newJournal is the empty one behind a checkpoint. Its pages lie behind all that the checkpoint
 // has.
 func newJournal(height uint64) *journal {
-	return &journal{
+	j := &journal{
 		state: pages.EmptyState(), bodies: map[pages.Loc][]byte{},
 		batch: height + 1, seq: &atomic.Uint32{},
 	}
+	j.seq.Store(journalSeq)
+	return j
 }
 
 // journalKeeper collects the pages of one block's part of a journal.

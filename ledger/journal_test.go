@@ -25,7 +25,7 @@ func TestJournalLags(t *testing.T) {
 	}
 	root := func(entries ...string) Hash {
 		s := pages.EmptyState()
-		k := &layout.StateKeeper{Seq: newJournal(0).seq}
+		k := &layout.StateKeeper{Writer: layout.NewPageWriter(store.NewMemory(), 1)}
 		for i := 0; i < len(entries); i += 2 {
 			next, err := s.Apply([]pages.Change{
 				{Key: []byte(entries[i]), Value: []byte(entries[i+1])},

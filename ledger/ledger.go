@@ -72,7 +72,9 @@ type Ledger struct {
 	//weir:goroutine set and awaited by the writer alone
 	job     chan error // of the checkpoint that is being written, nil when there is none
 	journal *journal   // since the last checkpoint
-	packed  *packed    // made by the job; see packs
+
+	packed   atomic.Pointer[packed] // made by the job; see packs
+	unpacked error                  // why that failed; the job's until Wait
 }
 
 // durable is what a checkpoint holds.

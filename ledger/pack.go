@@ -11,104 +11,136 @@ import (
 	"weir/ledger/pages"
 )
 
-// packed is the states of all operators as of a checkpoint, for the next one, with what that has to
-// write and may delete. Making it decides nothing: it follows from the checkpoint.
+// packed is the states of all operators as of a checkpoint, for the next one, with what that may
+// delete. Making it decides nothing: it follows from the checkpoint.
 type packed struct {
-	of      *durable // the checkpoint
-	states  map[Unit]*pages.State
-	fresh   []layout.StatePage
+	layout.Packed
 	orphans []pages.Loc
-	err     error // pages that are damaged
 }
 
-// pack makes the pages of operators as of a checkpoint: those that it has, under its journal. New
-// pages take places of the journal that follows.
-// The parts of that are given if they are in memory.
-func (l *Ledger) pack(d *durable, parts [][]pages.Change, next *journal) *packed {
-	p := &packed{of: d, states: map[Unit]*pages.State{}}
-	journal := d.states[layout.JournalUnit]
+// pack makes and writes the pages of operators as of the last durable checkpoint: those that it
+// has, under its journal, whose parts are given if they are in memory. It runs once for each.
+func (l *Ledger) pack(parts [][]pages.Change) {
+	d := l.durable.Load()
+	p := &packed{Packed: layout.Packed{
+		Height: d.version.height, States: map[Unit]*pages.State{},
+		Keeper: layout.StateKeeper{KV: l.kv, Cache: l.stateCache},
+	}}
+	w := layout.NewPageWriter(l.kv, p.Height+1)
+	switch err := w.End(l.packInto(p, d, parts, w)); {
+	case err == nil:
+		l.packed.Store(p)
+	case layout.IsDamage(err) && !errors.Is(err, layout.ErrCorrupt):
+		l.unpacked = fmt.Errorf("%w: %w", layout.ErrCorrupt, err)
+	default:
+		l.unpacked = err
+	}
+}
+
+func (l *Ledger) packInto(
+	p *packed, d *durable, parts [][]pages.Change, w *layout.PageWriter,
+) (err error) {
+	journal, gone := d.states[layout.JournalUnit], p.Keeper
 	var nets map[Unit]*layout.OpNet
-	var err error
 	if parts != nil {
 		nets, err = layout.NetJournal(parts)
 	} else {
-		nets, err = layout.ReadJournal(journal, l.keeper(next))
+		nets, err = layout.ReadJournal(journal, &gone)
 	}
 	if err != nil {
-		p.err = fmt.Errorf("journal: %w", err)
-		return p
+		return fmt.Errorf("journal: %w", err)
 	}
-	var gone layout.StateKeeper
 	if journal != nil {
 		journal.OrphanAll(&gone)
 	}
 	units := slices.SortedFunc(maps.Keys(nets), Unit.Compare)
-	keepers, states := make([]*layout.StateKeeper, len(units)), make([]*pages.State, len(units))
+	keepers, states := make([]layout.StateKeeper, len(units)), make([]*pages.State, len(units))
 	errs := make([]error, len(units))
 	l.each(len(units), func(i int) {
-		keepers[i] = l.keeper(next)
+		keepers[i] = layout.StateKeeper{KV: l.kv, Cache: l.stateCache, Writer: w}
 		base := d.states[units[i]]
 		if base == nil {
 			base = pages.EmptyState()
 		} else if nets[units[i]].Gone {
-			base.OrphanAll(keepers[i])
+			base.OrphanAll(&keepers[i])
 			base = pages.EmptyState()
 		}
-		states[i], errs[i] = base.Apply(nets[units[i]].Changes, keepers[i])
+		states[i], errs[i] = base.Apply(nets[units[i]].Changes, &keepers[i])
 	})
 	p.orphans = gone.Orphans
-	maps.Copy(p.states, d.states)
-	delete(p.states, layout.JournalUnit)
+	maps.Copy(p.States, d.states)
+	delete(p.States, layout.JournalUnit)
 	for i, u := range units {
 		if errs[i] != nil {
-			p.err = errors.Join(p.err, fmt.Errorf("operator state %x: %w", u[:], errs[i]))
+			err = errors.Join(err, fmt.Errorf("operator state %x: %w", u[:], errs[i]))
 			continue
 		}
-		p.fresh = append(p.fresh, keepers[i].Fresh...)
 		p.orphans = append(p.orphans, keepers[i].Orphans...)
-		if p.states[u] = states[i]; states[i].Entries() == 0 {
-			delete(p.states, u)
+		if p.States[u] = states[i]; states[i].Entries() == 0 {
+			delete(p.States, u)
 		}
 	}
-	return p
+	return err
 }
 
-// keeper serves pages of states that are stored, and gives new ones places beside a journal's.
-func (l *Ledger) keeper(j *journal) *layout.StateKeeper {
-	return &layout.StateKeeper{KV: l.kv, Cache: l.stateCache, Batch: j.batch, Seq: j.seq}
-}
-
-// packNow packs the states of the checkpoint that was just written.
-func (l *Ledger) packNow(parts [][]pages.Change, next *journal) {
-	l.packed = l.pack(l.durable.Load(), parts, next)
+// packNow packs the states of the checkpoint that was just written. Damage is left to the next
+// checkpoint, which cannot do without them.
+//
+// Errors: those of the store.
+func (l *Ledger) packNow(parts [][]pages.Change) error {
+	if l.pack(parts); l.unpacked != nil && !layout.IsDamage(l.unpacked) {
+		return l.unpacked
+	}
 	l.opts.CrashPoint(PointPacked)
+	return nil
 }
 
 // packBeside packs what the last checkpoint left to be packed, beside whatever comes.
 func (l *Ledger) packBeside() {
-	d, next := l.durable.Load(), l.journal
-	if l.opts.Go == nil || d.states[layout.JournalUnit] == nil {
+	if l.opts.Go == nil || l.durable.Load().states[layout.JournalUnit] == nil {
 		return
 	}
 	//weir:goroutine one job, whose result follows from the checkpoint, whenever it is done
 	done := make(chan error, 1)
 	l.job = done
 	l.opts.Go(func() {
-		l.packed = l.pack(d, nil, next)
+		l.pack(nil)
 		//weir:goroutine the job's end, into a channel that has room for it
 		done <- nil
 	})
 }
 
-// packs returns the states as of the last checkpoint, which a job has made unless that checkpoint
-// came by another way.
-func (l *Ledger) packs() *packed {
-	d := l.durable.Load()
-	if l.packed == nil || l.packed.of != d {
-		l.packed = l.pack(d, nil, l.journal)
+// packs returns the states as of the last durable checkpoint, which a job has made unless that
+// checkpoint came by another way. No job runs.
+func (l *Ledger) packs() (*packed, error) {
+	if p := l.packed.Load(); l.unpacked == nil && (p == nil || p.Height != l.Durable()) {
+		l.pack(nil)
 	}
-	return l.packed
+	return l.packed.Load(), l.unpacked
 }
+
+// Pack waits until Packed has the last checkpoint. It belongs to the writer.
+//
+// Errors: ErrCorrupt, those of the store.
+func (l *Ledger) Pack() error {
+	err := l.Wait()
+	if err == nil {
+		_, err = l.packs()
+	}
+	return err
+}
+
+// Packed returns the states of operators as of the last checkpoint, or of the one before while
+// that is being written and packed; nil if none is packed yet.
+func (l *Ledger) Packed() *layout.Packed {
+	if p := l.packed.Load(); p != nil {
+		return &p.Packed
+	}
+	return nil
+}
+
+// Checkpointed is the height of the last checkpoint, durable or not. It belongs to the writer.
+func (l *Ledger) Checkpointed() uint64 { return l.journal.batch - 1 }
 
 // OperatorStates lists the operators that have state as of the last durable checkpoint.
 //

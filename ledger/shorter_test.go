@@ -60,7 +60,8 @@ func TestShorterHistoryOfOneTree(t *testing.T) {
 			}
 		}
 		checkGarbage(t, kv, l)
-		if r := runFsck(t, kv); r.Problems > 0 || len(r.Unjudged) > 0 || r.Leftovers > 0 {
+		const packed = 1 // page of operator state, written ahead for the next checkpoint
+		if r := runFsck(t, kv); r.Problems > 0 || len(r.Unjudged) > 0 || r.Leftovers > packed {
 			t.Errorf("%s: %+v", when, r)
 		}
 		if when == "at once" {

@@ -494,6 +494,11 @@ func checkGarbage(t fataler, kv store.KV, l *Ledger) {
 			s.EachPage(func(_ int, _ pages.ID, loc pages.Loc) { used[string(layout.PageKey(loc))] = true })
 		}
 	}
+	if p := l.Packed(); p != nil { // written ahead for the next checkpoint
+		for _, s := range p.States {
+			s.EachPage(func(_ int, _ pages.ID, loc pages.Loc) { used[string(layout.PageKey(loc))] = true })
+		}
+	}
 	err = kv.Scan([]byte{layout.ClassPage}, []byte{layout.ClassPage + 1}, func(k, _ []byte) error {
 		if !used[string(k)] {
 			return fmt.Errorf("key %x is garbage", k)

@@ -1,8 +1,6 @@
 package layout
 
 import (
-	"sync/atomic"
-
 	"weir/ledger/pages"
 	"weir/ledger/store"
 )
@@ -13,22 +11,18 @@ type StatePage struct {
 	Body []byte
 }
 
-// StateKeeper serves the pages of one operator's state and collects the new ones.
+// StateKeeper serves the pages of one operator's state and writes the new ones.
 type StateKeeper struct {
 	KV      store.KV
 	Cache   *StateCache // nil: none
-	Batch   uint64
-	Seq     *atomic.Uint32
-	Fresh   []StatePage
+	Writer  *PageWriter // nil: it only reads
 	Orphans []pages.Loc
 }
 
 // Fetch implements pages.Keeper.
 func (k *StateKeeper) Fetch(loc pages.Loc) (stored []byte, same bool, err error) {
-	if k.Cache != nil {
-		if b := k.Cache.get(loc); b != nil {
-			return b, true, nil
-		}
+	if b := k.Cache.get(loc); b != nil {
+		return b, true, nil
 	}
 	stored, err = Read(k.KV, PageKey(loc))
 	return stored, false, err
@@ -36,10 +30,13 @@ func (k *StateKeeper) Fetch(loc pages.Loc) (stored []byte, same bool, err error)
 
 // Put implements pages.Keeper.
 func (k *StateKeeper) Put(stored []byte) pages.Loc {
-	loc := pages.Loc{Batch: k.Batch, Seq: k.Seq.Add(1) - 1}
-	k.Fresh = append(k.Fresh, StatePage{loc, stored})
+	loc := k.Writer.put(stored)
+	k.Cache.add(loc, stored)
 	return loc
 }
 
 // Orphan implements pages.Keeper.
-func (k *StateKeeper) Orphan(loc pages.Loc) { k.Orphans = append(k.Orphans, loc) }
+func (k *StateKeeper) Orphan(loc pages.Loc) {
+	k.Orphans = append(k.Orphans, loc)
+	k.Cache.drop(loc)
+}

@@ -9,7 +9,7 @@ import (
 // StateCache keeps pages of operator state that were written, since the next checkpoint reads most
 // of them again. It never makes room: checkpoints go through all pages in order, which is the
 // worst that can happen to any rule of who leaves first. A page leaves when its state drops it.
-// Which pages it holds changes nothing but time.
+// Which pages it holds changes nothing but time. A nil one holds none.
 type StateCache struct {
 	mu     sync.Mutex
 	bodies map[pages.Loc][]byte
@@ -27,26 +27,36 @@ func NewStateCache(budget int) *StateCache {
 
 // get returns the stored bytes of a page, nil if it is not held. They are not to be written to.
 func (c *StateCache) get(loc pages.Loc) []byte {
+	if c == nil {
+		return nil
+	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.bodies[loc]
 }
 
-// Turn takes over what a checkpoint that is durable wrote and dropped. Before, a block that is
-// discarded may have given the same locations to other pages.
-func (c *StateCache) Turn(fresh []StatePage, orphans []pages.Loc) {
+// add holds a page that was just made, if there is room.
+func (c *StateCache) add(loc pages.Loc, body []byte) {
+	if c == nil {
+		return
+	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for _, loc := range orphans {
-		if b, ok := c.bodies[loc]; ok {
-			c.size -= len(b) + stateEntryBytes
-			delete(c.bodies, loc)
-		}
+	if n := len(body) + stateEntryBytes; c.size+n <= c.budget {
+		c.bodies[loc] = body
+		c.size += n
 	}
-	for _, p := range fresh {
-		if n := len(p.Body) + stateEntryBytes; c.size+n <= c.budget {
-			c.bodies[p.Loc] = p.Body
-			c.size += n
-		}
+}
+
+// drop forgets a page that its state no longer has.
+func (c *StateCache) drop(loc pages.Loc) {
+	if c == nil {
+		return
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if b, ok := c.bodies[loc]; ok {
+		c.size -= len(b) + stateEntryBytes
+		delete(c.bodies, loc)
 	}
 }

@@ -1,0 +1,110 @@
+package pages
+
+import (
+	"bytes"
+	"iter"
+	"sort"
+)
+
+// Want asks for the first Entries entries of a state whose keys are not below From. All of them are
+// below Below, unless that is nil.
+type Want = struct {
+	From, Below []byte
+	Entries     int
+}
+
+// readLeaves is how many leaves a Read has in memory at once, beside those of one want.
+const readLeaves = 256
+
+// Read visits the entries of each want, ascending; wants ascend too, and get fewer entries if there
+// are no more. Slices are valid only during the call. The leaves are known before one is read:
+// each runs f for 0 to n-1 to fetch and verify them, perhaps side by side, and so k must allow.
+//
+// Errors: ErrInvalid, and those of the keeper.
+func (s *State) Read(
+	k Keeper, wants []Want, each func(n int, f func(i int)), visit func(want int, key, value []byte),
+) error {
+	for done := 0; done < len(wants) && s.root.entries > 0; {
+		var refs []*ref
+		var first []int // of each want, its first leaf in refs
+		for done+len(first) < len(wants) && len(refs) < readLeaves {
+			var at int
+			refs, at = s.leavesOf(refs, &wants[done+len(first)])
+			first = append(first, at)
+		}
+		leaves, errs := make([]leaf, len(refs)), make([]error, len(refs))
+		each(len(refs), func(i int) {
+			leaves[i].spans = make([]span, 0, min(refs[i].entries, StatePageLen))
+			errs[i] = leaves[i].fetch(refs[i], k)
+		})
+		for _, err := range errs {
+			if err != nil {
+				return err
+			}
+		}
+		for _, at := range first {
+			i, _ := leaves[at].find(wants[done].From, 0)
+			for n := wants[done].Entries; n > 0 && at < len(leaves); at, i = at+1, 0 {
+				for l := &leaves[at]; n > 0 && i < len(l.spans); i, n = i+1, n-1 {
+					visit(done, l.key(i), l.value(i))
+				}
+			}
+			done++
+		}
+	}
+	return nil
+}
+
+// leavesOf adds the leaves that may have entries of a want to those of the wants before, and tells
+// where its first one is.
+func (s *State) leavesOf(refs []*ref, w *Want) (_ []*ref, first int) {
+	at, behind := -1, 0 // entries of the leaves behind the first
+	eachLeafFrom(&s.root, w.From, func(r *ref) bool {
+		if at < 0 {
+			for at = len(refs); at > 0 && bytes.Compare(refs[at-1].key, r.key) >= 0; {
+				at--
+			}
+			if first = at; bytes.Compare(r.key, w.From) >= 0 {
+				behind = int(r.entries)
+			}
+		} else if behind >= w.Entries || w.Below != nil && bytes.Compare(r.key, w.Below) >= 0 {
+			return false
+		} else {
+			behind += int(r.entries)
+		}
+		if at == len(refs) {
+			refs = append(refs, r)
+		}
+		at++
+		return true
+	})
+	return refs, first
+}
+
+// eachLeafFrom is eachLeaf from the leaf on that has a key or would.
+func eachLeafFrom(r *ref, key []byte, visit func(*ref) bool) bool {
+	if r.kid == nil {
+		return visit(r)
+	}
+	refs := r.kid.refs
+	i := sort.Search(len(refs), func(i int) bool { return bytes.Compare(refs[i].key, key) > 0 })
+	for i = max(i-1, 0); i < len(refs); i++ {
+		if !eachLeafFrom(&refs[i], key, visit) {
+			return false
+		}
+	}
+	return true
+}
+
+// Leaf is what the parent of a leaf says of it: its first key, its entries, and their cost.
+type Leaf struct {
+	Key           []byte
+	Entries, Cost int
+}
+
+// Leaves lists the leaves, ascending, and reads none.
+func (s *State) Leaves() iter.Seq[Leaf] {
+	return func(yield func(Leaf) bool) {
+		eachLeaf(&s.root, func(r *ref) bool { return yield(Leaf{r.key, int(r.entries), int(r.cost)}) })
+	}
+}

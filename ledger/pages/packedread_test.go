@@ -1,0 +1,81 @@
+package pages
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"pgregory.net/rapid"
+)
+
+// counting keeps pages in a map, and counts how often each is fetched.
+type counting struct {
+	pages   map[Loc][]byte
+	fetched map[Loc]int
+}
+
+func (s *counting) Fetch(loc Loc) ([]byte, bool, error) {
+	s.fetched[loc]++
+	return s.pages[loc], false, nil
+}
+
+func (s *counting) Put(stored []byte) Loc {
+	loc := Loc{Batch: 1, Seq: uint32(len(s.pages))}
+	s.pages[loc] = stored
+	return loc
+}
+
+func (s *counting) Orphan(Loc) {}
+
+// TestRead: wants get their entries wherever they begin and end, over more leaves than are read at
+// once too, and only leaves that may have some of them are read.
+func TestRead(t *testing.T) {
+	const n = 300 * 192
+	key := func(i int) []byte { return fmt.Appendf(nil, "%06d", i) }
+	all := make([]Change, n)
+	for i := range all {
+		all[i] = Change{Key: key(2*i + 1), Value: []byte{byte(i)}}
+	}
+	k := &counting{pages: map[Loc][]byte{}}
+	s, err := EmptyState().Apply(all, k)
+	if err != nil {
+		t.Fatal(err)
+	}
+	backwards := func(n int, f func(i int)) {
+		for i := n - 1; i >= 0; i-- {
+			f(i)
+		}
+	}
+	rapid.Check(t, func(t *rapid.T) {
+		var wants []Want
+		var first, got []int
+		gap := rapid.SampledFrom([]int{0, 200, 20_000, 20_000}).Draw(t, "gap")
+		skip := rapid.IntRange(0, gap)
+		for at := skip.Draw(t, "at"); at < n; at += skip.Draw(t, "on") {
+			w := Want{From: key(2*at + len(wants)%2), Entries: min(n-at, 1+(at*31+gap)%256)}
+			if first, at = append(first, at), at+w.Entries; len(wants)%3 > 0 {
+				w.Below = key(2 * at)
+			}
+			wants = append(wants, w)
+		}
+		k.fetched, got = map[Loc]int{}, make([]int, len(wants))
+		err := s.Read(k, wants, backwards, func(i int, key, value []byte) {
+			if e := all[first[i]+got[i]]; !slices.Equal(e.Key, key) || !slices.Equal(e.Value, value) {
+				t.Fatalf("entry %d from %s on is %s", got[i], wants[i].From, key)
+			}
+			got[i]++
+		})
+		for i, w := range wants {
+			if err != nil || got[i] != w.Entries {
+				t.Fatalf("%d of %d entries from %s on: %v", got[i], w.Entries, w.From, err)
+			}
+		}
+		fetches := 0
+		for _, n := range k.fetched {
+			fetches += n
+		}
+		if len(k.fetched) > 3*len(wants) || fetches > len(k.fetched)+3 {
+			t.Fatalf("%d fetches of %d leaves for %d wants", fetches, len(k.fetched), len(wants))
+		}
+	})
+}
