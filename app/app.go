@@ -15,6 +15,7 @@ import (
 	"weir/app/execute"
 	"weir/app/members"
 	"weir/app/pool"
+	"weir/app/resident"
 	"weir/app/tx"
 	"weir/ledger"
 	"weir/ledger/store"
@@ -55,6 +56,9 @@ type Config struct {
 	Windows map[string]uint64
 	// CacheBytes is how much memory stored pages may take; 0: the ledger's default.
 	CacheBytes int
+	// StateBytes is how much memory the states of views may take before parts of them are left to the
+	// store; 0: no limit; below 0: after every block all leaves that can.
+	StateBytes int
 	// Beside, if set, runs the writing of a checkpoint beside the blocks that follow.
 	Beside func(func())
 	// SnapshotBlocks is how many heights lie between two snapshots that are offered to joining
@@ -76,8 +80,10 @@ type App struct {
 
 	columns *columns.Cache // of the queries over published snapshots
 
-	genesis   *auth.Genesis  // between InitChain and the first Commit
-	state     *agreed.State  // in memory; owned by FinalizeBlock
+	genesis   *auth.Genesis    // between InitChain and the first Commit
+	state     *agreed.State    // in memory; owned by FinalizeBlock
+	resident  *resident.States // of state's operators; under running
+	usage     atomic.Pointer[resident.Usage]
 	pending   *execute.Block // executed, not yet committed
 	published atomic.Pointer[agreed.Snapshot]
 	running   sync.Mutex // held while FinalizeBlock or InitChain changes state
@@ -116,18 +122,19 @@ func New(cfg Config) (a *App, err error) {
 
 // open restores the newest checkpoint that is whole. CometBFT executes the blocks above it again.
 func (a *App) open() error {
-	led, x, err := a.openState()
+	led, x, r, err := a.openState()
 	if err != nil {
 		return err
 	}
 	a.stands.Store(led)
-	a.state = x
+	a.state, a.resident = x, r
+	a.settle()
 	return nil
 }
 
 // openState opens the ledger at the newest checkpoint from which the agreed state in memory can
 // be restored; without any there is no such state.
-func (a *App) openState() (led *ledger.Ledger, x *agreed.State, err error) {
+func (a *App) openState() (led *ledger.Ledger, x *agreed.State, r *resident.States, err error) {
 	cfg := a.cfg
 	opts := ledger.Options{
 		CrashPoint: cfg.CrashPoint, Versions: cfg.Versions, Window: cfg.Window, Shorter: a.shorter,
@@ -135,18 +142,19 @@ func (a *App) openState() (led *ledger.Ledger, x *agreed.State, err error) {
 	}
 	for {
 		if led, err = ledger.Open(cfg.Store, opts); err != nil {
-			return nil, nil, fmt.Errorf("opening the ledger: %w", err)
+			return nil, nil, nil, fmt.Errorf("opening the ledger: %w", err)
 		}
 		if err := led.Damage(); err != nil {
 			cfg.Log.Error("skipped a damaged checkpoint", "err", err)
 		}
 		if led.Height() == 0 {
-			return led, nil, nil
+			return led, nil, nil, nil
 		}
-		x, err = agreed.Restore(cfg.Domain, led, cfg.Each)
-		if err == nil {
-			x.Founders = cfg.Founders
+		if x, err = agreed.Restore(cfg.Domain, led); err == nil {
+			x.Founders, r = cfg.Founders, a.newResident(x, led)
+			err = r.Open(cfg.Each)
 		}
+		err = errors.Join(err, led.Wait()) // the packer writes to the store
 		if err == nil || !errors.Is(err, ledger.ErrCorrupt) {
 			break
 		}
@@ -154,9 +162,9 @@ func (a *App) openState() (led *ledger.Ledger, x *agreed.State, err error) {
 		opts.Below = led.Height()
 	}
 	if err != nil {
-		return nil, nil, fmt.Errorf("restoring height %d: %w", led.Height(), err)
+		return nil, nil, nil, fmt.Errorf("restoring height %d: %w", led.Height(), err)
 	}
-	return led, x, nil
+	return led, x, r, nil
 }
 
 // ledger is the ledger as it stands; state sync puts another one in its place.

@@ -29,6 +29,9 @@ func (a *App) Commit(context.Context, *abci.RequestCommit) (*abci.ResponseCommit
 	if a.cfg.OnCommit != nil {
 		a.cfg.OnCommit(did)
 	}
+	a.running.Lock()
+	a.settle()
+	a.running.Unlock()
 	low, err := a.retainHeight()
 	return &abci.ResponseCommit{RetainHeight: low}, err
 }

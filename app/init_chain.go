@@ -29,7 +29,7 @@ func (a *App) InitChain(_ context.Context, r *abci.RequestInitChain) (
 		return nil, fmt.Errorf("app_state of the genesis file: %w", err)
 	}
 	a.state, a.genesis = agreed.NewState(g.ProtocolVersion, g.Parameters), g
-	a.state.Founders = a.cfg.Founders
+	a.state.Founders, a.resident = a.cfg.Founders, a.newResident(a.state, a.ledger())
 	b := execute.Begin(a.state, a.ledger(), members.Head{Now: r.Time.UnixMicro()}, nil)
 	if err := b.Found(a.cfg.Domain, g); err != nil {
 		return nil, err

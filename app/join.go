@@ -164,7 +164,7 @@ func (a *App) endJoin(j *joining) error {
 		return err
 	}
 	a.joining = nil
-	led, x, err := a.openState()
+	led, x, r, err := a.openState()
 	if err != nil {
 		return err
 	}
@@ -174,6 +174,8 @@ func (a *App) endJoin(j *joining) error {
 	}
 	a.stands.Store(led)
 	a.state, a.genesis, a.pending, a.next = x, nil, nil, 0
+	a.resident = r
+	a.settle()
 	a.pool.Store(nil)
 	s := x.Snapshot(led.Latest())
 	a.publish(s)

@@ -67,10 +67,19 @@ func JournalStates(b *ledger.Block, e *engine.Engine) {
 // JournalStates does it for the engine of a network, whose operators go by the storage ids of their
 // relations: a view that is replaced has others from then on.
 func (x *State) JournalStates(b *ledger.Block) {
-	journalStates(b, x.Engine, x.gone, func(relation uint32) uint64 {
-		return x.Relations[relation].Def.StorageID()
-	})
+	journalStates(b, x.Engine, x.gone, x.StorageOf)
 	x.gone = nil
+	x.Weigh()
+}
+
+// StorageOf is the storage id of a relation.
+func (x *State) StorageOf(relation uint32) uint64 { return x.Relations[relation].Def.StorageID() }
+
+// Weigh notes, between two blocks, which operators count as large in the next.
+func (x *State) Weigh() {
+	if x.Rules.LargeStates {
+		x.Engine.Weigh()
+	}
 }
 
 // DropStates drops what is kept of a relation's operators.

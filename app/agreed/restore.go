@@ -15,19 +15,14 @@ import (
 	"weir/stream/plan"
 )
 
-// Restore rebuilds the agreed state in memory from the last checkpoint of a network's ledger. Each,
-// when set, runs f for 0 to n-1 on several processors.
-func Restore(domain tx.Domain, led *ledger.Ledger, each func(n int, f func(i int))) (
-	*State, error,
-) {
+// Restore rebuilds the agreed state in memory from the last checkpoint of a network's ledger, but
+// for the state of operators: see app/resident.
+func Restore(domain tx.Domain, led *ledger.Ledger) (*State, error) {
 	x, err := Load(domain, led.Latest())
 	if err != nil {
 		return nil, err
 	}
-	if err := x.checkKept(led.Latest()); err != nil {
-		return nil, err
-	}
-	return x, x.loadOperators(led, each)
+	return x, x.checkKept(led.Latest())
 }
 
 // Load rebuilds what a version says about its relations, without the state of operators.
@@ -160,91 +155,4 @@ func (x *State) restoreRelation(def *catalog.Relation, code []byte, v *ledger.Ve
 func (x *State) Replaced(id uint32) bool {
 	next := catalog.SuccessorOf(id)
 	return next != id && x.Status[id].State == catalog.Backfilling && x.Catalog.ByID(next) != nil
-}
-
-// loadOperators restores the state of every operator. Reading and verifying pages is most of the
-// work, and operators have nothing to do with one another: each, when set, spreads them over
-// processors.
-func (x *State) loadOperators(led *ledger.Ledger, each func(n int, f func(i int))) error {
-	var apart []ledger.Unit
-	units, err := led.OperatorStates()
-	if err != nil {
-		return err
-	}
-	relations := make(map[uint64]uint32, len(x.Relations))
-	//weir:unordered fills a map
-	for id, r := range x.Relations {
-		relations[r.Def.StorageID()] = id
-	}
-	load := func(u ledger.Unit) error { return x.loadOperator(led, u, streamOf(u, relations)) }
-	for _, u := range units {
-		if !streamOf(u, relations).OfMarks() {
-			apart = append(apart, u)
-		} else if err := load(u); err != nil {
-			return err
-		}
-	}
-	if each == nil {
-		each = func(n int, f func(i int)) {
-			for i := range n {
-				f(i)
-			}
-		}
-	}
-	errs := make([]error, len(apart))
-	each(len(apart), func(i int) { errs[i] = load(apart[i]) })
-	for _, err := range errs {
-		if err != nil {
-			return err
-		}
-	}
-	x.Engine.Saved()
-	return nil
-}
-
-// streamOf is the stream of an engine whose state is a unit, by the relations of storage ids.
-func streamOf(u ledger.Unit, relations map[uint64]uint32) engine.StreamID {
-	return engine.StreamID{
-		Relation: relations[binary.BigEndian.Uint64(u[1:])],
-		Stream:   int(binary.BigEndian.Uint32(u[9:])),
-	}
-}
-
-func (x *State) loadOperator(led *ledger.Ledger, u ledger.Unit, of engine.StreamID) error {
-	var b saved
-	err := led.OperatorState(u, b.add)
-	if err == nil {
-		err = x.Engine.LoadStream(of, b.next)
-	}
-	if err != nil {
-		return fmt.Errorf("the state of unit %x: %w", u[:], err)
-	}
-	return nil
-}
-
-// saved holds the entries of one operator on their way into the engine.
-type saved struct {
-	data []byte
-	ends []int // of each key and each value
-	at   int
-}
-
-func (s *saved) add(key, value []byte) {
-	s.data = append(s.data, key...)
-	s.ends = append(s.ends, len(s.data))
-	s.data = append(s.data, value...)
-	s.ends = append(s.ends, len(s.data))
-}
-
-func (s *saved) next() (key, value []byte, ok bool) {
-	if s.at == len(s.ends) {
-		return nil, nil, false
-	}
-	begin := 0
-	if s.at > 0 {
-		begin = s.ends[s.at-1]
-	}
-	mid, end := s.ends[s.at], s.ends[s.at+1]
-	s.at += 2
-	return s.data[begin:mid:mid], s.data[mid:end:end], true
 }

@@ -60,6 +60,7 @@ func (b *Block) fill(id uint32) {
 			piece = int64(res.RowsRead)
 			b.x.SetState(id, catalog.Live, "")
 		}
+		piece += res.Meter.Large
 		b.viewed.Filled(id, int64(res.Meter.Rows), piece)
 		if b.fillLeft -= piece; res.Done {
 			return

@@ -27,6 +27,8 @@ type Rules struct {
 	PlanCodec uint32
 	// BoundedState: a view is suspended that keeps more state than the parameter view_entries.
 	BoundedState bool
+	// LargeStates: a row that enters an operator with more than ten million entries counts as eight.
+	LargeStates bool
 	// WholeAppends: headers have Append.whole, by which one bad row refuses the body.
 	WholeAppends bool
 	// IdleCheckpoints: a checkpoint comes at the latest idle_blocks blocks after the last.
@@ -74,6 +76,7 @@ func For(version uint32) Rules {
 		r.LateRows = true
 		r.Names = true
 		r.BoundedState = true
+		r.LargeStates = true
 		r.WholeAppends = true
 		r.JudgedSteps = true
 		r.WideRows = true

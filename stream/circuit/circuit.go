@@ -27,6 +27,29 @@ type Circuit struct {
 	Observe func(node int, out operator.Delta)
 	marks   [][]int64 // per node: the marks of its last output, when checked
 	last    []int     // per node: the last one that reads it
+	large   []bool    // per node: see Weigh; nil if there is none
+}
+
+// A row that enters an operator with more than LargeState entries counts as LargeWork more rows of
+// work: what it meets there may have to be read from a disk. Whether it has to differs between
+// nodes, and so must not count.
+const (
+	LargeState = 10_000_000
+	LargeWork  = 7
+)
+
+// Weigh notes which operators are large now; they count so until the next call.
+func (c *Circuit) Weigh() {
+	c.large = nil
+	for i, n := range c.Nodes {
+		if state.Entries(n.Op.States()) <= LargeState {
+			continue
+		}
+		if c.large == nil {
+			c.large = make([]bool, len(c.Nodes))
+		}
+		c.large[i] = true
+	}
 }
 
 // New returns a circuit; checks are on in builds with expensive invariants.
@@ -46,7 +69,9 @@ func New(nodes []Node) *Circuit {
 // Work counts the rows of one step.
 type Work struct {
 	In   int64 // left the sources
-	Rows int64 // left any operator, sources included
+	Rows int64 // left any operator, sources included, and Large
+	// Large is what rows count more because they entered large operators.
+	Large int64
 }
 
 // Step runs every operator once, in order. source gives the delta of a relation in its row
@@ -68,6 +93,9 @@ func (c *Circuit) Step(
 		}
 		for _, k := range node.In {
 			in = append(in, outs[k])
+		}
+		if c.large != nil && c.large[i] {
+			w.enterLarge(ctx, in)
 		}
 		outs[i] = node.Op.Step(ctx, in)
 		n := ctx.Left(outs[i].Rows)
@@ -95,6 +123,15 @@ func (c *Circuit) Step(
 		}
 	}
 	return outs[len(outs)-1], w
+}
+
+// enterLarge counts rows that enter a large operator, before it takes the time.
+func (w *Work) enterLarge(ctx *operator.Context, in []operator.Delta) {
+	for _, d := range in {
+		n := LargeWork * int64(d.Len())
+		ctx.Afford(n)
+		ctx.Done, w.Rows, w.Large = ctx.Done+n, w.Rows+n, w.Large+n
+	}
 }
 
 // Due reports whether time alone, now that it is now, moves rows of an operator.

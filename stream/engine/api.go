@@ -100,6 +100,7 @@ type Meter struct {
 	// Rows are the rows that left any operator, and the work of calls: what the budget counts. Rows
 	// that moved because time passed, and what followed from them, do not count.
 	Rows         int64
+	Large        int64 // of Rows: what they count more because they entered large operators
 	StateEntries int64 // entries of operator state written
 	StateBytes   int64
 }

@@ -5,6 +5,7 @@ import (
 	"weir/stream/compile"
 	"weir/stream/operator"
 	"weir/stream/plan"
+	"weir/stream/state"
 )
 
 // Drawing is a circuit for people.
@@ -22,6 +23,8 @@ type DrawnNode struct {
 	In       []int  // numbers of the nodes that feed it
 	// Entries and Bytes are the size of its state.
 	Entries, Bytes int
+	// Usage is where that state is on this node, if a state.Pot has it.
+	Usage state.Usage
 	// Rows and Nanos are what a run of a query counted: rows put out, and time taken.
 	Rows, Nanos int64
 }
@@ -43,6 +46,7 @@ func draw(c *circuit.Circuit) *Drawing {
 			entries, bytes := s.Size()
 			d.Nodes[i].Entries += entries
 			d.Nodes[i].Bytes += bytes
+			d.Nodes[i].Usage.Add(state.RunsOf(s).Usage())
 		}
 	}
 	return d

@@ -1,23 +1,36 @@
 package engine
 
-import "weir/stream/plan"
+import (
+	"weir/stream/plan"
+	"weir/stream/state"
+)
 
-// longEntry is how many bytes of state count as an entry at least, so that long ones are not free.
-const longEntry = 128
-
-// StateEntries is how many entries the operators of a view keep; where they are longer than 128
-// bytes on average, as many as there are pieces of 128 bytes. It depends on their content alone.
+// StateEntries is how many entries the operators of a view keep: see state.Entries.
 func (e *Engine) StateEntries(id uint32) uint64 {
 	r := e.rels[id]
 	if r == nil || r.view == nil {
 		return 0
 	}
-	sum := uint64(0)
-	for _, s := range r.view.prog.Circuit.States() {
-		entries, bytes := s.Size()
-		sum += uint64(max(entries, bytes/longEntry))
+	return state.Entries(r.view.prog.Circuit.States())
+}
+
+// Weigh notes which operators are large now: until the next call, rows that enter them count as
+// more work (circuit.LargeState). Without a call none is.
+func (e *Engine) Weigh() {
+	for _, v := range e.views() {
+		v.prog.Circuit.Weigh()
 	}
-	return sum
+}
+
+// Operators visits the states of the operators of all views, empty ones too, for whoever decides
+// which of their chunks are in memory. No step may be under way. After chunks have left, Saved
+// must be called again.
+func (e *Engine) Operators(visit func(StreamID, *state.Runs)) {
+	for _, v := range e.views() {
+		for i, s := range v.prog.Circuit.States() {
+			visit(StreamID{v.id, i}, state.RunsOf(s))
+		}
+	}
 }
 
 // Lateness is by how many microseconds rows may be late that a view takes back, 0 if it takes none

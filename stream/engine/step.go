@@ -260,7 +260,7 @@ func (e *Engine) run(a *attempt, seg Segment, tooMuch int64) outcome {
 	}
 	m := Meter{
 		RowsIn: work.In, RowsOut: int64(w.Delta.Len), Rows: work.Rows + ctx.Inner + sunk,
-		StateEntries: ctx.Entries, StateBytes: ctx.Bytes,
+		StateEntries: ctx.Entries, StateBytes: ctx.Bytes, Large: work.Large,
 	}
 	return outcome{forgot: ctx.Forgotten, res: ViewResult{
 		ID: v.id, Changes: w.Changes, Delta: w.Delta,

@@ -40,6 +40,11 @@ func (k Keyed) AddTo(r *state.Runs) []state.Change {
 // Group is the bucket and join key of an entry.
 func (k Keyed) Group(at int32) []byte { return k.Entries.Key(at)[:k.Cuts[at]] }
 
+// Announce tells a version that the groups of the entries will be sought in it.
+func (k Keyed) Announce(v state.Version) {
+	v.Announce(len(k.Order), func(i int) []byte { return k.Group(k.Order[i]) })
+}
+
 // Keys returns the keys of the netted entries.
 func (k Keyed) Keys() [][]byte {
 	keys := make([][]byte, len(k.Order))

@@ -40,8 +40,9 @@ func (s *sim) walkJoining(sum *joins) error {
 	if s.world, err = newWorld(s.rng, s.opts.version()); err != nil {
 		return err
 	}
-	for range 2 {
+	for i := range 2 {
 		n := newNode()
+		n.state = -i
 		n.snapshots = 1 + s.rng.Uint64N(4)
 		if err := s.open(n); err != nil {
 			return err

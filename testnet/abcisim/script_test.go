@@ -149,7 +149,7 @@ func newScript(t *testing.T, d *datadriven.TestData) *script {
 	}
 	for i := range 2 {
 		n := newNode()
-		n.window = scriptWindow
+		n.window, n.state = scriptWindow, -i
 		if i == 0 {
 			n.committed = func(c *app.Committed) { x.done = c }
 		}

@@ -83,6 +83,8 @@ type node struct {
 	window uint64
 	// snapshots is how many heights lie between two snapshots that the node offers; 0: none.
 	snapshots uint64
+	// state is its app.Config.StateBytes. Nodes differ in it, and must agree all the same.
+	state int
 	// committed, if set, is told what each block did, with the rows of RETURNING.
 	committed func(*app.Committed)
 	// rules is the version of the rules that the node's CometBFT writes into the next header.
@@ -91,7 +93,7 @@ type node struct {
 	updates []abci.ValidatorUpdate
 }
 
-func newNode() *node { return &node{store: store.NewMemory(), dieAt: -1, rules: 1} }
+func newNode() *node { return &node{store: store.NewMemory(), dieAt: -1, rules: 1, state: -1} }
 
 // backwards stands for several processors: views run ahead, in another order than that of their
 // turns, and the same way in each run.
@@ -154,8 +156,9 @@ func (s *sim) run() error {
 	if s.opts.History {
 		s.world.setup = withHistory(s.world.setup)
 	}
-	for range s.opts.Nodes {
+	for i := range s.opts.Nodes {
 		n := newNode()
+		n.state = -min(1, i)
 		n.versions = 1 + s.rng.IntN(8)
 		if err := s.open(n); err != nil {
 			return err
@@ -452,7 +455,7 @@ func (s *sim) start(n *node) (err error) {
 		Domain:   s.world.domain, Store: n.store, CrashPoint: n.point, Versions: n.versions,
 		Window:   n.window,
 		OnCommit: n.committed, Wants: func([32]byte) bool { return n.committed != nil },
-		SnapshotBlocks: n.snapshots, Each: backwards,
+		SnapshotBlocks: n.snapshots, Each: backwards, StateBytes: n.state,
 	})
 	return err
 }

@@ -142,6 +142,13 @@ func (s *side) pass(
 	f *found, d operator.Keyed, own []int64, r timeReach, v state.Version, off int64, visit visitor,
 ) {
 	w := sliding{side: s, f: f, cur: v.Cursor()}
+	v.Announce(len(d.Order), func(i int) []byte {
+		group, t := d.Group(d.Order[i]), own[d.Entries.Rows[d.Order[i]]]
+		if w.start(group); s.bucket != 0 {
+			w.startBucket(floorDiv(t, s.bucket)+off, group)
+		}
+		return w.at(saturatingAdd(t, r.low))
+	})
 	var last []byte
 	from, to := int64(math.MinInt64), int64(math.MaxInt64) // of the bucket
 	for _, at := range d.Order {
@@ -186,6 +193,13 @@ func (w *sliding) startBucket(b int64, group []byte) {
 	appendBucket(w.prefix[:1], b) // all bucket numbers have the same width
 }
 
+// at makes w.key the start of the rows of a time.
+func (w *sliding) at(t int64) []byte {
+	kind := w.side.types[w.side.time].Kind
+	w.key = row.AppendKeyDatum(append(w.key[:0], w.prefix...), value.NewInt(kind, t))
+	return w.key
+}
+
 // slide moves on to the times from lo to hi; neither bound moves back within a key.
 func (w *sliding) slide(lo, hi int64) {
 	times := w.f.cols[w.side.time]
@@ -198,11 +212,8 @@ func (w *sliding) slide(lo, hi int64) {
 	if lo > hi || w.begun && hi <= w.read {
 		return
 	}
-	kind := w.side.types[w.side.time].Kind
-	w.key = row.AppendKeyDatum(append(w.key[:0], w.prefix...), value.NewInt(kind, lo))
-	w.cur.Seek(w.key)
-	w.key = row.AppendKeyDatum(append(w.key[:0], w.prefix...), value.NewInt(kind, hi))
-	for ; ; w.cur.Next() {
+	w.cur.Seek(w.at(lo))
+	for w.at(hi); ; w.cur.Next() {
 		k, stored, ok := w.cur.Under(w.prefix)
 		if !ok || !upTo(k, w.key) {
 			break

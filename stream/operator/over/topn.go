@@ -86,6 +86,7 @@ func (t *TopN) Step(ctx *operator.Context, in []operator.Delta) operator.Delta {
 	out := operator.Delta{Marks: orderMarks(&t.spec.Order, t.spec.Timed, len(t.types), in[0].Marks)}
 	if b := in[0].Rows; b != nil {
 		l := t.spec.lay(ctx, b)
+		t.rows.Version().Announce(len(l.order), l.partition)
 		w := newTopWalk(ctx, t, l)
 		for i := 0; i < len(l.order); {
 			j := l.partitionEnd(i)

@@ -28,12 +28,15 @@ type Store interface {
 type Machine struct {
 	// KeepHistory keeps the rows of streams, for Query, Oracle and views made later.
 	KeepHistory bool
+	// Leaving lets all state of operators leave memory after every step.
+	Leaving bool
 	// Now is block time: microseconds since 1970-01-01 UTC.
 	Now int64
 	Eng *engine.Engine
 	Cat *catalog.Catalog
 
-	store Store
+	store  Store
+	stores map[*state.Runs]*stored // of operators, if Leaving
 
 	plans   map[uint32]plan.Node
 	history map[uint32][]*batch.Batch
@@ -109,7 +112,7 @@ func (m *Machine) create(def *catalog.Relation, p plan.Node) error {
 			return err
 		}
 		m.apply(res.ViewResult)
-		m.Eng.Accept()
+		m.accept()
 	}
 	return nil
 }
@@ -156,7 +159,7 @@ func (m *Machine) Step(in map[string]Input) (*engine.Result, error) {
 	for _, v := range res.Views {
 		m.apply(v)
 	}
-	m.Eng.Accept()
+	m.accept()
 	//weir:unordered each relation is stored on its own
 	for id, b := range seg.Deltas {
 		if r := m.Cat.ByID(id); r.Grows() {

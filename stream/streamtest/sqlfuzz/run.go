@@ -66,6 +66,7 @@ func Run(c *Case, peers []Peer) (res Result, f *Failure) {
 		}
 	}()
 	w := &world{m: machine.New(engine.Limits{}), rows: map[[2]int64][]value.Datum{}}
+	w.m.Leaving = c.Seed%2 == 1
 	if err := w.m.Exec(Schema()); err != nil {
 		return res, &Failure{"schema", err.Error()}
 	}

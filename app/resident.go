@@ -1,0 +1,44 @@
+package app
+
+import (
+	"math"
+	"slices"
+
+	"weir/app/agreed"
+	"weir/app/resident"
+	"weir/ledger"
+)
+
+// StateUsage is where the state of all views is on this node.
+type StateUsage = resident.Usage
+
+func (a *App) newResident(x *agreed.State, led *ledger.Ledger) *resident.States {
+	limit := max(0, a.cfg.StateBytes)
+	if a.cfg.StateBytes == 0 {
+		limit = math.MaxInt
+	}
+	return resident.New(x, led, limit, a.cfg.Now)
+}
+
+// settle keeps the states of views within their memory, between two blocks.
+func (a *App) settle() {
+	if a.resident == nil {
+		return
+	}
+	u, known := a.resident.Settle(), a.StateUsage().NearLimit
+	a.usage.Store(&u)
+	for _, view := range u.NearLimit {
+		if !slices.Contains(known, view) {
+			a.cfg.Log.Warn("a view keeps 80 % of view_entries, and is suspended beyond: give it an "+
+				"allowed_lateness, or raise the parameter", "view", view)
+		}
+	}
+}
+
+// StateUsage tells where the state of views is after the last block. It waits for none.
+func (a *App) StateUsage() (u StateUsage) {
+	if p := a.usage.Load(); p != nil {
+		u = *p
+	}
+	return u
+}

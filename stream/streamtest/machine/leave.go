@@ -1,0 +1,46 @@
+package machine
+
+import (
+	"weir/stream/engine"
+	"weir/stream/state"
+)
+
+// accept ends a step. If the machine is Leaving, the step is a block with a checkpoint.
+func (m *Machine) accept() {
+	if m.Eng.Accept(); !m.Leaving {
+		return
+	}
+	var all []state.Kept
+	stores := map[*state.Runs]*stored{}
+	m.Eng.Operators(func(_ engine.StreamID, r *state.Runs) {
+		s := m.stores[r]
+		if s == nil {
+			s = &stored{}
+		}
+		var entries []state.Change
+		r.Save(func(key, value []byte) {
+			entries = append(entries, state.Change{Key: key, Value: value})
+		})
+		s.Runs = state.Runs{}
+		s.Apply(entries)
+		r.Checkpointed()
+		stores[r], all = s, append(all, state.Kept{Runs: r, Store: s})
+	})
+	m.stores = stores
+	new(state.Pot).Settle(all, false)
+	m.Eng.Saved()
+}
+
+// stored is a copy of an operator's state.
+type stored struct{ state.Runs }
+
+// Read implements state.Store.
+func (s *stored) Read(wants []state.Want, visit func(want int, key, value []byte)) {
+	for i, w := range wants {
+		s.Version().Scan(w.From, w.Below, func(key, value []byte) bool {
+			visit(i, key, value)
+			w.Entries--
+			return w.Entries > 0
+		})
+	}
+}

@@ -1,0 +1,213 @@
+package abcisim
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/cockroachdb/datadriven"
+	abci "github.com/cometbft/cometbft/abci/types"
+
+	"weir/app"
+	"weir/ledger"
+	"weir/ledger/store"
+)
+
+// twins is a network whose nodes give the state of views all memory, none, and 1 MiB.
+type twins struct {
+	*script
+	keys *rand.Rand
+}
+
+func newTwins(t *testing.T, version, define string) *twins {
+	t.Helper()
+	x := &twins{keys: rand.New(rand.NewPCG(5, 8)), script: newScript(t, &datadriven.TestData{
+		Cmd: "network", CmdArgs: []datadriven.CmdArg{
+			{Key: "version", Vals: []string{version}},
+			{Key: "checkpoint_blocks", Vals: []string{"3"}},
+			{Key: "backfill_rows", Vals: []string{"1000"}},
+		},
+	})}
+	n := newNode()
+	n.state, x.known, x.nodes[0].snapshots = 1<<20, true, 1
+	if err := errors.Join(x.open(n), x.open(x.nodes[0])); err != nil {
+		t.Fatal(err)
+	}
+	x.nodes = append(x.nodes, n)
+	x.must("CREATE STREAM s (at timestamp, k int, note text, WATERMARK FOR at AS at);" + define)
+	return x
+}
+
+// insert adds n rows of random keys, with notes of so many bytes.
+func (x *twins) insert(n, note int) {
+	x.t.Helper()
+	at, rows := x.now.UTC().Format("2006-01-02 15:04:05"), make([]string, n)
+	for i := range rows {
+		rows[i] = fmt.Sprintf("('%s', %d, '%0*d')", at, x.keys.IntN(4000), note, x.keys.IntN(1e6))
+	}
+	x.must("INSERT INTO s VALUES " + strings.Join(rows, ","))
+}
+
+// idle makes blocks that move no view, until two checkpoints have come.
+func (x *twins) idle() {
+	for range 6 {
+		x.must(fmt.Sprintf("CREATE TABLE t%d (n int PRIMARY KEY)", len(x.history)))
+	}
+}
+
+// back starts a node again below its last checkpoint, as weir rollback does.
+func (x *twins) back(n *node) error {
+	_, err := ledger.Open(n.store, ledger.Options{Below: uint64(n.app.Durable())})
+	return errors.Join(err, x.crash(n))
+}
+
+// dieAt lets a node die at a step of writing the next checkpoint.
+func (x *twins) dieAt(n *node, step int) error {
+	behind := n.app.Durable()
+	n.dieAt = step
+	for h := int64(n.app.Ledger().Height()); h < int64(len(x.history)); h++ {
+		if _, _, err := n.executeOrDie(h+1, x.history[h]); err != nil {
+			if n.dieAt = -1; !errors.Is(err, errDied) {
+				return err
+			}
+			return x.crash(n)
+		}
+	}
+	return fmt.Errorf("no checkpoint since height %d has a step %d", behind, step)
+}
+
+const residentViews = `
+CREATE MATERIALIZED VIEW joined AS SELECT a.k, count(*) AS n FROM s a JOIN s b ON a.k = b.k
+  WHERE a.note < b.note GROUP BY a.k;
+CREATE MATERIALIZED VIEW near AS SELECT a.k, a.at, b.at AS then FROM %[1]s a JOIN %[1]s b
+  ON a.k = b.k AND b.at BETWEEN a.at + INTERVAL '1 second' AND a.at + INTERVAL '6 seconds';
+CREATE MATERIALIZED VIEW kinds AS SELECT k %% 50 AS g, count(DISTINCT k) AS n FROM s GROUP BY 1;
+CREATE MATERIALIZED VIEW latest AS SELECT k, at FROM (SELECT k, at,
+  row_number() OVER (PARTITION BY k ORDER BY at DESC) AS r FROM s) t WHERE r <= 2;
+CREATE MATERIALIZED VIEW gaps AS SELECT k, at - lag(at) OVER (PARTITION BY k ORDER BY at) AS d
+  FROM s;
+CREATE MATERIALIZED VIEW visits AS SELECT k, window_end
+  FROM SESSION(%[1]s, at, INTERVAL '5 seconds', k)`
+
+// TestTwinsOfMemory: how much memory a node gives to the state of views changes no app hash,
+// through a death at each step of a checkpoint, restarts, a join, a rollback, and a replaced view.
+func TestTwinsOfMemory(t *testing.T) {
+	for version, onTime := range map[string]string{"1": "s", "2": "s_on_time"} {
+		t.Run("version "+version, func(t *testing.T) {
+			x := newTwins(t, version, fmt.Sprintf(residentViews, onTime))
+			check := func(err error) {
+				t.Helper()
+				if err != nil {
+					t.Fatal(err)
+				}
+			}
+			for range 8 {
+				x.insert(300, 300)
+			}
+			for step := range 6 {
+				all := x.nodes
+				n := all[1+step%2]
+				x.nodes = all[:1]
+				for range 3 {
+					x.insert(30, 300)
+				}
+				x.nodes = all
+				check(errors.Join(x.dieAt(n, step), x.crash(all[2-step%2])))
+			}
+			check(errors.Join(x.back(x.nodes[1]), x.join(newNode(), false, &joins{})))
+			x.must("CREATE OR REPLACE MATERIALIZED VIEW kinds AS " +
+				"SELECT k % 50 AS g, count(DISTINCT k + 1) AS n FROM s GROUP BY 1")
+			for range 7 {
+				x.insert(30, 300)
+			}
+			x.idle()
+			all, none, some := x.usage(0), x.usage(1), x.usage(2)
+			if all.Disk != 0 || all.Memory < 2<<20 || none.Memory > all.Memory/20 || none.Reads == 0 ||
+				some.Memory > 3<<19 || some.Reads == 0 || len(x.nodes) != 4 {
+				t.Errorf("%d nodes; all in memory: %+v, none: %+v, 1 MiB: %+v", len(x.nodes), all, none, some)
+			}
+			if status := x.status(); strings.Count(status, "live") != 6 {
+				t.Error(status)
+			}
+		})
+	}
+}
+
+func (x *twins) usage(node int) app.StateUsage { return x.nodes[node].app.StateUsage() }
+
+// TestDamagedStateStopsTheNode: a flipped bit in a page that is not in memory is an error of this
+// node that names the page. It is neither another answer nor a suspended view.
+func TestDamagedStateStopsTheNode(t *testing.T) {
+	x := newTwins(t, "2",
+		"CREATE MATERIALIZED VIEW v AS SELECT k, count(DISTINCT note) AS n FROM s GROUP BY k")
+	x.insert(2000, 6)
+	x.idle()
+	n := x.nodes[1]
+	if err := x.crash(n); err != nil {
+		t.Fatal(err)
+	}
+	var b store.Batch
+	err := n.store.Scan([]byte{'p'}, []byte{'q'}, func(key, page []byte) error {
+		if page[0] == 3 && page[1] == 0 && len(page) > 1000 { // a leaf of operator state
+			page = append([]byte(nil), page...)
+			page[len(page)-1] ^= 1
+			b.Set(append([]byte(nil), key...), page)
+		}
+		return nil
+	})
+	if err = errors.Join(err, n.store.Write(&b, true)); err != nil || b.Len() == 0 {
+		t.Fatal(b.Len(), err)
+	}
+	x.nodes = x.nodes[:1]
+	x.insert(100, 6)
+	last := x.history[len(x.history)-1]
+	_, err = n.app.FinalizeBlock(context.Background(), &abci.RequestFinalizeBlock{
+		Txs: last.txs, Height: int64(len(x.history)), Time: last.time, Hash: make([]byte, 32),
+	})
+	names := regexp.MustCompile(`operator state 50[0-9a-f]+: .*state page [0-9a-f]{16} does not match`)
+	if !errors.Is(err, ledger.ErrCorrupt) || !names.MatchString(err.Error()) {
+		t.Errorf("%v, want the page that is damaged", err)
+	}
+}
+
+// TestStateLimitAfterColdStart: a node that has read none of a view's state counts it as the others
+// do, long entries too, and suspends the view with the same row. From 80 % on it warns.
+func TestStateLimitAfterColdStart(t *testing.T) {
+	x := &twins{keys: rand.New(rand.NewPCG(5, 8)), script: newScript(t, &datadriven.TestData{
+		Cmd: "network", CmdArgs: []datadriven.CmdArg{
+			{Key: "view_entries", Vals: []string{"1000"}}, {Key: "checkpoint_blocks", Vals: []string{"1"}},
+		},
+	})}
+	x.must("CREATE STREAM s (note text); CREATE MATERIALIZED VIEW v AS SELECT DISTINCT note FROM s")
+	rows := []string{"('" + strings.Repeat("l", 10*128) + "')"} // ten entries, and a little
+	for i := range 989 {
+		rows = append(rows, fmt.Sprintf("('%d')", i))
+	}
+	for _, c := range []struct {
+		rows []string
+		near int
+	}{{rows[:790], 0}, {rows[790:791], 1}, {rows[791:], 1}} { // 799 entries, 800, 999
+		x.must("INSERT INTO s VALUES " + strings.Join(c.rows, ","))
+		if near := x.usage(0).NearLimit; len(near) != c.near {
+			t.Errorf("after %s these are near the limit: %q", c.rows[len(c.rows)-1], near)
+		}
+	}
+	view := x.nodes[0].app.Snapshot().Catalog.Lookup("v").ID
+	for i, want := range []string{"live", "STATE"} {
+		if err := x.crash(x.nodes[1]); err != nil {
+			t.Fatal(err)
+		}
+		n := x.nodes[1].app.Snapshot().StateEntries(view)
+		if n != uint64(999+i) || x.usage(1).Disk == 0 {
+			t.Fatalf("%d entries after the start, %+v", n, x.usage(1))
+		}
+		x.must(fmt.Sprintf("INSERT INTO s VALUES ('new %d')", i))
+		if !strings.Contains(x.status(), want) {
+			t.Fatalf("%d entries: %s", 1000+i, x.status())
+		}
+	}
+}
