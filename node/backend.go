@@ -128,6 +128,11 @@ func (b *backend) Status(context.Context) (*api.Status, error) {
 	out.OldestHeight, out.OldestBlock = int64(oldest), st.Base
 	c := b.app.Ledger().Cache()
 	out.Cache = api.CacheStatus{Pages: c.Pages, Bytes: c.Bytes, Budget: c.Budget, Loads: c.Loads}
+	u := b.app.StateUsage()
+	out.ViewState = &api.ViewState{
+		Memory: int64(u.Memory), Held: int64(u.Held), Disk: int64(u.Disk), Budget: int64(u.Limit),
+		Reads: u.Reads, WaitSeconds: float64(u.WaitedMicros) / 1e6, NearLimit: u.NearLimit,
+	}
 	parts, err := home.Usage(b.home, b.kv)
 	if err != nil {
 		return nil, err

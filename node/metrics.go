@@ -54,6 +54,11 @@ func (n *assembly) measured() (now metrics.State) {
 	_, now.PoolBytes = n.app.PoolLen()
 	now.Checkpoint = n.app.Durable()
 	now.CacheLoads = n.app.Ledger().Cache().Loads
+	u := n.app.StateUsage()
+	now.ViewState = metrics.ViewState{
+		Memory: u.Memory, Held: u.Held, Disk: u.Disk, Budget: u.Limit, Reads: u.Reads,
+		Waited: time.Duration(u.WaitedMicros) * time.Microsecond,
+	}
 	if parts, err := home.Usage(n.opts.Home, n.kv); err == nil {
 		for _, p := range parts {
 			now.Disk = append(now.Disk, metrics.Part(p))

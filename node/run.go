@@ -22,6 +22,7 @@ import (
 	"weir/node/evidence"
 	"weir/node/frozen"
 	"weir/node/home"
+	"weir/node/memory"
 	"weir/node/notify"
 	"weir/node/replication"
 	"weir/node/session"
@@ -155,12 +156,15 @@ func (n *assembly) closeSessions() {
 	n.store.Close()
 }
 
-// application is what weir.toml says about the state machine.
+// application is what weir.toml says about the state machine. Its budgets of memory count on a
+// limit for the collector, which is set with them.
 func (o *Options) application(ctx context.Context) app.Config {
+	memory.Limit()
 	return app.Config{
 		Log: o.Log, Now: func() int64 { return time.Now().UnixMicro() },
 		Window: o.Ledger.HistoryBlocks, Windows: o.Ledger.Relations, CacheBytes: o.Ledger.CacheMiB << 20,
 		SnapshotBlocks: o.Ledger.SnapshotBlocks, Beside: beside(ctx), Each: home.Each,
+		StateBytes: memory.StateBytes(o.Ledger, memory.Available()),
 	}
 }
 

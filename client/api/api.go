@@ -150,6 +150,8 @@ type Status struct {
 	Disk []DiskPart `json:"disk"`
 	// Cache is how the cache of the ledger's pages stands.
 	Cache CacheStatus `json:"cache"`
+	// ViewState is where the state of views is; nil from a release that has all of it in memory.
+	ViewState *ViewState `json:"view_state,omitempty"`
 }
 
 // Joining is how far a node has come that restores a snapshot.
@@ -173,6 +175,19 @@ type CacheStatus struct {
 	Bytes  int    `json:"bytes"`
 	Budget int    `json:"budget"`
 	Loads  uint64 `json:"loads"` // pages read from the store since the start
+}
+
+// ViewState is where a node has the state of all views, in bytes as it takes them in memory.
+type ViewState struct {
+	Memory int64 `json:"memory"`
+	Held   int64 `json:"held"`   // of Memory: what cannot leave before the next checkpoint
+	Disk   int64 `json:"disk"`   // not in memory
+	Budget int64 `json:"budget"` // of Memory; 0: no limit
+	// Reads counts the chunks read from disk since the start, and WaitSeconds how long that took.
+	Reads       uint64  `json:"reads"`
+	WaitSeconds float64 `json:"wait_seconds"`
+	// NearLimit names the views that keep four fifths of view_entries or more.
+	NearLimit []string `json:"near_limit,omitempty"`
 }
 
 // AppHash is the state's hash after one block.

@@ -190,6 +190,8 @@ func (c *Config) Text() string {
 	set("Heights below the last checkpoint that AS OF HEIGHT can read.", "history_blocks",
 		c.Ledger.HistoryBlocks)
 	set("Page cache, in MiB.", "cache_mib", c.Ledger.CacheMiB)
+	set("Memory for the state of views, in MiB; the rest stays on disk. 0: by the machine's memory.",
+		"state_mib", c.Ledger.StateMiB)
 	set("Heights between two snapshots for joining nodes; the same on all nodes. 0: none.",
 		"snapshot_blocks", c.Ledger.SnapshotBlocks)
 	set(

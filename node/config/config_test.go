@@ -36,6 +36,8 @@ func TestDefaultsAndRefusals(t *testing.T) {
 		"nmae = 'x'":                            "unknown settings",
 		"name = ''":                             "name has 0 bytes",
 		"log_level = 'loud'":                    "log_level",
+		"[ledger]\nstate_mib = -1":              "ledger.state_mib",
+		"[ledger]\nstate_mib = 16777217":        "ledger.state_mib",
 		"[ledger]\ncache_mib = 0":               "ledger.cache_mib",
 		"[ledger]\ncache_mib = 1048577":         "ledger.cache_mib",
 		"[ledger.relations]\nv = -1":            "negative",

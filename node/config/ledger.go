@@ -10,6 +10,8 @@ import (
 type Ledger struct {
 	HistoryBlocks uint64 `toml:"history_blocks"`
 	CacheMiB      int    `toml:"cache_mib"`
+	// StateMiB is how much memory the state of views may take; 0: it follows from the machine's.
+	StateMiB int `toml:"state_mib"`
 	// SnapshotBlocks is how many heights lie between two snapshots that are offered to joining
 	// nodes; 0: none.
 	SnapshotBlocks uint64 `toml:"snapshot_blocks"`
@@ -25,6 +27,7 @@ const (
 	MaxSnapshotBlocks = 1 << 40
 	MinCacheMiB       = 1
 	MaxCacheMiB       = 1 << 20
+	MaxStateMiB       = 1 << 24
 	MaxFrozenCopies   = 64
 )
 
@@ -46,6 +49,9 @@ func (l *Ledger) check() error {
 	if l.CacheMiB < MinCacheMiB || l.CacheMiB > MaxCacheMiB {
 		return fmt.Errorf("ledger.cache_mib is %d, but must be %d to %d", l.CacheMiB, MinCacheMiB,
 			MaxCacheMiB)
+	}
+	if l.StateMiB < 0 || l.StateMiB > MaxStateMiB {
+		return fmt.Errorf("ledger.state_mib is %d, but must be 0 to %d", l.StateMiB, MaxStateMiB)
 	}
 	if l.FrozenCopies < 1 || l.FrozenCopies > MaxFrozenCopies {
 		return fmt.Errorf("ledger.frozen_copies is %d, but must be 1 to %d", l.FrozenCopies,

@@ -14,7 +14,9 @@ import (
 	"weir/consensus"
 	"weir/ledger"
 	"weir/ledger/store"
+	"weir/node/config"
 	"weir/node/home"
+	"weir/node/memory"
 )
 
 // AuditReport says how far the executed blocks agree with what the network agreed on.
@@ -125,6 +127,7 @@ func (a *audit) open() (err error) {
 		Domain: gen.Domain, Founders: gen.Founders, Store: store.NewOverlay(a.base, top),
 		Below:      uint64(a.r.From) + 1,
 		CacheBytes: toolCache, Beside: func(f func()) { go f() }, Each: home.Each,
+		StateBytes: memory.StateBytes(config.DefaultLedger(), memory.Available()),
 	})
 	if err != nil {
 		return err

@@ -12,6 +12,7 @@ import (
 	"weir/consensus"
 	"weir/node/config"
 	"weir/node/home"
+	"weir/node/memory"
 )
 
 // Finding is what Examine says of one thing.
@@ -59,6 +60,9 @@ func Examine(dir string) []Finding {
 
 func examineConfig(dir string) (string, error) {
 	c, err := config.Load(dir)
+	if err == nil {
+		err = memory.Check(c.Ledger, memory.Available())
+	}
 	if err != nil {
 		return "", err
 	}

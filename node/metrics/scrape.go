@@ -15,6 +15,15 @@ type State struct {
 	CacheLoads         uint64
 	Disk               []Part
 	Views              []View
+	ViewState          ViewState
+}
+
+// ViewState is where the state of all views is, in bytes.
+type ViewState struct {
+	Memory, Held, Disk int // Held is a part of Memory
+	Budget             int // 0: no limit
+	Reads              uint64
+	Waited             time.Duration
 }
 
 // Part is a part of the node's data on disk.
@@ -48,8 +57,13 @@ var (
 	checkpoint = desc("weir_checkpoint_height", "Height from which a restart executes blocks again.")
 	poolBytes  = desc("weir_pool_bytes", "Bytes of transactions that wait for a block.")
 	cacheLoads = desc("weir_cache_loads_total", "Pages that were read from disk.")
-	diskBytes  = desc("weir_disk_bytes", "Disk space that a part of the node's data takes.", "part")
-	feedBehind = desc("weir_feed_behind_blocks",
+	stateBytes = desc("weir_state_bytes",
+		"State of views: in memory, held there until the next checkpoint, or on disk alone.", "where")
+	stateBudget = desc("weir_state_budget_bytes", "Memory for the state of views; 0: no limit.")
+	stateReads  = desc("weir_state_reads_total", "Chunks of the state of views read from disk.")
+	stateWait   = desc("weir_state_wait_seconds_total", "Time that views have waited for their state.")
+	diskBytes   = desc("weir_disk_bytes", "Disk space that a part of the node's data takes.", "part")
+	feedBehind  = desc("weir_feed_behind_blocks",
 		"Blocks by which the last reader of changes is behind.")
 	viewState = desc("weir_view_state", "1 for the state of a view: live, backfilling or suspended.",
 		"view", "state")
@@ -63,7 +77,7 @@ var (
 func (s *scrape) Describe(out chan<- *prometheus.Desc) {
 	for _, d := range []*prometheus.Desc{
 		height, blockTime, checkpoint, poolBytes, cacheLoads, diskBytes, feedBehind, viewState, viewLag,
-		viewErrors, viewDebt,
+		viewErrors, viewDebt, stateBytes, stateBudget, stateReads, stateWait,
 	} {
 		out <- d
 	}
@@ -83,6 +97,13 @@ func (s *scrape) Collect(out chan<- prometheus.Metric) {
 	gauge(poolBytes, float64(now.PoolBytes))
 	gauge(feedBehind, float64(s.feeds.behind(now.Height)))
 	out <- prometheus.MustNewConstMetric(cacheLoads, prometheus.CounterValue, float64(now.CacheLoads))
+	u := now.ViewState
+	gauge(stateBytes, float64(u.Memory-u.Held), "memory")
+	gauge(stateBytes, float64(u.Held), "held")
+	gauge(stateBytes, float64(u.Disk), "disk")
+	gauge(stateBudget, float64(u.Budget))
+	out <- prometheus.MustNewConstMetric(stateReads, prometheus.CounterValue, float64(u.Reads))
+	out <- prometheus.MustNewConstMetric(stateWait, prometheus.CounterValue, u.Waited.Seconds())
 	for _, p := range now.Disk {
 		gauge(diskBytes, float64(p.Bytes), p.Name)
 	}

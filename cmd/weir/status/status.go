@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"math"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -104,6 +105,8 @@ func (sh *Shell) print(st *answer) {
 		{"pool", fmt.Sprintf("%d transactions, %d bytes", st.PoolTxs, st.PoolBytes)},
 		{"page cache", fmt.Sprintf("%d pages, %s of %s, %d read from disk", st.Cache.Pages,
 			size(uint64(st.Cache.Bytes)), size(uint64(st.Cache.Budget)), st.Cache.Loads)},
+		{"view state", viewState(st.ViewState)},
+		{"warning", nearLimit(st.ViewState)},
 	} {
 		if l.value != "" { // nothing is wrong, or an older release does not say
 			fmt.Fprintf(sh.Out, "%-13s %s\n", l.name, term.Printable(fmt.Sprint(l.value)))
@@ -117,6 +120,32 @@ func (sh *Shell) print(st *answer) {
 	for _, d := range st.Disk {
 		fmt.Fprintf(sh.Out, "  %-19s %s\n", term.Printable(d.Part), size(d.Bytes))
 	}
+}
+
+// viewState says where the state of views is; nothing for a release that does not tell.
+func viewState(u *api.ViewState) string {
+	if u == nil {
+		return ""
+	}
+	text := fmt.Sprintf("%s, %s", size(uint64(u.Memory+u.Disk)), size(uint64(u.Memory)))
+	if u.Budget > 0 {
+		text += " of " + size(uint64(u.Budget))
+	}
+	if text += " in memory"; u.Held > 0 {
+		text += ", " + size(uint64(u.Held)) + " held until the next checkpoint"
+	}
+	if u.Reads > 0 {
+		text += fmt.Sprintf(", %d reads from disk in %.1f s", u.Reads, u.WaitSeconds)
+	}
+	return text
+}
+
+// nearLimit warns of views that will soon be suspended for the size of their state.
+func nearLimit(u *api.ViewState) string {
+	if u == nil || len(u.NearLimit) == 0 {
+		return ""
+	}
+	return "80 % of view_entries are used by " + strings.Join(u.NearLimit, ", ")
 }
 
 // size writes a number of bytes for people.

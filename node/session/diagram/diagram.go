@@ -20,13 +20,18 @@ type Graph struct {
 
 // Node is an operator. What is not known is left out.
 type Node struct {
-	ID      int     `json:"id"`
-	Label   string  `json:"label"`
-	In      []int   `json:"in,omitempty"`
-	Entries int     `json:"state_entries,omitempty"`
-	Bytes   int     `json:"state_bytes,omitempty"`
-	Rows    *int64  `json:"rows,omitempty"`
-	Micros  float64 `json:"microseconds,omitempty"`
+	ID      int    `json:"id"`
+	Label   string `json:"label"`
+	In      []int  `json:"in,omitempty"`
+	Entries int    `json:"state_entries,omitempty"`
+	Bytes   int    `json:"state_bytes,omitempty"`
+	// Of a state of which this node has a part on disk alone: the bytes that it takes in memory, those
+	// that the rest would take, and the chunks that were read from disk.
+	Memory int     `json:"state_memory,omitempty"`
+	Disk   int     `json:"state_disk,omitempty"`
+	Reads  uint64  `json:"state_reads,omitempty"`
+	Rows   *int64  `json:"rows,omitempty"`
+	Micros float64 `json:"microseconds,omitempty"`
 }
 
 // facts are what is known of a node beside its label.
@@ -34,6 +39,10 @@ func (n *Node) facts() string {
 	var list []string
 	if n.Entries > 0 || n.Bytes > 0 {
 		list = append(list, fmt.Sprintf("state: %d entries, %d bytes", n.Entries, n.Bytes))
+	}
+	if n.Disk > 0 {
+		share := 100 * int64(n.Disk) / int64(n.Disk+n.Memory)
+		list = append(list, fmt.Sprintf("on disk: %d %%, %d reads", share, n.Reads))
 	}
 	if n.Rows != nil {
 		list = append(list, fmt.Sprintf("rows: %d, time: %.3f ms", *n.Rows, n.Micros/1000))
@@ -101,6 +110,9 @@ func Circuit(cat *catalog.Catalog, d *engine.Drawing) *Graph {
 		g.Nodes = append(g.Nodes, Node{
 			ID: i, Label: label, In: n.In, Entries: n.Entries, Bytes: n.Bytes,
 		})
+		if u, at := n.Usage, &g.Nodes[i]; u.Away > 0 {
+			at.Memory, at.Disk, at.Reads = u.Memory, u.Away, u.Reads
+		}
 	}
 	return g
 }
