@@ -46,6 +46,7 @@ func (sh *shell) root() *cobra.Command {
 		"weir program for the validators (default: beside this program, or on the PATH)")
 	root.PersistentFlags().String("home", "", "")
 	_ = root.PersistentFlags().MarkHidden("home") // weir takes it before and after any command
+	root.AddCommand(sh.largeCommand())
 	root.AddCommand(sh.engineCommand(), sh.nexmarkCommand(), sh.stateCommand(), sh.feedCommand(),
 		sh.networkCommand(), sh.joinCommand(), sh.lightCommand(), sh.membersCommand(), sh.lineCommand(),
 		sh.consensusCommand())

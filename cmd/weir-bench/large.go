@@ -1,0 +1,47 @@
+package main
+
+import (
+	"github.com/spf13/cobra"
+
+	"weir/internal/cli"
+	"weir/internal/term"
+	"weir/node/home"
+	"weir/testnet/largebench"
+)
+
+func (sh *shell) largeCommand() *cobra.Command {
+	cfg := largebench.Config{Each: home.Each}
+	cmd := &cobra.Command{
+		Use:   "large-state",
+		Short: "Measure a view whose state is larger than its memory",
+		Long: "Fills the state of a join to --times the budget --state-mib. Then it sends 20 blocks a\n" +
+			"second with recent keys, with keys that read old state, and with keys that write there,\n" +
+			"and restarts. A twin with all state in memory executes the same blocks. Times are those\n" +
+			"of execution, without consensus. The stores are temporary; each takes twice the state.",
+		Example: "  weir bench large-state\n" +
+			"  weir bench large-state --state-mib 1536 --alone --dir /mnt/fast",
+		Args: cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if err := cfg.Check(); err != nil {
+				return cli.Usage(err)
+			}
+			bar := term.NewProgress(sh.Err, "rows", uint64(cfg.Rows()))
+			cfg.Progress = func(rows int) { bar.Add(uint64(rows)) }
+			figures, err := largebench.Measure(cmd.Context(), cfg)
+			bar.Finish()
+			if err != nil {
+				return err
+			}
+			return sh.printFigures(figures)
+		},
+	}
+	f := cmd.Flags()
+	f.StringVar(&cfg.Dir, "dir", "", "folder of the temporary stores (default: the system's)")
+	f.IntVar(&cfg.StateMiB, "state-mib", 16, "memory for the state of views in MiB")
+	f.IntVar(&cfg.Times, "times", 20, "size of the state, in times --state-mib")
+	f.IntVar(&cfg.Rate, "rate", 1000, "events a second")
+	f.IntVar(&cfg.Blocks, "blocks", 600, "blocks to measure for each kind of keys")
+	f.IntVar(&cfg.Checkpoint, "checkpoint", 500, "blocks between two checkpoints at most")
+	f.BoolVar(&cfg.Alone, "alone", false, "leave out the twin, which needs memory for all state")
+	return cmd
+}
