@@ -22,7 +22,7 @@ type Packed struct {
 //
 // Errors: ErrCorrupt, those of the store.
 func (p *Packed) Read(u Unit, wants []pages.Want, visit func(want int, key, value []byte)) error {
-	return stateError(u, p.state(u).Read(&p.Keeper, wants, sideBySide, visit))
+	return stateError(u, p.state(u).Read(&p.Keeper, wants, visit))
 }
 
 // Scan is pages.State.Scan for the state of an operator.
@@ -57,8 +57,8 @@ const Readers = 32
 // readerPages is how many pages are worth another reader.
 const readerPages = 4
 
-// sideBySide runs f for 0 to n-1.
-func sideBySide(n int, f func(i int)) {
+// Each implements pages.ManyKeeper.
+func (*StateKeeper) Each(n int, f func(i int)) {
 	var next atomic.Int64
 	work := func() {
 		for i := next.Add(1) - 1; i < int64(n); i = next.Add(1) - 1 {

@@ -16,3 +16,10 @@ type Keeper interface {
 	// Orphan tells that a page is not used by the version under way.
 	Orphan(Loc)
 }
+
+// ManyKeeper is a Keeper that fetches several pages at once. What it has fetched stays valid.
+type ManyKeeper interface {
+	Keeper
+	// Each runs f, which fetches, for 0 to n-1, perhaps side by side, and returns when all are done.
+	Each(n int, f func(i int))
+}

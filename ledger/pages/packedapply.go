@@ -158,6 +158,7 @@ func (p *inner) route(i int, changes []Change) (part, rest []Change) {
 // leaves rewrites the children of a page of level 1. A run that is too small stays in w.run.
 func (w *packer) leaves(p *inner, changes []Change) (changed bool, err error) {
 	w.run.reset()
+	ahead := readAhead(p, changes, w.k)
 	for i := range p.refs {
 		kid := &p.refs[i]
 		var part []Change
@@ -167,7 +168,7 @@ func (w *packer) leaves(p *inner, changes []Change) (changed bool, err error) {
 			w.push(*kid)
 			continue
 		}
-		if err := w.old.fetch(kid, w.k); err != nil {
+		if err := w.old.fetchRead(kid, ahead[i], w.k); err != nil {
 			return false, err
 		}
 		waited := w.run.len() > 0

@@ -2,6 +2,7 @@ package pages
 
 import (
 	"bytes"
+	"crypto/sha256"
 	"iter"
 	"sort"
 )
@@ -17,13 +18,11 @@ type Want = struct {
 const readLeaves = 256
 
 // Read visits the entries of each want, ascending; wants ascend too, and get fewer entries if there
-// are no more. Slices are valid only during the call. The leaves are known before one is read:
-// each runs f for 0 to n-1 to fetch and verify them, perhaps side by side, and so k must allow.
+// are no more. Slices are valid only during the call. The leaves are known before one is read, so
+// they are fetched and verified side by side.
 //
 // Errors: ErrInvalid, and those of the keeper.
-func (s *State) Read(
-	k Keeper, wants []Want, each func(n int, f func(i int)), visit func(want int, key, value []byte),
-) error {
+func (s *State) Read(k ManyKeeper, wants []Want, visit func(want int, key, value []byte)) error {
 	for done := 0; done < len(wants) && s.root.entries > 0; {
 		var refs []*ref
 		var first []int // of each want, its first leaf in refs
@@ -33,7 +32,7 @@ func (s *State) Read(
 			first = append(first, at)
 		}
 		leaves, errs := make([]leaf, len(refs)), make([]error, len(refs))
-		each(len(refs), func(i int) {
+		k.Each(len(refs), func(i int) {
 			leaves[i].spans = make([]span, 0, min(refs[i].entries, StatePageLen))
 			errs[i] = leaves[i].fetch(refs[i], k)
 		})
@@ -94,6 +93,42 @@ func eachLeafFrom(r *ref, key []byte, visit func(*ref) bool) bool {
 		}
 	}
 	return true
+}
+
+// readAhead reads and verifies the leaves below a page of level 1 that changes fall into, if the
+// keeper does that side by side. What fails is left out: its turn will tell why.
+func readAhead(p *inner, changes []Change, k Keeper) map[int][]byte {
+	many, ok := k.(ManyKeeper)
+	if !ok {
+		return nil
+	}
+	var touched []int
+	for i := 0; len(changes) > 0; i++ {
+		var part []Change
+		if part, changes = p.route(i, changes); len(part) > 0 {
+			touched = append(touched, i)
+		}
+	}
+	bodies := make([][]byte, len(touched))
+	many.Each(len(touched), func(i int) {
+		r := &p.refs[touched[i]]
+		if b, same, err := k.Fetch(r.loc); err == nil && (same || sha256.Sum256(b) == r.id) {
+			bodies[i] = b
+		}
+	})
+	read := make(map[int][]byte, len(touched))
+	for i, b := range bodies {
+		read[touched[i]] = b
+	}
+	return read
+}
+
+// fetchRead is fetch for a leaf that readAhead may have read.
+func (l *leaf) fetchRead(r *ref, read []byte, k Keeper) error {
+	if read == nil {
+		return l.fetch(r, k)
+	}
+	return l.fit(read, true, r)
 }
 
 // Leaf is what the parent of a leaf says of it: its first key, its entries, and their cost.

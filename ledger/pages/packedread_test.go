@@ -27,6 +27,12 @@ func (s *counting) Put(stored []byte) Loc {
 
 func (s *counting) Orphan(Loc) {}
 
+func (s *counting) Each(n int, f func(i int)) {
+	for i := n - 1; i >= 0; i-- {
+		f(i)
+	}
+}
+
 // TestRead: wants get their entries wherever they begin and end, over more leaves than are read at
 // once too, and only leaves that may have some of them are read.
 func TestRead(t *testing.T) {
@@ -41,11 +47,6 @@ func TestRead(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	backwards := func(n int, f func(i int)) {
-		for i := n - 1; i >= 0; i-- {
-			f(i)
-		}
-	}
 	rapid.Check(t, func(t *rapid.T) {
 		var wants []Want
 		var first, got []int
@@ -59,7 +60,7 @@ func TestRead(t *testing.T) {
 			wants = append(wants, w)
 		}
 		k.fetched, got = map[Loc]int{}, make([]int, len(wants))
-		err := s.Read(k, wants, backwards, func(i int, key, value []byte) {
+		err := s.Read(k, wants, func(i int, key, value []byte) {
 			if e := all[first[i]+got[i]]; !slices.Equal(e.Key, key) || !slices.Equal(e.Value, value) {
 				t.Fatalf("entry %d from %s on is %s", got[i], wants[i].From, key)
 			}

@@ -154,6 +154,11 @@ func (l *leaf) fetch(r *ref, k Keeper) error {
 	if err != nil {
 		return err
 	}
+	return l.fit(b, same, r)
+}
+
+// fit is fetch for bytes that have been read.
+func (l *leaf) fit(b []byte, same bool, r *ref) error {
 	if err := l.verify(b, same, r); err != nil {
 		return err
 	}
