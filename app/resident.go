@@ -29,8 +29,8 @@ func (a *App) settle() {
 	a.usage.Store(&u)
 	for _, view := range u.NearLimit {
 		if !slices.Contains(known, view) {
-			a.cfg.Log.Warn("a view keeps 80 % of view_entries, and is suspended beyond: give it an "+
-				"allowed_lateness, or raise the parameter", "view", view)
+			a.cfg.Log.Warn("a view keeps 80 % of the state that it may, and is suspended beyond: "+
+				"give it an allowed_lateness, or raise view_entries or its state_entries", "view", view)
 		}
 	}
 }

@@ -41,9 +41,13 @@ const (
 // suspended says why a view does not answer, and what helps.
 func suspended(def *catalog.Relation, reason string) *tx.Reject {
 	if reason == ReasonState {
+		limit := "view_entries"
+		if def.StateEntries > 0 {
+			limit = "view_entries or its state_entries"
+		}
 		rej := tx.Rejectf(tx.CodeSuspended,
-			"materialized view %q is suspended: its state has more entries than view_entries allows",
-			def.Name)
+			"materialized view %q is suspended: its state has more entries than %s allows",
+			def.Name, limit)
 		rej.Hint = "CREATE OR REPLACE it WITH (allowed_lateness = '...'), so that it can forget " +
 			"older rows."
 		return rej

@@ -8,7 +8,7 @@ import (
 	"weir/stream/catalog"
 )
 
-// boundStates suspends every view that keeps more than view_entries entries after the block, also
+// boundStates suspends every view that keeps more entries than its limit after the block, also
 // one that is being filled, and what reads it. What counts is the content of the state: nodes that
 // have started again or joined have the same.
 func (b *Block) boundStates() {
@@ -16,8 +16,9 @@ func (b *Block) boundStates() {
 		return
 	}
 	for _, id := range slices.Sorted(maps.Keys(b.x.Status)) {
-		if b.x.Status[id].State != catalog.Suspended &&
-			b.x.Engine.StateEntries(id) > b.x.Params.ViewEntries {
+		n := b.x.Engine.StateEntries(id)
+		if n > 0 && b.x.Status[id].State != catalog.Suspended &&
+			n > agreed.StateLimit(b.x.Relations[id].Def, b.x.Params) {
 			b.suspend(id, agreed.ReasonState)
 		}
 	}

@@ -40,7 +40,7 @@ type Usage struct {
 	// took, all views added up.
 	Reads        uint64
 	WaitedMicros int64
-	// NearLimit names the views that keep four fifths of view_entries or more. Beyond it they are
+	// NearLimit names the views that keep four fifths of their limit or more. Beyond it they are
 	// suspended, which throws their state away.
 	NearLimit []string
 }
@@ -85,7 +85,7 @@ func (s *States) Settle() Usage {
 func (s *States) nearLimit(entries map[uint32]uint64) (names []string) {
 	//weir:unordered what comes out is sorted
 	for id, n := range entries {
-		if s.x.Rules.BoundedState && 5*n >= 4*s.x.Params.ViewEntries {
+		if s.x.Rules.BoundedState && 5*n >= 4*agreed.StateLimit(s.x.Relations[id].Def, s.x.Params) {
 			names = append(names, s.x.Relations[catalog.Succeeds(id)].Def.Name)
 		}
 	}

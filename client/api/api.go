@@ -186,7 +186,7 @@ type ViewState struct {
 	// Reads counts the chunks read from disk since the start, and WaitSeconds how long that took.
 	Reads       uint64  `json:"reads"`
 	WaitSeconds float64 `json:"wait_seconds"`
-	// NearLimit names the views that keep four fifths of view_entries or more.
+	// NearLimit names the views that keep four fifths of the state that they may, or more.
 	NearLimit []string `json:"near_limit,omitempty"`
 }
 

@@ -128,15 +128,16 @@ type Relation struct {
 	// Frozen are the columns of a view or history that carry a watermark, ascending: no row below
 	// it comes or goes any more. A stream's are those of Watermarks; that of a history is block
 	// time.
-	Frozen      []int
-	Watermarks  []Watermark // of a stream, in written order
-	Checks      []Check
-	Uniques     []part.Unique    // of a table, beside the key that its rows are kept by
-	References  []part.Reference // foreign keys of a table
-	KeyName     string           // of the primary key by which rows are kept; "": see KeyName
-	Comments    part.Comments    // on it and on what belongs to it, in order
-	Sequence    *part.Sequence   // of a sequence alone
-	EmitOnClose bool
+	Frozen       []int
+	Watermarks   []Watermark // of a stream, in written order
+	Checks       []Check
+	Uniques      []part.Unique    // of a table, beside the key that its rows are kept by
+	References   []part.Reference // foreign keys of a table
+	KeyName      string           // of the primary key by which rows are kept; "": see KeyName
+	Comments     part.Comments    // on it and on what belongs to it, in order
+	Sequence     *part.Sequence   // of a sequence alone
+	EmitOnClose  bool
+	StateEntries uint64 // a view's own bound of its state, beside view_entries; 0: none
 	// Retention is how long a stream keeps its rows.
 	Retention Retention
 

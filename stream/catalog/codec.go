@@ -45,13 +45,12 @@ var (
 //
 // A definition with a storage id has format 4, and behind that:
 //
-//	storage u64, schema u32, bits (1 late rows are shown), constraints, state entries (0),
+//	storage u64, schema u32, bits (1 late rows are shown), constraints, state entries,
 //	oldest version that clients write by, number of an enum, uses u32 each, comments (kind,
 //	number u32, name, text), identities and what a sequence says, see appendSequence
 //
-// State entries are kept for views with a bound of their own. appendConstraints has the
-// constraints. Numbers are unsigned varints and lists and strings carry their length before them,
-// where nothing else is said.
+// appendConstraints has the constraints. Numbers are unsigned varints and lists and strings carry
+// their length before them, where nothing else is said.
 func AppendDefinition(b []byte, r *Relation) []byte {
 	b = append(b, formatOf(r))
 	b = canon.AppendU32(b, r.ID)

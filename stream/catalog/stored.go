@@ -17,8 +17,7 @@ func appendStored(b []byte, r *Relation) []byte {
 	if r.ShowsLate {
 		bits = bitShowsLate
 	}
-	b = append(appendConstraints(append(b, bits), r), 0) // no bound of its own
-	return appendUses(b, r)
+	return appendUses(canon.AppendUvarint(appendConstraints(append(b, bits), r), r.StateEntries), r)
 }
 
 // readStored reads what appendStored writes.
@@ -30,7 +29,8 @@ func readStored(rd *canon.Reader, r *Relation) {
 	bits := rd.Byte()
 	r.ShowsLate = bits == bitShowsLate
 	readConstraints(rd, r)
-	if r.Storage == 0 || bits > bitShowsLate || r.ShowsLate && r.Kind != Stream || rd.Byte() != 0 {
+	r.StateEntries = rd.Uvarint()
+	if r.Storage == 0 || bits > bitShowsLate || r.ShowsLate && r.Kind != Stream {
 		rd.Fail(canon.ErrValue)
 	}
 	readUses(rd, r)

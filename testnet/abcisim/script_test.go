@@ -82,6 +82,7 @@ type scriptedSeq struct {
 //	  advisory lock, in one body with statements
 //	notify channel=name: sends a message
 //	version: of the rules, as the first node's state has it and as the next header does
+//	restart: the second node crashes and starts again
 //	erasures: what was erased
 //	blocks n=3 [wait=60]: empty blocks, after so many seconds
 //	stage load=n [of=table [version=n]] [first=n] [drop]: a part of a load, as x.stage says
@@ -217,6 +218,11 @@ func (x *script) command(d *datadriven.TestData) string {
 		return fmt.Sprintf("height %d, version %d, next header %d, checkpoint at %d\n",
 			x.nodes[0].app.Snapshot().Height(), info.AppVersion, x.nodes[0].rules,
 			x.nodes[0].app.Durable())
+	case "restart":
+		if err := x.crash(x.nodes[1]); err != nil {
+			x.t.Fatal(err)
+		}
+		return ""
 	case "erasures":
 		return x.erasures()
 	}

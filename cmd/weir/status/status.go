@@ -145,7 +145,7 @@ func nearLimit(u *api.ViewState) string {
 	if u == nil || len(u.NearLimit) == 0 {
 		return ""
 	}
-	return "80 % of view_entries are used by " + strings.Join(u.NearLimit, ", ")
+	return "at 80 % of the limit of state or more: " + strings.Join(u.NearLimit, ", ")
 }
 
 // size writes a number of bytes for people.

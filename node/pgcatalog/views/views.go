@@ -23,7 +23,7 @@ type State interface {
 	Status(relation uint32) (catalog.Status, bool)
 	// StepLimits are the metered rows that a view has in each block, and the debt that suspends it.
 	StepLimits() (rows, debt uint64)
-	// Keeps is how many entries of state a view keeps, how many it may keep, and how many late rows
+	// Keeps is how many entries of state a view keeps, how many any may keep, and how many late rows
 	// it has left out.
 	Keeps(view uint32) (entries, limit, late uint64)
 }
@@ -65,6 +65,9 @@ func Rows(s State) (out [][]value.Datum) {
 			reason = value.NewText(st.Reason)
 		}
 		entries, limit, late := s.Keeps(def.ID)
+		if def.StateEntries > 0 {
+			limit = min(limit, def.StateEntries)
+		}
 		out = append(out, []value.Datum{
 			value.NewText(def.Name), value.NewText(def.Owner), value.NewText(StateName(st.State)),
 			reason, value.NewInt8(int64(st.ErrorCount)), value.NewInt8(int64(st.Debt)),

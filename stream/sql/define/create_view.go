@@ -27,7 +27,7 @@ func (b *Binder) CreateView(s *ast.CreateTableAsStmt) (statement.Statement, erro
 	if err != nil || exists {
 		return &statement.CreateView{Relation: r, Exists: exists}, err
 	}
-	if err := b.viewOptions(s.Into); err != nil {
+	if err := b.viewOptions(r, s.Into); err != nil {
 		return nil, err
 	}
 	n, err := b.viewPlan(q)
@@ -110,19 +110,24 @@ func (b *Binder) viewPlan(q *ast.SelectStmt) (plan.Node, error) {
 	return b.Finished(withKey(n))
 }
 
-func (b *Binder) viewOptions(into *ast.IntoClause) error {
+func (b *Binder) viewOptions(r *catalog.Relation, into *ast.IntoClause) error {
 	for _, n := range scope.Items(into.Options) {
 		d, ok := n.(*ast.DefElem)
 		if !ok {
 			continue
 		}
-		if d.Defname == "allowed_lateness" {
-			if err := b.AllowedLateness(d); err != nil {
-				return err
-			}
-			continue
+		var err error
+		switch {
+		case d.Defname == "allowed_lateness":
+			err = b.AllowedLateness(d)
+		case d.Defname == "state_entries" && !b.Options.Former:
+			r.StateEntries, err = b.StateEntries(d)
+		default:
+			err = b.Errorf(n.Location(), scope.StateBadParameter, "unrecognized parameter %q", d.Defname)
 		}
-		return b.Errorf(n.Location(), scope.StateBadParameter, "unrecognized parameter %q", d.Defname)
+		if err != nil {
+			return err
+		}
 	}
 	switch {
 	case into.SkipData:
