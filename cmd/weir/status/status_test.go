@@ -103,3 +103,22 @@ func TestToldOnce(t *testing.T) {
 		t.Errorf("%s", out.String())
 	}
 }
+
+func TestViewState(t *testing.T) {
+	for want, u := range map[string]*api.ViewState{
+		"":                           nil,
+		"2.0 KiB, 2.0 KiB in memory": {Memory: 2 << 10},
+		"12.0 GiB, 2.0 GiB of 1.5 GiB in memory, 1.0 GiB held until the next checkpoint, " +
+			"310 reads from disk in 0.5 s": {
+			Memory: 2 << 30, Disk: 10 << 30, Budget: 3 << 29, Held: 1 << 30, Reads: 310, WaitSeconds: 0.5,
+		},
+	} {
+		if got := viewState(u); got != want || nearLimit(u) != "" {
+			t.Errorf("%q %q, want %q", got, nearLimit(u), want)
+		}
+	}
+	near := &api.ViewState{NearLimit: []string{"a", "b"}}
+	if got := nearLimit(near); !strings.HasSuffix(got, "a, b") {
+		t.Error(got)
+	}
+}
