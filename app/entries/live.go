@@ -33,6 +33,7 @@ func NotLive(p plan.Node, cat *catalog.Catalog, status func(id uint32) (catalog.
 // Why a view is suspended, beside the reasons of the engine.
 const (
 	ReasonState    = "STATE"    // it keeps more state than the parameter view_entries allows
+	ReasonEntry    = "ENTRY"    // an entry of its state is longer than a checkpoint holds
 	ReasonBudget   = "BUDGET"   // it has done more than its budget for too long
 	ReasonGoverned = "GOVERNED" // its owner or the network's governance stopped it
 	ReasonVoted    = "VOTED"    // the organisations have suspended it by a vote
@@ -50,6 +51,13 @@ func suspended(def *catalog.Relation, reason string) *tx.Reject {
 			def.Name, limit)
 		rej.Hint = "CREATE OR REPLACE it WITH (allowed_lateness = '...'), so that it can forget " +
 			"older rows."
+		return rej
+	}
+	if reason == ReasonEntry {
+		rej := tx.Rejectf(tx.CodeSuspended,
+			"materialized view %q is suspended: a row or a result is too long for its state", def.Name)
+		rej.Hint = "Joins and window functions keep rows of up to about 32 KiB, and results of 1 MiB. " +
+			"Leave long columns out, or delete such rows and RESUME it."
 		return rej
 	}
 	rej := tx.Rejectf(tx.CodeSuspended, "materialized view %q is suspended: %s", def.Name, reason)

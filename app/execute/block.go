@@ -95,7 +95,9 @@ func (b *Block) Finish() {
 	b.settle()
 	b.backfill()
 	b.boundStates()
+	b.boundEntries() // such a successor must not take the place of its view
 	b.promote()
+	b.boundEntries()
 	b.checkRows()
 	b.seatSchemas()
 	if len(b.results) > 0 {

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"weir/app/agreed"
+	"weir/app/entries"
 	"weir/stream/catalog"
 )
 
@@ -20,6 +21,16 @@ func (b *Block) boundStates() {
 		if n > 0 && b.x.Status[id].State != catalog.Suspended &&
 			n > agreed.StateLimit(b.x.Relations[id].Def, b.x.Params) {
 			b.suspend(id, agreed.ReasonState)
+		}
+	}
+}
+
+// boundEntries suspends every view that keeps an entry which no checkpoint holds. It must come
+// after the last step of a block, under all rules.
+func (b *Block) boundEntries() {
+	for _, id := range b.x.Engine.TooLong() {
+		if b.x.Status[id].State != catalog.Suspended {
+			b.suspend(id, entries.ReasonEntry)
 		}
 	}
 }

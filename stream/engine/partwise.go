@@ -4,6 +4,7 @@ import (
 	"weir/stream/batch"
 	"weir/stream/circuit"
 	"weir/stream/operator"
+	"weir/stream/sieve"
 )
 
 // A query that sums up a large relation takes it in parts that fit the caches of the processor,
@@ -20,7 +21,7 @@ const (
 // input is what a query has read of a relation.
 type input struct {
 	delta operator.Delta
-	parts *reading // set: delta has no rows yet
+	parts *sieve.Reading // set: delta has no rows yet
 }
 
 // whole gives all relations their rows, but for one.
@@ -28,7 +29,7 @@ func whole(ctx *operator.Context, ids []uint32, in map[uint32]*input, but uint32
 	for _, id := range ids {
 		i := in[id]
 		if i.parts != nil && id != but {
-			i.delta.Rows, i.parts = emptyOr(i.parts.rows(i.parts.parts)), nil
+			i.delta.Rows, i.parts = emptyOr(i.parts.Rows(i.parts.Parts)), nil
 		}
 		if ctx.Watch != nil && i.delta.Rows != nil {
 			ctx.Held += i.delta.Rows.Size()
@@ -43,7 +44,7 @@ func largest(ids []uint32, in map[uint32]*input, least int) (relation uint32, ot
 	for _, id := range ids {
 		n := 0
 		if i := in[id]; i.parts != nil {
-			if n = i.parts.kept; n > most {
+			if n = i.parts.Kept; n > most {
 				relation, most = id, n
 			}
 		} else if i.delta.Rows != nil {
@@ -72,12 +73,12 @@ func partwise(
 	}
 	var outs []*batch.Batch
 	read, held, last := in[relation].parts, ctx.Held, 0
-	for left := read.parts; len(left) > 0; {
+	for left := read.Parts; len(left) > 0; {
 		n := 0
 		for rows := 0; n < len(left) && rows < max(least, perOther*others+perOut*last); n++ {
 			rows += left[n].Len
 		}
-		part := read.rows(left[:n])
+		part := read.Rows(left[:n])
 		if left = left[n:]; ctx.Watch != nil {
 			ctx.Held = held + part.Size()
 		}

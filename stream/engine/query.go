@@ -169,7 +169,7 @@ func (e *Engine) inputs(ctx *operator.Context, p plan.Node, prog *compile.Progra
 				return nil, err
 			}
 			if read != nil {
-				in[id], budget = &input{operator.Delta{Marks: e.queryMarks(r, env)}, read}, read.left
+				in[id], budget = &input{operator.Delta{Marks: e.queryMarks(r, env)}, read}, read.Left
 				continue
 			}
 		}

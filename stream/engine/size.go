@@ -14,6 +14,21 @@ func (e *Engine) StateEntries(id uint32) uint64 {
 	return state.Entries(r.view.prog.Circuit.States())
 }
 
+// TooLong returns the views that keep an entry which no checkpoint holds, in the order of steps.
+// No step may be under way.
+func (e *Engine) TooLong() (views []uint32) {
+	for _, v := range e.views() {
+		long := false
+		for _, s := range v.prog.Circuit.States() {
+			long = state.RunsOf(s).TooLong() || long
+		}
+		if long {
+			views = append(views, v.id)
+		}
+	}
+	return views
+}
+
 // Weigh notes which operators are large now: until the next call, rows that enter them count as
 // more work (circuit.LargeState). Without a call none is.
 func (e *Engine) Weigh() {

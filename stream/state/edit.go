@@ -43,10 +43,11 @@ func (r *Runs) edit(
 			from = o.behind()
 			old, write := l.value(o.found), false
 			if o.value, write = f(i, old); write && (old != nil || o.value != nil) {
+				r.noteLong(k, o.value)
 				e.add(b, &o, old)
 			}
 			if end && e.rewrites && e.from == l.last() {
-				b.grows(i+1, n, key, f)
+				r.grow(b, i+1, n, key, f)
 				i = n
 				break
 			}
@@ -59,8 +60,8 @@ func (r *Runs) edit(
 	}
 }
 
-// grows adds what f returns for the keys from one on, which all lie behind what there is.
-func (b *builder) grows(
+// grow adds what f returns for the keys from one on, which all lie behind what there is.
+func (r *Runs) grow(b *builder,
 	from, n int, key func(i int) []byte, f func(i int, old []byte) (value []byte, write bool),
 ) {
 	for i := from; i < n; i++ {
@@ -68,6 +69,7 @@ func (b *builder) grows(
 		invariant.Check(bytes.Compare(key(i-1), k) < 0,
 			"state: keys are not in strictly ascending order")
 		if value, write := f(i, nil); write && value != nil {
+			r.noteLong(k, value)
 			b.add(k, value)
 		}
 	}

@@ -25,6 +25,7 @@ type Runs struct {
 	scratch       *builder
 	turn          uint8 // counts checkpoints, and goes round: see Pot
 	usage         Usage
+	long          [][]byte // keys of writes that were too long: see TooLong
 }
 
 // Version is one immutable version of a Runs. The zero value is empty.

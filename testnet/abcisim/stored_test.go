@@ -111,3 +111,31 @@ func TestWordsOfAFaultAreNoState(t *testing.T) {
 		}
 	}
 }
+
+// TestLongEntrySuspendsItsView: a row or a result that no checkpoint holds stopped all validators.
+func TestLongEntrySuspendsItsView(t *testing.T) {
+	for version := rules.First; version <= rules.Newest; version++ {
+		for query, rows := range map[string]string{
+			"SELECT a.id FROM d a JOIN d b ON a.body = b.body":             "VALUES (1, repeat('x', 40000))",
+			"SELECT id, body, row_number() OVER (ORDER BY id) AS n FROM d": "VALUES (1, repeat('x', 40000))",
+			"SELECT id, length(string_agg(body, ',') OVER (ORDER BY id)) AS n FROM d": "SELECT i, " +
+				"repeat('x', 20000) || i FROM generate_series(1, 60) i",
+		} {
+			x := restarting(t, version)
+			x.stores("CREATE TABLE d (id int PRIMARY KEY, body text)", "ok")
+			x.stores("CREATE MATERIALIZED VIEW v AS "+query, "ok")
+			x.stores("INSERT INTO d "+rows, "ok")
+			if said := x.query("SELECT count(*) FROM v"); !strings.Contains(said, "too long for its state") {
+				t.Errorf("version %d, %s: %s", version, query, said)
+			}
+			x.stores("UPDATE d SET body = 'short'", "ok")
+			x.stores("ALTER MATERIALIZED VIEW v RESUME", "ok")
+			for range 4 { // these networks fill views slowly
+				x.block(nil)
+			}
+			if said := x.query("SELECT count(*) FROM v"); strings.Contains(said, "ERROR") {
+				t.Errorf("version %d, %s: %s", version, query, said)
+			}
+		}
+	}
+}

@@ -1,0 +1,125 @@
+package sieve
+
+import (
+	"math/bits"
+	"slices"
+
+	"weir/stream/access"
+	"weir/stream/batch"
+	"weir/stream/expr"
+	"weir/stream/operator"
+	"weir/stream/plan"
+	"weir/stream/value"
+)
+
+// sieveRows is from how many rows on a piece is filtered before it joins the others.
+const sieveRows = 64
+
+// Reading collects what a query needs of a relation: the columns of its scans, and, if there is one
+// scan under a filter, only rows that the filter may pass. The circuit judges these again, so it
+// gives the rows and the errors that it gives over the whole relation.
+type Reading struct {
+	Need  []int          // columns of the row space that pieces must have
+	Left  int64          // rows that may still be read; below 0 there were too many
+	Parts []*batch.Batch // what was kept of the pieces
+	Kept  int            // rows in Parts
+
+	ctx    *operator.Context
+	space  []value.Type   // the relation's row space
+	bounds []access.Bound // over Need
+	filter *expr.Program  // over Need; nil: none, or one that passes most rows
+	sel    []int32
+}
+
+// New begins to read a relation with a row space for a plan, up to a number of rows.
+func New(
+	ctx *operator.Context, p plan.Node, relation uint32, space []value.Type, budget int64,
+) *Reading {
+	r, scans := &Reading{ctx: ctx, space: space, Left: budget}, 0
+	var pred expr.Expr
+	plan.Walk(p, func(n plan.Node) {
+		if f, ok := n.(*plan.Filter); ok {
+			if s, ok := f.Input.(*plan.Scan); ok && s.Relation == relation {
+				pred = f.Pred
+			}
+		}
+		if s, ok := n.(*plan.Scan); ok && s.Relation == relation {
+			r.Need, scans = append(r.Need, s.Columns...), scans+1
+		}
+	})
+	if scans > 1 {
+		slices.Sort(r.Need)
+		r.Need = slices.Compact(r.Need)
+	} else if pred != nil && !expr.Draws(pred) {
+		r.filter, _ = expr.Compile(pred) // the circuit has compiled it
+		r.bounds = access.Bounds(p, relation)
+	}
+	return r
+}
+
+// Take takes a piece, and reports whether more may be read.
+func (r *Reading) Take(b *batch.Batch) bool {
+	r.ctx.CheckInterrupt()
+	if r.Left -= int64(b.Len); r.Left < 0 {
+		return false
+	}
+	if b.Len >= sieveRows {
+		if b = r.within(b); b == nil {
+			return true
+		}
+	}
+	if r.filter != nil && b.Len >= sieveRows {
+		if sel, errs := r.filter.Filter(b, r.ctx.Env); len(errs) == 0 && len(sel) <= b.Len/2 {
+			b = b.Select(sel)
+		} else if len(r.Parts) == 0 {
+			r.filter = nil
+		}
+	}
+	r.Parts, r.Kept = append(r.Parts, b), r.Kept+b.Len
+	return true
+}
+
+// within leaves out rows that lie outside the bounds, where that is most of them; nil if all do.
+func (r *Reading) within(b *batch.Batch) *batch.Batch {
+	for _, bound := range r.bounds {
+		col := b.Cols[bound.Column]
+		if col.Nulls != nil {
+			continue
+		}
+		if bound.From > bound.To {
+			return nil
+		}
+		r.sel = operator.Resize(r.sel, b.Len)
+		sel, n, width := r.sel, 0, uint64(bound.To-bound.From)
+		for i, x := range col.Ints[:b.Len] {
+			_, outside := bits.Sub64(width, uint64(x-bound.From), 0) // a branch would be guessed wrong
+			sel[n], n = int32(i), n+1-int(outside)
+		}
+		if n == 0 {
+			return nil
+		}
+		if n <= b.Len/2 {
+			b = b.Select(sel[:n])
+		}
+	}
+	return b
+}
+
+// Rows are some pieces in the row space of the relation. Columns that no scan reads have no values.
+func (r *Reading) Rows(pieces []*batch.Batch) *batch.Batch {
+	types := make([]value.Type, len(r.Need))
+	for i, c := range r.Need {
+		types[i] = r.space[c]
+	}
+	all := *batch.Concat(types, pieces...)
+	cols := make([]*value.Vec, len(r.space))
+	for c, t := range r.space {
+		if i := slices.Index(r.Need, c); i >= 0 {
+			cols[c] = all.Cols[i]
+		} else {
+			cols[c] = value.NewVec(t, 0)
+		}
+	}
+	all.Cols = cols
+	return &all
+}
