@@ -158,7 +158,7 @@ func (d *Body) makeIndexes(list []*catalog.Index) *tx.Reject {
 		if unique != nil {
 			unique.ID = x.ID
 		}
-		d.late(x.ID, func(b Block) { b.DefineIndex(x) })
+		d.then(func(b Block) { b.DefineIndex(x) })
 	}
 	return nil
 }

@@ -61,7 +61,7 @@ func (d *Body) constrain(cat *catalog.Catalog, old, def *catalog.Relation) (
 // startIndexes lets new indexes be filled.
 func (d *Body) startIndexes(made []*catalog.Index) {
 	for _, x := range made {
-		d.late(x.ID, func(b Block) { b.DefineIndex(x) })
+		d.then(func(b Block) { b.DefineIndex(x) })
 	}
 }
 

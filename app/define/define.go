@@ -68,11 +68,7 @@ type Body struct {
 type Step struct {
 	// Catalog is what the statement has left.
 	Catalog *catalog.Catalog
-	// Late steps move views: where a body has rows too, they come behind those.
-	Late bool
-	// Of is the relation or index that a late step is about. One that is gone by then needs none.
-	Of uint32
-	Do func(b Block)
+	Do      func(b Block)
 }
 
 // New begins a body.
@@ -197,11 +193,6 @@ func idsLeft(cat *catalog.Catalog) *tx.Reject {
 // then adds what applying the statement does.
 func (d *Body) then(do func(b Block)) {
 	d.steps = append(d.steps, Step{Catalog: d.s.Catalog(), Do: do})
-}
-
-// late adds what applying the statement does to a view or an index.
-func (d *Body) late(of uint32, do func(b Block)) {
-	d.steps = append(d.steps, Step{Catalog: d.s.Catalog(), Late: true, Of: of, Do: do})
 }
 
 // unknown refuses a relation that a statement before has dropped.

@@ -17,7 +17,7 @@ func (d *Body) createIndex(s *sql.CreateIndex) *tx.Reject {
 	if err := d.s.Define().CreateIndex(s.Index); err != nil {
 		return statement.Refused(err)
 	}
-	d.late(s.Index.ID, func(b Block) { b.DefineIndex(s.Index) })
+	d.then(func(b Block) { b.DefineIndex(s.Index) })
 	return nil
 }
 

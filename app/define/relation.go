@@ -53,10 +53,10 @@ func (d *Body) create(def *catalog.Relation, p plan.Node, exists bool) *tx.Rejec
 	d.startIndexes(indexes)
 	switch {
 	case waits:
-		d.late(def.ID, func(b Block) { b.AwaitView(def, p) })
+		d.then(func(b Block) { b.AwaitView(def, p) })
 		d.succeed(def)
 	case p != nil:
-		d.late(def.ID, func(b Block) { b.StartView(def, p) })
+		d.then(func(b Block) { b.StartView(def, p) })
 	}
 	if p != nil {
 		d.Created = append(d.Created, def.ID)

@@ -81,7 +81,7 @@ func (d *Body) refill(def *catalog.Relation) *tx.Reject {
 		}
 		p, err := plan.Decode(r.Plan)
 		invariant.Check(err == nil, "the plan of view %d does not decode: %v", r.ID, err)
-		d.late(r.ID, func(b Block) { b.ReplaceView(r, p) })
+		d.then(func(b Block) { b.ReplaceView(r, p) })
 	}
 	return nil
 }
@@ -118,7 +118,7 @@ func (d *Body) indexLike(s *sql.CreateTable) *tx.Reject {
 		if err := d.s.Define().CreateIndex(x); err != nil {
 			return statement.Refused(err)
 		}
-		d.late(x.ID, func(b Block) { b.DefineIndex(x) })
+		d.then(func(b Block) { b.DefineIndex(x) })
 	}
 	return nil
 }

@@ -53,7 +53,7 @@ func (d *Body) replace(s *sql.CreateView) *tx.Reject {
 	}
 	d.s.Define().Replace(s.Relation)
 	d.s.Defined(s.Relation)
-	d.late(s.Relation.ID, func(b Block) { b.ReplaceView(s.Relation, s.Plan) })
+	d.then(func(b Block) { b.ReplaceView(s.Relation, s.Plan) })
 	return nil
 }
 
@@ -64,7 +64,18 @@ func (d *Body) succeed(def *catalog.Relation) {
 	for _, s := range made {
 		s.Storage = d.s.NextStorage(s.Schema)
 	}
-	d.late(def.ID, func(b Block) { b.Succeed(made) })
+	d.then(func(b Block) { b.Succeed(made) })
+}
+
+// unreplaced refuses a view that has a successor, and a successor. Statements are bound over the
+// next definition, which the rows and states of the view do not fit.
+func (d *Body) unreplaced(def *catalog.Relation) *tx.Reject {
+	if d.s.Catalog().ByID(catalog.SuccessorOf(def.ID)) == nil {
+		return nil
+	}
+	rej := tx.RejectSQL("55000", "materialized view "+strconv.Quote(def.Name)+" is being replaced")
+	rej.Hint = "Try again when it answers by its new query."
+	return rej
 }
 
 // alterView suspends or resumes a view.
@@ -78,7 +89,7 @@ func (d *Body) alterView(s *sql.AlterView) *tx.Reject {
 		return rej
 	}
 	if reason := members.StopReason(d.s.Member); !s.Resume {
-		d.late(def.ID, func(b Block) { b.Halt(def.ID, reason) })
+		d.then(func(b Block) { b.Halt(def.ID, reason) })
 		return nil
 	}
 	if d.resumed == nil {
@@ -102,7 +113,7 @@ func (d *Body) alterView(s *sql.AlterView) *tx.Reject {
 			return rej
 		}
 		d.resumed[v.ID] = true
-		d.late(v.ID, func(b Block) { b.Restart(v.ID) })
+		d.then(func(b Block) { b.Restart(v.ID) })
 		d.Created = append(d.Created, v.ID)
 	}
 	return d.s.Viewed.Admit(cat, d.s.Member.Org, 0, d.resumed)

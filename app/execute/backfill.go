@@ -25,6 +25,29 @@ func (b *Block) backfill() {
 	}
 }
 
+// beginFill fills a view that a statement has begun anew: see applyAll. In version 1 a body with
+// definitions has no rows, and the view is filled at once.
+func (b *Block) beginFill(id uint32) {
+	if b.x.Rules.Programs {
+		b.begun = append(b.begun, id)
+	} else {
+		b.fill(id)
+	}
+}
+
+// fillBegun fills the views that a body has begun, but for those that it has stopped since.
+func (b *Block) fillBegun() {
+	if len(b.begun) > 0 && len(b.segment) > 0 {
+		b.flush()
+	}
+	for _, id := range b.begun {
+		if b.x.Engine.Filling(id) {
+			b.fill(id)
+		}
+	}
+	b.begun = nil
+}
+
 // fill lets one view read on, unless it waits for an input that is being filled itself. A piece
 // that does not end the backfill counts in full: it may have looked at rows that the view does
 // not show.

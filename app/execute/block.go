@@ -46,6 +46,7 @@ type Block struct {
 	loading  bool                      // parts of loads have come
 	metered  map[uint32]uint64         // rows of the steps of each view
 	changes  map[uint32]int            // net rows of each view, for who counts them
+	begun    []uint32                  // views that the body which applies has begun to fill
 	fillLeft int64                     // rows of history that views may still read in this block
 	viewed   *agreed.SharedWork        // what the views did together
 	freeing  int64                     // entries that views may still forget in this block

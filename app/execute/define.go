@@ -1,8 +1,6 @@
 package execute
 
 import (
-	"slices"
-
 	"weir/app/agreed"
 	"weir/app/auth"
 	"weir/app/define"
@@ -32,49 +30,26 @@ func (e *defineEffect) apply(b *Block, _ int) tx.OpResult {
 	return tx.OpResult{Height: b.height, Rows: e.rows, Checking: e.checking}
 }
 
-// applyAll applies the operations of an accepted body, in order. Where it has definitions and rows,
-// views move behind all rows: they read tables that have all of them already.
+// applyAll applies the operations of an accepted body, in order. Views that it begins are filled
+// behind all of them: tables have all rows of the body already, and a view that read them earlier
+// would get them again as changes.
 func (b *Block) applyAll(effects []effect, index int) []tx.OpResult {
 	res := make([]tx.OpResult, len(effects))
-	first, definitions := -1, 0
+	first := -1
 	for i, e := range effects {
-		if _, ok := e.(*defineEffect); ok {
-			if definitions++; first < 0 {
-				first = i
-			}
-		}
-	}
-	var late []define.Step
-	mixed := definitions > 0 && definitions < len(effects)
-	for i, e := range effects {
-		if d, ok := e.(*defineEffect); ok && mixed {
-			now := slices.DeleteFunc(slices.Clone(d.steps), func(s define.Step) bool { return s.Late })
-			late = append(late, slices.DeleteFunc(d.steps, func(s define.Step) bool { return !s.Late })...)
-			e = &defineEffect{of: d.of, steps: now, rows: d.rows}
+		if _, ok := e.(*defineEffect); ok && first < 0 {
+			first = i
 		}
 		res[i] = e.apply(b, index)
 	}
+	b.fillBegun()
 	if first < 0 {
 		return res
 	}
-	b.moveViews(late)
 	b.promote()
 	body := effects[first].(*defineEffect).of
 	res[first].Notices = append(body.Notices, b.x.Unfilled(body.Created)...)
 	return res
-}
-
-// moveViews does the late steps of a body, but for views and indexes that it has dropped since.
-func (b *Block) moveViews(late []define.Step) {
-	if len(late) == 0 {
-		return
-	}
-	b.flush()
-	for _, s := range late {
-		if cat := b.x.Catalog; cat.ByID(s.Of) != nil || cat.IndexByID(s.Of) != nil {
-			s.Do(b)
-		}
-	}
 }
 
 // AwaitView implements define.Block: the view answers once what it reads has taken its place.

@@ -109,7 +109,7 @@ func (b *Block) StartView(def *catalog.Relation, p plan.Node) {
 	invariant.Check(err == nil, "view %d cannot be filled: %v", def.ID, err)
 	b.x.Status[def.ID].CompleteFrom = b.x.CompleteFrom(def)
 	b.x.SetState(def.ID, catalog.Backfilling, "")
-	b.fill(def.ID)
+	b.beginFill(def.ID)
 }
 
 // defineView makes the circuit of a view.
@@ -215,7 +215,7 @@ func (b *Block) resume(id uint32) {
 		State: catalog.Backfilling, CompleteFrom: b.x.CompleteFrom(b.relation(id)),
 	}
 	b.x.Touched[id] = true
-	b.fill(id)
+	b.beginFill(id)
 }
 
 // clear deletes all stored rows of a relation.
