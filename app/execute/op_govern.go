@@ -49,6 +49,9 @@ func (b *Block) governView(
 	if def == nil || def.Kind != catalog.View {
 		return nil, tx.Rejectf(tx.CodeUnknownRelation, "relation %d is not a view", id)
 	}
+	if rej := b.redefined(def); rej != nil {
+		return nil, rej
+	}
 	if b.x.Rules.Members {
 		if rej := b.s.MayStop(def, resume); rej != nil {
 			return nil, rej
