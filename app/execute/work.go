@@ -1,6 +1,7 @@
 package execute
 
 import (
+	"fmt"
 	"math"
 
 	"weir/app/agreed"
@@ -18,10 +19,17 @@ import (
 //   - calls of functions, those of constants while a statement is bound
 //
 // State and the order of rows alone decide it, so all validators refuse the same bodies.
+// ChangeWork is how many units of work unique constraints and foreign keys may take in a body
+// without SQL, which cannot declare any.
+const ChangeWork = 1_000_000
+
 // declared is what the SQL of a body may do; nil if no rule bounds it.
 func (b *Block) declared(t *tx.Tx) *batch.Budget {
 	if !b.x.Rules.DeclaredWork || t.Stage != nil {
 		return nil
+	}
+	if t.Declared == 0 { // it has no SQL
+		return &batch.Budget{Left: ChangeWork}
 	}
 	return &batch.Budget{Left: int64(min(t.Declared, math.MaxInt64))}
 }
@@ -39,6 +47,10 @@ func (b *Block) meter(t *tx.Tx) *expr.Meter {
 // overdone refuses a body that needs more work than it has declared, whatever it met where it
 // stopped.
 func overdone(t *tx.Tx) *tx.Reject {
+	if t.Declared == 0 {
+		return tx.RejectSQL("54000", fmt.Sprintf(
+			"the constraints of the rows need more than %d units of work, the limit", ChangeWork))
+	}
 	return tx.Rejectf(tx.CodeBlockWork,
 		"the transaction needs more than the %d units of work that it declares", t.Declared)
 }
