@@ -49,6 +49,10 @@ func holders(entry []byte) (keys [][]byte) {
 	return keys
 }
 
+// entryWork is what it costs to write an entry of UNIQUE anew. Until a deferred constraint is
+// judged the entry lists all rows that are equal, and each of its versions stays in memory.
+func entryWork(entry []byte) int64 { return 1 + int64(len(entry)>>10) }
+
 // withHolder adds the key of a row.
 func withHolder(entry, key []byte) []byte {
 	out := make([]byte, 0, len(entry)+len(key)+2)
@@ -61,7 +65,7 @@ func withoutHolder(entry, key []byte) []byte {
 	var out []byte
 	for _, k := range holders(entry) {
 		if !bytes.Equal(k, key) {
-			out = withHolder(out, k)
+			out = append(binary.AppendUvarint(out, uint64(len(k))), k...)
 		}
 	}
 	return out

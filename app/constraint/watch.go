@@ -104,8 +104,11 @@ func (w *watch) Came(key, entry []byte, vals, old []value.Datum) *tx.Reject {
 		if old != nil && u.Timing == part.Immediate && !w.j.atEnd {
 			return agreed.DuplicateRefused(w.def, u.Name, u.Columns, vals)
 		}
+		if !w.j.s.Budget.Take(entryWork(old)) && old != nil {
+			return tx.RejectSQL("54000", "the statement exceeds its limit of work")
+		}
 		entries.Set(at, withHolder(old, key))
-		if w.j.s.Budget.Take(1); old != nil {
+		if old != nil {
 			w.j.note(check{of: w.def.ID, id: u.ID, vals: must(pick(vals, u.Columns))}, u.Timing)
 		}
 	}
@@ -144,8 +147,9 @@ func (w *watch) Gone(key []byte, vals, next []value.Datum) {
 		u := &w.def.Uniques[i]
 		if at := w.where.place(u, vals); at != nil {
 			entries := w.j.s.Judged(w.def, u.ID)
-			entries.Set(at, withoutHolder(entries.Get(at), key))
-			w.j.s.Budget.Take(1)
+			old := entries.Get(at)
+			entries.Set(at, withoutHolder(old, key))
+			w.j.s.Budget.Take(entryWork(old))
 		}
 	}
 	for i := range w.def.References {
