@@ -22,6 +22,9 @@ const (
 	OldestBlocks = 10_000
 )
 
+// MaxDefinitionBytes bounds the definition of a load, as that of a table is: its leaf holds it.
+const MaxDefinitionBytes = 1_000_000
+
 // Load is a load so far. Its leaf stands in the meta unit.
 type Load struct {
 	ID   uint64

@@ -43,6 +43,10 @@ func Open(s *staged.State, op *weirv1.Stage, payload []byte) (*Part, *tx.Reject)
 			return nil, rej
 		}
 		l.Def = judging(def, s.NextStorage(catalog.Public))
+		if size := len(catalog.AppendDefinition(nil, l.Def)); size > MaxDefinitionBytes {
+			return nil, tx.RejectSQL("54000", fmt.Sprintf(
+				"the definition of %q has %d bytes, more than %d", def.Name, size, MaxDefinitionBytes))
+		}
 	}
 	if rej := l.mine(s); rej != nil {
 		return nil, rej

@@ -8,8 +8,10 @@ import (
 	"github.com/cockroachdb/datadriven"
 
 	"weir/app"
+	"weir/app/bulk"
 	"weir/app/define"
 	"weir/app/rules"
+	"weir/app/units"
 	"weir/stream/catalog"
 )
 
@@ -110,4 +112,32 @@ func TestWordsOfAFaultAreNoState(t *testing.T) {
 			t.Errorf("node %d says %+v", i, fault)
 		}
 	}
+}
+
+// TestLongDefinitionOfALoad: one that no leaf could hold stopped all validators.
+func TestLongDefinitionOfALoad(t *testing.T) {
+	x := restarting(t, rules.Newest)
+	x.stores("CREATE FUNCTION f(t text) RETURNS boolean LANGUAGE sql RETURN t = '"+
+		strings.Repeat("x", 30_000)+"'", "ok")
+	part := func(load string, calls, more int) string {
+		// The text of the load has the comment once; nothing else has it.
+		return x.stage(&datadriven.TestData{
+			Cmd: "stage", CmdArgs: arguments("load=" + load),
+			Input: "CREATE TABLE c /*" + strings.Repeat("y", 20_000+more) + "*/ (body text CHECK (NOT " +
+				"coalesce(" + numberedList(calls, "f(body || '%d')") + "))); SELECT 'a'::text",
+		})
+	}
+	part("1", 16, 0)
+	first := bulk.All(x.nodes[0].app.Snapshot().Reader(units.KindMeta))[0]
+	left := bulk.MaxDefinitionBytes - len(catalog.AppendDefinition(nil, first.Def))
+	for _, c := range [][2]string{
+		{part("2", 16, left), "ok 1"},
+		{part("3", 16, left+1), "has 1000001 bytes, more than 1000000"},
+		{part("4", 40, 0), "54000"},
+	} {
+		if !strings.Contains(c[0], c[1]) {
+			t.Errorf("%.200s, want %s", c[0], c[1])
+		}
+	}
+	x.stores("", "")
 }
