@@ -44,7 +44,7 @@ func (s *State) owners() (out map[string]owner, ok bool) {
 		_, vals, err := shape.DecodeEntry(entry)
 		invariant.Check(err == nil, "a row of %s is broken: %v", OwnersTable, err)
 		key, err := hex.DecodeString(vals[2].S)
-		if err == nil && tx.CheckKey(key) == nil && vals[1].S != "" {
+		if err == nil && tx.CheckKey(key) == nil && auth.CheckRoleName(vals[1].S, s.TxLimits()) == nil {
 			out[strings.ToUpper(vals[0].S)] = owner{vals[1].S, auth.Key(key)}
 		}
 		return true

@@ -55,9 +55,8 @@ func addNode(s *State, who auth.Member, args []value.Datum) *tx.Reject {
 	if rej := rejection(err); rej != nil {
 		return rej
 	}
-	s.Put(&Nodes, text(name), text(who.Org), text(hex.EncodeToString(key[:])), args[2],
+	return s.tryPut(&Nodes, text(name), text(who.Org), text(hex.EncodeToString(key[:])), args[2],
 		s.nodeNumber(old))
-	return nil
 }
 
 // nodeNumber is the number that a node has, or the least that is free.

@@ -124,9 +124,14 @@ func (s *State) pay(entries int) { s.Budget.Take(1 + int64(entries/entriesPerUni
 // entriesPerUnit is how many entries of agreed state cost a unit of work to read.
 const entriesPerUnit = 10
 
+// tryPut is Put for a row with texts of any length, which a statement has given.
+func (s *State) tryPut(t *Table, row ...value.Datum) *tx.Reject {
+	return s.writer(t).Insert(row, true)
+}
+
 // Put writes a row, in the place of one with its key.
 func (s *State) Put(t *Table, row ...value.Datum) {
-	rej := s.writer(t).Insert(row, true)
+	rej := s.tryPut(t, row...)
 	invariant.Check(rej == nil, "a row of %s is refused: %v", t.Name, rej)
 }
 

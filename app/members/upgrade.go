@@ -2,6 +2,7 @@ package members
 
 import (
 	"slices"
+	"strconv"
 	"time"
 
 	"weir/app/auth"
@@ -16,6 +17,10 @@ const (
 	// thirds are enough then. After twice as long the plan lapses.
 	patience = 7 * 24 * time.Hour
 )
+
+// MaxUpgradeBytes bounds the name and the binaries of an upgrade together. Its row has to have room
+// for what Prepare adds.
+const MaxUpgradeBytes = 16 << 10
 
 // The columns of Upgrades.
 const (
@@ -44,6 +49,10 @@ func upgrade(s *State, who auth.Member, args []value.Datum) *tx.Reject {
 		return tx.RejectSQL("22023", "the network can move only to the next version of the protocol")
 	case args[1].IsNull() || args[1].I <= s.Height+1:
 		return tx.RejectSQL("22023", "the height of an upgrade must be a later one")
+	}
+	if len(args[upgradeName].S)+len(args[upgradeBinaries].S) > MaxUpgradeBytes {
+		return tx.RejectSQL("54000", "the name and the binaries of an upgrade can have at most "+
+			strconv.Itoa(MaxUpgradeBytes)+" bytes together")
 	}
 	s.Put(&Upgrades, append(args[:upgradePlanned:upgradePlanned], value.NewTimestampTZ(s.Now),
 		value.Datum{})...)
