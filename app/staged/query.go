@@ -52,7 +52,8 @@ type rows struct{ s *State }
 
 // Relation implements state.Relations.
 func (r rows) Relation(id uint32) state.Reader {
-	if r.s.written[id] {
+	// A view may have the ids of a table that was written to and then taken back.
+	if r.s.written[id] && r.s.Relation(id) != nil && r.s.Relation(id).Def.Grows() {
 		return r.s.seen(r.s.RowsOf(id))
 	}
 	return r.s.reader(r.s.RowsOf(id))
