@@ -26,6 +26,9 @@ func (d *Body) alter(s *sql.Alter) *tx.Reject {
 	if rej := d.mayAlter(old, s.Relation); rej != nil {
 		return rej
 	}
+	if rej := d.unreplaced(old); rej != nil {
+		return rej
+	}
 	if old.Kind == catalog.Table {
 		if rej := constraint.Unchecked(d.s, old); rej != nil {
 			return rej
@@ -176,6 +179,9 @@ func (d *Body) renameIndex(s *sql.RenameIndex) *tx.Reject {
 	}
 	of := d.s.Catalog().ByID(x.Of)
 	if rej := d.s.MayOwn(of); rej != nil {
+		return rej
+	}
+	if rej := d.unreplaced(of); rej != nil {
 		return rej
 	}
 	if i := slices.IndexFunc(of.Uniques, func(u part.Unique) bool { return u.ID == x.ID }); i >= 0 {

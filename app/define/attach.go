@@ -40,7 +40,7 @@ func (d *Body) attach(s *sql.Attach) *tx.Reject {
 	}
 	d.Rows = int64(l.Rows)
 	few, empty := l.Few(), isEmpty(d.s, def)
-	followed := len(def.References) > 0 || len(d.s.Catalog().Next().Readers(def.ID)) > 0
+	followed := len(def.References) > 0 || len(d.readers(def.ID)) > 0
 	switch {
 	case empty && !def.Versioned && l.Refers(def) && !(followed && few):
 		return d.exchange(l, def, uniques)

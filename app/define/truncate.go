@@ -1,6 +1,7 @@
 package define
 
 import (
+	"slices"
 	"strconv"
 
 	"weir/app/constraint"
@@ -52,8 +53,7 @@ func (d *Body) truncate(s *sql.Truncate) *tx.Reject {
 
 // tell tells views and the history of a table that its rows go.
 func (d *Body) tell(def *catalog.Relation) *tx.Reject {
-	readers := d.s.Catalog().Next().Readers(def.ID)
-	if len(readers) == 0 && !def.Versioned {
+	if len(d.readers(def.ID)) == 0 && !def.Versioned {
 		return nil
 	}
 	w := dml.Writer(d.s, d.s.Relation(def.ID), d.s.Budget)
@@ -73,11 +73,27 @@ func (d *Body) tell(def *catalog.Relation) *tx.Reject {
 	return d.refill(def)
 }
 
+// readers are the views that read a table, now or by their next definitions.
+func (d *Body) readers(table uint32) []*catalog.Relation {
+	cat := d.s.Catalog()
+	out := cat.Readers(table)
+	for _, s := range cat.Successors() {
+		if slices.Contains(s.Inputs, table) {
+			out = append(out, s)
+		}
+	}
+	return out
+}
+
 // refill lets the views be filled again that read a table, because its rows change at once.
 func (d *Body) refill(def *catalog.Relation) *tx.Reject {
-	for _, r := range d.s.Catalog().Next().Readers(def.ID) {
-		if d.s.Catalog().ByID(catalog.SuccessorOf(r.ID)) != nil {
-			return tx.RejectSQL("55000", "materialized view "+strconv.Quote(r.Name)+" is being replaced")
+	for _, r := range d.readers(def.ID) {
+		cat := d.s.Catalog()
+		for _, v := range slices.Concat([]*catalog.Relation{r}, cat.Dependents(r.ID),
+			cat.Next().Dependents(r.ID)) {
+			if rej := d.unreplaced(v); rej != nil {
+				return rej
+			}
 		}
 		p, err := plan.Decode(r.Plan)
 		invariant.Check(err == nil, "the plan of view %d does not decode: %v", r.ID, err)

@@ -1,6 +1,8 @@
 package define
 
 import (
+	"strconv"
+
 	"weir/app/members"
 	"weir/app/statement"
 	"weir/app/tx"

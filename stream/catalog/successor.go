@@ -144,12 +144,12 @@ func (c *Catalog) Successors() (out []*Relation) {
 }
 
 // Replacements returns the successors of views in groups that take their places together, as they
-// read one another.
+// or their views read one another.
 func (c *Catalog) Replacements() (out [][]*Relation) {
 	for _, s := range c.Successors() {
 		group := []*Relation{s}
 		out = slices.DeleteFunc(out, func(g []*Relation) bool {
-			joins := slices.ContainsFunc(g, func(o *Relation) bool { return s.reads(c, o) })
+			joins := slices.ContainsFunc(g, func(o *Relation) bool { return c.joined(s, o) })
 			if joins {
 				group = append(g, group...)
 			}
@@ -160,12 +160,12 @@ func (c *Catalog) Replacements() (out [][]*Relation) {
 	return out
 }
 
-// reads reports whether a successor reads another one, or its error relation.
-func (r *Relation) reads(c *Catalog, o *Relation) bool {
-	return slices.ContainsFunc(r.Inputs, func(in uint32) bool {
-		s := c.successors[SuccessorOf(in)]
-		return s != nil && (s == o || s.Of == o.ID)
-	})
+// joined reports whether a successor reads an earlier one, or one of their views the other.
+func (c *Catalog) joined(s, o *Relation) bool {
+	isS := func(in uint32) bool { return in == s.Of || c.byID[in].Of == s.Of } // or its errors
+	isO := func(in uint32) bool { return in == o.Of || c.byID[in].Of == o.Of }
+	return slices.ContainsFunc(slices.Concat(s.Inputs, c.byID[s.Of].Inputs), isO) ||
+		slices.ContainsFunc(c.byID[o.Of].Inputs, isS)
 }
 
 // Promote puts a successor and its error relation in the places of what they succeed. It returns

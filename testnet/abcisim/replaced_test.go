@@ -1,0 +1,45 @@
+package abcisim
+
+import "testing"
+
+// TestAlteringAViewThatIsReplaced: the view got the plan of its successor beside its own rows and
+// states, and a node that restarted ran another query than the others.
+func TestAlteringAViewThatIsReplaced(t *testing.T) {
+	for _, text := range []string{
+		"ALTER MATERIALIZED VIEW w OWNER TO fleet",
+		"ALTER MATERIALIZED VIEW w RENAME TO z",
+		"COMMENT ON MATERIALIZED VIEW w IS 'counts'",
+		"COMMENT ON INDEX i IS 'by count'",
+		"ALTER INDEX i RENAME TO j",
+	} {
+		t.Run(text, func(t *testing.T) {
+			x := withViews(t, "backfill_rows=1")
+			x.stores("CREATE INDEX i ON w (c)", "ok")
+			x.stores("CREATE OR REPLACE MATERIALIZED VIEW w AS SELECT n, sum(id) AS c FROM t GROUP BY n",
+				"old query")
+			x.stores(text, `55000: materialized view "w" is being replaced`)
+			x.staysLive()
+			x.stores(text, "ok")
+		})
+	}
+}
+
+// TestTruncateUnderAnOldQuery: a view whose next query reads another table kept the rows.
+func TestTruncateUnderAnOldQuery(t *testing.T) {
+	x := withViews(t, "backfill_rows=1")
+	x.stores("CREATE TABLE k (id int PRIMARY KEY, n int); INSERT INTO k SELECT * FROM t", "ok")
+	x.stores("CREATE OR REPLACE MATERIALIZED VIEW v AS SELECT id, n FROM k", "old query")
+	x.stores("TRUNCATE t", "ok")
+	x.staysLive()
+}
+
+// TestInputOfAnOldQueryIsReplaced: a view that still answered by its old query kept rows that its
+// input had lost.
+func TestInputOfAnOldQueryIsReplaced(t *testing.T) {
+	x := withViews(t, "backfill_rows=1")
+	x.stores("CREATE TABLE k (id int PRIMARY KEY, n int); INSERT INTO t VALUES (4, 4), (5, 5)", "ok")
+	x.stores("CREATE OR REPLACE MATERIALIZED VIEW w AS SELECT n, count(*) AS c FROM t GROUP BY n",
+		"old query")
+	x.stores("CREATE OR REPLACE MATERIALIZED VIEW v AS SELECT id, n FROM k", "old query")
+	x.staysLive()
+}
