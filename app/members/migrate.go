@@ -36,7 +36,7 @@ type owner struct {
 func (s *State) owners() (out map[string]owner, ok bool) {
 	out = map[string]owner{}
 	def := s.Catalog.Lookup(OwnersTable)
-	if def == nil || !isOwners(def) {
+	if def == nil || !isOwners(def) || !s.governs(def) {
 		return out, len(s.Founders) == 0
 	}
 	shape := s.Relations[def.ID].Shape
@@ -55,6 +55,13 @@ func (s *State) owners() (out map[string]owner, ok bool) {
 		}
 	}
 	return out, true
+}
+
+// governs reports whether the owner of a table may govern. Whoever may create can take its name.
+func (s *State) governs(def *catalog.Relation) bool {
+	may, err := auth.Governs(s.Auth, def.Owner)
+	invariant.Check(err == nil, "the role of an owner cannot be read: %v", err)
+	return may
 }
 
 func isOwners(def *catalog.Relation) bool {
@@ -85,12 +92,7 @@ func (s *State) find(def *catalog.Relation, key value.Datum) []value.Datum {
 // say that.
 func (s *State) Moves(version uint32) int64 {
 	def := s.Catalog.Lookup(agreed.UpgradeTable)
-	if def == nil || !agreed.Upgrades(def) {
-		return 0
-	}
-	governs, err := auth.Governs(s.Auth, def.Owner)
-	invariant.Check(err == nil, "the role of an owner cannot be read: %v", err)
-	if !governs {
+	if def == nil || !agreed.Upgrades(def) || !s.governs(def) {
 		return 0
 	}
 	vals := s.find(def, value.NewInt4(int32(version)))

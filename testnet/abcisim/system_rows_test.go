@@ -43,3 +43,20 @@ func TestOwnerWithALongName(t *testing.T) {
 		}
 	}
 }
+
+// TestOwnersOfAnybody: a role that may only create could name who gets the network.
+func TestOwnersOfAnybody(t *testing.T) {
+	x := restarting(t, rules.First)
+	x.fleet = true
+	x.stores(fmt.Sprintf(`
+		CREATE TABLE protocol_owners (validator text PRIMARY KEY, organisation text, admin_key text);
+		INSERT INTO protocol_owners VALUES ('a', 'taker', '%x')`,
+		[32]byte(publicKey(orgKey("x")))), "ok 1")
+	x.fleet = false
+	x.stores(`CREATE TABLE protocol_upgrade (version integer PRIMARY KEY, height bigint, note text);
+		INSERT INTO protocol_upgrade VALUES (2, 8, '')`, "ok 1")
+	x.staysLive()
+	if got := x.query("SELECT org FROM weir_orgs"); got != "  weir\n" {
+		t.Errorf("the organisations are\n%s", got)
+	}
+}

@@ -1,0 +1,156 @@
+package abcisim
+
+import (
+	"flag"
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/cockroachdb/datadriven"
+
+	"weir/app/rules"
+	"weir/app/tx"
+	weirv1 "weir/proto/weir/v1"
+	"weir/stream/engine"
+)
+
+var migrations = flag.Int("migrations", 12, "networks that TestMigrations tries")
+
+// TestMigrations sends transactions of several random statements, definitions and rows together,
+// also to relations of version 1 and to views that are being filled or replaced. After each block
+// the views are what the oracle makes of their inputs, names and indexes are whole, and a node that
+// starts again agrees. For a longer run: -migrations 10000.
+func TestMigrations(t *testing.T) {
+	text, err := os.ReadFile("testdata/migrations.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	setup, forms, _ := strings.Cut(string(text), "\n\n")
+	for seed := range *migrations {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			m := &migration{
+				script: migrated(t, seed, setup), draw: rand.New(rand.NewPCG(uint64(seed), 1)),
+				forms: strings.Split(strings.TrimSpace(forms), "\n"),
+			}
+			applied := 0
+			for range 12 {
+				applied += m.transact()
+			}
+			if applied < 6 {
+				t.Errorf("only %d statements have applied", applied)
+			}
+		})
+	}
+}
+
+// migrated is a network of version 2 with some relations, which some seeds make under version 1.
+func migrated(t *testing.T, seed int, setup string) *script {
+	version := []uint32{rules.Newest, rules.Newest, rules.First}[seed%3]
+	x := restarting(t, version, arguments(fmt.Sprint("backfill_rows=", 1+seed%2*100))...)
+	x.block(nil)
+	x.exec(setup, false)
+	if version == rules.First {
+		x.exec(fmt.Sprintf("CREATE TABLE protocol_upgrade (version integer PRIMARY KEY, height bigint, "+
+			"note text); INSERT INTO protocol_upgrade VALUES (2, %d, '')", len(x.history)+4), false)
+		x.block(nil)
+		x.block(nil)
+	}
+	x.stage(&datadriven.TestData{
+		Cmd: "stage", CmdArgs: arguments("load=1", "of=t"), Input: "SELECT id + 40, id + 40, p FROM t",
+	})
+	x.work = 20_000
+	return x
+}
+
+type migration struct {
+	*script
+	draw  *rand.Rand
+	forms []string
+}
+
+var (
+	blank  = regexp.MustCompile(`\$[A-Z]`)
+	blanks = map[string][]string{
+		"$T": {"t", "t", "u", "k"}, "$V": {"v", "w", "y"}, "$I": {"i", "j"},
+		"$N": {"1", "2", "5", "6", "7", "8", "9"},
+		"$R": {"t", "t", "u", "k", "v", "v", "w", "y", "s", "pv", "u_history"},
+		"$Q": {
+			"SELECT id, n FROM $R", "SELECT id, max(n) AS n FROM $R GROUP BY id",
+			"SELECT a.id, b.n FROM $R a JOIN $R b ON a.id = b.id",
+		},
+	}
+)
+
+func (m *migration) statement() string {
+	s := m.forms[m.draw.IntN(len(m.forms))]
+	for blank.MatchString(s) {
+		s = blank.ReplaceAllStringFunc(s, func(k string) string {
+			return blanks[k][m.draw.IntN(len(blanks[k]))]
+		})
+	}
+	return s
+}
+
+func (m *migration) body(statements ...string) []byte {
+	var ops []*weirv1.Operation
+	for _, s := range statements {
+		ops = append(ops, tx.StatementOp(s))
+	}
+	return m.sign(ops, nil)
+}
+
+// longer returns statements with one more that is accepted behind them, if it finds one. The bodies
+// by which it asks end with a statement that fails, so they leave nothing.
+func (m *migration) longer(statements []string) []string {
+	var tries []string
+	var txs [][]byte
+	for range 6 {
+		tries = append(tries, m.statement())
+		txs = append(txs, m.body(slices.Concat(statements, tries[len(tries)-1:],
+			[]string{"DROP TABLE nowhere"})...))
+	}
+	m.now = m.now.Add(time.Second)
+	if err := m.execute(txs); err != nil {
+		m.t.Fatal(err)
+	}
+	for i, r := range m.done.Txs {
+		if r.Rejected.Code == tx.CodeInternal {
+			m.t.Fatalf("%q: %v", append(statements, tries[i]), r.Rejected)
+		}
+		if strings.Contains(r.Rejected.Message, "nowhere") {
+			return append(statements, tries[i])
+		}
+	}
+	return statements
+}
+
+// transact sends up to four statements together, and returns how many have applied.
+func (m *migration) transact() int {
+	var statements []string
+	for range 1 + m.draw.IntN(4) {
+		statements = m.longer(statements)
+	}
+	if len(statements) == 0 {
+		return 0
+	}
+	m.t.Logf("%q", statements)
+	m.block([][]byte{m.body(statements...)})
+	if err := m.crash(m.nodes[1]); err != nil {
+		m.t.Fatal(err)
+	}
+	snap := m.nodes[0].app.Snapshot()
+	for _, r := range snap.Catalog.All() {
+		if st, _ := snap.Status(r.ID); st.Reason == engine.ReasonInternal {
+			m.t.Fatalf("the step of %s has failed", r.Name)
+		}
+	}
+	if m.done.Txs[0].Rejected != nil {
+		return 0
+	}
+	return len(statements)
+}
