@@ -30,6 +30,9 @@ func (d *Body) createView(s *sql.CreateView) *tx.Reject {
 
 // replace gives a view another query. It and all that reads it are rebuilt.
 func (d *Body) replace(s *sql.CreateView) *tx.Reject {
+	if rej := d.acyclic(s.Relation); rej != nil {
+		return rej
+	}
 	cat := d.s.Catalog()
 	if rej := d.s.MayOwn(cat.ByID(s.Relation.ID)); rej != nil {
 		return rej

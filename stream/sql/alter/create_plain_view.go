@@ -101,7 +101,8 @@ func (b *Binder) replaceablePlain(r *catalog.Relation, at int) error {
 	if err := b.KeepsColumns(old, r, at); err != nil || slices.Equal(old.Plan, r.Plan) {
 		return err
 	}
-	for _, d := range append(b.Catalog.Users(r.ID), old) {
+	users := slices.Concat(b.Catalog.Users(r.ID), b.Catalog.Next().Users(r.ID)) // also those to come
+	for _, d := range append(users, old) {
 		if slices.Contains(r.Uses, d.ID) {
 			return b.Errorf(at, "42P17", "infinite recursion detected in rules for relation %q", r.Name)
 		}
