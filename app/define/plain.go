@@ -26,8 +26,8 @@ func (d *Body) createPlain(def *catalog.Relation) *tx.Reject {
 	return nil
 }
 
-// acyclic refuses another definition of a view by which it would depend on itself, if only by naming
-// a plain view that it does not read.
+// acyclic refuses another definition of a view by which it would depend on itself, if only by
+// naming a plain view that it does not read.
 func (d *Body) acyclic(def *catalog.Relation) *tx.Reject {
 	next, seen := d.s.Catalog().Next(), map[uint32]bool{}
 	for left := slices.Concat(def.Inputs, def.Uses); len(left) > 0; left = left[1:] {

@@ -40,10 +40,6 @@ func (sh *shell) testnetUpCommand(f *testnetFlags) *cobra.Command {
 			}
 			ctx, cancel := context.WithTimeout(cmd.Context(), upWait)
 			defer cancel()
-			stopped := true // else some node may be of a release that does not know the newest rules
-			for i := range net.Nodes {
-				stopped = stopped && !net.Running(i)
-			}
 			if err := startAll(ctx, net); err != nil {
 				return errors.Join(err, net.Down())
 			}
@@ -51,8 +47,6 @@ func (sh *shell) testnetUpCommand(f *testnetFlags) *cobra.Command {
 				if err := sh.moveTo(ctx, net.Nodes[0].HTTP(), net.Dir, protocol); err != nil {
 					return err
 				}
-			} else if stopped {
-				sh.moveOn(ctx, net.Nodes[0].HTTP(), net.Dir)
 			}
 			return sh.print(net, func() { sh.printConnect(net) })
 		},

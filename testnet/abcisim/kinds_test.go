@@ -12,7 +12,7 @@ import (
 )
 
 // TestRareKinds has the views and bodies that no scenario has, so that the recorded chains of a
-// frozen version have all. After each block the oracle judges the views.
+// version have all. After each block the oracle judges the views.
 func TestRareKinds(t *testing.T) {
 	x := restarting(t, rules.Newest)
 	x.stores("CREATE TABLE edges (a int, b int, at timestamptz, PRIMARY KEY (a, b))", "ok")

@@ -17,8 +17,9 @@ import (
 	"weir/stream/plan"
 )
 
-// TestVersion2 executes the chains of version 2. A failure is a change of rules that are frozen:
-// networks that run by them would fork. scripts/determinism runs it on other processors too.
+// TestVersion2 executes the chains of version 2. A failure is a change of the agreed rules, by
+// which networks would fork: only another draft allows that. scripts/determinism runs it on other
+// processors too.
 func TestVersion2(t *testing.T) {
 	files, err := filepath.Glob("testdata/version2/*.chain")
 	if err != nil {
@@ -148,7 +149,7 @@ func allKinds() []string {
 	list("class of names ", "1 2 5")
 	list("relation of kind ", "1 2 3 4 5 6 7 8 9 10 11 12")
 	list("*plan.", "Scan Filter Project Window Aggregate EmitOnClose Join UnionAll Values SetOp TopN "+
-		"Over Session Temporal Lateness Flatten Recursive Self Asof Match")
+		"Over Session TemporalFilter Lateness Flatten Recursive Self Asof Match")
 	messages := weirv1.File_weir_v1_header_proto.Messages()
 	for i := range messages.Len() {
 		m := messages.Get(i)

@@ -29,40 +29,38 @@ import org.apache.flink.table.types.DataType;
 
 /**
  * Peer EVENTS_FILE QUERIES_FILE QUERY N RUNS runs a query of Nexmark in a Flink of one process and one slot, with
- * its state on the heap. For each run it prints the processor microseconds per event of what 3N events cost
- * beyond N, so that starting, planning and compiling do not count. The query "read" only makes the rows.
+ * its state on the heap. For each run it prints the processor microseconds of an event, from event N to event 3N,
+ * so that starting, planning and compiling do not count, and without what it costs to make the rows.
  */
 public final class Peer {
     static final OperatingSystemMXBean SYSTEM = (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
 
     // Flink's tasks run in this process, so they see these.
     static Path file;
-    static volatile long events;
-    static volatile Object kept;
+    static volatile long warm, began; // N, and the processor time at that event
+    static volatile double measured;
+    static Object kept;
 
     public static void main(String[] args) throws Exception {
         file = Path.of(args[0]);
-        String text = Files.readString(Path.of(args[1])), query = args[2];
-        long n = Long.parseLong(args[3]);
-        seconds(text, query, n / 2);
+        String text = Files.readString(Path.of(args[1]));
+        warm = Long.parseLong(args[3]);
         for (int run = Integer.parseInt(args[4]); run > 0; run--) {
-            double less = seconds(text, query, n), more = seconds(text, query, 3 * n);
-            System.out.println("us " + (more - less) * 1e6 / (2 * n));
+            double before = read();
+            System.gc();
+            run(text, args[2]);
+            double whole = measured;
+            System.gc();
+            System.out.println("us " + (whole - Math.min(before, read())));
         }
         System.exit(0);
     }
 
-    static double seconds(String text, String query, long n) throws Exception {
-        events = n;
-        System.gc(); // of the run before
-        long before = SYSTEM.getProcessCpuTime();
-        if (query.equals("read")) {
-            Reader reader = new Reader();
-            for (long i = 0; i < n; i++) kept = reader.map(i);
-        } else {
-            run(text, query);
-        }
-        return (SYSTEM.getProcessCpuTime() - before) / 1e9;
+    /** What it costs to make the rows, without Flink. */
+    static double read() throws IOException {
+        Reader reader = new Reader();
+        for (long i = 0; i < 3 * warm; i++) kept = reader.map(i);
+        return measured;
     }
 
     /** The settings are those that the benchmark's authors give Flink, but for the state, which is faster so. */
@@ -106,6 +104,8 @@ public final class Peer {
 
         @Override
         public RowData map(Long number) throws IOException {
+            if (number == warm) began = SYSTEM.getProcessCpuTime();
+            if (number == 3 * warm - 1) measured = (SYSTEM.getProcessCpuTime() - began) / 1e3 / (2 * warm);
             if (in == null) {
                 channel = FileChannel.open(file);
                 in = ByteBuffer.allocate(1 << 18).flip();
@@ -151,7 +151,7 @@ public final class Peer {
 
         public ScanRuntimeProvider getScanRuntimeProvider(ScanContext c) {
             TypeInformation<RowData> type = c.createTypeInformation(row);
-            return SourceProvider.of(new DataGeneratorSource<>(new Reader(), events, type));
+            return SourceProvider.of(new DataGeneratorSource<>(new Reader(), 3 * warm, type));
         }
     }
 }
