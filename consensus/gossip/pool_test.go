@@ -60,7 +60,7 @@ func TestTransactionByRPC(t *testing.T) {
 		}
 		return code
 	}
-	if code("a") != 0 || code("a") != 0 || !m.rings() {
+	if first, again := code("a"), code("a"); first != 0 || again != 0 || !m.rings() {
 		t.Fatal("it is not taken")
 	}
 	m.holds("a")
