@@ -160,6 +160,7 @@ func (n *assembly) closeSessions() {
 // limit for the collector, which is set with them.
 func (o *Options) application(ctx context.Context) app.Config {
 	memory.Limit()
+	memory.Relax()
 	return app.Config{
 		Log: o.Log, Now: func() int64 { return time.Now().UnixMicro() },
 		Window: o.Ledger.HistoryBlocks, Windows: o.Ledger.Relations, CacheBytes: o.Ledger.CacheMiB << 20,
