@@ -42,6 +42,8 @@ var (
 const (
 	storeCache    = 8 << 20
 	storeMemTable = 4 << 20
+	// Pebble flushes a batch of half its table at once, and under load a block is that large.
+	blocksMemTable = 32 << 20
 )
 
 var _ cmtdb.DB = store{}
@@ -51,9 +53,11 @@ func openStore(c *cfg.DBContext) (cmtdb.DB, error) { return openStoreOn(nil, c) 
 
 // openStoreOn opens a store on a file system, nil for that of the machine.
 func openStoreOn(fs disk.FS, c *cfg.DBContext) (cmtdb.DB, error) {
-	kv, err := disk.OpenPebbleWith(c.ID, c.Config.DBDir(), disk.Options{
-		CacheSize: storeCache, MemTableSize: storeMemTable, FS: fs,
-	})
+	o := disk.Options{CacheSize: storeCache, MemTableSize: storeMemTable, FS: fs}
+	if c.ID == "blockstore" {
+		o.MemTableSize = blocksMemTable
+	}
+	kv, err := disk.OpenPebbleWith(c.ID, c.Config.DBDir(), o)
 	if err != nil {
 		return nil, fmt.Errorf("consensus: %w", err)
 	}
