@@ -44,6 +44,7 @@ func (s *side) sort(ctx *operator.Context, b *batch.Batch) operator.Keyed {
 	if s.time >= 0 {
 		times = b.Cols[s.time]
 	}
+	rows := row.NewEncoder(b.Cols)
 	for i := range b.Len {
 		if anyNull(keys, i) || times != nil && times.IsNull(i) {
 			k.Apart = append(k.Apart, int32(i))
@@ -62,7 +63,7 @@ func (s *side) sort(ctx *operator.Context, b *batch.Batch) operator.Keyed {
 			k.Entries.Arena = row.AppendKeyColumn(k.Entries.Arena, times, i)
 		}
 		if !s.bare {
-			k.Entries.Arena = row.AppendRow(k.Entries.Arena, b.Cols, i)
+			k.Entries.Arena = rows.Append(k.Entries.Arena, i)
 		}
 		k.Entries.Close(i, b.Weight(i))
 	}

@@ -1,0 +1,47 @@
+package operator
+
+import (
+	"maps"
+	"slices"
+	"testing"
+
+	"pgregory.net/rapid"
+
+	"weir/stream/batch"
+	"weir/stream/state"
+	"weir/stream/value"
+)
+
+// TestSinkAddsInAnyOrder writes rows behind, before and among those that are stored, in order or
+// not, each once or twice: whichever way the sink takes, its delta is their sum in key order.
+func TestSinkAddsInAnyOrder(t *testing.T) {
+	types := []value.Type{value.Of(value.Int8), value.Of(value.Int8)}
+	rapid.Check(t, func(t *rapid.T) {
+		sink, mem, all := NewSink([]int{0}, types), state.NewMem(), map[int64]bool{}
+		for range 4 {
+			from := rapid.Int64Range(0, 3).Draw(t, "range") * 100
+			keys := rapid.SliceOfN(rapid.Int64Range(from, from+99), 1, 6).Draw(t, "keys")
+			in, want := batch.NewBuilder(types, len(keys)), map[int64]int64{}
+			for _, k := range keys {
+				in.Add([]value.Datum{value.NewInt8(k), value.NewInt8(-k)}, 1+k%3)
+				want[k] += 1 + k%3
+				all[k] = true
+			}
+			w := sink.Write(in.Batch(), mem.Relation(1), nil)
+			mem.Apply(1, w.Changes) // panics unless the keys ascend
+			if got := w.Delta.Cols[0].Ints; !slices.Equal(got, slices.Sorted(maps.Keys(want))) {
+				t.Fatalf("the delta has keys %v", got)
+			}
+			for i, k := range w.Delta.Cols[0].Ints {
+				if w.Delta.Weight(i) != want[k] || w.Delta.Cols[1].Ints[i] != -k {
+					t.Fatalf("key %d has the weight %d, want %d", k, w.Delta.Weight(i), want[k])
+				}
+			}
+		}
+		n := 0
+		mem.Relation(1).Scan(nil, nil, func(_, _ []byte) bool { n++; return true })
+		if n != len(all) {
+			t.Fatalf("%d rows are stored, want %d", n, len(all))
+		}
+	})
+}
