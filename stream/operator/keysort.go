@@ -61,7 +61,7 @@ func (e *Entries) sortFrom(items, tmp []item, skip int) {
 		}
 		switch run := items[i:j]; {
 		case len(run) == 1:
-		case short: // zeros that pad a key are not told from zeros of one
+		case short && e.anyShorter(run, skip+8): // zeros that pad a key are not told from its own
 			slices.SortFunc(run, e.compare)
 		case !e.allEqual(run, skip+8):
 			e.sortFrom(run, tmp, skip+8)
@@ -79,6 +79,11 @@ func (e *Entries) compare(x, y item) int {
 		return c
 	}
 	return int(x.at) - int(y.at)
+}
+
+// anyShorter reports whether a key has fewer than n bytes.
+func (e *Entries) anyShorter(items []item, n int) bool {
+	return slices.ContainsFunc(items, func(it item) bool { return len(e.Key(it.at)) < n })
 }
 
 // allEqual reports whether all keys are equal from skip on.
