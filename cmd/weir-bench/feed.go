@@ -1,10 +1,13 @@
 package main
 
 import (
+	"context"
+
 	"github.com/spf13/cobra"
 
 	"weir/internal/cli"
 	"weir/internal/term"
+	"weir/testnet/bench"
 	"weir/testnet/feedbench"
 )
 
@@ -17,20 +20,17 @@ func (sh *shell) feedCommand() *cobra.Command {
 			"and connections. The store is temporary. Changes a second are those of one processor.",
 		Example: "  weir bench feed\n  weir bench feed --keys 1000000 --batch 5000",
 		Args:    cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			if err := cfg.Check(); err != nil {
-				return cli.Usage(err)
-			}
-			bar := term.NewProgress(sh.Err, "changes", uint64(cfg.Keys+246*cfg.Batch))
-			cfg.Progress = func(n int) { bar.Add(uint64(n)) }
-			figures, err := feedbench.Feeds(cmd.Context(), cfg)
-			bar.Finish()
-			if err != nil {
-				return err
-			}
-			return sh.printFigures(figures)
-		},
 	}
+	sh.measures(cmd, func(ctx context.Context) ([]bench.Figure, error) {
+		if err := cfg.Check(); err != nil {
+			return nil, cli.Usage(err)
+		}
+		bar := term.NewProgress(sh.Err, "changes", uint64(cfg.Keys+246*cfg.Batch))
+		cfg.Progress = func(n int) { bar.Add(uint64(n)) }
+		figures, err := feedbench.Feeds(ctx, cfg)
+		bar.Finish()
+		return figures, err
+	})
 	cmd.Flags().StringVar(&cfg.Dir, "dir", "", "folder of the temporary store (default: the system's)")
 	cmd.Flags().IntVar(&cfg.Keys, "keys", 100_000, "rows of the view")
 	cmd.Flags().IntVar(&cfg.Batch, "batch", 1000, "rows that each block changes")

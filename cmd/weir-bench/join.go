@@ -1,6 +1,8 @@
 package main
 
 import (
+	"context"
+
 	"github.com/spf13/cobra"
 
 	"weir/internal/cli"
@@ -21,23 +23,20 @@ func (sh *shell) joinCommand() *cobra.Command {
 			"an app hash that the other has too. All is removed at the end.",
 		Example: "  weir bench join --mib 512\n  weir bench join --output json",
 		Args:    cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			if mib < 1 || mib > maxBenchMiB {
-				return cli.Usagef("--mib is %d, but must be 1 to %d", mib, maxBenchMiB)
-			}
-			weir, err := sh.validator()
-			if err != nil {
-				return err
-			}
-			figures, err := bench.Join(cmd.Context(), bench.JoinConfig{
-				Bytes: mib << 20, Weir: weir, Out: sh.Err,
-			})
-			if err != nil {
-				return err
-			}
-			return sh.printFigures(figures)
-		},
 	}
+	sh.measures(cmd, func(ctx context.Context) ([]bench.Figure, error) {
+		if mib < 1 || mib > maxBenchMiB {
+			return nil, cli.Usagef("--mib is %d, but must be 1 to %d", mib, maxBenchMiB)
+		}
+		weir, err := sh.validator()
+		if err != nil {
+			return nil, err
+		}
+		figures, err := bench.Join(ctx, bench.JoinConfig{
+			Bytes: mib << 20, Weir: weir, Out: sh.Err,
+		})
+		return figures, err
+	})
 	cmd.Flags().Uint64Var(&mib, "mib", 1024, "payload in MiB")
 	return cmd
 }

@@ -1,12 +1,14 @@
 package main
 
 import (
+	"context"
 	"os"
 
 	"github.com/spf13/cobra"
 
 	"weir/internal/cli"
 	"weir/internal/term"
+	"weir/testnet/bench"
 	"weir/testnet/linebench"
 )
 
@@ -19,28 +21,28 @@ func (sh *shell) lineCommand() *cobra.Command {
 			"ser2net and socat are measured if they are installed. Recorded lines never pause.",
 		Example: "  weir bench line\n  weir bench line --messages 10000 --lines 64 --seconds 30",
 		Args:    cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			if err := cfg.Check(); err != nil {
-				return cli.Usage(err)
-			}
-			self, err := os.Executable()
-			if err != nil {
-				return err
-			}
-			cfg.Self = []string{self, "line", "child"}
-			bar := term.NewProgress(sh.Err, "messages", uint64(3*cfg.Messages))
-			figures, err := linebench.Delays(cmd.Context(), cfg, func() { bar.Add(1) })
-			bar.Finish()
-			if err != nil {
-				return err
-			}
-			records, err := linebench.Records(cmd.Context(), cfg)
-			if err != nil {
-				return err
-			}
-			return sh.printFigures(append(figures, records...))
-		},
 	}
+	sh.measures(cmd, func(ctx context.Context) ([]bench.Figure, error) {
+		if err := cfg.Check(); err != nil {
+			return nil, cli.Usage(err)
+		}
+		self, err := os.Executable()
+		if err != nil {
+			return nil, err
+		}
+		cfg.Self = []string{self, "line", "child"}
+		bar := term.NewProgress(sh.Err, "messages", uint64(3*cfg.Messages))
+		figures, err := linebench.Delays(ctx, cfg, func() { bar.Add(1) })
+		bar.Finish()
+		if err != nil {
+			return nil, err
+		}
+		records, err := linebench.Records(ctx, cfg)
+		if err != nil {
+			return nil, err
+		}
+		return append(figures, records...), nil
+	})
 	cmd.Flags().IntVar(&cfg.Messages, "messages", 2000, "messages of 32 bytes by each server")
 	cmd.Flags().IntVar(&cfg.Lines, "lines", 64, "lines that are recorded")
 	cmd.Flags().IntVar(&cfg.Seconds, "seconds", 10, "time for which they are recorded")

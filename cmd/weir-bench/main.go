@@ -12,9 +12,13 @@ import (
 
 	"weir/internal/cli"
 	"weir/node"
+	"weir/node/memory"
 )
 
-func main() { os.Exit(run(cli.Context(), os.Args[1:], os.Stdout, os.Stderr)) }
+func main() {
+	memory.Relax() // as a node does
+	os.Exit(run(cli.Context(), os.Args[1:], os.Stdout, os.Stderr))
+}
 
 // shell is what every command has at hand.
 type shell struct {
@@ -49,7 +53,7 @@ func (sh *shell) root() *cobra.Command {
 	root.AddCommand(sh.largeCommand())
 	root.AddCommand(sh.engineCommand(), sh.nexmarkCommand(), sh.stateCommand(), sh.feedCommand(),
 		sh.networkCommand(), sh.joinCommand(), sh.lightCommand(), sh.membersCommand(), sh.lineCommand(),
-		sh.consensusCommand())
+		sh.consensusCommand(), sh.steadyCommand())
 	return root
 }
 

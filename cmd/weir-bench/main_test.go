@@ -73,6 +73,8 @@ func TestHelp(t *testing.T) {
 func TestRefuses(t *testing.T) {
 	for want, args := range map[string][]string{
 		"65 writers, but there must be 1 to 64":  {"network", "--writers", "65"},
+		"--repeat must be at least 1":            {"feed", "--repeat", "0"},
+		"a rate of -1 rows a second":             {"steady", "--rate", "-1"},
 		"--events must be at least 1":            {"engine", "--events", "0"},
 		"101 panels, but there must be 1 to 100": {"light", "--panels", "101"},
 		"--mib is 0":                             {"join", "--mib", "0"},

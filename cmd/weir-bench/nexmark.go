@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"encoding/json"
+	"fmt"
 	"os"
 	"runtime/debug"
 	"slices"
@@ -11,6 +12,7 @@ import (
 
 	"weir/internal/cli"
 	"weir/internal/term"
+	"weir/testnet/bench"
 	"weir/testnet/nexmark"
 )
 
@@ -62,7 +64,7 @@ func (sh *shell) nexmarkCommand() *cobra.Command {
 	cmd.Flags().IntVar(&f.segment, "step", nexmark.DefaultSegment, "events in each step of the engine")
 	cmd.Flags().StringSliceVar(&f.queries, "query", nil, "queries to run, such as q0,q5; default all")
 	cmd.Flags().Uint64Var(&f.seed, "seed", 1, "seed of the generated events")
-	cmd.Flags().IntVar(&f.repeat, "repeat", 1, "runs of each query; the median is reported")
+	cmd.Flags().IntVar(&f.repeat, "repeat", 1, "runs of each query; the median is reported, with the spread")
 	cmd.Flags().Int64Var(&f.memoryMB, "memory", 8192,
 		"MB of memory that the garbage collector tries to stay below")
 	cmd.Flags().StringVar(&f.plot, "plot", "",
@@ -156,5 +158,9 @@ func nexmarkMeasured(ctx context.Context, f nexmarkFlags) ([]nexmark.Row, error)
 	if err != nil {
 		return nil, err
 	}
-	return nexmark.Rows(results), nil
+	rows, machine := nexmark.Rows(results), bench.Machine()
+	for i := range rows {
+		rows[i].Machine = fmt.Sprintf("%.0f %s", machine.Value, machine.Unit)
+	}
+	return rows, nil
 }

@@ -62,8 +62,8 @@ func TestBenchNexmark(t *testing.T) {
 func TestBenchNexmarkTable(t *testing.T) {
 	plain, _ := nexmarkOf(t, cli.Done, "--query", "q0", "--events", "500")
 	kept, _ := nexmarkOf(t, cli.Done, "--query", "q0", "--events", "500,600", "--authenticated",
-		"--checkpointed", "--checkpoint-events", "500")
-	for _, col := range []string{"since", "trees", "checkpoints", "state root"} {
+		"--checkpointed", "--checkpoint-events", "500", "--repeat", "3")
+	for _, col := range []string{"since", "most", "trees", "checkpoints", "state root"} {
 		if strings.Contains(plain, col) || !strings.Contains(kept, col) {
 			t.Errorf("column %q:\n%s\n%s", col, plain, kept)
 		}

@@ -1,11 +1,14 @@
 package main
 
 import (
+	"context"
+
 	"github.com/spf13/cobra"
 
 	"weir/internal/cli"
 	"weir/internal/term"
 	"weir/node/home"
+	"weir/testnet/bench"
 	"weir/testnet/statebench"
 )
 
@@ -22,20 +25,17 @@ func (sh *shell) stateCommand() *cobra.Command {
 			"  weir bench state --keys 10000000 --blocks 200\n" +
 			"  weir bench state --operator-entries 10000000 --dir /mnt/fast --output json",
 		Args: cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			if err := cfg.Check(); err != nil {
-				return cli.Usage(err)
-			}
-			bar := term.NewProgress(sh.Err, "changes", uint64(cfg.Keys+cfg.Blocks*cfg.Batch))
-			cfg.Progress = func(changes int) { bar.Add(uint64(changes)) }
-			figures, err := statebench.State(cmd.Context(), cfg)
-			bar.Finish()
-			if err != nil {
-				return err
-			}
-			return sh.printFigures(figures)
-		},
 	}
+	sh.measures(cmd, func(ctx context.Context) ([]bench.Figure, error) {
+		if err := cfg.Check(); err != nil {
+			return nil, cli.Usage(err)
+		}
+		bar := term.NewProgress(sh.Err, "changes", uint64(cfg.Keys+cfg.Blocks*cfg.Batch))
+		cfg.Progress = func(changes int) { bar.Add(uint64(changes)) }
+		figures, err := statebench.State(ctx, cfg)
+		bar.Finish()
+		return figures, err
+	})
 	cmd.Flags().StringVar(&cfg.Dir, "dir", "", "folder of the temporary store (default: the system's)")
 	cmd.Flags().IntVar(&cfg.Keys, "keys", 1_000_000, "entries of the relation")
 	cmd.Flags().IntVar(&cfg.Batch, "batch", 10_000, "changes in each block")

@@ -1,16 +1,12 @@
 package bench
 
 import (
-	"cmp"
 	"context"
 	"fmt"
-	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"weir/client"
-	"weir/client/api"
 )
 
 // Figure is one measured number.
@@ -28,7 +24,10 @@ type Config struct {
 	Phase   time.Duration // how long each of the four phases lasts
 	Writers int           // concurrent lanes in the throughput phase
 	Batch   int           // rows in a batch of the throughput phase
-	Rows    string        // small or nexmark; "": small
+	Rate    int           // rows a second of all writers; 0: as many as the network takes
+	// BlockBytes is made the network's block_bytes first; 0 leaves it.
+	BlockBytes uint64
+	Rows       string // small or nexmark; "": small
 	// Metrics are the URLs of the validators' metrics; without them no costs are told.
 	Metrics []string
 }
@@ -49,6 +48,8 @@ func (c *Config) Check() error {
 		return fmt.Errorf("%d writers, but there must be 1 to %d", c.Writers, MaxWriters)
 	case c.Batch < 1 || c.Batch > client.MaxBatchRows:
 		return fmt.Errorf("a batch of %d rows, but it must be 1 to %d", c.Batch, client.MaxBatchRows)
+	case c.Rate < 0:
+		return fmt.Errorf("a rate of %d rows a second, but it must not be negative", c.Rate)
 	case loads[c.Rows].source == nil:
 		return fmt.Errorf("rows %q are not known: they must be small or nexmark", c.Rows)
 	}
@@ -57,24 +58,11 @@ func (c *Config) Check() error {
 
 // Network measures a network.
 func Network(ctx context.Context, cfg Config) ([]Figure, error) {
-	if err := cfg.Check(); err != nil {
-		return nil, err
-	}
-	c, err := client.New(cfg.Nodes...)
+	c, stream, err := prepare(ctx, cfg)
 	if err != nil {
 		return nil, err
 	}
 	defer c.Close()
-	stream := fmt.Sprintf("bench_%d", time.Now().UnixMilli())
-	signer, err := c.NewSigner(ctx, cfg.Key, cfg.Role)
-	if err != nil {
-		return nil, err
-	}
-	for _, sql := range loads[cfg.Rows].declare(stream) {
-		if _, err := signer.Exec(ctx, sql); err != nil {
-			return nil, err
-		}
-	}
 	var figures []Figure
 	for _, p := range []struct {
 		run    func(context.Context, *client.Client, Config, string) ([]Figure, error)
@@ -91,13 +79,44 @@ func Network(ctx context.Context, cfg Config) ([]Figure, error) {
 		}
 		figures = append(figures, f...)
 	}
-	for _, v := range views { // a suspended view would cost nothing
-		_, err := c.Query(ctx, "SELECT count(*) FROM "+stream+viewed+"_"+v)
-		if err != nil {
-			return nil, fmt.Errorf("after the load: %w", err)
+	return figures, viewsLive(ctx, c, stream)
+}
+
+// prepare connects, and declares streams and views under a new name.
+func prepare(ctx context.Context, cfg Config) (c *client.Client, stream string, err error) {
+	if err := cfg.Check(); err != nil {
+		return nil, "", err
+	}
+	if c, err = client.New(cfg.Nodes...); err != nil {
+		return nil, "", err
+	}
+	stream = fmt.Sprintf("bench_%d", time.Now().UnixMilli())
+	signer, err := c.NewSigner(ctx, cfg.Key, cfg.Role)
+	statements := loads[cfg.Rows].declare(stream)
+	if cfg.BlockBytes > 0 {
+		statements = append(statements, // the only organisation's proposal passes at once
+			fmt.Sprintf("CALL propose($$ALTER SYSTEM SET block_bytes = %d$$)", cfg.BlockBytes))
+	}
+	for _, sql := range statements {
+		if err == nil {
+			_, err = signer.Exec(ctx, sql)
 		}
 	}
-	return figures, nil
+	if err != nil {
+		c.Close()
+		return nil, "", err
+	}
+	return c, stream, nil
+}
+
+// viewsLive fails if a view was suspended: it would have cost nothing.
+func viewsLive(ctx context.Context, c *client.Client, stream string) error {
+	for _, v := range views {
+		if _, err := c.Query(ctx, "SELECT count(*) FROM "+stream+viewed+"_"+v); err != nil {
+			return fmt.Errorf("after the load: %w", err)
+		}
+	}
+	return nil
 }
 
 // idle counts the blocks of a phase without load.
@@ -122,95 +141,27 @@ func idle(ctx context.Context, c *client.Client, cfg Config, _ string) ([]Figure
 
 // latency commits one-row batches one after the other.
 func latency(ctx context.Context, c *client.Client, cfg Config, stream string) ([]Figure, error) {
-	w, err := c.NewWriter(ctx, client.WriterConfig{
-		Key: cfg.Key, Role: cfg.Role, Writer: "bench-latency", Relation: stream, InFlight: 1,
-	})
-	if err != nil {
-		return nil, err
-	}
-	defer w.Close()
-	var took []time.Duration
-	next := loads[cfg.Rows].source(0, w.Schema())
-	for end := time.Now().Add(cfg.Phase); time.Now().Before(end); {
-		start := time.Now()
-		if err := w.Write(next(1)); err != nil {
-			return nil, err
-		}
-		if err := w.Flush(); err != nil {
-			return nil, err
-		}
-		took = append(took, time.Since(start))
-	}
-	slices.Sort(took)
+	took, err := singleRows(ctx, c, cfg, stream)
 	return []Figure{
 		{"commit latency p50", ms(quantile(took, 0.50)), "ms"},
 		{"commit latency p99", ms(quantile(took, 0.99)), "ms"},
-	}, nil
+	}, err
 }
 
-// throughput sends as much as the network takes.
+// throughput sends as much as the network takes, or the rate of cfg.
 func throughput(
-	ctx context.Context, _ *client.Client, cfg Config, stream string,
+	ctx context.Context, c *client.Client, cfg Config, stream string,
 ) ([]Figure, error) {
-	var mu sync.Mutex
-	var acknowledged int
-	var first error
-	var wg sync.WaitGroup
-	before, err := usedBy(ctx, cfg.Metrics)
-	if err != nil {
-		return nil, err
-	}
-	start := time.Now()
-	for i := range cfg.Writers {
-		wg.Go(func() {
-			err := flood(ctx, cfg, stream, i, start.Add(cfg.Phase), func(_ *api.Receipt, n int) {
-				mu.Lock()
-				defer mu.Unlock()
-				acknowledged += n
-			})
-			mu.Lock()
-			defer mu.Unlock()
-			if first == nil {
-				first = err
-			}
-		})
-	}
-	wg.Wait()
-	rate := float64(acknowledged) / time.Since(start).Seconds()
 	name := "throughput"
-	if strings.HasSuffix(stream, viewed) {
+	plain, live := strings.CutSuffix(stream, viewed)
+	if live {
 		name = "throughput, three views live"
 	}
-	after, err := usedBy(ctx, cfg.Metrics)
-	costs := after.since(before, name, acknowledged, len(cfg.Metrics))
-	return append([]Figure{{name, rate, "events/s"}}, costs...), cmp.Or(first, err)
-}
-
-// flood is one writer of the throughput phase. Writers prefer different nodes.
-func flood(
-	ctx context.Context, cfg Config, stream string, i int, end time.Time,
-	told func(*api.Receipt, int),
-) error {
-	home := i % len(cfg.Nodes)
-	c, err := client.New(slices.Concat(cfg.Nodes[home:], cfg.Nodes[:home])...)
-	if err != nil {
-		return err
-	}
-	defer c.Close()
-	w, err := c.NewWriter(ctx, client.WriterConfig{
-		Key: cfg.Key, Role: cfg.Role, Writer: fmt.Sprintf("bench-%d", i), Relation: stream,
-		Acknowledged: told,
-	})
-	if err != nil {
-		return err
-	}
-	defer w.Close()
-	for next := loads[cfg.Rows].source(i, w.Schema()); time.Now().Before(end); {
-		if err := w.Write(next(cfg.Batch)); err != nil {
-			return err
-		}
-	}
-	return w.Flush()
+	got, err := newWriters(cfg, stream).send(ctx, c, plain)
+	return append([]Figure{
+		{name, got.perSecond, "events/s"},
+		{name + ": one row beside it, p50", ms(quantile(got.beside, 0.5)), "ms"},
+	}, got.used.figures(name, got.rows, len(cfg.Metrics))...), err
 }
 
 // quantile returns the q-quantile of sorted samples by the nearest-rank method, 0 of none.

@@ -12,7 +12,8 @@ import (
 )
 
 // The phases run against a network in memory and give their figures.
-func TestNetwork(t *testing.T) {
+// served is a network in memory, and what measures it.
+func served(t *testing.T) (*memnet.Network, Config) {
 	chain, err := memnet.New(api.Relation{
 		ID: 1024, Kind: "stream", Version: 1,
 		Columns: []api.RelationColumn{
@@ -26,15 +27,35 @@ func TestNetwork(t *testing.T) {
 		t.Fatal(err)
 	}
 	srv := httptest.NewServer(httpapi.New(chain, httpapi.Options{}))
-	defer srv.Close()
+	t.Cleanup(srv.Close)
 	key, err := client.GenerateKey("bench")
 	if err != nil {
 		t.Fatal(err)
 	}
-	figures, err := Network(t.Context(), Config{
+	return chain, Config{
 		Nodes: []string{srv.URL}, Key: key, Role: "weir", Phase: MinPhase, Writers: 2, Batch: 10,
-	})
-	if err != nil || len(figures) != 5 {
+	}
+}
+
+// TestSteadyKeepsItsRate has ten batches due in each part: no more may be sent.
+func TestSteadyKeepsItsRate(t *testing.T) {
+	chain, cfg := served(t)
+	cfg.Phase, cfg.Rate = time.Second, 1000
+	told := 0
+	parts, err := Steady(t.Context(), cfg, false, func() { told++ })
+	if err != nil || len(parts) != SteadyParts || told != SteadyParts {
+		t.Fatal(parts, told, err)
+	}
+	sent := len(chain.LaneOf("weir", "bench-0").Rows) + len(chain.LaneOf("weir", "bench-1").Rows)
+	if sent == 0 || sent > cfg.Rate || parts[SteadyParts-1].Seconds < 1 {
+		t.Errorf("%d rows were sent in %.1f s", sent, parts[SteadyParts-1].Seconds)
+	}
+}
+
+func TestNetwork(t *testing.T) {
+	chain, cfg := served(t)
+	figures, err := Network(t.Context(), cfg)
+	if err != nil || len(figures) != 7 {
 		t.Fatal(figures, err)
 	}
 	var sent float64

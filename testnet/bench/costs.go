@@ -12,8 +12,8 @@ import (
 )
 
 // used is what has been used so far: seconds of processor time by the producers and by all
-// validators, and bytes that validators have sent to one another.
-type used struct{ producers, validators, sent float64 }
+// validators, and bytes that validators have sent to one another; and what memory they hold now.
+type used struct{ producers, validators, sent, resident float64 }
 
 // usedBy asks validators for their metrics.
 func usedBy(ctx context.Context, metrics []string) (used, error) {
@@ -30,6 +30,8 @@ func usedBy(ctx context.Context, metrics []string) (used, error) {
 				u.validators += v
 			case strings.HasPrefix(line, "cometbft_p2p_message_send_bytes_total"):
 				u.sent += v
+			case strings.HasPrefix(line, "process_resident_memory_bytes"):
+				u.resident += v
 			}
 		}
 	}
@@ -50,16 +52,26 @@ func fetch(ctx context.Context, url string) (string, error) {
 	return string(text), err
 }
 
-// since is what each of some events has cost since an earlier moment, with so many validators.
-func (u used) since(before used, name string, events, validators int) []Figure {
-	if events == 0 || validators == 0 {
+// since is what has been used since an earlier moment.
+func (u used) since(before used) used {
+	u.producers -= before.producers
+	u.validators -= before.validators
+	u.sent -= before.sent
+	return u
+}
+
+// figures are what each of some events has cost, with so many validators.
+func (u used) figures(name string, events, validators int) []Figure {
+	if validators == 0 {
 		return nil
 	}
-	all, each := float64(events), float64(events*validators)
+	all := float64(max(events, 1))
+	each := all * float64(validators)
 	name += ": "
 	return []Figure{
-		{name + "time of a validator", 1e6 * (u.validators - before.validators) / each, "us/event"},
-		{name + "time of producers", 1e6 * (u.producers - before.producers) / all, "us/event"},
-		{name + "a validator sends", (u.sent - before.sent) / each, "bytes/event"},
+		{name + "time of a validator", 1e6 * u.validators / each, "us/event"},
+		{name + "time of producers", 1e6 * u.producers / all, "us/event"},
+		{name + "a validator sends", u.sent / each, "bytes/event"},
+		{name + "memory of a validator", u.resident / float64(validators) / (1 << 20), "MiB"},
 	}
 }

@@ -1,7 +1,8 @@
 // Package bench measures networks from outside, as their users see them, and the engine alone.
 //
 //	Network  a running one: idle blocks, latency, throughput of several writers
-//	Local    the same on a network that it runs for the time of it
+//	Steady   a running one under load for long, part by part
+//	Local    either on a network that it runs for the time of it
 //	Join     restarts and state sync with much state
 //	Light    light nodes: first answer, rows by key, panels, copies
 //	Engine   the stream engine on one core, without consensus or disk

@@ -56,10 +56,10 @@ func start(ctx context.Context, net *testnet.Network) error {
 	return nil
 }
 
-// Local runs Network on a temporary network. Its nodes, key and role go into cfg.
-func Local(ctx context.Context, nodes int, weir string, cfg Config) (
-	figures []Figure, err error,
-) {
+// Local runs Network or Steady on a temporary network. Its nodes, key and role go into cfg.
+func Local[T any](ctx context.Context, nodes int, weir string, cfg Config,
+	measure func(context.Context, Config) (T, error),
+) (figures T, err error) {
 	err = temporary(nodes, weir, func(net *testnet.Network) error {
 		if err := start(ctx, net); err != nil {
 			return err
@@ -71,7 +71,7 @@ func Local(ctx context.Context, nodes int, weir string, cfg Config) (
 		if cfg.Key, err = client.HomeKeys(net.Dir).Load(testnet.OwnerKey); err != nil {
 			return err
 		}
-		figures, err = Network(ctx, cfg)
+		figures, err = measure(ctx, cfg)
 		return err
 	})
 	return figures, err

@@ -36,6 +36,8 @@ type Result struct {
 	// Since and SinceEvents are the whole cost since the result before of the same run.
 	Since       Cost
 	SinceEvents int
+	// LeastMicros and MostMicros are the spread of SinceMicros over the runs of a Median.
+	LeastMicros, MostMicros float64
 	// Generate is what making the same events cost, which is not part of the above: a yardstick of
 	// how fast the machine was meanwhile. GenerateSince is the part since the result before.
 	Generate, GenerateSince Cost
@@ -102,6 +104,7 @@ func Median(runs [][]Result) ([]Result, error) {
 			return cmp.Compare(a.Since.CPU, b.Since.CPU)
 		})
 		out[at] = same[len(same)/2]
+		out[at].LeastMicros, out[at].MostMicros = same[0].SinceMicros(), same[len(same)-1].SinceMicros()
 	}
 	return out, nil
 }

@@ -15,6 +15,9 @@ type Row struct {
 	PerSecond      float64 `json:"events_per_second"`
 	CPUMicros      float64 `json:"cpu_us_per_event"`
 	SinceMicros    float64 `json:"cpu_us_per_event_since_the_row_before"`
+	LeastMicros    float64 `json:"least_cpu_us_per_event_since_the_row_before"` // of all runs
+	MostMicros     float64 `json:"most_cpu_us_per_event_since_the_row_before"`
+	Machine        string  `json:"machine,omitempty"`
 	GenerateMicros float64 `json:"generate_cpu_us_per_event_since_the_row_before"`
 	TreeMicros     float64 `json:"authenticate_cpu_us_per_event,omitempty"`
 	SaveMicros     float64 `json:"checkpoint_cpu_us_per_event,omitempty"`
@@ -35,6 +38,7 @@ func Rows(results []Result) []Row {
 		rows[i] = Row{
 			Query: r.Query, Events: r.Events, PerSecond: r.PerSecond(), CPUMicros: r.CPUMicros(),
 			SinceMicros: r.SinceMicros(), GenerateMicros: r.GenerateMicros(),
+			LeastMicros: r.LeastMicros, MostMicros: r.MostMicros,
 			TreeMicros: r.AuthenticateMicros(), SaveMicros: r.CheckpointMicros(),
 			Checkpoints: r.Checkpoints, AllocsPerEvent: r.AllocsPerEvent,
 			BytesPerEvent: r.BytesPerEvent, ViewRows: r.ViewRows, StateEntries: r.StateEntries,
@@ -56,6 +60,7 @@ func columns() []column {
 	us := func(x float64) string { return fmt.Sprintf("%.2f", x) }
 	mb := func(x float64) string { return fmt.Sprintf("%.1f", x/1e6) }
 	split := func(r Row) bool { return r.SinceMicros != r.CPUMicros }
+	spread := func(r Row) bool { return r.LeastMicros != r.MostMicros }
 	trees := func(r Row) bool { return r.TreeMicros > 0 }
 	saved := func(r Row) bool { return r.Checkpoints > 0 }
 	root := func(r Row) bool { return r.StateRoot != "" }
@@ -65,6 +70,8 @@ func columns() []column {
 		{"events/s", func(r Row) string { return fmt.Sprintf("%.0f", r.PerSecond) }, nil},
 		{"cpu us/event", func(r Row) string { return us(r.CPUMicros) }, nil},
 		{"since", func(r Row) string { return us(r.SinceMicros) }, split},
+		{"least", func(r Row) string { return us(r.LeastMicros) }, spread},
+		{"most", func(r Row) string { return us(r.MostMicros) }, spread},
 		{"x gen", func(r Row) string {
 			return us(r.SinceMicros / max(r.GenerateMicros, 1e-3))
 		}, nil},
@@ -98,4 +105,7 @@ func WriteTable(w io.Writer, rows []Row) {
 		}
 	}
 	term.Table(w, header, table, right)
+	if len(rows) > 0 && rows[0].Machine != "" {
+		fmt.Fprintf(w, "\n%s\n", rows[0].Machine)
+	}
 }

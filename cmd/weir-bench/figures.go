@@ -1,0 +1,58 @@
+package main
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"weir/internal/cli"
+	"weir/internal/term"
+	"weir/testnet/bench"
+)
+
+// measures makes a command print the figures of measure and the machine, and gives it --repeat.
+func (sh *shell) measures(
+	cmd *cobra.Command, measure func(context.Context) ([]bench.Figure, error),
+) {
+	repeat := cmd.Flags().Int("repeat", 1, "runs; their median is reported, the least and the most")
+	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+		if *repeat < 1 {
+			return cli.Usagef("--repeat must be at least 1")
+		}
+		runs := make([][]bench.Figure, *repeat)
+		for i := range runs {
+			figures, err := measure(cmd.Context())
+			if err != nil {
+				return err
+			}
+			runs[i] = append(figures, bench.Machine())
+		}
+		figures := bench.MediansOf(runs)
+		return sh.Print(figures, func() { sh.writeMedians(figures, *repeat > 1) })
+	}
+}
+
+func (sh *shell) writeMedians(figures []bench.Median, spread bool) {
+	header, right := []string{"measure", "value", "unit"}, []bool{false, true}
+	if spread {
+		header, right = []string{"measure", "value", "least", "most", "unit"}, append(right, true, true)
+	}
+	rows := make([][]string, len(figures))
+	for i, f := range figures {
+		rows[i] = []string{f.Name, number(f.Value)}
+		if spread {
+			rows[i] = append(rows[i], number(f.Least), number(f.Most))
+		}
+		rows[i] = append(rows[i], f.Unit)
+	}
+	term.Table(sh.Out, header, rows, right)
+}
+
+// number has two decimals where one would hide a tenth of it.
+func number(x float64) string {
+	if x < 10 {
+		return fmt.Sprintf("%.2f", x)
+	}
+	return fmt.Sprintf("%.1f", x)
+}

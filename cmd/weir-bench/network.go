@@ -1,0 +1,54 @@
+package main
+
+import (
+	"context"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"weir/internal/cli"
+	"weir/testnet/bench"
+)
+
+func (sh *shell) networkCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "network",
+		Short: "Measure commit latency and throughput of a network of -n validators",
+		Long: "Starts a network of processes on this machine, measures it idle, at light load and at\n" +
+			"full load, and removes it.",
+		Example: "  weir bench network -n 4 --duration 10s\n" +
+			"  weir bench network --rows nexmark --repeat 3 --output json",
+		Args: cobra.NoArgs,
+	}
+	var cfg bench.Config
+	nodes := loadFlags(cmd, &cfg)
+	cmd.Flags().DurationVar(&cfg.Phase, "duration", 5*time.Second,
+		"duration of each of the four phases")
+	sh.measures(cmd, func(ctx context.Context) ([]bench.Figure, error) {
+		weir, err := sh.validatorFor(cfg)
+		if err != nil {
+			return nil, err
+		}
+		return bench.Local(ctx, *nodes, weir, cfg, bench.Network)
+	})
+	return cmd
+}
+
+// loadFlags are the flags of a network and of what is sent to it.
+func loadFlags(cmd *cobra.Command, cfg *bench.Config) (nodes *int) {
+	f := cmd.Flags()
+	f.IntVar(&cfg.Writers, "writers", 4, "concurrent writers at full load, 1 to 64")
+	f.IntVar(&cfg.Batch, "batch", 1000, "rows in a batch at full load, 1 to 8192")
+	f.StringVar(&cfg.Rows, "rows", "small", "what is sent: small rows, or bids of nexmark")
+	f.IntVar(&cfg.Rate, "rate", 0, "rows a second of all writers (0: as many as the network takes)")
+	f.Uint64Var(&cfg.BlockBytes, "block-bytes", 0, "the network's block_bytes (0: its default)")
+	return f.IntP("nodes", "n", 4, "validators, 1 to 32")
+}
+
+// validatorFor finds the program that validators run, if cfg can be measured.
+func (sh *shell) validatorFor(cfg bench.Config) (string, error) {
+	if err := cfg.Check(); err != nil {
+		return "", cli.Usage(err)
+	}
+	return sh.validator()
+}
