@@ -191,6 +191,19 @@ func (n *Network) Node(i int) (*Node, error) {
 // executable is the network's own copy of the program.
 func (n *Network) executable() string { return filepath.Join(n.Dir, "bin", "weir") }
 
+// Renew gives a network this program in place of the one that made it. No node may run.
+func (n *Network) Renew() error {
+	self, err := os.Executable()
+	if err != nil {
+		return fmt.Errorf("find this program: %w", err)
+	}
+	own, _ := os.Stat(n.executable())
+	if this, err := os.Stat(self); err == nil && own != nil && os.SameFile(this, own) {
+		return nil
+	}
+	return n.copyExecutable(self)
+}
+
 // copyExecutable places a copy of the program in the network.
 func (n *Network) copyExecutable(from string) (err error) {
 	if from == "" {

@@ -2,13 +2,13 @@ package rules
 
 import "fmt"
 
-// The protocol versions that this code executes are First to Newest. While Drafted is a draft, its
-// rules change from one release to the next: a network that has begun with another draft cannot go
-// on.
+// The protocol versions that this code executes are First to Newest. Versions 1 and 2 are frozen.
+// While Drafted is a draft, its rules change from one release to the next: a network that has begun
+// with another draft cannot go on.
 const (
 	First   uint32 = 1
-	Drafted uint32 = 2
-	Draft   uint32 = 9 // of Drafted; 0 once it is frozen
+	Drafted uint32 = 3
+	Draft   uint32 = 0 // of Drafted; from 1 on once it is begun
 )
 
 // Rules are the features of a version.

@@ -21,6 +21,9 @@ func TestKnownVersions(t *testing.T) {
 			t.Errorf("version %d: %v", v, err)
 		}
 	}
+	if DraftOf(2) != 0 {
+		t.Error("version 2 is not frozen")
+	}
 	if Draft != 0 && Known(Drafted, 0) == nil {
 		t.Error("a frozen version passes for its draft")
 	}

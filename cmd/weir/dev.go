@@ -74,13 +74,12 @@ func (sh *shell) dev(cmd *cobra.Command, f devFlags) error {
 		"or:       weir sql --home %s --node http://127.0.0.1:%d -c \"SELECT 1\"\n"+
 		"look:     http://127.0.0.1:%d\n"+
 		"stop:     Ctrl-C; the data stay in %s\n", ports.PG, home, ports.HTTP, ports.HTTP, home)
-	if f.protocol == 0 {
-		return maintenance.Explain(home, sh.parts.run(cmd.Context(), home))
-	}
 	ctx, cancel := context.WithCancelCause(cmd.Context())
 	defer cancel(nil)
 	go func() {
-		if err := sh.moveTo(ctx, "http://"+loopback(ports.HTTP), home, f.protocol); err != nil {
+		if node := "http://" + loopback(ports.HTTP); f.protocol == 0 {
+			sh.moveOn(ctx, node, home)
+		} else if err := sh.moveTo(ctx, node, home, f.protocol); err != nil {
 			cancel(err)
 		}
 	}()

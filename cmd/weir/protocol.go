@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -25,7 +26,7 @@ const upgradeAhead = 5
 // protocolFlag adds --protocol to a command that runs a local network.
 func protocolFlag(cmd *cobra.Command, version *uint32) {
 	cmd.Flags().Uint32Var(version, "protocol", 0,
-		"protocol version to start with or upgrade to (0: the newest for a new network, else no change)")
+		"protocol version to start with or upgrade to (0: the newest)")
 }
 
 // checkProtocol refuses a version that this release does not know.
@@ -35,6 +36,35 @@ func checkProtocol(version uint32) error {
 	}
 	return usagef("this release supports protocol versions %d to %d, not %d",
 		rules.First, rules.Newest, version)
+}
+
+// beganWithFirst reports whether a local network was made with version 1 of the rules.
+func beganWithFirst(dir string) bool {
+	var begun struct {
+		Version uint32 `json:"protocol_version"`
+	}
+	gen, err := localGenesis(dir)
+	return err == nil && json.Unmarshal(gen.AppState, &begun) == nil && begun.Version == rules.First
+}
+
+// moveOn moves a local network that still runs by version 1, where no flag says what it is to run
+// by. One that cannot be moved goes on as it is.
+func (sh *shell) moveOn(ctx context.Context, node, dir string) {
+	if !beganWithFirst(dir) {
+		return
+	}
+	if err := sh.moveTo(ctx, node, dir, rules.First+1); err != nil && ctx.Err() == nil {
+		fmt.Fprintf(sh.err, "protocol: the network was not upgraded: %v\n", err)
+	}
+}
+
+// localGenesis reads the genesis of a home, or of several homes in a directory.
+func localGenesis(dir string) (*home.Genesis, error) {
+	gen, err := home.ReadGenesis(dir)
+	if errors.Is(err, fs.ErrNotExist) {
+		return home.ReadGenesis(filepath.Join(dir, setup.NodeName(0)))
+	}
+	return gen, err
 }
 
 // moveTo moves the network of a node to a version of the rules, and returns once it runs by that.
@@ -93,10 +123,7 @@ func (sh *shell) moveTo(ctx context.Context, node, dir string, version uint32) e
 // upgradeTables makes the tables whose rows move a network, if they are not there: one says when,
 // the other who owns the validators. Here they all belong to the one organisation that there is.
 func upgradeTables(ctx context.Context, signer *client.Signer, dir string, key *client.Key) error {
-	gen, err := home.ReadGenesis(dir)
-	if errors.Is(err, fs.ErrNotExist) { // several homes in a directory
-		gen, err = home.ReadGenesis(filepath.Join(dir, setup.NodeName(0)))
-	}
+	gen, err := localGenesis(dir)
 	if err != nil {
 		return err
 	}

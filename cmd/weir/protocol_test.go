@@ -14,9 +14,8 @@ import (
 	"weir/testnet"
 )
 
-// TestDevMovesToVersion2 runs weir dev on a network of version 1, then with --protocol 2: idle as
-// it is, it
-// runs by version 2 soon after, and refuses to go back.
+// TestDevMovesToVersion2 runs weir dev on a network of version 1, then without a flag: idle as it
+// is, it runs by version 2 soon after, and refuses to go back.
 func TestDevMovesToVersion2(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs a validator")
@@ -35,9 +34,9 @@ func TestDevMovesToVersion2(t *testing.T) {
 	if status, out := dev.until("connect:", "--protocol", "1"); status != exitDone {
 		t.Fatalf("weir dev ends with %d: %s", status, out)
 	}
-	status, out := dev.until("since block", "--protocol", "2")
+	status, out := dev.until("since block")
 	if status != exitDone || !strings.Contains(out, "protocol: version 2 since block") {
-		t.Errorf("--protocol 2 ends with %d: %s", status, out)
+		t.Errorf("the next start ends with %d: %s", status, out)
 	}
 	status, out = dev.until("never", "--protocol", "1")
 	if status != exitFailed || !strings.Contains(out, "cannot go back to version 1") {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"weir/app/rules"
 	"weir/client/api"
 	"weir/testnet"
 )
@@ -23,7 +24,8 @@ func (sh *shell) testnetUpCommand(f *testnetFlags) *cobra.Command {
 		Use:   "up",
 		Short: "Create a network of -n validators, or start the existing one",
 		Long: "Starts a process for each validator and returns once all answer. They run until\n" +
-			"weir testnet down. Node i has every port 10*i above those of node 0.",
+			"weir testnet down. Node i has every port 10*i above those of node 0.\n" +
+			"A stopped network of protocol version 1 gets this program, and moves to version 2.",
 		Example: "  weir testnet up -n 4\n  weir testnet up -n 7 --dir /tmp/seven --base-port 30000",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -40,6 +42,16 @@ func (sh *shell) testnetUpCommand(f *testnetFlags) *cobra.Command {
 			}
 			ctx, cancel := context.WithTimeout(cmd.Context(), upWait)
 			defer cancel()
+			// A node that runs may be of a release that does not know the newest rules.
+			moves := protocol != rules.First && beganWithFirst(net.Dir)
+			for i := range net.Nodes {
+				moves = moves && !net.Running(i)
+			}
+			if moves {
+				if err := net.Renew(); err != nil {
+					return err
+				}
+			}
 			if err := startAll(ctx, net); err != nil {
 				return errors.Join(err, net.Down())
 			}
@@ -47,6 +59,8 @@ func (sh *shell) testnetUpCommand(f *testnetFlags) *cobra.Command {
 				if err := sh.moveTo(ctx, net.Nodes[0].HTTP(), net.Dir, protocol); err != nil {
 					return err
 				}
+			} else if moves {
+				sh.moveOn(ctx, net.Nodes[0].HTTP(), net.Dir)
 			}
 			return sh.print(net, func() { sh.printConnect(net) })
 		},

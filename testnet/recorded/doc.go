@@ -1,4 +1,4 @@
-// Package recorded keeps chains of a version of the rules, and executes them again.
+// Package recorded keeps chains of a frozen version of the rules, and executes them again.
 //
 //	a test with -record DIR -> Keep -> DIR/NAME.chain
 //	testdata/version2/*.chain -> Read -> Replay: the same app hashes and results?
@@ -7,5 +7,5 @@
 // test moves them. They are for whoever writes another validator, too: docs/spec/README.md has
 // their format.
 //
-// The chains of a frozen version never change. Those of a draft come from scripts/record.
+// A chain that is there never changes. Chains may be added.
 package recorded

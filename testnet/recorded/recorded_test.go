@@ -17,9 +17,8 @@ import (
 	"weir/stream/plan"
 )
 
-// TestVersion2 executes the chains of version 2. A failure is a change of the agreed rules, by
-// which networks would fork: only another draft allows that. scripts/determinism runs it on other
-// processors too.
+// TestVersion2 executes the chains of version 2. A failure is a change of rules that are frozen:
+// networks that run by them would fork. scripts/determinism runs it on other processors too.
 func TestVersion2(t *testing.T) {
 	files, err := filepath.Glob("testdata/version2/*.chain")
 	if err != nil {

@@ -142,9 +142,14 @@ func old(t *testing.T, dir string) string {
 	return to
 }
 
+// beginning is held from finding free ports until a network listens on them.
+var beginning sync.Mutex
+
 // begin makes a network with a program, in which each node has a copy of its own.
 func begin(t *testing.T, program, dir string) *testnet.Network {
 	t.Helper()
+	beginning.Lock()
+	defer beginning.Unlock()
 	ports, err := testnet.FreePortsFrom(20_000+40*(os.Getpid()%8), 4)
 	if err != nil {
 		t.Fatal(err)
