@@ -66,12 +66,13 @@ func Run(ctx context.Context, o Options) (err error) {
 	if err != nil {
 		return home.Running(o.Home, fmt.Errorf("opening the ledger's store: %w", err))
 	}
-	defer func() { err = errors.Join(err, kv.Close()) }()
+	open, closing := context.WithCancel(ctx) // ends before the store, also when the node fails
+	defer func() { closing(); err = errors.Join(err, kv.Close()) }()
 	if err := renewTemp(o.Home); err != nil {
 		return err
 	}
 	h, bounds, count := submit.NewHub(), &retention{log: o.Log}, newCounts()
-	conf, channels := o.application(ctx), &notify.Channels{}
+	conf, channels := o.application(open), &notify.Channels{}
 	conf.Domain, conf.Founders, conf.Store, conf.Retain = gen.Domain, gen.Founders, kv, bounds.low
 	conf.OnCommit, conf.Wants = told(channels, count.committed(h)), h.Waits
 	a, err := app.New(conf)
