@@ -90,7 +90,7 @@ func rowTypes(def *catalog.Relation) []value.Type {
 func readAppend(log *eventlog.Log, at uint64, stream *Relation) (
 	*leaf.Leaf, []*value.Vec, error,
 ) {
-	lf, _, err := readLeaf(log, at, stream)
+	lf, err := readLeaf(log, at, stream)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -98,15 +98,15 @@ func readAppend(log *eventlog.Log, at uint64, stream *Relation) (
 	return lf, cols, err
 }
 
-// readLeaf reads what the log says of an Append, with the bytes of that.
-func readLeaf(log *eventlog.Log, at uint64, stream *Relation) (*leaf.Leaf, []byte, error) {
+// readLeaf reads what the log says of an Append.
+func readLeaf(log *eventlog.Log, at uint64, stream *Relation) (*leaf.Leaf, error) {
 	raw, err := log.Leaf(at)
 	if err != nil {
-		return nil, nil, fmt.Errorf("leaf %d of stream %d: %w", at, stream.Def.ID, err)
+		return nil, fmt.Errorf("leaf %d of stream %d: %w", at, stream.Def.ID, err)
 	}
 	lf, err := leaf.Decode(raw)
 	invariant.Check(err == nil, "batch %d of stream %d is damaged", at, stream.Def.ID)
-	return lf, raw, nil
+	return lf, nil
 }
 
 // readPayload reads the rows of an Append, at least the columns that are needed; nil: all.

@@ -2,19 +2,19 @@ package agreed
 
 import (
 	"bytes"
-	"crypto/sha256"
 	"fmt"
 	"math"
 
 	"weir/app/columns"
-	"weir/app/entries"
 	"weir/app/logrows"
 	"weir/app/units"
+	"weir/ledger/eventlog"
 	"weir/ledger/proof"
 	"weir/ledger/tree"
 	"weir/stream/access"
 	"weir/stream/batch"
 	"weir/stream/row"
+	"weir/stream/sieve"
 )
 
 // pieces reads the relations of a snapshot for queries, through the node's cache of columns.
@@ -32,7 +32,7 @@ func (s *Snapshot) Cached(c *columns.Cache) {
 }
 
 // Stored implements engine.Pieces.
-func (s pieces) Stored(id uint32, lo, hi []byte, need []int, visit func(*batch.Batch) bool) {
+func (s pieces) Stored(id uint32, lo, hi []byte, need []int, visit func(sieve.Piece) bool) {
 	rel := s.rels[id]
 	t, ok := s.Version.Reader(units.RowsOf(rel.Def)).(*tree.Tree)
 	if !ok {
@@ -42,25 +42,22 @@ func (s pieces) Stored(id uint32, lo, hi []byte, need []int, visit func(*batch.B
 		lo, hi = nil, []byte{proof.SentinelHigh, 0} // the same rows, with the first and last part whole
 	}
 	t.Parts(lo, hi, func(lo, hi []byte, whole *proof.Hash) bool {
-		cache, name := s.columns, columns.Name{Relation: id, Version: rel.Def.Version}
 		if whole == nil {
-			cache = nil
-		} else {
-			name.Hash = *whole
+			return visit(sieve.Piece{Rows: s.queries.Decode(id, t, lo, hi)})
 		}
-		b, _ := cache.Get(name, need, func() (*batch.Batch, error) {
-			return s.queries.Decode(id, t, lo, hi), nil
-		})
-		return visit(b)
+		name := columns.Name{Hash: *whole, Relation: id, Version: rel.Def.Version}
+		p := s.columns.Get(name, need)
+		if p == nil {
+			b := s.queries.Decode(id, t, lo, hi)
+			p = s.columns.Put(name, columns.Batches{}, b.Project(need), need, len(b.Cols))
+		}
+		return visit(p.Piece)
 	})
 }
 
-// keptRows is from how many rows on a batch of a stream is worth its place in the cache.
-const keptRows = 64
-
 // Logged implements engine.Pieces.
 func (s pieces) Logged(
-	id uint32, at access.Interval, need []int, visit func(*batch.Batch) bool,
+	id uint32, at access.Interval, need []int, visit func(sieve.Piece) bool,
 ) error {
 	rel := s.rels[id]
 	stream := rel
@@ -75,34 +72,68 @@ func (s pieces) Logged(
 	if err != nil {
 		return fmt.Errorf("stream %d: %w", stream.Def.ID, err)
 	}
-	kept := s.columns.At(stream.Def.ID, s.Version.Height())
-	kind := rel.Def.Shown()
-	columnsNeeded := stream.Log.Needs(kind, need)
-	for gone := s.erasures(stream.Def.ID); ok && i < log.Size(); i++ {
-		if e := entries.ErasedAt(gone, i); e != nil {
-			i = e.End - 1
-			continue
+	cache, gone := s.columns.At(stream.Def.ID, s.Version.Height()), s.erasures(stream.Def.ID)
+	for ok && i < log.Size() {
+		for len(gone) > 0 && gone[0].End <= i {
+			gone = gone[1:]
 		}
-		lf, raw, err := readLeaf(log, i, stream)
-		if err != nil || int64(lf.FirstOffset) > at.To {
-			return err
-		}
-		cache, name := kept, columns.Name{Relation: id, Version: stream.Def.Version}
-		if lf.Rows < keptRows {
-			cache = nil
-		} else {
-			name.Hash = sha256.Sum256(raw) // it has the hash of the payload
-		}
-		b, err := cache.Get(name, need, func() (*batch.Batch, error) {
-			cols, err := readPayload(log, i, stream, lf, columnsNeeded)
-			if err != nil {
-				return nil, err
+		end := log.Size()
+		if len(gone) > 0 {
+			if end = gone[0].First; end <= i {
+				i = gone[0].End
+				continue
 			}
-			return stream.Log.Rows(cols, lf, kind, logrows.Select(lf, kind, -1, math.MaxInt)), nil
-		})
-		if err != nil || !visit(b) {
-			return err
 		}
+		name := columns.Name{Batch: i, Relation: id, Version: stream.Def.Version}
+		p := cache.Get(name, need)
+		if p == nil || p.End > end || p.End < end && !p.Full || p.Last > at.To {
+			rows, of, err := readBatches(log, rel, stream, need, i, end, at.To)
+			if rows == nil {
+				return err
+			}
+			p = cache.Put(name, of, rows, need, len(rel.Def.RowSpace()))
+		}
+		i, ok = p.End, visit(p.Piece)
 	}
 	return nil
+}
+
+// Small batches are read together. A piece ends with the batch that reaches a multiple of
+// pieceOffsets, so that queries that begin at different offsets share all pieces but their first.
+const (
+	pieceOffsets = 4096
+	pieceBytes   = 8 << 20
+)
+
+// readBatches reads one piece from leaf i on: of leaves below end that begin at no offset beyond
+// last. It has no rows if there is no such leaf.
+func readBatches(
+	log *eventlog.Log, rel, stream *Relation, need []int, i, end uint64, last int64,
+) (_ *batch.Batch, of columns.Batches, _ error) {
+	var parts []*batch.Batch
+	kind, size := rel.Def.Shown(), int64(0)
+	for needed := stream.Log.Needs(kind, need); i < end && !of.Full; i++ {
+		lf, err := readLeaf(log, i, stream)
+		if err != nil {
+			return nil, of, err
+		}
+		if int64(lf.FirstOffset) > last {
+			break
+		}
+		cols, err := readPayload(log, i, stream, lf, needed)
+		if err != nil {
+			return nil, of, err
+		}
+		b := stream.Log.Rows(cols, lf, kind, logrows.Select(lf, kind, -1, math.MaxInt)).Project(need)
+		b.Ord = nil
+		parts, size = append(parts, b), size+b.Size()
+		of = columns.Batches{
+			End: i + 1, Last: int64(lf.FirstOffset),
+			Full: lf.FirstOffset%pieceOffsets+uint64(lf.Rows) >= pieceOffsets || size >= pieceBytes,
+		}
+	}
+	if parts == nil {
+		return nil, of, nil
+	}
+	return batch.Concat(parts[0].Types(), parts...), of, nil
 }

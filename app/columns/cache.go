@@ -5,7 +5,9 @@ import (
 	"slices"
 	"sync"
 
+	"weir/stream/access"
 	"weir/stream/batch"
+	"weir/stream/sieve"
 	"weir/stream/value"
 )
 
@@ -14,7 +16,8 @@ const Bytes = 256 << 20
 
 // Name names a piece: what its rows are, and by which definition they are read.
 type Name struct {
-	Hash              [32]byte
+	Hash              [32]byte // of a subtree of a table
+	Batch             uint64   // the first of some batches of a stream
 	Relation, Version uint32
 }
 
@@ -23,16 +26,24 @@ type Cache struct {
 	mu     sync.Mutex
 	most   int64
 	size   int64
-	pieces map[Name]*list.Element // of *piece
+	pieces map[Name]*list.Element // of *Piece
 	used   list.List              // the last one used is first
 	erased map[uint32]uint64      // of streams: the height of the last erasure
 }
 
-// piece is never changed: one with more columns takes its place.
-type piece struct {
+// Piece is never changed: one with more columns, or more batches, takes its place.
+type Piece struct {
+	sieve.Piece // with nil for the columns that nobody has needed
+	Batches
 	name Name
-	rows batch.Batch // with nil for the columns that nobody has needed
 	size int64
+}
+
+// Batches says which batches of a stream a piece has.
+type Batches struct {
+	End  uint64 // behind the last one
+	Last int64  // the first offset of the last one
+	Full bool   // no more would join them
 }
 
 // New returns a cache of at most so many bytes.
@@ -61,33 +72,38 @@ func (c *Cache) At(stream uint32, height uint64) *Cache {
 	return c
 }
 
-// Get returns some columns of a piece. If one is not there, decode gives at least those.
-func (c *Cache) Get(name Name, need []int, decode func() (*batch.Batch, error)) (
-	*batch.Batch, error,
-) {
-	had := c.find(name)
-	if had != nil && !slices.ContainsFunc(need, func(i int) bool { return had.rows.Cols[i] == nil }) {
-		return had.rows.Project(need), nil
+// Get returns a piece that has some columns; nil if there is none.
+func (c *Cache) Get(name Name, need []int) *Piece {
+	p := c.find(name)
+	if p == nil || slices.ContainsFunc(need, func(i int) bool { return p.Rows.Cols[i] == nil }) {
+		return nil
 	}
-	all, err := decode()
-	if err != nil {
-		return nil, err
-	}
-	p := &piece{name: name, rows: batch.Batch{
-		Cols: make([]*value.Vec, len(all.Cols)), Len: all.Len, Weights: all.Weights,
-		AppendOnly: all.AppendOnly,
-	}}
-	if had != nil {
-		copy(p.rows.Cols, had.rows.Cols)
-	}
-	for _, i := range need {
-		p.rows.Cols[i] = all.Cols[i]
-	}
-	c.put(p)
-	return p.rows.Project(need), nil
+	return p
 }
 
-func (c *Cache) find(name Name) *piece {
+// Put keeps rows that have the columns at need of a row space with so many columns, and no others.
+func (c *Cache) Put(name Name, of Batches, rows *batch.Batch, need []int, columns int) *Piece {
+	p := &Piece{name: name, Batches: of}
+	p.Rows = &batch.Batch{
+		Cols: make([]*value.Vec, columns), Len: rows.Len, Weights: rows.Weights,
+		AppendOnly: rows.AppendOnly,
+	}
+	p.Ranges = make([]access.Interval, columns)
+	if had := c.find(name); had != nil && had.Batches == of {
+		copy(p.Rows.Cols, had.Rows.Cols)
+		copy(p.Ranges, had.Ranges)
+	}
+	for k, i := range need {
+		if p.Rows.Cols[i] = rows.Cols[k]; len(rows.Cols[k].Ints) > 0 {
+			ints := rows.Cols[k].Ints
+			p.Ranges[i] = access.Interval{From: slices.Min(ints), To: slices.Max(ints)}
+		}
+	}
+	c.put(p)
+	return p
+}
+
+func (c *Cache) find(name Name) *Piece {
 	if c == nil {
 		return nil
 	}
@@ -98,14 +114,14 @@ func (c *Cache) find(name Name) *piece {
 		return nil
 	}
 	c.used.MoveToFront(e)
-	return e.Value.(*piece)
+	return e.Value.(*Piece)
 }
 
-func (c *Cache) put(p *piece) {
+func (c *Cache) put(p *Piece) {
 	if c == nil {
 		return
 	}
-	p.size = sizeOf(&p.rows)
+	p.size = sizeOf(p.Rows)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if old := c.pieces[p.name]; old != nil {
@@ -118,7 +134,7 @@ func (c *Cache) put(p *piece) {
 }
 
 func (c *Cache) remove(e *list.Element) {
-	p := c.used.Remove(e).(*piece)
+	p := c.used.Remove(e).(*Piece)
 	delete(c.pieces, p.name)
 	c.size -= p.size
 }
@@ -128,7 +144,7 @@ const pieceBytes = 512
 
 // sizeOf counts the memory that columns hold, used or not.
 func sizeOf(b *batch.Batch) int64 {
-	n := pieceBytes + 8*cap(b.Weights)
+	n := pieceBytes + 8*cap(b.Weights) + 24*len(b.Cols)
 	for _, v := range b.Cols {
 		if v != nil {
 			n += 8*(cap(v.Nulls)+cap(v.Ints)+cap(v.Floats)) + 24*cap(v.Decs) + 16*cap(v.Ivs) +

@@ -19,22 +19,23 @@ func TestErasedRowsAreNotServed(t *testing.T) {
 // TestCache: a piece is decoded again for a column that is new, and once the pieces that were used
 // later have filled the cache.
 func TestCache(t *testing.T) {
-	const rows, two = 100, 2 * (pieceBytes + 8*100)
+	const rows, two = 100, 2 * (pieceBytes + 2*24 + 8*100)
 	for most, want := range map[int64]int{two: 3, two - 1: 5} {
 		c, decoded := New(most), 0
 		get := func(id uint32, column int) {
 			t.Helper()
-			b, _ := c.Get(Name{Relation: id}, []int{column}, func() (*batch.Batch, error) {
+			name, need := Name{Relation: id}, []int{column}
+			p, want := c.Get(name, need), 10*int64(id)+int64(column)
+			if p == nil {
 				decoded++
-				all := &batch.Batch{Len: rows}
-				for i := range int64(2) {
-					all.Cols = append(all.Cols, value.NewVecLen(value.Of(value.Int8), rows))
-					all.Cols[i].Ints[0] = 10*int64(id) + i
-				}
-				return all, nil
-			})
-			if got := b.Cols[0].Ints[0]; got != 10*int64(id)+int64(column) || c.size > most {
-				t.Errorf("column %d of piece %d begins with %d; %d bytes", column, id, got, c.size)
+				v := value.NewVecLen(value.Of(value.Int8), rows)
+				v.Ints[0] = want
+				p = c.Put(name, Batches{}, batch.New([]*value.Vec{v}), need, 2)
+			}
+			got, in := p.Rows.Cols[column].Ints[0], p.Ranges[column]
+			if got != want || in.From != 0 || in.To != want || c.size > most {
+				t.Errorf("column %d of piece %d begins with %d, lies in %v; %d bytes",
+					column, id, got, in, c.size)
 			}
 		}
 		get(1, 0)

@@ -2,8 +2,8 @@ package batch
 
 import "weir/stream/value"
 
-// workBytes is how many bytes of a row's texts count as a row of work.
-const workBytes = 1 << 10
+// WorkBytes is how many bytes of a row's texts count as a row of work.
+const WorkBytes = 1 << 10
 
 // Work counts the rows, and one more for each full KiB of texts, documents and arrays that a row
 // has: so a few wide rows are no less work than many narrow ones. It does not depend on how the
@@ -29,9 +29,9 @@ func Extra(cols []*value.Vec) []int32 {
 			bits |= to - from // the greatest length is no greater
 			from = to
 		}
-		wide, longest = append(wide, c), longest+min(bits, workBytes)
+		wide, longest = append(wide, c), longest+min(bits, WorkBytes)
 	}
-	if longest < workBytes {
+	if longest < WorkBytes {
 		return nil
 	}
 	out := make([]int32, wide[0].Len())
@@ -40,7 +40,7 @@ func Extra(cols []*value.Vec) []int32 {
 		for _, c := range wide {
 			size += int(c.Offs[i+1] - c.Offs[i])
 		}
-		out[i] = int32(size / workBytes)
+		out[i] = int32(size / WorkBytes)
 	}
 	return out
 }

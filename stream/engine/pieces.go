@@ -12,12 +12,34 @@ import (
 )
 
 // Pieces reads some columns of a relation's row space, some thousand rows at a time, until visit
-// says no. Pieces are shared, and must stay as they are.
+// says no.
 type Pieces interface {
 	// Stored visits the rows with lo <= key < hi.
-	Stored(relation uint32, lo, hi []byte, need []int, visit func(*batch.Batch) bool)
+	Stored(relation uint32, lo, hi []byte, need []int, visit func(sieve.Piece) bool)
 	// Logged visits the rows at some offsets, and perhaps some around them.
-	Logged(relation uint32, at access.Interval, need []int, visit func(*batch.Batch) bool) error
+	Logged(relation uint32, at access.Interval, need []int, visit func(sieve.Piece) bool) error
+}
+
+// Sweep gives the rows of a plan below its Sort, or those of them that the Sort can pick, from what
+// was read of each relation. It says no to whatever the circuit might not answer without an error.
+type Sweep func(ctx *operator.Context, p plan.Node, read func(relation uint32) *sieve.Reading) (
+	rows *batch.Batch, ok bool)
+
+// sweep tries Env.Sweep.
+func (env *Env) sweep(
+	ctx *operator.Context, p plan.Node, ids []uint32, in map[uint32]*input, least int,
+) (*batch.Batch, bool) {
+	if env.Sweep == nil || env.Budget != nil || !slices.ContainsFunc(ids, func(id uint32) bool {
+		return in[id].parts != nil && in[id].parts.Kept >= least
+	}) {
+		return nil, false
+	}
+	return env.Sweep(ctx, p, func(id uint32) *sieve.Reading {
+		if in[id].parts == nil {
+			return sieve.Of(in[id].delta.Rows)
+		}
+		return in[id].parts
+	})
 }
 
 // Decode reads the rows of a stored relation with lo <= key < hi.

@@ -135,6 +135,9 @@ func evaluate(
 	ctx *operator.Context, p plan.Node, prog *compile.Program, in map[uint32]*input, env Env,
 ) (rows *batch.Batch, inParts bool) {
 	least := cmp.Or(env.PartRows, partRows)
+	if rows, ok := env.sweep(ctx, p, prog.Inputs, in, least); ok {
+		return emptyOr(rows), false
+	}
 	large, others := largest(prog.Inputs, in, least)
 	if large != 0 && env.Budget == nil && prog.Partwise() && !plan.Draws(p) {
 		whole(ctx, prog.Inputs, in, large)

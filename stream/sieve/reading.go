@@ -15,6 +15,13 @@ import (
 // sieveRows is from how many rows on a piece is filtered before it joins the others.
 const sieveRows = 64
 
+// Piece is some thousand rows of a relation. Pieces are shared, and must stay as they are.
+type Piece struct {
+	Rows *batch.Batch // in the row space; columns that are not needed may be nil
+	// Ranges, if set, has for each column of integers or times without NULLs where its values lie.
+	Ranges []access.Interval
+}
+
 // Reading collects what a query needs of a relation: the columns of its scans, and, if there is one
 // scan under a filter, only rows that the filter may pass. The circuit judges these again, so it
 // gives the rows and the errors that it gives over the whole relation.
@@ -57,12 +64,31 @@ func New(
 	return r
 }
 
+// Of is a finished reading of rows in the row space of a relation, which may be nil.
+func Of(rows *batch.Batch) *Reading {
+	r := &Reading{}
+	if rows != nil {
+		r.Parts, r.Kept = []*batch.Batch{rows}, rows.Len
+		for i := range rows.Cols {
+			r.Need = append(r.Need, i)
+		}
+	}
+	return r
+}
+
 // Take takes a piece, and reports whether more may be read.
-func (r *Reading) Take(b *batch.Batch) bool {
+func (r *Reading) Take(p Piece) bool {
 	r.ctx.CheckInterrupt()
-	if r.Left -= int64(b.Len); r.Left < 0 {
+	if r.Left -= int64(p.Rows.Len); r.Left < 0 {
 		return false
 	}
+	for _, bound := range r.bounds {
+		if c := r.Need[bound.Column]; p.Ranges != nil && p.Rows.Cols[c].Nulls == nil &&
+			(p.Ranges[c].To < bound.From || p.Ranges[c].From > bound.To) {
+			return true
+		}
+	}
+	b := p.Rows.Project(r.Need)
 	if b.Len >= sieveRows {
 		if b = r.within(b); b == nil {
 			return true

@@ -13,6 +13,7 @@ import (
 	"weir/stream/row"
 	"weir/stream/state"
 	"weir/stream/streamtest/machine"
+	"weir/stream/sweep"
 	"weir/stream/value"
 	"weir/stream/window"
 )
@@ -239,6 +240,9 @@ func (w *world) env() engine.Env {
 	env := engine.Env{
 		Relations: w.mem, History: w, BlockTime: w.now,
 		Watermarks: map[uint32][]int64{events: {w.mark}},
+	}
+	if len(w.rows[events])%4 == 0 {
+		env.Sweep = sweep.Rows
 	}
 	if len(w.rows[events])%2 == 0 {
 		return machine.InPieces(w.eng, env)

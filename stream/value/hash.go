@@ -103,7 +103,10 @@ func (v *Vec) CompareAt(i int, w *Vec, j int) int {
 		}
 		return -1
 	}
-	if k := v.Type.Kind; k.Class() == ClassBytes && k < JSONB {
+	switch k := v.Type.Kind; {
+	case k.Class() == ClassInt:
+		return cmp.Compare(v.Ints[i], w.Ints[j])
+	case k.Class() == ClassBytes && k < JSONB:
 		return bytes.Compare(v.Text(i), w.Text(j))
 	}
 	return Compare(v.Datum(i), w.Datum(j))

@@ -87,3 +87,35 @@ func TestPartsChangeNoAnswer(t *testing.T) {
 		}
 	}
 }
+
+// Small batches of a stream are cached together, and passed over by their least and greatest value.
+// The answers stay those of the verifier while the last piece grows and batches are erased.
+func TestPiecesOfSmallBatches(t *testing.T) {
+	x := newScript(t, &datadriven.TestData{Cmd: "network"})
+	next := 0
+	insert := func(sizes ...int) (text string) {
+		for _, n := range sizes {
+			text += fmt.Sprintf(`INSERT INTO s SELECT g, nullif(g / 1000, 4)
+				FROM generate_series(%d, %d) g;`, next, next+n-1)
+			next += n
+		}
+		return text
+	}
+	for _, change := range []string{
+		"CREATE STREAM s (id int, k int);" + insert(1, 2, 70), insert(1), insert(3900, 1, 200, 1, 5),
+		"ERASE FROM s WHERE weir_offset = 73", insert(2) + "ERASE FROM s WHERE weir_offset = 4175",
+	} {
+		if said := x.exec(change, false); strings.Contains(said, "ERROR") {
+			t.Fatal(said)
+		}
+		for _, where := range []string{
+			"weir_offset <= 2", "true", "weir_offset <= 2", "weir_offset BETWEEN 3 AND 4175", "id = 73",
+			"id >= 4174", "id <= 4175 AND id > 4173", "k = 0", "k > 2", "k IS NULL",
+		} {
+			said := x.query("SELECT count(*), sum(id), max(k) FROM s WHERE " + where)
+			if strings.Contains(said, "ERROR") {
+				t.Fatal(said)
+			}
+		}
+	}
+}

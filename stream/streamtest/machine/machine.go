@@ -14,6 +14,7 @@ import (
 	"weir/stream/row"
 	"weir/stream/sql"
 	"weir/stream/state"
+	"weir/stream/sweep"
 	"weir/stream/value"
 )
 
@@ -278,6 +279,7 @@ func (m *Machine) View(name string) []oracle.Row {
 func (m *Machine) env() engine.Env {
 	return InPieces(m.Eng, engine.Env{
 		BlockTime: m.Now, Relations: m.store, History: m, Watermarks: m.marks,
+		Sweep: sweep.Rows,
 	})
 }
 
