@@ -19,6 +19,12 @@ type View struct {
 // Views are relations that stand beside those of a catalog, by id.
 type Views map[uint32]View
 
+// Asks reports whether Beside has anything for a text.
+func Asks(text string) bool {
+	text = strings.ToLower(text)
+	return strings.Contains(text, views.Name) || phrase.Asked(text)
+}
+
 // Beside returns the catalog of a source with what a text may ask about the system, and the rows
 // of that; none if the text asks nothing.
 func Beside(text string, s Source) (*catalog.Catalog, Views) {

@@ -118,6 +118,12 @@ var commands = regexp.MustCompile(`(?i)^\s*(?:identify_system|start_replication|
 var may = regexp.MustCompile(`(?i)\bpublication\b|\bsnapshot\b|\bpg_\w*replication_slot\w*\s*\(|` +
 	`\bpg_get_publication_tables\b`)
 
+// hinted finds, much faster than may, a word that is in every text which that matches.
+func hinted(text string) bool {
+	text = strings.ToLower(text)
+	return strings.Contains(text, "lication") || strings.Contains(text, "snapshot")
+}
+
 // Parse implements pgwire.Session.
 func (s *connection) Parse(text string) ([]pgwire.Statement, error) {
 	if s.speaks && commands.MatchString(text) {
@@ -130,7 +136,7 @@ func (s *connection) Parse(text string) ([]pgwire.Statement, error) {
 			return []pgwire.Statement{&statement{s, text, do}}, nil
 		}
 	}
-	if !may.MatchString(text) {
+	if !hinted(text) || !may.MatchString(text) {
 		return s.inner.Parse(text)
 	}
 	toks, err := parse.Tokens(text)

@@ -186,7 +186,7 @@ func (s *session) bindOver(
 		}
 		o.Path = b.path
 	}
-	if s.vars != nil {
+	if s.vars != nil && pgcatalog.Asks(raw.Text) {
 		source := s.source(state, own)
 		source.Transactions, source.Path = asked, o.Path
 		if cat, views := pgcatalog.Beside(raw.Text, source); len(views) > 0 {

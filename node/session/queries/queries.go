@@ -102,6 +102,7 @@ func (q *Queries) Run(ctx context.Context,
 	}
 	done := make(chan result, 1)
 	q.running.Go(func() {
+		growStack(0)
 		l := &load{of: q}
 		a, err := guarded(func() (*engine.Answer, error) {
 			return query(func(held int64) error { return l.watch(ctx, held) })
@@ -127,6 +128,15 @@ func (q *Queries) Run(ctx context.Context,
 		}()
 		return nil, context.Cause(ctx)
 	}
+}
+
+// growStack gives a new goroutine the stack that a short query needs, while there is little to
+// move. Grown on the way, it is moved twice, in a fifth of the time of reading one row.
+//
+//go:noinline
+func growStack(at int) byte {
+	var frame [12 << 10]byte
+	return frame[at]
 }
 
 // guarded turns a panic into an error: a query keeps nothing, so what breaks costs the query.
