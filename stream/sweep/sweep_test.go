@@ -125,7 +125,8 @@ func query(t *rapid.T) string {
 	}
 	on := func() string {
 		return " ON " + one("x.k = y.id", "x.k = y.k", "x.s = y.s", "x.n = y.n", "x.d = y.d",
-			"x.f = y.f", "x.k = y.k AND x.s = y.s", "x.id = y.id AND x.n < y.n", "x.k = y.id AND y.b")
+			"x.f = y.f", "x.k = y.k AND x.s = y.s", "x.id = y.id AND x.n < y.n", "x.k = y.id AND y.b",
+			"ARRAY[x.d] = ARRAY[y.d]")
 	}
 	from := one("x", "x", "x JOIN y"+on(), "y JOIN x"+on(), "x LEFT JOIN y"+on(), "y LEFT JOIN x"+on(),
 		"x LEFT JOIN y"+on()+" JOIN z ON z.id = y.k", "x, (SELECT * FROM y WHERE id < 2) y",
@@ -133,7 +134,10 @@ func query(t *rapid.T) string {
 	text := " FROM " + from + one("", "", " WHERE $k > 0", " WHERE $s LIKE '%1' OR $b",
 		" WHERE 1 / ($id - 20) = 0", " WHERE $id < 0", " WHERE $n IN (SELECT n FROM z)",
 		" WHERE NOT EXISTS (SELECT FROM z WHERE z.s = $s)", " WHERE EXISTS (SELECT FROM z WHERE z.b)")
-	keys := []string{"$k", "$n", "$s", "$d", "$f", "$b", "$id", "$k % 3", "upper($s)"}
+	keys := []string{
+		"$k", "$n", "$s", "$d", "$f", "$b", "$id", "$k % 3", "upper($s)", "to_jsonb($d)", "ARRAY[$d]",
+		"$k * interval '1 day'", "$d::numeric(9, 2)",
+	}
 	list := some(1, keys...)
 	if rapid.Bool().Draw(t, "grouped") {
 		list = list[rapid.IntRange(0, 1).Draw(t, "dropped"):]
@@ -142,7 +146,8 @@ func query(t *rapid.T) string {
 			"avg($f)", "min($n)", "max($k)", "min($s)", "max($d)", "min($f)", "bool_and($b)",
 			"count(DISTINCT $s)", "sum(DISTINCT $k)", "max(DISTINCT $n)", "count(*) FILTER (WHERE $b)",
 			"count(DISTINCT $n) FILTER (WHERE $b)", "var_pop($k)", "corr($k, $f)", "bit_xor($n)",
-			"sum($n * 2)")...)
+			"sum($n * 2)", "sum($d::numeric(9, 2))", "avg($k * interval '1 day')", "max(ARRAY[$k])",
+			"count(DISTINCT to_jsonb($d))", "max(date '2026-01-01' + $k)", "stddev(DISTINCT $k)")...)
 	}
 	text = "SELECT " + strings.Join(list, ", ") + text + one("", "", " LIMIT 5", " ORDER BY 1 LIMIT 3",
 		" ORDER BY 1 DESC LIMIT 2 OFFSET 70", " ORDER BY 1 DESC NULLS LAST FETCH FIRST 4 ROWS WITH TIES",
