@@ -122,7 +122,7 @@ func (s *Snapshot) Env() engine.Env {
 		BlockTime: s.TimeMicros, Wide: s.rules.WideRows, Watermarks: s.Marks(),
 		Relations: snapshotRows{s}, History: History{s.Version.Log, s.rels, s.erasures},
 		Indexes: s, Pieces: pieces{s}, MaxRows: QueryRows, CallWork: CallWork(s.rules, &s.params),
-		Sweep: sweep.Rows,
+		Sweep: sweep.Sweep{},
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 
 	"weir/stream/access"
 	"weir/stream/batch"
+	"weir/stream/expr"
 	"weir/stream/operator"
 	"weir/stream/plan"
 	"weir/stream/sieve"
@@ -20,10 +21,15 @@ type Pieces interface {
 	Logged(relation uint32, at access.Interval, need []int, visit func(sieve.Piece) bool) error
 }
 
-// Sweep gives the rows of a plan below its Sort, or those of them that the Sort can pick, from what
-// was read of each relation. It says no to whatever the circuit might not answer without an error.
-type Sweep func(ctx *operator.Context, p plan.Node, read func(relation uint32) *sieve.Reading) (
-	rows *batch.Batch, ok bool)
+// Sweep is a faster way through Pieces for the usual queries.
+type Sweep interface {
+	// Rows gives the rows of a plan below its Sort, or those that the Sort can pick, from what was
+	// read of each relation. It says no to whatever the circuit might not answer without an error.
+	Rows(ctx *operator.Context, p plan.Node, read func(relation uint32) *sieve.Reading) (
+		rows *batch.Batch, ok bool)
+	// Filter returns what lists the rows that pass a predicate which cannot fail, or nil.
+	Filter(pred expr.Expr) func(*batch.Batch) []int32
+}
 
 // sweep tries Env.Sweep.
 func (env *Env) sweep(
@@ -34,7 +40,7 @@ func (env *Env) sweep(
 	}) {
 		return nil, false
 	}
-	return env.Sweep(ctx, p, func(id uint32) *sieve.Reading {
+	return env.Sweep.Rows(ctx, p, func(id uint32) *sieve.Reading {
 		if in[id].parts == nil {
 			return sieve.Of(in[id].delta.Rows)
 		}
@@ -64,6 +70,9 @@ func readPieces(
 	budget int64,
 ) (_ *sieve.Reading, err error) {
 	to := sieve.New(ctx, p, r.def.ID, r.types, budget)
+	if env.Sweep != nil && to.Pred != nil {
+		to.Quick = env.Sweep.Filter(to.Pred)
+	}
 	if r.def.Stored() {
 		paths, _ = pathsOf(paths, r.def.ID)
 		if slices.ContainsFunc(paths, func(p access.Path) bool { return p.Index != nil || p.First() }) {

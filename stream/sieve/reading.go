@@ -30,6 +30,9 @@ type Reading struct {
 	Left  int64          // rows that may still be read; below 0 there were too many
 	Parts []*batch.Batch // what was kept of the pieces
 	Kept  int            // rows in Parts
+	Pred  expr.Expr      // of the filter, over Need; nil: none
+	// Quick, if set, lists the rows that pass Pred, which then cannot fail.
+	Quick func(*batch.Batch) []int32
 
 	ctx    *operator.Context
 	space  []value.Type   // the relation's row space
@@ -59,7 +62,7 @@ func New(
 		r.Need = slices.Compact(r.Need)
 	} else if pred != nil && !expr.Draws(pred) {
 		r.filter, _ = expr.Compile(pred) // the circuit has compiled it
-		r.bounds = access.Bounds(p, relation)
+		r.Pred, r.bounds = pred, access.Bounds(p, relation)
 	}
 	return r
 }
@@ -95,7 +98,7 @@ func (r *Reading) Take(p Piece) bool {
 		}
 	}
 	if r.filter != nil && b.Len >= sieveRows {
-		if sel, errs := r.filter.Filter(b, r.ctx.Env); len(errs) == 0 && len(sel) <= b.Len/2 {
+		if sel, ok := r.passing(b); ok && len(sel) <= b.Len/2 {
 			b = b.Select(sel)
 		} else if len(r.Parts) == 0 {
 			r.filter = nil
@@ -103,6 +106,15 @@ func (r *Reading) Take(p Piece) bool {
 	}
 	r.Parts, r.Kept = append(r.Parts, b), r.Kept+b.Len
 	return true
+}
+
+// passing lists the rows that pass the filter; not ok if one fails in it.
+func (r *Reading) passing(b *batch.Batch) (sel []int32, ok bool) {
+	if r.Quick != nil {
+		return r.Quick(b), true
+	}
+	sel, errs := r.filter.Filter(b, r.ctx.Env)
+	return sel, len(errs) == 0
 }
 
 // within leaves out rows that lie outside the bounds, where that is most of them; nil if all do.

@@ -242,7 +242,7 @@ func (w *world) env() engine.Env {
 		Watermarks: map[uint32][]int64{events: {w.mark}},
 	}
 	if len(w.rows[events])%4 == 0 {
-		env.Sweep = sweep.Rows
+		env.Sweep = sweep.Sweep{}
 	}
 	if len(w.rows[events])%2 == 0 {
 		return machine.InPieces(w.eng, env)

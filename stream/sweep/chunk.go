@@ -110,6 +110,15 @@ func (s *selection) of(c *chunk, sel []int32) *chunk {
 	return &s.chunk
 }
 
+// visit visits the rows of a chunk at sel, which ascends, if there are any.
+func (s *selection) visit(c *chunk, sel []int32, visit func(*chunk)) {
+	if len(sel) == c.n {
+		visit(c)
+	} else if len(sel) > 0 {
+		visit(s.of(c, sel))
+	}
+}
+
 // scan takes the last piece first. Rows often ascend with their place, and then the first rows of
 // either order are known after two pieces.
 func (s *sweep) scan(n *plan.Scan, visit func(*chunk)) {
@@ -181,25 +190,6 @@ func (s *sweep) evaluator(e expr.Expr) func(*chunk) *value.Vec {
 		v, errs := prog.Eval(b, s.ctx.Env)
 		giveUpIf(len(errs) > 0)
 		return v
-	}
-}
-
-func (s *sweep) filter(pred expr.Expr, visit func(*chunk)) func(*chunk) {
-	eval, some := s.evaluator(pred), &selection{}
-	var sel []int32
-	return func(c *chunk) {
-		sel = operator.Resize(sel, c.n)
-		n := 0
-		for i, x := range eval(c).Ints { // NULL keeps 0 in its slot
-			if sel[n] = int32(i); x != 0 {
-				n++
-			}
-		}
-		if n == c.n {
-			visit(c)
-		} else if n > 0 {
-			visit(some.of(c, sel[:n]))
-		}
 	}
 }
 

@@ -113,9 +113,7 @@ func (h *hashed) half(c *chunk, of []int32) {
 			n++
 		}
 	}
-	if n > 0 {
-		h.visit(h.some.of(c, h.passing[:n]))
-	}
+	h.some.visit(c, h.passing[:n], h.visit)
 }
 
 // unique is pairs where each key has one row, whose place is then the number of the key.

@@ -25,8 +25,11 @@ func giveUpIf(so bool) {
 	}
 }
 
-// Rows is an engine.Sweep.
-func Rows(ctx *operator.Context, p plan.Node, read func(relation uint32) *sieve.Reading) (
+// Sweep implements engine.Sweep.
+type Sweep struct{}
+
+// Rows implements engine.Sweep.
+func (Sweep) Rows(ctx *operator.Context, p plan.Node, read func(relation uint32) *sieve.Reading) (
 	rows *batch.Batch, ok bool,
 ) {
 	sort, _ := p.(*plan.Sort)

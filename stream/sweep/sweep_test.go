@@ -128,10 +128,17 @@ func query(t *rapid.T) string {
 			"x.f = y.f", "x.k = y.k AND x.s = y.s", "x.id = y.id AND x.n < y.n", "x.k = y.id AND y.b",
 			"ARRAY[x.d] = ARRAY[y.d]")
 	}
+	compared := func() string {
+		return one("$k", "$n", "$id") + one(" < ", " <= ", " = ", " <> ", " >= ", " > ") +
+			one("0", "1", "-1", "20", "9223372036854775807", "-9223372036854775808", "NULL")
+	}
 	from := one("x", "x", "x JOIN y"+on(), "y JOIN x"+on(), "x LEFT JOIN y"+on(), "y LEFT JOIN x"+on(),
 		"x LEFT JOIN y"+on()+" JOIN z ON z.id = y.k", "x, (SELECT * FROM y WHERE id < 2) y",
 		"x JOIN (SELECT k, max(n) FROM x GROUP BY k) m ON m.max = x.n")
-	text := " FROM " + from + one("", "", " WHERE $k > 0", " WHERE $s LIKE '%1' OR $b",
+	text := " FROM " + from + one("", "", " WHERE "+compared(), " WHERE $k IN (0, 3, 5)",
+		" WHERE "+compared()+" AND ("+compared()+" OR "+compared()+")",
+		" WHERE "+compared()+" AND 1 / ($id - 20) = 0", " WHERE "+compared()+" AND $b AND $s > 'a'",
+		" WHERE $s LIKE '%1' OR $b",
 		" WHERE 1 / ($id - 20) = 0", " WHERE $id < 0", " WHERE $n IN (SELECT n FROM z)",
 		" WHERE NOT EXISTS (SELECT FROM z WHERE z.s = $s)", " WHERE EXISTS (SELECT FROM z WHERE z.b)")
 	keys := []string{
@@ -162,17 +169,25 @@ func query(t *rapid.T) string {
 	return text
 }
 
+// noted is a sweep that tells whether it has answered.
+type noted struct {
+	sweep.Sweep
+	swept *bool
+}
+
+func (n noted) Rows(ctx *operator.Context, p plan.Node, read func(uint32) *sieve.Reading) (
+	rows *batch.Batch, _ bool,
+) {
+	rows, *n.swept = n.Sweep.Rows(ctx, p, read)
+	return rows, *n.swept
+}
+
 // answer is all that a client can see of a query, and whether a sweep gave it.
 func (w *world) answer(p plan.Node, env engine.Env, sweeps bool) (
 	_ *engine.Rows, swept bool, _ error,
 ) {
 	if env.Pieces, env.Wide = w, true; sweeps {
-		env.Sweep = func(ctx *operator.Context, p plan.Node, read func(uint32) *sieve.Reading) (
-			rows *batch.Batch, _ bool,
-		) {
-			rows, swept = sweep.Rows(ctx, p, read)
-			return rows, swept
-		}
+		env.Sweep = noted{swept: &swept}
 	}
 	rows, err := w.Eng.Query(p, env)
 	return rows, swept, err
@@ -256,6 +271,8 @@ func BenchmarkQueries(b *testing.B) {
 		"k, count(*), max(n) FROM x GROUP BY k", "n, count(*), sum(k) FROM x GROUP BY n",
 		"s, count(*), avg(k) FROM x GROUP BY s", "k, b, sum(d), avg(f) FROM x GROUP BY k, b",
 		"id / 20, count(*) FROM x GROUP BY 1", "count(DISTINCT k) FROM x",
+		"sum(n) FROM x WHERE k > 100 AND id < 800000", "count(*) FROM x WHERE k IN (1, 5, 77)",
+		"k, sum(k::float8) FROM x GROUP BY k", "k, sum(k::numeric(9, 2)) FROM x GROUP BY k",
 		"count(*) FROM x WHERE s LIKE '%77%'", "count(*) FROM x WHERE s = 'ab0'",
 		"y.k, sum(x.n) FROM x JOIN y ON y.id = x.k GROUP BY 1",
 		"y.s, sum(x.n) FROM x LEFT JOIN y ON y.id = x.k GROUP BY 1",
@@ -266,7 +283,7 @@ func BenchmarkQueries(b *testing.B) {
 		if err != nil {
 			b.Fatal(err)
 		}
-		for i, with := range []engine.Sweep{nil, sweep.Rows} {
+		for i, with := range []engine.Sweep{nil, sweep.Sweep{}} {
 			b.Run([]string{"circuit/", "sweep/"}[i]+text, func(b *testing.B) {
 				env := engine.Env{Pieces: w, Sweep: with, Wide: true, CallWork: 1000, MaxRows: 5_000_000}
 				env.Watch = func(int64) error { return nil }

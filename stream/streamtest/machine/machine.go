@@ -279,7 +279,7 @@ func (m *Machine) View(name string) []oracle.Row {
 func (m *Machine) env() engine.Env {
 	return InPieces(m.Eng, engine.Env{
 		BlockTime: m.Now, Relations: m.store, History: m, Watermarks: m.marks,
-		Sweep: sweep.Rows,
+		Sweep: sweep.Sweep{},
 	})
 }
 
