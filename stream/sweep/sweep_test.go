@@ -139,6 +139,7 @@ func query(t *rapid.T) string {
 		" WHERE "+compared()+" AND ("+compared()+" OR "+compared()+")",
 		" WHERE "+compared()+" AND 1 / ($id - 20) = 0", " WHERE "+compared()+" AND $b AND $s > 'a'",
 		" WHERE $s LIKE '%1' OR $b",
+		" WHERE x.k >= -1 AND 1 / (x.k IS NOT NULL)::int = 1",
 		" WHERE 1 / ($id - 20) = 0", " WHERE $id < 0", " WHERE $n IN (SELECT n FROM z)",
 		" WHERE NOT EXISTS (SELECT FROM z WHERE z.s = $s)", " WHERE EXISTS (SELECT FROM z WHERE z.b)")
 	keys := []string{
