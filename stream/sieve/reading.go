@@ -15,6 +15,13 @@ import (
 // sieveRows is from how many rows on a piece is filtered before it joins the others.
 const sieveRows = 64
 
+// Piece is some thousand rows of a relation. Pieces are shared, and must stay as they are.
+type Piece struct {
+	Rows *batch.Batch // in the row space; columns that are not needed may be nil
+	// Ranges, if set, has for each column of integers or times without NULLs where its values lie.
+	Ranges []access.Interval
+}
+
 // Reading collects what a query needs of a relation: the columns of its scans, and, if there is one
 // scan under a filter, only rows that the filter may pass. The circuit judges these again, so it
 // gives the rows and the errors that it gives over the whole relation.
@@ -23,6 +30,9 @@ type Reading struct {
 	Left  int64          // rows that may still be read; below 0 there were too many
 	Parts []*batch.Batch // what was kept of the pieces
 	Kept  int            // rows in Parts
+	Pred  expr.Expr      // of the filter, over Need; nil: none
+	// Quick, if set, lists the rows that pass Pred, which then cannot fail.
+	Quick func(*batch.Batch) []int32
 
 	ctx    *operator.Context
 	space  []value.Type   // the relation's row space
@@ -52,24 +62,43 @@ func New(
 		r.Need = slices.Compact(r.Need)
 	} else if pred != nil && !expr.Draws(pred) {
 		r.filter, _ = expr.Compile(pred) // the circuit has compiled it
-		r.bounds = access.Bounds(p, relation)
+		r.Pred, r.bounds = pred, access.Bounds(p, relation)
+	}
+	return r
+}
+
+// Of is a finished reading of rows in the row space of a relation, which may be nil.
+func Of(rows *batch.Batch) *Reading {
+	r := &Reading{}
+	if rows != nil {
+		r.Parts, r.Kept = []*batch.Batch{rows}, rows.Len
+		for i := range rows.Cols {
+			r.Need = append(r.Need, i)
+		}
 	}
 	return r
 }
 
 // Take takes a piece, and reports whether more may be read.
-func (r *Reading) Take(b *batch.Batch) bool {
+func (r *Reading) Take(p Piece) bool {
 	r.ctx.CheckInterrupt()
-	if r.Left -= int64(b.Len); r.Left < 0 {
+	if r.Left -= int64(p.Rows.Len); r.Left < 0 {
 		return false
 	}
+	for _, bound := range r.bounds {
+		if c := r.Need[bound.Column]; p.Ranges != nil && p.Rows.Cols[c].Nulls == nil &&
+			(p.Ranges[c].To < bound.From || p.Ranges[c].From > bound.To) {
+			return true
+		}
+	}
+	b := p.Rows.Project(r.Need)
 	if b.Len >= sieveRows {
 		if b = r.within(b); b == nil {
 			return true
 		}
 	}
 	if r.filter != nil && b.Len >= sieveRows {
-		if sel, errs := r.filter.Filter(b, r.ctx.Env); len(errs) == 0 && len(sel) <= b.Len/2 {
+		if sel, ok := r.passing(b); ok && len(sel) <= b.Len/2 {
 			b = b.Select(sel)
 		} else if len(r.Parts) == 0 {
 			r.filter = nil
@@ -77,6 +106,15 @@ func (r *Reading) Take(b *batch.Batch) bool {
 	}
 	r.Parts, r.Kept = append(r.Parts, b), r.Kept+b.Len
 	return true
+}
+
+// passing lists the rows that pass the filter; not ok if one fails in it.
+func (r *Reading) passing(b *batch.Batch) (sel []int32, ok bool) {
+	if r.Quick != nil {
+		return r.Quick(b), true
+	}
+	sel, errs := r.filter.Filter(b, r.ctx.Env)
+	return sel, len(errs) == 0
 }
 
 // within leaves out rows that lie outside the bounds, where that is most of them; nil if all do.
