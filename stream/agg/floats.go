@@ -49,6 +49,11 @@ func magnitude(w int64) uint64 {
 // addFloat adds x*w, for a finite x.
 func (s *limbs) addFloat(x float64, w int64) {
 	neg, mant, exp := split(x)
+	if at := exp + sumZero; w == 1 && mant != 0 { // most rows: two words, and no product
+		shift := uint(at & 63)
+		s.addWords(neg, []uint64{mant << shift, mant >> (64 - shift)}, at>>6)
+		return
+	}
 	hi, lo := bits.Mul64(mant, magnitude(w))
 	s.addProduct(neg != (w < 0), product{lo, hi}, exp+sumZero)
 }

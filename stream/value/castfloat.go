@@ -7,6 +7,10 @@ import (
 
 // Float returns the float64 nearest to d.
 func (d Decimal) Float() float64 {
+	// Both operands are exact, so the one rounding of the division is the right one.
+	if c, small := d.Coef.Int64(); small && -1<<53 <= c && c <= 1<<53 && d.Scale <= 19 {
+		return float64(float64(c) / float64(pow10[d.Scale][0]))
+	}
 	f, _ := strconv.ParseFloat(d.String(), 64)
 	return f
 }

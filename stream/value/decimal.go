@@ -333,6 +333,12 @@ func (d Decimal) Rescale(precision, scale uint8) (Decimal, *Error) {
 	if precision == 0 {
 		return d, nil
 	}
+	if c, small := d.Coef.Int64(); small && d.Scale <= scale && scale <= precision && precision <= 18 {
+		up := scale - d.Scale
+		if bound := int64(pow10[precision-up][0]); -bound < c && c < bound {
+			return Decimal{Coef: Int128FromInt64(c * int64(pow10[up][0])), Scale: scale}, nil
+		}
+	}
 	if d.Scale == scale && d.Coef.mag().wide().cmp(pow10[precision]) < 0 {
 		return d, nil
 	}

@@ -47,6 +47,13 @@ var CutID = (&fn.Form{Name: CutName}).ID([]fn.Shape{value.Text})
 // CastID names the cast of a kind to itself, which makes values fit a declared type.
 func CastID(k value.Kind) fn.Func { return fn.CastID(k, k) }
 
+func castToFloat8(c *fn.KernelCall) {
+	a := c.Args[0]
+	for i := range c.Out.Floats {
+		c.Out.Floats[i] = float64(a.Vec.Ints[i&a.Mask])
+	}
+}
+
 // floatCastFunctions are the casts between floats and the other numbers.
 func floatCastFunctions() []*fn.Form {
 	var m castMaker
@@ -58,6 +65,9 @@ func floatCastFunctions() []*fn.Form {
 				}
 				return value.NewFloat(fl, float64(a[0].I)), nil
 			})
+			if fl == value.Float8 {
+				m.fs[len(m.fs)-1].Fast(castToFloat8)
+			}
 			m.add(fl, in, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 				v, err := value.IntFromFloat(in, a[0].F)
 				return value.NewInt(in, v), err
