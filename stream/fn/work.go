@@ -137,7 +137,8 @@ func (f *Form) Metered(x *Context, call Scalar, a []value.Datum, fixed int64) (
 	return d, units, err
 }
 
-// Quick reports whether a kernel or an appender computes f for many rows at once.
+// Quick reports whether a kernel or an appender computes f for many rows at once. For a function
+// that declares Bytes this is agreed on: docs/spec/vectors/work.txt holds it.
 func (f *Form) Quick() bool { return f.Kernel != nil || f.Appender != nil }
 
 // ByArguments reports whether the bytes of a call are those of its arguments alone.

@@ -1,0 +1,53 @@
+package expr_test
+
+import (
+	"fmt"
+	"os"
+	"strings"
+	"testing"
+
+	"weir/stream/fn"
+	"weir/stream/fn/library"
+)
+
+// TestDeclaredWork holds what calls cost against the specification. Nodes agree on it, and a
+// kernel, which seems to change only speed, changes it for a function that counts bytes.
+func TestDeclaredWork(t *testing.T) {
+	text, err := os.ReadFile("../../docs/spec/vectors/work.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	listed := map[string]string{}
+	for line := range strings.Lines(string(text)) {
+		if id, work, ok := strings.Cut(strings.TrimSpace(line), "\t"); ok {
+			listed[id] = work
+		}
+	}
+	for _, id := range library.Functions() {
+		f, _ := library.Find(id)
+		if got := workWords(f); got != listed[string(id)] {
+			t.Errorf("%s\t%s\nbut version 2 has %q", id, got, listed[string(id)])
+		}
+		delete(listed, string(id))
+	}
+	for id := range listed {
+		t.Errorf("%s is gone", id)
+	}
+}
+
+// workWords is the work of a function in the words of work.txt.
+func workWords(f *fn.Form) string {
+	var words []string
+	for i, n := range []int64{f.Work.Call, f.Work.Anew, f.Work.Bytes, f.Work.Product} {
+		if n != 0 {
+			words = append(words, fmt.Sprint([]string{"call", "anew", "bytes", "product"}[i], "=", n))
+		}
+	}
+	if f.Work.Bytes > 0 && !f.ByArguments() {
+		words = append(words, "result")
+	}
+	if f.Work.Steps {
+		words = append(words, "steps")
+	}
+	return strings.Join(words, " ")
+}
