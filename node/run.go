@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"crypto/ed25519"
 	"errors"
@@ -55,9 +56,7 @@ type Options struct {
 // Run runs a node until ctx ends, and returns nil then, or why it could not go on. Servers open
 // after the blocks above the last checkpoint have been executed again.
 func Run(ctx context.Context, o Options) (err error) {
-	if o.Log == nil {
-		o.Log = slog.New(slog.DiscardHandler)
-	}
+	o.Log = cmp.Or(o.Log, slog.New(slog.DiscardHandler))
 	gen, err := home.ReadGenesis(o.Home)
 	if err != nil {
 		return err

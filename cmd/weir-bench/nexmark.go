@@ -64,7 +64,7 @@ func (sh *shell) nexmarkCommand() *cobra.Command {
 	cmd.Flags().IntVar(&f.segment, "step", nexmark.DefaultSegment, "events in each step of the engine")
 	cmd.Flags().StringSliceVar(&f.queries, "query", nil, "queries to run, such as q0,q5; default all")
 	cmd.Flags().Uint64Var(&f.seed, "seed", 1, "seed of the generated events")
-	cmd.Flags().IntVar(&f.repeat, "repeat", 1, "runs of each query; the median is reported, with the spread")
+	cmd.Flags().IntVar(&f.repeat, "repeat", 1, "runs of each query, for a median and a spread")
 	cmd.Flags().Int64Var(&f.memoryMB, "memory", 8192,
 		"MB of memory that the garbage collector tries to stay below")
 	cmd.Flags().StringVar(&f.plot, "plot", "",

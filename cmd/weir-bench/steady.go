@@ -60,5 +60,5 @@ func (sh *shell) writeParts(parts []bench.Part) {
 	term.Table(sh.Out, []string{"until s", "rows/s", "us/row", "p50 ms", "disk GB", "memory MB"},
 		rows, []bool{true, true, true, true, true, true})
 	m := bench.Machine()
-	fmt.Fprintf(sh.Out, "\nTime, disk and memory are those of one validator. %.0f %s\n", m.Value, m.Unit)
+	fmt.Fprintf(sh.Out, "\nTime, disk and memory are of one validator.\n%.0f %s\n", m.Value, m.Unit)
 }

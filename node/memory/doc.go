@@ -5,5 +5,6 @@
 //
 // Relax keeps a small heap from being collected all the time.
 //
-// What it must never do: override a GOMEMLIMIT or GOGC that is set; refuse to start for want of memory.
+// What it must never do: override a GOMEMLIMIT or GOGC that is set; refuse to start for want of
+// memory.
 package memory

@@ -17,8 +17,8 @@ func TestPercent(t *testing.T) {
 	}
 }
 
-// TestSlackFollowsTheHeap lets the heap grow beyond Slack and shrink again: a percentage that stayed
-// would let a large heap take fifty times its size.
+// TestSlackFollowsTheHeap lets the heap grow beyond Slack and shrink again: a percentage that
+// stayed would let a large heap take fifty times its size.
 func TestSlackFollowsTheHeap(t *testing.T) {
 	t.Setenv("GOGC", "")
 	reaches := func(want func(percent uint64) bool) {
