@@ -51,6 +51,8 @@ type shelf struct {
 	back  map[string]page // by first key: what has come back since chunks last left
 	reads uint64          // chunks, since the Runs was made
 	hand  int             // the branch at which chunks leave next
+	tally tally
+	draft draft // scratch of read
 
 	// A walk that runs into the chunk with this first key has read stride chunks before it.
 	expected []byte
@@ -142,12 +144,17 @@ func (v Version) fetch(n int, key func(i int) []byte) {
 // what they need is read at once, and not one after the other.
 func (v Version) Announce(n int, key func(i int) []byte) { v.fetch(n, key) }
 
+// AnnounceKeys is Announce for a list.
+func (v Version) AnnounceKeys(keys [][]byte) {
+	v.fetch(len(keys), func(i int) []byte { return keys[i] })
+}
+
 // bring brings chunks back; they ascend.
 func (s *shelf) bring(list []absent) {
 	list = slices.DeleteFunc(list, func(a absent) bool {
 		p := s.back[string(a.br.low(a.chunk))]
 		if p != nil {
-			a.place(p)
+			s.place(a, p)
 		}
 		return p != nil
 	})
@@ -175,8 +182,8 @@ func (s *shelf) read(list []absent) {
 	if s.back == nil {
 		s.back = make(map[string]page, len(list))
 	}
-	var d draft
-	done := 0
+	d, done := &s.draft, 0
+	d.reset()
 	s.store.Read(wants, func(i int, key, value []byte) {
 		if d.add(key, nil, value); d.len() < wants[i].Entries {
 			return
@@ -186,16 +193,20 @@ func (s *shelf) read(list []absent) {
 			"the entries from key %x on are not those that left memory", wants[i].From)
 		p := d.cut(d.len())
 		s.back[string(wants[i].From)] = p
-		a.place(p)
+		s.place(a, p)
 		done++
 	})
 	invariant.Check(done == len(list), "%d of %d chunks are stored", done, len(list))
-	s.reads += uint64(done)
+	if s.reads += uint64(done); cap(d.data) > scratchMax {
+		d.data = nil
+	}
 }
 
 // place gives the chunk its entries.
-func (a absent) place(p page) {
+func (s *shelf) place(a absent, p page) {
 	l, bytes := &a.br.links[a.chunk], len(p)-int(p.start(0))
+	s.tally.count(a.br, l, -1)
 	a.br.bytes += bytes - int(l.bytes)
-	l.base, l.bytes, a.br.census = p, uint32(bytes), census{}
+	l.base, l.bytes = p, uint32(bytes)
+	s.tally.count(a.br, l, 1)
 }

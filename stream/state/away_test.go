@@ -164,11 +164,16 @@ func (c *chain) block(t *rapid.T) {
 	}
 	c.pot.Limit = rapid.SampledFrom([]int{0, 0, 1, 20_000}).Draw(t, "limit")
 	u := c.pot.Settle([]Kept{{c.r, &c.store}}, c.packing != nil)
-	for _, br := range c.r.cur.branches {
-		br.census = census{}
-	}
-	if again := c.r.count(lagOf(c.packing != nil)); again != u {
-		t.Fatalf("the pot says %+v, a count %+v", u, again)
+	if v := c.r.cur; v.shelf != nil {
+		var again tally
+		for _, br := range v.branches {
+			fresh := *br
+			again.turn, again.lag = c.r.turn, lagOf(c.packing != nil)
+			again.take(&fresh)
+		}
+		if again.usage.Reads = u.Reads; again.usage != u || again.bytes != v.bytes {
+			t.Fatalf("the pot says %+v and %d bytes, a count %+v", u, v.bytes, again)
+		}
 	}
 }
 

@@ -17,6 +17,7 @@ type builder struct {
 	old   Version
 	at    place   // chunks of old before this one are taken over or replaced
 	fresh *branch // a copy of the branch at which at is: its chunks are written in place
+	sized int     // branches of old before this one are shared, or taken off v.size
 
 	wrote   bool  // something differs from the old version
 	ops     []op  // of one chunk, see edited
@@ -83,11 +84,13 @@ func (b *builder) shareUpTo(to place) {
 		b.leave(to)
 	}
 	for ; b.at.branch < to.branch; b.at = (place{branch: b.at.branch + 1}) {
-		if br := b.old.branches[b.at.branch]; b.at.chunk > 0 || !b.closed() {
-			b.shareLinks(br, b.at.chunk, len(br.links))
-		} else {
-			b.grow(br)
+		if b.at.chunk == 0 && b.closed() {
+			b.shareBranches(b.at.branch, to.branch)
+			b.at = place{branch: to.branch}
+			break
 		}
+		br := b.old.branches[b.at.branch]
+		b.shareLinks(br, b.at.chunk, len(br.links))
 	}
 	if b.at.chunk < to.chunk {
 		b.shareLinks(b.old.branches[b.at.branch], b.at.chunk, to.chunk)
@@ -198,17 +201,38 @@ func (b *builder) cut(n int) {
 }
 
 func (b *builder) grow(br *branch) {
+	b.extend(br)
+	b.v.add(br.size)
+}
+
+func (b *builder) extend(branches ...*branch) {
 	if b.v.branches == nil {
 		n := len(b.old.branches)
 		b.v.branches = make([]*branch, 0, n+n/16+1)
 	}
-	b.v.branches = append(b.v.branches, br)
-	b.v.add(br.size)
+	b.v.branches = append(b.v.branches, branches...)
+}
+
+// shareBranches takes the branches from..to-1 of the old version over, and looks into none: the new
+// size is the old one, less the branches that are not shared, and with the new ones.
+func (b *builder) shareBranches(from, to int) {
+	b.lose(from)
+	b.extend(b.old.branches[from:to]...)
+	b.sized = to
+}
+
+// lose takes the size of old branches off, up to one that is shared.
+func (b *builder) lose(to int) {
+	for _, br := range b.old.branches[b.sized:to] {
+		b.v.sub(br.size)
+	}
 }
 
 func (b *builder) finish() Version {
 	b.seal()
 	b.cut(len(b.links))
+	b.lose(len(b.old.branches))
+	b.v.add(b.old.size)
 	v := b.v
 	v.shelf = b.old.shelf
 	// What it keeps must not hold on to old versions, nor to much memory.

@@ -47,11 +47,7 @@ func (c *Cursor) skipShared(d *Cursor) bool {
 		return false
 	}
 	if c.at.chunk == 0 && d.at.chunk == 0 {
-		these, those, n := c.v.branches[c.at.branch:], d.v.branches[d.at.branch:], 0
-		for n < len(these) && n < len(those) && these[n] == those[n] {
-			n++
-		}
-		if n > 0 {
+		if n := sameBranches(c.v.branches[c.at.branch:], d.v.branches[d.at.branch:]); n > 0 {
 			c.enter(place{branch: c.at.branch + n})
 			d.enter(place{branch: d.at.branch + n})
 			return true

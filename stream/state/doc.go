@@ -11,7 +11,8 @@
 //     versions. Memory layout is never hashed.
 //
 // What a checkpoint has may leave memory, and comes back from a Store when it is read (away.go);
-// a Pot decides when (pot.go). Outside this package that shows in time and in Usage alone.
+// a Pot decides when (pot.go, tally.go). Outside this package that shows in time and in Usage
+// alone.
 //
 // There is no per-key Get on either: batches of sorted keys are merged, not looked up.
 package state

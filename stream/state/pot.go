@@ -43,16 +43,6 @@ func (u *Usage) Add(o Usage) {
 	*u = Usage{u.Memory + o.Memory, u.Held + o.Held, u.Away + o.Away, u.Reads + o.Reads}
 }
 
-// census is the usage of a branch, as long as none of its chunks comes or goes.
-type census struct {
-	here, held, away uint32 // in units of censusUnit
-	turn, lag        uint8  // by which held was counted
-	taken            bool
-}
-
-// censusUnit lets 32 bits count a branch of the longest entries.
-const censusUnit = 16
-
 func (s size) memory() int { return s.bytes + entryMemory*s.entries }
 
 // RunsOf returns the Runs that the state of an operator is, or embeds.
@@ -123,68 +113,43 @@ func (u Usage) minus(o Usage) Usage {
 // Usage is that of the state as its pot last left it.
 func (r *Runs) Usage() Usage { return r.usage }
 
-// count finds the usage. It costs nothing for a state of which nothing ever left, and else a look
-// at each branch.
+// count finds the usage.
 func (r *Runs) count(lag uint8) Usage {
 	v := r.cur
 	if v.shelf == nil {
 		r.usage = Usage{Memory: v.memory() + linkMemory*v.entries/chunkGoal}
 		return r.usage
 	}
-	u := Usage{Reads: v.shelf.reads}
-	for _, br := range v.branches {
-		c := br.count(r.turn, lag)
-		u.Memory += branchMemory + linkMemory*len(br.links) + len(br.lows) + censusUnit*int(c.here)
-		u.Held += censusUnit * int(c.held)
-		u.Away += censusUnit * int(c.away)
-	}
-	r.usage = u
-	return u
+	t := &v.shelf.tally
+	t.follow(v.branches, r.turn, lag)
+	r.usage = t.usage
+	r.usage.Reads = v.shelf.reads
+	r.cur.bytes, r.accepted.bytes = t.bytes, t.bytes // what was read is no guess any more
+	return r.usage
 }
 
 // held tells whether the chunk may be newer than what stores have. As turns go round, an old one
 // is now and then held for two checkpoints without need.
 func (l *link) held(turn, lag uint8) bool { return turn-l.turn <= lag }
 
-func (l *link) units() uint32 { return uint32((l.size().memory() + censusUnit - 1) / censusUnit) }
-
-func (br *branch) count(turn, lag uint8) census {
-	if c := br.census; c.taken && (c.here == 0 || c.turn == turn && c.lag == lag) {
-		return c
-	}
-	c := census{turn: turn, lag: lag, taken: true}
-	for i := range br.links {
-		l := &br.links[i]
-		if l.away() {
-			c.away += l.units()
-			continue
-		}
-		if c.here += l.units(); l.held(turn, lag) {
-			c.held += l.units()
-		}
-	}
-	br.census = c
-	return c
-}
-
 // sweep moves the hand on to the branch end, or until so many bytes have left; with all, chunks get
-// no second chance. The state has been counted.
+// no second chance. The state has been counted, and is again.
 func (r *Runs) sweep(end, bytes int, lag uint8, all bool) {
 	s := r.cur.shelf
-	for ; s.hand < end && bytes > 0; s.hand++ {
+	t := &s.tally
+	for goal := t.usage.Memory - bytes; s.hand < end && t.usage.Memory > goal; s.hand++ {
 		br := r.cur.branches[s.hand]
-		c := &br.census
-		for i := 0; i < len(br.links) && c.here > c.held; i++ {
+		for i := 0; i < len(br.links) && br.census.here > br.census.held; i++ {
 			switch l := &br.links[i]; {
 			case l.away() || l.held(r.turn, lag):
 			case l.used && !all:
 				l.used = false
 			default:
-				n := l.units()
-				l.chunk, l.used, c.here, c.away = chunk{}, false, c.here-n, c.away+n
-				left := censusUnit * int(n)
-				r.usage.Memory, r.usage.Away, bytes = r.usage.Memory-left, r.usage.Away+left, bytes-left
+				t.count(br, l, -1)
+				l.chunk, l.used = chunk{}, false
+				t.count(br, l, 1)
 			}
 		}
 	}
+	r.count(lag)
 }

@@ -16,7 +16,7 @@ import "bytes"
 // keeps its version for free, Discard goes back to the last accepted one whatever happened in
 // between, and the garbage collector sees few pointers. Cost for each touched chunk: one patch, a
 // share of its branch, and of the root (a pointer for some thousands of entries) per Apply; it is
-// made for batches. What a write copies does not grow with the state.
+// made for batches. Of what a write copies only the root grows with the state.
 //
 // Versions may be read by several goroutines at once, unless the Runs is in a Pot: reading brings
 // chunks back then, and all its versions belong to one goroutine at a time.
@@ -49,7 +49,7 @@ func (r *Runs) Discard() { r.cur = r.accepted }
 
 // Size implements Operator: of the accepted version; bytes are those of keys and values, and in
 // part a guess after Open.
-func (r *Runs) Size() (entries, bytes int) { return r.accepted.entries, r.accepted.bytes }
+func (r *Runs) Size() (entries, bytes int) { return r.accepted.entries, max(0, r.accepted.bytes) }
 
 // Save implements Operator.
 func (r *Runs) Save(visit func(key, value []byte)) {

@@ -1,0 +1,38 @@
+package state
+
+import (
+	"fmt"
+	"testing"
+)
+
+// BenchmarkBlockOverLargeState is a block that adds 25 entries behind a state that is away: what it
+// takes beyond the smallest is what the directory costs.
+func BenchmarkBlockOverLargeState(b *testing.B) {
+	const leafEntries = 192
+	for _, gib := range []int{1, 30} {
+		b.Run(fmt.Sprint(gib, "GiB"), func(b *testing.B) {
+			key := func(i int) []byte { return fmt.Appendf(nil, "%010d", i) }
+			c, r, next := &checkpoint{}, &Runs{}, gib<<30/EntryCost/leafEntries*leafEntries
+			r.Open(c, func(yield func(Leaf) bool) {
+				for i := 0; i < next; i += leafEntries {
+					yield(Leaf{key(i), leafEntries, leafEntries * EntryCost, leafEntries * 11})
+				}
+			})
+			for i := next - leafEntries; i < next; i++ {
+				c.entries = append(c.entries, Change{key(i), []byte{1}})
+			}
+			r.Checkpointed()
+			p, all, writes := Pot{Limit: 1 << 30}, []Kept{{r, c}}, make([]Change, 25)
+			p.Settle(all, false)
+			for b.Loop() {
+				for i := range writes {
+					writes[i], next = Change{key(next), []byte{1}}, next+1
+				}
+				r.Apply(writes)
+				r.Version().Changes(r.Accepted(), func(_, _ []byte) {})
+				r.Accept()
+				p.Settle(all, false)
+			}
+		})
+	}
+}
