@@ -45,6 +45,11 @@ func (k Keyed) Announce(v state.Version) {
 	v.Announce(len(k.Order), func(i int) []byte { return k.Group(k.Order[i]) })
 }
 
+// AnnounceEntries is Announce for whoever seeks near the entries, not where their groups begin.
+func (k Keyed) AnnounceEntries(v state.Version) {
+	v.Announce(len(k.Order), func(i int) []byte { return k.Entries.Key(k.Order[i]) })
+}
+
 // Keys returns the keys of the netted entries.
 func (k Keyed) Keys() [][]byte {
 	keys := make([][]byte, len(k.Order))

@@ -86,6 +86,11 @@ func (s *asofSide) appendTime(dst []byte, t value.Datum) []byte {
 	return dst
 }
 
+// announce tells a version of the other side that the moments of the delta will be sought.
+func (d asofDelta) announce(v state.Version) {
+	v.Announce(len(d.order), func(i int) []byte { return d.moment(d.order[i]) })
+}
+
 func (d asofDelta) writes(v state.Version) []state.Change {
 	keys := make([][]byte, len(d.order))
 	for i, at := range d.order {
@@ -207,6 +212,8 @@ func (j *Asof) free(ctx *operator.Context, w int64) {
 		spec: j.spec, left: j.left.rows.Version(), right: j.right.rows.Version(),
 		most: ctx.MayForget(),
 	}
+	f.left.AnnounceKeys(groups)
+	f.right.AnnounceKeys(groups)
 	for _, g := range groups {
 		f.moment = j.left.appendTime(append(f.moment[:0], g...), value.NewInt(kind, w))
 		if j.spec.Future {

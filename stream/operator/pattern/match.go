@@ -57,6 +57,7 @@ func (m *Match) States() []state.Operator {
 func (m *Match) Step(ctx *operator.Context, in []operator.Delta) operator.Delta {
 	before := m.rows.Version()
 	keys := m.absorb(ctx, in[0].Rows)
+	m.announce(keys)
 	out := batch.NewBuilder(m.types, len(keys))
 	for _, k := range keys {
 		m.search(ctx, out, k, before, -1)
@@ -69,6 +70,12 @@ func (m *Match) Step(ctx *operator.Context, in []operator.Delta) operator.Delta 
 		return operator.Delta{}
 	}
 	return operator.Delta{Rows: operator.RowsOrNil(out.Batch().Consolidate())}
+}
+
+// announce tells the states that partitions will be read, in this order.
+func (m *Match) announce(keys [][]byte) {
+	m.rows.Version().AnnounceKeys(keys)
+	m.settled.Version().AnnounceKeys(keys)
 }
 
 // absorb adds the delta and returns the keys of the partitions that it touches, in order.

@@ -27,6 +27,7 @@ func (m *Match) settle(ctx *operator.Context, touched [][]byte, mark int64) {
 	}
 	slices.SortFunc(keys, bytes.Compare)
 	keys = slices.CompactFunc(keys, bytes.Equal)
+	m.announce(keys)
 	var due []state.Change
 	for _, k := range keys {
 		if again, some := m.settleOne(ctx, k, mark); some {

@@ -100,6 +100,7 @@ func (s *Session) free(ctx *operator.Context, in operator.Delta) {
 // drop frees sessions, each given as partition ++ start, in order: as much of them as may go.
 func (s *Session) drop(ctx *operator.Context, closed [][]byte) {
 	var gone, rows, starts operator.ChangeList
+	s.rows.Version().AnnounceKeys(closed)
 	cur := s.rows.Version().Cursor()
 	ends := make([]int64, len(closed))
 	s.open.Version().ProbeSorted(closed, func(i int, end []byte) {

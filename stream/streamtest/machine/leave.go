@@ -1,6 +1,8 @@
 package machine
 
 import (
+	"sync/atomic"
+
 	"weir/stream/engine"
 	"weir/stream/state"
 )
@@ -17,11 +19,12 @@ func (m *Machine) accept() {
 		if s == nil {
 			s = &stored{}
 		}
+		s.reads = new(Reads) // the copy is no step
 		var entries []state.Change
 		r.Save(func(key, value []byte) {
 			entries = append(entries, state.Change{Key: key, Value: value})
 		})
-		s.Runs = state.Runs{}
+		s.Runs, s.reads = state.Runs{}, &m.Reads
 		s.Apply(entries)
 		r.Checkpointed()
 		stores[r], all = s, append(all, state.Kept{Runs: r, Store: s})
@@ -32,10 +35,21 @@ func (m *Machine) accept() {
 }
 
 // stored is a copy of an operator's state.
-type stored struct{ state.Runs }
+type stored struct {
+	state.Runs
+	reads *Reads
+}
+
+// Reads counts what steps of a machine that is Leaving have brought back.
+type Reads struct {
+	Chunks atomic.Int64
+	Waits  atomic.Int64 // for one or more chunks
+}
 
 // Read implements state.Store.
 func (s *stored) Read(wants []state.Want, visit func(want int, key, value []byte)) {
+	s.reads.Waits.Add(1)
+	s.reads.Chunks.Add(int64(len(wants)))
 	for i, w := range wants {
 		s.Version().Scan(w.From, w.Below, func(key, value []byte) bool {
 			visit(i, key, value)

@@ -30,6 +30,7 @@ type Machine struct {
 	KeepHistory bool
 	// Leaving lets all state of operators leave memory after every step.
 	Leaving bool
+	Reads   Reads
 	// Now is block time: microseconds since 1970-01-01 UTC.
 	Now int64
 	Eng *engine.Engine
