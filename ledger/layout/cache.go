@@ -37,7 +37,7 @@ type cached struct {
 	size int
 }
 
-var _ tree.Source = (*Cache)(nil)
+var _ tree.ManySource = (*Cache)(nil)
 
 // NewCache serves the pages of a store within a budget of bytes.
 func NewCache(kv store.KV, budget int) *Cache { return &Cache{kv: kv, budget: budget} }
@@ -60,6 +60,11 @@ func (c *Cache) Load(r *tree.Ref) (*tree.Page, error) {
 		c.mu.Unlock()
 	}
 	return kept, nil
+}
+
+// LoadAll implements tree.ManySource.
+func (c *Cache) LoadAll(refs []*tree.Ref) {
+	sideBySide(len(refs), func(i int) { _, _ = c.Load(refs[i]) })
 }
 
 // AdmitAll takes over pages that have just been stored.

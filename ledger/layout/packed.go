@@ -50,7 +50,7 @@ func stateError(u Unit, err error) error {
 	return nil
 }
 
-// Readers is how many pages of one state are read at once. They wait for a disk, so there are more
+// Readers is how many pages of one state or tree are read at once. They wait for a disk, so there are more
 // of them than processors.
 const Readers = 32
 
@@ -58,7 +58,10 @@ const Readers = 32
 const readerPages = 4
 
 // Each implements pages.ManyKeeper.
-func (*StateKeeper) Each(n int, f func(i int)) {
+func (*StateKeeper) Each(n int, f func(i int)) { sideBySide(n, f) }
+
+// sideBySide runs f, which reads a page, for 0 to n-1.
+func sideBySide(n int, f func(i int)) {
 	var next atomic.Int64
 	work := func() {
 		for i := next.Add(1) - 1; i < int64(n); i = next.Add(1) - 1 {

@@ -21,6 +21,7 @@ func (t *Tree) Apply(batch []Change) (*Tree, error) {
 		return t, err
 	}
 	w := writer{epoch: t.epoch}
+	w.ahead = ahead{root: t.root, n: len(batch), key: func(i int) []byte { return batch[i].Key }}
 	base := t.root.Page()
 	r, changed := w.rewrite(base, batch)
 	if !changed {
@@ -88,6 +89,7 @@ type writer struct {
 	rows  []row
 	edits []edit
 	epoch uint32
+	ahead ahead
 }
 
 // rewrite applies a batch below a page and returns the page's new content. Unchanged children
@@ -112,7 +114,7 @@ func (w *writer) rewrite(p *Page, batch []Change) (r run, changed bool) {
 		var r run
 		var touched bool
 		if len(part) > 0 {
-			page := kid.Page()
+			page := w.ahead.page(kid, part[0].Key)
 			if p.level == 1 && !waits {
 				if next, edited, fits := w.patch(page, part); fits {
 					if edited {

@@ -10,10 +10,11 @@ import (
 // ProbeSorted calls visit once per key, in order; keys are strictly ascending. The value is a
 // part of the tree, not to be written to, and nil when the key is absent.
 func (t *Tree) ProbeSorted(keys [][]byte, visit func(i int, value []byte)) {
-	t.root.Page().probe(keys, 0, visit)
+	a := ahead{root: t.root, n: len(keys), key: func(i int) []byte { return keys[i] }}
+	t.root.Page().probe(&a, keys, 0, visit)
 }
 
-func (p *Page) probe(keys [][]byte, first int, visit func(i int, value []byte)) {
+func (p *Page) probe(a *ahead, keys [][]byte, first int, visit func(i int, value []byte)) {
 	at := 0
 	for i := 0; i < len(keys); {
 		if p.level == 0 {
@@ -28,7 +29,7 @@ func (p *Page) probe(keys [][]byte, first int, visit func(i int, value []byte)) 
 			n, _ := slices.BinarySearchFunc(keys[i:], p.Key(at+1), bytes.Compare)
 			end = i + n
 		}
-		p.kids[at].Page().probe(keys[i:end], first+i, visit)
+		a.page(p.kids[at], keys[i]).probe(a, keys[i:end], first+i, visit)
 		i = end
 	}
 }
