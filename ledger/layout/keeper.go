@@ -19,6 +19,8 @@ type StateKeeper struct {
 	Orphans []pages.Loc
 }
 
+var _ pages.ManyKeeper = (*StateKeeper)(nil)
+
 // Fetch implements pages.Keeper.
 func (k *StateKeeper) Fetch(loc pages.Loc) (stored []byte, same bool, err error) {
 	if b := k.Cache.get(loc); b != nil {
@@ -26,6 +28,16 @@ func (k *StateKeeper) Fetch(loc pages.Loc) (stored []byte, same bool, err error)
 	}
 	stored, err = Read(k.KV, PageKey(loc))
 	return stored, false, err
+}
+
+// FetchInto implements pages.ManyKeeper.
+func (k *StateKeeper) FetchInto(b []byte, loc pages.Loc) (stored []byte, same bool, err error) {
+	if held := k.Cache.get(loc); held != nil {
+		return append(b, held...), true, nil
+	}
+	key := PageKey(loc)
+	stored, ok, err := store.Append(k.KV, b, key)
+	return stored, false, missing(key, ok, err)
 }
 
 // Put implements pages.Keeper.

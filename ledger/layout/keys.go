@@ -69,8 +69,13 @@ func IndexKey(class byte, u Unit, index uint64) []byte {
 // Read reads a key that has to be there.
 func Read(kv store.KV, key []byte) ([]byte, error) {
 	v, ok, err := kv.Get(key)
+	return v, missing(key, ok, err)
+}
+
+// missing is the error of a read of a key that has to be there.
+func missing(key []byte, ok bool, err error) error {
 	if err == nil && !ok {
-		err = fmt.Errorf("%w: key %x is missing", ErrCorrupt, key)
+		return fmt.Errorf("%w: key %x is missing", ErrCorrupt, key)
 	}
-	return v, err
+	return err
 }

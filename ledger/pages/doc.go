@@ -14,8 +14,8 @@
 // hash was checked; touch a disk.
 //
 // A State is one operator's state in packed pages: packed.go has their encoding,
-// packedstate.go opens and scans, packedread.go reads runs of entries, packedrun.go cuts leaves,
-// packedapply.go rewrites the tree.
+// packedstate.go opens and scans, packedread.go reads leaves side by side, packedrun.go cuts
+// leaves, packedapply.go rewrites the tree.
 //
 // Invariants: encode(decode(b)) == b; the id of a page is computed once; a State cuts the same
 // pages whether it was opened again or not.

@@ -20,6 +20,8 @@ type Keeper interface {
 // ManyKeeper is a Keeper that fetches several pages at once. What it has fetched stays valid.
 type ManyKeeper interface {
 	Keeper
+	// FetchInto is Fetch that appends the page to memory of the caller.
+	FetchInto(b []byte, at Loc) (stored []byte, same bool, err error)
 	// Each runs f, which fetches, for 0 to n-1, perhaps side by side, and returns when all are done.
 	Each(n int, f func(i int))
 }

@@ -4,7 +4,9 @@ import (
 	"bytes"
 	"crypto/sha256"
 	"iter"
+	"slices"
 	"sort"
+	"sync"
 )
 
 // Want asks for the first Entries entries of a state whose keys are not below From. All of them are
@@ -31,27 +33,87 @@ func (s *State) Read(k ManyKeeper, wants []Want, visit func(want int, key, value
 			refs, at = s.leavesOf(refs, &wants[done+len(first)])
 			first = append(first, at)
 		}
-		leaves, errs := make([]leaf, len(refs)), make([]error, len(refs))
-		k.Each(len(refs), func(i int) {
-			leaves[i].spans = make([]span, 0, min(refs[i].entries, StatePageLen))
-			errs[i] = leaves[i].fetch(refs[i], k)
-		})
-		for _, err := range errs {
-			if err != nil {
-				return err
+		leaves := fetchLeaves(k, refs)
+		for _, l := range leaves {
+			if l.err != nil {
+				return l.err
 			}
 		}
 		for _, at := range first {
 			i, _ := leaves[at].find(wants[done].From, 0)
 			for n := wants[done].Entries; n > 0 && at < len(leaves); at, i = at+1, 0 {
-				for l := &leaves[at]; n > 0 && i < len(l.spans); i, n = i+1, n-1 {
+				for l := leaves[at]; n > 0 && i < len(l.spans); i, n = i+1, n-1 {
 					visit(done, l.key(i), l.value(i))
 				}
 			}
 			done++
 		}
+		release(leaves)
 	}
 	return nil
+}
+
+// fetched is a leaf that was read for a moment, or why it was not.
+type fetched struct {
+	leaf
+	memory []byte
+	err    error
+}
+
+// spare has fetched leaves for their memory: to get it anew, and to collect it, would take a tenth
+// of the time of a read.
+var spare = sync.Pool{New: func() any { return new(fetched) }}
+
+// fetchLeaves reads and verifies leaves: side by side, or only one if the keeper cannot.
+func fetchLeaves(k Keeper, refs []*ref) []*fetched {
+	leaves := make([]*fetched, len(refs))
+	for i := range leaves {
+		leaves[i] = spare.Get().(*fetched)
+	}
+	many, ok := k.(ManyKeeper)
+	if !ok {
+		leaves[0].err = leaves[0].fetch(refs[0], k)
+		return leaves
+	}
+	many.Each(len(refs), func(i int) {
+		l, same := leaves[i], false
+		if l.memory, same, l.err = many.FetchInto(l.memory[:0], refs[i].loc); l.err == nil {
+			l.err = l.fit(l.memory, same, refs[i])
+		}
+	})
+	return leaves
+}
+
+// release ends the use of leaves. The memory of one that has a long entry is not kept.
+func release(leaves []*fetched) {
+	for _, l := range leaves {
+		if l.b = nil; cap(l.memory) <= 2*pageCost {
+			spare.Put(l)
+		}
+	}
+}
+
+// eachFetched visits all leaves, ascending, until visit returns false. If the keeper can, it reads
+// twice as many at once each time, up to readLeaves: whoever stops early has read few in vain.
+func (s *State) eachFetched(k Keeper, visit func(*fetched) bool) {
+	var refs []*ref
+	_, many := k.(ManyKeeper)
+	n := 1
+	flush := func() bool {
+		leaves := fetchLeaves(k, refs)
+		defer release(leaves)
+		if refs = refs[:0]; many {
+			n = min(2*n, readLeaves)
+		}
+		return !slices.ContainsFunc(leaves, func(l *fetched) bool { return !visit(l) })
+	}
+	all := eachLeaf(&s.root, func(r *ref) bool {
+		refs = append(refs, r)
+		return len(refs) < n || flush()
+	})
+	if all && len(refs) > 0 {
+		flush()
+	}
 }
 
 // leavesOf adds the leaves that may have entries of a want to those of the wants before, and tells

@@ -1,6 +1,7 @@
 package pages
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"testing"
@@ -17,6 +18,11 @@ type counting struct {
 func (s *counting) Fetch(loc Loc) ([]byte, bool, error) {
 	s.fetched[loc]++
 	return s.pages[loc], false, nil
+}
+
+func (s *counting) FetchInto(b []byte, loc Loc) ([]byte, bool, error) {
+	stored, same, err := s.Fetch(loc)
+	return append(b, stored...), same, err
 }
 
 func (s *counting) Put(stored []byte) Loc {
@@ -79,4 +85,47 @@ func TestRead(t *testing.T) {
 			t.Fatalf("%d fetches of %d leaves for %d wants", fetches, len(k.fetched), len(wants))
 		}
 	})
+}
+
+// TestOpenAndScanSideBySide: a keeper that reads several pages at once gives the same state and the
+// same entries, a scan that stops has read twice what it saw at most, and damage shows in its turn.
+func TestOpenAndScanSideBySide(t *testing.T) {
+	all := make([]Change, 600*192)
+	for i := range all {
+		all[i] = Change{Key: fmt.Appendf(nil, "%06d", i), Value: []byte{byte(i)}}
+	}
+	k := &counting{pages: map[Loc][]byte{}, fetched: map[Loc]int{}}
+	made, err := EmptyState().Apply(all, k)
+	if err != nil {
+		t.Fatal(err)
+	}
+	s, err := OpenState(made.RootRef(), k)
+	if err != nil || s.root.level() != 2 {
+		t.Fatal(err)
+	}
+	scan := func(stop int) (n int, err error) {
+		clear(k.fetched)
+		err = s.Scan(k, func(key, value []byte) bool {
+			if !slices.Equal(key, all[n].Key) || !slices.Equal(value, all[n].Value) {
+				t.Fatalf("entry %d is %s", n, key)
+			}
+			n++
+			return n < stop
+		})
+		return n, err
+	}
+	for _, stop := range []int{1, 5000, len(all)} {
+		if n, err := scan(stop); n != stop || err != nil || len(k.fetched) > 2*stop/192+1 {
+			t.Errorf("%d of %d entries, of %d leaves: %v", n, stop, len(k.fetched), err)
+		}
+	}
+	second := &s.root.kid.refs[1]
+	k.pages[second.kid.refs[0].loc][9] ^= 1
+	if n, err := scan(len(all)); n != int(s.root.kid.refs[0].entries) || !errors.Is(err, ErrInvalid) {
+		t.Errorf("%d entries before a damaged leaf: %v", n, err)
+	}
+	k.pages[second.loc][9] ^= 1
+	if _, err := OpenState(made.RootRef(), k); !errors.Is(err, ErrInvalid) {
+		t.Errorf("a damaged inner page: %v", err)
+	}
 }

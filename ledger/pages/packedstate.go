@@ -2,6 +2,7 @@ package pages
 
 import (
 	"bytes"
+	"cmp"
 	"crypto/sha256"
 	"encoding/binary"
 	"sort"
@@ -42,8 +43,8 @@ func (s *State) Entries() uint64 { return s.root.entries }
 // RootRef is what OpenState takes.
 func (s *State) RootRef() RootRef { return RootRef{s.root.entries, s.root.id, s.root.loc} }
 
-// OpenState opens a stored state. It reads and verifies the root and all inner pages; leaves are
-// read when they are needed.
+// OpenState opens a stored state. It reads and verifies the root and all inner pages, side by side
+// if the keeper can; leaves are read when they are needed.
 //
 // Errors: ErrInvalid, and those of the keeper.
 func OpenState(r RootRef, k Keeper) (*State, error) {
@@ -88,7 +89,10 @@ func (p *inner) cost() (sum uint64) {
 // open verifies the stored bytes of an inner page and reads the inner pages below it. It checks
 // what a parent says of a page, other than its key and cost, which a root has no parent for.
 func (r *ref) open(stored []byte, level int, k Keeper) error {
-	b, err := CanonicalState(bytes.Clone(stored))
+	if _, stays := k.(ManyKeeper); !stays {
+		stored = bytes.Clone(stored)
+	}
+	b, err := CanonicalState(stored)
 	if err != nil {
 		return err
 	}
@@ -113,25 +117,42 @@ func (r *ref) open(stored []byte, level int, k Keeper) error {
 		kid.loc.Batch = binary.BigEndian.Uint64(locs[i*locSize:])
 		kid.loc.Seq = binary.BigEndian.Uint32(locs[i*locSize+8:])
 		entries += kid.entries
-		if level == 1 {
-			continue
-		}
-		below, _, err := k.Fetch(kid.loc)
-		if err != nil {
-			return err
-		}
-		if err := kid.open(below, level-1, k); err != nil {
-			return err
-		}
-		if !bytes.Equal(kid.key, kid.kid.refs[0].key) || kid.cost != kid.kid.cost() {
-			return invalid("state page %x does not fit its parent", kid.id[:8])
-		}
 	}
 	if entries != r.entries {
 		return invalid("state page %x has %d entries, not %d", r.id[:8], entries, r.entries)
 	}
 	r.kid = p
-	return nil
+	return p.openChildren(k)
+}
+
+// openChildren opens the inner pages below one. Of several errors it returns the leftmost.
+func (p *inner) openChildren(k Keeper) error {
+	if p.level == 1 {
+		return nil
+	}
+	errs := make([]error, len(p.refs))
+	open := func(i int) { errs[i] = p.refs[i].fetchInner(p.level-1, k) }
+	// Most pages are of level 1. Readers at each level above would multiply.
+	if many, ok := k.(ManyKeeper); ok && p.level == 2 {
+		many.Each(len(errs), open)
+	} else {
+		for i := range errs {
+			open(i)
+		}
+	}
+	return cmp.Or(errs...)
+}
+
+// fetchInner reads an inner page and those below, and checks it against what its parent says.
+func (r *ref) fetchInner(level int, k Keeper) error {
+	stored, _, err := k.Fetch(r.loc)
+	if err == nil {
+		err = r.open(stored, level, k)
+	}
+	if err == nil && (!bytes.Equal(r.key, r.kid.refs[0].key) || r.cost != r.kid.cost()) {
+		err = invalid("state page %x does not fit its parent", r.id[:8])
+	}
+	return err
 }
 
 // verify reads a leaf whose id and number of entries are known; same as Keeper.Fetch has it.
@@ -173,12 +194,11 @@ func (l *leaf) fit(b []byte, same bool, r *ref) error {
 //
 // Errors: ErrInvalid, and those of the keeper.
 func (s *State) Scan(k Keeper, visit func(key, value []byte) bool) error {
-	var l leaf
 	var last []byte
 	var err error
 	first := true
-	eachLeaf(&s.root, func(r *ref) bool {
-		if err = l.fetch(r, k); err == nil {
+	s.eachFetched(k, func(l *fetched) bool {
+		if err = l.err; err == nil {
 			err = l.decode(l.b)
 		}
 		if err != nil {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
+	"slices"
 	"sync"
 	"sync/atomic"
 
@@ -201,6 +202,20 @@ func guard(f func() error) (err error) {
 
 // Get implements KV.
 func (p *Pebble) Get(key []byte) ([]byte, bool, error) {
+	v, ok, err := p.appendValue([]byte{}, key) // not nil, also when it is empty
+	return slices.Clip(v), ok, err
+}
+
+// Append is Get that appends the value to memory of the caller, who reads many and keeps none.
+func Append(kv KV, b, key []byte) (_ []byte, ok bool, err error) {
+	if p, is := kv.(*Pebble); is {
+		return p.appendValue(b, key)
+	}
+	v, ok, err := kv.Get(key)
+	return append(b, v...), ok, err
+}
+
+func (p *Pebble) appendValue(b, key []byte) ([]byte, bool, error) {
 	if err := p.Failure(); err != nil {
 		return nil, false, err
 	}
@@ -211,8 +226,7 @@ func (p *Pebble) Get(key []byte) ([]byte, bool, error) {
 	if err != nil {
 		return nil, false, fmt.Errorf("read store: %w", err)
 	}
-	// Not nil, also when it is empty.
-	v = append(make([]byte, 0, len(v)), v...)
+	v = append(b, v...)
 	if err := done.Close(); err != nil {
 		return nil, false, fmt.Errorf("read store: %w", err)
 	}
