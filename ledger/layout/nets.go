@@ -166,7 +166,7 @@ func NetJournal(parts [][]pages.Change) (map[Unit]*OpNet, error) {
 	for _, part := range parts {
 		var u Unit // of the run that is open
 		var net *OpNet
-		var run []pages.Change
+		run := make([]pages.Change, 0, len(part))
 		for i := range part {
 			op, key, value, err := JournalEntry(part[i].Key, part[i].Value)
 			if err != nil {
@@ -174,7 +174,7 @@ func NetJournal(parts [][]pages.Change) (map[Unit]*OpNet, error) {
 			}
 			if net == nil || op != u {
 				net.add(run)
-				if u, run, net = op, nil, nets[op]; net == nil {
+				if u, run, net = op, run[len(run):], nets[op]; net == nil {
 					net = &OpNet{}
 					nets[u] = net
 				}
@@ -195,12 +195,13 @@ func NetJournal(parts [][]pages.Change) (map[Unit]*OpNet, error) {
 
 func (n *OpNet) add(run []pages.Change) {
 	if len(run) > 0 {
-		n.runs = append(n.runs, run)
+		n.runs = append(n.runs, slices.Clip(run))
 	}
 }
 
 // settle merges the runs two by two, each with the next, until one is left.
 func (n *OpNet) settle() {
+	n.chain()
 	for len(n.runs) > 1 {
 		half := n.runs[:0]
 		for i := 0; i < len(n.runs); i += 2 {
@@ -215,6 +216,26 @@ func (n *OpNet) settle() {
 	if len(n.runs) == 1 {
 		n.Changes, n.runs = n.runs[0], nil
 	}
+}
+
+// chain makes one run of those that begin behind the end of the one before, as they do where keys
+// grow with time. Merging would copy them once for each doubling.
+func (n *OpNet) chain() {
+	rest, out := n.runs, n.runs[:0]
+	for len(rest) > 0 {
+		to := 1
+		for ; to < len(rest); to++ {
+			if last := rest[to-1]; bytes.Compare(last[len(last)-1].Key, rest[to][0].Key) >= 0 {
+				break
+			}
+		}
+		run := rest[0]
+		if to > 1 {
+			run = slices.Concat(rest[:to]...)
+		}
+		rest, out = rest[to:], append(out, run)
+	}
+	n.runs = out
 }
 
 // mergeRuns merges two ascending runs; the later has the last word.
