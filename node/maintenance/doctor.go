@@ -12,7 +12,6 @@ import (
 	"weir/consensus"
 	"weir/node/config"
 	"weir/node/home"
-	"weir/node/memory"
 )
 
 // Finding is what Examine says of one thing.
@@ -30,8 +29,8 @@ const (
 )
 
 // Examine looks for what keeps a node from running well: its configuration, keys, genesis file,
-// disk, and whether its stores fit together. It changes nothing, and also looks at a running node,
-// whose stores it leaves alone.
+// memory, disk, and whether its stores fit together. It changes nothing, and also looks at a
+// running node, whose stores it leaves alone.
 func Examine(dir string) []Finding {
 	checks := []struct {
 		name string
@@ -40,7 +39,9 @@ func Examine(dir string) []Finding {
 		{"weir.toml", examineConfig},
 		{"config.toml and keys", examineKeys},
 		{"genesis.json", examineGenesis},
+		{"memory", examineMemory},
 		{"disk sync", examineSync},
+		{"disk reads", examineReads},
 		{"disk space", examineSpace},
 		{"stores", examineStores},
 	}
@@ -60,9 +61,6 @@ func Examine(dir string) []Finding {
 
 func examineConfig(dir string) (string, error) {
 	c, err := config.Load(dir)
-	if err == nil {
-		err = memory.Check(c.Ledger, memory.Available())
-	}
 	if err != nil {
 		return "", err
 	}

@@ -1,0 +1,49 @@
+package maintenance
+
+import (
+	"strings"
+	"testing"
+
+	"weir/node/config"
+	"weir/node/memory"
+)
+
+func TestJudgeReads(t *testing.T) {
+	for _, c := range []struct {
+		rate, mib  int
+		stored     int64
+		ok, remark bool
+	}{
+		{ReadsMin, 1, 1<<20 + 1, true, false},
+		{ReadsMin - 1, 1, 1<<20 + 1, false, false},
+		{ReadsMin - 1, 1, 1 << 20, true, true},
+		{ReadsMin - 1, 0, 1 << 40, true, true},
+	} {
+		text, err := judgeReads(c.rate, config.Ledger{StateMiB: c.mib}, c.stored)
+		if c.ok != (err == nil) || c.remark != strings.Contains(text, "enough while") {
+			t.Errorf("%+v: %q, %v", c, text, err)
+		}
+	}
+}
+
+func TestJudgeMemory(t *testing.T) {
+	for _, c := range []struct {
+		mib       int
+		available int64
+		want      string
+	}{
+		{0, 8 << 30, "8192 MiB, of which 2048 for the state of views"},
+		{2560, 8 << 30, "of which 2560 for"},
+		{2561, 8 << 30, "need up to 8194 MiB"},
+		{0, memory.Unknown, "no limit"},
+		{100, memory.Unknown, "unknown; 100 MiB"},
+	} {
+		text, err := judgeMemory(config.Ledger{StateMiB: c.mib, CacheMiB: 1024}, c.available)
+		if err != nil {
+			text = err.Error()
+		}
+		if !strings.Contains(text, c.want) {
+			t.Errorf("%+v: %s", c, text)
+		}
+	}
+}
