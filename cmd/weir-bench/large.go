@@ -17,9 +17,9 @@ func (sh *shell) largeCommand() *cobra.Command {
 		Long: "Fills the state of a join to --times the budget --state-mib. Then it sends 20 blocks a\n" +
 			"second with recent keys, with keys that read old state, and with keys that write there,\n" +
 			"and restarts. A twin with all state in memory executes the same blocks. Times are those\n" +
-			"of execution, without consensus. The stores are temporary; each takes twice the state.",
+			"of execution, without consensus. The stores are temporary; each is as large as the state.",
 		Example: "  weir bench large-state\n" +
-			"  weir bench large-state --state-mib 1536 --alone --dir /mnt/fast",
+			"  weir bench large-state --state-mib 1024 --times 30 --start --uncached --dir /mnt/fast",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := cfg.Check(); err != nil {
@@ -43,5 +43,7 @@ func (sh *shell) largeCommand() *cobra.Command {
 	f.IntVar(&cfg.Blocks, "blocks", 600, "blocks to measure for each kind of keys")
 	f.IntVar(&cfg.Checkpoint, "checkpoint", 500, "blocks between two checkpoints at most")
 	f.BoolVar(&cfg.Alone, "alone", false, "leave out the twin, which needs memory for all state")
+	f.BoolVar(&cfg.Start, "start", false, "only fill the state and measure a start; implies --alone")
+	f.BoolVar(&cfg.Uncached, "uncached", false, "empty the system's cache of the store at each restart")
 	return cmd
 }

@@ -27,6 +27,8 @@ type Config struct {
 	Blocks     int    // that are measured for each kind of traffic
 	Checkpoint int    // blocks between two checkpoints
 	Alone      bool   // there is no twin
+	Start      bool   // only the start is measured, without twin and traffic
+	Uncached   bool   // a restart finds no file in the cache of the system; Linux only
 	Progress   func(rows int)
 
 	// Each spreads work over processors, as a node does; nil: not.
@@ -64,13 +66,19 @@ func (c *Config) Check() error {
 }
 
 // Rows is how many rows a measurement sends.
-func (c *Config) Rows() int { return c.orders() + len(traffics)*c.Blocks*c.Rate/blocksPerSecond }
+func (c *Config) Rows() int {
+	if c.Start {
+		return c.orders()
+	}
+	return c.orders() + len(traffics)*c.Blocks*c.Rate/blocksPerSecond
+}
 
 func (c *Config) orders() int { return (c.StateMiB << 20) / rowMemory * c.Times }
 
-// The view keeps every row of both streams, and has one row itself.
+// The view keeps every row of both streams, and has one row itself. Orders are forgotten at once,
+// or the disk would have each of them twice.
 var definitions = []string{
-	"CREATE STREAM orders (id bigint NOT NULL, note bytea NOT NULL)",
+	"CREATE STREAM orders (id bigint NOT NULL, note bytea NOT NULL) WITH (retention_bytes = '1 MB')",
 	"CREATE STREAM payments (id bigint NOT NULL, note bytea NOT NULL)",
 	"CREATE MATERIALIZED VIEW paid AS SELECT count(*) AS n " +
 		"FROM orders o JOIN payments p ON o.id = p.id AND o.note <> p.note",
@@ -107,6 +115,7 @@ func Measure(ctx context.Context, cfg Config) (figures []bench.Figure, err error
 	if err := cfg.Check(); err != nil {
 		return nil, err
 	}
+	cfg.Alone = cfg.Alone || cfg.Start
 	dir, err := os.MkdirTemp(cfg.Dir, "weir-large-")
 	if err != nil {
 		return nil, err
@@ -137,12 +146,16 @@ func Measure(ctx context.Context, cfg Config) (figures []bench.Figure, err error
 	if err := r.fill(ctx); err != nil {
 		return nil, err
 	}
+	if cfg.Start {
+		err := r.restart(ctx, "filling")
+		return r.out, err
+	}
 	for i, t := range traffics {
 		if err := r.traffic(ctx, t); err != nil {
 			return nil, err
 		}
 		if i == 0 || i == len(traffics)-1 {
-			if err := r.restart(ctx, t); err != nil {
+			if err := r.restart(ctx, t.name); err != nil {
 				return nil, err
 			}
 		}
@@ -173,6 +186,7 @@ func (r *run) recentOrder() int64 { return r.next - 1 - r.rng.Int64N(min(r.next,
 
 // fill sends orders until the state has its size, and small blocks until all of it is packed.
 func (r *run) fill(ctx context.Context) error {
+	used := cputime.Now()
 	for _, sql := range definitions {
 		if err := errors.Join(r.send(tx.StatementOp(sql)), r.block(ctx)); err != nil {
 			return err
@@ -203,6 +217,12 @@ func (r *run) fill(ctx context.Context) error {
 	u := n.StateUsage()
 	r.add("state", mib(u.Memory+u.Disk), "MiB")
 	r.add("state in memory", mib(u.Memory), "MiB")
+	r.add("filling: processor time", (cputime.Now() - used).Seconds(), "s")
+	disk, err := r.nodes[0].kv.Totals()
+	if err != nil {
+		return err
+	}
+	r.add("store", mib(int(disk.Disk)), "MiB")
 	if r.cfg.Alone {
 		var m runtime.MemStats
 		runtime.GC()
@@ -247,17 +267,22 @@ func (r *run) traffic(ctx context.Context, t traffic) error {
 }
 
 // restart opens the node with the budget again, and executes the blocks above its checkpoint.
-func (r *run) restart(ctx context.Context, after traffic) error {
+func (r *run) restart(ctx context.Context, after string) error {
 	n := r.nodes[0]
 	want := n.app.Snapshot().AppHash()
 	if err := n.close(); err != nil {
 		return err
 	}
+	if r.cfg.Uncached {
+		if err := n.forget(); err != nil {
+			return fmt.Errorf("emptying the cache of the system: %w", err)
+		}
+	}
 	start, used := time.Now(), cputime.Now()
 	if err := n.open(); err != nil {
 		return err
 	}
-	opened, name := time.Now(), "restart after "+after.name
+	opened, name := time.Now(), "restart after "+after
 	r.add(name+": open", ms(opened.Sub(start)), "ms")
 	r.add(name+": open, processor time", ms(cputime.Now()-used), "ms")
 	from := n.app.Durable()

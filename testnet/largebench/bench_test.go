@@ -1,6 +1,13 @@
 package largebench
 
-import "testing"
+import (
+	"runtime"
+	"slices"
+	"strings"
+	"testing"
+
+	"weir/testnet/bench"
+)
 
 // TestMeasure runs a small measurement, in which twins and restarts must agree, and refuses what
 // cannot be measured.
@@ -20,6 +27,16 @@ func TestMeasure(t *testing.T) {
 	if got["state"] < 5 || got["state"] > 7 || got["state in memory"] > 2 ||
 		got["old keys read: chunks read"] < 100 {
 		t.Errorf("%v", got)
+	}
+	cfg.Start, cfg.Uncached = true, runtime.GOOS == "linux"
+	figures, err = Measure(t.Context(), cfg)
+	has := func(prefix string) bool {
+		return slices.ContainsFunc(figures, func(f bench.Figure) bool {
+			return strings.HasPrefix(f.Name, prefix)
+		})
+	}
+	if err != nil || !has("restart after filling: open") || has("recent keys") {
+		t.Errorf("only the start: %v, %v", figures, err)
 	}
 	for edit, ok := range map[*Config]bool{
 		{StateMiB: MaxMiB / 2, Times: 2, Rate: MaxRate}:   true,

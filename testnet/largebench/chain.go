@@ -8,6 +8,8 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io/fs"
+	"path/filepath"
 	"time"
 
 	abci "github.com/cometbft/cometbft/abci/types"
@@ -16,6 +18,7 @@ import (
 	"weir/app/auth"
 	"weir/app/tx"
 	"weir/internal/cputime"
+	"weir/internal/uncached"
 	"weir/ledger/store"
 	weirv1 "weir/proto/weir/v1"
 	"weir/stream/row"
@@ -36,6 +39,7 @@ type node struct {
 	app *app.App
 	cfg app.Config
 	dir string
+	kv  *store.Pebble
 
 	took []time.Duration // by each block since the last look
 	used time.Duration   // processor time of the process during them
@@ -48,7 +52,7 @@ func (n *node) open() error {
 		return err
 	}
 	n.cfg.Domain, n.cfg.Store, n.cfg.CacheBytes = domain, kv, cacheBytes
-	n.cfg.Beside = func(f func()) { go f() }
+	n.kv, n.cfg.Beside = kv, func(f func()) { go f() }
 	if n.app, err = app.New(n.cfg); err != nil {
 		n.app = nil
 		return errors.Join(err, kv.Close())
@@ -64,10 +68,21 @@ func (n *node) close() error {
 	return a.Close()
 }
 
+// forget takes the files of a closed node out of the system's cache.
+func (n *node) forget() error {
+	return filepath.WalkDir(n.dir, func(path string, d fs.DirEntry, err error) error {
+		if err != nil || d.IsDir() {
+			return err
+		}
+		return uncached.Forget(path)
+	})
+}
+
 // found gives a new node its genesis.
 func (n *node) found(checkpointBlocks int) error {
 	params := auth.DefaultParameters()
 	params.CheckpointBlocks = uint64(checkpointBlocks)
+	params.ViewEntries = 2 * (MaxMiB << 20) / rowMemory // the default ends at 22 GiB
 	genesis, err := json.Marshal(auth.Genesis{
 		ProtocolVersion: auth.ProtocolVersion, Parameters: params,
 		Gateways: []auth.Gateway{}, Roles: []auth.Role{{

@@ -5,5 +5,6 @@
 //	                                      └─► its twin with all state in memory
 //
 // The two execute each block one after the other, so their times suffer from the same neighbours,
-// and must give the same app hash. The operating system may have the store's files in its cache.
+// and must give the same app hash. The operating system may have the store's files in its cache,
+// unless Config.Uncached takes them out.
 package largebench
