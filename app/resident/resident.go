@@ -65,7 +65,7 @@ func (s *States) Settle() Usage {
 		}
 		all = append(all, state.Kept{Runs: r, Store: &store{s, s.unit(id)}})
 		n := state.Entries([]state.Operator{r})
-		inner += innerBytes * int(n)
+		inner += innerBytes(r, int(n))
 		entries[id.Relation] += n
 	})
 	// A limit of 1 differs from one of 0, under which not even what every block needs stays.
@@ -93,9 +93,16 @@ func (s *States) nearLimit(entries map[uint32]uint64) (names []string) {
 	return slices.Compact(names)
 }
 
-// innerBytes is what the ledger's inner pages take in memory for each entry below them: a reference
-// of some 190 bytes leads to about as many entries.
-const innerBytes = 1
+// A reference of the ledger's inner pages leads to leafEntries, as state.Entries counts them, and
+// takes refBytes of memory beside its key.
+const leafEntries, refBytes = 192, 184
+
+// innerBytes is about what the ledger's inner pages take in memory for a state that counts as n
+// entries. Of a short entry most may be key, as in a join; of a long one most is value.
+func innerBytes(r *state.Runs, n int) int {
+	entries, bytes := r.Size()
+	return n / leafEntries * (refBytes + min(state.EntryCost, bytes/max(1, entries)))
+}
 
 func (s *States) unit(id engine.StreamID) ledger.Unit {
 	return units.Operator(s.x.StorageOf(id.Relation), id.Stream)
