@@ -17,7 +17,7 @@ func (sh *shell) largeCommand() *cobra.Command {
 		Long: "Fills the state of a join to --times the budget --state-mib. Then it sends 20 blocks a\n" +
 			"second with recent keys, with keys that read old state, and with keys that write there,\n" +
 			"and restarts. A twin with all state in memory executes the same blocks. Times are those\n" +
-			"of execution, without consensus. The stores are temporary; each is as large as the state.",
+			"of execution, without consensus. The stores are temporary; each takes twice the state.",
 		Example: "  weir bench large-state\n" +
 			"  weir bench large-state --state-mib 1024 --times 30 --start --uncached --dir /mnt/fast",
 		Args: cobra.NoArgs,
