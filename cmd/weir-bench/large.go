@@ -44,6 +44,6 @@ func (sh *shell) largeCommand() *cobra.Command {
 	f.IntVar(&cfg.Checkpoint, "checkpoint", 500, "blocks between two checkpoints at most")
 	f.BoolVar(&cfg.Alone, "alone", false, "leave out the twin, which needs memory for all state")
 	f.BoolVar(&cfg.Start, "start", false, "only fill the state and measure a start; implies --alone")
-	f.BoolVar(&cfg.Uncached, "uncached", false, "empty the system's cache of the store at each restart")
+	f.BoolVar(&cfg.Uncached, "uncached", false, "restart with no file in the cache of the system")
 	return cmd
 }

@@ -50,8 +50,8 @@ func stateError(u Unit, err error) error {
 	return nil
 }
 
-// Readers is how many pages of one state or tree are read at once. They wait for a disk, so there are more
-// of them than processors.
+// Readers is how many pages of one state or tree are read at once. They wait for a disk, so there
+// are more of them than processors.
 const Readers = 32
 
 // readerPages is how many pages are worth another reader.
