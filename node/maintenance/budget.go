@@ -21,7 +21,7 @@ import (
 const ReadsMin = 5000
 
 const (
-	readTime   = 200 * time.Millisecond
+	readTime   = 100 * time.Millisecond
 	readFiles  = 64       // of the store, at most
 	readSample = 16 << 20 // bytes; in place of a smaller store a file of this size is read
 )

@@ -1,10 +1,14 @@
 package maintenance
 
 import (
+	"errors"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
 	"weir/node/config"
+	"weir/node/home"
 	"weir/node/memory"
 )
 
@@ -45,5 +49,29 @@ func TestJudgeMemory(t *testing.T) {
 		if !strings.Contains(text, c.want) {
 			t.Errorf("%+v: %s", c, text)
 		}
+	}
+}
+
+// TestExamineReads: a home without a store is measured by a file that does not stay, one with a
+// store by its tables.
+func TestExamineReads(t *testing.T) {
+	dir, c := t.TempDir(), config.Default()
+	db := filepath.Join(home.Data(dir), home.StoreName+".db")
+	if err := errors.Join(os.MkdirAll(db, 0o700), c.Write(dir)); err != nil {
+		t.Fatal(err)
+	}
+	for _, size := range []int{0, readSample} {
+		if err := os.WriteFile(filepath.Join(db, "1.sst"), make([]byte, size), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		text, err := examineReads(dir)
+		if strings.HasPrefix(text, "unknown") {
+			t.Skip(text)
+		}
+		left, _ := os.ReadDir(home.Data(dir))
+		if err != nil || !strings.Contains(text, "random reads of 32 KiB") || len(left) != 1 {
+			t.Errorf("a store of %d bytes: %q, %v; the folder has %v", size, text, err, left)
+		}
+		t.Log(text)
 	}
 }
