@@ -19,7 +19,7 @@ func (sh *shell) largeCommand() *cobra.Command {
 			"and restarts. A twin with all state in memory executes the same blocks. Times are those\n" +
 			"of execution, without consensus. The stores are temporary; each takes twice the state.",
 		Example: "  weir bench large-state\n" +
-			"  weir bench large-state --state-mib 1536 --alone --dir /mnt/fast",
+			"  weir bench large-state --state-mib 1024 --times 30 --start --uncached --dir /mnt/fast",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := cfg.Check(); err != nil {
@@ -43,5 +43,7 @@ func (sh *shell) largeCommand() *cobra.Command {
 	f.IntVar(&cfg.Blocks, "blocks", 600, "blocks to measure for each kind of keys")
 	f.IntVar(&cfg.Checkpoint, "checkpoint", 500, "blocks between two checkpoints at most")
 	f.BoolVar(&cfg.Alone, "alone", false, "leave out the twin, which needs memory for all state")
+	f.BoolVar(&cfg.Start, "start", false, "only fill the state and measure a start; implies --alone")
+	f.BoolVar(&cfg.Uncached, "uncached", false, "restart with no file in the cache of the system")
 	return cmd
 }
