@@ -2,12 +2,10 @@ package main
 
 import (
 	"context"
-	"fmt"
 
 	"github.com/spf13/cobra"
 
 	"weir/internal/cli"
-	"weir/internal/term"
 	"weir/testnet/bench"
 )
 
@@ -27,15 +25,4 @@ func (sh *shell) engineCommand() *cobra.Command {
 	})
 	cmd.Flags().IntVar(&events, "events", 1_000_000, "events per query")
 	return cmd
-}
-
-// printFigures writes measurements as a table or JSON.
-func (sh *shell) printFigures(figures []bench.Figure) error {
-	return sh.Print(figures, func() {
-		rows := make([][]string, len(figures))
-		for i, f := range figures {
-			rows[i] = []string{f.Name, fmt.Sprintf("%.1f", f.Value), f.Unit}
-		}
-		term.Table(sh.Out, []string{"measure", "value", "unit"}, rows, []bool{false, true})
-	})
 }

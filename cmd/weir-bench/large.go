@@ -1,11 +1,14 @@
 package main
 
 import (
+	"context"
+
 	"github.com/spf13/cobra"
 
 	"weir/internal/cli"
 	"weir/internal/term"
 	"weir/node/home"
+	"weir/testnet/bench"
 	"weir/testnet/largebench"
 )
 
@@ -21,20 +24,17 @@ func (sh *shell) largeCommand() *cobra.Command {
 		Example: "  weir bench large-state\n" +
 			"  weir bench large-state --state-mib 1024 --times 30 --start --uncached --dir /mnt/fast",
 		Args: cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			if err := cfg.Check(); err != nil {
-				return cli.Usage(err)
-			}
-			bar := term.NewProgress(sh.Err, "rows", uint64(cfg.Rows()))
-			cfg.Progress = func(rows int) { bar.Add(uint64(rows)) }
-			figures, err := largebench.Measure(cmd.Context(), cfg)
-			bar.Finish()
-			if err != nil {
-				return err
-			}
-			return sh.printFigures(figures)
-		},
 	}
+	sh.measures(cmd, func(ctx context.Context) ([]bench.Figure, error) {
+		if err := cfg.Check(); err != nil {
+			return nil, cli.Usage(err)
+		}
+		bar := term.NewProgress(sh.Err, "rows", uint64(cfg.Rows()))
+		cfg.Progress = func(rows int) { bar.Add(uint64(rows)) }
+		figures, err := largebench.Measure(ctx, cfg)
+		bar.Finish()
+		return figures, err
+	})
 	f := cmd.Flags()
 	f.StringVar(&cfg.Dir, "dir", "", "folder of the temporary stores (default: the system's)")
 	f.IntVar(&cfg.StateMiB, "state-mib", 16, "memory for the state of views in MiB")
