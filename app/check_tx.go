@@ -160,6 +160,7 @@ func (a *App) advancePool(s *agreed.Snapshot, results []tx.Result) error {
 			}
 		}
 		p.Divide(dividing(s))
+		p.Limit(s.TxLimits())
 		return p.Advance(s.Reader(units.KindLanes), next)
 	}
 	p := pool.New(pool.DefaultLimits(), s.TxLimits(), s.Reader(units.KindLanes), next)

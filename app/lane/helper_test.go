@@ -5,6 +5,7 @@ import (
 	stded25519 "crypto/ed25519"
 	"crypto/sha256"
 	"maps"
+	"slices"
 	"testing"
 
 	"weir/app/tx"
@@ -20,6 +21,21 @@ func (m mapState) Probe(key []byte) ([]byte, bool, error) {
 }
 func (m mapState) Set(key, value []byte) { m[string(key)] = value }
 func (m mapState) Delete(key []byte)     { delete(m, string(key)) }
+
+func (m mapState) Scan(lo, hi []byte, visit func(key, value []byte) bool) {
+	var keys []string
+	for k := range m {
+		if k >= string(lo) && k < string(hi) {
+			keys = append(keys, k)
+		}
+	}
+	slices.Sort(keys)
+	for _, k := range keys {
+		if !visit([]byte(k), m[k]) {
+			return
+		}
+	}
+}
 
 func sameState(a, b mapState) bool { return maps.EqualFunc(a, b, bytes.Equal) }
 

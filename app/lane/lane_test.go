@@ -211,3 +211,21 @@ func FuzzDecodeHead(f *testing.F) {
 		}
 	})
 }
+
+// TestSweepAfterAnIdleTime: the first statement after a pause made its block go through every height
+// of that pause.
+func TestSweepAfterAnIdleTime(t *testing.T) {
+	const later = 1 << 40
+	st := mapState{}
+	for nonce, height := range []uint64{5, later} {
+		if err := RecordBody(st, statement(t, 1, uint64(nonce), height+9, "a"), height, nil); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if n, err := Sweep(st, later, SweepEntries); n != 1 || err != nil {
+		t.Fatal(n, err)
+	}
+	if s, _ := loadSwept(st); s != (swept{later, later + 9}) {
+		t.Error(s)
+	}
+}

@@ -32,10 +32,32 @@ func loadSwept(r Reader) (swept, error) {
 	return swept{binary.BigEndian.Uint64(v), binary.BigEndian.Uint64(v[8:])}, nil
 }
 
+// Unswept reports whether the block of a height may find expired records to forget that the block
+// before it has left.
+func Unswept(r Reader, height uint64) (bool, error) {
+	s, err := loadSwept(r)
+	return !s.empty() && s.next+1 < height, err
+}
+
+// Ordered is State whose keys can be visited in order, from lo to below hi.
+type Ordered interface {
+	State
+	Scan(lo, hi []byte, visit func(key, value []byte) bool)
+}
+
+// firstBucket is the first from one height to below another that has entries, else that other.
+func firstBucket(st Ordered, from, to uint64) uint64 {
+	st.Scan(bucketKey(from), bucketKey(to), func(key, _ []byte) bool {
+		to = binary.BigEndian.Uint64(key[1:])
+		return false
+	})
+	return to
+}
+
 // Sweep forgets records whose valid_until is below height, oldest first, at most limit of them,
 // and returns how many entries it went through. Call it in a block that holds a transaction, and
-// only then. It looks at no more buckets than valid_until may be ahead, plus one per entry.
-func Sweep(st State, height uint64, limit int) (int, error) {
+// only then. It passes over heights without records at once: an idle network has millions.
+func Sweep(st Ordered, height uint64, limit int) (int, error) {
 	s, err := loadSwept(st)
 	if err != nil || s.empty() {
 		return 0, err
@@ -45,6 +67,10 @@ func Sweep(st State, height uint64, limit int) (int, error) {
 		n, err := loadCount(st, bucketKey(s.next))
 		if err != nil {
 			return done, err
+		}
+		if n == 0 {
+			s.next = firstBucket(st, s.next+1, min(height, s.greatest+1))
+			continue
 		}
 		for ; n > 0 && done < limit; done++ {
 			n--

@@ -90,6 +90,11 @@ func (p *Pool) judge(t *tx.Tx) (lane.Outcome, error) {
 	if rej := tx.AsReject(err); rej != nil &&
 		(rej.Code == tx.CodeSeqGap || rej.Code == tx.CodePreviousMismatch) {
 		return lane.Outcome{}, nil // the pool may hold what comes before
+	} else if rej != nil && rej.Code == tx.CodeTooManyNonces {
+		// Only a block with a transaction forgets records, and there may be no other signer.
+		if due, err := lane.Unswept(p.committed, p.height); due || err != nil {
+			return lane.Outcome{}, err
+		}
 	}
 	return o, err
 }
@@ -132,6 +137,13 @@ func (p *Pool) Divide(members Members) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.members = members
+}
+
+// Limit tells the pool the agreed limits, before Advance: votes change them.
+func (p *Pool) Limit(lim tx.Limits) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.txLim = lim
 }
 
 // Advance moves the pool onto new committed state, and drops what has applied, expired or lost
