@@ -44,24 +44,24 @@ func dropRole(s *State, who auth.Member, d *sql.DropRole) *tx.Reject {
 
 // dropPart removes a part of an organisation that owns nothing and sends nothing.
 func (s *State) dropPart(name string) *tx.Reject {
-	s.pay(s.Catalog.Len())
+	s.pay(s.Defined.Len())
 	owned := ""
-	for _, r := range s.Catalog.All() {
+	for _, r := range s.Defined.All() {
 		if r.Owner == name {
 			owned = r.Name
 		}
 	}
-	for _, r := range s.Catalog.Types() {
+	for _, r := range s.Defined.Types() {
 		if r.Owner == name {
 			owned = "type " + r.Name
 		}
 	}
-	for _, schema := range s.Catalog.Schemas() {
+	for _, schema := range s.Defined.Schemas() {
 		if schema.Owner == name && owned == "" {
 			owned = "schema " + schema.Name
 		}
 	}
-	for _, f := range s.Catalog.Functions("") {
+	for _, f := range s.Defined.Functions("") {
 		if f.Owner == name {
 			owned = "function " + f.Name
 		}

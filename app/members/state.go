@@ -9,6 +9,7 @@ import (
 	"weir/app/tx"
 	"weir/internal/invariant"
 	"weir/stream/batch"
+	"weir/stream/catalog"
 	"weir/stream/plan"
 	"weir/stream/row"
 	"weir/stream/sql"
@@ -21,6 +22,8 @@ type State struct {
 	*agreed.State
 	Auth  *agreed.Overlay // roles, keys and rights
 	Lanes lane.Reader     // of producers
+	// Defined is the catalog with the definitions of the body so far, which Catalog gets only later.
+	Defined *catalog.Catalog
 	// Domain is what signatures are bound to.
 	Domain func() tx.Domain
 	Height int64

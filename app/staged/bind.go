@@ -69,7 +69,7 @@ func (s *State) Members() *members.State {
 	return &members.State{
 		State: s.X, Auth: s.System(units.KindAuth), Lanes: s.System(units.KindLanes), Height: s.Height,
 		Now: s.Now, Overlay: s.Rows, Inherit: s.Inherit, Budget: s.Budget, Agenda: s.Agenda,
-		Domain: s.domain,
+		Domain: s.domain, Defined: s.Catalog(),
 		Bind: func(text string) (sql.Statement, *tx.Reject) {
 			return statement.Bind(text, s.X.Catalog, s.Binding(s.Network()))
 		},
