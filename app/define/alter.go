@@ -45,6 +45,9 @@ func (d *Body) alter(s *sql.Alter) *tx.Reject {
 			return rej
 		}
 	}
+	if rej := d.unread(old, s); rej != nil {
+		return rej
+	}
 	var rows [][]value.Datum
 	var anew []*catalog.Index
 	if s.Set != nil {

@@ -6,8 +6,11 @@ import (
 	"weir/app/members"
 	"weir/app/statement"
 	"weir/app/tx"
+	"weir/internal/invariant"
 	"weir/stream/catalog"
 	"weir/stream/engine"
+	"weir/stream/expr"
+	"weir/stream/plan"
 	"weir/stream/sql"
 )
 
@@ -81,6 +84,48 @@ func (d *Body) unreplaced(def *catalog.Relation) *tx.Reject {
 	rej := tx.RejectSQL("55000", "materialized view "+strconv.Quote(def.Name)+" is being replaced")
 	rej.Hint = "Try again when it answers by its new query."
 	return rej
+}
+
+// unread refuses to drop a column of a table, or to give it another type or other values, while the
+// old query of a view reads it. The statement was bound over the next ones.
+func (d *Body) unread(old *catalog.Relation, s *sql.Alter) *tx.Reject {
+	if old.Kind != catalog.Table {
+		return nil
+	}
+	cat := d.s.Catalog()
+	history := cat.HistoryOf(old)
+	changes := func(c int) bool {
+		if c < 0 || c >= len(old.Columns) {
+			return false
+		}
+		was, now := &old.Columns[c], &s.Relation.Columns[c]
+		if s.Set != nil {
+			if from, kept := s.Set[c].(expr.Column); !kept || from.Index != c {
+				return true
+			}
+		}
+		return was.Type != now.Type || was.Dropped() != now.Dropped()
+	}
+	for _, next := range cat.Successors() {
+		view := cat.ByID(next.Of)
+		p, err := plan.Decode(view.Plan)
+		invariant.Check(err == nil, "the plan of view %d does not decode: %v", view.ID, err)
+		reads := false
+		plan.Walk(p, func(n plan.Node) {
+			scan, ok := n.(*plan.Scan)
+			if !ok {
+				return
+			}
+			for _, c := range scan.Columns {
+				reads = reads || scan.Relation == old.ID && changes(c) ||
+					history != nil && scan.Relation == history.ID && changes(c-catalog.NumHistoryColumns)
+			}
+		})
+		if reads {
+			return d.unreplaced(view)
+		}
+	}
+	return nil
 }
 
 // alterView suspends or resumes a view.

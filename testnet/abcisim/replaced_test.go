@@ -1,6 +1,9 @@
 package abcisim
 
-import "testing"
+import (
+	"strings"
+	"testing"
+)
 
 // TestAlteringAViewThatIsReplaced: the view got the plan of its successor beside its own rows and
 // states, and a node that restarted ran another query than the others.
@@ -42,4 +45,29 @@ func TestInputOfAnOldQueryIsReplaced(t *testing.T) {
 		"old query")
 	x.stores("CREATE OR REPLACE MATERIALIZED VIEW v AS SELECT id, n FROM k", "old query")
 	x.staysLive()
+}
+
+// TestColumnThatOnlyTheOldQueryReads: it could be dropped or get another type while the view still
+// ran that query.
+func TestColumnThatOnlyTheOldQueryReads(t *testing.T) {
+	for _, text := range []string{
+		"ALTER TABLE t ALTER n TYPE text",
+		"ALTER TABLE t ALTER n TYPE int USING n + 1",
+		"ALTER TABLE t DROP COLUMN n",
+	} {
+		t.Run(text, func(t *testing.T) {
+			x := withViews(t, "backfill_rows=1")
+			x.stores("INSERT INTO t SELECT i, i FROM generate_series(4, 7) i", "ok")
+			x.exec("CREATE OR REPLACE MATERIALIZED VIEW v AS SELECT id, id AS n FROM t", false)
+			if got := x.exec(text, false); !strings.Contains(got, `55000: materialized view "v" is being`) {
+				t.Error(got)
+			}
+			x.stores("ALTER TABLE t ADD COLUMN m serial; DELETE FROM t WHERE id = 1", "ok 1")
+			for range 20 {
+				x.block(nil)
+			}
+			x.staysLive()
+			x.stores(text, "ok")
+		})
+	}
 }
