@@ -31,6 +31,10 @@ func LoadPolicy(r Reader) (string, error) {
 	return string(v), err
 }
 
+// LeastVotedAhead is the least valid_until_ahead that a vote can set. With less, the next vote of a
+// client would be refused like all that it signs.
+const LeastVotedAhead = 1000
+
 // Set returns the parameters with another value for one, judged all together.
 func (p Parameters) Set(name, value string) (Parameters, *tx.Reject) {
 	n, err := strconv.ParseUint(value, 10, 64)
@@ -50,6 +54,9 @@ func (p Parameters) Set(name, value string) (Parameters, *tx.Reject) {
 	}
 	if err == nil {
 		err = p.Check()
+	}
+	if err == nil && name == "valid_until_ahead" && n < LeastVotedAhead {
+		err = bad("a vote cannot set it below %d: clients sign that far ahead", LeastVotedAhead)
 	}
 	if err != nil {
 		rej := tx.RejectSQL("22023", "invalid value for parameter "+strconv.Quote(name)+": "+value)
