@@ -197,7 +197,7 @@ func (p *Part) Write(s *staged.State) *tx.Reject {
 	w.Evaluate(s.Env())
 	next := int64(p.op.GetFirst())
 	w.Number = func() int64 { return next }
-	w.Watch, w.Unfollowed = constraint.Alone(s, l.Def), true
+	w.Watch, w.Unfollowed, w.Wide = constraint.Alone(s, l.Def), true, s.Budget
 	at, list := p.others()
 	vals := make([]value.Datum, len(p.Cols))
 	one := [][]value.Datum{vals}

@@ -77,6 +77,9 @@ func (j *Judge) End() *tx.Reject {
 		return j.unknown
 	}
 	for i := 0; i < len(j.left); i++ {
+		if j.s.Budget.Gone() {
+			return table.Overworked()
+		}
 		if rej := j.act(&j.left[i]); rej != nil {
 			return rej
 		}
@@ -122,7 +125,9 @@ func judge(s *staged.State, c check) *tx.Reject {
 	if rel == nil {
 		return nil
 	}
-	s.Budget.Take(1)
+	if !s.Budget.Take(1) {
+		return table.Overworked()
+	}
 	if u := rel.Def.UniqueBy(c.id); u != nil {
 		if len(holders(s.Judged(rel.Def, u.ID).Get(entryKey(c.vals)))) > 1 {
 			rej := agreed.DuplicateRefused(rel.Def, u.Name, u.Columns, spread(rel.Def, u.Columns, c.vals))
@@ -240,7 +245,11 @@ func (j *Judge) act(l *left) *tx.Reject {
 	if !fits {
 		return nil
 	}
-	keys := childrenOf(j.s, rel.Def, f, vals, table.StatementRows-j.acted+1)
+	most := j.s.Budget.Within(int64(table.StatementRows-j.acted) + 1) // each takes two units or more
+	if action == part.Restrict {
+		most = 1
+	}
+	keys := childrenOf(j.s, rel.Def, f, vals, int(most))
 	if len(keys) == 0 {
 		return nil
 	}

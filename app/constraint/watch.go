@@ -105,7 +105,7 @@ func (w *watch) Came(key, entry []byte, vals, old []value.Datum) *tx.Reject {
 			return agreed.DuplicateRefused(w.def, u.Name, u.Columns, vals)
 		}
 		if !w.j.s.Budget.Take(entryWork(old)) && old != nil {
-			return tx.RejectSQL("54000", "the statement exceeds its limit of work")
+			return table.Overworked()
 		}
 		entries.Set(at, withHolder(old, key))
 		if old != nil {
@@ -170,7 +170,8 @@ func (w *watch) Gone(key []byte, vals, next []value.Datum) {
 			if next != nil {
 				l.next, _ = pick(next, f.To)
 			}
-			if nulls == 0 && (next == nil || !slices.EqualFunc(old, l.next, same)) {
+			if nulls == 0 && (next == nil || !slices.EqualFunc(old, l.next, same)) &&
+				w.j.s.Budget.Take(1) {
 				w.j.left = append(w.j.left, l)
 			}
 		}

@@ -27,12 +27,12 @@ type Change struct {
 	rows int64
 }
 
-// Open begins to change a table as the body has it so far. A budget pays for what statements do.
-// With atEnd constraints are judged at the end of the transaction. Whoever writes ends it with
-// Done.
+// Open begins to change a table as the body has it so far. A budget pays for its rows, that of the
+// body for what foreign keys do. With atEnd constraints are judged at the end of the transaction.
+// Whoever writes ends it with Done.
 func Open(s *staged.State, rel *agreed.Relation, budget *batch.Budget, atEnd bool) *Change {
 	j := constraint.New(s, atEnd, func(child *agreed.Relation, j *constraint.Judge) *table.Writer {
-		w := writer(s, child, budget, j)
+		w := writer(s, child, s.Budget, j)
 		w.Shown = nil // nobody has seen the rows of children
 		return w
 	})
@@ -154,7 +154,7 @@ func writer(
 	s *staged.State, rel *agreed.Relation, budget *batch.Budget, j *constraint.Judge,
 ) *table.Writer {
 	w := table.NewWriter(rel, s.Rows(rel.Def.ID), s.Now)
-	w.Lenient, w.Budget, w.Shown = !s.X.Rules.Exact, budget, s.Shown
+	w.Lenient, w.Budget, w.Wide, w.Shown = !s.X.Rules.Exact, budget, s.Budget, s.Shown
 	w.Number = func() int64 { return s.NumberRow(rel.Def.ID) }
 	if def := s.Catalog().HistoryOf(rel.Def); def != nil {
 		history := s.Relation(def.ID)

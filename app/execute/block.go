@@ -50,6 +50,7 @@ type Block struct {
 	fillLeft int64                     // rows of history that views may still read in this block
 	viewed   *agreed.SharedWork        // what the views did together
 	freeing  int64                     // entries that views may still forget in this block
+	drawn    int64                     // work that bodies without SQL have done beyond their own
 
 	frames packed.Decoder // unpacks one payload after the other
 

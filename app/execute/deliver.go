@@ -129,9 +129,11 @@ func (b *Block) check(t *tx.Tx) (effects []effect, before *lane.Outcome, rej *tx
 		return staged.SeedOf(t.Signer(), t.Header.GetNonce()), nil
 	}
 	b.s.Calls = b.meter(t)
+	may := b.allow(t)
+	defer b.drawOn(may)
 	effects, rej = b.checkOps(t)
-	if b.s.Budget.Gone() {
-		return nil, nil, overdone(t)
+	if over := b.overdone(t, may); over != nil {
+		return nil, nil, over
 	}
 	if rej == nil && b.x.Rules.Members {
 		rej = staged.Refusal(m.TakeRows(b.auth, written(t, effects), b.now))
@@ -207,5 +209,18 @@ func (b *Block) checkOps(t *tx.Tx) ([]effect, *tx.Reject) {
 		return nil, tx.Rejectf(tx.CodeDDLNotAlone,
 			"a transaction with DDL can contain only DDL statements")
 	}
-	return effects, nil
+	return effects, b.fitLogs(effects)
+}
+
+// fitLogs refuses a body with a batch that no log can hold. It is judged last, so that a body which
+// is refused for another reason has that code under every version of the rules.
+func (b *Block) fitLogs(effects []effect) *tx.Reject {
+	for _, e := range effects {
+		if a, ok := e.(interface{ fits(b *Block) *tx.Reject }); ok {
+			if rej := a.fits(b); rej != nil {
+				return rej
+			}
+		}
+	}
+	return nil
 }

@@ -1,6 +1,7 @@
 package execute
 
 import (
+	"fmt"
 	"math"
 
 	"weir/app/agreed"
@@ -9,6 +10,7 @@ import (
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/internal/invariant"
+	"weir/ledger/eventlog"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/expr"
@@ -31,6 +33,9 @@ type appendEffect struct {
 // set reject bits, or reject the body if the Append is whole, as faults of the batch do.
 func (b *Block) checkAppend(t *tx.Tx, in *tx.Batch) (effect, *tx.Reject) {
 	rel, rej := b.target(in, catalog.Stream)
+	if rej == nil {
+		rej = b.payFills(rel.Def, in)
+	}
 	if rej != nil {
 		return nil, rej
 	}
@@ -92,8 +97,8 @@ func (e *appendEffect) producer() string {
 	return logrows.Producer(e.batch.Lane.Role, e.batch.Lane.Writer)
 }
 
-// apply adds the batch to the log, its rows to the segment, and moves lane and watermark.
-func (e *appendEffect) apply(b *Block, txIndex int) tx.OpResult {
+// leaf is what the log is to say of the batch.
+func (e *appendEffect) leaf(b *Block, txIndex int) leaf.Leaf {
 	id, n := e.rel.Def.ID, int(e.batch.Rows)
 	lf := leaf.Leaf{
 		Relation: id, Schema: e.batch.SchemaVersion,
@@ -113,6 +118,33 @@ func (e *appendEffect) apply(b *Block, txIndex int) tx.OpResult {
 		lf.SetMark(i, leaf.Marks{Stream: m, Producer: e.judged.ProducerBefore[i]})
 	}
 	copy(lf.Signature[:], e.t.Signature())
+	return lf
+}
+
+// fewRows is up to how many rows a leaf is short enough, whichever of them are late or rejected.
+const fewRows = 2 * eventlog.LeafMax
+
+// fits refuses a batch that no log can hold, though tx_bytes and batch_rows allow it.
+func (e *appendEffect) fits(b *Block) *tx.Reject {
+	if len(e.payload) > eventlog.PayloadMax {
+		return tx.Rejectf(tx.CodePayloadTooLarge, "the payload has %d bytes, but a stream keeps only %d",
+			len(e.payload), eventlog.PayloadMax)
+	}
+	if e.batch.Rows <= fewRows {
+		return nil
+	}
+	if lf := e.leaf(b, 0); len(lf.Append(nil)) <= eventlog.LeafMax {
+		return nil
+	}
+	rej := tx.Rejectf(tx.CodeBatchRows, "a batch with late or rejected rows cannot have %d rows",
+		e.batch.Rows)
+	rej.Hint = fmt.Sprintf("Send at most %d in one.", fewRows)
+	return rej
+}
+
+// apply adds the batch to the log, its rows to the segment, and moves lane and watermark.
+func (e *appendEffect) apply(b *Block, txIndex int) tx.OpResult {
+	id, n, lf := e.rel.Def.ID, int(e.batch.Rows), e.leaf(b, txIndex)
 	index, _, err := b.ledger.Append(units.Log(id), lf.Append(nil), e.batch.Rows, e.payload)
 	invariant.Check(err == nil, "the log of stream %d refused an append: %v", id, err)
 	b.keep().Grow(id, index, lf.FirstOffset, len(e.payload))

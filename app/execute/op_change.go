@@ -17,6 +17,9 @@ type changeEffect struct{ *dml.Change }
 // checkChange applies typed inserts, upserts and deletes to a keyed table, in row order.
 func (b *Block) checkChange(t *tx.Tx, in *tx.Batch) (effect, *tx.Reject) {
 	rel, rej := b.target(in, catalog.Table)
+	if rej == nil {
+		rej = b.payFills(rel.Def, in)
+	}
 	if rej != nil {
 		return nil, rej
 	}
@@ -61,6 +64,9 @@ func (b *Block) checkChange(t *tx.Tx, in *tx.Batch) (effect, *tx.Reject) {
 			rej = w.Insert(vals, true)
 		case row.OpDelete:
 			rej = w.Delete(vals)
+		}
+		if b.s.Budget.Gone() {
+			rej = table.Overworked()
 		}
 		if rej != nil {
 			return nil, rej

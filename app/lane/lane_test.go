@@ -212,8 +212,8 @@ func FuzzDecodeHead(f *testing.F) {
 	})
 }
 
-// TestSweepAfterAnIdleTime: the first statement after a pause made its block go through every height
-// of that pause.
+// TestSweepAfterAnIdleTime: the first statement after a pause made its block go through every
+// height of that pause.
 func TestSweepAfterAnIdleTime(t *testing.T) {
 	const later = 1 << 40
 	st := mapState{}

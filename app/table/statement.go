@@ -275,11 +275,13 @@ func (w *Writer) Under(keys [][]byte, next func(old []value.Datum) []value.Datum
 		if entry == nil {
 			continue
 		}
-		r := Row{key: key, vals: w.decode(entry)}
+		r := Row{key: key, vals: w.take(entry)}
 		if next != nil {
 			r.found = next(r.vals)
 		}
-		out = append(out, r)
+		if out = append(out, r); w.Wide.Gone() { // the body is refused
+			break
+		}
 	}
 	return out
 }

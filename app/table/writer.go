@@ -39,6 +39,9 @@ type Writer struct {
 	// Budget pays for the entries that statements read, put and remove. When it is gone, a
 	// statement ends with a refusal.
 	Budget *batch.Budget
+	// Wide pays for each full KiB of a row that a typed change or a foreign key replaces or removes,
+	// and, without a Budget, of one that is put.
+	Wide *batch.Budget
 	// Touched reports whether another part of the statement has changed a row, which then stays as it
 	// is; nil: there is none.
 	Touched func(key []byte) bool
@@ -93,7 +96,7 @@ func (w *Writer) Insert(vals []value.Datum, upsert bool) *tx.Reject {
 			return rej
 		}
 		if key != nil {
-			vals[c] = w.decode(w.overlay.Get(key))[c]
+			vals[c] = w.take(w.overlay.Get(key))[c]
 			return w.replace(key, vals)
 		}
 	}
@@ -110,7 +113,7 @@ func (w *Writer) Insert(vals []value.Datum, upsert bool) *tx.Reject {
 		if !upsert {
 			return w.duplicate(key)
 		}
-		was = w.decode(old)
+		was = w.take(old)
 		w.delta.Add(was, -1)
 		if w.Watch != nil {
 			w.Watch.Gone(key, was, vals)
@@ -173,7 +176,7 @@ func (w *Writer) Delete(vals []value.Datum) *tx.Reject {
 		return rej
 	}
 	if old := w.overlay.Get(key); old != nil {
-		w.remove(key, w.decode(old), nil)
+		w.remove(key, w.take(old), nil)
 		w.rows++
 	}
 	return nil
@@ -232,14 +235,35 @@ func (w *Writer) remove(key []byte, vals, next []value.Datum) {
 }
 
 // pay pays for an entry: 1, and 1 more for each full KiB.
-func (w *Writer) pay(entry []byte) { w.Budget.Take(1 + int64(len(entry)>>10)) }
+func (w *Writer) pay(entry []byte) {
+	if w.Budget == nil {
+		w.Wide.Take(KiBWork * int64(len(entry)>>10))
+	}
+	w.Budget.Take(1 + int64(len(entry)>>10))
+}
+
+// KiBWork is what a full KiB costs of a row that a payload brings: defaults make rows far longer
+// than what was sent. It is as much as a body without SQL has for a row, so such bodies fill about
+// as much memory in a block as statements can.
+const KiBWork = 16
 
 // spent refuses to go on when the budget is gone.
 func (w *Writer) spent() *tx.Reject {
-	if !w.Budget.Gone() {
+	if !w.Budget.Gone() && !w.Wide.Gone() {
 		return nil
 	}
+	return Overworked()
+}
+
+// Overworked refuses a statement whose budget is gone.
+func Overworked() *tx.Reject {
 	return tx.RejectSQL("54000", "the statement exceeds its limit of work")
+}
+
+// take reads an entry that was found by its key, and pays for its length.
+func (w *Writer) take(entry []byte) []value.Datum {
+	w.Wide.Take(int64(len(entry) >> 10))
+	return w.decode(entry)
 }
 
 // decode reads a stored entry of the table.

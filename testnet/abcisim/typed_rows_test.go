@@ -30,7 +30,7 @@ func TestTypedRowsUnderConstraints(t *testing.T) {
 		rows[i] = [2]int32{int32(i), 1}
 	}
 	x.known, x.nodes = true, x.nodes[:1]
-	for i, want := range []string{"54000: the constraints of the rows need more", "ok 7812"} {
+	for i, want := range []string{"54000: the rows and their constraints need more", "ok 7812"} {
 		op, payload := x.inserts("many", rows[i:]...)
 		if got := x.send([]*weirv1.Operation{op}, payload); !strings.Contains(got, want) {
 			t.Errorf("%s, want %s", got, want)
