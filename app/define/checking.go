@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"slices"
 
+	"weir/app/agreed"
 	"weir/app/constraint"
 	"weir/app/dml"
 	"weir/app/table"
@@ -11,6 +12,7 @@ import (
 	"weir/app/units"
 	"weir/internal/invariant"
 	"weir/stream/catalog"
+	"weir/stream/expr"
 	"weir/stream/sql"
 )
 
@@ -51,12 +53,18 @@ func (d *Body) many(id uint32) bool {
 	return n > table.StatementRows
 }
 
-// Check judges up to limit more rows of a table by constraints that came later. It returns how many
-// there were; done: there are no more.
+// RowCalls is how many units of calls of functions count as one row that is checked.
+const RowCalls = 16
+
+// Check judges up to limit more rows of a table by constraints that came later, fewer if their
+// calls count as more. It returns as how many they count; done: there are no more.
 func (d *Body) Check(c *constraint.Checking, id uint32, limit int) (
 	n int, done bool, rej *tx.Reject,
 ) {
 	rel := d.s.Relation(id)
+	calls := expr.NewMeter(agreed.CallWork(d.s.X.Rules, &d.s.X.Params), 0)
+	d.s.Calls = calls
+	defer func() { n = max(n, int(calls.Units/RowCalls)) }()
 	w, f := dml.Writer(d.s, rel, nil), c.Filler(d.s, rel.Def)
 	type entry struct{ key, row []byte }
 	var rows []entry
@@ -68,6 +76,10 @@ func (d *Body) Check(c *constraint.Checking, id uint32, limit int) (
 		return done
 	})
 	for _, r := range rows {
+		if calls.Units >= RowCalls*int64(limit) {
+			return n, false, nil
+		}
+		calls.Left = agreed.BodyCalls // for one row
 		_, vals, err := rel.Shape.DecodeEntry(r.row)
 		invariant.Check(err == nil, "a row of table %d is broken: %v", id, err)
 		if rej := w.JudgeRow(vals); rej != nil {

@@ -41,7 +41,7 @@ func Run(s *State, who auth.Member, stmt sql.Statement) *tx.Reject {
 	case *sql.Call:
 		args := make([]value.Datum, len(c.Args))
 		for i, e := range c.Args {
-			d, fault := expr.EvalRow(e, nil, expr.Env{Now: s.Now})
+			d, fault := expr.EvalRow(e, nil, expr.Env{Now: s.Now, Meter: s.Calls})
 			if fault != nil {
 				return tx.RejectSQL(fault.SQLState, fault.Msg)
 			}

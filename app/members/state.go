@@ -10,6 +10,7 @@ import (
 	"weir/internal/invariant"
 	"weir/stream/batch"
 	"weir/stream/catalog"
+	"weir/stream/expr"
 	"weir/stream/plan"
 	"weir/stream/row"
 	"weir/stream/sql"
@@ -42,6 +43,8 @@ type State struct {
 	Inherit func(gone []string)
 	// Budget pays for what is read; nil: it has no end.
 	Budget *batch.Budget
+	// Calls counts those of functions in arguments; nil: nobody does.
+	Calls *expr.Meter
 
 	writers []*table.Writer
 	of      map[*Table]*table.Writer

@@ -39,6 +39,13 @@ func (s *State) BindTelling(text string, along []string, found func(*catalog.Rel
 		return nil, rej
 	}
 	o.Path = path
+	return s.bindPaying(text, cat, o)
+}
+
+// bindPaying binds a statement out of the budget of the body, if there is one.
+func (s *State) bindPaying(text string, cat *catalog.Catalog, o sql.Options) (
+	sql.Statement, *tx.Reject,
+) {
 	if s.Budget == nil {
 		return statement.Bind(text, cat, o)
 	}
@@ -69,13 +76,13 @@ func (s *State) Members() *members.State {
 	return &members.State{
 		State: s.X, Auth: s.System(units.KindAuth), Lanes: s.System(units.KindLanes), Height: s.Height,
 		Now: s.Now, Overlay: s.Rows, Inherit: s.Inherit, Budget: s.Budget, Agenda: s.Agenda,
-		Domain: s.domain, Defined: s.Catalog(),
+		Domain: s.domain, Defined: s.Catalog(), Calls: s.Calls,
 		Bind: func(text string) (sql.Statement, *tx.Reject) {
-			return statement.Bind(text, s.X.Catalog, s.Binding(s.Network()))
+			return s.bindPaying(text, s.X.Catalog, s.Binding(s.Network()))
 		},
 		Query: func(p plan.Node) ([][]value.Datum, *tx.Reject) {
 			env := s.QueryEnv(p)
-			env.MaxRows = table.StatementRows
+			env.MaxRows, env.Calls, env.Budget = table.StatementRows, s.Calls, s.Budget
 			rows, err := agreed.Whole(s.X.Engine.Query(p, env))
 			if err != nil {
 				return nil, statement.QueryRefused(err)

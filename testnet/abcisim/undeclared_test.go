@@ -7,7 +7,9 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 
+	"weir/app"
 	"weir/app/rules"
+	"weir/app/table"
 	"weir/app/tx"
 	weirv1 "weir/proto/weir/v1"
 	"weir/stream/batch"
@@ -156,4 +158,41 @@ func TestLaterColumnsAreWork(t *testing.T) {
 	x.exec("ALTER STREAM s "+numberedList(5, "ADD COLUMN d%d text DEFAULT '"+
 		strings.Repeat("x", 200)+"'"), false)
 	x.stores(insert, "54000")
+}
+
+// TestProceduresPayForTheirArguments: arguments, and the policies that proposals try, were
+// computed for nothing.
+func TestProceduresPayForTheirArguments(t *testing.T) {
+	x := voting(t)
+	for _, text := range []string{
+		"CALL transfer(left('alpha' || md5(repeat(now()::text, 2000)), 5), 1)",
+		`CALL propose($$ALTER SYSTEM SET policy = 'SELECT v.validator, count(*)
+			FROM weir_validators v, generate_series(1, 5000) GROUP BY 1'$$)`,
+	} {
+		x.work = 50
+		x.stores(text, "more than the 50 units")
+		if x.work = 0; strings.Contains(x.exec(text, false), "units of work") {
+			t.Error(text)
+		}
+	}
+}
+
+// TestLateChecksPayForTheirCalls: a block checked backfill_rows rows of a large table, whatever
+// their calls took.
+func TestLateChecksPayForTheirCalls(t *testing.T) {
+	x := restarting(t, rules.Newest, arguments("backfill_rows=1000")...)
+	x.known, x.nodes = true, x.nodes[:1]
+	x.exec(fmt.Sprintf(`CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t VALUES (0);
+		INSERT INTO t SELECT generate_series(1, %d)`, table.StatementRows), false)
+	x.exec("ALTER TABLE t ADD CHECK (length(md5(repeat('x', 60000 + id))) > 0 AND id < 900)", false)
+	if done, fault := app.Checked(x.nodes[0].app.Snapshot(), x.id("t")); done || fault != nil {
+		t.Fatal("one block has come to row 900:", fault)
+	}
+	for range 100 {
+		x.block(nil)
+		if _, fault := app.Checked(x.nodes[0].app.Snapshot(), x.id("t")); fault != nil {
+			return
+		}
+	}
+	t.Error("no block comes to row 900")
 }
