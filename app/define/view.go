@@ -1,6 +1,7 @@
 package define
 
 import (
+	"slices"
 	"strconv"
 
 	"weir/app/members"
@@ -106,6 +107,12 @@ func (d *Body) unread(old *catalog.Relation, s *sql.Alter) *tx.Reject {
 		}
 		return was.Type != now.Type || was.Dropped() != now.Dropped()
 	}
+	if s.Set != nil && (old.RowNumber() >= 0 || !slices.Equal(old.Key, s.Relation.Key) ||
+		slices.ContainsFunc(old.Key, changes)) {
+		if rej := d.unfilling(old); rej != nil {
+			return rej
+		}
+	}
 	for _, next := range cat.Successors() {
 		view := cat.ByID(next.Of)
 		p, err := plan.Decode(view.Plan)
@@ -123,6 +130,19 @@ func (d *Body) unread(old *catalog.Relation, s *sql.Alter) *tx.Reject {
 		})
 		if reads {
 			return d.unreplaced(view)
+		}
+	}
+	return nil
+}
+
+// unfilling refuses to give the rows of a table other keys while a view is filled from it: it knows
+// by a key which of them it has read.
+func (d *Body) unfilling(table *catalog.Relation) *tx.Reject {
+	for _, r := range d.readers(table.ID) {
+		if st := d.s.X.Status[r.ID]; st != nil && st.State == catalog.Backfilling {
+			rej := tx.RejectSQL("55000", "materialized view "+strconv.Quote(r.Name)+" is being filled")
+			rej.Hint = "Try again when it has read the rows of the table."
+			return rej
 		}
 	}
 	return nil

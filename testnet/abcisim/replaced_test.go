@@ -71,3 +71,15 @@ func TestColumnThatOnlyTheOldQueryReads(t *testing.T) {
 		})
 	}
 }
+
+// TestNewKeysUnderAViewThatIsFilled: the view read on behind a key of the old kind, and got some
+// rows twice and others never.
+func TestNewKeysUnderAViewThatIsFilled(t *testing.T) {
+	x := withViews(t, "backfill_rows=1")
+	x.stores("DROP MATERIALIZED VIEW v CASCADE; INSERT INTO t VALUES (4, 4), (5, 5), (6, 6)", "ok")
+	x.exec("CREATE MATERIALIZED VIEW y AS SELECT n FROM t", false)
+	x.stores("ALTER TABLE t ALTER id TYPE bigint", "55000")
+	x.stores("ALTER TABLE t DROP COLUMN id", "55000")
+	x.staysLive()
+	x.stores("ALTER TABLE t DROP COLUMN id", "ok")
+}
