@@ -9,6 +9,8 @@ import (
 	"weir/app/tx"
 	"weir/internal/invariant"
 	"weir/stream/batch"
+	"weir/stream/catalog"
+	"weir/stream/expr"
 	"weir/stream/plan"
 	"weir/stream/row"
 	"weir/stream/sql"
@@ -21,6 +23,8 @@ type State struct {
 	*agreed.State
 	Auth  *agreed.Overlay // roles, keys and rights
 	Lanes lane.Reader     // of producers
+	// Defined is the catalog with the definitions of the body so far, which Catalog gets only later.
+	Defined *catalog.Catalog
 	// Domain is what signatures are bound to.
 	Domain func() tx.Domain
 	Height int64
@@ -39,6 +43,8 @@ type State struct {
 	Inherit func(gone []string)
 	// Budget pays for what is read; nil: it has no end.
 	Budget *batch.Budget
+	// Calls counts those of functions in arguments; nil: nobody does.
+	Calls *expr.Meter
 
 	writers []*table.Writer
 	of      map[*Table]*table.Writer
