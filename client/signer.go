@@ -199,6 +199,12 @@ func spent(err error) bool {
 		code == tx.CodeAlreadyRejected || code == tx.CodeNonceUsed
 }
 
+// crowded reports whether rows were refused because others had taken the work of their block.
+func crowded(err error) bool {
+	var e *api.Error
+	return errors.As(err, &e) && e.Code == tx.CodeSQL && e.SQLState == "53000"
+}
+
 // refusal turns a rejection found before sending into the same error that a node would send.
 func refusal(err error) error {
 	if r := tx.AsReject(err); r != nil {

@@ -75,6 +75,8 @@ type Writer struct {
 	sending map[uint64]bool     // the numbers of the batches under way
 	behind  map[uint64]Position // of batches, until Committed has heard of them
 	done    chan struct{}       // closed and replaced when one is done
+	sent    context.Context     // see round
+	recall  context.CancelFunc
 }
 
 // NewWriter finds the relation and the lane's state, and returns a writer that goes on where the
@@ -279,17 +281,23 @@ func (w *Writer) send(number uint64, b body) (*api.Receipt, error) {
 			}
 		}
 		first, turn := w.turn(number)
-		receipt, err := w.signer.client.Submit(w.ctx, raw)
+		round := w.round()
+		receipt, err := w.signer.client.Submit(round, raw)
 		switch {
 		case err == nil:
 			w.signer.heard(receipt.Height)
 			return receipt, nil
 		case w.ctx.Err() != nil:
 			return nil, context.Cause(w.ctx)
+		case round.Err() != nil: // the same bytes: a pool may still have them
+			left, err = maxSignings, nil
 		case !first && outOfTurn(err):
 			raw, err = nil, w.await(turn)
 		case !first && codeOf(err) == tx.CodeWaitingFull:
 			err = w.await(turn)
+		case crowded(err) && time.Now().Before(end):
+			w.endRound()
+			raw, err = nil, nil // the next block has its own work
 		case transient(err) && time.Now().After(end):
 			err = undecided(w.signer.patience, err)
 		case transient(err):
@@ -307,6 +315,26 @@ func (w *Writer) send(number uint64, b body) (*api.Receipt, error) {
 		}
 	}
 	return nil, fmt.Errorf("refused %d times, each time with a new signature", maxSignings)
+}
+
+// round is the context of what is sent now. It ends when a batch is refused for want of work in its
+// block: pools drop the batches behind it without an answer, so these are sent again.
+func (w *Writer) round() context.Context {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.sent == nil {
+		w.sent, w.recall = context.WithCancel(w.ctx)
+	}
+	return w.sent
+}
+
+func (w *Writer) endRound() {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.sent != nil {
+		w.recall()
+		w.sent = nil
+	}
 }
 
 // turn reports whether no batch under way comes before this one, and returns what is closed when

@@ -1,0 +1,57 @@
+package nodetest_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"weir/app/auth"
+	"weir/client"
+	"weir/node/nodetest"
+)
+
+// TestHeavyBatchesWaitForTheirBlock sends batches of which a block has work for one: the others are
+// refused with 53000, and the writer sends them again.
+func TestHeavyBatchesWaitForTheirBlock(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs a validator")
+	}
+	key, err := client.GenerateKey("heavy")
+	if err != nil {
+		t.Fatal(err)
+	}
+	n := nodetest.Start(t, nodetest.Signs(key.Private), func(g *auth.Genesis) {
+		g.Parameters.BlockWork = 16 * uint64(g.Parameters.BatchRows)
+	})
+	c, err := client.New(n.URL())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer c.Close()
+	signer, err := c.NewSigner(t.Context(), key, "weir")
+	if err == nil { // a call of acos is 100 units
+		_, err = signer.Exec(t.Context(), "CREATE TABLE t (x float8 CHECK (acos(x) >= 0))")
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	began := time.Now()
+	w, err := c.NewWriter(t.Context(), client.WriterConfig{
+		Key: key, Role: "weir", Writer: "heavy", Relation: "t",
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer w.Close()
+	rows := client.NewNDJSON(strings.NewReader(strings.Repeat(`{"x": 0.5}`+"\n", 16_000)), w.Schema())
+	if _, err := client.Load(t.Context(), w, rows, client.LoadConfig{BatchRows: 1000}); err != nil {
+		t.Fatal(err)
+	}
+	if took := time.Since(began); took > 90*time.Second {
+		t.Errorf("the load took %v: batches have waited for an answer that never came", took)
+	}
+	res, err := c.Query(t.Context(), "SELECT count(*) FROM t")
+	if err != nil || *res.Rows[0][0] != "16000" {
+		t.Errorf("the table has %v rows: %v", res, err)
+	}
+}
