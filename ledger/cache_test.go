@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"weir/internal/invariant"
 	"weir/ledger/layout"
 	"weir/ledger/store"
 	"weir/ledger/tree"
@@ -101,6 +102,9 @@ func TestTreesReadAhead(t *testing.T) {
 			}
 		},
 	} {
+		if name == "apply" && invariant.Expensive { // its check reads the whole tree
+			continue
+		}
 		if loads, most := cold(read); loads != want || most < 2 || most > layout.Readers {
 			t.Errorf("%s: %d pages, want %d; %d at once", name, loads, want, most)
 		}
