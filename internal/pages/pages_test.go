@@ -251,6 +251,10 @@ func environment(t *testing.T, dir, gopath string) []string {
 	if err != nil {
 		t.Fatal(err)
 	}
+	// A reader's own module reads go.mod files that no build of Weir has fetched.
+	if out, err := exec.Command("go", "mod", "graph").CombinedOutput(); err != nil {
+		t.Logf("go mod graph: %v\n%s", err, out)
+	}
 	f := strings.Fields(string(caches))
 	return []string{
 		"GOCACHE=" + f[0], "GOMODCACHE=" + f[1], "GOPATH=" + gopath, "GOBIN=",

@@ -51,7 +51,9 @@ func TestPublished(t *testing.T) {
 		"commit", "-qm", "Weir")
 	do(t, origin, nil, "git", "tag", version)
 
-	// What Weir depends on is in the module cache, since this test was built with it.
+	// What Weir depends on is in the module cache, since this test was built with it. Another module
+	// also reads go.mod files that no build needs.
+	do(t, "", nil, "go", "mod", "graph")
 	cache := strings.TrimSpace(do(t, "", nil, "go", "env", "GOMODCACHE"))
 	t.Cleanup(func() { forget(t, cache) })
 	env := []string{
