@@ -69,7 +69,32 @@ func (p *Project) Step(ctx *Context, in []Delta) Delta {
 		ctx.CheckInterrupt()
 		parts = append(parts, part)
 	}
-	out.Rows = RowsOrNil(batch.Concat(p.types, parts...))
+	out.Rows = RowsOrNil(p.joined(b, parts))
+	return out
+}
+
+// joined puts together what the pieces of b gave. If no row has failed, columns that only pass are
+// those of b, and are not copied.
+func (p *Project) joined(b *batch.Batch, parts []*batch.Batch) *batch.Batch {
+	n := 0
+	for _, part := range parts {
+		n += part.Len
+	}
+	if n < b.Len {
+		return batch.Concat(p.types, parts...)
+	}
+	out := &batch.Batch{Len: n, Weights: b.Weights, Ord: b.Ord, AppendOnly: b.AppendOnly}
+	one := make([]*batch.Batch, len(parts))
+	for j, e := range p.exprs {
+		if c, plain := e.(expr.Column); plain && b.Cols[c.Index].Type == p.types[j] {
+			out.Cols = append(out.Cols, b.Cols[c.Index])
+			continue
+		}
+		for i, part := range parts {
+			one[i] = &batch.Batch{Cols: part.Cols[j : j+1], Len: part.Len}
+		}
+		out.Cols = append(out.Cols, batch.Concat(p.types[j:j+1], one...).Cols[0])
+	}
 	return out
 }
 

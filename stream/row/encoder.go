@@ -89,7 +89,11 @@ func (e *Encoder) Append(dst []byte, i int) []byte {
 			dst = appendUvarint(dst, zigzag(c.Ints[i]))
 		case e.classes[j] == value.ClassBytes:
 			text := c.Bytes[c.Offs[i]:c.Offs[i+1]]
-			dst = append(appendUvarint(dst, uint64(len(text))), text...)
+			if len(text) < 0x80 { // most are: no call
+				dst = append(append(dst, byte(len(text))), text...)
+			} else {
+				dst = append(appendUvarint(dst, uint64(len(text))), text...)
+			}
 		default:
 			if v, small := c.Decs[i].Coef.Int64(); small {
 				dst = appendUvarint(append(dst, c.Decs[i].Scale), zigzag(v))
