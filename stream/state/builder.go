@@ -19,9 +19,10 @@ type builder struct {
 	fresh *branch // a copy of the branch at which at is: its chunks are written in place
 	sized int     // branches of old before this one are shared, or taken off v.size
 
-	wrote   bool  // something differs from the old version
-	ops     []op  // of one chunk, see edited
-	patches draft // scratch of patch
+	wrote   bool     // something differs from the old version
+	ops     []op     // of one chunk, see edited
+	patches draft    // scratch of patch
+	waiting []Change // see addLasting
 }
 
 // build begins a version out of the current one. The builder is good until the next call: its
@@ -39,7 +40,7 @@ func (b *builder) begin(old Version, turn uint8) {
 	b.open.reset()
 	*b = builder{
 		links: b.links[:0], lows: b.lows[:0], open: b.open, old: old, turn: turn,
-		ops: b.ops[:0], patches: b.patches,
+		ops: b.ops[:0], patches: b.patches, waiting: b.waiting[:0],
 	}
 }
 
@@ -49,6 +50,29 @@ func (b *builder) add(key, value []byte) {
 	if b.open.len() >= chunkMax {
 		b.flush(chunkGoal)
 	}
+}
+
+// addLasting is add for slices that stay as they are until addWaiting. They wait until there are
+// enough for a chunk, and are copied only into its page.
+func (b *builder) addLasting(key, value []byte) {
+	if b.wants() {
+		b.add(key, value)
+		return
+	}
+	if b.waiting = AppendChange(b.waiting, key, value); len(b.waiting) == chunkGoal {
+		b.seal()
+		p, s := pack(b.waiting)
+		b.push(newLink(chunk{base: p}, s, b.turn), nil)
+		b.waiting = b.waiting[:0]
+	}
+}
+
+// addWaiting adds what addLasting has left.
+func (b *builder) addWaiting() {
+	for _, c := range b.waiting {
+		b.add(c.Key, c.Value)
+	}
+	b.waiting = b.waiting[:0]
 }
 
 // copy adds the entries of c between two spots.
@@ -239,6 +263,7 @@ func (b *builder) finish() Version {
 	clear(b.links[:cap(b.links)])
 	clear(b.lows[:cap(b.lows)])
 	clear(b.ops[:cap(b.ops)])
+	clear(b.waiting[:cap(b.waiting)])
 	b.v, b.old = Version{}, Version{}
 	if cap(b.open.data) > scratchMax {
 		b.open.data = nil

@@ -14,6 +14,16 @@ func (r *Runs) Update(keys [][]byte, f func(i int, old []byte) (value []byte, wr
 	r.edit(len(keys), func(i int) []byte { return keys[i] }, f)
 }
 
+// Complete is Apply for changes whose values may depend on what is stored: f is called before each
+// with the value of its key, and may set that of the change.
+func (r *Runs) Complete(changes []Change, f func(i int, old []byte)) {
+	r.edit(len(changes), func(i int) []byte { return changes[i].Key },
+		func(i int, old []byte) ([]byte, bool) {
+			f(i, old)
+			return changes[i].Value, true
+		})
+}
+
 // op is one write into a chunk.
 type op struct {
 	found
@@ -70,9 +80,10 @@ func (r *Runs) grow(b *builder,
 			"state: keys are not in strictly ascending order")
 		if value, write := f(i, nil); write && value != nil {
 			r.noteLong(k, value)
-			b.add(k, value)
+			b.addLasting(k, value)
 		}
 	}
+	b.addWaiting()
 }
 
 // edited is a chunk under its writes: they are collected as long as they may fit into a patch, and

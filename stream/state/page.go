@@ -134,6 +134,38 @@ func (p page) equal(i int, q page, j, n int) bool {
 	return true
 }
 
+// newPage returns a page with room for n entries of size bytes, and where its heads and places go.
+func newPage(shared []byte, n, size int) (p page, heads, places int) {
+	heads = pageStart + len(shared)
+	places = heads + word*n
+	p = make(page, places+word*(2*n+1)+size)
+	binary.LittleEndian.PutUint32(p, uint32(n))
+	binary.LittleEndian.PutUint32(p[word:], uint32(places))
+	copy(p[pageStart:], shared)
+	return p, heads, places
+}
+
+// pack makes a page of entries, of which there is one at least.
+func pack(entries []Change) (page, size) {
+	var s size
+	for i := range entries {
+		s.add(sizeOf(entries[i].Key, entries[i].Value))
+	}
+	shared := common(entries[0].Key, entries[len(entries)-1].Key)
+	p, heads, places := newPage(entries[0].Key[:shared], len(entries), s.bytes)
+	at := len(p) - s.bytes
+	for i := range entries {
+		e := &entries[i]
+		binary.LittleEndian.PutUint32(p[heads+word*i:], head32(e.Key[shared:]))
+		binary.LittleEndian.PutUint32(p[places+2*word*i:], uint32(at))
+		at += copy(p[at:], e.Key)
+		binary.LittleEndian.PutUint32(p[places+2*word*i+word:], uint32(at))
+		at += copy(p[at:], e.Value)
+	}
+	binary.LittleEndian.PutUint32(p[places+2*word*len(entries):], uint32(at))
+	return p, s
+}
+
 // draft is entries that have no page yet.
 type draft struct {
 	ends []uint32 // of key 0, value 0, key 1, ... in data; the first is 0, the start
@@ -190,13 +222,8 @@ func (d *draft) size(n int) size {
 func (d *draft) cut(n int) page {
 	shared, size := d.key(0), d.ends[2*n]
 	shared = shared[:common(shared, d.key(n-1))]
-	heads := pageStart + len(shared)
-	places := heads + word*n
-	start := uint32(places + word*(2*n+1))
-	p := make(page, start+size)
-	binary.LittleEndian.PutUint32(p, uint32(n))
-	binary.LittleEndian.PutUint32(p[word:], uint32(places))
-	copy(p[pageStart:], shared)
+	p, heads, places := newPage(shared, n, int(size))
+	start := uint32(len(p)) - size
 	for i := range n {
 		from, to := int(d.ends[2*i])+len(shared), int(d.ends[2*i+1])
 		binary.LittleEndian.PutUint32(p[heads+word*i:], head32(d.data[from:to]))

@@ -3,6 +3,15 @@ package state
 // Change is one net write: Value nil deletes Key. In a batch keys are strictly ascending.
 type Change struct{ Key, Value []byte }
 
+// AppendChange appends a change field by field. A literal would be built on the stack in words and
+// copied from there in larger ones, for which a processor waits longer than for the rest of a row.
+func AppendChange(changes []Change, key, value []byte) []Change {
+	changes = append(changes, Change{})
+	c := &changes[len(changes)-1]
+	c.Key, c.Value = key, value
+	return changes
+}
+
 // Reader is a read-only view of one ordered keyspace at one version.
 type Reader interface {
 	// ProbeSorted calls visit once per key, in order; keys are strictly ascending. The value
