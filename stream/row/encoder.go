@@ -3,7 +3,6 @@ package row
 import (
 	"encoding/binary"
 	"math/bits"
-	"slices"
 
 	"weir/stream/value"
 )
@@ -38,69 +37,125 @@ func Bounds(cols []*value.Vec, n int) (one, all int) {
 
 func zigzag(v int64) uint64 { return uint64(v)<<1 ^ uint64(v>>63) }
 
-// appendUvarint is binary.AppendUvarint without a branch for each byte. It may write up to 7 bytes
-// behind its result, within the capacity of dst.
-func appendUvarint(dst []byte, v uint64) []byte {
-	at := len(dst)
-	if v >= 1<<56 || cap(dst)-at < 8 {
-		return binary.AppendUvarint(dst, v)
-	}
-	n := (bits.Len64(v|1) + 6) / 7
+// varintWord returns the varint of a number below 2^56 as the low n bytes of a word.
+func varintWord(v uint64) (word uint64, n int) {
+	n = (bits.Len64(v|1) + 6) * 37 >> 8 // divides by 7
 	v = v&0x0FFFFFFF | v&0x00FFFFFFF0000000<<4
 	v = v&0x00003FFF00003FFF | v&0x0FFFC0000FFFC000<<2
 	v = v&0x007F007F007F007F | v&0x3F803F803F803F80<<1
-	binary.LittleEndian.PutUint64(dst[at:at+8], v|0x0080808080808080&(1<<(8*(n-1))-1))
-	return dst[:at+n]
+	return v | 0x0080808080808080>>(uint(64-8*n)&63), n
 }
 
-// Encoder appends rows of the same columns as AppendRow does, to memory of which nothing behind the
-// row is in use. It looks at the types once.
+// Encoder appends rows of the same columns as AppendRow does, and their keys as AppendKeyColumn
+// does, to memory of which nothing behind them is in use. It looks at the types once, and writes
+// whole words where there is room, without a branch for each byte.
 type Encoder struct {
-	cols    []*value.Vec
-	classes []value.Class
-	plain   bool // no column of UUIDs, floats or intervals
+	cols   []*value.Vec
+	fields []field
 }
+
+// field is a column, with what its commonest values need close at hand.
+type field struct {
+	form  form
+	ints  []int64
+	offs  []uint32
+	bytes []byte
+	*value.Vec
+}
+
+// form is a way to write a column.
+type form uint8
+
+const (
+	formOther form = iota
+	formInt        // of 8 bytes in keys
+	formSmallInt
+	formText
+	formDecimal
+)
 
 // NewEncoder returns the encoder of the rows of some columns.
 func NewEncoder(cols []*value.Vec) *Encoder {
-	e := &Encoder{cols: cols, classes: make([]value.Class, len(cols))}
+	e := &Encoder{cols: cols, fields: make([]field, len(cols))}
 	for j, c := range cols {
-		e.classes[j] = c.Type.Kind.Class()
+		f := field{ints: c.Ints, offs: c.Offs, bytes: c.Bytes, Vec: c}
+		switch k := c.Type.Kind; {
+		case k.Class() == value.ClassInt && intWidth(k) == 8:
+			f.form = formInt
+		case k.Class() == value.ClassInt:
+			f.form = formSmallInt
+		case k.Class() == value.ClassBytes && k != value.UUID:
+			f.form = formText
+		case k.Class() == value.ClassDecimal:
+			f.form = formDecimal
+		}
+		e.fields[j] = f
 	}
-	e.plain = !slices.ContainsFunc(cols, func(c *value.Vec) bool {
-		class := c.Type.Kind.Class()
-		return c.Type.Kind == value.UUID || class == value.ClassFloat || class == value.ClassInterval
-	})
 	return e
 }
 
+// shortText is up to how many bytes a text is copied as one block of that size.
+const shortText = 32
+
 // Append appends row i.
 func (e *Encoder) Append(dst []byte, i int) []byte {
-	if !e.plain {
+	base, buf := len(dst), dst[:cap(dst)]
+	at := base + (len(e.fields)+7)/8
+	if len(e.fields) > 64 || base+8 > len(buf) {
 		return AppendRow(dst, e.cols, i)
 	}
-	base := len(dst)
-	dst = appendZeros(dst, (len(e.cols)+7)/8)
-	for j, c := range e.cols {
+	binary.LittleEndian.PutUint64(buf[base:], 0)
+	for j := range e.fields {
+		f, v := &e.fields[j], uint64(0)
 		switch {
-		case c.Nulls != nil && c.Nulls.Get(i):
-			dst[base+j/8] |= 1 << (j & 7)
-		case e.classes[j] == value.ClassInt:
-			dst = appendUvarint(dst, zigzag(c.Ints[i]))
-		case e.classes[j] == value.ClassBytes:
-			text := c.Bytes[c.Offs[i]:c.Offs[i+1]]
-			if len(text) < 0x80 { // most are: no call
-				dst = append(append(dst, byte(len(text))), text...)
-			} else {
-				dst = append(appendUvarint(dst, uint64(len(text))), text...)
+		case at+1+shortText > len(buf):
+			return AppendRow(dst, e.cols, i)
+		case f.Nulls != nil && f.Nulls.Get(i):
+			buf[base+j/8] |= 1 << (j & 7)
+			continue
+		case f.form == formInt || f.form == formSmallInt:
+			v = zigzag(f.ints[i])
+		case f.form == formText:
+			from, to := int(f.offs[i]), int(f.offs[i+1])
+			if n := to - from; n <= shortText && from+shortText <= len(f.bytes) {
+				buf[at] = byte(n)
+				*(*[shortText]byte)(buf[at+1:]) = [shortText]byte(f.bytes[from:])
+				at += 1 + n
+				continue
 			}
+			buf = append(binary.AppendUvarint(buf[:at], uint64(to-from)), f.bytes[from:to]...)
+			at, buf = len(buf), buf[:cap(buf)]
+			continue
+		case f.form == formDecimal && f.Decs[i].Coef.Hi == int64(f.Decs[i].Coef.Lo)>>63:
+			buf[at], v = f.Decs[i].Scale, zigzag(int64(f.Decs[i].Coef.Lo))
+			at++
 		default:
-			if v, small := c.Decs[i].Coef.Int64(); small {
-				dst = appendUvarint(append(dst, c.Decs[i].Scale), zigzag(v))
-			} else {
-				dst = c.Decs[i].AppendBinary(dst)
-			}
+			buf = appendValue(buf[:at], f.Vec, i)
+			at, buf = len(buf), buf[:cap(buf)]
+			continue
 		}
+		if v >= 1<<56 {
+			at += binary.PutUvarint(buf[at:], v)
+			continue
+		}
+		word, n := varintWord(v)
+		binary.LittleEndian.PutUint64(buf[at:], word)
+		at += n
+	}
+	return buf[:at]
+}
+
+// AppendKey appends what the columns of row i make of a key, without KeyTag.
+func (e *Encoder) AppendKey(dst []byte, i int) []byte {
+	for j := range e.fields {
+		f, at := &e.fields[j], len(dst)
+		if f.form != formInt || f.Nulls != nil || at+9 > cap(dst) {
+			dst = AppendKeyColumn(dst, f.Vec, i)
+			continue
+		}
+		dst = dst[:at+9]
+		dst[at] = tagValue
+		binary.BigEndian.PutUint64(dst[at+1:], uint64(f.ints[i])^1<<63)
 	}
 	return dst
 }

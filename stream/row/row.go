@@ -27,20 +27,25 @@ func AppendRow(dst []byte, cols []*value.Vec, i int) []byte {
 			dst[base+j/8] |= 1 << (j & 7)
 			continue
 		}
-		switch k := c.Type.Kind; k.Class() {
-		case value.ClassInt:
-			dst = binary.AppendVarint(dst, c.Ints[i])
-		case value.ClassDecimal:
-			dst = c.Decs[i].AppendBinary(dst)
-		case value.ClassFloat:
-			dst = appendFloat(dst, k, c.Floats[i])
-		case value.ClassBytes:
-			dst = appendBytes(dst, k, c.Text(i))
-		default:
-			dst = appendInterval(dst, c.Ivs[i])
-		}
+		dst = appendValue(dst, c, i)
 	}
 	return dst
+}
+
+// appendValue appends a value that is not NULL.
+func appendValue(dst []byte, c *value.Vec, i int) []byte {
+	switch k := c.Type.Kind; k.Class() {
+	case value.ClassInt:
+		return binary.AppendVarint(dst, c.Ints[i])
+	case value.ClassDecimal:
+		return c.Decs[i].AppendBinary(dst)
+	case value.ClassFloat:
+		return appendFloat(dst, k, c.Floats[i])
+	case value.ClassBytes:
+		return appendBytes(dst, k, c.Text(i))
+	default:
+		return appendInterval(dst, c.Ivs[i])
+	}
 }
 
 // AppendRowDatums appends the same row from single values.
