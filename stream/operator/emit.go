@@ -59,14 +59,15 @@ func (e *Emit) Step(ctx *Context, in []Delta) Delta {
 }
 
 func (e *Emit) hold(ctx *Context, b *batch.Batch) {
-	list := ctx.NewEntries(b.Len, 48)
+	_, size := row.Bounds(b.Cols, b.Len)
+	list, rows := ctx.NewEntries(b.Len, 11+size/max(b.Len, 1)), row.NewEncoder(b.Cols)
 	key := []*value.Vec{b.Cols[e.end]}
 	for i := range b.Len {
 		if key[0].IsNull(i) {
 			continue
 		}
 		list.Arena = row.AppendKey(list.Arena, key, i)
-		list.Arena = row.AppendRow(list.Arena, b.Cols, i)
+		list.Arena = rows.Append(list.Arena, i)
 		list.Close(i, b.Weight(i))
 	}
 	ctx.Wrote(list.AddTo(&e.waiting))

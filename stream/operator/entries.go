@@ -17,7 +17,8 @@ type Entries struct {
 	Rows    []int32
 	Weights []int64
 
-	ctx *Context // of a query that may be ended, else nil
+	items []item   // memory of Sort
+	ctx   *Context // of a query that may be ended, else nil
 }
 
 // NewEntries returns an empty list with room for n keys.
@@ -37,7 +38,7 @@ func (e *Entries) watched(c *Context) {
 // NewEntries returns an empty list that belongs to no step.
 func NewEntries(n, keySize int) *Entries {
 	return &Entries{
-		Arena: make([]byte, 0, n*keySize), ends: make([]uint32, 0, n),
+		Arena: make([]byte, 0, n*keySize+sight), ends: make([]uint32, 0, n),
 		Rows: make([]int32, 0, n), Weights: make([]int64, 0, n),
 	}
 }
@@ -57,7 +58,7 @@ func (e *Entries) Len() int { return len(e.ends) }
 // Reset empties the list for another step and keeps its memory.
 func (e *Entries) Reset(ctx *Context) {
 	*e = Entries{
-		Arena: e.Arena[:0], ends: e.ends[:0], Rows: e.Rows[:0], Weights: e.Weights[:0],
+		Arena: e.Arena[:0], ends: e.ends[:0], Rows: e.Rows[:0], Weights: e.Weights[:0], items: e.items,
 	}
 	e.watched(ctx)
 }
@@ -78,30 +79,6 @@ func (e *Entries) Key(i int32) []byte {
 		start = e.ends[i-1]
 	}
 	return e.Arena[start:e.ends[i]:e.ends[i]]
-}
-
-// Sorted returns the entries in key order; equal keys keep the order of rows.
-func (e *Entries) Sorted() []int32 {
-	items := make([]item, e.Len())
-	for i := range items {
-		items[i].at = int32(i)
-	}
-	e.sortFrom(items, nil, 0)
-	order := make([]int32, len(items))
-	for i, it := range items {
-		order[i] = it.at
-	}
-	return order
-}
-
-// head is the first eight bytes of b as a number that orders as they do.
-func head(b []byte) uint64 {
-	if len(b) >= 8 {
-		return binary.BigEndian.Uint64(b)
-	}
-	var pad [8]byte
-	copy(pad[:], b)
-	return binary.BigEndian.Uint64(pad[:])
 }
 
 // Net merges equal keys of a sorted order: it keeps the first of each, with the sum of the

@@ -18,21 +18,20 @@ type Keyed struct {
 
 // AddTo adds the sorted, netted entries to a run and returns the net writes.
 func (k Keyed) AddTo(r *state.Runs) []state.Change {
-	keys := k.Keys()
-	writes := make([]state.Change, len(keys))
-	arena := make([]byte, 0, 2*len(keys))
-	r.Update(keys, func(i int, stored []byte) ([]byte, bool) {
+	writes := make([]state.Change, len(k.Order))
+	for i, at := range k.Order {
+		writes[i].Key = k.Entries.Key(at)
+	}
+	arena := make([]byte, 0, 2*len(writes))
+	r.Complete(writes, func(i int, stored []byte) {
 		if k.Entries.ctx != nil {
 			k.Entries.ctx.Tick()
 		}
-		w := k.Entries.Weights[k.Order[i]] + WeightOf(stored)
-		writes[i].Key = keys[i]
-		if w != 0 {
+		if w := k.Entries.Weights[k.Order[i]] + WeightOf(stored); w != 0 {
 			start := len(arena)
 			arena = binary.AppendVarint(arena, w)
 			writes[i].Value = arena[start:len(arena):len(arena)]
 		}
-		return writes[i].Value, true
 	})
 	return writes
 }

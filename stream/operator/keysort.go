@@ -2,149 +2,155 @@ package operator
 
 import (
 	"bytes"
+	"encoding/binary"
 	"slices"
 )
 
-// item is an entry that is being sorted: eight bytes of its key as a number, and where it is.
+// item is an entry that is being sorted: up to eight bytes of its key as a number, and where it is.
 type item struct {
 	head uint64
 	at   int32
 }
 
-// Sizes from which entries are sorted by radix, and by eight bytes at a time.
-const (
-	radixFrom = 256
-	headsFrom = 16
-)
+// headsFrom is from how many entries on they are sorted by heads.
+const headsFrom = 5
+
+// sight is how many bytes of the keys one round of the sort looks at. The arena has room for as
+// many behind its last key, so that they can be read whatever the length of a key is.
+const sight = 32
+
+// Sorted returns the entries in key order; equal keys keep the order of rows.
+func (e *Entries) Sorted() []int32 {
+	order := make([]int32, e.Len())
+	for i := range order {
+		order[i] = int32(i)
+	}
+	e.Sort(order, 0)
+	return order
+}
+
+// Sort puts some entries, which ascend and share the first skip bytes, in the order of their keys.
+func (e *Entries) Sort(order []int32, skip int) {
+	e.Arena, e.items = slices.Grow(e.Arena, sight), Resize(e.items, 2*len(order))
+	items := e.items[:len(order)]
+	for i, at := range order {
+		items[i].at = at
+	}
+	e.sortFrom(items, e.items[len(order):], skip)
+	for i, it := range items {
+		order[i] = it.at
+	}
+}
 
 // sortFrom sorts items, which are in the order of their rows and share the first skip bytes of
-// their keys: by the eight bytes after all that they share, then each run of items that are equal
-// in those by the rest. tmp is memory for as many items, or nil.
+// their keys: by the next eight bytes in which any two differ, then each run of items that are
+// equal in those by the rest. Most bytes of a key are tags, or the high bytes of numbers, and are
+// passed over. tmp is memory for as many items.
 func (e *Entries) sortFrom(items, tmp []item, skip int) {
 	if e.ctx != nil && len(items) >= watchEvery {
 		e.ctx.CheckInterrupt()
 	}
 	if len(items) < headsFrom {
-		slices.SortFunc(items, e.compare)
+		e.sortFew(items, skip)
 		return
 	}
-	skip = e.commonPrefix(items, skip)
-	short, ascending := false, true
-	for i := range items {
-		k := e.Key(items[i].at)
-		short = short || len(k) < skip+8
-		items[i].head = head(k[skip:])
-		ascending = ascending && (i == 0 || items[i-1].head <= items[i].head)
-	}
-	switch {
-	case ascending:
-	case len(items) < radixFrom:
-		slices.SortFunc(items, func(x, y item) int {
-			if x.head != y.head {
-				if x.head < y.head {
-					return -1
-				}
-				return 1
-			}
-			return int(x.at) - int(y.at)
-		})
-	default:
-		if tmp == nil {
-			tmp = make([]item, len(items))
+	var room [8]uint8
+	places, seen := e.differing(room[:0], items, skip)
+	for len(places) == 0 {
+		if seen == 0 { // keys that end here come first
+			items = e.withoutEnded(items, tmp, skip)
 		}
-		sortByRadix(items, tmp[:len(items)])
+		if skip += seen; len(items) < 2 {
+			return
+		}
+		places, seen = e.differing(places, items, skip)
 	}
+	e.heads(items, skip, places)
+	sortByHead(items, tmp[:len(items)])
 	for i := 0; i < len(items); {
 		j := i + 1
 		for j < len(items) && items[j].head == items[i].head {
 			j++
 		}
-		switch run := items[i:j]; {
-		case len(run) == 1:
-		case short && e.anyShorter(run, skip+8): // zeros that pad a key are not told from its own
-			slices.SortFunc(run, e.compare)
-		case !e.allEqual(run, skip+8):
-			e.sortFrom(run, tmp, skip+8)
+		if j-i > 1 {
+			e.sortFrom(items[i:j], tmp, skip+seen)
 		}
 		i = j
 	}
 }
 
-// compare orders by key, then by row.
-func (e *Entries) compare(x, y item) int {
-	if e.ctx != nil {
-		e.ctx.Tick()
+// sortFew sorts by comparing keys.
+func (e *Entries) sortFew(items []item, skip int) {
+	for i := 1; i < len(items); i++ {
+		it, j := items[i], i
+		key := e.Key(it.at)[skip:]
+		for ; j > 0 && bytes.Compare(e.Key(items[j-1].at)[skip:], key) > 0; j-- {
+			items[j] = items[j-1]
+		}
+		items[j] = it
 	}
-	if c := bytes.Compare(e.Key(x.at), e.Key(y.at)); c != 0 {
-		return c
-	}
-	return int(x.at) - int(y.at)
 }
 
-// anyShorter reports whether a key has fewer than n bytes.
-func (e *Entries) anyShorter(items []item, n int) bool {
-	return slices.ContainsFunc(items, func(it item) bool { return len(e.Key(it.at)) < n })
-}
-
-// allEqual reports whether all keys are equal from skip on.
-func (e *Entries) allEqual(items []item, skip int) bool {
-	first := e.Key(items[0].at)[skip:]
-	for _, it := range items[1:] {
-		if !bytes.Equal(e.Key(it.at)[skip:], first) {
-			return false
-		}
+// ahead are the bytes of the arena from a place of a key on, and how many of them are of the key.
+func (e *Entries) ahead(at int32, skip int) (_ *[sight]byte, own int) {
+	from := skip
+	if at > 0 {
+		from += int(e.ends[at-1])
 	}
-	return true
+	return (*[sight]byte)(e.Arena[from : from+sight]), int(e.ends[at]) - from
 }
 
-// commonPrefix is how many leading bytes all keys share, of which skip are known.
-func (e *Entries) commonPrefix(items []item, skip int) int {
-	first := e.Key(items[0].at)
-	n := len(first)
-	for _, it := range items[1:] {
-		k := e.Key(it.at)
-		n = min(n, len(k))
-		if n > skip && k[n-1] == first[n-1] && bytes.Equal(k[skip:n], first[skip:n]) {
-			continue
-		}
-		j := skip
-		for j < n && k[j] == first[j] {
-			j++
-		}
-		if n = j; n == skip {
-			break
-		}
-	}
-	return n
-}
+func word(b []byte) uint64 { return binary.LittleEndian.Uint64(b) }
 
-// sortByRadix sorts by head, least significant byte first, and keeps the order of equal ones; a
-// byte in which all are equal costs nothing.
-func sortByRadix(items, tmp []item) {
-	var counts [8][256]uint32
+// differing appends the first places, eight at most and counted from skip, at which some keys
+// differ. In all other bytes up to seen they are equal, and none is shorter.
+func (e *Entries) differing(places []uint8, items []item, skip int) (_ []uint8, seen int) {
+	first, _ := e.ahead(items[0].at, skip)
+	f0, f1, f2, f3 := word(first[:]), word(first[8:]), word(first[16:]), word(first[24:])
+	var d0, d1, d2, d3 uint64
+	seen = sight
 	for _, it := range items {
-		for b := range counts {
-			counts[b][byte(it.head>>(8*b))]++
-		}
+		k, own := e.ahead(it.at, skip)
+		d0, d1 = d0|(f0^word(k[:])), d1|(f1^word(k[8:]))
+		d2, d3 = d2|(f2^word(k[16:])), d3|(f3^word(k[24:]))
+		seen = min(seen, own)
 	}
-	from, to := items, tmp
-	for b := range counts {
-		c := &counts[b]
-		if c[byte(items[0].head>>(8*b))] == uint32(len(items)) {
+	differs := [...]uint64{d0, d1, d2, d3}
+	for p := range seen {
+		if byte(differs[p/8]>>(p%8*8)) == 0 {
 			continue
 		}
-		sum := uint32(0)
-		for v, n := range c {
-			c[v], sum = sum, sum+n
+		if len(places) == 8 {
+			return places, p
 		}
-		for _, it := range from {
-			v := byte(it.head >> (8 * b))
-			to[c[v]] = it
-			c[v]++
+		places = append(places, uint8(p))
+	}
+	return places, seen
+}
+
+// heads gives each item the bytes of its key at some places.
+func (e *Entries) heads(items []item, skip int, places []uint8) {
+	for i := range items {
+		k, _ := e.ahead(items[i].at, skip)
+		h := uint64(0)
+		for _, p := range places {
+			h = h<<8 | uint64(k[p%sight])
 		}
-		from, to = to, from
+		items[i].head = h
 	}
-	if &from[0] != &items[0] {
-		copy(items, from)
+}
+
+// withoutEnded moves the items whose keys have no more than skip bytes to the front, and returns
+// the others.
+func (e *Entries) withoutEnded(items, tmp []item, skip int) []item {
+	ended, rest := items[:0], tmp[:0]
+	for _, it := range items {
+		if len(e.Key(it.at)) == skip {
+			ended = append(ended, it)
+		} else {
+			rest = append(rest, it)
+		}
 	}
+	copy(items[len(ended):], rest)
+	return items[len(ended):]
 }

@@ -14,11 +14,11 @@ import (
 func TestSortedIsStableByteOrder(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		r := rand.New(rand.NewPCG(rapid.Uint64().Draw(t, "seed"), 0))
-		n := rapid.SampledFrom([]int{0, 1, 15, 16, 17, 255, 256, 700, 3000}).Draw(t, "n")
+		n := rapid.SampledFrom([]int{0, 1, 4, 5, 17, 39, 40, 700, 3000}).Draw(t, "n")
 		letters := rapid.SampledFrom([]int{1, 2, 256}).Draw(t, "letters")
-		most := rapid.SampledFrom([]int{1, 8, 9, 30}).Draw(t, "length")
+		most := rapid.SampledFrom([]int{1, 8, 9, 32, 33, 80}).Draw(t, "length")
 		fixed := rapid.Bool().Draw(t, "fixed")
-		prefix := bytes.Repeat([]byte{7}, rapid.IntRange(0, 12).Draw(t, "prefix"))
+		prefix := bytes.Repeat([]byte{7}, rapid.IntRange(0, 70).Draw(t, "prefix"))
 		e := NewEntries(n, 8)
 		want := make([]int32, n)
 		for i := range n {

@@ -34,8 +34,9 @@ func (t *LocalTable) Assign(ctx *Context, cols []*value.Vec, n int) []int32 {
 	}
 	ctx.CheckInterrupt()
 	t.e.Reset(ctx)
+	keys := row.NewEncoder(cols)
 	for g, r := range t.First {
-		t.e.Arena = row.AppendKey(t.e.Arena, cols, int(r))
+		t.e.Arena = keys.AppendKey(append(t.e.Arena, row.KeyTag), int(r))
 		t.e.Close(g, 1)
 	}
 	return t.of

@@ -159,8 +159,8 @@ func (c *Context) Again(bytes int) {
 // because it waits.
 func (c *Context) Wrote(changes []state.Change) {
 	c.Entries += int64(len(changes))
-	for _, ch := range changes {
-		c.Bytes += int64(len(ch.Key) + len(ch.Value))
+	for i := range changes {
+		c.Bytes += int64(len(changes[i].Key) + len(changes[i].Value))
 	}
 	if c.Freeing != nil {
 		*c.Freeing += int64(len(changes))

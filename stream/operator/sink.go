@@ -97,9 +97,10 @@ func (s *Sink) entries(b *batch.Batch, errs *Errors, wide bool) *Entries {
 		cols[i] = b.Cols[c]
 	}
 	e := NewEntries(b.Len, 1+KeySize(cols, b.Len))
+	keys := row.NewEncoder(cols)
 	for i := range b.Len {
 		start := len(e.Arena)
-		e.Arena = row.AppendKey(e.Arena, cols, i)
+		e.Arena = keys.AppendKey(append(e.Arena, row.KeyTag), i)
 		if errs != nil && (len(e.Arena)-start > row.MaxKey || wide && row.Size(b.Cols, i) > row.MaxRow) {
 			e.Arena = e.Arena[:start]
 			errs.Add(SinkOp, SinkExpression, value.StateTooLarge, b.Cols, i, b.Weight(i))
@@ -189,7 +190,7 @@ func (w *writer) fresh(key []byte, at int32) {
 	w.arena = binary.AppendUvarint(w.arena, uint64(weight))
 	w.arena = w.rows.Append(w.arena, int(i))
 	value := w.arena[start:len(w.arena):len(w.arena)]
-	w.changes = append(w.changes, state.Change{Key: key, Value: value})
+	w.changes = state.AppendChange(w.changes, key, value)
 	w.from, w.weights = append(w.from, i), append(w.weights, weight)
 	w.weight += weight
 }
@@ -217,7 +218,7 @@ func (w *writer) settle(key, old []byte, oldWeight int64, keep *candidate) {
 	case keep != nil && keep.stored && keep.weight == oldWeight:
 		return
 	}
-	change := state.Change{Key: key}
+	var value []byte
 	if keep != nil && keep.stored {
 		w.emit(keep, keep.weight-oldWeight)
 	} else {
@@ -233,9 +234,9 @@ func (w *writer) settle(key, old []byte, oldWeight int64, keep *candidate) {
 		w.weight += keep.weight
 		start := len(w.arena)
 		w.arena = appendEntry(w.arena, keep.weight, keep.row)
-		change.Value = w.arena[start:len(w.arena):len(w.arena)]
+		value = w.arena[start:len(w.arena):len(w.arena)]
 	}
-	w.changes = append(w.changes, change)
+	w.changes = state.AppendChange(w.changes, key, value)
 }
 
 // emit adds a row to the delta. A stored row mostly stands in the batch too, as its retraction.

@@ -38,7 +38,7 @@ func (s *Sink) appended(b *batch.Batch, e *Entries, size int, stored state.Reade
 	for i := range n {
 		start := len(arena)
 		arena = rows.Append(binary.AppendUvarint(arena, uint64(e.Weights[i])), int(i))
-		w.Changes[i] = state.Change{Key: e.Key(i), Value: arena[start:len(arena):len(arena)]}
+		w.Changes[i].Key, w.Changes[i].Value = e.Key(i), arena[start:len(arena):len(arena)]
 	}
 	w.Delta = &batch.Batch{Cols: b.Cols, Len: b.Len, Weights: e.Weights, AppendOnly: true}
 	return w, true

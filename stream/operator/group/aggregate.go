@@ -179,10 +179,10 @@ func (a *Aggregate) merge(ctx *operator.Context, b *batch.Batch) *batch.Batch {
 			start := len(n.arena)
 			n.arena = a.append(n.arena)
 			value, write = n.arena[start:len(n.arena):len(n.arena)], true
-			n.writes = append(n.writes, state.Change{Key: key, Value: value})
+			n.writes = state.AppendChange(n.writes, key, value)
 		} else if exists {
 			write = true
-			n.writes = append(n.writes, state.Change{Key: key})
+			n.writes = state.AppendChange(n.writes, key, nil)
 		}
 		out.settle()
 		return value, write

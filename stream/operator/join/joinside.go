@@ -44,7 +44,7 @@ func (s *side) sort(ctx *operator.Context, b *batch.Batch) operator.Keyed {
 	if s.time >= 0 {
 		times = b.Cols[s.time]
 	}
-	rows := row.NewEncoder(b.Cols)
+	key, rows := row.NewEncoder(keys), row.NewEncoder(b.Cols)
 	for i := range b.Len {
 		if anyNull(keys, i) || times != nil && times.IsNull(i) {
 			k.Apart = append(k.Apart, int32(i))
@@ -55,9 +55,7 @@ func (s *side) sort(ctx *operator.Context, b *batch.Batch) operator.Keyed {
 		if s.bucket > 0 {
 			k.Entries.Arena = appendBucket(k.Entries.Arena, floorDiv(times.Ints[i], s.bucket))
 		}
-		for _, c := range keys {
-			k.Entries.Arena = row.AppendKeyColumn(k.Entries.Arena, c, i)
-		}
+		k.Entries.Arena = key.AppendKey(k.Entries.Arena, i)
 		k.Cuts = append(k.Cuts, uint32(len(k.Entries.Arena)-start))
 		if times != nil {
 			k.Entries.Arena = row.AppendKeyColumn(k.Entries.Arena, times, i)

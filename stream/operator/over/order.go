@@ -67,8 +67,12 @@ func appendOrderColumn(dst []byte, c *value.Vec, i int, k OrderKey) []byte {
 	case c.IsNull(i):
 		dst[start] = orderNullLast
 	case k.Desc:
-		for j := start + 1; j < len(dst); j++ {
-			dst[j] ^= 0xFF
+		rest := dst[start+1:]
+		for ; len(rest) >= 8; rest = rest[8:] {
+			binary.LittleEndian.PutUint64(rest, ^binary.LittleEndian.Uint64(rest))
+		}
+		for j := range rest {
+			rest[j] ^= 0xFF
 		}
 	}
 	return dst
@@ -85,30 +89,56 @@ type laid struct {
 	order []int32
 }
 
+// keyEncoder encodes the rows of a delta as keys of a run.
+type keyEncoder struct {
+	order           []OrderKey
+	cols            []*value.Vec
+	part, ties, row *row.Encoder
+	front, size     int // about how long a key is: up to its ties, and in all
+}
+
+func (o *Order) encoder(b *batch.Batch) *keyEncoder {
+	part, ties := b.Project(o.Partition).Cols, b.Project(o.ties()).Cols
+	front := 1 + operator.KeySize(part, b.Len)
+	for _, k := range o.Keys {
+		front += operator.KeySize(b.Cols[k.Col:k.Col+1], b.Len)
+	}
+	_, size := row.Bounds(b.Cols, b.Len)
+	return &keyEncoder{
+		order: o.Keys, cols: b.Cols,
+		part: row.NewEncoder(part), ties: row.NewEncoder(ties), row: row.NewEncoder(b.Cols),
+		front: front, size: front + operator.KeySize(ties, b.Len) + size/max(b.Len, 1) + 1,
+	}
+}
+
+// begin appends the key of row i up to its ties.
+func (k *keyEncoder) begin(dst []byte, i int) (_ []byte, at cut) {
+	start := len(dst)
+	dst = k.part.AppendKey(append(dst, row.KeyTag), i)
+	at.part = uint32(len(dst) - start)
+	for _, o := range k.order {
+		dst = appendOrderColumn(dst, k.cols[o.Col], i, o)
+	}
+	at.order = uint32(len(dst) - start)
+	return dst, at
+}
+
+// end appends the rest of the key, which has begun, and makes it an entry.
+func (k *keyEncoder) end(l *laid, begun []byte, at cut, i int) {
+	a := k.ties.AppendKey(begun, i)
+	at.row = at.order + uint32(len(a)-len(begun))
+	l.e.Arena = k.row.Append(a, i)
+	l.e.Close(i, l.b.Weight(i))
+	l.cuts = append(l.cuts, at)
+}
+
 // lay encodes a delta.
 func (o *Order) lay(ctx *operator.Context, b *batch.Batch) *laid {
-	_, size := row.Bounds(b.Cols, b.Len)
-	size = size/max(b.Len, 1) + 2 + operator.KeySize(b.Cols, b.Len) // a column is in a key once
-	l := &laid{b: b, e: ctx.NewEntries(b.Len, size), cuts: make([]cut, 0, b.Len)}
-	ties, rows := o.ties(), row.NewEncoder(b.Cols)
+	k := o.encoder(b)
+	l := &laid{b: b, e: ctx.NewEntries(b.Len, k.size), cuts: make([]cut, 0, b.Len)}
 	for i := range b.Len {
-		start := uint32(len(l.e.Arena))
-		a := append(l.e.Arena, row.KeyTag)
-		for _, c := range o.Partition {
-			a = row.AppendKeyColumn(a, b.Cols[c], i)
-		}
-		at := cut{part: uint32(len(a)) - start}
-		for _, k := range o.Keys {
-			a = appendOrderColumn(a, b.Cols[k.Col], i, k)
-		}
-		at.order = uint32(len(a)) - start
-		for _, c := range ties {
-			a = row.AppendKeyColumn(a, b.Cols[c], i)
-		}
-		at.row = uint32(len(a)) - start
-		l.e.Arena = rows.Append(a, i)
-		l.e.Close(i, b.Weight(i))
-		l.cuts = append(l.cuts, at)
+		begun, at := k.begin(l.e.Arena, i)
+		k.end(l, begun, at, i)
 	}
 	l.order = l.e.Net(l.e.Sorted())
 	return l

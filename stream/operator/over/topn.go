@@ -3,6 +3,7 @@ package over
 import (
 	"math"
 
+	"weir/stream/batch"
 	"weir/stream/operator"
 	"weir/stream/state"
 	"weir/stream/value"
@@ -85,22 +86,25 @@ func (t *TopN) States() []state.Operator { return []state.Operator{&t.rows} }
 func (t *TopN) Step(ctx *operator.Context, in []operator.Delta) operator.Delta {
 	out := operator.Delta{Marks: orderMarks(&t.spec.Order, t.spec.Timed, len(t.types), in[0].Marks)}
 	if b := in[0].Rows; b != nil {
-		l := t.spec.lay(ctx, b)
-		t.rows.Version().Announce(len(l.order), l.partition)
-		w := newTopWalk(ctx, t, l)
-		for i := 0; i < len(l.order); {
-			j := l.partitionEnd(i)
-			w.partition(i, j)
-			i = j
-		}
-		t.rows.Apply(w.writes)
-		ctx.Wrote(w.writes)
-		out.Rows = operator.RowsOrNil(w.batch())
+		out.Rows = operator.RowsOrNil(t.walk(ctx, t.lay(ctx, b)))
 	}
 	if t.spec.Freed {
 		freePartitions(ctx, &t.rows, &t.spec.Order, in[0])
 	}
 	return out
+}
+
+// walk merges a delta into the run, and returns the output.
+func (t *TopN) walk(ctx *operator.Context, l *laid) *batch.Batch {
+	t.rows.Version().Announce(len(l.order), l.partition)
+	w := newTopWalk(ctx, t, l)
+	for i := 0; i < len(l.order); {
+		j := l.partitionEnd(i)
+		w.partition(i, j)
+		i = j
+	}
+	w.store()
+	return w.batch()
 }
 
 // orderMarks passes the marks of partition columns and of the column timed.

@@ -17,6 +17,7 @@ type topWalk struct {
 	cur      state.Cursor
 	old, new rankCounter
 	writes   []state.Change
+	adds     []int32 // per write: the entry of the delta that store adds to it, -1: it has its value
 	arena    []byte
 	// Output: rows of the delta, or, from its length on, of stored.
 	from    []int32
@@ -29,8 +30,9 @@ func newTopWalk(ctx *operator.Context, t *TopN, l *laid) *topWalk {
 	n := len(l.order)
 	return &topWalk{
 		ctx: ctx, t: t, l: l, cur: t.rows.Version().Cursor(),
-		writes: make([]state.Change, 0, n), arena: make([]byte, 0, 8*n),
-		from: make([]int32, 0, n), weights: make([]int64, 0, n),
+		writes: make([]state.Change, 0, n), adds: make([]int32, 0, n),
+		arena: make([]byte, 0, 8*n),
+		from:  make([]int32, 0, n), weights: make([]int64, 0, n),
 		stored: batch.NewBuilder(t.spec.Types, 0),
 	}
 }
@@ -98,22 +100,20 @@ func (w *topWalk) partition(i, j int) {
 	w.cur.Seek(prefix)
 	w.old, w.new = rankCounter{done: w.t.bound == 0}, rankCounter{done: w.t.bound == 0}
 	for {
-		over := w.old.done && w.new.done
-		if over && w.t.spec.AppendOnly {
+		if w.old.done && w.new.done {
 			w.pass(i, j)
 			return
 		}
-		if over && i < j { // what follows is only stored
-			w.cur.Seek(w.l.key(i))
-		}
-		if i == j && (over || w.old.agrees(&w.new)) {
+		if i == j && w.old.agrees(&w.new) {
 			return
 		}
-		e, next, ok := w.next(prefix, i, j)
-		if !ok {
+		var e topEntry
+		if !w.next(&e, prefix, i, j) {
 			return
 		}
-		i = next
+		if e.delta >= 0 {
+			i++
+		}
 		order := e.key[e.at.part:e.at.order]
 		before := w.old.take(w.t, order, e.old)
 		after := w.new.take(w.t, order, e.new)
@@ -122,23 +122,50 @@ func (w *topWalk) partition(i, j int) {
 			e.new = after.kept
 		}
 		if e.new != e.old {
-			w.write(e)
+			w.write(&e)
 		}
 	}
 }
 
-// pass emits what the delta has beyond the limit, if that is the output.
+// pass takes what the delta has beyond the limit. It is emitted if that is the output, and stored
+// if a retraction can bring it within the limit.
 func (w *topWalk) pass(i, j int) {
-	for ; w.t.rest && i < j; i++ {
-		w.add(w.l.row(i), w.l.weight(i), 0)
+	for ; (w.t.rest || !w.t.spec.AppendOnly) && i < j; i++ {
+		if w.t.rest {
+			w.add(w.l.row(i), w.l.weight(i), 0)
+		}
+		if !w.t.spec.AppendOnly {
+			w.writes, w.adds = state.AppendChange(w.writes, w.l.key(i), nil), append(w.adds, int32(i))
+		}
 	}
 }
 
-// next is the lesser of the stored entry at the cursor and entry i of the delta, or both.
-func (w *topWalk) next(prefix []byte, i, j int) (e topEntry, next int, ok bool) {
+// store writes to the run. Entries beyond the limit meet their stored weights only here, so that
+// each is sought once.
+func (w *topWalk) store() {
+	w.t.rows.Complete(w.writes, func(n int, stored []byte) {
+		i := int(w.adds[n])
+		if i < 0 {
+			return
+		}
+		key := w.writes[n].Key
+		if stored != nil {
+			w.ctx.Again(len(key))
+		}
+		weight, _ := operator.CutWeight(stored)
+		if weight += w.l.weight(i); weight < 0 {
+			panic(operator.Conflict{Reason: "negative weight"})
+		}
+		w.writes[n].Value = w.value(weight, key, w.l.cut(i))
+	})
+	w.ctx.Wrote(w.writes)
+}
+
+// next fills e with the lesser of the stored entry at the cursor and entry i of the delta, or both.
+func (w *topWalk) next(e *topEntry, prefix []byte, i, j int) (ok bool) {
 	key, val, stored := w.cur.Under(prefix)
 	if !stored && i == j {
-		return e, i, false
+		return false
 	}
 	c := -1
 	switch {
@@ -147,7 +174,7 @@ func (w *topWalk) next(prefix []byte, i, j int) (e topEntry, next int, ok bool) 
 	case i < j:
 		c = bytes.Compare(key, w.l.key(i))
 	}
-	e = topEntry{delta: -1, row: -1}
+	e.delta, e.row = -1, -1
 	if c <= 0 {
 		w.ctx.Again(len(key))
 		e.key = key
@@ -158,22 +185,26 @@ func (w *topWalk) next(prefix []byte, i, j int) (e topEntry, next int, ok bool) 
 	if c >= 0 {
 		e.key, e.at, e.delta = w.l.key(i), w.l.cut(i), i
 		e.new += w.l.weight(i)
-		i++
 	}
 	if e.new < 0 {
 		panic(operator.Conflict{Reason: "negative weight"})
 	}
-	return e, i, true
+	return true
 }
 
-func (w *topWalk) write(e topEntry) {
-	change := state.Change{Key: e.key}
-	if e.new != 0 {
-		start := len(w.arena)
-		w.arena = appendPlaced(w.arena, e.new, e.key, e.at)
-		change.Value = w.arena[start:len(w.arena):len(w.arena)]
+func (w *topWalk) write(e *topEntry) {
+	w.writes = state.AppendChange(w.writes, e.key, w.value(e.new, e.key, e.at))
+	w.adds = append(w.adds, -1)
+}
+
+// value is that of an entry with a weight; nil for none.
+func (w *topWalk) value(weight int64, key []byte, at cut) []byte {
+	if weight == 0 {
+		return nil
 	}
-	w.writes = append(w.writes, change)
+	start := len(w.arena)
+	w.arena = appendPlaced(w.arena, weight, key, at)
+	return w.arena[start:len(w.arena):len(w.arena)]
 }
 
 // emit adds the difference between what passed before and what passes now.
