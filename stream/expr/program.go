@@ -25,7 +25,7 @@ func Compile(e Expr) (*Program, error) {
 	if err := Check(e, nil); err != nil {
 		return nil, err
 	}
-	p := &Program{root: compile(e), t: e.Type(), col: -1, texts: makesTexts(e)}
+	p := &Program{root: newCompiler(e).compile(e), t: e.Type(), col: -1, texts: makesTexts(e)}
 	if c, ok := e.(Column); ok {
 		p.col = c.Index
 	}
@@ -71,13 +71,13 @@ func nullAtErrors(v *value.Vec, failed *value.Bitmap) *value.Vec {
 func (p *Program) Filter(b *batch.Batch, env fn.Env) (sel []int32, errs []fn.RowError) {
 	invariant.Check(p.t.Kind == value.Bool, "filter of type %v", p.t)
 	v, errs := p.Eval(b, env)
-	sel = make([]int32, 0, b.Len)
+	sel, n := make([]int32, len(v.Ints)), 0
 	for i, x := range v.Ints {
-		if x != 0 { // NULL keeps 0 in its slot
-			sel = append(sel, int32(i))
+		if sel[n] = int32(i); x != 0 { // NULL keeps 0 in its slot
+			n++
 		}
 	}
-	return sel, errs
+	return sel[:n], errs
 }
 
 // run is one evaluation.
@@ -86,6 +86,8 @@ type run struct {
 	env    fn.Env
 	errs   []fn.RowError
 	failed value.Bitmap
+	costly int // calls whose work followed from their arguments
+	known  [maxShared]known
 }
 
 // fail records the first error of a row.
@@ -110,7 +112,7 @@ func rowAt(sel []int32, i int) int {
 	return int(sel[i])
 }
 
-func compile(e Expr) node {
+func (c *compiler) compile(e Expr) node {
 	switch e := e.(type) {
 	case Column:
 		return columnNode(e.Index)
@@ -120,24 +122,25 @@ func compile(e Expr) node {
 		return constNode{v}
 	case *Call:
 		f, _ := library.Find(e.Fn)
-		return &callNode{
-			fn: e.Fn, f: f, args: compileAll(e.Args), t: e.T, in: typesOf(f, e.Args),
+		return c.share(e, &callNode{
+			fn: e.Fn, f: f, args: c.all(e.Args), t: e.T, in: typesOf(f, e.Args),
 			scalar: prepared(f, e.Args), work: workOf(f, e.Args),
-		}
+		})
 	case *And:
-		return &logicNode{args: compileAll(e.Args), decides: 0}
+		return &logicNode{args: c.all(e.Args), decides: 0}
 	case *Or:
-		return &logicNode{args: compileAll(e.Args), decides: 1}
+		return &logicNode{args: c.all(e.Args), decides: 1}
 	case *Case:
-		c := &caseNode{whens: compileAll(e.Whens), thens: compileAll(e.Thens), t: e.T}
-		c.otherwise = compile(orNull(e.Else, e.T))
-		return c
+		return &caseNode{
+			whens: c.all(e.Whens), thens: c.all(e.Thens), t: e.T,
+			otherwise: c.compile(orNull(e.Else, e.T)),
+		}
 	case *Coalesce:
-		return &coalesceNode{args: compileAll(e.Args), t: e.T}
+		return &coalesceNode{args: c.all(e.Args), t: e.T}
 	case *Row:
-		return &rowNode{args: compileAll(e.Args), t: e.T}
+		return &rowNode{args: c.all(e.Args), t: e.T}
 	case *Field:
-		return &fieldNode{arg: compile(e.Arg), index: e.Index, t: e.T}
+		return &fieldNode{arg: c.compile(e.Arg), index: e.Index, t: e.T}
 	}
 	invariant.Fail("expression of unknown form %T", e)
 	return nil
@@ -168,10 +171,10 @@ func orNull(e Expr, t value.Type) Expr {
 	return e
 }
 
-func compileAll(es []Expr) []node {
+func (c *compiler) all(es []Expr) []node {
 	out := make([]node, len(es))
 	for i, e := range es {
-		out[i] = compile(e)
+		out[i] = c.compile(e)
 	}
 	return out
 }

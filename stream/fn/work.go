@@ -105,6 +105,9 @@ func (m *Meter) Calls(n int64) {
 	}
 }
 
+// Affords reports whether n calls more leave the meter short of Out.
+func (m *Meter) Affords(n int64) bool { return m == nil || (m.calls+n)/callsUnit <= m.Left }
+
 // Out reports whether more was spent than there was.
 func (m *Meter) Out() bool { return m != nil && m.Left < 0 }
 

@@ -2,6 +2,7 @@ package library
 
 import (
 	"bytes"
+	"math/bits"
 
 	"weir/stream/fn"
 	"weir/stream/value"
@@ -58,13 +59,7 @@ func comparison(name string, k value.Kind, ok [3]bool) *fn.Form {
 	case value.ClassInt:
 		f.Kernel = compareInts(name, truth)
 	case value.ClassDecimal:
-		f.Kernel = func(c *fn.KernelCall) {
-			a, b := c.Args[0], c.Args[1]
-			for i := range c.Rows {
-				x, y := a.Vec.Decs[i&a.Mask], b.Vec.Decs[i&b.Mask]
-				c.Out.Ints[i] = truth[x.Cmp(y)+1]
-			}
-		}
+		f.Kernel = compareDecimals(truth)
 	case value.ClassBytes:
 		if k >= value.JSONB {
 			return f
@@ -72,12 +67,41 @@ func comparison(name string, k value.Kind, ok [3]bool) *fn.Form {
 		f.Kernel = func(c *fn.KernelCall) {
 			a, b := c.Args[0], c.Args[1]
 			for i := range c.Rows {
-				r := bytes.Compare(a.Vec.Text(i&a.Mask), b.Vec.Text(i&b.Mask))
+				x, y, r := a.Vec.Text(i&a.Mask), b.Vec.Text(i&b.Mask), 1
+				if ok[0] != ok[2] || len(x) == len(y) { // else it is enough that they differ
+					r = bytes.Compare(x, y)
+				}
 				c.Out.Ints[i] = truth[r+1]
 			}
 		}
 	}
 	return f
+}
+
+// compareDecimals compares coefficients where scales are equal. A constant is first brought to the
+// scale of the first row, which is mostly that of all.
+func compareDecimals(truth [3]int64) fn.Kernel {
+	return func(c *fn.KernelCall) {
+		a, b := c.Args[0], c.Args[1]
+		xs, ys := a.Vec.Decs, b.Vec.Decs
+		if b.Mask == 0 && c.Rows > 1 && xs[0].Scale > ys[0].Scale {
+			zero := value.Decimal{Scale: xs[0].Scale}
+			if y, err := ys[0].Add(zero); err == nil && y.Cmp(ys[0]) == 0 {
+				ys = []value.Decimal{y}
+			}
+		}
+		for i := range c.Out.Ints {
+			x, y := &xs[i&a.Mask], &ys[i&b.Mask]
+			if x.Scale != y.Scale {
+				c.Out.Ints[i] = truth[x.Cmp(*y)+1]
+				continue
+			}
+			lo, borrow := bits.Sub64(x.Coef.Lo, y.Coef.Lo, 0)
+			hi, less := bits.Sub64(uint64(x.Coef.Hi)^1<<63, uint64(y.Coef.Hi)^1<<63, borrow)
+			differs := min(lo|hi, 1)
+			c.Out.Ints[i] = truth[1+differs-2*less]
+		}
+	}
 }
 
 // compareInts spells out the two hottest shapes; the rest goes through the truth table.
