@@ -1,6 +1,7 @@
 package regex
 
 import (
+	"math/bits"
 	"strings"
 	"unicode/utf8"
 
@@ -148,6 +149,9 @@ func (m *Matcher) leftmost(from int, any bool) (int, *value.Error) {
 // skip returns the next place from which a match can start, or the end.
 func (m *Matcher) skip(pos int) int {
 	from, text, starts := pos, m.text, &m.re.starts
+	if m.re.few != "" {
+		pos = skipWords(text, pos, m.re.few)
+	}
 	for {
 		for pos < len(text) && !starts[text[pos]] {
 			pos++
@@ -162,6 +166,23 @@ func (m *Matcher) skip(pos int) int {
 		pos += n
 	}
 	m.spent += (pos - from) / skippedBytes
+	return pos
+}
+
+// skipWords goes on, eight bytes at a time, to one of few characters or near the end of the text.
+func skipWords(text string, pos int, few string) int {
+	const ones = 0x0101010101010101
+	a, b, c := ones*uint64(few[0]), ones*uint64(few[len(few)/2]), ones*uint64(few[len(few)-1])
+	for ; pos+8 <= len(text); pos += 8 {
+		t := text[pos : pos+8]
+		w := uint64(t[0]) | uint64(t[1])<<8 | uint64(t[2])<<16 | uint64(t[3])<<24 |
+			uint64(t[4])<<32 | uint64(t[5])<<40 | uint64(t[6])<<48 | uint64(t[7])<<56
+		x, y, z := w^a, w^b, w^c
+		// The lowest byte that is zero is the lowest whose high bit the subtraction sets.
+		if found := ((x-ones)&^x | (y-ones)&^y | (z-ones)&^z) & (ones << 7); found != 0 {
+			return pos + bits.TrailingZeros64(found)/8
+		}
+	}
 	return pos
 }
 

@@ -41,13 +41,15 @@ const (
 
 // Regexp is a compiled pattern. It is immutable and may be used by several goroutines.
 type Regexp struct {
-	root    *node
-	prog    []instruction
-	groups  int
-	literal string    // that the whole pattern is; "" if it is more or empty
-	first   *class    // the characters that a match can start with; nil: any place
-	starts  [256]bool // the bytes with which one of first can start
-	strides []stride  // nil: it is not straight
+	root         *node
+	prog         []instruction
+	groups       int
+	literal      string    // that the whole pattern is; "" if it is more or empty
+	first        *class    // the characters that a match can start with; nil: any place
+	starts       [256]bool // the bytes with which one of first can start
+	few          string    // first, if it has no more than fewMost characters of ASCII
+	strides      []stride  // nil: it is not straight
+	straightUpTo int       // places of a text, up to which the general search cannot run out of steps
 }
 
 // Groups returns the number of capturing parentheses.
@@ -84,7 +86,10 @@ func Compile(pattern, flags string) (*Regexp, *value.Error) {
 			re.starts[c] = len(re.first.ranges) > 0
 		}
 	}
-	re.strides = straightOf(root)
+	if re.first != nil {
+		re.few = re.first.few()
+	}
+	re.strides, re.straightUpTo = straightOf(root), MaxSteps/8/(len(re.prog)+1)/(len(re.prog)+1)
 	return re, nil
 }
 

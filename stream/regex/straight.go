@@ -1,6 +1,10 @@
 package regex
 
-import "unicode/utf8"
+import (
+	"math/bits"
+	"slices"
+	"unicode/utf8"
+)
 
 // A pattern is straight if each character decides what comes next: it has no alternatives, repeats
 // only single characters, as often as it can, and what follows a repetition cannot go on with it.
@@ -11,7 +15,8 @@ type stride struct {
 	set      *class
 	min, max int
 	assert   *assertion
-	edge     int // place in the result of Find; 0: none
+	edge     int    // place in the result of Find; 0: none
+	word     string // characters of ASCII that follow each other; instead of a set
 }
 
 // straightOf returns the strides of a pattern, nil if it is not straight.
@@ -35,7 +40,42 @@ func straightOf(root *node) []stride {
 			}
 		}
 	}
-	return all
+	return withWords(all)
+}
+
+// withWords joins the strides of single characters that are next to each other.
+func withWords(all []stride) []stride {
+	out := all[:0]
+	for _, s := range all {
+		if s.set != nil && s.min == 1 && s.max == 1 {
+			if one := s.set.few(); len(one) == 1 {
+				s = stride{word: one}
+			}
+		}
+		if n := len(out); n > 0 && s.word != "" && out[n-1].word != "" {
+			out[n-1].word += s.word
+		} else {
+			out = append(out, s)
+		}
+	}
+	return out
+}
+
+// fewMost is how many characters few gives.
+const fewMost = 3
+
+// few returns the characters of a class if they are of ASCII and fewMost at most.
+func (c *class) few() string {
+	if len(c.ranges) > 0 || bits.OnesCount64(c.ascii[0])+bits.OnesCount64(c.ascii[1]) > fewMost {
+		return ""
+	}
+	var all []byte
+	for half, set := range c.ascii {
+		for ; set != 0; set &= set - 1 {
+			all = append(all, byte(64*half+bits.TrailingZeros64(set)))
+		}
+	}
+	return string(all)
 }
 
 func appendStrides(all []stride, n *node) (_ []stride, ok bool) {
@@ -69,11 +109,12 @@ func (c *class) meets(d *class) bool {
 // reads the text too often, and where the general search could run out of steps: networks of
 // version 1 agree on that error.
 func (m *Matcher) findStraight(from int) (loc []int, ok bool) {
-	p, n := len(m.re.prog)+1, len(m.text)+1
-	if m.re.strides == nil || 8*p*p > MaxSteps/n {
+	n := len(m.text) + 1
+	if m.re.strides == nil || n > m.re.straightUpTo {
 		return nil, false
 	}
-	m.loc = append(m.loc[:0], make([]int, 2+2*m.re.groups)...)
+	m.loc = slices.Grow(m.loc[:0], 2+2*m.re.groups)[:2+2*m.re.groups]
+	clear(m.loc)
 	read := 0
 	for pos := from; pos <= len(m.text) && read <= 4*n; {
 		if m.re.first != nil {
@@ -96,6 +137,15 @@ func (m *Matcher) walk(pos int) (end int, found bool) {
 	text := m.text
 	for i := range m.re.strides {
 		s := &m.re.strides[i]
+		if s.word != "" {
+			for j := range len(s.word) {
+				if pos == len(text) || text[pos] != s.word[j] {
+					return pos, false
+				}
+				pos++
+			}
+			continue
+		}
 		if s.set == nil {
 			if s.edge != 0 {
 				m.loc[s.edge] = pos

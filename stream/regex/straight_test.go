@@ -55,3 +55,27 @@ func TestStraightStaysLinear(t *testing.T) {
 		t.Errorf("%d steps for %d bytes", m.Spent(), len(text))
 	}
 }
+
+// TestShortcutsKeepWork: what a search costs is agreed on. Passing over eight bytes at once and
+// comparing words change neither that nor the match.
+func TestShortcutsKeepWork(t *testing.T) {
+	texts := rapid.StringOfN(rapid.SampledFrom([]rune("xxxxxxxxxxé\x00`&?aab=")), 0, 60, -1)
+	rapid.Check(t, func(t *rapid.T) {
+		for _, pattern := range []string{"[&?]ab=([^&]*)", "a(a)b", "[a&?]+=", "ab|=", "aab?$", "[aé]b"} {
+			re, _ := Compile(pattern, "")
+			plain := *re
+			if plain.few = ""; re.strides != nil {
+				plain.strides, _ = appendStrides(nil, re.root)
+			}
+			m, p := re.Matcher(), plain.Matcher()
+			for range 10 {
+				text := texts.Draw(t, "text")
+				got, _ := m.Find(text, 0)
+				if want, _ := p.Find(text, 0); !slices.Equal(got, want) || m.Spent() != p.Spent() {
+					t.Fatalf("%q in %q: %v in %d steps, want %v in %d", pattern, text, got, m.Spent(),
+						want, p.Spent())
+				}
+			}
+		}
+	})
+}
