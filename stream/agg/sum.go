@@ -100,7 +100,13 @@ func (l *exact) Load(b []byte) []byte {
 // Merge implements Linear.
 func (l *exact) Merge(g int32) {
 	l.count += l.counts[g]
-	l.total = l.total.Add(l.wide[g].AddMul(value.Int128FromInt64(l.small[g]), 1))
+	t, w, small := &l.total, &l.wide[g], l.small[g]
+	if x, ok := t.Int64(); ok && w[0]|w[1]|w[2]|w[3] == 0 && (x+small > x) == (small > 0) {
+		sign := uint64((x + small) >> 63) // nearly all sums
+		t[0], t[1], t[2], t[3] = uint64(x+small), sign, sign, sign
+		return
+	}
+	*t = t.Add(w.AddMul(value.Int128FromInt64(small), 1))
 }
 
 // Append implements Linear.
@@ -222,7 +228,13 @@ func SumResult(f aggregates.ID, t value.Type, n int64, total value.Int256, scale
 		}
 		return value.NewInt8(v), nil
 	}
-	d, err := total.Decimal(scale)
+	var d value.Decimal
+	var err *value.Error
+	if v, ok := total.Int64(); ok && scale <= value.MaxPrecision {
+		d = value.Decimal{Coef: value.Int128FromInt64(v), Scale: uint8(scale)}
+	} else {
+		d, err = total.Decimal(scale)
+	}
 	if f == aggregates.Avg {
 		if err != nil || int(d.Scale) != scale { // the sum alone is more than a numeric holds
 			all, count := bigOf(total), big.NewInt(n)

@@ -191,6 +191,9 @@ const minSigDigits = 16
 // nbase returns the weight and value of the first base-10000 digit of d, as PostgreSQL stores
 // it: 0, 0 for zero.
 func (d Decimal) nbase() (weight, first int) {
+	if v, ok := d.Coef.Int64(); ok && v > 0 {
+		return nbaseSmall(uint64(v), int(d.Scale))
+	}
 	m := d.Coef.mag().wide()
 	n := m.digits()
 	if n == 0 {
@@ -205,6 +208,20 @@ func (d Decimal) nbase() (weight, first int) {
 		m, _ = m.mul(pow10[keep-n])
 	}
 	return weight, int(m[0])
+}
+
+// nbaseSmall is nbase for a positive coefficient below 2^63.
+func nbaseSmall(v uint64, scale int) (weight, first int) {
+	n := bits.Len64(v) * 1233 >> 12 // as in digits
+	if v >= pow10[n][0] {
+		n++
+	}
+	top := n - scale - 1
+	keep := top&3 + 1
+	if n >= keep {
+		return top >> 2, int(v / pow10[n-keep][0])
+	}
+	return top >> 2, int(v * pow10[keep-n][0])
 }
 
 // divScale is select_div_scale of PostgreSQL's numeric.c: a quotient gets at least 16
@@ -224,9 +241,35 @@ func (d Decimal) Div(e Decimal) (Decimal, *Error) {
 	if e.Sign() == 0 {
 		return Decimal{}, ErrDivisionByZero
 	}
-	a, b := d.Coef.mag().wide(), e.Coef.mag().wide()
 	neg := d.Coef.Hi < 0 != (e.Coef.Hi < 0)
-	return divMag(neg, a, b, int(d.Scale)-int(e.Scale), divScale(d, e))
+	shift, scale := int(d.Scale)-int(e.Scale), divScale(d, e)
+	if q, ok := divSmall(d.Coef, e.Coef, scale-shift); ok && scale <= MaxPrecision {
+		return Decimal{Coef: q, Scale: uint8(scale)}, nil
+	}
+	return divMag(neg, d.Coef.mag().wide(), e.Coef.mag().wide(), shift, scale)
+}
+
+// divSmall returns a * 10^exp / b, rounded half away from zero, if a and b are positive and have 19
+// digits at most, as sums and counts mostly do, and the dividend has 38 at most.
+func divSmall(a, b Int128, exp int) (_ Int128, ok bool) {
+	x, xok := a.Int64()
+	y, yok := b.Int64()
+	if !xok || !yok || x <= 0 || y <= 0 || exp < 0 || exp > 19+4 {
+		return Int128{}, false
+	}
+	over, first := bits.Mul64(uint64(x), pow10[max(exp-19, 0)][0])
+	if over != 0 || first >= 1<<63 {
+		return Int128{}, false
+	}
+	hi, lo := bits.Mul64(first, pow10[min(exp, 19)][0])
+	hi, rest := hi/uint64(y), hi%uint64(y)
+	lo, rest = bits.Div64(rest, lo, uint64(y))
+	if 2*rest >= uint64(y) {
+		var carry uint64
+		lo, carry = bits.Add64(lo, 1, 0)
+		hi += carry
+	}
+	return Int128{Hi: int64(hi), Lo: lo}, true
 }
 
 // divMag returns a/b * 10^-shift at scale, or at the greatest scale with which the result has

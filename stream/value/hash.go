@@ -39,7 +39,7 @@ func (v *Vec) HashInto(h []uint64) {
 		}
 	case ClassBytes:
 		for i := range v.n {
-			h[i] = hashBytes(h[i], v.Text(i))
+			h[i] = hashBytes(h[i], v.Bytes[v.Offs[i]:v.Offs[i+1]:len(v.Bytes)])
 		}
 	case ClassInterval:
 		for i, x := range v.Ivs {
@@ -62,6 +62,9 @@ func hashBytes(h uint64, b []byte) uint64 {
 		h = hashMix(h, binary.LittleEndian.Uint64(b))
 		b = b[8:]
 	}
+	if cap(b) >= 8 { // one read, and no branch that depends on the length
+		return hashMix(h, binary.LittleEndian.Uint64(b[:8])&(1<<(8*len(b))-1))
+	}
 	var tail uint64
 	for i, c := range b {
 		tail |= uint64(c) << (8 * i)
@@ -70,7 +73,7 @@ func hashBytes(h uint64, b []byte) uint64 {
 }
 
 // HashBytes hashes b with the column hash from seed.
-func HashBytes(seed uint64, b []byte) uint64 { return hashBytes(seed, b) }
+func HashBytes(seed uint64, b []byte) uint64 { return hashBytes(seed, b[:len(b):len(b)]) }
 
 // Identical reports whether value i of v and value j of w are the same representation: NULL is
 // identical to NULL, 1.0 is not identical to 1.00 although they are equal.
