@@ -109,11 +109,11 @@ func journalStates(
 			last = s
 		}
 		op := &ops[len(ops)-1]
-		c := state.Change{Key: keep(key)}
-		if value != nil {
+		op.Changes = append(op.Changes, state.Change{})
+		c := &op.Changes[len(op.Changes)-1]
+		if c.Key = keep(key); value != nil {
 			c.Value = keep(value)
 		}
-		op.Changes = append(op.Changes, c)
 	})
 	for _, s := range e.Gone() {
 		gone = append(gone, units.Operator(storage(s.Relation), s.Stream))

@@ -119,7 +119,11 @@ func bytesOf(bs []*Batch, col int) (n int) {
 
 // Concat returns the sum of batches of equal column types. Ordinals survive when every batch
 // has them.
-func Concat(types []value.Type, bs ...*Batch) *Batch {
+func Concat(types []value.Type, bs ...*Batch) *Batch { return ConcatColumns(types, nil, bs...) }
+
+// ConcatColumns is Concat for whoever goes on with a Project of the columns that it needs: others
+// may be nil in the result. A nil need stands for all.
+func ConcatColumns(types []value.Type, need []bool, bs ...*Batch) *Batch {
 	bs = slices.DeleteFunc(slices.Clone(bs), func(b *Batch) bool { return b.Len == 0 })
 	if len(bs) == 1 {
 		return bs[0]
@@ -135,9 +139,15 @@ func Concat(types []value.Type, bs ...*Batch) *Batch {
 	}
 	z.Len = n
 	for i, t := range types {
-		v := value.NewVec(t, n)
-		if v.Bytes != nil {
-			v.Bytes = make([]byte, 0, bytesOf(bs, i))
+		if need != nil && !need[i] {
+			z.Cols = append(z.Cols, nil)
+			continue
+		}
+		var v *value.Vec
+		if t.Kind.Class() == value.ClassBytes {
+			v = value.NewVecBytes(t, make([]uint32, 1, n+1), make([]byte, 0, bytesOf(bs, i)), nil)
+		} else {
+			v = value.NewVec(t, n)
 		}
 		for _, b := range bs {
 			v.AppendVec(b.Cols[i])

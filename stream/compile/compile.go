@@ -63,6 +63,17 @@ func compile(root plan.Node, c compiler) (*Program, error) {
 	return p, nil
 }
 
+// Reads marks the columns of an input that the circuit looks at.
+func (p *Program) Reads(relation uint32, columns []bool) {
+	for _, n := range p.Circuit.Nodes {
+		if n.Relation == relation {
+			for _, c := range n.Op.(*operator.Source).Columns {
+				columns[c] = true
+			}
+		}
+	}
+}
+
 func contains(ids []uint32, id uint32) bool {
 	for _, x := range ids {
 		if x == id {

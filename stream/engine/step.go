@@ -38,13 +38,23 @@ func (e *Engine) Step(seg Segment) (*Result, error) {
 	return res, nil
 }
 
-// read are the relations that views read.
-func (e *Engine) read(views []*view) map[uint32]bool {
-	out := map[uint32]bool{}
+// read are the relations that views read, with the columns that they need; nil stands for all.
+func (e *Engine) read(views []*view) map[uint32][]bool {
+	out := map[uint32][]bool{}
 	for _, v := range views {
 		for _, id := range v.prog.Inputs {
-			if r := e.input(v, id); r != nil {
-				out[r.def.ID] = true
+			r := e.input(v, id)
+			if r == nil {
+				continue
+			}
+			switch need, seen := out[r.def.ID]; {
+			case !r.def.Log() || v.scans[id] < r.def.Version:
+				out[r.def.ID] = nil
+			case !seen:
+				out[r.def.ID] = make([]bool, len(r.types))
+				fallthrough
+			case need != nil:
+				v.prog.Reads(id, out[r.def.ID])
 			}
 		}
 	}
@@ -54,7 +64,7 @@ func (e *Engine) read(views []*view) map[uint32]bool {
 // baseDeltas joins the batches of each base relation that a view reads and takes the new watermarks
 // over. Tables are consolidated once for all views; a log's rows are distinct already. moves tells
 // whether there is anything that moves a view.
-func (e *Engine) baseDeltas(seg Segment, read map[uint32]bool) (
+func (e *Engine) baseDeltas(seg Segment, read map[uint32][]bool) (
 	out map[uint32]operator.Delta, moves bool,
 ) {
 	out = map[uint32]operator.Delta{}
@@ -75,16 +85,11 @@ func (e *Engine) baseDeltas(seg Segment, read map[uint32]bool) (
 	}
 	for _, id := range slices.Sorted(maps.Keys(seg.Deltas)) {
 		r := e.rels[id]
-		if r == nil || !read[id] {
+		need, ok := read[id]
+		if r == nil || !ok {
 			continue
 		}
-		b := seg.Deltas[id]
-		var rows *batch.Batch
-		if len(b) == 1 {
-			rows = b[0]
-		} else {
-			rows = batch.Concat(r.types, b...)
-		}
+		rows := batch.ConcatColumns(r.types, need, seg.Deltas[id]...)
 		if r.def.Stored() {
 			rows = rows.Consolidate()
 		}
