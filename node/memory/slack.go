@@ -16,9 +16,16 @@ const Slack = 192 << 20
 // leastHeap is the heap that Go's percentage is at least applied to.
 const leastHeap = 4 << 20
 
+// profileEvery is after how many bytes an allocation is noted for profiles of the heap. At Go's
+// 512 KiB that takes a hundredth of the time of a validator.
+const profileEvery = 8 << 20
+
 // Relax gives the collector its Slack from now on, unless GOGC says how it runs. The limit of
 // memory holds all the same.
 var Relax = sync.OnceFunc(func() {
+	if runtime.MemProfileRate == 512<<10 { // else GODEBUG has chosen one
+		runtime.MemProfileRate = profileEvery
+	}
 	if os.Getenv("GOGC") == "" {
 		pace(struct{}{})
 	}
