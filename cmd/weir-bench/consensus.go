@@ -8,7 +8,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"weir/internal/cli"
-	"weir/internal/term"
 	"weir/testnet/families"
 )
 
@@ -22,25 +21,23 @@ func (sh *shell) consensusCommand() *cobra.Command {
 		Short: "Simulate validators who vote, chosen in several ways, beside proof of work",
 		Long: "Simulates families of consensus on the same machines in three regions, with the same\n" +
 			"users: how long it takes until a write is final, how much all machines compute for a\n" +
-			"block, and how many members together can stop the network. Nothing is sent.",
-		Example: "  weir bench consensus\n  weir bench consensus --plot consensus.svg",
+			"block, and how many members together can stop the network. Nothing is sent. Each\n" +
+			"run of --repeat takes the next seed.",
+		Example: "  weir bench consensus\n  weir bench consensus --repeat 3 --plot consensus.svg",
 		Args:    cobra.NoArgs,
-		RunE: func(*cobra.Command, []string) error {
-			if o.Blocks < 100 {
-				return cli.Usagef("--blocks must be at least 100")
-			}
-			o.Verify = verifyTime()
-			var results []families.Result
-			for _, f := range families.All() {
-				results = append(results, families.Run(f, o))
-			}
-			if file != "" {
-				if err := families.Plot(results, file); err != nil {
-					return err
-				}
-			}
-			return sh.Print(results, func() { sh.writeFamilies(results) })
-		},
+	}
+	repeat := repeatFlag(cmd)
+	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+		if o.Blocks < 100 {
+			return cli.Usagef("--blocks must be at least 100")
+		}
+		runs, err := repeated(cmd.Context(), *repeat, func(run int) ([]families.Result, error) {
+			return simulate(o, run), nil
+		})
+		if err != nil {
+			return err
+		}
+		return sh.printFamilies(runs, file)
 	}
 	cmd.Flags().Uint64Var(&o.Seed, "seed", 1, "of the simulation: the same seed gives the same times")
 	cmd.Flags().IntVar(&o.Blocks, "blocks", 10_000, "blocks of each family")
@@ -48,17 +45,50 @@ func (sh *shell) consensusCommand() *cobra.Command {
 	return cmd
 }
 
-func (sh *shell) writeFamilies(results []families.Result) {
-	rows := make([][]string, len(results))
-	for i, r := range results {
-		rows[i] = []string{
-			r.Family, fmt.Sprintf("%.2f s", r.Median), fmt.Sprintf("%.2f s", r.P99),
-			fmt.Sprintf("%.3f s", r.CPU), fmt.Sprintf("%d of %d", r.Stop, r.Members),
+// simulate is one run. Each has a seed of its own: with the same one, times would show no spread.
+func simulate(o families.Options, run int) (results []families.Result) {
+	o.Seed += uint64(run)
+	o.Verify = verifyTime()
+	for _, f := range families.All() {
+		results = append(results, families.Run(f, o))
+	}
+	return results
+}
+
+// familyLine is a family in JSON.
+type familyLine struct {
+	families.Result
+	overRuns[families.Result]
+	Machine string `json:"machine"`
+}
+
+// printFamilies prints what runs have given, and draws the medians if a file is named.
+func (sh *shell) printFamilies(runs [][]families.Result, file string) error {
+	lines := linesOf(runs, func(r *families.Result) []*float64 {
+		return []*float64{&r.Median, &r.P99, &r.CPU}
+	})
+	all, medians, on := make([]familyLine, len(lines)), make([]families.Result, len(lines)), machine()
+	for i, l := range lines {
+		all[i], medians[i] = familyLine{l.median, l, on}, l.median
+	}
+	if file != "" {
+		if err := families.Plot(medians, file); err != nil {
+			return err
 		}
 	}
-	term.Table(sh.Out, []string{
-		"family", "final after, p50", "p99", "processor time a block", "can stop it",
-	}, rows, []bool{false, true, true, true, true})
+	return sh.Print(all, func() {
+		writeLines(sh, []string{
+			"family", "final after, p50", "p99", "processor time a block", "can stop it",
+		}, []bool{false, true, true, true, true}, lines, familyCells)
+		fmt.Fprintf(sh.Out, "\n%s\n", on)
+	})
+}
+
+func familyCells(r families.Result) []string {
+	return []string{
+		r.Family, fmt.Sprintf("%.2f s", r.Median), fmt.Sprintf("%.2f s", r.P99),
+		fmt.Sprintf("%.3f s", r.CPU), fmt.Sprintf("%d of %d", r.Stop, r.Members),
+	}
 }
 
 // verifyTime measures what checking a signature costs here.

@@ -6,7 +6,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"weir/internal/cli"
 	"weir/internal/term"
 	"weir/testnet/bench"
 )
@@ -15,18 +14,14 @@ import (
 func (sh *shell) measures(
 	cmd *cobra.Command, measure func(context.Context) ([]bench.Figure, error),
 ) {
-	repeat := cmd.Flags().Int("repeat", 1, "runs; their median is reported, the least and the most")
+	repeat := repeatFlag(cmd)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		if *repeat < 1 {
-			return cli.Usagef("--repeat must be at least 1")
-		}
-		runs := make([][]bench.Figure, *repeat)
-		for i := range runs {
+		runs, err := repeated(cmd.Context(), *repeat, func(int) ([]bench.Figure, error) {
 			figures, err := measure(cmd.Context())
-			if err != nil {
-				return err
-			}
-			runs[i] = append(figures, bench.Machine())
+			return append(figures, bench.Machine()), err
+		})
+		if err != nil {
+			return err
 		}
 		figures := bench.MediansOf(runs)
 		return sh.Print(figures, func() { sh.writeMedians(figures, *repeat > 1) })

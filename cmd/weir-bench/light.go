@@ -6,7 +6,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"weir/internal/cli"
-	"weir/internal/term"
 	"weir/testnet/bench"
 )
 
@@ -18,23 +17,26 @@ func (sh *shell) lightCommand() *cobra.Command {
 		Long: "Starts a validator with a table of --rows and, --runs times, weir light beside it, as\n" +
 			"processes on this machine, and asks the light node as programs ask PostgreSQL. Panels are\n" +
 			"queries for 100 rows, repeated each second after one of the 100 has changed: the figure is\n" +
-			"what the light node fetches for all of them. All is removed at the end.",
-		Example: "  weir bench light --panels 10\n  weir bench light --runs 3 --output json",
+			"what the light node fetches for all of them. All is removed at the end. Each run of\n" +
+			"--repeat does all this again, with a new validator.",
+		Example: "  weir bench light --panels 10\n  weir bench light --runs 3 --repeat 3 --output json",
 		Args:    cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			if err := cfg.Check(); err != nil {
-				return cli.Usage(err)
-			}
-			var err error
+	}
+	repeat := repeatFlag(cmd)
+	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+		if err := cfg.Check(); err != nil {
+			return cli.Usage(err)
+		}
+		runs, err := repeated(cmd.Context(), *repeat, func(int) (_ []bench.Spread, err error) {
 			if cfg.Weir, err = sh.validator(); err != nil {
-				return err
+				return nil, err
 			}
-			all, err := bench.Light(cmd.Context(), cfg)
-			if err != nil {
-				return err
-			}
-			return sh.Print(all, func() { sh.writeSpreads(all) })
-		},
+			return bench.Light(cmd.Context(), cfg)
+		})
+		if err != nil {
+			return err
+		}
+		return sh.printSpreads(runs)
 	}
 	cmd.Flags().IntVar(&cfg.Rows, "rows", 100_000, "rows of the table")
 	cmd.Flags().IntVar(&cfg.Panels, "panels", 10, "panels, 1 to 100")
@@ -42,14 +44,31 @@ func (sh *shell) lightCommand() *cobra.Command {
 	return cmd
 }
 
-func (sh *shell) writeSpreads(all []bench.Spread) {
-	rows := make([][]string, len(all))
-	for i, s := range all {
-		rows[i] = []string{
-			s.Name, fmt.Sprintf("%.1f", s.Least), fmt.Sprintf("%.1f", s.P50), fmt.Sprintf("%.1f", s.P99),
-			s.Unit, fmt.Sprint(s.Samples),
-		}
+// spreadLine is a measure of light nodes in JSON. Its samples are those of one run.
+type spreadLine struct {
+	bench.Spread
+	overRuns[bench.Spread]
+	Machine string `json:"machine"`
+}
+
+func (sh *shell) printSpreads(runs [][]bench.Spread) error {
+	lines := linesOf(runs, func(s *bench.Spread) []*float64 {
+		return []*float64{&s.Least, &s.P50, &s.P99}
+	})
+	all, on := make([]spreadLine, len(lines)), machine()
+	for i, l := range lines {
+		all[i] = spreadLine{l.median, l, on}
 	}
-	term.Table(sh.Out, []string{"measure", "least", "p50", "p99", "unit", "samples"}, rows,
-		[]bool{false, true, true, true, false, true})
+	return sh.Print(all, func() {
+		writeLines(sh, []string{"measure", "least", "p50", "p99", "unit", "samples"},
+			[]bool{false, true, true, true, false, true}, lines, spreadCells)
+		fmt.Fprintf(sh.Out, "\n%s\n", on)
+	})
+}
+
+func spreadCells(s bench.Spread) []string {
+	return []string{
+		s.Name, fmt.Sprintf("%.1f", s.Least), fmt.Sprintf("%.1f", s.P50), fmt.Sprintf("%.1f", s.P99),
+		s.Unit, fmt.Sprint(s.Samples),
+	}
 }

@@ -2,13 +2,12 @@ package main
 
 import (
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"weir/internal/cli"
-	"weir/internal/term"
+	"weir/testnet/bench"
 	"weir/testnet/churn"
 )
 
@@ -21,22 +20,24 @@ func (sh *shell) membersCommand() *cobra.Command {
 			"Epoch after epoch one joins, one leaves and one replaces its key; one is silent, jailed,\n" +
 			"and comes back, which takes ten minutes. It fails if nodes disagree, an acknowledged\n" +
 			"row is lost, or no block comes for a minute. All is removed at the end.",
-		Example: "  weir bench members\n  weir bench members --short --output json",
+		Example: "  weir bench members\n  weir bench members --short --repeat 3 --output json",
 		Args:    cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			if err := cfg.Check(); err != nil {
-				return cli.Usage(err)
-			}
-			var err error
+	}
+	repeat := repeatFlag(cmd)
+	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+		if err := cfg.Check(); err != nil {
+			return cli.Usage(err)
+		}
+		runs, err := repeated(cmd.Context(), *repeat, func(int) (_ *churn.Result, err error) {
 			if cfg.Weir, err = sh.validator(); err != nil {
-				return err
+				return nil, err
 			}
-			res, err := churn.Run(cmd.Context(), cfg)
-			if err != nil {
-				return err
-			}
-			return sh.Print(res, func() { sh.writeChurn(res) })
-		},
+			return churn.Run(cmd.Context(), cfg)
+		})
+		if err != nil {
+			return err
+		}
+		return sh.printChurn(runs)
 	}
 	cmd.Flags().IntVar(&cfg.Validators, "validators", churn.MaxValidators,
 		fmt.Sprintf("validators at the beginning, at least %d", churn.MinValidators))
@@ -47,23 +48,68 @@ func (sh *shell) membersCommand() *cobra.Command {
 	return cmd
 }
 
-func (sh *shell) writeChurn(res *churn.Result) {
-	rows := make([][]string, len(res.Phases))
-	for i, p := range res.Phases {
-		rows[i] = []string{
-			p.Name, fmt.Sprintf("%.0f s", p.Seconds), fmt.Sprintf("%.1f", p.Blocks),
-			fmt.Sprintf("%.1f", p.Written), fmt.Sprintf("%.0f", p.Inserts),
-			fmt.Sprintf("%.0f ms", p.P50), fmt.Sprintf("%.0f ms", p.P99), fmt.Sprintf("%.0f ms", p.Pause),
+// phaseLine is a phase in JSON.
+type phaseLine struct {
+	churn.Phase
+	overRuns[churn.Phase]
+}
+
+// churnReport is what all runs have given. Arrivals, rows and blocks are those of all together.
+type churnReport struct {
+	Phases   []phaseLine     `json:"phases"`
+	Arrivals []churn.Arrival `json:"arrivals"`
+	Rows     int             `json:"rows"`
+	Blocks   int             `json:"blocks"`
+	Machine  bench.Figure    `json:"machine"`
+}
+
+func (sh *shell) printChurn(runs []*churn.Result) error {
+	all, phases := churnReport{Machine: bench.Machine()}, make([][]churn.Phase, len(runs))
+	for i, res := range runs {
+		phases[i], all.Rows, all.Blocks = res.Phases, all.Rows+res.Rows, all.Blocks+res.Blocks
+		for k, a := range res.Arrivals { // each run has the same kinds in the same order
+			if i == 0 {
+				all.Arrivals = append(all.Arrivals, churn.Arrival{Name: a.Name})
+			}
+			all.Arrivals[k].Seconds = append(all.Arrivals[k].Seconds, a.Seconds...)
 		}
 	}
-	term.Table(sh.Out, []string{
-		"while", "time", "blocks/s", "MB/s", "inserts/s", "p50", "p99", "longest pause",
-	}, rows, []bool{false, true, true, true, true, true, true, true})
-	fmt.Fprintln(sh.Out)
-	for _, a := range res.Arrivals {
-		fmt.Fprintf(sh.Out, "from ready to the first signature, %s: %.1f to %.1f s (%d times)\n", a.Name,
-			slices.Min(a.Seconds), slices.Max(a.Seconds), len(a.Seconds))
+	lines := linesOf(phases, func(p *churn.Phase) []*float64 {
+		return []*float64{&p.Seconds, &p.Blocks, &p.Written, &p.Inserts, &p.P50, &p.P99, &p.Pause}
+	})
+	for _, l := range lines {
+		all.Phases = append(all.Phases, phaseLine{l.median, l})
 	}
-	fmt.Fprintf(sh.Out, "%d rows were acknowledged, and all are there; %d blocks, the same on all "+
-		"nodes\n", res.Rows, res.Blocks)
+	return sh.Print(all, func() {
+		writeLines(sh, []string{
+			"while", "time", "blocks/s", "MB/s", "inserts/s", "p50", "p99", "longest pause",
+		}, []bool{false, true, true, true, true, true, true, true}, lines, phaseCells)
+		fmt.Fprintln(sh.Out)
+		for _, a := range all.Arrivals {
+			fmt.Fprintf(sh.Out, "from ready to the first signature, %s: %s\n", a.Name, times(a.Seconds))
+		}
+		fmt.Fprintf(sh.Out, "%d rows were acknowledged, and all are there; %d blocks, the same on all "+
+			"nodes\n%s\n", all.Rows, all.Blocks, machine())
+	})
+}
+
+func phaseCells(p churn.Phase) []string {
+	return []string{
+		p.Name, fmt.Sprintf("%.0f s", p.Seconds), fmt.Sprintf("%.1f", p.Blocks),
+		fmt.Sprintf("%.1f", p.Written), fmt.Sprintf("%.0f", p.Inserts),
+		fmt.Sprintf("%.0f ms", p.P50), fmt.Sprintf("%.0f ms", p.P99), fmt.Sprintf("%.0f ms", p.Pause),
+	}
+}
+
+// times gives the median and the spread of how long something took.
+func times(seconds []float64) string {
+	if len(seconds) == 1 {
+		return fmt.Sprintf("%.1f s (once)", seconds[0])
+	}
+	each := make([][]bench.Figure, len(seconds))
+	for i, s := range seconds {
+		each[i] = []bench.Figure{{Value: s}}
+	}
+	m := bench.MediansOf(each)[0]
+	return fmt.Sprintf("median %.1f s (%.1f to %.1f s, %d times)", m.Value, m.Least, m.Most, len(each))
 }

@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"encoding/json"
-	"fmt"
 	"os"
 	"runtime/debug"
 	"slices"
@@ -12,7 +11,6 @@ import (
 
 	"weir/internal/cli"
 	"weir/internal/term"
-	"weir/testnet/bench"
 	"weir/testnet/nexmark"
 )
 
@@ -158,9 +156,9 @@ func nexmarkMeasured(ctx context.Context, f nexmarkFlags) ([]nexmark.Row, error)
 	if err != nil {
 		return nil, err
 	}
-	rows, machine := nexmark.Rows(results), bench.Machine()
+	rows, on := nexmark.Rows(results), machine()
 	for i := range rows {
-		rows[i].Machine = fmt.Sprintf("%.0f %s", machine.Value, machine.Unit)
+		rows[i].Machine = on
 	}
 	return rows, nil
 }

@@ -20,45 +20,65 @@ func (sh *shell) steadyCommand() *cobra.Command {
 		Long: "Starts a network of processes on this machine, sends rows for --duration, and reports\n" +
 			"each tenth of that time. The network is removed at the end; until then it may take\n" +
 			"much of the disk of temporary files.",
-		Example: "  weir bench steady --duration 1m\n" +
+		Example: "  weir bench steady --duration 1m --repeat 3\n" +
 			"  weir bench steady -n 1 --rows nexmark --rate 100000 --duration 1h --output json",
 		Args: cobra.NoArgs,
 	}
 	nodes := loadFlags(cmd, &cfg)
 	cmd.Flags().DurationVar(&cfg.Phase, "duration", 10*time.Minute, "how long rows are sent, up to 1h")
 	cmd.Flags().BoolVar(&views, "views", false, "keep three views of the rows")
+	repeat := repeatFlag(cmd)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		weir, err := sh.validatorFor(cfg)
+		runs, err := repeated(cmd.Context(), *repeat, func(int) ([]bench.Part, error) {
+			weir, err := sh.validatorFor(cfg)
+			if err != nil {
+				return nil, err
+			}
+			bar := term.NewProgress(sh.Err, "tenths", bench.SteadyParts)
+			defer bar.Finish()
+			return bench.Local(cmd.Context(), *nodes, weir, cfg,
+				func(ctx context.Context, cfg bench.Config) ([]bench.Part, error) {
+					return bench.Steady(ctx, cfg, views, func() { bar.Add(1) })
+				})
+		})
 		if err != nil {
 			return err
 		}
-		bar := term.NewProgress(sh.Err, "tenths", bench.SteadyParts)
-		parts, err := bench.Local(cmd.Context(), *nodes, weir, cfg,
-			func(ctx context.Context, cfg bench.Config) ([]bench.Part, error) {
-				return bench.Steady(ctx, cfg, views, func() { bar.Add(1) })
-			})
-		bar.Finish()
-		if err != nil {
-			return err
-		}
-		return sh.Print(struct {
-			Parts   []bench.Part `json:"parts"`
-			Machine bench.Figure `json:"machine"`
-		}{parts, bench.Machine()}, func() { sh.writeParts(parts) })
+		return sh.printParts(runs)
 	}
 	return cmd
 }
 
-func (sh *shell) writeParts(parts []bench.Part) {
-	rows := make([][]string, len(parts))
-	for i, p := range parts {
-		rows[i] = []string{
-			fmt.Sprintf("%.0f", p.Seconds), fmt.Sprintf("%.0f", p.PerSecond), number(p.Micros),
-			number(p.P50), number(p.Disk / 1e9), fmt.Sprintf("%.0f", p.Memory/1e6),
-		}
+// partLine is a tenth of the time in JSON.
+type partLine struct {
+	bench.Part
+	overRuns[bench.Part]
+}
+
+// steadyReport is what all runs have given.
+type steadyReport struct {
+	Parts   []partLine   `json:"parts"`
+	Machine bench.Figure `json:"machine"`
+}
+
+func (sh *shell) printParts(runs [][]bench.Part) error {
+	lines := linesOf(runs, func(p *bench.Part) []*float64 {
+		return []*float64{&p.Seconds, &p.PerSecond, &p.Micros, &p.P50, &p.Disk, &p.Memory}
+	})
+	all := steadyReport{Machine: bench.Machine()}
+	for _, l := range lines {
+		all.Parts = append(all.Parts, partLine{l.median, l})
 	}
-	term.Table(sh.Out, []string{"until s", "rows/s", "us/row", "p50 ms", "disk GB", "memory MB"},
-		rows, []bool{true, true, true, true, true, true})
-	m := bench.Machine()
-	fmt.Fprintf(sh.Out, "\nTime, disk and memory are of one validator.\n%.0f %s\n", m.Value, m.Unit)
+	return sh.Print(all, func() {
+		writeLines(sh, []string{"until s", "rows/s", "us/row", "p50 ms", "disk GB", "memory MB"},
+			[]bool{true, true, true, true, true, true}, lines, partCells)
+		fmt.Fprintf(sh.Out, "\nTime, disk and memory are of one validator.\n%s\n", machine())
+	})
+}
+
+func partCells(p bench.Part) []string {
+	return []string{
+		fmt.Sprintf("%.0f", p.Seconds), fmt.Sprintf("%.0f", p.PerSecond), number(p.Micros),
+		number(p.P50), number(p.Disk / 1e9), fmt.Sprintf("%.0f", p.Memory/1e6),
+	}
 }

@@ -1,0 +1,151 @@
+package main
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"reflect"
+	"strings"
+	"testing"
+
+	"github.com/cockroachdb/datadriven"
+
+	"weir/internal/cli"
+	"weir/testnet/bench"
+	"weir/testnet/churn"
+	"weir/testnet/families"
+)
+
+// invented makes up a run of one line for each factor. Its k-th figure is k times the factor, so a
+// figure that is not summed up shows as that of the first run.
+func invented[T any](line T, factors []float64) (runs [][]T) {
+	for _, factor := range factors {
+		k := 0.0
+		for _, field := range reflect.ValueOf(&line).Elem().Fields() {
+			if field.Kind() == reflect.Float64 {
+				k++
+				field.SetFloat(k * factor)
+			}
+		}
+		runs = append(runs, []T{line})
+	}
+	return runs
+}
+
+// printInvented prints invented runs as a command does.
+func printInvented(sh *shell, command string, factors []float64) error {
+	switch command {
+	case "light":
+		return sh.printSpreads(invented(bench.Spread{Name: "a row", Unit: "ms", Samples: 7}, factors))
+	case "steady":
+		return sh.printParts(invented(bench.Part{}, factors))
+	case "consensus":
+		return sh.printFamilies(invented(families.Result{Family: "f", Members: 4, Stop: 2}, factors), "")
+	}
+	var runs []*churn.Result
+	for i, phases := range invented(churn.Phase{Name: "one joins"}, factors) {
+		runs = append(runs, &churn.Result{
+			Phases: phases, Rows: 100, Blocks: 10,
+			Arrivals: []churn.Arrival{{Name: "a new one", Seconds: factors[i : i+1]}},
+		})
+	}
+	return sh.printChurn(runs)
+}
+
+// TestRepeatPrints shows the tables of one run and of several, in text and JSON.
+func TestRepeatPrints(t *testing.T) {
+	datadriven.RunTest(t, "testdata/repeat.txt", func(t *testing.T, d *datadriven.TestData) string {
+		var out bytes.Buffer
+		var runs int
+		sh := &shell{Shell: cli.Shell{Out: &out, Err: &out}}
+		d.ScanArgs(t, "runs", &runs)
+		d.ScanArgs(t, "output", &sh.Output)
+		if err := printInvented(sh, d.Cmd, []float64{90, 1, 20}[:runs]); err != nil {
+			t.Fatal(err)
+		}
+		text := out.String()
+		if sh.Output != cli.Text {
+			out.Reset()
+			if err := json.Compact(&out, []byte(text)); err != nil {
+				t.Fatal(err)
+			}
+			text = out.String()
+		}
+		figure, _ := json.Marshal(bench.Machine())
+		return strings.NewReplacer(string(figure), "MACHINE", machine(), "MACHINE", "\n\n", "\n").
+			Replace(text)
+	})
+}
+
+// TestRepeatRefused: no command measures without a run.
+func TestRepeatRefused(t *testing.T) {
+	for _, c := range new(shell).root().Commands() {
+		var out, errOut bytes.Buffer
+		status := run(t.Context(), []string{c.Name(), "--repeat", "0"}, &out, &errOut)
+		if status != cli.Misuse || !strings.Contains(errOut.String(), "--repeat must be at least 1") {
+			t.Errorf("%s: exit status %d, %q", c.Name(), status, errOut.String())
+		}
+	}
+}
+
+// TestRepeatStops: no run follows one that has failed, or an interrupt.
+func TestRepeatStops(t *testing.T) {
+	for _, want := range []error{errors.New("failed"), context.Canceled} {
+		ctx, cancel := context.WithCancel(t.Context())
+		calls := 0
+		_, err := repeated(ctx, 3, func(int) (int, error) {
+			if calls++; errors.Is(want, context.Canceled) {
+				cancel()
+				return 0, nil
+			}
+			return 0, want
+		})
+		if cancel(); !errors.Is(err, want) || calls != 1 {
+			t.Errorf("%d runs and %v, want one and %v", calls, err, want)
+		}
+	}
+}
+
+// TestRepeatTakesNextSeed: two runs of the simulation give the times of two seeds.
+func TestRepeatTakesNextSeed(t *testing.T) {
+	var out, errOut bytes.Buffer
+	args := strings.Fields("consensus --blocks 100 --seed 5 --repeat 2 --output json")
+	if status := run(t.Context(), args, &out, &errOut); status != cli.Done {
+		t.Fatal(errOut.String())
+	}
+	var all []familyLine
+	if err := json.Unmarshal(out.Bytes(), &all); err != nil || len(all) != len(families.All()) {
+		t.Fatalf("%v: %s", err, out.String())
+	}
+	for i, f := range families.All() {
+		a := families.Run(f, families.Options{Seed: 5, Blocks: 100}).Median
+		b := families.Run(f, families.Options{Seed: 6, Blocks: 100}).Median
+		if l := all[i]; l.Runs != 2 || l.Median != (a+b)/2 || l.Least.Median != min(a, b) ||
+			l.Most.Median != max(a, b) || l.Machine != machine() {
+			t.Errorf("%+v, but the seeds give %v and %v", l, a, b)
+		}
+	}
+}
+
+// TestSteady keeps a load up twice, on a new network each time.
+func TestSteady(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs validators as processes")
+	}
+	var out, errOut bytes.Buffer
+	args := strings.Fields("steady -n 1 --duration 1s --rate 50000 --batch 100 --repeat 2")
+	args = append(args, "--output", "json", "--weir", weir(t))
+	if status := run(t.Context(), args, &out, &errOut); status != cli.Done {
+		t.Fatal(errOut.String())
+	}
+	var all steadyReport
+	if err := json.Unmarshal(out.Bytes(), &all); err != nil || len(all.Parts) != bench.SteadyParts {
+		t.Fatalf("%v: %s", err, out.String())
+	}
+	for _, p := range all.Parts {
+		if p.Runs != 2 || p.Least.Seconds >= p.Seconds || p.Seconds >= p.Most.Seconds || p.Disk <= 0 {
+			t.Errorf("%+v", p)
+		}
+	}
+}
