@@ -77,8 +77,12 @@ func (sh *shell) printParts(runs [][]bench.Part) error {
 }
 
 func partCells(p bench.Part) []string {
+	until := fmt.Sprintf("%.0f", p.Seconds)
+	if p.Seconds < 10 { // whole seconds would give the tenths of a short run one name
+		until = fmt.Sprintf("%.1f", p.Seconds)
+	}
 	return []string{
-		fmt.Sprintf("%.0f", p.Seconds), fmt.Sprintf("%.0f", p.PerSecond), number(p.Micros),
+		until, fmt.Sprintf("%.0f", p.PerSecond), number(p.Micros),
 		number(p.P50), number(p.Disk / 1e9), fmt.Sprintf("%.0f", p.Memory/1e6),
 	}
 }
