@@ -19,12 +19,23 @@ type Network struct {
 	PG      string             // the address of its PostgreSQL wire
 	HTTP    string             // that of its HTTP API
 	Gateway ed25519.PrivateKey // signs for sessions
+
+	StateMiB int // memory for the state of views; 0: by the machine's
 }
 
 // Start runs a network until the test ends. Each of found changes its genesis.
 func Start(t testing.TB, found ...func(*auth.Genesis)) *Network {
 	t.Helper()
 	n := prepare(t, found...)
+	n.run(t)
+	return n
+}
+
+// StartSmall is Start with so many MiB of memory for the state of views.
+func StartSmall(t testing.TB, stateMiB int, found ...func(*auth.Genesis)) *Network {
+	t.Helper()
+	n := prepare(t, found...)
+	n.StateMiB = stateMiB
 	n.run(t)
 	return n
 }

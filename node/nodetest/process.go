@@ -77,9 +77,11 @@ func (p *Process) Kill() {
 
 // serve runs the node in this process.
 func (n *Network) serve(ctx context.Context) error {
+	ledger := config.DefaultLedger()
+	ledger.StateMiB = n.StateMiB
 	return node.Run(ctx, node.Options{
 		Home: n.Home, Name: "node0", Gateway: n.Gateway, PG: n.PG, HTTP: n.HTTP,
-		Ledger: config.DefaultLedger(),
+		Ledger: ledger,
 	})
 }
 
