@@ -1,0 +1,109 @@
+package node_test
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"log/slog"
+	"net"
+	"runtime/pprof"
+	"strings"
+	"sync"
+	"syscall"
+	"testing"
+	"time"
+
+	abci "github.com/cometbft/cometbft/abci/types"
+
+	"weir/app"
+	"weir/node"
+	"weir/node/config"
+	"weir/node/session"
+	"weir/node/subscribe"
+)
+
+// lineHook is a log that calls a function for each line with a text, in the goroutine that writes.
+type lineHook struct {
+	slog.Handler
+	text string
+	call func()
+}
+
+func (lineHook) Enabled(_ context.Context, level slog.Level) bool { return level == slog.LevelInfo }
+
+func (h lineHook) Handle(_ context.Context, r slog.Record) error {
+	if r.Message == h.text {
+		h.call()
+	}
+	return nil
+}
+
+// TestFailedStartBesideSnapshot: a node whose port is taken says so, although a snapshot is under
+// way and meets the closed store. If its panic gets out, it ends the tests, as it would the node.
+func TestFailedStartBesideSnapshot(t *testing.T) {
+	n := makeNetwork(t, func(p *parameters) { p.CheckpointBlocks = 1 })
+	n.start(t)
+	if _, err := n.connect(t).Exec(t.Context(), "CREATE TABLE t (id int PRIMARY KEY)"); err != nil {
+		t.Fatal(err)
+	}
+	if err := n.stop(); err != nil {
+		t.Fatal(err)
+	}
+	taken, err := net.Listen("tcp", n.pg)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer taken.Close()
+
+	// A small snapshot is over at once. So its last line of log waits until the node has ended, and
+	// then goes on reading, as the snapshot of a large state does.
+	var a *app.App
+	underWay, ended, survived := make(chan struct{}), make(chan struct{}), make(chan error, 1)
+	long := sync.OnceFunc(func() {
+		close(underWay)
+		<-ended
+		_, err := a.Ledger().Exporter().Snapshot()
+		survived <- err
+	})
+	err = node.Run(t.Context(), node.Options{
+		Home: n.home, Name: "node0", Gateway: n.key, PG: n.pg, Ledger: config.Ledger{SnapshotBlocks: 1},
+		Log: slog.New(lineHook{slog.DiscardHandler, "offering a snapshot", long}),
+	}.WithPeerView(func(seen abci.Application) abci.Application {
+		a = seen.(*app.App)
+		return seen
+	}).WithChanges(func(subscribe.Source, session.Node) { // just before the ports are opened
+		select {
+		case <-underWay:
+		case <-time.After(30 * time.Second):
+			t.Error("no snapshot is made")
+		}
+	}))
+	close(ended)
+	if !errors.Is(err, syscall.EADDRINUSE) || !strings.Contains(err.Error(), "PostgreSQL clients") {
+		t.Errorf("the node has ended with %v", err)
+	}
+	awaitNone(t, "node_test.lineHook.Handle")
+	select {
+	case err := <-survived:
+		t.Errorf("the closed store gave %v and no panic, so this test shows nothing", err)
+	default:
+	}
+}
+
+// awaitNone waits until no goroutine is in a function. One that panics stays there until it has
+// recovered.
+func awaitNone(t *testing.T, function string) {
+	t.Helper()
+	for deadline := time.Now().Add(30 * time.Second); ; time.Sleep(10 * time.Millisecond) {
+		var stacks bytes.Buffer
+		if err := pprof.Lookup("goroutine").WriteTo(&stacks, 1); err != nil {
+			t.Fatal(err)
+		}
+		if !strings.Contains(stacks.String(), function) {
+			return
+		}
+		if time.Now().After(deadline) {
+			t.Fatalf("a goroutine is still in %s", function)
+		}
+	}
+}
