@@ -3,7 +3,6 @@ package agreed
 import (
 	"maps"
 	"slices"
-	"strings"
 
 	"weir/app/logrows"
 	"weir/app/units"
@@ -20,11 +19,8 @@ func (x *State) OpenProducers(
 			continue
 		}
 		for _, p := range x.Relations[r.ID].Producers {
-			for _, name := range p.Names() {
-				if st, _ := p.Get(name); st.Phase == window.Open &&
-					strings.HasPrefix(name, logrows.Producer(role, "")) {
-					visit(r.ID, p, name)
-				}
+			for _, name := range p.OpenNames(logrows.Producer(role, "")) {
+				visit(r.ID, p, name)
 			}
 		}
 	}

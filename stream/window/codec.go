@@ -39,7 +39,9 @@ func (p *Producers) ProducerEntry(name string) []byte {
 // ascending order, and whether the stream's own entry has; it clears the marks.
 func (p *Producers) TakeDirty() (producers []string, stream bool) {
 	producers, stream = slices.Sorted(maps.Keys(p.dirty)), p.moved
-	clear(p.dirty)
+	if len(producers) > 0 { // a cleared map keeps its size, which every later block would walk
+		p.dirty = map[string]struct{}{}
+	}
 	p.moved = false
 	return producers, stream
 }
@@ -59,12 +61,12 @@ func (p *Producers) LoadProducer(name string, b []byte) error {
 		return ErrEntry
 	}
 	word := func(at int) int64 { return int64(binary.BigEndian.Uint64(b[at:])) }
-	st := &Producer{
+	st := Producer{
 		Phase: Phase(b[0]), Watermark: word(1), LastActive: word(9), IdleMicros: word(17),
 	}
 	if p.cfg.Global || st.Phase == Open && st.Watermark < p.stream {
 		return ErrEntry
 	}
-	p.by[name] = st
+	p.put(name, st)
 	return nil
 }

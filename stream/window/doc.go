@@ -17,6 +17,9 @@
 // lies below it; an open producer's watermark is never below the stream's; time that passes
 // changes nothing until a timer fires (Tick).
 //
+// A stream may have any number of producers. An append, and each timer that fires, costs the
+// logarithm of those that are open; a block in which none fires looks at one.
+//
 // The package must never read a clock: block time is an argument everywhere. All times are
 // microseconds since 1970-01-01 UTC.
 package window

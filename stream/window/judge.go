@@ -59,11 +59,11 @@ func (p *Producers) Advance(producer string, ts []int64, out value.Bitmap, block
 	invariant.Check(st.LastActive <= blockTime, "block time moved back")
 	st.LastActive = blockTime
 	held := st.Watermark == p.stream
-	if w > st.Watermark {
-		st.Watermark = w
-		if held {
-			p.recompute()
-		}
+	rises := w > st.Watermark
+	st.Watermark = max(st.Watermark, w)
+	p.enqueue(st)
+	if held && rises {
+		p.recompute()
 	}
 	if closes {
 		p.leave(producer, Closed)

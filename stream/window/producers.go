@@ -4,6 +4,7 @@ import (
 	"maps"
 	"math"
 	"slices"
+	"strings"
 
 	"weir/internal/invariant"
 )
@@ -49,27 +50,28 @@ type Producer struct {
 // Producers is the event-time state of one stream. The zero value is not usable; see New.
 type Producers struct {
 	cfg    Config
-	by     map[string]*Producer
+	by     map[string]*member
 	stream int64 // the uncapped minimum over open producers; Global: the maximum over rows
 	dirty  map[string]struct{}
 	moved  bool // the stream's own entry is dirty
+
+	// The open producers by their watermarks, and by when they are idle: see enqueue.
+	marks, timers queue
 }
 
 // New returns the state of a stream that has no producer yet.
 func New(cfg Config) *Producers {
 	return &Producers{
-		cfg: cfg, by: map[string]*Producer{}, stream: None, dirty: map[string]struct{}{},
+		cfg: cfg, by: map[string]*member{}, stream: None, dirty: map[string]struct{}{},
 	}
 }
 
 // Clone returns an independent copy, dirty marks included.
 func (p *Producers) Clone() *Producers {
 	c := &Producers{cfg: p.cfg, stream: p.stream, moved: p.moved, dirty: maps.Clone(p.dirty)}
-	c.by = make(map[string]*Producer, len(p.by))
-	//weir:unordered copies a map into a map
-	for name, st := range p.by {
-		one := *st
-		c.by[name] = &one
+	c.by = make(map[string]*member, len(p.by))
+	for _, name := range p.Names() {
+		c.put(name, p.by[name].Producer)
 	}
 	return c
 }
@@ -77,10 +79,45 @@ func (p *Producers) Clone() *Producers {
 // Names returns the known producers in ascending order.
 func (p *Producers) Names() []string { return slices.Sorted(maps.Keys(p.by)) }
 
+// OpenNames returns the open producers whose names have a prefix, in ascending order.
+func (p *Producers) OpenNames(prefix string) (names []string) {
+	for _, x := range p.marks {
+		if strings.HasPrefix(x.of.name, prefix) {
+			names = append(names, x.of.name)
+		}
+	}
+	slices.Sort(names)
+	return names
+}
+
+// put sets the state of a producer, known or not.
+func (p *Producers) put(name string, to Producer) *member {
+	st := p.by[name]
+	if st == nil {
+		st = &member{name: name}
+		st.mark.of, st.timer.of = st, st
+		p.by[name] = st
+	}
+	st.Producer = to
+	p.enqueue(st)
+	return st
+}
+
+// enqueue brings the queues up to date. It follows every change of a producer.
+func (p *Producers) enqueue(st *member) {
+	if st.Phase != Open {
+		p.marks.remove(&st.mark)
+		p.timers.remove(&st.timer)
+		return
+	}
+	p.marks.set(&st.mark, st.Watermark)
+	p.timers.set(&st.timer, satAdd(st.LastActive, st.IdleMicros))
+}
+
 // Get returns the state of a producer.
 func (p *Producers) Get(name string) (Producer, bool) {
 	if st := p.by[name]; st != nil {
-		return *st, true
+		return st.Producer, true
 	}
 	return Producer{Watermark: None}, false
 }
@@ -119,21 +156,22 @@ func (p *Producers) Grant(name string, blockTime, idleMicros int64) {
 // open makes a producer part of the minimum. The cap by block time is folded into the stream's
 // watermark first: a newcomer is held to the watermark that readers have used so far, not to
 // one that lies in the future because every other producer's clock runs ahead.
-func (p *Producers) open(name string, blockTime, idleMicros int64) *Producer {
+func (p *Producers) open(name string, blockTime, idleMicros int64) *member {
 	st := p.by[name]
 	if st == nil {
-		st = &Producer{Watermark: None}
-		p.by[name] = st
+		st = p.put(name, Producer{Watermark: None})
 	}
 	p.dirty[name] = struct{}{}
 	st.IdleMicros = idleMicros
 	if st.Phase == Open {
+		p.enqueue(st)
 		return st
 	}
 	p.setStream(p.Used(blockTime))
 	st.Phase = Open
 	st.LastActive = blockTime
 	st.Watermark = max(st.Watermark, p.stream)
+	p.enqueue(st)
 	p.recompute()
 	return st
 }
@@ -148,6 +186,7 @@ func (p *Producers) leave(name string, to Phase) {
 	}
 	wasOpen := st.Phase == Open
 	st.Phase = to
+	p.enqueue(st)
 	p.dirty[name] = struct{}{}
 	if wasOpen {
 		p.recompute()
@@ -158,9 +197,13 @@ func (p *Producers) leave(name string, to Phase) {
 // Which producers leave does not depend on how often it is called in between.
 func (p *Producers) Tick(blockTime int64) bool {
 	fired := false
-	for _, name := range p.due(blockTime) {
-		p.by[name].Phase = Idle
-		p.dirty[name] = struct{}{}
+	for _, st := range p.timers.upTo(nil, blockTime, 0) { // all leave at once: order does not count
+		if satSub(blockTime, st.LastActive) < st.IdleMicros {
+			continue // its time lies beyond the end of int64
+		}
+		st.Phase = Idle
+		p.enqueue(st)
+		p.dirty[st.name] = struct{}{}
 		fired = true
 	}
 	if fired {
@@ -169,34 +212,13 @@ func (p *Producers) Tick(blockTime int64) bool {
 	return fired
 }
 
-func (p *Producers) due(blockTime int64) []string {
-	var names []string
-	//weir:unordered the names are sorted below
-	for name, st := range p.by {
-		if st.Phase == Open && satSub(blockTime, st.LastActive) >= st.IdleMicros {
-			names = append(names, name)
-		}
-	}
-	slices.Sort(names)
-	return names
-}
-
 // recompute raises the stream's watermark to the minimum over open producers. Without any it
 // stays: nothing says how far time has come, and the next producer must not start late.
 func (p *Producers) recompute() {
-	if p.cfg.Global {
+	if p.cfg.Global || len(p.marks) == 0 {
 		return
 	}
-	low, any := int64(math.MaxInt64), false
-	//weir:unordered a minimum does not depend on order
-	for _, st := range p.by {
-		if st.Phase == Open {
-			low, any = min(low, st.Watermark), true
-		}
-	}
-	if !any {
-		return
-	}
+	low := p.marks[0].key
 	invariant.Check(low >= p.stream, "an open producer lies below its stream's watermark")
 	p.setStream(low)
 }
