@@ -16,7 +16,9 @@ import (
 // leaves memory, and is read again.
 func TestStateOnDisk(t *testing.T) {
 	const checkpoint = 30
-	n := nodetest.StartSmall(t, 1, func(g *auth.Genesis) { g.Parameters.CheckpointBlocks = checkpoint })
+	n := nodetest.StartSmall(t, 1, func(g *auth.Genesis) {
+		g.Parameters.CheckpointBlocks = checkpoint
+	})
 	b := browser.Open(t, n.URL())
 	conn, err := pgx.Connect(t.Context(), n.DSN("weir")+"?default_query_exec_mode=simple_protocol")
 	if err != nil {
