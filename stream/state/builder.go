@@ -19,10 +19,9 @@ type builder struct {
 	fresh *branch // a copy of the branch at which at is: its chunks are written in place
 	sized int     // branches of old before this one are shared, or taken off v.size
 
-	wrote   bool     // something differs from the old version
-	ops     []op     // of one chunk, see edited
-	patches draft    // scratch of patch
-	waiting []Change // see addLasting
+	wrote   bool  // something differs from the old version
+	ops     []op  // of one chunk, see edited
+	patches draft // scratch of patch
 }
 
 // build begins a version out of the current one. The builder is good until the next call: its
@@ -40,7 +39,7 @@ func (b *builder) begin(old Version, turn uint8) {
 	b.open.reset()
 	*b = builder{
 		links: b.links[:0], lows: b.lows[:0], open: b.open, old: old, turn: turn,
-		ops: b.ops[:0], patches: b.patches, waiting: b.waiting[:0],
+		ops: b.ops[:0], patches: b.patches,
 	}
 }
 
@@ -52,27 +51,23 @@ func (b *builder) add(key, value []byte) {
 	}
 }
 
-// addLasting is add for slices that stay as they are until addWaiting. They wait until there are
-// enough for a chunk, and are copied only into its page.
-func (b *builder) addLasting(key, value []byte) {
-	if b.wants() {
-		b.add(key, value)
-		return
+// addAll adds the entries of writes that have values. Whole chunks of them are copied only once,
+// into their pages.
+func (b *builder) addAll(writes []Change) {
+	for len(writes) > 0 {
+		if len(writes) >= chunkGoal && !b.wants() {
+			if p, s, ok := pack(writes[:chunkGoal]); ok {
+				b.seal()
+				b.push(newLink(chunk{base: p}, s, b.turn), nil)
+				writes = writes[chunkGoal:]
+				continue
+			}
+		}
+		if writes[0].Value != nil {
+			b.add(writes[0].Key, writes[0].Value)
+		}
+		writes = writes[1:]
 	}
-	if b.waiting = AppendChange(b.waiting, key, value); len(b.waiting) == chunkGoal {
-		b.seal()
-		p, s := pack(b.waiting)
-		b.push(newLink(chunk{base: p}, s, b.turn), nil)
-		b.waiting = b.waiting[:0]
-	}
-}
-
-// addWaiting adds what addLasting has left.
-func (b *builder) addWaiting() {
-	for _, c := range b.waiting {
-		b.add(c.Key, c.Value)
-	}
-	b.waiting = b.waiting[:0]
 }
 
 // copy adds the entries of c between two spots.
@@ -263,7 +258,6 @@ func (b *builder) finish() Version {
 	clear(b.links[:cap(b.links)])
 	clear(b.lows[:cap(b.lows)])
 	clear(b.ops[:cap(b.ops)])
-	clear(b.waiting[:cap(b.waiting)])
 	b.v, b.old = Version{}, Version{}
 	if cap(b.open.data) > scratchMax {
 		b.open.data = nil

@@ -4,7 +4,7 @@ import "bytes"
 
 // Changes visits the net difference that turns the version before into v, in ascending key
 // order: a nil value means that the key is gone, and an entry that is equal in both is left out.
-// Slices are valid only during the call.
+// The slices are of pages, which never change: they may be kept.
 //
 // A branch or chunk that both share is skipped unread. Where one begins, both walks stand at its
 // start at once, as whatever lies before it has smaller keys on either side. So the cost is that

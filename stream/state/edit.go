@@ -11,17 +11,41 @@ import (
 // nothing changes. It walks the version once, where a probe and an Apply walk it twice. A value
 // must stay as it is until Update returns, and is copied then; f must not touch this Runs.
 func (r *Runs) Update(keys [][]byte, f func(i int, old []byte) (value []byte, write bool)) {
-	r.edit(len(keys), func(i int) []byte { return keys[i] }, f)
+	r.edit(len(keys), func(i int) []byte { return keys[i] }, f, func(b *builder, from int) {
+		for i := from; i < len(keys); i++ {
+			checkOrder(keys[i-1], keys[i])
+			if value, write := f(i, nil); write && value != nil {
+				r.noteLong(keys[i], value)
+				b.add(keys[i], value)
+			}
+		}
+	})
 }
 
-// Complete is Apply for changes whose values may depend on what is stored: f is called before each
-// with the value of its key, and may set that of the change.
+// Complete is Apply for changes whose values may depend on what is stored: f, unless it is nil, is
+// called before each with the value of its key, and may set that of the change.
 func (r *Runs) Complete(changes []Change, f func(i int, old []byte)) {
-	r.edit(len(changes), func(i int) []byte { return changes[i].Key },
-		func(i int, old []byte) ([]byte, bool) {
+	key := func(i int) []byte { return changes[i].Key }
+	r.edit(len(changes), key, func(i int, old []byte) ([]byte, bool) {
+		if f != nil {
 			f(i, old)
-			return changes[i].Value, true
-		})
+		}
+		return changes[i].Value, true
+	}, func(b *builder, from int) {
+		for i := from; i < len(changes); i++ {
+			if checkOrder(changes[i-1].Key, changes[i].Key); f != nil {
+				f(i, nil)
+			}
+			if changes[i].Value != nil {
+				r.noteLong(changes[i].Key, changes[i].Value)
+			}
+		}
+		b.addAll(changes[from:])
+	})
+}
+
+func checkOrder(before, key []byte) {
+	invariant.Check(bytes.Compare(before, key) < 0, "state: keys are not in strictly ascending order")
 }
 
 // op is one write into a chunk.
@@ -30,9 +54,11 @@ type op struct {
 	key, value []byte // value nil: the entry goes
 }
 
-// edit makes a new current version with what f returns for n keys.
+// edit makes a new current version with what f returns for n keys. Those that lie behind all that
+// there is are left to grow, from one on.
 func (r *Runs) edit(
 	n int, key func(i int) []byte, f func(i int, old []byte) (value []byte, write bool),
+	grow func(b *builder, from int),
 ) {
 	v, none, b := r.cur, &link{}, r.build()
 	v.fetch(n, key)
@@ -47,9 +73,11 @@ func (r *Runs) edit(
 		end := len(v.branches) == 0 || v.at(v.next(at)) == nil // nothing is behind this chunk
 		for ; i < n && ahead.find(i) == at; i++ {
 			k := key(i)
-			invariant.Check(i == 0 || bytes.Compare(key(i-1), k) < 0,
-				"state: keys are not in strictly ascending order")
-			o := op{found: l.seek(k, from), key: k}
+			if i > 0 {
+				checkOrder(key(i-1), k)
+			}
+			var o op // no literal: see AppendChange
+			o.key, o.found = k, l.seek(k, from)
 			from = o.behind()
 			old, write := l.value(o.found), false
 			if o.value, write = f(i, old); write && (old != nil || o.value != nil) {
@@ -57,7 +85,7 @@ func (r *Runs) edit(
 				e.add(b, &o, old)
 			}
 			if end && e.rewrites && e.from == l.last() {
-				r.grow(b, i+1, n, key, f)
+				grow(b, i+1)
 				i = n
 				break
 			}
@@ -68,22 +96,6 @@ func (r *Runs) edit(
 		b.shareUpTo(place{branch: len(v.branches)})
 		r.cur = b.finish()
 	}
-}
-
-// grow adds what f returns for the keys from one on, which all lie behind what there is.
-func (r *Runs) grow(b *builder,
-	from, n int, key func(i int) []byte, f func(i int, old []byte) (value []byte, write bool),
-) {
-	for i := from; i < n; i++ {
-		k := key(i)
-		invariant.Check(bytes.Compare(key(i-1), k) < 0,
-			"state: keys are not in strictly ascending order")
-		if value, write := f(i, nil); write && value != nil {
-			r.noteLong(k, value)
-			b.addLasting(k, value)
-		}
-	}
-	b.addWaiting()
 }
 
 // edited is a chunk under its writes: they are collected as long as they may fit into a patch, and

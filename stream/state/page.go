@@ -145,12 +145,17 @@ func newPage(shared []byte, n, size int) (p page, heads, places int) {
 	return p, heads, places
 }
 
-// pack makes a page of entries, of which there is one at least.
-func pack(entries []Change) (page, size) {
-	var s size
+// pack makes a page of entries, of which there is one at least, unless one has no value.
+func pack(entries []Change) (_ page, _ size, ok bool) {
+	bytes, cost := 0, 0
 	for i := range entries {
-		s.add(sizeOf(entries[i].Key, entries[i].Value))
+		e := &entries[i]
+		if e.Value == nil {
+			return nil, size{}, false
+		}
+		bytes, cost = bytes+len(e.Key)+len(e.Value), cost+costOf(len(e.Key), len(e.Value))
 	}
+	s := size{entries: len(entries), bytes: bytes, cost: cost}
 	shared := common(entries[0].Key, entries[len(entries)-1].Key)
 	p, heads, places := newPage(entries[0].Key[:shared], len(entries), s.bytes)
 	at := len(p) - s.bytes
@@ -163,7 +168,7 @@ func pack(entries []Change) (page, size) {
 		at += copy(p[at:], e.Value)
 	}
 	binary.LittleEndian.PutUint32(p[places+2*word*len(entries):], uint32(at))
-	return p, s
+	return p, s, true
 }
 
 // draft is entries that have no page yet.

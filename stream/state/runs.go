@@ -80,8 +80,7 @@ func (r *Runs) Load(next func() (key, value []byte, ok bool)) error {
 // nil value deletes, and deleting what is absent does nothing. The slices are copied.
 func (r *Runs) Apply(changes []Change) {
 	if len(changes) > 0 {
-		r.edit(len(changes), func(i int) []byte { return changes[i].Key },
-			func(i int, _ []byte) ([]byte, bool) { return changes[i].Value, true })
+		r.Complete(changes, nil)
 	}
 }
 
