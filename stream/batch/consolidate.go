@@ -40,21 +40,34 @@ func (b *Batch) Consolidate() *Batch {
 	return b.withWeights(sel, pick(sums, sel))
 }
 
+// Distinct is Consolidate for a batch with weights whose rows are known to differ.
+func (b *Batch) Distinct() *Batch {
+	if slices.Contains(b.Weights, 0) {
+		return b.Consolidate()
+	}
+	return (&Batch{Cols: b.Cols, Len: b.Len}).weighted(b.Weights)
+}
+
 func (b *Batch) withWeights(sel []int32, weights []int64) *Batch {
 	z := &Batch{Cols: b.Cols, Len: len(sel)}
 	if len(sel) < b.Len {
 		z = (&Batch{Cols: b.Cols, Len: b.Len}).Select(sel)
 	}
-	z.AppendOnly = true
+	return z.weighted(weights)
+}
+
+// weighted gives a new batch its weights.
+func (b *Batch) weighted(weights []int64) *Batch {
+	b.AppendOnly = true
 	plain := true
 	for _, w := range weights {
 		plain = plain && w == 1
-		z.AppendOnly = z.AppendOnly && w > 0
+		b.AppendOnly = b.AppendOnly && w > 0
 	}
 	if !plain {
-		z.Weights = weights
+		b.Weights = weights
 	}
-	return z
+	return b
 }
 
 func (b *Batch) identical(i, j int32) bool {

@@ -1,6 +1,8 @@
 package expr
 
 import (
+	"slices"
+
 	"weir/stream/fn"
 	"weir/stream/value"
 )
@@ -121,12 +123,9 @@ func (c *callNode) runAppender(
 	args []fn.Operand, rows int, x *fn.Context, fail func(int, *value.Error),
 ) *value.Vec {
 	out := value.NewVec(c.t, rows)
+	nulls := slices.ContainsFunc(args, func(a fn.Operand) bool { return a.Vec.HasNulls() })
 	for i := range rows {
-		null := false
-		for _, a := range args {
-			null = null || a.IsNull(i)
-		}
-		if null {
+		if nulls && slices.ContainsFunc(args, func(a fn.Operand) bool { return a.IsNull(i) }) {
 			out.AppendNull()
 			continue
 		}

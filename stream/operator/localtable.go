@@ -3,6 +3,7 @@ package operator
 import (
 	"bytes"
 	"math/bits"
+	"slices"
 
 	"weir/stream/row"
 	"weir/stream/value"
@@ -70,36 +71,76 @@ func (t *LocalTable) number(ctx *Context, cols []*value.Vec, n int) bool {
 	if c := cols[0]; len(cols) == 1 && c.Ints != nil && c.Nulls == nil && t.numberNear(c.Ints[:n]) {
 		return true
 	}
-	size := 1 << bits.Len(uint(2*n+1))
-	t.slots = Resize(t.slots, size)
-	clear(t.slots)
 	t.hash = Resize(t.hash, n)
 	clear(t.hash)
 	for _, c := range cols {
 		c.HashInto(t.hash)
 	}
-	mask := uint64(size - 1)
-	budget := probeLimit * (n + 64)
+	// The hashes of the keys take the place of those of the rows, which have been read by then.
+	mask, budget := t.rehash(1<<bits.Len(uint(min(2*n, firstSlots-1)))), probeLimit*(n+64)
 	for i, h := range t.hash {
 		ctx.Tick()
-		for slot := h & mask; ; slot = (slot + 1) & mask {
+		slot := h & mask
+		for ; t.slots[slot] != 0 && t.hash[t.slots[slot]-1] != h; slot = (slot + 1) & mask {
 			if budget--; budget < 0 {
 				return false
 			}
-			g := t.slots[slot] - 1
-			if g < 0 {
-				t.First = append(t.First, int32(i))
-				t.slots[slot] = int32(len(t.First))
-				t.of[i] = int32(len(t.First)) - 1
-				break
-			}
-			if r := int(t.First[g]); t.hash[r] == h && IdenticalRows(cols, r, i) {
-				t.of[i] = g
-				break
-			}
+		}
+		if t.of[i] = t.slots[slot] - 1; t.of[i] >= 0 {
+			continue
+		}
+		t.of[i], t.hash[len(t.First)] = int32(len(t.First)), h
+		t.First = append(t.First, int32(i))
+		if t.slots[slot] = int32(len(t.First)); 3*len(t.First) > len(t.slots) {
+			mask = t.rehash(4 * len(t.slots))
 		}
 	}
-	return true
+	return len(t.First) == n || !slices.ContainsFunc(cols, t.mixes)
+}
+
+// firstSlots is how many slots a table begins with at most. It grows with its keys, not with the
+// rows, so that it stays in a cache.
+const firstSlots = 1 << 13
+
+// rehash puts the keys into a table of another size, and returns its mask. They take no more probes
+// there than they did in a smaller one, but for a constant.
+func (t *LocalTable) rehash(size int) (mask uint64) {
+	t.slots, mask = Resize(t.slots, size), uint64(size-1)
+	clear(t.slots)
+	for g, h := range t.hash[:len(t.First)] {
+		slot := h & mask
+		for t.slots[slot] != 0 {
+			slot = (slot + 1) & mask
+		}
+		t.slots[slot] = int32(g + 1)
+	}
+	return mask
+}
+
+// mixes reports whether rows that have one number differ in a column: only their hashes are equal.
+func (t *LocalTable) mixes(c *value.Vec) bool {
+	first := t.First
+	switch {
+	case c.Nulls == nil && c.Ints != nil:
+		differs := int64(0)
+		for i, g := range t.of {
+			differs |= c.Ints[i] ^ c.Ints[first[g]]
+		}
+		return differs != 0
+	case c.Nulls == nil && c.Offs != nil:
+		for i, g := range t.of {
+			if string(c.Text(i)) != string(c.Text(int(first[g]))) {
+				return true
+			}
+		}
+		return false
+	}
+	for i, g := range t.of {
+		if !c.Identical(i, c, int(first[g])) {
+			return true
+		}
+	}
+	return false
 }
 
 // numberNear is number for integers that lie so close together that each has a slot of its own, as

@@ -79,3 +79,32 @@ func TestCollidingKeysAreSorted(t *testing.T) {
 		}
 	}
 }
+
+// TestEqualHashesAreNotOneGroup: rows are numbered by their hashes, and compared afterwards.
+func TestEqualHashesAreNotOneGroup(t *testing.T) {
+	for _, ds := range [][]value.Datum{
+		{value.NewInt8(1), value.NewInt8(1), value.NewInt8(2)},
+		{value.NewText("a"), value.NewText("a"), value.NewText("b")},
+		{value.NewInt8(0), value.NewInt8(0), value.NullDatum},
+	} {
+		c := value.FromDatums(value.Of(ds[0].Kind), ds...)
+		apart := LocalTable{of: []int32{0, 0, 1}, First: []int32{0, 2}}
+		together := LocalTable{of: []int32{0, 0, 0}, First: []int32{0}}
+		if apart.mixes(c) || !together.mixes(c) {
+			t.Errorf("%v: %v apart, %v together", ds, apart.mixes(c), together.mixes(c))
+		}
+	}
+}
+
+func TestTableGrowsWithItsKeys(t *testing.T) {
+	const keys = 3 * firstSlots
+	v, lt := value.NewVec(value.Of(value.Text), 0), LocalTable{}
+	for i := range 3 * keys {
+		v.AppendBytes(fmt.Append(nil, i%keys))
+	}
+	for i, g := range lt.Assign(&Context{}, []*value.Vec{v}, v.Len()) {
+		if int(g) != i%keys {
+			t.Fatalf("row %d is in group %d of %d", i, g, lt.Len())
+		}
+	}
+}

@@ -86,7 +86,12 @@ func (j *Join) Step(ctx *operator.Context, in []operator.Delta) operator.Delta {
 	}
 	out := operator.Delta{Marks: j.outMarks(in)}
 	if len(parts) > 0 {
-		pairs := batch.Concat(j.types, parts...).Consolidate()
+		var pairs *batch.Batch
+		if len(parts) == 1 { // entries of a netted delta and of a run: each is there once
+			pairs = parts[0].Distinct()
+		} else {
+			pairs = batch.Concat(j.types, parts...).Consolidate()
+		}
 		if sel, all := j.judge(ctx, pairs); !all {
 			pairs = pairs.Select(sel)
 		}
