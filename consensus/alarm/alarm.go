@@ -1,6 +1,7 @@
 package alarm
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -55,26 +56,27 @@ func (a *Alarm) Err() error {
 type Logger struct {
 	To    *slog.Logger
 	Alarm *Alarm
+	with  []any
 }
 
 var _ cmtlog.Logger = Logger{}
 
 // Debug implements log.Logger.
-func (l Logger) Debug(msg string, kv ...any) { l.To.Debug(msg, kv...) }
+func (l Logger) Debug(msg string, kv ...any) { l.log(slog.LevelDebug, msg, kv) }
 
 // Info implements log.Logger. Some lines come for each block, so they are for debugging.
-func (l Logger) Info(msg string, kv ...any) { l.To.Debug(msg, kv...) }
+func (l Logger) Info(msg string, kv ...any) { l.log(slog.LevelDebug, msg, kv) }
 
 // Warn implements log.Logger.
-func (l Logger) Warn(msg string, kv ...any) { l.To.Warn(msg, kv...) }
+func (l Logger) Warn(msg string, kv ...any) { l.log(slog.LevelWarn, msg, kv) }
 
 // Error implements log.Logger.
 func (l Logger) Error(msg string, kv ...any) {
 	if closed(msg, kv) {
-		l.To.Debug(msg, kv...)
+		l.log(slog.LevelDebug, msg, kv)
 		return
 	}
-	l.To.Error(msg, kv...)
+	l.log(slog.LevelError, msg, kv)
 	if strings.HasPrefix(msg, failureMessage) || msg == joinMessage && !l.Alarm.joined() {
 		var reason any = "unknown reason"
 		for i := 0; i+1 < len(kv); i += 2 {
@@ -100,5 +102,15 @@ func closed(msg string, kv []any) bool {
 	return false
 }
 
-// With implements log.Logger.
-func (l Logger) With(kv ...any) cmtlog.Logger { return Logger{l.To.With(kv...), l.Alarm} }
+// With implements log.Logger. CometBFT calls it for each vote that it might send, and logs nothing
+// then, so the values are formatted only for a line.
+func (l Logger) With(kv ...any) cmtlog.Logger {
+	l.with = slices.Concat(l.with, kv)
+	return l
+}
+
+func (l Logger) log(level slog.Level, msg string, kv []any) {
+	if ctx := context.Background(); l.To.Enabled(ctx, level) {
+		l.To.Log(ctx, level, msg, slices.Concat(l.with, kv)...)
+	}
+}

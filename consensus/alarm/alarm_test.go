@@ -25,3 +25,14 @@ func TestStopIsNoError(t *testing.T) {
 		t.Error("an error is not logged")
 	}
 }
+
+func TestWithGoesIntoLines(t *testing.T) {
+	var out strings.Builder
+	log := alarm.Logger{To: slog.New(slog.NewTextHandler(&out, nil))}.With("module", "p2p")
+	log.With("peer", 1).Info("quiet")
+	log.With("peer", 2).Warn("slow", "ms", 7)
+	if got := out.String(); !strings.HasSuffix(got, "msg=slow module=p2p peer=2 ms=7\n") ||
+		strings.Count(got, "\n") != 1 {
+		t.Errorf("the log has %q", got)
+	}
+}
