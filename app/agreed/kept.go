@@ -93,15 +93,6 @@ func journalStates(
 	b *ledger.Block, e *engine.Engine, gone []ledger.Unit, storage func(relation uint32) uint64,
 ) {
 	var ops []ledger.OpChanges
-	var arena []byte // slices of the visit are gone after it
-	keep := func(b []byte) []byte {
-		if len(b) > cap(arena)-len(arena) {
-			arena = make([]byte, 0, max(64<<10, len(b)))
-		}
-		n := len(arena)
-		arena = append(arena, b...)
-		return arena[n:len(arena):len(arena)]
-	}
 	last := engine.StreamID{} // of no relation
 	e.SaveChanges(func(relation uint32, stream int, key, value []byte) {
 		if s := (engine.StreamID{Relation: relation, Stream: stream}); s != last {
@@ -109,11 +100,11 @@ func journalStates(
 			last = s
 		}
 		op := &ops[len(ops)-1]
-		op.Changes = append(op.Changes, state.Change{})
-		c := &op.Changes[len(op.Changes)-1]
-		if c.Key = keep(key); value != nil {
-			c.Value = keep(value)
+		if len(op.Changes) == cap(op.Changes) { // append would grow by a quarter only
+			op.Changes = slices.Grow(op.Changes, 8+2*len(op.Changes))
 		}
+		op.Changes = op.Changes[:len(op.Changes)+1]
+		op.Changes[len(op.Changes)-1].Key, op.Changes[len(op.Changes)-1].Value = key, value
 	})
 	for _, s := range e.Gone() {
 		gone = append(gone, units.Operator(storage(s.Relation), s.Stream))

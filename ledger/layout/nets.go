@@ -95,8 +95,16 @@ func (p *JournalPart) head(u Unit, tag byte) {
 // end ends an entry whose value begins at a place of the arena.
 func (p *JournalPart) end(at int) {
 	to := len(p.arena)
-	p.Changes = append(p.Changes, pages.Change{Key: p.arena[:at:at], Value: p.arena[at:to:to]})
+	p.Changes = appendChange(p.Changes, p.arena[:at:at], p.arena[at:to:to])
 	p.Bytes += to
+}
+
+// appendChange appends field by field: a processor waits long for the copy of a new literal.
+func appendChange(changes []pages.Change, key, value []byte) []pages.Change {
+	changes = append(changes, pages.Change{})
+	c := &changes[len(changes)-1]
+	c.Key, c.Value = key, value
+	return changes
 }
 
 // JournalEntry tells which operator an entry of the journal is of, and which entry of its state it
@@ -183,7 +191,7 @@ func NetJournal(parts [][]pages.Change) (map[Unit]*OpNet, error) {
 				*net = OpNet{Gone: true}
 				continue
 			}
-			run = append(run, pages.Change{Key: key, Value: value})
+			run = appendChange(run, key, value)
 		}
 		net.add(run)
 	}

@@ -22,7 +22,7 @@ func (id StreamID) Compare(o StreamID) int {
 
 // SaveChanges visits what turns the entries of the last Saved or Load into those of Save, in the
 // order of Save: net, an entry that is equal in both is left out, and a nil value means that the
-// key is gone. Slices are valid only during the call.
+// key is gone. The slices never change, and may be kept.
 //
 // What is stored follows Save exactly if the caller
 //
