@@ -9,7 +9,7 @@ import (
 )
 
 func callFits(c plan.AggCall, in []value.Type) bool {
-	if c.Func == plan.Min || c.Func == plan.Max {
+	if c.Func == plan.Min || c.Func == plan.Max || c.Func == plan.SingleValue {
 		return true
 	}
 	// Which of several equal values stands for all is the circuit's to say.
@@ -104,6 +104,10 @@ func (c *call) take(in *chunk, of []int32, groups int) {
 		if i >= 0 {
 			args.cols, every = append(args.cols, in.cols[i]), every && in.cols[i].vec.Nulls == nil
 		}
+	}
+	if c.Func == plan.SingleValue { // a NULL is a row too
+		giveUpIf(c.Filter >= 0 || c.Distinct)
+		every = true
 	}
 	if !every || c.distinct {
 		if c.choose(in, of); len(c.sel) == 0 {

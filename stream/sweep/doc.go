@@ -7,6 +7,8 @@
 // keeps arrays. It gives only answers in which nothing goes wrong: at a scalar error, near a limit
 // of rows, or at keys that were chosen to collide it gives up, and the circuit says what happens.
 //
+// The one row of a scalar subquery is found first, and is then a constant of the conditions.
+//
 // What it must never do: give other rows than the circuit; be asked by a block; be imported by the
 // engine, which the verifier in the browser links.
 package sweep

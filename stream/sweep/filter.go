@@ -49,30 +49,89 @@ func testOf(e expr.Expr) *test {
 	return t
 }
 
+// mirrored are the comparisons, each with the one that has its sides swapped.
+var mirrored = map[string]string{
+	"eq": "eq", "ne": "ne", "lt": "gt", "le": "ge", "gt": "lt", "ge": "le",
+}
+
 func comparison(e *expr.Call) *test {
-	if len(e.Args) != 2 {
-		return nil
-	}
-	col, isColumn := e.Args[0].(expr.Column)
-	con, isConst := e.Args[1].(expr.Const)
-	if !isColumn || !isConst || col.T.Kind.Class() != value.ClassInt || con.D.Kind != col.T.Kind {
-		return nil
-	}
 	name, _, _ := strings.Cut(string(e.Fn), "(")
-	t, to := &test{column: col.Index, from: con.D.I}, con.D.I
-	switch name {
-	case "eq", "ne":
-	case "le", "gt":
-		t.from = math.MinInt64
-	case "ge", "lt":
-		to = math.MaxInt64
-	default:
+	if mirrored[name] == "" {
 		return nil
 	}
-	if t.width = uint64(to - t.from); name == "ne" || name == "gt" || name == "lt" {
+	side, other := e.Args[0], e.Args[1]
+	if _, first := side.(expr.Const); first {
+		side, other, name = other, side, mirrored[name]
+	}
+	col, isColumn := widened(side).(expr.Column)
+	con, isConst := other.(expr.Const)
+	if !isColumn || !isConst || col.T.Kind.Class() != value.ClassInt ||
+		con.D.Kind != side.Type().Kind {
+		return nil
+	}
+	// Those from first on are not below the constant, those up to last not above it.
+	first, last := con.D.I, con.D.I
+	if con.D.Kind.Class() != value.ClassInt {
+		var ok bool
+		if first, last, ok = around(con.D); !ok {
+			return nil
+		}
+	}
+	t := &test{column: col.Index}
+	if name == "ne" || name == "gt" || name == "lt" {
 		t.not = 1
 	}
+	switch name {
+	case "le", "gt":
+		first = math.MinInt64
+	case "ge", "lt":
+		last = math.MaxInt64
+	}
+	if first > last { // no integer equals it
+		first, last, t.not = math.MinInt64, math.MaxInt64, t.not^1
+	}
+	t.from, t.width = first, uint64(last-first)
 	return t
+}
+
+// widened is the integer that an expression only casts to a type for which none is too large; else
+// the expression.
+func widened(e expr.Expr) expr.Expr {
+	c, ok := e.(*expr.Call)
+	if !ok || !strings.HasPrefix(string(c.Fn), "cast(") || len(c.Args) != 1 ||
+		!c.Args[0].Type().Kind.IsInteger() {
+		return e
+	}
+	if c.T == value.Of(value.Int8) || c.T == value.Of(value.Numeric) || c.T == value.Of(value.Float8) {
+		return c.Args[0]
+	}
+	return e
+}
+
+// around finds the least bigint that is not below a numeric or a double precision when it is cast
+// to that, and the greatest that is not above it; not ok if the number is at an end of them.
+func around(d value.Datum) (first, last int64, ok bool) {
+	compare := func(x int64) int {
+		if d.Kind == value.Numeric {
+			return value.DecimalFromInt64(x).Cmp(d.D)
+		}
+		return value.CompareFloat(float64(x), d.F)
+	}
+	if compare(math.MinInt64) >= 0 || compare(math.MaxInt64) <= 0 {
+		return 0, 0, false
+	}
+	least := func(reaches int) int64 {
+		lo, hi := int64(math.MinInt64), int64(math.MaxInt64) // lo falls short, hi does not
+		for lo+1 < hi {
+			if mid := lo + int64(uint64(hi-lo)/2); compare(mid) >= reaches {
+				hi = mid
+			} else {
+				lo = mid
+			}
+		}
+		return hi
+	}
+	return least(0), least(1) - 1, true
 }
 
 // run gives 1 for each row for which the condition is true, and 0 where it is false or NULL.
@@ -148,6 +207,16 @@ func (Sweep) Filter(pred expr.Expr) func(*batch.Batch) []int32 {
 
 // filter leaves to a test the conditions with which a predicate begins.
 func (s *sweep) filter(pred expr.Expr, visit func(*chunk)) func(*chunk) {
+	if col, ok := notNull(pred); ok {
+		general := s.evaluated(pred, visit)
+		return func(c *chunk) {
+			if c.cols[col].vec.Nulls == nil {
+				visit(c)
+			} else {
+				general(c)
+			}
+		}
+	}
 	all := []expr.Expr{pred}
 	if and, ok := pred.(*expr.And); ok {
 		all = and.Args
@@ -173,6 +242,16 @@ func (s *sweep) filter(pred expr.Expr, visit func(*chunk)) func(*chunk) {
 			some.visit(c, sel, rest)
 		}
 	}
+}
+
+// notNull is the column of which a predicate only asks that it has a value.
+func notNull(pred expr.Expr) (column int, ok bool) {
+	c, ok := pred.(*expr.Call)
+	if !ok || !strings.HasPrefix(string(c.Fn), "is_not_null(") {
+		return 0, false
+	}
+	col, ok := c.Args[0].(expr.Column)
+	return col.Index, ok && col.T.Kind != value.Record // which is asked about its fields
 }
 
 // evaluated filters by any predicate.

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"weir/stream/batch"
+	"weir/stream/expr"
 	"weir/stream/plan"
 	"weir/stream/value"
 )
@@ -38,18 +39,35 @@ type hashed struct {
 	out           chunk
 }
 
-func (s *sweep) join(n *plan.Join, visit func(*chunk)) {
-	if n.Residual != nil {
-		visit = s.bounded(s.filter(n.Residual, visit))
-	}
+// join gives the rows of a join that pass a condition, which may be nil.
+func (s *sweep) join(n *plan.Join, pred expr.Expr, visit func(*chunk)) {
 	h := &hashed{sweep: s, kind: n.Kind, visit: visit}
 	kept, keptKeys, passing, passingKeys := n.Right, n.RightKeys, n.Left, n.LeftKeys
 	if h.left = n.Kind == plan.InnerJoin && s.size(n.Left) < s.size(n.Right); h.left {
 		kept, keptKeys, passing, passingKeys = passing, passingKeys, kept, keptKeys
 	}
-	h.build(s.all(kept), keptKeys)
+	rows, at := s.all(kept), len(passing.Schema())
+	if h.left {
+		at = 0
+	}
+	// The row of a scalar subquery stands beside all others: conditions take it as constants.
+	single := rows.Len == 1 && len(keptKeys) == 0 && !n.Kind.Half()
+	for _, cond := range []expr.Expr{pred, n.Residual} {
+		if cond == nil {
+			continue
+		}
+		if single {
+			cond = s.knowing(cond, at, rows.Row(0))
+		}
+		h.visit = s.bounded(s.filter(cond, h.visit))
+	}
+	h.build(rows, keptKeys)
 	h.passing, h.kept = make([]int32, chunkRows), make([]int32, chunkRows)
 	s.each(passing, func(c *chunk) {
+		if single {
+			h.put(c, h.kept[:c.n]) // all zero
+			return
+		}
 		switch of := h.keys.number(c, passingKeys); {
 		case n.Kind.Half():
 			h.half(c, of)
@@ -58,6 +76,26 @@ func (s *sweep) join(n *plan.Join, visit func(*chunk)) {
 		default:
 			h.pairs(c, of)
 		}
+	})
+}
+
+// knowing is an expression in which the columns from at on have the values of a row. What fails
+// stays: it is to fail when a row reaches it.
+func (s *sweep) knowing(e expr.Expr, at int, row []value.Datum) expr.Expr {
+	varies := func(e expr.Expr) bool {
+		_, constant := e.(expr.Const)
+		return !constant
+	}
+	return expr.Rewrite(e, func(e expr.Expr) expr.Expr {
+		if c, ok := e.(expr.Column); ok && at <= c.Index && c.Index < at+len(row) {
+			return expr.Const{D: row[c.Index-at], T: c.T}
+		}
+		if c, ok := e.(*expr.Call); ok && !slices.ContainsFunc(c.Args, varies) {
+			if d, err := expr.EvalRow(c, nil, s.ctx.Env); err == nil {
+				return expr.Const{D: d, T: c.T}
+			}
+		}
+		return e
 	})
 }
 

@@ -50,7 +50,7 @@ func (Sweep) Rows(ctx *operator.Context, p plan.Node, read func(relation uint32)
 	}()
 	s := &sweep{ctx, read}
 	if few {
-		return s.top(sort), true
+		return s.top(sort).rows, true
 	}
 	return s.all(p), true
 }
@@ -61,6 +61,10 @@ func fits(n plan.Node) bool {
 	case *plan.Scan, *plan.Filter, *plan.Project:
 	case *plan.Join:
 		if !joinFits(n) {
+			return false
+		}
+	case *plan.TopN:
+		if !rankFits(n) {
 			return false
 		}
 	case *plan.Aggregate:
@@ -77,7 +81,7 @@ func fits(n plan.Node) bool {
 // rowwise reports whether a plan only filters and projects, which a circuit does as well.
 func rowwise(n plan.Node) bool {
 	switch n.(type) {
-	case *plan.Join, *plan.Aggregate:
+	case *plan.Join, *plan.Aggregate, *plan.TopN:
 		return false
 	}
 	return len(n.Children()) == 0 || rowwise(n.Children()[0])
@@ -90,11 +94,17 @@ func (s *sweep) each(n plan.Node, visit func(*chunk)) {
 	case *plan.Scan:
 		s.scan(n, visit)
 	case *plan.Filter:
-		s.each(n.Input, s.filter(n.Pred, visit))
+		if j, ok := n.Input.(*plan.Join); ok {
+			s.join(j, n.Pred, visit)
+		} else {
+			s.each(n.Input, s.filter(n.Pred, visit))
+		}
 	case *plan.Project:
 		s.each(n.Input, s.project(n.Exprs, visit))
 	case *plan.Join:
-		s.join(n, visit)
+		s.join(n, nil, visit)
+	case *plan.TopN:
+		cut(s.ranked(n), nil, &chunk{}, visit)
 	case *plan.Aggregate:
 		b := s.aggregate(n)
 		// A circuit that runs in parts puts out the old and the new row of each group.

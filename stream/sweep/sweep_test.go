@@ -198,6 +198,26 @@ func identical(a, b []value.Datum) bool {
 	return string(row.AppendRowDatums(nil, a)) == string(row.AppendRowDatums(nil, b))
 }
 
+// agree asks a sweep and the circuit, and reports whether the sweep has answered.
+func (w *world) agree(t *rapid.T, text string) bool {
+	p, err := w.Bind(text)
+	if err != nil {
+		t.Fatal(text, err)
+	}
+	env := engine.Env{
+		PartRows: 1, MaxRows: rapid.SampledFrom([]int64{9000, 9000, 2700, 400}).Draw(t, "most"),
+	}
+	want, _, wantErr := w.answer(p, env, false)
+	got, swept, err := w.answer(p, env, true)
+	if !errors.Is(err, wantErr) || err == nil && (got.Errors != want.Errors ||
+		!reflect.DeepEqual(got.Fault, want.Fault) ||
+		!slices.EqualFunc(got.Rows, want.Rows, identical)) {
+		t.Fatalf("%s\n got %.300s, %v\nwant %.300s, %v", text, fmt.Sprint(got), err,
+			fmt.Sprint(want), wantErr)
+	}
+	return swept
+}
+
 // A sweep gives the rows, the order and the errors of the circuit, also at the limit of rows.
 func TestSweepEqualsCircuit(t *testing.T) {
 	w, asked, answered := newWorld(t), 0, 0
@@ -206,23 +226,7 @@ func TestSweepEqualsCircuit(t *testing.T) {
 		w.fill("y", shapes(30, 5, 1, 0).Draw(t, "y"))
 		w.fill("z", shapes(8, 0).Draw(t, "z"))
 		for range 4 {
-			text := query(t)
-			p, err := w.Bind(text)
-			if err != nil {
-				t.Fatal(text, err)
-			}
-			env := engine.Env{
-				PartRows: 1, MaxRows: rapid.SampledFrom([]int64{9000, 9000, 2700, 400}).Draw(t, "most"),
-			}
-			want, _, wantErr := w.answer(p, env, false)
-			got, swept, err := w.answer(p, env, true)
-			if !errors.Is(err, wantErr) || err == nil && (got.Errors != want.Errors ||
-				!reflect.DeepEqual(got.Fault, want.Fault) ||
-				!slices.EqualFunc(got.Rows, want.Rows, identical)) {
-				t.Fatalf("%s\n got %.300s, %v\nwant %.300s, %v", text, fmt.Sprint(got), err,
-					fmt.Sprint(want), wantErr)
-			}
-			if asked++; swept {
+			if asked++; w.agree(t, query(t)) {
 				answered++
 			}
 		}
@@ -279,6 +283,8 @@ func BenchmarkQueries(b *testing.B) {
 		"y.s, sum(x.n) FROM x LEFT JOIN y ON y.id = x.k GROUP BY 1",
 		"id, n FROM x ORDER BY n DESC, id LIMIT 10", "* FROM x ORDER BY id DESC LIMIT 10",
 		"id, s FROM x ORDER BY s LIMIT 10",
+		"count(*) FROM x WHERE n > (SELECT avg(n) FROM x)", "id FROM x WHERE n = (SELECT max(n) FROM x)",
+		"count(*) FROM x WHERE n > (SELECT n FROM x WHERE id = 7)",
 	} {
 		p, err := w.Bind("SELECT " + text)
 		if err != nil {

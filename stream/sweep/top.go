@@ -26,7 +26,7 @@ type top struct {
 	buf  []int64
 }
 
-func (s *sweep) top(sort *plan.Sort) *batch.Batch {
+func (s *sweep) top(sort *plan.Sort) *top {
 	fields := sort.Schema()
 	t := &top{
 		keys: slices.Clone(sort.Keys), need: int(sort.Offset + sort.Limit), last: absent,
@@ -43,6 +43,21 @@ func (s *sweep) top(sort *plan.Sort) *batch.Batch {
 		now := t.rows.Size()
 		s.ctx.Held, held = s.ctx.Held+now-held, now
 	})
+	return t
+}
+
+// rankFits reports whether the rows of a ranking are the first of one order with all their equals,
+// as those that have the greatest value of a column are.
+func rankFits(n *plan.TopN) bool {
+	return n.Kind == plan.Rank && len(n.PartitionBy) == 0 && !n.Numbered && n.Offset == 0 &&
+		n.Limit > 0 && n.Limit <= topRows
+}
+
+func (s *sweep) ranked(n *plan.TopN) *batch.Batch {
+	t := s.top(&plan.Sort{Input: n.Input, Keys: n.Keys, Limit: n.Limit, Ties: true})
+	if t.rows.Len > t.need {
+		t.drop()
+	}
 	return t.rows
 }
 

@@ -28,6 +28,8 @@ func newTotals(c plan.AggCall, in []value.Type) totals {
 		return &counts{}
 	case (c.Func == plan.Sum || c.Func == plan.Avg) && in[c.Arg].Kind.IsInteger():
 		return &sums{call: c}
+	case c.Func == plan.SingleValue:
+		return &singles{extremes{kept: value.NewVec(in[c.Arg], 0)}}
 	case extreme && in[c.Arg].Kind.Class() == value.ClassInt:
 		t := &intExtremes{kind: c.Type.Kind}
 		if c.Func == plan.Min {
@@ -180,6 +182,17 @@ func (t *extremes) result(g int) (value.Datum, *value.Error) {
 		return value.NullDatum, nil
 	}
 	return t.kept.Datum(int(t.best[g])), nil
+}
+
+// singles is the value of a scalar subquery, which may be NULL.
+type singles struct{ extremes }
+
+func (t *singles) add(args []column, of []int32) {
+	for i, g := range of {
+		giveUpIf(t.best[g] != absent) // a second row is an error
+		t.best[g] = int32(t.kept.Len())
+		t.kept.AppendFrom(args[0].vec, args[0].row(i))
+	}
 }
 
 // additive is every other additive call, by the states of package agg. These cannot grow: when
