@@ -13,14 +13,15 @@ import (
 
 // Origins returns for each column that a query shows the column of a relation that it is.
 func Origins(cat *catalog.Catalog, n plan.Node) (out []pgwire.Origin) {
-	for _, o := range origin.Of(n) {
-		one := pgwire.Origin{}
-		if r := cat.ByID(o.Relation); r != nil {
-			if at := slices.Index(visible(r), o.Place); at >= 0 {
-				one = pgwire.Origin{Relation: o.Relation, Column: uint16(at + 1)}
-			}
+	all, shown := origin.Of(n), map[uint32][]int{}
+	out = make([]pgwire.Origin, len(all))
+	for i, o := range all {
+		if r := cat.ByID(o.Relation); r != nil && shown[r.ID] == nil {
+			shown[r.ID] = visible(r)
 		}
-		out = append(out, one)
+		if at := slices.Index(shown[o.Relation], o.Place); at >= 0 {
+			out[i] = pgwire.Origin{Relation: o.Relation, Column: uint16(at + 1)}
+		}
 	}
 	return out
 }

@@ -13,7 +13,10 @@ var asked = regexp.MustCompile(`(?i)pg_|txid_|information_schema|current_|sessio
 var change = regexp.MustCompile(`(?i)^\s*(?:insert|update|delete)\b`)
 
 // hints are in every text that asked matches, in lower case: they are found much faster.
-var hints = []string{"_", "user", "version", "::", "as"}
+var hints = []string{
+	"pg_", "txid_", "information_schema", "current_", "user", "version", "::", "has_", "_description",
+	"format_type", "reg", "set_config", "parse_ident",
+}
 
 // Asked reports whether a text may be a query that reads relations of the system or calls its
 // functions. It may be wrong about one that does not.
