@@ -16,6 +16,7 @@ import (
 	"weir/stream/catalog"
 	"weir/stream/engine"
 	"weir/stream/plan"
+	"weir/stream/point"
 )
 
 // states gives sessions the committed states of the application.
@@ -118,6 +119,18 @@ func (s *state) Query(p plan.Node, watch func(held int64) error) (*engine.Answer
 		return nil, notKept(err)
 	}
 	return s.Snapshot.Answer(p, watch)
+}
+
+// Find implements queries.Finder.
+func (s *state) Find(p plan.Node) (*engine.Answer, error) {
+	at, ok := point.Of(p)
+	if !ok {
+		return nil, nil
+	}
+	if err := s.Readable(p); err != nil {
+		return nil, notKept(err)
+	}
+	return s.Snapshot.Find(at)
 }
 
 // Notices implements session.State.

@@ -40,6 +40,9 @@ var _ block.Bringer = (*tried)(nil)
 // Exclusive implements queries.Exclusive.
 func (t *tried) Exclusive() {}
 
+// Find implements queries.Finder. The state below does not have what the block has written.
+func (t *tried) Find(plan.Node) (*engine.Answer, error) { return nil, nil }
+
 // Run implements session.Trial.
 func (t *tried) Run(text string, path []string, from *draws.Draw) (
 	out *session.Ran, err error,

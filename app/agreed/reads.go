@@ -11,6 +11,7 @@ import (
 	"weir/internal/invariant"
 	"weir/stream/engine"
 	"weir/stream/plan"
+	"weir/stream/point"
 )
 
 // Lane is where a lane stands.
@@ -31,6 +32,16 @@ func (s *Snapshot) Answer(p plan.Node, watch func(held int64) error) (a *engine.
 	env.Watch = watch
 	a, err = s.queries.Answer(p, env)
 	return a, faultOf(a, err)
+}
+
+// Find is Answer for a query of one row by its key; nil if Answer has to say.
+func (s *Snapshot) Find(at point.Query) (a *engine.Answer, err error) {
+	defer Recover(&err)
+	def := s.Catalog.ByID(at.Scan.Relation)
+	if def == nil || def.Version != at.Scan.Version {
+		return nil, nil
+	}
+	return at.Answer(s.queries, s.Version.Reader(units.RowsOf(def))), nil
 }
 
 // faultOf makes a query fail with the first scalar error of its rows.

@@ -25,6 +25,20 @@ type Answer struct {
 	Fault  *value.Error
 }
 
+// AnswerOf is the answer that has these rows, each once and in their order.
+func AnswerOf(fields []plan.Field, rows *batch.Batch) *Answer {
+	a := &Answer{
+		Types: plan.Types(fields), Names: make([]string, len(fields)), Visible: plan.Visible(fields),
+	}
+	for i, f := range fields {
+		a.Names[i] = f.Name
+	}
+	if rows.Len > 0 {
+		a.cols, a.Order = rows, upTo(rows.Len)
+	}
+	return a
+}
+
 // Len is the number of rows.
 func (a *Answer) Len() int { return len(a.Order) }
 

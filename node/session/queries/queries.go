@@ -24,6 +24,13 @@ type Exclusive interface {
 	Exclusive()
 }
 
+// Finder is a State that answers some plans at once: too soon to be worth canceling, or handing to
+// another goroutine.
+type Finder interface {
+	// Find gives what Query gives, or nil if it leaves the plan to Query.
+	Find(p plan.Node) (*engine.Answer, error)
+}
+
 // Queries runs queries and bounds the memory that they hold, from their first row until the client
 // has taken the last. The zero value bounds nothing.
 type Queries struct {
@@ -77,10 +84,27 @@ func (l *load) watch(ctx context.Context, held int64) error {
 	return nil
 }
 
+// hold ends a query with its answer, which is all that it holds from now on, or with an error.
+func (l *load) hold(ctx context.Context, a *engine.Answer, err error) (*Held, error) {
+	if err == nil {
+		err = l.watch(ctx, a.Size())
+	}
+	if err != nil {
+		l.set(0)
+		return nil, err
+	}
+	return &Held{a, l}, nil
+}
+
 // Answer evaluates a plan. It returns as soon as ctx ends: the query notices that a little later,
-// and
-// counts until then. The caller frees the answer.
+// and counts until then. The caller frees the answer.
 func (q *Queries) Answer(ctx context.Context, state State, p plan.Node) (*Held, error) {
+	if f, ok := state.(Finder); ok {
+		a, err := guarded(func() (*engine.Answer, error) { return f.Find(p) })
+		if a != nil || err != nil {
+			return (&load{of: q}).hold(ctx, a, err)
+		}
+	}
 	ended := make(chan struct{})
 	h, err := q.Run(ctx, func(watch func(held int64) error) (*engine.Answer, error) {
 		defer close(ended)
@@ -107,15 +131,8 @@ func (q *Queries) Run(ctx context.Context,
 		a, err := guarded(func() (*engine.Answer, error) {
 			return query(func(held int64) error { return l.watch(ctx, held) })
 		})
-		if err == nil {
-			err = l.watch(ctx, a.Size())
-		}
-		if err != nil {
-			l.set(0)
-			done <- result{nil, err}
-			return
-		}
-		done <- result{&Held{a, l}, nil}
+		held, err := l.hold(ctx, a, err)
+		done <- result{held, err}
 	})
 	select {
 	case r := <-done:

@@ -1,0 +1,109 @@
+package point
+
+import (
+	"slices"
+	"strings"
+
+	"weir/stream/engine"
+	"weir/stream/expr"
+	"weir/stream/index"
+	"weir/stream/plan"
+	"weir/stream/row"
+	"weir/stream/state"
+	"weir/stream/value"
+)
+
+// Query asks for columns of the row in which some columns have given values, all of the key among
+// them.
+type Query struct {
+	Scan *plan.Scan
+
+	root    plan.Node
+	columns []int // of the row space
+	equal   []equality
+	key     []byte
+}
+
+// equality is a column of the scan and its value, which is not NULL.
+type equality struct {
+	column int
+	value  value.Datum
+}
+
+// Of returns what a plan asks for, if that is a Query.
+func Of(p plan.Node) (q Query, ok bool) {
+	q.root = p
+	if sort, ok := p.(*plan.Sort); ok && sort.Limit != 0 && sort.Offset == 0 {
+		p = sort.Input // one row is in any order
+	}
+	project, _ := p.(*plan.Project)
+	if project != nil {
+		p = project.Input
+	}
+	filter, ok := p.(*plan.Filter)
+	if !ok {
+		return q, false
+	}
+	q.Scan, ok = filter.Input.(*plan.Scan)
+	if !ok || !q.Scan.Stored || len(q.Scan.Key) == 0 || !q.note(filter.Pred) {
+		return q, false
+	}
+	q.key = append(make([]byte, 0, 32), row.KeyTag)
+	for _, column := range q.Scan.Key {
+		i := slices.IndexFunc(q.equal, func(e equality) bool { return e.column == column })
+		if i < 0 {
+			return q, false
+		}
+		q.key = row.AppendKeyDatum(q.key, q.equal[i].value)
+	}
+	if project == nil {
+		q.columns = q.Scan.Columns
+		return q, true
+	}
+	q.columns = make([]int, len(project.Exprs))
+	for i, e := range project.Exprs {
+		column, ok := e.(expr.Column)
+		if !ok {
+			return q, false
+		}
+		q.columns[i] = q.Scan.Columns[column.Index]
+	}
+	return q, true
+}
+
+// note takes the equalities of a condition, and reports whether it has nothing else.
+func (q *Query) note(e expr.Expr) bool {
+	if and, ok := e.(*expr.And); ok {
+		return !slices.ContainsFunc(and.Args, func(a expr.Expr) bool { return !q.note(a) })
+	}
+	call, ok := e.(*expr.Call)
+	if !ok || !strings.HasPrefix(string(call.Fn), "eq(") {
+		return false
+	}
+	column, isColumn := call.Args[0].(expr.Column)
+	c, isConst := call.Args[1].(expr.Const)
+	if !isColumn || !isConst || c.D.Kind != column.T.Kind {
+		return false
+	}
+	// Whether values with parts are equal can be unknown, and takes work that is counted.
+	if k := c.D.Kind; k == value.Array || k == value.Record || k == value.JSONB {
+		return false
+	}
+	q.equal = append(q.equal, equality{column.Index, c.D})
+	return true
+}
+
+// Answer reads the row from the rows of the relation, which must have the version of the scan. It
+// is nil where a key has several rows.
+func (q Query) Answer(e *engine.Engine, rows state.Reader) *engine.Answer {
+	b := e.Decode(q.Scan.Relation, rows, q.key, index.After(q.key))
+	if b.Len > 1 || b.Weights != nil {
+		return nil
+	}
+	for _, eq := range q.equal {
+		if b.Len > 0 && !value.Equal(b.Cols[q.Scan.Columns[eq.column]].Datum(0), eq.value) {
+			b = b.Select(nil)
+		}
+	}
+	return engine.AnswerOf(q.root.Schema(), b.Project(q.columns))
+}
