@@ -10,7 +10,7 @@ import (
 	"weir/node/pgwire/format"
 	"weir/node/session/buffer"
 	"weir/node/session/bulk"
-	"weir/node/session/parser"
+	"weir/node/session/shape"
 	"weir/stream/catalog"
 	"weir/stream/sql"
 	"weir/stream/value"
@@ -119,7 +119,7 @@ func (s *session) badRowOf(
 }
 
 func (s *session) bindText(state State, text string) (sql.Statement, error) {
-	raws, err := parser.Parse(text)
+	raws, err := shape.Parse(text)
 	if err != nil {
 		return nil, err
 	}

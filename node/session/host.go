@@ -5,7 +5,7 @@ import (
 
 	"weir/node/pgwire"
 	"weir/node/session/calls"
-	"weir/stream/sql"
+	"weir/node/session/shape"
 	"weir/stream/value"
 )
 
@@ -49,7 +49,7 @@ func (s *session) Run(ctx context.Context, text string, do func(context.Context)
 	defer func() { ended(s.TxStatus()) }()
 	ctx, cancel := s.vars.Timed(ctx)
 	defer cancel()
-	err := s.allowed(&sql.Raw{})
+	err := s.allowed(&shape.Raw{})
 	if err == nil {
 		err = do(ctx)
 	}

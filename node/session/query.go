@@ -8,7 +8,7 @@ import (
 
 	"weir/node/doors/caller"
 	"weir/node/pgwire"
-	"weir/node/session/parser"
+	"weir/node/session/shape"
 	"weir/stream/sql"
 )
 
@@ -22,7 +22,7 @@ type Query struct {
 // reads the state that the text would read as the first one of a connection.
 // Whose question it is stands in the context; one who may not read what the query reads gets 42501.
 func (n *Sessions) Ask(ctx context.Context, text string) (*Query, error) {
-	raws, err := parser.Parse(text)
+	raws, err := shape.Parse(text)
 	if err != nil {
 		return nil, err
 	}

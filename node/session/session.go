@@ -17,6 +17,7 @@ import (
 	"weir/node/session/draws"
 	"weir/node/session/room"
 	"weir/node/session/rowlock"
+	"weir/node/session/shape"
 	"weir/node/settings"
 	"weir/stream/sql"
 )
@@ -86,6 +87,7 @@ type session struct {
 	wrote int64 // height of the last write
 
 	drawn []tx.Numbers // the last numbers of sequences, the latest one last
+	known shape.Known  // the queries that it repeats
 
 	client *pgwire.Connection // nil: none
 	does   *activity.Session  // for others to see
@@ -135,7 +137,7 @@ type bound struct {
 
 // bind chooses the state that a statement reads, and binds it over that state's catalog, for its
 // description. Queries of connections see the relations and functions of the system too.
-func (s *session) bind(ctx context.Context, raw *sql.Raw, o sql.Options) (*bound, error) {
+func (s *session) bind(ctx context.Context, raw *shape.Raw, o sql.Options) (*bound, error) {
 	state, err := s.stateFor(ctx, raw)
 	if err != nil {
 		return nil, err
@@ -144,7 +146,7 @@ func (s *session) bind(ctx context.Context, raw *sql.Raw, o sql.Options) (*bound
 }
 
 // stateFor is the state that a statement reads: what AS OF HEIGHT asks for, else the newest.
-func (s *session) stateFor(ctx context.Context, raw *sql.Raw) (State, error) {
+func (s *session) stateFor(ctx context.Context, raw *shape.Raw) (State, error) {
 	if h := raw.Clauses.AsOf; h != nil {
 		return s.Node.At(ctx, int64(*h)) // the grammar takes no more than 63 bits
 	}
@@ -170,7 +172,7 @@ func (s *session) newest(ctx context.Context) (State, error) {
 }
 
 func (s *session) bindOver(
-	state State, raw *sql.Raw, o sql.Options, asked pgcatalog.Transactions,
+	state State, raw *shape.Raw, o sql.Options, asked pgcatalog.Transactions,
 ) (*bound, error) {
 	own, err := state.Path(s.role)
 	if err != nil {
@@ -186,11 +188,11 @@ func (s *session) bindOver(
 		}
 		o.Path = b.path
 	}
-	if s.vars != nil && pgcatalog.Asks(raw.Text) {
+	if s.vars != nil && raw.Asks() {
 		source := s.source(state, own)
 		source.Transactions, source.Path = asked, o.Path
 		if cat, views := pgcatalog.Beside(raw.Text, source); len(views) > 0 {
-			stmt, err := sql.Bind(*raw, cat, o)
+			stmt, err := raw.Bind(cat, o)
 			if err != nil {
 				return nil, err
 			}
@@ -201,7 +203,7 @@ func (s *session) bindOver(
 			}
 		}
 	}
-	b.stmt, err = sql.Bind(*raw, state.Catalog(), o)
+	b.stmt, err = raw.Bind(state.Catalog(), o)
 	return b, err
 }
 
@@ -241,7 +243,7 @@ func (s *session) source(state State, own []string) pgcatalog.Source {
 
 // allowed refuses everything but the end of a block that has failed.
 // It comes before any other error but one of syntax, as in PostgreSQL.
-func (s *session) allowed(raw *sql.Raw) error {
+func (s *session) allowed(raw *shape.Raw) error {
 	if s.status != pgwire.TxFailed {
 		return nil
 	}

@@ -8,8 +8,8 @@ import (
 	"weir/node/pgcatalog/written"
 	"weir/node/pgwire"
 	"weir/node/session/kind"
-	"weir/node/session/parser"
 	"weir/node/session/refusal"
+	"weir/node/session/shape"
 	"weir/stream/expr"
 	"weir/stream/sql"
 )
@@ -46,7 +46,7 @@ func (s *session) pick(ctx context.Context, text string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	raws, err := parser.Parse(text)
+	raws, err := shape.Parse(text)
 	if err != nil {
 		return "", err
 	}

@@ -14,7 +14,7 @@ import (
 	"weir/node/session/buffer"
 	"weir/node/session/erasures"
 	"weir/node/session/kind"
-	"weir/node/session/parser"
+	"weir/node/session/shape"
 	"weir/node/session/variables"
 	"weir/node/settings"
 	"weir/stream/catalog"
@@ -25,7 +25,7 @@ import (
 
 // Parse implements pgwire.Session.
 func (s *session) Parse(text string) ([]pgwire.Statement, error) {
-	raws, err := parse(text)
+	raws, err := s.known.Parse(text)
 	if err != nil {
 		s.fail()
 		s.Activity.Ended(0, Refusal(err))
@@ -38,33 +38,10 @@ func (s *session) Parse(text string) ([]pgwire.Statement, error) {
 	return out, nil
 }
 
-// parse cuts a text into its statements, in words that can be bound.
-func parse(text string) ([]sql.Raw, error) {
-	text = pgcatalog.Plain(text)
-	raws, err := parser.Parse(text)
-	if err != nil {
-		return nil, err
-	}
-	for i := range raws {
-		one := raws[i].Text
-		if one == text {
-			break
-		}
-		if plain := pgcatalog.Plain(one); plain != one { // a phrase beside other statements
-			again, err := parser.Parse(plain)
-			if err != nil {
-				return nil, err
-			}
-			raws[i] = again[0]
-		}
-	}
-	return raws, nil
-}
-
 // statement is one parsed statement of a session.
 type statement struct {
 	s   *session
-	raw *sql.Raw
+	raw *shape.Raw
 }
 
 // Prepare implements pgwire.Statement.
@@ -86,7 +63,7 @@ func (t *statement) prepare(ctx context.Context, oids []uint32) (*prepared, erro
 	raw := t.raw
 	text, oids := phrase.WithoutVoid(raw.Text, oids)
 	if text != raw.Text {
-		again, err := parser.Parse(text)
+		again, err := shape.Parse(text)
 		if err != nil {
 			return nil, err
 		}
@@ -119,7 +96,7 @@ func (t *statement) prepare(ctx context.Context, oids []uint32) (*prepared, erro
 // prepared is one bound statement of a session.
 type prepared struct {
 	s    *session
-	raw  *sql.Raw
+	raw  *shape.Raw
 	stmt sql.Statement    // bound for its description
 	cat  *catalog.Catalog // that it was bound over; nil: with the system beside it
 	over *bound           // with it; nil: the same
@@ -143,9 +120,11 @@ func (p *prepared) again(ctx context.Context, args []value.Datum) (*bound, error
 		b.state = state
 		return &b, nil
 	}
-	asked, err := p.s.transactions(ctx, p.raw.Text, args)
-	if err != nil {
-		return nil, err
+	var asked pgcatalog.Transactions
+	if p.raw.Asks() {
+		if asked, err = p.s.transactions(ctx, p.raw.Text, args); err != nil {
+			return nil, err
+		}
 	}
 	b, err := p.s.bindOver(state, p.raw, sql.Options{ParamTypes: p.Params(), Args: args}, asked)
 	if err != nil {

@@ -10,6 +10,7 @@ import (
 	"weir/node/pgwire"
 	"weir/node/session/buffer"
 	"weir/node/session/kind"
+	"weir/node/session/shape"
 	"weir/stream/catalog"
 	"weir/stream/plan"
 	"weir/stream/sql"
@@ -27,12 +28,12 @@ func (s *session) Joins(one pgwire.Statement) bool {
 
 // changesRows reports whether a text is one of INSERT, UPDATE and DELETE, before it is bound: what
 // comes behind DDL may need it.
-func changesRows(raw *sql.Raw) bool {
+func changesRows(raw *shape.Raw) bool {
 	word := firstWord(raw)
 	return word == "INSERT" || word == "UPDATE" || word == "DELETE"
 }
 
-func firstWord(raw *sql.Raw) string {
+func firstWord(raw *shape.Raw) string {
 	word, _, _ := strings.Cut(raw.Canonical, " ")
 	return strings.ToUpper(word)
 }

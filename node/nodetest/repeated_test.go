@@ -1,0 +1,106 @@
+package nodetest
+
+import (
+	"errors"
+	"strconv"
+	"testing"
+
+	"github.com/jackc/pgx/v5"
+
+	"weir/app/auth"
+)
+
+// repeater asks one query again and again: with a literal, prepared, and with a parameter unnamed.
+type repeater struct {
+	*testing.T
+	conn *pgx.Conn
+}
+
+// gets checks the value of the row with an id, or the error instead. The second round finds what
+// the first has kept.
+func (r repeater) gets(id int, want string) {
+	r.Helper()
+	const text = "SELECT v FROM t WHERE id = $1"
+	for range 2 {
+		for _, mode := range []pgx.QueryExecMode{
+			pgx.QueryExecModeCacheStatement, pgx.QueryExecModeDescribeExec, pgx.QueryExecModeSimpleProtocol,
+		} {
+			var got string
+			if mode == pgx.QueryExecModeSimpleProtocol { // pgx would quote the number
+				err := r.conn.QueryRow(r.Context(), text[:len(text)-2]+strconv.Itoa(id), mode).Scan(&got)
+				r.check(mode, got, err, want)
+				continue
+			}
+			err := r.conn.QueryRow(r.Context(), text, mode, id).Scan(&got)
+			r.check(mode, got, err, want)
+		}
+	}
+}
+
+func (r repeater) check(mode pgx.QueryExecMode, got string, err error, want string) {
+	r.Helper()
+	if errors.Is(err, pgx.ErrNoRows) {
+		got = "none"
+	} else if err != nil {
+		got = stateOf(err)
+	}
+	if got != want {
+		r.Fatalf("%v: %s, want %s", mode, got, want)
+	}
+}
+
+// A query that a session repeats sees each change of rows, rights, definitions and names.
+func TestRepeatedQueriesAreNeverStale(t *testing.T) {
+	n := Start(t, func(g *auth.Genesis) {
+		g.Roles = append(g.Roles, auth.Role{
+			Name: "ann", Rights: []string{"CREATE"}, Gateways: []string{auth.AnyWriter},
+		})
+	})
+	open := func(role string) *pgx.Conn {
+		c, err := pgx.Connect(t.Context(), n.DSN(role))
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() { c.Close(t.Context()) })
+		return c
+	}
+	owner := open("weir")
+	ann := repeater{t, open("ann")}
+	const columns = " (id int PRIMARY KEY, v text)"
+	for _, step := range []struct {
+		by         *pgx.Conn
+		text, want string
+	}{
+		{owner, "CREATE TABLE t" + columns + "; INSERT INTO t VALUES (1, 'one'), (2, 'two')", "one"},
+		{owner, "REVOKE SELECT ON t FROM PUBLIC", "42501"},
+		{owner, "GRANT SELECT, INSERT, UPDATE, DELETE ON t TO ann", "one"},
+		{owner, "UPDATE t SET v = 'new' WHERE id = 1", "new"},
+		{ann.conn, "BEGIN; UPDATE t SET v = 'mine' WHERE id = 1", "mine"},
+		{ann.conn, "SAVEPOINT s; DELETE FROM t WHERE id = 1", "none"},
+		{ann.conn, "ROLLBACK TO s", "mine"},
+		{ann.conn, "ROLLBACK", "new"},
+		{ann.conn, "BEGIN ISOLATION LEVEL REPEATABLE READ", "new"},
+		{owner, "UPDATE t SET v = 'newer' WHERE id = 1", "new"},
+		{ann.conn, "COMMIT", "newer"},
+		{owner, "ALTER TABLE t ADD COLUMN w text DEFAULT 'added'", "newer"},
+		{owner, "ALTER TABLE t DROP COLUMN v", "42703"},
+		{owner, "ALTER TABLE t RENAME w TO v", "added"},
+		{owner, "REVOKE SELECT ON t FROM ann", "42501"},
+		{owner, "ALTER TABLE t RENAME TO below", "42P01"},
+		{owner, "CREATE VIEW t AS SELECT * FROM below; GRANT SELECT ON t TO ann", "added"},
+		{owner, "CREATE OR REPLACE VIEW t AS SELECT * FROM below WHERE id > 1", "none"},
+		{owner, "DROP VIEW t; CREATE TABLE t" + columns + "; INSERT INTO t VALUES (1, 'again')", "again"},
+		{owner, "CREATE SCHEMA s; CREATE TABLE s.t" + columns, "again"},
+		{owner, "INSERT INTO s.t VALUES (1, 's')", "again"},
+		{ann.conn, "SET search_path = s, public", "s"},
+		{ann.conn, "RESET search_path", "again"},
+		{ann.conn, "SET search_path = s", "s"},
+		{ann.conn, "CREATE TEMP TABLE t" + columns + "; INSERT INTO t VALUES (1, 'temp')", "temp"},
+		{ann.conn, "DROP TABLE t", "s"},
+	} {
+		t.Log(step.text)
+		do(t, step.by, step.text)
+		ann.gets(1, step.want)
+	}
+	ann.gets(2, "none")
+}
