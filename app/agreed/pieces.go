@@ -2,6 +2,7 @@ package agreed
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"math"
 
@@ -18,7 +19,12 @@ import (
 )
 
 // pieces reads the relations of a snapshot for queries, through the node's cache of columns.
-type pieces struct{ *Snapshot }
+type pieces struct {
+	*Snapshot
+	cached bool // a piece of a stream that is not in the cache is errNotCached
+}
+
+var errNotCached = errors.New("the piece is not in the cache")
 
 // Cached lets the queries of a snapshot use a cache. It comes before anybody reads the snapshot.
 func (s *Snapshot) Cached(c *columns.Cache) {
@@ -87,6 +93,9 @@ func (s pieces) Logged(
 		name := columns.Name{Batch: i, Relation: id, Version: stream.Def.Version}
 		p := cache.Get(name, need)
 		if p == nil || p.End > end || p.End < end && !p.Full || p.Last > at.To {
+			if s.cached {
+				return errNotCached
+			}
 			rows, of, err := readBatches(log, rel, stream, need, i, end, at.To)
 			if rows == nil {
 				return err

@@ -34,12 +34,15 @@ func (s *Snapshot) Answer(p plan.Node, watch func(held int64) error) (a *engine.
 	return a, faultOf(a, err)
 }
 
-// Find is Answer for a query of one row by its key; nil if Answer has to say.
+// Find is Answer for a query of one row; nil if Answer has to say.
 func (s *Snapshot) Find(at point.Query) (a *engine.Answer, err error) {
 	defer Recover(&err)
 	def := s.Catalog.ByID(at.Scan.Relation)
 	if def == nil || def.Version != at.Scan.Version {
 		return nil, nil
+	}
+	if !def.Stored() {
+		return at.Search(pieces{Snapshot: s, cached: true}, QueryRows), nil
 	}
 	return at.Answer(s.queries, s.Version.Reader(units.RowsOf(def))), nil
 }

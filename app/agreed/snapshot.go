@@ -121,8 +121,8 @@ func (s *Snapshot) Env() engine.Env {
 	return engine.Env{
 		BlockTime: s.TimeMicros, Wide: s.rules.WideRows, Watermarks: s.Marks(),
 		Relations: snapshotRows{s}, History: History{s.Version.Log, s.rels, s.erasures},
-		Indexes: s, Pieces: pieces{s}, MaxRows: QueryRows, CallWork: CallWork(s.rules, &s.params),
-		Sweep: sweep.Sweep{},
+		Indexes: s, Pieces: pieces{Snapshot: s}, MaxRows: QueryRows,
+		CallWork: CallWork(s.rules, &s.params), Sweep: sweep.Sweep{},
 	}
 }
 

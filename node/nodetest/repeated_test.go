@@ -97,10 +97,15 @@ func TestRepeatedQueriesAreNeverStale(t *testing.T) {
 		{ann.conn, "SET search_path = s", "s"},
 		{ann.conn, "CREATE TEMP TABLE t" + columns + "; INSERT INTO t VALUES (1, 'temp')", "temp"},
 		{ann.conn, "DROP TABLE t", "s"},
+		{owner, "DROP TABLE s.t; CREATE STREAM s.t (id int, v text)", "none"},
+		{owner, "INSERT INTO s.t VALUES (3, 'third')", "none"},
+		{owner, "INSERT INTO s.t VALUES (1, 'event')", "event"},
+		{owner, "INSERT INTO s.t VALUES (1, 'earlier')", "earlier"},
+		{owner, "ERASE FROM s.t WHERE weir_offset BETWEEN 2 AND 2", "event"},
+		{owner, "REVOKE SELECT ON s.t FROM PUBLIC", "42501"},
 	} {
 		t.Log(step.text)
 		do(t, step.by, step.text)
 		ann.gets(1, step.want)
 	}
-	ann.gets(2, "none")
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"weir/stream/batch"
 	"weir/stream/engine"
 	"weir/stream/expr"
 	"weir/stream/index"
@@ -13,15 +14,16 @@ import (
 	"weir/stream/value"
 )
 
-// Query asks for columns of the row in which some columns have given values, all of the key among
-// them.
+// Query asks for columns of the row in which some columns have given values. Among them are all of
+// the key or, in a stream, an integer or a time.
 type Query struct {
 	Scan *plan.Scan
 
 	root    plan.Node
 	columns []int // of the row space
 	equal   []equality
-	key     []byte
+	key     []byte   // of a stored relation
+	sought  equality // of a stream: by which pieces are passed over
 }
 
 // equality is a column of the scan and its value, which is not NULL.
@@ -45,16 +47,8 @@ func Of(p plan.Node) (q Query, ok bool) {
 		return q, false
 	}
 	q.Scan, ok = filter.Input.(*plan.Scan)
-	if !ok || !q.Scan.Stored || len(q.Scan.Key) == 0 || !q.note(filter.Pred) {
+	if !ok || !q.note(filter.Pred) || !q.narrow() {
 		return q, false
-	}
-	q.key = append(make([]byte, 0, 32), row.KeyTag)
-	for _, column := range q.Scan.Key {
-		i := slices.IndexFunc(q.equal, func(e equality) bool { return e.column == column })
-		if i < 0 {
-			return q, false
-		}
-		q.key = row.AppendKeyDatum(q.key, q.equal[i].value)
 	}
 	if project == nil {
 		q.columns = q.Scan.Columns
@@ -93,17 +87,43 @@ func (q *Query) note(e expr.Expr) bool {
 	return true
 }
 
-// Answer reads the row from the rows of the relation, which must have the version of the scan. It
-// is nil where a key has several rows.
+// narrow finds what leads to the row, and reports whether anything does.
+func (q *Query) narrow() bool {
+	if !q.Scan.Stored {
+		for _, q.sought = range q.equal {
+			if q.sought.value.Kind.Class() == value.ClassInt {
+				return true
+			}
+		}
+		return false
+	}
+	q.key = append(make([]byte, 0, 32), row.KeyTag)
+	for _, column := range q.Scan.Key {
+		i := slices.IndexFunc(q.equal, func(e equality) bool { return e.column == column })
+		if i < 0 {
+			return false
+		}
+		q.key = row.AppendKeyDatum(q.key, q.equal[i].value)
+	}
+	return len(q.Scan.Key) > 0
+}
+
+// passes reports whether a row in the row space has all the values.
+func (q *Query) passes(b *batch.Batch, i int) bool {
+	return !slices.ContainsFunc(q.equal, func(e equality) bool {
+		return !value.Equal(b.Cols[q.Scan.Columns[e.column]].Datum(i), e.value)
+	})
+}
+
+// Answer reads the row from the rows of a stored relation, which must have the version of the
+// scan. It is nil where a key has several rows.
 func (q Query) Answer(e *engine.Engine, rows state.Reader) *engine.Answer {
 	b := e.Decode(q.Scan.Relation, rows, q.key, index.After(q.key))
 	if b.Len > 1 || b.Weights != nil {
 		return nil
 	}
-	for _, eq := range q.equal {
-		if b.Len > 0 && !value.Equal(b.Cols[q.Scan.Columns[eq.column]].Datum(0), eq.value) {
-			b = b.Select(nil)
-		}
+	if b.Len > 0 && !q.passes(b, 0) {
+		b = &batch.Batch{Cols: b.Cols}
 	}
 	return engine.AnswerOf(q.root.Schema(), b.Project(q.columns))
 }

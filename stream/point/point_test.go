@@ -68,7 +68,7 @@ func TestPointEqualsCircuit(t *testing.T) {
 		"* FROM t WHERE id >= %d":                   false,
 		"1 / n FROM t WHERE id = %d":                false,
 		"count(*) FROM t WHERE id = %d":             false,
-		"* FROM e WHERE id = %d":                    false,
+		"* FROM e WHERE s = '%d'":                   false,
 		"* FROM bag WHERE n = %d":                   false,
 	} {
 		for i := -1; i < 13; i++ {

@@ -1,0 +1,46 @@
+package point
+
+import (
+	"math"
+
+	"weir/stream/access"
+	"weir/stream/batch"
+	"weir/stream/engine"
+	"weir/stream/sieve"
+)
+
+// searchRows is how many rows are looked through at most: a search cannot be canceled.
+const searchRows = 32 << 10
+
+// Search finds the row among the pieces of a stream, which must have the version of the scan. It is
+// nil if the stream has more than most rows or cannot be read, if several rows pass, and if the
+// ranges of the pieces leave too many to look through.
+func (q Query) Search(from engine.Pieces, most int64) *engine.Answer {
+	column, x := q.Scan.Columns[q.sought.column], q.sought.value.I
+	found, left, unsure := &batch.Batch{}, searchRows, false
+	all := access.Interval{From: 0, To: math.MaxInt64}
+	err := from.Logged(q.Scan.Relation, all, q.Scan.Columns, func(p sieve.Piece) bool {
+		most -= int64(p.Rows.Len)
+		if p.Ranges != nil && (x < p.Ranges[column].From || x > p.Ranges[column].To) {
+			return most >= 0
+		}
+		if left -= p.Rows.Len; left < 0 || p.Rows.Weights != nil {
+			unsure = true
+			return false
+		}
+		for i, y := range p.Rows.Cols[column].Ints[:p.Rows.Len] {
+			if y != x || !q.passes(p.Rows, i) {
+				continue
+			}
+			if unsure = found.Len > 0; unsure {
+				return false
+			}
+			found = p.Rows.Project(q.columns).Select([]int32{int32(i)})
+		}
+		return most >= 0
+	})
+	if err != nil || unsure || most < 0 {
+		return nil
+	}
+	return engine.AnswerOf(q.root.Schema(), found)
+}
