@@ -65,7 +65,7 @@ type Relation struct {
 func NewState(version uint32, params auth.Parameters) *State {
 	return &State{
 		Rules: rules.For(version), Params: params, Catalog: catalog.New(),
-		Engine: engine.New(engine.Config{}), Relations: map[uint32]*Relation{},
+		Engine: engine.New(engine.Config{Reuse: true}), Relations: map[uint32]*Relation{},
 		Status: map[uint32]*catalog.Status{}, Touched: map[uint32]bool{},
 		Segments: map[uint32]*Segments{}, Indexes: map[uint32][]*Index{},
 		Attendance: Attendance{Present: map[string]uint64{}, Jailed: map[string]int64{}},

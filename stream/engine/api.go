@@ -35,6 +35,8 @@ type Runner interface {
 type Config struct {
 	Limits Limits
 	Runner Runner
+	// Reuse lets a step or a Fill of a view write over the Changes of the one before.
+	Reuse bool
 }
 
 // Segment is the input of one step: a maximal run of transactions between DDL.

@@ -63,6 +63,12 @@ func (e *Entries) Reset(ctx *Context) {
 	e.watched(ctx)
 }
 
+// reserve empties the list, and makes room for n keys.
+func (e *Entries) reserve(n, keySize int) {
+	e.Arena, e.ends = Resize(e.Arena, n*keySize+sight)[:0], Resize(e.ends, n)[:0]
+	e.Rows, e.Weights = Resize(e.Rows, n)[:0], Resize(e.Weights, n)[:0]
+}
+
 // Close ends the entry whose bytes were appended to the arena.
 func (e *Entries) Close(row int, weight int64) {
 	e.ends = append(e.ends, uint32(len(e.Arena)))

@@ -21,6 +21,35 @@ const SinkExpression = "row"
 type Sink struct {
 	key   []int // columns of the key; all columns if there is no key
 	types []value.Type
+
+	// Reuse says that nobody reads the changes of a Write after the next one. New memory for them
+	// would be half of all garbage of a view that only grows, and in no cache.
+	Reuse bool
+	last  sinkMemory
+}
+
+// sinkMemory is what a sink has needed for its last Write.
+type sinkMemory struct {
+	entries Entries
+	changes []state.Change
+	arena   []byte
+}
+
+// sinkKeeps is how many bytes of rows a sink keeps memory for at most.
+const sinkKeeps = 4 << 20
+
+// memory empties what the last Write has left, and makes room for n rows of size bytes. Memory that
+// is much more than that is let go.
+func (s *Sink) memory(n, size int) *sinkMemory {
+	m := &s.last
+	if size += 2*n + 64; !s.Reuse || size > sinkKeeps || cap(m.arena) > 8*size {
+		*m = sinkMemory{}
+	}
+	if !s.Reuse || size > sinkKeeps {
+		m = &sinkMemory{}
+	}
+	m.changes, m.arena = Resize(m.changes, n)[:0], Resize(m.arena, size)[:0]
+	return m
 }
 
 // NewSink returns a sink; an empty key means the whole row.
@@ -50,22 +79,25 @@ func (c Conflict) Error() string { return "sink: " + c.Reason }
 // relation whose rows are bounded by construction.
 func (s *Sink) Write(b *batch.Batch, stored state.Reader, errs *Errors) Written {
 	if b == nil {
+		s.last = sinkMemory{}
 		return Written{Delta: batch.FromRows(s.types, nil, nil)}
 	}
 	b = s.canonical(b)
 	widest, size := row.Bounds(b.Cols, b.Len)
-	e := s.entries(b, errs, widest > row.MaxRow)
-	if w, ok := s.appended(b, e, size, stored); ok {
+	m := s.memory(b.Len, size)
+	e := &m.entries
+	s.entries(e, b, errs, widest > row.MaxRow)
+	if w, ok := m.appended(b, stored); ok {
 		return w
 	}
 	groups, keys := e.Grouped()
 	w := writer{
-		b: b, e: e, rows: row.NewEncoder(b.Cols), changes: make([]state.Change, 0, len(groups)),
-		arena:  make([]byte, 0, (size/max(b.Len, 1)+2)*len(groups)+16),
+		b: b, e: e, rows: row.NewEncoder(b.Cols), changes: m.changes, arena: m.arena,
 		stored: batch.NewBuilder(s.types, 0),
 		from:   make([]int32, 0, b.Len), weights: make([]int64, 0, b.Len),
 	}
 	stored.ProbeSorted(keys, func(i int, old []byte) { w.one(keys[i], groups[i], old) })
+	m.arena = w.arena // it may have grown
 	return Written{Changes: w.changes, Delta: w.delta(), Weight: w.weight}
 }
 
@@ -91,12 +123,12 @@ func Variable(t value.Type) bool { return agg.Variable(t) }
 
 // entries encodes key of each row; rows over a limit become errors. Only if some may be wide are
 // they measured.
-func (s *Sink) entries(b *batch.Batch, errs *Errors, wide bool) *Entries {
+func (s *Sink) entries(e *Entries, b *batch.Batch, errs *Errors, wide bool) {
 	cols := make([]*value.Vec, len(s.key))
 	for i, c := range s.key {
 		cols[i] = b.Cols[c]
 	}
-	e := NewEntries(b.Len, 1+KeySize(cols, b.Len))
+	e.reserve(b.Len, 1+KeySize(cols, b.Len))
 	keys := row.NewEncoder(cols)
 	for i := range b.Len {
 		start := len(e.Arena)
@@ -108,7 +140,6 @@ func (s *Sink) entries(b *batch.Batch, errs *Errors, wide bool) *Entries {
 		}
 		e.Close(i, b.Weight(i))
 	}
-	return e
 }
 
 // Grouped returns the entries of each distinct key, and the keys, in key order.

@@ -18,6 +18,7 @@ func TestSinkAddsInAnyOrder(t *testing.T) {
 	types := []value.Type{value.Of(value.Int8), value.Of(value.Int8)}
 	rapid.Check(t, func(t *rapid.T) {
 		sink, mem, all := NewSink([]int{0}, types), state.NewMem(), map[int64]bool{}
+		sink.Reuse = rapid.Bool().Draw(t, "reuse")
 		for range 4 {
 			from := rapid.Int64Range(0, 3).Draw(t, "range") * 100
 			keys := rapid.SliceOfN(rapid.Int64Range(from, from+99), 1, 6).Draw(t, "keys")
@@ -44,4 +45,35 @@ func TestSinkAddsInAnyOrder(t *testing.T) {
 			t.Fatalf("%d rows are stored, want %d", n, len(all))
 		}
 	})
+}
+
+// TestSinkKeepsOnlyWhatItNeeds: changes last unless the sink may reuse them, and it keeps no memory
+// of a large step through small or empty ones.
+func TestSinkKeepsOnlyWhatItNeeds(t *testing.T) {
+	sink := NewSink(nil, []value.Type{value.Of(value.Int8)})
+	write := func(from, n int) []state.Change {
+		v := value.NewVec(value.Of(value.Int8), n)
+		for i := range n {
+			v.AppendInt(int64(from + i))
+		}
+		return sink.Write(batch.New([]*value.Vec{v}), state.Version{}, nil).Changes
+	}
+	first := write(0, 1)
+	key := string(first[0].Key)
+	if write(1, 1); string(first[0].Key) != key || sink.last.arena != nil {
+		t.Error("memory was reused without leave")
+	}
+	sink.Reuse = true
+	if a, b := write(0, 10_000), write(10_000, 10_000); &a[0] != &b[0] {
+		t.Error("memory was not reused")
+	}
+	if write(0, 10); cap(sink.last.changes) > 100 {
+		t.Errorf("room for %d changes is kept for 10", cap(sink.last.changes))
+	}
+	if sink.Write(nil, state.Version{}, nil); sink.last.changes != nil {
+		t.Error("memory is kept without rows")
+	}
+	if write(0, sinkKeeps/4); sink.last.changes != nil {
+		t.Error("memory of a very large step is kept")
+	}
 }

@@ -3,6 +3,7 @@ package operator
 import (
 	"bytes"
 	"encoding/binary"
+	"slices"
 
 	"weir/stream/batch"
 	"weir/stream/row"
@@ -11,9 +12,8 @@ import (
 
 // appended writes a delta that only adds rows whose keys ascend where the relation has none, as the
 // rows of a stream do: without sorting, grouping and probing. ok is false for any other.
-func (s *Sink) appended(b *batch.Batch, e *Entries, size int, stored state.Reader) (
-	_ Written, ok bool,
-) {
+func (m *sinkMemory) appended(b *batch.Batch, stored state.Reader) (_ Written, ok bool) {
+	e := &m.entries
 	n := int32(e.Len())
 	if n == 0 || int(n) != b.Len {
 		return Written{}, false
@@ -33,13 +33,14 @@ func (s *Sink) appended(b *batch.Batch, e *Entries, size int, stored state.Reade
 	if !ok {
 		return Written{}, false
 	}
-	w.Changes = make([]state.Change, n)
-	arena, rows := make([]byte, 0, size+int(n)+8), row.NewEncoder(b.Cols)
+	w.Changes = m.changes[:n]
+	arena, rows := m.arena, row.NewEncoder(b.Cols)
 	for i := range n {
 		start := len(arena)
 		arena = rows.Append(binary.AppendUvarint(arena, uint64(e.Weights[i])), int(i))
 		w.Changes[i].Key, w.Changes[i].Value = e.Key(i), arena[start:len(arena):len(arena)]
 	}
-	w.Delta = &batch.Batch{Cols: b.Cols, Len: b.Len, Weights: e.Weights, AppendOnly: true}
+	w.Delta = &batch.Batch{Cols: b.Cols, Len: b.Len, AppendOnly: true}
+	w.Delta.Weights = slices.Clone(e.Weights)
 	return w, true
 }

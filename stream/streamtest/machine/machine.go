@@ -53,7 +53,8 @@ func New(limits engine.Limits) *Machine { return NewOver(limits, state.NewMem())
 // NewOver returns a machine without relations that keeps them in an empty store.
 func NewOver(limits engine.Limits, store Store) *Machine {
 	return &Machine{
-		Eng: engine.New(engine.Config{Limits: limits}), Cat: catalog.New(), store: store,
+		Eng: engine.New(engine.Config{Limits: limits, Reuse: true}), Cat: catalog.New(),
+		store: store,
 		plans: map[uint32]plan.Node{}, history: map[uint32][]*batch.Batch{},
 		marks: map[uint32][]int64{},
 	}
