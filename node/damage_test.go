@@ -144,6 +144,8 @@ func TestDamage(t *testing.T) {
 	insert(20)
 	for _, together := range injuries {
 		insert(5)
+		// Half of a log has to be several blocks: a node that has lost one makes it again by itself.
+		waitHeight(t, v.member, heightOf(v.others[0]))
 		if err := v.stop(); err != nil {
 			t.Fatal(err)
 		}
