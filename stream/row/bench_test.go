@@ -144,3 +144,27 @@ func BenchmarkAppendRow(b *testing.B) {
 	}
 	perValue(b, benchRows*len(cols))
 }
+
+func BenchmarkEncoder(b *testing.B) {
+	const n = 4096
+	var cols []*value.Vec
+	for _, from := range []int64{1 << 16, 1 << 14, 1 << 50, 1 << 22} {
+		v := value.NewVec(value.Of(value.Int8), n)
+		for i := range int64(n) {
+			v.AppendInt(from + i*7919%1000)
+		}
+		cols = append(cols, v)
+	}
+	price, text := value.NewVec(value.Of(value.Numeric), n), value.NewVec(value.Of(value.Text), n)
+	for i := range n {
+		price.AppendDecimal(value.Decimal{Coef: value.Int128FromInt64(908 << (i * 7 % 27)), Scale: 3})
+		text.AppendBytes(make([]byte, i*13%23))
+	}
+	e, arena := row.NewEncoder(append(cols, price, text)), make([]byte, 0, 100*n)
+	for i := 0; b.Loop(); i = (i + 1) % n {
+		if i == 0 {
+			arena = arena[:0]
+		}
+		arena = e.Append(arena, i)
+	}
+}

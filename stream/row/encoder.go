@@ -37,13 +37,21 @@ func Bounds(cols []*value.Vec, n int) (one, all int) {
 
 func zigzag(v int64) uint64 { return uint64(v)<<1 ^ uint64(v>>63) }
 
-// varintWord returns the varint of a number below 2^56 as the low n bytes of a word.
-func varintWord(v uint64) (word uint64, n int) {
-	n = (bits.Len64(v|1) + 6) * 37 >> 8 // divides by 7
-	v = v&0x0FFFFFFF | v&0x00FFFFFFF0000000<<4
-	v = v&0x00003FFF00003FFF | v&0x0FFFC0000FFFC000<<2
-	v = v&0x007F007F007F007F | v&0x3F803F803F803F80<<1
-	return v | 0x0080808080808080>>(uint(64-8*n)&63), n
+// varintShapes have, by the bits of a number below 2^56, the bytes of its varint and their marks
+// that more follow.
+var varintShapes = func() (t [65]struct{ more, n uint64 }) {
+	for i := range uint64(57) {
+		t[i].n = max(1, (i+6)/7)
+		t[i].more = 0x0080808080808080 >> (64 - 8*t[i].n)
+	}
+	return t
+}()
+
+// spread28 gives each seven bits of a number below 2^28 a byte.
+func spread28(v uint32) uint64 {
+	v += v &^ 0x7F
+	v += v &^ 0x7FFF
+	return uint64(v + v&^0x7FFFFF)
 }
 
 // Encoder appends rows of the same columns as AppendRow does, and their keys as AppendKeyColumn
@@ -57,6 +65,8 @@ type Encoder struct {
 // field is a column, with what its commonest values need close at hand.
 type field struct {
 	form  form
+	wide  bool // an integer of 8 bytes in keys, without NULLs
+	nulls value.Bitmap
 	ints  []int64
 	offs  []uint32
 	bytes []byte
@@ -68,8 +78,7 @@ type form uint8
 
 const (
 	formOther form = iota
-	formInt        // of 8 bytes in keys
-	formSmallInt
+	formInt
 	formText
 	formDecimal
 )
@@ -78,12 +87,10 @@ const (
 func NewEncoder(cols []*value.Vec) *Encoder {
 	e := &Encoder{cols: cols, fields: make([]field, len(cols))}
 	for j, c := range cols {
-		f := field{ints: c.Ints, offs: c.Offs, bytes: c.Bytes, Vec: c}
+		f := field{nulls: c.Nulls, ints: c.Ints, offs: c.Offs, bytes: c.Bytes, Vec: c}
 		switch k := c.Type.Kind; {
-		case k.Class() == value.ClassInt && intWidth(k) == 8:
-			f.form = formInt
 		case k.Class() == value.ClassInt:
-			f.form = formSmallInt
+			f.form, f.wide = formInt, intWidth(k) == 8 && c.Nulls == nil
 		case k.Class() == value.ClassBytes && k != value.UUID:
 			f.form = formText
 		case k.Class() == value.ClassDecimal:
@@ -100,56 +107,75 @@ const shortText = 32
 // Append appends row i.
 func (e *Encoder) Append(dst []byte, i int) []byte {
 	base, buf := len(dst), dst[:cap(dst)]
-	at := base + (len(e.fields)+7)/8
 	if len(e.fields) > 64 || base+8 > len(buf) {
 		return AppendRow(dst, e.cols, i)
 	}
 	binary.LittleEndian.PutUint64(buf[base:], 0)
-	for j := range e.fields {
-		f, v := &e.fields[j], uint64(0)
-		switch {
-		case at+1+shortText > len(buf):
-			return AppendRow(dst, e.cols, i)
-		case f.Nulls != nil && f.Nulls.Get(i):
+	at := base + (len(e.fields)+7)/8
+	for j := 0; ; j++ {
+		if at, j = e.appendCommon(buf, at, j, i); j == len(e.fields) {
+			return buf[:at]
+		}
+		if c := e.cols[j]; c.IsNull(i) {
 			buf[base+j/8] |= 1 << (j & 7)
-			continue
-		case f.form == formInt || f.form == formSmallInt:
-			v = zigzag(f.ints[i])
-		case f.form == formText:
-			from, to := int(f.offs[i]), int(f.offs[i+1])
-			if n := to - from; n <= shortText && from+shortText <= len(f.bytes) {
-				buf[at] = byte(n)
-				*(*[shortText]byte)(buf[at+1:]) = [shortText]byte(f.bytes[from:])
-				at += 1 + n
-				continue
-			}
-			buf = append(binary.AppendUvarint(buf[:at], uint64(to-from)), f.bytes[from:to]...)
+		} else {
+			buf = appendValue(buf[:at], c, i)
 			at, buf = len(buf), buf[:cap(buf)]
-			continue
-		case f.form == formDecimal && f.Decs[i].Coef.Hi == int64(f.Decs[i].Coef.Lo)>>63:
-			buf[at], v = f.Decs[i].Scale, zigzag(int64(f.Decs[i].Coef.Lo))
-			at++
-		default:
-			buf = appendValue(buf[:at], f.Vec, i)
-			at, buf = len(buf), buf[:cap(buf)]
-			continue
 		}
-		if v >= 1<<56 {
-			at += binary.PutUvarint(buf[at:], v)
-			continue
-		}
-		word, n := varintWord(v)
-		binary.LittleEndian.PutUint64(buf[at:], word)
-		at += n
 	}
-	return buf[:at]
+}
+
+// appendCommon writes values from column j on, up to the first that is NULL, long, of a rare type,
+// or without room. It calls nothing, so that all it needs stays in registers.
+func (e *Encoder) appendCommon(buf []byte, at, j, i int) (end, next int) {
+	const room = 1 + shortText
+	for ; uint(j) < uint(len(e.fields)) && at+room <= len(buf); j++ {
+		f, v := &e.fields[j], uint64(0)
+		if f.nulls != nil && f.nulls.Get(i) {
+			break
+		}
+		if f.form == formInt {
+			v = zigzag(f.ints[i])
+		} else if f.form == formText {
+			from, n := int(f.offs[i]), int(f.offs[i+1]-f.offs[i])
+			if n > shortText || from+shortText > len(f.bytes) {
+				break
+			}
+			to := (*[room]byte)(buf[at : at+room : at+room])
+			text := (*[shortText]byte)(f.bytes[from : from+shortText : from+shortText])
+			to[0], at = byte(n), at+1+n
+			*(*[16]byte)(to[1:]) = [16]byte(text[:])
+			*(*[16]byte)(to[17:]) = [16]byte(text[16:])
+			continue
+		} else if f.form == formDecimal {
+			d := &f.Decs[i]
+			if v = zigzag(int64(d.Coef.Lo)); v >= 1<<56 || d.Coef.Hi != int64(d.Coef.Lo)>>63 {
+				break
+			}
+			buf[at] = d.Scale
+			at++
+		} else {
+			break
+		}
+		word := spread28(uint32(v))
+		if v >= 1<<28 {
+			if v >= 1<<56 {
+				break
+			}
+			word = spread28(uint32(v)&(1<<28-1)) | spread28(uint32(v>>28))<<32
+		}
+		shape := &varintShapes[bits.Len64(v|1)]
+		binary.LittleEndian.PutUint64(buf[at:at+8:at+8], word|shape.more)
+		at += int(shape.n)
+	}
+	return at, j
 }
 
 // AppendKey appends what the columns of row i make of a key, without KeyTag.
 func (e *Encoder) AppendKey(dst []byte, i int) []byte {
 	for j := range e.fields {
 		f, at := &e.fields[j], len(dst)
-		if f.form != formInt || f.Nulls != nil || at+9 > cap(dst) {
+		if !f.wide || at+9 > cap(dst) {
 			dst = AppendKeyColumn(dst, f.Vec, i)
 			continue
 		}
