@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -17,8 +18,9 @@ func (sh *shell) measures(
 	repeat := repeatFlag(cmd)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		runs, err := repeated(cmd.Context(), *repeat, func(int) ([]bench.Figure, error) {
+			stolen := bench.Stolen()
 			figures, err := measure(cmd.Context())
-			return append(figures, bench.Machine()), err
+			return slices.Concat(figures, stolen(), []bench.Figure{bench.Machine()}), err
 		})
 		if err != nil {
 			return err
