@@ -11,6 +11,9 @@
 // AND, OR, CASE and COALESCE evaluate an argument only for rows that the ones to its left leave
 // undecided, so that a row that is not taken cannot fail; no rewrite may change that set.
 //
+// Eval computes a call that is repeated in an expression once for a row (shared.go); its work
+// counts each time.
+//
 // The library of functions is frozen under LibraryVersion: a Func names one overload for ever.
 // Nothing here reads a clock, a locale or the zone of a machine: now() is Env.Now, zones come from
 // stream/zone, case mapping and character tables are fixed by the version.
