@@ -61,7 +61,7 @@ func TestSinkKeepsOnlyWhatItNeeds(t *testing.T) {
 	first := write(0, 1)
 	key := string(first[0].Key)
 	if write(1, 1); string(first[0].Key) != key || sink.last.arena != nil {
-		t.Error("memory was reused without leave")
+		t.Error("memory was reused though Reuse is not set")
 	}
 	sink.Reuse = true
 	if a, b := write(0, 10_000), write(10_000, 10_000); &a[0] != &b[0] {

@@ -37,8 +37,8 @@ func Bounds(cols []*value.Vec, n int) (one, all int) {
 
 func zigzag(v int64) uint64 { return uint64(v)<<1 ^ uint64(v>>63) }
 
-// varintShapes have, by the bits of a number below 2^56, the bytes of its varint and their marks
-// that more follow.
+// varintShapes gives, for each bit length up to 56, the length of the varint and its continuation
+// bits.
 var varintShapes = func() (t [65]struct{ more, n uint64 }) {
 	for i := range uint64(57) {
 		t[i].n = max(1, (i+6)/7)
