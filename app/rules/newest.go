@@ -10,7 +10,7 @@ var Newest = newest()
 
 func newest() uint32 {
 	if further != "" {
-		return 3
+		return Drafted + 1
 	}
-	return 2
+	return Drafted
 }

@@ -2,13 +2,14 @@ package rules
 
 import "fmt"
 
-// The protocol versions that this code executes are First to Newest. Versions 1 and 2 are frozen.
+// The protocol versions that this code executes are First to Newest. Those up to Stable are frozen.
 // While Drafted is a draft, its rules change from one release to the next: a network that has begun
 // with another draft cannot go on.
 const (
 	First   uint32 = 1
+	Stable  uint32 = 2
 	Drafted uint32 = 3
-	Draft   uint32 = 0 // of Drafted; from 1 on once it is begun
+	Draft   uint32 = 1 // of Drafted; 0 once it is frozen
 )
 
 // Rules are the features of a version.
@@ -67,6 +68,29 @@ type Rules struct {
 	// its sessions were shown, definitions and rows go together, and there are tables without a key,
 	// constraints, sequences and whatever else sql.Options.Programs allows.
 	Programs bool
+
+	// The features below belong to version 3.
+
+	// JoinsInWrites: UPDATE ... FROM and DELETE ... USING apply the conditions of their joins.
+	JoinsInWrites bool
+	// MeteredPlanning: parsing, binding, rewriting and compiling a statement count as its work.
+	MeteredPlanning bool
+	// MeteredPatterns: every step of a MATCH_RECOGNIZE search counts as work, and its aggregates are
+	// incremental.
+	MeteredPatterns bool
+	// MeteredExecution: constraint checks, index entries, skipped rows and rows admitted by time count
+	// as work, and a block has a budget of bytes.
+	MeteredExecution bool
+	// BudgetsByUse: idle views take no part of the budget, so only the parameter views limits their
+	// number.
+	BudgetsByUse bool
+	// ViewRights: a view is no more readable than its inputs, keeps its rights when it is replaced,
+	// and stops when its owner loses SELECT on an input.
+	ViewRights bool
+	// VotedSuspensions: only a vote restarts a view that a vote has suspended.
+	VotedSuspensions bool
+	// SafeParameters: no accepted parameter value can lock out the vote that would undo it.
+	SafeParameters bool
 }
 
 // For returns the rules of a version that Known accepts.
@@ -95,6 +119,16 @@ func For(version uint32) Rules {
 		r.OldHeaders = true
 		r.ReadRights = true
 		r.Programs = true
+	}
+	if version >= 3 {
+		r.JoinsInWrites = true
+		r.MeteredPlanning = true
+		r.MeteredPatterns = true
+		r.MeteredExecution = true
+		r.BudgetsByUse = true
+		r.ViewRights = true
+		r.VotedSuspensions = true
+		r.SafeParameters = true
 	}
 	return r
 }
