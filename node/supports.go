@@ -7,7 +7,6 @@ import (
 
 	"weir/app"
 	"weir/app/members"
-	"weir/app/rules"
 	"weir/node/submit"
 )
 
@@ -21,12 +20,15 @@ func announce(ctx context.Context, a *app.App, h *submit.Hub, gate *submit.Gatew
 		if s == nil {
 			continue
 		}
-		org, ok := members.Supports(s, node, rules.Newest)
-		if !ok {
+		org, version := members.Supports(s, node)
+		if version == 0 {
 			continue
 		}
+		if at, err := members.CheckUpgrade(s); err != nil {
+			log.Warn("this release does not support the planned upgrade", "height", at, "err", err)
+		}
 		_, err := gate.Write(ctx, submit.Write{
-			Role: org, Statements: []string{fmt.Sprintf("CALL supports(%d)", rules.Newest)},
+			Role: org, Statements: []string{fmt.Sprintf("CALL supports(%d)", version)},
 		})
 		if err != nil {
 			log.Warn("cannot tell the network which rules this release supports", "err", err)

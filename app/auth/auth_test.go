@@ -85,7 +85,7 @@ func TestParse(t *testing.T) {
 	for _, c := range []string{
 		``, `null x`, `{`, `{} {}`, `[]`, `{"roles":`,
 		`{"surprise":1}`, `{"Roles":[]}`, `{"roles":[],"roles":[]}`,
-		`{"protocol_version":3}`, `{"protocol_version":0}`, `{"parameters":{"views":0}}`,
+		`{"protocol_version":99}`, `{"protocol_version":0}`, `{"parameters":{"views":0}}`,
 		`{"parameters":{"tx_bytes":2000000}}`, `{"parameters":{"block_work":8192}}`,
 		`{"roles":[{"name":""}]}`, `{"roles":[{"name":"a"},{"name":"a"}]}`,
 		`{"roles":[{"name":"a","rights":["DROP"]}]}`,

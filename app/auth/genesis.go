@@ -14,7 +14,8 @@ import (
 	"weir/app/tx"
 )
 
-// ProtocolVersion names the agreed rules and byte formats with which a new network begins.
+// ProtocolVersion is the version with which local and test networks begin; it may be a draft.
+// Networks that are meant to last begin with rules.Stable.
 var ProtocolVersion = rules.Newest
 
 // Limits on the lists of the genesis state, each tested at n and n+1.

@@ -3,14 +3,20 @@ package execute
 import (
 	"slices"
 
+	"weir/app/rules"
 	"weir/app/tx"
 	"weir/stream/row"
 	"weir/stream/value"
 )
 
-// packs reports whether payloads may be packed, and of format 2. Not in the first block of such
-// rules: it was proposed under the old ones, so nothing has bounded what it unpacks to.
-func (b *Block) packs() bool { return b.x.Rules.PackedBodies && !b.upgraded }
+// packs reports whether payloads may be packed, and of format 2. The first block of a version was
+// proposed under the previous one, which must have bounded what it unpacks to.
+func (b *Block) packs() bool {
+	if b.upgraded {
+		return rules.For(b.x.Rules.Version - 1).PackedBodies
+	}
+	return b.x.Rules.PackedBodies
+}
 
 // unpack returns the bytes of a batch's rows. They are good until the next payload is unpacked.
 func (b *Block) unpack(t *tx.Tx, in *tx.Batch) ([]byte, *tx.Reject) {

@@ -29,23 +29,29 @@ func NextVersion(x *agreed.State, led *ledger.Ledger, height int64) uint32 {
 	return x.Rules.Version
 }
 
-// Upgrade makes the block the first of the next version if that begins here. The parameters change
-// their form, names and system tables are added; a checkpoint follows, so that nobody opens an
-// older state by newer rules.
+// Upgrade makes the block the first of the next version if that begins here. It stores the
+// parameters in the new form and adds what the previous version lacked. A checkpoint follows, so
+// that an older state is never opened with newer rules.
 //
-// The error is this node's: it does not know the version, and must not execute the block.
+// The error is this node's: it lacks the version or its draft, and must not execute the block.
 func (b *Block) Upgrade() error {
 	next := b.x.Rules.Version + 1
 	if b.beginsAt(next) != b.height {
 		return nil
 	}
-	if err := rules.Known(next, rules.DraftOf(next)); err != nil {
+	before, draft := b.x.Rules, uint32(0)
+	if before.Members {
+		draft = b.s.Members().PlannedDraft(next)
+	}
+	if err := rules.Known(next, draft); err != nil {
 		return fmt.Errorf("block %d: %w", b.height, err)
 	}
 	auth.SetProtocol(b.auth, next, b.x.Params)
 	b.x.Rules, b.upgraded = rules.For(next), true
-	b.s.Names().AddAll(b.x.Catalog)
-	if b.MakeSystemTables() {
+	if !before.Names {
+		b.s.Names().AddAll(b.x.Catalog)
+	}
+	if b.MakeSystemTables() && !before.Members {
 		s := b.s.Members()
 		s.Migrate()
 		s.Deltas(b.stage)

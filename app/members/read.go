@@ -4,6 +4,7 @@ import (
 	"bytes"
 
 	"weir/app/agreed"
+	"weir/app/rules"
 	"weir/app/units"
 	"weir/stream/row"
 	"weir/stream/value"
@@ -31,19 +32,35 @@ func Read(s *agreed.Snapshot, t *Table, prefix ...value.Datum) (out [][]value.Da
 	return out
 }
 
-// Supports reports whether the gateway of a node should say which rules its release knows, in the
-// name of its organisation: an upgrade is planned, and the network knows something else of it.
-func Supports(s *agreed.Snapshot, node string, newest uint32) (org string, says bool) {
+// CheckUpgrade returns an error if this release cannot execute the version, or the draft of it,
+// that a vote has planned next. The height is 0 if no upgrade is pending.
+func CheckUpgrade(s *agreed.Snapshot) (height int64, err error) {
 	next := s.Rules().Version + 1
 	plan := Read(s, &Upgrades, value.NewInt4(int32(next)))
 	if len(plan) == 0 || plan[0][upgradeHeight].I <= s.Height() {
-		return "", false
+		return 0, nil
+	}
+	return plan[0][upgradeHeight].I, rules.Known(next, rules.DraftIn(plan[0][upgradeName].S))
+}
+
+// Supports returns the version that the gateway of a node should announce in the name of its
+// organisation. It is 0 if no upgrade is pending, or the network has that version on record. A
+// release with another draft than the planned one supports only the current version.
+func Supports(s *agreed.Snapshot, node string) (org string, version uint32) {
+	height, err := CheckUpgrade(s)
+	if height == 0 {
+		return "", 0
+	}
+	if version = rules.Newest; err != nil {
+		version = s.Rules().Version
 	}
 	for _, v := range Read(s, &Validators) {
 		if v[validatorNode].S == node && v[validatorPower].I > 0 {
-			known := v[validatorVersion]
-			return v[validatorOrg].S, known.IsNull() || known.I != int64(newest)
+			if known := v[validatorVersion]; known.IsNull() || known.I != int64(version) {
+				return v[validatorOrg].S, version
+			}
+			break
 		}
 	}
-	return "", false
+	return "", 0
 }

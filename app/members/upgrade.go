@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"weir/app/auth"
+	"weir/app/rules"
 	"weir/app/tx"
 	"weir/stream/value"
 )
@@ -78,6 +79,14 @@ func supports(s *State, who auth.Member, args []value.Datum) *tx.Reject {
 func (s *State) Planned(version uint32) int64 {
 	if r := s.Row(&Upgrades, value.NewInt4(int32(version))); r != nil {
 		return r[upgradeHeight].I
+	}
+	return 0
+}
+
+// PlannedDraft is the draft of a version that the vote named, 0 for the frozen version.
+func (s *State) PlannedDraft(version uint32) uint32 {
+	if r := s.Row(&Upgrades, value.NewInt4(int32(version))); r != nil {
+		return rules.DraftIn(r[upgradeName].S)
 	}
 	return 0
 }

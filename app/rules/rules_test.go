@@ -28,3 +28,16 @@ func TestKnownVersions(t *testing.T) {
 		t.Error("a frozen version passes for its draft")
 	}
 }
+
+func TestUpgradeNameCarriesTheDraft(t *testing.T) {
+	for version := First; version <= Newest; version++ {
+		for _, name := range []string{"", "spring", "(draft x)", "draft 7", "(draft 7) of May"} {
+			if got := DraftIn(UpgradeName(name, version)); got != DraftOf(version) {
+				t.Errorf("version %d, %q: draft %d", version, name, got)
+			}
+		}
+	}
+	if got := UpgradeName("spring (draft 70)", Drafted); DraftIn(got) != 70 {
+		t.Errorf("an explicit draft became %q", got)
+	}
+}

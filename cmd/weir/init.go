@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"weir/app/rules"
 	"weir/node/certificate"
 	"weir/node/config"
 	"weir/testnet"
@@ -54,7 +56,7 @@ func (sh *shell) initCommand() *cobra.Command {
 			}
 			net, err := testnet.SingleOf(testnet.Options{
 				Dir: home, ChainID: chainID, Ports: testnet.DefaultPorts(), Homes: sh.parts.homes,
-				Protocol: protocol,
+				Protocol: cmp.Or(protocol, rules.Stable),
 			})
 			if err != nil {
 				return err
@@ -64,6 +66,7 @@ func (sh *shell) initCommand() *cobra.Command {
 					return err
 				}
 			}
+			sh.warnOfDraft(protocol)
 			res := initResult{home, chainID, net.Genesis()}
 			return sh.print(res, func() {
 				fmt.Fprintf(sh.out, "made %s for chain %s\nrun it with: weir start --home %s\n",
@@ -73,7 +76,7 @@ func (sh *shell) initCommand() *cobra.Command {
 	}
 	cmd.Flags().StringVar(&chainID, "chain-id", "weir-local", "name of the new network")
 	cmd.Flags().Uint32Var(&protocol, "protocol", 0,
-		"version of the rules to begin with (0: the newest)")
+		"protocol version to begin with (0: the newest that is frozen)")
 	cmd.Flags().BoolVar(&unlessThere, "if-not-exists", false, "leave a home that is there as it is")
 	cmd.Flags().StringVar(&host, "tls", "",
 		"make a certificate for this name of the machine, and for localhost")

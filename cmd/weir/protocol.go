@@ -23,10 +23,20 @@ import (
 // version and the first block of that version.
 const upgradeAhead = 5
 
+// voteAhead is the same for an upgrade by a vote, which leaves the nodes time to announce their
+// support. voteAttempts is how often the vote is repeated if they were too slow.
+const (
+	voteAhead    = 20
+	voteAttempts = 3
+)
+
+// errDowngrade is returned for a network that is past the requested version.
+var errDowngrade = errors.New("cannot go back")
+
 // protocolFlag adds --protocol to a command that runs a local network.
 func protocolFlag(cmd *cobra.Command, version *uint32) {
 	cmd.Flags().Uint32Var(version, "protocol", 0,
-		"protocol version to start with or upgrade to (0: the newest)")
+		"protocol version to start with or upgrade to (0: a new network has the newest)")
 }
 
 // checkProtocol refuses a version that this release does not know.
@@ -53,7 +63,8 @@ func (sh *shell) moveOn(ctx context.Context, node, dir string) {
 	if !beganWithFirst(dir) {
 		return
 	}
-	if err := sh.moveTo(ctx, node, dir, rules.First+1); err != nil && ctx.Err() == nil {
+	err := sh.moveTo(ctx, node, dir, rules.First+1)
+	if err != nil && !errors.Is(err, errDowngrade) && ctx.Err() == nil {
 		fmt.Fprintf(sh.err, "protocol: the network was not upgraded: %v\n", err)
 	}
 }
@@ -88,36 +99,80 @@ func (sh *shell) moveTo(ctx context.Context, node, dir string, version uint32) e
 		return nil
 	}
 	if st.ProtocolVersion > int64(version) {
-		return fmt.Errorf("the network runs protocol version %d and cannot go back to version %d",
-			st.ProtocolVersion, version)
+		return fmt.Errorf("the network runs protocol version %d and %w to version %d",
+			st.ProtocolVersion, errDowngrade, version)
 	}
 	signer, err := c.NewSigner(ctx, key, "weir")
 	if err != nil {
 		return err
 	}
-	if err := upgradeTables(ctx, signer, dir, key); err != nil {
-		return err
+	for next := uint32(st.ProtocolVersion) + 1; next <= version; next++ {
+		var at int64
+		if rules.For(next - 1).Members {
+			at, err = upgradeByVote(ctx, c, signer, next)
+		} else if err = upgradeTables(ctx, signer, dir, key); err == nil {
+			at, err = upgradeByRow(ctx, c, signer, next)
+		}
+		if err != nil {
+			return err
+		}
+		fmt.Fprintf(sh.err, "protocol: version %d since block %d\n", next, at)
 	}
-	at := int64(0)
-	for st.ProtocolVersion < int64(version) {
+	sh.warnOfDraft(version)
+	return nil
+}
+
+func (sh *shell) warnOfDraft(version uint32) {
+	if rules.DraftOf(version) != 0 {
+		fmt.Fprintf(sh.err, "protocol: version %d is a draft: a later release may refuse this network\n",
+			version)
+	}
+}
+
+// upgradeByRow upgrades a network of version 1, and returns the first block of the next version.
+func upgradeByRow(ctx context.Context, c *client.Client, signer *client.Signer, next uint32) (
+	at int64, err error,
+) {
+	for {
+		st, err := c.Status(ctx)
+		if err != nil || st.ProtocolVersion >= int64(next) {
+			return at, err
+		}
 		if at <= st.Height {
 			at = st.Height + upgradeAhead
 		}
 		if _, err := signer.Exec(ctx,
 			fmt.Sprintf("INSERT INTO protocol_upgrade VALUES (%d, %d, 'weir --protocol') "+
-				"ON CONFLICT (version) DO UPDATE SET height = EXCLUDED.height", st.ProtocolVersion+1,
-				at)); err != nil {
-			return err
-		}
-		if st, err = c.Status(ctx); err != nil {
-			return err
+				"ON CONFLICT (version) DO UPDATE SET height = EXCLUDED.height", next, at)); err != nil {
+			return 0, err
 		}
 	}
-	fmt.Fprintf(sh.err, "protocol: version %d since block %d\n", version, at)
-	if rules.DraftOf(version) != 0 {
-		fmt.Fprintf(sh.err, "          it is a draft: a later release may refuse this network\n")
+}
+
+// upgradeByVote upgrades a network in which the signer's vote decides, and returns the first block
+// of the next version.
+func upgradeByVote(ctx context.Context, c *client.Client, signer *client.Signer, next uint32) (
+	at int64, err error,
+) {
+	for attempts := 0; ; {
+		st, err := c.Status(ctx)
+		if err != nil || st.ProtocolVersion >= int64(next) {
+			return at, err
+		}
+		statement := "CREATE SCHEMA IF NOT EXISTS public" // makes a block and changes nothing
+		if at <= st.Height {
+			if attempts++; attempts > voteAttempts {
+				return 0, fmt.Errorf("the network did not move to version %d: the vote needs other "+
+					"organisations, or nodes run a release without it (stop them and try again)", next)
+			}
+			at = st.Height + voteAhead
+			statement = fmt.Sprintf("CALL propose($$CALL upgrade(%d, %d, '%s')$$)", next, at,
+				rules.UpgradeName("weir --protocol", next))
+		}
+		if _, err := signer.Exec(ctx, statement); err != nil {
+			return 0, err
+		}
 	}
-	return nil
 }
 
 // upgradeTables makes the tables whose rows move a network, if they are not there: one says when,

@@ -15,7 +15,7 @@ import (
 )
 
 // TestDevMovesToVersion2 runs weir dev on a network of version 1, then without a flag: idle as it
-// is, it runs by version 2 soon after, and refuses to go back.
+// is, it runs by version 2 soon after, and refuses to go back. It moves to version 3 when asked.
 func TestDevMovesToVersion2(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs a validator")
@@ -41,6 +41,13 @@ func TestDevMovesToVersion2(t *testing.T) {
 	status, out = dev.until("never", "--protocol", "1")
 	if status != exitFailed || !strings.Contains(out, "cannot go back to version 1") {
 		t.Errorf("--protocol 1 ends with %d: %s", status, out)
+	}
+	status, out = dev.until("is a draft", "--protocol", "3")
+	if status != exitDone || !strings.Contains(out, "protocol: version 3 since block") {
+		t.Errorf("--protocol 3 ends with %d: %s", status, out)
+	}
+	if status, out = dev.until("connect:"); status != exitDone || strings.Contains(out, "protocol:") {
+		t.Errorf("the start after that ends with %d: %s", status, out)
 	}
 	status, out = dev.until("never", "--protocol", "99")
 	if status != exitUsage || !strings.Contains(out, "this release supports protocol versions 1 to") {

@@ -43,7 +43,7 @@ func (sh *shell) testnetUpCommand(f *testnetFlags) *cobra.Command {
 			ctx, cancel := context.WithTimeout(cmd.Context(), upWait)
 			defer cancel()
 			// A node that runs may be of a release that does not know the newest rules.
-			moves := protocol != rules.First && beganWithFirst(net.Dir)
+			moves := protocol > rules.First+1 || protocol != rules.First && beganWithFirst(net.Dir)
 			for i := range net.Nodes {
 				moves = moves && !net.Running(i)
 			}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"time"
@@ -181,15 +182,23 @@ func (c *checker) protocol() (string, error) {
 			return "", err
 		}
 	}
-	res, err := cl.Query(c.ctx, fmt.Sprintf(
-		"SELECT version, height FROM weir_upgrade WHERE version > %d AND height > 0 "+
-			"ORDER BY version", rules.Newest))
+	res, err := cl.Query(c.ctx, "SELECT version, height, coalesce(name, '') FROM weir_upgrade "+
+		"WHERE height > 0 ORDER BY version")
 	if err != nil {
 		return "", err
 	}
-	if len(res.Rows) > 0 {
-		return "", fmt.Errorf("version %s is planned for block %s, but this release knows only %d: "+
-			"install the next release before", *res.Rows[0][0], *res.Rows[0][1], rules.Newest)
+	for _, r := range res.Rows {
+		version, err := strconv.ParseUint(*r[0], 10, 32)
+		if err != nil {
+			return "", err
+		}
+		if version > uint64(rules.Newest) {
+			return "", fmt.Errorf("version %d is planned for block %s, but this release knows only %d: "+
+				"install the next release before", version, *r[1], rules.Newest)
+		}
+		if err := rules.Known(uint32(version), rules.DraftIn(*r[2])); err != nil {
+			return "", fmt.Errorf("from block %s on %w", *r[1], err)
+		}
 	}
 	return "this release knows all planned versions", nil
 }

@@ -158,6 +158,23 @@ func TestRefusedFiles(t *testing.T) {
 	}
 }
 
+// TestProtocolVersion: naming the default changes nothing, and a draft is founded with a warning.
+func TestProtocolVersion(t *testing.T) {
+	want, err := os.ReadFile("testdata/genesis.json")
+	must(t, err)
+	second, err := Found(plan(t, "# protocol_version = 2", "protocol_version = 2"), organisations(t))
+	must(t, err)
+	if !bytes.Equal(second.Genesis, want) {
+		t.Errorf("the genesis file is\n%s\nnot that of testdata", second.Genesis)
+	}
+	third, err := Found(plan(t, "# protocol_version = 2", "protocol_version = 3"), organisations(t))
+	must(t, err)
+	if third.ChainID == second.ChainID || len(third.Warnings()) != 1 ||
+		!bytes.Contains(third.Genesis, []byte(`"protocol_version": 3`)) {
+		t.Errorf("version 3 gives warnings %q and\n%s", third.Warnings(), third.Genesis)
+	}
+}
+
 func TestRefusedPlans(t *testing.T) {
 	for _, c := range []struct{ old, now, want string }{
 		{`"readings"`, `"` + strings.Repeat("a", MaxNetworkName) + `"`, ""},
@@ -168,6 +185,8 @@ func TestRefusedPlans(t *testing.T) {
 		{"# [units]\n# alpha = 250", "[units]\nalpha = 1", "has no meaning"},
 		{"# batch_rows = 8192", "batch_rows = 0", "batch_rows"},
 		{"# batch_rows = 8192", "batch_row = 1", "batch_row"},
+		{"# protocol_version = 2", "protocol_version = 1", "versions 2 to"},
+		{"# protocol_version = 2", "protocol_version = 99", "versions 2 to"},
 		{"policy", "polcy", "unknown settings"},
 		{`, "gamma"`, `, "alpha"`, "twice"},
 	} {

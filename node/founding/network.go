@@ -14,7 +14,6 @@ import (
 	"github.com/cometbft/cometbft/types"
 
 	"weir/app/auth"
-	"weir/app/rules"
 	"weir/consensus/profile"
 )
 
@@ -48,7 +47,7 @@ func Found(p *Plan, all []*Organisation) (*Network, error) {
 		return nil, err
 	}
 	chain := profile.Chain{
-		ID: n.ChainID, Time: p.GenesisTime, Version: uint64(rules.Newest), AppState: state,
+		ID: n.ChainID, Time: p.GenesisTime, Version: uint64(p.Version()), AppState: state,
 	}
 	if n.Powers, err = powers(p, all); err != nil {
 		return nil, err
@@ -86,7 +85,7 @@ func (n *Network) inputs() ([32]byte, error) {
 // appState is what the application begins with.
 func (n *Network) appState() (json.RawMessage, error) {
 	g := auth.Genesis{
-		ProtocolVersion: rules.Newest, Parameters: n.Plan.Parameters, Policy: n.Plan.Policy,
+		ProtocolVersion: n.Plan.Version(), Parameters: n.Plan.Parameters, Policy: n.Plan.Policy,
 		Units: n.Plan.Units,
 	}
 	for _, o := range n.Organisations {
@@ -124,6 +123,10 @@ func Fingerprint(genesis []byte) string {
 
 // Warnings are what may be meant so, but seldom is.
 func (n *Network) Warnings() (list []string) {
+	if n.Plan.Draft != 0 {
+		list = append(list, fmt.Sprintf("protocol version %d is a draft: a later release may refuse "+
+			"this network", n.Plan.Version()))
+	}
 	if have := len(n.Organisations); have < Enough {
 		list = append(list, fmt.Sprintf("with %d organisations each one can stop the network: %d are "+
 			"needed to go on without one", have, Enough))

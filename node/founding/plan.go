@@ -2,6 +2,7 @@ package founding
 
 import (
 	"bytes"
+	"cmp"
 	_ "embed"
 	"encoding/json"
 	"errors"
@@ -32,7 +33,17 @@ type Plan struct {
 	Parameters    auth.Parameters `json:"parameters"`
 	// Units are what each organisation stakes, where the policy goes by that.
 	Units map[string]uint64 `json:"units,omitempty"`
+	// Protocol is the version that the network begins with, and Draft the draft of it. Both are 0
+	// for defaultProtocol, so that the chain id of a plan that names no version never changes.
+	Protocol uint32 `json:"protocol_version,omitempty"`
+	Draft    uint32 `json:"draft,omitempty"`
 }
+
+// defaultProtocol is the version of a plan that names none, and the first that has organisations.
+const defaultProtocol uint32 = 2
+
+// Version is the protocol version that the network begins with.
+func (p *Plan) Version() uint32 { return cmp.Or(p.Protocol, defaultProtocol) }
 
 // ReadPlan reads and checks a network.toml.
 func ReadPlan(path string) (*Plan, error) {
@@ -56,8 +67,10 @@ func ParsePlan(text []byte) (*Plan, error) {
 		Organisations []string       `toml:"organisations"`
 		Parameters    map[string]any `toml:"parameters"`
 
-		Units map[string]uint64 `toml:"units"`
+		Units    map[string]uint64 `toml:"units"`
+		Protocol uint32            `toml:"protocol_version"`
 	}
+	file.Protocol = defaultProtocol
 	in := toml.NewDecoder(bytes.NewReader(text)).DisallowUnknownFields()
 	if err := in.Decode(&file); err != nil {
 		if e, ok := errors.AsType[*toml.StrictMissingError](err); ok {
@@ -65,9 +78,16 @@ func ParsePlan(text []byte) (*Plan, error) {
 		}
 		return nil, err
 	}
+	if file.Protocol < defaultProtocol || file.Protocol > rules.Newest {
+		return nil, fmt.Errorf("protocol_version is %d, but this release founds networks of versions "+
+			"%d to %d", file.Protocol, defaultProtocol, rules.Newest)
+	}
 	p := &Plan{
 		Name: file.Name, Policy: file.Policy, Organisations: file.Organisations,
-		Parameters: auth.ParametersOf(rules.Newest), Units: file.Units,
+		Parameters: auth.ParametersOf(file.Protocol), Units: file.Units,
+	}
+	if file.Protocol != defaultProtocol {
+		p.Protocol, p.Draft = file.Protocol, rules.DraftOf(file.Protocol)
 	}
 	at, ok := file.GenesisTime.(time.Time) // one without a zone has another type
 	if !ok || at.Unix() <= 0 {

@@ -31,8 +31,9 @@ type Member struct {
 
 // Genesis makes the keys of a new network and its application state: the role weir with
 // CREATE, whose key lies in keyHome, a gateway key in every node's home, and the members' roles.
+// The network begins with the newest frozen version.
 func Genesis(keyHome string, nodeHomes []string, members []Member) (json.RawMessage, error) {
-	return GenesisOf(auth.ProtocolVersion, keyHome, nodeHomes, members)
+	return GenesisOf(rules.Stable, keyHome, nodeHomes, members)
 }
 
 // GenesisOf is Genesis for a network that begins with a version of the rules.

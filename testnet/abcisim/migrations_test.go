@@ -48,9 +48,10 @@ func TestMigrations(t *testing.T) {
 	}
 }
 
-// migrated is a network of version 2 with some relations, which some seeds make under version 1.
+// migrated is a network with some relations. The seed picks its version; one of version 1 then
+// moves to version 2.
 func migrated(t *testing.T, seed int, setup string) *script {
-	version := []uint32{rules.Newest, rules.Newest, rules.First}[seed%3]
+	version := []uint32{rules.Newest, rules.Stable, rules.First}[seed%3]
 	x := restarting(t, version, arguments(fmt.Sprint("backfill_rows=", 1+seed%2*100))...)
 	x.block(nil)
 	x.exec(setup, false)

@@ -26,19 +26,15 @@ type Options struct {
 	Nodes  int
 	// History gives the table a history, and the walk views over it.
 	History bool
-	// Version is that of the rules with which the network begins; 0: even seeds have the newest, odd
-	// ones the first.
+	// Version is that of the rules with which the network begins; 0: the seed picks one.
 	Version uint32
 }
 
 func (o Options) version() uint32 {
-	switch {
-	case o.Version != 0:
+	if o.Version != 0 {
 		return o.Version
-	case o.Seed%2 == 0:
-		return rules.Newest
 	}
-	return rules.First
+	return rules.Newest - uint32(o.Seed%uint64(rules.Newest))
 }
 
 // Report counts what a walk did.

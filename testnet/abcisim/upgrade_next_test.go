@@ -1,26 +1,34 @@
 package abcisim
 
 import (
+	"errors"
 	"fmt"
 	"testing"
 
+	"weir/app/members"
 	"weir/app/rules"
+	"weir/stream/row"
 )
 
-// TestCrashesAroundVote moves a network to a further version of the rules, which a vote has planned
-// and all nodes know.
+var fourOrgs = []string{"alpha", "beta", "gamma", "delta"}
+
+// votedUpgrade is a network of version 2 whose vote has planned version 3 for block 14.
+func votedUpgrade(t *testing.T, name, parameters string) *script {
+	x := begin(t, "network version=2 orgs=(alpha, beta, gamma, delta) "+parameters)
+	x.says("alpha", "CREATE TABLE t (id int PRIMARY KEY)", "ok 0\n")
+	x.says("alpha", "CREATE MATERIALIZED VIEW v AS SELECT count(*) AS n FROM t", "ok 0\n")
+	x.says("alpha", fmt.Sprintf("CALL propose($$CALL upgrade(3, 14, '%s')$$)", name),
+		"ok 0\nNOTICE 00000: this is proposal 1\n")
+	x.says("beta", "CALL vote(1, true)", "ok 0\n")
+	x.says("gamma", "CALL vote(1, true)", "ok 0\n")
+	return x
+}
+
+// TestCrashesAroundVote moves a network to version 3, which a vote has planned and all nodes know.
 func TestCrashesAroundVote(t *testing.T) {
-	if rules.Newest < 3 {
-		t.Skip("TestNextVersion runs it, with a further version of the rules")
-	}
 	for _, every := range []string{"1", "100"} {
-		x := begin(t, "network version=2 orgs=(alpha, beta, gamma, delta) checkpoint_blocks="+every)
-		x.says("alpha", "CREATE TABLE t (id int PRIMARY KEY)", "ok 0\n")
-		x.says("alpha", "CREATE MATERIALIZED VIEW v AS SELECT count(*) AS n FROM t", "ok 0\n")
-		x.says("alpha", "CALL propose('CALL upgrade(3, 14)')", "ok 0\nNOTICE 00000: this is proposal 1\n")
-		x.says("beta", "CALL vote(1, true)", "ok 0\n")
-		x.says("gamma", "CALL vote(1, true)", "ok 0\n")
-		for _, org := range []string{"alpha", "beta", "gamma", "delta"} {
+		x := votedUpgrade(t, rules.UpgradeName("", 3), "checkpoint_blocks="+every)
+		for _, org := range fourOrgs {
 			x.supports(org)
 		}
 		for i := range 8 {
@@ -30,6 +38,51 @@ func TestCrashesAroundVote(t *testing.T) {
 			t.Fatalf("after block %d the network has version %d", len(x.history), x.nodes[0].rules)
 		}
 		x.crashAround(14, 3)
+	}
+}
+
+// TestOtherDraftIsNotExecuted: a node announces version 3 only for its own draft, and stops before
+// the first block if the others move to another one.
+func TestOtherDraftIsNotExecuted(t *testing.T) {
+	for name, want := range map[string]uint32{
+		rules.UpgradeName("ours", 3):                   rules.Newest,
+		fmt.Sprintf("later (draft %d)", rules.Draft+1): 2,
+		"frozen": 2,
+	} {
+		x := votedUpgrade(t, name, "")
+		n := x.nodes[0]
+		if _, got := members.Supports(n.app.Snapshot(), "alpha"); got != want {
+			t.Errorf("%s: the node announces version %d, want %d", name, got, want)
+		}
+		for _, org := range fourOrgs {
+			x.supports(org)
+		}
+		for len(x.history) < 13 {
+			x.block(nil)
+		}
+		_, err := n.app.FinalizeBlock(t.Context(), x.history[12].request(14))
+		if _, stops := errors.AsType[rules.Unsupported](err); stops != (want == 2) {
+			t.Errorf("%s: block 14: %v", name, err)
+		}
+	}
+}
+
+// TestPackedRowsInFirstBlockOfVersion3: version 2 has frames already, so the upgrade refuses none.
+func TestPackedRowsInFirstBlockOfVersion3(t *testing.T) {
+	x := votedUpgrade(t, rules.UpgradeName("", 3), "")
+	x.says("alpha", visits, "ok 0\n")
+	for _, org := range fourOrgs {
+		x.supports(org)
+	}
+	x.actor = x.named("alpha")
+	for minute := 0; len(x.history) < 15; minute++ {
+		spec := packedSpec(t, row.Format2.Payload(visitRows(minute), 200))
+		if code := x.batchOf200("alpha.visits", spec); code != 0 {
+			t.Errorf("block %d: code %d", len(x.history), code)
+		}
+	}
+	if x.nodes[0].rules != 3 {
+		t.Errorf("the network has version %d", x.nodes[0].rules)
 	}
 }
 

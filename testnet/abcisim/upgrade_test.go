@@ -3,7 +3,6 @@ package abcisim
 import (
 	"errors"
 	"fmt"
-	"os/exec"
 	"testing"
 
 	"github.com/cockroachdb/datadriven"
@@ -23,19 +22,6 @@ func TestCrashesAroundUpgrade(t *testing.T) {
 		}
 		x.crashAround(8, 2)
 	}
-}
-
-// TestNextVersion runs TestCrashesAroundVote with a further version of the rules.
-func TestNextVersion(t *testing.T) {
-	if testing.Short() {
-		t.Skip("links the tests again, with a further version of the rules")
-	}
-	out, err := exec.Command("go", "test", "-ldflags=-X weir/app/rules.further=yes", "-vet=off",
-		"-run", "^TestCrashesAroundVote$", "-v", ".").CombinedOutput()
-	if err != nil {
-		t.Fatalf("%v\n%s", err, out)
-	}
-	t.Logf("%s", out)
 }
 
 // begin makes a network as the command of scripts does.

@@ -23,7 +23,7 @@ func TestNetworkLife(t *testing.T) {
 	}
 	t.Parallel() // it waits most of the time
 	out, err := exec.CommandContext(t.Context(), "../../scripts/network-life", today(t),
-		next(t)).CombinedOutput()
+		today(t)).CombinedOutput()
 	if e, ok := errors.AsType[*exec.ExitError](err); ok && e.ExitCode() == notAllowed {
 		t.Skipf("%s", out)
 	}

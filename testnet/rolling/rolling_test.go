@@ -22,9 +22,9 @@ import (
 const firstRelease = "939663c"
 
 // TestRollingUpgrade runs four validators of the first release under load. Each gets the program of
-// today while the others go on; then the network moves to version 2 of the rules, the nodes get a
-// program that knows one version more, and a vote moves the network to that. No acknowledged row is
-// lost, all nodes agree, and evidence from before still holds.
+// today while the others go on; then the network moves to version 2 of the rules, and by a vote to
+// version 3. The nodes get a program that knows one version more, and a vote moves the network to
+// that. No acknowledged row is lost, all nodes agree, and evidence from before still holds.
 func TestRollingUpgrade(t *testing.T) {
 	if testing.Short() {
 		t.Skip("builds three programs and runs four validators")
@@ -53,11 +53,15 @@ func TestRollingUpgrade(t *testing.T) {
 	wait(t, n, 2)
 	l.await(20)
 
-	replace(t, n, next, l, 0, 1, 2, 3)
-	st := wait(t, n, 2)
-	home := []string{"--home", n.Dir, "--node", n.Nodes[1].HTTP()}
-	run(t, next, append(home, "vote", "upgrade", "3", "--height", fmt.Sprint(st.Height+100))...)
+	run(t, today, "testnet", "up", "--dir", n.Dir, "--protocol", "3")
 	wait(t, n, 3)
+	l.await(20)
+
+	replace(t, n, next, l, 0, 1, 2, 3)
+	st := wait(t, n, 3)
+	home := []string{"--home", n.Dir, "--node", n.Nodes[1].HTTP()}
+	run(t, next, append(home, "vote", "upgrade", "4", "--height", fmt.Sprint(st.Height+100))...)
+	wait(t, n, 4)
 	l.await(20)
 	l.end()
 

@@ -3,10 +3,12 @@ package govern
 import (
 	"context"
 	"fmt"
+	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
 
+	"weir/app/rules"
 	"weir/internal/cli"
 )
 
@@ -82,8 +84,16 @@ func (sh *Shell) voteUpgradeCommand() *cobra.Command {
 		if height == 0 {
 			return cli.Usagef("--height is required: the first block of the version")
 		}
-		return v.propose(cmd.Context(), fmt.Sprintf("CALL upgrade(%s, %d, %s, %s)", args[0], height,
-			quoted(name), quoted(strings.Join(binaries, "\n"))))
+		version, err := strconv.ParseUint(args[0], 10, 31)
+		if err != nil {
+			return cli.Usagef("the version must be a number, not %q", args[0])
+		}
+		if draft := rules.DraftOf(uint32(version)); draft != 0 {
+			fmt.Fprintf(cmd.ErrOrStderr(), "warning: this release has draft %d of version %d: "+
+				"a later release may refuse a network that runs it\n", draft, version)
+		}
+		return v.propose(cmd.Context(), fmt.Sprintf("CALL upgrade(%d, %d, %s, %s)", version, height,
+			quoted(rules.UpgradeName(name, uint32(version))), quoted(strings.Join(binaries, "\n"))))
 	}
 	return cmd
 }
