@@ -32,6 +32,9 @@ func (a *App) CheckTx(_ context.Context, r *abci.RequestCheckTx) (*abci.Response
 	if err == nil {
 		err = a.checkRights(s, t)
 	}
+	if err == nil {
+		err = admit(s, t)
+	}
 	var o lane.Outcome
 	if err == nil {
 		o, err = p.Check(t)
@@ -108,6 +111,9 @@ func (a *App) Offer(raw []byte) (Offered, error) {
 		return Offered{}, err
 	}
 	if err := a.checkRights(s, t); err != nil {
+		return Offered{}, err
+	}
+	if err := admit(s, t); err != nil {
 		return Offered{}, err
 	}
 	out := Offered{Hash: t.Hash, Until: t.Header.GetValidUntil()}

@@ -21,7 +21,15 @@ func (a *App) PrepareProposal(_ context.Context, r *abci.RequestPrepareProposal)
 	if b == nil {
 		return &abci.ResponsePrepareProposal{}, nil
 	}
-	txs, err := pool.Select(open, b, r.Txs, r.MaxTxBytes, func(n int) int64 {
+	s := a.Snapshot()
+	admitted := func(raw []byte) (*tx.Tx, error) {
+		t, err := open(raw)
+		if err != nil {
+			return nil, err
+		}
+		return t, admit(s, t)
+	}
+	txs, err := pool.Select(admitted, b, r.Txs, r.MaxTxBytes, func(n int) int64 {
 		return int64(protowire.SizeTag(1) + protowire.SizeBytes(n)) // in a block
 	})
 	if err != nil {

@@ -217,6 +217,6 @@ func (s *State) Binding(role string) sql.Options {
 	return sql.Options{
 		Role: role, LateRows: r.LateRows, PlanCodec: r.PlanCodec, Former: !r.Exact,
 		Members: r.Members, Schemas: r.Schemas, Programs: r.Programs,
-		Temporary: s.session && r.Programs,
+		Temporary: s.session && r.Programs, IgnoreJoinConditions: !r.JoinsInWrites,
 	}
 }

@@ -130,7 +130,7 @@ func bind(v light.Verified, role string, t text) (sql.Statement, *tx.Reject) {
 	return statement.Bind(t.sql, v.Catalog(), sql.Options{
 		Role: role, LateRows: rules.LateRows, PlanCodec: rules.PlanCodec, Former: !rules.Exact,
 		Members: rules.Members, Schemas: rules.Schemas, Programs: rules.Programs,
-		Path: path,
+		Path: path, IgnoreJoinConditions: !rules.JoinsInWrites,
 	})
 }
 

@@ -179,6 +179,11 @@ func (s *session) bindOver(
 		return nil, err
 	}
 	rules := state.TxLimits().Rules
+	if !rules.JoinsInWrites {
+		if err := sql.CheckWriteJoins(&raw.Raw); err != nil {
+			return nil, err
+		}
+	}
 	o.Role, o.Members, o.Schemas = s.role, rules.Members, rules.Schemas
 	o.Programs, o.Temporary = rules.Programs, rules.Programs && s.role != ""
 	b := &bound{state: state, text: s.vars[settings.SearchPath]}

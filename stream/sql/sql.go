@@ -168,6 +168,10 @@ func ParseAs(text string, opts Options) ([]Raw, error) {
 	return parse.ParseAs(text, opts.Former)
 }
 
+// CheckWriteJoins refuses an UPDATE or DELETE that protocol versions 1 and 2 execute wrongly; see
+// parse.CheckWriteJoins.
+func CheckWriteJoins(raw *Raw) error { return parse.CheckWriteJoins(raw) }
+
 // Changed is a query for the rows of r, its target, that an UPDATE or DELETE changes; nil for other
 // statements. The visible columns of r come first.
 func Changed(r *catalog.Relation, stmt Statement) plan.Node { return write.Changed(r, stmt) }

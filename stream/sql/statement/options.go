@@ -20,6 +20,9 @@ type Options struct {
 	PlanCodec uint32
 	// Former: the statement means what version 1 of the rules makes of it, known faults included.
 	Former bool
+	// IgnoreJoinConditions: UPDATE ... FROM and DELETE ... USING ignore the conditions of inner joins,
+	// as protocol versions 1 and 2 do. It is for replaying their blocks; see parse.CheckWriteJoins.
+	IgnoreJoinConditions bool
 	// Members: the statement may be one about members of the network.
 	Members bool
 	// Schemas: relations have schemas, and the statement may make some.

@@ -107,7 +107,10 @@ func lastOf(cols []int) int {
 // their order counts.
 func (ch *change) source(set []expr.Expr, beside bool) (plan.Node, error) {
 	b, list := ch.b, ch.list
-	list.Conds = ch.where
+	if b.Options.IgnoreJoinConditions {
+		list.Conds = nil
+	}
+	list.Conds = append(list.Conds, ch.where...)
 	it, err := b.Joined(list)
 	if err != nil {
 		return nil, err
