@@ -16,4 +16,7 @@
 //
 // A copy that was cut short begins anew with a newer snapshot. Both sides are read in the order of
 // their keys then, and only differences are sent.
+//
+// It must never publish a table on which PostgreSQL would then refuse UPDATE and DELETE, which it
+// does where the table or one of its partitions has no usable replica identity.
 package postgres

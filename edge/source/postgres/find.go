@@ -69,22 +69,32 @@ func (f *follower) find(
 		if all, err = f.published(ctx, ask, all); err != nil {
 			return nil, err
 		}
+		return f.choose(all, names, nil)
 	}
-	return f.choose(all, names)
+	unsafe, err := unpublishable(ctx, ask, "true")
+	if err != nil {
+		return nil, err
+	}
+	return f.choose(all, names, unsafe)
 }
 
-// choose takes the tables that have the names.
-func (f *follower) choose(all []*table, names []string) ([]*table, error) {
+// choose takes the tables that have the names. unsafe is the result of unpublishable.
+func (f *follower) choose(
+	all []*table, names []string, unsafe map[uint32]string,
+) ([]*table, error) {
 	keyed := func(t *table) bool {
 		return t.full || slices.ContainsFunc(t.columns, func(c column) bool { return c.key >= 0 })
 	}
 	if slices.Contains(names, "*") {
 		return slices.DeleteFunc(all, func(t *table) bool {
-			if keyed(t) {
+			switch {
+			case keyed(t) && unsafe[t.oid] == "":
 				return false
-			}
-			if !f.leftOut[t.name] {
+			case f.leftOut[t.name]:
+			case !keyed(t):
 				f.log("table %s has no primary key, and is left out", t.name)
+			default:
+				f.log("table %s is left out, since %s", t.name, unsafe[t.oid])
 			}
 			f.leftOut[t.name] = true
 			return true
@@ -101,6 +111,8 @@ func (f *follower) choose(all []*table, names []string) ([]*table, error) {
 		case !keyed(all[i]):
 			return nil, fmt.Errorf("table %s has no primary key: run ALTER TABLE %s ADD PRIMARY KEY (...)",
 				name, all[i].sql)
+		case unsafe[all[i].oid] != "":
+			return nil, fmt.Errorf("table %s cannot be followed, since %s", name, unsafe[all[i].oid])
 		}
 		out = append(out, all[i])
 	}
@@ -145,43 +157,6 @@ func (f *follower) published(
 		out = append(out, t)
 	}
 	return out, nil
-}
-
-// publish makes the publication that names the tables, or changes it.
-func (f *follower) publish(ctx context.Context, ask *pgconn.PgConn, tables []*table) (
-	name string, err error,
-) {
-	if f.publication != "" {
-		return f.publication, nil
-	}
-	name = "weir_" + plain(f.name)
-	rows, err := query(ctx, ask, "SELECT schemaname, tablename FROM pg_publication_tables "+
-		"WHERE pubname = "+literal(name)+" UNION ALL SELECT '', '' FROM pg_publication WHERE pubname = "+
-		literal(name))
-	if err != nil {
-		return "", fmt.Errorf("read the publications: %w", err)
-	}
-	has, list := map[string]bool{}, make([]string, len(tables))
-	for _, r := range rows {
-		has[ident(string(r[0]))+"."+ident(string(r[1]))] = true
-	}
-	same := len(has) == len(tables)+1
-	for i, t := range tables {
-		list[i] = t.sql
-		same = same && has[t.sql]
-	}
-	if same {
-		return name, nil
-	}
-	sql := "CREATE PUBLICATION " + ident(name) + " FOR TABLE " + strings.Join(list, ", ") +
-		" WITH (publish_via_partition_root = true)"
-	if len(has) > 0 {
-		sql = "ALTER PUBLICATION " + ident(name) + " SET TABLE " + strings.Join(list, ", ")
-	}
-	if _, err = query(ctx, ask, sql); err != nil {
-		return "", fmt.Errorf("%w. The owner of the tables has to run: %s", err, sql)
-	}
-	return name, nil
 }
 
 // plain is a name of small letters, digits and underscores, as slots have them.

@@ -1,11 +1,13 @@
 package postgres
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"net/http"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/jackc/pglogrepl"
@@ -36,6 +38,9 @@ func (f *follower) run(ctx context.Context, into source.Into) error {
 		return err
 	}
 	defer ask.Close(context.WithoutCancel(ctx))
+	if _, err := f.withdraw(ctx, ask); err != nil { // first: it must not wait for the network
+		return err
+	}
 	changes, err := f.connect(ctx, true)
 	if err != nil {
 		return explain(err)
@@ -66,16 +71,21 @@ func (f *follower) run(ctx context.Context, into source.Into) error {
 			return err
 		}
 	}
-	if s.publication, err = f.publish(ctx, ask, s.tables); err != nil {
+	if s.publication, err = s.publish(ctx, ask); err != nil {
 		return err
 	}
 	if err := s.openSlot(ctx, ask, changes); err != nil {
 		return err
 	}
-	if err := s.copy(ctx); err != nil {
-		return err
+	watched, stop := context.WithCancelCause(ctx)
+	var watching sync.WaitGroup
+	watching.Go(func() { stop(f.watch(watched, ask)) })
+	defer watching.Wait()
+	defer stop(nil)
+	if err = s.copy(watched); err == nil {
+		err = s.follow(watched, changes)
 	}
-	return s.follow(ctx, changes)
+	return cmp.Or(context.Cause(watched), err)
 }
 
 // identify names the database and the slot. Another network has a slot of its own.

@@ -122,11 +122,14 @@ func lines(c *pgconn.PgConn, sql string) string {
 func (w *world) database(sql string) string { return lines(w.db, sql) }
 func (w *world) network(sql string) string  { return lines(w.weir.PgConn(), sql) }
 
+// patience ends a test that hangs.
+const patience = 2 * time.Minute
+
 // same waits until queries give the same on both sides.
 func (w *world) same(queries ...string) {
 	w.Helper()
 	for _, sql := range queries {
-		for end := time.Now().Add(15 * time.Second); ; time.Sleep(20 * time.Millisecond) {
+		for end := time.Now().Add(patience); ; time.Sleep(20 * time.Millisecond) {
 			want, got := w.database(sql), w.network(sql)
 			if want == got {
 				break
@@ -297,7 +300,7 @@ func TestLost(t *testing.T) {
 	before, want := w.rows(), 300+30+3+2
 	during("&recopy", func() {
 		w.same(a, b)
-		for end := time.Now().Add(10 * time.Second); w.rows() < before+want && time.Now().Before(end); {
+		for end := time.Now().Add(patience); w.rows() < before+want && time.Now().Before(end); {
 			time.Sleep(time.Millisecond) // rows can be read before their commit is answered
 		}
 	})

@@ -1,0 +1,146 @@
+package postgres
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/jackc/pgx/v5/pgconn"
+)
+
+// checkEach is how often a running source checks the replica identities of what it publishes.
+const checkEach = 2 * time.Second
+
+// ownPublication is the name of the publication that the source keeps unless it is given one.
+func (f *follower) ownPublication() string { return "weir_" + plain(f.name) }
+
+// members returns the tables of the source's own publication by OID, nil if it does not exist.
+func (f *follower) members(ctx context.Context, ask *pgconn.PgConn) (map[uint32]string, error) {
+	rows, err := query(ctx, ask, `SELECT c.oid, quote_ident(n.nspname) || '.' || quote_ident(c.relname)
+FROM pg_publication p LEFT JOIN pg_publication_rel r ON r.prpubid = p.oid
+  LEFT JOIN pg_class c ON c.oid = r.prrelid LEFT JOIN pg_namespace n ON n.oid = c.relnamespace
+WHERE p.pubname = `+literal(f.ownPublication()))
+	if err != nil {
+		return nil, fmt.Errorf("read the publication: %w", err)
+	}
+	if len(rows) == 0 {
+		return nil, nil
+	}
+	out := map[uint32]string{}
+	for _, r := range rows {
+		if oid, err := strconv.ParseUint(string(r[0]), 10, 32); err == nil { // NULL: it has no tables
+			out[uint32(oid)] = string(r[1])
+		}
+	}
+	return out, nil
+}
+
+// publish makes the publication name exactly the followed tables, without their inheritance
+// children, and returns its name.
+func (s *session) publish(ctx context.Context, ask *pgconn.PgConn) (string, error) {
+	if s.follower.publication != "" {
+		return s.follower.publication, nil
+	}
+	name := s.ownPublication()
+	has, err := s.members(ctx, ask)
+	if err != nil {
+		return "", err
+	}
+	same, list := len(has) == len(s.tables), make([]string, len(s.tables))
+	for i, t := range s.tables {
+		list[i] = "ONLY " + t.sql
+		if has[t.oid] == "" {
+			same = false
+			if err := s.forgetCopy(ctx, ask, t); err != nil {
+				return "", err
+			}
+		}
+	}
+	switch {
+	case same:
+		return name, nil
+	case has == nil:
+		return name, asOwner(ctx, ask, "CREATE PUBLICATION "+ident(name)+" FOR TABLE "+
+			strings.Join(list, ", ")+" WITH (publish_via_partition_root = true)")
+	}
+	return name, asOwner(ctx, ask,
+		"ALTER PUBLICATION "+ident(name)+" SET TABLE "+strings.Join(list, ", "))
+}
+
+// forgetCopy records that a table which returns to the publication must be compared again: the slot
+// has none of its changes from the time between. Without a slot, openSlot decides.
+func (s *session) forgetCopy(ctx context.Context, ask *pgconn.PgConn, t *table) error {
+	if !t.copied() {
+		return nil
+	}
+	slots, err := query(ctx, ask, "SELECT 1 FROM pg_replication_slots WHERE slot_name = "+
+		literal(s.slot))
+	if err != nil || len(slots) == 0 {
+		return err
+	}
+	t.place.Next, t.place.Rows = 0, 0
+	if err := t.w.WritePosition(t.place); err != nil {
+		return err
+	}
+	return t.w.Flush()
+}
+
+// withdraw drops the tables that are unpublishable from the source's own publication, so that the
+// application can change them again. It reports whether there were any.
+func (f *follower) withdraw(ctx context.Context, ask *pgconn.PgConn) (bool, error) {
+	if f.publication != "" {
+		return false, nil
+	}
+	unsafe, err := unpublishable(ctx, ask, "c.oid IN (SELECT prrelid FROM pg_publication_rel r "+
+		"JOIN pg_publication p ON p.oid = r.prpubid WHERE pubname = "+literal(f.ownPublication())+")")
+	if err != nil || len(unsafe) == 0 {
+		return false, err
+	}
+	has, err := f.members(ctx, ask)
+	if err != nil {
+		return false, err
+	}
+	for _, oid := range slices.Sorted(maps.Keys(unsafe)) {
+		if has[oid] == "" { // dropped meanwhile
+			continue
+		}
+		err := asOwner(ctx, ask,
+			"ALTER PUBLICATION "+ident(f.ownPublication())+" DROP TABLE ONLY "+has[oid])
+		if err != nil {
+			return false, fmt.Errorf("table %s must leave the publication, since %s: %w", has[oid],
+				unsafe[oid], err)
+		}
+		f.log("table %s is no longer published, since %s", has[oid], unsafe[oid])
+	}
+	return true, nil
+}
+
+// watch withdraws tables that lose their replica identity while the source runs, by ALTER TABLE or
+// a new partition. It returns when the source has to start again.
+func (f *follower) watch(ctx context.Context, ask *pgconn.PgConn) error {
+	for {
+		select {
+		case <-ctx.Done():
+			return context.Cause(ctx)
+		case <-time.After(checkEach):
+		}
+		if changed, err := f.withdraw(ctx, ask); err != nil {
+			return err
+		} else if changed {
+			return errors.New("a table has lost its replica identity, and has left the publication")
+		}
+	}
+}
+
+// asOwner runs a statement that only the owner of the tables may run.
+func asOwner(ctx context.Context, ask *pgconn.PgConn, sql string) error {
+	if _, err := query(ctx, ask, sql); err != nil {
+		return fmt.Errorf("%w. The owner of the tables has to run: %s", err, sql)
+	}
+	return nil
+}
