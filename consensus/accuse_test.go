@@ -104,7 +104,7 @@ func TestAccuse(t *testing.T) {
 	if err != nil || len(guilty) != 3 {
 		t.Fatalf("%d are guilty, %v", len(guilty), err)
 	}
-	for end := time.Now().Add(20 * time.Second); judges[3].count() < 3; {
+	for end := time.Now().Add(2 * time.Minute); judges[3].count() < 3; {
 		time.Sleep(50 * time.Millisecond)
 		if time.Now().After(end) {
 			t.Fatalf("blocks have evidence against %d validators", judges[3].count())

@@ -45,7 +45,7 @@ func TestFullDisk(t *testing.T) {
 		}
 		waitHeight(t, n, 2)
 		d.room.Store(room)
-		for i, end := 0, time.Now().Add(30*time.Second); n.Err() == nil; i++ {
+		for i, end := 0, time.Now().Add(2*time.Minute); n.Err() == nil; i++ {
 			if time.Now().After(end) {
 				t.Fatalf("room for %d writes: no failure is reported", room)
 			}

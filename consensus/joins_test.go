@@ -97,7 +97,7 @@ func TestHeadersWait(t *testing.T) {
 	defer s.Close()
 	done := make(chan error, 1)
 	go func() { _, err := s.AppHash(t.Context(), 1); done <- err }()
-	for end := time.Now().Add(20 * time.Second); !strings.Contains(s.Waits(), away); {
+	for end := time.Now().Add(2 * time.Minute); !strings.Contains(s.Waits(), away); {
 		if time.Now().After(end) {
 			t.Fatalf("it waits for %q, and %s does not answer", s.Waits(), away)
 		}

@@ -90,7 +90,7 @@ func TestNetworkOfFour(t *testing.T) {
 func findTx(t *testing.T, n *Node, tx string) int64 {
 	t.Helper()
 	h := int64(1)
-	for end := time.Now().Add(20 * time.Second); time.Now().Before(end); {
+	for end := time.Now().Add(2 * time.Minute); time.Now().Before(end); {
 		b, err := n.Block(h)
 		if err != nil {
 			time.Sleep(time.Millisecond)
@@ -125,7 +125,7 @@ func checkNode(t *testing.T, n, other *Node, height int64, pub []byte) {
 		t.Errorf("validator changes: %v, %v", changes, err)
 	}
 	s, err := n.Status()
-	for end := time.Now().Add(20 * time.Second); err == nil && s.Peers != 3; {
+	for end := time.Now().Add(2 * time.Minute); err == nil && s.Peers != 3; {
 		if time.Now().After(end) {
 			break
 		}

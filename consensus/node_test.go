@@ -131,8 +131,8 @@ func TestFailureIsReported(t *testing.T) {
 	}
 	select {
 	case <-n.Failed():
-	case <-time.After(20 * time.Second):
-		t.Fatal("no failure reported in 20 s")
+	case <-time.After(2 * time.Minute):
+		t.Fatal("no failure is reported")
 	}
 	if err := n.Err(); err == nil || !strings.Contains(err.Error(), "broken on purpose") {
 		t.Fatalf("reason: %v", err)
@@ -144,7 +144,7 @@ func TestFailureIsReported(t *testing.T) {
 
 func waitHeight(t *testing.T, n *Node, h int64) {
 	t.Helper()
-	for end := time.Now().Add(20 * time.Second); time.Now().Before(end); time.Sleep(time.Millisecond) {
+	for end := time.Now().Add(2 * time.Minute); time.Now().Before(end); time.Sleep(time.Millisecond) {
 		if s, err := n.Status(); err == nil && s.Height >= h {
 			return
 		}

@@ -122,7 +122,7 @@ func TestOldEvidence(t *testing.T) {
 		t.Fatal(err)
 	}
 	height := late.height
-	for end := time.Now().Add(20 * time.Second); ; height++ {
+	for end := time.Now().Add(2 * time.Minute); ; height++ {
 		waitHeight(t, running[0], height+1)
 		b, err := running[0].Block(height + 1)
 		if err != nil || time.Now().After(end) {

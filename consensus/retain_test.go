@@ -78,7 +78,7 @@ func TestRetain(t *testing.T) {
 	}
 	app.node.Store(n)
 	var height int64
-	for end := time.Now().Add(60 * time.Second); n.node.BlockStore().LoadBlockMeta(15) != nil ||
+	for end := time.Now().Add(2 * time.Minute); n.node.BlockStore().LoadBlockMeta(15) != nil ||
 		height < 20; {
 		if time.Now().After(end) {
 			t.Fatal("no header is pruned")

@@ -70,7 +70,7 @@ func copiedKey(t *testing.T, home string) {
 		if !errors.Is(n.Err(), ErrSignedElsewhere) {
 			t.Error(n.Err())
 		}
-	case <-time.After(10 * time.Second):
+	case <-time.After(2 * time.Minute):
 		t.Error("it signs blocks after those that its key has signed elsewhere")
 	}
 }

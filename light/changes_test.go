@@ -15,7 +15,7 @@ import (
 // reach waits until a light node has what the node has now.
 func (n *lightNode) reach(t testing.TB, w *world) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
 	if _, err := n.Newest(ctx, w.height(t)); err != nil {
 		t.Fatal(err)

@@ -113,7 +113,7 @@ func testHeaders(t *testing.T, w *world) {
 			}
 			if again { // it goes on all the same
 				now := w.height(t)
-				ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+				ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 				defer cancel()
 				if _, err := n.Newest(ctx, now+1); err != nil {
 					t.Error(err)
@@ -151,7 +151,7 @@ func testFork(t *testing.T, w *world) {
 			if !errors.As(err, &fork) || fork.ExitCode() != 3 {
 				t.Fatal(err)
 			}
-		case <-time.After(10 * time.Second):
+		case <-time.After(2 * time.Minute):
 			t.Fatal("it goes on")
 		}
 		b, err := os.ReadFile(fork.File)
@@ -180,7 +180,7 @@ func testFork(t *testing.T, w *world) {
 		if _, ok := errors.AsType[*follow.Fork](err); !ok {
 			t.Error(err)
 		}
-	case <-time.After(10 * time.Second):
+	case <-time.After(2 * time.Minute):
 		t.Error("it goes on after a fork of the past")
 	}
 }

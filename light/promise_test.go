@@ -168,7 +168,7 @@ func testConsole(t *testing.T, w *world) {
 	if page := get(web, "/"); !strings.Contains(page, "console/app.js") {
 		t.Errorf("no page: %s", page)
 	}
-	for deadline := time.Now().Add(10 * time.Second); time.Now().Before(deadline); {
+	for deadline := time.Now().Add(2 * time.Minute); time.Now().Before(deadline); {
 		var s api.Status // which waits for the first header
 		if err := json.Unmarshal([]byte(get(web, api.PathStatus)), &s); err != nil || s.Height >= upto {
 			break

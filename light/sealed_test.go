@@ -66,7 +66,7 @@ func testSealed(t *testing.T, w *world) {
 		}
 		o.Identities = []age.Identity{who[0]}
 	}, w.url)
-	for deadline := time.Now().Add(10 * time.Second); time.Now().Before(deadline); {
+	for deadline := time.Now().Add(2 * time.Minute); time.Now().Before(deadline); {
 		if strings.HasSuffix(psql(t, pg, "SELECT count(*) FROM cells"), "\n2\n") {
 			break // the newest block is proven by the next one
 		}

@@ -138,7 +138,7 @@ type lightNode struct {
 // light runs a light node over some nodes.
 func (w *world) light(t testing.TB, root comet.Root, urls ...string) *lightNode {
 	t.Helper()
-	n := &lightNode{dir: t.TempDir(), ended: make(chan error, 1), patience: 10 * time.Second}
+	n := &lightNode{dir: t.TempDir(), ended: make(chan error, 1), patience: 2 * time.Minute}
 	log := slog.New(slog.DiscardHandler)
 	nodes, err := follow.Dial(urls, client.New, n.dir, log)
 	if err != nil {

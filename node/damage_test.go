@@ -17,6 +17,7 @@ import (
 
 	"weir/client"
 	"weir/consensus"
+	"weir/internal/long"
 	"weir/node/config"
 	"weir/node/maintenance"
 )
@@ -108,9 +109,7 @@ var injuries = [][]injury{
 // starting has to name each file and the way back, and following that has to bring the node back to
 // the others, with their app hashes.
 func TestDamage(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs four validators for a minute")
-	}
+	long.Test(t, "runs four validators for a minute")
 	t.Parallel() // it waits most of the time
 	homes, keys, base := makeHomes(t)
 	v := &victim{copied: t.TempDir(), member: &member{network: network{
@@ -335,7 +334,7 @@ func (v *victim) try(t *testing.T) error {
 	v.stop = func() error { _ = cmd.Process.Kill(); <-ended; return nil }
 	t.Cleanup(func() { _ = v.stop() })
 	want := statusOf(t, v.others[0])
-	for end := time.Now().Add(30 * time.Second); time.Now().Before(end); {
+	for end := time.Now().Add(2 * time.Minute); time.Now().Before(end); {
 		select {
 		case <-ended:
 			return errors.New(said.String())

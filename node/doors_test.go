@@ -44,7 +44,7 @@ func TestDoors(t *testing.T) {
 		return strings.TrimSpace(string(out))
 	}
 	full := "sslmode=verify-full sslrootcert=" + ca
-	deadline := time.Now().Add(20 * time.Second)
+	deadline := time.Now().Add(2 * time.Minute)
 	for ask("weir", "Grüße an alle", full, "SELECT 1") != "1" {
 		if time.Now().After(deadline) {
 			t.Fatal(ask("weir", "Grüße an alle", full, "SELECT 1"))

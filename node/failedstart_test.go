@@ -74,7 +74,7 @@ func TestFailedStartBesideSnapshot(t *testing.T) {
 	}).WithChanges(func(subscribe.Source, session.Node) { // just before the ports are opened
 		select {
 		case <-underWay:
-		case <-time.After(30 * time.Second):
+		case <-time.After(2 * time.Minute):
 			t.Error("no snapshot is made")
 		}
 	}))
@@ -94,7 +94,7 @@ func TestFailedStartBesideSnapshot(t *testing.T) {
 // recovered.
 func awaitNone(t *testing.T, function string) {
 	t.Helper()
-	for deadline := time.Now().Add(30 * time.Second); ; time.Sleep(10 * time.Millisecond) {
+	for deadline := time.Now().Add(2 * time.Minute); ; time.Sleep(10 * time.Millisecond) {
 		var stacks bytes.Buffer
 		if err := pprof.Lookup("goroutine").WriteTo(&stacks, 1); err != nil {
 			t.Fatal(err)

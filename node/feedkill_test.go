@@ -150,7 +150,7 @@ func (n *network) follow(t *testing.T, c *pgx.Conn, r *feedReader) {
 	if err := c.QueryRow(t.Context(), "SELECT max(weir_height) FROM events").Scan(&last); err != nil {
 		t.Fatal(err)
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
 	var reading sync.WaitGroup
 	reading.Go(func() { r.run(ctx) })

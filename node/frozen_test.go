@@ -74,7 +74,7 @@ func startLoad(t *testing.T, n *network) *load {
 // wait waits for more rows to be acknowledged.
 func (l *load) wait(t *testing.T, more int) {
 	t.Helper()
-	end := time.Now().Add(30 * time.Second)
+	end := time.Now().Add(2 * time.Minute)
 	for want := l.acknowledged() + more; l.acknowledged() < want; time.Sleep(time.Millisecond) {
 		if time.Now().After(end) {
 			t.Fatal("no rows are acknowledged")
@@ -200,7 +200,7 @@ func TestFrozenLimits(t *testing.T) {
 		t.Error(err)
 	}
 	dying := dieWithCopy(t, n.home)
-	for end := time.Now().Add(10 * time.Second); ; time.Sleep(5 * time.Millisecond) {
+	for end := time.Now().Add(2 * time.Minute); ; time.Sleep(5 * time.Millisecond) {
 		if _, err := os.Stat(dying); errors.Is(err, os.ErrNotExist) {
 			break
 		}

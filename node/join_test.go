@@ -154,7 +154,7 @@ func waitHeight(t *testing.T, m *member, height int64) []byte {
 	}
 	defer c.Close()
 	var last error
-	for end := time.Now().Add(60 * time.Second); time.Now().Before(end); {
+	for end := time.Now().Add(2 * time.Minute); time.Now().Before(end); {
 		st, err := c.Status(t.Context())
 		if err == nil && st.Height >= height {
 			h, err := c.AppHash(t.Context(), height)

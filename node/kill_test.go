@@ -69,7 +69,7 @@ func (n *network) command() *exec.Cmd {
 // reach waits until the node answers.
 func (n *network) reach(t *testing.T) *pgx.Conn {
 	t.Helper()
-	for end := time.Now().Add(30 * time.Second); ; time.Sleep(20 * time.Millisecond) {
+	for end := time.Now().Add(2 * time.Minute); ; time.Sleep(20 * time.Millisecond) {
 		c, err := pgx.Connect(t.Context(), n.url())
 		if err == nil {
 			return c

@@ -140,7 +140,7 @@ func (n *network) start(t *testing.T) {
 			t.Error(err)
 		}
 	})
-	deadline := time.Now().Add(20 * time.Second)
+	deadline := time.Now().Add(2 * time.Minute)
 	for {
 		conn, err := pgx.Connect(context.Background(), n.url())
 		if err == nil {
@@ -312,7 +312,7 @@ func testErase(t *testing.T, c *pgx.Conn) {
 	if err != nil || left != "eve" {
 		t.Errorf("left are %q, %v", left, err)
 	}
-	deadline := time.Now().Add(10 * time.Second)
+	deadline := time.Now().Add(2 * time.Minute)
 	for {
 		var stream string
 		var first, last, height int64
@@ -406,7 +406,7 @@ func testLocks(t *testing.T, n *network, c *pgx.Conn) {
 		_, err := other.Exec(t.Context(), "UPDATE kinds SET s = 2 WHERE id = 2")
 		waited <- err
 	}()
-	for until := time.Now().Add(10 * time.Second); ; { // it waits
+	for until := time.Now().Add(2 * time.Minute); ; { // it waits
 		var by []int32
 		pid := int32(other.PgConn().PID())
 		err := c.QueryRow(t.Context(), "SELECT pg_blocking_pids($1)", pid).Scan(&by)

@@ -16,7 +16,7 @@ import (
 )
 
 // psqlDeadline ends a psql that hangs.
-const psqlDeadline = 30 * time.Second
+const psqlDeadline = 2 * time.Minute
 
 var (
 	millis = regexp.MustCompile(`[0-9.]+ ms`)
@@ -98,7 +98,7 @@ func (n *network) psql(t *testing.T, path, script string) string {
 
 // until repeats a question until its answer has the wanted text.
 func until(ask func() string, want string) string {
-	for end := time.Now().Add(10 * time.Second); ; time.Sleep(50 * time.Millisecond) {
+	for end := time.Now().Add(2 * time.Minute); ; time.Sleep(50 * time.Millisecond) {
 		if got := ask(); strings.Contains(got, want) || time.Now().After(end) {
 			return got
 		}

@@ -38,7 +38,7 @@ func TestSessionsOfTwoNodes(t *testing.T) {
 		run(t, b, "SELECT 1", fmt.Sprintf("SELECT pg_notify('news', 'b%d')", i))
 	}
 	heard := func(c *pgx.Conn) (all string) {
-		ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
+		ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 		defer cancel()
 		for range 6 {
 			m, err := c.WaitForNotification(ctx)

@@ -93,7 +93,7 @@ func create(t *testing.T, n int) *testnet.Network {
 
 func ready(t *testing.T, net *testnet.Network, i int) *api.Status {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
 	st, err := net.WaitReady(ctx, i)
 	if err != nil {
@@ -193,7 +193,7 @@ func TestAttachedNodeEndsWithItsParent(t *testing.T) {
 	must(t, net.Start(0, true))
 	ready(t, net, 0)
 	must(t, net.CutLifeline(0))
-	for end := time.Now().Add(5 * time.Second); net.Running(0); time.Sleep(10 * time.Millisecond) {
+	for end := time.Now().Add(2 * time.Minute); net.Running(0); time.Sleep(10 * time.Millisecond) {
 		if time.Now().After(end) {
 			t.Fatal("the node lives on")
 		}

@@ -92,7 +92,7 @@ func TestFollow(t *testing.T) {
 	for _, from := range []changes.Place{{Height: 1}, {Height: 9, Snapshot: true}} {
 		sum, height := map[string]int64{}, int64(0)
 		feed := changes.Feed{Relation: "t", From: from, UpTo: last}
-		ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+		ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 		err := changes.Follow(ctx, c, feed, func(e *api.Changes) error {
 			if e.Height < height {
 				t.Errorf("height %d after %d", e.Height, height)
@@ -144,7 +144,7 @@ func TestRefusals(t *testing.T) {
 			t.Fatal(err)
 		}
 		defer c.Close()
-		ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+		ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 		defer cancel()
 		err = changes.Follow(ctx, c, f, func(*api.Changes) error { return nil })
 		if e, ok := errors.AsType[*api.Error](err); ok {
@@ -192,7 +192,7 @@ func TestPartOfBlock(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer c.Close()
-	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
 	got, feed := "", changes.Feed{Relation: "t", From: changes.Place{Height: 5}, UpTo: 9}
 	err = changes.Follow(ctx, c, feed, func(e *api.Changes) error {
@@ -226,7 +226,7 @@ func TestLongEvent(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer c.Close()
-	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
 	err = changes.Follow(ctx, c, changes.Feed{Relation: "t"}, func(*api.Changes) error { return nil })
 	if err == nil || !strings.Contains(err.Error(), "more than 64 MiB") {

@@ -87,7 +87,7 @@ func (p *plant) exec(sql string) {
 func (p *plant) rows(sql, want string) {
 	p.Helper()
 	got := ""
-	for end := time.Now().Add(20 * time.Second); time.Now().Before(end); {
+	for end := time.Now().Add(2 * time.Minute); time.Now().Before(end); {
 		time.Sleep(20 * time.Millisecond)
 		if err := p.conn.QueryRow(context.Background(), sql).Scan(&got); err != nil {
 			p.Fatal(err)

@@ -133,7 +133,7 @@ func TestLinesComeOnce(t *testing.T) {
 }
 
 func readLines(t interface{ Fatal(...any) }, in *Lines, most int) []Line {
-	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Second)
+	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Minute)
 	defer cancel()
 	lines, err := in.Read(ctx, most)
 	if err != nil {

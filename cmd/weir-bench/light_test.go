@@ -7,14 +7,13 @@ import (
 	"testing"
 
 	"weir/internal/cli"
+	"weir/internal/long"
 	"weir/testnet/bench"
 )
 
 // TestLight measures a light node once, and leaves nothing behind.
 func TestLight(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs a validator and light nodes as processes")
-	}
+	long.Test(t, "runs a validator and light nodes as processes")
 	program := weir(t)
 	t.Setenv("TMPDIR", t.TempDir())
 	var out, errOut bytes.Buffer

@@ -12,6 +12,7 @@ import (
 	"github.com/cockroachdb/datadriven"
 
 	"weir/internal/cli"
+	"weir/internal/long"
 	"weir/testnet/bench"
 	"weir/testnet/churn"
 	"weir/testnet/families"
@@ -130,9 +131,7 @@ func TestRepeatTakesNextSeed(t *testing.T) {
 
 // TestSteady keeps a load up twice, on a new network each time.
 func TestSteady(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs validators as processes")
-	}
+	long.Test(t, "runs validators as processes")
 	var out, errOut bytes.Buffer
 	args := strings.Fields("steady -n 1 --duration 1s --rate 50000 --batch 100 --repeat 2")
 	args = append(args, "--output", "json", "--weir", weir(t))

@@ -7,6 +7,8 @@ import (
 	"runtime"
 	"strings"
 	"testing"
+
+	"weir/internal/long"
 )
 
 // notAllowed is how scripts/found-network ends where a machine gives no network namespaces.
@@ -15,9 +17,7 @@ const notAllowed = 75
 // TestFoundNetwork runs the script in which four organisations found a network, each in a network
 // namespace of its own.
 func TestFoundNetwork(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs five nodes for a minute")
-	}
+	long.Test(t, "runs five nodes for a minute")
 	if runtime.GOOS != "linux" {
 		t.Skip("network namespaces are those of Linux")
 	}

@@ -43,7 +43,7 @@ func (o *operated) during(f func()) {
 		var out bytes.Buffer
 		done <- run(ctx, []string{"start", "--home", o.home}, nil, &out, &out, assemble())
 	}()
-	for end := time.Now().Add(30 * time.Second); ; time.Sleep(50 * time.Millisecond) {
+	for end := time.Now().Add(2 * time.Minute); ; time.Sleep(50 * time.Millisecond) {
 		if status, _ := o.weir("sql", "--node", o.node, "-c", "SELECT 1"); status == exitDone {
 			break
 		}

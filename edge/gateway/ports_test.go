@@ -63,7 +63,7 @@ func start(t *testing.T, cfg gateway.Config) (g *gateway.Gateway, stop func() er
 func (w *world) eventually(t *testing.T, want int, sql string) {
 	t.Helper()
 	got := 0
-	for end := time.Now().Add(30 * time.Second); time.Now().Before(end); {
+	for end := time.Now().Add(2 * time.Minute); time.Now().Before(end); {
 		if got = w.int(t, sql); got == want {
 			return
 		}
@@ -75,7 +75,7 @@ func (w *world) eventually(t *testing.T, want int, sql string) {
 // post sends a message and returns the status, when somebody listens.
 func post(t *testing.T, address, token string, body io.Reader) int {
 	t.Helper()
-	for end := time.Now().Add(10 * time.Second); ; time.Sleep(20 * time.Millisecond) {
+	for end := time.Now().Add(2 * time.Minute); ; time.Sleep(20 * time.Millisecond) {
 		r, err := http.NewRequestWithContext(t.Context(), http.MethodPost, "http://"+address, body)
 		if err != nil {
 			t.Fatal(err)
@@ -253,7 +253,7 @@ to = ["plant.got"]
 	say(1, "2\n")
 	w.eventually(t, 2, "SELECT count(*) FROM got")
 	say(0, "3\n")
-	for end := time.Now().Add(30 * time.Second); time.Now().Before(end); {
+	for end := time.Now().Add(2 * time.Minute); time.Now().Before(end); {
 		if g.Status().Sources[0].Flows[0].State != "" {
 			break
 		}

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"weir/edge/record"
@@ -16,7 +17,9 @@ func (k *kept) Add(r record.Record) error { *k = append(*k, r); return nil }
 func (k *kept) Sync() error               { return nil }
 
 // Each missed time is in a gap, and a long failure is one gap behind its first.
-func TestGaps(t *testing.T) {
+func TestGaps(t *testing.T) { synctest.Test(t, testGaps) }
+
+func testGaps(t *testing.T) {
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
 	var got kept

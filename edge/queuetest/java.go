@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 	"testing"
 	"time"
+
+	"weir/internal/long"
 )
 
 // peers is where scripts/peers puts jars.
@@ -20,9 +22,7 @@ const starting = 3 * time.Minute
 // classes returns the jars of a peer, and skips the test where there are none.
 func classes(t testing.TB, peer string) string {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("runs a broker")
-	}
+	long.Test(t, "runs a broker")
 	if _, err := exec.LookPath("java"); err != nil {
 		t.Skip("brokers need Java: ", err)
 	}

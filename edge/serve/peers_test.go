@@ -34,7 +34,7 @@ func pyserial(t *testing.T, script string, args ...string) {
 		if exec.Command(python, "-c", "import serial").Run() != nil {
 			continue
 		}
-		ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
+		ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 		defer cancel()
 		args := append([]string{filepath.Join("testdata", script)}, args...)
 		if out, err := exec.CommandContext(ctx, python, args...).CombinedOutput(); err != nil {
@@ -139,7 +139,7 @@ func TestGensiot(t *testing.T) {
 	port, open := fake(line.Mode{Speed: 115_200, Bits: 8, Parity: line.None, Stop: 1})
 	r := run(t, line.Config{Open: open, Mode: port.Device().Mode()}, "rfc2217:0")
 	go echo(port.Device())
-	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, gensiot, "--escchar", "-1",
 		"telnet(rfc2217),"+gensio(r.at["rfc2217"]))
@@ -186,7 +186,7 @@ func TestSer2netClient(t *testing.T) {
 		return err == nil
 	})
 	defer conn.Close()
-	_ = conn.SetDeadline(time.Now().Add(20 * time.Second))
+	_ = conn.SetDeadline(time.Now().Add(2 * time.Minute))
 	all := pattern(512)
 	conn.Write(all)
 	same(t, "the client of ser2net", conn, all)
@@ -201,7 +201,7 @@ func TestSer2net(t *testing.T) {
 	startSer2net(t, ser2net, "telnet(rfc2217),"+gensio(at), "serialdev,"+name+",9600n81,local")
 	var far line.Port
 	var err error
-	for end := time.Now().Add(10 * time.Second); ; time.Sleep(10 * time.Millisecond) {
+	for end := time.Now().Add(2 * time.Minute); ; time.Sleep(10 * time.Millisecond) {
 		if far, err = peer.Dial(t.Context(), at); err == nil || time.Now().After(end) {
 			break
 		}
@@ -339,7 +339,7 @@ func TestUDP(t *testing.T) {
 	r := run(t, line.Config{Open: open},
 		"udp:0?gap=100ms&reply=true&to="+listener.LocalAddr().String())
 	go echo(port.Device())
-	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, socat, "-t", "1", "-", "UDP:"+r.at["udp"])
 	cmd.Stdin = strings.NewReader("weight?")
@@ -347,7 +347,7 @@ func TestUDP(t *testing.T) {
 		t.Errorf("socat got %q: %v", out, err)
 	}
 	buf := make([]byte, 100)
-	_ = listener.SetReadDeadline(time.Now().Add(10 * time.Second))
+	_ = listener.SetReadDeadline(time.Now().Add(2 * time.Minute))
 	if n, _, err := listener.ReadFrom(buf); err != nil || string(buf[:n]) != "weight?" {
 		t.Errorf("the target got %q: %v", buf[:n], err)
 	}

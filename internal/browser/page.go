@@ -12,6 +12,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"weir/internal/long"
 )
 
 // Page is a page of Chromium.
@@ -60,6 +62,7 @@ func Open(t *testing.T, home string) *Page {
 	if path == "" {
 		t.Skip("no Chromium is installed")
 	}
+	long.Test(t, "drives a browser")
 	in, out, err := os.Pipe()
 	if err != nil {
 		t.Fatal(err)

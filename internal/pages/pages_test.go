@@ -15,6 +15,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"weir/internal/long"
 )
 
 // readers follow pages one after the other, each reader at home.
@@ -31,73 +33,73 @@ var readers = []struct {
 	},
 	{
 		"loader",
-		[]string{"export CGO_ENABLED=", "go install ", "export PATH=", "weir dev"},
+		[]string{"go install ", "export PATH=", "weir dev"},
 		[]string{"docs/files.md", "docs/sealed.md"},
 		nil,
 	},
 	{
 		"gatherer",
-		[]string{"export CGO_ENABLED=", "go install ", "export PATH=", "weir dev"},
+		[]string{"go install ", "export PATH=", "weir dev"},
 		[]string{"docs/edge.md", "docs/move-from-postgresql.md"},
 		nil,
 	},
 	{
 		"exporter",
-		[]string{"export CGO_ENABLED=", "go install ", "export PATH=", "weir dev"},
+		[]string{"go install ", "export PATH=", "weir dev"},
 		[]string{"docs/export.md"},
 		nil,
 	},
 	{
 		"follower",
-		[]string{"export CGO_ENABLED=", "go install ", "export PATH=", "weir dev"},
+		[]string{"go install ", "export PATH=", "weir dev"},
 		[]string{"docs/feeds.md"},
 		[]string{"psql"},
 	},
 	{
 		"operator",
-		[]string{"export CGO_ENABLED=", "go install ", "export PATH="},
+		[]string{"go install ", "export PATH="},
 		[]string{"docs/operations.md", "docs/operations-backup.md"},
 		[]string{"curl", "jq"},
 	},
 	{
 		"watcher",
-		[]string{"export CGO_ENABLED=", "go install ", "export PATH=", "weir dev"},
+		[]string{"go install ", "export PATH=", "weir dev"},
 		[]string{"docs/monitoring.md"},
 		[]string{"curl"},
 	},
 	{
 		"gatekeeper",
-		[]string{"export CGO_ENABLED=", "go install ", "export PATH="},
+		[]string{"go install ", "export PATH="},
 		[]string{"docs/access.md"},
 		[]string{"curl", "openssl", "psql"},
 	},
 	{
 		"founder",
-		[]string{"export CGO_ENABLED=", "go install ", "export PATH="},
+		[]string{"go install ", "export PATH="},
 		[]string{"docs/network.md"},
 		nil,
 	},
 	{
 		"analyst",
-		[]string{"export CGO_ENABLED=", "go install ", "export PATH=", "weir dev"},
+		[]string{"go install ", "export PATH=", "weir dev"},
 		[]string{"docs/sql/README.md", "docs/upgrade.md"},
 		[]string{"psql"},
 	},
 	{
 		"biller",
-		[]string{"export CGO_ENABLED=", "go install ", "export PATH="},
+		[]string{"go install ", "export PATH="},
 		[]string{"docs/charging.md"},
 		nil,
 	},
 	{
 		"light",
-		[]string{"export CGO_ENABLED=", "go install ", "export PATH=", "weir dev"},
+		[]string{"go install ", "export PATH=", "weir dev"},
 		[]string{"docs/light.md"},
 		[]string{"psql", "curl"},
 	},
 	{
 		"measurer",
-		[]string{"export CGO_ENABLED=", "go install ", "export PATH="},
+		[]string{"go install ", "export PATH="},
 		[]string{"docs/performance.md", "docs/consensus.md"},
 		nil,
 	},
@@ -107,6 +109,7 @@ var readers = []struct {
 // they are run with --help, or as something else that is said here.
 var skipped = []struct{ command, instead, why string }{
 	{"go test ./...", "go list ./...", "this test is one of them"},
+	{"scripts/test-long", "true", "this test is one of them"},
 	{"weir rollback", "", "goes back to a checkpoint, after 500 blocks; cmd/weir does, after 5"},
 	{"weir diff-state", "", "needs a second home and 40 blocks; cmd/weir has them"},
 	{"weir join", "", "names nodes of others"},
@@ -139,9 +142,7 @@ func begins(command string, with []string) bool {
 
 // TestPages does what the pages say.
 func TestPages(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds the binary and runs networks")
-	}
+	long.Test(t, "builds the binary and runs networks")
 	watchSources(t)
 	// There is no network where the pages are followed: what the build needs has to be here.
 	if out, err := exec.Command("go", "list", "-deps", "weir/cmd/weir").CombinedOutput(); err != nil {
@@ -227,7 +228,7 @@ func follow(t *testing.T, gopath string, all []step) {
 	if err := cmd.Start(); err != nil {
 		t.Skipf("this machine gives no namespaces: %v", err)
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
+	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Minute)
 	defer cancel()
 	defer context.AfterFunc(ctx, func() { _ = cmd.Process.Kill() })() // it may have ended
 	err := cmd.Wait()

@@ -11,6 +11,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"weir/internal/long"
 )
 
 // path is one that go fetches with git alone. git reads it from a folder, and nothing else.
@@ -34,9 +36,7 @@ func main() {
 // TestPublished publishes the repository under a path of its own in a git repository, and uses it
 // from outside.
 func TestPublished(t *testing.T) {
-	if testing.Short() {
-		t.Skip("compiles a second copy of the repository")
-	}
+	long.Test(t, "compiles a second copy of the repository")
 	for _, tool := range []string{"git", "perl", "tar"} {
 		if _, err := exec.LookPath(tool); err != nil {
 			t.Skipf("scripts/publish-as needs %s", tool)

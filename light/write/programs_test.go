@@ -149,7 +149,7 @@ func testIdle(t *testing.T, w *world) {
 			"FROM TUMBLE(si, at, INTERVAL '1 hour') GROUP BY window_start EMIT ON WINDOW CLOSE",
 		"INSERT INTO si VALUES ('2026-01-01 10:00')")
 	node := connect(t, w.pg, "weir")
-	for end := time.Now().Add(20 * time.Second); ; time.Sleep(100 * time.Millisecond) {
+	for end := time.Now().Add(2 * time.Minute); ; time.Sleep(100 * time.Millisecond) {
 		run(t, node, "INSERT INTO si VALUES ('2026-01-01 12:00')")
 		if one(t, node, "SELECT count(*)::text FROM vi") == "1" {
 			run(t, c, "INSERT INTO si VALUES ('2026-01-01 13:00')") // and comes back

@@ -130,7 +130,7 @@ func (w *world) reach(t testing.TB, at string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for end := time.Now().Add(20 * time.Second); ; time.Sleep(20 * time.Millisecond) {
+	for end := time.Now().Add(2 * time.Minute); ; time.Sleep(20 * time.Millisecond) {
 		to, err := pgx.Connect(t.Context(), dsn(at, "weir"))
 		if err == nil {
 			_, err = to.Exec(t.Context(), fmt.Sprint("SELECT 1 AS OF HEIGHT ", st.Height))

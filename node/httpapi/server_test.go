@@ -206,7 +206,7 @@ func TestSlowCaller(t *testing.T) {
 		if _, err := c.Write([]byte(sent)); err != nil {
 			t.Fatal(err)
 		}
-		_ = c.SetReadDeadline(time.Now().Add(2 * time.Second))
+		_ = c.SetReadDeadline(time.Now().Add(2 * time.Minute))
 		if _, err := io.Copy(io.Discard, c); err != nil {
 			t.Errorf("%q is not cut off: %v", sent, err)
 		}

@@ -102,7 +102,7 @@ func stateOf(err error) string {
 // heard is the next message for a connection that says nothing.
 func heard(t *testing.T, c *pgx.Conn) *pgconn.Notification {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
 	n, err := c.WaitForNotification(ctx)
 	if err != nil {

@@ -88,7 +88,7 @@ func (n *Network) serve(ctx context.Context) error {
 // await returns when the node answers. ended has its error if it does not run any more.
 func (n *Network) await(t testing.TB, ended <-chan error) {
 	t.Helper()
-	for deadline := time.Now().Add(30 * time.Second); ; time.Sleep(20 * time.Millisecond) {
+	for deadline := time.Now().Add(2 * time.Minute); ; time.Sleep(20 * time.Millisecond) {
 		c, err := pgx.Connect(t.Context(), n.DSN("weir"))
 		if err == nil {
 			_ = c.Close(t.Context())

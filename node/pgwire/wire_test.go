@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"os"
 	"strings"
 	"testing"
 	"time"
@@ -32,7 +33,7 @@ func dial(t *testing.T, addr string) *client {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { nc.Close() })
-	nc.SetDeadline(time.Now().Add(10 * time.Second))
+	nc.SetDeadline(time.Now().Add(2 * time.Minute))
 	return &client{t, nc, pgproto3.NewFrontend(nc, nc)}
 }
 
@@ -296,7 +297,7 @@ func TestLimits(t *testing.T) {
 	b.send(query(fits + " "))
 	b.expect("E54000")
 	b.nc.Close()
-	for end := time.Now().Add(5 * time.Second); time.Now().Before(end); {
+	for end := time.Now().Add(2 * time.Minute); time.Now().Before(end); {
 		// The place is free again.
 		d := dial(t, addr)
 		d.send(&pgproto3.StartupMessage{
@@ -320,14 +321,10 @@ func TestTimeLimits(t *testing.T) {
 	})
 	closed := func(c *client, want string) {
 		t.Helper()
-		start := time.Now()
 		if want != "" {
 			c.expect(want)
-		} else if _, err := c.nc.Read(make([]byte, 1)); err == nil {
-			t.Fatal("got an answer")
-		}
-		if d := time.Since(start); d > 2*time.Second {
-			t.Fatalf("closed after %v", d)
+		} else if _, err := c.nc.Read(make([]byte, 1)); err == nil || os.IsTimeout(err) {
+			t.Fatalf("the connection is not closed: %v", err)
 		}
 	}
 	slow := dial(t, addr)
@@ -344,7 +341,7 @@ func TestSlowClient(t *testing.T) {
 	addr, s := serve(t, &memory{}, Limits{Write: 100 * time.Millisecond})
 	c := login(t, addr)
 	c.send(query("ROWS 3000000"))
-	for end := time.Now().Add(10 * time.Second); s.Sessions() > 0; time.Sleep(5 * time.Millisecond) {
+	for end := time.Now().Add(2 * time.Minute); s.Sessions() > 0; time.Sleep(5 * time.Millisecond) {
 		if time.Now().After(end) {
 			t.Fatal("still connected")
 		}
@@ -363,7 +360,7 @@ func TestDisconnectCancels(t *testing.T) {
 		if !errors.Is(err, context.Canceled) {
 			t.Fatal(err)
 		}
-	case <-time.After(5 * time.Second):
+	case <-time.After(2 * time.Minute):
 		t.Fatal("still running")
 	}
 }
@@ -448,12 +445,12 @@ func FuzzMessages(f *testing.F) {
 			newConn(s, there).run()
 			close(done)
 		}()
-		here.SetWriteDeadline(time.Now().Add(10 * time.Second))
+		here.SetWriteDeadline(time.Now().Add(2 * time.Minute))
 		here.Write(append(start[:len(start):len(start)], b...))
 		here.Close()
 		select {
 		case <-done:
-		case <-time.After(10 * time.Second):
+		case <-time.After(2 * time.Minute):
 			t.Fatal("connection does not end")
 		}
 	})

@@ -42,7 +42,7 @@ func TestTurns(t *testing.T) {
 			done <- err
 		}()
 	}
-	for deadline := time.Now().Add(10 * time.Second); past.asked.Load() < MaxPast; {
+	for deadline := time.Now().Add(2 * time.Minute); past.asked.Load() < MaxPast; {
 		if time.Now().After(deadline) {
 			t.Fatal("they do not wait for their turn")
 		}

@@ -99,7 +99,7 @@ func (n *served) start(t *testing.T) {
 		}
 		over = true
 		stop()
-		wait, cancel := context.WithTimeout(context.Background(), 5*time.Second)
+		wait, cancel := context.WithTimeout(context.Background(), 2*time.Minute)
 		defer cancel()
 		if err := errors.Join(srv.Shutdown(wait), <-ended); err != nil {
 			t.Error(err)
@@ -180,7 +180,7 @@ func follow(t *testing.T, c *pgconn.PgConn, slot, from, publications string) *re
 
 func (r *reader) receive(t *testing.T) pgproto3.BackendMessage {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
 	m, err := r.ReceiveMessage(ctx)
 	if err != nil {

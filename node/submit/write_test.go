@@ -194,7 +194,7 @@ func (b *byHand) blocksUntil(f func()) {
 	b.t.Helper()
 	done := make(chan struct{})
 	go func() { defer close(done); f() }()
-	for end := time.After(20 * time.Second); ; {
+	for end := time.After(2 * time.Minute); ; {
 		select {
 		case <-done:
 			return

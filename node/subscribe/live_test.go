@@ -96,7 +96,7 @@ func TestPsql(t *testing.T) {
 	}
 	n := serve(t)
 	n.put(t, "a,\tb", 1)
-	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, "stdbuf", "-oL", "psql", "-X", n.url, "-c", // a line at a time
 		"COPY (SUBSCRIBE t WITH (PROGRESS)) TO STDOUT WITH (FORMAT csv, HEADER)")
@@ -394,7 +394,7 @@ func TestSlowReader(t *testing.T) {
 	if err := c.PgConn().Frontend().Flush(); err != nil {
 		t.Fatal(err)
 	}
-	for end := time.Now().Add(20 * time.Second); time.Now().Before(end); time.Sleep(time.Millisecond) {
+	for end := time.Now().Add(2 * time.Minute); time.Now().Before(end); time.Sleep(time.Millisecond) {
 		if open, opened := n.Feeds(); opened > 0 && open == 0 {
 			return
 		}

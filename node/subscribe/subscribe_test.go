@@ -45,7 +45,7 @@ func serve(t *testing.T) *served {
 	go func() { ended <- srv.Serve(ln) }()
 	t.Cleanup(func() {
 		stop()
-		wait, cancel := context.WithTimeout(context.Background(), 5*time.Second)
+		wait, cancel := context.WithTimeout(context.Background(), 2*time.Minute)
 		defer cancel()
 		if err := errors.Join(srv.Shutdown(wait), <-ended); err != nil {
 			t.Error(err)
@@ -89,7 +89,7 @@ func (n *served) connect(t *testing.T) *pgx.Conn {
 // said runs a text in the simple protocol: the rows of each statement and its tag, or an error.
 func said(t *testing.T, c *pgx.Conn, text string) string {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
 	var out []string
 	all := c.PgConn().Exec(ctx, text)

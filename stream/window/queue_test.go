@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"pgregory.net/rapid"
+
+	"weir/internal/cputime"
 )
 
 // plain is event time by its definition: it looks at all producers for everything.
@@ -161,15 +163,15 @@ func TestQueuesChangeNothing(t *testing.T) {
 // fraction of a second, and many minutes if an append or a block looks at all of them.
 func TestManyProducers(t *testing.T) {
 	const n = 100_000
-	p, began := New(Config{}), time.Now()
+	p, began := New(Config{}), cputime.Now()
 	for i := range int64(2 * n) {
 		p.Tick(i)
 		p.Advance(fmt.Sprint(i%n), []int64{i}, nil, i, 2*n, false)
 		if dirty, _ := p.TakeDirty(); len(dirty) != 1 || p.Uncapped() != max(0, i-n+1) {
 			t.Fatalf("append %d: %d entries changed, the stream is at %d", i, len(dirty), p.Uncapped())
 		}
-		if time.Since(began) > 30*time.Second {
-			t.Fatalf("only %d appends in 30 s", i)
+		if i%1000 == 0 && cputime.Now()-began > 30*time.Second {
+			t.Fatalf("only %d appends in 30 s of processor time", i)
 		}
 	}
 	p.Tick(4*n - 2)

@@ -46,7 +46,7 @@ func TestIdleFeedLeavesNothing(t *testing.T) {
 		cancel()
 		f.Close()
 	}
-	for end := time.Now().Add(5 * time.Second); waiting.Load() > 0; time.Sleep(time.Millisecond) {
+	for end := time.Now().Add(2 * time.Minute); waiting.Load() > 0; time.Sleep(time.Millisecond) {
 		if time.Now().After(end) {
 			t.Fatalf("%d still wait", waiting.Load())
 		}

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"weir/internal/long"
 	"weir/testnet"
 )
 
@@ -33,9 +34,7 @@ var program = sync.OnceValues(func() (string, error) {
 // found starts a network of n validators, which has an election each second.
 func found(t *testing.T, n int) *Network {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("runs a network of processes")
-	}
+	long.Test(t, "runs a network of processes")
 	t.Parallel() // it waits most of the time
 	weir, err := program()
 	if err != nil {

@@ -6,6 +6,8 @@ import (
 	"runtime"
 	"strings"
 	"testing"
+
+	"weir/internal/long"
 )
 
 // notAllowed is how scripts/network-life ends where a machine gives no network namespaces.
@@ -15,9 +17,7 @@ const notAllowed = 75
 // of its own, lives through a newcomer, a removal, a validator that signs twice and an upgrade,
 // while rows are written. The script checks that no acknowledged row is lost.
 func TestNetworkLife(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs six nodes for two minutes")
-	}
+	long.Test(t, "runs six nodes for two minutes")
 	if runtime.GOOS != "linux" {
 		t.Skip("network namespaces are those of Linux")
 	}

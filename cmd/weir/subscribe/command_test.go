@@ -122,7 +122,7 @@ func TestFormats(t *testing.T) {
 		"t --state /no/such/it": "1 weir: open /no/such/",
 	} {
 		var out, errOut bytes.Buffer
-		ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+		ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 		status := run(ctx, node, &out, &errOut, strings.Fields(args)...)
 		cancel()
 		if got := fmt.Sprint(status, " ", errOut.String()); !strings.HasPrefix(got, want) {

@@ -424,7 +424,7 @@ func testEnds(t *testing.T, w *world) {
 			w.run(t, append(changes, fmt.Sprintf("INSERT INTO %s VALUES (1)", name))...)
 			changes = nil
 		}
-		ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+		ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 		defer cancel()
 		var out, errOut bytes.Buffer
 		ended := make(chan int, 1)

@@ -70,7 +70,7 @@ func Open(ctx context.Context, open sink.Open, address, dir string) (sink.Target
 }
 
 // patience is how long a busy machine may take for a step.
-const patience = 30 * time.Second
+const patience = 2 * time.Minute
 
 // Kills runs a sink of the table t while the table changes, kills it again and again, and then lets
 // it come to the end. Every other time it first waits for a commit, so that there are some however

@@ -200,7 +200,7 @@ func TestNothingIsLost(t *testing.T) {
 				ctx, kill := context.WithCancel(t.Context())
 				ended := make(chan error, 1)
 				go func() { ended <- o.Receive(ctx, d) }()
-				for end := time.Now().Add(30 * time.Second); !until(); time.Sleep(time.Millisecond) {
+				for end := time.Now().Add(2 * time.Minute); !until(); time.Sleep(time.Millisecond) {
 					if time.Now().After(end) {
 						t.Fatalf("%d of %d messages came", d.has(), count)
 					}

@@ -63,7 +63,7 @@ func open(t *testing.T, s settings.Source, record source.Receiver) (*source.Open
 
 func await(t *testing.T, what fmt.Stringer, want string) {
 	t.Helper()
-	for end := time.Now().Add(10 * time.Second); what.String() != want; time.Sleep(time.Millisecond) {
+	for end := time.Now().Add(2 * time.Minute); what.String() != want; time.Sleep(time.Millisecond) {
 		if time.Now().After(end) {
 			t.Fatalf("there is %s, want %s", what, want)
 		}

@@ -180,7 +180,7 @@ func TestEvents(t *testing.T) {
 // get asks once, for an answer that ends.
 func get(t *testing.T, url string, header ...string) (status int, body string) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
 	req, err := http.NewRequestWithContext(ctx, "GET", url, nil)
 	if err != nil {
@@ -275,7 +275,7 @@ func TestReaders(t *testing.T) {
 		t.Errorf("a third reader: %d %s", status, body)
 	}
 	all[0].body.Close()
-	for end := time.Now().Add(5 * time.Second); ; time.Sleep(5 * time.Millisecond) {
+	for end := time.Now().Add(2 * time.Minute); ; time.Sleep(5 * time.Millisecond) {
 		if status, _ := get(t, url+"&upto=1"); status == 200 {
 			break
 		}
@@ -320,7 +320,7 @@ func TestCurl(t *testing.T) {
 		t.Skip("curl is not installed: ", err)
 	}
 	n := feedtest.New(t, ddl)
-	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, curl, "-sN", serve(t, n, httpfeed.Door{})+"?relation=t")
 	out, err := cmd.StdoutPipe()
