@@ -20,7 +20,9 @@ func (sh *shell) auditCommand() *cobra.Command {
 		Long: "Executes the blocks stored in --home again, from the newest checkpoint at or below\n" +
 			"--from, and changes nothing. It compares the hashes of each block with the header that\n" +
 			"follows, and each checkpoint with the result. Exit status 0 means that all agree. It\n" +
-			"also works on a home that was restored from a backup.\n" + besideHelp,
+			"also works on a home that was restored from a backup. Blocks that read rows which were\n" +
+			"erased later cannot be executed again: it names them, and goes on from the next\n" +
+			"checkpoint.\n" + besideHelp,
 		Example: "  weir audit --home /srv/weir\n  weir audit --home /srv/weir --from 1200 --to 5000",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -61,7 +63,15 @@ func (sh *shell) audit(ctx context.Context, dir string, o maintenance.AuditOptio
 func (sh *shell) printAudit(r *maintenance.AuditReport) {
 	fmt.Fprintf(sh.out, "executed %d blocks after height %d: %d transactions, %d bytes, %.1f s\n",
 		r.Blocks, r.From, r.Txs, r.Bytes, r.Seconds)
-	if r.Fault == nil {
+	for _, gap := range r.Skipped {
+		fmt.Fprintf(sh.out, "could not recompute blocks %d to %d: %s\n", gap.From, gap.To,
+			term.Printable(gap.Reason))
+	}
+	switch {
+	case r.Fault == nil && len(r.Skipped) > 0:
+		fmt.Fprintln(sh.out, "all other hashes agree")
+		return
+	case r.Fault == nil:
 		fmt.Fprintln(sh.out, "all hashes agree")
 		return
 	}

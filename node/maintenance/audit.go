@@ -11,8 +11,10 @@ import (
 	"time"
 
 	"weir/app"
+	"weir/app/tx"
 	"weir/consensus"
 	"weir/ledger"
+	"weir/ledger/eventlog"
 	"weir/ledger/store"
 	"weir/node/config"
 	"weir/node/home"
@@ -28,6 +30,16 @@ type AuditReport struct {
 	Bytes   int64       `json:"bytes"` // of transactions
 	Seconds float64     `json:"seconds"`
 	Fault   *AuditFault `json:"fault"` // nil: all agree
+	// Skipped are the blocks that could not be executed again, because of an erasure.
+	Skipped []AuditGap `json:"skipped"`
+}
+
+// AuditGap is a run of blocks that were not executed again: the first one read rows that were
+// erased later, and the others depend on its outcome.
+type AuditGap struct {
+	From   int64  `json:"from"`
+	To     int64  `json:"to"`
+	Reason string `json:"reason"`
 }
 
 // AuditFault is the first height that does not agree.
@@ -50,11 +62,12 @@ type AuditOptions struct {
 // Audit executes the stored blocks of a stopped node again, from its newest checkpoint at or below
 // From, beside its ledger, which stays as it is. It compares every app hash and every hash of
 // results with what the following header says, and every checkpoint of the ledger with the state
-// executed.
+// executed. A block that read rows which were erased later cannot be executed again: the audit
+// goes on from the next checkpoint, and reports the gap.
 //
 // Errors: ErrRunning, ErrEmpty, those of the stores. What does not agree is in the report.
 func Audit(ctx context.Context, dir string, o AuditOptions) (r *AuditReport, err error) {
-	a := &audit{home: dir, o: o}
+	a := &audit{home: dir, o: o, r: AuditReport{Skipped: []AuditGap{}}}
 	defer func() { err = errors.Join(err, a.close()) }()
 	if err := a.open(); err != nil {
 		return nil, err
@@ -78,27 +91,34 @@ type audit struct {
 	live  *ledger.Ledger // of the home
 	kept  []uint64       // its checkpoints
 	app   *app.App       // executes
-	close func() error
+
+	stores, scratch closers // of the home; of app
 }
+
+// closers are called in reverse order.
+type closers []func() error
+
+func (c *closers) close() error {
+	var errs []error
+	for _, f := range slices.Backward(*c) {
+		errs = append(errs, f())
+	}
+	*c = nil
+	return errors.Join(errs...)
+}
+
+func (a *audit) close() error { return errors.Join(a.scratch.close(), a.stores.close()) }
 
 // open opens the stores and makes the application beside them.
 func (a *audit) open() (err error) {
-	var closers []func() error
-	a.close = func() error {
-		var errs []error
-		for _, c := range slices.Backward(closers) {
-			errs = append(errs, c())
-		}
-		return errors.Join(errs...)
-	}
 	if a.chain, err = consensus.OpenStores(a.home); err != nil {
 		return home.Running(a.home, err)
 	}
-	closers = append(closers, a.chain.Close)
+	a.stores = append(a.stores, a.chain.Close)
 	if a.base, err = home.OpenStore(a.home, store.Options{ReadOnly: true}); err != nil {
 		return err
 	}
-	closers = append(closers, a.base.Close)
+	a.stores = append(a.stores, a.base.Close)
 	a.live, err = ledger.Open(a.base, ledger.Options{ReadOnly: true, CacheBytes: toolCache})
 	if err != nil {
 		return err
@@ -109,32 +129,40 @@ func (a *audit) open() (err error) {
 	if err := a.span(); err != nil {
 		return err
 	}
+	return a.startAt(a.r.From)
+}
+
+// startAt makes an application that goes on from a checkpoint, in place of the one before.
+func (a *audit) startAt(height int64) error {
+	if err := a.scratch.close(); err != nil {
+		return err
+	}
 	dir, err := os.MkdirTemp("", "weir-audit")
 	if err != nil {
 		return err
 	}
-	closers = append(closers, func() error { return os.RemoveAll(dir) })
+	a.scratch = append(a.scratch, func() error { return os.RemoveAll(dir) })
 	top, err := store.OpenPebble("scratch", dir)
 	if err != nil {
 		return err
 	}
-	closers = append(closers, top.Close)
+	a.scratch = append(a.scratch, top.Close)
 	gen, err := home.ReadGenesis(a.home)
 	if err != nil {
 		return err
 	}
 	a.app, err = app.New(app.Config{
 		Domain: gen.Domain, Founders: gen.Founders, Store: store.NewOverlay(a.base, top),
-		Below:      uint64(a.r.From) + 1,
+		Below:      uint64(height) + 1,
 		CacheBytes: toolCache, Beside: func(f func()) { go f() }, Each: home.Each,
 		StateBytes: memory.StateBytes(config.DefaultLedger(), memory.Available()),
 	})
 	if err != nil {
 		return err
 	}
-	closers = append(closers, a.app.Drain)
-	if got := int64(a.app.Ledger().Height()); got != a.r.From {
-		return fmt.Errorf("checkpoint %d is damaged; run weir fsck for details", a.r.From)
+	a.scratch = append(a.scratch, a.app.Drain)
+	if got := int64(a.app.Ledger().Height()); got != height {
+		return fmt.Errorf("checkpoint %d is damaged; run weir fsck for details", height)
 	}
 	return nil
 }
@@ -198,6 +226,9 @@ func (a *audit) run(ctx context.Context) error {
 			return err
 		}
 		ok, err := a.block(ctx, h)
+		if errors.Is(err, eventlog.ErrErased) {
+			h, ok, err = a.skip(h, err)
+		}
 		if err != nil {
 			return fmt.Errorf("block %d: %w", h, err)
 		}
@@ -208,6 +239,29 @@ func (a *audit) run(ctx context.Context) error {
 		a.o.Progress(uint64(h-first)+1, blocks)
 	}
 	return nil
+}
+
+// skip goes from a block that read erased rows to the next checkpoint, whose height it returns, and
+// compares that with its header; false: the report has a fault.
+func (a *audit) skip(h int64, cause error) (to int64, ok bool, err error) {
+	gap := AuditGap{From: h, To: a.r.To, Reason: cause.Error()}
+	if rej := tx.AsReject(cause); rej != nil {
+		gap.Reason = rej.Message
+	}
+	i, _ := slices.BinarySearch(a.kept, uint64(h))
+	resumes := i < len(a.kept) && int64(a.kept[i]) <= a.r.To
+	if resumes {
+		gap.To = int64(a.kept[i])
+	}
+	a.r.Skipped = append(a.r.Skipped, gap)
+	if !resumes {
+		return gap.To, true, nil
+	}
+	if err := a.startAt(gap.To); err != nil {
+		return gap.To, false, err
+	}
+	hash := a.app.Ledger().AppHash()
+	return gap.To, a.agrees(gap.To, hash[:], nil), nil
 }
 
 // block executes one block and compares; false: the report has a fault.
@@ -225,8 +279,8 @@ func (a *audit) block(ctx context.Context, h int64) (bool, error) {
 	}
 	a.r.Blocks++
 	a.r.Txs += int64(len(req.Txs))
-	for _, tx := range req.Txs {
-		a.r.Bytes += int64(len(tx))
+	for _, raw := range req.Txs {
+		a.r.Bytes += int64(len(raw))
 	}
 	if !a.agrees(h, res.AppHash, consensus.ResultsHash(res)) {
 		return false, a.name(h)
