@@ -37,7 +37,7 @@ type Config struct {
 	// its RETURNING are kept for OnCommit. It must not block.
 	Wants func(hash [32]byte) bool
 	// Now, if set, is this node's clock, in microseconds since 1970 UTC, by which it foretells whether
-	// a quota has room. It judges no block.
+	// a quota has room and enforces the deadlines of erasures for readers. It judges no block.
 	Now func() int64
 	// CrashPoint, if set, is called at each named step of writing a checkpoint; tests die there.
 	CrashPoint func(name string)
@@ -78,7 +78,8 @@ type App struct {
 	seen   atomic.Pointer[tx.Verifier] // remembers what it has verified
 	pool   atomic.Pointer[pool.Pool]   // nil before the first block
 
-	columns *columns.Cache // of the queries over published snapshots
+	columns  *columns.Cache // of the queries over published snapshots
+	erasures agreed.ErasureLog
 
 	genesis   *auth.Genesis    // between InitChain and the first Commit
 	state     *agreed.State    // in memory; owned by FinalizeBlock
@@ -112,7 +113,11 @@ func New(cfg Config) (a *App, err error) {
 		cfg.Log = slog.New(slog.DiscardHandler)
 	}
 	a = &App{cfg: cfg, columns: columns.New(columns.Bytes)}
-	if err := a.open(); err != nil || a.state == nil {
+	a.erasures.Clock = cfg.Now
+	if err := a.open(); err != nil {
+		return a, err
+	}
+	if err := a.loadDroppedErasures(); err != nil || a.state == nil {
 		return a, err // without a checkpoint, InitChain makes the state
 	}
 	s := a.state.Snapshot(a.ledger().Latest())
@@ -191,6 +196,8 @@ func (a *App) Snapshot() *agreed.Snapshot { return a.published.Load() }
 
 func (a *App) publish(s *agreed.Snapshot) {
 	s.Cached(a.columns)
+	s.Observe(&a.erasures)
+	a.erasures.Commit(s)
 	a.published.Store(s)
 }
 

@@ -16,6 +16,9 @@ func (a *App) Commit(context.Context, *abci.RequestCommit) (*abci.ResponseCommit
 	invariant.Check(b != nil, "Commit without a block")
 	a.pending = nil
 	did := b.Did()
+	if err := a.saveDroppedErasures(did.Height); err != nil {
+		return nil, fmt.Errorf("committing block %d: %w", did.Height, err)
+	}
 	v, err := b.Commit()
 	if err != nil {
 		return nil, fmt.Errorf("committing block %d: %w", did.Height, err)

@@ -34,6 +34,10 @@ func (l *Ledger) prune() error {
 	var b store.Batch
 	b.DeleteRange(layout.HeightKey(layout.ClassChanges, 0),
 		layout.HeightKey(layout.ClassChanges, oldest+1))
+	if gone {
+		b.DeleteRange(layout.HeightKey(layout.ClassTombstone, 0),
+			layout.HeightKey(layout.ClassTombstone, oldest+1))
+	}
 	if err := l.kv.Write(&b, false); err != nil || !gone {
 		return err
 	}

@@ -32,6 +32,7 @@ type want struct {
 	def   *catalog.Relation // of the path
 	log   *stream           // of a stream
 
+	fresh  bool // the nodes are asked even if there is a copy
 	brief  bool // no more than joinedWhole rows are needed for now
 	got    copied
 	partly bool // more of it is to come under the same root
@@ -80,7 +81,7 @@ func (f *fetching) fetch(ctx context.Context, wants []*want) error {
 
 // begin takes a copy that is still as its unit is.
 func (f *fetching) begin(w *want) error {
-	if old := f.l.copies.get(w.id); old != nil {
+	if old := f.l.copies.get(w.id); old != nil && !w.fresh {
 		w.got = *old
 	}
 	if w.log != nil {

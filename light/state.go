@@ -1,7 +1,9 @@
 package light
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -208,9 +210,15 @@ func (s *state) env(ctx context.Context, p plan.Node) (*engine.Env, error) {
 		if err != nil {
 			return nil, err
 		}
+		if w.fresh, err = s.mayHaveLost(ctx, w.log.Def.ID); err != nil {
+			return nil, err
+		}
 		wants = append(wants, w)
 	}
 	if err := join.fetch(ctx, wants); err != nil {
+		if e, ok := errors.AsType[*pgwire.Error](err); ok && e.SQLState == "58000" {
+			return nil, cmp.Or(s.CheckErased(p), err)
+		}
 		return nil, err
 	}
 	history, err := s.history(ctx, wants[trees:])

@@ -7,7 +7,6 @@ import (
 	"weir/app/entries"
 	"weir/app/leaf"
 	"weir/app/logrows"
-	"weir/app/tx"
 	"weir/app/units"
 	"weir/internal/invariant"
 	"weir/ledger"
@@ -115,9 +114,7 @@ func readPayload(log *eventlog.Log, at uint64, stream *Relation, lf *leaf.Leaf, 
 ) {
 	payload, err := log.Payload(at)
 	if errors.Is(err, eventlog.ErrErased) { // after the height that is read
-		return nil, tx.RejectSQL("55000", fmt.Sprintf(
-			"rows of %q with weir_offset BETWEEN %d AND %d were erased since", stream.Def.Name,
-			lf.FirstOffset, lf.FirstOffset+uint64(lf.Rows)-1))
+		return nil, ErasedSince(stream.Def.Name, lf.FirstOffset, lf.FirstOffset+uint64(lf.Rows))
 	}
 	if err != nil {
 		return nil, fmt.Errorf("payload %d of stream %d: %w", at, stream.Def.ID, err)

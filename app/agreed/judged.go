@@ -33,7 +33,7 @@ type Judged struct {
 //
 // Errors: eventlog.ErrForgotten, and this node's.
 func (s *Snapshot) Judged(stream uint32, offset uint64, rows int) (Judged, error) {
-	log := s.Version.Log(units.Log(stream))
+	log := s.Log(units.Log(stream))
 	if log == nil { // dropped since
 		return Judged{}, eventlog.ErrForgotten
 	}

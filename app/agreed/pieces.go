@@ -70,7 +70,7 @@ func (s pieces) Logged(
 	if rel.Def.Of != 0 {
 		stream = s.rels[rel.Def.Of]
 	}
-	log := s.Version.Log(units.Log(stream.Def.ID))
+	log := s.Log(units.Log(stream.Def.ID))
 	if log == nil || at.From > at.To {
 		return nil
 	}

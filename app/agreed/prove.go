@@ -24,7 +24,7 @@ func (s *Snapshot) ProveLog(span access.Span, limit int) (*logproof.Proof, error
 	if def.Of != 0 {
 		stream = s.Catalog.ByID(def.Of)
 	}
-	log := logproof.Log{Log: s.Version.Log(units.Log(stream.ID))}
+	log := logproof.Log{Log: s.Log(units.Log(stream.ID))}
 	log.Erased = func(at uint64) *logproof.Erased { return s.ErasedLeaf(stream.ID, at) }
 	p, err := log.Prove(logproof.Question{Kind: def.Shown(), Span: span}, limit)
 	var forgotten *logproof.Forgotten
@@ -54,12 +54,17 @@ func (s *Snapshot) ProveLog(span access.Span, limit int) (*logproof.Proof, error
 	return p, err
 }
 
-// ErasedLeaf is the erasure that covers a leaf of a stream's log, nil if none does.
+// ErasedLeaf is the erasure that covers a leaf of a stream's log, nil if none does. Erasures
+// of later blocks count from their deadline on.
 func (s *Snapshot) ErasedLeaf(stream uint32, leaf uint64) *logproof.Erased {
-	if e := entries.ErasedAt(s.erased[stream], leaf); e != nil {
-		return &logproof.Erased{First: e.Offset, Last: e.Last - 1}
+	e := entries.ErasedAt(s.erased[stream], leaf)
+	if e == nil {
+		e = s.later.expired(units.Log(stream), leaf)
 	}
-	return nil
+	if e == nil {
+		return nil
+	}
+	return &logproof.Erased{First: e.Offset, Last: e.Last - 1}
 }
 
 // tooMany refuses to prove more rows than can be.

@@ -33,6 +33,7 @@ type Snapshot struct {
 	erased   map[uint32][]Erased
 	indexes  map[uint32][]*catalog.Index // by relation: those that have every row
 	columns  *columns.Cache              // nil: none
+	later    *ErasureLog                 // nil: later erasures are not known
 	still    stillState
 }
 
@@ -120,7 +121,7 @@ func (s *Snapshot) Watermarks(id uint32) []int64 {
 func (s *Snapshot) Env() engine.Env {
 	return engine.Env{
 		BlockTime: s.TimeMicros, Wide: s.rules.WideRows, Watermarks: s.Marks(),
-		Relations: snapshotRows{s}, History: History{s.Version.Log, s.rels, s.erasures},
+		Relations: snapshotRows{s}, History: History{s.Log, s.rels, s.erasures},
 		Indexes: s, Pieces: pieces{Snapshot: s}, MaxRows: QueryRows,
 		CallWork: CallWork(s.rules, &s.params), Sweep: sweep.Sweep{},
 	}

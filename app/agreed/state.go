@@ -38,6 +38,9 @@ type State struct {
 	Attendance Attendance
 	// Founders are the validators of the genesis file.
 	Founders []Founder
+	// DroppedErasures are the erasures of the streams that the block has dropped, for the node's
+	// ErasureLog. Commit takes them; they are not replicated state.
+	DroppedErasures map[uint32][]Erased
 
 	gone    []ledger.Unit      // states of operators that the block has dropped
 	Touched map[uint32]bool    // statuses that the block has changed

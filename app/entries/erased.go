@@ -39,7 +39,8 @@ func (e *Erased) Encode() []byte {
 
 const erasureSize = 7*8 + 1
 
-func decodeErasure(first uint64, b []byte) (e Erased, ok bool) {
+// DecodeErasure reads what Encode wrote for the erasure that begins at a leaf.
+func DecodeErasure(first uint64, b []byte) (e Erased, ok bool) {
 	if len(b) != erasureSize {
 		return e, false
 	}
@@ -57,6 +58,9 @@ func (e *Erased) Due(now int64) bool {
 	return e.State == EraseRequested && e.At+(e.Deadline-e.At)/2 <= now ||
 		e.State == EraseAgreed && e.Deadline <= now
 }
+
+// Expired reports whether the rows are unreadable also at the heights before the request.
+func (e *Erased) Expired(now int64) bool { return e.State == EraseDone || e.Deadline <= now }
 
 // Waits reports whether the payloads are still there.
 func (e Erased) Waits() bool { return e.State != EraseDone }

@@ -51,7 +51,7 @@ func ReadKept(r Scanner, visit func(stream uint32, s *Segment, e *Erased) error)
 		}
 		id, first := binary.BigEndian.Uint32(key[1:]), binary.BigEndian.Uint64(key[6:])
 		if key[5] == 1 {
-			e, ok := decodeErasure(first, value)
+			e, ok := DecodeErasure(first, value)
 			if !ok {
 				err = fmt.Errorf("an erasure of stream %d does not decode", id)
 				return false

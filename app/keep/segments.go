@@ -43,6 +43,12 @@ func (k *Keeper) Save() {
 
 // Drop forgets the segments of a stream that is dropped.
 func (k *Keeper) Drop(id uint32) {
+	if erased := k.State.Erased(id); len(erased) > 0 {
+		if k.State.DroppedErasures == nil {
+			k.State.DroppedErasures = map[uint32][]agreed.Erased{}
+		}
+		k.State.DroppedErasures[id] = erased
+	}
 	delete(k.State.Segments, id)
 	for _, key := range k.Leaves.Keys(units.RelationPrefix(id)) {
 		k.Leaves.Set(key, nil)

@@ -29,7 +29,7 @@ func (s *snapshot) Reader(u ledger.Unit) ledger.Reader {
 // Log implements staged.Base.
 func (s *snapshot) Log(u ledger.Unit) *eventlog.Log {
 	s.units[u] = true
-	return s.Version.Log(u)
+	return s.Snapshot.Log(u)
 }
 
 // Watermarks implements staged.Base.

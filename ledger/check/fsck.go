@@ -200,6 +200,8 @@ func (f *fsck) note(key, value []byte) bool {
 		}
 		n := len(f.changes) // what a block did to a unit stands behind the block's header
 		return len(key) == height+len(Unit{}) && n > 0 && f.changes[n-1] == block
+	case layout.ClassTombstone:
+		return len(key) == layout.TombstoneKeyLen
 	case layout.ClassFloor:
 		return true // read as a ledger reads it
 	case layout.ClassLeaf, layout.ClassPayload, layout.ClassHashes:

@@ -55,3 +55,11 @@ func (l *Log) Erase(index uint64) (*Log, error) {
 	next.erased = slices.Insert(slices.Clone(l.erased), i, index)
 	return &next, nil
 }
+
+// Hide returns a view of the log, for reading only, in which the payloads that hidden reports read
+// as erased.
+func (l *Log) Hide(hidden func(index uint64) bool) *Log {
+	view := *l
+	view.hidden = hidden
+	return &view
+}

@@ -57,6 +57,8 @@ type Log struct {
 	erased []uint64 // leaves whose payload was erased since the last save, ascending
 	handed []uint64 // of a log that Trim returned: the erased that the save handed over
 
+	hidden func(index uint64) bool // see Hide; nil: no payload is
+
 	base  uint64       // a multiple of BlockHashes; hashes before it are in src
 	fresh []proof.Hash // stored hashes from base on
 	saved uint64       // number of stored hashes in src
@@ -183,7 +185,7 @@ func (l *Log) Payload(index uint64) ([]byte, error) {
 	if err := l.has(index); err != nil {
 		return nil, err
 	}
-	if _, ok := slices.BinarySearch(l.erased, index); ok {
+	if _, ok := slices.BinarySearch(l.erased, index); ok || l.hidden != nil && l.hidden(index) {
 		return nil, fmt.Errorf("%w: leaf %d", ErrErased, index)
 	}
 	if at := l.inMemory(); index >= at {

@@ -22,6 +22,7 @@ const (
 	ClassLeaf       = 'l' // unit, leaf index u64
 	ClassPayload    = 'd' // unit, leaf index u64
 	ClassHashes     = 'h' // unit, block of log hashes u64
+	ClassTombstone  = 't' // height u64 at which a log was dropped, unit, leaf index u64
 )
 
 // HeightKey is a class and a height, or what all keys of a height begin with.
@@ -64,6 +65,14 @@ func OrphansKey(height uint64, u Unit) []byte {
 func IndexKey(class byte, u Unit, index uint64) []byte {
 	b := make([]byte, 0, 1+len(u)+8)
 	return binary.BigEndian.AppendUint64(append(append(b, class), u[:]...), index)
+}
+
+// TombstoneKeyLen is the length of a TombstoneKey.
+const TombstoneKeyLen = 1 + 8 + len(Unit{}) + 8
+
+// TombstoneKey names the record of erased leaves of a log that was dropped at a height.
+func TombstoneKey(dropped uint64, u Unit, leaf uint64) []byte {
+	return binary.BigEndian.AppendUint64(append(HeightKey(ClassTombstone, dropped), u[:]...), leaf)
 }
 
 // Read reads a key that has to be there.

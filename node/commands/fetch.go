@@ -237,6 +237,14 @@ const rowsAtOnce = 1024
 
 // give writes n rows from one on, upwards if n is negative.
 func (c *cursor) give(from, n int, out pgwire.RowWriter) error {
+	if check := c.answer.Check; check != nil {
+		if err := check(); err != nil {
+			return err
+		}
+		if w, ok := out.(pgwire.Suspender); ok {
+			w.OnResume(check)
+		}
+	}
 	for ; n < 0; n++ {
 		if err := out.Batch(c.answer.Batch(from-1, from)); err != nil {
 			return err

@@ -82,16 +82,6 @@ func (c *appends) rows(now *app.Snapshot, log *eventlog.Log, u ledger.Unit, inde
 	return a, nil
 }
 
-// erased tells whether the rows of the batch that begins at an offset are shown to nobody any more.
-func erased(now *app.Snapshot, stream uint32, offset uint64) bool {
-	for _, e := range now.Erasures() {
-		if e.Stream == stream && e.First <= offset && offset <= e.Last {
-			return true
-		}
-	}
-	return false
-}
-
 func typesOf(def *catalog.Relation) (types []value.Type) {
 	for _, c := range def.RowSpace() {
 		types = append(types, c.Type)

@@ -185,7 +185,7 @@ func (t *logRows) read(now *app.Snapshot, tip int64) (*part, error) {
 			break
 		}
 		behind := a.FirstOffset + uint64(a.Rows)
-		if erased(now, a.Relation, a.FirstOffset) {
+		if now.ErasedLeaf(a.Relation, t.leaf) != nil {
 			t.offset = behind
 			continue
 		}

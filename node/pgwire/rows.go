@@ -16,6 +16,12 @@ import (
 // before it waits for more rows; others need not, because the end of a result flushes.
 type Flusher interface{ Flush() error }
 
+// Suspender is a RowWriter that may suspend a statement until the client asks for more rows.
+type Suspender interface {
+	// OnResume sets a check that runs whenever the statement goes on; its error ends the statement.
+	OnResume(check func() error)
+}
+
 // resultWriter writes the rows of one result. With a pause it stands still after limit rows
 // until the portal is executed again.
 type resultWriter struct {
@@ -30,15 +36,17 @@ type resultWriter struct {
 	charset *charset.Charset
 	scratch []byte // of copyRow
 
-	mute  bool        // rows are passed over
-	limit int         // rows until the next pause, 0 for no limit
-	sent  int         // rows since the last pause
-	pause func() bool // false: the portal is closed
+	mute    bool         // rows are passed over
+	limit   int          // rows until the next pause, 0 for no limit
+	sent    int          // rows since the last pause
+	pause   func() bool  // false: the portal is closed
+	resumed func() error // see Suspender; nil: no check
 }
 
 var (
 	_ RowWriter = (*resultWriter)(nil)
 	_ Flusher   = (*resultWriter)(nil)
+	_ Suspender = (*resultWriter)(nil)
 )
 
 // errPortalClosed tells a suspended statement that nobody wants its other rows.
@@ -152,11 +160,18 @@ func (w *resultWriter) finish(start int) error {
 		}
 	}
 	w.sent++
-	if w.limit > 0 && w.sent >= w.limit && !w.pause() {
+	switch {
+	case w.limit == 0 || w.sent < w.limit:
+	case !w.pause():
 		return errPortalClosed
+	case w.resumed != nil:
+		return w.resumed()
 	}
 	return nil
 }
+
+// OnResume implements Suspender.
+func (w *resultWriter) OnResume(check func() error) { w.resumed = check }
 
 // Notice sends a notice ahead of the rows that follow.
 func (w *resultWriter) Notice(n *Error) error {

@@ -37,7 +37,11 @@ func (s *session) Hold(ctx context.Context, p pgwire.Prepared, args []value.Datu
 	if err != nil {
 		return nil, nil, err
 	}
-	return s.Answer(ctx, &Query{q, b.state})
+	a, notices, err := s.Answer(ctx, &Query{q, b.state})
+	if err == nil {
+		a.Check = func() error { return CheckErased(b.state, q.Plan) }
+	}
+	return a, notices, err
 }
 
 // silent takes rows that are shown later.

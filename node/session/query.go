@@ -103,6 +103,11 @@ func (s *session) selectRows(ctx context.Context, q *Query, out pgwire.RowWriter
 		if ctx.Err() != nil {
 			return "", context.Cause(ctx)
 		}
+		if lo > 0 { // a slow client may have taken any time
+			if err := CheckErased(q.State, q.Plan); err != nil {
+				return "", err
+			}
+		}
 		if err := out.Batch(a.Batch(lo, min(lo+rowsAtOnce, a.Len()))); err != nil {
 			return "", err
 		}

@@ -209,6 +209,7 @@ func (p *prepared) run(ctx context.Context, args []value.Datum, out pgwire.RowWr
 	if err := tellBound(stmt, out); err != nil {
 		return "", err
 	}
+	checkOnResume(state, queryOf(stmt), out)
 	if b.system && setting.Sets(p.raw.Text) {
 		out = &variables.Rows{RowWriter: out, Place: s.place()}
 	}

@@ -3,6 +3,7 @@ package subscribe
 import (
 	"context"
 
+	"weir/node/session"
 	"weir/stream/batch"
 )
 
@@ -18,6 +19,7 @@ type place struct {
 type cursor struct {
 	form    *form
 	source  Source
+	node    session.Node
 	request Request
 	hold    bool
 	inBlock bool // it was declared in the transaction block that is open
@@ -33,6 +35,21 @@ type cursor struct {
 func (c *cursor) rewind() {
 	c.close()
 	c.live, c.ahead, c.end = nil, nil, nil
+}
+
+// dropErased forgets what was read ahead if rows of it may have been erased since. In the middle of
+// a height it fails instead: the place counts rows, and would no longer name the same row.
+func (c *cursor) dropErased() error {
+	for _, ch := range c.ahead {
+		if err := session.CheckErased(ch.readAt, c.request.Query); err != nil {
+			if c.at.rows > 0 {
+				return err
+			}
+			c.rewind()
+			break
+		}
+	}
+	return nil
 }
 
 func (c *cursor) close() {
@@ -72,6 +89,9 @@ func (c *cursor) read(ctx context.Context) (*chunk, error) {
 		return nil, c.end
 	}
 	ch, err := c.live.next(ctx)
+	if err == nil {
+		ch.readAt, err = c.node.Newest(context.WithoutCancel(ctx), 0) // which waits for nothing
+	}
 	if err != nil {
 		if ctx.Err() == nil {
 			c.end = err

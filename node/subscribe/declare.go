@@ -38,7 +38,7 @@ func (p *declare) Execute(ctx context.Context, args []value.Datum, _ pgwire.RowW
 			return err
 		}
 		s.cursors[name] = &cursor{
-			form: p.form, source: s.source, request: r, hold: p.st.Hold,
+			form: p.form, source: s.source, node: s.node, request: r, hold: p.st.Hold,
 			inBlock: s.TxStatus() != pgwire.TxIdle,
 			at:      place{after: r.After, snapshot: r.Snapshot}, live: live,
 		}

@@ -45,6 +45,9 @@ func (p *fetch) Execute(ctx context.Context, _ []value.Datum, out pgwire.RowWrit
 		if err == nil {
 			err = p.s.source.judge(now, c.request.Query) // of what was read ahead, too
 		}
+		if err == nil {
+			err = c.dropErased()
+		}
 		if err != nil {
 			return err
 		}

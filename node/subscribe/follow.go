@@ -18,6 +18,7 @@ type chunk struct {
 	height int64
 	rows   *batch.Batch // nil: none
 	whole  bool
+	readAt session.State // of a cursor: the newest state when it was read
 }
 
 // changes are a feed in the form of a result.

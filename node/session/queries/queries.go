@@ -43,6 +43,8 @@ type Queries struct {
 type Held struct {
 	*engine.Answer
 	load *load
+	// Check returns an error once the rows must no longer be delivered; nil: they always may.
+	Check func() error
 }
 
 // Free lets go of the answer.
@@ -93,7 +95,7 @@ func (l *load) hold(ctx context.Context, a *engine.Answer, err error) (*Held, er
 		l.set(0)
 		return nil, err
 	}
-	return &Held{a, l}, nil
+	return &Held{Answer: a, load: l}, nil
 }
 
 // Answer evaluates a plan. It returns as soon as ctx ends: the query notices that a little later,

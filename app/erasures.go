@@ -1,0 +1,52 @@
+package app
+
+import (
+	"encoding/binary"
+	"fmt"
+	"maps"
+	"slices"
+
+	"weir/app/agreed"
+	"weir/app/entries"
+	"weir/app/units"
+	"weir/ledger"
+)
+
+// A stream's erasures leave the replicated state when it is dropped, while its rows stay readable
+// at earlier heights. The node therefore keeps them as tombstones in its store, for as long as it
+// keeps a height at which the stream existed.
+
+// saveDroppedErasures stores the erasures of the streams that a block has dropped. It runs before
+// the block's checkpoint is written: if a crash loses them, the block is executed again.
+func (a *App) saveDroppedErasures(height int64) error {
+	dropped := a.state.DroppedErasures
+	a.state.DroppedErasures = nil
+	var list []ledger.Tombstone
+	for _, id := range slices.Sorted(maps.Keys(dropped)) {
+		a.erasures.Add(id, dropped[id])
+		for _, e := range dropped[id] {
+			a.columns.Erased(id, uint64(e.Height))
+			list = append(list, ledger.Tombstone{
+				Unit: units.Log(id), Leaf: e.First, Dropped: uint64(height), Record: e.Encode(),
+			})
+		}
+	}
+	return a.ledger().SaveTombstones(list)
+}
+
+// loadDroppedErasures reads what saveDroppedErasures has stored.
+func (a *App) loadDroppedErasures() error {
+	list, err := a.ledger().Tombstones()
+	if err != nil {
+		return fmt.Errorf("reading the erasures of dropped streams: %w", err)
+	}
+	for _, t := range list {
+		id := uint32(binary.BigEndian.Uint64(t.Unit[1:]))
+		e, ok := entries.DecodeErasure(t.Leaf, t.Record)
+		if !ok {
+			return fmt.Errorf("%w: an erasure of dropped stream %d", ledger.ErrCorrupt, id)
+		}
+		a.erasures.Add(id, []agreed.Erased{e})
+	}
+	return nil
+}

@@ -1,0 +1,70 @@
+package light
+
+import (
+	"cmp"
+	"context"
+	"math"
+	"slices"
+
+	"weir/app/agreed"
+	"weir/app/entries"
+	"weir/client/follow"
+	"weir/stream/plan"
+)
+
+// newestKnown returns what the newest verified header says of the network, however old it is.
+func (s *state) newestKnown(ctx context.Context) (*known, *follow.Head, error) {
+	head, err := s.l.Follower.Newest(ctx, s.Height(), math.MaxInt64)
+	if err != nil {
+		return nil, nil, refused(err)
+	}
+	if head.State() == s.Height() {
+		return s.known, head, nil
+	}
+	k, err := s.l.know(ctx, head)
+	return k, head, err
+}
+
+// mayHaveLost reports whether rows of a stream may have been erased after this state. An erasure
+// does not change the root of the log, so cached rows would still look current. A stream that was
+// dropped, or has forgotten rows, no longer lists the erasures of those rows.
+func (s *state) mayHaveLost(ctx context.Context, stream uint32) (bool, error) {
+	k, _, err := s.newestKnown(ctx)
+	then := s.kept[stream]
+	if err != nil || then == nil {
+		return false, err
+	}
+	now := k.kept[stream]
+	was, _, _ := then.from()
+	is, _, ok := now.from()
+	return !ok || is != was || slices.ContainsFunc(now.erased, func(e entries.Erased) bool {
+		return e.Height > s.Height()
+	}), nil
+}
+
+// CheckErased returns 55000 if a plan may have read rows of this state that have been erased since.
+func (s *state) CheckErased(p plan.Node) error {
+	ctx, cancel := context.WithTimeout(context.Background(), askWait)
+	defer cancel()
+	for _, id := range plan.Inputs(p) {
+		def := s.catalog.ByID(id)
+		if def == nil || !def.Log() {
+			continue
+		}
+		stream := s.catalog.ByID(cmp.Or(def.Of, def.ID))
+		k, head, err := s.newestKnown(ctx)
+		if err != nil {
+			return err
+		}
+		if k.kept[stream.ID] == nil {
+			continue
+		}
+		for _, e := range k.kept[stream.ID].erased {
+			if e.Height > s.Height() && e.Expired(head.Now.UnixMicro()) &&
+				agreed.ReadsOffsets(p, id, e.Offset, e.Last) {
+				return agreed.ErasedSince(stream.Name, e.Offset, e.Last)
+			}
+		}
+	}
+	return nil
+}
