@@ -77,14 +77,17 @@ func (l Logger) Error(msg string, kv ...any) {
 		return
 	}
 	l.log(slog.LevelError, msg, kv)
-	if strings.HasPrefix(msg, failureMessage) || msg == joinMessage && !l.Alarm.joined() {
-		var reason any = "unknown reason"
-		for i := 0; i+1 < len(kv); i += 2 {
-			if kv[i] == "err" {
-				reason = kv[i+1]
-			}
+	var reason any = "unknown reason"
+	for i := 0; i+1 < len(kv); i += 2 {
+		if kv[i] == "err" {
+			reason = kv[i+1]
 		}
+	}
+	switch {
+	case strings.HasPrefix(msg, failureMessage) || msg == joinMessage && !l.Alarm.joined():
 		l.Alarm.Raise(fmt.Errorf("consensus: %v", reason))
+	case walFailed(msg, reason):
+		l.Alarm.Raise(fmt.Errorf("consensus: cannot write the write-ahead log: %v", reason))
 	}
 }
 

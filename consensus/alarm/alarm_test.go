@@ -3,9 +3,11 @@ package alarm_test
 import (
 	"bytes"
 	"errors"
+	"io/fs"
 	"log/slog"
 	"net"
 	"strings"
+	"syscall"
 	"testing"
 
 	"weir/consensus/alarm"
@@ -34,5 +36,28 @@ func TestWithGoesIntoLines(t *testing.T) {
 	if got := out.String(); !strings.HasSuffix(got, "msg=slow module=p2p peer=2 ms=7\n") ||
 		strings.Count(got, "\n") != 1 {
 		t.Errorf("the log has %q", got)
+	}
+}
+
+func TestOnlyFileErrorsOfTheWALRaise(t *testing.T) {
+	full := &fs.PathError{Op: "write", Path: "cs.wal/wal", Err: syscall.ENOSPC}
+	for _, c := range []struct {
+		msg    string
+		err    error
+		raises bool
+	}{
+		{"failed writing to WAL", full, true},
+		{"failed signing vote", full, true},
+		{"Periodic WAL flush failed", full, true},
+		{"failed flushing WAL to disk", nil, true},
+		{"failed writing to WAL", errors.New("msg is too big"), false},
+		{"failed signing vote", errors.New("height regression"), false},
+		{"Failed to save AddrBook to file", full, false},
+	} {
+		a := alarm.New(nil)
+		alarm.Logger{To: slog.New(slog.DiscardHandler), Alarm: a}.Error(c.msg, "err", c.err)
+		if (a.Err() != nil) != c.raises {
+			t.Errorf("%s, %v: %v", c.msg, c.err, a.Err())
+		}
 	}
 }
