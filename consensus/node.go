@@ -26,6 +26,7 @@ import (
 	"weir/consensus/headers"
 	"weir/consensus/history"
 	"weir/consensus/peers"
+	"weir/consensus/readindex"
 	"weir/consensus/settings"
 	"weir/consensus/signer"
 	disk "weir/ledger/store"
@@ -62,6 +63,7 @@ type Node struct {
 	alarm  *alarm.Alarm
 	book   *attendance.Book
 	pool   *gossip.Pool
+	index  *readindex.Reactor
 	fetch  fetch
 	copied map[string]store // those of storeNames
 	opened []cmtdb.DB
@@ -107,12 +109,14 @@ func Start(ctx context.Context, c Config) (_ *Node, err error) {
 	fetched := &fetchApp{Application: c.App, fetch: &n.fetch}
 	app := &versionApp{Application: fetched, node: n}
 	app.of, _ = c.App.(Versioned)
-	n.pool = gossip.NewPool(n.book.Watch(newTurns(app, n, conf.Consensus), c.Executed), conf.Mempool)
+	n.index = readindex.New(genesis.ChainID, signs.Key(), indexChain{signs, n})
+	watched := n.book.Watch(n.index.Watch(newTurns(app, n, conf.Consensus)), c.Executed)
+	n.pool = gossip.NewPool(watched, conf.Mempool)
 	n.node, err = node.NewNodeWithContext(ctx, conf, signs, key,
 		proxy.NewConnSyncLocalClientCreator(n.pool),
 		func() (*types.GenesisDoc, error) { return genesis, nil },
 		n.provider(&c), metricsTo(c.Metrics, conf.Instrumentation),
-		log, n.fetch.option, n.pastOption, n.gossipOption,
+		log, n.fetch.option, n.pastOption, n.gossipOption, n.readIndexOption,
 		node.StateProvider(&provider{Source: n.source, node: n}))
 	app.of = nil // CometBFT has read the record for good
 	if err = errors.Join(err, n.fetch.failed); err != nil {

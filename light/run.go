@@ -85,7 +85,7 @@ func Run(ctx context.Context, o Options) error {
 		return err
 	}
 	sessions := &session.Sessions{
-		Node: l, Sender: reader{}, ReadOnly: errNoKey,
+		Node: l, Sender: reader{}, ReadOnly: errNoKey, Freshness: freshness{l.Follower},
 		Queries:  session.Queries{Each: queryBytes, All: queriesBytes},
 		Activity: session.Activity{Log: o.Log, Slow: time.Second},
 	}

@@ -186,7 +186,7 @@ func checkErasedAt(t *testing.T, n *network, stream string, height int64) {
 	}
 }
 
-// The audit stopped at a block whose statement, or whose new view, read rows that were erased later.
+// The audit stopped at a block whose statement or new view read rows that were erased later.
 func TestAuditGetsPastErasure(t *testing.T) {
 	n := makeNetwork(t, func(*parameters) {})
 	n.history = 1000

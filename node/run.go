@@ -142,6 +142,7 @@ func (n *assembly) openSessions(gate *submit.Gateway) (err error) {
 	from := &states{n.app, n.hub, n.key, n.store}
 	to := sender{n.app, gate, n.count, n.hub}
 	n.sessions = sessions(&n.opts, from, to)
+	n.sessions.Freshness = freshness{n.chain.ReadIndex()}
 	n.sessions.Advisory = &advisory.Locks{
 		Network: agreedLocks{from, to}, Names: &n.sessions.Locks,
 	}

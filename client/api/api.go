@@ -231,7 +231,16 @@ type Result struct {
 	Rows    [][]*string `json:"rows"`
 	Height  int64       `json:"height"`
 	Notices []string    `json:"notices,omitempty"`
+	// Linearizable confirms that the node has honored ParamLinearizable; older releases ignore it.
+	Linearizable bool `json:"linearizable,omitempty"`
 }
+
+// How current the answer to a query, or its proof, has to be, and how a node says that it lags.
+const (
+	ParamMaxLag       = "max_lag"      // URL parameter: as the setting weir.max_lag
+	ParamLinearizable = "linearizable" // URL parameter: as the setting weir.linearizable
+	HeaderWarning     = "Weir-Warning" // response header
+)
 
 // RelationColumn is one visible column of a stored relation.
 type RelationColumn struct {

@@ -6,8 +6,10 @@ import (
 	"fmt"
 	"math"
 	"sync"
+	"sync/atomic"
 
 	cfg "github.com/cometbft/cometbft/config"
+	"github.com/cometbft/cometbft/crypto"
 	"github.com/cometbft/cometbft/privval"
 	cmtproto "github.com/cometbft/cometbft/proto/tendermint/types"
 	blocks "github.com/cometbft/cometbft/store"
@@ -32,6 +34,9 @@ type Guard struct {
 	raise   func(error)
 	Blocks  *blocks.BlockStore // set before the node runs
 
+	key          crypto.PrivKey
+	precommitted atomic.Int64 // the highest height since the start
+
 	look sync.Once
 	err  error
 }
@@ -49,7 +54,7 @@ func New(c *cfg.Config, chainID string, raise func(error)) (*Guard, error) {
 	pv := privval.LoadFilePV(c.PrivValidatorKeyFile(), c.PrivValidatorStateFile())
 	g := &Guard{
 		PrivValidator: pv, address: pv.GetAddress(), signed: s.state.Height, heights: heights,
-		raise: raise,
+		raise: raise, key: pv.Key.PrivKey,
 	}
 	if heights > 0 {
 		// After a loss of power the signing state may be an older one; the log is synced.
@@ -66,8 +71,17 @@ func (g *Guard) SignVote(chainID string, v *cmtproto.Vote) error {
 	if err := g.check(); err != nil {
 		return err
 	}
+	if v.Type == cmtproto.PrecommitType && len(v.BlockID.Hash) > 0 {
+		g.precommitted.Store(max(g.precommitted.Load(), v.Height)) // one goroutine signs
+	}
 	return g.PrivValidator.SignVote(chainID, v)
 }
+
+// Precommitted returns the highest height at which the validator may have precommitted a block.
+func (g *Guard) Precommitted() int64 { return max(g.signed, g.precommitted.Load()) }
+
+// Key is the validator's key, for messages that cannot be taken for votes or proposals.
+func (g *Guard) Key() crypto.PrivKey { return g.key }
 
 // SignProposal implements types.PrivValidator.
 func (g *Guard) SignProposal(chainID string, p *cmtproto.Proposal) error {

@@ -110,6 +110,13 @@ func (d *Door) Query(ctx context.Context, text string) (*api.Result, error) {
 	return out, nil
 }
 
+// CheckFresh implements httpapi.FreshnessChecker.
+func (d *Door) CheckFresh(ctx context.Context, want httpapi.Freshness) (
+	context.Context, string, error,
+) {
+	return answers.CheckFresh(ctx, d.Sessions, want)
+}
+
 // Prove implements httpapi.Querier: a node makes the file, and it is verified here before anybody
 // gets it.
 func (d *Door) Prove(ctx context.Context, text string) (file []byte, err error) {

@@ -57,14 +57,20 @@ func (s *session) begin(ctx context.Context, st *sql.Begin, out pgwire.RowWriter
 			Message: "there is already a transaction in progress",
 		})
 	}
-	state, err := s.newest(ctx)
+	state, err := s.localState(ctx)
 	if err != nil {
 		return "", err
 	}
-	s.status, s.block.Queue.Limits = pgwire.TxBlock, state.TxLimits()
-	if _, s.ahead = block.Over(state); !s.ahead {
+	if _, s.ahead = block.Over(state); !s.ahead { // the block reads as of its BEGIN
+		if err := s.refresh(ctx); err != nil {
+			return "", err
+		}
+		if state, err = s.newest(ctx); err != nil {
+			return "", err
+		}
 		s.asOf = state
 	}
+	s.status, s.block.Queue.Limits = pgwire.TxBlock, state.TxLimits()
 	return st.Tag(), s.setModes(st)
 }
 

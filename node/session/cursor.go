@@ -41,7 +41,7 @@ func (s *session) Hold(ctx context.Context, p pgwire.Prepared, args []value.Datu
 	if err == nil {
 		a.Check = func() error { return CheckErased(b.state, q.Plan) }
 	}
-	return a, notices, err
+	return a, append(s.lagNotices(own.raw), notices...), err
 }
 
 // silent takes rows that are shown later.

@@ -33,7 +33,7 @@ func CheckErased(state State, p plan.Node) error {
 
 // checkOnResume ends a suspended query whose rows are erased while the client holds its portal.
 func checkOnResume(state State, q *sql.Select, out pgwire.RowWriter) {
-	if w, ok := out.(pgwire.Suspender); ok && q != nil {
+	if w, ok := out.(pgwire.Suspender); ok {
 		w.OnResume(func() error { return CheckErased(state, q.Plan) })
 	}
 }

@@ -3,6 +3,7 @@ package session
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -31,17 +32,18 @@ const (
 
 // Sessions answers the statements of clients over one node.
 type Sessions struct {
-	Node     Node
-	Sender   Sender
-	Queries  Queries
-	Activity Activity
-	ReadOnly error            // refuses every write; nil: whoever may writes
-	Locks    rowlock.Locks    // rows of transaction blocks
-	Blocks   room.Blocks      // memory of transaction blocks
-	Leases   draws.Room       // numbers of sequences
-	Advisory *advisory.Locks  // nil: there are none
-	Channels *notify.Channels // nil: nobody can listen
-	Foretell bool             // the Sender does not know what statements did: see foretold
+	Node      Node
+	Sender    Sender
+	Freshness Freshness // nil: the node never lags
+	Queries   Queries
+	Activity  Activity
+	ReadOnly  error            // refuses every write; nil: whoever may writes
+	Locks     rowlock.Locks    // rows of transaction blocks
+	Blocks    room.Blocks      // memory of transaction blocks
+	Leases    draws.Room       // numbers of sequences
+	Advisory  *advisory.Locks  // nil: there are none
+	Channels  *notify.Channels // nil: nobody can listen
+	Foretell  bool             // the Sender does not know what statements did: see foretold
 }
 
 var _ pgwire.Backend = (*Sessions)(nil)
@@ -69,6 +71,7 @@ func (n *Sessions) NewSession(ctx context.Context, p pgwire.StartupParams) (pgwi
 		Sessions: n, role: p.User, vars: settings.New(p), pid: p.PID, client: pgwire.ConnectionOf(ctx),
 		outside: vars{},
 	}
+	s.initial = maps.Clone(s.vars)
 	s.block = block.New(s, s.role, s.pid, &n.Queries, &n.Locks, &n.Blocks)
 	s.client.Reports(func(name string) string { return s.vars[name] })
 	s.client.Times(func() time.Duration { return s.vars.Duration(settings.StatementTimeout) })
@@ -85,6 +88,9 @@ type session struct {
 	vars  vars // nil: of nobody, who cannot ask about himself
 	pid   uint32
 	wrote int64 // height of the last write
+
+	initial vars          // as the connection began
+	lagging *pgwire.Error // the warning about the state that was chosen last; nil: none
 
 	drawn []tx.Numbers // the last numbers of sequences, the latest one last
 	known shape.Known  // the queries that it repeats
@@ -149,6 +155,12 @@ func (s *session) bind(ctx context.Context, raw *shape.Raw, o sql.Options) (*bou
 func (s *session) stateFor(ctx context.Context, raw *shape.Raw) (State, error) {
 	if h := raw.Clauses.AsOf; h != nil {
 		return s.Node.At(ctx, int64(*h)) // the grammar takes no more than 63 bits
+	}
+	if local(raw) {
+		return s.localState(ctx)
+	}
+	if err := s.refresh(ctx); err != nil {
+		return nil, err
 	}
 	return s.newest(ctx)
 }

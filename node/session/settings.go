@@ -14,15 +14,16 @@ type vars = settings.Vars
 
 // place is where the session sets variables.
 func (s *session) place() variables.Place {
+	pinned := s.block.Trial != nil || s.asOf != nil
 	return variables.Place{
-		Vars: s.vars, Outside: s.outside, Block: s.status != 0,
-		Read: s.ahead && (s.block.Trial != nil || s.asOf != nil),
+		Vars: s.vars, Outside: s.outside, Initial: s.initial, Block: s.status != 0,
+		Read: s.ahead && pinned, Pinned: pinned,
 	}
 }
 
 // show answers SHOW.
 func (s *session) show(ctx context.Context, st *sql.Show, out pgwire.RowWriter) error {
-	state, err := s.newest(ctx)
+	state, err := s.localState(ctx)
 	if err != nil {
 		return err
 	}

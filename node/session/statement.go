@@ -206,10 +206,9 @@ func (p *prepared) run(ctx context.Context, args []value.Datum, out pgwire.RowWr
 		return "", err
 	}
 	stmt, state := b.stmt, b.state
-	if err := tellBound(stmt, out); err != nil {
+	if err := s.beginResult(p.raw, b, out); err != nil {
 		return "", err
 	}
-	checkOnResume(state, queryOf(stmt), out)
 	if b.system && setting.Sets(p.raw.Text) {
 		out = &variables.Rows{RowWriter: out, Place: s.place()}
 	}
@@ -344,6 +343,16 @@ func writeOf(rows []Rows, list []buffer.Statement) Write {
 		w.Numbers = append(w.Numbers, numbers)
 	}
 	return w
+}
+
+// beginResult gives the notices that come before a statement runs, and guards the rows of a query.
+func (s *session) beginResult(raw *shape.Raw, b *bound, out pgwire.RowWriter) error {
+	q := queryOf(b.stmt)
+	if err := tellBound(b.stmt, out); err != nil || q == nil {
+		return err
+	}
+	checkOnResume(b.state, q, out)
+	return tell(s.lagNotices(raw), out)
 }
 
 // tellBound gives the notices that binding a statement has made.

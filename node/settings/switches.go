@@ -6,6 +6,9 @@ const (
 	DefaultReadOnly = "default_transaction_read_only"
 )
 
+// Linearizable makes a statement see every write that any node acknowledged before it began.
+const Linearizable = "weir.linearizable"
+
 // Switches are the spellings of a setting that is on or off, OnOff how it is shown.
 var (
 	Switches = map[string]bool{

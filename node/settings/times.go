@@ -17,7 +17,7 @@ const (
 	BlockTimeout     = "idle_in_transaction_session_timeout"
 	SessionTimeout   = "idle_session_timeout"
 	CommitWait       = "weir.commit_wait" // how long a write waits for its verdict
-	MaxLag           = "weir.max_lag"     // age of the newest block up to which a light node answers
+	MaxLag           = "weir.max_lag"     // how far a node may lag and still answer
 )
 
 const (
@@ -119,10 +119,15 @@ type lagKey struct{}
 
 // WithLag lets a node that follows others know which lag a session has set.
 func (v Vars) WithLag(ctx context.Context) context.Context {
-	if _, set := v[MaxLag]; !set {
+	if v[MaxLag] == "" || v[MaxLag] == "0" {
 		return ctx
 	}
-	return context.WithValue(ctx, lagKey{}, v.Duration(MaxLag))
+	return WithLag(ctx, v.Duration(MaxLag))
+}
+
+// WithLag does the same for a lag that comes from elsewhere.
+func WithLag(ctx context.Context, lag time.Duration) context.Context {
+	return context.WithValue(ctx, lagKey{}, lag)
 }
 
 // Lag is the lag that a session has set, 0 if none has.

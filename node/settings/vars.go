@@ -25,6 +25,7 @@ func New(p pgwire.StartupParams) Vars {
 		"lock_timeout": "0", "lc_collate": "C", "lc_ctype": "C", "bytea_output": "hex",
 		"jit": "off", "wal_level": "logical", "wal_segment_size": "16MB", "data_directory_mode": "0700",
 		CommitWait: defaultCommitWait, BlockTimeout: defaultBlockTimeout, SessionTimeout: "0",
+		MaxLag: "0", Linearizable: "off",
 	}
 	for k, x := range asked(p.Options) {
 		k = strings.ToLower(k)
@@ -35,7 +36,7 @@ func New(p pgwire.StartupParams) Vars {
 			}
 			x = ShownTime(d)
 		}
-		if k == ReadOnly || k == DefaultReadOnly {
+		if k == ReadOnly || k == DefaultReadOnly || k == Linearizable {
 			on, known := Switches[strings.ToLower(x)]
 			if !known {
 				continue

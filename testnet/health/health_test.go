@@ -47,7 +47,7 @@ func start(home string) error {
 	}
 	return node.Run(ctx, node.Options{
 		Home: home, Name: c.Name, Gateway: key.Private, HTTP: c.Listen.HTTP, Metrics: c.Listen.Metrics,
-		Ledger: c.Ledger, Log: slog.New(slog.NewTextHandler(os.Stdout, nil)),
+		PG: c.Listen.PG, Ledger: c.Ledger, Log: slog.New(slog.NewTextHandler(os.Stdout, nil)),
 	})
 }
 

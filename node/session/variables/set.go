@@ -15,8 +15,10 @@ import (
 type Place struct {
 	Vars    settings.Vars // of the session
 	Outside settings.Vars // in a block: what they were before it set them for itself
+	Initial settings.Vars // as the connection began, which RESET goes back to; nil: the defaults
 	Block   bool          // it is in a transaction block,
-	Read    bool          // and has read something there
+	Read    bool          // and has read something there,
+	Pinned  bool          // or has the state that it reads for another reason
 }
 
 // Assign sets a variable, only for the transaction if the statement is local, and returns what it
@@ -59,7 +61,10 @@ func (p Place) set(st *sql.Set, out pgwire.RowWriter) error {
 		}
 	}
 	if st.Reset {
-		defaults := settings.New(pgwire.StartupParams{})
+		defaults := p.Initial
+		if defaults == nil {
+			defaults = settings.New(pgwire.StartupParams{})
+		}
 		if name == "all" {
 			p.become(defaults)
 			return nil
@@ -102,6 +107,9 @@ func (p Place) set(st *sql.Set, out pgwire.RowWriter) error {
 	}
 	if name == settings.Isolation || name == settings.DefaultIsolation {
 		return p.isolation(name, to)
+	}
+	if name == settings.Linearizable {
+		return p.linearizable(to)
 	}
 	p.Vars[name] = to
 	return nil

@@ -25,9 +25,7 @@ func (p Place) readOnly(name, to string) error {
 	on, known := settings.Switches[strings.ToLower(to)]
 	switch {
 	case !known:
-		return &pgwire.Error{
-			SQLState: "22023", Message: fmt.Sprintf("parameter %q requires a Boolean value", name),
-		}
+		return notBoolean(name)
 	case name == settings.DefaultReadOnly:
 		p.Vars[settings.DefaultReadOnly] = settings.OnOff[on]
 		if p.Block {
@@ -67,5 +65,27 @@ func badLevel(name, to string) error {
 	return &pgwire.Error{
 		SQLState: "22023", Message: fmt.Sprintf("invalid value for parameter %q: %q", name, to),
 		Hint: "Available values: serializable, repeatable read, read committed, read uncommitted.",
+	}
+}
+
+// linearizable sets weir.linearizable. It is too late for a block that has chosen its state.
+func (p Place) linearizable(to string) error {
+	on, known := settings.Switches[strings.ToLower(to)]
+	switch {
+	case !known:
+		return notBoolean(settings.Linearizable)
+	case on && p.Pinned && p.Vars[settings.Linearizable] != settings.OnOff[on]:
+		return &pgwire.Error{
+			SQLState: "25001", Message: settings.Linearizable + " must be set before any query",
+			Hint: "Set it before BEGIN.",
+		}
+	}
+	p.Vars[settings.Linearizable] = settings.OnOff[on]
+	return nil
+}
+
+func notBoolean(name string) error {
+	return &pgwire.Error{
+		SQLState: "22023", Message: fmt.Sprintf("parameter %q requires a Boolean value", name),
 	}
 }

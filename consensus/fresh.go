@@ -1,0 +1,32 @@
+package consensus
+
+import (
+	"github.com/cometbft/cometbft/node"
+	"github.com/cometbft/cometbft/p2p"
+	"github.com/cometbft/cometbft/types"
+
+	"weir/consensus/readindex"
+	"weir/consensus/signer"
+)
+
+// ReadIndex tells whether this node has the blocks that the network has decided.
+func (n *Node) ReadIndex() *readindex.Reactor { return n.index }
+
+// readIndexOption is a node.Option.
+func (n *Node) readIndexOption(of *node.Node) {
+	n.index.SetLogger(of.Logger)
+	node.CustomReactors(map[string]p2p.Reactor{readindex.ReactorName: n.index})(of)
+}
+
+// indexChain implements readindex.Chain.
+type indexChain struct {
+	*signer.Guard
+	node *Node
+}
+
+// Stored implements readindex.Chain.
+func (c indexChain) Stored() (height int64, next [2]*types.ValidatorSet, err error) {
+	defer caught(&err)
+	st, err := c.node.states.Load()
+	return st.LastBlockHeight, [2]*types.ValidatorSet{st.Validators, st.NextValidators}, err
+}

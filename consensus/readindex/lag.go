@@ -1,0 +1,160 @@
+package readindex
+
+import (
+	"context"
+	"math"
+	"sync"
+	"time"
+
+	abci "github.com/cometbft/cometbft/abci/types"
+)
+
+// Unknown is the lag of a node that has not been current at any time since it started.
+const Unknown = time.Duration(math.MaxInt64)
+
+const (
+	// probeWait is how long readers wait for a confirmation before they learn that the node lags.
+	// Later readers do not wait again until the node has been current in between.
+	probeWait = time.Second
+	// probeLife is how long a probe goes on asking after that.
+	probeLife = 10 * time.Second
+)
+
+// progress tracks the application's height, and the last moment at which it was current.
+type progress struct {
+	started time.Time
+
+	mu      sync.Mutex
+	height  int64         // committed since the start; 0: none
+	moved   chan struct{} // closed and replaced by each Commit
+	current time.Time     // zero: never
+	probing bool          // a confirmation runs in the background
+	patient time.Time     // until when readers wait for probes; zero: none is outstanding
+}
+
+func (p *progress) init() { p.started, p.moved = time.Now(), make(chan struct{}) }
+
+func (p *progress) committed() (height int64, moved <-chan struct{}) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.height, p.moved
+}
+
+// noteCurrent records that the state has every block that was decided before a moment.
+func (p *progress) noteCurrent(at time.Time) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if at.After(p.current) {
+		p.current = at
+	}
+	if time.Since(at) < probeLife {
+		p.patient = time.Time{}
+	}
+}
+
+func (p *progress) lag() time.Duration {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.current.IsZero() {
+		return Unknown
+	}
+	return time.Since(p.current)
+}
+
+// Lag returns an upper bound on how long ago the oldest block that this node lacks was decided, or
+// Unknown. If the bound is above limit, it first asks the validators and waits briefly, so an idle
+// network does not look like a lagging node. After such a confirmation the lag is 0.
+func (r *Reactor) Lag(ctx context.Context, limit time.Duration) time.Duration {
+	lag := r.lag()
+	if lag <= limit {
+		return lag
+	}
+	asked := time.Now()
+	if r.alone() {
+		r.noteCurrent(asked)
+		return 0
+	}
+	ctx, cancel := context.WithDeadline(ctx, r.startProbe())
+	defer cancel()
+	if ctx.Err() == nil && r.Confirm(ctx) == nil {
+		return 0
+	}
+	if lag = r.lag(); lag != Unknown {
+		lag = max(0, lag-time.Since(asked)) // as of the call
+	}
+	return lag
+}
+
+// alone reports whether this node is the only validator and has no peers. It does not lag then,
+// however long its blocks take.
+func (r *Reactor) alone() bool {
+	if r.Switch.Peers().Size() > 0 {
+		return false
+	}
+	_, next, err := r.chain.Stored()
+	return err == nil && next[0] != nil && next[0].Size() == 1 &&
+		next[0].HasAddress(r.key.PubKey().Address())
+}
+
+// startProbe keeps a confirmation going for the readers that do not wait, and returns until when
+// readers do.
+func (r *Reactor) startProbe() time.Time {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.patient.IsZero() {
+		r.patient = time.Now().Add(probeWait)
+	} else if !r.probing && time.Now().After(r.patient) {
+		r.probing = true
+		go func() {
+			ctx, cancel := context.WithTimeout(context.Background(), probeLife)
+			defer cancel()
+			_ = r.Confirm(ctx) // the next reader starts another
+			r.mu.Lock()
+			defer r.mu.Unlock()
+			r.probing = false
+		}()
+	}
+	return r.patient
+}
+
+// Watch returns the application with a reactor that sees its commits.
+func (r *Reactor) Watch(app abci.Application) abci.Application {
+	return &watched{Application: app, progress: &r.progress}
+}
+
+type watched struct {
+	abci.Application
+	progress *progress
+	height   int64 // of the block that is being executed
+	made     time.Time
+}
+
+// FinalizeBlock implements abci.Application.
+func (w *watched) FinalizeBlock(ctx context.Context, r *abci.RequestFinalizeBlock) (
+	*abci.ResponseFinalizeBlock, error,
+) {
+	w.height, w.made = r.Height, r.Time
+	if now := time.Now(); now.Before(w.made) { // the validators' clocks are ahead
+		w.made = now
+	}
+	return w.Application.FinalizeBlock(ctx, r)
+}
+
+// Commit implements abci.Application. A block is made after its own time, so whatever was decided
+// before that time is in earlier blocks. Blocks from before the start say nothing about what the
+// network has done while the node was down.
+func (w *watched) Commit(ctx context.Context, r *abci.RequestCommit) (*abci.ResponseCommit, error) {
+	res, err := w.Application.Commit(ctx, r)
+	if err != nil {
+		return nil, err
+	}
+	p := w.progress
+	if w.made.After(p.started) {
+		p.noteCurrent(w.made)
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	close(p.moved)
+	p.height, p.moved = w.height, make(chan struct{})
+	return res, nil
+}

@@ -1,0 +1,58 @@
+package readindex
+
+import (
+	"encoding/binary"
+	"slices"
+
+	"github.com/cometbft/cometbft/crypto"
+	"github.com/cometbft/cometbft/crypto/ed25519"
+)
+
+// nonce names one request: random bytes for the round, then the number of the attempt.
+type nonce [roundBytes + 4]byte
+
+const roundBytes = 16
+
+// vote is a validator's answer to a request.
+type vote struct {
+	nonce     nonce
+	height    int64 // the highest that the validator has precommitted or committed
+	key       ed25519.PubKey
+	signature []byte
+}
+
+const voteBytes = len(nonce{}) + 8 + ed25519.PubKeySize + ed25519.SignatureSize
+
+// signDomain begins with a zero. Votes and proposals of consensus begin with their length, so no
+// signature of this package is valid for one of them.
+const signDomain = "\x00weir read index\x00"
+
+func (v *vote) signBytes(chainID string) []byte {
+	b := slices.Concat([]byte(signDomain), v.nonce[:])
+	return append(binary.BigEndian.AppendUint64(b, uint64(v.height)), chainID...)
+}
+
+func signVote(key crypto.PrivKey, chainID string, n nonce, height int64) (v vote, err error) {
+	v = vote{nonce: n, height: height, key: key.PubKey().Bytes()}
+	v.signature, err = key.Sign(v.signBytes(chainID))
+	return v, err
+}
+
+func (v *vote) verify(chainID string) bool {
+	return v.key.VerifySignature(v.signBytes(chainID), v.signature)
+}
+
+func (v *vote) encode() []byte {
+	height := binary.BigEndian.AppendUint64(nil, uint64(v.height))
+	return slices.Concat(v.nonce[:], height, v.key, v.signature)
+}
+
+func decodeVote(b []byte) (v vote, ok bool) {
+	if len(b) != voteBytes {
+		return v, false
+	}
+	v.nonce, b = nonce(b), b[len(v.nonce):]
+	v.height, b = int64(binary.BigEndian.Uint64(b)), b[8:]
+	v.key, v.signature = b[:ed25519.PubKeySize], b[ed25519.PubKeySize:]
+	return v, true
+}

@@ -1,0 +1,153 @@
+package readindex
+
+import (
+	"sync"
+
+	"github.com/cometbft/cometbft/crypto"
+	"github.com/cometbft/cometbft/p2p"
+	"github.com/cometbft/cometbft/p2p/conn"
+	ssproto "github.com/cometbft/cometbft/proto/tendermint/statesync"
+	"github.com/cometbft/cometbft/types"
+)
+
+// ReactorName is the reactor's name in CometBFT's switch.
+const ReactorName = "READINDEX"
+
+const channel = byte(0x59)
+
+// Messages reuse the chunk response of state sync: Format is the kind, Chunk the body, and Index of
+// a request is how many more times it may be relayed.
+const (
+	kindRequest uint32 = 1
+	kindVote    uint32 = 2
+)
+
+const (
+	maxHops   = 3    // relays between a node and a validator
+	maxRoutes = 4096 // relayed requests whose votes find their way back
+)
+
+// Chain is what the reactor needs to know of its node.
+type Chain interface {
+	// Precommitted returns the highest height at which the node may have precommitted a block.
+	Precommitted() int64
+	// Stored returns the height of the consensus state, which is saved just after the application's
+	// Commit, and the validators of the two heights after it.
+	Stored() (height int64, next [2]*types.ValidatorSet, err error)
+}
+
+// Reactor answers the requests of peers, relays them, and runs this node's own.
+type Reactor struct {
+	p2p.BaseReactor
+	chainID string
+	key     crypto.PrivKey
+	chain   Chain
+
+	votes chan vote // for the running round
+	rounds
+	progress
+
+	routeMu sync.Mutex
+	routes  map[nonce]p2p.ID // where a relayed request came from
+	order   []nonce          // of routes, oldest first
+}
+
+// New returns a reactor that signs with a validator's key.
+func New(chainID string, key crypto.PrivKey, chain Chain) *Reactor {
+	r := &Reactor{
+		chainID: chainID, key: key, chain: chain, votes: make(chan vote, 1024),
+		routes: map[nonce]p2p.ID{},
+	}
+	r.BaseReactor = *p2p.NewBaseReactor(ReactorName, r)
+	r.progress.init()
+	return r
+}
+
+// GetChannels implements p2p.Reactor.
+func (r *Reactor) GetChannels() []*conn.ChannelDescriptor {
+	return []*conn.ChannelDescriptor{{
+		ID: channel, Priority: 7, SendQueueCapacity: 256, RecvMessageCapacity: 1024,
+		MessageType: &ssproto.Message{},
+	}}
+}
+
+// Receive implements p2p.Reactor. It ignores messages that it does not understand.
+func (r *Reactor) Receive(e p2p.Envelope) {
+	m, ok := e.Message.(*ssproto.ChunkResponse)
+	switch {
+	case !ok:
+	case m.Format == kindRequest && len(m.Chunk) == len(nonce{}):
+		r.answer(e.Src, nonce(m.Chunk), min(m.Index, maxHops))
+	case m.Format == kindVote:
+		if v, ok := decodeVote(m.Chunk); ok {
+			r.route(v)
+		}
+	}
+}
+
+func (r *Reactor) answer(from p2p.Peer, n nonce, hops uint32) {
+	if hops > 0 {
+		if !r.remember(n, from.ID()) {
+			return
+		}
+		r.broadcast(n, hops-1, from.ID())
+	}
+	if v, err := r.ownVote(n); err == nil {
+		send(from, kindVote, 0, v.encode())
+	}
+}
+
+// ownVote must read the heights after the nonce was made.
+func (r *Reactor) ownVote(n nonce) (vote, error) {
+	committed, _ := r.committed()
+	return signVote(r.key, r.chainID, n, max(r.chain.Precommitted(), committed))
+}
+
+// remember notes where the votes for a request go, "" for this node. It reports whether the request
+// is new.
+func (r *Reactor) remember(n nonce, from p2p.ID) bool {
+	r.routeMu.Lock()
+	defer r.routeMu.Unlock()
+	if _, seen := r.routes[n]; seen {
+		return false
+	}
+	if len(r.order) == maxRoutes {
+		delete(r.routes, r.order[0])
+		r.order = r.order[1:]
+	}
+	r.routes[n], r.order = from, append(r.order, n)
+	return true
+}
+
+// route passes a vote to whoever asked for it.
+func (r *Reactor) route(v vote) {
+	r.routeMu.Lock()
+	to, known := r.routes[v.nonce]
+	r.routeMu.Unlock()
+	switch {
+	case !known:
+	case to == "":
+		select {
+		case r.votes <- v:
+		default: // the round asks again
+		}
+	default:
+		if p := r.Switch.Peers().Get(to); p != nil {
+			send(p, kindVote, 0, v.encode())
+		}
+	}
+}
+
+func (r *Reactor) broadcast(n nonce, hops uint32, except p2p.ID) {
+	for _, p := range r.Switch.Peers().Copy() {
+		if p.ID() != except {
+			send(p, kindRequest, hops, n[:])
+		}
+	}
+}
+
+func send(to p2p.Peer, kind, hops uint32, body []byte) {
+	to.TrySend(p2p.Envelope{
+		ChannelID: channel, Message: &ssproto.ChunkResponse{Format: kind, Index: hops, Chunk: body},
+	})
+}

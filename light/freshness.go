@@ -1,0 +1,56 @@
+package light
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"net/http"
+	"time"
+
+	"weir/client/api"
+	"weir/client/follow"
+	"weir/node/session"
+	"weir/node/settings"
+)
+
+// WarnLag is the age of the newest header above which a light node warns its readers. On an idle
+// network a header is up to three block intervals old when the next one is fetched.
+const WarnLag = 15 * time.Second
+
+// freshness implements session.Freshness by the age of verified headers.
+type freshness struct{ *follow.Follower }
+
+var _ session.Freshness = freshness{}
+
+// Lag implements session.Freshness.
+func (f freshness) Lag(ctx context.Context, _ time.Duration) (time.Duration, bool) {
+	head, err := f.Newest(ctx, 0, settings.MaxTimeout)
+	if err != nil {
+		return 0, false // the read fails in the same way
+	}
+	lag := time.Since(head.Time())
+	return lag, lag > WarnLag
+}
+
+// Sync implements session.Freshness. A node confirms a height with the validators. It is trusted
+// for that height being the newest; the rows are verified as always.
+func (f freshness) Sync(ctx context.Context) error {
+	var res api.Result
+	err := f.Nodes.Ask(ctx, func(ctx context.Context, n *follow.Node) error {
+		body, err := n.Client.Ask(ctx, http.MethodPost,
+			api.PathQuery+"?"+api.ParamLinearizable+"=true", []byte(`{"sql": "SELECT 1"}`))
+		if err != nil {
+			return err
+		}
+		res = api.Result{}
+		if err := json.Unmarshal(body, &res); err != nil || !res.Linearizable {
+			return errors.Join(err, errors.New("the node's release has no linearizable reads"))
+		}
+		return nil
+	})
+	if err != nil {
+		return errors.New(follow.Plain(err.Error()))
+	}
+	_, err = f.Newest(ctx, res.Height, settings.MaxTimeout)
+	return err
+}

@@ -1,0 +1,37 @@
+package answers
+
+import (
+	"context"
+	"errors"
+	"net/http"
+
+	"weir/client/api"
+	"weir/node/httpapi"
+	"weir/node/session"
+	"weir/node/settings"
+)
+
+// CheckFresh implements httpapi.FreshnessChecker over sessions.
+func CheckFresh(ctx context.Context, n *session.Sessions, want httpapi.Freshness) (
+	_ context.Context, warning string, err error,
+) {
+	if want.MaxLag != "" {
+		lag, err := settings.ParseTime(settings.MaxLag, want.MaxLag)
+		if err != nil {
+			return nil, "", Error(err)
+		}
+		ctx = settings.WithLag(ctx, lag)
+	}
+	w, err := n.CheckFresh(ctx, settings.Lag(ctx), want.Linearizable)
+	if err != nil {
+		err = Error(err)
+		if e, ok := errors.AsType[*api.Error](err); ok && e.SQLState == "57P03" {
+			e.Status = http.StatusServiceUnavailable
+		}
+		return nil, "", err
+	}
+	if w != nil {
+		warning = w.Message
+	}
+	return ctx, warning, nil
+}
