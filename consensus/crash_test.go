@@ -17,7 +17,7 @@ import (
 	cmtstore "github.com/cometbft/cometbft/store"
 
 	"weir/consensus/settings"
-	"weir/internal/long"
+	"weir/internal/longtest"
 )
 
 // The commit rule: a block is acknowledged from Commit on without an fsync of the application,
@@ -56,7 +56,7 @@ type crashes struct {
 
 func newCrashes(t *testing.T, every int64, power bool, lie int) *crashes {
 	t.Helper()
-	long.Test(t, "kills processes for many seconds")
+	longtest.Require(t, "kills processes for many seconds")
 	seed := uint64(time.Now().UnixNano())
 	if s := os.Getenv("WEIR_CRASH_SEED"); s != "" {
 		v, err := strconv.ParseUint(s, 10, 64)

@@ -17,7 +17,7 @@ import (
 
 	"weir/client"
 	"weir/consensus"
-	"weir/internal/long"
+	"weir/internal/longtest"
 	"weir/node/config"
 	"weir/node/maintenance"
 )
@@ -109,7 +109,7 @@ var injuries = [][]injury{
 // starting has to name each file and the way back, and following that has to bring the node back to
 // the others, with their app hashes.
 func TestDamage(t *testing.T) {
-	long.Test(t, "runs four validators for a minute")
+	longtest.Require(t, "runs four validators for a minute")
 	t.Parallel() // it waits most of the time
 	homes, keys, base := makeHomes(t)
 	v := &victim{copied: t.TempDir(), member: &member{network: network{

@@ -9,7 +9,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"weir/internal/long"
+	"weir/internal/longtest"
 )
 
 // asked is a transaction whose client knows its number, and may have lost the answer.
@@ -66,7 +66,7 @@ func outcome(t *testing.T, c *pgx.Conn, number int64) string {
 // again, it says of each transaction whose answer was lost what became of it, and so it is; a node
 // that has taken none of them says the same.
 func TestAnswersLostInAKillAreFound(t *testing.T) {
-	long.Test(t, "waits until transactions have expired")
+	longtest.Require(t, "waits until transactions have expired")
 	n := makeNetwork(t, func(p *parameters) { p.CheckpointBlocks = 5 })
 	n.history = 10_000 // the node beside it executes all blocks
 	cmd := n.spawn(t)

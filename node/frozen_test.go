@@ -18,6 +18,7 @@ import (
 
 	"weir/client"
 	"weir/consensus"
+	"weir/internal/longtest"
 	"weir/node/backup"
 	"weir/node/frozen"
 	"weir/node/maintenance"
@@ -86,9 +87,7 @@ func (l *load) wait(t *testing.T, more int) {
 // all the time. Every copy is sound, has executed what it has stored, and holds what was
 // acknowledged before.
 func TestFrozenCopies(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs a validator for some seconds")
-	}
+	longtest.Require(t, "copies the stores of a validator under load")
 	n := makeNetwork(t, func(p *parameters) { p.CheckpointBlocks = 3 })
 	n.shortEvidence(t, 10, 50*time.Millisecond)
 	n.history = 15

@@ -25,6 +25,7 @@ import (
 	"weir/client/verdict"
 	"weir/client/verify"
 	"weir/consensus"
+	"weir/internal/longtest"
 	"weir/node"
 	"weir/node/certificate"
 	"weir/node/config"
@@ -173,9 +174,7 @@ func waitHeight(t *testing.T, m *member, height int64) []byte {
 // TestJoinByStateSync lets a fifth node join a running network of four without a block that is
 // below its snapshot; then it has the views and app hashes of the others.
 func TestJoinByStateSync(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs five nodes for some seconds")
-	}
+	longtest.Require(t, "runs five nodes")
 	t.Parallel() // it waits most of the time
 	nodes, homes, base := makeValidators(t)
 	waitHeight(t, nodes[0], 1)

@@ -13,6 +13,7 @@ import (
 	"weir/app/auth"
 	"weir/app/rules"
 	"weir/client"
+	"weir/internal/longtest"
 	"weir/stream/value"
 )
 
@@ -21,9 +22,7 @@ import (
 // node is too, and the next ones go on by the position that stands in the network: each number is
 // there once.
 func TestKilledReadersGoOnExactly(t *testing.T) {
-	if testing.Short() {
-		t.Skip("kills readers and a validator for some seconds")
-	}
+	longtest.Require(t, "kills readers and a validator")
 	const seed, numbers = 20261220, 150_000
 	rng := rand.New(rand.NewPCG(seed, 5))
 	key, err := client.GenerateKey("p0")

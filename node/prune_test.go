@@ -11,6 +11,7 @@ import (
 	"weir/client"
 	"weir/client/verify"
 	"weir/consensus"
+	"weir/internal/longtest"
 	"weir/node/maintenance"
 )
 
@@ -33,9 +34,7 @@ func (n *network) shortEvidence(t *testing.T, blocks int64, age time.Duration) {
 // blocks above the oldest checkpoint stay, a proof that goes back to genesis still verifies, and
 // the home is sound, can be audited, and shrinks by weir prune.
 func TestPruning(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs a validator for some seconds")
-	}
+	longtest.Require(t, "runs a validator for hundreds of blocks")
 	n := makeNetwork(t, func(p *parameters) { p.CheckpointBlocks = 10 })
 	n.shortEvidence(t, 20, 100*time.Millisecond)
 	n.history = 30

@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"github.com/cockroachdb/datadriven"
+
+	"weir/internal/longtest"
 )
 
 // psqlDeadline ends a psql that hangs.
@@ -31,9 +33,7 @@ var (
 //	kill           names of relations; the node is killed with SIGKILL and started again, and each of
 //	               them must then have the rows that it had
 func TestPsql(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs a validator for some seconds")
-	}
+	longtest.Require(t, "runs a validator for each script")
 	t.Parallel() // it waits most of the time
 	psql, err := exec.LookPath("psql")
 	if err != nil {

@@ -19,7 +19,7 @@ import (
 	abci "github.com/cometbft/cometbft/abci/types"
 
 	"weir/consensus"
-	"weir/internal/long"
+	"weir/internal/longtest"
 	"weir/ledger/snapshot"
 	"weir/node"
 	"weir/node/config"
@@ -167,7 +167,7 @@ func (s *server) files(t *testing.T, of *abci.Snapshot, chunks int) (names []str
 // has it does not fetch again, but for a chunk whose file was damaged meanwhile; a peer that lies
 // is found out; and the node has the app hash of the others.
 func TestJoinGoesOn(t *testing.T) {
-	long.Test(t, "joins with 50 MB of state")
+	longtest.Require(t, "joins with 50 MB of state")
 	t.Parallel() // it waits most of the time
 	first, honest := serveNotes(t)
 	second := first.beside(t, nil, first.peer)

@@ -7,13 +7,13 @@ import (
 	"testing"
 
 	"weir/internal/cli"
-	"weir/internal/long"
+	"weir/internal/longtest"
 	"weir/testnet/bench"
 )
 
 // TestLight measures a light node once, and leaves nothing behind.
 func TestLight(t *testing.T) {
-	long.Test(t, "runs a validator and light nodes as processes")
+	longtest.Require(t, "runs a validator and light nodes as processes")
 	program := weir(t)
 	t.Setenv("TMPDIR", t.TempDir())
 	var out, errOut bytes.Buffer

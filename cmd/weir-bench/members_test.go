@@ -6,13 +6,13 @@ import (
 	"testing"
 
 	"weir/internal/cli"
-	"weir/internal/long"
+	"weir/internal/longtest"
 	"weir/testnet/churn"
 )
 
 // TestMembers lets validators come and go, each change once.
 func TestMembers(t *testing.T) {
-	long.Test(t, "runs a network of processes")
+	longtest.Require(t, "runs a network of processes")
 	var out, errOut bytes.Buffer
 	args := []string{
 		"members", "--short", "--validators", "5", "--epoch", "3s", "--rate", "0.2", "--weir", weir(t),

@@ -12,7 +12,7 @@ import (
 	"github.com/cockroachdb/datadriven"
 
 	"weir/internal/cli"
-	"weir/internal/long"
+	"weir/internal/longtest"
 	"weir/testnet/bench"
 	"weir/testnet/churn"
 	"weir/testnet/families"
@@ -131,7 +131,7 @@ func TestRepeatTakesNextSeed(t *testing.T) {
 
 // TestSteady keeps a load up twice, on a new network each time.
 func TestSteady(t *testing.T) {
-	long.Test(t, "runs validators as processes")
+	longtest.Require(t, "runs validators as processes")
 	var out, errOut bytes.Buffer
 	args := strings.Fields("steady -n 1 --duration 1s --rate 50000 --batch 100 --repeat 2")
 	args = append(args, "--output", "json", "--weir", weir(t))

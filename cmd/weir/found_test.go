@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"weir/internal/long"
+	"weir/internal/longtest"
 )
 
 // notAllowed is how scripts/found-network ends where a machine gives no network namespaces.
@@ -17,7 +17,7 @@ const notAllowed = 75
 // TestFoundNetwork runs the script in which four organisations found a network, each in a network
 // namespace of its own.
 func TestFoundNetwork(t *testing.T) {
-	long.Test(t, "runs five nodes for a minute")
+	longtest.Require(t, "runs five nodes for a minute")
 	if runtime.GOOS != "linux" {
 		t.Skip("network namespaces are those of Linux")
 	}

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"weir/internal/long"
+	"weir/internal/longtest"
 )
 
 // peers is where scripts/peers puts jars.
@@ -22,7 +22,7 @@ const starting = 3 * time.Minute
 // classes returns the jars of a peer, and skips the test where there are none.
 func classes(t testing.TB, peer string) string {
 	t.Helper()
-	long.Test(t, "runs a broker")
+	longtest.Require(t, "runs a broker")
 	if _, err := exec.LookPath("java"); err != nil {
 		t.Skip("brokers need Java: ", err)
 	}

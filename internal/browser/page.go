@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"weir/internal/long"
+	"weir/internal/longtest"
 )
 
 // Page is a page of Chromium.
@@ -62,7 +62,7 @@ func Open(t *testing.T, home string) *Page {
 	if path == "" {
 		t.Skip("no Chromium is installed")
 	}
-	long.Test(t, "drives a browser")
+	longtest.Require(t, "drives a browser")
 	in, out, err := os.Pipe()
 	if err != nil {
 		t.Fatal(err)

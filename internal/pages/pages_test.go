@@ -16,7 +16,7 @@ import (
 	"testing"
 	"time"
 
-	"weir/internal/long"
+	"weir/internal/longtest"
 )
 
 // readers follow pages one after the other, each reader at home.
@@ -142,7 +142,7 @@ func begins(command string, with []string) bool {
 
 // TestPages does what the pages say.
 func TestPages(t *testing.T) {
-	long.Test(t, "builds the binary and runs networks")
+	longtest.Require(t, "builds the binary and runs networks")
 	watchSources(t)
 	// There is no network where the pages are followed: what the build needs has to be here.
 	if out, err := exec.Command("go", "list", "-deps", "weir/cmd/weir").CombinedOutput(); err != nil {

@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"weir/internal/long"
+	"weir/internal/longtest"
 )
 
 // path is one that go fetches with git alone. git reads it from a folder, and nothing else.
@@ -36,7 +36,7 @@ func main() {
 // TestPublished publishes the repository under a path of its own in a git repository, and uses it
 // from outside.
 func TestPublished(t *testing.T) {
-	long.Test(t, "compiles a second copy of the repository")
+	longtest.Require(t, "compiles a second copy of the repository")
 	for _, tool := range []string{"git", "perl", "tar"} {
 		if _, err := exec.LookPath(tool); err != nil {
 			t.Skipf("scripts/publish-as needs %s", tool)

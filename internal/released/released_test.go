@@ -21,7 +21,7 @@ import (
 	"strings"
 	"testing"
 
-	"weir/internal/long"
+	"weir/internal/longtest"
 )
 
 const (
@@ -31,7 +31,7 @@ const (
 
 // TestRelease makes a release for this platform and looks into its files.
 func TestRelease(t *testing.T) {
-	long.Test(t, "builds the programs as they are released, and packs them")
+	longtest.Require(t, "builds the programs as they are released, and packs them")
 	platform := runtime.GOOS + "/" + runtime.GOARCH
 	if platform != "linux/amd64" && platform != "linux/arm64" {
 		t.Skipf("a release has no Debian package for %s", platform)
@@ -184,7 +184,7 @@ func billed(t *testing.T, file string, program []byte) {
 
 // TestManifests reads the files for containers with the parsers of those who run them.
 func TestManifests(t *testing.T) {
-	long.Test(t, "compiles the types of the Kubernetes API")
+	longtest.Require(t, "compiles the types of the Kubernetes API")
 	// They are 100 MB of modules, which no other test needs.
 	if out, err := tool("list", "-deps", "./manifests").CombinedOutput(); err != nil {
 		t.Skipf("bring the modules with: go -C packaging/tools mod download\n%s", out)

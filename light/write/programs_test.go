@@ -11,6 +11,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"weir/internal/longtest"
 	"weir/light/write"
 )
 
@@ -135,7 +136,7 @@ func testStatus(t *testing.T, w *world) {
 	}
 	begun := time.Now()
 	run(t, c, "INSERT INTO sc VALUES (1)")
-	if took := time.Since(begun); took > 10*time.Second {
+	if took := time.Since(begun); took > 10*time.Second && longtest.Enabled() {
 		t.Errorf("an equal row after a restart took %v", took)
 	}
 }

@@ -7,15 +7,14 @@ import (
 
 	"weir/app/auth"
 	"weir/client"
+	"weir/internal/longtest"
 	"weir/node/nodetest"
 )
 
 // TestHeavyBatchesWaitForTheirBlock sends batches of which a block has work for one: the others are
 // refused with 53000, and the writer sends them again.
 func TestHeavyBatchesWaitForTheirBlock(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs a validator")
-	}
+	longtest.Require(t, "bounds the time of a load")
 	key, err := client.GenerateKey("heavy")
 	if err != nil {
 		t.Fatal(err)

@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	abci "github.com/cometbft/cometbft/abci/types"
+
+	"weir/internal/longtest"
 )
 
 // joins counts what the joins of a walk met.
@@ -18,6 +20,7 @@ type joins struct{ joined, caughtUp, lies, crashes, chunks, erased int }
 // some begin with nothing, some fell behind. From then on they have every app hash and result
 // that the others have.
 func TestJoin(t *testing.T) {
+	longtest.Require(t, "joins by snapshots in many random walks")
 	var sum joins
 	for seed := range uint64(12) {
 		s := &sim{

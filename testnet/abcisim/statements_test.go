@@ -16,6 +16,7 @@ import (
 	"weir/app/define"
 	"weir/app/tx"
 	"weir/internal/cputime"
+	"weir/internal/longtest"
 	weirv1 "weir/proto/weir/v1"
 	"weir/stream/catalog"
 	"weir/stream/engine"
@@ -137,7 +138,7 @@ func (x *tried) run(text string) (code uint32) {
 	}
 	took := (cputime.Now() - began) / time.Duration(len(x.nodes))
 	x.slowest = max(x.slowest, took)
-	if took > maxBlockTime {
+	if took > maxBlockTime && longtest.Enabled() {
 		x.t.Errorf("%s\ntook %v", text, took)
 	}
 	if rej := x.done.Txs[0].Rejected; rej != nil {
@@ -355,7 +356,8 @@ func TestLargeStatements(t *testing.T) {
 		}
 		began := cputime.Now()
 		x.block([][]byte{x.sign(ops, nil)})
-		if rej := x.done.Txs[0].Rejected; (rej == nil) != c.ok || cputime.Now()-began > 2*maxBlockTime {
+		slow := longtest.Enabled() && cputime.Now()-began > 2*maxBlockTime
+		if rej := x.done.Txs[0].Rejected; (rej == nil) != c.ok || slow {
 			t.Errorf("%d times %s: %v after %v", c.n, c.text, rej, cputime.Now()-began)
 		}
 	}

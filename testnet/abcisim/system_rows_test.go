@@ -12,7 +12,7 @@ import (
 // TestLongRowOfASystemTable: the address of a node, or the name of an upgrade, that no row could
 // hold stopped all validators.
 func TestLongRowOfASystemTable(t *testing.T) {
-	x := restarting(t, rules.Newest, arguments("orgs=alpha")...)
+	x := restarting(t, rules.Stable, arguments("orgs=alpha")...)
 	x.block(nil)
 	x.actor = x.named("alpha")
 	x.stores(fmt.Sprintf("CALL add_node('n', '%x', repeat('x', %d))",

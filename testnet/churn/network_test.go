@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"weir/internal/long"
+	"weir/internal/longtest"
 	"weir/testnet"
 )
 
@@ -34,7 +34,7 @@ var program = sync.OnceValues(func() (string, error) {
 // found starts a network of n validators, which has an election each second.
 func found(t *testing.T, n int) *Network {
 	t.Helper()
-	long.Test(t, "runs a network of processes")
+	longtest.Require(t, "runs a network of processes")
 	t.Parallel() // it waits most of the time
 	weir, err := program()
 	if err != nil {

@@ -16,7 +16,7 @@ import (
 
 	"weir/client"
 	"weir/client/api"
-	"weir/internal/long"
+	"weir/internal/longtest"
 	"weir/node"
 	"weir/node/config"
 	"weir/testnet"
@@ -58,7 +58,7 @@ const testPorts = 26_100
 // work, but a restart would help none of them, and the network says which two it misses. When they
 // are back, all is well.
 func TestHealth(t *testing.T) {
-	long.Test(t, "runs four validators for 20 s")
+	longtest.Require(t, "runs four validators for 20 s")
 	t.Parallel() // it waits most of the time
 	ports, err := testnet.FreePortsFrom(testPorts, 4)
 	must(t, err)

@@ -11,7 +11,7 @@ import (
 	"weir/client"
 	"weir/client/api"
 	"weir/consensus"
-	"weir/internal/long"
+	"weir/internal/longtest"
 	"weir/testnet"
 )
 
@@ -19,7 +19,7 @@ import (
 // not know it. That one stops before the first block of version 2, gets the program of today
 // late, and goes on. The first release refuses a home that has moved.
 func TestLateRelease(t *testing.T) {
-	long.Test(t, "builds two programs and runs four validators")
+	longtest.Require(t, "builds two programs and runs four validators")
 	t.Parallel()
 	dir := t.TempDir()
 	first, today := old(t, dir), today(t)

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"weir/internal/long"
+	"weir/internal/longtest"
 )
 
 // notAllowed is how scripts/network-life ends where a machine gives no network namespaces.
@@ -17,7 +17,7 @@ const notAllowed = 75
 // of its own, lives through a newcomer, a removal, a validator that signs twice and an upgrade,
 // while rows are written. The script checks that no acknowledged row is lost.
 func TestNetworkLife(t *testing.T) {
-	long.Test(t, "runs six nodes for two minutes")
+	longtest.Require(t, "runs six nodes for two minutes")
 	if runtime.GOOS != "linux" {
 		t.Skip("network namespaces are those of Linux")
 	}

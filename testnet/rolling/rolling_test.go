@@ -15,7 +15,7 @@ import (
 
 	"weir/client"
 	"weir/client/api"
-	"weir/internal/long"
+	"weir/internal/longtest"
 	"weir/testnet"
 )
 
@@ -27,7 +27,7 @@ const firstRelease = "939663c"
 // version 3. The nodes get a program that knows one version more, and a vote moves the network to
 // that. No acknowledged row is lost, all nodes agree, and evidence from before still holds.
 func TestRollingUpgrade(t *testing.T) {
-	long.Test(t, "builds three programs and runs four validators")
+	longtest.Require(t, "builds three programs and runs four validators")
 	t.Parallel()
 	dir := t.TempDir()
 	first, today, next := old(t, dir), today(t), next(t)

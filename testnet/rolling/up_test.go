@@ -4,13 +4,13 @@ import (
 	"path/filepath"
 	"testing"
 
-	"weir/internal/long"
+	"weir/internal/longtest"
 )
 
 // TestUpMovesItsNetwork starts a network of the first release with the program of today. It moves
 // to version 2 by itself, but not while the nodes of the first release still run.
 func TestUpMovesItsNetwork(t *testing.T) {
-	long.Test(t, "builds two programs and runs four validators")
+	longtest.Require(t, "builds two programs and runs four validators")
 	dir := t.TempDir() // not in parallel: another test would take the ports of the stopped network
 	first, today := old(t, dir), today(t)
 	n := begin(t, first, filepath.Join(dir, "net"))

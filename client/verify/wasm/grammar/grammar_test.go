@@ -15,7 +15,7 @@ import (
 	"strings"
 	"testing"
 
-	"weir/internal/long"
+	"weir/internal/longtest"
 )
 
 var (
@@ -70,7 +70,7 @@ func textsOfTests(t *testing.T) (texts []string) {
 
 // TestTrees: the grammar of browsers makes of each text what that of weir makes of it.
 func TestTrees(t *testing.T) {
-	long.Test(t, "compiles the SQL grammar a second time")
+	longtest.Require(t, "compiles the SQL grammar a second time")
 	texts := textsOfTests(t)
 	var in bytes.Buffer
 	for _, text := range texts {
