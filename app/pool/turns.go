@@ -28,7 +28,17 @@ func inTurns(candidates [][]byte, height uint64, members Members) [][]byte {
 		return turns(candidates, height, tx.RoleOf, one)
 	}
 	org := func(raw []byte) string { return members.Org(tx.RoleOf(raw)) }
-	return turns(turns(candidates, height, tx.RoleOf, one), height, org, members.Parts)
+	orgs := map[string][][]byte{}
+	for _, raw := range candidates {
+		orgs[org(raw)] = append(orgs[org(raw)], raw)
+	}
+	// Roles move on once per round of the organisations. If both moved with each height, a role could
+	// be first in its organisation only at heights where another organisation fills the block.
+	var byRole [][]byte
+	for _, name := range slices.Sorted(maps.Keys(orgs)) {
+		byRole = append(byRole, turns(orgs[name], height/uint64(len(orgs)), tx.RoleOf, one)...)
+	}
+	return turns(byRole, height, org, members.Parts)
 }
 
 // turns lets groups of candidates take turns, with some of each.

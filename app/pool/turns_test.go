@@ -148,3 +148,26 @@ func TestPartsOfThePool(t *testing.T) {
 	}
 	wantCode(t, offer("a2", 9), tx.CodePoolFull)
 }
+
+// byInitial makes organisations of the roles that begin with the same letter.
+type byInitial struct{}
+
+func (byInitial) Org(role string) string           { return role[:1] }
+func (byInitial) Parts(string) int                 { return 1 }
+func (byInitial) Of(_ string, limit uint64) uint64 { return limit }
+
+// With two organisations of two roles each, two of the roles were never first in a block, and so
+// never in one if the others took all its work.
+func TestEveryRoleComesFirst(t *testing.T) {
+	var candidates [][]byte
+	for i, role := range []string{"a", "a_part", "b", "b_part"} {
+		candidates = append(candidates, sqlOf(t, role, uint64(i), 0))
+	}
+	first := map[string]bool{}
+	for height := range uint64(len(candidates)) {
+		first[tx.RoleOf(inTurns(candidates, height, byInitial{})[0])] = true
+	}
+	if len(first) != len(candidates) {
+		t.Errorf("first are only %v", first)
+	}
+}
