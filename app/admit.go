@@ -20,6 +20,9 @@ func admit(s *Snapshot, t *tx.Tx) error {
 			if err := admitStatement(s, text); err != nil {
 				return statement.Refused(err)
 			}
+			if err := admitVote(s, t, op.GetStatement()); err != nil {
+				return err
+			}
 		}
 	}
 	return nil

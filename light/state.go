@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"time"
 
+	"weir/app/auth"
 	"weir/app/entries"
 	"weir/app/tx"
 	"weir/client/follow"
@@ -84,6 +85,9 @@ func (s *state) Now() int64 { return s.at.Now.UnixMicro() }
 
 // TxLimits implements session.State.
 func (s *state) TxLimits() tx.Limits { return s.params.TxLimits(s.rules) }
+
+// Voted returns the settings that votes change, by name.
+func (s *state) Voted() (map[string]string, error) { return auth.Voted(s.roles, s.params, s.rules) }
 
 // Path implements session.State.
 func (s *state) Path(role string) ([]string, error) {

@@ -96,6 +96,12 @@ func (s *Snapshot) Fault(table uint32) *tx.Reject {
 // Params are the agreed parameters.
 func (s *Snapshot) Params() auth.Parameters { return s.params }
 
+// Voted returns the settings that votes change, by name.
+func (s *Snapshot) Voted() (_ map[string]string, err error) {
+	defer Recover(&err)
+	return auth.Voted(s.Reader(units.KindAuth), s.params, s.rules)
+}
+
 // TxLimits are the limits of transactions that may come next.
 func (s *Snapshot) TxLimits() tx.Limits { return s.params.TxLimits(s.rules) }
 

@@ -127,6 +127,11 @@ func (g *Genesis) Check() error {
 	if err := g.Parameters.checkVersion(g.ProtocolVersion); err != nil {
 		return err
 	}
+	if r := rules.For(g.ProtocolVersion); r.SafeParameters {
+		if err := g.Parameters.CheckSafe(r); err != nil {
+			return err
+		}
+	}
 	lim := g.Parameters.TxLimits(rules.For(g.ProtocolVersion))
 	nodes, keys := map[string]bool{}, map[Key]bool{}
 	if len(g.Gateways) > MaxGateways {

@@ -39,6 +39,11 @@ func (s *State) alterSystem(who auth.Member, st *sql.AlterSystem) *tx.Reject {
 // tryAlter refuses a change that could not be made now. A policy is tried whole.
 func (s *State) tryAlter(st *sql.AlterSystem) *tx.Reject {
 	if st.Name != "policy" {
+		if s.Rules.SafeParameters {
+			if rej := auth.CheckSafeValue(s.Rules, st.Name, st.Value); rej != nil {
+				return rej
+			}
+		}
 		_, rej := s.Params.Set(st.Name, st.Value)
 		return rej
 	}

@@ -103,7 +103,15 @@ func ParsePlan(text []byte) (*Plan, error) {
 	if err := d.Decode(&p.Parameters); err != nil {
 		return nil, fmt.Errorf("[parameters]: %w", err)
 	}
-	return p, p.check()
+	if err := p.check(); err != nil {
+		return p, err
+	}
+	// Nodes accept an existing genesis of versions 1 and 2 with unsafe values; a new one has none.
+	err = cmp.Or(p.Parameters.Check(), p.Parameters.CheckSafe(rules.For(p.Version())))
+	if err != nil {
+		return nil, fmt.Errorf("[parameters]: %w", err)
+	}
+	return p, nil
 }
 
 func (p *Plan) check() error {

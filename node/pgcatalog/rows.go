@@ -1,9 +1,12 @@
 package pgcatalog
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
+	"weir/app/auth"
+	"weir/app/rules"
 	"weir/node/pgcatalog/deparse"
 	"weir/node/pgcatalog/types"
 	"weir/node/pgwire"
@@ -273,12 +276,22 @@ func (t *tables) users() (out []row) {
 }
 
 func (t *tables) settings() (out []row) {
+	defaults := auth.DefaultParameters()
+	ranges := defaults.SafeRanges(rules.For(rules.Newest))
 	for name, setting := range t.Settings {
-		out = append(out, row{
+		r := row{
 			"name": name, "setting": setting, "category": "Session", "short_desc": "",
 			"context": "user", "vartype": "string", "source": "session", "boot_val": setting,
 			"reset_val": setting,
-		})
+		}
+		if auth.IsVoted(name) { // sighup is PostgreSQL's context for what ALTER SYSTEM changes at once
+			r["category"], r["context"], r["source"] = "Network", "sighup", "vote"
+		}
+		if i := slices.IndexFunc(ranges, func(p auth.Range) bool { return p.Name == name }); i >= 0 {
+			r["vartype"], r["boot_val"] = "integer", fmt.Sprint(ranges[i].Value)
+			r["min_val"], r["max_val"] = fmt.Sprint(ranges[i].Min), fmt.Sprint(ranges[i].Max)
+		}
+		out = append(out, r)
 	}
 	slices.SortFunc(out, func(a, b row) int {
 		return strings.Compare(a["name"].(string), b["name"].(string))

@@ -206,7 +206,10 @@ func (s *session) bindOver(
 		o.Path = b.path
 	}
 	if s.vars != nil && raw.Asks() {
-		source := s.source(state, own)
+		source := s.source(state)
+		if source.Settings, err = s.shown(state, own); err != nil {
+			return nil, err
+		}
 		source.Transactions, source.Path = asked, o.Path
 		if cat, views := pgcatalog.Beside(raw.Text, source); len(views) > 0 {
 			stmt, err := raw.Bind(cat, o)
@@ -237,10 +240,10 @@ func queryOf(stmt sql.Statement) *sql.Select {
 }
 
 // source is what the session's queries can learn about it and the catalog.
-func (s *session) source(state State, own []string) pgcatalog.Source {
+func (s *session) source(state State) pgcatalog.Source {
 	out := pgcatalog.Source{
 		State: state, Role: s.role, Database: Database, PID: s.pid, Client: s.client,
-		Version: "PostgreSQL " + s.vars["server_version"] + " (Weir)", Settings: s.vars.Shown(own),
+		Version: "PostgreSQL " + s.vars["server_version"] + " (Weir)",
 	}
 	if s.role != "" { // see Guest
 		out.Functions = s.own.Functions()

@@ -31,5 +31,22 @@ func (s *session) show(ctx context.Context, st *sql.Show, out pgwire.RowWriter) 
 	if err != nil {
 		return err
 	}
-	return variables.Show(s.vars.Shown(own), st, out)
+	all, err := s.shown(state, own)
+	if err != nil {
+		return err
+	}
+	return variables.Show(all, st, out)
+}
+
+// shown are the settings that SHOW and pg_settings list: the session's, and the network's as of a
+// state. own is the search path of the role.
+func (s *session) shown(state State, own []string) (vars, error) {
+	network, ok := state.(interface {
+		Voted() (map[string]string, error)
+	})
+	if !ok {
+		return s.vars.Shown(own), nil
+	}
+	voted, err := network.Voted()
+	return s.vars.Shown(own).With(voted), err
 }

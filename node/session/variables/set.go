@@ -60,6 +60,12 @@ func (p Place) set(st *sql.Set, out pgwire.RowWriter) error {
 			SQLState: "55P02", Message: fmt.Sprintf("parameter %q cannot be changed", name),
 		}
 	}
+	if settings.Voted(name) {
+		return &pgwire.Error{
+			SQLState: "55P02", Message: fmt.Sprintf("parameter %q cannot be changed now", name),
+			Hint: fmt.Sprintf("A vote changes it: CALL propose($$ALTER SYSTEM SET %s = ...$$).", name),
+		}
+	}
 	if st.Reset {
 		defaults := p.Initial
 		if defaults == nil {

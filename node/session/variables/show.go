@@ -24,6 +24,9 @@ func Show(vars settings.Vars, st *sql.Show, out pgwire.RowWriter) error {
 		}
 		return nil
 	}
+	if voted, ok := strings.CutPrefix(name, "weir."); ok && settings.Voted(voted) {
+		name = voted // SHOW VIEWS lists views, so that parameter needs another spelling
+	}
 	v, ok := vars[name]
 	if !ok {
 		return &pgwire.Error{

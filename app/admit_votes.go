@@ -1,0 +1,56 @@
+package app
+
+import (
+	"strings"
+
+	"weir/app/members"
+	"weir/app/statement"
+	"weir/app/tx"
+	weirv1 "weir/proto/weir/v1"
+	"weir/stream/expr"
+	"weir/stream/sql"
+)
+
+// callParts bounds the binding of a CALL during admission, in parts of expressions and in units of
+// function calls. The arguments of real proposals and votes are literals.
+const callParts = 10_000
+
+// admitVote refuses a proposal of a parameter value that could lock out the vote to undo it, and a
+// vote for such a proposal.
+func admitVote(s *Snapshot, t *tx.Tx, st *weirv1.Statement) error {
+	r, text := s.Rules(), st.GetSql()
+	if r.SafeParameters || !r.Members || !strings.Contains(strings.ToLower(text), "call") {
+		return nil
+	}
+	o := sql.Options{
+		Role: t.Header.GetRole(), Members: true, Schemas: r.Schemas, Programs: r.Programs,
+	}
+	raws, err := sql.ParseAs(text, o)
+	if err != nil || len(raws) != 1 ||
+		!strings.HasPrefix(strings.ToLower(raws[0].Canonical), "call") {
+		return nil
+	}
+	if o.Path = st.GetPath(); len(o.Path) == 0 {
+		if o.Path, err = PathOf(s, o.Role); err != nil {
+			return nil // the block says what is wrong with the role
+		}
+	}
+	parts := callParts
+	o.Parts, o.Calls = &parts, expr.NewMeter(callParts, callParts)
+	bind := func(text string) (sql.Statement, *tx.Reject) {
+		return statement.Bind(text, s.Catalog, o)
+	}
+	stmt, _ := bind(text)
+	var rej *tx.Reject
+	if call, ok := stmt.(*sql.Call); ok {
+		rej = members.RefuseUnsafe(s, call, bind)
+	}
+	if parts < 0 || o.Calls.Out() {
+		rej = tx.RejectSQL("54001", "the arguments of CALL are too complex")
+		rej.Hint = "Pass literals."
+	}
+	if rej != nil {
+		return rej
+	}
+	return nil
+}

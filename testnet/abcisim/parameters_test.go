@@ -1,0 +1,268 @@
+package abcisim
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/cockroachdb/datadriven"
+	abci "github.com/cometbft/cometbft/abci/types"
+
+	"weir/app/auth"
+	"weir/app/rules"
+	"weir/app/tx"
+	weirv1 "weir/proto/weir/v1"
+)
+
+// assembly is a network of three organisations whose transactions go through CheckTx,
+// PrepareProposal and ProcessProposal, while gamma floods the pool.
+type assembly struct {
+	*script
+	waiting  [][]byte
+	proposal int // the number of the last one
+}
+
+// patience is how many blocks a vote may wait for its turn.
+const patience = 12
+
+func newAssembly(t *testing.T, version uint32) *assembly {
+	t.Helper()
+	x := newScript(t, &datadriven.TestData{Cmd: "network", CmdArgs: []datadriven.CmdArg{
+		{Key: "version", Vals: []string{fmt.Sprint(version)}},
+		{Key: "orgs", Vals: []string{"alpha", "beta", "gamma"}},
+		{Key: "checkpoint_blocks", Vals: []string{"500"}},
+	}})
+	x.known = true
+	x.block(nil)
+	x.actor = x.named("gamma")
+	x.must(`CREATE TABLE noise (n int);
+		CREATE MATERIALIZED VIEW loud AS SELECT n, count(*) FROM noise GROUP BY n`)
+	return &assembly{script: x}
+}
+
+// signed is a statement as a client sends it: valid for as long as clients make it.
+func (a *assembly) signed(org, text string, work uint64) []byte {
+	a.world.nonce++
+	raw, err := tx.Sign(orgKey(org), a.world.domain, &weirv1.Header{
+		Role: org, ValidUntil: uint64(len(a.history) + 800), Nonce: a.world.nonce, Quota: work,
+		Operations: []*weirv1.Operation{tx.StatementOp(text)},
+	}, nil)
+	if err != nil {
+		a.t.Fatal(err)
+	}
+	return raw
+}
+
+// flood keeps transactions of gamma waiting that each take all the work of a block.
+func (a *assembly) flood() {
+	for len(a.waiting) < 3 {
+		work := a.nodes[0].app.Snapshot().TxLimits().Work - 1
+		raw := a.signed("gamma", "INSERT INTO noise SELECT generate_series(1, 20)", work)
+		if code := a.check(raw); code != 0 {
+			a.t.Fatalf("the flood is refused with code %d", code)
+		}
+		a.waiting = append(a.waiting, raw)
+	}
+}
+
+// submit sends a statement and makes blocks until one has it. It returns the SQLSTATE of a refusal.
+func (a *assembly) submit(org, text string) string {
+	a.t.Helper()
+	a.flood()
+	raw := a.signed(org, text, 0)
+	if _, err := a.nodes[0].app.Offer(raw); err != nil {
+		return tx.AsReject(err).SQLState
+	}
+	if code := a.check(raw); code != 0 {
+		a.t.Fatalf("%s: the pool refuses it with code %d", text, code)
+	}
+	a.waiting = append(a.waiting, raw)
+	for range patience {
+		a.flood()
+		height := int64(len(a.history) + 1)
+		r, err := a.nodes[0].app.PrepareProposal(a.t.Context(), &abci.RequestPrepareProposal{
+			Txs: a.waiting, MaxTxBytes: 100 << 20, Height: height,
+		})
+		if err != nil {
+			a.t.Fatal(err)
+		}
+		if ok, err := a.judge(height, r.Txs); !ok {
+			a.t.Fatalf("the proposal is refused: %v", err)
+		}
+		a.now = a.now.Add(time.Minute) // so that elections take place
+		a.block(r.Txs)
+		in := func(raw []byte) int {
+			return slices.IndexFunc(r.Txs, func(o []byte) bool { return string(o) == string(raw) })
+		}
+		a.waiting = slices.DeleteFunc(a.waiting, func(raw []byte) bool { return in(raw) >= 0 })
+		if i := in(raw); i >= 0 && a.done.Txs[i].Rejected != nil {
+			return a.done.Txs[i].Rejected.SQLState
+		} else if i >= 0 {
+			return ""
+		}
+	}
+	a.t.Fatalf("%s: not in a block after %d", text, patience)
+	return ""
+}
+
+func (a *assembly) parameter(name string) auth.Range {
+	s := a.nodes[0].app.Snapshot()
+	p := s.Params()
+	all := p.SafeRanges(s.Rules())
+	return all[slices.IndexFunc(all, func(r auth.Range) bool { return r.Name == name })]
+}
+
+func proposalOf(name string, n uint64) string {
+	return fmt.Sprintf("CALL propose($$ALTER SYSTEM SET %s = %d$$)", name, n)
+}
+
+// decide gives a parameter a value by a vote.
+func (a *assembly) decide(name string, n uint64) {
+	a.t.Helper()
+	if a.parameter(name).Value == n {
+		return
+	}
+	if state := a.submit("alpha", proposalOf(name, n)); state != "" {
+		a.t.Fatalf("proposing %s = %d: %s", name, n, state)
+	}
+	a.proposal++
+	for _, org := range []string{"beta", "gamma"} {
+		if a.parameter(name).Value == n {
+			return
+		}
+		if state := a.submit(org, fmt.Sprintf("CALL vote(%d, true)", a.proposal)); state != "" {
+			a.t.Fatalf("voting for %s = %d: %s", name, n, state)
+		}
+	}
+	if got := a.parameter(name).Value; got != n {
+		a.t.Fatalf("%s is %d after all have voted for %d", name, got, n)
+	}
+}
+
+// furthest is the value nearest to an end of its range that a parameter can have beside the others.
+func (a *assembly) furthest(name string, end uint64) uint64 {
+	p := a.nodes[0].app.Snapshot().Params()
+	valid := func(n uint64) bool {
+		_, rej := p.Set(name, fmt.Sprint(n))
+		return rej == nil
+	}
+	good := a.parameter(name).Value
+	for bad := end; !valid(end); {
+		mid := min(good, bad) + (max(good, bad)-min(good, bad))/2
+		switch {
+		case mid == good || mid == bad:
+			return good
+		case valid(mid):
+			good = mid
+		default:
+			bad = mid
+		}
+	}
+	return end
+}
+
+func eachVotingVersion(t *testing.T, test func(t *testing.T, a *assembly, all []auth.Range)) {
+	for version := uint32(2); version <= rules.Newest; version++ {
+		t.Run(fmt.Sprint("version ", version), func(t *testing.T) {
+			a := newAssembly(t, version)
+			p := a.nodes[0].app.Snapshot().Params()
+			test(t, a, p.SafeRanges(rules.For(version)))
+		})
+	}
+}
+
+// A vote for signer_records = 1 locked out the vote that would undo it. This tries every parameter
+// at both ends of its range, and one beyond.
+func TestEveryParameterCanBeVotedBack(t *testing.T) {
+	eachVotingVersion(t, func(t *testing.T, a *assembly, all []auth.Range) {
+		for _, r := range all {
+			for _, end := range []uint64{r.Min, r.Max} {
+				a.decide(r.Name, a.furthest(r.Name, end))
+				a.decide(r.Name, r.Value)
+			}
+			for _, beyond := range []uint64{r.Min - 1, r.Max + 1} {
+				if state := a.submit("alpha", proposalOf(r.Name, beyond)); state != "22023" {
+					t.Fatalf("proposing %s = %d: %q", r.Name, beyond, state)
+				}
+			}
+		}
+	})
+}
+
+// All parameters go to their least values, to their greatest, and to a mix of both, and back.
+func TestExtremeParametersTogetherCanBeVotedBack(t *testing.T) {
+	eachVotingVersion(t, func(_ *testing.T, a *assembly, all []auth.Range) {
+		for mix := range 4 {
+			var undo []auth.Range
+			for range 2 { // some make room for others
+				for i, r := range all {
+					end := r.Min
+					if mix == 1 || mix > 1 && (i+mix)%2 == 0 {
+						end = r.Max
+					}
+					undo = append(undo, a.parameter(r.Name))
+					a.decide(r.Name, a.furthest(r.Name, end))
+				}
+			}
+			for _, r := range slices.Backward(undo) {
+				a.decide(r.Name, r.Value)
+			}
+		}
+	})
+}
+
+// Blocks of version 2 accept an unsafe value as they always have; nodes keep it out of them.
+func TestVersion2KeepsUnsafeValuesOutOfBlocks(t *testing.T) {
+	a := newAssembly(t, 2)
+	for _, text := range []string{
+		"call PROPOSE('alter system set signer_' || 'records to ' || 1)",
+		"/* first */ CALL propose(statement => $$ALTER SYSTEM SET \"signer_records\" = '1'$$)",
+	} {
+		if state := a.submit("alpha", text); state != "22023" {
+			t.Errorf("%s: %q", text, state)
+		}
+	}
+	unsafe := a.signed("alpha", proposalOf("signer_records", 1), 0)
+	height := int64(len(a.history) + 1)
+	r, err := a.nodes[0].app.PrepareProposal(t.Context(), &abci.RequestPrepareProposal{
+		Txs: [][]byte{unsafe}, MaxTxBytes: 1 << 20, Height: height,
+	})
+	if err != nil || len(r.Txs) > 0 || a.check(unsafe) == 0 {
+		t.Errorf("the node takes the proposal: %v", err)
+	}
+	if ok, err := a.judge(height, [][]byte{unsafe}); !ok {
+		t.Fatalf("the block of an earlier release is refused: %v", err)
+	}
+	if a.block([][]byte{unsafe}); a.done.Txs[0].Rejected != nil {
+		t.Fatal(a.done.Txs[0].Rejected)
+	}
+	if state := a.submit("beta", "CALL vote(1, true)"); state != "22023" {
+		t.Errorf("a vote for it: %q", state)
+	}
+	if state := a.submit("beta", "CALL vote(1, false)"); state != "" {
+		t.Errorf("a vote against it: %q", state)
+	}
+}
+
+func TestUnsafeGenesis(t *testing.T) {
+	for version := rules.First; version <= rules.Newest; version++ {
+		g := auth.Genesis{
+			ProtocolVersion: version, Parameters: auth.ParametersOf(version),
+			Gateways: []auth.Gateway{{Node: "a", Key: publicKey(gatewayOf("a"))}},
+			Roles:    []auth.Role{{Name: "a", Gateways: []string{"a"}}},
+		}
+		g.Parameters.SignerRecords = 1
+		text, err := json.Marshal(g)
+		if err != nil {
+			t.Fatal(err)
+		}
+		_, err = auth.Parse(text)
+		if refused := err != nil && strings.Contains(err.Error(), "signer_records"); refused !=
+			rules.For(version).SafeParameters || !refused && err != nil {
+			t.Errorf("version %d: %v", version, err)
+		}
+	}
+}
