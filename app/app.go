@@ -33,6 +33,9 @@ type Config struct {
 	// OnCommit, if set, is called after every Commit with what the block did. It must not block.
 	// Blocks that are re-executed at a restart are reported too.
 	OnCommit func(*tx.Committed)
+	// Executing, if set, is called with each transaction of a block before it is executed, and with
+	// nil afterwards, so that the node can name one that does not end.
+	Executing func(raw []byte)
 	// Wants, if set, tells whether a client of this node waits for a transaction: then the rows of
 	// its RETURNING are kept for OnCommit. It must not block.
 	Wants func(hash [32]byte) bool
@@ -111,6 +114,9 @@ func New(cfg Config) (a *App, err error) {
 	defer agreed.Recover(&err)
 	if cfg.Log == nil {
 		cfg.Log = slog.New(slog.DiscardHandler)
+	}
+	if cfg.Executing == nil {
+		cfg.Executing = func([]byte) {}
 	}
 	a = &App{cfg: cfg, columns: columns.New(columns.Bytes)}
 	a.erasures.Clock = cfg.Now

@@ -119,7 +119,9 @@ func (a *App) deliver(b *execute.Block, raw []byte) {
 		b.Refuse(sha256.Sum256(raw), rej)
 		return
 	}
+	a.cfg.Executing(raw)
 	b.Deliver(t)
+	a.cfg.Executing(nil)
 }
 
 // ResentLog is the log of the result of a transaction that applied nothing, because a block before

@@ -29,6 +29,7 @@ import (
 	"weir/consensus/readindex"
 	"weir/consensus/settings"
 	"weir/consensus/signer"
+	"weir/consensus/stall"
 	disk "weir/ledger/store"
 )
 
@@ -50,6 +51,8 @@ type Config struct {
 	Metrics prometheus.Registerer
 	// Executed, if set, is told how long each block took that came since the start.
 	Executed func(time.Duration)
+	// Stall, if set, logs where a block fails or does not end.
+	Stall *stall.Monitor
 
 	fs disk.FS // of tests: below the stores
 }
@@ -106,7 +109,7 @@ func Start(ctx context.Context, c Config) (_ *Node, err error) {
 	}
 	log := alarm.Logger{To: c.Logger, Alarm: n.alarm}
 	n.source = headers.New(genesis, conf.StateSync, log, c.Trusted, n.alarm.Raise)
-	fetched := &fetchApp{Application: c.App, fetch: &n.fetch}
+	fetched := &fetchApp{Application: c.monitored(), fetch: &n.fetch}
 	app := &versionApp{Application: fetched, node: n}
 	app.of, _ = c.App.(Versioned)
 	n.index = readindex.New(genesis.ChainID, signs.Key(), indexChain{signs, n})
@@ -139,6 +142,24 @@ func Start(ctx context.Context, c Config) (_ *Node, err error) {
 		return nil, fmt.Errorf("consensus: start node: %w", err)
 	}
 	return n, nil
+}
+
+// monitored is the application, under the monitor if there is one.
+func (c *Config) monitored() abci.Application {
+	if c.Stall == nil {
+		return c.App
+	}
+	return c.Stall.Watch(c.App)
+}
+
+// noteInterrupted tells the monitor of a last block that was stored and never finished.
+func (n *Node) noteInterrupted(m *stall.Monitor) error {
+	st, err := n.states.Load()
+	last := blocks.LoadBlockStoreState(n.copied["blockstore"]).Height
+	if err == nil && last > st.LastBlockHeight {
+		m.Interrupted(last)
+	}
+	return err
 }
 
 // newNode returns a node before anything is opened. It may take the peers out of conf.
@@ -215,6 +236,9 @@ func (n *Node) provider(conf *Config) cfg.DBProvider {
 		}
 		if err == nil && c.ID == "state" && c.Config.StateSync.Enable {
 			err = noteRestored(n.states, n.copied["blockstore"])
+		}
+		if err == nil && c.ID == "state" && conf.Stall != nil {
+			err = n.noteInterrupted(conf.Stall)
 		}
 		return db, err
 	}

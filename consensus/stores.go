@@ -183,6 +183,16 @@ func (s *Stores) Agreed(h int64) (appHash, results []byte, err error) {
 	return st.AppHash, st.LastResultsHash, nil
 }
 
+// Results returns what became of the transactions of a block, nil if that is not stored.
+func (s *Stores) Results(h int64) (_ []*abci.ExecTxResult, err error) {
+	defer caught(&err)
+	r, err := sm.NewStore(s.dbs["state"], sm.StoreOptions{}).LoadFinalizeBlockResponse(h)
+	if _, missing := errors.AsType[sm.ErrNoABCIResponsesForHeight](err); missing {
+		return nil, nil
+	}
+	return r.GetTxResults(), err
+}
+
 // ResultsHash is the hash of the results of a block's transactions.
 func ResultsHash(r *abci.ResponseFinalizeBlock) []byte { return sm.TxResultsHash(r.TxResults) }
 

@@ -17,6 +17,7 @@ import (
 
 	"weir/app"
 	"weir/consensus"
+	"weir/consensus/stall"
 	"weir/ledger/store"
 	"weir/node/certificate"
 	"weir/node/config"
@@ -48,6 +49,9 @@ type Options struct {
 	Queries config.Queries     // memory of queries; the zero value is the default
 	Ledger  config.Ledger      // what is kept of the past
 	Log     *slog.Logger
+	// Fault, if set, runs at the start of each transaction of a block. Tests make a faulty release
+	// with it.
+	Fault func(raw []byte)
 
 	view  func(abci.Application) abci.Application // of tests: what CometBFT gets for the application
 	feeds func(subscribe.Source, session.Node)    // of tests: gets what there is of changes and states
@@ -74,6 +78,7 @@ func Run(ctx context.Context, o Options) (err error) {
 	conf, channels := o.application(open), &notify.Channels{}
 	conf.Domain, conf.Founders, conf.Store, conf.Retain = gen.Domain, gen.Founders, kv, bounds.low
 	conf.OnCommit, conf.Wants = told(channels, count.committed(h)), h.Waits
+	monitor := o.monitor(&conf)
 	a, err := app.New(conf)
 	if err != nil {
 		return err
@@ -94,7 +99,7 @@ func Run(ctx context.Context, o Options) (err error) {
 	chain, err := consensus.Start(ctx, consensus.Config{
 		Home: o.Home, App: seen, Logger: o.Log,
 		Chunks: fetchedParts(o.Home, o.Log), Peers: around.addresses, Trusted: trusted,
-		Metrics: count.Registry(), Executed: count.Executed,
+		Metrics: count.Registry(), Executed: count.Executed, Stall: monitor,
 	})
 	if err != nil {
 		return err
@@ -123,6 +128,17 @@ func Run(ctx context.Context, o Options) (err error) {
 	}
 	defer n.closeSessions()
 	return n.serve(ctx, cancel)
+}
+
+// monitor returns one that the application tells of each transaction.
+func (o *Options) monitor(conf *app.Config) *stall.Monitor {
+	m := stall.New(o.Log)
+	conf.Executing = func(raw []byte) {
+		if m.Executing(raw); raw != nil && o.Fault != nil {
+			o.Fault(raw)
+		}
+	}
+	return m
 }
 
 // told tells sessions that listen of a block before anybody who waits for it.

@@ -99,7 +99,7 @@ func (sh *shell) root() *cobra.Command {
 		sh.exportCommand(), sh.proveCommand(), sh.verifyCommand(), sh.reportCommand(),
 		sh.benchCommand(),
 		sh.backupCommand(), sh.restoreCommand(), sh.versionCommand(), sh.fsckCommand(),
-		sh.diffStateCommand(), sh.rollbackCommand(),
+		sh.diffStateCommand(), sh.rollbackCommand(), sh.blockCommand(),
 		sh.auditCommand(), sh.pruneCommand(), sh.doctorCommand(), sh.completionCommand(),
 	)
 	sh.addRooms(root)

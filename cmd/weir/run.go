@@ -13,7 +13,10 @@ import (
 )
 
 // runNode runs the node of a home as its weir.toml says.
-func runNode(ctx context.Context, home string) error {
+func runNode(ctx context.Context, home string) error { return runNodeWith(ctx, home, nil) }
+
+// runNodeWith also takes a fault, which only tests have: see node.Options.
+func runNodeWith(ctx context.Context, home string, fault func(raw []byte)) error {
 	c, err := config.Load(home)
 	if err != nil {
 		return err
@@ -47,6 +50,6 @@ func runNode(ctx context.Context, home string) error {
 		Home: home, Name: c.Name, Gateway: key.Private,
 		PG: c.Listen.PG, HTTP: c.Listen.HTTP, Metrics: c.Listen.Metrics, Limits: c.PG,
 		Queries: c.Queries, Ledger: c.Ledger,
-		TLS: tls, Access: c.Access, Names: c.Listen.Names, Peers: c.Peers, Log: log,
+		TLS: tls, Access: c.Access, Names: c.Listen.Names, Peers: c.Peers, Log: log, Fault: fault,
 	})
 }

@@ -6,8 +6,8 @@
 // while one of these works.
 //
 //	data/weir.db        the ledger                  Check, Differ, Rollback, Audit, Prune
-//	data/blockstore.db  CometBFT's blocks           Rollback, Audit, Prune
-//	data/state.db       CometBFT's state            Rollback, Prune
+//	data/blockstore.db  CometBFT's blocks           Rollback, Audit, Prune, Block
+//	data/state.db       CometBFT's state            Rollback, Prune, Block
 //
 // In go homes and heights; out come reports.
 //
