@@ -25,7 +25,7 @@ func admit(s *Snapshot, t *tx.Tx) error {
 			}
 		}
 	}
-	return nil
+	return admitRights(s, t)
 }
 
 // admitStatement passes a text that does not parse: its block rejects it.

@@ -78,6 +78,7 @@ const (
 	ReasonBudget   = entries.ReasonBudget
 	ReasonGoverned = entries.ReasonGoverned
 	ReasonVoted    = entries.ReasonVoted
+	ReasonRevoked  = entries.ReasonRevoked
 )
 
 // HasRole reports whether there is such a role.

@@ -6,6 +6,10 @@ import "weir/app/tx"
 // have this name.
 const chosen = "\x01"
 
+// inherited is the role whose grant says that a view is read by the roles that read its inputs,
+// until its readers are chosen. No role can have this name.
+const inherited = "\x02"
+
 // Reading is who reads a relation, as a statement has changed it.
 type Reading uint8
 
@@ -56,8 +60,23 @@ func choose(st State, relation uint32) {
 	st.Set(grantKey(relation, chosen), entry{rights: Select}.encode())
 }
 
-// MayRead reports whether a role reads a relation of an owner; "" is nobody, who reads what
-// everybody does. An organisation reads what its parts own.
+// InheritReaders makes a new view readable only by its owner and the roles that read its inputs.
+func InheritReaders(st State, view uint32) {
+	st.Set(grantKey(view, inherited), entry{rights: Select}.encode())
+}
+
+// InheritsReaders reports whether the readers of a view are those of its inputs.
+func InheritsReaders(r Reader, view uint32) (bool, error) {
+	_, inherits, err := r.Probe(grantKey(view, inherited))
+	if err != nil || !inherits {
+		return false, err
+	}
+	_, explicit, err := r.Probe(grantKey(view, chosen))
+	return !explicit, err
+}
+
+// MayRead reports whether the grants on a relation let a role read it; "" is nobody, who reads what
+// everybody does. It does not follow InheritsReaders: entries.Readers does.
 func MayRead(r Reader, relation uint32, owner, role string) (bool, error) {
 	_, found, err := r.Probe(grantKey(relation, chosen))
 	if err != nil || !found {
@@ -68,6 +87,15 @@ func MayRead(r Reader, relation uint32, owner, role string) (bool, error) {
 	}
 	if may, err := May(r, relation, role, Select); err != nil || may {
 		return may, err
+	}
+	return ReadsAsOwner(r, owner, role)
+}
+
+// ReadsAsOwner reports whether a role reads all that an owner has: it is the owner, or the
+// organisation that the owner is a part of.
+func ReadsAsOwner(r Reader, owner, role string) (bool, error) {
+	if role == "" {
+		return false, nil
 	}
 	m, err := LoadMembership(r, role)
 	if err != nil {

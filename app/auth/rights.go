@@ -84,7 +84,8 @@ func May(r Reader, relation uint32, role string, want Rights) (bool, error) {
 func EachGrant(r Scanner, visit func(relation uint32, role string, g Grant)) {
 	r.Scan([]byte{kindGrant}, []byte{kindGrant + 1}, func(key, value []byte) bool {
 		e, err := decodeEntry(value)
-		if role := string(key[1+4:]); err == nil && role != ownRows && role != chosen {
+		role := string(key[1+4:])
+		if err == nil && role != ownRows && role != chosen && role != inherited {
 			visit(binary.BigEndian.Uint32(key[1:]), role, Grant{e.rights, e.names})
 		}
 		return true

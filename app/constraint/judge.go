@@ -132,7 +132,7 @@ func judge(s *staged.State, c check) *tx.Reject {
 		if len(holders(s.Judged(rel.Def, u.ID).Get(entryKey(c.vals)))) > 1 {
 			rej := agreed.DuplicateRefused(rel.Def, u.Name, u.Columns, spread(rel.Def, u.Columns, c.vals))
 			rej.Schema = s.Catalog().SchemaName(rel.Def.Schema)
-			return rej
+			return s.Conceal(rel.Def, rej)
 		}
 		return nil
 	}

@@ -102,7 +102,7 @@ func (w *watch) Came(key, entry []byte, vals, old []value.Datum) *tx.Reject {
 		entries := w.j.s.Judged(w.def, u.ID)
 		old := entries.Get(at)
 		if old != nil && u.Timing == part.Immediate && !w.j.atEnd {
-			return agreed.DuplicateRefused(w.def, u.Name, u.Columns, vals)
+			return w.j.s.Conceal(w.def, agreed.DuplicateRefused(w.def, u.Name, u.Columns, vals))
 		}
 		if !w.j.s.Budget.Take(entryWork(old)) && old != nil {
 			return table.Overworked()
@@ -207,7 +207,7 @@ func missing(s *staged.State, def *catalog.Relation, f *part.Reference,
 ) *tx.Reject {
 	rej := tx.RejectSQL("23503", "insert or update on table "+strconv.Quote(def.Name)+
 		" violates foreign key constraint "+strconv.Quote(f.Name))
-	rej.Detail = named(def, f.Columns, vals) + " is not present in table " +
+	rej.Detail = named(s, def, f.Columns, vals) + " is not present in table " +
 		strconv.Quote(s.Catalog().ByID(f.Parent).Name) + "."
 	rej.Object = object(s, def, f.Name)
 	return rej
@@ -230,14 +230,18 @@ func referred(s *staged.State, def *catalog.Relation, f *part.Reference,
 	rej := tx.RejectSQL("23503", "update or delete on table "+strconv.Quote(parent.Name)+
 		" violates foreign key constraint "+strconv.Quote(f.Name)+" on table "+
 		strconv.Quote(def.Name))
-	rej.Detail = named(parent, f.To, vals) + " is still referenced from table " +
+	rej.Detail = named(s, parent, f.To, vals) + " is still referenced from table " +
 		strconv.Quote(def.Name) + "."
 	rej.Object = object(s, def, f.Name)
 	return rej
 }
 
-// named is agreed.KeyText for values that were picked already.
-func named(def *catalog.Relation, columns []int, picked []value.Datum) string {
+// named is agreed.KeyText for values that were picked already. A role that may not read the table
+// is not shown them.
+func named(s *staged.State, def *catalog.Relation, columns []int, picked []value.Datum) string {
+	if !s.Reads(def) {
+		return "Key"
+	}
 	return agreed.KeyText(def, columns, spread(def, columns, picked))
 }
 

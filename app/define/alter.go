@@ -139,6 +139,7 @@ func (d *Body) mayAlter(old, now *catalog.Relation) *tx.Reject {
 	if rej := staged.Refusal(err); rej != nil {
 		return rej
 	}
+	d.Regranted = append(d.Regranted, old.ID)
 	return d.s.Own(now)
 }
 

@@ -49,7 +49,9 @@ type Block interface {
 type Body struct {
 	// Created are the views that the body creates, replaces or resumes.
 	Created []uint32
-	Notices []tx.Notice
+	// Regranted are the relations whose readers, owner or query the body may have changed.
+	Regranted []uint32
+	Notices   []tx.Notice
 	// Alone: there is no other operation in the transaction.
 	Alone bool
 	// Checking is the table to which the last statement has added constraints that are to be checked.
@@ -79,6 +81,7 @@ func (d *Body) Copy() Body {
 	out := *d
 	out.resumed, out.erased = maps.Clone(d.resumed), maps.Clone(d.erased)
 	out.Created, out.Notices = slices.Clip(d.Created), slices.Clip(d.Notices)
+	out.Regranted = slices.Clip(d.Regranted)
 	return out
 }
 

@@ -20,6 +20,7 @@ func (d *Body) createPlain(def *catalog.Relation) *tx.Reject {
 	if rej := d.acyclic(def); rej != nil {
 		return rej
 	}
+	d.Regranted = append(d.Regranted, def.ID)
 	d.s.Define().Replace(def)
 	d.s.Defined(def)
 	d.then(func(b Block) { b.Redefine(def) })

@@ -23,6 +23,7 @@ func (d *Body) create(def *catalog.Relation, p plan.Node, exists bool) *tx.Rejec
 		if rej := d.mayRun(def, p); rej != nil {
 			return rej
 		}
+		d.noteNamed(def, p)
 	}
 	cat := d.s.Define()
 	made, err := cat.Create(def)
@@ -41,6 +42,7 @@ func (d *Body) create(def *catalog.Relation, p plan.Node, exists bool) *tx.Rejec
 	if rej := d.s.Own(def); rej != nil {
 		return rej
 	}
+	d.s.InheritReaders(def)
 	waits := cat.ReadsNext(def)
 	d.then(func(b Block) {
 		for _, r := range made {
@@ -158,6 +160,9 @@ func (d *Body) grant(all *sql.Grant) *tx.Reject {
 		opened, notice, rej := d.s.Members().Grant(s, def)
 		if rej != nil {
 			return rej
+		}
+		if slices.Contains(s.Privileges, sql.PrivSelect) {
+			d.Regranted = append(d.Regranted, def.ID)
 		}
 		if notice != nil {
 			d.Notices = append(d.Notices, *notice)

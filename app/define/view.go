@@ -38,7 +38,7 @@ func (d *Body) replace(s *sql.CreateView) *tx.Reject {
 		return rej
 	}
 	cat := d.s.Catalog()
-	if rej := d.s.MayOwn(cat.ByID(s.Relation.ID)); rej != nil {
+	if rej := d.s.MayReplace(cat.ByID(s.Relation.ID)); rej != nil {
 		return rej
 	}
 	if rej := d.s.MayRead(s.Plan); rej != nil {
@@ -55,7 +55,8 @@ func (d *Body) replace(s *sql.CreateView) *tx.Reject {
 			return rej
 		}
 	}
-	d.Created = append(d.Created, s.Relation.ID)
+	d.noteNamed(s.Relation, s.Plan)
+	d.Created, d.Regranted = append(d.Created, s.Relation.ID), append(d.Regranted, s.Relation.ID)
 	if d.s.X.Rules.Successors && cat.CanSucceed(spareIDs) {
 		d.succeed(s.Relation)
 		return nil

@@ -155,6 +155,7 @@ func writer(
 ) *table.Writer {
 	w := table.NewWriter(rel, s.Rows(rel.Def.ID), s.Now)
 	w.Lenient, w.Budget, w.Wide, w.Shown = !s.X.Rules.Exact, budget, s.Budget, s.Shown
+	w.Conceal = func(rej *tx.Reject) *tx.Reject { return s.Conceal(rel.Def, rej) }
 	w.Number = func() int64 { return s.NumberRow(rel.Def.ID) }
 	if def := s.Catalog().HistoryOf(rel.Def); def != nil {
 		history := s.Relation(def.ID)

@@ -37,6 +37,7 @@ const (
 	ReasonBudget   = "BUDGET"   // it has done more than its budget for too long
 	ReasonGoverned = "GOVERNED" // its owner or the network's governance stopped it
 	ReasonVoted    = "VOTED"    // the organisations have suspended it by a vote
+	ReasonRevoked  = "REVOKED"  // its owner may no longer read one of its inputs
 )
 
 // suspended says why a view does not answer, and what helps.
@@ -62,5 +63,8 @@ func suspended(def *catalog.Relation, reason string) *tx.Reject {
 	}
 	rej := tx.Rejectf(tx.CodeSuspended, "materialized view %q is suspended: %s", def.Name, reason)
 	rej.Hint = "ALTER MATERIALIZED VIEW ... RESUME rebuilds it."
+	if reason == ReasonRevoked {
+		rej.Hint = "Its owner has lost SELECT on an input. After a GRANT, " + rej.Hint
+	}
 	return rej
 }

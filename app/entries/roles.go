@@ -7,6 +7,7 @@ import (
 
 	"weir/app/auth"
 	"weir/stream/catalog"
+	"weir/stream/plan"
 )
 
 // Role is a role as readers see it.
@@ -58,13 +59,15 @@ type Roled interface {
 // Grants lists who may do what in a state, by relation and role. Who reads a relation without a
 // grant is among them: everybody, or its owner. reading says whether the rules know rights to read.
 func Grants(r Roled, cat *catalog.Catalog, reading bool) (out []Grant) {
-	given := map[uint32]map[string]auth.Rights{}
+	given, named := map[uint32]map[string]auth.Rights{}, map[string]bool{}
 	auth.EachGrant(r, func(relation uint32, role string, g auth.Grant) {
+		named[role] = true
 		if given[relation] == nil {
 			given[relation] = map[string]auth.Rights{}
 		}
 		given[relation][role] = g.Rights
 	})
+	readers, roles := &Readers{Catalog: cat, Grants: r}, slices.Sorted(maps.Keys(named))
 	for _, def := range cat.All() {
 		all := maps.Clone(given[def.ID])
 		if all == nil {
@@ -78,17 +81,35 @@ func Grants(r Roled, cat *catalog.Catalog, reading bool) (out []Grant) {
 				all[role] |= has & auth.Select
 			}
 		}
-		readers := main.Owner
-		open, err := auth.MayRead(r, main.ID, "", "")
-		if open || err != nil || !reading {
-			readers = auth.Everybody
+		if main != def && def.Kind == catalog.Errors { // which also needs the view's inputs
+			clear(all)
 		}
-		all[readers] |= auth.Select
+		for _, role := range implicitReaders(readers, def, main, roles, reading) {
+			all[role] |= auth.Select
+		}
 		for _, role := range slices.Sorted(maps.Keys(all)) {
 			out = append(out, grantOf(def, role, all[role]))
 		}
 	}
 	return out
+}
+
+// implicitReaders returns who reads a relation without a grant on it. main is the relation that it
+// belongs to, or itself; roles are all that have a grant on anything.
+func implicitReaders(
+	r *Readers, def, main *catalog.Relation, roles []string, reading bool,
+) []string {
+	reads := func(role string) bool {
+		return r.Check(role, []plan.Reading{{Relation: def.ID}}) == nil
+	}
+	if !reading || reads("") {
+		return []string{auth.Everybody}
+	}
+	inherits, _ := auth.InheritsReaders(r.Grants, main.ID)
+	if !inherits && def.Kind != catalog.Errors {
+		return []string{main.Owner}
+	}
+	return slices.DeleteFunc(slices.Clone(roles), func(role string) bool { return !reads(role) })
 }
 
 // right is a right and its name in SQL.

@@ -1,6 +1,8 @@
 package execute
 
 import (
+	"slices"
+
 	"weir/app/agreed"
 	"weir/app/auth"
 	"weir/app/define"
@@ -35,20 +37,29 @@ func (e *defineEffect) apply(b *Block, _ int) tx.OpResult {
 // would get them again as changes.
 func (b *Block) applyAll(effects []effect, index int) []tx.OpResult {
 	res := make([]tx.OpResult, len(effects))
-	first := -1
+	first := slices.IndexFunc(effects, func(e effect) bool {
+		_, ok := e.(*defineEffect)
+		return ok
+	})
+	var regranted []uint32
+	if first >= 0 {
+		regranted = effects[first].(*defineEffect).of.Regranted
+	}
+	// Before the effects, so that no row of the body reaches such a view, and after them for the views
+	// that the body defines or restarts.
+	stopped := b.stopUnauthorized(regranted)
 	for i, e := range effects {
-		if _, ok := e.(*defineEffect); ok && first < 0 {
-			first = i
-		}
 		res[i] = e.apply(b, index)
 	}
+	stopped = append(stopped, b.stopUnauthorized(regranted)...)
 	b.fillBegun()
 	if first < 0 {
 		return res
 	}
 	b.promote()
 	body := effects[first].(*defineEffect).of
-	res[first].Notices = append(body.Notices, b.x.Unfilled(body.Created)...)
+	res[first].Notices = slices.Concat(body.Notices, b.x.Unfilled(body.Created),
+		define.AffectedViews(b.s, regranted, stopped))
 	return res
 }
 

@@ -18,7 +18,9 @@ func (b *Block) inherit(gone []string) {
 	cat := b.x.Catalog.Clone()
 	relations, functions := cat.Inherit(gone, b.s.Network())
 	b.x.Catalog = cat
+	var ids []uint32
 	for _, def := range relations {
+		ids = append(ids, def.ID)
 		r := *b.x.Relations[def.ID]
 		r.Def, b.x.Relations[def.ID] = def, &r
 		b.putDefinition(def)
@@ -26,6 +28,7 @@ func (b *Block) inherit(gone []string) {
 	for _, f := range functions {
 		b.catalogLeaves.Set(units.CatalogKey(f.ID, catalog.LeafFunction), catalog.AppendFunction(nil, f))
 	}
+	b.stopUnauthorized(ids)
 }
 
 // Seat writes who founds a network that begins with rules that know members.

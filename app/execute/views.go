@@ -135,8 +135,11 @@ func (b *Block) ReplaceView(def *catalog.Relation, p plan.Node) {
 	err := b.x.AddRelation(def)
 	invariant.Check(err == nil, "an accepted definition does not load: %v", err)
 	b.putDefinition(def)
+	reason := b.x.Status[def.ID].Reason
 	*b.x.Status[def.ID] = catalog.Status{State: catalog.Live}
-	b.StartView(def, p)
+	if b.StartView(def, p); b.imposed(reason) {
+		b.suspend(def.ID, reason)
+	}
 	for _, r := range slices.Backward(below) {
 		was := *b.x.Status[r.ID]
 		p, err := plan.Decode(r.Plan)
@@ -196,6 +199,7 @@ func (b *Block) suspend(id uint32, reason string) {
 	for _, s := range all {
 		b.x.SetState(s.ID, catalog.Suspended, s.Reason)
 	}
+	b.impose(id, reason)
 }
 
 // resume starts to rebuild a suspended view from the history of its inputs, none of which is

@@ -84,10 +84,15 @@ func (s *State) grantRead(g *sql.Grant, def *catalog.Relation, role string) (
 			Hint: "GRANT SELECT ... TO PUBLIC lets everybody read it again.",
 		}, nil
 	case auth.Open:
+		message := "everybody still reads " + name
+		inherits, err := auth.InheritsReaders(s.Auth, def.ID)
+		if inherits {
+			message = "the roles that read its inputs still read " + name
+		}
 		return &tx.Notice{
-			SQLState: "00000", Message: "everybody still reads " + name,
+			SQLState: "00000", Message: message,
 			Hint: "REVOKE SELECT ... FROM PUBLIC leaves the owner and roles with SELECT.",
-		}, nil
+		}, rejection(err)
 	}
 	return nil, nil
 }

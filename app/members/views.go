@@ -16,6 +16,11 @@ func (s *State) MayStop(who auth.Member, def *catalog.Relation, resume bool) *tx
 	if who.Network || !resume || st == nil || st.Reason != agreed.ReasonVoted {
 		return nil
 	}
+	return SuspendedByVote(def)
+}
+
+// SuspendedByVote rejects a statement that would restart a view which a vote has suspended.
+func SuspendedByVote(def *catalog.Relation) *tx.Reject {
 	rej := tx.RejectSQL("42501", "the network has suspended "+strconv.Quote(def.Name)+" by a vote")
 	rej.Hint = "Propose to resume it: CALL propose('ALTER MATERIALIZED VIEW ... RESUME')."
 	return rej

@@ -3,9 +3,11 @@ package staged
 import (
 	"slices"
 	"strconv"
+	"strings"
 
 	"weir/app/agreed"
 	"weir/app/auth"
+	"weir/app/entries"
 	"weir/app/members"
 	"weir/app/schema"
 	"weir/app/tx"
@@ -50,7 +52,56 @@ func (s *State) Target(id uint32, p sql.Privilege) (*agreed.Relation, *tx.Reject
 }
 
 // MayRead refuses a query over relations that the role does not read.
-func (s *State) MayRead(p plan.Node) *tx.Reject { return s.mayRead(plan.Readings(p)) }
+func (s *State) MayRead(p plan.Node) *tx.Reject {
+	if s.frozenRights() {
+		return s.mayRead(plan.UnmergedReadings(p))
+	}
+	return s.mayRead(plan.Readings(p))
+}
+
+// frozenRights reports whether rights are checked as in blocks of protocol version 2. Sessions
+// apply the newest checks on every version.
+func (s *State) frozenRights() bool { return !s.X.Rules.ViewRights && !s.session }
+
+// Readers decides who reads what by the rights as the body has them, over a catalog.
+func (s *State) Readers(cat *catalog.Catalog) *entries.Readers {
+	return &entries.Readers{
+		Catalog: cat, Grants: s.System(units.KindAuth), OpenErrors: s.frozenRights(),
+	}
+}
+
+// rightsPerUnit is of how many relations a unit of work looks up the rights.
+const rightsPerUnit = 10
+
+// payRights charges the body for the rights that were looked up.
+func (s *State) payRights(r *entries.Readers) {
+	if s.X.Rules.ViewRights {
+		s.Budget.Take(r.Visited / rightsPerUnit)
+	}
+}
+
+// Conceal removes a table's values from the rejection of one of its rows unless the role may read
+// the table, as PostgreSQL does. Texts are not hashed, so it applies to all versions and is free.
+func (s *State) Conceal(def *catalog.Relation, rej *tx.Reject) *tx.Reject {
+	if rej == nil || s.Reads(def) {
+		return rej
+	}
+	out := *rej
+	if out.Detail = ""; strings.HasPrefix(rej.SQLState, "22") { // data errors can quote operands
+		out.Message = "an expression fails for a row of relation " + strconv.Quote(def.Name)
+		out.Hint = "Roles with SELECT on the relation see the full message."
+	}
+	return &out
+}
+
+// Reads reports whether the role may read a table.
+func (s *State) Reads(def *catalog.Relation) bool {
+	if !s.X.Rules.ReadRights || s.Member.Network || s.session && catalog.IsTemporary(def.ID) {
+		return true
+	}
+	may, err := auth.MayRead(s.System(units.KindAuth), def.ID, def.Owner, s.Member.Role)
+	return may && err == nil
+}
 
 // MayReadAll refuses relations that the role does not read.
 func (s *State) MayReadAll(relations ...uint32) *tx.Reject {
@@ -70,7 +121,9 @@ func (s *State) mayRead(relations []plan.Reading) *tx.Reject {
 			return catalog.IsTemporary(r.Relation)
 		})
 	}
-	return Refusal(agreed.MayRead(s.Catalog(), s.System(units.KindAuth), s.Member.Role, relations))
+	r := s.Readers(s.Catalog())
+	defer s.payRights(r)
+	return Refusal(r.Check(s.Member.Role, relations))
 }
 
 // MayOwn refuses whoever does not own a relation.
@@ -102,12 +155,28 @@ func (s *State) MayRefer(def *catalog.Relation) *tx.Reject {
 	return rej
 }
 
-// MayStop refuses whoever may not suspend a view or resume it.
+// MayStop refuses whoever may not suspend a view or resume it. Not even a vote resumes a view
+// whose owner may not read its inputs.
 func (s *State) MayStop(def *catalog.Relation, resume bool) *tx.Reject {
-	if rej := s.Members().MayStop(s.Member, def, resume); rej != nil || s.Member.Network {
+	rej := s.Members().MayStop(s.Member, def, resume)
+	if rej == nil && !s.Member.Network {
+		rej = s.MayOwn(def)
+	}
+	networks := s.Member.Network && def.Owner == s.Member.Role // the network reads everything
+	if rej != nil || !resume || !s.X.Rules.ViewRights || networks {
 		return rej
 	}
-	return s.MayOwn(def)
+	r := s.Readers(s.Catalog().Next())
+	defer s.payRights(r)
+	return Refusal(r.CheckOwner(r.Catalog.ByID(def.ID)))
+}
+
+// MayReplace refuses a role that may not give a view another query, which would restart it.
+func (s *State) MayReplace(def *catalog.Relation) *tx.Reject {
+	if rej := s.MayOwn(def); rej != nil || !s.X.Rules.VotedSuspensions && !s.session {
+		return rej
+	}
+	return s.Members().MayStop(s.Member, def, true)
 }
 
 // MayDefine refuses definitions by a role without the right to create anywhere.
@@ -125,6 +194,14 @@ func (s *State) MayCreate(id uint32) *tx.Reject {
 		return nil
 	}
 	return s.Schemas().MayCreate(s.Catalog(), id)
+}
+
+// InheritReaders makes a new view readable by the roles that read its inputs, and by no others.
+func (s *State) InheritReaders(def *catalog.Relation) {
+	view := def.Kind == catalog.View || def.Kind == catalog.PlainView
+	if view && s.X.Rules.ViewRights && def.Schema != catalog.Temporary {
+		auth.InheritReaders(s.System(units.KindAuth), def.ID)
+	}
 }
 
 // Own gives the creator of a relation all rights on it.

@@ -49,6 +49,8 @@ type Writer struct {
 	Ask func(q *sql.Asked, rows [][]value.Datum) ([][]value.Datum, *tx.Reject)
 	// Shown sums up what the statement shows; nil: nobody asks.
 	Shown *Shown
+	// Conceal removes from the rejection of a row the values that its author may not read; nil: none.
+	Conceal func(*tx.Reject) *tx.Reject
 	// Unfollowed: rows are only inserted, and nobody takes Deltas.
 	Unfollowed bool
 }
@@ -202,7 +204,15 @@ func (w *Writer) replace(oldKey []byte, vals []value.Datum) *tx.Reject {
 // duplicate refuses a row whose key is taken.
 func (w *Writer) duplicate(key []byte) *tx.Reject {
 	def := w.rel.Def
-	return agreed.DuplicateRefused(def, catalog.KeyName(def), def.Key, w.decode(w.overlay.Get(key)))
+	vals := w.decode(w.overlay.Get(key))
+	return w.conceal(agreed.DuplicateRefused(def, catalog.KeyName(def), def.Key, vals))
+}
+
+func (w *Writer) conceal(rej *tx.Reject) *tx.Reject {
+	if w.Conceal == nil {
+		return rej
+	}
+	return w.Conceal(rej)
 }
 
 // put writes a row under key, which is free, in the place of old; nil: of none.
@@ -278,11 +288,11 @@ func (w *Writer) decode(entry []byte) []value.Datum {
 // size.
 func (w *Writer) validate(vals []value.Datum) *tx.Reject {
 	if rej := w.compute(vals); rej != nil {
-		return rej
+		return w.conceal(rej)
 	}
 	for c, def := range w.rel.Def.Columns {
 		if vals[c].IsNull() && (def.NotNull || w.isKey(c)) {
-			return agreed.NullRefused(w.rel.Def, c, vals)
+			return w.conceal(agreed.NullRefused(w.rel.Def, c, vals))
 		}
 	}
 	if w.size(vals) > row.MaxRowBytes {
@@ -291,10 +301,10 @@ func (w *Writer) validate(vals []value.Datum) *tx.Reject {
 	for i := range w.rel.Def.Checks {
 		ok, err := checkRow(w.rel.Exprs[i], vals, w.env)
 		if err != nil {
-			return tx.RejectSQL(err.SQLState, err.Msg)
+			return w.conceal(tx.RejectSQL(err.SQLState, err.Msg))
 		}
 		if !ok {
-			return agreed.CheckRefused(w.rel.Def, i, vals)
+			return w.conceal(agreed.CheckRefused(w.rel.Def, i, vals))
 		}
 	}
 	return nil

@@ -31,6 +31,8 @@ type Scan struct {
 	// Through are the plain views in whose queries the scan stands, the outermost first. Rights go by
 	// them, and not the canonical bytes.
 	Through []PlainView
+	// Merged are the rights of scans that rewriting has removed; see KeepReadings.
+	Merged []Reading
 }
 
 // Schema implements Node.

@@ -175,7 +175,13 @@ func (b *Binder) Finished(n plan.Node) (plan.Node, error) {
 	if b.Tidy == nil {
 		return n, nil
 	}
-	n = b.Tidy(n)
+	var rights []plan.Reading
+	if len(b.Views) > 0 {
+		rights = plan.Readings(n)
+	}
+	if n = b.Tidy(n); rights != nil {
+		plan.KeepReadings(rights, n)
+	}
 	if err := b.fieldTypes(n); err != nil {
 		return nil, err
 	}

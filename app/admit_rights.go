@@ -1,0 +1,145 @@
+package app
+
+import (
+	"slices"
+	"strings"
+
+	"weir/app/agreed"
+	"weir/app/entries"
+	"weir/app/members"
+	"weir/app/staged"
+	"weir/app/statement"
+	"weir/app/table"
+	"weir/app/tx"
+	"weir/app/units"
+	"weir/stream/catalog"
+	"weir/stream/plan"
+	"weir/stream/sql"
+)
+
+// admitParts is how many parts of expressions admitRights binds of one transaction.
+const admitParts = 100_000
+
+// admitRights refuses statements by which protocol version 2 lets a role read what it may not, or
+// restart a view that a vote has suspended. It binds them over committed state, so it passes what
+// depends on an earlier statement of the same transaction; only version 3 closes that.
+func admitRights(s *Snapshot, t *tx.Tx) (err error) {
+	defer Recover(&err)
+	if r := s.Rules(); !r.ReadRights || r.ViewRights && r.VotedSuspensions {
+		return nil
+	}
+	role, ops, parts := t.Header.GetRole(), t.Header.GetOperations(), admitParts
+	for _, op := range ops {
+		text := op.GetStatement().GetSql()
+		if !mayReadOrRebuild(text) {
+			continue
+		}
+		o := staged.BindOptions(s.Rules(), role)
+		path, err := entries.Path(s.Catalog, s.Reader(units.KindAuth), role, op.GetStatement().GetPath())
+		if err != nil {
+			return err
+		}
+		o.Path, o.Parts = path, &parts
+		stmt, rej := statement.Bind(text, s.Catalog, o)
+		if rej != nil {
+			continue // its block decides
+		}
+		if err := admitReadings(s, role, stmt); err != nil {
+			return err
+		}
+		for _, v := range restarted(s, stmt, len(ops) > 1) {
+			if st, _ := s.Status(v.ID); st.Reason == agreed.ReasonVoted {
+				return members.SuspendedByVote(v)
+			}
+		}
+	}
+	return nil
+}
+
+// mayReadOrRebuild is false for the most frequent statements, which need not be bound: INSERT ...
+// VALUES, and UPDATE and DELETE over one table.
+func mayReadOrRebuild(text string) bool {
+	text = strings.ToLower(text)
+	has := func(word string) bool { return strings.Contains(text, word) }
+	return slices.ContainsFunc([]string{"select", "table", "using", "truncate", "view"}, has) ||
+		has("update") && has("from")
+}
+
+// admitReadings refuses a query that only the checks of version 2 would let pass.
+func admitReadings(s *Snapshot, role string, stmt sql.Statement) error {
+	grants := s.Reader(units.KindAuth)
+	frozen := &entries.Readers{Catalog: s.Catalog, Grants: grants, OpenErrors: true}
+	strict := &entries.Readers{Catalog: s.Catalog, Grants: grants}
+	for _, p := range queriesOf(stmt) {
+		if p == nil || frozen.Check(role, plan.UnmergedReadings(p)) != nil {
+			continue
+		}
+		if err := strict.Check(role, plan.Readings(p)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// queriesOf returns the plans whose rows a statement can store or return. Some may be nil.
+func queriesOf(stmt sql.Statement) (out []plan.Node) {
+	all := []sql.Statement{stmt}
+	for _, p := range stmt.Common().Parts {
+		all = append(all, p.Statement)
+	}
+	for _, one := range all {
+		switch st := one.(type) {
+		case *sql.Select:
+			out = append(out, st.Plan)
+		case *sql.Insert:
+			if out = append(out, st.Source); st.Conflict != nil && st.Conflict.Asked != nil {
+				out = append(out, st.Conflict.Asked.Plan)
+			}
+		case *sql.Update:
+			out = append(out, st.Source)
+		case *sql.Delete:
+			out = append(out, st.Source)
+		case *sql.CreateTableAs:
+			out = append(out, st.Source)
+		case *sql.CreateView:
+			out = append(out, st.Plan)
+		}
+		if r := sql.Returns(one); r != nil && r.Asked != nil {
+			out = append(out, r.Asked.Plan)
+		}
+	}
+	return out
+}
+
+// restarted returns the views that a statement would fill anew, suspended or not. TRUNCATE does so
+// for a large table; with mayGrow, other operations of the transaction can make it one.
+func restarted(s *Snapshot, stmt sql.Statement, mayGrow bool) (out []*catalog.Relation) {
+	switch st := stmt.(type) {
+	case *sql.CreateView:
+		if st.Replaces {
+			out = append(out, st.Relation)
+		}
+	case *sql.Truncate:
+		for _, id := range st.Tables {
+			voted := slices.DeleteFunc(s.Catalog.Readers(id), func(v *catalog.Relation) bool {
+				status, _ := s.Status(v.ID)
+				return status.Reason != agreed.ReasonVoted
+			})
+			if len(voted) > 0 && (mayGrow || large(s, s.Catalog.ByID(id))) {
+				out = append(out, voted...)
+			}
+		}
+	}
+	return out
+}
+
+// large reports whether a table has more rows than TRUNCATE passes on to its views as deletions.
+func large(s *Snapshot, def *catalog.Relation) bool {
+	n := 0
+	s.Version.Reader(units.RowsOf(def)).Scan([]byte{units.Tag}, []byte{units.Tag + 1},
+		func(_, _ []byte) bool {
+			n++
+			return n <= table.StatementRows
+		})
+	return n > table.StatementRows
+}

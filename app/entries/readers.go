@@ -1,0 +1,172 @@
+package entries
+
+import (
+	"slices"
+	"strconv"
+
+	"weir/app/auth"
+	"weir/app/tx"
+	"weir/stream/catalog"
+	"weir/stream/plan"
+)
+
+// Readers decides which roles may read which relations, in one state. It caches its answers, so it
+// must not outlive a change of rights, and is not safe for concurrent use.
+type Readers struct {
+	Catalog *catalog.Catalog
+	Grants  auth.Reader
+	// Past is the older state whose rows are read, nil if there is none. It supplies the rights of
+	// relations that were dropped since, and the inputs that a replaced view had then.
+	Past *Readers
+	// OpenErrors lets every reader of a view read its error relation, as blocks of protocol version 2
+	// do.
+	OpenErrors bool
+	// Visited counts the relations whose rights were looked up.
+	Visited int64
+
+	allowed map[plan.Reading]bool
+}
+
+// Check returns the rejection 42501 unless a role may read all of some relations; "" is nobody, who
+// reads what everybody does. What stands in the query of a plain view is read by the view's owner.
+func (r *Readers) Check(role string, relations []plan.Reading) error {
+	for _, read := range relations {
+		if read.By == "" {
+			read.By = role
+		}
+		denied, err := r.denied(read)
+		if err != nil {
+			return err
+		}
+		if denied != nil {
+			return r.rejection(read.Relation, denied)
+		}
+	}
+	return nil
+}
+
+// CheckOwner returns the rejection 42501 unless the owner of a materialized view may read its
+// inputs, and the owner of each plain view in its query the inputs of that one.
+func (r *Readers) CheckOwner(view *catalog.Relation) error {
+	var needed []plan.Reading
+	seen := map[uint32]bool{}
+	for left := []*catalog.Relation{view}; len(left) > 0; left = left[1:] {
+		for _, id := range r.named(left[0]) {
+			needed = append(needed, plan.Reading{Relation: id, By: left[0].Owner})
+			if in := r.Catalog.ByID(id); in != nil && in.Kind == catalog.PlainView && !seen[id] {
+				seen[id], left = true, append(left, in)
+			}
+		}
+	}
+	return r.Check("", needed)
+}
+
+// denied returns the relation on which a role lacks SELECT for a reading, nil if it lacks none.
+func (r *Readers) denied(read plan.Reading) (*catalog.Relation, error) {
+	var visited []plan.Reading
+	if r.allowed == nil {
+		r.allowed = map[plan.Reading]bool{}
+	}
+	for left := []uint32{read.Relation}; len(left) > 0; left = left[1:] {
+		next := plan.Reading{Relation: left[0], By: read.By}
+		if r.allowed[next] {
+			continue
+		}
+		r.allowed[next], visited = true, append(visited, next)
+		r.Visited++
+		denied, also, err := r.needs(next.Relation, next.By)
+		if denied != nil || err != nil {
+			for _, v := range visited {
+				delete(r.allowed, v)
+			}
+			return denied, err
+		}
+		left = append(left, also...)
+	}
+	return nil, nil
+}
+
+// needs returns a relation if its own grants exclude a role, and otherwise the other relations that
+// the role must read to read this one.
+func (r *Readers) needs(id uint32, role string) (
+	denied *catalog.Relation, also []uint32, err error,
+) {
+	def := r.Catalog.ByID(id)
+	switch {
+	case def == nil && r.Past != nil:
+		return r.Past.needs(id, role)
+	case def == nil:
+		return nil, nil, nil // the query finds that it does not exist
+	case def.Kind == catalog.Errors && !r.OpenErrors:
+		// Its rows quote the input rows that failed, including values that the view does not show.
+		inputs := r.nowAndThen(def.Of, func(_ *Readers, v *catalog.Relation) []uint32 { return v.Inputs })
+		return nil, append([]uint32{def.Of}, inputs...), nil
+	case def.Of != 0:
+		return nil, []uint32{def.Of}, nil
+	}
+	if may, err := auth.MayRead(r.Grants, id, def.Owner, role); err != nil || !may {
+		return def, nil, err
+	}
+	if def.Kind != catalog.View && def.Kind != catalog.PlainView {
+		return nil, nil, nil
+	}
+	if inherits, err := auth.InheritsReaders(r.Grants, id); err != nil || !inherits {
+		return nil, nil, err
+	}
+	if owns, err := auth.ReadsAsOwner(r.Grants, def.Owner, role); err != nil || owns {
+		return nil, nil, err
+	}
+	return nil, r.nowAndThen(id, (*Readers).named), nil
+}
+
+// nowAndThen joins what inputs returns for a view's definitions in this state and in Past.
+func (r *Readers) nowAndThen(
+	view uint32, inputs func(*Readers, *catalog.Relation) []uint32,
+) (out []uint32) {
+	for state := r; state != nil; state = state.Past {
+		if def := state.Catalog.ByID(view); def != nil {
+			out = append(out, inputs(state, def)...)
+		}
+	}
+	return out
+}
+
+// named returns the relations that the query of a view names. The Inputs of a materialized view
+// include what its plain views read; such an input counts only if Uses has it too.
+func (r *Readers) named(view *catalog.Relation) []uint32 {
+	indirect := map[uint32]bool{}
+	for left := slices.Clone(view.Uses); len(left) > 0 && len(view.Inputs) > 0; left = left[1:] {
+		def := r.Catalog.ByID(left[0])
+		if def == nil || def.Kind != catalog.PlainView {
+			continue
+		}
+		for _, id := range def.Uses {
+			if !indirect[id] {
+				indirect[id], left = true, append(left, id)
+			}
+		}
+	}
+	out := slices.Clone(view.Uses)
+	for _, id := range view.Inputs {
+		// A view that leaves late rows out reads <stream>_on_time where its query names the stream.
+		in := r.Catalog.ByID(id)
+		if !indirect[id] && (in == nil || in.Kind != catalog.OnTime || !indirect[in.Of]) {
+			out = append(out, id)
+		}
+	}
+	return out
+}
+
+// rejection explains why a relation cannot be read without SELECT on denied.
+func (r *Readers) rejection(id uint32, denied *catalog.Relation) *tx.Reject {
+	def := r.Catalog.ByID(id)
+	if def == nil || def.ID == denied.ID || def.Of == denied.ID {
+		rej := tx.RejectSQL("42501", "permission denied for "+denied.Name)
+		rej.Hint = "Its owner, " + strconv.Quote(denied.Owner) + ", can GRANT SELECT on it."
+		return rej
+	}
+	rej := tx.RejectSQL("42501", "permission denied for "+def.Name)
+	rej.Hint = "It shows rows of " + strconv.Quote(denied.Name) + ", whose owner, " +
+		strconv.Quote(denied.Owner) + ", can GRANT SELECT on that."
+	return rej
+}
