@@ -27,6 +27,7 @@ import (
 	"weir/consensus/history"
 	"weir/consensus/peers"
 	"weir/consensus/readindex"
+	"weir/consensus/rpc"
 	"weir/consensus/settings"
 	"weir/consensus/signer"
 	"weir/consensus/stall"
@@ -46,6 +47,9 @@ type Config struct {
 	Trusted *tls.Config
 	// Peers, if set, returns addresses of nodes to connect to beside those of config.toml.
 	Peers func() []string
+
+	// RPC says how much of CometBFT's RPC is served.
+	RPC rpc.Access
 
 	// Metrics, if set, gets CometBFT's series.
 	Metrics prometheus.Registerer
@@ -73,7 +77,8 @@ type Node struct {
 	source *headers.Source
 	join   *joining // nil: it does not join by state sync
 
-	persistent string // peers of config.toml
+	persistent string      // peers of config.toml
+	rpc        *rpc.Server // nil: CometBFT serves its RPC itself
 }
 
 // Start re-executes the blocks above the application's height, then joins the network. It
@@ -208,14 +213,33 @@ func (n *Node) run(app *fetchApp, c *Config) error {
 		n.fetch.moved.Store(time.Now().UnixNano())
 		n.join = &joining{Node: n, headers: n.source, app: app, log: c.Logger, begin: time.Now()}
 	}
-	if err := n.node.Start(); err != nil {
+	if err := n.restrictRPC(c.RPC); err != nil {
 		return err
+	}
+	if err := n.node.Start(); err != nil {
+		return errors.Join(err, n.rpc.Close())
 	}
 	go peers.Redial(n.node.Switch(), n.persistent, c.Peers, c.Logger, n.node.Quit())
 	if n.join != nil {
 		go n.join.watch()
 	}
 	return nil
+}
+
+// restrictRPC serves the RPC in CometBFT's place, unless access is full.
+func (n *Node) restrictRPC(access rpc.Access) error {
+	if access == rpc.Full {
+		return nil
+	}
+	env, err := n.node.ConfigureRPC()
+	if err != nil {
+		return err
+	}
+	conf := n.node.Config().RPC
+	addresses := conf.ListenAddress
+	conf.ListenAddress = ""
+	n.rpc, err = rpc.Serve(env, addresses, access, conf, n.node.Logger.With("module", "rpc-server"))
+	return err
 }
 
 // provider opens stores and keeps a reader of the state store for LightBlock.
@@ -247,6 +271,7 @@ func (n *Node) provider(conf *Config) cfg.DBProvider {
 // Stop ends the node and closes its stores.
 func (n *Node) Stop() error {
 	n.source.Close()
+	_ = n.rpc.Close() // nothing is lost with a listener
 	if err := n.node.Stop(); err != nil {
 		return fmt.Errorf("consensus: stop: %w", err)
 	}
@@ -305,6 +330,21 @@ func (n *Node) Status() (Status, error) {
 		Peers:            n.node.Switch().Peers().Size(),
 		ValidatorAddress: pub.Address(),
 	}, nil
+}
+
+// Peer is a node that this one is connected to.
+type Peer struct {
+	ID, Name string
+	Inbound  bool // it has dialled this node
+}
+
+// Connections returns this node's id, and the peers that it is connected to.
+func (n *Node) Connections() (id string, list []Peer) {
+	for _, p := range n.node.Switch().Peers().Copy() {
+		info, _ := p.NodeInfo().(p2p.DefaultNodeInfo)
+		list = append(list, Peer{string(p.ID()), info.Moniker, !p.IsOutbound()})
+	}
+	return string(n.node.NodeInfo().ID()), list
 }
 
 // Attendance knows who signs blocks.

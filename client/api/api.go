@@ -150,6 +150,10 @@ type Status struct {
 	Disk []DiskPart `json:"disk"`
 	// Cache is how the cache of the ledger's pages stands.
 	Cache CacheStatus `json:"cache"`
+	// NodeID is the ID of the node's peer address, ID@HOST:PORT.
+	NodeID string `json:"node_id,omitempty"`
+	// Connections are the peers that Peers counts.
+	Connections []Peer `json:"connections,omitempty"`
 	// ViewState is where the state of views is; nil from a release that has all of it in memory.
 	ViewState *ViewState `json:"view_state,omitempty"`
 }

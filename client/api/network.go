@@ -32,3 +32,10 @@ type Validator struct {
 	LastSeen *time.Time `json:"last_seen,omitempty"` // of that signature
 	Silent   bool       `json:"silent,omitempty"`    // it has missed the last blocks, or the round now
 }
+
+// Peer is a node that another one is connected to.
+type Peer struct {
+	ID      string `json:"id"`
+	Name    string `json:"name"`
+	Inbound bool   `json:"inbound"` // it has dialled the other node, and so can reach it
+}

@@ -4,15 +4,16 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"os"
 	"slices"
-	"strings"
 	"time"
 
-	rpc "github.com/cometbft/cometbft/rpc/client/http"
+	cmtproto "github.com/cometbft/cometbft/proto/tendermint/types"
 	"github.com/cometbft/cometbft/types"
 
+	"weir/client/api"
 	"weir/consensus/settings"
 )
 
@@ -24,15 +25,9 @@ const (
 	look      = 50 * time.Millisecond // between two looks for it
 )
 
-// Peer is a node that is connected.
-type Peer struct {
-	ID, Name string
-	Dialled  bool // it has dialled this node, which it can therefore reach
-}
-
 // Standing is how a node stands among the others.
 type Standing struct {
-	Peers  []Peer
+	Peers  []api.Peer
 	Power  int64 // of its validator; 0: it is none
 	Blocks int   // that were looked at
 	Signed int   // of these
@@ -44,36 +39,70 @@ type Standing struct {
 	Oldest, Newest time.Time
 }
 
+// Get returns the body of a GET request to a node's HTTP API.
+type Get func(ctx context.Context, path string) ([]byte, error)
+
+func (get Get) json(ctx context.Context, path string, into any) error {
+	body, err := get(ctx, path)
+	if err == nil {
+		err = json.Unmarshal(body, into)
+	}
+	if err != nil {
+		return fmt.Errorf("consensus: ask the node for %s: %w", path, err)
+	}
+	return nil
+}
+
+// header returns the signed header of a height, 0: of the newest block.
+func (get Get) header(ctx context.Context, height int64) (*types.SignedHeader, error) {
+	path := api.PathHeaders
+	if height > 0 {
+		path += fmt.Sprintf("?height=%d", height)
+	}
+	var h api.Header
+	if err := get.json(ctx, path, &h); err != nil {
+		return nil, err
+	}
+	var block cmtproto.LightBlock
+	if err := block.Unmarshal(h.LightBlock); err != nil {
+		return nil, fmt.Errorf("consensus: header %d: %w", height, err)
+	}
+	return types.SignedHeaderFromProto(block.SignedHeader)
+}
+
 // Ask asks the node of a home. It waits for a block, to compare clocks.
-func Ask(ctx context.Context, home string) (*Standing, error) {
+func Ask(ctx context.Context, home string, get Get) (*Standing, error) {
 	conf, err := settings.Load(home)
 	if err != nil {
 		return nil, err
 	}
-	c, err := rpc.New(strings.Replace(conf.RPC.ListenAddress, "tcp://", "http://", 1), "/websocket")
+	var st api.Status
+	var network api.Network
+	err = errors.Join(get.json(ctx, api.PathStatus, &st), get.json(ctx, api.PathNetwork, &network))
 	if err != nil {
-		return nil, fmt.Errorf("consensus: %w", err)
+		return nil, err
 	}
-	st, err := c.Status(ctx)
+	s, own := &Standing{Peers: st.Connections}, types.Address(st.Validator)
+	for _, v := range network.Validators {
+		if bytes.Equal(v.Address, own) {
+			s.Power = v.Power
+		}
+	}
+	if st.Header == "" { // it has no block yet
+		return s, nil
+	}
+	newest, err := get.header(ctx, 0)
 	if err != nil {
-		return nil, fmt.Errorf("consensus: the node does not answer: %w", err)
+		return nil, err
 	}
-	s := &Standing{
-		Power:  st.ValidatorInfo.VotingPower,
-		Oldest: st.SyncInfo.EarliestBlockTime, Newest: st.SyncInfo.LatestBlockTime,
+	s.Oldest, s.Newest = newest.Time, newest.Time
+	if oldest, err := get.header(ctx, st.OldestBlock); err == nil { // else it was just pruned
+		s.Oldest = oldest.Time
 	}
-	net, err := c.NetInfo(ctx)
-	if err != nil {
-		return nil, fmt.Errorf("consensus: %w", err)
-	}
-	for _, p := range net.Peers {
-		s.Peers = append(s.Peers, Peer{string(p.NodeInfo.ID()), p.NodeInfo.Moniker, !p.IsOutbound})
-	}
-	own, last := st.ValidatorInfo.Address, st.SyncInfo.LatestBlockHeight
-	for h := last; h > max(last-Sample, st.SyncInfo.EarliestBlockHeight-1, 0); h-- {
-		b, err := c.Commit(ctx, &h)
+	for h := newest.Height; h > max(newest.Height-Sample, st.OldestBlock-1, 0); h-- {
+		b, err := get.header(ctx, h)
 		if err != nil {
-			return nil, fmt.Errorf("consensus: %w", err)
+			return nil, err
 		}
 		s.Blocks++
 		if signed(b.Commit, own) {
@@ -83,7 +112,7 @@ func Ask(ctx context.Context, home string) (*Standing, error) {
 			}
 		}
 	}
-	s.Clock, err = clock(ctx, c, own, last)
+	s.Clock, err = clock(ctx, get, own, newest.Height)
 	return s, err
 }
 
@@ -105,23 +134,17 @@ func above(stateFile string, height int64) bool {
 
 // clock compares this machine's clock with the times at which the others voted for a block that has
 // just come.
-func clock(
-	ctx context.Context, c *rpc.HTTP, own types.Address, last int64,
-) (*time.Duration, error) {
+func clock(ctx context.Context, get Get, own types.Address, last int64) (*time.Duration, error) {
 	for end := time.Now().Add(nextBlock); time.Now().Before(end); {
-		st, err := c.Status(ctx)
+		b, err := get.header(ctx, 0)
 		if err != nil {
-			return nil, fmt.Errorf("consensus: %w", err)
+			return nil, err
 		}
-		if st.SyncInfo.LatestBlockHeight <= last {
+		if b.Height <= last {
 			time.Sleep(look)
 			continue
 		}
 		now := time.Now()
-		b, err := c.Commit(ctx, &st.SyncInfo.LatestBlockHeight)
-		if err != nil {
-			return nil, fmt.Errorf("consensus: %w", err)
-		}
 		var ahead []time.Duration
 		for _, s := range b.Commit.Signatures {
 			if s.BlockIDFlag == types.BlockIDFlagCommit && !bytes.Equal(s.ValidatorAddress, own) {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -13,6 +14,7 @@ import (
 
 	"weir/app/rules"
 	"weir/client"
+	"weir/client/api"
 	"weir/consensus"
 	"weir/consensus/inquiry"
 	"weir/consensus/peers"
@@ -36,6 +38,7 @@ type checker struct {
 	dir     string
 	id      string
 	members []string          // the other nodes, ID@HOST:PORT
+	node    *client.Client    // of its HTTP API
 	now     *inquiry.Standing // nil: the node does not run
 }
 
@@ -63,7 +66,12 @@ func Examine(ctx context.Context, dir string) (out []maintenance.Finding) {
 	add("fingerprint", founding.Fingerprint(g.File)+" (compare it with the other organisations)", nil)
 	detail, err := settings.CheckPackets(dir)
 	add("packet size", detail, err)
-	c.now, err = inquiry.Ask(ctx, dir)
+	if c.node, err = connect(dir); err == nil {
+		defer c.node.Close()
+		c.now, err = inquiry.Ask(ctx, dir, func(ctx context.Context, path string) ([]byte, error) {
+			return c.node.Ask(ctx, http.MethodGet, path, nil)
+		})
+	}
 	running := err == nil
 	detail, err = c.addresses()
 	add("addresses", detail, err)
@@ -113,14 +121,14 @@ func (c *checker) addresses() (string, error) {
 
 func (c *checker) connected(id string) bool {
 	return c.now != nil &&
-		slices.ContainsFunc(c.now.Peers, func(p inquiry.Peer) bool { return p.ID == id })
+		slices.ContainsFunc(c.now.Peers, func(p api.Peer) bool { return p.ID == id })
 }
 
 // peers counts the connections, and tells whether others can reach this node.
 func (c *checker) peers() (string, error) {
 	var dialled []string
 	for _, p := range c.now.Peers {
-		if p.Dialled {
+		if p.Inbound {
 			dialled = append(dialled, p.Name)
 		}
 	}
@@ -166,23 +174,26 @@ func (c *checker) validator() (string, error) {
 	}
 }
 
-// protocol asks the node for planned versions of the rules.
-func (c *checker) protocol() (string, error) {
-	conf, err := config.Load(c.dir)
+// connect returns a client of the HTTP API of a home's node.
+func connect(dir string) (*client.Client, error) {
+	conf, err := config.Load(dir)
 	if err != nil {
-		return "", err
+		return nil, err
 	}
 	cl, err := client.New(conf.URL())
-	if err != nil {
-		return "", err
+	if err != nil || !conf.Encrypted() {
+		return cl, err
 	}
-	defer cl.Close()
-	if conf.Encrypted() {
-		if err := certificate.Introduce(cl, c.dir, ""); err != nil {
-			return "", err
-		}
+	if err := certificate.Introduce(cl, dir, ""); err != nil {
+		cl.Close()
+		return nil, err
 	}
-	res, err := cl.Query(c.ctx, "SELECT version, height, coalesce(name, '') FROM weir_upgrade "+
+	return cl, nil
+}
+
+// protocol asks the node for planned versions of the rules.
+func (c *checker) protocol() (string, error) {
+	res, err := c.node.Query(c.ctx, "SELECT version, height, coalesce(name, '') FROM weir_upgrade "+
 		"WHERE height > 0 ORDER BY version")
 	if err != nil {
 		return "", err

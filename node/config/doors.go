@@ -56,6 +56,8 @@ func (c *Config) Encrypted() bool { return c.TLS != nil && c.TLS.Cert != "" }
 // Access says who has to prove who he is. Programs on other machines always have to.
 type Access struct {
 	TrustLocal bool `toml:"trust_local"` // programs on this machine need not
+	// OpenRPC serves all of CometBFT's RPC, which shows every transaction to anyone who reaches it.
+	OpenRPC bool `toml:"open_rpc"`
 }
 
 // IsLocal reports whether only programs of this machine reach an address that a server listens
@@ -114,6 +116,10 @@ func (c *Config) writeDoors(b *strings.Builder) {
 			"[access]\n")
 		writeSetting(b, "Programs on this machine prove nothing. Set false behind a proxy.",
 			"trust_local", c.Access.TrustLocal)
+		if c.Access.OpenRPC {
+			writeSetting(b, "CometBFT's RPC shows all transactions to anyone who reaches it.", "open_rpc",
+				true)
+		}
 	}
 	if c.TLS != nil {
 		b.WriteString("# TLS of both. Files are relative to the home, and read again when they " +

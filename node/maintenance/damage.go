@@ -33,8 +33,8 @@ func mendWay(dir string) string {
 }
 
 func fetchWay(dir string) string {
-	return fmt.Sprintf("Fetch the data from another node: weir join --home %s --rpc HOST:26657,"+
-		" or restore a backup: weir restore BACKUP --home %s --replace", dir, dir)
+	return fmt.Sprintf("Fetch the data from another node: weir join --home %s --rpc "+
+		"https://HOST:9348, or restore a backup: weir restore BACKUP --home %s --replace", dir, dir)
 }
 
 // examiner looks at the data of a stopped node.

@@ -47,10 +47,10 @@ func (sh *Shell) joinCommand() *cobra.Command {
 			"Without --genesis, the stopped node of --home joins again: it keeps its keys, fetches\n" +
 			"its data when started, and trusts the last header that it has, unless --trust is given.",
 		Example: "  weir join --genesis genesis.json --peer 3f..a1@10.0.0.7:26656 " +
-			"--rpc 10.0.0.7:26657 --rpc 10.0.0.8:26657 --trust 120000:9C..7F\n" +
+			"--rpc https://10.0.0.7:9348 --rpc https://10.0.0.8:9348 --trust 120000:9C..7F\n" +
 			"  weir join --genesis genesis.json --rpc https://alpha.example:9348 " +
 			"--tls-ca members.pem --trust 120000:9C..7F\n" +
-			"  weir join --home /srv/weir --rpc 10.0.0.7:26657",
+			"  weir join --home /srv/weir --rpc https://10.0.0.7:9348",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			home, err := sh.HomeDir()
