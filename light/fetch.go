@@ -145,7 +145,7 @@ func nobody(err error) error {
 	out := &pgwire.Error{SQLState: "58000", Message: follow.ErrNobody.Error()}
 	e, ok := errors.AsType[*api.Error](err)
 	if ok && e.SQLState == "42501" { // what programs go by where a right is missing
-		out.SQLState = e.SQLState
+		out.SQLState, out.Hint = e.SQLState, follow.Plain(e.Hint)
 	}
 	if ok {
 		out.Detail = "The last one said: " + follow.Plain(e.Message)

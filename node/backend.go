@@ -14,6 +14,7 @@ import (
 	"weir/ledger/eventlog"
 	"weir/ledger/store"
 	"weir/node/answers"
+	"weir/node/doors/caller"
 	"weir/node/evidence"
 	"weir/node/home"
 	"weir/node/httpapi"
@@ -104,6 +105,11 @@ func (b *backend) Status(context.Context) (*api.Status, error) {
 		ChainID: b.domain.ChainID, GenesisHash: b.domain.GenesisHash[:], Moniker: b.moniker,
 		Validator: st.ValidatorAddress, Peers: st.Peers, CatchingUp: st.CatchingUp,
 		Version: Version, CheckpointHeight: b.app.Durable(), SessionsPort: b.pg,
+	}
+	var peers []consensus.Peer
+	out.NodeID, peers = b.chain.Connections()
+	for _, p := range peers {
+		out.Connections = append(out.Connections, api.Peer(p))
 	}
 	if st.Hash != nil {
 		out.Header = fmt.Sprintf("%d:%X", st.Height, st.Hash)
@@ -237,6 +243,9 @@ func (b *backend) Prove(ctx context.Context, text string) (_ []byte, err error) 
 	defer b.count.asked(metrics.Proof, time.Now(), &err)
 	q, err := b.sessions.Ask(ctx, text)
 	if err != nil {
+		return nil, apiError(err)
+	}
+	if err := caller.MayProve(ctx, q.State, q.Plan); err != nil {
 		return nil, apiError(err)
 	}
 	file, err := b.prover.Prove(ctx, q.State.(*state).Snapshot, q.Select, text)

@@ -36,6 +36,12 @@ func (n *assembly) consoleRoutes() []httpapi.Route {
 			if err != nil {
 				return err
 			}
+			for i := range list.Relations {
+				one := &list.Relations[i]
+				if len(one.Watermarks) > 0 && n.mayRead(r, s.Height(), one.ID) != nil {
+					one.Watermarks = nil // they are times of its rows
+				}
+			}
 			return sendList(w, r, list)
 		},
 	})

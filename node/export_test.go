@@ -3,6 +3,7 @@ package node
 import (
 	abci "github.com/cometbft/cometbft/abci/types"
 
+	"weir/node/httpapi"
 	"weir/node/session"
 	"weir/node/subscribe"
 )
@@ -16,5 +17,11 @@ func (o Options) WithPeerView(f func(abci.Application) abci.Application) Options
 // WithChanges gives the source of change feeds, and the states, to f once the node runs.
 func (o Options) WithChanges(f func(subscribe.Source, session.Node)) Options {
 	o.feeds = f
+	return o
+}
+
+// WithRoutes gives the routes of the HTTP API to f before they are served.
+func (o Options) WithRoutes(f func([]httpapi.Route)) Options {
+	o.served = f
 	return o
 }

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"weir/consensus/rpc"
 	"weir/node/answers"
 	"weir/node/certificate"
 	"weir/node/config"
@@ -19,7 +20,6 @@ import (
 	"weir/node/pgwire"
 	"weir/node/ranges"
 	"weir/node/subscribe/httpfeed"
-	"weir/stream/plan"
 )
 
 // listen opens the PostgreSQL wire, the HTTP API, and the port of metrics.
@@ -54,6 +54,18 @@ func (n *assembly) listen(ctx context.Context, start func(string, func() error))
 		n.serveHTTP(ctx, start, web, keeper, secured)
 	}
 	return nil
+}
+
+// rpcAccess says how much of CometBFT's RPC is served. It cannot tell roles apart, so a node with
+// access control never shows blocks there.
+func rpcAccess(a *config.Access) rpc.Access {
+	switch {
+	case a == nil || a.OpenRPC:
+		return rpc.Full
+	case a.TrustLocal:
+		return rpc.Restricted
+	}
+	return rpc.RemoteOnly
 }
 
 // open listens on an address, or returns nil for an empty one.
@@ -95,6 +107,9 @@ func (n *assembly) serveHTTP(ctx context.Context, start func(string, func() erro
 		},
 	}
 	srv := httpapi.New(back, api)
+	if n.opts.served != nil {
+		n.opts.served(srv.Routes())
+	}
 	start("serve the HTTP API", func() error { return srv.Serve(ctx, ln) })
 }
 
@@ -130,5 +145,5 @@ func (n *assembly) mayRead(r *http.Request, height int64, relation uint32) error
 	if err != nil {
 		return apiError(err)
 	}
-	return apiError(caller.MayRead(r.Context(), s, &plan.Scan{Relation: relation}))
+	return apiError(caller.MayFetch(r.Context(), s, relation))
 }

@@ -24,6 +24,7 @@ import (
 	"weir/node/evidence"
 	"weir/node/frozen"
 	"weir/node/home"
+	"weir/node/httpapi"
 	"weir/node/memory"
 	"weir/node/notify"
 	"weir/node/replication"
@@ -55,6 +56,8 @@ type Options struct {
 
 	view  func(abci.Application) abci.Application // of tests: what CometBFT gets for the application
 	feeds func(subscribe.Source, session.Node)    // of tests: gets what there is of changes and states
+
+	served func([]httpapi.Route) // of tests: gets the routes of the HTTP API
 }
 
 // Run runs a node until ctx ends, and returns nil then, or why it could not go on. Servers open
@@ -99,7 +102,7 @@ func Run(ctx context.Context, o Options) (err error) {
 	chain, err := consensus.Start(ctx, consensus.Config{
 		Home: o.Home, App: seen, Logger: o.Log,
 		Chunks: fetchedParts(o.Home, o.Log), Peers: around.addresses, Trusted: trusted,
-		Metrics: count.Registry(), Executed: count.Executed, Stall: monitor,
+		Metrics: count.Registry(), Executed: count.Executed, Stall: monitor, RPC: rpcAccess(o.Access),
 	})
 	if err != nil {
 		return err

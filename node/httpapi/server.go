@@ -43,6 +43,7 @@ type Server struct {
 	log         *slog.Logger
 	limits      Limits
 	tls         *tls.Config
+	routes      []Route
 	handler     http.Handler
 	submissions gate
 	queries     gate
@@ -61,22 +62,24 @@ func New(b Backend, o Options) *Server {
 		queries:     make(gate, l.Queries),
 		streams:     make(gate, l.EventStreams),
 	}
-	mux := http.NewServeMux()
-	mux.Handle("POST "+api.PathTx, s.answer(s.submit))
-	mux.Handle("POST "+api.PathQuery, s.answer(s.query))
-	mux.Handle("POST "+api.PathProve, s.answer(s.prove))
-	mux.Handle("GET "+api.PathConsistency, s.answer(s.consistency))
-	mux.Handle("GET "+api.PathAbove, s.answer(s.above))
-	mux.Handle("POST "+api.PathReport, s.answer(s.report))
-	mux.Handle("GET "+api.PathStatus, s.answer(s.status))
-	mux.Handle("GET "+api.PathAppHash, s.answer(s.appHash))
-	mux.Handle("GET "+api.PathRelation, s.answer(s.relation))
-	mux.Handle("GET "+api.PathLane, s.answer(s.lane))
-	mux.Handle("GET "+api.PathEvents, s.answer(s.events))
+	s.routes = append([]Route{
+		{"POST " + api.PathTx, s.submit},
+		{"POST " + api.PathQuery, s.query},
+		{"POST " + api.PathProve, s.prove},
+		{"GET " + api.PathConsistency, s.consistency},
+		{"GET " + api.PathAbove, s.above},
+		{"POST " + api.PathReport, s.report},
+		{"GET " + api.PathStatus, s.status},
+		{"GET " + api.PathAppHash, s.appHash},
+		{"GET " + api.PathRelation, s.relation},
+		{"GET " + api.PathLane, s.lane},
+		{"GET " + api.PathEvents, s.events},
+	}, o.Routes...)
 	if from, ok := b.(Headers); ok {
-		mux.Handle("GET "+api.PathHeaders, s.answer(headers(from)))
+		s.routes = append(s.routes, Route{"GET " + api.PathHeaders, headers(from)})
 	}
-	for _, r := range o.Routes {
+	mux := http.NewServeMux()
+	for _, r := range s.routes {
 		mux.Handle(r.Pattern, s.answer(r.Handle))
 	}
 	// A web page of another origin may not post to a node on its reader's own machine.
@@ -86,6 +89,9 @@ func New(b Backend, o Options) *Server {
 	}
 	return s
 }
+
+// Routes returns all routes that the server answers.
+func (s *Server) Routes() []Route { return s.routes }
 
 // ServeHTTP answers one request.
 func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) { s.handler.ServeHTTP(w, r) }

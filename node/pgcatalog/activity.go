@@ -13,13 +13,22 @@ import (
 // Activity is what a session does now, or did last.
 type Activity = running.Activity
 
-// activity are the rows of pg_stat_activity.
+// activity are the rows of pg_stat_activity. A role sees what its own sessions do, and an
+// organisation also what those of its parts do.
 func (t *tables) activity() (out []row) {
 	if t.Sessions == nil {
 		return nil
 	}
+	visible := map[string]bool{t.Role: true}
+	for _, m := range t.members() {
+		visible[m.Name] = m.Name == t.Role || m.Org == t.Role
+	}
 	for _, a := range t.Sessions() {
 		r := a.Row()
+		if !visible[a.Role] {
+			r = a.PublicRow()
+			r["client_port"] = value.NullDatum // a number that is left out would be 0
+		}
 		r["datid"], r["datname"], r["usesysid"] = database, t.Database, t.owner(a.Role)
 		out = append(out, r)
 	}

@@ -44,7 +44,7 @@ func (t *tables) dependencies() (out []row) {
 				"classid": classRule, "objid": ruleOf + int(r.ID), "refclassid": classTable,
 				"refobjid": int(r.ID), "deptype": "i",
 			})
-			for _, id := range slices.Concat(r.Inputs, r.Uses) {
+			for _, id := range dependenciesOf(r) {
 				out = append(out, row{
 					"classid": classRule, "objid": ruleOf + int(r.ID), "refclassid": classTable,
 					"refobjid": int(id), "deptype": "n",
@@ -63,7 +63,7 @@ func (t *tables) dependencies() (out []row) {
 		if r.Kind == catalog.Table {
 			continue
 		}
-		for _, id := range slices.Concat(r.Inputs, r.Uses) { // by which pg_dump puts views in order
+		for _, id := range dependenciesOf(r) { // by which pg_dump puts views in order
 			out = append(out, row{
 				"classid": classTable, "objid": int(r.ID), "refclassid": classTable, "refobjid": int(id),
 				"deptype": "n",
@@ -71,4 +71,10 @@ func (t *tables) dependencies() (out []row) {
 		}
 	}
 	return append(out, t.owned()...)
+}
+
+// dependenciesOf returns the relations that a definition reads or names, each once.
+func dependenciesOf(r *catalog.Relation) []uint32 {
+	isInput := func(id uint32) bool { return slices.Contains(r.Inputs, id) }
+	return slices.Concat(r.Inputs, slices.DeleteFunc(slices.Clone(r.Uses), isInput))
 }

@@ -156,6 +156,8 @@ func filled(def *catalog.Relation, rows []row) [][]value.Datum {
 
 func datum(v any, t value.Type) value.Datum {
 	switch v := v.(type) {
+	case value.Datum:
+		return v
 	case string:
 		return value.NewText(v)
 	case bool:

@@ -64,7 +64,7 @@ func (s *Server) answer(r *http.Request, q *ranges.Request) (*ranges.Answer, err
 	end := time.Now().Add(FurtherTime)
 	p := &prover{led: led, v: v, now: now, left: ranges.MaxPiece, walks: q.Further > 0}
 	a, err := p.height(q)
-	if err == nil && p.walks {
+	if err == nil && p.walks && !asksForDropped(q, now.Catalog) {
 		a.Further, err = p.further(q, a, end)
 	}
 	return a, err

@@ -96,3 +96,13 @@ func relationOf(cat *catalog.Catalog, u proof.Unit) *catalog.Relation {
 	}
 	return all[i]
 }
+
+// asksForDropped reports whether a request is about a stream that does not exist any more. Its
+// rights are those of each height that is read, so one check does not cover further heights.
+func asksForDropped(q *ranges.Request, cat *catalog.Catalog) bool {
+	return slices.ContainsFunc(q.Logs, func(l ranges.Log) bool { return cat.ByID(l.Stream) == nil }) ||
+		slices.ContainsFunc(q.Trees, func(t ranges.Tree) bool {
+			id, _ := streamOf(&t)
+			return t.Unit.Kind() == units.KindProducers && cat.ByID(id) == nil
+		})
+}

@@ -10,6 +10,7 @@ import (
 	"weir/node/session/diagram"
 	"weir/node/session/refusal"
 	"weir/stream/engine"
+	"weir/stream/plan"
 	"weir/stream/sql"
 	"weir/stream/value"
 )
@@ -61,7 +62,11 @@ func (s *session) explained(
 		if v == nil {
 			return nil, &pgwire.Error{SQLState: "42P01", Message: "the view does not exist any more"}
 		}
-		return diagram.Running(state.Catalog(), v.Def, v.Drawing, v.Status), nil
+		d := *v.Drawing
+		if state.MayRead(s.role, &plan.Scan{Relation: st.View}) != nil {
+			d.Marks = nil // they are times of its rows
+		}
+		return diagram.Running(state.Catalog(), v.Def, &d, v.Status), nil
 	}
 	if st.Plan == nil || st.Text != "" {
 		return nil, nil

@@ -2,8 +2,10 @@ package caller
 
 import (
 	"context"
+	"errors"
 	"slices"
 
+	"weir/app/tx"
 	"weir/node/pgwire"
 	"weir/stream/catalog"
 	"weir/stream/plan"
@@ -56,6 +58,43 @@ func MayRead(ctx context.Context, state State, p plan.Node) error {
 		}
 	}
 	return nil
+}
+
+// MayProve refuses a plan whose proof would show the caller more than it may read. A proof contains
+// stored rows: those below a plain view, before its query has filtered them, and whole batches of a
+// stream, whichever of its relations is asked for.
+func MayProve(ctx context.Context, state State, p plan.Node) error {
+	for _, id := range plan.Inputs(p) {
+		def := state.Catalog().ByID(id)
+		if def == nil {
+			continue
+		}
+		if def.Log() && def.Of != 0 {
+			def = state.Catalog().ByID(def.Of)
+		}
+		if err := MayFetch(ctx, state, def.ID); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// MayFetch refuses a caller who may not read all stored rows of a relation, which a proof contains.
+func MayFetch(ctx context.Context, state State, relation uint32) error {
+	err := MayRead(ctx, state, &plan.Scan{Relation: relation})
+	message := ""
+	if rej := tx.AsReject(err); rej != nil && rej.SQLState == "42501" {
+		message = rej.Message
+	} else if e, ok := errors.AsType[*pgwire.Error](err); ok && e.SQLState == "42501" {
+		message = e.Message
+	} else {
+		return err
+	}
+	return &pgwire.Error{
+		SQLState: "42501", Message: message + ", whose rows the proof would contain",
+		Hint: "To prove only a part of a relation, its owner creates a materialized view of that part " +
+			"and grants SELECT on the view.",
+	}
 }
 
 // Known refuses a caller of whom the node does not know who he is.

@@ -19,6 +19,14 @@ type Activity struct {
 	WaitsFor          uint32    // the session that has the row which this one wants; 0: none
 }
 
+// PublicRow has the columns of pg_stat_activity that PostgreSQL shows to other roles.
+func (a *Activity) PublicRow() map[string]any {
+	return map[string]any{
+		"pid": int(a.PID), "usename": a.Role, "application_name": a.Application,
+		"query": "<insufficient privilege>",
+	}
+}
+
 // Row has the columns of pg_stat_activity by their names.
 func (a *Activity) Row() map[string]any {
 	r := map[string]any{

@@ -1,0 +1,140 @@
+package node_test
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/jackc/pgx/v5/pgconn"
+
+	"weir/app/auth"
+	"weir/app/rules"
+	"weir/client"
+	"weir/stream/streamtest/postgres"
+)
+
+// withEve starts a network that has the role eve beside weir, and returns a connection of each.
+func withEve(t *testing.T, version uint32, found ...func(*auth.Genesis)) (
+	n *network, owner, eve *pgconn.PgConn,
+) {
+	t.Helper()
+	n = makeNetworkOf(t, version, func(*parameters) {}, append(found, func(g *auth.Genesis) {
+		g.Roles = append(g.Roles, auth.Role{Name: "eve", Gateways: []string{auth.AnyWriter}})
+	})...)
+	n.start(t)
+	return n, n.connect(t).PgConn(), dial(t, "postgres://eve@"+n.pg+"/weir")
+}
+
+func dial(t *testing.T, dsn string) *pgconn.PgConn {
+	t.Helper()
+	c, err := pgconn.Connect(t.Context(), dsn)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = c.Close(t.Context()) })
+	return c
+}
+
+// rowsOrError is the rows of a statement, or its error with the detail.
+func rowsOrError(t *testing.T, c *pgconn.PgConn, text string) string {
+	t.Helper()
+	res, err := c.Exec(t.Context(), text).ReadAll()
+	if e, ok := errors.AsType[*pgconn.PgError](err); ok {
+		return fmt.Sprintf("%s %s | %s", e.Code, e.Message, e.Detail)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return fmt.Sprintf("%s", res[len(res)-1].Rows)
+}
+
+// TestValuesAreHiddenAsInPostgreSQL compares what errors and pg_stat_activity tell a role with and
+// without SELECT.
+func TestValuesAreHiddenAsInPostgreSQL(t *testing.T) {
+	const schema = `
+		CREATE TABLE p (id int PRIMARY KEY, code text UNIQUE, late int UNIQUE DEFERRABLE);
+		CREATE TABLE c (id int PRIMARY KEY, code text REFERENCES p (code), n int NOT NULL CHECK (n > 0));
+		INSERT INTO p VALUES (1, 'a', 1); INSERT INTO c VALUES (1, 'a', 1);
+		REVOKE SELECT ON p, c FROM PUBLIC; GRANT INSERT ON p, c TO eve`
+	pg := postgres.Start(t)
+	rowsOrError(t, pg, "CREATE ROLE eve LOGIN;"+schema)
+	socket := strings.Trim(rowsOrError(t, pg, "SHOW unix_socket_directories"), "[]")
+	pgEve := dial(t, "user=eve dbname=postgres host="+socket)
+	for _, version := range []uint32{rules.Stable, rules.Drafted} {
+		_, owner, eve := withEve(t, version)
+		rowsOrError(t, owner, schema)
+		for _, text := range []string{
+			"INSERT INTO p VALUES (1, 'b', 2)", "INSERT INTO p VALUES (2, 'a', 2)",
+			"INSERT INTO p VALUES (2, 'b', 1)", "INSERT INTO c VALUES (2, 'z', 1)",
+			"INSERT INTO c VALUES (2, 'a', NULL)", "INSERT INTO c VALUES (2, 'a', 0)",
+			`SELECT usename, query, state, backend_type, backend_start, query_start, client_port
+				FROM pg_stat_activity WHERE usename = 'weir' AND datname IS NOT NULL`,
+		} {
+			// PostgreSQL repeats the values that the role has supplied itself; Weir repeats none.
+			want, _, _ := strings.Cut(rowsOrError(t, pgEve, text), "Failing row contains (id, code, n) = ")
+			if got := rowsOrError(t, eve, text); got != want {
+				t.Errorf("version %d, without SELECT: %s\ngot  %s\nwant %s", version, text, got, want)
+			}
+			got, want := rowsOrError(t, owner, text), rowsOrError(t, pg, text)
+			if got != want && text[0] == 'I' {
+				t.Errorf("version %d, the owner: %s\ngot  %s\nwant %s", version, text, got, want)
+			}
+		}
+	}
+}
+
+// TestNodeKeepsAVotedSuspension: on version 2, whose blocks would restart the view, the node
+// refuses the statements. On version 3 they fail or leave it suspended.
+func TestNodeKeepsAVotedSuspension(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs validators for some seconds")
+	}
+	key, err := client.GenerateKey("admin")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, version := range []uint32{rules.Stable, rules.Drafted} {
+		n, owner, _ := withEve(t, version, func(g *auth.Genesis) {
+			g.Roles[0].Keys = []auth.RoleKey{
+				{Key: auth.Key(key.Public()), Writers: []string{"*"}, Admin: true},
+			}
+		})
+		c, err := client.New("http://" + n.http)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer c.Close()
+		admin, err := c.NewSigner(t.Context(), key, "weir")
+		if err != nil {
+			t.Fatal(err)
+		}
+		const view = "MATERIALIZED VIEW heavy AS SELECT count(*) AS n FROM t"
+		rowsOrError(t, owner, "CREATE TABLE t (id int PRIMARY KEY); CREATE "+view)
+		_, err = admin.Exec(t.Context(), "CALL propose('ALTER MATERIALIZED VIEW heavy SUSPEND')")
+		if err != nil {
+			t.Fatal(err)
+		}
+		if _, err := admin.Exec(t.Context(), "CREATE OR REPLACE "+view); err == nil {
+			t.Errorf("version %d: a signed statement replaces the view", version)
+		}
+		for _, step := range []struct {
+			text    string
+			refused bool
+		}{
+			{"CREATE OR REPLACE " + view, true},
+			{"TRUNCATE t", false}, // of few rows, which the view would get as deletions
+			{"INSERT INTO t SELECT generate_series(1, 60000)", false},
+			{"INSERT INTO t SELECT generate_series(60001, 100001)", false},
+			{"TRUNCATE t", version == rules.Stable},
+		} {
+			if got := rowsOrError(t, owner, step.text); strings.HasPrefix(got, "42501") != step.refused {
+				t.Errorf("version %d: %s: %s", version, step.text, got)
+			}
+		}
+		got := rowsOrError(t, owner, "SELECT state, reason FROM weir_views")
+		if got != "[[suspended VOTED]]" {
+			t.Errorf("version %d: the view is %s", version, got)
+		}
+	}
+}

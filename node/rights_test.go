@@ -1,0 +1,617 @@
+package node_test
+
+import (
+	"bytes"
+	"context"
+	"encoding/base64"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"math"
+	"net"
+	"net/http"
+	"net/url"
+	"os"
+	"regexp"
+	"strconv"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/cometbft/cometbft/rpc/core"
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
+	"github.com/jackc/pgx/v5/pgproto3"
+
+	"weir/app/auth"
+	"weir/app/rules"
+	"weir/app/units"
+	"weir/client/api"
+	wire "weir/client/ranges"
+	"weir/ledger/proof"
+	"weir/node"
+	"weir/node/config"
+	"weir/node/doors"
+	"weir/node/httpapi"
+	"weir/stream/catalog"
+)
+
+// marker is a value that only the role weir may read. It is in no definition.
+const marker = "MARKER-7f3a"
+
+// secrets puts the marker wherever rows are kept. The role eve may read the views, may delete the
+// parent of a row with the marker, and may insert into secret.
+var secrets = []string{
+	"CREATE TABLE parent (id int PRIMARY KEY)",
+	"INSERT INTO parent VALUES (1), (2)",
+	"CREATE TABLE notes (v text)",
+	"GRANT ALL ON parent TO eve",
+	`CREATE TABLE secret (id int PRIMARY KEY, shown boolean, v text UNIQUE, n text DEFAULT '1',
+		parent int NOT NULL REFERENCES parent ON DELETE SET NULL) WITH (history = true)`,
+	"CREATE INDEX by_v ON secret (v, id)",
+	"CREATE STREAM events (at timestamptz, v text, WATERMARK FOR at AS at)",
+	"REVOKE SELECT ON secret, events FROM PUBLIC",
+	"GRANT INSERT ON secret TO eve",
+	"CREATE VIEW visible AS SELECT id, v FROM secret WHERE shown",
+	// The inner query can fail, so rewriting merges it with an equal one of the reader.
+	`CREATE VIEW top AS SELECT * FROM (SELECT id, v, n::int FROM secret ORDER BY id LIMIT 9) s
+		WHERE id = 1`,
+	"CREATE MATERIALIZED VIEW kept AS SELECT id, v FROM secret WHERE shown",
+	"CREATE MATERIALIZED VIEW total AS SELECT sum(v::int) FROM secret",
+	"GRANT SELECT ON visible, top, kept, total TO eve",
+	"CREATE PUBLICATION everything FOR ALL TABLES",
+}
+
+var secretRows = []string{
+	"INSERT INTO secret VALUES (1, true, '7', '1', 2), (2, false, '" + marker + "', '1', 1)",
+	"INSERT INTO events VALUES ('2020-01-02', '" + marker + "')",
+	"INSERT INTO events VALUES ('2020-01-01', '" + marker + "')",
+	"INSERT INTO notes VALUES ('the end')",
+}
+
+// hiding are the relations in which the owner finds the marker.
+var hiding = []string{
+	"secret", "secret_history", "events", "events_late", "events_on_time", "total_errors",
+}
+
+// TestNoInterfaceShowsRowsWithoutSelect asks every interface of a node for rows as a role that
+// lacks SELECT on them, and looks for a marker in all bytes that come back. The owner repeats each
+// request for those rows and must get the marker, which shows that the request is well-formed.
+func TestNoInterfaceShowsRowsWithoutSelect(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs validators for some seconds")
+	}
+	for _, version := range []uint32{rules.Stable, rules.Drafted} {
+		t.Run(fmt.Sprint("version", version), func(t *testing.T) {
+			w := newWalk(t, version)
+			w.statements(t)
+			w.catalogs(t)
+			w.replication(t)
+			w.routes(t)
+			w.otherPorts(t)
+			w.feedsOverRedefinedRelations(t)
+		})
+	}
+}
+
+// walk is a node with secrets.
+type walk struct {
+	*network
+	owner       *pgx.Conn
+	tokens      map[string]string // by role
+	patterns    []string          // of the HTTP API
+	rpc         string
+	before, now int64 // the heights around secretRows
+}
+
+func newWalk(t *testing.T, version uint32) *walk {
+	t.Helper()
+	w := &walk{tokens: map[string]string{}}
+	w.network = makeNetworkOf(t, version, func(*parameters) {}, func(g *auth.Genesis) {
+		g.Roles = append(g.Roles, auth.Role{
+			Name: "eve", Rights: []string{"CREATE"}, Gateways: []string{auth.AnyWriter},
+		})
+	})
+	w.metrics = loopback(freePorts(t))
+	w.serve(t, &config.Access{TrustLocal: true})
+	w.owner = w.connect(t)
+	w.exec(t, secrets...)
+	for _, role := range []string{"weir", "eve"} {
+		var err error
+		if w.tokens[role], _, err = doors.CreateToken(w.home, doors.Token{Role: role}); err != nil {
+			t.Fatal(err)
+		}
+		w.say(t, role, "replication=database", "CREATE_REPLICATION_SLOT "+role+" LOGICAL pgoutput")
+	}
+	w.before = newest(t, w.network)
+	w.exec(t, secretRows...)
+	w.now = newest(t, w.network)
+	return w
+}
+
+// serve runs the node until the test ends.
+func (w *walk) serve(t *testing.T, access *config.Access) {
+	t.Helper()
+	_, port, _ := net.SplitHostPort(w.pg)
+	pg, _ := strconv.Atoi(port)
+	w.rpc = loopback(pg - 1)
+	ctx, cancel := context.WithCancel(context.Background())
+	ended, served := make(chan error, 1), make(chan []httpapi.Route, 1)
+	go func() {
+		ended <- node.Run(ctx, node.Options{
+			Home: w.home, Name: "node0", Gateway: w.key, PG: w.pg, HTTP: w.http, Metrics: w.metrics,
+			Access: access, Ledger: config.Ledger{HistoryBlocks: 10_000},
+		}.WithRoutes(func(r []httpapi.Route) { served <- r }))
+	}()
+	select {
+	case routes := <-served:
+		for _, r := range routes {
+			w.patterns = append(w.patterns, r.Pattern)
+		}
+	case err := <-ended:
+		t.Fatal(err)
+	}
+	t.Cleanup(func() {
+		cancel()
+		if err := <-ended; err != nil {
+			t.Error(err)
+		}
+	})
+	for !bytes.Contains(w.get(t, "", "http://"+w.http+"/readyz", nil), []byte("ok\n")) {
+		time.Sleep(20 * time.Millisecond)
+	}
+}
+
+func (w *walk) exec(t *testing.T, statements ...string) {
+	t.Helper()
+	for _, text := range statements {
+		if _, err := w.owner.Exec(t.Context(), text); err != nil {
+			t.Fatalf("%s: %v", text, err)
+		}
+	}
+}
+
+// tappedConn keeps what a connection receives.
+type tappedConn struct {
+	net.Conn
+	mu  sync.Mutex
+	got []byte
+}
+
+func (r *tappedConn) Read(p []byte) (int, error) {
+	n, err := r.Conn.Read(p)
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.got = append(r.got, p[:n]...)
+	return n, err
+}
+
+// session returns all bytes that a connection of a role receives while use runs.
+func (w *walk) session(t *testing.T, role, options string, use func(*pgconn.PgConn)) []byte {
+	t.Helper()
+	dsn := "postgres://" + role + "@" + w.pg + "/weir?sslmode=disable&" + options
+	c, err := pgconn.ParseConfig(dsn)
+	if err != nil {
+		t.Fatal(err)
+	}
+	r := &tappedConn{}
+	c.DialFunc = func(ctx context.Context, network, address string) (_ net.Conn, err error) {
+		r.Conn, err = new(net.Dialer).DialContext(ctx, network, address)
+		return r, err
+	}
+	conn, err := pgconn.ConnectConfig(t.Context(), c)
+	if err != nil {
+		t.Fatal(err)
+	}
+	use(conn)
+	_ = conn.Close(t.Context())
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.got
+}
+
+// say runs statements, separated by semicolons, one by one and whether or not they fail.
+func (w *walk) say(t *testing.T, role, options, script string) []byte {
+	t.Helper()
+	return w.session(t, role, options, func(conn *pgconn.PgConn) {
+		for text := range strings.SplitSeq(script, ";") {
+			_, _ = conn.Exec(t.Context(), text).ReadAll()
+		}
+	})
+}
+
+// get returns the answer to a GET, or with a body a POST, of a role; "": without a token.
+func (w *walk) get(t *testing.T, role, address string, body []byte) []byte {
+	t.Helper()
+	method := http.MethodGet
+	if body != nil {
+		method = http.MethodPost
+	}
+	req, err := http.NewRequestWithContext(t.Context(), method, address, bytes.NewReader(body))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if role != "" {
+		req.Header.Set("Authorization", "Bearer "+w.tokens[role])
+	}
+	res, err := http.DefaultClient.Do(req)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer res.Body.Close()
+	var out []byte
+	for piece := make([]byte, 1<<16); err == nil; {
+		var n int
+		n, err = res.Body.Read(piece)
+		out = append(out, piece[:n]...)
+		if req.URL.Path == api.PathEvents && bytes.Contains(out, fmt.Appendf(nil, "id: %d\n", w.now)) {
+			return out // it would never end
+		}
+	}
+	if !errors.Is(err, io.EOF) {
+		t.Fatal(err)
+	}
+	return out
+}
+
+var base64Run = regexp.MustCompile(`[A-Za-z0-9+/]{16,}={0,2}`)
+
+// shows reports whether an answer has the marker: as it is, in hexadecimal or in base64.
+func shows(answer []byte) bool {
+	for _, run := range base64Run.FindAll(answer, -1) {
+		if raw, _ := base64.StdEncoding.AppendDecode(nil, run); bytes.Contains(raw, []byte(marker)) {
+			return true
+		}
+	}
+	return bytes.Contains(answer, []byte(marker)) ||
+		bytes.Contains(bytes.ToLower(answer), fmt.Appendf(nil, "%x", marker))
+}
+
+// onlyOwner checks that a request shows the marker to weir, but not to eve.
+func onlyOwner(t *testing.T, what string, ask func(role string) []byte) {
+	t.Helper()
+	nobody(t, what, ask("eve"))
+	if got := ask("weir"); !shows(got) {
+		t.Errorf("%s does not show the marker to its owner: %q", what, got[max(0, len(got)-200):])
+	}
+}
+
+func nobody(t *testing.T, what string, answer []byte) {
+	t.Helper()
+	if shows(answer) {
+		t.Errorf("%s shows the marker", what)
+	}
+}
+
+// merged repeats a part of the view top beside it.
+const merged = "SELECT * FROM top UNION ALL " +
+	"SELECT * FROM (SELECT id, v, n::int FROM secret ORDER BY id LIMIT 9) s"
+
+func (w *walk) statements(t *testing.T) {
+	t.Helper()
+	scripts := []string{
+		merged, "DELETE FROM parent WHERE id = 1", "BEGIN; DELETE FROM parent WHERE id = 1",
+		"CREATE TABLE copied AS " + merged + "; TABLE copied; DROP TABLE copied",
+		"SELECT * FROM secret FOR UPDATE", "SELECT v FROM secret WHERE id = 2",
+		"UPDATE secret SET n = n RETURNING v",
+		"INSERT INTO secret VALUES (2, true, 'x', '1', 1) " +
+			"ON CONFLICT (id) DO UPDATE SET n = '1' RETURNING v",
+	}
+	for _, name := range hiding {
+		for _, form := range []string{
+			"TABLE %s", "SELECT * FROM %s AS OF HEIGHT $now", "COPY (TABLE %s) TO STDOUT",
+			"BEGIN; DECLARE c CURSOR FOR TABLE %s; FETCH ALL c",
+			"PREPARE p AS TABLE %s; EXECUTE p",
+			"BEGIN ISOLATION LEVEL SERIALIZABLE; TABLE %s",
+			"COPY (SUBSCRIBE %s AS OF HEIGHT $before UP TO HEIGHT $now) TO STDOUT",
+			"CREATE TEMP TABLE copied AS TABLE %s; TABLE copied",
+			"CREATE TABLE copied AS TABLE %s; TABLE copied; DROP TABLE copied",
+			"CREATE VIEW own AS TABLE %s; TABLE own; DROP VIEW own",
+			"CREATE MATERIALIZED VIEW own AS TABLE %s; TABLE own; DROP MATERIALIZED VIEW own",
+		} {
+			column := "v"
+			if name == "total_errors" {
+				column = "input_text"
+			}
+			query := "SELECT " + column + " FROM " + name
+			scripts = append(scripts, strings.NewReplacer("TABLE %s", query, "%s", name).Replace(form))
+		}
+	}
+	heights := strings.NewReplacer("$now", fmt.Sprint(w.now), "$before", fmt.Sprint(w.before))
+	for _, script := range scripts {
+		onlyOwner(t, script, func(role string) []byte {
+			return w.say(t, role, "", heights.Replace(script))
+		})
+	}
+	for _, script := range []string{
+		"TABLE visible; TABLE top; TABLE kept; TABLE total; TABLE kept_errors; TABLE events_rejected",
+		"SELECT * FROM visible WHERE v::int = 0", "SELECT v::int, v::date FROM visible",
+		"SELECT * FROM visible a JOIN visible b ON a.v::int = b.id",
+		"EXPLAIN TABLE secret; EXPLAIN ANALYZE TABLE secret; EXPLAIN ANALYZE TABLE visible",
+		"EXPLAIN MATERIALIZED VIEW total; SHOW ALL; SHOW ERASURES; TABLE weir_views",
+		"COPY (SUBSCRIBE visible AS OF HEIGHT $before UP TO HEIGHT $now) TO STDOUT",
+		"INSERT INTO secret VALUES (2, true, 'x', '1', 1)",
+		"CREATE FUNCTION f() RETURNS text LANGUAGE sql RETURN (SELECT max(v) FROM secret); SELECT f()",
+	} {
+		nobody(t, script, w.say(t, "eve", "", heights.Replace(script)))
+	}
+}
+
+// catalogs reads all relations of the system while the owner's last statement has the marker.
+func (w *walk) catalogs(t *testing.T) {
+	t.Helper()
+	w.exec(t, "SELECT '"+marker+"'")
+	onlyOwner(t, "pg_stat_activity", func(role string) []byte {
+		return w.say(t, role, "", "TABLE pg_stat_activity")
+	})
+	for _, name := range systemRelations(t) {
+		got := w.say(t, "eve", "", "TABLE "+name)
+		if nobody(t, name, got); !bytes.Contains(got, []byte("SELECT ")) {
+			t.Errorf("%s does not answer", name)
+		}
+	}
+}
+
+// replication reads each role's slot up to the height of the secrets.
+func (w *walk) replication(t *testing.T) {
+	t.Helper()
+	onlyOwner(t, "replication", func(role string) []byte {
+		return w.session(t, role, "replication=database", func(conn *pgconn.PgConn) {
+			conn.Frontend().Send(&pgproto3.Query{String: "START_REPLICATION SLOT " + role +
+				" LOGICAL 0/0 (proto_version '1', publication_names 'everything')"})
+			if err := conn.Frontend().Flush(); err != nil {
+				t.Fatal(err)
+			}
+			for {
+				m, err := conn.ReceiveMessage(t.Context())
+				if _, failed := m.(*pgproto3.ErrorResponse); failed || err != nil {
+					t.Fatalf("replication of %s: %v, %v", role, m, err)
+				}
+				if d, ok := m.(*pgproto3.CopyData); ok && bytes.Contains(d.Data, []byte("the end")) {
+					return
+				}
+			}
+		})
+	})
+}
+
+// probe is a request to the HTTP API; the owner gets the marker if it is meant for rows.
+type probe struct {
+	target string
+	body   []byte
+	rows   bool
+}
+
+func sqlBody(text string) []byte {
+	b, _ := json.Marshal(api.SQL{SQL: text})
+	return b
+}
+
+func changesPath(query string, after, upTo int64) string {
+	return fmt.Sprintf("%s?query=%s&after=%d&upto=%d",
+		api.PathChanges, url.QueryEscape(query), after, upTo)
+}
+
+// requests has some for each route of the HTTP API.
+func (w *walk) requests(t *testing.T) map[string][]probe {
+	t.Helper()
+	height := fmt.Sprint("?height=", w.now)
+	all := map[string][]probe{
+		"GET /{$}":               {{target: "/"}},
+		"GET /console/{file...}": {{target: "/console/"}},
+		"POST " + api.PathRanges: w.rangeRequests(t),
+	}
+	add := func(method string, r probe) {
+		path, _, _ := strings.Cut(r.target, "?")
+		all[method+" "+path] = append(all[method+" "+path], r)
+	}
+	for _, target := range []string{
+		api.PathStatus, api.PathNetwork, api.PathGenesis, api.PathRelations, "/livez", "/readyz",
+		api.PathAppHash + height, api.PathHeaders + height, api.PathWay + height, api.PathAbove + height,
+		api.PathRelation + "?name=secret", api.PathLane + "?role=weir&writer=gw/node0&relation=events",
+		fmt.Sprint(api.PathEvents, "?after=", w.before),
+		fmt.Sprint(api.PathConsistency, "?stream=events&from=", w.before),
+		changesPath("TABLE visible", w.before, w.now),
+	} {
+		add("GET", probe{target: target})
+	}
+	add("POST", probe{target: api.PathTx, body: []byte("unsigned")})
+	add("POST", probe{target: api.PathReport, body: []byte("no headers")})
+	for _, text := range []string{
+		"TABLE visible", "TABLE pg_stat_activity", "EXPLAIN ANALYZE TABLE secret",
+	} {
+		add("POST", probe{target: api.PathQuery, body: sqlBody(text)})
+	}
+	add("POST", probe{api.PathQuery, sqlBody(merged), true})
+	add("POST", probe{api.PathProve, sqlBody("TABLE visible"), true})
+	add("POST", probe{api.PathProve, sqlBody("SELECT count(*) FROM top"), true})
+	add("POST", probe{target: api.PathProve, body: sqlBody("TABLE kept")})
+	add("POST", probe{target: api.PathProve, body: sqlBody("TABLE parent")})
+	for _, name := range hiding {
+		add("POST", probe{api.PathQuery, sqlBody("TABLE " + name), true})
+		add("POST", probe{api.PathProve, sqlBody("TABLE " + name), true})
+		add("GET", probe{changesPath("TABLE "+name, w.before, w.now), nil, true})
+	}
+	return all
+}
+
+func (w *walk) relation(t *testing.T, name string) (rel api.Relation) {
+	t.Helper()
+	got := w.get(t, "", "http://"+w.http+api.PathRelation+"?name="+name, nil)
+	if err := json.Unmarshal(got, &rel); err != nil || rel.ID == 0 {
+		t.Fatalf("%s: %v, %s", name, err, got)
+	}
+	return rel
+}
+
+func logRange(stream uint32, height int64, further uint8) []byte {
+	all := [6]int64{0, math.MaxInt64, 0, math.MaxInt64, math.MinInt64, math.MaxInt64}
+	q := wire.Request{Height: height, Further: further, Logs: []wire.Log{
+		{Stream: stream, Kind: byte(catalog.Stream), Bounds: all},
+	}}
+	return q.Append(nil)
+}
+
+// rangeRequests asks, as a light node does, for all units that the first relations can have.
+func (w *walk) rangeRequests(t *testing.T) (out []probe) {
+	t.Helper()
+	tree := func(u proof.Unit, rows bool) {
+		q := wire.Request{Height: w.now, Trees: []wire.Tree{{Unit: u, Lo: []byte{1}, Hi: []byte{0xff}}}}
+		out = append(out, probe{api.PathRanges, q.Append(nil), rows})
+	}
+	for kind := range byte(units.KindRows) {
+		tree(units.System(kind), false)
+	}
+	secret, last := w.relation(t, "secret"), w.relation(t, "total_errors")
+	for storage := uint64(units.FirstStorage); storage <= last.Storage; storage++ {
+		tree(proof.NewUnit(units.KindRows, storage, 0),
+			storage == secret.Storage || storage == last.Storage)
+		tree(units.Operator(storage, 1), false)
+	}
+	for id := secret.ID; id <= last.ID; id++ {
+		tree(units.Index(id), false)
+		tree(proof.NewUnit(units.KindJudged, secret.Storage, id), false)
+		out = append(out, probe{api.PathRanges, logRange(id, w.now, 0), id == w.relation(t, "events").ID})
+	}
+	return out
+}
+
+func (w *walk) routes(t *testing.T) {
+	t.Helper()
+	var err error
+	w.tokens["scoped"], _, err = doors.CreateToken(w.home, doors.Token{
+		Role: "weir", Relations: []string{"visible", "top", "kept", "events_rejected"},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	all := w.requests(t)
+	for _, pattern := range w.patterns {
+		if len(all[pattern]) == 0 {
+			t.Errorf("the route %s is not tested", pattern)
+		}
+		for _, r := range all[pattern] {
+			what := fmt.Sprintf("%s %q", r.target, r.body)
+			ask := func(role string) []byte { return w.get(t, role, "http://"+w.http+r.target, r.body) }
+			nobody(t, what+" without a token", ask(""))
+			nobody(t, what+" with the owner's token for the views", ask("scoped"))
+			if r.rows {
+				onlyOwner(t, what, ask)
+			} else {
+				nobody(t, what, ask("eve"))
+			}
+		}
+	}
+	prove := func(text string) string {
+		return string(w.get(t, "eve", "http://"+w.http+api.PathProve, sqlBody(text)))
+	}
+	if got := prove("TABLE visible"); !strings.Contains(got, "42501") ||
+		!strings.Contains(got, "materialized view") {
+		t.Errorf("the proof of a plain view: %s", got)
+	}
+	if got := prove("TABLE kept"); strings.Contains(got, "sqlstate") {
+		t.Errorf("the proof of a materialized view: %s", got)
+	}
+}
+
+// otherPorts asks for the metrics, and each route of CometBFT's RPC about the blocks with secrets.
+func (w *walk) otherPorts(t *testing.T) {
+	t.Helper()
+	metrics := w.get(t, "", "http://"+w.metrics+"/metrics", nil)
+	if nobody(t, "/metrics", metrics); !bytes.Contains(metrics, []byte("weir_")) {
+		t.Errorf("/metrics: %s", metrics)
+	}
+	for route := range new(core.Environment).GetRoutes() {
+		for h := w.before; h <= w.now && !strings.HasPrefix(route, "broadcast_"); h++ {
+			address := fmt.Sprintf("http://%s/%s?height=%d", w.rpc, route, h)
+			nobody(t, address, w.get(t, "", address, nil))
+		}
+	}
+}
+
+// feedsOverRedefinedRelations begins to read while eve may, and goes on to rows that came later.
+func (w *walk) feedsOverRedefinedRelations(t *testing.T) {
+	t.Helper()
+	w.exec(t, "CREATE STREAM passing (v text)",
+		"CREATE VIEW narrowed AS SELECT v FROM secret WHERE id > 2",
+		"CREATE VIEW dropped AS SELECT v FROM secret WHERE id > 2",
+		"GRANT SELECT ON narrowed, dropped TO eve")
+	stream, from := w.relation(t, "passing").ID, newest(t, w.network)
+	nobody(t, "a cursor that is behind", w.session(t, "eve", "", func(conn *pgconn.PgConn) {
+		_, err := conn.Exec(t.Context(), "BEGIN; DECLARE c CURSOR FOR SUBSCRIBE passing").ReadAll()
+		if err != nil {
+			t.Fatal(err)
+		}
+		w.exec(t, "REVOKE SELECT ON passing FROM PUBLIC", "INSERT INTO passing VALUES ('"+marker+"')",
+			"DROP STREAM passing")
+		if _, err := conn.Exec(t.Context(), "FETCH 1 c").ReadAll(); err == nil {
+			t.Error("a cursor goes on after REVOKE and DROP")
+		}
+	}))
+	w.exec(t, "DROP VIEW dropped",
+		"CREATE OR REPLACE VIEW narrowed AS SELECT v FROM secret WHERE shown",
+		"INSERT INTO secret VALUES (3, false, '"+marker+" again', '1', 1)")
+	for name, want := range map[string]string{
+		"passing": "42P01", "narrowed": "55000", "dropped": "42P01",
+	} {
+		path := changesPath("TABLE "+name, from, newest(t, w.network))
+		got := w.get(t, "eve", "http://"+w.http+path, nil)
+		if nobody(t, "a feed of "+name, got); !bytes.Contains(got, []byte(want)) {
+			t.Errorf("a feed of %s does not end with %s: %s", name, want, got)
+		}
+	}
+	nobody(t, "further ranges of a dropped stream",
+		w.get(t, "eve", "http://"+w.http+api.PathRanges, logRange(stream, from, 255)))
+}
+
+// TestRPCFollowsAccess: CometBFT's RPC shows blocks only without access control or with open_rpc,
+// and does not listen on a machine that the node does not trust.
+func TestRPCFollowsAccess(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs validators for some seconds")
+	}
+	for name, c := range map[string]struct {
+		access          *config.Access
+		listens, blocks bool
+	}{
+		"no access control": {nil, true, true},
+		"open_rpc":          {&config.Access{OpenRPC: true}, true, true},
+		"trust_local":       {&config.Access{TrustLocal: true}, true, false},
+		"locked":            {&config.Access{}, false, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := &walk{network: makeNetwork(t, func(*parameters) {})}
+			w.serve(t, c.access)
+			conn, err := net.Dial("tcp", w.rpc)
+			if (err == nil) != c.listens {
+				t.Fatalf("connecting: %v", err)
+			}
+			if err != nil {
+				return
+			}
+			conn.Close()
+			for route, want := range map[string]bool{"commit": true, "block": c.blocks} {
+				got := w.get(t, "", "http://"+w.rpc+"/"+route+"?height=1", nil)
+				if bytes.Contains(got, []byte(`"header"`)) != want {
+					t.Errorf("/%s: %s", route, got)
+				}
+			}
+		})
+	}
+}
+
+// systemRelations are the names of all relations of pg_catalog and information_schema.
+func systemRelations(t *testing.T) (names []string) {
+	t.Helper()
+	text, err := os.ReadFile("pgcatalog/relations.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for line := range strings.Lines(string(text)) {
+		name, _, _ := strings.Cut(line, ":")
+		names = append(names, name)
+	}
+	return names
+}
