@@ -225,3 +225,26 @@ func TestAuditGetsPastErasure(t *testing.T) {
 		t.Errorf("up to the first gap: %+v, %v", r, err)
 	}
 }
+
+// After a restart, a stream that had grown since the last checkpoint and was then dropped gave an
+// internal error at the heights in between.
+func TestDroppedStreamBetweenCheckpoints(t *testing.T) {
+	n := makeNetwork(t, func(*parameters) {})
+	n.history = 1000
+	n.start(t)
+	c := n.connect(t)
+	for _, s := range []string{"erased", "plain", "other"} {
+		execAll(t, c, "CREATE STREAM "+s+" (n int)", "INSERT INTO "+s+" VALUES (1), (2)")
+	}
+	asOf := fmt.Sprint(" AS OF HEIGHT ", queryInt(t, c, "SELECT max(weir_height) FROM other"))
+	execAll(t, c, "ERASE FROM erased WHERE weir_offset BETWEEN 0 AND 1", "DROP STREAM erased",
+		"DROP STREAM plain")
+	eraseAndWait(t, c, "other")
+	if err := n.stop(); err != nil {
+		t.Fatal(err)
+	}
+	n.start(t)
+	c = n.connect(t)
+	wantState(t, c, "55000", "SELECT * FROM erased"+asOf)
+	wantState(t, c, "22023", "SELECT * FROM plain"+asOf)
+}

@@ -2,6 +2,7 @@ package agreed
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"sync"
@@ -12,6 +13,7 @@ import (
 	"weir/ledger"
 	"weir/ledger/eventlog"
 	"weir/stream/access"
+	"weir/stream/catalog"
 	"weir/stream/plan"
 )
 
@@ -107,8 +109,7 @@ func (s *Snapshot) Log(unit ledger.Unit) *eventlog.Log {
 
 // CheckErased returns 55000 if a plan may have read rows of this snapshot that have been erased
 // since. It guards results that were computed earlier and are delivered now, such as a cursor's.
-func (s *Snapshot) CheckErased(p plan.Node) (err error) {
-	defer Recover(&err)
+func (s *Snapshot) CheckErased(p plan.Node) error {
 	for _, id := range plan.Inputs(p) {
 		def := s.Catalog.ByID(id)
 		if def == nil || !def.Log() {
@@ -121,13 +122,33 @@ func (s *Snapshot) CheckErased(p plan.Node) (err error) {
 			if e.Height <= s.Height() || !e.Expired(now) {
 				continue
 			}
-			log := s.Version.Log(unit)
-			if log != nil && e.First < log.Size() && ReadsOffsets(p, id, e.Offset, e.Last) {
+			log, err := s.storedLog(unit) // an error: it was dropped, and may have had these rows
+			if (err != nil || log != nil && e.First < log.Size()) &&
+				ReadsOffsets(p, id, e.Offset, e.Last) {
 				return ErasedSince(stream.Name, e.Offset, e.Last)
 			}
 		}
 	}
 	return nil
+}
+
+func (s *Snapshot) storedLog(unit ledger.Unit) (log *eventlog.Log, err error) {
+	defer Recover(&err)
+	return s.Version.Log(unit), nil
+}
+
+// logKept refuses a query over a dropped stream at a height for which the ledger cannot rebuild its
+// log: with 55000 if the rows are erased, else with 22023.
+func (s *Snapshot) logKept(p plan.Node, def *catalog.Relation) error {
+	_, err := s.storedLog(units.Log(cmp.Or(def.Of, def.ID)))
+	if !errors.Is(err, ledger.ErrOutside) {
+		return err
+	}
+	if err := s.CheckErased(p); err != nil {
+		return err
+	}
+	return tx.RejectSQL("22023", fmt.Sprintf(
+		"this node no longer has the rows of %q at height %d: it was dropped", def.Name, s.Height()))
 }
 
 // ReadsOffsets reports whether a plan may read rows of a relation with first <= offset < end.

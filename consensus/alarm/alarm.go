@@ -86,6 +86,8 @@ func (l Logger) Error(msg string, kv ...any) {
 	switch {
 	case strings.HasPrefix(msg, failureMessage) || msg == joinMessage && !l.Alarm.joined():
 		l.Alarm.Raise(fmt.Errorf("consensus: %v", reason))
+	case msg == flushMessage:
+		l.Alarm.Raise(errors.New("consensus: cannot flush the write-ahead log: is the disk full?"))
 	case walFailed(msg, reason):
 		l.Alarm.Raise(fmt.Errorf("consensus: cannot write the write-ahead log: %v", reason))
 	}

@@ -28,7 +28,7 @@ const flushMessage = "failed flushing WAL to disk"
 func walFailed(msg string, reason any) bool {
 	err, _ := reason.(error)
 	_, io := errors.AsType[*fs.PathError](err)
-	return msg == flushMessage || io && slices.ContainsFunc(walMessages, func(prefix string) bool {
+	return io && slices.ContainsFunc(walMessages, func(prefix string) bool {
 		return strings.HasPrefix(msg, prefix)
 	})
 }

@@ -16,6 +16,9 @@ const (
 	// probeWait is how long readers wait for a confirmation before they learn that the node lags.
 	// Later readers do not wait again until the node has been current in between.
 	probeWait = time.Second
+	// startWait takes its place just after the start, when finding the peers and fetching a few blocks
+	// is the usual case.
+	startWait = 10 * time.Second
 	// probeLife is how long a probe goes on asking after that.
 	probeLife = 10 * time.Second
 )
@@ -27,6 +30,7 @@ type progress struct {
 	mu      sync.Mutex
 	height  int64         // committed since the start; 0: none
 	moved   chan struct{} // closed and replaced by each Commit
+	online  time.Time     // when the node began to look for its peers
 	current time.Time     // zero: never
 	probing bool          // a confirmation runs in the background
 	patient time.Time     // until when readers wait for probes; zero: none is outstanding
@@ -59,6 +63,14 @@ func (p *progress) lag() time.Duration {
 		return Unknown
 	}
 	return time.Since(p.current)
+}
+
+// OnStart implements service.Service. It comes after stored blocks have been executed again.
+func (r *Reactor) OnStart() error {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.online = time.Now()
+	return nil
 }
 
 // Lag returns an upper bound on how long ago the oldest block that this node lacks was decided, or
@@ -103,6 +115,9 @@ func (r *Reactor) startProbe() time.Time {
 	defer r.mu.Unlock()
 	if r.patient.IsZero() {
 		r.patient = time.Now().Add(probeWait)
+		if first := r.online.Add(startWait); r.current.IsZero() && first.After(r.patient) {
+			r.patient = first
+		}
 	} else if !r.probing && time.Now().After(r.patient) {
 		r.probing = true
 		go func() {

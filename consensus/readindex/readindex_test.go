@@ -99,6 +99,7 @@ func TestConfirmWaitsForABlockThatMayBeDecided(t *testing.T) {
 func TestMinorityIsNotConfirmed(t *testing.T) {
 	peers := network(t, func(i, j int) bool { return i%2 == j%2 }) // 0, 2 and 4; 1 and 3
 	wantConfirmed(t, peers[0], false)
+	peers[0].online = time.Time{} // long ago
 	if lag := peers[0].Lag(t.Context(), time.Hour); lag != Unknown {
 		t.Errorf("a node that has heard from nobody lags by %v", lag)
 	}
