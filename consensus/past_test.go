@@ -12,6 +12,8 @@ import (
 	"github.com/cometbft/cometbft/privval"
 	cmtproto "github.com/cometbft/cometbft/proto/tendermint/types"
 	"github.com/cometbft/cometbft/types"
+
+	"weir/internal/longtest"
 )
 
 // restoredApp is a chainApp that has a state from the beginning.
@@ -93,6 +95,7 @@ func restored(t *testing.T, from, to string, app *chainApp) *restoredApp {
 // TestOldEvidence restores a validator from a snapshot. Then a block has evidence of something that
 // happened long before the first block that the validator has: it goes on like the others.
 func TestOldEvidence(t *testing.T) {
+	longtest.Require(t, "waits until evidence has expired")
 	const nodes, old, last = 4, 3, 8
 	homes, err := InitNetwork(memoryDir(t), nodes, freePorts(t, nodes), []byte(`{"a":1}`), "old")
 	if err != nil {

@@ -9,12 +9,14 @@ import (
 	"time"
 
 	"weir/consensus/profile"
+	"weir/internal/longtest"
 )
 
 // TestProductionRestarts stops every validator of a network that looks for signatures of its own
 // keys, and starts all again: nobody is held back by what it has signed itself. One that has signed
 // less than the blocks say does not go on.
 func TestProductionRestarts(t *testing.T) {
+	longtest.Require(t, "runs with the timeouts of separate machines")
 	if c, err := profile.Config(Production, t.TempDir(), BasePort); err != nil ||
 		c.Consensus.DoubleSignCheckHeight == 0 {
 		t.Fatalf("production does not look for signatures of its own key: %v", err)

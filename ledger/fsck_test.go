@@ -9,6 +9,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"weir/internal/longtest"
 	"weir/ledger/check"
 	"weir/ledger/layout"
 	"weir/ledger/store"
@@ -72,9 +73,7 @@ func fsckWorld(t *testing.T) *store.Memory {
 // TestFsckFindsEveryFlip flips a bit in each stored value, one after the other: at its begin, in
 // its middle or at its end, and at all three if the variable WEIR_TEST_LONG is set.
 func TestFsckFindsEveryFlip(t *testing.T) {
-	if testing.Short() {
-		t.Skip("checks a store thousands of times")
-	}
+	longtest.Require(t, "checks a store thousands of times")
 	kv := fsckWorld(t)
 	r := runFsck(t, kv)
 	if r.Problems > 0 || len(r.Unjudged) > 0 {

@@ -6,6 +6,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"weir/internal/longtest"
 	"weir/stream/batch"
 	"weir/stream/compile"
 	"weir/stream/expr"
@@ -245,9 +246,7 @@ func TestMutantsAreCaught(t *testing.T) { catch(t, histories(), mutants()) }
 // catch plants each bug and looks for the drawn history that shows it; without a bug none of those
 // histories fails.
 func catch(t *testing.T, gen *rapid.Generator[history], bugs map[string]bug) {
-	if testing.Short() {
-		t.Skip("tries thousands of histories")
-	}
+	longtest.Require(t, "tries thousands of histories")
 	drawn := map[int]judged{} // by seed, for all bugs
 	for name, b := range bugs {
 		t.Run(name, func(t *testing.T) {
