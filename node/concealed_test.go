@@ -10,7 +10,9 @@ import (
 
 	"weir/app/auth"
 	"weir/app/rules"
+	"weir/app/tx"
 	"weir/client"
+	weirv1 "weir/proto/weir/v1"
 	"weir/stream/streamtest/postgres"
 )
 
@@ -96,9 +98,8 @@ func TestNodeKeepsAVotedSuspension(t *testing.T) {
 	}
 	for _, version := range []uint32{rules.Stable, rules.Drafted} {
 		n, owner, _ := withEve(t, version, func(g *auth.Genesis) {
-			g.Roles[0].Keys = []auth.RoleKey{
-				{Key: auth.Key(key.Public()), Writers: []string{"*"}, Admin: true},
-			}
+			g.Roles[0].Keys = append(g.Roles[0].Keys,
+				auth.RoleKey{Key: auth.Key(key.Public()), Writers: []string{"*"}, Admin: true})
 		})
 		c, err := client.New("http://" + n.http)
 		if err != nil {
@@ -117,6 +118,9 @@ func TestNodeKeepsAVotedSuspension(t *testing.T) {
 		}
 		if _, err := admin.Exec(t.Context(), "CREATE OR REPLACE "+view); err == nil {
 			t.Errorf("version %d: a signed statement replaces the view", version)
+		}
+		if err := resumeByOperation(t, n, c, "heavy"); !strings.Contains(fmt.Sprint(err), "by a vote") {
+			t.Errorf("version %d: the operation resume_view: %v", version, err)
 		}
 		for _, step := range []struct {
 			text    string
@@ -137,4 +141,24 @@ func TestNodeKeepsAVotedSuspension(t *testing.T) {
 			t.Errorf("version %d: the view is %s", version, got)
 		}
 	}
+}
+
+// resumeByOperation sends the operation resume_view as weir.
+func resumeByOperation(t *testing.T, n *network, c *client.Client, view string) error {
+	t.Helper()
+	st, err1 := c.Status(t.Context())
+	rel, err2 := c.Relation(t.Context(), view)
+	if err := errors.Join(err1, err2); err != nil {
+		t.Fatal(err)
+	}
+	domain := tx.Domain{ChainID: st.ChainID, GenesisHash: [tx.HashSize]byte(st.GenesisHash)}
+	raw, err := tx.Sign(n.devices, domain, &weirv1.Header{
+		Role: "weir", ValidUntil: uint64(st.Height) + 500, Nonce: 1,
+		Operations: []*weirv1.Operation{tx.ResumeOp(rel.ID)},
+	}, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, err = c.Submit(t.Context(), raw)
+	return err
 }

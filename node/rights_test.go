@@ -482,7 +482,7 @@ func (w *walk) routes(t *testing.T) {
 	t.Helper()
 	var err error
 	w.tokens["scoped"], _, err = doors.CreateToken(w.home, doors.Token{
-		Role: "weir", Relations: []string{"visible", "top", "kept", "events_rejected"},
+		Role: "weir", Relations: []string{"visible", "top", "kept", "total", "events_rejected"},
 	})
 	if err != nil {
 		t.Fatal(err)

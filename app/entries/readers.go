@@ -63,11 +63,16 @@ func (r *Readers) CheckOwner(view *catalog.Relation) error {
 
 // denied returns the relation on which a role lacks SELECT for a reading, nil if it lacks none.
 func (r *Readers) denied(read plan.Reading) (*catalog.Relation, error) {
+	r.Visited++
+	denied, left, err := r.needs(read.Relation, read.By)
+	if len(left) == 0 { // as for every table and stream
+		return denied, err
+	}
 	var visited []plan.Reading
 	if r.allowed == nil {
 		r.allowed = map[plan.Reading]bool{}
 	}
-	for left := []uint32{read.Relation}; len(left) > 0; left = left[1:] {
+	for ; len(left) > 0; left = left[1:] {
 		next := plan.Reading{Relation: left[0], By: read.By}
 		if r.allowed[next] {
 			continue

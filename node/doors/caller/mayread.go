@@ -39,14 +39,18 @@ func MayRead(ctx context.Context, state State, p plan.Node) error {
 	if path != nil {
 		find = cat.Along(path).Find
 	}
+	scope := map[uint32]bool{}
+	for _, name := range c.Relations {
+		if def := find(name); def != nil {
+			scope[def.ID] = true
+		}
+	}
 	for _, read := range plan.Readings(p) {
 		if read.By != "" {
 			continue // what a plain view shows is its owner's affair
 		}
 		def := cat.ByID(read.Relation)
-		named := slices.ContainsFunc(c.Relations, func(name string) bool {
-			return isOrOwns(find(name), def)
-		})
+		named := def != nil && covers(scope, cat, def)
 		if def != nil && !named && c.Unproven {
 			return nameless("reads " + def.Name)
 		}
@@ -112,7 +116,14 @@ func nameless(does string) error {
 	}
 }
 
-// isOrOwns reports whether a relation is another, or has it beside it, as a table its history.
-func isOrOwns(r, other *catalog.Relation) bool {
-	return r != nil && other != nil && (r.ID == other.ID || r.ID == other.Of)
+// covers reports whether the relations of a token include one, or the one that it belongs to, as a
+// history belongs to its table. The errors of a view quote its inputs, so they need those too.
+func covers(scope map[uint32]bool, cat *catalog.Catalog, def *catalog.Relation) bool {
+	if scope[def.ID] || def.Kind != catalog.Errors {
+		return scope[def.ID] || scope[def.Of]
+	}
+	return scope[def.Of] && !slices.ContainsFunc(cat.ByID(def.Of).Inputs, func(id uint32) bool {
+		in := cat.ByID(id)
+		return !scope[id] && (in.Kind == catalog.Errors || !scope[in.Of])
+	})
 }
