@@ -99,9 +99,16 @@ func (re *Regexp) emit(i instruction) int {
 }
 
 // compile writes n at the end of the program: it is entered at n.lo and left at n.hi. It reports
-// whether the program stays within MaxProgram.
+// whether the program stays within MaxProgram. A part that is shared keeps the last of its places,
+// which is the one among the groups.
 func (re *Regexp) compile(n *node) bool {
-	n.lo = len(re.prog)
+	if n.compiled {
+		lo := len(re.prog)
+		ok := re.again(n)
+		n.lo, n.hi = lo, len(re.prog)
+		return ok
+	}
+	n.lo, n.compiled = len(re.prog), true
 	ok := len(re.prog) <= MaxProgram
 	switch n.op {
 	case opSet:
@@ -168,7 +175,25 @@ func (re *Regexp) compileRound(sub *node, round int) bool {
 	if round == 0 {
 		return re.compile(sub)
 	}
-	return re.compile(uncaptured(sub))
+	return re.again(sub)
+}
+
+// again copies the instructions of a part that is compiled to the end of the program.
+func (re *Regexp) again(n *node) bool {
+	if len(re.prog)+n.hi-n.lo > MaxProgram {
+		return false
+	}
+	shift := int32(len(re.prog) - n.lo)
+	for _, i := range re.prog[n.lo:n.hi] {
+		if i.code == codeSplit {
+			i.y += shift
+		}
+		if i.code == codeSplit || i.code == codeJump {
+			i.x += shift
+		}
+		re.emit(i)
+	}
+	return true
 }
 
 // literalOf returns the text that is all that n matches, "" if there is more.
@@ -208,7 +233,7 @@ var asciiRunes = func() (rs []rune) {
 func (re *Regexp) firstOf() *class {
 	var c class
 	seen := make([]bool, len(re.prog)+1)
-	stack := []int{0}
+	stack, wide := []int{0}, map[*class]bool{} // rounds of a repetition share their sets
 	for len(stack) > 0 {
 		pc := stack[len(stack)-1]
 		stack = stack[:len(stack)-1]
@@ -221,7 +246,12 @@ func (re *Regexp) firstOf() *class {
 		seen[pc] = true
 		switch i := re.prog[pc]; i.code {
 		case codeSet:
-			c.addClass(*i.set)
+			if len(i.set.ranges) == 0 {
+				c.addClass(*i.set)
+			} else if !wide[i.set] {
+				wide[i.set] = true
+				c.addClass(*i.set)
+			}
 		case codeSplit:
 			stack = append(stack, int(i.x), int(i.y))
 		case codeJump:

@@ -48,6 +48,8 @@ type node struct {
 	min, max int
 	index    int
 	lo, hi   int
+	compiled bool  // lo and hi are set
+	plain    *node // see uncaptured
 
 	prefer preference // the part's own
 	seen   preference // the preferences that occur in it, as a set
@@ -146,16 +148,22 @@ func repeat(sub *node, lo, hi int, p preference) *node {
 	return n
 }
 
-// uncaptured copies a part without its groups; the copy is never divided.
+// uncaptured is n without its groups. It shares all other parts with n: copies would double the
+// tree with each level of nested repetitions.
 func uncaptured(n *node) *node {
-	c := *n
-	c.subs = nil
-	for _, s := range n.subs {
-		c.subs = append(c.subs, uncaptured(s))
+	if !n.caps {
+		return n
 	}
-	c.caps = false
-	if n.op == opGroup {
-		c.op = opConcat
+	if n.plain == nil {
+		c := *n
+		c.subs, c.caps = make([]*node, len(n.subs)), false
+		for i, s := range n.subs {
+			c.subs[i] = uncaptured(s)
+		}
+		if n.op == opGroup {
+			c.op = opConcat
+		}
+		n.plain = &c
 	}
-	return &c
+	return n.plain
 }
