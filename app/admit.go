@@ -9,23 +9,27 @@ import (
 )
 
 // admit refuses a transaction with a statement that the network's frozen protocol version executes
-// wrongly. The error is a *tx.Reject.
+// wrongly, or plans without a bound. It returns the work of planning that such a version does not
+// count. The error is a *tx.Reject.
 //
 // This is the policy of one node, for CheckTx and PrepareProposal. ProcessProposal and
 // FinalizeBlock must never call it: existing chains and proposers of earlier releases have such
 // transactions in valid blocks.
-func admit(s *Snapshot, t *tx.Tx) error {
+func (a *App) admit(s *Snapshot, t *tx.Tx) (planning int64, err error) {
+	if planning, err = a.planned.work(s, t); err != nil {
+		return 0, err
+	}
 	for _, op := range t.Header.GetOperations() {
 		if text := op.GetStatement().GetSql(); text != "" {
 			if err := admitStatement(s, text); err != nil {
-				return statement.Refused(err)
+				return 0, statement.Refused(err)
 			}
 			if err := admitVote(s, t, op.GetStatement()); err != nil {
-				return err
+				return 0, err
 			}
 		}
 	}
-	return admitRights(s, t)
+	return planning, admitRights(s, t)
 }
 
 // admitStatement passes a text that does not parse: its block rejects it.

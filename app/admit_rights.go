@@ -13,6 +13,7 @@ import (
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/stream/catalog"
+	"weir/stream/cost"
 	"weir/stream/plan"
 	"weir/stream/sql"
 )
@@ -29,6 +30,7 @@ func admitRights(s *Snapshot, t *tx.Tx) (err error) {
 		return nil
 	}
 	role, ops, parts := t.Header.GetRole(), t.Header.GetOperations(), admitParts
+	meter := cost.New(cost.MaxWork)
 	for _, op := range ops {
 		text := op.GetStatement().GetSql()
 		if !mayReadOrRebuild(text) {
@@ -39,7 +41,7 @@ func admitRights(s *Snapshot, t *tx.Tx) (err error) {
 		if err != nil {
 			return err
 		}
-		o.Path, o.Parts = path, &parts
+		o.Path, o.Parts, o.Meter = path, &parts, meter
 		stmt, rej := statement.Bind(text, s.Catalog, o)
 		if rej != nil {
 			continue // its block decides

@@ -7,6 +7,7 @@ import (
 	"weir/app/statement"
 	"weir/app/tx"
 	weirv1 "weir/proto/weir/v1"
+	"weir/stream/cost"
 	"weir/stream/expr"
 	"weir/stream/sql"
 )
@@ -37,6 +38,7 @@ func admitVote(s *Snapshot, t *tx.Tx, st *weirv1.Statement) error {
 	}
 	parts := callParts
 	o.Parts, o.Calls = &parts, expr.NewMeter(callParts, callParts)
+	o.Meter = cost.New(cost.MaxWork)
 	bind := func(text string) (sql.Statement, *tx.Reject) {
 		return statement.Bind(text, s.Catalog, o)
 	}
@@ -45,7 +47,7 @@ func admitVote(s *Snapshot, t *tx.Tx, st *weirv1.Statement) error {
 	if call, ok := stmt.(*sql.Call); ok {
 		rej = members.RefuseUnsafe(s, call, bind)
 	}
-	if parts < 0 || o.Calls.Out() {
+	if parts < 0 || o.Calls.Out() || o.Meter.Gone() {
 		rej = tx.RejectSQL("54001", "the arguments of CALL are too complex")
 		rej.Hint = "Pass literals."
 	}

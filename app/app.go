@@ -83,6 +83,7 @@ type App struct {
 
 	columns  *columns.Cache // of the queries over published snapshots
 	erasures agreed.ErasureLog
+	planned  planned // what admission knows of waiting transactions
 
 	genesis   *auth.Genesis    // between InitChain and the first Commit
 	state     *agreed.State    // in memory; owned by FinalizeBlock

@@ -33,7 +33,7 @@ func (a *App) CheckTx(_ context.Context, r *abci.RequestCheckTx) (*abci.Response
 		err = a.checkRights(s, t)
 	}
 	if err == nil {
-		err = admit(s, t)
+		_, err = a.admit(s, t)
 	}
 	var o lane.Outcome
 	if err == nil {
@@ -113,7 +113,7 @@ func (a *App) Offer(raw []byte) (Offered, error) {
 	if err := a.checkRights(s, t); err != nil {
 		return Offered{}, err
 	}
-	if err := admit(s, t); err != nil {
+	if _, err := a.admit(s, t); err != nil {
 		return Offered{}, err
 	}
 	out := Offered{Hash: t.Hash, Until: t.Header.GetValidUntil()}

@@ -10,6 +10,7 @@ import (
 	"weir/app/pool"
 	"weir/app/tx"
 	"weir/app/units"
+	"weir/stream/cost"
 )
 
 // PrepareProposal picks from the whole pool what makes a block: next in its lanes, within the
@@ -22,12 +23,20 @@ func (a *App) PrepareProposal(_ context.Context, r *abci.RequestPrepareProposal)
 		return &abci.ResponsePrepareProposal{}, nil
 	}
 	s := a.Snapshot()
+	left := int64(cost.MaxWork) + 1 // for planning that the protocol version does not count
 	admitted := func(raw []byte) (*tx.Tx, error) {
 		t, err := open(raw)
 		if err != nil {
 			return nil, err
 		}
-		return t, admit(s, t)
+		planning, err := int64(0), error(nil)
+		if left > 0 || !hasStatement(t) {
+			planning, err = a.admit(s, t)
+		}
+		if left -= planning; err == nil && left <= 0 && hasStatement(t) {
+			err = tx.Rejectf(tx.CodeBlockWork, "the block has no work left to plan statements")
+		}
+		return t, err
 	}
 	txs, err := pool.Select(admitted, b, r.Txs, r.MaxTxBytes, func(n int) int64 {
 		return int64(protowire.SizeTag(1) + protowire.SizeBytes(n)) // in a block

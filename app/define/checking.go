@@ -63,7 +63,7 @@ func (d *Body) Check(c *constraint.Checking, id uint32, limit int) (
 ) {
 	rel := d.s.Relation(id)
 	calls := expr.NewMeter(agreed.CallWork(d.s.X.Rules, &d.s.X.Params), 0)
-	d.s.Calls = calls
+	d.s.Calls = calls.WithPatterns(d.s.X.Rules.MeteredPatterns)
 	defer func() { n = max(n, int(calls.Units/RowCalls)) }()
 	w, f := dml.Writer(d.s, rel, nil), c.Filler(d.s, rel.Def)
 	type entry struct{ key, row []byte }

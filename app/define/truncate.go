@@ -89,11 +89,14 @@ func (d *Body) readers(table uint32) []*catalog.Relation {
 func (d *Body) refill(def *catalog.Relation) *tx.Reject {
 	for _, r := range d.readers(def.ID) {
 		cat := d.s.Catalog()
-		for _, v := range slices.Concat([]*catalog.Relation{r}, cat.Dependents(r.ID),
-			cat.Next().Dependents(r.ID)) {
+		below := cat.Dependents(r.ID)
+		for _, v := range slices.Concat([]*catalog.Relation{r}, below, cat.Next().Dependents(r.ID)) {
 			if rej := d.unreplaced(v); rej != nil {
 				return rej
 			}
+		}
+		if rej := d.s.PayRestart(append(below, r)...); rej != nil {
+			return rej
 		}
 		p, err := plan.Decode(r.Plan)
 		invariant.Check(err == nil, "the plan of view %d does not decode: %v", r.ID, err)

@@ -50,7 +50,11 @@ func (d *Body) replace(s *sql.CreateView) *tx.Reject {
 	if err := engine.CanRun(s.Plan); err != nil {
 		return statement.QueryRefused(err)
 	}
-	for _, def := range append(cat.Next().Dependents(s.Relation.ID), s.Relation) {
+	rebuilt := append(cat.Next().Dependents(s.Relation.ID), s.Relation)
+	if rej := d.s.PayRestart(rebuilt...); rej != nil {
+		return rej
+	}
+	for _, def := range rebuilt {
 		if rej := d.s.X.Retained(def, s.Retained, HintCreate); rej != nil {
 			return rej
 		}
@@ -116,6 +120,9 @@ func (d *Body) unread(old *catalog.Relation, s *sql.Alter) *tx.Reject {
 	}
 	for _, next := range cat.Successors() {
 		view := cat.ByID(next.Of)
+		if rej := d.s.PayRestart(view); rej != nil {
+			return rej
+		}
 		p, err := plan.Decode(view.Plan)
 		invariant.Check(err == nil, "the plan of view %d does not decode: %v", view.ID, err)
 		reads := false
@@ -159,6 +166,9 @@ func (d *Body) alterView(s *sql.AlterView) *tx.Reject {
 	if rej := d.s.MayStop(def, s.Resume); rej != nil {
 		return rej
 	}
+	if rej := d.s.PayRestart(append(cat.Dependents(def.ID), def)...); rej != nil {
+		return rej
+	}
 	if reason := members.StopReason(d.s.Member); !s.Resume {
 		d.then(func(b Block) { b.Halt(def.ID, reason) })
 		return nil
@@ -181,6 +191,9 @@ func (d *Body) alterView(s *sql.AlterView) *tx.Reject {
 			return rej
 		}
 		if rej := x.Retained(v, s.Retained, HintResume); rej != nil {
+			return rej
+		}
+		if rej := d.s.PayRestart(v); rej != nil {
 			return rej
 		}
 		d.resumed[v.ID] = true

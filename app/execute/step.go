@@ -25,7 +25,7 @@ func (b *Block) flush() {
 		return
 	}
 	seg := engine.Segment{
-		Height: b.height, BlockTime: b.now,
+		Height: b.height, BlockTime: b.now, MeteredPatterns: b.x.Rules.MeteredPatterns,
 		Wide: b.x.Rules.WideRows, Deltas: b.segment, Watermarks: used, Relations: b.x.BlockRows(b.ledger),
 		CallWork: agreed.CallWork(b.x.Rules, &b.x.Params), Runner: b.ledger,
 	}

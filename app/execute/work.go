@@ -44,7 +44,8 @@ func (b *Block) meter(t *tx.Tx) *expr.Meter {
 	if b.s.Budget != nil && hasStatement(t) {
 		all = b.s.Budget.Left
 	}
-	return expr.NewMeter(agreed.CallWork(b.x.Rules, &b.x.Params), all)
+	return expr.NewMeter(agreed.CallWork(b.x.Rules, &b.x.Params), all).
+		WithPatterns(b.x.Rules.MeteredPatterns)
 }
 
 // OwnWork is how many units a body without SQL may take for each one that it counts in its block.

@@ -11,13 +11,14 @@ import (
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/stream/catalog"
+	"weir/stream/cost"
 	"weir/stream/expr"
 	"weir/stream/plan"
 	"weir/stream/sql"
 	"weir/stream/value"
 )
 
-// PartsPerUnit is how many parts of expressions a unit of work binds.
+// PartsPerUnit is how many parts of expressions a unit of work binds without MeteredPlanning.
 const PartsPerUnit = 10
 
 // Bind binds a statement of the signer as far as the budget of the body reaches, along a search
@@ -46,6 +47,12 @@ func (s *State) BindTelling(text string, along []string, found func(*catalog.Rel
 func (s *State) bindPaying(text string, cat *catalog.Catalog, o sql.Options) (
 	sql.Statement, *tx.Reject,
 ) {
+	if s.X.Rules.MeteredPlanning {
+		return s.bindMetered(text, cat, o)
+	}
+	if s.session { // no block replays this
+		o.Meter = cost.New(cost.MaxWork)
+	}
 	if s.Budget == nil {
 		return statement.Bind(text, cat, o)
 	}
@@ -58,6 +65,62 @@ func (s *State) bindPaying(text string, cat *catalog.Catalog, o sql.Options) (
 	}
 	s.Budget.Take(int64((may-left)/PartsPerUnit) + o.Calls.Units)
 	return stmt, rej
+}
+
+func (s *State) bindMetered(text string, cat *catalog.Catalog, o sql.Options) (
+	sql.Statement, *tx.Reject,
+) {
+	left := s.Budget.Within(cost.MaxWork)
+	o.Meter, o.Calls = cost.New(left), expr.NewMeter(math.MaxInt64, left)
+	stmt, rej := statement.Bind(text, cat, o)
+	s.paid(o.Meter)
+	if s.Budget.Take(o.Calls.Units); o.Calls.Out() && rej == nil {
+		return nil, tx.RejectSQL("54001", cost.Exhausted{Units: left}.Error())
+	}
+	return stmt, rej
+}
+
+// paid takes what a meter has charged out of the budget. A meter that is gone below cost.MaxWork
+// had all that was left; one that is gone at cost.MaxWork would be so with any budget.
+func (s *State) paid(m *cost.Meter) {
+	if s.Budget.Take(m.Used()); m.Gone() && m.Used() < cost.MaxWork {
+		s.Budget.Take(1)
+	}
+}
+
+// Planning runs planning that follows the binding of a statement, and refuses the statement if that
+// takes more work than there is.
+func (s *State) Planning(do func(m *cost.Meter)) (rej *tx.Reject) {
+	m := cost.Off
+	if s.X.Rules.MeteredPlanning {
+		m = cost.New(s.Budget.Within(cost.MaxWork))
+		defer s.paid(m)
+	} else if s.session {
+		m = cost.New(cost.MaxWork)
+	}
+	if err := m.Run(func() { do(m) }); err != nil {
+		return tx.RejectSQL("54001", err.Error())
+	}
+	return nil
+}
+
+// restartScans is how often the catalog is searched for each view that starts again.
+const restartScans = 2
+
+// PayRestart pays for decoding and compiling the views among some relations, because a statement
+// stops them or lets them start again.
+func (s *State) PayRestart(relations ...*catalog.Relation) *tx.Reject {
+	if !s.X.Rules.MeteredPlanning {
+		return nil
+	}
+	return s.Planning(func(m *cost.Meter) {
+		for _, r := range relations {
+			if m.Pay(1); r.Kind == catalog.View {
+				m.PayScan(restartScans * s.Catalog().Len())
+				m.PayCompile(m.Decode(r.Plan))
+			}
+		}
+	})
 }
 
 // PayCalls takes the calls of functions since the last time out of what the body may do.

@@ -7,6 +7,7 @@ import (
 	"weir/app/tx"
 	"weir/stream/batch"
 	"weir/stream/catalog"
+	"weir/stream/cost"
 	"weir/stream/engine"
 	"weir/stream/expr"
 	"weir/stream/plan"
@@ -22,7 +23,7 @@ func (s *State) QueryEnv(p plan.Node) engine.Env {
 	env := engine.Env{
 		BlockTime: s.Began, Wide: s.X.Rules.WideRows, Watermarks: s.Base.Watermarks(),
 		CallWork:  agreed.CallWork(s.X.Rules, &s.X.Params),
-		Relations: rows{s},
+		Relations: rows{s}, MeteredPatterns: s.X.Rules.MeteredPatterns,
 		History: history{agreed.History{
 			Log: s.Base.Log, Relations: s.X.Relations, Erased: s.X.Erased,
 		}},
@@ -96,7 +97,14 @@ func (s *State) Eval(list []expr.Expr) ([]value.Datum, *tx.Reject) {
 
 // Readable returns a query that can run here, or refuses one over a view that is not live.
 func (s *State) Readable(p plan.Node) (plan.Node, *tx.Reject) {
-	p = s.unfilled(p)
+	if rej := s.Planning(func(m *cost.Meter) {
+		if whole := s.unfilled(m, p); whole != p {
+			m.PayCompile(whole)
+			p = whole
+		}
+	}); rej != nil {
+		return nil, rej
+	}
 	return p, entries.NotLive(p, s.Catalog(), func(id uint32) (catalog.Status, bool) {
 		if r := s.relations[id]; r != nil && r.Def.Kind != catalog.View {
 			return catalog.Status{State: catalog.Live}, true

@@ -1,24 +1,24 @@
 package staged
 
 import (
-	"weir/internal/invariant"
 	"weir/stream/catalog"
+	"weir/stream/cost"
 	"weir/stream/expr"
 	"weir/stream/plan"
 )
 
 // unfilled puts the queries of materialized views that the body has made in the place of their
 // rows, which come only behind the body. Whoever reads one in it finds what it will have.
-func (s *State) unfilled(p plan.Node) plan.Node {
+func (s *State) unfilled(m *cost.Meter, p plan.Node) plan.Node {
 	if n, ok := p.(*plan.Scan); ok {
-		return s.unfilledView(n)
+		return s.unfilledView(m, n)
 	}
 	children := p.Children()
 	for i, c := range children {
-		if now := s.unfilled(c); now != c {
+		if now := s.unfilled(m, c); now != c {
 			in := append(children[:i:i], now)
 			for _, c := range children[i+1:] {
-				in = append(in, s.unfilled(c))
+				in = append(in, s.unfilled(m, c))
 			}
 			return p.With(in)
 		}
@@ -26,14 +26,13 @@ func (s *State) unfilled(p plan.Node) plan.Node {
 	return p
 }
 
-func (s *State) unfilledView(n *plan.Scan) plan.Node {
+func (s *State) unfilledView(m *cost.Meter, n *plan.Scan) plan.Node {
 	r := s.relations[n.Relation]
 	if r == nil || r.Def.Kind != catalog.View || s.X.Status[n.Relation] != nil {
 		return n
 	}
-	query, err := plan.Decode(r.Def.Plan)
-	invariant.Check(err == nil, "the plan of a view that was just made: %v", err)
-	out := &plan.Project{Input: s.unfilled(query)}
+	query := m.Decode(r.Def.Plan)
+	out := &plan.Project{Input: s.unfilled(m, query)}
 	for i, c := range n.Columns {
 		f := n.Fields[i]
 		out.Exprs = append(out.Exprs, expr.Column{Index: c, T: f.Type})

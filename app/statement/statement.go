@@ -6,13 +6,18 @@ import (
 	"weir/app/table"
 	"weir/app/tx"
 	"weir/stream/catalog"
+	"weir/stream/cost"
 	"weir/stream/engine"
 	"weir/stream/sql"
 	"weir/stream/value"
 )
 
-// Bind parses and binds a text that must hold exactly one statement.
+// Bind parses and binds a text that must hold exactly one statement. Without a meter in the options
+// it does so as blocks without MeteredPlanning do: with no bound.
 func Bind(text string, cat *catalog.Catalog, o sql.Options) (sql.Statement, *tx.Reject) {
+	if o.Meter == nil {
+		o.Meter = cost.Off
+	}
 	raws, err := sql.ParseAs(text, o)
 	if err != nil {
 		return nil, Refused(err)

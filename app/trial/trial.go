@@ -139,7 +139,8 @@ func (t *Trial) Run(text string, path []string, from Draws) (done *Done, rej *tx
 // run runs a bound statement.
 func (t *Trial) run(stmt sql.Statement, from Draws) (done *Done, rej *tx.Reject) {
 	t.s.Shown = table.NewShown(t.found)
-	t.s.Calls = expr.NewMeter(agreed.CallWork(t.s.X.Rules, &t.s.X.Params), t.s.Budget.Left)
+	t.s.Calls = expr.NewMeter(agreed.CallWork(t.s.X.Rules, &t.s.X.Params), t.s.Budget.Left).
+		WithPatterns(t.s.X.Rules.MeteredPatterns)
 	t.draw(from)
 	defer func() {
 		if done != nil {

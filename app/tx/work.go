@@ -1,5 +1,9 @@
 package tx
 
+import (
+	"weir/app/rules"
+)
+
 import weirv1 "weir/proto/weir/v1"
 
 // UndeclaredWork is how many units of work a body with SQL may do that declares none.
@@ -57,4 +61,17 @@ func DeclareMore(work *uint64, most uint64) bool {
 	declared := max(*work, UndeclaredWork)
 	*work = min(16*declared, most)
 	return declared < most
+}
+
+// FirstWork estimates the work of statements that have not run yet. It is enough for most that have
+// their rows in the text; others may need more.
+func FirstWork(r rules.Rules, statements []string) (work uint64) {
+	for _, text := range statements {
+		if r.MeteredPlanning {
+			work += 100 + 3*uint64(len(text))
+		} else {
+			work += uint64(len(text))
+		}
+	}
+	return work
 }

@@ -12,6 +12,7 @@ import (
 	"weir/ledger/proof"
 	"weir/stream/access"
 	"weir/stream/catalog"
+	"weir/stream/cost"
 	"weir/stream/oracle"
 	"weir/stream/plan"
 	"weir/stream/row"
@@ -138,7 +139,12 @@ func (e *Evidence) plan() (plan.Node, []*plan.Scan, error) {
 			"the plan has codec %d and functions %d, but this program knows only up to %d and %d",
 			e.PlanCodec, e.Functions, plan.NewestCodec, Functions)
 	}
-	n, err := plan.Decode(e.Plan)
+	var n plan.Node
+	var err error
+	meter := cost.New(cost.MaxWork) // a node has paid more than this to make the plan
+	if over := meter.Run(func() { n, err = plan.DecodeIf(e.Plan, meter.PayCheck) }); over != nil {
+		err = over
+	}
 	if err == nil && uint32(e.Plan[0]) != e.PlanCodec {
 		err = errors.New("its codec is not the one that the file names")
 	}

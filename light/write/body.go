@@ -242,18 +242,18 @@ func (s *speed) blocks(height, now int64) int64 {
 // firstWork is what a body of statements declares at first. It is enough for those that have their
 // rows in the text, which take a byte or more for each unit; others may need more.
 func (s *Sender) firstWork(j *job) uint64 {
-	size := 0
-	for _, text := range j.Statements {
-		size += len(text)
-	}
-	if j.Ahead != nil {
-		size = int(j.Ahead.Work + j.Ahead.Work/4) // other rows may have come meanwhile
-	}
 	v, err := s.l.Verified(s.ctx, 0)
-	if size <= tx.UndeclaredWork || err != nil || !v.Rules().DeclaredWork {
+	if err != nil || !v.Rules().DeclaredWork {
 		return 0
 	}
-	return min(uint64(size), mostWork(j, v.TxLimits().Work))
+	work := tx.FirstWork(v.Rules(), j.Statements)
+	if j.Ahead != nil {
+		work = j.Ahead.Work + j.Ahead.Work/4 // other rows may have come meanwhile
+	}
+	if work <= tx.UndeclaredWork {
+		return 0
+	}
+	return min(work, mostWork(j, v.TxLimits().Work))
 }
 
 // mostWork is what the statements of a job may do if its body is alone in a block.

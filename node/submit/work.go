@@ -5,21 +5,20 @@ import (
 	"weir/app/tx"
 )
 
-// firstWork is what the body of statements declares at first. It is enough for those that have
-// their rows in the text, which take a byte or more for each unit; others may need more.
+// firstWork is what the body of statements declares at first: see tx.FirstWork.
 func (g *Gateway) firstWork(w *write) uint64 {
-	size := 0
-	for _, s := range w.Statements {
-		size += len(s)
-	}
-	if w.Ahead != nil {
-		size = int(w.Ahead.Work + w.Ahead.Work/4) // other rows may have come meanwhile
-	}
 	s := g.sub.app.Snapshot()
-	if size <= tx.UndeclaredWork || s == nil || !s.Rules().DeclaredWork {
+	if s == nil || !s.Rules().DeclaredWork {
 		return 0
 	}
-	return min(uint64(size), mostWork(w, s.TxLimits().Work))
+	work := tx.FirstWork(s.Rules(), w.Statements)
+	if w.Ahead != nil {
+		work = w.Ahead.Work + w.Ahead.Work/4 // other rows may have come meanwhile
+	}
+	if work <= tx.UndeclaredWork {
+		return 0
+	}
+	return min(work, mostWork(w, s.TxLimits().Work))
 }
 
 // mostWork is what the statements of a write may do if its body is alone in a block.

@@ -2,7 +2,6 @@ package catalog
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 
 	"weir/internal/invariant"
@@ -107,7 +106,7 @@ func (c *Catalog) All() []*Relation {
 // everything returns the relations and the enums in ascending order of ids.
 func (c *Catalog) everything() []*Relation {
 	out := make([]*Relation, 0, len(c.byID))
-	for _, id := range slices.Sorted(maps.Keys(c.byID)) {
+	for _, id := range sortedIDs(c, c.byID) {
 		out = append(out, c.byID[id])
 	}
 	return out

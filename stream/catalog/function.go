@@ -3,7 +3,6 @@ package catalog
 import (
 	"bytes"
 	"fmt"
-	"maps"
 	"slices"
 
 	"weir/internal/canon"
@@ -64,7 +63,7 @@ func (c *Catalog) FunctionByID(id uint32) *Function { return c.functions[id] }
 // SameFunction returns the function with the schema, the name and the argument types of f, nil if
 // there is none.
 func (c *Catalog) SameFunction(f *Function) *Function {
-	for _, id := range slices.Sorted(maps.Keys(c.functions)) {
+	for _, id := range sortedIDs(c, c.functions) {
 		if o := c.functions[id]; o.Name == f.Name && o.Schema == f.Schema && f.sameArguments(o) {
 			return o
 		}

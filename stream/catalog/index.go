@@ -3,7 +3,6 @@ package catalog
 import (
 	"bytes"
 	"fmt"
-	"maps"
 	"slices"
 
 	"weir/internal/canon"
@@ -51,7 +50,7 @@ type IndexColumn = part.IndexColumn
 // those of successors.
 func (c *Catalog) Indexes(of uint32) []*Index {
 	var out []*Index
-	for _, id := range slices.Sorted(maps.Keys(c.indexes)) {
+	for _, id := range sortedIDs(c, c.indexes) {
 		if x := c.indexes[id]; x.Of == of || of == 0 && c.successors[x.Of] == nil {
 			out = append(out, x)
 		}

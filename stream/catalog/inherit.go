@@ -1,7 +1,6 @@
 package catalog
 
 import (
-	"maps"
 	"slices"
 )
 
@@ -11,7 +10,7 @@ func (c *Catalog) Inherit(from []string, heir string) (
 	relations []*Relation, functions []*Function,
 ) {
 	for _, all := range []map[uint32]*Relation{c.byID, c.successors} {
-		for _, id := range slices.Sorted(maps.Keys(all)) {
+		for _, id := range sortedIDs(c, all) {
 			if !slices.Contains(from, all[id].Owner) {
 				continue
 			}
@@ -23,7 +22,7 @@ func (c *Catalog) Inherit(from []string, heir string) (
 			relations = append(relations, &r)
 		}
 	}
-	for _, id := range slices.Sorted(maps.Keys(c.functions)) {
+	for _, id := range sortedIDs(c, c.functions) {
 		if slices.Contains(from, c.functions[id].Owner) {
 			f := *c.functions[id]
 			f.Owner, c.functions[id] = heir, &f

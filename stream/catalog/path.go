@@ -16,6 +16,8 @@ type view struct {
 	found func(*Relation)
 	// missing, if set, learns each name that was looked up in a schema of a path and is not there.
 	missing func(Name)
+	// scanned, if set, learns how many entries each search of the catalog goes through.
+	scanned func(entries int)
 }
 
 var publicOnly = []uint32{Public}
@@ -45,14 +47,14 @@ func (c *Catalog) Along(path []string) *Catalog {
 		}
 	}
 	out := *c
-	out.view = view{path: ids, missing: c.missing, found: c.found}
+	out.view = view{path: ids, missing: c.missing, found: c.found, scanned: c.scanned}
 	return &out
 }
 
 // Within returns c as names are looked up that are written with a schema. It is for reading.
 func (c *Catalog) Within(schema uint32) *Catalog {
 	out := *c
-	out.view = view{path: []uint32{schema}, alone: true, found: c.found}
+	out.view = view{path: []uint32{schema}, alone: true, found: c.found, scanned: c.scanned}
 	return &out
 }
 
@@ -69,6 +71,26 @@ func (c *Catalog) Telling(found func(*Relation)) *Catalog {
 	out := *c
 	out.found = found
 	return &out
+}
+
+// Counting returns c, and tells scanned how many entries each search goes through that no index
+// serves.
+func (c *Catalog) Counting(scanned func(entries int)) *Catalog {
+	out := *c
+	out.scanned = scanned
+	return &out
+}
+
+func (c *Catalog) scan(entries int) {
+	if c.scanned != nil {
+		c.scanned(entries)
+	}
+}
+
+// sortedIDs begins a search of a part of the catalog, in ascending order of ids.
+func sortedIDs[T any](c *Catalog, part map[uint32]T) []uint32 {
+	c.scan(len(part))
+	return slices.Sorted(maps.Keys(part))
 }
 
 // Home is the schema in which things are created that are named without one: the first of the path.
@@ -89,6 +111,7 @@ func (c *Catalog) Lookup(name string) *Relation {
 	if r := c.byName[Name{Public, name}]; r != nil && !c.alone && (r.ID < FirstUserID || r.System()) {
 		return r
 	}
+	c.scan(len(c.path) / 2)
 	for _, schema := range c.searched() {
 		at := Name{schema, name}
 		if r := c.byName[at]; r != nil {
@@ -154,7 +177,7 @@ func (c *Catalog) IndexesCalled(name string) (out []*Index) {
 // arguments. For "" it returns every function of the network in ascending order of ids.
 func (c *Catalog) Functions(name string) []*Function {
 	var out []*Function
-	for _, id := range slices.Sorted(maps.Keys(c.functions)) {
+	for _, id := range sortedIDs(c, c.functions) {
 		if f := c.functions[id]; name == "" || f.Name == name && c.rank(f) >= 0 {
 			out = append(out, f)
 		}

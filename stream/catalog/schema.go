@@ -4,8 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"fmt"
-	"maps"
-	"slices"
 	"strings"
 
 	"weir/internal/canon"
@@ -58,7 +56,7 @@ func (f *Function) Named() Name { return Name{f.Schema, f.Name} }
 // Schemas returns the schemas beside public in ascending order of ids.
 func (c *Catalog) Schemas() []*Schema {
 	out := make([]*Schema, 0, len(c.schemas))
-	for _, id := range slices.Sorted(maps.Keys(c.schemas)) {
+	for _, id := range sortedIDs(c, c.schemas) {
 		out = append(out, c.schemas[id])
 	}
 	return out

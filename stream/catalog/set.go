@@ -40,6 +40,7 @@ func New() *Catalog {
 
 // Clone returns a catalog that can be changed without changing c. Relations are shared.
 func (c *Catalog) Clone() *Catalog {
+	c.scan(len(c.byID) + len(c.indexes) + len(c.functions))
 	return &Catalog{
 		byName: maps.Clone(c.byName), byID: maps.Clone(c.byID), next: c.next,
 		given:   c.given,
@@ -276,7 +277,7 @@ func (c *Catalog) Derived(id uint32) []*Relation {
 	if c.successors[id] != nil {
 		all = c.successors
 	}
-	for _, at := range slices.Sorted(maps.Keys(all)) {
+	for _, at := range sortedIDs(c, all) {
 		if r := all[at]; r.Of == id {
 			out = append(out, r)
 		}

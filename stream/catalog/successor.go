@@ -2,7 +2,6 @@ package catalog
 
 import (
 	"fmt"
-	"maps"
 	"math"
 	"slices"
 
@@ -203,7 +202,7 @@ func (c *Catalog) dropSuccessor(id uint32) []*Relation {
 // allSuccessors are those of views and of error relations, in ascending order of ids.
 func (c *Catalog) allSuccessors() []*Relation {
 	out := make([]*Relation, 0, len(c.successors))
-	for _, id := range slices.Sorted(maps.Keys(c.successors)) {
+	for _, id := range sortedIDs(c, c.successors) {
 		out = append(out, c.successors[id])
 	}
 	return out

@@ -1,7 +1,6 @@
 package catalog
 
 import (
-	"maps"
 	"slices"
 
 	"weir/internal/invariant"
@@ -43,7 +42,7 @@ func (c *Catalog) HasTemporaries() bool { return c.given > 0 }
 // Temporaries returns those of c.
 func (c *Catalog) Temporaries() Temporaries {
 	out := Temporaries{given: c.given}
-	for _, id := range slices.Sorted(maps.Keys(c.byID)) {
+	for _, id := range sortedIDs(c, c.byID) {
 		if IsTemporary(id) {
 			out.Relations = append(out.Relations, c.byID[id])
 			out.Indexes = append(out.Indexes, c.Indexes(id)...)

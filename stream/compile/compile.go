@@ -50,7 +50,7 @@ func compile(root plan.Node, c compiler) (*Program, error) {
 	if s, ok := root.(*plan.Sort); ok {
 		p.Sort, root = s, s.Input
 	}
-	c.shared = map[string]built{}
+	c.shared, c.subtrees = map[int]built{}, &plan.Subtrees{}
 	if _, err := c.node(root); err != nil {
 		return nil, err
 	}
@@ -86,13 +86,14 @@ func contains(ids []uint32, id uint32) bool {
 type compiler struct {
 	nodes []circuit.Node
 	op    int // number of the plan node last entered, in preorder
-	// shared has what was built for each closed subtree, by its encoding: equal parts of a plan
+	// shared has what was built for each closed subtree, by its number: equal parts of a plan
 	// run once, under the number of the first.
-	shared map[string]built
-	rows   *compiler // what this one builds a clock for, nil if it builds no clock
-	frame  *frame    // the recursion whose body is built, nil if none is
-	once   bool      // see Once
-	fused  bool      // see View
+	shared   map[int]built
+	subtrees *plan.Subtrees
+	rows     *compiler // what this one builds a clock for, nil if it builds no clock
+	frame    *frame    // the recursion whose body is built, nil if none is
+	once     bool      // see Once
+	fused    bool      // see View
 }
 
 // plain reports whether a subtree gives all its rows in one step, and takes none back.
@@ -125,13 +126,13 @@ func (c *compiler) add(op operator.Operator, relation uint32, timed []bool, in .
 
 // node builds a subtree, or finds it built already.
 func (c *compiler) node(n plan.Node) (built, error) {
-	if !plan.Closed(n) {
+	key, closed := c.subtrees.Number(n)
+	if !closed {
 		return c.build(n)
 	}
 	if c.frame != nil {
 		return c.port(n)
 	}
-	key := string(plan.Encode(n))
 	if b, ok := c.shared[key]; ok {
 		c.op += plan.Size(n)
 		return b, nil

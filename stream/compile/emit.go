@@ -28,7 +28,7 @@ func (c *compiler) emit(n *plan.EmitOnClose) (built, error) {
 // mark of a window end would not do: that is rounded up to a window, and windows would be emitted
 // that have not ended.
 func (c *compiler) clock(n plan.Node) (built, error) {
-	inner := compiler{nodes: c.nodes, shared: map[string]built{}, rows: c}
+	inner := compiler{nodes: c.nodes, shared: map[int]built{}, subtrees: c.subtrees, rows: c}
 	b, err := inner.node(plan.Clock(n))
 	c.nodes = inner.nodes
 	return b, err
@@ -41,7 +41,8 @@ func (c *compiler) scan(n *plan.Scan) built {
 		timed[col] = true
 	}
 	if c.rows != nil {
-		source, ok := c.rows.shared[string(plan.Encode(n))]
+		key, _ := c.subtrees.Number(n)
+		source, ok := c.rows.shared[key]
 		if !ok {
 			source = c.add(operator.NewSource(n.Relation, n.Columns, types), n.Relation, timed)
 		}

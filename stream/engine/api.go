@@ -49,6 +49,8 @@ type Segment struct {
 	Deltas map[uint32][]*batch.Batch
 	// Wide makes wide rows count as several in all limits and meters: see batch.Work.
 	Wide bool
+	// MeteredPatterns makes all that MATCH_RECOGNIZE does count as work.
+	MeteredPatterns bool
 	// CallWork is how many units of work one call of a function may take; 0: calls are not counted.
 	CallWork int64
 	// Budget says what each view may do in the step; nil: whatever Limits allow.
@@ -153,6 +155,8 @@ type Env struct {
 	MaxRows  int64
 	Wide     bool  // as in Segment
 	CallWork int64 // as in Segment
+	// MeteredPatterns is as in Segment.
+	MeteredPatterns bool
 	// Calls counts the calls of a query with others; nil: it has a meter of its own.
 	Calls *fn.Meter
 	// Work is how much a piece of a backfill may do; 0: no bound. Freeing is as in Segment.

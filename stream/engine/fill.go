@@ -183,7 +183,7 @@ func (e *Engine) Fill(id uint32, env Env, maxRows int) (*FillResult, error) {
 	e.busy = true
 	seg := Segment{
 		BlockTime: env.BlockTime, Relations: env.Relations, Wide: env.Wide, CallWork: env.CallWork,
-		Freeing: env.Freeing,
+		Freeing: env.Freeing, MeteredPatterns: env.MeteredPatterns,
 	}
 	tooMuch := int64(0)
 	if env.Work > 0 {

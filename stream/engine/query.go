@@ -41,7 +41,7 @@ func (e *Engine) Query(p plan.Node, env Env) (*Rows, error) {
 // under way.
 func (e *Engine) Answer(p plan.Node, env Env) (res *Answer, err error) {
 	if env.Calls == nil {
-		env.Calls = fn.NewMeter(env.CallWork, math.MaxInt64)
+		env.Calls = fn.NewMeter(env.CallWork, math.MaxInt64).WithPatterns(env.MeteredPatterns)
 	}
 	defer func() {
 		switch r := recover().(type) {
@@ -95,7 +95,7 @@ func (e *Engine) query(p plan.Node, env Env) (*Answer, error) {
 	ctx := &operator.Context{
 		Env:    fn.Env{Now: env.BlockTime, Meter: env.Calls},
 		Errors: operator.NewErrors(), MaxRows: env.Budget.Within(env.MaxRows), Wide: env.Wide,
-		Watch: env.Watch,
+		Watch: env.Watch, MeteredPatterns: env.MeteredPatterns,
 	}
 	if env.Watch != nil {
 		ctx.Env.Interrupt = ctx.CheckInterrupt

@@ -235,14 +235,14 @@ func (e *Engine) run(a *attempt, seg Segment, tooMuch int64) outcome {
 	ctx := &operator.Context{
 		Env:    fn.Env{Now: seg.BlockTime, Meter: fn.NewMeter(seg.CallWork, math.MaxInt64)},
 		Errors: operator.NewErrors(), MaxRows: e.cfg.Limits.MaxStepRows, Wide: seg.Wide,
-		Freeing: seg.Freeing,
+		Freeing: seg.Freeing, MeteredPatterns: seg.MeteredPatterns,
 	}
 	moved := e.drain(v, ctx)
 	ctx.Inner, ctx.Done, ctx.TooMuch = 0, 0, tooMuch
 	if tooMuch == 0 {
 		tooMuch = math.MaxInt64
 	}
-	ctx.Env.Meter = fn.NewMeter(seg.CallWork, tooMuch-1)
+	ctx.Env.Meter = fn.NewMeter(seg.CallWork, tooMuch-1).WithPatterns(seg.MeteredPatterns)
 	out, work := v.prog.Circuit.Step(ctx, a.source)
 	rows, sunk := out.Rows, ctx.Count(out.Rows)
 	if len(moved) > 0 {

@@ -4,6 +4,7 @@ import (
 	"math"
 	"slices"
 
+	"weir/stream/regex"
 	"weir/stream/value"
 )
 
@@ -60,6 +61,8 @@ type Meter struct {
 	Left  int64 // units of all; below 0 they are used up, and every call is an error
 	Units int64 // that were spent
 	calls int64 // that are no unit yet
+	// Patterns: a pattern that is read anew also costs PatternWork.
+	Patterns bool
 
 	// Interrupt is that of Env, called every few milliseconds of work; nil for most.
 	Interrupt func()
@@ -76,6 +79,14 @@ func NewMeter(most, all int64) *Meter {
 		return nil
 	}
 	return &Meter{Most: most, Left: all}
+}
+
+// WithPatterns sets Patterns and returns the meter.
+func (m *Meter) WithPatterns(on bool) *Meter {
+	if m != nil {
+		m.Patterns = on
+	}
+	return m
 }
 
 // Errors of calls that are too much work.
@@ -124,6 +135,9 @@ func (f *Form) Metered(x *Context, call Scalar, a []value.Datum, fixed int64) (
 		return value.NullDatum, 0, ErrWork
 	}
 	size, units := f.Work.of(a)
+	if m.Patterns && fixed > f.Work.Call {
+		units += PatternWork(a[1].S)
+	}
 	if units += fixed; units > m.Most {
 		return value.NullDatum, units, ErrCallWork // which takes no time
 	}
@@ -187,6 +201,9 @@ func (f *SetForm) Metered(x *Context, a []value.Datum, emit func([]value.Datum))
 	err := f.Rows(x, a, emit)
 	_, units := f.Work.of(a)
 	units += f.Work.Call + x.took()
+	if m.Patterns && f.Work.Anew > 0 {
+		units += f.Work.Anew + PatternWork(a[1].S)
+	}
 	if m.Spend(units); units > m.Most {
 		return ErrCallWork
 	}
@@ -208,6 +225,9 @@ func (x *Context) Inner(f *Form, a []value.Datum) *value.Error {
 		return nil
 	}
 	_, units := f.Work.of(a)
+	if x.Env.Meter.Patterns && f.Work.Anew > 0 {
+		units += PatternWork(a[1].S)
+	}
 	if x.Steps += stepsUnit * int(units+f.Work.Call+f.Work.Anew); x.Steps > x.Env.Meter.steps() {
 		return ErrCallWork
 	}
@@ -228,4 +248,35 @@ func (f *Form) FixedWork(constant bool) int64 {
 		return f.Work.Call
 	}
 	return f.Work.Call + f.Work.Anew
+}
+
+// PatternWork is what compiling a regular expression or a JSON path costs beyond Work.Anew, in
+// units. It is an upper estimate from the text alone: a count in braces repeats one character, or
+// after a parenthesis all that stands before it.
+func PatternWork(pattern string) int64 {
+	pattern = pattern[:min(len(pattern), regex.MaxPattern)]
+	size := int64(0) // of the program
+	for i := 0; i < len(pattern) && size < regex.MaxProgram; i++ {
+		group := i > 0 && pattern[i-1] != ']' && (pattern[i-1] == ')' || pattern[i-1] <= ' ')
+		switch {
+		case group && (pattern[i] == '+' || pattern[i] == '{'):
+			size *= 2 + countAt(pattern[i+1:])
+		case pattern[i] == '{':
+			size += 2 * countAt(pattern[i+1:])
+		}
+		size++
+	}
+	return int64(len(pattern)) + min(size, regex.MaxProgram)/4
+}
+
+// countAt is the greatest of the numbers that a text begins with, up to 255.
+func countAt(s string) (most int64) {
+	n := int64(0)
+	for i := 0; i < len(s) && (s[i] == ',' || s[i] >= '0' && s[i] <= '9'); i++ {
+		if n = min(10*n+int64(s[i]-'0'), 255); s[i] == ',' {
+			n = 0
+		}
+		most = max(most, n)
+	}
+	return most
 }

@@ -63,6 +63,8 @@ type Context struct {
 	Done int64
 	// Wide makes wide rows count as several: see batch.Work.
 	Wide bool
+	// MeteredPatterns makes all that MATCH_RECOGNIZE does count as work.
+	MeteredPatterns bool
 	// DrainRows bounds the rows that a Timed operator moves in the step because time passed; 0: it
 	// moves all that are due.
 	DrainRows int

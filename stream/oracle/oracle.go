@@ -65,10 +65,11 @@ type evaluator struct {
 	in     Input
 	op     int   // number of the plan node last entered, in preorder from 1
 	errors []Row // of the error relation, not consolidated
-	// known has the answers of closed subtrees by their encoding: one that stands in the plan
+	// known has the answers of closed subtrees by their number: one that stands in the plan
 	// twice is evaluated once, and its errors count once.
-	known map[string]answer
-	self  []Row // what the innermost recursion around reads of itself
+	known    map[int]answer
+	subtrees plan.Subtrees
+	self     []Row // what the innermost recursion around reads of itself
 }
 
 type answer struct {
@@ -77,15 +78,15 @@ type answer struct {
 }
 
 func newEvaluator(in Input) *evaluator {
-	return &evaluator{in: in, known: map[string]answer{}}
+	return &evaluator{in: in, known: map[int]answer{}}
 }
 
 // node returns the rows of a plan and the mark of each of its columns.
 func (e *evaluator) node(n plan.Node) ([]Row, []int64) {
-	if !plan.Closed(n) {
+	key, closed := e.subtrees.Number(n)
+	if !closed {
 		return e.eval(n)
 	}
-	key := string(plan.Encode(n))
 	if a, ok := e.known[key]; ok {
 		e.op += plan.Size(n)
 		return a.rows, a.marks

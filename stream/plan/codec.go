@@ -67,7 +67,11 @@ func EncodeAs(codec uint32, n Node) []byte { return appendNode([]byte{byte(codec
 func Hash(n Node) [32]byte { return sha256.Sum256(Encode(n)) }
 
 // Decode reads a plan. It accepts only what Encode writes of plans that Check accepts.
-func Decode(b []byte) (Node, error) {
+func Decode(b []byte) (Node, error) { return DecodeIf(b, func(Node) {}) }
+
+// DecodeIf is Decode that shows the plan to admit before it is checked, which takes more than
+// linear time. admit refuses a plan by panicking, as a meter does.
+func DecodeIf(b []byte, admit func(Node)) (Node, error) {
 	r := &reader{Reader: canon.NewReader(b)}
 	if r.codec = uint32(r.Byte()); r.codec < CodecVersion || r.codec > NewestCodec {
 		r.Fail(errVersion)
@@ -76,6 +80,7 @@ func Decode(b []byte) (Node, error) {
 	if err := r.Close(); err != nil {
 		return nil, err
 	}
+	admit(n)
 	if err := Check(n); err != nil {
 		return nil, err
 	}

@@ -66,9 +66,22 @@ func (n *Join) Schema() []Field {
 
 // Pairs are the columns that the residual condition is over: those of both sides.
 func (n *Join) Pairs() []Field {
-	l, r := n.Left.Schema(), n.Right.Schema()
-	out := make([]Field, 0, len(l)+len(r))
-	return append(append(out, l...), r...)
+	parts := make([][]Field, 0, 8)
+	return slices.Concat(appendSchemas(appendSchemas(parts, n.Left), n.Right)...)
+}
+
+// appendSchemas appends the schema of a node in pieces, so that nested joins copy each column once.
+func appendSchemas(parts [][]Field, n Node) [][]Field {
+	switch n := n.(type) {
+	case *Filter:
+		return appendSchemas(parts, n.Input)
+	case *Join:
+		if parts = appendSchemas(parts, n.Left); n.Kind.Half() {
+			return parts
+		}
+		return appendSchemas(parts, n.Right)
+	}
+	return append(parts, n.Schema())
 }
 
 // Children implements Node.

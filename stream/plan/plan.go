@@ -63,3 +63,21 @@ func Types(fields []Field) []value.Type {
 	}
 	return out
 }
+
+// Width is the length of a node's schema. It does not build the schemas of projections and joins.
+func Width(n Node) int {
+	switch n := n.(type) {
+	case *Project:
+		return len(n.Exprs)
+	case *Aggregate:
+		return len(n.GroupBy) + len(n.Calls)
+	case *Filter:
+		return Width(n.Input)
+	case *Join:
+		if n.Kind.Half() {
+			return Width(n.Left)
+		}
+		return Width(n.Left) + Width(n.Right)
+	}
+	return len(n.Schema())
+}

@@ -24,8 +24,9 @@ func derive(n Node, kept bool) Props {
 		return Props{AppendOnly: kept, Frozen: make([]bool, len(s.Fields))}
 	}
 	in := make([]Props, len(n.Children()))
+	_, recursive := n.(*Recursive)
 	for i, c := range n.Children() {
-		in[i] = derive(c, kept)
+		in[i] = derive(c, kept || recursive && i == 1)
 	}
 	return n.props(in)
 }

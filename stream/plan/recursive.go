@@ -50,7 +50,7 @@ func (n *Recursive) WithScalars([]expr.Expr) Node { return n }
 // are never retracted is not either.
 func (n *Recursive) props(in []Props) Props {
 	p := Props{
-		AppendOnly: in[0].AppendOnly && derive(n.Step, true).AppendOnly,
+		AppendOnly: in[0].AppendOnly && in[1].AppendOnly,
 		Frozen:     make([]bool, len(in[0].Frozen)),
 	}
 	if n.Distinct {

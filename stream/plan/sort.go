@@ -3,6 +3,7 @@ package plan
 import (
 	"errors"
 	"fmt"
+	"strings"
 
 	"weir/internal/canon"
 	"weir/stream/expr"
@@ -78,20 +79,16 @@ func (r *reader) sort(depth int) Node {
 
 // sortKeys writes an ORDER BY list.
 func sortKeys(fields []Field, keys []SortKey) string {
-	text := ""
+	list := make([]string, len(keys))
 	for i, k := range keys {
-		if i > 0 {
-			text += ", "
-		}
-		text += fields[k.Col].Name
-		if k.Desc {
-			text += " DESC"
+		if list[i] = fields[k.Col].Name; k.Desc {
+			list[i] += " DESC"
 		}
 		if k.NullsFirst != k.Desc { // PostgreSQL's default: last, first when descending
-			text += map[bool]string{true: " NULLS FIRST", false: " NULLS LAST"}[k.NullsFirst]
+			list[i] += map[bool]string{true: " NULLS FIRST", false: " NULLS LAST"}[k.NullsFirst]
 		}
 	}
-	return text
+	return strings.Join(list, ", ")
 }
 
 func checkSortKeys(keys []SortKey, fields []Field) error {

@@ -42,8 +42,9 @@ func (n *UnionAll) check() error {
 	if len(n.Inputs) == 0 {
 		return errors.New("union of nothing")
 	}
+	first := &Values{Fields: n.Schema()}
 	for _, in := range n.Inputs[1:] {
-		if err := sameTypes(n.Inputs[0], in); err != nil {
+		if err := sameTypes(first, in); err != nil {
 			return err
 		}
 	}

@@ -2,8 +2,12 @@ package sql
 
 import (
 	"fmt"
+	"math"
 
 	"weir/internal/invariant"
+	"weir/stream/cost"
+	"weir/stream/expr"
+	"weir/stream/sql/parse"
 	"weir/stream/sql/scope"
 )
 
@@ -13,6 +17,8 @@ import (
 func guard(err *error) {
 	switch p := recover().(type) {
 	case nil:
+	case cost.Exhausted:
+		*err = parse.TooMuchWork(p)
 	case invariant.Fault:
 		panic(p)
 	default:
@@ -21,4 +27,16 @@ func guard(err *error) {
 			Detail: fmt.Sprint(p),
 		}
 	}
+}
+
+// metered gives options that name no budget the largest one, so that nobody plans without a bound
+// by omission.
+func metered(o Options) Options {
+	if o.Meter == nil {
+		o.Meter = cost.New(cost.MaxWork)
+	}
+	if o.Calls == nil && o.Meter.On() {
+		o.Calls = expr.NewMeter(math.MaxInt64, cost.MaxWork)
+	}
+	return o
 }

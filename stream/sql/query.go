@@ -11,11 +11,12 @@ import (
 // other of these has the code of no other statement.
 func Query(text string, cat *catalog.Catalog, opts Options) (q *Select, err error) {
 	defer guard(&err)
-	raw, err := parse.Query(text)
+	opts = metered(opts)
+	raw, err := parse.Query(text, opts.Meter)
 	if err != nil {
 		return nil, err
 	}
-	st, err := bind.Query(raw, cat, opts, rewrite.Counting(opts.Calls))
+	st, err := bind.Query(raw, cat, opts, rewrite.Counting(opts.Calls, opts.Meter))
 	if err != nil {
 		return nil, err
 	}

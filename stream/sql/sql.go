@@ -165,7 +165,7 @@ func Parse(text string) ([]Raw, error) {
 
 // ParseAs is Parse by the rules under which the statements are bound.
 func ParseAs(text string, opts Options) ([]Raw, error) {
-	return parse.ParseAs(text, opts.Former)
+	return parse.ParseAs(text, opts.Former, metered(opts).Meter)
 }
 
 // CheckWriteJoins refuses an UPDATE or DELETE that protocol versions 1 and 2 execute wrongly; see
@@ -200,5 +200,6 @@ func Skipping(text string) (lo, hi int, ok bool) { return parse.Skipping(text) }
 // nothing. The error is a *Error.
 func Bind(raw Raw, cat *catalog.Catalog, opts Options) (st Statement, err error) {
 	defer guard(&err)
-	return bind.Bind(raw, cat, opts, rewrite.Counting(opts.Calls))
+	opts = metered(opts)
+	return bind.Bind(raw, cat, opts, rewrite.Counting(opts.Calls, opts.Meter))
 }

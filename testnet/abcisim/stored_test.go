@@ -81,6 +81,7 @@ func TestLimitOfLeaves(t *testing.T) {
 // TestWidestRelationsOpenAgain: a node could not start with what these statements had stored.
 func TestWidestRelationsOpenAgain(t *testing.T) {
 	x := restarting(t, rules.Newest)
+	x.block(nil) // a script declares no work in the first block
 	marks := catalog.MaxWatermarks
 	x.stores(fmt.Sprintf("CREATE STREAM s (%s, %s, %s)", numberedList(marks, "t%d timestamp"),
 		numberedList(catalog.MaxColumns-marks, "c%d int"),
@@ -145,6 +146,7 @@ func TestLongEntrySuspendsItsView(t *testing.T) {
 // TestLongDefinitionOfALoad: one that no leaf could hold stopped all validators.
 func TestLongDefinitionOfALoad(t *testing.T) {
 	x := restarting(t, rules.Newest)
+	x.block(nil) // a script declares no work in the first block
 	x.stores("CREATE FUNCTION f(t text) RETURNS boolean LANGUAGE sql RETURN t = '"+
 		strings.Repeat("x", 30_000)+"'", "ok")
 	part := func(load string, calls, more int) string {

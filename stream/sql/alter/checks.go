@@ -47,7 +47,7 @@ func (c *change) rebind(names []string, col int) error {
 		if !slices.Contains(names, k.Name) {
 			continue
 		}
-		raw, err := parse.Query("SELECT " + k.SQL)
+		raw, err := parse.Query("SELECT "+k.SQL, c.Meter)
 		if err != nil {
 			return err
 		}
@@ -60,7 +60,9 @@ func (c *change) rebind(names []string, col int) error {
 				c.next.Columns[col].Name + "\"."
 			return err
 		}
-		k.Expr = expr.AppendExpr(nil, e)
+		if k.Expr, err = c.Encoded(e); err != nil {
+			return err
+		}
 		c.print(k)
 		c.st.Judged = true
 	}

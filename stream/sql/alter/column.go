@@ -29,6 +29,7 @@ func (c *change) addColumn(cmd *ast.AlterTableCmd) error {
 			"\" already exists, skipping", "")
 		return nil
 	}
+	c.PayDefinition(c.next)
 	fill, judged, err := c.AddedColumn(c.next, def)
 	if err != nil {
 		return err
@@ -218,6 +219,6 @@ func (c *change) retype(col *catalog.Column, t value.Type) error {
 	if d, ok := c.ConstantOf(e); ok {
 		e = expr.Const{D: d, T: t}
 	}
-	col.Default = expr.AppendExpr(nil, e)
-	return nil
+	col.Default, err = c.Encoded(e)
+	return err
 }

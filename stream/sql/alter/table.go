@@ -40,6 +40,7 @@ func (b *Binder) Alter(s *ast.AlterTableStmt) (statement.Statement, error) {
 	}
 	for _, n := range scope.Items(s.Cmds) {
 		if cmd, ok := n.(*ast.AlterTableCmd); ok {
+			b.PayDefinition(c.next)
 			if err := c.form(cmd); err != nil {
 				return nil, err
 			}
@@ -81,6 +82,7 @@ func (b *Binder) begin(n *ast.RangeVar, kind ast.ObjectType, missingOK bool) (*c
 		e.Hint = "Try again once its new rows are there."
 		return nil, e
 	}
+	b.Times(4, func() { b.PayDefinition(old) })
 	next := *old
 	next.Columns, next.Checks = slices.Clone(old.Columns), slices.Clone(old.Checks)
 	next.Uniques, next.References = slices.Clone(old.Uniques), slices.Clone(old.References)

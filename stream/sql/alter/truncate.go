@@ -26,6 +26,7 @@ func (b *Binder) Truncate(s *ast.TruncateStmt) (statement.Statement, error) {
 		if r.Kind != catalog.Table {
 			return nil, b.Errorf(rv.Location(), scope.StateWrongObject, "%q is not a table", r.Name)
 		}
+		b.PaySearch(len(st.Tables))
 		if !slices.Contains(st.Tables, r.ID) {
 			st.Tables = append(st.Tables, r.ID)
 		}
@@ -33,6 +34,7 @@ func (b *Binder) Truncate(s *ast.TruncateStmt) (statement.Statement, error) {
 	for i := 0; i < len(st.Tables); i++ {
 		r := b.Catalog.ByID(st.Tables[i])
 		for _, child := range b.Catalog.ReferredBy(r.ID) {
+			b.PaySearch(len(st.Tables))
 			if slices.Contains(st.Tables, child.ID) {
 				continue
 			}

@@ -3,7 +3,6 @@ package alter
 import (
 	"slices"
 
-	"weir/internal/invariant"
 	"weir/stream/catalog"
 	"weir/stream/plan"
 	"weir/stream/sql/define"
@@ -19,8 +18,12 @@ func (c *change) users(col int) (out []*catalog.Relation) {
 		if r.Kind != catalog.View && r.Kind != catalog.PlainView {
 			continue
 		}
-		p, err := plan.Decode(r.Plan)
-		invariant.Check(err == nil, "the plan of view %d does not decode: %v", r.ID, err)
+		c.Pay(1)
+		scans := slices.Concat(r.Inputs, r.Uses)
+		if !slices.Contains(scans, c.old.ID) && (history == nil || !slices.Contains(scans, history.ID)) {
+			continue
+		}
+		p := c.Decode(r.Plan)
 		reads := false
 		plan.Walk(p, func(n plan.Node) {
 			s, ok := n.(*plan.Scan)

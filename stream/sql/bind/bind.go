@@ -20,6 +20,9 @@ import (
 func Bind(
 	raw parse.Raw, cat *catalog.Catalog, opts statement.Options, tidy func(plan.Node) plan.Node,
 ) (statement.Statement, error) {
+	if opts.Meter.On() {
+		cat = cat.Counting(opts.Meter.PayScan)
+	}
 	if defines(&raw) {
 		cat = cat.Next()
 	}

@@ -10,5 +10,6 @@
 // What Weir does not do yet is refused with 0A000 and a hint, never accepted with another meaning.
 //
 // Invariants: binding changes nothing and reads nothing but its arguments; equal texts over equal
-// catalogs give equal plans; every plan passes plan.Check; no input panics.
+// catalogs give equal plans; every plan passes plan.Check; no input panics, but that
+// Options.Meter does when its budget is gone.
 package bind

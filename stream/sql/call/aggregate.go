@@ -240,8 +240,8 @@ func (b *Binder) orderExprs(
 // orderedByArgs judges DISTINCT with ORDER BY: distinct values have no other columns to go by.
 func (b *Binder) orderedByArgs(call *expression.AggCall, f *ast.FuncCall) error {
 	for i, o := range call.Order {
-		if call.Arg != nil && expr.Equal(o.Expr, call.Arg) ||
-			call.Extra != nil && expr.Equal(o.Expr, call.Extra) {
+		if call.Arg != nil && b.Equal(o.Expr, call.Arg) ||
+			call.Extra != nil && b.Equal(o.Expr, call.Extra) {
 			continue
 		}
 		return b.Errorf(f.AggOrder.Items[i].Location(), scope.StateBadReference,

@@ -1,7 +1,6 @@
 package call
 
 import (
-	"weir/internal/invariant"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/fn/library"
@@ -34,6 +33,7 @@ func (b *Binder) UserCall(
 func (b *Binder) overload(at int, list []*catalog.Function, args []scope.Scalar) (
 	*catalog.Function, error,
 ) {
+	b.Pay(len(list) * (1 + len(args)))
 	var fits *catalog.Function
 	several := false
 	for _, f := range list {
@@ -72,9 +72,8 @@ func (b *Binder) inline(
 	if d := b.Function; d != nil && b.Catalog.SameFunction(d) == f {
 		return scope.Scalar{}, b.Unsupported(at, "a function that calls itself is", "")
 	}
-	body, rest, err := expr.DecodeExpr(f.Body)
-	invariant.Check(err == nil && len(rest) == 0, "the body of function %d does not decode: %v",
-		f.ID, err)
+	body := b.StoredExpr(f.Body)
+	var err error
 	b.Called = true
 	with := make([]expr.Expr, len(args))
 	var nulls []expr.Expr
@@ -98,7 +97,7 @@ func (b *Binder) inline(
 			return scope.Scalar{}, err
 		}
 	}
-	out := expr.Substitute(body, with)
+	out := b.Substitute(body, with)
 	if len(nulls) > 0 {
 		out = &expr.Case{
 			Whens: []expr.Expr{scope.AnyOf(nulls)}, Thens: []expr.Expr{expr.Const{T: f.Result}},

@@ -17,10 +17,17 @@ func (b *Binder) Window(
 ) (*expression.BoundWindow, error) {
 	out := &expression.BoundWindow{Frame: plan.Frame{End: plan.Bound{Kind: plan.CurrentRow}}}
 	if d.Refname != "" {
+		b.PaySearch(len(known.Named))
 		base := known.Find(d.Refname)
 		if base == nil {
 			return nil, b.Errorf(d.Location(), scope.StateNoObject, "window %q does not exist", d.Refname)
 		}
+		b.Times(4, func() {
+			b.PayExpr(base.Partition...)
+			for _, o := range base.Order {
+				b.PayExpr(o.Expr)
+			}
+		})
 		if d.Name == "" && !b.parenthesised(d) {
 			return base, nil
 		}

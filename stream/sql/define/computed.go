@@ -60,7 +60,7 @@ func (b *Binder) computed(n ast.Node, r *catalog.Relation, col int, sc *scope.Sc
 	for _, c := range r.Columns {
 		fields = append(fields, plan.Field{Name: c.Name, Type: c.Type})
 	}
-	if err := expr.Check(e, plan.Types(fields)); err != nil {
+	if err := b.CheckExpr(e, plan.Types(fields)); err != nil {
 		return b.At(at, err)
 	}
 	c.Default = expr.AppendExpr(nil, e)

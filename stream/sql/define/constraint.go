@@ -26,6 +26,7 @@ func (b *Binder) constrained(r *catalog.Relation, c declared, names *ast.NodeLis
 		if !ok {
 			continue
 		}
+		b.PaySearch(2 * len(r.Columns))
 		i := ColumnNamed(r.Columns, s.SVal)
 		switch {
 		case (i < 0 || r.Columns[i].Hidden) && c.Contype == ast.CONSTR_FOREIGN:
@@ -104,6 +105,7 @@ func (b *Binder) constraintName(
 ) (string, error) {
 	in := b.Catalog.Within(r.Schema)
 	taken := func(name string) bool {
+		b.PayName(r)
 		return !r.TakesConstraint(name) || relation && (name == r.Name || indexTaken(in, name) ||
 			slices.ContainsFunc(r.Uniques, func(u part.Unique) bool { return u.Name == name }))
 	}

@@ -184,6 +184,7 @@ func (b *Binder) shape(s *ast.CreateStmt, r *catalog.Relation) (*tableShape, err
 		case *ast.Constraint:
 			constraints = append(constraints, n)
 		case *ast.TableLikeClause:
+			b.PayDefinition(r)
 			if err := b.like(n, r, out); err != nil {
 				return nil, err
 			}
@@ -225,6 +226,7 @@ func (b *Binder) columnDef(n *ast.ColumnDef, r *catalog.Relation, out *tableShap
 	if n.Collclause != nil && scope.LastPart(n.Collclause.Collname) != "C" {
 		return b.Unsupported(at, `collations other than "C" are`, "")
 	}
+	b.Pay(2*scope.ColumnTicks + len(r.Columns)/4)
 	for _, c := range r.Columns {
 		if c.Name == n.Colname {
 			return b.Errorf(at, scope.StateDuplicateColumn, "column %q specified more than once", c.Name)
@@ -257,6 +259,7 @@ func (b *Binder) columnDef(n *ast.ColumnDef, r *catalog.Relation, out *tableShap
 func (b *Binder) constraint(
 	c *ast.Constraint, r *catalog.Relation, out *tableShape, col int,
 ) error {
+	b.PaySearch(len(out.defaults) + len(out.computed))
 	at := c.Location()
 	if b.Options.Programs && r.Kind == catalog.Table {
 		if ok, err := b.attribute(c, out); ok || err != nil {
@@ -331,6 +334,7 @@ func (b *Binder) primaryKey(
 		if !ok {
 			continue
 		}
+		b.PaySearch(2 * len(r.Columns))
 		i := ColumnNamed(r.Columns, s.SVal)
 		if i < 0 {
 			return b.Errorf(n.Location(), scope.StateNoColumn, "column %q named in key does not exist",
@@ -362,6 +366,7 @@ func ColumnNamed(cols []catalog.Column, name string) int {
 // checks binds the defaults, and the CHECK constraints over the columns.
 func (b *Binder) checks(r *catalog.Relation, sh *tableShape) error {
 	for _, d := range sh.defaults {
+		b.PaySearch(len(b.Numbered))
 		var err error
 		c := &r.Columns[d.col]
 		if err := b.Sequences().Free(r, d.col, d.expr.Location()); err != nil {
@@ -379,10 +384,12 @@ func (b *Binder) checks(r *catalog.Relation, sh *tableShape) error {
 		r.Columns[d.col].Computed = true
 	}
 	for _, d := range sh.computed {
+		b.Pay(2 * len(r.Columns))
 		if err := b.computed(d.expr, r, d.col, sh.scope); err != nil {
 			return err
 		}
 	}
+	b.Pay(2 * len(r.Columns))
 	names := make([]string, len(r.Columns))
 	types := make([]value.Type, len(r.Columns))
 	for i, c := range r.Columns {
@@ -395,7 +402,7 @@ func (b *Binder) checks(r *catalog.Relation, sh *tableShape) error {
 		if err != nil {
 			return err
 		}
-		if err := expr.Check(e, types); err != nil {
+		if err := b.CheckExpr(e, types); err != nil {
 			return b.At(c.Location(), err)
 		}
 		name, err := b.checkName(r, c, e)
@@ -416,6 +423,7 @@ func (b *Binder) checks(r *catalog.Relation, sh *tableShape) error {
 // or table_check, with a number if the name is taken.
 func (b *Binder) checkName(r *catalog.Relation, c check, e expr.Expr) (string, error) {
 	taken := func(name string) bool {
+		b.PayName(r)
 		return name == catalog.KeyName(r) || slices.ContainsFunc(r.Checks,
 			func(o catalog.Check) bool { return o.Name == name })
 	}

@@ -91,6 +91,7 @@ func (b *Binder) functionShape(s *ast.CreateFunctionStmt, f *catalog.Function) e
 		if err != nil {
 			return err
 		}
+		b.PaySearch(2 * len(f.Args))
 		for _, o := range f.Args {
 			if p.Name != "" && o.Name == p.Name {
 				return b.Errorf(at, "42P13", "parameter name %q used more than once", p.Name)
@@ -217,7 +218,7 @@ func (b *Binder) functionBody(f *catalog.Function, text string, tree ast.Node) e
 	for i, a := range f.Args {
 		types[i] = a.Type
 	}
-	if err := expr.Check(e, types); err != nil {
+	if err := b.CheckExpr(e, types); err != nil {
 		return b.inFunction(f, err)
 	}
 	if scope.SizeOf(e, MaxFunctionNodes) > MaxFunctionNodes {
@@ -230,7 +231,7 @@ func (b *Binder) functionBody(f *catalog.Function, text string, tree ast.Node) e
 
 // selectBody parses a body that is a text: one SELECT of one expression, and nothing else.
 func (b *Binder) selectBody(f *catalog.Function, text string) (ast.Node, *parse.Raw, error) {
-	raws, err := parse.ParseAs(text, b.Options.Former)
+	raws, err := parse.ParseAs(text, b.Options.Former, b.Meter)
 	if err != nil {
 		return nil, nil, b.inFunction(f, err)
 	}

@@ -81,7 +81,7 @@ func (b *Binder) indexCondition(s *ast.IndexStmt, r *catalog.Relation) ([]byte, 
 		return nil, b.Unsupported(s.WhereClause.Location(), "a condition of an index that can fail is",
 			"Use comparisons, IN, LIKE and IS NULL.")
 	}
-	return expr.AppendExpr(nil, e), nil
+	return b.Encoded(e)
 }
 
 // castConstant is the value of a constant that is cast, as 0 is to be compared with a numeric.

@@ -3,7 +3,6 @@ package define
 import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
-	"weir/internal/invariant"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/fn/times"
@@ -31,7 +30,7 @@ func (b *Binder) defaultExpr(n ast.Node, c catalog.Column, noTime bool) ([]byte,
 		}
 		return nil, perr
 	}
-	if err := expr.Check(e, nil); err != nil {
+	if err := b.CheckExpr(e, nil); err != nil {
 		return nil, b.At(n.Location(), err)
 	}
 	if d, ok := b.ConstantOf(e); ok {
@@ -49,9 +48,7 @@ func (b *Binder) DefaultOf(c catalog.Column) expr.Expr {
 	if len(c.Default) == 0 || c.Computed {
 		return expr.Const{T: c.Type}
 	}
-	e, rest, err := expr.DecodeExpr(c.Default)
-	invariant.Check(err == nil && len(rest) == 0, "the default of column %q does not decode: %v",
-		c.Name, err)
+	e := b.StoredExpr(c.Default)
 	expr.Walk(e, func(x expr.Expr) bool {
 		if call, ok := x.(*expr.Call); ok && call.Fn == times.NowFunc {
 			b.Now = true

@@ -55,6 +55,7 @@ func (b *Binder) like(n *ast.TableLikeClause, r *catalog.Relation, out *tableSha
 			c.Default = expr.AppendExpr(nil, e)
 		}
 	}
+	b.Times(4, func() { b.PayDefinition(src) })
 	b.likeChecks(src, r, to, has(ast.CREATE_TABLE_LIKE_CONSTRAINTS))
 	if has(ast.CREATE_TABLE_LIKE_INDEXES) {
 		return b.likeIndexes(n, src, r, to, out)
@@ -112,6 +113,7 @@ func (b *Binder) likeIndexes(
 		}
 		again.Name = b.indexName(r, &again)
 		for same := 1; slices.ContainsFunc(out.indexes, func(o *catalog.Index) bool {
+			b.Pay(1)
 			return o.Name == again.Name
 		}); same++ {
 			again.Name = strings.TrimRight(again.Name, "0123456789") + strconv.Itoa(same)

@@ -5,7 +5,6 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
-	"weir/internal/invariant"
 	"weir/stream/catalog"
 	"weir/stream/plan"
 	"weir/stream/sql/scope"
@@ -47,8 +46,7 @@ func (b *Binder) replaceable(r *catalog.Relation, n plan.Node, at int) error {
 	if err := b.KeepsColumns(old, r, at); err != nil || len(deps) == 0 {
 		return err
 	}
-	was, err := plan.Decode(old.Plan)
-	invariant.Check(err == nil, "the plan of view %d does not decode: %v", old.ID, err)
+	was := b.Decode(old.Plan)
 	before, after := plan.Derive(was), plan.Derive(n)
 	frozen := true
 	for i := range min(len(old.Columns), len(r.Columns)) {

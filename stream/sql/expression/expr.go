@@ -57,14 +57,37 @@ type Queries interface {
 	) (scope.Scalar, error)
 }
 
-// Expr binds an expression.
-func (b *Binder) Expr(n ast.Node, c *Place) (scope.Scalar, error) {
+// Expr binds an expression, and pays for the result at its expanded size: many forms repeat their
+// operands.
+func (b *Binder) Expr(n ast.Node, c *Place) (s scope.Scalar, err error) {
 	if parse.IsNil(n) {
-		return scope.Scalar{}, b.Errorf(0, scope.StateSyntax, "an expression is missing")
+		return s, b.Errorf(0, scope.StateSyntax, "an expression is missing")
 	}
+	b.Pay(scope.ExprTicks)
 	if err := b.CountParts(1, n.Location()); err != nil {
-		return scope.Scalar{}, err
+		return s, err
 	}
+	// Without metered planning only parse.MaxTokens bounds the depth of a tree. Operators take the
+	// fewest tokens for a level, so they must take the least stack.
+	b.Depth++
+	switch e, name := simpleOperator(n); {
+	case e == nil:
+		s, err = b.form(n, c)
+	case parse.IsNil(e.Lexpr):
+		s, err = b.unary(e, name, c)
+	default:
+		s, err = b.binary(e, name, c)
+	}
+	if b.Depth--; err == nil {
+		if b.PayExpr(s.Expr); b.Depth == 0 {
+			b.PayPatterns(s.Expr) // not every expression becomes part of a plan
+		}
+	}
+	return s, err
+}
+
+// form binds an expression by its kind.
+func (b *Binder) form(n ast.Node, c *Place) (scope.Scalar, error) {
 	switch e := n.(type) {
 	case *ast.ParenExpr:
 		return b.Expr(e.Expr, c)
@@ -228,7 +251,7 @@ func (b *Binder) boolExpr(e *ast.BoolExpr, c *Place) (scope.Scalar, error) {
 		word, join = "OR", scope.AnyOf
 	}
 	var list []expr.Expr
-	for _, n := range flatten(e) {
+	for _, n := range parse.Operands(e) {
 		s, err := b.Expr(n, c)
 		if err != nil {
 			return scope.Scalar{}, err
@@ -240,26 +263,6 @@ func (b *Binder) boolExpr(e *ast.BoolExpr, c *Place) (scope.Scalar, error) {
 		list = append(list, cond)
 	}
 	return scope.Scalar{Expr: join(list), At: e.Location()}, nil
-}
-
-// flatten returns the operands of a chain of one of AND and OR, left to right. Chains can be as
-// long as the text, so it does not recurse along them.
-func flatten(e *ast.BoolExpr) []ast.Node {
-	var rev []ast.Node
-	stack := []ast.Node{e}
-	for len(stack) > 0 {
-		n := stack[len(stack)-1]
-		stack = stack[:len(stack)-1]
-		if sub, ok := n.(*ast.BoolExpr); ok && sub.Boolop == e.Boolop {
-			stack = append(stack, sub.Args.Items...)
-			continue
-		}
-		rev = append(rev, n)
-	}
-	for i, j := 0, len(rev)-1; i < j; i, j = i+1, j-1 {
-		rev[i], rev[j] = rev[j], rev[i]
-	}
-	return rev
 }
 
 // test binds x IS TRUE and its like.

@@ -43,6 +43,18 @@ func (b *Binder) operator(e *ast.A_Expr, c *Place) (scope.Scalar, error) {
 	}
 }
 
+// simpleOperator returns n and its name if it is x op y or op y, without a schema, rows or ESCAPE.
+func simpleOperator(n ast.Node) (*ast.A_Expr, string) {
+	e, ok := n.(*ast.A_Expr)
+	if !ok || e.Kind != ast.AEXPR_OP || len(scope.Items(e.Name)) != 1 || hasRow(e) {
+		return nil, ""
+	}
+	if f, ok := e.Rexpr.(*ast.FuncCall); ok && scope.LastPart(f.Funcname) == "like_escape" {
+		return nil, ""
+	}
+	return e, scope.LastPart(e.Name)
+}
+
 // plainOperator binds x op y and op y, with x LIKE y ESCAPE z.
 func (b *Binder) plainOperator(e *ast.A_Expr, c *Place) (scope.Scalar, error) {
 	name := scope.LastPart(e.Name)

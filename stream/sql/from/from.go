@@ -62,6 +62,7 @@ func (b *Binder) Beside(l, r *scope.Scope, at int) (*scope.Scope, error) {
 				"table name %q specified more than once", t)
 		}
 	}
+	b.Pay(6 * (len(l.Cols) + len(r.Cols)))
 	return scope.Concat(l, r), nil
 }
 
@@ -181,6 +182,8 @@ func (b *Binder) schemaOf(n *ast.RangeVar, s *plan.Scan) string {
 func (b *Binder) aliased(
 	f *unnest.FromList, n plan.Node, table string, names []string, a *ast.Alias, at int,
 ) (*scope.Scope, error) {
+	b.PayPlan(n)
+	b.Pay(scope.ColumnTicks * len(names))
 	if m := b.matchAt(at); m != nil {
 		var err error
 		if n, names, err = b.matchRecognize(m, n, table, names); err != nil {

@@ -108,6 +108,7 @@ func (b *Binder) sides(
 	}
 	seen := left
 	if j.Jointype == ast.JOIN_INNER || j.Jointype == ast.JOIN_LEFT {
+		b.Pay(4 * (len(left.Cols) + len(l.Cols)))
 		seen = scope.Concat(left, l)
 	}
 	r, err := b.FromNode(rf, j.Rarg, seen)
@@ -197,6 +198,7 @@ func (b *Binder) usingNames(j *ast.JoinExpr, sc *scope.Scope, left int) []usingN
 	if !j.IsNatural {
 		return out
 	}
+	b.PaySearch(len(sc.Star) * len(sc.Star))
 	for _, l := range sc.Star {
 		for _, r := range sc.Star {
 			if l < left && r >= left && sc.Cols[l].Name == sc.Cols[r].Name {
@@ -210,6 +212,7 @@ func (b *Binder) usingNames(j *ast.JoinExpr, sc *scope.Scope, left int) []usingN
 
 // usingColumn finds a column of USING among cols[lo:hi].
 func (b *Binder) usingColumn(sc *scope.Scope, u usingName, lo, hi int, side string) (int, error) {
+	b.PaySearch(4 * len(sc.Cols))
 	found := -1
 	for i := lo; i < hi; i++ {
 		if sc.Cols[i].Name != u.name || sc.Cols[i].Merged {

@@ -257,6 +257,7 @@ func (mb *matchBinder) measures(n *plan.Match, list []parse.NamedExpr) error {
 
 // nav adds a navigation, or finds it, and returns it as a column.
 func (mb *matchBinder) nav(v plan.Nav, at int) scope.Scalar {
+	mb.b.PaySearch(4 * (len(mb.navs) + len(mb.final)))
 	v.Final = v.Final || mb.isFinal(at)
 	i := slices.IndexFunc(mb.navs, func(o plan.Nav) bool { return sameNav(o, v) })
 	if i < 0 {

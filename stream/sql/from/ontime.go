@@ -3,7 +3,6 @@ package from
 import (
 	"slices"
 
-	"weir/internal/invariant"
 	"weir/stream/catalog"
 	"weir/stream/plan"
 	"weir/stream/sql/scope"
@@ -40,13 +39,13 @@ func (b *Binder) onTimeScan(s *plan.Scan) plan.Node {
 		return s
 	case r.ShowsLate:
 		return scanOnTime(s, b.derivedOf(r.ID, catalog.OnTime), r.Watermarks)
-	case r.Kind != catalog.View:
+	case r.Kind != catalog.View || b.Punctual[r.ID]:
 		return s
 	}
-	query, err := plan.Decode(r.Plan)
-	invariant.Check(err == nil, "the plan of view %d does not decode: %v", r.ID, err)
+	query := b.Decode(r.Plan)
 	over := b.onTime(query)
 	if over == query {
+		b.Punctual[r.ID] = true
 		return s
 	}
 	p := &plan.Project{Input: over}

@@ -5,7 +5,6 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
-	"weir/stream/expr"
 	"weir/stream/sql/scope"
 )
 
@@ -30,12 +29,13 @@ func (b *Binder) Ordinal(n ast.Node, outs int, clause string) (int, bool, error)
 func (b *Binder) OutputNamed(
 	outs []scope.Scalar, names []string, name string, at int, clause string,
 ) (int, error) {
+	b.PaySearch(len(names))
 	found := -1
 	for i, n := range names {
 		if n != name {
 			continue
 		}
-		if found >= 0 && !expr.Equal(outs[i].Expr, outs[found].Expr) {
+		if found >= 0 && !b.Equal(outs[i].Expr, outs[found].Expr) {
 			return 0, b.Errorf(at, scope.StateAmbiguousColumn, "%s %q is ambiguous", clause,
 				strings.TrimSpace(name))
 		}

@@ -5,7 +5,6 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
-	"weir/internal/invariant"
 	"weir/stream/catalog"
 	"weir/stream/plan"
 	"weir/stream/sql/scope"
@@ -50,8 +49,7 @@ func (b *Binder) viewed(
 	r *catalog.Relation, through []plan.PlainView, at int,
 ) (plan.Node, error) {
 	b.Views = append(b.Views, r.ID)
-	n, err := plan.Decode(r.Plan)
-	invariant.Check(err == nil, "the query of view %d does not decode: %v", r.ID, err)
+	n := b.Decode(r.Plan)
 	return b.placed(n, append(slices.Clip(through), plan.PlainView{ID: r.ID, Owner: r.Owner}), at)
 }
 

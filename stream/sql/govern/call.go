@@ -86,7 +86,7 @@ func (b *Binder) Call(s *ast.CallStmt) (statement.Statement, error) {
 		if out.Args[at], err = b.Assign(s, value.Of(p.parameters[at].kind)); err != nil {
 			return nil, err
 		}
-		if err := expr.Check(out.Args[at], nil); err != nil {
+		if err := b.CheckExpr(out.Args[at], nil); err != nil {
 			return nil, b.At(n.Location(), err)
 		}
 	}

@@ -3,6 +3,8 @@ package parse
 import (
 	"slices"
 	"strings"
+
+	"weir/stream/cost"
 )
 
 // cutter takes the streaming clauses out of one statement. Cut tokens leave toks; their bytes in
@@ -13,6 +15,7 @@ type cutter struct {
 	text    []byte // the whole text up to the end of the statement
 	clauses Clauses
 	former  bool // version 1 of the rules: see ParseAs
+	meter   *cost.Meter
 }
 
 // cutAll runs every cutter. Each looks for one clause and leaves others alone.
@@ -54,6 +57,7 @@ func (c *cutter) punct(i int, ch byte) bool {
 // cut removes tokens [i, j) and blanks the text from the first to the last of them.
 func (c *cutter) cut(i, j int) {
 	blank(c.text[c.toks[i].start:c.toks[j-1].end])
+	c.meter.PaySearch(len(c.toks) - i)
 	c.toks = slices.Delete(c.toks, i, j)
 }
 
@@ -68,6 +72,7 @@ func (c *cutter) replace(i int, word string, kind int) {
 // closing returns the index of the parenthesis that closes the one at i, -1 if there is none.
 func (c *cutter) closing(i int) int {
 	depth := 0
+	defer func(from int) { c.meter.PaySearch(2 * (i - from)) }(i)
 	for ; i < len(c.toks); i++ {
 		switch {
 		case c.toks[i].punct('('):

@@ -21,21 +21,22 @@ type longName struct {
 	standIn    string // a name that stands nowhere else in the statement
 }
 
-// parseNamed parses one statement, and sees to it that database.schema.relation means that
+// named parses one statement, and sees to it that database.schema.relation means that
 // relation: the grammar would take the database for its name. The database is cut off, and every
 // other one is refused. Which names are those of relations only the grammar knows, so it is asked
 // with a plain name in the place of each.
-func parseNamed(source string, toks []token) (Raw, error) {
-	names := longNames(toks)
+func (r *reading) named(toks []token) (Raw, error) {
+	source, names := r.source, longNames(toks)
 	if len(names) == 0 {
-		return parseOne(source, toks)
+		return r.statement(toks)
 	}
+	r.meter.PaySearch(len(names) * len(toks) / 4) // each is cut out of the tokens
 	if err := checkNesting(source, toks); err != nil {
 		return Raw{}, err
 	}
-	relations, ok := relationsAmong(source, toks, names)
+	relations, ok := r.relationsAmong(toks, names)
 	if !ok {
-		if _, err := parseOne(source, toks); err != nil {
+		if _, err := r.statement(toks); err != nil {
 			return Raw{}, err
 		}
 		return Raw{}, syntaxAt(source, toks[names[0].first], "syntax error")
@@ -61,7 +62,7 @@ func parseNamed(source string, toks []token) (Raw, error) {
 			}
 		}
 	}
-	return parseOne(string(text), kept)
+	return r.over(text).statement(kept)
 }
 
 // longNames finds the dotted names that have three parts or more, a star or subscript counted.
@@ -89,9 +90,9 @@ func longNames(toks []token) []longName {
 
 // relationsAmong returns the stand-ins of those names that the grammar takes for relations; ok is
 // false if it cannot read the statement.
-func relationsAmong(source string, toks []token, names []longName) (_ map[string]bool, ok bool) {
+func (r *reading) relationsAmong(toks []token, names []longName) (_ map[string]bool, ok bool) {
 	next := unusedNames(toks)
-	text, plain := []byte(source), slices.Clone(toks)
+	text, plain := []byte(r.source), slices.Clone(toks)
 	for i := len(names) - 1; i >= 0; i-- {
 		n := &names[i]
 		if n.standIn = next(); n.standIn == "" {
@@ -105,7 +106,7 @@ func relationsAmong(source string, toks []token, names []longName) (_ map[string
 		}
 		plain = slices.Delete(plain, n.first+1, n.end)
 	}
-	raw, err := parseOne(string(text), plain)
+	raw, err := r.over(text).statement(plain)
 	if err != nil {
 		return nil, false
 	}

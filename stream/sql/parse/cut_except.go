@@ -22,6 +22,7 @@ func (c *cutter) cutExcept() error {
 		if c.clauses.Except == nil {
 			c.clauses.Except = map[int][]Name{}
 		}
+		c.meter.PaySearch(i)
 		first := i
 		for first >= 2 && c.punct(first-1, '.') {
 			first -= 2

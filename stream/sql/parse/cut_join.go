@@ -81,6 +81,7 @@ func (c *cutter) joinFollows(i int) bool {
 
 // joinBefore returns the last JOIN in front of token i on its level.
 func (c *cutter) joinBefore(i int) int {
+	c.meter.PaySearch(2 * i)
 	depth := 0
 	for i--; i >= 0 && depth >= 0; i-- {
 		switch {

@@ -30,6 +30,7 @@ func (c *cutter) cutLateness() error {
 			blank(c.text[t.start:unit.end])
 			copy(c.text[t.start:], text)
 			c.toks[i+3].end, c.toks[i+3].str = t.start+len(text), t.str+" "+unit.str
+			c.meter.Pay(len(c.toks))
 			c.toks = append(c.toks[:i+4:i+4], c.toks[i+5:]...)
 		}
 		c.cut(i+2, i+3)

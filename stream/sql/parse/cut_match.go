@@ -30,6 +30,7 @@ func (c *cutter) cutMatch() error {
 // itemBefore returns the first token of the item of FROM that ends before token i: a name with a
 // schema, or something in parentheses, with the name of a function before them.
 func (c *cutter) itemBefore(i int) int {
+	c.meter.PaySearch(i)
 	at := i - 1
 	if c.punct(at, ')') {
 		depth := 0

@@ -38,6 +38,7 @@ func (c *cutter) cutNulls() error {
 // around returns the index of the open parenthesis around token i, -1 if there is none.
 func (c *cutter) around(i int) int {
 	depth := 0
+	defer func(from int) { c.meter.PaySearch(from - i) }(i)
 	for i--; i >= 0; i-- {
 		switch {
 		case c.toks[i].punct(')'):

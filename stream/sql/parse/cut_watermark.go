@@ -100,7 +100,8 @@ func (c *cutter) expression(toks []token, dropped ...token) (ast.Node, error) {
 		}
 	}
 	text := strings.Repeat(" ", start-len(lead)) + lead + string(body)
-	tree, err := grammar(c.source, text, toks)
+	c.meter.Pay(grammarTicks * len(toks))
+	tree, err := c.tree(text, 0, toks)
 	if err != nil {
 		return nil, err
 	}
@@ -119,6 +120,6 @@ func (c *cutter) expression(toks []token, dropped ...token) (ast.Node, error) {
 	if !ok || target.Name != "" {
 		return nil, syntaxAt(c.source, toks[len(toks)-1], "syntax error")
 	}
-	locate(target.Val, toks)
+	locate(target.Val, toks, c.meter)
 	return target.Val, nil
 }

@@ -4,11 +4,13 @@ import (
 	"strings"
 
 	"github.com/multigres/multigres/go/common/parser"
+
+	"weir/stream/cost"
 )
 
 // plainEscapes writes \v in strings with escapes as the letter v, which it is in PostgreSQL 15; the
 // grammar's tokens have a vertical tab. A space behind the string keeps the length of the text.
-func plainEscapes(text string, toks []token) (string, []token, error) {
+func plainEscapes(text string, toks []token, meter *cost.Meter) (string, []token, error) {
 	var out []byte
 	for _, t := range toks {
 		if t.kind != parser.SCONST || !strings.HasPrefix(strings.ToLower(text[t.start:t.end]), "e'") {
@@ -36,6 +38,6 @@ func plainEscapes(text string, toks []token) (string, []token, error) {
 	if out == nil {
 		return text, toks, nil
 	}
-	toks, err := lex(string(out))
+	toks, err := lexWithin(string(out), anySize, meter)
 	return string(out), toks, err
 }

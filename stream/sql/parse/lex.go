@@ -6,6 +6,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/multigres/multigres/go/common/parser"
+
+	"weir/stream/cost"
 )
 
 // token is one token of the text. text[start:end] is how it was written.
@@ -27,15 +29,16 @@ func (t token) word() bool { return t.keyword || t.kind == parser.IDENT }
 func (t token) punct(c byte) bool { return t.kind == int(c) }
 
 // lex splits a text into tokens, without the end marker.
-func lex(text string) ([]token, error) { return lexWithin(text, anySize) }
+func lex(text string) ([]token, error) { return lexWithin(text, anySize, nil) }
 
-func lexWithin(text string, limit size) ([]token, error) {
+func lexWithin(text string, limit size, meter *cost.Meter) ([]token, error) {
 	if len(text) > limit.bytes {
 		return nil, &Error{
 			SQLState: stateProgramLimit,
 			Message:  fmt.Sprintf("the SQL text is longer than %d bytes", limit.bytes),
 		}
 	}
+	meter.Pay(len(text) / lexBytes)
 	if at := badByte(text); at >= 0 {
 		return nil, &Error{
 			SQLState: stateBadUTF8,
@@ -43,9 +46,11 @@ func lexWithin(text string, limit size) ([]token, error) {
 			Position: position(text, at),
 		}
 	}
+	payContinuations(text, meter)
 	lx := parser.NewLexer(text)
 	var toks []token
 	for {
+		meter.Pay(lexTicks)
 		t := lx.NextToken()
 		if lx.HasErrors() || t.Type == parser.INVALID {
 			return nil, lexError(text, lx, t.Position)
@@ -68,7 +73,32 @@ func lexWithin(text string, limit size) ([]token, error) {
 				Position: position(text, tok.start),
 			}
 		}
+		if rest := text[min(tok.end, len(text)):]; meter.On() { // the lexer has read all signs
+			meter.Pay(2 * (len(rest) - len(strings.TrimLeft(rest, operatorSigns))))
+		}
 		toks = append(toks, tok)
+	}
+}
+
+const operatorSigns = "+-*/<>=~!@#%^&|`?"
+
+// payContinuations pays for strings that go on in the next line: the lexer copies the whole string
+// for each part. It goes by lines, so it may take other quotes for such parts.
+func payContinuations(text string, meter *cost.Meter) {
+	if !meter.On() {
+		return
+	}
+	read, open := 0, false // bytes so far; the last line may have ended a string
+	newline := func(r rune) bool { return r == '\n' || r == '\r' }
+	for line := range strings.FieldsFuncSeq(text, newline) {
+		if line = strings.TrimSpace(line); line == "" {
+			continue
+		}
+		if open && line[0] == '\'' {
+			meter.PaySearch(read)
+		}
+		read += len(line)
+		open = line[len(line)-1] == '\'' || strings.Contains(line, "--") || strings.Contains(line, "*/")
 	}
 }
 

@@ -5,6 +5,8 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser"
 	"github.com/multigres/multigres/go/common/parser/ast"
+
+	"weir/stream/cost"
 )
 
 // locator gives nodes their places. It visits the tree in the order in which the statement was
@@ -12,13 +14,14 @@ import (
 // of nodes visited in source order are a subsequence of all tokens, and matching the earliest
 // candidate never loses a later one, so the walk cannot get stuck.
 type locator struct {
-	toks []token
-	at   int
+	toks  []token
+	at    int
+	meter *cost.Meter // pays for searches that find nothing
 }
 
 // locate sets the location of every node below n to a byte offset of the whole text.
-func locate(n ast.Node, toks []token) {
-	l := locator{toks: toks}
+func locate(n ast.Node, toks []token, meter *cost.Meter) {
+	l := locator{toks: toks, meter: meter}
 	l.node(n)
 }
 
@@ -31,6 +34,7 @@ func (l *locator) find(match func(token) bool) int {
 			return l.toks[i].start
 		}
 	}
+	l.meter.PaySearch(2 * (len(l.toks) - l.at))
 	return l.here()
 }
 
@@ -108,6 +112,7 @@ func (l *locator) call(f *ast.FuncCall) {
 		}
 	}
 	// Written as an operator or with special syntax: AT TIME ZONE, TRIM, LIKE ... ESCAPE.
+	l.meter.PaySearch(len(l.toks) - l.at)
 	f.SetLocation(l.here())
 	l.callArgs(f)
 }

@@ -7,71 +7,106 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser"
 	"github.com/multigres/multigres/go/common/parser/ast"
+
+	"weir/stream/cost"
 )
 
 // Parse splits a text into its statements and parses each. Empty statements are left out. The
 // error is an *Error: 42601, 54000, 54001, 22021, or 0A000 for a relation of another database.
 func Parse(text string) ([]Raw, error) {
-	return ParseAs(text, false)
+	return ParseAs(text, false, cost.New(cost.MaxWork))
 }
 
-// ParseAs is Parse. Former: what the grammar misreads stays as it reads it, as version 1 of the
-// rules has it, and the text is shorter.
-func ParseAs(text string, former bool) ([]Raw, error) {
+// What parsing charges, in ticks: see package cost.
+const (
+	lexTicks     = 12  // a token is read
+	grammarTicks = 18  // a token goes through the grammar and the cutters
+	lexBytes     = 2   // bytes of text that count one tick each time they are read
+	startTicks   = 160 // the grammar is started
+)
+
+// ParseAs is Parse within a budget. Former: what the grammar misreads stays as it reads it, as
+// version 1 of the rules has it, and the text is shorter.
+func ParseAs(text string, former bool, meter *cost.Meter) (out []Raw, err error) {
+	if over := meter.Run(func() { out, err = parseAll(text, former, meter) }); over != nil {
+		return nil, TooMuchWork(over)
+	}
+	return out, err
+}
+
+func parseAll(text string, former bool, meter *cost.Meter) (out []Raw, err error) {
 	limit := anySize
 	if former {
 		limit = formerSize
 	}
-	toks, err := lexWithin(text, limit)
+	toks, err := lexWithin(text, limit, meter)
+	if err == nil && !former {
+		text, toks, err = plainEscapes(text, toks, meter)
+	}
 	if err != nil {
 		return nil, err
 	}
-	if !former {
-		if text, toks, err = plainEscapes(text, toks); err != nil {
-			return nil, err
-		}
-	}
-	var out []Raw
+	r := reading{source: text, text: []byte(text), former: former, meter: meter}
 	for len(toks) > 0 {
 		n := 0
 		for n < len(toks) && !toks[n].punct(';') {
 			n++
 		}
 		if n > 0 {
-			parse := parseNamed
+			parse := r.named
 			if former {
-				parse = parseFormer
+				parse = r.statement
 			}
-			raw, err := parse(text, toks[:n:n])
+			raw, err := parse(toks[:n:n])
 			if err != nil {
 				return nil, err
 			}
 			out = append(out, raw)
+			r.done = toks[n-1].end
 		}
 		toks = toks[min(n+1, len(toks)):]
 	}
 	return out, nil
 }
 
-// parseOne parses the statement that toks are.
-func parseOne(source string, toks []token) (Raw, error) { return parseCut(source, toks, false) }
+// TooMuchWork is the refusal of a statement whose planning has exhausted its budget.
+func TooMuchWork(e error) *Error {
+	return &Error{
+		SQLState: stateTooComplex, Message: e.Error(),
+		Hint: "Split the statement, or keep its parts in materialized views.",
+	}
+}
 
-// parseFormer is parseOne without the clauses that version 1 of the rules does not know.
-func parseFormer(source string, toks []token) (Raw, error) { return parseCut(source, toks, true) }
+// reading is a text whose statements are being parsed.
+type reading struct {
+	source string
+	text   []byte // a copy of source, in which cutters overwrite what the grammar must not see
+	done   int    // where the last statement ended; the grammar does not read the text before
+	former bool   // version 1 of the rules: see ParseAs
+	meter  *cost.Meter
+}
 
-func parseCut(source string, toks []token, former bool) (Raw, error) {
+// over returns the reading of another text of the same length.
+func (r *reading) over(text []byte) *reading {
+	r.meter.Pay(len(text) / 8)
+	return &reading{source: string(text), text: text, done: r.done, meter: r.meter}
+}
+
+// statement parses the statement that toks are.
+func (r *reading) statement(toks []token) (Raw, error) {
 	start, end := toks[0].start, toks[len(toks)-1].end
+	r.meter.Pay(grammarTicks * len(toks))
 	raw := Raw{
-		Text:      source[start:end],
+		Text:      r.source[start:end],
 		Offset:    start,
 		Canonical: canonical(toks),
-		source:    source,
+		source:    r.source,
 	}
-	if err := checkNesting(source, toks); err != nil {
+	if err := checkNesting(r.source, toks); err != nil {
 		return Raw{}, err
 	}
-	c := cutter{source: source, toks: toks, text: []byte(source[:end]), former: former}
-	blank(c.text[:start])
+	c := cutter{source: r.source, toks: toks, text: r.text[:end], former: r.former, meter: r.meter}
+	blank(c.text[r.done:start])
 	if err := c.cutAll(); err != nil {
 		return Raw{}, err
 	}
@@ -79,18 +114,46 @@ func parseCut(source string, toks []token, former bool) (Raw, error) {
 	if c.clauses.Whole() {
 		return raw, nil
 	}
-	tree, err := grammar(source, string(c.text), c.toks)
+	tree, err := c.tree(string(c.text[r.done:]), r.done, c.toks)
 	if err != nil {
 		return Raw{}, err
 	}
 	raw.Tree = tree
-	locate(tree, c.toks)
+	locate(tree, c.toks, r.meter)
 	return raw, nil
+}
+
+// tree returns the syntax tree of a text that stands at an offset of the source.
+func (c *cutter) tree(text string, offset int, toks []token) (ast.Stmt, error) {
+	c.meter.Pay(startTicks + len(text)/lexBytes)
+	tree, err := grammar(c.source, text, offset, toks)
+	if err == nil {
+		err = c.checkDepth(tree, toks)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if offset > 0 {
+		shift(tree, offset)
+	}
+	return tree, nil
+}
+
+// shift moves the locations that the grammar has set.
+func shift(tree ast.Node, by int) {
+	seen := map[ast.Node]bool{}
+	Visit(tree, func(n ast.Node) bool {
+		if n.Location() > 0 && !seen[n] {
+			seen[n] = true
+			n.SetLocation(n.Location() + by)
+		}
+		return true
+	})
 }
 
 // grammar runs PostgreSQL's grammar over text, which holds one statement whose tokens are toks.
 // A fault inside the grammar's code is a refusal of the statement, not of the process.
-func grammar(source, text string, toks []token) (tree ast.Stmt, err error) {
+func grammar(source, text string, offset int, toks []token) (tree ast.Stmt, err error) {
 	defer func() {
 		if recover() != nil {
 			tree, err = nil, &Error{
@@ -102,22 +165,22 @@ func grammar(source, text string, toks []token) (tree ast.Stmt, err error) {
 	}()
 	trees, perr := parser.ParseSQL(text)
 	if perr != nil {
-		return nil, grammarError(source, perr.Error(), toks)
+		return nil, grammarError(source, perr.Error(), offset, toks)
 	}
 	if len(trees) != 1 || trees[0] == nil {
-		return nil, grammarError(source, "syntax error", toks)
+		return nil, grammarError(source, "syntax error", offset, toks)
 	}
 	return trees[0], nil
 }
 
 // grammarError says where the grammar stopped: it reports how far it had read, which is the end
 // of the first token that it could not use.
-func grammarError(source, msg string, toks []token) error {
+func grammarError(source, msg string, offset int, toks []token) error {
 	end := toks[len(toks)-1].end + 1
 	if place, ok := strings.CutPrefix(msg, "parse error at position "); ok {
 		at, what, _ := strings.Cut(place, ": ")
 		if n, err := strconv.Atoi(at); err == nil {
-			msg, end = what, n
+			msg, end = what, offset+n
 		}
 	}
 	msg = strings.TrimSuffix(msg, ".")

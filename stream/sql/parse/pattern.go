@@ -143,7 +143,8 @@ func (r *patternReader) permute(depth int) (*Pattern, error) {
 
 // bounded refuses what PERMUTE makes too large.
 func (r *patternReader) bounded(p *Pattern, at int) error {
-	if p.size() <= MaxPatternParts {
+	size := p.size()
+	if r.c.meter.Pay(size); size <= MaxPatternParts {
 		return nil
 	}
 	return &Error{

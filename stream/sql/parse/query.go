@@ -4,6 +4,8 @@ import (
 	"errors"
 
 	"github.com/multigres/multigres/go/common/parser/ast"
+
+	"weir/stream/cost"
 )
 
 // What a text can be beside one query.
@@ -14,7 +16,7 @@ var (
 
 // Query parses a text that is one query. The grammar sees no other statement: browsers have one of
 // queries alone.
-func Query(text string) (Raw, error) {
+func Query(text string, meter *cost.Meter) (Raw, error) {
 	toks, err := lex(text)
 	if err != nil {
 		return Raw{}, err
@@ -32,7 +34,7 @@ func Query(text string) (Raw, error) {
 		!t.is("table") {
 		return Raw{}, errNotQuery
 	}
-	raws, err := Parse(text)
+	raws, err := ParseAs(text, false, meter)
 	if err != nil {
 		return Raw{}, err
 	}

@@ -13,23 +13,32 @@ func Visit(n ast.Node, see func(ast.Node) bool) {
 	if IsNil(n) || !see(n) {
 		return
 	}
-	v := reflect.ValueOf(n).Elem()
-	for i := range v.NumField() {
-		if f := v.Field(i); f.CanInterface() {
-			visitField(f, see)
-		}
+	for _, c := range appendChildren(nil, n) {
+		Visit(c, see)
 	}
 }
 
-func visitField(f reflect.Value, see func(ast.Node) bool) {
+// appendChildren appends the nodes that the fields of n hold.
+func appendChildren(out []ast.Node, n ast.Node) []ast.Node {
+	v := reflect.ValueOf(n).Elem()
+	for i := range v.NumField() {
+		if f := v.Field(i); f.CanInterface() {
+			out = appendField(out, f)
+		}
+	}
+	return out
+}
+
+func appendField(out []ast.Node, f reflect.Value) []ast.Node {
 	switch f.Kind() {
 	case reflect.Slice:
 		for i := range f.Len() {
-			visitField(f.Index(i), see)
+			out = appendField(out, f.Index(i))
 		}
 	case reflect.Interface, reflect.Pointer:
-		if n, ok := f.Interface().(ast.Node); ok {
-			Visit(n, see)
+		if n, ok := f.Interface().(ast.Node); ok && !IsNil(n) {
+			out = append(out, n)
 		}
 	}
+	return out
 }

@@ -22,8 +22,9 @@ func New(
 	raw *parse.Raw, cat *catalog.Catalog, opts statement.Options, tidy func(plan.Node) plan.Node,
 ) *Binder {
 	state := &scope.Binder{
-		Raw: raw, Catalog: cat, Options: opts, Tidy: tidy,
-		Params: append([]value.Type(nil), opts.ParamTypes...),
+		Meter: opts.Meter, Raw: raw, Catalog: cat, Options: opts, Tidy: tidy,
+		Punctual: map[uint32]bool{},
+		Params:   append([]value.Type(nil), opts.ParamTypes...),
 	}
 	e := &expression.Binder{Binder: &unnest.Binder{Binder: state}}
 	b := &Binder{Binder: &from.Binder{Binder: &call.Binder{Binder: e}}}

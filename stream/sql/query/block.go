@@ -165,6 +165,7 @@ func (b *Binder) groupItem(blk *Block, n ast.Node) (scope.Scalar, error) {
 		return b.settleOutput(blk, i)
 	}
 	if ref, ok := n.(*ast.ColumnRef); ok {
+		b.PaySearch(len(blk.Scope.Cols))
 		parts, star := scope.NameParts(ref.Fields)
 		if len(parts) == 1 && !star && !blk.Scope.Shows(parts[0]) {
 			i, err := b.OutputNamed(blk.Outs, blk.Names, parts[0], n.Location(), "GROUP BY")
@@ -181,6 +182,7 @@ func (b *Binder) groupItem(blk *Block, n ast.Node) (scope.Scalar, error) {
 
 // settleOutput types an output for good, since it is now used twice.
 func (b *Binder) settleOutput(blk *Block, i int) (scope.Scalar, error) {
+	b.Times(3, func() { b.PayExpr(blk.Outs[i].Expr) })
 	s, err := b.Settled(blk.Outs[i])
 	blk.Outs[i] = s
 	return s, err

@@ -94,6 +94,7 @@ func (b *Binder) ReadWith(c *scope.WithQuery, at int) (plan.Node, []string, erro
 		return nil, nil, b.Errorf(at, scope.StateUnsupported,
 			"WITH query %q does not have a RETURNING clause", c.Name)
 	}
+	b.PayPlan(c.Node)
 	return c.Node, c.Cols, b.CountFrom(c.From, at)
 }
 

@@ -6,7 +6,6 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
-	"weir/stream/expr"
 	"weir/stream/plan"
 	"weir/stream/sql/scope"
 )
@@ -27,6 +26,7 @@ func (b *Binder) distinctOn(blk *Block, q *ast.SelectStmt) error {
 		if err != nil {
 			return err
 		}
+		b.PaySearch(len(on.cols))
 		if !slices.Contains(on.cols, col) {
 			on.cols, places = append(on.cols, col), append(places, n.Location())
 		}
@@ -42,6 +42,7 @@ func (b *Binder) distinctOn(blk *Block, q *ast.SelectStmt) error {
 		if err != nil {
 			return err
 		}
+		b.PaySearch(len(on.cols))
 		var s plan.Sort
 		if err := b.SortKey(&s, by, col); err != nil {
 			return err
@@ -94,7 +95,7 @@ func (b *Binder) outputOf(blk *Block, n ast.Node, clause string) (int, error) {
 		return 0, err
 	}
 	for i, o := range blk.Outs {
-		if expr.Equal(o.Expr, s.Expr) {
+		if b.Equal(o.Expr, s.Expr) {
 			return i, nil
 		}
 	}

@@ -139,7 +139,7 @@ func (b *Binder) overGroups(blk *Block, e expr.Expr) (expr.Expr, error) {
 	var fault error
 	groups, calls := len(blk.group.List), len(blk.aggs.Calls)
 	out := mapDown(e, func(e expr.Expr) (expr.Expr, bool) {
-		if i := blk.group.Find(e); i >= 0 {
+		if i := b.findGroup(blk, e); i >= 0 {
 			return scope.ColumnAt(i, e.Type()), true
 		}
 		c, ok := e.(expr.Column)
@@ -161,7 +161,17 @@ func (b *Binder) overGroups(blk *Block, e expr.Expr) (expr.Expr, error) {
 	return out, fault
 }
 
+// findGroup returns the number of the grouping expression that e is, -1 if it is none.
+func (b *Binder) findGroup(blk *Block, e expr.Expr) int {
+	b.Pay(2)
+	if len(blk.group.List) > 0 {
+		b.PayExpr(e)
+	}
+	return blk.group.Find(e)
+}
+
 func (b *Binder) ungrouped(blk *Block, index int) error {
+	b.PaySearch(len(blk.Scope.Cols))
 	name := "?"
 	for _, c := range blk.Scope.Cols {
 		if c.Index == index {
@@ -180,11 +190,11 @@ func (b *Binder) ungrouped(blk *Block, index int) error {
 func (b *Binder) addDependents(blk *Block) {
 	visit := func(e expr.Expr) {
 		mapDown(e, func(e expr.Expr) (expr.Expr, bool) {
-			if blk.group.Find(e) >= 0 {
+			if b.findGroup(blk, e) >= 0 {
 				return e, true
 			}
 			c, ok := e.(expr.Column)
-			if ok && c.Index < scope.AggBase && blk.depends(c.Index) {
+			if ok && c.Index < scope.AggBase && b.depends(blk, c.Index) {
 				i, _ := blk.group.Add(e)
 				for s := range blk.sets {
 					blk.sets[s] = append(blk.sets[s], i)
@@ -204,18 +214,19 @@ func (b *Binder) addDependents(blk *Block) {
 }
 
 // depends reports whether the columns that are grouped by in every set decide a column.
-func (blk *Block) depends(col int) bool {
-	scan, at, path := scanOfColumn(blk.in, col)
+func (b *Binder) depends(blk *Block, col int) bool {
+	scan, at, path := b.scanOfColumn(blk.in, col)
 	if scan == nil || len(scan.Key) == 0 {
 		return false
 	}
 	have := map[int]bool{}
 	for i, g := range blk.group.List {
 		c, ok := g.(expr.Column)
+		b.PaySearch(16 + len(blk.sets)*len(blk.group.List))
 		if !ok || !blk.inEverySet(i) {
 			continue
 		}
-		if s, k, p := scanOfColumn(blk.in, c.Index); s != nil && p == path {
+		if s, k, p := b.scanOfColumn(blk.in, c.Index); s != nil && p == path {
 			have[k] = true
 		}
 	}
@@ -229,16 +240,17 @@ func (blk *Block) depends(col int) bool {
 
 // scanOfColumn finds the relation of FROM that a column belongs to, the column there, and the way
 // to it, which differs for each mention of one relation.
-func scanOfColumn(n plan.Node, col int) (*plan.Scan, int, string) {
+func (b *Binder) scanOfColumn(n plan.Node, col int) (*plan.Scan, int, string) {
 	path := ""
 	for {
+		b.Pay(2 + b.Reads/4)
 		switch at := n.(type) {
 		case *plan.Scan:
 			return at, col, path
 		case *plan.Filter:
 			n = at.Input
 		case *plan.Flatten:
-			if n = at.Input; col >= len(n.Schema()) {
+			if n = at.Input; col >= plan.Width(n) {
 				return nil, -1, ""
 			}
 		case *plan.Project:
@@ -248,7 +260,7 @@ func scanOfColumn(n plan.Node, col int) (*plan.Scan, int, string) {
 			}
 			n, col = at.Input, c.Index
 		case *plan.Join:
-			if left := len(at.Left.Schema()); col < left {
+			if left := plan.Width(at.Left); col < left {
 				n, path = at.Left, path+"l"
 			} else {
 				n, col, path = at.Right, col-left, path+"r"

@@ -33,6 +33,7 @@ func (b *Binder) groupBy(blk *Block, list *ast.NodeList, unique bool) error {
 		}
 	}
 	if unique {
+		b.Pay(len(sets) * len(sets) * len(blk.group.List))
 		sets = uniqueSets(sets)
 	}
 	if written && len(sets) > 1 {
@@ -49,7 +50,7 @@ func (b *Binder) crossSets(l, r [][]int, at int) ([][]int, error) {
 	var out [][]int
 	for _, x := range l {
 		for _, y := range r {
-			out = append(out, unionOf(x, y))
+			out = append(out, b.unionOf(x, y))
 		}
 	}
 	return out, nil
@@ -60,7 +61,8 @@ func (b *Binder) tooManySets(at int) error {
 		expression.MaxGroupingSets)
 }
 
-func unionOf(x, y []int) []int {
+func (b *Binder) unionOf(x, y []int) []int {
+	b.PaySearch((len(x) + len(y)) * (4 + len(y)))
 	out := slices.Clone(x)
 	for _, i := range y {
 		if !slices.Contains(out, i) {
@@ -127,11 +129,11 @@ func (b *Binder) groupLattice(blk *Block, g *ast.GroupingSet) ([][]int, error) {
 	out := [][]int{nil}
 	for _, t := range tuples {
 		if !cube {
-			out = append(out, unionOf(out[len(out)-1], t))
+			out = append(out, b.unionOf(out[len(out)-1], t))
 			continue
 		}
 		for _, s := range slices.Clone(out) {
-			out = append(out, unionOf(s, t))
+			out = append(out, b.unionOf(s, t))
 		}
 	}
 	slices.Reverse(out) // the finest first
@@ -153,11 +155,11 @@ func (b *Binder) groupTuple(blk *Block, n ast.Node) ([]int, error) {
 		if s, err = b.Settled(s); err != nil {
 			return nil, err
 		}
-		if col, ok := blk.readsCall(s.Expr); ok {
+		if col, ok := b.readsCall(blk, s.Expr); ok {
 			return nil, b.groupByCall(col, n.Location())
 		}
 		i, _ := blk.group.Add(s.Expr)
-		out = unionOf(out, []int{i})
+		out = b.unionOf(out, []int{i})
 	}
 	return out, nil
 }
@@ -210,6 +212,12 @@ func (b *Binder) groupingSets(blk *Block, all *plan.Aggregate) (plan.Node, error
 	fields := all.Schema()
 	groups := len(all.GroupBy)
 	for _, set := range blk.sets {
+		b.PayPlan(all)
+		b.PaySearch(len(fields) * len(set))
+		for _, g := range blk.aggs.Groupings {
+			b.Times(4, func() { b.PayExpr(g.Args...) })
+			b.PaySearch(len(g.Args) * len(set))
+		}
 		set = slices.Sorted(slices.Values(set))
 		a := &plan.Aggregate{Input: all.Input, Calls: all.Calls}
 		p := &plan.Project{}

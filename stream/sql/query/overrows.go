@@ -81,6 +81,7 @@ func (b *Binder) windowClause(blk *Block, list *ast.NodeList) error {
 		if !ok {
 			continue
 		}
+		b.PaySearch(len(blk.overs.Named))
 		if blk.overs.Find(d.Name) != nil {
 			return b.Errorf(d.Location(), scope.StateWindowing, "window %q is already defined", d.Name)
 		}

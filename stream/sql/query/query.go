@@ -125,7 +125,11 @@ func (b *Binder) finish(blk *Block) (*Rows, error) {
 	if r, err = b.linked(blk, r); err != nil {
 		return nil, err
 	}
-	r = b.setRows(blk, b.windows(blk, r))
+	r = b.windows(blk, r)
+	b.PayPlan(r.In)
+	b.paySets(blk)
+	r = b.setRows(blk, r)
+	b.PayPlan(r.In)
 	switch {
 	case blk.on != nil:
 		r, err = b.firstRows(blk, r)

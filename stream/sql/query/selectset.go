@@ -38,6 +38,7 @@ func (b *Binder) setStar(blk *Block, n ast.Node) (ok bool, err error) {
 // groupSets calls the functions of GROUP BY below the groups.
 func (b *Binder) groupSets(blk *Block) error {
 	s := &blk.calls
+	b.paySets(blk)
 	for _, g := range blk.group.List {
 		s.Use(g)
 	}
@@ -120,12 +121,13 @@ func (b *Binder) setRows(blk *Block, r *Rows) *Rows {
 
 // readsCall reports whether an expression has an aggregate or window function, be it in the
 // arguments of a set-returning one; col is it.
-func (blk *Block) readsCall(e expr.Expr) (col int, ok bool) {
+func (b *Binder) readsCall(blk *Block, e expr.Expr) (col int, ok bool) {
+	b.PayExpr(e)
 	for _, c := range expr.Columns(e) {
 		switch {
 		case c >= scope.SetBase:
 			for _, a := range blk.calls.Calls[blk.calls.Columns[c-scope.SetBase].Call].Args {
-				if col, ok := blk.readsCall(a); ok {
+				if col, ok := b.readsCall(blk, a); ok {
 					return col, true
 				}
 			}
@@ -134,4 +136,17 @@ func (blk *Block) readsCall(e expr.Expr) (col int, ok bool) {
 		}
 	}
 	return 0, false
+}
+
+// paySets pays for placing the set-returning functions of a block, which compares each with all.
+func (b *Binder) paySets(blk *Block) {
+	if n := len(blk.calls.Calls); n > 0 {
+		b.Times(n, func() {
+			blk.calls.Each(func(e *expr.Expr) { b.PayExpr(*e) })
+			for _, o := range blk.Outs {
+				b.PayExpr(o.Expr)
+			}
+			b.PaySearch(len(blk.Scope.Cols))
+		})
+	}
 }

@@ -98,6 +98,11 @@ func (b *Binder) ordered(q *ast.SelectStmt, emit bool) (*Ordering, error) {
 	if err != nil {
 		return nil, err
 	}
+	b.PayPlan(o.In)
+	for _, s := range o.Outs {
+		b.Pay(scope.ColumnTicks)
+		b.PayExpr(s.Expr)
+	}
 	return o, b.limits(q, &o.Sort)
 }
 
@@ -180,7 +185,7 @@ func (b *Binder) sortColumn(blk *Block, by *ast.SortBy, visible int) (int, error
 		return 0, err
 	}
 	for i, o := range blk.Outs {
-		if expr.Equal(o.Expr, e.Expr) {
+		if b.Equal(o.Expr, e.Expr) {
 			return i, nil
 		}
 	}
@@ -200,6 +205,7 @@ func (b *Binder) sortRank(blk *Block, col int) (int, error) {
 	if blk.distinct || s.Untyped() || s.Type().EnumNumber() == 0 {
 		return col, nil
 	}
+	b.PayExpr(s.Expr)
 	s, err := b.Ranked(s)
 	if err != nil {
 		return 0, err

@@ -5,7 +5,6 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
-	"weir/stream/expr"
 	"weir/stream/sql/scope"
 )
 
@@ -18,6 +17,7 @@ func (b *Binder) Star(blk *Block, ref *ast.ColumnRef, parts []string) error {
 	if err != nil {
 		return err
 	}
+	b.PaySearch(len(sc.Cols))
 	if len(parts) == 0 {
 		if len(sc.Tables) == 0 {
 			return b.Errorf(at, scope.StateSyntax, "SELECT * with no tables specified is not valid")
@@ -40,13 +40,14 @@ func (b *Binder) Star(blk *Block, ref *ast.ColumnRef, parts []string) error {
 
 // except takes out of the outputs of a star, from first on, what its EXCEPT names.
 func (b *Binder) except(blk *Block, first, at int) error {
+	b.Pay(2 * scope.ColumnTicks * (len(blk.Outs) - first))
 	for _, name := range b.Raw.Clauses.Except[at] {
 		s, err := b.Find(blk.Scope, name.Column())
 		if err != nil {
 			return err
 		}
 		shown := blk.Outs[first:]
-		i := slices.IndexFunc(shown, func(o scope.Scalar) bool { return expr.Equal(o.Expr, s.Expr) })
+		i := slices.IndexFunc(shown, func(o scope.Scalar) bool { return b.Equal(o.Expr, s.Expr) })
 		if i < 0 {
 			return b.Errorf(name.At, scope.StateNoColumn, "column %q is not among those of the star",
 				name.Name)

@@ -202,13 +202,14 @@ func (b *Binder) compared(
 ) (cond expr.Expr, values []expr.Expr, err error) {
 	cols := make([]scope.Scalar, len(tests))
 	around := make([]scope.Scalar, len(tests))
+	fields := n.Schema()
 	for i, t := range tests {
 		if !b.Options.Former {
-			if t, err = b.AsType(t, n.Schema()[i].Type); err != nil {
+			if t, err = b.AsType(t, fields[i].Type); err != nil {
 				return nil, nil, err
 			}
 		}
-		cols[i] = scope.Scalar{Expr: scope.ColumnAt(i, n.Schema()[i].Type), At: at}
+		cols[i] = scope.Scalar{Expr: scope.ColumnAt(i, fields[i].Type), At: at}
 		if !t.Untyped() && !expr.IsConst(t.Expr) {
 			e := t.Expr
 			if _, known := e.(expr.Outer); !known || b.Outers[e.(expr.Outer).ID].Sub != nil {
@@ -355,6 +356,7 @@ func (b *Binder) linkedNode(blk *Block, n plan.Node) (out plan.Node, grouped boo
 func (b *Binder) linkedSets(blk *Block, n *plan.UnionAll) (plan.Node, error) {
 	out := &plan.UnionAll{}
 	for _, p := range n.Inputs {
+		b.PayPlan(p)
 		a := p.Children()[0]
 		in, _, err := b.linkedNode(blk, a.Children()[0])
 		if err != nil {

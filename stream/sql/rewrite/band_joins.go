@@ -18,16 +18,16 @@ import (
 //	l.ts - r.ts < INTERVAL '10 seconds'
 //
 // over timestamp columns of both sides, with intervals that have no months. The condition stays.
-func bandJoins(n plan.Node) plan.Node {
+func (r rewriter) bandJoins(n plan.Node) plan.Node {
 	switch n := n.(type) {
 	case *plan.Filter:
 		if j, ok := n.Input.(*plan.Join); ok && j.Kind == plan.InnerJoin {
-			if c := withBand(j, append(residuals(j), conjuncts(n.Pred)...)); c != j {
+			if c := r.withBand(j, append(residuals(j), conjuncts(n.Pred)...)); c != j {
 				return &plan.Filter{Input: c, Pred: n.Pred}
 			}
 		}
 	case *plan.Join:
-		if c := withBand(n, residuals(n)); c != n {
+		if c := r.withBand(n, residuals(n)); c != n {
 			return c
 		}
 	}
@@ -42,11 +42,12 @@ func residuals(j *plan.Join) []expr.Expr {
 }
 
 // withBand notes the best band that conditions imply. A band that is there is only narrowed.
-func withBand(j *plan.Join, conds []expr.Expr) *plan.Join {
-	left := len(j.Left.Schema())
+func (r rewriter) withBand(j *plan.Join, conds []expr.Expr) *plan.Join {
+	left := plan.Width(j.Left)
 	var bands []plan.Band
 	for _, c := range conds {
 		if b, ok := bandOf(c, left); ok {
+			r.PaySearch(len(bands))
 			bands = narrow(bands, b)
 		}
 	}
@@ -62,6 +63,7 @@ func withBand(j *plan.Join, conds []expr.Expr) *plan.Join {
 	if len(bands) == 0 {
 		return j
 	}
+	r.PayPlan(j)
 	c := *j
 	if c.Band = best(j, bands); c.Band == nil || j.Band != nil && *c.Band == *j.Band {
 		return j

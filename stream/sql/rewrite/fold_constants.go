@@ -3,6 +3,7 @@ package rewrite
 import (
 	"slices"
 
+	"weir/stream/cost"
 	"weir/stream/expr"
 	"weir/stream/fn"
 	"weir/stream/fn/library"
@@ -11,39 +12,36 @@ import (
 	"weir/stream/value"
 )
 
-// folding evaluates what is constant.
-type folding struct{ env fn.Env }
-
-// constants does so in the expressions of a node. What fails stays: it is to fail when a row
-// reaches it.
-func (f folding) constants(n plan.Node) plan.Node {
+// foldConstants evaluates what is constant in the expressions of a node. What fails stays: it is to
+// fail when a row reaches it.
+func (r rewriter) foldConstants(n plan.Node) plan.Node {
 	old := n.Scalars()
 	if len(old) == 0 {
 		return n
 	}
 	es := make([]expr.Expr, len(old))
 	for i, e := range old {
-		es[i] = expr.Rewrite(e, f.fold)
+		es[i] = expr.Rewrite(e, r.fold)
 	}
 	return n.WithScalars(es)
 }
 
 // fold folds one form over operands that are folded already.
-func (f folding) fold(e expr.Expr) expr.Expr {
+func (r rewriter) fold(e expr.Expr) expr.Expr {
 	switch e := e.(type) {
 	case *expr.Call:
-		return f.call(e)
+		return r.call(e)
 	case *expr.And:
-		return foldLogic(e.Args, false, func(a []expr.Expr) expr.Expr { return &expr.And{Args: a} })
+		return r.foldLogic(e.Args, false, func(a []expr.Expr) expr.Expr { return &expr.And{Args: a} })
 	case *expr.Or:
-		return foldLogic(e.Args, true, func(a []expr.Expr) expr.Expr { return &expr.Or{Args: a} })
+		return r.foldLogic(e.Args, true, func(a []expr.Expr) expr.Expr { return &expr.Or{Args: a} })
 	case *expr.Case:
 		return foldCase(e)
 	}
 	return e
 }
 
-func (f folding) call(e *expr.Call) expr.Expr {
+func (r rewriter) call(e *expr.Call) expr.Expr {
 	if f, _ := library.Find(e.Fn); e.Fn == times.NowFunc || f != nil && f.Draws {
 		return e
 	}
@@ -52,7 +50,10 @@ func (f folding) call(e *expr.Call) expr.Expr {
 			return e
 		}
 	}
-	d, err := expr.EvalRow(e, nil, f.env)
+	r.Pay(cost.Unit)
+	r.PayPatterns(e)
+	d, err := expr.EvalRow(e, nil, fn.Env{Meter: r.calls})
+	r.Pay(len(d.S) / 2)
 	if err != nil {
 		return e
 	}
@@ -62,7 +63,7 @@ func (f folding) call(e *expr.Call) expr.Expr {
 // foldLogic folds AND (decisive: false) and OR (true): operands that decide nothing go, and so do
 // those to the right of one that decides, which are never evaluated. Those to its left stay if
 // they can fail.
-func foldLogic(
+func (r rewriter) foldLogic(
 	args []expr.Expr, decisive bool, join func([]expr.Expr) expr.Expr,
 ) expr.Expr {
 	var out []expr.Expr
@@ -73,6 +74,7 @@ func foldLogic(
 			continue
 		}
 		if c.D.Bool() == decisive {
+			r.PayExpr(out...)
 			if !slices.ContainsFunc(out, expr.CanFail) {
 				return a
 			}

@@ -12,14 +12,14 @@ import (
 // compares both sides, becomes a part of the join's residual condition. Equalities between columns
 // of the two sides become keys. What reads one side only and cannot fail goes to that side, if a
 // row that it drops is no match anyway.
-func joinConditions(n plan.Node) plan.Node {
+func (r rewriter) joinConditions(n plan.Node) plan.Node {
 	switch n := n.(type) {
 	case *plan.Filter:
 		if j, ok := n.Input.(*plan.Join); ok && j.Kind == plan.InnerJoin {
-			return takeFilter(n, j)
+			return r.takeFilter(n, j)
 		}
 	case *plan.Join:
-		return splitResidual(n)
+		return r.splitResidual(n)
 	}
 	return n
 }
@@ -27,8 +27,8 @@ func joinConditions(n plan.Node) plan.Node {
 // takeFilter moves the whole filter, so that its conditions stay in their order and fail for the
 // same pairs. Behind another condition they must not be able to fail: AND goes on after a NULL, at
 // which a pair did not reach the filter.
-func takeFilter(f *plan.Filter, j *plan.Join) plan.Node {
-	left := len(j.Left.Schema())
+func (r rewriter) takeFilter(f *plan.Filter, j *plan.Join) plan.Node {
+	left := plan.Width(j.Left)
 	conds := conjuncts(f.Pred)
 	if !slices.ContainsFunc(conds, func(c expr.Expr) bool { return spans(c, left) }) {
 		return f
@@ -41,10 +41,11 @@ func takeFilter(f *plan.Filter, j *plan.Join) plan.Node {
 	}
 	c := *j
 	c.Residual = conjunction(conds)
+	r.Times(4, func() { r.PayExpr(c.Residual) })
 	if expr.Check(c.Residual, plan.Types(j.Pairs())) != nil {
 		return f // too many or too deep
 	}
-	return splitResidual(&c)
+	return r.splitResidual(&c)
 }
 
 // spans reports whether a condition reads columns of both sides.
@@ -71,23 +72,23 @@ func conjunction(conds []expr.Expr) expr.Expr {
 	return &expr.And{Args: conds}
 }
 
-func splitResidual(j *plan.Join) plan.Node {
+func (r rewriter) splitResidual(j *plan.Join) plan.Node {
 	if j.Residual == nil {
 		return j
 	}
-	left := len(j.Left.Schema())
+	left := plan.Width(j.Left)
 	c := *j
 	c.LeftKeys, c.RightKeys = slices.Clone(j.LeftKeys), slices.Clone(j.RightKeys)
 	var stay, toLeft, toRight []expr.Expr
 	for _, cond := range conjuncts(j.Residual) {
-		l, r := reads(cond, left)
+		l, right := reads(cond, left)
 		lk, rk, key := keyPair(cond, left)
 		switch {
 		case key:
 			c.LeftKeys, c.RightKeys = append(c.LeftKeys, lk), append(c.RightKeys, rk)
-		case l && !r && dropsLeft(j.Kind) && !expr.CanFail(cond):
+		case l && !right && dropsLeft(j.Kind) && !expr.CanFail(cond):
 			toLeft = append(toLeft, cond)
-		case r && !l && j.Kind != plan.FullJoin && !expr.CanFail(cond):
+		case right && !l && j.Kind != plan.FullJoin && !expr.CanFail(cond):
 			toRight = append(toRight, expr.Shift(cond, -left))
 		default:
 			stay = append(stay, cond)
@@ -96,7 +97,7 @@ func splitResidual(j *plan.Join) plan.Node {
 	if len(c.LeftKeys) == len(j.LeftKeys) && len(toLeft)+len(toRight) == 0 {
 		return j
 	}
-	c.Left, c.Right = push(j.Left, toLeft, same), push(j.Right, toRight, same)
+	c.Left, c.Right = r.push(j.Left, toLeft, same), r.push(j.Right, toRight, same)
 	c.Residual = conjunction(stay)
 	return &c
 }

@@ -9,16 +9,16 @@ import (
 
 // matchRows returns, for each column of b, the column of a that holds the same values, -1: none;
 // nil unless the two plans have the same rows, each as often, but for their columns.
-func matchRows(a, b plan.Node) []int {
+func (r rewriter) matchRows(a, b plan.Node) []int {
 	if p, ok := b.(*plan.Project); ok {
 		if q, ok := a.(*plan.Project); ok {
-			return matchProjects(q, p)
+			return r.matchProjects(q, p)
 		}
-		return throughPicks(p, matchRows(a, p.Input))
+		return throughPicks(p, r.matchRows(a, p.Input))
 	}
 	switch a := a.(type) {
 	case *plan.Project:
-		in := matchRows(a.Input, b)
+		in := r.matchRows(a.Input, b)
 		return outOf(a, in)
 	case *plan.Scan:
 		if b, ok := b.(*plan.Scan); ok {
@@ -26,19 +26,19 @@ func matchRows(a, b plan.Node) []int {
 		}
 	case *plan.Filter:
 		if b, ok := b.(*plan.Filter); ok {
-			in := matchRows(a.Input, b.Input)
-			if in != nil && sameExpr(b.Pred, in, a.Pred) {
+			in := r.matchRows(a.Input, b.Input)
+			if in != nil && r.sameExpr(b.Pred, in, a.Pred) {
 				return in
 			}
 		}
 		return nil
 	case *plan.Window:
 		if b, ok := b.(*plan.Window); ok {
-			return matchWindows(a, b)
+			return r.matchWindows(a, b)
 		}
 	}
 	if bytes.Equal(plan.Encode(a), plan.Encode(b)) {
-		out := make([]int, len(b.Schema()))
+		out := make([]int, plan.Width(b))
 		for i := range out {
 			out[i] = i
 		}
@@ -63,21 +63,21 @@ func matchScans(a, b *plan.Scan) []int {
 	return out
 }
 
-func matchWindows(a, b *plan.Window) []int {
-	in := matchRows(a.Input, b.Input)
+func (r rewriter) matchWindows(a, b *plan.Window) []int {
+	in := r.matchRows(a.Input, b.Input)
 	if in == nil || in[b.TimeCol] != a.TimeCol || a.Kind != b.Kind ||
 		a.SizeMicros != b.SizeMicros || a.SlideMicros != b.SlideMicros ||
 		a.OffsetMicros != b.OffsetMicros {
 		return nil
 	}
-	width := len(a.Input.Schema())
+	width := plan.Width(a.Input)
 	return append(append([]int{}, in...), width, width+1)
 }
 
 // matchProjects finds the expressions of b among those of a. Rows that fail in either must fail in
 // both, so what can fail in one must stand in the other.
-func matchProjects(a, b *plan.Project) []int {
-	in := matchRows(a.Input, b.Input)
+func (r rewriter) matchProjects(a, b *plan.Project) []int {
+	in := r.matchRows(a.Input, b.Input)
 	if in == nil {
 		return nil
 	}
@@ -86,7 +86,7 @@ func matchProjects(a, b *plan.Project) []int {
 	for i, e := range b.Exprs {
 		out[i] = -1
 		for k, f := range a.Exprs {
-			if sameExpr(e, in, f) {
+			if r.sameExpr(e, in, f) {
 				out[i], found[k] = k, true
 			}
 		}
@@ -124,7 +124,7 @@ func outOf(p *plan.Project, in []int) []int {
 	if in == nil {
 		return nil
 	}
-	at := make([]int, len(p.Input.Schema()))
+	at := make([]int, plan.Width(p.Input))
 	for i := range at {
 		at[i] = -1
 	}
@@ -145,7 +145,8 @@ func outOf(p *plan.Project, in []int) []int {
 }
 
 // sameExpr reports whether e, over columns that lie at in, is f.
-func sameExpr(e expr.Expr, in []int, f expr.Expr) bool {
+func (r rewriter) sameExpr(e expr.Expr, in []int, f expr.Expr) bool {
+	r.Times(3, func() { r.PayExpr(e, f) })
 	for _, c := range expr.Columns(e) {
 		if in[c] < 0 {
 			return false

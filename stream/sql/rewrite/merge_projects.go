@@ -6,7 +6,7 @@ import (
 )
 
 // mergeProjects makes one projection of two, unless that would compute something twice.
-func mergeProjects(n plan.Node) plan.Node {
+func (r rewriter) mergeProjects(n plan.Node) plan.Node {
 	outer, ok := n.(*plan.Project)
 	if !ok {
 		return n
@@ -35,6 +35,7 @@ func mergeProjects(n plan.Node) plan.Node {
 	for i, e := range outer.Exprs {
 		c.Exprs[i] = expr.Substitute(e, inner.Exprs)
 	}
+	r.Times(2, func() { r.PayPlan(&c) })
 	if plan.Check(&plan.Project{Input: inner.Input, Exprs: c.Exprs, Names: c.Names}) != nil {
 		return n // too deep
 	}

@@ -12,40 +12,66 @@ import (
 // outerToInner makes an outer join stricter where a condition above it is never true of the rows
 // that it adds, with NULLs for one side: a left join becomes an inner one, a full join a left or
 // an inner one. A condition says so if it is true only when a column of that side is not NULL.
-func outerToInner(n plan.Node) plan.Node {
+func (r rewriter) outerToInner(n plan.Node) plan.Node {
 	f, ok := n.(*plan.Filter)
-	if !ok {
+	if !ok || !r.hasOuterJoin(f.Input) {
 		return n
 	}
-	if in, ok := stricter(f.Input, conjuncts(f.Pred)); ok {
+	if in, ok := r.stricter(f.Input, conjuncts(f.Pred)); ok {
 		return &plan.Filter{Input: in, Pred: f.Pred}
 	}
 	return n
 }
 
-// stricter looks for the join through projections and filters.
-func stricter(n plan.Node, conds []expr.Expr) (plan.Node, bool) {
+// hasOuterJoin reports whether stricter can reach an outer join.
+func (r rewriter) hasOuterJoin(n plan.Node) bool {
+	r.Pay(1)
 	switch n := n.(type) {
 	case *plan.Project:
-		moved := make([]expr.Expr, len(conds))
-		for i, c := range conds {
-			moved[i] = expr.Substitute(c, n.Exprs)
+		return r.hasOuterJoin(n.Input)
+	case *plan.Filter:
+		return r.hasOuterJoin(n.Input)
+	case *plan.Join:
+		return n.Kind == plan.LeftJoin || n.Kind == plan.FullJoin ||
+			n.Kind == plan.InnerJoin && (r.hasOuterJoin(n.Left) || r.hasOuterJoin(n.Right))
+	}
+	return false
+}
+
+// stricter looks for the join through projections and filters. A condition that can fail rejects
+// nothing, however it is substituted, so it is dropped before it can grow.
+func (r rewriter) stricter(n plan.Node, conds []expr.Expr) (plan.Node, bool) {
+	if len(conds) == 0 {
+		return n, false
+	}
+	r.Pay(2)
+	switch n := n.(type) {
+	case *plan.Project:
+		var moved []expr.Expr
+		for _, c := range conds {
+			c = expr.Substitute(c, n.Exprs)
+			if r.Times(2, func() { r.PayExpr(c) }); !expr.CanFail(c) {
+				moved = append(moved, c)
+			}
 		}
-		in, ok := stricter(n.Input, moved)
+		in, ok := r.stricter(n.Input, moved)
 		return n.With([]plan.Node{in}), ok
 	case *plan.Filter:
-		in, ok := stricter(n.Input, conds)
+		in, ok := r.stricter(n.Input, conds)
 		return n.With([]plan.Node{in}), ok
 	case *plan.Join:
-		return stricterJoin(n, conds)
+		return r.stricterJoin(n, conds)
 	}
 	return n, false
 }
 
-func stricterJoin(n *plan.Join, conds []expr.Expr) (plan.Node, bool) {
-	left := len(n.Left.Schema())
+func (r rewriter) stricterJoin(n *plan.Join, conds []expr.Expr) (plan.Node, bool) {
+	r.Times(3, func() { r.PayExpr(conds...) })
+	left := plan.Width(n.Left)
 	rejects := func(ok func(col int) bool) bool {
-		return slices.ContainsFunc(conds, func(c expr.Expr) bool { return rejectsNull(c, ok) })
+		return slices.ContainsFunc(conds, func(c expr.Expr) bool {
+			return !expr.CanFail(c) && rejectsNull(c, ok)
+		})
 	}
 	c := *n
 	switch n.Kind {
@@ -68,9 +94,9 @@ func stricterJoin(n *plan.Join, conds []expr.Expr) (plan.Node, bool) {
 		}
 		return &c, true
 	case plan.InnerJoin: // on to the sides, whose rows are the join's
-		l, r := sideConditions(conds, left)
-		a, okA := stricter(n.Left, l)
-		b, okB := stricter(n.Right, r)
+		l, right := sideConditions(conds, left)
+		a, okA := r.stricter(n.Left, l)
+		b, okB := r.stricter(n.Right, right)
 		if okA || okB {
 			return n.With([]plan.Node{a, b}), true
 		}
@@ -93,12 +119,9 @@ func sideConditions(conds []expr.Expr, left int) (l, r []expr.Expr) {
 	return l, r
 }
 
-// rejectsNull reports whether e cannot be true when all columns that ok accepts are NULL, and
-// whether it cannot fail then, so that no row loses its error.
+// rejectsNull reports whether e cannot be true when all columns that ok accepts are NULL. It is
+// asked only of conditions that cannot fail, so that no row loses its error.
 func rejectsNull(e expr.Expr, ok func(col int) bool) bool {
-	if expr.CanFail(e) {
-		return false
-	}
 	switch e := e.(type) {
 	case *expr.And:
 		return slices.ContainsFunc(e.Args, func(a expr.Expr) bool { return rejectsNull(a, ok) })

@@ -6,7 +6,7 @@ import (
 
 // pruneAsof keeps keys and times, and the whole visible row of the right side where it breaks ties.
 func pruneAsof(n *plan.Asof, need []bool) (plan.Node, moved) {
-	left := len(n.Left.Schema())
+	left := plan.Width(n.Left)
 	both := append([]bool(nil), need...)
 	for i, k := range n.LeftKeys {
 		both[k], both[left+n.RightKeys[i]] = true, true
@@ -22,7 +22,7 @@ func pruneAsof(n *plan.Asof, need []bool) (plan.Node, moved) {
 	c := *n
 	c.Left, c.Right, c.LeftTime, c.RightTime = l, r, lm[n.LeftTime], rm[n.RightTime]
 	c.LeftKeys, c.RightKeys = lm.ints(n.LeftKeys), rm.ints(n.RightKeys)
-	m, width := append(moved(nil), lm...), len(l.Schema())
+	m, width := append(moved(nil), lm...), plan.Width(l)
 	for _, i := range rm {
 		if i >= 0 {
 			i += width

@@ -8,8 +8,9 @@ import (
 
 // pruneColumns drops columns that nobody reads, down to the scans. An expression that nobody
 // reads is not evaluated and cannot fail.
-func pruneColumns(n plan.Node) plan.Node {
-	need := make([]bool, len(n.Schema()))
+func (r rewriter) pruneColumns(n plan.Node) plan.Node {
+	r.PayDerive(n) // for the keys below windows, and the common input of grouping sets
+	need := make([]bool, plan.Width(n))
 	for i := range need {
 		need[i] = true
 	}
@@ -76,7 +77,7 @@ func prune(n plan.Node, need []bool) (plan.Node, moved) {
 		in, m := prune(n.Input, below)
 		c := *n
 		c.Input, c.TimeCol = in, m[n.TimeCol]
-		start := len(in.Schema())
+		start := plan.Width(in)
 		return &c, append(m, start, start+1)
 	case *plan.Aggregate:
 		return pruneAggregate(n, need)
@@ -186,7 +187,7 @@ func pruneScan(n *plan.Scan, need []bool) (plan.Node, moved) {
 }
 
 func pruneProject(n *plan.Project, need []bool) (plan.Node, moved) {
-	below := make([]bool, len(n.Input.Schema()))
+	below := make([]bool, plan.Width(n.Input))
 	for i, e := range n.Exprs {
 		if need[i] {
 			want(below, e)
@@ -215,7 +216,7 @@ func keepExprs(n *plan.Project, need []bool, in plan.Node, m moved) *plan.Projec
 // pruneAggregate drops calls; grouping columns make the groups and stay.
 func pruneAggregate(n *plan.Aggregate, need []bool) (plan.Node, moved) {
 	stay := append([]bool(nil), need...)
-	below := make([]bool, len(n.Input.Schema()))
+	below := make([]bool, plan.Width(n.Input))
 	for i, g := range n.GroupBy {
 		stay[i], below[g] = true, true
 	}
@@ -242,8 +243,8 @@ func pruneAggregate(n *plan.Aggregate, need []bool) (plan.Node, moved) {
 }
 
 func pruneJoin(n *plan.Join, need []bool) (plan.Node, moved) {
-	left := len(n.Left.Schema())
-	both := make([]bool, left+len(n.Right.Schema()))
+	left := plan.Width(n.Left)
+	both := make([]bool, left+plan.Width(n.Right))
 	copy(both, need)
 	for i, k := range n.LeftKeys {
 		both[k], both[left+n.RightKeys[i]] = true, true
@@ -257,7 +258,7 @@ func pruneJoin(n *plan.Join, need []bool) (plan.Node, moved) {
 	l, lm := prune(n.Left, both[:left])
 	r, rm := prune(n.Right, both[left:])
 	m := append(moved(nil), lm...)
-	width := len(l.Schema())
+	width := plan.Width(l)
 	for _, i := range rm {
 		if i >= 0 {
 			i += width

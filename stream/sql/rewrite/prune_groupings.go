@@ -16,7 +16,7 @@ func pruneGroupings(n *plan.UnionAll, need []bool) (out plan.Node, m moved, ok b
 	if input == nil {
 		return nil, nil, false
 	}
-	below := make([]bool, len(input.Schema()))
+	below := make([]bool, plan.Width(input))
 	for _, c := range n.Inputs {
 		regroup(c, need, func(a *plan.Aggregate, wanted []bool) (plan.Node, moved) {
 			kept, m := keepCalls(a, wanted)
@@ -92,7 +92,7 @@ func regroup(
 		in, m := regroup(n.Input, below, at)
 		return &plan.Filter{Input: in, Pred: m.expr(n.Pred)}, m
 	case *plan.Project:
-		below := make([]bool, len(n.Input.Schema()))
+		below := make([]bool, plan.Width(n.Input))
 		for i, e := range n.Exprs {
 			if need[i] {
 				want(below, e)
@@ -134,14 +134,20 @@ func keepCalls(n *plan.Aggregate, wanted []bool) (*plan.Aggregate, moved) {
 // trimmed gives the needed columns of a pruned node and no others.
 func trimmed(p plan.Node, m moved, need []bool) plan.Node {
 	pick := &plan.Project{Input: p}
+	needed := make([]bool, plan.Width(p))
+	for at, i := range slices.Backward(m) {
+		if i >= 0 {
+			needed[i] = need[at]
+		}
+	}
 	for i, f := range p.Schema() {
-		if at := slices.Index(m, i); at >= 0 && need[at] {
+		if needed[i] {
 			pick.Exprs = append(pick.Exprs, expr.Column{Index: i, T: f.Type})
 			pick.Names = append(pick.Names, f.Name)
 			pick.Hide = append(pick.Hide, f.Hidden)
 		}
 	}
-	if len(pick.Exprs) == len(p.Schema()) {
+	if len(pick.Exprs) == plan.Width(p) {
 		return p
 	}
 	return pick

@@ -7,7 +7,7 @@ import (
 
 // pruneTopN keeps the columns that break ties where it matters which of several rows passes.
 func pruneTopN(n *plan.TopN, need []bool) (plan.Node, moved) {
-	width := len(n.Input.Schema())
+	width := plan.Width(n.Input)
 	below := append([]bool(nil), need[:width]...)
 	markOrder(below, n.PartitionBy, n.Keys)
 	if (n.Kind == plan.RowNumber || n.Offset > 0) && !breaksTies(n.Input, n.PartitionBy, n.Keys) {
@@ -23,12 +23,12 @@ func pruneTopN(n *plan.TopN, need []bool) (plan.Node, moved) {
 		c.Numbered, c.Name = false, ""
 		return &c, append(m, -1)
 	}
-	return &c, append(m, len(in.Schema()))
+	return &c, append(m, plan.Width(in))
 }
 
 // pruneOver drops calls that nobody reads, and with the last of them the node.
 func pruneOver(n *plan.Over, need []bool) (plan.Node, moved) {
-	width := len(n.Input.Schema())
+	width := plan.Width(n.Input)
 	below := append([]bool(nil), need[:width]...)
 	c := *n
 	c.Calls, c.Names = nil, nil
@@ -58,7 +58,7 @@ func pruneOver(n *plan.Over, need []bool) (plan.Node, moved) {
 	for i, call := range c.Calls {
 		c.Calls[i] = call.Moved(func(col int) int { return m[col] })
 	}
-	next := len(in.Schema())
+	next := plan.Width(in)
 	for i := range gone {
 		if gone[i] = -1; need[width+i] {
 			gone[i] = next
@@ -70,7 +70,7 @@ func pruneOver(n *plan.Over, need []bool) (plan.Node, moved) {
 
 // pruneFlatten keeps the functions' columns: they come and go together.
 func pruneFlatten(n *plan.Flatten, need []bool) (plan.Node, moved) {
-	width := len(n.Input.Schema())
+	width := plan.Width(n.Input)
 	below := append([]bool(nil), need[:width]...)
 	var args []expr.Expr
 	for _, a := range n.Scalars() {
@@ -81,8 +81,9 @@ func pruneFlatten(n *plan.Flatten, need []bool) (plan.Node, moved) {
 		args = append(args, m.expr(a))
 	}
 	c := n.With([]plan.Node{in}).(*plan.Flatten).WithScalars(args)
+	first := plan.Width(in)
 	for i := range n.Fields {
-		m = append(m, len(in.Schema())+i)
+		m = append(m, first+i)
 	}
 	return c, m
 }
@@ -107,7 +108,7 @@ func markOrder(below []bool, partition []int, keys []plan.SortKey) {
 // breaksTies reports whether no two rows of a partition are equal in the order.
 func breaksTies(in plan.Node, partition []int, keys []plan.SortKey) bool {
 	key := plan.Derive(in).Key
-	known := make([]bool, len(in.Schema()))
+	known := make([]bool, plan.Width(in))
 	markOrder(known, partition, keys)
 	for _, c := range key {
 		if !known[c] {

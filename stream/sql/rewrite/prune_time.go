@@ -11,7 +11,7 @@ func pruneSession(n *plan.Session, need []bool) (plan.Node, moved) {
 	in, m := prune(n.Input, below)
 	c := *n
 	c.Input, c.TimeCol, c.PartitionBy = in, m[n.TimeCol], m.ints(n.PartitionBy)
-	start := len(in.Schema())
+	start := plan.Width(in)
 	return &c, append(m, start, start+1)
 }
 

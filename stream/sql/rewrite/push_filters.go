@@ -3,6 +3,7 @@ package rewrite
 import (
 	"slices"
 
+	"weir/stream/cost"
 	"weir/stream/expr"
 	"weir/stream/fn"
 	"weir/stream/plan"
@@ -11,14 +12,17 @@ import (
 // pushFilters moves conditions towards the rows that they judge. A condition moves only if it
 // cannot fail, so that no row fails which did not fail before; a row that is dropped earlier may
 // escape a failure further up, as in PostgreSQL.
-func pushFilters(n plan.Node) plan.Node {
+func (r rewriter) pushFilters(n plan.Node) plan.Node {
 	f, ok := n.(*plan.Filter)
 	if !ok {
 		return n
 	}
+	r.Pay(cost.Unit)
+	r.Times(4, func() { r.PayExpr(f.Pred) })
+	movable := r.movable(f.Input)
 	var down, stay []expr.Expr
 	for _, c := range conjuncts(f.Pred) {
-		if !expr.CanFail(c) && movable(f.Input, c) {
+		if !expr.CanFail(c) && movable(expr.Columns(c)) {
 			down = append(down, c)
 		} else {
 			stay = append(stay, c)
@@ -27,7 +31,7 @@ func pushFilters(n plan.Node) plan.Node {
 	if len(down) == 0 {
 		return n
 	}
-	return filtered(below(f.Input, down), stay)
+	return filtered(r.below(f.Input, down), stay)
 }
 
 func conjuncts(e expr.Expr) []expr.Expr {
@@ -56,85 +60,95 @@ func filtered(n plan.Node, conds []expr.Expr) plan.Node {
 	return &plan.Filter{Input: n, Pred: &expr.And{Args: conds}}
 }
 
-// movable reports whether a condition over a node can judge the node's input instead.
-func movable(n plan.Node, c expr.Expr) bool {
-	cols := expr.Columns(c)
-	all := func(ok func(i int) bool) bool {
+// movable returns a test of whether a condition over some columns of a node can be applied to the
+// node's input instead.
+func (r rewriter) movable(n plan.Node) func(cols []int) bool {
+	switch n := n.(type) {
+	case *plan.Filter, // the two become one
+		*plan.UnionAll, *plan.SetOp, *plan.TemporalFilter, *plan.Lateness:
+		return func([]int) bool { return true }
+	case *plan.Project:
+		return every(func(i int) bool { return leaf(n.Exprs[i]) })
+	case *plan.Window, *plan.Flatten:
+		width := plan.Width(n.Children()[0])
+		return every(func(i int) bool { return i < width })
+	case *plan.Aggregate: // whole groups go; the one group of all rows always stays
+		if len(n.GroupBy) > 0 {
+			return every(func(i int) bool { return i < len(n.GroupBy) })
+		}
+	case *plan.Join: // an outer row that goes would be no match for anything
+		if n.Kind != plan.FullJoin {
+			return oneSide(plan.Width(n.Left), n.Kind == plan.InnerJoin)
+		}
+	case *plan.Asof: // a right row that goes would let another one match
+		return oneSide(plan.Width(n.Left), false)
+	case *plan.Session:
+		return r.wholePartitions(n.PartitionBy)
+	case *plan.TopN:
+		return r.wholePartitions(n.PartitionBy)
+	case *plan.Over:
+		return r.wholePartitions(n.PartitionBy)
+	}
+	return func([]int) bool { return false }
+}
+
+func every(ok func(col int) bool) func(cols []int) bool {
+	return func(cols []int) bool {
 		return !slices.ContainsFunc(cols, func(i int) bool { return !ok(i) })
 	}
-	switch n := n.(type) {
-	case *plan.Filter:
-		return true // the two become one
-	case *plan.Project:
-		return all(func(i int) bool { return leaf(n.Exprs[i]) })
-	case *plan.Window:
-		width := len(n.Input.Schema())
-		return all(func(i int) bool { return i < width })
-	case *plan.Aggregate: // whole groups go; the one group of all rows always stays
-		return len(n.GroupBy) > 0 && all(func(i int) bool { return i < len(n.GroupBy) })
-	case *plan.Join:
-		left := len(n.Left.Schema())
-		switch n.Kind {
-		case plan.InnerJoin:
-			return len(cols) > 0 && (all(func(i int) bool { return i < left }) ||
-				all(func(i int) bool { return i >= left }))
-		case plan.FullJoin:
-			return false
-		} // an outer row that goes would be no match for anything
-		return len(cols) > 0 && all(func(i int) bool { return i < left })
-	case *plan.Asof: // a right row that goes would let another one match
-		left := len(n.Left.Schema())
-		return len(cols) > 0 && all(func(i int) bool { return i < left })
-	case *plan.Session: // whole partitions go
-		return len(cols) > 0 && all(func(i int) bool { return slices.Contains(n.PartitionBy, i) })
-	case *plan.UnionAll, *plan.SetOp, *plan.TemporalFilter, *plan.Lateness:
-		return true
-	case *plan.TopN: // whole partitions go
-		return len(cols) > 0 && all(func(i int) bool { return slices.Contains(n.PartitionBy, i) })
-	case *plan.Over:
-		return len(cols) > 0 && all(func(i int) bool { return slices.Contains(n.PartitionBy, i) })
-	case *plan.Flatten:
-		width := len(n.Input.Schema())
-		return all(func(i int) bool { return i < width })
+}
+
+// oneSide tests for columns of the left side of a join alone, or with right of the right side.
+func oneSide(left int, right bool) func(cols []int) bool {
+	return func(cols []int) bool {
+		return len(cols) > 0 && (cols[len(cols)-1] < left || right && cols[0] >= left)
 	}
-	return false
+}
+
+func (r rewriter) wholePartitions(by []int) func(cols []int) bool {
+	within := every(func(i int) bool { return slices.Contains(by, i) })
+	return func(cols []int) bool {
+		r.PaySearch(len(cols) * len(by))
+		return len(cols) > 0 && within(cols)
+	}
 }
 
 // below puts conditions under a node.
-func below(n plan.Node, conds []expr.Expr) plan.Node {
+func (r rewriter) below(n plan.Node, conds []expr.Expr) plan.Node {
 	switch n := n.(type) {
 	case *plan.Filter: // the lower condition goes first, as before
+		r.PayExpr(n.Pred)
 		return filtered(n.Input, append(conjuncts(n.Pred), conds...))
 	case *plan.Project:
-		return n.With([]plan.Node{push(n.Input, conds, func(c expr.Expr) expr.Expr {
+		return n.With([]plan.Node{r.push(n.Input, conds, func(c expr.Expr) expr.Expr {
 			return expr.Substitute(c, n.Exprs)
 		})})
 	case *plan.Window, *plan.TopN, *plan.Over, *plan.Flatten:
-		return n.With([]plan.Node{push(n.Children()[0], conds, same)})
+		return n.With([]plan.Node{r.push(n.Children()[0], conds, same)})
 	case *plan.Aggregate:
-		return n.With([]plan.Node{push(n.Input, conds, func(c expr.Expr) expr.Expr {
+		return n.With([]plan.Node{r.push(n.Input, conds, func(c expr.Expr) expr.Expr {
 			return expr.Remap(c, func(i int) int { return n.GroupBy[i] })
 		})})
 	case *plan.Join:
-		left := len(n.Left.Schema())
-		var l, r []expr.Expr
+		left := plan.Width(n.Left)
+		var l, right []expr.Expr
 		for _, c := range conds {
 			if expr.Columns(c)[0] < left {
 				l = append(l, c)
 			} else {
-				r = append(r, expr.Shift(c, -left))
+				right = append(right, expr.Shift(c, -left))
 			}
 		}
-		return n.With([]plan.Node{push(n.Left, l, same), push(n.Right, r, same)})
+		return n.With([]plan.Node{r.push(n.Left, l, same), r.push(n.Right, right, same)})
 	case *plan.Asof:
-		return n.With([]plan.Node{push(n.Left, conds, same), n.Right})
+		return n.With([]plan.Node{r.push(n.Left, conds, same), n.Right})
 	case *plan.Session, *plan.TemporalFilter:
-		return n.With([]plan.Node{push(n.Children()[0], conds, same)})
+		return n.With([]plan.Node{r.push(n.Children()[0], conds, same)})
 	case *plan.UnionAll, *plan.SetOp, *plan.Lateness:
 		old := n.Children()
 		kids := make([]plan.Node, len(old))
 		for i, in := range old {
-			kids[i] = push(in, conds, same)
+			kids[i] = r.push(in, conds, same)
 		}
 		return n.With(kids)
 	}
@@ -144,10 +158,11 @@ func below(n plan.Node, conds []expr.Expr) plan.Node {
 func same(e expr.Expr) expr.Expr { return e }
 
 // push puts conditions over an input and on through it.
-func push(n plan.Node, conds []expr.Expr, over func(expr.Expr) expr.Expr) plan.Node {
+func (r rewriter) push(n plan.Node, conds []expr.Expr, over func(expr.Expr) expr.Expr) plan.Node {
 	moved := make([]expr.Expr, len(conds))
 	for i, c := range conds {
 		moved[i] = over(c)
 	}
-	return pushFilters(filtered(n, moved))
+	r.PayExpr(moved...)
+	return r.pushFilters(filtered(n, moved))
 }

@@ -56,7 +56,7 @@ func skipRenaming(n plan.Node) plan.Node {
 
 // picksAll reports whether a projection is its input's columns in their order.
 func picksAll(p *plan.Project) bool {
-	if len(p.Exprs) != len(p.Input.Schema()) {
+	if len(p.Exprs) != plan.Width(p.Input) {
 		return false
 	}
 	for i, e := range p.Exprs {

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"weir/internal/invariant"
+	"weir/stream/cost"
 	"weir/stream/fn"
 	"weir/stream/plan"
 )
@@ -13,6 +14,12 @@ import (
 // three passes.
 const MaxPasses = 8
 
+// What applying all rules once costs: see package cost.
+const (
+	passTicks  = 4 * cost.Unit
+	passPasses = 8 // passes over the plan
+)
+
 // Rule is one named rewriting of a whole plan. It keeps the schema of the root.
 type Rule struct {
 	Name  string
@@ -20,47 +27,58 @@ type Rule struct {
 }
 
 // Rules returns every rule, in the order of a pass.
-func Rules() []Rule { return rules(nil) }
+func Rules() []Rule { return rewriter{}.rules() }
 
-// rules counts the calls that rules make; nil: nobody does.
-func rules(calls *fn.Meter) []Rule {
+// rewriter has what the rules are charged to. Each application of a rule pays for a linear pass
+// over the plan; a rule that does more at a node pays for that itself.
+type rewriter struct {
+	*cost.Meter
+	calls *fn.Meter // of constants that are evaluated; nil: nobody counts
+}
+
+func (r rewriter) rules() []Rule {
 	return []Rule{
-		{"fold_constants", everywhere(folding{fn.Env{Meter: calls}}.constants)},
-		{"merge_projects", everywhere(mergeProjects)},
-		{"outer_to_inner", everywhere(outerToInner)},
-		{"push_filters", everywhere(pushFilters)},
-		{"join_conditions", everywhere(joinConditions)},
-		{"band_joins", everywhere(bandJoins)},
+		{"fold_constants", everywhere(r.foldConstants)},
+		{"merge_projects", everywhere(r.mergeProjects)},
+		{"outer_to_inner", everywhere(r.outerToInner)},
+		{"push_filters", everywhere(r.pushFilters)},
+		{"join_conditions", everywhere(r.joinConditions)},
+		{"band_joins", everywhere(r.bandJoins)},
 		{"top_n", everywhere(topN)},
-		{"top1_on_max", everywhere(top1OnMax)},
-		{"shared_panes", everywhere(sharedPanes)},
+		{"top1_on_max", everywhere(r.top1OnMax)},
+		{"shared_panes", everywhere(r.sharedPanes)},
 		{"bare_aggregates", everywhere(bareAggregates)},
-		{"prune_columns", pruneColumns},
+		{"prune_columns", r.pruneColumns},
 		{"remove_noops", removeNoops},
 	}
 }
 
 // Apply rewrites a plan until nothing changes, in at most MaxPasses passes. Equal parts that can
 // fail stay equal.
-func Apply(n plan.Node) plan.Node { return apply(n, Rules()) }
+func Apply(n plan.Node) plan.Node { return rewriter{}.apply(n) }
 
-// Counting is Apply with a meter of the calls that it makes; nil: nobody counts.
-func Counting(calls *fn.Meter) func(plan.Node) plan.Node {
-	all := rules(calls)
-	return func(n plan.Node) plan.Node { return apply(n, all) }
+// Counting is Apply within a budget, with a meter of the calls that it makes; either may be nil.
+func Counting(calls *fn.Meter, meter *cost.Meter) func(plan.Node) plan.Node {
+	return rewriter{meter, calls}.apply
 }
 
-func apply(n plan.Node, rules []Rule) plan.Node {
+func (r rewriter) apply(n plan.Node) plan.Node {
 	if _, ok := n.(*plan.Values); ok {
 		return n // rows of an INSERT, perhaps thousands: no rule has anything to say
 	}
-	settle := func(n plan.Node) plan.Node { return settle(n, rules) }
+	rules := r.rules()
+	settle := func(n plan.Node) plan.Node { return r.settle(n, rules) }
 	before := n.Schema()
 	for range MaxPasses { // a part that lost what fails in it is shared no longer
-		s := &sharing{}
+		r.Times(4, func() { r.PayPlan(n) })
+		r.PayDerive(n)
+		s := &sharing{Meter: r.Meter}
 		last := n
-		n = s.apply(n, settle)
-		if !s.several || bytes.Equal(plan.Encode(last), plan.Encode(n)) {
+		if n = s.apply(n, settle); !s.several {
+			break
+		}
+		r.Times(2, func() { r.PayPlan(n) })
+		if bytes.Equal(plan.Encode(last), plan.Encode(n)) {
 			break
 		}
 	}
@@ -69,11 +87,16 @@ func apply(n plan.Node, rules []Rule) plan.Node {
 }
 
 // settle applies all rules until nothing changes.
-func settle(n plan.Node, rules []Rule) plan.Node {
+func (r rewriter) settle(n plan.Node, rules []Rule) plan.Node {
 	last := plan.Encode(n)
 	for range MaxPasses {
-		for _, r := range rules {
-			n = r.Apply(n)
+		r.Pay(passTicks)
+		r.Times(passPasses, func() { r.PayPlan(n) })
+		for _, rule := range rules {
+			if next := rule.Apply(n); next != n { // it may have grown
+				n = next
+				r.PayPlan(n)
+			}
 		}
 		next := plan.Encode(n)
 		if bytes.Equal(next, last) {

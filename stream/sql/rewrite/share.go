@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"weir/stream/cost"
 	"weir/stream/expr"
 	"weir/stream/plan"
 )
@@ -14,11 +15,13 @@ import (
 // apart, so that no condition moves into one of the places and not into the others. What is asked
 // of any place is computed for all; a place that asks for less picks columns.
 type sharing struct {
-	count   map[string]int // of each part that can fail: the places where it stands
-	several bool           // some part stands in more than one
-	first   uint32         // relation id of the first part that was cut out
-	ids     map[string]uint32
-	parts   []*part
+	*cost.Meter
+	subtrees plan.Subtrees
+	count    map[int]int // of each part that can fail: the places where it stands
+	several  bool        // some part stands in more than one
+	first    uint32      // relation id of the first part that was cut out
+	ids      map[int]uint32
+	parts    []*part
 }
 
 // part is a subtree that stands in several places.
@@ -30,7 +33,7 @@ type part struct {
 
 // apply rewrites a plan by settle, part by part.
 func (s *sharing) apply(n plan.Node, settle func(plan.Node) plan.Node) plan.Node {
-	s.count, s.ids = map[string]int{}, map[string]uint32{}
+	s.count, s.ids = map[int]int{}, map[int]uint32{}
 	s.meet(n)
 	if !s.several {
 		return settle(n)
@@ -51,10 +54,20 @@ func (s *sharing) apply(n plan.Node, settle func(plan.Node) plan.Node) plan.Node
 	return s.join(n)
 }
 
+// key is the same for equal parts that can fail, and 0 for other parts.
+func (s *sharing) key(n plan.Node) int {
+	if !canFail(n) {
+		return 0
+	}
+	if key, closed := s.subtrees.Number(n); closed {
+		return key
+	}
+	return 0
+}
+
 // meet counts the places of parts that can fail. What is below a part counts once.
 func (s *sharing) meet(n plan.Node) {
-	if canFail(n) && plan.Closed(n) {
-		key := string(plan.Encode(n))
+	if key := s.key(n); key != 0 {
 		if s.count[key]++; s.count[key] > 1 {
 			s.several = true
 			return
@@ -67,10 +80,7 @@ func (s *sharing) meet(n plan.Node) {
 
 // cut replaces the parts that stand in several places by scans.
 func (s *sharing) cut(n plan.Node) plan.Node {
-	key := ""
-	if canFail(n) && plan.Closed(n) {
-		key = string(plan.Encode(n))
-	}
+	key := s.key(n)
 	if s.count[key] < 2 {
 		return s.inputs(n, s.cut)
 	}
@@ -81,6 +91,7 @@ func (s *sharing) cut(n plan.Node) plan.Node {
 		s.ids[key], s.parts = id, append(s.parts, p)
 		p.body = s.inputs(n, s.cut)
 	}
+	s.PayPlan(n)
 	props := plan.Derive(n)
 	scan := &plan.Scan{
 		Relation: id, Name: fmt.Sprintf("part %d", id-s.first+1), Fields: n.Schema(),
@@ -128,9 +139,11 @@ func (s *sharing) ask(n plan.Node) {
 
 // next returns a part that is not settled and that only settled ones read.
 func (s *sharing) next() *part {
+	s.PaySearch(len(s.parts))
 	read := map[*part]bool{}
 	for _, p := range s.parts {
 		if !p.settled {
+			s.PayPlan(p.body)
 			plan.Walk(p.body, func(n plan.Node) { read[s.of(n)] = true })
 		}
 	}
@@ -150,8 +163,9 @@ func (s *sharing) join(n plan.Node) plan.Node {
 	}
 	at := make([]int, len(n.(*plan.Scan).Columns))
 	for i, c := range n.(*plan.Scan).Columns {
-		at[i] = slices.Index(p.columns, c)
+		at[i], _ = slices.BinarySearch(p.columns, c)
 	}
+	s.PayPlan(p.body)
 	return picked(s.join(p.body), at)
 }
 
@@ -186,9 +200,13 @@ func canFail(n plan.Node) bool {
 	case *plan.Session, *plan.Match, *plan.Flatten:
 		return true
 	case *plan.Recursive:
-		fails := false
-		plan.Walk(n.Step, func(n plan.Node) { fails = fails || canFail(n) })
-		return fails
+		return failsWithin(n.Step)
 	}
 	return slices.ContainsFunc(n.Scalars(), expr.CanFail)
+}
+
+// failsWithin reports whether any node of a plan can fail.
+func failsWithin(n plan.Node) bool {
+	_, recursive := n.(*plan.Recursive) // it fails by the nodes of its step, which are visited anyway
+	return !recursive && canFail(n) || slices.ContainsFunc(n.Children(), failsWithin)
 }

@@ -20,7 +20,7 @@ import (
 //
 // It applies when every call can be put together from parts. Parts of sums are so wide that they
 // cannot overflow, so a group fails exactly when it did before.
-func sharedPanes(n plan.Node) plan.Node {
+func (r rewriter) sharedPanes(n plan.Node) plan.Node {
 	a, ok := n.(*plan.Aggregate)
 	if !ok || len(a.GroupBy) == 0 {
 		return n
@@ -29,6 +29,7 @@ func sharedPanes(n plan.Node) plan.Node {
 	if !ok {
 		return n
 	}
+	r.PaySearch(len(a.GroupBy) * len(a.GroupBy))
 	for i, c := range a.Calls {
 		if !p.split(c, a.Names[len(a.GroupBy)+i]) {
 			return n
@@ -41,6 +42,7 @@ func sharedPanes(n plan.Node) plan.Node {
 type panes struct {
 	a      *plan.Aggregate
 	w      *plan.Window
+	width  int           // of the input of w
 	pre    *plan.Project // between the two, nil: none
 	fields []plan.Field  // of the input of a
 	inner  *plan.Aggregate
@@ -61,7 +63,7 @@ func newPanes(a *plan.Aggregate) (*panes, bool) {
 	if !ok || w.Kind == plan.Tumble || w.SizeMicros == w.SlideMicros || overPanes(w) {
 		return nil, false
 	}
-	p.w = w
+	p.w, p.width = w, plan.Width(w.Input)
 	if p.pre != nil {
 		for i, e := range p.pre.Exprs {
 			if p.windowColumn(i) < 0 && slices.ContainsFunc(expr.Columns(e), p.ofWindow) {
@@ -80,7 +82,7 @@ func newPanes(a *plan.Aggregate) (*panes, bool) {
 }
 
 // ofWindow reports whether a column of the window's output is its start or end.
-func (p *panes) ofWindow(col int) bool { return col >= len(p.w.Input.Schema()) }
+func (p *panes) ofWindow(col int) bool { return col >= p.width }
 
 // windowColumn says whether column i of the aggregate's input is the start (0) or end (1) of the
 // window; -1: neither.
@@ -92,7 +94,7 @@ func (p *panes) windowColumn(i int) int {
 		}
 		i = c.Index
 	}
-	return max(i-len(p.w.Input.Schema()), -1)
+	return max(i-p.width, -1)
 }
 
 // overPanes reports whether the time of a window is the start of panes of its step.
@@ -113,7 +115,7 @@ func overPanes(w *plan.Window) bool {
 			n, col = below.Input, below.GroupBy[col]
 		case *plan.Window:
 			return below.Kind == plan.Tumble && below.SizeMicros == w.SlideMicros &&
-				col == len(below.Input.Schema())
+				col == plan.Width(below.Input)
 		default:
 			return false
 		}
@@ -218,7 +220,7 @@ func (p *panes) plan() plan.Node {
 // paneInput is the input of the inner aggregate: the columns of the old one, of which those of the
 // window mean nothing now, and the start of the pane.
 func (p *panes) paneInput(tumble *plan.Window) plan.Node {
-	start := len(tumble.Input.Schema())
+	start := plan.Width(tumble.Input)
 	pre := &plan.Project{Input: tumble}
 	for i, f := range p.fields {
 		e := expr.Expr(expr.Column{Index: i, T: f.Type})

@@ -13,16 +13,16 @@ import (
 //
 // by the rows of rank 1 in each group: one operator and one state instead of three. Rows with a
 // NULL in g or p match nothing in a join and are left out first.
-func top1OnMax(n plan.Node) plan.Node {
+func (r rewriter) top1OnMax(n plan.Node) plan.Node {
 	j, ok := n.(*plan.Join)
 	if !ok || j.Kind != plan.InnerJoin || j.Residual != nil {
 		return n
 	}
-	if top := ownMax(j.Left, j.Right, j.LeftKeys, j.RightKeys); top != nil {
-		return top.project(j, 0, len(j.Left.Schema()))
+	if top := r.ownMax(j.Left, j.Right, j.LeftKeys, j.RightKeys); top != nil {
+		return top.project(j, 0, plan.Width(j.Left))
 	}
-	if top := ownMax(j.Right, j.Left, j.RightKeys, j.LeftKeys); top != nil {
-		return top.project(j, len(j.Left.Schema()), 0)
+	if top := r.ownMax(j.Right, j.Left, j.RightKeys, j.LeftKeys); top != nil {
+		return top.project(j, plan.Width(j.Left), 0)
 	}
 	return n
 }
@@ -35,7 +35,7 @@ type own struct {
 
 // ownMax builds the rows of rank 1 if agg aggregates the same rows and the keys join all of its
 // columns with the columns that they come from; nil if not.
-func ownMax(rows, agg plan.Node, rowKeys, aggKeys []int) *own {
+func (r rewriter) ownMax(rows, agg plan.Node, rowKeys, aggKeys []int) *own {
 	out, a := unpicked(agg)
 	if a == nil || len(a.Calls) != 1 || len(aggKeys) != len(a.GroupBy)+1 {
 		return nil
@@ -44,13 +44,18 @@ func ownMax(rows, agg plan.Node, rowKeys, aggKeys []int) *own {
 	if call.Func != plan.Max && call.Func != plan.Min || call.Filter >= 0 {
 		return nil
 	}
-	at := matchRows(rows, a.Input)
+	r.Times(2, func() {
+		r.PayPlan(rows)
+		r.PayPlan(a.Input)
+	})
+	at := r.matchRows(rows, a.Input)
 	if at == nil {
 		return nil
 	}
 	from := make([]int, 0, len(a.GroupBy)+1) // per output of the aggregate: column of rows
+	fields := a.Input.Schema()
 	for _, c := range append(append([]int{}, a.GroupBy...), call.Arg) {
-		if at[c] < 0 || inexact(a.Input.Schema()[c].Type) {
+		if at[c] < 0 || inexact(fields[c].Type) {
 			return nil
 		}
 		from = append(from, at[c])
@@ -82,7 +87,7 @@ func ownMax(rows, agg plan.Node, rowKeys, aggKeys []int) *own {
 // unpicked is the aggregate below projections that only pick columns, and which of its outputs
 // each column is.
 func unpicked(n plan.Node) (out []int, a *plan.Aggregate) {
-	out = make([]int, len(n.Schema()))
+	out = make([]int, plan.Width(n))
 	for i := range out {
 		out[i] = i
 	}
@@ -152,7 +157,7 @@ func (o *own) project(j *plan.Join, at, aggAt int) plan.Node {
 		p.Exprs[i] = expr.Column{Index: col, T: fields[i].Type}
 		p.Names[i], p.Hide[i] = fields[i].Name, fields[i].Hidden
 	}
-	for c := range len(o.node.Schema()) {
+	for c := range plan.Width(o.node) {
 		set(at+c, c)
 	}
 	for c, col := range o.same {

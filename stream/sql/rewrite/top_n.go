@@ -28,7 +28,7 @@ func topN(n plan.Node) plan.Node {
 	if !ok {
 		return n
 	}
-	b := rankBounds{col: len(o.Schema()) - 1, least: 1, most: math.MaxInt64}
+	b := rankBounds{col: plan.Width(o) - 1, least: 1, most: math.MaxInt64}
 	var stay []expr.Expr
 	for _, c := range conjuncts(f.Pred) {
 		if !b.take(c, kind == plan.RowNumber) {

@@ -134,7 +134,7 @@ func TestPruneKeepsTies(t *testing.T) {
 		top := &plan.Project{
 			Input: n, Exprs: []expr.Expr{expr.Column{Index: 0, T: tInt}}, Names: []string{"g"},
 		}
-		got := plan.Print(pruneColumns(top))
+		got := plan.Print(rewriter{}.pruneColumns(top))
 		if !strings.Contains(got, c.want) || strings.Contains(got, "number") {
 			t.Errorf("kind %d, key %v:\n%s", c.kind, c.key, got)
 		}

@@ -14,7 +14,8 @@ func TestNoRuleChangesRows(t *testing.T) {
 		nil, {{value.NewInt8(1)}}, {{value.NewInt8(2)}, {value.NullDatum}, {value.NewInt8(2)}},
 	} {
 		n := &plan.Values{Fields: []plan.Field{{Name: "n", Type: tInt}}, Rows: rows}
-		if got, want := plan.Encode(settle(n, Rules())), plan.Encode(n); !bytes.Equal(got, want) {
+		got, want := plan.Encode(rewriter{}.settle(n, Rules())), plan.Encode(n)
+		if !bytes.Equal(got, want) {
 			t.Errorf("%v become %x, were %x", rows, got, want)
 		}
 	}

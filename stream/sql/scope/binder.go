@@ -8,6 +8,7 @@ import (
 
 	"weir/internal/invariant"
 	"weir/stream/catalog"
+	"weir/stream/cost"
 	"weir/stream/plan"
 	"weir/stream/sql/parse"
 	"weir/stream/sql/statement"
@@ -57,6 +58,8 @@ const (
 
 // Binder is the state of binding one statement.
 type Binder struct {
+	*cost.Meter // of Options
+
 	Raw     *parse.Raw
 	Catalog *catalog.Catalog
 	Options statement.Options
@@ -81,6 +84,7 @@ type Binder struct {
 	enums    map[int]*catalog.Relation // that the statement has met, by number
 	InPlain  bool                      // the query is a plain view's: those that it names stay names
 	Function *catalog.Function         // whose body is bound; nil: none
+	Depth    int                       // of the expression that is being bound
 	Reads    int                       // relations read so far
 	repeated int                       // expression nodes repeated so far
 	With     *WithQuery
@@ -103,6 +107,8 @@ type Binder struct {
 
 	Locks []statement.Locking // what FOR UPDATE and its like name, so far
 
+	Punctual map[uint32]bool // views that were found to read no late rows
+
 	Histories map[*ast.RangeVar]*catalog.Relation // tables of temporal joins, read by versions
 }
 
@@ -110,7 +116,7 @@ type Binder struct {
 func (b *Binder) Errorf(at int, state, format string, args ...any) *parse.Error {
 	e := &parse.Error{SQLState: state, Message: fmt.Sprintf(format, args...)}
 	if at > 0 {
-		e.Position = b.Raw.Position(at)
+		e.Position = b.Position(at)
 	}
 	return e
 }
@@ -130,7 +136,7 @@ func (b *Binder) At(offset int, err error) error {
 	}
 	e := b.AsError(err)
 	if offset > 0 {
-		e.Position = b.Raw.Position(offset)
+		e.Position = b.Position(offset)
 	}
 	return e
 }
@@ -153,11 +159,13 @@ func (b *Binder) AsError(err error) *parse.Error {
 }
 
 func (b *Binder) Notice(state, message, hint string) {
+	b.Pay(2 * cost.Unit)
 	b.Notices = append(b.Notices, statement.Notice{SQLState: state, Message: message, Hint: hint})
 }
 
 // Checked checks a plan: only limits can fail.
 func (b *Binder) Checked(n plan.Node) error {
+	b.PayCheck(n)
 	if err := plan.Check(n); errors.Is(err, plan.ErrColumns) {
 		return b.Errorf(0, "54011", "a query can have at most %d columns", plan.MaxColumns)
 	} else if err != nil {
@@ -182,6 +190,7 @@ func (b *Binder) Finished(n plan.Node) (plan.Node, error) {
 	if n = b.Tidy(n); rights != nil {
 		plan.KeepReadings(rights, n)
 	}
+	b.PayCompile(n)
 	if err := b.fieldTypes(n); err != nil {
 		return nil, err
 	}

@@ -64,6 +64,7 @@ func (b *Binder) TypeText(t value.Type) string {
 // labeled makes a text a value of an enum: 22P02 if it is none of its labels.
 func (b *Binder) labeled(e expr.Expr, r *catalog.Relation, at int) (expr.Expr, error) {
 	if c, ok := e.(expr.Const); ok {
+		b.Pay(len(r.Columns))
 		if !c.D.IsNull() && !slices.Contains(r.Labels(), c.D.S) {
 			return nil, b.Errorf(at, "22P02", "invalid input value for enum %s: %q", r.Name, c.D.S)
 		}
@@ -83,6 +84,7 @@ func (b *Binder) labels(r *catalog.Relation, at int) (expr.Const, error) {
 		return expr.Const{}, b.Unsupported(at, "the order of an enum, or a cast to it, in a view is",
 			"Use it in the query over the view.")
 	}
+	b.Pay(8 * len(r.Columns))
 	var list []value.Datum
 	for _, l := range r.Labels() {
 		list = append(list, value.NewText(l))

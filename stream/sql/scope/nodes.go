@@ -1,8 +1,9 @@
 package scope
 
 import (
-	"fmt"
 	"slices"
+	"strconv"
+	"strings"
 
 	"weir/stream/catalog"
 	"weir/stream/expr"
@@ -97,11 +98,20 @@ func (p *PreProject) Column(e expr.Expr, name string) int {
 
 // UnusedName numbers a name that is taken.
 func UnusedName(name string, taken []string) string {
-	out := name
-	for i := 2; slices.Contains(taken, out); i++ {
-		out = fmt.Sprintf("%s_%d", name, i)
+	if !slices.Contains(taken, name) {
+		return name
 	}
-	return out
+	numbered := map[string]bool{}
+	for _, t := range taken {
+		if strings.HasPrefix(t, name) {
+			numbered[t] = true
+		}
+	}
+	for i := 2; ; i++ {
+		if out := name + "_" + strconv.Itoa(i); !numbered[out] {
+			return out
+		}
+	}
 }
 
 func ColumnAt(i int, t value.Type) expr.Expr { return expr.Column{Index: i, T: t} }
@@ -139,10 +149,14 @@ func (b *Binder) ConstantOf(e expr.Expr) (value.Datum, bool) {
 	if c, ok := e.(expr.Const); ok {
 		return c.D, true
 	}
+	b.PayExpr(e)
 	if !expr.IsConst(e) || expr.Check(e, []value.Type{}) != nil {
 		return value.Datum{}, false
 	}
+	b.Times(decodePasses, func() { b.PayExpr(e) })
+	b.PayPatterns(e)
 	d, err := expr.EvalRow(e, nil, b.Env())
+	b.Pay(len(d.S) / 2)
 	return d, err == nil
 }
 

@@ -10,6 +10,7 @@ import (
 
 // Record makes a row of fields. They are kept, so that those without a type can still take one.
 func (b *Binder) Record(fields []Scalar, names []string, at int) (Scalar, error) {
+	b.Pay(ColumnTicks * len(fields))
 	row := &expr.Row{Args: make([]expr.Expr, len(fields))}
 	types := make([]value.Field, len(fields))
 	for i, s := range fields {
@@ -38,6 +39,7 @@ func (b *Binder) aligned(list []Scalar) ([]Scalar, error) {
 			continue
 		}
 		rows++
+		b.PayExpr(s.Expr)
 		for i, f := range s.Type().RecordFields() {
 			untyped := s.Fields != nil && s.Fields[i].Untyped()
 			open = open || untyped

@@ -66,10 +66,12 @@ func (b *Binder) AsType(s Scalar, t value.Type) (Scalar, error) {
 
 // literal reads a literal: a jsonb keeps the numbers that no numeric has room for.
 func (b *Binder) literal(text string, t value.Type) (value.Datum, error) {
+	b.Pay(ExprTicks + len(text))
 	if b.Options.Former {
 		return ParseDatum(text, t)
 	}
 	d, err := value.ParseWide(text, t)
+	b.Pay(len(d.S)) // numbers of jsonb are written out
 	if err != nil {
 		return value.Datum{}, err
 	}
@@ -215,6 +217,7 @@ func (b *Binder) Settled(s Scalar) (Scalar, error) { return b.AsType(s, TextType
 
 // Apply applies an operator or function.
 func (b *Binder) Apply(at int, name string, args ...Scalar) (Scalar, error) {
+	b.Pay(resolveTicks + len(args))
 	args, err := b.ofJSON(name, args)
 	if err == nil {
 		args, err = b.besideChar(name, args)
@@ -261,7 +264,7 @@ func (b *Binder) applied(
 ) (Scalar, error) {
 	if err != nil {
 		e := b.AsError(err)
-		e.Position = b.Raw.Position(at)
+		e.Position = b.Position(at)
 		if e.SQLState == "42883" && e.Hint == "" {
 			e.Hint = "No operator or function matches the given name and argument types. " +
 				"You might need to add explicit type casts."
@@ -332,6 +335,7 @@ func (b *Binder) Unify(list []Scalar, at int) ([]expr.Expr, value.Type, error) {
 
 // Repeat accounts for an operand that a rewriting uses again.
 func (b *Binder) Repeat(s Scalar) error {
+	b.PayExpr(s.Expr)
 	n := SizeOf(s.Expr, MaxRepeated)
 	if b.repeated += n; b.repeated > MaxRepeated {
 		return b.Errorf(s.At, StateTooComplex,

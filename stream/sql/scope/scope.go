@@ -55,6 +55,9 @@ func (b *Binder) Find(sc *Scope, ref *ast.ColumnRef) (Scalar, error) {
 		table = parts[0]
 	}
 	for level := sc; level != nil; level = level.Outer {
+		if schema != "" {
+			b.PaySearch(len(level.Cols))
+		}
 		if table != "" && !level.Has(table) || schema != "" && !level.HasIn(schema, table) {
 			continue
 		}
@@ -81,6 +84,7 @@ func (b *Binder) Find(sc *Scope, ref *ast.ColumnRef) (Scalar, error) {
 
 // findIn returns the number of a column among those of one query, -1 if there is none.
 func (b *Binder) findIn(sc *Scope, at int, table, name string) (int, error) {
+	b.PaySearch(len(sc.Cols))
 	found := -1
 	for i, c := range sc.Cols {
 		if c.Name != name || table != "" && c.Table != table || table == "" && c.Merged {
@@ -141,6 +145,7 @@ func (b *Binder) noColumn(sc *Scope, at int, table, name string) error {
 		if table != "" && c.Table != table || c.Hidden {
 			continue
 		}
+		b.PaySearch(len(name) * len(c.Name) / 2)
 		if d := distance(name, c.Name); d < dist {
 			best, dist = c.Table+"."+c.Name, d
 		}

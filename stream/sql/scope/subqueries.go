@@ -35,6 +35,7 @@ func (b *Binder) outerColumn(sc *Scope, c Column, at int) (Scalar, error) {
 	if c.Table != "" {
 		name = c.Table + "." + c.Name
 	}
+	b.PaySearch(len(b.Outers))
 	for id, o := range b.Outers {
 		if o.Space == sc.Space && o.Sub == nil {
 			if have, ok := o.Expr.(expr.Column); ok && have.Index == c.Index {
@@ -70,6 +71,7 @@ func (b *Binder) ReadsOf(s *Space, n plan.Node) []int {
 	seen := map[int]bool{}
 	b.EachOuter(n, func(id int) {
 		if o := b.Outers[id]; o.Sub == nil && o.Space == s {
+			b.PayExpr(o.Expr)
 			for _, c := range expr.Columns(o.Expr) {
 				if !seen[c] {
 					seen[c] = true
@@ -86,6 +88,7 @@ func (b *Binder) EachOuter(n plan.Node, visit func(id int)) {
 	if len(b.Outers) == 0 {
 		return
 	}
+	b.PayPlan(n)
 	plan.Walk(n, func(n plan.Node) {
 		for _, e := range n.Scalars() {
 			for _, id := range expr.Outers(e) {

@@ -79,10 +79,12 @@ func (b *Binder) rowOfTable(sc, level *Scope, table string, at int) (Scalar, err
 func (b *Binder) FieldsOf(sc, level *Scope, table string, at int) (
 	fields []Scalar, names []string, err error,
 ) {
+	b.PaySearch(2 * len(level.Cols))
 	for _, c := range level.Cols {
 		if c.Table != table || c.Hidden {
 			continue
 		}
+		b.Pay(ColumnTicks)
 		s, err := b.columnOf(sc, level, c, at)
 		if err != nil {
 			return nil, nil, err

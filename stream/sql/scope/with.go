@@ -24,6 +24,7 @@ type WithQuery struct {
 // FindWith returns the WITH query of a name, nil if there is none.
 func (b *Binder) FindWith(name string) *WithQuery {
 	for c := b.With; c != nil; c = c.Outer {
+		b.Pay(1)
 		if c.Name == name {
 			return c
 		}

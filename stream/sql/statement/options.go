@@ -1,6 +1,7 @@
 package statement
 
 import (
+	"weir/stream/cost"
 	"weir/stream/expr"
 	"weir/stream/value"
 )
@@ -34,10 +35,13 @@ type Options struct {
 	Temporary bool
 	// Path are the schemas in which names are looked up that are written without one; nil: public.
 	Path []string
+	// Meter is the budget for planning the statement; nil: cost.MaxWork.
+	Meter *cost.Meter
 	// Parts, if set, is how many parts of expressions may still be bound. Binding takes away from it,
 	// and stops where it comes below 0.
 	Parts *int
-	// Calls counts the calls that binding makes itself, where arguments are constants; nil: nobody
-	// counts. Once it is out, what is constant stays to be computed.
+	// Calls counts the calls that binding makes itself, where arguments are constants. Once it is out,
+	// what is constant stays to be computed. If it is nil they may take cost.MaxWork, or any work
+	// where Meter is off.
 	Calls *expr.Meter
 }

@@ -39,15 +39,16 @@ func whole(n plan.Node) *flat {
 // makes the better plans and is tried first; the second takes every operator.
 type unnester struct {
 	l    *Linker
-	vars []int // numbers of the values
-	set  bool  // how often a row comes does not matter
-	self bool  // within a recursion that reads them
+	vars []int       // numbers of the values
+	at   map[int]int // place of each in vars
+	set  bool        // how often a row comes does not matter
+	self bool        // within a recursion that reads them
 	deps map[plan.Node]bool
 }
 
 // unnester is one for what a plan reads of node's rows.
 func (l *Linker) unnester(n plan.Node) *unnester {
-	u := &unnester{l: l, deps: map[plan.Node]bool{}}
+	u := &unnester{l: l, at: map[int]int{}, deps: map[plan.Node]bool{}}
 	seen := map[int]bool{}
 	l.b.EachOuter(n, func(id int) {
 		if seen[id] {
@@ -55,6 +56,7 @@ func (l *Linker) unnester(n plan.Node) *unnester {
 		}
 		seen[id] = true
 		if v, err := l.value(id); v != nil || err != nil {
+			u.at[id] = len(u.vars)
 			u.vars = append(u.vars, id)
 		}
 	})
@@ -91,7 +93,8 @@ func (l *Linker) prepare(vars []int) error {
 // free reports whether an expression reads one of the values.
 func (u *unnester) free(e expr.Expr) bool {
 	return slices.ContainsFunc(expr.Outers(e), func(id int) bool {
-		return slices.Contains(u.vars, id)
+		_, ok := u.at[id]
+		return ok
 	})
 }
 
@@ -118,13 +121,20 @@ func (u *unnester) pull(n plan.Node) (f *flat, ok bool) {
 	if !u.depends(n) {
 		return whole(n), true
 	}
+	u.l.b.Times(2, func() { u.l.b.PayPlan(n) })
 	set := u.set
 	if f, ok = u.lift(n); !ok {
 		var err error
 		f, err = u.l.domain(n)
 		ok = err == nil
 	}
-	u.set = set
+	if u.set = set; ok {
+		u.l.b.Times(4, func() {
+			u.l.b.PayExpr(f.preds...)
+			u.l.b.PayExpr(f.outs...)
+		})
+		u.l.b.PayPlan(f.node)
+	}
 	return f, ok
 }
 
@@ -146,7 +156,7 @@ func (u *unnester) lift(n plan.Node) (f *flat, ok bool) {
 		}
 		outs := make([]expr.Expr, len(n.Exprs))
 		for i, e := range n.Exprs {
-			outs[i] = expr.Substitute(e, f.outs)
+			outs[i] = u.l.b.Substitute(e, f.outs)
 		}
 		f.outs = outs
 		return f, true
@@ -172,7 +182,7 @@ func (u *unnester) pullFilter(n *plan.Filter) (*flat, bool) {
 		return nil, false
 	}
 	for _, c := range scope.Conjuncts(n.Pred) {
-		c = expr.Substitute(c, f.outs)
+		c = u.l.b.Substitute(c, f.outs)
 		switch {
 		case f.always:
 			f.post = append(f.post, c)
@@ -382,11 +392,11 @@ func (u *unnester) pullFlatten(n *plan.Flatten) (*flat, bool) {
 	}
 	args := n.Scalars()
 	for i, e := range args {
-		if args[i] = expr.Substitute(e, f.outs); u.free(args[i]) {
+		if args[i] = u.l.b.Substitute(e, f.outs); u.free(args[i]) {
 			return nil, false
 		}
 	}
-	base := len(f.node.Schema())
+	base := plan.Width(f.node)
 	f.node = n.With([]plan.Node{f.node}).(*plan.Flatten).WithScalars(args)
 	for i, field := range n.Fields {
 		f.outs = append(f.outs, scope.ColumnAt(base+i, field.Type))
@@ -398,12 +408,13 @@ func (u *unnester) pullFlatten(n *plan.Flatten) (*flat, bool) {
 func (u *unnester) pullUnion(n *plan.UnionAll) (*flat, bool) {
 	out := &plan.UnionAll{}
 	var first []equality
+	fields := n.Schema()
 	for i, in := range n.Inputs {
 		f, ok := u.pull(in)
 		if !ok {
 			return nil, false
 		}
-		p, eqs, ok := u.grouping(f, n.Schema())
+		p, eqs, ok := u.grouping(f, fields)
 		if !ok || i > 0 && !sameValues(first, eqs) {
 			return nil, false
 		}
@@ -412,7 +423,7 @@ func (u *unnester) pullUnion(n *plan.UnionAll) (*flat, bool) {
 		}
 		out.Inputs = append(out.Inputs, p)
 	}
-	return u.partitioned(out, n, len(n.Schema()), first), true
+	return u.partitioned(out, n, plan.Width(n), first), true
 }
 
 func sameValues(a, b []equality) bool {
@@ -446,7 +457,7 @@ func (u *unnester) pullJoin(n *plan.Join) (*flat, bool) {
 		}
 		r = materialized(r)
 	}
-	width := len(l.node.Schema())
+	width := plan.Width(l.node)
 	outs := slices.Clone(l.outs)
 	for _, e := range r.outs {
 		outs = append(outs, expr.Shift(e, width))
@@ -458,7 +469,7 @@ func (u *unnester) pullJoin(n *plan.Join) (*flat, bool) {
 	on, lifted := shared, slices.Clone(l.preds)
 	lifted = append(lifted, rest...)
 	for _, c := range joinConditions(n) {
-		c = expr.Substitute(c, outs)
+		c = u.l.b.Substitute(c, outs)
 		switch {
 		case !u.free(c):
 			on = append(on, c)
@@ -473,7 +484,7 @@ func (u *unnester) pullJoin(n *plan.Join) (*flat, bool) {
 	for _, p := range lifted {
 		out.preds = append(out.preds, moveRight(p, width, base))
 	}
-	for _, e := range outs[:len(n.Schema())] {
+	for _, e := range outs[:plan.Width(n)] {
 		out.outs = append(out.outs, moveRight(e, width, base))
 	}
 	return out, true
@@ -500,9 +511,10 @@ func (u *unnester) shared(l, r *flat, width int) (on, rest []expr.Expr, ok bool)
 	ok = true
 	for _, p := range r.preds {
 		qs, isEq := u.l.equalities([]expr.Expr{p})
+		u.l.b.PaySearch(len(ls))
 		found := false
 		for _, q := range ls {
-			if isEq && q.call.Fn == qs[0].call.Fn && expr.Equal(q.value, qs[0].value) {
+			if isEq && q.call.Fn == qs[0].call.Fn && u.l.b.Equal(q.value, qs[0].value) {
 				e := qs[0].with(expr.Shift(qs[0].inner, width)).(*expr.Call)
 				args := slices.Clone(e.Args)
 				if args[0] = q.inner; !qs[0].left {
@@ -528,7 +540,7 @@ func materialized(f *flat) *flat {
 	if !slices.ContainsFunc(f.outs, func(e expr.Expr) bool { return !bare(e) }) {
 		return f
 	}
-	width := len(f.node.Schema())
+	width := plan.Width(f.node)
 	out := *f
 	out.outs = slices.Clone(f.outs)
 	var extra []expr.Expr
@@ -549,7 +561,7 @@ func nullable(f *flat, l *Linker) *flat {
 	out := *f
 	var extra []expr.Expr
 	var names []string
-	width := len(f.node.Schema())
+	width := plan.Width(f.node)
 	out.outs = slices.Clone(f.outs)
 	flag := false
 	for i, e := range f.outs {

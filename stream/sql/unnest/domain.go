@@ -22,7 +22,7 @@ func (l *Linker) domain(n plan.Node) (*flat, error) {
 		if err != nil {
 			return nil, err
 		}
-		if cols := expr.Columns(v); len(cols) > 0 && cols[len(cols)-1] >= len(p.Input.Schema()) {
+		if cols := expr.Columns(v); len(cols) > 0 && cols[len(cols)-1] >= plan.Width(p.Input) {
 			p.Input = l.Node
 		}
 		p.Exprs = append(p.Exprs, v)
@@ -39,6 +39,7 @@ func (l *Linker) domain(n plan.Node) (*flat, error) {
 		e.Hint = "Join what the subquery reads in FROM and group the result."
 		return nil, e
 	}
+	l.b.PayPlan(node)
 	f := &flat{node: node, flag: -1}
 	for i, id := range u.vars {
 		v, col := p.Exprs[i], scope.ColumnAt(i, p.Exprs[i].Type())
@@ -59,6 +60,8 @@ type domain struct {
 
 // apply returns the plan for all values: their columns, then its own.
 func (d *domain) apply(n plan.Node) (plan.Node, error) {
+	d.l.b.PayPlan(d.values)
+	d.l.b.PayPlan(n)
 	if isOneRow(n) {
 		return d.values, nil
 	}
@@ -201,7 +204,7 @@ func (d *domain) filter(n *plan.Filter) (plan.Node, error) {
 
 // inOrder picks the values and the columns from base on.
 func (d *domain) inOrder(n plan.Node, fields []plan.Field, base int) plan.Node {
-	if base == d.width && len(n.Schema()) == d.width+len(fields) {
+	if base == d.width && plan.Width(n) == d.width+len(fields) {
 		return n
 	}
 	p := scope.Picked(n, d.width)
@@ -275,7 +278,7 @@ func (d *domain) join(n *plan.Join) (plan.Node, error) {
 		}
 	}
 	// Columns: the left side's from lbase, the right side's from rbase, the values from values.
-	lw, width := len(n.Left.Schema()), len(left.Schema())
+	lw, width := plan.Width(n.Left), plan.Width(left)
 	lbase, rbase, values := 0, width, width
 	if ld {
 		lbase, values = d.width, 0
@@ -319,10 +322,8 @@ func (d *domain) join(n *plan.Join) (plan.Node, error) {
 func (d *domain) readAt(e expr.Expr, base int, at func(int) int) expr.Expr {
 	return expr.Rewrite(expr.Remap(e, at), func(e expr.Expr) expr.Expr {
 		if o, ok := e.(expr.Outer); ok {
-			for i, id := range d.vars {
-				if id == o.ID {
-					return scope.ColumnAt(base+i, o.T)
-				}
+			if i, ok := d.at[o.ID]; ok {
+				return scope.ColumnAt(base+i, o.T)
 			}
 		}
 		return e
@@ -336,7 +337,7 @@ func (d *domain) recursive(n *plan.Recursive) (plan.Node, error) {
 		return nil, err
 	}
 	in := *d
-	in.unnester = &unnester{l: d.l, vars: d.vars, self: true, deps: map[plan.Node]bool{}}
+	in.unnester = &unnester{l: d.l, vars: d.vars, at: d.at, self: true, deps: map[plan.Node]bool{}}
 	step, err := in.apply(n.Step)
 	if err != nil {
 		return nil, err

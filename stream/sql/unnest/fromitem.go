@@ -76,6 +76,7 @@ func (f *FromList) ready(b *Binder, placed []int, rest []FromItem, i int) bool {
 		if c < len(placed) && placed[c] >= 0 {
 			continue
 		}
+		b.PaySearch(f.Space.Width / 4)
 		if slices.ContainsFunc(rest, func(it FromItem) bool { return slices.Contains(it.Cols, c) }) {
 			return false
 		}

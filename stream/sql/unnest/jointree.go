@@ -20,6 +20,8 @@ type joining struct {
 }
 
 func (t *joining) set(it FromItem) {
+	t.b.PayPlan(it.Node)
+	t.b.PaySearch(4 * t.space.Width)
 	t.item, t.pos = it, it.Positions(t.space.Width)
 }
 
@@ -85,6 +87,7 @@ func (t *joining) next(
 		if len(t.b.ReadsOf(t.space, it.Node)) > 0 { // LATERAL: it belongs beside what it reads
 			return i, nil, conds
 		}
+		t.b.Times(3+len(it.Cols)/64, func() { t.b.PayExpr(conds...) })
 		keys, other = nil, nil
 		for _, c := range conds {
 			if k, ok := t.key(it, c); ok {
@@ -142,8 +145,9 @@ func (t *joining) add(it FromItem, keys []keyPair, conds []expr.Expr) ([]expr.Ex
 	if len(t.b.ReadsOf(t.space, it.Node)) > 0 {
 		return conds, t.addLateral(it)
 	}
+	t.b.Times(2, func() { t.b.PayExpr(conds...) })
 	pos := it.Positions(t.space.Width)
-	width := len(t.item.Node.Schema())
+	width := plan.Width(t.item.Node)
 	at := func(i int) int {
 		if t.pos[i] >= 0 {
 			return t.pos[i]
@@ -177,7 +181,7 @@ func beside(l, r FromItem, kind plan.JoinKind, on []expr.Expr) FromItem {
 		out.Cols = append(out.Cols, -1)
 	}
 	out.Cols = append(out.Cols, r.Cols...)
-	for len(out.Cols) < len(j.Schema()) {
+	for width := plan.Width(j); len(out.Cols) < width; {
 		out.Cols = append(out.Cols, -1)
 	}
 	return out
@@ -197,7 +201,7 @@ func (t *joining) addLateral(it FromItem) error {
 func (b *Binder) JoinItems(
 	s *scope.Space, kind plan.JoinKind, l, r FromItem, on []expr.Expr,
 ) (FromItem, error) {
-	width := len(l.Node.Schema())
+	width := plan.Width(l.Node)
 	lp, rp := l.Positions(s.Width), r.Positions(s.Width)
 	moved := make([]expr.Expr, len(on))
 	for i, c := range on {
@@ -222,38 +226,33 @@ func (b *Binder) JoinItems(
 type KeySide struct {
 	node  plan.Node
 	width int
-	extra []expr.Expr
+	extra scope.ExprSet
 }
 
-func NewSide(n plan.Node) *KeySide { return &KeySide{node: n, width: len(n.Schema())} }
+func NewSide(n plan.Node) *KeySide { return &KeySide{node: n, width: plan.Width(n)} }
 
 func (s *KeySide) Column(e expr.Expr) int {
 	if c, ok := e.(expr.Column); ok {
 		return c.Index
 	}
-	for i, x := range s.extra {
-		if expr.Equal(x, e) {
-			return s.width + i
-		}
-	}
-	s.extra = append(s.extra, e)
-	return s.width + len(s.extra) - 1
+	i, _ := s.extra.Add(e)
+	return s.width + i
 }
 
 func (s *KeySide) Done() plan.Node {
-	if len(s.extra) == 0 {
+	if len(s.extra.List) == 0 {
 		return s.node
 	}
-	names := make([]string, len(s.extra))
+	names := make([]string, len(s.extra.List))
 	for i := range names {
 		names[i] = fmt.Sprintf("key%d", i+1)
 	}
-	return Extended(s.node, s.extra, names, true)
+	return Extended(s.node, s.extra.List, names, true)
 }
 
 // Extended computes expressions behind the columns of a node.
 func Extended(n plan.Node, extra []expr.Expr, names []string, hide bool) plan.Node {
-	p := scope.Picked(n, len(n.Schema()))
+	p := scope.Picked(n, plan.Width(n))
 	for i, e := range extra {
 		p.Exprs = append(p.Exprs, e)
 		p.Names = append(p.Names, names[i])
@@ -269,7 +268,7 @@ func Extended(n plan.Node, extra []expr.Expr, names []string, hide bool) plan.No
 func pair(
 	kind plan.JoinKind, left, right plan.Node, conds []expr.Expr,
 ) (j *plan.Join, base int) {
-	width := len(left.Schema())
+	width := plan.Width(left)
 	var lf, rf, residual []expr.Expr
 	var keys [][2]expr.Expr
 	for _, c := range conds {
@@ -295,7 +294,7 @@ func pair(
 		j.RightKeys = append(j.RightKeys, r.Column(expr.Shift(k[1], -width)))
 	}
 	j.Left, j.Right = l.Done(), r.Done()
-	base = len(j.Left.Schema())
+	base = plan.Width(j.Left)
 	if len(residual) > 0 {
 		j.Residual = expr.Remap(scope.AllOf(residual), func(i int) int {
 			if i >= width {

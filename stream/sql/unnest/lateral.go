@@ -11,7 +11,7 @@ import (
 // for which the item has none stay; on is over the tree's columns, then the item's.
 func (t *joining) lateral(it FromItem, keep bool, on []expr.Expr) (FromItem, error) {
 	l := t.linker()
-	width := len(l.Node.Schema())
+	width := plan.Width(l.Node)
 	out := FromItem{At: it.At, Cols: append([]int(nil), t.item.Cols...)}
 	for len(out.Cols) < width {
 		out.Cols = append(out.Cols, -1)

@@ -49,12 +49,13 @@ func (l *Linker) value(id int) (expr.Expr, error) {
 	if e, ok := l.done[id]; ok {
 		return e, nil
 	}
+	l.b.Times(2, func() { l.b.PayExpr(o.Expr) })
 	e, err := l.over(o.Expr)
 	if err != nil {
 		e := l.b.AsError(err)
 		if e.SQLState == scope.StateGrouping {
 			e.Message = "subquery uses ungrouped column \"" + o.Name + "\" from outer query"
-			e.Position = l.b.Raw.Position(o.At)
+			e.Position = l.b.Position(o.At)
 		}
 		return nil, e
 	}
@@ -92,6 +93,7 @@ func (l *Linker) Expr(e expr.Expr) (expr.Expr, error) {
 		}
 		return a
 	})
+	l.b.PayExpr(out)
 	return out, fault
 }
 
@@ -128,6 +130,8 @@ func (l *Linker) answer(id int) (expr.Expr, error) {
 	if err != nil {
 		return nil, l.b.At(l.b.Outers[id].At, err)
 	}
+	l.b.PayPlan(l.Node)
+	l.b.PayExpr(e)
 	return l.remember(id, e), nil
 }
 
@@ -198,11 +202,12 @@ func (l *Linker) half(n plan.Node, kind plan.JoinKind) error {
 		l.Node = scope.Filtered(l.Node, []expr.Expr{e})
 		return err
 	}
-	conds, err := l.conds(f.preds, len(l.Node.Schema()))
+	conds, err := l.conds(f.preds, plan.Width(l.Node))
 	if err != nil {
 		return err
 	}
 	l.Node, _ = pair(kind, l.Node, f.node, conds)
+	l.b.PayPlan(l.Node)
 	return nil
 }
 
@@ -237,6 +242,7 @@ func (l *Linker) beside(e expr.Expr, base int) (expr.Expr, error) {
 		}
 		return v
 	})
+	l.b.PayExpr(out)
 	return out, fault
 }
 
@@ -256,7 +262,7 @@ func (l *Linker) exists(n plan.Node) (expr.Expr, error) {
 		}
 		eqs, _ = l.equalities(f.preds)
 	}
-	width := len(l.Node.Schema())
+	width := plan.Width(l.Node)
 	p := &plan.Project{Input: f.node}
 	conds := make([]expr.Expr, len(eqs))
 	for i, q := range eqs {
@@ -390,7 +396,7 @@ func (l *Linker) unique(f *flat) bool {
 // conditions, over node's columns and then the subquery's outputs. It returns the outputs over
 // node, NULL where there is no match.
 func (l *Linker) join(f *flat, keep bool, on []expr.Expr) ([]expr.Expr, error) {
-	width := len(l.Node.Schema())
+	width := plan.Width(l.Node)
 	if f.always {
 		return l.joinAlways(f, keep, on)
 	}
@@ -406,7 +412,7 @@ func (l *Linker) join(f *flat, keep bool, on []expr.Expr) ([]expr.Expr, error) {
 		return nil, err
 	}
 	for _, c := range on {
-		all = append(all, withOutputs(c, width, outs))
+		all = append(all, l.withOutputs(c, width, outs))
 	}
 	if isOneRow(f.node) && (!keep || len(all) == 0) {
 		l.Node = scope.Filtered(l.Node, all)
@@ -428,13 +434,15 @@ func (l *Linker) join(f *flat, keep bool, on []expr.Expr) ([]expr.Expr, error) {
 }
 
 // withOutputs puts a condition over node's columns and outputs over what the outputs are.
-func withOutputs(c expr.Expr, width int, outs []expr.Expr) expr.Expr {
-	return expr.Rewrite(c, func(e expr.Expr) expr.Expr {
+func (l *Linker) withOutputs(c expr.Expr, width int, outs []expr.Expr) expr.Expr {
+	out := expr.Rewrite(c, func(e expr.Expr) expr.Expr {
 		if col, ok := e.(expr.Column); ok && col.Index >= width {
 			return outs[col.Index-width]
 		}
 		return e
 	})
+	l.b.PayExpr(out)
+	return out
 }
 
 // moveRight moves the columns from width on to base.
@@ -454,7 +462,7 @@ func when(cond, e expr.Expr) expr.Expr {
 // joinAlways joins a subquery that has one row for each row of node, which stands in its plan
 // only where it has something to say.
 func (l *Linker) joinAlways(f *flat, keep bool, on []expr.Expr) ([]expr.Expr, error) {
-	width := len(l.Node.Schema())
+	width := plan.Width(l.Node)
 	all, err := l.conds(f.preds, width)
 	if err != nil {
 		return nil, err
@@ -472,13 +480,14 @@ func (l *Linker) joinAlways(f *flat, keep bool, on []expr.Expr) ([]expr.Expr, er
 		return nil, err
 	}
 	for _, c := range on {
-		conds = append(conds, withOutputs(c, width, outs))
+		conds = append(conds, l.withOutputs(c, width, outs))
 	}
 	switch {
 	case len(conds) == 0:
 	case keep:
 		for i, e := range outs {
 			outs[i] = when(scope.AllOf(conds), e)
+			l.b.PayExpr(outs[i])
 		}
 	default:
 		l.Node = scope.Filtered(l.Node, conds)

@@ -93,6 +93,7 @@ func (o *outerOn) reads(c expr.Expr) []int {
 		}
 	}
 	within = func(e expr.Expr, whole bool) {
+		o.b.PayExpr(e)
 		if whole {
 			out = append(out, expr.Columns(e)...)
 		}
@@ -120,7 +121,7 @@ func (o *outerOn) beside(it *FromItem, c expr.Expr) (expr.Expr, error) {
 		return nil, err
 	}
 	it.Cols = slices.Clone(it.Cols)
-	for len(it.Cols) < len(node.Schema())-len(answers) {
+	for width := plan.Width(node) - len(answers); len(it.Cols) < width; {
 		it.Cols = append(it.Cols, -1)
 	}
 	it.Node = node
@@ -188,8 +189,9 @@ func (o *outerOn) pairs(c expr.Expr, reads []int, plain []expr.Expr) (expr.Expr,
 	for i := range pos {
 		pos[i] = -1
 	}
+	fields := met.Node.Schema()
 	for i, col := range reads {
-		f := met.Node.Schema()[at[col]]
+		f := fields[at[col]]
 		p.Exprs = append(p.Exprs, scope.ColumnAt(at[col], f.Type))
 		p.Names = append(p.Names, fmt.Sprintf("pair%d", i+1))
 		pos[col] = i
@@ -199,9 +201,9 @@ func (o *outerOn) pairs(c expr.Expr, reads []int, plain []expr.Expr) (expr.Expr,
 		return nil, err
 	}
 	rp := o.Right.Positions(o.space.Width)
-	width := len(o.Right.Node.Schema())
+	width := plan.Width(o.Right.Node)
 	var same, on []expr.Expr
-	cols := make([]int, len(node.Schema())-len(ids))
+	cols := make([]int, plan.Width(node)-len(ids))
 	for i := range cols {
 		if cols[i] = -1; i >= len(reads) {
 			continue

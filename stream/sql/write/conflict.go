@@ -155,7 +155,7 @@ func (b *Binder) inferred(c *ast.InferClause, r *catalog.Relation) ([]byte, erro
 	if err != nil {
 		return nil, err
 	}
-	return expr.AppendExpr(nil, e), nil
+	return b.Encoded(e)
 }
 
 // arbiter is a unique constraint that decides conflicts.

@@ -74,6 +74,7 @@ func (b *Binder) Insert(s *ast.InsertStmt) (statement.Statement, error) {
 	}
 	if st.Rows != nil {
 		err = b.Checked(st.Source)
+		b.PayCompile(st.Source)
 	} else {
 		st.Source, err = b.Finished(scope.Arrived(st.Source))
 	}
@@ -193,6 +194,7 @@ func (b *Binder) insertRow(
 	if len(row) < len(cols) && listed {
 		return nil, b.Errorf(at, scope.StateSyntax, "INSERT has more target columns than expressions")
 	}
+	b.Pay(4 * len(r.Columns))
 	out := make([]expr.Expr, len(r.Columns))
 	for i, s := range row {
 		if s.IsDefault {
@@ -301,7 +303,9 @@ func (b *Binder) insertOrdered(
 			return nil, err
 		}
 		s.Keys[i].Col = len(p.Exprs)
+		b.PayExpr(by.Expr)
 		p.Exprs, p.Hide = append(p.Exprs, by.Expr), append(p.Hide, true)
+		b.Pay(6 * len(p.Names))
 		p.Names = append(p.Names, scope.UnusedName("order", p.Names))
 	}
 	return &s, nil

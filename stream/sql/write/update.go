@@ -76,6 +76,7 @@ func (b *Binder) rowScope(r *catalog.Relation, alias *ast.Alias) *scope.Scope {
 	if alias != nil {
 		name, schema = alias.AliasName, ""
 	}
+	b.Pay(scope.ColumnTicks * len(r.Columns))
 	sc := &scope.Scope{Tables: []string{name}}
 	for i, c := range r.Columns {
 		sc.Cols = append(sc.Cols, scope.Column{
@@ -99,7 +100,7 @@ func (b *Binder) checkExprs(types []value.Type, list []expr.Expr) error {
 		if e == nil {
 			continue
 		}
-		if err := expr.Check(e, types); err != nil {
+		if err := b.CheckExpr(e, types); err != nil {
 			return b.At(0, err)
 		}
 	}

@@ -24,7 +24,7 @@ func main() {
 		} else if err != nil {
 			panic(err)
 		}
-		raw, err := parse.Query(text)
+		raw, err := parse.Query(text, nil)
 		fmt.Fprintf(out, "%q ", text)
 		if err != nil {
 			fmt.Fprintf(out, "%v\n", err)

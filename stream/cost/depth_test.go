@@ -1,0 +1,81 @@
+package cost_test
+
+import (
+	"errors"
+	"flag"
+	"strings"
+	"testing"
+
+	"weir/stream/cost"
+	"weir/stream/expr"
+	"weir/stream/sql"
+	"weir/stream/sql/parse"
+)
+
+var deepest = flag.Bool("cost.deepest", false, "bind the deepest trees, in 1 GB of memory")
+
+// TestTreeDepthAtItsEdge uses a column called "or", at which the count of nesting starts over.
+func TestTreeDepthAtItsEdge(t *testing.T) {
+	const around = 5 // statement, select list, target; list of names, name
+	text := func(depth int) string { return "SELECT t.or" + strings.Repeat("+t.or", depth-around-1) }
+	if _, err := sql.Parse(text(parse.MaxTreeDepth)); err != nil {
+		t.Error(err)
+	}
+	if _, err := sql.Parse(text(parse.MaxTreeDepth + 1)); !tooComplex(err) {
+		t.Errorf("one level more: %v", err)
+	}
+	if _, err := sql.Parse("SELECT " + list(10*parse.MaxTreeDepth, "a", " OR ")); err != nil {
+		t.Errorf("operands of OR are on one level: %v", err)
+	}
+}
+
+// TestDeepestTreesFitTheStack: blocks without metered planning have no MaxTreeDepth, so binding
+// must survive whatever fits into a text. A stack overflow ends the test binary.
+func TestDeepestTreesFitTheStack(t *testing.T) {
+	if !*deepest {
+		t.Skip("needs -cost.deepest")
+	}
+	cat := newCatalog(t)
+	planned(t, cat, `CREATE TABLE d ("or" int, "end" int)`, cost.MaxWork)
+	for _, form := range []string{
+		strings.Repeat("~ ", 120) + "d.or+ @", "@" + strings.Repeat("+1", 120) + "+d.or",
+		"@" + strings.Repeat("::int", 120) + "+d.or", strings.Repeat("NOT ", 120) + "d.or= @",
+		"@" + strings.Repeat("IN(1)", 120) + "=d.or ", "mod(d.end,@)", "(d.end,@)", "ARRAY[d.end,@]",
+		"least(d.end,@)", "d.or IN(d.end,@)",
+	} {
+		toks, _ := parse.Tokens(strings.Replace(form, "@", "", 1))
+		n := min(parse.MaxTextBytes/(len(form)-1), parse.MaxTokens/len(toks)) - 20
+		o := sql.Options{Meter: cost.Off, Programs: true}
+		// The innermost name is unknown, so that binding descends and then fails at once.
+		raws, err := sql.ParseAs("SELECT "+nest(n, form, "missing ")+" FROM d", o)
+		if err == nil {
+			_, err = sql.Bind(raws[0], cat, o)
+		}
+		if e, ok := errors.AsType[*sql.Error](err); !ok || e.SQLState != "42703" {
+			t.Errorf("%.30s: %v", form, err)
+		}
+	}
+}
+
+func tooComplex(err error) bool {
+	e, ok := errors.AsType[*sql.Error](err)
+	return ok && e.SQLState == "54001"
+}
+
+// TestStoredExpressionsDecodeAgain: the condition of a unique index that was too deep to decode
+// stopped every validator.
+func TestStoredExpressionsDecodeAgain(t *testing.T) {
+	cat := newCatalog(t)
+	planned(t, cat, "CREATE FUNCTION f(x boolean) RETURNS boolean RETURN "+strings.Repeat("NOT ", 100)+
+		"x", cost.MaxWork)
+	index := func(depth int) error {
+		return planned(t, cat, "CREATE UNIQUE INDEX ON t (a) WHERE f("+
+			strings.Repeat("NOT ", depth-101)+"b)", cost.MaxWork).err
+	}
+	if err := index(expr.MaxDepth); err != nil {
+		t.Error(err)
+	}
+	if err := index(expr.MaxDepth + 1); !tooComplex(err) {
+		t.Errorf("one level more: %v", err)
+	}
+}

@@ -1,0 +1,111 @@
+package abcisim
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	abci "github.com/cometbft/cometbft/abci/types"
+
+	"weir/app/rules"
+	"weir/app/tx"
+	weirv1 "weir/proto/weir/v1"
+)
+
+// doubling is a condition over the column b whose tree doubles with each level.
+func doubling(levels int) string {
+	return strings.Repeat("b BETWEEN SYMMETRIC (", levels) + "b" + strings.Repeat(") AND b", levels)
+}
+
+func (x *script) statements(texts ...string) []byte {
+	var ops []*weirv1.Operation
+	for _, text := range texts {
+		ops = append(ops, tx.StatementOp(text))
+	}
+	return x.sign(ops, nil)
+}
+
+func (x *script) proposed(txs ...[]byte) int {
+	r, err := x.nodes[0].app.PrepareProposal(x.t.Context(), &abci.RequestPrepareProposal{
+		Height: int64(len(x.history) + 1), Txs: txs, MaxTxBytes: 1 << 20,
+	})
+	if err != nil {
+		x.t.Fatal(err)
+	}
+	return len(r.Txs)
+}
+
+// TestExpensivePlanning: a network that meters planning rejects the statement in its block. On
+// others a node neither admits nor proposes it, but accepts a block that has it.
+func TestExpensivePlanning(t *testing.T) {
+	for version := rules.First; version <= rules.Newest; version++ {
+		x := begin(t, fmt.Sprint("network version=", version))
+		x.block(nil)
+		raw := x.statements("CREATE TABLE t (id int PRIMARY KEY, b boolean)",
+			"CREATE MATERIALIZED VIEW v AS SELECT id FROM t WHERE "+doubling(25))
+		a, metered := x.nodes[0].app, rules.For(version).MeteredPlanning
+		checked, err := a.CheckTx(t.Context(), &abci.RequestCheckTx{Tx: raw})
+		if err != nil || checked.IsOK() != metered ||
+			!metered && !strings.Contains(checked.Log, "2000000 units of work to plan") {
+			t.Errorf("version %d: CheckTx: %v, %v", version, checked, err)
+		}
+		if n := x.proposed(raw); (n == 1) != metered {
+			t.Errorf("version %d: %d transactions are proposed", version, n)
+		}
+		processed, err := a.ProcessProposal(t.Context(), &abci.RequestProcessProposal{
+			Height: int64(len(x.history) + 1), Txs: [][]byte{raw},
+		})
+		if err != nil || !processed.IsAccepted() {
+			t.Errorf("version %d: ProcessProposal: %v, %v", version, processed, err)
+		}
+		if !metered {
+			continue
+		}
+		if x.block([][]byte{raw}); x.done.Txs[0].Rejected == nil ||
+			x.done.Txs[0].Rejected.Code != tx.CodeBlockWork {
+			t.Errorf("version %d: the result is %+v", version, x.done.Txs[0])
+		}
+	}
+}
+
+// TestProposalsBoundPlanning: on version 2, statements that declare little work and are expensive
+// to plan do not all go into one block.
+func TestProposalsBoundPlanning(t *testing.T) {
+	x := begin(t, "network version=2")
+	x.exec("CREATE TABLE t (id int PRIMARY KEY, b boolean)", false)
+	x.work = 1000
+	var txs [][]byte
+	for range 20 {
+		txs = append(txs, x.statements("DELETE FROM t WHERE "+doubling(14)))
+	}
+	if n := x.proposed(txs...); n == 0 || n == len(txs) {
+		t.Errorf("%d of %d transactions are proposed", n, len(txs))
+	}
+}
+
+// TestPlanningBehindBindingIsWork: views that a statement reads before they are filled, or makes
+// start again, are planned out of its budget.
+func TestPlanningBehindBindingIsWork(t *testing.T) {
+	x := begin(t, "network")
+	x.block(nil)
+	x.exec("CREATE TABLE t (id int PRIMARY KEY, b boolean);"+
+		"CREATE MATERIALIZED VIEW v0 AS SELECT id FROM t WHERE "+doubling(10), false)
+	chain := []string{"CREATE MATERIALIZED VIEW v1 AS SELECT id FROM t"}
+	for i := 1; i < 30; i++ {
+		chain = append(chain,
+			fmt.Sprintf("CREATE MATERIALIZED VIEW v%d AS TABLE v%d UNION ALL TABLE v%[2]d", i+1, i))
+	}
+	for _, c := range []struct {
+		work  int
+		texts []string
+	}{
+		{100_000, append(chain, "INSERT INTO t SELECT id FROM v30")},
+		{1000, []string{"ALTER MATERIALIZED VIEW v0 SUSPEND"}},
+	} {
+		x.work = c.work
+		x.block([][]byte{x.statements(c.texts...)})
+		if rej := x.done.Txs[0].Rejected; rej == nil || rej.Code != tx.CodeBlockWork {
+			t.Errorf("%s: %v", c.texts[len(c.texts)-1], rej)
+		}
+	}
+}
