@@ -38,6 +38,8 @@ func evaluate(n plan.Node, rows map[uint32][]oracle.Row) (
 		case nil:
 		case oracle.TooManyRounds:
 			a, err = nil, r
+		case oracle.TooManySteps:
+			a, err = nil, r
 		default:
 			panic(r)
 		}

@@ -1,6 +1,7 @@
 package compile
 
 import (
+	"weir/stream/cost"
 	"weir/stream/operator/pattern"
 	"weir/stream/plan"
 )
@@ -16,7 +17,7 @@ func (c *compiler) match(op int, n *plan.Match) (built, error) {
 		Pattern: matchPattern(n.Pattern), Defines: n.Defines, Measures: n.Measures,
 		Names: n.Names[len(n.Lead()):], Within: n.WithinMicros,
 		Skip: pattern.MatchSkip(n.Skip), SkipTo: n.SkipTo,
-		AllRows: n.AllRows, Lead: n.Lead(), Rest: n.Rest(),
+		AllRows: n.AllRows, Lead: n.Lead(), Rest: n.Rest(), Work: cost.Interpreted,
 	}
 	for _, s := range n.Subsets {
 		spec.Subsets = append(spec.Subsets, s.Symbols)
@@ -27,7 +28,7 @@ func (c *compiler) match(op int, n *plan.Match) (built, error) {
 			Shift: v.Shift, Final: v.Final,
 		}
 		if v.Kind == plan.NavAggregate {
-			nav.Fold = fold(v.Call, in.types)
+			nav.Call = AggCall(v.Call)
 		}
 		spec.Navs = append(spec.Navs, nav)
 	}

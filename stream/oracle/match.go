@@ -1,6 +1,7 @@
 package oracle
 
 import (
+	"fmt"
 	"slices"
 
 	"weir/stream/expr"
@@ -15,7 +16,8 @@ func (e *evaluator) match(op int, n *plan.Match) ([]Row, []int64) {
 	in, _ := e.node(n.Input)
 	visible := plan.Visible(n.Input.Schema())
 	var out []Row
-	for _, p := range sequences(in, n.PartitionBy, n.TimeCol) {
+	// Rows that are equal but for their representation, 0 and -0, go by their encoding.
+	for _, p := range sequences(Consolidate(in), n.PartitionBy, n.TimeCol) {
 		slices.SortStableFunc(p, func(a, b []value.Datum) int {
 			if a[n.TimeCol].I != b[n.TimeCol].I {
 				return int(min(max(a[n.TimeCol].I-b[n.TimeCol].I, -1), 1))
@@ -89,85 +91,81 @@ type matcher struct {
 	n      *plan.Match
 	rows   [][]value.Datum
 	failed map[found]bool
+	steps  int
 }
 
-// first is the preferred match from a row, nil if there is none.
-//
-//go:noinline
-func (w *matcher) first(at int) (out []found) {
-	for way := range w.ways(w.n.Pattern, at, nil) {
-		return way
+// MaxMatchSteps bounds the steps of the search in one partition. No node answers a query whose
+// search takes as many.
+const MaxMatchSteps = 50_000_000
+
+// TooManySteps is what the evaluation panics with beyond MaxMatchSteps.
+type TooManySteps struct{}
+
+// Error implements error.
+func (TooManySteps) Error() string {
+	return fmt.Sprintf("the search for a pattern takes more than %d steps", MaxMatchSteps)
+}
+
+// todo is a list of patterns that must match one after the other.
+type todo struct {
+	plan.Pattern
+	rest *todo
+}
+
+// attempt is a way to go on after so many rows of a match.
+type attempt struct {
+	rows int
+	todo *todo
+}
+
+// first is the preferred match from a row, nil if there is none. It searches depth first, with the
+// preferred attempt on top of a stack.
+func (w *matcher) first(at int) []found {
+	var way []found
+	for stack := []attempt{{0, &todo{*w.n.Pattern, nil}}}; len(stack) > 0; {
+		top := stack[len(stack)-1]
+		stack, way = stack[:len(stack)-1], way[:top.rows]
+		if top.todo == nil {
+			return way
+		}
+		if w.steps++; w.steps > MaxMatchSteps {
+			panic(TooManySteps{})
+		}
+		if top.todo.Kind != plan.PatternSymbol {
+			for _, t := range slices.Backward(unrolled(top.todo)) {
+				stack = append(stack, attempt{top.rows, t})
+			}
+		} else if way = append(way, found{at + len(way), top.todo.Symbol}); w.allowed(way) {
+			stack = append(stack, attempt{len(way), top.todo.rest})
+		}
 	}
 	return nil
 }
 
-// ways yields every way in which a pattern can go on from row next after the rows so far. Inlined
-// into itself it would be more than a megabyte of code in browsers, which verify with this package.
-//
-//go:noinline
-func (w *matcher) ways(p *plan.Pattern, next int, sofar []found) func(func([]found) bool) {
-	return func(yield func([]found) bool) {
-		switch p.Kind {
-		case plan.PatternSymbol:
-			if way := append(slices.Clone(sofar), found{next, p.Symbol}); w.allowed(way) {
-				yield(way)
-			}
-		case plan.PatternAlt:
-			for _, q := range p.Parts {
-				for way := range w.ways(q, next, sofar) {
-					if !yield(way) {
-						return
-					}
-				}
-			}
-		case plan.PatternConcat:
-			if len(p.Parts) == 0 {
-				yield(sofar)
-				return
-			}
-			rest := &plan.Pattern{Kind: plan.PatternConcat, Parts: p.Parts[1:]}
-			for way := range w.ways(p.Parts[0], next, sofar) {
-				for whole := range w.ways(rest, after(next, way, sofar), way) {
-					if !yield(whole) {
-						return
-					}
-				}
-			}
-		case plan.PatternRepeat:
-			w.repeats(p, next, sofar)(yield)
-		}
+// unrolled lists what the first pattern of a list can stand for, the preferred one first: x y is x
+// and then y, x | y is x or else y, and x{m,n} is x x{m-1,n-1}, or nothing where m is 0.
+func unrolled(t *todo) []*todo {
+	if len(t.Parts) == 0 || t.Kind == plan.PatternRepeat && t.Max == 0 {
+		return []*todo{t.rest}
 	}
-}
-
-// after is the row that follows a way.
-func after(next int, way, sofar []found) int { return next + len(way) - len(sofar) }
-
-// repeats unrolls x{m,n} into x x{m-1,n-1}, or into nothing where m is 0.
-//
-//go:noinline
-func (w *matcher) repeats(p *plan.Pattern, next int, sofar []found) func(func([]found) bool) {
-	return func(yield func([]found) bool) {
-		if p.Min == 0 && p.Reluctant && !yield(sofar) {
-			return
-		}
-		if p.Max != 0 {
-			less := *p
-			less.Min = max(p.Min-1, 0)
-			if p.Max > 0 {
-				less.Max = p.Max - 1
-			}
-			for way := range w.ways(p.Parts[0], next, sofar) {
-				for whole := range w.repeats(&less, after(next, way, sofar), way) {
-					if !yield(whole) {
-						return
-					}
-				}
-			}
-		}
-		if p.Min == 0 && !p.Reluctant {
-			yield(sofar)
-		}
+	less := *t
+	if t.Kind == plan.PatternRepeat {
+		less.Min, less.Max = max(t.Min-1, 0), max(t.Max-1, -1)
+	} else {
+		less.Parts = t.Parts[1:]
 	}
+	once := &todo{*t.Parts[0], &less}
+	switch {
+	case t.Kind == plan.PatternAlt && len(less.Parts) == 0:
+		return []*todo{{*t.Parts[0], t.rest}}
+	case t.Kind == plan.PatternAlt:
+		return []*todo{{*t.Parts[0], t.rest}, &less}
+	case t.Kind == plan.PatternConcat || t.Min > 0:
+		return []*todo{once}
+	case t.Reluctant:
+		return []*todo{t.rest, once}
+	}
+	return []*todo{once, t.rest}
 }
 
 // allowed judges the last row of a way.
@@ -184,7 +182,7 @@ func (w *matcher) allowed(way []found) bool {
 	if define == nil {
 		return true
 	}
-	d, err := expr.EvalRow(define, w.navs(way, 0), w.e.in.Env)
+	d, err := expr.EvalRow(define, w.navs(way, 0, define), w.e.in.Env)
 	if err != nil && !w.failed[last] {
 		w.failed[last] = true
 		w.e.fail(w.op, w.n.Symbols[last.symbol], err.SQLState, Row{w.rows[last.at], 1})
@@ -205,7 +203,8 @@ func (w *matcher) measures(sofar, whole []found, at found, number int) []Row {
 		vals = append(vals, in[w.n.TimeCol])
 	}
 	lead := len(vals)
-	navs, final := w.navs(sofar, number), w.navs(whole, number)
+	navs := w.navs(sofar, number, w.n.Measures...)
+	final := w.navs(whole, number, w.n.Measures...)
 	for i, v := range w.n.Navs {
 		if v.Final {
 			navs[i] = final[i]
@@ -238,9 +237,15 @@ func (w *matcher) stands(symbol, name int) bool {
 	return slices.Contains(w.n.Subsets[name-len(w.n.Symbols)].Symbols, symbol)
 }
 
-func (w *matcher) navs(way []found, number int) []value.Datum {
+// navs computes the navigations that some expressions read.
+func (w *matcher) navs(way []found, number int, readers ...expr.Expr) []value.Datum {
 	out := make([]value.Datum, len(w.n.Navs))
-	for i, v := range w.n.Navs {
+	var read []int
+	for _, e := range readers {
+		read = append(read, expr.Columns(e)...)
+	}
+	for _, i := range read {
+		v := w.n.Navs[i]
 		var of []int // rows of the symbol
 		for _, f := range way {
 			if w.stands(f.symbol, v.Symbol) {

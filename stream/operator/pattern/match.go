@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"encoding/binary"
 	"slices"
-	"strconv"
 
 	"weir/stream/batch"
 	"weir/stream/expr"
@@ -36,6 +35,7 @@ type Match struct {
 // NewMatch returns the operator. timed says that the time column can carry a mark; without a
 // bound in time nothing is ever final.
 func NewMatch(op int, spec *MatchSpec, partition []int, in, types []value.Type, timed bool) *Match {
+	spec.prepare()
 	return &Match{
 		op: op, spec: spec, partition: partition, in: in, types: types,
 		timed: timed && spec.Within > 0,
@@ -59,12 +59,13 @@ func (m *Match) Step(ctx *operator.Context, in []operator.Delta) operator.Delta 
 	keys := m.absorb(ctx, in[0].Rows)
 	m.announce(keys)
 	out := batch.NewBuilder(m.types, len(keys))
+	s := newMatchSearch(ctx, m.spec, m.in)
 	for _, k := range keys {
-		m.search(ctx, out, k, before, -1)
-		m.search(ctx, out, k, m.rows.Version(), 1)
+		m.search(s, out, k, before, -1)
+		m.search(s, out, k, m.rows.Version(), 1)
 	}
 	if m.timed {
-		m.settle(ctx, keys, in[0].Mark(m.spec.TimeCol))
+		m.settle(s, keys, in[0].Mark(m.spec.TimeCol))
 	}
 	if out.Len() == 0 {
 		return operator.Delta{}
@@ -119,11 +120,17 @@ func (m *Match) kept(ctx *operator.Context, key []byte, v state.Version) (rows [
 		}
 		for range operator.WeightOf(w) {
 			ctx.Bound(len(rows))
+			charge(ctx, rowWork+valueWork*int64(len(vals))+bytesWork(len(k)))
 			rows = append(rows, vals)
 		}
 		return true
 	})
-	slices.SortStableFunc(rows, m.spec.compare)
+	slices.SortStableFunc(rows, func(a, b []value.Datum) int {
+		if charge(ctx, compareWork); a[m.spec.TimeCol].I == b[m.spec.TimeCol].I {
+			charge(ctx, int64(len(a))+bytesWork(sizeOf(a))/16)
+		}
+		return m.spec.compare(a, b)
+	})
 	return rows
 }
 
@@ -141,14 +148,15 @@ func (m *Match) final(key []byte) (matches, leading int) {
 
 // search puts out the matches of a partition and the errors on the way.
 func (m *Match) search(
-	ctx *operator.Context, out *batch.Builder, key []byte, v state.Version, weight int64,
+	s *matchSearch, out *batch.Builder, key []byte, v state.Version, weight int64,
 ) {
+	ctx := s.ctx
 	rows := m.kept(ctx, key, v)
 	if len(rows) == 0 {
 		return
 	}
 	number, start := m.final(key)
-	s := newMatchSearch(ctx, m.spec, rows)
+	s.begin(rows)
 	for at := start; at < len(rows); {
 		end := s.from(at)
 		if end < 0 {
@@ -169,29 +177,27 @@ func (m *Match) search(
 func (m *Match) measure(
 	ctx *operator.Context, out *batch.Builder, s *matchSearch, number int, weight int64,
 ) {
-	navs := s.navs(number)
+	navs := m.spec.measures.navs
+	s.read(navs, number)
 	if !m.spec.AllRows {
-		m.measureRow(ctx, out, s.rows[s.at[0]], navs, weight)
+		m.measureRow(ctx, out, s.rows[s.start], s.values, weight)
 		return
 	}
-	at, sym := s.at, s.sym
-	for i := range at {
-		s.at, s.sym = at[:i+1], sym[:i+1]
-		running := s.navs(number)
-		for k, v := range m.spec.Navs {
-			if v.Final {
-				running[k] = navs[k]
-			}
-		}
-		m.measureRow(ctx, out, s.rows[at[i]], running, weight)
+	running := slices.DeleteFunc(slices.Clone(navs), func(i int) bool { return m.spec.Navs[i].Final })
+	symbols := slices.Clone(s.symbols)
+	s.truncate(0)
+	for i, symbol := range symbols {
+		s.push(int(symbol))
+		s.read(running, number)
+		m.measureRow(ctx, out, s.rows[s.start+i], s.values, weight)
 	}
-	s.at, s.sym = at, sym
 }
 
 // measureRow puts out a row of a match with its measures. If one fails, the row is an error.
 func (m *Match) measureRow(
 	ctx *operator.Context, out *batch.Builder, of, navs []value.Datum, weight int64,
 ) {
+	charge(ctx, rowWork+valueWork*int64(len(m.types))+m.spec.measures.work)
 	vals := make([]value.Datum, 0, len(m.types))
 	for i, c := range m.spec.Lead {
 		if i < len(m.partition) {
@@ -211,6 +217,7 @@ func (m *Match) measureRow(
 	for _, c := range m.spec.Rest {
 		vals = append(vals, of[c])
 	}
+	charge(ctx, bytesWork(sizeOf(vals)))
 	out.Add(vals, weight)
 	ctx.Bound(out.Len())
 }
@@ -218,74 +225,10 @@ func (m *Match) measureRow(
 func (m *Match) fail(
 	ctx *operator.Context, name, sqlState string, vals []value.Datum, weight int64,
 ) {
+	charge(ctx, errorWork+rowWork*int64(len(vals))+bytesWork(sizeOf(vals)))
 	cols := make([]*value.Vec, len(vals))
 	for i, d := range vals {
 		cols[i] = value.FromDatums(m.in[i], d)
 	}
 	ctx.Errors.Add(m.op, name, sqlState, cols, 0, weight)
-}
-
-// MatchSpec is what a search needs to know; its fields are those of the plan's node.
-type MatchSpec struct {
-	TimeCol  int
-	Visible  []int // columns that break ties of the time
-	Symbols  []string
-	Pattern  *MatchPattern
-	Navs     []MatchNav
-	Defines  []expr.Expr
-	Measures []expr.Expr
-	Names    []string // of the measures
-	Within   int64
-	Skip     MatchSkip
-	SkipTo   int
-	AllRows  bool
-	Lead     []int   // input columns before the measures
-	Rest     []int   // and behind them
-	Subsets  [][]int // of symbols; as symbols they are numbered behind Symbols
-}
-
-// covers reports whether a row of a symbol is one of what is asked for: -1 is any symbol.
-func (s *MatchSpec) covers(asked, symbol int) bool {
-	if asked >= len(s.Symbols) {
-		return slices.Contains(s.Subsets[asked-len(s.Symbols)], symbol)
-	}
-	return asked < 0 || asked == symbol
-}
-
-// compare orders rows by time, then by the whole visible row.
-func (s *MatchSpec) compare(a, b []value.Datum) int {
-	if x, y := a[s.TimeCol].I, b[s.TimeCol].I; x != y {
-		if x < y {
-			return -1
-		}
-		return 1
-	}
-	for _, c := range s.Visible {
-		if d := value.CompareNulls(a[c], b[c], false); d != 0 {
-			return d
-		}
-	}
-	return 0
-}
-
-// numbered reports whether the matches of a partition are counted.
-func (s *MatchSpec) numbered() bool {
-	return slices.ContainsFunc(s.Navs, func(v MatchNav) bool { return v.Kind == MatchNumber })
-}
-
-// reach is how many rows before a match PREV can read.
-func (s *MatchSpec) reach() int {
-	n := 0
-	for _, v := range s.Navs {
-		n = max(n, -v.Shift)
-	}
-	return n
-}
-
-// defineName names a definition in the error relation.
-func (s *MatchSpec) defineName(symbol int) string {
-	if symbol < len(s.Symbols) {
-		return s.Symbols[symbol]
-	}
-	return strconv.Itoa(symbol)
 }

@@ -1,70 +1,56 @@
 package pattern
 
 import (
+	"slices"
+
 	"weir/stream/expr"
 	"weir/stream/operator"
 	"weir/stream/value"
 )
 
-// The numbers of these kinds are those of plans.
-type (
-	// MatchPatternKind is a form of a pattern.
-	MatchPatternKind uint8
-	// MatchNavKind says which row a navigation reads.
-	MatchNavKind uint8
-	// MatchSkip says where a search goes on after a match.
-	MatchSkip uint8
-)
+// MaxSearchDepth bounds the memory of a search: how many continuations, and how many alternatives,
+// it may hold at once. A step adds at most one of each, so a search within the steps that a view or
+// a transaction may take never reaches it.
+const MaxSearchDepth = 1 << 21
 
-// The kinds.
-const (
-	MatchSymbol MatchPatternKind = 1
-	MatchConcat MatchPatternKind = 2
-	MatchAlt    MatchPatternKind = 3
-	MatchRepeat MatchPatternKind = 4
-
-	MatchLast       MatchNavKind = 1
-	MatchFirst      MatchNavKind = 2
-	MatchAggregate  MatchNavKind = 3
-	MatchNumber     MatchNavKind = 4
-	MatchClassifier MatchNavKind = 5
-
-	MatchPastLast MatchSkip = 0
-	MatchToNext   MatchSkip = 1
-	MatchToFirst  MatchSkip = 2
-	MatchToLast   MatchSkip = 3
-)
-
-// MatchPattern is a row pattern.
-type MatchPattern struct {
-	Kind      MatchPatternKind
-	Symbol    int
-	Parts     []*MatchPattern
-	Min, Max  int
-	Reluctant bool
-}
-
-// MatchNav is a value read from the rows of a match. Fold computes MatchAggregate from the rows
-// of its symbol.
-type MatchNav struct {
-	Kind                       MatchNavKind
-	Symbol, Col, Offset, Shift int
-	Final                      bool
-	Fold                       func(rows [][]value.Datum) (value.Datum, *value.Error)
-}
-
-// matchSearch looks for matches in the rows of one partition, in the order that the pattern
-// prefers, by backtracking. Every step of the search counts against the bound of the context,
-// since patterns can be made that take exponential time.
+// matchSearch looks for matches in the rows of one partition at a time, in the order that the
+// pattern prefers. It backtracks over explicit stacks. Every step counts against the bound of the
+// context, since patterns can be made that take exponential time.
 type matchSearch struct {
-	ctx   *operator.Context
-	spec  *MatchSpec
-	rows  [][]value.Datum
-	at    []int // rows of the match so far
-	sym   []int // and their symbols
-	steps int
-	errs  []matchError
-	known map[matchErrorKey]bool
+	matched
+	conts    []position // what follows once a part has matched; they link to each other
+	choices  []choice   // alternatives that are left to try, the preferred one last
+	mostHeld int        // entries of both stacks together, in this step
+	steps    int
+	errs     []matchError
+	known    map[matchErrorKey]bool
+}
+
+// position is a place in a pattern.
+type position struct {
+	p    *MatchPattern
+	n    int32 // parts of p that have matched or, of alternatives, have been tried
+	then int32 // what follows p: an index of conts, or accept
+	do   action
+}
+
+const accept = -1
+
+// action is what the search does at a position.
+type action uint8
+
+const (
+	enter   action = iota // begin to match p; this is a step
+	advance               // go on in p after n parts
+	descend               // match the next part of p
+	leave                 // p has matched
+	fail                  // go back to the last choice
+)
+
+// choice is a position to go back to, with the lengths of the match and of conts at that time.
+type choice struct {
+	position
+	rows, conts int32
 }
 
 // matchError is a definition that failed on a row.
@@ -75,99 +61,140 @@ type matchError struct {
 
 type matchErrorKey struct{ row, symbol int }
 
-func newMatchSearch(ctx *operator.Context, spec *MatchSpec, rows [][]value.Datum) *matchSearch {
-	return &matchSearch{ctx: ctx, spec: spec, rows: rows, known: map[matchErrorKey]bool{}}
+func newMatchSearch(ctx *operator.Context, spec *MatchSpec, in []value.Type) *matchSearch {
+	return &matchSearch{matched: matched{ctx: ctx, spec: spec, in: in}}
+}
+
+// begin turns to the rows of another partition.
+func (s *matchSearch) begin(rows [][]value.Datum) {
+	s.reset(rows)
+	s.steps, s.errs, s.known = 0, nil, nil
 }
 
 // from finds the match that starts at a row and returns the row after it, -1 if there is none.
 func (s *matchSearch) from(start int) int {
-	s.at, s.sym = s.at[:0], s.sym[:0]
-	end := -1
-	s.try(s.spec.Pattern, start, func(next int) bool {
-		end = next
-		return true
-	})
-	return end
+	s.truncate(0)
+	s.start, s.conts, s.choices = start, s.conts[:0], s.choices[:0]
+	for at := (position{p: s.spec.Pattern, then: accept}); ; {
+		charge(s.ctx, moveWork)
+		switch at.do {
+		case enter:
+			at.do = s.enter(at.p)
+		case advance:
+			at.do = s.advance(at)
+		case descend:
+			at = s.descend(at)
+		case leave:
+			if at.then == accept {
+				return start + len(s.symbols)
+			}
+			at = s.conts[at.then]
+		case fail:
+			if len(s.choices) == 0 {
+				return -1
+			}
+			c := s.choices[len(s.choices)-1]
+			s.choices, s.conts, at = s.choices[:len(s.choices)-1], s.conts[:c.conts], c.position
+			s.truncate(int(c.rows))
+		}
+	}
 }
 
-// try matches a pattern from row next on; then goes on with what follows, and comes back for
-// another way if that fails.
-func (s *matchSearch) try(p *MatchPattern, next int, then func(next int) bool) bool {
+func (s *matchSearch) enter(p *MatchPattern) action {
 	s.steps++
 	s.ctx.Bound(s.steps)
 	s.ctx.Again(0)
-	switch p.Kind {
-	case MatchSymbol:
-		return s.one(p.Symbol, next, then)
-	case MatchConcat:
-		return s.sequence(p.Parts, next, then)
-	case MatchAlt:
-		for _, q := range p.Parts {
-			if s.try(q, next, then) {
-				return true
-			}
+	switch {
+	case p.Kind != MatchSymbol:
+		return advance
+	case s.take(p.Symbol):
+		return leave
+	}
+	return fail
+}
+
+// advance decides between matching another part and leaving, and keeps the other way as a choice.
+func (s *matchSearch) advance(at position) action {
+	p, n := at.p, int(at.n)
+	switch {
+	case p.Kind == MatchAlt:
+		if at.n++; int(at.n) < len(p.Parts) {
+			s.keep(at, advance)
 		}
-		return false
+		return descend
+	case p.Kind == MatchConcat && n == len(p.Parts), p.Kind == MatchRepeat && n == p.Max:
+		return leave
+	case p.Kind == MatchConcat, n < p.Min:
+		return descend
+	case p.Reluctant:
+		s.keep(at, descend)
+		return leave
 	}
-	return s.repeat(p, 0, next, then)
+	s.keep(at, leave)
+	return descend
 }
 
-func (s *matchSearch) sequence(parts []*MatchPattern, next int, then func(int) bool) bool {
-	if len(parts) == 0 {
-		return then(next)
+// descend returns the position at the start of the next part.
+func (s *matchSearch) descend(at position) position {
+	part := at.p.Parts[0]
+	if at.p.Kind != MatchRepeat {
+		part = at.p.Parts[at.n]
 	}
-	return s.try(parts[0], next, func(n int) bool { return s.sequence(parts[1:], n, then) })
+	if at.p.Kind == MatchAlt {
+		return position{p: part, then: at.then}
+	}
+	s.conts = room(s, s.conts)
+	s.conts = append(s.conts, position{p: at.p, n: at.n + 1, then: at.then, do: advance})
+	return position{p: part, then: int32(len(s.conts) - 1)}
 }
 
-// repeat has matched the part count times.
-func (s *matchSearch) repeat(p *MatchPattern, count, next int, then func(int) bool) bool {
-	more := func() bool {
-		return (p.Max < 0 || count < p.Max) && s.try(p.Parts[0], next, func(n int) bool {
-			return s.repeat(p, count+1, n, then)
-		})
-	}
-	if count < p.Min {
-		return more()
-	}
-	if p.Reluctant {
-		return then(next) || more()
-	}
-	return more() || then(next)
+func (s *matchSearch) keep(at position, do action) {
+	s.choices = room(s, s.choices)
+	at.do = do
+	s.choices = append(s.choices, choice{at, int32(len(s.symbols)), int32(len(s.conts))})
 }
 
-// one takes row next as a symbol if its definition and the bound in time allow that.
-func (s *matchSearch) one(symbol, next int, then func(int) bool) bool {
+// room makes room for one more entry of a stack, or ends the search.
+func room[T any](s *matchSearch, stack []T) []T {
+	if len(stack) >= MaxSearchDepth {
+		panic(operator.TooManyRows{})
+	}
+	if held := len(s.conts) + len(s.choices); held == s.mostHeld {
+		s.mostHeld++
+		charge(s.ctx, holdWork)
+	}
+	if len(stack) == cap(stack) { // append grows large slices by a quarter, and copies them too often
+		stack = slices.Grow(stack, len(stack)+1)
+	}
+	return stack
+}
+
+// take takes the next row as a symbol if its definition and the bound in time allow that. If not,
+// the row may stay in the match until the search goes back.
+func (s *matchSearch) take(symbol int) bool {
+	next := s.start + len(s.symbols)
 	if next >= len(s.rows) {
 		return false
 	}
-	if w := s.spec.Within; w > 0 && len(s.at) > 0 {
-		c := s.spec.TimeCol
-		if s.rows[next][c].I-s.rows[s.at[0]][c].I > w {
-			return false
-		}
+	if w, c := s.spec.Within, s.spec.TimeCol; w > 0 && s.rows[next][c].I-s.rows[s.start][c].I > w {
+		return false
 	}
-	s.at, s.sym = append(s.at, next), append(s.sym, symbol)
-	if s.defined(symbol, next) && then(next+1) {
-		return true
-	}
-	s.at, s.sym = s.at[:len(s.at)-1], s.sym[:len(s.sym)-1]
-	return false
-}
-
-func (s *matchSearch) defined(symbol, at int) bool {
+	s.push(symbol)
 	e := s.spec.Defines[symbol]
 	if e == nil {
 		return true
 	}
-	d, err := expr.EvalRow(e, s.navs(0), s.ctx.Env)
-	if err != nil {
-		if k := (matchErrorKey{at, symbol}); !s.known[k] {
-			s.known[k] = true
-			s.errs = append(s.errs, matchError{at, s.spec.defineName(symbol), err.SQLState})
+	s.read(s.spec.defines[symbol].navs, 0)
+	charge(s.ctx, s.spec.defines[symbol].work)
+	d, err := expr.EvalRow(e, s.values, s.ctx.Env)
+	if k := (matchErrorKey{next, symbol}); err != nil && !s.known[k] {
+		if s.known == nil {
+			s.known = map[matchErrorKey]bool{}
 		}
-		return false
+		s.known[k] = true
+		s.errs = append(s.errs, matchError{next, s.spec.defineName(symbol), err.SQLState})
 	}
-	return d.Bool()
+	return err == nil && d.Bool()
 }
 
 // next is where the search goes on after a match from at to the row before end.
@@ -177,65 +204,12 @@ func (s *matchSearch) next(at, end int) int {
 		return at + 1
 	case MatchToFirst, MatchToLast:
 		to := -1
-		for i, sym := range s.sym {
-			if s.spec.covers(s.spec.SkipTo, sym) && (to < 0 || s.spec.Skip == MatchToLast) {
-				to = s.at[i]
+		for i, symbol := range s.symbols {
+			if s.spec.covers(s.spec.SkipTo, int(symbol)) && (to < 0 || s.spec.Skip == MatchToLast) {
+				to = at + i
 			}
 		}
-		if to > at { // a skip to where the match began would never end
-			return to
-		}
-		return at + 1
+		return max(to, at+1) // a skip to where the match began would never end
 	}
 	return end
-}
-
-// navs reads all navigations from the rows so far.
-func (s *matchSearch) navs(number int) []value.Datum {
-	out := make([]value.Datum, len(s.spec.Navs))
-	for i, v := range s.spec.Navs {
-		switch v.Kind {
-		case MatchNumber:
-			out[i] = value.NewInt8(int64(number))
-		case MatchClassifier:
-			out[i] = value.NewText(s.spec.Symbols[s.sym[len(s.sym)-1]])
-		case MatchAggregate:
-			// an aggregate that fails is NULL in a definition or measure
-			out[i], _ = v.Fold(s.of(v.Symbol))
-		default:
-			out[i] = s.nav(v)
-		}
-	}
-	return out
-}
-
-// of returns the rows of a symbol so far; -1: of all.
-func (s *matchSearch) of(symbol int) (rows [][]value.Datum) {
-	for i, at := range s.at {
-		if s.spec.covers(symbol, s.sym[i]) {
-			rows = append(rows, s.rows[at])
-		}
-	}
-	return rows
-}
-
-func (s *matchSearch) nav(v MatchNav) value.Datum {
-	skip, step, i := v.Offset, 1, 0
-	if v.Kind == MatchLast {
-		step, i = -1, len(s.at)-1
-	}
-	for ; i >= 0 && i < len(s.at); i += step {
-		if !s.spec.covers(v.Symbol, s.sym[i]) {
-			continue
-		}
-		if skip > 0 {
-			skip--
-			continue
-		}
-		if at := s.at[i] + v.Shift; at >= 0 && at < len(s.rows) {
-			return s.rows[at][v.Col]
-		}
-		break
-	}
-	return value.NullDatum
 }

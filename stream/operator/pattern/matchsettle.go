@@ -13,7 +13,8 @@ import (
 )
 
 // settle drops what is final in the partitions touched and in those that are due.
-func (m *Match) settle(ctx *operator.Context, touched [][]byte, mark int64) {
+func (m *Match) settle(s *matchSearch, touched [][]byte, mark int64) {
+	ctx := s.ctx
 	keys := slices.Clone(touched)
 	kind := m.in[m.spec.TimeCol].Kind
 	bound := operator.MarkKey(kind, mark)
@@ -30,7 +31,7 @@ func (m *Match) settle(ctx *operator.Context, touched [][]byte, mark int64) {
 	m.announce(keys)
 	var due []state.Change
 	for _, k := range keys {
-		if again, some := m.settleOne(ctx, k, mark); some {
+		if again, some := m.settleOne(s, k, mark); some {
 			at := operator.MarkKey(kind, again)
 			due = append(due, state.Change{Key: append(at, k...), Value: []byte{}})
 		}
@@ -52,11 +53,12 @@ func write(ctx *operator.Context, r *state.Runs, changes []state.Change) {
 // settleOne drops the rows of a partition whose matches are final, except those that PREV of a
 // later row may read. It returns the time that the mark must pass before there is more to settle,
 // if that is known.
-func (m *Match) settleOne(ctx *operator.Context, key []byte, mark int64) (again int64, some bool) {
+func (m *Match) settleOne(s *matchSearch, key []byte, mark int64) (again int64, some bool) {
+	ctx := s.ctx
 	rows := m.kept(ctx, key, m.rows.Version())
 	matches, leading := m.final(key)
 	open, found := leading, matches
-	s := newMatchSearch(ctx, m.spec, rows)
+	s.begin(rows)
 	if mark != window.None {
 		for m.spec.final(rows, open, mark) {
 			end := s.from(open)
@@ -72,7 +74,7 @@ func (m *Match) settleOne(ctx *operator.Context, key []byte, mark int64) (again 
 	if len(s.errs) > 0 { // the search after would report the same errors again: nothing is dropped
 		return max(rows[leading][time].I, mark) + m.spec.Within, true
 	}
-	if open != leading || found != matches || open > m.spec.reach() {
+	if open != leading || found != matches || open > m.spec.behind {
 		if left, some := m.drop(ctx, key, rows, open, found); some {
 			return rows[left][time].I, true
 		}
@@ -91,10 +93,10 @@ func (m *Match) settleOne(ctx *operator.Context, key []byte, mark int64) (again 
 func (m *Match) drop(
 	ctx *operator.Context, key []byte, rows [][]value.Datum, open, found int,
 ) (left int, some bool) {
-	if !m.spec.numbered() {
+	if !m.spec.numbered {
 		found = 0
 	}
-	from := max(open-m.spec.reach(), 0)
+	from := max(open-m.spec.behind, 0)
 	gone := from
 	if open == from && found == 0 { // the partition is as one that nothing was seen of
 		if _, leading := m.final(key); leading > 0 {
@@ -151,18 +153,16 @@ func (s *MatchSpec) final(rows [][]value.Datum, at int, mark int64) bool {
 // reads behind them. It is not known before the latter are there.
 func (s *MatchSpec) finalAt(rows [][]value.Datum, at int) (time int64, known bool) {
 	time = rows[at][s.TimeCol].I + s.Within
-	ahead := 0
-	for _, v := range s.Navs {
-		ahead = max(ahead, v.Shift)
-	}
-	if ahead == 0 {
+	if s.ahead == 0 {
 		return time, true
 	}
-	last := at
-	for last < len(rows) && rows[last][s.TimeCol].I <= time {
-		last++
-	}
-	last += ahead - 1
+	within, _ := slices.BinarySearchFunc(rows[at:], time, func(r []value.Datum, time int64) int {
+		if r[s.TimeCol].I > time {
+			return 1
+		}
+		return -1
+	})
+	last := at + within + s.ahead - 1
 	if last >= len(rows) {
 		return 0, false
 	}

@@ -1,0 +1,134 @@
+package pattern
+
+import (
+	"weir/stream/agg"
+	"weir/stream/operator"
+	"weir/stream/value"
+)
+
+// matched is the match so far, which grows and shrinks at its end, and what navigations read of it.
+// Reading one takes the same time however long the match is.
+type matched struct {
+	ctx     *operator.Context
+	spec    *MatchSpec
+	in      []value.Type
+	rows    [][]value.Datum // of the partition
+	start   int             // the first row of the match
+	symbols []uint8         // of its rows
+	// sets has the rows of the match for each symbol and subset that navigations read, by its number
+	// plus 1.
+	sets       [][]matchedRow
+	pushes     int64
+	aggregates []*aggregate  // by navigation; nil until it is read
+	values     []value.Datum // by navigation, as last read
+}
+
+// matchedRow is a row of a match. No other push has its number, so if a set has a row under the
+// same number as before, then the rows before it are the same too.
+type matchedRow struct {
+	row  int
+	push int64
+}
+
+// aggregate follows the rows of a set whenever it is read.
+type aggregate struct {
+	*agg.Stack
+	pushes []int64 // of the rows in the stack
+}
+
+func (m *matched) reset(rows [][]value.Datum) {
+	if m.sets == nil {
+		charge(m.ctx, valueWork*int64(len(m.spec.Navs)))
+		m.sets = make([][]matchedRow, 1+len(m.spec.Symbols)+len(m.spec.Subsets))
+		m.aggregates = make([]*aggregate, len(m.spec.Navs))
+		m.values = make([]value.Datum, len(m.spec.Navs))
+	}
+	m.truncate(0)
+	m.rows = rows
+}
+
+// push adds the next row to the match.
+func (m *matched) push(symbol int) {
+	sets := m.spec.tracked[symbol]
+	charge(m.ctx, setWork*int64(len(sets)))
+	m.pushes++
+	for _, set := range sets {
+		m.sets[set] = append(m.sets[set], matchedRow{m.start + len(m.symbols), m.pushes})
+	}
+	m.symbols = append(m.symbols, uint8(symbol))
+}
+
+// truncate keeps the first n rows of the match.
+func (m *matched) truncate(n int) {
+	for _, symbol := range m.symbols[n:] {
+		for _, set := range m.spec.tracked[symbol] {
+			m.sets[set] = m.sets[set][:len(m.sets[set])-1]
+		}
+	}
+	m.symbols = m.symbols[:n]
+}
+
+// read brings the values of some navigations up to date; number is that of the match.
+func (m *matched) read(navs []int, number int) {
+	charge(m.ctx, navWork*int64(len(navs)))
+	for _, i := range navs {
+		switch v := &m.spec.Navs[i]; v.Kind {
+		case MatchNumber:
+			m.values[i] = value.NewInt8(int64(number))
+		case MatchClassifier:
+			m.values[i] = value.NewText(m.spec.Symbols[m.symbols[len(m.symbols)-1]])
+		case MatchAggregate:
+			m.values[i] = m.aggregate(i)
+		default:
+			m.values[i] = m.navigate(v)
+		}
+	}
+}
+
+func (m *matched) navigate(v *MatchNav) value.Datum {
+	set, i := m.sets[v.Symbol+1], v.Offset
+	if v.Kind == MatchLast {
+		i = len(set) - 1 - v.Offset
+	}
+	if i < 0 || i >= len(set) {
+		return value.NullDatum
+	}
+	if at := set[i].row + v.Shift; at >= 0 && at < len(m.rows) {
+		return m.rows[at][v.Col]
+	}
+	return value.NullDatum
+}
+
+// aggregate computes navigation i from the rows that have left and joined its set since the last
+// time. An aggregate that fails is NULL.
+func (m *matched) aggregate(i int) value.Datum {
+	v := &m.spec.Navs[i]
+	set := m.sets[v.Symbol+1]
+	if v.Call.SumsRows() {
+		return value.NewInt8(int64(len(set)))
+	}
+	a := m.aggregates[i]
+	if a == nil {
+		charge(m.ctx, newAggregateWork)
+		a = &aggregate{Stack: agg.NewStack(v.Call, m.in)}
+		m.aggregates[i] = a
+	}
+	update := int64(updateWork)
+	if v.Call.DistinctMatters() {
+		update = distinctWork
+	}
+	n := len(a.pushes)
+	for ; n > len(set) || n > 0 && a.pushes[n-1] != set[n-1].push; n-- {
+		charge(m.ctx, update+bytesWork(len(a.Pop().S)))
+	}
+	a.pushes = a.pushes[:n]
+	for _, r := range set[n:] {
+		d := &m.rows[r.row][v.Call.Arg]
+		charge(m.ctx, update+bytesWork(len(d.S)+a.Extra()))
+		a.Push(d)
+		a.pushes = append(a.pushes, r.push)
+	}
+	charge(m.ctx, resultWork+bytesWork(a.Extra()))
+	d, _ := a.Result()
+	return d
+}
