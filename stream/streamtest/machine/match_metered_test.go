@@ -107,3 +107,34 @@ func TestLongMatchNeedsNoStack(t *testing.T) {
 		t.Errorf("%d rows after %d units: %v", rows, work, err)
 	}
 }
+
+// TestPatternsThatAreReadAnewCostTheirSize: a regular expression that comes with each row is
+// compiled for each, which takes the longer the more it repeats.
+func TestPatternsThatAreReadAnewCostTheirSize(t *testing.T) {
+	for _, pattern := range []string{
+		"'(y{99}){99}'", "repeat('y{255}', 39)", "'(?x)(y{99}) (?#){99}'", "repeat('[^é]?', 165)",
+		"repeat('(', 12) || 'y' || repeat(')+', 12)", "'([' || repeat('éю', 200) || ']?){255}'",
+		"repeat('(y|', 90) || repeat(')*', 90)", "repeat('y', 1000)", "'y'",
+	} {
+		m := machine.New(engine.Limits{})
+		p, err := m.Bind("SELECT count(*) FROM generate_series(1, 200) g WHERE 'a' ~* (" + pattern +
+			" || g)")
+		if err != nil {
+			t.Fatal(err)
+		}
+		calls := fn.NewMeter(10_000, 1<<40).WithPatterns(true)
+		var before, after runtime.MemStats
+		runtime.ReadMemStats(&before)
+		start := cputime.Now()
+		if _, err := m.Eng.Answer(p, engine.Env{Calls: calls}); err != nil {
+			t.Fatal(err)
+		}
+		took := cputime.Now() - start
+		runtime.ReadMemStats(&after)
+		bytes := int64(after.TotalAlloc-before.TotalAlloc) / calls.Units
+		t.Logf("%s: %d bytes and %v for a unit", pattern, bytes, took/time.Duration(calls.Units))
+		if bytes > 600 {
+			t.Errorf("%s: a unit took %d bytes", pattern, bytes)
+		}
+	}
+}
