@@ -15,8 +15,8 @@ func (r *Relation) Static() bool {
 
 // Owned are the sequences that columns of a table own, in ascending order of ids.
 func (c *Catalog) Owned(table uint32) (out []*Relation) {
-	//weir:unordered the result is sorted below
 	c.scan(len(c.byID))
+	//weir:unordered the result is sorted below
 	for _, r := range c.byID {
 		if r.Sequence != nil && r.Sequence.Table == table && table != 0 {
 			out = append(out, r)

@@ -40,7 +40,7 @@ func TestDeepestTreesFitTheStack(t *testing.T) {
 	for _, form := range []string{
 		strings.Repeat("~ ", 120) + "d.or+ @", "@" + strings.Repeat("+1", 120) + "+d.or",
 		"@" + strings.Repeat("::int", 120) + "+d.or", strings.Repeat("NOT ", 120) + "d.or= @",
-		"@" + strings.Repeat("IN(1)", 120) + "=d.or ", "mod(d.end,@)", "(d.end,@)", "ARRAY[d.end,@]",
+		"@" + strings.Repeat("IN(1)", 120) + "+d.or ", "mod(d.end,@)", "(d.end,@)", "ARRAY[d.end,@]",
 		"least(d.end,@)", "d.or IN(d.end,@)",
 	} {
 		toks, _ := parse.Tokens(strings.Replace(form, "@", "", 1))
