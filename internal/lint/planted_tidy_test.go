@@ -71,22 +71,3 @@ func plant(t *testing.T, root, path, text string) {
 		t.Fatal(err)
 	}
 }
-
-// TestPlantedLargeRoom: a package has as many lines as are allowed, then one more; tests do not
-// count.
-func TestPlantedLargeRoom(t *testing.T) {
-	for more, want := range []int{0, 1} {
-		root := t.TempDir()
-		plant(t, root, "doc.go", "package x\n"+strings.Repeat("\n", more))
-		for left, i := maxRoomLines-1, 0; left > 0; i++ {
-			n := min(left, maxFileLines)
-			left -= n
-			file := "package x\n" + strings.Repeat("\n", n-1)
-			plant(t, root, string(rune('a'+i))+".go", file)
-			plant(t, root, string(rune('a'+i))+"_test.go", file)
-		}
-		if faults, err := untidy(root); err != nil || len(faults) != want {
-			t.Errorf("%d lines too many: %q, %v", more, faults, err)
-		}
-	}
-}

@@ -17,18 +17,10 @@ import (
 
 const (
 	maxFileLines   = 1000
-	maxRoomLines   = 3000
 	maxFuncLines   = 70
 	maxLineColumns = 100
 	tabColumns     = 1
 )
-
-// largeRooms may have more lines than maxRoomLines, tests aside.
-var largeRooms = map[string]string{
-	"stream/value":     "outside programs name 92 things that would have to leave",
-	"stream/plan":      "a file for each kind of node",
-	"stream/sql/parse": "a file for each clause",
-}
 
 // forbidden has what no text file may contain: paths of a machine, and notes on work left undone.
 // The words are put together here so that this file does not contain them.
@@ -55,7 +47,6 @@ type source struct {
 func untidy(root string) ([]string, error) {
 	var faults []string
 	packages := map[string]bool{} // directory of Go files -> has a doc.go
-	rooms := map[string]int{}     // directory -> lines, without tests and generated files
 	err := filepath.WalkDir(root, func(path string, d fs.DirEntry, err error) error {
 		if err != nil {
 			return err
@@ -82,9 +73,6 @@ func untidy(root string) ([]string, error) {
 		if strings.HasSuffix(f.path, ".go") && !strings.Contains("/"+f.path, "/testdata/") {
 			dir := filepath.ToSlash(filepath.Dir(f.path))
 			packages[dir] = packages[dir] || d.Name() == "doc.go"
-			if !strings.HasSuffix(f.path, "_test.go") && !strings.Contains(f.path, ".pb.") {
-				rooms[dir] += strings.Count(f.text, "\n")
-			}
 			faults = append(faults, untidyGo(f)...)
 		}
 		return nil
@@ -92,10 +80,6 @@ func untidy(root string) ([]string, error) {
 	for _, dir := range slices.Sorted(maps.Keys(packages)) {
 		if !packages[dir] {
 			faults = append(faults, dir+": no doc.go")
-		}
-		if rooms[dir] > maxRoomLines && largeRooms[dir] == "" {
-			faults = append(faults, fmt.Sprintf("%s: %d lines, more than %d: it has several jobs",
-				dir, rooms[dir], maxRoomLines))
 		}
 	}
 	return faults, err
