@@ -2,8 +2,8 @@ package invariant
 
 import "fmt"
 
-// Violation is the value that Check panics with. Guards re-panic it instead of turning it into
-// a rejection.
+// Violation is the value that Check panics with. In a transaction or a view it fails that alone
+// (see Contain); anywhere else it ends the node.
 type Violation struct{ Reason string }
 
 func (v Violation) Error() string { return "invariant violated: " + v.Reason }

@@ -93,6 +93,7 @@ func judge(rules []rule, pkgs []pkg) (faults []string) {
 			case isOwn && !covers(r.allow, own) && !covers([]string{r.pkg}, own):
 				faults = append(faults, fmt.Sprintf("%s imports %s: it may import only %v",
 					p.path, own, r.allow))
+			case imp == "runtime" && p.path == "internal/invariant": // for the stack of a panic
 			case !isOwn && r.pure && !slices.Contains(pureStd, imp):
 				faults = append(faults, fmt.Sprintf("%s imports %s: pure packages take only %v",
 					p.path, imp, pureStd))
