@@ -66,7 +66,7 @@ func (s *States) Open(each func(n int, f func(i int))) error {
 			errs[i] = job()
 		}
 	}
-	s.x.Engine.Saved()
+	s.x.Engine.SavedAll()
 	s.x.Weigh()
 	return errors.Join(errs...)
 }

@@ -73,7 +73,7 @@ func (s *States) Settle() Usage {
 	p := s.led.Packed()
 	u := s.pot.Settle(all, p == nil || p.Height != checkpoint)
 	if u.Away > 0 {
-		s.x.Engine.Saved()
+		s.x.Engine.SavedAll()
 	}
 	return Usage{
 		Memory: u.Memory + inner, Held: u.Held, Disk: u.Away, Limit: s.limit % math.MaxInt,

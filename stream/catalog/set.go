@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -96,6 +97,11 @@ func (c *Catalog) Alter(r *Relation) []*Relation {
 
 // Len is how many relations there are.
 func (c *Catalog) Len() int { return len(c.byID) }
+
+// Entries is how many relations, indexes, functions and schemas there are.
+func (c *Catalog) Entries() int {
+	return len(c.byID) + len(c.indexes) + len(c.functions) + len(c.schemas)
+}
 
 // InOrder returns every relation, each after what it reads and after the one it belongs to, in
 // ascending order of ids as far as that allows. ok is false if there is no such order.
@@ -277,11 +283,14 @@ func (c *Catalog) Derived(id uint32) []*Relation {
 	if c.successors[id] != nil {
 		all = c.successors
 	}
-	for _, at := range sortedIDs(c, all) {
-		if r := all[at]; r.Of == id {
+	c.scan(len(all))
+	//weir:unordered the result is sorted below
+	for _, r := range all {
+		if r.Of == id {
 			out = append(out, r)
 		}
 	}
+	slices.SortFunc(out, func(a, b *Relation) int { return cmp.Compare(a.ID, b.ID) })
 	return out
 }
 

@@ -2,9 +2,11 @@ package circuit
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"weir/internal/invariant"
+	"weir/stream/batch"
 	"weir/stream/operator"
 	"weir/stream/state"
 	"weir/stream/value"
@@ -27,7 +29,8 @@ type Circuit struct {
 	Observe func(node int, out operator.Delta)
 	marks   [][]int64 // per node: the marks of its last output, when checked
 	last    []int     // per node: the last one that reads it
-	large   []bool    // per node: see Weigh; nil if there is none
+	states  []state.Operator
+	large   []bool // per node: see Weigh; nil if there is none
 }
 
 // A row that enters an operator with more than LargeState entries counts as LargeWork more rows of
@@ -63,7 +66,13 @@ func New(nodes []Node) *Circuit {
 		}
 	}
 	last[len(nodes)-1] = len(nodes)
-	return &Circuit{Nodes: nodes, Checked: invariant.Expensive, last: last}
+	var states []state.Operator
+	for _, n := range nodes {
+		states = append(states, n.Op.States()...)
+	}
+	return &Circuit{
+		Nodes: nodes, Checked: invariant.Expensive, last: last, states: slices.Clip(states),
+	}
 }
 
 // Work counts the rows of one step.
@@ -97,7 +106,7 @@ func (c *Circuit) Step(
 		if c.large != nil && c.large[i] {
 			w.enterLarge(ctx, in)
 		}
-		outs[i] = node.Op.Step(ctx, in)
+		outs[i] = node.step(ctx, in)
 		n := ctx.Left(outs[i].Rows)
 		if c.Observe != nil {
 			c.Observe(i, outs[i])
@@ -123,6 +132,39 @@ func (c *Circuit) Step(
 		}
 	}
 	return outs[len(outs)-1], w
+}
+
+// NodeWork is the work of running one operator in a metered step, whatever its input.
+const NodeWork = 4
+
+// step runs the operator, and charges a metered step for its bytes. An operator computes each of
+// its columns for each row that comes in, even if few rows come out, so that is the least it costs.
+func (n Node) step(ctx *operator.Context, in []operator.Delta) operator.Delta {
+	if !ctx.Metered() {
+		return n.Op.Step(ctx, in)
+	}
+	var rows, size int64
+	if n.Relation == 0 { // a source reads only some columns of its input
+		for _, d := range in {
+			rows, size = rows+int64(d.Len()), size+d.Rows.MeteredBytes()
+		}
+	}
+	types := n.Op.Types()
+	least := rows * batch.FixedBytes(types)
+	ctx.Reserve(max(size, least))
+	out := n.Op.Step(ctx, in)
+	size = max(least, out.Rows.MeteredBytes())
+	ctx.Reserve(size)
+	ctx.Charge(NodeWork+int64(len(types)/2), size)
+	return out
+}
+
+// Timed reports whether time alone can ever move rows of an operator.
+func (c *Circuit) Timed() bool {
+	return slices.ContainsFunc(c.Nodes, func(n Node) bool {
+		_, ok := n.Op.(operator.Timed)
+		return ok
+	})
 }
 
 // enterLarge counts rows that enter a large operator, before it takes the time.
@@ -171,14 +213,8 @@ func (c *Circuit) check(i int, d operator.Delta) {
 // Types are the column types of the output.
 func (c *Circuit) Types() []value.Type { return c.Nodes[len(c.Nodes)-1].Op.Types() }
 
-// States are the states of all operators, in a fixed order.
-func (c *Circuit) States() []state.Operator {
-	var out []state.Operator
-	for _, n := range c.Nodes {
-		out = append(out, n.Op.States()...)
-	}
-	return out
-}
+// States are the states of all operators, in a fixed order. The slice must not be changed.
+func (c *Circuit) States() []state.Operator { return c.states }
 
 // Accept makes the writes since the last Accept final.
 func (c *Circuit) Accept() {

@@ -33,12 +33,12 @@ type attempt struct {
 }
 
 // runAhead runs the attempts side by side, if that is of any use.
-func (e *Engine) runAhead(all []attempt, seg Segment, deltas map[uint32]operator.Delta) {
+func (e *Engine) runAhead(all []attempt, seg Segment, plan *schedule) {
 	run := seg.Runner
 	if run == nil {
 		run = e.cfg.Runner
 	}
-	busy := e.busyOnes(all, deltas, seg.Runner != nil)
+	busy := e.busyOnes(all, plan, seg.Runner != nil)
 	if _, alone := run.(serial); alone || len(busy) < 2 {
 		return
 	}
@@ -72,16 +72,14 @@ func (e *Engine) runAhead(all []attempt, seg Segment, deltas map[uint32]operator
 }
 
 // busyOnes are the attempts that can run ahead; with many, only those that get many rows.
-func (e *Engine) busyOnes(all []attempt, deltas map[uint32]operator.Delta, many bool) (
-	out []*attempt,
-) {
+func (e *Engine) busyOnes(all []attempt, plan *schedule, many bool) (out []*attempt) {
 	for i := range all {
 		v, rows := all[i].view, 0
 		if all[i].source == nil || v.fill != nil {
 			continue
 		}
 		for _, id := range v.prog.Inputs {
-			if b := deltas[e.input(v, id).def.ID].Rows; b != nil {
+			if b := plan.rows(v, e.input(v, id).def.ID); b != nil {
 				rows += b.Len
 			}
 		}

@@ -50,6 +50,17 @@ func (a *Answer) Size() int64 {
 	return a.cols.Size() + 4*int64(len(a.Order))
 }
 
+// RowsBytes is the agreed size of the result of Rows, which takes DatumBytes for each value.
+func (a *Answer) RowsBytes() int64 {
+	if a.cols == nil {
+		return 0
+	}
+	return batch.GatheredBytes(a.cols.Cols, a.Order) + DatumBytes*int64(len(a.Order)*len(a.Types))
+}
+
+// DatumBytes is what a value counts that is held on its own rather than in a column.
+const DatumBytes = 80
+
 // Batch returns the visible columns of rows lo..hi-1 of the answer.
 func (a *Answer) Batch(lo, hi int) *batch.Batch {
 	if a.cols == nil {
@@ -106,16 +117,17 @@ func (a *Answer) pick(ctx *operator.Context, b *batch.Batch, sort *plan.Sort) er
 	}
 	skip, last := sort.Offset, int32(0) // last: the row last taken
 	for _, i := range ordered(ctx, b, sort, a.Visible) {
-		for range b.Weight(int(i)) {
+		copies := b.Weight(int(i))
+		if sort.Limit != 0 { // a row may count billions of times
+			skipped := max(0, min(skip, copies))
+			skip, copies = skip-skipped, copies-skipped
+		}
+		for range copies {
 			if sort.Limit >= 0 && int64(len(a.Order)) >= sort.Limit {
 				tied := sort.Ties && sort.Limit > 0 && comparePeers(b, sort.Keys, int(last), int(i)) == 0
 				if !tied {
 					return nil
 				}
-			}
-			if skip > 0 {
-				skip--
-				continue
 			}
 			if ctx.MaxRows > 0 && int64(len(a.Order)) >= ctx.MaxRows {
 				return ErrTooManyRows

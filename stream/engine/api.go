@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"weir/internal/invariant"
 	"weir/stream/batch"
 	"weir/stream/circuit"
 	"weir/stream/fn"
@@ -53,6 +54,14 @@ type Segment struct {
 	MeteredPatterns bool
 	// CallWork is how many units of work one call of a function may take; 0: calls are not counted.
 	CallWork int64
+	// Metered counts bytes, state entries and rows that time moves too: see Meter.Cost. It needs a
+	// Budget and CallWork.
+	Metered bool
+	// Indexes returns how many indexes a view has, each of which stores its rows again; nil: none.
+	Indexes func(view uint32) int
+	// SkipIdle leaves out the views that the segment cannot change. They do no work, and free no
+	// state.
+	SkipIdle bool
 	// Budget says what each view may do in the step; nil: whatever Limits allow.
 	Budget Budget
 	// Freeing, if set, is how many entries of state may be forgotten in this step and others, and is
@@ -77,8 +86,10 @@ type Budget interface {
 
 // Result is what one step did. It refers to the engine's memory only until Accept or Discard.
 type Result struct {
-	Views       []ViewResult // every live or filling view, in ascending id
+	Views       []ViewResult // every live or filling view that ran, in ascending id
 	Suspensions []Suspension // views that this step suspended, inputs before dependents
+	// Panics are the causes of the suspensions with ReasonInternal, by view.
+	Panics map[uint32]*invariant.Panic
 }
 
 // ViewResult is what one step did to one view.
@@ -101,9 +112,12 @@ type ViewResult struct {
 // every node: rows after consolidation, entries and bytes in their canonical encoding.
 type Meter struct {
 	RowsIn, RowsOut int64 // rows that entered the sources and left the sink
-	// Rows are the rows that left any operator, and the work of calls: what the budget counts. Rows
-	// that moved because time passed, and what followed from them, do not count.
-	Rows         int64
+	// Rows are the rows that left any operator, and the work of calls. Rows that moved because time
+	// passed, and what followed from them, count only in a metered step.
+	Rows int64
+	// Cost is what the Budget is charged. In a metered step it is the greater of all work and all
+	// bytes divided by ViewUnitBytes; otherwise it equals Rows.
+	Cost         int64
 	Large        int64 // of Rows: what they count more because they entered large operators
 	StateEntries int64 // entries of operator state written
 	StateBytes   int64
@@ -162,6 +176,9 @@ type Env struct {
 	// Work is how much a piece of a backfill may do; 0: no bound. Freeing is as in Segment.
 	Work    int64
 	Freeing *int64
+	// FillIndexes is how many indexes the view of a backfill has. The piece is metered if Budget is,
+	// which pays for reading it.
+	FillIndexes int
 	// Watch is called every few milliseconds with how many bytes the query holds, about. Its error
 	// ends the query and is what comes back. Blocks have none: their statements run to the end.
 	Watch func(held int64) error

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/binary"
 	"maps"
@@ -35,52 +36,153 @@ func (id StreamID) Compare(o StreamID) int {
 // that was suspended, resumed, refilled, or dropped and defined anew under its id differs from
 // what is stored like any other.
 func (e *Engine) SaveChanges(visit func(relation uint32, stream int, key, value []byte)) {
-	e.streams(func(s StreamID, v state.Version) {
-		v.Changes(e.saved[s], func(key, value []byte) { visit(s.Relation, s.Stream, key, value) })
-	})
+	for _, id := range e.Changed() {
+		for _, s := range e.streams(id) {
+			s.version.Changes(e.saved.find(id, s.stream), func(key, value []byte) {
+				visit(id, s.stream, key, value)
+			})
+		}
+	}
 }
 
 // Gone lists the streams that had entries when Saved or Load came last and have none, ascending. A
 // stream without entries is not one: whether a view is empty, suspended, dropped or was never there
 // makes no difference to what is stored.
-func (e *Engine) Gone() []StreamID {
-	left := maps.Clone(e.saved)
-	e.streams(func(s StreamID, _ state.Version) { delete(left, s) })
-	return slices.SortedFunc(maps.Keys(left), StreamID.Compare)
+func (e *Engine) Gone() (out []StreamID) {
+	for _, id := range e.Changed() {
+		now := savedStates{id: e.streams(id)}
+		for _, s := range e.saved[id] {
+			if now.find(id, s.stream).Len() == 0 {
+				out = append(out, StreamID{id, s.stream})
+			}
+		}
+	}
+	slices.SortFunc(out, StreamID.Compare)
+	return out
 }
 
 // Saved makes the accepted state the one that SaveChanges compares with.
 func (e *Engine) Saved() {
-	saved := make(map[StreamID]state.Version, len(e.saved))
-	e.streams(func(s StreamID, v state.Version) { saved[s] = v })
-	e.saved = saved
+	for _, id := range e.Changed() {
+		if list := e.streams(id); len(list) > 0 {
+			e.saved[id] = list
+		} else {
+			delete(e.saved, id)
+		}
+		if n := e.StateEntries(id); n > 0 {
+			e.entries[id] = n
+		} else {
+			delete(e.entries, id)
+		}
+	}
+	e.base, e.dirty = nil, map[uint32]bool{}
 }
 
-// streams visits the accepted version of every stream that has entries, in the order of Save.
-func (e *Engine) streams(visit func(StreamID, state.Version)) {
-	some := func(id uint32, stream int, v state.Version) {
-		if v.Len() > 0 {
-			visit(StreamID{id, stream}, v)
+// SavedAll is Saved after states were changed from outside: loaded, or evicted through Operators.
+func (e *Engine) SavedAll() {
+	//weir:unordered fills a set
+	for id := range e.rels {
+		e.dirty[id] = true
+	}
+	e.Saved()
+}
+
+// Changed lists the relations whose states or definitions may have changed since Saved, ascending.
+func (e *Engine) Changed() []uint32 { return slices.Sorted(maps.Keys(e.dirty)) }
+
+// savedStates are the streams that have entries, by relation.
+type savedStates map[uint32][]savedStream
+
+// savedStream is one version of a stream of entries.
+type savedStream struct {
+	stream  int
+	version state.Version
+	runs    *state.Runs // of an operator; nil for marks and cursors
+}
+
+func (s savedStates) find(relation uint32, stream int) state.Version {
+	for _, x := range s[relation] {
+		if x.stream == stream {
+			return x.version
 		}
 	}
-	for _, id := range slices.Sorted(maps.Keys(e.rels)) {
-		v := e.rels[id].view
-		if v != nil && v.reason == "" {
-			for i, s := range v.prog.Circuit.States() {
-				some(id, i, s.Accepted())
+	return state.Version{}
+}
+
+// detachSaved keeps the saved states for RestoreSaved before they are changed.
+func (e *Engine) detachSaved() {
+	if e.base == nil {
+		e.base, e.saved = e.saved, maps.Clone(e.saved)
+	}
+}
+
+// RestoreSaved gives e the states that another engine had at its last Saved, whatever that one has
+// done since. e must have the definitions and suspensions of that time, and no state. It takes time
+// in proportion to the number of operators, not of entries. from must not be used again.
+func (e *Engine) RestoreSaved(from *Engine) error {
+	saved := from.saved
+	if from.base != nil {
+		saved = from.base
+	}
+	for _, id := range slices.Sorted(maps.Keys(saved)) {
+		for _, s := range saved[id] {
+			if err := e.restore(id, s); err != nil {
+				return err
 			}
 		}
-		some(id, opMarks, e.markVersion(id))
-		if v != nil && v.fill != nil {
-			some(id, opCursors, versionOf(v.fill.encode()))
+	}
+	e.SavedAll()
+	return nil
+}
+
+func (e *Engine) restore(id uint32, s savedStream) error {
+	r := e.rels[id]
+	switch {
+	case r == nil:
+		return ErrState
+	case s.runs != nil:
+		state.RunsOf(r.view.prog.Circuit.States()[s.stream]).Restore(s.runs, s.version)
+		return nil
+	}
+	cur := s.version.Cursor()
+	return e.loadStream(r, s.stream, func() (key, value []byte, ok bool) {
+		if key, value = cur.Entry(); key != nil {
+			key, value = bytes.Clone(key), bytes.Clone(value)
+			cur.Next()
+		}
+		return key, value, key != nil
+	})
+}
+
+// streams lists the accepted version of each stream of a relation that has entries, in the order of
+// Save.
+func (e *Engine) streams(id uint32) (out []savedStream) {
+	r := e.rels[id]
+	if r == nil {
+		return nil
+	}
+	some := func(stream int, v state.Version, runs *state.Runs) {
+		if v.Len() > 0 {
+			out = append(out, savedStream{stream, v, runs})
 		}
 	}
+	v := r.view
+	if v != nil && v.reason == "" {
+		for i, s := range v.prog.Circuit.States() {
+			some(i, s.Accepted(), state.RunsOf(s))
+		}
+	}
+	some(opMarks, e.markVersion(id), nil)
+	if v != nil && v.fill != nil {
+		some(opCursors, versionOf(v.fill.encode()), nil)
+	}
+	return out
 }
 
 // markVersion is the version of a relation's marks: the one that is saved, as long as they stay.
 // Most do in most blocks, of each of which the changes are asked for.
 func (e *Engine) markVersion(id uint32) state.Version {
-	marks, saved := e.marks[id], e.saved[StreamID{id, opMarks}]
+	marks, saved := e.marks[id], e.saved.find(id, opMarks)
 	same := marks != nil
 	saved.Each(func(_, value []byte) {
 		same = same && len(value) == 8*len(marks)

@@ -1,7 +1,6 @@
 package engine
 
 import (
-	"maps"
 	"slices"
 
 	"weir/stream/batch"
@@ -16,10 +15,8 @@ const DrainRows = 10_000
 // Due reports whether a step at block time now would move rows of a view even without input, or
 // the mark of a history that a view reads, for which rows may wait.
 func (e *Engine) Due(now int64) bool {
-	//weir:unordered a disjunction does not depend on order
-	for _, r := range e.rels {
-		v := r.view
-		if v == nil || v.reason != "" {
+	for _, v := range e.graph().timed {
+		if v.reason != "" {
 			continue
 		}
 		if v.prog.Circuit.Due(now) || slices.ContainsFunc(v.prog.Inputs, func(id uint32) bool {
@@ -35,16 +32,6 @@ func (e *Engine) Due(now int64) bool {
 func (e *Engine) behind(id uint32, now int64) bool {
 	r, m := e.rels[id], e.marks[id]
 	return r != nil && r.def.Kind == catalog.History && (m == nil || m[catalog.HistValidFrom] < now)
-}
-
-// histories lists the histories of tables. Each has block time as its mark (catalog.History).
-func (e *Engine) histories() (out []*relation) {
-	for _, id := range slices.Sorted(maps.Keys(e.rels)) {
-		if r := e.rels[id]; r.def.Kind == catalog.History {
-			out = append(out, r)
-		}
-	}
-	return out
 }
 
 // drain moves the rows of a view that are due, before the step's own rows come, and returns what

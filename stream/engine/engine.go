@@ -3,7 +3,6 @@ package engine
 import (
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 
 	"weir/internal/invariant"
@@ -13,20 +12,26 @@ import (
 	"weir/stream/operator"
 	"weir/stream/plan"
 	"weir/stream/row"
-	"weir/stream/state"
 	"weir/stream/value"
 	"weir/stream/window"
 )
 
 // Engine keeps views up to date. It is not safe for concurrent use.
 type Engine struct {
-	cfg   Config
-	rels  map[uint32]*relation       // every defined relation
-	marks map[uint32][]int64         // per relation: the marks of its columns, accepted
-	next  map[uint32][]int64         // and those of the step under way
-	saved map[StreamID]state.Version // what the last Saved found: see SaveChanges
-	open  []*view                    // views that a step under way has touched
-	busy  bool
+	cfg    Config
+	rels   map[uint32]*relation // every defined relation
+	cached *graph               // nil after a definition has changed
+	marks  map[uint32][]int64   // per relation: the marks of its columns, accepted
+	next   map[uint32][]int64   // and those of the step under way
+	open   []*view              // views that a step under way has touched
+	busy   bool
+	// isFrozen: it is a result of Frozen. mayFill is false only if no view is being filled.
+	isFrozen, mayFill bool
+
+	saved   savedStates       // what the last Saved found: see SaveChanges
+	base    savedStates       // saved as it was then, if Unsave or Promote have changed it since
+	entries map[uint32]uint64 // StateEntries of the views that keep any, as of Saved
+	dirty   map[uint32]bool   // relations whose states may differ from the saved ones
 }
 
 // relation is one defined relation.
@@ -35,6 +40,8 @@ type relation struct {
 	types []value.Type // row space: stored columns, or visible and hidden ones of a log
 	shape *row.Shape   // of a stored base relation
 	view  *view        // nil for base relations and error relations
+	// padding is the size of a decoded row beside its stored bytes, at most.
+	padding int64
 }
 
 // view is the running part of a view.
@@ -49,8 +56,9 @@ type view struct {
 	level   int    // 1 + the greatest level of its inputs; base relations have 0
 	fill    *fill  // nil when live
 	scans   versions
-	reason  string // why suspended, "" when it is not
-	next    bool   // it is the successor of a view: see input
+	uses    map[uint32]inputUse // by input
+	reason  string              // why suspended, "" when it is not
+	next    bool                // it is the successor of a view: see input
 }
 
 // New returns an engine without relations.
@@ -66,7 +74,8 @@ func New(cfg Config) *Engine {
 	}
 	return &Engine{
 		cfg: cfg, rels: map[uint32]*relation{}, marks: map[uint32][]int64{},
-		next: map[uint32][]int64{},
+		next: map[uint32][]int64{}, saved: savedStates{}, dirty: map[uint32]bool{},
+		entries: map[uint32]uint64{},
 	}
 }
 
@@ -96,6 +105,7 @@ func (e *Engine) Define(def *catalog.Relation, p plan.Node) error {
 	if e.rels[def.ID] != nil {
 		return fmt.Errorf("engine: relation %d is already defined", def.ID)
 	}
+	e.cached, e.dirty[def.ID] = nil, true
 	r := &relation{def: def}
 	if p == nil {
 		if err := r.base(); err != nil {
@@ -117,6 +127,7 @@ func (e *Engine) Define(def *catalog.Relation, p plan.Node) error {
 		return err
 	}
 	r.view, r.types = v, v.prog.Circuit.Types()
+	r.padding = batch.FixedBytes(r.types)
 	e.rels[def.ID] = r
 	return nil
 }
@@ -124,10 +135,21 @@ func (e *Engine) Define(def *catalog.Relation, p plan.Node) error {
 // base makes the row space of a relation that is not a view.
 func (r *relation) base() (err error) {
 	r.types = rowSpace(r.def)
+	r.padding = batch.FixedBytes(r.types) + FillBytes(r.def, 0)
 	if r.def.Grows() {
 		r.shape, err = row.NewShape(r.def.Growth())
 	}
 	return err
+}
+
+// FillBytes is the size of the values that a row of some schema version gets in later columns.
+func FillBytes(def *catalog.Relation, version uint32) (n int64) {
+	for i := range def.Columns {
+		if c := &def.Columns[i]; c.Since > version {
+			n += int64(len(c.Fill))
+		}
+	}
+	return n
 }
 
 func (e *Engine) compile(def *catalog.Relation, p plan.Node) (*view, error) {
@@ -140,10 +162,13 @@ func (e *Engine) compile(def *catalog.Relation, p plan.Node) (*view, error) {
 	}
 	v := &view{id: def.ID, plan: p, codec: def.PlanCodec, prog: prog, level: 1, scans: versionsOf(p)}
 	v.next = def.Kind == catalog.Successor
+	v.uses = usesOf(p)
 	for _, id := range prog.Inputs {
-		if e.input(v, id) == nil {
+		r := e.input(v, id)
+		if r == nil {
 			return nil, fmt.Errorf("engine: input %d is not defined", id)
 		}
+		v.uses[id] = v.uses[id].stable(r.def, v.scans[id])
 	}
 	v.level = e.levelOf(v)
 	if e.inputSuspended(v) {
@@ -192,6 +217,7 @@ func (e *Engine) Drop(id uint32) error {
 	if r := e.rels[id]; r != nil && r.def.Kind == catalog.Errors && e.rels[r.def.Of] != nil {
 		e.rels[r.def.Of].view.errors = 0
 	}
+	e.cached, e.dirty[id] = nil, true
 	delete(e.rels, id)
 	delete(e.marks, id)
 	return nil
@@ -223,7 +249,7 @@ func (e *Engine) Suspend(id uint32, reason string) ([]Suspension, error) {
 
 // suspend drops the state of a view and stops it; with no reason it only starts over.
 func (e *Engine) suspend(v *view, reason string) {
-	v.reason = reason
+	v.reason, e.dirty[v.id] = reason, true
 	fresh, err := compile.View(v.plan, v.codec)
 	invariant.Check(err == nil, "engine: plan of view %d no longer compiles", v.id)
 	v.prog = fresh
@@ -254,8 +280,8 @@ func (e *Engine) Resume(id uint32) error {
 	if e.inputSuspended(r.view) {
 		return fmt.Errorf("engine: an input of view %d is suspended", id)
 	}
-	r.view.reason = ""
-	r.view.fill = newFill()
+	r.view.reason, e.dirty[id] = "", true
+	r.view.fill, e.mayFill = newFill(), true
 	return nil
 }
 
@@ -272,29 +298,18 @@ func (e *Engine) inputSuspended(v *view) bool {
 	return false
 }
 
-// views returns all views, inputs before dependents: by level, then id.
-func (e *Engine) views() []*view {
-	var out []*view
-	for _, id := range slices.Sorted(maps.Keys(e.rels)) {
-		if v := e.rels[id].view; v != nil {
-			out = append(out, v)
-		}
-	}
-	slices.SortStableFunc(out, func(a, b *view) int { return a.level - b.level })
-	return out
-}
-
 // Accept makes the step under way final. The caller has applied its changes before.
 func (e *Engine) Accept() {
 	for _, v := range e.open {
 		v.prog.Circuit.Accept()
+		e.dirty[v.id] = true
 		if v.fill != nil && v.fill.accept() {
 			v.fill = nil
 		}
 	}
 	//weir:unordered copies a map into a map
 	for id, m := range e.next {
-		e.marks[id] = m
+		e.marks[id], e.dirty[id] = m, true
 	}
 	e.close()
 }

@@ -3,7 +3,9 @@ package engine
 import (
 	"bytes"
 	"encoding/binary"
+	"slices"
 
+	"weir/internal/invariant"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/operator"
@@ -104,7 +106,7 @@ func (e *Engine) Refill(id uint32) error {
 		return ErrUnknown
 	}
 	e.suspend(r.view, "")
-	r.view.fill = newFill()
+	r.view.fill, e.mayFill = newFill(), true
 	return nil
 }
 
@@ -116,18 +118,17 @@ func (e *Engine) Filling(id uint32) bool {
 
 // AnyFilling reports whether some view is being filled.
 func (e *Engine) AnyFilling() bool {
-	//weir:unordered a disjunction does not depend on order
-	for id := range e.rels {
-		if e.Filling(id) {
-			return true
-		}
-	}
-	return false
+	e.mayFill = e.mayFill && slices.ContainsFunc(e.views(),
+		func(v *view) bool { return v.fill != nil })
+	return e.mayFill
 }
 
 // Unread is the smallest offset of a log that a backfill has still to read; ok is false when
 // there is none.
 func (e *Engine) Unread(log uint32) (offset int64, ok bool) {
+	if !e.mayFill && !e.isFrozen {
+		return 0, false
+	}
 	//weir:unordered a minimum does not depend on order
 	for id := range e.rels {
 		if at, reads := e.UnreadBy(id, log); reads && (!ok || at < offset) {
@@ -166,53 +167,72 @@ func (e *Engine) Fill(id uint32, env Env, maxRows int) (*FillResult, error) {
 		return nil, ErrUnknown
 	}
 	v := r.view
+	read, o, err := e.fillPiece(v, env, maxRows)
+	if err != nil {
+		v.fill.discard()
+		return nil, err
+	}
+	if o.failed != "" {
+		v.prog.Circuit.Discard()
+		e.suspend(v, o.failed)
+		e.close()
+		return nil, &FillError{Suspension{id, o.failed}, o.panicked}
+	}
+	e.busy = true
+	e.open = append(e.open, v)
+	if o.res.Marks != nil {
+		e.next[id] = o.res.Marks
+	}
+	return &FillResult{ViewResult: o.res, RowsRead: read.rows, Done: read.done}, nil
+}
+
+// piece is what a piece of a backfill has read.
+type piece struct {
+	rows int
+	done bool
+}
+
+// fillPiece reads a piece and runs it through the circuit of a view.
+func (e *Engine) fillPiece(v *view, env Env, maxRows int) (read piece, o outcome, err error) {
+	defer o.contain()
 	deltas := map[uint32]operator.Delta{}
-	v.fill.pending = map[uint32]cursor{}
-	left, done := maxRows, true
+	v.fill.pending, read.done = map[uint32]cursor{}, true
 	for _, in := range v.prog.Inputs {
-		rows, c, err := e.readOn(e.input(v, in), v.fill.get(in), env, left)
+		rows, c, err := e.readOn(e.input(v, in), v.fill.get(in), env, maxRows-read.rows)
 		if err != nil {
-			v.fill.discard()
-			return nil, err
+			return read, o, err
 		}
-		left -= rows.Len
-		done = done && c.done
+		read = piece{read.rows + rows.Len, read.done && c.done}
 		v.fill.pending[in] = c
 		deltas[in] = operator.Delta{Rows: emptyOr(rows)}
 	}
-	e.busy = true
 	seg := Segment{
 		BlockTime: env.BlockTime, Relations: env.Relations, Wide: env.Wide, CallWork: env.CallWork,
-		Freeing: env.Freeing, MeteredPatterns: env.MeteredPatterns,
+		Freeing: env.Freeing, Metered: env.Budget.Meters(), MeteredPatterns: env.MeteredPatterns,
+		Indexes: func(uint32) int { return env.FillIndexes },
 	}
 	tooMuch := int64(0)
 	if env.Work > 0 {
 		tooMuch = env.Work + 1
 	}
-	a := &attempt{view: v, rows: env.Relations.Relation(id), errors: env.Relations.Relation(v.errors)}
+	a := &attempt{
+		view: v, rows: env.Relations.Relation(v.id), errors: env.Relations.Relation(v.errors),
+	}
 	a.source = func(in uint32) operator.Delta {
 		d, r := deltas[in], e.input(v, in)
-		if done {
+		if read.done {
 			d.Marks = e.marksOf(r.def.ID)
 		}
 		return v.scans.adapt(in, r, d)
 	}
-	o := e.guard(a, seg, tooMuch)
-	if o.failed != "" {
-		v.prog.Circuit.Discard()
-		e.suspend(v, o.failed)
-		e.close()
-		return nil, &FillError{Suspension{id, o.failed}}
-	}
-	e.open = append(e.open, v)
-	if o.res.Marks != nil {
-		e.next[id] = o.res.Marks
-	}
-	return &FillResult{ViewResult: o.res, RowsRead: maxRows - left, Done: done}, nil
+	return read, e.run(a, seg, tooMuch), nil
 }
 
 // FillError says that a backfill failed and suspended its view. No step is under way after it.
-type FillError struct{ Suspension }
+type FillError struct {
+	Suspension
+	Panic *invariant.Panic // the cause of ReasonInternal
+}
 
 func (f *FillError) Error() string { return "engine: backfill suspended the view: " + f.Reason }
 
@@ -249,12 +269,15 @@ func readStored(r *relation, c cursor, env Env, limit int) (*batch.Batch, cursor
 		lo = append(bytes.Clone(c.key), 0)
 	}
 	b := batch.NewBuilder(r.types, 0)
-	last := c.key
+	last, size := c.key, int64(0)
 	c.done = true
 	env.Relations.Relation(r.def.ID).Scan(lo, nil, func(key, entry []byte) bool {
-		if b.Len() >= limit {
+		if b.Len() >= limit || env.Budget.Meters() && size >= PieceBytes {
 			c.done = false
 			return false
+		}
+		if size += r.entryBytes(entry); !r.payEntry(env.Budget, entry) {
+			panic(operator.TooManyRows{})
 		}
 		r.add(b, entry)
 		last = append(last[:0:0], key...)
@@ -262,6 +285,18 @@ func readStored(r *relation, c cursor, env Env, limit int) (*batch.Batch, cursor
 	})
 	c.key = last
 	return b.Batch(), c
+}
+
+// PieceBytes is the size at which a metered piece of a backfill stops reading an input.
+const PieceBytes = 2 << 20
+
+// entryBytes is the agreed size of a stored entry once it is decoded. It may lack columns that were
+// added later, and get their defaults.
+func (r *relation) entryBytes(entry []byte) int64 { return int64(len(entry)) + r.padding }
+
+// payEntry charges a budget for decoding an entry, and reports whether there was as much.
+func (r *relation) payEntry(budget *batch.Budget, entry []byte) bool {
+	return budget.Charge(int64(len(r.types)/16), r.entryBytes(entry))
 }
 
 // add appends the row of a stored entry, and returns its weight.

@@ -103,6 +103,9 @@ func (e *Engine) readPaths(
 			if over = int64(b.Len()) >= budget; over {
 				return false
 			}
+			if over = !r.payEntry(env.Budget, entry); over {
+				return false
+			}
 			w := r.add(b, entry)
 			if b.Len()%interruptEvery == 0 {
 				ctx.CheckInterrupt()

@@ -24,6 +24,11 @@ import (
 // SQLSTATE 54000.
 var ErrTooManyRows = errors.New("the query reads or makes more rows than the limit allows")
 
+// ErrTooManyBytes is the rejection of a metered query with an operator beyond its limit of bytes.
+var ErrTooManyBytes = value.Errorf(value.StateTooLarge,
+	"an intermediate result of the statement exceeds the limit of %d MiB",
+	operator.MaxOperatorBytes>>20)
+
 // ErrTooManyRounds is the rejection of a recursive query that does not settle; SQLSTATE 54001.
 var ErrTooManyRounds = fmt.Errorf("recursive query takes more than %d rounds", plan.MaxRounds)
 
@@ -54,11 +59,10 @@ func (e *Engine) Answer(p plan.Node, env Env) (res *Answer, err error) {
 			res, err = nil, ErrTooManyRounds
 		case operator.Interrupted:
 			res, err = nil, r.Err
-		case invariant.Fault:
-			panic(r)
 		default: // a query changes nothing: what breaks costs the query
 			res, err = nil, &value.Error{
-				SQLState: "XX000", Msg: fmt.Sprintf("the query met an internal error: %v", r),
+				SQLState: "XX000",
+				Msg:      fmt.Sprintf("the query met an internal error: %v", invariant.Contain(r)),
 			}
 		}
 		if errors.Is(err, ErrTooManyRows) && env.Budget.Within(env.MaxRows) != env.MaxRows {
@@ -106,6 +110,18 @@ func (e *Engine) query(p plan.Node, env Env) (*Answer, error) {
 	in, err := e.inputs(ctx, p, prog, env)
 	if err != nil {
 		return nil, err
+	}
+	if env.Budget.Meters() {
+		ctx.Cost.MaxBytes, ctx.TooMuch = max(1, env.Budget.Bytes), env.Budget.Left+1
+		ctx.Errors.ChargeTo(ctx)
+		defer func() {
+			if ctx.Cost.TooLarge {
+				env.Budget.Charge(ctx.Cost.Work, ctx.Cost.Bytes)
+				panic(operator.Interrupted{Err: ErrTooManyBytes})
+			}
+			env.Budget.Spent = env.Budget.Spent || ctx.Cost.Exceeded
+			env.Budget.Charge(ctx.Cost.Work, ctx.Cost.Bytes)
+		}()
 	}
 	env.pay(prog.Circuit, ctx)
 	if env.observe != nil {

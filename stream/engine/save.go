@@ -3,8 +3,8 @@ package engine
 import (
 	"encoding/binary"
 	"errors"
-
-	"weir/stream/state"
+	"maps"
+	"slices"
 )
 
 // Numbers of streams that are not operator states; operator states count from 0.
@@ -20,9 +20,11 @@ var ErrState = errors.New("engine: malformed saved state")
 // number, within each the entries in ascending key order. Equal logical state gives equal bytes.
 // Slices are valid only during the call.
 func (e *Engine) Save(visit func(relation uint32, stream int, key, value []byte)) {
-	e.streams(func(s StreamID, v state.Version) {
-		v.Each(func(key, value []byte) { visit(s.Relation, s.Stream, key, value) })
-	})
+	for _, id := range slices.Sorted(maps.Keys(e.rels)) {
+		for _, s := range e.streams(id) {
+			s.version.Each(func(key, value []byte) { visit(id, s.stream, key, value) })
+		}
+	}
 }
 
 // Entry is one entry of a Save.
@@ -61,7 +63,7 @@ func (e *Engine) Load(next func() (Entry, bool)) error {
 			return ErrState
 		}
 	}
-	e.Saved()
+	e.SavedAll()
 	return nil
 }
 
@@ -69,8 +71,8 @@ func (e *Engine) Load(next func() (Entry, bool)) error {
 func (id StreamID) OfMarks() bool { return id.Stream == opMarks }
 
 // LoadStream replaces the state of one stream by its entries of a Save, ascending. Definitions and
-// suspensions are made before, and Saved is called after the last. Different streams may be loaded
-// at the same time, but for those of marks. On an error the engine must be thrown away.
+// suspensions are made before, and SavedAll is called after the last. Different streams may be
+// loaded at the same time, but for those of marks. On an error the engine must be thrown away.
 func (e *Engine) LoadStream(id StreamID, next func() (key, value []byte, ok bool)) error {
 	r := e.rels[id.Relation]
 	if e.busy {
@@ -98,6 +100,7 @@ func (e *Engine) loadStream(
 		e.marks[r.def.ID] = m
 		return nil
 	case opCursors:
+		e.mayFill = true
 		return loadCursors(r, next)
 	}
 	if r.view == nil {

@@ -1,6 +1,9 @@
 package engine
 
 import (
+	"maps"
+	"slices"
+
 	"weir/stream/plan"
 	"weir/stream/state"
 )
@@ -14,10 +17,13 @@ func (e *Engine) StateEntries(id uint32) uint64 {
 	return state.Entries(r.view.prog.Circuit.States())
 }
 
+// SavedEntries returns the StateEntries of the views that kept any at the last Saved.
+func (e *Engine) SavedEntries() map[uint32]uint64 { return maps.Clone(e.entries) }
+
 // TooLong returns the views that keep an entry which no checkpoint holds, in the order of steps.
 // No step may be under way.
 func (e *Engine) TooLong() (views []uint32) {
-	for _, v := range e.views() {
+	for _, v := range e.changedViews() {
 		long := false
 		for _, s := range v.prog.Circuit.States() {
 			long = state.RunsOf(s).TooLong() || long
@@ -37,9 +43,27 @@ func (e *Engine) Weigh() {
 	}
 }
 
+// WeighChanged is Weigh for the views that have changed since Saved.
+func (e *Engine) WeighChanged() {
+	for _, v := range e.changedViews() {
+		v.prog.Circuit.Weigh()
+	}
+}
+
+// changedViews are the views among Changed, in the order of steps.
+func (e *Engine) changedViews() (out []*view) {
+	for _, id := range e.Changed() {
+		if r := e.rels[id]; r != nil && r.view != nil {
+			out = append(out, r.view)
+		}
+	}
+	slices.SortStableFunc(out, func(a, b *view) int { return a.level - b.level })
+	return out
+}
+
 // Operators visits the states of the operators of all views, empty ones too, for whoever decides
-// which of their chunks are in memory. No step may be under way. After chunks have left, Saved
-// must be called again.
+// which of their chunks are in memory. No step may be under way. After chunks have left, SavedAll
+// must be called.
 func (e *Engine) Operators(visit func(StreamID, *state.Runs)) {
 	for _, v := range e.views() {
 		for i, s := range v.prog.Circuit.States() {

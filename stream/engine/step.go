@@ -3,14 +3,11 @@ package engine
 import (
 	"cmp"
 	"maps"
-	"math"
 	"slices"
 
 	"weir/internal/invariant"
 	"weir/stream/batch"
-	"weir/stream/fn"
 	"weir/stream/operator"
-	"weir/stream/window"
 )
 
 // Step runs one segment through every view, inputs before dependents. The result holds until
@@ -20,19 +17,15 @@ func (e *Engine) Step(seg Segment) (*Result, error) {
 		return nil, ErrOpen
 	}
 	e.busy = true
-	views := e.views()
-	deltas, moves := e.baseDeltas(seg, e.read(views))
+	g := e.graph()
+	deltas, moves := e.baseDeltas(seg, g.columns)
 	if seg.Freeing != nil && !moves {
 		seg.Freeing = new(int64) // what waits to be forgotten waits for a step that all nodes make
 	}
 	res := &Result{}
-	for len(views) > 0 {
-		n := 1
-		for n < len(views) && views[n].level == views[0].level {
-			n++
-		}
-		e.stepLevel(views[:n], seg, deltas, res)
-		views = views[n:]
+	plan := e.schedule(seg, deltas)
+	for views := plan.next(); len(views) > 0; views = plan.next() {
+		e.stepLevel(views, seg, plan, res)
 	}
 	slices.SortFunc(res.Views, func(a, b ViewResult) int { return cmp.Compare(a.ID, b.ID) })
 	return res, nil
@@ -65,9 +58,9 @@ func (e *Engine) read(views []*view) map[uint32][]bool {
 // over. Tables are consolidated once for all views; a log's rows are distinct already. moves tells
 // whether there is anything that moves a view.
 func (e *Engine) baseDeltas(seg Segment, read map[uint32][]bool) (
-	out map[uint32]operator.Delta, moves bool,
+	out map[uint32]*batch.Batch, moves bool,
 ) {
-	out = map[uint32]operator.Delta{}
+	out = map[uint32]*batch.Batch{}
 	moves = len(seg.Deltas) > 0 || e.Due(seg.BlockTime)
 	for _, id := range slices.Sorted(maps.Keys(seg.Watermarks)) {
 		r := e.rels[id]
@@ -79,7 +72,7 @@ func (e *Engine) baseDeltas(seg Segment, read map[uint32][]bool) (
 	// A step that moves nothing leaves no trace: a node that has restarted may make one that the
 	// others do not.
 	if moves {
-		for _, r := range e.histories() {
+		for _, r := range e.graph().histories {
 			e.advance(r, seg.BlockTime)
 		}
 	}
@@ -93,7 +86,7 @@ func (e *Engine) baseDeltas(seg Segment, read map[uint32][]bool) (
 		if r.def.Stored() {
 			rows = rows.Consolidate()
 		}
-		out[id] = operator.Delta{Rows: emptyOr(rows)}
+		out[id] = emptyOr(rows)
 	}
 	return out, moves
 }
@@ -118,9 +111,7 @@ func (e *Engine) advance(r *relation, marks ...int64) (moves bool) {
 }
 
 // stepLevel runs views that do not depend on each other, then joins their results in order.
-func (e *Engine) stepLevel(
-	views []*view, seg Segment, deltas map[uint32]operator.Delta, res *Result,
-) {
+func (e *Engine) stepLevel(views []*view, seg Segment, plan *schedule, res *Result) {
 	all := make([]attempt, len(views))
 	for i, v := range views {
 		if all[i].view = v; v.reason != "" {
@@ -133,7 +124,7 @@ func (e *Engine) stepLevel(
 		all[i].rows, all[i].errors = seg.Relations.Relation(v.id), seg.Relations.Relation(v.errors)
 		all[i].source = func(id uint32) operator.Delta {
 			r := e.input(v, id)
-			d := deltas[r.def.ID]
+			d := operator.Delta{Rows: plan.rows(v, r.def.ID)}
 			d.Marks = e.marksOf(r.def.ID)
 			if v.fill != nil {
 				d = v.fill.live(id, r, d)
@@ -141,14 +132,14 @@ func (e *Engine) stepLevel(
 			return v.scans.adapt(id, r, d)
 		}
 	}
-	e.runAhead(all, seg, deltas)
+	e.runAhead(all, seg, plan)
 	for i := range all {
 		if all[i].source != nil {
 			e.inTurn(&all[i], seg)
 		}
 	}
 	for i := range all {
-		e.settle(all[i].view, all[i].out, deltas, res)
+		e.settle(all[i].view, all[i].out, plan, res)
 	}
 }
 
@@ -174,13 +165,13 @@ func (e *Engine) inTurn(a *attempt, seg Segment) {
 		return
 	}
 	if a.out.failed == "" {
-		left = a.out.res.Meter.Rows
+		left = a.out.res.Meter.Cost
 	}
 	seg.Budget.Spent(a.view.id, left)
 }
 
 // settle takes the outcome of one view over into the step.
-func (e *Engine) settle(v *view, o outcome, deltas map[uint32]operator.Delta, res *Result) {
+func (e *Engine) settle(v *view, o outcome, plan *schedule, res *Result) {
 	switch {
 	case v.reason != "":
 		return
@@ -188,6 +179,13 @@ func (e *Engine) settle(v *view, o outcome, deltas map[uint32]operator.Delta, re
 		v.prog.Circuit.Discard()
 		e.suspend(v, o.failed)
 		res.Suspensions = append(res.Suspensions, Suspension{v.id, o.failed})
+		if o.panicked != nil {
+			if res.Panics == nil {
+				res.Panics = map[uint32]*invariant.Panic{}
+			}
+			res.Panics[v.id] = o.panicked
+		}
+		plan.failed(v)
 		return
 	}
 	e.open = append(e.open, v)
@@ -195,92 +193,8 @@ func (e *Engine) settle(v *view, o outcome, deltas map[uint32]operator.Delta, re
 		e.next[v.id] = o.res.Marks
 	}
 	res.Views = append(res.Views, o.res)
-	deltas[v.id] = operator.Delta{Rows: emptyOr(o.res.Delta)}
+	plan.changed(v.id, emptyOr(o.res.Delta))
 	if v.errors != 0 {
-		deltas[v.errors] = operator.Delta{Rows: emptyOr(o.res.ErrorDelta)}
+		plan.changed(v.errors, emptyOr(o.res.ErrorDelta))
 	}
-}
-
-// outcome is what running one view gave: a result, or the reason of its failure.
-type outcome struct {
-	res    ViewResult
-	forgot int64 // entries of state
-	failed string
-}
-
-// guard runs a view's circuit and sinks. A failure is this view's alone, and the same at every
-// validator: what a circuit does follows from rows and plan. Only trouble of this node's disk
-// passes. tooMuch is as in operator.Context.
-func (e *Engine) guard(a *attempt, seg Segment, tooMuch int64) (o outcome) {
-	defer func() {
-		switch r := recover().(type) {
-		case nil:
-		case invariant.Fault:
-			panic(r)
-		case operator.TooManyRows, operator.TooManyRounds:
-			o = outcome{failed: ReasonBudget}
-		default:
-			o = outcome{failed: ReasonInternal}
-		}
-	}()
-	return e.run(a, seg, tooMuch)
-}
-
-// SinkWork is how many units a row counts that a view writes, where calls count: it is hashed.
-const SinkWork = 4
-
-// run steps a view's circuit and nets its outputs against the stored relations.
-func (e *Engine) run(a *attempt, seg Segment, tooMuch int64) outcome {
-	v := a.view
-	ctx := &operator.Context{
-		Env:    fn.Env{Now: seg.BlockTime, Meter: fn.NewMeter(seg.CallWork, math.MaxInt64)},
-		Errors: operator.NewErrors(), MaxRows: e.cfg.Limits.MaxStepRows, Wide: seg.Wide,
-		Freeing: seg.Freeing, MeteredPatterns: seg.MeteredPatterns,
-	}
-	moved := e.drain(v, ctx)
-	ctx.Inner, ctx.Done, ctx.TooMuch = 0, 0, tooMuch
-	if tooMuch == 0 {
-		tooMuch = math.MaxInt64
-	}
-	ctx.Env.Meter = fn.NewMeter(seg.CallWork, tooMuch-1).WithPatterns(seg.MeteredPatterns)
-	out, work := v.prog.Circuit.Step(ctx, a.source)
-	rows, sunk := out.Rows, ctx.Count(out.Rows)
-	if len(moved) > 0 {
-		if rows != nil {
-			moved = append(moved, rows)
-		}
-		rows = batch.Concat(v.prog.Circuit.Types(), moved...)
-	}
-	if ctx.Env.Meter != nil {
-		ctx.Afford(SinkWork * sunk) // before they are written
-	}
-	w := v.sink.Write(rows, a.rows, ctx.Errors)
-	ew := v.errSink.Write(ctx.Errors.Rows(), a.errors, nil)
-	written := ctx.Count(w.Delta)
-	if sunk = min(sunk, written); len(moved) == 0 {
-		sunk = written
-	}
-	if ctx.Env.Meter != nil {
-		sunk = SinkWork*sunk + ctx.Env.Meter.Units
-	}
-	m := Meter{
-		RowsIn: work.In, RowsOut: int64(w.Delta.Len), Rows: work.Rows + ctx.Inner + sunk,
-		StateEntries: ctx.Entries, StateBytes: ctx.Bytes, Large: work.Large,
-	}
-	return outcome{forgot: ctx.Forgotten, res: ViewResult{
-		ID: v.id, Changes: w.Changes, Delta: w.Delta,
-		ErrorsID: v.errors, ErrorChanges: ew.Changes, ErrorDelta: ew.Delta,
-		ErrorCount: ew.Weight, Marks: keepMarks(out.Marks), Meter: m,
-		OverBudget: m.Rows > e.cfg.Limits.StepRows, Filling: v.fill != nil,
-	}}
-}
-
-// keepMarks drops marks that say nothing.
-func keepMarks(m []int64) []int64 {
-	for _, w := range m {
-		if w != window.None {
-			return m
-		}
-	}
-	return nil
 }

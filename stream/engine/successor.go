@@ -6,7 +6,6 @@ import (
 
 	"weir/internal/invariant"
 	"weir/stream/catalog"
-	"weir/stream/state"
 )
 
 // ReasonReplaced is why a view stands still that no longer answers while its successor is filled.
@@ -38,7 +37,8 @@ func (e *Engine) Promote(defs []*catalog.Relation) error {
 			v.id, v.errors, v.next = def.ID, catalog.Succeeds(v.errors), false
 			r.view = &v
 		}
-		e.rels[def.ID] = &r
+		e.rels[def.ID], e.cached = &r, nil
+		e.dirty[def.ID], e.dirty[from] = true, true
 		delete(e.rels, from)
 		if delete(e.marks, def.ID); e.marks[from] != nil {
 			e.marks[def.ID] = e.marks[from]
@@ -52,15 +52,13 @@ func (e *Engine) Promote(defs []*catalog.Relation) error {
 
 // moveSaved gives what is saved of successors that have taken their places its new id.
 func (e *Engine) moveSaved() {
-	saved := make(map[StreamID]state.Version, len(e.saved))
-	//weir:unordered copies a map into a map
-	for s, v := range e.saved {
-		if e.rels[s.Relation] == nil && e.rels[catalog.Succeeds(s.Relation)] != nil {
-			s.Relation = catalog.Succeeds(s.Relation)
+	e.detachSaved()
+	for _, id := range slices.Sorted(maps.Keys(e.saved)) {
+		if to := catalog.Succeeds(id); e.rels[id] == nil && e.rels[to] != nil {
+			e.saved[to], e.dirty[to] = e.saved[id], true
+			delete(e.saved, id)
 		}
-		saved[s] = v
 	}
-	e.saved = saved
 }
 
 // relevel finds the levels of all views anew: what a view reads may have come to stand higher.
@@ -86,15 +84,13 @@ func (e *Engine) relevel() {
 // them under a name that nothing will have again drops them.
 func (e *Engine) Unsave(id uint32) []StreamID {
 	var out []StreamID
-	//weir:unordered what comes out is sorted
-	for s := range e.saved {
-		if s.Relation == id {
-			out = append(out, s)
-		}
+	for _, s := range e.saved[id] {
+		out = append(out, StreamID{id, s.stream})
 	}
-	for _, s := range out {
-		delete(e.saved, s)
+	if out != nil {
+		e.detachSaved()
+		delete(e.saved, id)
+		e.dirty[id] = true
 	}
-	slices.SortFunc(out, StreamID.Compare)
 	return out
 }

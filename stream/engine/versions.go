@@ -69,6 +69,7 @@ func (e *Engine) Redefine(def *catalog.Relation) error {
 	if old == nil {
 		return ErrUnknown
 	}
+	e.cached, e.dirty[def.ID] = nil, true
 	if old.view != nil { // it has got other names
 		old.def = def
 		return nil

@@ -16,6 +16,7 @@ type callNode struct {
 	in     []value.Type // see ctx
 	scalar fn.Scalar    // f's, or what it prepared
 	work   int64        // units of every call
+	weight int64        // see weightOf
 }
 
 func (c *callNode) eval(r *run, sel []int32, n int) fn.Operand {
@@ -23,6 +24,7 @@ func (c *callNode) eval(r *run, sel []int32, n int) fn.Operand {
 		return c.stop(r, sel, n)
 	}
 	r.count(sel, n, 1)
+	r.env.Meter.Surcharge(int64(n) * (c.weight - 1))
 	args := make([]fn.Operand, len(c.args))
 	rows, constant := 1, true
 	for i, a := range c.args {

@@ -37,7 +37,9 @@ func evalCall(e *Call, row []value.Datum, env fn.Env) (value.Datum, *value.Error
 	if env.Meter.Out() {
 		return value.NullDatum, fn.ErrWork
 	}
-	env.Meter.Calls(1)
+	if env.Meter.Calls(1); env.Meter.IsDetailed() {
+		env.Meter.Surcharge(max(weightOf(e), weightScalar))
+	}
 	args := make([]value.Datum, len(e.Args))
 	anyNull := false
 	for i, a := range e.Args {
@@ -56,6 +58,7 @@ func evalCall(e *Call, row []value.Datum, env fn.Env) (value.Datum, *value.Error
 	if env.Meter != nil && f.Work != (fn.Work{}) {
 		d, units, err := f.Metered(x, f.Scalar, args, workOf(f, e.Args))
 		env.Meter.Spend(units)
+		env.Meter.Made(int64(len(d.S)))
 		return d, err
 	}
 	d, err := f.Scalar(x, args)

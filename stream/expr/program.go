@@ -113,6 +113,17 @@ func rowAt(sel []int32, i int) int {
 }
 
 func (c *compiler) compile(e Expr) node {
+	switch e.(type) {
+	case Column, Const:
+	default:
+		if e.Type().Kind.Class() == value.ClassBytes {
+			return longNode{c.form(e), e.Type()}
+		}
+	}
+	return c.form(e)
+}
+
+func (c *compiler) form(e Expr) node {
 	switch e := e.(type) {
 	case Column:
 		return columnNode(e.Index)
@@ -124,7 +135,7 @@ func (c *compiler) compile(e Expr) node {
 		f, _ := library.Find(e.Fn)
 		return c.share(e, &callNode{
 			fn: e.Fn, f: f, args: c.all(e.Args), t: e.T, in: typesOf(f, e.Args),
-			scalar: prepared(f, e.Args), work: workOf(f, e.Args),
+			scalar: prepared(f, e.Args), work: workOf(f, e.Args), weight: weightOf(e),
 		})
 	case *And:
 		return &logicNode{args: c.all(e.Args), decides: 0}

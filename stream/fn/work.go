@@ -26,6 +26,7 @@ type Work struct {
 const (
 	stepsUnit = 50 // steps of a pattern or a path that are a unit
 	callsUnit = 64 // calls of functions that declare nothing
+	callBytes = 4  // bytes of results that are a call, on a detailed meter
 )
 
 // Units is the Work of calls that all cost about the same.
@@ -63,6 +64,10 @@ type Meter struct {
 	calls int64 // that are no unit yet
 	// Patterns: a pattern that is read anew also costs PatternWork.
 	Patterns bool
+
+	// Detailed weighs calls by their types, and counts the bytes that they make.
+	Detailed  bool
+	surcharge int64 // calls that this has added
 
 	// Interrupt is that of Env, called every few milliseconds of work; nil for most.
 	Interrupt func()
@@ -115,6 +120,23 @@ func (m *Meter) Calls(n int64) {
 		m.calls %= callsUnit
 	}
 }
+
+// IsDetailed reports whether Surcharge and Made count anything.
+func (m *Meter) IsDetailed() bool { return m != nil && m.Detailed }
+
+// Surcharge counts n more calls on a detailed meter.
+func (m *Meter) Surcharge(n int64) {
+	if m.IsDetailed() {
+		m.surcharge += n
+		m.Calls(n)
+	}
+}
+
+// Made counts the bytes of results on a detailed meter.
+func (m *Meter) Made(bytes int64) { m.Surcharge(bytes / callBytes) }
+
+// Plain is Units without what a detailed meter has added.
+func (m *Meter) Plain() int64 { return max(0, m.Units-m.surcharge/callsUnit) }
 
 // Affords reports whether n calls more leave the meter short of Out.
 func (m *Meter) Affords(n int64) bool { return m == nil || (m.calls+n)/callsUnit <= m.Left }

@@ -62,6 +62,7 @@ func (a *Assign) Step(ctx *Context, in []Delta) Delta {
 	ctx.Bound(b.Len * a.shape.most())
 	sel, starts, ends := a.assign(b.Cols[a.time].Ints[:b.Len])
 	if sel != nil {
+		ctx.ReserveGather(b.Cols, sel)
 		b = b.Select(sel)
 	}
 	t := a.types[len(a.types)-1]

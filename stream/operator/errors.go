@@ -37,14 +37,25 @@ type Errors struct {
 	b     *batch.Builder
 	input []byte
 	text  []byte
+	ctx   *Context // that pays for them; nil: none
 }
+
+// ErrorWork is the work of recording a failed row, beside one unit for each of its columns.
+const ErrorWork = 8
+
+// ChargeTo makes a step pay for the error rows that are added.
+func (e *Errors) ChargeTo(ctx *Context) { e.ctx = ctx }
 
 // NewErrors returns an empty collection.
 func NewErrors() *Errors { return &Errors{b: batch.NewBuilder(ErrorTypes(), 0)} }
 
 // Add records that row i of cols, counted weight times, failed.
 func (e *Errors) Add(op int, expression, sqlState string, cols []*value.Vec, i int, weight int64) {
-	e.input = CutErrorInput(row.AppendRow(e.input[:0], cols, i))
+	e.input = row.AppendRow(e.input[:0], cols, i)
+	if e.ctx != nil {
+		e.ctx.Charge(int64(ErrorWork+len(cols)), batch.KeptWeight*int64(len(e.input)))
+	}
+	e.input = CutErrorInput(e.input)
 	e.text = e.text[:0]
 	for j, c := range cols {
 		e.text = appendErrorText(e.text, j, c.Datum(i))

@@ -71,6 +71,7 @@ func (f *Flatten) flatten(ctx *Context, b *batch.Batch) *batch.Batch {
 	made := batch.NewBuilder(f.spec.Fields, b.Len)
 	sets := newSets(ctx, f.spec.Calls, args)
 	var sel []int32
+	fixed := batch.FixedBytes(f.types)
 	for i := range b.Len {
 		if failed.Get(i) {
 			continue
@@ -85,6 +86,10 @@ func (f *Flatten) flatten(ctx *Context, b *batch.Batch) *batch.Batch {
 			sel = append(sel, int32(i))
 		}
 		ctx.Bound(len(sel) + height)
+		if ctx.Metered() {
+			ctx.Reserve(int64(len(sel)+height) * fixed)
+			ctx.Charge(int64(height*len(f.spec.Calls)), sets.bytes())
+		}
 		for k := range height {
 			sets.row(made, k)
 			if f.spec.Ordinality {
@@ -93,6 +98,7 @@ func (f *Flatten) flatten(ctx *Context, b *batch.Batch) *batch.Batch {
 			sel = append(sel, int32(i))
 		}
 	}
+	ctx.ReserveGather(b.Cols, sel)
 	out := b.Select(sel)
 	out.Ord = nil
 	out.Cols = append(out.Cols, made.Cols...)
@@ -133,6 +139,18 @@ func (s *sets) call(i int) (height int, fn fn.SetFunc, err *value.Error) {
 		height = max(height, len(s.rows[c]))
 	}
 	return height, "", nil
+}
+
+// bytes is the size of the texts, documents and arrays that the last call gave.
+func (s *sets) bytes() (n int64) {
+	for _, rows := range s.rows {
+		for _, r := range rows {
+			for i := range r {
+				n += int64(len(r[i].S))
+			}
+		}
+	}
+	return n
 }
 
 // row appends row k of all calls.

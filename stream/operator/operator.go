@@ -78,6 +78,8 @@ type Context struct {
 	Inner int64
 	// Entries and Bytes count the state entries written, in their canonical encoding.
 	Entries, Bytes int64
+	// Cost counts what protocol version 3 meters beside rows and calls.
+	Cost Cost
 	// Watch follows a query: see engine.Env. Steps of views have none.
 	Watch func(held int64) error
 	// Held is the size of the rows between operators, kept while Watch is set.
@@ -88,7 +90,7 @@ type Context struct {
 // TooManyRows is what a step panics with when an operator puts out more than Context.MaxRows
 // rows, or all do too much work, before it takes the time and the memory. Whoever runs the step
 // recovers it.
-type TooManyRows struct{}
+type TooManyRows = batch.Exhausted
 
 // Count counts the rows of a batch, which may be nil, as work.
 func (c *Context) Count(b *batch.Batch) int64 {
@@ -114,16 +116,17 @@ func (c *Context) Bound(n int) {
 // Afford panics with TooManyRows if n more units of work are too much.
 func (c *Context) Afford(n int64) {
 	if c.TooMuch > 0 && c.Work()+n >= c.TooMuch || c.Env.Meter.Out() {
+		c.Cost.Exceeded = true
 		panic(TooManyRows{})
 	}
 }
 
-// Work is what the step has done: rows that left operators, and calls of functions.
+// Work is what the step has done: rows that left operators, calls of functions, and Cost.
 func (c *Context) Work() int64 {
 	if c.Env.Meter == nil {
 		return c.Done
 	}
-	return c.Done + c.Env.Meter.Units
+	return c.Done + c.Cost.Work + max(1, c.Cost.CallWeight)*c.Env.Meter.Units
 }
 
 // Left counts rows that left an operator and panics if they are too many.
@@ -160,10 +163,12 @@ func (c *Context) Again(bytes int) {
 // Wrote counts state writes. As many entries more may be forgotten: so no state grows for ever
 // because it waits.
 func (c *Context) Wrote(changes []state.Change) {
-	c.Entries += int64(len(changes))
+	size := int64(0)
 	for i := range changes {
-		c.Bytes += int64(len(changes[i].Key) + len(changes[i].Value))
+		size += int64(len(changes[i].Key) + len(changes[i].Value))
 	}
+	c.Entries, c.Bytes = c.Entries+int64(len(changes)), c.Bytes+size
+	c.Charge(EntryWork*int64(len(changes)), batch.KeptWeight*size)
 	if c.Freeing != nil {
 		*c.Freeing += int64(len(changes))
 	}

@@ -61,11 +61,15 @@ func (p *Project) Step(ctx *Context, in []Delta) Delta {
 		return out
 	}
 	var parts []*batch.Batch
-	made := int64(0)
+	made, size := int64(0), int64(0)
 	for lo := 0; lo < b.Len; lo += expr.Piece {
 		part := p.rows(ctx, b.Slice(lo, min(lo+expr.Piece, b.Len)))
 		made += ctx.Count(part)
 		ctx.Bound(int(made)) // before the next ones take the memory
+		if ctx.Metered() {
+			size += part.MeteredBytes()
+			ctx.Reserve(size)
+		}
 		ctx.CheckInterrupt()
 		parts = append(parts, part)
 	}
@@ -102,9 +106,17 @@ func (p *Project) joined(b *batch.Batch, parts []*batch.Batch) *batch.Batch {
 func (p *Project) rows(ctx *Context, b *batch.Batch) *batch.Batch {
 	cols := make([]*value.Vec, len(p.progs))
 	var failed []fn.RowError
+	size := int64(0)
 	for j, prog := range p.progs {
+		if c, ok := p.exprs[j].(expr.Const); ok {
+			ctx.Reserve(size + int64(b.Len)*int64(len(c.D.S)))
+		}
 		var errs []fn.RowError
 		cols[j], errs = prog.Eval(b, ctx.Env)
+		if ctx.Metered() {
+			size += (&batch.Batch{Cols: cols[j : j+1], Len: b.Len}).MeteredBytes()
+			ctx.Reserve(size)
+		}
 		for _, e := range errs {
 			at, seen := slices.BinarySearchFunc(failed, e.Row,
 				func(x fn.RowError, row int) int { return cmp.Compare(x.Row, row) })

@@ -47,6 +47,10 @@ func (r *Runs) Accept() { r.accepted = r.cur }
 // Discard implements Operator.
 func (r *Runs) Discard() { r.cur = r.accepted }
 
+// Restore replaces the state by an earlier version of another Runs, which must not be used again.
+// No chunk may have been evicted since that version was accepted.
+func (r *Runs) Restore(from *Runs, v Version) { *r = Runs{cur: v, accepted: v, turn: from.turn} }
+
 // Size implements Operator: of the accepted version; bytes are those of keys and values, and in
 // part a guess after Open.
 func (r *Runs) Size() (entries, bytes int) { return r.accepted.entries, max(0, r.accepted.bytes) }

@@ -104,6 +104,7 @@ func (s *side) found(ctx *operator.Context, capacity int) *found {
 // makes a row of the output or a pair to judge.
 func (s *side) read(f *found, head int, key, stored []byte) {
 	f.ctx.Bound(len(f.weights) + 1)
+	f.ctx.Charge(0, int64(len(key)+8*len(f.cols)))
 	if err := row.DecodeRowInto(f.cols, key[head:]); err != nil {
 		panic("operator: own join row does not decode: " + err.Error())
 	}

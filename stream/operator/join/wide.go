@@ -11,6 +11,9 @@ import (
 func boundWide(
 	ctx *operator.Context, left []*value.Vec, own []int32, right []*value.Vec, other []int32,
 ) {
+	if ctx.Metered() {
+		ctx.Reserve(batch.GatheredBytes(left, own) + batch.GatheredBytes(right, other))
+	}
 	if !ctx.Wide {
 		return
 	}

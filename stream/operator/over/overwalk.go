@@ -70,6 +70,7 @@ func newOverWalk(ctx *operator.Context, o *Over, l *laid) *overWalk {
 func (w *overWalk) grow(bytes int) {
 	if w.bytes += bytes; w.ctx.Wide && bytes > 0 {
 		w.ctx.Bound(w.bytes >> 10)
+		w.ctx.Reserve(int64(w.bytes))
 	}
 }
 
@@ -300,6 +301,7 @@ func appendValue(v *value.Vec, d *value.Datum) {
 
 // batch assembles the output.
 func (w *overWalk) batch() *batch.Batch {
+	w.ctx.ReserveGather(w.rows.Cols, w.from)
 	out := w.rows.Batch().Select(w.from)
 	out.Weights, out.AppendOnly = w.weights, true
 	for _, x := range out.Weights {

@@ -278,6 +278,7 @@ func (w *topWalk) batch() *batch.Batch {
 	if w.stored.Len() > 0 {
 		all = batch.Concat(w.t.spec.Types, all, w.stored.Batch())
 	}
+	w.ctx.ReserveGather(all.Cols, w.from)
 	out := all.Select(w.from)
 	out.Weights, out.AppendOnly = w.weights, true
 	for _, x := range out.Weights {

@@ -31,7 +31,7 @@ func (m *Machine) accept() {
 	})
 	m.stores = stores
 	new(state.Pot).Settle(all, false)
-	m.Eng.Saved()
+	m.Eng.SavedAll()
 }
 
 // stored is a copy of an operator's state.

@@ -1,0 +1,89 @@
+package engine
+
+import (
+	"maps"
+	"slices"
+
+	"weir/stream/catalog"
+)
+
+// graph is what a step needs to know of all definitions. It is derived from them alone, and cached
+// until one changes, so that the time of a step does not grow with the number of idle views.
+type graph struct {
+	views     []*view // inputs before dependents: by level, then id
+	timed     []*view // those that time alone can change
+	histories []*relation
+	// columns are those of each relation that some view reads; nil stands for all.
+	columns map[uint32][]bool
+	readers map[uint32]*readers  // by relation
+	frozen  map[uint32]*relation // a copy of Engine.rels that nobody changes; nil until Frozen asks
+	read    map[uint32]bool      // see Reads
+}
+
+// readers are the views that read one relation.
+type readers struct {
+	all      []*view
+	marked   []*view // those that read a column with a watermark
+	unrouted []*view // those that get every row
+	routers  []*router
+}
+
+// graph returns the cached graph, or builds it.
+func (e *Engine) graph() *graph {
+	if e.cached != nil {
+		return e.cached
+	}
+	g := &graph{readers: map[uint32]*readers{}, read: map[uint32]bool{}}
+	for _, id := range slices.Sorted(maps.Keys(e.rels)) {
+		switch r := e.rels[id]; {
+		case r.view != nil:
+			g.views = append(g.views, r.view)
+		case r.def.Kind == catalog.History:
+			g.histories = append(g.histories, r)
+		}
+	}
+	slices.SortStableFunc(g.views, func(a, b *view) int { return a.level - b.level })
+	for _, v := range g.views {
+		timed := v.prog.Circuit.Timed()
+		for _, id := range v.prog.Inputs {
+			if r := e.input(v, id); r != nil {
+				timed = timed || r.def.Kind == catalog.History
+				g.read[r.def.ID], g.read[r.def.Of] = true, true
+				g.addReader(r.def.ID, v, v.uses[id])
+			}
+		}
+		if timed {
+			g.timed = append(g.timed, v)
+		}
+	}
+	g.columns = e.read(g.views)
+	e.cached = g
+	return g
+}
+
+func (g *graph) addReader(relation uint32, v *view, use inputUse) {
+	r := g.readers[relation]
+	if r == nil {
+		r = &readers{}
+		g.readers[relation] = r
+	}
+	if r.all = append(r.all, v); use.marks {
+		r.marked = append(r.marked, v)
+	}
+	if use.route == nil {
+		r.unrouted = append(r.unrouted, v)
+		return
+	}
+	at := slices.IndexFunc(r.routers, func(x *router) bool { return x.column == use.route.column })
+	if at < 0 {
+		at = len(r.routers)
+		r.routers = append(r.routers, &router{column: use.route.column, views: map[string][]*view{}})
+	}
+	r.routers[at].add(v, use.route)
+}
+
+// views returns all views, inputs before dependents. The slice must not be changed.
+func (e *Engine) views() []*view { return e.graph().views }
+
+// Reads reports whether some view, in whatever state, reads a relation or one that belongs to it.
+func (e *Engine) Reads(relation uint32) bool { return e.graph().read[relation] }

@@ -1,0 +1,121 @@
+package engine
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"weir/stream/batch"
+)
+
+// schedule decides which views a step runs, level by level, and which rows each of them gets.
+//
+// With Segment.SkipIdle a view runs only if rows reach it, a watermark that it reads moves, some of
+// its rows are due, or an input fails. No other step could change its rows.
+type schedule struct {
+	e       *Engine
+	all     bool                    // every view runs
+	deltas  map[uint32]*batch.Batch // by relation
+	routed  map[delivery]*batch.Batch
+	waiting []*view
+	woken   map[*view]bool
+}
+
+// delivery names an input of a view.
+type delivery struct {
+	to       *view
+	relation uint32
+}
+
+// schedule begins a step over the deltas of base relations, whose new marks are in e.next.
+func (e *Engine) schedule(seg Segment, deltas map[uint32]*batch.Batch) *schedule {
+	s := &schedule{e: e, all: !seg.SkipIdle, deltas: deltas}
+	if s.all {
+		s.waiting = e.views()
+		return s
+	}
+	s.routed, s.woken = map[delivery]*batch.Batch{}, map[*view]bool{}
+	for _, id := range slices.Sorted(maps.Keys(e.next)) {
+		if deltas[id] == nil {
+			s.changed(id, nil)
+		}
+	}
+	for _, id := range slices.Sorted(maps.Keys(deltas)) {
+		s.changed(id, deltas[id])
+	}
+	for _, v := range e.graph().timed {
+		if v.prog.Circuit.Due(seg.BlockTime) {
+			s.wake(v)
+		}
+	}
+	return s
+}
+
+// next returns the views of the lowest level that has not run, by id; none at the end.
+func (s *schedule) next() []*view {
+	if !s.all {
+		slices.SortFunc(s.waiting, func(a, b *view) int {
+			return cmp.Or(cmp.Compare(a.level, b.level), cmp.Compare(a.id, b.id))
+		})
+	}
+	n := 0
+	for n < len(s.waiting) && s.waiting[n].level == s.waiting[0].level {
+		n++
+	}
+	level := s.waiting[:n:n]
+	s.waiting = s.waiting[n:]
+	return level
+}
+
+func (s *schedule) wake(views ...*view) {
+	for _, v := range views {
+		if v.reason == "" && !s.woken[v] {
+			s.woken[v], s.waiting = true, append(s.waiting, v)
+		}
+	}
+}
+
+// changed records the delta of a relation, nil if only its marks may have moved.
+func (s *schedule) changed(id uint32, rows *batch.Batch) {
+	s.deltas[id] = rows
+	r := s.e.graph().readers[id]
+	if s.all || r == nil {
+		return
+	}
+	if m := s.e.next[id]; m != nil && !slices.Equal(m, s.e.marks[id]) {
+		s.wake(r.marked...)
+	}
+	if rows == nil {
+		return
+	}
+	for _, v := range r.unrouted {
+		s.deliver(v, id, rows)
+	}
+	for _, router := range r.routers {
+		router.split(rows, func(v *view, part *batch.Batch) { s.deliver(v, id, part) })
+	}
+}
+
+func (s *schedule) deliver(v *view, id uint32, rows *batch.Batch) {
+	if v.reason == "" {
+		s.routed[delivery{v, id}] = rows
+		s.wake(v)
+	}
+}
+
+// failed wakes the readers of a view that was suspended, so that they are suspended in turn.
+func (s *schedule) failed(v *view) {
+	for _, id := range []uint32{v.id, v.errors} {
+		if r := s.e.graph().readers[id]; r != nil && !s.all {
+			s.wake(r.all...)
+		}
+	}
+}
+
+// rows are the changes of a relation that a view gets.
+func (s *schedule) rows(v *view, relation uint32) *batch.Batch {
+	if s.all {
+		return s.deltas[relation]
+	}
+	return s.routed[delivery{v, relation}]
+}
