@@ -44,6 +44,9 @@ type Config struct {
 	Now func() int64
 	// CrashPoint, if set, is called at each named step of writing a checkpoint; tests die there.
 	CrashPoint func(name string)
+	// Failpoint, if set, is called in each phase of a transaction (execute.PhaseValidate and others);
+	// tests panic there.
+	Failpoint func(phase string, hash [32]byte)
 	// Log gets what an operator should know; never anything agreed.
 	Log *slog.Logger
 	// Retain, if set, tells the lowest block that CometBFT must keep when the application needs
@@ -85,9 +88,13 @@ type App struct {
 	erasures agreed.ErasureLog
 	planned  planned // what admission knows of waiting transactions
 
-	genesis   *auth.Genesis    // between InitChain and the first Commit
-	state     *agreed.State    // in memory; owned by FinalizeBlock
-	resident  *resident.States // of state's operators; under running
+	// rehearsed is the transaction that passed its rehearsal last: Offer and CheckTx both ask.
+	rehearsed atomic.Pointer[[32]byte]
+
+	genesis   *auth.Genesis                 // between InitChain and the first Commit
+	state     *agreed.State                 // in memory; owned by FinalizeBlock
+	resident  *resident.States              // of state's operators; under running
+	unsettled struct{ blocks, work uint64 } // since settle ran; under running
 	usage     atomic.Pointer[resident.Usage]
 	pending   *execute.Block // executed, not yet committed
 	published atomic.Pointer[agreed.Snapshot]

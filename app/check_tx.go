@@ -35,6 +35,9 @@ func (a *App) CheckTx(_ context.Context, r *abci.RequestCheckTx) (*abci.Response
 	if err == nil {
 		_, err = a.admit(s, t)
 	}
+	if err == nil {
+		err = a.admitByRehearsal(s, t)
+	}
 	var o lane.Outcome
 	if err == nil {
 		o, err = p.Check(t)
@@ -114,6 +117,9 @@ func (a *App) Offer(raw []byte) (Offered, error) {
 		return Offered{}, err
 	}
 	if _, err := a.admit(s, t); err != nil {
+		return Offered{}, err
+	}
+	if err := a.admitByRehearsal(s, t); err != nil {
 		return Offered{}, err
 	}
 	out := Offered{Hash: t.Hash, Until: t.Header.GetValidUntil()}

@@ -33,7 +33,9 @@ func (a *App) Commit(context.Context, *abci.RequestCommit) (*abci.ResponseCommit
 		a.cfg.OnCommit(did)
 	}
 	a.running.Lock()
-	a.settle()
+	if !a.skipsSettling(did) {
+		a.settle()
+	}
 	a.running.Unlock()
 	low, err := a.retainHeight()
 	return &abci.ResponseCommit{RetainHeight: low}, err

@@ -33,27 +33,15 @@ func (a *App) FinalizeBlock(_ context.Context, r *abci.RequestFinalizeBlock) (
 	if last > 0 && uint64(r.Height) != last+1 {
 		return nil, fmt.Errorf("block %d came where block %d was expected", r.Height, last+1)
 	}
-	b := execute.Begin(a.state, a.ledger(), headOf(r), a.cfg.Wants)
-	if last == 0 {
-		if err := b.Found(a.cfg.Domain, a.genesis); err != nil {
-			return nil, err
-		}
-		b.MakeSystemTables()
-		b.Seat(a.genesis)
-	}
-	if err := b.Upgrade(); err != nil {
+	done, err := a.executeContained(r)
+	if err != nil {
 		return nil, err
 	}
-	b.Attend()
-	b.Tick()
-	b.Retain()
-	for _, raw := range r.Txs {
-		a.deliver(b, raw)
-	}
-	changes := b.Agree()
-	b.Finish()
+	b, changes := done.block, done.updates
+	b.Seal()
 	a.pending = b
 	did := b.Did()
+	a.logPanics(did)
 	res = &abci.ResponseFinalizeBlock{TxResults: abciResults(did.Txs, r.Txs), AppHash: did.AppHash[:]}
 	for _, u := range changes {
 		res.ValidatorUpdates = append(res.ValidatorUpdates,
@@ -68,6 +56,24 @@ func (a *App) FinalizeBlock(_ context.Context, r *abci.RequestFinalizeBlock) (
 		res.ConsensusParamUpdates = consensusParams(next, &a.state.Params)
 	}
 	return res, nil
+}
+
+// begin does what comes before the first transaction of a block.
+func (a *App) begin(b *execute.Block) error {
+	if a.ledger().Height() == 0 {
+		if err := b.Found(a.cfg.Domain, a.genesis); err != nil {
+			return err
+		}
+		b.MakeSystemTables()
+		b.Seat(a.genesis)
+	}
+	if err := b.Upgrade(); err != nil {
+		return err
+	}
+	b.Attend()
+	b.Tick()
+	b.Retain()
+	return nil
 }
 
 // headOf is what consensus says of a block beside its transactions.
@@ -111,7 +117,7 @@ func consensusParams(version uint32, p *auth.Parameters) *cmtproto.ConsensusPara
 
 // deliver decodes and verifies a transaction before it is judged. What does not decode, or is not
 // signed, has no author: it leaves no trace at all.
-func (a *App) deliver(b *execute.Block, raw []byte) {
+func (a *App) deliver(b *execute.Block, raw []byte, skip *execute.Exclusion) {
 	t, err := a.verifier(a.state.TxLimits()).Open(raw)
 	if err != nil {
 		rej := tx.AsReject(err)
@@ -120,7 +126,7 @@ func (a *App) deliver(b *execute.Block, raw []byte) {
 		return
 	}
 	a.cfg.Executing(raw)
-	b.Deliver(t)
+	b.Deliver(t, skip)
 	a.cfg.Executing(nil)
 }
 

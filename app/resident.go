@@ -6,6 +6,7 @@ import (
 
 	"weir/app/agreed"
 	"weir/app/resident"
+	"weir/app/tx"
 	"weir/ledger"
 )
 
@@ -18,6 +19,27 @@ func (a *App) newResident(x *agreed.State, led *ledger.Ledger) *resident.States 
 		limit = math.MaxInt
 	}
 	return resident.New(x, led, limit, a.cfg.Now)
+}
+
+// Counting the memory of all states takes time for each view, idle or not. So with many views it is
+// put off for some blocks, as long as these cannot have added more than a few megabytes.
+const (
+	settleRelations = 128
+	settleBlocks    = 64
+	settleWork      = 100_000
+)
+
+// skipsSettling reports whether settle can wait for a later block.
+func (a *App) skipsSettling(did *tx.Committed) bool {
+	a.unsettled.blocks++
+	a.unsettled.work += did.Work
+	checkpoint := a.state.Work.Height == 0
+	if a.state.Rules.MeteredExecution && len(a.state.Relations) > settleRelations && !checkpoint &&
+		a.unsettled.blocks < settleBlocks && a.unsettled.work < settleWork {
+		return true
+	}
+	a.unsettled.blocks, a.unsettled.work = 0, 0
+	return false
 }
 
 // settle keeps the states of views within their memory, between two blocks.

@@ -13,29 +13,32 @@ import (
 	"weir/ledger/eventlog"
 	"weir/stream/batch"
 	"weir/stream/catalog"
+	"weir/stream/engine"
 	"weir/stream/value"
 )
 
 // History reads the rows of logs in the row space of the relation that shows them
 // (catalog.Relation.Shown).
 type History struct {
-	Log       func(ledger.Unit) *eventlog.Log
-	Relations map[uint32]*Relation
+	Log      func(ledger.Unit) *eventlog.Log
+	Relation func(id uint32) *Relation
 	// Erased lists the erasures of a stream, ascending.
 	Erased func(id uint32) []Erased
+	// Budget, if it is metered, pays for each batch that is read, and limits the size of a result.
+	Budget *batch.Budget
 }
 
 // Rows implements engine.History.
 func (h History) Rows(id uint32, after int64, limit int) (
 	rows *batch.Batch, next int64, more bool, err error,
 ) {
-	rel := h.Relations[id]
+	rel := h.Relation(id)
 	if rel == nil || !rel.Def.Log() {
 		return &batch.Batch{}, after, false, nil
 	}
 	stream := rel
 	if rel.Def.Of != 0 {
-		stream = h.Relations[rel.Def.Of]
+		stream = h.Relation(rel.Def.Of)
 	}
 	types := rowTypes(rel.Def)
 	log := h.Log(units.Log(stream.Def.ID))
@@ -51,17 +54,19 @@ func (h History) Rows(id uint32, after int64, limit int) (
 		return batch.Concat(types), after, false, nil
 	}
 	var parts []*batch.Batch
-	scanned, most := 0, limit
+	scanned, most, size := 0, limit, int64(0)
 	gone := h.Erased(stream.Def.ID)
-	for next = after; at < log.Size() && limit > 0 && scanned < most; at++ {
+	for next = after; at < log.Size() && limit > 0 && scanned < most &&
+		size < engine.PieceBytes; at++ {
 		if e := entries.ErasedAt(gone, at); e != nil {
 			at, next = e.End-1, int64(e.Last)-1
 			continue
 		}
-		lf, cols, err := readAppend(log, at, stream)
+		lf, cols, read, err := h.readAppend(log, at, stream, rel.Def.Shown())
 		if err != nil {
 			return nil, after, false, err
 		}
+		size += read
 		scanned += int(lf.Rows) + 1
 		sel := logrows.Select(lf, rel.Def.Shown(), next, limit)
 		next = int64(lf.FirstOffset) + int64(lf.Rows) - 1
@@ -85,16 +90,33 @@ func rowTypes(def *catalog.Relation) []value.Type {
 	return out
 }
 
-// readAppend reads one Append of a log.
-func readAppend(log *eventlog.Log, at uint64, stream *Relation) (
-	*leaf.Leaf, []*value.Vec, error,
+// readAppend reads one Append of a log for a kind of relation. size is what a metered budget has
+// paid in bytes.
+func (h History) readAppend(log *eventlog.Log, at uint64, stream *Relation, kind catalog.Kind) (
+	lf *leaf.Leaf, cols []*value.Vec, size int64, err error,
 ) {
-	lf, err := readLeaf(log, at, stream)
-	if err != nil {
-		return nil, nil, err
+	if lf, err = readLeaf(log, at, stream); err != nil {
+		return nil, nil, 0, err
 	}
-	cols, err := readPayload(log, at, stream, lf, nil)
-	return lf, cols, err
+	if !h.Budget.Meters() {
+		cols, err = readPayload(log, at, stream, lf, nil)
+		return lf, cols, 0, err
+	}
+	// Columns that the batch lacks get their defaults, which may be far more than its payload.
+	size = int64(lf.Rows) * (batch.FixedBytes(stream.Types) + engine.FillBytes(stream.Def, lf.Schema))
+	work := LeafWork + int64(len(stream.Types)) + int64(lf.Rows/LeafRows)
+	if kind == catalog.Rejected { // the reason for each row is found again
+		work += int64(lf.Rejected.Count()) * stream.RowWork
+	}
+	if !h.Budget.Charge(work, size) {
+		panic(batch.Exhausted{})
+	}
+	if cols, err = readPayload(log, at, stream, lf, nil); err != nil {
+		return nil, nil, 0, err
+	}
+	texts := max(0, (&batch.Batch{Cols: cols, Len: int(lf.Rows)}).MeteredBytes()-size)
+	h.Budget.Charge(0, texts)
+	return lf, cols, size + texts, nil
 }
 
 // readLeaf reads what the log says of an Append.

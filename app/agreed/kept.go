@@ -67,9 +67,11 @@ func JournalStates(b *ledger.Block, e *engine.Engine) {
 // JournalStates does it for the engine of a network, whose operators go by the storage ids of their
 // relations: a view that is replaced has others from then on.
 func (x *State) JournalStates(b *ledger.Block) {
+	if x.Rules.LargeStates {
+		x.Engine.WeighChanged()
+	}
 	journalStates(b, x.Engine, x.gone, x.StorageOf)
 	x.gone = nil
-	x.Weigh()
 }
 
 // StorageOf is the storage id of a relation.

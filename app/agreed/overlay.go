@@ -2,9 +2,11 @@ package agreed
 
 import (
 	"bytes"
-	"maps"
 	"slices"
 
+	"github.com/google/btree"
+
+	"weir/stream/batch"
 	"weir/stream/state"
 )
 
@@ -18,10 +20,14 @@ type Overlay struct {
 	base    state.Reader
 	cur     map[string][]byte
 	journal []write
-	written ordered // the keys of cur
-	stale   bool    // written has others too
-	size    int64   // see Size
-	absent  []byte  // base has no key from this one on; nil: not known
+	size    int64  // see Size
+	absent  []byte // base has no key from this one on; nil: not known
+
+	keys    *btree.BTreeG[string] // those of cur that journal[:indexed] wrote; nil before a scan
+	indexed int
+	gaps    *btree.BTreeG[gap] // disjoint; nil: none
+
+	budget **batch.Budget // see ChargeTo
 }
 
 // write remembers what a key was before it was written.
@@ -36,9 +42,22 @@ func NewOverlay(base state.Reader) *Overlay {
 	return &Overlay{base: base, cur: map[string][]byte{}}
 }
 
+// ChargeTo makes reads and writes draw on the budget that a variable has at the time, if that is
+// metered.
+func (o *Overlay) ChargeTo(budget **batch.Budget) { o.budget = budget }
+
+func (o *Overlay) metered() bool { return o.budget != nil && (*o.budget).Meters() }
+
+func (o *Overlay) charge(work, bytes int64) {
+	if o.budget != nil {
+		(*o.budget).Charge(work, bytes)
+	}
+}
+
 // Get returns the value of key, nil if it is absent. The result must not be changed.
 func (o *Overlay) Get(key []byte) []byte {
 	if v, ok := o.cur[string(key)]; ok {
+		o.charge(0, int64(len(key)+len(v)))
 		return v
 	}
 	if o.absent != nil && bytes.Compare(key, o.absent) >= 0 {
@@ -46,6 +65,7 @@ func (o *Overlay) Get(key []byte) []byte {
 	}
 	var out []byte
 	o.base.ProbeSorted([][]byte{key}, func(_ int, v []byte) { out = bytes.Clone(v) })
+	o.charge(ProbeWork, int64(len(key)+len(out)))
 	return out
 }
 
@@ -64,11 +84,12 @@ func (o *Overlay) Appends(from []byte) {
 
 // Set writes key; a nil value deletes it. The overlay keeps value.
 func (o *Overlay) Set(key, value []byte) {
+	o.charge(WriteWork, batch.KeptWeight*int64(len(key)+len(value)))
 	k := string(key)
 	before, present := o.cur[k]
 	o.journal = append(o.journal, write{k, before, present})
-	if !present {
-		o.written.add(k)
+	if value != nil {
+		o.splitGap(k)
 	}
 	o.cur[k] = value
 	o.size += cost(k, value)
@@ -106,10 +127,13 @@ func (o *Overlay) Undo(mark int) {
 			o.cur[w.key] = w.before
 		} else {
 			delete(o.cur, w.key)
-			o.stale = true
+			if i < o.indexed {
+				o.keys.Delete(w.key)
+			}
 		}
+		o.splitGap(w.key)
 	}
-	o.journal = o.journal[:mark]
+	o.journal, o.indexed = o.journal[:mark], min(o.indexed, mark)
 }
 
 // Net returns the writes as one sorted batch. Deletions of keys that base does not hold, and
@@ -136,37 +160,6 @@ func (o *Overlay) Net() []state.Change {
 		out = append(out, state.Change{Key: probe[i], Value: v})
 	})
 	return out
-}
-
-// Scan visits the entries with lo <= key < hi in order, as they stand with all writes so far;
-// a nil hi means to the end. visit must not write.
-func (o *Overlay) Scan(lo, hi []byte, visit func(key, value []byte) bool) {
-	if o.stale {
-		o.written, o.stale = ordered{old: slices.Sorted(maps.Keys(o.cur))}, false
-	}
-	over := o.written.between(lo, hi)
-	i, stopped := 0, false
-	emit := func(k string) bool {
-		v := o.cur[k]
-		return v == nil || visit([]byte(k), v)
-	}
-	o.base.Scan(lo, hi, func(key, value []byte) bool {
-		for ; i < len(over) && over[i] < string(key); i++ {
-			if stopped = !emit(over[i]); stopped {
-				return false
-			}
-		}
-		if i < len(over) && over[i] == string(key) {
-			i++
-			stopped = !emit(over[i-1])
-		} else {
-			stopped = !visit(key, value)
-		}
-		return !stopped
-	})
-	for ; !stopped && i < len(over); i++ {
-		stopped = !emit(over[i])
-	}
 }
 
 // Probe implements the state interfaces of app/auth and app/lane. It cannot fail.

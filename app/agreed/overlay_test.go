@@ -104,3 +104,84 @@ func checkOverlay(t *rapid.T, o *Overlay, base, want map[string]string) {
 		t.Fatalf("net gives %v, want %v", after, want)
 	}
 }
+
+// countingMap counts the entries that scans of it visit.
+type countingMap struct {
+	sortedMap
+	visited *int
+}
+
+func (m countingMap) Scan(lo, hi []byte, visit func(k, v []byte) bool) {
+	m.sortedMap.Scan(lo, hi, func(k, v []byte) bool {
+		*m.visited++
+		return visit(k, v)
+	})
+}
+
+func numberedKey(i int) string { return fmt.Sprintf("%04d", i) }
+
+// TestScansSkipDeletedRanges: each scan walked over all rows that the block had deleted, for no
+// work.
+func TestScansSkipDeletedRanges(t *testing.T) {
+	const rows, scans = 5000, 100
+	base, visited := map[string]string{}, 0
+	for i := range rows {
+		base[numberedKey(i)] = "v"
+	}
+	o := NewOverlay(countingMap{fromMap(base), &visited})
+	for i := range rows {
+		o.Set([]byte(numberedKey(i)), nil)
+	}
+	for i := range scans {
+		mark, found := o.Mark(), 0
+		o.Set([]byte(numberedKey(37*i)), []byte("back"))
+		o.Scan(nil, nil, func(_, _ []byte) bool { found++; return true })
+		if o.Undo(mark); found != 1 {
+			t.Fatalf("scan %d finds %d rows", i, found)
+		}
+	}
+	if visited > rows+scans*4*gapKeys {
+		t.Errorf("%d scans over %d deleted rows visited %d", scans, rows, visited)
+	}
+}
+
+// TestGapsAgainstMap mixes deletions of ranges, writes, undos and scans.
+func TestGapsAgainstMap(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		const keys = 150
+		key, base := rapid.IntRange(0, keys), map[string]string{}
+		for i, step := 0, rapid.IntRange(1, 3).Draw(t, "step"); i < keys; i += step {
+			base[numberedKey(i)] = "base"
+		}
+		o, want := NewOverlay(fromMap(base)), maps.Clone(base)
+		mark, saved := 0, maps.Clone(base)
+		t.Repeat(map[string]func(*rapid.T){
+			"delete": func(t *rapid.T) {
+				for i, to := key.Draw(t, "from"), key.Draw(t, "to"); i < to; i++ {
+					o.Set([]byte(numberedKey(i)), nil)
+					delete(want, numberedKey(i))
+				}
+			},
+			"write": func(t *rapid.T) {
+				k := numberedKey(key.Draw(t, "key"))
+				o.Set([]byte(k), []byte("new"))
+				want[k] = "new"
+			},
+			"mark": func(*rapid.T) { mark, saved = o.Mark(), maps.Clone(want) },
+			"undo": func(*rapid.T) { o.Undo(mark); want = maps.Clone(saved) },
+			"scan": func(t *rapid.T) {
+				lo, hi := []byte(numberedKey(key.Draw(t, "lo"))), []byte(numberedKey(key.Draw(t, "hi")))
+				if rapid.Bool().Draw(t, "all") {
+					lo, hi = nil, nil
+				}
+				list := func(r state.Reader) (out []string) {
+					r.Scan(lo, hi, func(k, v []byte) bool { out = append(out, string(k)+string(v)); return true })
+					return out
+				}
+				if got, wanted := list(o), list(fromMap(want)); !slices.Equal(got, wanted) {
+					t.Fatalf("scan %v, want %v", got, wanted)
+				}
+			},
+		})
+	})
+}

@@ -1,9 +1,6 @@
 package agreed
 
 import (
-	"maps"
-	"slices"
-
 	"weir/app/logrows"
 	"weir/app/units"
 	"weir/stream/window"
@@ -44,8 +41,9 @@ func (x *State) OpenWriters(stream uint32, role string, writers []string, now in
 
 // SaveProducers writes the event-time state that a block has changed.
 func (x *State) SaveProducers(to *Overlay) {
-	for _, id := range slices.Sorted(maps.Keys(x.Relations)) {
-		for k, p := range x.Relations[id].Producers {
+	x.Marked(func(r *Relation) {
+		id := r.Def.ID
+		for k, p := range r.Producers {
 			names, stream := p.TakeDirty()
 			for _, n := range names {
 				to.Set(units.ProducerKey(id, k, n), p.ProducerEntry(n))
@@ -54,5 +52,5 @@ func (x *State) SaveProducers(to *Overlay) {
 				to.Set(units.StreamMarkKey(id, k), p.StreamEntry())
 			}
 		}
-	}
+	})
 }

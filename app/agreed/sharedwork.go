@@ -63,7 +63,7 @@ func (w *SharedWork) of(view uint32) *orgWork {
 	org := w.org(view)
 	o := w.by[org]
 	if o == nil {
-		o = &orgWork{params: w.x.Params}
+		o = &orgWork{ViewWork: ViewWork{ByUse: w.x.Rules.BudgetsByUse}, params: w.x.Params}
 		o.params.ViewWork = w.parts().Of(org, w.x.Params.ViewWork)
 		o.params.BackfillRows = w.parts().Of(org, w.x.Params.BackfillRows)
 		w.by[org] = o
@@ -94,7 +94,13 @@ func (w *SharedWork) Fills(view uint32, left int64) (work, rows int64) {
 	if w.parts().Several() {
 		left = min(left, int64(o.params.BackfillRows-min(o.params.BackfillRows, o.filled)))
 	}
-	return int64(o.params.ViewWork), left
+	if !w.x.Rules.MeteredExecution {
+		return int64(o.params.ViewWork), left
+	}
+	if o.Done > o.params.ViewWork/2 { // so that a piece has at least half, and live views the rest
+		return 0, 0
+	}
+	return int64(o.params.ViewWork - o.Done), left
 }
 
 // Filled counts what filling a view has done, and the rows that it has read.
@@ -103,6 +109,17 @@ func (w *SharedWork) Filled(view uint32, work, rows int64) {
 	w.Done += uint64(work)
 	o.Done += uint64(work)
 	o.filled += uint64(rows)
+}
+
+// Over reports whether Greatest has anything to decide.
+func (w *SharedWork) Over() bool {
+	//weir:unordered a disjunction does not depend on order
+	for _, o := range w.by {
+		if o.over(&o.params) {
+			return true
+		}
+	}
+	return false
 }
 
 // Greatest returns the view to stop for all others of its organisation, 0 for none: see ViewWork.
@@ -121,19 +138,29 @@ func (w *SharedWork) Greatest(views []uint32, did map[uint32]uint64, stopped boo
 func (w *SharedWork) Place(cat *catalog.Catalog, org string) *tx.Reject {
 	all, own := w.count(cat, org, func(*catalog.Relation) bool { return true })
 	if all >= uint64(w.x.Params.Views) {
-		return tx.RejectSQL("53400", "the network has reached its maximum number of views")
+		return tooManyViews("the network has reached its maximum number of views", w.x.Params.Views)
 	}
 	if may := w.parts().Of(org, uint64(w.x.Params.Views)); w.parts().Several() && own >= may {
-		return tx.RejectSQL("53400", "organisation "+strconv.Quote(org)+" has "+
-			strconv.FormatUint(own, 10)+" views, its share of those that the network can have")
+		return tooManyViews("organisation "+strconv.Quote(org)+" has "+strconv.FormatUint(own, 10)+
+			" views, its share of those that the network can have", w.x.Params.Views)
 	}
 	return nil
+}
+
+func tooManyViews(message string, limit uint32) *tx.Reject {
+	rej := tx.RejectSQL("53400", message)
+	rej.Hint = "The parameter views is " + strconv.FormatUint(uint64(limit), 10) +
+		". Drop a view, or raise it by a vote."
+	return rej
 }
 
 // Admit refuses more views that are not suspended than can run, of all or of an organisation.
 func (w *SharedWork) Admit(
 	cat *catalog.Catalog, org string, more int, resumed map[uint32]bool,
 ) *tx.Reject {
+	if w.x.Rules.BudgetsByUse {
+		return nil
+	}
 	all, own := w.count(cat, org, func(r *catalog.Relation) bool {
 		st := w.x.Status[r.ID]
 		return st == nil || st.State != catalog.Suspended || resumed[r.ID]

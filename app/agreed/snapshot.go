@@ -37,20 +37,30 @@ type Snapshot struct {
 	still    stillState
 }
 
+// shared is what snapshots have in common until a definition or a status changes.
+type shared struct {
+	catalog  *catalog.Catalog
+	rels     map[uint32]*Relation
+	statuses map[uint32]catalog.Status // nil: one has changed
+}
+
 // Snapshot copies what readers need of the state after a version.
 func (x *State) Snapshot(v *ledger.Version) *Snapshot {
+	if x.shared == nil || x.shared.catalog != x.Catalog {
+		x.shared = &shared{catalog: x.Catalog, rels: maps.Clone(x.Relations)}
+	}
+	if x.shared.statuses == nil {
+		x.shared.statuses = make(map[uint32]catalog.Status, len(x.Status))
+		//weir:unordered copies one map into another
+		for id, st := range x.Status {
+			x.shared.statuses[id] = *st
+		}
+	}
 	s := &Snapshot{
 		Version: v, Catalog: x.Catalog, TimeMicros: v.Time(), rules: x.Rules, params: x.Params,
-		queries: x.Engine.Frozen(), rels: maps.Clone(x.Relations),
-		statuses: make(map[uint32]catalog.Status, len(x.Status)), marks: map[uint32][]int64{},
-		entries: map[uint32]uint64{}, erased: map[uint32][]Erased{}, indexes: x.liveIndexes(),
-	}
-	//weir:unordered copies one map into another
-	for id, st := range x.Status {
-		s.statuses[id] = *st
-		if n := x.Engine.StateEntries(id); n > 0 {
-			s.entries[id] = n
-		}
+		queries: x.Engine.Frozen(), rels: x.shared.rels, statuses: x.shared.statuses,
+		marks: map[uint32][]int64{}, entries: x.Engine.SavedEntries(),
+		erased: map[uint32][]Erased{}, indexes: x.liveIndexes(),
 	}
 	//weir:unordered copies one map into another
 	for id, l := range x.Segments {
@@ -58,12 +68,7 @@ func (x *State) Snapshot(v *ledger.Version) *Snapshot {
 			s.erased[id] = l.Erased
 		}
 	}
-	//weir:unordered copies one map into another
-	for id, r := range x.Relations {
-		if r.Producers != nil {
-			s.marks[id] = r.Producers.Uncapped()
-		}
-	}
+	x.Marked(func(r *Relation) { s.marks[r.Def.ID] = r.Producers.Uncapped() })
 	return s
 }
 
@@ -127,9 +132,16 @@ func (s *Snapshot) Watermarks(id uint32) []int64 {
 func (s *Snapshot) Env() engine.Env {
 	return engine.Env{
 		BlockTime: s.TimeMicros, Wide: s.rules.WideRows, Watermarks: s.Marks(),
-		Relations: snapshotRows{s}, History: History{s.Log, s.rels, s.erasures},
+		Relations: snapshotRows{s}, History: s.history(),
 		Indexes: s, Pieces: pieces{Snapshot: s}, MaxRows: QueryRows,
 		CallWork: CallWork(s.rules, &s.params), Sweep: sweep.Sweep{},
+	}
+}
+
+func (s *Snapshot) history() History {
+	return History{
+		Log: s.Log, Erased: s.erasures,
+		Relation: func(id uint32) *Relation { return s.rels[id] },
 	}
 }
 

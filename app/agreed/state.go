@@ -2,6 +2,7 @@ package agreed
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"weir/app/auth"
@@ -42,6 +43,13 @@ type State struct {
 	// ErasureLog. Commit takes them; they are not replicated state.
 	DroppedErasures map[uint32][]Erased
 
+	// These spare a block from looking at relations that it has not touched. Their zero values mean
+	// that it has to, so they cannot make a node that has restarted differ.
+	CheckedEntries uint64   // the view_entries that all views are known to keep
+	DebtFree       bool     // no view has a debt
+	marked         []uint32 // see Marked
+	shared         *shared  // what the next snapshot may share with the last
+
 	gone    []ledger.Unit      // states of operators that the block has dropped
 	Touched map[uint32]bool    // statuses that the block has changed
 	Used    map[uint32][]int64 // watermarks of the last step
@@ -62,6 +70,9 @@ type Relation struct {
 	// Marked is the relation that shows a stream's rows under its watermarks: the stream itself, or
 	// <stream>_on_time.
 	Marked uint32
+	// RowWork is what a metered budget pays for validating one row, beside calls of functions: it
+	// grows with the columns and the constraints. OpenWork is what it pays for preparing to write.
+	RowWork, OpenWork int64
 }
 
 // NewState is that of a network without relations.
@@ -99,6 +110,7 @@ func NewRelation(def *catalog.Relation) (*Relation, error) {
 	if def.Kind == catalog.Stream {
 		r.Log = &logrows.Stream{Def: def, Shape: r.Shape, Checks: r.Exprs}
 	}
+	r.RowWork, r.OpenWork = validationWork(def)
 	if def.Kind != catalog.OnTime {
 		r.Producers = entries.Watermarks(def)
 	}
@@ -114,8 +126,35 @@ func (x *State) AddRelation(def *catalog.Relation) error {
 	if def.Kind == catalog.OnTime {
 		x.Relations[def.Of].Marked = def.ID
 	}
-	x.Relations[def.ID] = r
+	x.Relations[def.ID], x.marked, x.shared = r, nil, nil
 	return nil
+}
+
+// Marked visits the streams with watermarks, by id.
+func (x *State) Marked(visit func(r *Relation)) {
+	if x.marked == nil {
+		x.marked = []uint32{}
+		//weir:unordered the ids are sorted below
+		for id, r := range x.Relations {
+			if r.Producers != nil {
+				x.marked = append(x.marked, id)
+			}
+		}
+		slices.Sort(x.marked)
+	}
+	for _, id := range x.marked {
+		if r := x.Relations[id]; r != nil {
+			visit(r)
+		}
+	}
+}
+
+// StatusesSaved ends a block's changes of statuses.
+func (x *State) StatusesSaved() {
+	if len(x.Touched) > 0 && x.shared != nil {
+		x.shared.statuses = nil
+	}
+	clear(x.Touched)
 }
 
 // TxLimits are the limits of transactions.
@@ -159,6 +198,6 @@ func (x *State) SetState(id uint32, to catalog.State, reason string) {
 	invariant.Check(st != nil, "relation %d has no status", id)
 	if st.State != to || st.Reason != reason {
 		st.State, st.Reason = to, reason
-		x.Touched[id] = true
+		x.Touched[id], x.DebtFree = true, x.DebtFree && st.Debt == 0
 	}
 }

@@ -14,6 +14,9 @@ func (x *State) RunningViews() uint64 {
 
 // RoomFor reports whether n more views can run beside all that do.
 func (x *State) RoomFor(n int) bool {
+	if x.Rules.BudgetsByUse {
+		return true
+	}
 	for _, r := range append(x.Catalog.All(), x.Catalog.Successors()...) {
 		if st := x.Status[r.ID]; (r.Kind == catalog.View || r.Kind == catalog.Successor) &&
 			st != nil && st.State != catalog.Suspended {

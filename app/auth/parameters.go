@@ -55,6 +55,9 @@ func ParametersOf(version uint32) Parameters {
 	if version > 1 {
 		p.ViewWork = 8_000_000
 	}
+	if rules.For(version).BudgetsByUse {
+		p.Views = 4096
+	}
 	return p
 }
 

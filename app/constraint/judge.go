@@ -105,6 +105,7 @@ func Settle(s *staged.State, ids []uint32) *tx.Reject {
 			keep = append(keep, u)
 		}
 	}
+	s.Budget.Charge(int64(len(keep)*(1+len(ids)/64)), 0)
 	for _, u := range slices.Backward(keep) {
 		next := *u
 		next.Before = rest

@@ -22,6 +22,7 @@ type watch struct {
 	j        *Judge
 	def      *catalog.Relation
 	children []*catalog.Relation // tables that refer to it
+	referred []referredKey       // made from children when the first row leaves
 	indexes  []*catalog.Index    // that follow its rows at once, so that statements can read them
 	known    *tx.Reject          // why constraints do not know all rows
 	where    conditions
@@ -38,6 +39,7 @@ func (j *Judge) Watch(rel *agreed.Relation) table.Watcher {
 	if len(w.def.Uniques)+len(w.def.References)+len(w.children)+len(w.indexes) == 0 {
 		return nil
 	}
+	j.s.Budget.Charge(int64(len(w.children)), 0)
 	if len(w.def.Uniques) > 0 {
 		w.known = Unchecked(j.s, rel.Def)
 	}
@@ -159,23 +161,7 @@ func (w *watch) Gone(key []byte, vals, next []value.Datum) {
 			w.j.s.Budget.Take(1)
 		}
 	}
-	for _, child := range w.children {
-		for i := range child.References {
-			f := &child.References[i]
-			if f.Parent != w.def.ID {
-				continue
-			}
-			old, nulls := pick(vals, f.To)
-			l := left{child: child.ID, id: f.ID, old: old}
-			if next != nil {
-				l.next, _ = pick(next, f.To)
-			}
-			if nulls == 0 && (next == nil || !slices.EqualFunc(old, l.next, same)) &&
-				w.j.s.Budget.Take(1) {
-				w.j.left = append(w.j.left, l)
-			}
-		}
-	}
+	w.orphan(vals, next)
 }
 
 func same(a, b value.Datum) bool {

@@ -11,8 +11,8 @@ import (
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/internal/invariant"
+	"weir/stream/batch"
 	"weir/stream/catalog"
-	"weir/stream/expr"
 	"weir/stream/sql"
 )
 
@@ -62,21 +62,29 @@ func (d *Body) Check(c *constraint.Checking, id uint32, limit int) (
 	n int, done bool, rej *tx.Reject,
 ) {
 	rel := d.s.Relation(id)
-	calls := expr.NewMeter(agreed.CallWork(d.s.X.Rules, &d.s.X.Params), 0)
-	d.s.Calls = calls.WithPatterns(d.s.X.Rules.MeteredPatterns)
-	defer func() { n = max(n, int(calls.Units/RowCalls)) }()
+	calls := d.s.NewCalls(agreed.CallWork(d.s.X.Rules, &d.s.X.Params), 0)
+	d.s.Calls = calls
+	// Under metered execution the whole work of a row counts like its calls, and so do its bytes.
+	spent := func() int64 { return calls.Units }
+	if d.s.X.Rules.MeteredExecution {
+		const plenty = 1 << 40 // the piece ends between two rows
+		budget := (&batch.Budget{Left: plenty}).Meter()
+		d.s.Budget = budget
+		spent = func() int64 { return agreed.CallWeight*calls.Units + plenty - budget.Remaining() }
+	}
+	defer func() { n = max(n, int(spent()/RowCalls)) }()
 	w, f := dml.Writer(d.s, rel, nil), c.Filler(d.s, rel.Def)
 	type entry struct{ key, row []byte }
 	var rows []entry
 	done = true
 	d.s.Rows(id).Scan(slices.Concat(c.Read, []byte{0}), nil, func(key, row []byte) bool {
-		if done = len(rows) < limit; done {
+		if done = len(rows) < limit && (rows == nil || 2*spent() < RowCalls*int64(limit)); done {
 			rows = append(rows, entry{bytes.Clone(key), bytes.Clone(row)})
 		}
 		return done
 	})
 	for _, r := range rows {
-		if calls.Units >= RowCalls*int64(limit) {
+		if spent() >= RowCalls*int64(limit) && (n > 0 || !d.s.Budget.Meters()) {
 			return n, false, nil
 		}
 		calls.Left = agreed.BodyCalls // for one row

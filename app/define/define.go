@@ -112,6 +112,7 @@ func (d *Body) Run(stmt sql.Statement) (steps []Step, rej *tx.Reject) {
 		return nil, rej
 	}
 	d.s.Budget.Take(1 + int64(d.s.Catalog().Len()/copiedPerUnit))
+	d.s.ChargeCatalog(1) // applying it makes the engine look at all relations again
 	if rej := idsLeft(d.s.Catalog()); rej != nil {
 		return nil, rej
 	}

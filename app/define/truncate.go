@@ -98,6 +98,15 @@ func (d *Body) refill(def *catalog.Relation) *tx.Reject {
 		if rej := d.s.PayRestart(append(below, r)...); rej != nil {
 			return rej
 		}
+		for _, v := range append(cat.Dependents(r.ID), r) {
+			next, rej := d.beforeRebuild(v)
+			if rej != nil {
+				return rej
+			}
+			if v.ID == r.ID {
+				r = next
+			}
+		}
 		p, err := plan.Decode(r.Plan)
 		invariant.Check(err == nil, "the plan of view %d does not decode: %v", r.ID, err)
 		d.then(func(b Block) { b.ReplaceView(r, p) })

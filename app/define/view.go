@@ -196,6 +196,9 @@ func (d *Body) alterView(s *sql.AlterView) *tx.Reject {
 		if rej := d.s.PayRestart(v); rej != nil {
 			return rej
 		}
+		if _, rej := d.beforeRebuild(v); rej != nil {
+			return rej
+		}
 		d.resumed[v.ID] = true
 		d.then(func(b Block) { b.Restart(v.ID) })
 		d.Created = append(d.Created, v.ID)

@@ -153,7 +153,9 @@ func Writer(s *staged.State, rel *agreed.Relation, budget *batch.Budget) *table.
 func writer(
 	s *staged.State, rel *agreed.Relation, budget *batch.Budget, j *constraint.Judge,
 ) *table.Writer {
+	s.Budget.Charge(rel.OpenWork, 0)
 	w := table.NewWriter(rel, s.Rows(rel.Def.ID), s.Now)
+	w.LateIndexes = s.FillingIndexes(rel.Def.ID)
 	w.Lenient, w.Budget, w.Wide, w.Shown = !s.X.Rules.Exact, budget, s.Budget, s.Shown
 	w.Conceal = func(rej *tx.Reject) *tx.Reject { return s.Conceal(rel.Def, rej) }
 	w.Number = func() int64 { return s.NumberRow(rel.Def.ID) }

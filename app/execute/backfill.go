@@ -4,6 +4,7 @@ import (
 	"errors"
 
 	"weir/internal/invariant"
+	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/engine"
 )
@@ -58,24 +59,30 @@ func (b *Block) fill(id uint32) {
 			return
 		}
 	}
-	env := b.s.QueryEnv(nil)
+	defer func(of *batch.Budget) { b.s.Budget = of }(b.s.Budget)
 	for {
 		work, left := b.viewed.Fills(id, b.fillLeft)
 		if left <= 0 {
 			return
 		}
-		if b.x.Rules.CallWork {
-			env.Work, env.Freeing = work, &b.freeing
-		}
+		env := b.fillEnv(id, work)
 		piece := min(fillChunk, left)
 		res, err := b.x.Engine.Fill(id, env, int(piece))
+		b.s.Budget = nil
 		if stopped, ok := errors.AsType[*engine.FillError](err); ok {
+			if stopped.Panic != nil {
+				b.viewsPanicked(map[uint32]*invariant.Panic{id: stopped.Panic})
+			}
 			b.viewed.Filled(id, env.Work, 0)
 			b.x.SetState(id, catalog.Suspended, stopped.Reason)
 			b.suspend(id, stopped.Reason) // what reads it
 			return
 		}
 		invariant.Check(err == nil, "view %d cannot be filled: %v", id, err)
+		cost := res.Meter.Cost
+		if reading := env.Budget; reading != nil {
+			cost += max(work-reading.Left, work-reading.Bytes/engine.ViewUnitBytes)
+		}
 		b.applyView(&res.ViewResult)
 		b.x.Engine.Accept()
 		b.changed = true
@@ -84,9 +91,24 @@ func (b *Block) fill(id uint32) {
 			b.x.SetState(id, catalog.Live, "")
 		}
 		piece += res.Meter.Large
-		b.viewed.Filled(id, int64(res.Meter.Rows), piece)
+		b.viewed.Filled(id, cost, piece)
 		if b.fillLeft -= piece; res.Done {
 			return
 		}
 	}
+}
+
+// fillEnv is what a piece of a backfill reads, and may do. Under metered execution its input is
+// paid from a budget that takes the place of the transaction's.
+func (b *Block) fillEnv(view uint32, work int64) engine.Env {
+	b.s.Budget = nil
+	if b.x.Rules.MeteredExecution {
+		b.s.Budget = &batch.Budget{Left: work, Metered: true, Bytes: work * engine.ViewUnitBytes}
+	}
+	env := b.s.QueryEnv(nil)
+	env.Budget, env.FillIndexes = b.s.Budget, len(b.x.Indexes[view])
+	if b.x.Rules.CallWork {
+		env.Work, env.Freeing = work, &b.freeing
+	}
+	return env
 }

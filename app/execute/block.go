@@ -27,6 +27,9 @@ import (
 // Invariant: between transactions every overlay holds exactly what the transactions so far did;
 // in a transaction's check they may hold more, and are taken back if it is refused.
 type Block struct {
+	// Failpoint, if set, is called in each phase of a transaction, so that tests can panic there.
+	Failpoint func(phase string, hash [32]byte)
+
 	x        *agreed.State
 	s        *staged.State // what its transactions see and write
 	height   int64
@@ -38,16 +41,18 @@ type Block struct {
 	meta, auth, lanes, catalogLeaves, producers, kept *agreed.Overlay
 
 	segment  map[uint32][]*batch.Batch // deltas of base relations since the last step
-	read     map[uint32]bool           // relations that views read; nil until somebody asks
 	payload  int                       // bytes of payload that applied, unpacked
 	rows     uint64                    // work beside it: see agreed.Work
 	changed  bool                      // something under the app hash was written
 	upgraded bool                      // the block is the first of a version of the rules
 	loading  bool                      // parts of loads have come
 	metered  map[uint32]uint64         // rows of the steps of each view
+	costs    map[uint32]uint64         // the same as view_work counts them
 	changes  map[uint32]int            // net rows of each view, for who counts them
 	begun    []uint32                  // views that the body which applies has begun to fill
 	fillLeft int64                     // rows of history that views may still read in this block
+	fillRows int64                     // as the block began
+	txWork   uint64                    // that transactions have used
 	viewed   *agreed.SharedWork        // what the views did together
 	freeing  int64                     // entries that views may still forget in this block
 	drawn    int64                     // work that bodies without SQL have done beyond their own
@@ -56,6 +61,7 @@ type Block struct {
 
 	wants   func(hash [32]byte) bool // whose RETURNING rows to keep; nil: nobody's
 	results []tx.Result
+	panics  []tx.Panic
 	appHash [32]byte
 }
 
@@ -70,6 +76,7 @@ func Begin(
 		fillLeft: int64(x.Params.BackfillRows), freeing: agreed.FreedEntries * int64(x.Params.DrainRows),
 		changes: map[uint32]int{}, segment: map[uint32][]*batch.Batch{},
 	}
+	b.fillRows = b.fillLeft
 	b.s = staged.New(x, inBlock{b}, head.Height, head.Now)
 	b.s.Inherit, b.viewed = b.inherit, b.s.Viewed
 	//weir:unordered each overlay is made on its own
@@ -90,8 +97,8 @@ func (b *Block) Found(domain tx.Domain, g *auth.Genesis) error {
 	return nil
 }
 
-// Finish ends the block: the last segment is stepped, every overlay goes to the ledger, a
-// checkpoint is put under the app hash if one is due, and the dirty pages are hashed once.
+// Finish does what follows the last transaction: the last segment is stepped, and every overlay
+// goes to the ledger. Seal or Abort comes next.
 func (b *Block) Finish() {
 	b.flush()
 	b.settle()
@@ -126,6 +133,19 @@ func (b *Block) Finish() {
 		b.meta.Set(units.MetaNextID, binary.BigEndian.AppendUint32(nil, next))
 	}
 	b.writeSystem()
+	for i := range b.results {
+		if r := &b.results[i]; r.Rejected == nil {
+			b.failpoint(PhaseFinish, r.Hash)
+		}
+	}
+}
+
+// Abort drops a block that was not sealed. The state in memory must be rewound.
+func (b *Block) Abort() { b.ledger.Discard() }
+
+// Seal ends the block: a checkpoint is put under the app hash if one is due, and the dirty pages
+// are hashed once. It cannot be undone.
+func (b *Block) Seal() {
 	b.x.Work.Payload += uint64(b.payload)
 	b.x.Work.Rows += b.rows
 	if b.x.Work.Height++; b.changed {
@@ -173,7 +193,8 @@ func (b *Block) writeSystem() {
 func (b *Block) Did() *tx.Committed {
 	return &tx.Committed{
 		Height: b.height, TimeMicros: b.now, AppHash: b.appHash, Txs: b.results, Work: b.viewed.Done,
-		Changes: b.changes,
+		Changes: b.changes, Panics: b.panics,
+		TxWork: b.txWork, FillRows: uint64(b.fillRows - b.fillLeft),
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 
 	"weir/app/agreed"
 	"weir/app/auth"
+	"weir/app/counter"
 	"weir/app/define"
 	"weir/app/dml"
 	"weir/app/lane"
@@ -25,26 +26,35 @@ func (b *Block) Refuse(hash [32]byte, rej *tx.Reject) {
 	b.results = append(b.results, tx.Result{Hash: hash, Rejected: rej})
 }
 
-// Deliver judges the next transaction and applies it whole, or refuses it and changes nothing but
-// the memory of refused bodies, and sequences.
-func (b *Block) Deliver(t *tx.Tx) { b.results = append(b.results, b.run(t, len(b.results))) }
+// Deliver validates the next transaction and applies it whole, or rejects it and changes nothing
+// but the memory of rejected bodies, and sequences. skip is nil unless the block is executed again.
+func (b *Block) Deliver(t *tx.Tx, skip *Exclusion) {
+	b.results = append(b.results, b.run(t, len(b.results), skip))
+}
 
 // run does it for the transaction with an index in the block.
-func (b *Block) run(t *tx.Tx, index int) tx.Result {
+func (b *Block) run(t *tx.Tx, index int, skip *Exclusion) tx.Result {
 	res := tx.Result{Hash: t.Hash}
+	b.txWork += tx.BaseWork + t.Rows()
 	if hasStatement(t) {
 		b.flush() // a segment ends before a statement, so that it sees every row before it
 	}
 	m := b.s.Mark()
 	defer b.s.Begin()
-	effects, before, rej := b.guarded(t)
+	var effects []effect
+	var before *lane.Outcome
+	rej := b.contain(t.Hash, func() (rej *tx.Reject) {
+		effects, before, rej = b.check(t, skip)
+		return rej
+	})
 	switch {
 	case rej != nil:
-		moved := b.s.Moved()
-		b.s.Undo(m)
-		if rej.Code != tx.CodeBlockWork { // which is signed anew
-			b.s.Leave(moved)
+		var moved map[uint32]counter.Counter
+		if b.leavesSequences(rej) {
+			moved = b.s.Moved()
 		}
+		b.s.Undo(m)
+		b.s.Leave(moved)
 		b.remember(t, rej)
 		res.Rejected = rej
 		return res
@@ -59,6 +69,7 @@ func (b *Block) run(t *tx.Tx, index int) tx.Result {
 	}
 	err := lane.RecordBody(b.lanes, t, uint64(b.height), firsts)
 	invariant.Check(err == nil, "the lanes of an accepted body cannot move: %v", err)
+	b.failpoint(PhaseApply, t.Hash)
 	return res
 }
 
@@ -90,24 +101,17 @@ func (b *Block) remember(t *tx.Tx, rej *tx.Reject) {
 	invariant.Check(err == nil, "a refused body cannot be remembered: %v", err)
 }
 
-// guarded checks a transaction behind the guard: a run-time panic becomes the rejection INTERNAL,
-// the same on every replica. Broken invariants pass through and stop the node.
-func (b *Block) guarded(t *tx.Tx) (effects []effect, before *lane.Outcome, rej *tx.Reject) {
-	defer func() {
-		if p := recover(); p != nil {
-			if invariant.Passes(p) {
-				panic(p)
-			}
-			effects, before = nil, nil
-			rej = tx.Rejectf(tx.CodeInternal, "internal error in the transaction")
-		}
-	}()
-	return b.check(t)
+// leavesSequences reports whether sequences stay where a rejected body has moved them. A body that
+// declared too little work is signed anew, and one that panicked leaves no trace.
+func (b *Block) leavesSequences(rej *tx.Reject) bool {
+	return rej.Code != tx.CodeBlockWork && (rej.Code != tx.CodeInternal || !b.x.Rules.MeteredExecution)
 }
 
 // check judges everything that a transaction asks for. It may write to overlays, which the
 // caller takes back if it is refused. before is set for a body that applied already.
-func (b *Block) check(t *tx.Tx) (effects []effect, before *lane.Outcome, rej *tx.Reject) {
+func (b *Block) check(t *tx.Tx, skip *Exclusion) (
+	effects []effect, before *lane.Outcome, rej *tx.Reject,
+) {
 	m, err := auth.CheckBody(b.auth, t)
 	if rej := staged.Refusal(err); rej != nil {
 		return nil, nil, rej
@@ -121,6 +125,12 @@ func (b *Block) check(t *tx.Tx) (effects []effect, before *lane.Outcome, rej *tx
 	if o.Resend {
 		return nil, &o, nil
 	}
+	if skip != nil {
+		if skip.Panic != nil {
+			b.txPanicked(t.Hash, skip.Panic)
+		}
+		return nil, nil, skip.Reject
+	}
 	if rej := b.begin(t); rej != nil {
 		return nil, nil, rej
 	}
@@ -131,10 +141,14 @@ func (b *Block) check(t *tx.Tx) (effects []effect, before *lane.Outcome, rej *tx
 	b.s.Calls = b.meter(t)
 	may := b.allow(t)
 	defer b.drawOn(may)
-	effects, rej = b.checkOps(t)
+	rej = b.withinBudget(func() (rej *tx.Reject) {
+		effects, rej = b.checkOps(t)
+		return rej
+	})
 	if over := b.overdone(t, may); over != nil {
 		return nil, nil, over
 	}
+	b.failpoint(PhaseValidate, t.Hash)
 	if rej == nil && b.x.Rules.Members {
 		rej = staged.Refusal(m.TakeRows(b.auth, written(t, effects), b.now))
 	}
@@ -186,7 +200,7 @@ func (b *Block) checkOps(t *tx.Tx) ([]effect, *tx.Reject) {
 		case *weirv1.Operation_Govern:
 			e, rej = b.checkGovern(k.Govern)
 		}
-		if hasStatement(t) {
+		if hasStatement(t) || b.s.Budget.Meters() {
 			b.s.PayCalls()
 		}
 		if rej != nil {
@@ -201,6 +215,9 @@ func (b *Block) checkOps(t *tx.Tx) ([]effect, *tx.Reject) {
 			definitions++
 		}
 		effects = append(effects, e)
+	}
+	if len(defs.Regranted) > 0 {
+		b.s.ChargeCatalog(regrantPasses)
 	}
 	if rej := dml.Settle(b.s); rej != nil {
 		return nil, rej

@@ -8,6 +8,7 @@ import (
 	"weir/app/agreed"
 	"weir/app/units"
 	"weir/stream/catalog"
+	"weir/stream/engine"
 	"weir/stream/index"
 	"weir/stream/state"
 )
@@ -105,10 +106,13 @@ func (b *Block) fillIndexes() {
 // fillIndex reads up to limit rows into an index.
 func (b *Block) fillIndex(k *agreed.Index, limit int) {
 	var rows []state.Change
+	size, padding := int64(0), engine.FillBytes(b.x.Relations[k.Def.Of].Def, 0)
+	metered := b.x.Rules.MeteredExecution
 	k.Filling = false
 	from := slices.Concat(k.Read, []byte{0})
 	b.ledger.Reader(b.x.RowsOf(k.Def.Of)).Scan(from, nil, func(key, value []byte) bool {
-		if k.Filling = len(rows) == limit; !k.Filling {
+		if k.Filling = len(rows) == limit || metered && size >= engine.PieceBytes; !k.Filling {
+			size += int64(len(key)+len(value)) + padding
 			rows = append(rows, state.Change{Key: bytes.Clone(key), Value: bytes.Clone(value)})
 		}
 		return !k.Filling
@@ -117,6 +121,9 @@ func (b *Block) fillIndex(k *agreed.Index, limit int) {
 	entries := index.Fill(def, k.Def, b.x.Decoder(def.ID), rows)
 	b.apply(units.Index(k.Def.ID), entries)
 	b.fillLeft -= int64(limit)
+	if metered {
+		b.fillLeft -= size / agreed.FillRowBytes
+	}
 	if !k.Filling {
 		b.fillLeft += int64(limit - len(rows))
 		k.Read = nil

@@ -1,15 +1,18 @@
 package execute
 
 import (
+	"crypto/sha256"
+
 	"weir/app/agreed"
 	"weir/app/auth"
 	"weir/app/define"
 	"weir/app/elect"
 	"weir/app/members"
+	"weir/app/table"
 	"weir/app/tx"
 	"weir/app/units"
-	"weir/internal/invariant"
 	weirv1 "weir/proto/weir/v1"
+	"weir/stream/batch"
 	"weir/stream/catalog"
 )
 
@@ -78,7 +81,11 @@ func (b *Block) act(text string) *tx.Reject {
 	b.flush()
 	t := &tx.Tx{Header: &weirv1.Header{Role: b.s.Network()}, Laneless: true}
 	m := b.s.Mark()
-	e, rej := b.guardedAct(t, text)
+	var e effect
+	rej := b.contain(sha256.Sum256([]byte(text)), func() (rej *tx.Reject) {
+		e, rej = b.checkAct(t, text)
+		return rej
+	})
 	if rej != nil {
 		b.s.Undo(m)
 		return rej
@@ -88,20 +95,32 @@ func (b *Block) act(text string) *tx.Reject {
 	return nil
 }
 
-func (b *Block) guardedAct(t *tx.Tx, text string) (e effect, rej *tx.Reject) {
-	defer func() {
-		if p := recover(); p != nil {
-			if invariant.Passes(p) {
-				panic(p)
-			}
-			e, rej = nil, tx.Rejectf(tx.CodeInternal, "internal error in the statement")
-		}
-	}()
+// checkAct validates the statement of a proposal. Under metered execution the proposals that pass
+// in a block share what is left of its pool.
+func (b *Block) checkAct(t *tx.Tx, text string) (e effect, rej *tx.Reject) {
 	b.s.Begin()
 	b.s.Member = auth.Member{Role: b.s.Network(), Rights: auth.Create | auth.Govern, Network: true}
+	if b.x.Rules.MeteredExecution {
+		left := max(ProposalWork, b.pool()-b.drawn)
+		b.s.Budget = &batch.Budget{Left: left}
+		defer func(budget *batch.Budget) { b.drawn += left - budget.Left }(b.s.Budget)
+	}
 	b.s.Calls = b.meter(t)
-	return b.checkStatement(t, &weirv1.Statement{Sql: text}, define.New(b.s))
+	rej = b.withinBudget(func() (rej *tx.Reject) {
+		e, rej = b.checkStatement(t, &weirv1.Statement{Sql: text}, define.New(b.s))
+		if b.s.Budget.Meters() {
+			b.s.PayCalls()
+		}
+		return rej
+	})
+	if b.s.Budget.Gone() {
+		return nil, table.Overworked()
+	}
+	return e, rej
 }
+
+// ProposalWork is the work that the statement of a proposal may do however busy its block is.
+const ProposalWork = 100_000
 
 // memberEffect is a checked statement about members: its rows are in the overlays.
 type memberEffect struct{ of *members.State }

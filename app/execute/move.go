@@ -12,6 +12,9 @@ func (b *Block) move(old, now *catalog.Relation) {
 		b.s.Names().Remove(units.RelationNames, old.Named(), old.ID)
 	}
 	if old.Stored() && old.StorageID() != now.StorageID() {
+		if old.Kind == catalog.View {
+			b.x.DropStates(old)
+		}
 		b.ledger.Drop(units.RowsOf(old))
 		b.ledger.Create(units.RowsOf(now))
 	}

@@ -13,7 +13,6 @@ import (
 	"weir/ledger/eventlog"
 	"weir/stream/batch"
 	"weir/stream/catalog"
-	"weir/stream/expr"
 	"weir/stream/value"
 	"weir/stream/window"
 )
@@ -78,8 +77,7 @@ func (e *appendEffect) judge(b *Block) {
 	e.out = append(value.Bitmap(nil), e.judged.Rejected...)
 	env := b.s.Env()
 	if b.s.Calls != nil { // a row is not rejected for a costly call, since nobody could tell why later
-		env.Meter = expr.NewMeter(math.MaxInt64, b.s.Calls.Left).
-			WithPatterns(b.x.Rules.MeteredPatterns)
+		env.Meter = b.s.NewCalls(math.MaxInt64, b.s.Calls.Left)
 		defer func() { b.s.Calls.Spend(env.Meter.Units) }()
 	}
 	e.rel.Reject(&e.out, e.cols, n, e.batch.SchemaVersion, env)

@@ -57,5 +57,12 @@ func (b *Block) governView(
 			return nil, rej
 		}
 	}
+	b.s.ChargeStatement()
+	if rej := b.s.PayRestart(append(b.x.Catalog.Dependents(id), def)...); rej != nil {
+		return nil, rej
+	}
+	if b.s.ChargeCatalog(1); resume {
+		b.s.ChargeRebuild(b.relation(b.x.Upcoming(id)), -1)
+	}
 	return governEffect{step}, nil
 }

@@ -6,6 +6,9 @@ import (
 	"weir/stream/catalog"
 )
 
+// regrantPasses is as how many passes over the catalog the checks after a change of rights count.
+const regrantPasses = 8
+
 // stopUnauthorized suspends the views below some relations whose owners may no longer read their
 // inputs, and returns those that were not suspended for that reason already.
 func (b *Block) stopUnauthorized(changed []uint32) (stopped []uint32) {

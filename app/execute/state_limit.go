@@ -16,7 +16,11 @@ func (b *Block) boundStates() {
 	if !b.x.Rules.BoundedState {
 		return
 	}
-	for _, id := range slices.Sorted(maps.Keys(b.x.Status)) {
+	ids := b.x.Engine.Changed()
+	if b.x.CheckedEntries != b.x.Params.ViewEntries {
+		ids, b.x.CheckedEntries = slices.Sorted(maps.Keys(b.x.Status)), b.x.Params.ViewEntries
+	}
+	for _, id := range ids {
 		n := b.x.Engine.StateEntries(id)
 		if n > 0 && b.x.Status[id].State != catalog.Suspended &&
 			n > agreed.StateLimit(b.x.Relations[id].Def, b.x.Params) {

@@ -19,7 +19,6 @@ import (
 // ledger. Nothing happens if there are no deltas, no watermark has moved and no row of a view is
 // due by the clock.
 func (b *Block) flush() {
-	b.read = nil
 	used := b.watermarks()
 	if len(b.segment) == 0 && maps.EqualFunc(used, b.x.Used, slices.Equal) && !b.x.Engine.Due(b.now) {
 		return
@@ -32,18 +31,21 @@ func (b *Block) flush() {
 	if b.x.Rules.CallWork {
 		seg.Budget, seg.Freeing = viewBudget{b}, &b.freeing
 	}
+	seg.Metered, seg.SkipIdle = b.x.Rules.MeteredExecution, b.x.Rules.BudgetsByUse
+	seg.Indexes = func(view uint32) int { return len(b.x.Indexes[view]) }
 	res, err := b.x.Engine.Step(seg)
 	invariant.Check(err == nil, "the engine refused a segment: %v", err)
 	for i := range res.Views {
 		indexed := b.applyView(&res.Views[i])
 		if v := &res.Views[i]; !v.Filling {
-			b.charge(v.ID, v.Meter.Rows+b.indexWork(v.ID, indexed))
+			b.charge(v, indexed)
 		}
 	}
 	b.x.Engine.Accept()
 	for _, s := range res.Suspensions { // the engine has stopped them, dependents and all
 		b.x.SetState(s.ID, catalog.Suspended, s.Reason)
 	}
+	b.viewsPanicked(res.Panics)
 	b.stopSpenders(res)
 	b.x.Used = used
 	b.segment = map[uint32][]*batch.Batch{}
@@ -66,39 +68,21 @@ func (b *Block) stageUnread(stream uint32) {
 
 // isRead reports whether a view or a successor, in whatever state, reads a stream or a relation
 // beside it. The answer holds to the end of the segment, but not in a body with statements.
-func (b *Block) isRead(stream uint32) bool {
-	if b.read == nil {
-		b.read = map[uint32]bool{}
-		for _, r := range append(b.x.Catalog.All(), b.x.Catalog.Successors()...) {
-			for _, id := range r.Inputs {
-				b.read[id] = true
-				if in := b.x.Catalog.ByID(id); in != nil {
-					b.read[in.Of] = true
-				}
-			}
-		}
-	}
-	return b.read[stream]
-}
+func (b *Block) isRead(stream uint32) bool { return b.x.Engine.Reads(stream) }
 
 // watermarks are those of all streams as they are used now: capped by block time.
 func (b *Block) watermarks() map[uint32][]int64 {
 	out := map[uint32][]int64{}
-	//weir:unordered copies one map into another
-	for _, r := range b.x.Relations {
-		if r.Producers != nil {
-			out[r.Marked] = window.Capped(r.Producers.Uncapped(), b.now)
-		}
-	}
+	b.x.Marked(func(r *agreed.Relation) {
+		out[r.Marked] = window.Capped(r.Producers.Uncapped(), b.now)
+	})
 	return out
 }
 
 // Tick fires the timers that are due at this block's time, before its first transaction, so that
 // what a transaction meets does not depend on how transactions were cut into blocks.
 func (b *Block) Tick() {
-	for _, id := range slices.Sorted(maps.Keys(b.x.Relations)) {
-		b.x.Relations[id].Producers.Tick(b.now)
-	}
+	b.x.Marked(func(r *agreed.Relation) { r.Producers.Tick(b.now) })
 }
 
 // apply hands net writes to the ledger.

@@ -235,5 +235,5 @@ func (b *Block) saveStatuses() {
 		b.catalogLeaves.Set(units.CatalogKey(id, catalog.LeafStatus),
 			catalog.AppendStatus(nil, b.x.Status[id]))
 	}
-	clear(b.x.Touched)
+	b.x.StatusesSaved()
 }

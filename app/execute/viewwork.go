@@ -21,11 +21,9 @@ func (v viewBudget) Spent(id uint32, work int64) {
 
 // indexWork is what entries of a view's indexes cost that have changed: as much as rows that it
 // writes.
-func (b *Block) indexWork(id uint32, entries int) int64 {
+func (b *Block) indexWork(entries int) int64 {
 	if !b.x.Rules.CallWork {
 		return int64(entries)
 	}
-	work := engine.SinkWork * int64(entries)
-	viewBudget{b}.Spent(id, work)
-	return work
+	return engine.SinkWork * int64(entries)
 }

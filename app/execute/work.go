@@ -9,6 +9,7 @@ import (
 	"weir/app/tx"
 	"weir/stream/batch"
 	"weir/stream/catalog"
+	"weir/stream/engine"
 	"weir/stream/expr"
 )
 
@@ -31,10 +32,62 @@ func (b *Block) declared(t *tx.Tx) *batch.Budget {
 	if !b.x.Rules.DeclaredWork {
 		return nil
 	}
-	if t.Declared == 0 { // it has no SQL
-		return &batch.Budget{Left: ChangeWork}
+	left := int64(min(t.Declared, math.MaxInt64))
+	switch {
+	case !b.x.Rules.MeteredExecution && left == 0: // it has no SQL
+		left = ChangeWork
+	case left == 0:
+		left = b.bodyLimit(t)
+	case b.x.Rules.MeteredExecution:
+		left += b.own(t) // rows beside the SQL pay for themselves
 	}
-	return &batch.Budget{Left: int64(min(t.Declared, math.MaxInt64))}
+	return &batch.Budget{Left: left}
+}
+
+// withinBudget runs the operations of a body. Under metered execution the first charge that its
+// budget cannot pay ends them, wherever that is.
+func (b *Block) withinBudget(run func() *tx.Reject) (rej *tx.Reject) {
+	budget := b.s.Budget
+	if budget == nil || !b.x.Rules.MeteredExecution {
+		return run()
+	}
+	had := budget.Left
+	budget.Meter().Abort = true
+	if b.s.Calls != nil {
+		b.s.Calls.Left = min(b.s.Calls.Left, b.s.CallsLeft())
+	}
+	defer func() {
+		budget.Left, budget.Metered = budget.Remaining(), false // applying cannot stop half-way
+		b.txWork += uint64(had - budget.Left)
+		switch p := recover().(type) {
+		case nil:
+		case batch.Exhausted:
+			budget.Spent, rej = true, table.Overworked()
+		default:
+			panic(p)
+		}
+	}()
+	return run()
+}
+
+// bodyLimit is the most that a metered body without SQL may do: what it has as the first of a
+// block.
+func (b *Block) bodyLimit(t *tx.Tx) int64 { return b.own(t) + b.pool() }
+
+// pool is what all bodies without SQL of a block may do together beyond their own.
+func (b *Block) pool() int64 {
+	if b.x.Rules.MeteredExecution {
+		return int64(b.x.Params.BlockWork / 2)
+	}
+	return int64(b.x.Params.BlockWork)
+}
+
+// own is what the rows of a body may do without drawing on what the block has left.
+func (b *Block) own(t *tx.Tx) int64 {
+	if b.x.Rules.MeteredExecution {
+		return MeteredOwnWork*int64(t.Work()-t.Declared) + table.KiBWork*int64(t.Unpacked>>10)
+	}
+	return OwnWork*int64(t.Work()) + table.KiBWork*int64(t.Unpacked>>10)
 }
 
 // meter counts the calls of functions that a body makes. Those of SQL are a part of what it has
@@ -44,14 +97,16 @@ func (b *Block) meter(t *tx.Tx) *expr.Meter {
 	if b.s.Budget != nil && hasStatement(t) {
 		all = b.s.Budget.Left
 	}
-	return expr.NewMeter(agreed.CallWork(b.x.Rules, &b.x.Params), all).
-		WithPatterns(b.x.Rules.MeteredPatterns)
+	return b.s.NewCalls(agreed.CallWork(b.x.Rules, &b.x.Params), all)
 }
 
 // OwnWork is how many units a body without SQL may take for each one that it counts in its block.
 // For more, all such bodies of a block have block_work together, also those that are refused: a
 // body of one row must not cost what a whole block may.
 const OwnWork = 16
+
+// MeteredOwnWork is OwnWork under metered execution, where a row of a table counts tx.TableRowWork.
+const MeteredOwnWork = 1
 
 // allowance is what a body without SQL may do: so much for its constraints, and for their calls.
 type allowance struct {
@@ -64,8 +119,8 @@ func (b *Block) allow(t *tx.Tx) (a allowance) {
 	if !b.x.Rules.DeclaredWork || t.Declared != 0 {
 		return a
 	}
-	a.own = OwnWork*int64(t.Work()) + table.KiBWork*int64(t.Unpacked>>10)
-	a.most = a.own + max(0, int64(b.x.Params.BlockWork)-b.drawn)
+	a.own = b.own(t)
+	a.most = a.own + max(0, b.pool()-b.drawn)
 	a.rows, a.calls = min(b.s.Budget.Left, a.most), min(b.s.Calls.Left, a.most)
 	b.s.Budget.Left, b.s.Calls.Left = a.rows, a.calls
 	return a
@@ -76,20 +131,23 @@ func (b *Block) drawOn(a allowance) {
 	if a.most == 0 {
 		return
 	}
-	took := a.rows - b.s.Budget.Left + a.calls - b.s.Calls.Left
+	took := a.rows - b.s.Budget.Left
+	if !b.x.Rules.MeteredExecution { // under which calls have been paid from the budget
+		took += a.calls - b.s.Calls.Left
+	}
 	b.drawn += max(0, took-a.own)
 }
 
 // payFills pays for the columns that a batch of an older schema version is to get, before they take
 // the memory.
 func (b *Block) payFills(def *catalog.Relation, in *tx.Batch) *tx.Reject {
-	size := 0
-	for i := range def.Columns {
-		if c := &def.Columns[i]; c.Since > in.SchemaVersion {
-			size += len(c.Fill)
-		}
+	size, rows := engine.FillBytes(def, in.SchemaVersion), int64(in.Rows)
+	if b.s.Budget.Meters() { // a NULL takes a bit of the payload, but a whole value once decoded
+		types := b.s.Relation(def.ID).Types
+		b.s.Budget.Charge(int64(len(types)/4), rows*(size+batch.FixedBytes(types)))
+		return nil
 	}
-	if size >= 1<<10 && !b.s.Budget.Take(table.KiBWork*int64(size>>10)*int64(in.Rows)) {
+	if size >= 1<<10 && !b.s.Budget.Take(table.KiBWork*(size>>10)*rows) {
 		return table.Overworked()
 	}
 	return nil
@@ -99,7 +157,10 @@ func (b *Block) payFills(def *catalog.Relation, in *tx.Batch) *tx.Reject {
 // where it stopped; nil: it does not.
 func (b *Block) overdone(t *tx.Tx, a allowance) *tx.Reject {
 	gone, had := b.s.Budget.Gone(), a.rows
-	if !gone && a.most != 0 && a.calls < agreed.BodyCalls {
+	most := min(ChangeWork, a.own+b.pool())
+	if b.x.Rules.MeteredExecution {
+		most = b.bodyLimit(t)
+	} else if !gone && a.most != 0 && a.calls < agreed.BodyCalls {
 		gone, had = b.s.Calls.Out(), a.calls
 	}
 	switch {
@@ -108,7 +169,7 @@ func (b *Block) overdone(t *tx.Tx, a allowance) *tx.Reject {
 	case t.Declared != 0:
 		return tx.Rejectf(tx.CodeBlockWork,
 			"the transaction needs more than the %d units of work that it declares", t.Declared)
-	case had < min(ChangeWork, a.own+int64(b.x.Params.BlockWork)):
+	case had < most:
 		rej := tx.RejectSQL("53000",
 			"the rows and their constraints need more work than the block has left")
 		rej.Hint = "Send the rows again."

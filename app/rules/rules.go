@@ -81,6 +81,9 @@ type Rules struct {
 	// MeteredExecution: constraint checks, index entries, skipped rows and rows admitted by time count
 	// as work, and a block has a budget of bytes.
 	MeteredExecution bool
+	// StagedReads: a statement reads streams and histories by the definitions that earlier statements
+	// of its transaction gave them.
+	StagedReads bool
 	// BudgetsByUse: idle views take no part of the budget, so only the parameter views limits their
 	// number.
 	BudgetsByUse bool
@@ -125,6 +128,7 @@ func For(version uint32) Rules {
 		r.MeteredPlanning = true
 		r.MeteredPatterns = true
 		r.MeteredExecution = true
+		r.StagedReads = true
 		r.BudgetsByUse = true
 		r.ViewRights = true
 		r.VotedSuspensions = true

@@ -3,7 +3,6 @@ package staged
 import (
 	"errors"
 
-	"weir/app/agreed"
 	"weir/app/statement"
 	"weir/app/table"
 	"weir/app/tx"
@@ -17,11 +16,17 @@ import (
 func (s *State) run(p plan.Node) (*engine.Rows, *tx.Reject) {
 	env := s.QueryEnv(p)
 	env.MaxRows, env.Calls, env.Budget = table.StatementRows, s.Calls, s.Budget
-	rows, err := agreed.Whole(s.Engine().Query(p, env))
+	a, err := s.Engine().Answer(p, env)
+	if err == nil && a.Fault != nil {
+		err = a.Fault
+	}
 	if err != nil {
 		return nil, statement.QueryRefused(err)
 	}
-	return rows, nil
+	if s.Budget.Meters() && !s.Budget.Charge(int64(a.Len()), a.RowsBytes()) {
+		return nil, table.Overworked()
+	}
+	return a.Rows(), nil
 }
 
 // answer runs a plan that may draw.

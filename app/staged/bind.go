@@ -31,6 +31,7 @@ func (s *State) Bind(text string, along []string) (sql.Statement, *tx.Reject) {
 func (s *State) BindTelling(text string, along []string, found func(*catalog.Relation)) (
 	sql.Statement, *tx.Reject,
 ) {
+	s.ChargeStatement()
 	cat, o := s.Catalog(), s.Binding(s.Member.Role)
 	if found != nil {
 		cat = cat.Telling(found)
@@ -128,10 +129,10 @@ func (s *State) PayCalls() {
 	if s.Budget == nil || s.Calls == nil {
 		return
 	}
-	if s.Budget.Take(s.Calls.Units); s.Calls.Out() {
+	if s.Budget.Take(s.callWeight() * s.Calls.Units); s.Calls.Out() {
 		s.Budget.Spent = true
 	}
-	s.Calls.Units, s.Calls.Left = 0, min(s.Calls.Left, s.Budget.Left)
+	s.Calls.Units, s.Calls.Left = 0, min(s.Calls.Left, s.CallsLeft())
 }
 
 // Members is how app/members sees the state.

@@ -39,5 +39,16 @@ func (s *State) Indexes(relation uint32) []*catalog.Index {
 	return out
 }
 
+// FillingIndexes is how many indexes of a relation are still being filled. They follow its rows
+// only at the end of the block.
+func (s *State) FillingIndexes(relation uint32) (n int) {
+	for _, k := range s.X.Indexes[relation] {
+		if k.Filling {
+			n++
+		}
+	}
+	return n
+}
+
 // Entries has the entries of an index of a table, which follow its rows at once.
 func (s *State) Entries(index uint32) *agreed.Overlay { return s.Overlay(units.Index(index)) }

@@ -25,7 +25,7 @@ func (s *State) QueryEnv(p plan.Node) engine.Env {
 		CallWork:  agreed.CallWork(s.X.Rules, &s.X.Params),
 		Relations: rows{s}, MeteredPatterns: s.X.Rules.MeteredPatterns,
 		History: history{agreed.History{
-			Log: s.Base.Log, Relations: s.X.Relations, Erased: s.X.Erased,
+			Log: s.Base.Log, Relation: s.logRelation, Erased: s.X.Erased, Budget: s.Budget,
 		}},
 	}
 	if r, ok := s.Base.(Remote); ok {
@@ -103,6 +103,9 @@ func (s *State) Readable(p plan.Node) (plan.Node, *tx.Reject) {
 			p = whole
 		}
 	}); rej != nil {
+		return nil, rej
+	}
+	if rej := s.refuseStale(p); rej != nil {
 		return nil, rej
 	}
 	return p, entries.NotLive(p, s.Catalog(), func(id uint32) (catalog.Status, bool) {

@@ -1,7 +1,6 @@
 package staged
 
 import (
-	"slices"
 	"strconv"
 
 	"weir/app/tx"
@@ -10,29 +9,31 @@ import (
 
 // savepoint is a place in a body to which it can go back.
 type savepoint struct {
-	name string
-	mark Mark
-	at   int
+	name   string
+	mark   Mark
+	at     int
+	before *savepoint
 }
 
 // Savepoint runs SAVEPOINT, RELEASE and ROLLBACK TO, the operation at a place in the body; back is
 // the first one that is taken back, -1 if none is.
 func (s *State) Savepoint(st *sql.Savepoint, at int) (back int, rej *tx.Reject) {
 	if st.Do == sql.SavepointSet {
-		s.saved = append(slices.Clip(s.saved), savepoint{st.Name, s.Mark(), at})
+		s.saved = &savepoint{st.Name, s.Mark(), at, s.saved}
 		return -1, nil
 	}
-	for i, p := range slices.Backward(s.saved) {
+	for p := s.saved; p != nil; p = p.before {
 		switch {
 		case p.name != st.Name:
+			s.Budget.Charge(0, savepointBytes)
 			continue
 		case st.Do == sql.SavepointRelease:
-			s.saved = s.saved[:i]
+			s.saved = p.before
 			return -1, nil
 		}
-		left := s.saved[:i+1]
+		s.Budget.Charge(0, savepointBytes*int64(at-p.at))
 		s.Undo(p.mark)
-		s.saved = left
+		s.saved = p
 		return p.at, nil
 	}
 	return -1, tx.RejectSQL("3B001", "savepoint "+strconv.Quote(st.Name)+" does not exist")

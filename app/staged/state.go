@@ -82,8 +82,8 @@ type Body struct {
 	Drawn       *Drawn // nil: nothing yet
 	Definitions int    // so far
 
-	atCommit  map[uint32]sql.AtCommit // of temporary tables
-	saved     []savepoint
+	atCommit  map[uint32]sql.AtCommit     // of temporary tables
+	saved     *savepoint                  // the last one
 	needed    []string                    // names of rows that have to stay for it
 	catalog   *catalog.Catalog            // nil: that of X
 	relations map[uint32]*agreed.Relation // that the body defines or changes; nil: gone
@@ -106,6 +106,7 @@ func (s *State) Overlay(u ledger.Unit) *agreed.Overlay {
 	o := s.overlays[u]
 	if o == nil {
 		o = agreed.NewOverlay(s.reader(u))
+		o.ChargeTo(&s.Budget)
 		s.overlays[u], s.order, s.units = o, append(s.order, o), append(s.units, u)
 	}
 	return o

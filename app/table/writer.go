@@ -9,6 +9,7 @@ import (
 	"weir/internal/invariant"
 	"weir/stream/batch"
 	"weir/stream/catalog"
+	"weir/stream/engine"
 	"weir/stream/expr"
 	"weir/stream/row"
 	"weir/stream/sql"
@@ -25,6 +26,7 @@ type Writer struct {
 	history *history // nil: the table keeps none
 	env     expr.Env
 	scratch []byte // in which rows are encoded
+	fill    int64  // the most that a stored row gets from columns that were added later
 	// computed are the expressions of columns that are GENERATED ALWAYS AS ... STORED, by their
 	// places; nil: there are none.
 	computed map[int]expr.Expr
@@ -42,6 +44,8 @@ type Writer struct {
 	// Wide pays for each full KiB of a row that a typed change or a foreign key replaces or removes,
 	// and, without a Budget, of one that is put.
 	Wide *batch.Budget
+	// LateIndexes is how many indexes store the table's rows again without Watch knowing of them.
+	LateIndexes int
 	// Touched reports whether another part of the statement has changed a row, which then stays as it
 	// is; nil: there is none.
 	Touched func(key []byte) bool
@@ -71,7 +75,7 @@ type Watcher interface {
 func NewWriter(rel *agreed.Relation, rows *agreed.Overlay, now int64) *Writer {
 	return &Writer{
 		rel: rel, overlay: rows, delta: batch.NewBuilder(rel.Types, 0), env: expr.Env{Now: now},
-		computed: computed(rel.Def),
+		computed: computed(rel.Def), fill: engine.FillBytes(rel.Def, 0),
 	}
 }
 
@@ -220,6 +224,7 @@ func (w *Writer) put(key []byte, vals, old []value.Datum) *tx.Reject {
 	w.scratch = w.rel.Shape.AppendEntryDatums(w.scratch[:0], w.rel.Def.Version, 1, vals)
 	entry := slices.Clone(w.scratch)
 	w.pay(entry)
+	w.chargeRow(entry)
 	w.overlay.Set(key, entry)
 	if !w.Unfollowed {
 		w.delta.Add(vals, 1)
@@ -236,6 +241,7 @@ func (w *Writer) put(key []byte, vals, old []value.Datum) *tx.Reject {
 func (w *Writer) remove(key []byte, vals, next []value.Datum) {
 	w.took(vals)
 	w.pay(nil)
+	w.chargeRow(nil)
 	w.delta.Add(vals, -1)
 	w.overlay.Set(key, nil)
 	w.history.add(w.rel.Def, vals, true)
@@ -250,6 +256,12 @@ func (w *Writer) pay(entry []byte) {
 		w.Wide.Take(KiBWork * int64(len(entry)>>10))
 	}
 	w.Budget.Take(1 + int64(len(entry)>>10))
+}
+
+// chargeRow charges a metered budget for the part of a write that the overlays do not see.
+func (w *Writer) chargeRow(entry []byte) {
+	late := int64(w.LateIndexes)
+	w.Wide.Charge(w.rel.RowWork+late*agreed.WriteWork, late*batch.KeptWeight*int64(len(entry)))
 }
 
 // KiBWork is what a full KiB costs of a row that a payload brings: defaults make rows far longer
@@ -278,6 +290,7 @@ func (w *Writer) take(entry []byte) []value.Datum {
 
 // decode reads a stored entry of the table.
 func (w *Writer) decode(entry []byte) []value.Datum {
+	w.Wide.Charge(0, engine.DatumBytes*int64(len(w.rel.Types))+w.fill)
 	weight, vals, err := w.rel.Shape.DecodeEntry(entry)
 	invariant.Check(err == nil && weight == 1, "a row of table %d is broken: %v",
 		w.rel.Def.ID, err)
@@ -295,8 +308,12 @@ func (w *Writer) validate(vals []value.Datum) *tx.Reject {
 			return w.conceal(agreed.NullRefused(w.rel.Def, c, vals))
 		}
 	}
-	if w.size(vals) > row.MaxRowBytes {
+	size := w.size(vals)
+	if size > row.MaxRowBytes {
 		return agreed.SizeRefused()
+	}
+	if !w.Wide.Charge(w.rel.RowWork, int64(size)+engine.DatumBytes*int64(len(vals))) {
+		return Overworked()
 	}
 	for i := range w.rel.Def.Checks {
 		ok, err := checkRow(w.rel.Exprs[i], vals, w.env)

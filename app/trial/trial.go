@@ -17,7 +17,6 @@ import (
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/engine"
-	"weir/stream/expr"
 	"weir/stream/plan"
 	"weir/stream/sql"
 	"weir/stream/value"
@@ -72,7 +71,11 @@ func Begin(
 
 // budget is what all statements of a body may do.
 func (t *Trial) budget() *batch.Budget {
-	return &batch.Budget{Left: int64(min(t.on.X.TxLimits().Work, math.MaxInt64))}
+	b := &batch.Budget{Left: int64(min(t.on.X.TxLimits().Work, math.MaxInt64))}
+	if t.on.X.Rules.MeteredExecution {
+		b.Meter()
+	}
+	return b
 }
 
 // Done is what a statement has done.
@@ -96,10 +99,7 @@ func (t *Trial) Run(text string, path []string, from Draws) (done *Done, rej *tx
 	m := t.s.Mark()
 	var names names
 	defer func() {
-		if p := recover(); p != nil {
-			if invariant.Passes(p) {
-				panic(p)
-			}
+		if invariant.Contain(recover()) != nil {
 			done, rej = nil, tx.Rejectf(tx.CodeInternal, "internal error in the statement")
 		}
 		if rej != nil {
@@ -139,8 +139,7 @@ func (t *Trial) Run(text string, path []string, from Draws) (done *Done, rej *tx
 // run runs a bound statement.
 func (t *Trial) run(stmt sql.Statement, from Draws) (done *Done, rej *tx.Reject) {
 	t.s.Shown = table.NewShown(t.found)
-	t.s.Calls = expr.NewMeter(agreed.CallWork(t.s.X.Rules, &t.s.X.Params), t.s.Budget.Left).
-		WithPatterns(t.s.X.Rules.MeteredPatterns)
+	t.s.Calls = t.s.NewCalls(agreed.CallWork(t.s.X.Rules, &t.s.X.Params), t.s.CallsLeft())
 	t.draw(from)
 	defer func() {
 		if done != nil {
@@ -205,6 +204,7 @@ func (t *Trial) MayRead(p plan.Node) error {
 // does.
 func (t *Trial) Answer(p plan.Node, watch func(held int64) error) (a *engine.Answer, err error) {
 	defer agreed.Recover(&err)
+	defer t.unmetered()()
 	p, rej := t.s.Readable(p)
 	if rej != nil {
 		return nil, rej
@@ -216,6 +216,13 @@ func (t *Trial) Answer(p plan.Node, watch func(held int64) error) (a *engine.Ans
 		return nil, a.Fault
 	}
 	return a, err
+}
+
+// unmetered keeps reads that validators will not repeat out of the budget, until restore is called.
+func (t *Trial) unmetered() (restore func()) {
+	budget := t.s.Budget
+	t.s.Budget = nil
+	return func() { t.s.Budget = budget }
 }
 
 // Mark notes how things stand, for Undo.
@@ -239,7 +246,7 @@ func (t *Trial) Began() int64 { return t.began }
 
 // Work is how much the statements so far have done, as their body has to declare it.
 func (t *Trial) Work() uint64 {
-	return t.on.X.TxLimits().Work - uint64(max(t.s.Budget.Left, 0))
+	return t.on.X.TxLimits().Work - uint64(max(t.s.Budget.Remaining(), 0))
 }
 
 // Hide takes rows away by their names, as if nobody had written them; a mark from before brings

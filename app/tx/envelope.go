@@ -32,16 +32,17 @@ const (
 
 // Tx is a decoded transaction. All slices point into Raw, and nothing may be changed.
 type Tx struct {
-	Raw      []byte
-	Hash     [HashSize]byte // SHA-256 of Raw
-	Body     [HashSize]byte // SHA-256 of the header: what was signed, whatever the signature
-	Header   *weirv1.Header
-	Payloads [][]byte      // one per operation, as transmitted; nil where the kind has none
-	Batches  []Batch       // the operations with a lane, in order
-	Laneless bool          // some operation has no lane, so the nonce guards the body
-	Stage    *weirv1.Stage // the only operation, if it is a part of a load
-	Declared uint64        // units of work that its SQL may do; 0 without any, or without such rules
-	Unpacked uint64        // bytes of its payloads and packed texts, unpacked; 0 without such rules
+	Raw       []byte
+	Hash      [HashSize]byte // SHA-256 of Raw
+	Body      [HashSize]byte // SHA-256 of the header: what was signed, whatever the signature
+	Header    *weirv1.Header
+	Payloads  [][]byte      // one per operation, as transmitted; nil where the kind has none
+	Batches   []Batch       // the operations with a lane, in order
+	Laneless  bool          // some operation has no lane, so the nonce guards the body
+	Stage     *weirv1.Stage // the only operation, if it is a part of a load
+	Declared  uint64        // units of work that its SQL may do; 0 without any, or without such rules
+	tableWork uint64        // what rows for tables count beside Rows: see TableRowWork
+	Unpacked  uint64        // bytes of its payloads and packed texts, unpacked; 0 without such rules
 
 	// Stamp is how many leading bits of the signing digest are zero, once Verify has seen it.
 	Stamp int

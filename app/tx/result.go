@@ -11,7 +11,25 @@ type Committed struct {
 	Txs        []Result
 	Changes    map[uint32]int // rows that came, changed or went, by view
 	Work       uint64         // of views: rows that left their operators, and calls; 0 under version 1
+	// TxWork is what transactions have used of their work, and FillRows what backfills have used of
+	// backfill_rows.
+	TxWork, FillRows uint64
+	Panics           []Panic
 }
+
+// Panic is an internal error that failed one transaction or one view instead of the node.
+type Panic struct {
+	In      string // InTransaction or InView
+	Name    string // the hash of the transaction in hexadecimal, or the name of the view
+	Message string
+	Stack   string // may be empty
+}
+
+// Where a Panic occurred.
+const (
+	InTransaction = "transaction"
+	InView        = "view"
+)
 
 // Result is the fate of one transaction of a block.
 type Result struct {

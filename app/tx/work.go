@@ -9,10 +9,31 @@ import weirv1 "weir/proto/weir/v1"
 // UndeclaredWork is how many units of work a body with SQL may do that declares none.
 const UndeclaredWork = 1000
 
+// BaseWork is about what verifying and recording any transaction takes, in units. It is not
+// charged: block_transactions bounds it.
+const BaseWork = 250
+
 // Work is what the transaction counts against the work of its block: one for each operation and
 // row, and the units that it declares for its SQL.
 func (t *Tx) Work() uint64 {
-	return uint64(len(t.Header.GetOperations())) + t.Rows() + t.Declared
+	return uint64(len(t.Header.GetOperations())) + t.Rows() + t.tableWork + t.Declared
+}
+
+// TableRowWork is what a row for a table counts in its block under metered execution: it is written
+// to a tree, not appended to a log.
+const TableRowWork = 8
+
+// tableRows is how many of Rows are for tables.
+func (t *Tx) tableRows() (n uint64) {
+	if t.Stage != nil {
+		return t.Rows()
+	}
+	for i := range t.Batches {
+		if t.Batches[i].Change {
+			n += uint64(t.Batches[i].Rows)
+		}
+	}
+	return n
 }
 
 // Rows is how many rows the transaction's batches have, or its part of a load.
@@ -41,6 +62,9 @@ func (t *Tx) readWork(lim Limits) *Reject {
 	if t.Declared > lim.Work || t.Work() > lim.Work {
 		return Rejectf(CodeBlockWork,
 			"the transaction declares more than %d units of work, the limit of a block", lim.Work)
+	}
+	if lim.Rules.MeteredExecution { // a body that is valid fits an empty block
+		t.tableWork = min((TableRowWork-1)*t.tableRows(), lim.Work-t.Work())
 	}
 	return nil
 }

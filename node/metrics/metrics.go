@@ -23,6 +23,7 @@ type Metrics struct {
 	rows       *prometheus.CounterVec // relation, fate
 	changes    *prometheus.CounterVec // view
 	rejections *prometheus.CounterVec // code
+	panics     *prometheus.CounterVec // in
 	execute    prometheus.Histogram
 	submit     prometheus.Histogram
 	queries    *prometheus.CounterVec   // door, outcome
@@ -60,6 +61,8 @@ func New(state func() State) *Metrics {
 			"Rows of a view that came, changed or went.", "view"),
 		rejections: counters("weir_rejections_total",
 			"Transactions that this node told its clients to be rejected, by code.", "code"),
+		panics: counters("weir_contained_panics_total",
+			"Internal errors that failed a transaction or a view instead of the node.", "in"),
 		execute: prometheus.NewHistogram(histogram("weir_block_execute_seconds",
 			"Time to execute a block.", blocks)),
 		submit: prometheus.NewHistogram(histogram("weir_submit_seconds",
@@ -76,6 +79,8 @@ func New(state func() State) *Metrics {
 		streams: map[uint32]*fates{}, views: map[uint32]prometheus.Counter{}, names: map[string]bool{},
 	}
 	m.feeds.init()
+	m.panics.WithLabelValues(tx.InTransaction)
+	m.panics.WithLabelValues(tx.InView)
 	for _, door := range []string{PostgreSQL, HTTP, Proof} { // rates begin at 0, not at the first
 		for _, outcome := range []string{"ok", "refused", "failed"} {
 			m.queries.WithLabelValues(door, outcome)
@@ -83,7 +88,7 @@ func New(state func() State) *Metrics {
 		m.query.WithLabelValues(door)
 	}
 	m.registry.MustRegister(m.rows, m.changes, m.rejections, m.execute, m.submit, m.queries, m.query,
-		m.proofs, m.feeds.open, m.feeds.ended, &scrape{state, &m.feeds},
+		m.panics, m.proofs, m.feeds.open, m.feeds.ended, &scrape{state, &m.feeds},
 		collectors.NewGoCollector(),
 		collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	return m
@@ -113,6 +118,9 @@ func (m *Metrics) Committed(c *tx.Committed, name func(id uint32) string) {
 			f.late.Add(float64(op.Late))
 			f.rejected.Add(float64(op.Rejected))
 		}
+	}
+	for _, p := range c.Panics {
+		m.panics.WithLabelValues(p.In).Inc()
 	}
 	for id, n := range c.Changes {
 		v := m.views[id]

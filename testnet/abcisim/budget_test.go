@@ -17,6 +17,7 @@ import (
 // applies all the same.
 func TestASpentViewStopsWithTheStatement(t *testing.T) {
 	x := newScript(t, &datadriven.TestData{Cmd: "network", CmdArgs: []datadriven.CmdArg{
+		{Key: "version", Vals: []string{"2"}},
 		{Key: "step_rows", Vals: []string{"8192"}},
 		{Key: "step_debt", Vals: []string{"799"}},
 		{Key: "view_work", Vals: []string{"24577"}},

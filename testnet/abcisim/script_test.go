@@ -46,6 +46,7 @@ type script struct {
 	cast     cast
 	path     []string         // along which names are looked up; nil: that of the role
 	compared *catalog.Catalog // the last one that was compared with the ledger
+	metered  bool             // the network began with metered execution
 	known    bool             // its blocks have been checked before
 }
 
@@ -113,7 +114,7 @@ func newScript(t *testing.T, d *datadriven.TestData) *script {
 	}
 	rng := rand.New(rand.NewPCG(3, 17))
 	x := &script{
-		sim: &sim{rng: rng, now: start}, t: t,
+		sim: &sim{rng: rng, now: start}, t: t, metered: rules.For(version).MeteredExecution,
 		seqs: map[tx.Lane]*scriptedSeq{}, places: map[uint32]scriptedSeq{},
 	}
 	var err error
@@ -412,9 +413,15 @@ func (x *script) sign(ops []*weirv1.Operation, payload []byte) []byte {
 	}
 }
 
+// firstBlockWork is what a body declares before there is a state to read block_work from.
+const firstBlockWork = 60_000
+
 // declared is the work that a body declares for its SQL.
 func (x *script) declared(ops []*weirv1.Operation) uint64 {
 	snap := x.nodes[0].app.Snapshot()
+	if snap == nil && x.metered && ops[len(ops)-1].GetStatement() != nil {
+		return firstBlockWork
+	}
 	if snap == nil || !snap.Rules().DeclaredWork || ops[len(ops)-1].GetStatement() == nil {
 		return 0
 	}

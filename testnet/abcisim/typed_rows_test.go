@@ -12,7 +12,7 @@ import (
 // TestTypedRowsUnderConstraints: a body without SQL declares no work, so every change of a table
 // with a unique constraint or a foreign key was refused. Its limit holds to the row.
 func TestTypedRowsUnderConstraints(t *testing.T) {
-	x := restarting(t, rules.Newest)
+	x := restarting(t, rules.Stable)
 	x.stores(`CREATE TABLE t (id int PRIMARY KEY, n int UNIQUE);
 		CREATE TABLE child (id int PRIMARY KEY, n int REFERENCES t)`, "ok")
 	for _, table := range []string{"t", "child"} {

@@ -22,7 +22,7 @@ import (
 const leastWork, own = 8192, 2 * 16
 
 func narrow(t *testing.T) *script {
-	return restarting(t, rules.Newest, arguments(fmt.Sprint("block_work=", leastWork),
+	return restarting(t, rules.Stable, arguments(fmt.Sprint("block_work=", leastWork),
 		"batch_rows=512")...)
 }
 

@@ -1,0 +1,69 @@
+package trial
+
+import (
+	"weir/app/agreed"
+	"weir/app/staged"
+	"weir/app/tx"
+	"weir/internal/invariant"
+	"weir/stream/batch"
+	"weir/stream/engine"
+)
+
+// Limits of a rehearsal. They are far above those of version 3, so that only a transaction which
+// would stall the validators for many seconds, or take gigabytes, is refused.
+const (
+	// RehearsalWork is how many times block_work it may take, at the prices of metered execution.
+	RehearsalWork = 4
+	// RehearsalBytes is its budget of bytes.
+	RehearsalBytes = 2 << 30
+	// rehearsalFactor ends the rehearsal of a transaction that is far beyond the work it declares: its
+	// block rejects it.
+	rehearsalFactor = 32
+)
+
+// Rehearse runs the statements of a transaction over a snapshot of a protocol version without
+// MeteredExecution and StagedReads, and refuses what such a version executes too slowly or wrongly.
+// Any other failure is left to the block. It changes nothing.
+func Rehearse(snap *agreed.Snapshot, t *tx.Tx) (rej *tx.Reject, err error) {
+	defer agreed.Recover(&err)
+	tr, err := Begin(On(snap), t.Signer(), t.Header.GetRole(), 0, false, nil)
+	if err != nil {
+		return nil, err
+	}
+	most := RehearsalWork * snap.Params().BlockWork
+	work := min(most, rehearsalFactor*t.Declared)
+	budget := &batch.Budget{Left: int64(work), Metered: true, Bytes: RehearsalBytes}
+	tr.s.Budget = budget
+	failed := tr.rehearse(t)
+	switch {
+	case budget.Bytes == 0, budget.Gone() && work == most,
+		failed != nil && failed.Message == engine.ErrTooManyBytes.Msg:
+		rej = tx.RejectSQL("54000", "the transaction would take too much time or memory for one block")
+		rej.Hint = "Change fewer rows in one transaction. Index entries count like rows."
+	case failed != nil && failed.Hint == staged.HintStale:
+		rej = failed
+	}
+	return rej, nil
+}
+
+func (t *Trial) rehearse(body *tx.Tx) (rej *tx.Reject) {
+	defer func() {
+		if invariant.Contain(recover()) != nil {
+			rej = nil // the block contains it in the same way
+		}
+	}()
+	for _, op := range body.Header.GetOperations() {
+		st := op.GetStatement()
+		if st == nil {
+			continue
+		}
+		stmt, rej := t.s.Bind(st.GetSql(), st.GetPath())
+		if rej == nil {
+			_, rej = t.run(stmt, nil)
+		}
+		if rej != nil {
+			return rej
+		}
+	}
+	return nil
+}

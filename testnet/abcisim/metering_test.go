@@ -1,0 +1,239 @@
+package abcisim
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/cockroachdb/datadriven"
+
+	"weir/app/agreed"
+	"weir/app/rules"
+	"weir/stream/batch"
+	"weir/stream/catalog"
+)
+
+func network(args ...string) *datadriven.TestData {
+	return &datadriven.TestData{Cmd: "network", CmdArgs: arguments(args...)}
+}
+
+// alone is a network of one node that nothing is compared with, for tests with many rows or views.
+func alone(t *testing.T, args ...string) *script {
+	x := newScript(t, network(args...))
+	x.known, x.nodes = true, x.nodes[:1]
+	x.block(nil)
+	return x
+}
+
+func (x *script) stateOf(view string) string {
+	snap := x.nodes[0].app.Snapshot()
+	st, _ := snap.Status(snap.Catalog.Find(view).ID)
+	if st.State == catalog.Live {
+		return "live"
+	}
+	return st.Reason
+}
+
+// cost is the work that a transaction uses.
+func (x *script) cost(text string) uint64 {
+	x.t.Helper()
+	x.states("ok", x.signed(text))
+	return x.done.TxWork
+}
+
+// TestDeclaredWorkHoldsToTheUnit: for work and for bytes alike, a transaction passes with what it
+// uses, and is rejected with one unit less.
+func TestDeclaredWorkHoldsToTheUnit(t *testing.T) {
+	for _, rows := range []string{"g, '' FROM generate_series(1, 500) g", "1, repeat('x', 60000)"} {
+		insert := "INSERT INTO t SELECT " + rows
+		fresh := func() *script {
+			x := alone(t)
+			x.must("CREATE TABLE t (id int PRIMARY KEY, v text)")
+			return x
+		}
+		x := fresh()
+		lo, hi := 1, int(x.cost(insert))+1 // it is rejected with lo, and passes with hi
+		for hi-lo > 1 {
+			x = fresh()
+			x.work = (lo + hi) / 2
+			if x.block([][]byte{x.signed(insert)}); x.done.Txs[0].Rejected == nil {
+				hi = x.work
+			} else if lo = x.work; x.done.Txs[0].Rejected.SQLState != "54000" {
+				t.Fatal(x.done.Txs[0].Rejected)
+			}
+		}
+		if least := max(500, batch.KeptWeight*60000/batch.UnitBytes); hi < least {
+			t.Errorf("%s passes with %d units", insert, hi)
+		}
+	}
+}
+
+// TestIndexEntriesAreWork: 16 indexes stored each wide row 16 more times for nothing, 4 GB for one
+// statement.
+func TestIndexEntriesAreWork(t *testing.T) {
+	const insert = "INSERT INTO t SELECT g, g, repeat('x', 60000) FROM generate_series(%d, %d) g"
+	for _, version := range []uint32{rules.Stable, rules.Newest} {
+		x := alone(t, fmt.Sprint("version=", version))
+		x.must("CREATE TABLE t (id int PRIMARY KEY, a int, doc text)" +
+			strings.Repeat("; CREATE INDEX ON t (a, id)", 16))
+		raw := x.signed(fmt.Sprintf(insert, 1, 1500))
+		if version == rules.Newest {
+			x.states("54000", raw)
+		} else if x.offers(raw) == 0 {
+			t.Error("a node of version 2 admits it")
+		}
+		if code := x.offers(x.signed(fmt.Sprintf(insert, 1, 20))); code != 0 {
+			t.Errorf("version %d: 20 rows are refused with code %d", version, code)
+		}
+	}
+}
+
+// TestRowsAdmittedByTimeAreWork: rows that a temporal filter let in cost nothing, so one block
+// could take minutes.
+func TestRowsAdmittedByTimeAreWork(t *testing.T) {
+	x := restarting(t, rules.Newest)
+	x.must(`CREATE TABLE jobs (id int PRIMARY KEY, due timestamptz);
+		CREATE MATERIALIZED VIEW small AS SELECT id FROM jobs WHERE due <= now();
+		CREATE MATERIALIZED VIEW huge AS SELECT count(*) AS n FROM
+			(SELECT id, generate_series(1, 100000) AS g FROM jobs WHERE due <= now()) q
+			WHERE md5(repeat(md5((id + g)::text), 2000)) LIKE '0%';
+		INSERT INTO jobs SELECT g, now() + interval '1 minute' FROM generate_series(1, 19) g`)
+	x.now = x.now.Add(2 * time.Minute)
+	x.block(nil)
+	limit := x.nodes[0].app.Snapshot().Params().ViewWork
+	if x.stateOf("small") != "live" || x.stateOf("huge") != "BUDGET" ||
+		x.done.Work > limit+limit/agreed.ReserveShare {
+		t.Errorf("small is %s, huge %s, after %d units", x.stateOf("small"), x.stateOf("huge"),
+			x.done.Work)
+	}
+}
+
+// TestIdleViewsCostNothing: the 40th view was refused, and with five organisations the eighth of
+// one.
+func TestIdleViewsCostNothing(t *testing.T) {
+	orgs := []string{"a", "b", "c", "d", "e"}
+	x := newScript(t, &datadriven.TestData{Cmd: "network", CmdArgs: []datadriven.CmdArg{
+		{Key: "orgs", Vals: orgs}, {Key: "backfill_rows", Vals: []string{"100000"}},
+	}})
+	x.known, x.nodes = true, x.nodes[:1]
+	x.block(nil)
+	views := func(from, to int) string {
+		var list []string
+		for i := from; i < to; i++ {
+			list = append(list, fmt.Sprintf(
+				"CREATE MATERIALIZED VIEW v%d AS SELECT count(*) AS n FROM t WHERE tenant = %[1]d", i))
+		}
+		return strings.Join(list, ";")
+	}
+	var one uint64
+	for _, org := range orgs {
+		x.actor = x.named(org)
+		x.states("ok", x.signed("CREATE TABLE t (id int PRIMARY KEY, tenant int);"+views(0, 1)))
+		if x.states("ok", x.signed("INSERT INTO t VALUES (1, 0)")); one == 0 {
+			one = x.done.Work
+		}
+		x.states("ok", x.signed(views(1, 100)))
+		x.states("ok", x.signed(views(100, 200)))
+	}
+	x.states("ok", x.signed("INSERT INTO t VALUES (2, 150)"))
+	if x.done.Work != one || len(x.done.Changes) != 1 {
+		t.Errorf("beside 999 idle views an insert costs %d units and changes %d views; alone %d units",
+			x.done.Work, len(x.done.Changes), one)
+	}
+}
+
+// TestViewsHoldToTheirNumber: n and n+1 of the parameter views.
+func TestViewsHoldToTheirNumber(t *testing.T) {
+	x := restarting(t, rules.Newest, arguments("views=50")...)
+	x.must("CREATE TABLE t (id int)")
+	x.states("ok", x.signed(strings.Join(many(50, "CREATE MATERIALIZED VIEW v%d AS TABLE t"), ";")))
+	x.stores("CREATE MATERIALIZED VIEW more AS TABLE t", "The parameter views is 50")
+}
+
+// TestRoutedViewsGetTheirRows: views that select by a constant get only rows that have it, and must
+// show what the oracle makes of all rows, failed ones included.
+func TestRoutedViewsGetTheirRows(t *testing.T) {
+	x := restarting(t, rules.Newest)
+	x.must(`CREATE TABLE t (id int PRIMARY KEY, k int, name text); CREATE STREAM s (k int, name text);
+		CREATE MATERIALIZED VIEW one AS SELECT id FROM t WHERE k = 1;
+		CREATE MATERIALIZED VIEW two AS SELECT count(*) AS n FROM t WHERE 2 = k;
+		CREATE MATERIALIZED VIEW failing AS SELECT id FROM t WHERE k = 1 AND 10 / (id - 5) > 0;
+		CREATE MATERIALIZED VIEW named AS SELECT id FROM t WHERE name = 'a';
+		CREATE MATERIALIZED VIEW pairs AS SELECT a.id, b.id AS other FROM t a, t b
+			WHERE a.k = 1 AND b.k = 2;
+		CREATE MATERIALIZED VIEW above AS SELECT id FROM one WHERE id = 3;
+		CREATE MATERIALIZED VIEW events AS SELECT name, count(*) AS n FROM s WHERE k = 1 GROUP BY name;
+		CREATE MATERIALIZED VIEW third AS SELECT k FROM s WHERE weir_offset = 2::bigint;
+		INSERT INTO t VALUES (1, 1, 'a'), (2, 2, 'a '), (3, 3, 'b'), (5, NULL, NULL), (6, 1, 'a');
+		UPDATE t SET k = 1 WHERE id = 3; UPDATE t SET k = 2, name = 'b' WHERE id = 1;
+		DELETE FROM t WHERE id = 6;
+		INSERT INTO s VALUES (1, 'a'), (2, 'a'); ALTER STREAM s ADD COLUMN c bigint DEFAULT 2;
+		INSERT INTO s VALUES (1, 'b', 0), (NULL, 'c', 2)`)
+	got := x.query("SELECT (SELECT count(*) FROM failing_errors) + (SELECT k FROM third) + 40")
+	if !strings.Contains(got, "42") {
+		t.Error(got)
+	}
+}
+
+// TestBusyViewsStarveNobody: runaway views of one organisation stop, while its small view and the
+// large one of another organisation go on.
+func TestBusyViewsStarveNobody(t *testing.T) {
+	x := newScript(t, &datadriven.TestData{Cmd: "network", CmdArgs: append(
+		arguments("view_work=1000000", "backfill_rows=100000"), datadriven.CmdArg{Key: "orgs",
+			Vals: []string{"a", "b"}})})
+	x.known = true
+	x.block(nil)
+	x.actor = x.named("a")
+	x.states("ok", x.signed("CREATE TABLE t (id int PRIMARY KEY);"+strings.Join(many(5,
+		"CREATE MATERIALIZED VIEW busy%d AS SELECT a.id, b.id AS other FROM t a, t b"), ";")+
+		";CREATE MATERIALIZED VIEW small AS SELECT count(*) AS n FROM t WHERE id = 1"))
+	x.actor = x.named("b")
+	x.states("ok", x.signed("CREATE MATERIALIZED VIEW large AS SELECT id FROM a.t"))
+	x.actor = x.named("a")
+	x.states("ok", x.signed("INSERT INTO t SELECT generate_series(1, 20000)"))
+	for view, want := range map[string]string{
+		"a.busy0": "BUDGET", "a.busy4": "BUDGET", "a.small": "live", "b.large": "live",
+	} {
+		if got := x.stateOf(view); got != want {
+			t.Errorf("%s is %s, want %s", view, got, want)
+		}
+	}
+}
+
+// TestRebuildingALargeViewIsCheap: RESUME and TRUNCATE deleted every row of a view in one block.
+func TestRebuildingALargeViewIsCheap(t *testing.T) {
+	x := restarting(t, rules.Newest, arguments("backfill_rows=100000")...)
+	x.must(`CREATE TABLE t (id int PRIMARY KEY);
+		CREATE MATERIALIZED VIEW v AS SELECT id, count(*) AS n, 10 / (id % 700) AS q FROM t GROUP BY id;
+		CREATE INDEX ON v (n); CREATE MATERIALIZED VIEW above AS SELECT id FROM v;
+		INSERT INTO t SELECT generate_series(1, 1500)`)
+	const rebuild = "ALTER MATERIALIZED VIEW v SUSPEND"
+	measure := func() uint64 {
+		x.work = 100_000
+		x.states("ok ok", x.signed(rebuild), x.signed("ALTER MATERIALIZED VIEW above RESUME CASCADE"))
+		cost := x.done.TxWork
+		for x.work = 0; x.stateOf("above") != "live"; {
+			x.block(nil)
+		}
+		return cost
+	}
+	small := measure()
+	x.stores("INSERT INTO t SELECT generate_series(1501, 4000)", "ok 2500")
+	if large := measure(); large > small+small/10 {
+		t.Errorf("rebuilding 1,500 rows takes %d units, 4,000 rows %d", small, large)
+	}
+	x.stores("DELETE FROM t WHERE id > 10", "ok 3990")
+}
+
+// TestOffsetSkipsEqualRowsAtOnce: OFFSET counted down one copy of a row at a time, for no work.
+func TestOffsetSkipsEqualRowsAtOnce(t *testing.T) {
+	x := alone(t, "backfill_rows=100000")
+	x.must("CREATE TABLE t (id int PRIMARY KEY, a int); CREATE TABLE u (a int);" +
+		"INSERT INTO t SELECT generate_series(1, 1000), 1;" +
+		"CREATE MATERIALIZED VIEW v AS SELECT a FROM t")
+	x.cost("INSERT INTO u SELECT p.a FROM v p, v q, v r, v s OFFSET 999999999998")
+	if n := x.done.Txs[0].Ops[0].Rows; n != 2 {
+		t.Errorf("%d rows, want 2", n)
+	}
+}
