@@ -1,5 +1,5 @@
-// Command trees reads SQL texts, a JSON string each, and prints for each the tree that the grammar it
-// is built with makes of it, or the refusal.
+// Command trees reads SQL texts, a JSON string each, and prints for each the tree that the grammar
+// it is built with makes of it, or the refusal.
 package main
 
 import (

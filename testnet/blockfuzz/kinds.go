@@ -1,0 +1,222 @@
+package blockfuzz
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// relations exist from the start, all with the same columns.
+var relations = []string{"t", "u", "h", "k", "s"}
+
+const columns = "a int, b int, x text, ts timestamptz"
+
+var schema = []string{
+	"CREATE TABLE t (id int PRIMARY KEY, " + columns + ")",
+	"CREATE TABLE u (id int PRIMARY KEY, " + columns + ", UNIQUE (b))",
+	"CREATE TABLE h (id int PRIMARY KEY, " + columns + ") WITH (history = true)",
+	"CREATE TABLE k (id int, " + columns + ")",
+	"CREATE STREAM s (id int, " + columns + ", WATERMARK FOR ts AS ts - INTERVAL '1 second')",
+}
+
+// kind is a family of operations. Its text has these placeholders:
+//
+//	$R, $O      the relation and the other one
+//	$N, $W, $K  Rows, Width and Count
+//	$I          a number that is new for each repetition
+//	$F          the first of $N ids that are new for each repetition
+//	$V          the last view that was asked for
+//	[sep|text]  text Count times, with # for its number, joined by sep
+//	{in|left|right}  in, nested Count times between left and right
+//
+// A semicolon separates statements. Kinds without a text send typed rows.
+type kind struct{ name, text string }
+
+const (
+	into   = "INSERT INTO $R (id, a, b, x, ts) "
+	series = " FROM generate_series($F, $F + $N - 1) g"
+	view   = "CREATE MATERIALIZED VIEW v$I AS "
+	sink   = "INSERT INTO k (a) SELECT count(*) FROM "
+)
+
+var definitions = []kind{
+	{"indexes", "[;|CREATE INDEX ON $R (a, id)]"},
+	{"text indexes", "[;|CREATE INDEX ON $R (x, a)]"},
+	{"unique indexes", "[;|CREATE UNIQUE INDEX ON $R (id, a)]"},
+	{"partial index", "CREATE UNIQUE INDEX ON $R (id) WHERE [ OR |a = -#]"},
+	{"deferred unique", "ALTER TABLE $R ADD UNIQUE (a) DEFERRABLE INITIALLY DEFERRED"},
+	{"columns", "ALTER TABLE $R [,|ADD COLUMN c$I_# int]"},
+	{"numeric columns", "ALTER TABLE $R [,|ADD COLUMN c$I_# numeric DEFAULT 1.5]"},
+	{"long defaults", "ALTER TABLE $R [,|ADD COLUMN c$I_# text DEFAULT repeat('d', $W)]"},
+	{"stream columns", "ALTER STREAM s [,|ADD COLUMN c$I_# text DEFAULT repeat('d', $W)]"},
+	{"computed columns", "ALTER TABLE $R [,|ADD COLUMN c$I_# text GENERATED ALWAYS AS (md5(x)) " +
+		"STORED]"},
+	{"checks", "ALTER TABLE $R [,|ADD CHECK (a <> -#)]"},
+	{"costly check", "ALTER TABLE $R ADD CHECK ([ AND |md5(x || '#') <> ''])"},
+	{"foreign keys", "ALTER TABLE $R [,|ADD FOREIGN KEY (id) REFERENCES $O (id) ON DELETE CASCADE]"},
+	{"children", "CREATE TABLE c$I ([,|r# int REFERENCES u (b) ON DELETE CASCADE ON UPDATE CASCADE])"},
+	{"self reference", "ALTER TABLE $R ADD FOREIGN KEY (b) REFERENCES $R (id) ON DELETE CASCADE " +
+		"DEFERRABLE INITIALLY DEFERRED"},
+	{"tables", "[;|CREATE TABLE n$I_# (id serial PRIMARY KEY, a int)]"},
+	{"streams", "[;|CREATE STREAM n$I_# (ts timestamp, WATERMARK FOR ts AS ts - INTERVAL '1 " +
+		"second')]"},
+	{"create and drop", "[;|CREATE TABLE n$I_# (a int)]; DROP TABLE [,|n$I_#]"},
+	{"functions", "[;|CREATE FUNCTION f$I_#(n int) RETURNS int LANGUAGE sql IMMUTABLE RETURN n + #]"},
+	{"roles", "[;|CREATE ROLE r$I_#; GRANT SELECT ON $R TO r$I_#]"},
+	{"nested check", "ALTER TABLE $R ADD CHECK ({(a > -1)|((a > 0) BETWEEN SYMMETRIC | AND true)} " +
+		"OR true)"},
+	{"retype", "ALTER TABLE $R ALTER COLUMN a TYPE bigint USING a + $I"},
+	{"rename", "ALTER TABLE $R RENAME x TO y; ALTER TABLE $R RENAME y TO x"},
+	{"truncate", "TRUNCATE $R"},
+	{"copy table", "CREATE TABLE n$I AS SELECT * FROM $R"},
+}
+
+var views = []kind{
+	{"all columns", view + "SELECT * FROM $R"},
+	{"many views", "[;|CREATE MATERIALIZED VIEW v$I_# AS SELECT count(*) AS n FROM $R WHERE a > #]"},
+	{"routed views", "[;|CREATE MATERIALIZED VIEW v$I_# AS SELECT id, x FROM $R WHERE a = #]"},
+	{"view over view", view + "SELECT * FROM $V"},
+	{"view indexes", "[;|CREATE INDEX ON $V (id)]"},
+	{"many outputs", view + "SELECT id, [,|a + # AS c#] FROM $R"},
+	{"long constant", view + "SELECT id, repeat('c', $W) AS c FROM $R"},
+	{"long branch", view + "SELECT count(*) AS n FROM $R WHERE " +
+		"CASE WHEN a > 0 THEN repeat('c', $W) ELSE x END = coalesce(x, repeat('d', $W))"},
+	{"long texts", view + "SELECT id, [,|length(repeat(x || '#', $W)) AS c#] FROM $R"},
+	{"hashes", view + "SELECT count(*) AS n FROM $R WHERE {x|md5(|)} LIKE '0%'"},
+	{"numbers", view + "SELECT sum({a::float8|sin(|)}) AS n FROM $R"},
+	{"decimals", view + "SELECT sum({a::numeric(20, 5)|round(| / 1.7, 5)}) AS n FROM $R"},
+	{"regex", view + "SELECT count(*) AS n FROM $R WHERE (x || id) ~ '[|(x?)]y'"},
+	{"json", view + "SELECT id, {to_jsonb(x)|jsonb_build_object('k', |)} ->> 'k' AS j FROM $R"},
+	{"dates", view + "SELECT count(*) AS n FROM $R WHERE [ AND |to_char(ts + INTERVAL '# days', " +
+		"'YYYY') > '']"},
+	{"errors", view + "SELECT *, 1 / (a - a) AS e FROM $R"},
+	{"groups", view + "SELECT id, x, [,|max(a + #) AS c#] FROM $R GROUP BY id, x"},
+	{"aggregates", view + "SELECT [,|sum(a) FILTER (WHERE b > #) AS c#] FROM $R"},
+	{"distinct counts", view + "SELECT a, [,|count(DISTINCT id + #) AS c#] FROM $R GROUP BY a"},
+	{"lists", view + "SELECT a, length(string_agg(x, '' ORDER BY id)) AS n FROM $R GROUP BY a"},
+	{"percentiles", view + "SELECT a, percentile_cont(0.5) WITHIN GROUP (ORDER BY id) AS m FROM $R " +
+		"GROUP BY a"},
+	{"cube", view + "SELECT count(*) AS n FROM $R GROUP BY CUBE (id, a, b, x, ts)"},
+	{"join", view + "SELECT l.id, r.id AS rid, r.x FROM $R l JOIN $O r ON l.a = r.a"},
+	{"outer join", view + "SELECT count(*) AS n, max(r.x) AS m FROM $R l FULL JOIN $O r ON l.a = " +
+		"r.a AND l.id < r.id"},
+	{"many joins", view + "SELECT l.id FROM $R l [ |JOIN $O j# ON j#.id = l.id + #]"},
+	{"anti join", view + "SELECT id FROM $R l WHERE a NOT IN (SELECT b FROM $O r WHERE r.id <> l.id)"},
+	{"asof join", view + "SELECT l.id, r.x FROM $R l ASOF JOIN $O r ON l.a = r.a AND l.ts >= r.ts"},
+	{"unions", view + "[ UNION ALL |SELECT id, x FROM $R]"},
+	{"set operations", view + "[ EXCEPT |SELECT id + #, x FROM $R]"},
+	{"window functions", view + "SELECT id, [,|sum(b) OVER (PARTITION BY a ORDER BY id ROWS # " +
+		"PRECEDING) AS c#] FROM $R"},
+	{"ranks", view + "SELECT id, x, rank() OVER (ORDER BY id DESC) AS r, lag(x, $K) OVER (ORDER BY " +
+		"id) AS l FROM $R"},
+	{"top n", view + "SELECT id, x FROM $R ORDER BY id DESC LIMIT $N"},
+	{"series", view + "SELECT id, x, generate_series(1, $N) AS g FROM $R"},
+	{"hops", view + "SELECT window_end, max(x) AS m FROM HOP(s, ts, INTERVAL '1 second', INTERVAL " +
+		"'$K seconds') " +
+		"GROUP BY window_start, window_end"},
+	{"closing windows", view + "SELECT id, x, window_end FROM TUMBLE(s, ts, INTERVAL '1 minute') " +
+		"GROUP BY id, x, window_start, window_end EMIT ON WINDOW CLOSE"},
+	{"sessions", view + "SELECT a, window_end, count(DISTINCT id) AS n FROM SESSION(s, ts, " +
+		"INTERVAL '1 second', a) " +
+		"GROUP BY a, window_start, window_end"},
+	{"rows enter by time", view + "SELECT count(*) AS n FROM (SELECT id, generate_series(1, $N) AS " +
+		"g FROM $R " +
+		"WHERE ts + INTERVAL '20 minutes' <= now()) q WHERE md5(repeat(md5((id + g)::text), $K)) LIKE " +
+		"'0%'"},
+	{"rows leave by time", view + "SELECT * FROM $R WHERE ts > now() - INTERVAL '20 minutes'"},
+	{"recursion", view + "WITH RECURSIVE r AS (SELECT id, x, 0 AS d FROM $R UNION ALL " +
+		"SELECT id, x, d + 1 FROM r WHERE d < $N) SELECT count(*) AS n FROM r"},
+	{"reachability", view + "WITH RECURSIVE r AS (SELECT id FROM $R WHERE a = 1 UNION " +
+		"SELECT o.id FROM r JOIN $O o ON o.b = r.id - 1) SELECT id FROM r"},
+	{"pattern", view + "SELECT * FROM $R MATCH_RECOGNIZE (ORDER BY ts MEASURES count(*) AS n " +
+		"PATTERN (A+ B) DEFINE A AS avg(A.b) > 0, B AS B.b < 0)"},
+	{"nested pattern", view + "SELECT * FROM $R MATCH_RECOGNIZE (PARTITION BY a ORDER BY ts " +
+		"MEASURES B.id AS n " +
+		"PATTERN (({A|(|)+?})+ B) DEFINE B AS B.x = 'no')"},
+	{"all rows per match", view + "SELECT * FROM $R MATCH_RECOGNIZE (ORDER BY ts MEASURES count(*) " +
+		"AS n " +
+		"ALL ROWS PER MATCH AFTER MATCH SKIP TO NEXT ROW PATTERN (A+) DEFINE A AS A.id > 0)"},
+	{"regex from rows", view + "SELECT count(*) AS n FROM $R WHERE x ~ ('(y' || chr(123) || '99' " +
+		"|| chr(125) || ')+' || id)"},
+	{"doubling views", view + "SELECT id, a FROM $V UNION ALL SELECT id, a FROM $V"},
+	{"nested subqueries", view + "SELECT * FROM {$R|(SELECT id, a + a - a AS a FROM |) q} WHERE a " +
+		"> 0"},
+	{"nested conditions", view + "SELECT id, {a|nullif(|, 0)} AS n FROM $R WHERE a IN ([,|#])"},
+}
+
+var loads = []kind{
+	{"insert", into + "SELECT g, g % $K, g, repeat('x', $W), now() + g * INTERVAL '1 " +
+		"millisecond'" + series},
+	{"insert scattered", into + "SELECT (g::bigint * 48271 % 2147483647)::int, g % $K, NULL, " +
+		"md5(g::text) || repeat('x', $W), now() - g * INTERVAL '1 millisecond'" + series},
+	{"typed rows", ""},
+	{"typed upserts", ""},
+}
+
+var statements = []kind{
+	{"values", into + "VALUES [,|($F + #, #, NULL, 'x', now())]"},
+	{"upsert", into + "SELECT g, g, g, 'y', now() FROM generate_series(1, $N) g " +
+		"ON CONFLICT (id) DO UPDATE SET a = $R.a + 1"},
+	{"update", "UPDATE $R SET a = a + 1 WHERE id < $N"},
+	{"update keys", "UPDATE $R SET id = -id, b = -b"},
+	{"update one", "UPDATE $R SET x = repeat('$I', $W / 4) WHERE id = 1"},
+	{"update joined", "UPDATE $R l SET x = r.x FROM $O r WHERE r.id = l.id RETURNING l.id"},
+	{"long expression", "UPDATE $R SET a = [ + |(a % #)]"},
+	{"delete", "DELETE FROM $R"},
+	{"delete one", "DELETE FROM $R WHERE id = $I"},
+	{"delete none", "DELETE FROM $R WHERE a < 0"},
+	{"delete in with", "WITH [,|d# AS (DELETE FROM $R WHERE a = # RETURNING id)] " + sink + "d1"},
+	{"roll back", "SAVEPOINT p; DELETE FROM $R WHERE id < $N; ROLLBACK TO p"},
+	{"savepoints", "[;|SAVEPOINT p#]; ROLLBACK TO p1"},
+	{"set constraints", "SET CONSTRAINTS ALL IMMEDIATE; SET CONSTRAINTS ALL DEFERRED"},
+	{"copy rows", into + "SELECT id + $F, a, NULL, x, ts FROM $O"},
+	{"read one", sink + "$R WHERE id = 1"},
+	{"read an offset", sink + "s WHERE weir_offset = $I"},
+	{"read late rows", sink + "(SELECT id FROM s_late UNION ALL SELECT id FROM s_rejected) q"},
+	{"read a history", sink + "h_history WHERE x <> ''"},
+	{"read a view", sink + "$V"},
+	{"read new columns", "ALTER STREAM s ADD COLUMN c$I text DEFAULT 'd'; INSERT INTO k (x) SELECT " +
+		"c$I FROM s"},
+	{"cross join", sink + "$R l, $O r WHERE l.x < r.x"},
+	{"skip duplicates", sink + "(SELECT 1 FROM (SELECT a % 2 FROM $R) l, (SELECT a % 2 FROM $O) r " +
+		"OFFSET 2000000000) q"},
+	{"wide result", "CREATE TABLE n$I AS SELECT [,|x || '#' AS c#] FROM $R"},
+	{"sorted", sink + "(SELECT DISTINCT x, id FROM $R ORDER BY x, id LIMIT $N) q"},
+	{"scalar subqueries", "INSERT INTO k (a) SELECT [ + |(SELECT max(a) + # FROM $R)]"},
+	{"arrays", sink + "(SELECT unnest(array_agg(x)) FROM $R GROUP BY id / $K) q"},
+	{"draws", "CREATE SEQUENCE q$I; INSERT INTO k (a, x) SELECT nextval('q$I'), " +
+		"gen_random_uuid()::text" + series},
+	{"resume", "ALTER MATERIALIZED VIEW $V SUSPEND; ALTER MATERIALIZED VIEW $V RESUME"},
+	{"suspend", "ALTER MATERIALIZED VIEW $V SUSPEND"},
+	{"resume only", "ALTER MATERIALIZED VIEW $V RESUME"},
+	{"replace", "CREATE OR REPLACE MATERIALIZED VIEW $V AS SELECT * FROM $R"},
+	{"erase", "ERASE FROM s WHERE weir_offset BETWEEN 0 AND 4"},
+}
+
+var allKinds = slices.Concat(definitions, views, loads, statements)
+
+// expand returns the statements of a kind. vars are pairs of placeholders and their values.
+func (k kind) expand(count int, vars ...string) []string {
+	var b strings.Builder
+	text := strings.NewReplacer(vars...).Replace(k.text)
+	for {
+		at := strings.IndexAny(text, "[{")
+		if at < 0 {
+			return strings.Split(b.String()+text, ";")
+		}
+		b.WriteString(text[:at])
+		end := strings.IndexAny(text, "]}")
+		parts := strings.Split(text[at+1:end], "|")
+		if text[at] == '{' {
+			b.WriteString(strings.Repeat(parts[1], count) + parts[0] + strings.Repeat(parts[2], count))
+		} else {
+			item := strings.Join(parts[1:], "|")
+			for i := 1; i <= count; i++ {
+				if b.WriteString(strings.ReplaceAll(item, "#", strconv.Itoa(i))); i < count {
+					b.WriteString(parts[0])
+				}
+			}
+		}
+		text = text[end+1:]
+	}
+}

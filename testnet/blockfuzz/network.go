@@ -1,0 +1,139 @@
+package blockfuzz
+
+import (
+	"context"
+	"crypto/ed25519"
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"runtime"
+	"sync"
+	"time"
+
+	abci "github.com/cometbft/cometbft/abci/types"
+
+	"weir/app"
+	"weir/app/auth"
+	"weir/app/rules"
+	"weir/app/tx"
+	"weir/ledger/store"
+	weirv1 "weir/proto/weir/v1"
+)
+
+// network is one application with one member, driven without consensus.
+type network struct {
+	app    *app.App
+	key    ed25519.PrivateKey
+	domain tx.Domain
+	height int64
+	now    time.Time
+	nonce  uint64
+	last   *tx.Committed
+}
+
+const role = "weir"
+
+// newNetwork starts a network of the newest version whose budgets are the defaults divided by
+// scale.
+func newNetwork(scale uint64) (*network, error) {
+	seed := sha256.Sum256([]byte("blockfuzz"))
+	n := &network{
+		key: ed25519.NewKeyFromSeed(seed[:]), domain: tx.Domain{ChainID: "blockfuzz", GenesisHash: seed},
+		now: time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC),
+	}
+	p := auth.ParametersOf(rules.Newest)
+	p.BlockWork, p.ViewWork, p.StepRows = p.BlockWork/scale, p.ViewWork/scale, p.StepRows/scale
+	p.BackfillRows /= scale
+	state, err := json.Marshal(auth.Genesis{
+		ProtocolVersion: rules.Newest, Parameters: p, Gateways: []auth.Gateway{},
+		Roles: []auth.Role{{
+			Name: role, Rights: []string{"CREATE", "GOVERN"}, Gateways: []string{},
+			Keys: []auth.RoleKey{{
+				Key: auth.Key(n.key.Public().(ed25519.PublicKey)), Writers: []string{auth.AnyWriter},
+				Admin: true,
+			}},
+		}},
+	})
+	if err != nil {
+		return nil, err
+	}
+	n.app, err = app.New(app.Config{
+		Domain: n.domain, Store: store.NewMemory(), Each: inParallel, Versions: 1,
+		OnCommit: func(c *tx.Committed) { n.last = c },
+	})
+	if err != nil {
+		return nil, err
+	}
+	_, err = n.app.InitChain(context.Background(), &abci.RequestInitChain{
+		ChainId: n.domain.ChainID, AppStateBytes: state, Time: n.now, InitialHeight: 1,
+	})
+	if err != nil {
+		return nil, err
+	}
+	if err := n.finalize(nil); err != nil {
+		return nil, err
+	}
+	return n, n.commit()
+}
+
+// inParallel spreads work over the processors, as a node does.
+func inParallel(n int, f func(i int)) {
+	var wg sync.WaitGroup
+	workers := min(n, runtime.GOMAXPROCS(0))
+	for w := range workers {
+		wg.Go(func() {
+			for i := w; i < n; i += workers {
+				f(i)
+			}
+		})
+	}
+	wg.Wait()
+}
+
+// body is an unsigned transaction.
+type body struct {
+	ops      []*weirv1.Operation
+	payloads [][]byte
+	sql      bool
+	bytes    int // of its statements
+	rows     int
+}
+
+// sign signs a body that declares so much work for its SQL.
+func (n *network) sign(b *body, work uint64) ([]byte, error) {
+	n.nonce++
+	h := &weirv1.Header{
+		Role: role, ValidUntil: uint64(n.height + 100), Nonce: n.nonce, Operations: b.ops,
+	}
+	if b.sql {
+		h.Quota = work
+	}
+	tx.Pack(h, n.app.Snapshot().TxLimits())
+	return tx.Sign(n.key, n.domain, h, b.payloads)
+}
+
+// propose returns those of some transactions that fit a block.
+func (n *network) propose(txs [][]byte) ([][]byte, error) {
+	r, err := n.app.PrepareProposal(context.Background(), &abci.RequestPrepareProposal{
+		Txs: txs, MaxTxBytes: 4 << 20, Height: n.height + 1, Time: n.now,
+	})
+	if err != nil {
+		return nil, fmt.Errorf("proposing block %d: %w", n.height+1, err)
+	}
+	return r.Txs, nil
+}
+
+func (n *network) finalize(txs [][]byte) error {
+	n.height++
+	n.now = n.now.Add(time.Second)
+	hash := sha256.Sum256(fmt.Append(nil, n.height))
+	_, err := n.app.FinalizeBlock(context.Background(), &abci.RequestFinalizeBlock{
+		Txs: txs, Height: n.height, Time: n.now, Hash: hash[:],
+	})
+	return err
+}
+
+func (n *network) commit() error {
+	_, err := n.app.Commit(context.Background(), &abci.RequestCommit{})
+	return err
+}

@@ -1,0 +1,218 @@
+package blockfuzz
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/klauspost/compress/zstd"
+
+	"weir/app/tx"
+	weirv1 "weir/proto/weir/v1"
+	"weir/stream/batch"
+	"weir/stream/catalog"
+	"weir/stream/row"
+	"weir/stream/value"
+)
+
+// run is a program under way.
+type run struct {
+	*network
+	pending []*body // of the next block
+	serial  int     // see $I
+	nextID  int     // see $F
+	view    string  // see $V
+	blocks  []Block
+}
+
+// idleBlocks is how many empty blocks follow a program, for backfills and for rows that time moves.
+const idleBlocks = 3
+
+// Run executes a program on a new network whose budgets are the defaults divided by scale, and
+// returns what each of its blocks took.
+func Run(p Program, scale int) ([]Block, error) {
+	n, err := newNetwork(uint64(scale))
+	if err != nil {
+		return nil, err
+	}
+	r := &run{network: n, nextID: 1, view: "t"}
+	r.add(schema, true)
+	if err := r.flush(); err != nil {
+		return nil, err
+	}
+	r.blocks = nil
+	for _, s := range p {
+		if s.Join <= OneTx || strings.HasPrefix(s.Kind, "typed") && r.defines() {
+			if err := r.flush(); err != nil {
+				return nil, err
+			}
+		}
+		r.step(s)
+	}
+	if err := r.flush(); err != nil {
+		return nil, err
+	}
+	for range idleBlocks {
+		if err := r.block(nil); err != nil {
+			return nil, err
+		}
+		r.now = r.now.Add(25 * time.Minute)
+	}
+	return r.blocks, r.app.Close()
+}
+
+// defines reports whether the next block may change the columns that typed rows must have.
+func (r *run) defines() bool {
+	return slices.ContainsFunc(r.pending, func(b *body) bool {
+		return b.sql && strings.HasPrefix(b.ops[0].GetStatement().GetSql(), "ALTER")
+	})
+}
+
+// A block cannot hold more than this, so no more is generated for it.
+const (
+	blockTexts = 8 << 20
+	blockRows  = 2_000_000
+	bodyTexts  = 3 << 20
+	bodyOps    = 16384
+)
+
+func (r *run) full() bool {
+	texts, rows := 0, 0
+	for _, b := range r.pending {
+		texts, rows = texts+b.bytes, rows+b.rows
+	}
+	return texts > blockTexts || rows > blockRows || len(r.pending) >= 5000
+}
+
+// step adds the repetitions of a step to the next block.
+func (r *run) step(s Step) {
+	k := allKinds[slices.IndexFunc(allKinds, func(k kind) bool { return k.name == s.Kind })]
+	rel := relations[s.Rel]
+	for i := 0; i < s.Repeat && !r.full(); i++ {
+		r.serial++
+		if k.text == "" || rel == "s" && strings.HasPrefix(k.name, "insert") {
+			r.typed(r.app.Snapshot().Catalog.Lookup(rel), s)
+			continue
+		}
+		r.add(k.expand(s.Count, "$R", rel, "$O", relations[s.Other], "$N", strconv.Itoa(s.Rows),
+			"$W", strconv.Itoa(s.Width), "$K", strconv.Itoa(s.Count), "$I", strconv.Itoa(r.serial),
+			"$F", strconv.Itoa(r.nextID), "$V", r.view), s.Join == SameTx || s.Join == OneTx && i > 0)
+		if strings.HasPrefix(k.text, view) {
+			r.view = "v" + strconv.Itoa(r.serial)
+		}
+		if strings.Contains(k.text, "$F") {
+			r.nextID = (r.nextID + max(s.Rows, s.Count+1)) % (1 << 30)
+		}
+	}
+}
+
+// add adds statements to the last transaction, or to a new one.
+func (r *run) add(statements []string, join bool) {
+	for _, text := range statements {
+		var b *body
+		if n := len(r.pending); join && n > 0 {
+			b = r.pending[n-1]
+		}
+		if b == nil || !b.sql || b.bytes+len(text) > bodyTexts || len(b.ops) == bodyOps {
+			b = &body{sql: true}
+			r.pending = append(r.pending, b)
+		}
+		b.ops, b.bytes = append(b.ops, tx.StatementOp(strings.TrimSpace(text))), b.bytes+len(text)
+		join = true
+	}
+}
+
+var packer, _ = zstd.NewWriter(nil, zstd.WithEncoderConcurrency(1), zstd.WithEncoderCRC(false),
+	zstd.WithSingleSegment(true))
+
+// typed adds a compressed batch of rows for a stream or a table, from a producer of its own. It has
+// the first schema version, so that the network fills in all later columns.
+func (r *run) typed(def *catalog.Relation, s Step) {
+	if def == nil {
+		return
+	}
+	n := max(1, min(s.Rows, 8192, (3<<20)/(s.Width+32)))
+	first := r.nextID
+	if r.nextID += n; s.Kind == "typed upserts" {
+		first = 1
+	}
+	var types []value.Type
+	for _, c := range def.Columns {
+		if c.Since <= 1 {
+			types = append(types, c.Type)
+		}
+	}
+	rows, text := batch.NewBuilder(types, n), value.NewText(strings.Repeat("x", s.Width))
+	for id := int64(first); id < int64(first+n); id++ {
+		vals := make([]value.Datum, len(types))
+		copy(vals, []value.Datum{
+			value.NewInt(types[0].Kind, id), value.NewInt(types[1].Kind, id%int64(s.Count)),
+			value.NewInt(types[2].Kind, id), text, value.NewTimestampTZ(r.now.UnixMicro() + id%1000*1000),
+		})
+		rows.Add(vals, 1)
+	}
+	raw, op := row.Format2.Payload(rows.Cols, n), tx.AppendOp
+	if def.Kind == catalog.Table {
+		kind := row.OpUpsert
+		if def.RowNumber() >= 0 {
+			kind = row.OpInsert
+		}
+		raw, op = row.Format2.Changes(slices.Repeat([]row.Op{kind}, n), rows.Cols, n), tx.ChangeOp
+	}
+	spec := tx.Spec{
+		Relation: def.ID, SchemaVersion: 1, Writer: fmt.Sprint("w", r.serial), FirstSeq: 1,
+		Rows: uint32(n), Payload: raw,
+	}
+	if frame := packer.EncodeAll(raw, nil); len(frame) < len(raw) {
+		spec.Payload, spec.RawLength = frame, uint32(len(raw))
+		spec.Compression = weirv1.Compression_COMPRESSION_ZSTD
+	}
+	r.pending = append(r.pending, &body{
+		ops: []*weirv1.Operation{op(spec)}, payloads: [][]byte{spec.Payload}, bytes: len(raw), rows: n,
+	})
+}
+
+// flush executes as many of the pending transactions as one block takes. Those with SQL share its
+// work equally.
+func (r *run) flush() error {
+	if len(r.pending) == 0 {
+		return nil
+	}
+	left, shares := r.app.Snapshot().TxLimits().Work, uint64(0)
+	for _, b := range r.pending {
+		if left -= min(left/2, uint64(len(b.ops)+tx.TableRowWork*b.rows)); b.sql {
+			shares++
+		}
+	}
+	var txs [][]byte
+	for _, b := range r.pending {
+		// A body that cannot be signed, for its size, is one that no member can send.
+		if raw, err := r.sign(b, max(tx.UndeclaredWork, left/max(1, shares))); err == nil {
+			txs = append(txs, raw)
+		}
+	}
+	r.pending = nil
+	txs, err := r.propose(txs)
+	if err != nil {
+		return err
+	}
+	return r.block(txs)
+}
+
+// block executes and measures one block. Writing a checkpoint, which a node does beside later
+// blocks, is not part of it.
+func (r *run) block(txs [][]byte) error {
+	var err error
+	b := measure(func() { err = r.finalize(txs) })
+	if err == nil {
+		err = r.commit()
+	}
+	if err != nil {
+		return fmt.Errorf("block %d: %w", r.height, err)
+	}
+	b.Committed = r.last
+	r.blocks = append(r.blocks, b)
+	return nil
+}

@@ -1,0 +1,115 @@
+package blockfuzz
+
+import (
+	"flag"
+	"fmt"
+	"os"
+	"runtime/debug"
+	"runtime/pprof"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"weir/internal/cputime"
+)
+
+var (
+	searchFor = flag.Duration("search", 0, "search for so long, instead of over a few seeds")
+	firstSeed = flag.Uint64("seed", 1, "the first seed")
+	scaleFlag = flag.Int("scale", 0, "divide the default budgets by this; 0: 1 with -search, else 10")
+)
+
+// watch ends the process if a program runs away, since its block would never return.
+func watch(t *testing.T) (trying func(Program)) {
+	type current struct {
+		program Program
+		began   time.Duration
+	}
+	var now atomic.Pointer[current]
+	done := make(chan struct{})
+	t.Cleanup(func() { close(done) })
+	go func() {
+		for {
+			select {
+			case <-done:
+				return
+			case <-time.After(100 * time.Millisecond):
+			}
+			c := now.Load()
+			if _, live := heap(); c != nil && (live > 4<<30 || cputime.Now()-c.began > 2*time.Minute) {
+				fmt.Printf("a program runs away, with %d MiB:\n%v\n", live>>20, c.program)
+				_ = pprof.Lookup("goroutine").WriteTo(os.Stdout, 1)
+				os.Exit(1)
+			}
+		}
+	}()
+	// As in a node, a small heap is not collected over and over.
+	ballast := debug.SetGCPercent(200)
+	t.Cleanup(func() { debug.SetGCPercent(ballast) })
+	return func(p Program) { now.Store(&current{p, cputime.Now()}) }
+}
+
+// TestSearch fails if some block takes more time or memory than its work allows.
+func TestSearch(t *testing.T) {
+	scale, seeds, mutations := 10, uint64(12), 4
+	if *searchFor > 0 {
+		scale, mutations = 1, 12
+	}
+	if *scaleFlag > 0 {
+		scale = *scaleFlag
+	}
+	trying, began := watch(t), time.Now()
+	var worst, slowest, largest Finding
+	seed := *firstSeed
+	for ; *searchFor == 0 && seed < *firstSeed+seeds || time.Since(began) < *searchFor; seed++ {
+		f, err := Search(seed, mutations, scale, trying)
+		if err != nil {
+			t.Fatalf("seed %d: %v", seed, err)
+		}
+		if f.Failed() {
+			t.Errorf("seed %d: %v", seed, &f)
+		}
+		if worst.Program == nil || f.Block.Load() > worst.Block.Load() {
+			worst = f
+		}
+		if f.Slowest.Time >= slowest.Slowest.Time {
+			slowest = f
+		}
+		if f.Largest.Memory >= largest.Largest.Memory {
+			largest = f
+		}
+	}
+	t.Logf("%d seeds; this machine takes %.2f times the reference\nclosest to a bound: %v\n"+
+		"slowest: %v\n%v\nlargest: %v\n%v", seed-*firstSeed, slowdown(), &worst, &slowest.Slowest,
+		slowest.Program, &largest.Largest, largest.Program)
+}
+
+// TestEveryKindRuns keeps the generator from testing syntax errors: with small sizes, each kind is
+// accepted for some relation.
+func TestEveryKindRuns(t *testing.T) {
+	for _, k := range allKinds {
+		var why string
+		for _, rel := range []int{0, 1, 4} {
+			blocks, err := Run(Program{
+				{"typed rows", 4, 0, 5, 2, 2, 1, NewBlock},
+				{"all columns", 2, 0, 5, 2, 2, 1, NewBlock},
+				{k.name, rel, 1, 5, 2, 2, 1, NewBlock},
+			}, 10)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if why = "its block is empty"; len(blocks[2].Txs) == 0 {
+				continue
+			}
+			if rej := blocks[2].Txs[0].Rejected; rej != nil {
+				why = rej.Error()
+				continue
+			}
+			why = ""
+			break
+		}
+		if why != "" {
+			t.Errorf("%s: %s", k.name, why)
+		}
+	}
+}
