@@ -18,7 +18,7 @@ func (a *App) admitByRehearsal(s *Snapshot, t *tx.Tx) error {
 	if r := s.Rules(); r.MeteredExecution || !r.Programs {
 		return nil
 	}
-	if t.Declared <= rehearsedWork && !altersFirst(t) {
+	if t.Declared <= rehearsedWork && !mayCostMore(t) {
 		return nil
 	}
 	if last := a.rehearsed.Load(); last != nil && *last == t.Hash {
@@ -35,11 +35,14 @@ func (a *App) admitByRehearsal(s *Snapshot, t *tx.Tx) error {
 	return err
 }
 
-// altersFirst reports whether a statement that may add a column comes before another one.
-func altersFirst(t *tx.Tx) bool {
+// mayCostMore reports whether a statement may fill an index, as attaching a load does too, or add a
+// column before another statement.
+func mayCostMore(t *tx.Tx) bool {
 	ops := t.Header.GetOperations()
-	for _, op := range ops[:max(0, len(ops)-1)] {
-		if strings.Contains(strings.ToLower(op.GetStatement().GetSql()), "alter") {
+	for i, op := range ops {
+		text := strings.ToLower(op.GetStatement().GetSql())
+		if strings.Contains(text, "alter") && i < len(ops)-1 || strings.Contains(text, "'load:") ||
+			strings.Contains(text, "index") && strings.Contains(text, "create") {
 			return true
 		}
 	}

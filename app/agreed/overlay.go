@@ -20,8 +20,9 @@ type Overlay struct {
 	base    state.Reader
 	cur     map[string][]byte
 	journal []write
-	size    int64  // see Size
-	absent  []byte // base has no key from this one on; nil: not known
+	queued  []queuedWrite // come after those of the journal: see Queue
+	size    int64         // see Size
+	absent  []byte        // base has no key from this one on; nil: not known
 
 	keys    *btree.BTreeG[string] // those of cur that journal[:indexed] wrote; nil before a scan
 	indexed int
@@ -36,6 +37,9 @@ type write struct {
 	before  []byte
 	present bool // the key was in cur
 }
+
+// queuedWrite is a write that is not in cur yet.
+type queuedWrite struct{ key, value []byte }
 
 // NewOverlay is one without writes.
 func NewOverlay(base state.Reader) *Overlay {
@@ -56,6 +60,7 @@ func (o *Overlay) charge(work, bytes int64) {
 
 // Get returns the value of key, nil if it is absent. The result must not be changed.
 func (o *Overlay) Get(key []byte) []byte {
+	o.dequeue()
 	if v, ok := o.cur[string(key)]; ok {
 		o.charge(0, int64(len(key)+len(v)))
 		return v
@@ -84,29 +89,58 @@ func (o *Overlay) Appends(from []byte) {
 
 // Set writes key; a nil value deletes it. The overlay keeps value.
 func (o *Overlay) Set(key, value []byte) {
-	o.charge(WriteWork, batch.KeptWeight*int64(len(key)+len(value)))
-	k := string(key)
-	before, present := o.cur[k]
-	o.journal = append(o.journal, write{k, before, present})
-	if value != nil {
-		o.splitGap(k)
+	o.dequeue()
+	if o.metered() {
+		work := int64(WriteWork)
+		if _, again := o.cur[string(key)]; again {
+			work = RewriteWork
+		}
+		o.charge(work, batch.KeptWeight*int64(len(key)+len(value)))
 	}
-	o.cur[k] = value
-	o.size += cost(k, value)
+	o.size += cost(len(key), value)
+	o.set(string(key), value)
+}
+
+// Queue is Set for entries that are seldom read in their block, such as those of an index. They are
+// put in place only if they are. The overlay keeps key too.
+func (o *Overlay) Queue(key, value []byte) {
+	o.charge(IndexWork, batch.KeptWeight*int64(len(key)+len(value)))
+	o.size += cost(len(key), value)
+	o.queued = append(o.queued, queuedWrite{key, value})
+}
+
+func (o *Overlay) dequeue() {
+	if len(o.queued) == 0 {
+		return
+	}
+	for _, w := range o.queued {
+		o.set(string(w.key), w.value)
+	}
+	o.queued = nil
+}
+
+func (o *Overlay) set(key string, value []byte) {
+	before, present := o.cur[key]
+	o.journal = append(o.journal, write{key, before, present})
+	if value != nil {
+		o.splitGap(key)
+	}
+	o.cur[key] = value
 }
 
 // cost is how much memory a write takes, about.
-func cost(key string, value []byte) int64 { return int64(len(key)+len(value)) + 128 }
+func cost(keyLength int, value []byte) int64 { return int64(keyLength+len(value)) + 128 }
 
 // Size is how much memory all writes take, about: also those that later ones have replaced.
 func (o *Overlay) Size() int64 { return o.size }
 
 // Mark is a point to which Undo can return.
-func (o *Overlay) Mark() int { return len(o.journal) }
+func (o *Overlay) Mark() int { return len(o.journal) + len(o.queued) }
 
 // Since visits the keys that were written since the mark, some more than once: none if what came
 // before it has been taken back, too.
 func (o *Overlay) Since(mark int, visit func(key string)) {
+	o.dequeue()
 	for _, w := range o.journal[min(mark, len(o.journal)):] {
 		visit(w.key)
 	}
@@ -120,9 +154,16 @@ func (o *Overlay) InBase(key string) (found bool) {
 
 // Undo takes back every write since the mark.
 func (o *Overlay) Undo(mark int) {
+	keep := max(0, mark-len(o.journal))
+	for _, w := range o.queued[keep:] {
+		o.size -= cost(len(w.key), w.value)
+	}
+	if o.queued = o.queued[:keep]; keep > 0 {
+		return
+	}
 	for i := len(o.journal) - 1; i >= mark; i-- {
 		w := o.journal[i]
-		o.size -= cost(w.key, o.cur[w.key])
+		o.size -= cost(len(w.key), o.cur[w.key])
 		if w.present {
 			o.cur[w.key] = w.before
 		} else {
@@ -139,6 +180,7 @@ func (o *Overlay) Undo(mark int) {
 // Net returns the writes as one sorted batch. Deletions of keys that base does not hold, and
 // writes of what base holds already, are left out, so that equal state gives an equal batch.
 func (o *Overlay) Net() []state.Change {
+	o.dequeue()
 	keys, size := make([]string, 0, len(o.cur)), 0
 	for _, w := range o.journal { // rows often come in the order of their keys, which sorts at once
 		if !w.present {
@@ -193,6 +235,7 @@ func (o *Overlay) ProbeSorted(keys [][]byte, visit func(i int, value []byte)) {
 
 // Wrote reports whether a key has been written.
 func (o *Overlay) Wrote(key []byte) bool {
+	o.dequeue()
 	_, ok := o.cur[string(key)]
 	return ok
 }
@@ -200,6 +243,7 @@ func (o *Overlay) Wrote(key []byte) bool {
 // Restore writes to past, which stands on o, what the keys that o has written since a mark were
 // before. It returns the mark for the next time: past is how things stood at the first one.
 func (o *Overlay) Restore(past *Overlay, mark int) int {
+	o.dequeue()
 	for _, w := range o.journal[mark:] {
 		if _, ok := past.cur[w.key]; ok {
 			continue

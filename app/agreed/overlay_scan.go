@@ -28,7 +28,7 @@ func (o *Overlay) Scan(lo, hi []byte, visit func(key, value []byte) bool) {
 			return unmetered(key, value)
 		}
 	}
-	if len(o.cur) == 0 {
+	if o.dequeue(); len(o.cur) == 0 {
 		o.base.Scan(lo, hi, visit)
 		return
 	}

@@ -164,7 +164,11 @@ func TestGapsAgainstMap(t *testing.T) {
 			},
 			"write": func(t *rapid.T) {
 				k := numberedKey(key.Draw(t, "key"))
-				o.Set([]byte(k), []byte("new"))
+				if rapid.Bool().Draw(t, "queued") {
+					o.Queue([]byte(k), []byte("new"))
+				} else {
+					o.Set([]byte(k), []byte("new"))
+				}
 				want[k] = "new"
 			},
 			"mark": func(*rapid.T) { mark, saved = o.Mark(), maps.Clone(want) },

@@ -7,7 +7,11 @@ import "weir/stream/catalog"
 // batch.KeptWeight times.
 const (
 	// WriteWork is the work of writing or deleting a key.
-	WriteWork = 2
+	WriteWork = 3
+	// RewriteWork replaces it for a key that the block has written before.
+	RewriteWork = 1
+	// IndexWork replaces it for an entry of an index.
+	IndexWork = 2
 	// ProbeWork is the work of looking up a key that the block has not written.
 	ProbeWork = 1
 	// ScanWork is the work of beginning a scan.
@@ -28,10 +32,13 @@ const CallWeight = 2
 
 // Sizes of a definition that count as one unit of work.
 const (
-	unitColumns   = 4  // columns of a row
-	unitExprBytes = 64 // bytes of encoded expressions that are evaluated for a row
-	unitOpenBytes = 16 // bytes of encoded expressions that are decoded for a statement
+	unitColumns   = 16  // columns of a row
+	unitExprBytes = 128 // bytes of encoded expressions that are evaluated for a row
+	unitOpenBytes = 16  // bytes of encoded expressions that are decoded for a statement
 )
+
+// constraintColumns is as how many columns a column of a unique constraint or a foreign key counts.
+const constraintColumns = 4
 
 // validationWork returns Relation.RowWork and Relation.OpenWork.
 func validationWork(def *catalog.Relation) (perRow, perStatement int64) {
@@ -43,12 +50,13 @@ func validationWork(def *catalog.Relation) (perRow, perStatement int64) {
 		checks += len(def.Checks[i].Expr)
 	}
 	for i := range def.Uniques {
-		columns += unitColumns + len(def.Uniques[i].Columns)
+		columns += constraintColumns * len(def.Uniques[i].Columns)
 		decoded += len(def.Uniques[i].Where)
 		checks += len(def.Uniques[i].Where)
 	}
 	for i := range def.References {
-		columns += len(def.References[i].Columns)
+		columns += constraintColumns * len(def.References[i].Columns)
 	}
-	return int64(columns/unitColumns + checks/unitExprBytes), int64(columns + decoded/unitOpenBytes)
+	return int64(columns/unitColumns + checks/unitExprBytes),
+		int64(columns/constraintColumns + decoded/unitOpenBytes)
 }

@@ -21,6 +21,7 @@ type SharedWork struct {
 	shares *auth.Shares // nil until somebody asks
 	by     map[string]*orgWork
 	orgs   map[uint32]string // of views
+	lent   uint64            // of the spare work
 }
 
 // orgWork is that of an organisation's views, under its part of the parameters.
@@ -28,6 +29,8 @@ type orgWork struct {
 	ViewWork
 	params auth.Parameters
 	filled uint64 // rows of history that they have read
+	// share is its part of view_work, and borrowed what it has done of the spare work.
+	share, borrowed uint64
 }
 
 // NewSharedWork begins a block, whose roles are in an overlay.
@@ -64,11 +67,29 @@ func (w *SharedWork) of(view uint32) *orgWork {
 	o := w.by[org]
 	if o == nil {
 		o = &orgWork{ViewWork: ViewWork{ByUse: w.x.Rules.BudgetsByUse}, params: w.x.Params}
-		o.params.ViewWork = w.parts().Of(org, w.x.Params.ViewWork)
+		o.share = w.parts().Of(org, w.x.Params.ViewWork)
 		o.params.BackfillRows = w.parts().Of(org, w.x.Params.BackfillRows)
 		w.by[org] = o
 	}
+	o.params.ViewWork = o.share + o.borrowed + w.spare() - w.lent
 	return o
+}
+
+// SpareShare says how much work the views of all organisations together may do beyond their shares,
+// first come first served: view_work divided by it. Most shares go unused in most blocks.
+const SpareShare = 2
+
+func (w *SharedWork) spare() uint64 {
+	if !w.x.Rules.BudgetsByUse || !w.parts().Several() {
+		return 0
+	}
+	return w.x.Params.ViewWork / SpareShare
+}
+
+// borrow takes what an organisation has done beyond its share from the spare work.
+func (w *SharedWork) borrow(o *orgWork) {
+	now := min(max(o.Done, o.share), o.params.ViewWork) - o.share
+	w.lent, o.borrowed = w.lent+now-o.borrowed, now
 }
 
 // Left is what a view may do before it would be stopped after the step. A live one owes some units.
@@ -82,6 +103,7 @@ func (w *SharedWork) Spent(view uint32, work uint64) {
 	o := w.of(view)
 	w.Done += work
 	o.ViewWork.Spent(&o.params, view, work)
+	w.borrow(o)
 }
 
 // Fills is how much work a view that is being filled may do, and how many rows of those that the
@@ -109,6 +131,7 @@ func (w *SharedWork) Filled(view uint32, work, rows int64) {
 	w.Done += uint64(work)
 	o.Done += uint64(work)
 	o.filled += uint64(rows)
+	w.borrow(o)
 }
 
 // Over reports whether Greatest has anything to decide.

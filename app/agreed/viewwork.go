@@ -12,7 +12,7 @@ const BodyCalls = 1_000_000
 const FreedEntries = 100
 
 // ReserveShare says how large the reserve of ViewWork is: view_work divided by it.
-const ReserveShare = 4
+const ReserveShare = 8
 
 // ViewWork is what the views of a block have done together. Once that is view_work, the greatest of
 // them is stopped, and each of the others may do step_rows more in this block: so no block does

@@ -56,7 +56,7 @@ func ParametersOf(version uint32) Parameters {
 		p.ViewWork = 8_000_000
 	}
 	if rules.For(version).BudgetsByUse {
-		p.Views = 4096
+		p.Views, p.ViewWork = 4096, 6_000_000
 	}
 	return p
 }

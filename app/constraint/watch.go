@@ -93,7 +93,7 @@ func (c *conditions) place(u *part.Unique, vals []value.Datum) []byte {
 // Came implements table.Watcher.
 func (w *watch) Came(key, entry []byte, vals, old []value.Datum) *tx.Reject {
 	for _, x := range w.indexes {
-		w.j.s.Entries(x.ID).Set(index.AppendKeyDatums(nil, x, vals, key), entry)
+		w.j.s.Entries(x.ID).Queue(index.AppendKeyDatums(nil, x, vals, key), entry)
 	}
 	for i := range w.def.Uniques {
 		u := &w.def.Uniques[i]
@@ -143,7 +143,7 @@ func must(vals []value.Datum, _ int) []value.Datum { return vals }
 // Gone implements table.Watcher.
 func (w *watch) Gone(key []byte, vals, next []value.Datum) {
 	for _, x := range w.indexes {
-		w.j.s.Entries(x.ID).Set(index.AppendKeyDatums(nil, x, vals, key), nil)
+		w.j.s.Entries(x.ID).Queue(index.AppendKeyDatums(nil, x, vals, key), nil)
 	}
 	for i := range w.def.Uniques {
 		u := &w.def.Uniques[i]

@@ -8,6 +8,7 @@ import (
 	"weir/app/constraint"
 	"weir/app/dml"
 	"weir/app/staged"
+	"weir/app/table"
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/internal/invariant"
@@ -93,15 +94,18 @@ func (d *Body) exchange(l *bulk.Load, def *catalog.Relation, uniques []part.Uniq
 func (d *Body) insertLoad(l *bulk.Load, rel *agreed.Relation) *tx.Reject {
 	from, err := agreed.NewRelation(l.Def)
 	invariant.Check(err == nil, "the definition of load %d does not load: %v", l.ID, err)
-	rows := make([][]value.Datum, 0, l.Rows)
+	if !d.s.Budget.Take(int64(l.Rows)) {
+		return table.Overworked()
+	}
+	c := dml.Open(d.s, rel, d.s.Budget, false)
+	var rej *tx.Reject
 	d.s.Overlay(units.RowsOf(l.Def)).Scan(nil, nil, func(_, entry []byte) bool {
 		_, vals, err := from.Shape.DecodeEntry(entry)
 		invariant.Check(err == nil, "a row of load %d is broken: %v", l.ID, err)
-		rows = append(rows, vals)
-		return d.s.Budget.Take(1)
+		rej = c.Writer().InsertRows([][]value.Datum{vals}, nil, nil)
+		return rej == nil
 	})
-	c := dml.Open(d.s, rel, d.s.Budget, false)
-	if rej := c.Writer().InsertRows(rows, nil, nil); rej != nil {
+	if rej != nil {
 		return rej
 	}
 	if rej := c.Done(); rej != nil {

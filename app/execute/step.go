@@ -93,7 +93,15 @@ func (b *Block) apply(u ledger.Unit, net []state.Change) {
 	err := b.ledger.Apply(u, agreed.TreeChanges(net))
 	invariant.Check(err == nil, "unit %x refused its changes: %v", u[:], err)
 	b.changed = true
+	if b.x.Rules.MeteredExecution { // wide entries wait in memory for the checkpoint, like payloads
+		for i := range net {
+			b.payload += max(0, len(net[i].Key)+len(net[i].Value)-rowBytes)
+		}
+	}
 }
+
+// rowBytes is how many bytes of an entry its work pays for towards a checkpoint.
+const rowBytes = 256
 
 // inBlock is what transactions of a block find: the ledger's block in progress.
 type inBlock struct{ b *Block }

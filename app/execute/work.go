@@ -13,15 +13,10 @@ import (
 	"weir/stream/expr"
 )
 
-// What a body with SQL may do is declared, so that a proposal knows the work of a block before
-// anybody does it: see tx.Tx.Declared. It counts
-//
-//   - rows that statements read, rows that leave an operator of their queries, entries of tables
-//     that they put or remove, each once more for every full KiB
-//   - parts of expressions that are bound, and relations of the catalog that DDL copies, by tens
-//   - calls of functions, those of constants while a statement is bound
-//
-// State and the order of rows alone decide it, so all validators refuse the same bodies.
+// What a body with SQL may do is declared, so that a proposal knows the work of a block before it
+// runs: see tx.Tx.Declared. State and the order of rows alone decide what counts, so all validators
+// reject the same bodies. docs/spec/header.md lists it for version 2, docs/spec/metering.md for
+// version 3.
 
 // ChangeWork is how many units of work unique constraints and foreign keys may take in a body
 // without SQL, which cannot declare any.
@@ -77,7 +72,7 @@ func (b *Block) bodyLimit(t *tx.Tx) int64 { return b.own(t) + b.pool() }
 // pool is what all bodies without SQL of a block may do together beyond their own.
 func (b *Block) pool() int64 {
 	if b.x.Rules.MeteredExecution {
-		return int64(b.x.Params.BlockWork / 2)
+		return int64(b.x.Params.BlockWork / poolShare)
 	}
 	return int64(b.x.Params.BlockWork)
 }
@@ -85,7 +80,7 @@ func (b *Block) pool() int64 {
 // own is what the rows of a body may do without drawing on what the block has left.
 func (b *Block) own(t *tx.Tx) int64 {
 	if b.x.Rules.MeteredExecution {
-		return MeteredOwnWork*int64(t.Work()-t.Declared) + table.KiBWork*int64(t.Unpacked>>10)
+		return int64(t.Work()-t.Declared)/ownShare + table.KiBWork*int64(t.Unpacked>>10)
 	}
 	return OwnWork*int64(t.Work()) + table.KiBWork*int64(t.Unpacked>>10)
 }
@@ -105,8 +100,9 @@ func (b *Block) meter(t *tx.Tx) *expr.Meter {
 // body of one row must not cost what a whole block may.
 const OwnWork = 16
 
-// MeteredOwnWork is OwnWork under metered execution, where a row of a table counts tx.TableRowWork.
-const MeteredOwnWork = 1
+// ownShare replaces OwnWork under metered execution, where a row of a table counts tx.TableRowWork
+// in its block: a body owns what it counts, divided by this. poolShare divides block_work likewise.
+const ownShare, poolShare = 2, 2
 
 // allowance is what a body without SQL may do: so much for its constraints, and for their calls.
 type allowance struct {

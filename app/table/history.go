@@ -5,6 +5,7 @@ import (
 	"weir/internal/invariant"
 	"weir/stream/batch"
 	"weir/stream/catalog"
+	"weir/stream/engine"
 	"weir/stream/row"
 	"weir/stream/value"
 )
@@ -18,12 +19,16 @@ type history struct {
 	now     int64
 	overlay *agreed.Overlay
 	delta   *batch.Builder
+	budget  *batch.Budget
 }
+
+// versionWork is what a metered budget pays for a version beside reading and writing it.
+const versionWork = 6
 
 // KeepHistory makes the writer keep the history of its table too.
 func (w *Writer) KeepHistory(rel *agreed.Relation, rows *agreed.Overlay) {
 	w.history = &history{
-		rel: rel, now: w.env.Now, overlay: rows, delta: batch.NewBuilder(rel.Types, 0),
+		budget: w.Wide, rel: rel, now: w.env.Now, overlay: rows, delta: batch.NewBuilder(rel.Types, 0),
 	}
 }
 
@@ -32,6 +37,7 @@ func (h *history) add(table *catalog.Relation, vals []value.Datum, deleted bool)
 	if h == nil {
 		return
 	}
+	h.budget.Charge(versionWork, 2*engine.DatumBytes*int64(len(vals)))
 	version := table.VersionOf(vals, h.now, deleted)
 	parts := make([]value.Datum, len(h.rel.Def.Key))
 	for i, k := range h.rel.Def.Key {

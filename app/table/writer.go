@@ -261,7 +261,7 @@ func (w *Writer) pay(entry []byte) {
 // chargeRow charges a metered budget for the part of a write that the overlays do not see.
 func (w *Writer) chargeRow(entry []byte) {
 	late := int64(w.LateIndexes)
-	w.Wide.Charge(w.rel.RowWork+late*agreed.WriteWork, late*batch.KeptWeight*int64(len(entry)))
+	w.Wide.Charge(w.rel.RowWork+late*agreed.IndexWork, (1+late*batch.KeptWeight)*int64(len(entry)))
 }
 
 // KiBWork is what a full KiB costs of a row that a payload brings: defaults make rows far longer
@@ -312,7 +312,7 @@ func (w *Writer) validate(vals []value.Datum) *tx.Reject {
 	if size > row.MaxRowBytes {
 		return agreed.SizeRefused()
 	}
-	if !w.Wide.Charge(w.rel.RowWork, int64(size)+engine.DatumBytes*int64(len(vals))) {
+	if !w.Wide.Charge(w.rel.RowWork, int64(size)) {
 		return Overworked()
 	}
 	for i := range w.rel.Def.Checks {

@@ -1,6 +1,8 @@
 package trial
 
 import (
+	"fmt"
+
 	"weir/app/agreed"
 	"weir/app/staged"
 	"weir/app/tx"
@@ -16,6 +18,8 @@ const (
 	RehearsalWork = 4
 	// RehearsalBytes is its budget of bytes.
 	RehearsalBytes = 2 << 30
+	// RehearsalIndexBytes is how much the first block may copy into the indexes that it creates.
+	RehearsalIndexBytes = 1 << 30
 	// rehearsalFactor ends the rehearsal of a transaction that is far beyond the work it declares: its
 	// block rejects it.
 	rehearsalFactor = 32
@@ -40,6 +44,11 @@ func Rehearse(snap *agreed.Snapshot, t *tx.Tx) (rej *tx.Reject, err error) {
 		failed != nil && failed.Message == engine.ErrTooManyBytes.Msg:
 		rej = tx.RejectSQL("54000", "the transaction would take too much time or memory for one block")
 		rej.Hint = "Change fewer rows in one transaction. Index entries count like rows."
+	case failed == nil && tr.indexFillBytes() > RehearsalIndexBytes:
+		rej = tx.RejectSQL("54000", fmt.Sprintf(
+			"filling the indexes would copy more than %d MiB in one block", RehearsalIndexBytes>>20))
+		rej.Hint = "Each index holds a copy of the rows. Create fewer at once, lower backfill_rows " +
+			"by a vote, or upgrade to protocol version 3."
 	case failed != nil && failed.Hint == staged.HintStale:
 		rej = failed
 	}
@@ -66,4 +75,22 @@ func (t *Trial) rehearse(body *tx.Tx) (rej *tx.Reject) {
 		}
 	}
 	return nil
+}
+
+// indexFillBytes is what one block would copy into the new indexes. It stops beyond the limit.
+func (t *Trial) indexFillBytes() (size int64) {
+	t.s.Budget = nil
+	rows := int64(t.s.X.Params.BackfillRows)
+	for _, x := range t.s.Catalog().Indexes(0) {
+		if t.on.X.Catalog.IndexByID(x.ID) != nil || t.s.Relation(x.Of) == nil {
+			continue
+		}
+		t.s.Overlay(t.s.RowsOf(x.Of)).Scan(nil, nil, func(key, entry []byte) bool {
+			if rows--; rows >= 0 {
+				size += int64(len(key) + len(entry))
+			}
+			return rows > 0 && size <= RehearsalIndexBytes
+		})
+	}
+	return size
 }

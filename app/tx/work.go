@@ -21,7 +21,7 @@ func (t *Tx) Work() uint64 {
 
 // TableRowWork is what a row for a table counts in its block under metered execution: it is written
 // to a tree, not appended to a log.
-const TableRowWork = 8
+const TableRowWork = 16
 
 // tableRows is how many of Rows are for tables.
 func (t *Tx) tableRows() (n uint64) {

@@ -151,7 +151,9 @@ func (n Node) step(ctx *operator.Context, in []operator.Delta) operator.Delta {
 	}
 	types := n.Op.Types()
 	least := rows * batch.FixedBytes(types)
-	ctx.Reserve(max(size, least))
+	if ctx.Reserve(max(size, least)); rows > 0 && len(n.Op.States()) > 0 {
+		ctx.Afford(operator.EntryWork * rows) // it is charged only once it has written them
+	}
 	out := n.Op.Step(ctx, in)
 	size = max(least, out.Rows.MeteredBytes())
 	ctx.Reserve(size)

@@ -9,11 +9,13 @@ import (
 // order of their ids: work, and entries that may be forgotten. So they run ahead side by side, each
 // within a share of both. A run that has stayed clear of its shares is the run that its view makes
 // under any larger allowance; every other one is discarded and made again in its turn. Results are
-// those of one view after the other, and what is wasted is at most one allowance.
+// those of one view after the other, and what is wasted is at most half an allowance.
 
 const (
 	// aheadRows is from how many rows on a step is worth other processors.
 	aheadRows = 64
+	// aheadShare divides the work that the views of a level may do ahead.
+	aheadShare = 2
 	// aheadFreeing is the least share of entries to forget by which a view runs ahead.
 	aheadFreeing = 8
 )
@@ -44,7 +46,7 @@ func (e *Engine) runAhead(all []attempt, seg Segment, plan *schedule) {
 	}
 	for _, a := range busy {
 		if seg.Budget != nil {
-			a.work = max(0, seg.Budget.Left(a.view.id)) / int64(len(busy))
+			a.work = max(0, seg.Budget.Left(a.view.id)) / int64(aheadShare*len(busy))
 		}
 		if seg.Freeing != nil {
 			a.freeing = *seg.Freeing / int64(len(busy))

@@ -10,7 +10,7 @@ import (
 	"weir/stream/window"
 )
 
-// Prices of the work of views. The last three hold in metered steps, where they make a unit take
+// Prices of the work of views. All but the first hold in metered steps, where they make a unit take
 // about as long whatever it is spent on.
 const (
 	// SinkWork is how many units a row counts that a view writes, where calls count: it is hashed.
@@ -21,6 +21,8 @@ const (
 	ViewCallWeight = 3
 	// StoreWork is what a row counts beside SinkWork for each tree that stores it.
 	StoreWork = 6
+	// StepWork is the work of running a view at all.
+	StepWork = 16
 	// TreeWork is the work of changing a tree at all: a path to its root is copied.
 	TreeWork = 32
 )
@@ -61,7 +63,7 @@ func (e *Engine) begin(v *view, seg Segment, tooMuch int64) (*operator.Context, 
 	if seg.Metered {
 		ctx.TooMuch = tooMuch
 		ctx.Cost = operator.Cost{
-			MaxBytes: max(1, (tooMuch-1)*ViewUnitBytes), CallWeight: ViewCallWeight,
+			MaxBytes: max(1, (tooMuch-1)*ViewUnitBytes), CallWeight: ViewCallWeight, Work: StepWork,
 		}
 		ctx.Env.Meter = fn.NewMeter(seg.CallWork, (tooMuch-1)/ViewCallWeight).
 			WithPatterns(seg.MeteredPatterns)

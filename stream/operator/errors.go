@@ -34,7 +34,7 @@ func ErrorKey() []int { return []int{0, 1, 2, 3} }
 
 // Errors collects the error rows of one view in one step.
 type Errors struct {
-	b     *batch.Builder
+	b     *batch.Builder // nil until a row fails
 	input []byte
 	text  []byte
 	ctx   *Context // that pays for them; nil: none
@@ -47,7 +47,7 @@ const ErrorWork = 8
 func (e *Errors) ChargeTo(ctx *Context) { e.ctx = ctx }
 
 // NewErrors returns an empty collection.
-func NewErrors() *Errors { return &Errors{b: batch.NewBuilder(ErrorTypes(), 0)} }
+func NewErrors() *Errors { return &Errors{} }
 
 // Add records that row i of cols, counted weight times, failed.
 func (e *Errors) Add(op int, expression, sqlState string, cols []*value.Vec, i int, weight int64) {
@@ -60,6 +60,9 @@ func (e *Errors) Add(op int, expression, sqlState string, cols []*value.Vec, i i
 	for j, c := range cols {
 		e.text = appendErrorText(e.text, j, c.Datum(i))
 	}
+	if e.b == nil {
+		e.b = batch.NewBuilder(ErrorTypes(), 0)
+	}
 	e.b.Cols[0].AppendInt(int64(op))
 	e.b.Cols[1].AppendBytes([]byte(CutText(expression, MaxErrorExpression)))
 	e.b.Cols[2].AppendBytes([]byte(sqlState))
@@ -69,7 +72,12 @@ func (e *Errors) Add(op int, expression, sqlState string, cols []*value.Vec, i i
 }
 
 // Rows returns what was collected; nil for nothing.
-func (e *Errors) Rows() *batch.Batch { return RowsOrNil(e.b.Batch()) }
+func (e *Errors) Rows() *batch.Batch {
+	if e.b == nil {
+		return nil
+	}
+	return RowsOrNil(e.b.Batch())
+}
 
 // CutErrorInput bounds an encoded row: a long one keeps its head, then its SHA-256.
 func CutErrorInput(b []byte) []byte {

@@ -86,9 +86,8 @@ func (f *Flatten) flatten(ctx *Context, b *batch.Batch) *batch.Batch {
 			sel = append(sel, int32(i))
 		}
 		ctx.Bound(len(sel) + height)
-		if ctx.Metered() {
-			ctx.Reserve(int64(len(sel)+height) * fixed)
-			ctx.Charge(int64(height*len(f.spec.Calls)), sets.bytes())
+		if ctx.Reserve(int64(len(sel)+height) * fixed); len(f.spec.Calls) > 1 {
+			ctx.Charge(int64(height*len(f.spec.Fields)/4), 0) // shorter calls are padded with NULLs
 		}
 		for k := range height {
 			sets.row(made, k)
@@ -121,7 +120,11 @@ func newSets(ctx *Context, calls []SetCall, args [][]*value.Vec) *sets {
 		rows: make([][][]value.Datum, len(calls)),
 	}
 	for c := range calls {
-		s.emits = append(s.emits, func(r []value.Datum) { s.rows[c] = append(s.rows[c], r) })
+		s.emits = append(s.emits, func(r []value.Datum) {
+			if s.rows[c] = append(s.rows[c], r); ctx.Metered() {
+				charge(ctx, r)
+			}
+		})
 	}
 	return s
 }
@@ -141,17 +144,17 @@ func (s *sets) call(i int) (height int, fn fn.SetFunc, err *value.Error) {
 	return height, "", nil
 }
 
-// bytes is the size of the texts, documents and arrays that the last call gave.
-func (s *sets) bytes() (n int64) {
-	for _, rows := range s.rows {
-		for _, r := range rows {
-			for i := range r {
-				n += int64(len(r[i].S))
-			}
-		}
+// charge pays for a row of a set-returning function as it is made: a call may make very many.
+func charge(ctx *Context, r []value.Datum) {
+	size := 0
+	for i := range r {
+		size += datumBytes + len(r[i].S)
 	}
-	return n
+	ctx.Charge(1, int64(size))
 }
+
+// datumBytes is about the size of a value.Datum.
+const datumBytes = 80
 
 // row appends row k of all calls.
 func (s *sets) row(made *batch.Builder, k int) {

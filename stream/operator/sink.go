@@ -19,7 +19,8 @@ const SinkExpression = "row"
 // is equal and not of what came first. The stored relation is probed once, with sorted keys. A
 // row whose key or encoding is over its limit goes to the error relation (54000).
 type Sink struct {
-	key   []int // columns of the key; all columns if there is no key
+	none  *batch.Batch // the delta of a step without rows
+	key   []int        // columns of the key; all columns if there is no key
 	types []value.Type
 
 	// Reuse says that nobody reads the changes of a Write after the next one. New memory for them
@@ -80,7 +81,10 @@ func (c Conflict) Error() string { return "sink: " + c.Reason }
 func (s *Sink) Write(b *batch.Batch, stored state.Reader, errs *Errors) Written {
 	if b == nil {
 		s.last = sinkMemory{}
-		return Written{Delta: batch.FromRows(s.types, nil, nil)}
+		if s.none == nil {
+			s.none = batch.FromRows(s.types, nil, nil)
+		}
+		return Written{Delta: s.none}
 	}
 	b = s.canonical(b)
 	widest, size := row.Bounds(b.Cols, b.Len)

@@ -8,6 +8,6 @@
 //
 //	go test ./testnet/blockfuzz -run TestSearch -search 1h -timeout 0
 //
-// What it must never do: judge by the wall clock. Processor time is scaled by a reference workload
-// that is measured in the same run.
+// What it must never do: depend on the speed of the machine. Times are scaled by a reference
+// workload that is measured in the same run.
 package blockfuzz

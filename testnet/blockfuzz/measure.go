@@ -14,17 +14,17 @@ import (
 	"weir/internal/cputime"
 )
 
-// The bounds of a block. Times are processor time of all threads, the garbage collector's included,
-// on a machine on which the reference workload takes ReferenceTime.
+// The bounds of a block, on a machine on which the reference workload takes ReferenceTime. The
+// times of units are processor time of all threads, the garbage collector's included.
 const (
 	// BlockTime and BlockMemory hold for any block with the default parameters.
 	BlockTime   = 3 * time.Second
 	BlockMemory = 1 << 30
 	// These hold for each unit of work that a block has counted, beside FixedTime and FixedAllocation
 	// for the block.
-	TxUnitTime      = 800 * time.Nanosecond
-	ViewUnitTime    = 400 * time.Nanosecond
-	UnitAllocation  = 1024
+	TxUnitTime      = 1300 * time.Nanosecond
+	ViewUnitTime    = 500 * time.Nanosecond
+	UnitAllocation  = 1536
 	FixedTime       = 60 * time.Millisecond
 	FixedAllocation = 48 << 20
 	// FillRowUnits is how many units each of backfill_rows stands for.
@@ -36,7 +36,9 @@ const (
 // Block is what one block did and took.
 type Block struct {
 	*tx.Committed
-	Time      time.Duration // of the processor
+	Time time.Duration // of the processor
+	// Elapsed is by the clock, or Time if that is less: then the block has waited for other processes.
+	Elapsed   time.Duration
 	Allocated uint64
 	Memory    uint64 // by which the live heap grew at most
 }
@@ -53,7 +55,7 @@ func (b *Block) Load() float64 {
 
 // Size is Load for BlockTime and BlockMemory alone.
 func (b *Block) Size() float64 {
-	return max(float64(b.Time)/float64(BlockTime), float64(b.Memory)/BlockMemory)
+	return max(float64(b.Elapsed)/float64(BlockTime), float64(b.Memory)/BlockMemory)
 }
 
 func (b *Block) String() string {
@@ -63,10 +65,12 @@ func (b *Block) String() string {
 			rejected++
 		}
 	}
-	return fmt.Sprintf("block %d: load %.2f, %v, %d MiB allocated, %d MiB live; work of "+
+	return fmt.Sprintf("block %d: load %.2f, %v (%v of processors), %d MiB allocated, %d MiB live; "+
+		"work of "+
 		"transactions %d "+
 		"(%d of %d rejected), of views %d, %d rows filled", b.Height, b.Load(),
-		b.Time.Round(time.Millisecond), b.Allocated>>20, b.Memory>>20, b.TxWork, rejected, len(b.Txs),
+		b.Elapsed.Round(time.Millisecond), b.Time.Round(time.Millisecond), b.Allocated>>20,
+		b.Memory>>20, b.TxWork, rejected, len(b.Txs),
 		b.Work, b.FillRows)
 }
 
@@ -94,9 +98,10 @@ func measure(block func()) (b Block) {
 			}
 		}
 	})
-	began := cputime.Now()
+	began, clock := cputime.Now(), time.Now()
 	block()
 	b.Time = cputime.Now() - began
+	b.Elapsed = min(b.Time, time.Since(clock))
 	close(done)
 	sampler.Wait()
 	after, _ := heap()

@@ -22,13 +22,14 @@ func (f *Finding) Failed() bool { return f.Block.Load() > 1 || len(f.Block.Panic
 // worstOf picks the worst blocks of a program, whose times are divided by slower.
 func worstOf(p Program, blocks []Block, slower float64) (f Finding) {
 	for i, b := range blocks {
+		b.Elapsed = time.Duration(float64(b.Elapsed) / slower)
 		if b.Time = time.Duration(float64(b.Time) / slower); i == 0 {
 			f = Finding{p, b, b, b}
 		}
 		if len(f.Block.Panics) == 0 && (len(b.Panics) > 0 || b.Load() > f.Block.Load()) {
 			f.Block = b
 		}
-		if b.Time > f.Slowest.Time {
+		if b.Elapsed > f.Slowest.Elapsed {
 			f.Slowest = b
 		}
 		if b.Memory > f.Largest.Memory {

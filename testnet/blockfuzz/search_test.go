@@ -72,7 +72,7 @@ func TestSearch(t *testing.T) {
 		if worst.Program == nil || f.Block.Load() > worst.Block.Load() {
 			worst = f
 		}
-		if f.Slowest.Time >= slowest.Slowest.Time {
+		if f.Slowest.Elapsed >= slowest.Slowest.Elapsed {
 			slowest = f
 		}
 		if f.Largest.Memory >= largest.Largest.Memory {
