@@ -12,6 +12,7 @@ import (
 	"weir/stream/operator"
 	"weir/stream/plan"
 	"weir/stream/row"
+	"weir/stream/state"
 	"weir/stream/value"
 	"weir/stream/window"
 )
@@ -247,15 +248,23 @@ func (e *Engine) Suspend(id uint32, reason string) ([]Suspension, error) {
 	return out, nil
 }
 
-// suspend drops the state of a view and stops it; with no reason it only starts over.
+// suspend drops the state of a view and stops it. Its circuit may have stopped half-way, and is
+// compiled again only by restart: one step may suspend thousands of views.
 func (e *Engine) suspend(v *view, reason string) {
-	v.reason, e.dirty[v.id] = reason, true
-	fresh, err := compile.View(v.plan, v.codec)
-	invariant.Check(err == nil, "engine: plan of view %d no longer compiles", v.id)
-	v.prog = fresh
-	v.fill = nil
+	for _, s := range v.prog.Circuit.States() {
+		state.RunsOf(s).Clear()
+	}
+	v.reason, v.fill, e.dirty[v.id] = reason, nil, true
 	delete(e.marks, v.id)
 	delete(e.next, v.id)
+}
+
+// restart makes a view empty, to be filled from its inputs.
+func (e *Engine) restart(v *view) {
+	e.suspend(v, "")
+	fresh, err := compile.View(v.plan, v.codec)
+	invariant.Check(err == nil, "engine: plan of view %d no longer compiles", v.id)
+	v.prog, v.fill, e.mayFill = fresh, newFill(), true
 }
 
 // Suspended tells why a view is suspended, "" if it is not or there is no such view.
@@ -280,8 +289,7 @@ func (e *Engine) Resume(id uint32) error {
 	if e.inputSuspended(r.view) {
 		return fmt.Errorf("engine: an input of view %d is suspended", id)
 	}
-	r.view.reason, e.dirty[id] = "", true
-	r.view.fill, e.mayFill = newFill(), true
+	e.restart(r.view)
 	return nil
 }
 

@@ -105,8 +105,7 @@ func (e *Engine) Refill(id uint32) error {
 	if r == nil || r.view == nil || r.view.reason != "" {
 		return ErrUnknown
 	}
-	e.suspend(r.view, "")
-	r.view.fill, e.mayFill = newFill(), true
+	e.restart(r.view)
 	return nil
 }
 

@@ -12,6 +12,7 @@ const (
 	weightTest    = 4  // a boolean from other types: comparisons, LIKE
 	weightScalar  = 12 // times, intervals, parsing; and any call that is evaluated for a single row
 	weightLong    = 32 // makes a text, a document, an array or a numeric
+	weightBatch   = 32 // once for a batch, however few rows it has
 )
 
 func weightOf(e *Call) int64 {

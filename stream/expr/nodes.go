@@ -24,7 +24,7 @@ func (c *callNode) eval(r *run, sel []int32, n int) fn.Operand {
 		return c.stop(r, sel, n)
 	}
 	r.count(sel, n, 1)
-	r.env.Meter.Surcharge(int64(n) * (c.weight - 1))
+	r.env.Meter.Surcharge(weightBatch + int64(n)*(c.weight-1))
 	args := make([]fn.Operand, len(c.args))
 	rows, constant := 1, true
 	for i, a := range c.args {

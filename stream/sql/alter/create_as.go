@@ -41,8 +41,9 @@ func (b *Binder) CreateTableAs(s *ast.CreateTableAsStmt) (statement.Statement, e
 	}
 	var names []string
 	var types []value.Type
-	for _, i := range plan.Visible(n.Schema()) {
-		names, types = append(names, n.Schema()[i].Name), append(types, n.Schema()[i].Type)
+	fields := n.Schema()
+	for _, i := range plan.Visible(fields) {
+		names, types = append(names, fields[i].Name), append(types, fields[i].Type)
 	}
 	if names, err = b.ColumnAliases(r.Name, names, s.Into.ColNames, at); err != nil {
 		return nil, err
