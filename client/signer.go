@@ -202,7 +202,7 @@ func spent(err error) bool {
 // crowded reports whether rows were refused because others had taken the work of their block.
 func crowded(err error) bool {
 	var e *api.Error
-	return errors.As(err, &e) && e.Code == tx.CodeSQL && e.SQLState == "53000"
+	return errors.As(err, &e) && e.Code == tx.CodeSQL && e.SQLState == tx.StateCrowded
 }
 
 // refusal turns a rejection found before sending into the same error that a node would send.

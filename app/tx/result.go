@@ -20,7 +20,7 @@ type Committed struct {
 // Panic is an internal error that failed one transaction or one view instead of the node.
 type Panic struct {
 	In      string // InTransaction or InView
-	Name    string // the hash of the transaction in hexadecimal, or the name of the view
+	Name    string // the hash of a transaction in hexadecimal, the name of a view, or a description
 	Message string
 	Stack   string // may be empty
 }

@@ -99,3 +99,10 @@ func FirstWork(r rules.Rules, statements []string) (work uint64) {
 	}
 	return work
 }
+
+// StateCrowded is the SQLSTATE of a body that is rejected because of the others in its block. It
+// can be signed and sent again.
+const StateCrowded = "53000"
+
+// Crowded reports whether a rejection has StateCrowded from a block.
+func (r *Reject) Crowded() bool { return r.Code == CodeSQL && r.SQLState == StateCrowded }

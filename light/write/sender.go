@@ -181,5 +181,5 @@ func anew(rej *tx.Reject) bool {
 		tx.CodePreviousMismatch, tx.CodeMixedResend:
 		return true
 	}
-	return false
+	return rej.Crowded()
 }

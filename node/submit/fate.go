@@ -2,6 +2,7 @@ package submit
 
 import (
 	"context"
+	"strings"
 
 	abci "github.com/cometbft/cometbft/abci/types"
 
@@ -102,11 +103,12 @@ func (g *Gateway) signed(id uint64, height int64, i int) (bool, error) {
 // verdict is what the result of a body says of its transaction, "" if the gateway may have signed
 // another one with the same number.
 func verdict(did *abci.ExecTxResult) string {
+	state, _, _ := strings.Cut(did.Log, ":")
 	switch {
 	case did.Code == 0 && did.Log != app.ResentLog:
 		return Committed
 	case did.Code == 0, did.Code == tx.CodeBlockWork,
-		anew(&app.TxResult{Rejected: &tx.Reject{Code: did.Code}}):
+		anew(&app.TxResult{Rejected: &tx.Reject{Code: did.Code, SQLState: state}}):
 		return ""
 	}
 	return Aborted

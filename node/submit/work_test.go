@@ -32,8 +32,8 @@ func TestMoreWorkIsDeclared(t *testing.T) {
 		bodies int
 	}{
 		{"INSERT INTO t VALUES (1)", 1},
-		{"INSERT INTO t SELECT generate_series(10, 3000)", 2},
-		{"INSERT INTO t SELECT generate_series(10000, 30000)", 3},
+		{"INSERT INTO t SELECT generate_series(10, 1000)", 2},
+		{"INSERT INTO t SELECT generate_series(10000, 20000)", 3},
 		{"DELETE FROM t WHERE id = 1", 1},
 		{"DELETE FROM t WHERE id > 10", 3},
 	} {

@@ -183,5 +183,5 @@ func anew(r *app.TxResult) bool {
 		tx.CodePreviousMismatch, tx.CodeMixedResend, tx.CodeWaitingFull:
 		return true
 	}
-	return false
+	return r.Rejected.Crowded()
 }

@@ -246,7 +246,11 @@ func (l *Load) Work() uint64 {
 		parents := len(l.target.Def.References) * (constraint.MaxParents + 1)
 		return min(uint64(parents*constraint.ParentWork), l.limits.Work)
 	}
-	return uint64(l.Rows) * uint64(4+2*len(l.target.Def.Uniques)+2*len(l.target.Def.References))
+	perRow := 4 + 2*len(l.target.Def.Uniques) + 2*len(l.target.Def.References)
+	if l.limits.Rules.MeteredExecution {
+		perRow *= 4
+	}
+	return uint64(l.Rows) * uint64(perRow)
 }
 
 // Table is the one that the rows are for.
