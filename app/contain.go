@@ -101,7 +101,7 @@ func (c culprits) rejection(index int) *execute.Exclusion {
 	if index < c.from {
 		return nil
 	}
-	rej := tx.RejectSQL("53000",
+	rej := tx.RejectSQL(tx.StateCrowded,
 		"the transaction was not executed: too many others in its block met an internal error")
 	rej.Hint = "Send it again."
 	return &execute.Exclusion{Reject: rej}

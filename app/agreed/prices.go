@@ -17,7 +17,7 @@ const (
 	// ScanWork is the work of beginning a scan.
 	ScanWork = 4
 	// ScanEntryBytes is what a scanned entry counts beside its key and its value.
-	ScanEntryBytes = 64
+	ScanEntryBytes = 192
 	// LeafWork is the work of reading one batch of a stream, beside one unit for each LeafRows rows.
 	LeafWork = 32
 	LeafRows = 8

@@ -67,6 +67,7 @@ func find(s *staged.State, id uint64) *Load {
 	if leaf == nil {
 		return nil
 	}
+	s.ChargeDefinition(len(leaf))
 	return decode(id, leaf)
 }
 

@@ -5,6 +5,7 @@ import (
 
 	"weir/app/constraint"
 	"weir/app/define"
+	"weir/app/tx"
 	"weir/app/units"
 )
 
@@ -32,7 +33,13 @@ func (b *Block) checkSome(c *constraint.Checking, id uint32) *constraint.Checkin
 	b.s.Begin()
 	defer b.s.Begin()
 	d := define.New(b.s)
-	n, done, rej := d.Check(c, id, int(min(fillChunk, b.fillLeft)))
+	var n int
+	var done bool
+	name := func() string { return "the new constraints of " + b.relation(id).Name }
+	rej := b.contain(name, func() (rej *tx.Reject) {
+		n, done, rej = d.Check(c, id, int(min(fillChunk, b.fillLeft)))
+		return rej
+	})
 	b.fillLeft -= int64(max(n, 1))
 	b.changed = true
 	if done {

@@ -43,7 +43,7 @@ func (b *Block) run(t *tx.Tx, index int, skip *Exclusion) tx.Result {
 	defer b.s.Begin()
 	var effects []effect
 	var before *lane.Outcome
-	rej := b.contain(t.Hash, func() (rej *tx.Reject) {
+	rej := b.contain(func() string { return nameOf(t) }, func() (rej *tx.Reject) {
 		effects, before, rej = b.check(t, skip)
 		return rej
 	})
@@ -127,7 +127,7 @@ func (b *Block) check(t *tx.Tx, skip *Exclusion) (
 	}
 	if skip != nil {
 		if skip.Panic != nil {
-			b.txPanicked(t.Hash, skip.Panic)
+			panic(skip.Panic) // to be contained and reported like any other
 		}
 		return nil, nil, skip.Reject
 	}

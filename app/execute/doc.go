@@ -15,5 +15,6 @@
 // to keep rows for a client that waits.
 //
 // Invariants: a rejection changes nothing but the memory of the refused body; applying what was
-// accepted cannot fail, so what goes wrong there is a broken invariant.
+// accepted cannot fail, so what goes wrong there is a broken invariant, after which the caller must
+// abort the block and rewind the state.
 package execute

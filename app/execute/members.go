@@ -1,8 +1,6 @@
 package execute
 
 import (
-	"crypto/sha256"
-
 	"weir/app/agreed"
 	"weir/app/auth"
 	"weir/app/define"
@@ -82,7 +80,7 @@ func (b *Block) act(text string) *tx.Reject {
 	t := &tx.Tx{Header: &weirv1.Header{Role: b.s.Network()}, Laneless: true}
 	m := b.s.Mark()
 	var e effect
-	rej := b.contain(sha256.Sum256([]byte(text)), func() (rej *tx.Reject) {
+	rej := b.contain(func() string { return "a proposal" }, func() (rej *tx.Reject) {
 		e, rej = b.checkAct(t, text)
 		return rej
 	})

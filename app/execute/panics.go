@@ -38,21 +38,20 @@ func (b *Block) failpoint(phase string, hash [32]byte) {
 
 // contain runs the validation of a transaction, which writes only what Undo takes back, and turns
 // a panic into a rejection.
-func (b *Block) contain(hash [32]byte, validate func() *tx.Reject) (rej *tx.Reject) {
+func (b *Block) contain(name func() string, validate func() *tx.Reject) (rej *tx.Reject) {
 	defer func() {
 		if p := invariant.Contain(recover()); p != nil {
 			rej = InternalError()
-			b.txPanicked(hash, p)
-		} else if rej != nil && rej.SQLState == "XX000" && rej.Code != tx.CodeInternal {
-			b.txPanicked(hash, &invariant.Panic{Value: rej.Message + " " + rej.Detail}) // caught below
+			b.notePanic(tx.InTransaction, name(), p)
+		} else if rej != nil && rej.SQLState == "XX000" {
+			caught := &invariant.Panic{Value: rej.Message + " " + rej.Detail} // by a query or the binder
+			b.notePanic(tx.InTransaction, name(), caught)
 		}
 	}()
 	return validate()
 }
 
-func (b *Block) txPanicked(hash [32]byte, p *invariant.Panic) {
-	b.notePanic(tx.InTransaction, hex.EncodeToString(hash[:]), p)
-}
+func nameOf(t *tx.Tx) string { return hex.EncodeToString(t.Hash[:]) }
 
 func (b *Block) viewsPanicked(panics map[uint32]*invariant.Panic) {
 	for _, id := range slices.Sorted(maps.Keys(panics)) {

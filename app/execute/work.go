@@ -166,7 +166,7 @@ func (b *Block) overdone(t *tx.Tx, a allowance) *tx.Reject {
 		return tx.Rejectf(tx.CodeBlockWork,
 			"the transaction needs more than the %d units of work that it declares", t.Declared)
 	case had < most:
-		rej := tx.RejectSQL("53000",
+		rej := tx.RejectSQL(tx.StateCrowded,
 			"the rows and their constraints need more work than the block has left")
 		rej.Hint = "Send the rows again."
 		return rej

@@ -7,7 +7,6 @@ import (
 	"weir/app/agreed"
 	"weir/app/tx"
 	"weir/internal/invariant"
-	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/engine"
 	"weir/stream/plan"
@@ -34,9 +33,8 @@ func (s *State) Defined(def *catalog.Relation) {
 	r, err := agreed.NewRelation(def)
 	invariant.Check(err == nil, "an accepted definition does not load: %v", err)
 	s.keep(def.ID, r)
-	if s.Budget.Meters() { // it is encoded, decoded, compiled and stored
-		size := int64(len(catalog.AppendDefinition(nil, def)) + len(def.Plan))
-		s.Budget.Charge(definitionWork+size/definitionBytes, batch.KeptWeight*size)
+	if s.Budget.Meters() {
+		s.ChargeDefinition(len(catalog.AppendDefinition(nil, def)) + len(def.Plan))
 	}
 }
 
@@ -45,7 +43,7 @@ func (s *State) Dropped(id uint32) { s.keep(id, nil) }
 
 // keep never changes the map that a mark may have.
 func (s *State) keep(id uint32, r *agreed.Relation) {
-	s.Budget.Charge(int64(len(s.relations)/statementRelations), 0)
+	s.Budget.Charge(int64(len(s.relations)/statementTrees), 0)
 	next := make(map[uint32]*agreed.Relation, len(s.relations)+1)
 	//weir:unordered copies one map into another
 	for k, v := range s.relations {

@@ -2,17 +2,19 @@ package staged
 
 import (
 	"weir/app/agreed"
+	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 )
 
 // What a metered budget pays for steps whose time grows with the network, not with the statement.
 const (
-	// statementWork is the fixed cost of a statement: parsing, rights, and the step of the views.
-	statementWork = 40
-	// statementRelations is for how many relations, and units that the block has touched, each
-	// statement pays one unit more.
-	statementRelations = 16
+	// statementWork is the fixed cost of a statement beside its planning.
+	statementWork = 10
+	// Each statement pays one unit more for so many relations, and for so many trees that the block
+	// has touched.
+	statementRelations = 64
+	statementTrees     = 16
 	// entryWork is the work of copying and searching one entry of the catalog for a definition.
 	entryWork = 1
 	// definitionWork is the work of defining a relation, beside one unit for each definitionBytes.
@@ -25,7 +27,8 @@ const (
 // ChargeStatement charges what any statement costs before it is bound.
 func (s *State) ChargeStatement() {
 	if s.Budget.Meters() {
-		s.Budget.Charge(statementWork+int64((s.Catalog().Len()+len(s.order))/statementRelations), 0)
+		size := s.Catalog().Len()/statementRelations + len(s.order)/statementTrees
+		s.Budget.Charge(statementWork+int64(size), 0)
 	}
 }
 
@@ -36,6 +39,11 @@ func (s *State) NewCalls(most, all int64) *expr.Meter {
 		m.Detailed = s.X.Rules.MeteredExecution
 	}
 	return m
+}
+
+// ChargeDefinition charges for encoding, decoding, compiling and storing a definition of some size.
+func (s *State) ChargeDefinition(size int) {
+	s.Budget.Charge(definitionWork+int64(size/definitionBytes), batch.KeptWeight*int64(size))
 }
 
 // ChargeCatalog charges for looking through the catalog some times.
