@@ -186,7 +186,7 @@ func watchSources(t *testing.T) {
 
 // TestEveryPageIsRead finds pages with commands that no reader follows.
 func TestEveryPageIsRead(t *testing.T) {
-	var known []string
+	known := []string{"docs/operations-halted.md"} // needs a faulty release: see TestHaltedDocument
 	for _, r := range readers {
 		known = append(known, r.pages...)
 	}

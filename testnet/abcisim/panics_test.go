@@ -9,6 +9,7 @@ import (
 
 	"weir/app/execute"
 	"weir/app/rules"
+	"weir/app/table"
 	"weir/app/tx"
 	"weir/internal/invariant"
 	"weir/ledger"
@@ -162,5 +163,21 @@ func TestMigrationReadsItsNewColumn(t *testing.T) {
 		"s_rejected" +
 		" WHERE false")); code != 0 {
 		t.Error("a migration that reads old columns is refused:", code)
+	}
+}
+
+// TestUndecodableIndexCondition: on version 2 a unique index whose condition is too deep to decode
+// panics in the real code, in a transaction or, for a large table, while its rows are validated.
+func TestUndecodableIndexCondition(t *testing.T) {
+	for _, rows := range []int{1, table.StatementRows} {
+		x := alone(t, "version=2", "backfill_rows=100000")
+		x.must(fmt.Sprintf(`CREATE TABLE t (id int PRIMARY KEY, b boolean); INSERT INTO t VALUES (0);
+			INSERT INTO t SELECT generate_series(1, %d);
+			CREATE FUNCTION f(x boolean) RETURNS boolean RETURN %s x`, rows, strings.Repeat("NOT ", 100)))
+		x.block([][]byte{x.signed("CREATE UNIQUE INDEX i ON t (id) WHERE f(f(b))")})
+		if len(x.done.Panics) != 1 {
+			t.Errorf("%d rows: reported %+v", rows, x.done.Panics)
+		}
+		x.states("ok", x.signed("INSERT INTO t VALUES (-1)"))
 	}
 }

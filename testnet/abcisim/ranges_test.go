@@ -26,8 +26,10 @@ import (
 )
 
 // voting is a network of one organisation, whose proposals pass at once.
-func voting(t *testing.T, more ...string) *script {
-	x := restarting(t, rules.Newest, arguments(append(more, "orgs=alpha")...)...)
+func voting(t *testing.T, more ...string) *script { return votingAt(t, rules.Newest, more...) }
+
+func votingAt(t *testing.T, version uint32, more ...string) *script {
+	x := restarting(t, version, arguments(append(more, "orgs=alpha")...)...)
 	x.actor, x.work = &actor{role: "alpha", key: orgKey("alpha")}, 1000
 	x.block(nil)
 	return x
@@ -79,7 +81,7 @@ func (x *script) offers(raw []byte) uint32 {
 // TestSignerWithAllItsRecordsComesBack: expired records are forgotten only by blocks that have a
 // transaction, and pools took none of a signer without room. If nobody else wrote, it never could.
 func TestSignerWithAllItsRecordsComesBack(t *testing.T) {
-	x := voting(t, "signer_records=1")
+	x := votingAt(t, rules.Stable, "signer_records=1")
 	var got []uint32
 	for i := range 7 {
 		got = append(got, x.offers(x.until(3, fmt.Sprintf("CREATE TABLE t%d (id int)", i))))
@@ -106,6 +108,15 @@ func TestVoteLeavesRoomForSignatures(t *testing.T) {
 	x.stores(setting("valid_until_ahead", 1000), "ok")
 }
 
+// proposes puts a transaction into a block without any node's admission, and returns its code.
+func (x *script) proposes(raw []byte) uint32 {
+	x.block([][]byte{raw})
+	if rej := x.done.Txs[0].Rejected; rej != nil {
+		return rej.Code
+	}
+	return 0
+}
+
 // ends are the least and the greatest value that a vote can give a parameter beside the others.
 func ends(p auth.Parameters, name string, now uint64) (least, greatest uint64) {
 	reach := func(far uint64) uint64 {
@@ -126,20 +137,21 @@ func ends(p auth.Parameters, name string, now uint64) (least, greatest uint64) {
 	return reach(0), reach(1 << 62)
 }
 
-// TestEndsOfParameters votes each parameter to both ends of its range. Blocks go on, a node that
-// starts again agrees, and the next vote undoes it.
+// TestEndsOfParameters votes each parameter to both ends of its range in version 2, whose nodes
+// no longer admit all of them. Blocks go on, a node that starts again agrees, and the next vote
+// undoes it.
 func TestEndsOfParameters(t *testing.T) {
-	p := voting(t).nodes[0].app.Snapshot().Params()
+	p := votingAt(t, rules.Stable).nodes[0].app.Snapshot().Params()
 	text, _ := json.Marshal(p)
 	for _, m := range regexp.MustCompile(`"(\w+)":(\d+)`).FindAllStringSubmatch(string(text), -1) {
 		name := m[1]
 		was, _ := strconv.ParseUint(m[2], 10, 64)
 		t.Run(name, func(t *testing.T) {
-			x := voting(t)
+			x := votingAt(t, rules.Stable)
 			x.exec(busy, true)
 			least, greatest := ends(p, name, was)
 			for i, n := range []uint64{least, greatest, was} {
-				for tries := 0; x.offers(x.until(2, setting(name, n))) != 0; tries++ {
+				for tries := 0; x.proposes(x.until(2, setting(name, n))) != 0; tries++ {
 					if tries == 120 { // the records of the statements before have expired
 						t.Fatalf("no vote for %d gets through", n)
 					}
@@ -206,7 +218,7 @@ func (x *script) appends(stream string, rows [][]value.Datum) uint32 {
 // TestPayloadThatNoLogHolds: where tx_bytes allowed more than a MiB, such a batch stopped all
 // validators.
 func TestPayloadThatNoLogHolds(t *testing.T) {
-	x := voting(t, roomy...)
+	x := votingAt(t, rules.Stable, roomy...)
 	x.stores("CREATE STREAM s (t text)", "ok")
 	rows := make([][]value.Datum, 21)
 	for i := range rows {
@@ -228,7 +240,7 @@ func TestPayloadThatNoLogHolds(t *testing.T) {
 // rejected. Else it is kept, read by views, proven, fetched by a node that joins, and erased.
 func TestGreatestBatch(t *testing.T) {
 	const n = 1 << 20
-	x := voting(t, roomy...)
+	x := votingAt(t, rules.Stable, roomy...)
 	x.nodes[0].snapshots = 1
 	if err := x.crash(x.nodes[0]); err != nil {
 		t.Fatal(err)

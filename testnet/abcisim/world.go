@@ -20,6 +20,7 @@ import (
 
 // world is what is outside of the nodes: the genesis file and the clients.
 type world struct {
+	work     uint64 // that statements declare; 0: the default
 	stream   uint32 // its id
 	rng      *rand.Rand
 	domain   tx.Domain
@@ -92,6 +93,9 @@ func newWorldOf(rng *rand.Rand, version uint32, writers int) (*world, error) {
 		rng:    rng,
 		stream: streamID(version),
 		domain: tx.Domain{ChainID: "abcisim", GenesisHash: sha256.Sum256([]byte("abcisim"))},
+	}
+	if rules.For(version).MeteredExecution {
+		w.work = 20_000
 	}
 	w.setup = w.richer()
 	w.owner = w.newKey(0)
@@ -168,8 +172,13 @@ func (w *world) sign(key ed25519.PrivateKey, role string, height uint64, op *wei
 	payloads ...[]byte,
 ) []byte {
 	w.nonce++
+	var work uint64
+	if op.GetStatement() != nil {
+		work = w.work
+	}
 	raw, err := tx.Sign(key, w.domain, &weirv1.Header{
-		Role: role, ValidUntil: height + 300 + uint64(w.rng.IntN(500)), Nonce: w.nonce,
+		Quota: work,
+		Role:  role, ValidUntil: height + 300 + uint64(w.rng.IntN(500)), Nonce: w.nonce,
 		Operations: []*weirv1.Operation{op},
 	}, payloads)
 	if err != nil {

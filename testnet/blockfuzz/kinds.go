@@ -78,6 +78,7 @@ var views = []kind{
 	{"view over view", view + "SELECT * FROM $V"},
 	{"view indexes", "[;|CREATE INDEX ON $V (id)]"},
 	{"many outputs", view + "SELECT id, [,|a + # AS c#] FROM $R"},
+	{"long sum", view + "SELECT sum([ + |a % #]) AS n FROM $R"},
 	{"long constant", view + "SELECT id, repeat('c', $W) AS c FROM $R"},
 	{"long branch", view + "SELECT count(*) AS n FROM $R WHERE " +
 		"CASE WHEN a > 0 THEN repeat('c', $W) ELSE x END = coalesce(x, repeat('d', $W))"},

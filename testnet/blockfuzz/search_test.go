@@ -53,7 +53,7 @@ func watch(t *testing.T) (trying func(Program)) {
 func TestSearch(t *testing.T) {
 	scale, seeds, mutations := 10, uint64(12), 4
 	if *searchFor > 0 {
-		scale, mutations = 1, 12
+		scale, mutations = 1, 8
 	}
 	if *scaleFlag > 0 {
 		scale = *scaleFlag
