@@ -51,6 +51,12 @@ groups:
         annotations:
           summary: The view {{ $labels.view }} is suspended.
           description: weir_views has the reason.
+      - alert: WeirInternalError
+        expr: sum by (instance) (increase(weir_contained_panics_total[1h])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: A bug has failed a transaction or a view at {{ $labels.instance }}.
+          description: The log has it as "contained an internal error". Please report it.
       - alert: WeirViewLags
         expr: max by (view) (weir_view_lag_seconds) > 3600
         for: 10m
