@@ -7,7 +7,7 @@ import "weir/stream/catalog"
 // batch.KeptWeight times.
 const (
 	// WriteWork is the work of writing or deleting a key.
-	WriteWork = 3
+	WriteWork = 2
 	// RewriteWork replaces it for a key that the block has written before.
 	RewriteWork = 1
 	// IndexWork replaces it for an entry of an index.
@@ -32,7 +32,7 @@ const CallWeight = 2
 
 // Sizes of a definition that count as one unit of work.
 const (
-	unitColumns   = 16  // columns of a row
+	unitColumns   = 12  // columns of a row
 	unitExprBytes = 128 // bytes of encoded expressions that are evaluated for a row
 	unitOpenBytes = 16  // bytes of encoded expressions that are decoded for a statement
 )

@@ -97,6 +97,9 @@ func (w *watch) Came(key, entry []byte, vals, old []value.Datum) *tx.Reject {
 	}
 	for i := range w.def.Uniques {
 		u := &w.def.Uniques[i]
+		if u.Where == nil && w.keepsEntry(u.Columns, old, vals) {
+			continue
+		}
 		at := w.where.place(u, vals)
 		if at == nil {
 			continue
@@ -123,6 +126,9 @@ func (w *watch) Came(key, entry []byte, vals, old []value.Datum) *tx.Reject {
 			}
 			continue
 		}
+		if w.keepsEntry(f.Columns, old, vals) {
+			continue
+		}
 		w.j.s.Judged(w.def, f.ID).Set(append(entryKey(picked), key...), []byte{1})
 		w.j.s.Budget.Take(1)
 		if w.orphans {
@@ -143,10 +149,16 @@ func must(vals []value.Datum, _ int) []value.Datum { return vals }
 // Gone implements table.Watcher.
 func (w *watch) Gone(key []byte, vals, next []value.Datum) {
 	for _, x := range w.indexes {
-		w.j.s.Entries(x.ID).Queue(index.AppendKeyDatums(nil, x, vals, key), nil)
+		moves := func(c catalog.IndexColumn) bool { return !same(vals[c.Column], next[c.Column]) }
+		if !w.keepsEntry(nil, vals, next) || slices.ContainsFunc(x.Columns, moves) { // else overwritten
+			w.j.s.Entries(x.ID).Queue(index.AppendKeyDatums(nil, x, vals, key), nil)
+		}
 	}
 	for i := range w.def.Uniques {
 		u := &w.def.Uniques[i]
+		if u.Where == nil && w.keepsEntry(u.Columns, vals, next) {
+			continue
+		}
 		if at := w.where.place(u, vals); at != nil {
 			entries := w.j.s.Judged(w.def, u.ID)
 			old := entries.Get(at)
@@ -156,12 +168,23 @@ func (w *watch) Gone(key []byte, vals, next []value.Datum) {
 	}
 	for i := range w.def.References {
 		f := &w.def.References[i]
-		if picked, nulls := pick(vals, f.Columns); nulls == 0 {
+		if picked, nulls := pick(vals, f.Columns); nulls == 0 && !w.keepsEntry(f.Columns, vals, next) {
 			w.j.s.Judged(w.def, f.ID).Set(append(entryKey(picked), key...), nil)
 			w.j.s.Budget.Take(1)
 		}
 	}
 	w.orphan(vals, next)
+}
+
+// keepsEntry reports whether a row that becomes another keeps its key and some columns, so that its
+// entry for them need not be removed and added again. Before metered execution it always is, since
+// that counts as work.
+func (w *watch) keepsEntry(columns []int, old, next []value.Datum) bool {
+	if old == nil || next == nil || !w.j.s.X.Rules.MeteredExecution {
+		return false
+	}
+	changed := func(c int) bool { return !same(old[c], next[c]) }
+	return !slices.ContainsFunc(columns, changed) && !slices.ContainsFunc(w.def.Key, changed)
 }
 
 func same(a, b value.Datum) bool {

@@ -23,7 +23,7 @@ func (s *State) run(p plan.Node) (*engine.Rows, *tx.Reject) {
 	if err != nil {
 		return nil, statement.QueryRefused(err)
 	}
-	if s.Budget.Meters() && !s.Budget.Charge(int64(a.Len()), a.RowsBytes()) {
+	if s.Budget.Meters() && !s.Budget.Charge(0, a.RowsBytes()) {
 		return nil, table.Overworked()
 	}
 	return a.Rows(), nil

@@ -224,7 +224,7 @@ func (w *Writer) put(key []byte, vals, old []value.Datum) *tx.Reject {
 	w.scratch = w.rel.Shape.AppendEntryDatums(w.scratch[:0], w.rel.Def.Version, 1, vals)
 	entry := slices.Clone(w.scratch)
 	w.pay(entry)
-	w.chargeRow(entry)
+	w.chargeCopies(entry)
 	w.overlay.Set(key, entry)
 	if !w.Unfollowed {
 		w.delta.Add(vals, 1)
@@ -241,7 +241,8 @@ func (w *Writer) put(key []byte, vals, old []value.Datum) *tx.Reject {
 func (w *Writer) remove(key []byte, vals, next []value.Datum) {
 	w.took(vals)
 	w.pay(nil)
-	w.chargeRow(nil)
+	w.Wide.Charge(w.rel.RowWork, 0)
+	w.chargeCopies(nil)
 	w.delta.Add(vals, -1)
 	w.overlay.Set(key, nil)
 	w.history.add(w.rel.Def, vals, true)
@@ -258,10 +259,10 @@ func (w *Writer) pay(entry []byte) {
 	w.Budget.Take(1 + int64(len(entry)>>10))
 }
 
-// chargeRow charges a metered budget for the part of a write that the overlays do not see.
-func (w *Writer) chargeRow(entry []byte) {
+// chargeCopies charges a metered budget for the copies of an entry that the overlays do not see.
+func (w *Writer) chargeCopies(entry []byte) {
 	late := int64(w.LateIndexes)
-	w.Wide.Charge(w.rel.RowWork+late*agreed.IndexWork, (1+late*batch.KeptWeight)*int64(len(entry)))
+	w.Wide.Charge(late*agreed.IndexWork, (1+late*batch.KeptWeight)*int64(len(entry)))
 }
 
 // KiBWork is what a full KiB costs of a row that a payload brings: defaults make rows far longer

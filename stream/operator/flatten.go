@@ -122,6 +122,7 @@ func newSets(ctx *Context, calls []SetCall, args [][]*value.Vec) *sets {
 	for c := range calls {
 		s.emits = append(s.emits, func(r []value.Datum) {
 			if s.rows[c] = append(s.rows[c], r); ctx.Metered() {
+				ctx.Afford(int64(len(s.rows[c])))
 				charge(ctx, r)
 			}
 		})
@@ -150,11 +151,11 @@ func charge(ctx *Context, r []value.Datum) {
 	for i := range r {
 		size += datumBytes + len(r[i].S)
 	}
-	ctx.Charge(1, int64(size))
+	ctx.Charge(0, int64(size))
 }
 
-// datumBytes is about the size of a value.Datum.
-const datumBytes = 80
+// datumBytes is what a value of such a row counts: a value.Datum, and its share of the slices.
+const datumBytes = 128
 
 // row appends row k of all calls.
 func (s *sets) row(made *batch.Builder, k int) {

@@ -156,6 +156,7 @@ func (c *Context) Again(bytes int) {
 	c.Tick()
 	if m := c.Env.Meter; m != nil {
 		m.Calls(againCalls * int64(1+bytes/againBytes))
+		m.Surcharge(2 * againCalls)
 		c.Afford(0)
 	}
 }
