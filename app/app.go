@@ -40,7 +40,7 @@ type Config struct {
 	// its RETURNING are kept for OnCommit. It must not block.
 	Wants func(hash [32]byte) bool
 	// Now, if set, is this node's clock, in microseconds since 1970 UTC, by which it foretells whether
-	// a quota has room and enforces the deadlines of erasures for readers. It judges no block.
+	// a quota has room and enforces the deadlines of erasures for readers. No block reads it.
 	Now func() int64
 	// CrashPoint, if set, is called at each named step of writing a checkpoint; tests die there.
 	CrashPoint func(name string)

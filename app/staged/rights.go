@@ -155,7 +155,7 @@ func (s *State) MayRefer(def *catalog.Relation) *tx.Reject {
 	return rej
 }
 
-// MayStop refuses whoever may not suspend a view or resume it. Not even a vote resumes a view
+// MayStop checks that the role may suspend a view or resume it. Not even a vote resumes a view
 // whose owner may not read its inputs.
 func (s *State) MayStop(def *catalog.Relation, resume bool) *tx.Reject {
 	rej := s.Members().MayStop(s.Member, def, resume)

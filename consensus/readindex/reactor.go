@@ -119,7 +119,7 @@ func (r *Reactor) remember(n nonce, from p2p.ID) bool {
 	return true
 }
 
-// route passes a vote to whoever asked for it.
+// route forwards a vote to its requester.
 func (r *Reactor) route(v vote) {
 	r.routeMu.Lock()
 	to, known := r.routes[v.nonce]

@@ -114,7 +114,7 @@ var skipped = []struct{ command, instead, why string }{
 	{"weir diff-state", "", "needs a second home and 40 blocks; cmd/weir has them"},
 	{"weir join", "", "names nodes of others"},
 	{"weir status --node https://alpha", "", "names a node of others"},
-	{"curl -s http://10.", "", "names nodes of others"},
+	{"curl -s --cacert members.pem https://10.", "", "names nodes of others"},
 	{"weir light", "", "names nodes of others"},
 	{"weir edge run 'postgres:", "", "needs a database; edge/source/postgres has one"},
 	{"psql -h db.example", "true", "the same"},

@@ -180,8 +180,10 @@ func TestRoutedViewsGetTheirRows(t *testing.T) {
 // large one of another organisation go on.
 func TestBusyViewsStarveNobody(t *testing.T) {
 	x := newScript(t, &datadriven.TestData{Cmd: "network", CmdArgs: append(
-		arguments("view_work=1000000", "backfill_rows=100000"), datadriven.CmdArg{Key: "orgs",
-			Vals: []string{"a", "b"}})})
+		arguments("view_work=1000000", "backfill_rows=100000"), datadriven.CmdArg{
+			Key:  "orgs",
+			Vals: []string{"a", "b"},
+		})})
 	x.known = true
 	x.block(nil)
 	x.actor = x.named("a")
