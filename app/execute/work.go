@@ -171,6 +171,10 @@ func (b *Block) overdone(t *tx.Tx, a allowance) *tx.Reject {
 		rej.Hint = "Send the rows again."
 		return rej
 	}
-	return tx.RejectSQL("54000", fmt.Sprintf(
+	rej := tx.RejectSQL("54000", fmt.Sprintf(
 		"the rows and their constraints need more than %d units of work, the limit", had))
+	if b.x.Rules.MeteredExecution {
+		rej.Hint = "Send fewer rows in each batch, or raise block_work by a vote."
+	}
+	return rej
 }

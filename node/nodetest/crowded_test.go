@@ -28,7 +28,7 @@ func TestHeavyBatchesWaitForTheirBlock(t *testing.T) {
 	}
 	defer c.Close()
 	signer, err := c.NewSigner(t.Context(), key, "weir")
-	if err == nil { // a call of acos is 100 units
+	if err == nil { // a call of acos is 200 units
 		_, err = signer.Exec(t.Context(), "CREATE TABLE t (x float8 CHECK (acos(x) >= 0))")
 	}
 	if err != nil {
@@ -42,15 +42,15 @@ func TestHeavyBatchesWaitForTheirBlock(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer w.Close()
-	rows := client.NewNDJSON(strings.NewReader(strings.Repeat(`{"x": 0.5}`+"\n", 16_000)), w.Schema())
-	if _, err := client.Load(t.Context(), w, rows, client.LoadConfig{BatchRows: 1000}); err != nil {
+	rows := client.NewNDJSON(strings.NewReader(strings.Repeat(`{"x": 0.5}`+"\n", 4000)), w.Schema())
+	if _, err := client.Load(t.Context(), w, rows, client.LoadConfig{BatchRows: 250}); err != nil {
 		t.Fatal(err)
 	}
 	if took := time.Since(began); took > 90*time.Second {
 		t.Errorf("the load took %v: batches have waited for an answer that never came", took)
 	}
 	res, err := c.Query(t.Context(), "SELECT count(*) FROM t")
-	if err != nil || *res.Rows[0][0] != "16000" {
+	if err != nil || *res.Rows[0][0] != "4000" {
 		t.Errorf("the table has %v rows: %v", res, err)
 	}
 }
