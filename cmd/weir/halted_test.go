@@ -30,7 +30,7 @@ func startAsNode() int {
 		parts.run = func(ctx context.Context, home string) error {
 			return runNodeWith(ctx, home, func(raw []byte) {
 				if bytes.Contains(raw, []byte(trigger)) {
-					overflow(0)
+					os.Exit(overflow(0))
 				}
 			})
 		}
