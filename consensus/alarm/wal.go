@@ -9,7 +9,7 @@ import (
 
 // walMessages begin the lines that CometBFT logs, and then goes on, when it could not write its
 // write-ahead log. The log's buffered writer keeps its first error, so the validator never signs
-// again, even when the disk has room.
+// again, even when the disk has space.
 var walMessages = []string{
 	"failed writing to WAL",
 	"Error writing msg to consensus wal",

@@ -37,7 +37,7 @@ type Sessions struct {
 	Freshness Freshness // nil: the node never lags
 	Queries   Queries
 	Activity  Activity
-	ReadOnly  error            // refuses every write; nil: whoever may writes
+	ReadOnly  error            // refuses every write; nil allows writes
 	Locks     rowlock.Locks    // rows of transaction blocks
 	Blocks    room.Blocks      // memory of transaction blocks
 	Leases    draws.Room       // numbers of sequences

@@ -143,19 +143,19 @@ func (s *matchSearch) descend(at position) position {
 	if at.p.Kind == MatchAlt {
 		return position{p: part, then: at.then}
 	}
-	s.conts = room(s, s.conts)
+	s.conts = reserve(s, s.conts)
 	s.conts = append(s.conts, position{p: at.p, n: at.n + 1, then: at.then, do: advance})
 	return position{p: part, then: int32(len(s.conts) - 1)}
 }
 
 func (s *matchSearch) keep(at position, do action) {
-	s.choices = room(s, s.choices)
+	s.choices = reserve(s, s.choices)
 	at.do = do
 	s.choices = append(s.choices, choice{at, int32(len(s.symbols)), int32(len(s.conts))})
 }
 
-// room makes room for one more entry of a stack, or ends the search.
-func room[T any](s *matchSearch, stack []T) []T {
+// reserve allocates one more entry of a stack, or ends the search.
+func reserve[T any](s *matchSearch, stack []T) []T {
 	if len(stack) >= MaxSearchDepth {
 		panic(operator.TooManyRows{})
 	}
