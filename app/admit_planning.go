@@ -6,7 +6,6 @@ import (
 	"sync"
 
 	"weir/app/schema"
-	"weir/app/staged"
 	"weir/app/statement"
 	"weir/app/tx"
 	"weir/app/units"
@@ -75,7 +74,7 @@ func hasStatement(t *tx.Tx) bool {
 // create. It refuses what is too complex, and leaves any other refusal to the block.
 func planAhead(s *Snapshot, t *tx.Tx) planning {
 	role, ops := t.Header.GetRole(), t.Header.GetOperations()
-	cat, o := s.Catalog, staged.BindOptions(s.Rules(), role)
+	cat, o := s.Catalog, statement.BindOptions(s.Rules(), role)
 	o.Meter, o.Calls = cost.New(cost.MaxWork), expr.NewMeter(math.MaxInt64, cost.MaxWork)
 	own := func() *catalog.Catalog { // the catalog, copied before its first change
 		if cat == s.Catalog {

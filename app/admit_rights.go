@@ -7,7 +7,6 @@ import (
 	"weir/app/agreed"
 	"weir/app/entries"
 	"weir/app/members"
-	"weir/app/staged"
 	"weir/app/statement"
 	"weir/app/table"
 	"weir/app/tx"
@@ -36,7 +35,7 @@ func admitRights(s *Snapshot, t *tx.Tx) (err error) {
 		if !mayReadOrRebuild(text) {
 			continue
 		}
-		o := staged.BindOptions(s.Rules(), role)
+		o := statement.BindOptions(s.Rules(), role)
 		path, err := entries.Path(s.Catalog, s.Reader(units.KindAuth), role, op.GetStatement().GetPath())
 		if err != nil {
 			return err

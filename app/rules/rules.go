@@ -94,6 +94,34 @@ type Rules struct {
 	VotedSuspensions bool
 	// SafeParameters: no accepted parameter value can lock out the vote that would undo it.
 	SafeParameters bool
+	// RowOrder: rows keep the order of VALUES, set-returning functions and ordered subqueries, and
+	// a WITH query with volatile functions is evaluated once.
+	RowOrder bool
+	// EnumOrder: enums order by their labels everywhere.
+	EnumOrder bool
+	// SessionZones: a statement carries its session's time zone and date style, and times can be
+	// infinite.
+	SessionZones bool
+	// Unicode: case mapping and character classes follow the pinned Unicode tables.
+	Unicode bool
+	// ExactValues: grouping and keys preserve values, json its text and jsonb its trailing zeros.
+	ExactValues bool
+	// LongKeys: a row of a view may have a key of any length.
+	LongKeys bool
+	// CompleteViews: views report the rows they left out, are not rebuilt from forgotten rows, and
+	// follow renames and replaced functions.
+	CompleteViews bool
+	// Histories: a history has one version for each transaction, with its signer, and writes can
+	// read current_user.
+	Histories bool
+	// Corrections: the owner of a stream can retract a row.
+	Corrections bool
+	// EventTime: a row is late only for a window that has been emitted, and watermarks can be
+	// advanced.
+	EventTime bool
+	// StrictStatements: no clause is ignored, and writes and ALTER TABLE are validated as PostgreSQL
+	// does.
+	StrictStatements bool
 }
 
 // For returns the rules of a version that Known accepts.
@@ -133,6 +161,17 @@ func For(version uint32) Rules {
 		r.ViewRights = true
 		r.VotedSuspensions = true
 		r.SafeParameters = true
+		r.RowOrder = true
+		r.EnumOrder = true
+		r.SessionZones = true
+		r.Unicode = true
+		r.ExactValues = true
+		r.LongKeys = true
+		r.CompleteViews = true
+		r.Histories = true
+		r.Corrections = true
+		r.EventTime = true
+		r.StrictStatements = true
 	}
 	return r
 }

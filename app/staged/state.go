@@ -6,8 +6,8 @@ import (
 	"weir/app/agreed"
 	"weir/app/auth"
 	"weir/app/members"
-	"weir/app/rules"
 	"weir/app/schema"
+	"weir/app/statement"
 	"weir/app/table"
 	"weir/app/units"
 	"weir/ledger"
@@ -215,16 +215,7 @@ func (s *State) Names() schema.Names {
 
 // Binding says how statements of a role are bound.
 func (s *State) Binding(role string) sql.Options {
-	o := BindOptions(s.X.Rules, role)
+	o := statement.BindOptions(s.X.Rules, role)
 	o.Temporary = s.session && s.X.Rules.Programs
 	return o
-}
-
-// BindOptions says how the statements in a role's transactions are bound under some rules.
-func BindOptions(r rules.Rules, role string) sql.Options {
-	return sql.Options{
-		Role: role, LateRows: r.LateRows, PlanCodec: r.PlanCodec, Former: !r.Exact,
-		Members: r.Members, Schemas: r.Schemas, Programs: r.Programs,
-		IgnoreJoinConditions: !r.JoinsInWrites,
-	}
 }

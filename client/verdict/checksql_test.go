@@ -6,6 +6,7 @@ import (
 
 	"weir/client/verify"
 	"weir/stream/plan"
+	"weir/stream/sql"
 )
 
 // The text of a file may ask for the height that is proven, and for no other.
@@ -17,7 +18,7 @@ func TestCheckSQLHeight(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	q, err := bindText(rep)
+	q, err := bindText(rep, sql.AllFeatures())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -127,11 +127,9 @@ func bind(v light.Verified, role string, t text) (sql.Statement, *tx.Reject) {
 			return nil, tx.Rejectf(tx.CodeInternal, "the search path of role %q: %v", role, err)
 		}
 	}
-	return statement.Bind(t.sql, v.Catalog(), sql.Options{
-		Role: role, LateRows: rules.LateRows, PlanCodec: rules.PlanCodec, Former: !rules.Exact,
-		Members: rules.Members, Schemas: rules.Schemas, Programs: rules.Programs,
-		Path: path, IgnoreJoinConditions: !rules.JoinsInWrites,
-	})
+	o := statement.BindOptions(rules, role)
+	o.Path = path
+	return statement.Bind(t.sql, v.Catalog(), o)
 }
 
 // fixed reports whether a statement that is applied changes as many rows as its text says.

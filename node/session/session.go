@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	txsql "weir/app/statement"
 	"weir/app/tx"
 	"weir/node/notify"
 	"weir/node/pgcatalog"
@@ -198,6 +199,9 @@ func (s *session) bindOver(
 	}
 	o.Role, o.Members, o.Schemas = s.role, rules.Members, rules.Schemas
 	o.Programs, o.Temporary = rules.Programs, rules.Programs && s.role != ""
+	if o.Features = txsql.Features(rules); raw.ReadOnly() {
+		o.Features = sql.AllFeatures() // where validators replay a query, they bind its text themselves
+	}
 	b := &bound{state: state, text: s.vars[settings.SearchPath]}
 	if o.Schemas {
 		if b.path = s.vars.Path(own); !slices.Equal(b.path, own) {

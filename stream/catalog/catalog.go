@@ -140,6 +140,7 @@ type Relation struct {
 	StateEntries uint64 // a view's own bound of its state, beside view_entries; 0: none
 	// Retention is how long a stream keeps its rows.
 	Retention Retention
+	Options   Options // since version 3
 
 	// PlanCodec and Functions are the versions of the plan codec and of the function library
 	// under which Plan and Checks were bound; a binary runs exactly those it knows.

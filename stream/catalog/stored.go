@@ -6,8 +6,11 @@ import (
 	"weir/internal/canon"
 )
 
-// bitShowsLate says that a stream shows its late rows.
-const bitShowsLate = 1
+// The bits of a definition.
+const (
+	bitShowsLate = 1 // a stream shows its late rows
+	bitOptions   = 8 // options follow all other fields
+)
 
 // appendStored appends what a definition of format 4 has behind the fields of format 3.
 func appendStored(b []byte, r *Relation) []byte {
@@ -17,7 +20,14 @@ func appendStored(b []byte, r *Relation) []byte {
 	if r.ShowsLate {
 		bits = bitShowsLate
 	}
-	return appendUses(canon.AppendUvarint(appendConstraints(append(b, bits), r), r.StateEntries), r)
+	if len(r.Options) > 0 {
+		bits |= bitOptions
+	}
+	b = appendUses(canon.AppendUvarint(appendConstraints(append(b, bits), r), r.StateEntries), r)
+	if len(r.Options) > 0 {
+		b = appendOptions(b, r.Options)
+	}
+	return b
 }
 
 // readStored reads what appendStored writes.
@@ -27,11 +37,14 @@ func readStored(rd *canon.Reader, r *Relation) {
 	}
 	r.Schema = rd.U32()
 	bits := rd.Byte()
-	r.ShowsLate = bits == bitShowsLate
+	r.ShowsLate = bits&bitShowsLate != 0
 	readConstraints(rd, r)
 	r.StateEntries = rd.Uvarint()
-	if bits > bitShowsLate || r.ShowsLate && r.Kind != Stream {
+	if bits&^(bitShowsLate|bitOptions) != 0 || r.ShowsLate && r.Kind != Stream {
 		rd.Fail(canon.ErrValue)
 	}
 	readUses(rd, r)
+	if bits&bitOptions != 0 {
+		r.Options = readOptions(rd)
+	}
 }

@@ -23,6 +23,12 @@ type Raw = parse.Raw
 // Options say how a statement is bound: declared types and values of its parameters.
 type Options = statement.Options
 
+// Features are the parts of protocol version 3 that change what a statement means.
+type Features = statement.Features
+
+// AllFeatures is for queries that no validator replays.
+func AllFeatures() Features { return statement.AllFeatures() }
+
 // The bound statements.
 type (
 	Statement       = statement.Statement

@@ -38,6 +38,9 @@ type Raw struct {
 // Asks is pgcatalog.Asks. No text with a shape does, whatever words its strings have.
 func (r *Raw) Asks() bool { return r.shape == nil && pgcatalog.Asks(r.Text) }
 
+// ReadOnly is sql.Raw.ReadOnly. Only queries have a shape.
+func (r *Raw) ReadOnly() bool { return r.shape != nil || r.Raw.ReadOnly() }
+
 // literal is a number or a string that follows a comparison.
 type literal struct {
 	at int

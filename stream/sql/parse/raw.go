@@ -99,3 +99,26 @@ func (r *Raw) Position(offset int) int {
 	}
 	return position(r.source, offset)
 }
+
+// ReadOnly reports whether the statement is a query that changes no table, or an EXPLAIN or COPY TO
+// of one.
+func (r *Raw) ReadOnly() bool { return readOnly(r.Tree) }
+
+func readOnly(n ast.Node) bool {
+	switch n := n.(type) {
+	case *ast.ExplainStmt:
+		return readOnly(n.Query)
+	case *ast.CopyStmt:
+		return !n.IsFrom && (n.Query == nil || readOnly(n.Query))
+	case *ast.SelectStmt:
+		if n.WithClause != nil && n.WithClause.Ctes != nil {
+			for _, item := range n.WithClause.Ctes.Items {
+				if cte, ok := item.(*ast.CommonTableExpr); ok && !readOnly(cte.Ctequery) {
+					return false
+				}
+			}
+		}
+		return n.IntoClause == nil
+	}
+	return false
+}

@@ -8,6 +8,7 @@ import (
 
 // Options say how a statement is bound.
 type Options struct {
+	Features
 	// ParamTypes are the declared types of $1, $2, ...; kind Null, or missing: to be inferred.
 	ParamTypes []value.Type
 	// Args are the values of the parameters, of the types that an earlier Bind of the same

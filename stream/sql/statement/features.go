@@ -1,0 +1,26 @@
+package statement
+
+// Features are the parts of protocol version 3 that change what a statement means. Package
+// app/rules describes each under the same name. The zero value binds as versions 1 and 2 do.
+type Features struct {
+	RowOrder         bool
+	EnumOrder        bool
+	SessionZones     bool
+	Unicode          bool
+	ExactValues      bool
+	LongKeys         bool
+	CompleteViews    bool
+	Histories        bool
+	Corrections      bool
+	EventTime        bool
+	StrictStatements bool
+}
+
+// AllFeatures is for queries that no validator replays: they get the right answer on every network.
+func AllFeatures() Features {
+	return Features{
+		RowOrder: true, EnumOrder: true, SessionZones: true, Unicode: true, ExactValues: true,
+		LongKeys: true, CompleteViews: true, Histories: true, Corrections: true, EventTime: true,
+		StrictStatements: true,
+	}
+}
