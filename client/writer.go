@@ -63,6 +63,7 @@ type Writer struct {
 	seq    uint64            // of the last row that was taken
 	last   [tx.HashSize]byte // payload hash of the last batch that was taken
 	placed *placed           // lane of the positions; nil until Positions
+	hold   int64             // see Hold
 	taken  uint64            // batches so far; numbers them from 1
 	full   int               // rows like the last ones that make a full payload; 0 before the first
 	places chan struct{}     // one per batch under way
@@ -192,6 +193,18 @@ func (w *Writer) write(
 	return nil
 }
 
+// Hold says that rows of the same source will follow the next batches, and that none has an event
+// time below micros (since 1970). The batches then do not make those rows late. 0 ends the hold,
+// which the last batch must do.
+func (w *Writer) Hold(micros int64) {
+	if w.Holds() {
+		w.hold = micros
+	}
+}
+
+// Holds reports whether Hold has an effect, as it does from protocol version 3 on.
+func (w *Writer) Holds() bool { return w.signer.rules.EventTime }
+
 // WriteClose says that this producer sends no more: windows need not wait for it any longer.
 // Nothing waits for the producers of a table.
 func (w *Writer) WriteClose() error {
@@ -254,6 +267,9 @@ func (w *Writer) add(b *body, payload []byte, rows uint32, end bool) {
 		Relation: w.schema.Relation.ID, SchemaVersion: w.schema.Relation.Version,
 		Writer: w.config.Writer, FirstSeq: w.seq + 1, Rows: rows,
 		Previous: w.last, Payload: payload, Close: end,
+	}
+	if !end {
+		spec.Hold = w.hold
 	}
 	spec.Pack(w.signer.rules)
 	if w.schema.IsTable() {

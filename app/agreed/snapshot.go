@@ -68,7 +68,7 @@ func (x *State) Snapshot(v *ledger.Version) *Snapshot {
 			s.erased[id] = l.Erased
 		}
 	}
-	x.Marked(func(r *Relation) { s.marks[r.Def.ID] = r.Producers.Uncapped() })
+	x.Marked(func(r *Relation) { s.marks[r.Def.ID] = r.Producers.At(s.TimeMicros) })
 	return s
 }
 

@@ -21,6 +21,8 @@ type Readers struct {
 	// OpenErrors lets every reader of a view read its error relation, as blocks of protocol version 2
 	// do.
 	OpenErrors bool
+	// ImpliedLate: views read <stream>_late beside <stream>_on_time, from protocol version 3 on.
+	ImpliedLate bool
 	// Visited counts the relations whose rights were looked up.
 	Visited int64
 
@@ -153,13 +155,25 @@ func (r *Readers) named(view *catalog.Relation) []uint32 {
 	}
 	out := slices.Clone(view.Uses)
 	for _, id := range view.Inputs {
-		// A view that leaves late rows out reads <stream>_on_time where its query names the stream.
+		// A view that leaves late rows out reads <stream>_on_time and <stream>_late where its query
+		// names the stream.
 		in := r.Catalog.ByID(id)
-		if !indirect[id] && (in == nil || in.Kind != catalog.OnTime || !indirect[in.Of]) {
+		if !indirect[id] && (in == nil || !indirect[in.Of] || !r.standsIn(view, in)) {
 			out = append(out, id)
 		}
 	}
 	return out
+}
+
+// standsIn reports whether a view reads a relation in the place of the stream that it belongs to.
+func (r *Readers) standsIn(view, in *catalog.Relation) bool {
+	if in.Kind != catalog.Late || !r.ImpliedLate {
+		return in.Kind == catalog.OnTime
+	}
+	return slices.ContainsFunc(view.Inputs, func(id uint32) bool {
+		other := r.Catalog.ByID(id)
+		return other != nil && other.Kind == catalog.OnTime && other.Of == in.Of
+	})
 }
 
 // rejection explains why a relation cannot be read without SELECT on denied.

@@ -29,6 +29,9 @@ func (b *Block) backfill() {
 // beginFill fills a view that a statement has begun anew: see applyAll. In version 1 a body with
 // definitions has no rows, and the view is filled at once.
 func (b *Block) beginFill(id uint32) {
+	if b.x.Engine.CountsLate(id) {
+		b.recountLeftOut(id)
+	}
 	if b.x.Rules.Programs {
 		b.begun = append(b.begun, id)
 	} else {

@@ -45,6 +45,7 @@ type Block struct {
 	rows     uint64                    // work beside it: see agreed.Work
 	changed  bool                      // something under the app hash was written
 	upgraded bool                      // the block is the first of a version of the rules
+	applying bool                      // a body is being applied, under rules with EventTime
 	loading  bool                      // parts of loads have come
 	metered  map[uint32]uint64         // rows of the steps of each view
 	costs    map[uint32]uint64         // the same as view_work counts them

@@ -45,12 +45,14 @@ func (b *Block) applyAll(effects []effect, index int) []tx.OpResult {
 	if first >= 0 {
 		regranted = effects[first].(*defineEffect).of.Regranted
 	}
-	// Before the effects, so that no row of the body reaches such a view, and after them for the views
-	// that the body defines or restarts.
+	// Before the effects, so that no row of the body reaches such a view, and after them for the
+	// views that the body defines or restarts.
 	stopped := b.stopUnauthorized(regranted)
+	b.applying = b.x.Rules.EventTime
 	for i, e := range effects {
 		res[i] = e.apply(b, index)
 	}
+	b.applying = false
 	stopped = append(stopped, b.stopUnauthorized(regranted)...)
 	b.fillBegun()
 	if first < 0 {
@@ -59,7 +61,7 @@ func (b *Block) applyAll(effects []effect, index int) []tx.OpResult {
 	b.promote()
 	body := effects[first].(*defineEffect).of
 	res[first].Notices = slices.Concat(body.Notices, b.x.Unfilled(body.Created),
-		define.AffectedViews(b.s, regranted, stopped))
+		b.leftOutNotices(body.Created), define.AffectedViews(b.s, regranted, stopped))
 	return res
 }
 

@@ -2,21 +2,24 @@ package execute
 
 import (
 	"encoding/binary"
+	"fmt"
 
 	"weir/app/agreed"
 	"weir/app/leaf"
+	"weir/app/tx"
 	"weir/app/units"
 	"weir/stream/catalog"
 )
 
 // leaveOut counts the late rows of a batch that views leave out: those views that go by the
-// watermark, and those rows that allowed_lateness does not take back.
+// watermark, and those rows that allowed_lateness does not take back. Views that were defined
+// under protocol version 3 count for themselves.
 func (e *appendEffect) leaveOut(b *Block, lf *leaf.Leaf) {
 	if e.rel.Marked == e.rel.Def.ID || len(lf.Late) == 0 {
 		return
 	}
 	for _, r := range b.x.Catalog.Readers(e.rel.Marked) {
-		if r.Kind != catalog.View {
+		if r.Kind != catalog.View || b.x.Engine.CountsLate(r.ID) {
 			continue
 		}
 		n, allowed := uint64(0), b.x.Engine.Lateness(r.ID)
@@ -25,11 +28,54 @@ func (e *appendEffect) leaveOut(b *Block, lf *leaf.Leaf) {
 				n++
 			}
 		}
-		if n > 0 {
-			key := units.LeftOutKey(r.ID)
-			b.meta.Set(key, binary.BigEndian.AppendUint64(nil, agreed.LeftOut(b.meta, r.ID)+n))
-		}
+		b.countLeftOut(r.ID, n)
 	}
+}
+
+func (b *Block) countLeftOut(view uint32, n uint64) {
+	if n > 0 {
+		sum := agreed.LeftOut(b.meta, view) + n
+		b.meta.Set(units.LeftOutKey(view), binary.BigEndian.AppendUint64(nil, sum))
+	}
+}
+
+// recountLeftOut resets the count of a view that is about to read its inputs again.
+func (b *Block) recountLeftOut(view uint32) {
+	if b.x.Rules.EventTime {
+		b.meta.Set(units.LeftOutKey(view), nil)
+	}
+}
+
+// inheritLeftOut gives a view the count of the successor that takes its place.
+func (b *Block) inheritLeftOut(view, successor uint32) {
+	b.recountLeftOut(view)
+	b.countLeftOut(view, agreed.LeftOut(b.meta, successor))
+	b.recountLeftOut(successor)
+}
+
+// leftOutNotices tell how many late rows the views that a body has created leave out.
+func (b *Block) leftOutNotices(views []uint32) (out []tx.Notice) {
+	for _, id := range views {
+		filled := b.x.Upcoming(id)
+		n := agreed.LeftOut(b.meta, filled)
+		if n == 0 || !b.x.Engine.CountsLate(filled) {
+			continue
+		}
+		rows := "1 late row"
+		if n > 1 {
+			rows = fmt.Sprintf("%d late rows", n)
+		}
+		if b.x.Engine.Filling(filled) {
+			rows += " so far"
+		}
+		out = append(out, tx.Notice{
+			SQLState: "01000",
+			Message:  fmt.Sprintf("materialized view %q leaves out %s", b.relation(id).Name, rows),
+			Hint: "They arrived after their windows had closed, and are counted in weir_views.late. " +
+				"Use allowed_lateness, or a view without EMIT ON WINDOW CLOSE, to include them.",
+		})
+	}
+	return out
 }
 
 // within reports whether row i is at most so late that a view which allows it takes it back.

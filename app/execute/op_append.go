@@ -72,8 +72,11 @@ func (b *Block) decodeRows(rel *agreed.Relation, t *tx.Tx, in *tx.Batch) (
 // judge finds the rows that are late or rejected.
 func (e *appendEffect) judge(b *Block) {
 	n := int(e.batch.Rows)
-	e.judged = e.rel.Producers.Judge(e.producer(), e.times(), b.now,
-		b.aheadMicros())
+	if b.x.Rules.EventTime {
+		e.judged = e.rel.Producers.Classify(e.times(), b.now, b.aheadMicros())
+	} else {
+		e.judged = e.rel.Producers.Judge(e.producer(), e.times(), b.now, b.aheadMicros())
+	}
 	e.out = append(value.Bitmap(nil), e.judged.Rejected...)
 	env := b.s.Env()
 	if b.s.Calls != nil { // a row is not rejected for a costly call, since nobody could tell why later
@@ -189,5 +192,12 @@ func (e *appendEffect) rows(lf *leaf.Leaf, kind catalog.Kind) *batch.Batch {
 // advance moves the producer's and the stream's watermarks.
 func (e *appendEffect) advance(b *Block) {
 	idle := b.x.IdleMicros(e.batch.Lane.Writer)
+	if b.x.Rules.EventTime {
+		e.rel.Producers.Accept(window.Append{
+			Producer: e.producer(), Times: e.times(), Rejected: e.out, BlockTime: b.now,
+			IdleMicros: idle, Hold: e.batch.Hold, Closes: e.batch.Close,
+		})
+		return
+	}
 	e.rel.Producers.Advance(e.producer(), e.times(), e.out, b.now, idle, e.batch.Close)
 }

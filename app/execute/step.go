@@ -20,6 +20,9 @@ import (
 // due by the clock.
 func (b *Block) flush() {
 	used := b.watermarks()
+	if b.applying { // the rest of the body was classified against the watermarks before it
+		used = nil
+	}
 	if len(b.segment) == 0 && maps.EqualFunc(used, b.x.Used, slices.Equal) && !b.x.Engine.Due(b.now) {
 		return
 	}
@@ -70,11 +73,16 @@ func (b *Block) stageUnread(stream uint32) {
 // beside it. The answer holds to the end of the segment, but not in a body with statements.
 func (b *Block) isRead(stream uint32) bool { return b.x.Engine.Reads(stream) }
 
-// watermarks are those of all streams as they are used now: capped by block time.
+// watermarks are those of all streams as they are used now: capped by block time. An idle stream
+// follows block time only if a view reads it, since only the steps of views are paid for.
 func (b *Block) watermarks() map[uint32][]int64 {
 	out := map[uint32][]int64{}
 	b.x.Marked(func(r *agreed.Relation) {
-		out[r.Marked] = window.Capped(r.Producers.Uncapped(), b.now)
+		if r.Producers[0].Follows() && b.isRead(r.Def.ID) {
+			out[r.Marked] = window.Capped(r.Producers.At(b.now), b.now)
+		} else {
+			out[r.Marked] = window.Capped(r.Producers.Uncapped(), b.now)
+		}
 	})
 	return out
 }

@@ -80,6 +80,7 @@ func (b *Block) takeOver(group []*catalog.Relation) {
 		invariant.Check(err == nil, "a successor does not load: %v", err)
 		b.x.Status[def.ID] = b.x.Status[from]
 		b.x.Touched[def.ID] = true
+		b.inheritLeftOut(def.ID, from)
 		b.forgetDefinition(from)
 		b.putDefinition(def)
 	}

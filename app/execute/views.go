@@ -181,6 +181,7 @@ func (b *Block) applyView(v *engine.ViewResult) (indexed int) {
 	if len(v.Changes) > 0 {
 		b.changes[v.ID] += len(v.Changes)
 	}
+	b.countLeftOut(v.ID, uint64(v.LeftOut))
 	if v.ErrorsID != 0 {
 		b.applyRows(v.ErrorsID, v.ErrorChanges)
 	}

@@ -67,6 +67,7 @@ func (s *State) frozenRights() bool { return !s.X.Rules.ViewRights && !s.session
 func (s *State) Readers(cat *catalog.Catalog) *entries.Readers {
 	return &entries.Readers{
 		Catalog: cat, Grants: s.System(units.KindAuth), OpenErrors: s.frozenRights(),
+		ImpliedLate: s.X.Rules.EventTime,
 	}
 }
 

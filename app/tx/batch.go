@@ -33,6 +33,8 @@ type Batch struct {
 	Compression   weirv1.Compression
 	Close         bool
 	Whole         bool // a row that would be rejected refuses the body
+	// Hold is the least event time of the rows that the producer has yet to send; 0: it does not say.
+	Hold int64
 }
 
 // readOperations checks every operation and lists the ones with a lane.
@@ -53,6 +55,7 @@ func (t *Tx) readOperations(lim Limits) *Reject {
 			}
 			rows = k.Append.GetRows()
 			b.Close, b.Whole = k.Append.GetClose(), k.Append.GetWhole()
+			b.Hold = k.Append.GetHold()
 		case *weirv1.Operation_Change:
 			rows, b.Change = k.Change.GetRows(), true
 		case *weirv1.Operation_Stage:

@@ -20,6 +20,7 @@ type Spec struct {
 	RawLength     uint32 // of the payload after decompression; 0 when not compressed
 	Close         bool   // for an Append only
 	Whole         bool   // for an Append only, from version 2 of the rules on
+	Hold          int64  // for an Append only, from version 3 on: see Batch
 }
 
 func (s *Spec) rows() *weirv1.Rows {
@@ -45,7 +46,7 @@ func (s *Spec) rows() *weirv1.Rows {
 // AppendOp makes the operation that adds the batch to a stream.
 func AppendOp(s Spec) *weirv1.Operation {
 	return &weirv1.Operation{Kind: &weirv1.Operation_Append{
-		Append: &weirv1.Append{Rows: s.rows(), Close: s.Close, Whole: s.Whole},
+		Append: &weirv1.Append{Rows: s.rows(), Close: s.Close, Whole: s.Whole, Hold: s.Hold},
 	}}
 }
 

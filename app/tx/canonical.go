@@ -53,6 +53,8 @@ func hasField(by rules.Rules, fd protoreflect.FieldDescriptor) bool {
 	switch fd.FullName() {
 	case wholeField:
 		return by.WholeAppends
+	case "weir.v1.Append.hold":
+		return by.EventTime
 	case pathField:
 		return by.Schemas
 	case "weir.v1.Header.began", "weir.v1.Header.repeatable", "weir.v1.Statement.shown",

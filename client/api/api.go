@@ -251,6 +251,8 @@ type RelationColumn struct {
 	Name    string `json:"name"`
 	Type    string `json:"type"` // as PostgreSQL prints it: "numeric(10,2)"
 	NotNull bool   `json:"not_null"`
+	// Watermark: the column is an event time of a stream.
+	Watermark bool `json:"watermark,omitempty"`
 }
 
 // Relation describes a stream, table or view: what a writer needs to encode rows for it.

@@ -21,6 +21,7 @@ type Loader struct {
 	first int64 // end of the first row of the file that counts, 0 before it is known
 	told  int64 // end of the last row that a position has
 	place client.Position
+	holds holds
 }
 
 // NewLoader returns a loader. The writer's Positions are those that the file was opened with. seal,
@@ -37,7 +38,11 @@ func NewLoader(
 	if f.from.Source == "" {
 		f.from.Source = fileSource + strconv.FormatUint(w.LastSeq()+1, 10) + f.config.Label
 	}
-	return &Loader{f: f, w: w, most: batch, seal: seal, told: f.from.Next, place: f.from}, nil
+	l := &Loader{f: f, w: w, most: batch, seal: seal, told: f.from.Next, place: f.from}
+	if w.Holds() {
+		l.holds = f.surveyHolds()
+	}
+	return l, nil
 }
 
 // Position is how far the file has been given to the writer.
@@ -122,6 +127,7 @@ func (l *Loader) write(b *batch) (err error) {
 	before := l.rows
 	err = l.w.WriteAt(cols, func(rows int) (client.Position, error) {
 		l.told = b.ends[rows-1]
+		l.w.Hold(l.holds.behind(l.told))
 		p, err := l.f.position(l.first, l.told, before+int64(rows))
 		l.place = p
 		return p, err

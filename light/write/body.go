@@ -145,6 +145,9 @@ func (s *Sender) operations(
 			FirstSeq: head.LastSeq + 1, Rows: uint32(r.N), Previous: head.LastHash,
 			Close: jobs[0].closes, Whole: v.Rules().WholeAppends && !jobs[0].closes,
 		}
+		if v.Rules().EventTime && r.N > 0 {
+			spec.Hold = s.line(jobs[0].Role, r.Relation).hold(jobs, r.Relation)
+		}
 		if r.N > 0 {
 			spec.SetRows(v.Rules(), r.Cols, r.N)
 			payloads = append(payloads, spec.Payload)

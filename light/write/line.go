@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"weir/app/tx"
+	"weir/node/hold"
 	"weir/node/session"
 	"weir/stream/value"
 )
@@ -22,6 +23,8 @@ type lineID struct {
 // line is a lane of the user. One body of it is under way at a time; what comes meanwhile goes
 // together into the next.
 type line struct {
+	holds hold.Lane // guarded by turn
+
 	s    *Sender
 	id   lineID
 	turn sync.Mutex // of whoever signs for the lane, until what he has sent is decided
@@ -132,6 +135,18 @@ func (l *line) used(by *job) {
 			closes: true, ctx: l.s.ctx, done: make(chan result, 1),
 		})
 	})
+}
+
+// hold returns the hold of the batch that has the rows of some jobs for the line's stream.
+func (l *line) hold(jobs []*job, relation uint32) int64 {
+	for _, j := range jobs {
+		for _, r := range j.Rows {
+			if r.Relation == relation {
+				l.holds.Add(r.Hold)
+			}
+		}
+	}
+	return l.holds.Time()
 }
 
 // joined are the rows of jobs as one batch.

@@ -22,6 +22,11 @@ func Relation(def *catalog.Relation) api.Relation {
 			Name: c.Name, Type: c.Type.String(), NotNull: c.NotNull,
 		})
 	}
+	for _, w := range def.Watermarks {
+		if def.Kind == catalog.Stream {
+			out.Columns[place[w.Column]].Watermark = true
+		}
+	}
 	for _, k := range def.ShownKey() {
 		if k >= len(place) || place[k] < 0 {
 			out.Key = []int{} // a part of a key tells no rows apart

@@ -3,11 +3,14 @@ package session
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"weir/app/tx"
+	"weir/node/hold"
 	"weir/node/pgwire"
 	"weir/node/session/buffer"
+	"weir/stream/catalog"
 	"weir/stream/row"
 	"weir/stream/sql"
 	"weir/stream/value"
@@ -30,6 +33,9 @@ func (s *session) copyRows(ctx context.Context, state State, st *sql.Insert,
 		}
 		return s.block.Queue.AddRows(all)
 	}
+	statement, end := context.WithCancel(ctx)
+	defer end()
+	holdParts(statement, state.Catalog().ByID(all.Relation), parts)
 	sent := 0
 	for _, r := range parts {
 		done, err := s.send(ctx, Write{Rows: []Rows{r}})
@@ -42,6 +48,18 @@ func (s *session) copyRows(ctx context.Context, state State, st *sql.Insert,
 		sent += r.N
 	}
 	return nil
+}
+
+// holdParts gives each part the least event time of those behind it, so that it does not make them
+// late.
+func holdParts(statement context.Context, stream *catalog.Relation, parts []Rows) {
+	h := hold.Hold{Statement: statement}
+	for i, part := range slices.Backward(parts) {
+		parts[i].Hold = h
+		for _, w := range stream.Watermarks {
+			h.Time = tx.HoldFor(h.Time, part.Cols[w.Column])
+		}
+	}
 }
 
 // cut cuts rows into parts that a transaction can carry.

@@ -149,6 +149,7 @@ func (g *Gateway) try(w *write, lines []*line) (app.TxResult, error) {
 		if err := l.load(); err != nil {
 			return app.TxResult{}, err
 		}
+		l.holds.Add(w.Rows[i].Hold)
 		op, payload, end := l.batch(w.Rows[i])
 		if l.revives(end) {
 			return app.TxResult{Rejected: tx.Rejectf(tx.CodeSeqConflict,

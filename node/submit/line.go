@@ -9,6 +9,7 @@ import (
 
 	"weir/app"
 	"weir/app/tx"
+	"weir/node/hold"
 	weirv1 "weir/proto/weir/v1"
 	"weir/stream/value"
 )
@@ -46,6 +47,7 @@ type line struct {
 	turn   sync.Mutex
 	others atomic.Int32 // how many wait for the turn with a body of their own
 	end    mark         // after what is under way
+	holds  hold.Lane
 	sent   []*body
 	fallen []fallen
 	pace   <-chan time.Time // nil: the next body may go
@@ -190,6 +192,9 @@ func (l *line) batch(r Rows) (op *weirv1.Operation, payload []byte, end mark) {
 		FirstSeq: l.end.seq + 1, Rows: uint32(r.N), Previous: l.end.hash,
 		Whole: rules.WholeAppends,
 	}
+	if rules.EventTime {
+		spec.Hold = l.holds.Time()
+	}
 	spec.SetRows(rules, r.Cols, r.N)
 	return tx.AppendOp(spec), spec.Payload, mark{l.end.seq + uint64(r.N), sha256.Sum256(spec.Payload)}
 }
@@ -204,6 +209,9 @@ func (l *line) revives(end mark) bool {
 
 // send puts writes into one body.
 func (l *line) send(writes []*write) {
+	for _, w := range writes {
+		l.holds.Add(w.Rows[0].Hold)
+	}
 	op, payload, end := l.batch(joined(writes))
 	if l.revives(end) {
 		l.held = true

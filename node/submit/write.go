@@ -9,6 +9,7 @@ import (
 
 	"weir/app"
 	"weir/app/tx"
+	"weir/node/hold"
 	"weir/stream/value"
 )
 
@@ -45,6 +46,7 @@ type Rows struct {
 	Relation, Version uint32 // of the stream, and of its columns
 	Cols              []*value.Vec
 	N                 int
+	Hold              hold.Hold // of a part of a COPY
 }
 
 // Undecided is the error of a write that may have been applied, or may yet be.

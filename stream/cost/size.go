@@ -92,7 +92,7 @@ func schemaOf(n plan.Node, first, last schema) schema {
 		return extended(first.width + len(n.Calls))
 	case *plan.Flatten:
 		return extended(first.width + len(n.Fields))
-	case *plan.Window, *plan.Session, *plan.TopN:
+	case *plan.Window, *plan.Session, *plan.TopN, *plan.Admit:
 		return extended(first.width + 2)
 	case *plan.Asof:
 		first.ticks += last.ticks

@@ -121,7 +121,7 @@ func (e *Engine) run(a *attempt, seg Segment, tooMuch int64) outcome {
 	return outcome{forgot: ctx.Forgotten, res: ViewResult{
 		ID: v.id, Changes: w.Changes, Delta: w.Delta,
 		ErrorsID: v.errors, ErrorChanges: ew.Changes, ErrorDelta: ew.Delta,
-		ErrorCount: ew.Weight, Marks: keepMarks(out.Marks), Meter: m,
+		ErrorCount: ew.Weight, LeftOut: int64(len(ctx.LeftOut)), Marks: keepMarks(out.Marks), Meter: m,
 		OverBudget: m.Rows > e.cfg.Limits.StepRows, Filling: v.fill != nil,
 	}}
 }

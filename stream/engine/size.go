@@ -84,3 +84,10 @@ func (e *Engine) Lateness(id uint32) (micros int64) {
 	}
 	return micros
 }
+
+// CountsLate reports whether a view counts the late rows that it leaves out: see
+// ViewResult.LeftOut.
+func (e *Engine) CountsLate(id uint32) bool {
+	r := e.rels[id]
+	return r != nil && r.view != nil && r.view.admits
+}

@@ -78,6 +78,8 @@ type Context struct {
 	Inner int64
 	// Entries and Bytes count the state entries written, in their canonical encoding.
 	Entries, Bytes int64
+	// LeftOut are the late rows that the step has not given to all of their windows.
+	LeftOut map[LateRow]struct{}
 	// Cost counts what protocol version 3 meters beside rows and calls.
 	Cost Cost
 	// Watch follows a query: see engine.Env. Steps of views have none.

@@ -7,6 +7,10 @@ func Clock(n Node) Node {
 	switch n := n.(type) {
 	case *Lateness:
 		return Clock(n.OnTime)
+	case *Admit:
+		c := *n
+		c.Micros = 0
+		return &c
 	case *EmitOnClose:
 		return &EmitOnClose{Input: Clock(n.Input), WindowEnd: n.WindowEnd}
 	case *Aggregate:

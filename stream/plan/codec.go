@@ -45,6 +45,7 @@ const (
 	tagMatch       = 21
 	tagInStep      = 22 // a Flatten of several calls
 	tagGiven       = 23 // of no plan that is kept
+	tagAdmit       = 28
 )
 
 var (
@@ -172,7 +173,7 @@ func (r *reader) decoder(tag byte) func(depth int) Node {
 		tagUnionAll: r.union, tagValues: r.values, tagSort: r.sort, tagSetOp: r.setOp,
 		tagTopN: r.topN, tagOver: r.over, tagSession: r.session, tagTemporal: r.temporal,
 		tagLateness: r.lateness, tagFlatten: r.flatten, tagRecursive: r.recursive,
-		tagSelf: r.self, tagAsof: r.asof, tagMatch: r.match,
+		tagSelf: r.self, tagAsof: r.asof, tagMatch: r.match, tagAdmit: r.admit,
 		tagInStep: r.inStep, 255: nil,
 	}[tag]
 }

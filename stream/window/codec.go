@@ -7,11 +7,15 @@ import (
 	"slices"
 )
 
-// Sizes of the state's entries, in bytes. Both are of fixed width, so every value has one
-// encoding: big-endian words with the sign as two's complement.
+// Sizes of the state's entries, in bytes: big-endian words with the sign as two's complement. The
+// words of protocol version 3 follow only if one of them is not None, so every value has one
+// encoding.
 const (
 	producerSize = 1 + 3*8 // phase, watermark, last active, idle timeout
 	streamSize   = 8       // watermark
+
+	heldProducerSize = producerSize + 8 // withheld watermark
+	longStreamSize   = streamSize + 3*8 // floor, last append, withheld watermark
 )
 
 // ErrEntry is returned for an entry that is not the encoding of any state.
@@ -19,8 +23,22 @@ var ErrEntry = errors.New("window: malformed event-time state entry")
 
 // StreamEntry encodes the stream's own entry.
 func (p *Producers) StreamEntry() []byte {
-	return binary.BigEndian.AppendUint64(nil, uint64(p.stream))
+	b := binary.BigEndian.AppendUint64(nil, uint64(p.stream))
+	return appendSet(b, p.floor, p.active, p.withheld)
 }
+
+// appendSet appends words unless all of them are None.
+func appendSet(b []byte, words ...int64) []byte {
+	if slices.Max(words) == None {
+		return b
+	}
+	for _, w := range words {
+		b = binary.BigEndian.AppendUint64(b, uint64(w))
+	}
+	return b
+}
+
+func wordAt(b []byte, at int) int64 { return int64(binary.BigEndian.Uint64(b[at:])) }
 
 // ProducerEntry encodes the entry of a known producer, nil for an unknown one.
 func (p *Producers) ProducerEntry(name string) []byte {
@@ -32,7 +50,7 @@ func (p *Producers) ProducerEntry(name string) []byte {
 	b = append(b, byte(st.Phase))
 	b = binary.BigEndian.AppendUint64(b, uint64(st.Watermark))
 	b = binary.BigEndian.AppendUint64(b, uint64(st.LastActive))
-	return binary.BigEndian.AppendUint64(b, uint64(st.IdleMicros))
+	return appendSet(binary.BigEndian.AppendUint64(b, uint64(st.IdleMicros)), st.withheld)
 }
 
 // TakeDirty returns the producers whose entries may have changed since the last call, in
@@ -48,25 +66,32 @@ func (p *Producers) TakeDirty() (producers []string, stream bool) {
 
 // LoadStream restores the stream's own entry.
 func (p *Producers) LoadStream(b []byte) error {
-	if len(b) != streamSize {
+	switch {
+	case len(b) == longStreamSize && max(wordAt(b, 8), wordAt(b, 16), wordAt(b, 24)) != None:
+		p.floor, p.active, p.withheld = wordAt(b, 8), wordAt(b, 16), wordAt(b, 24)
+	case len(b) != streamSize:
 		return ErrEntry
 	}
-	p.stream = int64(binary.BigEndian.Uint64(b))
+	p.stream = wordAt(b, 0)
 	return nil
 }
 
 // LoadProducer restores the entry of one producer. Load the stream's entry first.
 func (p *Producers) LoadProducer(name string, b []byte) error {
+	withheld := int64(None)
+	if len(b) == heldProducerSize && wordAt(b, producerSize) != None {
+		b, withheld = b[:producerSize], wordAt(b, producerSize)
+	}
 	if len(b) != producerSize || Phase(b[0]) > Idle {
 		return ErrEntry
 	}
-	word := func(at int) int64 { return int64(binary.BigEndian.Uint64(b[at:])) }
 	st := Producer{
-		Phase: Phase(b[0]), Watermark: word(1), LastActive: word(9), IdleMicros: word(17),
+		Phase: Phase(b[0]), Watermark: wordAt(b, 1), LastActive: wordAt(b, 9),
+		IdleMicros: wordAt(b, 17),
 	}
 	if p.cfg.Global || st.Phase == Open && st.Watermark < p.stream {
 		return ErrEntry
 	}
-	p.put(name, st)
+	p.put(name, st).withheld = withheld
 	return nil
 }

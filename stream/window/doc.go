@@ -9,13 +9,13 @@
 //
 // Each producer has a watermark of its own, the maximum of (event time - delay) over its rows.
 // The stream's watermark is the minimum over the open producers. A row is late when it lies
-// below its producer's watermark as it stood before the row's transaction, so one producer's
-// clock, speed or malice never makes another's rows late, and the answers of producers that
-// were opened by a grant do not depend on how their transactions interleave.
+// below a watermark as it stood before the row's transaction: the stream's from protocol version 3
+// on (Classify, Accept), its producer's before (Judge, Advance). In version 3 the stream's
+// watermark can also be raised by hand, and follow block time while the stream is idle.
 //
 // Invariants: the watermark that readers use never moves back; no row that is judged on time
-// lies below it; an open producer's watermark is never below the stream's; time that passes
-// changes nothing until a timer fires (Tick).
+// lies below it; an open producer's watermark is never below their minimum; time that passes
+// changes no state until a timer fires (Tick).
 //
 // A stream may have any number of producers. An append, and each timer that fires, costs the
 // logarithm of those that are open; a block in which none fires looks at one.

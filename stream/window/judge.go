@@ -20,7 +20,12 @@ func (p *Producers) Judge(
 	producer string, ts []int64, nulls value.Bitmap, blockTime, maxAheadMicros int64,
 ) Judgement {
 	j := Judgement{ProducerBefore: p.Bound(producer, blockTime), StreamBefore: p.stream}
-	limit := satAdd(blockTime, maxAheadMicros)
+	j.mark(ts, nulls, satAdd(blockTime, maxAheadMicros))
+	return j
+}
+
+// mark sets the bits of the rows that are beyond limit, or below ProducerBefore.
+func (j *Judgement) mark(ts []int64, nulls value.Bitmap, limit int64) {
 	for i, t := range ts {
 		switch {
 		case t > limit || bit(nulls, i):
@@ -31,7 +36,6 @@ func (p *Producers) Judge(
 			j.NumLate++
 		}
 	}
-	return j
 }
 
 // Advance takes over one append: it opens the producer if it is not open, raises its watermark
@@ -47,17 +51,28 @@ func (p *Producers) Advance(producer string, ts []int64, out value.Bitmap, block
 			top = t
 		}
 	}
+	p.advance(Append{
+		Producer: producer, BlockTime: blockTime, IdleMicros: idleMicros, Closes: closes,
+	}, top)
+}
+
+// advance takes over an append whose rows reach the time top, None if it has none.
+func (p *Producers) advance(a Append, top int64) {
 	w := int64(None)
 	if top != None {
 		w = satSub(top, p.cfg.DelayMicros)
 	}
 	if p.cfg.Global {
+		was := p.withheld
+		w, p.withheld = a.held(max(w, was))
+		p.moved = p.moved || was != p.withheld
 		p.setStream(max(p.stream, w))
 		return
 	}
-	st := p.open(producer, blockTime, idleMicros)
-	invariant.Check(st.LastActive <= blockTime, "block time moved back")
-	st.LastActive = blockTime
+	st := p.open(a.Producer, a.BlockTime, a.IdleMicros)
+	invariant.Check(st.LastActive <= a.BlockTime, "block time moved back")
+	st.LastActive = a.BlockTime
+	w, st.withheld = a.held(max(w, st.withheld))
 	held := st.Watermark == p.stream
 	rises := w > st.Watermark
 	st.Watermark = max(st.Watermark, w)
@@ -65,9 +80,18 @@ func (p *Producers) Advance(producer string, ts []int64, out value.Bitmap, block
 	if held && rises {
 		p.recompute()
 	}
-	if closes {
-		p.leave(producer, Closed)
+	if a.Closes {
+		p.leave(a.Producer, Closed)
 	}
+}
+
+// held applies the hold of an append to a watermark. withheld is the watermark if it has to wait
+// for a later append, else None.
+func (a Append) held(w int64) (now, withheld int64) {
+	if a.Hold != 0 && a.Hold < w {
+		return a.Hold, w
+	}
+	return w, None
 }
 
 func bit(b value.Bitmap, i int) bool {

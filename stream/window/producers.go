@@ -27,6 +27,9 @@ const (
 type Config struct {
 	DelayMicros int64 // WATERMARK FOR ts AS ts - delay
 	Global      bool  // one plain maximum over all rows instead of a minimum over producers
+	// IdleMicros is the time without an append after which the watermark follows block time; 0:
+	// never.
+	IdleMicros int64
 }
 
 // Phase is where a producer stands.
@@ -52,8 +55,13 @@ type Producers struct {
 	cfg    Config
 	by     map[string]*member
 	stream int64 // the uncapped minimum over open producers; Global: the maximum over rows
-	dirty  map[string]struct{}
-	moved  bool // the stream's own entry is dirty
+	// floor is the least that the watermark is, whatever the producers say. active is the block time
+	// of the last append, if the stream has an idle timeout. withheld is what a hold keeps from a
+	// Global watermark. Each is None without one.
+	floor, active, withheld int64
+
+	dirty map[string]struct{}
+	moved bool // the stream's own entry is dirty
 
 	// The open producers by their watermarks, and by when they are idle: see enqueue.
 	marks, timers queue
@@ -63,15 +71,19 @@ type Producers struct {
 func New(cfg Config) *Producers {
 	return &Producers{
 		cfg: cfg, by: map[string]*member{}, stream: None, dirty: map[string]struct{}{},
+		floor: None, active: None, withheld: None,
 	}
 }
 
 // Clone returns an independent copy, dirty marks included.
 func (p *Producers) Clone() *Producers {
-	c := &Producers{cfg: p.cfg, stream: p.stream, moved: p.moved, dirty: maps.Clone(p.dirty)}
+	c := &Producers{
+		cfg: p.cfg, stream: p.stream, floor: p.floor, active: p.active, withheld: p.withheld,
+		moved: p.moved, dirty: maps.Clone(p.dirty),
+	}
 	c.by = make(map[string]*member, len(p.by))
 	for _, name := range p.Names() {
-		c.put(name, p.by[name].Producer)
+		c.put(name, p.by[name].Producer).withheld = p.by[name].withheld
 	}
 	return c
 }
@@ -94,7 +106,7 @@ func (p *Producers) OpenNames(prefix string) (names []string) {
 func (p *Producers) put(name string, to Producer) *member {
 	st := p.by[name]
 	if st == nil {
-		st = &member{name: name}
+		st = &member{name: name, withheld: None}
 		st.mark.of, st.timer.of = st, st
 		p.by[name] = st
 	}
@@ -123,10 +135,10 @@ func (p *Producers) Get(name string) (Producer, bool) {
 }
 
 // Uncapped is the stream's watermark as state keeps it.
-func (p *Producers) Uncapped() int64 { return p.stream }
+func (p *Producers) Uncapped() int64 { return max(p.stream, p.floor) }
 
 // Used is the stream's watermark as it is used: never above block time.
-func (p *Producers) Used(blockTime int64) int64 { return min(p.stream, blockTime) }
+func (p *Producers) Used(blockTime int64) int64 { return min(p.At(blockTime), blockTime) }
 
 // Bound is the time below which a row of the producer is late, were it appended now. The
 // result for a producer that is not open is what opening it would give.
@@ -167,7 +179,7 @@ func (p *Producers) open(name string, blockTime, idleMicros int64) *member {
 		p.enqueue(st)
 		return st
 	}
-	p.setStream(p.Used(blockTime))
+	p.setStream(min(p.stream, blockTime))
 	st.Phase = Open
 	st.LastActive = blockTime
 	st.Watermark = max(st.Watermark, p.stream)

@@ -2,6 +2,8 @@ package window
 
 // member is a known producer with its places in the queues of its stream.
 type member struct {
+	withheld int64 // the watermark that its rows would give without their hold; None: no hold
+
 	Producer
 	name        string
 	mark, timer place

@@ -26,10 +26,16 @@ type Verdict struct {
 // that one rejects is not late.
 func (w Watermarks) Judge(producer string, times []*value.Vec, blockTime, maxAheadMicros int64,
 ) Verdict {
+	return w.verdict(times, func(p *Producers, ts *value.Vec) Judgement {
+		return p.Judge(producer, ts.Ints, ts.Nulls, blockTime, maxAheadMicros)
+	})
+}
+
+// verdict combines what each watermark says of its column.
+func (w Watermarks) verdict(times []*value.Vec, of func(*Producers, *value.Vec) Judgement) Verdict {
 	var v Verdict
 	for k, p := range w {
-		ts := times[k]
-		j := p.Judge(producer, ts.Ints, ts.Nulls, blockTime, maxAheadMicros)
+		j := of(p, times[k])
 		v.ProducerBefore = append(v.ProducerBefore, j.ProducerBefore)
 		v.StreamBefore = append(v.StreamBefore, j.StreamBefore)
 		v.Late = joined(v.Late, j.Late)

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"weir/app/tx"
+	"weir/node/hold"
 	"weir/node/pgwire"
 	"weir/node/session/draws"
 	"weir/stream/value"
@@ -28,6 +29,7 @@ type Rows struct {
 	Relation, Version uint32 // of the stream, and of its columns
 	Cols              []*value.Vec
 	N                 int
+	Hold              hold.Hold // of a part of a COPY
 }
 
 // Slice returns some of the rows.

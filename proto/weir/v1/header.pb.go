@@ -564,10 +564,13 @@ func (x *Rows) GetRawLength() uint32 {
 
 // Append adds rows to a stream.
 type Append struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Rows          *Rows                  `protobuf:"bytes,1,opt,name=rows,proto3" json:"rows,omitempty"`
-	Close         bool                   `protobuf:"varint,2,opt,name=close,proto3" json:"close,omitempty"` // the producer is done; legal with zero rows
-	Whole         bool                   `protobuf:"varint,3,opt,name=whole,proto3" json:"whole,omitempty"` // a row that would be rejected refuses the body; from version 2 of the rules on
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Rows  *Rows                  `protobuf:"bytes,1,opt,name=rows,proto3" json:"rows,omitempty"`
+	Close bool                   `protobuf:"varint,2,opt,name=close,proto3" json:"close,omitempty"` // the producer is done; legal with zero rows
+	Whole bool                   `protobuf:"varint,3,opt,name=whole,proto3" json:"whole,omitempty"` // a row that would be rejected refuses the body; from version 2 of the rules on
+	// The least event time, in microseconds since 1970, of the rows that the producer has yet to send
+	// of the same statement or file; 0: none. From version 3 of the rules on.
+	Hold          int64 `protobuf:"zigzag64,4,opt,name=hold,proto3" json:"hold,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -621,6 +624,13 @@ func (x *Append) GetWhole() bool {
 		return x.Whole
 	}
 	return false
+}
+
+func (x *Append) GetHold() int64 {
+	if x != nil {
+		return x.Hold
+	}
+	return 0
 }
 
 // Change inserts, upserts and deletes rows of a keyed table; its payload has an operation column.
@@ -1422,11 +1432,12 @@ const file_weir_v1_header_proto_rawDesc = "" +
 	"\vcompression\x18\n" +
 	" \x01(\x0e2\x14.weir.v1.CompressionR\vcompression\x12\x1d\n" +
 	"\n" +
-	"raw_length\x18\v \x01(\rR\trawLength\"W\n" +
+	"raw_length\x18\v \x01(\rR\trawLength\"k\n" +
 	"\x06Append\x12!\n" +
 	"\x04rows\x18\x01 \x01(\v2\r.weir.v1.RowsR\x04rows\x12\x14\n" +
 	"\x05close\x18\x02 \x01(\bR\x05close\x12\x14\n" +
-	"\x05whole\x18\x03 \x01(\bR\x05whole\"+\n" +
+	"\x05whole\x18\x03 \x01(\bR\x05whole\x12\x12\n" +
+	"\x04hold\x18\x04 \x01(\x12R\x04hold\"+\n" +
 	"\x06Change\x12!\n" +
 	"\x04rows\x18\x01 \x01(\v2\r.weir.v1.RowsR\x04rows\"\x8b\x01\n" +
 	"\tStatement\x12\x10\n" +

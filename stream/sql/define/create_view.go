@@ -107,7 +107,10 @@ func (b *Binder) viewPlan(q *ast.SelectStmt) (plan.Node, error) {
 	if err := b.EmitsOnce(n); err != nil {
 		return nil, err
 	}
-	return b.Finished(withKey(n))
+	if n, err = b.Finished(withKey(n)); err != nil {
+		return nil, err
+	}
+	return b.AdmitLateRows(n)
 }
 
 func (b *Binder) viewOptions(r *catalog.Relation, into *ast.IntoClause) error {

@@ -38,7 +38,9 @@ func (b *Binder) onTimeScan(s *plan.Scan) plan.Node {
 	case r == nil:
 		return s
 	case r.ShowsLate:
-		return scanOnTime(s, b.derivedOf(r.ID, catalog.OnTime), r.Watermarks)
+		out := scanOnTime(s, b.derivedOf(r.ID, catalog.OnTime), r.Watermarks)
+		out.Implied = true
+		return out
 	case r.Kind != catalog.View || b.Punctual[r.ID]:
 		return s
 	}

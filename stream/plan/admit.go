@@ -1,0 +1,144 @@
+package plan
+
+import (
+	"errors"
+	"slices"
+
+	"weir/internal/canon"
+	"weir/stream/expr"
+	"weir/stream/value"
+)
+
+// Admit adds to the on-time rows of a stream those late rows whose window was still open when they
+// arrived, and counts the others as left out. The decision depends only on what the stream's log
+// records, so a view that is filled later takes the same rows.
+//
+// Late has the columns of OnTime, then the watermark of TimeCol that the row missed (NULL if it
+// missed only others), then its offset. Let W be that watermark less Micros. A late row is admitted
+// if its time is at least the start of W's bucket, which is the least t with Bucket(t) >=
+// Bucket(W). The watermark of the output is lowered in the same way, so no row comes below it, and
+// Bucket of it is unchanged: windows close when they would have.
+//
+// With Earliest, windows overlap and a row can be late for only some of them. It is admitted if
+// Bucket(time) >= Earliest(W), and the output has two more columns: the effective time, which is
+// at least W and carries the watermark, and Bucket(time) where that differs from the row's time.
+type Admit struct {
+	OnTime, Late Node
+	TimeCol      int   // -1: no late row is admitted, and all watermarks pass
+	Micros       int64 // allowed lateness
+	// Bucket and Earliest are non-decreasing functions of one column, a time. Earliest is the start
+	// of the first window that contains it. Without Bucket each time is its own bucket.
+	Bucket, Earliest expr.Expr
+}
+
+// Schema implements Node.
+func (n *Admit) Schema() []Field {
+	in := n.OnTime.Schema()
+	if n.Earliest == nil {
+		return in
+	}
+	return append(slices.Clip(in), Field{Name: "effective_time", Type: in[n.TimeCol].Type},
+		Field{Name: "late_time", Type: n.Bucket.Type()})
+}
+
+// Children implements Node.
+func (n *Admit) Children() []Node { return []Node{n.OnTime, n.Late} }
+
+// With implements Node.
+func (n *Admit) With(in []Node) Node {
+	c := *n
+	c.OnTime, c.Late = in[0], in[1]
+	return &c
+}
+
+// Scalars implements Node. Bucket and Earliest are not over the columns of the inputs.
+func (n *Admit) Scalars() []expr.Expr { return nil }
+
+// WithScalars implements Node.
+func (n *Admit) WithScalars([]expr.Expr) Node { return n }
+
+// props: both inputs are distinct rows of one log, so the key of one is a key of both.
+func (n *Admit) props(in []Props) Props {
+	p := Props{Key: in[0].Key, AppendOnly: in[0].AppendOnly && in[1].AppendOnly, Frozen: in[0].Frozen}
+	if n.TimeCol < 0 {
+		return p
+	}
+	p.Frozen = make([]bool, len(in[0].Frozen))
+	if n.Earliest != nil {
+		p.Frozen = append(p.Frozen, in[0].Frozen[n.TimeCol], false)
+	} else {
+		p.Frozen[n.TimeCol] = in[0].Frozen[n.TimeCol]
+	}
+	return p
+}
+
+func (n *Admit) check() error {
+	in, late := n.OnTime.Schema(), Types(n.Late.Schema())
+	if len(late) != len(in)+2 || !slices.Equal(late[:len(in)], Types(in)) ||
+		!timeKind(late[len(in)]) || late[len(in)+1].Kind != value.Int8 || len(Inputs(n.Late)) != 1 {
+		return errors.New("late rows do not match the rows that were on time")
+	}
+	if n.Micros < 0 || n.Bucket == nil && n.Earliest != nil ||
+		n.TimeCol < 0 && (n.Bucket != nil || n.Micros > 0) {
+		return errors.New("lateness and windows contradict each other")
+	}
+	if n.TimeCol < 0 {
+		return nil
+	}
+	if err := timeColumn(in, n.TimeCol); err != nil {
+		return err
+	}
+	for _, e := range [...]expr.Expr{n.Bucket, n.Earliest} {
+		if e == nil {
+			continue
+		}
+		if !timeKind(e.Type()) {
+			return errors.New("bucket is no time")
+		}
+		if err := checkExpr(e, []value.Type{in[n.TimeCol].Type}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (n *Admit) describe() string {
+	if n.TimeCol < 0 {
+		return "Admit no late rows"
+	}
+	name := []string{n.OnTime.Schema()[n.TimeCol].Name}
+	text := "Admit late rows by " + name[0]
+	if n.Bucket != nil {
+		text = "Admit late rows by " + expr.Print(n.Bucket, name)
+	}
+	if n.Earliest != nil {
+		text += ", windows from " + expr.Print(n.Earliest, name)
+	}
+	if n.Micros > 0 {
+		text += ", lateness " + seconds(n.Micros)
+	}
+	return text
+}
+
+func (n *Admit) encode(b []byte) []byte {
+	b = appendPlus1(append(b, tagAdmit), int64(n.TimeCol))
+	b = canon.AppendUvarint(b, uint64(n.Micros))
+	for _, e := range [...]expr.Expr{n.Bucket, n.Earliest} {
+		if b = canon.AppendBool(b, e != nil); e != nil {
+			b = appendExpr(b, e)
+		}
+	}
+	return b
+}
+
+func (r *reader) admit(depth int) Node {
+	n := &Admit{TimeCol: r.col() - 1, Micros: r.int64()}
+	for _, e := range [...]*expr.Expr{&n.Bucket, &n.Earliest} {
+		if r.Bool() {
+			*e = r.expr()
+		}
+	}
+	n.OnTime = r.node(depth + 1)
+	n.Late = r.node(depth + 1)
+	return n
+}

@@ -1,0 +1,175 @@
+package abcisim
+
+import (
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/cockroachdb/datadriven"
+)
+
+// closingView is a view with the columns (window end, sum), and a model of its windows.
+type closingView struct {
+	query    string
+	ends     func(t time.Time) []time.Time // of the windows that contain t
+	lateness time.Duration
+}
+
+func hopping(slide, size time.Duration) func(time.Time) []time.Time {
+	return func(t time.Time) (out []time.Time) {
+		for d := slide; d <= size; d += slide {
+			out = append(out, t.Truncate(slide).Add(d))
+		}
+		return out
+	}
+}
+
+func cumulating(t time.Time) (out []time.Time) {
+	last := t.Truncate(day).Add(day)
+	for end := t.Truncate(6 * time.Hour).Add(6 * time.Hour); !end.After(last); {
+		out, end = append(out, end), end.Add(6*time.Hour)
+	}
+	return out
+}
+
+const day = 24 * time.Hour
+
+func closingViews() []closingView {
+	const (
+		sums  = "SELECT window_end, sum(v) FROM %s GROUP BY 1"
+		byDay = "SELECT date_trunc('day', ts) + INTERVAL '1 day', sum(v) FROM %s GROUP BY 1"
+		hop   = "HOP(%s, ts, INTERVAL '6 hours', INTERVAL '1 day')"
+	)
+	daily, sliding := hopping(day, day), hopping(6*time.Hour, day)
+	over := func(format, from string) string { return fmt.Sprintf(format, from) }
+	return []closingView{
+		{query: over(sums, "TUMBLE(s, ts, INTERVAL '1 day')"), ends: daily},
+		{query: over(sums, "TUMBLE(s, ts, INTERVAL '1 day')"), ends: daily, lateness: 5 * time.Hour},
+		{query: over(byDay, "s WHERE k = 1"), ends: daily},
+		{query: over(byDay, "hourly"), ends: daily},
+		{query: over(byDay, "plain"), ends: daily},
+		{query: over(byDay, "(SELECT DISTINCT ts, v FROM s) d"), ends: daily},
+		{query: over(byDay, "s JOIN t FOR SYSTEM_TIME AS OF s.ts ON t.k = s.k"), ends: daily},
+		{query: over(byDay, "(SELECT a.ts, b.v FROM s a JOIN s b ON a.v = b.v AND "+
+			"b.ts BETWEEN a.ts - INTERVAL '1 hour' AND a.ts) j"), ends: daily},
+		{query: over(byDay, "(SELECT ts, v FROM s WHERE v % 2 = 0 UNION ALL "+
+			"SELECT ts, v FROM s WHERE v % 2 = 1) u"), ends: daily},
+		{query: "SELECT window_end, v FROM (SELECT window_end, sum(v) OVER w AS v, row_number() OVER " +
+			"(w ORDER BY v) AS n FROM TUMBLE(s, ts, INTERVAL '1 day') " +
+			"WINDOW w AS (PARTITION BY window_end)) r WHERE n = 1", ends: daily},
+		{query: over(sums, over(hop, "s")), ends: sliding},
+		{query: over(sums, over(hop, "s")), ends: sliding, lateness: 5 * time.Hour},
+		{query: over(sums, over(hop, "(SELECT ts, v + 0 AS v FROM s WHERE k = 1)")), ends: sliding},
+		{query: "SELECT window_end, sum(DISTINCT v) FROM " + over(hop, "s") +
+			" GROUP BY 1", ends: sliding},
+		{query: "SELECT window_end, (avg(v * 1) * count(*))::int FROM " + over(hop, "s") +
+			" GROUP BY k, window_start, window_end", ends: sliding},
+		{query: "SELECT * FROM sliding", ends: sliding},
+		{query: over(sums, "CUMULATE(s, ts, INTERVAL '6 hours', INTERVAL '1 day')"), ends: cumulating},
+	}
+}
+
+// arrival is a row with the watermark before its transaction.
+type arrival struct {
+	at, watermark time.Time
+	v             int
+}
+
+// expect returns the rows of a view at a watermark, and how many rows some window has missed.
+func (c closingView) expect(rows []arrival, watermark time.Time) (string, uint64) {
+	sums, missed := map[string]int{}, uint64(0)
+	for _, r := range rows {
+		all := true
+		for _, end := range c.ends(r.at) {
+			if !end.Add(c.lateness).After(r.watermark) {
+				all = false
+			} else if !end.After(watermark) {
+				sums[end.Format(time.DateTime)] += r.v
+			}
+		}
+		if !all {
+			missed++
+		}
+	}
+	var out strings.Builder
+	for _, end := range slices.Sorted(maps.Keys(sums)) {
+		fmt.Fprintf(&out, "  %s+00 | %d\n", end, sums[end])
+	}
+	return out.String(), missed
+}
+
+// A window has exactly the rows that arrived before it closed, in a view that was always there and
+// in one that is created afterwards, however the transactions are divided into blocks.
+func TestRowIsLeftOutOnlyOfClosedWindows(t *testing.T) {
+	x := newScript(t, &datadriven.TestData{})
+	exec := x.must
+	exec(`CREATE TABLE t (k int PRIMARY KEY) WITH (history = true); INSERT INTO t VALUES (1);
+		CREATE STREAM s (k int, ts timestamptz, v int, WATERMARK FOR ts AS ts - INTERVAL '1 hour');
+		CREATE VIEW plain AS SELECT ts, v FROM s;
+		CREATE MATERIALIZED VIEW hourly AS SELECT date_trunc('hour', ts) AS ts, sum(v) AS v
+			FROM s GROUP BY 1;
+		CREATE MATERIALIZED VIEW sliding AS SELECT window_end, sum(v)
+			FROM HOP(s, ts, INTERVAL '6 hours', INTERVAL '1 day') GROUP BY 1`)
+	views := closingViews()
+	create := func(prefix string) {
+		for i, c := range views {
+			with := ""
+			if c.lateness > 0 {
+				with = fmt.Sprintf("WITH (allowed_lateness = '%.0f hours')", c.lateness.Hours())
+			}
+			exec(fmt.Sprintf("CREATE MATERIALIZED VIEW %s%d %s AS %s EMIT ON WINDOW CLOSE",
+				prefix, i, with, c.query))
+		}
+	}
+	create("early")
+	rng, clock := rand.New(rand.NewPCG(4, 31)), x.now.Add(3*day).Truncate(time.Hour)
+	x.now = clock.Add(30 * day)
+	var rows []arrival
+	var watermark time.Time
+	for len(rows) < 120 {
+		clock = clock.Add(time.Duration(rng.IntN(6)) * time.Hour)
+		var values []string
+		before := watermark
+		for range 3 {
+			r := arrival{clock.Add(-time.Duration(rng.IntN(1<<rng.IntN(7))) * time.Hour), before, len(rows)}
+			rows = append(rows, r)
+			values = append(values, fmt.Sprintf("(1, '%s', %d)", r.at.Format(time.RFC3339), r.v))
+			if w := r.at.Add(-time.Hour); w.After(watermark) {
+				watermark = w
+			}
+		}
+		exec("INSERT INTO s (k, ts, v) VALUES " + strings.Join(values, ", "))
+		if len(rows) == 60 {
+			exec("ALTER STREAM s ADD COLUMN note text")
+			if err := x.crash(x.nodes[1]); err != nil {
+				t.Fatal(err)
+			}
+		}
+	}
+	create("later")
+	filled := func() bool { return !strings.Contains(x.status(), "backfilling") }
+	for x.known = true; !filled(); { // the oracle is asked once, at the end
+		x.block(nil)
+	}
+	x.known = false
+	x.block(nil)
+	snap := x.nodes[0].app.Snapshot()
+	for i, c := range views {
+		want, missed := c.expect(rows, watermark)
+		for _, name := range []string{fmt.Sprint("early", i), fmt.Sprint("later", i)} {
+			if got := x.query("SELECT * FROM " + name + " ORDER BY 1"); got != want {
+				t.Errorf("%s, %s, has\n%swant\n%s", name, c.query, got, want)
+			}
+			if got := snap.LeftOut(snap.Catalog.Lookup(name).ID); got != missed {
+				t.Errorf("%s, %s, counts %d late rows, want %d", name, c.query, got, missed)
+			}
+		}
+	}
+	if err := x.recut(); err != nil {
+		t.Fatal(err)
+	}
+}
