@@ -156,8 +156,9 @@ func allKinds() []string {
 			all = append(all, fmt.Sprintf("field %s.%s", m.Name(), m.Fields().Get(k).Name()))
 		}
 	}
-	// Validators of version 2 refuse the operation run.
+	// Validators of version 2 refuse the operation run, and holds.
 	return slices.DeleteFunc(all, func(kind string) bool {
-		return kind == "field Operation.run" || strings.HasPrefix(kind, "field Run.")
+		return kind == "field Operation.run" || strings.HasPrefix(kind, "field Run.") ||
+			kind == "field Append.hold"
 	})
 }
