@@ -38,6 +38,9 @@ func (s *State) answer(p plan.Node) (*engine.Rows, *tx.Reject) {
 		}
 		return rows, nil
 	}}
+	if s.held != nil {
+		h.Once = s.held.once
+	}
 	rows, err := h.Answer(p)
 	if e, ok := errors.AsType[*value.Error](err); ok {
 		return nil, tx.RejectSQL(e.SQLState, e.Msg)

@@ -16,6 +16,7 @@ type held struct {
 	marks []int // of the overlays that there were
 	past  map[ledger.Unit]*past
 	given map[int][][]value.Datum // rows of its parts, by their numbers: see plan.Given
+	once  map[int][][]value.Datum // rows of its volatile subqueries: see plan.Once
 }
 
 // past is an overlay as it was, for reading.
@@ -29,7 +30,7 @@ func (s *State) Hold() (release func()) {
 	before := s.held
 	s.held = &held{
 		marks: s.Mark().overlays, past: map[ledger.Unit]*past{},
-		given: map[int][][]value.Datum{},
+		given: map[int][][]value.Datum{}, once: map[int][][]value.Datum{},
 	}
 	return func() { s.held = before }
 }

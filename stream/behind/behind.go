@@ -14,6 +14,9 @@ type Host struct {
 	// Run gives all rows of a plan, the columns that are hidden behind the others.
 	Run func(p plan.Node) (*engine.Rows, error)
 	Env expr.Env
+	// Once has the rows of each plan.Once that has run. The plans of one statement share it; it may
+	// be nil if there is only one.
+	Once map[int][][]value.Datum
 }
 
 // Answer runs a plan, and gives all of its rows, the columns that are hidden behind the others.
@@ -115,6 +118,9 @@ func (h *Host) settled(p plan.Node) (plan.Node, error) {
 	if !plan.Draws(p) {
 		return p, nil
 	}
+	if once, ok := p.(*plan.Once); ok {
+		return h.once(once)
+	}
 	children := slices.Clone(p.Children())
 	for i, c := range children {
 		var err error
@@ -163,8 +169,31 @@ func (h *Host) settled(p plan.Node) (plan.Node, error) {
 	return out, nil
 }
 
-// shown shows all columns of a plan, in their places.
+// once evaluates a subquery the first time that it is read.
+func (h *Host) once(n *plan.Once) (plan.Node, error) {
+	rows, ok := h.Once[n.Number]
+	if !ok {
+		p, err := h.settled(n.Input)
+		if err != nil {
+			return nil, err
+		}
+		out, err := h.Run(shown(p))
+		if err != nil {
+			return nil, err
+		}
+		if h.Once == nil {
+			h.Once = map[int][][]value.Datum{}
+		}
+		rows, h.Once[n.Number] = out.Rows, out.Rows
+	}
+	return &plan.Values{Fields: n.Schema(), Rows: rows}, nil
+}
+
+// shown shows all columns of a plan, in their places. A Sort stays on top.
 func shown(p plan.Node) plan.Node {
+	if s, ok := p.(*plan.Sort); ok {
+		return s.With([]plan.Node{shown(s.Input)})
+	}
 	out := &plan.Project{Input: p}
 	for i, f := range p.Schema() {
 		out.Exprs = append(out.Exprs, expr.Column{Index: i, T: f.Type})

@@ -27,7 +27,7 @@ type Program struct {
 	Inputs  []uint32 // relations that it reads, each once, in order of first appearance
 }
 
-// Compile builds a fresh circuit, with empty state, for a plan. Sort may stand at the root only.
+// Compile builds a fresh circuit, with empty state, for a plan. Sort may cut at the root only.
 func Compile(root plan.Node) (*Program, error) { return compile(root, compiler{}) }
 
 // fusedCodec is the plan codec from which on a view has one operator for sessions and their
@@ -186,6 +186,12 @@ func (c *compiler) build(n plan.Node) (built, error) {
 		return c.over(op, n)
 	case *plan.Flatten:
 		return c.flatten(op, n)
+	case *plan.Once: // its rows have taken its place before it runs, so this is for EXPLAIN
+		return c.node(n.Input)
+	case *plan.Sort:
+		if n.Limit < 0 && n.Offset == 0 {
+			return c.node(n.Input)
+		}
 	case *plan.Values:
 		types := plan.Types(n.Fields)
 		rows := batch.FromRows(types, n.Rows, nil)

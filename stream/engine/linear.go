@@ -56,11 +56,12 @@ func NewLinear(p plan.Node) (*Linear, error) {
 	return l, nil
 }
 
-// unordered takes off the order by a hidden number in which the rows of a table without a key are
-// shown: changes have an order of their own.
+// unordered takes off an order that the query only implies, such as that of the rows of a table
+// without a key: changes have an order of their own.
 func unordered(p plan.Node) plan.Node {
 	s, ok := p.(*plan.Sort)
-	if ok && s.Limit < 0 && s.Offset == 0 && len(s.Keys) == 1 && s.Schema()[s.Keys[0].Col].Hidden {
+	if ok && (s.Implied ||
+		s.Limit < 0 && s.Offset == 0 && len(s.Keys) == 1 && s.Schema()[s.Keys[0].Col].Hidden) {
 		return s.Input
 	}
 	return p

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"weir/stream/fn"
+	"weir/stream/fn/draws"
 	"weir/stream/fn/library"
 	"weir/stream/value"
 )
@@ -46,6 +47,9 @@ func check(e Expr, input []value.Type, depth int) *value.Error {
 	case Const:
 		return checkConst(e)
 	case *Call:
+		if e.Fn == draws.Let || e.Fn == draws.LetValue {
+			return checkLet(e)
+		}
 		return checkCall(e)
 	case *And:
 		return checkArgs(e.Args, value.Bool)

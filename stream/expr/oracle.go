@@ -4,6 +4,7 @@ import "weir/stream/value"
 
 import (
 	"weir/stream/fn"
+	"weir/stream/fn/draws"
 	"weir/stream/fn/library"
 )
 
@@ -16,6 +17,9 @@ func EvalRow(e Expr, row []value.Datum, env fn.Env) (value.Datum, *value.Error) 
 	case Const:
 		return e.D, nil
 	case *Call:
+		if e.Fn == draws.Let {
+			return evalLet(e, row, env)
+		}
 		return evalCall(e, row, env)
 	case *And:
 		return evalAnd(e, row, env)

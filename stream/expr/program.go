@@ -7,6 +7,7 @@ import (
 	"weir/internal/invariant"
 	"weir/stream/batch"
 	"weir/stream/fn"
+	"weir/stream/fn/draws"
 	"weir/stream/fn/library"
 	"weir/stream/value"
 )
@@ -132,6 +133,9 @@ func (c *compiler) form(e Expr) node {
 		v.AppendDatum(e.D)
 		return constNode{v}
 	case *Call:
+		if e.Fn == draws.Let { // for EXPLAIN: programs never evaluate volatile functions
+			return c.compile(e.Args[2])
+		}
 		f, _ := library.Find(e.Fn)
 		return c.share(e, &callNode{
 			fn: e.Fn, f: f, args: c.all(e.Args), t: e.T, in: typesOf(f, e.Args),

@@ -152,6 +152,17 @@ func Draws(e Expr) bool {
 	return found
 }
 
+// ChangesSequence reports whether a part of e calls nextval or setval.
+func ChangesSequence(e Expr) bool {
+	found := false
+	Walk(e, func(e Expr) bool {
+		c, ok := e.(*Call)
+		found = found || ok && (c.Fn == draws.Next || c.Fn == draws.Set)
+		return !found
+	})
+	return found
+}
+
 // Random reports whether a part of e draws something that is not the next number of a sequence.
 func Random(e Expr) bool {
 	found := false

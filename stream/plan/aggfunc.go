@@ -12,6 +12,8 @@ const (
 	Sum            = aggregates.Sum
 	Min            = aggregates.Min
 	Max            = aggregates.Max
+	MinBy          = aggregates.MinBy
+	MaxBy          = aggregates.MaxBy
 	Avg            = aggregates.Avg
 	BoolAnd        = aggregates.BoolAnd
 	BoolOr         = aggregates.BoolOr

@@ -152,12 +152,13 @@ func (c AggCall) check(in []Field) error {
 	if c.Filter >= 0 && in[c.Filter].Type.Kind != value.Bool {
 		return errors.New("filter of an aggregate is not boolean")
 	}
-	return c.checkOrder()
+	return c.checkOrder(in)
 }
 
 // checkOrder judges ORDER BY: functions of WITHIN GROUP order by their argument alone, DISTINCT
-// ones by arguments, since nothing says which of several equal ones would stand for all.
-func (c AggCall) checkOrder() error {
+// ones by arguments, since nothing says which of several equal ones would stand for all. An
+// argument that may hold enums can be ordered by its rank instead, which depends on it alone.
+func (c AggCall) checkOrder(in []Field) error {
 	within := c.Func.Def().WithinGroup
 	if within && len(c.OrderBy) > 1 {
 		return errors.New("WITHIN GROUP with several keys")
@@ -166,11 +167,15 @@ func (c AggCall) checkOrder() error {
 		if within && k.Col != c.Arg {
 			return errors.New("WITHIN GROUP orders by another column than the argument")
 		}
-		if c.Distinct && k.Col != c.Arg && k.Col != c.Extra {
+		if c.Distinct && k.Col != c.Arg && k.Col != c.Extra && !c.takesEnum(in) {
 			return errors.New("DISTINCT aggregate orders by what is no argument")
 		}
 	}
 	return nil
+}
+
+func (c AggCall) takesEnum(in []Field) bool {
+	return c.Arg >= 0 && HasEnum(in[c.Arg].Type) || c.Extra >= 0 && HasEnum(in[c.Extra].Type)
 }
 
 func (n *Aggregate) describe() string {

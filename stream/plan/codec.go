@@ -45,6 +45,7 @@ const (
 	tagMatch       = 21
 	tagInStep      = 22 // a Flatten of several calls
 	tagGiven       = 23 // of no plan that is kept
+	tagOnce        = 24
 	tagAdmit       = 28
 )
 
@@ -174,7 +175,7 @@ func (r *reader) decoder(tag byte) func(depth int) Node {
 		tagTopN: r.topN, tagOver: r.over, tagSession: r.session, tagTemporal: r.temporal,
 		tagLateness: r.lateness, tagFlatten: r.flatten, tagRecursive: r.recursive,
 		tagSelf: r.self, tagAsof: r.asof, tagMatch: r.match, tagAdmit: r.admit,
-		tagInStep: r.inStep, 255: nil,
+		tagInStep: r.inStep, tagOnce: r.once, 255: nil,
 	}[tag]
 }
 

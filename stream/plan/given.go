@@ -17,6 +17,8 @@ type Given struct {
 	Number int // of the part
 	Fields []Field
 	Key    []int // columns of which no two rows have the same values; nil: none are known
+	// Numbered: the last of the fields is the position of the row, which Fill adds.
+	Numbered bool
 }
 
 // Schema implements Node.
@@ -69,7 +71,14 @@ func GivenBy(n Node) (out []int) {
 // Fill puts rows in the place of each Given.
 func Fill(n Node, rows func(number int) [][]value.Datum) Node {
 	if g, ok := n.(*Given); ok {
-		return &Values{Fields: g.Fields, Rows: rows(g.Number)}
+		out := &Values{Fields: g.Fields, Rows: rows(g.Number)}
+		if g.Numbered {
+			out.Rows = slices.Clone(out.Rows)
+			for i, r := range out.Rows {
+				out.Rows[i] = append(slices.Clip(r), value.NewInt8(int64(i)))
+			}
+		}
+		return out
 	}
 	old := n.Children()
 	kids, changed := make([]Node, len(old)), false

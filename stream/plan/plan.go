@@ -81,3 +81,18 @@ func Width(n Node) int {
 	}
 	return len(n.Schema())
 }
+
+// HasEnum reports whether a type is an enum, or an array or record that contains one.
+func HasEnum(t value.Type) bool {
+	switch t.Kind {
+	case value.Array:
+		return HasEnum(t.ElemType())
+	case value.Record:
+		for _, f := range t.RecordFields() {
+			if HasEnum(f.Type) {
+				return true
+			}
+		}
+	}
+	return t.EnumNumber() > 0
+}

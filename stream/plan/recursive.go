@@ -94,7 +94,7 @@ func Linear(n Node) bool {
 	switch n := n.(type) {
 	case *Self:
 		return true
-	case *Filter, *Project, *Window, *Flatten, *UnionAll:
+	case *Filter, *Project, *Window, *Flatten, *UnionAll, *Sort:
 	case *Join:
 		if n.Kind == FullJoin || n.Kind != InnerJoin && selves(n.Left) == 0 {
 			return false

@@ -9,14 +9,20 @@ import (
 	"weir/stream/expr"
 )
 
-// Sort orders its input and cuts it. Only at the root of a query; Limit < 0: none. Ties: rows
-// whose keys equal those of the last row within the limit come too (FETCH ... WITH TIES).
+// Sort orders its input and cuts it. Limit < 0: none. Ties: rows whose keys equal those of the last
+// row within the limit come too (FETCH ... WITH TIES).
+//
+// Below the root a Sort has no limit, and only records the order of a subquery: for package
+// sql/order, and for the volatile functions of the projection above it.
 type Sort struct {
 	Input  Node
 	Keys   []SortKey
 	Limit  int64
 	Offset int64
 	Ties   bool
+	// Implied: the query has no ORDER BY or LIMIT, and the keys are the order of its input. It is not
+	// encoded.
+	Implied bool
 }
 
 // Schema implements Node.

@@ -17,6 +17,10 @@ const (
 	Random fn.Func = "random()"
 	UUID   fn.Func = "gen_random_uuid()"
 	Ask    fn.Func = "ask(text,text,text)" // a function of the session by its name, see fn.Asked
+
+	// Let and LetValue are evaluated by package expr itself: see expr.NewLet.
+	Let      fn.Func = "let()"
+	LetValue fn.Func = "let_value(int8)"
 )
 
 type datums = []value.Datum
@@ -62,6 +66,8 @@ func Functions() []*fn.Form {
 			out, err := s.Ask(a[0].S, a[1].S, a[2].S)
 			return value.NewText(out), err
 		}, value.Text, value.Text, value.Text),
+		draw("let", value.Text, unbound),
+		draw("let_value", value.Text, unbound, value.Int8),
 	}
 }
 
@@ -84,4 +90,9 @@ func draw(
 
 func unsupported(name string) *value.Error {
 	return value.Errorf(value.StateUnsupported, "%s() is not supported here", name)
+}
+
+// unbound stands for the forms that only expr.EvalRow can evaluate.
+func unbound(fn.Draws, datums) (value.Datum, *value.Error) {
+	return value.NullDatum, unsupported("let")
 }

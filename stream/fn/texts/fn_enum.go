@@ -7,14 +7,48 @@ import (
 	"weir/stream/value"
 )
 
-// EnumLabel names the function of casts to an enum.
-const EnumLabel fn.Func = "enum_label(text,text[],text)"
+// The functions that the binder uses for enums.
+const (
+	// EnumLabel is a cast to an enum.
+	EnumLabel fn.Func = "enum_label(text,text[],text)"
+	// EnumRanks replaces the elements of an array by their positions among the labels.
+	EnumRanks fn.Func = "enum_ranks(text[],text[])"
+	// EnumLabels stands for the labels of the enum with a number in the plan of a plain view. Each
+	// use of the view replaces it by the labels of that time.
+	EnumLabels fn.Func = "enum_labels(int4)"
+)
 
-// labels are what casts to an enum are made of.
+// labels are the functions behind casts and comparisons of enums.
 func labels() []*fn.Form {
-	f := fn.Define("enum_label", value.Text, enumLabel, value.Text, fn.ArrayOf(value.Text), value.Text)
-	f.Hidden = true
-	return []*fn.Form{f}
+	list := fn.ArrayOf(value.Text)
+	forms := []*fn.Form{
+		fn.Define("enum_label", value.Text, enumLabel, value.Text, list, value.Text),
+		fn.Define("enum_ranks", fn.ArrayOf(value.Int4), enumRanks, list, list),
+		fn.Define("enum_labels", list, enumLabels, value.Int4),
+	}
+	for _, f := range forms {
+		f.Hidden = true
+	}
+	return forms
+}
+
+func enumRanks(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+	positions := map[string]value.Datum{}
+	for i, label := range value.ArrayElems(a[1]) {
+		positions[label.S] = value.NewInt4(int32(i + 1))
+	}
+	elems := value.ArrayElems(a[0])
+	for i, d := range elems {
+		if !d.IsNull() {
+			elems[i] = positions[d.S]
+		}
+	}
+	return value.NewShapedArray(value.Of(value.Int4), value.ArrayDims(a[0]), elems), nil
+}
+
+// enumLabels always fails, so that constant folding leaves the call in place.
+func enumLabels(*fn.Context, []value.Datum) (value.Datum, *value.Error) {
+	return value.NullDatum, value.Errorf(value.StateUnsupported, "the labels of an enum are not known here")
 }
 
 // enumLabel is a text that is one of the labels of an enum, whose name is the last argument.

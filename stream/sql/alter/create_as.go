@@ -5,6 +5,7 @@ import (
 
 	"weir/stream/catalog"
 	"weir/stream/plan"
+	"weir/stream/sql/order"
 	"weir/stream/sql/scope"
 	"weir/stream/sql/statement"
 	"weir/stream/value"
@@ -59,7 +60,11 @@ func (b *Binder) CreateTableAs(s *ast.CreateTableAsStmt) (statement.Statement, e
 		return nil, err
 	}
 	st := &statement.CreateTableAs{Relation: r}
-	if !s.Into.SkipData {
+	switch {
+	case s.Into.SkipData:
+	case b.Options.RowOrder:
+		st.Source, err = b.FinishedFor(n, order.Inserted)
+	default:
 		st.Source, err = b.Finished(n)
 	}
 	return st, err

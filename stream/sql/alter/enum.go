@@ -1,11 +1,13 @@
 package alter
 
 import (
+	"bytes"
 	"slices"
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/stream/catalog"
+	"weir/stream/expr"
 	"weir/stream/sql/define"
 	"weir/stream/sql/scope"
 	"weir/stream/sql/statement"
@@ -105,6 +107,9 @@ func (b *Binder) AlterEnum(s *ast.AlterEnumStmt) (statement.Statement, error) {
 		b.Notice("42710", "enum label \""+s.NewVal+"\" already exists, skipping", "")
 		return st, nil
 	}
+	if err := b.mayAddLabel(old); err != nil {
+		return nil, err
+	}
 	place := len(old.Columns)
 	if s.NewValNeighbor != "" {
 		if place = define.ColumnNamed(old.Columns, s.NewValNeighbor); place < 0 {
@@ -117,6 +122,40 @@ func (b *Binder) AlterEnum(s *ast.AlterEnumStmt) (statement.Statement, error) {
 	}
 	st.Relation = &next
 	return st, b.addLabel(&next, place, s.NewVal)
+}
+
+// mayAddLabel refuses a new label while a stored plan or expression has the list of labels built
+// in, to compare or cast by it: it would not know the new one. Plain views look the labels up.
+func (b *Binder) mayAddLabel(enum *catalog.Relation) error {
+	if !b.Options.EnumOrder {
+		return nil
+	}
+	labels := expr.AppendExpr(nil, b.Labels(enum))
+	has := func(code []byte) bool {
+		b.PaySearch(len(code))
+		return bytes.Contains(code, labels)
+	}
+	user := ""
+	for _, r := range slices.Concat(b.Catalog.TypedBy(enum), b.Catalog.Users(enum.ID),
+		b.Catalog.Next().Users(enum.ID)) {
+		b.PayDefinition(r)
+		if r.Kind != catalog.PlainView && (has(r.Plan) || has(catalog.AppendDefinition(nil, r))) {
+			user = define.KindWord(r.Kind) + " " + r.Name
+		}
+	}
+	for _, f := range b.Catalog.Functions("") {
+		if has(f.Body) {
+			user = "function " + f.Name
+		}
+	}
+	if user == "" {
+		return nil
+	}
+	e := b.Errorf(b.Raw.Offset, scope.StateDependents,
+		"cannot add a value to type %s because %s depends on its list of labels", enum.Name, user)
+	e.Hint = "Drop the view, function or constraint that orders by the type or casts to it, " +
+		"add the value, and create it again."
+	return e
 }
 
 // DropTypes binds DROP TYPE. Columns keep their type: it goes when they have gone.

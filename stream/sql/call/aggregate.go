@@ -168,6 +168,9 @@ func (b *Binder) aggregateArgs(
 		}
 	}
 	call.Func, call.Type, call.Order = sig.Func, sig.Result, order
+	if err := b.keepEnum(call, f, args, es); err != nil {
+		return err
+	}
 	call.Arg = es[0]
 	if len(es) > 1 {
 		call.Extra = es[1]
@@ -178,6 +181,23 @@ func (b *Binder) aggregateArgs(
 		if call.Direct {
 			call.Extra = es[0]
 		}
+	}
+	return nil
+}
+
+// keepEnum leaves the argument of an aggregate that picks a value by order its enum type, for
+// order.RankEnums to find.
+func (b *Binder) keepEnum(
+	call *expression.AggCall, f *ast.FuncCall, args []scope.Scalar, es []expr.Expr,
+) error {
+	last := len(args) - 1
+	t := args[last].Type()
+	switch {
+	case !b.Options.EnumOrder || !plan.HasEnum(t):
+	case f.AggWithinGroup && t.EnumNumber() == 0:
+		return b.Unsupported(f.Location(), call.Name+" over arrays or rows with enums is", "")
+	case f.AggWithinGroup || call.Func == plan.Min || call.Func == plan.Max:
+		es[last], call.Type = args[last].Expr, t
 	}
 	return nil
 }

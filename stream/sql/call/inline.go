@@ -1,6 +1,8 @@
 package call
 
 import (
+	"slices"
+
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/fn/library"
@@ -65,7 +67,7 @@ func (b *Binder) overload(at int, list []*catalog.Function, args []scope.Scalar)
 }
 
 // inline puts arguments into the body of a function. An argument that the body reads twice is
-// evaluated twice, which costs and changes nothing; MaxRepeated bounds it.
+// evaluated twice, unless it is volatile; MaxRepeated bounds it.
 func (b *Binder) inline(
 	at int, f *catalog.Function, args []scope.Scalar, c *expression.Place,
 ) (scope.Scalar, error) {
@@ -77,11 +79,14 @@ func (b *Binder) inline(
 	b.Called = true
 	with := make([]expr.Expr, len(args))
 	var nulls []expr.Expr
+	binds := make([]func(expr.Expr) expr.Expr, len(args))
+	b.AvoidLets(body)
 	for i, a := range args {
 		if with[i], err = b.Implicit(a, f.Args[i].Type); err != nil {
 			return scope.Scalar{}, err
 		}
-		if f.Strict {
+		a, binds[i] = b.Shared(scope.Scalar{Expr: with[i], At: a.At})
+		if with[i] = a.Expr; f.Strict {
 			isNull, err := b.Apply(at, "is_null", scope.Scalar{Expr: with[i], At: a.At})
 			if err != nil {
 				return scope.Scalar{}, err
@@ -103,6 +108,9 @@ func (b *Binder) inline(
 			Whens: []expr.Expr{scope.AnyOf(nulls)}, Thens: []expr.Expr{expr.Const{T: f.Result}},
 			Else: out, T: f.Result,
 		}
+	}
+	for _, bind := range slices.Backward(binds) {
+		out = bind(out)
 	}
 	return scope.Scalar{Expr: out, At: at}, nil
 }

@@ -161,6 +161,9 @@ func (b *Binder) ResolveSet(
 			"You might need to add explicit type casts."
 		return call, nil, e
 	}
+	if b.Options.EnumOrder && name == "unnest" && plan.HasEnum(types[0]) {
+		cols[0].Type = types[0].ElemType()
+	}
 	call.Fn, call.Width = fn, len(cols)
 	for i, a := range args {
 		e, err := b.Implicit(a, casts[i])

@@ -34,7 +34,7 @@ func withKey(n plan.Node) plan.Node {
 // keepKey adds what a node needs for a key after its columns, which keep their places.
 func keepKey(n plan.Node) plan.Node {
 	switch n := n.(type) {
-	case *plan.Filter, *plan.EmitOnClose:
+	case *plan.Filter, *plan.EmitOnClose, *plan.Sort:
 		return n.With([]plan.Node{keepKey(n.Children()[0])})
 	case *plan.Project:
 		return keepProjected(n)

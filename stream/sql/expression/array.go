@@ -178,6 +178,9 @@ func (b *Binder) overArray(e *ast.A_Expr, c *Place) (scope.Scalar, error) {
 	if err != nil {
 		return scope.Scalar{}, err
 	}
+	if l, r, err = b.EnumQuantified(scope.LastPart(e.Name), l, r); err != nil {
+		return scope.Scalar{}, err
+	}
 	fn, casts,
 		err := library.ResolveArray(scope.LastPart(e.Name), e.Kind == ast.AEXPR_OP_ALL, l.Type(),
 		r.Type())

@@ -333,6 +333,7 @@ func (b *Binder) caseExpr(e *ast.CaseExpr, c *Place) (scope.Scalar, error) {
 	}
 	c = c.withoutSets("CASE")
 	var arg *scope.Scalar
+	bind := func(e expr.Expr) expr.Expr { return e }
 	if !parse.IsNil(e.Arg) {
 		s, err := b.Expr(e.Arg, c)
 		if err != nil {
@@ -341,6 +342,7 @@ func (b *Binder) caseExpr(e *ast.CaseExpr, c *Place) (scope.Scalar, error) {
 		if s, err = b.Settled(s); err != nil {
 			return scope.Scalar{}, err
 		}
+		s, bind = b.Shared(s)
 		arg = &s
 	}
 	out := &expr.Case{}
@@ -376,7 +378,7 @@ func (b *Binder) caseExpr(e *ast.CaseExpr, c *Place) (scope.Scalar, error) {
 	if !parse.IsNil(e.Defresult) {
 		out.Else = es[len(es)-1]
 	}
-	return scope.Scalar{Expr: out, At: e.Location()}, nil
+	return scope.Scalar{Expr: bind(out), At: e.Location()}, nil
 }
 
 // when binds the condition of one branch: CASE x WHEN y compares.

@@ -140,6 +140,7 @@ func (b *Binder) nullif(e *ast.A_Expr, c *Place) (scope.Scalar, error) {
 			return scope.Scalar{}, err
 		}
 	}
+	l, bind := b.Shared(l)
 	if err := b.Repeat(l); err != nil {
 		return scope.Scalar{}, err
 	}
@@ -148,9 +149,9 @@ func (b *Binder) nullif(e *ast.A_Expr, c *Place) (scope.Scalar, error) {
 		return scope.Scalar{}, err
 	}
 	t := l.Type()
-	return scope.Scalar{At: e.Location(), Expr: &expr.Case{
+	return scope.Scalar{At: e.Location(), Expr: bind(&expr.Case{
 		Whens: []expr.Expr{eq.Expr}, Thens: []expr.Expr{expr.Const{T: t}}, Else: l.Expr, T: t,
-	}}, nil
+	})}, nil
 }
 
 // in binds x IN (a, b, ...) as x = a OR x = b ..., and NOT IN as x <> a AND x <> b ...
@@ -184,6 +185,7 @@ func (b *Binder) in(e *ast.A_Expr, c *Place) (scope.Scalar, error) {
 	if scope.LastPart(e.Name) == "<>" {
 		op, join = "<>", scope.AllOf
 	}
+	l, bind := b.Shared(l)
 	conds := make([]expr.Expr, len(items))
 	for i, s := range items {
 		if i > 0 {
@@ -197,7 +199,7 @@ func (b *Binder) in(e *ast.A_Expr, c *Place) (scope.Scalar, error) {
 		}
 		conds[i] = s.Expr
 	}
-	return scope.Scalar{Expr: join(conds), At: e.Location()}, nil
+	return scope.Scalar{Expr: bind(join(conds)), At: e.Location()}, nil
 }
 
 // listOfReals reads several constants beside a real as reals, since PostgreSQL makes them an array

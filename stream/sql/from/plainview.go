@@ -6,6 +6,8 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/stream/catalog"
+	"weir/stream/expr"
+	"weir/stream/fn/draws"
 	"weir/stream/plan"
 	"weir/stream/sql/scope"
 )
@@ -49,8 +51,50 @@ func (b *Binder) viewed(
 	r *catalog.Relation, through []plan.PlainView, at int,
 ) (plan.Node, error) {
 	b.Views = append(b.Views, r.ID)
-	n := b.Decode(r.Plan)
+	n, err := b.refreshed(b.Decode(r.Plan), map[int]int{}, at)
+	if err != nil {
+		return nil, err
+	}
 	return b.placed(n, append(slices.Clip(through), plan.PlainView{ID: r.ID, Owner: r.Owner}), at)
+}
+
+// refreshed prepares the stored plan of a plain view for one use: enums get their present labels,
+// and volatile subqueries get numbers of their own, which onces records.
+func (b *Binder) refreshed(n plan.Node, onces map[int]int, at int) (plan.Node, error) {
+	if !b.Options.RowOrder && !b.Options.EnumOrder {
+		return n, nil
+	}
+	kids, es := slices.Clone(n.Children()), slices.Clone(n.Scalars())
+	var err error
+	for i, c := range kids {
+		if kids[i], err = b.refreshed(c, onces, at); err != nil {
+			return nil, err
+		}
+	}
+	once, volatile := n.(*plan.Once)
+	for i, e := range es {
+		es[i], volatile = b.WithLabels(e), volatile || expr.Draws(e)
+	}
+	if volatile && b.InView {
+		return nil, b.Unsupported(at, "a view with volatile functions in a materialized view is",
+			"Every validator must get the same value.")
+	}
+	b.Draws = b.Draws || volatile
+	b.Sets = b.Sets || slices.ContainsFunc(es, setsSequence)
+	if once == nil {
+		return n.With(kids).WithScalars(es), nil
+	}
+	if onces[once.Number] == 0 {
+		onces[once.Number] = b.NextOnce()
+	}
+	return &plan.Once{Input: kids[0], Number: onces[once.Number]}, nil
+}
+
+func setsSequence(e expr.Expr) bool {
+	return !scope.WalkWhile(e, func(e expr.Expr) bool {
+		c, ok := e.(*expr.Call)
+		return !ok || c.Fn != draws.Set
+	})
 }
 
 // placed puts relations in the place of what the query of a plain view scans.

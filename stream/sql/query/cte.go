@@ -71,7 +71,9 @@ func (b *Binder) bindCTE(s *scope.WithQuery) error {
 	} else {
 		err = b.plainCTE(c, q, s)
 	}
-	s.From, s.Pending = b.Reads-before, nil
+	if s.From, s.Pending = b.Reads-before, nil; err == nil {
+		s.Node = b.Stable(s.Node)
+	}
 	return err
 }
 
@@ -94,6 +96,12 @@ func (b *Binder) ReadWith(c *scope.WithQuery, at int) (plan.Node, []string, erro
 		return nil, nil, b.Errorf(at, scope.StateUnsupported,
 			"WITH query %q does not have a RETURNING clause", c.Name)
 	}
+	if c.Read && b.Volatile(c.Node) {
+		return nil, nil, b.Unsupported(at,
+			"reading a WITH query twice that has volatile functions and reads the row around it is",
+			"Move the volatile functions to a WITH query of the statement itself.")
+	}
+	c.Read = true
 	b.PayPlan(c.Node)
 	return c.Node, c.Cols, b.CountFrom(c.From, at)
 }

@@ -45,6 +45,9 @@ func (b *Binder) overGroupNode(blk *Block, r *Rows) error {
 		}
 		blk.emit = false // done
 	}
+	if blk.sets != nil && b.Options.RowOrder { // their UNION ALL implies no order
+		r.In = &plan.Sort{Input: r.In, Limit: -1}
+	}
 	if blk.having != nil {
 		having, err := b.overGroups(blk, blk.having)
 		if err != nil {
@@ -96,6 +99,7 @@ func (b *Binder) groupNode(blk *Block) (plan.Node, error) {
 	if blk.sets == nil {
 		return all, nil
 	}
+	all.Input = b.Stable(all.Input) // each set reads it
 	return b.groupingSets(blk, all)
 }
 
@@ -247,8 +251,8 @@ func (b *Binder) scanOfColumn(n plan.Node, col int) (*plan.Scan, int, string) {
 		switch at := n.(type) {
 		case *plan.Scan:
 			return at, col, path
-		case *plan.Filter:
-			n = at.Input
+		case *plan.Filter, *plan.Sort, *plan.Once:
+			n = at.Children()[0]
 		case *plan.Flatten:
 			if n = at.Input; col >= plan.Width(n) {
 				return nil, -1, ""

@@ -6,6 +6,7 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/stream/catalog"
+	"weir/stream/sql/order"
 	"weir/stream/sql/scope"
 	"weir/stream/sql/statement"
 )
@@ -50,7 +51,7 @@ func (b *Binder) held(q *ast.SelectStmt, st *statement.Select) error {
 	if err != nil {
 		return err
 	}
-	if st.Keys, err = b.Finished(scope.Arrived(n)); err != nil {
+	if st.Keys, err = b.FinishedFor(n, order.Result); err != nil {
 		return err
 	}
 	st.Held = tables

@@ -4,6 +4,7 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/stream/plan"
+	"weir/stream/sql/order"
 	"weir/stream/sql/scope"
 	"weir/stream/sql/statement"
 )
@@ -39,7 +40,8 @@ func relOf(n plan.Node) *Rows {
 	return r
 }
 
-// Subquery binds a query below the root. Its ORDER BY decides what LIMIT leaves, and nothing else.
+// Subquery binds a query below the root. Without the feature RowOrder, its ORDER BY only decides
+// what LIMIT leaves.
 func (b *Binder) Subquery(q *ast.SelectStmt) (*Rows, error) {
 	leave, err := b.WithClause(q.WithClause)
 	if err != nil {
@@ -60,11 +62,19 @@ func (b *Binder) Rows(q *ast.SelectStmt) (plan.Node, []string, error) {
 		return nil, nil, err
 	}
 	n, err := b.project(r)
+	// Unnesting may copy what stands in a subquery, and pruning would drop unread calls of nextval.
+	// Elsewhere it is read once anyway, and conditions should still move into it.
+	if err == nil && (b.Outer != nil || b.ChangesSequence(n)) {
+		n = b.Stable(n)
+	}
 	return n, r.names, err
 }
 
 // limited cuts a query below the root.
 func (b *Binder) limited(o *Ordering) (*Rows, error) {
+	if b.Options.RowOrder && len(o.Sort.Keys) > 0 && (!o.Cuts() || o.changesSequence()) {
+		return b.sortedFirst(o)
+	}
 	if !o.Cuts() {
 		return &Rows{In: o.In, Outs: o.Outs[:o.visible], names: o.names[:o.visible]}, nil
 	}
@@ -151,7 +161,7 @@ func (b *Binder) SelectStatement(q *ast.SelectStmt) (statement.Statement, error)
 	if err != nil {
 		return nil, err
 	}
-	if n, err = b.Finished(scope.Arrived(n)); err != nil {
+	if n, err = b.FinishedFor(n, order.Result); err != nil {
 		return nil, err
 	}
 	st := &statement.Select{Plan: n, AsOf: b.Raw.Clauses.AsOf, Lock: b.Locks}

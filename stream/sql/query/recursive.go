@@ -171,12 +171,12 @@ func (b *Binder) stepTerm(
 		}
 		p.Exprs, p.Names = append(p.Exprs, es[1]), append(p.Names, fields[i].Name)
 	}
-	return p, b.linear(p, q.Rarg.Location())
+	return p, b.linear(p, q.All, q.Rarg.Location())
 }
 
 // linear judges that more rows of the recursion only add rows to its step, one by one: on the way
 // down to what the step reads of itself there are no groups, cuts or set operations.
-func (b *Binder) linear(n plan.Node, at int) error {
+func (b *Binder) linear(n plan.Node, all bool, at int) error {
 	selves := 0
 	plan.Walk(n, func(n plan.Node) {
 		if _, ok := n.(*plan.Self); ok {
@@ -199,7 +199,12 @@ func (b *Binder) linear(n plan.Node, at int) error {
 		}
 		what := ""
 		switch n := n.(type) {
-		case *plan.Filter, *plan.Project, *plan.Flatten, *plan.Window, *plan.UnionAll:
+		case *plan.Filter, *plan.Project, *plan.Flatten, *plan.Window, *plan.Sort:
+		case *plan.UnionAll:
+			if all && b.Options.RowOrder {
+				return b.Unsupported(at, "a branch of a recursive term that does not read the recursion is",
+					"With UNION ALL its rows would be added in every round. Move it to the non-recursive term.")
+			}
 		case *plan.TemporalFilter:
 			what = "a condition on now()"
 		case *plan.Join:

@@ -71,7 +71,10 @@ func (b *Binder) Ordered(q *ast.SelectStmt) (o *Ordering, leave func(), err erro
 	if leave, err = b.WithClause(q.WithClause); err != nil {
 		return nil, nil, err
 	}
-	if o, err = b.ordered(q, false); err != nil {
+	if o, err = b.ordered(q, false); err == nil && b.Options.RowOrder && o.volatileKey() {
+		_, err = b.keyColumns(o) // the caller uses a key both as a key and as an output
+	}
+	if err != nil {
 		leave()
 	}
 	return o, leave, err
@@ -202,7 +205,8 @@ func (b *Binder) sortColumn(blk *Block, by *ast.SortBy, visible int) (int, error
 // places of their labels.
 func (b *Binder) sortRank(blk *Block, col int) (int, error) {
 	s := blk.Outs[col]
-	if blk.distinct || s.Untyped() || s.Type().EnumNumber() == 0 {
+	if blk.distinct || s.Untyped() || s.Type().EnumNumber() == 0 ||
+		b.Options.EnumOrder && expr.Draws(s.Expr) { // order.RankEnums ranks the rest
 		return col, nil
 	}
 	b.PayExpr(s.Expr)

@@ -80,7 +80,11 @@ func (b *Binder) Inner(q *ast.SelectStmt, sc *scope.Scope) (plan.Node, error) {
 	if err != nil {
 		return nil, err
 	}
-	return b.project(r)
+	n, err := b.project(r)
+	if err != nil {
+		return nil, err
+	}
+	return b.Stable(n), nil
 }
 
 func (b *Binder) oneColumn(n plan.Node, want, at int) error {

@@ -336,12 +336,9 @@ func pruneValues(n *plan.Values, need []bool) (plan.Node, moved) {
 	return c, kept(need)
 }
 
-// pruneSort keeps the whole visible row, which breaks ties.
+// pruneSort keeps the keys. At the root, where the visible row breaks ties, all of it is needed.
 func pruneSort(n *plan.Sort, need []bool) (plan.Node, moved) {
 	below := append([]bool(nil), need...)
-	for i, f := range n.Input.Schema() {
-		below[i] = below[i] || !f.Hidden
-	}
 	for _, k := range n.Keys {
 		below[k.Col] = true
 	}

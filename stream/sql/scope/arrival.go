@@ -5,11 +5,55 @@ import (
 
 	"weir/stream/catalog"
 	"weir/stream/plan"
+	"weir/stream/sql/order"
 )
 
-// Arrived puts the rows of a query over one table without a key into the order in which they came,
-// which programs count on, unless the query orders them. Others stay as they are.
-func Arrived(n plan.Node) plan.Node {
+// withOrder makes the order of rows and of enums explicit, and checks the plan. The plan of a plain
+// view is resolved with each query that reads it.
+func (b *Binder) withOrder(n plan.Node, use order.Use) (plan.Node, error) {
+	if !b.Options.RowOrder && use != order.Unordered {
+		n = arrived(n)
+	}
+	if err := b.Checked(n); err != nil || b.InPlain {
+		return n, err
+	}
+	out := n
+	if b.Options.EnumOrder {
+		out = order.RankEnums(out, b.Meter, b)
+	}
+	if b.Options.RowOrder {
+		out = order.Resolve(out, use, b.Meter, b.keyed)
+	}
+	if out == n {
+		return n, nil
+	}
+	return out, b.Checked(out)
+}
+
+// keyed appends the columns of the key to the scan of a plain view that does not read them.
+func (b *Binder) keyed(s *plan.Scan) *plan.Scan {
+	r := b.Catalog.ByID(s.Relation)
+	if s.Key != nil || len(s.Through) == 0 || r == nil {
+		return s
+	}
+	b.PayDefinition(r)
+	all, out := ScanOf(r), *s
+	for _, k := range all.Key {
+		at := slices.Index(out.Columns, k)
+		if at < 0 {
+			f := all.Fields[k]
+			at, f.Hidden = len(out.Columns), true
+			out.Columns = append(slices.Clip(out.Columns), k)
+			out.Fields = append(slices.Clip(out.Fields), f)
+		}
+		out.Key = append(out.Key, at)
+	}
+	return &out
+}
+
+// arrived is the only implied order of protocol versions 1 and 2. It puts the rows of a query over
+// one table without a key into the order in which they came, unless the query orders them.
+func arrived(n plan.Node) plan.Node {
 	out := plan.Sort{Input: n, Limit: -1}
 	if s, ok := n.(*plan.Sort); ok {
 		out = *s

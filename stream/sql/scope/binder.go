@@ -10,6 +10,7 @@ import (
 	"weir/stream/catalog"
 	"weir/stream/cost"
 	"weir/stream/plan"
+	"weir/stream/sql/order"
 	"weir/stream/sql/parse"
 	"weir/stream/sql/statement"
 	"weir/stream/value"
@@ -95,6 +96,8 @@ type Binder struct {
 	Change func(*ast.CommonTableExpr, *WithQuery) error
 	Parts  []*statement.Part // those so far
 	givens int
+	onces  int   // numbers given to plan.Once nodes
+	lets   int64 // ids given to expr.NewLet
 
 	Outer      *Scope     // what a query bound next sees around it
 	Outers     []Outer    // what an expr.Outer stands for, by its ID
@@ -176,8 +179,12 @@ func (b *Binder) Checked(n plan.Node) error {
 }
 
 // Finished checks a plan and rewrites it: only limits can fail.
-func (b *Binder) Finished(n plan.Node) (plan.Node, error) {
-	if err := b.Checked(n); err != nil {
+func (b *Binder) Finished(n plan.Node) (plan.Node, error) { return b.FinishedFor(n, order.Unordered) }
+
+// FinishedFor is Finished for rows whose order may matter.
+func (b *Binder) FinishedFor(n plan.Node, use order.Use) (plan.Node, error) {
+	n, err := b.withOrder(n, use)
+	if err != nil {
 		return nil, err
 	}
 	if b.Tidy == nil {
@@ -194,7 +201,7 @@ func (b *Binder) Finished(n plan.Node) (plan.Node, error) {
 	if err := b.fieldTypes(n); err != nil {
 		return nil, err
 	}
-	err := plan.Check(n)
+	err = plan.Check(n)
 	invariant.Check(err == nil, "rewriting broke a plan: %v", err)
 	return n, nil
 }

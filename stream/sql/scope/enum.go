@@ -78,18 +78,46 @@ func (b *Binder) labeled(e expr.Expr, r *catalog.Relation, at int) (expr.Expr, e
 	return &expr.Call{Fn: texts.EnumLabel, Args: []expr.Expr{e, list, name}, T: r.Type()}, nil
 }
 
-// labels are those of an enum as an array. A view would keep them when the enum has got more.
-func (b *Binder) labels(r *catalog.Relation, at int) (expr.Const, error) {
-	if b.InView || b.InPlain {
-		return expr.Const{}, b.Unsupported(at, "the order of an enum, or a cast to it, in a view is",
+// labels are those of an enum as an array. A view would keep them when the enum has got more, so
+// protocol versions 1 and 2 refuse them there.
+func (b *Binder) labels(r *catalog.Relation, at int) (expr.Expr, error) {
+	if (b.InView || b.InPlain) && !b.Options.EnumOrder {
+		return nil, b.Unsupported(at, "the order of an enum, or a cast to it, in a view is",
 			"Use it in the query over the view.")
 	}
+	return b.labelList(r), nil
+}
+
+// labelList is Labels, or in a plain view a placeholder for them: see WithLabels.
+func (b *Binder) labelList(r *catalog.Relation) expr.Expr {
+	if !b.InPlain {
+		return b.Labels(r)
+	}
+	number := expr.Const{D: value.NewInt4(int32(r.Number)), T: Int4Type}
+	return &expr.Call{Fn: texts.EnumLabels, Args: []expr.Expr{number}, T: value.ArrayOf(TextType)}
+}
+
+// WithLabels replaces the placeholders in an expression of a plain view.
+func (b *Binder) WithLabels(e expr.Expr) expr.Expr {
+	return expr.Rewrite(e, func(e expr.Expr) expr.Expr {
+		if c, ok := e.(*expr.Call); ok && c.Fn == texts.EnumLabels {
+			number, _ := c.Args[0].(expr.Const)
+			if r := b.enumOf(value.Enum(int(number.D.I))); r != nil {
+				return b.Labels(r)
+			}
+		}
+		return e
+	})
+}
+
+// Labels are the present labels of an enum as a constant array.
+func (b *Binder) Labels(r *catalog.Relation) expr.Const {
 	b.Pay(8 * len(r.Columns))
 	var list []value.Datum
 	for _, l := range r.Labels() {
 		list = append(list, value.NewText(l))
 	}
-	return expr.Const{D: value.NewArray(TextType, list), T: value.ArrayOf(TextType)}, nil
+	return expr.Const{D: value.NewArray(TextType, list), T: value.ArrayOf(TextType)}
 }
 
 // Ranked is the place of an enum's value among its labels; other scalars come back as they are.
@@ -107,7 +135,10 @@ func (b *Binder) Ranked(s Scalar) (Scalar, error) {
 
 // ranked compares values of enums by the places of their labels.
 func (b *Binder) ranked(name string, args []Scalar) ([]Scalar, error) {
-	if len(args) != 2 || !slices.Contains([]string{"<", "<=", ">", ">="}, name) {
+	if b.Options.EnumOrder {
+		return b.enumOperands(name, args)
+	}
+	if len(args) != 2 || !isOrdering(name) {
 		return args, nil
 	}
 	r := b.enumOf(args[0].Type())

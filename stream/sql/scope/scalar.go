@@ -61,7 +61,7 @@ func (b *Binder) AsType(s Scalar, t value.Type) (Scalar, error) {
 	if err != nil {
 		return Scalar{}, b.At(s.At, err)
 	}
-	return Scalar{Expr: expr.Const{D: d, T: t}, At: s.At}, nil
+	return Scalar{Expr: expr.Const{D: d, T: t}, At: s.At}, b.checkLabels(d, t, s.At)
 }
 
 // literal reads a literal: a jsonb keeps the numbers that no numeric has room for.
@@ -218,6 +218,14 @@ func (b *Binder) Settled(s Scalar) (Scalar, error) { return b.AsType(s, TextType
 // Apply applies an operator or function.
 func (b *Binder) Apply(at int, name string, args ...Scalar) (Scalar, error) {
 	b.Pay(resolveTicks + len(args))
+	if s, ok, err := b.enumFunction(at, name, args); ok {
+		return s, err
+	}
+	return b.resolved(at, name, args)
+}
+
+// resolved applies an operator or function of the library.
+func (b *Binder) resolved(at int, name string, args []Scalar) (Scalar, error) {
 	args, err := b.ofJSON(name, args)
 	if err == nil {
 		args, err = b.besideChar(name, args)
@@ -313,6 +321,9 @@ func (b *Binder) Boolean(s Scalar, clause string) (expr.Expr, error) {
 // Unify gives scalars their common type, as CASE, COALESCE, UNION and VALUES do.
 func (b *Binder) Unify(list []Scalar, at int) ([]expr.Expr, value.Type, error) {
 	list, err := b.aligned(list)
+	if err == nil {
+		list, err = b.sameEnum(list)
+	}
 	if err != nil {
 		return nil, value.Type{}, err
 	}

@@ -13,6 +13,7 @@ type WithQuery struct {
 	Node  plan.Node // nil: not bound yet
 	Cols  []string
 	Mute  bool // it changes data, and has no RETURNING
+	Read  bool // it has been named before
 	From  int  // relations that it reads
 
 	Pending *ast.CommonTableExpr // of WITH RECURSIVE, until it is bound

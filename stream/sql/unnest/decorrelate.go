@@ -74,8 +74,10 @@ func (l *Linker) flat(n plan.Node, set bool) (*flat, error) {
 	if err := l.prepare(u.vars); err != nil {
 		return nil, err
 	}
-	if f, ok := u.pull(n); ok {
-		return f, nil
+	if len(u.vars) == 0 || !l.b.Volatile(n) {
+		if f, ok := u.pull(n); ok {
+			return f, nil
+		}
 	}
 	return l.domain(n)
 }
@@ -141,7 +143,7 @@ func (u *unnester) pull(n plan.Node) (f *flat, ok bool) {
 // lift lifts the conditions of a node that reads the values.
 func (u *unnester) lift(n plan.Node) (f *flat, ok bool) {
 	switch n := n.(type) {
-	case *plan.Filter, *plan.Project, *plan.Join, *plan.UnionAll: // rows stay rows
+	case *plan.Filter, *plan.Project, *plan.Join, *plan.UnionAll, *plan.Sort: // rows stay rows
 	case *plan.Aggregate:
 		u.set = len(n.Calls) == 0
 	default:
@@ -164,6 +166,8 @@ func (u *unnester) lift(n plan.Node) (f *flat, ok bool) {
 		return u.pullJoin(n)
 	case *plan.Aggregate:
 		return u.pullAggregate(n)
+	case *plan.Sort:
+		return u.pullSort(n)
 	case *plan.TopN:
 		return u.pullTopN(n)
 	case *plan.Over:

@@ -152,6 +152,10 @@ func (d *domain) unary(n, in plan.Node) (plan.Node, error) {
 			p.Hide = append(p.Hide, n.Hide != nil && n.Hide[i])
 		}
 		return p, nil
+	case *plan.Sort:
+		c := *n
+		c.Input, c.Keys = in, d.keys(n.Keys)
+		return &c, nil
 	case *plan.TopN:
 		c := *n
 		c.Input, c.PartitionBy, c.Keys = in, d.columns(n.PartitionBy), d.keys(n.Keys)

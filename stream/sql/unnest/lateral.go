@@ -1,6 +1,8 @@
 package unnest
 
 import (
+	"slices"
+
 	"weir/stream/expr"
 	"weir/stream/plan"
 	"weir/stream/sql/scope"
@@ -11,13 +13,23 @@ import (
 // for which the item has none stay; on is over the tree's columns, then the item's.
 func (t *joining) lateral(it FromItem, keep bool, on []expr.Expr) (FromItem, error) {
 	l := t.linker()
+	f, isCall := it.Node.(*plan.Flatten)
+	before := plan.Width(l.Node)
+	if !isCall {
+		it.Node = l.perRow(it.Node)
+	}
 	width := plan.Width(l.Node)
+	if width > before {
+		on = slices.Clone(on)
+		for i, c := range on {
+			on[i] = moveRight(c, before, width)
+		}
+	}
 	out := FromItem{At: it.At, Cols: append([]int(nil), t.item.Cols...)}
 	for len(out.Cols) < width {
 		out.Cols = append(out.Cols, -1)
 	}
 	out.Cols = append(out.Cols, it.Cols...)
-	f, isCall := it.Node.(*plan.Flatten)
 	if isCall && isOneRow(f.Input) && (!keep || allTrue(on)) {
 		node, err := l.call(f, keep)
 		if err != nil {

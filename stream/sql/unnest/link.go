@@ -34,6 +34,7 @@ func (b *Binder) Linker(
 // rows are node's rows without the answers of subqueries: what subqueries read is mostly there.
 func (l *Linker) rows() plan.Node {
 	if l.base == nil {
+		l.Node = l.b.Stable(l.Node) // a domain reads them a second time
 		l.base = l.Node
 	}
 	return l.base
@@ -123,9 +124,9 @@ func (l *Linker) answer(id int) (expr.Expr, error) {
 	case sub.Full != nil:
 		e, err = l.Expr(sub.Full)
 	case sub.Exists:
-		e, err = l.exists(sub.Node)
+		e, err = l.exists(l.perRow(sub.Node))
 	default:
-		e, err = l.scalar(sub.Node)
+		e, err = l.scalar(l.perRow(sub.Node))
 	}
 	if err != nil {
 		return nil, l.b.At(l.b.Outers[id].At, err)
@@ -190,7 +191,7 @@ var notFunc = scope.Test("not", scope.Bool(true)).(*expr.Call).Fn
 
 // half keeps the rows for which a subquery has a row, or has none.
 func (l *Linker) half(n plan.Node, kind plan.JoinKind) error {
-	f, err := l.flat(n, true)
+	f, err := l.flat(l.perRow(n), true)
 	if err != nil {
 		return err
 	}
@@ -317,8 +318,10 @@ func (l *Linker) single(n plan.Node) (*flat, error) {
 	if err := l.prepare(u.vars); err != nil {
 		return nil, err
 	}
-	if f, ok := u.pull(n); ok && (f.always || l.unique(f)) {
-		return f, nil
+	if !l.b.Volatile(n) {
+		if f, ok := u.pull(n); ok && (f.always || l.unique(f)) {
+			return f, nil
+		}
 	}
 	// Rows that no row around asks for must not be counted: only values that occur are grouped.
 	if atMostOne(n) {
@@ -349,8 +352,8 @@ func atMostOne(n plan.Node) bool {
 	switch n := n.(type) {
 	case *plan.Project:
 		return atMostOne(n.Input)
-	case *plan.Filter:
-		return atMostOne(n.Input)
+	case *plan.Filter, *plan.Sort, *plan.Once:
+		return atMostOne(n.Children()[0])
 	case *plan.Aggregate:
 		return len(n.GroupBy) == 0 || atMostOne(n.Input)
 	case *plan.TopN:

@@ -9,6 +9,7 @@ import (
 	"weir/stream/catalog/part"
 	"weir/stream/expr"
 	"weir/stream/plan"
+	"weir/stream/sql/order"
 	"weir/stream/sql/define"
 	"weir/stream/sql/parse"
 	"weir/stream/sql/scope"
@@ -76,7 +77,7 @@ func (b *Binder) Insert(s *ast.InsertStmt) (statement.Statement, error) {
 		err = b.Checked(st.Source)
 		b.PayCompile(st.Source)
 	} else {
-		st.Source, err = b.Finished(scope.Arrived(st.Source))
+		st.Source, err = b.FinishedFor(st.Source, order.Inserted)
 	}
 	if err != nil {
 		return nil, err

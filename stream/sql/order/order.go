@@ -1,0 +1,312 @@
+package order
+
+import (
+	"slices"
+
+	"weir/stream/cost"
+	"weir/stream/expr"
+	"weir/stream/plan"
+	"weir/stream/value"
+)
+
+// Use says what happens to the rows of a plan.
+type Use uint8
+
+const (
+	// Unordered rows are used as a set, as those of a materialized view are.
+	Unordered Use = iota
+	// Result rows go to a client. They are not sorted by a key that the query does not mention.
+	Result
+	// Inserted rows take numbers of sequences and offsets in their order.
+	Inserted
+)
+
+// strength says how much a program may rely on an order, and so where it is worth its cost.
+type strength uint8
+
+const (
+	// byKey is the order of a key, which stands in for PostgreSQL's order of insertion. It is used
+	// only where some order has to be chosen.
+	byKey strength = iota
+	// incidental is an order that PostgreSQL has as a side effect. The result has it too.
+	incidental
+	// stated is an order that the query spells out. It also breaks the ties of an ORDER BY.
+	stated
+)
+
+// maxTieColumns is how many columns stand in for the key of rows that have none.
+const maxTieColumns = 16
+
+// key is one column of an order.
+type key struct {
+	plan.SortKey
+	round bool // it counts the rounds of the enclosing recursion
+}
+
+// rows is a node with its order. The columns of the original node keep their places; hidden columns
+// that only the keys read follow them.
+type rows struct {
+	node     plan.Node
+	keys     []key
+	strength strength
+	unique   bool // no two rows are equal in the keys; without keys there is at most one row
+}
+
+// resolver rewrites one plan. Its results are memoized, so subtrees that were shared stay shared.
+type resolver struct {
+	*cost.Meter
+	keyed  func(*plan.Scan) *plan.Scan
+	top    plan.Node // below the Sort of the root
+	plains map[plan.Node]plan.Node
+	orders map[plan.Node]rows
+}
+
+// Resolve rewrites a plan that has passed plan.Check. keyed appends the key columns to a scan that
+// lacks them, if it can.
+func Resolve(n plan.Node, use Use, m *cost.Meter, keyed func(*plan.Scan) *plan.Scan) plan.Node {
+	r := &resolver{
+		Meter: m, keyed: keyed,
+		plains: map[plan.Node]plan.Node{}, orders: map[plan.Node]rows{},
+	}
+	root := plan.Sort{Input: n, Limit: -1, Implied: true}
+	if s, ok := n.(*plan.Sort); ok {
+		root = *s
+	} else if use == Unordered {
+		return r.plain(n)
+	}
+	r.top = root.Input
+	least := incidental
+	if len(root.Keys) > 0 {
+		least = stated
+	} else if use == Inserted {
+		least = byKey
+	}
+	if in := r.ordered(r.top); !root.Ties && in.strength >= least && len(in.keys) > 0 {
+		root.Input, root.Keys = in.node, then(root.Keys, in.keys)
+		return &root
+	}
+	if root.Input = r.plain(r.top); root.Implied {
+		return root.Input
+	}
+	if root.Input == r.top {
+		return n
+	}
+	return &root
+}
+
+// plain rewrites a node whose own order nothing observes. It keeps its schema.
+func (r *resolver) plain(n plan.Node) plan.Node {
+	out, ok := r.plains[n]
+	if !ok {
+		r.Pay(cost.Unit)
+		out = r.withoutOrder(n)
+		r.plains[n] = out
+	}
+	return out
+}
+
+func (r *resolver) withoutOrder(n plan.Node) plan.Node {
+	observes := false
+	switch n := n.(type) {
+	case *plan.Sort:
+		return r.plain(n.Input)
+	case *plan.Aggregate:
+		return r.aggregate(n)
+	case *plan.Once: // all copies share their rows, so they need the same columns
+		observes = true
+	case *plan.Project:
+		observes = r.numbers(n)
+	case *plan.TopN:
+		observes = r.cutsByOrder(n)
+	case *plan.Over:
+		observes = r.windowsSeeOrder(n)
+	}
+	if observes {
+		return trimmed(r.ordered(n).node, plan.Width(n))
+	}
+	return withInputs(n, r.plain)
+}
+
+// ordered rewrites a node and derives its order.
+func (r *resolver) ordered(n plan.Node) rows {
+	out, ok := r.orders[n]
+	if !ok {
+		out = r.withOrder(n)
+		r.Pay(2*cost.Unit + 2*plan.Width(out.node))
+		r.PaySearch(len(out.keys) * plan.Width(out.node))
+		r.orders[n] = out
+	}
+	return out
+}
+
+func (r *resolver) withOrder(n plan.Node) rows {
+	switch n := n.(type) {
+	case *plan.Scan:
+		return r.scan(n)
+	case *plan.Values:
+		return r.values(n)
+	case *plan.Given:
+		return given(n)
+	case *plan.Self:
+		return self(n)
+	case *plan.Filter, *plan.TemporalFilter, *plan.Once:
+		in := r.ordered(n.Children()[0])
+		in.node = n.With([]plan.Node{in.node})
+		return in
+	case *plan.Project:
+		return r.project(n)
+	case *plan.Sort:
+		return r.sort(n)
+	case *plan.Flatten:
+		return r.flatten(n)
+	case *plan.UnionAll:
+		return r.union(n)
+	case *plan.Join:
+		return r.join(n)
+	case *plan.Recursive:
+		return r.recursive(n)
+	case *plan.TopN:
+		return r.topN(n)
+	case *plan.Over:
+		return r.over(n)
+	case *plan.Aggregate:
+		return rows{node: r.plain(n), keys: ascending(span(0, len(n.GroupBy))), unique: true}
+	}
+	return r.byOwnKey(n)
+}
+
+// byOwnKey orders the rows of an operator that does not pass an order on.
+func (r *resolver) byOwnKey(n plan.Node) rows {
+	r.PayDerive(n)
+	cols := plan.Derive(n).Key
+	return rows{node: r.plain(n), keys: ascending(cols), unique: cols != nil}
+}
+
+// withInputs rewrites the inputs of a node, and returns the node itself if none changes.
+func withInputs(n plan.Node, rewrite func(plan.Node) plan.Node) plan.Node {
+	old := n.Children()
+	inputs := make([]plan.Node, len(old))
+	for i, c := range old {
+		inputs[i] = rewrite(c)
+	}
+	if slices.Equal(inputs, old) {
+		return n
+	}
+	return n.With(inputs)
+}
+
+// total adds columns to the keys of rows that are not unique, so that whatever one row turns into
+// stays together.
+func (in rows) total() rows {
+	if !in.unique {
+		cols := plan.Visible(in.node.Schema())
+		in.keys = joined(in.keys, ascending(cols[:min(len(cols), maxTieColumns)]))
+	}
+	return in
+}
+
+// arranged puts the columns own first, followed by the other columns that the keys read.
+func (in rows) arranged(own []int) rows {
+	if slices.Equal(own, span(0, len(own))) {
+		return in
+	}
+	return in.through(picked(in.node, own))
+}
+
+// through passes the order on through a projection over in.node, which it extends.
+func (in rows) through(p *plan.Project) rows {
+	fields := in.node.Schema()
+	keys := slices.Clone(in.keys)
+	for i, k := range keys {
+		col := column(k.Col, fields)
+		if keys[i].Col = slices.Index(p.Exprs, col); keys[i].Col < 0 {
+			keys[i].Col = appendHidden(p, col, fields[k.Col].Name)
+		}
+	}
+	in.node, in.keys = p, keys
+	return in
+}
+
+// picked projects some columns of a node.
+func picked(n plan.Node, cols []int) *plan.Project {
+	fields := n.Schema()
+	p := &plan.Project{Input: n}
+	for _, c := range cols {
+		p.Exprs, p.Names = append(p.Exprs, column(c, fields)), append(p.Names, fields[c].Name)
+		p.Hide = append(p.Hide, fields[c].Hidden)
+	}
+	return p
+}
+
+// trimmed drops the columns from width on.
+func trimmed(n plan.Node, width int) plan.Node {
+	if plan.Width(n) == width {
+		return n
+	}
+	return picked(n, span(0, width))
+}
+
+// appendHidden adds a hidden column to a projection without writing to the slices that it shares.
+func appendHidden(p *plan.Project, e expr.Expr, name string) int {
+	if p.Hide == nil {
+		p.Hide = make([]bool, len(p.Exprs))
+	}
+	p.Exprs, p.Names = append(slices.Clip(p.Exprs), e), append(slices.Clip(p.Names), name)
+	p.Hide = append(slices.Clip(p.Hide), true)
+	return len(p.Exprs) - 1
+}
+
+func column(i int, fields []plan.Field) expr.Expr { return expr.Column{Index: i, T: fields[i].Type} }
+
+// counter is a hidden column that numbers rows, branches or rounds.
+func counter(name string) plan.Field {
+	return plan.Field{Name: name, Type: value.Of(value.Int8), Hidden: true}
+}
+
+func number(i int) expr.Expr {
+	return expr.Const{D: value.NewInt8(int64(i)), T: value.Of(value.Int8)}
+}
+
+// span lists count columns from first on.
+func span(first, count int) []int {
+	out := make([]int, count)
+	for i := range out {
+		out[i] = first + i
+	}
+	return out
+}
+
+func ascending(cols []int) []key {
+	out := make([]key, len(cols))
+	for i, c := range cols {
+		out[i].Col = c
+	}
+	return out
+}
+
+func keysOf(list []plan.SortKey) []key {
+	out := make([]key, len(list))
+	for i, k := range list {
+		out[i].SortKey = k
+	}
+	return out
+}
+
+// joined concatenates orders. A column that has been sorted by already is left out.
+func joined(lists ...[]key) (out []key) {
+	seen := map[int]bool{}
+	for _, k := range slices.Concat(lists...) {
+		if !seen[k.Col] {
+			seen[k.Col], out = true, append(out, k)
+		}
+	}
+	return out
+}
+
+// then breaks the ties of the keys of a node by an order.
+func then(first []plan.SortKey, ties []key) (out []plan.SortKey) {
+	for _, k := range joined(keysOf(first), ties) {
+		out = append(out, k.SortKey)
+	}
+	return out
+}

@@ -1,0 +1,211 @@
+package order
+
+import (
+	"slices"
+
+	"weir/internal/invariant"
+	"weir/stream/catalog"
+	"weir/stream/expr"
+	"weir/stream/fn/library"
+	"weir/stream/plan"
+	"weir/stream/value"
+)
+
+// This file has the nodes that create an order or pass one on.
+
+func (r *resolver) scan(n *plan.Scan) rows {
+	n = r.keyed(n)
+	out := rows{node: n, keys: ascending(n.Key), unique: len(n.Key) > 0}
+	if len(n.Key) == 1 && n.Fields[n.Key[0]].Name == catalog.RowNumberColumn {
+		out.strength = incidental // the order of insertion itself
+	}
+	return out
+}
+
+// numbered is a node whose last column counts its rows.
+func numbered(n plan.Node) rows {
+	return rows{node: n, keys: ascending([]int{plan.Width(n) - 1}), strength: stated, unique: true}
+}
+
+func (r *resolver) values(n *plan.Values) rows {
+	if len(n.Rows) <= 1 {
+		return rows{node: n, unique: true}
+	}
+	r.Pay(len(n.Rows) * (1 + len(n.Fields)))
+	out := &plan.Values{Fields: append(slices.Clip(n.Fields), counter("position"))}
+	for i, row := range n.Rows {
+		out.Rows = append(out.Rows, append(slices.Clip(row), value.NewInt8(int64(i))))
+	}
+	return numbered(out)
+}
+
+func given(n *plan.Given) rows {
+	if n.Key != nil {
+		return rows{node: n, keys: ascending(n.Key), unique: true}
+	}
+	out := *n
+	out.Fields, out.Numbered = append(slices.Clip(n.Fields), counter("position")), true
+	return numbered(&out)
+}
+
+func (r *resolver) project(n *plan.Project) rows {
+	in := r.ordered(n.Input)
+	p := *n
+	if p.Input = in.node; r.numbers(n) {
+		p.Input = &plan.Sort{Input: in.node, Keys: then(nil, in.keys), Limit: -1}
+	}
+	return in.through(&p)
+}
+
+// sort takes the order of a subquery's ORDER BY. A Sort without keys discards the order.
+func (r *resolver) sort(n *plan.Sort) rows {
+	if len(n.Keys) == 0 {
+		return rows{node: r.plain(n.Input)}
+	}
+	in := r.ordered(n.Input)
+	in.keys, in.strength = joined(keysOf(n.Keys), in.keys), stated
+	return in
+}
+
+func (r *resolver) flatten(n *plan.Flatten) rows {
+	in := r.ordered(n.Input).total()
+	first := plan.Width(in.node)
+	f := *n
+	if f.Input = in.node; !f.Ordinality {
+		f.Fields, f.Ordinality = append(slices.Clip(n.Fields), counter("ordinality")), true
+	}
+	in.node, in.strength = &f, stated
+	in.keys = joined(in.keys, ascending([]int{first + len(f.Fields) - 1}))
+	return in.arranged(append(span(0, plan.Width(n.Input)), span(first, len(n.Fields))...))
+}
+
+// slot is a column of a union that holds a key of one or more of its branches.
+type slot struct {
+	typ              value.Type
+	desc, nullsFirst bool
+}
+
+// union orders by the number of the branch, then by the keys of that branch. Branches share a
+// column for their keys where type and direction agree; a branch is NULL in the other columns.
+func (r *resolver) union(n *plan.UnionAll) rows {
+	width := plan.Width(n)
+	out := rows{strength: stated, unique: true, keys: ascending([]int{width})}
+	var slots []slot
+	filled := make([]map[int]expr.Expr, len(n.Inputs))
+	for i, branch := range n.Inputs {
+		in := r.ordered(branch)
+		out.unique = out.unique && in.unique
+		fields, next := in.node.Schema(), 0
+		filled[i] = map[int]expr.Expr{}
+		for _, k := range in.keys {
+			want := slot{fields[k.Col].Type, k.Desc, k.NullsFirst}
+			for next < len(slots) && slots[next] != want {
+				next++
+			}
+			if next == len(slots) {
+				slots = append(slots, want)
+			}
+			filled[i][next] = column(k.Col, fields)
+			next++
+		}
+	}
+	r.Pay(len(n.Inputs) * (width + len(slots)*(1+(width+len(slots))/16)))
+	u := &plan.UnionAll{}
+	for i, branch := range n.Inputs {
+		p := picked(r.ordered(branch).node, span(0, width))
+		appendHidden(p, number(i), "branch")
+		for j, s := range slots {
+			e, ok := filled[i][j]
+			if !ok {
+				e = expr.Const{T: s.typ}
+			}
+			appendHidden(p, e, "order")
+		}
+		u.Inputs = append(u.Inputs, p)
+	}
+	for j, s := range slots {
+		k := plan.SortKey{Col: width + 1 + j, Desc: s.desc, NullsFirst: s.nullsFirst}
+		out.keys = append(out.keys, key{SortKey: k})
+	}
+	out.node = u
+	return out
+}
+
+// join has the order of a nested loop. A right side with at most one match, such as a scalar
+// subquery, does not affect it.
+func (r *resolver) join(n *plan.Join) rows {
+	out, right := r.ordered(n.Left), rows{node: r.plain(n.Right), unique: true}
+	if !n.Kind.Half() {
+		if in := r.ordered(n.Right); n.Kind == plan.FullJoin || !in.fixedBy(n.RightKeys) {
+			right = in
+			out = out.outerOf(right)
+		}
+	}
+	width, first := plan.Width(n.Left), plan.Width(out.node)
+	j := *n
+	if j.Left, j.Right = out.node, right.node; j.Residual != nil {
+		r.PayExpr(j.Residual)
+		j.Residual = expr.Remap(j.Residual, func(c int) int {
+			if c >= width {
+				c += first - width
+			}
+			return c
+		})
+	}
+	inner := slices.Clone(right.keys)
+	for i := range inner {
+		inner[i].Col += first
+	}
+	out.node, out.keys, out.unique = &j, joined(out.keys, inner), out.unique && right.unique
+	return out.arranged(append(span(0, width), span(first, plan.Width(n)-width)...))
+}
+
+// fixedBy reports whether at most one row has given values in some columns.
+func (in rows) fixedBy(cols []int) bool {
+	return in.unique &&
+		!slices.ContainsFunc(in.keys, func(k key) bool { return !slices.Contains(cols, k.Col) })
+}
+
+// outerOf prepares rows to be the outer loop over others. PostgreSQL picks among join methods, so
+// an incidental order does not survive.
+func (in rows) outerOf(inner rows) rows {
+	switch {
+	case inner.strength == stated:
+		in = in.total()
+		in.strength = stated
+	case in.strength == incidental:
+		in.strength = byKey
+	}
+	return in
+}
+
+func self(n *plan.Self) rows {
+	return rows{
+		node: &plan.Self{Fields: append(slices.Clip(n.Fields), counter("round"))},
+		keys: []key{{plan.SortKey{Col: len(n.Fields)}, true}},
+	}
+}
+
+// recursive orders UNION ALL breadth-first. UNION cannot count rounds, since the count would keep
+// equal rows apart.
+func (r *resolver) recursive(n *plan.Recursive) rows {
+	if n.Distinct {
+		return r.byOwnKey(n)
+	}
+	step := r.ordered(n.Step)
+	at := slices.IndexFunc(step.keys, func(k key) bool { return k.round })
+	if at < 0 {
+		return r.byOwnKey(n)
+	}
+	int8 := value.Of(value.Int8)
+	add, _, _, err := library.Resolve("+", []value.Type{int8, int8})
+	invariant.Check(err == nil, "bigints cannot be added: %v", err)
+	round := expr.Column{Index: step.keys[at].Col, T: int8}
+	own := span(0, plan.Width(n))
+	first, next := picked(r.plain(n.Init), own), picked(step.node, own)
+	appendHidden(first, number(0), "round")
+	appendHidden(next, &expr.Call{Fn: add, Args: []expr.Expr{round, number(1)}, T: int8}, "round")
+	out := numbered(&plan.Recursive{Init: first, Step: next})
+	out.unique = false
+	return out
+}

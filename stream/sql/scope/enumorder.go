@@ -1,0 +1,290 @@
+package scope
+
+import (
+	"slices"
+	"strings"
+
+	"weir/internal/invariant"
+	"weir/stream/expr"
+	"weir/stream/fn/library"
+	"weir/stream/fn/texts"
+	"weir/stream/plan"
+	"weir/stream/value"
+)
+
+// Values of enums are stored as text. With the feature EnumOrder, expressions keep the type of an
+// enum, and compare the positions of its labels. Package order does the same for sorts.
+
+// Rank implements order.Enums.
+func (b *Binder) Rank(e expr.Expr) expr.Expr {
+	t := e.Type()
+	if t.Kind == value.Record && plan.HasEnum(t) {
+		return b.recordRank(e)
+	}
+	r := b.enumOf(elementOf(t))
+	switch {
+	case r == nil:
+		return e
+	case t.Kind == value.Array:
+		return &expr.Call{
+			Fn: texts.EnumRanks, Args: []expr.Expr{e, b.labelList(r)}, T: value.ArrayOf(Int4Type),
+		}
+	}
+	return libraryCall("array_position", Int4Type, b.labelList(r), e)
+}
+
+// recordRank is a record with the ranks of the fields of e, or NULL where e is.
+func (b *Binder) recordRank(e expr.Expr) expr.Expr {
+	fields := e.Type().RecordFields()
+	row := &expr.Row{}
+	for i := range fields {
+		b.PayExpr(e)
+		row.Args = append(row.Args, b.Rank(expr.NewField(e, i)))
+		fields[i].Type = row.Args[i].Type()
+	}
+	t, err := value.RecordOf(fields)
+	invariant.Check(err == nil, "the ranks of a record make no record: %v", err)
+	row.T = t
+	return &expr.Case{
+		Whens: []expr.Expr{Compare("is_distinct", e, expr.Const{T: e.Type()})},
+		Thens: []expr.Expr{row}, T: t,
+	}
+}
+
+// Unrank implements order.Enums.
+func (b *Binder) Unrank(rank expr.Expr, t value.Type) expr.Expr {
+	r := b.enumOf(t)
+	if r == nil {
+		return rank
+	}
+	return libraryCall("[]", t, b.labelList(r), rank)
+}
+
+// libraryCall calls a function that is known to take its arguments as they are.
+func libraryCall(name string, result value.Type, args ...expr.Expr) expr.Expr {
+	types := make([]value.Type, len(args))
+	for i, a := range args {
+		types[i] = value.Type{Kind: a.Type().Kind, Elem: a.Type().Elem}
+	}
+	fn, _, _, err := library.Resolve(name, types)
+	invariant.Check(err == nil, "%s does not resolve: %v", name, err)
+	return &expr.Call{Fn: fn, Args: args, T: result}
+}
+
+// elementOf is the type of the elements of an array, and any other type itself.
+func elementOf(t value.Type) value.Type {
+	if t.Kind == value.Array {
+		return t.ElemType()
+	}
+	return t
+}
+
+// enumAmong returns the first type that is an enum or an array of one.
+func (b *Binder) enumAmong(list []Scalar) (value.Type, bool) {
+	for _, s := range list {
+		if b.Options.EnumOrder && b.enumOf(elementOf(s.Type())) != nil {
+			return s.Type(), true
+		}
+	}
+	return value.Type{}, false
+}
+
+// checkLabels refuses a constant of an enum, or of an array of one, that is not among its labels.
+func (b *Binder) checkLabels(d value.Datum, t value.Type, at int) error {
+	if !b.Options.EnumOrder || d.IsNull() {
+		return nil
+	}
+	r, elems := b.enumOf(elementOf(t)), []value.Datum{d}
+	if r == nil {
+		return nil
+	}
+	if t.Kind == value.Array {
+		elems = value.ArrayElems(d)
+	}
+	for _, e := range elems {
+		if _, err := b.labeled(expr.Const{D: e, T: TextType}, r, at); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// asEnum gives a literal or a parameter the type t, an enum or an array of one. Drivers are told
+// that such a parameter is a text, so constants of type text count too. Others stay as they are.
+func (b *Binder) asEnum(s Scalar, t value.Type) (Scalar, error) {
+	s, err := b.AsType(s, value.Type{Kind: t.Kind, Elem: t.Elem})
+	c, constant := s.Expr.(expr.Const)
+	if err != nil || !constant || !holdsText(c.T, t) {
+		return s, err
+	}
+	return Scalar{Expr: expr.Const{D: c.D, T: t}, At: s.At}, b.checkLabels(c.D, t, s.At)
+}
+
+// holdsText reports whether values of a type can be read as those of t, an enum or an array of one.
+func holdsText(have, t value.Type) bool {
+	return have == t || have.Kind == t.Kind && have.Elem == t.Elem && !plan.HasEnum(have)
+}
+
+// sameEnum gives the literals among scalars the enum type of the others, if all others have it.
+func (b *Binder) sameEnum(list []Scalar) ([]Scalar, error) {
+	t, ok := b.enumAmong(list)
+	if !ok || slices.ContainsFunc(list, func(s Scalar) bool {
+		_, constant := s.Expr.(expr.Const)
+		return !constant && s.Type() != t
+	}) {
+		return list, nil
+	}
+	out := make([]Scalar, len(list))
+	for i, s := range list {
+		var err error
+		if out[i], err = b.asEnum(s, t); err != nil {
+			return nil, err
+		}
+	}
+	return out, nil
+}
+
+func isOrdering(op string) bool { return op == "<" || op == "<=" || op == ">" || op == ">=" }
+
+func isEquality(op string) bool {
+	return op == "=" || op == "<>" || op == "is_distinct" || op == "is_not_distinct"
+}
+
+// enumOperands prepares the operands of a comparison.
+func (b *Binder) enumOperands(op string, args []Scalar) ([]Scalar, error) {
+	if len(args) != 2 || !isOrdering(op) && !isEquality(op) {
+		return args, nil
+	}
+	out := slices.Clone(args)
+	if t, ok := b.enumAmong(args); ok {
+		for i, s := range args {
+			var err error
+			if out[i], err = b.enumOperand(op, s, t); err != nil {
+				return nil, err
+			}
+		}
+		return out, nil
+	}
+	if !isOrdering(op) || !plan.HasEnum(args[0].Type()) && !plan.HasEnum(args[1].Type()) {
+		return args, nil
+	}
+	records, t, err := b.Unify(args, args[0].At)
+	if err != nil {
+		return nil, err
+	}
+	if !plan.HasEnum(t) {
+		return nil, b.Unsupported(args[0].At, "comparing rows with an enum to rows with a text is",
+			"Cast the text to the enum.")
+	}
+	for i, e := range records {
+		out[i] = Scalar{Expr: b.Rank(e), At: args[i].At}
+	}
+	return out, nil
+}
+
+// enumOperand prepares one side of a comparison in type t. An equality still compares texts, so
+// that keys and indexes serve it.
+func (b *Binder) enumOperand(op string, s Scalar, t value.Type) (Scalar, error) {
+	typed, err := b.asEnum(s, t)
+	switch have := typed.Type(); {
+	case err != nil:
+		return s, err
+	case !holdsText(have, t):
+		return s, b.Errorf(s.At, "42883", "operator does not exist: %s %s %s", b.TypeText(t), op,
+			b.TypeText(have))
+	case isEquality(op):
+		return s, nil
+	case have == t:
+	case t.Kind == value.Array:
+		return s, b.Errorf(s.At, "42883", "operator does not exist: %s[] %s %s",
+			b.TypeText(t.ElemType()), op, have)
+	default:
+		if typed.Expr, err = b.labeled(s.Expr, b.enumOf(t), s.At); err != nil {
+			return s, err
+		}
+	}
+	return Scalar{Expr: b.Rank(typed.Expr), At: s.At}, nil
+}
+
+// EnumQuantified prepares the operands of x op ANY (array) and x op ALL (array).
+func (b *Binder) EnumQuantified(op string, x, array Scalar) (_, _ Scalar, err error) {
+	t, ok := b.enumAmong([]Scalar{x, array})
+	if !ok || !isOrdering(op) && !isEquality(op) {
+		return x, array, nil
+	}
+	if x, err = b.enumOperand(op, x, elementOf(t)); err == nil {
+		array, err = b.enumOperand(op, array, value.ArrayOf(elementOf(t)))
+	}
+	return x, array, err
+}
+
+// enumFunction binds the functions whose result has the enum type of an argument; ok: it is one.
+func (b *Binder) enumFunction(at int, name string, args []Scalar) (s Scalar, ok bool, err error) {
+	if !b.Options.EnumOrder ||
+		!slices.ContainsFunc(args, func(s Scalar) bool { return plan.HasEnum(s.Type()) }) {
+		return s, false, nil
+	}
+	t, ok := b.enumAmong(args)
+	single := ok && t.Kind != value.Array
+	switch {
+	case name == "greatest" || name == "least":
+		if !single {
+			return s, true, b.Unsupported(at, name+" of arrays or rows with enums is", "Use CASE.")
+		}
+		s, err = b.extremeLabel(at, name, args, t)
+		return s, true, err
+	case single && strings.HasPrefix(name, "enum_"):
+		return b.enumRange(at, name, args, t)
+	case ok && (strings.HasPrefix(name, "array_") ||
+		slices.Contains([]string{"ARRAY[]", "[:]", "||", "trim_array"}, name)):
+		s, err = b.resolved(at, name, args)
+		if c, isCall := s.Expr.(*expr.Call); isCall && c.T.Kind == value.Array && c.T.Elem == value.Text {
+			s.Expr = &expr.Call{Fn: c.Fn, Args: c.Args, T: value.ArrayOf(elementOf(t))}
+		}
+		return s, true, err
+	}
+	return s, false, nil
+}
+
+// extremeLabel binds greatest and least.
+func (b *Binder) extremeLabel(at int, name string, args []Scalar, t value.Type) (Scalar, error) {
+	ranks := make([]Scalar, len(args))
+	for i, a := range args {
+		var err error
+		if ranks[i], err = b.enumOperand("<", a, t); err != nil {
+			return Scalar{}, err
+		}
+	}
+	s, err := b.resolved(at, name, ranks)
+	if err == nil {
+		s.Expr = b.Unrank(s.Expr, t)
+	}
+	return s, err
+}
+
+// enumRange binds enum_first, enum_last and enum_range; ok: it is one.
+func (b *Binder) enumRange(at int, name string, args []Scalar, t value.Type) (Scalar, bool, error) {
+	labels, list := b.labelList(b.enumOf(t)), value.ArrayOf(t)
+	ends := []expr.Expr{
+		expr.Const{D: value.NewInt4(1), T: Int4Type}, libraryCall("cardinality", Int4Type, labels),
+	}
+	s := Scalar{At: at}
+	switch {
+	case name == "enum_first" && len(args) == 1:
+		s.Expr = b.Unrank(ends[0], t)
+	case name == "enum_last" && len(args) == 1:
+		s.Expr = b.Unrank(ends[1], t)
+	case name == "enum_range" && len(args) == 1:
+		s.Expr = &expr.Coalesce{Args: []expr.Expr{labels}, T: list}
+	case name == "enum_range" && len(args) == 2:
+		for i, a := range args {
+			rank, err := b.enumOperand("<", a, t)
+			if err != nil {
+				return s, true, err
+			}
+			ends[i] = &expr.Coalesce{Args: []expr.Expr{rank.Expr, ends[i]}, T: Int4Type}
+		}
+		s.Expr = libraryCall("[:]", list, labels, ends[0], ends[1])
+	}
+	return s, s.Expr != nil, nil
+}
