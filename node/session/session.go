@@ -21,6 +21,7 @@ import (
 	"weir/node/session/rowlock"
 	"weir/node/session/shape"
 	"weir/node/settings"
+	"weir/stream/plan"
 	"weir/stream/sql"
 )
 
@@ -140,6 +141,8 @@ type bound struct {
 	path    []string // along which names were looked up; nil: public alone
 	text    string   // of the variable that says so
 	send    []string // the same for validators; nil: that of the role
+
+	ordered plan.Node // the source of an INSERT in its written order: see checkInsertOrder
 }
 
 // bind chooses the state that a statement reads, and binds it over that state's catalog, for its
@@ -227,7 +230,9 @@ func (s *session) bindOver(
 			}
 		}
 	}
-	b.stmt, err = raw.Bind(state.Catalog(), o)
+	if b.stmt, err = raw.Bind(state.Catalog(), o); err == nil && !rules.RowOrder {
+		err = b.withoutRowOrder(raw, o)
+	}
 	return b, err
 }
 

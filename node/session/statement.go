@@ -247,6 +247,9 @@ func (p *prepared) run(ctx context.Context, args []value.Datum, out pgwire.RowWr
 		if st.Kind == catalog.Stream {
 			return s.append(ctx, state, st, out)
 		}
+		if err := s.checkInsertOrder(ctx, b, st); err != nil {
+			return "", err
+		}
 	}
 	if !kind.Changes(stmt) {
 		return s.control(ctx, stmt, out)

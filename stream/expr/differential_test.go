@@ -120,6 +120,7 @@ func skipFunction(fn expr.Func) bool {
 	f, _ := library.Find(fn)
 	return f.Draws || fn == expr.NowFunc || name == "concat" || name == "concat_ws" ||
 		name == "pg_typeof" || name == "parse_ident" || name == "wide_jsonb" ||
+		name == "enum_ranks" || name == "enum_labels" ||
 		name == "round_relative" || strings.Contains(string(fn), "record")
 }
 

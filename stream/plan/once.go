@@ -9,8 +9,8 @@ import (
 )
 
 // Once marks a subquery with volatile functions that a statement evaluates only once: all nodes
-// with the same Number give the same rows. Rewriting moves nothing into or out of it. Package behind
-// replaces it by its rows before the plan runs.
+// with the same Number give the same rows. Rewriting moves nothing into or out of it. Package
+// behind replaces it by its rows before the plan runs.
 type Once struct {
 	Input  Node
 	Number int

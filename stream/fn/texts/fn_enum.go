@@ -48,7 +48,7 @@ func enumRanks(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 
 // enumLabels always fails, so that constant folding leaves the call in place.
 func enumLabels(*fn.Context, []value.Datum) (value.Datum, *value.Error) {
-	return value.NullDatum, value.Errorf(value.StateUnsupported, "the labels of an enum are not known here")
+	return value.NullDatum, value.Errorf(value.StateUnsupported, "labels are not known here")
 }
 
 // enumLabel is a text that is one of the labels of an enum, whose name is the last argument.

@@ -68,7 +68,7 @@ func bindBy(
 	info := st.Common()
 	info.Now, info.Notices, info.Functions = b.Now, b.Notices, b.Called
 	info.Draws, info.Sets, info.Numbered = b.Draws, b.Sets, b.Numbered
-	info.AtCommit = b.AtCommit
+	info.AtCommit, info.Rereads, info.RanksEnums = b.AtCommit, b.Rereads, b.RanksEnums
 	info.Recalls, info.Parts = b.Recalls, b.Parts
 	if _, ok := st.(*statement.Select); ok && len(b.Parts) > 0 {
 		info.Draws, info.Sets = true, true

@@ -256,7 +256,9 @@ func appendHidden(p *plan.Project, e expr.Expr, name string) int {
 	return len(p.Exprs) - 1
 }
 
-func column(i int, fields []plan.Field) expr.Expr { return expr.Column{Index: i, T: fields[i].Type} }
+func column(i int, fields []plan.Field) expr.Expr {
+	return expr.Column{Index: i, T: fields[i].Type}
+}
 
 // counter is a hidden column that numbers rows, branches or rounds.
 func counter(name string) plan.Field {

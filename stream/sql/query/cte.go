@@ -101,8 +101,9 @@ func (b *Binder) ReadWith(c *scope.WithQuery, at int) (plan.Node, []string, erro
 			"reading a WITH query twice that has volatile functions and reads the row around it is",
 			"Move the volatile functions to a WITH query of the statement itself.")
 	}
-	c.Read = true
 	b.PayPlan(c.Node)
+	b.Rereads = b.Rereads || c.Read && b.Draws && plan.Draws(c.Node)
+	c.Read = true
 	return c.Node, c.Cols, b.CountFrom(c.From, at)
 }
 

@@ -51,7 +51,9 @@ func (b *Binder) keyColumns(o *Ordering) ([]plan.SortKey, error) {
 
 // changesSequence reports whether the select list calls nextval or setval.
 func (o *Ordering) changesSequence() bool {
-	return slices.ContainsFunc(o.Outs, func(s scope.Scalar) bool { return expr.ChangesSequence(s.Expr) })
+	return slices.ContainsFunc(o.Outs, func(s scope.Scalar) bool {
+		return expr.ChangesSequence(s.Expr)
+	})
 }
 
 // volatileKey reports whether a sort key calls a volatile function.

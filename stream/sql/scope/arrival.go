@@ -20,6 +20,7 @@ func (b *Binder) withOrder(n plan.Node, use order.Use) (plan.Node, error) {
 	out := n
 	if b.Options.EnumOrder {
 		out = order.RankEnums(out, b.Meter, b)
+		b.RanksEnums = b.RanksEnums || out != n
 	}
 	if b.Options.RowOrder {
 		out = order.Resolve(out, use, b.Meter, b.keyed)

@@ -108,6 +108,8 @@ type Binder struct {
 	Markers  []string // names of FROM items that get a marker (see marked)
 	Unmarked []string // those that lack one
 
+	Rereads, RanksEnums bool // see statement.Info
+
 	Locks []statement.Locking // what FOR UPDATE and its like name, so far
 
 	Punctual map[uint32]bool // views that were found to read no late rows
@@ -179,7 +181,9 @@ func (b *Binder) Checked(n plan.Node) error {
 }
 
 // Finished checks a plan and rewrites it: only limits can fail.
-func (b *Binder) Finished(n plan.Node) (plan.Node, error) { return b.FinishedFor(n, order.Unordered) }
+func (b *Binder) Finished(n plan.Node) (plan.Node, error) {
+	return b.FinishedFor(n, order.Unordered)
+}
 
 // FinishedFor is Finished for rows whose order may matter.
 func (b *Binder) FinishedFor(n plan.Node, use order.Use) (plan.Node, error) {

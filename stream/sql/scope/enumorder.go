@@ -248,6 +248,7 @@ func (b *Binder) enumFunction(at int, name string, args []Scalar) (s Scalar, ok 
 
 // extremeLabel binds greatest and least.
 func (b *Binder) extremeLabel(at int, name string, args []Scalar, t value.Type) (Scalar, error) {
+	b.RanksEnums = true
 	ranks := make([]Scalar, len(args))
 	for i, a := range args {
 		var err error

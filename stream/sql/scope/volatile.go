@@ -16,9 +16,12 @@ func (b *Binder) Volatile(n plan.Node) bool { return b.calls(n, expr.Draws) }
 // ChangesSequence reports whether each evaluation of a plan calls nextval or setval.
 func (b *Binder) ChangesSequence(n plan.Node) bool { return b.calls(n, expr.ChangesSequence) }
 
+// mayBeVolatile saves the search in most statements. A function of the catalog may be volatile.
+func (b *Binder) mayBeVolatile() bool { return b.Options.RowOrder && (b.Draws || b.Called) }
+
 // calls looks for a volatile expression that no plan.Once covers.
 func (b *Binder) calls(n plan.Node, test func(expr.Expr) bool) bool {
-	if !b.Options.RowOrder || !b.Draws {
+	if !b.mayBeVolatile() {
 		return false
 	}
 	b.PayPlan(n)
@@ -59,7 +62,7 @@ func (b *Binder) NextOnce() int {
 // Shared prepares an operand that an expression reads several times, as CASE x WHEN does. The
 // expression is built over ref, and then passed through bind.
 func (b *Binder) Shared(s Scalar) (ref Scalar, bind func(expr.Expr) expr.Expr) {
-	if !b.Options.RowOrder || !b.Draws || !expr.Draws(s.Expr) {
+	if !b.mayBeVolatile() || !expr.Draws(s.Expr) {
 		return s, func(e expr.Expr) expr.Expr { return e }
 	}
 	b.lets++

@@ -35,6 +35,9 @@ type Info struct {
 	// sequence, or changes tables in WITH beside a query.
 	Draws, Sets bool
 	Recalls     bool // it asks what the session has drawn before
+	// Rereads: it reads a WITH query with volatile functions more than once. RanksEnums: it orders
+	// enums in a way that needs the feature EnumOrder. Sessions on older networks refuse both.
+	Rereads, RanksEnums bool
 	// Parts are the statements in WITH that change data, in written order.
 	Parts []*Part
 	// Numbered are the columns that get sequences of their own with the statement.

@@ -1,0 +1,119 @@
+package node_test
+
+import (
+	"errors"
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/jackc/pgx/v5/pgconn"
+
+	"weir/app/rules"
+	"weir/stream/streamtest/postgres"
+)
+
+// answerOrState is the answer of a statement, or its SQLSTATE.
+func answerOrState(t *testing.T, c *pgconn.PgConn, text string) string {
+	t.Helper()
+	out, err := answer(t, c, text)
+	if e, ok := errors.AsType[*pgconn.PgError](err); ok {
+		return e.Code
+	} else if err != nil {
+		t.Fatalf("%s: %v", text, err)
+	}
+	return out
+}
+
+// TestOrderEqualsPostgres runs scripts with one statement on each line. Their rows must be those of
+// PostgreSQL, in the same order.
+func TestOrderEqualsPostgres(t *testing.T) {
+	pg := postgres.Start(t)
+	c, _ := writeRoutes(t, rules.Newest)
+	for _, name := range []string{"row_order", "volatile", "enums"} {
+		script, err := os.ReadFile("testdata/order/" + name + ".sql")
+		if err != nil {
+			t.Fatal(err)
+		}
+		for text := range strings.Lines(string(script)) {
+			got, want := answerOrState(t, c, text), answerOrState(t, pg, text)
+			if got != want && !strings.HasPrefix(text, "CREATE MATERIALIZED") { // its tag has no count
+				t.Errorf("%sgives %s, want %s", text, got, want)
+			}
+		}
+	}
+}
+
+// expectAll runs pairs of a statement and its outcome; "" is any success.
+func expectAll(t *testing.T, c *pgconn.PgConn, pairs ...string) {
+	t.Helper()
+	for i := 0; i < len(pairs); i += 2 {
+		text, want := pairs[i], pairs[i+1]
+		if want == "" {
+			if _, err := answer(t, c, text); err != nil {
+				t.Fatalf("%s: %v", text, err)
+			}
+		} else if got := answerOrState(t, c, text); got != want {
+			t.Errorf("%s gives %s, want %s", text, got, want)
+		}
+	}
+}
+
+func TestMaterializedViewsKeepOrder(t *testing.T) {
+	c, _ := writeRoutes(t, rules.Newest)
+	expectAll(t, c,
+		"CREATE TYPE level AS ENUM ('low', 'mid', 'high')", "",
+		"CREATE TABLE t (id int PRIMARY KEY, name text, level level, tags text[])", "",
+		"CREATE MATERIALIZED VIEW lists AS SELECT array_agg(name) a, array_agg(id) b, max(level) "+
+			"FROM (SELECT * FROM t ORDER BY level DESC) s", "",
+		"CREATE MATERIALIZED VIEW tags AS SELECT tag, row_number() OVER () FROM t, unnest(tags) tag", "",
+		"INSERT INTO t VALUES (1, 'z', 'mid', '{y,b}'), (2, 'a', 'low', '{x}')", "",
+		"TABLE lists", "{z,a}|{1,2}|mid",
+		"INSERT INTO t VALUES (0, 'm', 'high', '{q,c}')", "",
+		"TABLE lists", "{m,z,a}|{0,1,2}|high",
+		"UPDATE t SET level = 'low', tags = '{b,y}' WHERE id = 1", "",
+		"DELETE FROM t WHERE id = 0", "",
+		"TABLE lists", "{z,a}|{1,2}|low",
+		"SELECT tag FROM tags ORDER BY row_number", "b;y;x",
+		"ALTER TYPE level ADD VALUE 'none' BEFORE 'low'", "2BP01",
+		"DROP MATERIALIZED VIEW lists", "",
+		"ALTER TYPE level ADD VALUE 'none' BEFORE 'low'", "",
+		"ALTER TABLE t ADD CONSTRAINT known CHECK (level > 'none')", "",
+		"ALTER TYPE level ADD VALUE 'less' BEFORE 'none'", "2BP01",
+	)
+}
+
+func TestOrderRefusals(t *testing.T) {
+	c, _ := writeRoutes(t, rules.Newest)
+	expectAll(t, c,
+		"WITH RECURSIVE r (n) AS (SELECT 1 UNION ALL (SELECT n + 1 FROM r WHERE n < 3 "+
+			"UNION ALL SELECT 9)) SELECT * FROM r", "0A000",
+		"WITH RECURSIVE r (n) AS (SELECT 1 UNION (SELECT n + 1 FROM r WHERE n < 3 "+
+			"UNION ALL SELECT 9)) SELECT * FROM r", "1;2;3;9",
+		"SELECT (WITH k AS (SELECT random() + g r) SELECT a.r - b.r FROM k a, k b) "+
+			"FROM generate_series(1, 2) g", "0A000",
+		"CREATE VIEW dice AS SELECT random() r", "",
+		"CREATE MATERIALIZED VIEW kept AS SELECT * FROM dice", "0A000",
+	)
+}
+
+// TestOlderNetworksRefuseWrongOrder: version 2 reads in the right order, and its sessions refuse
+// only writes that would be wrong.
+func TestOlderNetworksRefuseWrongOrder(t *testing.T) {
+	c, _ := writeRoutes(t, 2)
+	const insert = "INSERT INTO t (name) SELECT * FROM unnest"
+	expectAll(t, c,
+		"CREATE TYPE level AS ENUM ('low', 'mid', 'high')", "",
+		"CREATE TABLE t (id serial PRIMARY KEY, name text, level level DEFAULT 'low')", "",
+		insert+"('{z,a}'::text[]) RETURNING id", "0A000",
+		insert+"('{a,z}'::text[]) RETURNING id, name", "1|a;2|z",
+		"WITH k AS (SELECT random() r) SELECT a.r = b.r FROM k a, k b", "0A000",
+		"WITH k AS (SELECT random() r) SELECT r < 1 FROM k", "t",
+		"UPDATE t SET level = greatest(level, 'high')", "0A000",
+		"UPDATE t SET level = 'high' WHERE id = (SELECT max(id) FROM t WHERE level < 'mid')", "UPDATE 1",
+		"CREATE MATERIALIZED VIEW worst AS SELECT max(level) FROM t", "0A000",
+		"SELECT max(level), array_agg(name) FROM (SELECT * FROM t ORDER BY level DESC) s", "high|{z,a}",
+		"CREATE STREAM s (x text)", "",
+		"INSERT INTO s SELECT unnest('{z,a}'::text[])", "",
+		"SELECT x FROM s ORDER BY weir_offset", "z;a",
+	)
+}
