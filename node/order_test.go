@@ -108,7 +108,7 @@ func TestOlderNetworksRefuseWrongOrder(t *testing.T) {
 		insert+"('{a,z}'::text[]) RETURNING id, name", "1|a;2|z",
 		"WITH k AS (SELECT random() r) SELECT a.r = b.r FROM k a, k b", "0A000",
 		"WITH k AS (SELECT random() r) SELECT r < 1 FROM k", "t",
-		"UPDATE t SET level = greatest(level, 'high')", "0A000",
+		"UPDATE t SET name = greatest(level, 'high')", "0A000",
 		"UPDATE t SET level = 'high' WHERE id = (SELECT max(id) FROM t WHERE level < 'mid')", "UPDATE 1",
 		"CREATE MATERIALIZED VIEW worst AS SELECT max(level) FROM t", "0A000",
 		"SELECT max(level), array_agg(name) FROM (SELECT * FROM t ORDER BY level DESC) s", "high|{z,a}",

@@ -72,8 +72,9 @@ func (b *bound) withoutRowOrder(raw *shape.Raw, o sql.Options) error {
 
 // checkInsertOrder refuses an INSERT ... RETURNING of constant rows that validators would number in
 // another order than the written one: the client would match the keys with the wrong rows.
-func (s *session) checkInsertOrder(ctx context.Context, b *bound, st *sql.Insert) error {
-	if b.ordered == nil {
+func (s *session) checkInsertOrder(ctx context.Context, b *bound) error {
+	st, ok := b.stmt.(*sql.Insert)
+	if !ok || b.ordered == nil {
 		return nil
 	}
 	var rows [2][][]value.Datum

@@ -247,9 +247,6 @@ func (p *prepared) run(ctx context.Context, args []value.Datum, out pgwire.RowWr
 		if st.Kind == catalog.Stream {
 			return s.append(ctx, state, st, out)
 		}
-		if err := s.checkInsertOrder(ctx, b, st); err != nil {
-			return "", err
-		}
 	}
 	if !kind.Changes(stmt) {
 		return s.control(ctx, stmt, out)
@@ -271,6 +268,9 @@ func (s *session) statement(
 			Severity: "WARNING", SQLState: "25P01",
 			Message: "SET CONSTRAINTS can only be used in transaction blocks",
 		})
+	}
+	if err := s.checkInsertOrder(ctx, b); err != nil {
+		return "", err
 	}
 	text, err := inlined(p, args)
 	if err != nil {
