@@ -35,13 +35,14 @@ func (a *App) admitByRehearsal(s *Snapshot, t *tx.Tx) error {
 	return err
 }
 
-// mayCostMore reports whether a statement may fill an index, as attaching a load does too, or add a
-// column before another statement.
+// mayCostMore reports whether a statement may fill an index, as attaching a load does too, alter a
+// relation before another statement, or fill views again.
 func mayCostMore(t *tx.Tx) bool {
 	ops := t.Header.GetOperations()
 	for i, op := range ops {
 		text := strings.ToLower(op.GetStatement().GetSql())
 		if strings.Contains(text, "alter") && i < len(ops)-1 || strings.Contains(text, "'load:") ||
+			strings.Contains(text, "truncate") ||
 			strings.Contains(text, "index") && strings.Contains(text, "create") {
 			return true
 		}

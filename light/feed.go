@@ -72,6 +72,9 @@ type changesOf struct {
 
 	next  *batch.Batch // found, and not given yet
 	ended error
+
+	warner   subscribe.Warner
+	warnings []*pgwire.Error // as of at
 }
 
 // begin reads the rows with which the feed begins.
@@ -115,6 +118,7 @@ func (f *changesOf) Next(ctx context.Context) (*subscribe.Piece, error) {
 	}
 	some := min(pieceRows, f.next.Len)
 	p := &subscribe.Piece{Height: f.at, Rows: f.next.Slice(0, some), Whole: some == f.next.Len}
+	p.Warnings = f.warner.Changed(f.warnings)
 	if f.next = f.next.Slice(some, f.next.Len); p.Whole {
 		f.next = nil
 	}
@@ -180,6 +184,7 @@ func (f *changesOf) answer(ctx context.Context, s *state) (*batch.Batch, error) 
 	if rej := entries.NotLive(f.r.Query, s.catalog, s.Status); rej != nil {
 		return nil, session.Refusal(rej)
 	}
+	f.warnings = s.failedRows(f.r.Query)
 	env, err := s.env(ctx, f.r.Query)
 	if err != nil {
 		return nil, err

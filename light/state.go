@@ -132,7 +132,7 @@ func (s *state) Notices(p plan.Node) (out []*pgwire.Error, err error) {
 			}
 		}
 	}
-	out = append(out, s.voice.say(s.at)...)
+	out = append(append(out, s.failedRows(p)...), s.voice.say(s.at)...)
 	if s.at.Witnesses == 0 {
 		out = append(out, &pgwire.Error{
 			Severity: "WARNING", SQLState: "01000",
@@ -143,8 +143,18 @@ func (s *state) Notices(p plan.Node) (out []*pgwire.Error, err error) {
 	return out, nil
 }
 
+// failedRows warns of the views below a plan that have left out rows.
+func (s *state) failedRows(p plan.Node) (out []*pgwire.Error) {
+	for _, n := range entries.FailedRows(plan.Inputs(p), s.catalog, s.Status) {
+		out = append(out, notice(n))
+	}
+	return out
+}
+
 func notice(n tx.Notice) *pgwire.Error {
-	return &pgwire.Error{Severity: "NOTICE", SQLState: n.SQLState, Message: n.Message, Hint: n.Hint}
+	return &pgwire.Error{
+		Severity: n.Severity(), SQLState: n.SQLState, Message: n.Message, Hint: n.Hint,
+	}
 }
 
 // Query implements session.State.

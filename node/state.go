@@ -287,7 +287,7 @@ func undecided(err error) error {
 func notices(list []app.Notice) (out []*pgwire.Error) {
 	for _, n := range list {
 		out = append(out, &pgwire.Error{
-			Severity: "NOTICE", SQLState: n.SQLState, Message: n.Message, Hint: n.Hint,
+			Severity: n.Severity(), SQLState: n.SQLState, Message: n.Message, Hint: n.Hint,
 		})
 	}
 	return out

@@ -120,14 +120,10 @@ func (t *tried) Query(p plan.Node, watch func(held int64) error) (*engine.Answer
 // MayRead implements session.State. What the block has made is its own.
 func (t *tried) MayRead(_ string, p plan.Node) error { return t.block.MayRead(p) }
 
-// Notices implements session.State: of what the block has made nothing is missing.
+// Notices implements session.State.
 func (t *tried) Notices(p plan.Node) ([]*pgwire.Error, error) {
-	for _, id := range plan.Inputs(p) {
-		if t.Snapshot.Catalog.ByID(id) == nil {
-			return nil, nil
-		}
-	}
-	return t.state.Notices(p)
+	list, err := t.Snapshot.NoticesOver(t.Catalog(), p)
+	return notices(list), err
 }
 
 // Bring implements block.Bringer.

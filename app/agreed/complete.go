@@ -16,11 +16,16 @@ import (
 )
 
 // Notices say of which streams that a query reads rows are missing, since they were forgotten or
-// erased.
-func (s *Snapshot) Notices(p plan.Node) (out []tx.Notice, err error) {
+// erased, and of which views, since they failed.
+func (s *Snapshot) Notices(p plan.Node) ([]tx.Notice, error) { return s.NoticesOver(s.Catalog, p) }
+
+// NoticesOver is Notices for a plan that was bound over the catalog of an open transaction.
+func (s *Snapshot) NoticesOver(cat *catalog.Catalog, p plan.Node) (out []tx.Notice, err error) {
 	defer Recover(&err)
 	var streams []uint32
-	for _, id := range plan.Inputs(p) {
+	read := plan.Inputs(p)
+	out = entries.FailedRows(read, cat, s.Status)
+	for _, id := range read {
 		if def := s.Catalog.ByID(id); def != nil && def.Log() {
 			if def.Of != 0 {
 				id = def.Of
@@ -97,3 +102,13 @@ func (s *Snapshot) KeptFrom(stream uint32) uint64 {
 }
 
 func (s *Snapshot) erasures(id uint32) []Erased { return s.erased[id] }
+
+// FailedRows warns of the failed rows of some views and of the views below them.
+func (x *State) FailedRows(views []uint32) []tx.Notice {
+	return entries.FailedRows(views, x.Catalog, func(id uint32) (catalog.Status, bool) {
+		if st := x.Status[id]; st != nil && x.Upcoming(id) == id { // not those of a replaced query
+			return *st, true
+		}
+		return catalog.Status{}, false
+	})
+}

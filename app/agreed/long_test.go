@@ -9,9 +9,9 @@ import (
 	"weir/stream/state"
 )
 
-// TestLongestEntryFitsTheJournal exactly: no view is suspended that version 1 could keep.
+// TestLongestEntryFitsTheJournal exactly: no view is suspended that a checkpoint could hold.
 func TestLongestEntryFitsTheJournal(t *testing.T) {
-	longest := pages.Change{Key: make([]byte, state.MaxKey), Value: make([]byte, state.MaxValue)}
+	longest := pages.Change{Key: make([]byte, state.MaxLongKey), Value: make([]byte, state.MaxValue)}
 	c := layout.NewJournalPart(0, []layout.OpChanges{
 		{Unit: units.Operator(1, 1), Changes: []pages.Change{longest}},
 	}).Changes[0]

@@ -67,6 +67,9 @@ func (d *Body) exchange(l *bulk.Load, def *catalog.Relation, uniques []part.Uniq
 	if rej := idsLeft(d.s.Catalog()); rej != nil {
 		return rej
 	}
+	if rej := d.lossyRefill(def, HintCopy); rej != nil {
+		return rej
+	}
 	if rej := d.refill(def); rej != nil {
 		return rej
 	}

@@ -62,6 +62,9 @@ func (d *Body) create(def *catalog.Relation, p plan.Node, exists bool) *tx.Rejec
 	}
 	if p != nil {
 		d.Created = append(d.Created, def.ID)
+		if slices.ContainsFunc(def.Inputs, func(id uint32) bool { return d.s.Halted[id] }) {
+			d.noteHalted(true, def)
+		}
 	}
 	return nil
 }

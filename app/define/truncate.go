@@ -20,6 +20,7 @@ import (
 // truncate takes all rows of tables: each gets new storage, which is empty, so that the work does
 // not grow with the rows. Views and histories take up to table.StatementRows as deletions; beyond
 // that views are filled again, and a history, which takes no version of an earlier time, refuses.
+// A view that would lose rows by that takes up to MaxTruncatedRows as deletions.
 func (d *Body) truncate(s *sql.Truncate) *tx.Reject {
 	if s.Restart {
 		d.restart(s.Tables)
@@ -56,8 +57,15 @@ func (d *Body) tell(def *catalog.Relation) *tx.Reject {
 	if len(d.readers(def.ID)) == 0 && !def.Versioned {
 		return nil
 	}
-	w := dml.Writer(d.s, d.s.Relation(def.ID), d.s.Budget)
-	few, rej := w.Clear()
+	w, limit := dml.Writer(d.s, d.s.Relation(def.ID), d.s.Budget), table.StatementRows
+	few, rej := w.Clear(limit)
+	var lossy *tx.Reject
+	if !few && rej == nil && !def.Versioned {
+		if lossy = d.lossyRefill(def, HintTruncate); lossy != nil && d.s.X.Rules.CompleteViews {
+			limit = MaxTruncatedRows
+			few, rej = w.Clear(limit)
+		}
+	}
 	switch {
 	case rej != nil:
 		return rej
@@ -69,6 +77,10 @@ func (d *Body) tell(def *catalog.Relation) *tx.Reject {
 			": its history takes at most "+strconv.Itoa(table.StatementRows)+" rows at once")
 		rej.Hint = "DELETE the rows in parts."
 		return rej
+	case lossy != nil:
+		lossy.Message = "cannot truncate " + strconv.Quote(def.Name) + ", which has more than " +
+			strconv.Itoa(limit) + " rows: " + lossy.Message
+		return lossy
 	}
 	return d.refill(def)
 }
@@ -88,6 +100,9 @@ func (d *Body) readers(table uint32) []*catalog.Relation {
 // refill lets the views be filled again that read a table, because its rows change at once.
 func (d *Body) refill(def *catalog.Relation) *tx.Reject {
 	for _, r := range d.readers(def.ID) {
+		if d.staysSuspended(r) {
+			continue
+		}
 		cat := d.s.Catalog()
 		below := cat.Dependents(r.ID)
 		for _, v := range slices.Concat([]*catalog.Relation{r}, below, cat.Next().Dependents(r.ID)) {

@@ -170,6 +170,7 @@ func (d *Body) alterView(s *sql.AlterView) *tx.Reject {
 		return rej
 	}
 	if reason := members.StopReason(d.s.Member); !s.Resume {
+		d.noteHalted(true, append(cat.Next().Dependents(def.ID), def)...)
 		d.then(func(b Block) { b.Halt(def.ID, reason) })
 		return nil
 	}
@@ -179,7 +180,16 @@ func (d *Body) alterView(s *sql.AlterView) *tx.Reject {
 	x := d.s.X
 	for _, v := range cat.Next().ReadBy(def.ID) {
 		st := x.Status[x.Upcoming(v.ID)]
-		if st == nil || st.State != catalog.Suspended || d.resumed[v.ID] {
+		resumes := st != nil && st.State == catalog.Suspended && !d.resumed[v.ID]
+		if x.Rules.CompleteViews {
+			resumes = d.suspended(v)
+		} else if !resumes && d.s.Rehearsing() && d.suspended(v) {
+			rej := tx.RejectSQL("55000", "cannot resume "+strconv.Quote(v.Name)+
+				" in the transaction that suspends it")
+			rej.Hint = HintResumeLater
+			return rej
+		}
+		if !resumes {
 			continue
 		}
 		if !s.Cascade && v.ID != def.ID {
@@ -200,6 +210,7 @@ func (d *Body) alterView(s *sql.AlterView) *tx.Reject {
 			return rej
 		}
 		d.resumed[v.ID] = true
+		d.noteHalted(false, v)
 		d.then(func(b Block) { b.Restart(v.ID) })
 		d.Created = append(d.Created, v.ID)
 	}

@@ -6,10 +6,10 @@ import (
 	"weir/stream/plan"
 )
 
-// NotLive refuses a query over a relation that is not live: 55000.
-func NotLive(p plan.Node, cat *catalog.Catalog, status func(id uint32) (catalog.Status, bool),
-) *tx.Reject {
-	for _, id := range plan.Inputs(p) {
+// NotLive refuses a query over a relation that is not live (55000), or that is Incomplete.
+func NotLive(p plan.Node, cat *catalog.Catalog, status StatusFunc) *tx.Reject {
+	read := plan.Inputs(p)
+	for _, id := range read {
 		def := cat.ByID(id)
 		if def == nil {
 			return tx.Rejectf(tx.CodeUnknownRelation, "relation %d does not exist", id)
@@ -27,7 +27,7 @@ func NotLive(p plan.Node, cat *catalog.Catalog, status func(id uint32) (catalog.
 			return suspended(def, st.Reason)
 		}
 	}
-	return nil
+	return Incomplete(Failures(read, cat, status), cat)
 }
 
 // Why a view is suspended, beside the reasons of the engine.
@@ -59,6 +59,10 @@ func suspended(def *catalog.Relation, reason string) *tx.Reject {
 			"materialized view %q is suspended: a row or a result is too long for its state", def.Name)
 		rej.Hint = "Joins and window functions keep rows of up to about 32 KiB, and results of 1 MiB. " +
 			"Leave long columns out, or delete such rows and RESUME it."
+		if def.LongKeys() {
+			rej.Hint = "Joins and window functions keep rows and results of up to 1 MiB. " +
+				"Leave long columns out, or delete such rows and RESUME it."
+		}
 		return rej
 	}
 	rej := tx.Rejectf(tx.CodeSuspended, "materialized view %q is suspended: %s", def.Name, reason)

@@ -21,6 +21,7 @@ type defineEffect struct {
 	steps []define.Step
 	rows  int64 // that it has written
 
+	warnings []tx.Notice
 	checking uint32 // see define.Body
 }
 
@@ -29,7 +30,7 @@ func (e *defineEffect) apply(b *Block, _ int) tx.OpResult {
 		b.x.Catalog = s.Catalog
 		s.Do(b)
 	}
-	return tx.OpResult{Height: b.height, Rows: e.rows, Checking: e.checking}
+	return tx.OpResult{Height: b.height, Rows: e.rows, Checking: e.checking, Notices: e.warnings}
 }
 
 // applyAll applies the operations of an accepted body, in order. Views that it begins are filled
@@ -60,8 +61,9 @@ func (b *Block) applyAll(effects []effect, index int) []tx.OpResult {
 	}
 	b.promote()
 	body := effects[first].(*defineEffect).of
-	res[first].Notices = slices.Concat(body.Notices, b.x.Unfilled(body.Created),
-		b.leftOutNotices(body.Created), define.AffectedViews(b.s, regranted, stopped))
+	res[first].Notices = slices.Concat(res[first].Notices, body.Notices, b.x.Unfilled(body.Created),
+		b.leftOutNotices(body.Created), b.x.FailedRows(body.Created),
+		define.AffectedViews(b.s, regranted, stopped))
 	return res
 }
 

@@ -16,12 +16,15 @@ import (
 // changeOf is a checked INSERT, UPDATE or DELETE over a table: its overlay has the new rows.
 type changeOf struct {
 	*dml.Change
-	drawn []tx.Drawn
+	drawn    []tx.Drawn
+	warnings []tx.Notice
 }
 
 func (e changeOf) apply(b *Block, _ int) tx.OpResult {
 	e.Deltas(b.stage)
-	return tx.OpResult{Rows: e.Rows(), Height: b.height, Returned: e.Returned(), Drawn: e.drawn}
+	return tx.OpResult{
+		Rows: e.Rows(), Height: b.height, Returned: e.Returned(), Drawn: e.drawn, Notices: e.warnings,
+	}
 }
 
 // checkStatement parses, binds and judges one SQL statement of a body, and stages what it does.
@@ -40,12 +43,13 @@ func (b *Block) checkStatement(t *tx.Tx, op *weirv1.Statement, defs *define.Body
 		b.s.Remember(list)
 		b.s.Leases = &given{list, map[uint32]*place{}}
 	}
+	b.s.Warnings = nil
 	keep := b.wants != nil && b.wants(t.Hash)
 	if c, ok, rej := dml.Run(b.s, stmt, keep); ok {
 		if rej != nil {
 			return nil, rej
 		}
-		out := changeOf{Change: c}
+		out := changeOf{Change: c, warnings: b.warnings()}
 		if keep {
 			out.drawn = b.s.Drew()
 		}
@@ -59,7 +63,7 @@ func (b *Block) checkStatement(t *tx.Tx, op *weirv1.Statement, defs *define.Body
 		if !keep {
 			return read{rows: int64(len(rows))}, rej
 		}
-		return read{int64(len(rows)), rows, b.s.Drew()}, rej
+		return read{int64(len(rows)), rows, b.s.Drew(), b.warnings()}, rej
 	}
 	if st, ok := stmt.(*sql.Savepoint); ok && b.x.Rules.Programs {
 		return savepoint{st: st}, nil
@@ -72,7 +76,15 @@ func (b *Block) checkStatement(t *tx.Tx, op *weirv1.Statement, defs *define.Body
 	if rej == nil {
 		rej = b.sameShown(op, defs.Rows)
 	}
-	return &defineEffect{defs, steps, defs.Rows, defs.Checking}, rej
+	return &defineEffect{defs, steps, defs.Rows, b.warnings(), defs.Checking}, rej
+}
+
+// warnings are those of the last statement, unless its session has run it and warned already.
+func (b *Block) warnings() []tx.Notice {
+	if b.s.Shown != nil {
+		return nil
+	}
+	return b.s.Warnings
 }
 
 // read is the effect of a query, which has none left: that its answer is the same has been checked,
@@ -81,10 +93,13 @@ type read struct {
 	rows     int64
 	returned [][]value.Datum
 	drawn    []tx.Drawn
+	warnings []tx.Notice
 }
 
 func (e read) apply(b *Block, _ int) tx.OpResult {
-	return tx.OpResult{Height: b.height, Rows: e.rows, Returned: e.returned, Drawn: e.drawn}
+	return tx.OpResult{
+		Height: b.height, Rows: e.rows, Returned: e.returned, Drawn: e.drawn, Notices: e.warnings,
+	}
 }
 
 // sameShown refuses a body whose program was shown something else.

@@ -1,6 +1,8 @@
 package staged
 
 import (
+	"slices"
+
 	"weir/app/agreed"
 	"weir/app/entries"
 	"weir/app/table"
@@ -87,6 +89,7 @@ func (s *State) AnswerAll(source plan.Node) (*engine.Rows, *tx.Reject) {
 	if rej != nil {
 		return nil, rej
 	}
+	s.warnOfFailedRows(source)
 	return rows, nil
 }
 
@@ -108,14 +111,37 @@ func (s *State) Readable(p plan.Node) (plan.Node, *tx.Reject) {
 	if rej := s.refuseStale(p); rej != nil {
 		return nil, rej
 	}
-	return p, entries.NotLive(p, s.Catalog(), func(id uint32) (catalog.Status, bool) {
-		if r := s.relations[id]; r != nil && r.Def.Kind != catalog.View {
-			return catalog.Status{State: catalog.Live}, true
-		}
-		st := s.X.Status[id]
-		if st == nil {
-			return catalog.Status{State: catalog.Backfilling}, false
-		}
-		return *st, true
+	visited := int64(0)
+	rej := entries.NotLive(p, s.Catalog(), func(id uint32) (catalog.Status, bool) {
+		visited++
+		return s.status(id)
 	})
+	if s.X.Rules.CompleteViews {
+		s.Budget.Take(visited / statusesPerUnit)
+	}
+	return p, rej
+}
+
+// statusesPerUnit is how many views below a query one unit of work checks for failed rows.
+const statusesPerUnit = 4
+
+// status is that of a relation as a query of the body finds it.
+func (s *State) status(id uint32) (catalog.Status, bool) {
+	if r := s.relations[id]; r != nil && r.Def.Kind != catalog.View {
+		return catalog.Status{State: catalog.Live}, true
+	}
+	st := s.X.Status[id]
+	if st == nil {
+		return catalog.Status{State: catalog.Backfilling}, false
+	}
+	return *st, true
+}
+
+// warnOfFailedRows adds to Warnings the views below a plan that have left out rows.
+func (s *State) warnOfFailedRows(p plan.Node) {
+	for _, n := range entries.FailedRows(plan.Inputs(p), s.Catalog(), s.status) {
+		if !slices.Contains(s.Warnings, n) {
+			s.Warnings = append(slices.Clip(s.Warnings), n)
+		}
+	}
 }

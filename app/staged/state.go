@@ -9,6 +9,7 @@ import (
 	"weir/app/schema"
 	"weir/app/statement"
 	"weir/app/table"
+	"weir/app/tx"
 	"weir/app/units"
 	"weir/ledger"
 	"weir/ledger/eventlog"
@@ -69,6 +70,11 @@ type Body struct {
 	Calls  *expr.Meter // of functions; nil: nobody counts
 	// Shown sums up what the statement shows that runs; nil: nobody asks.
 	Shown *table.Shown
+	// Warnings are those of the queries of the running statement. They are no part of the state.
+	Warnings []tx.Notice
+	// Halted is true for the views that the body has suspended, and false for those that it has
+	// restarted. Savepoints share the map, so it is replaced, never changed.
+	Halted map[uint32]bool
 	// Unjudged are the constraints to judge at the end, the last one first. Timings is what SET
 	// CONSTRAINTS has said.
 	Unjudged *Unjudged
@@ -100,6 +106,10 @@ func New(x *agreed.State, base Base, height, now int64) *State {
 	s.Viewed = agreed.NewSharedWork(x, s.System(units.KindAuth))
 	return s
 }
+
+// Rehearsing reports whether a node runs the statements on its own, outside of a block. It may then
+// refuse what a frozen protocol version would execute wrongly.
+func (s *State) Rehearsing() bool { return s.session }
 
 // Overlay has the entries of a unit.
 func (s *State) Overlay(u ledger.Unit) *agreed.Overlay {

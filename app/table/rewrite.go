@@ -98,17 +98,17 @@ func (w *Writer) broken(rej *tx.Reject, vals []value.Datum) *tx.Reject {
 }
 
 // Clear deletes all rows of the table, for who must hear of each. few is false, and nothing is
-// done, if there are more than StatementRows.
-func (w *Writer) Clear() (few bool, rej *tx.Reject) {
+// done, if there are more than limit.
+func (w *Writer) Clear(limit int) (few bool, rej *tx.Reject) {
 	n := 0
 	w.overlay.Scan(nil, nil, func([]byte, []byte) bool {
 		n++
-		return n <= StatementRows
+		return n <= limit
 	})
-	if n > StatementRows {
+	if n > limit {
 		return false, nil
 	}
-	rows, rej := w.Matching(nil, nil)
+	rows, rej := w.matching(nil, nil, limit)
 	if rej != nil {
 		return false, rej
 	}

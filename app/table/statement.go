@@ -288,8 +288,12 @@ func (w *Writer) Under(keys [][]byte, next func(old []value.Datum) []value.Datum
 
 // Matching lists the rows that a statement names, in key order: the one of a key, or, without
 // one, every row for which where is true. It looks through at most StatementRows rows.
-func (w *Writer) Matching(keyExprs []expr.Expr, where expr.Expr) (out []Row,
-	fault *tx.Reject,
+func (w *Writer) Matching(keyExprs []expr.Expr, where expr.Expr) ([]Row, *tx.Reject) {
+	return w.matching(keyExprs, where, StatementRows)
+}
+
+func (w *Writer) matching(keyExprs []expr.Expr, where expr.Expr, limit int) (
+	out []Row, fault *tx.Reject,
 ) {
 	take := func(key, entry []byte) {
 		w.pay(entry)
@@ -324,7 +328,7 @@ func (w *Writer) Matching(keyExprs []expr.Expr, where expr.Expr) (out []Row,
 	}
 	seen := 0
 	w.overlay.Scan(nil, nil, func(key, entry []byte) bool {
-		if seen++; seen > StatementRows {
+		if seen++; seen > limit {
 			fault = TooManyRows()
 			fault.Hint = "The table has more rows: give the whole primary key in WHERE."
 			return false

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"weir/app/agreed"
+	"weir/app/define"
 	"weir/app/staged"
 	"weir/app/tx"
 	"weir/internal/invariant"
@@ -49,7 +50,7 @@ func Rehearse(snap *agreed.Snapshot, t *tx.Tx) (rej *tx.Reject, err error) {
 			"filling the indexes would copy more than %d MiB in one block", RehearsalIndexBytes>>20))
 		rej.Hint = "Each index holds a copy of the rows. Create fewer at once, lower backfill_rows " +
 			"by a vote, or upgrade to protocol version 3."
-	case failed != nil && failed.Hint == staged.HintStale:
+	case failed != nil && (failed.Hint == staged.HintStale || define.Guards(failed)):
 		rej = failed
 	}
 	return rej, nil

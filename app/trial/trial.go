@@ -141,9 +141,10 @@ func (t *Trial) run(stmt sql.Statement, from Draws) (done *Done, rej *tx.Reject)
 	t.s.Shown = table.NewShown(t.found)
 	t.s.Calls = t.s.NewCalls(agreed.CallWork(t.s.X.Rules, &t.s.X.Params), t.s.CallsLeft())
 	t.draw(from)
+	t.s.Warnings = nil
 	defer func() {
 		if done != nil {
-			done.Drawn = t.s.Drew()
+			done.Drawn, done.Notices = t.s.Drew(), append(done.Notices, t.s.Warnings...)
 		}
 		if t.s.PayCalls(); rej == nil && t.s.Budget.Gone() {
 			done, rej = nil, tx.RejectSQL("54000", "the transaction exceeds its limit of work")

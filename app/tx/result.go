@@ -1,6 +1,10 @@
 package tx
 
-import "weir/stream/value"
+import (
+	"strings"
+
+	"weir/stream/value"
+)
 
 // Committed tells what a block did. It is this node's view for its own clients: results beyond
 // the code are not agreed bytes.
@@ -72,3 +76,14 @@ type Drawn struct {
 
 // Notice is a message that does not stop a statement.
 type Notice struct{ SQLState, Message, Hint string }
+
+// StateBodyKept is the warning that stored definitions keep the old body of a function.
+const StateBodyKept = "01F02"
+
+// Severity is WARNING for a notice about a result that may be wrong, and NOTICE otherwise.
+func (n Notice) Severity() string {
+	if strings.HasPrefix(n.SQLState, "01F") { // Weir's own subclass of warnings
+		return "WARNING"
+	}
+	return "NOTICE"
+}

@@ -13,6 +13,9 @@ type Changes struct {
 	// Snapshot: the rows are those that were there at Height, not what its block has changed.
 	Snapshot bool        `json:"snapshot,omitempty"`
 	Changes  []RowChange `json:"changes,omitempty"`
+	// Warnings say which views have left out failed rows as of Height. They are an event of their
+	// own, before the changes of that height, and come again when a count changes.
+	Warnings []string `json:"warnings,omitempty"`
 	// Whole says that nothing more of this height will come, nor of any below. It may stand alone.
 	Whole bool   `json:"whole,omitempty"`
 	Error *Error `json:"error,omitempty"` // ends the feed; of application/x-ndjson alone

@@ -198,6 +198,9 @@ func (w *follower) take(e *api.Changes, skip *int64) error {
 		w.columns, w.at.Height, w.known = e.Columns, e.Height, true
 		return w.deliver(e)
 	}
+	if e.Warnings != nil {
+		return w.deliver(e)
+	}
 	if *skip > 0 && len(e.Changes) == 0 && !w.at.Snapshot {
 		// This node speaks of blocks below the one of which some has come: that is still to go on.
 		if e.Whole {

@@ -26,6 +26,8 @@ type Verdict struct {
 	ReliedOn []string `json:"relied_on"`
 	// Errors is how many rows the answer's views set aside as erroneous.
 	Errors uint64 `json:"errors"`
+	// Warnings name those views, and the relations that have the rows.
+	Warnings []string `json:"warnings,omitempty"`
 	// CompleteFrom are sentences about views that were made from what streams had kept, and about
 	// streams that have forgotten rows; none: all that the answer is made of was there from the
 	// start.
@@ -99,7 +101,7 @@ func renderConsistency(rep *verify.ConsistencyReport) *Verdict {
 
 // render writes a report's values as text.
 func render(rep *verify.Report) *Verdict {
-	v := &Verdict{SQL: rep.SQL, Errors: rep.ErrorCount}
+	v := &Verdict{SQL: rep.SQL, Errors: rep.ErrorCount, Warnings: rep.Warnings()}
 	signers, of := rep.Signers()
 	for _, s := range signers {
 		v.Signers = append(v.Signers, Signer{s.Address[:], s.Name})

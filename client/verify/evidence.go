@@ -35,12 +35,13 @@ const (
 	FormatKeys    = 64  // its ranges are narrowed by parts of keys
 	FormatMore    = 128 // a second byte follows, with the kinds below
 
-	FormatFunctions = 1 << 8 // it has the functions of the catalog that the text calls
+	FormatFunctions = 1 << 8  // it has the functions of the catalog that the text calls
+	FormatBelow     = 1 << 11 // it has the statuses of views below those that the plan scans
 )
 
 // formats are all kinds that this program reads.
 const formats = FormatIndexes | FormatLogs | FormatNames | FormatViews | FormatLong |
-	FormatOld | FormatKeys | FormatMore | FormatFunctions
+	FormatOld | FormatKeys | FormatMore | FormatFunctions | FormatBelow
 
 // magic opens every evidence file.
 const magic = "WEIREVID"
@@ -77,6 +78,9 @@ type Evidence struct {
 	Views []Relation
 	// Overloads are the functions of the catalog that calls in the text can mean, ascending by name.
 	Overloads []Overloads
+	// Below are materialized views that those in Relations read, directly or not, ascending by id.
+	// They prove how many failed rows are missing.
+	Below []Relation
 	// Keys says that ranges are narrowed by the first columns of a key also where the plan does not
 	// read all of it: see access.Keyed. Files of older releases have the whole relation then.
 	Keys      bool
@@ -122,9 +126,9 @@ func Build(e *Evidence) ([]byte, error) {
 	if e.Keys {
 		b[len(magic)] |= FormatKeys
 	}
-	if len(e.Overloads) > 0 {
+	if more := e.secondFormatByte(); more != 0 {
 		b[len(magic)] |= FormatMore
-		b = append(b, FormatFunctions>>8)
+		b = append(b, more)
 	}
 	b = wire.AppendShort(b, []byte(e.ChainID))
 	b = append(b, e.GenesisHash[:]...)
@@ -142,7 +146,8 @@ func Build(e *Evidence) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	b = e.Chain.Append(e.appendOverloads(e.appendViews(e.Names.append(e.appendLogs(b)))))
+	b = e.appendOverloads(appendViews(e.Names.append(e.appendLogs(b)), e.Views))
+	b = e.Chain.Append(appendViews(b, e.Below))
 	if e.Old != nil {
 		b = e.Old.append(comet.AppendHeader(b, &e.Old.Header))
 	}
@@ -154,6 +159,16 @@ func Build(e *Evidence) ([]byte, error) {
 		return nil, err
 	}
 	return b, nil
+}
+
+func (e *Evidence) secondFormatByte() (more byte) {
+	if len(e.Overloads) > 0 {
+		more |= FormatFunctions >> 8
+	}
+	if len(e.Below) > 0 {
+		more |= FormatBelow >> 8
+	}
+	return more
 }
 
 // Decode reads an evidence file without judging what it shows. Byte strings alias b.
@@ -193,10 +208,13 @@ func Decode(b []byte) (*Evidence, error) {
 		e.Names = decodeNames(r)
 	}
 	if format&FormatViews != 0 {
-		e.Views = decodeViews(r)
+		e.Views = decodeViews(r, MaxRelations)
 	}
 	if format&FormatFunctions != 0 {
 		e.Overloads = decodeOverloads(r)
+	}
+	if format&FormatBelow != 0 {
+		e.Below = decodeViews(r, MaxBelow)
 	}
 	e.Chain = comet.DecodeChain(r)
 	if r.Err() == nil && e.Chain.Long() != (format&FormatLong != 0) {

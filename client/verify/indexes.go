@@ -152,7 +152,7 @@ func rowKey(p *access.Path, def *catalog.Relation, en *proof.Entry, vals []value
 			parts = append(parts, vals[k])
 		}
 	}
-	key = row.AppendKeyDatums(nil, parts)
+	key = row.StoredKey(row.AppendKeyDatums(nil, parts))
 	return key, bytes.Equal(en.Key, index.AppendKeyDatums(nil, p.Index, vals, key))
 }
 

@@ -344,7 +344,7 @@ func TestIndexFormat(t *testing.T) {
 	none[8] = verify.FormatIndexes
 	_, err = verify.Decode(none)
 	wantCode(t, err, refusal.Malformed)
-	file[8] = 128
+	file[8], file[9] = 128, 128
 	_, err = verify.Decode(file)
 	wantCode(t, err, refusal.Version)
 	for over := range 2 {

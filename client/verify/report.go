@@ -52,7 +52,9 @@ type Report struct {
 	SQL        string
 	SQLChecked bool // SQL was bound and gave the plan that was evaluated
 	Answer     Answer
-	ErrorCount uint64 // rows that the relations read have moved to their error relations
+	ErrorCount uint64 // the sum of the rows of Failures
+	// Failures are the views, read or below those, that have moved rows to their error relations.
+	Failures []catalog.Failure
 	// Partial are the views read that were made from inputs that had forgotten rows, and the streams
 	// read that have. A view that is not here was made from all that its inputs ever had; a stream
 	// that is here has all rows that the answer needs.

@@ -41,23 +41,18 @@ func Verify(file []byte, root comet.Root, opts Options) (rep *Report, err error)
 		return nil, err
 	}
 	l := &ledger{
-		units: e.Units, appHash: appHash,
+		units: e.Units, appHash: appHash, views: map[uint32]provenView{},
 		roots: map[uint32]proof.Hash{}, indexRoots: map[uint32]proof.Hash{},
 	}
 	if err := e.definitions(l, scans, rep); err != nil {
 		return nil, err
 	}
-	if err := e.views(l, rep); err != nil {
-		return nil, err
-	}
-	if err := e.overloads(l, rep); err != nil {
-		return nil, err
-	}
-	if err := e.names(l, rep); err != nil {
-		return nil, err
-	}
-	if err := e.indexes(l, rep); err != nil {
-		return nil, err
+	for _, prove := range []func(*ledger, *Report) error{
+		e.failures, e.views, e.overloads, e.names, e.indexes,
+	} {
+		if err := prove(l, rep); err != nil {
+			return nil, err
+		}
 	}
 	if err := checkScans(scans, rep.Relations); err != nil {
 		return nil, err
@@ -180,6 +175,7 @@ type ledger struct {
 	catalog proof.Hash
 
 	roots, indexRoots map[uint32]proof.Hash // of stored relations and logs, of indexes
+	views             map[uint32]provenView
 }
 
 // definitions proves the definition and the status of exactly the scanned relations, and of the
@@ -237,7 +233,9 @@ func (e *Evidence) definition(l *ledger, r *Relation, rep *Report) error {
 			def.ID, def.Name, e.Height)
 	}
 	rep.Relations = append(rep.Relations, def)
-	rep.ErrorCount += status.ErrorCount
+	if def.Kind == catalog.View {
+		l.views[def.ID] = provenView{def, status.ErrorCount}
+	}
 	if len(status.CompleteFrom) > 0 {
 		rep.Partial = append(rep.Partial, Partial{
 			ID: def.ID, Name: def.Name, Inputs: def.Inputs, From: status.CompleteFrom,

@@ -15,19 +15,19 @@ func ViewRange(id uint32) (lo, hi []byte) {
 	return names.CatalogKey(id, catalog.LeafDefinition), names.CatalogKey(id, catalog.LeafPlan+1)
 }
 
-func (e *Evidence) appendViews(b []byte) []byte {
-	if len(e.Views) == 0 {
+func appendViews(b []byte, views []Relation) []byte {
+	if len(views) == 0 {
 		return b
 	}
-	b = binary.BigEndian.AppendUint16(b, uint16(len(e.Views)))
-	for _, v := range e.Views {
+	b = binary.BigEndian.AppendUint16(b, uint16(len(views)))
+	for _, v := range views {
 		b = wire.AppendBlob(binary.BigEndian.AppendUint32(b, v.ID), v.Catalog)
 	}
 	return b
 }
 
-func decodeViews(r *wire.Reader) []Relation {
-	out := make([]Relation, r.Count(MaxRelations, minRelation, "views"))
+func decodeViews(r *wire.Reader, limit int) []Relation {
+	out := make([]Relation, r.Count(limit, minRelation, "views"))
 	for i := range out {
 		out[i] = Relation{r.U32(), r.Blob(MaxFile, "the proof of a view")}
 		if i > 0 && out[i].ID <= out[i-1].ID {

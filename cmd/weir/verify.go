@@ -172,6 +172,9 @@ func (sh *shell) printVerdict(v *verdict.Verdict) {
 		fmt.Fprintf(sh.out, "%d rows that raised errors are in error relations, not in the answer\n",
 			v.Errors)
 	}
+	for _, s := range v.Warnings {
+		fmt.Fprintf(sh.out, "WARNING: %s\n", term.Printable(s))
+	}
 	for _, s := range v.Through {
 		fmt.Fprintf(sh.out, "read through index %s\n", term.Printable(s))
 	}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"strings"
 	"time"
 
 	"weir/client"
@@ -179,6 +180,10 @@ func (r *run) take(ctx context.Context) error {
 func (r *run) write(ctx context.Context, e *api.Changes) error {
 	if e.Columns != nil {
 		return r.begin(ctx, e)
+	}
+	if e.Warnings != nil {
+		r.Log("%s", strings.Join(e.Warnings, " "))
+		return nil
 	}
 	p := r.at.pass(e)
 	if len(e.Changes) > 0 {

@@ -86,6 +86,12 @@ var readers = []struct {
 		[]string{"psql"},
 	},
 	{
+		"accountant",
+		[]string{"go install ", "export PATH=", "weir dev"},
+		[]string{"docs/sql/views.md"},
+		[]string{"psql"},
+	},
+	{
 		"biller",
 		[]string{"go install ", "export PATH="},
 		[]string{"docs/charging.md"},

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"weir/app/tx"
 	"weir/client/api"
 	"weir/client/follow"
 	"weir/light"
@@ -52,7 +53,8 @@ func (s *Sender) outcome(j *job, b *body, f *fate.Fate, behind uint64) (
 	out.Notices = append(out.Notices, now.Say()...)
 	for _, n := range b.said {
 		out.Notices = append(out.Notices, &pgwire.Error{
-			Severity: "NOTICE", SQLState: plainState(n.SQLState), Message: follow.Plain(n.Message),
+			Severity: tx.Notice{SQLState: n.SQLState}.Severity(),
+			SQLState: plainState(n.SQLState), Message: follow.Plain(n.Message),
 			Detail: "A node says so; it is not verified.", Hint: follow.Plain(n.Hint),
 		})
 	}

@@ -83,7 +83,7 @@ func notices(list []tx.Notice) []*pgwire.Error {
 	out := make([]*pgwire.Error, len(list))
 	for i, n := range list {
 		out[i] = &pgwire.Error{
-			Severity: "NOTICE", SQLState: n.SQLState, Message: n.Message, Hint: n.Hint,
+			Severity: n.Severity(), SQLState: n.SQLState, Message: n.Message, Hint: n.Hint,
 		}
 	}
 	return out

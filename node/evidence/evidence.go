@@ -38,6 +38,9 @@ func Of(snap *app.Snapshot, st *sql.Select, text string) (*verify.Evidence, erro
 	if err != nil {
 		return nil, err
 	}
+	if err := proveBelow(e, snap, plan.Inputs(st.Plan)); err != nil {
+		return nil, err
+	}
 	if err := proveViews(e, snap, st.Views); err != nil {
 		return nil, err
 	}

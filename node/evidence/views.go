@@ -1,8 +1,11 @@
 package evidence
 
 import (
+	"slices"
+
 	"weir/app"
 	"weir/client/verify"
+	"weir/stream/catalog"
 )
 
 // proveViews proves the queries of plain views that a text names.
@@ -14,6 +17,39 @@ func proveViews(e *verify.Evidence, snap *app.Snapshot, views []uint32) error {
 			return err
 		}
 		e.Views = append(e.Views, verify.Relation{ID: id, Catalog: leaves})
+	}
+	return nil
+}
+
+// proveBelow proves the error counts of the materialized views below those that a plan reads.
+// Verifiers of earlier releases refuse such a file, so one over definitions of versions 1 and 2
+// has them only if rows are missing there.
+func proveBelow(e *verify.Evidence, snap *app.Snapshot, read []uint32) error {
+	var below []uint32
+	needed := false
+	catalog.Failures(read, func(id uint32) (*catalog.Relation, uint64) {
+		def := snap.Catalog.ByID(id)
+		if def.Kind != catalog.View {
+			return nil, 0
+		}
+		needed = needed || len(def.InputViews()) > 0
+		if !slices.Contains(read, id) {
+			st, _ := snap.Status(id)
+			below, needed = append(below, id), needed || st.ErrorCount > 0
+		}
+		return def, 0
+	})
+	if !needed {
+		return nil
+	}
+	slices.Sort(below)
+	for _, id := range slices.Compact(below) {
+		lo, hi := verify.CatalogRange(id)
+		leaves, err := snap.Version.ProveRange(app.CatalogUnit(), lo, hi)
+		if err != nil {
+			return err
+		}
+		e.Below = append(e.Below, verify.Relation{ID: id, Catalog: leaves})
 	}
 	return nil
 }

@@ -22,6 +22,7 @@ type feed struct {
 	from   rows
 	upTo   int64
 	ended  error
+	failed *failures // nil unless the relation is a view
 
 	told  int64 // the last whole height that the reader has heard of
 	fresh bool  // nothing has been said yet
@@ -56,6 +57,17 @@ func (f *feed) Next(ctx context.Context) (_ *subscribe.Piece, err error) {
 		}
 	}()
 	defer app.Recover(&err)
+	p, err := f.next(ctx)
+	if err == nil && f.failed != nil {
+		if err := f.failed.check(f.source.ledger(), p); err != nil {
+			f.ended = f.source.pruned(err, *f.from.place()) // the piece is lost
+			return nil, f.ended
+		}
+	}
+	return p, err
+}
+
+func (f *feed) next(ctx context.Context) (*subscribe.Piece, error) {
 	for f.ended == nil {
 		if err := ctx.Err(); err != nil {
 			return nil, err

@@ -17,6 +17,7 @@ type life struct {
 	raw    []byte            // the definition as it is stored
 	state  catalog.State
 	reason string
+	errors uint64 // rows that a view has left out
 }
 
 var catalogUnit = units.System(units.KindCatalog)
@@ -66,7 +67,7 @@ func (l *life) set(key, leaf []byte) error {
 		if err != nil {
 			return fmt.Errorf("status of a relation: %w", err)
 		}
-		l.state, l.reason = st.State, st.Reason
+		l.state, l.reason, l.errors = st.State, st.Reason, st.ErrorCount
 	}
 	return nil
 }

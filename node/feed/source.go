@@ -90,6 +90,9 @@ func (s *Source) Open(ctx context.Context, r subscribe.Request) (_ subscribe.Fee
 		return nil, &pgwire.Error{SQLState: "42P01", Message: "the relation does not exist"}
 	}
 	f := &feed{source: s, query: query, upTo: r.UpTo, told: r.After, fresh: true}
+	if def.Kind == catalog.View {
+		f.failed = &failures{view: def.ID, schemas: r.Catalog}
+	}
 	if def.Log() {
 		f.from, err = s.openLog(def, r)
 	} else {

@@ -139,6 +139,9 @@ func (t *tables) classes() (out []row) {
 		if list := accessList(grants[r.ID], r.Owner); len(list) > 0 {
 			c["relacl"] = list
 		}
+		if on := r.Options.Get(catalog.OptionOnError); on != "" {
+			c["reloptions"] = []string{catalog.OptionOnError + "=" + on}
+		}
 		c["relchecks"], c["relreplident"] = len(r.Checks), ReplicaIdentity(r)
 		if r.Kind == catalog.Table { // where it is the default, and pg_dump says nothing
 			c["relreplident"] = IdentityKey

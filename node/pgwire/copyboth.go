@@ -101,3 +101,8 @@ func (c *conn) receive() (pgproto3.FrontendMessage, error) {
 func (p *peer) Said() <-chan []byte    { return p.said }
 func (p *peer) Send(data []byte) error { return p.out.send(&pgproto3.CopyData{Data: data}) }
 func (p *peer) Flush() error           { return p.out.flush() }
+
+// Notice sends a notice between the messages of the copy.
+func (p *peer) Notice(n *Error) error {
+	return p.out.send((*pgproto3.NoticeResponse)(errorResponse(n, "NOTICE")))
+}

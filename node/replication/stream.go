@@ -30,17 +30,18 @@ const (
 // stream is a reader of a slot.
 type stream struct {
 	*connection
-	with  pgwire.Peer
-	slot  *Slot
-	of    []string          // publications
-	state session.State     // up to which everything is sent
-	last  []member          // as of that; nil: not known
-	sent  LSN               // the last position that the reader has heard of
-	known map[uint32]*shape // relations as they were described to him
-	buf   []byte
-	heard time.Time
-	beat  time.Time // when he was last asked to answer
-	told  time.Time // when he last heard up to where he has everything
+	with   pgwire.Peer
+	warned map[uint32]*subscribe.Warner // by relation
+	slot   *Slot
+	of     []string          // publications
+	state  session.State     // up to which everything is sent
+	last   []member          // as of that; nil: not known
+	sent   LSN               // the last position that the reader has heard of
+	known  map[uint32]*shape // relations as they were described to him
+	buf    []byte
+	heard  time.Time
+	beat   time.Time // when he was last asked to answer
+	told   time.Time // when he last heard up to where he has everything
 }
 
 var errSilent = &pgwire.Error{
@@ -292,7 +293,7 @@ func (s *stream) blocks(ctx context.Context, was, now []member, to session.State
 		if !m.live || found && m.same(was[i]) && s.still(m.Relation, to.Height()) {
 			continue
 		}
-		c := &changes{shape: s.shape(to.Catalog(), m.Relation)}
+		c := &changes{shape: s.shape(to.Catalog(), m.Relation), warn: s.warner(m.ID)}
 		open := subscribe.Request{
 			Query: scan(m.Relation), Catalog: to.Catalog(), After: s.state.Height(), UpTo: to.Height(),
 		}
@@ -324,6 +325,29 @@ func (s *stream) blocks(ctx context.Context, was, now []member, to session.State
 		if err := s.transaction(ctx, all, height, to); err != nil {
 			return err
 		}
+	}
+}
+
+// warner returns what sends the warnings of a relation. Its feed is opened again for each run of
+// blocks, and would repeat them.
+func (s *stream) warner(relation uint32) func([]*pgwire.Error) error {
+	return func(list []*pgwire.Error) error {
+		to, ok := s.with.(interface{ Notice(*pgwire.Error) error })
+		if !ok {
+			return nil
+		}
+		if s.warned == nil {
+			s.warned = map[uint32]*subscribe.Warner{}
+		}
+		if s.warned[relation] == nil {
+			s.warned[relation] = &subscribe.Warner{}
+		}
+		for _, w := range s.warned[relation].Changed(list) {
+			if err := to.Notice(w); err != nil {
+				return err
+			}
+		}
+		return nil
 	}
 }
 

@@ -24,6 +24,7 @@ const aheadBytes = 16 << 10
 type changes struct {
 	*shape
 	feed  subscribe.Feed
+	warn  func([]*pgwire.Error) error
 	anew  bool               // all of its rows go first
 	piece *subscribe.Piece   // the next one with rows; nil: there are no more
 	ahead []*subscribe.Piece // behind it
@@ -48,7 +49,10 @@ func (c *changes) next(ctx context.Context) error {
 func (c *changes) read(ctx context.Context) {
 	for size := int64(0); c.end == nil && size < aheadBytes; {
 		var p *subscribe.Piece
-		if p, c.end = c.feed.Next(ctx); c.end == nil && p.Rows != nil && p.Rows.Len > 0 {
+		if p, c.end = c.feed.Next(ctx); c.end == nil && p.Warnings != nil {
+			c.end = c.warn(p.Warnings)
+		}
+		if c.end == nil && p.Rows != nil && p.Rows.Len > 0 {
 			own := *p
 			own.Rows = subscribe.Owned(p.Rows)
 			c.ahead, size = append(c.ahead, &own), size+own.Rows.Size()

@@ -24,6 +24,15 @@ func (s *session) append(ctx context.Context, state State, st *sql.Insert,
 	if err != nil {
 		return "", err
 	}
+	if st.Rows == nil {
+		missing, err := state.Notices(st.Source)
+		if err == nil {
+			err = tell(missing, out)
+		}
+		if err != nil {
+			return "", err
+		}
+	}
 	if len(given) == 0 {
 		return "INSERT 0 0", nil
 	}

@@ -135,6 +135,9 @@ func (f *fetching) over(err error) error {
 
 // give writes a piece, or as much of it as the count allows.
 func (f *fetching) give(ch *chunk) error {
+	if err := ch.warn(f.out); err != nil {
+		return err
+	}
 	if ch.rows != nil {
 		if room := f.st.Count - f.given; int64(ch.rows.Len) > room {
 			rest := *ch

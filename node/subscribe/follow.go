@@ -19,6 +19,19 @@ type chunk struct {
 	rows   *batch.Batch // nil: none
 	whole  bool
 	readAt session.State // of a cursor: the newest state when it was read
+
+	warnings []*pgwire.Error
+}
+
+// warn sends the warnings of a chunk.
+func (c *chunk) warn(out pgwire.RowWriter) error {
+	for _, w := range c.warnings {
+		if err := out.Notice(w); err != nil {
+			return err
+		}
+	}
+	c.warnings = nil
+	return nil
 }
 
 // changes are a feed in the form of a result.
@@ -39,7 +52,7 @@ func (c *changes) next(ctx context.Context) (*chunk, error) {
 		}
 		return nil, err
 	}
-	out := &chunk{height: p.Height, whole: p.Whole}
+	out := &chunk{height: p.Height, whole: p.Whole, warnings: p.Warnings}
 	switch {
 	case c.upsert:
 		out.rows = c.upserts.rows(p)
@@ -149,6 +162,9 @@ func (c *changes) stream(ctx context.Context, out pgwire.RowWriter) (n int, err 
 	}
 	for {
 		ch, err := c.next(ctx)
+		if err == nil {
+			err = ch.warn(out)
+		}
 		switch {
 		case errors.Is(err, io.EOF):
 			return n, nil

@@ -37,7 +37,7 @@ func (f *paced) Next(ctx context.Context) (*Piece, error) {
 			f.last = now
 			return &Piece{Height: f.at, Rows: &batch.Batch{}, Whole: !f.first && !f.part}, nil
 		}
-		empty := p.Rows == nil || p.Rows.Len == 0
+		empty := (p.Rows == nil || p.Rows.Len == 0) && p.Warnings == nil
 		said := empty && p.Whole && !f.first && !f.part && now.Sub(f.last) < IdleWait
 		f.at, f.part, f.first = p.Height, !p.Whole, f.first && !p.Whole
 		if !said {

@@ -2,7 +2,9 @@ package subscribe
 
 import (
 	"context"
+	"slices"
 
+	"weir/node/pgwire"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/plan"
@@ -48,4 +50,19 @@ type Piece struct {
 	Height int64
 	Rows   *batch.Batch // with weights -1 and 1; valid until the next call of Next
 	Whole  bool         // nothing more of this height, nor of any below, will come
+	// Warnings say which views below the feed have left out failed rows as of Height. They come with
+	// the first piece, and again when they change.
+	Warnings []*pgwire.Error
+}
+
+// Warner keeps a feed from repeating its warnings.
+type Warner struct{ last []*pgwire.Error }
+
+// Changed returns the current warnings if they differ from those of the last call.
+func (w *Warner) Changed(now []*pgwire.Error) []*pgwire.Error {
+	if slices.EqualFunc(w.last, now, func(a, b *pgwire.Error) bool { return a.Message == b.Message }) {
+		return nil
+	}
+	w.last = now
+	return now
 }

@@ -225,7 +225,8 @@ func (l *limit) lower(hi index.Edge) {
 }
 
 // keyRange joins the limits of the key's columns. The parts of a key are prefix-free, so the
-// keys whose first columns are fixed are exactly those with one prefix.
+// keys whose first columns are fixed are exactly those with one prefix. Long bounds take in all
+// stored keys that begin as they do: see row.StoredKey.
 func keyRange(key []int, found []limit) (lo, hi []byte) {
 	prefix := []byte{row.KeyTag}
 	for _, k := range key {
@@ -244,7 +245,7 @@ func keyRange(key []int, found []limit) (lo, hi []byte) {
 		if bytes.Compare(lo, hi) > 0 {
 			hi = lo // the filters contradict each other: an empty range
 		}
-		return lo, hi
+		return index.Widen(lo, hi, row.KeyPrefixBytes)
 	}
-	return prefix, index.After(prefix)
+	return index.Widen(prefix, index.After(prefix), row.KeyPrefixBytes)
 }

@@ -166,6 +166,7 @@ func (r *Reader) Next(vals []value.Datum, weight int64) (hi []byte, enough bool)
 			parts = append(parts, vals[k])
 		}
 		prefix = row.AppendKeyDatums(nil, parts)
+		prefix = prefix[:min(len(prefix), row.KeyPrefixBytes)] // longer keys are in no order
 	}
 	if hi = index.After(prefix); bytes.Compare(hi, p.Hi) > 0 {
 		hi = p.Hi

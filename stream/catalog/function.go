@@ -19,10 +19,11 @@ const MaxFunctionArgs = 100
 const (
 	functionFormat  = 1
 	functionSchemed = 2 // in a schema other than public
+	functionOptions = 4 // with options
 )
 
 // Function is a scalar function in SQL. Statements that call it take its body over when they are
-// bound, so that nothing that is stored depends on it.
+// bound. Definitions that do are bound again when it is replaced: see Binding.
 type Function struct {
 	ID     uint32
 	Schema uint32 // Public, or the id of a schema
@@ -36,6 +37,7 @@ type Function struct {
 	Body []byte
 	// Functions is the version of the function library under which Body was bound.
 	Functions uint32
+	Options   Options // since version 3
 }
 
 // Argument is a parameter; its name may be empty.
@@ -119,11 +121,15 @@ func (c *Catalog) DropFunction(id uint32) { delete(c.functions, id) }
 //	format, id u32, name, owner, SQL, arguments (name, type 3 bytes), result type 3 bytes,
 //	strict, body, function library version
 //
-// One in a schema other than public has format 2, and schema u32 behind that.
+// One in a schema other than public has format 2, and schema u32 behind that. One with options
+// has format 4, and the schema and the options behind that.
 func AppendFunction(b []byte, f *Function) []byte {
 	format := byte(functionFormat)
 	if f.Schema != Public {
 		format = functionSchemed
+	}
+	if len(f.Options) > 0 {
+		format = functionOptions
 	}
 	b = append(b, format)
 	b = canon.AppendU32(b, f.ID)
@@ -139,8 +145,11 @@ func AppendFunction(b []byte, f *Function) []byte {
 	b = canon.AppendBool(b, f.Strict)
 	b = canon.AppendString(b, f.Body)
 	b = canon.AppendUvarint(b, uint64(f.Functions))
-	if f.Schema != Public {
+	if format != functionFormat {
 		b = canon.AppendU32(b, f.Schema)
+	}
+	if format == functionOptions {
+		b = appendOptions(b, f.Options)
 	}
 	return b
 }
@@ -149,7 +158,7 @@ func AppendFunction(b []byte, f *Function) []byte {
 func DecodeFunction(b []byte) (*Function, error) {
 	rd := canon.NewReader(b)
 	format := rd.Byte()
-	if format != functionFormat && format != functionSchemed {
+	if format != functionFormat && format != functionSchemed && format != functionOptions {
 		rd.Fail(errFormat)
 	}
 	f := &Function{ID: rd.U32(), Name: rd.String(), Owner: rd.String(), SQL: rd.String()}
@@ -158,8 +167,11 @@ func DecodeFunction(b []byte) (*Function, error) {
 	}
 	f.Result, f.Strict = readType(rd), rd.Bool()
 	f.Body, f.Functions = bytes.Clone(rd.Bytes()), uint32(rd.Int(1<<32-1))
-	if format == functionSchemed {
+	if format != functionFormat {
 		f.Schema = rd.U32()
+	}
+	if format == functionOptions {
+		f.Options = readOptions(rd)
 	}
 	if err := rd.Close(); err != nil {
 		return nil, err

@@ -181,7 +181,7 @@ func (e *Engine) compile(def *catalog.Relation, p plan.Node) (*view, error) {
 		v.reason = ReasonInput
 	}
 	v.sink = operator.NewSink(def.Key, prog.Circuit.Types())
-	v.sink.Reuse = e.cfg.Reuse
+	v.sink.Reuse, v.sink.LongKeys = e.cfg.Reuse, def.LongKeys()
 	v.errSink = operator.NewSink(operator.ErrorKey(), operator.ErrorTypes())
 	return v, nil
 }

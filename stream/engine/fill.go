@@ -70,7 +70,7 @@ func (f *fill) live(id uint32, r *relation, d operator.Delta) operator.Delta {
 	var key []byte
 	cols := keyColumns(r, d.Rows)
 	for i := range d.Rows.Len {
-		key = row.AppendKey(key[:0], cols, i)
+		key = row.StoredKey(row.AppendKey(key[:0], cols, i))
 		if c.key != nil && bytes.Compare(key, c.key) <= 0 {
 			sel = append(sel, int32(i))
 		}

@@ -24,9 +24,12 @@ func (e *Engine) SavedEntries() map[uint32]uint64 { return maps.Clone(e.entries)
 // No step may be under way.
 func (e *Engine) TooLong() (views []uint32) {
 	for _, v := range e.changedViews() {
-		long := false
+		long, maxKey := false, state.MaxKey
+		if v.sink.LongKeys {
+			maxKey = state.MaxLongKey
+		}
 		for _, s := range v.prog.Circuit.States() {
-			long = state.RunsOf(s).TooLong() || long
+			long = state.RunsOf(s).TooLong(maxKey) || long
 		}
 		if long {
 			views = append(views, v.id)

@@ -89,7 +89,7 @@ func (m *Moves) Of(x *catalog.Index, read []byte) []state.Change {
 	out := make([]state.Change, 0, 2*len(m.net))
 	var arena []byte
 	key := func(s *side, i int) []byte {
-		if cap(arena)-len(arena) < row.MaxKey+MaxColumnBytes+1 {
+		if cap(arena)-len(arena) < row.MaxStoredKeyBytes+MaxColumnBytes+1 {
 			arena = make([]byte, 0, 64<<10)
 		}
 		start := len(arena)

@@ -59,19 +59,16 @@ func Bounds(x *catalog.Index, points [][]byte, from, to *Edge) (lo, hi []byte) {
 	if bytes.Compare(lo, hi) > 0 {
 		hi = lo // the edges contradict each other: nothing
 	}
-	return cut(lo, false), cut(hi, true)
+	return Widen(lo, hi, 1+MaxColumnBytes)
 }
 
-// cut makes a bound one of keys whose columns are cut.
-func cut(bound []byte, upper bool) []byte {
-	const n = 1 + MaxColumnBytes
-	if len(bound) <= n {
-		return bound
+// Widen turns the bounds of a range of keys into bounds for keys of which only the first n bytes
+// are in order.
+func Widen(lo, hi []byte, n int) (wideLo, wideHi []byte) {
+	if len(hi) > n {
+		hi = After(hi[:n])
 	}
-	if upper {
-		return After(bound[:n])
-	}
-	return bound[:n]
+	return lo[:min(len(lo), n)], hi
 }
 
 // After is the smallest byte string above every one that begins with b, which has a byte other

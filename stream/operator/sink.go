@@ -26,7 +26,10 @@ type Sink struct {
 	// Reuse says that nobody reads the changes of a Write after the next one. New memory for them
 	// would be half of all garbage of a view that only grows, and in no cache.
 	Reuse bool
-	last  sinkMemory
+	// LongKeys stores a row with a key of any length, under row.StoredKey, and rows of up to
+	// row.MaxViewRowBytes.
+	LongKeys bool
+	last     sinkMemory
 }
 
 // sinkMemory is what a sink has needed for its last Write.
@@ -90,7 +93,7 @@ func (s *Sink) Write(b *batch.Batch, stored state.Reader, errs *Errors) Written 
 	widest, size := row.Bounds(b.Cols, b.Len)
 	m := s.memory(b.Len, size)
 	e := &m.entries
-	s.entries(e, b, errs, widest > row.MaxRow)
+	s.entries(e, b, errs, widest)
 	if w, ok := m.appended(b, stored); ok {
 		return w
 	}
@@ -125,9 +128,14 @@ func (s *Sink) canonical(b *batch.Batch) *batch.Batch {
 // Variable reports whether equal values of a type can have different representations.
 func Variable(t value.Type) bool { return agg.Variable(t) }
 
-// entries encodes key of each row; rows over a limit become errors. Only if some may be wide are
-// they measured.
-func (s *Sink) entries(e *Entries, b *batch.Batch, errs *Errors, wide bool) {
+// entries encodes the key of each row; rows over a limit become errors. No row is longer than
+// widest, so most batches need not be measured.
+func (s *Sink) entries(e *Entries, b *batch.Batch, errs *Errors, widest int) {
+	maxKey, maxRow := row.MaxKey, row.MaxRow
+	if s.LongKeys {
+		maxKey, maxRow = row.MaxStoredKeyBytes, row.MaxViewRowBytes
+	}
+	wide := widest > maxRow
 	cols := make([]*value.Vec, len(s.key))
 	for i, c := range s.key {
 		cols[i] = b.Cols[c]
@@ -137,7 +145,10 @@ func (s *Sink) entries(e *Entries, b *batch.Batch, errs *Errors, wide bool) {
 	for i := range b.Len {
 		start := len(e.Arena)
 		e.Arena = keys.AppendKey(append(e.Arena, row.KeyTag), i)
-		if errs != nil && (len(e.Arena)-start > row.MaxKey || wide && row.Size(b.Cols, i) > row.MaxRow) {
+		if s.LongKeys && len(e.Arena)-start > row.KeyPrefixBytes {
+			e.Arena = append(e.Arena[:start], row.StoredKey(e.Arena[start:])...)
+		}
+		if errs != nil && (len(e.Arena)-start > maxKey || wide && row.Size(b.Cols, i) > maxRow) {
 			e.Arena = e.Arena[:start]
 			errs.Add(SinkOp, SinkExpression, value.StateTooLarge, b.Cols, i, b.Weight(i))
 			continue

@@ -1,6 +1,7 @@
 package oracle
 
 import (
+	"math"
 	"slices"
 
 	"weir/stream/plan"
@@ -17,6 +18,15 @@ type View struct {
 // EvalView evaluates a plan as a view with the given key (none: the whole row): key columns are
 // canonical, and rows over the limits of keys and rows are errors (54000) of operator 0, "row".
 func EvalView(n plan.Node, key []int, in Input) View {
+	return evalView(n, key, in, row.MaxKey, row.MaxRow)
+}
+
+// EvalLongKeysView is EvalView for a view that stores keys of any length.
+func EvalLongKeysView(n plan.Node, key []int, in Input) View {
+	return evalView(n, key, in, math.MaxInt, row.MaxViewRowBytes)
+}
+
+func evalView(n plan.Node, key []int, in Input, maxKey, maxRow int) View {
 	e := newEvaluator(in)
 	rows, marks := e.node(n)
 	fields := n.Schema()
@@ -33,8 +43,8 @@ func EvalView(n plan.Node, key []int, in Input) View {
 			r.Vals[c] = row.Canonical(fields[c].Type, r.Vals[c])
 			keyed[i] = r.Vals[c]
 		}
-		if len(row.AppendKeyDatums(nil, keyed)) > row.MaxKey ||
-			len(row.AppendRowDatums(nil, r.Vals)) > row.MaxRow {
+		if len(row.AppendKeyDatums(nil, keyed)) > maxKey ||
+			len(row.AppendRowDatums(nil, r.Vals)) > maxRow {
 			e.fail(0, "row", value.StateTooLarge, r)
 			continue
 		}

@@ -105,6 +105,7 @@ func (q *Query) narrow() bool {
 		}
 		q.key = row.AppendKeyDatum(q.key, q.equal[i].value)
 	}
+	q.key = row.StoredKey(q.key)
 	return len(q.Scan.Key) > 0
 }
 

@@ -19,13 +19,13 @@ func TestTooLong(t *testing.T) {
 			}
 			var r Runs
 			r.Apply(batch)
-			if r.Accept(); r.TooLong() != c.long {
+			if r.Accept(); r.TooLong(MaxKey) != c.long {
 				t.Errorf("a key of %d bytes and a value of %d: too long is not %v", c.key, c.value, c.long)
 			}
 			r.Apply([]Change{{Key: key}})
 			r.Apply([]Change{long})
 			r.Apply([]Change{{Key: key}})
-			if r.Accept(); r.TooLong() {
+			if r.Accept(); r.TooLong(MaxKey) {
 				t.Error("an entry that is gone is too long")
 			}
 		}

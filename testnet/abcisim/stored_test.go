@@ -124,6 +124,9 @@ func TestLongEntrySuspendsItsView(t *testing.T) {
 			"SELECT id, length(string_agg(body, ',') OVER (ORDER BY id)) AS n FROM d": "SELECT i, " +
 				"repeat('x', 20000) || i FROM generate_series(1, 60) i",
 		} {
+			if rules.For(version).LongKeys && !strings.Contains(query, "string_agg") {
+				continue // such rows fit
+			}
 			x := restarting(t, version)
 			x.stores("CREATE TABLE d (id int PRIMARY KEY, body text)", "ok")
 			x.stores("CREATE MATERIALIZED VIEW v AS "+query, "ok")

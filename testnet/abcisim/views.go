@@ -56,7 +56,11 @@ func (s *sim) checkViews() error {
 		}
 		read := asKnown(n, snap.Catalog, s.complete(def, st, in))
 		holed := s.holed(st)
-		want := oracle.EvalView(n, def.Key, read)
+		eval := oracle.EvalView
+		if def.LongKeys() {
+			eval = oracle.EvalLongKeysView
+		}
+		want := eval(n, def.Key, read)
 		in.Marks[def.ID] = want.Marks
 		if diff := differ(got, want.Rows); diff != "" && !holed {
 			return fmt.Errorf("view %s differs from the oracle: %s", def.Name, diff)

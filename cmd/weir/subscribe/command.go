@@ -102,6 +102,7 @@ func (sh *Shell) run(ctx context.Context, what string, f *flags, from bool) erro
 	}
 	out := &sink{
 		to: sh.Out, format: print, terminal: term.IsTerminal(sh.Out), snapshot: f.snapshot,
+		warnings: sh.Err,
 	}
 	place := changes.Place{Height: f.from, Snapshot: f.snapshot}
 	if f.file != "" {

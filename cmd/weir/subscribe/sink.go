@@ -2,10 +2,12 @@ package subscribe
 
 import (
 	"bytes"
+	"fmt"
 	"io"
 	"os"
 
 	"weir/client/api"
+	"weir/internal/term"
 )
 
 // heldBytes is how much of a height is collected before it is written, so that most heights are
@@ -17,6 +19,7 @@ type sink struct {
 	to       io.Writer
 	format   format
 	terminal bool
+	warnings io.Writer
 	names    []string
 	buf      bytes.Buffer
 	proof    string // of the changes that come next, as JSON; "": none
@@ -55,6 +58,9 @@ func (s *sink) resume(st *state) error {
 
 // take writes an event.
 func (s *sink) take(e *api.Changes) error {
+	for _, w := range e.Warnings {
+		fmt.Fprintln(s.warnings, "WARNING:", term.Printable(w))
+	}
 	if e.Columns != nil {
 		s.names = columnsOf(e)
 		if s.state != nil {

@@ -138,6 +138,9 @@ func follow(
 		if err != nil {
 			return err
 		}
+		if err := out.warn(p); err != nil {
+			return err
+		}
 		if p.Whole {
 			whole = p.Height
 		}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"weir/client/api"
+	"weir/node/subscribe"
 )
 
 // The media types of a feed.
@@ -67,6 +68,25 @@ func (o *writer) send(c *api.Changes, rows changes) error {
 		o.buf.WriteByte('\n')
 	}
 	o.part = !rows.empty() && !c.Whole || o.part && silent && !c.Whole
+	return o.write()
+}
+
+// warn writes the warnings of a piece, if it has any.
+func (o *writer) warn(p *subscribe.Piece) error {
+	if p.Warnings == nil {
+		return nil
+	}
+	c := &api.Changes{Height: p.Height}
+	for _, w := range p.Warnings {
+		c.Warnings = append(c.Warnings, w.Message+". "+w.Hint)
+	}
+	if o.buf.Reset(); o.lines {
+		o.json(c)
+		return o.write()
+	}
+	o.buf.WriteString("event: warning\ndata: ")
+	o.json(c)
+	o.buf.WriteByte('\n')
 	return o.write()
 }
 

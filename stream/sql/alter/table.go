@@ -112,6 +112,9 @@ func (c *change) form(cmd *ast.AlterTableCmd) error {
 		ast.AT_DropCluster, ast.AT_SetLogged:
 		return nil // it says nothing here: there is one way to keep rows
 	}
+	if c.setsViewOptions(cmd) {
+		return c.viewOptions(cmd)
+	}
 	if c.old.Kind != catalog.Table {
 		e := c.Errorf(c.at, scope.StateWrongObject, "ALTER action cannot be performed on relation %q",
 			c.old.Name)

@@ -62,6 +62,12 @@ func (b *Binder) CreateView(s *ast.CreateTableAsStmt) (statement.Statement, erro
 	slices.Sort(b.Views)
 	r.Uses, r.Frozen = slices.Compact(slices.Clone(b.Views)), plan.FrozenColumns(n)
 	r.Inputs, r.EmitOnClose = plan.Inputs(n), b.Raw.Clauses.EmitOnClose
+	if b.Options.LongKeys {
+		r.Options = r.Options.With(catalog.OptionLongKeys, "on")
+	}
+	if b.Options.CompleteViews {
+		b.Catalog.NoteInputViews(r)
+	}
 	r.Plan = plan.EncodeAs(r.PlanCodec, n)
 	r.PlanHash = sha256.Sum256(r.Plan)
 	if err := b.defined(r, rel.Location()); err != nil {
@@ -125,6 +131,8 @@ func (b *Binder) viewOptions(r *catalog.Relation, into *ast.IntoClause) error {
 			err = b.AllowedLateness(d)
 		case d.Defname == "state_entries" && !b.Options.Former:
 			r.StateEntries, err = b.StateEntries(d)
+		case d.Defname == catalog.OptionOnError && b.Options.CompleteViews:
+			err = b.OnError(r, d)
 		default:
 			err = b.Errorf(n.Location(), scope.StateBadParameter, "unrecognized parameter %q", d.Defname)
 		}

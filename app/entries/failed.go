@@ -1,0 +1,49 @@
+package entries
+
+import (
+	"weir/app/tx"
+	"weir/stream/catalog"
+)
+
+// StatusFunc returns the status of a relation, and false if it has none.
+type StatusFunc = func(id uint32) (catalog.Status, bool)
+
+// Failures lists the views that have left out failed rows, among some relations and below them.
+func Failures(read []uint32, cat *catalog.Catalog, status StatusFunc) []catalog.Failure {
+	return catalog.Failures(read, func(id uint32) (*catalog.Relation, uint64) {
+		def := cat.ByID(id)
+		if def == nil || def.Kind != catalog.View {
+			return nil, 0
+		}
+		st, _ := status(id)
+		return def, st.ErrorCount
+	})
+}
+
+// FailedRows returns a warning for each of the Failures.
+func FailedRows(read []uint32, cat *catalog.Catalog, status StatusFunc) []tx.Notice {
+	return Warnings(Failures(read, cat, status), cat)
+}
+
+// Warnings returns the warnings that the reader of incomplete views gets.
+func Warnings(list []catalog.Failure, cat *catalog.Catalog) (out []tx.Notice) {
+	for _, f := range list {
+		out = append(out, tx.Notice{
+			SQLState: catalog.StateFailedRows, Message: f.Message(),
+			Hint: f.Hint(cat.SchemaName(f.View.Schema)),
+		})
+	}
+	return out
+}
+
+// Incomplete refuses to read through a view with on_error = 'fail' from which rows are missing.
+func Incomplete(list []catalog.Failure, cat *catalog.Catalog) *tx.Reject {
+	for _, f := range list {
+		if f.Strict != nil {
+			rej := tx.RejectSQL(catalog.StateFailedRowsError, f.Message())
+			rej.Hint = f.Hint(cat.SchemaName(f.View.Schema))
+			return rej
+		}
+	}
+	return nil
+}

@@ -1,0 +1,79 @@
+package verify
+
+import (
+	"slices"
+
+	"weir/client/verify/refusal"
+	"weir/stream/catalog"
+)
+
+// MaxBelow is how many views below those that a query reads a file can have.
+const MaxBelow = 1<<16 - 1
+
+// provenView is a materialized view with its proven error count.
+type provenView struct {
+	def    *catalog.Relation
+	errors uint64
+}
+
+// failures proves how many failed rows are missing from the views that the plan reads, and from the
+// views below them. A definition of version 3 lists its inputs that are views, so a file cannot
+// hide one.
+func (e *Evidence) failures(l *ledger, rep *Report) error {
+	for i := range e.Below {
+		def, status, err := e.Below[i].leaves(l.catalog)
+		if err != nil {
+			return err
+		}
+		if _, twice := l.views[def.ID]; twice || def.Kind != catalog.View {
+			return refusal.New(refusal.Catalog, "relation %d is no view below the query", def.ID)
+		}
+		l.views[def.ID] = provenView{def, status.ErrorCount}
+	}
+	var read []uint32
+	for _, def := range rep.Relations {
+		read = append(read, def.ID)
+	}
+	reached := map[uint32]bool{}
+	rep.Failures = catalog.Failures(read, func(id uint32) (*catalog.Relation, uint64) {
+		reached[id] = true
+		return l.views[id].def, l.views[id].errors
+	})
+	for _, r := range slices.Concat(e.Relations, e.Below) {
+		v, ok := l.views[r.ID]
+		if !ok {
+			continue
+		}
+		if !reached[r.ID] {
+			return refusal.New(refusal.Catalog, "relation %d is no view below the query", r.ID)
+		}
+		for _, in := range v.def.InputViews() {
+			if _, ok := l.views[in]; !ok {
+				return refusal.New(refusal.Catalog,
+					"%q reads view %d, whose failed rows the file does not prove", v.def.Name, in)
+			}
+		}
+	}
+	for _, f := range rep.Failures {
+		if f.Strict != nil {
+			return refusal.New(refusal.State, "%s, and %q has on_error = 'fail'", f.Message(),
+				f.Strict.Name)
+		}
+		rep.ErrorCount += f.Rows
+	}
+	return nil
+}
+
+// Warnings are sentences about the Failures.
+func (r *Report) Warnings() (out []string) {
+	for _, f := range r.Failures {
+		schema := ""
+		for _, s := range r.Schemas {
+			if s.ID == f.View.Schema {
+				schema = s.Name
+			}
+		}
+		out = append(out, f.Message()+". "+f.Hint(schema))
+	}
+	return out
+}

@@ -1,0 +1,147 @@
+package nodetest_test
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"weir/app/rules"
+	"weir/client/api"
+	"weir/client/changes"
+	"weir/client/verdict"
+	"weir/client/verify"
+)
+
+const (
+	owedWarning  = `materialized view "owed" has left out 1 row that failed. See "owed_errors".`
+	totalWarning = `materialized view "total" reads "owed", which has left out 1 row that failed. ` +
+		`See "owed_errors".`
+	createInvoices = "CREATE TABLE invoice (id int PRIMARY KEY, amount text)"
+	owedQuery      = "SELECT id, amount::numeric AS eur FROM invoice"
+	createTotal    = "CREATE MATERIALIZED VIEW total AS SELECT sum(eur) AS eur FROM owed"
+)
+
+// height is that of the newest block.
+func (n *viewNet) height() int64 {
+	n.t.Helper()
+	res, err := n.web.Query(n.t.Context(), "SELECT 1")
+	if err != nil {
+		n.t.Fatal(err)
+	}
+	return res.Height
+}
+
+// feedWarnings follows a relation over HTTP from a snapshot to the newest block.
+func (n *viewNet) feedWarnings(relation string, from int64) (warnings []string, err error) {
+	feed := changes.Feed{
+		Relation: relation, From: changes.Place{Height: from, Snapshot: true}, UpTo: n.height(),
+	}
+	err = changes.Follow(n.t.Context(), n.web, feed, func(e *api.Changes) error {
+		warnings = append(warnings, e.Warnings...)
+		return nil
+	})
+	return warnings, err
+}
+
+func TestFailedRowsWarnEveryReader(t *testing.T) {
+	for version := rules.First; version <= rules.Newest; version++ {
+		t.Run(strconv.Itoa(int(version)), func(t *testing.T) {
+			n := startViewNet(t, version)
+			n.run(createInvoices, "INSERT INTO invoice VALUES (1, '10'), (2, '1,5')",
+				"CREATE TABLE bill (eur numeric PRIMARY KEY)", "CREATE STREAM sent (eur numeric)")
+			n.warns("CREATE MATERIALIZED VIEW owed AS "+owedQuery, owedWarning)
+			n.warns(createTotal, totalWarning)
+			broken := n.height()
+			n.warns("SELECT eur FROM owed WHERE id = 1", owedWarning)
+			n.warns("TABLE total", totalWarning)
+			n.warns("TABLE owed_errors")
+			n.warns("INSERT INTO bill TABLE total", totalWarning)
+			n.warns("INSERT INTO sent TABLE total", totalWarning)
+			n.warns("DELETE FROM bill WHERE eur IN (TABLE total)", totalWarning)
+			if rules.For(version).Programs {
+				n.run("CREATE VIEW plain AS TABLE total")
+				n.warns("COPY (TABLE plain) TO STDOUT", totalWarning)
+				n.warns("CREATE TABLE copied AS TABLE plain", totalWarning)
+				n.warns("BEGIN; INSERT INTO bill TABLE plain; COMMIT", totalWarning)
+				n.warns("BEGIN; CREATE TABLE fresh (a int); SELECT FROM fresh, total; COMMIT", totalWarning)
+				n.warns("BEGIN ISOLATION LEVEL SERIALIZABLE; TABLE total; COMMIT", totalWarning)
+			}
+			want := []string{totalWarning}
+			if res, err := n.web.Query(t.Context(), "TABLE total"); err != nil ||
+				!slices.Equal(res.Notices, want) {
+				t.Errorf("HTTP: %v, %v", res, err)
+			}
+			if v, _ := n.proven("TABLE total"); v.Errors != 1 || !slices.Equal(v.Warnings, want) {
+				t.Errorf("proof: %d errors, %q", v.Errors, v.Warnings)
+			}
+
+			n.run("INSERT INTO invoice VALUES (3, 'x'), (4, '1')", "UPDATE invoice SET amount = '2'")
+			n.warns("TABLE total")
+			n.warns(fmt.Sprint("TABLE total AS OF HEIGHT ", broken), totalWarning)
+			want = append(want, strings.Replace(totalWarning, "1 row", "2 rows", 1))
+			n.warns(fmt.Sprintf("SUBSCRIBE total AS OF HEIGHT %d UP TO HEIGHT %d", broken, n.height()),
+				want...)
+			if got, err := n.feedWarnings("total", broken); err != nil || !slices.Equal(got, want) {
+				t.Errorf("feed: %q, %v", got, err)
+			}
+		})
+	}
+}
+
+func TestProofCannotHideFailedRows(t *testing.T) {
+	n := startViewNet(t, rules.Newest)
+	n.run(createInvoices, "INSERT INTO invoice VALUES (1, '10'), (2, '1,5')",
+		"CREATE MATERIALIZED VIEW owed AS "+owedQuery, createTotal,
+		"CREATE MATERIALIZED VIEW top AS TABLE total")
+	_, file := n.proven("TABLE top")
+	for _, kept := range [][2]int{{0, 0}, {0, 1}, {1, 2}} {
+		e, err := verify.Decode(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		e.Below = e.Below[kept[0]:kept[1]]
+		cut, err := verify.Build(e)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if _, err := verdict.Under(cut, n.Root(t), verify.Options{}); err == nil {
+			t.Errorf("a proof with only the views %v below was accepted", kept)
+		}
+	}
+}
+
+func TestOnErrorFailRefusesReads(t *testing.T) {
+	n := startViewNet(t, rules.Newest)
+	n.run(createInvoices, "INSERT INTO invoice VALUES (1, '10')", "CREATE TABLE bill (eur numeric)",
+		"CREATE MATERIALIZED VIEW owed AS "+owedQuery,
+		"CREATE MATERIALIZED VIEW total WITH (on_error = 'fail') AS SELECT sum(eur) AS eur FROM owed",
+		"CREATE MATERIALIZED VIEW top AS TABLE total", "CREATE VIEW plain AS TABLE top")
+	n.expect("SELECT reloptions FROM pg_class WHERE relname = 'total'", "{on_error=fail}")
+	n.expect("TABLE plain", "10")
+	whole := n.height()
+	n.run("INSERT INTO invoice VALUES (2, '1,5')")
+	for _, text := range []string{
+		"TABLE total", "TABLE plain", "SELECT FROM owed, top", "INSERT INTO bill TABLE plain",
+		"CREATE TABLE copied AS TABLE top", "SUBSCRIBE top",
+	} {
+		n.refuses(text, "22000", `See "owed_errors". "total" has on_error = 'fail'.`)
+	}
+	n.warns("TABLE owed", owedWarning)
+	_, proving := n.web.Prove(t.Context(), "TABLE top")
+	_, following := n.feedWarnings("top", whole)
+	for _, err := range []error{proving, following} {
+		if e, ok := errors.AsType[*api.Error](err); !ok || e.SQLState != "22000" {
+			t.Errorf("over HTTP: %v", err)
+		}
+	}
+	n.run("ALTER MATERIALIZED VIEW total RESET (on_error)")
+	n.warns("TABLE total", totalWarning)
+	n.run("ALTER MATERIALIZED VIEW owed SET (on_error = fail)")
+	n.refuses("TABLE total", "22000", `"owed" has on_error`)
+	n.refuses("ALTER MATERIALIZED VIEW owed SET (on_error = 'skip')", "22023", "'warn' or 'fail'")
+	n.run("UPDATE invoice SET amount = '1.5' WHERE id = 2")
+	n.expect("TABLE plain", "11.5")
+}

@@ -1,0 +1,137 @@
+package catalog
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+)
+
+// Options of materialized views.
+const (
+	// OptionOnError is OnErrorFail if reading the view is an error while rows are missing from it.
+	OptionOnError = "on_error"
+	OnErrorFail   = "fail"
+	// OptionLongKeys is set if the view stores rows with keys of any length. It belongs to the
+	// definition, not to the protocol version: a view from before an upgrade has its long rows in its
+	// error relation, and must retract them from there.
+	OptionLongKeys = "weir.long_keys"
+	// OptionInputViews lists the inputs that are materialized views, so that the verifier of a proof
+	// knows whose error counts to ask for.
+	OptionInputViews = "weir.input_views"
+)
+
+// LongKeys reports whether OptionLongKeys is set.
+func (r *Relation) LongKeys() bool { return r.Options.Get(OptionLongKeys) != "" }
+
+// InputViews returns the ids in OptionInputViews.
+func (r *Relation) InputViews() (ids []uint32) {
+	for field := range strings.FieldsSeq(r.Options.Get(OptionInputViews)) {
+		id, _ := strconv.ParseUint(field, 10, 32)
+		ids = append(ids, uint32(id))
+	}
+	return ids
+}
+
+// NoteInputViews sets OptionInputViews of a view that is being defined.
+func (c *Catalog) NoteInputViews(r *Relation) {
+	var ids []string
+	for _, id := range r.Inputs {
+		if c.ByID(id).Kind == View {
+			ids = append(ids, strconv.FormatUint(uint64(id), 10))
+		}
+	}
+	r.Options = r.Options.With(OptionInputViews, strings.Join(ids, " "))
+}
+
+// SQLSTATEs of reading a view from which failed rows are missing.
+const (
+	StateFailedRows      = "01F01" // the warning
+	StateFailedRowsError = "22000" // under on_error = 'fail'
+)
+
+// Failure says that a materialized view has left out rows that failed.
+type Failure struct {
+	View *Relation
+	Rows uint64
+	// Read is the view that a query reads: View, or one above it.
+	Read *Relation
+	// Strict is a view from Read down to View that has on_error = 'fail'; nil if none has.
+	Strict *Relation
+}
+
+// Failures lists the views with failed rows among some relations and the views below them, each
+// once. lookup returns a definition with its error count, or nil for a relation to pass over.
+func Failures(read []uint32, lookup func(id uint32) (*Relation, uint64)) []Failure {
+	w := failureWalk{lookup: lookup}
+	for _, id := range read {
+		w.visit(id, nil, nil)
+	}
+	return w.found
+}
+
+type failureWalk struct {
+	lookup func(id uint32) (*Relation, uint64)
+	found  []Failure
+	seen   map[uint32]visited
+}
+
+// visited is a view that a walk has passed. It is passed once more if a strict view leads to it.
+type visited struct {
+	strict bool
+	at     int // in found, if it has failed rows
+}
+
+func (w *failureWalk) visit(id uint32, read, strict *Relation) {
+	was, again := w.seen[id]
+	if again && (was.strict || strict == nil) {
+		return
+	}
+	def, rows := w.lookup(id)
+	if def == nil || def.Kind != View {
+		return
+	}
+	if read == nil {
+		read = def
+	}
+	if strict == nil && def.Options.Get(OptionOnError) == OnErrorFail {
+		strict = def
+	}
+	if rows > 0 {
+		if !again {
+			was.at, w.found = len(w.found), append(w.found, Failure{})
+		}
+		w.found[was.at] = Failure{def, rows, read, strict}
+	}
+	if w.seen == nil {
+		w.seen = map[uint32]visited{}
+	}
+	w.seen[id] = visited{strict != nil, was.at}
+	for _, in := range def.Inputs {
+		w.visit(in, read, strict)
+	}
+}
+
+// Message says what is missing.
+func (f Failure) Message() string {
+	rows := fmt.Sprintf("%d rows that failed", f.Rows)
+	if f.Rows == 1 {
+		rows = "1 row that failed"
+	}
+	if f.Read.ID == f.View.ID {
+		return fmt.Sprintf("materialized view %q has left out %s", f.View.Name, rows)
+	}
+	return fmt.Sprintf("materialized view %q reads %q, which has left out %s", f.Read.Name,
+		f.View.Name, rows)
+}
+
+// Hint says where the rows are. schema is the name of the view's schema, or empty.
+func (f Failure) Hint(schema string) string {
+	name := strconv.Quote(f.View.Name + ErrorsSuffix)
+	if schema != "" && schema != PublicName {
+		name = strconv.Quote(schema) + "." + name
+	}
+	if f.Strict != nil {
+		return fmt.Sprintf("See %s. %q has on_error = 'fail'.", name, f.Strict.Name)
+	}
+	return "See " + name + "."
+}
