@@ -48,13 +48,19 @@ func (s *state) CheckErased(p plan.Node) error {
 	defer cancel()
 	for _, id := range plan.Inputs(p) {
 		def := s.catalog.ByID(id)
-		if def == nil || !def.Log() {
+		if def == nil {
 			continue
 		}
 		stream := s.catalog.ByID(cmp.Or(def.Of, def.ID))
+		if !def.Log() && !stream.Versioned {
+			continue
+		}
 		k, head, err := s.newestKnown(ctx)
 		if err != nil {
 			return err
+		}
+		if now := k.catalog.ByID(stream.ID); now != nil && now.ErasedHeight() > s.Height() {
+			return agreed.KeyErased(def.Name, s.Height(), now.ErasedHeight())
 		}
 		if k.kept[stream.ID] == nil {
 			continue

@@ -28,6 +28,7 @@ type ErasureLog struct {
 
 	mu        sync.RWMutex
 	blockTime int64
+	catalog   *catalog.Catalog         // whose tables have been recorded
 	streams   map[ledger.Unit][]Erased // ascending by leaf; never changed in place
 }
 
@@ -65,6 +66,7 @@ func (l *ErasureLog) Commit(s *Snapshot) {
 	for id, list := range s.erased {
 		l.Add(id, list)
 	}
+	l.commitTables(s.Catalog)
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.blockTime = s.TimeMicros
@@ -112,7 +114,13 @@ func (s *Snapshot) Log(unit ledger.Unit) *eventlog.Log {
 func (s *Snapshot) CheckErased(p plan.Node) error {
 	for _, id := range plan.Inputs(p) {
 		def := s.Catalog.ByID(id)
-		if def == nil || !def.Log() {
+		if def == nil {
+			continue
+		}
+		if err := s.KeyErasedAfter(def, s.Height()); err != nil {
+			return err
+		}
+		if !def.Log() {
 			continue
 		}
 		stream := s.Catalog.ByID(cmp.Or(def.Of, def.ID))

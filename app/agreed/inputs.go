@@ -64,6 +64,12 @@ func (x *State) Retained(def *catalog.Relation, said bool, hint string) *tx.Reje
 	for _, in := range def.Inputs {
 		id := x.Source(in)
 		st, of := x.Status[id], x.Catalog.ByID(id)
+		if of != nil && in != id && of.Options.Get(catalog.OptionGap) == catalog.GapPruned {
+			rej := tx.RejectSQL("55000", fmt.Sprintf(
+				"%q reads the history of %q, which has lost old versions to its retention", def.Name, of.Name))
+			rej.Hint = hint
+			return rej
+		}
 		if st == nil || of.Kind != catalog.Stream || len(st.CompleteFrom) == 0 {
 			continue
 		}

@@ -82,7 +82,7 @@ func (s *Snapshot) reasons(log *eventlog.Log, at uint64, stream uint32, lf *leaf
 	out := map[string]int{}
 	for i := from; i < to; i++ {
 		if lf.Rejected.Get(i) {
-			out[rows.Fault(cols, i, lf.Schema, lf.TimeMicros).Reason]++
+			out[rows.SignedBy(lf.Role).Fault(cols, i, lf.Schema, lf.TimeMicros).Reason]++
 		}
 	}
 	return out, nil

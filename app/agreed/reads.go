@@ -111,6 +111,8 @@ func (s *Snapshot) kept(p plan.Node) error {
 	for _, id := range plan.Inputs(p) {
 		if def := s.Catalog.ByID(id); !s.Version.Keeps(units.RowsOf(def)) {
 			return ErrNotKept{Relation: def.Name, Height: s.Height()}
+		} else if err := s.KeyErasedAfter(def, s.Height()); err != nil {
+			return err
 		} else if def.Log() {
 			if err := s.logKept(p, def); err != nil {
 				return err

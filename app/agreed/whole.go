@@ -29,7 +29,10 @@ func (r *Relation) Reject(out *value.Bitmap, cols []*value.Vec, n int, version u
 			}
 		}
 	}
-	for _, p := range r.Checks {
+	for k, p := range r.Checks {
+		if env.Role == "" && expr.ReadsRole(r.Exprs[k]) { // the block will know the role
+			continue
+		}
 		res, errs := p.Eval(&batch.Batch{Cols: cols, Len: n}, env)
 		for _, f := range errs {
 			out.Set(int(f.Row))
@@ -40,6 +43,13 @@ func (r *Relation) Reject(out *value.Bitmap, cols []*value.Vec, n int, version u
 			}
 		}
 	}
+}
+
+// SignedBy returns a stream whose Refusal takes a role for current_user.
+func (r *Relation) SignedBy(role string) *Relation {
+	out := *r
+	out.Log = r.Log.SignedBy(role)
+	return &out
 }
 
 // Refusal says why an Append that is whole cannot come with row i, which is rejected at a block

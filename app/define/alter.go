@@ -23,6 +23,14 @@ func (d *Body) alter(s *sql.Alter) *tx.Reject {
 		return nil
 	}
 	old := d.s.Catalog().ByID(s.Relation.ID)
+	if rej := d.redefine(old, s); rej != nil {
+		return rej
+	}
+	return d.alteredHistory(old, s.Relation)
+}
+
+// redefine is alter without the background work on a history.
+func (d *Body) redefine(old *catalog.Relation, s *sql.Alter) *tx.Reject {
 	if rej := d.mayAlter(old, s.Relation); rej != nil {
 		return rej
 	}
@@ -70,7 +78,9 @@ func (d *Body) alter(s *sql.Alter) *tx.Reject {
 	w := func() *tx.Reject { return nil }
 	switch now := d.s.Relation(old.ID); {
 	case s.Set != nil:
-		w = func() *tx.Reject { return dml.Writer(d.s, now, d.s.Budget).Rewrite(rows, s.Set) }
+		writer := dml.Writer(d.s, now, d.s.Budget)
+		w = func() *tx.Reject { return writer.Rewrite(rows, s.Set) }
+		d.then(func(b Block) { writer.Deltas(b.Stage) })
 	case s.Judged:
 		w = dml.Writer(d.s, now, d.s.Budget).Judge
 	}
@@ -86,6 +96,9 @@ func (d *Body) alter(s *sql.Alter) *tx.Reject {
 // change stages another definition of a relation and of what belongs to it.
 func (d *Body) change(def *catalog.Relation) *tx.Reject {
 	old := d.s.Catalog().ByID(def.ID)
+	if rej := d.dropHistory(old, def); rej != nil {
+		return rej
+	}
 	cat := d.s.Define()
 	changed, err := cat.Change(def)
 	if err != nil {
@@ -104,6 +117,9 @@ func (d *Body) change(def *catalog.Relation) *tx.Reject {
 		}
 	})
 	d.startIndexes(made)
+	if def.Versioned && !old.Versioned {
+		return d.addHistory(def)
+	}
 	return nil
 }
 

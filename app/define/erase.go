@@ -15,6 +15,9 @@ const MaxErasures = 256
 
 // erase judges an erasure and stages it.
 func (d *Body) erase(s *sql.Erase) *tx.Reject {
+	if s.Row != nil {
+		return d.eraseKey(s.Row)
+	}
 	def := d.s.X.Catalog.ByID(s.Stream)
 	if def == nil {
 		return tx.Rejectf(tx.CodeUnknownRelation, "%q was created by the same transaction", s.Name)

@@ -25,6 +25,7 @@ func (d *Body) create(def *catalog.Relation, p plan.Node, exists bool) *tx.Rejec
 		}
 		d.noteNamed(def, p)
 	}
+	d.beginHistory(def)
 	cat := d.s.Define()
 	made, err := cat.Create(def)
 	if err != nil {
@@ -53,6 +54,9 @@ func (d *Body) create(def *catalog.Relation, p plan.Node, exists bool) *tx.Rejec
 		d.s.Defined(r)
 	}
 	d.startIndexes(indexes)
+	if def.Retention.Micros > 0 {
+		d.scheduleUpkeep(def)
+	}
 	switch {
 	case waits:
 		d.then(func(b Block) { b.AwaitView(def, p) })

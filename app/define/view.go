@@ -133,7 +133,7 @@ func (d *Body) unread(old *catalog.Relation, s *sql.Alter) *tx.Reject {
 			}
 			for _, c := range scan.Columns {
 				reads = reads || scan.Relation == old.ID && changes(c) ||
-					history != nil && scan.Relation == history.ID && changes(c-catalog.NumHistoryColumns)
+					history != nil && scan.Relation == history.ID && changes(c-old.HistoryColumns())
 			}
 		})
 		if reads {

@@ -162,7 +162,7 @@ func writer(
 	if def := s.Catalog().HistoryOf(rel.Def); def != nil {
 		history := s.Relation(def.ID)
 		invariant.Check(history != nil, "history %d of table %d is not loaded", def.ID, rel.Def.ID)
-		w.KeepHistory(history, s.Rows(def.ID))
+		w.KeepHistory(history, s.Rows(def.ID), s.Stamp())
 	}
 	w.Evaluate(s.Env())
 	if j != nil && s.X.Rules.Programs {

@@ -117,7 +117,7 @@ func (b *Block) check(t *tx.Tx, skip *Exclusion) (
 		return nil, nil, rej
 	}
 	b.s.Begin()
-	b.s.Member = m
+	b.s.Member, b.s.Tx, b.s.Signer = m, int32(len(b.results)), t.Signer()
 	o, err := lane.JudgeBody(b.lanes, t, uint64(b.height), b.x.TxLimits())
 	if rej := staged.Refusal(err); rej != nil {
 		return nil, nil, rej

@@ -11,6 +11,9 @@ func (b *Block) keep() *keep.Keeper {
 	}
 }
 
-// Retain forgets what streams do not have to keep any more. It is a timer: it comes before the
-// block's first transaction.
-func (b *Block) Retain() { b.keep().Retain() }
+// Retain forgets what streams and histories do not have to keep any more. It is a timer: it
+// comes before the block's first transaction.
+func (b *Block) Retain() {
+	b.keep().Retain()
+	b.keepHistories()
+}

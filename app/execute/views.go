@@ -72,6 +72,10 @@ func (b *Block) Forget(def *catalog.Relation) {
 	b.meta.Set(units.LeftOutKey(def.ID), nil)
 	b.meta.Set(units.RowNumberKey(def.ID), nil)
 	b.meta.Set(units.SequenceKey(def.ID), nil)
+	if b.x.Rules.Histories {
+		b.meta.Set(units.UpkeepKey(def.ID), nil)
+		b.x.DropErasure(def)
+	}
 	staged.ClearPrefix(b.producers, units.RelationPrefix(def.ID))
 	b.DropGrants(def.ID)
 	b.keep().Drop(def.ID)

@@ -12,7 +12,8 @@ func (e *appendEffect) refuse(b *Block) *tx.Reject {
 	}
 	for i := range int(e.batch.Rows) {
 		if e.out.Get(i) {
-			return e.rel.Refusal(e.cols, i, e.batch.SchemaVersion, b.now, b.aheadMicros())
+			rel := e.rel.SignedBy(e.batch.Lane.Role)
+			return rel.Refusal(e.cols, i, e.batch.SchemaVersion, b.now, b.aheadMicros())
 		}
 	}
 	return nil

@@ -1,6 +1,8 @@
 package logrows
 
 import (
+	"slices"
+
 	"weir/stream/expr"
 	"weir/stream/row"
 	"weir/stream/value"
@@ -22,6 +24,19 @@ type Fault struct {
 	Column int          // of NULL_TIME and NOT_NULL: the first that must not be NULL and is
 	Check  int          // of CHECK: the first that does not hold, by its place in the definition
 	Err    *value.Error // of CHECK: set if it cannot be evaluated
+}
+
+// SignedBy returns the stream with a role in the place of current_user in its CHECKs.
+func (s *Stream) SignedBy(role string) *Stream {
+	if !slices.ContainsFunc(s.Checks, expr.ReadsRole) {
+		return s
+	}
+	out := *s
+	out.Checks = make([]expr.Expr, len(s.Checks))
+	for i, check := range s.Checks {
+		out.Checks[i] = expr.WithRole(check, role)
+	}
+	return &out
 }
 
 // Fault finds what is wrong with row i, which is rejected, of a batch of some schema version that

@@ -114,6 +114,7 @@ func (s *Stream) AnyMissing(cols []*value.Vec) bool {
 // reasons makes the column that says why each row was rejected.
 func (s *Stream) reasons(cols []*value.Vec, lf *leaf.Leaf, sel []int32) *value.Vec {
 	out := value.NewVec(value.Of(value.Text), len(sel))
+	s = s.SignedBy(lf.Role)
 	for _, i := range sel {
 		out.AppendBytes([]byte(s.Fault(cols, int(i), lf.Schema, lf.TimeMicros).Reason))
 	}

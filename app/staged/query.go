@@ -18,7 +18,9 @@ import (
 )
 
 // Env is what expressions see.
-func (s *State) Env() expr.Env { return expr.Env{Now: s.Began, Meter: s.Calls, Draws: draws{s}} }
+func (s *State) Env() expr.Env {
+	return expr.Env{Now: s.Began, Role: s.Member.Role, Meter: s.Calls, Draws: draws{s}}
+}
 
 // QueryEnv is what a query sees: all rows up to now.
 func (s *State) QueryEnv(p plan.Node) engine.Env {

@@ -2,6 +2,7 @@ package staged
 
 import (
 	"encoding/binary"
+	"encoding/hex"
 
 	"weir/app/agreed"
 	"weir/app/auth"
@@ -63,6 +64,9 @@ type State struct {
 // Body is what belongs to the transaction whose operations run.
 type Body struct {
 	Member auth.Member // who has signed it
+	// Tx is its position in the block, and Signer the public key that has signed it.
+	Tx     int32
+	Signer auth.Key
 	// Began is what now() gives.
 	Began int64
 	// Budget is what its SQL may still do; nil: whatever the limits of statements allow.
@@ -175,6 +179,15 @@ func (s *State) Undo(m Mark) {
 
 // Begin forgets what the body before has defined, and begins the next one.
 func (s *State) Begin() { s.Body = Body{Began: s.Now} }
+
+// Stamp says when the transaction applies, and who has signed it. The network signs nothing.
+func (s *State) Stamp() catalog.Stamp {
+	by := catalog.Stamp{Time: s.Now, Height: s.Height, Tx: s.Tx, Role: s.Member.Role}
+	if s.Signer != (auth.Key{}) && !s.Member.Network {
+		by.Key = hex.EncodeToString(s.Signer[:])
+	}
+	return by
+}
 
 // Size is how much memory the writes of all operations take, about, with temporary relations.
 func (s *State) Size() (n int64) {

@@ -1,7 +1,10 @@
 package table
 
 import (
+	"strconv"
+
 	"weir/app/agreed"
+	"weir/app/tx"
 	"weir/internal/invariant"
 	"weir/stream/batch"
 	"weir/stream/catalog"
@@ -10,13 +13,12 @@ import (
 	"weir/stream/value"
 )
 
-// history keeps the history of a table beside its rows: each change of a row is a version
-// under the row's key and block time, and replaces one of the same time. What it writes follows
-// from the order of changes and their block times alone, not from how they were cut into blocks:
-// a change that undoes another one of its block time still leaves a version.
+// history keeps the history of a table beside its rows: each change of a row is a version under
+// the row's key and the stamp of its transaction, and replaces one with the same key. A change that
+// undoes another one still leaves a version.
 type history struct {
 	rel     *agreed.Relation
-	now     int64
+	by      catalog.Stamp
 	overlay *agreed.Overlay
 	delta   *batch.Builder
 	budget  *batch.Budget
@@ -26,30 +28,45 @@ type history struct {
 const versionWork = 6
 
 // KeepHistory makes the writer keep the history of its table too.
-func (w *Writer) KeepHistory(rel *agreed.Relation, rows *agreed.Overlay) {
+func (w *Writer) KeepHistory(rel *agreed.Relation, rows *agreed.Overlay, by catalog.Stamp) {
 	w.history = &history{
-		budget: w.Wide, rel: rel, now: w.env.Now, overlay: rows, delta: batch.NewBuilder(rel.Types, 0),
+		budget: w.Wide, rel: rel, by: by, overlay: rows, delta: batch.NewBuilder(rel.Types, 0),
 	}
 }
 
-// add writes what a row of the table has become.
-func (h *history) add(table *catalog.Relation, vals []value.Datum, deleted bool) {
+// add writes what a row of the table has become. It refuses a version that was erased under the
+// same key: views still have that one, and could not be told to replace it.
+func (h *history) add(table *catalog.Relation, vals []value.Datum, deleted bool) *tx.Reject {
 	if h == nil {
-		return
+		return nil
 	}
 	h.budget.Charge(versionWork, 2*engine.DatumBytes*int64(len(vals)))
-	version := table.VersionOf(vals, h.now, deleted)
-	parts := make([]value.Datum, len(h.rel.Def.Key))
-	for i, k := range h.rel.Def.Key {
-		parts[i] = version[k]
-	}
-	key := row.AppendKeyDatums(nil, parts)
+	version := table.StampedVersion(vals, h.by, deleted)
+	key := keyAt(version, h.rel.Def.Key)
 	if old := h.overlay.Get(key); old != nil {
-		weight, was, err := h.rel.Shape.DecodeEntry(old)
-		invariant.Check(err == nil && weight == 1, "a row of history %d is broken: %v",
-			h.rel.Def.ID, err)
-		h.delta.Add(was, -1)
+		h.delta.Add(h.decode(old), -1)
+	} else if h.overlay.Wrote(key) && !deleted {
+		rej := tx.RejectSQL("55000", "this key of "+strconv.Quote(table.Name)+" has just been erased")
+		rej.Hint = "Write it in a later transaction."
+		return rej
 	}
 	h.overlay.Set(key, h.rel.Shape.AppendEntryDatums(nil, h.rel.Def.Version, 1, version))
 	h.delta.Add(version, 1)
+	return nil
+}
+
+// decode reads a stored version.
+func (h *history) decode(entry []byte) []value.Datum {
+	weight, version, err := h.rel.Shape.DecodeEntry(entry)
+	invariant.Check(err == nil && weight == 1, "a row of history %d is broken: %v", h.rel.Def.ID, err)
+	return version
+}
+
+// keyAt encodes some columns of a row as a key.
+func keyAt(vals []value.Datum, columns []int) []byte {
+	parts := make([]value.Datum, len(columns))
+	for i, c := range columns {
+		parts[i] = vals[c]
+	}
+	return row.AppendKeyDatums(nil, parts)
 }

@@ -20,10 +20,12 @@ func (w *Writer) All() ([][]value.Datum, *tx.Reject) {
 }
 
 // Rewrite fills the table, which is empty, with what becomes of the rows that it had under another
-// definition. They change in no column that a view reads, so there is no delta, and no version in
-// the history.
+// definition. They change in no column that a view reads, so the table has no delta. Only a history
+// with a version for each transaction gets versions.
 func (w *Writer) Rewrite(old [][]value.Datum, set []expr.Expr) *tx.Reject {
-	w.history = nil
+	if w.Unfollowed = true; !w.rel.Def.PerTransaction() {
+		w.history = nil
+	}
 	for _, r := range old {
 		vals, rej := EvalAll(set, r, w.env)
 		if rej != nil {

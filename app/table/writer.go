@@ -79,8 +79,7 @@ func NewWriter(rel *agreed.Relation, rows *agreed.Overlay, now int64) *Writer {
 	}
 }
 
-// Evaluate says what expressions see: now() may be another time than that of the block, by which a
-// history goes.
+// Evaluate says what expressions see: now() may be another time than that of the block.
 func (w *Writer) Evaluate(env expr.Env) { w.env = env }
 
 // Rows is how many rows were inserted, changed or deleted.
@@ -229,7 +228,9 @@ func (w *Writer) put(key []byte, vals, old []value.Datum) *tx.Reject {
 	if !w.Unfollowed {
 		w.delta.Add(vals, 1)
 	}
-	w.history.add(w.rel.Def, vals, false)
+	if rej := w.history.add(w.rel.Def, vals, false); rej != nil {
+		return rej
+	}
 	w.rows++
 	if w.Watch != nil {
 		return w.Watch.Came(key, entry, vals, old)
@@ -328,10 +329,14 @@ func (w *Writer) validate(vals []value.Datum) *tx.Reject {
 	return nil
 }
 
-// size is the length of a row as it is stored, in the history too if there is one.
+// limitsVersions reports whether the limits of rows and keys apply to their versions. A history
+// that can be added to a table must take every row of it.
+func (w *Writer) limitsVersions() bool { return w.history != nil && !w.rel.Def.PerTransaction() }
+
+// size is the length of a row as its limit counts it.
 func (w *Writer) size(vals []value.Datum) int {
-	if w.history != nil {
-		vals = w.rel.Def.VersionOf(vals, w.history.now, false)
+	if w.limitsVersions() {
+		vals = w.rel.Def.VersionOf(vals, w.history.by.Time, false)
 	}
 	w.scratch = row.AppendRowDatums(w.scratch[:0], vals)
 	return len(w.scratch)
@@ -353,8 +358,8 @@ func (w *Writer) key(vals []value.Datum) ([]byte, *tx.Reject) {
 		w.scratch = row.AppendKeyDatum(w.scratch, vals[k])
 	}
 	n := len(w.scratch)
-	if w.history != nil { // whose keys have the time too
-		w.scratch = row.AppendKeyDatum(w.scratch, value.NewTimestampTZ(w.history.now))
+	if w.limitsVersions() { // whose keys have the time too
+		w.scratch = row.AppendKeyDatum(w.scratch, value.NewTimestampTZ(w.history.by.Time))
 	}
 	return slices.Clone(w.scratch[:n]), checkKey(w.scratch)
 }

@@ -63,7 +63,7 @@ func Begin(
 	if err != nil {
 		return nil, err
 	}
-	t.s.Member, t.s.Began = m, began
+	t.s.Member, t.s.Signer, t.s.Began = m, key, began
 	t.s.Adopt(own)
 	t.s.Budget = t.budget()
 	return t, nil

@@ -70,6 +70,8 @@ var (
 	MetaHeaders = []byte{Tag, 0x0b}
 	// CheckingPrefix opens the keys of what is being checked, or has failed.
 	CheckingPrefix = []byte{Tag, 0x0c}
+	// UpkeepPrefix opens the keys of the histories that have background work.
+	UpkeepPrefix = []byte{Tag, 0x0d}
 	// MetaAttendance counts who signs blocks, as of the last checkpoint.
 	MetaAttendance = []byte{Tag, 9}
 )
@@ -118,6 +120,11 @@ func LeftOutKey(view uint32) []byte { return binary.BigEndian.AppendUint32([]byt
 // CheckingKey is the key, in the meta unit, of constraints that came to a table of many rows.
 func CheckingKey(table uint32) []byte {
 	return binary.BigEndian.AppendUint32(slices.Clone(CheckingPrefix), table)
+}
+
+// UpkeepKey is the key, in the meta unit, of the background work on the history of a table.
+func UpkeepKey(table uint32) []byte {
+	return binary.BigEndian.AppendUint32(slices.Clone(UpkeepPrefix), table)
 }
 
 // CatalogKey is the key of one leaf of a relation, a function or an index in the catalog unit.

@@ -25,8 +25,9 @@ const (
 )
 
 // evaluate runs a plan over rows by relation id with the naive evaluator, orders and cuts the
-// result. A scalar error anywhere fails the query, as it does at the node.
-func evaluate(n plan.Node, rows map[uint32][]oracle.Row) (
+// result. A scalar error anywhere fails the query, as it does at the node. until is the last time
+// that histories cover.
+func evaluate(n plan.Node, rows map[uint32][]oracle.Row, until int64) (
 	a *Answer, err error,
 ) {
 	cut := &plan.Sort{Limit: -1}
@@ -47,7 +48,7 @@ func evaluate(n plan.Node, rows map[uint32][]oracle.Row) (
 	if readsClock(n) {
 		return nil, errors.New("it depends on the current time, which is not proven")
 	}
-	got, failed := oracle.Eval(n, oracle.Input{Rows: rows})
+	got, failed := oracle.Eval(n, oracle.Input{Rows: rows, Env: expr.Env{Now: until}})
 	if failed > 0 {
 		return nil, fmt.Errorf("%d rows raise an error", failed)
 	}

@@ -74,7 +74,8 @@ func Verify(file []byte, root comet.Root, opts Options) (rep *Report, err error)
 		}
 		rep.SQLChecked = true
 	}
-	answer, err := evaluate(node, rows)
+	// The proven state holds until the time of the next header.
+	answer, err := evaluate(node, rows, rep.HeaderTime.UnixMicro()-1)
 	if err != nil {
 		return nil, refusal.New(refusal.Evaluation, "the query fails on the proven rows: %v", err)
 	}
@@ -198,8 +199,12 @@ func (e *Evidence) definitions(l *ledger, scans []*plan.Scan, rep *Report) error
 	var wanted []uint32
 	for _, s := range scans {
 		wanted = append(wanted, s.Relation)
-		if i := slices.Index(given, s.Relation); i >= 0 && beside(rep.Relations[i]) {
-			wanted = append(wanted, rep.Relations[i].Of)
+		if i := slices.Index(given, s.Relation); i >= 0 {
+			// The text may name a table where the plan reads its history.
+			if def := rep.Relations[i]; beside(def) ||
+				def.Kind == catalog.History && slices.Contains(given, def.Of) {
+				wanted = append(wanted, def.Of)
+			}
 		}
 	}
 	slices.Sort(wanted)

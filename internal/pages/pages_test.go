@@ -86,6 +86,12 @@ var readers = []struct {
 		[]string{"psql"},
 	},
 	{
+		"auditor",
+		[]string{"go install ", "export PATH=", "weir dev"},
+		[]string{"docs/sql/history.md"},
+		[]string{"psql"},
+	},
+	{
 		"accountant",
 		[]string{"go install ", "export PATH=", "weir dev"},
 		[]string{"docs/sql/views.md"},

@@ -105,7 +105,7 @@ func (s *Sender) run(
 		e.fixed = e.fixed && fixed(stmt)
 	}
 	r := &replay{
-		ctx: ctx, v: v, s: s, role: role, effects: e, env: expr.Env{Now: v.Now()},
+		ctx: ctx, v: v, s: s, role: role, effects: e, env: expr.Env{Now: v.Now(), Role: role},
 		over: map[uint32]*agreed.Overlay{}, base: map[uint32]*light.Rows{},
 	}
 	for _, stmt := range stmts {
@@ -217,6 +217,7 @@ func (r *replay) writer(id uint32) (*table.Writer, error) {
 	r.read(id)
 	w := table.NewWriter(rel, r.over[id], r.v.Now())
 	w.Lenient = !r.v.Rules().Exact
+	w.Evaluate(r.env)
 	return w, nil
 }
 

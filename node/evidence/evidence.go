@@ -25,6 +25,11 @@ func Of(snap *app.Snapshot, st *sql.Select, text string) (*verify.Evidence, erro
 	if why, ok := errors.AsType[*refusal.Error](verify.Provable(st.Plan)); ok {
 		return nil, &api.Error{SQLState: "0A000", Message: why.Reason}
 	}
+	if st.Role {
+		return nil, &api.Error{
+			SQLState: "0A000", Message: "the query depends on current_user, which cannot be proven",
+		}
+	}
 	if err := snap.Readable(st.Plan); err != nil {
 		return nil, err
 	}
@@ -34,7 +39,7 @@ func Of(snap *app.Snapshot, st *sql.Select, text string) (*verify.Evidence, erro
 		Plan: plan.EncodeAs(codec, st.Plan), Height: snap.Height(),
 	}
 	v := snap.Version
-	units, err := proveRelations(e, snap, plan.Inputs(st.Plan))
+	units, err := proveRelations(e, snap, plan.Inputs(st.Plan), st.Bases)
 	if err != nil {
 		return nil, err
 	}
@@ -75,10 +80,13 @@ func Of(snap *app.Snapshot, st *sql.Select, text string) (*verify.Evidence, erro
 }
 
 // proveRelations proves the definitions of relations, and of the streams that they belong to, and
-// returns the catalog's unit and those that have their rows.
-func proveRelations(e *verify.Evidence, snap *app.Snapshot, ids []uint32) ([]app.Unit, error) {
+// returns the catalog's unit and those that have their rows. Of bases it proves those to which
+// one of the relations belongs.
+func proveRelations(e *verify.Evidence, snap *app.Snapshot, ids, bases []uint32) (
+	[]app.Unit, error,
+) {
 	for _, id := range ids {
-		if def := snap.Catalog.ByID(id); def.Log() && def.Of != 0 {
+		if def := snap.Catalog.ByID(id); def.Log() && def.Of != 0 || slices.Contains(bases, def.Of) {
 			ids = append(ids, def.Of)
 		}
 	}

@@ -48,6 +48,9 @@ func (s *Source) openTree(def *catalog.Relation, r subscribe.Request) (rows, err
 	if !v.Keeps(units.RowsOf(l.def)) {
 		return nil, gone(r.After)
 	}
+	if err := s.app.Snapshot().KeyErasedAfter(l.def, r.After); err != nil {
+		return nil, gone(r.After)
+	}
 	return &treeRows{
 		source: s, scan: r.Snapshot, at: place{
 			height: r.After, within: r.Snapshot, relation: def.ID, unit: units.RowsOf(l.def), life: l,

@@ -22,7 +22,8 @@ type Views map[uint32]View
 // Asks reports whether Beside has anything for a text.
 func Asks(text string) bool {
 	text = strings.ToLower(text)
-	return strings.Contains(text, views.Name) || phrase.Asked(text)
+	return strings.Contains(text, views.Name) || strings.Contains(text, views.HistoriesName) ||
+		phrase.Asked(text)
 }
 
 // Beside returns the catalog of a source with what a text may ask about the system, and the rows
@@ -34,6 +35,11 @@ func Beside(text string, s Source) (*catalog.Catalog, Views) {
 	if strings.Contains(text, views.Name) {
 		def := views.Relation()
 		cat, out[def.ID] = cat.With(def), View{def, func() [][]value.Datum { return views.Rows(s) }}
+	}
+	if strings.Contains(text, views.HistoriesName) {
+		def := views.Histories()
+		rows := func() [][]value.Datum { return views.HistoryRows(s.Catalog()) }
+		cat, out[def.ID] = cat.With(def), View{def, rows}
 	}
 	if phrase.Asked(text) {
 		with, all := Over(cat, s)

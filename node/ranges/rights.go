@@ -40,6 +40,9 @@ func (s *Server) mayRead(r *http.Request, q *ranges.Request, cat *catalog.Catalo
 					Message: "these rows are gone: the relation was dropped or made anew",
 				}
 			}
+			if err := s.App.Snapshot().KeyErasedAfter(def, q.Height); err != nil {
+				return &api.Error{Status: http.StatusNotFound, SQLState: "55000", Message: err.Error()}
+			}
 			wanted = append(wanted, def.ID)
 		default:
 			return refuse(fmt.Sprintf("units of kind %d are not for readers", u.Kind()))

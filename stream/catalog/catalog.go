@@ -138,7 +138,7 @@ type Relation struct {
 	Sequence     *part.Sequence   // of a sequence alone
 	EmitOnClose  bool
 	StateEntries uint64 // a view's own bound of its state, beside view_entries; 0: none
-	// Retention is how long a stream keeps its rows.
+	// Retention is how long a stream keeps its rows, and the history of a table its old versions.
 	Retention Retention
 	Options   Options // since version 3
 

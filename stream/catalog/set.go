@@ -142,15 +142,23 @@ func (c *Catalog) CheckNew(r *Relation) error {
 		return err
 	}
 	for _, n := range append([]*Relation{r}, derived(r)...) {
-		if err := c.taken(n.Named()); err != nil {
+		if err := c.checkDerived(n, r); err != nil {
 			return err
 		}
-		if len(n.Name) > MaxNameBytes {
-			return &Error{
-				SQLState: "42622",
-				Message: fmt.Sprintf("the name %q, which belongs to %q, is longer than %d bytes",
-					n.Name, r.Name, MaxNameBytes),
-			}
+	}
+	return nil
+}
+
+// checkDerived checks the name of a new relation n that belongs to r.
+func (c *Catalog) checkDerived(n, r *Relation) error {
+	if err := c.taken(n.Named()); err != nil {
+		return err
+	}
+	if len(n.Name) > MaxNameBytes {
+		return &Error{
+			SQLState: "42622",
+			Message: fmt.Sprintf("the name %q, which belongs to %q, is longer than %d bytes",
+				n.Name, r.Name, MaxNameBytes),
 		}
 	}
 	return nil
@@ -163,11 +171,11 @@ func CheckWidth(r *Relation) error {
 	if r.RowNumber() >= 0 {
 		width--
 	}
-	if r.Versioned && width > MaxColumns-NumHistoryColumns {
+	if r.Versioned && width > MaxColumns-r.HistoryColumns() {
 		return &Error{
 			SQLState: "54011",
 			Message: fmt.Sprintf("a table with history can have at most %d columns",
-				MaxColumns-NumHistoryColumns),
+				MaxColumns-r.HistoryColumns()),
 		}
 	}
 	if width > MaxColumns {

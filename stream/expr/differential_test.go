@@ -118,7 +118,7 @@ func spellings(t term) []term {
 func skipFunction(fn expr.Func) bool {
 	name, _, _ := strings.Cut(string(fn), "(")
 	f, _ := library.Find(fn)
-	return f.Draws || fn == expr.NowFunc || name == "concat" || name == "concat_ws" ||
+	return f.Draws || f.Ambient || fn == expr.NowFunc || name == "concat" || name == "concat_ws" ||
 		name == "pg_typeof" || name == "parse_ident" || name == "wide_jsonb" ||
 		name == "enum_ranks" || name == "enum_labels" ||
 		name == "round_relative" || strings.Contains(string(fn), "record")

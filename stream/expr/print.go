@@ -116,6 +116,8 @@ func (p printer) call(e *Call) {
 		name = fn.CastName
 	}
 	switch name {
+	case "current_user":
+		p.WriteString("CURRENT_USER")
 	case "array", "array_nest":
 		p.WriteString("ARRAY[")
 		p.list(e.Args, ", ")

@@ -186,7 +186,7 @@ func IsConst(e Expr) bool {
 			constant = false
 		case *Call:
 			f, _ := library.Find(e.Fn)
-			constant = constant && e.Fn != times.NowFunc && (f == nil || !f.Draws)
+			constant = constant && e.Fn != times.NowFunc && (f == nil || !f.Draws && !f.Ambient)
 		}
 		return constant
 	})

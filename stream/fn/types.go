@@ -47,6 +47,8 @@ type Form struct {
 	Total bool
 	// Draws: each call gives something else, see Draws.
 	Draws bool
+	// Ambient: the result depends on Env beside the arguments, so a call is never a constant.
+	Ambient bool
 	// Alike: arrays are not cast to fit, as PostgreSQL's anyarray demands.
 	Alike bool
 	// NeedsTypes: called with the types of its arguments.
@@ -178,6 +180,7 @@ type Appender func(x *Context, dst []byte, args []Operand, i int) ([]byte, *valu
 // Env is what an expression may know beside its row.
 type Env struct {
 	Now   int64  // block time: microseconds since 1970-01-01 UTC
+	Role  string // that signs the write; "": there is none
 	Meter *Meter // of the work of calls; nil: nobody counts
 	Draws Draws  // what functions draw from; nil: they may not
 	// Interrupt is called every few thousand rows of a query that may be ended, and panics to end it;

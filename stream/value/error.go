@@ -111,7 +111,11 @@ var stateMessages = map[string]string{
 	"22P05": "character has no equivalent in the encoding",
 	"54000": "a value is too large, or a function call takes too much work",
 	"54001": "a value is nested too deeply",
+	"72000": "the history of the table does not cover the time",
 }
+
+// StateNotCovered is PostgreSQL's snapshot_too_old: a history cannot tell what a table held then.
+const StateNotCovered = "72000"
 
 // StateMessage is a sentence for an SQLSTATE of a scalar error, which is all that is left of the
 // error once its row has been taken out.

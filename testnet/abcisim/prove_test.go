@@ -4,7 +4,6 @@ import (
 	"crypto/ed25519"
 	"errors"
 	"fmt"
-	"strings"
 	"testing"
 
 	"weir/app"
@@ -40,7 +39,7 @@ func (s *signer) sign(snap *app.Snapshot) comet.SignedHeader {
 	set, hash := s.set.Hash(), snap.AppHash()
 	h := comet.Header{
 		VersionBlock: comet.BlockProtocol, ChainID: "sim", Height: snap.Height() + 1,
-		Time:           comet.Time{Seconds: 1_700_000_000 + snap.Height()},
+		Time:           comet.Time{Seconds: max(snap.TimeMicros/1e6, 1_700_000_000) + snap.Height()},
 		ValidatorsHash: set[:], NextValidatorsHash: set[:], AppHash: hash[:],
 	}
 	sum := h.Hash()
@@ -81,7 +80,7 @@ func unproven(err error, notices []app.Notice) bool {
 func (x *script) prove(text string, res *engine.Rows, notices []app.Notice) {
 	x.t.Helper()
 	snap := x.nodes[0].app.Snapshot()
-	e, err := evidence.Of(snap, queryAs(x.t, snap, text, x.binding()), text)
+	e, err := evidence.Of(snap, queryAs(x.t, snap, text, x.reading()), text)
 	if unproven(err, notices) {
 		return
 	}
@@ -103,9 +102,6 @@ func (x *script) prove(text string, res *engine.Rows, notices []app.Notice) {
 	}
 	if got, want := fmt.Sprint(rep.Answer.Rows), fmt.Sprint(shown(res)); got != want {
 		x.t.Errorf("%s: proven are %s, answered %s", text, got, want)
-	}
-	if strings.Contains(text, "SYSTEM_TIME") {
-		return // such a file has the history of a table, not the table that the text names
 	}
 	if _, err := verdict.Under(file, s.root(), verify.Options{}); err != nil {
 		x.t.Errorf("%s: %v", text, err)

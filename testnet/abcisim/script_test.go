@@ -334,6 +334,13 @@ func (x *script) operation(r sql.Raw) (*weirv1.Operation, []byte, error) {
 	return x.batchOf(def, rows)
 }
 
+// reading says how such a session binds a query.
+func (x *script) reading() sql.Options {
+	o := x.binding()
+	o.Features = sql.AllFeatures()
+	return o
+}
+
 // binding says how a session of the script's role binds statements.
 func (x *script) binding() sql.Options {
 	o := sql.Options{Role: "weir", Path: x.path}
@@ -506,7 +513,7 @@ func (x *script) paths(text string) string {
 	if err != nil {
 		return describe(err)
 	}
-	st, err := sql.Bind(raws[0], snap.Catalog, x.binding())
+	st, err := sql.Bind(raws[0], snap.Catalog, x.reading())
 	if err != nil {
 		return describe(err)
 	}
@@ -520,7 +527,7 @@ func (x *script) query(text string) string {
 	if err != nil {
 		return describe(err)
 	}
-	st, err := sql.Bind(raws[0], snap.Catalog, x.binding())
+	st, err := sql.Bind(raws[0], snap.Catalog, x.reading())
 	if err != nil {
 		return describe(err)
 	}

@@ -55,7 +55,7 @@ func (s *sim) checkViews() error {
 			return fmt.Errorf("the plan of %s: %w", def.Name, err)
 		}
 		read := asKnown(n, snap.Catalog, s.complete(def, st, in))
-		holed := s.holed(st)
+		holed := s.holed(st) || readsShortened(snap.Catalog, def)
 		eval := oracle.EvalView
 		if def.LongKeys() {
 			eval = oracle.EvalLongKeysView
@@ -67,6 +67,15 @@ func (s *sim) checkViews() error {
 		}
 	}
 	return nil
+}
+
+// readsShortened reports whether a view reads a history that has lost versions, which views keep.
+func readsShortened(cat *catalog.Catalog, view *catalog.Relation) bool {
+	return slices.ContainsFunc(view.Inputs, func(id uint32) bool {
+		table := cat.ByID(cat.ByID(id).Of)
+		return table != nil &&
+			(table.ErasedHeight() > 0 || table.Options.Get(catalog.OptionGap) == catalog.GapPruned)
+	})
 }
 
 // asKnown cuts the rows of each input to the columns of the schema version that a plan knows.

@@ -29,7 +29,7 @@ type table struct {
 var library = newTable(
 	fn.Under(fn.TopicComparisons, boolFunctions(), countFunctions(), compareFunctions()),
 	numbers.Functions(), times.Functions(), texts.Functions(), nested.Functions(),
-	allCasts(), draws.Functions(),
+	allCasts(), draws.Functions(), ambientFunctions(),
 )
 
 // Find returns the overload that an ID names, with the kinds of its arguments; nil: there is none.

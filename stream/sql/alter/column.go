@@ -207,7 +207,7 @@ func (c *change) retype(col *catalog.Column, t value.Type) error {
 	if len(was.Default) == 0 {
 		return nil
 	}
-	given := c.DefaultOf
+	given := c.StoredDefault
 	if was.Computed {
 		given = define.ExpressionOf
 	}

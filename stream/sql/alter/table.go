@@ -20,6 +20,8 @@ type change struct {
 	st        *statement.Alter
 	set       map[int]expr.Expr // what columns become in the rows that there are, over the old ones
 	at        int
+
+	dropsHistory bool
 }
 
 // tags are the statements by what they name.
@@ -121,6 +123,9 @@ func (c *change) form(cmd *ast.AlterTableCmd) error {
 		e.Detail = "This operation is not supported for " + define.KindWord(c.old.Kind) + "s."
 		return e
 	}
+	if known, err := c.history(cmd); known {
+		return err
+	}
 	switch cmd.Subtype {
 	case ast.AT_AddColumn:
 		return c.addColumn(cmd)
@@ -170,6 +175,9 @@ func (c *change) end() (statement.Statement, error) {
 		return nil, c.Errorf(0, scope.StateNoParameter, "parameters are not allowed in a definition")
 	}
 	if err := c.Defined(c.next, c.at); err != nil {
+		return nil, err
+	}
+	if err := c.checkHistory(); err != nil {
 		return nil, err
 	}
 	c.st.Relation = c.next

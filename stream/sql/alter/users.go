@@ -32,7 +32,7 @@ func (c *change) users(col int) (out []*catalog.Relation) {
 			case s.Relation == c.old.ID:
 				reads = reads || slices.Contains(s.Columns, col)
 			case history != nil && s.Relation == history.ID:
-				reads = reads || slices.Contains(s.Columns, col+catalog.NumHistoryColumns)
+				reads = reads || slices.Contains(s.Columns, col+c.old.HistoryColumns())
 			}
 		})
 		if reads {

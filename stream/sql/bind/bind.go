@@ -62,10 +62,15 @@ func bindBy(
 		b.Markers = unmarked
 		st, err = by(b)
 	}
+	if err == nil {
+		err = b.UnreadTimes()
+	}
 	if err != nil {
 		return nil, b.AsError(err)
 	}
 	info := st.Common()
+	slices.Sort(b.Bases)
+	info.Role, info.Bases = b.Role, slices.Compact(b.Bases)
 	info.Now, info.Notices, info.Functions = b.Now, b.Notices, b.Called
 	info.Draws, info.Sets, info.Numbered = b.Draws, b.Sets, b.Numbered
 	info.AtCommit, info.Rereads, info.RanksEnums = b.AtCommit, b.Rereads, b.RanksEnums
@@ -167,6 +172,9 @@ func (b *Binder) statement() (statement.Statement, error) {
 func (b *Binder) ownGrammar(c *parse.Clauses) (statement.Statement, error) {
 	if c.Alter != nil {
 		return b.AlterView(c.Alter)
+	}
+	if c.Erase != nil && c.Erase.Where != nil {
+		return b.EraseKey(c.Erase)
 	}
 	if c.Erase != nil {
 		return b.Erase(c.Erase)
@@ -275,6 +283,8 @@ func (b *Binder) strayClauses() error {
 			"EMIT ON WINDOW CLOSE belongs to CREATE MATERIALIZED VIEW")
 	case len(c.Watermarks) > 0 && !(isCreate && c.Stream):
 		return b.Errorf(c.Watermarks[0].Column.At, scope.StateBadTable, "only a stream has a watermark")
+	case (c.Unversioned || len(c.SystemTimes) > 0) && !b.Options.Histories:
+		return b.NeedsVersion3(0, "this use of a history")
 	case c.OrReplace && !isView:
 		return b.Errorf(0, scope.StateSyntax, "OR REPLACE belongs to CREATE MATERIALIZED VIEW")
 	case c.Writers != nil && !isGrant:

@@ -1,11 +1,13 @@
 package call
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/stream/expr"
+	"weir/stream/fn/library"
 	"weir/stream/fn/windows"
 	"weir/stream/sql/expression"
 	"weir/stream/sql/scope"
@@ -149,7 +151,8 @@ func (b *Binder) ValueFunction(f *ast.SQLValueFunction, c *expression.Place) (sc
 		if s, ok, err := b.systemValue(f, c); ok {
 			return s, err
 		}
-		return scope.Scalar{}, b.Unsupported(f.Location(), "this function of time or session is", "")
+		name := cmp.Or(scope.ValueFunctionNames[f.Op], "this function of time or session")
+		return scope.Scalar{}, b.Unsupported(f.Location(), name+" in this statement is", "")
 	}
 	return b.blockTime(kind, f.Location(), c)
 }
@@ -212,7 +215,19 @@ func (b *Binder) systemValue(
 	f *ast.SQLValueFunction, c *expression.Place,
 ) (scope.Scalar, bool, error) {
 	name, ok := scope.ValueFunctionNames[f.Op]
-	if !ok || len(b.Catalog.SystemFunctions(name)) == 0 {
+	system := ok && len(b.Catalog.SystemFunctions(name)) > 0
+	switch f.Op {
+	case ast.SVFOP_CURRENT_USER, ast.SVFOP_CURRENT_ROLE, ast.SVFOP_SESSION_USER, ast.SVFOP_USER:
+		if b.Options.Histories && (!system || b.Options.Role != "") {
+			call := &expr.Call{Fn: library.CurrentUser, T: scope.TextType}
+			e, err := b.WithRole(call, name, c.Clause, f.Location())
+			return scope.Scalar{Expr: e, At: f.Location()}, true, err
+		}
+		if !system {
+			return scope.Scalar{}, true, b.NeedsVersion3(f.Location(), name+" in a write or a definition")
+		}
+	}
+	if !system {
 		return scope.Scalar{}, false, nil
 	}
 	s, err := b.UserCall(f.Location(), name, nil, c)

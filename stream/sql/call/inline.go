@@ -74,8 +74,10 @@ func (b *Binder) inline(
 	if d := b.Function; d != nil && b.Catalog.SameFunction(d) == f {
 		return scope.Scalar{}, b.Unsupported(at, "a function that calls itself is", "")
 	}
-	body := b.StoredExpr(f.Body)
-	var err error
+	body, err := b.WithRole(b.StoredExpr(f.Body), "current_user", c.Clause, at)
+	if err != nil {
+		return scope.Scalar{}, err
+	}
 	b.Called = true
 	with := make([]expr.Expr, len(args))
 	var nulls []expr.Expr

@@ -66,7 +66,7 @@ func (b *Binder) AddedColumn(r *catalog.Relation, n *ast.ColumnDef) (
 		if err != nil {
 			return nil, false, err
 		}
-		if cols := expr.Columns(e); len(cols) != 1 || cols[0] != i {
+		if cols := expr.Columns(e); len(cols) != 1 || cols[0] != i || expr.ReadsRole(e) {
 			return nil, true, nil
 		}
 		if d, fault := expr.EvalRow(e, vals, b.Env()); fault != nil || !d.IsNull() && !d.Bool() {

@@ -104,19 +104,17 @@ func (b *Binder) plainTable(s *ast.CreateStmt, r *catalog.Relation) error {
 				continue
 			}
 		}
-		if d.Defname != "history" {
-			return b.Errorf(n.Location(), scope.StateBadParameter, "unrecognized parameter %q", d.Defname)
-		}
-		var err error
-		if r.Versioned, err = b.truth(d); err != nil {
+		if known, err := b.HistoryOption(r, d, false); err != nil {
 			return err
+		} else if !known {
+			return b.UnknownOption(r, d)
 		}
 	}
-	r.Versioned = r.Versioned || b.Raw.Clauses.Versioned
+	b.SetHistory(r, r.Versioned || b.Raw.Clauses.Versioned)
 	if r.Versioned && r.Kind != catalog.Table {
 		return b.Unsupported(at, "a stream with history is", "A stream keeps every row already.")
 	}
-	return nil
+	return b.CheckHistory(r, at)
 }
 
 // truth reads the value of an option that is on or off; the name alone is on.

@@ -45,6 +45,15 @@ func (b *Binder) defaultExpr(n ast.Node, c catalog.Column, noTime bool) ([]byte,
 // DefaultOf is what a column gets when nobody gives it a value. One that is computed gets its own
 // when the row is written.
 func (b *Binder) DefaultOf(c catalog.Column) expr.Expr {
+	e := b.StoredDefault(c)
+	if expr.ReadsRole(e) {
+		return expr.WithRole(e, b.Options.Role)
+	}
+	return e
+}
+
+// StoredDefault is DefaultOf for an expression that is stored again: it keeps current_user.
+func (b *Binder) StoredDefault(c catalog.Column) expr.Expr {
 	if len(c.Default) == 0 || c.Computed {
 		return expr.Const{T: c.Type}
 	}

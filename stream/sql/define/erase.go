@@ -18,6 +18,9 @@ func (b *Binder) Erase(e *parse.Erase) (statement.Statement, error) {
 		if r.Kind == catalog.Table {
 			err.Hint = "DELETE takes rows out of a table."
 		}
+		if r.Versioned && b.Options.Histories {
+			err.Hint = "Name the primary key of the row to erase."
+		}
 		return nil, err
 	}
 	if e.First > e.Last {

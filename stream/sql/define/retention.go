@@ -45,9 +45,9 @@ func (b *Binder) retentionSpan(d *ast.DefElem) (int64, error) {
 	text, ok := d.Arg.(*ast.String)
 	if !ok {
 		return 0, b.Errorf(at, scope.StateBadParameter,
-			"retention must be an interval, such as '30 days'")
+			"%s must be an interval, such as '30 days'", d.Defname)
 	}
-	return b.spanText(at, "retention", text.SVal)
+	return b.spanText(at, d.Defname, text.SVal)
 }
 
 // spanText reads a positive interval of fixed length.

@@ -100,7 +100,7 @@ func (m *asofMatch) bind(
 	}
 	m.width = len(n.Left.Schema())
 	if table != nil {
-		return m.valid(n, table, conds), nil
+		return m.versionJoin(n, table, conds)
 	}
 	return n, nil
 }

@@ -105,9 +105,12 @@ func (b *Binder) table(n *ast.RangeVar) (node plan.Node, names []string, err err
 	if err := b.CountFrom(1, n.Location()); err != nil {
 		return nil, nil, err
 	}
-	if h := b.Histories[n]; h != nil {
-		node, names = versionScan(h)
+	if table := b.Histories[n]; table != nil {
+		node, names = versionScan(table, b.Catalog.HistoryOf(table))
 		return node, names, nil
+	}
+	if clause := b.systemTime(n); clause != nil {
+		return b.tableAsOf(n, clause)
 	}
 	r, err := b.Relation(n)
 	if err != nil {

@@ -99,6 +99,10 @@ func setsSequence(e expr.Expr) bool {
 
 // placed puts relations in the place of what the query of a plain view scans.
 func (b *Binder) placed(n plan.Node, through []plan.PlainView, at int) (plan.Node, error) {
+	n, err := b.withCurrentBounds(n, at)
+	if err != nil {
+		return nil, err
+	}
 	for _, e := range n.Scalars() {
 		b.Now = b.Now || scope.ReadsNow(e)
 	}

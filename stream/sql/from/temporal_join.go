@@ -43,25 +43,21 @@ func (b *Binder) versionedSide(clause *parse.JoinClause, right ast.Node) (*versi
 	if err != nil || r.Kind != catalog.Table {
 		return nil, err
 	}
-	h := b.Catalog.HistoryOf(r)
-	if h == nil {
-		e := b.Errorf(clause.At, scope.StateUnsupported, "FOR SYSTEM_TIME AS OF is not supported over "+
-			"table %q, which keeps no history", r.Name)
-		e.Hint = "Create the table WITH (history = true), or WITH SYSTEM VERSIONING."
-		return nil, e
+	if _, err := b.historyOf(r, clause.At); err != nil {
+		return nil, err
 	}
 	if b.Histories == nil {
 		b.Histories = map[*ast.RangeVar]*catalog.Relation{}
 	}
-	b.Histories[n] = h
+	b.Histories[n] = r
 	return &versioned{
 		table: r, validFrom: len(r.Columns), deleted: len(r.Columns) + 1,
 	}, nil
 }
 
-// versionScan reads a history as the table shows its columns, then, hidden, since when a version
-// is valid and whether the row was deleted.
-func versionScan(h *catalog.Relation) (node plan.Node, names []string) {
+// versionScan reads a history as the table shows its columns, then, hidden, those that
+// the history has in front of them.
+func versionScan(table, h *catalog.Relation) (node plan.Node, names []string) {
 	s := scope.ScanOf(h)
 	p := &plan.Project{Input: s}
 	add := func(i int, hide bool) {
@@ -69,12 +65,70 @@ func versionScan(h *catalog.Relation) (node plan.Node, names []string) {
 		p.Names = append(p.Names, s.Fields[i].Name)
 		p.Hide = append(p.Hide, hide)
 	}
-	for i := catalog.NumHistoryColumns; i < len(s.Fields); i++ {
-		add(i, false)
+	front := table.HistoryColumns()
+	for i := front; i < len(s.Fields); i++ {
+		add(i, s.Fields[i].Hidden && table.PerTransaction())
 	}
-	add(catalog.HistValidFrom, true)
-	add(catalog.HistDeleted, true)
+	for i := range front {
+		add(i, true)
+	}
 	return p, p.Names
+}
+
+// versionJoin completes an as-of join whose right side is a history.
+func (m *asofMatch) versionJoin(n *plan.Asof, v *versioned, conds []expr.Expr) (plan.Node, error) {
+	var err error
+	if n.Left, err = m.coveredRows(n, v.table); err != nil {
+		return nil, err
+	}
+	fields := n.Schema()
+	var out plan.Node = n
+	if v.table.PerTransaction() {
+		// Of versions of one time the join takes the least by the visible columns. The last one is meant.
+		right := scope.Picked(n.Right, len(fields)-m.width)
+		for i := range right.Hide {
+			right.Hide[i] = true
+		}
+		for _, c := range []int{catalog.HistHeight, catalog.HistTx} {
+			back, err := m.b.Apply(m.clause.At, "-", scope.Scalar{Expr: right.Exprs[v.validFrom+c]})
+			if err != nil {
+				return nil, err
+			}
+			right.Exprs, right.Hide = append(right.Exprs, back.Expr), append(right.Hide, false)
+			right.Names = append(right.Names, scope.UnusedName("newest_first", right.Names))
+		}
+		n.Right = right
+		p := scope.Picked(n, len(fields))
+		for i, f := range fields {
+			p.Hide[i] = f.Hidden
+		}
+		out = p
+	}
+	return m.valid(out, n.Outer, v, conds), nil
+}
+
+// coveredRows makes the left rows of a join fail whose time lies before the history of a table that
+// may have had rows then.
+func (m *asofMatch) coveredRows(n *plan.Asof, table *catalog.Relation) (plan.Node, error) {
+	if table.Options.Get(catalog.OptionGap) == "" {
+		if !m.b.InPlain || !m.b.Options.Histories {
+			return n.Left, nil
+		}
+		table = &catalog.Relation{ID: table.ID} // unbounded until withCurrentBounds sees a gap
+	}
+	t, err := m.b.CastTo(scope.Scalar{
+		Expr: scope.ColumnAt(n.LeftTime, n.Left.Schema()[n.LeftTime].Type),
+	}, timeType, true)
+	if err != nil {
+		return nil, err
+	}
+	// Conditions of WHERE move below the projection, so rows that they leave out do not fail.
+	width := plan.Width(n.Left)
+	p := scope.Picked(n.Left, width)
+	p.Exprs, p.Hide = append(p.Exprs, scope.IsNull(t)), append(p.Hide, true)
+	p.Names = append(p.Names, scope.UnusedName("no_time", p.Names))
+	known := scope.AnyOf([]expr.Expr{scope.ColumnAt(width, scope.BoolType), covers(table, t)})
+	return scope.Picked(&plan.Filter{Input: p, Pred: known}, width), nil
 }
 
 // versionKeys takes the equalities with the primary key of a versioned table, all of whose columns
@@ -146,9 +200,8 @@ func widened(e expr.Expr) expr.Expr {
 
 // valid keeps, of pairs with the version that an as-of join has found, those whose row existed and
 // for which the other conditions hold. A LEFT join shows NULLs in the place of what does not stay.
-func (m *asofMatch) valid(n *plan.Asof, v *versioned, conds []expr.Expr) plan.Node {
-	width := len(n.Left.Schema())
-	fields := n.Schema()
+func (m *asofMatch) valid(n plan.Node, outer bool, v *versioned, conds []expr.Expr) plan.Node {
+	width, fields := m.width, n.Schema()
 	deleted := scope.ColumnAt(width+v.deleted, fields[width+v.deleted].Type)
 	judged := []expr.Expr{scope.Test("is_false", deleted)}
 	for _, c := range conds {
@@ -159,7 +212,7 @@ func (m *asofMatch) valid(n *plan.Asof, v *versioned, conds []expr.Expr) plan.No
 			return width + m.rp[i]
 		}))
 	}
-	if !n.Outer {
+	if !outer {
 		return scope.Filtered(n, judged)
 	}
 	p := scope.Picked(n, len(fields))

@@ -7,7 +7,7 @@ import (
 )
 
 // cutErase reads ERASE FROM s WHERE weir_offset BETWEEN a AND b [WITHIN 'interval'], or
-// weir_offset = a, which is no statement of PostgreSQL's at all.
+// weir_offset = a, and ERASE FROM t WHERE condition. PostgreSQL has no such statement.
 func (c *cutter) cutErase() error {
 	if !c.words(0, "erase", "from") {
 		return nil
@@ -17,8 +17,13 @@ func (c *cutter) cutErase() error {
 		return err
 	}
 	e := &Erase{Stream: stream}
-	if !c.words(at, "where", "weir_offset") {
+	if !c.words(at, "where") {
 		return c.syntax(at)
+	}
+	if !c.words(at+1, "weir_offset") {
+		e.Where, err = c.expression(c.toks[at+1:])
+		c.clauses.Erase = e
+		return err
 	}
 	at += 2
 	switch {

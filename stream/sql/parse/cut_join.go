@@ -34,6 +34,13 @@ func (c *cutter) cutAsofJoin() error {
 		if !c.words(i, "for", "system_time", "as", "of") {
 			continue
 		}
+		if c.expressionFollows(i + 4) {
+			if err := c.cutSystemTime(i); err != nil {
+				return err
+			}
+			i--
+			continue
+		}
 		clause := JoinClause{At: c.toks[i].start}
 		end, err := c.versionTime(i+4, &clause)
 		if err != nil {

@@ -41,8 +41,13 @@ type Clauses struct {
 	Joins map[int]*JoinClause
 	// Versioned is CREATE TABLE ... WITH SYSTEM VERSIONING.
 	Versioned bool
-	Alter     *Alter // ALTER MATERIALIZED VIEW v SUSPEND | RESUME [CASCADE] [FROM RETAINED]
-	Erase     *Erase // ERASE FROM s WHERE weir_offset BETWEEN a AND b [WITHIN 'interval']
+	// Unversioned is ALTER TABLE ... DROP SYSTEM VERSIONING.
+	Unversioned bool
+	// SystemTimes are the tables that are read at a time.
+	SystemTimes []SystemTime
+
+	Alter *Alter // ALTER MATERIALIZED VIEW v SUSPEND | RESUME [CASCADE] [FROM RETAINED]
+	Erase *Erase // ERASE FROM s WHERE weir_offset BETWEEN a AND b [WITHIN 'interval']
 	// Retained is FROM RETAINED of a CREATE MATERIALIZED VIEW.
 	Retained bool
 	// Except are the columns that stars leave out, * EXCEPT (a, t.b), by the stars' byte offsets. The
@@ -80,8 +85,10 @@ type Alter struct {
 	Retained        bool // FROM RETAINED
 }
 
-// Erase is ERASE FROM Stream: its rows with offsets First to Last.
+// Erase is ERASE FROM Stream: its rows with offsets First to Last, or the key that Where names.
 type Erase struct {
+	Where ast.Node // nil: offsets are named
+
 	Stream      Name
 	First, Last uint64
 	Within      string // an interval, "": none

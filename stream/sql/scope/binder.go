@@ -115,6 +115,9 @@ type Binder struct {
 	Punctual map[uint32]bool // views that were found to read no late rows
 
 	Histories map[*ast.RangeVar]*catalog.Relation // tables of temporal joins, read by versions
+	Bases     []uint32                            // see statement.Info
+	TimesRead []int                               // of Clauses.SystemTimes, those that were bound
+	Role      bool                                // current_user was read
 }
 
 // Errorf is a refusal at a byte offset of the text (0: nowhere).

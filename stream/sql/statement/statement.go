@@ -44,6 +44,11 @@ type Info struct {
 	Numbered []*Numbered
 	// AtCommit is what becomes of the temporary table that the statement makes.
 	AtCommit AtCommit
+	// Role: the statement reads current_user.
+	Role bool
+	// Bases are the relations that the statement names but reads through others, as a table through
+	// its history; ascending.
+	Bases []uint32
 	// Functions: the statement has taken over bodies of functions of the catalog.
 	Functions bool
 	// Callable are the names, each in a schema, among whose functions its calls were resolved,
@@ -287,9 +292,12 @@ type AlterView struct {
 	Retained bool // RESUME ... FROM RETAINED: its inputs may have forgotten rows
 }
 
-// Erase takes rows out of a stream for good.
+// Erase takes rows out of a stream for good, or one key out of a table and its history.
 type Erase struct {
 	Info
+	// Row deletes the row of a table by its Key; nil: the statement is about a stream.
+	Row *Delete
+
 	Stream      uint32
 	Name        string
 	First, Last uint64 // offsets, both inclusive

@@ -1,0 +1,29 @@
+package expr
+
+import (
+	"weir/stream/fn/library"
+	"weir/stream/value"
+)
+
+// Calls reports whether e calls a function.
+func Calls(e Expr, f Func) (found bool) {
+	Walk(e, func(e Expr) bool {
+		c, ok := e.(*Call)
+		found = found || ok && c.Fn == f
+		return !found
+	})
+	return found
+}
+
+// ReadsRole reports whether a stored expression calls current_user.
+func ReadsRole(e Expr) bool { return Calls(e, library.CurrentUser) }
+
+// WithRole returns e with a role in the place of current_user.
+func WithRole(e Expr, role string) Expr {
+	return Rewrite(e, func(e Expr) Expr {
+		if c, ok := e.(*Call); ok && c.Fn == library.CurrentUser {
+			return Const{D: value.NewText(role), T: c.T}
+		}
+		return e
+	})
+}

@@ -1,0 +1,48 @@
+package library
+
+import (
+	"weir/stream/fn"
+	"weir/stream/value"
+)
+
+// Functions that the binder finds by their IDs alone.
+const (
+	// CurrentUser is Env.Role. Only stored expressions and plans call it: a statement has its role
+	// as a constant.
+	CurrentUser fn.Func = "current_user()"
+	// HistoryCovers(t, since, table) is true, or fails if t lies before since.
+	HistoryCovers fn.Func = "history_covers(timestamptz,timestamptz,int8)"
+	// HistoryReached(t) is true, or fails if t lies after the block time.
+	HistoryReached fn.Func = "history_reached(timestamptz)"
+)
+
+func ambientFunctions() []*fn.Form {
+	covered := func(ok bool) (value.Datum, *value.Error) {
+		if !ok {
+			return value.NullDatum, value.Errorf(value.StateNotCovered, "%s",
+				value.StateMessage(value.StateNotCovered))
+		}
+		return value.NewBool(true), nil
+	}
+	forms := []*fn.Form{
+		fn.Define("current_user", value.Text,
+			func(x *fn.Context, _ []value.Datum) (value.Datum, *value.Error) {
+				if x.Env.Role == "" {
+					return value.NullDatum, nil
+				}
+				return value.NewText(x.Env.Role), nil
+			}).Safe(),
+		fn.Define("history_covers", value.Bool,
+			func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+				return covered(a[0].I >= a[1].I)
+			}, value.TimestampTZ, value.TimestampTZ, value.Int8),
+		fn.Define("history_reached", value.Bool,
+			func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+				return covered(a[0].I <= x.Env.Now)
+			}, value.TimestampTZ),
+	}
+	for _, f := range forms {
+		f.Ambient, f.Hidden = true, true
+	}
+	return forms
+}

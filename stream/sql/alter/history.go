@@ -1,0 +1,88 @@
+package alter
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/multigres/multigres/go/common/parser/ast"
+
+	"weir/stream/catalog"
+	"weir/stream/sql/define"
+	"weir/stream/sql/scope"
+)
+
+// history reads the forms of ALTER TABLE about a history; known is false for any other.
+func (c *change) history(cmd *ast.AlterTableCmd) (known bool, err error) {
+	list, _ := cmd.Def.(*ast.NodeList)
+	options := cmd.Subtype == ast.AT_SetRelOptions || cmd.Subtype == ast.AT_ResetRelOptions
+	drops := cmd.Subtype == ast.AT_DropColumn && cmd.Name == "system" && c.Raw.Clauses.Unversioned
+	switch {
+	case options && !slices.ContainsFunc(scope.Items(list), aboutHistory):
+		return false, nil
+	case !options && !drops && !c.addsVersioning(cmd):
+		return false, nil
+	case !c.Options.Histories:
+		return true, c.NeedsVersion3(c.at, "changing the history of a table")
+	case c.old.Schema == catalog.Temporary:
+		return true, c.Unsupported(c.at, "changing the history of a temporary table is", "")
+	case !options && drops != c.next.Versioned:
+		state := map[bool]string{true: "has no history", false: "has a history already"}[drops]
+		return true, c.Errorf(c.at, "55000", "table %q %s", c.old.Name, state)
+	case !options:
+		c.SetHistory(c.next, !drops)
+	}
+	for _, n := range scope.Items(list) {
+		d, _ := n.(*ast.DefElem)
+		if known, err := c.HistoryOption(c.next, d, cmd.Subtype == ast.AT_ResetRelOptions); err != nil {
+			return true, err
+		} else if !known {
+			return true, c.UnknownOption(c.next, d)
+		}
+		if c.old.Versioned && !c.next.Versioned {
+			c.dropsHistory = true
+		}
+	}
+	c.dropsHistory = c.dropsHistory || drops && c.old.Versioned
+	return true, nil
+}
+
+func aboutHistory(n ast.Node) bool {
+	d, ok := n.(*ast.DefElem)
+	return ok && (strings.HasPrefix(d.Defname, "history") || d.Defname == "retention")
+}
+
+// addsVersioning recognizes ADD SYSTEM VERSIONING, which the grammar reads as a column of a type.
+// If there is such a type, that is what it means.
+func (c *change) addsVersioning(cmd *ast.AlterTableCmd) bool {
+	col, ok := cmd.Def.(*ast.ColumnDef)
+	if !ok || cmd.Subtype != ast.AT_AddColumn || col.Colname != "system" || col.TypeName == nil {
+		return false
+	}
+	if len(scope.Items(col.TypeName.Names)) != 1 || scope.HasItems(col.Constraints) || cmd.MissingOk ||
+
+		scope.LastPart(col.TypeName.Names) != "versioning" {
+		return false
+	}
+	_, err := c.TypeName(col.TypeName)
+	return err != nil
+}
+
+// checkHistory checks what the forms have made of the history.
+func (c *change) checkHistory() error {
+	if !c.dropsHistory {
+		return c.CheckHistory(c.next, c.at)
+	}
+	if c.next.Versioned {
+		return c.Unsupported(c.at, "dropping and adding a history in one statement is",
+			"Use two statements.")
+	}
+	h := c.Catalog.HistoryOf(c.old)
+	if users := c.Catalog.Users(h.ID); len(users) > 0 {
+		u := users[len(users)-1]
+		e := c.Errorf(c.at, scope.StateDependents, "cannot drop %q because %s %q depends on it",
+			h.Name, define.KindWord(u.Kind), u.Name)
+		e.Hint = "Drop the dependents first."
+		return e
+	}
+	return c.CheckHistory(c.next, c.at)
+}

@@ -1,0 +1,33 @@
+package scope
+
+import (
+	"weir/stream/expr"
+)
+
+// NeedsVersion3 refuses what networks of protocol versions 1 and 2 do not have.
+func (b *Binder) NeedsVersion3(at int, what string) error {
+	e := b.Errorf(at, StateUnsupported, "%s needs protocol version 3", what)
+	e.Hint = "Upgrade the network by a vote."
+	return e
+}
+
+// WithRole gives current_user, if e calls it, its value where e is used. clause is that of the
+// place, and name the function as it was written. What is stored keeps the call.
+func (b *Binder) WithRole(e expr.Expr, name, clause string, at int) (expr.Expr, error) {
+	if !expr.ReadsRole(e) {
+		return e, nil
+	}
+	switch {
+	case clause == "DEFAULT" || clause == "CHECK" || b.Function != nil || b.InPlain:
+		return e, nil
+	case b.InView:
+		return nil, b.Unsupported(at, name+" in a materialized view is",
+			"Its rows are the same for all roles. Store the role in a column with DEFAULT current_user.")
+	case clause == "index predicate" || clause == "column generation expressions":
+		return nil, b.Errorf(at, "42P17", "%s is not immutable and cannot stand in %s", name, clause)
+	case b.Options.Role == "":
+		return nil, b.Unsupported(at, name+" without a role is", "")
+	}
+	b.Role = true
+	return expr.WithRole(e, b.Options.Role), nil
+}

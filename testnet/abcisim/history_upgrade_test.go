@@ -1,0 +1,42 @@
+package abcisim
+
+import (
+	"testing"
+
+	"weir/app/rules"
+)
+
+// A history from version 2 keeps one version for each block, and can be read at a time, pruned,
+// erased from, and replaced by one with a version for each transaction.
+func TestHistoryAfterUpgrade(t *testing.T) {
+	x := votedUpgrade(t, rules.UpgradeName("", 3), "")
+	for _, org := range fourOrgs {
+		x.supports(org)
+	}
+	x.says("alpha", "CREATE TABLE old (id int PRIMARY KEY, n int) WITH (history = true)", "ok 0\n")
+	x.says("alpha", "INSERT INTO old VALUES (1, 1), (2, 1)", "ok 2\n")
+	if x.nodes[0].rules != 2 {
+		t.Fatal("the table was made after the upgrade")
+	}
+	for x.nodes[0].rules != 3 {
+		x.block(nil)
+	}
+	has := func(query, want string) {
+		t.Helper()
+		if got := x.query(query); got != want {
+			t.Errorf("%s gives\n%swant\n%s", query, got, want)
+		}
+	}
+	x.says("alpha", "UPDATE old SET n = 2", "ok 2\n")
+	has("SELECT sum(n) FROM alpha.old FOR SYSTEM_TIME AS OF now()", "  4\n")
+	has("SELECT count(*) FROM alpha.old FOR SYSTEM_TIME AS OF '2000-01-01'", "  0\n")
+	x.says("alpha", "ERASE FROM old WHERE id = 1",
+		"ok 0\nNOTICE 00000: versions erased from \"old\": 3\n")
+	x.says("alpha", "ALTER TABLE old SET (history_retention = '1 microsecond')", "ok 0\n")
+	x.block(nil)
+	has("SELECT id, n FROM alpha.old_history", "  2 | 2\n")
+	x.says("alpha", "ALTER TABLE old DROP SYSTEM VERSIONING", "ok 0\n")
+	x.says("alpha", "ALTER TABLE old ADD SYSTEM VERSIONING", "ok 0\n")
+	x.says("alpha", "UPDATE old SET n = 3", "ok 1\n")
+	has("SELECT n, weir_role FROM alpha.old_history ORDER BY 1", "  2 | NULL\n  3 | alpha\n")
+}
