@@ -211,7 +211,7 @@ func (s sender) Send(ctx context.Context, w session.Write) (out *session.Outcome
 	out = &session.Outcome{}
 	for _, op := range done.Ops {
 		out.Changed, out.Returned = append(out.Changed, op.Rows), append(out.Returned, op.Returned)
-		out.Height = max(out.Height, op.Height)
+		out.Columns, out.Height = append(out.Columns, op.Columns), max(out.Height, op.Height)
 		if len(op.Drawn) > 0 {
 			out.Drawn = op.Drawn
 		}

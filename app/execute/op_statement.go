@@ -9,6 +9,7 @@ import (
 	"weir/app/table"
 	"weir/app/tx"
 	weirv1 "weir/proto/weir/v1"
+	"weir/stream/plan"
 	"weir/stream/sql"
 	"weir/stream/value"
 )
@@ -18,12 +19,14 @@ type changeOf struct {
 	*dml.Change
 	drawn    []tx.Drawn
 	warnings []tx.Notice
+	columns  []tx.Column // of RETURNING
 }
 
 func (e changeOf) apply(b *Block, _ int) tx.OpResult {
 	e.Deltas(b.stage)
 	return tx.OpResult{
 		Rows: e.Rows(), Height: b.height, Returned: e.Returned(), Drawn: e.drawn, Notices: e.warnings,
+		Columns: e.columns,
 	}
 }
 
@@ -51,7 +54,7 @@ func (b *Block) checkStatement(t *tx.Tx, op *weirv1.Statement, defs *define.Body
 		}
 		out := changeOf{Change: c, warnings: b.warnings()}
 		if keep {
-			out.drawn = b.s.Drew()
+			out.drawn, out.columns = b.s.Drew(), returnedColumns(stmt)
 		}
 		return out, b.sameShown(op, c.Rows())
 	}
@@ -85,6 +88,20 @@ func (b *Block) warnings() []tx.Notice {
 		return nil
 	}
 	return b.s.Warnings
+}
+
+// returnedColumns describes the rows that a write gives back.
+func returnedColumns(stmt sql.Statement) (out []tx.Column) {
+	var fields []plan.Field
+	if q, ok := stmt.(*sql.Select); ok {
+		fields = q.Columns
+	} else if r := sql.Returns(stmt); r != nil {
+		fields = r.Columns
+	}
+	for _, f := range fields {
+		out = append(out, tx.Column{Name: f.Name, Type: f.Type})
+	}
+	return out
 }
 
 // read is the effect of a query, which has none left: that its answer is the same has been checked,

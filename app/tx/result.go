@@ -61,6 +61,7 @@ type OpResult struct {
 	Notices  []Notice // what the client should know; the same on every node
 	// Returned are the rows of RETURNING, if a client of this node waits for them.
 	Returned [][]value.Datum
+	Columns  []Column // of Returned
 	// Drawn are the last numbers that the body had drawn from sequences by then, for that client too:
 	// what currval gives. The latest one is the last.
 	Drawn []Drawn
@@ -86,4 +87,10 @@ func (n Notice) Severity() string {
 		return "WARNING"
 	}
 	return "NOTICE"
+}
+
+// Column describes a column of returned rows.
+type Column struct {
+	Name string
+	Type value.Type
 }

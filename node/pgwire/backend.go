@@ -79,7 +79,8 @@ type Prepared interface {
 }
 
 // Constant is implemented by a Prepared whose rows may depend on nothing. PostgreSQL computes such
-// rows when it plans: if that fails, the client gets no description of them.
+// rows when it plans: if that fails, the client gets no description of them. It treats the rows of
+// RETURNING in the same way.
 type Constant interface{ Constant() bool }
 
 // Renewed is implemented by a Prepared whose columns are those of its next execution only: FETCH
@@ -98,6 +99,12 @@ type RowWriter interface {
 	Row(row []value.Datum) error
 	Batch(b *batch.Batch) error
 	Notice(n *Error) error
+}
+
+// Redescriber is implemented by a RowWriter that may not have described its columns yet.
+type Redescriber interface {
+	// Redescribe replaces the columns. It reports false if the client has been told them.
+	Redescribe(columns []Column) bool
 }
 
 // Origin is the column of a relation that a column of a result shows as it is; zero for others.

@@ -195,3 +195,13 @@ func (w *resultWriter) describe() error {
 	w.head = nil
 	return w.out.send(head)
 }
+
+// Redescribe implements Redescriber.
+func (w *resultWriter) Redescribe(columns []Column) bool {
+	if w.head == nil {
+		return false
+	}
+	w.columns, w.formats = columns, make([]int16, len(columns))
+	w.head = rowDescription(nil, columns, w.formats)
+	return true
+}

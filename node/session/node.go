@@ -81,6 +81,7 @@ type Outcome struct {
 	Height   int64             // of the block
 	Changed  []int64           // rows that each operation has changed
 	Returned [][][]value.Datum // what each gives back
+	Columns  [][]tx.Column     // of Returned; nil: as the session has bound them
 	Notices  []*pgwire.Error
 	Drawn    []tx.Drawn // the last numbers of sequences, the latest one last
 }

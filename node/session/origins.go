@@ -3,6 +3,7 @@ package session
 import (
 	"weir/node/pgcatalog"
 	"weir/node/pgwire"
+	"weir/node/session/kind"
 	"weir/stream/plan"
 	"weir/stream/sql"
 )
@@ -28,8 +29,8 @@ func (p *prepared) Origins() []pgwire.Origin {
 // Constant implements pgwire.Constant.
 func (p *prepared) Constant() bool {
 	st, ok := p.stmt.(*sql.Select)
-	if !ok {
-		return false
+	if !ok || st.Sets {
+		return kind.Returning(p.stmt) != nil || ok
 	}
 	n := st.Plan
 	for {

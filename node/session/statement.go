@@ -305,10 +305,11 @@ func (s *session) statement(
 	if err != nil {
 		return "", err
 	}
-	if err := tell(done.Notices, out); err != nil {
+	rows, warnings := done.returned(0, p.Columns(), out)
+	if err := tell(append(done.Notices, warnings...), out); err != nil {
 		return "", err
 	}
-	for _, r := range done.Returned[0] {
+	for _, r := range rows {
 		if err := out.Row(r); err != nil {
 			return "", err
 		}

@@ -205,10 +205,11 @@ func (m *message) send(ctx context.Context) error {
 		n := m.rows[i]
 		if at := m.at[i]; at >= 0 && places[at] >= 0 {
 			op := len(m.queue.Rows) + places[at]
-			n, a.Rows = done.Changed[op], done.Returned[op]
+			n = done.Changed[op]
+			a.Rows, a.Notices = done.returned(op, (&prepared{stmt: stmt}).Columns(), nil)
 		}
 		if i == 0 {
-			a.Notices = done.Notices
+			a.Notices = append(a.Notices, done.Notices...)
 		}
 		a.Tag = kind.Tag(stmt, n)
 		m.answers = append(m.answers, a)

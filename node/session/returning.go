@@ -1,0 +1,66 @@
+package session
+
+import (
+	"slices"
+
+	"weir/app/tx"
+	"weir/node/pgwire"
+	"weir/stream/value"
+)
+
+// returned gives the rows of RETURNING of a committed operation in the columns that the client
+// expects. Another session's ALTER TABLE may have been ordered between the description of the
+// statement and its execution, and a committed statement must not fail. If the client has no
+// description yet, out gets the new one; otherwise columns are matched by name, with a warning.
+func (o *Outcome) returned(op int, described []pgwire.Column, out pgwire.RowWriter) (
+	rows [][]value.Datum, warnings []*pgwire.Error,
+) {
+	rows = o.Returned[op]
+	if len(rows) == 0 || op >= len(o.Columns) || o.Columns[op] == nil {
+		return rows, nil
+	}
+	actual := o.Columns[op]
+	if slices.EqualFunc(actual, described, func(a tx.Column, d pgwire.Column) bool {
+		return a.Name == d.Name && a.Type.Kind == d.Type.Kind && a.Type.Elem == d.Type.Elem
+	}) {
+		return rows, nil
+	}
+	columns := make([]pgwire.Column, len(actual))
+	for i, c := range actual {
+		columns[i] = pgwire.Column{Name: c.Name, Type: c.Type}
+	}
+	if w, ok := out.(pgwire.Redescriber); ok && w.Redescribe(columns) {
+		return rows, nil
+	}
+	return convertRows(rows, columns, described), []*pgwire.Error{{
+		Severity: "WARNING", SQLState: "01000",
+		Message: "the statement has committed, but a concurrent ALTER has changed its columns",
+		Detail:  "A column that is gone, or whose value does not fit its former type, is shown as NULL.",
+		Hint:    "Prepare the statement again.",
+	}}
+}
+
+// convertRows matches columns by name, and converts values through their texts.
+func convertRows(rows [][]value.Datum, from, to []pgwire.Column) [][]value.Datum {
+	out := make([][]value.Datum, len(rows))
+	for i := range out {
+		out[i] = make([]value.Datum, len(to))
+	}
+	for j, c := range to {
+		at := j
+		if j >= len(from) || from[j].Name != c.Name {
+			at = slices.IndexFunc(from, func(f pgwire.Column) bool { return f.Name == c.Name })
+		}
+		for i, r := range rows {
+			if at < 0 || r[at].IsNull() {
+				continue
+			}
+			if from[at].Type == c.Type {
+				out[i][j] = r[at]
+			} else if d, err := value.Parse(value.Format(r[at]), c.Type); err == nil {
+				out[i][j] = d
+			}
+		}
+	}
+	return out
+}
