@@ -13,6 +13,7 @@ import (
 	"weir/app/units"
 	"weir/stream/catalog"
 	"weir/stream/catalog/part"
+	"weir/stream/expr"
 	"weir/stream/sql"
 	"weir/stream/value"
 )
@@ -69,12 +70,24 @@ func (d *Body) redefine(old *catalog.Relation, s *sql.Alter) *tx.Reject {
 	if rej := d.change(s.Relation); rej != nil {
 		return rej
 	}
+	for _, seq := range s.Sequences {
+		if rej := d.alterSequence(&sql.AlterSequence{Relation: seq}); rej != nil {
+			return rej
+		}
+	}
 	if rej := d.unowned(s.Relation); rej != nil {
 		return rej
 	}
 	if later, rej := d.later(old, s); later || rej != nil {
 		return rej
 	}
+	return d.alterRows(old, s, rows, anew)
+}
+
+// alterRows rewrites or validates the rows of a table under its new definition.
+func (d *Body) alterRows(
+	old *catalog.Relation, s *sql.Alter, rows [][]value.Datum, anew []*catalog.Index,
+) *tx.Reject {
 	w := func() *tx.Reject { return nil }
 	switch now := d.s.Relation(old.ID); {
 	case s.Set != nil:
@@ -90,7 +103,14 @@ func (d *Body) redefine(old *catalog.Relation, s *sql.Alter) *tx.Reject {
 	if rej := d.makeIndexes(anew); rej != nil {
 		return rej
 	}
-	return constraint.Fill(d.s, old, d.s.Relation(old.ID))
+	rej := constraint.Fill(d.s, old, d.s.Relation(old.ID))
+	if rej != nil || s.Set == nil || !d.s.X.Rules.StrictStatements {
+		return rej
+	}
+	return constraint.Children(d.s, old.ID, func(c int) bool {
+		from, kept := s.Set[c].(expr.Column)
+		return !kept || from.Index != c
+	})
 }
 
 // change stages another definition of a relation and of what belongs to it.

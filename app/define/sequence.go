@@ -18,7 +18,8 @@ func (d *Body) number(stmt sql.Statement) *tx.Reject {
 		c := &n.Of.Columns[n.Column]
 		e := sql.NextNumber(n.Sequence.ID, c.Type)
 		c.Default = expr.AppendExpr(nil, e)
-		if st, ok := stmt.(*sql.Alter); ok && n.Column >= len(d.s.Catalog().ByID(n.Of.ID).Columns) {
+		if st, ok := stmt.(*sql.Alter); ok && !n.Later &&
+			n.Column >= len(d.s.Catalog().ByID(n.Of.ID).Columns) {
 			st.Set[n.Column] = e // for the rows that there are
 		}
 	}

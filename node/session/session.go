@@ -205,6 +205,7 @@ func (s *session) bindOver(
 	if o.Features = txsql.Features(rules); raw.ReadOnly() {
 		o.Features = sql.AllFeatures() // where validators replay a query, they bind its text themselves
 	}
+	o.StrictStatements = true // refuse here what validators of earlier versions would get wrong
 	b := &bound{state: state, text: s.vars[settings.SearchPath]}
 	if o.Schemas {
 		if b.path = s.vars.Path(own); !slices.Equal(b.path, own) {

@@ -16,7 +16,7 @@ func TestOptionsSurviveEncoding(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if len(got.Options) != 2 || got.Options.Get("zone") != "Asia/Tokyo" || got.Options.Get("idle") != "" {
+	if o := got.Options; len(o) != 2 || o.Get("zone") != "Asia/Tokyo" || o.Get("idle") != "" {
 		t.Fatalf("decoded %v", got.Options)
 	}
 	r.Options = Options{{"b", "1"}, {"a", "1"}}

@@ -46,6 +46,20 @@ func GreatestOf(t value.Kind) int64 {
 	return math.MaxInt64
 }
 
+// As returns the sequence with another type. Bounds that were those of the old type, or that do not
+// fit, become those of the new one.
+func (s *Sequence) As(t value.Kind) *Sequence {
+	next, old, limit := *s, GreatestOf(s.Type), GreatestOf(t)
+	next.Type = t
+	if s.Max == old || s.Max > limit {
+		next.Max = limit
+	}
+	if s.Min == -old-1 || s.Min < -limit-1 {
+		next.Min = -limit - 1
+	}
+	return &next
+}
+
 // After is the number behind n, of a sequence that does not begin again; ok is false at its end.
 func (s *Sequence) After(n int64) (next int64, ok bool) {
 	next = n + s.Increment

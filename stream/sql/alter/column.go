@@ -1,6 +1,7 @@
 package alter
 
 import (
+	"bytes"
 	"slices"
 
 	"github.com/multigres/multigres/go/common/parser/ast"
@@ -12,6 +13,7 @@ import (
 	"weir/stream/sql/expression"
 	"weir/stream/sql/parse"
 	"weir/stream/sql/scope"
+	"weir/stream/sql/sequence"
 	"weir/stream/value"
 )
 
@@ -135,7 +137,7 @@ func (c *change) setType(cmd *ast.AlterTableCmd) error {
 		if err := c.convert(i, t, def.RawDefault); err != nil {
 			return err
 		}
-		if err := c.retype(col, t); err != nil {
+		if err := c.retype(i, t); err != nil {
 			return err
 		}
 	}
@@ -200,7 +202,8 @@ func (c *change) convert(i int, t value.Type, using ast.Node) error {
 }
 
 // retype changes the type of a column, and of its default.
-func (c *change) retype(col *catalog.Column, t value.Type) error {
+func (c *change) retype(i int, t value.Type) error {
+	col := &c.next.Columns[i]
 	was := *col
 	col.Type, col.Fill, col.Default = t, nil, nil
 	c.next.Oldest = c.next.Version
@@ -211,7 +214,12 @@ func (c *change) retype(col *catalog.Column, t value.Type) error {
 	if was.Computed {
 		given = define.ExpressionOf
 	}
-	e, err := c.Assign(scope.Scalar{Expr: given(was)}, t)
+	source := given(was)
+	if seq := c.Catalog.OwnedBy(c.old.ID, i); seq != nil && c.Options.StrictStatements &&
+		bytes.Equal(was.Default, expr.AppendExpr(nil, sequence.Default(seq.ID, was.Type))) {
+		source = sequence.Default(seq.ID, value.Of(value.Int8)) // without the cast to the old type
+	}
+	e, err := c.Assign(scope.Scalar{Expr: source}, t)
 	if err != nil {
 		return c.Errorf(c.at, scope.StateMismatch,
 			"default for column %q cannot be cast automatically to type %s", col.Name, t)

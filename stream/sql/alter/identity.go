@@ -4,8 +4,43 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/stream/catalog/part"
+	"weir/stream/sql/define"
 	"weir/stream/sql/scope"
+	"weir/stream/value"
 )
+
+// keepsIdentity refuses a subcommand that would leave an identity column nullable, with another
+// default, or of a type that is no integer. The sequence follows the type of its column.
+func (c *change) keepsIdentity(cmd *ast.AlterTableCmd) error {
+	i := define.ColumnNamed(c.next.Columns, cmd.Name)
+	if !c.Options.StrictStatements || i < 0 || c.next.Columns[i].Identity == part.NoIdentity {
+		return nil
+	}
+	switch cmd.Subtype {
+	case ast.AT_DropNotNull, ast.AT_ColumnDefault:
+		e := c.Errorf(c.at, scope.StateSyntax, "column %q of relation %q is an identity column",
+			cmd.Name, c.next.Name)
+		e.Hint = "Use ALTER TABLE ... ALTER COLUMN ... DROP IDENTITY first."
+		return e
+	case ast.AT_AlterColumnType:
+		t, err := c.TypeName(cmd.Def.(*ast.ColumnDef).TypeName)
+		if err == nil && t.Kind != value.Int2 && t.Kind != value.Int4 && t.Kind != value.Int8 {
+			return c.Errorf(c.at, scope.StateBadParameter,
+				"identity column type must be smallint, integer, or bigint")
+		}
+		if seq := c.Catalog.OwnedBy(c.old.ID, i); err == nil && seq != nil {
+			next := *seq
+			next.Sequence = seq.Sequence.As(t.Kind)
+			if s := next.Sequence; s.Min >= s.Max || s.Start < s.Min || s.Start > s.Max {
+				return c.Errorf(c.at, scope.StateBadParameter,
+					"the range of sequence %q does not fit type %s", seq.Name, t)
+			}
+			c.st.Sequences = append(c.st.Sequences, &next)
+		}
+		return err
+	}
+	return nil
+}
 
 // identity binds ADD GENERATED ... AS IDENTITY, SET GENERATED and DROP IDENTITY of a column.
 func (c *change) identity(cmd *ast.AlterTableCmd) error {
@@ -30,7 +65,11 @@ func (c *change) identity(cmd *ast.AlterTableCmd) error {
 				"column %q of relation %q must be declared NOT NULL before identity can be added", col.Name,
 				c.next.Name)
 		}
-		return c.Sequences().Identify(c.next, i, def)
+		if err := c.Sequences().Identify(c.next, i, def); err != nil {
+			return err
+		}
+		c.Numbered[len(c.Numbered)-1].Later = c.Options.StrictStatements
+		return nil
 	}
 	if col.Identity == part.NoIdentity {
 		if cmd.MissingOk {

@@ -40,12 +40,13 @@ func (b *Binder) Alter(s *ast.AlterTableStmt) (statement.Statement, error) {
 	if c.old == nil {
 		return c.st, nil
 	}
-	for _, n := range scope.Items(s.Cmds) {
-		if cmd, ok := n.(*ast.AlterTableCmd); ok {
-			b.PayDefinition(c.next)
-			if err := c.form(cmd); err != nil {
-				return nil, err
-			}
+	for _, cmd := range b.commands(s) {
+		b.PayDefinition(c.next)
+		if err := c.keepsIdentity(cmd); err != nil {
+			return nil, err
+		}
+		if err := c.form(cmd); err != nil {
+			return nil, err
 		}
 	}
 	return c.end()

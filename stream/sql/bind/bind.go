@@ -65,6 +65,9 @@ func bindBy(
 	if err == nil {
 		err = b.UnreadTimes()
 	}
+	if err == nil {
+		err = b.checkConsumed()
+	}
 	if err != nil {
 		return nil, b.AsError(err)
 	}
@@ -273,7 +276,7 @@ func (b *Binder) strayClauses() error {
 	}
 	_, isSelect := tree.(*ast.SelectStmt)
 	_, isCreate := tree.(*ast.CreateStmt)
-	_, isView := tree.(*ast.CreateTableAsStmt)
+	made, isView := tree.(*ast.CreateTableAsStmt)
 	_, isGrant := tree.(*ast.GrantStmt)
 	switch {
 	case c.AsOf != nil && !isSelect:
@@ -289,6 +292,13 @@ func (b *Binder) strayClauses() error {
 		return b.Errorf(0, scope.StateSyntax, "OR REPLACE belongs to CREATE MATERIALIZED VIEW")
 	case c.Writers != nil && !isGrant:
 		return b.Errorf(c.Writers[0].At, scope.StateSyntax, "WRITERS belongs to GRANT")
+	case !b.Options.StrictStatements:
+	case (c.Retained || c.Key != nil) && !(isView && made.ObjType == ast.OBJECT_MATVIEW):
+		return b.Errorf(0, scope.StateSyntax,
+			"FROM RETAINED and the option key belong to CREATE MATERIALIZED VIEW")
+	case (c.EmitOnClose || c.OrReplace) && made.ObjType != ast.OBJECT_MATVIEW:
+		return b.Errorf(c.EmitAt, scope.StateSyntax,
+			"EMIT ON WINDOW CLOSE and OR REPLACE belong to CREATE MATERIALIZED VIEW")
 	}
 	return nil
 }

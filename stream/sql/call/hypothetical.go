@@ -30,6 +30,11 @@ func (b *Binder) isHypothetical(f *ast.FuncCall, name string) (bool, error) {
 		if !f.AggWithinGroup || f.AggDistinct {
 			return false, nil
 		}
+		for _, n := range scope.Items(f.AggOrder) {
+			if by := n.(*ast.SortBy); by.SortbyDir == ast.SORTBY_USING && b.Options.StrictStatements {
+				return false, b.Unsupported(by.Location(), "ORDER BY ... USING is", "")
+			}
+		}
 		if args == keys {
 			return true, nil
 		}

@@ -60,6 +60,7 @@ func (b *Binder) ignoresNulls(f *ast.FuncCall, name string) (bool, error) {
 	if !b.Raw.Clauses.IgnoreNulls[f.Location()] {
 		return false, nil
 	}
+	b.Consume(f.Location())
 	switch name {
 	case "first_value", "last_value", "nth_value", "lag", "lead":
 		return true, nil

@@ -23,7 +23,9 @@ func (b *Binder) like(n *ast.TableLikeClause, r *catalog.Relation, out *tableSha
 	if err != nil {
 		return err
 	}
-	has := func(o ast.TableLikeOption) bool { return n.Options&(o|ast.CREATE_TABLE_LIKE_ALL) != 0 }
+	options := b.likeOptions(n)
+	has := func(o ast.TableLikeOption) bool { return options&(o|ast.CREATE_TABLE_LIKE_ALL) != 0 }
+	strict := b.Options.StrictStatements
 	to := map[int]int{}
 	for _, i := range src.ShownColumns() {
 		c := src.Columns[i]
@@ -33,7 +35,8 @@ func (b *Binder) like(n *ast.TableLikeClause, r *catalog.Relation, out *tableSha
 		}
 		to[i] = len(r.Columns)
 		now := catalog.Column{Name: c.Name, Type: c.Type, NotNull: c.NotNull}
-		if !c.Computed && has(ast.CREATE_TABLE_LIKE_DEFAULTS) {
+		if !c.Computed && has(ast.CREATE_TABLE_LIKE_DEFAULTS) &&
+			!(strict && c.Identity != part.NoIdentity) {
 			now.Default = c.Default
 		}
 		if c.Computed && has(ast.CREATE_TABLE_LIKE_GENERATED) {
@@ -47,6 +50,11 @@ func (b *Binder) like(n *ast.TableLikeClause, r *catalog.Relation, out *tableSha
 			Table: r.Name, Name: c.Name, Type: c.Type, Index: len(r.Columns),
 		})
 		r.Columns = append(r.Columns, now)
+		if strict && c.Identity != part.NoIdentity && has(ast.CREATE_TABLE_LIKE_IDENTITY) {
+			if err := b.likeIdentity(src, i, r); err != nil {
+				return err
+			}
+		}
 	}
 	//weir:unordered each column for itself
 	for i, at := range to {
@@ -61,6 +69,57 @@ func (b *Binder) like(n *ast.TableLikeClause, r *catalog.Relation, out *tableSha
 		return b.likeIndexes(n, src, r, to, out)
 	}
 	return nil
+}
+
+var likeWords = map[string]ast.TableLikeOption{
+	"comments": ast.CREATE_TABLE_LIKE_COMMENTS, "constraints": ast.CREATE_TABLE_LIKE_CONSTRAINTS,
+	"defaults": ast.CREATE_TABLE_LIKE_DEFAULTS, "generated": ast.CREATE_TABLE_LIKE_GENERATED,
+	"identity": ast.CREATE_TABLE_LIKE_IDENTITY, "indexes": ast.CREATE_TABLE_LIKE_INDEXES,
+	"all": ast.CREATE_TABLE_LIKE_ALL - 1,
+}
+
+// likeOptions reads INCLUDING and EXCLUDING from the text. The grammar has a separate bit for ALL,
+// so it loses what is excluded after it.
+func (b *Binder) likeOptions(n *ast.TableLikeClause) (options ast.TableLikeOption) {
+	if !b.Options.StrictStatements {
+		return n.Options
+	}
+	words := b.Raw.WordsFrom(n.Relation.Location(), b.Meter)
+	for i := 1; i < len(words); i++ {
+		switch words[i-1] {
+		case "including":
+			options |= likeWords[words[i]]
+		case "excluding":
+			options &^= likeWords[words[i]]
+		}
+	}
+	return options
+}
+
+// likeIdentity gives the last column of r a sequence of its own, like that of a column of src.
+func (b *Binder) likeIdentity(src *catalog.Relation, from int, r *catalog.Relation) error {
+	to := len(r.Columns) - 1
+	r.Columns[to].Identity = src.Columns[from].Identity
+	if err := b.Sequences().Number(r, to, nil); err != nil {
+		return err
+	}
+	if model := b.Catalog.OwnedBy(src.ID, from); model != nil {
+		options := *model.Sequence
+		options.Table, options.Column = 0, 0
+		b.Numbered[len(b.Numbered)-1].Sequence.Sequence = &options
+	}
+	return nil
+}
+
+// likeUnique declares a copy of a unique constraint.
+func likeUnique(src *catalog.Relation, u part.Unique) declared {
+	c := ast.NewConstraint(ast.CONSTR_UNIQUE)
+	c.Keys, c.NullsNotDistinct = ast.NewNodeList(), u.NullsNotDistinct
+	c.Deferrable, c.Initdeferred = u.Timing != part.Immediate, u.Timing == part.InitiallyDelayed
+	for _, i := range u.Columns {
+		c.Keys.Append(ast.NewString(src.Columns[i].Name))
+	}
+	return declared{c, -1}
 }
 
 // likeChecks copies CHECK constraints: those that are the length of a varchar belong to its type.
@@ -98,12 +157,22 @@ func (b *Binder) likeIndexes(
 		}
 	}
 	for _, u := range src.Uniques {
-		if !u.Primary {
+		switch {
+		case u.Primary:
+		case b.Options.StrictStatements && u.Where != nil:
+			return b.Unsupported(n.Relation.Location(), "copying a unique index with a condition is",
+				"Write EXCLUDING INDEXES, and create the indexes afterwards.")
+		case b.Options.StrictStatements:
+			out.declared = append(out.declared, likeUnique(src, u))
+		default:
 			b.Notice("01000", "the unique constraint \""+u.Name+"\" is not copied",
 				"Add it to the new table.")
 		}
 	}
 	for _, x := range b.Catalog.Indexes(src.ID) {
+		if b.Options.StrictStatements && src.UniqueBy(x.ID) != nil {
+			continue // its constraint brings it
+		}
 		again := catalog.Index{SQL: x.SQL, Columns: slices.Clone(x.Columns)}
 		for i := range again.Columns {
 			again.Columns[i].Column = to[again.Columns[i].Column]

@@ -1,6 +1,8 @@
 package expression
 
 import (
+	"strings"
+
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/stream/expr"
@@ -19,7 +21,7 @@ func (b *Binder) typeCast(e *ast.TypeCast, c *Place) (scope.Scalar, error) {
 	if length, plain := b.Varchar(e.TypeName); length > 0 {
 		return b.cutTo(length, ast.NewTypeCast(e.Arg, plain, e.Location()), c)
 	}
-	t, err := b.TypeName(b.withoutNames(e.TypeName))
+	t, err := b.TypeName(b.withoutUnit(e, b.withoutNames(e.TypeName)))
 	if err != nil {
 		return scope.Scalar{}, err
 	}
@@ -63,6 +65,23 @@ func (b *Binder) recordCast(e *ast.TypeCast, c *Place) (scope.Scalar, error) {
 	}
 	return scope.Scalar{}, b.Errorf(s.At, value.StateCannotCoerce,
 		"cannot cast type %s to record", s.Type())
+}
+
+// withoutUnit drops the unit from the type of INTERVAL '5' MINUTE: a whole number of one unit has
+// no fields that the type would cut off.
+func (b *Binder) withoutUnit(e *ast.TypeCast, t *ast.TypeName) *ast.TypeName {
+	literal, ok := e.Arg.(*ast.A_Const)
+	if !ok || !b.Options.StrictStatements || len(scope.Items(t.Typmods)) != 1 {
+		return t
+	}
+	parts, _ := scope.NameParts(t.Names)
+	text, ok := literal.Val.(*ast.String)
+	if !ok || parts[len(parts)-1] != "interval" || strings.Trim(text.SVal, " +-0123456789") != "" {
+		return t
+	}
+	plain := *t
+	plain.Typmods = nil
+	return &plain
 }
 
 // withUnit writes the unit of INTERVAL '5' MINUTE into the literal.

@@ -200,6 +200,14 @@ func (b *Binder) aliased(
 			return nil, err
 		}
 	}
+	if a != nil && b.Options.StrictStatements && a.Location() != at {
+		if m := b.matchAt(a.Location()); m != nil { // the clause stands behind the alias
+			var err error
+			if n, names, err = b.matchRecognize(m, n, table, names); err != nil {
+				return nil, err
+			}
+		}
+	}
 	if slices.Contains(b.Markers, table) {
 		n, names = scope.Marked(n, names)
 	}

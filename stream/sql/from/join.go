@@ -23,6 +23,7 @@ func (b *Binder) fromJoin(
 	var err error
 	switch clause := b.Raw.Clauses.Joins[j.Location()]; {
 	case clause != nil:
+		b.Consume(j.Location())
 		sc, err = b.asofJoin(f, j, clause, left)
 	case j.Jointype == ast.JOIN_INNER:
 		sc, err = b.innerJoin(f, j, left)
@@ -67,6 +68,9 @@ func (b *Binder) renamed(sc *scope.Scope, j *ast.JoinExpr) (*scope.Scope, error)
 		names = append(names, c.Name)
 	}
 	names, err := b.ColumnAliases(j.Alias.AliasName, names, j.Alias.ColNames, j.Location())
+	if err != nil && b.Options.StrictStatements { // earlier versions answer with an internal error
+		return nil, err
+	}
 	for i := range out.Cols {
 		out.Cols[i].Name = names[i]
 	}

@@ -18,6 +18,7 @@ import (
 func (b *Binder) matchAt(at int) *parse.Match {
 	for i, m := range b.Raw.Clauses.Matches {
 		if m.Of == at {
+			b.Consume(m.At)
 			return &b.Raw.Clauses.Matches[i]
 		}
 	}

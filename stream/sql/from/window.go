@@ -115,7 +115,7 @@ func (b *Binder) sessionArgs(s *plan.Session, in windowInput, call *ast.FuncCall
 		if p.At != call.Location() {
 			continue
 		}
-		if len(keys) > 0 {
+		if b.Consume(p.Keys[0].At); len(keys) > 0 {
 			return b.Errorf(p.Keys[0].At, scope.StateSyntax,
 				"the keys of a session stand in PARTITION BY or behind the gap, not in both")
 		}

@@ -13,6 +13,9 @@ import (
 
 // Grant binds GRANT ... ON relation, ... TO role, ... [WRITERS (...)], and REVOKE ... FROM.
 func (b *Binder) Grant(s *ast.GrantStmt) (statement.Statement, error) {
+	if s.Grantor != nil && b.Options.StrictStatements {
+		return nil, b.Unsupported(b.Raw.Offset, "GRANTED BY is", "The signing role grants.")
+	}
 	if s.Objtype == ast.OBJECT_SCHEMA && b.Options.Schemas {
 		return b.grantSchema(s)
 	}

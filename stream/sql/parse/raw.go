@@ -1,6 +1,10 @@
 package parse
 
-import "github.com/multigres/multigres/go/common/parser/ast"
+import (
+	"github.com/multigres/multigres/go/common/parser/ast"
+
+	"weir/stream/cost"
+)
 
 // Raw is one parsed statement.
 type Raw struct {
@@ -128,4 +132,19 @@ func readOnly(n ast.Node) bool {
 		return n.IntoClause == nil
 	}
 	return false
+}
+
+// WordsFrom returns the keywords from an offset to the end of the list item that it is in. It is
+// for options that the grammar reads wrongly.
+func (r *Raw) WordsFrom(at int, meter *cost.Meter) (words []string) {
+	toks, _ := lexWithin(r.Text[min(max(at-r.Offset, 0), len(r.Text)):], anySize, meter)
+	for _, t := range toks {
+		if t.punct(',') || t.punct(')') {
+			break
+		}
+		if t.keyword && !t.quoted {
+			words = append(words, t.str)
+		}
+	}
+	return words
 }

@@ -42,6 +42,7 @@ func (b *Binder) Star(blk *Block, ref *ast.ColumnRef, parts []string) error {
 func (b *Binder) except(blk *Block, first, at int) error {
 	b.Pay(2 * scope.ColumnTicks * (len(blk.Outs) - first))
 	for _, name := range b.Raw.Clauses.Except[at] {
+		b.Consume(at)
 		s, err := b.Find(blk.Scope, name.Column())
 		if err != nil {
 			return err

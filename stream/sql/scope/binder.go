@@ -66,6 +66,8 @@ type Binder struct {
 	Options statement.Options
 	Params  []value.Type
 	Notices []statement.Notice
+	// Consumed has the offsets of the streaming clauses of Raw that have been bound.
+	Consumed map[int]bool
 
 	Tidy     func(plan.Node) plan.Node // rewrites finished plans; nil: leaves them
 	InView   bool                      // the query is a view's
@@ -211,4 +213,12 @@ func (b *Binder) FinishedFor(n plan.Node, use order.Use) (plan.Node, error) {
 	err = plan.Check(n)
 	invariant.Check(err == nil, "rewriting broke a plan: %v", err)
 	return n, nil
+}
+
+// Consume records that the streaming clause at an offset has been bound.
+func (b *Binder) Consume(at int) {
+	if b.Consumed == nil {
+		b.Consumed = map[int]bool{}
+	}
+	b.Consumed[at] = true
 }

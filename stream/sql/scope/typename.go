@@ -39,6 +39,9 @@ func (b *Binder) TypeName(t *ast.TypeName) (value.Type, error) {
 		return value.Type{}, b.Errorf(at, StateNoObject, "type %q does not exist",
 			strings.Join(parts, "."))
 	}
+	if t.PctType && b.Options.StrictStatements {
+		return value.Type{}, b.Unsupported(at, "%TYPE is", "Name the type.")
+	}
 	if t.Setof {
 		return value.Type{}, b.Unsupported(at, "SETOF is", "")
 	}
@@ -120,7 +123,11 @@ func (b *Binder) declared(name string, t *ast.TypeName) (out value.Type, ok bool
 				strings.ToUpper(name), mods[0])
 		}
 		return value.Rounded(k, int(min(mods[0], 6))), true, nil
-	case k == value.Interval && len(mods) == 2 && mods[0] == ast.INTERVAL_FULL_RANGE:
+	case k == value.Interval && b.Options.StrictStatements && cutsFields(mods):
+		return out, true, b.Unsupported(at, "an interval type that drops fields is",
+			"Use interval with date_trunc, and write the units into literals: INTERVAL '90 minutes'.")
+	case k == value.Interval && len(mods) == 2 &&
+		(mods[0] == ast.INTERVAL_FULL_RANGE || b.Options.StrictStatements):
 		return value.Rounded(k, int(min(max(mods[1], 0), 6))), true, nil
 	}
 	return out, false, nil
@@ -212,6 +219,14 @@ func (b *Binder) Typmods(t *ast.TypeName) ([]int64, error) {
 			"type modifiers must be simple constants")
 	}
 	return out, nil
+}
+
+// cutsFields reports whether the field list of an interval type changes values in PostgreSQL: it
+// does if it ends above seconds, and MINUTE TO SECOND reads 1:30 as 90 seconds.
+func cutsFields(mods []int64) bool {
+	return len(mods) > 0 && mods[0] != ast.INTERVAL_FULL_RANGE &&
+		(int(mods[0])&ast.INTERVAL_MASK_SECOND == 0 ||
+			int(mods[0]) == ast.INTERVAL_MASK_MINUTE|ast.INTERVAL_MASK_SECOND)
 }
 
 // IntervalField returns the unit of INTERVAL '5' MINUTE and its like, "" if the literal has its

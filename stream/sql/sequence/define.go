@@ -1,6 +1,8 @@
 package sequence
 
 import (
+	"strings"
+
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/stream/catalog"
@@ -15,7 +17,11 @@ import (
 // Create binds CREATE SEQUENCE.
 func (b Binder) Create(s *ast.CreateSeqStmt) (statement.Statement, error) {
 	at := s.Sequence.Location()
-	schema, name, err := b.NewName(s.Sequence)
+	named := *s.Sequence
+	if (b.Options.Temporary || b.Options.StrictStatements) && saysTemporary(b.Raw.Canonical) {
+		named.RelPersistence = 't'
+	}
+	schema, name, err := b.NewName(&named)
 	if err != nil {
 		return nil, err
 	}
@@ -34,6 +40,12 @@ func (b Binder) Create(s *ast.CreateSeqStmt) (statement.Statement, error) {
 		return nil, b.At(at, err)
 	}
 	return &statement.CreateSequence{Relation: r}, nil
+}
+
+// saysTemporary reports whether CREATE SEQUENCE has the word TEMP, which the grammar drops.
+func saysTemporary(canonical string) bool {
+	before, _, _ := strings.Cut(strings.ToLower(canonical), " sequence")
+	return strings.Contains(before, " temp")
 }
 
 // Alter binds ALTER SEQUENCE.

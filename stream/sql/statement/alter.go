@@ -19,6 +19,8 @@ type Alter struct {
 	Set []expr.Expr
 	// Judged: the rows that there are must pass the constraints of the next definition.
 	Judged bool
+	// Sequences are the next definitions of the sequences of identity columns that get another type.
+	Sequences []*catalog.Relation
 }
 
 // Truncate takes all rows of tables.

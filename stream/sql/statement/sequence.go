@@ -8,6 +8,8 @@ type Numbered struct {
 	Of       *catalog.Relation // the definition that has the column
 	Column   int
 	Sequence *catalog.Relation // without an id
+	// Later: the column became an identity by a later subcommand, so existing rows get no numbers.
+	Later bool
 }
 
 // CreateSequence defines a sequence.

@@ -1,0 +1,65 @@
+package alter
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/multigres/multigres/go/common/parser/ast"
+
+	"weir/stream/sql/parse"
+	"weir/stream/sql/scope"
+)
+
+// commands returns the subcommands of an ALTER TABLE in the order in which they apply. PostgreSQL
+// applies them in passes, not as written: ADD x, DROP x replaces a column.
+func (b *Binder) commands(s *ast.AlterTableStmt) (cmds []*ast.AlterTableCmd) {
+	for _, n := range scope.Items(s.Cmds) {
+		if cmd, ok := n.(*ast.AlterTableCmd); ok {
+			cmds = append(cmds, cmd)
+		}
+	}
+	if b.Options.StrictStatements {
+		slices.SortStableFunc(cmds, func(x, y *ast.AlterTableCmd) int {
+			return cmp.Compare(pass(x), pass(y))
+		})
+	}
+	return cmds
+}
+
+const (
+	passDrop = iota
+	passType
+	passAddColumn
+	passNotNull
+	passKey
+	passOther
+	passLast
+)
+
+func pass(cmd *ast.AlterTableCmd) int {
+	switch cmd.Subtype {
+	case ast.AT_DropColumn, ast.AT_DropConstraint, ast.AT_DropNotNull, ast.AT_DropIdentity,
+		ast.AT_DropExpression:
+		return passDrop
+	case ast.AT_ColumnDefault:
+		if parse.IsNil(cmd.Def) {
+			return passDrop
+		}
+		return passOther
+	case ast.AT_AlterColumnType:
+		return passType
+	case ast.AT_AddColumn:
+		return passAddColumn
+	case ast.AT_SetNotNull:
+		return passNotNull
+	case ast.AT_AddConstraint:
+		if c, ok := cmd.Def.(*ast.Constraint); ok &&
+			(c.Contype == ast.CONSTR_PRIMARY || c.Contype == ast.CONSTR_UNIQUE) {
+			return passKey
+		}
+		return passOther
+	case ast.AT_AddIdentity:
+		return passOther
+	}
+	return passLast
+}

@@ -1,0 +1,46 @@
+package bind
+
+import (
+	"maps"
+	"slices"
+
+	"weir/stream/sql/scope"
+	"weir/stream/sql/statement"
+)
+
+// checkConsumed refuses a statement with a streaming clause that binding has not used. The parser
+// cuts these clauses out wherever they stand, so the grammar does not check their place.
+func (b *Binder) checkConsumed() error {
+	skipped := slices.ContainsFunc(b.Notices, func(n statement.Notice) bool {
+		return n.SQLState == scope.StateDuplicateTable // IF NOT EXISTS: the query was not bound
+	})
+	if !b.Options.StrictStatements || skipped {
+		return nil
+	}
+	c, unused := &b.Raw.Clauses, map[int]string{}
+	note := func(at int, clause string) {
+		if !b.Consumed[at] {
+			unused[at] = clause
+		}
+	}
+	for _, m := range c.Matches {
+		note(m.At, "MATCH_RECOGNIZE")
+	}
+	for _, p := range c.Partitions {
+		note(p.Keys[0].At, "PARTITION BY")
+	}
+	for _, at := range slices.Sorted(maps.Keys(c.Joins)) {
+		note(at, "ASOF or FOR SYSTEM_TIME")
+	}
+	for _, at := range slices.Sorted(maps.Keys(c.Except)) {
+		note(at, "EXCEPT behind a star")
+	}
+	for _, at := range slices.Sorted(maps.Keys(c.IgnoreNulls)) {
+		note(at, "IGNORE NULLS")
+	}
+	if len(unused) == 0 {
+		return nil
+	}
+	at := slices.Min(slices.Sorted(maps.Keys(unused)))
+	return b.Errorf(at, scope.StateSyntax, "%s is not allowed here", unused[at])
+}
