@@ -1,0 +1,145 @@
+package node_test
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/jackc/pgx/v5/pgconn"
+
+	"weir/app/auth"
+	"weir/app/rules"
+	"weir/node"
+	"weir/node/nodetest"
+	"weir/stream/streamtest/postgres"
+	"weir/testnet/sqldiff"
+)
+
+var (
+	searchSeed       = flag.Uint64("sqldiff.seed", 1, "the first seed of TestSearchPrograms")
+	searchStatements = flag.Int("sqldiff.statements", 3000, "how many statements it compares")
+	searchTime       = flag.Duration("sqldiff.time", 0, "when it stops at the latest")
+	searchWithout    = flag.String("sqldiff.without", "^$", "the productions that it leaves out")
+	searchShrink     = flag.Int("sqldiff.shrink", 1, "how many differences of each kind it shrinks")
+)
+
+func newestVersion(g *auth.Genesis) {
+	g.ProtocolVersion, g.Parameters = rules.Newest, auth.ParametersOf(rules.Newest)
+}
+
+// TestScriptsEqualPostgres runs the programs that once differed, each named for its symptom.
+func TestScriptsEqualPostgres(t *testing.T) {
+	reference := referenceDatabase(t)
+	tester := newTester(t, node.ServeWithoutConsensus(t, newestVersion), reference)
+	files, err := filepath.Glob("testdata/differential/*.sql")
+	if err != nil || len(files) == 0 {
+		t.Fatal("no scripts: ", err)
+	}
+	for _, file := range files {
+		t.Run(strings.TrimSuffix(filepath.Base(file), ".sql"), func(t *testing.T) {
+			script, err := os.ReadFile(file)
+			if err == nil {
+				err = tester.RunScript(t.Context(), string(script))
+			}
+			if err != nil {
+				t.Error(err)
+			}
+		})
+	}
+}
+
+// TestProgramsEqualPostgres runs a few generated programs on a real node.
+func TestProgramsEqualPostgres(t *testing.T) {
+	reference := referenceDatabase(t)
+	tester := newTester(t, nodetest.Start(t, newestVersion).PG, reference)
+	always := func(*sqldiff.Difference) bool { return true }
+	for seed := range uint64(4) {
+		if err := tester.Run(t.Context(), seed, always); err != nil {
+			t.Errorf("seed %d: %v", seed, err)
+		}
+	}
+	if r := tester.Report; r.Accepted < r.Statements/2 || r.Statements < 200 {
+		t.Errorf("the programs compare too little: %s", r.Summary())
+	}
+}
+
+// TestSearchPrograms runs generated programs without consensus, which is several times as fast.
+// With -v it reports what Weir refuses and what was never drawn:
+//
+//	go test ./node -v -timeout 0 -run TestSearchPrograms -sqldiff.statements 1000000
+func TestSearchPrograms(t *testing.T) {
+	reference := referenceDatabase(t)
+	seed, start, seen := *searchSeed, time.Now(), map[string]int{}
+	shrink := func(d *sqldiff.Difference) bool {
+		seen[d.Kind]++
+		return seen[d.Kind] <= *searchShrink
+	}
+	var report *sqldiff.Report
+	more := func() bool {
+		return report == nil || report.Statements < *searchStatements &&
+			(*searchTime == 0 || time.Since(start) < *searchTime)
+	}
+	for more() {
+		// The store is in memory and keeps every block, so each network runs only some programs.
+		t.Run(fmt.Sprint("from ", seed), func(t *testing.T) {
+			tester := newTester(t, node.ServeWithoutConsensus(t, newestVersion), reference)
+			if report != nil {
+				tester.Continue(report)
+			}
+			tester.Without(regexp.MustCompile(*searchWithout))
+			report = tester.Report
+			for last := seed + 200; seed < last && more(); seed++ {
+				err := tester.Run(t.Context(), seed, shrink)
+				if d, ok := errors.AsType[*sqldiff.Difference](err); ok && seen[d.Kind] > *searchShrink {
+					t.Errorf("seed %d: %s\n%.600s\n  Weir: %.600s\n  PostgreSQL: %.600s", seed, d.Kind,
+						d.Program[len(d.Program)-1], d.Weir, d.Postgres)
+				} else if ok {
+					t.Errorf("seed %d: %v", seed, err)
+				} else if err != nil {
+					seed++
+					t.Fatalf("seed %d: %v", seed-1, err)
+				}
+			}
+			t.Log(report.Summary())
+		})
+		if report == nil {
+			return
+		}
+	}
+	t.Log(report)
+}
+
+// referenceDatabase starts PostgreSQL, and returns how to connect to a database that has Weir's
+// locale.
+func referenceDatabase(t *testing.T) string {
+	server := postgres.StartServer(t, "fsync=off", "synchronous_commit=off", "jit=off",
+		"full_page_writes=off", "autovacuum_naptime=10", "log_min_messages=fatal")
+	const create = "CREATE DATABASE reference TEMPLATE template0 LOCALE 'C.UTF-8'"
+	if err := server.Connect(t, "postgres").Exec(t.Context(), create).Close(); err != nil {
+		t.Skipf("PostgreSQL has no locale C.UTF-8: %v", err)
+	}
+	return "host=" + server.Dir + " user=weir dbname=reference"
+}
+
+func newTester(t *testing.T, address, reference string) *sqldiff.Tester {
+	connect := func(dsn string) *pgconn.PgConn {
+		c, err := pgconn.Connect(t.Context(), dsn)
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() { _ = c.Close(context.Background()) })
+		return c
+	}
+	tester, err := sqldiff.New(connect("postgres://weir@"+address+"/weir"), connect(reference))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return tester
+}

@@ -1,0 +1,4 @@
+CREATE TEMP SEQUENCE q
+SELECT nextval('pg_temp.q')
+SELECT nextval('p.q')
+DROP SEQUENCE q

@@ -1,0 +1,173 @@
+package sqldiff
+
+import (
+	"math/rand/v2"
+	"slices"
+	"strconv"
+)
+
+// generator makes the statements of one program.
+type generator struct {
+	grammar grammar
+	rand    *rand.Rand
+	schema  *schema
+	names   int           // how many names have been made
+	used    []*production // by the current statement
+}
+
+// env is the context of an expansion. A production works on a copy, so a hook that changes it
+// affects the rest of that production only.
+type env struct {
+	typ    *sqlType  // the current type
+	wanted []column  // the columns that a query must yield
+	scope  *scope    // shared with enclosing productions until a hook opens a new one
+	target *relation // the table that the statement changes
+	depth  int       // of expressions
+	levels int       // of rules
+}
+
+type scope struct {
+	outer *scope
+	from  []*relation // named by their aliases
+	with  []*relation
+}
+
+// maxLevels ends recursion in the grammar: a deeper expansion fails, and another one is tried.
+const maxLevels = 24
+
+func pick[T any](g *generator, from []T) T { return from[g.rand.IntN(len(from))] }
+
+func (g *generator) oneIn(n int) bool { return g.rand.IntN(n) == 0 }
+
+func (g *generator) name(prefix string) string {
+	g.names++
+	return prefix + strconv.Itoa(g.names)
+}
+
+// statement expands a rule. It reports false if the schema has nothing that the rule needs.
+func (g *generator) statement(rule string) (statement, bool) {
+	g.used = g.used[:0]
+	root := g.expand(rule, &env{scope: &scope{}, typ: types["int"]})
+	if root == nil {
+		return statement{}, false
+	}
+	s := statement{root: root}
+	s.prepared = s.flags()&defines == 0 && s.request().data == "" && g.oneIn(5)
+	return s, true
+}
+
+// expand returns nil if the symbol cannot be expanded here.
+func (g *generator) expand(symbol string, e *env) (n *node) {
+	switch {
+	case symbol == "T":
+		return g.expression(e.typ, *e)
+	case types[symbol] != nil:
+		return g.expression(types[symbol], *e)
+	case hooks[symbol] != nil:
+		n = hooks[symbol](g, e)
+	case e.levels < maxLevels:
+		for try := 0; try < 4 && n == nil; try++ {
+			n = g.produce(g.choose(g.grammar[symbol]), *e)
+		}
+	}
+	if n != nil {
+		n.symbol = symbol
+	}
+	return n
+}
+
+func (g *generator) choose(productions []*production) *production {
+	total := 0
+	for _, p := range productions {
+		total += p.weight
+	}
+	at := g.rand.IntN(total)
+	return productions[slices.IndexFunc(productions, func(p *production) bool {
+		at -= p.weight
+		return at < 0
+	})]
+}
+
+func (g *generator) produce(p *production, e env) *node {
+	e.levels++
+	shared, before, used := e.scope, *e.scope, len(g.used)
+	n := &node{children: make([]*node, len(p.parts)), flags: p.flags}
+	for _, first := range []bool{true, false} {
+		for i, part := range p.parts {
+			if part.first != first {
+				continue
+			}
+			if n.children[i] = g.part(part, &e); n.children[i] == nil {
+				*shared, g.used = before, g.used[:used]
+				return nil
+			}
+		}
+	}
+	g.used = append(g.used, p)
+	return n
+}
+
+func (g *generator) part(p part, e *env) *node {
+	switch {
+	case p.symbol == "":
+		return text(pick(g, p.texts))
+	case p.optional:
+		if g.oneIn(3) {
+			if n := g.expand(p.symbol, e); n != nil {
+				return &node{children: []*node{n}, optional: true}
+			}
+		}
+		return text("")
+	case p.list:
+		return list(1+g.rand.IntN(3), func(int) *node { return g.expand(p.symbol, e) })
+	}
+	return g.expand(p.symbol, e)
+}
+
+// list joins n items by commas. It is nil if an item is.
+func list(n int, item func(i int) *node) *node {
+	l := &node{list: true, children: make([]*node, n)}
+	for i := range n {
+		if l.children[i] = item(i); l.children[i] == nil {
+			return nil
+		}
+	}
+	return l
+}
+
+// expression makes an expression of a type. The deeper it stands, the likelier it is a leaf.
+func (g *generator) expression(t *sqlType, e env) (n *node) {
+	e.typ = t
+	e.depth++
+	if compound := 3 - e.depth; g.rand.IntN(4) < compound || t.name == "bool" && compound >= 0 ||
+		e.depth < 5 && g.oneIn(10) {
+		rule := t.name + ".expression"
+		if g.oneIn(5) {
+			rule = "generic"
+		}
+		n = g.expand(rule, &e)
+	}
+	if n == nil && !g.oneIn(4) {
+		n = g.expand("@column", &e)
+	}
+	if n == nil {
+		n = g.literal(&e)
+	}
+	return &node{symbol: t.name, children: []*node{n}}
+}
+
+func (g *generator) literal(e *env) *node {
+	if g.oneIn(16) {
+		return text("NULL::" + e.typ.sql)
+	}
+	return sequence(g.quoted(e), text("::"+e.typ.sql))
+}
+
+func (g *generator) quoted(e *env) *node {
+	return &node{quoted: true, text: g.value(e.typ)}
+}
+
+// value is the text form of a value of a type.
+func (g *generator) value(t *sqlType) string {
+	return g.expand(t.name+".value", &env{scope: &scope{}}).String()
+}

@@ -1,0 +1,28 @@
+package sqldiff
+
+import (
+	"context"
+	"fmt"
+	"strings"
+)
+
+// RunScript compares a written program: one statement on each line, with the flags of the grammar,
+// and comments behind "--". It is stricter than Run: both systems must give the same SQLSTATE,
+// unless a line is marked #refused, and then Weir must fail.
+func (t *Tester) RunScript(ctx context.Context, script string) error {
+	r := &run{weir: t.weir, postgres: t.postgres, strict: true}
+	if err := r.begin(ctx); err != nil {
+		return err
+	}
+	for line := range strings.Lines(script) {
+		if line = strings.TrimSpace(line); line == "" || strings.HasPrefix(line, "--") {
+			continue
+		}
+		sql := flagPattern.ReplaceAllString(line, "")
+		s := statement{root: &node{text: sql, flags: flagsOf(line) | defines}}
+		if _, err := r.step(ctx, s); err != nil {
+			return fmt.Errorf("%s: %w", sql, err)
+		}
+	}
+	return nil
+}

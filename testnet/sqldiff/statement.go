@@ -1,0 +1,117 @@
+package sqldiff
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+)
+
+// node is a node of a derivation tree.
+type node struct {
+	symbol   string // nodes of one symbol can stand for each other
+	text     string
+	children []*node
+	flags    flags
+
+	optional bool // it can be left out
+	list     bool // its children are separated by commas
+	quoted   bool // its text is the value of a string literal or a parameter
+}
+
+func text(s string) *node { return &node{text: s} }
+
+func sequence(children ...*node) *node { return &node{children: children} }
+
+func (n *node) walk(visit func(*node)) {
+	visit(n)
+	for _, c := range n.children {
+		c.walk(visit)
+	}
+}
+
+// render writes the SQL text. If params is not nil, literals become parameters.
+func (n *node) render(b *strings.Builder, params *[][]byte) {
+	switch {
+	case n.quoted && params != nil:
+		*params = append(*params, []byte(n.text))
+		b.WriteString("$" + strconv.Itoa(len(*params)))
+	case n.quoted:
+		b.WriteString("'" + strings.ReplaceAll(n.text, "'", "''") + "'")
+	default:
+		b.WriteString(n.text)
+	}
+	for i, c := range n.children {
+		if n.list && i > 0 {
+			b.WriteString(", ")
+		}
+		c.render(b, params)
+	}
+}
+
+func (n *node) String() string {
+	var b strings.Builder
+	n.render(&b, nil)
+	return b.String()
+}
+
+// find returns the text of the first node of a symbol, or "".
+func (n *node) find(symbol string) (found string) {
+	n.walk(func(c *node) {
+		if c.symbol == symbol && found == "" {
+			found = c.String()
+		}
+	})
+	return found
+}
+
+// statement is a generated statement.
+type statement struct {
+	root     *node
+	prepared bool // it uses the extended protocol, with its literals as parameters
+}
+
+// request is a statement as it is sent.
+type request struct {
+	sql      string
+	params   [][]byte
+	prepared bool
+	data     string // of COPY FROM STDIN
+}
+
+const copyData = " DATA "
+
+func (s statement) request() request {
+	var b strings.Builder
+	r := request{prepared: s.prepared}
+	if s.prepared {
+		s.root.render(&b, &r.params)
+	} else {
+		s.root.render(&b, nil)
+	}
+	if r.sql = strings.TrimSpace(b.String()); strings.HasPrefix(r.sql, "COPY ") {
+		r.sql, r.data, _ = strings.Cut(b.String(), copyData)
+	}
+	return r
+}
+
+func (r request) String() string {
+	switch {
+	case r.data != "":
+		return r.sql + ";\n" + r.data + `\.`
+	case r.prepared:
+		return fmt.Sprintf("%s; -- prepared, with %q", r.sql, r.params)
+	}
+	return r.sql + ";"
+}
+
+func (s statement) flags() (f flags) {
+	s.root.walk(func(n *node) { f |= n.flags })
+	return f
+}
+
+// ambiguity is a query that has a row if the join of a write matches a row of its target twice.
+// PostgreSQL then uses any of the matches.
+func (s statement) ambiguity() string {
+	return fmt.Sprintf("SELECT FROM %s, %s WHERE %s GROUP BY w.ctid HAVING count(*) > 1",
+		s.root.find("@written"), s.root.find("sources"), s.root.find("match"))
+}

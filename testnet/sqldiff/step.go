@@ -1,0 +1,265 @@
+package sqldiff
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// Difference is a statement after which Weir and PostgreSQL disagree without an error saying so, or
+// that ends in an internal error.
+type Difference struct {
+	Kind           string
+	Program        []string // the last statement shows it
+	Weir, Postgres string
+}
+
+func (d *Difference) Error() string {
+	lines := append([]string{d.Kind}, d.Program...)
+	return fmt.Sprintf("%s\n  Weir: %s\n  PostgreSQL: %s", strings.Join(lines, "\n"),
+		d.Weir, d.Postgres)
+}
+
+func differ(kind string, weir, postgres *result) *Difference {
+	return &Difference{Kind: kind, Weir: weir.String(), Postgres: postgres.String()}
+}
+
+// errDiverged ends a program whose states may differ for a harmless reason.
+var errDiverged = errors.New("the states have diverged")
+
+// run is one execution of a program on both systems.
+type run struct {
+	weir, postgres *server
+	schema         *schema
+	report         *Report // nil while shrinking
+	restarts       int     // of sequences
+	strict         bool    // see RunScript
+	changedSchema  bool    // the open transaction has
+}
+
+// Transaction statuses of the wire protocol.
+const idle, failed = 'I', 'E'
+
+const abort = "SELECT 1 / 0"
+
+func (r *run) both(ctx context.Context, sql string) error {
+	return errors.Join(r.weir.exec(ctx, sql).err, r.postgres.exec(ctx, sql).err)
+}
+
+// begin gives both systems an empty schema.
+func (r *run) begin(ctx context.Context) error {
+	r.schema = &schema{}
+	for _, sql := range []string{
+		"ROLLBACK", "RESET ALL; SET search_path = p", "DROP SCHEMA IF EXISTS p CASCADE",
+		"CREATE SCHEMA p", "CREATE TYPE mood AS ENUM ('sad', 'ok', 'happy', 'ecstatic')",
+	} {
+		if err := r.both(ctx, sql); err != nil {
+			return fmt.Errorf("%s: %w", sql, err)
+		}
+	}
+	return nil
+}
+
+// step runs a statement and compares all that it may have changed. It reports whether both systems
+// accepted it. The error is a *Difference, errDiverged or a broken connection.
+func (r *run) step(ctx context.Context, s statement) (accepted bool, err error) {
+	f, req := s.flags(), s.request()
+	if f&joined != 0 && r.ambiguous(ctx, s) {
+		return false, nil
+	}
+	weir := r.weir.send(ctx, req)
+	forPostgres := req
+	forPostgres.sql = strings.ReplaceAll(req.sql, "MATERIALIZED VIEW", "VIEW")
+	var postgres *result
+	if weir.err == nil {
+		postgres = r.postgres.send(ctx, forPostgres)
+	} else {
+		postgres = r.rehearse(ctx, forPostgres)
+	}
+	r.report.count(req, weir, postgres)
+	if err := r.outcome(ctx, f, weir, postgres); err != nil {
+		return false, err
+	}
+	accepted = weir.err == nil && postgres.err == nil
+	if a, b := r.weir.TxStatus(), r.postgres.TxStatus(); a != b {
+		return false, differ(fmt.Sprintf("transaction status %c, not %c", a, b), weir, postgres)
+	}
+	if f&reads != 0 || r.postgres.TxStatus() == failed {
+		return accepted, nil
+	}
+	undone := !accepted || weir.tag == "ROLLBACK"
+	if r.changedSchema = r.changedSchema || f&defines != 0; f&defines != 0 && accepted ||
+		undone && r.changedSchema {
+		if r.schema, err = readSchema(ctx, r.postgres); err != nil {
+			return false, err
+		}
+	}
+	r.changedSchema = r.changedSchema && r.postgres.TxStatus() != idle
+	if undone || weir.tag == "COMMIT" || f&leases != 0 {
+		if err := r.alignSequences(ctx); err != nil {
+			return false, err
+		}
+	}
+	return accepted, r.compareRelations(ctx)
+}
+
+// ambiguous reports whether the result of a write with a join is undefined.
+func (r *run) ambiguous(ctx context.Context, s statement) bool {
+	before, after := "", ""
+	if r.postgres.TxStatus() != idle {
+		before, after = "SAVEPOINT probe; ", "ROLLBACK TO probe; RELEASE probe"
+	}
+	res := r.postgres.exec(ctx, before+s.ambiguity())
+	if after != "" {
+		r.postgres.exec(ctx, after)
+	}
+	return res.err != nil || len(res.rows) > 0
+}
+
+// rehearse finds out what PostgreSQL makes of a statement that Weir has refused, and leaves
+// PostgreSQL as if it had refused it too.
+func (r *run) rehearse(ctx context.Context, req request) *result {
+	const check = "SET CONSTRAINTS ALL IMMEDIATE"
+	pg := r.postgres
+	switch {
+	case req.sql == "COMMIT":
+		defer pg.exec(ctx, "ROLLBACK")
+		return pg.exec(ctx, check)
+	case pg.TxStatus() != idle:
+		defer pg.exec(ctx, abort)
+		return pg.send(ctx, req)
+	case strings.Contains(req.sql, "SAVEPOINT"):
+		return pg.send(ctx, req)
+	}
+	pg.exec(ctx, "BEGIN")
+	defer pg.exec(ctx, "ROLLBACK")
+	res := pg.send(ctx, req)
+	if res.err == nil {
+		res.err = pg.exec(ctx, check).err
+	}
+	return res
+}
+
+// outcome compares what the two systems said to a statement.
+func (r *run) outcome(ctx context.Context, f flags, weir, postgres *result) error {
+	switch w, p := weir.state(), postgres.state(); {
+	case w == connectionFailure || p == connectionFailure:
+		return errors.Join(weir.err, postgres.err)
+	case strings.HasPrefix(w, "XX"):
+		return differ("internal error", weir, postgres)
+	case r.strict && (f&refused == 0 && w != p || f&refused != 0 && w == ""):
+		return differ("outcome", weir, postgres)
+	case w != "" && p == "" && strings.HasPrefix(w, "23") && f&reordered == 0:
+		return differ("false violation "+w, weir, postgres)
+	case w != "":
+		return nil
+	case p == "":
+		if what := compare(weir, postgres, f&ordered != 0); what != "" {
+			return differ(what, weir, postgres)
+		}
+		return nil
+	case !tolerated(f, p) && !lenient.MatchString(postgres.err.Error()):
+		return differ("accepted, not "+p, weir, postgres)
+	case p == uniqueViolation:
+		if err := r.checkKeys(ctx); err != nil {
+			return err
+		}
+	}
+	if r.postgres.TxStatus() == failed {
+		r.weir.exec(ctx, abort)
+	} else if f&reads == 0 {
+		return errDiverged
+	}
+	return nil
+}
+
+const uniqueViolation = "23505"
+
+// lenient matches errors for statements that have only one sensible meaning, which Weir gives them.
+var lenient = regexp.MustCompile(`as arbiters|RETURNING must have at least one column`)
+
+// tolerated reports whether Weir may succeed where PostgreSQL fails with an SQLSTATE.
+func tolerated(f flags, state string) bool {
+	switch {
+	case state == "0A000", state == "55006", state == "42P17":
+		// Limits of PostgreSQL: features, pending trigger events, generated columns that are stable.
+		return true
+	case state == "42883" || state == "42725":
+		return f&calls != 0
+	case state == uniqueViolation:
+		return f&reordered != 0
+	}
+	return f&lazy != 0 && (state[:2] == "22" || state == "21000")
+}
+
+// checkKeys checks Weir's unique keys after an UPDATE that PostgreSQL could not do row by row.
+func (r *run) checkKeys(ctx context.Context) error {
+	for _, t := range r.schema.tables {
+		for _, key := range t.keys {
+			sql := fmt.Sprintf("SELECT %[2]s FROM %[1]s WHERE num_nulls(%[2]s) = 0 GROUP BY %[2]s "+
+				"HAVING count(*) > 1", t.name, key)
+			if res := r.weir.exec(ctx, sql); len(res.rows) > 0 && r.weir.TxStatus() == idle {
+				return differ("duplicate key", res, &result{})
+			}
+		}
+	}
+	return nil
+}
+
+// alignSequences restarts the sequences of both systems at the same number. Gaps are not defined:
+// a failed statement uses up numbers, and a node leases some for transactions and nextval.
+func (r *run) alignSequences(ctx context.Context) error {
+	if len(r.schema.sequences) == 0 {
+		return nil
+	}
+	r.restarts++
+	calls := make([]string, len(r.schema.sequences))
+	for i, name := range r.schema.sequences {
+		calls[i] = fmt.Sprintf("setval('%s', %d)", name, 50*r.restarts)
+	}
+	if r.both(ctx, "SELECT "+strings.Join(calls, ", ")) != nil {
+		return errDiverged // beyond the range of a sequence
+	}
+	return nil
+}
+
+// visible is the schema without the views that may differ now: a materialized view shows the
+// changes of a transaction only after COMMIT, and plain views may read it.
+func (r *run) visible() *schema {
+	if r.postgres.TxStatus() == idle ||
+		!slices.ContainsFunc(r.schema.views, func(v *relation) bool { return materialized(v.name) }) {
+		return r.schema
+	}
+	return &schema{tables: r.schema.tables, sequences: r.schema.sequences}
+}
+
+// compareRelations compares the rows of every table and view.
+func (r *run) compareRelations(ctx context.Context) error {
+	var queries []string
+	for _, t := range slices.Concat(r.schema.tables, r.visible().views) {
+		queries = append(queries, "SELECT * FROM "+t.name)
+	}
+	if len(queries) == 0 {
+		return nil
+	}
+	sql := strings.Join(queries, ";")
+	weir, postgres := r.weir.script(ctx, sql), r.postgres.script(ctx, sql)
+	for i, query := range queries {
+		w, p := weir[i], postgres[i]
+		switch {
+		case strings.HasPrefix(w.state(), "XX") || w.state() == "42P01":
+			return differ("reading a relation: "+w.state(), w, p)
+		case w.err != nil || p.err != nil: // a view fails for some row
+			r.report.refusal(request{sql: query}, w, p)
+			return errDiverged
+		}
+		if what := compare(w, p, false); what != "" {
+			w.tag = query
+			return differ(what+" of a relation", w, p)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,96 @@
+package sqldiff
+
+import (
+	"context"
+	"errors"
+	"math/rand/v2"
+	"regexp"
+
+	"github.com/jackc/pgx/v5/pgconn"
+)
+
+// Tester runs programs. It owns the schema p of both databases.
+type Tester struct {
+	Report *Report
+
+	grammar        grammar
+	weir, postgres *server
+}
+
+// New returns a tester for two connections. PostgreSQL's database needs the locale C.UTF-8.
+func New(weir, postgres *pgconn.PgConn) (*Tester, error) {
+	g, err := loadGrammar()
+	if err != nil {
+		return nil, err
+	}
+	return &Tester{
+		Report: newReport(g), grammar: g,
+		weir: &server{PgConn: weir}, postgres: &server{postgres, map[string]bool{}},
+	}, nil
+}
+
+// Continue makes the tester add to the report of an earlier one.
+func (t *Tester) Continue(r *Report) { t.Report, t.grammar = r, r.grammar }
+
+// Without leaves out the productions that match as "rule: text", to search past a known difference.
+func (t *Tester) Without(pattern *regexp.Regexp) { t.grammar.without(pattern) }
+
+// programLength is the number of statements that a program tries to generate.
+const programLength = 150
+
+// Run generates and runs the program of a seed. If the systems differ, the error is a *Difference,
+// whose program has been shrunk if shrink accepts it.
+func (t *Tester) Run(ctx context.Context, seed uint64, shrink func(*Difference) bool) error {
+	r := &run{weir: t.weir, postgres: t.postgres, report: t.Report}
+	if err := r.begin(ctx); err != nil {
+		return err
+	}
+	t.Report.Programs++
+	g := &generator{grammar: t.grammar, rand: rand.New(rand.NewPCG(seed, 0))}
+	var program []statement
+	for i := range programLength {
+		g.schema = r.visible()
+		s, ok := g.statement(r.nextRule(i))
+		if !ok {
+			continue
+		}
+		program = append(program, s)
+		accepted, err := r.step(ctx, s)
+		t.Report.drawn(g.used, accepted)
+		if d, ok := errors.AsType[*Difference](err); ok {
+			if shrink(d) {
+				program, d = t.shrink(ctx, program, d)
+			}
+			for _, s := range program {
+				d.Program = append(d.Program, s.request().String())
+			}
+			return d
+		}
+		if errors.Is(err, errDiverged) {
+			return nil
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// nextRule is the start symbol of the i-th statement.
+func (r *run) nextRule(i int) string {
+	switch status := r.postgres.TxStatus(); {
+	case i == 0:
+		return "setting"
+	case status == failed:
+		return "after_error"
+	case len(r.schema.tables) < 2:
+		return "create_table"
+	case i < 10:
+		return "insert_values"
+	case len(r.visible().views) > maxViews:
+		return "drop_view"
+	case status != idle:
+		return "in_transaction"
+	}
+	return "outside_transaction"
+}

@@ -1,0 +1,64 @@
+package sqldiff
+
+import "slices"
+
+// sqlType is a family of types whose expressions mix. The grammar has the rules <name>.type,
+// <name>.value and <name>.expression for each.
+type sqlType struct {
+	name, sql string
+	oids      []uint32
+	// canonical wraps an expression so that equal values also have equal texts. Otherwise DISTINCT
+	// and ORDER BY could pick any of 1.0 and 1.00.
+	canonical [2]string
+}
+
+const (
+	oidFloat4, oidFloat8, oidNumeric = 700, 701, 1700
+	oidText, oidVarchar              = 25, 1043
+	oidFirstUser                     = 16384
+)
+
+var typeList = []*sqlType{
+	{name: "int", sql: "int", oids: []uint32{21, 23}},
+	{name: "big", sql: "bigint", oids: []uint32{20}},
+	{name: "num", sql: "numeric", oids: []uint32{1700}, canonical: [2]string{"round(", ", 2)"}},
+	{name: "float", sql: "float8", oids: []uint32{700, 701}, canonical: [2]string{"(", " + 0)"}},
+	{name: "text", sql: "text", oids: []uint32{25, 1042, 1043}, canonical: [2]string{"(", ")::text"}},
+	{name: "bool", sql: "bool", oids: []uint32{16}},
+	{name: "date", sql: "date", oids: []uint32{1082}},
+	{name: "time", sql: "time", oids: []uint32{1083}},
+	{name: "ts", sql: "timestamp", oids: []uint32{1114}},
+	{name: "tstz", sql: "timestamptz", oids: []uint32{1184}},
+	{name: "interval", sql: "interval", oids: []uint32{1186}},
+	{name: "enum", sql: "mood"},
+	{name: "jsonb", sql: "jsonb", oids: []uint32{3802}},
+	{name: "json", sql: "json", oids: []uint32{114}},
+	{name: "ints", sql: "int[]", oids: []uint32{1005, 1007}},
+	{name: "texts", sql: "text[]", oids: []uint32{1009}},
+	{name: "bytea", sql: "bytea", oids: []uint32{17}},
+	{name: "uuid", sql: "uuid", oids: []uint32{2950}},
+}
+
+var types = func() map[string]*sqlType {
+	byName := map[string]*sqlType{}
+	for _, t := range typeList {
+		byName[t.name] = t
+	}
+	return byName
+}()
+
+// comparable reports whether values of the type have equality and an order.
+func (t *sqlType) comparable() bool { return t.name != "json" }
+
+// typeOf returns nil for a type that the grammar does not have.
+func typeOf(oid uint32) *sqlType {
+	if oid >= oidFirstUser {
+		return types["enum"]
+	}
+	for _, t := range typeList {
+		if slices.Contains(t.oids, oid) {
+			return t
+		}
+	}
+	return nil
+}
