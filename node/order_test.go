@@ -91,6 +91,8 @@ func TestOrderRefusals(t *testing.T) {
 			"UNION ALL SELECT 9)) SELECT * FROM r", "1;2;3;9",
 		"SELECT (WITH k AS (SELECT random() + g r) SELECT a.r - b.r FROM k a, k b) "+
 			"FROM generate_series(1, 2) g", "0A000",
+		"WITH RECURSIVE r (x) AS (SELECT 0::float8 UNION ALL SELECT x + random() FROM r WHERE x < 1) "+
+			"SELECT * FROM r", "0A000",
 		"CREATE VIEW dice AS SELECT random() r", "",
 		"CREATE MATERIALIZED VIEW kept AS SELECT * FROM dice", "0A000",
 	)
@@ -112,6 +114,7 @@ func TestOlderNetworksRefuseWrongOrder(t *testing.T) {
 		"UPDATE t SET level = 'high' WHERE id = (SELECT max(id) FROM t WHERE level < 'mid')", "UPDATE 1",
 		"CREATE MATERIALIZED VIEW worst AS SELECT max(level) FROM t", "0A000",
 		"SELECT max(level), array_agg(name) FROM (SELECT * FROM t ORDER BY level DESC) s", "high|{z,a}",
+		"DELETE FROM t WHERE id IN ((SELECT id FROM t ORDER BY id DESC) LIMIT 1)", "0A000",
 		"CREATE STREAM s (x text)", "",
 		"INSERT INTO s SELECT unnest('{z,a}'::text[])", "",
 		"SELECT x FROM s ORDER BY weir_offset", "z;a",

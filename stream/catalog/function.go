@@ -74,7 +74,9 @@ func (c *Catalog) SameFunction(f *Function) *Function {
 }
 
 func (f *Function) sameArguments(o *Function) bool {
-	return slices.EqualFunc(o.Args, f.Args, func(a, b Argument) bool { return a.Type == b.Type })
+	return slices.EqualFunc(o.Args, f.Args, func(a, b Argument) bool { // an enum counts as text
+		return a.Type.Kind == b.Type.Kind && a.Type.Elem == b.Type.Elem
+	})
 }
 
 // CheckNewFunction judges whether a function could be created: its name (42602, 42622, 42939),

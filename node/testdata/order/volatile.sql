@@ -48,3 +48,15 @@ WITH k AS (SELECT gen_random_uuid() AS id), p AS (INSERT INTO parent SELECT id F
 WITH k AS (SELECT nextval('s') AS n) SELECT a.n = b.n FROM k a, k b;
 COMMIT;
 SELECT count(*) FROM child c JOIN parent p ON p.id = c.parent;
+UPDATE t SET (k, r) = (SELECT id, -id FROM t ORDER BY random() LIMIT 1);
+SELECT count(DISTINCT k), bool_and(k = -r) FROM t;
+UPDATE t SET (k, r) = (SELECT id, -id FROM t u WHERE u.k = t.k ORDER BY random() LIMIT 1);
+SELECT count(DISTINCT k) > 3, bool_and(k = -r) FROM t;
+SELECT max(random()) = max(random()), corr(random(), random()) < 0.999 FROM t;
+SELECT bool_or(x <> y) FROM (SELECT lag(random()) OVER () x, lag(random()) OVER () y FROM t) q;
+SELECT bool_and(x >= before) FROM (SELECT x, lag(x) OVER () AS before FROM (SELECT sum(random()) x FROM t GROUP BY id ORDER BY sum(random())) a) b;
+SELECT count(*) FROM t WHERE EXISTS (SELECT FROM t u WHERE u.k = t.k AND random() < 2);
+SELECT count(DISTINCT a) FROM (SELECT ARRAY(SELECT random() FROM generate_series(1, 3 + g * 0)) a FROM generate_series(1, 10) g) q;
+CREATE TABLE defaulted (id int, v int DEFAULT CASE floor(random() * 2) WHEN 0 THEN 7 WHEN 1 THEN 7 END);
+INSERT INTO defaulted (id) SELECT generate_series(1, 30);
+SELECT count(v) FROM defaulted;

@@ -186,7 +186,25 @@ func (b *Binder) DropTypes(s *ast.DropStmt) (statement.Statement, error) {
 			e.Hint = "Drop the dependents first."
 			return nil, e
 		}
+		if f := b.functionOver(r.Type()); f != nil {
+			return nil, b.Errorf(b.Raw.Offset, scope.StateDependents,
+				"cannot drop type %s because function %s depends on it", name, f.Name)
+		}
 		st.Relations = append(st.Relations, r.ID)
 	}
 	return st, nil
+}
+
+// functionOver returns a function that takes or returns an enum, nil if there is none.
+func (b *Binder) functionOver(t value.Type) *catalog.Function {
+	if !b.Options.EnumOrder {
+		return nil
+	}
+	takes := func(a catalog.Argument) bool { return a.Type == t }
+	for _, f := range b.Catalog.Functions("") {
+		if f.Result == t || slices.ContainsFunc(f.Args, takes) {
+			return f
+		}
+	}
+	return nil
 }

@@ -46,6 +46,12 @@ func bindBy(
 	by func(*Binder) (statement.Statement, error), raw *parse.Raw, cat *catalog.Catalog,
 	opts statement.Options, tidy func(plan.Node) plan.Node,
 ) (statement.Statement, error) {
+	if opts.RowOrder {
+		var err error
+		if raw, err = raw.Merged(); err != nil {
+			return nil, err
+		}
+	}
 	var missing []catalog.Name
 	if opts.Path != nil {
 		cat = cat.Along(opts.Path).Noting(func(n catalog.Name) { missing = append(missing, n) })

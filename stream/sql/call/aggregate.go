@@ -32,6 +32,9 @@ func (b *Binder) aggregate(
 	if err != nil {
 		return scope.Scalar{}, err
 	}
+	if len(call.Order) == 0 { // an order may have to equal an argument
+		b.Separate(c.Clause, &call.Arg, &call.Extra)
+	}
 	return scope.Scalar{
 		Expr: scope.ColumnAt(scope.AggBase+c.Aggregates.Add(call), call.Type), At: at,
 	}, nil

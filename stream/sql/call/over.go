@@ -48,6 +48,10 @@ func (b *Binder) overCall(f *ast.FuncCall, name string, c *expression.Place) (sc
 	if err != nil {
 		return scope.Scalar{}, err
 	}
+	b.Separate(c.Clause, &call.Agg.Arg, &call.Agg.Extra)
+	if len(call.Args) > 0 {
+		b.Separate(c.Clause, &call.Args[0])
+	}
 	call.Spec = c.Windows.Spec(w.WindowSpec)
 	return scope.Scalar{
 		Expr: scope.ColumnAt(scope.OverBase+c.Windows.Add(call), call.Type), At: at,

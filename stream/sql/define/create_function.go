@@ -112,6 +112,9 @@ func (b *Binder) functionShape(s *ast.CreateFunctionStmt, f *catalog.Function) e
 
 // plainType is a type without its modifier. Older rules forget the elements of an array too.
 func (b *Binder) plainType(t value.Type) value.Type {
+	if b.Options.EnumOrder && t.EnumNumber() > 0 { // the body and its callers order by its labels
+		return t
+	}
 	if !b.Options.Programs {
 		return value.Of(t.Kind)
 	}

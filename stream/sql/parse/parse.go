@@ -120,6 +120,7 @@ func (r *reading) statement(toks []token) (Raw, error) {
 	}
 	raw.Tree = tree
 	locate(tree, c.toks, r.meter)
+	raw.merged = c.merge(r.done)
 	return raw, nil
 }
 

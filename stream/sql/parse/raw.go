@@ -23,7 +23,8 @@ type Raw struct {
 	// Clauses are the streaming clauses that were cut out.
 	Clauses Clauses
 
-	source string // the whole text
+	source string  // the whole text
+	merged *merged // see Merged
 }
 
 // Clauses are the streaming clauses of a statement.

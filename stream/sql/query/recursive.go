@@ -187,6 +187,10 @@ func (b *Binder) linear(n plan.Node, all bool, at int) error {
 		return b.Unsupported(at, "a subquery over the rows of the recursion itself is",
 			"Join what the subquery reads.")
 	}
+	if b.Volatile(n) {
+		return b.Unsupported(at, "a volatile function in a recursive term is",
+			"Call it on the result of the recursion.")
+	}
 	for {
 		if _, ok := n.(*plan.Self); ok {
 			return nil

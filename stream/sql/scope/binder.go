@@ -100,6 +100,8 @@ type Binder struct {
 	givens int
 	onces  int   // numbers given to plan.Once nodes
 	lets   int64 // ids given to expr.NewLet
+	// volatileArgs are the volatile arguments of aggregates and window functions so far.
+	volatileArgs ExprSet
 
 	Outer      *Scope     // what a query bound next sees around it
 	Outers     []Outer    // what an expr.Outer stands for, by its ID

@@ -182,6 +182,11 @@ func (b *Binder) CastTo(s Scalar, t value.Type, explicit bool) (expr.Expr, error
 	if t.Declared() {
 		return b.castDeclared(s, t, explicit)
 	}
+	if c, ok := s.Expr.(expr.Const); ok && t.Kind == value.Array && holdsText(c.T, t) {
+		if err := b.checkLabels(c.D, t, s.At); err != nil {
+			return nil, err
+		}
+	}
 	if s.Type().IsJSON() && t.Kind == value.JSONB {
 		explicit = true
 	}

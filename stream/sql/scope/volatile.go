@@ -71,5 +71,23 @@ func (b *Binder) Shared(s Scalar) (ref Scalar, bind func(expr.Expr) expr.Expr) {
 		func(e expr.Expr) expr.Expr { return expr.NewLet(id, s.Expr, e) }
 }
 
+// Separate keeps volatile arguments of aggregates and window functions from being merged with equal
+// ones, as in corr(random(), random()). A call in ORDER BY is meant to be that of the select list.
+func (b *Binder) Separate(clause string, args ...*expr.Expr) {
+	if !b.mayBeVolatile() || clause == "ORDER BY" || clause == "DISTINCT ON" {
+		return
+	}
+	for _, e := range args {
+		if *e == nil || !expr.Draws(*e) {
+			continue
+		}
+		b.PayExpr(*e)
+		if _, isNew := b.volatileArgs.Add(*e); !isNew {
+			ref, bind := b.Shared(Scalar{Expr: *e})
+			*e = bind(ref.Expr)
+		}
+	}
+}
+
 // AvoidLets keeps Shared from using the ids of a stored expression.
 func (b *Binder) AvoidLets(e expr.Expr) { b.lets = max(b.lets, expr.MaxLetID(e)) }

@@ -196,8 +196,16 @@ func (d *domain) unary(n, in plan.Node) (plan.Node, error) {
 func (d *domain) filter(n *plan.Filter) (plan.Node, error) {
 	conds := d.all(scope.Conjuncts(n.Pred))
 	if !d.depends(n.Input) {
-		j, base := pair(plan.InnerJoin, d.values, n.Input, conds)
-		return d.inOrder(j, n.Input.Schema(), base), nil
+		var on, after []expr.Expr // a join cannot call volatile functions
+		for _, c := range conds {
+			if d.l.b.Options.RowOrder && expr.Draws(c) {
+				after = append(after, c)
+			} else {
+				on = append(on, c)
+			}
+		}
+		j, base := pair(plan.InnerJoin, d.values, n.Input, on)
+		return scope.Filtered(d.inOrder(j, n.Input.Schema(), base), after), nil
 	}
 	in, err := d.apply(n.Input)
 	if err != nil {

@@ -3,6 +3,7 @@ package write
 import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/stream/expr"
 	"weir/stream/sql/define"
 )
 
@@ -10,4 +11,6 @@ import (
 type Binder struct {
 	*define.Binder
 	override ast.OverridingKind // what INSERT says of identity columns
+	// volatileRows is the record of the subquery that SET (a, b) = (SELECT ...) is being bound from.
+	volatileRows map[*ast.SubLink]expr.Expr
 }

@@ -201,6 +201,9 @@ func (b *Binder) assignedPart(m *ast.MultiAssignRef, c *expression.Place) (scope
 	if !ok || c.Scope.Space == nil {
 		return scope.Scalar{}, b.Errorf(at, scope.StateUnsupported, "cannot use subquery in %s", c.Clause)
 	}
+	if row, ok := b.volatileRows[sub]; ok {
+		return scope.Scalar{Expr: expr.NewField(row, m.Colno-1), At: at}, nil
+	}
 	if err := b.CountSubquery(at); err != nil {
 		return scope.Scalar{}, err
 	}
@@ -214,10 +217,28 @@ func (b *Binder) assignedPart(m *ast.MultiAssignRef, c *expression.Place) (scope
 		return scope.Scalar{}, b.Errorf(at, scope.StateSyntax,
 			"number of columns does not match number of values")
 	}
+	if b.Options.RowOrder && plan.Draws(n) {
+		return b.volatilePart(m, sub, n)
+	}
 	f := fields[m.Colno-1]
 	p := &plan.Project{
 		Input: n, Names: []string{f.Name}, Exprs: []expr.Expr{scope.ColumnAt(m.Colno-1, f.Type)},
 	}
 	sq := &scope.Subquery{Node: p, Type: f.Type}
 	return scope.Scalar{Expr: b.Around(scope.Outer{At: at, Sub: sq}, f.Type), At: at}, nil
+}
+
+// volatilePart binds the first column of (a, b) = (SELECT ...) with volatile functions. All columns
+// are fields of one record, so that they come from the same evaluation.
+func (b *Binder) volatilePart(
+	m *ast.MultiAssignRef, sub *ast.SubLink, n plan.Node,
+) (scope.Scalar, error) {
+	at := m.Location()
+	n, t, err := b.RowsOf(n, at)
+	if err != nil {
+		return scope.Scalar{}, err
+	}
+	row := b.Around(scope.Outer{At: at, Sub: &scope.Subquery{Node: n, Type: t}}, t)
+	b.volatileRows = map[*ast.SubLink]expr.Expr{sub: row}
+	return scope.Scalar{Expr: expr.NewField(row, m.Colno-1), At: at}, nil
 }

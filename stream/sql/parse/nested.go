@@ -1,0 +1,119 @@
+package parse
+
+import (
+	"slices"
+
+	"github.com/multigres/multigres/go/common/parser/ast"
+)
+
+// In (SELECT ... ORDER BY x) LIMIT 2, PostgreSQL merges the clauses inside and outside of the
+// parentheses. The grammar here overwrites the inner ones instead. Protocol versions 1 and 2 depend
+// on that, so such a statement is parsed a second time, without these parentheses.
+
+// merged is the second tree of a statement, or why there is none.
+type merged struct {
+	tree ast.Stmt
+	err  error
+}
+
+// LosesClauses reports whether Tree lacks clauses of a query in parentheses.
+func (r *Raw) LosesClauses() bool { return r.merged != nil }
+
+// Merged returns the statement with a tree that has all its clauses.
+func (r *Raw) Merged() (*Raw, error) {
+	if r.merged == nil {
+		return r, nil
+	}
+	out := *r
+	out.Tree, out.merged = r.merged.tree, nil
+	return &out, r.merged.err
+}
+
+// merge parses the text from an offset on again; it returns nil if the first tree is complete.
+func (c *cutter) merge(offset int) *merged {
+	parens := c.redundantParens()
+	if len(parens) == 0 {
+		return nil
+	}
+	slices.Sort(parens)
+	text := slices.Clone(c.text[offset:])
+	var toks []token
+	for i, t := range c.toks {
+		if _, found := slices.BinarySearch(parens, i); found {
+			text[t.start-offset] = ' '
+		} else {
+			toks = append(toks, t)
+		}
+	}
+	c.meter.Pay(grammarTicks * len(toks))
+	tree, err := c.tree(string(text), offset, toks)
+	if err == nil {
+		locate(tree, toks, c.meter)
+	}
+	return &merged{tree, err}
+}
+
+// group is a pair of parentheses that is still open.
+type group struct {
+	open        int
+	inner       []int // the pairs directly inside, if they enclose all that it does
+	sorts, cuts bool  // it has ORDER BY; LIMIT, OFFSET or FETCH
+}
+
+// redundantParens returns the tokens that enclose a query with clauses, where more clauses follow.
+func (c *cutter) redundantParens() (out []int) {
+	stack := []group{{open: -1}}
+	for i, t := range c.toks {
+		top := &stack[len(stack)-1]
+		switch {
+		case t.punct('('):
+			stack = append(stack, group{open: i})
+		case t.punct(')') && len(stack) > 1:
+			g := *top
+			stack = stack[:len(stack)-1]
+			pairs := append(g.inner, g.open, i)
+			if outer := &stack[len(stack)-1]; outer.open == g.open-1 && c.punct(i+1, ')') {
+				outer.inner, outer.sorts, outer.cuts = pairs, g.sorts, g.cuts
+			} else if c.overridden(g, i+1) {
+				out = append(out, pairs...)
+			}
+		case c.words(i, "order", "by"):
+			top.sorts = true
+		case c.cutsRows(i):
+			top.cuts = true
+		}
+	}
+	return out
+}
+
+// cutsRows reports whether LIMIT, OFFSET or FETCH begins at token i.
+func (c *cutter) cutsRows(i int) bool {
+	return (c.words(i, "limit") || c.words(i, "offset") || c.words(i, "fetch")) &&
+		!c.punct(i-1, '.') && !c.words(i-1, "as")
+}
+
+// overridden reports whether a group is a whole query, rather than an operand or a FROM item, and
+// the clause at token next would replace one of its own.
+func (c *cutter) overridden(g group, next int) bool {
+	if c.words(next, "order", "by") {
+		return g.sorts && g.open == 0
+	}
+	locks := slices.ContainsFunc([]string{"update", "share", "no", "key", "read"},
+		func(word string) bool { return c.words(next, "for", word) })
+	if !(g.sorts || g.cuts) || !(locks || c.cutsRows(next)) {
+		return false
+	}
+	first := g.open
+	for c.punct(first, '(') {
+		first++
+	}
+	if !slices.ContainsFunc([]string{"select", "values", "table", "with"},
+		func(word string) bool { return c.words(first, word) }) {
+		return false
+	}
+	before := g.open - 1
+	return before < 0 || c.punct(before, '(') || c.punct(before, ')') ||
+		c.words(before-1, "into") || c.words(before-3, "into") && c.punct(before-1, '.') ||
+		slices.ContainsFunc([]string{"as", "for", "explain", "analyze"},
+			func(word string) bool { return c.words(before, word) })
+}
