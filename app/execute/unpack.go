@@ -27,9 +27,10 @@ func (b *Block) unpack(t *tx.Tx, in *tx.Batch) ([]byte, *tx.Reject) {
 	return in.Unpack(t, &b.frames)
 }
 
-// strange reports whether a payload with these rows has what version 1 of the rules does not know:
-// another format, or wide numbers in a jsonb.
+// strange reports whether a payload with these rows has what the rules do not know: another format,
+// wide numbers in a jsonb, or infinite times.
 func (b *Block) strange(raw []byte, cols []*value.Vec) bool {
 	return !b.packs() && row.FormatOf(raw) != row.Format1 ||
-		!b.x.Rules.Exact && slices.ContainsFunc(cols, (*value.Vec).HasWideJSON)
+		!b.x.Rules.Exact && slices.ContainsFunc(cols, (*value.Vec).HasWideJSON) ||
+		!b.x.Rules.SessionZones && slices.ContainsFunc(cols, (*value.Vec).HasInfinite)
 }

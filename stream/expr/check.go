@@ -112,7 +112,7 @@ func checkCall(e *Call) *value.Error {
 		}
 	}
 	if len(f.Args) > 0 && f.Args[0] == value.Record {
-		return sameFields(e.Args, e.Args[0].Type())
+		return sameFields(e.WithoutSettings().Args, e.Args[0].Type())
 	}
 	return nil
 }

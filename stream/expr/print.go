@@ -91,6 +91,7 @@ func (p printer) constant(e Const) {
 }
 
 func (p printer) call(e *Call) {
+	e = e.WithoutSettings()
 	name, _, _ := strings.Cut(string(e.Fn), "(")
 	written := library.Written(name)
 	if parts := strings.Split(written, "%s"); written != "" && len(parts) == len(e.Args)+1 {

@@ -183,6 +183,9 @@ type Env struct {
 	Role  string // that signs the write; "": there is none
 	Meter *Meter // of the work of calls; nil: nobody counts
 	Draws Draws  // what functions draw from; nil: they may not
+	// Watermarks: the times are watermarks, which may lie outside the range of their type. None of
+	// them means infinity.
+	Watermarks bool
 	// Interrupt is called every few thousand rows of a query that may be ended, and panics to end it;
 	// nil for all others.
 	Interrupt func()

@@ -159,6 +159,7 @@ func MarkThrough(e expr.Expr, col int, w int64, width int, env fn.Env) int64 {
 	}
 	row := make([]value.Datum, width)
 	row[col] = value.NewInt(columnKind(e), w)
+	env.Watermarks = true
 	d, err := expr.EvalRow(e, row, env)
 	if err != nil || d.IsNull() {
 		return window.None

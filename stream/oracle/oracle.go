@@ -218,7 +218,9 @@ func (e *evaluator) project(op int, n *plan.Project) ([]Row, []int64) {
 		if c := plan.Carries(x); c >= 0 && m[c] != window.None {
 			at := make([]value.Datum, len(in))
 			at[c] = value.NewInt(in[c].Type.Kind, m[c])
-			if d, err := expr.EvalRow(x, at, e.in.Env); err == nil && !d.IsNull() {
+			env := e.in.Env
+			env.Watermarks = true
+			if d, err := expr.EvalRow(x, at, env); err == nil && !d.IsNull() {
 				marks[j] = d.I
 			}
 		}

@@ -88,6 +88,7 @@ func Carries(e expr.Expr) int {
 	case expr.Column:
 		return e.Index
 	case *expr.Call:
+		e = orderedInZone(e)
 		name, _, _ := strings.Cut(string(e.Fn), "(")
 		switch name {
 		case "add", "sub":

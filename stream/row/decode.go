@@ -180,7 +180,7 @@ func (r *reader) rowInto(cols []*value.Vec) {
 
 func (r *reader) int(k value.Kind) int64 {
 	v := r.varint()
-	lo, hi := k.IntRange()
+	lo, hi := k.StoredRange()
 	r.require(v >= lo && v <= hi)
 	return v
 }

@@ -112,7 +112,7 @@ func (r *payloadReader) ints(t value.Type, n, k int) *value.Vec {
 		return nil
 	}
 	v := value.NewVecLen(t, n)
-	lo, hi := t.Kind.IntRange()
+	lo, hi := t.Kind.StoredRange()
 	r.fill(v.Ints[:k], f, lo, hi)
 	return v
 }
@@ -133,7 +133,7 @@ func (r *payloadReader) steps(t value.Type, n, k int) *value.Vec {
 		at += step
 		v.Ints[i], least, most = at, min(least, at), max(most, at)
 	}
-	lo, hi := t.Kind.IntRange()
+	lo, hi := t.Kind.StoredRange()
 	r.must(least >= lo && most <= hi, "a value is out of range")
 	return v
 }

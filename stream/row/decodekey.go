@@ -100,7 +100,7 @@ func (r *reader) keyInt(k value.Kind) int64 {
 	default:
 		v = int64(binary.BigEndian.Uint64(r.take(8)) ^ 1<<63)
 	}
-	lo, hi := k.IntRange()
+	lo, hi := k.StoredRange()
 	r.require(v >= lo && v <= hi)
 	return v
 }

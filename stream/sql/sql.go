@@ -171,8 +171,17 @@ func Parse(text string) ([]Raw, error) {
 
 // ParseAs is Parse by the rules under which the statements are bound.
 func ParseAs(text string, opts Options) ([]Raw, error) {
-	return parse.ParseAs(text, opts.Former, metered(opts).Meter)
+	dialect := parse.Newest
+	if opts.Former {
+		dialect = parse.Former
+	} else if !opts.SessionZones {
+		dialect = parse.NoSettings
+	}
+	return parse.ParseAs(text, dialect, metered(opts).Meter)
 }
+
+// WithSettings puts settings in front of a statement; see parse.WithSettings.
+func WithSettings(text string, s value.Settings) string { return parse.WithSettings(text, s) }
 
 // CheckWriteJoins refuses an UPDATE or DELETE that protocol versions 1 and 2 execute wrongly; see
 // parse.CheckWriteJoins.

@@ -2,13 +2,16 @@ package value
 
 // Age returns the years, months, days and time from b to a, counted on the calendar. Source:
 // timestamp_age of PostgreSQL's timestamp.c.
-func Age(a, b int64) IntervalValue {
+func Age(a, b int64) IntervalValue { return age(a, b, a < b) }
+
+// age takes local times, whose order need not be that of their instants.
+func age(a, b int64, negative bool) IntervalValue {
 	adays, aday := SplitTimestamp(a)
 	bdays, bday := SplitTimestamp(b)
 	ay, am, ad := CivilFromDays(adays)
 	by, bm, bd := CivilFromDays(bdays)
 	sign := int64(1)
-	if a < b {
+	if negative {
 		sign = -1
 	}
 	us := sign * (aday - bday)

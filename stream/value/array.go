@@ -131,7 +131,7 @@ func ValidArray(elem Type, b []byte) bool {
 func validElem(t Type, d Datum) bool {
 	switch t.Kind.Class() {
 	case ClassInt:
-		lo, hi := t.Kind.IntRange()
+		lo, hi := t.Kind.StoredRange()
 		return d.I >= lo && d.I <= hi
 	case ClassDecimal:
 		if !d.D.Valid() {

@@ -61,8 +61,9 @@ func (f dateFault) err(t Type, text string) *Error {
 const stateZoneDisplacement = "22009"
 
 // dateParser collects the parts of a literal. Source of the rules: DecodeDateTime, DecodeTimeOnly
-// and what they call in PostgreSQL's datetime.c, with DateOrder MDY.
+// and what they call in PostgreSQL's datetime.c.
 type dateParser struct {
+	order  dateOrder
 	fields []dateField
 	at     int // field in hand
 
@@ -81,9 +82,9 @@ type dateParser struct {
 	epoch            bool
 }
 
-func parseDated(text string, k Kind) (Datum, *Error) {
+func (s Settings) parseDated(text string, k Kind) (Datum, *Error) {
 	fields, ok := splitDateTime(text)
-	p := &dateParser{fields: fields}
+	p := &dateParser{fields: fields, order: s.order}
 	fault := faultFormat
 	if ok {
 		fault = p.run()
@@ -103,6 +104,9 @@ func parseDated(text string, k Kind) (Datum, *Error) {
 		return NewDate(days), nil
 	}
 	if k == TimestampTZ {
+		if p.mask&hasZone == 0 {
+			p.place = s.zone
+		}
 		inDay -= p.offset(days) * MicrosPerSecond
 	}
 	v, err := checkTimestamp(mulInt64(days, MicrosPerDay).Add(Int128FromInt64(inDay)))
@@ -336,15 +340,19 @@ func (p *dateParser) number(s string, mask int, textMonth bool) (int, dateFault)
 	got := 0
 	switch mask & hasDate {
 	case 0:
-		got = hasMonth
-		if len(s) >= 3 {
+		switch {
+		case len(s) >= 3 || p.order == orderYMD:
 			got = hasYear
+		case p.order == orderDMY:
+			got = hasDay
+		default:
+			got = hasMonth
 		}
 	case hasYear, hasDay:
 		got = hasMonth
 	case hasMonth:
 		got = hasDay
-		if textMonth && len(s) >= 3 {
+		if textMonth && (len(s) >= 3 || p.order == orderYMD) {
 			got = hasYear
 		}
 	case hasYear | hasMonth:

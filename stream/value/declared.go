@@ -182,7 +182,7 @@ func (t Type) validModifier() bool {
 // blanks at its end, or cut if cut is set, as PostgreSQL casts; times are rounded.
 func (t Type) Fit(d Datum, cut bool) (Datum, *Error) {
 	switch {
-	case !t.Declared() || d.IsNull() || t.EnumNumber() > 0:
+	case !t.Declared() || d.IsNull() || t.EnumNumber() > 0 || d.Infinite() != 0:
 		return d, nil
 	case t.Spelling() > 0:
 		d, err := t.spelled(d)

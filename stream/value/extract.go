@@ -220,3 +220,26 @@ func extractInterval(u unit, v IntervalValue) (Decimal, bool) {
 	}
 	return DecimalFromInt64(n), true
 }
+
+// Grows reports whether the field only grows with time, as the year does and the month does not.
+func (f DateField) Grows() bool {
+	return f.unit >= unitYear && f.unit <= unitEpoch || f.unit == unitISOYear || f.unit == unitJulian
+}
+
+// IgnoresZone reports whether the field of a timestamptz is the same in every time zone.
+func (f DateField) IgnoresZone() bool { return f.unit == unitEpoch }
+
+// In is Of for a finite timestamptz in the zone of some settings.
+func (f DateField) In(s Settings, t int64) (Decimal, *Error) {
+	switch east := s.Offset(t); f.unit {
+	case unitEpoch:
+		return f.Of(NewTimestampTZ(t))
+	case unitZone:
+		return DecimalFromInt64(east), nil
+	case unitZoneHour:
+		return DecimalFromInt64(east / 3600), nil
+	case unitZoneMinute:
+		return DecimalFromInt64(east / 60 % 60), nil
+	}
+	return f.Of(NewTimestampTZ(s.ToLocal(t)))
+}

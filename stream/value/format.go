@@ -35,10 +35,16 @@ func AppendText(dst []byte, d Datum) []byte {
 		dst = append(appendHex(dst, d.S[8:10]), '-')
 		return appendHex(dst, d.S[10:])
 	case Date:
+		if d.Infinite() != 0 {
+			return appendInfinite(dst, d)
+		}
 		return appendDated(dst, d.I, nil)
 	case Time:
 		return appendClock(dst, d.I)
 	case Timestamp, TimestampTZ:
+		if d.Infinite() != 0 {
+			return appendInfinite(dst, d)
+		}
 		days, inDay := SplitTimestamp(d.I)
 		tail := appendClock([]byte{' '}, inDay)
 		if d.Kind == TimestampTZ {

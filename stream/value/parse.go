@@ -32,7 +32,7 @@ func Parse(text string, t Type) (Datum, *Error) {
 	case Bytea:
 		d, err = parseBytea(text)
 	case Date, Timestamp, TimestampTZ:
-		d, err = parseDated(text, t.Kind)
+		d, err = Settings{}.parseDated(text, t.Kind)
 	case Time:
 		d, err = parseTime(text)
 	case Interval:

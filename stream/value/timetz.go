@@ -13,11 +13,16 @@ func ParseTimeTZ(text string) (micros, east int64, err *Error) {
 
 // AppendTimeTZ is the inverse of ParseTimeTZ, as PostgreSQL writes it.
 func AppendTimeTZ(dst []byte, micros, east int64) []byte {
+	return appendOffset(appendClock(dst, micros), east)
+}
+
+// appendOffset writes seconds east of UTC as +hh[:mm[:ss]].
+func appendOffset(dst []byte, east int64) []byte {
 	sign := byte('+')
 	if east < 0 {
 		sign, east = '-', -east
 	}
-	dst = appendPadded(append(appendClock(dst, micros), sign), east/3600, 2)
+	dst = appendPadded(append(dst, sign), east/3600, 2)
 	if east%3600 != 0 {
 		dst = appendPadded(append(dst, ':'), east/60%60, 2)
 	}

@@ -31,6 +31,10 @@ type Zone struct {
 	dst    int32
 	begin  yearDay // of summer, in standard time
 	end    yearDay // of summer, in summer time
+
+	// The abbreviations that go with offset, first, std and dst.
+	label                          []string
+	firstLabel, stdLabel, dstLabel string
 }
 
 // yearDay is a moment of the year: the week-th day of a month (5: the last), and seconds into it.
@@ -40,6 +44,7 @@ type set struct {
 	zones  map[string]*Zone // by name in lower case
 	shorts map[string]int32 // offsets of abbreviations in lower case
 	names  []string
+	proper map[string]string // names as the database spells them, by those in lower case
 }
 
 // Find returns the zone of a name, in letters of any case; nil if there is none.
@@ -79,6 +84,35 @@ func (z *Zone) At(utc int64) int32 {
 		i--
 	}
 	return z.offset[i]
+}
+
+// Label is the abbreviation that the zone has at a time, such as CEST or +03.
+func (z *Zone) Label(utc int64) string {
+	n := len(z.at)
+	switch {
+	case n > 0 && utc < z.at[0]:
+		return z.firstLabel
+	case n > 0 && utc < z.at[n-1]:
+		i, found := slices.BinarySearch(z.at, utc)
+		if !found {
+			i--
+		}
+		return z.label[i]
+	case z.ruled(utc) != z.std:
+		return z.dstLabel
+	}
+	return z.stdLabel
+}
+
+// Fixed returns the offset of a zone that has always had the same one.
+func (z *Zone) Fixed() (offset int32, ok bool) { return z.std, len(z.at) == 0 && !z.summer }
+
+// released is the start of 2026, the first year after Release.
+const released = 1767225600
+
+// Steady returns the offset of a zone that has no transitions from the release of the tables on.
+func (z *Zone) Steady() (offset int32, ok bool) {
+	return z.std, !z.summer && (len(z.at) == 0 || z.at[len(z.at)-1] < released)
 }
 
 // Local is the seconds east of UTC that a local time has, in seconds since 1970 as if it were UTC.
@@ -235,11 +269,11 @@ func unpack(s string) *set {
 	for i := range list {
 		list[i] = r.zone()
 	}
-	out := &set{zones: map[string]*Zone{}, shorts: map[string]int32{}}
+	out := &set{zones: map[string]*Zone{}, shorts: map[string]int32{}, proper: map[string]string{}}
 	for range r.uint() {
 		name := r.text()
 		out.names = append(out.names, name)
-		out.zones[lower(name)] = list[r.uint()]
+		out.zones[lower(name)], out.proper[lower(name)] = list[r.uint()], name
 	}
 	for range r.uint() {
 		name := r.text()
@@ -250,19 +284,23 @@ func unpack(s string) *set {
 
 func (r *reader) zone() *Zone {
 	types := make([]int32, r.uint())
+	labels := make([]string, len(types))
 	for i := range types {
-		types[i] = int32(r.int())
+		types[i], labels[i] = int32(r.int()), r.text()
 	}
 	n := r.uint()
 	z := &Zone{at: make([]int64, n), offset: make([]int32, n), first: types[0]}
+	z.label, z.firstLabel = make([]string, n), labels[0]
 	last := int64(0)
 	for i := range n {
 		last += r.int()
-		z.at[i], z.offset[i] = last, types[r.byte()]
+		t := r.byte()
+		z.at[i], z.offset[i], z.label[i] = last, types[t], labels[t]
 	}
+	z.stdLabel = r.text()
 	z.summer = r.byte() == 1
 	if z.std = int32(r.int()); z.summer {
-		z.dst = int32(r.int())
+		z.dst, z.dstLabel = int32(r.int()), r.text()
 		for _, d := range []*yearDay{&z.begin, &z.end} {
 			*d = yearDay{r.int(), r.int(), r.int(), r.int()}
 		}

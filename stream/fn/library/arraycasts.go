@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"weir/stream/fn"
+	"weir/stream/fn/times"
 	"weir/stream/value"
 )
 
@@ -11,7 +12,7 @@ import (
 func allCasts() []*fn.Form {
 	casts := slices.Concat(castFunctions(), textCastFunctions(), floatCastFunctions(),
 		timeCastFunctions(), jsonCastFunctions(), declaredCasts())
-	return append(casts, arrayCasts(casts)...)
+	return append(casts, arrayCasts(times.WithInfinity(casts))...)
 }
 
 // arrayCasts cast arrays element by element, wherever the elements can be cast.

@@ -29,7 +29,7 @@ type table struct {
 var library = newTable(
 	fn.Under(fn.TopicComparisons, boolFunctions(), countFunctions(), compareFunctions()),
 	numbers.Functions(), times.Functions(), texts.Functions(), nested.Functions(),
-	allCasts(), draws.Functions(), ambientFunctions(),
+	allCasts(), draws.Functions(), ambientFunctions(), settingsFunctions(),
 )
 
 // Find returns the overload that an ID names, with the kinds of its arguments; nil: there is none.
@@ -66,6 +66,9 @@ func newTable(families ...[]*fn.Form) *table {
 func (t *table) find(id fn.Func) (*fn.Form, []fn.Shape) {
 	if f := t.byID[id]; f != nil {
 		return f, f.Args
+	}
+	if base, ok := BaseOf(id); ok {
+		return t.local(base)
 	}
 	name, rest, ok := strings.Cut(string(id), "(")
 	list, ok2 := strings.CutSuffix(rest, ")")

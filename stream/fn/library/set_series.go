@@ -113,6 +113,13 @@ func (s series) numerics(_ *fn.Context, a []value.Datum, emit func([]value.Datum
 }
 
 func (s series) times(_ *fn.Context, a []value.Datum, emit func([]value.Datum)) *value.Error {
+	var settings value.Settings
+	if len(a) > 3 {
+		var err *value.Error
+		if settings, err = value.ReadSettings(a[3].S); err != nil {
+			return err
+		}
+	}
 	step := a[2].V
 	sign := step.Cmp(value.IntervalValue{})
 	if sign == 0 {
@@ -120,12 +127,12 @@ func (s series) times(_ *fn.Context, a []value.Datum, emit func([]value.Datum)) 
 	}
 	x, end := a[0].I, a[1].I
 	for count := 1; s.has(cmp.Compare(x, end), sign); count++ {
-		if count > fn.MaxSetRows {
+		if count > fn.MaxSetRows || a[0].Infinite() != 0 {
 			return fn.ErrSetRows
 		}
 		emit([]value.Datum{value.NewInt(a[0].Kind, x)})
 		var err *value.Error
-		if x, err = value.AddInterval(x, step); err != nil {
+		if x, err = settings.AddInterval(x, step); err != nil {
 			return err
 		}
 	}

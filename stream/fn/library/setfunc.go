@@ -36,6 +36,9 @@ func newSetTable(families ...[]*fn.SetForm) *setTable {
 		}
 	}
 	t.scalars = newTable(shadows)
+	for _, f := range localSeries() { // found by their ids alone
+		t.byID[f.ID()] = f
+	}
 	return t
 }
 

@@ -118,7 +118,7 @@ func jsonOf(d value.Datum, wide bool) value.JSON {
 		return jsonOfLevel(value.ArrayDims(d), value.ArrayElems(d), wide)
 	case value.Timestamp, value.TimestampTZ:
 		s := strings.Replace(value.Format(d), " ", "T", 1)
-		if d.Kind == value.TimestampTZ {
+		if d.Kind == value.TimestampTZ && d.Infinite() == 0 {
 			if rest, bc := strings.CutSuffix(s, " BC"); bc {
 				s = rest + ":00 BC"
 			} else {

@@ -23,9 +23,10 @@ func timeMore() []*fn.Form {
 	}
 	for _, k := range []fn.Shape{value.Date, value.Timestamp, value.TimestampTZ, iv} {
 		fs = append(fs, fn.Define("isfinite", value.Bool,
-			func(*fn.Context, []value.Datum) (value.Datum, *value.Error) { return value.NewBool(true), nil },
-			k).Safe().
-			Says("Tests whether a date, a timestamp or an interval is finite; every one is.",
+			func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+				return value.NewBool(a[0].Infinite() == 0), nil
+			}, k).Safe().
+			Says("Tests whether a date, a timestamp or an interval is finite; every interval is.",
 				"isfinite(date '2001-02-16')", "t"))
 	}
 	for _, k := range []fn.Shape{value.Timestamp, value.TimestampTZ} {
@@ -40,7 +41,8 @@ func timeMore() []*fn.Form {
 	i4, f8 := value.Int4, value.Float8
 	fs = append(fs,
 		fn.Define("make_timestamptz", value.TimestampTZ, makeTimestampTZ, i4, i4, i4, i4, i4, f8).
-			Says("Makes a timestamptz of year, month, day, hour, minute and seconds, in UTC or in a zone.",
+			Says("Makes a timestamptz of year, month, day, hour, minute and seconds, in the session's "+
+				"time zone or in another.",
 				"make_timestamptz(2013, 7, 15, 8, 15, 23.5)", "2013-07-15 08:15:23.5+00"),
 		fn.Define("make_timestamptz", value.TimestampTZ, makeTimestampTZ, i4, i4, i4, i4, i4, f8,
 			value.Text).Since2().
@@ -140,6 +142,10 @@ func overlapsScalar(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) 
 		}
 		if p[i-1].IsNull() {
 			p[i] = value.NullDatum
+			continue
+		}
+		if p[i-1].Infinite() != 0 {
+			p[i] = p[i-1]
 			continue
 		}
 		if p[i-1].Kind == value.Time {

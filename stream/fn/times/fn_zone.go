@@ -121,9 +121,13 @@ func truncInZone(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 	if err != nil {
 		return value.NullDatum, err
 	}
-	offset := z.at(a[1].I)
-	v, err := value.TruncTimestamp(a[0].S, value.TimestampTZ, a[1].I+offset)
-	if err == nil && value.TruncatesToDays(a[0].S) {
+	return z.truncate(a[0].S, a[1].I)
+}
+
+func (z timeZone) truncate(field string, t int64) (value.Datum, *value.Error) {
+	offset := z.at(t)
+	v, err := value.TruncTimestamp(field, value.TimestampTZ, t+offset)
+	if err == nil && value.TruncatesToDays(field) {
 		offset = z.local(v)
 	}
 	return value.NewTimestampTZ(v - offset), err

@@ -100,15 +100,20 @@ type fields struct {
 	hour, minute, second, micro  int64
 	yearDay, weekDay, days       int64
 	isoYear, isoWeek, isoYearDay int64
-	interval, zoned              bool
+	interval                     bool
+	east                         int64  // seconds that the zone is east of UTC
+	label                        string // of the zone; "": none
 }
 
 func timestampFields(d value.Datum) fields {
 	days, inDay := value.SplitTimestamp(d.I)
 	y, m, day := value.CivilFromDays(days)
 	f := fields{
-		year: y, month: int64(m), day: int64(day), days: days, zoned: d.Kind == value.TimestampTZ,
+		year: y, month: int64(m), day: int64(day), days: days,
 		yearDay: days - value.DaysFromCivil(y, 1, 1) + 1,
+	}
+	if d.Kind == value.TimestampTZ {
+		f.label = "UTC"
 	}
 	f.clock(inDay)
 	f.weekDay = ((days+4)%7 + 7) % 7
@@ -258,18 +263,27 @@ func (f *fields) appendName(dst []byte, p *timePart) (_ []byte, ok bool) {
 	case "DY":
 		return appendCased(dst, dayNames[f.weekDay][:3], p.text), true
 	case "TZ":
-		if !f.zoned {
-			return dst, true
-		}
-		return appendCased(dst, "UTC", p.text), true
-	case "OF":
-		return appendPadded(append(dst, '+'), 0, 2, p.fill), true
-	case "TZH":
-		return append(dst, "+00"...), true
-	case "TZM":
-		return append(dst, "00"...), true
+		return appendCased(dst, f.label, p.text), true
+	case "OF", "TZH", "TZM":
+		return f.appendOffset(dst, p), true
 	}
 	return dst, false
+}
+
+// appendOffset writes the words for the offset of the zone.
+func (f *fields) appendOffset(dst []byte, p *timePart) []byte {
+	sign, minutes := byte('+'), f.east/60
+	if f.east < 0 {
+		sign, minutes = '-', -minutes
+	}
+	if p.word == "TZM" {
+		return appendPadded(dst, minutes%60, 2, false)
+	}
+	dst = appendPadded(append(dst, sign), minutes/60, 2, p.fill && p.word == "OF")
+	if p.word == "OF" && f.east%3600 != 0 {
+		dst = appendPadded(append(dst, ':'), minutes%60, 2, false)
+	}
+	return dst
 }
 
 // appendDotted writes one of two letters, or them with dots, in the case of the word.

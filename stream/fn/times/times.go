@@ -8,9 +8,9 @@ import (
 
 // Functions are the functions of times, dates and intervals.
 func Functions() []*fn.Form {
-	return fn.Costing(fn.Work{Bytes: 128}, slices.Concat(
+	return WithInfinity(fn.Costing(fn.Work{Bytes: 128}, slices.Concat(
 		fn.Under(fn.TopicTimes,
 			clockFunctions(), timeFunctions(), intervalFunctions(), calendarFunctions(), timeMore()),
 		fn.Under(fn.TopicFormats, timeFormats()),
-	))
+	)))
 }

@@ -191,7 +191,7 @@ func (c *change) end() (statement.Statement, error) {
 			e = scope.ColumnAt(i, c.old.Columns[i].Type)
 		}
 		if e == nil {
-			e = c.DefaultOf(col)
+			e = c.DefaultOf(c.next, col)
 		}
 		c.st.Set = append(c.st.Set, e)
 	}

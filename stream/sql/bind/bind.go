@@ -46,6 +46,9 @@ func bindBy(
 	by func(*Binder) (statement.Statement, error), raw *parse.Raw, cat *catalog.Catalog,
 	opts statement.Options, tidy func(plan.Node) plan.Node,
 ) (statement.Statement, error) {
+	if raw.Settings != nil {
+		opts.Settings = *raw.Settings
+	}
 	if opts.RowOrder {
 		var err error
 		if raw, err = raw.Merged(); err != nil {
@@ -83,6 +86,7 @@ func bindBy(
 	info.Now, info.Notices, info.Functions = b.Now, b.Notices, b.Called
 	info.Draws, info.Sets, info.Numbered = b.Draws, b.Sets, b.Numbered
 	info.AtCommit, info.Rereads, info.RanksEnums = b.AtCommit, b.Rereads, b.RanksEnums
+	info.Settings, info.SettingUses = b.Options.Settings, b.SettingUses
 	info.Recalls, info.Parts = b.Recalls, b.Parts
 	if _, ok := st.(*statement.Select); ok && len(b.Parts) > 0 {
 		info.Draws, info.Sets = true, true

@@ -133,6 +133,9 @@ func (b *Binder) aggregateArgs(
 		return err
 	}
 	if fn := scope.CalledName(f); fn == "jsonb_agg" || fn == "jsonb_object_agg" {
+		if args, err = b.LocalJSON(args); err != nil {
+			return err
+		}
 		if args, err = b.AsDocuments(args); err != nil {
 			return err
 		}

@@ -140,7 +140,10 @@ func (b *Binder) ValueFunction(f *ast.SQLValueFunction, c *expression.Place) (sc
 		kind = value.Time
 	case ast.SVFOP_CURRENT_TIME:
 		if !b.Options.Former {
-			s, err := b.blockTime(value.Time, f.Location(), c)
+			if kind = value.Time; b.Options.SessionZones && !b.InView {
+				kind = value.TimestampTZ // which has the offset
+			}
+			s, err := b.blockTime(kind, f.Location(), c)
 			if err == nil {
 				s.Expr, err = b.CastTo(s, value.TimeTZ(), true)
 			}
@@ -189,14 +192,16 @@ func (b *Binder) atTimeZone(f *ast.FuncCall, c *expression.Place) (scope.Scalar,
 	if err != nil {
 		return scope.Scalar{}, err
 	}
-	if !ok || zone.D.Kind != value.Text || name != "UTC" && name != "GMT" && name != "Z" {
+	// A default is shown as its expression, in which a cast would mean the session's zone.
+	shown := b.Options.SessionZones && (b.InDefault || b.Function != nil)
+	if !ok || shown || zone.D.Kind != value.Text || name != "UTC" && name != "GMT" && name != "Z" {
 		return b.Apply(f.Location(), "timezone", args[0], s)
 	}
 	to := value.Timestamp
 	if s.Type().Kind == value.Timestamp {
 		to = value.TimestampTZ
 	}
-	e, err := b.CastTo(s, value.Type{Kind: to}, true)
+	e, err := b.InUTC(s, to)
 	return scope.Scalar{Expr: e, At: f.Location()}, err
 }
 

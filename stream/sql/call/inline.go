@@ -74,7 +74,7 @@ func (b *Binder) inline(
 	if d := b.Function; d != nil && b.Catalog.SameFunction(d) == f {
 		return scope.Scalar{}, b.Unsupported(at, "a function that calls itself is", "")
 	}
-	body, err := b.WithRole(b.StoredExpr(f.Body), "current_user", c.Clause, at)
+	body, err := b.WithRole(b.Adopted(b.StoredExpr(f.Body), f.SQL), "current_user", c.Clause, at)
 	if err != nil {
 		return scope.Scalar{}, err
 	}

@@ -172,7 +172,7 @@ func (b *Binder) ResolveSet(
 		}
 		call.Args = append(call.Args, e)
 	}
-	return call, cols, nil
+	return b.LocalizedSet(call), cols, nil
 }
 
 // PlainCall refuses what only aggregates and window functions have.

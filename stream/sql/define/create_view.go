@@ -34,6 +34,7 @@ func (b *Binder) CreateView(s *ast.CreateTableAsStmt) (statement.Statement, erro
 	if err != nil {
 		return nil, err
 	}
+	b.recordSettings(r)
 	var names []string // hidden columns, which stand at the end, have no aliases
 	for _, f := range n.Schema() {
 		if !f.Hidden {
@@ -133,6 +134,8 @@ func (b *Binder) viewOptions(r *catalog.Relation, into *ast.IntoClause) error {
 			r.StateEntries, err = b.StateEntries(d)
 		case d.Defname == catalog.OptionOnError && b.Options.CompleteViews:
 			err = b.OnError(r, d)
+		case slices.Contains(value.SettingNames(), d.Defname) && b.Options.SessionZones:
+			err = b.viewSetting(r, d)
 		default:
 			err = b.Errorf(n.Location(), scope.StateBadParameter, "unrecognized parameter %q", d.Defname)
 		}

@@ -13,6 +13,8 @@ import (
 // defaultExpr binds the DEFAULT of a column: an expression over no columns, constant but for
 // now(). nil means NULL.
 func (b *Binder) defaultExpr(n ast.Node, c catalog.Column, noTime bool) ([]byte, error) {
+	b.InDefault = true
+	defer func() { b.InDefault = false }()
 	s, err := b.Expr(n, &expression.Place{Scope: &scope.Scope{}, Clause: "DEFAULT", NoTime: noTime})
 	if err != nil {
 		if e := b.AsError(err); e.SQLState == scope.StateNoColumn {
@@ -44,8 +46,12 @@ func (b *Binder) defaultExpr(n ast.Node, c catalog.Column, noTime bool) ([]byte,
 
 // DefaultOf is what a column gets when nobody gives it a value. One that is computed gets its own
 // when the row is written.
-func (b *Binder) DefaultOf(c catalog.Column) expr.Expr {
-	e := b.StoredDefault(c)
+func (b *Binder) DefaultOf(r *catalog.Relation, c catalog.Column) expr.Expr {
+	stored, uses := b.StoredDefault(c), len(b.SettingUses)
+	e := b.Adopted(stored, r.SQL)
+	for i := uses; i < len(b.SettingUses); i++ {
+		b.SettingUses[i].Column, b.SettingUses[i].Default = c.Name, stored
+	}
 	if expr.ReadsRole(e) {
 		return expr.WithRole(e, b.Options.Role)
 	}

@@ -79,6 +79,7 @@ func (b *Binder) Expr(n ast.Node, c *Place) (s scope.Scalar, err error) {
 		s, err = b.binary(e, name, c)
 	}
 	if b.Depth--; err == nil {
+		b.Wrote(n, s)
 		if b.PayExpr(s.Expr); b.Depth == 0 {
 			b.PayPatterns(s.Expr) // not every expression becomes part of a plan
 		}

@@ -325,7 +325,7 @@ func (b *Binder) mergeBoth(f *unnest.FromList, s *joinSides, it *unnest.FromItem
 	for _, m := range s.both {
 		l, r := sc.Cols[m.l], sc.Cols[m.r]
 		first = append(first, len(sc.Cols))
-		e := coalesced(l, r, pos)
+		e := b.coalesced(l, r, pos)
 		sc.Cols = append(sc.Cols, scope.Column{Name: l.Name, Type: e.Type(), Index: f.Space.Width})
 		extra, names = append(extra, e), append(names, l.Name)
 		it.Cols = append(it.Cols, f.Space.Width)
@@ -336,7 +336,7 @@ func (b *Binder) mergeBoth(f *unnest.FromList, s *joinSides, it *unnest.FromItem
 }
 
 // coalesced is the first of two columns that is not NULL, in their common type.
-func coalesced(l, r scope.Column, pos []int) expr.Expr {
+func (b *Binder) coalesced(l, r scope.Column, pos []int) expr.Expr {
 	le, re := scope.ColumnAt(pos[l.Index], l.Type), scope.ColumnAt(pos[r.Index], r.Type)
 	t, err := library.CommonType([]value.Type{l.Type, r.Type})
 	if err != nil {
@@ -350,7 +350,7 @@ func coalesced(l, r scope.Column, pos []int) expr.Expr {
 		if err != nil || fn == "" {
 			return e
 		}
-		return &expr.Call{Fn: fn, Args: []expr.Expr{e}, T: t}
+		return b.Localized(&expr.Call{Fn: fn, Args: []expr.Expr{e}, T: t})
 	}
 	return &expr.Coalesce{Args: []expr.Expr{cast(le), cast(re)}, T: t}
 }

@@ -55,6 +55,7 @@ func (b *Binder) viewed(
 	if err != nil {
 		return nil, err
 	}
+	n = b.AdoptedPlan(n, r.SQL)
 	return b.placed(n, append(slices.Clip(through), plan.PlainView{ID: r.ID, Owner: r.Owner}), at)
 }
 

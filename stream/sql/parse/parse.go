@@ -14,8 +14,18 @@ import (
 // Parse splits a text into its statements and parses each. Empty statements are left out. The
 // error is an *Error: 42601, 54000, 54001, 22021, or 0A000 for a relation of another database.
 func Parse(text string) ([]Raw, error) {
-	return ParseAs(text, false, cost.New(cost.MaxWork))
+	return ParseAs(text, Newest, cost.New(cost.MaxWork))
 }
+
+// Dialect is the syntax of some protocol versions.
+type Dialect uint8
+
+// The dialects.
+const (
+	Newest     Dialect = iota
+	NoSettings         // version 2: without SET STATEMENT
+	Former             // version 1: what the grammar misreads stays so, and the text is shorter
+)
 
 // What parsing charges, in ticks: see package cost.
 const (
@@ -25,17 +35,16 @@ const (
 	startTicks   = 160 // the grammar is started
 )
 
-// ParseAs is Parse within a budget. Former: what the grammar misreads stays as it reads it, as
-// version 1 of the rules has it, and the text is shorter.
-func ParseAs(text string, former bool, meter *cost.Meter) (out []Raw, err error) {
-	if over := meter.Run(func() { out, err = parseAll(text, former, meter) }); over != nil {
+// ParseAs is Parse of a dialect, within a budget.
+func ParseAs(text string, d Dialect, meter *cost.Meter) (out []Raw, err error) {
+	if over := meter.Run(func() { out, err = parseAll(text, d, meter) }); over != nil {
 		return nil, TooMuchWork(over)
 	}
 	return out, err
 }
 
-func parseAll(text string, former bool, meter *cost.Meter) (out []Raw, err error) {
-	limit := anySize
+func parseAll(text string, d Dialect, meter *cost.Meter) (out []Raw, err error) {
+	limit, former := anySize, d == Former
 	if former {
 		limit = formerSize
 	}
@@ -53,11 +62,7 @@ func parseAll(text string, former bool, meter *cost.Meter) (out []Raw, err error
 			n++
 		}
 		if n > 0 {
-			parse := r.named
-			if former {
-				parse = r.statement
-			}
-			raw, err := parse(toks[:n:n])
+			raw, err := r.in(d, toks[:n:n])
 			if err != nil {
 				return nil, err
 			}
@@ -90,6 +95,23 @@ type reading struct {
 func (r *reading) over(text []byte) *reading {
 	r.meter.Pay(len(text) / 8)
 	return &reading{source: string(text), text: text, done: r.done, meter: r.meter}
+}
+
+// in parses one statement of a dialect.
+func (r *reading) in(d Dialect, toks []token) (Raw, error) {
+	switch d {
+	case Former:
+		return r.statement(toks)
+	case NoSettings:
+		return r.named(toks)
+	}
+	settings, toks, err := cutSettings(r.source, toks)
+	if err != nil {
+		return Raw{}, err
+	}
+	raw, err := r.named(toks)
+	raw.Settings = settings
+	return raw, err
 }
 
 // statement parses the statement that toks are.

@@ -30,11 +30,18 @@ func Query(text string, meter *cost.Meter) (Raw, error) {
 	if len(first) != 1 {
 		return Raw{}, errNotOne
 	}
+	_, rest, err := cutSettings(text, toks)
+	if err != nil {
+		return Raw{}, err
+	}
+	if len(rest) < len(toks) {
+		first = rest
+	}
 	if t := first[0]; !t.punct('(') && !t.is("select") && !t.is("with") && !t.is("values") &&
 		!t.is("table") {
 		return Raw{}, errNotQuery
 	}
-	raws, err := ParseAs(text, false, meter)
+	raws, err := ParseAs(text, Newest, meter)
 	if err != nil {
 		return Raw{}, err
 	}

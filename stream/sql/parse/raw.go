@@ -4,6 +4,7 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/stream/cost"
+	"weir/stream/value"
 )
 
 // Raw is one parsed statement.
@@ -22,6 +23,8 @@ type Raw struct {
 	Tree ast.Stmt
 	// Clauses are the streaming clauses that were cut out.
 	Clauses Clauses
+	// Settings are those of SET STATEMENT ... FOR, which is no part of Text; nil without it.
+	Settings *value.Settings
 
 	source string  // the whole text
 	merged *merged // see Merged

@@ -116,6 +116,10 @@ type Binder struct {
 
 	Locks []statement.Locking // what FOR UPDATE and its like name, so far
 
+	InDefault   bool                   // the expression is the default of a column
+	SettingUses []statement.SettingUse // see statement.Info
+	syntax      map[written]ast.Node   // see Wrote
+
 	Punctual map[uint32]bool // views that were found to read no late rows
 
 	Histories map[*ast.RangeVar]*catalog.Relation // tables of temporal joins, read by versions

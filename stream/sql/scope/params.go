@@ -37,5 +37,8 @@ func (b *Binder) paramConst(n int, t value.Type, at int) (expr.Expr, error) {
 		return nil, b.Errorf(at, StateMismatch, "parameter $%d is of type %s but was given %s", n, t,
 			value.Type{Kind: c.D.Kind})
 	}
+	if err := b.finite(c.D); err != nil {
+		return nil, b.At(at, err)
+	}
 	return c, nil
 }

@@ -57,7 +57,7 @@ func (b *Binder) AsType(s Scalar, t value.Type) (Scalar, error) {
 	if t.Kind == value.Text {
 		return Scalar{Expr: expr.Const{D: c.D, T: t}, At: s.At}, nil
 	}
-	d, err := b.literal(c.D.S, t)
+	d, err := b.literal(c.D.S, t, s.At)
 	if err != nil {
 		return Scalar{}, b.At(s.At, err)
 	}
@@ -65,7 +65,10 @@ func (b *Binder) AsType(s Scalar, t value.Type) (Scalar, error) {
 }
 
 // literal reads a literal: a jsonb keeps the numbers that no numeric has room for.
-func (b *Binder) literal(text string, t value.Type) (value.Datum, error) {
+func (b *Binder) literal(text string, t value.Type, at int) (value.Datum, error) {
+	if b.readsLocally(t) {
+		return b.localLiteral(text, t, at)
+	}
 	b.Pay(ExprTicks + len(text))
 	if b.Options.Former {
 		return ParseDatum(text, t)
@@ -125,6 +128,12 @@ func (b *Binder) fitted(s Scalar, t value.Type, explicit bool) (Scalar, error) {
 	}
 	if c, ok := plain.Expr.(expr.Const); ok && c.D.IsNull() {
 		return Scalar{Expr: expr.Const{T: t}, At: s.At}, nil
+	} else if ok && t == value.TimeTZ() && b.readsLocally(t) {
+		d, err := b.localLiteral(c.D.S, t, s.At)
+		if err != nil {
+			return Scalar{}, b.At(s.At, err)
+		}
+		return Scalar{Expr: expr.Const{D: d, T: t}, At: s.At}, nil
 	} else if ok {
 		d, err := t.Fit(c.D, explicit)
 		if err != nil {
@@ -141,7 +150,7 @@ func (b *Binder) fit(e expr.Expr, t value.Type, explicit bool) expr.Expr {
 	if n, _ := t.Length(); n > 0 && explicit {
 		fn = library.CutID
 	}
-	return &expr.Call{Fn: fn, Args: []expr.Expr{e}, T: t}
+	return b.Localized(&expr.Call{Fn: fn, Args: []expr.Expr{e}, T: t})
 }
 
 // castDeclared casts a typed scalar to a declared type.
@@ -156,6 +165,9 @@ func (b *Binder) castDeclared(s Scalar, t value.Type, explicit bool) (expr.Expr,
 				b.TypeText(s.Type()), r.Name)
 		}
 		return b.labeled(s.Expr, r, s.At)
+	}
+	if t == value.TimeTZ() && s.Type().Kind != value.Text {
+		return b.castTimeTZ(s)
 	}
 	e := s.Expr
 	if s.Type().Kind != t.Kind {
@@ -206,7 +218,7 @@ func (b *Binder) CastTo(s Scalar, t value.Type, explicit bool) (expr.Expr, error
 		// changes nothing says so.
 		return &expr.Coalesce{Args: []expr.Expr{s.Expr}, T: t}, nil
 	}
-	return &expr.Call{Fn: b.exact(fn), Args: []expr.Expr{s.Expr}, T: t}, nil
+	return b.Localized(&expr.Call{Fn: b.exact(fn), Args: []expr.Expr{s.Expr}, T: t}, s), nil
 }
 
 // exact is the function that stands for fn since version 2 of the rules.
@@ -290,7 +302,8 @@ func (b *Binder) applied(
 			return Scalar{}, err
 		}
 	}
-	return Scalar{Expr: &expr.Call{Fn: b.exact(fn), Args: out, T: result}, At: at}, nil
+	call := &expr.Call{Fn: b.exact(fn), Args: out, T: result}
+	return Scalar{Expr: b.Localized(call, args...), At: at}, nil
 }
 
 // rowArgs prepares records for a function that takes them.

@@ -14,6 +14,9 @@ type Options struct {
 	// Args are the values of the parameters, of the types that an earlier Bind of the same
 	// statement gave as Info.Params. nil: bind for description only.
 	Args []value.Datum
+	// Settings are those of the session: its time zone, DateStyle and so on. SET STATEMENT in the
+	// text replaces them.
+	Settings value.Settings
 	// Role owns what the statement creates.
 	Role string
 	// LateRows: a stream that the statement creates shows its late rows.

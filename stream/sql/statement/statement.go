@@ -60,6 +60,9 @@ type Info struct {
 	// not there, ascending.
 	Path    []string
 	Missing []catalog.Name
+	// Settings are those that it was bound under, and SettingUses the places where they matter.
+	Settings    value.Settings
+	SettingUses []SettingUse
 }
 
 // Common implements Statement.

@@ -221,7 +221,7 @@ func (b *Binder) insertRow(
 	}
 	for i, c := range r.Columns {
 		if out[i] == nil {
-			out[i] = b.DefaultOf(c)
+			out[i] = b.DefaultOf(r, c)
 		}
 	}
 	return out, nil

@@ -133,7 +133,7 @@ func (b *Binder) assignments(
 			return nil, err
 		}
 		if s.IsDefault {
-			out[i] = b.DefaultOf(r.Columns[i])
+			out[i] = b.DefaultOf(r, r.Columns[i])
 			continue
 		}
 		if r.Columns[i].Computed {

@@ -105,6 +105,8 @@ func table(data []byte) ([]byte, error) {
 	b := binary.AppendUvarint(nil, uint64(types))
 	for i := range types {
 		b = binary.AppendVarint(b, int64(int32(binary.BigEndian.Uint32(infos[6*i:]))))
+		label, _, _ := strings.Cut(string(body[times*9+types*6+int(infos[6*i+5]):]), "\x00")
+		b = text(b, label)
 	}
 	b = binary.AppendUvarint(b, uint64(times))
 	last := int64(0)
@@ -118,6 +120,7 @@ func table(data []byte) ([]byte, error) {
 
 // rule writes what a POSIX TZ string says of the time after the last transition.
 func rule(b []byte, s string) ([]byte, error) {
+	b = text(b, strings.Trim(s[:nameEnd(s)], "<>"))
 	std, s, err := named(s)
 	if err != nil {
 		return nil, err
@@ -127,12 +130,14 @@ func rule(b []byte, s string) ([]byte, error) {
 	}
 	dst := std - 3600
 	name, rest, _ := strings.Cut(s, ",")
+	label := strings.Trim(name[:nameEnd(name)], "<>")
 	if at := nameEnd(name); at < len(name) {
 		if dst, name, err = named(name); err != nil || name != "" {
 			return nil, fmt.Errorf("odd rule %q", s)
 		}
 	}
 	b = binary.AppendVarint(binary.AppendVarint(append(b, 1), -std), -dst)
+	b = text(b, label)
 	for _, part := range strings.Split(rest, ",") {
 		day, clock, timed := strings.Cut(part, "/")
 		sec := int64(2 * 3600)

@@ -1,0 +1,222 @@
+package library
+
+import (
+	"slices"
+	"strings"
+
+	"weir/stream/fn"
+	"weir/stream/fn/times"
+	"weir/stream/value"
+)
+
+// A function that depends on session settings computes with the defaults. Its local form takes the
+// settings as one more argument, a text of value.Settings.String: "local.cast(timestamptz,text):date"
+// is "cast(timestamptz):date" in the time zone that the text names.
+
+const localPrefix = "local."
+
+// SettingsFunc stands for the settings in stored expressions that follow the session which uses
+// them, such as defaults. The binder replaces it; evaluated as it is, it gives the defaults.
+const SettingsFunc fn.Func = "session_settings()"
+
+func settingsFunctions() []*fn.Form {
+	f := fn.Define("session_settings", value.Text,
+		func(*fn.Context, []value.Datum) (value.Datum, *value.Error) { return value.NewText(""), nil })
+	f.Hidden, f.Ambient = true, true
+	return []*fn.Form{f.Safe()}
+}
+
+// LocalOf names the local form of a function or a set-returning function.
+func LocalOf[ID fn.Func | fn.SetFunc](id ID) ID {
+	return ID(localPrefix + strings.Replace(string(id), ")", ",text)", 1))
+}
+
+// BaseOf is the inverse of LocalOf; ok is false if id names no local form.
+func BaseOf[ID fn.Func | fn.SetFunc](id ID) (base ID, ok bool) {
+	rest, ok := strings.CutPrefix(string(id), localPrefix)
+	if !ok {
+		return id, false
+	}
+	head, tail, ok := strings.Cut(rest, ",text)")
+	if !ok || strings.HasPrefix(rest, localPrefix) {
+		return id, false
+	}
+	return ID(head + ")" + tail), true
+}
+
+// Dependence says how a call depends on the settings.
+type Dependence struct {
+	Aspects value.Aspects
+	// Infinity: only the local form gives infinite dates and timestamps.
+	Infinity bool
+}
+
+// DependenceOf tells how a call of a function with arguments and a result of some types depends on
+// the settings. It is zero for a function without a local form.
+func DependenceOf(id fn.Func, args []value.Type, result value.Type) (d Dependence) {
+	if !slices.ContainsFunc(args, writesBySettings) && result.InputAspects() == 0 {
+		return d
+	}
+	f, _ := library.find(id)
+	if f == nil {
+		return d
+	}
+	switch name := strings.TrimPrefix(f.Name, VariadicPrefix); {
+	case library.inZone(id, f) != nil:
+		if d.Aspects = value.ZoneOffset; name == "to_char" {
+			d.Aspects = value.ZoneLabel
+		}
+	case id == epochFunc:
+		d.Infinity = true
+	case readsText(f):
+		d.Aspects = result.InputAspects()
+		d.Infinity = d.Aspects&value.DateInput != 0
+	case writesText(f) || writesJSON(f):
+		for _, t := range args {
+			d.Aspects |= t.OutputAspects()
+		}
+		if writesJSON(f) {
+			d.Aspects &^= value.DateOutput
+		}
+	}
+	return d
+}
+
+func writesBySettings(t value.Type) bool { return t.OutputAspects() != 0 }
+
+const epochFunc fn.Func = "to_timestamp(float8)"
+
+// readsText reports whether f is a cast that calls an input function.
+func readsText(f *fn.Form) bool {
+	return (f.Name == fn.CastName || strings.HasPrefix(f.Name, "read_array_")) &&
+		fn.ElemOf(f.Args[0]) == value.Text
+}
+
+// writesText reports whether f calls the output functions of its arguments.
+func writesText(f *fn.Form) bool {
+	switch strings.TrimPrefix(f.Name, VariadicPrefix) {
+	case fn.CastName:
+		return fn.ElemOf(f.Result) == value.Text && fn.ElemOf(f.Args[0]) != value.Text
+	case "concat", "concat_ws", "format", "quote_literal", "quote_nullable", "array_to_string":
+		return true
+	}
+	return false
+}
+
+// writesJSON reports whether f converts its arguments to JSON.
+func writesJSON(f *fn.Form) bool {
+	return strings.Contains(f.Name, "json") && (f.Result == value.JSONB || f.Result == value.Text)
+}
+
+// inZone is times.InZone, also for casts of arrays.
+func (t *table) inZone(id fn.Func, f *fn.Form) times.Local {
+	if f.Name != fn.CastName || !fn.IsArray(f.Args[0]) || !fn.IsArray(f.Result) {
+		return times.InZone(id, f)
+	}
+	elem := fn.CastID(fn.ElemOf(f.Args[0]), fn.ElemOf(f.Result))
+	if local := times.InZone(elem, t.byID[elem]); local != nil {
+		return overElements(local, fn.ElemOf(f.Result))
+	}
+	return nil
+}
+
+func overElements(local times.Local, to fn.Shape) times.Local {
+	return func(s value.Settings, x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+		return castElems(func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+			return local(s, x, a)
+		}, to)(x, a)
+	}
+}
+
+// localScalar computes the local form of f; nil if it has none.
+func (t *table) localScalar(id fn.Func, f *fn.Form) times.Local {
+	if local := t.inZone(id, f); local != nil {
+		return local
+	}
+	output := value.Settings.Output
+	switch {
+	case id == epochFunc:
+		return times.FromEpoch
+	case readsText(f) && fn.IsArray(f.Args[0]) && fn.IsArray(f.Result):
+		return overElements(readLocal, fn.ElemOf(f.Result))
+	case readsText(f) && !fn.IsArray(f.Args[0]):
+		return readLocal
+	case writesJSON(f):
+		output = value.Settings.OutputJSON
+	case !writesText(f):
+		return nil
+	}
+	return func(s value.Settings, x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+		texts := make([]value.Datum, len(a))
+		for i, d := range a {
+			texts[i] = output(s, d)
+		}
+		d, err := f.Scalar(x, texts)
+		if err == nil && len(d.S) > fn.MaxTextResult {
+			return value.NullDatum, fn.ErrTextResult
+		}
+		return d, err
+	}
+}
+
+func readLocal(s value.Settings, x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+	return s.Parse(a[0].S, x.Type)
+}
+
+// localBytes is for how many bytes of arguments and result a local form counts a unit of work.
+const localBytes = 32
+
+// local makes the local form of a function.
+func (t *table) local(id fn.Func) (*fn.Form, []fn.Shape) {
+	base, kinds := t.find(id)
+	if base == nil || len(kinds) == 0 {
+		return nil, nil
+	}
+	scalar, last := t.localScalar(id, base), len(kinds)
+	if scalar == nil {
+		return nil, nil
+	}
+	under := func(text string) fn.Scalar {
+		s, err := value.ReadSettings(text)
+		return func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+			if err != nil {
+				return value.NullDatum, err
+			}
+			if in := x.In; len(in) > last {
+				x.In = in[:last]
+				defer func() { x.In = in }()
+			}
+			return scalar(s, x, a[:last])
+		}
+	}
+	f := fn.Define(localPrefix+base.Name, base.Result,
+		func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+			return under(a[last].S)(x, a)
+		}, append(slices.Clone(kinds), value.Text)...)
+	f.Hidden, f.Nullable, f.NeedsTypes, f.Work = true, base.Nullable, base.NeedsTypes, base.Work
+	if f.Work.Bytes == 0 || f.Work.Bytes > localBytes {
+		f.Work.Bytes = localBytes
+	}
+	return f.Prepared(func(consts []*value.Datum) fn.Scalar {
+		if consts[last] == nil {
+			return nil
+		}
+		return under(consts[last].S)
+	}), f.Args
+}
+
+// localSeries are the local forms of the series of timestamptz values.
+func localSeries() (out []*fn.SetForm) {
+	for _, f := range seriesFunctions() {
+		if f.Args[0] == value.TimestampTZ {
+			out = append(out, &fn.SetForm{
+				Name: localPrefix + f.Name, Args: append(f.Args, value.Text), Columns: f.Columns,
+				Rows: f.Rows,
+			})
+		}
+	}
+	return out
+}
+
+// HasLocalSet reports whether a set-returning function depends on the time zone.
+func HasLocalSet(id fn.SetFunc) bool { return setLibrary.byID[LocalOf(id)] != nil }

@@ -1,0 +1,30 @@
+package plan
+
+import (
+	"strings"
+
+	"weir/stream/expr"
+	"weir/stream/value"
+)
+
+// orderedInZone returns the ordinary form of a call that computes in a time zone, if the zone keeps
+// the order of its results; else the call. Where clocks are set back, only days and truncated
+// times stay in order.
+func orderedInZone(e *expr.Call) *expr.Call {
+	base := e.WithoutSettings()
+	if base == e || e.T.Kind == value.Date || base.Args[0].Type().Kind == value.Date ||
+		strings.HasPrefix(string(base.Fn), "date_trunc(") {
+		return base
+	}
+	text, _ := e.Args[len(e.Args)-1].(expr.Const)
+	s, err := value.ReadSettings(text.D.S)
+	if err != nil {
+		return e
+	}
+	if z := s.Zone(); z != nil {
+		if _, steady := z.Steady(); !steady {
+			return e
+		}
+	}
+	return base
+}

@@ -1,0 +1,31 @@
+package define
+
+import (
+	"github.com/multigres/multigres/go/common/parser/ast"
+
+	"weir/stream/catalog"
+	"weir/stream/sql/scope"
+)
+
+// A materialized view computes under the settings that it was created with. Its options name those
+// that are not the defaults, so that a dump creates the same view in any session.
+
+// viewSetting binds the view under WITH (timezone = ...) or another setting.
+func (b *Binder) viewSetting(r *catalog.Relation, d *ast.DefElem) error {
+	text, _ := scope.SettingText(d.Arg)
+	if _, err := b.Options.Settings.Set(d.Defname, text); err != nil {
+		return b.At(d.Location(), err)
+	}
+	r.Options = r.Options.With(d.Defname, b.Options.Settings.Get(d.Defname))
+	return nil
+}
+
+// recordSettings notes the settings of a view whose query depends on them.
+func (b *Binder) recordSettings(r *catalog.Relation) {
+	if !b.Options.SessionZones || len(b.SettingUses) == 0 {
+		return
+	}
+	for _, name := range b.Options.Settings.Changed() {
+		r.Options = r.Options.With(name, b.Options.Settings.Get(name))
+	}
+}

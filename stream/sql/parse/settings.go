@@ -1,0 +1,48 @@
+package parse
+
+import (
+	"strings"
+
+	"github.com/multigres/multigres/go/common/parser"
+
+	"weir/stream/value"
+)
+
+// SET STATEMENT name = 'value' [, ...] FOR statement binds one statement under some of the settings
+// of value.SettingNames, and under the defaults of the others. It carries a session's settings to
+// validators and verifiers. The syntax is MariaDB's.
+
+// WithSettings puts settings in front of a statement; the defaults need nothing.
+func WithSettings(text string, s value.Settings) string {
+	list := s.Changed()
+	if list == nil {
+		return text
+	}
+	for i, name := range list {
+		list[i] = name + " = '" + s.Get(name) + "'" // no value has quotes
+	}
+	return "SET STATEMENT " + strings.Join(list, ", ") + " FOR " + text
+}
+
+// cutSettings reads SET STATEMENT ... FOR and returns the tokens of the statement behind it. The
+// settings are nil if there is no such clause.
+func cutSettings(source string, toks []token) (s *value.Settings, rest []token, err error) {
+	if len(toks) < 4 || !toks[0].is("set") || !toks[1].is("statement") || !toks[3].punct('=') {
+		return nil, toks, nil
+	}
+	s = new(value.Settings)
+	for rest = toks[2:]; ; rest = rest[4:] {
+		if len(rest) < 5 || !rest[0].word() || !rest[1].punct('=') || rest[2].kind != parser.SCONST ||
+			!rest[3].punct(',') && !rest[3].is("for") {
+			return nil, nil, syntaxAt(source, rest[0], "syntax error")
+		}
+		if _, bad := s.Set(rest[0].str, rest[2].str); bad != nil {
+			return nil, nil, &Error{
+				SQLState: bad.SQLState, Message: bad.Msg, Position: position(source, rest[0].start),
+			}
+		}
+		if rest[3].is("for") {
+			return s, rest[4:], nil
+		}
+	}
+}

@@ -1,0 +1,281 @@
+package scope
+
+import (
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/multigres/multigres/go/common/parser/ast"
+
+	"weir/stream/expr"
+	"weir/stream/fn/library"
+	"weir/stream/plan"
+	"weir/stream/sql/statement"
+	"weir/stream/value"
+)
+
+// Session settings reach a plan as a constant argument of the calls that depend on them (see
+// library.LocalOf), so a plan means the same wherever it runs. Defaults, functions and plain views
+// follow the session that uses them instead: they store library.SettingsFunc in that place.
+
+// followsSession reports whether the expression that is being bound is stored for other sessions.
+func (b *Binder) followsSession() bool { return b.InPlain || b.InDefault || b.Function != nil }
+
+// tracing reports whether the statement's uses of the settings are recorded.
+func (b *Binder) tracing() bool { return b.Options.Settings != value.Settings{} }
+
+// written identifies a scalar that stands in the text.
+type written struct {
+	at int
+	e  expr.Expr
+}
+
+// Wrote remembers the syntax of a scalar, for statement.SettingUse.
+func (b *Binder) Wrote(n ast.Node, s Scalar) {
+	if b.Options.SessionZones || !b.tracing() {
+		return
+	}
+	if b.syntax == nil {
+		b.syntax = map[written]ast.Node{}
+	}
+	b.syntax[written{s.At, s.Expr}] = n
+}
+
+// localLiteral reads a literal whose type has input that depends on the settings.
+func (b *Binder) localLiteral(text string, t value.Type, at int) (value.Datum, error) {
+	b.Pay(ExprTicks + len(text))
+	d, err := b.Options.Settings.Parse(text, t)
+	if err != nil {
+		return d, err
+	}
+	if b.Options.Settings.Only(t.InputAspects()) != (value.Settings{}) {
+		if plain, err := (value.Settings{}).Parse(text, t); err != nil || plain != d {
+			b.SettingUses = append(b.SettingUses,
+				statement.SettingUse{At: at, Literal: text, Value: value.Format(d)})
+		}
+	}
+	return d, b.finite(d)
+}
+
+// readsLocally reports whether localLiteral reads the literals of a type.
+func (b *Binder) readsLocally(t value.Type) bool {
+	return t.InputAspects() != 0 && (b.Options.SessionZones || b.tracing())
+}
+
+// finite refuses an infinite date or timestamp where the rules have none.
+func (b *Binder) finite(d value.Datum) error {
+	if b.Options.SessionZones || !d.HasInfinite() {
+		return nil
+	}
+	return value.Errorf(value.StateUnsupported,
+		"writing infinite dates and timestamps needs protocol version 3")
+}
+
+// Localized returns a call as the settings make it. args are the scalars that it was made of, if
+// they are known.
+func (b *Binder) Localized(call *expr.Call, args ...Scalar) expr.Expr {
+	if !b.Options.SessionZones && (!b.tracing() || b.followsSession()) {
+		return call
+	}
+	types := make([]value.Type, len(call.Args))
+	for i, a := range call.Args {
+		types[i] = a.Type()
+	}
+	d := library.DependenceOf(call.Fn, types, call.T)
+	if d == (library.Dependence{}) || b.independent(call) {
+		return call
+	}
+	settings, ok := b.settingsArg(d.Aspects, call, args)
+	if !ok && !(d.Infinity && b.Options.SessionZones) {
+		return call
+	}
+	return &expr.Call{
+		Fn: library.LocalOf(call.Fn), Args: append(slices.Clip(call.Args), settings), T: call.T,
+	}
+}
+
+// settingsArg is the last argument of a local form; ok is false if it has only defaults.
+func (b *Binder) settingsArg(
+	aspects value.Aspects, call *expr.Call, args []Scalar,
+) (_ expr.Expr, ok bool) {
+	if b.followsSession() && b.Options.SessionZones {
+		return &expr.Call{Fn: library.SettingsFunc, T: TextType}, true
+	}
+	text := b.Options.Settings.Only(aspects).String()
+	if ok = text != "" && !b.followsSession(); ok {
+		use := statement.SettingUse{Call: call}
+		for _, a := range args {
+			use.Args = append(use.Args, b.syntax[written{a.At, a.Expr}])
+		}
+		b.SettingUses = append(b.SettingUses, use)
+	}
+	return expr.Const{D: value.NewText(text), T: TextType}, ok
+}
+
+// independent reports whether its constant arguments free a call of the settings. Such calls keep
+// their ordinary form, which watermarks, band joins and kernels know.
+func (b *Binder) independent(call *expr.Call) bool {
+	name, _, _ := strings.Cut(string(call.Fn), "(")
+	switch name {
+	case "add", "sub":
+		at := slices.IndexFunc(call.Args, func(e expr.Expr) bool {
+			return e.Type().Kind == value.Interval
+		})
+		d, constant := b.ConstantOf(call.Args[at])
+		fixed := false
+		if z := b.Options.Settings.Zone(); z != nil && !b.followsSession() {
+			_, fixed = z.Fixed()
+		}
+		return constant && d.V.Months == 0 && (d.V.Days == 0 || fixed)
+	case "extract", "date_part":
+		field, constant := call.Args[0].(expr.Const)
+		return constant && value.DateFieldNamed(field.D.S).IgnoresZone()
+	case "to_timestamp":
+		seconds, _ := call.Args[0].(expr.Const)
+		return len(call.Args) == 1 && !math.IsInf(seconds.D.F, 0)
+	}
+	return false
+}
+
+// LocalizedSet is Localized for a set-returning function.
+func (b *Binder) LocalizedSet(call plan.SetCall) plan.SetCall {
+	if !library.HasLocalSet(call.Fn) {
+		return call
+	}
+	if step, ok := call.Args[2].(expr.Const); ok && step.D.V.Months == 0 && step.D.V.Days == 0 {
+		return call
+	}
+	if settings, ok := b.settingsArg(value.ZoneOffset, nil, nil); ok {
+		call.Fn, call.Args = library.LocalOf(call.Fn), append(slices.Clip(call.Args), settings)
+	}
+	return call
+}
+
+// LocalJSON gives the JSON aggregates the texts of values that they would write with the default
+// settings. Arrays, records and floats go through to_jsonb anyway.
+func (b *Binder) LocalJSON(args []Scalar) (out []Scalar, err error) {
+	out = slices.Clone(args)
+	for i, s := range args {
+		k := s.Type().Kind
+		if k != value.TimestampTZ && k != value.Interval && k != value.Bytea ||
+			!(b.followsSession() && b.Options.SessionZones) &&
+				b.Options.Settings.Only(s.Type().OutputAspects()) == (value.Settings{}) {
+			continue
+		}
+		if s, err = b.Apply(s.At, "to_jsonb", s); err != nil {
+			return nil, err
+		}
+		top := Scalar{Expr: expr.Const{D: value.NewText("{}")}, At: s.At}
+		if out[i], err = b.Apply(s.At, "#>>", s, top); err != nil {
+			return nil, err
+		}
+	}
+	return out, nil
+}
+
+// castTimeTZ casts a time, a timestamptz or a text to timetz through their text, which must have
+// the session's offset.
+func (b *Binder) castTimeTZ(s Scalar) (expr.Expr, error) {
+	settings := b.Options.Settings
+	defer func() { b.Options.Settings = settings }()
+	b.Options.Settings = settings.Only(value.ZoneOffset)
+	text, err := b.CastTo(s, TextType, true)
+	if err != nil {
+		return nil, err
+	}
+	if s.Type().Kind == value.TimestampTZ { // the text has its offset
+		return &expr.Call{Fn: library.CastID(value.Text), Args: []expr.Expr{text}, T: value.TimeTZ()}, nil
+	}
+	return b.fit(text, value.TimeTZ(), true), nil
+}
+
+// Adopted gives a stored expression the settings of this statement. definition is the SQL that has
+// stored it.
+//
+// Versions 1 and 2 stored ordinary calls, and AT TIME ZONE 'UTC' as a cast. Where a definition has
+// that clause its casts between the timestamp types therefore stay in UTC.
+func (b *Binder) Adopted(e expr.Expr, definition string) expr.Expr {
+	if !b.Options.SessionZones && !b.tracing() {
+		return e
+	}
+	return expr.Rewrite(e, func(e expr.Expr) expr.Expr {
+		call, ok := e.(*expr.Call)
+		switch {
+		case !ok || len(call.Args) == 0:
+			return e
+		case followsSession(call.Args):
+			return b.Localized(call.WithoutSettings())
+		case !b.tracing() || castsTimestamp(call) && convertsToUTC(definition):
+			return e
+		}
+		return b.Localized(call)
+	})
+}
+
+// AdoptedPlan is Adopted for the plan of a plain view.
+func (b *Binder) AdoptedPlan(n plan.Node, definition string) plan.Node {
+	if !b.Options.SessionZones && !b.tracing() {
+		return n
+	}
+	kids := slices.Clone(n.Children())
+	for i, c := range kids {
+		kids[i] = b.AdoptedPlan(c, definition)
+	}
+	if len(kids) > 0 {
+		n = n.With(kids)
+	}
+	if es := slices.Clone(n.Scalars()); len(es) > 0 {
+		for i, e := range es {
+			es[i] = b.Adopted(e, definition)
+		}
+		n = n.WithScalars(es)
+	}
+	f, ok := n.(*plan.Flatten)
+	if !ok {
+		return n
+	}
+	out := *f
+	out.Calls = slices.Clone(f.Calls)
+	for i, c := range out.Calls {
+		if followsSession(c.Args) {
+			c.Fn, _ = library.BaseOf(c.Fn)
+			c.Args = c.Args[:len(c.Args)-1]
+		}
+		out.Calls[i] = b.LocalizedSet(c)
+	}
+	return &out
+}
+
+// followsSession reports whether the last of some arguments stands for the session's settings.
+func followsSession(args []expr.Expr) bool {
+	if len(args) == 0 {
+		return false
+	}
+	last, ok := args[len(args)-1].(*expr.Call)
+	return ok && last.Fn == library.SettingsFunc
+}
+
+func castsTimestamp(call *expr.Call) bool {
+	return call.Fn == "cast(timestamp):timestamptz" || call.Fn == "cast(timestamptz):timestamp"
+}
+
+// convertsToUTC reports whether a canonical text has AT TIME ZONE 'UTC', in any spelling.
+func convertsToUTC(definition string) bool {
+	text := strings.ReplaceAll(strings.ToLower(definition), " ", "")
+	return slices.ContainsFunc([]string{"'utc'", "'gmt'", "'z'"}, func(zone string) bool {
+		return strings.Contains(text, "timezone"+zone) || strings.Contains(text, "timezone("+zone)
+	})
+}
+
+// InUTC converts between the timestamp types as AT TIME ZONE 'UTC' does.
+func (b *Binder) InUTC(s Scalar, to value.Kind) (expr.Expr, error) {
+	e, err := b.CastTo(s, value.Of(to), true)
+	call, ok := e.(*expr.Call)
+	if err != nil || !ok || call.WithoutSettings() == call {
+		return e, err
+	}
+	if !b.followsSession() {
+		b.SettingUses = b.SettingUses[:len(b.SettingUses)-1] // the cast has added it
+	}
+	return call.WithoutSettings(), nil
+}

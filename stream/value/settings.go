@@ -1,0 +1,317 @@
+package value
+
+import (
+	"math"
+	"strconv"
+	"strings"
+
+	"weir/stream/zone"
+)
+
+// Settings are the session settings that change how values are read, computed and written. The
+// zero value has the defaults: UTC, ISO dates in MDY order, and so on.
+type Settings struct {
+	zone      *zone.Zone // nil: UTC
+	zoneName  string
+	style     dateStyle
+	order     dateOrder
+	intervals intervalStyle
+	escape    bool // bytea_output is escape
+	fewer     int8 // 1 - extra_float_digits, where that is positive
+}
+
+// The names of the settings.
+const (
+	TimeZone      = "timezone"
+	DateStyle     = "datestyle"
+	IntervalStyle = "intervalstyle"
+	ByteaOutput   = "bytea_output"
+	FloatDigits   = "extra_float_digits"
+)
+
+// SettingNames lists them in the order in which they are written.
+func SettingNames() []string {
+	return []string{TimeZone, DateStyle, IntervalStyle, ByteaOutput, FloatDigits}
+}
+
+type (
+	dateStyle     uint8
+	dateOrder     uint8
+	intervalStyle uint8
+)
+
+const (
+	styleISO dateStyle = iota
+	styleSQL
+	stylePostgres
+	styleGerman
+)
+
+const (
+	orderMDY dateOrder = iota
+	orderDMY
+	orderYMD
+)
+
+const (
+	intervalPostgres intervalStyle = iota
+	intervalVerbose
+	intervalSQL
+	intervalISO
+)
+
+var (
+	styleNames    = [...]string{"ISO", "SQL", "Postgres", "German"}
+	orderNames    = [...]string{"MDY", "DMY", "YMD"}
+	intervalNames = [...]string{"postgres", "postgres_verbose", "sql_standard", "iso_8601"}
+)
+
+// Zone returns the time zone, nil for UTC.
+func (s Settings) Zone() *zone.Zone { return s.zone }
+
+// Get returns the value of a setting, in a form that Set reads.
+func (s Settings) Get(name string) string {
+	switch name {
+	case TimeZone:
+		if s.zone == nil {
+			return "UTC"
+		}
+		return s.zoneName
+	case DateStyle:
+		return styleNames[s.style] + ", " + orderNames[s.order]
+	case IntervalStyle:
+		return intervalNames[s.intervals]
+	case ByteaOutput:
+		if s.escape {
+			return "escape"
+		}
+		return "hex"
+	case FloatDigits:
+		return strconv.Itoa(1 - int(s.fewer))
+	}
+	return ""
+}
+
+// Set changes a setting as PostgreSQL's SET does, and returns the value as SHOW spells it. Errors:
+// 22023 for a wrong value, 42704 for a name that is none of SettingNames.
+func (s *Settings) Set(name, text string) (shown string, err *Error) {
+	next, ok := *s, false
+	switch word := lowerASCII(text); name {
+	case TimeZone:
+		shown, ok = next.setZone(text)
+	case DateStyle:
+		ok = next.setDateStyle(word)
+	case IntervalStyle:
+		for i, n := range intervalNames {
+			if n == word {
+				next.intervals, ok = intervalStyle(i), true
+			}
+		}
+	case ByteaOutput:
+		next.escape = word == "escape"
+		ok = next.escape || word == "hex"
+	case FloatDigits:
+		n, err := strconv.Atoi(trimSpace(text))
+		next.fewer, shown, ok = int8(max(1-n, 0)), strconv.Itoa(n), err == nil && n >= -15 && n <= 3
+	default:
+		return "", Errorf("42704", "unrecognized configuration parameter %q", name)
+	}
+	if !ok {
+		return "", Errorf(StateBadParameter, "invalid value for parameter %q: %q", name, text)
+	}
+	if *s = next; shown == "" {
+		shown = s.Get(name)
+	}
+	return shown, nil
+}
+
+// setZone is check_timezone of PostgreSQL's variable.c. Hours and intervals are positive to the
+// east, unlike the offsets in POSIX rules.
+func (s *Settings) setZone(text string) (shown string, ok bool) {
+	word := lowerASCII(text)
+	if rest, found := strings.CutPrefix(word, "interval"); found {
+		d, err := parseInterval(strings.Trim(rest, " '"))
+		if err != nil || d.V.Months != 0 || d.V.Days != 0 {
+			return "", false
+		}
+		text = offsetRule(d.V.Micros / MicrosPerSecond)
+	} else if hours, err := strconv.ParseFloat(word, 64); err == nil && math.Abs(hours) < 1000 {
+		text = offsetRule(int64(float64(hours * 3600)))
+	} else if word == "z" {
+		text = "UTC"
+	}
+	shown, z := zone.Parse(text)
+	if z == nil {
+		return "", false
+	}
+	s.zone, s.zoneName = z, shown
+	if offset, fixed := z.Fixed(); fixed && offset == 0 && z.Label(0) == "UTC" {
+		s.zone, s.zoneName = nil, ""
+	}
+	return shown, true
+}
+
+// offsetRule is the POSIX rule for some seconds east of UTC, such as <+08>-08.
+func offsetRule(east int64) string {
+	label := string(appendOffset(nil, east))
+	if east > 0 {
+		return "<" + label + ">-" + label[1:]
+	}
+	if east == 0 {
+		return "<+00>-00"
+	}
+	return "<" + label + ">+" + label[1:]
+}
+
+// setDateStyle is check_datestyle of PostgreSQL's variable.c: what is not named stays.
+func (s *Settings) setDateStyle(text string) bool {
+	var styled, ordered, conflict bool
+	style := func(to dateStyle) {
+		conflict = conflict || styled && s.style != to
+		s.style, styled = to, true
+	}
+	order := func(to dateOrder) {
+		conflict = conflict || ordered && s.order != to
+		s.order, ordered = to, true
+	}
+	for word := range strings.SplitSeq(text, ",") {
+		switch word = strings.Trim(trimSpace(word), `"`); {
+		case word == "iso":
+			style(styleISO)
+		case word == "sql":
+			style(styleSQL)
+		case strings.HasPrefix(word, "postgres"):
+			style(stylePostgres)
+		case word == "german":
+			if style(styleGerman); !ordered {
+				s.order = orderDMY
+			}
+		case word == "ymd":
+			order(orderYMD)
+		case word == "dmy" || strings.HasPrefix(word, "euro"):
+			order(orderDMY)
+		case word == "mdy" || word == "us" || strings.HasPrefix(word, "noneuro"):
+			order(orderMDY)
+		case word == "default":
+			if !styled {
+				s.style = styleISO
+			}
+			if !ordered {
+				s.order = orderMDY
+			}
+		default:
+			return false
+		}
+	}
+	return !conflict
+}
+
+// Changed lists the names of the settings that do not have their defaults.
+func (s Settings) Changed() (names []string) {
+	for _, name := range SettingNames() {
+		if s.Get(name) != (Settings{}).Get(name) {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+// String is the form that plans store: name=value for each changed setting, joined by semicolons.
+func (s Settings) String() string {
+	list := s.Changed()
+	for i, name := range list {
+		list[i] = name + "=" + s.Get(name)
+	}
+	return strings.Join(list, ";")
+}
+
+// ReadSettings is the inverse of String.
+func ReadSettings(text string) (s Settings, err *Error) {
+	for text != "" && err == nil {
+		var one string
+		one, text, _ = strings.Cut(text, ";")
+		name, to, _ := strings.Cut(one, "=")
+		_, err = s.Set(name, to)
+	}
+	return s, err
+}
+
+// Aspects are the parts of the settings that a computation depends on.
+type Aspects uint8
+
+// The aspects.
+const (
+	ZoneOffset Aspects = 1 << iota
+	ZoneLabel          // the abbreviation as well as the offset
+	DateInput
+	DateOutput
+	IntervalInput
+	IntervalOutput
+	ByteaText
+	FloatText
+)
+
+// Only returns the settings with defaults for all that does not matter to some aspects.
+func (s Settings) Only(a Aspects) (out Settings) {
+	styled := a&DateOutput != 0 && s.style != styleISO
+	if s.zone != nil && a&(ZoneOffset|ZoneLabel) != 0 {
+		if offset, fixed := s.zone.Fixed(); !fixed || offset != 0 || a&ZoneLabel != 0 || styled {
+			out.zone, out.zoneName = s.zone, s.zoneName
+		}
+	}
+	if styled {
+		out.style = s.style
+	}
+	if styled || a&DateInput != 0 {
+		out.order = s.order
+	}
+	if a&IntervalOutput != 0 || a&IntervalInput != 0 && s.intervals == intervalSQL {
+		out.intervals = s.intervals
+	}
+	out.escape = s.escape && a&ByteaText != 0
+	if a&FloatText != 0 {
+		out.fewer = s.fewer
+	}
+	return out
+}
+
+// InputAspects are those that reading a value of the type depends on.
+func (t Type) InputAspects() Aspects {
+	switch t.Kind {
+	case Date, Timestamp:
+		return DateInput
+	case TimestampTZ:
+		return DateInput | ZoneOffset
+	case Interval:
+		return IntervalInput
+	case Array:
+		return t.ElemType().InputAspects()
+	}
+	if t == TimeTZ() {
+		return ZoneOffset
+	}
+	return 0
+}
+
+// OutputAspects are those that the text of a value of the type depends on.
+func (t Type) OutputAspects() (a Aspects) {
+	switch t.Kind {
+	case Date, Timestamp:
+		return DateOutput
+	case TimestampTZ:
+		return DateOutput | ZoneOffset
+	case Interval:
+		return IntervalOutput
+	case Bytea:
+		return ByteaText
+	case Float4, Float8:
+		return FloatText
+	case Array:
+		return Of(t.Elem).OutputAspects()
+	case Record:
+		for f := range t.EachField() {
+			a |= f.Type.OutputAspects()
+		}
+	}
+	return a
+}

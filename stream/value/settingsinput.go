@@ -1,0 +1,137 @@
+package value
+
+import "strings"
+
+// Parse is ParseWide under the settings. It also reads infinite dates and timestamps.
+func (s Settings) Parse(text string, t Type) (Datum, *Error) {
+	if t.InputAspects() == 0 {
+		return ParseWide(text, t)
+	}
+	if err := CheckText(text); err != nil {
+		return NullDatum, err
+	}
+	var d Datum
+	var err *Error
+	switch t.Kind {
+	case Array:
+		return parseShaped(text, t, s.Parse)
+	case Interval:
+		d, err = s.parseInterval(text)
+	case Text:
+		return s.parseTimeTZ(text)
+	default:
+		switch word := trimSpace(text); {
+		case strings.EqualFold(word, "infinity"):
+			return NewInfinite(t.Kind, 1), nil
+		case strings.EqualFold(word, "-infinity"):
+			return NewInfinite(t.Kind, -1), nil
+		}
+		d, err = s.parseDated(text, t.Kind)
+		if err != nil && err.SQLState == StateUnsupported && strings.Contains(lowerASCII(text), "inf") {
+			err = faultFormat.err(Of(t.Kind), text)
+		}
+	}
+	if err != nil {
+		return NullDatum, err
+	}
+	return t.Fit(d, false)
+}
+
+// parseInterval: in the SQL standard a leading minus applies to all fields, unless another one has
+// a sign.
+func (s Settings) parseInterval(text string) (Datum, *Error) {
+	d, err := parseInterval(text)
+	fields, _ := splitDateTime(text)
+	if err != nil || s.intervals != intervalSQL || len(fields) < 2 || fields[0].text[0] != '-' {
+		return d, err
+	}
+	for _, f := range fields[1:] {
+		if f.text[0] == '-' || f.text[0] == '+' {
+			return d, nil
+		}
+	}
+	d, err = parseInterval(strings.Replace(text, "-", " ", 1))
+	return NewInterval(IntervalValue{-d.V.Months, -d.V.Days, -d.V.Micros}), err
+}
+
+// parseTimeTZ gives a time without a zone the offset of the session. PostgreSQL takes that of the
+// current day, which only zones without transitions let us know without a clock.
+func (s Settings) parseTimeTZ(text string) (Datum, *Error) {
+	fields, ok := splitDateTime(text)
+	p := &dateParser{fields: fields, order: s.order, timeOnly: true}
+	fault := faultFormat
+	if ok {
+		fault = p.run()
+	}
+	if fault != faultNone {
+		return NullDatum, fault.err(TimeTZ(), text)
+	}
+	switch {
+	case p.mask&hasZone != 0 || s.zone == nil:
+	case p.mask&hasDate == hasDate:
+		p.place = s.zone
+		p.zone = p.offset(DaysFromCivil(p.year, int(p.month), int(p.day)))
+	default:
+		offset, steady := s.zone.Steady()
+		if !steady {
+			return NullDatum, Errorf(StateUnsupported,
+				"the offset of time %q in zone %s depends on the day: write it with an offset", text,
+				s.zoneName)
+		}
+		p.zone = int64(offset)
+	}
+	return TimeTZ().Fit(NewText(string(AppendTimeTZ(nil, p.clock(), p.zone))), false)
+}
+
+// Offset is the seconds that the zone is east of UTC at a finite timestamptz.
+func (s Settings) Offset(t int64) int64 {
+	if s.zone == nil {
+		return 0
+	}
+	return int64(s.zone.At(floorDiv(t, MicrosPerSecond)))
+}
+
+// Label is the abbreviation of the zone at a finite timestamptz.
+func (s Settings) Label(t int64) string {
+	if s.zone == nil {
+		return "UTC"
+	}
+	return s.zone.Label(floorDiv(t, MicrosPerSecond))
+}
+
+// ToLocal is the local time of a finite timestamptz. It may lie just outside the range.
+func (s Settings) ToLocal(t int64) int64 { return t + s.Offset(t)*MicrosPerSecond }
+
+// FromLocal is the timestamptz of a finite local time.
+func (s Settings) FromLocal(t int64) (int64, *Error) {
+	var east int64
+	if s.zone != nil {
+		east = int64(s.zone.Local(floorDiv(t, MicrosPerSecond)))
+	}
+	return checkTimestamp(Int128FromInt64(t).Sub(mulInt64(east, MicrosPerSecond)))
+}
+
+// AddInterval adds to a finite timestamptz: months and days move the local calendar, the rest is
+// elapsed time. Source: timestamptz_pl_interval of PostgreSQL's timestamp.c.
+func (s Settings) AddInterval(t int64, v IntervalValue) (_ int64, err *Error) {
+	if s.zone == nil {
+		return AddInterval(t, v)
+	}
+	for _, step := range [...]IntervalValue{{Months: v.Months}, {Days: v.Days}} {
+		if step == (IntervalValue{}) {
+			continue
+		}
+		if t, err = AddInterval(s.ToLocal(t), step); err != nil {
+			return 0, err
+		}
+		if t, err = s.FromLocal(t); err != nil {
+			return 0, err
+		}
+	}
+	return AddInterval(t, IntervalValue{Micros: v.Micros})
+}
+
+// Age is Age of two finite timestamptz values, on the local calendar.
+func (s Settings) Age(a, b int64) IntervalValue {
+	return age(s.ToLocal(a), s.ToLocal(b), a < b)
+}

@@ -1,0 +1,125 @@
+package zone
+
+import (
+	"strconv"
+	"strings"
+)
+
+// MaxName bounds the bytes of a zone's name or rule, as PostgreSQL's TZ_STRLEN_MAX does.
+const MaxName = 255
+
+// Parse reads a value of PostgreSQL's TimeZone setting: a name of the database, or else a POSIX
+// rule such as GMT-08:00 or CET-1CEST,M3.5.0,M10.5.0/3, whose offsets are positive to the west. It
+// returns the name as SHOW spells it; z is nil if the text is neither.
+func Parse(text string) (name string, z *Zone) {
+	key := lower(text)
+	if z := tables.zones[key]; z != nil {
+		return tables.proper[key], z
+	}
+	if len(text) > MaxName {
+		return "", nil
+	}
+	name = strings.Map(func(r rune) rune {
+		if r >= 'a' && r <= 'z' {
+			r -= 'a' - 'A'
+		}
+		return r
+	}, text)
+	p := posix{rest: name}
+	if z = p.zone(); p.bad || p.rest != "" {
+		return "", nil
+	}
+	return name, z
+}
+
+// posix reads a rule. Source: tzparse of the tz database's localtime.c. Julian days are left out.
+type posix struct {
+	rest string
+	bad  bool
+}
+
+const (
+	letters = "ABCDEFGHIJKLMNOPQRSTUVWXYZ"
+	digits  = "0123456789"
+)
+
+func (p *posix) zone() *Zone {
+	z := &Zone{stdLabel: p.label()}
+	if z.std = int32(-p.seconds()); p.rest == "" {
+		return z
+	}
+	z.summer, z.dstLabel, z.dst = true, p.label(), z.std+3600
+	if p.rest != "" && p.rest[0] != ',' {
+		z.dst = int32(-p.seconds())
+	}
+	if p.bad = p.bad || z.dstLabel == ""; p.rest == "" {
+		p.rest = ",M3.2.0,M11.1.0"
+	}
+	z.begin = p.day()
+	z.end = p.day()
+	return z
+}
+
+func (p *posix) skip(prefix string) (ok bool) {
+	p.rest, ok = strings.CutPrefix(p.rest, prefix)
+	return ok
+}
+
+func (p *posix) expect(prefix string) { p.bad = !p.skip(prefix) || p.bad }
+
+func (p *posix) span(of string) string {
+	n := len(p.rest) - len(strings.TrimLeft(p.rest, of))
+	s := p.rest[:n]
+	p.rest = p.rest[n:]
+	return s
+}
+
+func (p *posix) label() string {
+	if !p.skip("<") {
+		return p.span(letters)
+	}
+	s := p.span(letters + digits + "+-:")
+	p.expect(">")
+	return s
+}
+
+func (p *posix) number(lo, hi int64) int64 {
+	n, err := strconv.ParseInt(p.span(digits), 10, 64)
+	if err != nil || n < lo || n > hi {
+		p.bad = true
+		return lo
+	}
+	return n
+}
+
+// seconds reads [+-]hh[:mm[:ss]].
+func (p *posix) seconds() int64 {
+	negative := p.skip("-")
+	if !negative {
+		p.skip("+")
+	}
+	n := p.number(0, 24*7-1) * 3600
+	if p.skip(":") {
+		if n += p.number(0, 59) * 60; p.skip(":") {
+			n += p.number(0, 59)
+		}
+	}
+	if negative {
+		return -n
+	}
+	return n
+}
+
+// day reads ,Mm.w.d[/time].
+func (p *posix) day() yearDay {
+	d := yearDay{second: 2 * 3600}
+	p.expect(",M")
+	d.month = p.number(1, 12)
+	p.expect(".")
+	d.week = p.number(1, 5)
+	p.expect(".")
+	if d.day = p.number(0, 6); p.skip("/") {
+		d.second = p.seconds()
+	}
+	return d
+}
