@@ -74,6 +74,9 @@ func (c *conditions) holds(u *part.Unique, vals []value.Datum) bool {
 		(*c)[string(u.Where)] = e
 	}
 	d, fault := expr.EvalRow(e, vals, expr.Env{})
+	if fault != nil && slices.ContainsFunc(vals, value.Datum.HasInfinite) {
+		return false // a difference of infinite times, the one way in which a condition can fail
+	}
 	invariant.Check(fault == nil, "the condition of index %q fails: %v", u.Name, fault)
 	return !d.IsNull() && d.Bool()
 }

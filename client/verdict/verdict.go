@@ -7,7 +7,7 @@ import (
 	"weir/client/api"
 	"weir/client/verify"
 	"weir/client/verify/comet"
-	"weir/stream/value"
+	"weir/stream/sql"
 )
 
 // Options say what a verifier takes for granted.
@@ -118,6 +118,11 @@ func render(rep *verify.Report) *Verdict {
 		v.ReliedOn = append(v.ReliedOn,
 			"Relations without a schema are looked up in these: "+strings.Join(rep.Path, ", ")+".")
 	}
+	settings := sql.SettingsOf(rep.SQL)
+	for _, name := range settings.Changed() {
+		v.ReliedOn = append(v.ReliedOn,
+			"The query is computed and shown with "+name+" = '"+settings.Get(name)+"'.")
+	}
 	v.Answer = api.Result{Height: rep.Height, Rows: make([][]*string, len(rep.Answer.Rows))}
 	for _, c := range rep.Answer.Columns {
 		v.Answer.Columns = append(v.Answer.Columns, api.Column{Name: c.Name, Type: c.Type.String()})
@@ -126,7 +131,7 @@ func render(rep *verify.Report) *Verdict {
 		v.Answer.Rows[i] = make([]*string, len(row))
 		for j, d := range row {
 			if !d.IsNull() {
-				text := value.Format(d)
+				text := settings.Format(d)
 				v.Answer.Rows[i][j] = &text
 			}
 		}

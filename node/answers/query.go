@@ -10,7 +10,6 @@ import (
 	"weir/node/httpapi"
 	"weir/node/pgwire"
 	"weir/node/session"
-	"weir/stream/value"
 )
 
 // Query answers a text that must be one query. Error says what a caller sees of its errors.
@@ -40,7 +39,7 @@ func Query(ctx context.Context, n *session.Sessions, text string) (*api.Result, 
 		line := make([]*string, len(rows.Cols))
 		for c, v := range rows.Cols {
 			if !v.IsNull(i) {
-				text := string(value.AppendText(nil, v.Datum(i)))
+				text := q.Settings.Format(v.Datum(i))
 				line[c] = &text
 			}
 		}

@@ -129,6 +129,16 @@ func (t *tables) class(id int, name, kind string, of *catalog.Relation, columns 
 	}
 }
 
+// reloptions are the options that a dump repeats in WITH (...).
+func reloptions(r *catalog.Relation) (list []string) {
+	for _, name := range append(value.SettingNames(), catalog.OptionOnError) {
+		if to := r.Options.Get(name); to != "" {
+			list = append(list, name+"="+to)
+		}
+	}
+	return list
+}
+
 func (t *tables) classes() (out []row) {
 	grants := t.grants()
 	for _, r := range t.Catalog().All() {
@@ -139,8 +149,8 @@ func (t *tables) classes() (out []row) {
 		if list := accessList(grants[r.ID], r.Owner); len(list) > 0 {
 			c["relacl"] = list
 		}
-		if on := r.Options.Get(catalog.OptionOnError); on != "" {
-			c["reloptions"] = []string{catalog.OptionOnError + "=" + on}
+		if list := reloptions(r); list != nil {
+			c["reloptions"] = list
 		}
 		c["relchecks"], c["relreplident"] = len(r.Checks), ReplicaIdentity(r)
 		if r.Kind == catalog.Table { // where it is the default, and pg_dump says nothing

@@ -14,6 +14,7 @@ import (
 	"github.com/jackc/pgx/v5/pgproto3"
 
 	"weir/node/pgwire/ahead"
+	"weir/stream/value"
 )
 
 // conn serves one client.
@@ -44,6 +45,7 @@ type conn struct {
 	since     time.Time                // of the first message for a statement of the extended protocol
 	timeout   func() time.Duration     // of statements; nil: none
 	variables func(name string) string // of the session, see Connection.Reports; nil: none change
+	formats   func() value.Settings    // see Connection.Formats; nil: the defaults
 	told      map[string]string        // what the client knows of them
 
 	next <-chan received // the message behind a statement that speaks both ways; nil: not read yet

@@ -82,10 +82,10 @@ func (w *resultWriter) copyRow(n int, at func(j int) (value.Datum, bool)) error 
 		case d.Kind == value.Null:
 			w.out.buf = append(w.out.buf, w.format.Null...)
 		case w.format.CSV:
-			w.scratch = format.AppendColumn(w.scratch[:0], w.columns[j], d, format.Text)
+			w.scratch = w.appendValue(w.scratch[:0], j, d, format.Text)
 			w.out.buf = format.AppendCSV(w.out.buf, w.scratch, w.format, n == 1)
 		default:
-			w.scratch = format.AppendColumn(w.scratch[:0], w.columns[j], d, format.Text)
+			w.scratch = w.appendValue(w.scratch[:0], j, d, format.Text)
 			w.out.buf = format.AppendCopyText(w.out.buf, w.scratch, w.format.Delimiter)
 		}
 	}

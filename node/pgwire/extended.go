@@ -118,7 +118,7 @@ func (c *conn) bind(m *pgproto3.Bind) error {
 		p.bytes += len(v)
 	}
 	p.args, err = format.ParseParams(s.params, s.oids(), m.ParameterFormatCodes, m.Parameters,
-		c.server.config.ParseText)
+		c.parseText)
 	if err != nil {
 		return err
 	}

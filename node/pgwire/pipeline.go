@@ -77,7 +77,9 @@ func (c *conn) together(all []*waiting) error {
 
 // answer sends what a call has given, and what stands behind it.
 func (c *conn) answer(ctx context.Context, w *waiting, a *Answer) error {
-	out := &resultWriter{ctx: ctx, out: c.out, columns: w.columns, formats: w.formats}
+	out := &resultWriter{
+		ctx: ctx, out: c.out, columns: w.columns, formats: w.formats, settings: c.settings(),
+	}
 	for _, n := range a.Notices {
 		if err := out.Notice(n); err != nil {
 			return err

@@ -38,7 +38,7 @@ func (p *portal) start(c *conn) {
 	var ctx context.Context
 	ctx, p.cancel = context.WithCancel(c.ctx)
 	p.writer = &resultWriter{
-		ctx: ctx, out: c.out, columns: p.statement.columns, formats: p.formats,
+		ctx: ctx, out: c.out, columns: p.statement.columns, formats: p.formats, settings: c.settings(),
 	}
 }
 

@@ -36,6 +36,8 @@ type resultWriter struct {
 	charset *charset.Charset
 	scratch []byte // of copyRow
 
+	settings value.Settings // of the session when the result began
+
 	mute    bool         // rows are passed over
 	limit   int          // rows until the next pause, 0 for no limit
 	sent    int          // rows since the last pause
@@ -73,7 +75,7 @@ func (w *resultWriter) Row(row []value.Datum) error {
 			return errorf(stateInternal, "%v in column %d of type %v", d.Kind, j+1, want)
 		}
 		at := w.open()
-		w.out.buf = format.AppendColumn(w.out.buf, w.columns[j], d, w.formats[j])
+		w.out.buf = w.appendValue(w.out.buf, j, d, w.formats[j])
 		w.shut(at)
 	}
 	return w.finish(start)
@@ -115,14 +117,28 @@ func (w *resultWriter) batchRow(b *batch.Batch, i int) error {
 			continue
 		}
 		at := w.open()
-		if w.columns[j].As != 0 {
-			w.out.buf = format.AppendColumn(w.out.buf, w.columns[j], c.Datum(i), w.formats[j])
+		if w.columns[j].As != 0 || w.styled(j, w.formats[j]) {
+			w.out.buf = w.appendValue(w.out.buf, j, c.Datum(i), w.formats[j])
 		} else {
 			w.out.buf = format.AppendVec(w.out.buf, c, i, w.formats[j])
 		}
 		w.shut(at)
 	}
 	return w.finish(start)
+}
+
+// styled reports whether the session's settings change how column j is written.
+func (w *resultWriter) styled(j int, code int16) bool {
+	return w.settings != value.Settings{} && code == format.Text &&
+		w.columns[j].Type.OutputAspects() != 0
+}
+
+// appendValue appends a value of column j, not NULL.
+func (w *resultWriter) appendValue(dst []byte, j int, d value.Datum, code int16) []byte {
+	if w.styled(j, code) {
+		return w.settings.AppendText(dst, d)
+	}
+	return format.AppendColumn(dst, w.columns[j], d, code)
 }
 
 // begin opens a DataRow and returns where it starts.

@@ -112,7 +112,7 @@ func (c *conn) simpleStatement(s Statement, last bool) error {
 			return
 		}
 		w := &resultWriter{
-			ctx: ctx, out: c.out, columns: p.Columns(),
+			ctx: ctx, out: c.out, columns: p.Columns(), settings: c.settings(),
 			formats: make([]int16, len(p.Columns())),
 		}
 		switch {

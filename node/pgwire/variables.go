@@ -4,6 +4,8 @@ import (
 	"strings"
 
 	"github.com/jackc/pgx/v5/pgproto3"
+
+	"weir/stream/value"
 )
 
 // variable is one whose value clients are told, at the beginning and after each change.
@@ -62,4 +64,31 @@ func (c *conn) greetings(p StartupParams) []pgproto3.BackendMessage {
 	say("server_version", strings.TrimSpace("15.0 (Weir "+c.server.config.Version)+")")
 	say("session_authorization", p.User)
 	return out
+}
+
+// Formats makes the connection read and write values as the settings of its session say.
+func (n *Connection) Formats(of func() value.Settings) {
+	if n != nil {
+		n.c.formats = of
+	}
+}
+
+// settings are those of the session now.
+func (c *conn) settings() value.Settings {
+	if c.formats == nil {
+		return value.Settings{}
+	}
+	return c.formats()
+}
+
+// parseText reads a parameter in text format.
+func (c *conn) parseText(t value.Type, text string) (value.Datum, error) {
+	if c.formats == nil || t.InputAspects() == 0 {
+		return c.server.config.ParseText(t, text)
+	}
+	d, err := c.formats().Parse(text, t)
+	if err != nil {
+		return value.Datum{}, err
+	}
+	return d, nil
 }

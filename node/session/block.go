@@ -3,6 +3,7 @@ package session
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 
 	"weir/node/session/refusal"
@@ -98,7 +99,7 @@ func (s *session) body(ctx context.Context) (Write, error) {
 func (s *session) asked(
 	ctx context.Context, p *prepared, b *bound, args []value.Datum, out pgwire.RowWriter,
 ) (string, error) {
-	text, err := inlined(p, args)
+	text, err := s.outgoing(p, b, args)
 	if err != nil {
 		return "", err
 	}
@@ -136,7 +137,11 @@ func (s *session) savepoint(st *sql.Savepoint) error {
 		}
 	}
 	inserted := slices.Clone(s.inserted)
-	err := s.block.Savepoint(st, func() { s.inserted = slices.Clone(inserted) })
+	now, outside := maps.Clone(s.vars), maps.Clone(s.outside)
+	err := s.block.Savepoint(st, func() {
+		s.inserted, s.outside = slices.Clone(inserted), maps.Clone(outside)
+		s.restore(now)
+	})
 	if err == nil && st.Do == sql.SavepointRollback {
 		s.status = pgwire.TxBlock
 	}

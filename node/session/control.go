@@ -28,7 +28,7 @@ func (s *session) control(ctx context.Context, stmt sql.Statement, out pgwire.Ro
 	case *sql.Savepoint:
 		return stmt.Tag(), s.savepoint(st)
 	case *sql.Set:
-		_, err := s.place().Assign(st, out)
+		_, err := s.changing().Assign(st)
 		return stmt.Tag(), err
 	case *sql.Show:
 		if strings.ToLower(st.Name) == erasures.Name {
@@ -38,6 +38,9 @@ func (s *session) control(ctx context.Context, stmt sql.Statement, out pgwire.Ro
 	case *sql.Discard:
 		if st.What == "ALL" || st.What == "TEMP" {
 			s.block.Forget()
+		}
+		if st.What == "ALL" && s.status == 0 {
+			s.restore(s.initial)
 		}
 	case *sql.Deallocate, *sql.Release, *sql.CreateSchema: // nothing is to be done
 	default:
@@ -113,6 +116,12 @@ func (s *session) commit(ctx context.Context, out pgwire.RowWriter) (_ string, e
 	if !failed && err == nil {
 		keep, err = s.block.Left(ctx)
 	}
+	undo := s.undo
+	defer func() {
+		if err != nil || failed {
+			s.undoSettings(undo)
+		}
+	}()
 	s.endBlock()
 	switch {
 	case err != nil:
@@ -136,8 +145,9 @@ func (s *session) commit(ctx context.Context, out pgwire.RowWriter) (_ string, e
 }
 
 func (s *session) rollback(out pgwire.RowWriter) (string, error) {
-	idle := s.status == 0
+	idle, undo := s.status == 0, s.undo
 	s.endBlock()
+	s.undoSettings(undo)
 	s.block.LetGo()
 	s.own.End(false, false)
 	if idle {
@@ -151,9 +161,21 @@ func (s *session) rollback(out pgwire.RowWriter) (string, error) {
 func (s *session) endBlock() {
 	maps.Copy(s.vars, s.outside)
 	clear(s.outside)
+	s.undo = nil
 	s.block.Reset()
 	s.status, s.asOf, s.ahead, s.implicit, s.inserted = 0, nil, false, false, nil
 	s.forgetNumber()
+	s.defaultModes()
+}
+
+// undoSettings takes back what a block that did not commit has set.
+func (s *session) undoSettings(before vars) {
+	s.restore(before)
+	s.defaultModes()
+}
+
+// defaultModes gives the next transaction the modes of the session.
+func (s *session) defaultModes() {
 	s.vars[settings.ReadOnly] = s.vars[settings.DefaultReadOnly]
 	s.vars[settings.Isolation] = s.vars[settings.DefaultIsolation]
 }

@@ -152,6 +152,8 @@ func (s *session) copyIn(ctx context.Context, texts []string, out pgwire.RowWrit
 				return err
 			}
 			into, given = st, append(given, rows...)
+		} else if texts[i], err = s.withSettings(state, st, text); err != nil {
+			return err
 		}
 	}
 	if into != nil {

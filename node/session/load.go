@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 
 	"weir/node/pgwire"
 	"weir/node/session/block"
@@ -12,7 +13,10 @@ import (
 	"weir/node/session/kind"
 	"weir/node/session/refusal"
 	"weir/node/settings"
+	"weir/stream/catalog"
+	"weir/stream/expr"
 	"weir/stream/sql"
+	"weir/stream/value"
 )
 
 // large returns what takes the rows of a COPY in parts, if they are too many for one transaction;
@@ -28,15 +32,50 @@ func (s *session) large(ctx context.Context, st *sql.Copy) (*bulk.Load, error) {
 	if err != nil {
 		return nil, err
 	}
-	t := bulk.TargetOf(st, now.Catalog(), agreed.Catalog(), func(text string) (sql.Statement, error) {
-		return s.bindText(agreed, text)
-	})
+	filled, fill, ok := s.localDefaults(now, st)
+	if !ok {
+		return nil, nil
+	}
+	t := bulk.TargetOf(filled, now.Catalog(), agreed.Catalog(),
+		func(text string) (sql.Statement, error) {
+			return s.bindText(agreed, "SET STATEMENT timezone = 'UTC' FOR "+text) // as validators do
+		})
 	if t == nil {
 		return nil, nil
 	}
+	t.Fill, t.Settings, t.Finite = fill, st.Settings, !now.TxLimits().Rules.SessionZones
 	return bulk.New(ctx, to, s.role, t, now.Now(), now.TxLimits(), func() error {
 		return s.crowded(ctx, now, t)
 	}), nil
+}
+
+// localDefaults adds to a COPY the columns whose defaults depend on the session's settings, which
+// parts do not carry, and returns their values. ok is false if those differ from row to row.
+func (s *session) localDefaults(state State, st *sql.Copy) (
+	filled *sql.Copy, values []value.Datum, ok bool,
+) {
+	def := state.Catalog().ByID(st.Table)
+	if st.Settings == (value.Settings{}) || def == nil || def.Kind != catalog.Table {
+		return st, nil, true
+	}
+	stmt, err := s.bindText(state, "INSERT INTO "+st.Into+" DEFAULT VALUES")
+	if err != nil {
+		return nil, nil, false
+	}
+	out := *st
+	for _, use := range stmt.Common().SettingUses {
+		if use.Column == "" || slices.Contains(out.Columns, use.Column) {
+			continue
+		}
+		at := slices.IndexFunc(def.Columns, func(c catalog.Column) bool { return c.Name == use.Column })
+		d, fault := expr.EvalRow(stmt.(*sql.Insert).Rows[0][at], nil, expr.Env{Now: state.Now()})
+		if fault != nil { // also for one that calls a volatile function
+			return nil, nil, false
+		}
+		out.Columns = append(slices.Clip(out.Columns), use.Column)
+		out.Types, values = append(slices.Clip(out.Types), def.Columns[at].Type), append(values, d)
+	}
+	return &out, values, true
 }
 
 // crowded refuses more rows than a table takes at once that cannot exchange all of them.

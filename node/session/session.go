@@ -23,6 +23,7 @@ import (
 	"weir/node/settings"
 	"weir/stream/plan"
 	"weir/stream/sql"
+	"weir/stream/value"
 )
 
 // Database is the name of the one database of a network. Programs also connect to the one that
@@ -69,6 +70,9 @@ func (n *Sessions) NewSession(ctx context.Context, p pgwire.StartupParams) (pgwi
 			Message: fmt.Sprintf("role %q does not exist", p.User),
 		}
 	}
+	if err := settings.Check(p); err != nil {
+		return nil, err
+	}
 	s := &session{
 		Sessions: n, role: p.User, vars: settings.New(p), pid: p.PID, client: pgwire.ConnectionOf(ctx),
 		outside: vars{},
@@ -76,6 +80,7 @@ func (n *Sessions) NewSession(ctx context.Context, p pgwire.StartupParams) (pgwi
 	s.initial = maps.Clone(s.vars)
 	s.block = block.New(s, s.role, s.pid, &n.Queries, &n.Locks, &n.Blocks)
 	s.client.Reports(func(name string) string { return s.vars[name] })
+	s.client.Formats(s.vars.Formats)
 	s.client.Times(func() time.Duration { return s.vars.Duration(settings.StatementTimeout) })
 	s.does = n.Activity.Connected(p)
 	s.opened()
@@ -109,6 +114,7 @@ type session struct {
 
 	inserted []insertedRow // in a block that is not tried: see expected
 	outside  vars          // in a block: what variables were before it set them for itself
+	undo     vars          // in a block that has set variables: what they are after a rollback
 	number   uint64        // in a block: what pg_current_xact_id has told; 0: nobody has asked
 }
 
@@ -142,7 +148,8 @@ type bound struct {
 	text    string   // of the variable that says so
 	send    []string // the same for validators; nil: that of the role
 
-	ordered plan.Node // the source of an INSERT in its written order: see checkInsertOrder
+	ordered plan.Node      // the source of an INSERT in its written order: see checkInsertOrder
+	formats value.Settings // of the session when it was bound
 }
 
 // bind chooses the state that a statement reads, and binds it over that state's catalog, for its
@@ -206,7 +213,8 @@ func (s *session) bindOver(
 		o.Features = sql.AllFeatures() // where validators replay a query, they bind its text themselves
 	}
 	o.StrictStatements = true // refuse here what validators of earlier versions would get wrong
-	b := &bound{state: state, text: s.vars[settings.SearchPath]}
+	o.Settings = s.vars.Formats()
+	b := &bound{state: state, text: s.vars[settings.SearchPath], formats: o.Settings}
 	if o.Schemas {
 		if b.path = s.vars.Path(own); !slices.Equal(b.path, own) {
 			b.send = b.path

@@ -2,6 +2,7 @@ package session
 
 import (
 	"context"
+	"maps"
 
 	"weir/node/pgwire"
 	"weir/node/session/variables"
@@ -18,6 +19,22 @@ func (s *session) place() variables.Place {
 	return variables.Place{
 		Vars: s.vars, Outside: s.outside, Initial: s.initial, Block: s.status != 0,
 		Read: s.ahead && pinned, Pinned: pinned,
+	}
+}
+
+// changing is place for a change that a rollback of the block undoes.
+func (s *session) changing() variables.Place {
+	if s.status != 0 && s.undo == nil {
+		s.undo = maps.Clone(s.vars)
+	}
+	return s.place()
+}
+
+// restore gives the variables earlier values, if there are any.
+func (s *session) restore(earlier vars) {
+	if earlier != nil {
+		clear(s.vars)
+		maps.Copy(s.vars, earlier)
 	}
 }
 

@@ -67,7 +67,7 @@ func (t *statement) prepare(ctx context.Context, oids []uint32) (*prepared, erro
 		if err != nil {
 			return nil, err
 		}
-		raw = &again[0]
+		raw, again[0].Settings = &again[0], raw.Settings
 	}
 	oids = slices.Clone(oids)
 	for i, oid := range pgcatalog.OidParams(t.raw.Text) {
@@ -115,7 +115,7 @@ func (p *prepared) again(ctx context.Context, args []value.Datum) (*bound, error
 	}
 	_, query := p.stmt.(*sql.Select)
 	if (query || kind.Changes(p.stmt)) && len(p.Params()) == 0 && p.cat == state.Catalog() &&
-		p.over.text == p.s.vars[settings.SearchPath] {
+		p.over.text == p.s.vars[settings.SearchPath] && p.over.formats == p.s.vars.Formats() {
 		b := *p.over
 		b.state = state
 		return &b, nil
@@ -210,7 +210,7 @@ func (p *prepared) run(ctx context.Context, args []value.Datum, out pgwire.RowWr
 		return "", err
 	}
 	if b.system && setting.Sets(p.raw.Text) {
-		out = &variables.Rows{RowWriter: out, Place: s.place()}
+		out = &variables.Rows{RowWriter: out, Place: s.changing()}
 	}
 	switch st := stmt.(type) {
 	case *sql.Select:
@@ -272,7 +272,7 @@ func (s *session) statement(
 	if err := s.checkInsertOrder(ctx, b); err != nil {
 		return "", err
 	}
-	text, err := inlined(p, args)
+	text, err := s.outgoing(p, b, args)
 	if err != nil {
 		return "", err
 	}

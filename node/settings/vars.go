@@ -28,7 +28,10 @@ func New(p pgwire.StartupParams) Vars {
 		MaxLag: "0", Linearizable: "off",
 	}
 	for k, x := range asked(p.Options) {
-		k = strings.ToLower(k)
+		x, err := v.Checked(k, x)
+		if err != nil {
+			continue
+		}
 		if IsTime(k) {
 			d, err := ParseTime(k, x)
 			if err != nil {
@@ -46,8 +49,7 @@ func New(p pgwire.StartupParams) Vars {
 		if _, err := CheckPath(x); k == SearchPath && err != nil {
 			continue
 		}
-		if _, known := v[k]; known && !Constant(k) && (Fixed[k] == nil || slices.Contains(Fixed[k],
-			strings.ToLower(x))) {
+		if _, known := v[k]; known && !Constant(k) {
 			v[k] = x
 		}
 	}
@@ -55,28 +57,38 @@ func New(p pgwire.StartupParams) Vars {
 	return v
 }
 
-// asked are the settings of a startup message: its parameters, and those in "options", which
-// PGOPTIONS fills with -c name=value.
-func asked(params map[string]string) map[string]string {
-	out := maps.Clone(params)
-	for _, word := range strings.Fields(params["options"]) {
-		word = strings.TrimPrefix(strings.TrimPrefix(word, "-c"), "--")
-		if name, to, ok := strings.Cut(word, "="); ok {
-			out[strings.ReplaceAll(name, "-", "_")] = to
+// Check refuses a startup message that asks for a value which SET would refuse, of a setting that
+// changes results.
+func Check(p pgwire.StartupParams) error {
+	all := asked(p.Options)
+	for _, name := range slices.Sorted(maps.Keys(all)) {
+		if _, err := (Vars{}).Checked(name, all[name]); err != nil {
+			return err
 		}
 	}
-	return out
+	return nil
 }
 
-// Fixed are variables with one meaning here, and the spellings of it in lower case. A query must
-// give the rows that a view of it has, whoever reads them.
-var Fixed = map[string][]string{
-	"timezone":                    {"utc", "etc/utc", "gmt", "zulu", "z", "0", "local", "default"},
-	"datestyle":                   {"iso", "iso, mdy", "mdy", "us"},
-	"intervalstyle":               {"postgres"},
-	"client_encoding":             {"utf8", "utf-8", "unicode"},
-	"bytea_output":                {"hex"},
-	"standard_conforming_strings": {"on", "true", "1", "yes"},
+// asked are the settings of a startup message, by names in lower case: those in "options", which
+// PGOPTIONS fills with -c name=value, and above them its parameters.
+func asked(params map[string]string) map[string]string {
+	out := map[string]string{}
+	for _, word := range strings.Fields(strings.ReplaceAll(params["options"], `\ `, "\x00")) {
+		word = strings.TrimPrefix(strings.TrimPrefix(word, "-c"), "--")
+		if name, to, ok := strings.Cut(word, "="); ok {
+			out[strings.ToLower(strings.ReplaceAll(name, "-", "_"))] = strings.ReplaceAll(to, "\x00", " ")
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(params)) {
+		key, to := strings.ToLower(name), params[name]
+		if key == "datestyle" && out[key] != "" { // its two parts are set separately
+			if both, err := (Vars{key: out[key]}).Checked(key, to); err == nil {
+				to = both
+			}
+		}
+		out[key] = to
+	}
+	return out
 }
 
 // Constant reports whether nobody can set a variable.
@@ -88,14 +100,6 @@ func Constant(name string) bool {
 		return true
 	}
 	return false
-}
-
-// Instead says how to get what a variable would do.
-var Instead = map[string]string{
-	"timezone":      "Use AT TIME ZONE in queries that need the time of another zone.",
-	"datestyle":     "Use to_char in queries that need another format.",
-	"intervalstyle": "Use to_char in queries that need another format.",
-	"bytea_output":  "Use encode(x, 'escape').",
 }
 
 // ShownName is how PostgreSQL spells a variable.

@@ -10,3 +10,13 @@ func (e *Call) WithoutSettings() *Call {
 	}
 	return &Call{Fn: base, Args: e.Args[: len(e.Args)-1 : len(e.Args)-1], T: e.T}
 }
+
+// WithoutSettings returns e with the ordinary forms of all its calls.
+func WithoutSettings(e Expr) Expr {
+	return Rewrite(e, func(e Expr) Expr {
+		if c, ok := e.(*Call); ok {
+			return c.WithoutSettings()
+		}
+		return e
+	})
+}

@@ -180,6 +180,9 @@ func ParseAs(text string, opts Options) ([]Raw, error) {
 	return parse.ParseAs(text, dialect, metered(opts).Meter)
 }
 
+// SettingsOf returns the settings that a statement names for itself with SET STATEMENT.
+func SettingsOf(text string) value.Settings { return parse.SettingsOf(text) }
+
 // WithSettings puts settings in front of a statement; see parse.WithSettings.
 func WithSettings(text string, s value.Settings) string { return parse.WithSettings(text, s) }
 

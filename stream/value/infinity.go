@@ -6,6 +6,11 @@ import "slices"
 // range, so they compare, hash and encode like any other value. Protocol versions 1 and 2 have
 // neither: Parse refuses them, and Settings.Parse reads them.
 
+// ErrInfinite refuses to write an infinite value on a network of version 1 or 2.
+var ErrInfinite = &Error{
+	StateUnsupported, "writing infinite dates and timestamps needs protocol version 3",
+}
+
 // hasInfinity reports whether a kind has infinite values.
 func (k Kind) hasInfinity() bool { return k == Date || k == Timestamp || k == TimestampTZ }
 

@@ -1,6 +1,7 @@
 package format
 
 import (
+	"cmp"
 	"encoding/binary"
 	"math"
 
@@ -27,11 +28,11 @@ func AppendBinary(dst []byte, d value.Datum) []byte {
 	case value.Int4:
 		return binary.BigEndian.AppendUint32(dst, uint32(d.I))
 	case value.Date:
-		return binary.BigEndian.AppendUint32(dst, uint32(d.I-epochDays))
+		return binary.BigEndian.AppendUint32(dst, uint32(wireTime(d, epochDays, math.MaxInt32)))
 	case value.Int8, value.Time:
 		return binary.BigEndian.AppendUint64(dst, uint64(d.I))
 	case value.Timestamp, value.TimestampTZ:
-		return binary.BigEndian.AppendUint64(dst, uint64(d.I-epochMicros))
+		return binary.BigEndian.AppendUint64(dst, uint64(wireTime(d, epochMicros, math.MaxInt64)))
 	case value.Float4:
 		return binary.BigEndian.AppendUint32(dst, math.Float32bits(float32(d.F)))
 	case value.Float8:
@@ -50,6 +51,17 @@ func AppendBinary(dst []byte, d value.Datum) []byte {
 	return append(dst, d.S...)
 }
 
+// wireTime counts a date or timestamp from an epoch. The infinities are the extreme integers.
+func wireTime(d value.Datum, epoch, most int64) int64 {
+	switch d.Infinite() {
+	case 1:
+		return most
+	case -1:
+		return -most - 1
+	}
+	return d.I - epoch
+}
+
 // parseBinary reads the binary form of a value of kind k; what names the parameter in errors.
 func parseBinary(k value.Kind, b []byte, what string) (value.Datum, error) {
 	if size := typeInfos[k].size; size >= 0 && len(b) != int(size) {
@@ -63,13 +75,20 @@ func parseBinary(k value.Kind, b []byte, what string) (value.Datum, error) {
 	case value.Int4:
 		return value.NewInt(k, int64(int32(binary.BigEndian.Uint32(b)))), nil
 	case value.Date:
-		return inRange(k, int64(int32(binary.BigEndian.Uint32(b)))+epochDays, value.ErrDateRange)
+		days := int64(int32(binary.BigEndian.Uint32(b)))
+		if days == math.MinInt32 || days == math.MaxInt32 {
+			return value.NewInfinite(k, cmp.Compare(days, 0)), nil
+		}
+		return inRange(k, days+epochDays, value.ErrDateRange)
 	case value.Int8:
 		return value.NewInt(k, int64(binary.BigEndian.Uint64(b))), nil
 	case value.Time:
 		return inRange(k, int64(binary.BigEndian.Uint64(b)), value.ErrTimeRange)
 	case value.Timestamp, value.TimestampTZ:
 		t := int64(binary.BigEndian.Uint64(b))
+		if t == math.MinInt64 || t == math.MaxInt64 {
+			return value.NewInfinite(k, cmp.Compare(t, 0)), nil
+		}
 		if t > math.MaxInt64-epochMicros {
 			return value.Datum{}, value.ErrTimestampRange
 		}

@@ -14,6 +14,8 @@ const MaxCopyRow = 16 << 20
 // CopyStream reads rows out of COPY data that come piece by piece, in UTF-8. It holds no more than
 // a row that is not whole.
 type CopyStream struct {
+	Settings value.Settings // under which texts are read
+
 	// Line is that of the last row, from 1, which an error is about, too.
 	Line int
 
@@ -142,7 +144,7 @@ func (s *CopyStream) set(i int, text *string, last bool) error {
 	if text == nil {
 		s.vals[i] = value.NullDatum
 	} else {
-		d, err := value.ParseWide(*text, s.types[i])
+		d, err := s.Settings.Parse(*text, s.types[i])
 		if err != nil {
 			return err
 		}

@@ -16,7 +16,7 @@ const (
 type ParseText func(t value.Type, text string) (value.Datum, error)
 
 func ParseValue(t value.Type, text string) (value.Datum, error) {
-	d, err := value.ParseWide(text, t)
+	d, err := value.Settings{}.Parse(text, t)
 	if err != nil {
 		return value.Datum{}, err
 	}
@@ -84,6 +84,9 @@ func ParseParams(
 func parseParamText(t value.Type, s string, parse ParseText) (value.Datum, error) {
 	if err := value.CheckText(s); err != nil {
 		return value.Datum{}, err
+	}
+	if t == value.TimeTZ() {
+		return parse(t, s)
 	}
 	if t.Kind == value.Text && t.Read() {
 		d, err := t.Fit(value.NewText(s), false)

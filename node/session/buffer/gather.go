@@ -9,6 +9,7 @@ import (
 	"weir/stream/catalog/part"
 	"weir/stream/expr"
 	"weir/stream/sql"
+	"weir/stream/sql/explicit"
 	"weir/stream/value"
 )
 
@@ -80,8 +81,11 @@ func plainValue(e expr.Expr, c catalog.Column) (text string, ok bool) {
 		d, fault := expr.EvalRow(e, nil, expr.Env{})
 		return plainText(d), fault == nil
 	}
+	if text, ok := explicit.LocalNow(e); ok {
+		return text, true
+	}
 	own, _, err := expr.DecodeExpr(c.Default)
-	return "DEFAULT", err == nil && expr.Equal(e, own) && !expr.Random(e)
+	return "DEFAULT", err == nil && expr.Equal(e, expr.WithoutSettings(own)) && !expr.Random(e)
 }
 
 // plainText is a literal that takes the type of its column.

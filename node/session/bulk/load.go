@@ -6,6 +6,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"weir/app/constraint"
@@ -110,7 +111,9 @@ func (l *Load) begin() {
 
 // Copy takes the data of a COPY, of which the session has read the first already.
 func (l *Load) Copy(f pgwire.CopyFormat, head []byte, more pgwire.CopyData) error {
-	rows := format.NewCopyStream(f, l.target.columns, l.target.types)
+	n := len(l.target.columns) - len(l.target.Fill)
+	rows := format.NewCopyStream(f, l.target.columns[:n], l.target.types[:n])
+	rows.Settings = l.target.Settings
 	add := func(vals []value.Datum) error { return l.add(vals, rows.Line) }
 	for last := false; ; {
 		if err := rows.Read(head, last, add); err != nil {
@@ -141,6 +144,12 @@ func (l *Load) stopped(err error) bool {
 // add adds a row, and sends a part that is full.
 func (l *Load) add(vals []value.Datum, line int) error {
 	size := 0
+	if len(l.target.Fill) > 0 {
+		vals = slices.Concat(vals, l.target.Fill)
+	}
+	if l.target.Finite && slices.ContainsFunc(vals, value.Datum.HasInfinite) {
+		return value.ErrInfinite
+	}
 	for i, d := range vals {
 		l.cols[l.target.place[i]].AppendDatum(d)
 		size += 8 + len(d.S)

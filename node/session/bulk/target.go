@@ -17,6 +17,11 @@ type Target struct {
 	Def *catalog.Relation
 	// Into is its name in a statement.
 	Into string
+	// Fill are the values of the last columns, which the data do not have.
+	Fill []value.Datum
+	// Settings are those under which the data are read. Finite: the network has no infinite times.
+	Settings value.Settings
+	Finite   bool
 
 	part    tx.Part // what all parts have in common
 	columns []string

@@ -70,7 +70,7 @@ func (s *shape) find(cat *catalog.Catalog, o sql.Options) *kept {
 func (r *Raw) learn(q *sql.Select, cat *catalog.Catalog, o sql.Options) {
 	filter, scan := filterOf(q.Plan)
 	if filter == nil || len(q.Views) > 0 || len(q.Notices) > 0 || q.Draws || q.Lock != nil ||
-		q.Keys != nil || o.Args != nil && len(o.Args) != len(q.Params) {
+		q.Keys != nil || len(q.SettingUses) > 0 || o.Args != nil && len(o.Args) != len(q.Params) {
 		return
 	}
 	k := &kept{cat: weak.Make(cat), options: o, args: slices.Clone(o.Args), query: *q}

@@ -61,7 +61,7 @@ func (k *Known) Parse(text string) ([]Raw, error) {
 	if err != nil {
 		return nil, err
 	}
-	if ok && len(raws) == 1 {
+	if ok && len(raws) == 1 && raws[0].Settings == nil {
 		if s := shapeOf(&raws[0].Raw, text, literals); s != nil {
 			raws[0].shape, raws[0].whole, raws[0].literals = s, text, literals
 			k.keep(s)
@@ -95,6 +95,7 @@ func parse(text string) ([]Raw, error) {
 			if err != nil {
 				return nil, err
 			}
+			again[0].Settings = raws[i].Settings
 			raws[i] = again[0]
 		}
 	}

@@ -21,7 +21,7 @@ func (w *Rows) Row(row []value.Datum) error {
 		if set, ok := setting.Of(d); ok {
 			now, err := w.Place.Assign(&sql.Set{
 				Name: set.Name, Value: set.Value, Reset: set.Reset, Local: set.Local,
-			}, w.RowWriter)
+			})
 			if err != nil {
 				return err
 			}

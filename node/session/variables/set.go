@@ -3,7 +3,6 @@ package variables
 import (
 	"fmt"
 	"maps"
-	"slices"
 	"strings"
 
 	"weir/node/pgwire"
@@ -23,14 +22,14 @@ type Place struct {
 
 // Assign sets a variable, only for the transaction if the statement is local, and returns what it
 // is then.
-func (p Place) Assign(st *sql.Set, out pgwire.RowWriter) (now string, err error) {
+func (p Place) Assign(st *sql.Set) (now string, err error) {
 	if st.Also != nil {
-		if _, err := p.Assign(st.Also, out); err != nil {
+		if _, err := p.Assign(st.Also); err != nil {
 			return "", err
 		}
 	}
 	name, before := strings.ToLower(st.Name), maps.Clone(p.Vars)
-	if err := p.set(st, out); err != nil {
+	if err := p.set(st); err != nil {
 		return "", err
 	}
 	now = p.Vars[name]
@@ -52,8 +51,8 @@ func (p Place) become(v settings.Vars) {
 	maps.Copy(p.Vars, v)
 }
 
-// set keeps a variable. What has one meaning here keeps it, with a warning.
-func (p Place) set(st *sql.Set, out pgwire.RowWriter) error {
+// set keeps a variable.
+func (p Place) set(st *sql.Set) error {
 	name := strings.ToLower(st.Name)
 	if settings.Constant(name) {
 		return &pgwire.Error{
@@ -84,15 +83,9 @@ func (p Place) set(st *sql.Set, out pgwire.RowWriter) error {
 		}
 		return nil
 	}
-	to := strings.Trim(st.Value, "'")
-	if one := settings.Fixed[name]; one != nil {
-		if slices.Contains(one, strings.ToLower(to)) {
-			return nil
-		}
-		return out.Notice(&pgwire.Error{
-			Severity: "WARNING", SQLState: "0A000",
-			Message: fmt.Sprintf("%s is always %s", name, p.Vars[name]), Hint: settings.Instead[name],
-		})
+	to, err := p.Vars.Checked(name, strings.Trim(st.Value, "'"))
+	if err != nil {
+		return err
 	}
 	if settings.IsTime(name) {
 		d, err := settings.ParseTime(name, to)

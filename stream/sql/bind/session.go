@@ -8,6 +8,7 @@ import (
 	"weir/stream/sql/parse"
 	"weir/stream/sql/scope"
 	"weir/stream/sql/statement"
+	"weir/stream/value"
 )
 
 // session binds the statements about the session itself.
@@ -87,6 +88,14 @@ func (b *Binder) set(s *ast.VariableSetStmt) (statement.Statement, error) {
 		text, ok := scope.SettingText(n)
 		if !ok {
 			return nil, b.Unsupported(b.Raw.Offset, "this value of a setting is", "")
+		}
+		if cast, ok := n.(*ast.TypeCast); ok && out.Name == value.TimeZone {
+			mods, _ := b.Typmods(cast.TypeName)
+			unit, _ := scope.IntervalField(mods)
+			if strings.Contains(text, ":") {
+				unit = ""
+			}
+			text = "INTERVAL '" + strings.TrimSpace(text+" "+unit) + "'"
 		}
 		if out.Name == "search_path" { // whose names may have commas
 			text = parse.QuoteIdent(text)

@@ -45,7 +45,7 @@ func (b *Binder) AddedColumn(r *catalog.Relation, n *ast.ColumnDef) (
 	}
 	given := value.Datum{}
 	if len(c.Default) > 0 {
-		e := b.DefaultOf(*c)
+		e := b.DefaultOf(r, *c)
 		d, ok := b.ConstantOf(e)
 		if !ok {
 			return e, true, nil

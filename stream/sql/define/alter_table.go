@@ -117,7 +117,7 @@ func (b *Binder) addColumn(r *catalog.Relation, n *ast.ColumnDef, missingOK bool
 		}
 	}
 	if len(c.Default) > 0 {
-		fill, err := expr.EvalRow(b.DefaultOf(*c), nil, b.Env())
+		fill, err := expr.EvalRow(b.DefaultOf(r, *c), nil, b.Env())
 		if err != nil {
 			return b.At(at, err)
 		}

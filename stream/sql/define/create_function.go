@@ -217,6 +217,7 @@ func (b *Binder) functionBody(f *catalog.Function, text string, tree ast.Node) e
 		perr.Detail = "Actual return type is " + s.Type().String() + "."
 		return perr
 	}
+	b.SettingUses = append(b.SettingUses, sub.SettingUses...)
 	types := make([]value.Type, len(f.Args))
 	for i, a := range f.Args {
 		types[i] = a.Type
@@ -234,7 +235,11 @@ func (b *Binder) functionBody(f *catalog.Function, text string, tree ast.Node) e
 
 // selectBody parses a body that is a text: one SELECT of one expression, and nothing else.
 func (b *Binder) selectBody(f *catalog.Function, text string) (ast.Node, *parse.Raw, error) {
-	raws, err := parse.ParseAs(text, b.Options.Former, b.Meter)
+	dialect := parse.NoSettings
+	if b.Options.Former {
+		dialect = parse.Former
+	}
+	raws, err := parse.ParseAs(text, dialect, b.Meter)
 	if err != nil {
 		return nil, nil, b.inFunction(f, err)
 	}

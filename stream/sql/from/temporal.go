@@ -186,9 +186,14 @@ func (b *Binder) unwindTime(c comparison, at int) (comparison, bool, error) {
 	if !ok || len(call.Args) == 0 {
 		return c, false, nil
 	}
+	local := call != call.WithoutSettings()
+	call = call.WithoutSettings()
 	op, _, _ := strings.Cut(string(call.Fn), "(")
 	if op == "cast" { // between timestamp kinds, which are one instant in UTC; or to its day
 		c.left = call.Args[0]
+		if err := b.inZoneOf(&c, local, at); err != nil {
+			return c, false, err
+		}
 		if call.T.Kind == value.Date {
 			return b.wholeDays(c, at)
 		}
@@ -303,4 +308,20 @@ func (b *Binder) NoNow(n plan.Node) error {
 		}
 	})
 	return fault
+}
+
+// inZoneOf makes a local time on the right an instant, once a cast is off the left side that made
+// a local time of now(). local: the cast was in the session's zone, else in UTC.
+func (b *Binder) inZoneOf(c *comparison, local bool, at int) (err error) {
+	if b.Options.Settings.Zone() == nil || c.left.Type().Kind != value.TimestampTZ ||
+		c.right.Type().Kind != value.Timestamp {
+		return nil
+	}
+	right := scope.Scalar{Expr: c.right, At: at}
+	if local {
+		c.right, err = b.CastTo(right, c.left.Type(), true)
+	} else {
+		c.right, err = b.InUTC(right, value.TimestampTZ)
+	}
+	return err
 }

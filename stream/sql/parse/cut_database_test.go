@@ -36,7 +36,7 @@ func TestThreePartsNameOneRelation(t *testing.T) {
 		if len(raws[0].Text) != len(c.text) {
 			t.Errorf("%s: positions moved: %q", c.text, raws[0].Text)
 		}
-		if sent, err := ParseAs(raws[0].Text, true, nil); err != nil || sent[0].Canonical != c.plain {
+		if sent, err := ParseAs(raws[0].Text, Former, nil); err != nil || sent[0].Canonical != c.plain {
 			t.Errorf("%s: sent to a network of version 1 it is %v, %v", c.text, sent, err)
 		}
 	}
@@ -77,7 +77,7 @@ func TestEscapedV(t *testing.T) {
 
 // TestVersion1ReadsAsTheGrammar: validators of version 1 take a statement as they always did.
 func TestVersion1ReadsAsTheGrammar(t *testing.T) {
-	raws, err := ParseAs(`DELETE FROM n1.public.n2 WHERE a = E'\v'`, true, nil)
+	raws, err := ParseAs(`DELETE FROM n1.public.n2 WHERE a = E'\v'`, Former, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

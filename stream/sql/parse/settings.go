@@ -46,3 +46,12 @@ func cutSettings(source string, toks []token) (s *value.Settings, rest []token, 
 		}
 	}
 }
+
+// SettingsOf returns the settings that the first statement of a text names for itself.
+func SettingsOf(text string) value.Settings {
+	toks, _ := lex(text)
+	if s, _, _ := cutSettings(text, toks); s != nil {
+		return *s
+	}
+	return value.Settings{}
+}

@@ -4,6 +4,9 @@ package parse
 // relations of their names. ok is false for a text that has no place for them.
 func With(text, ctes string) (out string, ok bool) {
 	toks, err := lex(text)
+	if err == nil {
+		_, toks, err = cutSettings(text, toks)
+	}
 	if err != nil || len(toks) == 0 {
 		return "", false
 	}

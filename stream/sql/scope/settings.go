@@ -32,7 +32,7 @@ type written struct {
 
 // Wrote remembers the syntax of a scalar, for statement.SettingUse.
 func (b *Binder) Wrote(n ast.Node, s Scalar) {
-	if b.Options.SessionZones || !b.tracing() {
+	if !b.Options.Syntax {
 		return
 	}
 	if b.syntax == nil {
@@ -67,8 +67,7 @@ func (b *Binder) finite(d value.Datum) error {
 	if b.Options.SessionZones || !d.HasInfinite() {
 		return nil
 	}
-	return value.Errorf(value.StateUnsupported,
-		"writing infinite dates and timestamps needs protocol version 3")
+	return value.ErrInfinite
 }
 
 // Localized returns a call as the settings make it. args are the scalars that it was made of, if
@@ -195,7 +194,7 @@ func (b *Binder) castTimeTZ(s Scalar) (expr.Expr, error) {
 // Versions 1 and 2 stored ordinary calls, and AT TIME ZONE 'UTC' as a cast. Where a definition has
 // that clause its casts between the timestamp types therefore stay in UTC.
 func (b *Binder) Adopted(e expr.Expr, definition string) expr.Expr {
-	if !b.Options.SessionZones && !b.tracing() {
+	if !b.Options.SessionZones && !b.tracing() || definition == "" { // the node's own functions
 		return e
 	}
 	return expr.Rewrite(e, func(e expr.Expr) expr.Expr {

@@ -17,6 +17,8 @@ type Options struct {
 	// Settings are those of the session: its time zone, DateStyle and so on. SET STATEMENT in the
 	// text replaces them.
 	Settings value.Settings
+	// Syntax: Info.SettingUses have the syntax of their arguments.
+	Syntax bool
 	// Role owns what the statement creates.
 	Role string
 	// LateRows: a stream that the statement creates shows its late rows.

@@ -1,0 +1,47 @@
+package session
+
+import (
+	"weir/node/pgcatalog"
+	"weir/node/session/kind"
+	"weir/node/session/shape"
+	"weir/stream/sql"
+	"weir/stream/sql/explicit"
+	"weir/stream/value"
+)
+
+// outgoing is the text of a prepared statement for validators, with the values of its parameters.
+func (s *session) outgoing(p *prepared, b *bound, args []value.Datum) (string, error) {
+	text, err := inlined(p, args)
+	if err != nil {
+		return "", err
+	}
+	return s.withSettings(b.state, b.stmt, text)
+}
+
+// withSettings makes validators read the text of a statement as the session has bound it. From
+// version 3 on they get the settings with it; before, the text must not depend on any.
+func (s *session) withSettings(state State, stmt sql.Statement, text string) (string, error) {
+	info := stmt.Common()
+	bind := func(text string) (sql.Statement, error) {
+		raws, err := shape.Parse(text)
+		if err != nil {
+			return nil, err
+		}
+		raws[0].Settings = &info.Settings
+		b, err := s.bindOver(state, &raws[0], sql.Options{Syntax: true}, pgcatalog.Transactions{})
+		if err != nil {
+			return nil, err
+		}
+		return b.stmt, nil
+	}
+	var err error
+	switch travel := state.TxLimits().Rules.SessionZones; {
+	case !travel && len(info.SettingUses) == 0:
+		return text, nil
+	case !travel:
+		return explicit.Statement(text, kind.Defines(stmt), bind)
+	case len(info.SettingUses) > 0 && kind.Defines(stmt): // its text is stored, and shown to others
+		text, err = explicit.Literals(text, bind)
+	}
+	return sql.WithSettings(text, info.Settings), err
+}
