@@ -56,8 +56,9 @@ func (e *evaluator) pairs(op int, n *plan.Join, l, r Row) bool {
 			return false
 		}
 		gap := value.Int128FromInt64(x.I).Sub(value.Int128FromInt64(y.I))
-		if b.Low != plan.NoLow && gap.Cmp(value.Int128FromInt64(b.Low)) < 0 ||
-			b.High != plan.NoHigh && gap.Cmp(value.Int128FromInt64(b.High)) > 0 {
+		outside := b.Low != plan.NoLow && gap.Cmp(value.Int128FromInt64(b.Low)) < 0 ||
+			b.High != plan.NoHigh && gap.Cmp(value.Int128FromInt64(b.High)) > 0
+		if outside && (x.Infinite() == 0 || x.I != y.I) {
 			return false
 		}
 	}

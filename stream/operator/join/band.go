@@ -38,6 +38,16 @@ func (b *Band) bucket(keys int) int64 {
 // timeReach is what rows at a time t may pair with on the other side: times t+low to t+high.
 type timeReach struct{ low, high int64 }
 
+// from returns the times that a row at time t reaches. An infinite time moved by an interval stays
+// what it is, so it also reaches itself.
+func (r timeReach) from(t int64) (lo, hi int64) {
+	lo, hi = saturatingAdd(t, r.low), saturatingAdd(t, r.high)
+	if value.NewTimestamp(t).Infinite() != 0 {
+		return min(lo, t), max(hi, t)
+	}
+	return lo, hi
+}
+
 // reach returns the reach of the left rows, or of the right ones.
 func (b *Band) reach(right bool) timeReach {
 	if right {
@@ -147,7 +157,8 @@ func (s *side) pass(
 		if w.start(group); s.bucket != 0 {
 			w.startBucket(floorDiv(t, s.bucket)+off, group)
 		}
-		return w.at(saturatingAdd(t, r.low))
+		lo, _ := r.from(t)
+		return w.at(lo)
 	})
 	var last []byte
 	from, to := int64(math.MinInt64), int64(math.MaxInt64) // of the bucket
@@ -164,7 +175,8 @@ func (s *side) pass(
 				w.startBucket(b, group)
 			}
 		}
-		w.slide(max(saturatingAdd(t, r.low), from), min(saturatingAdd(t, r.high), to))
+		lo, hi := r.from(t)
+		w.slide(max(lo, from), min(hi, to))
 		visit(at, w.lo, w.hi, first)
 	}
 }

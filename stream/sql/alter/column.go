@@ -219,7 +219,9 @@ func (c *change) retype(i int, t value.Type) error {
 		bytes.Equal(was.Default, expr.AppendExpr(nil, sequence.Default(seq.ID, was.Type))) {
 		source = sequence.Default(seq.ID, value.Of(value.Int8)) // without the cast to the old type
 	}
+	c.InDefault = !was.Computed
 	e, err := c.Assign(scope.Scalar{Expr: source}, t)
+	c.InDefault = false
 	if err != nil {
 		return c.Errorf(c.at, scope.StateMismatch,
 			"default for column %q cannot be cast automatically to type %s", col.Name, t)

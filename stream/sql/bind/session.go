@@ -103,6 +103,8 @@ func (b *Binder) set(s *ast.VariableSetStmt) (statement.Statement, error) {
 		list = append(list, text)
 	}
 	out.Value = strings.Join(list, ", ")
+	out.Reset = out.Name == value.TimeZone &&
+		(strings.EqualFold(out.Value, "local") || strings.EqualFold(out.Value, "default"))
 	return out, nil
 }
 

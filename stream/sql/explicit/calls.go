@@ -178,7 +178,10 @@ func (e *editor) extent(n ast.Node) (lo, hi int, ok bool) {
 	}
 	first, last := len(e.toks), -1
 	parse.Visit(n, func(n ast.Node) bool {
-		if n.Location() > 0 {
+		if _, named := n.(*ast.TypeName); named { // the places of casts are guesses
+			return false
+		}
+		if _, cast := n.(*ast.TypeCast); !cast && n.Location() > 0 {
 			i := e.tokenAt(n.Location())
 			first, last = min(first, i), max(last, i)
 		}

@@ -1,0 +1,11 @@
+SET TIME ZONE 'UTC';
+SET TIME ZONE 'europe/berlin';
+SET timezone = 'Asia/Shanghai'; SET datestyle = 'ISO, DMY'; SET intervalstyle = iso_8601;
+SET TIME ZONE 'America/New_York'; SET datestyle = SQL; SET intervalstyle = sql_standard;
+SET TIME ZONE 'America/Sao_Paulo'; SET datestyle = German; SET intervalstyle = postgres_verbose;
+SET TIME ZONE 'Australia/Lord_Howe'; SET datestyle = Postgres, DMY; SET bytea_output = 'escape';
+SET TIME ZONE 'GMT+08:00'; SET datestyle = Postgres, YMD; SET extra_float_digits = 0;
+SET TIME ZONE -3.5; SET datestyle = 'SQL, European'; SET extra_float_digits = -10;
+SET TIME ZONE INTERVAL '+05:45' HOUR TO MINUTE;
+SET TIME ZONE 'CET-1CEST,M3.5.0,M10.5.0/3';
+SET TIME ZONE 'GMT'; SET datestyle = SQL;

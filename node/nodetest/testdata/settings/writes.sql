@@ -1,0 +1,28 @@
+-- Networks of version 2 store the same rows.
+SET TIME ZONE 'Europe/Berlin'; SET datestyle = 'ISO, DMY';
+CREATE TABLE w (id int PRIMARY KEY, tz timestamptz DEFAULT '01.02.2026 10:00', ts timestamp, d date, made timestamp DEFAULT now(), day date DEFAULT current_date, at timestamptz DEFAULT now());
+INSERT INTO w (id, tz, ts, d) VALUES (1, '2026-03-01 00:30', '03.04.2026 05:06', '03.04.2026'), (2, timestamp '2026-07-01 00:30', timestamptz '2026-07-01 23:30Z', '2026-07-01 23:30Z'::timestamptz);
+INSERT INTO w (id, tz, made) VALUES (3, date '2026-10-25', DEFAULT) RETURNING tz;
+INSERT INTO w (id, tz) VALUES (4, CAST('2026-03-29 02:30' AS timestamp without time zone)), (5, DEFAULT);
+SET TIME ZONE 'Pacific/Kiritimati';
+INSERT INTO w (id, ts, d) VALUES (6, localtimestamp, current_date);
+SELECT made = at::timestamp, day = at::date, ts = made, d = day FROM w WHERE id = 6;
+UPDATE w SET ts = now(), at = now() WHERE id = 6;
+SELECT ts = at::timestamp FROM w WHERE id = 6;
+DELETE FROM w WHERE id = 6 AND at > now() - interval '1 day' AND at::date >= current_date - 1;
+SET TIME ZONE 'Europe/Berlin';
+SELECT id, made = at::timestamp, day = at::date FROM w ORDER BY id;
+BEGIN;
+UPDATE w SET tz = (tz) + interval '1 day', ts = date_trunc('day', tz) WHERE tz BETWEEN date '2026-10-25' AND '26.10.2026';
+UPDATE w SET d = w.tz WHERE extract(hour FROM tz) = 3 AND to_char(tz, 'DD') = '29';
+INSERT INTO w (id, tz) VALUES (1, '2026-05-01 00:00') ON CONFLICT (id) DO UPDATE SET ts = excluded.tz;
+COMMIT;
+SET TIME ZONE 'GMT-08:00';
+INSERT INTO w (id, tz) VALUES (7, '2026-03-01 07:00'::timestamp);
+CREATE VIEW since AS SELECT id FROM w WHERE tz >= '01.03.2026 07:30';
+CREATE TEMP TABLE scratch (t timestamp);
+INSERT INTO scratch VALUES ('2026-06-01 12:00');
+UPDATE w SET tz = s.t FROM scratch s WHERE id = 5;
+RESET ALL;
+SELECT id, tz, ts, d FROM w ORDER BY id;
+SELECT * FROM since ORDER BY id;
