@@ -9,7 +9,14 @@ import (
 
 // Parse reads a path. Errors are 42601, 22P02 for an empty text, 2201B for a bad regular
 // expression, 0A000 for datetime() and the flag x, and those of the limits.
-func Parse(text string) (*Path, *value.Error) {
+func Parse(text string) (*Path, *value.Error) { return parse(text, regex.Compile) }
+
+// ParseUnicode is Parse with the character classes and the case mapping of Unicode in like_regex.
+func ParseUnicode(text string) (*Path, *value.Error) { return parse(text, regex.CompileUnicode) }
+
+type regexCompiler func(pattern, flags string) (*regex.Regexp, *value.Error)
+
+func parse(text string, compile regexCompiler) (*Path, *value.Error) {
 	if len(text) > MaxPath {
 		return nil, value.Errorf(value.StateTooLarge, "a path is longer than %d bytes", MaxPath)
 	}
@@ -23,7 +30,7 @@ func Parse(text string) (*Path, *value.Error) {
 	if len(tokens) == 1 {
 		return nil, value.Errorf(value.StateBadText, "invalid input syntax for type jsonpath: %q", text)
 	}
-	p := &parser{tokens: tokens}
+	p := &parser{tokens: tokens, compile: compile}
 	path := &Path{}
 	if p.keyword("strict") {
 		path.strict = true
@@ -41,6 +48,7 @@ func Parse(text string) (*Path, *value.Error) {
 
 // parser is a recursive descent over the grammar of PostgreSQL's jsonpath_gram.y.
 type parser struct {
+	compile    regexCompiler
 	tokens     []token
 	at         int
 	depth      int
@@ -207,7 +215,7 @@ func (p *parser) regex(left *node) (*node, *value.Error) {
 	if err != nil {
 		return nil, err
 	}
-	re, err := regex.Compile(t.text, own)
+	re, err := p.compile(t.text, own)
 	return &node{kind: kRegex, args: []*node{left}, re: re}, err
 }
 

@@ -30,10 +30,11 @@ func (p *parser) bracket() *node {
 			return &node{}
 		}
 	}
-	if p.o.fold {
+	if p.o.fold && !p.unicode {
 		c.fold()
 	}
 	c.settle()
+	c.seal()
 	if negated {
 		c = c.negated()
 		if p.o.dotLines {
@@ -50,9 +51,15 @@ func (p *parser) member(c *class, first bool) {
 		return
 	}
 	if !p.has("-") || p.has("-]") {
-		if isSet {
+		switch {
+		case set.unicode != nil:
+			c.addClass(class{ascii: set.ascii})
+			c.addTables(set.unicode)
+		case isSet:
 			c.addClass(set)
-		} else {
+		case p.unicode && p.o.fold:
+			c.addCases(lo)
+		default:
 			c.add(lo, lo)
 		}
 		return
@@ -69,7 +76,11 @@ func (p *parser) member(c *class, first bool) {
 	if p.err != nil {
 		return
 	}
-	c.add(lo, hi)
+	if p.unicode && p.o.fold {
+		c.addFoldedRange(lo, hi)
+	} else {
+		c.add(lo, hi)
+	}
 }
 
 // member1 reads a character or a class. A minus stands only first, last or as the end of a range.
@@ -84,7 +95,7 @@ func (p *parser) member1(c *class, first bool) (r rune, set class, isSet bool) {
 			p.fail(malformed("brackets [] not balanced"))
 			return 0, set, false
 		}
-		set, ok := namedClass(p.s[p.pos : p.pos+i])
+		set, ok := p.namedClass(p.s[p.pos : p.pos+i])
 		if !ok {
 			p.fail(malformed("invalid character class")) // and stands at the end
 			return 0, set, true

@@ -9,6 +9,8 @@ import (
 type class struct {
 	ascii  [2]uint64
 	ranges []span // of characters from 128 on
+	// unicode, if it is set, decides about characters from 128 on, and ranges has all of them.
+	unicode *unicodeSet
 }
 
 type span struct{ lo, hi rune }
@@ -16,6 +18,9 @@ type span struct{ lo, hi rune }
 func (c *class) has(r rune) bool {
 	if r < utf8.RuneSelf {
 		return c.ascii[r>>6]>>(uint(r)&63)&1 != 0
+	}
+	if c.unicode != nil {
+		return c.unicode.has(r)
 	}
 	_, found := slices.BinarySearchFunc(c.ranges, r, func(s span, r rune) int {
 		switch {
@@ -61,6 +66,12 @@ func (c *class) settle() {
 // negated returns the complement of a settled class.
 func (c class) negated() class {
 	out := class{ascii: [2]uint64{^c.ascii[0], ^c.ascii[1]}}
+	if c.unicode != nil {
+		u := *c.unicode
+		u.negated = !u.negated
+		out.ranges, out.unicode = beyondASCII(), &u
+		return out
+	}
 	next := rune(utf8.RuneSelf)
 	for _, s := range c.ranges {
 		if s.lo > next {
@@ -91,8 +102,8 @@ func classOf(ranges ...rune) class {
 	return c
 }
 
-// namedClass is [:name:] in the C locale.
-func namedClass(name string) (class, bool) {
+// asciiClass is [:name:] in the C locale.
+func asciiClass(name string) (class, bool) {
 	switch name {
 	case "alpha":
 		return classOf('A', 'Z', 'a', 'z'), true

@@ -1,5 +1,5 @@
-// Package regex has PostgreSQL's advanced regular expressions (chapter 9.7.3 of its manual, under
-// the C collation), without back-references and look-around.
+// Package regex has PostgreSQL's advanced regular expressions (chapter 9.7.3 of its manual),
+// without back-references and look-around.
 //
 //	Compile   text, flags -> Regexp: a tree of what can be captured over one program
 //	Match     is there a match at all: one pass over the text
@@ -8,5 +8,6 @@
 //
 // A match costs text times program in the worst case and no expression makes it cost more than
 // MaxSteps, beyond which it is an error. The code depends on no library whose version could
-// change an answer, and on no table of Unicode: letters, digits and case are those of ASCII.
+// change an answer. Letters and their case are those of ASCII for Compile, as in PostgreSQL's
+// locale C, and those of package ctype for CompileUnicode, as in C.UTF-8.
 package regex

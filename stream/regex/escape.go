@@ -44,7 +44,7 @@ func (p *parser) escape() *node {
 
 func (p *parser) classEscape(c byte) *node {
 	name := map[byte]string{'d': "digit", 's': "space", 'w': "word"}[c|0x20]
-	set, _ := namedClass(name)
+	set, _ := p.namedClass(name)
 	if c&0x20 == 0 {
 		set = set.negated()
 	}

@@ -239,8 +239,7 @@ func (m *Matcher) holds(a assertion, pos int) bool {
 	case atLineEnd:
 		return pos == len(m.text) || m.text[pos] == '\n'
 	}
-	before := pos > 0 && isWord(m.text[pos-1])
-	after := pos < len(m.text) && isWord(m.text[pos])
+	before, after := m.wordAround(pos)
 	switch a {
 	case atWordStart:
 		return !before && after

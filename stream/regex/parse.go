@@ -73,6 +73,8 @@ type parser struct {
 	last   rune // the character that escape read, if single
 	single bool
 	err    *value.Error
+
+	unicode bool // see CompileUnicode
 }
 
 func (p *parser) fail(err *value.Error) {
@@ -179,6 +181,8 @@ func (p *parser) skip() {
 		switch c := p.s[p.pos]; {
 		case p.o.expanded && (c == ' ' || c >= '\t' && c <= '\r'):
 			p.pos++
+		case p.o.expanded && p.atUnicodeSpace():
+			p.next()
 		case p.o.expanded && c == '#':
 			for p.more() && p.s[p.pos] != '\n' {
 				p.pos++
@@ -242,6 +246,11 @@ func (p *parser) atom() *node {
 // char matches one character.
 func (p *parser) char(r rune) *node {
 	var c class
+	if p.unicode && p.o.fold {
+		c.addCases(r)
+		c.settle()
+		return leaf(c)
+	}
 	c.add(r, r)
 	if p.o.fold {
 		c.fold()

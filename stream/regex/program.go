@@ -44,6 +44,7 @@ type Regexp struct {
 	root         *node
 	prog         []instruction
 	groups       int
+	unicode      bool      // see CompileUnicode
 	literal      string    // that the whole pattern is; "" if it is more or empty
 	first        *class    // the characters that a match can start with; nil: any place
 	starts       [256]bool // the bytes with which one of first can start
@@ -59,21 +60,29 @@ func (re *Regexp) Groups() int { return re.groups }
 // a malformed pattern, 22023 for an unknown flag, 0A000 for back-references and look-around,
 // 54000 and 54001 beyond the limits.
 func Compile(pattern, flags string) (*Regexp, *value.Error) {
-	p := &parser{s: pattern}
+	return compilePattern(&parser{s: pattern}, flags)
+}
+
+// CompileUnicode is Compile with the character classes and the case mapping of Unicode.
+func CompileUnicode(pattern, flags string) (*Regexp, *value.Error) {
+	return compilePattern(&parser{s: pattern, unicode: true}, flags)
+}
+
+func compilePattern(p *parser, flags string) (*Regexp, *value.Error) {
 	for i, r := range flags {
 		if r >= utf8.RuneSelf || !p.o.set(flags[i]) {
 			return nil, value.Errorf(value.StateBadParameter,
 				"invalid regular expression option: %q", string(r))
 		}
 	}
-	if len(pattern) > MaxPattern {
+	if len(p.s) > MaxPattern {
 		return nil, errPattern
 	}
 	root := p.parse()
 	if p.err != nil {
 		return nil, p.err
 	}
-	re := &Regexp{root: root, groups: p.groups}
+	re := &Regexp{root: root, groups: p.groups, unicode: p.unicode}
 	if !re.compile(root) {
 		return nil, errProgram
 	}
