@@ -32,7 +32,7 @@ func (w *Writer) ChangeAt(
 
 // encode makes the payload of a batch.
 func (w *Writer) encode(ops []row.Op, cols []*value.Vec, rows int) []byte {
-	format := tx.RowFormat(w.signer.rules)
+	format, cols := tx.RowFormat(w.signer.rules), tx.AcceptedNumbers(w.signer.rules, cols)
 	if !w.schema.IsTable() {
 		return format.Payload(cols, rows)
 	}

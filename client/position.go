@@ -52,7 +52,7 @@ type Unplaced struct {
 func (u *Unplaced) EndsWith(cols []*value.Vec) bool {
 	for version := rules.First; version <= rules.Newest; version++ {
 		by := rules.For(version)
-		spec := tx.Spec{Payload: tx.RowFormat(by).Payload(cols, cols[0].Len())}
+		spec := tx.Spec{Payload: tx.RowFormat(by).Payload(tx.AcceptedNumbers(by, cols), cols[0].Len())}
 		if spec.Pack(by); sha256.Sum256(spec.Payload) == u.Last {
 			return true
 		}

@@ -66,7 +66,7 @@ func Open(s *staged.State, op *weirv1.Stage, payload []byte) (*Part, *tx.Reject)
 		}
 	}
 	p := &Part{load: l, op: op, bytes: uint64(len(payload))}
-	return p, p.decode(payload, s.X.Rules.SessionZones)
+	return p, p.decode(s, payload)
 }
 
 // Changed refuses rows that were judged by a definition that their table has not any more.
@@ -137,15 +137,16 @@ func defined(s *staged.State, op *weirv1.Stage) (*catalog.Relation, *tx.Reject) 
 	return &def, nil
 }
 
-// decode reads the columns that the payload has. infinite: the rules know infinite times.
-func (p *Part) decode(payload []byte, infinite bool) *tx.Reject {
+// decode reads the columns that the payload has.
+func (p *Part) decode(s *staged.State, payload []byte) *tx.Reject {
 	def, given := p.load.Def, p.given()
 	types := make([]value.Type, len(given))
 	for i, c := range given {
 		types[i] = def.Columns[c].Type
 	}
 	cols, n, err := row.DecodePayload(types, payload, int(p.op.GetRows()))
-	if err != nil || !infinite && slices.ContainsFunc(cols, (*value.Vec).HasInfinite) {
+	if err != nil || tx.RefusesNumbers(s.X.Rules, cols) ||
+		!s.X.Rules.SessionZones && slices.ContainsFunc(cols, (*value.Vec).HasInfinite) {
 		return tx.Rejectf(tx.CodeBadPayload, "the payload cannot be decoded as rows of %q", def.Name)
 	}
 	if n != int(p.op.GetRows()) {

@@ -28,9 +28,10 @@ func (b *Block) unpack(t *tx.Tx, in *tx.Batch) ([]byte, *tx.Reject) {
 }
 
 // strange reports whether a payload with these rows has what the rules do not know: another format,
-// wide numbers in a jsonb, or infinite times.
+// numbers in a jsonb that are wide or have trailing zeros, or infinite times.
 func (b *Block) strange(raw []byte, cols []*value.Vec) bool {
 	return !b.packs() && row.FormatOf(raw) != row.Format1 ||
 		!b.x.Rules.Exact && slices.ContainsFunc(cols, (*value.Vec).HasWideJSON) ||
+		tx.RefusesNumbers(b.x.Rules, cols) ||
 		!b.x.Rules.SessionZones && slices.ContainsFunc(cols, (*value.Vec).HasInfinite)
 }

@@ -1,6 +1,7 @@
 package tx
 
 import (
+	"slices"
 	"sync"
 
 	"github.com/klauspost/compress/zstd"
@@ -48,9 +49,28 @@ func RowFormat(by rules.Rules) row.Format {
 	return row.Format1
 }
 
+// RefusesNumbers reports whether rows have a jsonb with trailing zeros and the network takes none:
+// to versions 1 and 2 such a payload is malformed.
+func RefusesNumbers(by rules.Rules, cols []*value.Vec) bool {
+	return !by.ExactValues && slices.ContainsFunc(cols, (*value.Vec).HasScaledJSON)
+}
+
+// AcceptedNumbers returns rows without the trailing zeros that a network refuses.
+func AcceptedNumbers(by rules.Rules, cols []*value.Vec) []*value.Vec {
+	if !RefusesNumbers(by, cols) {
+		return cols
+	}
+	out := make([]*value.Vec, len(cols))
+	for i, v := range cols {
+		out[i] = v.TrimJSON()
+	}
+	return out
+}
+
 // SetRows makes the payload of an Append, packed, for who has measured its rows in format 1: it is
 // at most 1/256 longer than that. Format 2 is longer for a few rows, and for times out of order.
 func (s *Spec) SetRows(by rules.Rules, cols []*value.Vec, n int) {
+	cols = AcceptedNumbers(by, cols)
 	s.Payload = row.EncodePayload(cols, n)
 	if by.PackedBodies {
 		if b := row.Format2.Payload(cols, n); len(b) <= len(s.Payload)+len(s.Payload)/256 {

@@ -109,7 +109,7 @@ func Parse(storage uint64, text string, t value.Type) (value.Datum, *value.Error
 	if storage == 0 {
 		return value.Parse(text, t)
 	}
-	return value.ParseWide(text, t)
+	return value.ParseExact(text, t)
 }
 
 func parse(text string, t value.Type) (value.Datum, string) {

@@ -152,7 +152,13 @@ func rowKey(p *access.Path, def *catalog.Relation, en *proof.Entry, vals []value
 			parts = append(parts, vals[k])
 		}
 	}
-	key = row.StoredKey(row.AppendKeyDatums(nil, parts))
+	key = row.AppendKeyDatums(nil, parts)
+	if len(def.Key) == 0 && def.ExactValues() {
+		for i, d := range vals {
+			key = row.AppendForm(key, i, def.Columns[i].Type, d)
+		}
+	}
+	key = row.StoredKey(key)
 	return key, bytes.Equal(en.Key, index.AppendKeyDatums(nil, p.Index, vals, key))
 }
 

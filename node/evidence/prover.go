@@ -43,6 +43,12 @@ func (p *Prover) Prove(ctx context.Context, snap *app.Snapshot, st *sql.Select, 
 	file []byte, err error,
 ) {
 	defer app.Recover(&err)
+	if st.Collates {
+		return nil, &api.Error{
+			SQLState: "0A000", Message: "a query with the collation of a language cannot be proven",
+			Hint: "Prove it without COLLATE.",
+		}
+	}
 	e, err := Of(snap, st, text)
 	if err != nil {
 		return nil, tooLarge(err)

@@ -15,7 +15,7 @@ import (
 	"weir/node/pgwire/format"
 )
 
-// Config says what a server serves. A nil ParseText is value.ParseWide; Version follows "Weir" in
+// Config says what a server serves. A nil ParseText is value.ParseExact; Version follows "Weir" in
 // server_version; a nil Logger discards.
 type Config struct {
 	Backend   Backend

@@ -9,6 +9,7 @@ import (
 
 	txsql "weir/app/statement"
 	"weir/app/tx"
+	_ "weir/node/collation" // for sql.Options.Collations
 	"weir/node/notify"
 	"weir/node/pgcatalog"
 	"weir/node/pgwire"
@@ -211,6 +212,7 @@ func (s *session) bindOver(
 	o.Programs, o.Temporary = rules.Programs, rules.Programs && s.role != ""
 	if o.Features = txsql.Features(rules); raw.ReadOnly() {
 		o.Features = sql.AllFeatures() // where validators replay a query, they bind its text themselves
+		o.Collations = true
 	}
 	o.StrictStatements = true // refuse here what validators of earlier versions would get wrong
 	o.Settings = s.vars.Formats()

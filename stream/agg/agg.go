@@ -64,20 +64,4 @@ func (c Call) SumsRows() bool { return c.Func == aggregates.CountStar && c.Filte
 
 // Variable reports whether equal values of a type can have different representations: 1.0 and
 // 1.00, 0 and -0, '1 month' and '30 days'.
-func Variable(t value.Type) bool {
-	switch t.Kind {
-	case value.Numeric:
-		return t.Precision == 0
-	case value.Interval, value.Float4, value.Float8:
-		return true
-	case value.Record:
-		for f := range t.EachField() {
-			if Variable(f.Type) {
-				return true
-			}
-		}
-	case value.Array:
-		return Variable(value.Type{Kind: t.Elem, Precision: t.Precision, Scale: t.Scale})
-	}
-	return false
-}
+func Variable(t value.Type) bool { return t.Variable() }

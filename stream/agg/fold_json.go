@@ -69,12 +69,14 @@ func jsonbObjectAgg(_ Call, cols []*value.Vec, weights []int64) (value.Datum, *v
 	return newJSON(append(out, '}'), cols[1].Type)
 }
 
-// newJSON makes a jsonb of JSON text with values of type t. Floats are rounded to numerics: queries
-// that keep them hand on a jsonb.
+// newJSON makes a jsonb of JSON text with values of type t. Floats are rounded to numerics, and
+// numerics lose trailing zeros: queries that keep either hand on a jsonb.
 func newJSON(text []byte, t value.Type) (value.Datum, *value.Error) {
 	parse := value.ParseWideJSON
 	if t.Kind.Class() == value.ClassFloat {
 		parse = value.ParseJSON
+	} else if t.Kind == value.JSONB {
+		parse = value.ParseExactJSON
 	}
 	s, err := parse(string(text))
 	switch {

@@ -25,6 +25,9 @@ type Order struct {
 	// Exact: equal values of different representations stand apart, and come back as they were.
 	// Otherwise they stand together, and come back in their canonical representation.
 	Exact bool
+	// Scaled: a row is treated as under Exact if a jsonb among its arguments has trailing zeros.
+	// Other rows keep the layout of protocol versions 1 and 2, which have no such values.
+	Scaled bool
 	// Carry: the arguments cannot be read from the key alone.
 	Carry bool
 }
@@ -44,7 +47,8 @@ func OrderOf(c Call, in []value.Type) Order {
 		o.Keys, o.Extra = []Key{{Col: c.Extra}}, true
 	}
 	if family != aggregates.Additive || !c.DistinctMatters() {
-		o.Exact = slices.ContainsFunc(o.Args, func(a int) bool { return Variable(in[a]) })
+		o.Exact = slices.ContainsFunc(o.Args, func(a int) bool { return in[a].VariableBesideJSONB() })
+		o.Scaled = !o.Exact && slices.ContainsFunc(o.Args, func(a int) bool { return in[a].HoldsJSONB() })
 	}
 	o.Carry = o.Exact || len(o.Keys) > 0
 	return o
@@ -67,7 +71,7 @@ func natural(keys []Key, args []int) bool {
 func (o Order) Equal(p Order) bool {
 	return slices.Equal(o.Keys, p.Keys) && slices.Equal(o.Args, p.Args) &&
 		o.Filter == p.Filter && o.Nulls == p.Nulls && o.Extra == p.Extra &&
-		o.Exact == p.Exact && o.Carry == p.Carry
+		o.Exact == p.Exact && o.Scaled == p.Scaled && o.Carry == p.Carry
 }
 
 // Takes reports whether row i takes part.
@@ -84,8 +88,14 @@ func (o Order) AppendKey(dst []byte, cols []*value.Vec, i int) []byte {
 	for _, a := range o.Args {
 		dst = row.AppendKeyColumn(dst, cols[a], i)
 	}
-	if o.Exact {
-		dst = o.appendRow(dst, cols, i)
+	return o.appendForm(dst, cols, i)
+}
+
+// appendForm appends what tells row i apart from equal rows.
+func (o Order) appendForm(dst []byte, cols []*value.Vec, i int) []byte {
+	scaled := func(a int) bool { return cols[a].HasScaledJSONAt(i) }
+	if o.Exact || o.Scaled && slices.ContainsFunc(o.Args, scaled) {
+		return o.appendRow(dst, cols, i)
 	}
 	return dst
 }
@@ -125,10 +135,7 @@ func (o Order) Compare(cols []*value.Vec, i, j int) int {
 			return c
 		}
 	}
-	if !o.Exact {
-		return 0
-	}
-	return bytes.Compare(o.appendRow(nil, cols, i), o.appendRow(nil, cols, j))
+	return bytes.Compare(o.appendForm(nil, cols, i), o.appendForm(nil, cols, j))
 }
 
 func sign(less bool) int {
@@ -143,6 +150,15 @@ func sign(less bool) int {
 func (o Order) DecodeInto(cols []*value.Vec, key, rest []byte) error {
 	if o.Carry {
 		return row.DecodeRowInto(cols, rest)
+	}
+	if o.Scaled {
+		types := make([]value.Type, len(cols))
+		for i, c := range cols {
+			types[i] = c.Type
+		}
+		if n, err := row.KeyLength(types, key); err == nil && n < len(key) {
+			return row.DecodeRowInto(cols, key[n:])
+		}
 	}
 	return row.DecodeKeyInto(cols, key)
 }

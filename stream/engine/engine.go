@@ -182,6 +182,7 @@ func (e *Engine) compile(def *catalog.Relation, p plan.Node) (*view, error) {
 	}
 	v.sink = operator.NewSink(def.Key, prog.Circuit.Types())
 	v.sink.Reuse, v.sink.LongKeys = e.cfg.Reuse, def.LongKeys()
+	v.sink.ExactValues = def.ExactValues()
 	v.errSink = operator.NewSink(operator.ErrorKey(), operator.ErrorTypes())
 	return v, nil
 }

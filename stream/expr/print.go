@@ -93,6 +93,7 @@ func (p printer) constant(e Const) {
 func (p printer) call(e *Call) {
 	e = e.WithoutSettings()
 	name, _, _ := strings.Cut(string(e.Fn), "(")
+	name = fn.Original(name)
 	written := library.Written(name)
 	if parts := strings.Split(written, "%s"); written != "" && len(parts) == len(e.Args)+1 {
 		p.WriteByte('(')
@@ -155,6 +156,7 @@ func overName(name string) (op, word string, ok bool) {
 			return "", "", false
 		}
 	}
+	base = fn.Original(base)
 	if op = library.Symbol(base); op == "" {
 		op = base
 	}

@@ -34,6 +34,8 @@ type SetForm struct {
 	Args []Shape
 	// Nullable: called with NULLs.
 	Nullable bool
+	// Hidden: found by its SetFunc, not by its name.
+	Hidden bool
 	// Columns gives the columns of the result for argument types that match args.
 	Columns func(args []value.Type) []SetColumn
 	// Rows calls emit for each row, in order; the slice is emit's to keep.

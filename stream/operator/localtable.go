@@ -58,7 +58,11 @@ func canonicalColumns(cols []*value.Vec, n int) []*value.Vec {
 	return out
 }
 
+// CanonicalVec returns the first n values of a column in their canonical representation.
 func CanonicalVec(c *value.Vec, n int) *value.Vec {
+	if c.Type.Kind == value.JSONB && n == c.Len() {
+		return c.TrimJSON()
+	}
 	v := value.NewVec(c.Type, n)
 	for i := range n {
 		v.AppendDatum(row.Canonical(c.Type, c.Datum(i)))

@@ -22,6 +22,7 @@ type Sink struct {
 	none  *batch.Batch // the delta of a step without rows
 	key   []int        // columns of the key; all columns if there is no key
 	types []value.Type
+	forms []int // without a key: the columns whose equal values can differ
 
 	// Reuse says that nobody reads the changes of a Write after the next one. New memory for them
 	// would be half of all garbage of a view that only grows, and in no cache.
@@ -29,7 +30,10 @@ type Sink struct {
 	// LongKeys stores a row with a key of any length, under row.StoredKey, and rows of up to
 	// row.MaxViewRowBytes.
 	LongKeys bool
-	last     sinkMemory
+	// ExactValues stores key columns as they are. Equal rows of different forms then have keys of
+	// their own, if the key is the whole row: see row.AppendForm.
+	ExactValues bool
+	last        sinkMemory
 }
 
 // sinkMemory is what a sink has needed for its last Write.
@@ -58,12 +62,15 @@ func (s *Sink) memory(n, size int) *sinkMemory {
 
 // NewSink returns a sink; an empty key means the whole row.
 func NewSink(key []int, types []value.Type) *Sink {
+	s := &Sink{key: key, types: types}
 	if len(key) == 0 {
-		for i := range types {
-			key = append(key, i)
+		for i, t := range types {
+			if s.key = append(s.key, i); t.Variable() {
+				s.forms = append(s.forms, i)
+			}
 		}
 	}
-	return &Sink{key: key, types: types}
+	return s
 }
 
 // Written is what one step does to a stored relation.
@@ -89,7 +96,9 @@ func (s *Sink) Write(b *batch.Batch, stored state.Reader, errs *Errors) Written 
 		}
 		return Written{Delta: s.none}
 	}
-	b = s.canonical(b)
+	if !s.ExactValues {
+		b = s.canonical(b)
+	}
 	widest, size := row.Bounds(b.Cols, b.Len)
 	m := s.memory(b.Len, size)
 	e := &m.entries
@@ -145,6 +154,11 @@ func (s *Sink) entries(e *Entries, b *batch.Batch, errs *Errors, widest int) {
 	for i := range b.Len {
 		start := len(e.Arena)
 		e.Arena = keys.AppendKey(append(e.Arena, row.KeyTag), i)
+		if s.ExactValues {
+			for _, c := range s.forms {
+				e.Arena = row.AppendForm(e.Arena, c, s.types[c], b.Cols[c].Datum(i))
+			}
+		}
 		if s.LongKeys && len(e.Arena)-start > row.KeyPrefixBytes {
 			e.Arena = append(e.Arena[:start], row.StoredKey(e.Arena[start:])...)
 		}

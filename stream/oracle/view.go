@@ -4,6 +4,7 @@ import (
 	"math"
 	"slices"
 
+	"weir/stream/catalog"
 	"weir/stream/plan"
 	"weir/stream/row"
 	"weir/stream/value"
@@ -18,15 +19,16 @@ type View struct {
 // EvalView evaluates a plan as a view with the given key (none: the whole row): key columns are
 // canonical, and rows over the limits of keys and rows are errors (54000) of operator 0, "row".
 func EvalView(n plan.Node, key []int, in Input) View {
-	return evalView(n, key, in, row.MaxKey, row.MaxRow)
+	return EvalViewOf(&catalog.Relation{Key: key}, n, in)
 }
 
-// EvalLongKeysView is EvalView for a view that stores keys of any length.
-func EvalLongKeysView(n plan.Node, key []int, in Input) View {
-	return evalView(n, key, in, math.MaxInt, row.MaxViewRowBytes)
-}
-
-func evalView(n plan.Node, key []int, in Input, maxKey, maxRow int) View {
+// EvalViewOf is EvalView by the definition of a view, whose options may allow keys of any length
+// and keep the values of key columns as they are.
+func EvalViewOf(def *catalog.Relation, n plan.Node, in Input) View {
+	key, maxKey, maxRow := def.Key, row.MaxKey, row.MaxRow
+	if def.LongKeys() {
+		maxKey, maxRow = math.MaxInt, row.MaxViewRowBytes
+	}
 	e := newEvaluator(in)
 	rows, marks := e.node(n)
 	fields := n.Schema()
@@ -40,7 +42,9 @@ func evalView(n plan.Node, key []int, in Input, maxKey, maxRow int) View {
 		r.Vals = slices.Clone(r.Vals)
 		keyed := make([]value.Datum, len(key))
 		for i, c := range key {
-			r.Vals[c] = row.Canonical(fields[c].Type, r.Vals[c])
+			if !def.ExactValues() {
+				r.Vals[c] = row.Canonical(fields[c].Type, r.Vals[c])
+			}
 			keyed[i] = r.Vals[c]
 		}
 		if len(row.AppendKeyDatums(nil, keyed)) > maxKey ||

@@ -3,10 +3,12 @@ package plan
 import (
 	"errors"
 	"math"
+	"slices"
 	"strings"
 
 	"weir/internal/canon"
 	"weir/stream/expr"
+	"weir/stream/fn/aggregates"
 	"weir/stream/value"
 )
 
@@ -110,6 +112,13 @@ func (n *Aggregate) props(inputs []Props) Props {
 		p.Frozen[i] = in.Frozen[g]
 		p.Key = append(p.Key, i)
 	}
+	for i, c := range n.Calls { // queries read the representative in place of its column
+		if c.Func == aggregates.Representative && c.Filter < 0 {
+			if g := slices.Index(n.GroupBy, c.Arg); g >= 0 {
+				p.Key[g] = len(n.GroupBy) + i
+			}
+		}
+	}
 	if len(n.Calls) == 0 { // DISTINCT over an append-only input only ever adds rows
 		p.AppendOnly = in.AppendOnly
 	}
@@ -167,15 +176,15 @@ func (c AggCall) checkOrder(in []Field) error {
 		if within && k.Col != c.Arg {
 			return errors.New("WITHIN GROUP orders by another column than the argument")
 		}
-		if c.Distinct && k.Col != c.Arg && k.Col != c.Extra && !c.takesEnum(in) {
+		if c.Distinct && k.Col != c.Arg && k.Col != c.Extra && !c.takesRanked(in) {
 			return errors.New("DISTINCT aggregate orders by what is no argument")
 		}
 	}
 	return nil
 }
 
-func (c AggCall) takesEnum(in []Field) bool {
-	return c.Arg >= 0 && HasEnum(in[c.Arg].Type) || c.Extra >= 0 && HasEnum(in[c.Extra].Type)
+func (c AggCall) takesRanked(in []Field) bool {
+	return c.Arg >= 0 && HasRank(in[c.Arg].Type) || c.Extra >= 0 && HasRank(in[c.Extra].Type)
 }
 
 func (n *Aggregate) describe() string {

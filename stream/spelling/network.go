@@ -53,6 +53,17 @@ func Address(written string) (address []byte, prefix int) {
 	return address, prefix
 }
 
+// NetworkKey returns bytes that order as PostgreSQL orders an inet or a cidr: by the version, by
+// the bits of the prefix, a shorter one first, and then by the whole address.
+func NetworkKey(written string) []byte {
+	address, prefix := Address(written)
+	key := []byte{byte(len(address))}
+	for i := range min(prefix, 8*len(address)) {
+		key = append(key, 1+address[i/8]>>(7-i%8)&1)
+	}
+	return append(append(key, 0), address...)
+}
+
 // Network writes an address of 4 or 16 bytes with its prefix.
 func Network(address []byte, prefix int) (string, bool) {
 	if len(address) != 4 && len(address) != 16 || prefix > 8*len(address) {

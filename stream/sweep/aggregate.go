@@ -9,7 +9,8 @@ import (
 )
 
 func callFits(c plan.AggCall, in []value.Type) bool {
-	if c.Func == plan.Min || c.Func == plan.Max || c.Func == plan.SingleValue {
+	if c.Func == plan.Min || c.Func == plan.Max || c.Func == plan.SingleValue ||
+		c.Func == aggregates.Representative {
 		return true
 	}
 	// Which of several equal values stands for all is the circuit's to say.

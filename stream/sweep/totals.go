@@ -6,6 +6,7 @@ import (
 
 	"weir/stream/agg"
 	"weir/stream/compile"
+	"weir/stream/fn/aggregates"
 	"weir/stream/plan"
 	"weir/stream/value"
 )
@@ -22,7 +23,7 @@ type totals interface {
 }
 
 func newTotals(c plan.AggCall, in []value.Type) totals {
-	extreme := c.Func == plan.Min || c.Func == plan.Max
+	extreme := c.Func == plan.Min || c.Func == plan.Max || c.Func == aggregates.Representative
 	switch {
 	case c.Func == plan.CountStar || c.Func == plan.Count:
 		return &counts{}

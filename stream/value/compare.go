@@ -60,6 +60,30 @@ func CompareNulls(a, b Datum, nullsFirst bool) int {
 // Equal is SQL equality with NULL equal to NULL (IS NOT DISTINCT FROM).
 func Equal(a, b Datum) bool { return CompareNulls(a, b, false) == 0 }
 
+// Variable reports whether equal values of a type can have different representations: 1.0 and
+// 1.00, also in a jsonb; 0 and -0; '1 month' and '30 days'.
+func (t Type) Variable() bool { return t.HoldsJSONB() || t.VariableBesideJSONB() }
+
+// VariableBesideJSONB is Variable as it was before a jsonb could have trailing zeros. The layout of
+// operator state and the choice of operators depend on it, and both are frozen.
+func (t Type) VariableBesideJSONB() bool {
+	switch t.Kind {
+	case Numeric:
+		return t.Precision == 0
+	case Interval, Float4, Float8:
+		return true
+	case Record:
+		for f := range t.EachField() {
+			if f.Type.VariableBesideJSONB() {
+				return true
+			}
+		}
+	case Array:
+		return t.ElemType().VariableBesideJSONB()
+	}
+	return false
+}
+
 // CompareFloat orders floats as PostgreSQL does: NaN is greatest and equals itself, -0 equals 0.
 func CompareFloat(a, b float64) int {
 	switch an, bn := a != a, b != b; {

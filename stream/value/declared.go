@@ -13,7 +13,7 @@ import (
 // modifier in the two bytes that numeric has for precision and scale.
 //
 //	text   0 text; 1..MaxLength varchar(n); charBit + n char(n); jsonText json; jsonText + n enum n,
-//	       from MaxEnum on a type that is kept as text (spelled.go, varbit.go)
+//	       from MaxEnum on a type that is kept as text (spelled.go, varbit.go), or has a collation
 //	times  0 all six digits; n + 1 of them for a precision of n
 //
 // A char(n) is kept without the blanks at its end, which mean nothing in PostgreSQL either: only
@@ -52,7 +52,7 @@ func Enum(n int) Type { return withModifier(Text, jsonText|n) }
 
 // EnumNumber returns the number of an enum, 0 for other types.
 func (t Type) EnumNumber() int {
-	if t.Kind != Text || t.modifier() <= jsonText || t.Spelling() > 0 {
+	if t.Kind != Text || t.modifier() <= jsonText || t.modifier() > jsonText+MaxEnum {
 		return 0
 	}
 	return t.modifier() &^ jsonText
@@ -117,7 +117,7 @@ func (t Type) declaredName() string {
 		}
 		return s.String()
 	}
-	if t.EnumNumber() > 0 { // its name is known where its labels are
+	if t.EnumNumber() > 0 || t.Collation() > 0 { // the name of an enum is known where its labels are
 		return "text"
 	}
 	if n, padded := t.Length(); n > 0 {
@@ -172,7 +172,7 @@ func (t Type) validModifier() bool {
 		return t.modifier() <= 6
 	}
 	if s := t.modifier() - jsonText - MaxEnum; s > 0 {
-		return t.Spelling().Valid()
+		return t.Spelling().Valid() || t.Collation() > 0
 	}
 	n, _ := t.Length()
 	return t.modifier() >= jsonText || n > 0
@@ -182,7 +182,7 @@ func (t Type) validModifier() bool {
 // blanks at its end, or cut if cut is set, as PostgreSQL casts; times are rounded.
 func (t Type) Fit(d Datum, cut bool) (Datum, *Error) {
 	switch {
-	case !t.Declared() || d.IsNull() || t.EnumNumber() > 0 || d.Infinite() != 0:
+	case !t.Declared() || d.IsNull() || t.EnumNumber() > 0 || t.Collation() > 0 || d.Infinite() != 0:
 		return d, nil
 	case t.Spelling() > 0:
 		d, err := t.spelled(d)

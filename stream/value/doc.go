@@ -8,6 +8,6 @@
 //
 // Invariants: numeric is a 128-bit coefficient with a scale of 0..38 and at most 38 digits;
 // text is valid UTF-8 without NUL; timestamps are microseconds since 1970-01-01 UTC, dates days
-// since then; comparison is PostgreSQL's under the C collation, and equal values (1.0 and 1.00)
-// encode to equal keys.
+// since then; comparison is PostgreSQL's under the C collation, and equal values (1.0 and 1.00, in
+// jsonb too) encode to equal keys.
 package value

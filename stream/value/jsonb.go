@@ -22,6 +22,12 @@ func ParseJSON(s string) (string, *Error) { return parseJSON(jsonParser{in: s}) 
 // ParseWideJSON is ParseJSON with the numbers that are there: see MaxWideJSON.
 func ParseWideJSON(s string) (string, *Error) { return parseJSON(jsonParser{in: s, wide: true}) }
 
+// ParseExactJSON is ParseWideJSON, but numbers keep their trailing zeros, as in PostgreSQL.
+// Networks take such values since version 3.
+func ParseExactJSON(s string) (string, *Error) {
+	return parseJSON(jsonParser{in: s, wide: true, scaled: true})
+}
+
 func parseJSON(p jsonParser) (string, *Error) {
 	out, err := p.value(nil, 0)
 	if err != nil {
@@ -33,9 +39,9 @@ func parseJSON(p jsonParser) (string, *Error) {
 	return string(out), nil
 }
 
-// IsCanonicalJSON reports whether b is what ParseWideJSON returns.
+// IsCanonicalJSON reports whether b is what ParseExactJSON returns.
 func IsCanonicalJSON(b []byte) bool {
-	s, err := ParseWideJSON(string(b))
+	s, err := ParseExactJSON(string(b))
 	return err == nil && s == string(b)
 }
 
@@ -46,6 +52,8 @@ type jsonParser struct {
 	in   string
 	pos  int
 	wide bool // numbers keep their digits
+
+	scaled bool // and their trailing zeros
 }
 
 func (p *jsonParser) space() {
@@ -166,7 +174,7 @@ func (p *jsonParser) object(dst []byte, depth int) ([]byte, *Error) {
 	return append(dst, '}'), nil
 }
 
-// number checks JSON's grammar and writes the value as a trimmed numeric.
+// number checks JSON's grammar and writes the value as a numeric.
 func (p *jsonParser) number(dst []byte) ([]byte, *Error) {
 	start := p.pos
 	p.pos += p.run("-", 1)
@@ -185,8 +193,8 @@ func (p *jsonParser) number(dst []byte) ([]byte, *Error) {
 		}
 		p.pos += n
 	}
-	scaled := p.run("eE", 1) == 1
-	if scaled {
+	exponent := p.run("eE", 1) == 1
+	if exponent {
 		p.pos++
 		p.pos += p.run("+-", 1)
 		n := p.run("0123456789", -1)
@@ -195,7 +203,7 @@ func (p *jsonParser) number(dst []byte) ([]byte, *Error) {
 		}
 		p.pos += n
 	}
-	if p.wide && (scaled || p.pos-start > MaxPrecision) {
+	if p.wide && (exponent || p.pos-start > MaxPrecision) {
 		if s := wide(p.in[start:p.pos]); s != "" {
 			return append(dst, s...), nil
 		}
@@ -204,7 +212,10 @@ func (p *jsonParser) number(dst []byte) ([]byte, *Error) {
 	if err != nil {
 		return nil, err
 	}
-	return d.Trim().AppendText(dst), nil
+	if !p.scaled {
+		d = d.Trim()
+	}
+	return d.AppendText(dst), nil
 }
 
 // run returns how many bytes from pos on are in set, at most limit if that is not negative.

@@ -159,7 +159,8 @@ func hasWide(canonical []byte) bool {
 		}
 		if digits > MaxPrecision { // or a text has so many
 			former, err := ParseJSON(string(canonical))
-			return err != nil || former != string(canonical)
+			wide, _ := ParseWideJSON(string(canonical))
+			return err != nil || former != wide
 		}
 	}
 	return false

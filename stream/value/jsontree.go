@@ -21,13 +21,14 @@ const (
 
 // JSON is a JSON document as a tree.
 type JSON struct {
-	Kind  JSONKind
-	Bool  bool
-	Num   Decimal
-	Wide  string // the text of a number that Num has no room for
-	Str   string
-	Elems []JSON   // of an array; of an object the values of Keys
-	Keys  []string // by length, then bytes, each once
+	Kind   JSONKind
+	Bool   bool
+	Scaled bool // Num is written with its trailing zeros
+	Num    Decimal
+	Wide   string // the text of a number that Num has no room for
+	Str    string
+	Elems  []JSON   // of an array; of an object the values of Keys
+	Keys   []string // by length, then bytes, each once
 }
 
 // ReadJSON makes the tree of the text of a jsonb value.
@@ -77,10 +78,11 @@ func (p *jsonParser) tree() JSON {
 	p.pos += n
 	if n > MaxPrecision {
 		j, _ := NewJSONNumber(text)
+		j.Scaled = true
 		return j
 	}
 	d, _ := ParseDecimal(text)
-	return JSON{Kind: JSONNumber, Num: d}
+	return JSON{Kind: JSONNumber, Num: d, Scaled: true}
 }
 
 // AppendText appends the canonical text.
@@ -93,6 +95,9 @@ func (j JSON) AppendText(dst []byte) []byte {
 	case JSONNumber:
 		if j.Wide != "" {
 			return append(dst, j.Wide...)
+		}
+		if j.Scaled {
+			return j.Num.AppendText(dst)
 		}
 		return j.Num.Trim().AppendText(dst)
 	case JSONBool:

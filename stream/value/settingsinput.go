@@ -2,10 +2,10 @@ package value
 
 import "strings"
 
-// Parse is ParseWide under the settings. It also reads infinite dates and timestamps.
+// Parse is ParseExact under the settings. It also reads infinite dates and timestamps.
 func (s Settings) Parse(text string, t Type) (Datum, *Error) {
 	if t.InputAspects() == 0 {
-		return ParseWide(text, t)
+		return ParseExact(text, t)
 	}
 	if err := CheckText(text); err != nil {
 		return NullDatum, err

@@ -7,7 +7,7 @@ func Spelled(s spelling.Type) Type { return withModifier(Text, jsonText|MaxEnum+
 
 // Spelling returns how the texts of a type are written, 0 for other types.
 func (t Type) Spelling() spelling.Type {
-	if t.Kind != Text || t.modifier() <= jsonText+MaxEnum {
+	if t.Kind != Text || t.modifier() <= jsonText+MaxEnum || t.Collation() > 0 {
 		return 0
 	}
 	if t.Bits() > 0 {

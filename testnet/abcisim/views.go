@@ -56,11 +56,7 @@ func (s *sim) checkViews() error {
 		}
 		read := asKnown(n, snap.Catalog, s.complete(def, st, in))
 		holed := s.holed(st) || readsShortened(snap.Catalog, def)
-		eval := oracle.EvalView
-		if def.LongKeys() {
-			eval = oracle.EvalLongKeysView
-		}
-		want := eval(n, def.Key, read)
+		want := oracle.EvalViewOf(def, n, read)
 		in.Marks[def.ID] = want.Marks
 		if diff := differ(got, want.Rows); diff != "" && !holed {
 			return fmt.Errorf("view %s differs from the oracle: %s", def.Name, diff)

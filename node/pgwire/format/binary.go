@@ -121,7 +121,7 @@ func parseBinaryVar(k value.Kind, b []byte, what string) (value.Datum, error) {
 		if len(b) == 0 || b[0] != jsonbVersion {
 			return value.Datum{}, Errorf(stateBadBinary, "unsupported jsonb version in %s", what)
 		}
-		s, err := value.ParseWideJSON(string(b[1:]))
+		s, err := value.ParseExactJSON(string(b[1:]))
 		if err != nil {
 			return value.Datum{}, err
 		}

@@ -188,7 +188,7 @@ func (l *Load) flush() error {
 func (l *Load) send(cols []*value.Vec, lines []int32) error {
 	p, n := l.target.part, len(lines)
 	p.Load, p.First, p.Rows = l.id, uint64(l.Rows)+1, uint32(n)
-	p.Payload = tx.RowFormat(l.limits.Rules).Payload(cols, n)
+	p.Payload = tx.RowFormat(l.limits.Rules).Payload(tx.AcceptedNumbers(l.limits.Rules, cols), n)
 	long := len(p.Payload) > int(l.limits.RawPayload)
 	if !long {
 		p.Pack()

@@ -51,6 +51,9 @@ func jsonNaive(list []Given, object bool) (value.Datum, *value.Error) {
 			object && g.Extra.Kind.Class() == value.ClassFloat {
 			parse = value.ParseJSON // which rounds
 		}
+		if g.Arg.Kind == value.JSONB && !object || g.Extra.Kind == value.JSONB {
+			parse = value.ParseExactJSON
+		}
 		members = append(members, one)
 		size += len(one)
 		return size <= 100*maxResult

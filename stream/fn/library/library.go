@@ -20,8 +20,9 @@ const Version = 0
 
 // table is the library, built once and never changed.
 type table struct {
-	byID   map[fn.Func]*fn.Form
-	byName map[string][]*fn.Form
+	byID     map[fn.Func]*fn.Form
+	byName   map[string][]*fn.Form
+	variants map[string][]*fn.Form // by their names, which SQL cannot call
 	spelling
 }
 
@@ -46,7 +47,7 @@ func newTable(families ...[]*fn.Form) *table {
 	}
 	t := &table{
 		byID: make(map[fn.Func]*fn.Form, size), byName: map[string][]*fn.Form{},
-		spelling: newSpelling(),
+		variants: map[string][]*fn.Form{}, spelling: newSpelling(),
 	}
 	for _, fs := range families {
 		for _, f := range fs {
@@ -56,6 +57,8 @@ func newTable(families ...[]*fn.Form) *table {
 			if !f.Hidden {
 				t.byName[f.Name] = append(t.byName[f.Name], f)
 				t.learn(f)
+			} else if fn.Original(f.Name) != f.Name {
+				t.variants[f.Name] = append(t.variants[f.Name], f)
 			}
 		}
 	}
@@ -89,7 +92,11 @@ func (t *table) find(id fn.Func) (*fn.Form, []fn.Shape) {
 	if f := t.ofElements(name, kinds); f != nil {
 		return f, kinds
 	}
-	for _, f := range t.byName[name] {
+	forms := t.byName[name]
+	if forms == nil {
+		forms = t.variants[name]
+	}
+	for _, f := range forms {
 		if f.Variadic && f.Accepts(kinds) && f.ID(kinds) == id {
 			return f, kinds
 		}

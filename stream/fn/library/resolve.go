@@ -24,12 +24,23 @@ import (
 func Resolve(
 	name string, args []value.Type,
 ) (id fn.Func, casts []value.Type, result value.Type, err error) {
+	return resolve("", name, args)
+}
+
+// resolve chooses among the variants with a prefix, or for "" among the functions of SQL.
+func resolve(
+	prefix, name string, args []value.Type,
+) (id fn.Func, casts []value.Type, result value.Type, err error) {
 	kinds := make([]fn.Shape, len(args))
 	for i, t := range args {
 		kinds[i] = fn.ShapeOf(t)
 	}
 	lib, isOp := library.meant(name, len(args))
-	f, e := library.choose(lib, kinds, isOp)
+	all := library.byName[lib]
+	if prefix != "" {
+		all = library.variants[prefix+lib]
+	}
+	f, e := choose(all, lib, kinds, isOp)
 	if e != nil {
 		return "", nil, value.Type{}, describe(e, name, args, isOp)
 	}
@@ -120,8 +131,7 @@ func allEqual(types []value.Type) bool {
 }
 
 // choose finds the overload, or returns the bare SQLSTATE of the failure.
-func (t *table) choose(name string, kinds []fn.Shape, isOp bool) (*fn.Form, *value.Error) {
-	all := t.byName[name]
+func choose(all []*fn.Form, name string, kinds []fn.Shape, isOp bool) (*fn.Form, *value.Error) {
 	if besideReal(name, kinds) {
 		kinds = []fn.Shape{value.Float8, value.Float8}
 	}

@@ -26,6 +26,9 @@ func newSetTable(families ...[]*fn.SetForm) *setTable {
 	for _, fs := range families {
 		for _, f := range fs {
 			t.byID[f.ID()] = f
+			if f.Hidden {
+				continue
+			}
 			t.forms = append(t.forms, f)
 			shadow := fn.Define(f.Name, value.Bool, nil, f.Args...)
 			shadow.Alike = true
@@ -59,7 +62,7 @@ func ResolveSet(name string, args []value.Type) (
 	for i, t := range args {
 		kinds[i] = fn.ShapeOf(t)
 	}
-	f, e := setLibrary.scalars.choose(name, kinds, false)
+	f, e := choose(setLibrary.scalars.byName[name], name, kinds, false)
 	if e != nil {
 		return "", nil, nil, describe(e, name, args, false)
 	}

@@ -12,15 +12,29 @@ type pathCall struct {
 	root   value.JSON
 	vars   value.JSON
 	silent bool
+	scaled bool // see pathDialect
 	steps  *int // of the call's Context
 }
+
+// pathDialect is how a protocol version reads paths and writes their results.
+type pathDialect struct {
+	parse func(text string) (*jsonpath.Path, *value.Error)
+	// scaled: numbers that a path computes keep their trailing zeros.
+	scaled bool
+}
+
+var (
+	formerPaths = pathDialect{parse: jsonpath.Parse}
+	exactPaths  = pathDialect{parse: jsonpath.ParseUnicode, scaled: true}
+)
 
 // pathScalar computes a function of a path.
 type pathScalar func(c pathCall) (value.Datum, *value.Error)
 
-// newPathCall takes arguments apart; silent is for those that do not say.
-func newPathCall(x *fn.Context, p *jsonpath.Path, a []value.Datum, silent bool) pathCall {
+// call takes arguments apart; silent is for those that do not say.
+func (d pathDialect) call(x *fn.Context, p *jsonpath.Path, a []value.Datum, silent bool) pathCall {
 	c := pathCall{path: p, root: value.ReadJSON(a[0].S), silent: silent, steps: &x.Steps}
+	c.scaled = d.scaled
 	if !silent { // the operators, which have no variables, take them for null
 		c.vars = value.JSON{Kind: value.JSONObject}
 	}
@@ -41,61 +55,64 @@ func (c pathCall) query() ([]value.JSON, *value.Error) {
 	if c.silent && !fatal {
 		err = nil
 	}
+	for i := range list { // what a path computes is an item, never a part of one
+		list[i].Scaled = c.scaled || list[i].Scaled
+	}
 	return list, err
 }
 
-// pathFunction defines a function of a path; a constant path is read once a program.
-func pathFunction(
+// function defines a function of a path; a constant path is read once a program.
+func (d pathDialect) function(
 	name string, ret fn.Shape, silent bool, call pathScalar, args ...fn.Shape,
 ) *fn.Form {
 	f := fn.Define(name, ret, func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-		p, err := jsonpath.Parse(a[1].S)
+		p, err := d.parse(a[1].S)
 		if err != nil {
 			return value.NullDatum, err
 		}
-		return call(newPathCall(x, p, a, silent))
+		return call(d.call(x, p, a, silent))
 	}, args...)
 	return f.Costs(pathWork).Prepared(func(consts []*value.Datum) fn.Scalar {
 		if consts[1] == nil {
 			return nil
 		}
-		p, err := jsonpath.Parse(consts[1].S)
+		p, err := d.parse(consts[1].S)
 		return func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			if err != nil {
 				return value.NullDatum, err
 			}
-			return call(newPathCall(x, p, a, silent))
+			return call(d.call(x, p, a, silent))
 		}
 	})
 }
 
 // jsonPathFunctions are the scalar functions of SQL/JSON paths. A path is a text.
-func jsonPathFunctions() []*fn.Form {
+func jsonPathFunctions(d pathDialect) []*fn.Form {
 	j, t, b := value.JSONB, value.Text, value.Bool
 	fs := []*fn.Form{
-		pathFunction("jsonb_path_exists_opr", b, true, pathExists, j, t).Between("@?").
+		d.function("jsonb_path_exists_opr", b, true, pathExists, j, t).Between("@?").
 			Says("Tests whether an SQL/JSON path finds anything; NULL if that fails for the "+
 				"document.",
 				`'{"a": [1, 2, 3]}'::jsonb @? '$.a[*] ? (@ > 2)'`, "t"),
-		pathFunction("jsonb_path_match_opr", b, true, pathMatch, j, t).Between("@@").
+		d.function("jsonb_path_match_opr", b, true, pathMatch, j, t).Between("@@").
 			Says("Gives the result of a condition that is an SQL/JSON path; NULL if that fails for "+
 				"the document.",
 				`'{"a": [1, 2, 3]}'::jsonb @@ '$.a[*] > 2'`, "t"),
 	}
 	for _, args := range [][]fn.Shape{{j, t}, {j, t, j}, {j, t, j, b}} {
 		fs = append(fs,
-			pathFunction("jsonb_path_exists", b, false, pathExists, args...).
+			d.function("jsonb_path_exists", b, false, pathExists, args...).
 				Says("Tests whether an SQL/JSON path finds anything; variables of the path are a third "+
 					"argument.",
 					`jsonb_path_exists('{"a": [1, 2, 3]}', '$.a[*] ? (@ > $min)', '{"min": 2}')`, "t"),
-			pathFunction("jsonb_path_match", b, false, pathMatch, args...).
+			d.function("jsonb_path_match", b, false, pathMatch, args...).
 				Says("Gives the result of a condition that is an SQL/JSON path; its variables are a third "+
 					"argument.",
 					`jsonb_path_match('{"a": [1, 2, 3]}', 'exists($.a[*] ? (@ > $min))', '{"min": 2}')`, "t"),
-			pathFunction("jsonb_path_query_array", j, false, pathArray, args...).
+			d.function("jsonb_path_query_array", j, false, pathArray, args...).
 				Says("Gives all that an SQL/JSON path finds as an array.",
 					`jsonb_path_query_array('{"a": [1, 2, 3]}', '$.a[*] ? (@ >= 2)')`, "[2, 3]"),
-			pathFunction("jsonb_path_query_first", j, false, pathFirst, args...).
+			d.function("jsonb_path_query_first", j, false, pathFirst, args...).
 				Says("Gives the first thing that an SQL/JSON path finds, or NULL.",
 					`jsonb_path_query_first('{"a": [1, 2, 3]}', '$.a[*] ? (@ >= 2)')`, "2"))
 	}
@@ -166,7 +183,7 @@ func pathResult(j value.JSON) (value.Datum, *value.Error) {
 }
 
 // jsonPathSets is jsonb_path_query.
-func jsonPathSets() []*fn.SetForm {
+func jsonPathSets(d pathDialect) []*fn.SetForm {
 	j, t, b := value.JSONB, value.Text, value.Bool
 	var fs []*fn.SetForm
 	for _, args := range [][]fn.Shape{{j, t}, {j, t, j}, {j, t, j, b}} {
@@ -174,11 +191,11 @@ func jsonPathSets() []*fn.SetForm {
 			Name: "jsonb_path_query", Args: args,
 			Columns: fn.OneColumn("jsonb_path_query", value.Of(j)), Work: pathWork,
 			Rows: func(x *fn.Context, a []value.Datum, emit func([]value.Datum)) *value.Error {
-				p, err := jsonpath.Parse(a[1].S)
+				p, err := d.parse(a[1].S)
 				if err != nil {
 					return err
 				}
-				list, err := newPathCall(x, p, a, false).query()
+				list, err := d.call(x, p, a, false).query()
 				if err != nil {
 					return err
 				}

@@ -183,7 +183,11 @@ func jsonHas(a, e value.JSON) bool {
 	})
 }
 
+// jsonEqual compares scalars of one kind.
 func jsonEqual(a, b value.JSON) bool {
+	if a.Kind == value.JSONNumber {
+		return a.CompareNumber(b) == 0
+	}
 	return string(a.AppendText(nil)) == string(b.AppendText(nil))
 }
 

@@ -1,8 +1,8 @@
 package nested
 
-import "slices"
-
 import (
+	"slices"
+
 	"weir/stream/fn"
 	"weir/stream/value"
 )
@@ -12,7 +12,7 @@ func Functions() []*fn.Form {
 	return slices.Concat(
 		fn.Costing(fn.Work{Bytes: readJSON}, fn.Under(fn.TopicJSON,
 			rowFunctions(), jsonAccess(), jsonChanges(), laxFunctions(), jsonMeasures(), jsonBuilders(),
-			wideFunctions(), jsonPathFunctions())),
+			wideFunctions(), jsonPathFunctions(formerPaths), exactFunctions(), jsonTextFunctions())),
 		fn.Costing(fn.Work{Bytes: readArray},
 			fn.Under(fn.TopicArrays, arrayFunctions(), arraySearches(), arrayTexts(),
 				arrayShapes())),
@@ -27,7 +27,8 @@ const (
 
 // Sets are those that give rows.
 func Sets() []*fn.SetForm {
-	return slices.Concat(arraySetFunctions(), jsonSets(), jsonPathSets())
+	return slices.Concat(arraySetFunctions(), jsonSets(), jsonPathSets(formerPaths),
+		fn.SetVariants(fn.ExactVariant, jsonPathSets(exactPaths)), jsonTextSets())
 }
 
 // pairsWork is that of functions that may compare each part of one argument with each of another.

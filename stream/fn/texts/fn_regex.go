@@ -7,10 +7,10 @@ import (
 )
 
 // regexOperators are ~, ~*, !~ and !~*, and what SIMILAR TO is made of.
-func regexOperators() []*fn.Form {
+func regexOperators(by compiler) []*fn.Form {
 	t := value.Text
 	match := func(name, symbol, flags string, want bool) *fn.Form {
-		o := regexOptions{pattern: 1, flags: -1, fixed: flags, name: name}
+		o := regexOptions{by: by, pattern: 1, flags: -1, fixed: flags, name: name}
 		return regexFunction(o, value.Bool,
 			func(m *regex.Matcher, _ bool, a []value.Datum) (value.Datum, *value.Error) {
 				ok, err := m.Match(a[0].S)
@@ -45,13 +45,13 @@ func regexOperators() []*fn.Form {
 }
 
 // regexFunctions take texts apart with patterns.
-func regexFunctions() []*fn.Form {
+func regexFunctions(by compiler) []*fn.Form {
 	t := value.Text
 	plain := func(name string) regexOptions {
-		return regexOptions{pattern: 1, flags: -1, name: name}
+		return regexOptions{by: by, pattern: 1, flags: -1, name: name}
 	}
 	flagged := func(name string) regexOptions {
-		return regexOptions{pattern: 1, flags: 2, name: name}
+		return regexOptions{by: by, pattern: 1, flags: 2, name: name}
 	}
 	match := func(m *regex.Matcher, _ bool, a []value.Datum) (value.Datum, *value.Error) {
 		loc, err := m.Find(a[0].S, 0)
@@ -87,7 +87,7 @@ func regexFunctions() []*fn.Form {
 		regexFunction(flagged("regexp_split_to_array"), fn.ArrayOf(t), split, t, t, t),
 		regexFunction(plain("substring"), t, substringMatch, t, t).
 			Shows("substring('Thomas' FROM '...$')", "mas"),
-		substringSimilar(),
+		substringSimilar(by),
 	}
 }
 
@@ -107,9 +107,9 @@ func substringMatch(m *regex.Matcher, _ bool, a []value.Datum) (value.Datum, *va
 }
 
 // substringSimilar is substring(s similar pattern escape e).
-func substringSimilar() *fn.Form {
+func substringSimilar(by compiler) *fn.Form {
 	t := value.Text
-	o := regexOptions{pattern: 1, flags: -1, name: "substring"}
+	o := regexOptions{by: by, pattern: 1, flags: -1, name: "substring"}
 	call := func(x *fn.Context, a []value.Datum, text string) (value.Datum, *value.Error) {
 		p, err := o.compile(text, "")
 		if err != nil {
@@ -142,10 +142,10 @@ func splitRegex(m *regex.Matcher, s string) ([]value.Datum, *value.Error) {
 }
 
 // regexSets are regexp_matches and regexp_split_to_table.
-func regexSets() []*fn.SetForm {
+func regexSets(by compiler) []*fn.SetForm {
 	t := value.Text
-	matches := regexOptions{pattern: 1, flags: -1, global: true, name: "regexp_matches"}
-	split := regexOptions{pattern: 1, flags: -1, name: "regexp_split_to_table"}
+	matches := regexOptions{by: by, pattern: 1, flags: -1, global: true, name: "regexp_matches"}
+	split := regexOptions{by: by, pattern: 1, flags: -1, name: "regexp_split_to_table"}
 	matchRows := func(x *fn.Context, a []value.Datum, emit func([]value.Datum)) *value.Error {
 		return emitMatches(x, &matches, a, emit)
 	}

@@ -43,7 +43,7 @@ func checkPositions(start, n, end, group int, least int64) func(a []value.Datum)
 
 // regexPositions are regexp_count, regexp_instr, regexp_substr and regexp_replace, whose optional
 // arguments are numbers with the flags among them.
-func regexPositions() []*fn.Form {
+func regexPositions(by compiler) []*fn.Form {
 	t, i4 := value.Text, value.Int4
 	var fs []*fn.Form
 	add := func(
@@ -51,7 +51,7 @@ func regexPositions() []*fn.Form {
 		check func(a []value.Datum) *value.Error,
 	) *fn.Form {
 		for n := 2; n <= len(args); n++ {
-			o := regexOptions{pattern: 1, flags: -1, name: name, check: check}
+			o := regexOptions{by: by, pattern: 1, flags: -1, name: name, check: check}
 			if n > flags {
 				o.flags = flags
 			}
@@ -73,14 +73,14 @@ func regexPositions() []*fn.Form {
 		Says("Gives the text of a match of a regular expression, or of a group in it.",
 			"regexp_substr('ABCDEF', 'c(.)(..)', 1, 1, 'i')", "CDEF").
 		Shows("regexp_substr('ABCDEF', 'c(.)(..)', 1, 1, 'i', 2)", "EF")
-	return append(fs, regexReplacers()...)
+	return append(fs, regexReplacers(by)...)
 }
 
 // regexReplacers are regexp_replace.
-func regexReplacers() []*fn.Form {
+func regexReplacers(by compiler) []*fn.Form {
 	t, i4 := value.Text, value.Int4
 	var fs []*fn.Form
-	o := regexOptions{pattern: 1, flags: -1, global: true, name: "regexp_replace"}
+	o := regexOptions{by: by, pattern: 1, flags: -1, global: true, name: "regexp_replace"}
 	o.check = checkPositions(3, 4, 0, 0, 0)
 	for n := 3; n <= 6; n++ {
 		if n == 6 {

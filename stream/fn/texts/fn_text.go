@@ -28,9 +28,9 @@ func textFunctions() []*fn.Form {
 		measure("length", value.Bytea, func(b []byte) int { return len(b) }),
 		measure("octet_length", value.Bytea, func(b []byte) int { return len(b) }),
 		caseMap("lower", 'A', 'Z').
-			Says("Writes the letters A to Z in lower case.", "lower('TOM')", "tom"),
+			Says("Writes the letters in lower case.", "lower('TOM')", "tom"),
 		caseMap("upper", 'a', 'z').
-			Says("Writes the letters a to z in upper case.", "upper('tom')", "TOM"),
+			Says("Writes the letters in upper case.", "upper('tom')", "TOM"),
 		textMap("reverse", reverse).
 			Says("Gives the characters in the opposite order.", "reverse('abcde')", "edcba"),
 		fn.Define("substring", t, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
@@ -50,19 +50,20 @@ func textFunctions() []*fn.Form {
 			Says("Gives the first characters of a text, or all but the last ones for a negative number.",
 				"left('abcde', 2)", "ab").
 			Shows("left('abcde', -2)", "abc"),
-		fn.Define("right", t, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-			n := fromEnd(a[0].S, -a[1].I)
-			if a[1].I == 0 {
-				return value.NewText(""), nil
-			}
-			return value.NewText(a[0].S[runeOffset(a[0].S, n):]), nil
-		}, t, i4).Safe().
+		fn.Define("right", t, right, t, i4).Safe().
 			Says("Gives the last characters of a text, or all but the first ones for a negative number.",
 				"right('abcde', 2)", "de").
 			Shows("right('abcde', -2)", "cde"),
 	}
 	fs = append(fs, byteaFunctions()...)
 	return append(fs, searchFunctions()...)
+}
+
+func right(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+	if a[1].I == 0 {
+		return value.NewText(""), nil
+	}
+	return value.NewText(a[0].S[runeOffset(a[0].S, fromEnd(a[0].S, -a[1].I)):]), nil
 }
 
 // measure counts something of a text or bytea.

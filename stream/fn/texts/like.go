@@ -37,6 +37,8 @@ const (
 // likeFunctions are LIKE and ILIKE, plain and with an escape character (third argument). Case is
 // that of ASCII.
 func likeFunctions() []*fn.Form {
+	exact := func(text, pattern string) matched { return matchLike(text, pattern, false) }
+	folded := func(text, pattern string) matched { return matchLike(text, pattern, true) }
 	return []*fn.Form{
 		likePlain("like", false, false).Operator("~~").As("%s LIKE %s").
 			Says("Tests whether a text matches a pattern, in which % stands for any characters and _ for "+
@@ -45,15 +47,14 @@ func likeFunctions() []*fn.Form {
 		likePlain("not_like", false, true).Operator("!~~").As("%s NOT LIKE %s").
 			Says("Tests whether a text does not match a pattern of LIKE.", "'abc' NOT LIKE 'a_'", "t"),
 		likePlain("ilike", true, false).Operator("~~*").As("%s ILIKE %s").
-			Says("Tests whether a text matches a pattern of LIKE, upper and lower case of A to Z being "+
-				"the same.",
+			Says("Tests whether a text matches a pattern of LIKE, without regard to case.",
 				"'ABC' ILIKE 'a%'", "t"),
 		likePlain("not_ilike", true, true).Operator("!~~*").As("%s NOT ILIKE %s").
 			Says("Tests whether a text does not match a pattern of ILIKE.", "'ABC' NOT ILIKE 'b%'", "t"),
-		likeEscaped("like", false, false).
+		likeEscaped("like", false, exact).
 			Shows("'50%' LIKE '%#%' ESCAPE '#'", "t"),
-		likeEscaped("not_like", false, true),
-		likeEscaped("ilike", true, false), likeEscaped("not_ilike", true, true),
+		likeEscaped("not_like", true, exact),
+		likeEscaped("ilike", false, folded), likeEscaped("not_ilike", true, folded),
 	}
 }
 
@@ -106,7 +107,7 @@ func likePlain(name string, fold, not bool) *fn.Form {
 	})
 }
 
-func likeEscaped(name string, fold, not bool) *fn.Form {
+func likeEscaped(name string, not bool, match func(text, pattern string) matched) *fn.Form {
 	t := value.Text
 	return fn.Define(name, value.Bool,
 		func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
@@ -123,7 +124,7 @@ func likeEscaped(name string, fold, not bool) *fn.Form {
 			if a[0].IsNull() { // the pattern is judged all the same, as in PostgreSQL
 				return value.NullDatum, nil
 			}
-			ok, err := likeResult(matchLike(a[0].S, p, fold))
+			ok, err := likeResult(match(a[0].S, p))
 			return value.NewBool(ok != not), err
 		}, t, t, t).Callable()
 }

@@ -14,8 +14,12 @@ type pattern struct {
 	global bool
 }
 
+// compiler is regex.Compile or regex.CompileUnicode.
+type compiler func(pattern, flags string) (*regex.Regexp, *value.Error)
+
 // regexOptions say where a function finds its pattern and flags among its arguments.
 type regexOptions struct {
+	by             compiler
 	pattern, flags int // flags -1: none
 	fixed          string
 	global         bool // the flag g is allowed
@@ -38,7 +42,7 @@ func (o *regexOptions) compile(text, flags string) (pattern, *value.Error) {
 			"%s() does not support the \"global\" option", o.name)
 	}
 	var err *value.Error
-	p.re, err = regex.Compile(text, o.fixed+strings.ReplaceAll(flags, "g", ""))
+	p.re, err = o.by(text, o.fixed+strings.ReplaceAll(flags, "g", ""))
 	return p, err
 }
 

@@ -23,7 +23,7 @@ func NewOnce(s JoinSpec) *Once {
 	}
 	for i, c := range s.LeftKeys {
 		if l, r := s.Left[c], s.Right[s.RightKeys[i]]; l.Kind != r.Kind ||
-			operator.Variable(l) || operator.Variable(r) || l.Kind == value.Numeric && l != r {
+			l.VariableBesideJSONB() || r.VariableBesideJSONB() || l.Kind == value.Numeric && l != r {
 			return nil
 		}
 	}
@@ -41,7 +41,11 @@ func (j *Once) Step(ctx *operator.Context, in []operator.Delta) operator.Delta {
 	}
 	var left, right []int32
 	var ok bool
-	if lk, rk := l.Project(j.spec.LeftKeys), r.Project(j.spec.RightKeys); l.Len < r.Len {
+	lk, rk := l.Project(j.spec.LeftKeys), r.Project(j.spec.RightKeys)
+	if slices.ContainsFunc(slices.Concat(lk.Cols, rk.Cols), (*value.Vec).HasScaledJSON) {
+		return NewJoin(j.spec).Step(ctx, in)
+	}
+	if l.Len < r.Len {
 		left, right, ok = equalKeys(ctx, lk, rk)
 	} else {
 		right, left, ok = equalKeys(ctx, rk, lk)

@@ -29,7 +29,7 @@ type SessionGroups struct {
 func NewSessionGroups(s *Session, groupBy []int, calls []group.Call) *SessionGroups {
 	g := &SessionGroups{sessions: s, groupBy: groupBy}
 	for _, c := range groupBy {
-		if g.types = append(g.types, s.types[c]); operator.Variable(s.types[c]) {
+		if g.types = append(g.types, s.types[c]); s.types[c].VariableBesideJSONB() {
 			return nil
 		}
 	}
@@ -67,7 +67,13 @@ func (g *SessionGroups) Step(ctx *operator.Context, in []operator.Delta) operato
 			i = w.cluster(i)
 		}
 		w.writes.apply(ctx, g.sessions)
-		out.Rows = operator.RowsOrNil(w.out.Batch())
+		rows := w.out.Batch()
+		for i := range g.groupBy {
+			if g.types[i].Variable() {
+				rows.Cols[i] = operator.CanonicalVec(rows.Cols[i], rows.Len)
+			}
+		}
+		out.Rows = operator.RowsOrNil(rows)
 	}
 	g.sessions.free(ctx, in[0])
 	if marks := g.sessions.outMarks(ctx, in[0]); marks != nil {

@@ -123,6 +123,9 @@ func (c *change) setType(cmd *ast.AlterTableCmd) error {
 	}
 	length, name := c.Varchar(def.TypeName)
 	t, err := c.TypeName(name)
+	if err == nil {
+		t, length, err = c.ColumnCollation(t, length, def.Collclause)
+	}
 	if err != nil {
 		return err
 	}

@@ -132,20 +132,15 @@ func (b *Binder) aggregateArgs(
 	if err != nil {
 		return err
 	}
-	if fn := scope.CalledName(f); fn == "jsonb_agg" || fn == "jsonb_object_agg" {
-		if args, err = b.LocalJSON(args); err != nil {
-			return err
-		}
-		if args, err = b.AsDocuments(args); err != nil {
-			return err
-		}
-		if args, err = b.AsJSON(fn, args); err != nil {
-			return err
-		}
-	}
 	order, err := b.orderExprs(f.AggOrder, inner)
 	if err != nil {
 		return err
+	}
+	fn := scope.CalledName(f)
+	if b.JSONName(f) == "" && (fn == "jsonb_agg" || fn == "jsonb_object_agg") {
+		if args, err = b.documents(f, args, order); err != nil {
+			return err
+		}
 	}
 	if f.AggWithinGroup {
 		for _, o := range order {
@@ -188,7 +183,7 @@ func (b *Binder) aggregateArgs(
 			call.Extra = es[0]
 		}
 	}
-	return nil
+	return b.exactAggregate(call, f)
 }
 
 // keepEnum leaves the argument of an aggregate that picks a value by order its enum type, for

@@ -107,6 +107,11 @@ func (b *Binder) plain(f *ast.FuncCall, name string, c *expression.Place) (scope
 	if name == "age" && len(args) == 1 {
 		return b.ageOf(args[0], c)
 	}
+	if own := b.JSONName(f); own != "" {
+		if s, ok, err := b.ApplyJSON(at, own, args); ok {
+			return s, err
+		}
+	}
 	return b.UserCall(at, name, args, c)
 }
 

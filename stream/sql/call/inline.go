@@ -78,6 +78,9 @@ func (b *Binder) inline(
 	if err != nil {
 		return scope.Scalar{}, err
 	}
+	if err := b.NoLanguage(f.Name, args); err != nil {
+		return scope.Scalar{}, err
+	}
 	b.Called = true
 	with := make([]expr.Expr, len(args))
 	var nulls []expr.Expr

@@ -56,13 +56,12 @@ func (b *Binder) SelectSet(f *ast.FuncCall, c *expression.Place) (*expression.Se
 	if err != nil {
 		return nil, err
 	}
-	name := scope.CalledName(f)
-	call, cols, err := b.ResolveSet(name, args, f.Location())
+	call, cols, err := b.ResolveSetCall(f, args)
 	if err != nil {
 		return nil, err
 	}
 	if len(cols) == 1 {
-		cols[0].Name = name
+		cols[0].Name = scope.CalledName(f)
 	}
 	i := c.Sets.Add(expression.SetCall{Func: call.Fn, Args: call.Args, Columns: cols})
 	return &c.Sets.Calls[i], nil
@@ -164,7 +163,13 @@ func (b *Binder) ResolveSet(
 	if b.Options.EnumOrder && name == "unnest" && plan.HasEnum(types[0]) {
 		cols[0].Type = types[0].ElemType()
 	}
-	call.Fn, call.Width = fn, len(cols)
+	if name == "unnest" && b.Options.ExactValues && types[0].ElemType().Read() {
+		cols[0].Type = types[0].ElemType()
+	}
+	if err := b.NoLanguage(name, args); err != nil {
+		return call, nil, err
+	}
+	call.Fn, call.Width = b.SetVariant(fn, casts...), len(cols)
 	for i, a := range args {
 		e, err := b.Implicit(a, casts[i])
 		if err != nil {

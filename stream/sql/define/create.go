@@ -215,13 +215,16 @@ func (b *Binder) columnDef(n *ast.ColumnDef, r *catalog.Relation, out *tableShap
 		typeName, serial = sequence.Serial(typeName)
 	}
 	t, err := b.TypeName(typeName)
+	if err == nil {
+		t, length, err = b.ColumnCollation(t, length, n.Collclause)
+	}
 	if err != nil {
 		return err
 	}
 	if length > 0 {
 		out.checks = append(out.checks, check{expression.AtMost(n, length), len(r.Columns)})
 	}
-	if n.Collclause != nil && scope.LastPart(n.Collclause.Collname) != "C" {
+	if !b.Options.Unicode && n.Collclause != nil && scope.LastPart(n.Collclause.Collname) != "C" {
 		return b.Unsupported(at, `collations other than "C" are`, "")
 	}
 	b.Pay(2*scope.ColumnTicks + len(r.Columns)/4)

@@ -154,6 +154,9 @@ func (b *Binder) viewOptions(r *catalog.Relation, into *ast.IntoClause) error {
 
 // viewKey takes the key that the plan derives; WITH (key = (...)) puts it into another order.
 func (b *Binder) viewKey(r *catalog.Relation, p plan.Props) error {
+	if b.Options.ExactValues {
+		r.Options = r.Options.With(catalog.OptionExactValues, "on")
+	}
 	r.AppendOnly = p.AppendOnly
 	r.Key = p.Key
 	asked := b.Raw.Clauses.Key

@@ -181,6 +181,9 @@ func (b *Binder) overArray(e *ast.A_Expr, c *Place) (scope.Scalar, error) {
 	if l, r, err = b.EnumQuantified(scope.LastPart(e.Name), l, r); err != nil {
 		return scope.Scalar{}, err
 	}
+	if l, err = b.Quantified(scope.LastPart(e.Name), l, r); err != nil {
+		return scope.Scalar{}, err
+	}
 	fn, casts,
 		err := library.ResolveArray(scope.LastPart(e.Name), e.Kind == ast.AEXPR_OP_ALL, l.Type(),
 		r.Type())
@@ -195,6 +198,7 @@ func (b *Binder) overArray(e *ast.A_Expr, c *Place) (scope.Scalar, error) {
 	if err != nil {
 		return scope.Scalar{}, err
 	}
+	fn = b.Variant(fn, l.Type(), r.Type())
 	call := &expr.Call{Fn: fn, Args: []expr.Expr{x, list}, T: scope.BoolType}
 	return scope.Scalar{Expr: call, At: e.Location()}, nil
 }

@@ -47,7 +47,7 @@ func (b *Binder) typeCast(e *ast.TypeCast, c *Place) (scope.Scalar, error) {
 	if s.Type() != t {
 		s.At = e.Location()
 	}
-	return scope.Scalar{Expr: out, At: s.At}, nil
+	return scope.WithCollation(scope.Scalar{Expr: out, At: s.At}, s.Type().Collation()), nil
 }
 
 // recordCast binds x::record, which a record is already.

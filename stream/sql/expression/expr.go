@@ -398,8 +398,18 @@ func (b *Binder) when(arg *scope.Scalar, w *ast.CaseWhen, c *Place) (expr.Expr, 
 	return eq.Expr, err
 }
 
-// collate accepts the one collation that there is.
+// collate binds COLLATE. Without the feature Unicode there is only one collation.
 func (b *Binder) collate(e *ast.CollateClause, c *Place) (scope.Scalar, error) {
+	if b.Options.Unicode {
+		s, err := b.Expr(e.Arg, c)
+		if err == nil {
+			s, err = b.Collate(s, e)
+		}
+		if err == nil && c.Match != nil {
+			err = b.NoLanguage("MATCH_RECOGNIZE", []scope.Scalar{s})
+		}
+		return s, err
+	}
 	if name := scope.LastPart(e.Collname); name != "C" && name != "POSIX" &&
 		name != "ucs_basic" && name != "default" {
 		return scope.Scalar{}, b.Unsupported(e.Location(), `collations other than "C" are`, "")

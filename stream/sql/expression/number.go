@@ -1,6 +1,7 @@
 package expression
 
 import (
+	"math"
 	"strconv"
 	"strings"
 
@@ -16,6 +17,9 @@ const floatDigits = 17
 // those that only double precision can hold: 1e40, 1e-40.
 func (b *Binder) number(text string, at int) (scope.Scalar, error) {
 	if i, err := strconv.ParseInt(text, 10, 64); err == nil {
+		if i == math.MinInt32 && b.Options.ExactValues { // its digits alone are no integer
+			return scope.Scalar{Expr: expr.Const{D: value.NewInt4(int32(i)), T: scope.Int4Type}, At: at}, nil
+		}
 		return scope.Scalar{Expr: expr.Const{D: value.NewInt8(i), T: scope.Int8Type}, At: at}, nil
 	}
 	text = strings.ReplaceAll(text, "_", "")

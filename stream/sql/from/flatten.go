@@ -36,8 +36,7 @@ func (b *Binder) fromSet(
 		if err != nil {
 			return nil, err
 		}
-		name := scope.CalledName(call)
-		set, cols, err := b.ResolveSet(name, args, call.Location())
+		set, cols, err := b.ResolveSetCall(call, args)
 		if err != nil {
 			return nil, err
 		}

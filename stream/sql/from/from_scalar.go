@@ -58,13 +58,19 @@ func (b *Binder) fromRecords(
 	const object = "object"
 	source := ast.NewSelectStmt()
 	arg := call.Args.Items[0]
-	if _, ok := arg.(*ast.A_Const); ok {
-		arg = ast.NewTypeCast(arg, ast.NewTypeName([]string{"jsonb"}), at)
+	document := "jsonb"
+	if b.JSONName(call) != "" {
+		document = "json"
+	}
+	_, literal := arg.(*ast.A_Const)
+	_, param := arg.(*ast.ParamRef)
+	if literal || b.Options.ExactValues && (param || document == "jsonb") {
+		arg = ast.NewTypeCast(arg, ast.NewTypeName([]string{document}), at)
 	}
 	source.TargetList = ast.NewNodeList(ast.NewResTarget(object, arg))
 	from := ast.Node(lateral(source, ast.NewAlias(object, nil), at))
 	if name == "jsonb_to_recordset" {
-		each := ast.NewFuncCall(ast.NewNodeList(ast.NewString("jsonb_array_elements")),
+		each := ast.NewFuncCall(ast.NewNodeList(ast.NewString(document+"_array_elements")),
 			ast.NewNodeList(arg), at)
 		from = ast.NewRangeFunction(true, false, false,
 			ast.NewNodeList(ast.NewNodeList(each)), ast.NewAlias(object, nil), nil)
@@ -80,16 +86,14 @@ func (b *Binder) fromRecords(
 		if err != nil {
 			return nil, err
 		}
+		if d.Collclause != nil && b.Options.Unicode {
+			return nil, b.Unsupported(at, "COLLATE in a column definition list is",
+				"Apply it to the column.")
+		}
 		if t.Kind == value.Array {
 			return nil, b.Unsupported(at, "an array as a column of "+name+" is", "Declare it as jsonb.")
 		}
-		op := "->>"
-		if t.Kind == value.JSONB {
-			op = "->"
-		}
-		field := ast.NewA_Expr(ast.AEXPR_OP, ast.NewNodeList(ast.NewString(op)),
-			ast.NewColumnRef(ast.NewString(object)),
-			ast.NewA_Const(ast.NewString(d.Colname), at), at)
+		field := b.recordField(ast.NewColumnRef(ast.NewString(object)), d.Colname, t, at)
 		q.TargetList.Items = append(q.TargetList.Items,
 			ast.NewResTarget(d.Colname, ast.NewTypeCast(field, d.TypeName, at)))
 	}
@@ -98,4 +102,20 @@ func (b *Binder) fromRecords(
 		alias = ast.NewAlias(name, nil)
 	}
 	return lateral(q, alias, at), nil
+}
+
+// recordField is the member of an object that is cast to a column of type t.
+func (b *Binder) recordField(object ast.Node, name string, t value.Type, at int) ast.Node {
+	key := ast.NewA_Const(ast.NewString(name), at)
+	if b.Options.ExactValues {
+		asJSON := ast.NewA_Const(ast.NewBoolean(t.Kind == value.JSONB || t.IsJSON()), at)
+		object = ast.NewTypeCast(object, ast.NewTypeName([]string{"json"}), at)
+		return ast.NewFuncCall(ast.NewNodeList(ast.NewString(scope.RecordField)),
+			ast.NewNodeList(object, key, asJSON), at)
+	}
+	op := "->>"
+	if t.Kind == value.JSONB {
+		op = "->"
+	}
+	return ast.NewA_Expr(ast.AEXPR_OP, ast.NewNodeList(ast.NewString(op)), object, key, at)
 }

@@ -17,7 +17,8 @@ type Enums interface {
 	Unrank(rank expr.Expr, t value.Type) expr.Expr
 }
 
-// RankEnums makes sorts, windows and aggregates order enums by their labels.
+// RankEnums makes sorts, windows and aggregates order enums by their labels, and other values that
+// are stored as text by their sort keys: see plan.HasRank.
 func RankEnums(n plan.Node, m *cost.Meter, enums Enums) plan.Node {
 	done := map[plan.Node]plan.Node{}
 	var visit func(plan.Node) plan.Node
@@ -105,7 +106,7 @@ func (r *ranker) rank(n plan.Node) (out plan.Node, results []int) {
 
 // column returns the column to sort by in place of col.
 func (r *ranker) column(col int) int {
-	if !plan.HasEnum(r.fields[col].Type) {
+	if !plan.HasRank(r.fields[col].Type) {
 		return col
 	}
 	if r.input == nil {
@@ -128,7 +129,7 @@ func (r *ranker) keys(keys []plan.SortKey) []plan.SortKey {
 // call ranks what an aggregate orders by, and reports whether its result is now a rank.
 func (r *ranker) call(c *plan.AggCall) bool {
 	f := c.Func.Def()
-	ofEnum := c.Arg >= 0 && plan.HasEnum(r.fields[c.Arg].Type)
+	ofEnum := c.Arg >= 0 && plan.HasRank(r.fields[c.Arg].Type)
 	if ofEnum && c.Distinct && f.SeesOrder && len(c.OrderBy) == 0 { // DISTINCT sorts its values
 		c.OrderBy = []plan.SortKey{{Col: c.Arg}}
 	}

@@ -97,7 +97,7 @@ func (b *Binder) groupNode(blk *Block) (plan.Node, error) {
 		all.Names = append(all.Names, c.Name)
 	}
 	if blk.sets == nil {
-		return all, nil
+		return b.Preserved(all), nil
 	}
 	all.Input = b.Stable(all.Input) // each set reads it
 	return b.groupingSets(blk, all)

@@ -246,7 +246,7 @@ func (b *Binder) groupingSets(blk *Block, all *plan.Aggregate) (plan.Node, error
 			p.Exprs = append(p.Exprs, expr.Const{D: value.NewInt4(bits), T: scope.Int4Type})
 			p.Names = append(p.Names, "grouping")
 		}
-		p.Input = a
+		p.Input = b.Preserved(a)
 		out.Inputs = append(out.Inputs, p)
 	}
 	return out, nil

@@ -146,7 +146,7 @@ func (b *Binder) finish(blk *Block) (*Rows, error) {
 	case blk.distinct:
 		var n plan.Node
 		if n, err = b.project(r); err == nil {
-			r = relOf(scope.Distinct(n))
+			r = relOf(b.DistinctRows(n))
 		}
 	}
 	if err != nil || !blk.emit {

@@ -105,7 +105,7 @@ func (b *Binder) recursiveUnion(
 	if err != nil {
 		return err
 	}
-	entry.Node = &plan.Recursive{Init: init, Step: step, Distinct: !q.All}
+	entry.Node = b.preservedRecursion(&plan.Recursive{Init: init, Step: step, Distinct: !q.All})
 	return nil
 }
 
@@ -116,7 +116,7 @@ func (b *Binder) plainUnion(q *ast.SelectStmt, left, right *Rows, entry *scope.W
 		return err
 	}
 	if !q.All {
-		n = scope.Distinct(n)
+		n = b.DistinctRows(n)
 	}
 	o := &Ordering{Rows: relOf(n), visible: len(n.Schema()), Sort: plan.Sort{Limit: -1}}
 	if err := b.sortNames(q, o); err != nil {

@@ -37,7 +37,7 @@ func (b *Binder) setOperation(q *ast.SelectStmt) (*Rows, error) {
 		return nil, err
 	}
 	if !q.All {
-		n = scope.Distinct(n)
+		n = b.DistinctRows(n)
 	}
 	return relOf(n), nil
 }
@@ -79,7 +79,12 @@ func (b *Binder) setDifference(q *ast.SelectStmt) (*Rows, error) {
 	if err != nil {
 		return nil, err
 	}
-	return relOf(&plan.SetOp{Left: in[0], Right: in[1], Except: except, All: q.All}), nil
+	op := &plan.SetOp{Left: in[0], Right: in[1], Except: except, All: q.All}
+	n, err := b.preservedSetOp(op, q.Location())
+	if err != nil {
+		return nil, err
+	}
+	return relOf(n), nil
 }
 
 // union concatenates branches.

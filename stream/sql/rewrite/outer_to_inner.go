@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"weir/stream/expr"
+	"weir/stream/fn"
 	"weir/stream/plan"
 	"weir/stream/value"
 )
@@ -155,7 +156,7 @@ func nullWith(e expr.Expr, ok func(col int) bool) bool {
 		return !slices.ContainsFunc(e.Args, func(a expr.Expr) bool { return !nullWith(a, ok) })
 	case *expr.Call:
 		name, _, _ := strings.Cut(string(e.Fn), "(")
-		return strict[name] &&
+		return strict[fn.Original(name)] &&
 			slices.ContainsFunc(e.Args, func(a expr.Expr) bool { return nullWith(a, ok) })
 	}
 	return false

@@ -1,6 +1,7 @@
 package scope
 
 import (
+	"cmp"
 	"slices"
 
 	"weir/stream/catalog"
@@ -19,8 +20,12 @@ func (b *Binder) withOrder(n plan.Node, use order.Use) (plan.Node, error) {
 	}
 	out := n
 	if b.Options.EnumOrder {
+		b.sorting = true
 		out = order.RankEnums(out, b.Meter, b)
-		b.RanksEnums = b.RanksEnums || out != n
+		b.sorting = false
+		if err := cmp.Or(b.unordered, b.checkPatterns(n)); err != nil {
+			return nil, err
+		}
 	}
 	if b.Options.RowOrder {
 		out = order.Resolve(out, use, b.Meter, b.keyed)

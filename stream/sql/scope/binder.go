@@ -114,6 +114,10 @@ type Binder struct {
 
 	Rereads, RanksEnums bool // see statement.Info
 
+	collations []string // of languages, in the order of their numbers
+	sorting    bool     // order.RankEnums is at work
+	unordered  error    // the refusal of a sort by values that have no sort key
+
 	Locks []statement.Locking // what FOR UPDATE and its like name, so far
 
 	InDefault   bool                   // the expression is the default of a column

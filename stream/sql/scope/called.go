@@ -31,8 +31,8 @@ func (b *Binder) Overloads(cat *catalog.Catalog, name string) []*catalog.Functio
 	return cat.Functions(name)
 }
 
-// CalledName is the name of the function that a call means. Those of json are those of jsonb, which
-// is what they give too.
+// CalledName is the name of the function that a call means. For one of json it is that of its
+// counterpart for jsonb, which stands in for it without ExactValues: see JSONName.
 func CalledName(f *ast.FuncCall) string {
 	name := LastPart(f.Funcname)
 	switch name {

@@ -18,9 +18,13 @@ import (
 // Rank implements order.Enums.
 func (b *Binder) Rank(e expr.Expr) expr.Expr {
 	t := e.Type()
-	if t.Kind == value.Record && plan.HasEnum(t) {
+	if t.Kind == value.Record && plan.HasRank(t) {
 		return b.recordRank(e)
 	}
+	if plan.HasSortKey(t) {
+		return b.sortKey(e)
+	}
+	b.RanksEnums = b.RanksEnums || b.sorting && plan.HasEnum(t)
 	r := b.enumOf(elementOf(t))
 	switch {
 	case r == nil:
@@ -53,6 +57,9 @@ func (b *Binder) recordRank(e expr.Expr) expr.Expr {
 
 // Unrank implements order.Enums.
 func (b *Binder) Unrank(rank expr.Expr, t value.Type) expr.Expr {
+	if plan.HasSortKey(t) {
+		return b.fromSortKey(rank, t)
+	}
 	r := b.enumOf(t)
 	if r == nil {
 		return rank

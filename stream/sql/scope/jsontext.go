@@ -7,8 +7,8 @@ import (
 	"weir/stream/value"
 )
 
-// ofJSON gives a function of jsonb the documents of arguments that are json: functions of json are
-// those of jsonb. Any other function sees their text.
+// ofJSON gives a function of jsonb the documents of arguments that are json. Any other function
+// sees their text.
 func (b *Binder) ofJSON(name string, args []Scalar) ([]Scalar, error) {
 	if !slices.ContainsFunc(args, func(s Scalar) bool { return s.Type().IsJSON() }) {
 		return args, nil
@@ -16,7 +16,7 @@ func (b *Binder) ofJSON(name string, args []Scalar) ([]Scalar, error) {
 	switch name {
 	case "->", "->>", "#>", "#>>":
 	default:
-		if !strings.Contains(name, "jsonb") {
+		if !strings.Contains(name, "jsonb") && !b.takesDocuments(name, args) {
 			return args, nil
 		}
 	}

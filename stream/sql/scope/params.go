@@ -32,7 +32,9 @@ func (b *Binder) paramConst(n int, t value.Type, at int) (expr.Expr, error) {
 	if n > len(b.Options.Args) {
 		return nil, b.Errorf(at, StateNoParameter, "there is no parameter $%d", n)
 	}
-	c.D = b.Options.Args[n-1]
+	if c.D = b.Options.Args[n-1]; !b.Options.ExactValues {
+		c.D = c.D.TrimJSON()
+	}
 	if !c.D.IsNull() && c.D.Kind != t.Kind {
 		return nil, b.Errorf(at, StateMismatch, "parameter $%d is of type %s but was given %s", n, t,
 			value.Type{Kind: c.D.Kind})

@@ -126,14 +126,16 @@ func (b *Binder) AsJSON(name string, args []Scalar) ([]Scalar, error) {
 	return out, nil
 }
 
-// losesValue reports whether a type has floats, of which functions for jsonb keep what a numeric
-// does unless they get a jsonb.
+// losesValue reports whether a type has values that functions for jsonb change unless they get a
+// jsonb: floats are rounded, numerics lose trailing zeros, char(n) its blanks, and json is quoted.
 func (b *Binder) losesValue(t value.Type) bool {
-	k := t.Kind
-	if k == value.Array {
-		k = t.Elem
+	if t.Kind == value.Array {
+		t = t.ElemType()
 	}
-	return !b.Options.Former && k.Class() == value.ClassFloat
+	if _, padded := t.Length(); padded || t.IsJSON() || t.Kind == value.Numeric {
+		return b.Options.ExactValues
+	}
+	return !b.Options.Former && t.Kind.Class() == value.ClassFloat
 }
 
 // fieldTypes bounds the types of records in a plan, which says them with each part of an

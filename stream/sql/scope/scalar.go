@@ -2,6 +2,7 @@ package scope
 
 import (
 	"slices"
+	"strings"
 
 	"weir/stream/expr"
 	"weir/stream/fn"
@@ -73,7 +74,11 @@ func (b *Binder) literal(text string, t value.Type, at int) (value.Datum, error)
 	if b.Options.Former {
 		return ParseDatum(text, t)
 	}
-	d, err := value.ParseWide(text, t)
+	parse := value.ParseWide
+	if b.Options.ExactValues {
+		parse = value.ParseExact
+	}
+	d, err := parse(text, t)
 	b.Pay(len(d.S)) // numbers of jsonb are written out
 	if err != nil {
 		return value.Datum{}, err
@@ -191,6 +196,9 @@ func (b *Binder) CastTo(s Scalar, t value.Type, explicit bool) (expr.Expr, error
 		}
 		return expr.Const{D: d, T: t}, nil
 	}
+	if isWide(s) && t.Kind == value.Text && b.Options.ExactValues {
+		return nil, b.refuseWide(s)
+	}
 	if t.Declared() {
 		return b.castDeclared(s, t, explicit)
 	}
@@ -218,15 +226,7 @@ func (b *Binder) CastTo(s Scalar, t value.Type, explicit bool) (expr.Expr, error
 		// changes nothing says so.
 		return &expr.Coalesce{Args: []expr.Expr{s.Expr}, T: t}, nil
 	}
-	return b.Localized(&expr.Call{Fn: b.exact(fn), Args: []expr.Expr{s.Expr}, T: t}, s), nil
-}
-
-// exact is the function that stands for fn since version 2 of the rules.
-func (b *Binder) exact(fn expr.Func) expr.Func {
-	if b.Options.Former {
-		return fn
-	}
-	return library.Exact(fn)
+	return b.Localized(&expr.Call{Fn: b.Variant(fn), Args: []expr.Expr{s.Expr}, T: t}, s), nil
 }
 
 // Settled gives an untyped scalar the type text, as PostgreSQL does with what is left untyped.
@@ -238,12 +238,28 @@ func (b *Binder) Apply(at int, name string, args ...Scalar) (Scalar, error) {
 	if s, ok, err := b.enumFunction(at, name, args); ok {
 		return s, err
 	}
-	return b.resolved(at, name, args)
+	if s, ok, err := b.keyedFunction(at, name, args); ok {
+		return s, err
+	}
+	return b.resolved(at, name, withoutCollationC(name, args))
 }
 
 // resolved applies an operator or function of the library.
 func (b *Binder) resolved(at int, name string, args []Scalar) (Scalar, error) {
+	if s, ok, err := b.jsonOperator(at, name, args); ok {
+		return s, err
+	}
+	if name == "pg_typeof" && len(args) == 1 && b.Options.ExactValues && args[0].Type().Read() {
+		t, _, _ := strings.Cut(args[0].Type().String(), "(")
+		return Scalar{Expr: expr.Const{D: value.NewText(t), T: TextType}, At: at}, nil
+	}
 	args, err := b.ofJSON(name, args)
+	if err == nil {
+		args, err = b.Padded(name, args)
+	}
+	if err == nil {
+		err = b.checkWide(name, args)
+	}
 	if err == nil {
 		args, err = b.besideChar(name, args)
 	}
@@ -302,8 +318,9 @@ func (b *Binder) applied(
 			return Scalar{}, err
 		}
 	}
-	call := &expr.Call{Fn: b.exact(fn), Args: out, T: result}
-	return Scalar{Expr: b.Localized(call, args...), At: at}, nil
+	call := &expr.Call{Fn: b.Variant(fn, casts...), Args: out, T: result}
+	err = b.collatedCall(call, args, at)
+	return Scalar{Expr: b.Localized(call, args...), At: at}, err
 }
 
 // rowArgs prepares records for a function that takes them.
@@ -341,6 +358,12 @@ func (b *Binder) Unify(list []Scalar, at int) ([]expr.Expr, value.Type, error) {
 	list, err := b.aligned(list)
 	if err == nil {
 		list, err = b.sameEnum(list)
+	}
+	if err == nil {
+		list, err = b.sameSpelling(list)
+	}
+	if err == nil {
+		list, err = b.sameCollation(list, at)
 	}
 	if err != nil {
 		return nil, value.Type{}, err

@@ -27,16 +27,20 @@ type Options struct {
 	PlanCodec uint32
 	// Former: the statement means what version 1 of the rules makes of it, known faults included.
 	Former bool
-	// IgnoreJoinConditions: UPDATE ... FROM and DELETE ... USING ignore the conditions of inner joins,
-	// as protocol versions 1 and 2 do. It is for replaying their blocks; see parse.CheckWriteJoins.
+	// IgnoreJoinConditions: UPDATE ... FROM and DELETE ... USING ignore the conditions of inner
+	// joins, as protocol versions 1 and 2 do. It is for replaying their blocks; see
+	// parse.CheckWriteJoins.
 	IgnoreJoinConditions bool
 	// Members: the statement may be one about members of the network.
 	Members bool
 	// Schemas: relations have schemas, and the statement may make some.
 	Schemas bool
-	// Programs: the statement may be any that programs for PostgreSQL send; else what version 1 of the
-	// rules does not know is refused as there.
+	// Programs: the statement may be any that programs for PostgreSQL send; else what version 1 of
+	// the rules does not know is refused as there.
 	Programs bool
+	// Collations: the statement is a query that nobody replays or proves, so it may have the
+	// collations of languages.
+	Collations bool
 	// Temporary: it is a session that binds, which may have temporary relations.
 	Temporary bool
 	// Path are the schemas in which names are looked up that are written without one; nil: public.
@@ -46,8 +50,8 @@ type Options struct {
 	// Parts, if set, is how many parts of expressions may still be bound. Binding takes away from it,
 	// and stops where it comes below 0.
 	Parts *int
-	// Calls counts the calls that binding makes itself, where arguments are constants. Once it is out,
-	// what is constant stays to be computed. If it is nil they may take cost.MaxWork, or any work
-	// where Meter is off.
+	// Calls counts the calls that binding makes itself, where arguments are constants. Once it is
+	// out, what is constant stays to be computed. If it is nil they may take cost.MaxWork, or any
+	// work where Meter is off.
 	Calls *expr.Meter
 }

@@ -38,6 +38,8 @@ type Info struct {
 	// Rereads: it reads a WITH query with volatile functions more than once. RanksEnums: it orders
 	// enums in a way that needs the feature EnumOrder. Sessions on older networks refuse both.
 	Rereads, RanksEnums bool
+	// Collates: it has the collation of a language, so it cannot be proven.
+	Collates bool
 	// Parts are the statements in WITH that change data, in written order.
 	Parts []*Part
 	// Numbered are the columns that get sequences of their own with the statement.

@@ -7,6 +7,7 @@ import (
 	"weir/stream/expr"
 	"weir/stream/plan"
 	"weir/stream/sql/scope"
+	"weir/stream/value"
 )
 
 // errNotFlat is the refusal of a subquery that cannot be taken apart.
@@ -17,6 +18,7 @@ var errNotFlat = errors.New("subquery cannot be decorrelated")
 func (l *Linker) domain(n plan.Node) (*flat, error) {
 	u := l.unnester(n)
 	p := &plan.Project{Input: l.rows()}
+	var types []value.Type // the subquery can tell 1.0 from 1.00, so such values are packed
 	for i, id := range u.vars {
 		v, err := l.value(id)
 		if err != nil {
@@ -25,7 +27,7 @@ func (l *Linker) domain(n plan.Node) (*flat, error) {
 		if cols := expr.Columns(v); len(cols) > 0 && cols[len(cols)-1] >= plan.Width(p.Input) {
 			p.Input = l.Node
 		}
-		p.Exprs = append(p.Exprs, v)
+		p.Exprs, types = append(p.Exprs, l.b.Packed(v)), append(types, v.Type())
 		p.Names = append(p.Names, fmt.Sprintf("domain%d", i+1))
 	}
 	if err := l.b.Copy(p.Input); err != nil {
@@ -42,8 +44,8 @@ func (l *Linker) domain(n plan.Node) (*flat, error) {
 	l.b.PayPlan(node)
 	f := &flat{node: node, flag: -1}
 	for i, id := range u.vars {
-		v, col := p.Exprs[i], scope.ColumnAt(i, p.Exprs[i].Type())
-		f.preds = append(f.preds, scope.Compare("is_not_distinct", expr.Outer{ID: id, T: v.Type()}, col))
+		v, col := l.b.Packed(expr.Outer{ID: id, T: types[i]}), scope.ColumnAt(i, p.Exprs[i].Type())
+		f.preds = append(f.preds, scope.Compare("is_not_distinct", v, col))
 	}
 	for i, field := range n.Schema() {
 		f.outs = append(f.outs, scope.ColumnAt(d.width+i, field.Type))
@@ -335,6 +337,9 @@ func (d *domain) readAt(e expr.Expr, base int, at func(int) int) expr.Expr {
 	return expr.Rewrite(expr.Remap(e, at), func(e expr.Expr) expr.Expr {
 		if o, ok := e.(expr.Outer); ok {
 			if i, ok := d.at[o.ID]; ok {
+				if d.l.b.Packs(o.T) {
+					return scope.Unpacked(scope.ColumnAt(base+i, value.Of(value.Bytea)), o.T)
+				}
 				return scope.ColumnAt(base+i, o.T)
 			}
 		}

@@ -196,7 +196,7 @@ func (o *outerOn) pairs(c expr.Expr, reads []int, plain []expr.Expr) (expr.Expr,
 		p.Names = append(p.Names, fmt.Sprintf("pair%d", i+1))
 		pos[col] = i
 	}
-	node, ids, err := o.answers(scope.Distinct(p), pos, c)
+	node, ids, err := o.answers(o.b.DistinctRows(p), pos, c)
 	if err != nil {
 		return nil, err
 	}

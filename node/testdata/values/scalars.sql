@@ -1,0 +1,18 @@
+CREATE TABLE part (id int PRIMARY KEY, code char(5));
+INSERT INTO part VALUES (1, 'ab'), (2, 'äbcde'), (3, NULL);
+SELECT code LIKE 'ab', code LIKE 'ab%', code LIKE 'ab___', code ILIKE '%B', code ~ 'b$', code SIMILAR TO 'ab', code LIKE ANY (ARRAY['ab']), 'ab' LIKE code, octet_length(code), length(code), concat(code, '|'), concat_ws('|', code, code), format('%s|', code), code || '|' FROM part ORDER BY id;
+SELECT pg_typeof(-2147483648), pg_typeof(2147483648), pg_typeof(-2147483649), right('abc', -2147483648), right('abc', -1);
+SELECT -2147483648 - 1;
+CREATE TABLE host (id int PRIMARY KEY, ip inet, net cidr, mac macaddr, at timetz);
+CREATE INDEX ON host (ip);
+CREATE MATERIALIZED VIEW highest AS SELECT max(ip) AS ip, min(at) AS at FROM host;
+INSERT INTO host VALUES (1, '10.0.0.9', '10.0.0.0/8', '0a:00:00:00:00:01', '12:00+02'), (2, '10.0.0.10', '9.0.0.0/8', '09:00:00:00:00:ff', '11:00+00'), (3, '9.1.1.1/8', '10.0.0.0/16', NULL, '10:00+00'), (4, '::1', '::/0', NULL, '01:00-12'), (5, '10.0.0.200/24', NULL, NULL, NULL), (6, NULL, '192.168.0.0/24', NULL, '00:30+05:30');
+SELECT ip FROM host ORDER BY ip;
+SELECT ip FROM host ORDER BY ip DESC LIMIT 3;
+SELECT net FROM host ORDER BY net;
+SELECT mac FROM host ORDER BY mac;
+SELECT at FROM host ORDER BY at;
+SELECT id FROM host WHERE ip BETWEEN '10.0.0.9' AND '10.0.0.100' ORDER BY coalesce(ip, '0.0.0.0');
+SELECT id, ip > net, at < '10:30+00', least(ip, '10.0.0.10'), rank() OVER (ORDER BY ip), pg_typeof(ip) FROM host ORDER BY id;
+SELECT x FROM unnest(ARRAY['10.0.0.1'::inet, '9.0.0.1']) x ORDER BY x;
+SELECT * FROM highest;

@@ -1,0 +1,18 @@
+SELECT lower('MÜLLER ÇELİK ЯНА ΣΊΣΥΦΟΣ ẞ Ⱥ'), upper('özdemir straße ǆ ı ſ µ ÿ'), initcap('émile özdemir-ÇELİK o''NEIL 3ème ǆa 北京x');
+SELECT 'Müller' ILIKE 'MÜLLER', 'Müller' NOT ILIKE 'MÜ%', 'İx' ILIKE 'i_', 'Ä%' ILIKE 'äÖ%' ESCAPE 'Ö', 'ЯНА' ILIKE ANY (ARRAY['x', 'я%']), 'ЯНА' NOT ILIKE ALL (ARRAY['я%']), 'ä' LIKE 'Ä';
+SELECT 'ЯНА' ~* 'яна', 'ЯНА' !~* '[а-я]+', 'ЯНА' ~ '(?i)я', 'Я' ~* '[^я]', 'Я' ~* ANY (ARRAY['я']), 'ǅ' ~* 'ǅ', 'ǆ' ~* 'ǅ', 'ǅ' ~* '[ǅ-ǅ]', 'k' ~* 'K', 'K' ~* 'k', 's' ~* '[ſ-ƀ]';
+SELECT '北京' ~ '^\w+$', '北京' ~ '\W', '٣' ~ '\d', '٣' ~ '[[:alnum:]]', '北' ~* '[[:upper:]]', '北' ~ '[[:upper:]]', '«' ~ '[[:punct:]]', E'\u2003' ~ '\s', E'\u00a0' ~ '\s', E'\u0085' ~ '[[:cntrl:]]', 'é' ~ '[^\W\d]', 'é' ~ '[\S]', 'é' ~ '[^[:lower:]«]', 'ab' ~ E'(?x)a\u2003b';
+SELECT regexp_replace('Jörg Müller', '\W', '', 'g'), regexp_replace('Jörg Müller éa', '\m(\w)', '<\1>', 'g'), regexp_replace('été là', '\y', '|', 'g'), regexp_replace('été là', '\M', '|', 'g');
+SELECT regexp_match('Größe: 5', '(\w+)'), regexp_split_to_array('ä«ö»ü', '[[:punct:]]'), regexp_count('Ää', 'ä', 1, 'i'), regexp_instr('..Ü', '\w'), regexp_substr('..Üb.', '\w+'), regexp_like('Ü', 'ü', 'i'), substring('¿Qué?' FROM '\w+');
+SELECT regexp_matches('Über öl', '\w+', 'g');
+SELECT * FROM regexp_split_to_table('aÖböc', 'ö', 'i');
+SELECT 'Jörg' SIMILAR TO '[[:alpha:]]+', 'Jörg' SIMILAR TO '\w+', substring('xJörg1' SIMILAR 'x#"[[:alpha:]]+#"1' ESCAPE '#');
+SELECT '"ЯНА"'::jsonb @? '$ ? (@ like_regex "^яна$" flag "i")', jsonb_path_query_array('["é", "-"]', '$[*] ? (@ like_regex "\\w")'), '"é"'::jsonb @@ '$ like_regex "[[:lower:]]"';
+SELECT jsonb_path_query('["É", "x"]', '$[*] ? (@ like_regex "é" flag "i")');
+CREATE TABLE person (id int PRIMARY KEY, name text CHECK (name ~ '^\w+$'), folded text GENERATED ALWAYS AS (lower(name)) STORED UNIQUE);
+CREATE MATERIALIZED VIEW shouted AS SELECT id, upper(name) AS name FROM person WHERE name ILIKE '%Ü%';
+INSERT INTO person VALUES (1, 'MÜLLER'), (2, 'Jürgen'), (3, 'Яна');
+INSERT INTO person VALUES (4, 'müller');
+UPDATE person SET name = initcap(name) WHERE name ~* 'müll';
+SELECT * FROM person ORDER BY id;
+SELECT * FROM shouted ORDER BY id;

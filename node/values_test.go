@@ -1,0 +1,150 @@
+package node_test
+
+import (
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/jackc/pgx/v5/pgconn"
+
+	"weir/app/rules"
+	"weir/stream/streamtest/postgres"
+	"weir/stream/value"
+)
+
+// TestValuesEqualPostgres runs scripts with one statement on each line here and in a PostgreSQL
+// database with the locale C.UTF-8. There, materialized views are plain ones and have no indexes.
+func TestValuesEqualPostgres(t *testing.T) {
+	server := postgres.StartServer(t)
+	expectAll(t, server.Connect(t, "postgres"),
+		"CREATE DATABASE utf8 TEMPLATE template0 LOCALE 'C.UTF-8'", "")
+	pg := server.Connect(t, "utf8")
+	expectAll(t, pg,
+		`CREATE COLLATION "de-u-co-phonebk-x-icu" (provider = icu, locale = 'de-u-co-phonebk')`, "")
+	c, _ := writeRoutes(t, rules.Newest)
+	for _, name := range []string{"unicode", "collate", "grouping", "json", "scalars"} {
+		script, err := os.ReadFile("testdata/values/" + name + ".sql")
+		if err != nil {
+			t.Fatal(err)
+		}
+		for text := range strings.Lines(string(script)) {
+			switch {
+			case strings.HasPrefix(text, "CREATE INDEX"):
+				expectAll(t, c, text, "")
+			case strings.HasPrefix(text, "CREATE MATERIALIZED"):
+				expectAll(t, c, text, "")
+				expectAll(t, pg, strings.Replace(text, "MATERIALIZED", "", 1), "")
+			default:
+				expectAll(t, c, text, answerOrState(t, pg, text))
+			}
+		}
+	}
+}
+
+func TestValueRefusals(t *testing.T) {
+	c, _ := writeRoutes(t, rules.Newest)
+	const german = ` COLLATE "de-x-icu"`
+	expectAll(t, c, "CREATE TABLE t (id int PRIMARY KEY, w text, ips inet[], b box)", "",
+		`CREATE TABLE short (v varchar(2) COLLATE "C")`, "",
+		"INSERT INTO short VALUES ('äb') RETURNING upper(v)", "äB",
+		"INSERT INTO short VALUES ('abc')", "23514",
+		`SELECT w FROM t ORDER BY w COLLATE "de_DE"`, "",
+		"SELECT 1e40 * 2::float8, 1e40 > 1, 1e-40::float8 + 1", "2e+40|t|1",
+		"SELECT 1e40 + 1", "22003",
+		"SELECT 1e-40::text", "22003")
+	for _, text := range []string{
+		"CREATE TABLE u (w text" + german + ")",
+		`CREATE TABLE u (w char(2) COLLATE "C")`,
+		"ALTER TABLE t ADD x text" + german,
+		"ALTER TABLE t ALTER w TYPE text" + german,
+		"ALTER TABLE t ADD CHECK (w" + german + " < 'x')",
+		"CREATE INDEX ON t (w" + german + ")",
+		"CREATE VIEW v AS SELECT w FROM t ORDER BY w" + german,
+		"CREATE MATERIALIZED VIEW v AS SELECT max(w" + german + ") FROM t",
+		"DELETE FROM t WHERE w" + german + " < 'x'",
+		"INSERT INTO t (id, w) SELECT 1, max(w" + german + ") FROM t",
+		`SELECT 'a' COLLATE "xx-x-icu"`,
+		"SELECT 'a'" + german + " < ANY (ARRAY['b'])",
+		"SELECT id FROM t ORDER BY ARRAY[w" + german + "]",
+		"SELECT unnest(ARRAY[w" + german + "]) FROM t",
+		"SELECT * FROM json_to_record('{}') r (w text" + german + ")",
+		"SELECT id FROM t ORDER BY ips",
+		"SELECT id FROM t ORDER BY b",
+		"SELECT b = b FROM t",
+	} {
+		expectAll(t, c, text, "0A000")
+	}
+}
+
+func TestCollationsOfOneStatementAreLimited(t *testing.T) {
+	c, _ := writeRoutes(t, rules.Newest)
+	text, n := "SELECT 1", 0
+	for _, lang := range strings.Fields("de en es fr it nl pl pt") {
+		for _, region := range strings.Fields("AT BE CH DE ES FR IT LU") {
+			if n == value.MaxCollations-1 {
+				expectAll(t, c, text, "", text+`, 'a' COLLATE "sv_SE"`, "54001")
+				return
+			}
+			text, n = text+`, 'a' COLLATE "`+lang+"_"+region+`"`, n+1
+		}
+	}
+	t.Fatal("the limit was not reached")
+}
+
+// TestJSONTakesOperatorsOfJSONB: these worked when the functions of json gave jsonb.
+func TestJSONTakesOperatorsOfJSONB(t *testing.T) {
+	c, _ := writeRoutes(t, rules.Newest)
+	expectAll(t, c,
+		`SELECT json_build_object('b', 1) || json_build_object('a', 2)`, `{"a": 2, "b": 1}`,
+		`SELECT json_build_array(1, 2) @> '[2]', to_json(ARRAY[1, 2]) = '[1, 2]'`, "t|t",
+		`SELECT json_build_object('a', 1) ? 'a', json_build_object('a', 1) - 'a'`, "t|{}",
+		`SELECT coalesce(json_agg(1), '[]'::jsonb), json_typeof('1'::jsonb)`, "[1]|number",
+		`SELECT x FROM json_array_elements('[10, 9]') x ORDER BY x`, "9;10",
+		"CREATE TABLE t (b jsonb)", "",
+		"INSERT INTO t VALUES (json_build_object('b', 1.0, 'a', 2)) RETURNING b", `{"a": 2, "b": 1.0}`)
+}
+
+// sendNumbers writes jsonb with trailing zeros as a parameter and by COPY, to a table and a stream.
+func sendNumbers(t *testing.T, c *pgconn.PgConn) {
+	t.Helper()
+	expectAll(t, c, "CREATE TABLE t (b jsonb, l jsonb[])", "",
+		"CREATE STREAM s (b jsonb, l jsonb[])", "")
+	for _, name := range []string{"t", "s"} {
+		params := [][]byte{[]byte("[1.50]"), []byte("{2.0}")}
+		insert := "INSERT INTO " + name + " VALUES ($1, $2)"
+		if err := c.ExecParams(t.Context(), insert, params, nil, nil, nil).Read().Err; err != nil {
+			t.Fatal(err)
+		}
+		for _, begin := range []string{"SELECT", "BEGIN"} {
+			expectAll(t, c, begin, "")
+			if _, err := c.CopyFrom(t.Context(), strings.NewReader("[1.50]\t{2.0}\n"),
+				"COPY "+name+" FROM STDIN"); err != nil {
+				t.Fatal(err)
+			}
+			expectAll(t, c, "COMMIT", "")
+		}
+	}
+}
+
+const numbersSent = "SELECT b::text, l::text, count(*) " +
+	"FROM (TABLE t UNION ALL TABLE s) u GROUP BY 1, 2"
+
+func TestTrailingZerosArriveByEveryRoute(t *testing.T) {
+	c, _ := writeRoutes(t, rules.Newest)
+	sendNumbers(t, c)
+	expectAll(t, c, numbersSent, "[1.50]|{2.0}|6")
+}
+
+// TestOlderNetworksKeepTheirValues: version 2 stores what it always did, and reads as version 3.
+func TestOlderNetworksKeepTheirValues(t *testing.T) {
+	c, _ := writeRoutes(t, 2)
+	sendNumbers(t, c)
+	expectAll(t, c, numbersSent, "[1.5]|{2}|6",
+		"CREATE TABLE u (w text, took interval, j text)", "",
+		"INSERT INTO u VALUES (upper('öl'), '45 days', row_to_json(ROW(1.50)))", "",
+		"TABLE u", `öL|45 days|{"f1": 1.5}`,
+		"CREATE MATERIALIZED VIEW v AS SELECT DISTINCT took FROM u", "",
+		"TABLE v", "1 mon 15 days",
+		"SELECT DISTINCT upper(w), took, row_to_json(ROW(1.50)) FROM u", `ÖL|45 days|{"f1":1.50}`,
+		`SELECT w < 'p' COLLATE "de-x-icu" FROM u`, "t")
+}

@@ -1,0 +1,78 @@
+package agg
+
+import (
+	"weir/stream/fn/aggregates"
+	"weir/stream/value"
+)
+
+var (
+	_ = foldWith(sumOnce(aggregates.Sum), aggregates.SumDistinct)
+	_ = foldWith(sumOnce(aggregates.Avg), aggregates.AvgDistinct)
+	_ = foldWith(jsonAgg, aggregates.JSONAgg)
+	_ = foldWith(jsonObjectAgg, aggregates.JSONObjectAgg)
+)
+
+// sumOnce computes an additive function from the rows that a DISTINCT call leaves.
+func sumOnce(additive aggregates.ID) Fold {
+	return func(c Call, cols []*value.Vec, weights []int64) (value.Datum, *value.Error) {
+		sum := NewAccumulator(Call{Func: additive, Extra: -1, Filter: -1, Type: c.Type},
+			[]value.Type{cols[0].Type})
+		for i, w := range weights {
+			if w > 0 {
+				sum.AddTimes(cols, i, w)
+			}
+		}
+		return sum.Result()
+	}
+}
+
+// jsonAgg makes a json array.
+func jsonAgg(_ Call, cols []*value.Vec, weights []int64) (value.Datum, *value.Error) {
+	return joinJSON("[", "]", weights, func(i int) (part []byte, separator string, _ *value.Error) {
+		d := cols[0].Datum(i)
+		if separator = ", "; !d.IsNull() {
+			separator = string(cols[1].Text(i))
+		}
+		return value.AppendJSON(nil, cols[0].Type, d), separator, nil
+	})
+}
+
+// jsonObjectAgg makes a json object, which keeps duplicate keys.
+func jsonObjectAgg(_ Call, cols []*value.Vec, weights []int64) (value.Datum, *value.Error) {
+	return joinJSON("{ ", " }", weights, func(i int) ([]byte, string, *value.Error) {
+		if cols[0].IsNull(i) {
+			return nil, "", errNullKey
+		}
+		key, err := value.AppendJSONKey(nil, cols[0].Type, cols[0].Datum(i))
+		return value.AppendJSON(append(key, " : "...), value.JSONText(), cols[1].Datum(i)), ", ", err
+	})
+}
+
+// joinJSON writes the part of each row as often as its weight says; NULL if there are no rows.
+func joinJSON(
+	opening, closing string, weights []int64,
+	partOf func(i int) (part []byte, separator string, err *value.Error),
+) (value.Datum, *value.Error) {
+	if len(weights) == 0 {
+		return value.Datum{}, nil
+	}
+	out := []byte(opening)
+	for i, w := range weights {
+		part, separator, err := partOf(i)
+		if err != nil {
+			return value.Datum{}, err
+		}
+		for range w {
+			if len(out) > len(opening) {
+				out = append(out, separator...)
+			}
+			if out = append(out, part...); len(out)-len(opening) > MaxResult {
+				return value.Datum{}, ErrResultTooLarge
+			}
+		}
+	}
+	if out = append(out, closing...); len(out) > MaxResult {
+		return value.Datum{}, ErrResultTooLarge
+	}
+	return value.NewText(string(out)), value.CheckJSONDepth(out)
+}

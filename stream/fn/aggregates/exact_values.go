@@ -1,0 +1,77 @@
+package aggregates
+
+import (
+	"weir/stream/value"
+)
+
+// Functions of protocol version 3 that keep values as they were written. The binder picks them.
+var (
+	// Representative is the value of a grouping column. Of equal values such as 1.0 and 1.00 it gives
+	// the one with the least row encoding among the rows that are in the group.
+	Representative = declare(Function{
+		Name: "representative", ID: 45, Internal: true, Family: Extreme, ByValue: true,
+		OnceIsEnough: true, Total: true, Forms: []Form{{Args: kinds(Any)}}, Naive: firstNaive,
+	})
+	// SumDistinct and AvgDistinct add up one of each set of equal values, chosen in the same way.
+	SumDistinct = declare(Function{
+		Name: "sum", ID: 46, Internal: true, Family: Ordered, Forms: each(value.Numeric, value.Interval),
+		Naive: func(c Call, rows []Given) (value.Datum, *value.Error) { return sumNaive(c, rows, false) },
+	})
+	AvgDistinct = declare(Function{
+		Name: "avg", ID: 47, Internal: true, Family: Ordered, Forms: each(value.Numeric, value.Interval),
+		Naive: func(c Call, rows []Given) (value.Datum, *value.Error) { return sumNaive(c, rows, true) },
+	})
+	// JSONAgg makes a json array. Its second argument stands before each later value but NULL.
+	JSONAgg = declare(Function{
+		Name: "json_agg", ID: 48, Internal: true, Family: Ordered, Nulls: true, SeesOrder: true,
+		Forms: []Form{{Args: kinds(Any, value.Text), Result: value.Text}}, Naive: jsonArrayNaive,
+	})
+	// JSONObjectAgg makes a json object of keys and of values that are json.
+	JSONObjectAgg = declare(Function{
+		Name: "json_object_agg", ID: 49, Internal: true, Family: Ordered, Nulls: true, SeesOrder: true,
+		Forms: []Form{{Args: kinds(Any, value.Text), Result: value.Text}}, Naive: jsonObjectNaive,
+	})
+)
+
+func jsonArrayNaive(c Call, rows []Given) (value.Datum, *value.Error) {
+	var text []byte
+	repeated(rows, func(g Given) bool {
+		switch {
+		case text == nil:
+		case g.Arg.IsNull():
+			text = append(text, ", "...)
+		default:
+			text = append(text, g.Extra.S...)
+		}
+		text = value.AppendJSON(text, c.Arg, g.Arg)
+		return len(text) <= maxResult
+	})
+	return jsonTextNaive("[" + string(text) + "]")
+}
+
+func jsonObjectNaive(c Call, rows []Given) (_ value.Datum, err *value.Error) {
+	var text []byte
+	repeated(rows, func(g Given) bool {
+		if g.Arg.IsNull() {
+			err = value.Errorf(value.StateBadParameter, "NULL as a key")
+			return false
+		}
+		if text != nil {
+			text = append(text, ", "...)
+		}
+		text, err = value.AppendJSONKey(text, c.Arg, g.Arg)
+		text = value.AppendJSON(append(text, " : "...), value.JSONText(), g.Extra)
+		return err == nil && len(text) <= maxResult
+	})
+	if err != nil {
+		return value.Datum{}, err
+	}
+	return jsonTextNaive("{ " + string(text) + " }")
+}
+
+func jsonTextNaive(text string) (value.Datum, *value.Error) {
+	if len(text) > maxResult {
+		return value.Datum{}, tooLarge()
+	}
+	return value.NewText(text), value.CheckJSONDepth([]byte(text))
+}

@@ -1,0 +1,53 @@
+package texts
+
+import (
+	"weir/stream/fn"
+	"weir/stream/value"
+)
+
+// Collation is the order and the case mapping of a language. It serves one goroutine.
+type Collation interface {
+	// Key returns bytes that order as the collation orders texts. They have no zero byte.
+	Key(s string) []byte
+	Lower(s string) string
+	Upper(s string) string
+	Title(s string) string
+}
+
+// openCollation is set while the program starts, or never.
+var openCollation func(name string) Collation
+
+// RegisterCollations provides the collations of languages; open returns nil for an unknown name.
+// The engine has none of its own, since their tables come from a library and are no part of the
+// protocol. Only the binder of an ad hoc query calls the functions that use them.
+func RegisterCollations(open func(name string) Collation) { openCollation = open }
+
+// HasCollation reports whether this program has the collation of a language.
+func HasCollation(name string) bool { return openCollation != nil && openCollation(name) != nil }
+
+// collateFunctions take a text and the name of a collation.
+func collateFunctions() []*fn.Form {
+	define := func(name string, result fn.Shape, apply func(Collation, string) string) *fn.Form {
+		return fn.Define(name, result, func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+			if (x.Kept == nil || x.KeptFor != a[1].S) && openCollation != nil {
+				x.Kept, x.KeptFor = openCollation(a[1].S), a[1].S
+			}
+			c, ok := x.Kept.(Collation)
+			if !ok {
+				return value.NullDatum, value.Errorf(value.StateUnsupported,
+					"collation %q is not available in this program", a[1].S)
+			}
+			if result == value.Text {
+				return fn.TextResult(apply(c, a[0].S))
+			}
+			return value.Datum{Kind: result, S: apply(c, a[0].S)}, nil
+		}, value.Text, value.Text).Costs(fn.Work{Call: 1, Bytes: 32})
+	}
+	return fn.Variants(fn.CollateVariant, []*fn.Form{
+		define("collation_key", value.Bytea, func(c Collation, s string) string {
+			return withText(c.Key(s), s)
+		}),
+		define("lower", value.Text, Collation.Lower), define("upper", value.Text, Collation.Upper),
+		define("initcap", value.Text, Collation.Title),
+	})
+}

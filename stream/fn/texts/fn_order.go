@@ -1,0 +1,59 @@
+package texts
+
+import (
+	"encoding/binary"
+	"math"
+	"strings"
+
+	"weir/stream/fn"
+	"weir/stream/spelling"
+	"weir/stream/value"
+)
+
+// A sort key is a bytea that orders as PostgreSQL orders a value that is stored as text. It ends
+// with a zero byte and that text, which breaks ties.
+const (
+	// SortKey gives that of an inet, a cidr or a timetz.
+	SortKey fn.Func = fn.ExactVariant + "sort_key(text)"
+	// CollationKey gives that of a text under the collation of a name.
+	CollationKey fn.Func = fn.CollateVariant + "collation_key(text,text)"
+	// SortedText gives the text of a sort key.
+	SortedText fn.Func = fn.ExactVariant + "sorted_text(bytea)"
+)
+
+func withText(key []byte, text string) string { return string(append(key, 0)) + text }
+
+func sortedText(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+	text := a[0].S[strings.LastIndexByte(a[0].S, 0)+1:]
+	if value.CheckText(text) != nil { // only a forged plan passes other bytes
+		return value.NullDatum, nil
+	}
+	return value.NewText(text), nil
+}
+
+// exactFunctions are the variants that give PostgreSQL's result in an edge case.
+func exactFunctions() []*fn.Form {
+	t := value.Text
+	return fn.Variants(fn.ExactVariant, []*fn.Form{
+		fn.Define("right", t, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+			if a[1].I == math.MinInt32 { // PostgreSQL negates it, which overflows
+				return a[0], nil
+			}
+			return right(nil, a)
+		}, t, value.Int4).Safe(),
+		fn.Define("sort_key", value.Bytea, sortKey, t).Typed().Safe().Costs(fn.Work{Call: 1, Bytes: 64}),
+		fn.Define("sorted_text", t, sortedText, value.Bytea).Safe(),
+	})
+}
+
+func sortKey(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+	if x.In[0].Spelling() != spelling.TimeTZ {
+		return value.Datum{Kind: value.Bytea, S: withText(spelling.NetworkKey(a[0].S), a[0].S)}, nil
+	}
+	// By the time in UTC, then from east to west. The offset makes both numbers positive.
+	const offset = 1 << 40
+	micros, east, _ := value.ParseTimeTZ(a[0].S)
+	key := binary.BigEndian.AppendUint64(nil, uint64(offset+micros-east*1_000_000))
+	key = binary.BigEndian.AppendUint64(key, uint64(offset-east))
+	return value.Datum{Kind: value.Bytea, S: withText(key, a[0].S)}, nil
+}

@@ -1,0 +1,96 @@
+package texts
+
+import (
+	"slices"
+	"unicode/utf8"
+
+	"weir/stream/ctype"
+	"weir/stream/fn"
+	"weir/stream/regex"
+	"weir/stream/value"
+)
+
+// caseWork is that of functions that look up each character in the Unicode tables.
+var caseWork = fn.Work{Bytes: 96}
+
+// unicodeFunctions are the variants of all functions that depend on what a letter is.
+func unicodeFunctions() []*fn.Form {
+	compile := compiler(regex.CompileUnicode)
+	forms := slices.Concat(
+		slices.DeleteFunc(regexOperators(compile), func(f *fn.Form) bool { return f.Work.Anew == 0 }),
+		regexFunctions(compile), regexPositions(compile),
+		fn.Costing(caseWork, []*fn.Form{
+			unicodeCase("lower", 'A', 'Z', ctype.ToLower), unicodeCase("upper", 'a', 'z', ctype.ToUpper),
+			textMap("initcap", unicodeInitcap),
+		}),
+		fn.Costing(fn.Work{Bytes: caseWork.Bytes, Product: pairsWork.Product}, []*fn.Form{
+			unicodeILike("ilike", false), unicodeILike("not_ilike", true),
+			likeEscaped("ilike", false, matchLowered), likeEscaped("not_ilike", true, matchLowered),
+		}))
+	return fn.Variants(fn.UnicodeVariant, forms)
+}
+
+func isASCII[S fn.BytesOrString](s S) bool {
+	for i := range len(s) {
+		if s[i] >= utf8.RuneSelf {
+			return false
+		}
+	}
+	return true
+}
+
+// unicodeCase maps each character; lo to hi are the ASCII letters that mapping changes.
+func unicodeCase(name string, lo, hi byte, mapping func(rune) rune) *fn.Form {
+	return textMap(name, func(s string) string {
+		return string(ctype.AppendMapped(nil, s, mapping))
+	}).Building(func(_ *fn.Context, dst []byte, args []fn.Operand, i int) ([]byte, *value.Error) {
+		s, from := args[0].Text(i), len(dst)
+		if isASCII(s) {
+			dst = fn.AppendASCII(dst, s, lo, hi)
+		} else {
+			dst = ctype.AppendMapped(dst, string(s), mapping)
+		}
+		if len(dst)-from > fn.MaxTextResult {
+			return nil, fn.ErrTextResult
+		}
+		return dst, nil
+	})
+}
+
+// unicodeInitcap writes the first of each run of letters and digits in upper case, others in lower.
+func unicodeInitcap(s string) string {
+	inside := false
+	return string(ctype.AppendMapped(nil, s, func(r rune) rune {
+		if inside {
+			r = ctype.ToLower(r)
+		} else {
+			r = ctype.ToUpper(r)
+		}
+		inside = ctype.Is(r, ctype.Alnum)
+		return r
+	}))
+}
+
+func unicodeILike(name string, not bool) *fn.Form {
+	return fn.Define(name, value.Bool,
+		func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+			if len(a[1].S) > MaxPattern {
+				return value.NullDatum, errPatternLength
+			}
+			ok, err := likeResult(matchLowered(a[0].S, a[1].S))
+			return value.NewBool(ok != not), err
+		}, value.Text, value.Text)
+}
+
+// matchLowered matches the lower case of a text against that of a pattern, as PostgreSQL does.
+func matchLowered(text, pattern string) matched {
+	return matchLike(lowerBeyondASCII(text), lowerBeyondASCII(pattern), true)
+}
+
+// lowerBeyondASCII leaves an ASCII text as it is, since matchLike folds those letters itself.
+func lowerBeyondASCII(s string) string {
+	if isASCII(s) {
+		return s
+	}
+	return string(ctype.AppendMapped(make([]byte, 0, len(s)), s, ctype.ToLower))
+}

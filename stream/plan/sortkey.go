@@ -1,0 +1,26 @@
+package plan
+
+import (
+	"weir/stream/spelling"
+	"weir/stream/value"
+)
+
+// HasSortKey reports whether a type is stored as text but not ordered as that text is, or is an
+// array or record that contains such a type. Enums are not counted: see HasEnum.
+func HasSortKey(t value.Type) bool {
+	switch t.Kind {
+	case value.Array:
+		return HasSortKey(t.ElemType())
+	case value.Record:
+		for f := range t.EachField() {
+			if HasSortKey(f.Type) {
+				return true
+			}
+		}
+	}
+	s := t.Spelling()
+	return t.Collation() > value.CollationC || t.Read() && s != spelling.MACAddr && s != spelling.Bits
+}
+
+// HasRank reports whether values of a type are sorted by something that is computed from them.
+func HasRank(t value.Type) bool { return HasEnum(t) || HasSortKey(t) }

@@ -1,0 +1,112 @@
+package call
+
+import (
+	"github.com/multigres/multigres/go/common/parser/ast"
+
+	"weir/stream/expr"
+	"weir/stream/fn"
+	"weir/stream/fn/aggregates"
+	"weir/stream/fn/library"
+	"weir/stream/plan"
+	"weir/stream/sql/expression"
+	"weir/stream/sql/scope"
+	"weir/stream/value"
+)
+
+// exactAggregate replaces the function of a bound call by the one that keeps values as they are.
+func (b *Binder) exactAggregate(call *expression.AggCall, f *ast.FuncCall) error {
+	if !b.Options.ExactValues {
+		return nil
+	}
+	t := call.Arg.Type()
+	if f.AggWithinGroup && plan.HasSortKey(t) && t.Kind != value.Text {
+		return b.Unsupported(call.At, call.Name+" over these arrays or rows is", "")
+	}
+	if call.Func == plan.StringAgg {
+		call.Type = scope.CollatedType(call.Type, t.Collation())
+	}
+	forms := call.Distinct && t.Variable() && t.Kind.Class() != value.ClassFloat
+	switch {
+	case call.Func == plan.Sum && forms:
+		call.Func = aggregates.SumDistinct
+	case call.Func == plan.Avg && forms:
+		call.Func = aggregates.AvgDistinct
+	case b.JSONName(f) == "":
+	case call.Func == plan.JSONBAgg:
+		return b.jsonAgg(call)
+	case call.Func == plan.JSONBObjectAgg:
+		return b.jsonObjectAgg(call)
+	}
+	return nil
+}
+
+// jsonAgg binds json_agg. PostgreSQL starts a new line before each array and each record. The
+// function writes the values itself, so that DISTINCT sees them, unless session settings apply.
+func (b *Binder) jsonAgg(call *expression.AggCall) error {
+	separator := ", "
+	if k := call.Arg.Type().Kind; k == value.Array || k == value.Record {
+		separator = ", \n "
+	}
+	call.Func, call.Type = aggregates.JSONAgg, value.JSONText()
+	call.Extra = expr.Const{D: value.NewText(separator), T: scope.TextType}
+	written, err := b.JSONValue(scope.Scalar{Expr: call.Arg, At: call.At})
+	if c, ok := written.(*expr.Call); ok && c.WithoutSettings() != c {
+		if call.Distinct && len(call.Order) == 1 && b.Equal(call.Order[0].Expr, call.Arg) {
+			call.Order[0].Expr = written
+		}
+		call.Arg = written
+	}
+	return err
+}
+
+func (b *Binder) jsonObjectAgg(call *expression.AggCall) error {
+	key, err := b.LocalJSON([]scope.Scalar{{Expr: call.Arg, At: call.At}})
+	if err != nil {
+		return err
+	}
+	call.Func, call.Type, call.Arg = aggregates.JSONObjectAgg, value.JSONText(), key[0].Expr
+	call.Extra, err = b.JSONValue(scope.Scalar{Expr: call.Extra, At: call.At})
+	return err
+}
+
+// documents makes jsonb of those arguments of jsonb_agg and jsonb_object_agg that need it. Where a
+// DISTINCT call is ordered by such an argument, it is then ordered by the jsonb.
+func (b *Binder) documents(
+	f *ast.FuncCall, args []scope.Scalar, order []expression.OrderExpr,
+) ([]scope.Scalar, error) {
+	out, err := b.LocalJSON(args)
+	if err == nil {
+		out, err = b.AsDocuments(out)
+	}
+	if err == nil {
+		out, err = b.AsJSON(scope.CalledName(f), out)
+	}
+	if err != nil || !f.AggDistinct || !b.Options.ExactValues {
+		return out, err
+	}
+	for k, o := range order {
+		for i, a := range args {
+			if a.Type().Kind != value.Array && a.Type().Kind != value.Record && b.Equal(o.Expr, a.Expr) {
+				order[k].Expr = out[i].Expr
+			}
+		}
+	}
+	return out, nil
+}
+
+// ResolveSetCall is ResolveSet for a call as it is written, which may be one of a function of json.
+func (b *Binder) ResolveSetCall(
+	f *ast.FuncCall, args []scope.Scalar,
+) (plan.SetCall, []fn.SetColumn, error) {
+	if name := b.JSONName(f); name != "" && len(args) == 1 {
+		if args, ok, err := b.AsJSONText(args); err != nil {
+			return plan.SetCall{}, nil, err
+		} else if ok {
+			call := plan.SetCall{Fn: fn.SetFunc(fn.JSONVariant + name + "(text)")}
+			columns := library.SetColumns(call.Fn)
+			call.Args, call.Width = append(call.Args, args[0].Expr), len(columns)
+			return call, columns, nil
+		}
+	}
+	return b.ResolveSet(scope.CalledName(f), args, f.Location())
+}

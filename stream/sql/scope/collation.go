@@ -1,0 +1,219 @@
+package scope
+
+import (
+	"slices"
+
+	"github.com/multigres/multigres/go/common/parser/ast"
+
+	"weir/stream/expr"
+	"weir/stream/fn"
+	"weir/stream/fn/texts"
+	"weir/stream/plan"
+	"weir/stream/value"
+)
+
+// With the feature Unicode, COLLATE gives a text a type of its own (value.Collated), which
+// functions and subqueries pass on. Comparisons and sorts then use sort keys: see sortkey.go.
+
+// collationNamed returns the number of a collation, 0 for the default.
+func (b *Binder) collationNamed(c *ast.CollateClause) (int, error) {
+	name, at := LastPart(c.Collname), c.Location()
+	if parts, _ := NameParts(c.Collname); len(parts) > 1 && parts[0] != "pg_catalog" {
+		return 0, b.Errorf(at, StateNoObject, "collation %q does not exist in schema %q", name, parts[0])
+	}
+	switch name {
+	case "default", "C.utf8", "C.UTF-8":
+		return 0, nil
+	case "C", "POSIX", "ucs_basic":
+		return value.CollationC, nil
+	}
+	i := slices.Index(b.collations, name)
+	switch {
+	case i >= 0:
+	case !b.Options.Collations:
+		return 0, b.Unsupported(at, `collation "`+name+`" in a definition, a write or a proof is`,
+			"Use COLLATE in the ORDER BY or the comparison of a plain query.")
+	case !texts.HasCollation(name):
+		return 0, b.Unsupported(at, `collation "`+name+`" is`,
+			`Use one such as "und-x-icu", "de-x-icu" or "zh-x-icu"; docs/sql/text.md lists them.`)
+	case len(b.collations) == value.MaxCollations-value.CollationC:
+		return 0, b.Errorf(at, StateTooComplex, "a statement has at most %d collations of languages",
+			len(b.collations))
+	default:
+		i, b.collations = len(b.collations), append(b.collations, name)
+	}
+	return value.CollationC + 1 + i, nil
+}
+
+// Collates reports whether the statement has the collation of a language.
+func (b *Binder) Collates() bool { return len(b.collations) > 0 }
+
+// language returns the name of the collation of a type if it is that of a language.
+func (b *Binder) language(t value.Type) (name expr.Expr, ok bool) {
+	i := t.Collation() - value.CollationC - 1
+	if i < 0 || i >= len(b.collations) {
+		return nil, false
+	}
+	return expr.Const{D: value.NewText(b.collations[i]), T: TextType}, true
+}
+
+// collatable reports whether t is text, varchar or char, or an array of those.
+func collatable(t value.Type) bool {
+	t = elementOf(t)
+	return t.Kind == value.Text && !t.Read() && t.EnumNumber() == 0
+}
+
+// CollatedType returns a type with a collation in place of its own. Others stay as they are.
+func CollatedType(t value.Type, collation int) value.Type {
+	if !collatable(t) || t.Collation() == collation {
+		return t
+	}
+	to := TextType
+	if collation > 0 {
+		to = value.Collated(collation)
+	}
+	if t.Kind == value.Array {
+		return value.ArrayOf(to)
+	}
+	return to
+}
+
+// WithCollation gives a text a collation. Other values stay as they are.
+func WithCollation(s Scalar, collation int) Scalar {
+	t := CollatedType(s.Type(), collation)
+	switch c, constant := s.Expr.(expr.Const); {
+	case t == s.Type():
+	case constant:
+		s.Expr = expr.Const{D: c.D, T: t}
+	default:
+		s.Expr = &expr.Coalesce{Args: []expr.Expr{s.Expr}, T: t}
+	}
+	return s
+}
+
+// Collate binds x COLLATE name.
+func (b *Binder) Collate(s Scalar, c *ast.CollateClause) (Scalar, error) {
+	n, err := b.collationNamed(c)
+	if err == nil {
+		s, err = b.Settled(s)
+	}
+	if err == nil && !collatable(s.Type()) {
+		err = b.notCollatable(s.Type(), c)
+	}
+	if err != nil {
+		return s, err
+	}
+	return WithCollation(s, n), nil
+}
+
+func (b *Binder) notCollatable(t value.Type, c *ast.CollateClause) error {
+	return b.Errorf(c.Location(), StateMismatch, "collations are not supported by type %s",
+		b.TypeText(t))
+}
+
+// ColumnCollation returns the type of a column that is declared with COLLATE; c may be nil. A type
+// has room for a length or for a collation, so the length of a varchar is returned for a CHECK, as
+// is one that the column has already.
+func (b *Binder) ColumnCollation(
+	t value.Type, length int, c *ast.CollateClause,
+) (value.Type, int, error) {
+	if c == nil || !b.Options.Unicode {
+		return t, length, nil
+	}
+	n, err := b.collationNamed(c)
+	own, padded := elementOf(t).Length()
+	switch {
+	case err != nil:
+	case !collatable(t):
+		err = b.notCollatable(t, c)
+	case n > 0 && own > 0 && (padded || t.Kind == value.Array):
+		err = b.Unsupported(c.Location(), "COLLATE on a column of type "+t.String()+" is",
+			`Leave it out: the column sorts as under "C" then too, and letters beyond ASCII have a case.`)
+	case n > 0:
+		t, length = CollatedType(t, n), max(length, own)
+	}
+	return t, length, err
+}
+
+// CommonCollation returns the one collation among types, 0 if all have the default.
+func (b *Binder) CommonCollation(types []value.Type, at int) (collation int, err error) {
+	for _, t := range types {
+		n := t.Collation()
+		if n > 0 && collation > 0 && n != collation {
+			e := b.Errorf(at, "42P21", "collation mismatch between the operands")
+			e.Hint = "Apply the same COLLATE clause to all of them."
+			return 0, e
+		}
+		collation = max(collation, n)
+	}
+	return collation, nil
+}
+
+// sameCollation gives all texts among the branches of CASE, COALESCE or UNION the collation of one.
+func (b *Binder) sameCollation(list []Scalar, at int) ([]Scalar, error) {
+	i := slices.IndexFunc(list, func(s Scalar) bool { return s.Type().Collation() > 0 })
+	if i < 0 {
+		return list, nil
+	}
+	n, err := b.CommonCollation(TypesOf(list), at)
+	out := slices.Clone(list)
+	for k := 0; k < len(out) && err == nil; k++ {
+		if out[k], err = b.AsType(out[k], CollatedType(list[i].Type(), 0)); err == nil {
+			out[k] = WithCollation(out[k], n)
+		}
+	}
+	return out, err
+}
+
+// collatedCall gives a call the collation of its arguments: a text that it returns keeps it, and
+// case is mapped by the rules of its language.
+func (b *Binder) collatedCall(c *expr.Call, args []Scalar, at int) error {
+	if !slices.ContainsFunc(args, func(s Scalar) bool { return s.Type().Collation() > 0 }) {
+		return nil
+	}
+	n, err := b.CommonCollation(TypesOf(args), at)
+	c.T = CollatedType(c.T, n)
+	name, ok := b.language(value.Collated(n))
+	if !ok {
+		return err
+	}
+	switch c.Fn {
+	case "unicode.lower(text)", "unicode.upper(text)", "unicode.initcap(text)":
+		own := fn.Original(string(c.Fn[:len(c.Fn)-len("(text)")]))
+		c.Fn, c.Args = expr.Func(fn.CollateVariant+own+"(text,text)"), append(c.Args, name)
+	case "unicode.ilike(text,text)", "unicode.not_ilike(text,text)", "unicode.ilike(text,text,text)",
+		"unicode.not_ilike(text,text,text)":
+		for i, a := range c.Args[:2] {
+			c.Args[i] = &expr.Call{
+				Fn: fn.CollateVariant + "lower(text,text)", Args: []expr.Expr{a, name}, T: TextType,
+			}
+		}
+	}
+	return err
+}
+
+// NoLanguage refuses arguments with the collation of a language, where it would be lost.
+func (b *Binder) NoLanguage(what string, args []Scalar) error {
+	for _, s := range args {
+		if _, ok := b.language(s.Type()); ok {
+			return b.Unsupported(s.At, "COLLATE in an argument of "+what+" is", "Apply it to the result.")
+		}
+	}
+	return nil
+}
+
+// checkPatterns refuses the collation of a language in the input of MATCH_RECOGNIZE, which orders
+// its rows and its aggregates itself.
+func (b *Binder) checkPatterns(n plan.Node) (err error) {
+	if !b.Collates() {
+		return nil
+	}
+	plan.Walk(n, func(n plan.Node) {
+		if m, ok := n.(*plan.Match); ok && slices.ContainsFunc(m.Input.Schema(), func(f plan.Field) bool {
+			return f.Type.Collation() > value.CollationC
+		}) {
+			err = b.Unsupported(0, "COLLATE in MATCH_RECOGNIZE is", "Apply it to the result.")
+		}
+	})
+	return err
+}

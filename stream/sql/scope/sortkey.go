@@ -1,0 +1,149 @@
+package scope
+
+import (
+	"slices"
+
+	"weir/stream/expr"
+	"weir/stream/fn/texts"
+	"weir/stream/plan"
+	"weir/stream/spelling"
+	"weir/stream/value"
+)
+
+// Some values are stored as text and ordered otherwise: see plan.HasSortKey. Comparisons, and sorts
+// through Rank, use their sort keys.
+
+var byteaType = value.Of(value.Bytea)
+
+// sortKey returns what orders as a value does. If nothing does, it notes the refusal for withOrder.
+func (b *Binder) sortKey(e expr.Expr) expr.Expr {
+	key, err := b.sortKeyOf(e, 0)
+	if err != nil {
+		b.unordered = err
+		return e
+	}
+	return key
+}
+
+func (b *Binder) sortKeyOf(e expr.Expr, at int) (expr.Expr, error) {
+	t := e.Type()
+	switch s := t.Spelling(); {
+	case t.Kind != value.Text:
+	case t.IsJSON(): // PostgreSQL has no order for json; functions that give it once gave jsonb
+		return b.CastTo(Scalar{Expr: e}, value.Of(value.JSONB), true)
+	case s == spelling.Inet || s == spelling.CIDR || s == spelling.TimeTZ:
+		return &expr.Call{Fn: texts.SortKey, Args: []expr.Expr{e}, T: byteaType}, nil
+	}
+	if name, ok := b.language(t); ok && t.Kind == value.Text {
+		return &expr.Call{Fn: texts.CollationKey, Args: []expr.Expr{e, name}, T: byteaType}, nil
+	}
+	return nil, b.noOrder(t, at)
+}
+
+func (b *Binder) noOrder(t value.Type, at int) error {
+	what := t.String()
+	if t.Collation() > 0 {
+		what += " with COLLATE"
+	}
+	return b.Unsupported(at, "ordering values of type "+what+" is",
+		`Order by their parts, or by their text: x::text COLLATE "C".`)
+}
+
+// fromSortKey is the inverse of sortKey.
+func (b *Binder) fromSortKey(key expr.Expr, t value.Type) expr.Expr {
+	if key.Type().Kind == value.Bytea {
+		return &expr.Call{Fn: texts.SortedText, Args: []expr.Expr{key}, T: t}
+	}
+	e, err := b.CastTo(Scalar{Expr: key}, t, true)
+	if err != nil {
+		b.unordered = err
+		return key
+	}
+	return e
+}
+
+// byArea reports whether PostgreSQL calls values of a type equal if their sizes are.
+func byArea(t value.Type) bool {
+	s := t.Spelling()
+	return s == spelling.Box || s == spelling.Circle || s == spelling.Path
+}
+
+// keyedFunction binds a comparison, greatest or least over sort keys; ok: it needs them.
+func (b *Binder) keyedFunction(at int, name string, args []Scalar) (s Scalar, ok bool, err error) {
+	i := slices.IndexFunc(args, func(s Scalar) bool { return plan.HasSortKey(s.Type()) })
+	if i < 0 || !b.Options.ExactValues || args[i].Type().IsJSON() {
+		return s, false, nil
+	}
+	t, extreme := args[i].Type(), name == "greatest" || name == "least"
+	switch {
+	case (name == "=" || name == "<>") && byArea(t):
+		return s, true, b.Unsupported(at, "comparing values of type "+t.String()+" is",
+			"PostgreSQL compares their sizes. To compare their coordinates, cast both to text.")
+	case !extreme && !isOrdering(name):
+		return s, false, nil
+	}
+	keys, err := b.sameCollation(args, at)
+	keys = slices.Clone(keys)
+	for k := 0; k < len(keys) && err == nil; k++ {
+		if keys[k], err = b.AsType(keys[k], t); err == nil {
+			keys[k].Expr, err = b.operandKey(keys[k], t, at)
+		}
+	}
+	if err == nil {
+		s, err = b.resolved(at, name, keys)
+	}
+	if err == nil && extreme {
+		s.Expr = b.fromSortKey(s.Expr, t)
+	}
+	return s, true, err
+}
+
+// operandKey is the sort key of a value that is compared with one of type t.
+func (b *Binder) operandKey(s Scalar, t value.Type, at int) (e expr.Expr, err error) {
+	switch have := s.Type(); {
+	case t.Kind == value.Record && have.Kind == value.Record:
+		if e, err = b.CastTo(s, t, true); err != nil {
+			return nil, err
+		}
+		return b.Rank(e), b.unordered
+	case have.Kind != t.Kind && (t.Spelling() != spelling.TimeTZ || have.Kind != value.Time):
+		return nil, b.Errorf(at, "42883", "operator does not exist for %s and %s", t, have)
+	case t.Spelling() == spelling.CIDR:
+		t = value.Spelled(spelling.Inet)
+	}
+	if e, err = b.CastTo(s, t, true); err != nil {
+		return nil, err
+	}
+	return b.sortKeyOf(e, at)
+}
+
+// Quantified prepares the left operand of x op ANY (array) and x op ALL (array).
+func (b *Binder) Quantified(op string, x, array Scalar) (Scalar, error) {
+	for _, s := range []Scalar{x, array} {
+		_, language := b.language(s.Type())
+		if b.Options.ExactValues && plan.HasSortKey(s.Type()) &&
+			(isOrdering(op) || language && (op == "~~*" || op == "!~~*")) {
+			return x, b.Unsupported(s.At, op+" ANY or ALL over an array of these values is",
+				"Write the comparisons out, or use a subquery.")
+		}
+	}
+	padded, err := b.Padded(op, []Scalar{x})
+	if err != nil {
+		return x, err
+	}
+	return padded[0], nil
+}
+
+// withoutCollationC drops COLLATE "C" from the operands of a comparison. It changes nothing there,
+// and would hide a column from its indexes.
+func withoutCollationC(name string, args []Scalar) []Scalar {
+	for i, s := range args {
+		c, ok := s.Expr.(*expr.Coalesce)
+		if ok && len(c.Args) == 1 && c.T.Collation() == value.CollationC &&
+			(isOrdering(name) || isEquality(name)) && c.Args[0].Type().Collation() == 0 {
+			args = slices.Clone(args)
+			args[i].Expr = c.Args[0]
+		}
+	}
+	return args
+}

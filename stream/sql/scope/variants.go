@@ -1,0 +1,102 @@
+package scope
+
+import (
+	"slices"
+
+	"weir/stream/expr"
+	"weir/stream/fn"
+	"weir/stream/fn/library"
+	"weir/stream/value"
+)
+
+// Variant returns the function that computes id under the features of the statement, for arguments
+// of some types.
+func (b *Binder) Variant(id expr.Func, args ...value.Type) expr.Func {
+	if !b.Options.Former {
+		id = library.Exact(id)
+	}
+	if b.Options.ExactValues {
+		id = library.Variant(fn.ExactVariant, id)
+	}
+	if b.unicodeFor(args) {
+		id = library.Variant(fn.UnicodeVariant, id)
+	}
+	return id
+}
+
+// SetVariant is Variant for set-returning functions.
+func (b *Binder) SetVariant(id fn.SetFunc, args ...value.Type) fn.SetFunc {
+	if b.Options.ExactValues {
+		id = library.SetVariant(fn.ExactVariant, id)
+	}
+	if b.unicodeFor(args) {
+		id = library.SetVariant(fn.UnicodeVariant, id)
+	}
+	return id
+}
+
+// unicodeFor reports whether letters beyond ASCII count as such. Under COLLATE "C" they do not.
+func (b *Binder) unicodeFor(args []value.Type) bool {
+	return b.Options.Unicode && !slices.ContainsFunc(args, func(t value.Type) bool {
+		return t.Collation() == value.CollationC
+	})
+}
+
+// TypesOf returns the types of scalars.
+func TypesOf(list []Scalar) []value.Type {
+	types := make([]value.Type, len(list))
+	for i, s := range list {
+		types[i] = s.Type()
+	}
+	return types
+}
+
+// Padded gives a function the trailing blanks of a char(n) where PostgreSQL does: values are stored
+// without them, and a cast to text drops them there too.
+func (b *Binder) Padded(name string, args []Scalar) ([]Scalar, error) {
+	from, to := 0, 0
+	switch name {
+	case "~~", "!~~", "~~*", "!~~*", "like", "not_like", "ilike", "not_ilike", "~", "!~", "~*", "!~*",
+		"octet_length":
+		to = min(1, len(args))
+	case "concat":
+		to = len(args)
+	case "concat_ws", "format":
+		from, to = 1, len(args)
+	}
+	for i := from; i < to && b.Options.ExactValues; i++ {
+		if n, padded := args[i].Type().Length(); padded {
+			length := Scalar{Expr: expr.Const{D: value.NewInt4(int32(n)), T: Int4Type}}
+			s, err := b.Apply(args[i].At, "rpad", args[i], length)
+			if err != nil {
+				return nil, err
+			}
+			args = slices.Clone(args)
+			args[i] = s
+		}
+	}
+	return args, nil
+}
+
+// isWide reports whether s is a number that PostgreSQL reads as numeric, and that is double
+// precision here because no numeric can hold it.
+func isWide(s Scalar) bool { return s.Literal != "" && s.Type().Kind == value.Float8 }
+
+// checkWide refuses arithmetic with such a number unless PostgreSQL would use floats too.
+func (b *Binder) checkWide(op string, args []Scalar) error {
+	i := slices.IndexFunc(args, isWide)
+	if i < 0 || len(args) != 2 || !b.Options.ExactValues ||
+		!slices.Contains([]string{"+", "-", "*", "/", "%", "^", "||"}, op) ||
+		!isWide(args[1-i]) && args[1-i].Type().Kind.Class() == value.ClassFloat {
+		return nil
+	}
+	return b.refuseWide(args[i])
+}
+
+// refuseWide is the refusal of a wide number whose exact digits would matter.
+func (b *Binder) refuseWide(s Scalar) error {
+	e := b.Errorf(s.At, "22003", "%s needs more than the %d digits of a numeric", s.Literal,
+		value.MaxPrecision)
+	e.Hint = "Cast it to double precision."
+	return e
+}
