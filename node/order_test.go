@@ -1,6 +1,7 @@
 package node_test
 
 import (
+	"encoding/json"
 	"errors"
 	"os"
 	"strings"
@@ -9,6 +10,10 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"weir/app/rules"
+	"weir/client"
+	"weir/client/verdict"
+	"weir/client/verify"
+	"weir/node/nodetest"
 	"weir/stream/streamtest/postgres"
 )
 
@@ -80,6 +85,59 @@ func TestMaterializedViewsKeepOrder(t *testing.T) {
 		"ALTER TABLE t ADD CONSTRAINT known CHECK (level > 'none')", "",
 		"ALTER TYPE level ADD VALUE 'less' BEFORE 'none'", "2BP01",
 	)
+}
+
+func TestEnumParametersKeepTheirType(t *testing.T) {
+	c, _ := writeRoutes(t, rules.Newest)
+	expectAll(t, c, "CREATE TYPE level AS ENUM ('low', 'mid', 'high')", "")
+	const text = "SELECT greatest(x, $2) FROM unnest($1::level[]) x WHERE x <> $3 ORDER BY 1"
+	run := func(last string) *pgconn.Result {
+		args := [][]byte{[]byte("{high,low,mid}"), []byte("mid"), []byte(last)}
+		return c.ExecParams(t.Context(), text, args, nil, nil, nil).Read()
+	}
+	if r := run("mid"); r.Err != nil || shown(r) != "mid;high" {
+		t.Errorf("got %s, %v", shown(r), r.Err)
+	}
+	if e, ok := errors.AsType[*pgconn.PgError](run("none").Err); !ok || e.Code != "22P02" {
+		t.Errorf("a parameter that is no label gives %v", e)
+	}
+}
+
+// TestProofsKeepOrder: the verifier derives the same order, also by a key that a view does not read.
+func TestProofsKeepOrder(t *testing.T) {
+	n := nodetest.Start(t)
+	c, err := pgconn.Connect(t.Context(), n.DSN("weir"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = c.Close(t.Context()) })
+	web, err := client.New(n.URL())
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(web.Close)
+	expectAll(t, c,
+		"CREATE TYPE level AS ENUM ('low', 'mid', 'high')", "",
+		"CREATE TABLE t (id serial PRIMARY KEY, name text, l level)", "",
+		"CREATE VIEW v AS SELECT name FROM t WHERE l > 'low' ORDER BY l DESC", "",
+		"INSERT INTO t (name, l) VALUES ('z', 'mid'), ('m', 'high'), ('a', 'mid'), ('b', 'low')", "",
+	)
+	for query, want := range map[string]string{
+		"SELECT * FROM v": `[["m"],["z"],["a"]]`,
+		"SELECT max(l), string_agg(name, '') FROM t": `[["high","zmab"]]`,
+	} {
+		file, err := web.Prove(t.Context(), query)
+		if err != nil {
+			t.Fatal(err)
+		}
+		v, err := verdict.Under(file, n.Root(t), verify.Options{})
+		if err != nil {
+			t.Fatalf("%s: %v", query, err)
+		}
+		if got, err := json.Marshal(v.Answer.Rows); err != nil || string(got) != want {
+			t.Errorf("%s proves %s, want %s: %v", query, got, want, err)
+		}
+	}
 }
 
 func TestOrderRefusals(t *testing.T) {

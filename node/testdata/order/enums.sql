@@ -77,3 +77,5 @@ DROP FUNCTION worse(level, level);
 CREATE FUNCTION same(c color) RETURNS color LANGUAGE sql AS $$ SELECT c $$;
 DROP TYPE color;
 SELECT '{none}'::text[]::level[];
+SELECT string_to_array(team, ',')::level[] FROM task;
+SELECT ARRAY[level::text]::text[]::level[] a FROM task ORDER BY a;

@@ -39,8 +39,11 @@ func enumRanks(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 	}
 	elems := value.ArrayElems(a[0])
 	for i, d := range elems {
-		if !d.IsNull() {
-			elems[i] = positions[d.S]
+		if d.IsNull() {
+			continue
+		}
+		if elems[i] = positions[d.S]; elems[i].IsNull() {
+			return value.NullDatum, value.Errorf(value.StateBadText, "invalid input value for enum: %q", d.S)
 		}
 	}
 	return value.NewShapedArray(value.Of(value.Int4), value.ArrayDims(a[0]), elems), nil

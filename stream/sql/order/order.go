@@ -246,13 +246,13 @@ func trimmed(n plan.Node, width int) plan.Node {
 	return picked(n, span(0, width))
 }
 
-// appendHidden adds a hidden column to a projection without writing to the slices that it shares.
+// appendHidden adds a hidden column to a projection, which must own its slices.
 func appendHidden(p *plan.Project, e expr.Expr, name string) int {
 	if p.Hide == nil {
 		p.Hide = make([]bool, len(p.Exprs))
 	}
-	p.Exprs, p.Names = append(slices.Clip(p.Exprs), e), append(slices.Clip(p.Names), name)
-	p.Hide = append(slices.Clip(p.Hide), true)
+	p.Exprs, p.Names = append(p.Exprs, e), append(p.Names, name)
+	p.Hide = append(p.Hide, true)
 	return len(p.Exprs) - 1
 }
 

@@ -51,6 +51,7 @@ func given(n *plan.Given) rows {
 func (r *resolver) project(n *plan.Project) rows {
 	in := r.ordered(n.Input)
 	p := *n
+	p.Exprs, p.Names, p.Hide = slices.Clip(n.Exprs), slices.Clip(n.Names), slices.Clip(n.Hide)
 	if p.Input = in.node; r.numbers(n) {
 		p.Input = &plan.Sort{Input: in.node, Keys: then(nil, in.keys), Limit: -1}
 	}

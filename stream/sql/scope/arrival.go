@@ -47,10 +47,9 @@ func (b *Binder) keyed(s *plan.Scan) *plan.Scan {
 	for _, k := range all.Key {
 		at := slices.Index(out.Columns, k)
 		if at < 0 {
-			f := all.Fields[k]
-			at, f.Hidden = len(out.Columns), true
+			at = len(out.Columns)
 			out.Columns = append(slices.Clip(out.Columns), k)
-			out.Fields = append(slices.Clip(out.Fields), f)
+			out.Fields = append(slices.Clip(out.Fields), all.Fields[k])
 		}
 		out.Key = append(out.Key, at)
 	}

@@ -127,6 +127,17 @@ func (b *Binder) asEnum(s Scalar, t value.Type) (Scalar, error) {
 	return Scalar{Expr: expr.Const{D: c.D, T: t}, At: s.At}, b.checkLabels(c.D, t, s.At)
 }
 
+// labeledArray casts a text[] to an array of an enum: 22P02 if an element is none of its labels.
+func (b *Binder) labeledArray(s Scalar, t value.Type) (expr.Expr, error) {
+	s, err := b.asEnum(s, t)
+	if err != nil || s.Type() == t {
+		return s.Expr, err
+	}
+	s, bind := b.Shared(s)
+	typed := &expr.Coalesce{Args: []expr.Expr{s.Expr}, T: t}
+	return bind(UnlessNull(b.Rank(typed), typed)), b.Repeat(s)
+}
+
 // holdsText reports whether values of a type can be read as those of t, an enum or an array of one.
 func holdsText(have, t value.Type) bool {
 	return have == t || have.Kind == t.Kind && have.Elem == t.Elem && !plan.HasEnum(have)

@@ -7,6 +7,7 @@ import (
 	"weir/stream/expr"
 	"weir/stream/fn"
 	"weir/stream/fn/library"
+	"weir/stream/plan"
 	"weir/stream/value"
 )
 
@@ -49,6 +50,9 @@ func (b *Binder) AsType(s Scalar, t value.Type) (Scalar, error) {
 	}
 	if s.Param > 0 {
 		e, err := b.typedParam(s.Param, t, s.At)
+		if err == nil && b.Options.EnumOrder && plan.HasEnum(t) { // the parameter is a text[]
+			return b.asEnum(Scalar{Expr: e, At: s.At}, t)
+		}
 		return Scalar{Expr: e, At: s.At}, err
 	}
 	c, ok := s.Expr.(expr.Const)
@@ -202,10 +206,8 @@ func (b *Binder) CastTo(s Scalar, t value.Type, explicit bool) (expr.Expr, error
 	if t.Declared() {
 		return b.castDeclared(s, t, explicit)
 	}
-	if c, ok := s.Expr.(expr.Const); ok && t.Kind == value.Array && holdsText(c.T, t) {
-		if err := b.checkLabels(c.D, t, s.At); err != nil {
-			return nil, err
-		}
+	if b.Options.EnumOrder && t.Kind == value.Array && plan.HasEnum(t) && holdsText(s.Type(), t) {
+		return b.labeledArray(s, t)
 	}
 	if s.Type().IsJSON() && t.Kind == value.JSONB {
 		explicit = true
