@@ -103,7 +103,7 @@ func TestEnumParametersKeepTheirType(t *testing.T) {
 	}
 }
 
-// TestProofsKeepOrder: the verifier derives the same order, also by a key that a view does not read.
+// TestProofsKeepOrder: the verifier derives the same order, also by a key that a view leaves out.
 func TestProofsKeepOrder(t *testing.T) {
 	n := nodetest.Start(t)
 	c, err := pgconn.Connect(t.Context(), n.DSN("weir"))
