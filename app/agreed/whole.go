@@ -74,6 +74,10 @@ func (r *Relation) Refusal(cols []*value.Vec, i int, version uint32, now, ahead 
 	}
 	at := r.Def.Watermarks[0].Column
 	for _, wm := range r.Def.Watermarks {
+		if vals[wm.Column].Infinite() != 0 {
+			return tx.RejectSQL("22008", fmt.Sprintf("event time in column %q cannot be infinite",
+				r.Def.Columns[wm.Column].Name))
+		}
 		if vals[wm.Column].I > vals[at].I {
 			at = wm.Column
 		}

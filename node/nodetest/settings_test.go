@@ -149,6 +149,10 @@ func TestNoSettingIsAcceptedAndIgnored(t *testing.T) {
 			t.Errorf("a connection with %s = %s was accepted", name, to)
 		}
 	}
+	n.run("SET ROLE weir", "SET ROLE NONE", "RESET ROLE", "SET SESSION AUTHORIZATION DEFAULT")
+	n.refuses("SET ROLE other", "0A000", "role")
+	n.refuses("SET TIME ZONE 'Europe/Berlin'; "+
+		"SELECT count(*) OVER (ORDER BY now() RANGE interval '1 day' PRECEDING)", "0A000", "local time")
 	if _, err := n.connectWith(map[string]string{"TimeZone": "Mars/Olympus"}); err == nil {
 		t.Error("a connection with an unknown zone was accepted")
 	}
@@ -239,4 +243,15 @@ func TestInfinityInBinaryFormat(t *testing.T) {
 	if got.Err != nil || !slices.EqualFunc(got.Rows[0], params, bytes.Equal) {
 		t.Errorf("%x, %v", got.Rows, got.Err)
 	}
+}
+
+func TestInfinityLiesInNoWindow(t *testing.T) {
+	n := startViewNet(t, rules.Newest)
+	n.run("CREATE STREAM s (at timestamptz, WATERMARK FOR at AS at)",
+		"CREATE TABLE t (at timestamptz PRIMARY KEY)",
+		"CREATE MATERIALIZED VIEW v AS SELECT window_start FROM TUMBLE(t, at, interval '1 hour')",
+		"INSERT INTO t VALUES ('-infinity'), ('2026-01-01 00:30'), ('infinity')")
+	n.await("TABLE v", "2026-01-01 00:00:00+00")
+	n.refuses("INSERT INTO s VALUES ('-infinity')", "22008", "cannot be infinite")
+	n.refuses("INSERT INTO s VALUES ('infinity')", "22008", "cannot be infinite")
 }

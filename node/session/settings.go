@@ -18,7 +18,7 @@ func (s *session) place() variables.Place {
 	pinned := s.block.Trial != nil || s.asOf != nil
 	return variables.Place{
 		Vars: s.vars, Outside: s.outside, Initial: s.initial, Block: s.status != 0,
-		Read: s.ahead && pinned, Pinned: pinned,
+		Read: s.ahead && pinned, Pinned: pinned, Role: s.role,
 	}
 }
 

@@ -50,10 +50,10 @@ func (a *Assign) Step(ctx *Context, in []Delta) Delta {
 	if b == nil {
 		return out
 	}
-	if ts := b.Cols[a.time]; ts.HasNulls() {
+	if ts := b.Cols[a.time]; ts.HasNulls() || ts.HasInfinite() { // which lie in no window
 		sel := make([]int32, 0, b.Len)
 		for i := range b.Len {
-			if !ts.IsNull(i) {
+			if !ts.IsNull(i) && ts.Datum(i).Infinite() == 0 {
 				sel = append(sel, int32(i))
 			}
 		}

@@ -253,7 +253,7 @@ func (e *evaluator) window(n *plan.Window) ([]Row, []int64) {
 	}
 	var out []Row
 	for _, r := range rows {
-		if r.Vals[n.TimeCol].IsNull() {
+		if t := r.Vals[n.TimeCol]; t.IsNull() || t.Infinite() != 0 {
 			continue
 		}
 		for _, w := range windows(n, r.Vals[n.TimeCol].I) {

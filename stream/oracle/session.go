@@ -18,7 +18,7 @@ func (e *evaluator) session(op int, n *plan.Session) ([]Row, []int64) {
 	var parts []string
 	for _, r := range Consolidate(rows) {
 		t := r.Vals[n.TimeCol]
-		if t.IsNull() {
+		if t.IsNull() || t.Infinite() != 0 {
 			continue
 		}
 		if t.I > value.MaxTimestamp-n.GapMicros {

@@ -24,11 +24,14 @@ func (p *Producers) Judge(
 	return j
 }
 
+// minusInfinity is no event time, and neither is infinity, which lies beyond every limit.
+const minusInfinity = value.MinTimestamp - 1
+
 // mark sets the bits of the rows that are beyond limit, or below ProducerBefore.
 func (j *Judgement) mark(ts []int64, nulls value.Bitmap, limit int64) {
 	for i, t := range ts {
 		switch {
-		case t > limit || bit(nulls, i):
+		case t > limit || t == minusInfinity || bit(nulls, i):
 			j.Rejected = setBit(j.Rejected, i, len(ts))
 			j.NumRejected++
 		case t < j.ProducerBefore:

@@ -5,7 +5,9 @@
 // library; the standard library's, which come with the toolchain or the machine, are not read. The
 // release is in Release. gen makes zones.bin of the zoneinfo.zip of a Go distribution.
 //
-// A zone is a list of transitions and the rule that holds after the last one. Local times that a
-// zone skips or repeats are read as PostgreSQL reads them: a skipped one with the offset before
-// the transition, a repeated one with the offset after it.
+// A zone is a list of transitions, with their abbreviations, and the rule that holds after the last
+// one; Parse also makes a zone of a POSIX rule alone.
+//
+// Local times that a zone skips or repeats are read as PostgreSQL reads them: a skipped one with
+// the offset before the transition, a repeated one with the offset after it.
 package zone

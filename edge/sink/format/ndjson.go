@@ -48,7 +48,7 @@ func (f *ndjson) Write(r *Row) error {
 			f.buf = appendValue(f.buf, *v, f.types[i].Kind)
 			continue
 		}
-		d, err := value.Parse(*v, f.types[i])
+		d, err := value.Settings{}.Parse(*v, f.types[i])
 		if err != nil {
 			return err
 		}

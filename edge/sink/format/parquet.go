@@ -3,6 +3,7 @@ package format
 import (
 	"encoding/binary"
 	"io"
+	"math"
 	"reflect"
 	"strings"
 
@@ -167,7 +168,7 @@ func (f *table) Write(r *Row) error {
 				continue
 			}
 		}
-		d, err := value.Parse(*v, c.t)
+		d, err := value.Settings{}.Parse(*v, c.t)
 		if err != nil {
 			return err
 		}
@@ -221,6 +222,11 @@ func (c *column) list(d value.Datum, at int) {
 
 // value makes a value of a type; text is how SQL prints it, or empty.
 func (c *column) value(d value.Datum, t value.Type, text string) parquet.Value {
+	if sign := int64(d.Infinite()); sign != 0 { // as DuckDB writes and reads them
+		if d.I = sign * math.MaxInt64; t.Kind == value.Date {
+			d.I = sign * math.MaxInt32
+		}
+	}
 	switch t.Kind {
 	case value.Bool:
 		return parquet.BooleanValue(d.I != 0)

@@ -15,6 +15,7 @@ type Place struct {
 	Vars    settings.Vars // of the session
 	Outside settings.Vars // in a block: what they were before it set them for itself
 	Initial settings.Vars // as the connection began, which RESET goes back to; nil: the defaults
+	Role    string        // of the connection
 	Block   bool          // it is in a transaction block,
 	Read    bool          // and has read something there,
 	Pinned  bool          // or has the state that it reads for another reason
@@ -86,6 +87,12 @@ func (p Place) set(st *sql.Set) error {
 	to, err := p.Vars.Checked(name, strings.Trim(st.Value, "'"))
 	if err != nil {
 		return err
+	}
+	if (name == "role" && to != "none" || name == "session_authorization") && to != p.Role {
+		return &pgwire.Error{
+			SQLState: "0A000", Message: "changing the role of a session is not supported",
+			Hint: fmt.Sprintf("Connect as %q.", to),
+		}
 	}
 	if settings.IsTime(name) {
 		d, err := settings.ParseTime(name, to)

@@ -10,8 +10,8 @@ import (
 )
 
 // A function that depends on session settings computes with the defaults. Its local form takes the
-// settings as one more argument, a text of value.Settings.String: "local.cast(timestamptz,text):date"
-// is "cast(timestamptz):date" in the time zone that the text names.
+// settings as one more argument, a text of value.Settings.String. For example,
+// "local.cast(timestamptz,text):date" is "cast(timestamptz):date" in the zone that the text names.
 
 const localPrefix = "local."
 

@@ -83,7 +83,8 @@ func toLocal(k value.Kind) Local {
 func shiftLocal(at int, sign int32) Local {
 	return func(s value.Settings, _ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 		v := a[1-at].V
-		t, err := s.AddInterval(a[at].I, value.IntervalValue{Months: sign * v.Months, Days: sign * v.Days})
+		calendar := value.IntervalValue{Months: sign * v.Months, Days: sign * v.Days}
+		t, err := s.AddInterval(a[at].I, calendar)
 		if err != nil {
 			return value.NullDatum, err
 		}

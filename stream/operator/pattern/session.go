@@ -123,7 +123,7 @@ func (s *Session) encode(ctx *operator.Context, b *batch.Batch, whole bool) oper
 		parts[i] = b.Cols[c]
 	}
 	for i := range b.Len {
-		if b.Cols[s.time].IsNull(i) {
+		if t := b.Cols[s.time].Datum(i); t.IsNull() || t.Infinite() != 0 {
 			continue
 		}
 		if b.Cols[s.time].Ints[i] > value.MaxTimestamp-s.gap {

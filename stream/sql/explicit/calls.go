@@ -172,7 +172,8 @@ const slack = 12
 
 // extent finds the first and last token of an expression. Trees have the places of some tokens
 // only, so candidates around them are parsed and compared.
-func (e *editor) extent(n ast.Node) (lo, hi int, ok bool) {
+func (e *editor) extent(tree any) (lo, hi int, ok bool) {
+	n, _ := tree.(ast.Node)
 	if parse.IsNil(n) {
 		return 0, 0, false
 	}

@@ -107,7 +107,7 @@ func (e *editor) tokenAt(offset int) int {
 
 // is reports whether token i is a word or a sign.
 func (e *editor) is(i int, texts ...string) bool {
-	return i >= 0 && i < len(e.toks) && (e.toks[i].Kind == parse.Word || e.toks[i].Kind == parse.Sign) &&
+	return i >= 0 && i < len(e.toks) &&
 		slices.Contains(texts, strings.ToLower(e.text[e.toks[i].Start:e.toks[i].End]))
 }
 

@@ -23,9 +23,11 @@ func inBerlin(t *testing.T) explicit.Bind {
 		if err != nil {
 			return nil, err
 		}
+		raws[0].LocateAll()
 		return sql.Bind(raws[0], cat, sql.Options{Role: "r", Programs: true, Settings: s, Syntax: true})
 	}
-	stmt, err := bind("CREATE TABLE t (id int PRIMARY KEY, tz timestamptz, ts timestamp DEFAULT now())")
+	stmt, err := bind(
+		"CREATE TABLE t (id int PRIMARY KEY, tz timestamptz, ts timestamp DEFAULT now())")
 	if err == nil {
 		_, err = cat.Create(stmt.(*sql.CreateTable).Relation)
 	}
@@ -41,13 +43,18 @@ func TestStatementsNameTheirZone(t *testing.T) {
 		"UPDATE t SET tz = now() - interval '24 hours'": "UPDATE t SET tz = now() - interval '24 hours'",
 		"UPDATE t SET tz = '03.04.2026 00:30'":          "UPDATE t SET tz = '2026-04-02 22:30:00+00'",
 		"UPDATE t SET tz = ts":                          "UPDATE t SET tz = timezone(Z, (ts))",
-		"UPDATE t SET tz = timestamp '2026-07-01'":      "UPDATE t SET tz = timezone(Z, (timestamp '2026-07-01'))",
+		"UPDATE t SET tz = timestamp '2026-07-01'": "UPDATE t SET tz = " +
+			"timezone(Z, (timestamp '2026-07-01'))",
 		"UPDATE t SET tz = '2026-07-01'::timestamp without time zone": "UPDATE t SET tz = " +
 			"timezone(Z, ('2026-07-01'::timestamp without time zone))",
-		"UPDATE t SET tz = CAST(ts AS date)": "UPDATE t SET tz = timezone(Z, (CAST(ts AS date))::timestamp)",
-		"UPDATE t SET ts = localtimestamp":   "UPDATE t SET ts = (timezone(Z, (now()))::timestamp)",
+		"UPDATE t SET tz = CAST(ts AS date)": "UPDATE t SET tz = " +
+			"timezone(Z, (CAST(ts AS date))::timestamp)",
+		"UPDATE t SET ts = localtimestamp": "UPDATE t SET ts = (timezone(Z, (now()))::timestamp)",
 		"DELETE FROM t WHERE tz < now() - interval '1 day'": "DELETE FROM t WHERE tz < " +
 			"timezone(Z, timezone(Z, (now())::timestamptz) - interval '1 day')",
+		"INSERT INTO t VALUES (1, now(), NULL) ON CONFLICT (id) DO UPDATE SET ts = excluded.tz " +
+			"RETURNING tz::date": "INSERT INTO t VALUES (1, now(), NULL) ON CONFLICT (id) DO UPDATE " +
+			"SET ts = timezone(Z, (excluded.tz)) RETURNING timezone(Z, (tz))::date",
 		"INSERT INTO t (id) VALUES (1), (2)": "INSERT INTO t (id, ts) VALUES " +
 			"(1, timezone(Z, (now()))::timestamp without time zone), " +
 			"(2, timezone(Z, (now()))::timestamp without time zone)",

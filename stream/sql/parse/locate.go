@@ -17,12 +17,38 @@ type locator struct {
 	toks  []token
 	at    int
 	meter *cost.Meter // pays for searches that find nothing
+	all   bool        // see Raw.LocateAll
 }
 
 // locate sets the location of every node below n to a byte offset of the whole text.
 func locate(n ast.Node, toks []token, meter *cost.Meter) {
 	l := locator{toks: toks, meter: meter}
 	l.node(n)
+}
+
+// LocateAll also gives places to the expressions of ON CONFLICT and RETURNING. Parse leaves them
+// out, and blocks depend on that.
+func (r *Raw) LocateAll() {
+	if toks, err := lex(r.source[:r.Offset+len(r.Text)]); err == nil && r.Offset == 0 {
+		(&locator{toks: toks, all: true}).node(r.Tree)
+	}
+}
+
+// rest visits the last clauses of a statement that changes rows.
+func (l *locator) rest(on *ast.OnConflictClause, returning *ast.NodeList) {
+	if !l.all {
+		return
+	}
+	if on != nil && on.TargetList != nil {
+		l.text("conflict")
+		l.text("do")
+		l.assignments(on.TargetList)
+		l.node(on.WhereClause)
+	}
+	if returning != nil {
+		l.text("returning")
+		l.list(returning)
+	}
 }
 
 // find moves past the next token that matches and returns its offset. Without a match it stays

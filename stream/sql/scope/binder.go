@@ -191,6 +191,9 @@ func (b *Binder) Checked(n plan.Node) error {
 	} else if err != nil {
 		return b.Errorf(0, StateTooComplex, "the statement cannot be planned: %v", err)
 	}
+	if err := b.checkFrames(n); err != nil {
+		return err
+	}
 	b.Logical = n
 	return b.fieldTypes(n)
 }

@@ -258,9 +258,13 @@ func castsTimestamp(call *expr.Call) bool {
 	return call.Fn == "cast(timestamp):timestamptz" || call.Fn == "cast(timestamptz):timestamp"
 }
 
-// convertsToUTC reports whether a canonical text has AT TIME ZONE 'UTC', in any spelling.
+// convertsToUTC reports whether a canonical text has AT TIME ZONE 'UTC' in any spelling, or a
+// temporal join, which takes a timestamp as UTC.
 func convertsToUTC(definition string) bool {
 	text := strings.ReplaceAll(strings.ToLower(definition), " ", "")
+	if strings.Contains(text, "system_time") {
+		return true
+	}
 	return slices.ContainsFunc([]string{"'utc'", "'gmt'", "'z'"}, func(zone string) bool {
 		return strings.Contains(text, "timezone"+zone) || strings.Contains(text, "timezone("+zone)
 	})
@@ -277,4 +281,30 @@ func (b *Binder) InUTC(s Scalar, to value.Kind) (expr.Expr, error) {
 		b.SettingUses = b.SettingUses[:len(b.SettingUses)-1] // the cast has added it
 	}
 	return call.WithoutSettings(), nil
+}
+
+// checkFrames refuses RANGE frames over timestamptz whose offsets count days or months that the
+// session's zone makes differ from those of UTC, in which frames are computed.
+func (b *Binder) checkFrames(n plan.Node) (err error) {
+	z := b.Options.Settings.Only(value.ZoneOffset).Zone()
+	if z == nil || b.followsSession() {
+		return nil
+	}
+	_, steady := z.Steady()
+	plan.Walk(n, func(n plan.Node) {
+		over, ok := n.(*plan.Over)
+		if !ok || len(over.Keys) == 0 {
+			return
+		}
+		for _, c := range over.Calls {
+			for _, v := range [...]value.IntervalValue{c.Frame.Start.Offset.V, c.Frame.End.Offset.V} {
+				if (v.Months != 0 || v.Days != 0 && !steady) &&
+					over.Input.Schema()[over.Keys[0].Col].Type.Kind == value.TimestampTZ {
+					err = b.Unsupported(0, "RANGE with days or months over timestamptz in this time zone is",
+						"Order by the local time, as in ORDER BY at::timestamp, or count hours.")
+				}
+			}
+		}
+	})
+	return err
 }

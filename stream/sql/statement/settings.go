@@ -1,10 +1,6 @@
 package statement
 
-import (
-	"github.com/multigres/multigres/go/common/parser/ast"
-
-	"weir/stream/expr"
-)
+import "weir/stream/expr"
 
 // SettingUse is a place where a statement means something else than under the default settings: a
 // literal, or else a call.
@@ -13,10 +9,10 @@ type SettingUse struct {
 	At             int
 	Literal, Value string
 
-	// Call is the ordinary form of the call, nil for a set-returning function. Args is the syntax of
-	// its arguments, where that is known.
+	// Call is the ordinary form of the call, nil for a set-returning function. Args are the syntax
+	// trees of its arguments, where Options.Syntax asks for them and they are known.
 	Call *expr.Call
-	Args []ast.Node
+	Args []any
 	// Column is the column whose default has the call, and Default that expression.
 	Column  string
 	Default expr.Expr
