@@ -45,7 +45,8 @@ func rejectedIntegers() []rejection {
 			"out of range",
 		},
 		{value.Of(value.Date), "01 01 01 | 01 00 | 97f6a902 01 00", ""},
-		{value.Of(value.Date), "01 01 01 | 01 00 | 99f6a902 01 00", "out of range"},
+		{value.Of(value.Date), "01 01 01 | 01 00 | 99f6a902 01 00", ""}, // -infinity
+		{value.Of(value.Date), "01 01 01 | 01 00 | 9bf6a902 01 00", "out of range"},
 		{value.Of(value.Time), "01 01 01 | 01 00 | 01 01 00", "out of range"},
 		{
 			value.Of(value.Timestamp), "01 01 01 | 01 00 | feffffffffffffffff01 01 00",
