@@ -2,6 +2,7 @@ package session
 
 import (
 	"weir/node/pgcatalog"
+	"weir/node/session/buffer"
 	"weir/node/session/kind"
 	"weir/node/session/shape"
 	"weir/stream/sql"
@@ -40,6 +41,9 @@ func (s *session) withSettings(state State, stmt sql.Statement, text string) (st
 	case !travel && len(info.SettingUses) == 0:
 		return text, nil
 	case !travel:
+		if plain := buffer.PlainInsert(stmt, state.Catalog()); plain != nil {
+			return plain.Text(), nil // its values have been computed
+		}
 		return explicit.Statement(text, kind.Defines(stmt), bind)
 	case len(info.SettingUses) > 0 && kind.Defines(stmt): // its text is stored, and shown to others
 		text, err = explicit.Literals(text, bind)

@@ -74,6 +74,9 @@ func PlainInsert(stmt sql.Statement, cat *catalog.Catalog) *Plain {
 	return out
 }
 
+// Text is the INSERT of the rows.
+func (p *Plain) Text() string { return p.into + p.rows }
+
 // plainValue writes what a row has for a column: a literal, or DEFAULT. Random values follow from
 // the place of their statement, so those are not plain.
 func plainValue(e expr.Expr, c catalog.Column) (text string, ok bool) {

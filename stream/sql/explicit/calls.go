@@ -52,13 +52,17 @@ func LocalNow(e expr.Expr) (text string, ok bool) {
 	return "timezone(" + zoneText(s) + ", now())", true
 }
 
+var clockTypes = map[string]string{
+	"current_timestamp": "timestamptz", "current_date": "date", "localtimestamp": "timestamp",
+	"localtime": "time",
+}
+
 // clockWords writes current_date and its like as casts of now(), whose operand a later round finds.
 // It reports whether there were any.
 func (e *editor) clockWords() bool {
 	for i, t := range e.toks {
-		if e.is(i, "current_date", "localtimestamp", "localtime") && !e.is(i-1, ".", "as") &&
+		if to := clockTypes[t.Text]; to != "" && t.Kind == parse.Word && !e.is(i-1, ".", "as") &&
 			!e.is(i+1, "(") {
-			to := strings.TrimPrefix(strings.TrimPrefix(t.Text, "current_"), "local")
 			e.edits = append(e.edits, edit{lo: t.Start, hi: t.End, text: "(now()::" + to + ")"})
 		}
 	}

@@ -7,7 +7,7 @@ INSERT INTO w (id, tz) VALUES (4, CAST('2026-03-29 02:30' AS timestamp without t
 SET TIME ZONE 'Pacific/Kiritimati';
 INSERT INTO w (id, ts, d) VALUES (6, localtimestamp, current_date);
 SELECT made = at::timestamp, day = at::date, ts = made, d = day FROM w WHERE id = 6;
-UPDATE w SET ts = now(), at = now() WHERE id = 6;
+UPDATE w SET ts = CURRENT_TIMESTAMP, at = now() WHERE id = 6;
 SELECT ts = at::timestamp FROM w WHERE id = 6;
 DELETE FROM w WHERE id = 6 AND at > now() - interval '1 day' AND at::date >= current_date - 1;
 SET TIME ZONE 'Europe/Berlin';
@@ -19,6 +19,7 @@ INSERT INTO w (id, tz) VALUES (1, '2026-05-01 00:00') ON CONFLICT (id) DO UPDATE
 COMMIT;
 SET TIME ZONE 'GMT-08:00';
 INSERT INTO w (id, tz) VALUES (7, '2026-03-01 07:00'::timestamp);
+INSERT INTO w (id, tz) VALUES (8, to_timestamp('2026-03-01 09', 'YYYY-MM-DD HH24'));
 CREATE VIEW since AS SELECT id FROM w WHERE tz >= '01.03.2026 07:30';
 CREATE TEMP TABLE scratch (t timestamp);
 INSERT INTO scratch VALUES ('2026-06-01 12:00');
