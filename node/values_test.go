@@ -45,6 +45,7 @@ func TestValueRefusals(t *testing.T) {
 	c, _ := writeRoutes(t, rules.Newest)
 	const german = ` COLLATE "de-x-icu"`
 	expectAll(t, c, "CREATE TABLE t (id int PRIMARY KEY, w text, ips inet[], b box)", "",
+		"CREATE STREAM s (at timestamp, took interval, WATERMARK FOR at AS at)", "",
 		`CREATE TABLE short (v varchar(2) COLLATE "C")`, "",
 		"INSERT INTO short VALUES ('äb') RETURNING upper(v)", "äB",
 		"INSERT INTO short VALUES ('abc')", "23514",
@@ -71,6 +72,8 @@ func TestValueRefusals(t *testing.T) {
 		"SELECT id FROM t ORDER BY ips",
 		"SELECT id FROM t ORDER BY b",
 		"SELECT b = b FROM t",
+		"SELECT * FROM s MATCH_RECOGNIZE (PARTITION BY took ORDER BY at MEASURES count(*) AS n " +
+			"PATTERN (a) DEFINE a AS true)",
 	} {
 		expectAll(t, c, text, "0A000")
 	}
@@ -100,6 +103,8 @@ func TestJSONTakesOperatorsOfJSONB(t *testing.T) {
 		`SELECT json_build_object('a', 1) ? 'a', json_build_object('a', 1) - 'a'`, "t|{}",
 		`SELECT coalesce(json_agg(1), '[]'::jsonb), json_typeof('1'::jsonb)`, "[1]|number",
 		`SELECT x FROM json_array_elements('[10, 9]') x ORDER BY x`, "9;10",
+		"CREATE FUNCTION size(b jsonb) RETURNS int LANGUAGE sql RETURN jsonb_array_length(b)", "",
+		"SELECT size(json_build_array(1, 2))", "2",
 		"CREATE TABLE t (b jsonb)", "",
 		"INSERT INTO t VALUES (json_build_object('b', 1.0, 'a', 2)) RETURNING b", `{"a": 2, "b": 1.0}`)
 }

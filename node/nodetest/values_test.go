@@ -28,3 +28,13 @@ func TestProofsKeepValues(t *testing.T) {
 		t.Errorf("a proof with the collation of a language: %v", err)
 	}
 }
+
+func TestOlderNetworksWarnOfRewrittenIntervals(t *testing.T) {
+	const warning = "on this protocol version the view stores an interval of 45 days as " +
+		"1 mon 15 days. Select the key of its table and group by no interval, or upgrade to version 3."
+	n := startViewNet(t, 2)
+	n.run("CREATE TABLE loan (id int PRIMARY KEY, took interval)")
+	n.warns("CREATE MATERIALIZED VIEW keyless AS SELECT took FROM loan", warning)
+	n.warns("CREATE MATERIALIZED VIEW grouped AS SELECT took::text FROM loan GROUP BY took", warning)
+	n.warns("CREATE MATERIALIZED VIEW keyed AS TABLE loan")
+}

@@ -272,6 +272,9 @@ func (s *session) statement(
 	if err := s.checkInsertOrder(ctx, b); err != nil {
 		return "", err
 	}
+	if err := warnOfIntervals(b, out); err != nil {
+		return "", err
+	}
 	text, err := s.outgoing(p, b, args)
 	if err != nil {
 		return "", err

@@ -16,3 +16,5 @@ SELECT id FROM host WHERE ip BETWEEN '10.0.0.9' AND '10.0.0.100' ORDER BY coales
 SELECT id, ip > net, at < '10:30+00', least(ip, '10.0.0.10'), rank() OVER (ORDER BY ip), pg_typeof(ip) FROM host ORDER BY id;
 SELECT x FROM unnest(ARRAY['10.0.0.1'::inet, '9.0.0.1']) x ORDER BY x;
 SELECT * FROM highest;
+SELECT ip::text, ip || '', host(ip), host(net), ip = '10.0.0.9/32'::cidr, ip = ANY ('{10.0.0.9/32}'), ip IS DISTINCT FROM '10.0.0.9/32', mac = ANY ('{0A:00:00:00:00:01}'), concat(ip), to_json(ip) FROM host ORDER BY id;
+SELECT code = 'ab '::varchar(5), code = 'ab '::text FROM part ORDER BY id;

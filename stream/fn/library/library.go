@@ -92,16 +92,20 @@ func (t *table) find(id fn.Func) (*fn.Form, []fn.Shape) {
 	if f := t.ofElements(name, kinds); f != nil {
 		return f, kinds
 	}
-	forms := t.byName[name]
-	if forms == nil {
-		forms = t.variants[name]
-	}
-	for _, f := range forms {
+	for _, f := range t.named(name) {
 		if f.Variadic && f.Accepts(kinds) && f.ID(kinds) == id {
 			return f, kinds
 		}
 	}
 	return nil, nil
+}
+
+// named returns the overloads of a function or of a variant.
+func (t *table) named(name string) []*fn.Form {
+	if forms := t.byName[name]; forms != nil {
+		return forms
+	}
+	return t.variants[name]
 }
 
 // Lookup reports the argument and result types of id, without modifiers; ok is false for an

@@ -16,6 +16,13 @@ const VariadicPrefix = "variadic."
 func ResolveVariadic(name string, args []value.Type) (
 	id fn.Func, casts []value.Type, result value.Type, err error,
 ) {
+	return ResolveVariadicVariant("", name, args)
+}
+
+// ResolveVariadicVariant is ResolveVariadic among the variants that have a prefix.
+func ResolveVariadicVariant(prefix, name string, args []value.Type) (
+	id fn.Func, casts []value.Type, result value.Type, err error,
+) {
 	last := len(args) - 1
 	array := args[last]
 	switch array.Kind {
@@ -26,11 +33,11 @@ func ResolveVariadic(name string, args []value.Type) (
 		return "", nil, result, value.Errorf(value.StateMismatch, "VARIADIC argument must be an array")
 	}
 	own, _ := library.meant(name, len(args))
-	if !takesElements(library.byName[own]) {
+	if fn.Original(own) != own || !takesElements(library.named(prefix+own)) {
 		return "", nil, result, NoFunction(name, args)
 	}
 	one := append(slices.Clone(args[:last]), array.ElemType())
-	base, casts, result, err := Resolve(name, one)
+	base, casts, result, err := resolve(prefix, name, one)
 	if err != nil {
 		return "", nil, result, err
 	}
@@ -47,7 +54,7 @@ func ResolveVariadic(name string, args []value.Type) (
 // functions there.
 func takesElements(forms []*fn.Form) bool {
 	return slices.ContainsFunc(forms, func(f *fn.Form) bool {
-		return f.Variadic && !f.Unnamed && f.Name != "greatest" && f.Name != "least"
+		return f.Variadic && (f.Hidden || !f.Unnamed) && f.Name != "greatest" && f.Name != "least"
 	})
 }
 
@@ -55,14 +62,15 @@ func takesElements(forms []*fn.Form) bool {
 func (t *table) ofElements(name string, shapes []fn.Shape) *fn.Form {
 	of, ok := strings.CutPrefix(name, VariadicPrefix)
 	last := len(shapes) - 1
-	if !ok || !fn.IsArray(shapes[last]) || !takesElements(t.byName[of]) {
+	if !ok || !fn.IsArray(shapes[last]) || !takesElements(t.named(of)) {
 		return nil
 	}
 	one := append(slices.Clone(shapes[:last]), fn.ElemOf(shapes[last]))
-	for _, base := range t.byName[of] {
+	for _, base := range t.named(of) {
 		if base.Variadic && base.Accepts(one) {
 			f := fn.Define(name, base.Result, elementsScalar(base), shapes...)
 			f.Total, f.Work = base.Total, fn.Work{Bytes: 64, Steps: base.Work != fn.Work{}}
+			f.NeedsTypes = base.NeedsTypes
 			return f.Callable()
 		}
 	}
@@ -84,6 +92,11 @@ func elementsScalar(base *fn.Form) fn.Scalar {
 		}
 		if err := x.Inner(base, args); err != nil {
 			return value.NullDatum, err
+		}
+		if in := x.In; base.NeedsTypes {
+			elems := slices.Repeat([]value.Type{in[last].ElemType()}, len(args)-last)
+			x.In = slices.Concat(in[:last], elems)
+			defer func() { x.In = in }()
 		}
 		return base.Scalar(x, args)
 	}

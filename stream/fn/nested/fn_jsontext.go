@@ -17,7 +17,7 @@ func jsonTextFunctions() []*fn.Form {
 		fn.Define("json_typeof", t, jsonTextType, t).Safe(),
 		fn.Define("json_array_length", i4, jsonTextLength, t),
 		fn.Define("json_strip_nulls", t, jsonTextStripNulls, t).Costs(convertWork),
-		fn.Define("json_record_field", t, jsonRecordField, t, t, value.Bool),
+		fn.Define("json_record_field", t, jsonRecordField, t, t, value.Bool, i4),
 	}
 	for _, suffix := range []string{"", "_text"} {
 		get := func(find func(doc string, a []value.Datum) string) fn.Scalar {
@@ -146,11 +146,16 @@ func jsonTextLength(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) 
 }
 
 // jsonRecordField is a column of json_to_record: as JSON if the third argument is true, else as
-// text. JSON's null is NULL in both.
+// text. JSON's null is NULL in both. The fourth is the n of varchar(n), or 0: a longer text is an
+// error, where the cast that follows would cut it.
 func jsonRecordField(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 	doc, err := container(a[0], value.JSONObject, "populate_composite")
 	if part := textMember(doc, a[1].S); jsonKindOf(part) != value.JSONNull {
-		return jsonPart(part, !a[2].Bool()), nil
+		d := jsonPart(part, !a[2].Bool())
+		if n := a[3].I; n > 0 && n <= value.MaxLength {
+			return value.Varchar(int(n)).Fit(d, false)
+		}
+		return d, nil
 	}
 	return value.NullDatum, err
 }

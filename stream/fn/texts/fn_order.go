@@ -21,6 +21,19 @@ const (
 	SortedText fn.Func = fn.ExactVariant + "sorted_text(bytea)"
 )
 
+// NetworkText is the cast of an inet to text.
+const NetworkText fn.Func = fn.ExactVariant + "cast(text)"
+
+func networkText(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+	switch s := a[0].S; {
+	case strings.Contains(s, "/"):
+		return a[0], nil
+	case strings.Contains(s, ":"):
+		return value.NewText(s + "/128"), nil
+	}
+	return value.NewText(a[0].S + "/32"), nil
+}
+
 func withText(key []byte, text string) string { return string(append(key, 0)) + text }
 
 func sortedText(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
@@ -42,6 +55,7 @@ func exactFunctions() []*fn.Form {
 			return right(nil, a)
 		}, t, value.Int4).Safe(),
 		fn.Define("sort_key", value.Bytea, sortKey, t).Typed().Safe().Costs(fn.Work{Call: 1, Bytes: 64}),
+		fn.Define(fn.CastName, t, networkText, t).Safe(),
 		fn.Define("sorted_text", t, sortedText, value.Bytea).Safe(),
 	})
 }

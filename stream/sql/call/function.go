@@ -65,6 +65,9 @@ func (b *Binder) variadic(
 	if err != nil {
 		return scope.Scalar{}, err
 	}
+	if s, ok, err := b.ApplyVariadicJSON(f, args); ok {
+		return s, err
+	}
 	return b.ApplyVariadic(f.Location(), name, args)
 }
 

@@ -47,7 +47,8 @@ func (b *Binder) overload(at int, list []*catalog.Function, args []scope.Scalar)
 			t := f.Args[i].Type
 			same := a.Type().Kind == t.Kind && (a.Type().Elem == t.Elem || t.Elem == value.Null)
 			exact = exact && (same || a.Untyped() && t.Kind == value.Text)
-			ok = ok && (same || a.Untyped() || library.ImplicitlyCastable(a.Type(), t))
+			ok = ok && (same || a.Untyped() || library.ImplicitlyCastable(a.Type(), t) ||
+				b.Options.ExactValues && a.Type().IsJSON() && t.Kind == value.JSONB)
 		}
 		if exact {
 			return f, nil

@@ -181,7 +181,7 @@ func (b *Binder) overArray(e *ast.A_Expr, c *Place) (scope.Scalar, error) {
 	if l, r, err = b.EnumQuantified(scope.LastPart(e.Name), l, r); err != nil {
 		return scope.Scalar{}, err
 	}
-	if l, err = b.Quantified(scope.LastPart(e.Name), l, r); err != nil {
+	if l, r, err = b.Quantified(scope.LastPart(e.Name), l, r); err != nil {
 		return scope.Scalar{}, err
 	}
 	fn, casts,

@@ -40,7 +40,7 @@ func (b *Binder) typeCast(e *ast.TypeCast, c *Place) (scope.Scalar, error) {
 	if s.Untyped() {
 		return b.AsType(s, t)
 	}
-	out, err := b.CastTo(s, t, true)
+	out, err := b.CastTo(b.NetworkText(s, t), t, true)
 	if err != nil {
 		return scope.Scalar{}, err
 	}

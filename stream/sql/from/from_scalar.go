@@ -109,9 +109,10 @@ func (b *Binder) recordField(object ast.Node, name string, t value.Type, at int)
 	key := ast.NewA_Const(ast.NewString(name), at)
 	if b.Options.ExactValues {
 		asJSON := ast.NewA_Const(ast.NewBoolean(t.Kind == value.JSONB || t.IsJSON()), at)
+		length, _ := t.Length()
 		object = ast.NewTypeCast(object, ast.NewTypeName([]string{"json"}), at)
 		return ast.NewFuncCall(ast.NewNodeList(ast.NewString(scope.RecordField)),
-			ast.NewNodeList(object, key, asJSON), at)
+			ast.NewNodeList(object, key, asJSON, ast.NewA_Const(ast.NewInteger(length), at)), at)
 	}
 	op := "->>"
 	if t.Kind == value.JSONB {

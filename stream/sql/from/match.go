@@ -183,6 +183,10 @@ func (mb *matchBinder) order(n *plan.Match, m *parse.Match) error {
 		if err != nil {
 			return err
 		}
+		if mb.b.Options.ExactValues && mb.in[c].Type.Kind == value.Interval {
+			return mb.b.Unsupported(e.Location(), "an interval in this PARTITION BY is",
+				"Partition by its text, or by extract(epoch FROM ...).")
+		}
 		n.PartitionBy = append(n.PartitionBy, c)
 		n.Names = append(n.Names, mb.in[c].Name)
 	}

@@ -67,6 +67,31 @@ func (b *Binder) ApplyJSON(at int, name string, args []Scalar) (s Scalar, ok boo
 	return s, true, err
 }
 
+// ApplyVariadicJSON applies a function of json, or one that builds a jsonb, to arguments of which
+// the last is an array of more; ok is false for other calls.
+func (b *Binder) ApplyVariadicJSON(f *ast.FuncCall, args []Scalar) (s Scalar, ok bool, err error) {
+	name, at := b.JSONName(f), f.Location()
+	rest, binary := strings.CutPrefix(LastPart(f.Funcname), "jsonb_build_")
+	switch {
+	case binary && b.Options.ExactValues:
+		name = "json_build_" + rest
+	case name == "":
+		return s, false, nil
+	case readsJSON(name):
+		if args, ok, err = b.AsJSONText(args); !ok || err != nil {
+			return s, ok, err
+		}
+	}
+	id, casts, result, err := library.ResolveVariadicVariant(fn.JSONVariant, name, TypesOf(args))
+	if !slices.Contains(givesNoJSON, name) {
+		result = value.JSONText()
+	}
+	if s, err = b.applied(at, args, id, casts, result, err); err == nil && binary {
+		s.Expr, err = b.CastTo(s, value.Of(value.JSONB), true)
+	}
+	return s, true, err
+}
+
 var givesNoJSON = []string{
 	"->>", "#>>", "json_extract_path_text", "json_typeof", "json_array_length", RecordField,
 }

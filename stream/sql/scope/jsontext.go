@@ -39,14 +39,16 @@ func (b *Binder) AsDocuments(args []Scalar) ([]Scalar, error) {
 	return out, nil
 }
 
-// besideChar compares a char(n) with a literal or a parameter, which PostgreSQL reads as a char
-// too: blanks at its end do not count.
+// besideChar compares a char(n) with a literal, a parameter or a varchar(n), which PostgreSQL reads
+// as a char too: blanks at its end do not count.
 func (b *Binder) besideChar(name string, args []Scalar) ([]Scalar, error) {
 	if len(args) != 2 || !slices.Contains([]string{"=", "<>", "!=", "<", "<=", ">", ">="}, name) {
 		return args, nil
 	}
 	for i, s := range args {
-		if _, padded := s.Type().Length(); !padded || !args[1-i].Untyped() {
+		n, alike := args[1-i].Type().Length()
+		varchar := n > 0 && !alike && b.Options.ExactValues
+		if _, padded := s.Type().Length(); !padded || !args[1-i].Untyped() && !varchar {
 			continue
 		}
 		other, err := b.AsType(args[1-i], TextType)

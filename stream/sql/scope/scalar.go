@@ -122,7 +122,7 @@ func (b *Binder) Assign(s Scalar, t value.Type) (expr.Expr, error) {
 		s, err := b.AsType(s, t)
 		return s.Expr, err
 	}
-	return b.CastTo(s, t, false)
+	return b.CastTo(b.NetworkText(s, t), t, false)
 }
 
 // fitted types an untyped scalar and makes it fit a declared type.
@@ -251,6 +251,9 @@ func (b *Binder) resolved(at int, name string, args []Scalar) (Scalar, error) {
 	if s, ok, err := b.jsonOperator(at, name, args); ok {
 		return s, err
 	}
+	if s, ok, err := b.networkFunction(at, name, args); ok {
+		return s, err
+	}
 	if name == "pg_typeof" && len(args) == 1 && b.Options.ExactValues && args[0].Type().Read() {
 		t, _, _ := strings.Cut(args[0].Type().String(), "(")
 		return Scalar{Expr: expr.Const{D: value.NewText(t), T: TextType}, At: at}, nil
@@ -261,6 +264,9 @@ func (b *Binder) resolved(at int, name string, args []Scalar) (Scalar, error) {
 	}
 	if err == nil {
 		err = b.checkWide(name, args)
+	}
+	if err == nil {
+		args, err = b.spelledOperands(name, args)
 	}
 	if err == nil {
 		args, err = b.besideChar(name, args)

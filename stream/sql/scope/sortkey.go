@@ -117,21 +117,29 @@ func (b *Binder) operandKey(s Scalar, t value.Type, at int) (e expr.Expr, err er
 	return b.sortKeyOf(e, at)
 }
 
-// Quantified prepares the left operand of x op ANY (array) and x op ALL (array).
-func (b *Binder) Quantified(op string, x, array Scalar) (Scalar, error) {
+// Quantified prepares the operands of x op ANY (array) and x op ALL (array).
+func (b *Binder) Quantified(op string, x, array Scalar) (_, _ Scalar, err error) {
 	for _, s := range []Scalar{x, array} {
 		_, language := b.language(s.Type())
 		if b.Options.ExactValues && plan.HasSortKey(s.Type()) &&
 			(isOrdering(op) || language && (op == "~~*" || op == "!~~*")) {
-			return x, b.Unsupported(s.At, op+" ANY or ALL over an array of these values is",
+			return x, array, b.Unsupported(s.At, op+" ANY or ALL over an array of these values is",
 				"Write the comparisons out, or use a subquery.")
 		}
 	}
+	t := x.Type()
+	_, blanks := t.Length()
+	if b.Options.ExactValues && isEquality(op) && t.Spelling() > 0 && t.Bits() == 0 {
+		array, err = b.AsType(array, value.ArrayOf(t))
+	}
+	if err != nil || !blanks {
+		return x, array, err
+	}
 	padded, err := b.Padded(op, []Scalar{x})
 	if err != nil {
-		return x, err
+		return x, array, err
 	}
-	return padded[0], nil
+	return padded[0], array, nil
 }
 
 // withoutCollationC drops COLLATE "C" from the operands of a comparison. It changes nothing there,

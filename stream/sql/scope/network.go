@@ -1,0 +1,56 @@
+package scope
+
+import (
+	"slices"
+
+	"weir/stream/expr"
+	"weir/stream/fn/texts"
+	"weir/stream/spelling"
+	"weir/stream/value"
+)
+
+// NetworkText prepares a value for its cast to type t: as a text an inet always shows its prefix.
+func (b *Binder) NetworkText(s Scalar, t value.Type) Scalar {
+	if b.Options.ExactValues && s.Type().Spelling() == spelling.Inet && t.Kind == value.Text &&
+		!t.Read() {
+		s.Expr = &expr.Call{Fn: texts.NetworkText, Args: []expr.Expr{s.Expr}, T: TextType}
+	}
+	return s
+}
+
+func isNetwork(t value.Type) bool {
+	return t.Spelling() == spelling.Inet || t.Spelling() == spelling.CIDR
+}
+
+// networkFunction binds host; ok: it is that function.
+func (b *Binder) networkFunction(at int, name string, args []Scalar) (_ Scalar, ok bool, _ error) {
+	if name != "host" || len(args) != 1 || !isNetwork(args[0].Type()) || !b.Options.ExactValues {
+		return Scalar{}, false, nil
+	}
+	s, err := b.Apply(at, "split_part", args[0], Scalar{Expr: expr.Const{D: value.NewText("/")}},
+		Scalar{Expr: expr.Const{D: value.NewInt4(1), T: Int4Type}})
+	return s, true, err
+}
+
+// spelledOperands prepares operands of types that are kept as text, so that equal values have equal
+// texts and || writes what a cast does.
+func (b *Binder) spelledOperands(op string, args []Scalar) (out []Scalar, err error) {
+	i := slices.IndexFunc(args, func(s Scalar) bool { return s.Type().Spelling() > 0 })
+	if i < 0 || len(args) != 2 || !b.Options.ExactValues {
+		return args, nil
+	}
+	out = slices.Clone(args)
+	t, other := args[i].Type(), args[1-i].Type()
+	for k := 0; k < len(out) && err == nil; k++ {
+		switch {
+		case op == "||":
+			out[k] = b.NetworkText(out[k], TextType)
+		case !isEquality(op) || t.Bits() > 0:
+		case isNetwork(t) && isNetwork(other) && t != other:
+			out[k].Expr, err = b.CastTo(out[k], value.Spelled(spelling.Inet), true)
+		default:
+			out[k], err = b.AsType(out[k], t)
+		}
+	}
+	return out, err
+}
