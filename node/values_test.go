@@ -1,6 +1,8 @@
 package node_test
 
 import (
+	"fmt"
+	"math/rand/v2"
 	"os"
 	"strings"
 	"testing"
@@ -152,4 +154,45 @@ func TestOlderNetworksKeepTheirValues(t *testing.T) {
 		"TABLE v", "1 mon 15 days",
 		"SELECT DISTINCT upper(w), took, row_to_json(ROW(1.50)) FROM u", `ÖL|45 days|{"f1":1.50}`,
 		`SELECT w < 'p' COLLATE "de-x-icu" FROM u`, "t")
+}
+
+// TestViewsFollowTheFormsOfTheirRows changes rows with equal values at random. After each change a
+// view must have the very text that its query gives.
+func TestViewsFollowTheFormsOfTheirRows(t *testing.T) {
+	c, _ := writeRoutes(t, rules.Newest)
+	expectAll(t, c, "CREATE TABLE t (id int PRIMARY KEY, n numeric, i interval, j jsonb)", "")
+	queries := []string{
+		"SELECT n, i, j FROM t",
+		"SELECT DISTINCT n, i, j FROM t",
+		"SELECT j, sum(DISTINCT n), avg(DISTINCT i), count(DISTINCT n) FROM t GROUP BY ROLLUP (j)",
+		"SELECT n, array_agg(j), jsonb_agg(DISTINCT j), any_value(j), json_agg(j) FROM t GROUP BY n",
+		"SELECT id, first_value(j) OVER w, array_agg(j) OVER w FROM t WINDOW w AS (PARTITION BY i)",
+		"SELECT n, j FROM t WHERE id < 5 EXCEPT ALL SELECT n, j FROM t WHERE id > 5",
+		"SELECT i FROM t WHERE id < 4 INTERSECT SELECT i FROM t WHERE id > 3",
+		"SELECT a.j, b.j AS other FROM t a JOIN t b USING (j)",
+		"SELECT id, (SELECT max(o.n || o.j::text) FROM t WHERE i <= o.i) FROM t o",
+		"WITH RECURSIVE r AS (SELECT n FROM t UNION SELECT n + 1 FROM r WHERE n < 3) TABLE r",
+	}
+	for i, q := range queries {
+		expectAll(t, c, fmt.Sprint("CREATE MATERIALIZED VIEW v", i, " AS ", q), "")
+	}
+	random := rand.New(rand.NewPCG(1, 2))
+	one := func(list ...string) string { return list[random.IntN(len(list))] }
+	for range 40 {
+		change := fmt.Sprint("DELETE FROM t WHERE id = ", random.IntN(8))
+		if random.IntN(4) > 0 {
+			change = fmt.Sprintf("INSERT INTO t VALUES (%d, %s, '%s', '%s') ON CONFLICT (id) "+
+				"DO UPDATE SET n = excluded.n, i = excluded.i, j = excluded.j", random.IntN(8),
+				one("1", "1.0", "1.00", "2.0", "NULL"), one("30 days", "1 mon", "720 hours", "1 day"),
+				one("[1]", "[1.0]", "[1.00]", "2.50"))
+		}
+		expectAll(t, c, change, "")
+		for i, q := range queries {
+			const texts = "SELECT 'rows: ' || coalesce(string_agg(x::text, ' ' ORDER BY x::text), '') FROM "
+			expectAll(t, c, fmt.Sprint(texts, "v", i, " x"), answerOrState(t, c, texts+"("+q+") x"))
+		}
+	}
+	for i := range queries {
+		expectAll(t, c, fmt.Sprint("SELECT count(*) FROM v", i, "_errors"), "0")
+	}
 }
