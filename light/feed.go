@@ -15,7 +15,9 @@ import (
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/engine"
+	"weir/stream/expr"
 	"weir/stream/plan"
+	"weir/stream/sql/scope"
 	"weir/stream/value"
 )
 
@@ -41,7 +43,7 @@ func (c changes) Open(ctx context.Context, r subscribe.Request) (subscribe.Feed,
 	if err != nil {
 		return nil, fmt.Errorf("compile the query of a feed: %w", err)
 	}
-	f := &changesOf{l: c.l, r: r, def: r.Catalog.ByID(query.Relation())}
+	f := &changesOf{l: c.l, r: r, query: query, def: r.Catalog.ByID(query.Relation())}
 	if f.def == nil {
 		return nil, &pgwire.Error{SQLState: "42P01", Message: "the relation does not exist"}
 	}
@@ -61,6 +63,7 @@ func (c changes) Open(ctx context.Context, r subscribe.Request) (subscribe.Feed,
 type changesOf struct {
 	l     *Light
 	r     subscribe.Request
+	query *engine.Linear
 	def   *catalog.Relation
 	types []value.Type
 	key   []int // columns
@@ -151,6 +154,12 @@ func (f *changesOf) step(ctx context.Context) error {
 		return err
 	}
 	switch {
+	case f.def.Corrected():
+		gone, err := f.retracted(ctx, s)
+		if err != nil {
+			return err
+		}
+		f.next = f.weighted(rows, gone)
 	case f.def.Log():
 		f.next = f.weighted(rows)
 	case rows == f.rows:
@@ -160,6 +169,36 @@ func (f *changesOf) step(ctx context.Context) error {
 	}
 	f.at = s.Height()
 	return nil
+}
+
+// retracted returns, with negative weights, what the query had made of rows up to the reader's
+// place that have been retracted since.
+func (f *changesOf) retracted(ctx context.Context, s *state) (*batch.Batch, error) {
+	stream := s.catalog.ByID(f.def.ID)
+	scan := scope.ScanOf(s.catalog.CorrectionsOf(stream))
+	column := func(c int) expr.Expr { return scope.ColumnAt(c, scan.Fields[c].Type) }
+	at := expr.Const{D: value.NewInt8(f.at), T: scope.Int8Type}
+	p := &plan.Project{Input: scope.Filtered(scan, []expr.Expr{
+		scope.Compare(">", column(catalog.CorrectedHeight), at),
+		scope.Compare("<=", column(catalog.HiddenHeight), at),
+		scope.Test("is_false", column(catalog.CorrectedErased)),
+	})}
+	for _, c := range stream.RetractedColumns(stream.Version)[:len(stream.RowSpace())] {
+		p.Exprs, p.Names = append(p.Exprs, column(c)), append(p.Names, scan.Fields[c].Name)
+	}
+	env, err := s.env(ctx, p)
+	if err != nil {
+		return nil, err
+	}
+	a, err := s.answer(p, env, func(int64) error { return context.Cause(ctx) })
+	if err != nil || a.Len() == 0 {
+		return batch.Concat(f.types), session.Refusal(err)
+	}
+	rows, err := f.query.Step(stream, a.Batch(0, a.Len()), *env)
+	if err != nil || rows.Len == 0 {
+		return batch.Concat(f.types), session.Refusal(err)
+	}
+	return rows.Negate(), nil
 }
 
 // goesOn refuses to go on behind the end of a relation.

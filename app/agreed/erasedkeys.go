@@ -3,6 +3,7 @@ package agreed
 import (
 	"cmp"
 	"fmt"
+	"slices"
 
 	"weir/app/tx"
 	"weir/app/units"
@@ -48,22 +49,25 @@ func (l *ErasureLog) commitTables(cat *catalog.Catalog) {
 	}
 }
 
-// KeyErasedAfter returns 55000 for a table or history from which a key was erased above a height.
+// KeyErasedAfter returns 55000 for a table or history from which a key was erased above a height,
+// and for the corrections of a stream from which rows were.
 func (s *Snapshot) KeyErasedAfter(def *catalog.Relation, height int64) error {
 	if !def.Grows() {
 		return nil
 	}
-	list, _ := s.later.of(units.Log(cmp.Or(def.Of, def.ID)))
-	if len(list) == 0 || list[len(list)-1].Height <= height {
-		return nil
+	list, now := s.later.of(units.Log(cmp.Or(def.Of, def.ID)))
+	for _, e := range slices.Backward(list) {
+		if e.Height > height && e.Expired(now) {
+			return KeyErased(def.Name, height, e.Height)
+		}
 	}
-	return KeyErased(def.Name, height, list[len(list)-1].Height)
+	return nil
 }
 
 // KeyErased is the error for reading a table or its history at a height below an ERASE.
 func KeyErased(name string, height, erased int64) *tx.Reject {
 	rej := tx.RejectSQL("55000", fmt.Sprintf(
-		"%q cannot be read at height %d: a key was erased at height %d", name, height, erased))
-	rej.Hint = "Read a later height. FOR SYSTEM_TIME AS OF gives earlier rows without the erased ones."
+		"%q cannot be read at height %d: rows were erased at height %d", name, height, erased))
+	rej.Hint = "Read a later height, or a table with history FOR SYSTEM_TIME AS OF an earlier time."
 	return rej
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"weir/app/agreed"
+	"weir/app/dml"
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/stream/sql"
@@ -38,6 +39,12 @@ func (d *Body) erase(s *sql.Erase) *tx.Reject {
 	if len(d.erased[def.ID])+len(d.s.X.Segments[def.ID].Erased) >= MaxErasures {
 		return tx.RejectSQL(
 			"54000", fmt.Sprintf("%q has reached the limit of %d erasures", def.Name, MaxErasures))
+	}
+	if now := d.s.Catalog().ByID(def.ID); now.Corrected() {
+		w := dml.Writer(d.s, d.s.Relation(d.s.Catalog().CorrectionsOf(now).ID), d.s.Budget)
+		if rej := w.Blank(now, e.Offset, e.Last); rej != nil {
+			return rej
+		}
 	}
 	if d.erased == nil {
 		d.erased = map[uint32][]agreed.Erased{}

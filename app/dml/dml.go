@@ -232,6 +232,9 @@ func (r *run) update(st *sql.Update, keep, shown bool) (*Change, *tx.Reject) {
 // deleteRows removes rows.
 func (r *run) deleteRows(st *sql.Delete, keep, shown bool) (*Change, *tx.Reject) {
 	s := r.s
+	if rel := s.Relation(st.Target); rel != nil && rel.Def.Corrected() {
+		return r.retract(rel, st, keep, shown)
+	}
 	rel, rej := s.Target(st.Target, sql.PrivDelete)
 	if rej != nil {
 		return nil, rej

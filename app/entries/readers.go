@@ -168,7 +168,7 @@ func (r *Readers) named(view *catalog.Relation) []uint32 {
 // standsIn reports whether a view reads a relation in the place of the stream that it belongs to.
 func (r *Readers) standsIn(view, in *catalog.Relation) bool {
 	if in.Kind != catalog.Late || !r.ImpliedLate {
-		return in.Kind == catalog.OnTime
+		return in.Kind == catalog.OnTime || in.Kind == catalog.Corrections
 	}
 	return slices.ContainsFunc(view.Inputs, func(id uint32) bool {
 		other := r.Catalog.ByID(id)

@@ -3,6 +3,7 @@ package execute
 import (
 	"errors"
 
+	"weir/app/units"
 	"weir/internal/invariant"
 	"weir/stream/batch"
 	"weir/stream/catalog"
@@ -110,6 +111,9 @@ func (b *Block) fillEnv(view uint32, work int64) engine.Env {
 	}
 	env := b.s.QueryEnv(nil)
 	env.Budget, env.FillIndexes = b.s.Budget, len(b.x.Indexes[view])
+	env.KeptFrom = func(stream uint32) int64 {
+		return int64(b.ledger.Log(units.Log(stream)).Kept().Offset)
+	}
 	if b.x.Rules.CallWork {
 		env.Work, env.Freeing = work, &b.freeing
 	}

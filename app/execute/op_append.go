@@ -173,7 +173,9 @@ func (e *appendEffect) show(b *Block, lf *leaf.Leaf) {
 	b.stage(def.ID, rows)
 	if len(lf.Late) > 0 || len(lf.Rejected) > 0 {
 		for _, d := range b.x.Catalog.Derived(def.ID) {
-			b.stage(d.ID, e.rows(lf, d.Kind))
+			if d.Log() {
+				b.stage(d.ID, e.rows(lf, d.Kind))
+			}
 		}
 	} else if e.rel.Marked != def.ID {
 		b.stage(e.rel.Marked, rows) // all are on time

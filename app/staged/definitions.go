@@ -85,7 +85,7 @@ func (s *State) Engine() *engine.Engine {
 
 // readsStaged reports whether queries read a relation by the definition that the body gave it.
 func (s *State) readsStaged(def *catalog.Relation) bool {
-	if s.X.Rules.StagedReads && (def.Log() || def.Kind == catalog.History) {
+	if s.X.Rules.StagedReads && (def.Log() || def.Grows()) {
 		return true
 	}
 	return def.Kind == catalog.Table || def.Kind == catalog.Stream

@@ -265,6 +265,8 @@ type Relation struct {
 	Key     []int            `json:"key"` // indexes into Columns; empty without a key
 	// Storage names what holds the rows; another one after they were truncated.
 	Storage uint64 `json:"storage,omitempty"`
+	// Corrections: it is a stream whose rows can be retracted, so its changes are not only insertions.
+	Corrections bool `json:"corrections,omitempty"`
 }
 
 // Lane is the state of one (role, writer, relation). A lane that never was has LastSeq 0.

@@ -44,6 +44,13 @@ func (w *follower) find(ctx context.Context, head *follow.Head) (*point, error) 
 		return nil, &api.Error{SQLState: "42P01", Message: fmt.Sprintf(
 			"relation %q did not exist at block %d", w.feed.Relation, head.State())}
 	}
+	if def.Corrected() {
+		return nil, &api.Error{
+			SQLState: "0A000",
+			Message:  fmt.Sprintf("the proven rows of %q would include the retracted ones", def.Name),
+			Hint:     "Follow a materialized view over the stream, or SUBSCRIBE to it at a light node.",
+		}
+	}
 	p := &point{head: head, def: def, of: def}
 	for i, c := range def.Columns {
 		if !c.Hidden {

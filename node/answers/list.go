@@ -55,5 +55,5 @@ func Listed(
 // parts say what a relation has of the one that it belongs to.
 var parts = map[catalog.Kind]string{
 	catalog.Late: "late", catalog.Rejected: "rejected", catalog.Errors: "errors",
-	catalog.History: "history", catalog.OnTime: "on_time",
+	catalog.History: "history", catalog.OnTime: "on_time", catalog.Corrections: "corrections",
 }

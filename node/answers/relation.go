@@ -9,7 +9,7 @@ import (
 func Relation(def *catalog.Relation) api.Relation {
 	out := api.Relation{
 		ID: def.ID, Name: def.Name, Kind: Kind(def), Version: def.Version, Key: []int{},
-		Storage: def.StorageID(),
+		Storage: def.StorageID(), Corrections: def.Corrected(),
 	}
 	place := make([]int, len(def.Columns)) // among those that can be seen, or -1
 	for i, c := range def.Columns {

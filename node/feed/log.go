@@ -34,7 +34,7 @@ type end struct {
 	last   *app.Snapshot
 }
 
-func (s *Source) openLog(def *catalog.Relation, r subscribe.Request) (rows, error) {
+func (s *Source) openLog(def *catalog.Relation, r subscribe.Request) (*logRows, error) {
 	now, of := s.app.Snapshot(), def.ID
 	if def.Of != 0 {
 		of = def.Of
@@ -112,10 +112,8 @@ func (t *logRows) next(ctx context.Context, tip int64) (*part, error) {
 		return nil, err
 	}
 	now := t.source.app.Snapshot()
-	if t.end == nil && now.Catalog.ByID(t.at.relation) == nil {
-		if err := t.findEnd(now.Height()); err != nil {
-			return nil, err
-		}
+	if err := t.noteEnd(now); err != nil {
+		return nil, err
 	}
 	if t.end != nil {
 		now, tip = t.end.last, min(tip, t.end.height-1)
@@ -131,6 +129,14 @@ func (t *logRows) next(ctx context.Context, tip int64) (*part, error) {
 		t.def, t.at.life = def, l
 	}
 	return t.read(now, tip)
+}
+
+// noteEnd looks for the end of a stream that a state no longer has.
+func (t *logRows) noteEnd(now *app.Snapshot) error {
+	if t.end != nil || now.Catalog.ByID(t.at.relation) != nil {
+		return nil
+	}
+	return t.findEnd(now.Height())
 }
 
 // findEnd finds the block that dropped the stream.

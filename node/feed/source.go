@@ -94,7 +94,11 @@ func (s *Source) Open(ctx context.Context, r subscribe.Request) (_ subscribe.Fee
 		f.failed = &failures{view: def.ID, schemas: r.Catalog}
 	}
 	if def.Log() {
-		f.from, err = s.openLog(def, r)
+		var log *logRows
+		log, err = s.openLog(def, r)
+		if f.from = log; def.Corrected() {
+			f.from = &correctedRows{log: log}
+		}
 	} else {
 		f.from, err = s.openTree(def, r)
 	}
@@ -122,7 +126,7 @@ func (s *Source) Still(def *catalog.Relation, height int64) bool {
 	}
 	was, _ := old.Root(unit)
 	is, _ := now.Root(unit)
-	return was == is
+	return was == is && !def.Corrected()
 }
 
 // pruned makes gone of the error of a reader from under whom a place went: its height has left what

@@ -15,6 +15,7 @@ type place struct {
 	within   bool  // and some of what comes next
 	relation uint32
 	unit     ledger.Unit
+	also     ledger.Unit // of the corrections of a stream; zero: there are none
 	life     life
 }
 

@@ -27,6 +27,16 @@ type state struct {
 	relation uint32
 	unit     ledger.Unit
 	root     ledger.Hash
+	also     ledger.Unit // see place
+	alsoRoot ledger.Hash
+}
+
+// roots are those that the units have in a version.
+func (s *state) roots(v *ledger.Version) (root, also ledger.Hash) {
+	if root, _ = v.Root(s.unit); s.also != (ledger.Unit{}) {
+		also, _ = v.Root(s.also)
+	}
+	return root, also
 }
 
 // bell rings when a relation no longer has a state.
@@ -45,8 +55,8 @@ func (w *watch) wait(ctx context.Context, at *place) error {
 	if err != nil {
 		return err
 	}
-	s := state{relation: at.relation, unit: at.unit}
-	s.root, _ = v.Root(at.unit)
+	s := state{relation: at.relation, unit: at.unit, also: at.also}
+	s.root, s.alsoRoot = s.roots(v)
 	b := w.join(s, at)
 	if b == nil {
 		return nil
@@ -132,12 +142,13 @@ func (w *watch) judge(height int64) (err error) {
 		if b.clean >= height {
 			continue
 		}
-		root, _ := v.Root(s.unit)
+		root, also := s.roots(v)
 		l, err := lifeAt(v, s.relation)
 		if err != nil {
 			return err
 		}
-		if root != s.root || l.state != catalog.Live || !bytes.Equal(l.raw, b.raw) {
+		if root != s.root || also != s.alsoRoot ||
+			l.state != catalog.Live || !bytes.Equal(l.raw, b.raw) {
 			w.ring(s, b)
 			continue
 		}

@@ -23,4 +23,5 @@ var kindNames = map[catalog.Kind]string{
 	catalog.Stream: "stream", catalog.Table: "table", catalog.View: "materialized view",
 	catalog.PlainView: "view", catalog.Late: "late rows", catalog.OnTime: "rows on time",
 	catalog.Rejected: "rejected rows", catalog.History: "history", catalog.Errors: "erroneous rows",
+	catalog.Corrections: "corrections",
 }

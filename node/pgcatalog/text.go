@@ -97,7 +97,7 @@ func Relkind(k catalog.Kind) string {
 	case catalog.View:
 		return "m"
 	case catalog.PlainView, catalog.Late, catalog.Rejected, catalog.Errors, catalog.History,
-		catalog.OnTime:
+		catalog.OnTime, catalog.Corrections:
 		return "v"
 	case catalog.Numbers:
 		return "S"

@@ -23,6 +23,8 @@ const (
 	OnTime    Kind = 10 // <stream>_on_time
 	Numbers   Kind = 11 // a sequence
 	Enum      Kind = 12 // a type: see Labels
+
+	Corrections Kind = 13 // <stream>_corrections
 )
 
 // State is the life of a relation. Only Live relations answer.

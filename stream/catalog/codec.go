@@ -143,7 +143,7 @@ func DecodeDefinition(b []byte) (*Relation, error) {
 	r.Version = uint32(rd.Int(1<<32 - 1))
 	r.Name, r.Owner, r.SQL = rd.String(), rd.String(), rd.String()
 	if r.Kind < Stream || r.Kind > History && format == definitionFormat ||
-		r.Kind > Enum || r.Kind == Successor && r.ID != SuccessorOf(r.Of) {
+		r.Kind > Corrections || r.Kind == Successor && r.ID != SuccessorOf(r.Of) {
 		rd.Fail(canon.ErrValue)
 	}
 	readShape(rd, r)

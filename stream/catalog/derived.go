@@ -95,11 +95,13 @@ func (r *Relation) Growth() (types []value.Type, since []uint32, fill [][]byte) 
 // Stored reports whether rows of r lie in a keyed store; otherwise they lie in a log.
 func (r *Relation) Stored() bool {
 	return r.Kind == Table || r.Kind == View || r.Kind == Errors || r.Kind == History ||
-		r.Kind == Successor
+		r.Kind == Successor || r.Kind == Corrections
 }
 
 // Grows reports whether entries of r, which is stored, may be of older schema versions.
-func (r *Relation) Grows() bool { return r.Kind == Table || r.Kind == History }
+func (r *Relation) Grows() bool {
+	return r.Kind == Table || r.Kind == History || r.Kind == Corrections
+}
 
 // Log reports whether rows of r lie in a stream's log.
 func (r *Relation) Log() bool { return !r.Stored() && !r.Static() }
@@ -114,6 +116,9 @@ func derived(r *Relation) []*Relation {
 			if r.ShowsLate {
 				out = append(out, onTimeOf(r))
 			}
+		}
+		if r.Corrected() {
+			out = append(out, correctionsOf(r))
 		}
 		return out
 	case View:

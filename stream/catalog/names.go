@@ -18,6 +18,8 @@ const (
 	ErrorsSuffix   = "_errors"
 	HistorySuffix  = "_history"
 	OnTimeSuffix   = "_on_time"
+
+	CorrectionsSuffix = "_corrections"
 )
 
 // Error is a refused change of the catalog.

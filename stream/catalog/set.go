@@ -178,6 +178,12 @@ func CheckWidth(r *Relation) error {
 				MaxColumns-r.HistoryColumns()),
 		}
 	}
+	if most := MaxColumns - r.CorrectionColumns(); r.Corrected() && width > most {
+		return &Error{
+			SQLState: "54011",
+			Message:  fmt.Sprintf("this stream with corrections can have at most %d columns", most),
+		}
+	}
 	if width > MaxColumns {
 		return &Error{
 			SQLState: "54011",

@@ -164,6 +164,8 @@ func (c *compiler) build(n plan.Node) (built, error) {
 		return c.temporal(n)
 	case *plan.Lateness:
 		return c.lateness(n)
+	case *plan.Retract:
+		return c.retract(n)
 	case *plan.Admit:
 		return c.admit(n)
 	case *plan.Recursive:

@@ -177,6 +177,8 @@ type Env struct {
 	// Work is how much a piece of a backfill may do; 0: no bound. Freeing is as in Segment.
 	Work    int64
 	Freeing *int64
+	// KeptFrom tells a backfill the first offset that a stream has not forgotten; nil: 0.
+	KeptFrom func(stream uint32) int64
 	// FillIndexes is how many indexes the view of a backfill has. The piece is metered if Budget is,
 	// which pays for reading it.
 	FillIndexes int

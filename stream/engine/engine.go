@@ -61,6 +61,8 @@ type view struct {
 	reason  string              // why suspended, "" when it is not
 	admits  bool                // its plan has a plan.Admit
 	next    bool                // it is the successor of a view: see input
+
+	retracts bool // its plan has a plan.Retract
 }
 
 // New returns an engine without relations.
@@ -164,7 +166,7 @@ func (e *Engine) compile(def *catalog.Relation, p plan.Node) (*view, error) {
 	}
 	v := &view{id: def.ID, plan: p, codec: def.PlanCodec, prog: prog, level: 1, scans: versionsOf(p)}
 	v.next = def.Kind == catalog.Successor
-	v.uses = usesOf(p)
+	v.uses, v.retracts = usesOf(p), retracts(p)
 	plan.Walk(p, func(n plan.Node) {
 		_, ok := n.(*plan.Admit)
 		v.admits = v.admits || ok

@@ -197,7 +197,7 @@ func (e *Engine) fillPiece(v *view, env Env, maxRows int) (read piece, o outcome
 	deltas := map[uint32]operator.Delta{}
 	v.fill.pending, read.done = map[uint32]cursor{}, true
 	for _, in := range v.prog.Inputs {
-		rows, c, err := e.readOn(e.input(v, in), v.fill.get(in), env, maxRows-read.rows)
+		rows, c, err := e.readInput(v, in, env, maxRows, read.rows)
 		if err != nil {
 			return read, o, err
 		}

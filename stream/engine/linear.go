@@ -26,7 +26,7 @@ type Linear struct {
 // NewLinear compiles a query. One that joins, groups, orders, reads several relations or depends on
 // the time at which it is asked is refused like a plan that cannot run: see IsUnsupported.
 func NewLinear(p plan.Node) (*Linear, error) {
-	p = unordered(p)
+	p = plan.Uncorrected(unordered(p))
 	l, at := &Linear{}, p
 	for l.scan == nil {
 		for _, e := range at.Scalars() {

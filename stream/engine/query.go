@@ -256,7 +256,11 @@ func (e *Engine) readLog(
 	var parts []*batch.Batch
 	for c := (cursor{offset: at.From - 1}); !c.done && c.offset < at.To; {
 		ctx.CheckInterrupt()
-		rows, next, err := e.readOn(r, c, env, int(budget))
+		limit := budget
+		if env.Budget.Meters() && at.To-budget < c.offset { // the rows behind would be paid for
+			limit = at.To - c.offset
+		}
+		rows, next, err := e.readOn(r, c, env, int(limit))
 		if err != nil {
 			return nil, err
 		}

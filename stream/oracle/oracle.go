@@ -136,6 +136,8 @@ func (e *evaluator) eval(n plan.Node) ([]Row, []int64) {
 		return e.temporal(n)
 	case *plan.Lateness:
 		return e.lateness(n)
+	case *plan.Retract:
+		return e.retract(n)
 	case *plan.Admit:
 		return e.admit(n)
 	case *plan.Recursive:

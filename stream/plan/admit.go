@@ -75,7 +75,7 @@ func (n *Admit) props(in []Props) Props {
 func (n *Admit) check() error {
 	in, late := n.OnTime.Schema(), Types(n.Late.Schema())
 	if len(late) != len(in)+2 || !slices.Equal(late[:len(in)], Types(in)) ||
-		!timeKind(late[len(in)]) || late[len(in)+1].Kind != value.Int8 || len(Inputs(n.Late)) != 1 {
+		!timeKind(late[len(in)]) || late[len(in)+1].Kind != value.Int8 || len(Inputs(n.Late)) == 0 {
 		return errors.New("late rows do not match the rows that were on time")
 	}
 	if n.Micros < 0 || n.Bucket == nil && n.Earliest != nil ||

@@ -46,6 +46,7 @@ const (
 	tagInStep      = 22 // a Flatten of several calls
 	tagGiven       = 23 // of no plan that is kept
 	tagOnce        = 24
+	tagRetract     = 27
 	tagAdmit       = 28
 )
 
@@ -175,7 +176,8 @@ func (r *reader) decoder(tag byte) func(depth int) Node {
 		tagTopN: r.topN, tagOver: r.over, tagSession: r.session, tagTemporal: r.temporal,
 		tagLateness: r.lateness, tagFlatten: r.flatten, tagRecursive: r.recursive,
 		tagSelf: r.self, tagAsof: r.asof, tagMatch: r.match, tagAdmit: r.admit,
-		tagInStep: r.inStep, tagOnce: r.once, 255: nil,
+		tagRetract: r.retract,
+		tagInStep:  r.inStep, tagOnce: r.once, 255: nil,
 	}[tag]
 }
 

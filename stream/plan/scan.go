@@ -28,7 +28,8 @@ type Scan struct {
 	Frozen []int
 	// Stored: true when rows come from a keyed store (table, view), false for a log.
 	Stored bool
-	// Implied: the query names a stream, and the binder reads its on-time rows instead. It is not in
+	// Implied: the query names a stream, and the binder reads its on-time rows instead, or its
+	// corrections too. It is not in
 	// the canonical bytes.
 	Implied bool
 	// Through are the plain views in whose queries the scan stands, the outermost first. Rights go by

@@ -173,7 +173,7 @@ func digits(text string) bool {
 // Begin implements sink.Target.
 func (f *Folder) Begin(_ context.Context, rel *api.Relation) error {
 	f.rel = rel
-	f.Changes = rel.Kind != "stream"
+	f.Changes = rel.Kind != "stream" || rel.Corrections
 	_, err := format.New(f.Format, discard{}, rel.Columns, f.Options)
 	if err != nil {
 		return sink.Refuse("%w", err)

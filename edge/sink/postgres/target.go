@@ -186,9 +186,9 @@ func (t *Target) enums(ctx context.Context, key []int) error {
 	return err
 }
 
-// keyOf returns the columns by which rows are found, none for a stream.
+// keyOf returns the columns by which rows are found, none for a stream that only grows.
 func (t *Target) keyOf(rel *api.Relation) (key []int, err error) {
-	if rel.Kind == "stream" {
+	if rel.Kind == "stream" && !rel.Corrections {
 		return nil, nil
 	}
 	for _, name := range t.key {

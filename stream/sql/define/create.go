@@ -96,6 +96,12 @@ func (b *Binder) plainTable(s *ast.CreateStmt, r *catalog.Relation) error {
 			return b.Unsupported(n.Location(), "WITH (connector = ...) is",
 				"Producers sign their batches: send the rows with `weir load`.")
 		}
+		if r.Kind == catalog.Stream && d.Defname == catalog.OptionCorrections {
+			if err := b.correctionsOption(r, d); err != nil {
+				return err
+			}
+			continue
+		}
 		if r.Kind == catalog.Stream {
 			if known, err := b.retentionOption(&r.Retention, d); known || err != nil {
 				if err != nil {

@@ -101,3 +101,15 @@ func (b *Binder) watermark(
 	return nil, b.Unsupported(w.Column.At, "this expression for a watermark is",
 		"Write WATERMARK FOR ts AS ts - INTERVAL '5 minutes'.")
 }
+
+// correctionsOption reads WITH (corrections = true).
+func (b *Binder) correctionsOption(r *catalog.Relation, d *ast.DefElem) error {
+	if !b.Options.Corrections {
+		return b.NeedsVersion3(d.Location(), "a stream with corrections")
+	}
+	on, err := b.truth(d)
+	if r.Options = r.Options.With(catalog.OptionCorrections, ""); on {
+		r.Options = r.Options.With(catalog.OptionCorrections, "true")
+	}
+	return err
+}

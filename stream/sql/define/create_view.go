@@ -117,7 +117,10 @@ func (b *Binder) viewPlan(q *ast.SelectStmt) (plan.Node, error) {
 	if n, err = b.Finished(withKey(n)); err != nil {
 		return nil, err
 	}
-	return b.AdmitLateRows(n)
+	if n, err = b.AdmitLateRows(n); err != nil {
+		return nil, err
+	}
+	return b.SubtractCorrections(n)
 }
 
 func (b *Binder) viewOptions(r *catalog.Relation, into *ast.IntoClause) error {

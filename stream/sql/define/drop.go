@@ -17,7 +17,7 @@ import (
 var kindWords = map[catalog.Kind]string{
 	catalog.Stream: "stream", catalog.Table: "table", catalog.View: "materialized view",
 	catalog.Late: "late relation", catalog.Rejected: "rejected relation",
-	catalog.OnTime: "on-time relation",
+	catalog.OnTime: "on-time relation", catalog.Corrections: "corrections relation",
 	catalog.Errors: "error relation", catalog.History: "history", catalog.PlainView: "view",
 	catalog.Numbers: "sequence",
 }

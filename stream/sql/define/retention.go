@@ -123,6 +123,9 @@ func (b *Binder) setOptions(r *catalog.Relation, c *ast.AlterTableCmd) error {
 		known, err := false, error(nil)
 		switch {
 		case r.Kind != catalog.Stream:
+		case d.Defname == catalog.OptionCorrections:
+			err = b.Unsupported(d.Location(), "changing the option corrections is",
+				"Views rely on it. Create another stream WITH (corrections = true), and copy the rows.")
 		case c.Subtype == ast.AT_ResetRelOptions:
 			known = resetRetention(&r.Retention, d)
 		default:

@@ -217,9 +217,15 @@ func (a *admission) source(n plan.Node, by closing) *plan.Admit {
 	return out
 }
 
+// failsApart reports whether a node can fail for rows that may be retracted. A row and its
+// retraction must then reach the same operator with the same columns, for their errors to cancel.
+func failsApart(n plan.Node) bool {
+	return slices.ContainsFunc(n.Scalars(), expr.CanFail) && plan.ReadsRetractable(n)
+}
+
 func filtersScan(n plan.Node) bool {
 	if f, ok := n.(*plan.Filter); ok {
-		return filtersScan(f.Input)
+		return !failsApart(f) && filtersScan(f.Input)
 	}
 	_, ok := n.(*plan.Scan)
 	return ok

@@ -58,6 +58,9 @@ func (a *admission) delayed(n plan.Node, bucket, earliest closing) plan.Node {
 	default:
 		return nil
 	}
+	if failsApart(n) {
+		return nil
+	}
 	kids, first := slices.Clone(n.Children()), a.inputs(n, earliest)
 	for i, below := range a.inputs(n, bucket) {
 		if below.bucket == nil {

@@ -44,7 +44,7 @@ func (b *Binder) onTimeScan(s *plan.Scan) plan.Node {
 	case r.Kind != catalog.View || b.Punctual[r.ID]:
 		return s
 	}
-	query := b.Decode(r.Plan)
+	query := scope.Unsubtracted(b.Decode(r.Plan))
 	over := b.onTime(query)
 	if over == query {
 		b.Punctual[r.ID] = true

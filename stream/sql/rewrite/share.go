@@ -95,7 +95,7 @@ func (s *sharing) cut(n plan.Node) plan.Node {
 	props := plan.Derive(n)
 	scan := &plan.Scan{
 		Relation: id, Name: fmt.Sprintf("part %d", id-s.first+1), Fields: n.Schema(),
-		Key: props.Key, AppendOnly: props.AppendOnly,
+		Key: props.Key, AppendOnly: props.AppendOnly, Stored: !plan.ReadsRetractable(n),
 	}
 	for i, frozen := range props.Frozen {
 		scan.Columns = append(scan.Columns, i)

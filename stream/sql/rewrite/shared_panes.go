@@ -26,7 +26,8 @@ func (r rewriter) sharedPanes(n plan.Node) plan.Node {
 		return n
 	}
 	p, ok := newPanes(a)
-	if !ok {
+	// A retraction may be in time for only some windows of its pane.
+	if !ok || plan.ReadsRetractable(a) {
 		return n
 	}
 	r.PaySearch(len(a.GroupBy) * len(a.GroupBy))

@@ -206,6 +206,9 @@ func (b *Binder) Finished(n plan.Node) (plan.Node, error) {
 // FinishedFor is Finished for rows whose order may matter.
 func (b *Binder) FinishedFor(n plan.Node, use order.Use) (plan.Node, error) {
 	n, err := b.withOrder(n, use)
+	if err == nil && !b.InView && !b.InPlain {
+		n, err = b.withoutRetracted(n)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -216,7 +219,7 @@ func (b *Binder) FinishedFor(n plan.Node, use order.Use) (plan.Node, error) {
 	if len(b.Views) > 0 {
 		rights = plan.Readings(n)
 	}
-	if n = b.Tidy(n); rights != nil {
+	if n = b.narrowCorrections(b.Tidy(n)); rights != nil {
 		plan.KeepReadings(rights, n)
 	}
 	b.PayCompile(n)

@@ -51,7 +51,7 @@ func Conjuncts(e expr.Expr) []expr.Expr {
 // ScanOf reads all columns of a relation's row space.
 func ScanOf(r *catalog.Relation) *plan.Scan {
 	s := &plan.Scan{
-		Relation: r.ID, Name: r.Name, Version: r.Version, AppendOnly: r.AppendOnly,
+		Relation: r.ID, Name: r.Name, Version: r.Version, AppendOnly: r.AppendOnly && !r.Corrected(),
 		Stored: r.Stored(), Frozen: slices.Clone(r.Frozen),
 	}
 	for i, c := range r.RowSpace() {

@@ -19,8 +19,8 @@ func Renewed(s *plan.Scan, r *catalog.Relation, through []plan.PlainView) *plan.
 	}
 	now := ScanOf(r)
 	out := &plan.Scan{
-		Relation: r.ID, Name: r.Name, Version: r.Version, AppendOnly: r.AppendOnly, Stored: r.Stored(),
-		Through: through,
+		Relation: r.ID, Name: r.Name, Version: r.Version, AppendOnly: now.AppendOnly,
+		Stored: r.Stored(), Through: through,
 	}
 	for i, c := range s.Columns {
 		at := known[c]

@@ -30,7 +30,7 @@ type change struct {
 func (b *Binder) change(
 	target *ast.RangeVar, verb string, from *ast.NodeList, where ast.Node,
 ) (*change, error) {
-	r, err := b.target(target, verb, catalog.Table)
+	r, scan, err := b.changed(target, verb)
 	if err != nil {
 		return nil, err
 	}
@@ -38,7 +38,7 @@ func (b *Binder) change(
 		b: b, r: r, list: &unnest.FromList{Space: &scope.Space{}}, joins: scope.HasItems(from),
 	}
 	ch.scope = b.rowScope(r, target.Alias)
-	ch.list.AddItem(scope.ScanOf(r), ch.scope.Tables[0], columnNames(r), target.Location())
+	ch.list.AddItem(scan, ch.scope.Tables[0], columnNames(r), target.Location())
 	ch.scope.Outer, ch.scope.Space = b.Outer, ch.list.Space
 	if err := b.CountFrom(1, target.Location()); err != nil {
 		return nil, err
@@ -67,6 +67,27 @@ func (b *Binder) change(
 	return ch, nil
 }
 
+// deleteVerb is the verb of DELETE in messages.
+const deleteVerb = "delete from"
+
+// changed looks up the table of an UPDATE or DELETE. A stream with corrections takes DELETE, as a
+// table would whose key is the offset and whose columns include the hidden ones.
+func (b *Binder) changed(n *ast.RangeVar, verb string) (*catalog.Relation, *plan.Scan, error) {
+	r, err := b.Relation(n)
+	if err != nil || !r.Corrected() || verb != deleteVerb {
+		if r, err = b.target(n, verb, catalog.Table); err != nil {
+			return nil, nil, err
+		}
+		return r, scope.ScanOf(r), nil
+	}
+	table, scan := *r, scope.ScanOf(r)
+	table.Kind, table.Columns, table.Key = catalog.Table, r.RowSpace(), scan.Key
+	for i := len(r.Columns); i < len(table.Columns); i++ {
+		table.Columns[i].Hidden = true
+	}
+	return &table, scan, nil
+}
+
 func columnNames(r *catalog.Relation) []string {
 	var out []string
 	for _, c := range r.RowSpace() {
@@ -76,7 +97,9 @@ func columnNames(r *catalog.Relation) []string {
 }
 
 // needsSource reports whether a query has to find the rows.
-func (ch *change) needsSource() bool { return ch.joins || ch.list.Space.Subqueries > 0 }
+func (ch *change) needsSource() bool {
+	return ch.joins || ch.list.Space.Subqueries > 0 || ch.r.Corrected()
+}
 
 // returning binds RETURNING over the row and the columns of FROM.
 func (ch *change) returning(list *ast.NodeList) (*statement.Returning, error) {

@@ -34,6 +34,11 @@ func (b *Binder) target(
 		e.Hint = "Change the rows of the table that it reads."
 	case catalog.Stream:
 		e.Detail = "It is a stream: its rows do not change."
+		e.Hint = "In a stream created WITH (corrections = true), DELETE retracts a row. Here, append a " +
+			"row that makes up for the wrong one, or ERASE its batch and rebuild the views."
+		if r.Corrected() {
+			e.Hint = "DELETE the wrong row and INSERT the right one, in one transaction."
+		}
 	case catalog.View:
 		e.Detail = "It is a materialized view: its rows follow from its query."
 	default:

@@ -52,7 +52,7 @@ func (b *Binder) DeleteRow(s *ast.DeleteStmt) (statement.Statement, error) {
 		return nil, err
 	}
 	defer leave()
-	ch, err := b.change(s.Relation, "delete from", s.UsingClause, s.WhereClause)
+	ch, err := b.change(s.Relation, deleteVerb, s.UsingClause, s.WhereClause)
 	if err != nil {
 		return nil, err
 	}

@@ -1,0 +1,27 @@
+package dml
+
+import (
+	"weir/app/agreed"
+	"weir/app/tx"
+	"weir/stream/sql"
+)
+
+// retract runs DELETE over a stream with corrections, for its owner.
+func (r *run) retract(stream *agreed.Relation, st *sql.Delete, keep, shown bool) (
+	*Change, *tx.Reject,
+) {
+	s := r.s
+	if rej := s.MayOwn(stream.Def); rej != nil {
+		return nil, rej
+	}
+	found, rej := s.AnswerAll(st.Source)
+	if rej != nil {
+		return nil, rej
+	}
+	c := r.open(s.Relation(s.Catalog().CorrectionsOf(stream.Def).ID), st.Returning, keep, shown)
+	var marks []int64
+	if committed := s.X.Relations[st.Target]; committed != nil { // else it has no rows yet
+		marks = s.Base.Watermarks()[committed.Marked]
+	}
+	return c, c.w.Retract(stream.Def, found.Rows, s.Stamp(), marks, c.returned)
+}

@@ -1,0 +1,63 @@
+package table
+
+import (
+	"bytes"
+	"cmp"
+	"slices"
+
+	"weir/app/tx"
+	"weir/stream/catalog"
+	"weir/stream/engine"
+	"weir/stream/row"
+	"weir/stream/value"
+)
+
+// Retract records rows of a stream as retracted, each at most once. The writer is that of the
+// stream's corrections. Rows are in the stream's row space, with what RETURNING needs behind it.
+func (w *Writer) Retract(
+	stream *catalog.Relation, rows [][]value.Datum, by catalog.Stamp, marks []int64, out *Returned,
+) *tx.Reject {
+	offset := len(stream.Columns) + catalog.HiddenOffset
+	slices.SortFunc(rows, func(a, b []value.Datum) int {
+		return cmp.Compare(a[offset].I, b[offset].I)
+	})
+	for _, r := range rows {
+		key := row.AppendKeyDatums(nil, r[offset:offset+1])
+		if w.overlay.Get(key) != nil { // by another part of the statement
+			continue
+		}
+		w.Wide.Charge(versionWork, 2*engine.DatumBytes*int64(len(w.rel.Types)))
+		w.Shown.took(r[:offset+1])
+		if rej := cmp.Or(w.put(key, stream.CorrectionOf(r, by, marks), nil), w.spent()); rej != nil {
+			return rej
+		}
+		if rej := out.add(r, w.env); rej != nil {
+			return rej
+		}
+	}
+	return nil
+}
+
+// Blank takes the values out of the corrections of rows with first <= offset < end, which have been
+// erased. The records stay. Views are not told.
+func (w *Writer) Blank(stream *catalog.Relation, first, end uint64) *tx.Reject {
+	keyOf := func(offset uint64) []byte {
+		return row.AppendKeyDatums(nil, []value.Datum{value.NewInt8(int64(offset))})
+	}
+	var keys [][]byte
+	w.overlay.Scan(keyOf(first), keyOf(end), func(key, entry []byte) bool {
+		w.pay(entry)
+		keys = append(keys, bytes.Clone(key))
+		return w.spent() == nil
+	})
+	for _, key := range keys {
+		if rej := w.spent(); rej != nil {
+			return rej
+		}
+		vals := w.decode(w.overlay.Get(key))
+		clear(vals[stream.CorrectionColumns():])
+		vals[catalog.CorrectedErased] = value.NewBool(true)
+		w.overlay.Set(key, w.rel.Shape.AppendEntryDatums(nil, w.rel.Def.Version, 1, vals))
+	}
+	return w.spent()
+}

@@ -1,0 +1,54 @@
+package table
+
+import (
+	"testing"
+
+	"weir/app/agreed"
+	"weir/stream/catalog"
+	"weir/stream/expr"
+	"weir/stream/value"
+)
+
+// noRows is a keyspace without entries.
+type noRows struct{}
+
+func (noRows) Scan(_, _ []byte, _ func(key, value []byte) bool) {}
+
+func (noRows) ProbeSorted(keys [][]byte, visit func(i int, value []byte)) {
+	for i := range keys {
+		visit(i, nil)
+	}
+}
+
+// An ERASE that its quota ends says so, and one that fits exactly does not.
+func TestEraseReportsVersionsBeyondItsQuota(t *testing.T) {
+	id := value.Of(value.Int4)
+	def := &catalog.Relation{
+		Name: "t", Kind: catalog.Table, Key: []int{0}, Columns: []catalog.Column{{Name: "id", Type: id}},
+	}
+	def.SetPerTransaction()
+	made, err := catalog.New().Create(def)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var rels [2]*agreed.Relation
+	for i := range rels {
+		if rels[i], err = agreed.NewRelation(made[i]); err != nil {
+			t.Fatal(err)
+		}
+	}
+	w, versions := NewWriter(rels[0], agreed.NewOverlay(noRows{}), 0), agreed.NewOverlay(noRows{})
+	for tx := range int32(12) {
+		w.KeepHistory(rels[1], versions, catalog.Stamp{Tx: tx})
+		if rej := w.Insert([]value.Datum{value.NewInt4(tx % 2)}, true); rej != nil {
+			t.Fatal(rej)
+		}
+	}
+	for key, quota := range []int{5, 6} {
+		n, more, rej := w.Erase([]expr.Expr{expr.Const{D: value.NewInt4(int32(key)), T: id}}, nil,
+			&Quota{Rows: int64(quota), Bytes: 1 << 20})
+		if rej != nil || n != quota || more != (quota < 6) {
+			t.Errorf("a quota of %d erases %d of 6 versions, more: %t, %v", quota, n, more, rej)
+		}
+	}
+}

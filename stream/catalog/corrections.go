@@ -1,0 +1,85 @@
+package catalog
+
+import "weir/stream/value"
+
+// OptionCorrections is "true" for a stream whose owner can retract rows.
+const OptionCorrections = "corrections"
+
+// Columns of <stream>_corrections. The hidden columns of the retracted row come first, and its
+// offset is the key. After these comes one for each watermark, then the columns of the stream.
+const (
+	CorrectedAt = NumHidden + iota
+	CorrectedHeight
+	CorrectedTx
+	CorrectedRole
+	CorrectedKey
+	CorrectedErased
+	CorrectedWatermark
+)
+
+// Corrected reports whether r is a stream whose rows can be retracted. Its log keeps them; queries
+// and views subtract what <stream>_corrections lists.
+func (r *Relation) Corrected() bool { return r.Options.Get(OptionCorrections) != "" }
+
+// CorrectionsOf returns the corrections of a stream, nil if it cannot have any.
+func (c *Catalog) CorrectionsOf(r *Relation) *Relation {
+	if !r.Corrected() {
+		return nil
+	}
+	return c.byName[Name{r.Schema, r.Name + CorrectionsSuffix}]
+}
+
+// correctionsOf has one row for each retracted row of a stream: that row, the transaction that
+// retracted it, and the watermarks that the retraction missed, as <stream>_late has them.
+func correctionsOf(s *Relation) *Relation {
+	cols := append(hiddenColumns(),
+		Column{Name: "weir_retracted_at", Type: value.Of(value.TimestampTZ), NotNull: true},
+		Column{Name: "weir_retracted_height", Type: value.Of(value.Int8), NotNull: true},
+		Column{Name: "weir_tx", Type: value.Of(value.Int4), NotNull: true},
+		Column{Name: "weir_role", Type: value.Of(value.Text)},
+		Column{Name: "weir_key", Type: value.Of(value.Text)},
+		Column{Name: "weir_erased", Type: value.Of(value.Bool), NotNull: true},
+	)
+	if len(s.Watermarks) > 0 {
+		cols = append(cols, nullable(lateOf(s).Columns[len(s.Columns)+NumHidden:])...)
+	}
+	cols = append(cols, nullable(s.Columns)...)
+	return derivedOf(s, Corrections, CorrectionsSuffix, cols, []int{HiddenOffset}, true)
+}
+
+// CorrectionColumns is how many columns the corrections of a stream have before the stream's.
+func (r *Relation) CorrectionColumns() int { return CorrectedWatermark + len(r.Watermarks) }
+
+// RetractedColumns maps the row space of <stream>_late, which begins with that of the stream, to
+// the columns of the corrections. All are as of a schema version.
+func (r *Relation) RetractedColumns(version uint32) (out []int) {
+	for i, c := range r.Columns {
+		if c.Since <= version {
+			out = append(out, r.CorrectionColumns()+i)
+		}
+	}
+	for i := range NumHidden {
+		out = append(out, i)
+	}
+	for i := range r.Watermarks {
+		out = append(out, CorrectedWatermark+i)
+	}
+	return out
+}
+
+// CorrectionOf is the record that retracts a row, which is in the row space of the stream. marks
+// are the stream's watermarks, nil if it has none yet.
+func (r *Relation) CorrectionOf(row []value.Datum, by Stamp, marks []int64) []value.Datum {
+	width := len(r.Columns)
+	out := make([]value.Datum, r.CorrectionColumns()+width)
+	copy(out, row[width:width+NumHidden])
+	out[CorrectedAt], out[CorrectedErased] = value.NewTimestampTZ(by.Time), value.NewBool(false)
+	copy(out[CorrectedHeight:], by.values())
+	for i, mark := range marks {
+		if t := row[r.Watermarks[i].Column]; t.I < mark {
+			out[CorrectedWatermark+i] = value.NewInt(t.Kind, mark)
+		}
+	}
+	copy(out[r.CorrectionColumns():], row[:width])
+	return out
+}

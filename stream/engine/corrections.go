@@ -1,0 +1,52 @@
+package engine
+
+import (
+	"cmp"
+	"slices"
+
+	"weir/stream/batch"
+	"weir/stream/catalog"
+	"weir/stream/plan"
+)
+
+// retracts reports whether a plan subtracts corrections.
+func retracts(p plan.Node) (found bool) {
+	plan.Walk(p, func(n plan.Node) {
+		_, ok := n.(*plan.Retract)
+		found = found || ok
+	})
+	return found
+}
+
+// readInput is readOn for the backfill of a view, which has read some rows in this piece already. A
+// view that subtracts corrections takes them only after the pieces with the rows of its logs, and
+// not those of rows that their stream has forgotten.
+func (e *Engine) readInput(v *view, in uint32, env Env, limit, read int) (
+	*batch.Batch, cursor, error,
+) {
+	r, from := e.input(v, in), v.fill.get(in)
+	if !v.retracts || r.def.Kind != catalog.Corrections {
+		return e.readOn(r, from, env, limit-read)
+	}
+	unread := slices.ContainsFunc(v.prog.Inputs, func(id uint32) bool {
+		def := e.input(v, id).def
+		return def.Log() && cmp.Or(def.Of, def.ID) == r.def.Of && !v.fill.get(id).done
+	})
+	if unread {
+		limit = 0
+	} else if read > 0 {
+		limit = 1 // only to see whether there are any
+	}
+	rows, c, err := e.readOn(r, from, env, limit)
+	switch {
+	case err != nil || rows.Len == 0:
+		return rows, c, err
+	case read > 0:
+		return rows.Slice(0, 0), from, nil
+	case env.KeptFrom == nil:
+		return rows, c, nil
+	}
+	offsets := rows.Cols[catalog.HiddenOffset].Ints[:rows.Len]
+	first, _ := slices.BinarySearch(offsets, env.KeptFrom(r.def.Of))
+	return rows.Slice(first, rows.Len), c, nil
+}
