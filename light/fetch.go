@@ -81,7 +81,9 @@ func (f *fetching) fetch(ctx context.Context, wants []*want) error {
 
 // begin takes a copy that is still as its unit is.
 func (f *fetching) begin(w *want) error {
-	if old := f.l.copies.get(w.id); old != nil && !w.fresh {
+	// The copy of a log is only extended, so one of a later height would keep rows that came since.
+	old := f.l.copies.get(w.id)
+	if old != nil && !w.fresh && (w.log == nil || old.at <= f.at.State()) {
 		w.got = *old
 	}
 	if w.log != nil {
