@@ -170,7 +170,7 @@ func TestViewsFollowTheFormsOfTheirRows(t *testing.T) {
 		"SELECT n, j FROM t WHERE id < 5 EXCEPT ALL SELECT n, j FROM t WHERE id > 5",
 		"SELECT i FROM t WHERE id < 4 INTERSECT SELECT i FROM t WHERE id > 3",
 		"SELECT a.j, b.j AS other FROM t a JOIN t b USING (j)",
-		"SELECT id, (SELECT max(o.n || o.j::text) FROM t WHERE i <= o.i) FROM t o",
+		"SELECT id, (SELECT max(id || o.j::text || o.n) FROM t WHERE i <= o.i) FROM t o",
 		"WITH RECURSIVE r AS (SELECT n FROM t UNION SELECT n + 1 FROM r WHERE n < 3) TABLE r",
 	}
 	for i, q := range queries {
