@@ -164,7 +164,7 @@ func (w *Writer) write(
 	if rows == 0 {
 		return nil
 	}
-	payload := w.encode(ops, cols, rows)
+	payload := w.encode(ops, w.schema.Generate(cols), rows)
 	w.full = max(1, fullPayload*rows/len(payload))
 	if len(payload) <= maxPayload || rows == 1 {
 		var p *Position

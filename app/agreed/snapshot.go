@@ -28,8 +28,8 @@ type Snapshot struct {
 	queries  *engine.Engine // evaluates queries; it holds no view
 	rels     map[uint32]*Relation
 	statuses map[uint32]catalog.Status
-	marks    map[uint32][]int64 // uncapped watermarks of streams
-	entries  map[uint32]uint64  // of the state of views
+	marks    map[uint32][]window.Progress // by stream
+	entries  map[uint32]uint64            // of the state of views
 	erased   map[uint32][]Erased
 	indexes  map[uint32][]*catalog.Index // by relation: those that have every row
 	columns  *columns.Cache              // nil: none
@@ -59,7 +59,7 @@ func (x *State) Snapshot(v *ledger.Version) *Snapshot {
 	s := &Snapshot{
 		Version: v, Catalog: x.Catalog, TimeMicros: v.Time(), rules: x.Rules, params: x.Params,
 		queries: x.Engine.Frozen(), rels: x.shared.rels, statuses: x.shared.statuses,
-		marks: map[uint32][]int64{}, entries: x.Engine.SavedEntries(),
+		marks: map[uint32][]window.Progress{}, entries: x.Engine.SavedEntries(),
 		erased: map[uint32][]Erased{}, indexes: x.liveIndexes(),
 	}
 	//weir:unordered copies one map into another
@@ -68,7 +68,7 @@ func (x *State) Snapshot(v *ledger.Version) *Snapshot {
 			s.erased[id] = l.Erased
 		}
 	}
-	x.Marked(func(r *Relation) { s.marks[r.Def.ID] = r.Producers.At(s.TimeMicros) })
+	x.Marked(func(r *Relation) { s.marks[r.Def.ID] = r.Producers.Progress(s.TimeMicros) })
 	return s
 }
 
@@ -125,8 +125,15 @@ func (s *Snapshot) Watermarks(id uint32) []int64 {
 	if r := s.Catalog.ByID(id); r != nil && r.Kind == catalog.OnTime {
 		id = r.Of
 	}
-	return window.Capped(s.marks[id], s.TimeMicros)
+	out := make([]int64, len(s.marks[id]))
+	for i, p := range s.marks[id] {
+		out[i] = p.Watermark
+	}
+	return out
 }
+
+// Progress says of each watermark of a stream where it stands, and what it waits for.
+func (s *Snapshot) Progress(stream uint32) []window.Progress { return s.marks[stream] }
 
 // Env is what a one-shot query over this snapshot sees.
 func (s *Snapshot) Env() engine.Env {

@@ -5,7 +5,6 @@ import (
 	"sync"
 
 	"weir/stream/catalog"
-	"weir/stream/window"
 )
 
 // stillState is made when somebody asks for it, and then shared.
@@ -54,8 +53,8 @@ func (s *Snapshot) State() *State {
 func (s *Snapshot) Marks() map[uint32][]int64 {
 	out := make(map[uint32][]int64, len(s.marks))
 	//weir:unordered copies one map into another
-	for id, w := range s.marks {
-		out[s.rels[id].Marked] = window.Capped(w, s.TimeMicros)
+	for id := range s.marks {
+		out[s.rels[id].Marked] = s.Watermarks(id)
 	}
 	return out
 }

@@ -36,6 +36,8 @@ type Block interface {
 	// Granted opens the writers that a grant names; Revoked closes those of a role.
 	Granted(relation uint32, role string, writers []string)
 	Revoked(relation uint32, role string)
+	// AdvanceWatermark raises watermark k of a stream to at least a time.
+	AdvanceWatermark(stream uint32, k int, to int64)
 	// DropGrants forgets all grants on a relation or a schema.
 	DropGrants(id uint32)
 	// Stage hands over which rows of a table left and came.

@@ -132,6 +132,11 @@ func (d *Body) remove(id uint32) *tx.Reject {
 
 // alterTable gives a stream or a table more columns.
 func (d *Body) alterTable(s *sql.AlterTable) *tx.Reject {
+	for _, a := range s.Advances {
+		if rej := d.advance(a); rej != nil {
+			return rej
+		}
+	}
 	if s.Relation == nil {
 		return nil
 	}

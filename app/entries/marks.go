@@ -10,10 +10,16 @@ import (
 
 // Watermarks makes the watermarks of a stream, none for another relation.
 func Watermarks(def *catalog.Relation) (out window.Watermarks) {
-	for _, wm := range def.Watermarks {
-		out = append(out, window.New(window.Config{DelayMicros: wm.DelayMicros, Global: wm.Global}))
+	for k := range def.Watermarks {
+		out = append(out, window.New(WatermarkConfig(def, k)))
 	}
 	return out
+}
+
+// WatermarkConfig is what the definition of a stream says about its watermark k.
+func WatermarkConfig(def *catalog.Relation, k int) window.Config {
+	wm := def.Watermarks[k]
+	return window.Config{DelayMicros: wm.DelayMicros, Global: wm.Global, IdleMicros: def.IdleMicros()}
 }
 
 // ReadMarks restores the event-time state of a stream. Of each watermark the stream's own

@@ -18,6 +18,7 @@ import (
 func (b *Block) Define(def *catalog.Relation) {
 	err := b.x.AddRelation(def)
 	invariant.Check(err == nil, "an accepted definition does not load: %v", err)
+	b.configureWatermarks(def)
 	b.x.Status[def.ID] = &catalog.Status{State: catalog.Live}
 	b.putDefinition(def)
 	b.x.Touched[def.ID] = true
@@ -47,6 +48,7 @@ func (b *Block) Redefine(def *catalog.Relation) {
 	err := b.x.AddRelation(def)
 	invariant.Check(err == nil, "an accepted definition does not load: %v", err)
 	b.x.Relations[def.ID].Producers = old.Producers
+	b.configureWatermarks(def)
 	b.move(old.Def, def)
 	b.putDefinition(def)
 	if def.Static() {

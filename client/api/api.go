@@ -253,6 +253,9 @@ type RelationColumn struct {
 	NotNull bool   `json:"not_null"`
 	// Watermark: the column is an event time of a stream.
 	Watermark bool `json:"watermark,omitempty"`
+	// Generated is the expression of a generated column of a stream, as hexadecimal digits of its
+	// canonical encoding. The sender of a row computes it.
+	Generated string `json:"generated,omitempty"`
 }
 
 // Relation describes a stream, table or view: what a writer needs to encode rows for it.

@@ -46,6 +46,8 @@ type Listed struct {
 	State      string      `json:"state,omitempty"`
 	Reason     string      `json:"reason,omitempty"`
 	Watermarks []Watermark `json:"watermarks,omitempty"`
+	// WaitingFor says in words what must come before a view closes its next window.
+	WaitingFor string `json:"waiting_for,omitempty"`
 }
 
 // Watermark says up to when a relation is complete by one of its columns.

@@ -23,10 +23,10 @@ func (f *File) surveyHolds() (out holds) {
 		return nil
 	}
 	add := func(p piece) {
-		h := hold{end: p.ends[len(p.ends)-1]}
+		h, cols := hold{end: p.ends[len(p.ends)-1]}, f.schema.Generate(p.cols)
 		for i, c := range columns {
 			if c.Watermark {
-				h.time = tx.HoldFor(h.time, p.cols[i])
+				h.time = tx.HoldFor(h.time, cols[i])
 			}
 		}
 		out = append(out, h)

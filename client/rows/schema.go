@@ -15,6 +15,8 @@ import (
 type Schema struct {
 	Relation *api.Relation
 	Types    []value.Type
+
+	generated []generated
 }
 
 // NewSchema reads the types of a relation's columns.
@@ -28,6 +30,9 @@ func NewSchema(rel *api.Relation) (*Schema, error) {
 		if s.Types[i], err = ParseType(c.Type); err != nil {
 			return nil, fmt.Errorf("column %s of %s: %w", c.Name, rel.Name, err)
 		}
+	}
+	if err := s.readGenerated(); err != nil {
+		return nil, err
 	}
 	return s, nil
 }

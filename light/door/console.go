@@ -102,6 +102,7 @@ func (d *Door) relations(ctx context.Context, brief bool) (*api.Relations, error
 		one := answers.Listed(s.Catalog(), s.Status, def, brief)
 		if n := numbers[def.ID]; n != nil {
 			one.Rows, one.Late, one.Rejected = n.Rows, n.Late, n.Rejected
+			one.WaitingFor = follow.Plain(n.WaitingFor)
 			for _, w := range n.Watermarks {
 				w.Column = follow.Plain(w.Column)
 				one.Watermarks = append(one.Watermarks, w)

@@ -1,6 +1,8 @@
 package answers
 
 import (
+	"encoding/hex"
+
 	"weir/client/api"
 	"weir/stream/catalog"
 )
@@ -21,6 +23,9 @@ func Relation(def *catalog.Relation) api.Relation {
 		out.Columns = append(out.Columns, api.RelationColumn{
 			Name: c.Name, Type: c.Type.String(), NotNull: c.NotNull,
 		})
+		if last := &out.Columns[place[i]]; c.Computed && def.Kind == catalog.Stream {
+			last.Generated, last.NotNull = hex.EncodeToString(c.Default), false // no file needs to have it
+		}
 	}
 	for _, w := range def.Watermarks {
 		if def.Kind == catalog.Stream {

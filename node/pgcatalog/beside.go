@@ -34,7 +34,9 @@ func Beside(text string, s Source) (*catalog.Catalog, Views) {
 	cat, out := s.Catalog(), Views{}
 	if strings.Contains(text, views.Name) {
 		def := views.Relation()
-		cat, out[def.ID] = cat.With(def), View{def, func() [][]value.Datum { return views.Rows(s) }}
+		streams, _ := s.State.(views.Watermarked)
+		rows := func() [][]value.Datum { return views.Rows(s, streams) }
+		cat, out[def.ID] = cat.With(def), View{def, rows}
 	}
 	if strings.Contains(text, views.HistoriesName) {
 		def := views.Histories()

@@ -6,6 +6,7 @@ import (
 	"weir/app"
 	"weir/client/api"
 	"weir/node/answers"
+	"weir/node/pgcatalog/views"
 	"weir/stream/catalog"
 	"weir/stream/value"
 )
@@ -21,6 +22,7 @@ func List(s *app.Snapshot, c *Counter, marks Marks, brief bool) (*api.Relations,
 	out := &api.Relations{
 		Height: s.Height(), BlockTime: time.UnixMicro(s.TimeMicros).UTC(), Relations: []api.Listed{},
 	}
+	waits := views.Waits{Catalog: s.Catalog, Streams: s}
 	for _, def := range answers.All(s.Catalog) {
 		one := listed(s, def, brief)
 		if err := c.count(&one, s, def, left); err != nil {
@@ -28,6 +30,9 @@ func List(s *app.Snapshot, c *Counter, marks Marks, brief bool) (*api.Relations,
 		}
 		if def.Kind == catalog.View && len(def.Frozen) > 0 {
 			one.Watermarks = viewMarks(def, marks(def.ID))
+		}
+		if one.State == views.StateName(catalog.Live) {
+			one.WaitingFor = waits.For(def)
 		}
 		out.Relations = append(out.Relations, one)
 	}

@@ -10,6 +10,7 @@ import (
 	"weir/node/pgwire"
 	"weir/node/session/bulk"
 	"weir/stream/batch"
+	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/sql"
 	"weir/stream/value"
@@ -90,12 +91,36 @@ func streamRows(state State, st *sql.Insert, given [][]value.Datum) (Rows, error
 	for i, c := range def.Columns {
 		types[i] = c.Type
 	}
+	if err := generate(def, given); err != nil {
+		return Rows{}, err
+	}
 	b := batch.FromRows(types, given, nil)
 	r := Rows{Relation: def.ID, Version: def.Version, Cols: b.Cols, N: b.Len}
 	if at, err := state.Judge(r); err != nil {
 		return Rows{}, &bulk.BadRow{At: at, Err: err}
 	}
 	return r, nil
+}
+
+// generate computes the generated columns of rows for a stream; validators only check them.
+func generate(def *catalog.Relation, rows [][]value.Datum) error {
+	for c, column := range def.Columns {
+		if !column.Computed {
+			continue
+		}
+		e, _, err := expr.DecodeExpr(column.Default)
+		if err != nil {
+			return fmt.Errorf("generated column %q: %w", column.Name, err)
+		}
+		for i, row := range rows {
+			d, fault := expr.EvalRow(e, row, expr.Env{})
+			if fault != nil {
+				return &bulk.BadRow{At: i, Err: fault}
+			}
+			row[c] = d
+		}
+	}
+	return nil
 }
 
 // insertRows are the rows that an INSERT gives: VALUES in written order, a query in the order of

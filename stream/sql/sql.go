@@ -42,6 +42,7 @@ type (
 	AlterSequence   = statement.AlterSequence
 	CreateEnum      = statement.CreateEnum
 	AlterTable      = statement.AlterTable
+	Advance         = statement.Advance
 	Alter           = statement.Alter
 	RenameIndex     = statement.RenameIndex
 	Truncate        = statement.Truncate

@@ -96,12 +96,24 @@ func (w Watermarks) At(blockTime int64) []int64 {
 	return out
 }
 
-// Slowest is the open producer with the lowest watermark, "" if there is none.
-func (p *Producers) Slowest() string {
-	if len(p.marks) == 0 {
-		return ""
+// Progress is where a watermark stands, and what moves it next.
+type Progress struct {
+	Watermark int64  // as it is used
+	Producer  string // the open producer that is furthest behind, "" if there is none
+	Follows   bool   // the stream is idle, and the watermark follows block time
+}
+
+// Progress returns that of each watermark at a block time.
+func (w Watermarks) Progress(blockTime int64) []Progress {
+	out := make([]Progress, len(w))
+	for i, p := range w {
+		out[i] = Progress{Watermark: p.Used(blockTime), Follows: p.followed(blockTime) != None}
+		// Producers at the same watermark are in no particular order, which differs between nodes.
+		if len(p.marks) > 0 {
+			out[i].Producer = p.marks[0].of.name
+		}
 	}
-	return p.marks[0].of.name
+	return out
 }
 
 // Before is t less a span, saturating at the ends of int64.

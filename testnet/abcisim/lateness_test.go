@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/cockroachdb/datadriven"
+
+	"weir/stream/engine"
 )
 
 // closingView is a view with the columns (window end, sum), and a model of its windows.
@@ -171,5 +173,43 @@ func TestRowIsLeftOutOnlyOfClosedWindows(t *testing.T) {
 	}
 	if err := x.recut(); err != nil {
 		t.Fatal(err)
+	}
+}
+
+// Streams that follow block time write nothing unless a view reads them, and each such view pays
+// for one step a second, however many blocks there are in it.
+func TestIdleStreamsAreMetered(t *testing.T) {
+	x := newScript(t, &datadriven.TestData{Cmd: "network", CmdArgs: []datadriven.CmdArg{
+		{Key: "checkpoint_blocks", Vals: []string{"1000"}},
+		{Key: "checkpoint_work", Vals: []string{"1000000000"}},
+	}})
+	x.known = true // the oracle would read every relation after every block
+	const streams, views = 2000, 20
+	var text strings.Builder
+	for i := range streams {
+		fmt.Fprintf(&text, "CREATE STREAM s%d (ts timestamptz, WATERMARK FOR ts AS ts) "+
+			"WITH (idle_timeout = '1 second');", i)
+		if i%50 == 49 {
+			if out := x.exec(text.String(), true); strings.Contains(out, "ERROR") {
+				t.Fatal(out)
+			}
+			text.Reset()
+		}
+	}
+	x.block(nil)
+	before := x.done.AppHash
+	if x.block(nil); x.done.AppHash != before || x.done.Work != 0 {
+		t.Errorf("idle streams without views changed the app hash, or did %d work", x.done.Work)
+	}
+	for i := range views {
+		x.must(fmt.Sprintf("CREATE MATERIALIZED VIEW v%d AS SELECT date_trunc('day', ts), count(*) "+
+			"FROM s%[1]d GROUP BY 1 EMIT ON WINDOW CLOSE", i))
+	}
+	if x.block(nil); x.done.Work < views*engine.StepWork || x.done.Work > views*200 {
+		t.Errorf("%d views over idle streams did %d work", views, x.done.Work)
+	}
+	x.now = x.now.Add(time.Millisecond - time.Second)
+	if x.block(nil); x.done.Work != 0 {
+		t.Errorf("a second block within a second did %d work", x.done.Work)
 	}
 }

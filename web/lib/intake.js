@@ -23,7 +23,7 @@ export function Intake({ relation, tables }) {
       : html`<${Figure} title="Rows" value=${count(relation.rows ?? 0)}>
         ${mark ? "No row has come yet." : "Without a watermark, no row is late."}<//>`}
     <${Figure} title="Came too late" value=${count(relation.late ?? 0)}>
-      ${relation.late ? html`Closed windows leave them out. ${late && html`<a href=${link(late)}>See them</a>`}`
+      ${relation.late ? html`Windows that had closed leave them out. ${late && html`<a href=${link(late)}>See them</a>`}`
         : "All rows came in time."}<//>
     <${Figure} title="Rejected" value=${count(relation.rejected ?? 0)}>
       ${relation.rejected ? html`They break a rule of the stream. ${bad && html`<a href=${link(bad)}>See them</a>`}`

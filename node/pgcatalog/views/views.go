@@ -46,12 +46,15 @@ func Relation() *catalog.Relation {
 			{Name: "state_limit", Type: number, NotNull: true},
 			{Name: "late", Type: number, NotNull: true},
 			{Name: "next", Type: text},
+			{Name: "waiting_for", Type: text},
 		},
 	}
 }
 
 // Rows are the rows of weir_views, by name.
-func Rows(s State) (out [][]value.Datum) {
+// streams is nil if their watermarks are not known.
+func Rows(s State, streams Watermarked) (out [][]value.Datum) {
+	waits := Waits{Catalog: s.Catalog(), Streams: streams}
 	all := slices.Clone(s.Catalog().All())
 	slices.SortFunc(all, func(a, b *catalog.Relation) int { return strings.Compare(a.Name, b.Name) })
 	stepRows, stepDebt := s.StepLimits()
@@ -64,6 +67,12 @@ func Rows(s State) (out [][]value.Datum) {
 		if st.Reason != "" {
 			reason = value.NewText(st.Reason)
 		}
+		waiting := value.NullDatum
+		if streams != nil && st.State == catalog.Live {
+			if text := waits.For(def); text != "" {
+				waiting = value.NewText(text)
+			}
+		}
 		entries, limit, late := s.Keeps(def.ID)
 		if def.StateEntries > 0 {
 			limit = min(limit, def.StateEntries)
@@ -73,7 +82,7 @@ func Rows(s State) (out [][]value.Datum) {
 			reason, value.NewInt8(int64(st.ErrorCount)), value.NewInt8(int64(st.Debt)),
 			value.NewInt8(int64(stepRows)), value.NewInt8(int64(stepDebt)),
 			value.NewInt8(int64(entries)), value.NewInt8(int64(limit)), value.NewInt8(int64(late)),
-			nextState(s, def.ID),
+			nextState(s, def.ID), waiting,
 		})
 	}
 	return out

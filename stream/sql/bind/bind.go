@@ -193,6 +193,9 @@ func (b *Binder) ownGrammar(c *parse.Clauses) (statement.Statement, error) {
 	if c.Erase != nil {
 		return b.Erase(c.Erase)
 	}
+	if c.AlterWatermark != nil {
+		return b.AlterWatermark(c.AlterWatermark)
+	}
 	if c.Flush { // what a statement wrote is visible once it has returned
 		return &statement.Release{What: "FLUSH"}, nil
 	}

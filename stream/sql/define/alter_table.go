@@ -55,7 +55,7 @@ func (b *Binder) AlterTable(s *ast.AlterTableStmt) (statement.Statement, error) 
 		}
 	}
 	if len(next.Columns) == len(old.Columns) {
-		if next.Retention == old.Retention {
+		if next.Retention == old.Retention && slices.Equal(next.Options, old.Options) {
 			return st, nil
 		}
 		next.Version = old.Version // batches stay as they are
@@ -105,7 +105,7 @@ func (b *Binder) addColumn(r *catalog.Relation, n *ast.ColumnDef, missingOK bool
 	if err := b.columnDef(n, r, sh); err != nil {
 		return err
 	}
-	if len(sh.checks) > 0 || sh.key != nil {
+	if len(sh.checks) > 0 || sh.key != nil || len(sh.computed) > 0 {
 		return b.Unsupported(at, "a constraint other than NOT NULL on an added column is", "")
 	}
 	c := &r.Columns[len(r.Columns)-1]

@@ -102,6 +102,11 @@ func (b *Binder) plainTable(s *ast.CreateStmt, r *catalog.Relation) error {
 			}
 			continue
 		}
+		if known, err := b.idleOption(r, d, false); err != nil {
+			return err
+		} else if known {
+			continue
+		}
 		if r.Kind == catalog.Stream {
 			if known, err := b.retentionOption(&r.Retention, d); known || err != nil {
 				if err != nil {
@@ -279,19 +284,20 @@ func (b *Binder) constraint(
 		if c.Contype == ast.CONSTR_IDENTITY {
 			return b.Sequences().Identify(r, col, c)
 		}
-		if c.Contype == ast.CONSTR_GENERATED {
-			if slices.ContainsFunc(out.computed, func(d columnDefault) bool { return d.col == col }) {
-				return b.Errorf(at, scope.StateSyntax,
-					"multiple generation clauses specified for column %q of table %q",
-					r.Columns[col].Name, r.Name)
-			}
-			if c.GeneratedWhen != ast.ATTRIBUTE_IDENTITY_ALWAYS {
-				return b.Errorf(at, scope.StateSyntax,
-					"for a generated column, GENERATED ALWAYS must be specified")
-			}
-			out.computed = append(out.computed, columnDefault{col, c.RawExpr})
-			return nil
+	}
+	if c.Contype == ast.CONSTR_GENERATED &&
+		(b.Options.Programs && r.Kind == catalog.Table || b.Options.EventTime) {
+		if slices.ContainsFunc(out.computed, func(d columnDefault) bool { return d.col == col }) {
+			return b.Errorf(at, scope.StateSyntax,
+				"multiple generation clauses specified for column %q of table %q",
+				r.Columns[col].Name, r.Name)
 		}
+		if c.GeneratedWhen != ast.ATTRIBUTE_IDENTITY_ALWAYS {
+			return b.Errorf(at, scope.StateSyntax,
+				"for a generated column, GENERATED ALWAYS must be specified")
+		}
+		out.computed = append(out.computed, columnDefault{col, c.RawExpr})
+		return nil
 	}
 	switch c.Contype {
 	case ast.CONSTR_NULL:

@@ -37,6 +37,9 @@ func (b *Binder) CreateStream(s *ast.CreateStmt) (statement.Statement, error) {
 	if err := b.checks(r, sh); err != nil {
 		return nil, err
 	}
+	if err := b.checkGenerated(r, s.Relation.Location()); err != nil {
+		return nil, err
+	}
 	if err := b.defined(r, s.Relation.Location()); err != nil {
 		return nil, err
 	}

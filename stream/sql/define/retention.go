@@ -120,9 +120,9 @@ func (b *Binder) setOptions(r *catalog.Relation, c *ast.AlterTableCmd) error {
 		if !ok {
 			continue
 		}
-		known, err := false, error(nil)
+		known, err := b.idleOption(r, d, c.Subtype == ast.AT_ResetRelOptions)
 		switch {
-		case r.Kind != catalog.Stream:
+		case known || r.Kind != catalog.Stream:
 		case d.Defname == catalog.OptionCorrections:
 			err = b.Unsupported(d.Location(), "changing the option corrections is",
 				"Views rely on it. Create another stream WITH (corrections = true), and copy the rows.")

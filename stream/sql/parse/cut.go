@@ -21,7 +21,7 @@ type cutter struct {
 // cutAll runs every cutter. Each looks for one clause and leaves others alone.
 func (c *cutter) cutAll() error {
 	for _, cut := range []func() error{
-		c.cutAlter, c.cutErase, c.cutReplace, c.cutRetained,
+		c.cutAlter, c.cutErase, c.cutReplace, c.cutRetained, c.cutAlterWatermark,
 		c.cutExplain, c.cutAsOf, c.cutEmit, c.cutStream,
 		c.cutDropStream, c.cutVersioning, c.cutWatermark, c.cutTableFunctions, c.cutWriters, c.cutViewKey,
 		c.cutLateness, c.cutMatch, c.cutAsofJoin, c.cutAdmins, c.cutExcept, c.cutNulls, c.cutFlush,

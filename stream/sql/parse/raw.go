@@ -56,6 +56,8 @@ type Clauses struct {
 
 	Alter *Alter // ALTER MATERIALIZED VIEW v SUSPEND | RESUME [CASCADE] [FROM RETAINED]
 	Erase *Erase // ERASE FROM s WHERE weir_offset BETWEEN a AND b [WITHIN 'interval']
+	// AlterWatermark is ALTER STREAM s SET WATERMARK or ADVANCE WATERMARK.
+	AlterWatermark *AlterWatermark
 	// Retained is FROM RETAINED of a CREATE MATERIALIZED VIEW.
 	Retained bool
 	// Except are the columns that stars leave out, * EXCEPT (a, t.b), by the stars' byte offsets. The
@@ -104,7 +106,9 @@ type Erase struct {
 }
 
 // Whole reports whether the clauses are all of their statement.
-func (c *Clauses) Whole() bool { return c.Alter != nil || c.Erase != nil || c.Flush }
+func (c *Clauses) Whole() bool {
+	return c.Alter != nil || c.Erase != nil || c.Flush || c.AlterWatermark != nil
+}
 
 // Position turns a byte offset of the whole text, as trees and clauses have it, into a 1-based
 // character position; 0 for offsets that are not known.

@@ -98,12 +98,20 @@ type CreateView struct {
 	Retained bool // FROM RETAINED: its inputs may have forgotten rows
 }
 
-// AlterTable gives a stream or a table more columns, or a stream another retention.
+// AlterTable gives a stream or a table more columns, or a stream other options or watermarks.
 type AlterTable struct {
 	Info
 	// Relation is its next definition, with its id; nil: there is nothing to do.
 	Relation *catalog.Relation
 	Stream   bool
+	Advances []Advance
+}
+
+// Advance moves a watermark of a stream forward by hand.
+type Advance struct {
+	Stream    uint32
+	Watermark int       // its place in the definition
+	To        expr.Expr // a time, over no columns
 }
 
 // CreateFunction defines a function.

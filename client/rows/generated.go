@@ -1,0 +1,71 @@
+package rows
+
+import (
+	"encoding/hex"
+	"fmt"
+	"slices"
+
+	"weir/stream/batch"
+	"weir/stream/expr"
+	"weir/stream/value"
+)
+
+// generated is a generated column of a stream.
+type generated struct {
+	column int
+	expr   expr.Expr
+}
+
+// readGenerated decodes the expressions of the generated columns.
+func (s *Schema) readGenerated() error {
+	for i, c := range s.Relation.Columns {
+		if c.Generated == "" {
+			continue
+		}
+		var e expr.Expr
+		code, err := hex.DecodeString(c.Generated)
+		if err == nil {
+			e, _, err = expr.DecodeExpr(code)
+		}
+		if err == nil {
+			err = expr.Check(e, s.Types)
+		}
+		if err == nil && e.Type().Kind != s.Types[i].Kind {
+			err = fmt.Errorf("its expression is of type %s", e.Type())
+		}
+		if err != nil {
+			return fmt.Errorf("generated column %s of %s: %w", c.Name, s.Relation.Name, err)
+		}
+		s.generated = append(s.generated, generated{i, e})
+	}
+	return nil
+}
+
+// Generate returns the columns with the generated ones computed, whatever they held. Where an
+// expression fails the value is NULL, and validators reject the row.
+func (s *Schema) Generate(cols []*value.Vec) []*value.Vec {
+	if len(s.generated) == 0 {
+		return cols
+	}
+	in, out := &batch.Batch{Cols: cols, Len: cols[0].Len()}, slices.Clone(cols)
+	for _, g := range s.generated {
+		program, err := expr.Compile(g.expr) // a program has buffers, so callers cannot share one
+		if err != nil {
+			continue
+		}
+		computed, failed := program.Eval(in, expr.Env{})
+		out[g.column] = value.NewVec(s.Types[g.column], in.Len)
+		var nulls value.Bitmap
+		for _, f := range failed {
+			nulls.Set(f.Row)
+		}
+		for i := range in.Len {
+			if nulls.Get(i) {
+				out[g.column].AppendNull()
+			} else {
+				out[g.column].AppendDatum(computed.Datum(i))
+			}
+		}
+	}
+	return out
+}
