@@ -103,7 +103,6 @@ type sealedColumn struct {
 func (j *Job) newSealer(schema *client.Schema) (*sealer, *client.Schema, error) {
 	rel := *schema.Relation
 	rel.Columns = slices.Clone(rel.Columns)
-	clear := &client.Schema{Relation: &rel, Types: slices.Clone(schema.Types)}
 	s := &sealer{job: j}
 	for _, c := range j.Seal {
 		at := schema.Column(c.Column)
@@ -117,10 +116,11 @@ func (j *Job) newSealer(schema *client.Schema) (*sealer, *client.Schema, error) 
 			return nil, nil, fmt.Errorf("column %s is to be sealed twice: name all its readers at once, "+
 				"with commas between them", c.Column)
 		}
-		clear.Types[at], rel.Columns[at].Type = c.Type, c.Type.String()
+		rel.Columns[at].Type = c.Type.String()
 		s.columns = append(s.columns, sealedColumn{Seal: c, at: at})
 	}
-	return s, clear, nil
+	clear, err := client.NewSchema(&rel)
+	return s, clear, err
 }
 
 // marks keys what the network keeps of the file's text. It refuses the first file under another

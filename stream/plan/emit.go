@@ -5,6 +5,7 @@ import (
 
 	"weir/internal/canon"
 	"weir/stream/expr"
+	"weir/stream/value"
 )
 
 // EmitOnClose holds back rows of its input until the watermark of a time column passes: a row
@@ -58,7 +59,11 @@ func (n *EmitOnClose) check() error {
 	if n.Lateness < 0 {
 		return errors.New("negative lateness")
 	}
-	return timeColumn(n.Input.Schema(), n.WindowEnd)
+	in := n.Input.Schema()
+	if inRange(n.WindowEnd, len(in)) == nil && in[n.WindowEnd].Type.Kind == value.Date {
+		return nil
+	}
+	return timeColumn(in, n.WindowEnd)
 }
 
 func (n *EmitOnClose) describe() string {

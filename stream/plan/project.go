@@ -7,6 +7,7 @@ import (
 
 	"weir/internal/canon"
 	"weir/stream/expr"
+	"weir/stream/fn/times"
 	"weir/stream/value"
 )
 
@@ -81,29 +82,39 @@ func (n *Project) props(inputs []Props) Props {
 // Carries returns the column whose watermark an expression carries, -1 if none: the column
 // itself; column plus or minus a constant interval without months (adding months is not monotone:
 // 30 January 23:00 and 31 January 01:00 both fall on 28 February, in the other order); date plus
-// or minus a constant integer; a cast to date or between timestamp kinds; date_trunc and date_bin
-// with constant arguments. The watermark of the expression is its value at the column's.
-func Carries(e expr.Expr) int {
+// or minus a constant integer; a cast to date or between timestamp kinds; date_trunc, date_bin and
+// the bounds of calendar windows with constant arguments; what InOrder has marked. The watermark of
+// the expression is its value at the column's.
+func Carries(e expr.Expr) int { return carries(e, false) }
+
+func carries(e expr.Expr, localDays bool) int {
 	switch e := e.(type) {
 	case expr.Column:
 		return e.Index
 	case *expr.Call:
+		if localDays {
+			if of := localDaysOf(e); of != nil {
+				return carries(of, true)
+			}
+		}
 		e = orderedInZone(e)
 		name, _, _ := strings.Cut(string(e.Fn), "(")
 		switch name {
+		case times.InOrder:
+			return carries(e.Args[0], true)
 		case "add", "sub":
 			if len(e.Args) == 2 && constantShift(e.Args[1]) && timeKind(e.Args[0].Type()) {
-				return Carries(e.Args[0])
+				return carries(e.Args[0], localDays)
 			}
 		case "cast":
 			if len(e.Args) >= 1 && timeKind(e.T) && timeKind(e.Args[0].Type()) &&
 				allConstant(e.Args[1:]) {
-				return Carries(e.Args[0])
+				return carries(e.Args[0], localDays)
 			}
-		case "date_trunc", "date_bin":
+		case "date_trunc", "date_bin", times.WindowStart, times.WindowEnd:
 			if len(e.Args) >= 2 && allConstant(e.Args[:1]) && allConstant(e.Args[2:]) &&
 				timeKind(e.Args[1].Type()) {
-				return Carries(e.Args[1])
+				return carries(e.Args[1], localDays)
 			}
 		}
 	}

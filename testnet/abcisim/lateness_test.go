@@ -48,7 +48,17 @@ func closingViews() []closingView {
 	)
 	daily, sliding := hopping(day, day), hopping(6*time.Hour, day)
 	over := func(format, from string) string { return fmt.Sprintf(format, from) }
+	const local = "(ts AT TIME ZONE 'Europe/Berlin')" // an hour ahead, in January
+	berlin := func(t time.Time) []time.Time {
+		return []time.Time{daily(t.Add(time.Hour))[0].Add(-time.Hour)}
+	}
 	return []closingView{
+		{query: over(sums, "TUMBLE(s, ts, INTERVAL '1 day', 'Europe/Berlin')"), ends: berlin},
+		{query: "SELECT (ts::date + 1)::timestamptz, sum(v) FROM s GROUP BY ts::date", ends: daily},
+		{query: "SELECT (d + 1)::timestamp AT TIME ZONE 'Europe/Berlin', sum(v) FROM (SELECT " + local +
+			"::date AS d, v FROM s) l GROUP BY d", ends: berlin},
+		{query: "SELECT date_trunc('day', l) AT TIME ZONE 'Europe/Berlin' + INTERVAL '24 hours', " +
+			"sum(v) FROM (SELECT " + local + " AS l, v FROM s) l GROUP BY 1", ends: berlin},
 		{query: over(sums, "TUMBLE(s, ts, INTERVAL '1 day')"), ends: daily},
 		{query: over(sums, "TUMBLE(s, ts, INTERVAL '1 day')"), ends: daily, lateness: 5 * time.Hour},
 		{query: over(byDay, "s WHERE k = 1"), ends: daily},
@@ -181,7 +191,7 @@ func TestRowIsLeftOutOnlyOfClosedWindows(t *testing.T) {
 func TestIdleStreamsAreMetered(t *testing.T) {
 	x := newScript(t, &datadriven.TestData{Cmd: "network", CmdArgs: []datadriven.CmdArg{
 		{Key: "checkpoint_blocks", Vals: []string{"1000"}},
-		{Key: "checkpoint_work", Vals: []string{"1000000000"}},
+		{Key: "checkpoint_work", Vals: []string{"200000000"}},
 	}})
 	x.known = true // the oracle would read every relation after every block
 	const streams, views = 2000, 20

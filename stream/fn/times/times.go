@@ -10,7 +10,8 @@ import (
 func Functions() []*fn.Form {
 	return WithInfinity(fn.Costing(fn.Work{Bytes: 128}, slices.Concat(
 		fn.Under(fn.TopicTimes,
-			clockFunctions(), timeFunctions(), intervalFunctions(), calendarFunctions(), timeMore()),
+			clockFunctions(), timeFunctions(), intervalFunctions(), calendarFunctions(), timeMore(),
+			windowFunctions()),
 		fn.Under(fn.TopicFormats, timeFormats()),
 	)))
 }

@@ -4,6 +4,7 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/stream/expr"
+	"weir/stream/fn/times"
 	"weir/stream/sql/expression"
 	"weir/stream/sql/scope"
 	"weir/stream/value"
@@ -32,6 +33,22 @@ func (b *Binder) tumbled(f *ast.FuncCall, name string, c *expression.Place) (sco
 	default:
 		return scope.Scalar{}, b.Errorf(at, value.StateUndefined, "function %s(%s, %s) does not exist",
 			name, time.Type(), size.Type())
+	}
+	if b.Options.EventTime {
+		if size, err = b.AsType(size, value.Of(value.Interval)); err != nil {
+			return scope.Scalar{}, err
+		}
+		d, ok := b.ConstantOf(size.Expr)
+		if shape := (Tumble{Size: d.V}); ok && b.ByCalendar(shape, origin.Kind) {
+			bound := times.WindowStart
+			if name == "tumble_end" {
+				bound = times.WindowEnd
+			}
+			e, err := b.CalendarBound(bound, shape, time.Expr, at)
+			return scope.Scalar{Expr: e, At: at}, err
+		} else if ok {
+			origin.I = int64(b.WeekOffset(d.V).Days) * value.MicrosPerDay
+		}
 	}
 	start, err := b.Apply(at, "date_bin", size, time,
 		scope.Scalar{Expr: expr.Const{D: origin, T: value.Of(origin.Kind)}, At: at})

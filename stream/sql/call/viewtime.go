@@ -9,8 +9,8 @@ import (
 // viewTime is now() in the query of a view: only conditions may compare with it, which
 // temporalFilters then takes out.
 func (b *Binder) viewTime(kind value.Kind, at int, c *expression.Place) (scope.Scalar, error) {
-	if c.Clause != "WHERE" && c.Clause != "JOIN/ON" ||
-		kind == value.Time {
+	having := c.Clause == "HAVING" && b.Options.EventTime
+	if c.Clause != "WHERE" && c.Clause != "JOIN/ON" && !having || kind == value.Time {
 		return scope.Scalar{}, b.Unsupported(at, "now() in a materialized view is",
 			scope.TemporalHint)
 	}

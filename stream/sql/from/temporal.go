@@ -111,19 +111,45 @@ type comparison struct {
 	left, right expr.Expr
 	op          string
 	step        value.IntervalValue // how long "=" holds
+	midnight    bool                // right is the start of a day
 }
 
 var (
 	flipped = map[string]string{"lt": "gt", "le": "ge", "gt": "lt", "ge": "le", "eq": "eq"}
-	negate  = map[string]string{"lt": "ge", "le": "gt", "gt": "le", "ge": "lt"}
+	// strict is what a comparison becomes when its right side moves to the next start of a unit.
+	strict = map[string]string{"lt": "lt", "le": "lt", "ge": "ge", "gt": "ge"}
+	negate = map[string]string{"lt": "ge", "le": "gt", "gt": "le", "ge": "lt"}
 )
 
 // timeBounds solves a condition for now(): it holds while from <= now() < until.
 func (b *Binder) timeBounds(cond expr.Expr, at int) (from, until expr.Expr, err error) {
 	c, ok := comparisonOf(cond)
+	if !ok || c.op != "eq" || !b.Options.EventTime || !byCalendar(c.left) {
+		return b.solve(c, ok, at)
+	}
+	c.op = "ge"
+	if from, _, err = b.solve(c, ok, at); err != nil {
+		return nil, nil, err
+	}
+	c.op = "le"
+	_, until, err = b.solve(c, ok, at)
+	return from, until, err
+}
+
+// solve is timeBounds for a comparison; ok is false if the condition is none.
+func (b *Binder) solve(c comparison, ok bool, at int) (from, until expr.Expr, err error) {
 	c.step = value.IntervalValue{Micros: 1}
 	for ok && !isNow(c.left) {
-		var err error
+		if b.Options.EventTime {
+			next, done, err := b.unwindCalendar(c, at)
+			if err != nil {
+				return nil, nil, err
+			}
+			if done {
+				c = next
+				continue
+			}
+		}
 		if c, ok, err = b.unwindTime(c, at); err != nil {
 			return nil, nil, err
 		}
@@ -220,7 +246,7 @@ func (b *Binder) unwindTime(c comparison, at int) (comparison, bool, error) {
 				"A month has no fixed length: count days, as in now() - INTERVAL '30 days'.")
 		}
 		inverse := map[string]string{"add": "-", "sub": "+"}[op]
-		c.left = x
+		c.left, c.midnight = x, c.midnight && span.D.V.Micros == 0
 		c.right, err = b.shifted(c.right, inverse, span.D.V, at)
 		return c, err == nil, err
 	}
@@ -272,7 +298,7 @@ func (b *Binder) wholeDays(c comparison, at int) (comparison, bool, error) {
 		return c, false, err
 	}
 	c.right, err = b.shifted(s.Expr, "+", day, at)
-	c.op = map[string]string{"lt": "lt", "le": "lt", "ge": "ge", "gt": "ge"}[c.op]
+	c.op, c.midnight = strict[c.op], true
 	return c, err == nil, err
 }
 

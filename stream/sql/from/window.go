@@ -39,7 +39,9 @@ func (b *Binder) fromFunction(f *unnest.FromList, n *ast.RangeFunction) (*scope.
 			"The functions in FROM are TUMBLE, HOP, CUMULATE and SESSION.")
 	}
 	args := scope.Items(call.Args)
+	zoned := name == "tumble" && b.Options.EventTime // it may have a zone as its last argument
 	switch {
+	case zoned && len(args) == 5:
 	case ok && (len(args) < 2+spec.intervals || len(args) > 3+spec.intervals):
 		return nil, b.Errorf(call.Location(), "42883", "%s takes %d or %d arguments, not %d",
 			strings.ToUpper(name), 2+spec.intervals, 3+spec.intervals, len(args))
@@ -56,10 +58,15 @@ func (b *Binder) fromFunction(f *unnest.FromList, n *ast.RangeFunction) (*scope.
 		return nil, err
 	}
 	var out plan.Node
-	if ok {
+	if zoned {
+		out, err = b.calendarWindow(in.node, col, args[2:])
+	}
+	switch {
+	case out != nil || err != nil:
+	case ok:
 		w := &plan.Window{Input: in.node, Kind: spec.kind, TimeCol: col}
 		out, err = w, b.windowSizes(w, args[2:], spec.intervals)
-	} else {
+	default:
 		s := &plan.Session{Input: in.node, TimeCol: col}
 		out, err = s, b.sessionArgs(s, in, call)
 	}
@@ -226,29 +233,41 @@ func (b *Binder) windowSizes(w *plan.Window, args []ast.Node, intervals int) err
 	}
 	if len(args) > intervals {
 		w.OffsetMicros = ((sizes[intervals] % w.SizeMicros) + w.SizeMicros) % w.SizeMicros
+	} else if b.Options.EventTime {
+		size, err := b.constantInterval(args[intervals-1], "the size of a window")
+		w.OffsetMicros = int64(b.WeekOffset(size).Days) * value.MicrosPerDay
+		return err
 	}
 	return nil
 }
 
-// FixedInterval evaluates a constant interval without months, which have no fixed length.
-func (b *Binder) FixedInterval(n ast.Node, what string) (int64, error) {
+// constantInterval evaluates a constant interval.
+func (b *Binder) constantInterval(n ast.Node, what string) (v value.IntervalValue, _ error) {
 	if _, named := n.(*ast.NamedArgExpr); named {
-		return 0, b.Unsupported(n.Location(), "named arguments are", "")
+		return v, b.Unsupported(n.Location(), "named arguments are", "")
 	}
 	s, err := b.Expr(n, &expression.Place{Scope: &scope.Scope{}, Clause: "this place"})
 	if err != nil {
-		return 0, err
+		return v, err
 	}
 	if s, err = b.AsType(s, value.Of(value.Interval)); err != nil {
-		return 0, err
+		return v, err
 	}
 	d, ok := b.ConstantOf(s.Expr)
 	if !ok || d.Kind != value.Interval {
-		return 0, b.Errorf(n.Location(), scope.StateMismatch, "%s must be a constant interval", what)
+		return v, b.Errorf(n.Location(), scope.StateMismatch, "%s must be a constant interval", what)
 	}
-	span := d.V.Span()
-	micros, fits := span.Int64()
-	if d.V.Months != 0 || !fits {
+	return d.V, nil
+}
+
+// FixedInterval evaluates a constant interval without months, which have no fixed length.
+func (b *Binder) FixedInterval(n ast.Node, what string) (int64, error) {
+	v, err := b.constantInterval(n, what)
+	if err != nil {
+		return 0, err
+	}
+	micros, fits := v.Span().Int64()
+	if v.Months != 0 || !fits {
 		return 0, b.Errorf(n.Location(), scope.StateBadParameter,
 			"%s must have a fixed length: no months and no years", what)
 	}

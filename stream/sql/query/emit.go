@@ -6,8 +6,10 @@ import (
 
 	"weir/stream/catalog"
 	"weir/stream/expr"
+	"weir/stream/fn/times"
 	"weir/stream/plan"
 	"weir/stream/sql/scope"
+	"weir/stream/value"
 )
 
 const emitHint = "Group by window_start and window_end of TUMBLE, HOP, CUMULATE or SESSION, or " +
@@ -26,7 +28,11 @@ const (
 func windowOf(n plan.Node, col int) (plan.Node, windowSide) {
 	for {
 		next, at := columnBelow(n, col)
-		switch n.(type) {
+		switch p := n.(type) {
+		case *plan.Project:
+			if side := calendarSide(p.Exprs[col]); side != noWindow {
+				return n, side
+			}
 		case *plan.Window, *plan.Session:
 			switch width := len(n.Children()[0].Schema()); col {
 			case width:
@@ -40,6 +46,18 @@ func windowOf(n plan.Node, col int) (plan.Node, windowSide) {
 		}
 		n, col = next, at
 	}
+}
+
+// calendarSide says which bound of a calendar window an expression is.
+func calendarSide(e expr.Expr) windowSide {
+	call, ok := e.(*expr.Call)
+	switch {
+	case ok && strings.Contains(string(call.Fn), times.WindowStart+"("):
+		return windowStart
+	case ok && strings.Contains(string(call.Fn), times.WindowEnd+"("):
+		return windowEnd
+	}
+	return noWindow
 }
 
 // columnBelow finds the input column that a column is, unchanged; nil if it is computed here.
@@ -92,7 +110,8 @@ func (b *Binder) addWindowEnd(blk *Block) {
 		return
 	}
 	_, n := blk.groupWindow(windowStart)
-	if w, ok := n.(*plan.Window); !ok || w.Kind == plan.Cumulate {
+	_, calendar := n.(*plan.Project)
+	if w, ok := n.(*plan.Window); !calendar && (!ok || w.Kind == plan.Cumulate) {
 		return
 	}
 	for _, c := range blk.Scope.Cols {
@@ -110,9 +129,11 @@ func (blk *Block) emitsGroups() bool { return len(blk.overs.Calls) == 0 && blk.o
 // emitGroups holds the groups of a block back until they are final: until their window closes, or
 // the time that they are grouped by has passed.
 func (b *Binder) emitGroups(blk *Block, n plan.Node) (plan.Node, error) {
+	n = b.localDays(n)
 	frozen := plan.Derive(n).Frozen
 	if !slices.Contains(frozen, true) && b.Tidy != nil {
-		n = b.Tidy(n) // rewriting finds the bounds in time of joins, which pass watermarks on
+		// Rewriting finds the bounds in time of joins, which pass watermarks on.
+		n = b.localDays(b.Tidy(n))
 		frozen = plan.Derive(n).Frozen
 	}
 	if i, _ := blk.groupWindow(windowEnd); i >= 0 {
@@ -124,7 +145,7 @@ func (b *Binder) emitGroups(blk *Block, n plan.Node) (plan.Node, error) {
 	fields := n.Schema()
 	timed := false
 	for i := range blk.group.List {
-		if !scope.IsTime(fields[i].Type) || !blk.inEverySet(i) {
+		if !b.closable(fields[i].Type) || !blk.inEverySet(i) {
 			continue
 		}
 		if timed = true; frozen[i] {
@@ -135,6 +156,33 @@ func (b *Binder) emitGroups(blk *Block, n plan.Node) (plan.Node, error) {
 		return nil, b.noWatermark(n, "")
 	}
 	return nil, b.emitNeedsGroups()
+}
+
+// closable reports whether rows can be emitted by a column of a type.
+func (b *Binder) closable(t value.Type) bool {
+	return scope.IsTime(t) || b.Options.EventTime && t.Kind == value.Date
+}
+
+// localDays lets watermarks pass through the days and months of local times in a plan.
+func (b *Binder) localDays(n plan.Node) plan.Node {
+	if !b.Options.EventTime {
+		return n
+	}
+	kids := slices.Clone(n.Children())
+	for i, c := range kids {
+		kids[i] = b.localDays(c)
+	}
+	n = n.With(kids)
+	p, ok := n.(*plan.Project)
+	if !ok {
+		return n
+	}
+	b.PayExpr(p.Exprs...)
+	exprs := make([]expr.Expr, len(p.Exprs))
+	for i, e := range p.Exprs {
+		exprs[i] = plan.InOrder(e)
+	}
+	return p.WithScalars(exprs)
 }
 
 // emitNeedsGroups refuses EMIT ON WINDOW CLOSE on groups without a time to close by.
@@ -149,11 +197,11 @@ func (b *Binder) emitNeedsGroups() error {
 // of a window if there is one, else the first time in the select list that has a watermark, else
 // any other. Any of them is right; rows in which the column is NULL stay back for ever.
 func (b *Binder) emitRows(r *Rows) (*Rows, error) {
-	in := r.In
-	best := emitColumn(r, in)
+	in := b.localDays(r.In)
+	best := b.emitColumn(r, in)
 	if best < 0 && b.Tidy != nil {
-		in = b.Tidy(in) // rewriting finds the bounds in time of joins, which pass watermarks on
-		best = emitColumn(r, in)
+		in = b.localDays(b.Tidy(in)) // as in emitGroups
+		best = b.emitColumn(r, in)
 	}
 	if best < 0 {
 		return nil, b.noWatermark(r.In, "")
@@ -164,11 +212,11 @@ func (b *Binder) emitRows(r *Rows) (*Rows, error) {
 }
 
 // emitColumn picks the column of the input of a query that emitRows goes by, -1 if there is none.
-func emitColumn(r *Rows, in plan.Node) int {
+func (b *Binder) emitColumn(r *Rows, in plan.Node) int {
 	frozen := plan.Derive(in).Frozen
 	best, rank := -1, 0
 	consider := func(col, weight int) {
-		if col >= len(frozen) || !frozen[col] || !scope.IsTime(in.Schema()[col].Type) ||
+		if col >= len(frozen) || !frozen[col] || !b.closable(in.Schema()[col].Type) ||
 			mayBeAbsent(in, col) {
 			return
 		}

@@ -54,6 +54,11 @@ func (b *Binder) overGroupNode(blk *Block, r *Rows) error {
 			return err
 		}
 		r.In = scope.Filtered(r.In, scope.Conjuncts(having))
+		if nows := b.ViewNows; len(nows) > 0 && scope.ReadsNow(having) && b.Options.EventTime {
+			if r.In, err = b.TemporalFilters(r.In, nows[len(nows)-1]); err != nil {
+				return err
+			}
+		}
 	}
 	r.Outs = nil
 	for _, s := range blk.Outs {

@@ -1,0 +1,65 @@
+package call
+
+import (
+	"weir/stream/expr"
+	"weir/stream/fn/times"
+	"weir/stream/sql/scope"
+	"weir/stream/value"
+)
+
+// Tumble is the shape of tumbling windows.
+type Tumble struct {
+	Size      value.IntervalValue
+	Offset    value.IntervalValue
+	HasOffset bool
+	Zone      string // "": the session's
+}
+
+// mondayDays is the first Monday since 1970-01-01, a Thursday.
+const mondayDays = 4
+
+// WeekOffset is where windows of a size begin without an offset: whole weeks on a Monday, as
+// date_trunc has them.
+func (b *Binder) WeekOffset(size value.IntervalValue) value.IntervalValue {
+	if b.Options.EventTime && size.Months == 0 && size.Micros == 0 && size.Days%7 == 0 {
+		return value.IntervalValue{Days: mondayDays}
+	}
+	return value.IntervalValue{}
+}
+
+// ByCalendar reports whether windows over a kind of time differ in length: months, and days in a
+// time zone. Others have a fixed length, and are faster.
+func (b *Binder) ByCalendar(t Tumble, kind value.Kind) bool {
+	return b.Options.EventTime && (t.Size.Months != 0 || t.Zone != "")
+}
+
+// CalendarBound returns times.WindowStart or times.WindowEnd of a time.
+func (b *Binder) CalendarBound(name string, t Tumble, of expr.Expr, at int) (expr.Expr, error) {
+	if !t.HasOffset {
+		t.Offset = b.WeekOffset(t.Size)
+	}
+	if err := times.CheckWindow(t.Size, t.Offset); err != nil {
+		return nil, b.At(at, err)
+	}
+	interval := func(v value.IntervalValue) expr.Expr {
+		return expr.Const{D: value.NewInterval(v), T: value.Of(value.Interval)}
+	}
+	call := &expr.Call{Args: []expr.Expr{interval(t.Size), of, interval(t.Offset)}, T: of.Type()}
+	switch {
+	case of.Type().Kind == value.Timestamp && t.Zone != "":
+		e := b.Errorf(at, scope.StateMismatch, "a window in a time zone needs a timestamptz")
+		e.Hint = "A timestamp is a local time already."
+		return nil, e
+	case of.Type().Kind == value.Timestamp:
+		call.Fn = expr.Func(name + "(interval,timestamp,interval)")
+	case t.Zone == "":
+		call.Fn = expr.Func(name + "(interval,timestamptz,interval)")
+	default:
+		call.Fn = expr.Func(name + "(interval,timestamptz,interval,text)")
+		call.Args = append(call.Args, expr.Const{D: value.NewText(t.Zone), T: scope.TextType})
+		if err := times.CheckZone(t.Zone); err != nil {
+			return nil, b.At(at, err)
+		}
+	}
+	return call, nil
+}
