@@ -110,6 +110,9 @@ func viewMarks(def *catalog.Relation, at []int64) (out []api.Watermark) {
 func mark(def *catalog.Relation, column int, at int64) api.Watermark {
 	m := api.Watermark{Column: def.Columns[column].Name}
 	if at > value.MinTimestamp {
+		if def.Columns[column].Type.Kind == value.Date {
+			at *= value.MicrosPerDay
+		}
 		t := time.UnixMicro(at).UTC()
 		m.Upto = &t
 	}

@@ -66,12 +66,14 @@ func converted(e expr.Expr) (of expr.Expr, ok bool) {
 	return nil, false
 }
 
-// baseCall returns a call with the name of its function; "" for any other expression.
+// baseCall returns a call without its settings, and the name of its function; "" for any other
+// expression.
 func baseCall(e expr.Expr) (*expr.Call, string) {
 	call, ok := e.(*expr.Call)
 	if !ok {
 		return nil, ""
 	}
+	call = call.WithoutSettings()
 	name, _, _ := strings.Cut(string(call.Fn), "(")
 	return call, name
 }

@@ -8,12 +8,13 @@ import (
 )
 
 // orderedInZone returns the ordinary form of a call that computes in a time zone, if the zone keeps
-// the order of its results; else the call. Where clocks are set back, only days and truncated
-// times stay in order.
+// the order of its results; else the call. Where clocks are set back, only days, truncated times
+// and the bounds of windows stay in order.
 func orderedInZone(e *expr.Call) *expr.Call {
 	base := e.WithoutSettings()
 	if base == e || e.T.Kind == value.Date || base.Args[0].Type().Kind == value.Date ||
-		strings.HasPrefix(string(base.Fn), "date_trunc(") {
+		strings.HasPrefix(string(base.Fn), "date_trunc(") ||
+		strings.HasPrefix(string(base.Fn), "window_") {
 		return base
 	}
 	text, _ := e.Args[len(e.Args)-1].(expr.Const)

@@ -56,25 +56,33 @@ func TestCalendarWindows(t *testing.T) {
 				text := fmt.Sprintf("SELECT extract(epoch FROM window_start)::bigint, "+
 					"extract(epoch FROM window_end)::bigint FROM TUMBLE("+times+", ts, %s, '%s') ORDER BY ts",
 					first.Format(time.RFC3339), last.Format(time.RFC3339), c.args, name)
-				if got := x.query(text); got != want.String() {
-					t.Errorf("%s: %s", text, difference(strings.Split(got, "\n"),
-						strings.Split(want.String(), "\n")))
-				}
+				x.wantRows(text, want.String())
+				x.wantRows(inZone(name)+strings.Replace(text, ", '"+name+"'", "", 1), want.String())
 			}
 		}
+	}
+}
+
+func (x *script) wantRows(query, want string) {
+	x.t.Helper()
+	if got := x.query(query); got != want {
+		x.t.Errorf("%s: %s", query, difference(strings.Split(got, "\n"), strings.Split(want, "\n")))
 	}
 }
 
 // A view with a condition on the day or month of now() has the rows of its query at all times,
 // before and after each boundary.
 func TestViewsFollowTheCalendar(t *testing.T) {
-	x := newScript(t, &datadriven.TestData{})
-	x.must(`CREATE TABLE p (ts timestamptz PRIMARY KEY);
-		INSERT INTO p SELECT generate_series(timestamptz '2025-11-30', '2026-04-02', INTERVAL '23 hours');
-		INSERT INTO p VALUES ('2026-02-01Z'), ('2026-01-31 23:00Z'), ('2026-01-31 23:59:59.999999Z')
-			ON CONFLICT DO NOTHING`)
+	for _, zone := range []string{"UTC", "Europe/Berlin", "Asia/Tokyo"} {
+		t.Run(zone, func(t *testing.T) { followCalendar(t, inZone(zone)) })
+	}
+}
+
+// inZone is what a session in a time zone puts before its statements.
+func inZone(name string) string { return "SET STATEMENT timezone = '" + name + "' FOR " }
+
+func calendarQueries() (queries []string) {
 	const berlin = " AT TIME ZONE 'Europe/Berlin'"
-	var queries []string
 	for _, cond := range []string{
 		"ts >= date_trunc('month', now())",
 		"ts > date_trunc('week', now())",
@@ -84,6 +92,11 @@ func TestViewsFollowTheCalendar(t *testing.T) {
 		"ts >= date_trunc('month', now()) - INTERVAL '1 month' AND ts < date_trunc('month', now())",
 		"ts < date_trunc('quarter', now()) + INTERVAL '2 months'",
 		"ts >= date_trunc('year', current_date)",
+		"ts::date = current_date",
+		"ts > current_date - 3",
+		"(ts AT TIME ZONE 'UTC')::date >= (now() AT TIME ZONE 'UTC')::date",
+		"ts >= date_trunc('day', now() AT TIME ZONE 'UTC') AT TIME ZONE 'UTC'",
+		"ts >= date_trunc('month', localtimestamp)",
 		"ts::date >= date_trunc('month', now())::date",
 		"ts >= date_trunc('day', now(), 'Europe/Berlin')",
 		"ts >= date_trunc('month', now()" + berlin + ")" + berlin,
@@ -92,20 +105,29 @@ func TestViewsFollowTheCalendar(t *testing.T) {
 	} {
 		queries = append(queries, "SELECT count(*), min(ts), max(ts) FROM p WHERE "+cond)
 	}
-	queries = append(queries,
+	return append(queries,
 		"SELECT date_trunc('week', ts) FROM p GROUP BY 1 HAVING max(ts) < now() - INTERVAL '1 hour'",
 		"SELECT count(*) FROM p HAVING count(*) > 1 AND now() - min(ts) > INTERVAL '70 days'")
+}
+
+func followCalendar(t *testing.T, session string) {
+	x := newScript(t, &datadriven.TestData{})
+	x.must(`CREATE TABLE p (ts timestamptz PRIMARY KEY);
+		INSERT INTO p SELECT generate_series(timestamptz '2025-11-30', '2026-04-02', INTERVAL '23 hours');
+		INSERT INTO p VALUES ('2026-02-01Z'), ('2026-01-31 23:00Z'), ('2026-01-31 23:59:59.999999Z')
+			ON CONFLICT DO NOTHING`)
+	queries := calendarQueries()
 	for i, q := range queries {
-		x.must(fmt.Sprintf("CREATE MATERIALIZED VIEW v%d AS %s", i, q))
+		x.must(session + fmt.Sprintf("CREATE MATERIALIZED VIEW v%d AS %s", i, q))
 	}
 	for strings.Contains(x.status(), "backfilling") {
 		x.block(nil)
 	}
 	x.known = true // queries with now() have no proof
 	for _, boundary := range []string{
-		"2026-01-04 23:00", "2026-01-05 00:00", "2026-01-31 23:00", "2026-02-01 00:00",
-		"2026-03-01 00:00", "2026-03-28 23:00", "2026-03-29 22:00", "2026-03-31 22:00",
-		"2026-04-01 00:00", "2027-01-01 00:00",
+		"2026-01-04 15:00", "2026-01-04 23:00", "2026-01-05 00:00", "2026-01-31 15:00",
+		"2026-01-31 23:00", "2026-02-01 00:00", "2026-03-01 00:00", "2026-03-28 23:00",
+		"2026-03-29 22:00", "2026-03-31 22:00", "2026-04-01 00:00", "2027-01-01 00:00",
 	} {
 		at, err := time.Parse("2006-01-02 15:04", boundary)
 		if err != nil {
@@ -116,7 +138,7 @@ func TestViewsFollowTheCalendar(t *testing.T) {
 			x.block(nil)
 			for i, q := range queries {
 				got := x.query(fmt.Sprintf("SELECT * FROM v%d ORDER BY 1", i))
-				if want := x.query(q + " ORDER BY 1"); got != want || strings.Contains(got, "ERROR") {
+				if want := x.query(session + q + " ORDER BY 1"); got != want || strings.Contains(got, "ERROR") {
 					t.Errorf("at %s, %s has\n%swant\n%s", now, q, got, want)
 				}
 			}

@@ -19,6 +19,7 @@ type closingView struct {
 	query    string
 	ends     func(t time.Time) []time.Time // of the windows that contain t
 	lateness time.Duration
+	session  string // settings under which it is created
 }
 
 func hopping(slide, size time.Duration) func(time.Time) []time.Time {
@@ -49,11 +50,16 @@ func closingViews() []closingView {
 	daily, sliding := hopping(day, day), hopping(6*time.Hour, day)
 	over := func(format, from string) string { return fmt.Sprintf(format, from) }
 	const local = "(ts AT TIME ZONE 'Europe/Berlin')" // an hour ahead, in January
+	there := inZone("Europe/Berlin")
 	berlin := func(t time.Time) []time.Time {
 		return []time.Time{daily(t.Add(time.Hour))[0].Add(-time.Hour)}
 	}
 	return []closingView{
 		{query: over(sums, "TUMBLE(s, ts, INTERVAL '1 day', 'Europe/Berlin')"), ends: berlin},
+		{query: over(sums, "TUMBLE(s, ts, INTERVAL '1 day')"), ends: berlin, session: there},
+		{query: "SELECT * FROM days", ends: berlin, session: there},
+		{query: "SELECT (date_trunc('day', ts::timestamp) + INTERVAL '1 day')::timestamptz, sum(v) " +
+			"FROM s GROUP BY date_trunc('day', ts::timestamp)", ends: berlin, session: there},
 		{query: "SELECT (ts::date + 1)::timestamptz, sum(v) FROM s GROUP BY ts::date", ends: daily},
 		{query: "SELECT (d + 1)::timestamp AT TIME ZONE 'Europe/Berlin', sum(v) FROM (SELECT " + local +
 			"::date AS d, v FROM s) l GROUP BY d", ends: berlin},
@@ -121,6 +127,7 @@ func TestRowIsLeftOutOnlyOfClosedWindows(t *testing.T) {
 	exec := x.must
 	exec(`CREATE TABLE t (k int PRIMARY KEY) WITH (history = true); INSERT INTO t VALUES (1);
 		CREATE STREAM s (k int, ts timestamptz, v int, WATERMARK FOR ts AS ts - INTERVAL '1 hour');
+		CREATE VIEW days AS SELECT window_end, sum(v) FROM TUMBLE(s, ts, INTERVAL '1 day') GROUP BY 1;
 		CREATE VIEW plain AS SELECT ts, v FROM s;
 		CREATE MATERIALIZED VIEW hourly AS SELECT date_trunc('hour', ts) AS ts, sum(v) AS v
 			FROM s GROUP BY 1;
@@ -133,7 +140,7 @@ func TestRowIsLeftOutOnlyOfClosedWindows(t *testing.T) {
 			if c.lateness > 0 {
 				with = fmt.Sprintf("WITH (allowed_lateness = '%.0f hours')", c.lateness.Hours())
 			}
-			exec(fmt.Sprintf("CREATE MATERIALIZED VIEW %s%d %s AS %s EMIT ON WINDOW CLOSE",
+			exec(c.session + fmt.Sprintf("CREATE MATERIALIZED VIEW %s%d %s AS %s EMIT ON WINDOW CLOSE",
 				prefix, i, with, c.query))
 		}
 	}
@@ -181,6 +188,9 @@ func TestRowIsLeftOutOnlyOfClosedWindows(t *testing.T) {
 			}
 		}
 	}
+	const proven = "SELECT window_end, sum(v) FROM TUMBLE(s, ts, INTERVAL '1 month', 'Asia/Tokyo') " +
+		"GROUP BY 1"
+	x.wantRows(proven, "  2026-01-31 15:00:00+00 | 7140\n")
 	if err := x.recut(); err != nil {
 		t.Fatal(err)
 	}

@@ -311,6 +311,9 @@ func (x *script) operation(r sql.Raw) (*weirv1.Operation, []byte, error) {
 	st, err := sql.Bind(r, cat, x.binding())
 	in, ok := st.(*sql.Insert)
 	if err != nil || !ok || in.Kind != catalog.Stream {
+		if r.Settings != nil {
+			r.Text = sql.WithSettings(r.Text, *r.Settings)
+		}
 		return tx.StatementAlong(r.Text, x.path), nil, nil // what is wrong with it the block will say
 	}
 	def := cat.ByID(in.Target)

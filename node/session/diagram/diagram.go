@@ -136,6 +136,9 @@ func Running(
 	for i, w := range d.Marks {
 		if i < len(view.Columns) && w > value.MinTimestamp {
 			at := value.AppendText(nil, value.NewTimestamp(w))
+			if view.Columns[i].Type.Kind == value.Date {
+				at = value.AppendText(nil, value.NewDate(w))
+			}
 			g.Info = append(g.Info, "watermark of "+view.Columns[i].Name+": "+string(at))
 		}
 	}

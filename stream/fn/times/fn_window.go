@@ -38,6 +38,13 @@ func windowFunctions() (out []*fn.Form) {
 	return out
 }
 
+// windowLocal is WindowStart (0) or WindowEnd (1) in the session's zone.
+func windowLocal(next int64) Local {
+	return func(s value.Settings, _ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+		return timeZone{zone: s.Zone()}.window(a, next)
+	}
+}
+
 // InOrder names the identity that marks an expression over local days for plan.Carries.
 const InOrder = "in_order"
 

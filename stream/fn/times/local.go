@@ -44,6 +44,9 @@ var inZone = map[fn.Func]Local{
 	"to_char(timestamptz,text)":    formatLocal,
 	"to_timestamp(text,text)":      scanLocal,
 
+	WindowStart + "(interval,timestamptz,interval)": windowLocal(0),
+	WindowEnd + "(interval,timestamptz,interval)":   windowLocal(1),
+
 	"make_timestamptz(int4,int4,int4,int4,int4,float8)": makeLocal,
 
 	"overlaps(timestamptz,interval,timestamptz,interval)":    overlapsLocal,

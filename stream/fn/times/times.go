@@ -8,10 +8,9 @@ import (
 
 // Functions are the functions of times, dates and intervals.
 func Functions() []*fn.Form {
-	return WithInfinity(fn.Costing(fn.Work{Bytes: 128}, slices.Concat(
+	return append(WithInfinity(fn.Costing(fn.Work{Bytes: 128}, slices.Concat(
 		fn.Under(fn.TopicTimes,
-			clockFunctions(), timeFunctions(), intervalFunctions(), calendarFunctions(), timeMore(),
-			windowFunctions()),
+			clockFunctions(), timeFunctions(), intervalFunctions(), calendarFunctions(), timeMore()),
 		fn.Under(fn.TopicFormats, timeFormats()),
-	)))
+	))), fn.Under(fn.TopicTimes, windowFunctions())...)
 }

@@ -30,7 +30,8 @@ func (b *Binder) WeekOffset(size value.IntervalValue) value.IntervalValue {
 // ByCalendar reports whether windows over a kind of time differ in length: months, and days in a
 // time zone. Others have a fixed length, and are faster.
 func (b *Binder) ByCalendar(t Tumble, kind value.Kind) bool {
-	return b.Options.EventTime && (t.Size.Months != 0 || t.Zone != "")
+	localDays := t.Size.Days > 0 && t.Size.Micros == 0 && kind == value.TimestampTZ && b.MayBeZoned()
+	return b.Options.EventTime && (t.Size.Months != 0 || t.Zone != "" || localDays)
 }
 
 // CalendarBound returns times.WindowStart or times.WindowEnd of a time.
@@ -54,6 +55,7 @@ func (b *Binder) CalendarBound(name string, t Tumble, of expr.Expr, at int) (exp
 		call.Fn = expr.Func(name + "(interval,timestamp,interval)")
 	case t.Zone == "":
 		call.Fn = expr.Func(name + "(interval,timestamptz,interval)")
+		return b.Localized(call), nil
 	default:
 		call.Fn = expr.Func(name + "(interval,timestamptz,interval,text)")
 		call.Args = append(call.Args, expr.Const{D: value.NewText(t.Zone), T: scope.TextType})

@@ -40,11 +40,10 @@ func (b *Binder) tumbled(f *ast.FuncCall, name string, c *expression.Place) (sco
 		}
 		d, ok := b.ConstantOf(size.Expr)
 		if shape := (Tumble{Size: d.V}); ok && b.ByCalendar(shape, origin.Kind) {
-			bound := times.WindowStart
-			if name == "tumble_end" {
-				bound = times.WindowEnd
+			e, err := b.CalendarBound(times.WindowStart, shape, time.Expr, at)
+			if err == nil && name == "tumble_end" { // of the start, by which the query groups
+				e, err = b.CalendarBound(times.WindowEnd, shape, e, at)
 			}
-			e, err := b.CalendarBound(bound, shape, time.Expr, at)
 			return scope.Scalar{Expr: e, At: at}, err
 		} else if ok {
 			origin.I = int64(b.WeekOffset(d.V).Days) * value.MicrosPerDay

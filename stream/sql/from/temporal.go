@@ -298,7 +298,7 @@ func (b *Binder) wholeDays(c comparison, at int) (comparison, bool, error) {
 		return c, false, err
 	}
 	c.right, err = b.shifted(s.Expr, "+", day, at)
-	c.op, c.midnight = strict[c.op], true
+	c.op = strict[c.op]
 	return c, err == nil, err
 }
 

@@ -25,7 +25,7 @@ func namedCall(e expr.Expr) (*expr.Call, string) {
 	if !ok {
 		return nil, ""
 	}
-	name, _, _ := strings.Cut(string(call.Fn), "(")
+	name, _, _ := strings.Cut(string(call.WithoutSettings().Fn), "(")
 	return call, name
 }
 
@@ -33,14 +33,14 @@ func namedCall(e expr.Expr) (*expr.Call, string) {
 func byCalendar(e expr.Expr) (found bool) {
 	expr.Walk(e, func(e expr.Expr) bool {
 		_, name := namedCall(e)
-		found = found || name == "date_trunc" || name == "timezone"
+		found = found || name == "date_trunc" || name == "cast" && e.Type().Kind == value.Date
 		return !found
 	})
 	return found
 }
 
-// unwindCalendar is unwindTime for date_trunc, and for months and zones around a truncated time. ok
-// is false for any other step.
+// unwindCalendar is unwindTime for date_trunc and casts, and for months and zones around a
+// truncated time. ok is false for any other step.
 func (b *Binder) unwindCalendar(c comparison, at int) (_ comparison, ok bool, err error) {
 	call, name := namedCall(c.left)
 	switch {
@@ -60,10 +60,37 @@ func (b *Binder) unwindCalendar(c comparison, at int) (_ comparison, ok bool, er
 		s, err := b.Apply(at, "timezone", scope.Scalar{Expr: call.Args[0]}, scope.Scalar{Expr: c.right})
 		c.left, c.right = call.Args[1], s.Expr
 		return c, err == nil, err
+	case name == "cast" && call.T.Kind == value.Date:
+		return b.dayOf(c, call, at)
+	case name == "cast" && call.T.Kind == value.TimestampTZ && c.right.Type() == call.T:
+		c.left = call.Args[0]
+		c.right, err = b.castLike(call, c.right, value.Timestamp, at)
+		return c, err == nil, err
 	case name == "add" || name == "sub":
 		return b.wholeMonths(c, call, name, at)
 	}
 	return c, false, nil
+}
+
+// castLike converts between the timestamp types in the zone of another cast: the session's, or UTC.
+func (b *Binder) castLike(cast *expr.Call, e expr.Expr, to value.Kind, at int) (expr.Expr, error) {
+	if cast == cast.WithoutSettings() {
+		return b.InUTC(scope.Scalar{Expr: e, At: at}, to)
+	}
+	return b.CastTo(scope.Scalar{Expr: e, At: at}, value.Of(to), true)
+}
+
+// dayOf undoes a cast to date, which is date_trunc of the local time.
+func (b *Binder) dayOf(c comparison, cast *expr.Call, at int) (comparison, bool, error) {
+	day := &expr.Call{
+		Fn: "date_trunc(text,timestamp)", T: value.Of(value.Timestamp),
+		Args: []expr.Expr{expr.Const{D: value.NewText("day"), T: scope.TextType}, nil},
+	}
+	c, ok, err := b.wholeUnits(c, day, at)
+	if c.left = cast.Args[0]; ok && c.left.Type().Kind == value.TimestampTZ {
+		c.right, err = b.castLike(cast, c.right, value.TimestampTZ, at)
+	}
+	return c, ok && err == nil, err
 }
 
 // wholeUnits moves the right side to the grid of a date_trunc: a truncated time is at most e as
@@ -101,7 +128,7 @@ func (b *Binder) wholeMonths(c comparison, shift *expr.Call, op string, at int) 
 	span, _ := shift.Args[1].(expr.Const)
 	trunc, name := namedCall(shift.Args[0])
 	if span.D.Kind != value.Interval || span.D.V.Months == 0 || span.D.V.Days != 0 ||
-		span.D.V.Micros != 0 || name != "date_trunc" || len(trunc.Args) != 2 {
+		span.D.V.Micros != 0 || name != "date_trunc" || len(trunc.WithoutSettings().Args) != 2 {
 		return c, false, nil
 	}
 	unit, _ := trunc.Args[0].(expr.Const)

@@ -236,6 +236,11 @@ func (b *Binder) windowSizes(w *plan.Window, args []ast.Node, intervals int) err
 	} else if b.Options.EventTime {
 		size, err := b.constantInterval(args[intervals-1], "the size of a window")
 		w.OffsetMicros = int64(b.WeekOffset(size).Days) * value.MicrosPerDay
+		if size.Days > 0 && w.Kind != plan.Tumble && b.Options.Settings.Zone() != nil &&
+			w.Input.Schema()[w.TimeCol].Type.Kind == value.TimestampTZ {
+			b.Notice("01000", "HOP and CUMULATE count days in UTC, not in the session's time zone",
+				"Give them an offset, or use TUMBLE.")
+		}
 		return err
 	}
 	return nil

@@ -21,6 +21,11 @@ import (
 // followsSession reports whether the expression that is being bound is stored for other sessions.
 func (b *Binder) followsSession() bool { return b.InPlain || b.InDefault || b.Function != nil }
 
+// MayBeZoned reports whether what is being bound can run in another time zone than UTC.
+func (b *Binder) MayBeZoned() bool {
+	return b.Options.SessionZones && (b.followsSession() || b.Options.Settings.Zone() != nil)
+}
+
 // tracing reports whether the statement's uses of the settings are recorded.
 func (b *Binder) tracing() bool { return b.Options.Settings != value.Settings{} }
 
