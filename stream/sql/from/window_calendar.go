@@ -21,7 +21,7 @@ func (b *Binder) calendarWindow(in plan.Node, col int, args []ast.Node) (plan.No
 		return nil, err
 	}
 	ts := scope.ColumnAt(col, fields[col].Type)
-	present, err := b.Apply(at, "is_not_null", scope.Scalar{Expr: ts})
+	present, err := b.Apply(at, "isfinite", scope.Scalar{Expr: ts}) // NULL is in no window either
 	if err != nil {
 		return nil, err
 	}
