@@ -2,6 +2,7 @@ package define
 
 import (
 	"weir/app/tx"
+	"weir/stream/catalog"
 	"weir/stream/sql"
 )
 
@@ -27,9 +28,12 @@ func (d *Body) schema(stmt sql.Statement) *tx.Reject {
 				return rej
 			}
 		}
+		var gone []*catalog.Function
 		for _, id := range s.Functions {
-			d.removeFunction(d.s.Catalog().FunctionByID(id))
+			gone = append(gone, d.s.Catalog().FunctionByID(id))
+			d.removeFunction(gone[len(gone)-1])
 		}
+		d.warnOfCopies(gone)
 		d.then(func(b Block) {
 			for _, id := range s.Schemas {
 				b.DropGrants(id)

@@ -26,16 +26,17 @@ var unreadFields = map[string]string{
 		MinMaxExpr.* NamedArgExpr.ArgNumber NullTest.Argisrow RowExpr.* SQLValueFunction.Type
 		SetToDefault.* SubLink.SubLinkId TypeName.TypeOid TypeName.Typemod`,
 	"it comes only with a form that is refused": `
-		AlterObjectSchemaStmt.Object AlterOwnerStmt.Relation AlterTableCmd.Num CTECycleClause.*
+		AlterOwnerStmt.Relation AlterTableCmd.Num CTECycleClause.*
 		CTESearchClause.* Constraint.Exclusions Constraint.AccessMethod Constraint.WhereClause
 		DefElem.Defaction IndexElem.Expr IndexElem.Opclassopts PartitionBoundSpec.* PartitionSpec.*
-		RenameStmt.Object SQLValueFunction.TypeMod SortBy.UseOp TransactionStmt.Gid`,
+		SQLValueFunction.TypeMod SortBy.UseOp TransactionStmt.Gid`,
 	"another field, or another package, has the same": `
 		Constraint.InitiallyValid CreateRoleStmt.StmtType CreateTableAsStmt.IsSelectInto
 		FuncCall.Funcformat ObjectWithArgs.ObjfuncArgs UnlistenStmt.Conditionname`,
 	"it is about storage, locks or plans, and changes no result": `
 		ColumnDef.Compression ColumnDef.Storage* ColumnDef.Fdwoptions CommonTableExpr.Ctematerialized
-		Constraint.Indexspace DefElem.Defnamespace DropStmt.Concurrent IndexStmt.Concurrent`,
+		Constraint.Indexspace DefElem.Defnamespace DropStmt.Concurrent IndexStmt.Concurrent
+		RefreshMatViewStmt.Concurrent`,
 	"there is no inheritance, no composite type and no grant option": `
 		Constraint.IsNoInherit GrantStmt.Behavior RangeVar.Inh RenameStmt.Behavior`,
 }

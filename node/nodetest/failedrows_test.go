@@ -144,4 +144,7 @@ func TestOnErrorFailRefusesReads(t *testing.T) {
 	n.refuses("ALTER MATERIALIZED VIEW owed SET (on_error = 'skip')", "22023", "'warn' or 'fail'")
 	n.run("UPDATE invoice SET amount = '1.5' WHERE id = 2")
 	n.expect("TABLE plain", "11.5")
+	restored := n.restored(rules.Newest)
+	restored.run("INSERT INTO invoice VALUES (3, 'x')")
+	restored.refuses("TABLE plain", "22000", `"owed" has on_error`)
 }

@@ -134,3 +134,14 @@ func (n *viewNet) proven(query string) (*verdict.Verdict, []byte) {
 	}
 	return v, file
 }
+
+// viewSQLState is that of an error, "" for none.
+func viewSQLState(err error) string {
+	if e, ok := errors.AsType[*pgconn.PgError](err); ok {
+		return e.Code
+	}
+	if err != nil {
+		return err.Error()
+	}
+	return ""
+}

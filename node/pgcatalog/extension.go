@@ -2,7 +2,9 @@ package pgcatalog
 
 import (
 	"slices"
+	"strings"
 
+	"weir/node/pgcatalog/deparse"
 	"weir/node/pgcatalog/written"
 	"weir/stream/catalog"
 	"weir/stream/catalog/part"
@@ -70,7 +72,50 @@ func (t *tables) dependencies() (out []row) {
 			})
 		}
 	}
-	return append(out, t.owned()...)
+	return slices.Concat(out, t.owned(), t.calls(), t.keysNeeded())
+}
+
+const classFunction = 1255 // pg_proc
+
+// keysNeeded say in pg_depend which views rest on primary keys, which pg_dump adds last. It takes
+// binding them, so only the query of pg_dump gets these rows.
+func (t *tables) keysNeeded() (out []row) {
+	if !strings.Contains(t.Text, "deptype != 'p'") {
+		return nil
+	}
+	keys := map[uint32]int{}
+	t.eachConstraint(func(c constraint) {
+		if c.kind == "p" {
+			keys[c.of.ID] = c.id
+		}
+	})
+	for _, r := range t.Catalog().All() {
+		if r.Kind != catalog.View && r.Kind != catalog.PlainView {
+			continue
+		}
+		for _, table := range deparse.KeysNeeded(r, t.Catalog()) {
+			out = append(out, row{
+				"classid": classRule, "objid": ruleOf + int(r.ID), "refclassid": classConstraint,
+				"refobjid": keys[table.ID], "deptype": "n",
+			})
+		}
+	}
+	return out
+}
+
+// calls say in pg_depend which functions call others, which pg_dump then creates first.
+func (t *tables) calls() (out []row) {
+	for _, f := range t.Catalog().Functions("") {
+		for _, b := range deparse.FunctionBindings(f, t.Catalog()) {
+			if b.Class == catalog.ClassFunction {
+				out = append(out, row{
+					"classid": classFunction, "objid": int(f.ID), "refclassid": classFunction,
+					"refobjid": int(b.ID), "deptype": "n",
+				})
+			}
+		}
+	}
+	return out
 }
 
 // dependenciesOf returns the relations that a definition reads or names, each once.

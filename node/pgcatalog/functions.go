@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"weir/internal/invariant"
+	"weir/node/pgcatalog/deparse"
 	"weir/node/pgcatalog/types"
 	"weir/node/pgwire"
 	"weir/stream/catalog"
@@ -194,7 +195,9 @@ func (t *tables) aboutCatalog() (out []*catalog.Function) {
 	add("pg_get_constraintdef", lookup(checks, id), number)
 	add("pg_get_constraintdef", lookup(checks, id), number, truth)
 	for _, f := range t.Catalog().Functions("") {
-		statements[strconv.Itoa(int(f.ID))] = f.SQL
+		if statements[strconv.Itoa(int(f.ID))] = f.SQL; strings.Contains(t.Text, "functiondef") {
+			statements[strconv.Itoa(int(f.ID))] = deparse.Function(f, cat)
+		}
 	}
 	arguments, results := t.signatures()
 	taken, given := lookup(arguments, id), lookup(results, id)

@@ -153,7 +153,8 @@ func (t *tables) classes() (out []row) {
 			c["reloptions"] = list
 		}
 		c["relchecks"], c["relreplident"] = len(r.Checks), ReplicaIdentity(r)
-		if r.Kind == catalog.Table { // where it is the default, and pg_dump says nothing
+		// The default, of which pg_dump says nothing. Only that asks whether a view is populated.
+		if r.Kind == catalog.Table || strings.Contains(t.Text, "relispopulated") {
 			c["relreplident"] = IdentityKey
 		}
 		// Clients look for foreign keys where there are triggers, by which PostgreSQL keeps them.
@@ -332,7 +333,7 @@ func (t *tables) procs() []row {
 			"proowner": t.owner(f.Owner), "prolang": 14, "prokind": "f", "proisstrict": f.Strict,
 			"provolatile": "s", "proparallel": "s", "pronargs": len(f.Args),
 			"prorettype": int(pgwire.OID(f.Result)), "proargtypes": types, "proargnames": names,
-			"prosrc": deparse.Body(f.SQL),
+			"prosrc": deparse.FunctionBody(f, along(t.Catalog(), t.Path)),
 		})
 	}
 	return out

@@ -3,6 +3,7 @@ package pgcatalog
 import (
 	"slices"
 	"strings"
+	"sync"
 
 	"weir/internal/invariant"
 	"weir/node/pgcatalog/deparse"
@@ -12,27 +13,32 @@ import (
 	"weir/stream/expr"
 )
 
-// viewQuery is the query of a view, with the schemas of relations that a name alone does not find.
-// It ends with a semicolon, which pg_dump cuts off.
+// viewQueries keeps the queries of views for the last catalog and search path that they were asked
+// of: pg_dump asks for one after the other, and each question needs all of them.
+var viewQueries struct {
+	sync.Mutex
+	catalog *catalog.Catalog
+	path    []string
+	texts   map[uint32]string
+}
+
+// viewQuery is the query of a view in the names of today. It ends with a semicolon, which pg_dump
+// cuts off.
 func (t *tables) viewQuery(def *catalog.Relation) string {
 	if t.Text != "" && !strings.Contains(t.Text, "view") { // most queries ask for none
 		return ""
 	}
-	cat := along(t.Catalog(), t.Path)
-	query := strings.TrimRight(deparse.Query(def.SQL), "; \n")
-	hidden := func(id uint32) bool { r := cat.ByID(id); return r != nil && !cat.Visible(r) }
-	reads := slices.Concat(def.Inputs, def.Uses)
-	if !slices.ContainsFunc(reads, hidden) {
-		return query + ";"
+	c := &viewQueries
+	c.Lock()
+	defer c.Unlock()
+	if c.catalog != t.Catalog() || !slices.Equal(c.path, t.Path) ||
+		(c.path == nil) != (t.Path == nil) {
+		c.catalog, c.path, c.texts = t.Catalog(), t.Path, map[uint32]string{}
 	}
-	return deparse.Qualified(query, func(name string) string {
-		for _, id := range reads {
-			if hidden(id) && cat.ByID(id).Name == name {
-				return schemaOf(cat, cat.ByID(id))
-			}
-		}
-		return ""
-	}) + ";"
+	if c.texts[def.ID] == "" {
+		c.texts[def.ID] = strings.TrimRight(deparse.View(def, t.Catalog(), t.Path), "; \n") + ";"
+	}
+	return c.texts[def.ID]
 }
 
 // DefaultText writes the default of column i of a relation: a literal, unless it is not constant,

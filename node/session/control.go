@@ -42,7 +42,14 @@ func (s *session) control(ctx context.Context, stmt sql.Statement, out pgwire.Ro
 		if st.What == "ALL" && s.status == 0 {
 			s.restore(s.initial)
 		}
-	case *sql.Deallocate, *sql.Release, *sql.CreateSchema: // nothing is to be done
+	case *sql.Release:
+		if st.What == sql.RefreshTag && !s.implicit && !s.block.Queue.Empty() {
+			return "", &pgwire.Error{
+				SQLState: "25001", Message: "cannot refresh a view after writes of the same transaction",
+				Hint: "Views get the rows of a transaction when it commits.",
+			}
+		}
+	case *sql.Deallocate, *sql.CreateSchema: // nothing is to be done
 	default:
 		return "", &pgwire.Error{SQLState: "0A000", Message: stmt.Tag() + " is not supported"}
 	}

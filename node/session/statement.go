@@ -61,7 +61,7 @@ func (t *statement) prepare(ctx context.Context, oids []uint32) (*prepared, erro
 	}
 	var declared []value.Type
 	raw := t.raw
-	text, oids := phrase.WithoutVoid(raw.Text, oids)
+	text, oids := phrase.WithoutVoid(phrase.WithData(raw.Text), oids)
 	if text != raw.Text {
 		again, err := shape.Parse(text)
 		if err != nil {

@@ -115,6 +115,17 @@ func (c *Catalog) CreateFunction(f *Function) {
 	c.functions[f.ID] = f
 }
 
+// MoveFunction puts f in the place of the function with its id, which has another name or schema.
+func (c *Catalog) MoveFunction(f *Function) { c.functions[f.ID] = f }
+
+// Calls reports whether the text that some options belong to calls a function.
+func (o Options) Calls(function uint32) bool {
+	list, _ := o.Bindings()
+	return slices.ContainsFunc(list, func(b Binding) bool {
+		return b.Class == ClassFunction && b.ID == function
+	})
+}
+
 // DropFunction removes a function.
 func (c *Catalog) DropFunction(id uint32) { delete(c.functions, id) }
 

@@ -53,6 +53,7 @@ func (c *change) setDefault(cmd *ast.AlterTableCmd) error {
 	}
 	if parse.IsNil(cmd.Def) {
 		c.next.Columns[i].Default = nil
+		c.ForgetTemplate(cmd.Name)
 		return nil
 	}
 	c.next.Columns[i].Default, err = c.DefaultExpr(cmd.Def, c.next.Columns[i])

@@ -68,6 +68,9 @@ func (b *Binder) CreatePlainView(s *ast.ViewStmt) (statement.Statement, error) {
 	}
 	slices.Sort(r.Uses)
 	r.Uses = slices.Compact(r.Uses)
+	if b.Options.CompleteViews {
+		r.Options = b.WithBindings(r.Options, b.Bindings)
+	}
 	r.Plan = plan.EncodeAs(r.PlanCodec, n)
 	r.PlanHash = sha256.Sum256(r.Plan)
 	if err := b.Defined(r, at); err != nil {

@@ -23,6 +23,10 @@ func (b *Binder) Rename(s *ast.RenameStmt) (statement.Statement, error) {
 		})
 	case ast.OBJECT_COLUMN:
 		return b.renamed(s, s.RelationType, func(c *change) error { return c.renameColumn(s) })
+	case ast.OBJECT_FUNCTION:
+		if b.Options.CompleteViews {
+			return b.MoveFunction(s.Object, "", s.Newname)
+		}
 	case ast.OBJECT_TABCONSTRAINT:
 		return b.renamed(s, ast.OBJECT_TABLE, func(c *change) error { return c.renameConstraint(s) })
 	}
@@ -99,6 +103,7 @@ func (c *change) renameConstraint(s *ast.RenameStmt) error {
 	for i := range c.next.Checks {
 		if c.next.Checks[i].Name == s.Subname {
 			c.next.Checks[i].Name = s.Newname
+			define.RenameTemplate(c.next, s.Subname, s.Newname)
 			return nil
 		}
 	}
@@ -120,6 +125,9 @@ func (c *change) renameConstraint(s *ast.RenameStmt) error {
 
 // SetSchema binds ALTER ... SET SCHEMA.
 func (b *Binder) SetSchema(s *ast.AlterObjectSchemaStmt) (statement.Statement, error) {
+	if s.ObjectType == ast.OBJECT_FUNCTION && b.Options.CompleteViews {
+		return b.MoveFunction(s.Object, s.NewSchema, "")
+	}
 	switch s.ObjectType {
 	case ast.OBJECT_TABLE, ast.OBJECT_VIEW, ast.OBJECT_MATVIEW, ast.OBJECT_SEQUENCE:
 	default:

@@ -157,7 +157,7 @@ func (b *Binder) statement() (statement.Statement, error) {
 		return nil, b.Unsupported(b.Raw.Offset, "CREATE VIEW is",
 			"Use CREATE MATERIALIZED VIEW: its rows are kept up to date and can be proven.")
 	case *ast.CreateFunctionStmt:
-		return b.CreateFunction(s)
+		return b.createFunction(s)
 	case *ast.AlterTableStmt:
 		return b.AlterTable(s)
 	case *ast.IndexStmt:
@@ -240,6 +240,10 @@ func (b *Binder) programs(tree ast.Stmt) (statement.Statement, error) {
 		return b.Rename(s)
 	case *ast.AlterObjectSchemaStmt:
 		return b.SetSchema(s)
+	case *ast.RefreshMatViewStmt:
+		if b.Options.Temporary {
+			return b.refresh(s)
+		}
 	case *ast.TruncateStmt:
 		return b.Truncate(s)
 	case *ast.CommentStmt:

@@ -20,14 +20,14 @@ func (b *Binder) UserCall(
 	if err == nil || b.AsError(err).SQLState != "42883" {
 		return s, err
 	}
-	f, ferr := b.overload(at, b.Overloads(b.Catalog, name), args)
+	f, ferr := b.overload(at, b.Candidates(b.Catalog, "", name), args)
 	if ferr != nil {
 		return scope.Scalar{}, ferr
 	}
 	if f == nil {
 		return scope.Scalar{}, err
 	}
-	return b.inline(at, f, args, c)
+	return b.callOf(at, "", name, f, args, c)
 }
 
 // overload picks the function whose parameters take the arguments: by their types exactly, an

@@ -115,7 +115,7 @@ func (b *Binder) positional(f *ast.FuncCall, name string) (*ast.NodeList, error)
 	params, ok := namedParameters[strings.ToLower(name)]
 	if !ok && !b.Options.Former {
 		if params, ok = laterParameters[strings.ToLower(name)]; !ok {
-			params, ok = parametersOf(b.Overloads(b.Catalog, name), f.Args.Items)
+			params, ok = parametersOf(b.Candidates(b.Catalog, "", name), f.Args.Items)
 		}
 	}
 	if !ok {

@@ -30,7 +30,7 @@ func (b *Binder) schemeCall(f *ast.FuncCall, parts []string, c *expression.Place
 	if err != nil {
 		return scope.Scalar{}, err
 	}
-	fn, err := b.overload(at, b.Overloads(b.Catalog.Within(schema), parts[1]), args)
+	fn, err := b.overload(at, b.Candidates(b.Catalog.Within(schema), parts[0], parts[1]), args)
 	if err != nil {
 		return scope.Scalar{}, err
 	}
@@ -47,5 +47,5 @@ func (b *Binder) schemeCall(f *ast.FuncCall, parts []string, c *expression.Place
 			"You might need to add explicit type casts."
 		return scope.Scalar{}, e
 	}
-	return b.inline(at, fn, args, c)
+	return b.callOf(at, parts[0], parts[1], fn, args, c)
 }

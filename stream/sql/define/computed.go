@@ -63,6 +63,8 @@ func (b *Binder) computed(n ast.Node, r *catalog.Relation, col int, sc *scope.Sc
 	if err := b.CheckExpr(e, plan.Types(fields)); err != nil {
 		return b.At(at, err)
 	}
+	b.noteTemplate(scope.Template{Name: c.Name}, n, c.Type,
+		&expression.Place{Scope: sc, Clause: "column generation expressions"})
 	c.Default = expr.AppendExpr(nil, e)
 	return nil
 }

@@ -52,6 +52,7 @@ func (b *Binder) definition(
 
 // defined judges the finished relation.
 func (b *Binder) defined(r *catalog.Relation, at int) error {
+	b.keepTemplates(r)
 	seen := map[string]bool{}
 	for _, c := range r.Columns {
 		if err := catalog.CheckColumnName(c.Name); err != nil && !c.Hidden {
@@ -422,6 +423,8 @@ func (b *Binder) checks(r *catalog.Relation, sh *tableShape) error {
 		if err != nil {
 			return err
 		}
+		b.noteTemplate(scope.Template{Check: true, Name: name}, c.RawExpr, e.Type(),
+			&expression.Place{Scope: sh.scope, Clause: "CHECK", NoTime: true})
 		r.Checks = append(r.Checks, catalog.Check{
 			Name: name, SQL: expr.Print(e, names), Expr: expr.AppendExpr(nil, e),
 		})

@@ -230,6 +230,9 @@ func (b *Binder) functionBody(f *catalog.Function, text string, tree ast.Node) e
 			MaxFunctionNodes)
 	}
 	f.Body = expr.AppendExpr(nil, e)
+	if b.Options.CompleteViews {
+		f.Options = b.WithBindings(f.Options, append(b.Bindings, sub.Bindings...))
+	}
 	return nil
 }
 
@@ -278,7 +281,8 @@ func (b *Binder) inFunction(f *catalog.Function, err error) error {
 	return &e
 }
 
-// dropFunction binds DROP FUNCTION. Nothing depends on a function: who calls it has its body.
+// dropFunction binds DROP FUNCTION. Before version 3 nothing depends on a function: who calls it
+// has its body.
 func (b *Binder) dropFunction(s *ast.DropStmt) (statement.Statement, error) {
 	st := &statement.DropFunction{}
 	for _, n := range scope.Items(s.Objects) {
@@ -293,6 +297,9 @@ func (b *Binder) dropFunction(s *ast.DropStmt) (statement.Statement, error) {
 		if f != nil {
 			st.Functions = append(st.Functions, f.ID)
 		}
+	}
+	if b.Options.CompleteViews && len(st.Functions) > 0 {
+		return st, b.dropFunctionUsers(st, s.Behavior == ast.DropCascade)
 	}
 	return st, nil
 }

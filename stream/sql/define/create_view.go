@@ -68,6 +68,7 @@ func (b *Binder) CreateView(s *ast.CreateTableAsStmt) (statement.Statement, erro
 	}
 	if b.Options.CompleteViews {
 		b.Catalog.NoteInputViews(r)
+		r.Options = r.Options.WithBindings(b.Bindings)
 	}
 	r.Plan = plan.EncodeAs(r.PlanCodec, n)
 	r.PlanHash = sha256.Sum256(r.Plan)

@@ -35,6 +35,8 @@ func (b *Binder) defaultExpr(n ast.Node, c catalog.Column, noTime bool) ([]byte,
 	if err := b.CheckExpr(e, nil); err != nil {
 		return nil, b.At(n.Location(), err)
 	}
+	b.noteTemplate(scope.Template{Name: c.Name}, n, c.Type,
+		&expression.Place{Scope: &scope.Scope{}, Clause: "DEFAULT", NoTime: noTime})
 	if d, ok := b.ConstantOf(e); ok {
 		if d.IsNull() {
 			return nil, nil

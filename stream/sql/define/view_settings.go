@@ -5,6 +5,7 @@ import (
 
 	"weir/stream/catalog"
 	"weir/stream/sql/scope"
+	"weir/stream/value"
 )
 
 // A materialized view computes under the settings that it was created with. Its options name those
@@ -28,4 +29,28 @@ func (b *Binder) recordSettings(r *catalog.Relation) {
 	for _, name := range b.Options.Settings.Changed() {
 		r.Options = r.Options.With(name, b.Options.Settings.Get(name))
 	}
+}
+
+// settingOption begins the names of the options that keep the settings under which the literals of
+// a plain view or a function were read.
+const settingOption = "weir.setting."
+
+// WithBindings adds to some options what is needed to bind the text of the statement again.
+func (b *Binder) WithBindings(o catalog.Options, list []catalog.Binding) catalog.Options {
+	if len(b.SettingUses) > 0 {
+		for _, name := range b.Options.Settings.Changed() {
+			o = o.With(settingOption+name, b.Options.Settings.Get(name))
+		}
+	}
+	return o.WithBindings(list)
+}
+
+// RecordedSettings returns the settings that WithBindings has added to some options.
+func RecordedSettings(o catalog.Options) (s value.Settings) {
+	for _, name := range value.SettingNames() {
+		if to := o.Get(settingOption + name); to != "" {
+			_, _ = s.Set(name, to) // it was accepted before
+		}
+	}
+	return s
 }

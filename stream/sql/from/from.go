@@ -140,6 +140,9 @@ func (b *Binder) table(n *ast.RangeVar) (node plan.Node, names []string, err err
 
 // Relation looks a name up.
 func (b *Binder) Relation(n *ast.RangeVar) (*catalog.Relation, error) {
+	if r := b.RecordedRelation(n.SchemaName, n.RelName); r != nil {
+		return r, nil
+	}
 	in, name, err := b.Place(n)
 	if err != nil {
 		return nil, err
@@ -153,6 +156,7 @@ func (b *Binder) Relation(n *ast.RangeVar) (*catalog.Relation, error) {
 	if r == nil {
 		return nil, b.NoRelation(n)
 	}
+	b.NoteRelation(n.SchemaName, n.RelName, r)
 	return r, nil
 }
 
@@ -175,7 +179,11 @@ func (b *Binder) schemaOf(n *ast.RangeVar, s *plan.Scan) string {
 	if n.SchemaName != "" {
 		return n.SchemaName
 	}
-	if r := b.Catalog.Lookup(n.RelName); r != nil && r.Kind == catalog.PlainView {
+	r := b.RecordedRelation("", n.RelName)
+	if r == nil {
+		r = b.Catalog.Lookup(n.RelName)
+	}
+	if r != nil && r.Kind == catalog.PlainView {
 		return b.SchemaOf(r)
 	}
 	return b.SchemaOf(b.Catalog.ByID(s.Relation))

@@ -24,10 +24,23 @@ func (b *Binder) plainView(r *catalog.Relation, at int) (n plan.Node, names []st
 	if n, err = b.viewed(r, nil, at); err != nil {
 		return nil, nil, err
 	}
+	if slices.ContainsFunc(r.Columns, func(c catalog.Column) bool { return c.Hidden }) {
+		n = hiding(n, r) // see RecordedRelation
+	}
 	if b.leavesLateOut() {
 		n = b.onTime(n)
 	}
 	return n, names, nil
+}
+
+// hiding hides the columns of a plain view's query that are hidden in its definition.
+func hiding(n plan.Node, r *catalog.Relation) plan.Node {
+	p := &plan.Project{Input: n}
+	for i, c := range r.Columns {
+		p.Exprs = append(p.Exprs, scope.ColumnAt(i, c.Type))
+		p.Names, p.Hide = append(p.Names, c.Name), append(p.Hide, c.Hidden)
+	}
+	return p
 }
 
 // isPlainView reports whether a name in FROM means a plain view, and no query of WITH.

@@ -3,6 +3,7 @@ package query
 import (
 	"slices"
 
+	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/plan"
 	"weir/stream/sql/expression"
@@ -228,6 +229,11 @@ func (b *Binder) depends(blk *Block, col int) bool {
 	if scan == nil || len(scan.Key) == 0 {
 		return false
 	}
+	key := scan.Key
+	if r := b.Catalog.ByID(scan.Relation); b.Options.CompleteViews && r != nil &&
+		r.Kind == catalog.Table && len(scan.Columns) == len(r.Columns) {
+		key = r.ShownKey() // a dump adds the primary key after the table
+	}
 	have := map[int]bool{}
 	for i, g := range blk.group.List {
 		c, ok := g.(expr.Column)
@@ -239,12 +245,12 @@ func (b *Binder) depends(blk *Block, col int) bool {
 			have[k] = true
 		}
 	}
-	for _, k := range scan.Key {
+	for _, k := range key {
 		if !have[k] {
 			return false
 		}
 	}
-	return at >= 0
+	return at >= 0 && len(key) > 0
 }
 
 // scanOfColumn finds the relation of FROM that a column belongs to, the column there, and the way

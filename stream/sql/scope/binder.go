@@ -126,6 +126,10 @@ type Binder struct {
 
 	Punctual map[uint32]bool // views that were found to read no late rows
 
+	Bindings     []catalog.Binding // what the names of the statement have meant so far
+	Placeholders *[]Placeholder    // nil unless a template is being bound
+	Templates    []Template        // of the defaults and checks that the statement has bound
+
 	Histories map[*ast.RangeVar]*catalog.Relation // tables of temporal joins, read by versions
 	Bases     []uint32                            // see statement.Info
 	TimesRead []int                               // of Clauses.SystemTimes, those that were bound

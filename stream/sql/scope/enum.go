@@ -14,8 +14,9 @@ import (
 // enumNamed is the enum that the name of a type means, nil if it means none.
 func (b *Binder) enumNamed(t *ast.TypeName) *catalog.Relation {
 	parts, _ := NameParts(t.Names)
-	in := b.Catalog
+	in, written := b.Catalog, ""
 	if len(parts) == 2 {
+		written = parts[0]
 		id, ok := b.Catalog.SchemaNamed(parts[0])
 		if !ok {
 			return nil
@@ -25,8 +26,13 @@ func (b *Binder) enumNamed(t *ast.TypeName) *catalog.Relation {
 	if len(parts) > 2 || t.ArrayBounds != nil && len(t.ArrayBounds.Items) > 0 {
 		return nil
 	}
-	r := in.TypeNamed(parts[len(parts)-1])
+	name := parts[len(parts)-1]
+	r := b.recordedType(written, name)
+	if r == nil {
+		r = in.TypeNamed(name)
+	}
 	if r != nil {
+		b.NoteBinding(catalog.ClassType, written, name, r.ID)
 		b.Views = append(b.Views, r.ID)
 	}
 	return r

@@ -46,11 +46,18 @@ func (b *Binder) RelationIn(text string) *catalog.Relation {
 	if len(parts) == 2 {
 		n.SchemaName = parts[0]
 	}
+	if r := b.RecordedRelation(n.SchemaName, n.RelName); r != nil {
+		return r
+	}
 	in, name, err := b.Place(n)
 	if err != nil {
 		return nil
 	}
-	return in.Lookup(name)
+	r := in.Lookup(name)
+	if r != nil && r.Kind == catalog.Numbers {
+		b.NoteRelation(n.SchemaName, n.RelName, r)
+	}
+	return r
 }
 
 // NoRelation says that a name means no relation.

@@ -66,3 +66,6 @@ func (*Alter) isStatement()         {}
 func (*RenameIndex) isStatement()   {}
 func (*Truncate) isStatement()      {}
 func (*CreateTableAs) isStatement() {}
+
+// RefreshTag is the tag of the Release that REFRESH MATERIALIZED VIEW is.
+const RefreshTag = "REFRESH MATERIALIZED VIEW"

@@ -1,6 +1,7 @@
 package statement
 
 import (
+	"weir/stream/catalog"
 	"weir/stream/cost"
 	"weir/stream/expr"
 	"weir/stream/value"
@@ -45,6 +46,9 @@ type Options struct {
 	Temporary bool
 	// Path are the schemas in which names are looked up that are written without one; nil: public.
 	Path []string
+	// Bindings, if the text is that of a stored definition, say what its names meant then. They come
+	// before the catalog.
+	Bindings []catalog.Binding
 	// Meter is the budget for planning the statement; nil: cost.MaxWork.
 	Meter *cost.Meter
 	// Parts, if set, is how many parts of expressions may still be bound. Binding takes away from it,

@@ -119,12 +119,19 @@ type CreateFunction struct {
 	Info
 	Function *catalog.Function // without an ID: catalog.CreateFunction gives it
 	Replaces uint32            // id of the function that it replaces, 0: none
+	// Moves: it is ALTER FUNCTION, and Function is the one that it replaces under another name.
+	Moves bool
+	// Callers and Followers are the functions, and the plain views, tables and streams, that call the
+	// replaced function, with its new body.
+	Callers   []*catalog.Function
+	Followers []*catalog.Relation
 }
 
 // DropFunction removes functions.
 type DropFunction struct {
 	Info
 	Functions []uint32
+	Relations []uint32 // views that go with them, each before those that it reads
 }
 
 // CreateIndex defines an index.
@@ -408,7 +415,12 @@ func (s *AlterTable) Tag() string {
 }
 
 // Tag implements Statement.
-func (*CreateFunction) Tag() string { return "CREATE FUNCTION" }
+func (s *CreateFunction) Tag() string {
+	if s.Moves {
+		return "ALTER FUNCTION"
+	}
+	return "CREATE FUNCTION"
+}
 
 // Tag implements Statement.
 func (*DropFunction) Tag() string { return "DROP FUNCTION" }

@@ -1,0 +1,84 @@
+package deparse
+
+import (
+	"slices"
+	"strings"
+
+	"weir/stream/catalog"
+	"weir/stream/sql/parse"
+)
+
+// FunctionBody is the body of a function, with the names that what it calls has along a catalog's
+// search path.
+func FunctionBody(f *catalog.Function, cat *catalog.Catalog) string {
+	body := Body(f.SQL)
+	t := newText(body)
+	if t == nil {
+		return body
+	}
+	t.renameObjects(0, FunctionBindings(f, cat), cat)
+	return t.String()
+}
+
+// FunctionBindings returns what the names in a function mean, recorded or else inferred.
+func FunctionBindings(f *catalog.Function, cat *catalog.Catalog) []catalog.Binding {
+	bindings, recorded := f.Options.Bindings()
+	if recorded {
+		return bindings
+	}
+	if t := newText(Body(f.SQL)); t != nil {
+		bindings = t.inferCalls(0, cat)
+	}
+	return slices.DeleteFunc(bindings, func(b catalog.Binding) bool { return b.ID == f.ID })
+}
+
+// Function is the statement that would create a function.
+func Function(f *catalog.Function, cat *catalog.Catalog) string {
+	t := newText(f.SQL)
+	if t == nil {
+		return f.SQL
+	}
+	open := t.find(0, func(i int) bool { return t.is(i, "(") })
+	if open < 1 {
+		return f.SQL
+	}
+	if first := t.firstPart(open - 1); t.toks[open-1].Text != f.Name || first < open-1 ||
+		cat.FunctionLike(f) != f {
+		t.replace(first, open-1, functionName(f, cat))
+	}
+	t.renameObjects(open, FunctionBindings(f, cat), cat)
+	if body := FunctionBody(f, cat); body != Body(f.SQL) {
+		if i := t.find(open, func(i int) bool {
+			return t.toks[i].Kind == parse.String && t.is(i-1, "as")
+		}); i >= 0 {
+			t.replace(i, i, "'"+strings.ReplaceAll(body, "'", "''")+"'")
+		}
+	}
+	return t.String()
+}
+
+// Body takes the body out of a CREATE FUNCTION: the text behind AS, or a SELECT of what stands
+// behind RETURN.
+func Body(statement string) string {
+	toks, err := parse.Tokens(statement)
+	if err != nil {
+		return ""
+	}
+	depth := 0 // an argument may be named return
+	for i, t := range toks {
+		after := func(word string) bool {
+			return i > 0 && depth == 0 && toks[i-1].Kind == parse.Word && toks[i-1].Text == word
+		}
+		switch {
+		case t.Kind == parse.String && after("as"):
+			return t.Text
+		case after("return"):
+			return "SELECT " + statement[t.Start:]
+		case statement[t.Start] == '(':
+			depth++
+		case statement[t.Start] == ')':
+			depth--
+		}
+	}
+	return ""
+}

@@ -1,0 +1,260 @@
+package deparse
+
+import (
+	"slices"
+
+	"github.com/multigres/multigres/go/common/parser/ast"
+
+	"weir/stream/catalog"
+	"weir/stream/sql/parse"
+)
+
+// source is a relation in FROM.
+type source struct {
+	schema, name string // as written
+	first, last  int    // its tokens; -1: not found
+	alias        *ast.Alias
+	windowed     bool // it is the argument of TUMBLE or its like
+
+	binding *catalog.Binding  // nil: it is not known what the name meant
+	def     *catalog.Relation // as it is now
+}
+
+// level is one SELECT, as far as names are concerned.
+type level struct {
+	outer   *level
+	ctes    []string
+	sources []*source
+	others  bool // FROM has more than relations, or merges columns
+}
+
+// reference is a column reference.
+type reference struct {
+	parts       []string // the last may be "*"
+	first, last int      // its tokens; -1: not found
+	level       *level
+	target      bool // it is an entry of a select list without an alias
+}
+
+// names are the relations and the column references of a query.
+type names struct {
+	*text
+	sources    []*source
+	references []reference
+	ctes       []string // of all levels
+}
+
+func (l *level) hasCTE(name string) bool {
+	return l != nil && (slices.Contains(l.ctes, name) || l.outer.hasCTE(name))
+}
+
+// query collects the names of a SELECT and of those in it.
+func (n *names) query(q *ast.SelectStmt, outer *level) {
+	l := &level{outer: outer}
+	if q.WithClause != nil {
+		n.with(q.WithClause, l)
+	}
+	seen := map[ast.Node]bool{}
+	for _, item := range items(q.FromClause) {
+		n.fromItem(item, l, seen)
+	}
+	targets := map[ast.Node]bool{}
+	for _, item := range items(q.TargetList) {
+		if t, ok := item.(*ast.ResTarget); ok && t.Name == "" {
+			targets[t.Val] = true
+		}
+	}
+	parse.Visit(q, func(node ast.Node) bool {
+		switch node := node.(type) {
+		case *ast.WithClause:
+			return false
+		case *ast.SelectStmt:
+			if node != q {
+				n.query(node, l)
+			}
+			return node == q
+		case *ast.ColumnRef:
+			if r := (reference{parts: partsOf(node), level: l, target: targets[node]}); !seen[node] {
+				r.first, r.last = n.locate(node.Location(), r.parts[len(r.parts)-1])
+				n.references = append(n.references, r)
+			}
+		}
+		return true
+	})
+}
+
+// with collects the queries of a WITH, each of which sees those before it, or all if it is
+// recursive.
+func (n *names) with(w *ast.WithClause, l *level) {
+	var list []*ast.CommonTableExpr
+	for _, item := range items(w.Ctes) {
+		if c, ok := item.(*ast.CommonTableExpr); ok {
+			list, l.ctes = append(list, c), append(l.ctes, c.Ctename)
+		}
+	}
+	n.ctes = append(n.ctes, l.ctes...)
+	for i, c := range list {
+		visible := &level{outer: l.outer, ctes: l.ctes[:i]}
+		if w.Recursive {
+			visible.ctes = l.ctes
+		}
+		if q, ok := c.Ctequery.(*ast.SelectStmt); ok {
+			n.query(q, visible)
+		}
+	}
+}
+
+// fromItem collects the relations of an item of FROM. seen gets the nodes that look like column
+// references and name relations.
+func (n *names) fromItem(item ast.Node, l *level, seen map[ast.Node]bool) {
+	switch item := item.(type) {
+	case *ast.ParenExpr:
+		n.fromItem(item.Expr, l, seen)
+	case *ast.RangeVar:
+		n.source(&source{schema: item.SchemaName, name: item.RelName, alias: item.Alias}, item, l)
+	case *ast.JoinExpr:
+		n.fromItem(item.Larg, l, seen)
+		n.fromItem(item.Rarg, l, seen)
+		l.others = l.others || item.IsNatural || len(items(item.UsingClause)) > 0 || item.Alias != nil
+	case *ast.RangeFunction:
+		l.others = true
+		if ref := windowedRelation(item); ref != nil {
+			parts := append([]string{""}, partsOf(ref)...)
+			seen[ref] = true
+			n.source(&source{
+				schema: parts[len(parts)-2], name: parts[len(parts)-1], alias: item.Alias, windowed: true,
+			}, ref, l)
+		}
+	default:
+		l.others = true
+	}
+}
+
+func (n *names) source(s *source, node ast.Node, l *level) {
+	if s.schema == "" && l.hasCTE(s.name) {
+		l.others = true
+		return
+	}
+	s.first, s.last = n.locate(node.Location(), s.name)
+	l.sources, n.sources = append(l.sources, s), append(n.sources, s)
+}
+
+// windowedRelation returns the first argument of TUMBLE, HOP, CUMULATE or SESSION if it is a name.
+func windowedRelation(item *ast.RangeFunction) (ref *ast.ColumnRef) {
+	found := false
+	parse.Visit(item.Functions, func(node ast.Node) bool {
+		call, ok := node.(*ast.FuncCall)
+		if ok && !found {
+			found = true
+			name, args := items(call.Funcname), items(call.Args)
+			if s, ok := name[len(name)-1].(*ast.String); ok && len(args) > 0 &&
+				slices.Contains([]string{"tumble", "hop", "cumulate", "session"}, s.SVal) {
+				ref, _ = args[0].(*ast.ColumnRef)
+			}
+		}
+		return !found
+	})
+	return ref
+}
+
+func items(list *ast.NodeList) []ast.Node {
+	if list == nil {
+		return nil
+	}
+	return list.Items
+}
+
+func partsOf(ref *ast.ColumnRef) (parts []string) {
+	for _, f := range items(ref.Fields) {
+		if s, ok := f.(*ast.String); ok {
+			parts = append(parts, s.SVal)
+		} else {
+			parts = append(parts, "*")
+		}
+	}
+	return parts
+}
+
+// qualifier is the name by which the columns of a source were qualified.
+func (s *source) qualifier() string {
+	if s.alias != nil {
+		return s.alias.AliasName
+	}
+	return s.name
+}
+
+// column returns the name that a column had in the query and the one that it has now; "" if it had
+// or has none.
+func (s *source) column(i int) (then, now string) {
+	if s.alias != nil && i < len(items(s.alias.ColNames)) {
+		if name, ok := s.alias.ColNames.Items[i].(*ast.String); ok {
+			return name.SVal, name.SVal
+		}
+	}
+	return s.ownColumn(i)
+}
+
+// ownColumn is column without regard to the column list of an alias.
+func (s *source) ownColumn(i int) (then, now string) {
+	if i < len(s.binding.Columns) {
+		then = s.binding.Columns[i]
+	}
+	if c := &s.def.Columns[i]; !c.Dropped() {
+		now = c.Name
+	}
+	return then, now
+}
+
+// renamed returns the present name of a column, and false if the source had none of that name.
+func (s *source) renamed(name string) (string, bool) {
+	for i := range s.columnCount() {
+		if then, now := s.column(i); then == name {
+			return now, true
+		}
+	}
+	return name, false
+}
+
+// gained reports whether a name is now that of a column which did not have it.
+func (s *source) gained(name string) bool {
+	for i := range s.columnCount() {
+		if then, now := s.column(i); now == name && then != name {
+			return true
+		}
+	}
+	return false
+}
+
+// changed reports whether columns were added, renamed or dropped.
+func (s *source) changed() bool {
+	for i := range s.columnCount() {
+		if then, now := s.ownColumn(i); then != now {
+			return true
+		}
+	}
+	return false
+}
+
+func (s *source) columnCount() int {
+	if s.def == nil {
+		return 0
+	}
+	return len(s.def.Columns)
+}
+
+// resolve returns the source that a reference means, nil if it is something else or not known.
+func (r *reference) resolve() *source {
+	name := r.parts[len(r.parts)-1]
+	for l := r.level; l != nil; l = l.outer {
+		for _, s := range l.sources {
+			_, has := s.renamed(name)
+			if n := len(r.parts); n > 1 && s.qualifier() == r.parts[n-2] || n == 1 && has {
+				return s
+			}
+		}
+		if l.others && len(r.parts) == 1 {
+			break
+		}
+	}
+	return nil
+}

@@ -1,0 +1,285 @@
+package deparse
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/multigres/multigres/go/common/parser/ast"
+
+	"weir/stream/catalog"
+	"weir/stream/expr"
+	"weir/stream/sql"
+	"weir/stream/sql/explicit"
+	"weir/stream/sql/parse"
+	"weir/stream/value"
+)
+
+// view is the statement that created a view, with what its names meant.
+type view struct {
+	names
+	def      *catalog.Relation
+	cat      *catalog.Catalog // along path
+	path     []string
+	start    int // the first token of the query
+	bindings []catalog.Binding
+	aliased  bool // the statement has a list of column names
+}
+
+// View returns the query of a view in the names of a catalog, along a search path (nil: public).
+func View(def *catalog.Relation, cat *catalog.Catalog, path []string) string {
+	if path != nil {
+		cat = cat.Along(path)
+	}
+	def = withExplicitLiterals(def, cat, path)
+	v := readView(def, cat, path)
+	if v == nil {
+		return Query(def.SQL)
+	}
+	statement := v.renamedInPlace()
+	if !v.aliased && def.Version == 1 && !slices.ContainsFunc(v.sources, func(s *source) bool {
+		return s.changed() || s.def != nil && s.def.Name != s.name
+	}) {
+		return Query(statement)
+	}
+	want := v.bind(def.SQL, v.bindings)
+	got := v.bind(statement, nil)
+	if !want.equals(got) {
+		statement = v.shadowed()
+		got = v.bind(statement, nil)
+	}
+	return v.withColumnNames(statement, got)
+}
+
+// withExplicitLiterals returns a plain view whose literals, which were read in the time zone or
+// date style of its session, have the same values under all settings.
+func withExplicitLiterals(
+	def *catalog.Relation, cat *catalog.Catalog, path []string,
+) *catalog.Relation {
+	opts := sql.Options{Settings: sql.RecordedSettings(def.Options)}
+	if opts.Settings == (value.Settings{}) {
+		return def
+	}
+	opts.Bindings, _ = def.Options.Bindings()
+	v, out := &view{cat: cat, path: path}, *def
+	text, err := explicit.Literals(def.SQL, func(text string) (sql.Statement, error) {
+		return v.statement(text, opts)
+	})
+	if err == nil {
+		out.SQL = text
+	}
+	return &out
+}
+
+// readView returns nil if the statement does not parse.
+func readView(def *catalog.Relation, cat *catalog.Catalog, path []string) *view {
+	v := &view{names: names{text: newText(def.SQL)}, def: def, cat: cat, path: path}
+	raws, err := parse.Parse(def.SQL)
+	if err != nil || len(raws) != 1 || v.text == nil {
+		return nil
+	}
+	var query ast.Node
+	switch s := raws[0].Tree.(type) {
+	case *ast.ViewStmt:
+		query, v.aliased = s.Query, len(items(s.Aliases)) > 0
+	case *ast.CreateTableAsStmt:
+		query, v.aliased = s.Query, len(items(s.Into.ColNames)) > 0
+	}
+	offset := len(def.SQL) - len(Query(def.SQL))
+	v.start = v.find(0, func(i int) bool { return v.toks[i].Start >= offset })
+	q, ok := query.(*ast.SelectStmt)
+	if !ok || v.start < 0 {
+		return nil
+	}
+	v.query(q, nil)
+	if v.bindings, ok = def.Options.Bindings(); !ok {
+		v.bindings = v.inferBindings()
+	}
+	for _, s := range v.sources {
+		i := slices.IndexFunc(v.bindings, func(b catalog.Binding) bool {
+			return b.Class == catalog.ClassRelation && b.Schema == s.schema && b.Name == s.name
+		})
+		if i >= 0 && s.first >= 0 {
+			s.binding, s.def = &v.bindings[i], cat.ByID(v.bindings[i].ID)
+		}
+	}
+	return v
+}
+
+// renamedInPlace returns the statement with the present names where the former ones stand.
+func (v *view) renamedInPlace() string {
+	clear(v.edits)
+	v.renameObjects(v.start, v.bindings, v.cat)
+	for _, s := range v.sources {
+		if s.def == nil {
+			continue
+		}
+		visible := v.cat.Visible(s.def) && !slices.Contains(v.ctes, s.def.Name)
+		schema := v.cat.SchemaName(s.def.Schema)
+		if !stillMeans(s.binding, s.def.Name, schema, visible || s.def.Name == s.name &&
+			v.cat.Visible(s.def)) {
+			v.replace(s.first, s.last, qualified(schema, s.def.Name, visible))
+		}
+	}
+	for i := range v.references {
+		if r := &v.references[i]; r.first >= 0 {
+			if with := v.renamedReference(r); with != "" {
+				v.replace(r.first, r.last, with)
+			}
+		}
+	}
+	return v.String()
+}
+
+// presentQualifier is what qualifies the columns of a source that was renamed in place.
+func presentQualifier(s *source) string {
+	if s.alias != nil || s.def == nil {
+		return expr.QuoteIdent(s.qualifier())
+	}
+	return expr.QuoteIdent(s.def.Name)
+}
+
+// renamedReference returns what to write for a column reference, "" if it can stay.
+func (v *view) renamedReference(r *reference) string {
+	name, s := r.parts[len(r.parts)-1], r.resolve()
+	if name == "*" && len(r.parts) == 1 {
+		if r.level.others || !slices.ContainsFunc(r.level.sources, (*source).changed) {
+			return ""
+		}
+		return expandedStar(r.level.sources, len(r.level.sources) > 1)
+	}
+	if s == nil || s.def == nil {
+		return ""
+	}
+	moved := s.alias == nil && (s.def.Name != s.name ||
+		len(r.parts) > 2 && r.parts[len(r.parts)-3] != v.cat.SchemaName(s.def.Schema))
+	switch {
+	case name == "*" && s.changed():
+		return expandedStar([]*source{s}, true)
+	case name == "*" && moved:
+		return presentQualifier(s) + ".*"
+	}
+	now, _ := s.renamed(name)
+	ambiguous := slices.ContainsFunc(v.sources, func(o *source) bool {
+		return o.def != s.def && (o.gained(now) || now != name && hasColumn(o, now))
+	})
+	if now == "" || now == name && !(moved && len(r.parts) > 1) && !(ambiguous && len(r.parts) == 1) {
+		return ""
+	}
+	out := expr.QuoteIdent(now)
+	if len(r.parts) > 1 || ambiguous {
+		out = presentQualifier(s) + "." + out
+	}
+	if r.target && now != name {
+		out += " AS " + expr.QuoteIdent(name)
+	}
+	return out
+}
+
+func hasColumn(s *source, name string) bool {
+	_, has := s.renamed(name)
+	return has
+}
+
+// expandedStar lists the columns that some sources had, under the names that they had.
+func expandedStar(sources []*source, qualify bool) string {
+	var list []string
+	for _, s := range sources {
+		prefix := ""
+		if qualify {
+			prefix = presentQualifier(s) + "."
+		}
+		list = append(list, s.selectList(s.column, prefix)...)
+	}
+	return strings.Join(list, ", ")
+}
+
+// selectList selects the columns that * showed.
+func (s *source) selectList(column func(i int) (then, now string), prefix string) (list []string) {
+	for i := range s.columnCount() {
+		c := &s.def.Columns[i]
+		switch then, now := column(i); {
+		case then == "" || c.Hidden && !c.Dropped():
+		case now == "": // the query does not need it
+			list = append(list, "NULL::"+c.Type.String()+" AS "+expr.QuoteIdent(then))
+		case now == then:
+			list = append(list, prefix+expr.QuoteIdent(now))
+		default:
+			list = append(list, prefix+expr.QuoteIdent(now)+" AS "+expr.QuoteIdent(then))
+		}
+	}
+	return list
+}
+
+// shadowed returns the statement with a WITH query for each relation whose columns have changed,
+// which has the former ones.
+func (v *view) shadowed() string {
+	clear(v.edits)
+	v.renameObjects(v.start, v.bindings, v.cat)
+	var ctes []string
+	shadows := map[*catalog.Binding]string{}
+	taken := slices.Clone(v.ctes)
+	for _, s := range v.sources {
+		if s.def == nil {
+			continue
+		}
+		full := qualified(v.cat.SchemaName(s.def.Schema), s.def.Name, false)
+		name, with := s.def.Name, full
+		// Neither the argument of TUMBLE nor TABLE t can have an alias.
+		if s.changed() || name != s.name && (s.windowed || v.is(s.first-1, "table")) {
+			if shadows[s.binding] == "" {
+				shadows[s.binding] = unusedName(s.name, &taken)
+				ctes = append(ctes, expr.QuoteIdent(shadows[s.binding])+" AS (SELECT "+
+					strings.Join(v.formerColumns(s), ", ")+" FROM "+full+")")
+			}
+			name, with = shadows[s.binding], expr.QuoteIdent(shadows[s.binding])
+		}
+		if name != s.name && s.alias == nil && !s.windowed && !v.is(s.first-1, "table") {
+			with += " " + expr.QuoteIdent(s.name)
+		}
+		v.replace(s.first, s.last, with)
+	}
+	for _, r := range v.references {
+		if len(r.parts) > 2 && r.first >= 0 { // without the schema
+			v.replace(r.first, r.last, v.written(r.last-2, r.last))
+		}
+	}
+	statement := v.String()
+	if len(ctes) == 0 {
+		return statement
+	}
+	query := Query(statement)
+	return statement[:len(statement)-len(query)] + withCTEs(query, strings.Join(ctes, ", "))
+}
+
+// formerColumns is the select list of the WITH query for a source, with the hidden columns that the
+// text names.
+func (v *view) formerColumns(s *source) []string {
+	list := s.selectList(s.ownColumn, "")
+	for _, c := range s.def.RowSpace() {
+		hidden := c.Hidden || s.def.Events() && slices.Contains(catalog.HiddenNames[:], c.Name)
+		if hidden && v.count(v.start, c.Name) > 0 {
+			list = append(list, expr.QuoteIdent(c.Name))
+		}
+	}
+	return list
+}
+
+func unusedName(name string, taken *[]string) string {
+	out := name
+	for n := 1; slices.Contains(*taken, out); n++ {
+		out = name + "_" + strconv.Itoa(n)
+	}
+	*taken = append(*taken, out)
+	return out
+}
+
+// withCTEs puts WITH queries before all others of a canonical query.
+func withCTEs(query, ctes string) string {
+	for _, prefix := range []string{"WITH RECURSIVE ", "WITH "} {
+		if len(query) > len(prefix) && strings.EqualFold(query[:len(prefix)], prefix) {
+			return prefix + ctes + ", " + query[len(prefix):]
+		}
+	}
+	return "WITH " + ctes + " " + query
+}

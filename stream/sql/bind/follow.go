@@ -1,0 +1,128 @@
+package bind
+
+import (
+	"bytes"
+	"slices"
+
+	"github.com/multigres/multigres/go/common/parser/ast"
+
+	"weir/stream/catalog"
+	"weir/stream/sql/define"
+	"weir/stream/sql/parse"
+	"weir/stream/sql/scope"
+	"weir/stream/sql/statement"
+)
+
+// createFunction binds CREATE FUNCTION. If that gives a function another body, it binds again the
+// definitions that have inlined the old one.
+func (b *Binder) createFunction(s *ast.CreateFunctionStmt) (statement.Statement, error) {
+	bound, err := b.CreateFunction(s)
+	if err != nil {
+		return nil, err
+	}
+	st := bound.(*statement.CreateFunction)
+	old, f := b.Catalog.FunctionByID(st.Replaces), *st.Function
+	if old == nil || !b.Options.CompleteViews {
+		return st, nil
+	}
+	changed := b.WithCallers([]uint32{old.ID})
+	if slices.ContainsFunc(changed, f.Options.Calls) {
+		return nil, b.Unsupported(b.Raw.Offset, "a function that calls itself is", "")
+	}
+	if bytes.Equal(old.Body, f.Body) && old.Strict == f.Strict {
+		return st, nil
+	}
+	b.Pay(b.Catalog.Len())
+	next := b.Catalog.Clone()
+	next.CreateFunction(&f)
+	for _, id := range changed[1:] {
+		caller, err := b.followFunction(next, next.FunctionByID(id))
+		if err != nil {
+			return nil, b.inUser(err, "function "+next.FunctionByID(id).Signature())
+		}
+		next.MoveFunction(caller)
+		st.Callers = append(st.Callers, caller)
+	}
+	for _, r := range b.FunctionUsers(changed) {
+		if r.Kind == catalog.Successor {
+			r = b.Catalog.ByID(r.Of)
+		}
+		follower, err := b.followRelation(next, r, changed)
+		if err != nil {
+			return nil, b.inUser(err, define.KindWord(r.Kind)+" "+parse.QuoteIdent(r.Name))
+		}
+		st.Followers = append(st.Followers, follower)
+	}
+	return st, nil
+}
+
+// inUser is an error about a definition that calls the replaced function.
+func (b *Binder) inUser(err error, user string) error {
+	e := *b.AsError(err)
+	e.Position, e.Detail = 0, "The function is called by "+user+"."
+	return &e
+}
+
+func (b *Binder) followFunction(cat *catalog.Catalog, old *catalog.Function) (
+	*catalog.Function, error,
+) {
+	st, err := b.rebind(cat, old.SQL, old.Options, func(sub *Binder) (statement.Statement, error) {
+		s := sub.Raw.Tree.(*ast.CreateFunctionStmt)
+		s.Replace = true
+		s.FuncName = ast.NewNodeList(ast.NewString(cat.SchemaName(old.Schema)), ast.NewString(old.Name))
+		return sub.CreateFunction(s)
+	})
+	if err != nil {
+		return nil, err
+	}
+	f := *old
+	f.Body = st.(*statement.CreateFunction).Function.Body
+	return &f, nil
+}
+
+func (b *Binder) followRelation(cat *catalog.Catalog, old *catalog.Relation, functions []uint32) (
+	*catalog.Relation, error,
+) {
+	switch old.Kind {
+	case catalog.View:
+		return nil, b.Unsupported(0, "replacing a function that a materialized view calls is",
+			"Its rows were computed by the old body. Create the function under another name, and use "+
+				"that in CREATE OR REPLACE MATERIALIZED VIEW.")
+	case catalog.Table, catalog.Stream:
+		return newBinder(b.Raw, cat, b.Options, b.Tidy).Expanded(old, functions)
+	}
+	st, err := b.rebind(cat, old.SQL, old.Options, func(sub *Binder) (statement.Statement, error) {
+		s := sub.Raw.Tree.(*ast.ViewStmt)
+		s.Replace, s.Aliases = true, ast.NewNodeList()
+		s.View = &ast.RangeVar{SchemaName: cat.SchemaName(old.Schema), RelName: old.Name}
+		for _, c := range old.Columns {
+			s.Aliases.Append(ast.NewString(c.Name))
+		}
+		return sub.CreatePlainView(s)
+	})
+	if err != nil {
+		return nil, err
+	}
+	r, now := *old, st.(*statement.CreatePlainView).Relation
+	r.Version, r.Plan, r.PlanHash, r.Uses = now.Version, now.Plan, now.PlanHash, now.Uses
+	return &r, nil
+}
+
+// rebind binds the text of a stored definition by a method, with the meanings that its names had.
+func (b *Binder) rebind(
+	cat *catalog.Catalog, text string, stored catalog.Options,
+	by func(*Binder) (statement.Statement, error),
+) (statement.Statement, error) {
+	raws, err := parse.ParseAs(text, parse.Newest, b.Meter)
+	if err != nil {
+		return nil, err
+	}
+	if len(raws) != 1 {
+		return nil, b.Errorf(0, scope.StateSyntax, "a stored definition is not one statement")
+	}
+	opts := b.Options
+	opts.ParamTypes, opts.Args, opts.Path = nil, nil, nil
+	opts.Settings = define.RecordedSettings(stored)
+	opts.Bindings, _ = stored.Bindings()
+	return bindBy(by, &raws[0], cat, opts, b.Tidy)
+}
