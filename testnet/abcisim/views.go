@@ -265,6 +265,14 @@ func (s *sim) sameRows(other *app.Snapshot) error {
 		if err != nil {
 			return err
 		}
+		for i, c := range def.Columns {
+			if c.Name != "weir_height" && c.Name != "weir_tx" {
+				continue
+			}
+			for _, r := range slices.Concat(a, b) { // where a version stands depends on the cut
+				r.Vals[i] = value.NullDatum
+			}
+		}
 		if diff := differ(b, a); diff != "" {
 			return fmt.Errorf("%s, cut into other blocks: %s", def.Name, diff)
 		}
