@@ -2,6 +2,7 @@ package sqldiff
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -54,14 +55,11 @@ func (n *node) String() string {
 	return b.String()
 }
 
-// find returns the text of the first node of a symbol, or "".
-func (n *node) find(symbol string) (found string) {
-	n.walk(func(c *node) {
-		if c.symbol == symbol && found == "" {
-			found = c.String()
-		}
-	})
-	return found
+// child returns the text of the child of a symbol.
+func (n *node) child(symbol string) string {
+	return n.children[slices.IndexFunc(n.children, func(c *node) bool {
+		return c.symbol == symbol
+	})].String()
 }
 
 // statement is a generated statement.
@@ -111,7 +109,12 @@ func (s statement) flags() (f flags) {
 
 // ambiguity is a query that has a row if the join of a write matches a row of its target twice.
 // PostgreSQL then uses any of the matches.
-func (s statement) ambiguity() string {
-	return fmt.Sprintf("SELECT FROM %s, %s WHERE %s GROUP BY w.ctid HAVING count(*) > 1",
-		s.root.find("@written"), s.root.find("sources"), s.root.find("match"))
+func (s statement) ambiguity() (query string) {
+	s.root.walk(func(n *node) {
+		if n.flags&joined != 0 {
+			query = fmt.Sprintf("SELECT FROM %s, %s WHERE %s GROUP BY w.ctid HAVING count(*) > 1",
+				n.child("@written"), n.child("sources"), n.child("match"))
+		}
+	})
+	return query
 }

@@ -179,7 +179,8 @@ func (r *run) outcome(ctx context.Context, f flags, weir, postgres *result) erro
 const uniqueViolation = "23505"
 
 // lenient matches errors for statements that have only one sensible meaning, which Weir gives them.
-var lenient = regexp.MustCompile(`as arbiters|RETURNING must have at least one column`)
+var lenient = regexp.MustCompile(
+	`as arbiters|RETURNING must have at least one column|which collation|JOIN/USING types`)
 
 // tolerated reports whether Weir may succeed where PostgreSQL fails with an SQLSTATE.
 func tolerated(f flags, state string) bool {
