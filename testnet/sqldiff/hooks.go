@@ -66,6 +66,7 @@ func init() {
 		"@csv":         func(g *generator, e *env) *node { return g.copyRows(e, true) },
 		"@tsv":         func(g *generator, e *env) *node { return g.copyRows(e, false) },
 		"@own":         (*generator).own,
+		"@retyped":     (*generator).retyped,
 		"@unique":      func(g *generator, e *env) *node { return g.oneOf(e.target.keys) },
 		"@constraint":  func(g *generator, e *env) *node { return g.oneOf(e.target.constraints) },
 

@@ -26,6 +26,7 @@ type column struct {
 	required bool // NOT NULL without a default
 	always   bool // GENERATED ALWAYS
 	draws    bool // its default comes from a sequence
+	rounded  bool // its default is fitted to a type modifier
 }
 
 const schemaQuery = `
@@ -36,6 +37,7 @@ SELECT relname, 0, relkind::text, '', 0::oid, '' FROM r
 UNION ALL SELECT relname, attnum, 'column', quote_ident(attname), atttypid,
   concat(CASE WHEN attnotnull AND NOT atthasdef AND attidentity = '' THEN 'r' END,
     CASE WHEN attidentity = 'a' OR attgenerated <> '' THEN 'a' END,
+    CASE WHEN atthasdef AND atttypmod <> -1 THEN 'm' END,
     CASE WHEN attidentity <> '' OR EXISTS (SELECT FROM pg_attrdef WHERE adrelid = attrelid
       AND adnum = attnum AND pg_get_expr(adbin, adrelid) LIKE '%nextval%') THEN 'd' END)
   FROM r JOIN pg_attribute ON attrelid = r.oid WHERE attnum > 0 AND NOT attisdropped
@@ -69,6 +71,7 @@ func readSchema(ctx context.Context, postgres *server) (*schema, error) {
 				r.columns = append(r.columns, column{
 					name: name, typ: t, required: strings.Contains(attributes, "r"),
 					always: strings.Contains(attributes, "a"), draws: strings.Contains(attributes, "d"),
+					rounded: strings.Contains(attributes, "m"),
 				})
 			}
 		case "key":

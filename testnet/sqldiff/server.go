@@ -59,7 +59,7 @@ func read(rd *pgconn.ResultReader) *result {
 	for _, f := range rd.FieldDescriptions() {
 		r.names = append(r.names, f.Name)
 		oid := min(f.DataTypeOID, oidFirstUser)
-		if oid == oidVarchar {
+		if oid == oidVarchar || oid == oidChar || oid == oidRegtype {
 			oid = oidText
 		}
 		r.oids = append(r.oids, oid)

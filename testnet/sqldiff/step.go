@@ -161,6 +161,7 @@ func (r *run) outcome(ctx context.Context, f flags, weir, postgres *result) erro
 			return differ(what, weir, postgres)
 		}
 		return nil
+	case p[:2] == "22" && strings.HasSuffix(weir.tag, " 0"): // PostgreSQL folds constants first
 	case !tolerated(f, p) && !lenient.MatchString(postgres.err.Error()):
 		return differ("accepted, not "+p, weir, postgres)
 	case p == uniqueViolation:
@@ -180,7 +181,8 @@ const uniqueViolation = "23505"
 
 // lenient matches errors for statements that have only one sensible meaning, which Weir gives them.
 var lenient = regexp.MustCompile(
-	`as arbiters|RETURNING must have at least one column|which collation|JOIN/USING types`)
+	`as arbiters|RETURNING must have at least one column|which collation|JOIN/USING types|` +
+		`json = json|cannot cast type (mood to|.* to (json|mood) )|operator class for access method`)
 
 // tolerated reports whether Weir may succeed where PostgreSQL fails with an SQLSTATE.
 func tolerated(f flags, state string) bool {

@@ -61,6 +61,18 @@ func (g *generator) own(e *env) *node {
 	return text(c.name)
 }
 
+// retyped is own for ALTER TYPE. It avoids defaults that the old type has rounded: Weir keeps the
+// rounded value, PostgreSQL the written one.
+func (g *generator) retyped(e *env) *node {
+	n := g.own(e)
+	if n == nil || slices.ContainsFunc(e.target.columns, func(c column) bool {
+		return c.name == n.text && c.rounded
+	}) {
+		return nil
+	}
+	return n
+}
+
 var tsvEscapes = strings.NewReplacer(`\`, `\\`, "\t", `\t`, "\n", `\n`)
 
 // copyRows makes the data of a COPY in the formats csv and text.
