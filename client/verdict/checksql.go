@@ -18,13 +18,17 @@ import (
 // earlier in the search path, and no function that a call could mean may be left out.
 //
 // Earlier releases bound the text without the features of version 3, and their proofs stay valid.
+// No such release serves a network of version 3, so there the old meaning of a text is a wrong one.
 func checkSQL(rep *verify.Report, want []byte) error {
 	err := checkSQLWith(rep, want, sql.AllFeatures())
-	if err != nil && checkSQLWith(rep, want, sql.Features{}) == nil {
+	if err != nil && rep.Protocol <= lastLegacyProtocol &&
+		checkSQLWith(rep, want, sql.Features{}) == nil {
 		return nil
 	}
 	return err
 }
+
+const lastLegacyProtocol = 2
 
 func checkSQLWith(rep *verify.Report, want []byte, features sql.Features) error {
 	q, err := bindText(rep, features)

@@ -65,6 +65,7 @@ type Report struct {
 	Height     int64      // of the state
 	HeaderHash comet.Hash
 	HeaderTime time.Time
+	Protocol   uint64 // the protocol version in that header
 	Relations  []*catalog.Relation
 	Views      []*catalog.Relation // plain views that the text names, with their queries
 	// Functions are all functions of the catalog that have one of the names Callable.

@@ -108,7 +108,7 @@ func (e *Evidence) header(root *comet.Root, opts *Options, rep *Report) (h proof
 		return h, refusal.New(refusal.Height, "header %d does not have the app hash of height %d",
 			own.Height, e.Height)
 	}
-	rep.HeaderHash, rep.HeaderTime = own.Hash(), headerTime(own.Time)
+	rep.HeaderHash, rep.HeaderTime, rep.Protocol = own.Hash(), headerTime(own.Time), own.VersionApp
 	rep.Genesis, rep.now, rep.long = e.GenesisHash, opts.Now, e.Chain.Long()
 	if err := opts.checkAge(rep.HeaderTime); err != nil {
 		return h, err
