@@ -164,7 +164,7 @@ func TestOlderNetworksRefuseWrongOrder(t *testing.T) {
 	expectAll(t, c,
 		"CREATE TYPE level AS ENUM ('low', 'mid', 'high')", "",
 		"CREATE TABLE t (id serial PRIMARY KEY, name text, level level DEFAULT 'low')", "",
-		insert+"('{z,a}'::text[]) RETURNING id", "0A000",
+		insert+"(ARRAY['z', 'a']) WHERE now() IS NOT NULL RETURNING id", "0A000",
 		insert+"('{a,z}'::text[]) RETURNING id, name", "1|a;2|z",
 		"WITH k AS (SELECT random() r) SELECT a.r = b.r FROM k a, k b", "0A000",
 		"WITH k AS (SELECT random() r) SELECT r < 1 FROM k", "t",
@@ -176,5 +176,7 @@ func TestOlderNetworksRefuseWrongOrder(t *testing.T) {
 		"CREATE STREAM s (x text)", "",
 		"INSERT INTO s SELECT unnest('{z,a}'::text[])", "",
 		"SELECT x FROM s ORDER BY weir_offset", "z;a",
+		"INSERT INTO t (name, level) SELECT * FROM unnest('{y,b}'::text[], '{mid,NULL}'::level[]) "+
+			"ON CONFLICT DO NOTHING RETURNING id, name", "3|y;4|b",
 	)
 }

@@ -99,7 +99,7 @@ func (s *session) body(ctx context.Context) (Write, error) {
 func (s *session) asked(
 	ctx context.Context, p *prepared, b *bound, args []value.Datum, out pgwire.RowWriter,
 ) (string, error) {
-	text, err := s.outgoing(p, b, args)
+	text, err := s.outgoing(ctx, p, b, args)
 	if err != nil {
 		return "", err
 	}

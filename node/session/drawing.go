@@ -62,7 +62,7 @@ func (s *session) drawing(
 	if b.stmt.Common().Sets || s.status == pgwire.TxBlock || !ok || s.block.Private() {
 		return s.statement(ctx, p, b, args, out)
 	}
-	text, err := s.outgoing(p, b, args)
+	text, err := s.outgoing(ctx, p, b, args)
 	if err != nil {
 		return "", err
 	}

@@ -1,6 +1,8 @@
 package session
 
 import (
+	"context"
+
 	"weir/node/pgcatalog"
 	"weir/node/session/buffer"
 	"weir/node/session/kind"
@@ -11,8 +13,13 @@ import (
 )
 
 // outgoing is the text of a prepared statement for validators, with the values of its parameters.
-func (s *session) outgoing(p *prepared, b *bound, args []value.Datum) (string, error) {
+func (s *session) outgoing(ctx context.Context, p *prepared, b *bound, args []value.Datum) (
+	string, error,
+) {
 	text, err := inlined(p, args)
+	if err == nil && s.misnumbers(ctx, b) {
+		text, err = s.asValues(ctx, b, text)
+	}
 	if err != nil {
 		return "", err
 	}

@@ -4,8 +4,11 @@ import (
 	"context"
 	"regexp"
 	"slices"
+	"strings"
 
+	"weir/node/pgcatalog/written"
 	"weir/node/pgwire"
+	"weir/node/session/refusal"
 	"weir/node/session/shape"
 	"weir/stream/catalog"
 	"weir/stream/expr"
@@ -47,7 +50,7 @@ func (b *bound) withoutRowOrder(raw *shape.Raw, o sql.Options) error {
 			b.stmt, err = raw.Bind(cat, o)
 			return err
 		}
-		if st.Draws && st.Returning != nil && len(st.Parts)+len(plan.Inputs(st.Source)) == 0 {
+		if st.Draws && len(st.Parts)+len(plan.Inputs(st.Source)) == 0 {
 			ordered := o
 			ordered.RowOrder = true
 			if again, err := raw.Bind(cat, ordered); err == nil {
@@ -74,30 +77,70 @@ func (b *bound) withoutRowOrder(raw *shape.Raw, o sql.Options) error {
 	return nil
 }
 
-// checkInsertOrder refuses an INSERT ... RETURNING of constant rows that validators would number in
-// another order than the written one: the client would match the keys with the wrong rows.
-func (s *session) checkInsertOrder(ctx context.Context, b *bound) error {
+// misnumbers reports whether validators would number the constant rows of an INSERT in another
+// order than the written one: the client would match the keys with the wrong rows.
+func (s *session) misnumbers(ctx context.Context, b *bound) bool {
 	st, ok := b.stmt.(*sql.Insert)
 	if !ok || b.ordered == nil {
-		return nil
+		return false
 	}
 	var rows [2][][]value.Datum
 	for i, p := range []plan.Node{st.Source, b.ordered} {
 		a, err := s.Queries.Answer(ctx, b.state, withoutDraws(p))
 		if err != nil {
-			return nil //nolint:nilerr // the statement itself reports what fails
+			return false // the statement itself reports what fails
 		}
 		for _, r := range a.Rows().Rows {
 			rows[i] = append(rows[i], r[:len(a.Visible)])
 		}
 		a.Free()
 	}
-	if slices.EqualFunc(rows[0], rows[1], sameRow) {
-		return nil
-	}
-	return needsVersion3("numbering the rows of this INSERT in their written order",
-		"Use INSERT ... VALUES, or add WITH ORDINALITY and ORDER BY its number.")
+	return !slices.EqualFunc(rows[0], rows[1], sameRow)
 }
+
+// asValues replaces the constant query of an INSERT by its rows: VALUES keeps its order on every
+// version. If the query is volatile it has to stay, which is refused if the client gets the keys.
+func (s *session) asValues(ctx context.Context, b *bound, text string) (string, error) {
+	var query *sql.Select
+	lo, hi, ok := sql.InsertSource(text)
+	if ok {
+		source, _ := s.bindText(b.state, text[lo:hi])
+		query, _ = source.(*sql.Select)
+	}
+	switch {
+	case query != nil && !query.Draws && !query.Now:
+	case sql.Returns(b.stmt) == nil:
+		return text, nil
+	default:
+		return "", needsVersion3("numbering the rows of this INSERT in their written order",
+			"Use INSERT ... VALUES, or add WITH ORDINALITY and ORDER BY its number.")
+	}
+	a, err := s.Queries.Answer(ctx, b.state, query.Plan)
+	if err != nil {
+		return "", refusal.OfQuery(err)
+	}
+	defer a.Free()
+	tuples := make([]string, 0, a.Len())
+	for _, r := range a.Rows().Rows {
+		literals := make([]string, len(query.Columns))
+		for i, c := range query.Columns {
+			literals[i] = written.Literal(r[i], c.Type.Loose())
+			if c.Type.Kind == value.Text { // also an enum or json: the column gives the type
+				literals[i] = strings.TrimSuffix(literals[i], "::"+c.Type.Loose().String())
+			}
+		}
+		tuples = append(tuples, "("+strings.Join(literals, ", ")+")")
+	}
+	values := text[:lo] + "VALUES " + strings.Join(tuples, ", ") + text[hi:]
+	if len(values) > maxRewritten && sql.Returns(b.stmt) == nil {
+		return text, nil
+	}
+	return values, nil
+}
+
+// maxRewritten keeps an INSERT whose keys nobody reads, such as one from generate_series, well
+// below the size of a statement.
+const maxRewritten = 64 << 10
 
 func sameRow(x, y []value.Datum) bool {
 	return slices.EqualFunc(x, y, func(a, b value.Datum) bool {

@@ -269,13 +269,10 @@ func (s *session) statement(
 			Message: "SET CONSTRAINTS can only be used in transaction blocks",
 		})
 	}
-	if err := s.checkInsertOrder(ctx, b); err != nil {
-		return "", err
-	}
 	if err := warnOfIntervals(b, out); err != nil {
 		return "", err
 	}
-	text, err := s.outgoing(p, b, args)
+	text, err := s.outgoing(ctx, p, b, args)
 	if err != nil {
 		return "", err
 	}

@@ -159,7 +159,7 @@ func (m *message) put(ctx context.Context, b *bound, p *prepared, args []value.D
 			}
 		}
 	} else {
-		text, err := m.s.outgoing(p, b, args)
+		text, err := m.s.outgoing(ctx, p, b, args)
 		if err != nil {
 			return err
 		}

@@ -223,6 +223,9 @@ func Inline(text string, literals []string) (string, error) {
 	return parse.Inline(text, literals)
 }
 
+// InsertSource finds the query of a text that is INSERT ... SELECT: text[lo:hi].
+func InsertSource(text string) (lo, hi int, ok bool) { return parse.InsertSource(text) }
+
 // Skipping finds the first subquery with SKIP LOCKED in a text: text[lo:hi].
 func Skipping(text string) (lo, hi int, ok bool) { return parse.Skipping(text) }
 
