@@ -1,6 +1,7 @@
 package sqldiff
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -58,11 +59,7 @@ func read(rd *pgconn.ResultReader) *result {
 	r := &result{}
 	for _, f := range rd.FieldDescriptions() {
 		r.names = append(r.names, f.Name)
-		oid := min(f.DataTypeOID, oidFirstUser)
-		if oid == oidVarchar || oid == oidChar || oid == oidRegtype {
-			oid = oidText
-		}
-		r.oids = append(r.oids, oid)
+		r.oids = append(r.oids, f.DataTypeOID)
 	}
 	for rd.NextRow() {
 		row := make([]string, len(rd.Values()))
@@ -130,12 +127,22 @@ func compare(a, b *result, inOrder bool) string {
 	case !slices.EqualFunc(a.rows, b.rows, func(x, y []string) bool { return sameRow(b.oids, x, y) }):
 		dropCommonRows(a, b)
 		return "rows"
-	case !slices.Equal(a.oids, b.oids):
+	case !slices.EqualFunc(a.oids, b.oids, sameType):
 		return "column types"
 	case strings.Replace(a.tag, "MATERIALIZED ", "", 1) != b.tag:
 		return "command tag"
 	}
 	return ""
+}
+
+// readAs maps types to one that drivers read in the same way: varchar, char and regtype to text,
+// and so their arrays.
+var readAs = map[uint32]uint32{1042: 25, 1043: 25, 2206: 25, 1014: 1009, 1015: 1009}
+
+// sameType passes over user types, whose numbers differ.
+func sameType(weir, postgres uint32) bool {
+	return postgres >= oidFirstUser ||
+		cmp.Or(readAs[weir], weir) == cmp.Or(readAs[postgres], postgres)
 }
 
 // dropCommonRows makes both results begin at the first row that differs.

@@ -14,8 +14,6 @@ type sqlType struct {
 
 const (
 	oidFloat4, oidFloat8, oidNumeric = 700, 701, 1700
-	oidText, oidChar, oidVarchar     = 25, 1042, 1043
-	oidRegtype                       = 2206
 	oidFirstUser                     = 16384
 )
 
