@@ -6,26 +6,20 @@ import "github.com/multigres/multigres/go/common/parser/ast"
 func (l *locator) statement(n ast.Node) bool {
 	switch s := n.(type) {
 	case *ast.InsertStmt:
-		if s.WithClause != nil {
-			l.node(s.WithClause)
-		}
+		l.node(s.WithClause)
 		l.node(s.Relation)
 		l.list(s.Cols)
 		l.node(s.SelectStmt)
 		l.rest(s.OnConflictClause, s.ReturningList)
 	case *ast.UpdateStmt:
-		if l.all && s.WithClause != nil {
-			l.node(s.WithClause)
-		}
+		l.leading(s.WithClause)
 		l.node(s.Relation)
 		l.assignments(s.TargetList)
 		l.list(s.FromClause)
 		l.node(s.WhereClause)
 		l.rest(nil, s.ReturningList)
 	case *ast.DeleteStmt:
-		if l.all && s.WithClause != nil {
-			l.node(s.WithClause)
-		}
+		l.leading(s.WithClause)
 		l.node(s.Relation)
 		l.list(s.UsingClause)
 		l.node(s.WhereClause)
