@@ -120,9 +120,7 @@ func followCalendar(t *testing.T, session string) {
 	for i, q := range queries {
 		x.must(session + fmt.Sprintf("CREATE MATERIALIZED VIEW v%d AS %s", i, q))
 	}
-	for strings.Contains(x.status(), "backfilling") {
-		x.block(nil)
-	}
+	x.awaitFills()
 	x.known = true // queries with now() have no proof
 	for _, boundary := range []string{
 		"2026-01-04 15:00", "2026-01-04 23:00", "2026-01-05 00:00", "2026-01-31 15:00",

@@ -120,6 +120,15 @@ func (c closingView) expect(rows []arrival, watermark time.Time) (string, uint64
 	return out.String(), missed
 }
 
+// awaitFills makes blocks until all views are filled, and then compares them with the oracle.
+func (x *script) awaitFills() {
+	for x.known = true; strings.Contains(x.status(), "backfilling"); {
+		x.block(nil)
+	}
+	x.known = false
+	x.block(nil)
+}
+
 // A window has exactly the rows that arrived before it closed, in a view that was always there and
 // in one that is created afterwards, however the transactions are divided into blocks.
 func TestRowIsLeftOutOnlyOfClosedWindows(t *testing.T) {
@@ -170,12 +179,7 @@ func TestRowIsLeftOutOnlyOfClosedWindows(t *testing.T) {
 		}
 	}
 	create("later")
-	filled := func() bool { return !strings.Contains(x.status(), "backfilling") }
-	for x.known = true; !filled(); { // the oracle is asked once, at the end
-		x.block(nil)
-	}
-	x.known = false
-	x.block(nil)
+	x.awaitFills()
 	snap := x.nodes[0].app.Snapshot()
 	for i, c := range views {
 		want, missed := c.expect(rows, watermark)
