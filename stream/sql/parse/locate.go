@@ -26,8 +26,8 @@ func locate(n ast.Node, toks []token, meter *cost.Meter) {
 	l.node(n)
 }
 
-// LocateAll also gives places to the expressions of ON CONFLICT, RETURNING and the WITH of an UPDATE
-// or DELETE. Parse leaves them out, and blocks depend on that.
+// LocateAll also gives places to the expressions of ON CONFLICT, RETURNING and the WITH of an
+// UPDATE or DELETE. Parse leaves them out, and blocks depend on that.
 func (r *Raw) LocateAll() {
 	if toks, err := lex(r.source[:r.Offset+len(r.Text)]); err == nil && r.Offset == 0 {
 		(&locator{toks: toks, all: true}).node(r.Tree)
