@@ -111,6 +111,10 @@ func TestViewTextFollowsRenames(t *testing.T) {
 				n.run("DROP VIEW v16", "DROP MATERIALIZED VIEW m16")
 				views = slices.DeleteFunc(views, func(v string) bool { return v[1:] == "16" })
 			}
+			if rules.For(version).CompleteViews {
+				n.expect("SELECT pg_get_functiondef(oid) ~ 'other.four.*double_it[(]double_it' "+
+					"FROM pg_proc WHERE proname = 'four'", "t")
+			}
 			restored := n.restored(version)
 			restored.refuses("BEGIN; INSERT INTO price VALUES (1); REFRESH MATERIALIZED VIEW m0", "25001",
 				"when it commits")
@@ -183,6 +187,8 @@ func TestDefinitionsFollowReplacedFunction(t *testing.T) {
 		"CREATE VIEW above AS SELECT sum(vat) + vat(1) AS s FROM taxes",
 		"ALTER TABLE sale RENAME net TO n", "ALTER TABLE sale ADD net int DEFAULT vat(2)",
 		"ALTER TABLE sale RENAME CONSTRAINT small TO tiny", "ALTER VIEW taxes RENAME gross TO total",
+		"CREATE TABLE copy (LIKE sale INCLUDING ALL)", replace("x * 8"),
+		"INSERT INTO copy (id) VALUES (6) RETURNING *", "DROP TABLE copy",
 		replace("x * 7"), "TABLE taxes", "TABLE above", "SELECT gross(1)",
 		"INSERT INTO sale (id) VALUES (6)", "INSERT INTO sale (id) VALUES (15)", all,
 		"ALTER TABLE sale ALTER n SET DEFAULT 7", "ALTER FUNCTION vat RENAME TO tax",

@@ -176,6 +176,11 @@ func (t *tables) aboutCatalog() (out []*catalog.Function) {
 		}
 	}
 	cat := along(t.Catalog(), t.Path)
+	for _, f := range t.Catalog().Functions("") {
+		if statements[strconv.Itoa(int(f.ID))] = f.SQL; strings.Contains(t.Text, "functiondef") {
+			statements[strconv.Itoa(int(f.ID))] = deparse.Function(f, cat)
+		}
+	}
 	t.eachConstraint(func(c constraint) { checks[digitsOf(c.id)] = c.text(cat) })
 	part := call("||", call("||", cast(id, text), textOf(":")), cast(argument(1, small), text))
 	add("pg_get_serial_sequence", t.serialSequence(), text, text)
@@ -194,11 +199,6 @@ func (t *tables) aboutCatalog() (out []*catalog.Function) {
 	}, number, small, truth)
 	add("pg_get_constraintdef", lookup(checks, id), number)
 	add("pg_get_constraintdef", lookup(checks, id), number, truth)
-	for _, f := range t.Catalog().Functions("") {
-		if statements[strconv.Itoa(int(f.ID))] = f.SQL; strings.Contains(t.Text, "functiondef") {
-			statements[strconv.Itoa(int(f.ID))] = deparse.Function(f, cat)
-		}
-	}
 	arguments, results := t.signatures()
 	taken, given := lookup(arguments, id), lookup(results, id)
 	taken = either(taken, call("->>", builtin().arguments, cast(id, text)))

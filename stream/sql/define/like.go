@@ -65,6 +65,7 @@ func (b *Binder) like(n *ast.TableLikeClause, r *catalog.Relation, out *tableSha
 	}
 	b.Times(4, func() { b.PayDefinition(src) })
 	b.likeChecks(src, r, to, has(ast.CREATE_TABLE_LIKE_CONSTRAINTS))
+	b.likeTemplates(src, r, to, has)
 	if has(ast.CREATE_TABLE_LIKE_INDEXES) {
 		return b.likeIndexes(n, src, r, to, out)
 	}

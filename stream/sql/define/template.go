@@ -61,6 +61,39 @@ func RenameTemplate(r *catalog.Relation, old, name string) {
 	r.Options = r.Options.With(checkOption+name, r.Options.Get(checkOption+old))
 }
 
+// likeTemplates notes the templates of the expressions that LIKE has copied from src to r. to maps
+// the numbers of their columns.
+func (b *Binder) likeTemplates(
+	src, r *catalog.Relation, to map[int]int, has func(ast.TableLikeOption) bool,
+) {
+	decode := func(code []byte) expr.Expr {
+		return expr.Remap(b.StoredExpr(code), func(i int) int {
+			if i >= scope.FirstPlaceholder {
+				return i
+			}
+			return to[i]
+		})
+	}
+	for _, o := range src.Options {
+		if !isTemplate(o) {
+			continue
+		}
+		t := decodeTemplate(o.Value, decode)
+		copied := false
+		if k := checkFor(src, o.Name); k != nil {
+			t.Check, t.Name = true, k.Name
+			copied = has(ast.CREATE_TABLE_LIKE_CONSTRAINTS) && checkFor(r, o.Name) != nil
+		} else if c := columnFor(src, o.Name); c != nil {
+			t.Name = c.Name
+			copied = c.Computed && has(ast.CREATE_TABLE_LIKE_GENERATED) ||
+				!c.Computed && has(ast.CREATE_TABLE_LIKE_DEFAULTS)
+		}
+		if copied {
+			b.Templates = append(b.Templates, *t)
+		}
+	}
+}
+
 // keepTemplates stores the templates that were noted for a relation, and drops those that lapsed.
 func (b *Binder) keepTemplates(r *catalog.Relation) {
 	for _, t := range b.Templates {
