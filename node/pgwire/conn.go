@@ -19,6 +19,8 @@ import (
 
 // conn serves one client.
 type conn struct {
+	onError func() // see Connection.OnError; may be nil
+
 	server   *Server
 	net      net.Conn
 	in       *ahead.Reader
@@ -261,6 +263,9 @@ func (c *conn) report(err error) error {
 	}
 	if err := c.over(); err != nil {
 		return err
+	}
+	if c.onError != nil {
+		c.onError()
 	}
 	e := wireError(err)
 	if e.SQLState == stateInternal {

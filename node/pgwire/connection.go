@@ -22,6 +22,14 @@ func ConnectionOf(ctx context.Context) *Connection {
 	return c
 }
 
+// OnError registers what happens when the client is sent an error. The wire has errors that no
+// statement sees, such as a parameter that does not parse, and they too abort a transaction.
+func (n *Connection) OnError(f func()) {
+	if n != nil {
+		n.c.onError = f
+	}
+}
+
 // Statement returns the prepared statement of a name.
 func (n *Connection) Statement(name string) (Prepared, error) {
 	if n == nil {

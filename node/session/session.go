@@ -82,6 +82,7 @@ func (n *Sessions) NewSession(ctx context.Context, p pgwire.StartupParams) (pgwi
 	s.block = block.New(s, s.role, s.pid, &n.Queries, &n.Locks, &n.Blocks)
 	s.client.Reports(func(name string) string { return s.vars[name] })
 	s.client.Formats(s.vars.Formats)
+	s.client.OnError(s.fail)
 	s.client.Times(func() time.Duration { return s.vars.Duration(settings.StatementTimeout) })
 	s.does = n.Activity.Connected(p)
 	s.opened()
