@@ -52,7 +52,7 @@ func (v Vars) Checked(name, text string) (string, error) {
 	if values == nil {
 		return text, nil
 	}
-	word := strings.NewReplacer("-", "", "_", "").Replace(strings.ToLower(text))
+	word := strings.NewReplacer("-", "", "_", "", "'", "").Replace(strings.ToLower(text))
 	if on, ok := Switches[word]; ok {
 		word, text = OnOff[on], OnOff[on]
 	}
