@@ -34,6 +34,10 @@ func (b *bound) withoutRowOrder(raw *shape.Raw, o sql.Options) error {
 		return needsVersion3("reading a WITH query with volatile functions more than once",
 			"Store its rows in a temporary table first, or return them from an INSERT in WITH.")
 	}
+	if b.stmt.Common().RoundsKey {
+		return needsVersion3("comparing a primary key with a value that its type would round",
+			"No row can match. Round the value, or cast it to the type of the key.")
+	}
 	if raw.LosesClauses() && (!o.RowOrder || b.stmt.Common().Draws) {
 		return needsVersion3("a clause after a query in parentheses that has ORDER BY or LIMIT",
 			"Remove the parentheses.")

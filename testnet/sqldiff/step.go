@@ -182,7 +182,8 @@ const uniqueViolation = "23505"
 // lenient matches errors for statements that have only one sensible meaning, which Weir gives them.
 var lenient = regexp.MustCompile(
 	`as arbiters|RETURNING must have at least one column|which collation|JOIN/USING types|` +
-		`json = json|cannot cast type (mood to|.* to (json|mood) )|operator class for access method`)
+		`json = json|cannot cast type ((json|mood) to|.* to (json|mood) )|operator class for access|` +
+		`default for column .* cannot be cast`)
 
 // tolerated reports whether Weir may succeed where PostgreSQL fails with an SQLSTATE.
 func tolerated(f flags, state string) bool {

@@ -87,7 +87,7 @@ func bindBy(
 	info.Draws, info.Sets, info.Numbered = b.Draws, b.Sets, b.Numbered
 	info.AtCommit, info.Rereads, info.RanksEnums = b.AtCommit, b.Rereads, b.RanksEnums
 	info.Settings, info.SettingUses = b.Options.Settings, b.SettingUses
-	info.Collates = b.Collates()
+	info.Collates, info.RoundsKey = b.Collates(), b.RoundsKey
 	info.Recalls, info.Parts = b.Recalls, b.Parts
 	if _, ok := st.(*statement.Select); ok && len(b.Parts) > 0 {
 		info.Draws, info.Sets = true, true

@@ -164,6 +164,7 @@ type tableShape struct {
 	computed []columnDefault // GENERATED ALWAYS AS ... STORED
 	key      []int
 	keyAt    int
+	likes    int              // how many LIKE clauses have been bound
 	indexes  []*catalog.Index // of a table that LIKE names
 	keyName  string           // that PRIMARY KEY gives itself
 	declared []declared       // UNIQUE and REFERENCES

@@ -23,7 +23,8 @@ func (b *Binder) like(n *ast.TableLikeClause, r *catalog.Relation, out *tableSha
 	if err != nil {
 		return err
 	}
-	options := b.likeOptions(n)
+	options := b.likeOptions(n, out.likes)
+	out.likes++
 	has := func(o ast.TableLikeOption) bool { return options&(o|ast.CREATE_TABLE_LIKE_ALL) != 0 }
 	strict := b.Options.StrictStatements
 	to := map[int]int{}
@@ -81,11 +82,11 @@ var likeWords = map[string]ast.TableLikeOption{
 
 // likeOptions reads INCLUDING and EXCLUDING from the text. The grammar has a separate bit for ALL,
 // so it loses what is excluded after it.
-func (b *Binder) likeOptions(n *ast.TableLikeClause) (options ast.TableLikeOption) {
+func (b *Binder) likeOptions(n *ast.TableLikeClause, index int) (options ast.TableLikeOption) {
 	if !b.Options.StrictStatements {
 		return n.Options
 	}
-	words := b.Raw.WordsFrom(n.Relation.Location(), b.Meter)
+	words := b.Raw.LikeWords(index, b.Meter)
 	for i := 1; i < len(words); i++ {
 		switch words[i-1] {
 		case "including":

@@ -142,16 +142,23 @@ func readOnly(n ast.Node) bool {
 	return false
 }
 
-// WordsFrom returns the keywords from an offset to the end of the list item that it is in. It is
-// for options that the grammar reads wrongly.
-func (r *Raw) WordsFrom(at int, meter *cost.Meter) (words []string) {
-	toks, _ := lexWithin(r.Text[min(max(at-r.Offset, 0), len(r.Text)):], anySize, meter)
-	for _, t := range toks {
-		if t.punct(',') || t.punct(')') {
-			break
-		}
-		if t.keyword && !t.quoted {
+// LikeWords returns the keywords of the n-th LIKE in the column list of a CREATE TABLE, from 0.
+func (r *Raw) LikeWords(n int, meter *cost.Meter) (words []string) {
+	toks, _ := lexWithin(r.Text, anySize, meter)
+	depth, inside := 0, false
+	for i, t := range toks {
+		switch {
+		case inside && (t.punct(',') || t.punct(')')):
+			return words
+		case inside && t.keyword && !t.quoted:
 			words = append(words, t.str)
+		case t.punct('('):
+			depth++
+		case t.punct(')'):
+			depth--
+		case depth == 1 && t.is("like") && (toks[i-1].punct('(') || toks[i-1].punct(',')):
+			inside = n == 0
+			n--
 		}
 	}
 	return words

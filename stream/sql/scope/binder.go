@@ -61,11 +61,12 @@ const (
 type Binder struct {
 	*cost.Meter // of Options
 
-	Raw     *parse.Raw
-	Catalog *catalog.Catalog
-	Options statement.Options
-	Params  []value.Type
-	Notices []statement.Notice
+	Raw       *parse.Raw
+	Catalog   *catalog.Catalog
+	Options   statement.Options
+	Params    []value.Type
+	Notices   []statement.Notice
+	RoundsKey bool // see statement.Info
 	// Consumed has the offsets of the streaming clauses of Raw that have been bound.
 	Consumed map[int]bool
 

@@ -384,6 +384,10 @@ func (b *Binder) Unify(list []Scalar, at int) ([]expr.Expr, value.Type, error) {
 	if err != nil {
 		return nil, t, b.At(at, err)
 	}
+	if b.Options.ExactValues && (t.Kind == value.Numeric || t.Elem == value.Numeric) &&
+		slices.ContainsFunc(list, isUntypedValue) {
+		t.Precision, t.Scale = 0, 0 // a literal may have more digits
+	}
 	out := make([]expr.Expr, len(list))
 	for i, s := range list {
 		if out[i], err = b.Implicit(s, t); err != nil {
@@ -391,6 +395,12 @@ func (b *Binder) Unify(list []Scalar, at int) ([]expr.Expr, value.Type, error) {
 		}
 	}
 	return out, t, nil
+}
+
+// isUntypedValue reports whether s is a parameter or a literal without a type, other than NULL.
+func isUntypedValue(s Scalar) bool {
+	c, ok := s.Expr.(expr.Const)
+	return s.Untyped() && (s.Param > 0 || ok && !c.D.IsNull())
 }
 
 // Repeat accounts for an operand that a rewriting uses again.

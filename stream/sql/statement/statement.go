@@ -38,6 +38,8 @@ type Info struct {
 	// Rereads: it reads a WITH query with volatile functions more than once. RanksEnums: it orders
 	// enums in a way that needs the feature EnumOrder. Sessions on older networks refuse both.
 	Rereads, RanksEnums bool
+	// RoundsKey: it compares the primary key with a value that the key's type would round.
+	RoundsKey bool
 	// Collates: it has the collation of a language, so it cannot be proven.
 	Collates bool
 	// Parts are the statements in WITH that change data, in written order.

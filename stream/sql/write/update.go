@@ -175,7 +175,12 @@ func (b *Binder) byKey(
 			other = append(other, c)
 			continue
 		}
-		if key[i], err = b.Assign(scope.Scalar{Expr: v, At: at}, r.Columns[col].Type); err != nil {
+		t := r.Columns[col].Type
+		key[i], err = b.Assign(scope.Scalar{Expr: v, At: at}, t)
+		if b.Options.StrictStatements {
+			key[i], exact, err = b.strictKey(v, key[i], t, exact, err)
+		}
+		if err != nil {
 			return nil, nil, err
 		}
 		if !exact { // 1.5 is no integer key, though it rounds to one
@@ -194,6 +199,32 @@ func (b *Binder) byKey(
 		rest = scope.AllOf(other)
 	}
 	return key, rest, nil
+}
+
+// strictKey checks the conversion of a compared value v to the key type t, which gave key or err. A
+// constant that the type cannot hold matches no row. A type modifier may round the value, so the
+// comparison must then be checked again: 1.54 is no key of numeric(4, 1).
+func (b *Binder) strictKey(v, key expr.Expr, t value.Type, exact bool, err error) (
+	expr.Expr, bool, error,
+) {
+	given, constant := b.ConstantOf(v)
+	modified := t != value.Of(t.Kind) && !t.Read() && t != v.Type()
+	if !constant {
+		return key, exact && !modified, err
+	}
+	var stored value.Datum
+	if err == nil {
+		stored, constant = b.ConstantOf(key)
+	}
+	if err != nil || !constant {
+		return expr.Const{T: t}, true, nil
+	}
+	if exact && modified && stored.Kind == given.Kind &&
+		value.CompareNulls(stored, given, false) != 0 {
+		b.RoundsKey = true
+		return key, false, nil
+	}
+	return key, exact, nil
 }
 
 // keyEquality reads column = constant, with the column cast or not. exact: not.
