@@ -2,6 +2,7 @@ package define
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -58,12 +59,15 @@ func (b *Binder) Drop(s *ast.DropStmt) (statement.Statement, error) {
 			drop[r.ID] = r
 		}
 		if r != nil && st.Kind == catalog.Numbers {
-			if err := b.Sequences().Unused(r); err != nil {
+			if err := b.Sequences().Unused(r, nil); err != nil {
 				return nil, err
 			}
 		}
 	}
 	if err := b.dropDependents(drop, s.Behavior == ast.DropCascade); err != nil {
+		return nil, err
+	}
+	if err := b.sequencesUnused(drop); err != nil {
 		return nil, err
 	}
 	all, _ := b.Catalog.InOrder()
@@ -73,6 +77,22 @@ func (b *Binder) Drop(s *ast.DropStmt) (statement.Statement, error) {
 		}
 	}
 	return st, nil
+}
+
+// sequencesUnused refuses to drop a table whose sequence another table still draws from, as one
+// made with LIKE ... INCLUDING DEFAULTS does.
+func (b *Binder) sequencesUnused(drop map[uint32]*catalog.Relation) error {
+	if !b.Options.StrictStatements {
+		return nil
+	}
+	for _, id := range slices.Sorted(maps.Keys(drop)) {
+		for _, seq := range b.Catalog.Owned(id) {
+			if err := b.Sequences().Unused(seq, drop); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
 }
 
 // droppedName reads one name of a DROP, and where it is looked up; nil: in a schema that does not

@@ -204,9 +204,10 @@ func (b *Binder) enumOperands(op string, args []Scalar) ([]Scalar, error) {
 // that keys and indexes serve it.
 func (b *Binder) enumOperand(op string, s Scalar, t value.Type) (Scalar, error) {
 	typed, err := b.asEnum(s, t)
-	switch have := typed.Type(); {
-	case err != nil:
+	if err != nil {
 		return s, err
+	}
+	switch have := typed.Type(); {
 	case !holdsText(have, t):
 		return s, b.Errorf(s.At, "42883", "operator does not exist: %s %s %s", b.TypeText(t), op,
 			b.TypeText(have))

@@ -80,11 +80,14 @@ func (b Binder) Alter(s *ast.AlterSeqStmt) (statement.Statement, error) {
 	return &statement.AlterSequence{Relation: &next, Restart: given.restart}, nil
 }
 
-// Unused refuses to drop a sequence that a default draws from.
-func (b Binder) Unused(seq *catalog.Relation) error {
+// Unused refuses to drop a sequence that a default draws from, other than in tables that go too.
+func (b Binder) Unused(seq *catalog.Relation, gone map[uint32]*catalog.Relation) error {
 	for _, r := range b.Catalog.All() {
+		if gone != nil {
+			b.Pay(len(r.Columns))
+		}
 		for _, c := range r.Columns {
-			if !DrawsFrom(c, seq.ID) {
+			if gone[r.ID] != nil || !DrawsFrom(c, seq.ID) {
 				continue
 			}
 			if c.Identity != part.NoIdentity {

@@ -1,0 +1,1 @@
+SELECT 1 FROM (SELECT array_agg('ok'::mood) y) s WHERE y <> 'ok'
