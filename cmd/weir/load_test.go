@@ -28,15 +28,14 @@ func TestLoadCountsLateAndRejectedRows(t *testing.T) {
 		if status != exitDone {
 			t.Fatal(out)
 		}
-		// Each batch moves the watermark for the one behind it.
+		// The batches of one file do not make each other late.
 		load := []string{
 			"load", "readings", file, "--node", o.node, "--home", o.home, "--batch", "3", "--close",
 		}
 		status, out = o.weir(load...)
 		if status != exitFailed || !strings.Contains(out, "5 rows committed") ||
-			!strings.Contains(out, "; 1 rejected: 1 CHECK (see readings_rejected)\n"+
-				"2 rows are late: windows that have closed leave them out (see readings_late)\n") ||
-			strings.Contains(out, "has only begun") {
+			!strings.Contains(out, "; 1 rejected: 1 CHECK (see readings_rejected)\n") ||
+			strings.Contains(out, "late") || strings.Contains(out, "has only begun") {
 			t.Errorf("exit status %d: %s", status, out)
 		}
 		if status, out = o.weir(load...); status != exitDone ||

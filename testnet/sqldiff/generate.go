@@ -8,11 +8,12 @@ import (
 
 // generator makes the statements of one program.
 type generator struct {
-	grammar grammar
-	rand    *rand.Rand
-	schema  *schema
-	names   int           // how many names have been made
-	used    []*production // by the current statement
+	grammar   grammar
+	rand      *rand.Rand
+	schema    *schema
+	referring map[string]bool // columns that have been given a foreign key
+	names     int             // how many names have been made
+	used      []*production   // by the current statement
 }
 
 // env is the context of an expansion. A production works on a copy, so a hook that changes it
@@ -22,6 +23,7 @@ type env struct {
 	wanted []column  // the columns that a query must yield
 	scope  *scope    // shared with enclosing productions until a hook opens a new one
 	target *relation // the table that the statement changes
+	column string    // of the target, that was named last
 	depth  int       // of expressions
 	levels int       // of rules
 }

@@ -67,6 +67,7 @@ func init() {
 		"@tsv":         func(g *generator, e *env) *node { return g.copyRows(e, false) },
 		"@own":         (*generator).own,
 		"@retyped":     (*generator).retyped,
+		"@unkeyed":     (*generator).unkeyed,
 		"@unique":      func(g *generator, e *env) *node { return g.oneOf(e.target.keys) },
 		"@constraint":  func(g *generator, e *env) *node { return g.oneOf(e.target.constraints) },
 
@@ -94,7 +95,11 @@ func (g *generator) oneOf(texts []string) *node {
 	return text(pick(g, texts))
 }
 
-func (g *generator) anyType() *sqlType { return types[g.choose(g.grammar["type"]).text] }
+func (g *generator) anyType() *sqlType {
+	p := g.choose(g.grammar["type"])
+	g.used = append(g.used, p)
+	return types[p.text]
+}
 
 // keyType picks a comparable type, mostly that of a column in scope.
 func (g *generator) keyType(e *env) *sqlType {

@@ -158,7 +158,8 @@ const maxDigits = 38
 // sameRow allows for the last digits of floats, and for the digits that a numeric cannot hold.
 func sameRow(oids []uint32, a, b []string) bool {
 	for i := range a {
-		if a[i] == b[i] {
+		// A result that mixes char(n) and text is padded only in PostgreSQL.
+		if a[i] == b[i] || oids[i] == oidChar && a[i] == strings.TrimRight(b[i], " ") {
 			continue
 		}
 		tolerance := 1e-11

@@ -27,7 +27,10 @@ func differ(kind string, weir, postgres *result) *Difference {
 	return &Difference{Kind: kind, Weir: weir.String(), Postgres: postgres.String()}
 }
 
-// errDiverged ends a program whose states may differ for a harmless reason.
+// maxRows ends a program whose joins would take long.
+const maxRows = 150
+
+// errDiverged ends a program whose states may differ for a harmless reason, or are too large.
 var errDiverged = errors.New("the states have diverged")
 
 // run is one execution of a program on both systems.
@@ -55,6 +58,7 @@ func (r *run) begin(ctx context.Context) error {
 	for _, sql := range []string{
 		"ROLLBACK", "RESET ALL; SET search_path = p", "DROP SCHEMA IF EXISTS p CASCADE",
 		"CREATE SCHEMA p", "CREATE TYPE mood AS ENUM ('sad', 'ok', 'happy', 'ecstatic')",
+		"CREATE FUNCTION f(x int) RETURNS int LANGUAGE sql IMMUTABLE RETURN x",
 	} {
 		if err := r.both(ctx, sql); err != nil {
 			return fmt.Errorf("%s: %w", sql, err)
@@ -74,6 +78,9 @@ func (r *run) step(ctx context.Context, s statement) (accepted bool, err error) 
 	forPostgres := req
 	forPostgres.sql = strings.ReplaceAll(req.sql, "MATERIALIZED VIEW", "VIEW")
 	var postgres *result
+	if strings.HasPrefix(weir.state(), "53") || weir.state() == "54000" {
+		return false, errDiverged // too large for Weir, so PostgreSQL could take very long
+	}
 	if weir.err == nil {
 		postgres = r.postgres.send(ctx, forPostgres)
 	} else {
@@ -148,7 +155,10 @@ func (r *run) outcome(ctx context.Context, f flags, weir, postgres *result) erro
 	switch w, p := weir.state(), postgres.state(); {
 	case w == connectionFailure || p == connectionFailure:
 		return errors.Join(weir.err, postgres.err)
-	case strings.HasPrefix(w, "XX"):
+	case p == queryCanceled:
+		return errDiverged
+	case strings.HasPrefix(w, "XX"),
+		w != "" && strings.Contains(weir.err.Error(), "cannot be planned"):
 		return differ("internal error", weir, postgres)
 	case r.strict && (f&refused == 0 && w != p || f&refused != 0 && w == ""):
 		return differ("outcome", weir, postgres)
@@ -177,19 +187,19 @@ func (r *run) outcome(ctx context.Context, f flags, weir, postgres *result) erro
 	return nil
 }
 
-const uniqueViolation = "23505"
+const uniqueViolation, queryCanceled = "23505", "57014"
 
 // lenient matches errors for statements that have only one sensible meaning, which Weir gives them.
 var lenient = regexp.MustCompile(
 	`as arbiters|RETURNING must have at least one column|which collation|JOIN/USING types|` +
 		`json = json|cannot cast type ((json|mood) to|.* to (json|mood) )|operator class for access|` +
-		`default for column .* cannot be cast`)
+		`default for column .* cannot be cast|out of range for sequence|cannot drop column`)
 
 // tolerated reports whether Weir may succeed where PostgreSQL fails with an SQLSTATE.
 func tolerated(f flags, state string) bool {
 	switch {
-	case state == "0A000", state == "55006", state == "42P17":
-		// Limits of PostgreSQL: features, pending trigger events, generated columns that are stable.
+	case state == "0A000", state == "55006", state == "42P17", state == "XX000":
+		// Limits and faults of PostgreSQL, such as pending trigger events.
 		return true
 	case state == "42883" || state == "42725":
 		return f&calls != 0
@@ -251,18 +261,24 @@ func (r *run) compareRelations(ctx context.Context) error {
 	}
 	sql := strings.Join(queries, ";")
 	weir, postgres := r.weir.script(ctx, sql), r.postgres.script(ctx, sql)
+	if postgres[len(postgres)-1].err != nil { // a view fails for some row
+		return errDiverged
+	}
 	for i, query := range queries {
 		w, p := weir[i], postgres[i]
 		switch {
 		case strings.HasPrefix(w.state(), "XX") || w.state() == "42P01":
 			return differ("reading a relation: "+w.state(), w, p)
-		case w.err != nil || p.err != nil: // a view fails for some row
+		case w.err != nil:
 			r.report.refusal(request{sql: query}, w, p)
 			return errDiverged
 		}
 		if what := compare(w, p, false); what != "" {
 			w.tag = query
 			return differ(what+" of a relation", w, p)
+		}
+		if len(p.rows) > maxRows {
+			return errDiverged
 		}
 	}
 	return nil

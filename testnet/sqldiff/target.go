@@ -57,7 +57,7 @@ func (g *generator) own(e *env) *node {
 	if c.always {
 		c = pick(g, e.target.columns)
 	}
-	e.typ = c.typ
+	e.typ, e.column = c.typ, c.name
 	return text(c.name)
 }
 
@@ -67,6 +67,18 @@ func (g *generator) retyped(e *env) *node {
 	n := g.own(e)
 	if n == nil || slices.ContainsFunc(e.target.columns, func(c column) bool {
 		return c.name == n.text && c.rounded
+	}) {
+		return nil
+	}
+	return n
+}
+
+// unkeyed is own without the columns of keys. In Weir a view may depend on a primary key that it
+// does not name, so CASCADE drops more, and says so.
+func (g *generator) unkeyed(e *env) *node {
+	n := g.own(e)
+	if n == nil || slices.ContainsFunc(e.target.keys, func(key string) bool {
+		return slices.Contains(strings.Split(key, ", "), n.text)
 	}) {
 		return nil
 	}
@@ -117,11 +129,17 @@ func (g *generator) newColumn(e *env) *node {
 		e.target.columns = append(e.target.columns, c)
 	}
 	e.scope.add("", []column{c})
+	e.column = c.name
 	return text(c.name)
 }
 
-// parent is a key of the current type that a foreign key can refer to.
+// parent is a key of the current type that a foreign key can refer to. A column gets one
+// foreign key at most: the order in which two would act is not defined.
 func (g *generator) parent(e *env) *node {
+	if g.referring[e.column] {
+		return nil
+	}
+	g.referring[e.column] = true
 	var keys []string
 	for _, r := range g.schema.tables {
 		for _, c := range r.columns {

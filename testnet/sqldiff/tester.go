@@ -46,7 +46,9 @@ func (t *Tester) Run(ctx context.Context, seed uint64, shrink func(*Difference) 
 		return err
 	}
 	t.Report.Programs++
-	g := &generator{grammar: t.grammar, rand: rand.New(rand.NewPCG(seed, 0))}
+	g := &generator{
+		grammar: t.grammar, rand: rand.New(rand.NewPCG(seed, 0)), referring: map[string]bool{},
+	}
 	var program []statement
 	for i := range programLength {
 		g.schema = r.visible()
