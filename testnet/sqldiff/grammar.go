@@ -39,12 +39,14 @@ const (
 	reordered                   // PostgreSQL checks its unique keys row by row, in physical order
 	calls                       // it calls a function of Weir's library, which may have more overloads
 	leases                      // it takes numbers from a lease of the node
+	cascades                    // Weir may drop more views with a column, and says so
 	refused                     // of scripts: Weir does not support it
 )
 
 var flagNames = map[string]flags{
 	"read": reads, "ordered": ordered, "lazy": lazy, "ddl": defines, "joined": joined,
 	"update": reordered, "call": calls, "lease": leases, "refused": refused,
+	"cascade": cascades,
 }
 
 type production struct {

@@ -67,7 +67,6 @@ func init() {
 		"@tsv":         func(g *generator, e *env) *node { return g.copyRows(e, false) },
 		"@own":         (*generator).own,
 		"@retyped":     (*generator).retyped,
-		"@unkeyed":     (*generator).unkeyed,
 		"@unique":      func(g *generator, e *env) *node { return g.oneOf(e.target.keys) },
 		"@constraint":  func(g *generator, e *env) *node { return g.oneOf(e.target.constraints) },
 

@@ -110,7 +110,7 @@ func (r *run) step(ctx context.Context, s statement) (accepted bool, err error) 
 			return false, err
 		}
 	}
-	return accepted, r.compareRelations(ctx)
+	return accepted, r.compareRelations(ctx, f)
 }
 
 // ambiguous reports whether the result of a write with a join is undefined.
@@ -251,7 +251,7 @@ func (r *run) visible() *schema {
 }
 
 // compareRelations compares the rows of every table and view.
-func (r *run) compareRelations(ctx context.Context) error {
+func (r *run) compareRelations(ctx context.Context, f flags) error {
 	var queries []string
 	for _, t := range slices.Concat(r.schema.tables, r.visible().views) {
 		queries = append(queries, "SELECT * FROM "+t.name)
@@ -267,7 +267,7 @@ func (r *run) compareRelations(ctx context.Context) error {
 	for i, query := range queries {
 		w, p := weir[i], postgres[i]
 		switch {
-		case strings.HasPrefix(w.state(), "XX") || w.state() == "42P01":
+		case strings.HasPrefix(w.state(), "XX") || w.state() == "42P01" && f&cascades == 0:
 			return differ("reading a relation: "+w.state(), w, p)
 		case w.err != nil:
 			r.report.refusal(request{sql: query}, w, p)

@@ -73,18 +73,6 @@ func (g *generator) retyped(e *env) *node {
 	return n
 }
 
-// unkeyed is own without the columns of keys. In Weir a view may depend on a primary key that it
-// does not name, so CASCADE drops more, and says so.
-func (g *generator) unkeyed(e *env) *node {
-	n := g.own(e)
-	if n == nil || slices.ContainsFunc(e.target.keys, func(key string) bool {
-		return slices.Contains(strings.Split(key, ", "), n.text)
-	}) {
-		return nil
-	}
-	return n
-}
-
 var tsvEscapes = strings.NewReplacer(`\`, `\\`, "\t", `\t`, "\n", `\n`)
 
 // copyRows makes the data of a COPY in the formats csv and text.

@@ -132,7 +132,9 @@ func (c *change) setType(cmd *ast.AlterTableCmd) error {
 	}
 	col := &c.next.Columns[i]
 	checks := c.takeLengths(i)
-	if widens(col.Type, t) && parse.IsNil(def.RawDefault) {
+	// An enum or an address is stored as text, but not every text is one.
+	parsed := c.Options.StrictStatements && (col.Type.Read() || t.Read() || t.EnumNumber() != 0)
+	if widens(col.Type, t) && !parsed && parse.IsNil(def.RawDefault) {
 		if u := c.users(i); len(u) > 0 {
 			return c.used(i, u[0])
 		}

@@ -114,15 +114,6 @@ func (b *Binder) OrderedValues(fields []plan.Field, rows [][]expr.Expr) (plan.No
 	for i, row := range rows {
 		place := expr.Const{D: value.NewInt8(int64(i)), T: scope.Int8Type}
 		rows[i] = append(slices.Clone(row), place)
-		for c, e := range row {
-			if !b.Options.StrictStatements || e.Type() == fields[c].Type {
-				continue // else it is a parameter, which has no type modifier
-			}
-			var err error
-			if rows[i][c], err = b.Assign(scope.Scalar{Expr: e}, fields[c].Type); err != nil {
-				return nil, err
-			}
-		}
 	}
 	n, err := b.linkedValues(fields, rows)
 	if err != nil {

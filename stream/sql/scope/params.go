@@ -17,11 +17,17 @@ func (b *Binder) typedParam(n int, t value.Type, at int) (expr.Expr, error) {
 	if t.Kind == value.Record {
 		return nil, b.Unsupported(at, "a parameter of type record is", "Give it a type: $1::text.")
 	}
+	own := t
 	if !t.Read() && t.ElemType().Spelling() == 0 { // a parameter has no modifier
-		t = value.Type{Kind: t.Kind, Elem: t.Elem}
+		own = value.Type{Kind: t.Kind, Elem: t.Elem}
 	}
-	b.Params[n-1] = t
-	return b.paramConst(n, t, at)
+	b.Params[n-1] = own
+	c, err := b.paramConst(n, own, at)
+	if err != nil || !b.Options.StrictStatements ||
+		t.Kind != value.Numeric && t.Elem != value.Numeric {
+		return c, err
+	}
+	return b.CastTo(Scalar{Expr: c, At: at}, t, true) // as when the statement is executed
 }
 
 func (b *Binder) paramConst(n int, t value.Type, at int) (expr.Expr, error) {

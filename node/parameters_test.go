@@ -8,6 +8,23 @@ import (
 	"weir/node"
 )
 
+func TestParametersBesideASequenceCanBePlanned(t *testing.T) {
+	ctx, address := t.Context(), node.ServeWithoutConsensus(t, newestVersion)
+	c, err := pgconn.Connect(ctx, "postgres://weir@"+address+"/weir")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer c.Close(ctx)
+	if err := c.Exec(ctx, "CREATE TABLE t (id serial, n numeric(4, 1))").Close(); err != nil {
+		t.Fatal(err)
+	}
+	const insert = "INSERT INTO t (n) VALUES (NULL), ($1) RETURNING n"
+	res := c.ExecParams(ctx, insert, [][]byte{[]byte("1.26")}, nil, nil, nil).Read()
+	if res.Err != nil || string(res.Rows[1][0]) != "1.3" {
+		t.Fatalf("%s, %v", res.Rows, res.Err)
+	}
+}
+
 func TestBadParameterAbortsTheTransaction(t *testing.T) {
 	ctx, address := t.Context(), node.ServeWithoutConsensus(t, newestVersion)
 	c, err := pgconn.Connect(ctx, "postgres://weir@"+address+"/weir")
