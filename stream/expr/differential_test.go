@@ -215,6 +215,8 @@ func beyondWeir(sql string, pg, weir answer) bool {
 		has("to_jsonb", "jsonb_build") && has("0'", ".50", "1e", "1.0"),
 		// zones by name
 		has(`"timezone"`, `"date_trunc"`) && weir.state == value.StateUnsupported,
+		// a text such as 1e+30 is a POSIX rule there
+		has(`"timezone"`, `"date_trunc"`) && has("1e") && weir.state == value.StateBadParameter,
 		// unchecked there
 		has(`"make_interval"`) && weir.state == value.StateDatetimeOverflow,
 		// encodings but UTF8

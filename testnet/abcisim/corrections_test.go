@@ -55,6 +55,7 @@ func TestRetractionReachesOpenWindows(t *testing.T) {
 		CREATE STREAM s (k int, ts timestamptz, v int, WATERMARK FOR ts AS ts - INTERVAL '1 hour')
 			WITH (corrections = true);
 		CREATE VIEW plain AS SELECT ts, v FROM s;
+		CREATE VIEW days AS SELECT window_end, sum(v) FROM TUMBLE(s, ts, INTERVAL '1 day') GROUP BY 1;
 		CREATE MATERIALIZED VIEW hourly AS SELECT date_trunc('hour', ts) AS ts, sum(v) AS v
 			FROM s GROUP BY 1;
 		CREATE MATERIALIZED VIEW sliding AS SELECT window_end, sum(v)
@@ -69,8 +70,8 @@ func TestRetractionReachesOpenWindows(t *testing.T) {
 			if c.lateness > 0 {
 				with = fmt.Sprintf("WITH (allowed_lateness = '%.0f hours')", c.lateness.Hours())
 			}
-			exec(fmt.Sprintf("CREATE MATERIALIZED VIEW %s%d %s AS %s EMIT ON WINDOW CLOSE",
-				prefix, i, with, c.query))
+			exec(fmt.Sprintf("%sCREATE MATERIALIZED VIEW %s%d %s AS %s EMIT ON WINDOW CLOSE",
+				c.session, prefix, i, with, c.query))
 		}
 		for i, q := range followingViews {
 			exec(fmt.Sprintf("CREATE MATERIALIZED VIEW %s_all%d AS %s", prefix, i, q))
