@@ -38,6 +38,7 @@ type run struct {
 	weir, postgres *server
 	schema         *schema
 	report         *Report // nil while shrinking
+	inherited      flags   // from the queries of views
 	restarts       int     // of sequences
 	strict         bool    // see RunScript
 	changedSchema  bool    // the open transaction has
@@ -70,7 +71,10 @@ func (r *run) begin(ctx context.Context) error {
 // step runs a statement and compares all that it may have changed. It reports whether both systems
 // accepted it. The error is a *Difference, errDiverged or a broken connection.
 func (r *run) step(ctx context.Context, s statement) (accepted bool, err error) {
-	f, req := s.flags(), s.request()
+	f, req := s.flags()|r.inherited, s.request()
+	if f&defines != 0 && strings.Contains(req.sql, "VIEW") {
+		r.inherited = f & lazy
+	}
 	if f&joined != 0 && r.ambiguous(ctx, s) {
 		return false, nil
 	}
@@ -193,7 +197,8 @@ const uniqueViolation, queryCanceled = "23505", "57014"
 var lenient = regexp.MustCompile(
 	`as arbiters|RETURNING must have at least one column|which collation|JOIN/USING types|` +
 		`json = json|cannot cast type ((json|mood) to|.* to (json|mood) )|operator class for access|` +
-		`default for column .* cannot be cast|out of range for sequence|cannot drop column`)
+		`default for column .* cannot be cast|out of range for sequence|cannot drop column|` +
+		`automatically to type json`)
 
 // tolerated reports whether Weir may succeed where PostgreSQL fails with an SQLSTATE.
 func tolerated(f flags, state string) bool {
