@@ -88,7 +88,13 @@ var readers = []struct {
 	{
 		"auditor",
 		[]string{"go install ", "export PATH=", "weir dev"},
-		[]string{"docs/sql/history.md", "docs/sql/event-time.md"},
+		[]string{"docs/sql/history.md"},
+		[]string{"psql"},
+	},
+	{
+		"timekeeper",
+		[]string{"go install ", "export PATH=", "weir dev"},
+		[]string{"docs/sql/event-time.md"},
 		[]string{"psql"},
 	},
 	{

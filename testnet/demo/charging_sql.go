@@ -46,11 +46,11 @@ FROM sessions AS s JOIN provider.cards AS c ON c.id = s.card
 
 	createSettlement = `CREATE MATERIALIZED VIEW settlement AS
 SELECT date_trunc('month', ended)::date AS month, 'provider' AS payer, 'operator' AS payee,
-       count(*) AS sessions, sum(kwh) AS kwh, sum(eur) AS eur
+       count(*) AS sessions, round(sum(kwh), 3) AS kwh, sum(eur) AS eur
 FROM operator.charges GROUP BY 1
 UNION ALL
 SELECT date_trunc('month', s.ended)::date, 'operator', 'supplier',
-       count(*), sum(s.kwh), round(sum(s.kwh * e.eur_per_kwh), 2)
+       count(*), round(sum(s.kwh), 3), round(sum(s.kwh * e.eur_per_kwh), 2)
 FROM operator.sessions AS s
      ASOF JOIN supplier.energy_prices AS e ON s.began >= e.valid_from GROUP BY 1`
 )
