@@ -152,7 +152,7 @@ func TestKill(t *testing.T) {
 // checkRows compares the stream and the view with what was acknowledged, both as of one height:
 // a row that was not acknowledged may still come between two statements.
 func checkRows(ctx context.Context, c *pgx.Conn, acknowledged map[int64]bool) (err error) {
-	if _, err := c.Exec(ctx, "BEGIN"); err != nil {
+	if _, err := c.Exec(ctx, "BEGIN ISOLATION LEVEL REPEATABLE READ"); err != nil {
 		return err
 	}
 	defer func() {
