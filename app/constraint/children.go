@@ -1,11 +1,14 @@
 package constraint
 
 import (
+	"fmt"
 	"slices"
 
 	"weir/app/staged"
 	"weir/app/tx"
+	"weir/stream/catalog"
 	"weir/stream/catalog/part"
+	"weir/stream/value"
 )
 
 // Children validates the foreign keys that refer to rewritten columns of a parent, at once even if
@@ -24,4 +27,29 @@ func Children(s *staged.State, parent uint32, rewritten func(column int) bool) *
 		}
 	}
 	return j.End()
+}
+
+// fit gives the new key of a parent the type modifier of a child's column. A key that the modifier
+// changes would leave the child without a parent.
+func (j *Judge) fit(def *catalog.Relation, f *part.Reference, c int, d *value.Datum) *tx.Reject {
+	t, fitted := def.Columns[c].Type, *d
+	var err *value.Error
+	switch {
+	case d.IsNull():
+		return nil
+	case t.Kind == value.Numeric && t.Precision > 0:
+		fitted.D, err = d.D.Rescale(t.Precision, t.Scale)
+	case t.Declared() && !t.Read() && t.EnumNumber() == 0:
+		fitted, err = t.Fit(*d, false)
+	}
+	if err != nil {
+		return tx.RejectSQL(err.SQLState, err.Msg)
+	}
+	if value.CompareNulls(fitted, *d, false) != 0 {
+		return tx.RejectSQL("23503", fmt.Sprintf(
+			"the new key does not fit column %q of table %q, which violates foreign key constraint %q",
+			def.Columns[c].Name, def.Name, f.Name))
+	}
+	*d = fitted
+	return nil
 }

@@ -299,6 +299,11 @@ func (j *Judge) given(
 			return nil, tx.RejectSQL("22003", "integer out of range")
 		}
 		for i, c := range f.Columns {
+			if j.s.X.Rules.StrictStatements {
+				if rej := j.fit(def, f, c, &vals[i]); rej != nil {
+					return nil, rej
+				}
+			}
 			out[c] = &vals[i]
 		}
 		return out, nil

@@ -1,0 +1,8 @@
+CREATE TABLE t (n numeric UNIQUE, s text UNIQUE)
+CREATE TABLE u (n numeric(4, 1) REFERENCES t (n) ON UPDATE CASCADE, s varchar(2) REFERENCES t (s) ON UPDATE CASCADE)
+INSERT INTO t VALUES (1, 'a')
+INSERT INTO u VALUES (1, 'a')
+UPDATE t SET n = 1.54
+UPDATE t SET n = 12345
+UPDATE t SET s = 'abc'
+UPDATE t SET n = 2, s = 'bc'
