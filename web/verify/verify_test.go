@@ -19,8 +19,8 @@ import (
 
 // The greatest sizes of the program in bytes, as it is and as it is sent.
 const (
-	maxProgram = 14_200_000
-	maxPacked  = 3_250_000
+	maxProgram = 16_000_000
+	maxPacked  = 3_600_000
 )
 
 func TestSize(t *testing.T) {

@@ -59,24 +59,22 @@ func (b *Binder) recorded(class catalog.Class, schema, name string) (out []catal
 // RecordedRelation returns the relation that Options.Bindings give a name, nil if they give none.
 // Its columns have the names that they had then, and those that came later have none.
 func (b *Binder) RecordedRelation(schema, name string) *catalog.Relation {
-	for _, o := range b.recorded(catalog.ClassRelation, schema, name) {
-		now := b.Catalog.ByID(o.ID)
-		if now == nil {
-			break
-		}
-		b.Pay(len(now.Columns))
-		then := *now
-		then.Columns = slices.Clone(now.Columns)
-		for i := range then.Columns {
-			if c := &then.Columns[i]; i >= len(o.Columns) || o.Columns[i] == "" {
-				then.DropColumn(i)
-			} else {
-				c.Name, c.Hidden = o.Columns[i], c.Hidden && !c.Dropped()
-			}
-		}
-		return &then
+	found := b.recorded(catalog.ClassRelation, schema, name)
+	if len(found) == 0 || b.Catalog.ByID(found[0].ID) == nil {
+		return nil
 	}
-	return nil
+	o, now := found[0], b.Catalog.ByID(found[0].ID)
+	b.Pay(len(now.Columns))
+	then := *now
+	then.Columns = slices.Clone(now.Columns)
+	for i := range then.Columns {
+		if c := &then.Columns[i]; i >= len(o.Columns) || o.Columns[i] == "" {
+			then.DropColumn(i)
+		} else {
+			c.Name, c.Hidden = o.Columns[i], c.Hidden && !c.Dropped()
+		}
+	}
+	return &then
 }
 
 // recordedType is RecordedRelation for an enum.
