@@ -40,13 +40,14 @@ const (
 	calls                       // it calls a function of Weir's library, which may have more overloads
 	leases                      // it takes numbers from a lease of the node
 	cascades                    // Weir may drop more views with a column, and says so
+	upserts                     // it has ON CONFLICT DO UPDATE
 	refused                     // of scripts: Weir does not support it
 )
 
 var flagNames = map[string]flags{
 	"read": reads, "ordered": ordered, "lazy": lazy, "ddl": defines, "joined": joined,
 	"update": reordered, "call": calls, "lease": leases, "refused": refused,
-	"cascade": cascades,
+	"cascade": cascades, "upsert": upserts,
 }
 
 type production struct {

@@ -176,6 +176,7 @@ func (r *run) outcome(ctx context.Context, f flags, weir, postgres *result) erro
 		}
 		return nil
 	case p[:2] == "22" && strings.HasSuffix(weir.tag, " 0"): // PostgreSQL folds constants first
+	case p[:2] == "22" && f&upserts != 0: // also those of a DO UPDATE that no row reaches
 	case !tolerated(f, p) && !lenient.MatchString(postgres.err.Error()):
 		return differ("accepted, not "+p, weir, postgres)
 	case p == uniqueViolation:
@@ -198,7 +199,7 @@ var lenient = regexp.MustCompile(
 	`as arbiters|RETURNING must have at least one column|which collation|JOIN/USING types|` +
 		`json = json|cannot cast type ((json|mood) to|.* to (json|mood) )|operator class for access|` +
 		`default for column .* cannot be cast|out of range for sequence|cannot drop column|` +
-		`automatically to type json`)
+		`automatically to type json|operator does not exist: .*mood`)
 
 // tolerated reports whether Weir may succeed where PostgreSQL fails with an SQLSTATE.
 func tolerated(f flags, state string) bool {
