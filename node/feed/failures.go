@@ -15,7 +15,7 @@ import (
 const reloadAfter = 16
 
 // failures follows the error counts of a view and of the views below it, so that each piece of a
-// feed is judged as of its own height.
+// feed is checked as of its own height.
 type failures struct {
 	view    uint32
 	schemas *catalog.Catalog // for their names
