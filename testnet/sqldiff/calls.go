@@ -49,6 +49,9 @@ func (g *generator) call(e *env) *node {
 		slices.ContainsFunc(form.Args, func(t value.Type) bool { return argumentType(t) == nil }) {
 		return nil
 	}
+	if f.Name == "to_char" && form.Args[0].Kind == value.Interval {
+		return nil // negative ones are padded differently; the grammar has the others
+	}
 	varying := 0 // the argument of an aggregate that differs from row to row
 	if form.Ordered {
 		varying = len(form.Args) - 1

@@ -8,3 +8,6 @@ DELETE FROM t
 ALTER TABLE t ADD n int NOT NULL, ALTER n ADD GENERATED ALWAYS AS IDENTITY
 INSERT INTO t (id) VALUES (7)
 SELECT * FROM (t p CROSS JOIN t q) j (a, b, c, d, e, f, g, h, i)
+CREATE TABLE twice (a int)
+INSERT INTO twice VALUES (1)
+ALTER TABLE twice ALTER a TYPE int USING a + 1, ALTER a TYPE int #refused

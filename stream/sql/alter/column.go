@@ -112,6 +112,9 @@ func (c *change) setType(cmd *ast.AlterTableCmd) error {
 	if err != nil {
 		return err
 	}
+	if c.Options.StrictStatements && c.set[i] != nil && i < len(c.old.Columns) {
+		return c.alteredTwice()
+	}
 	def := cmd.Def.(*ast.ColumnDef)
 	if err := c.retypable(i, def.RawDefault); err != nil {
 		return err
@@ -123,7 +126,7 @@ func (c *change) setType(cmd *ast.AlterTableCmd) error {
 		}
 	}
 	length, name := c.Varchar(def.TypeName)
-	t, err := c.TypeName(name)
+	t, err := c.ColumnType(name)
 	if err == nil {
 		t, length, err = c.ColumnCollation(t, length, def.Collclause)
 	}
@@ -170,10 +173,14 @@ func (c *change) used(i int, by *catalog.Relation) error {
 	return e
 }
 
+func (c *change) alteredTwice() error {
+	return c.Unsupported(c.at, "altering a column twice in one statement is", "Use two statements.")
+}
+
 // convert says what the rows that there are get.
 func (c *change) convert(i int, t value.Type, using ast.Node) error {
 	if i >= len(c.old.Columns) || c.set[i] != nil {
-		return c.Unsupported(c.at, "altering a column twice in one statement is", "Use two statements.")
+		return c.alteredTwice()
 	}
 	if c.old.Versioned {
 		return c.Unsupported(c.at, "another type for a column of a table with history is",

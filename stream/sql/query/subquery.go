@@ -372,8 +372,11 @@ func (b *Binder) linkedSets(blk *Block, n *plan.UnionAll) (plan.Node, error) {
 }
 
 // linkedRow joins the subqueries of a row of VALUES to a row of no columns.
-func (b *Binder) linkedRow(row []expr.Expr) (plan.Node, []expr.Expr, error) {
-	l := b.Linker(scope.OneRow(), &scope.Space{}, nil)
+func (b *Binder) linkedRow(row []expr.Expr, s *scope.Space) (plan.Node, []expr.Expr, error) {
+	if !b.Options.StrictStatements { // a subquery on the left of IN or ANY cannot be planned then
+		s = &scope.Space{}
+	}
+	l := b.Linker(scope.OneRow(), s, func(e expr.Expr) (expr.Expr, error) { return e, nil })
 	out := make([]expr.Expr, len(row))
 	for i, e := range row {
 		var err error

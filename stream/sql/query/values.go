@@ -15,7 +15,8 @@ import (
 
 // values binds VALUES (...), (...) as a query.
 func (b *Binder) values(q *ast.SelectStmt) (*Rows, error) {
-	rows, err := b.ValueRows(q, &scope.Space{})
+	space := &scope.Space{}
+	rows, err := b.ValueRows(q, space)
 	if err != nil {
 		return nil, err
 	}
@@ -38,7 +39,7 @@ func (b *Binder) values(q *ast.SelectStmt) (*Rows, error) {
 		}
 		fields[c] = plan.Field{Name: fmt.Sprintf("column%d", c+1), Type: t}
 	}
-	n, err := b.linkedValues(fields, out)
+	n, err := b.linkedValues(fields, out, space)
 	if err != nil {
 		return nil, err
 	}
@@ -76,7 +77,9 @@ func (b *Binder) ValueRows(q *ast.SelectStmt, s *scope.Space) ([][]scope.Scalar,
 }
 
 // linkedValues is VALUES; rows with a subquery are joined to it.
-func (b *Binder) linkedValues(fields []plan.Field, rows [][]expr.Expr) (plan.Node, error) {
+func (b *Binder) linkedValues(
+	fields []plan.Field, rows [][]expr.Expr, s *scope.Space,
+) (plan.Node, error) {
 	var plain [][]expr.Expr
 	var parts []plan.Node
 	flush := func() {
@@ -90,7 +93,7 @@ func (b *Binder) linkedValues(fields []plan.Field, rows [][]expr.Expr) (plan.Nod
 			continue
 		}
 		flush()
-		n, es, err := b.linkedRow(row)
+		n, es, err := b.linkedRow(row, s)
 		if err != nil {
 			return nil, err
 		}
@@ -108,14 +111,16 @@ func (b *Binder) linkedValues(fields []plan.Field, rows [][]expr.Expr) (plan.Nod
 }
 
 // OrderedValues is VALUES with subqueries in written order: hidden numbers behind the columns.
-func (b *Binder) OrderedValues(fields []plan.Field, rows [][]expr.Expr) (plan.Node, error) {
+func (b *Binder) OrderedValues(
+	fields []plan.Field, rows [][]expr.Expr, s *scope.Space,
+) (plan.Node, error) {
 	width := len(fields)
 	fields = append(slices.Clone(fields), plan.Field{Name: "place", Type: scope.Int8Type})
 	for i, row := range rows {
 		place := expr.Const{D: value.NewInt8(int64(i)), T: scope.Int8Type}
 		rows[i] = append(slices.Clone(row), place)
 	}
-	n, err := b.linkedValues(fields, rows)
+	n, err := b.linkedValues(fields, rows, s)
 	if err != nil {
 		return nil, err
 	}

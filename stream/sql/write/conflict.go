@@ -135,13 +135,29 @@ func (b *Binder) decides(
 	if err != nil {
 		return nil, err
 	}
-	for _, u := range r.Uniques {
-		if same(u.Columns) && (u.Where == nil || bytes.Equal(u.Where, where)) {
+	return b.strongestArbiter(slices.DeleteFunc(slices.Clone(r.Uniques), func(u part.Unique) bool {
+		return !same(u.Columns) || u.Where != nil && !bytes.Equal(u.Where, where)
+	}))
+}
+
+// strongestArbiter picks, among unique indexes on the same columns, one that finds the conflicts of
+// all. PostgreSQL consults each of them.
+func (b *Binder) strongestArbiter(matching []part.Unique) (*statement.Conflict, error) {
+	if len(matching) == 0 {
+		return nil, b.Errorf(b.Raw.Offset, scope.StateBadReference,
+			"there is no unique or exclusion constraint matching the ON CONFLICT specification")
+	}
+	for _, u := range matching {
+		missed := func(other part.Unique) bool {
+			return other.NullsNotDistinct && !u.NullsNotDistinct || other.Where == nil && u.Where != nil
+		}
+		if !b.Options.StrictStatements || !slices.ContainsFunc(matching, missed) {
 			return b.arbiter(&u)
 		}
 	}
-	return nil, b.Errorf(b.Raw.Offset, scope.StateBadReference,
-		"there is no unique or exclusion constraint matching the ON CONFLICT specification")
+	return nil, b.Unsupported(b.Raw.Offset,
+		"ON CONFLICT over unique indexes that differ in both WHERE and NULLS NOT DISTINCT is",
+		"Leave out the WHERE of ON CONFLICT, or drop one of the indexes.")
 }
 
 // inferred is the condition that ON CONFLICT names, nil if there is none.

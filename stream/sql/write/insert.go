@@ -109,7 +109,7 @@ func (b *Binder) insertSource(
 			return err
 		}
 		if around.Subqueries > 0 {
-			st.Source, err = b.OrderedValues(targetFields(r), st.Rows)
+			st.Source, err = b.OrderedValues(targetFields(r), st.Rows, around)
 			st.Rows = nil
 			return err
 		}

@@ -1,0 +1,4 @@
+CREATE TABLE t (a int, b bool)
+INSERT INTO t VALUES (1, NULL), (3, NULL)
+VALUES ((SELECT min(a) FROM t) < ANY (SELECT a FROM t)), ((SELECT max(a) FROM t) NOT IN (SELECT a FROM t))
+INSERT INTO t VALUES (5, (SELECT max(a) FROM t) < ANY (SELECT a FROM t)), (6, (SELECT 1) IN (SELECT a FROM t))
