@@ -196,9 +196,9 @@ func DecodeFunction(b []byte) (*Function, error) {
 }
 
 // appendArgumentType appends kind, precision and scale; of an array the kind of its elements stands
-// for the precision.
+// for the precision. An array of an enum keeps the enum's modifier, whose first byte is no kind.
 func appendArgumentType(b []byte, t value.Type) []byte {
-	if t.Kind == value.Array {
+	if t.Kind == value.Array && t.ElemType().EnumNumber() == 0 {
 		return append(b, byte(t.Kind), byte(t.Elem), 0)
 	}
 	return append(b, byte(t.Kind), t.Precision, t.Scale)
@@ -207,6 +207,9 @@ func appendArgumentType(b []byte, t value.Type) []byte {
 func readType(rd *canon.Reader) value.Type {
 	t := value.Type{Kind: value.Kind(rd.Byte()), Precision: rd.Byte(), Scale: rd.Byte()}
 	if t.Kind == value.Array {
+		if t.Elem = value.Text; t.ElemType().EnumNumber() > 0 {
+			return t
+		}
 		t = value.Type{Kind: t.Kind, Elem: value.Kind(t.Precision)}
 	}
 	if t.Kind > value.Array || t.Elem > value.JSONB {

@@ -12,8 +12,9 @@ import (
 // text that keeps its spelling, and times can have fewer digits. Such a type is its kind with a
 // modifier in the two bytes that numeric has for precision and scale.
 //
-//	text   0 text; 1..MaxLength varchar(n); charBit + n char(n); jsonText json; jsonText + n enum n,
-//	       from MaxEnum on a type that is kept as text (spelled.go, varbit.go), or has a collation
+//	text   0 text; 1..MaxLength varchar(n); charBit varchar; charBit + n char(n); jsonText json;
+//	       jsonText + n enum n, from MaxEnum on a type that is kept as text (spelled.go, varbit.go),
+//	       or has a collation
 //	times  0 all six digits; n + 1 of them for a precision of n
 //
 // A char(n) is kept without the blanks at its end, which mean nothing in PostgreSQL either: only
@@ -36,6 +37,10 @@ func withModifier(k Kind, m int) Type {
 
 // Varchar returns varchar(n), for n up to MaxLength.
 func Varchar(n int) Type { return withModifier(Text, n) }
+
+// UnboundedVarchar returns varchar without a length. It differs from text only in its name and in
+// comparisons with char(n).
+func UnboundedVarchar() Type { return withModifier(Text, charBit) }
 
 // Char returns char(n), for n up to MaxLength.
 func Char(n int) Type { return withModifier(Text, charBit|n) }
@@ -81,7 +86,7 @@ func (t Type) IsJSON() bool { return t.Kind == Text && t.modifier() == jsonText 
 
 // Length returns the n of varchar(n) and of char(n), which is padded; 0 for other types.
 func (t Type) Length() (n int, padded bool) {
-	if t.Kind != Text || t.modifier() >= jsonText {
+	if t.Kind != Text || t.modifier() >= jsonText || t.modifier() == charBit {
 		return 0, false
 	}
 	return t.modifier() &^ charBit, t.modifier()&charBit != 0
@@ -111,6 +116,9 @@ func (t Type) declaredName() string {
 	if t.IsJSON() {
 		return "json"
 	}
+	if t == UnboundedVarchar() {
+		return "character varying"
+	}
 	if s := t.Spelling(); s > 0 {
 		if n := t.Bits(); n > 0 {
 			return s.String() + "(" + strconv.Itoa(n) + ")"
@@ -138,6 +146,9 @@ func (t Type) declaredName() string {
 func DeclaredNamed(name string) (Type, bool) {
 	if name == "json" {
 		return JSONText(), true
+	}
+	if name == "character varying" {
+		return UnboundedVarchar(), true
 	}
 	if s, ok := spelling.Named(name); ok {
 		return Spelled(s), true
@@ -174,15 +185,15 @@ func (t Type) validModifier() bool {
 	if s := t.modifier() - jsonText - MaxEnum; s > 0 {
 		return t.Spelling().Valid() || t.Collation() > 0
 	}
-	n, _ := t.Length()
-	return t.modifier() >= jsonText || n > 0
+	return true
 }
 
 // Fit makes a value of the kind fit a declared type. A text that is too long is 22001, but for
 // blanks at its end, or cut if cut is set, as PostgreSQL casts; times are rounded.
 func (t Type) Fit(d Datum, cut bool) (Datum, *Error) {
 	switch {
-	case !t.Declared() || d.IsNull() || t.EnumNumber() > 0 || t.Collation() > 0 || d.Infinite() != 0:
+	case !t.Declared() || d.IsNull() || t.EnumNumber() > 0 || t.Collation() > 0 || d.Infinite() != 0,
+		t == UnboundedVarchar():
 		return d, nil
 	case t.Spelling() > 0:
 		d, err := t.spelled(d)

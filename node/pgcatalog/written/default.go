@@ -48,7 +48,7 @@ func (n Names) constant(d value.Datum, t value.Type) string {
 		name = n.Enum(t.EnumNumber())
 	case padded:
 		name = "bpchar"
-	case length > 0:
+	case length > 0 || t == value.UnboundedVarchar():
 		name = "character varying"
 	}
 	return "'" + quoted(text) + "'::" + name

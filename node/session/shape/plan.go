@@ -138,7 +138,7 @@ func (r *Raw) matches(k *kept, t term, bound expr.Expr, scan *plan.Scan) bool {
 // or a spelling of its own.
 func plain(t value.Type) bool {
 	n, padded := t.Length()
-	return t == value.Of(t.Kind) || n > 0 && !padded
+	return t == value.Of(t.Kind) || t == value.UnboundedVarchar() || n > 0 && !padded
 }
 
 // valueOf is the value of a term as one of a type; not ok if that is the binder's to say.

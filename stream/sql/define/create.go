@@ -227,7 +227,7 @@ func (b *Binder) columnDef(n *ast.ColumnDef, r *catalog.Relation, out *tableShap
 	if b.Options.Programs && r.Kind == catalog.Table {
 		typeName, serial = sequence.Serial(typeName)
 	}
-	t, err := b.TypeName(typeName)
+	t, err := b.ColumnType(typeName)
 	if err == nil {
 		t, length, err = b.ColumnCollation(t, length, n.Collclause)
 	}

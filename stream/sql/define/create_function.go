@@ -9,6 +9,7 @@ import (
 	"weir/stream/expr"
 	"weir/stream/fn/aggregates"
 	"weir/stream/fn/library"
+	"weir/stream/plan"
 	"weir/stream/sql/expression"
 	"weir/stream/sql/parse"
 	"weir/stream/sql/query"
@@ -112,7 +113,7 @@ func (b *Binder) functionShape(s *ast.CreateFunctionStmt, f *catalog.Function) e
 
 // plainType is a type without its modifier. Older rules forget the elements of an array too.
 func (b *Binder) plainType(t value.Type) value.Type {
-	if b.Options.EnumOrder && t.EnumNumber() > 0 { // the body and its callers order by its labels
+	if b.Options.EnumOrder && plan.HasEnum(t) { // the body and its callers order by its labels
 		return t
 	}
 	if !b.Options.Programs {

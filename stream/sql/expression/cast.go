@@ -37,8 +37,11 @@ func (b *Binder) typeCast(e *ast.TypeCast, c *Place) (scope.Scalar, error) {
 			return scope.Scalar{}, err
 		}
 	}
+	varchar := t == scope.TextType && scope.LastPart(e.TypeName.Names) == "varchar"
 	if s.Untyped() {
-		return b.AsType(s, t)
+		s, err = b.AsType(s, t)
+		s.Varchar = varchar
+		return s, err
 	}
 	out, err := b.CastTo(b.NetworkText(s, t), t, true)
 	if err != nil {
@@ -47,7 +50,8 @@ func (b *Binder) typeCast(e *ast.TypeCast, c *Place) (scope.Scalar, error) {
 	if s.Type() != t {
 		s.At = e.Location()
 	}
-	return scope.WithCollation(scope.Scalar{Expr: out, At: s.At}, s.Type().Collation()), nil
+	cast := scope.Scalar{Expr: out, At: s.At, Varchar: varchar}
+	return scope.WithCollation(cast, s.Type().Collation()), nil
 }
 
 // recordCast binds x::record, which a record is already.

@@ -26,6 +26,15 @@ func (b *Binder) Varchar(t *ast.TypeName) (length int, plain *ast.TypeName) {
 	return int(mods[0]), &out
 }
 
+// ColumnType resolves the type of a column. Unlike a cast, a column remembers that it is a varchar.
+func (b *Binder) ColumnType(name *ast.TypeName) (value.Type, error) {
+	t, err := b.TypeName(name)
+	if b.Options.ExactValues && t == scope.TextType && scope.LastPart(name.Names) == "varchar" {
+		t = value.UnboundedVarchar()
+	}
+	return t, err
+}
+
 // AtMost is CHECK (length(c) <= n).
 func AtMost(c *ast.ColumnDef, length int) *ast.Constraint {
 	at := c.Location()

@@ -39,15 +39,14 @@ func (b *Binder) AsDocuments(args []Scalar) ([]Scalar, error) {
 	return out, nil
 }
 
-// besideChar compares a char(n) with a literal, a parameter or a varchar(n), which PostgreSQL reads
+// besideChar compares a char(n) with a literal, a parameter or a varchar, which PostgreSQL reads
 // as a char too: blanks at its end do not count.
 func (b *Binder) besideChar(name string, args []Scalar) ([]Scalar, error) {
 	if len(args) != 2 || !slices.Contains([]string{"=", "<>", "!=", "<", "<=", ">", ">="}, name) {
 		return args, nil
 	}
 	for i, s := range args {
-		n, alike := args[1-i].Type().Length()
-		varchar := n > 0 && !alike && b.Options.ExactValues
+		varchar := b.Options.ExactValues && args[1-i].isVarchar()
 		if _, padded := s.Type().Length(); !padded || !args[1-i].Untyped() && !varchar {
 			continue
 		}
@@ -60,4 +59,9 @@ func (b *Binder) besideChar(name string, args []Scalar) ([]Scalar, error) {
 		return out, err
 	}
 	return args, nil
+}
+
+func (s Scalar) isVarchar() bool {
+	n, padded := s.Type().Length()
+	return n > 0 && !padded || s.Varchar || s.Type() == value.UnboundedVarchar()
 }

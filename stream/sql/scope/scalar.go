@@ -24,6 +24,10 @@ type Scalar struct {
 
 	IsDefault bool // the word DEFAULT in a VALUES list of INSERT
 
+	// Varchar marks a text that stands for a varchar: a cast to it, or a parameter, which drivers
+	// declare so or leave to the context.
+	Varchar bool
+
 	// Fields are those of a record that is spelled out where it stands: ROW(a, b), a row of FROM.
 	Fields []Scalar
 }
@@ -254,8 +258,9 @@ func (b *Binder) resolved(at int, name string, args []Scalar) (Scalar, error) {
 	if s, ok, err := b.networkFunction(at, name, args); ok {
 		return s, err
 	}
-	if name == "pg_typeof" && len(args) == 1 && b.Options.ExactValues && args[0].Type().Read() {
-		t, _, _ := strings.Cut(args[0].Type().String(), "(")
+	if name == "pg_typeof" && len(args) == 1 && b.Options.ExactValues &&
+		args[0].Type().Kind == value.Text && args[0].Type().Declared() {
+		t, _, _ := strings.Cut(b.TypeText(args[0].Type()), "(")
 		return Scalar{Expr: expr.Const{D: value.NewText(t), T: TextType}, At: at}, nil
 	}
 	args, err := b.ofJSON(name, args)
