@@ -11,3 +11,6 @@ SELECT * FROM (t p CROSS JOIN t q) j (a, b, c, d, e, f, g, h, i)
 CREATE TABLE twice (a int)
 INSERT INTO twice VALUES (1)
 ALTER TABLE twice ALTER a TYPE int USING a + 1, ALTER a TYPE int #refused
+CREATE TABLE indexed (k int PRIMARY KEY, a int, b int, UNIQUE (a, b))
+CREATE INDEX ON indexed (a DESC, b)
+ALTER TABLE indexed DROP a, DROP b

@@ -79,6 +79,9 @@ func (c *change) dropColumn(cmd *ast.AlterTableCmd) error {
 		return err
 	}
 	for _, x := range c.Catalog.Indexes(c.old.ID) {
+		if c.Options.StrictStatements && slices.Contains(c.st.Indexes, x.ID) {
+			continue // dropped with an earlier column
+		}
 		if c.conditions(x, i) ||
 			slices.ContainsFunc(x.Columns, func(k catalog.IndexColumn) bool { return k.Column == i }) {
 			c.st.Indexes = append(c.st.Indexes, x.ID)
