@@ -12,7 +12,9 @@ import (
 )
 
 // dashboards are the files whose metrics a node must have.
-var dashboards = []string{"../docs/grafana/weir.json", "../docs/grafana/alerts.yml"}
+var dashboards = []string{
+	"../docs/operations/grafana/weir.json", "../docs/operations/grafana/alerts.yml",
+}
 
 // elsewhere are names that a network of one does not have, and that of a relation.
 var elsewhere = map[string]bool{"cometbft_p2p_peers": true, "weir_views": true}

@@ -10,7 +10,8 @@ import (
 	"weir/internal/cputime"
 )
 
-// BenchmarkLoad loads the million rows of docs/performance.md into one validator in this process.
+// BenchmarkLoad loads the million rows of docs/reference/performance.md into one validator in this
+// process.
 func BenchmarkLoad(b *testing.B) {
 	const rows = 1_000_000
 	p := newPlant(b)

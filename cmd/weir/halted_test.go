@@ -45,7 +45,7 @@ func overflow(depth int) int {
 	return overflow(depth+1) + 1
 }
 
-// halted is a network of four whose operators follow docs/operations-halted.md.
+// halted is a network of four whose operators follow docs/operations/halted.md.
 type halted struct {
 	*testnet.Network
 	t     *testing.T
@@ -110,7 +110,7 @@ func (h *halted) until(what string, done func() bool) {
 
 func newHalted(t *testing.T) *halted {
 	h := &halted{t: t}
-	doc, err := os.ReadFile("../../docs/operations-halted.md")
+	doc, err := os.ReadFile("../../docs/operations/halted.md")
 	h.must(err)
 	for line := range strings.Lines(string(doc)) {
 		if args, ok := words(strings.TrimSpace(line)); ok && len(args) > 1 && args[0] == "weir" {

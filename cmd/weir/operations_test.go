@@ -232,13 +232,13 @@ func (o *operated) unanswered() {
 	}
 }
 
-// TestOperationsDocument runs the command lines of docs/operations.md on a real home, in their
-// order. Those of a running node run while it does.
+// TestOperationsDocument runs the command lines of docs/operations/running.md on a real home,
+// in their order. Those of a running node run while it does.
 func TestOperationsDocument(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs a validator for some seconds")
 	}
-	doc, err := os.ReadFile("../../docs/operations.md")
+	doc, err := os.ReadFile("../../docs/operations/running.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -28,61 +28,70 @@ var readers = []struct {
 }{
 	{
 		"newcomer", nil,
-		[]string{"README.md", "docs/getting-started.md", "docs/console.md", "docs/programs.md"},
+		[]string{
+			"README.md", "docs/start/getting-started.md", "docs/start/console.md",
+			"docs/guides/programs.md",
+		},
 		[]string{"psql"},
 	},
 	{
 		"loader",
 		[]string{"go install ", "export PATH=", "weir dev"},
-		[]string{"docs/files.md", "docs/sealed.md"},
+		[]string{"docs/guides/files.md", "docs/guides/sealed.md"},
 		nil,
 	},
 	{
 		"gatherer",
 		[]string{"go install ", "export PATH=", "weir dev"},
-		[]string{"docs/edge.md", "docs/move-from-postgresql.md"},
+		[]string{"docs/guides/edge.md", "docs/guides/move-from-postgresql.md"},
 		nil,
 	},
 	{
 		"exporter",
 		[]string{"go install ", "export PATH=", "weir dev"},
-		[]string{"docs/export.md"},
+		[]string{"docs/guides/export.md"},
 		nil,
 	},
 	{
 		"follower",
 		[]string{"go install ", "export PATH=", "weir dev"},
-		[]string{"docs/feeds.md"},
+		[]string{"docs/guides/changefeeds.md"},
 		[]string{"psql"},
 	},
 	{
 		"operator",
 		[]string{"go install ", "export PATH="},
-		[]string{"docs/operations.md", "docs/operations-backup.md"},
+		[]string{"docs/operations/running.md", "docs/operations/backup.md"},
 		[]string{"curl", "jq"},
 	},
 	{
 		"watcher",
 		[]string{"go install ", "export PATH=", "weir dev"},
-		[]string{"docs/monitoring.md"},
+		[]string{"docs/operations/monitoring.md"},
 		[]string{"curl"},
 	},
 	{
 		"gatekeeper",
 		[]string{"go install ", "export PATH="},
-		[]string{"docs/access.md"},
+		[]string{"docs/operations/access.md"},
 		[]string{"curl", "openssl", "psql"},
 	},
 	{
 		"founder",
 		[]string{"go install ", "export PATH="},
-		[]string{"docs/network.md"},
+		[]string{"docs/operations/network.md"},
 		nil,
+	},
+	{
+		"upgrader",
+		[]string{"go install ", "export PATH=", "weir dev"},
+		[]string{"docs/operations/upgrade.md"},
+		[]string{"psql"},
 	},
 	{
 		"analyst",
 		[]string{"go install ", "export PATH=", "weir dev"},
-		[]string{"docs/sql/README.md", "docs/upgrade.md"},
+		[]string{"docs/sql/README.md"},
 		[]string{"psql"},
 	},
 	{
@@ -106,19 +115,19 @@ var readers = []struct {
 	{
 		"biller",
 		[]string{"go install ", "export PATH="},
-		[]string{"docs/charging.md"},
+		[]string{"docs/guides/charging.md"},
 		nil,
 	},
 	{
 		"light",
 		[]string{"go install ", "export PATH=", "weir dev"},
-		[]string{"docs/light.md"},
+		[]string{"docs/guides/light.md"},
 		[]string{"psql", "curl"},
 	},
 	{
 		"measurer",
 		[]string{"go install ", "export PATH="},
-		[]string{"docs/performance.md", "docs/consensus.md"},
+		[]string{"docs/reference/performance.md", "docs/concepts/consensus.md"},
 		nil,
 	},
 }
@@ -141,7 +150,7 @@ var skipped = []struct{ command, instead, why string }{
 	{"weir validator", "", "the same"},
 	{"weir bench", "", "measures for minutes"},
 	{"go test -run xxx -bench", "go list ./testnet/statebench", "measures for minutes"},
-	{"GRANT ", "true", "its roles are those of a real network; docs/operations.md grants"},
+	{"GRANT ", "true", "its roles are those of a real network; docs/operations/running.md grants"},
 }
 
 // running are commands that run until the reader stops them.
@@ -204,7 +213,7 @@ func watchSources(t *testing.T) {
 
 // TestEveryPageIsRead finds pages with commands that no reader follows.
 func TestEveryPageIsRead(t *testing.T) {
-	known := []string{"docs/operations-halted.md"} // needs a faulty release: see TestHaltedDocument
+	known := []string{"docs/operations/halted.md"} // needs a faulty release: see TestHaltedDocument
 	for _, r := range readers {
 		known = append(known, r.pages...)
 	}

@@ -23,7 +23,7 @@ func TestChangelogBeginsWithThisVersion(t *testing.T) {
 
 // TestInstallingNamesThisVersion: its commands name files of the release.
 func TestInstallingNamesThisVersion(t *testing.T) {
-	b, err := os.ReadFile("../../docs/installing.md")
+	b, err := os.ReadFile("../../docs/start/installing.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -71,7 +71,8 @@ func TestRelease(t *testing.T) {
 	}
 	packed := unpack(t, plain)
 	for _, f := range []string{
-		"LICENSE", "LICENSES-THIRD-PARTY", "NOTICE", "README.md", "docs/installing.md", "man/weir.1",
+		"LICENSE", "LICENSES-THIRD-PARTY", "NOTICE", "README.md", "docs/start/installing.md",
+		"man/weir.1",
 		"weir-bench", "completions/weir.bash", "container/Dockerfile", "container/compose.yaml",
 	} {
 		if len(packed[name+"/"+f]) == 0 {
@@ -199,7 +200,7 @@ var named = regexp.MustCompile(`weir[-_:](\d+\.\d+\.\d+)`)
 
 // TestVersions: the page for users names the files of this version.
 func TestVersions(t *testing.T) {
-	page, err := os.ReadFile(top + "/docs/installing.md")
+	page, err := os.ReadFile(top + "/docs/start/installing.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -208,7 +209,7 @@ func TestVersions(t *testing.T) {
 		found[m[1]] = true
 	}
 	if want := version(t); len(found) != 1 || !found[want] {
-		t.Errorf("docs/installing.md names versions %v, not %s alone",
+		t.Errorf("docs/start/installing.md names versions %v, not %s alone",
 			slices.Sorted(maps.Keys(found)), want)
 	}
 }

@@ -9,7 +9,7 @@ import (
 	"weir/consensus/attendance"
 )
 
-// TestProblem has the sentences of docs/monitoring.md, and those of cases beside them.
+// TestProblem has the sentences of docs/operations/monitoring.md, and those of cases beside them.
 func TestProblem(t *testing.T) {
 	const stood = 40 * time.Second
 	for _, c := range []struct {

@@ -1,4 +1,4 @@
-# The node of one organisation in a network of several. docs/network.md says how the organisations
+# The node of one organisation in a network of several. docs/operations/network.md says how the organisations
 # found it. The home, with all keys but the admin key, comes from the secret weir-home at the first
 # start:
 #

@@ -18,7 +18,7 @@ import (
 // The table of rights, and the page that shows it.
 const (
 	rightsFile = "testdata/rights"
-	rightsPage = "../../docs/members.md"
+	rightsPage = "../../docs/operations/members.md"
 )
 
 // actors are the columns of the table of rights: role/key, and a vote of all for the network.

@@ -29,7 +29,7 @@ const (
 	FixedAllocation = 48 << 20
 	// FillRowUnits is how many units each of backfill_rows stands for.
 	FillRowUnits = 8
-	// ReferenceTime is what reference takes on the machine of docs/performance.md.
+	// ReferenceTime is what reference takes on the machine of docs/reference/performance.md.
 	ReferenceTime = 32 * time.Millisecond
 )
 

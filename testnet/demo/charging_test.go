@@ -37,15 +37,15 @@ func TestMeters(t *testing.T) {
 	}
 }
 
-// docs/charging.md shows the views as they are.
+// docs/guides/charging.md shows the views as they are.
 func TestPageShowsTheViews(t *testing.T) {
-	page, err := os.ReadFile("../../docs/charging.md")
+	page, err := os.ReadFile("../../docs/guides/charging.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, view := range []string{createReadings, createSessions, createCharges, createSettlement} {
 		if !strings.Contains(string(page), view+";\n") {
-			t.Errorf("docs/charging.md lacks %s as it is:\n%s", headline(view), view)
+			t.Errorf("docs/guides/charging.md lacks %s as it is:\n%s", headline(view), view)
 		}
 	}
 }

@@ -42,8 +42,8 @@ func (sh Shell) Command() *cobra.Command {
 		Short: "Bring in what comes from lines, ports, queues and files, and changes out",
 		Long: "Runs a gateway: it signs what comes in, keeps it on disk until the network has it,\n" +
 			"and goes on where it was after a power cut. An edge.toml says what comes from where; one\n" +
-			"source also fits the command line. docs/edge.md has the kinds of sources and what each\n" +
-			"can promise.",
+			"source also fits the command line. docs/guides/edge.md has the kinds of sources and\n" +
+			"what each can promise.",
 		Example: "  weir edge run stdin: --to notes\n  weir edge run edge.toml\n  weir edge status",
 		Args:    cobra.NoArgs,
 		RunE:    cli.NeedSubcommand,

@@ -79,7 +79,7 @@ func (s *receiver) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// check checks a signature as docs/export.md says.
+// check checks a signature as docs/guides/export.md says.
 func (s *receiver) check(r *http.Request, body []byte) {
 	text, err := os.ReadFile(filepath.Join(s.dir, "t.pem"))
 	if err != nil {
@@ -291,12 +291,12 @@ func TestRefusals(t *testing.T) {
 	}
 }
 
-// TestPage: who checks signatures as docs/export.md says accepts a request, and no other.
+// TestPage: who checks signatures as docs/guides/export.md says accepts a request, and no other.
 func TestPage(t *testing.T) {
 	if exec.CommandContext(t.Context(), "python3", "-c", "import cryptography").Run() != nil {
 		t.Skip("python3 with the package cryptography is wanted")
 	}
-	page, err := os.ReadFile("../../../docs/export.md")
+	page, err := os.ReadFile("../../../docs/guides/export.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -12,9 +12,9 @@ import (
 	"weir/edge/source/modbus"
 )
 
-// TestDocs opens what docs/serial.md shows, and looks for options that it does not know.
+// TestDocs opens what docs/guides/serial.md shows, and looks for options that it does not know.
 func TestDocs(t *testing.T) {
-	page, err := os.ReadFile("../../../docs/serial.md")
+	page, err := os.ReadFile("../../../docs/guides/serial.md")
 	if err != nil {
 		t.Fatal(err)
 	}
