@@ -85,6 +85,11 @@ func (d draws) Next(id uint32) (int64, *value.Error) {
 	c := d.s.Counter(def)
 	if d.s.Leases != nil {
 		n, ok, err := d.s.Leases.Take(id, def.Sequence, c)
+		if ok && err == nil && !c.Gave(def.Sequence, n) {
+			// The lease is newer than the snapshot of a session's transaction. Without this, the
+			// number would come again after an ALTER SEQUENCE in the same transaction.
+			d.s.SetCounter(def, counter.Counter{Last: n, Called: true, Epoch: c.Epoch})
+		}
 		if ok || err != nil {
 			return d.s.drew(id, n), err
 		}
