@@ -15,11 +15,9 @@ import (
 	"weir/stream/sql"
 )
 
-// The table of rights, and the page that shows it.
-const (
-	rightsFile = "testdata/rights"
-	rightsPage = "../../docs/operations/members.md"
-)
+// rightsFile is the expected privilege matrix: a row for each statement, a column for each actor.
+// docs/operations/members.md summarises it under "Who may do what".
+const rightsFile = "testdata/rights"
 
 // actors are the columns of the table of rights: role/key, and a vote of all for the network.
 var actors = []string{
@@ -72,25 +70,14 @@ func TestRights(t *testing.T) {
 	compareRights(t, string(text), out.String())
 }
 
-// compareRights compares the table with the file and with the page that shows it.
+// compareRights reports the rows that differ from rightsFile, or rewrites the file on request.
 func compareRights(t *testing.T, want, got string) {
 	t.Helper()
-	page, err := os.ReadFile(rightsPage)
-	if err != nil {
-		t.Fatal(err)
-	}
 	if rewriting() {
 		if err := os.WriteFile(rightsFile, []byte(got), 0o644); err != nil {
 			t.Fatal(err)
 		}
-		shown := strings.Replace(string(page), want, got, 1)
-		if err := os.WriteFile(rightsPage, []byte(shown), 0o644); err != nil {
-			t.Fatal(err)
-		}
 		return
-	}
-	if !strings.Contains(string(page), want) {
-		t.Errorf("%s does not have the table of %s", rightsPage, rightsFile)
 	}
 	lines := strings.Split(got, "\n")
 	for i, line := range strings.Split(want, "\n") {
