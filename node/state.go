@@ -3,7 +3,6 @@ package node
 import (
 	"context"
 	"errors"
-	"fmt"
 	"time"
 
 	"weir/app"
@@ -13,6 +12,7 @@ import (
 	"weir/node/session"
 	"weir/node/session/bulk"
 	"weir/node/submit"
+	"weir/node/writepath"
 	"weir/stream/catalog"
 	"weir/stream/engine"
 	"weir/stream/plan"
@@ -136,7 +136,7 @@ func (s *state) Find(p plan.Node) (*engine.Answer, error) {
 // Notices implements session.State.
 func (s *state) Notices(p plan.Node) ([]*pgwire.Error, error) {
 	list, err := s.Snapshot.Notices(p)
-	return notices(list), err
+	return writepath.Notices(list), err
 }
 
 // Analyze implements session.Inspector.
@@ -194,17 +194,7 @@ var _ bulk.Sender = sender{}
 func (s sender) Send(ctx context.Context, w session.Write) (out *session.Outcome, err error) {
 	defer app.Recover(&err)
 	defer s.count.submitted(time.Now(), &err)
-	what := submit.Write{
-		Role: w.Role, Statements: w.Statements, Paths: w.Paths, Wait: w.Wait, Number: w.Number,
-		Numbers: w.Numbers, Lease: w.Lease, Beside: w.Beside,
-	}
-	for _, r := range w.Rows {
-		what.Rows = append(what.Rows, submit.Rows(r))
-	}
-	if w.Ahead != nil {
-		what.Ahead = (*submit.Ahead)(w.Ahead)
-	}
-	done, err := s.gate.Write(ctx, what)
+	done, err := s.gate.Write(ctx, w)
 	if err != nil {
 		return nil, undecided(err)
 	}
@@ -215,7 +205,7 @@ func (s sender) Send(ctx context.Context, w session.Write) (out *session.Outcome
 		if len(op.Drawn) > 0 {
 			out.Drawn = op.Drawn
 		}
-		out.Notices = append(out.Notices, notices(op.Notices)...)
+		out.Notices = append(out.Notices, writepath.Notices(op.Notices)...)
 		out.Notices = append(out.Notices, s.judged(&op)...)
 		if op.Checking != 0 {
 			if err := s.checked(ctx, op.Checking, op.Height); err != nil {
@@ -231,9 +221,7 @@ func (s sender) Stage(ctx context.Context, role string, p *tx.Part, began int64)
 	height int64, err error,
 ) {
 	defer app.Recover(&err)
-	done, err := s.gate.Write(ctx, submit.Write{
-		Role: role, Part: p, Ahead: &submit.Ahead{Began: began},
-	})
+	done, err := s.gate.Stage(ctx, role, p, began)
 	if err != nil {
 		return 0, undecided(err)
 	}
@@ -255,40 +243,19 @@ func (s sender) Fate(ctx context.Context, number uint64) (_ string, err error) {
 	return s.gate.Fate(ctx, number)
 }
 
-// undecided says what a client sees of a write without a verdict. Class 08 and not 40, at which
-// programs send it again.
+// undecided converts the timeouts of a write to the errors that a client sees.
 func undecided(err error) error {
-	if u, ok := errors.AsType[*submit.Undecided](err); ok {
-		return &pgwire.Error{
-			SQLState: "08007", Message: "the outcome of the transaction is not known yet",
-			Detail: fmt.Sprintf("Transaction %d may be applied up to block %d.", u.ID, u.Until),
-			Hint: fmt.Sprintf("Check its status before you send it again: "+
-				"SELECT pg_xact_status('%d').", u.ID),
-		}
+	if u, ok := errors.AsType[*writepath.UndecidedError](err); ok {
+		return writepath.OutcomeUnknown(u.SignedTx, "")
 	}
 	if errors.Is(err, submit.ErrLate) {
-		return &pgwire.Error{
-			SQLState: "40001", Message: "the ID of the transaction has expired",
-			Detail: fmt.Sprintf("An ID is valid for %d blocks. Nothing was changed.",
-				submit.AskedBlocks),
-			Hint: "Retry the transaction, and call pg_current_xact_id() shortly before COMMIT.",
-		}
+		return writepath.IDExpired(submit.AskedBlocks)
 	}
-	if errors.Is(err, submit.ErrNotSent) {
+	if errors.Is(err, writepath.ErrNotSent) {
 		return &pgwire.Error{
 			SQLState: "57014", Message: "canceling statement: the network makes no blocks",
 			Detail: "Nothing was changed.", Hint: "Check with weir status whether the network makes blocks.",
 		}
 	}
 	return err
-}
-
-// notices are those of the application as a client sees them.
-func notices(list []app.Notice) (out []*pgwire.Error) {
-	for _, n := range list {
-		out = append(out, &pgwire.Error{
-			Severity: n.Severity(), SQLState: n.SQLState, Message: n.Message, Hint: n.Hint,
-		})
-	}
-	return out
 }

@@ -7,6 +7,7 @@ import (
 
 	"weir/app"
 	"weir/app/members"
+	"weir/node/session"
 	"weir/node/submit"
 )
 
@@ -27,7 +28,7 @@ func announce(ctx context.Context, a *app.App, h *submit.Hub, gate *submit.Gatew
 		if at, err := members.CheckUpgrade(s); err != nil {
 			log.Warn("this release does not support the planned upgrade", "height", at, "err", err)
 		}
-		_, err := gate.Write(ctx, submit.Write{
+		_, err := gate.Write(ctx, session.Write{
 			Role: org, Statements: []string{fmt.Sprintf("CALL supports(%d)", version)},
 		})
 		if err != nil {

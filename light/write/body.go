@@ -14,6 +14,7 @@ import (
 	"weir/light/fate"
 	"weir/node/pgwire"
 	"weir/node/session"
+	"weir/node/writepath"
 	weirv1 "weir/proto/weir/v1"
 	"weir/stream/catalog"
 	"weir/stream/value"
@@ -55,9 +56,9 @@ func (s *Sender) sign(ctx context.Context, jobs []*job, work uint64) (*body, err
 	}
 	id := jobs[0].Number
 	if id == 0 {
-		id = s.numbers.next(h.ValidUntil, false)
-	} else if last := untilOf(id); last <= uint64(v.Height()) {
-		return nil, errLate
+		id = s.ids.Next(h.ValidUntil, 0, 0)
+	} else if last := writepath.ValidUntil(id); last <= uint64(v.Height()) {
+		return nil, writepath.IDExpired(mostBlocks)
 	} else {
 		h.ValidUntil = min(h.ValidUntil, last)
 	}
@@ -94,7 +95,7 @@ func (s *Sender) sign(ctx context.Context, jobs []*job, work uint64) (*body, err
 		return nil, err
 	}
 	for _, j := range jobs {
-		j.in(b.entry)
+		j.Signed(b.signedTx())
 	}
 	return b, nil
 }
@@ -129,7 +130,7 @@ func (s *Sender) operations(
 ) (payloads [][]byte, err error) {
 	rows := jobs[0].Rows
 	if len(jobs) > 1 {
-		rows = []session.Rows{joined(jobs)}
+		rows = []session.Rows{writepath.Concat(jobs)}
 	}
 	for _, r := range rows {
 		if err := writable(v, r); err != nil {
@@ -146,7 +147,7 @@ func (s *Sender) operations(
 			Close: jobs[0].closes, Whole: v.Rules().WholeAppends && !jobs[0].closes,
 		}
 		if v.Rules().EventTime && r.N > 0 {
-			spec.Hold = s.line(jobs[0].Role, r.Relation).hold(jobs, r.Relation)
+			spec.Hold = s.lane(jobs[0].Role, r.Relation).hold(jobs)
 		}
 		if r.N > 0 {
 			spec.SetRows(v.Rules(), r.Cols, r.N)
@@ -156,38 +157,15 @@ func (s *Sender) operations(
 		}
 		h.Operations = append(h.Operations, tx.AppendOp(spec))
 	}
-	for i, text := range jobs[0].Statements {
-		var path []string
-		if i < len(jobs[0].Paths) {
-			path = jobs[0].Paths[i]
-		}
-		op := tx.StatementAlong(text, path)
-		if jobs[0].Ahead != nil {
-			op.GetStatement().Shown = jobs[0].Ahead.Shown[i]
-		}
-		if i < len(jobs[0].Numbers) {
-			tx.Bring(op.GetStatement(), jobs[0].Numbers[i])
-		}
-		h.Operations = append(h.Operations, op)
-	}
+	h.Operations = append(h.Operations, writepath.StatementOps(&jobs[0].Write)...)
 	if ahead := jobs[0].Ahead; ahead != nil {
 		h.Began, h.Repeatable = uint64(ahead.Began), ahead.Found
-	}
-	if l := jobs[0].Lease; l != nil {
-		h.Operations = append(h.Operations, tx.LeaseOp(l.Sequence, l.Count))
 	}
 	return payloads, nil
 }
 
 // errClosed is that of a job that closes a closed lane.
 var errClosed = errors.New("the lane is closed")
-
-// errLate is that of a write that comes too late for its number.
-var errLate = &pgwire.Error{
-	SQLState: "40001", Message: "the ID of the transaction has expired",
-	Detail: fmt.Sprintf("An ID is valid for %d blocks. Nothing was changed.", mostBlocks),
-	Hint:   "Retry the transaction, and call pg_current_xact_id() shortly before COMMIT.",
-}
 
 // writable refuses rows that would not be what the user means.
 func writable(v light.Verified, r session.Rows) error {
@@ -242,30 +220,13 @@ func (s *speed) blocks(height, now int64) int64 {
 	return min(max((height-s.height)*validSeconds*1_000_000/passed, fewestBlocks), mostBlocks)
 }
 
-// firstWork is what a body of statements declares at first. It is enough for those that have their
-// rows in the text, which take a byte or more for each unit; others may need more.
+// firstWork returns the work that the first transaction for a job declares.
 func (s *Sender) firstWork(j *job) uint64 {
 	v, err := s.l.Verified(s.ctx, 0)
-	if err != nil || !v.Rules().DeclaredWork {
+	if err != nil {
 		return 0
 	}
-	work := tx.FirstWork(v.Rules(), j.Statements)
-	if j.Ahead != nil {
-		work = j.Ahead.Work + j.Ahead.Work/4 // other rows may have come meanwhile
-	}
-	if work <= tx.UndeclaredWork {
-		return 0
-	}
-	return min(work, mostWork(j, v.TxLimits().Work))
-}
-
-// mostWork is what the statements of a job may do if its body is alone in a block.
-func mostWork(j *job, block uint64) uint64 {
-	rest := uint64(len(j.Rows) + len(j.Statements))
-	for i := range j.Rows {
-		rest += uint64(j.Rows[i].N)
-	}
-	return block - min(block, rest)
+	return writepath.InitialWork(&j.Write, v.Rules(), v.TxLimits().Work)
 }
 
 // declareMore reports whether a job can be signed anew with more work, after a body that had
@@ -274,15 +235,11 @@ func declareMore(work *uint64, b *body, j *job, err *error) bool {
 	if b == nil {
 		return false
 	}
-	block := b.v.TxLimits().Work
-	if tx.DeclareMore(work, mostWork(j, block)) {
-		return true
+	rej := writepath.RaiseWork(&j.Write, work, b.v.TxLimits().Work)
+	if rej != nil {
+		*err = rej
 	}
-	rej := tx.Rejectf(tx.CodeBlockWork,
-		"the transaction needs more than %d units of work, the limit of a block", block)
-	rej.Hint = "Split it into smaller transactions."
-	*err = rej
-	return false
+	return rej == nil
 }
 
 // entryOf is what the journal has of a transaction.

@@ -12,6 +12,7 @@ import (
 	"weir/client/pause"
 	"weir/light/fate"
 	"weir/node/pgwire"
+	"weir/node/writepath"
 )
 
 const (
@@ -66,7 +67,7 @@ func (s *Sender) deliver(ctx context.Context, b *body) (*fate.Fate, error) {
 			case <-time.After(silence):
 				next()
 			case <-ctx.Done():
-				return nil, undecided(b.entry, "")
+				return nil, writepath.OutcomeUnknown(b.signedTx(), "")
 			}
 		}
 		if !sent {
@@ -79,12 +80,12 @@ func (s *Sender) deliver(ctx context.Context, b *body) (*fate.Fate, error) {
 			return s.verdict(ctx, b, f, refused)
 		}
 		if refused != nil && refused.Code != tx.CodePoolFull && refused.Code != tx.CodeWaitingFull {
-			return nil, undecided(b.entry, fmt.Sprintf(
+			return nil, writepath.OutcomeUnknown(b.signedTx(), fmt.Sprintf(
 				"No node took it (%s), but the network has not recorded a rejection. ",
 				follow.Plain(refused.Message)))
 		}
 		if wait.Wait(ctx) != nil {
-			return nil, undecided(b.entry, "")
+			return nil, writepath.OutcomeUnknown(b.signedTx(), "")
 		}
 	}
 }

@@ -42,6 +42,13 @@ func (g *ground) limited() (end func()) {
 	return func() { g.Ctx = before; cancel() }
 }
 
+// guard is the writepath.Guard for a verified state. It also limits the time spent fetching rows.
+func (g *ground) guard(run func() error) (err error) {
+	defer caught(&err)
+	defer g.limited()()
+	return run()
+}
+
 // Reader implements staged.Base.
 func (g *ground) Reader(u ledger.Unit) ledger.Reader {
 	if r := g.units[u]; r != nil {

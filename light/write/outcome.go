@@ -24,8 +24,7 @@ func (s *Sender) tell(jobs []*job, b *body, f *fate.Fate) {
 	for _, j := range jobs {
 		behind := from
 		go func() {
-			out, err := s.outcome(j, b, f, behind)
-			j.done <- result{out, err}
+			j.Finish(s.outcome(j, b, f, behind))
 		}()
 		if len(j.Rows) > 0 {
 			from += uint64(j.Rows[0].N)

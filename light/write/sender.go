@@ -14,7 +14,7 @@ import (
 	"weir/light/fate"
 	"weir/node/pgwire"
 	"weir/node/session"
-	"weir/stream/row"
+	"weir/node/writepath"
 )
 
 // Options say who signs.
@@ -35,14 +35,15 @@ type Sender struct {
 	Options
 	ctx     context.Context // ends with the light node
 	journal *journal
-	numbers numbers
+	ids     writepath.IDGenerator
+	issued  issuedIDs
 	wrote   atomic.Int64 // the height of the last block that has applied a write
 	first   atomic.Int32 // the node that is asked first: the last one whose word was proven
 	speed   speed
 	rules   relations
 
 	mu    sync.Mutex
-	lines map[lineID]*line
+	lanes map[laneID]*laneSender
 }
 
 var _ session.Sender = (*Sender)(nil)
@@ -55,7 +56,7 @@ func New(ctx context.Context, l *light.Light, o Options) (*Sender, error) {
 		return nil, err
 	}
 	context.AfterFunc(ctx, j.close)
-	s := &Sender{l: l, Options: o, ctx: ctx, journal: j, lines: map[lineID]*line{}}
+	s := &Sender{l: l, Options: o, ctx: ctx, journal: j, lanes: map[laneID]*laneSender{}}
 	l.Judging(s.judge)
 	l.Trying(s.try)
 	return s, nil
@@ -91,7 +92,7 @@ func (s *Sender) signsFor(role string) error {
 
 // take sends a write and waits for its verdict.
 func (s *Sender) take(ctx context.Context, w session.Write) (*session.Outcome, error) {
-	j := &job{Write: w, ctx: ctx, done: make(chan result, 1)}
+	j := newJob(ctx, w)
 	if len(w.Statements) > 0 && !w.Uncounted {
 		var err error
 		if j.expected, err = s.foresee(ctx, w); err != nil {
@@ -99,25 +100,21 @@ func (s *Sender) take(ctx context.Context, w session.Write) (*session.Outcome, e
 		}
 	}
 	if len(w.Rows) == 1 && len(w.Statements) == 0 && w.Number == 0 && w.Ahead == nil {
-		j.size = len(row.EncodePayload(w.Rows[0].Cols, w.Rows[0].N))
-		s.line(w.Role, w.Rows[0].Relation).add(j)
+		s.lane(w.Role, w.Rows[0].Relation).Add(j)
 	} else {
-		go s.alone(j)
+		go s.sendAlone(j)
 	}
-	return j.wait(ctx, s.ctx.Done())
+	return j.await(s.ctx.Done())
 }
 
 // settle sends writes as one body, and signs another as long as none that was signed can apply any
 // more, until all know what became of them. Nobody else writes to their lanes meanwhile.
 func (s *Sender) settle(jobs []*job) {
-	if len(jobs) == 0 {
-		return
-	}
 	ctx, cancel := s.context(jobs[0])
 	defer cancel()
 	work := s.firstWork(jobs[0])
 	for {
-		if jobs = begun(jobs); len(jobs) == 0 {
+		if jobs = writepath.BeginAll(jobs); len(jobs) == 0 {
 			return
 		}
 		b, err := s.sign(ctx, jobs, work)
@@ -131,20 +128,20 @@ func (s *Sender) settle(jobs []*job) {
 			s.tell(jobs, b, f)
 			return
 		case rej != nil && rej.Code == tx.CodeBlockWork && declareMore(&work, b, jobs[0], &err):
-		case rej != nil && anew(rej):
+		case rej != nil && writepath.Retryable(rej):
 			s.nextBlock(ctx)
 		case rej != nil && len(jobs) > 1: // one of them is to blame
-			for _, j := range again(jobs) {
+			for _, j := range writepath.RetryAll(jobs) {
 				s.settle([]*job{j})
 			}
 			return
 		default:
 			for _, j := range jobs {
-				j.done <- result{err: err}
+				j.Fail(err)
 			}
 			return
 		}
-		jobs = again(jobs)
+		jobs = writepath.RetryAll(jobs)
 	}
 }
 
@@ -171,15 +168,4 @@ func (s *Sender) nextBlock(ctx context.Context) {
 	if now, err := s.l.Newest(ctx, 0); err == nil {
 		_, _ = s.l.Newest(ctx, now.Height()+1) // whoever waits for the write has a limit
 	}
-}
-
-// anew reports whether a refusal is about when or where a body came, not about what it asks for.
-func anew(rej *tx.Reject) bool {
-	switch rej.Code {
-	case tx.CodeExpired, tx.CodeNonceUsed, tx.CodeAlreadyRejected, tx.CodeTooManyNonces,
-		tx.CodeSeqConflict, tx.CodeSeqTooOld, tx.CodeSeqGap, tx.CodeSeqOverlap,
-		tx.CodePreviousMismatch, tx.CodeMixedResend:
-		return true
-	}
-	return rej.Crowded()
 }

@@ -14,5 +14,7 @@
 // A transaction has a number that names the blocks in which it can be. So a Gateway finds in the
 // results of blocks what became of it, whichever node has signed it, and writes nothing down.
 //
+// Batching, cancellation and transaction IDs are shared with the light node: see node/writepath.
+//
 // It knows nothing of SQL, and of the state only where a lane stands.
 package submit

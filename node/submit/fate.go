@@ -9,13 +9,7 @@ import (
 	"weir/app"
 	"weir/app/auth"
 	"weir/app/tx"
-)
-
-// What pg_xact_status says of a transaction.
-const (
-	InProgress = "in progress"
-	Committed  = "committed"
-	Aborted    = "aborted"
+	"weir/node/writepath"
 )
 
 // FateBlocks is how many blocks one question about a transaction goes through at most.
@@ -24,36 +18,36 @@ const FateBlocks = AskedBlocks + ValidBlocks
 // Fate tells what became of a transaction by its number, whichever node has signed it: "" where
 // this node cannot know, because it does not keep the blocks, or the network gives no such number.
 func (g *Gateway) Fate(ctx context.Context, id uint64) (string, error) {
-	n, open := numberOf(id), g.numbers.isOpen(id)
-	_, known := g.keyAt(n.place)
+	n, open := decodeID(id), g.ids.isOpen(id)
+	_, known := g.keyAt(n.gateway)
 	now := g.height() // read last: what has just ended is in these blocks
 	switch {
-	case n.until == 0, !known, n.given > toNothing:
+	case n.until == 0, !known, n.kind > kindReadOnly:
 		return "", nil
 	case n.until > now+FateBlocks && g.sub.since.Load() == 0: // the node has yet to fetch blocks
-		return InProgress, nil
+		return writepath.InProgress, nil
 	case n.until > now+FateBlocks:
 		return "", nil
-	case n.given == toNothing:
-		return Committed, nil
+	case n.kind == kindReadOnly:
+		return writepath.Committed, nil
 	}
 	is, all, err := g.find(ctx, id, min(now, n.until))
 	switch {
 	case err != nil || is != "":
 		return is, err
 	case now < n.until && (open || !g.left(n, now)):
-		return InProgress, nil
+		return writepath.InProgress, nil
 	case !all:
 		return "", nil
 	}
-	return Aborted, nil
+	return writepath.Aborted, nil
 }
 
 // left reports whether this node has given a number to a block that has ended, and no body of it
 // can apply any more. All that a former run of the node has given or signed is older than since.
-func (g *Gateway) left(n number, now uint64) bool {
+func (g *Gateway) left(n txID, now uint64) bool {
 	since := g.sub.since.Load()
-	return n.given == toBlock && n.place == g.place() && since > 0 &&
+	return n.kind == kindReserved && n.gateway == g.place() && since > 0 &&
 		(n.until > since+FateBlocks || now >= since+ValidBlocks)
 }
 
@@ -67,7 +61,7 @@ func (g *Gateway) find(ctx context.Context, id, to uint64) (is string, all bool,
 		return "", false, context.Cause(ctx)
 	}
 	all = true
-	for h := int64(numberOf(id).first()); h <= int64(to); h++ {
+	for h := int64(decodeID(id).first()); h <= int64(to); h++ {
 		if ctx.Err() != nil {
 			return "", false, context.Cause(ctx)
 		}
@@ -96,7 +90,7 @@ func (g *Gateway) signed(id uint64, height int64, i int) (bool, error) {
 		return false, err
 	}
 	signer, _, _ := tx.NonceOf(b.Txs[i])
-	key, known := g.keyAt(numberOf(id).place)
+	key, known := g.keyAt(decodeID(id).gateway)
 	return known && auth.Key(signer) == key, nil
 }
 
@@ -106,10 +100,10 @@ func verdict(did *abci.ExecTxResult) string {
 	state, _, _ := strings.Cut(did.Log, ":")
 	switch {
 	case did.Code == 0 && did.Log != app.ResentLog:
-		return Committed
+		return writepath.Committed
 	case did.Code == 0, did.Code == tx.CodeBlockWork,
-		anew(&app.TxResult{Rejected: &tx.Reject{Code: did.Code, SQLState: state}}):
+		retryable(&app.TxResult{Rejected: &tx.Reject{Code: did.Code, SQLState: state}}):
 		return ""
 	}
-	return Aborted
+	return writepath.Aborted
 }

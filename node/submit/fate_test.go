@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"weir/app/rules"
+	"weir/node/writepath"
 )
 
 // wantFate fails unless a gateway says that of a transaction.
@@ -46,7 +47,7 @@ func TestLostAnswerIsKnownAtEveryNode(t *testing.T) {
 		t.Helper()
 		for wait := 100 * time.Millisecond; ; wait *= 4 { // a slow machine may not have sent it yet
 			_, err := b.insert(t.Context(), stream, v, wait)
-			if u, ok := errors.AsType[*Undecided](err); ok {
+			if u, ok := errors.AsType[*writepath.UndecidedError](err); ok {
 				return u.ID
 			}
 			if wait > 5*time.Second {
@@ -63,18 +64,18 @@ func TestLostAnswerIsKnownAtEveryNode(t *testing.T) {
 	}
 	for name, g := range nodes {
 		for _, id := range []uint64{applied, refused, lost} {
-			wantFate(t, g, "without a block, at "+name, id, InProgress)
+			wantFate(t, g, "without a block, at "+name, id, writepath.InProgress)
 		}
 	}
 	b.block()
 	for name, g := range nodes {
-		wantFate(t, g, "what has applied, at "+name, applied, Committed)
-		wantFate(t, g, "what was refused, at "+name, refused, Aborted)
-		wantFate(t, g, "what no block has yet, at "+name, lost, InProgress)
+		wantFate(t, g, "what has applied, at "+name, applied, writepath.Committed)
+		wantFate(t, g, "what was refused, at "+name, refused, writepath.Aborted)
+		wantFate(t, g, "what no block has yet, at "+name, lost, writepath.InProgress)
 	}
 	b.blocks(ValidBlocks - 1)
 	for name, g := range nodes {
-		wantFate(t, g, "what was lost, at "+name, lost, Aborted)
+		wantFate(t, g, "what was lost, at "+name, lost, writepath.Aborted)
 		wantFate(t, g, "a number of nobody, at "+name, 77, "")
 	}
 	b.mu.Lock()
@@ -93,12 +94,12 @@ func TestNumberIsKnownBeforeCommit(t *testing.T) {
 	b.settled(b.gate)
 	b.block()
 	sent, ended := b.gate.Number(true), b.gate.Number(true)
-	wantFate(t, b.gate, "an open block", sent, InProgress)
-	wantFate(t, other, "an open block of another node", sent, InProgress)
+	wantFate(t, b.gate, "an open block", sent, writepath.InProgress)
+	wantFate(t, other, "an open block of another node", sent, writepath.InProgress)
 	b.gate.Forget(ended)
-	wantFate(t, b.gate, "a block that was rolled back", ended, Aborted)
-	wantFate(t, other, "one of another node", ended, InProgress)
-	wantFate(t, other, "a query", b.gate.Number(false), Committed)
+	wantFate(t, b.gate, "a block that was rolled back", ended, writepath.Aborted)
+	wantFate(t, other, "one of another node", ended, writepath.InProgress)
+	wantFate(t, other, "a query", b.gate.Number(false), writepath.Committed)
 
 	b.blocksUntil(func() {
 		w := Write{Role: "weir", Rows: []Rows{b.rows("b", new(int))}, Number: sent}
@@ -106,10 +107,10 @@ func TestNumberIsKnownBeforeCommit(t *testing.T) {
 			t.Error(err)
 		}
 	})
-	wantFate(t, b.gate, "a committed block", sent, Committed)
-	wantFate(t, other, "one of another node", sent, Committed)
+	wantFate(t, b.gate, "a committed block", sent, writepath.Committed)
+	wantFate(t, other, "one of another node", sent, writepath.Committed)
 	b.blocks(FateBlocks)
-	wantFate(t, other, "a block that was rolled back, in the end,", ended, Aborted)
+	wantFate(t, other, "a block that was rolled back, in the end,", ended, writepath.Aborted)
 }
 
 // TestNumberedRowsDoNotWaitForEachOther: rows with numbers of their own share no body, and many
@@ -127,7 +128,7 @@ func TestNumberedRowsDoNotWaitForEachOther(t *testing.T) {
 		return err
 	}
 	err := write(0, 500*time.Millisecond)
-	if u, ok := errors.AsType[*Undecided](err); !ok || u.ID != numbers[0] {
+	if u, ok := errors.AsType[*writepath.UndecidedError](err); !ok || u.ID != numbers[0] {
 		t.Errorf("without blocks: %v", err)
 	}
 	var all sync.WaitGroup
@@ -142,12 +143,12 @@ func TestNumberedRowsDoNotWaitForEachOther(t *testing.T) {
 		time.Sleep(time.Millisecond)
 	}
 	for _, id := range numbers {
-		wantFate(t, b.gate, "a write under way", id, InProgress)
+		wantFate(t, b.gate, "a write under way", id, writepath.InProgress)
 	}
 	b.block()
 	all.Wait()
 	for _, id := range numbers {
-		wantFate(t, b.gate, "a write in one block with others", id, Committed)
+		wantFate(t, b.gate, "a write in one block with others", id, writepath.Committed)
 	}
 	if n := b.bodies - bodies; n != sessions {
 		t.Errorf("%d rows with numbers were in %d bodies", sessions, n)
@@ -165,16 +166,16 @@ func TestRestartedNodeKnowsWhatItHasNotSent(t *testing.T) {
 	defer cancel()
 	go again.sub.Run(ctx)
 	b.blocks(2 * ValidBlocks)
-	wantFate(t, again, "while blocks are fetched, a block", id, InProgress)
+	wantFate(t, again, "while blocks are fetched, a block", id, writepath.InProgress)
 	b.mu.Lock()
 	b.behind = false
 	b.mu.Unlock()
 	b.settled(again)
 	since := int64(again.sub.since.Load())
 	b.blocks(int(since + ValidBlocks - 1 - b.height))
-	wantFate(t, again, "a block that may have been sent", id, InProgress)
+	wantFate(t, again, "a block that may have been sent", id, writepath.InProgress)
 	b.block()
-	wantFate(t, again, "one that was not", id, Aborted)
+	wantFate(t, again, "one that was not", id, writepath.Aborted)
 }
 
 // TestLimitsOfNumbers: COMMIT may come AskedBlocks after the number, not one more, and a question
@@ -203,17 +204,18 @@ func TestLimitsOfNumbers(t *testing.T) {
 	b.blocks(2 * ValidBlocks)
 	other := b.gateway("other")
 	b.asked = 0
-	wantFate(t, other, "a block that came too late", late, Aborted)
+	wantFate(t, other, "a block that came too late", late, writepath.Aborted)
 	if b.asked != FateBlocks {
 		t.Errorf("a question has read %d blocks, want %d", b.asked, FateBlocks)
 	}
 	latest := other.height() + FateBlocks
-	next := b.gate.numbers.next(latest+1, toBlock)
-	wantFate(t, other, "what a node that fetches blocks has not got", next, InProgress)
+	next := b.gate.ids.next(latest+1, kindReserved)
+	wantFate(t, other, "what a node that fetches blocks has not got", next, writepath.InProgress)
 	b.settled(other)
 	latest = other.height() + FateBlocks
-	wantFate(t, other, "what can still come", b.gate.numbers.next(latest, toBlock), InProgress)
-	wantFate(t, other, "what nobody gives yet", b.gate.numbers.next(latest+1, toBlock), "")
+	wantFate(t, other, "what can still come", b.gate.ids.next(latest, kindReserved),
+		writepath.InProgress)
+	wantFate(t, other, "what nobody gives yet", b.gate.ids.next(latest+1, kindReserved), "")
 }
 
 // waiting is how many transactions are in the pool.

@@ -1,21 +1,21 @@
 package submit
 
 import (
-	"cmp"
 	"context"
 	"crypto/ed25519"
 	"crypto/sha256"
 	"errors"
 	"fmt"
-	"slices"
 	"sync"
 	"time"
 
 	"weir/app"
 	"weir/app/auth"
 	"weir/app/tx"
+	"weir/node/session"
+	"weir/node/session/block"
+	"weir/node/writepath"
 	weirv1 "weir/proto/weir/v1"
-	"weir/stream/row"
 )
 
 // ValidBlocks is how many blocks ahead the gateway's transactions expire. One that has not come
@@ -32,11 +32,11 @@ type Gateway struct {
 	ctx    context.Context // ends with the gateway
 	Close  func()          // tells everyone who waits that the outcome is not known
 
-	mu    sync.Mutex
-	lines map[tx.Lane]*line
+	mu        sync.Mutex
+	pipelines map[tx.Lane]*pipeline
 
-	numbers *numbers
-	asking  chan struct{} // has a token while a question about a transaction is answered
+	ids    *txIDs
+	asking chan struct{} // has a token while a question about a transaction is answered
 }
 
 // NewGateway returns the gateway that genesis, whose application state this is, calls name.
@@ -48,8 +48,8 @@ func NewGateway(name string, key ed25519.PrivateKey, d tx.Domain, state []byte, 
 		return nil, fmt.Errorf("the genesis file: %w", err)
 	}
 	g := &Gateway{
-		name: name, key: key, domain: d, sub: s, lines: map[tx.Lane]*line{},
-		numbers: newNumbers(genesis.Gateways), asking: make(chan struct{}, 1),
+		name: name, key: key, domain: d, sub: s, pipelines: map[tx.Lane]*pipeline{},
+		ids: newTxIDs(genesis.Gateways), asking: make(chan struct{}, 1),
 	}
 	g.ctx, g.Close = context.WithCancel(context.Background())
 	return g, nil
@@ -59,9 +59,22 @@ func NewGateway(name string, key ed25519.PrivateKey, d tx.Domain, state []byte, 
 func (g *Gateway) Key() [32]byte { return [32]byte(g.key.Public().(ed25519.PublicKey)) }
 
 // Write takes a write into the network and returns what the block that decides it did. A refusal is
-// a *tx.Reject, an outcome that is not known an *Undecided. The end of ctx is a wish: its cause is
-// the error only if the write never happens.
-func (g *Gateway) Write(ctx context.Context, what Write) (app.TxResult, error) {
+// a *tx.Reject, an outcome that is not known a *writepath.UndecidedError. If ctx ends, its cause
+// is the error only if the write will never be applied.
+func (g *Gateway) Write(ctx context.Context, what session.Write) (app.TxResult, error) {
+	return g.write(ctx, what, nil)
+}
+
+// Stage is Write for one part of a bulk load whose transaction began at the given time.
+func (g *Gateway) Stage(ctx context.Context, role string, part *tx.Part, began int64) (
+	app.TxResult, error,
+) {
+	return g.write(ctx, session.Write{Role: role, Ahead: &block.Ahead{Began: began}}, part)
+}
+
+func (g *Gateway) write(ctx context.Context, what session.Write, part *tx.Part) (
+	app.TxResult, error,
+) {
 	if err := ctx.Err(); err != nil {
 		g.Forget(what.Number)
 		return app.TxResult{}, context.Cause(ctx)
@@ -73,59 +86,53 @@ func (g *Gateway) Write(ctx context.Context, what Write) (app.TxResult, error) {
 			"another node, or sign with "+
 			"a key of your own, as weir load and weir sql --key do")
 	}
-	w := &write{Write: what, done: make(chan result, 1)}
-	w.work = g.firstWork(w)
-	if len(w.Rows) == 1 && len(w.Statements) == 0 && w.Beside.Empty() {
-		w.alone = w.Number != 0
-		w.size = len(row.EncodePayload(w.Rows[0].Cols, w.Rows[0].N))
-		g.line(w, 0).add(w)
-	} else {
-		go g.alone(w)
+	w := &write{Request: writepath.NewRequest[app.TxResult](what), part: part}
+	if s := g.sub.app.Snapshot(); s != nil {
+		w.work = writepath.InitialWork(&what, s.Rules(), s.TxLimits().Work)
 	}
-	r, err := w.wait(ctx, g.ctx.Done())
-	if _, underWay := errors.AsType[*Undecided](err); underWay && w.Number != 0 {
-		go g.follow(w)
+	if len(w.Rows) == 1 && len(w.Statements) == 0 && w.Beside.Empty() {
+		w.Alone = w.Number != 0 // the ID belongs to this write only
+		g.pipeline(w.Role, w.Rows[0].Relation).Add(w)
+	} else {
+		go g.sendAlone(w)
+	}
+	r, err := w.Await(ctx, g.ctx.Done())
+	if _, inFlight := errors.AsType[*writepath.UndecidedError](err); inFlight && w.Number != 0 {
+		go g.forgetWhenDecided(w)
 	} else {
 		g.Forget(w.Number)
 	}
 	return r, err
 }
 
-// line returns the lane of one of the streams of a write.
-func (g *Gateway) line(w *write, i int) *line {
-	lane := tx.Lane{
-		Role: w.Role, Writer: auth.GatewayPrefix + g.name, Relation: w.Rows[i].Relation,
-	}
+// pipeline returns the pipeline of the gateway's lane for a role and a stream.
+func (g *Gateway) pipeline(role string, relation uint32) *pipeline {
+	lane := tx.Lane{Role: role, Writer: auth.GatewayPrefix + g.name, Relation: relation}
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	l := g.lines[lane]
-	if l == nil {
-		l = &line{g: g, lane: lane, news: make(chan struct{}, 1)}
-		g.lines[lane] = l
+	p := g.pipelines[lane]
+	if p == nil {
+		p = newPipeline(g, lane)
+		g.pipelines[lane] = p
 	}
-	return l
+	return p
 }
 
-// alone sends a write in a body of its own, which has all its lanes until it is decided.
-func (g *Gateway) alone(w *write) {
-	lines := make([]*line, len(w.Rows))
-	for i := range w.Rows {
-		lines[i] = g.line(w, i)
+// sendAlone sends a write in its own transaction, and holds the locks of its lanes until that is
+// decided.
+func (g *Gateway) sendAlone(w *write) {
+	lanes := make([]*pipeline, len(w.Rows))
+	batchers := make([]*writepath.Batcher[*write], len(w.Rows))
+	for i, r := range w.Rows {
+		lanes[i] = g.pipeline(w.Role, r.Relation)
+		batchers[i] = lanes[i].Batcher
 	}
-	inOrder := slices.SortedFunc(slices.Values(lines), func(a, b *line) int {
-		return cmp.Compare(a.lane.Relation, b.lane.Relation)
-	})
-	for _, l := range inOrder { // the same one for all, so that no two wait for each other
-		l.others.Add(1)
-		l.turn.Lock()
-		l.others.Add(-1)
-		defer l.turn.Unlock()
-	}
-	for w.begin() {
-		r, err := g.try(w, lines)
+	defer writepath.LockLanes(batchers)()
+	for w.Begin() {
+		r, err := g.try(w, lanes)
 		more := err == nil && g.declareMore(w, &r)
-		if more || err == nil && anew(&r) {
-			if !w.again() {
+		if more || err == nil && retryable(&r) {
+			if !w.Retry() {
 				return
 			}
 			if !more && (r.Rejected == nil || r.Rejected.Code != tx.CodeExpired) {
@@ -136,46 +143,31 @@ func (g *Gateway) alone(w *write) {
 		if err == nil && r.Rejected != nil {
 			err = r.Rejected
 		}
-		w.done <- result{r, err}
+		w.Finish(r, err)
 		return
 	}
 }
 
 // try sends a write and waits for its fate.
-func (g *Gateway) try(w *write, lines []*line) (app.TxResult, error) {
+func (g *Gateway) try(w *write, lanes []*pipeline) (app.TxResult, error) {
 	var ops []*weirv1.Operation
 	var payloads [][]byte
-	for i, l := range lines {
-		if err := l.load(); err != nil {
+	for i, l := range lanes {
+		if err := l.loadPosition(); err != nil {
 			return app.TxResult{}, err
 		}
-		l.holds.Add(w.Rows[i].Hold)
-		op, payload, end := l.batch(w.Rows[i])
-		if l.revives(end) {
+		l.Holds.Add(w.Rows[i].Hold)
+		op, payload, end := l.appendOp(w.Rows[i])
+		if l.revivesOrphan(end) {
 			return app.TxResult{Rejected: tx.Rejectf(tx.CodeSeqConflict,
 				"a batch that was given up would apply behind this one")}, nil
 		}
 		ops, payloads = append(ops, op), append(payloads, payload)
 	}
-	for i, s := range w.Statements {
-		var path []string
-		if i < len(w.Paths) {
-			path = w.Paths[i]
-		}
-		ops = append(ops, tx.StatementAlong(s, path))
-		if w.Ahead != nil {
-			ops[len(ops)-1].GetStatement().Shown = w.Ahead.Shown[i]
-		}
-		if i < len(w.Numbers) {
-			tx.Bring(ops[len(ops)-1].GetStatement(), w.Numbers[i])
-		}
-	}
-	if w.Lease != nil {
-		ops = append(ops, tx.LeaseOp(w.Lease.Sequence, w.Lease.Count))
-	}
+	ops = append(ops, writepath.StatementOps(&w.Write)...)
 	ops = append(ops, w.Beside.Ops()...)
-	if w.Part != nil {
-		ops, payloads = append(ops, tx.StageOp(w.Part)), append(payloads, w.Part.Payload)
+	if w.part != nil {
+		ops, payloads = append(ops, tx.StageOp(w.part)), append(payloads, w.part.Payload)
 	}
 	b, err := g.send(w.Role, ops, payloads, []*write{w})
 	if err != nil {
@@ -193,7 +185,7 @@ func (g *Gateway) try(w *write, lines []*line) (app.TxResult, error) {
 // body is a signed transaction under way.
 type body struct {
 	writes []*write
-	before mark // where its lane must stand
+	before lanePosition // where its lane must stand
 	until  uint64
 	fate   <-chan app.TxResult
 	forget func()
@@ -211,8 +203,8 @@ func (g *Gateway) send(role string, ops []*weirv1.Operation, payloads [][]byte, 
 	b = &body{writes: of, until: uint64(s.Height() + ValidBlocks)}
 	id := of[0].Number
 	if id == 0 {
-		id = g.numbers.next(b.until, toBody)
-	} else if b.until > numberOf(id).until {
+		id = g.ids.next(b.until, kindImmediate)
+	} else if b.until > writepath.ValidUntil(id) {
 		return nil, ErrLate
 	}
 	h := &weirv1.Header{
@@ -228,7 +220,7 @@ func (g *Gateway) send(role string, ops []*weirv1.Operation, payloads [][]byte, 
 	}
 	hash := sha256.Sum256(raw)
 	for _, w := range of {
-		w.in(hash, id, b.until)
+		w.Signed(writepath.SignedTx{Hash: hash, ID: id, Until: b.until})
 	}
 	b.fate, b.forget, err = g.sub.post(g.ctx, raw)
 	return b, err

@@ -11,7 +11,7 @@ import (
 	"weir/stream/value"
 )
 
-func block(height int64, txs ...app.TxResult) *app.Committed {
+func committedBlock(height int64, txs ...app.TxResult) *app.Committed {
 	return &app.Committed{Height: height, Txs: txs}
 }
 
@@ -30,7 +30,9 @@ func TestHubTellsWhoWaits(t *testing.T) {
 		t.Error("the hub does not know who waits")
 	}
 	rows := [][]value.Datum{{value.NewInt8(7)}}
-	h.Committed(block(1, app.TxResult{Hash: hash, Ops: []app.OpResult{{Height: 1, Returned: rows}}}))
+	h.Committed(committedBlock(1, app.TxResult{
+		Hash: hash, Ops: []app.OpResult{{Height: 1, Returned: rows}},
+	}))
 	for _, w := range []<-chan app.TxResult{first, second} {
 		if r := <-w; len(r.Ops) != 1 || len(r.Ops[0].Returned) != 1 {
 			t.Errorf("told %+v", r)
@@ -61,7 +63,7 @@ func TestHubFollows(t *testing.T) {
 	reached := make(chan error, 1)
 	go func() { reached <- h.Reach(t.Context(), KeptBlocks+2) }()
 	for i := range int64(KeptBlocks + 2) {
-		h.Committed(block(i + 1))
+		h.Committed(committedBlock(i + 1))
 	}
 	if err := <-reached; err != nil {
 		t.Error(err)
@@ -85,13 +87,13 @@ func TestWhoeverWaitsIsToldOfTheEnd(t *testing.T) {
 	h := NewHub()
 	fate, forget := h.expect([32]byte{1}, 5)
 	defer forget()
-	h.Committed(block(4))
+	h.Committed(committedBlock(4))
 	select {
 	case r := <-fate:
 		t.Fatalf("told %+v while block 5 could have it", r)
 	default:
 	}
-	h.Committed(block(5))
+	h.Committed(committedBlock(5))
 	select {
 	case r := <-fate:
 		if r.Rejected == nil || r.Rejected.Code != tx.CodeExpired {

@@ -23,17 +23,17 @@ func (g *Gateway) placeOf(key ed25519.PrivateKey) int {
 			}
 		}
 	}
-	return slices.IndexFunc(g.numbers.gateways, func(g auth.Gateway) bool { return g.Key == own })
+	return slices.IndexFunc(g.ids.gateways, func(g auth.Gateway) bool { return g.Key == own })
 }
 
 // place is the number of this gateway, -1 as long as it cannot write.
 func (g *Gateway) place() int {
-	g.numbers.mu.Lock()
-	defer g.numbers.mu.Unlock()
-	if g.numbers.place < 0 {
-		g.numbers.place = g.placeOf(g.key)
+	g.ids.mu.Lock()
+	defer g.ids.mu.Unlock()
+	if g.ids.place < 0 {
+		g.ids.place = g.placeOf(g.key)
 	}
-	return g.numbers.place
+	return g.ids.place
 }
 
 // keyAt is the key of the gateway with a number; ok is false if there is none.
@@ -47,8 +47,8 @@ func (g *Gateway) keyAt(place int) (key auth.Key, ok bool) {
 			return auth.Key(b), err == nil
 		}
 	}
-	if place < len(g.numbers.gateways) {
-		return g.numbers.gateways[place].Key, true
+	if place < len(g.ids.gateways) {
+		return g.ids.gateways[place].Key, true
 	}
 	return key, false
 }

@@ -7,6 +7,7 @@ import (
 	"weir/app"
 	"weir/app/rules"
 	"weir/app/tx"
+	"weir/node/writepath"
 )
 
 // run writes statements, and returns what became of them and how many bodies it took.
@@ -53,7 +54,9 @@ func TestMoreWorkIsDeclared(t *testing.T) {
 // TestTooMuchWorkIsRefused: what a whole block cannot do is not tried for ever.
 func TestTooMuchWorkIsRefused(t *testing.T) {
 	b := newByHand(t, rules.Newest)
-	w := &write{Write: Write{Statements: []string{"DELETE FROM t"}}}
+	w := &write{Request: writepath.NewRequest[app.TxResult](Write{
+		Statements: []string{"DELETE FROM t"},
+	})}
 	for tries := 1; ; tries++ {
 		r := app.TxResult{Rejected: tx.Rejectf(tx.CodeBlockWork, "too little")}
 		if b.gate.declareMore(w, &r) {

@@ -20,7 +20,14 @@ import (
 	"weir/app/rules"
 	"weir/app/tx"
 	"weir/ledger/store"
+	"weir/node/session"
+	"weir/node/writepath"
 	"weir/stream/value"
+)
+
+type (
+	Write = session.Write
+	Rows  = session.Rows
 )
 
 // byHand is a network of one whose blocks are made by the test: the application is the real one.
@@ -344,7 +351,7 @@ func TestCanceledInsertIsNeverAppliedLater(t *testing.T) {
 func TestInsertWithoutBlocksIsAnswered(t *testing.T) {
 	b := newByHand(t, rules.Newest)
 	_, err := b.insert(t.Context(), "a", new(int), 500*time.Millisecond)
-	u, ok := errors.AsType[*Undecided](err)
+	u, ok := errors.AsType[*writepath.UndecidedError](err)
 	if !ok || u.Hash == [32]byte{} || u.Until != uint64(b.height)+ValidBlocks {
 		t.Fatalf("without blocks: %v", err)
 	}

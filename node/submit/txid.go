@@ -1,0 +1,124 @@
+package submit
+
+import (
+	"errors"
+	"sync"
+
+	"weir/app/auth"
+	"weir/node/writepath"
+)
+
+// AskedBlocks is how many blocks a transaction block may go on after its number was asked for; a
+// later COMMIT is ErrLate.
+const AskedBlocks = 1000
+
+// ErrLate is that of a write that comes too late for its number. Nothing of it was sent.
+var ErrLate = errors.New("the ID of the transaction has expired")
+
+// The tag of a transaction ID (see writepath.IDGenerator) is the number of the gateway that signs,
+// followed by the kind of ID. An ID therefore determines the signer and the blocks in which the
+// transaction can be, so any node can find its status without an index.
+const (
+	gatewayBits = 8
+	kindBits    = 2
+	tagBits     = gatewayBits + kindBits
+)
+
+// idKind distinguishes the purposes for which an ID is issued.
+type idKind uint64
+
+const (
+	kindImmediate idKind = iota // for a transaction that is signed at once
+	kindReserved                // for an open transaction, which may commit later or never
+	kindReadOnly                // for a transaction that asked for an ID and writes nothing
+)
+
+// txID is a decoded transaction ID.
+type txID struct {
+	until   uint64 // the last height at which the transaction can be applied
+	gateway int
+	kind    idKind
+}
+
+func decodeID(id uint64) txID {
+	tag := writepath.Tag(id, tagBits)
+	return txID{writepath.ValidUntil(id), int(tag >> kindBits), idKind(tag & (1<<kindBits - 1))}
+}
+
+// first returns the first height at which the transaction can be applied.
+func (n txID) first() uint64 {
+	span := uint64(ValidBlocks)
+	if n.kind == kindReserved {
+		span += AskedBlocks
+	}
+	return n.until - min(n.until, span) + 1
+}
+
+// txIDs issues the transaction IDs of a gateway.
+type txIDs struct {
+	gateways  []auth.Gateway // of the genesis file
+	generator writepath.IDGenerator
+
+	mu    sync.Mutex
+	place int             // the number of this gateway, or -1 if not known yet; see Gateway.place
+	open  map[uint64]bool // reserved IDs whose transactions have not ended
+}
+
+func newTxIDs(genesis []auth.Gateway) *txIDs {
+	return &txIDs{gateways: genesis, open: map[uint64]bool{}, place: -1}
+}
+
+// next returns an ID that is valid up to height until.
+func (s *txIDs) next(until uint64, kind idKind) uint64 {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	gateway := uint64(max(s.place, 0)) // a gateway without a number signs nothing
+	id := s.generator.Next(until, gateway<<kindBits|uint64(kind), tagBits)
+	if kind == kindReserved {
+		s.open[id] = true
+	}
+	return id
+}
+
+func (s *txIDs) isOpen(id uint64) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.open[id]
+}
+
+// Number gives a transaction the number under which its write will go out, or one that writes
+// nothing its own. One that writes must be sent or forgotten.
+func (g *Gateway) Number(writes bool) uint64 {
+	until := g.height() + AskedBlocks + ValidBlocks
+	g.place()
+	if writes {
+		return g.ids.next(until, kindReserved)
+	}
+	return g.ids.next(until, kindReadOnly)
+}
+
+// height is that of the last block whose results can be read.
+func (g *Gateway) height() uint64 {
+	if s := g.sub.app.Snapshot(); s != nil {
+		return uint64(s.Height())
+	}
+	return 0
+}
+
+// forgetWhenDecided releases the ID of a write that timed out in flight, once it is decided.
+func (g *Gateway) forgetWhenDecided(w *write) {
+	if w.AwaitLate(g.ctx.Done()) {
+		g.Forget(w.Number)
+	}
+}
+
+// Forget ends a number whose write was not sent, or is decided. While the gateway closes, bodies
+// may be under way of which nobody hears here.
+func (g *Gateway) Forget(id uint64) {
+	if g.ctx.Err() != nil {
+		return
+	}
+	g.ids.mu.Lock()
+	defer g.ids.mu.Unlock()
+	delete(g.ids.open, id)
+}

@@ -1,0 +1,69 @@
+package writepath
+
+import (
+	"weir/app/rules"
+	"weir/app/tx"
+	"weir/node/session"
+	weirv1 "weir/proto/weir/v1"
+)
+
+// StatementOps returns the operations for the statements and the sequence lease of a write. In a
+// transaction they follow the operations that append its rows.
+func StatementOps(w *session.Write) (ops []*weirv1.Operation) {
+	for i, text := range w.Statements {
+		var path []string
+		if i < len(w.Paths) {
+			path = w.Paths[i]
+		}
+		op := tx.StatementAlong(text, path)
+		if w.Ahead != nil {
+			op.GetStatement().Shown = w.Ahead.Shown[i]
+		}
+		if i < len(w.Numbers) {
+			tx.Bring(op.GetStatement(), w.Numbers[i])
+		}
+		ops = append(ops, op)
+	}
+	if w.Lease != nil {
+		ops = append(ops, tx.LeaseOp(w.Lease.Sequence, w.Lease.Count))
+	}
+	return ops
+}
+
+// InitialWork returns the work that the first transaction for a write declares, given the work
+// limit of a block. Zero declares nothing, which allows tx.UndeclaredWork.
+func InitialWork(w *session.Write, r rules.Rules, blockWork uint64) uint64 {
+	if !r.DeclaredWork {
+		return 0
+	}
+	work := tx.FirstWork(r, w.Statements)
+	if w.Ahead != nil {
+		work = w.Ahead.Work + w.Ahead.Work/4 // a margin for rows committed since the statements ran
+	}
+	if work <= tx.UndeclaredWork {
+		return 0
+	}
+	return min(work, maxWork(w, blockWork))
+}
+
+// RaiseWork increases *work after a transaction was rejected for declaring too little. If it was at
+// the maximum already, RaiseWork returns the rejection for the client.
+func RaiseWork(w *session.Write, work *uint64, blockWork uint64) *tx.Reject {
+	if tx.DeclareMore(work, maxWork(w, blockWork)) {
+		return nil
+	}
+	rej := tx.Rejectf(tx.CodeBlockWork,
+		"the transaction needs more than %d units of work, the limit of a block", blockWork)
+	rej.Hint = "Split it into smaller transactions."
+	return rej
+}
+
+// maxWork returns the work available to the statements of a write that is alone in a block. Each
+// operation and each appended row costs one unit.
+func maxWork(w *session.Write, blockWork uint64) uint64 {
+	fixed := uint64(len(w.Rows) + len(w.Statements) + len(w.Beside.Messages) + len(w.Beside.Locks))
+	for i := range w.Rows {
+		fixed += uint64(w.Rows[i].N)
+	}
+	return blockWork - min(blockWork, fixed)
+}

@@ -1,0 +1,95 @@
+package writepath
+
+import (
+	"weir/app/auth"
+	"weir/app/trial"
+	"weir/node/session"
+	"weir/node/session/draws"
+	"weir/node/session/rowlock"
+	"weir/stream/value"
+)
+
+// Guard calls a function that reads the snapshot of a Trial, and converts its panics to errors.
+type Guard func(run func() error) error
+
+// Trial runs the statements of an open transaction on a snapshot, with the code that validators
+// use. It implements the methods of session.Trial that do not depend on where the snapshot comes
+// from. A node and a light node embed it and add the methods that read.
+type Trial struct {
+	Txn   *trial.Trial // the write set and the results so far
+	guard Guard
+}
+
+// BeginTrial starts a transaction that key will sign. For role, began, found and temp, see
+// session.Ground.
+func BeginTrial(
+	on trial.Ground, guard Guard, key auth.Key, role string, began int64, found bool,
+	temp session.Temporary,
+) (*Trial, error) {
+	t := &Trial{guard: guard}
+	tables, _ := temp.(*trial.Temporaries)
+	err := guard(func() (err error) {
+		t.Txn, err = trial.Begin(on, key, role, began, found, tables)
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	return t, nil
+}
+
+// Exclusive implements queries.Exclusive.
+func (t *Trial) Exclusive() {}
+
+// Run implements session.Trial.
+func (t *Trial) Run(text string, path []string, from *draws.Draw) (ran *session.Ran, err error) {
+	var volatile trial.Draws
+	if from != nil { // a nil pointer must not become a non-nil interface
+		volatile = from
+	}
+	err = t.guard(func() error {
+		done, rej := t.Txn.Run(text, path, volatile)
+		if rej != nil {
+			return rej
+		}
+		ran = &session.Ran{
+			Count: done.Rows, Returned: done.Returned, Notices: Notices(done.Notices), Shown: done.Shown,
+			Rows: rowlock.Rows{Written: done.Wrote, Needed: done.Needs}, Drawn: done.Drawn,
+			Text: done.Text, Untold: done.Untold,
+		}
+		return nil
+	})
+	return ran, err
+}
+
+// Mark implements session.Trial.
+func (t *Trial) Mark() (undo func()) {
+	m := t.Txn.Mark()
+	return func() { t.Txn.Undo(m) }
+}
+
+// RowName implements session.Trial.
+func (t *Trial) RowName(table uint32, key []value.Datum) string { return t.Txn.RowName(table, key) }
+
+// Hide implements session.Trial.
+func (t *Trial) Hide(rows []string) { t.Txn.Hide(rows) }
+
+// Settle implements session.Trial.
+func (t *Trial) Settle() error { return t.guard(t.Txn.Settle) }
+
+// Left implements session.Trial.
+func (t *Trial) Left() session.Temporary {
+	if left := t.Txn.Left(); left != nil {
+		return left
+	}
+	return nil
+}
+
+// Size implements session.Trial.
+func (t *Trial) Size() int64 { return t.Txn.Size() }
+
+// Began implements session.Trial.
+func (t *Trial) Began() int64 { return t.Txn.Began() }
+
+// Work implements session.Trial.
+func (t *Trial) Work() uint64 { return t.Txn.Work() }
