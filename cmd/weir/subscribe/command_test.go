@@ -18,8 +18,8 @@ import (
 
 	"weir/client"
 	"weir/client/api"
-	"weir/client/proved"
 	"weir/internal/cli"
+	"weir/light/changefeed"
 	"weir/node/httpapi"
 	"weir/node/session"
 	"weir/node/subscribe/feedtest"
@@ -234,10 +234,10 @@ func TestKills(t *testing.T) {
 	}
 }
 
-// TestEvery: a step with proofs has 1 to proved.EveryMax blocks.
+// TestEvery: a step with proofs has 1 to changefeed.EveryMax blocks.
 func TestEvery(t *testing.T) {
 	for every, ok := range map[int64]bool{
-		0: false, 1: true, proved.EveryMax: true, proved.EveryMax + 1: false,
+		0: false, 1: true, changefeed.EveryMax: true, changefeed.EveryMax + 1: false,
 	} {
 		f := flags{trust: "genesis.json", every: every}
 		if err := f.checkProof("usage"); (err == nil) != ok {

@@ -10,10 +10,10 @@ import (
 	"weir/client/api"
 	"weir/client/changes"
 	"weir/client/follow"
-	"weir/client/proved"
 	"weir/client/verify/comet"
 	"weir/cmd/weir/lightnode"
 	"weir/internal/cli"
+	"weir/light/changefeed"
 )
 
 // steps is how many blocks a step of a feed with proofs has, 0 for one without.
@@ -30,8 +30,8 @@ func (f *flags) checkProof(what string) error {
 		return cli.Usagef("--prove follows a relation by its name: make the query a materialized view")
 	case f.trust == "":
 		return cli.Usagef("--prove needs --trust: the genesis file or the HEIGHT:HASH that you trust")
-	case f.every < 1 || f.every > proved.EveryMax:
-		return cli.Usagef("--every must be from 1 to %d blocks", proved.EveryMax)
+	case f.every < 1 || f.every > changefeed.EveryMax:
+		return cli.Usagef("--every must be from 1 to %d blocks", changefeed.EveryMax)
 	}
 	return nil
 }
@@ -52,7 +52,7 @@ func (sh *Shell) prove(
 		return err
 	}
 	relied := trusted(root)
-	feed := proved.Feed{
+	feed := changefeed.Feed{
 		Relation: what, From: place.Height, Snapshot: place.Snapshot, Every: f.every, UpTo: f.to,
 	}
 	if s := out.state; s != nil {
@@ -89,7 +89,7 @@ func (sh *Shell) prove(
 }
 
 func (sh *Shell) follow(
-	ctx context.Context, f *follow.Follower, feed proved.Feed, once bool, relied string, out *sink,
+	ctx context.Context, f *follow.Follower, feed changefeed.Feed, once bool, relied string, out *sink,
 ) error {
 	if once {
 		newest, err := f.Newest(ctx, 0, 0)
@@ -101,7 +101,7 @@ func (sh *Shell) follow(
 		}
 		feed.UpTo = max(newest.State(), feed.From)
 	}
-	return proved.Follow(ctx, f, feed, func(e *api.Changes, p *proved.Proof) error {
+	return changefeed.Follow(ctx, f, feed, func(e *api.Changes, p *changefeed.Proof) error {
 		text, err := json.Marshal(proof{Since: p.Since, Header: p.Header, ReliedOn: relied})
 		if err != nil {
 			return err
