@@ -1,7 +1,9 @@
-// Package outside names, in its tests, everything that programs outside this repository may use:
-// each exported function with its type, each type with its exported fields and methods, as format
-// version 1 had them. It compiles for as long as such a program does, so a line here is never
-// changed to make the house build: what moves leaves its name behind.
+// Package outside pins the Go API that releases have exported. Its test files name each function
+// with its type, and each type with its fields and methods, so they compile only as long as a
+// program written against those releases does. Never edit them to fix the build: a name that moves
+// must leave an alias behind.
 //
-// A later release adds its names in a file of its own.
+// Files named *_v2_test.go list the names that were added with protocol version 2, and the others
+// those of version 1. A later release adds its own files. docs/reference/go-api.md says which of
+// the packages are meant for programs.
 package outside
