@@ -3,6 +3,7 @@
 //
 //	Start(t, ...) ─> *Network: addresses, keys, genesis. It ends with the test.
 //	Spawn(t, ...) ─> *Process: the same in a process of its own, for tests that kill it.
+//	StartExample(...) ─> *Network and a function that stops it, for Example functions.
 //
 // go test runs packages side by side, so each network has ports that no other gets: see ports.go.
 package nodetest

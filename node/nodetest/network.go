@@ -41,7 +41,7 @@ func StartSmall(t testing.TB, stateMiB int, found ...func(*auth.Genesis)) *Netwo
 }
 
 // prepare makes the home of a network.
-func prepare(t testing.TB, found ...func(*auth.Genesis)) *Network {
+func prepare(t host, found ...func(*auth.Genesis)) *Network {
 	t.Helper()
 	pub, key, err := ed25519.GenerateKey(nil)
 	if err != nil {
@@ -73,7 +73,7 @@ func prepare(t testing.TB, found ...func(*auth.Genesis)) *Network {
 }
 
 // run runs the node, and returns when it answers.
-func (n *Network) run(t testing.TB) {
+func (n *Network) run(t host) {
 	t.Helper()
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan error, 1)

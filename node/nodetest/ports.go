@@ -3,7 +3,6 @@ package nodetest
 import (
 	"fmt"
 	"net"
-	"testing"
 )
 
 // The ports of networks come in blocks from a range that nothing else in the house uses. It lies
@@ -21,7 +20,7 @@ const (
 
 // ports returns the first of four free ports in a row. Until the test ends it listens on the port
 // below them, which keeps every other process from that block, also while the node is starting.
-func ports(t testing.TB) int {
+func ports(t host) int {
 	t.Helper()
 	for base := firstPort; base+block <= lastPort+1; base += block {
 		lock, err := net.Listen("tcp", loopback(base))

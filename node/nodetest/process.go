@@ -86,7 +86,7 @@ func (n *Network) serve(ctx context.Context) error {
 }
 
 // await returns when the node answers. ended has its error if it does not run any more.
-func (n *Network) await(t testing.TB, ended <-chan error) {
+func (n *Network) await(t host, ended <-chan error) {
 	t.Helper()
 	for deadline := time.Now().Add(2 * time.Minute); ; time.Sleep(20 * time.Millisecond) {
 		c, err := pgx.Connect(t.Context(), n.DSN("weir"))
