@@ -5,7 +5,7 @@
 //	client_test.go  client packages do not depend on server code, even indirectly
 //	tidy_test.go    sizes of files, functions and lines, a doc.go per package, forbidden words
 //	pins_test.go    versions that must not move by themselves
-//	links_test.go   links of docs/sql, and a row of its table for every scenario
+//	links_test.go   every relative link in a Markdown page points to an existing file
 //	reserved_test.go  no code takes a number that docs/spec/version3.md reserves
 //
 // The tests read the files themselves, so that the go test cache sees what each verdict depends

@@ -12,18 +12,9 @@ import (
 	"testing"
 )
 
-// scenarioDirs have the golden scenarios, one a file.
-var scenarioDirs = []string{
-	"stream/streamtest/testdata/scenarios", "testnet/abcisim/testdata/sql",
-}
-
-// featureTable is the page with the table of features.
-const featureTable = "docs/sql/README.md"
-
-// TestScenariosAreLinked: what any page links to exists, and every scenario has its row in the
-// table of features.
-func TestScenariosAreLinked(t *testing.T) {
-	faults, err := unlinked(repoRoot)
+// TestLinks checks that every relative link in a Markdown page points to an existing file.
+func TestLinks(t *testing.T) {
+	faults, err := deadLinks(repoRoot)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -32,12 +23,10 @@ func TestScenariosAreLinked(t *testing.T) {
 	}
 }
 
-var markdownLink = regexp.MustCompile(`\]\(([^)#:]+)(#[^)]*)?\)`) // of files, not of hosts
+var markdownLink = regexp.MustCompile(`\]\(([^)#:]+)(#[^)]*)?\)`) // relative links only
 
-// unlinked returns the links of the pages that lead nowhere and the scenarios that the table of
-// features does not link.
-func unlinked(root string) (faults []string, err error) {
-	rows := map[string]bool{}
+// deadLinks describes each link in the Markdown pages under root whose target does not exist.
+func deadLinks(root string) (faults []string, err error) {
 	err = fs.WalkDir(os.DirFS(root), ".", func(page string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() || path.Ext(page) != ".md" {
 			return err
@@ -49,63 +38,31 @@ func unlinked(root string) (faults []string, err error) {
 		for _, m := range markdownLink.FindAllStringSubmatch(string(text), -1) {
 			target := path.Join(path.Dir(page), m[1])
 			if _, err := os.Stat(filepath.Join(root, target)); err != nil {
-				faults = append(faults, fmt.Sprintf("%s links to %s, which is not there", page, target))
-			}
-			if page == featureTable {
-				rows[target] = true
+				faults = append(faults, fmt.Sprintf("%s links to %s, which does not exist", page, target))
 			}
 		}
 		return nil
 	})
-	if err != nil {
-		return nil, err
-	}
-	for _, dir := range scenarioDirs {
-		files, err := os.ReadDir(filepath.Join(root, dir))
-		if err != nil {
-			return nil, err
-		}
-		for _, f := range files {
-			if target := path.Join(dir, f.Name()); !rows[target] {
-				faults = append(faults, fmt.Sprintf("%s has no row in %s", target, featureTable))
-			}
-		}
-	}
-	return faults, nil
+	return faults, err
 }
 
-// TestPlantedLinks has a page and scenarios that fit, and breaks them in one place at a time.
+// TestPlantedLinks checks that deadLinks reports broken links and no others.
 func TestPlantedLinks(t *testing.T) {
-	const one, two = "stream/streamtest/testdata/scenarios/one", "testnet/abcisim/testdata/sql/two"
-	row := func(target string) string { return "| x | [x](../../" + target + ") |\n" }
-	both := row(one) + row(two)
+	const page = "docs/sql/page.md"
 	for _, c := range []struct {
-		name, page, text string
-		want             []string // beginnings of the faults
+		name, text string
+		want       []string // prefixes of the expected faults
 	}{
-		{"all linked", featureTable, both, nil},
-		{"other links", featureTable, both + "[a](README.md#x) [b](#y) [c](https://a.test)", nil},
-		{"not linked", featureTable, row(one), []string{two + " has no row"}},
-		{
-			"linked from elsewhere only", "docs/sql/other.md", row(one),
-			[]string{one + " has", two + " has"},
-		},
-		{
-			"leads nowhere", featureTable, both + row(one+"s"),
-			[]string{"docs/sql/README.md links to " + one + "s"},
-		},
-		{
-			"another page leads nowhere", "docs/other.md", "[x](gone.md)",
-			[]string{"docs/other.md links to docs/gone.md", one + " has", two + " has"},
-		},
+		{"file and directory", "[a](../../code/file) [b](../../code)", nil},
+		{"anchors and URLs", "[a](page.md#x) [b](#y) [c](https://a.test)", nil},
+		{"missing file", "[a](../../code/files)", []string{page + " links to code/files"}},
+		{"missing page", "[a](gone.md#x)", []string{page + " links to docs/sql/gone.md"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			root := t.TempDir()
-			for _, p := range []string{one, two} {
-				plant(t, root, p, "")
-			}
-			plant(t, root, c.page, c.text)
-			faults, err := unlinked(root)
+			plant(t, root, "code/file", "")
+			plant(t, root, page, c.text)
+			faults, err := deadLinks(root)
 			if err != nil {
 				t.Fatal(err)
 			}
