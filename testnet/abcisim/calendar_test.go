@@ -13,8 +13,8 @@ import (
 // TUMBLE gives the days, weeks and months that Go's time package does, also where clocks change.
 func TestCalendarWindows(t *testing.T) {
 	x := newScript(t, &datadriven.TestData{})
-	x.block(nil)
-	x.known = true // nothing is stored that a proof could be about
+	x.Block(nil)
+	x.SkipChecks = true // nothing is stored that a proof could be about
 	const times = "(SELECT * FROM generate_series(timestamptz '%s', '%s', '7 hours') AS g (ts))"
 	zones := []string{"Europe/Berlin", "America/Los_Angeles", "Australia/Lord_Howe", "UTC"}
 	for _, name := range zones {
@@ -63,9 +63,9 @@ func TestCalendarWindows(t *testing.T) {
 	}
 }
 
-func (x *script) wantRows(query, want string) {
+func (x *Script) wantRows(query, want string) {
 	x.t.Helper()
-	if got := x.query(query); got != want {
+	if got := x.Query(query); got != want {
 		x.t.Errorf("%s: %s", query, difference(strings.Split(got, "\n"), strings.Split(want, "\n")))
 	}
 }
@@ -112,16 +112,16 @@ func calendarQueries() (queries []string) {
 
 func followCalendar(t *testing.T, session string) {
 	x := newScript(t, &datadriven.TestData{})
-	x.must(`CREATE TABLE p (ts timestamptz PRIMARY KEY);
+	x.MustExec(`CREATE TABLE p (ts timestamptz PRIMARY KEY);
 		INSERT INTO p SELECT generate_series(timestamptz '2025-11-30', '2026-04-02', INTERVAL '23 hours');
 		INSERT INTO p VALUES ('2026-02-01Z'), ('2026-01-31 23:00Z'), ('2026-01-31 23:59:59.999999Z')
 			ON CONFLICT DO NOTHING`)
 	queries := calendarQueries()
 	for i, q := range queries {
-		x.must(session + fmt.Sprintf("CREATE MATERIALIZED VIEW v%d AS %s", i, q))
+		x.MustExec(session + fmt.Sprintf("CREATE MATERIALIZED VIEW v%d AS %s", i, q))
 	}
 	x.awaitFills()
-	x.known = true // queries with now() have no proof
+	x.SkipChecks = true // queries with now() have no proof
 	for _, boundary := range []string{
 		"2026-01-04 15:00", "2026-01-04 23:00", "2026-01-05 00:00", "2026-01-31 15:00",
 		"2026-01-31 23:00", "2026-02-01 00:00", "2026-03-01 00:00", "2026-03-28 23:00",
@@ -133,10 +133,10 @@ func followCalendar(t *testing.T, session string) {
 		}
 		for _, now := range []time.Time{at.Add(-time.Microsecond), at} {
 			x.now = now.Add(-time.Second)
-			x.block(nil)
+			x.Block(nil)
 			for i, q := range queries {
-				got := x.query(fmt.Sprintf("SELECT * FROM v%d ORDER BY 1", i))
-				if want := x.query(session + q + " ORDER BY 1"); got != want || strings.Contains(got, "ERROR") {
+				got := x.Query(fmt.Sprintf("SELECT * FROM v%d ORDER BY 1", i))
+				if want := x.Query(session + q + " ORDER BY 1"); got != want || strings.Contains(got, "ERROR") {
 					t.Errorf("at %s, %s has\n%swant\n%s", now, q, got, want)
 				}
 			}

@@ -25,7 +25,7 @@ func TestConstraintsEqualPostgres(t *testing.T) {
 			rnd := rand.New(rand.NewPCG(seed, 7))
 			x := newScript(t, &datadriven.TestData{})
 			both := func(text string) {
-				ours := x.exec(text, true)
+				ours := x.Exec(text, true)
 				theirs := asked(t, pg, text)
 				if ours = failure(ours); strings.Contains(text, ";") { // of several faults any may come first
 					ours, _, _ = strings.Cut(ours, "\n")
@@ -46,7 +46,7 @@ func TestConstraintsEqualPostgres(t *testing.T) {
 				both(changes(rnd))
 				for _, table := range []string{"a", "b", "c"} {
 					text := "SELECT * FROM " + table + " ORDER BY id"
-					if ours, theirs := x.query(text), rowsOf(t, pg, text); ours != theirs {
+					if ours, theirs := x.Query(text), rowsOf(t, pg, text); ours != theirs {
 						t.Fatalf("%s\nWeir:\n%sPostgreSQL:\n%s", text, ours, theirs)
 					}
 				}

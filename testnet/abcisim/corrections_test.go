@@ -50,7 +50,7 @@ var followingViews = []string{
 // close, whether the view was always there or is filled afterwards.
 func TestRetractionReachesOpenWindows(t *testing.T) {
 	x := newScript(t, &datadriven.TestData{})
-	exec := x.must
+	exec := x.MustExec
 	exec(`CREATE TABLE t (k int PRIMARY KEY) WITH (history = true); INSERT INTO t VALUES (1);
 		CREATE STREAM s (k int, ts timestamptz, v int, WATERMARK FOR ts AS ts - INTERVAL '1 hour')
 			WITH (corrections = true);
@@ -80,17 +80,17 @@ func TestRetractionReachesOpenWindows(t *testing.T) {
 	create("early")
 	rows, watermark := x.appendAndRetract(rand.New(rand.NewPCG(5, 31)))
 	create("later")
-	for x.known = true; strings.Contains(x.status(), "backfilling"); {
-		x.block(nil)
+	for x.SkipChecks = true; strings.Contains(x.status(), "backfilling"); {
+		x.Block(nil)
 	}
-	x.known = false
-	x.block(nil)
+	x.SkipChecks = false
+	x.Block(nil)
 	snap := x.nodes[0].app.Snapshot()
 	for _, prefix := range []string{"early", "later"} {
 		for i, c := range views {
 			name := fmt.Sprint(prefix, i)
 			want, missed := c.expectCorrected(rows, watermark)
-			if got := x.query("SELECT * FROM " + name + " ORDER BY 1"); got != want {
+			if got := x.Query("SELECT * FROM " + name + " ORDER BY 1"); got != want {
 				t.Errorf("%s, %s, has\n%swant\n%s", name, c.query, got, want)
 			}
 			if got := snap.LeftOut(snap.Catalog.Lookup(name).ID); got != missed {
@@ -98,8 +98,8 @@ func TestRetractionReachesOpenWindows(t *testing.T) {
 			}
 		}
 		for i, q := range followingViews {
-			got := x.query(fmt.Sprintf("SELECT * FROM %s_all%d ORDER BY 1", prefix, i))
-			if want := x.query("SELECT * FROM (" + q + ") q ORDER BY 1"); got != want {
+			got := x.Query(fmt.Sprintf("SELECT * FROM %s_all%d ORDER BY 1", prefix, i))
+			if want := x.Query("SELECT * FROM (" + q + ") q ORDER BY 1"); got != want {
 				t.Errorf("the %s view %s has\n%swant\n%s", prefix, q, got, want)
 			}
 		}
@@ -108,7 +108,7 @@ func TestRetractionReachesOpenWindows(t *testing.T) {
 
 // appendAndRetract writes rows out of order to s, the one at offset n with the value n + 1, and
 // retracts a third of them. It returns both kinds of events, and the last watermark.
-func (x *script) appendAndRetract(rng *rand.Rand) (events []arrival, watermark time.Time) {
+func (x *Script) appendAndRetract(rng *rand.Rand) (events []arrival, watermark time.Time) {
 	clock := x.now.Add(3 * day).Truncate(time.Hour)
 	x.now = clock.Add(30 * day)
 	var kept []arrival
@@ -125,12 +125,12 @@ func (x *script) appendAndRetract(rng *rand.Rand) (events []arrival, watermark t
 				watermark = w
 			}
 		}
-		x.must("INSERT INTO s (k, ts, v) VALUES " + strings.Join(values, ", "))
+		x.MustExec("INSERT INTO s (k, ts, v) VALUES " + strings.Join(values, ", "))
 		at := len(kept) - 1 - rng.IntN(min(len(kept), 1<<rng.IntN(6)))
-		x.must(fmt.Sprintf("DELETE FROM s WHERE weir_offset = %d", kept[at].v-1))
+		x.MustExec(fmt.Sprintf("DELETE FROM s WHERE weir_offset = %d", kept[at].v-1))
 		events = append(events, arrival{kept[at].at, watermark, -kept[at].v})
 		if kept = slices.Delete(kept, at, at+1); n == 45 {
-			x.must("ALTER STREAM s ADD COLUMN note text DEFAULT 'old'")
+			x.MustExec("ALTER STREAM s ADD COLUMN note text DEFAULT 'old'")
 		}
 	}
 	return events, watermark

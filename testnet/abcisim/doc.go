@@ -14,4 +14,8 @@
 // Nothing is a stand-in but the consensus engine itself: the application, its ledger and its
 // store (in memory, with the losses of a power cut) are the real ones. A failure names its seed
 // and how to run it again.
+//
+// [Script] drives the same nodes with SQL instead of a random walk, and [RunScripts] runs scenario
+// files on it. The tests of app/members, app/staged and app/execute use both from their own
+// directories; tests of the application as a whole are in this package.
 package abcisim

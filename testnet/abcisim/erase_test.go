@@ -13,18 +13,11 @@ import (
 )
 
 // erasing makes a network in which only erasures make checkpoints.
-func erasing(t *testing.T) *script {
+func erasing(t *testing.T) *Script {
 	t.Helper()
 	return newScript(t, &datadriven.TestData{Cmd: "network", CmdArgs: []datadriven.CmdArg{
 		{Key: "checkpoint_blocks", Vals: []string{"100000"}},
 	}})
-}
-
-func (x *script) must(text string) {
-	x.t.Helper()
-	if said := x.exec(text, false); strings.Contains(said, "ERROR") {
-		x.t.Fatal(said)
-	}
 }
 
 // stored reports whether some bytes stand in a node's store.
@@ -46,33 +39,33 @@ func (n *node) stored(t *testing.T, what string) bool {
 // the request needs it. Views keep what they made of it.
 func TestErasedPayloadIsGone(t *testing.T) {
 	x := erasing(t)
-	x.must(`CREATE STREAM first (n int); INSERT INTO first VALUES (1);
+	x.MustExec(`CREATE STREAM first (n int); INSERT INTO first VALUES (1);
 		ERASE FROM first WHERE weir_offset = 0`) // so that the window has a checkpoint
-	x.block(nil)
-	x.must(`CREATE STREAM s (k text);
+	x.Block(nil)
+	x.MustExec(`CREATE STREAM s (k text);
 		CREATE MATERIALIZED VIEW v AS SELECT count(*) AS n FROM s;
 		INSERT INTO s VALUES ('a secret name');
 		INSERT INTO s VALUES ('kept name')`)
 	before := int64(len(x.history))
-	x.must("ERASE FROM s WHERE weir_offset = 0")
+	x.MustExec("ERASE FROM s WHERE weir_offset = 0")
 	if err := x.crash(x.nodes[1]); err != nil {
 		t.Fatal(err)
 	}
 	if !x.nodes[0].stored(t, "a secret name") {
 		t.Error("the payload has left the store with the first checkpoint")
 	}
-	x.block(nil)
+	x.Block(nil)
 	for i, n := range x.nodes {
 		if n.stored(t, "a secret name") || !n.stored(t, "kept name") {
 			t.Errorf("node %d still has the payload, or lacks the other", i)
 		}
 	}
-	if got := x.query("SELECT n FROM v"); got != "  2\n" {
+	if got := x.Query("SELECT n FROM v"); got != "  2\n" {
 		t.Errorf("the view has %s", got)
 	}
 	// The height before the request is in the window, and cannot be read right any more.
 	for range 70 {
-		x.must("CREATE STREAM IF NOT EXISTS other (n int); INSERT INTO other VALUES (1)")
+		x.MustExec("CREATE STREAM IF NOT EXISTS other (n int); INSERT INTO other VALUES (1)")
 	}
 	past, err := x.nodes[0].app.SnapshotAt(before)
 	if err != nil {
@@ -95,12 +88,12 @@ func TestErasedPayloadIsGone(t *testing.T) {
 // An erasure covers at most MaxEraseLeaves batches, a stream has at most MaxErasures.
 func TestErasureLimits(t *testing.T) {
 	x := erasing(t)
-	x.must("CREATE STREAM s (n int)")
+	x.MustExec("CREATE STREAM s (n int)")
 	for range app.MaxEraseLeaves + 1 {
-		x.must("INSERT INTO s VALUES (1)")
+		x.MustExec("INSERT INTO s VALUES (1)")
 	}
 	erase := func(first, last int) string {
-		return x.exec(fmt.Sprintf("ERASE FROM s WHERE weir_offset BETWEEN %d AND %d WITHIN '300 days'",
+		return x.Exec(fmt.Sprintf("ERASE FROM s WHERE weir_offset BETWEEN %d AND %d WITHIN '300 days'",
 			first, last), false)
 	}
 	if said := erase(0, app.MaxEraseLeaves); !strings.Contains(said, "54000") {
@@ -115,9 +108,9 @@ func TestErasureLimits(t *testing.T) {
 		t.Errorf("erasure %d: %s", app.MaxErasures, said)
 	}
 	y := erasing(t)
-	y.must("CREATE STREAM s (n int)")
+	y.MustExec("CREATE STREAM s (n int)")
 	for range app.MaxEraseLeaves {
-		y.must("INSERT INTO s VALUES (1)")
+		y.MustExec("INSERT INTO s VALUES (1)")
 	}
 	x = y
 	if said := erase(0, app.MaxEraseLeaves-1); !strings.Contains(said, "ok 0") {

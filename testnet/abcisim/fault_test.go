@@ -15,12 +15,12 @@ import (
 
 // unreadable makes a network in which a view is being filled from a stream of eight batches, at a
 // row a block, and then damages the payloads in all stores.
-func unreadable(t *testing.T, define string) *script {
+func unreadable(t *testing.T, define string) *Script {
 	t.Helper()
 	x := newScript(t, &datadriven.TestData{Cmd: "network", CmdArgs: []datadriven.CmdArg{
 		{Key: "checkpoint_blocks", Vals: []string{"1"}}, {Key: "backfill_rows", Vals: []string{"1"}},
 	}})
-	x.must("CREATE STREAM s (n int)" + strings.Repeat("; INSERT INTO s VALUES (1)", 8) + define)
+	x.MustExec("CREATE STREAM s (n int)" + strings.Repeat("; INSERT INTO s VALUES (1)", 8) + define)
 	for _, n := range x.nodes {
 		var b store.Batch
 		err := n.store.Scan([]byte{'d'}, []byte{'e'}, func(key, _ []byte) error {
@@ -52,7 +52,7 @@ func TestBackfillFromDamagedStore(t *testing.T) {
 // Nor is it a verdict on the statement that reads, which the other nodes would not give.
 func TestInsertSelectFromDamagedStore(t *testing.T) {
 	x := unreadable(t, "; CREATE TABLE t (n bigint PRIMARY KEY)")
-	read := x.sign([]*weirv1.Operation{tx.StatementOp("INSERT INTO t SELECT n FROM s")}, nil)
+	read := x.Sign([]*weirv1.Operation{tx.StatementOp("INSERT INTO t SELECT n FROM s")}, nil)
 	if err := x.execute([][]byte{read}); !errors.Is(err, eventlog.ErrRecord) {
 		t.Errorf("%v, want %v", err, eventlog.ErrRecord)
 	}

@@ -30,7 +30,7 @@ func TestFeedStatementsInTransactions(t *testing.T) {
 		{"DROP SUBSCRIPTION s", "0A000"},
 	} {
 		code, state := x.run(c.text), ""
-		if rej := x.done.Txs[0].Rejected; rej != nil {
+		if rej := x.LastBlock.Txs[0].Rejected; rej != nil {
 			state = rej.SQLState
 		}
 		if code != tx.CodeSQL || state != c.state {

@@ -40,7 +40,7 @@ func TestFeedSnapshotStays(t *testing.T) {
 	}
 	x.now = x.now.Add(2 * 3600e9)
 	for range 3 {
-		x.block(nil)
+		x.Block(nil)
 	}
 	if keptFrom(x.nodes[0].app.Snapshot()) == 0 {
 		t.Fatal("the stream has forgotten nothing")

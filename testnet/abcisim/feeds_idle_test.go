@@ -29,7 +29,7 @@ func (c counting) Reach(ctx context.Context, height int64) error {
 // a node that has stopped will never have.
 func TestIdleFeedLeavesNothing(t *testing.T) {
 	x := newScript(t, &datadriven.TestData{Cmd: "exec"})
-	x.exec("CREATE TABLE t (k int PRIMARY KEY)", false)
+	x.Exec("CREATE TABLE t (k int PRIMARY KEY)", false)
 	snap, waiting := x.nodes[0].app.Snapshot(), new(atomic.Int64)
 	source := feed.New(x.nodes[0].app, counting{committed{x.nodes[0].app}, waiting})
 	for range 3 {

@@ -18,7 +18,7 @@ import (
 )
 
 // pieces reads a feed of a query to the last height.
-func (x *script) pieces(s *feed.Source, query string, after int64) (
+func (x *Script) pieces(s *feed.Source, query string, after int64) (
 	out []subscribe.Piece, err error,
 ) {
 	snap := x.nodes[0].app.Snapshot()
@@ -54,22 +54,22 @@ func TestFeedLimits(t *testing.T) {
 	x := newScript(t, &datadriven.TestData{Cmd: "exec"})
 	run := func(text string) {
 		t.Helper()
-		if got := x.exec(text, false); !strings.HasPrefix(got, "ok ") {
+		if got := x.Exec(text, false); !strings.HasPrefix(got, "ok ") {
 			t.Fatal(got[:min(len(got), 300)])
 		}
 	}
-	x.exec(`CREATE TABLE t (k int PRIMARY KEY, s text); CREATE STREAM s (k int);
+	x.Exec(`CREATE TABLE t (k int PRIMARY KEY, s text); CREATE STREAM s (k int);
 		CREATE MATERIALIZED VIEW same AS SELECT 1 AS one FROM t`, false)
 	source := feed.New(x.nodes[0].app, committed{x.nodes[0].app})
 	check := func(query string, want ...int) {
 		t.Helper()
-		got, err := x.pieces(source, query, x.done.Height-1)
+		got, err := x.pieces(source, query, x.LastBlock.Height-1)
 		var rows []int
 		for _, p := range got {
 			rows = append(rows, p.Rows.Len)
 		}
 		if err != nil || fmt.Sprint(rows) != fmt.Sprint(want) || !got[len(got)-1].Whole {
-			t.Errorf("%s at height %d: pieces of %d rows, want %d, %v", query, x.done.Height, rows, want,
+			t.Errorf("%s at height %d: pieces of %d rows, want %d, %v", query, x.LastBlock.Height, rows, want,
 				err)
 		}
 	}
@@ -101,7 +101,7 @@ func TestFeedLimits(t *testing.T) {
 		return fmt.Sprintf("SELECT generate_series(1, %d) FROM t WHERE s = 'z'", n)
 	}
 	check(made(feed.MadeRows), feed.MadeRows)
-	_, err := x.pieces(source, made(feed.MadeRows+1), x.done.Height-1)
+	_, err := x.pieces(source, made(feed.MadeRows+1), x.LastBlock.Height-1)
 	if e, ok := errors.AsType[*pgwire.Error](err); !ok || e.SQLState != "54000" {
 		t.Errorf("%d rows of one: %v", feed.MadeRows+1, err)
 	}
@@ -110,7 +110,7 @@ func TestFeedLimits(t *testing.T) {
 			"WHERE s = 'z') x", n)
 	}
 	check(long(feed.MadeBytes>>10*9/10), feed.MadeBytes>>10*9/10)
-	_, err = x.pieces(source, long(feed.MadeBytes>>10), x.done.Height-1)
+	_, err = x.pieces(source, long(feed.MadeBytes>>10), x.LastBlock.Height-1)
 	if e, ok := errors.AsType[*pgwire.Error](err); !ok || e.SQLState != "54000" {
 		t.Errorf("%d bytes of one row: %v", feed.MadeBytes, err)
 	}
@@ -124,13 +124,13 @@ func TestFeedWalks(t *testing.T) {
 	for i := range feed.WalksMax + 1 {
 		fmt.Fprintf(&ddl, "CREATE TABLE t%d (k int PRIMARY KEY);", i)
 	}
-	x.exec(ddl.String(), false)
-	from := x.done.Height
+	x.Exec(ddl.String(), false)
+	from := x.LastBlock.Height
 	for i := range feed.WalksMax + 1 {
-		x.exec(fmt.Sprintf("INSERT INTO t%d VALUES (1), (2)", i), true)
+		x.Exec(fmt.Sprintf("INSERT INTO t%d VALUES (1), (2)", i), true)
 	}
 	for range 70 { // out of memory
-		x.block(nil)
+		x.Block(nil)
 	}
 	source := feed.New(x.nodes[0].app, committed{x.nodes[0].app})
 	open := func(i int) subscribe.Feed {

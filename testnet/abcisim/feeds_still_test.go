@@ -24,11 +24,11 @@ func TestStill(t *testing.T) {
 		{"DELETE FROM t", "t sums"},
 	}
 	for _, b := range blocks {
-		if got := x.exec(b.sql, false); got[:3] != "ok " {
+		if got := x.Exec(b.sql, false); got[:3] != "ok " {
 			t.Fatal(b.sql, ": ", got)
 		}
 	}
-	last := x.done.Height
+	last := x.LastBlock.Height
 	source := feed.New(x.nodes[0].app, committed{x.nodes[0].app})
 	cat := x.nodes[0].app.Snapshot().Catalog
 	check := func() {
@@ -50,7 +50,7 @@ func TestStill(t *testing.T) {
 		t.Error("a relation is still after a block that is not there")
 	}
 	for range 70 { // out of memory
-		x.block(nil)
+		x.Block(nil)
 	}
 	check()
 }

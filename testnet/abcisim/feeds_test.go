@@ -54,17 +54,6 @@ type followers struct {
 	checked, ended, resumed, logs, gone int
 }
 
-// committed tells feeds of the blocks of one application, which come while nobody waits.
-type committed struct{ a *app.App }
-
-func (c committed) Reach(ctx context.Context, height int64) error {
-	if s := c.a.Snapshot(); s != nil && s.Height() >= height {
-		return nil
-	}
-	<-ctx.Done()
-	return ctx.Err()
-}
-
 // TestFeeds walks, and follows relations from random heights on nodes that keep much, little or
 // nothing of the past, and crash: the rows at the beginning and the changes since add up to what
 // SELECT showed at every height, through definitions, backfills, new columns and erasures.

@@ -34,7 +34,7 @@ func restartWhileRowsWait(t *testing.T, query string, n int) {
 	}})
 	run := func(text string) {
 		t.Helper()
-		if out := x.exec(text, false); strings.Contains(out, "ERROR") {
+		if out := x.Exec(text, false); strings.Contains(out, "ERROR") {
 			t.Fatal(out)
 		}
 	}
@@ -49,7 +49,7 @@ func restartWhileRowsWait(t *testing.T, query string, n int) {
 	view := x.nodes[0].app.Snapshot().Catalog.Lookup("v").ID
 	left, waited := uint64(0), 0
 	for i := range 24 {
-		x.block(nil)
+		x.Block(nil)
 		at = x.now.UTC().Format("2006-01-02 15:04:05")
 		run(fmt.Sprintf("INSERT INTO s VALUES ('%s', %d)", at, i))
 		if err := x.crash(x.nodes[i%2]); err != nil {

@@ -19,11 +19,11 @@ func TestHistoryAfterUpgrade(t *testing.T) {
 		t.Fatal("the table was made after the upgrade")
 	}
 	for x.nodes[0].rules != 3 {
-		x.block(nil)
+		x.Block(nil)
 	}
 	has := func(query, want string) {
 		t.Helper()
-		if got := x.query(query); got != want {
+		if got := x.Query(query); got != want {
 			t.Errorf("%s gives\n%swant\n%s", query, got, want)
 		}
 	}
@@ -33,7 +33,7 @@ func TestHistoryAfterUpgrade(t *testing.T) {
 	x.says("alpha", "ERASE FROM old WHERE id = 1",
 		"ok 0\nNOTICE 00000: versions erased from \"old\": 3\n")
 	x.says("alpha", "ALTER TABLE old SET (history_retention = '1 microsecond')", "ok 0\n")
-	x.block(nil)
+	x.Block(nil)
 	has("SELECT id, n FROM alpha.old_history", "  2 | 2\n")
 	x.says("alpha", "ALTER TABLE old DROP SYSTEM VERSIONING", "ok 0\n")
 	x.says("alpha", "ALTER TABLE old ADD SYSTEM VERSIONING", "ok 0\n")

@@ -23,13 +23,13 @@ func TestIndexes(t *testing.T) {
 			{Key: "checkpoint_blocks", Vals: []string{"5"}},
 		}})
 		x.t = t
-		w := &indexWalk{script: x, rng: rand.New(rand.NewPCG(seed, 23))}
+		w := &indexWalk{Script: x, rng: rand.New(rand.NewPCG(seed, 23))}
 		x.nodes[0].snapshots = 1
 		if err := x.crash(x.nodes[0]); err != nil {
 			t.Fatal(err)
 		}
-		w.exec("CREATE TABLE t (a int PRIMARY KEY, b text, c numeric(6,2), d int)", false)
-		w.exec(view, false)
+		w.Exec("CREATE TABLE t (a int PRIMARY KEY, b text, c numeric(6,2), d int)", false)
+		w.Exec(view, false)
 		for i := range 70 {
 			w.step(i)
 		}
@@ -52,7 +52,7 @@ const view = "CREATE OR REPLACE MATERIALIZED VIEW v AS SELECT b, d, sum(c) AS c,
 	"FROM t GROUP BY b, d"
 
 type indexWalk struct {
-	*script
+	*Script
 	rng                            *rand.Rand
 	narrow, filling, refused, sent int
 }
@@ -62,7 +62,7 @@ func (w *indexWalk) step(i int) {
 	w.t.Helper()
 	text := w.statement()
 	w.sent++
-	if out := w.exec(text, false); strings.Contains(out, "ERROR") {
+	if out := w.Exec(text, false); strings.Contains(out, "ERROR") {
 		w.refused++
 	}
 	if w.rng.IntN(4) == 0 {
@@ -122,8 +122,8 @@ func (w *indexWalk) compare(of string) {
 	}
 	where := strings.Join(conjuncts, " AND ")
 	const ask = "SELECT a, b, c, d FROM %s WHERE %s"
-	got := w.query(fmt.Sprintf(ask, of, where))
-	want := w.query(fmt.Sprintf(ask, of, "("+where+") IS NOT DISTINCT FROM true"))
+	got := w.Query(fmt.Sprintf(ask, of, where))
+	want := w.Query(fmt.Sprintf(ask, of, "("+where+") IS NOT DISTINCT FROM true"))
 	if got != want || strings.Contains(got, "ERROR") && !strings.Contains(got, "55000") {
 		w.t.Fatalf("%s WHERE %s:\n%s, without an index\n%s", of, where, got, want)
 	}

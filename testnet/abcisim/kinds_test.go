@@ -14,9 +14,9 @@ import (
 // TestRareKinds has the views and bodies that no scenario has, so that the recorded chains of a
 // version have all. After each block the oracle judges the views.
 func TestRareKinds(t *testing.T) {
-	x := restarting(t, rules.Newest)
-	x.stores("CREATE TABLE edges (a int, b int, at timestamptz, PRIMARY KEY (a, b))", "ok")
-	x.stores("CREATE STREAM s (n int)", "ok")
+	x := Restarting(t, rules.Newest)
+	x.ExecAndRestart("CREATE TABLE edges (a int, b int, at timestamptz, PRIMARY KEY (a, b))", "ok")
+	x.ExecAndRestart("CREATE STREAM s (n int)", "ok")
 	for _, query := range [][2]string{
 		{"united", "SELECT a FROM edges UNION ALL SELECT n FROM s"},
 		{"named", "SELECT * FROM edges JOIN (VALUES (1, 'one'), (2, 'two')) v (a, name) USING (a)"},
@@ -24,18 +24,18 @@ func TestRareKinds(t *testing.T) {
 		{"reached", "WITH RECURSIVE r (a, b) AS (SELECT a, b FROM edges UNION " +
 			"SELECT r.a, e.b FROM r JOIN edges e ON e.a = r.b) SELECT * FROM r"},
 	} {
-		x.stores("CREATE MATERIALIZED VIEW "+query[0]+" AS "+query[1], "ok")
+		x.ExecAndRestart("CREATE MATERIALIZED VIEW "+query[0]+" AS "+query[1], "ok")
 	}
-	x.stores("INSERT INTO edges VALUES (1, 2, now()), (2, 3, now()), (3, 1, now() - interval '1 h')",
+	x.ExecAndRestart("INSERT INTO edges VALUES (1, 2, now()), (2, 3, now()), (3, 1, now() - interval '1 h')",
 		"ok 3")
 
 	sent := func(op *weirv1.Operation, payload []byte) {
 		t.Helper()
-		if said := x.send([]*weirv1.Operation{op}, payload); !strings.HasPrefix(said, "ok") {
+		if said := x.Send([]*weirv1.Operation{op}, payload); !strings.HasPrefix(said, "ok") {
 			t.Fatal(said)
 		}
 	}
-	op, payload, err := x.batchOf(x.nodes[0].app.Snapshot().Catalog.Lookup("s"),
+	op, payload, err := x.AppendOp(x.nodes[0].app.Snapshot().Catalog.Lookup("s"),
 		[][]value.Datum{{value.NewInt4(7)}})
 	if err != nil {
 		t.Fatal(err)
@@ -43,15 +43,15 @@ func TestRareKinds(t *testing.T) {
 	op.GetAppend().Rows.RowRoot = bytes.Repeat([]byte{1}, tx.HashSize)
 	sent(op, payload)
 
-	sent(tx.SuspendOp(x.id("reached"), "for a while"), nil)
-	x.stores("DELETE FROM edges WHERE a = 3", "ok 1")
-	sent(tx.ResumeOp(x.id("reached")), nil)
+	sent(tx.SuspendOp(x.RelationID("reached"), "for a while"), nil)
+	x.ExecAndRestart("DELETE FROM edges WHERE a = 3", "ok 1")
+	sent(tx.ResumeOp(x.RelationID("reached")), nil)
 	for range 30 {
-		x.block(nil)
+		x.Block(nil)
 	}
 	const count = "SELECT (SELECT count(*) FROM united), (SELECT count(*) FROM named), " +
 		"(SELECT count(*) FROM recent), (SELECT count(*) FROM reached)"
-	if said := x.query(count); !strings.Contains(said, "3 | 2 | 0 | 3") {
+	if said := x.Query(count); !strings.Contains(said, "3 | 2 | 0 | 3") {
 		t.Error(said)
 	}
 }

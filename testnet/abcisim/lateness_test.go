@@ -121,19 +121,19 @@ func (c closingView) expect(rows []arrival, watermark time.Time) (string, uint64
 }
 
 // awaitFills makes blocks until all views are filled, and then compares them with the oracle.
-func (x *script) awaitFills() {
-	for x.known = true; strings.Contains(x.status(), "backfilling"); {
-		x.block(nil)
+func (x *Script) awaitFills() {
+	for x.SkipChecks = true; strings.Contains(x.status(), "backfilling"); {
+		x.Block(nil)
 	}
-	x.known = false
-	x.block(nil)
+	x.SkipChecks = false
+	x.Block(nil)
 }
 
 // A window has exactly the rows that arrived before it closed, in a view that was always there and
 // in one that is created afterwards, however the transactions are divided into blocks.
 func TestRowIsLeftOutOnlyOfClosedWindows(t *testing.T) {
 	x := newScript(t, &datadriven.TestData{})
-	exec := x.must
+	exec := x.MustExec
 	exec(`CREATE TABLE t (k int PRIMARY KEY) WITH (history = true); INSERT INTO t VALUES (1);
 		CREATE STREAM s (k int, ts timestamptz, v int, WATERMARK FOR ts AS ts - INTERVAL '1 hour');
 		CREATE VIEW days AS SELECT window_end, sum(v) FROM TUMBLE(s, ts, INTERVAL '1 day') GROUP BY 1;
@@ -184,7 +184,7 @@ func TestRowIsLeftOutOnlyOfClosedWindows(t *testing.T) {
 	for i, c := range views {
 		want, missed := c.expect(rows, watermark)
 		for _, name := range []string{fmt.Sprint("early", i), fmt.Sprint("later", i)} {
-			if got := x.query("SELECT * FROM " + name + " ORDER BY 1"); got != want {
+			if got := x.Query("SELECT * FROM " + name + " ORDER BY 1"); got != want {
 				t.Errorf("%s, %s, has\n%swant\n%s", name, c.query, got, want)
 			}
 			if got := snap.LeftOut(snap.Catalog.Lookup(name).ID); got != missed {
@@ -207,33 +207,33 @@ func TestIdleStreamsAreMetered(t *testing.T) {
 		{Key: "checkpoint_blocks", Vals: []string{"1000"}},
 		{Key: "checkpoint_work", Vals: []string{"200000000"}},
 	}})
-	x.known = true // the oracle would read every relation after every block
+	x.SkipChecks = true // the oracle would read every relation after every block
 	const streams, views = 2000, 20
 	var text strings.Builder
 	for i := range streams {
 		fmt.Fprintf(&text, "CREATE STREAM s%d (ts timestamptz, WATERMARK FOR ts AS ts) "+
 			"WITH (idle_timeout = '1 second');", i)
 		if i%50 == 49 {
-			if out := x.exec(text.String(), true); strings.Contains(out, "ERROR") {
+			if out := x.Exec(text.String(), true); strings.Contains(out, "ERROR") {
 				t.Fatal(out)
 			}
 			text.Reset()
 		}
 	}
-	x.block(nil)
-	before := x.done.AppHash
-	if x.block(nil); x.done.AppHash != before || x.done.Work != 0 {
-		t.Errorf("idle streams without views changed the app hash, or did %d work", x.done.Work)
+	x.Block(nil)
+	before := x.LastBlock.AppHash
+	if x.Block(nil); x.LastBlock.AppHash != before || x.LastBlock.Work != 0 {
+		t.Errorf("idle streams without views changed the app hash, or did %d work", x.LastBlock.Work)
 	}
 	for i := range views {
-		x.must(fmt.Sprintf("CREATE MATERIALIZED VIEW v%d AS SELECT date_trunc('day', ts), count(*) "+
+		x.MustExec(fmt.Sprintf("CREATE MATERIALIZED VIEW v%d AS SELECT date_trunc('day', ts), count(*) "+
 			"FROM s%[1]d GROUP BY 1 EMIT ON WINDOW CLOSE", i))
 	}
-	if x.block(nil); x.done.Work < views*engine.StepWork || x.done.Work > views*200 {
-		t.Errorf("%d views over idle streams did %d work", views, x.done.Work)
+	if x.Block(nil); x.LastBlock.Work < views*engine.StepWork || x.LastBlock.Work > views*200 {
+		t.Errorf("%d views over idle streams did %d work", views, x.LastBlock.Work)
 	}
 	x.now = x.now.Add(time.Millisecond - time.Second)
-	if x.block(nil); x.done.Work != 0 {
-		t.Errorf("a second block within a second did %d work", x.done.Work)
+	if x.Block(nil); x.LastBlock.Work != 0 {
+		t.Errorf("a second block within a second did %d work", x.LastBlock.Work)
 	}
 }

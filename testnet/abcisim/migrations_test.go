@@ -34,7 +34,7 @@ func TestMigrations(t *testing.T) {
 	for seed := range *migrations {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			m := &migration{
-				script: migrated(t, seed, setup), draw: rand.New(rand.NewPCG(uint64(seed), 1)),
+				Script: migrated(t, seed, setup), draw: rand.New(rand.NewPCG(uint64(seed), 1)),
 				forms: strings.Split(strings.TrimSpace(forms), "\n"),
 			}
 			applied := 0
@@ -50,26 +50,26 @@ func TestMigrations(t *testing.T) {
 
 // migrated is a network with some relations. The seed picks its version; one of version 1 then
 // moves to version 2.
-func migrated(t *testing.T, seed int, setup string) *script {
+func migrated(t *testing.T, seed int, setup string) *Script {
 	version := []uint32{rules.Newest, rules.Stable, rules.First}[seed%3]
-	x := restarting(t, version, arguments(fmt.Sprint("backfill_rows=", 1+seed%2*100))...)
-	x.block(nil)
-	x.exec(setup, false)
+	x := Restarting(t, version, fmt.Sprint("backfill_rows=", 1+seed%2*100))
+	x.Block(nil)
+	x.Exec(setup, false)
 	if version == rules.First {
-		x.exec(fmt.Sprintf("CREATE TABLE protocol_upgrade (version integer PRIMARY KEY, height bigint, "+
+		x.Exec(fmt.Sprintf("CREATE TABLE protocol_upgrade (version integer PRIMARY KEY, height bigint, "+
 			"note text); INSERT INTO protocol_upgrade VALUES (2, %d, '')", len(x.history)+4), false)
-		x.block(nil)
-		x.block(nil)
+		x.Block(nil)
+		x.Block(nil)
 	}
 	x.stage(&datadriven.TestData{
 		Cmd: "stage", CmdArgs: arguments("load=1", "of=t"), Input: "SELECT id + 40, id + 40, p FROM t",
 	})
-	x.work = 20_000
+	x.DeclaredWork = 20_000
 	return x
 }
 
 type migration struct {
-	*script
+	*Script
 	draw  *rand.Rand
 	forms []string
 }
@@ -102,7 +102,7 @@ func (m *migration) body(statements ...string) []byte {
 	for _, s := range statements {
 		ops = append(ops, tx.StatementOp(s))
 	}
-	return m.sign(ops, nil)
+	return m.Sign(ops, nil)
 }
 
 // longer returns statements with one more that is accepted behind them, if it finds one. The bodies
@@ -119,7 +119,7 @@ func (m *migration) longer(statements []string) []string {
 	if err := m.execute(txs); err != nil {
 		m.t.Fatal(err)
 	}
-	for i, r := range m.done.Txs {
+	for i, r := range m.LastBlock.Txs {
 		if r.Rejected.Code == tx.CodeInternal {
 			m.t.Fatalf("%q: %v", append(statements, tries[i]), r.Rejected)
 		}
@@ -140,7 +140,7 @@ func (m *migration) transact() int {
 		return 0
 	}
 	m.t.Logf("%q", statements)
-	m.block([][]byte{m.body(statements...)})
+	m.Block([][]byte{m.body(statements...)})
 	if err := m.crash(m.nodes[1]); err != nil {
 		m.t.Fatal(err)
 	}
@@ -150,7 +150,7 @@ func (m *migration) transact() int {
 			m.t.Fatalf("the step of %s has failed", r.Name)
 		}
 	}
-	if m.done.Txs[0].Rejected != nil {
+	if m.LastBlock.Txs[0].Rejected != nil {
 		return 0
 	}
 	return len(statements)

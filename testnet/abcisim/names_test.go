@@ -132,12 +132,12 @@ func functionCases(t *testing.T, snap *app.Snapshot) []nameCase {
 }
 
 // functionsOf makes two functions f for each organisation, which differ from those of the others.
-func (x *script) functionsOf(orgs ...string) {
+func (x *Script) functionsOf(orgs ...string) {
 	x.t.Helper()
 	for _, org := range orgs {
 		d := &datadriven.TestData{CmdArgs: []datadriven.CmdArg{{Key: "as", Vals: []string{org}}}}
 		x.actor = x.acts(d)
-		said := x.exec("CREATE FUNCTION f(x int) RETURNS int LANGUAGE SQL RETURN x + length('"+org+"');"+
+		said := x.Exec("CREATE FUNCTION f(x int) RETURNS int LANGUAGE SQL RETURN x + length('"+org+"');"+
 			"CREATE FUNCTION f(x bigint) RETURNS bigint LANGUAGE SQL RETURN -x", false)
 		if strings.Contains(said, "ERROR") {
 			x.t.Fatal(said)
@@ -146,12 +146,12 @@ func (x *script) functionsOf(orgs ...string) {
 }
 
 // tablesOf makes a table t for each organisation, and u in another schema of its own.
-func (x *script) tablesOf(orgs ...string) {
+func (x *Script) tablesOf(orgs ...string) {
 	x.t.Helper()
 	for _, org := range orgs {
 		d := &datadriven.TestData{CmdArgs: []datadriven.CmdArg{{Key: "as", Vals: []string{org}}}}
 		x.actor = x.acts(d)
-		said := x.exec("CREATE SCHEMA "+org+"_shop; CREATE TABLE t (id int PRIMARY KEY);"+
+		said := x.Exec("CREATE SCHEMA "+org+"_shop; CREATE TABLE t (id int PRIMARY KEY);"+
 			"CREATE TABLE "+org+"_shop.u (id int PRIMARY KEY); INSERT INTO t VALUES (1)", false)
 		if strings.Contains(said, "ERROR") {
 			x.t.Fatal(said)

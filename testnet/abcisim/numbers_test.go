@@ -14,8 +14,8 @@ import (
 // TestTrailingZerosInPayloads: to versions 1 and 2 such a jsonb is malformed, as it always was.
 func TestTrailingZerosInPayloads(t *testing.T) {
 	for version := rules.First; version <= rules.Newest; version++ {
-		x := begin(t, fmt.Sprint("network version=", version))
-		x.exec("CREATE STREAM docs (b jsonb); CREATE STREAM lists (b jsonb[])", false)
+		x := NewScript(t, fmt.Sprint("version=", version))
+		x.Exec("CREATE STREAM docs (b jsonb); CREATE STREAM lists (b jsonb[])", false)
 		for name, typ := range map[string]value.Type{
 			"docs": value.Of(value.JSONB), "lists": value.ArrayOf(value.Of(value.JSONB)),
 		} {

@@ -45,7 +45,7 @@ func packedSpec(t *testing.T, payload []byte) tx.Spec {
 }
 
 // batchOf200 sends a payload of 200 rows as the next of a relation's lane, and returns the code.
-func (x *script) batchOf200(relation string, s tx.Spec) uint32 {
+func (x *Script) batchOf200(relation string, s tx.Spec) uint32 {
 	def := x.nodes[0].app.Snapshot().Catalog.Find(relation)
 	lane, writer := x.lane(def.ID)
 	s.Relation, s.SchemaVersion, s.Writer = def.ID, 1, writer
@@ -54,8 +54,8 @@ func (x *script) batchOf200(relation string, s tx.Spec) uint32 {
 	if !def.Log() {
 		op = tx.ChangeOp(s)
 	}
-	x.block([][]byte{x.sign([]*weirv1.Operation{op}, s.Payload)})
-	if rej := x.done.Txs[0].Rejected; rej != nil {
+	x.Block([][]byte{x.Sign([]*weirv1.Operation{op}, s.Payload)})
+	if rej := x.LastBlock.Txs[0].Rejected; rej != nil {
 		return rej.Code
 	}
 	lane.last, lane.hash = lane.last+200, sha256.Sum256(s.Payload)
@@ -66,7 +66,7 @@ func (x *script) batchOf200(relation string, s tx.Spec) uint32 {
 // after a restart.
 func TestPackedRows(t *testing.T) {
 	answers := func(format row.Format, pack bool) string {
-		x := begin(t, "network backfill_rows=8192")
+		x := NewScript(t, "backfill_rows=8192")
 		send := func(relation string, payload []byte) {
 			s := tx.Spec{Payload: payload}
 			if pack {
@@ -76,7 +76,7 @@ func TestPackedRows(t *testing.T) {
 				t.Fatalf("format %d, packed %v: code %d", format, pack, code)
 			}
 		}
-		out := x.exec(visits+"; CREATE TABLE last (at timestamp, url text, n int PRIMARY KEY)", false)
+		out := x.Exec(visits+"; CREATE TABLE last (at timestamp, url text, n int PRIMARY KEY)", false)
 		ops := make([]row.Op, 200)
 		for minute := range 3 {
 			send("visits", format.Payload(visitRows(minute), 200))
@@ -84,7 +84,7 @@ func TestPackedRows(t *testing.T) {
 				ops[i] = row.OpUpsert
 			}
 			send("last", format.Changes(ops, visitRows(minute), 200))
-			out += x.exec([]string{
+			out += x.Exec([]string{
 				"CREATE MATERIALIZED VIEW urls AS SELECT url, max(at), sum(n) FROM visits GROUP BY url",
 				"ALTER STREAM visits ADD COLUMN site text DEFAULT 'old'",
 				"CREATE MATERIALIZED VIEW sites AS SELECT site, count(*) FROM visits_on_time GROUP BY site",
@@ -100,7 +100,7 @@ func TestPackedRows(t *testing.T) {
 			"SELECT n FROM visits_late ORDER BY 1", "SELECT n, weir_reason FROM visits_rejected ORDER BY 1",
 			"SELECT max(at), count(url) FROM last",
 		} {
-			out += x.query(q)
+			out += x.Query(q)
 		}
 		return out
 	}
@@ -120,8 +120,8 @@ func TestPackedRows(t *testing.T) {
 
 // TestPackedRefused: a payload is one frame of rows exactly when its header says so.
 func TestPackedRefused(t *testing.T) {
-	x := begin(t, "network")
-	x.exec(visits, false)
+	x := NewScript(t, "")
+	x.Exec(visits, false)
 	raw := row.Format2.Payload(visitRows(0), 200)
 	with := func(change func(*tx.Spec)) tx.Spec {
 		s := packedSpec(t, raw)
@@ -161,8 +161,8 @@ func TestPackedAroundUpgrade(t *testing.T) {
 		{packedSpec(t, row.EncodePayload(visitRows(0), 200)), tx.CodeUnknownCompression},
 		{tx.Spec{Payload: row.Format2.Payload(visitRows(0), 200)}, tx.CodeBadPayload},
 	} {
-		x := begin(t, "network version=1")
-		x.exec(visits+
+		x := NewScript(t, "version=1")
+		x.Exec(visits+
 			"; CREATE TABLE protocol_upgrade (version integer PRIMARY KEY, height bigint, note text);"+
 			"INSERT INTO protocol_upgrade VALUES (2, 6, 'soon')", false)
 		for height := 4; height <= 7; height++ {
@@ -180,8 +180,8 @@ func TestPackedAroundUpgrade(t *testing.T) {
 func TestPackedWork(t *testing.T) {
 	raw := row.Format2.Payload(visitRows(0), 200)
 	checkpoints := func(s tx.Spec) (at []uint64) {
-		x := begin(t, "network checkpoint_work=100000")
-		x.exec(visits, false)
+		x := NewScript(t, "checkpoint_work=100000")
+		x.Exec(visits, false)
 		for range 20 {
 			x.batchOf200("visits", s)
 			at = append(at, uint64(x.nodes[0].app.Durable()))
@@ -197,30 +197,30 @@ func TestPackedWork(t *testing.T) {
 // TestFirstReader: rows are left out of a step only while nothing reads them. Each block is checked
 // against the oracle.
 func TestFirstReader(t *testing.T) {
-	x := begin(t, "network backfill_rows=8192")
+	x := NewScript(t, "backfill_rows=8192")
 	statement := func(text string) []byte {
-		return x.sign([]*weirv1.Operation{tx.StatementOp(text)}, nil)
+		return x.Sign([]*weirv1.Operation{tx.StatementOp(text)}, nil)
 	}
-	x.work = 1000
-	x.exec("CREATE STREAM a (n int); CREATE STREAM b (n int)", false)
+	x.DeclaredWork = 1000
+	x.Exec("CREATE STREAM a (n int); CREATE STREAM b (n int)", false)
 	rows := func(stream string, n int) []byte {
 		def := x.nodes[0].app.Snapshot().Catalog.Find(stream)
-		op, payload, _ := x.batchOf(def, [][]value.Datum{{value.NewInt4(int32(n))}})
-		return x.sign([]*weirv1.Operation{op}, payload)
+		op, payload, _ := x.AppendOp(def, [][]value.Datum{{value.NewInt4(int32(n))}})
+		return x.Sign([]*weirv1.Operation{op}, payload)
 	}
-	x.block([][]byte{
+	x.Block([][]byte{
 		rows("a", 1), statement("CREATE MATERIALIZED VIEW v AS SELECT sum(n) AS n FROM a"), rows("a", 2),
 	})
-	x.block([][]byte{rows("a", 4), rows("b", 10)})
-	if got := x.query("SELECT n FROM v"); got != "  7\n" {
+	x.Block([][]byte{rows("a", 4), rows("b", 10)})
+	if got := x.Query("SELECT n FROM v"); got != "  7\n" {
 		t.Errorf("the view has %q", got)
 	}
-	x.block([][]byte{
+	x.Block([][]byte{
 		rows("b", 20), statement("CREATE OR REPLACE MATERIALIZED VIEW v AS SELECT sum(n) AS n FROM b"),
 		rows("b", 40),
 	})
-	x.block([][]byte{rows("a", 8), rows("b", 80)})
-	if got := x.query("SELECT n FROM v"); got != "  150\n" {
+	x.Block([][]byte{rows("a", 8), rows("b", 80)})
+	if got := x.Query("SELECT n FROM v"); got != "  150\n" {
 		t.Errorf("its successor has %q", got)
 	}
 }

@@ -26,7 +26,7 @@ func TestCachedColumnsChangeNoAnswer(t *testing.T) {
 		"ALTER TABLE t ALTER more TYPE text; ERASE FROM s WHERE weir_offset = 1000",
 	} {
 		if change != "" {
-			if said := x.exec(change, false); strings.Contains(said, "ERROR") {
+			if said := x.Exec(change, false); strings.Contains(said, "ERROR") {
 				t.Fatal(said)
 			}
 		}
@@ -38,12 +38,12 @@ func TestCachedColumnsChangeNoAnswer(t *testing.T) {
 			"SELECT count(*) FROM $ a JOIN $ b ON a.id = b.k WHERE a.id < 3",
 		} {
 			for _, relation := range []string{"t", "s"} {
-				if said := x.query(strings.ReplaceAll(text, "$", relation)); strings.Contains(said, "ERROR") {
+				if said := x.Query(strings.ReplaceAll(text, "$", relation)); strings.Contains(said, "ERROR") {
 					t.Fatal(said)
 				}
 			}
 		}
-		said := x.query("SELECT count(*) FROM t WHERE 1 / (id - 2000) > 0")
+		said := x.Query("SELECT count(*) FROM t WHERE 1 / (id - 2000) > 0")
 		if !strings.Contains(said, "22012") {
 			t.Errorf("a row that fails its filter: %s", said)
 		}
@@ -54,7 +54,7 @@ func TestCachedColumnsChangeNoAnswer(t *testing.T) {
 // Its answers and errors are those that the verifier computes from all rows at once.
 func TestPartsChangeNoAnswer(t *testing.T) {
 	x := newScript(t, &datadriven.TestData{Cmd: "network"})
-	x.known = true
+	x.SkipChecks = true
 	setup := `CREATE STREAM s (id int, k int, n bigint, day date, f float8);
 		CREATE TABLE few (id int PRIMARY KEY, k int, far bigint, name text);
 		INSERT INTO few VALUES (1, 1, 1, 'a'), (2, 1, 4000000000, 'b'), (3, 3, 3, 'a'), (4, 9, 3, 'c');`
@@ -63,7 +63,7 @@ func TestPartsChangeNoAnswer(t *testing.T) {
 			date '2026-01-01' + g / 100, 1.0 / g FROM generate_series(%d, %d) g;`,
 			part, 1000*part+1, 1000*part+1000)
 	}
-	if said := x.exec(setup, false); strings.Contains(said, "ERROR") {
+	if said := x.Exec(setup, false); strings.Contains(said, "ERROR") {
 		t.Fatal(said)
 	}
 	for text, want := range map[string]string{
@@ -82,7 +82,7 @@ func TestPartsChangeNoAnswer(t *testing.T) {
 		"SELECT count(*) FROM s JOIN (SELECT * FROM few WHERE id = 7) f USING (k)":         "0",
 		"SELECT count(DISTINCT k), percentile_disc(0.5) WITHIN GROUP (ORDER BY id) FROM s": "3000",
 	} {
-		if said := x.query(text); !strings.Contains(said, want) {
+		if said := x.Query(text); !strings.Contains(said, want) {
 			t.Errorf("%s: %s", text, said)
 		}
 	}
@@ -105,14 +105,14 @@ func TestPiecesOfSmallBatches(t *testing.T) {
 		"CREATE STREAM s (id int, k int);" + insert(1, 2, 70), insert(1), insert(3900, 1, 200, 1, 5),
 		"ERASE FROM s WHERE weir_offset = 73", insert(2) + "ERASE FROM s WHERE weir_offset = 4175",
 	} {
-		if said := x.exec(change, false); strings.Contains(said, "ERROR") {
+		if said := x.Exec(change, false); strings.Contains(said, "ERROR") {
 			t.Fatal(said)
 		}
 		for _, where := range []string{
 			"weir_offset <= 2", "true", "weir_offset <= 2", "weir_offset BETWEEN 3 AND 4175", "id = 73",
 			"id >= 4174", "id <= 4175 AND id > 4173", "k = 0", "k > 2", "k IS NULL",
 		} {
-			said := x.query("SELECT count(*), sum(id), max(k) FROM s WHERE " + where)
+			said := x.Query("SELECT count(*), sum(id), max(k) FROM s WHERE " + where)
 			if strings.Contains(said, "ERROR") {
 				t.Fatal(said)
 			}

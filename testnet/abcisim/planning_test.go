@@ -17,15 +17,15 @@ func doubling(levels int) string {
 	return strings.Repeat("b BETWEEN SYMMETRIC (", levels) + "b" + strings.Repeat(") AND b", levels)
 }
 
-func (x *script) statements(texts ...string) []byte {
+func (x *Script) statements(texts ...string) []byte {
 	var ops []*weirv1.Operation
 	for _, text := range texts {
 		ops = append(ops, tx.StatementOp(text))
 	}
-	return x.sign(ops, nil)
+	return x.Sign(ops, nil)
 }
 
-func (x *script) proposed(txs ...[]byte) int {
+func (x *Script) proposed(txs ...[]byte) int {
 	r, err := x.nodes[0].app.PrepareProposal(x.t.Context(), &abci.RequestPrepareProposal{
 		Height: int64(len(x.history) + 1), Txs: txs, MaxTxBytes: 1 << 20,
 	})
@@ -39,8 +39,8 @@ func (x *script) proposed(txs ...[]byte) int {
 // others a node neither admits nor proposes it, but accepts a block that has it.
 func TestExpensivePlanning(t *testing.T) {
 	for version := rules.First; version <= rules.Newest; version++ {
-		x := begin(t, fmt.Sprint("network version=", version))
-		x.block(nil)
+		x := NewScript(t, fmt.Sprint("version=", version))
+		x.Block(nil)
 		raw := x.statements("CREATE TABLE t (id int PRIMARY KEY, b boolean)",
 			"CREATE MATERIALIZED VIEW v AS SELECT id FROM t WHERE "+doubling(25))
 		a, metered := x.nodes[0].app, rules.For(version).MeteredPlanning
@@ -61,9 +61,9 @@ func TestExpensivePlanning(t *testing.T) {
 		if !metered {
 			continue
 		}
-		if x.block([][]byte{raw}); x.done.Txs[0].Rejected == nil ||
-			x.done.Txs[0].Rejected.Code != tx.CodeBlockWork {
-			t.Errorf("version %d: the result is %+v", version, x.done.Txs[0])
+		if x.Block([][]byte{raw}); x.LastBlock.Txs[0].Rejected == nil ||
+			x.LastBlock.Txs[0].Rejected.Code != tx.CodeBlockWork {
+			t.Errorf("version %d: the result is %+v", version, x.LastBlock.Txs[0])
 		}
 	}
 }
@@ -71,9 +71,9 @@ func TestExpensivePlanning(t *testing.T) {
 // TestProposalsBoundPlanning: on version 2, statements that declare little work and are expensive
 // to plan do not all go into one block.
 func TestProposalsBoundPlanning(t *testing.T) {
-	x := begin(t, "network version=2")
-	x.exec("CREATE TABLE t (id int PRIMARY KEY, b boolean)", false)
-	x.work = 1000
+	x := NewScript(t, "version=2")
+	x.Exec("CREATE TABLE t (id int PRIMARY KEY, b boolean)", false)
+	x.DeclaredWork = 1000
 	var txs [][]byte
 	for range 20 {
 		txs = append(txs, x.statements("DELETE FROM t WHERE "+doubling(14)))
@@ -86,9 +86,9 @@ func TestProposalsBoundPlanning(t *testing.T) {
 // TestPlanningBehindBindingIsWork: views that a statement reads before they are filled, or makes
 // start again, are planned out of its budget.
 func TestPlanningBehindBindingIsWork(t *testing.T) {
-	x := begin(t, "network")
-	x.block(nil)
-	x.exec("CREATE TABLE t (id int PRIMARY KEY, b boolean);"+
+	x := NewScript(t, "")
+	x.Block(nil)
+	x.Exec("CREATE TABLE t (id int PRIMARY KEY, b boolean);"+
 		"CREATE MATERIALIZED VIEW v0 AS SELECT id FROM t WHERE "+doubling(10), false)
 	chain := []string{"CREATE MATERIALIZED VIEW v1 AS SELECT id FROM t"}
 	for i := 1; i < 30; i++ {
@@ -102,9 +102,9 @@ func TestPlanningBehindBindingIsWork(t *testing.T) {
 		{100_000, append(chain, "INSERT INTO t SELECT id FROM v30")},
 		{1000, []string{"ALTER MATERIALIZED VIEW v0 SUSPEND"}},
 	} {
-		x.work = c.work
-		x.block([][]byte{x.statements(c.texts...)})
-		if rej := x.done.Txs[0].Rejected; rej == nil || rej.Code != tx.CodeBlockWork {
+		x.DeclaredWork = c.work
+		x.Block([][]byte{x.statements(c.texts...)})
+		if rej := x.LastBlock.Txs[0].Rejected; rej == nil || rej.Code != tx.CodeBlockWork {
 			t.Errorf("%s: %v", c.texts[len(c.texts)-1], rej)
 		}
 	}

@@ -14,33 +14,24 @@ import (
 
 // pooled makes a network of two members, in which alpha's part may write to a table, and a body of
 // it that waits in the pool.
-func pooled(t *testing.T, setup string) (x *script, waiting []byte) {
+func pooled(t *testing.T, setup string) (x *Script, waiting []byte) {
 	t.Helper()
 	x = newScript(t, &datadriven.TestData{
 		Cmd: "network", CmdArgs: []datadriven.CmdArg{{Key: "members"}},
 	})
-	x.block(nil)
+	x.Block(nil)
 	x.actor = x.named("alpha/alpha-admin")
-	said := x.exec("CREATE TABLE t (id int PRIMARY KEY); GRANT INSERT ON t TO alpha_part;"+setup,
+	said := x.Exec("CREATE TABLE t (id int PRIMARY KEY); GRANT INSERT ON t TO alpha_part;"+setup,
 		false)
 	if said != "ok 0\nok 0\nok 0\n" {
 		t.Fatal(said)
 	}
 	x.actor = x.named("alpha_part")
-	waiting = x.sign([]*weirv1.Operation{tx.StatementOp("INSERT INTO t VALUES (1)")}, nil)
-	if code := x.check(waiting); code != 0 {
+	waiting = x.Sign([]*weirv1.Operation{tx.StatementOp("INSERT INTO t VALUES (1)")}, nil)
+	if code := x.CheckTx(waiting); code != 0 {
 		t.Fatalf("the pool refuses a good transaction with code %d", code)
 	}
 	return x, waiting
-}
-
-// check offers a transaction to the first node's pool.
-func (x *script) check(raw []byte) uint32 {
-	res, err := x.nodes[0].app.CheckTx(x.t.Context(), &abci.RequestCheckTx{Tx: raw})
-	if err != nil {
-		x.t.Fatal(err)
-	}
-	return res.Code
 }
 
 // TestRevokedInThePool: a proposal with a transaction of a key that was dropped meanwhile is
@@ -49,7 +40,7 @@ func TestRevokedInThePool(t *testing.T) {
 	x, waiting := pooled(t, "CREATE TABLE u (id int PRIMARY KEY)")
 	x.actor = x.named("alpha/alpha-admin")
 	drop := x.cast.write("CALL drop_key('alpha_part', '<alpha-part>')")
-	if said := x.exec(drop, false); said != "ok 0\n" {
+	if said := x.Exec(drop, false); said != "ok 0\n" {
 		t.Fatal(said)
 	}
 	res, err := x.nodes[0].app.ProcessProposal(t.Context(), &abci.RequestProcessProposal{
@@ -58,13 +49,13 @@ func TestRevokedInThePool(t *testing.T) {
 	if err != nil || res.Status != abci.ResponseProcessProposal_ACCEPT {
 		t.Errorf("the proposal is refused: %v, %v", res, err)
 	}
-	x.block([][]byte{waiting})
-	if rej := x.done.Txs[0].Rejected; rej == nil || rej.Code != tx.CodeKeyNotInRole {
+	x.Block([][]byte{waiting})
+	if rej := x.LastBlock.Txs[0].Rejected; rej == nil || rej.Code != tx.CodeKeyNotInRole {
 		t.Errorf("the transaction of a dropped key gives %v", rej)
 	}
 	x.actor = x.named("alpha_part")
-	late := x.sign([]*weirv1.Operation{tx.StatementOp("INSERT INTO t VALUES (2)")}, nil)
-	if code := x.check(late); code != tx.CodeKeyNotInRole {
+	late := x.Sign([]*weirv1.Operation{tx.StatementOp("INSERT INTO t VALUES (2)")}, nil)
+	if code := x.CheckTx(late); code != tx.CodeKeyNotInRole {
 		t.Errorf("the pool takes a dropped key with code %d", code)
 	}
 }
@@ -74,7 +65,7 @@ func TestRevokedInThePool(t *testing.T) {
 func TestQuotaIsForetold(t *testing.T) {
 	x, _ := pooled(t, "ALTER ROLE alpha_part SET rows_per_minute = 2")
 	x.actor = x.named("alpha")
-	if said := x.exec("CREATE STREAM s (id int); GRANT INSERT ON s TO alpha_part", false); said !=
+	if said := x.Exec("CREATE STREAM s (id int); GRANT INSERT ON s TO alpha_part", false); said !=
 		"ok 0\nok 0\n" {
 		t.Fatal(said)
 	}
@@ -85,20 +76,20 @@ func TestQuotaIsForetold(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		return x.sign([]*weirv1.Operation{op}, payload)
+		return x.Sign([]*weirv1.Operation{op}, payload)
 	}
 	first := rows("INSERT INTO s VALUES (1), (2)")
-	if code := x.check(first); code != 0 {
+	if code := x.CheckTx(first); code != 0 {
 		t.Errorf("two rows give code %d", code)
 	}
-	x.block([][]byte{first})
+	x.Block([][]byte{first})
 	next := rows("INSERT INTO s VALUES (3)")
-	if code := x.check(next); code != tx.CodeQuota {
+	if code := x.CheckTx(next); code != tx.CodeQuota {
 		t.Errorf("a third row gives code %d", code)
 	}
 	x.now = x.now.Add(30 * time.Second)
-	x.block(nil)
-	if code := x.check(next); code != 0 {
+	x.Block(nil)
+	if code := x.CheckTx(next); code != 0 {
 		t.Errorf("a third row half a minute later gives code %d", code)
 	}
 }

@@ -1,130 +1,19 @@
 package abcisim
 
 import (
-	"crypto/ed25519"
-	"errors"
-	"fmt"
 	"testing"
 
 	"weir/app"
 	"weir/app/tx"
-	"weir/client/api"
-	"weir/client/verdict"
 	"weir/client/verify"
-	"weir/client/verify/comet"
-	"weir/node/evidence"
 	"weir/stream/access"
-	"weir/stream/engine"
 	"weir/stream/sql"
-	"weir/stream/value"
 )
-
-// signer is the only validator of a chain that exists in its header alone.
-type signer struct {
-	key ed25519.PrivateKey
-	set comet.Set
-}
-
-func newSigner() *signer {
-	key := ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))
-	return &signer{key, comet.Set{{Key: [32]byte(key[32:]), Power: 1}}}
-}
-
-func (s *signer) root() comet.Root {
-	return comet.Root{Genesis: &comet.Genesis{ChainID: "sim", InitialHeight: 1, Set: s.set}}
-}
-
-// sign makes the header above a state.
-func (s *signer) sign(snap *app.Snapshot) comet.SignedHeader {
-	set, hash := s.set.Hash(), snap.AppHash()
-	h := comet.Header{
-		VersionBlock: comet.BlockProtocol, ChainID: "sim", Height: snap.Height() + 1,
-		Time:           comet.Time{Seconds: max(snap.TimeMicros/1e6, 1_700_000_000) + snap.Height()},
-		ValidatorsHash: set[:], NextValidatorsHash: set[:], AppHash: hash[:],
-	}
-	sum := h.Hash()
-	c := comet.Commit{
-		Height:  h.Height,
-		BlockID: comet.BlockID{Hash: sum[:], PartsTotal: 1, PartsHash: sum[:]},
-		Signatures: []comet.CommitSig{
-			{Flag: comet.FlagCommit, Address: s.set[0].Address(), Time: h.Time},
-		},
-	}
-	copy(c.Signatures[0].Signature[:], ed25519.Sign(s.key, c.SignBytes("sim", 0)))
-	return comet.SignedHeader{Header: h, Commit: c}
-}
-
-// shown are the rows of an answer as a client sees them.
-func shown(res *engine.Rows) [][]value.Datum {
-	out := make([][]value.Datum, len(res.Rows))
-	for i, r := range res.Rows {
-		for _, v := range res.Visible {
-			out[i] = append(out[i], r[v])
-		}
-	}
-	return out
-}
-
-// unproven reports whether a node may refuse to prove an answer that it gives: since no verifier
-// can evaluate the query, or since rows are gone, of which the answer's notices tell.
-func unproven(err error, notices []app.Notice) bool {
-	if rej := tx.AsReject(err); rej != nil {
-		return rej.SQLState == "55000" && len(notices) > 0
-	}
-	var e *api.Error
-	return errors.As(err, &e) && e.SQLState == "0A000"
-}
-
-// prove proves the answer that the first node gave, from a header of its own, and fails the test
-// unless a verifier has the same rows in the same order.
-func (x *script) prove(text string, res *engine.Rows, notices []app.Notice) {
-	x.t.Helper()
-	snap := x.nodes[0].app.Snapshot()
-	e, err := evidence.Of(snap, queryAs(x.t, snap, text, x.reading()), text)
-	if unproven(err, notices) {
-		return
-	}
-	if err != nil {
-		x.t.Errorf("%s: %v", text, err)
-		return
-	}
-	s := newSigner()
-	e.ChainID, e.Chain.Final = "sim", s.sign(snap)
-	file, err := verify.Build(e)
-	if err != nil {
-		x.t.Errorf("%s: %v", text, err)
-		return
-	}
-	rep, err := verify.Verify(file, s.root(), verify.Options{})
-	if err != nil {
-		x.t.Errorf("%s: %v", text, err)
-		return
-	}
-	if got, want := fmt.Sprint(rep.Answer.Rows), fmt.Sprint(shown(res)); got != want {
-		x.t.Errorf("%s: proven are %s, answered %s", text, got, want)
-	}
-	if _, err := verdict.Under(file, s.root(), verify.Options{}); err != nil {
-		x.t.Errorf("%s: %v", text, err)
-	}
-}
 
 // query binds a query.
 func query(t *testing.T, snap *app.Snapshot, text string) *sql.Select {
 	t.Helper()
 	return queryAs(t, snap, text, sql.Options{})
-}
-
-func queryAs(t *testing.T, snap *app.Snapshot, text string, o sql.Options) *sql.Select {
-	t.Helper()
-	raws, err := sql.Parse(text)
-	if err != nil {
-		t.Fatal(err)
-	}
-	st, err := sql.Bind(raws[0], snap.Catalog, o)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return st.(*sql.Select)
 }
 
 // TestProofTooLarge: rows of a stream are proven up to a limit of bytes; beyond it the refusal says

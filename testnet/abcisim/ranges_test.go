@@ -12,7 +12,6 @@ import (
 	"testing"
 
 	"github.com/cockroachdb/datadriven"
-	abci "github.com/cometbft/cometbft/abci/types"
 	"google.golang.org/protobuf/proto"
 
 	"weir/app/auth"
@@ -26,12 +25,12 @@ import (
 )
 
 // voting is a network of one organisation, whose proposals pass at once.
-func voting(t *testing.T, more ...string) *script { return votingAt(t, rules.Newest, more...) }
+func voting(t *testing.T, more ...string) *Script { return votingAt(t, rules.Newest, more...) }
 
-func votingAt(t *testing.T, version uint32, more ...string) *script {
-	x := restarting(t, version, arguments(append(more, "orgs=alpha")...)...)
-	x.actor, x.work = &actor{role: "alpha", key: orgKey("alpha")}, 1000
-	x.block(nil)
+func votingAt(t *testing.T, version uint32, more ...string) *Script {
+	x := Restarting(t, version, append(more, "orgs=alpha")...)
+	x.actor, x.DeclaredWork = &actor{role: "alpha", key: OrgKey("alpha")}, 1000
+	x.Block(nil)
 	return x
 }
 
@@ -40,7 +39,7 @@ func setting(name string, n uint64) string {
 }
 
 // until signs a statement that is valid for some blocks.
-func (x *script) until(blocks int, text string) []byte {
+func (x *Script) until(blocks int, text string) []byte {
 	x.world.nonce++
 	raw, err := tx.Sign(x.actor.key, x.world.domain, &weirv1.Header{
 		Role: x.actor.role, ValidUntil: uint64(len(x.history) + blocks), Nonce: x.world.nonce,
@@ -52,39 +51,13 @@ func (x *script) until(blocks int, text string) []byte {
 	return raw
 }
 
-// offers takes a transaction the way that it goes in a network: through the pool and a proposal.
-// There is a block in any case. It returns the code of who refused it.
-func (x *script) offers(raw []byte) uint32 {
-	x.t.Helper()
-	a, ctx := x.nodes[0].app, x.t.Context()
-	checked, err := a.CheckTx(ctx, &abci.RequestCheckTx{Tx: raw})
-	if err != nil {
-		x.t.Fatal(err)
-	}
-	if checked.Code != 0 {
-		x.block(nil)
-		return checked.Code
-	}
-	p, err := a.PrepareProposal(ctx, &abci.RequestPrepareProposal{
-		Txs: [][]byte{raw}, MaxTxBytes: 1 << 30, Height: int64(len(x.history) + 1),
-	})
-	if err != nil || len(p.Txs) != 1 {
-		x.t.Fatalf("the pool holds what no proposal takes: %v", err)
-	}
-	x.block(p.Txs)
-	if rej := x.done.Txs[0].Rejected; rej != nil {
-		return rej.Code
-	}
-	return 0
-}
-
 // TestSignerWithAllItsRecordsComesBack: expired records are forgotten only by blocks that have a
 // transaction, and pools took none of a signer without room. If nobody else wrote, it never could.
 func TestSignerWithAllItsRecordsComesBack(t *testing.T) {
 	x := votingAt(t, rules.Stable, "signer_records=1")
 	var got []uint32
 	for i := range 7 {
-		got = append(got, x.offers(x.until(3, fmt.Sprintf("CREATE TABLE t%d (id int)", i))))
+		got = append(got, x.Submit(x.until(3, fmt.Sprintf("CREATE TABLE t%d (id int)", i))))
 	}
 	if full := tx.CodeTooManyNonces; got[0] != 0 || got[1] != full || got[5] != 0 {
 		t.Error(got)
@@ -94,8 +67,8 @@ func TestSignerWithAllItsRecordsComesBack(t *testing.T) {
 // TestPoolFollowsVotes: a pool kept the limits with which its node had started.
 func TestPoolFollowsVotes(t *testing.T) {
 	x := voting(t)
-	x.stores(setting("valid_until_ahead", 5000), "ok")
-	if code := x.offers(x.until(4000, "CREATE TABLE t (id int)")); code != 0 {
+	x.ExecAndRestart(setting("valid_until_ahead", 5000), "ok")
+	if code := x.Submit(x.until(4000, "CREATE TABLE t (id int)")); code != 0 {
 		t.Error(code)
 	}
 }
@@ -104,14 +77,14 @@ func TestPoolFollowsVotes(t *testing.T) {
 // vote for fewer.
 func TestVoteLeavesRoomForSignatures(t *testing.T) {
 	x := voting(t)
-	x.stores(setting("valid_until_ahead", 999), "22023")
-	x.stores(setting("valid_until_ahead", 1000), "ok")
+	x.ExecAndRestart(setting("valid_until_ahead", 999), "22023")
+	x.ExecAndRestart(setting("valid_until_ahead", 1000), "ok")
 }
 
 // proposes puts a transaction into a block without any node's admission, and returns its code.
-func (x *script) proposes(raw []byte) uint32 {
-	x.block([][]byte{raw})
-	if rej := x.done.Txs[0].Rejected; rej != nil {
+func (x *Script) proposes(raw []byte) uint32 {
+	x.Block([][]byte{raw})
+	if rej := x.LastBlock.Txs[0].Rejected; rej != nil {
 		return rej.Code
 	}
 	return 0
@@ -148,7 +121,7 @@ func TestEndsOfParameters(t *testing.T) {
 		was, _ := strconv.ParseUint(m[2], 10, 64)
 		t.Run(name, func(t *testing.T) {
 			x := votingAt(t, rules.Stable)
-			x.exec(busy, true)
+			x.Exec(busy, true)
 			least, greatest := ends(p, name, was)
 			for i, n := range []uint64{least, greatest, was} {
 				for tries := 0; x.proposes(x.until(2, setting(name, n))) != 0; tries++ {
@@ -173,22 +146,22 @@ const busy = `CREATE STREAM s (n int CHECK (length(n::text) < 9), at timestamptz
 	CREATE MATERIALIZED VIEW v AS SELECT n, count(*) AS c FROM s GROUP BY n`
 
 // works does some of everything. Limits may refuse any of it.
-func (x *script) works(round int) {
-	got := x.exec(fmt.Sprintf(`INSERT INTO s VALUES (1, now()), (2, now());
+func (x *Script) works(round int) {
+	got := x.Exec(fmt.Sprintf(`INSERT INTO s VALUES (1, now()), (2, now());
 		INSERT INTO s VALUES (3, now()); INSERT INTO t VALUES (%d1, %[1]d1), (%[1]d2, %[1]d2);
 		CREATE MATERIALIZED VIEW w%[1]d AS SELECT id, c FROM t JOIN v ON id = c`, round), false)
 	got += x.stage(&datadriven.TestData{
 		Cmd: "stage", CmdArgs: arguments(fmt.Sprint("load=", round+1), "of=t", "as=alpha"),
 		Input: fmt.Sprintf("SELECT %d3, %[1]d3", round),
 	})
-	if x.work = 1000; strings.Contains(got, "XX000") {
+	if x.DeclaredWork = 1000; strings.Contains(got, "XX000") {
 		x.t.Fatal(got)
 	}
-	x.stores("", "")
+	x.ExecAndRestart("", "")
 }
 
 // unchecked signs a body that tx.Sign refuses, since it is beyond the limits of a new network.
-func (x *script) unchecked(op *weirv1.Operation, payload []byte) []byte {
+func (x *Script) unchecked(op *weirv1.Operation, payload []byte) []byte {
 	header, err := proto.MarshalOptions{Deterministic: true}.Marshal(&weirv1.Header{
 		Signer: x.actor.key[tx.KeySize:], Role: x.actor.role, ValidUntil: uint64(len(x.history) + 9),
 		Operations: []*weirv1.Operation{op},
@@ -206,9 +179,9 @@ var roomy = []string{
 }
 
 // appends sends rows in one batch, and returns the code.
-func (x *script) appends(stream string, rows [][]value.Datum) uint32 {
-	op, payload, _ := x.batchOf(x.nodes[0].app.Snapshot().Catalog.Lookup(stream), rows)
-	code := x.offers(x.unchecked(op, payload))
+func (x *Script) appends(stream string, rows [][]value.Datum) uint32 {
+	op, payload, _ := x.AppendOp(x.nodes[0].app.Snapshot().Catalog.Lookup(stream), rows)
+	code := x.Submit(x.unchecked(op, payload))
 	if code != 0 {
 		x.goBack([]*weirv1.Operation{op})
 	}
@@ -219,7 +192,7 @@ func (x *script) appends(stream string, rows [][]value.Datum) uint32 {
 // validators.
 func TestPayloadThatNoLogHolds(t *testing.T) {
 	x := votingAt(t, rules.Stable, roomy...)
-	x.stores("CREATE STREAM s (t text)", "ok")
+	x.ExecAndRestart("CREATE STREAM s (t text)", "ok")
 	rows := make([][]value.Datum, 21)
 	for i := range rows {
 		rows[i] = []value.Datum{value.NewText(strings.Repeat(string(rune('a'+i)), 50_000+i))}
@@ -233,7 +206,7 @@ func TestPayloadThatNoLogHolds(t *testing.T) {
 			t.Errorf("code %d, want %d", code, want)
 		}
 	}
-	x.stores("", "")
+	x.ExecAndRestart("", "")
 }
 
 // TestGreatestBatch: a batch of as many rows as batch_rows can be stopped all validators if one was
@@ -245,14 +218,14 @@ func TestGreatestBatch(t *testing.T) {
 	if err := x.crash(x.nodes[0]); err != nil {
 		t.Fatal(err)
 	}
-	x.stores(setting("batch_rows", n), "ok")
-	x.stores(`CREATE STREAM s (b boolean NOT NULL);
+	x.ExecAndRestart(setting("batch_rows", n), "ok")
+	x.ExecAndRestart(`CREATE STREAM s (b boolean NOT NULL);
 		CREATE MATERIALIZED VIEW v AS SELECT b, count(*) AS c FROM s GROUP BY b`, "ok")
 	rows := make([][]value.Datum, n)
 	for i := range rows {
 		rows[i] = []value.Datum{value.NewBool(i%3 == 0)}
 	}
-	x.known = true
+	x.SkipChecks = true
 	// The leaf has 201 bytes, and a bit for each row.
 	const most = 8 * (eventlog.LeafMax - 201)
 	bad := append([][]value.Datum{{value.NullDatum}}, rows[:most]...)
@@ -263,29 +236,29 @@ func TestGreatestBatch(t *testing.T) {
 	if err := x.join(newNode(), false, &joins{}); err != nil || len(x.nodes) != 3 {
 		t.Fatal(err, len(x.nodes))
 	}
-	x.known = false
+	x.SkipChecks = false
 	for _, text := range []string{"sum(c) FROM v", "count(*) FROM s"} {
-		if got := x.query("SELECT " + text); got != fmt.Sprintf("  %d\n", n+most-1) {
+		if got := x.Query("SELECT " + text); got != fmt.Sprintf("  %d\n", n+most-1) {
 			t.Errorf("%s: %s", text, got)
 		}
 	}
-	x.known = true
-	x.stores(setting("batch_rows", 1), "ok")
-	x.stores(fmt.Sprint("ERASE FROM s WHERE weir_offset BETWEEN 0 AND ", n-1), "ok")
-	x.stores("", "")
+	x.SkipChecks = true
+	x.ExecAndRestart(setting("batch_rows", 1), "ok")
+	x.ExecAndRestart(fmt.Sprint("ERASE FROM s WHERE weir_offset BETWEEN 0 AND ", n-1), "ok")
+	x.ExecAndRestart("", "")
 }
 
 // TestDropRoleSeesItsBody: a role went although the same body had given it a table, which nobody
 // could drop then; and stayed although the body had dropped all that it owned.
 func TestDropRoleSeesItsBody(t *testing.T) {
 	x := voting(t)
-	x.stores("CREATE ROLE part; CREATE TABLE t (id int); CREATE TABLE u (id int)", "ok")
-	if got := x.exec("ALTER TABLE t OWNER TO part; DROP ROLE part", true); !strings.Contains(got,
+	x.ExecAndRestart("CREATE ROLE part; CREATE TABLE t (id int); CREATE TABLE u (id int)", "ok")
+	if got := x.Exec("ALTER TABLE t OWNER TO part; DROP ROLE part", true); !strings.Contains(got,
 		"2BP01") {
 		t.Fatal(got)
 	}
-	x.stores("ALTER TABLE u OWNER TO part", "ok")
-	if got := x.exec("DROP TABLE u; DROP ROLE part", true); got != "ok 0\nok 0\n" {
+	x.ExecAndRestart("ALTER TABLE u OWNER TO part", "ok")
+	if got := x.Exec("DROP TABLE u; DROP ROLE part", true); got != "ok 0\nok 0\n" {
 		t.Error(got)
 	}
 }

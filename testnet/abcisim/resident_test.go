@@ -19,13 +19,13 @@ import (
 
 // twins is a network whose nodes give the state of views all memory, none, and 1 MiB.
 type twins struct {
-	*script
+	*Script
 	keys *rand.Rand
 }
 
 func newTwins(t *testing.T, version, define string) *twins {
 	t.Helper()
-	x := &twins{keys: rand.New(rand.NewPCG(5, 8)), script: newScript(t, &datadriven.TestData{
+	x := &twins{keys: rand.New(rand.NewPCG(5, 8)), Script: newScript(t, &datadriven.TestData{
 		Cmd: "network", CmdArgs: []datadriven.CmdArg{
 			{Key: "version", Vals: []string{version}},
 			{Key: "checkpoint_blocks", Vals: []string{"3"}},
@@ -33,12 +33,12 @@ func newTwins(t *testing.T, version, define string) *twins {
 		},
 	})}
 	n := newNode()
-	n.state, x.known, x.nodes[0].snapshots = 1<<20, true, 1
+	n.state, x.SkipChecks, x.nodes[0].snapshots = 1<<20, true, 1
 	if err := errors.Join(x.open(n), x.open(x.nodes[0])); err != nil {
 		t.Fatal(err)
 	}
 	x.nodes = append(x.nodes, n)
-	x.must("CREATE STREAM s (at timestamp, k int, note text, WATERMARK FOR at AS at);" + define)
+	x.MustExec("CREATE STREAM s (at timestamp, k int, note text, WATERMARK FOR at AS at);" + define)
 	return x
 }
 
@@ -49,13 +49,13 @@ func (x *twins) insert(n, note int) {
 	for i := range rows {
 		rows[i] = fmt.Sprintf("('%s', %d, '%0*d')", at, x.keys.IntN(4000), note, x.keys.IntN(1e6))
 	}
-	x.must("INSERT INTO s VALUES " + strings.Join(rows, ","))
+	x.MustExec("INSERT INTO s VALUES " + strings.Join(rows, ","))
 }
 
 // idle makes blocks that move no view, until two checkpoints have come.
 func (x *twins) idle() {
 	for range 6 {
-		x.must(fmt.Sprintf("CREATE TABLE t%d (n int PRIMARY KEY)", len(x.history)))
+		x.MustExec(fmt.Sprintf("CREATE TABLE t%d (n int PRIMARY KEY)", len(x.history)))
 	}
 }
 
@@ -119,7 +119,7 @@ func TestTwinsOfMemory(t *testing.T) {
 				check(errors.Join(x.dieAt(n, step), x.crash(all[2-step%2])))
 			}
 			check(errors.Join(x.back(x.nodes[1]), x.join(newNode(), false, &joins{})))
-			x.must("CREATE OR REPLACE MATERIALIZED VIEW kinds AS " +
+			x.MustExec("CREATE OR REPLACE MATERIALIZED VIEW kinds AS " +
 				"SELECT k % 50 AS g, count(DISTINCT k + 1) AS n FROM s GROUP BY 1")
 			for range 7 {
 				x.insert(30, 300)
@@ -177,12 +177,12 @@ func TestDamagedStateStopsTheNode(t *testing.T) {
 // TestStateLimitAfterColdStart: a node that has read none of a view's state counts it as the others
 // do, long entries too, and suspends the view with the same row. From 80 % on it warns.
 func TestStateLimitAfterColdStart(t *testing.T) {
-	x := &twins{keys: rand.New(rand.NewPCG(5, 8)), script: newScript(t, &datadriven.TestData{
+	x := &twins{keys: rand.New(rand.NewPCG(5, 8)), Script: newScript(t, &datadriven.TestData{
 		Cmd: "network", CmdArgs: []datadriven.CmdArg{
 			{Key: "view_entries", Vals: []string{"1000"}}, {Key: "checkpoint_blocks", Vals: []string{"1"}},
 		},
 	})}
-	x.must("CREATE STREAM s (note text); CREATE MATERIALIZED VIEW v AS SELECT DISTINCT note FROM s")
+	x.MustExec("CREATE STREAM s (note text); CREATE MATERIALIZED VIEW v AS SELECT DISTINCT note FROM s")
 	rows := []string{"('" + strings.Repeat("l", 10*128) + "')"} // ten entries, and a little
 	for i := range 989 {
 		rows = append(rows, fmt.Sprintf("('%d')", i))
@@ -191,7 +191,7 @@ func TestStateLimitAfterColdStart(t *testing.T) {
 		rows []string
 		near int
 	}{{rows[:790], 0}, {rows[790:791], 1}, {rows[791:], 1}} { // 799 entries, 800, 999
-		x.must("INSERT INTO s VALUES " + strings.Join(c.rows, ","))
+		x.MustExec("INSERT INTO s VALUES " + strings.Join(c.rows, ","))
 		if near := x.usage(0).NearLimit; len(near) != c.near {
 			t.Errorf("after %s these are near the limit: %q", c.rows[len(c.rows)-1], near)
 		}
@@ -205,7 +205,7 @@ func TestStateLimitAfterColdStart(t *testing.T) {
 		if n != uint64(999+i) || x.usage(1).Disk == 0 {
 			t.Fatalf("%d entries after the start, %+v", n, x.usage(1))
 		}
-		x.must(fmt.Sprintf("INSERT INTO s VALUES ('new %d')", i))
+		x.MustExec(fmt.Sprintf("INSERT INTO s VALUES ('new %d')", i))
 		if !strings.Contains(x.status(), want) {
 			t.Fatalf("%d entries: %s", 1000+i, x.status())
 		}

@@ -29,7 +29,7 @@ func TestNowAfterRestart(t *testing.T) {
 	if snap.Height() <= int64(before) || snap.Height() != int64(len(x.history)) {
 		t.Fatalf("no checkpoint at the end: height %d of %d", snap.Height(), len(x.history))
 	}
-	read := (&script{sim: x.sim, t: t}).query
+	read := (&Script{sim: x.sim, t: t}).Query
 	if got, want := read("SELECT now()"), line([]value.Datum{
 		value.NewTimestampTZ(x.now.UnixMicro()),
 	}); got != want {

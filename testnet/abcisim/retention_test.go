@@ -15,13 +15,13 @@ import (
 
 // retaining makes a network with segments of one batch and a stream with n rows, one a block, of
 // which none is old yet.
-func retaining(t *testing.T, n int) *script {
+func retaining(t *testing.T, n int) *Script {
 	t.Helper()
 	x := newScript(t, &datadriven.TestData{Cmd: "network", CmdArgs: []datadriven.CmdArg{
 		{Key: "segment_leaves", Vals: []string{"1"}},
 		{Key: "checkpoint_blocks", Vals: []string{"3"}},
 	}})
-	said := x.exec("CREATE STREAM s (n int) WITH (retention = '1 hour')"+
+	said := x.Exec("CREATE STREAM s (n int) WITH (retention = '1 hour')"+
 		strings.Repeat("; INSERT INTO s VALUES (1)", n), false)
 	if strings.Contains(said, "ERROR") {
 		t.Fatal(said)
@@ -46,7 +46,7 @@ func TestRetentionIsBounded(t *testing.T) {
 		var hashes [][]byte
 		var kept []uint64
 		for range 4 {
-			x.block(nil)
+			x.Block(nil)
 			hashes = append(hashes, x.history[len(x.history)-1].appHash)
 			kept = append(kept, keptFrom(x.nodes[0].app.Snapshot()))
 		}
@@ -84,12 +84,12 @@ func TestSegmentsEnd(t *testing.T) {
 		x := newScript(t, &datadriven.TestData{Cmd: "network", CmdArgs: []datadriven.CmdArg{
 			{Key: c.parameter, Vals: []string{fmt.Sprint(c.n)}},
 		}})
-		x.must("CREATE STREAM s (n int) WITH (retention = '1 hour')" +
+		x.MustExec("CREATE STREAM s (n int) WITH (retention = '1 hour')" +
 			strings.Repeat("; INSERT INTO s VALUES (1)", 9))
 		x.now = x.now.Add(3600e9 - 9e9) // so that the first batches grow old block by block
 		steps := map[uint64]bool{}
 		for range 12 {
-			x.block(nil)
+			x.Block(nil)
 			steps[keptFrom(x.nodes[0].app.Snapshot())] = true
 		}
 		if !steps[9] || !steps[c.batches] || steps[c.batches-1] || len(steps) < 3 {
@@ -104,8 +104,8 @@ func TestAsOfBeforeForgetting(t *testing.T) {
 	then := int64(len(x.history))
 	x.now = x.now.Add(2 * 3600e9)
 	for range 9 { // leaves the versions in memory
-		x.block(nil)
-		x.exec("CREATE STREAM IF NOT EXISTS other (n int); INSERT INTO other VALUES (1)", false)
+		x.Block(nil)
+		x.Exec("CREATE STREAM IF NOT EXISTS other (n int); INSERT INTO other VALUES (1)", false)
 	}
 	count := func(s *app.Snapshot) string {
 		t.Helper()

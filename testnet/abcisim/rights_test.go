@@ -42,7 +42,7 @@ func TestRights(t *testing.T) {
 	}
 	var out strings.Builder
 	seen := map[string]bool{}
-	var x *script
+	var x *Script
 	for line := range strings.Lines(string(text)) {
 		statement, _, isRow := strings.Cut(strings.TrimPrefix(line, "| `"), "` |")
 		if !strings.HasPrefix(line, "| `") || !isRow {
@@ -89,21 +89,21 @@ func compareRights(t *testing.T, want, got string) {
 
 // rightsNetwork is one in which alpha owns one of each, its part a table, and gamma can vote too.
 // Its blocks are always the same: once is enough to check their views.
-func rightsNetwork(t *testing.T, known bool) *script {
+func rightsNetwork(t *testing.T, known bool) *Script {
 	t.Helper()
 	x := newScript(t, &datadriven.TestData{
 		Cmd: "network", CmdArgs: []datadriven.CmdArg{{Key: "members"}},
 	})
-	x.known = known
-	defer func() { x.known = false }()
+	x.SkipChecks = known
+	defer func() { x.SkipChecks = false }()
 	x.nodes = x.nodes[:1]
 	must := func(who, text string) {
 		x.actor = x.named(who)
-		if said := x.exec(x.cast.write(text), false); strings.Contains(said, "ERROR") {
+		if said := x.Exec(x.cast.write(text), false); strings.Contains(said, "ERROR") {
 			t.Fatalf("%s as %s: %s", text, who, said)
 		}
 	}
-	x.block(nil)
+	x.Block(nil)
 	must("alpha/alpha-admin", "CALL propose('CREATE ROLE gamma ADMIN ''<gamma-admin>''');"+
 		"ALTER ROLE alpha_part SET may_create = on; CREATE ROLE free_part;"+
 		"CALL add_key('alpha', '<spare>')")
@@ -121,7 +121,7 @@ func rightsNetwork(t *testing.T, known bool) *script {
 }
 
 // attempt runs a statement in somebody's name: "yes", or the SQLSTATE of its refusal.
-func (x *script) attempt(who, text string, seen map[string]bool) string {
+func (x *Script) attempt(who, text string, seen map[string]bool) string {
 	text = x.cast.write(text)
 	view, operation := strings.CutPrefix(text, "operation suspend_view ") // no SQL
 	if who == "vote" && operation {
@@ -138,7 +138,7 @@ func (x *script) attempt(who, text string, seen map[string]bool) string {
 				id = r.ID
 			}
 		}
-		return outcome(x.send([]*weirv1.Operation{tx.SuspendOp(id, "")}, nil))
+		return outcome(x.Send([]*weirv1.Operation{tx.SuspendOp(id, "")}, nil))
 	}
 	raws, err := sql.Parse(text)
 	if err != nil {
@@ -155,7 +155,7 @@ func (x *script) attempt(who, text string, seen map[string]bool) string {
 	if c, ok := st.(*sql.Call); ok {
 		seen[c.Name] = true
 	}
-	return outcome(x.exec(text, false))
+	return outcome(x.Exec(text, false))
 }
 
 func outcome(said string) string {
@@ -166,17 +166,17 @@ func outcome(said string) string {
 }
 
 // decide lets all organisations agree that the network does something.
-func (x *script) decide(text string) string {
+func (x *Script) decide(text string) string {
 	quoted := strings.ReplaceAll(text, "'", "''")
 	x.actor = x.named("alpha/alpha-admin")
-	if said := outcome(x.exec("CALL propose('"+quoted+"')", false)); said != "yes" {
+	if said := outcome(x.Exec("CALL propose('"+quoted+"')", false)); said != "yes" {
 		return said
 	}
 	for _, org := range []string{"beta", "gamma"} {
 		x.actor = x.named(org + "/" + org + "-admin")
-		x.exec("CALL vote(3, true)", false)
+		x.Exec("CALL vote(3, true)", false)
 	}
-	said := x.query("SELECT state, code FROM weir_proposals WHERE id = 3")
+	said := x.Query("SELECT state, code FROM weir_proposals WHERE id = 3")
 	state, code, _ := strings.Cut(strings.TrimSpace(said), " | ")
 	if state == "failed" {
 		return code

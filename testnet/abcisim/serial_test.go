@@ -55,7 +55,7 @@ func TestSerial(t *testing.T) {
 
 // programs are some sessions, and the network that they write to.
 type programs struct {
-	*script
+	*Script
 	rt       *rapid.T
 	model    *serial
 	deferred bool
@@ -96,11 +96,11 @@ type event struct {
 
 func newPrograms(t *testing.T, rt *rapid.T, action string, deferred bool) *programs {
 	p := &programs{
-		script: newScript(t, &datadriven.TestData{}), rt: rt, model: newSerial(action, deferred),
+		Script: newScript(t, &datadriven.TestData{}), rt: rt, model: newSerial(action, deferred),
 		deferred: deferred,
 	}
-	p.known = true // this test compares rows by itself
-	if out := p.exec(serialTables(action, deferred), true); strings.Contains(out, "ERROR") {
+	p.SkipChecks = true // this test compares rows by itself
+	if out := p.Exec(serialTables(action, deferred), true); strings.Contains(out, "ERROR") {
 		rt.Fatal(out)
 	}
 	p.states = []*app.Snapshot{p.nodes[0].app.Snapshot()}
@@ -240,11 +240,11 @@ func (s *program) says(text string) {
 
 // lease takes numbers from a sequence, in a block of its own.
 func (p *programs) lease(_ context.Context, sequence, count uint32) (n tx.Numbers, err error) {
-	p.execs([][]byte{p.sign([]*weirv1.Operation{tx.LeaseOp(sequence, count)}, nil)})
-	if rej := p.done.Txs[0].Rejected; rej != nil {
+	p.execs([][]byte{p.Sign([]*weirv1.Operation{tx.LeaseOp(sequence, count)}, nil)})
+	if rej := p.LastBlock.Txs[0].Rejected; rej != nil {
 		return n, rej
 	}
-	got := p.done.Txs[0].Ops[0].Returned[0]
+	got := p.LastBlock.Txs[0].Ops[0].Returned[0]
 	return tx.Numbers{
 		Sequence: sequence, First: got[0].I, Count: uint32(got[1].I), Epoch: uint32(got[2].I),
 	}, nil
@@ -296,7 +296,7 @@ func (p *programs) decide() {
 	p.sent = nil
 	p.execs(txs)
 	for i, s := range sent {
-		p.judge(s, &p.done.Txs[i])
+		p.judge(s, &p.LastBlock.Txs[i])
 		*s = program{}
 	}
 	p.compare()
@@ -382,7 +382,7 @@ func (s *program) story(to int, but string) string {
 func (p *programs) compare() {
 	want := p.model.tables()
 	for _, table := range slices.Sorted(maps.Keys(serialOrder)) {
-		got := p.query("SELECT * FROM " + table + serialOrder[table])
+		got := p.Query("SELECT * FROM " + table + serialOrder[table])
 		var lines strings.Builder
 		for _, r := range want[table] {
 			vals := make([]string, len(r))

@@ -64,8 +64,8 @@ type sim struct {
 	report  Report
 	seen    map[uint32]*memory // rows of the first node's logs
 	holes   map[uint64]bool    // offsets behind erased rows
-	// failpoint is the app.Config.Failpoint of all nodes; nil: none.
-	failpoint func(phase string, hash [32]byte)
+	// Failpoint is the app.Config.Failpoint of all nodes; nil: none.
+	Failpoint func(phase string, hash [32]byte)
 }
 
 // node is one application with its store.
@@ -468,8 +468,8 @@ func (s *sim) start(n *node) (err error) {
 		OnCommit: n.committed, Wants: func([32]byte) bool { return n.committed != nil },
 		SnapshotBlocks: n.snapshots, Each: backwards, StateBytes: n.state,
 		Failpoint: func(phase string, hash [32]byte) {
-			if s.failpoint != nil {
-				s.failpoint(phase, hash)
+			if s.Failpoint != nil {
+				s.Failpoint(phase, hash)
 			}
 		},
 	})

@@ -28,7 +28,8 @@ const maxBlockTime = 5 * time.Second
 
 // statementFiles have statements, by file, in an order in which they make sense.
 var statementFiles = []string{
-	"testdata/sql/*", "../../stream/streamtest/testdata/scenarios/*",
+	"testdata/sql/*", "../../app/members/testdata/*", "../../app/staged/testdata/*",
+	"../../app/execute/testdata/*", "../../stream/streamtest/testdata/scenarios/*",
 	"../../stream/sql/testdata/bind/*", "../../stream/sql/testdata/postgres/*",
 }
 
@@ -96,7 +97,7 @@ INSERT INTO seats SELECT n / 6, n % 6, 'x' || n FROM generate_series(1, 200) AS 
 
 // tried is a network of two nodes that executes whatever it is given, a statement a block.
 type tried struct {
-	*script
+	*Script
 	refused map[uint32]int // how many statements, by code
 	slowest time.Duration
 }
@@ -110,7 +111,7 @@ func newTried(t *testing.T) *tried {
 	}
 	for _, r := range raws {
 		if code := x.run(r.Text); code != 0 {
-			t.Fatalf("%s has code %d: %s", r.Text, code, describe(x.done.Txs[0].Rejected))
+			t.Fatalf("%s has code %d: %s", r.Text, code, describe(x.LastBlock.Txs[0].Rejected))
 		}
 	}
 	return x
@@ -133,7 +134,7 @@ func (x *tried) run(text string) (code uint32) {
 	ops := []*weirv1.Operation{op}
 	x.now = x.now.Add(time.Second)
 	began := cputime.Now()
-	if err := x.execute([][]byte{x.sign(ops, payload)}); err != nil {
+	if err := x.execute([][]byte{x.Sign(ops, payload)}); err != nil {
 		x.t.Fatalf("%s\n%v", text, err)
 	}
 	took := (cputime.Now() - began) / time.Duration(len(x.nodes))
@@ -141,7 +142,7 @@ func (x *tried) run(text string) (code uint32) {
 	if took > maxBlockTime && longtest.Enabled() {
 		x.t.Errorf("%s\ntook %v", text, took)
 	}
-	if rej := x.done.Txs[0].Rejected; rej != nil {
+	if rej := x.LastBlock.Txs[0].Rejected; rej != nil {
 		x.goBack(ops)
 		code = rej.Code
 		if code == tx.CodeInternal {
@@ -338,7 +339,7 @@ func TestLargeStatements(t *testing.T) {
 	x := newTried(t)
 	for _, text := range largeStatements() {
 		if code := x.run(text); code != 0 {
-			t.Errorf("%.80s: %s", text, describe(x.done.Txs[0].Rejected))
+			t.Errorf("%.80s: %s", text, describe(x.LastBlock.Txs[0].Rejected))
 		}
 	}
 	for _, c := range []struct {
@@ -355,9 +356,9 @@ func TestLargeStatements(t *testing.T) {
 			ops = append(ops, tx.StatementOp(fmt.Sprintf(c.text, i+10)))
 		}
 		began := cputime.Now()
-		x.block([][]byte{x.sign(ops, nil)})
+		x.Block([][]byte{x.Sign(ops, nil)})
 		slow := longtest.Enabled() && cputime.Now()-began > 2*maxBlockTime
-		if rej := x.done.Txs[0].Rejected; (rej == nil) != c.ok || slow {
+		if rej := x.LastBlock.Txs[0].Rejected; (rej == nil) != c.ok || slow {
 			t.Errorf("%d times %s: %v after %v", c.n, c.text, rej, cputime.Now()-began)
 		}
 	}

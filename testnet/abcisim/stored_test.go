@@ -15,26 +15,6 @@ import (
 	"weir/stream/catalog"
 )
 
-// restarting is a script whose second node starts from the checkpoint of each block.
-func restarting(t *testing.T, version uint32, more ...datadriven.CmdArg) *script {
-	return newScript(t, &datadriven.TestData{Cmd: "network", CmdArgs: append(more,
-		datadriven.CmdArg{Key: "version", Vals: []string{fmt.Sprint(version)}},
-		datadriven.CmdArg{Key: "checkpoint_blocks", Vals: []string{"1"}},
-	)})
-}
-
-// stores runs a statement, wants something in its answer, and restarts the second node.
-func (x *script) stores(text, want string) {
-	x.t.Helper()
-	if got := x.exec(text, false); !strings.Contains(got, want) {
-		x.t.Fatalf("%.200s\n%.200s, want %s", text, got, want)
-	}
-	x.block(nil)
-	if err := x.crash(x.nodes[1]); err != nil {
-		x.t.Fatal(err)
-	}
-}
-
 func numberedList(n int, format string) string {
 	list := make([]string, n)
 	for i := range list {
@@ -47,9 +27,9 @@ func numberedList(n int, format string) string {
 // validators.
 func TestLongDefinitionIsRefused(t *testing.T) {
 	for version := rules.First; version <= rules.Newest; version++ {
-		x := restarting(t, version)
-		x.stores("CREATE TABLE d (id int PRIMARY KEY, body text)", "ok")
-		x.stores("CREATE FUNCTION f(t text) RETURNS boolean LANGUAGE sql RETURN t = '"+
+		x := Restarting(t, version)
+		x.ExecAndRestart("CREATE TABLE d (id int PRIMARY KEY, body text)", "ok")
+		x.ExecAndRestart("CREATE FUNCTION f(t text) RETURNS boolean LANGUAGE sql RETURN t = '"+
 			strings.Repeat("x", 60_000)+"'", "ok")
 		calls := numberedList(20, "f(body || '%d')")
 		for _, text := range []string{
@@ -57,58 +37,58 @@ func TestLongDefinitionIsRefused(t *testing.T) {
 			"CREATE TABLE c (body text PRIMARY KEY CHECK (coalesce(" + calls + ")))",
 			"CREATE FUNCTION g(body text) RETURNS boolean LANGUAGE sql RETURN coalesce(" + calls + ")",
 		} {
-			x.stores(text, "54000")
+			x.ExecAndRestart(text, "54000")
 		}
 	}
 }
 
 // TestLimitOfLeaves: at n and n+1.
 func TestLimitOfLeaves(t *testing.T) {
-	x := restarting(t, rules.Newest)
-	x.stores("CREATE TABLE d (id int PRIMARY KEY, body text)", "ok")
-	x.stores("CREATE FUNCTION f(t text) RETURNS boolean LANGUAGE sql RETURN t = '"+
+	x := Restarting(t, rules.Newest)
+	x.ExecAndRestart("CREATE TABLE d (id int PRIMARY KEY, body text)", "ok")
+	x.ExecAndRestart("CREATE FUNCTION f(t text) RETURNS boolean LANGUAGE sql RETURN t = '"+
 		strings.Repeat("x", 60_000)+"'", "ok")
 	view := func(name string, more int) string {
 		return fmt.Sprintf("CREATE MATERIALIZED VIEW %s AS SELECT id, coalesce(%s, body = '%s') AS c "+
 			"FROM d", name, numberedList(16, "f(body || '%d')"), strings.Repeat("y", 20_000+more))
 	}
-	x.stores(view("a", 0), "ok")
+	x.ExecAndRestart(view("a", 0), "ok")
 	left := define.MaxLeafBytes - len(x.nodes[0].app.Snapshot().Catalog.Lookup("a").Plan)
-	x.stores(view("b", left), "ok")
-	x.stores(view("c", left+1), "has 1000001 bytes, more than 1000000")
+	x.ExecAndRestart(view("b", left), "ok")
+	x.ExecAndRestart(view("c", left+1), "has 1000001 bytes, more than 1000000")
 }
 
 // TestWidestRelationsOpenAgain: a node could not start with what these statements had stored.
 func TestWidestRelationsOpenAgain(t *testing.T) {
-	x := restarting(t, rules.Newest)
-	x.block(nil) // a script declares no work in the first block
+	x := Restarting(t, rules.Newest)
+	x.Block(nil) // a script declares no work in the first block
 	marks := catalog.MaxWatermarks
-	x.stores(fmt.Sprintf("CREATE STREAM s (%s, %s, %s)", numberedList(marks, "t%d timestamp"),
+	x.ExecAndRestart(fmt.Sprintf("CREATE STREAM s (%s, %s, %s)", numberedList(marks, "t%d timestamp"),
 		numberedList(catalog.MaxColumns-marks, "c%d int"),
 		numberedList(marks, "WATERMARK FOR t%[1]d AS t%[1]d")), "ok")
-	x.stores("CREATE TABLE k ("+numberedList(catalog.MaxColumns-1, "c%d int")+")", "ok")
-	x.stores("ALTER TABLE k ADD COLUMN z int", "ok")
-	x.stores("CREATE INDEX ON k (z)", "ok")
-	x.stores("ALTER TABLE k ADD UNIQUE (z)", "ok")
-	x.stores("CREATE TABLE child (z int REFERENCES k (z))", "ok")
-	x.stores("INSERT INTO k (z) VALUES (1)", "ok 1")
-	x.stores("INSERT INTO child VALUES (1)", "ok 1")
+	x.ExecAndRestart("CREATE TABLE k ("+numberedList(catalog.MaxColumns-1, "c%d int")+")", "ok")
+	x.ExecAndRestart("ALTER TABLE k ADD COLUMN z int", "ok")
+	x.ExecAndRestart("CREATE INDEX ON k (z)", "ok")
+	x.ExecAndRestart("ALTER TABLE k ADD UNIQUE (z)", "ok")
+	x.ExecAndRestart("CREATE TABLE child (z int REFERENCES k (z))", "ok")
+	x.ExecAndRestart("INSERT INTO k (z) VALUES (1)", "ok 1")
+	x.ExecAndRestart("INSERT INTO child VALUES (1)", "ok 1")
 }
 
 // TestWordsOfAFaultAreNoState: a node that has seen a row break a constraint has the refusal; one
 // that has started since names the constraint.
 func TestWordsOfAFaultAreNoState(t *testing.T) {
-	x := restarting(t, rules.Newest)
-	x.known = true
-	x.stores("CREATE TABLE t (id int PRIMARY KEY)", "ok")
-	x.stores("INSERT INTO t SELECT generate_series(1, 100000)", "ok")
-	x.stores("INSERT INTO t VALUES (0)", "ok")
-	x.stores("ALTER TABLE t ADD CONSTRAINT small CHECK (id < 7)", "ok")
+	x := Restarting(t, rules.Newest)
+	x.SkipChecks = true
+	x.ExecAndRestart("CREATE TABLE t (id int PRIMARY KEY)", "ok")
+	x.ExecAndRestart("INSERT INTO t SELECT generate_series(1, 100000)", "ok")
+	x.ExecAndRestart("INSERT INTO t VALUES (0)", "ok")
+	x.ExecAndRestart("ALTER TABLE t ADD CONSTRAINT small CHECK (id < 7)", "ok")
 	for i, want := range []string{
 		`check constraint "small" of relation "t" is violated by some row`,
 		`constraint "small" is violated by some row`,
 	} {
-		_, fault := app.Checked(x.nodes[i].app.Snapshot(), x.id("t"))
+		_, fault := app.Checked(x.nodes[i].app.Snapshot(), x.RelationID("t"))
 		if fault == nil || fault.SQLState != "23514" || fault.Message != want {
 			t.Errorf("node %d says %+v", i, fault)
 		}
@@ -127,19 +107,19 @@ func TestLongEntrySuspendsItsView(t *testing.T) {
 			if rules.For(version).LongKeys && !strings.Contains(query, "string_agg") {
 				continue // such rows fit
 			}
-			x := restarting(t, version)
-			x.stores("CREATE TABLE d (id int PRIMARY KEY, body text)", "ok")
-			x.stores("CREATE MATERIALIZED VIEW v AS "+query, "ok")
-			x.stores("INSERT INTO d "+rows, "ok")
-			if said := x.query("SELECT count(*) FROM v"); !strings.Contains(said, "too long for its state") {
+			x := Restarting(t, version)
+			x.ExecAndRestart("CREATE TABLE d (id int PRIMARY KEY, body text)", "ok")
+			x.ExecAndRestart("CREATE MATERIALIZED VIEW v AS "+query, "ok")
+			x.ExecAndRestart("INSERT INTO d "+rows, "ok")
+			if said := x.Query("SELECT count(*) FROM v"); !strings.Contains(said, "too long for its state") {
 				t.Errorf("version %d, %s: %s", version, query, said)
 			}
-			x.stores("UPDATE d SET body = 'short'", "ok")
-			x.stores("ALTER MATERIALIZED VIEW v RESUME", "ok")
+			x.ExecAndRestart("UPDATE d SET body = 'short'", "ok")
+			x.ExecAndRestart("ALTER MATERIALIZED VIEW v RESUME", "ok")
 			for range 4 { // these networks fill views slowly
-				x.block(nil)
+				x.Block(nil)
 			}
-			if said := x.query("SELECT count(*) FROM v"); strings.Contains(said, "ERROR") {
+			if said := x.Query("SELECT count(*) FROM v"); strings.Contains(said, "ERROR") {
 				t.Errorf("version %d, %s: %s", version, query, said)
 			}
 		}
@@ -148,9 +128,9 @@ func TestLongEntrySuspendsItsView(t *testing.T) {
 
 // TestLongDefinitionOfALoad: one that no leaf could hold stopped all validators.
 func TestLongDefinitionOfALoad(t *testing.T) {
-	x := restarting(t, rules.Newest)
-	x.block(nil) // a script declares no work in the first block
-	x.stores("CREATE FUNCTION f(t text) RETURNS boolean LANGUAGE sql RETURN t = '"+
+	x := Restarting(t, rules.Newest)
+	x.Block(nil) // a script declares no work in the first block
+	x.ExecAndRestart("CREATE FUNCTION f(t text) RETURNS boolean LANGUAGE sql RETURN t = '"+
 		strings.Repeat("x", 30_000)+"'", "ok")
 	part := func(load string, calls, more int) string {
 		// The text of the load has the comment once; nothing else has it.
@@ -172,20 +152,20 @@ func TestLongDefinitionOfALoad(t *testing.T) {
 			t.Errorf("%.200s, want %s", c[0], c[1])
 		}
 	}
-	x.stores("", "")
+	x.ExecAndRestart("", "")
 }
 
 // TestCircleThroughAPlainView: a view that came to depend on itself stopped all validators.
 func TestCircleThroughAPlainView(t *testing.T) {
-	x := restarting(t, rules.Newest, arguments("backfill_rows=1")...)
-	x.stores(`CREATE TABLE t (id int PRIMARY KEY); CREATE MATERIALIZED VIEW v AS SELECT id FROM t;
+	x := Restarting(t, rules.Newest, "backfill_rows=1")
+	x.ExecAndRestart(`CREATE TABLE t (id int PRIMARY KEY); CREATE MATERIALIZED VIEW v AS SELECT id FROM t;
 		CREATE VIEW over_v AS SELECT id FROM v; CREATE VIEW over_t AS SELECT id FROM t;
 		INSERT INTO t SELECT generate_series(1, 50)`, "ok 50")
-	x.stores("CREATE OR REPLACE MATERIALIZED VIEW v AS SELECT id FROM t "+
+	x.ExecAndRestart("CREATE OR REPLACE MATERIALIZED VIEW v AS SELECT id FROM t "+
 		"WHERE false AND id IN (SELECT id FROM over_v)", "42P17")
-	x.stores("CREATE OR REPLACE MATERIALIZED VIEW v AS WITH unread AS (SELECT id FROM over_v) "+
+	x.ExecAndRestart("CREATE OR REPLACE MATERIALIZED VIEW v AS WITH unread AS (SELECT id FROM over_v) "+
 		"SELECT id FROM t", "42P17")
-	x.stores("CREATE OR REPLACE MATERIALIZED VIEW v AS SELECT id FROM over_t", "ok")
-	x.stores("CREATE OR REPLACE VIEW over_t AS SELECT id FROM v", "42P17")
-	x.stores("CREATE OR REPLACE VIEW over_t AS SELECT id FROM t WHERE id > 1", "0A000")
+	x.ExecAndRestart("CREATE OR REPLACE MATERIALIZED VIEW v AS SELECT id FROM over_t", "ok")
+	x.ExecAndRestart("CREATE OR REPLACE VIEW over_t AS SELECT id FROM v", "42P17")
+	x.ExecAndRestart("CREATE OR REPLACE VIEW over_t AS SELECT id FROM t WHERE id > 1", "0A000")
 }

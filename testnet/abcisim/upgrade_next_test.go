@@ -13,8 +13,8 @@ import (
 var fourOrgs = []string{"alpha", "beta", "gamma", "delta"}
 
 // votedUpgrade is a network of version 2 whose vote has planned version 3 for block 14.
-func votedUpgrade(t *testing.T, name, parameters string) *script {
-	x := begin(t, "network version=2 orgs=(alpha, beta, gamma, delta) "+parameters)
+func votedUpgrade(t *testing.T, name, parameters string) *Script {
+	x := NewScript(t, "version=2 orgs=(alpha, beta, gamma, delta) "+parameters)
 	x.says("alpha", "CREATE TABLE t (id int PRIMARY KEY)", "ok 0\n")
 	x.says("alpha", "CREATE MATERIALIZED VIEW v AS SELECT count(*) AS n FROM t", "ok 0\n")
 	x.says("alpha", fmt.Sprintf("CALL propose($$CALL upgrade(3, 14, '%s')$$)", name),
@@ -58,7 +58,7 @@ func TestOtherDraftIsNotExecuted(t *testing.T) {
 			x.supports(org)
 		}
 		for len(x.history) < 13 {
-			x.block(nil)
+			x.Block(nil)
 		}
 		_, err := n.app.FinalizeBlock(t.Context(), x.history[12].request(14))
 		if _, stops := errors.AsType[rules.Unsupported](err); stops != (want == 2) {
@@ -87,19 +87,19 @@ func TestPackedRowsInFirstBlockOfVersion3(t *testing.T) {
 }
 
 // says runs a statement that an organisation signs.
-func (x *script) says(org, statement, want string) {
+func (x *Script) says(org, statement, want string) {
 	x.t.Helper()
 	x.actor = x.named(org)
-	if got := x.exec(statement, false); got != want {
+	if got := x.Exec(statement, false); got != want {
 		x.t.Fatalf("%s: %s: %s", org, statement, got)
 	}
 }
 
 // supports lets the node of an organisation say that it knows version 3.
-func (x *script) supports(org string) {
+func (x *Script) supports(org string) {
 	x.t.Helper()
-	x.actor = &actor{role: org, key: gatewayOf(org)}
-	if got := x.exec("CALL supports(3)", false); got != "ok 0\n" {
+	x.actor = &actor{role: org, key: GatewayKey(org)}
+	if got := x.Exec("CALL supports(3)", false); got != "ok 0\n" {
 		x.t.Fatal(got)
 	}
 }

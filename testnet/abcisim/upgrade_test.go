@@ -5,39 +5,28 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/cockroachdb/datadriven"
 	abci "github.com/cometbft/cometbft/abci/types"
 )
 
 // TestCrashesAroundUpgrade moves a network from version 1 of the rules to version 2.
 func TestCrashesAroundUpgrade(t *testing.T) {
 	for _, every := range []string{"1", "100"} {
-		x := begin(t, "network version=1 checkpoint_blocks="+every)
-		x.exec("CREATE STREAM readings (at timestamp, n int, WATERMARK FOR at AS at);"+
+		x := NewScript(t, "version=1 checkpoint_blocks="+every)
+		x.Exec("CREATE STREAM readings (at timestamp, n int, WATERMARK FOR at AS at);"+
 			"CREATE MATERIALIZED VIEW totals AS SELECT sum(n) AS n FROM readings;"+
 			"CREATE TABLE protocol_upgrade (version integer PRIMARY KEY, height bigint, note text);"+
 			"INSERT INTO protocol_upgrade VALUES (2, 8, 'soon')", false)
 		for i := range 8 {
-			x.exec(fmt.Sprintf("INSERT INTO readings VALUES ('2026-01-01 00:00', %d)", i), false)
+			x.Exec(fmt.Sprintf("INSERT INTO readings VALUES ('2026-01-01 00:00', %d)", i), false)
 		}
 		x.crashAround(8, 2)
 	}
 }
 
-// begin makes a network as the command of scripts does.
-func begin(t *testing.T, line string) *script {
-	t.Helper()
-	cmd, args, err := datadriven.ParseLine(line)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return newScript(t, &datadriven.TestData{Cmd: cmd, CmdArgs: args})
-}
-
 // crashAround lets nodes die at each step of writing a checkpoint in the first block of a
 // version, in the one before and in the one after. Each begins again from its last checkpoint,
 // executes what follows, and must say what the others said.
-func (x *script) crashAround(first int64, version uint64) {
+func (x *Script) crashAround(first int64, version uint64) {
 	x.t.Helper()
 	for h := first - 1; h <= first+1; h++ {
 		died := 0
@@ -76,16 +65,16 @@ func (x *script) crashAround(first int64, version uint64) {
 // TestJoinBeforeUpgrade lets a node join by a snapshot of version 1 once the others run by version
 // 2: it moves at the same height.
 func TestJoinBeforeUpgrade(t *testing.T) {
-	x := begin(t, "network version=1 checkpoint_blocks=3")
+	x := NewScript(t, "version=1 checkpoint_blocks=3")
 	x.nodes[0].snapshots = 100 // of the first checkpoint alone
 	if err := x.crash(x.nodes[0]); err != nil {
 		t.Fatal(err)
 	}
-	x.exec("CREATE TABLE t (id int PRIMARY KEY);"+
+	x.Exec("CREATE TABLE t (id int PRIMARY KEY);"+
 		"CREATE TABLE protocol_upgrade (version integer PRIMARY KEY, height bigint, note text);"+
 		"INSERT INTO protocol_upgrade VALUES (2, 8, 'soon')", false)
 	for i := range 8 {
-		x.exec(fmt.Sprintf("INSERT INTO t VALUES (%d)", i), false)
+		x.Exec(fmt.Sprintf("INSERT INTO t VALUES (%d)", i), false)
 	}
 	list, err := x.nodes[0].app.ListSnapshots(t.Context(), &abci.RequestListSnapshots{})
 	if err != nil || len(list.Snapshots) != 1 || list.Snapshots[0].Height >= 8 {

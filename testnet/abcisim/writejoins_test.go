@@ -15,9 +15,9 @@ import (
 // whose join condition would be ignored, but accepts and replays a block that has one.
 func TestIgnoredJoinConditionReplays(t *testing.T) {
 	for version := rules.First; version <= rules.Newest; version++ {
-		x := begin(t, fmt.Sprint("network version=", version))
-		x.exec("CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t VALUES (1), (2), (3)", false)
-		raw := x.sign([]*weirv1.Operation{
+		x := NewScript(t, fmt.Sprint("version=", version))
+		x.Exec("CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t VALUES (1), (2), (3)", false)
+		raw := x.Sign([]*weirv1.Operation{
 			tx.StatementOp("DELETE FROM t USING t a JOIN t b ON a.id = b.id + 2 WHERE t.id = a.id"),
 		}, nil)
 		a, height, correct := x.nodes[0].app, int64(len(x.history)+1), rules.For(version).JoinsInWrites
@@ -37,12 +37,12 @@ func TestIgnoredJoinConditionReplays(t *testing.T) {
 		if err != nil || !processed.IsAccepted() {
 			t.Errorf("version %d: ProcessProposal: %v, %v", version, processed, err)
 		}
-		x.block([][]byte{raw})
+		x.Block([][]byte{raw})
 		want := 3
 		if correct {
 			want = 1
 		}
-		if res := x.done.Txs[0]; res.Rejected != nil || int(res.Ops[0].Rows) != want {
+		if res := x.LastBlock.Txs[0]; res.Rejected != nil || int(res.Ops[0].Rows) != want {
 			t.Errorf("version %d: the result is %+v, want %d rows", version, res, want)
 		}
 	}

@@ -1,27 +1,23 @@
-package abcisim
+package execute_test
 
 import (
 	"fmt"
 	"strings"
 	"testing"
 
-	"github.com/cockroachdb/datadriven"
-
 	"weir/app"
 	"weir/app/table"
+	"weir/testnet/abcisim"
 )
 
 // TestLateConstraints adds constraints to a table of one row more than a statement reads: they are
 // checked over some blocks, and a row that breaks one takes it away again.
 func TestLateConstraints(t *testing.T) {
-	x := newScript(t, &datadriven.TestData{Cmd: "network", CmdArgs: []datadriven.CmdArg{
-		{Key: "backfill_rows", Vals: []string{"25000"}},
-		{Key: "checkpoint_blocks", Vals: []string{"4"}},
-	}})
-	x.t, x.known = t, true
+	x := abcisim.NewScript(t, "backfill_rows=25000 checkpoint_blocks=4")
+	x.SkipChecks = true
 	must := func(text, want string) {
 		t.Helper()
-		if got := x.exec(text, true); !strings.Contains(got, want) || want == "" && got != "ok 0\n" {
+		if got := x.Exec(text, true); !strings.Contains(got, want) || want == "" && got != "ok 0\n" {
 			t.Fatalf("%s\n%s, want %s", text, got, want)
 		}
 	}
@@ -31,7 +27,7 @@ func TestLateConstraints(t *testing.T) {
 	must(fmt.Sprintf("INSERT INTO t SELECT i, i %% 10, i / 2 FROM generate_series(1, %d) AS i",
 		table.StatementRows), "ok")
 	must("ALTER TABLE t ADD CONSTRAINT fits CHECK (id > 0)", "") // at the limit: in its block
-	if done, _ := app.Checked(x.nodes[0].app.Snapshot(), x.id("t")); !done {
+	if done, _ := app.Checked(x.Snapshot(), x.RelationID("t")); !done {
 		t.Fatal("the rows of a small table are checked later")
 	}
 	must("ALTER TABLE t DROP CONSTRAINT fits", "")
@@ -43,7 +39,7 @@ func TestLateConstraints(t *testing.T) {
 	must("INSERT INTO t VALUES (5, 1, 1)", "23505") // it has been read
 	must("INSERT INTO t VALUES (7, 1, 1) ON CONFLICT DO NOTHING", "55000")
 	must("ALTER TABLE t RENAME COLUMN p TO q", "55000")
-	x.settles("t", "")
+	settles(x, "t", "")
 	must("INSERT INTO t VALUES (90000, 1, 1)", "23505")
 	must("INSERT INTO t VALUES (90000, 1, 1) ON CONFLICT DO NOTHING", "ok 0")
 
@@ -54,10 +50,10 @@ func TestLateConstraints(t *testing.T) {
 		{"ADD FOREIGN KEY (twice) REFERENCES p", "23503"},
 		{"ALTER COLUMN p SET NOT NULL", ""},
 	} {
-		before := x.constraints("t")
+		before := constraints(x, "t")
 		must("ALTER TABLE t "+c.add, "")
-		x.settles("t", c.fault)
-		if after := x.constraints("t"); (before == after) != (c.fault != "") {
+		settles(x, "t", c.fault)
+		if after := constraints(x, "t"); (before == after) != (c.fault != "") {
 			t.Errorf("%s: %q, and then %s", c.add, c.fault, after)
 		}
 	}
@@ -66,13 +62,9 @@ func TestLateConstraints(t *testing.T) {
 	must("INSERT INTO t VALUES (-1, 1, 1)", "ok 1")
 }
 
-func (x *script) id(table string) uint32 {
-	return x.nodes[0].app.Snapshot().Catalog.Lookup(table).ID
-}
-
 // constraints are the constraints of a table.
-func (x *script) constraints(table string) string {
-	def := x.nodes[0].app.Snapshot().Catalog.Lookup(table)
+func constraints(x *abcisim.Script, table string) string {
+	def := x.Snapshot().Catalog.Lookup(table)
 	out := fmt.Sprint(len(def.Uniques), len(def.References), len(def.Checks))
 	for _, c := range def.Columns {
 		out += fmt.Sprint(" ", c.NotNull)
@@ -82,17 +74,15 @@ func (x *script) constraints(table string) string {
 
 // settles makes blocks until the rows of a table are checked, and compares what they break. On the
 // way of one of them a node crashes.
-func (x *script) settles(table, want string) {
-	x.t.Helper()
+func settles(x *abcisim.Script, table, want string) {
+	x.T().Helper()
 	for blocks := 0; ; blocks++ {
-		done, fault := app.Checked(x.nodes[0].app.Snapshot(), x.id(table))
+		done, fault := app.Checked(x.Snapshot(), x.RelationID(table))
 		if !done {
 			if blocks == 1 && want == "23514" {
-				if err := x.crash(x.nodes[1]); err != nil {
-					x.t.Fatal(err)
-				}
+				x.Restart()
 			}
-			x.block(nil)
+			x.Block(nil)
 			continue
 		}
 		got := ""
@@ -100,7 +90,7 @@ func (x *script) settles(table, want string) {
 			got = fault.SQLState
 		}
 		if got != want || want == "" && blocks < 1 || blocks > 5 {
-			x.t.Fatalf("after %d blocks: %v, want %q", blocks, fault, want)
+			x.T().Fatalf("after %d blocks: %v, want %q", blocks, fault, want)
 		}
 		return
 	}

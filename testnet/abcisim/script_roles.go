@@ -54,7 +54,7 @@ func (c cast) read(text string) string {
 
 // twoMembers are the organisations alpha and beta. Each has an admin key, another key, a node with
 // a gateway, and a part with a key that is one producer.
-func (x *script) twoMembers(g *auth.Genesis) {
+func (x *Script) twoMembers(g *auth.Genesis) {
 	c := cast{}
 	x.cast, g.Roles, g.Gateways = c, nil, nil
 	for _, org := range []string{"alpha", "beta"} {
@@ -75,9 +75,9 @@ func (x *script) twoMembers(g *auth.Genesis) {
 
 // named is who a command names: an organisation with its admin key, or role/key in a network of two
 // members; there the key of a role has its name, with a dash for the underscore of a part.
-func (x *script) named(who string) *actor {
+func (x *Script) named(who string) *actor {
 	if x.cast == nil {
-		return &actor{role: who, key: orgKey(who)}
+		return &actor{role: who, key: OrgKey(who)}
 	}
 	role, key, found := strings.Cut(who, "/")
 	if !found {
@@ -91,7 +91,7 @@ func (x *script) named(who string) *actor {
 }
 
 // lane is that of the script in a relation: of the writer "script", or of whoever a command names.
-func (x *script) lane(relation uint32) (*scriptedSeq, string) {
+func (x *Script) lane(relation uint32) (*scriptedSeq, string) {
 	at := tx.Lane{Relation: relation, Writer: "script"}
 	if x.actor != nil && x.actor.writer != "" {
 		at.Role, at.Writer = x.actor.role, x.actor.writer
@@ -103,7 +103,7 @@ func (x *script) lane(relation uint32) (*scriptedSeq, string) {
 }
 
 // together runs one block of bodies of several signers: on each line role/key: statement.
-func (x *script) together(text string) string {
+func (x *Script) together(text string) string {
 	var txs [][]byte
 	var out strings.Builder
 	for line := range strings.Lines(text) {
@@ -117,10 +117,10 @@ func (x *script) together(text string) string {
 		if err != nil {
 			return describe(err)
 		}
-		txs = append(txs, x.sign([]*weirv1.Operation{op}, payload))
+		txs = append(txs, x.Sign([]*weirv1.Operation{op}, payload))
 	}
-	x.block(txs)
-	for _, res := range x.done.Txs {
+	x.Block(txs)
+	for _, res := range x.LastBlock.Txs {
 		if res.Rejected != nil {
 			out.WriteString(describe(res.Rejected))
 		} else {

@@ -1,4 +1,4 @@
-package abcisim
+package execute_test
 
 import (
 	"strings"
@@ -7,32 +7,33 @@ import (
 	"weir/app/execute"
 	"weir/app/rules"
 	weirv1 "weir/proto/weir/v1"
+	"weir/testnet/abcisim"
 )
 
 // TestTypedRowsUnderConstraints: a body without SQL declares no work, so every change of a table
 // with a unique constraint or a foreign key was refused. Its limit holds to the row.
 func TestTypedRowsUnderConstraints(t *testing.T) {
-	x := restarting(t, rules.Stable)
-	x.stores(`CREATE TABLE t (id int PRIMARY KEY, n int UNIQUE);
+	x := abcisim.Restarting(t, rules.Stable)
+	x.ExecAndRestart(`CREATE TABLE t (id int PRIMARY KEY, n int UNIQUE);
 		CREATE TABLE child (id int PRIMARY KEY, n int REFERENCES t)`, "ok")
 	for _, table := range []string{"t", "child"} {
-		op, payload := x.inserts(table, [2]int32{1, 1})
-		if got := x.send([]*weirv1.Operation{op}, payload); got != "ok 1\n" {
+		op, payload := x.InsertOp(table, [2]int32{1, 1})
+		if got := x.Send([]*weirv1.Operation{op}, payload); got != "ok 1\n" {
 			t.Fatal(got)
 		}
 	}
 	// Each foreign key of a row takes two units: for its entry, and to find the parent.
 	const keys = 64
-	x.stores("CREATE TABLE many (id int PRIMARY KEY, n int, "+
+	x.ExecAndRestart("CREATE TABLE many (id int PRIMARY KEY, n int, "+
 		numberedList(keys, "CONSTRAINT k%d FOREIGN KEY (n) REFERENCES t")+")", "ok")
 	rows := make([][2]int32, execute.ChangeWork/(2*keys)+1)
 	for i := range rows {
 		rows[i] = [2]int32{int32(i), 1}
 	}
-	x.known, x.nodes = true, x.nodes[:1]
+	x.KeepOneNode()
 	for i, want := range []string{"54000: the rows and their constraints need more", "ok 7812"} {
-		op, payload := x.inserts("many", rows[i:]...)
-		if got := x.send([]*weirv1.Operation{op}, payload); !strings.Contains(got, want) {
+		op, payload := x.InsertOp("many", rows[i:]...)
+		if got := x.Send([]*weirv1.Operation{op}, payload); !strings.Contains(got, want) {
 			t.Errorf("%s, want %s", got, want)
 		}
 	}

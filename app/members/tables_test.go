@@ -1,4 +1,4 @@
-package abcisim
+package members_test
 
 import (
 	"fmt"
@@ -7,20 +7,21 @@ import (
 	"weir/app/members"
 	"weir/app/rules"
 	"weir/stream/row"
+	"weir/testnet/abcisim"
 )
 
 // TestLongRowOfASystemTable: the address of a node, or the name of an upgrade, that no row could
 // hold stopped all validators.
 func TestLongRowOfASystemTable(t *testing.T) {
-	x := restarting(t, rules.Stable, arguments("orgs=alpha")...)
-	x.block(nil)
-	x.actor = x.named("alpha")
-	x.stores(fmt.Sprintf("CALL add_node('n', '%x', repeat('x', %d))",
-		[32]byte(publicKey(gatewayOf("n"))), row.MaxRowBytes), "54000")
+	x := abcisim.Restarting(t, rules.Stable, "orgs=alpha")
+	x.Block(nil)
+	x.SignAs("alpha")
+	x.ExecAndRestart(fmt.Sprintf("CALL add_node('n', '%x', repeat('x', %d))",
+		abcisim.GatewayKey("n").Public(), row.MaxRowBytes), "54000")
 	for _, n := range []int{row.MaxRowBytes, members.MaxUpgradeBytes + 1, members.MaxUpgradeBytes} {
-		x.stores(fmt.Sprintf("CALL propose($$CALL upgrade(3, 100, repeat('x', %d))$$)", n), "ok")
+		x.ExecAndRestart(fmt.Sprintf("CALL propose($$CALL upgrade(3, 100, repeat('x', %d))$$)", n), "ok")
 	}
-	got := x.query("SELECT state, code FROM weir_proposals ORDER BY id")
+	got := x.Query("SELECT state, code FROM weir_proposals ORDER BY id")
 	if want := "  failed | 54000\n  failed | 54000\n  passed | NULL\n"; got != want {
 		t.Errorf("the proposals are\n%s", got)
 	}
@@ -30,14 +31,14 @@ func TestLongRowOfASystemTable(t *testing.T) {
 // first block of version 2.
 func TestOwnerWithALongName(t *testing.T) {
 	for _, n := range []int{64, 65, 2000} {
-		x := restarting(t, rules.First)
-		x.stores(fmt.Sprintf(`
+		x := abcisim.Restarting(t, rules.First)
+		x.ExecAndRestart(fmt.Sprintf(`
 			CREATE TABLE protocol_owners (validator text PRIMARY KEY, organisation text, admin_key text);
 			INSERT INTO protocol_owners VALUES ('a', repeat('x', %d), '%x');
 			CREATE TABLE protocol_upgrade (version integer PRIMARY KEY, height bigint, note text);
-			INSERT INTO protocol_upgrade VALUES (2, 7, '')`, n, [32]byte(publicKey(orgKey("x")))), "ok")
-		x.staysLive()
-		got := x.query("SELECT count(*) FROM weir_orgs WHERE org LIKE 'x%'")
+			INSERT INTO protocol_upgrade VALUES (2, 7, '')`, n, abcisim.OrgKey("x").Public()), "ok")
+		x.RequireViewsLive()
+		got := x.Query("SELECT count(*) FROM weir_orgs WHERE org LIKE 'x%'")
 		if (got == "  1\n") != (n == 64) {
 			t.Errorf("a name of %d bytes: %s", n, got)
 		}
@@ -46,17 +47,17 @@ func TestOwnerWithALongName(t *testing.T) {
 
 // TestOwnersOfAnybody: a role that may only create could name who gets the network.
 func TestOwnersOfAnybody(t *testing.T) {
-	x := restarting(t, rules.First)
-	x.fleet = true
-	x.stores(fmt.Sprintf(`
+	x := abcisim.Restarting(t, rules.First)
+	x.AsFleet = true
+	x.ExecAndRestart(fmt.Sprintf(`
 		CREATE TABLE protocol_owners (validator text PRIMARY KEY, organisation text, admin_key text);
 		INSERT INTO protocol_owners VALUES ('a', 'taker', '%x')`,
-		[32]byte(publicKey(orgKey("x")))), "ok 1")
-	x.fleet = false
-	x.stores(`CREATE TABLE protocol_upgrade (version integer PRIMARY KEY, height bigint, note text);
+		abcisim.OrgKey("x").Public()), "ok 1")
+	x.AsFleet = false
+	x.ExecAndRestart(`CREATE TABLE protocol_upgrade (version integer PRIMARY KEY, height bigint, note text);
 		INSERT INTO protocol_upgrade VALUES (2, 8, '')`, "ok 1")
-	x.staysLive()
-	if got := x.query("SELECT org FROM weir_orgs"); got != "  weir\n" {
+	x.RequireViewsLive()
+	if got := x.Query("SELECT org FROM weir_orgs"); got != "  weir\n" {
 		t.Errorf("the organisations are\n%s", got)
 	}
 }

@@ -1,4 +1,4 @@
-package abcisim
+package execute_test
 
 import (
 	"fmt"
@@ -6,28 +6,15 @@ import (
 	"testing"
 	"time"
 
-	"github.com/cockroachdb/datadriven"
-
 	"weir/app/agreed"
 	"weir/app/rules"
 	"weir/stream/batch"
 	"weir/stream/catalog"
+	"weir/testnet/abcisim"
 )
 
-func network(args ...string) *datadriven.TestData {
-	return &datadriven.TestData{Cmd: "network", CmdArgs: arguments(args...)}
-}
-
-// alone is a network of one node that nothing is compared with, for tests with many rows or views.
-func alone(t *testing.T, args ...string) *script {
-	x := newScript(t, network(args...))
-	x.known, x.nodes = true, x.nodes[:1]
-	x.block(nil)
-	return x
-}
-
-func (x *script) stateOf(view string) string {
-	snap := x.nodes[0].app.Snapshot()
+func stateOf(x *abcisim.Script, view string) string {
+	snap := x.Snapshot()
 	st, _ := snap.Status(snap.Catalog.Find(view).ID)
 	if st.State == catalog.Live {
 		return "live"
@@ -36,10 +23,10 @@ func (x *script) stateOf(view string) string {
 }
 
 // cost is the work that a transaction uses.
-func (x *script) cost(text string) uint64 {
-	x.t.Helper()
-	x.states("ok", x.signed(text))
-	return x.done.TxWork
+func cost(x *abcisim.Script, text string) uint64 {
+	x.T().Helper()
+	x.ExpectResults("ok", x.SignSQL(text))
+	return x.LastBlock.TxWork
 }
 
 // TestDeclaredWorkHoldsToTheUnit: for work and for bytes alike, a transaction passes with what it
@@ -47,20 +34,20 @@ func (x *script) cost(text string) uint64 {
 func TestDeclaredWorkHoldsToTheUnit(t *testing.T) {
 	for _, rows := range []string{"g, '' FROM generate_series(1, 500) g", "1, repeat('x', 60000)"} {
 		insert := "INSERT INTO t SELECT " + rows
-		fresh := func() *script {
-			x := alone(t)
-			x.must("CREATE TABLE t (id int PRIMARY KEY, v text)")
+		fresh := func() *abcisim.Script {
+			x := abcisim.SingleNode(t)
+			x.MustExec("CREATE TABLE t (id int PRIMARY KEY, v text)")
 			return x
 		}
 		x := fresh()
-		lo, hi := 1, int(x.cost(insert))+1 // it is rejected with lo, and passes with hi
+		lo, hi := 1, int(cost(x, insert))+1 // it is rejected with lo, and passes with hi
 		for hi-lo > 1 {
 			x = fresh()
-			x.work = (lo + hi) / 2
-			if x.block([][]byte{x.signed(insert)}); x.done.Txs[0].Rejected == nil {
-				hi = x.work
-			} else if lo = x.work; x.done.Txs[0].Rejected.SQLState != "54000" {
-				t.Fatal(x.done.Txs[0].Rejected)
+			x.DeclaredWork = (lo + hi) / 2
+			if x.Block([][]byte{x.SignSQL(insert)}); x.LastBlock.Txs[0].Rejected == nil {
+				hi = x.DeclaredWork
+			} else if lo = x.DeclaredWork; x.LastBlock.Txs[0].Rejected.SQLState != "54000" {
+				t.Fatal(x.LastBlock.Txs[0].Rejected)
 			}
 		}
 		if least := max(500, batch.KeptWeight*60000/batch.UnitBytes); hi < least {
@@ -74,16 +61,16 @@ func TestDeclaredWorkHoldsToTheUnit(t *testing.T) {
 func TestIndexEntriesAreWork(t *testing.T) {
 	const insert = "INSERT INTO t SELECT g, g, repeat('x', 60000) FROM generate_series(%d, %d) g"
 	for _, version := range []uint32{rules.Stable, rules.Newest} {
-		x := alone(t, fmt.Sprint("version=", version))
-		x.must("CREATE TABLE t (id int PRIMARY KEY, a int, doc text)" +
+		x := abcisim.SingleNode(t, fmt.Sprint("version=", version))
+		x.MustExec("CREATE TABLE t (id int PRIMARY KEY, a int, doc text)" +
 			strings.Repeat("; CREATE INDEX ON t (a, id)", 16))
-		raw := x.signed(fmt.Sprintf(insert, 1, 1500))
+		raw := x.SignSQL(fmt.Sprintf(insert, 1, 1500))
 		if version == rules.Newest {
-			x.states("54000", raw)
-		} else if x.offers(raw) == 0 {
+			x.ExpectResults("54000", raw)
+		} else if x.Submit(raw) == 0 {
 			t.Error("a node of version 2 admits it")
 		}
-		if code := x.offers(x.signed(fmt.Sprintf(insert, 1, 20))); code != 0 {
+		if code := x.Submit(x.SignSQL(fmt.Sprintf(insert, 1, 20))); code != 0 {
 			t.Errorf("version %d: 20 rows are refused with code %d", version, code)
 		}
 	}
@@ -92,20 +79,20 @@ func TestIndexEntriesAreWork(t *testing.T) {
 // TestRowsAdmittedByTimeAreWork: rows that a temporal filter let in cost nothing, so one block
 // could take minutes.
 func TestRowsAdmittedByTimeAreWork(t *testing.T) {
-	x := restarting(t, rules.Newest)
-	x.must(`CREATE TABLE jobs (id int PRIMARY KEY, due timestamptz);
+	x := abcisim.Restarting(t, rules.Newest)
+	x.MustExec(`CREATE TABLE jobs (id int PRIMARY KEY, due timestamptz);
 		CREATE MATERIALIZED VIEW small AS SELECT id FROM jobs WHERE due <= now();
 		CREATE MATERIALIZED VIEW huge AS SELECT count(*) AS n FROM
 			(SELECT id, generate_series(1, 100000) AS g FROM jobs WHERE due <= now()) q
 			WHERE md5(repeat(md5((id + g)::text), 2000)) LIKE '0%';
 		INSERT INTO jobs SELECT g, now() + interval '1 minute' FROM generate_series(1, 19) g`)
-	x.now = x.now.Add(2 * time.Minute)
-	x.block(nil)
-	limit := x.nodes[0].app.Snapshot().Params().ViewWork
-	if x.stateOf("small") != "live" || x.stateOf("huge") != "BUDGET" ||
-		x.done.Work > limit+limit/agreed.ReserveShare {
-		t.Errorf("small is %s, huge %s, after %d units", x.stateOf("small"), x.stateOf("huge"),
-			x.done.Work)
+	x.Advance(2 * time.Minute)
+	x.Block(nil)
+	limit := x.Snapshot().Params().ViewWork
+	if stateOf(x, "small") != "live" || stateOf(x, "huge") != "BUDGET" ||
+		x.LastBlock.Work > limit+limit/agreed.ReserveShare {
+		t.Errorf("small is %s, huge %s, after %d units", stateOf(x, "small"), stateOf(x, "huge"),
+			x.LastBlock.Work)
 	}
 }
 
@@ -113,11 +100,9 @@ func TestRowsAdmittedByTimeAreWork(t *testing.T) {
 // one.
 func TestIdleViewsCostNothing(t *testing.T) {
 	orgs := []string{"a", "b", "c", "d", "e"}
-	x := newScript(t, &datadriven.TestData{Cmd: "network", CmdArgs: []datadriven.CmdArg{
-		{Key: "orgs", Vals: orgs}, {Key: "backfill_rows", Vals: []string{"100000"}},
-	}})
-	x.known, x.nodes = true, x.nodes[:1]
-	x.block(nil)
+	x := abcisim.NewScript(t, "orgs=("+strings.Join(orgs, ", ")+")", "backfill_rows=100000")
+	x.KeepOneNode()
+	x.Block(nil)
 	views := func(from, to int) string {
 		var list []string
 		for i := from; i < to; i++ {
@@ -128,34 +113,34 @@ func TestIdleViewsCostNothing(t *testing.T) {
 	}
 	var one uint64
 	for _, org := range orgs {
-		x.actor = x.named(org)
-		x.states("ok", x.signed("CREATE TABLE t (id int PRIMARY KEY, tenant int);"+views(0, 1)))
-		if x.states("ok", x.signed("INSERT INTO t VALUES (1, 0)")); one == 0 {
-			one = x.done.Work
+		x.SignAs(org)
+		x.ExpectResults("ok", x.SignSQL("CREATE TABLE t (id int PRIMARY KEY, tenant int);"+views(0, 1)))
+		if x.ExpectResults("ok", x.SignSQL("INSERT INTO t VALUES (1, 0)")); one == 0 {
+			one = x.LastBlock.Work
 		}
-		x.states("ok", x.signed(views(1, 100)))
-		x.states("ok", x.signed(views(100, 200)))
+		x.ExpectResults("ok", x.SignSQL(views(1, 100)))
+		x.ExpectResults("ok", x.SignSQL(views(100, 200)))
 	}
-	x.states("ok", x.signed("INSERT INTO t VALUES (2, 150)"))
-	if x.done.Work != one || len(x.done.Changes) != 1 {
+	x.ExpectResults("ok", x.SignSQL("INSERT INTO t VALUES (2, 150)"))
+	if x.LastBlock.Work != one || len(x.LastBlock.Changes) != 1 {
 		t.Errorf("beside 999 idle views an insert costs %d units and changes %d views; alone %d units",
-			x.done.Work, len(x.done.Changes), one)
+			x.LastBlock.Work, len(x.LastBlock.Changes), one)
 	}
 }
 
 // TestViewsHoldToTheirNumber: n and n+1 of the parameter views.
 func TestViewsHoldToTheirNumber(t *testing.T) {
-	x := restarting(t, rules.Newest, arguments("views=50")...)
-	x.must("CREATE TABLE t (id int)")
-	x.states("ok", x.signed(strings.Join(many(50, "CREATE MATERIALIZED VIEW v%d AS TABLE t"), ";")))
-	x.stores("CREATE MATERIALIZED VIEW more AS TABLE t", "The parameter views is 50")
+	x := abcisim.Restarting(t, rules.Newest, "views=50")
+	x.MustExec("CREATE TABLE t (id int)")
+	x.ExpectResults("ok", x.SignSQL(strings.Join(many(50, "CREATE MATERIALIZED VIEW v%d AS TABLE t"), ";")))
+	x.ExecAndRestart("CREATE MATERIALIZED VIEW more AS TABLE t", "The parameter views is 50")
 }
 
 // TestRoutedViewsGetTheirRows: views that select by a constant get only rows that have it, and must
 // show what the oracle makes of all rows, failed ones included.
 func TestRoutedViewsGetTheirRows(t *testing.T) {
-	x := restarting(t, rules.Newest)
-	x.must(`CREATE TABLE t (id int PRIMARY KEY, k int, name text); CREATE STREAM s (k int, name text);
+	x := abcisim.Restarting(t, rules.Newest)
+	x.MustExec(`CREATE TABLE t (id int PRIMARY KEY, k int, name text); CREATE STREAM s (k int, name text);
 		CREATE MATERIALIZED VIEW one AS SELECT id FROM t WHERE k = 1;
 		CREATE MATERIALIZED VIEW two AS SELECT count(*) AS n FROM t WHERE 2 = k;
 		CREATE MATERIALIZED VIEW failing AS SELECT id FROM t WHERE k = 1 AND 10 / (id - 5) > 0;
@@ -170,7 +155,7 @@ func TestRoutedViewsGetTheirRows(t *testing.T) {
 		DELETE FROM t WHERE id = 6;
 		INSERT INTO s VALUES (1, 'a'), (2, 'a'); ALTER STREAM s ADD COLUMN c bigint DEFAULT 2;
 		INSERT INTO s VALUES (1, 'b', 0), (NULL, 'c', 2)`)
-	got := x.query("SELECT (SELECT count(*) FROM failing_errors) + (SELECT k FROM third) + 40")
+	got := x.Query("SELECT (SELECT count(*) FROM failing_errors) + (SELECT k FROM third) + 40")
 	if !strings.Contains(got, "42") {
 		t.Error(got)
 	}
@@ -179,25 +164,21 @@ func TestRoutedViewsGetTheirRows(t *testing.T) {
 // TestBusyViewsStarveNobody: runaway views of one organisation stop, while its small view and the
 // large one of another organisation go on.
 func TestBusyViewsStarveNobody(t *testing.T) {
-	x := newScript(t, &datadriven.TestData{Cmd: "network", CmdArgs: append(
-		arguments("view_work=1000000", "backfill_rows=100000"), datadriven.CmdArg{
-			Key:  "orgs",
-			Vals: []string{"a", "b"},
-		})})
-	x.known = true
-	x.block(nil)
-	x.actor = x.named("a")
-	x.states("ok", x.signed("CREATE TABLE t (id int PRIMARY KEY);"+strings.Join(many(5,
+	x := abcisim.NewScript(t, "view_work=1000000 backfill_rows=100000 orgs=(a, b)")
+	x.SkipChecks = true
+	x.Block(nil)
+	x.SignAs("a")
+	x.ExpectResults("ok", x.SignSQL("CREATE TABLE t (id int PRIMARY KEY);"+strings.Join(many(5,
 		"CREATE MATERIALIZED VIEW busy%d AS SELECT a.id, b.id AS other FROM t a, t b"), ";")+
 		";CREATE MATERIALIZED VIEW small AS SELECT count(*) AS n FROM t WHERE id = 1"))
-	x.actor = x.named("b")
-	x.states("ok", x.signed("CREATE MATERIALIZED VIEW large AS SELECT id FROM a.t"))
-	x.actor = x.named("a")
-	x.states("ok", x.signed("INSERT INTO t SELECT generate_series(1, 20000)"))
+	x.SignAs("b")
+	x.ExpectResults("ok", x.SignSQL("CREATE MATERIALIZED VIEW large AS SELECT id FROM a.t"))
+	x.SignAs("a")
+	x.ExpectResults("ok", x.SignSQL("INSERT INTO t SELECT generate_series(1, 20000)"))
 	for view, want := range map[string]string{
 		"a.busy0": "BUDGET", "a.busy4": "BUDGET", "a.small": "live", "b.large": "live",
 	} {
-		if got := x.stateOf(view); got != want {
+		if got := stateOf(x, view); got != want {
 			t.Errorf("%s is %s, want %s", view, got, want)
 		}
 	}
@@ -205,37 +186,37 @@ func TestBusyViewsStarveNobody(t *testing.T) {
 
 // TestRebuildingALargeViewIsCheap: RESUME and TRUNCATE deleted every row of a view in one block.
 func TestRebuildingALargeViewIsCheap(t *testing.T) {
-	x := restarting(t, rules.Newest, arguments("backfill_rows=100000")...)
-	x.must(`CREATE TABLE t (id int PRIMARY KEY);
+	x := abcisim.Restarting(t, rules.Newest, "backfill_rows=100000")
+	x.MustExec(`CREATE TABLE t (id int PRIMARY KEY);
 		CREATE MATERIALIZED VIEW v AS SELECT id, count(*) AS n, 10 / (id % 700) AS q FROM t GROUP BY id;
 		CREATE INDEX ON v (n); CREATE MATERIALIZED VIEW above AS SELECT id FROM v;
 		INSERT INTO t SELECT generate_series(1, 1500)`)
 	const rebuild = "ALTER MATERIALIZED VIEW v SUSPEND"
 	measure := func() uint64 {
-		x.work = 100_000
-		x.states("ok ok", x.signed(rebuild), x.signed("ALTER MATERIALIZED VIEW above RESUME CASCADE"))
-		cost := x.done.TxWork
-		for x.work = 0; x.stateOf("above") != "live"; {
-			x.block(nil)
+		x.DeclaredWork = 100_000
+		x.ExpectResults("ok ok", x.SignSQL(rebuild), x.SignSQL("ALTER MATERIALIZED VIEW above RESUME CASCADE"))
+		cost := x.LastBlock.TxWork
+		for x.DeclaredWork = 0; stateOf(x, "above") != "live"; {
+			x.Block(nil)
 		}
 		return cost
 	}
 	small := measure()
-	x.stores("INSERT INTO t SELECT generate_series(1501, 4000)", "ok 2500")
+	x.ExecAndRestart("INSERT INTO t SELECT generate_series(1501, 4000)", "ok 2500")
 	if large := measure(); large > small+small/10 {
 		t.Errorf("rebuilding 1,500 rows takes %d units, 4,000 rows %d", small, large)
 	}
-	x.stores("DELETE FROM t WHERE id > 10", "ok 3990")
+	x.ExecAndRestart("DELETE FROM t WHERE id > 10", "ok 3990")
 }
 
 // TestOffsetSkipsEqualRowsAtOnce: OFFSET counted down one copy of a row at a time, for no work.
 func TestOffsetSkipsEqualRowsAtOnce(t *testing.T) {
-	x := alone(t, "backfill_rows=100000")
-	x.must("CREATE TABLE t (id int PRIMARY KEY, a int); CREATE TABLE u (a int);" +
+	x := abcisim.SingleNode(t, "backfill_rows=100000")
+	x.MustExec("CREATE TABLE t (id int PRIMARY KEY, a int); CREATE TABLE u (a int);" +
 		"INSERT INTO t SELECT generate_series(1, 1000), 1;" +
 		"CREATE MATERIALIZED VIEW v AS SELECT a FROM t")
-	x.cost("INSERT INTO u SELECT p.a FROM v p, v q, v r, v s OFFSET 999999999998")
-	if n := x.done.Txs[0].Ops[0].Rows; n != 2 {
+	cost(x, "INSERT INTO u SELECT p.a FROM v p, v q, v r, v s OFFSET 999999999998")
+	if n := x.LastBlock.Txs[0].Ops[0].Rows; n != 2 {
 		t.Errorf("%d rows, want 2", n)
 	}
 }

@@ -1,6 +1,7 @@
-package abcisim
+package members_test
 
 import (
+	"crypto/ed25519"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -8,19 +9,19 @@ import (
 	"testing"
 	"time"
 
-	"github.com/cockroachdb/datadriven"
 	abci "github.com/cometbft/cometbft/abci/types"
 
 	"weir/app/auth"
 	"weir/app/rules"
 	"weir/app/tx"
 	weirv1 "weir/proto/weir/v1"
+	"weir/testnet/abcisim"
 )
 
 // assembly is a network of three organisations whose transactions go through CheckTx,
 // PrepareProposal and ProcessProposal, while gamma floods the pool.
 type assembly struct {
-	*script
+	*abcisim.Script
 	waiting  [][]byte
 	proposal int // the number of the last one
 }
@@ -30,28 +31,24 @@ const patience = 12
 
 func newAssembly(t *testing.T, version uint32) *assembly {
 	t.Helper()
-	x := newScript(t, &datadriven.TestData{Cmd: "network", CmdArgs: []datadriven.CmdArg{
-		{Key: "version", Vals: []string{fmt.Sprint(version)}},
-		{Key: "orgs", Vals: []string{"alpha", "beta", "gamma"}},
-		{Key: "checkpoint_blocks", Vals: []string{"500"}},
-	}})
-	x.known = true
-	x.block(nil)
-	x.actor = x.named("gamma")
-	x.must(`CREATE TABLE noise (n int);
+	x := abcisim.NewScript(t, fmt.Sprint("version=", version), "orgs=(alpha, beta, gamma)",
+		"checkpoint_blocks=500")
+	x.SkipChecks = true
+	x.Block(nil)
+	x.SignAs("gamma")
+	x.MustExec(`CREATE TABLE noise (n int);
 		CREATE MATERIALIZED VIEW loud AS SELECT n, count(*) FROM noise GROUP BY n`)
-	return &assembly{script: x}
+	return &assembly{Script: x}
 }
 
 // signed is a statement as a client sends it: valid for as long as clients make it.
 func (a *assembly) signed(org, text string, work uint64) []byte {
-	a.world.nonce++
-	raw, err := tx.Sign(orgKey(org), a.world.domain, &weirv1.Header{
-		Role: org, ValidUntil: uint64(len(a.history) + 800), Nonce: a.world.nonce, Quota: work,
+	raw, err := tx.Sign(abcisim.OrgKey(org), a.Domain(), &weirv1.Header{
+		Role: org, ValidUntil: uint64(a.Height() + 800), Nonce: a.NextNonce(), Quota: work,
 		Operations: []*weirv1.Operation{tx.StatementOp(text)},
 	}, nil)
 	if err != nil {
-		a.t.Fatal(err)
+		a.T().Fatal(err)
 	}
 	return raw
 }
@@ -59,10 +56,10 @@ func (a *assembly) signed(org, text string, work uint64) []byte {
 // flood keeps transactions of gamma waiting that each take all the work of a block.
 func (a *assembly) flood() {
 	for len(a.waiting) < 3 {
-		work := a.nodes[0].app.Snapshot().TxLimits().Work - 1
+		work := a.Snapshot().TxLimits().Work - 1
 		raw := a.signed("gamma", "INSERT INTO noise SELECT generate_series(1, 20)", work)
-		if code := a.check(raw); code != 0 {
-			a.t.Fatalf("the flood is refused with code %d", code)
+		if code := a.CheckTx(raw); code != 0 {
+			a.T().Fatalf("the flood is refused with code %d", code)
 		}
 		a.waiting = append(a.waiting, raw)
 	}
@@ -70,46 +67,46 @@ func (a *assembly) flood() {
 
 // submit sends a statement and makes blocks until one has it. It returns the SQLSTATE of a refusal.
 func (a *assembly) submit(org, text string) string {
-	a.t.Helper()
+	a.T().Helper()
 	a.flood()
 	raw := a.signed(org, text, 0)
-	if _, err := a.nodes[0].app.Offer(raw); err != nil {
+	if _, err := a.App().Offer(raw); err != nil {
 		return tx.AsReject(err).SQLState
 	}
-	if code := a.check(raw); code != 0 {
-		a.t.Fatalf("%s: the pool refuses it with code %d", text, code)
+	if code := a.CheckTx(raw); code != 0 {
+		a.T().Fatalf("%s: the pool refuses it with code %d", text, code)
 	}
 	a.waiting = append(a.waiting, raw)
 	for range patience {
 		a.flood()
-		height := int64(len(a.history) + 1)
-		r, err := a.nodes[0].app.PrepareProposal(a.t.Context(), &abci.RequestPrepareProposal{
+		height := a.Height() + 1
+		r, err := a.App().PrepareProposal(a.T().Context(), &abci.RequestPrepareProposal{
 			Txs: a.waiting, MaxTxBytes: 100 << 20, Height: height,
 		})
 		if err != nil {
-			a.t.Fatal(err)
+			a.T().Fatal(err)
 		}
-		if ok, err := a.judge(height, r.Txs); !ok {
-			a.t.Fatalf("the proposal is refused: %v", err)
+		if ok, err := a.ProcessProposal(r.Txs); !ok {
+			a.T().Fatalf("the proposal is refused: %v", err)
 		}
-		a.now = a.now.Add(time.Minute) // so that elections take place
-		a.block(r.Txs)
+		a.Advance(time.Minute) // so that elections take place
+		a.Block(r.Txs)
 		in := func(raw []byte) int {
 			return slices.IndexFunc(r.Txs, func(o []byte) bool { return string(o) == string(raw) })
 		}
 		a.waiting = slices.DeleteFunc(a.waiting, func(raw []byte) bool { return in(raw) >= 0 })
-		if i := in(raw); i >= 0 && a.done.Txs[i].Rejected != nil {
-			return a.done.Txs[i].Rejected.SQLState
+		if i := in(raw); i >= 0 && a.LastBlock.Txs[i].Rejected != nil {
+			return a.LastBlock.Txs[i].Rejected.SQLState
 		} else if i >= 0 {
 			return ""
 		}
 	}
-	a.t.Fatalf("%s: not in a block after %d", text, patience)
+	a.T().Fatalf("%s: not in a block after %d", text, patience)
 	return ""
 }
 
 func (a *assembly) parameter(name string) auth.Range {
-	s := a.nodes[0].app.Snapshot()
+	s := a.Snapshot()
 	p := s.Params()
 	all := p.SafeRanges(s.Rules())
 	return all[slices.IndexFunc(all, func(r auth.Range) bool { return r.Name == name })]
@@ -121,12 +118,12 @@ func proposalOf(name string, n uint64) string {
 
 // decide gives a parameter a value by a vote.
 func (a *assembly) decide(name string, n uint64) {
-	a.t.Helper()
+	a.T().Helper()
 	if a.parameter(name).Value == n {
 		return
 	}
 	if state := a.submit("alpha", proposalOf(name, n)); state != "" {
-		a.t.Fatalf("proposing %s = %d: %s", name, n, state)
+		a.T().Fatalf("proposing %s = %d: %s", name, n, state)
 	}
 	a.proposal++
 	for _, org := range []string{"beta", "gamma"} {
@@ -134,17 +131,17 @@ func (a *assembly) decide(name string, n uint64) {
 			return
 		}
 		if state := a.submit(org, fmt.Sprintf("CALL vote(%d, true)", a.proposal)); state != "" {
-			a.t.Fatalf("voting for %s = %d: %s", name, n, state)
+			a.T().Fatalf("voting for %s = %d: %s", name, n, state)
 		}
 	}
 	if got := a.parameter(name).Value; got != n {
-		a.t.Fatalf("%s is %d after all have voted for %d", name, got, n)
+		a.T().Fatalf("%s is %d after all have voted for %d", name, got, n)
 	}
 }
 
 // furthest is the value nearest to an end of its range that a parameter can have beside the others.
 func (a *assembly) furthest(name string, end uint64) uint64 {
-	p := a.nodes[0].app.Snapshot().Params()
+	p := a.Snapshot().Params()
 	valid := func(n uint64) bool {
 		_, rej := p.Set(name, fmt.Sprint(n))
 		return rej == nil
@@ -168,7 +165,7 @@ func eachVotingVersion(t *testing.T, test func(t *testing.T, a *assembly, all []
 	for version := uint32(2); version <= rules.Newest; version++ {
 		t.Run(fmt.Sprint("version ", version), func(t *testing.T) {
 			a := newAssembly(t, version)
-			p := a.nodes[0].app.Snapshot().Params()
+			p := a.Snapshot().Params()
 			test(t, a, p.SafeRanges(rules.For(version)))
 		})
 	}
@@ -226,18 +223,18 @@ func TestVersion2KeepsUnsafeValuesOutOfBlocks(t *testing.T) {
 		}
 	}
 	unsafe := a.signed("alpha", proposalOf("signer_records", 1), 0)
-	height := int64(len(a.history) + 1)
-	r, err := a.nodes[0].app.PrepareProposal(t.Context(), &abci.RequestPrepareProposal{
+	height := a.Height() + 1
+	r, err := a.App().PrepareProposal(t.Context(), &abci.RequestPrepareProposal{
 		Txs: [][]byte{unsafe}, MaxTxBytes: 1 << 20, Height: height,
 	})
-	if err != nil || len(r.Txs) > 0 || a.check(unsafe) == 0 {
+	if err != nil || len(r.Txs) > 0 || a.CheckTx(unsafe) == 0 {
 		t.Errorf("the node takes the proposal: %v", err)
 	}
-	if ok, err := a.judge(height, [][]byte{unsafe}); !ok {
+	if ok, err := a.ProcessProposal([][]byte{unsafe}); !ok {
 		t.Fatalf("the block of an earlier release is refused: %v", err)
 	}
-	if a.block([][]byte{unsafe}); a.done.Txs[0].Rejected != nil {
-		t.Fatal(a.done.Txs[0].Rejected)
+	if a.Block([][]byte{unsafe}); a.LastBlock.Txs[0].Rejected != nil {
+		t.Fatal(a.LastBlock.Txs[0].Rejected)
 	}
 	if state := a.submit("beta", "CALL vote(1, true)"); state != "22023" {
 		t.Errorf("a vote for it: %q", state)
@@ -248,10 +245,11 @@ func TestVersion2KeepsUnsafeValuesOutOfBlocks(t *testing.T) {
 }
 
 func TestUnsafeGenesis(t *testing.T) {
+	key := auth.Key(abcisim.GatewayKey("a").Public().(ed25519.PublicKey))
 	for version := rules.First; version <= rules.Newest; version++ {
 		g := auth.Genesis{
 			ProtocolVersion: version, Parameters: auth.ParametersOf(version),
-			Gateways: []auth.Gateway{{Node: "a", Key: publicKey(gatewayOf("a"))}},
+			Gateways: []auth.Gateway{{Node: "a", Key: key}},
 			Roles:    []auth.Role{{Name: "a", Gateways: []string{"a"}}},
 		}
 		g.Parameters.SignerRecords = 1

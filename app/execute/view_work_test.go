@@ -1,12 +1,9 @@
-package abcisim
+package execute_test
 
 import (
 	"fmt"
 	"strings"
 	"testing"
-	"time"
-
-	"github.com/cockroachdb/datadriven"
 
 	"weir/app/auth"
 	"weir/app/rules"
@@ -14,6 +11,7 @@ import (
 	"weir/internal/cputime"
 	weirv1 "weir/proto/weir/v1"
 	"weir/stream/catalog"
+	"weir/testnet/abcisim"
 )
 
 // long is what somebody sends to make a block long: views, rows for them, and statements that all
@@ -121,12 +119,9 @@ func series(from, to int, table, s string) string {
 func (l *long) send(t *testing.T) {
 	p := auth.ParametersOf(rules.Newest)
 	p.StepRows, p.ViewWork = p.StepRows/10, p.ViewWork/10
-	x := newScript(t, &datadriven.TestData{Cmd: "network", CmdArgs: []datadriven.CmdArg{
-		{Key: "step_rows", Vals: []string{fmt.Sprint(p.StepRows)}},
-		{Key: "view_work", Vals: []string{fmt.Sprint(p.ViewWork)}},
-	}})
+	x := abcisim.NewScript(t, fmt.Sprintf("step_rows=%d view_work=%d", p.StepRows, p.ViewWork))
 	run := func(text string) {
-		if out := x.exec(text, false); strings.Contains(out, "ERROR") {
+		if out := x.Exec(text, false); strings.Contains(out, "ERROR") {
 			t.Fatal(out)
 		}
 	}
@@ -138,25 +133,22 @@ func (l *long) send(t *testing.T) {
 	}
 	var block [][]byte
 	for _, text := range l.block {
-		block = append(block, x.sign([]*weirv1.Operation{tx.StatementOp(text)}, nil))
+		block = append(block, x.Sign([]*weirv1.Operation{tx.StatementOp(text)}, nil))
 	}
-	x.now = x.now.Add(time.Second)
+	x.SkipChecks = true
 	start := cputime.Now()
-	if err := x.execute(block); err != nil {
-		t.Fatal(err)
+	x.Block(block)
+	t.Logf("%d units in %v of processor time on two nodes", x.LastBlock.Work, cputime.Now()-start)
+	if x.LastBlock.Work == 0 || x.LastBlock.Work > 2*p.ViewWork {
+		t.Errorf("the views did %d units of work in a block, view_work is %d", x.LastBlock.Work, p.ViewWork)
 	}
-	t.Logf("%d units in %v of processor time", x.done.Work,
-		(cputime.Now()-start)/time.Duration(len(x.nodes)))
-	if x.done.Work == 0 || x.done.Work > 2*p.ViewWork {
-		t.Errorf("the views did %d units of work in a block, view_work is %d", x.done.Work, p.ViewWork)
-	}
-	for i, r := range x.done.Txs {
+	for i, r := range x.LastBlock.Txs {
 		if r.Rejected != nil {
-			t.Fatalf("statement %d: %s", i, describe(r.Rejected))
+			t.Fatalf("statement %d: %v", i, r.Rejected)
 		}
 	}
 	stopped := 0
-	snap := x.nodes[0].app.Snapshot()
+	snap := x.Snapshot()
 	for _, r := range snap.Catalog.All() {
 		if st, ok := snap.Status(r.ID); ok && r.Kind == catalog.View && st.State == catalog.Suspended {
 			stopped++

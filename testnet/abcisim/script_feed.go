@@ -1,6 +1,7 @@
 package abcisim
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -8,6 +9,7 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 
+	"weir/app"
 	"weir/node/feed"
 	"weir/node/subscribe"
 	"weir/stream/sql"
@@ -15,7 +17,7 @@ import (
 
 // feed reads the changes of a query on the second node, which crashes all the time: each height
 // that has some, and how the feed ends if it does before the last one.
-func (x *script) feed(d *datadriven.TestData) string {
+func (x *Script) feed(d *datadriven.TestData) string {
 	a := x.nodes[1].app
 	last := int(a.Snapshot().Height())
 	after, height := 0, -1
@@ -60,4 +62,15 @@ func (x *script) feed(d *datadriven.TestData) string {
 			fmt.Fprintf(&out, "%+d%s", p.Rows.Weight(i), line(p.Rows.Row(i)))
 		}
 	}
+}
+
+// committed tells feeds of the blocks of one application, which come while nobody waits.
+type committed struct{ a *app.App }
+
+func (c committed) Reach(ctx context.Context, height int64) error {
+	if s := c.a.Snapshot(); s != nil && s.Height() >= height {
+		return nil
+	}
+	<-ctx.Done()
+	return ctx.Err()
 }

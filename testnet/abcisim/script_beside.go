@@ -11,7 +11,7 @@ import (
 	"weir/stream/sql"
 )
 
-func (x *script) beside(d *datadriven.TestData) string {
+func (x *Script) beside(d *datadriven.TestData) string {
 	if d.Cmd == "lock" {
 		return x.lock(d)
 	}
@@ -20,7 +20,7 @@ func (x *script) beside(d *datadriven.TestData) string {
 
 // lock does something with an advisory lock, in one body with the statement of the input, if there
 // is one.
-func (x *script) lock(d *datadriven.TestData) string {
+func (x *Script) lock(d *datadriven.TestData) string {
 	x.options(d)
 	step := tx.LockStep{Lock: tx.Lock{Pair: d.HasArg("pair"), Shared: d.HasArg("shared")}}
 	var session, action string
@@ -37,16 +37,16 @@ func (x *script) lock(d *datadriven.TestData) string {
 	for _, r := range raws {
 		ops = append(ops, tx.StatementAlong(r.Text, nil))
 	}
-	return x.send(ops, nil)
+	return x.Send(ops, nil)
 }
 
 // notify sends a message on a channel, and says what nodes tell their listeners.
-func (x *script) notify(d *datadriven.TestData) string {
+func (x *Script) notify(d *datadriven.TestData) string {
 	x.options(d)
 	m := tx.Message{Payload: d.Input, Session: 7}
 	d.ScanArgs(x.t, "channel", &m.Channel)
-	out := x.send((&tx.Beside{Messages: []tx.Message{m}}).Ops(), nil)
-	if res := x.done.Txs[0]; res.Rejected == nil {
+	out := x.Send((&tx.Beside{Messages: []tx.Message{m}}).Ops(), nil)
+	if res := x.LastBlock.Txs[0]; res.Rejected == nil {
 		said := res.Ops[0].Said
 		out += fmt.Sprintf("%s: %s, from session %d\n", said.Channel, said.Payload, said.Session)
 	}

@@ -14,7 +14,7 @@ import (
 
 // position changes a row of weir_positions about the script's lane in a relation. The arguments
 // say what it has instead of what is true: role, writer, storage, seq, relation.
-func (x *script) position(d *datadriven.TestData) string {
+func (x *Script) position(d *datadriven.TestData) string {
 	cat := x.nodes[0].app.Snapshot().Catalog
 	def, about := cat.Lookup("weir_positions"), uint32(1)
 	if def == nil {
@@ -22,7 +22,7 @@ func (x *script) position(d *datadriven.TestData) string {
 	}
 	name, role, by, source := "", "weir", "script", "a"
 	lane := x.places
-	if x.fleet = d.HasArg("fleet"); x.fleet {
+	if x.AsFleet = d.HasArg("fleet"); x.AsFleet {
 		role, by, lane = "fleet", "w0", map[uint32]scriptedSeq{}
 	}
 	writer := by
@@ -58,11 +58,11 @@ func (x *script) position(d *datadriven.TestData) string {
 	payload := row.EncodeChanges([]row.Op{op},
 		batch.FromRows(types, [][]value.Datum{vals}, nil).Cols, 1)
 	last := lane[about]
-	out := x.send([]*weirv1.Operation{tx.ChangeOp(tx.Spec{
+	out := x.Send([]*weirv1.Operation{tx.ChangeOp(tx.Spec{
 		Relation: def.ID, SchemaVersion: 1, Writer: tx.LaneFor(by, about),
 		FirstSeq: last.last + 1, Rows: 1, Previous: last.hash, Payload: payload,
 	})}, payload)
-	if x.done.Txs[0].Rejected == nil {
+	if x.LastBlock.Txs[0].Rejected == nil {
 		lane[about] = scriptedSeq{last: last.last + 1, hash: sha256.Sum256(payload)}
 	}
 	return out

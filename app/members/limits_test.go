@@ -1,40 +1,37 @@
-package abcisim
+package members_test
 
 import (
 	"fmt"
 	"strings"
 	"testing"
 
-	"github.com/cockroachdb/datadriven"
-
 	"weir/app/auth"
 	"weir/app/tx"
 	weirv1 "weir/proto/weir/v1"
 	"weir/stream/sql"
+	"weir/testnet/abcisim"
 )
 
 // TestLimitsOfMembers fills what organisations have to the last one, and asks for one more. Of what
 // the network shares each of the two has half.
 func TestLimitsOfMembers(t *testing.T) {
-	x := newScript(t, &datadriven.TestData{
-		Cmd: "network", CmdArgs: []datadriven.CmdArg{{Key: "members"}},
-	})
-	x.block(nil)
-	x.actor = x.named("alpha/alpha-admin")
-	key := func(name string, i int) string { return x.cast.write(fmt.Sprintf("<%s-%d>", name, i)) }
+	x := abcisim.NewScript(t, "members")
+	x.Block(nil)
+	x.SignAs("alpha/alpha-admin")
+	key := func(name string, i int) string { return x.ExpandKeys(fmt.Sprintf("<%s-%d>", name, i)) }
 	all := func(from, to int, statement func(i int) string) {
 		t.Helper()
 		var ops []*weirv1.Operation
 		for i := from; i <= to; i++ {
 			ops = append(ops, tx.StatementOp(statement(i)))
 		}
-		if said := x.send(ops, nil); strings.Contains(said, "ERROR") {
+		if said := x.Send(ops, nil); strings.Contains(said, "ERROR") {
 			t.Fatalf("within the limit: %s", said)
 		}
 	}
 	refused := func(state, statement string) {
 		t.Helper()
-		if got := outcome(x.exec(statement, false)); got != state {
+		if got := x.Exec(statement, false); !strings.HasPrefix(got, "ERROR "+state) {
 			t.Errorf("beyond the limit %.60s gives %s, want %s", statement, got, state)
 		}
 	}
@@ -45,7 +42,7 @@ func TestLimitsOfMembers(t *testing.T) {
 	add := func(i int) string { return "CALL add_key('alpha_part', '" + key("k", i) + "')" }
 	all(2, auth.MaxKeysPerRole, add)
 	refused("54000", add(0))
-	if got := outcome(x.exec(add(2), false)); got != "yes" {
+	if got := x.Exec(add(2), false); strings.HasPrefix(got, "ERROR") {
 		t.Errorf("a key that is there cannot be changed: %s", got)
 	}
 

@@ -9,7 +9,7 @@ import (
 )
 
 // explain answers EXPLAIN: the text of plans, else the operators with what they keep.
-func (x *script) explain(text string) string {
+func (x *Script) explain(text string) string {
 	raws, err := sql.Parse(text)
 	if err != nil {
 		return describe(err)
@@ -48,7 +48,7 @@ func (x *script) explain(text string) string {
 }
 
 // notices are what binding a statement says of it.
-func (x *script) notices(r sql.Raw) (out string) {
+func (x *Script) notices(r sql.Raw) (out string) {
 	snap := x.nodes[0].app.Snapshot()
 	if snap == nil {
 		return ""

@@ -20,7 +20,7 @@ import (
 
 // stage sends parts of a load. The input is a query for its rows, behind the CREATE TABLE of a
 // table that is yet to be made; of=table names one that is there.
-func (x *script) stage(d *datadriven.TestData) string {
+func (x *Script) stage(d *datadriven.TestData) string {
 	if d.Cmd == "loads" {
 		return x.loads()
 	}
@@ -28,7 +28,7 @@ func (x *script) stage(d *datadriven.TestData) string {
 	p := tx.Part{}
 	d.ScanArgs(x.t, "load", &p.Load)
 	if d.HasArg("drop") {
-		return x.send([]*weirv1.Operation{tx.StageOp(&p)}, nil)
+		return x.Send([]*weirv1.Operation{tx.StageOp(&p)}, nil)
 	}
 	d.MaybeScanArgs(x.t, "first", &p.First)
 	p.First = max(p.First, 1)
@@ -67,7 +67,7 @@ func (x *script) stage(d *datadriven.TestData) string {
 		b := batch.FromRows(types, list, nil)
 		p.Rows, p.Payload, p.Raw = uint32(b.Len), row.EncodePayload(b.Cols, b.Len), 0
 		p.Pack()
-		done := x.send([]*weirv1.Operation{tx.StageOp(&p)}, p.Payload)
+		done := x.Send([]*weirv1.Operation{tx.StageOp(&p)}, p.Payload)
 		if p.First += uint64(b.Len); p.First >= uint64(len(rows.Rows)) || !strings.HasPrefix(done, "ok") {
 			return done
 		}
@@ -75,7 +75,7 @@ func (x *script) stage(d *datadriven.TestData) string {
 	return ""
 }
 
-func (x *script) bound(text string, cat *catalog.Catalog, o sql.Options) sql.Statement {
+func (x *Script) bound(text string, cat *catalog.Catalog, o sql.Options) sql.Statement {
 	raws, err := sql.Parse(text)
 	if err != nil || len(raws) != 1 {
 		x.t.Fatal(text, ": ", err)
@@ -88,7 +88,7 @@ func (x *script) bound(text string, cat *catalog.Catalog, o sql.Options) sql.Sta
 }
 
 // loads lists the loads that there are.
-func (x *script) loads() string {
+func (x *Script) loads() string {
 	var out strings.Builder
 	for _, l := range bulk.All(x.nodes[0].app.Snapshot().Reader(units.KindMeta)) {
 		fmt.Fprintf(&out, "%d: %d rows, %d bytes, last at %d\n", l.ID, l.Rows, l.Bytes, l.Seen)

@@ -1,0 +1,627 @@
+package abcisim
+
+import (
+	"crypto/ed25519"
+	"encoding/json"
+	"fmt"
+	"math/rand/v2"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/cockroachdb/datadriven"
+	abci "github.com/cometbft/cometbft/abci/types"
+
+	"weir/app"
+	"weir/app/auth"
+	"weir/app/rules"
+	"weir/app/tx"
+	"weir/node/pgwire"
+	weirv1 "weir/proto/weir/v1"
+	"weir/stream/batch"
+	"weir/stream/catalog"
+	"weir/stream/expr"
+	"weir/stream/row"
+	"weir/stream/sql"
+	"weir/stream/value"
+)
+
+// Script is a network of two nodes that a test drives with SQL. Both nodes must agree after each
+// block, and every live view must equal the oracle's result over its inputs. In scenario files the
+// second node also crashes before every command, and replays the blocks after its last checkpoint.
+type Script struct {
+	// LastBlock is the result of the last block on the first node.
+	LastBlock *app.Committed
+	// DeclaredWork is the work that transactions with SQL declare; 0 means the maximum.
+	DeclaredWork int
+	// SchemaVersion is the schema version of appended batches; 0 means the newest.
+	SchemaVersion int
+	// AsFleet signs as the role fleet, which may create relations but not govern, instead of weir.
+	AsFleet bool
+	// SkipChecks turns off the comparison with the oracle and the verification of proofs.
+	SkipChecks bool
+
+	*sim
+	t    *testing.T
+	seqs map[tx.Lane]*scriptedSeq // lanes, without a role those of the writer "script"
+	// places are the lanes of its positions, by the relation that they are about.
+	places   map[uint32]scriptedSeq
+	rows     int    // inserted by the command rows
+	whole    bool   // one bad row refuses a body
+	actor    *actor // who signs, in a network of organisations
+	bits     int    // exactly so many zero bits begin the signing digests; 0: any
+	cast     cast
+	path     []string         // along which names are looked up; nil: that of the role
+	compared *catalog.Catalog // the last one that was compared with the ledger
+	metered  bool             // the network began with metered execution
+}
+
+type scriptedSeq struct {
+	last uint64
+	hash [32]byte
+}
+
+// RunScripts runs each scenario file under dir as a subtest; -rewrite updates their expected
+// output. The commands are:
+//
+//	network [version=n] [role=r] [members] [parameter=n ...]: starts over with a version of the
+//	  rules, else the newest, another name for the role fleet, the organisations alpha and beta, and
+//	  parameters
+//	exec [atomic] [version=n] [fleet] [as=role/key] [whole] [work=n] [stamp=n]: statements, each a
+//	  body and a block of its own, or all one; rows of streams are sent under a schema version; as a
+//	  role that may create, not govern, or as any other; all rows of a stream or none; declaring so
+//	  much work; with so many zero bits before the signing digest
+//	together: bodies of one block, each on a line of its own: role/key: statement
+//	exec path=(a, b), query path=(a, b): names are looked up in these schemas
+//	position of=relation [delete] [fleet] [column=value ...]: changes a row of weir_positions; a
+//	  column that is not named has what is true
+//	query: a SELECT over the first node; a verifier must come to the same rows by the evidence
+//	feed [snapshot=h] [after=h] [to=h]: what a feed of a SELECT gives, to the last height or its end
+//	paths: where a SELECT reads
+//	indexes: every index
+//	explain: EXPLAIN on the first node
+//	status: the state of every view
+//	network orgs=(alpha, ...) [parameter=n]: organisations, each with a node, its gateway and a
+//	  validator; <alpha> is the address of the validator, <admin alpha> the organisation's admin key
+//	exec as=alpha [gateway]: signed with the admin key of an organisation, or by its node's gateway
+//	ready as=alpha validator=name: the organisation brings a validator
+//	unbond as=alpha units=n: takes units back from the organisation's own validator
+//	epoch [n=1] [silent=(name, ...)] [accuse=(name, ...)]: ends epochs, and shows who validates then
+//	lock do=take|renew|hold|release session=n key=n [pair] [shared]: what a session does with an
+//	  advisory lock, in one body with statements
+//	notify channel=name: sends a message
+//	version: of the rules, as the first node's state has it and as the next header does
+//	restart: the second node crashes and starts again
+//	erasures: what was erased
+//	blocks n=3 [wait=60]: empty blocks, after so many seconds
+//	stage load=n [of=table [version=n]] [first=n] [drop]: a part of a load, as x.stage says
+//	loads: those that there are
+//	rows n=10: inserts so many rows of one integer into a column
+func RunScripts(t *testing.T, dir string) {
+	datadriven.Walk(t, dir, func(t *testing.T, path string) {
+		var x *Script
+		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
+			if x == nil || d.Cmd == "network" {
+				x = newScript(t, d)
+			}
+			x.t = t
+			return x.command(d)
+		})
+	})
+}
+
+// scriptWindow is how many heights the nodes of a script can go back to.
+const scriptWindow = 200
+
+func newScript(t *testing.T, d *datadriven.TestData) *Script {
+	t.Helper()
+	version := rules.Newest
+	if d.Cmd == "network" {
+		d.MaybeScanArgs(t, "version", &version)
+	}
+	rng := rand.New(rand.NewPCG(3, 17))
+	x := &Script{
+		sim: &sim{rng: rng, now: start}, t: t, metered: rules.For(version).MeteredExecution,
+		seqs: map[tx.Lane]*scriptedSeq{}, places: map[uint32]scriptedSeq{},
+	}
+	var err error
+	if x.world, err = newWorld(rng, version); err != nil {
+		t.Fatal(err)
+	}
+	var g auth.Genesis
+	if err := json.Unmarshal(x.world.appState, &g); err != nil {
+		t.Fatal(err)
+	}
+	g.Roles[0].Rights = []string{"CREATE"}
+	g.Roles[1].Keys[0].Key = auth.Key(x.world.owner.Public().(ed25519.PublicKey))
+	if d.HasArg("orgs") {
+		x.found(d, &g)
+	}
+	if d.Cmd == "network" {
+		for _, a := range d.CmdArgs {
+			switch a.Key {
+			case "role":
+				g.Roles[0].Name = a.Vals[0]
+				continue
+			case "members":
+				x.twoMembers(&g)
+				continue
+			case "version", "orgs", "policy":
+				continue
+			}
+			if err := setParameter(&g.Parameters, a.Key, a.Vals[0]); err != nil {
+				t.Fatal(err)
+			}
+		}
+	}
+	if x.world.appState, err = json.Marshal(g); err != nil {
+		t.Fatal(err)
+	}
+	for i := range 2 {
+		n := newNode()
+		n.window, n.state = scriptWindow, -i
+		if i == 0 {
+			n.committed = func(c *app.Committed) { x.LastBlock = c }
+		}
+		if err := x.open(n); err != nil {
+			t.Fatal(err)
+		}
+		x.nodes = append(x.nodes, n)
+	}
+	record(t, x.sim)
+	return x
+}
+
+func setParameter(p *auth.Parameters, name, val string) error {
+	return json.Unmarshal([]byte(fmt.Sprintf("{%q: %s}", name, val)), p)
+}
+
+func (x *Script) command(d *datadriven.TestData) string {
+	if err := x.crash(x.nodes[1]); err != nil {
+		x.t.Fatal(err)
+	}
+	switch d.Cmd {
+	case "network":
+		return ""
+	case "exec":
+		x.options(d)
+		return x.read(x.Exec(x.write(d.Input), d.HasArg("atomic")))
+	case "together":
+		return x.read(x.together(x.write(d.Input)))
+	case "query":
+		x.options(d)
+		return x.read(x.Query(x.write(d.Input)))
+	case "feed":
+		return x.feed(d)
+	case "paths":
+		return x.paths(d.Input)
+	case "indexes":
+		return describeIndexes(x.nodes[0].app.Snapshot())
+	case "explain":
+		return x.explain(d.Input)
+	case "rows":
+		n := 0
+		d.ScanArgs(x.t, "n", &n)
+		x.rows += n
+		return x.Exec("INSERT INTO "+d.Input+" VALUES "+manyRows(x.rows-n, n), false)
+	case "blocks":
+		return x.blocks(d)
+	case "stage", "loads":
+		return x.stage(d)
+	case "status":
+		return x.status()
+	case "ready":
+		return x.ready(d)
+	case "unbond":
+		return x.unbond(d)
+	case "epoch":
+		return x.epoch(d)
+	case "position":
+		return x.position(d)
+	case "lock", "notify":
+		return x.beside(d)
+	case "version":
+		info, err := x.nodes[0].app.Info(x.t.Context(), &abci.RequestInfo{})
+		if err != nil {
+			x.t.Fatal(err)
+		}
+		return fmt.Sprintf("height %d, version %d, next header %d, checkpoint at %d\n",
+			x.nodes[0].app.Snapshot().Height(), info.AppVersion, x.nodes[0].rules,
+			x.nodes[0].app.Durable())
+	case "restart":
+		if err := x.crash(x.nodes[1]); err != nil {
+			x.t.Fatal(err)
+		}
+		return ""
+	case "erasures":
+		return x.erasures()
+	}
+	return "unknown command " + d.Cmd
+}
+
+// erasures says what was erased.
+func (x *Script) erasures() string {
+	var out strings.Builder
+	for _, e := range x.nodes[0].app.Snapshot().Erasures() {
+		fmt.Fprintf(&out, "%d offsets %d to %d, %d batches, height %d, within %ds, done %d\n",
+			e.Stream, e.First, e.Last, e.Batches, e.Height,
+			(e.DeadlineMicros-e.AtMicros)/1_000_000, e.Done)
+	}
+	return out.String()
+}
+
+// blocks makes blocks without transactions.
+func (x *Script) blocks(d *datadriven.TestData) string {
+	n, wait := 1, 0
+	d.MaybeScanArgs(x.t, "n", &n)
+	d.MaybeScanArgs(x.t, "wait", &wait)
+	x.now = x.now.Add(time.Duration(wait) * time.Second)
+	for range n {
+		x.Block(nil)
+	}
+	return ""
+}
+
+// options reads how a command sends statements.
+func (x *Script) options(d *datadriven.TestData) {
+	x.SchemaVersion, x.AsFleet, x.whole = 0, d.HasArg("fleet"), d.HasArg("whole")
+	x.DeclaredWork, x.actor = 0, nil
+	if d.HasArg("as") {
+		x.actor = x.acts(d)
+	}
+	d.MaybeScanArgs(x.t, "version", &x.SchemaVersion)
+	d.MaybeScanArgs(x.t, "work", &x.DeclaredWork)
+	x.bits = 0
+	d.MaybeScanArgs(x.t, "stamp", &x.bits)
+	x.path = nil
+	for _, a := range d.CmdArgs {
+		if a.Key == "path" {
+			x.path = a.Vals
+		}
+	}
+}
+
+// Exec sends statements, each in its own block or, if atomic, all in one transaction. It returns
+// their results in the format of scenario files.
+func (x *Script) Exec(text string, atomic bool) string {
+	raws, err := sql.Parse(text)
+	if err != nil {
+		return describe(err)
+	}
+	var out strings.Builder
+	var ops []*weirv1.Operation
+	for _, r := range raws {
+		op, payload, err := x.operation(r)
+		if err != nil {
+			out.WriteString(describe(err))
+			continue
+		}
+		if atomic {
+			ops = append(ops, op)
+			continue
+		}
+		said := x.notices(r)
+		out.WriteString(x.Send([]*weirv1.Operation{op}, payload) + said)
+	}
+	if atomic {
+		out.WriteString(x.Send(ops, nil))
+	}
+	return out.String()
+}
+
+// operation turns a statement into what a gateway makes of it: rows of a stream become a batch.
+func (x *Script) operation(r sql.Raw) (*weirv1.Operation, []byte, error) {
+	snap := x.nodes[0].app.Snapshot()
+	cat := catalog.New()
+	if snap != nil {
+		cat = snap.Catalog
+	}
+	st, err := sql.Bind(r, cat, x.binding())
+	in, ok := st.(*sql.Insert)
+	if err != nil || !ok || in.Kind != catalog.Stream {
+		if r.Settings != nil {
+			r.Text = sql.WithSettings(r.Text, *r.Settings)
+		}
+		return tx.StatementAlong(r.Text, x.path), nil, nil // what is wrong with it the block will say
+	}
+	def := cat.ByID(in.Target)
+	rows := make([][]value.Datum, len(in.Rows))
+	for i, list := range in.Rows {
+		for _, e := range list {
+			v, fault := expr.EvalRow(e, nil, expr.Env{Now: snap.TimeMicros})
+			if fault != nil {
+				return nil, nil, fault
+			}
+			rows[i] = append(rows[i], v)
+		}
+	}
+	if in.Rows == nil {
+		res, err := snap.Query(in.Source)
+		if err != nil {
+			return nil, nil, err
+		}
+		rows = res.Rows
+	}
+	return x.AppendOp(def, rows)
+}
+
+// reading says how such a session binds a query.
+func (x *Script) reading() sql.Options {
+	o := x.binding()
+	o.Features = sql.AllFeatures()
+	return o
+}
+
+// binding says how a session of the script's role binds statements.
+func (x *Script) binding() sql.Options {
+	o := sql.Options{Role: "weir", Path: x.path}
+	snap := x.nodes[0].app.Snapshot()
+	if snap == nil {
+		return o
+	}
+	if o.Schemas = snap.Rules().Schemas; x.actor != nil {
+		o.Role = x.actor.role
+	}
+	if o.Path == nil {
+		var err error
+		if o.Path, err = app.PathOf(snap, o.Role); err != nil {
+			x.t.Fatal(err)
+		}
+	}
+	return o
+}
+
+// AppendOp returns the operation and payload that append rows to a stream in the signer's lane.
+func (x *Script) AppendOp(def *catalog.Relation, rows [][]value.Datum) (
+	*weirv1.Operation, []byte, error,
+) {
+	var types []value.Type
+	version := def.Version
+	if x.SchemaVersion > 0 {
+		version = uint32(x.SchemaVersion)
+	}
+	for _, c := range def.Columns {
+		if c.Since <= version {
+			types = append(types, c.Type)
+		}
+	}
+	for i := range rows {
+		rows[i] = rows[i][:len(types)]
+	}
+	payload := row.EncodePayload(batch.FromRows(types, rows, nil).Cols, len(rows))
+	s, writer := x.lane(def.ID)
+	op := tx.AppendOp(tx.Spec{
+		Relation: def.ID, SchemaVersion: version, Writer: writer, FirstSeq: s.last + 1,
+		Rows: uint32(len(rows)), Previous: s.hash, Payload: payload, Whole: x.whole,
+	})
+	s.last += uint64(len(rows))
+	s.hash = [32]byte(op.GetAppend().GetRows().GetPayloadHash())
+	return op, payload, nil
+}
+
+// Sign makes the transaction of one body.
+func (x *Script) Sign(ops []*weirv1.Operation, payload []byte) []byte {
+	x.world.nonce++
+	payloads := [][]byte{}
+	if payload != nil {
+		payloads = append(payloads, payload)
+	}
+	key, role := x.world.owner, "weir"
+	if x.AsFleet {
+		key, role = x.world.writers[0].key, "fleet"
+	}
+	if x.actor != nil {
+		key, role = x.actor.key, x.actor.role
+	}
+	for {
+		h := &weirv1.Header{
+			Role: role, ValidUntil: uint64(len(x.history) + 100), Nonce: x.world.nonce,
+			Quota: x.declared(ops), Operations: ops,
+		}
+		if snap := x.nodes[0].app.Snapshot(); snap != nil {
+			tx.Pack(h, snap.TxLimits())
+		}
+		raw, err := tx.Sign(key, x.world.domain, h, payloads)
+		if err != nil {
+			x.t.Fatal(err)
+		}
+		if x.bits == 0 || tx.StampOf(raw, x.world.domain, tx.DefaultLimits()) == x.bits {
+			return raw
+		}
+		x.world.nonce++
+	}
+}
+
+// firstBlockWork is what a body declares before there is a state to read block_work from.
+const firstBlockWork = 60_000
+
+// declared is the work that a body declares for its SQL.
+func (x *Script) declared(ops []*weirv1.Operation) uint64 {
+	snap := x.nodes[0].app.Snapshot()
+	if snap == nil && x.metered && ops[len(ops)-1].GetStatement() != nil {
+		return firstBlockWork
+	}
+	if snap == nil || !snap.Rules().DeclaredWork || ops[len(ops)-1].GetStatement() == nil {
+		return 0
+	}
+	if x.DeclaredWork > 0 {
+		return uint64(x.DeclaredWork)
+	}
+	return snap.TxLimits().Work - uint64(len(ops))
+}
+
+// Send runs one body in one block.
+func (x *Script) Send(ops []*weirv1.Operation, payload []byte) string {
+	x.Block([][]byte{x.Sign(ops, payload)})
+	res := x.LastBlock.Txs[0]
+	if res.Rejected != nil {
+		x.goBack(ops)
+		return describe(res.Rejected)
+	}
+	var out strings.Builder
+	for _, op := range res.Ops {
+		fmt.Fprintf(&out, "ok %d\n", op.Rows)
+		for _, r := range op.Returned {
+			out.WriteString(line(r))
+		}
+		for _, n := range op.Notices {
+			fmt.Fprintf(&out, "NOTICE %s: %s\n", n.SQLState, n.Message)
+		}
+	}
+	return out.String()
+}
+
+// goBack forgets the numbers of batches that were refused.
+func (x *Script) goBack(ops []*weirv1.Operation) {
+	for _, op := range ops {
+		if r := op.GetAppend().GetRows(); r != nil {
+			s, _ := x.lane(r.GetRelation())
+			s.last, s.hash = r.GetFirstSeq()-1, [32]byte{}
+			copy(s.hash[:], r.GetPrevious())
+		}
+	}
+}
+
+// Block runs one block on both nodes and checks every live view.
+func (x *Script) Block(txs [][]byte) {
+	x.t.Helper()
+	if err := x.TryBlock(txs); err != nil {
+		x.t.Fatal(err)
+	}
+	if x.SkipChecks {
+		return
+	}
+	if err := x.checkViews(); err != nil {
+		x.t.Fatal(err)
+	}
+	if err := checkNames(x.nodes[0].app.Snapshot()); err != nil {
+		x.t.Fatal(err)
+	}
+	if err := checkIndexes(x.nodes[0].app.Snapshot()); err != nil {
+		x.t.Fatal(err)
+	}
+	if snap := x.nodes[0].app.Snapshot(); snap.Catalog != x.compared {
+		if err := checkStored(snap); err != nil {
+			x.t.Fatal(err)
+		}
+		x.compared = snap.Catalog
+	}
+}
+
+// manyRows is the rest of an INSERT of n rows of one integer, from a number on.
+func manyRows(from, n int) string {
+	list := make([]string, n)
+	for i := range list {
+		list[i] = fmt.Sprintf("(%d)", from+i)
+	}
+	return strings.Join(list, ",")
+}
+
+// paths says where a query reads.
+func (x *Script) paths(text string) string {
+	snap := x.nodes[0].app.Snapshot()
+	raws, err := sql.Parse(text)
+	if err != nil {
+		return describe(err)
+	}
+	st, err := sql.Bind(raws[0], snap.Catalog, x.reading())
+	if err != nil {
+		return describe(err)
+	}
+	return describePaths(snap, st.(*sql.Select).Plan)
+}
+
+// Query answers over the first node, and proves the answer if it can be.
+func (x *Script) Query(text string) string {
+	snap := x.nodes[0].app.Snapshot()
+	raws, err := sql.Parse(text)
+	if err != nil {
+		return describe(err)
+	}
+	st, err := sql.Bind(raws[0], snap.Catalog, x.reading())
+	if err != nil {
+		return describe(err)
+	}
+	sel := st.(*sql.Select)
+	if err := snap.MayRead(snap, x.binding().Role, sel.Plan); err != nil {
+		return describe(err)
+	}
+	if err := snap.Readable(sel.Plan); err != nil {
+		return describe(err)
+	}
+	res, err := snap.Query(sel.Plan)
+	if err != nil {
+		return describe(err)
+	}
+	var out strings.Builder
+	notices, err := snap.Notices(sel.Plan)
+	if err != nil {
+		return describe(err)
+	}
+	if !x.SkipChecks {
+		x.prove(text, res, notices)
+	}
+	for _, n := range notices {
+		fmt.Fprintf(&out, "NOTICE %s: %s\nHINT: %s\n", n.SQLState, n.Message, n.Hint)
+	}
+	for _, r := range shown(res) {
+		out.WriteString(line(r))
+	}
+	return out.String()
+}
+
+func (x *Script) status() string {
+	var out strings.Builder
+	snap := x.nodes[0].app.Snapshot()
+	names := map[catalog.State]string{
+		catalog.Live: "live", catalog.Backfilling: "backfilling", catalog.Suspended: "suspended",
+	}
+	for _, r := range snap.Catalog.All() {
+		st, _ := snap.Status(r.ID)
+		if r.Kind == catalog.View || r.Kind == catalog.Stream && len(st.CompleteFrom) > 0 {
+			fmt.Fprintf(&out, "%d %s %s %s", r.ID, r.Name, names[st.State], st.Reason)
+			if len(st.CompleteFrom) > 0 {
+				fmt.Fprintf(&out, " complete from %d", st.CompleteFrom)
+			}
+			if late := snap.LeftOut(r.ID); late > 0 {
+				fmt.Fprintf(&out, "%d late rows left out", late)
+			}
+			out.WriteString("\n")
+		}
+	}
+	return out.String()
+}
+
+func line(vals []value.Datum) string {
+	parts := make([]string, len(vals))
+	for i, d := range vals {
+		parts[i] = "NULL"
+		if !d.IsNull() {
+			parts[i] = string(value.AppendText(nil, d))
+		}
+	}
+	return "  " + strings.Join(parts, " | ") + "\n"
+}
+
+// describe writes a refusal as a client sees it.
+func describe(err error) string {
+	state, msg, detail, hint := "?????", err.Error(), "", ""
+	switch e := err.(type) {
+	case *sql.Error:
+		state, msg, detail, hint = e.SQLState, e.Message, e.Detail, e.Hint
+	case *tx.Reject:
+		state, msg, detail, hint = e.SQLState, e.Message, e.Detail, e.Hint
+	case *value.Error:
+		state, msg = e.SQLState, e.Msg
+	case *pgwire.Error:
+		state, msg, detail, hint = e.SQLState, e.Message, e.Detail, e.Hint
+	}
+	out := fmt.Sprintf("ERROR %s: %s\n", state, msg)
+	if detail != "" {
+		out += "DETAIL: " + detail + "\n"
+	}
+	if hint != "" {
+		out += "HINT: " + hint + "\n"
+	}
+	return out
+}
