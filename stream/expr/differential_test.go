@@ -11,6 +11,7 @@ import (
 
 	"weir/stream/expr"
 	"weir/stream/fn/library"
+	"weir/stream/streamtest/postgres"
 	"weir/stream/value"
 )
 
@@ -275,7 +276,7 @@ func excerpt(s string) string {
 
 // TestPostgresDifferential asks PostgreSQL and Weir for the same random expressions.
 func TestPostgresDifferential(t *testing.T) {
-	c := startPostgres(t)
+	c := postgres.Start(t)
 	byType := map[value.Type][]expr.Func{}
 	var all []expr.Func
 	for _, fn := range expr.Functions() {

@@ -14,6 +14,7 @@ import (
 	"weir/stream/oracle"
 	"weir/stream/plan"
 	"weir/stream/sql"
+	"weir/stream/streamtest/postgres"
 	"weir/stream/value"
 )
 
@@ -91,7 +92,7 @@ func TestExamples(t *testing.T) {
 
 // TestPostgresExamples: PostgreSQL gives the same, unless the declaration says how it differs.
 func TestPostgresExamples(t *testing.T) {
-	c := startPostgres(t)
+	c := postgres.Start(t)
 	for _, f := range library.Catalog() {
 		if f.Own {
 			continue

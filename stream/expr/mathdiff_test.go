@@ -4,12 +4,13 @@ import (
 	"math/rand/v2"
 	"testing"
 
+	"weir/stream/streamtest/postgres"
 	"weir/stream/value"
 )
 
 // TestPostgresMath asks for powers, roots and logarithms of many numerics: every digit counts.
 func TestPostgresMath(t *testing.T) {
-	c := startPostgres(t)
+	c := postgres.Start(t)
 	r := rand.New(rand.NewPCG(*diffSeed, 3))
 	number := func(names string, arg int) term {
 		for _, p := range argPools {

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"weir/stream/streamtest/postgres"
 	"weir/stream/value"
 )
 
@@ -33,7 +34,7 @@ var literalParts = map[value.Kind][]string{
 
 // TestPostgresParse asks PostgreSQL and Weir to read the same random literals.
 func TestPostgresParse(t *testing.T) {
-	c := startPostgres(t)
+	c := postgres.Start(t)
 	for _, k := range []value.Kind{value.Date, value.TimestampTZ, value.Time} {
 		literalParts[k] = literalParts[value.Timestamp]
 	}

@@ -1,93 +1,16 @@
 package expr_test
 
 import (
-	"bytes"
 	"context"
 	"errors"
-	"os"
-	"os/exec"
-	"path/filepath"
 	"strings"
-	"syscall"
 	"testing"
-	"time"
 
 	"github.com/cockroachdb/datadriven"
 	"github.com/jackc/pgx/v5/pgconn"
+
+	"weir/stream/streamtest/postgres"
 )
-
-// findPostgres returns the directory of postgres and initdb, or skips.
-func findPostgres(t *testing.T) string {
-	dirs := append([]string{}, filepath.SplitList(os.Getenv("PATH"))...)
-	for _, d := range append(dirs, "/usr/lib/postgresql/15/bin") {
-		_, err1 := os.Stat(filepath.Join(d, "postgres"))
-		_, err2 := os.Stat(filepath.Join(d, "initdb"))
-		if err1 == nil && err2 == nil {
-			return d
-		}
-	}
-	t.Skip("no postgres and initdb here: the goldens alone are checked")
-	return ""
-}
-
-// unprivileged makes cmd run as nobody when the test runs as root, which PostgreSQL refuses.
-func unprivileged(cmd *exec.Cmd) *exec.Cmd {
-	if os.Getuid() == 0 {
-		cmd.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: 65534, Gid: 65534}}
-	}
-	return cmd
-}
-
-// startPostgres runs a private PostgreSQL 15 on a socket in a temporary directory.
-func startPostgres(t *testing.T) *pgconn.PgConn {
-	if testing.Short() {
-		t.Skip("a PostgreSQL server takes seconds to start")
-	}
-	bin := findPostgres(t)
-	version, _ := exec.Command(filepath.Join(bin, "postgres"), "--version").Output()
-	if !strings.Contains(string(version), " 15.") {
-		t.Skipf("PostgreSQL 15 is wanted, not %s", bytes.TrimSpace(version))
-	}
-	dir, err := os.MkdirTemp("", "weirpg")
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { os.RemoveAll(dir) })
-	if os.Getuid() == 0 {
-		if err := os.Chown(dir, 65534, 65534); err != nil {
-			t.Skipf("root without the right to change owners: %v", err)
-		}
-	}
-	data := filepath.Join(dir, "data")
-	initdb := unprivileged(exec.Command(filepath.Join(bin, "initdb"), "-D", data, "-U", "weir",
-		"-A", "trust", "--locale=C", "--encoding=UTF8", "--no-sync"))
-	initdb.Dir = dir
-	if out, err := initdb.CombinedOutput(); err != nil {
-		t.Skipf("initdb: %v\n%s", err, out)
-	}
-	server := unprivileged(exec.Command(filepath.Join(bin, "postgres"), "-D", data, "-k", dir,
-		"-c", "listen_addresses=", "-c", "fsync=off", "-c", "timezone=UTC", "-c", "jit=off"))
-	server.Dir = dir
-	var log bytes.Buffer
-	server.Stderr = &log
-	if err := server.Start(); err != nil {
-		t.Skipf("postgres: %v", err)
-	}
-	t.Cleanup(func() {
-		_ = server.Process.Signal(syscall.SIGINT)
-		_ = server.Wait()
-	})
-	for range 100 {
-		c, err := pgconn.Connect(context.Background(), "host="+dir+" user=weir dbname=postgres")
-		if err == nil {
-			t.Cleanup(func() { _ = c.Close(context.Background()) })
-			return c
-		}
-		time.Sleep(100 * time.Millisecond)
-	}
-	t.Fatalf("postgres does not answer:\n%s", log.String())
-	return nil
-}
 
 // pgTypes names the types by their object ids.
 var pgTypes = map[uint32]string{
@@ -122,7 +45,7 @@ func askPostgres(t interface{ Fatalf(string, ...any) }, c *pgconn.PgConn, tm ter
 
 // TestPostgresGolden: PostgreSQL gives the golden answers, except to the listed differences.
 func TestPostgresGolden(t *testing.T) {
-	c := startPostgres(t)
+	c := postgres.Start(t)
 	datadriven.Walk(t, "testdata/golden", func(t *testing.T, path string) {
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
 			want := strings.Split(strings.TrimSuffix(d.Expected, "\n"), "\n")

@@ -5,12 +5,13 @@ import (
 	"strings"
 	"testing"
 
+	"weir/stream/streamtest/postgres"
 	"weir/stream/value"
 )
 
 // TestPostgresRegex asks PostgreSQL and Weir for the groups of random patterns in random texts.
 func TestPostgresRegex(t *testing.T) {
-	c := startPostgres(t)
+	c := postgres.Start(t)
 	parts := []string{
 		"a", "b", "c", ".", "[ab]", "[^a]", `\w`, "x", "(", "(", ")", ")", "(?:", "|", "*", "+", "?",
 		"*?", "+?", "??", "{1,2}", "{2}", "{0,2}?", "{1,}", "{2,3}?", "^", "$", `\m`, `\M`, `\y`, `\Y`,

@@ -11,6 +11,7 @@ import (
 	"weir/stream/oracle"
 	"weir/stream/plan"
 	weirsql "weir/stream/sql"
+	"weir/stream/streamtest/postgres"
 	"weir/stream/value"
 )
 
@@ -116,7 +117,7 @@ func (q *querier) change() string {
 // TestChangesDifferential asks PostgreSQL for UPDATE ... FROM, DELETE ... USING and subqueries in
 // both: the rows that they return, and the table that they leave.
 func TestChangesDifferential(t *testing.T) {
-	pg := postgres{newPostgres(t)}
+	pg := pgServer{postgres.Start(t)}
 	rnd := rand.New(rand.NewPCG(*groupSeed, 9))
 	q := &querier{rnd: rnd}
 	changes := 0

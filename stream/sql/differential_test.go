@@ -1,26 +1,21 @@
 package sql_test
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"flag"
 	"fmt"
 	"math/rand/v2"
-	"os"
-	"os/exec"
-	"path/filepath"
 	"slices"
 	"strings"
-	"syscall"
 	"testing"
-	"time"
 
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"weir/stream/catalog"
 	"weir/stream/plan"
 	"weir/stream/sql"
+	"weir/stream/streamtest/postgres"
 	"weir/stream/value"
 )
 
@@ -147,7 +142,7 @@ func beyond(state, want string) bool { return state == "21000" && want == "" || 
 
 // TestPostgresDifferential compares answers and SQLSTATEs with PostgreSQL's.
 func TestPostgresDifferential(t *testing.T) {
-	c := startPostgres(t)
+	c := postgres.Start(t)
 	exec := func(text string) (string, string) {
 		results, err := c.Exec(context.Background(), text).ReadAll()
 		var e *pgconn.PgError
@@ -177,72 +172,4 @@ func TestPostgresDifferential(t *testing.T) {
 		}
 	}
 	compare(t, setup, exec)
-}
-
-// startPostgres runs a private PostgreSQL on a socket in a temporary directory, or skips.
-func startPostgres(t *testing.T) *pgconn.PgConn {
-	if testing.Short() {
-		t.Skip("a PostgreSQL server takes seconds to start")
-	}
-	bin := findPostgres(t)
-	dir, err := os.MkdirTemp("", "weirpg")
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { os.RemoveAll(dir) })
-	command := func(name string, args ...string) *exec.Cmd {
-		cmd := exec.Command(filepath.Join(bin, name), args...)
-		cmd.Dir = dir
-		if os.Getuid() == 0 { // PostgreSQL refuses to run as root
-			who := &syscall.Credential{Uid: 65534, Gid: 65534}
-			cmd.SysProcAttr = &syscall.SysProcAttr{Credential: who}
-		}
-		return cmd
-	}
-	if os.Getuid() == 0 {
-		if err := os.Chown(dir, 65534, 65534); err != nil {
-			t.Skipf("root without the right to change owners: %v", err)
-		}
-	}
-	data := filepath.Join(dir, "data")
-	initdb := command("initdb", "-D", data, "-U", "weir", "-A", "trust", "--locale=C",
-		"--encoding=UTF8", "--no-sync")
-	if out, err := initdb.CombinedOutput(); err != nil {
-		t.Skipf("initdb: %v\n%s", err, out)
-	}
-	server := command("postgres", "-D", data, "-k", dir, "-c", "listen_addresses=", "-c",
-		"fsync=off", "-c", "timezone=UTC", "-c", "jit=off")
-	var log bytes.Buffer
-	server.Stderr = &log
-	if err := server.Start(); err != nil {
-		t.Skipf("postgres: %v", err)
-	}
-	t.Cleanup(func() {
-		_ = server.Process.Signal(syscall.SIGINT)
-		_ = server.Wait()
-	})
-	for range 100 {
-		c, err := pgconn.Connect(context.Background(), "host="+dir+" user=weir dbname=postgres")
-		if err == nil {
-			t.Cleanup(func() { _ = c.Close(context.Background()) })
-			return c
-		}
-		time.Sleep(100 * time.Millisecond)
-	}
-	t.Fatalf("postgres does not answer:\n%s", log.String())
-	return nil
-}
-
-// findPostgres returns the directory of postgres and initdb, or skips.
-func findPostgres(t *testing.T) string {
-	dirs := append([]string{}, filepath.SplitList(os.Getenv("PATH"))...)
-	for _, d := range append(dirs, "/usr/lib/postgresql/15/bin") {
-		_, err1 := os.Stat(filepath.Join(d, "postgres"))
-		_, err2 := os.Stat(filepath.Join(d, "initdb"))
-		if err1 == nil && err2 == nil {
-			return d
-		}
-	}
-	t.Skip("no postgres and initdb here: the goldens alone are checked")
-	return ""
 }

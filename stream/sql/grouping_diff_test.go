@@ -14,6 +14,7 @@ import (
 	"weir/stream/oracle"
 	"weir/stream/plan"
 	weirsql "weir/stream/sql"
+	"weir/stream/streamtest/postgres"
 	"weir/stream/value"
 )
 
@@ -120,7 +121,7 @@ func diffRows(t *testing.T, rnd *rand.Rand) (weir, string) {
 }
 
 // differ asks both and reports where they differ. Queries with ORDER BY have a total order.
-func differ(t *testing.T, w weir, j postgres, text string) {
+func differ(t *testing.T, w weir, j pgServer, text string) {
 	t.Helper()
 	got, want := w.ask(t, text), j.ask(t, text)
 	if (got.state != "") != (want.state != "") ||
@@ -153,7 +154,7 @@ func sameCells(a, b []string) bool {
 // TestGroupingDifferential asks PostgreSQL queries with aggregates, grouping sets, window
 // functions, rows and DISTINCT ON over small random tables full of NULLs and ties.
 func TestGroupingDifferential(t *testing.T) {
-	pg := postgres{newPostgres(t)}
+	pg := pgServer{postgres.Start(t)}
 	for _, k := range []struct {
 		name  string
 		query func(q *querier) string
@@ -185,7 +186,7 @@ func TestGroupingDifferential(t *testing.T) {
 }
 
 // diff asks the queries of one kind over several tables.
-func diff(t *testing.T, j postgres, plain bool, count int, query func(*querier) string) {
+func diff(t *testing.T, j pgServer, plain bool, count int, query func(*querier) string) {
 	rnd := rand.New(rand.NewPCG(*groupSeed, 7))
 	q := &querier{rnd: rnd}
 	for range max(count/20, 1) {

@@ -5,11 +5,12 @@ import (
 
 	"weir/stream/catalog"
 	"weir/stream/sql"
+	"weir/stream/streamtest/postgres"
 )
 
 // TestColumnNamesEqualPostgres asks PostgreSQL how it calls columns without AS.
 func TestColumnNamesEqualPostgres(t *testing.T) {
-	conn := newPostgres(t)
+	conn := postgres.Start(t)
 	for _, e := range []string{
 		"1", "1 + 1", "'x'", "-1", "NULL", "1::int", "1::int::text", "CAST(1 AS bigint)",
 		"date '2024-01-01'", "lower('A')", "lower('A')::text", "pg_catalog.lower('A')",

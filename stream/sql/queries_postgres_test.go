@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"weir/stream/streamtest/postgres"
 )
 
 // TestQueriesEqualPostgres asks PostgreSQL the queries of testdata/postgres, a line each, over t.
@@ -15,7 +17,7 @@ func TestQueriesEqualPostgres(t *testing.T) {
 	if err != nil || len(files) == 0 {
 		t.Fatalf("%d files, %v", len(files), err)
 	}
-	pg := postgres{newPostgres(t)}
+	pg := pgServer{postgres.Start(t)}
 	for _, file := range files {
 		queries, err := os.ReadFile(file)
 		if err != nil {

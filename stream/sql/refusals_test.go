@@ -4,6 +4,8 @@ import (
 	"math/rand/v2"
 	"strings"
 	"testing"
+
+	"weir/stream/streamtest/postgres"
 )
 
 // refusals are queries over t that PostgreSQL refuses, and some that it does not.
@@ -123,7 +125,7 @@ SELECT id FROM t WHERE a BETWEEN SYMMETRIC 'x' AND 2
 
 // TestRefusals: PostgreSQL refuses the same queries with the same SQLSTATEs.
 func TestRefusals(t *testing.T) {
-	pg := postgres{newPostgres(t)}
+	pg := pgServer{postgres.Start(t)}
 	w, insert := diffRows(t, rand.New(rand.NewPCG(1, 1)))
 	for _, text := range []string{diffTable, insert} {
 		if a := pg.ask(t, text); a.state != "" {

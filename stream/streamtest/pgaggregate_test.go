@@ -1,22 +1,15 @@
 package streamtest
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"flag"
-	"fmt"
 	"math"
 	"math/rand/v2"
-	"os"
-	"os/exec"
-	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
-	"syscall"
 	"testing"
-	"time"
 
 	"github.com/jackc/pgx/v5/pgconn"
 
@@ -24,6 +17,7 @@ import (
 	"weir/stream/compile"
 	"weir/stream/fn/aggregates"
 	"weir/stream/plan"
+	"weir/stream/streamtest/postgres"
 	"weir/stream/value"
 	"weir/stream/value/valuetest"
 )
@@ -250,7 +244,7 @@ func (q *asked) same(pg, weir string) bool {
 
 // TestAggregatesEqualPostgres asks PostgreSQL and Weir for the same aggregates of random rows.
 func TestAggregatesEqualPostgres(t *testing.T) {
-	c := startAggPostgres(t)
+	c := postgres.Start(t)
 	r := rand.New(rand.NewPCG(*aggSeed, 0))
 	seen, bad := map[string]int{}, 0
 	for n := 0; n < *aggCount; {
@@ -297,62 +291,4 @@ func askAggPostgres(t *testing.T, c *pgconn.PgConn, sql string) string {
 		return string(cell)
 	}
 	return "NULL"
-}
-
-// startAggPostgres runs a private PostgreSQL 15 on a socket in a temporary directory, or skips.
-func startAggPostgres(t *testing.T) *pgconn.PgConn {
-	if testing.Short() {
-		t.Skip("a PostgreSQL server takes seconds to start")
-	}
-	bin := "/usr/lib/postgresql/15/bin"
-	if p, err := exec.LookPath("initdb"); err == nil {
-		bin = filepath.Dir(p)
-	}
-	out, err := exec.Command(filepath.Join(bin, "postgres"), "--version").Output()
-	if err != nil || !strings.Contains(string(out), " 15.") {
-		t.Skip("no PostgreSQL 15 here")
-	}
-	dir := ""
-	if dir, err = os.MkdirTemp("", "weiragg"); err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { os.RemoveAll(dir) })
-	user := func(cmd *exec.Cmd) *exec.Cmd { // PostgreSQL refuses to run as root
-		if cmd.Dir = dir; os.Getuid() == 0 {
-			cmd.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: 65534, Gid: 65534}}
-		}
-		return cmd
-	}
-	if os.Getuid() == 0 {
-		if err := os.Chown(dir, 65534, 65534); err != nil {
-			t.Skipf("root without the right to change owners: %v", err)
-		}
-	}
-	data := filepath.Join(dir, "data")
-	initdb := user(exec.Command(filepath.Join(bin, "initdb"), "-D", data, "-U", "weir", "-A", "trust",
-		"--locale=C", "--encoding=UTF8", "--no-sync"))
-	if out, err := initdb.CombinedOutput(); err != nil {
-		t.Skipf("initdb: %v\n%s", err, out)
-	}
-	server := user(exec.Command(filepath.Join(bin, "postgres"), "-D", data, "-k", dir,
-		"-c", "listen_addresses=", "-c", "fsync=off", "-c", "timezone=UTC", "-c", "jit=off"))
-	var log bytes.Buffer
-	server.Stderr = &log
-	if err := server.Start(); err != nil {
-		t.Skipf("postgres: %v", err)
-	}
-	t.Cleanup(func() {
-		_ = server.Process.Signal(syscall.SIGINT)
-		_ = server.Wait()
-	})
-	for range 100 {
-		c, err := pgconn.Connect(context.Background(), "host="+dir+" user=weir dbname=postgres")
-		if err == nil {
-			t.Cleanup(func() { _ = c.Close(context.Background()) })
-			return c
-		}
-		time.Sleep(100 * time.Millisecond)
-	}
-	t.Fatal(fmt.Sprint("postgres does not answer: ", log.String()))
-	return nil
 }

@@ -1,7 +1,6 @@
 package postgres
 
 import (
-	"bytes"
 	"context"
 	"os"
 	"os/exec"
@@ -14,19 +13,31 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 )
 
-// Start runs a server on a socket in a temporary directory until the test ends, and returns a
-// connection. It skips the test where that cannot be, and in short runs.
+// Start runs a server without fsync and JIT until the test ends, and returns a connection to it.
+// It skips the test under the same conditions as StartServer.
 func Start(t testing.TB) *pgconn.PgConn {
+	t.Helper()
+	return StartServer(t, "fsync=off", "jit=off").Connect(t, "postgres")
+}
+
+// Server is a PostgreSQL server that listens only on a Unix socket. It can be killed and restarted.
+type Server struct {
+	Dir string // the directory of the socket, which clients pass as the host
+
+	bin, data string
+	settings  []string
+	running   *exec.Cmd
+}
+
+// StartServer runs a server with settings such as "wal_level=logical" until the test ends. It skips
+// the test with -short, or if PostgreSQL 15 cannot be run.
+func StartServer(t testing.TB, settings ...string) *Server {
 	t.Helper()
 	if testing.Short() {
 		t.Skip("a PostgreSQL server takes seconds to start")
 	}
 	bin := find(t)
-	version, _ := exec.Command(filepath.Join(bin, "postgres"), "--version").Output()
-	if !strings.Contains(string(version), " 15.") {
-		t.Skipf("PostgreSQL 15 is wanted, not %s", bytes.TrimSpace(version))
-	}
-	dir, err := os.MkdirTemp("", "weirpg")
+	dir, err := os.MkdirTemp("", "weirpg") // t.TempDir can be too long for the path of a socket
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -36,27 +47,54 @@ func Start(t testing.TB) *pgconn.PgConn {
 			t.Skipf("root without the right to change owners: %v", err)
 		}
 	}
-	data := filepath.Join(dir, "data")
-	initdb := unprivileged(exec.Command(filepath.Join(bin, "initdb"), "-D", data, "-U", "weir",
-		"-A", "trust", "--locale=C", "--encoding=UTF8", "--no-sync"))
-	initdb.Dir = dir
+	s := &Server{Dir: dir, bin: bin, data: filepath.Join(dir, "data"), settings: settings}
+	initdb := s.command("initdb", "-D", s.data, "-U", "weir", "-A", "trust", "--locale=C",
+		"--encoding=UTF8", "--no-sync")
 	if out, err := initdb.CombinedOutput(); err != nil {
 		t.Skipf("initdb: %v\n%s", err, out)
 	}
-	server := unprivileged(exec.Command(filepath.Join(bin, "postgres"), "-D", data, "-k", dir,
-		"-c", "listen_addresses=", "-c", "fsync=off", "-c", "timezone=UTC", "-c", "jit=off"))
-	server.Dir = dir
-	var log bytes.Buffer
-	server.Stderr = &log
-	if err := server.Start(); err != nil {
-		t.Skipf("postgres: %v", err)
+	t.Cleanup(func() { s.stop(syscall.SIGQUIT) }) // immediate shutdown, which frees shared memory
+	s.Start(t)
+	return s
+}
+
+// Start restarts the server after Kill, and waits until it accepts connections.
+func (s *Server) Start(t testing.TB) {
+	t.Helper()
+	args := []string{"-D", s.data, "-k", s.Dir, "-c", "listen_addresses=", "-c", "timezone=UTC"}
+	for _, one := range s.settings {
+		args = append(args, "-c", one)
 	}
-	t.Cleanup(func() {
-		_ = server.Process.Signal(syscall.SIGINT)
-		_ = server.Wait()
-	})
-	for range 100 {
-		c, err := pgconn.Connect(context.Background(), "host="+dir+" user=weir dbname=postgres")
+	log, err := os.Create(s.logPath())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer log.Close()
+	cmd := s.command("postgres", args...)
+	cmd.Stderr = log
+	if err := cmd.Start(); err != nil {
+		t.Fatal(err)
+	}
+	s.running = cmd
+	_ = s.Connect(t, "postgres").Close(context.Background())
+}
+
+// Kill simulates a crash of the server, so that the next Start runs crash recovery.
+func (s *Server) Kill() { s.stop(syscall.SIGKILL) }
+
+func (s *Server) stop(signal syscall.Signal) {
+	if s.running != nil {
+		_ = s.running.Process.Signal(signal)
+		_ = s.running.Wait()
+		s.running = nil
+	}
+}
+
+// Connect returns a connection that is closed when the test ends. It waits for a starting server.
+func (s *Server) Connect(t testing.TB, database string) *pgconn.PgConn {
+	t.Helper()
+	for range 300 {
+		c, err := pgconn.Connect(context.Background(), "host="+s.Dir+" user=weir dbname="+database)
 		if err == nil {
 			t.Cleanup(func() { _ = c.Close(context.Background()) })
 			return c
@@ -64,34 +102,40 @@ func Start(t testing.TB) *pgconn.PgConn {
 		//weir:clock a test waits for another process
 		time.Sleep(100 * time.Millisecond)
 	}
-	t.Fatalf("postgres does not answer:\n%s", log.String())
+	log, _ := os.ReadFile(s.logPath())
+	t.Fatalf("postgres does not answer:\n%s", log)
 	return nil
 }
 
-// find returns the directory of postgres and initdb, or skips.
-func find(t testing.TB) string {
-	t.Helper()
-	//weir:env a test looks for a program
-	dirs := append([]string{}, filepath.SplitList(os.Getenv("PATH"))...)
-	for _, d := range append(dirs, "/usr/lib/postgresql/15/bin") {
-		_, err1 := os.Stat(filepath.Join(d, "postgres"))
-		_, err2 := os.Stat(filepath.Join(d, "initdb"))
-		if err1 == nil && err2 == nil {
-			return d
-		}
-	}
-	t.Skip("no postgres and initdb here")
-	return ""
-}
+func (s *Server) logPath() string { return filepath.Join(s.Dir, "log") }
 
-// nobody is the user that the server runs as when the test runs as root, which it refuses.
+// nobody is the user that runs the server when the test runs as root, which PostgreSQL refuses.
 const nobody = 65534
 
-func unprivileged(cmd *exec.Cmd) *exec.Cmd {
+func (s *Server) command(name string, args ...string) *exec.Cmd {
+	cmd := exec.Command(filepath.Join(s.bin, name), args...)
+	cmd.Dir = s.Dir
 	if os.Getuid() == 0 {
 		cmd.SysProcAttr = &syscall.SysProcAttr{
 			Credential: &syscall.Credential{Uid: nobody, Gid: nobody},
 		}
 	}
 	return cmd
+}
+
+// find returns the directory that contains postgres and initdb of version 15, or skips the test.
+func find(t testing.TB) string {
+	t.Helper()
+	//weir:env a test looks for a program
+	for _, dir := range append(filepath.SplitList(os.Getenv("PATH")), "/usr/lib/postgresql/15/bin") {
+		if _, err := os.Stat(filepath.Join(dir, "initdb")); err != nil {
+			continue
+		}
+		version, _ := exec.Command(filepath.Join(dir, "postgres"), "--version").Output()
+		if strings.Contains(string(version), " 15.") {
+			return dir
+		}
+	}
+	t.Skip("PostgreSQL 15 is not installed")
+	return ""
 }
