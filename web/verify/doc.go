@@ -5,6 +5,6 @@
 //	verify-worker.js   runs it; its head describes the messages
 //	page/              a page around all of it, in one file that works from a disk: Page
 //
-// The committed program is built reproducibly. A test has it judge recorded evidence, and fails
-// when the sources judge otherwise.
+// The module is committed because go install cannot run a generator. It is rebuilt rarely, and may
+// lag behind the source; scripts/release builds a fresh one. CONTRIBUTING.md has the rule.
 package verify

@@ -84,12 +84,13 @@ func evidence(t *testing.T) (files [][]byte) {
 
 // answer is what the program says.
 type answer struct {
-	Verdict json.RawMessage
+	Verdict *verdict.Verdict
 	Error   *struct{ Kind, Message string }
 }
 
-// TestProgram has the committed program judge evidence as the sources do. If they differ, it is
-// stale: go generate ./web/verify
+// TestProgram checks that the embedded module accepts the same proofs as the source, with the same
+// answers, and refuses the others with the same codes. It ignores the wording of messages, so that
+// rewording them needs no rebuild.
 func TestProgram(t *testing.T) {
 	node, err := exec.LookPath("node")
 	if err != nil {
@@ -100,7 +101,12 @@ func TestProgram(t *testing.T) {
 		t.Fatal(err)
 	}
 	files, dir := evidence(t), t.TempDir()
-	args := []string{"testdata/judge.js", genesisFile}
+	for _, name := range []string{"verify.wasm.gz", "wasm_exec.js"} {
+		if err := os.WriteFile(filepath.Join(dir, name), []byte(read(Files, name)), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	args := []string{"testdata/judge.js", dir, genesisFile}
 	for i, file := range files {
 		name := filepath.Join(dir, string(rune('a'+i)))
 		if err := os.WriteFile(name, file, 0o600); err != nil {
@@ -125,19 +131,27 @@ func TestProgram(t *testing.T) {
 		}
 		want, err := verdict.Judge(files[i], verdict.Options{Genesis: genesis, Now: time.Now()})
 		if err != nil {
-			var r *refusal.Error
-			if !errors.As(err, &r) || got.Error == nil || got.Error.Kind != r.Code.String() ||
-				got.Error.Message != r.Reason {
+			if got.Error == nil || got.Error.Kind != refusal.CodeOf(err).String() {
 				t.Errorf("file %d: the program says %s; the sources %v", i, line, err)
 			}
 			continue
 		}
 		proven++
-		if text, err := json.Marshal(want); err != nil || !bytes.Equal(text, got.Verdict) {
-			t.Errorf("file %d: the program says\n%s\nthe sources\n%s", i, line, text)
+		if got.Verdict == nil || claim(t, got.Verdict) != claim(t, want) {
+			t.Errorf("file %d: the program says\n%s\nthe sources\n%s", i, line, claim(t, want))
 		}
 	}
 	if proven != 1 {
 		t.Errorf("%d files are proven", proven)
 	}
+}
+
+// claim is the part of a verdict that does not depend on wording.
+func claim(t *testing.T, v *verdict.Verdict) string {
+	t.Helper()
+	text, err := json.Marshal([]any{v.SQL, v.Answer, v.Errors, v.Header, v.Signers, v.Validators})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text)
 }

@@ -5,7 +5,9 @@ import (
 	"errors"
 	"time"
 
+	"weir/app/rules"
 	"weir/client/verdict"
+	"weir/client/verify"
 	"weir/client/verify/refusal"
 )
 
@@ -23,6 +25,7 @@ type failure struct {
 // judge returns the verdict on an evidence file as JSON. A nil genesis leaves the trust to header.
 func judge(file, genesis []byte, header string) []byte {
 	v, err := verdict.Judge(file, verdict.Options{Genesis: genesis, Header: header, Now: time.Now()})
+	err = blameAge(err, file, rules.Newest)
 	out := said{Verdict: v}
 	if err != nil {
 		out = said{Error: &failure{refusal.Trust.String(), err.Error()}}
@@ -36,4 +39,20 @@ func judge(file, genesis []byte, header string) []byte {
 		b, _ = json.Marshal(said{Error: &failure{refusal.Malformed.String(), err.Error()}})
 	}
 	return b
+}
+
+// blameAge replaces a refusal of a proof's content with refusal.Version if the proof comes from a
+// protocol version above newest. Such a proof may use SQL or encodings that this build lacks, so
+// the refusal is no sign of tampering. Refusals of the header or its signatures are kept, since
+// the header's protocol version cannot be trusted then.
+func blameAge(err error, file []byte, newest uint32) error {
+	if refusal.CodeOf(err) < refusal.Proof {
+		return err
+	}
+	e, decodeErr := verify.Decode(file)
+	if decodeErr != nil || e.Chain.Final.Header.VersionApp <= uint64(newest) {
+		return err
+	}
+	return refusal.New(refusal.Version, "the proof is from protocol version %d, but this verifier "+
+		"supports only versions up to %d: use a newer release", e.Chain.Final.Header.VersionApp, newest)
 }

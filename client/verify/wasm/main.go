@@ -5,12 +5,21 @@ package main
 import (
 	"fmt"
 	"os"
+
+	"weir/app/rules"
+	"weir/client/verify"
+	"weir/stream/plan"
 )
 
-// main judges a file for who has no browser: FILE GENESIS.
+// main verifies a proof file without a browser. With -formats it prints the versions of the formats
+// that this build supports, which the build script stores next to the WebAssembly module.
 func main() {
+	if len(os.Args) == 2 && os.Args[1] == "-formats" {
+		fmt.Print(formats())
+		return
+	}
 	if len(os.Args) != 3 {
-		fmt.Fprintln(os.Stderr, "usage: wasm FILE GENESIS")
+		fmt.Fprintln(os.Stderr, "usage: wasm FILE GENESIS | wasm -formats")
 		os.Exit(2)
 	}
 	file, err := os.ReadFile(os.Args[1])
@@ -24,4 +33,9 @@ func main() {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}
+}
+
+func formats() string {
+	return fmt.Sprintf("protocol version %d\nplan codec %d\nfunction library %d\n",
+		rules.Newest, plan.NewestCodec, verify.Functions)
 }

@@ -64,13 +64,18 @@ const reasons = {
   chain: ["This proof is from another network.", "It may be right there. To check it, drop the genesis file of that network."],
   malformed: ["This is not a proof.", "Proofs are files that end in .weir, from the console or from weir prove."],
   sql: ["The question in this file is not the one that was proven.", "Do not rely on it. Ask the question yourself."],
+  version: ["This verifier is too old for this proof.", "Check the file with weir verify of the release that made it, or a newer one."],
   broken: ["The checker could not be started.", "Try another browser, or check the file with weir verify."],
 };
 const otherwise = ["This file proves nothing.", "Something in it was changed, or never signed. Ask the sender for it again, or ask the question yourself."];
 
+/** Refusals that a verifier also reports for valid SQL that is newer than itself. */
+const maybeNewer = ["catalog", "plan", "row", "evaluation", "sql"];
+const ifNewer = " If the query uses recent SQL features, this verifier may be too old: check the file with weir verify.";
+
 function refused({ kind, message }) {
   const [title, todo] = reasons[kind] ?? otherwise;
-  return [el("section", "state stop", el("div", "", el("h2", "", title), el("p", "", todo))),
+  return [el("section", "state stop", el("div", "", el("h2", "", title), el("p", "", todo + (maybeNewer.includes(kind) ? ifNewer : "")))),
     part("The checker says", "", el("p", "soft", plain(message)))];
 }
 
