@@ -28,6 +28,7 @@ require (
 	github.com/prometheus/client_golang v1.24.1 // GET /metrics; CometBFT's series come by it too
 	github.com/simonvetter/modbus v1.6.4 // Modbus RTU and TCP
 	github.com/spf13/cobra v1.10.2
+	github.com/spf13/pflag v1.0.10
 	github.com/twmb/franz-go v1.22.4 // Kafka, with transactions
 	github.com/twmb/franz-go/pkg/kadm v1.20.1 // identities of Kafka clusters and topics
 	go.bug.st/serial v1.8.0 // serial ports
@@ -188,7 +189,6 @@ require (
 	github.com/sasha-s/go-deadlock v0.3.9 // indirect
 	github.com/spaolacci/murmur3 v1.1.0 // indirect
 	github.com/spf13/cast v1.10.0 // indirect
-	github.com/spf13/pflag v1.0.10 // indirect
 	github.com/stretchr/testify v1.11.1 // indirect
 	github.com/supranational/blst v0.3.16 // indirect
 	github.com/syndtr/goleveldb v1.0.1-0.20210819022825-2ae1ddf74ef7 // indirect

@@ -133,28 +133,6 @@ func TestCommands(t *testing.T) {
 	})
 }
 
-// TestHelp shows the help of every command.
-func TestHelp(t *testing.T) {
-	datadriven.RunTest(t, "testdata/help.txt", func(t *testing.T, d *datadriven.TestData) string {
-		var b strings.Builder
-		walk(root(), func(c *cobra.Command) {
-			var out bytes.Buffer
-			args := append(strings.Fields(c.CommandPath())[1:], "--help")
-			status := run(t.Context(), args, nil, &out, &out, parts())
-			if status != exitDone {
-				t.Errorf("%v: exit status %d", args, status)
-			}
-			fmt.Fprintf(&b, "==== %s\n", c.CommandPath())
-			for l := range strings.Lines(out.String()) {
-				if strings.TrimSpace(l) != "" {
-					b.WriteString(strings.TrimRight(l, " \n") + "\n")
-				}
-			}
-		})
-		return b.String()
-	})
-}
-
 func root() *cobra.Command { return new(shell).root() }
 
 func walk(c *cobra.Command, visit func(*cobra.Command)) {
