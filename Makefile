@@ -1,0 +1,36 @@
+# Shortcuts for development; CONTRIBUTING.md explains them. .ci/run is the complete check.
+
+PKG ?= ./...
+RUN ?= .
+COUNT ?= 100
+
+.PHONY: help build test test-long lint race stress generate verifier
+
+help: ## List the targets
+	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  %-10s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+
+build: ## Build weir, weir-bench and weir-edge into bin/
+	go build -o bin/ ./cmd/weir ./cmd/weir-bench ./cmd/weir-edge
+
+test: ## Run the tests; PKG and RUN select some
+	go test -run '$(RUN)' $(PKG)
+
+test-long: ## Run the tests that build programs, execute the manual or start networks; RUN selects some
+	scripts/test-long -run '$(RUN)'
+
+lint: ## Run go vet, gofumpt, staticcheck, weirvet and the checks of internal/lint
+	.ci/run lint
+
+race: ## Run the concurrent packages under the race detector
+	.ci/run race
+
+stress: ## Repeat the tests of PKG that match RUN until one fails, at most COUNT times
+	@test '$(PKG)' != ./... || { echo 'usage: make stress PKG=./node/submit [RUN=TestName] [COUNT=100]'; exit 2; }
+	go test -run '$(RUN)' -count $(COUNT) -failfast -shuffle on -timeout 0 $(PKG)
+
+generate: ## Regenerate the references for the CLI and weir.toml, and LICENSES-THIRD-PARTY
+	go test ./cmd/weir -run TestReference -rewrite
+	go test ./internal/licences -rewrite
+
+verifier: ## Rebuild the committed verifier for browsers (rarely: see CONTRIBUTING.md)
+	go generate ./web/verify
