@@ -132,7 +132,8 @@ func TestIdleViewsCostNothing(t *testing.T) {
 func TestViewsHoldToTheirNumber(t *testing.T) {
 	x := abcisim.Restarting(t, rules.Newest, "views=50")
 	x.MustExec("CREATE TABLE t (id int)")
-	x.ExpectResults("ok", x.SignSQL(strings.Join(many(50, "CREATE MATERIALIZED VIEW v%d AS TABLE t"), ";")))
+	x.ExpectResults("ok",
+		x.SignSQL(strings.Join(many(50, "CREATE MATERIALIZED VIEW v%d AS TABLE t"), ";")))
 	x.ExecAndRestart("CREATE MATERIALIZED VIEW more AS TABLE t", "The parameter views is 50")
 }
 
@@ -140,7 +141,8 @@ func TestViewsHoldToTheirNumber(t *testing.T) {
 // show what the oracle makes of all rows, failed ones included.
 func TestRoutedViewsGetTheirRows(t *testing.T) {
 	x := abcisim.Restarting(t, rules.Newest)
-	x.MustExec(`CREATE TABLE t (id int PRIMARY KEY, k int, name text); CREATE STREAM s (k int, name text);
+	x.MustExec(
+		`CREATE TABLE t (id int PRIMARY KEY, k int, name text); CREATE STREAM s (k int, name text);
 		CREATE MATERIALIZED VIEW one AS SELECT id FROM t WHERE k = 1;
 		CREATE MATERIALIZED VIEW two AS SELECT count(*) AS n FROM t WHERE 2 = k;
 		CREATE MATERIALIZED VIEW failing AS SELECT id FROM t WHERE k = 1 AND 10 / (id - 5) > 0;
@@ -194,7 +196,8 @@ func TestRebuildingALargeViewIsCheap(t *testing.T) {
 	const rebuild = "ALTER MATERIALIZED VIEW v SUSPEND"
 	measure := func() uint64 {
 		x.DeclaredWork = 100_000
-		x.ExpectResults("ok ok", x.SignSQL(rebuild), x.SignSQL("ALTER MATERIALIZED VIEW above RESUME CASCADE"))
+		x.ExpectResults("ok ok", x.SignSQL(rebuild),
+			x.SignSQL("ALTER MATERIALIZED VIEW above RESUME CASCADE"))
 		cost := x.LastBlock.TxWork
 		for x.DeclaredWork = 0; stateOf(x, "above") != "live"; {
 			x.Block(nil)

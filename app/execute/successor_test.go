@@ -20,7 +20,8 @@ func TestAlteringAViewThatIsReplaced(t *testing.T) {
 		t.Run(text, func(t *testing.T) {
 			x := abcisim.WithViews(t, "backfill_rows=1")
 			x.ExecAndRestart("CREATE INDEX i ON w (c)", "ok")
-			x.ExecAndRestart("CREATE OR REPLACE MATERIALIZED VIEW w AS SELECT n, sum(id) AS c FROM t GROUP BY n",
+			x.ExecAndRestart(
+				"CREATE OR REPLACE MATERIALIZED VIEW w AS SELECT n, sum(id) AS c FROM t GROUP BY n",
 				"old query")
 			x.ExecAndRestart(text, `55000: materialized view "w" is being replaced`)
 			x.RequireViewsLive()
@@ -42,8 +43,10 @@ func TestTruncateUnderAnOldQuery(t *testing.T) {
 // input had lost.
 func TestInputOfAnOldQueryIsReplaced(t *testing.T) {
 	x := abcisim.WithViews(t, "backfill_rows=1")
-	x.ExecAndRestart("CREATE TABLE k (id int PRIMARY KEY, n int); INSERT INTO t VALUES (4, 4), (5, 5)", "ok")
-	x.ExecAndRestart("CREATE OR REPLACE MATERIALIZED VIEW w AS SELECT n, count(*) AS c FROM t GROUP BY n",
+	x.ExecAndRestart("CREATE TABLE k (id int PRIMARY KEY, n int); INSERT INTO t VALUES (4, 4), (5, 5)",
+		"ok")
+	x.ExecAndRestart(
+		"CREATE OR REPLACE MATERIALIZED VIEW w AS SELECT n, count(*) AS c FROM t GROUP BY n",
 		"old query")
 	x.ExecAndRestart("CREATE OR REPLACE MATERIALIZED VIEW v AS SELECT id, n FROM k", "old query")
 	x.RequireViewsLive()
@@ -78,7 +81,8 @@ func TestColumnThatOnlyTheOldQueryReads(t *testing.T) {
 // rows twice and others never.
 func TestNewKeysUnderAViewThatIsFilled(t *testing.T) {
 	x := abcisim.WithViews(t, "backfill_rows=1")
-	x.ExecAndRestart("DROP MATERIALIZED VIEW v CASCADE; INSERT INTO t VALUES (4, 4), (5, 5), (6, 6)", "ok")
+	x.ExecAndRestart("DROP MATERIALIZED VIEW v CASCADE; INSERT INTO t VALUES (4, 4), (5, 5), (6, 6)",
+		"ok")
 	x.Exec("CREATE MATERIALIZED VIEW y AS SELECT n FROM t", false)
 	x.ExecAndRestart("ALTER TABLE t ALTER id TYPE bigint", "55000")
 	x.ExecAndRestart("ALTER TABLE t DROP COLUMN id", "55000")

@@ -31,8 +31,8 @@ func deletes(x *abcisim.Script, table string, id int32) []byte {
 		[][]value.Datum{{value.NewInt4(id)}}, nil).Cols
 	payload := row.EncodeChanges([]row.Op{row.OpDelete}, cols, 1)
 	return x.Sign([]*weirv1.Operation{tx.ChangeOp(tx.Spec{
-		Relation: x.RelationID(table), SchemaVersion: 1, Writer: fmt.Sprint("w", x.NextNonce()), FirstSeq: 1,
-		Rows: 1, Payload: payload,
+		Relation: x.RelationID(table), SchemaVersion: 1, Writer: fmt.Sprint("w", x.NextNonce()),
+		FirstSeq: 1, Rows: 1, Payload: payload,
 	})}, payload)
 }
 
@@ -60,7 +60,8 @@ func TestCascadesOfABlockHaveAnEnd(t *testing.T) {
 	children(x, 1, most+1, "''")
 	children(x, 2, own/2+1, "''")
 	children(x, 3, own/2-1, "''")
-	x.ExpectResults("54000 53000 ok", deletes(x, "parent", 1), deletes(x, "parent", 2), deletes(x, "parent", 3))
+	x.ExpectResults("54000 53000 ok", deletes(x, "parent", 1), deletes(x, "parent", 2),
+		deletes(x, "parent", 3))
 	x.ExecAndRestart("DELETE FROM child WHERE id = 10001", "ok 1")
 	x.ExpectResults("ok 53000", deletes(x, "parent", 1), deletes(x, "parent", 2))
 	x.ExpectResults("ok", deletes(x, "parent", 2))
@@ -112,8 +113,8 @@ func TestChecksOfABlockHaveAnEnd(t *testing.T) {
 // TestLongDefaultsAreWork: a part of a few bytes could fill gigabytes with defaults.
 func TestLongDefaultsAreWork(t *testing.T) {
 	x := narrow(t)
-	x.ExecAndRestart("CREATE TABLE t (id int PRIMARY KEY, d text DEFAULT '"+strings.Repeat("x", 10<<10)+"')",
-		"ok")
+	x.ExecAndRestart("CREATE TABLE t (id int PRIMARY KEY, d text DEFAULT '"+
+		strings.Repeat("x", 10<<10)+"')", "ok")
 	// A row takes 160 units, of which 16 are its own, as are those of the operation.
 	const most = (leastWork + 16) / (160 - 16)
 	for i, want := range []string{"54000", "ok"} {

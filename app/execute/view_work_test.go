@@ -140,7 +140,8 @@ func (l *long) send(t *testing.T) {
 	x.Block(block)
 	t.Logf("%d units in %v of processor time on two nodes", x.LastBlock.Work, cputime.Now()-start)
 	if x.LastBlock.Work == 0 || x.LastBlock.Work > 2*p.ViewWork {
-		t.Errorf("the views did %d units of work in a block, view_work is %d", x.LastBlock.Work, p.ViewWork)
+		t.Errorf("the views did %d units of work in a block, view_work is %d", x.LastBlock.Work,
+			p.ViewWork)
 	}
 	for i, r := range x.LastBlock.Txs {
 		if r.Rejected != nil {

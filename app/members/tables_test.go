@@ -54,7 +54,8 @@ func TestOwnersOfAnybody(t *testing.T) {
 		INSERT INTO protocol_owners VALUES ('a', 'taker', '%x')`,
 		abcisim.OrgKey("x").Public()), "ok 1")
 	x.AsFleet = false
-	x.ExecAndRestart(`CREATE TABLE protocol_upgrade (version integer PRIMARY KEY, height bigint, note text);
+	x.ExecAndRestart(
+		`CREATE TABLE protocol_upgrade (version integer PRIMARY KEY, height bigint, note text);
 		INSERT INTO protocol_upgrade VALUES (2, 8, '')`, "ok 1")
 	x.RequireViewsLive()
 	if got := x.Query("SELECT org FROM weir_orgs"); got != "  weir\n" {

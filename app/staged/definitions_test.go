@@ -55,8 +55,9 @@ func TestMigrationReadsItsNewColumn(t *testing.T) {
 	x.ExpectResults("ok ok ok ok ok", x.SignSQL(text), x.SignSQL(number),
 		x.SignSQL("ALTER TABLE h ADD COLUMN n int DEFAULT 5; INSERT INTO t (b) SELECT n FROM h_history"),
 		x.SignSQL("CREATE STREAM s2 (id int); INSERT INTO t (b) SELECT id FROM s2_rejected"),
-		x.SignSQL("CREATE TABLE h2 (id int PRIMARY KEY) WITH (history = true); INSERT INTO h2 VALUES (6);"+
-			"INSERT INTO t (b) SELECT id FROM h2_history"))
+		x.SignSQL(
+			"CREATE TABLE h2 (id int PRIMARY KEY) WITH (history = true); INSERT INTO h2 VALUES (6);"+
+				"INSERT INTO t (b) SELECT id FROM h2_history"))
 	if got := x.Query("SELECT string_agg(a, ''), sum(b) FROM t"); !strings.Contains(got, "xx") ||
 		!strings.Contains(got, "27") {
 		t.Error(got)

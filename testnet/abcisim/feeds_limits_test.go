@@ -69,8 +69,8 @@ func TestFeedLimits(t *testing.T) {
 			rows = append(rows, p.Rows.Len)
 		}
 		if err != nil || fmt.Sprint(rows) != fmt.Sprint(want) || !got[len(got)-1].Whole {
-			t.Errorf("%s at height %d: pieces of %d rows, want %d, %v", query, x.LastBlock.Height, rows, want,
-				err)
+			t.Errorf("%s at height %d: pieces of %d rows, want %d, %v", query, x.LastBlock.Height, rows,
+				want, err)
 		}
 	}
 	rows := func(from, n int) string {

@@ -26,7 +26,8 @@ func TestRareKinds(t *testing.T) {
 	} {
 		x.ExecAndRestart("CREATE MATERIALIZED VIEW "+query[0]+" AS "+query[1], "ok")
 	}
-	x.ExecAndRestart("INSERT INTO edges VALUES (1, 2, now()), (2, 3, now()), (3, 1, now() - interval '1 h')",
+	x.ExecAndRestart(
+		"INSERT INTO edges VALUES (1, 2, now()), (2, 3, now()), (3, 1, now() - interval '1 h')",
 		"ok 3")
 
 	sent := func(op *weirv1.Operation, payload []byte) {

@@ -182,7 +182,8 @@ func TestStateLimitAfterColdStart(t *testing.T) {
 			{Key: "view_entries", Vals: []string{"1000"}}, {Key: "checkpoint_blocks", Vals: []string{"1"}},
 		},
 	})}
-	x.MustExec("CREATE STREAM s (note text); CREATE MATERIALIZED VIEW v AS SELECT DISTINCT note FROM s")
+	x.MustExec(
+		"CREATE STREAM s (note text); CREATE MATERIALIZED VIEW v AS SELECT DISTINCT note FROM s")
 	rows := []string{"('" + strings.Repeat("l", 10*128) + "')"} // ten entries, and a little
 	for i := range 989 {
 		rows = append(rows, fmt.Sprintf("('%d')", i))

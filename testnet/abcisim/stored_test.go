@@ -158,13 +158,15 @@ func TestLongDefinitionOfALoad(t *testing.T) {
 // TestCircleThroughAPlainView: a view that came to depend on itself stopped all validators.
 func TestCircleThroughAPlainView(t *testing.T) {
 	x := Restarting(t, rules.Newest, "backfill_rows=1")
-	x.ExecAndRestart(`CREATE TABLE t (id int PRIMARY KEY); CREATE MATERIALIZED VIEW v AS SELECT id FROM t;
+	x.ExecAndRestart(
+		`CREATE TABLE t (id int PRIMARY KEY); CREATE MATERIALIZED VIEW v AS SELECT id FROM t;
 		CREATE VIEW over_v AS SELECT id FROM v; CREATE VIEW over_t AS SELECT id FROM t;
 		INSERT INTO t SELECT generate_series(1, 50)`, "ok 50")
 	x.ExecAndRestart("CREATE OR REPLACE MATERIALIZED VIEW v AS SELECT id FROM t "+
 		"WHERE false AND id IN (SELECT id FROM over_v)", "42P17")
-	x.ExecAndRestart("CREATE OR REPLACE MATERIALIZED VIEW v AS WITH unread AS (SELECT id FROM over_v) "+
-		"SELECT id FROM t", "42P17")
+	x.ExecAndRestart(
+		"CREATE OR REPLACE MATERIALIZED VIEW v AS WITH unread AS (SELECT id FROM over_v) "+
+			"SELECT id FROM t", "42P17")
 	x.ExecAndRestart("CREATE OR REPLACE MATERIALIZED VIEW v AS SELECT id FROM over_t", "ok")
 	x.ExecAndRestart("CREATE OR REPLACE VIEW over_t AS SELECT id FROM v", "42P17")
 	x.ExecAndRestart("CREATE OR REPLACE VIEW over_t AS SELECT id FROM t WHERE id > 1", "0A000")
