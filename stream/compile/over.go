@@ -41,12 +41,7 @@ func (c *compiler) over(op int, n *plan.Over) (built, error) {
 func overCall(n *plan.Over, call plan.OverCall) (over.OverCall, error) {
 	out := over.OverCall{
 		Func: over.OverFunc(call.Func), Args: call.Args, Type: call.Type,
-		IgnoreNulls: call.IgnoreNulls,
-		Frame: over.Frame{
-			Mode:  over.FrameMode(call.Frame.Mode),
-			Start: frameBound(call.Frame.Start), End: frameBound(call.Frame.End),
-			Exclude: over.FrameExclude(call.Frame.Exclude),
-		},
+		IgnoreNulls: call.IgnoreNulls, Frame: call.Frame,
 	}
 	out.Shift, out.Shifts = n.Shift(call)
 	if call.Func != plan.OverAggregate {
@@ -58,8 +53,4 @@ func overCall(n *plan.Over, call plan.OverCall) (over.OverCall, error) {
 	}
 	out.Agg = group.Call{Call: AggCall(a)}
 	return out, nil
-}
-
-func frameBound(b plan.Bound) over.Bound {
-	return over.Bound{Kind: over.BoundKind(b.Kind), Offset: b.Offset}
 }

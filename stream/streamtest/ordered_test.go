@@ -96,7 +96,7 @@ func orderedMutants() map[string]func(operator.Operator) operator.Operator {
 			return op
 		}
 	}
-	frames := func(change func(f *over.Frame)) func(operator.Operator) operator.Operator {
+	frames := func(change func(f *plan.Frame)) func(operator.Operator) operator.Operator {
 		return windows(func(s *over.OverSpec) {
 			for i := range s.Calls {
 				change(&s.Calls[i].Frame)
@@ -118,15 +118,15 @@ func orderedMutants() map[string]func(operator.Operator) operator.Operator {
 		"topn takes ranks for numbers": top(func(s *over.TopNSpec) { s.Kind = over.RowNumber }),
 		"topn has NULLs elsewhere":     top(func(s *over.TopNSpec) { s.Keys = desc(s.Keys) }),
 		"over breaks no ties":          windows(func(s *over.OverSpec) { s.Visible = nil }),
-		"over ignores peers": frames(func(f *over.Frame) {
-			if f.Mode == over.FrameRange {
-				f.Mode = over.FrameRows
+		"over ignores peers": frames(func(f *plan.Frame) {
+			if f.Mode == plan.FrameRange {
+				f.Mode = plan.FrameRows
 				f.Start.Offset, f.End.Offset = value.NewInt8(0), value.NewInt8(0)
 			}
 		}),
-		"over excludes nothing": frames(func(f *over.Frame) { f.Exclude = 0 }),
-		"over is a row short": frames(func(f *over.Frame) {
-			if f.Mode == over.FrameRows && f.Start.Offset.I > 0 {
+		"over excludes nothing": frames(func(f *plan.Frame) { f.Exclude = 0 }),
+		"over is a row short": frames(func(f *plan.Frame) {
+			if f.Mode == plan.FrameRows && f.Start.Offset.I > 0 {
 				f.Start.Offset.I--
 			}
 		}),

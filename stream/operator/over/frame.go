@@ -1,61 +1,15 @@
 package over
 
 import (
+	"weir/stream/plan"
 	"weir/stream/value"
 )
 
-// FrameMode is the unit of a frame; the numbers are those of plans.
-type FrameMode uint8
-
-// The modes.
-const (
-	FrameRange  FrameMode = 0
-	FrameRows   FrameMode = 1
-	FrameGroups FrameMode = 2
-)
-
-// BoundKind is the kind of an end of a frame; the numbers are those of plans.
-type BoundKind uint8
-
-// The kinds.
-const (
-	UnboundedPreceding BoundKind = 0
-	Preceding          BoundKind = 1
-	CurrentRow         BoundKind = 2
-	Following          BoundKind = 3
-	UnboundedFollowing BoundKind = 4
-)
-
-// Bound is an end of a frame; Offset belongs to Preceding and Following.
-type Bound struct {
-	Kind   BoundKind
-	Offset value.Datum
-}
-
-// FrameExclude says which rows around the current one leave a frame; the numbers are those of
-// plans.
-type FrameExclude uint8
-
-// The exclusions.
-const (
-	ExcludeNone  FrameExclude = 0
-	ExcludeRow   FrameExclude = 1
-	ExcludeGroup FrameExclude = 2
-	ExcludeTies  FrameExclude = 3
-)
-
-// Frame is the part of its partition that a function sees from a row.
-type Frame struct {
-	Mode       FrameMode
-	Start, End Bound
-	Exclude    FrameExclude
-}
-
 var errFrameOffset = value.Errorf("22013", "frame offset must not be negative")
 
-// fault is what every row fails with, if an offset is negative.
-func (f *Frame) fault() *value.Error {
-	for _, b := range [...]Bound{f.Start, f.End} {
+// checkFrame returns the error with which every row fails if an offset is negative.
+func checkFrame(f *plan.Frame) *value.Error {
+	for _, b := range [...]plan.Bound{f.Start, f.End} {
 		if !b.Offset.IsNull() && negative(b.Offset) {
 			return errFrameOffset
 		}
@@ -86,26 +40,28 @@ func (u *units) len() int { return len(u.entry) }
 
 // frame returns the units s <= k < e that unit i sees, before exclusion; s >= e: none. order gives
 // the value of the ORDER BY column of a unit, for RANGE with an offset.
-func (u *units) frame(f *Frame, key OrderKey, i int, order func(unit int) value.Datum) (s, e int) {
+func (u *units) frame(
+	f *plan.Frame, key OrderKey, i int, order func(unit int) value.Datum,
+) (s, e int) {
 	e = u.len()
-	if f.Start.Kind != UnboundedPreceding {
+	if f.Start.Kind != plan.UnboundedPreceding {
 		s = u.edge(f.Mode, f.Start, key, i, order, false)
 	}
-	if f.End.Kind != UnboundedFollowing {
+	if f.End.Kind != plan.UnboundedFollowing {
 		e = u.edge(f.Mode, f.End, key, i, order, true)
 	}
 	return s, e
 }
 
 // edge returns the first unit of a frame, or, with end, the first behind it.
-func (u *units) edge(mode FrameMode, b Bound, key OrderKey, i int,
+func (u *units) edge(mode plan.FrameMode, b plan.Bound, key OrderKey, i int,
 	order func(unit int) value.Datum, end bool,
 ) int {
 	groups := len(u.start) - 1
 	switch {
-	case mode == FrameRows:
+	case mode == plan.FrameRows:
 		return edgeAt(moved(i, b, u.len()), u.len(), end)
-	case mode == FrameGroups || b.Kind == CurrentRow:
+	case mode == plan.FrameGroups || b.Kind == plan.CurrentRow:
 		return int(u.start[edgeAt(moved(int(u.group[i]), b, groups), groups, end)])
 	}
 	base := order(i)
@@ -134,16 +90,16 @@ func edgeAt(t, n int, end bool) int {
 }
 
 // moved returns position i of n moved by the offset of a bound, -1 or n for any beyond.
-func moved(i int, b Bound, n int) int {
+func moved(i int, b plan.Bound, n int) int {
 	by := b.Offset.I
 	switch {
-	case b.Kind == Preceding && by > int64(i):
+	case b.Kind == plan.Preceding && by > int64(i):
 		return -1
-	case b.Kind == Preceding:
+	case b.Kind == plan.Preceding:
 		return i - int(by)
-	case b.Kind == Following && by >= int64(n-i):
+	case b.Kind == plan.Following && by >= int64(n-i):
 		return n
-	case b.Kind == Following:
+	case b.Kind == plan.Following:
 		return i + int(by)
 	}
 	return i
@@ -151,11 +107,11 @@ func moved(i int, b Bound, n int) int {
 
 // beyond reports whether a value lies at or behind the start that a RANGE bound makes from base,
 // or, with end, behind the end.
-func (u *units) beyond(v, base value.Datum, b Bound, key OrderKey, end bool) bool {
+func (u *units) beyond(v, base value.Datum, b plan.Bound, key OrderKey, end bool) bool {
 	if v.IsNull() {
 		return !key.NullsFirst
 	}
-	c := compareShifted(v, base, b.Offset, key.Desc, b.Kind == Following)
+	c := compareShifted(v, base, b.Offset, key.Desc, b.Kind == plan.Following)
 	return c > 0 || c == 0 && !end
 }
 

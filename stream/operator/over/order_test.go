@@ -13,6 +13,7 @@ import (
 	"weir/stream/fn/aggregates"
 	"weir/stream/operator"
 	"weir/stream/operator/group"
+	"weir/stream/plan"
 	"weir/stream/value"
 	"weir/stream/value/valuetest"
 )
@@ -115,8 +116,8 @@ func TestCompareShifted(t *testing.T) {
 		}
 	}
 	for _, d := range []value.Datum{value.NewInt8(-1), f(-1), f(nan), iv(-1)} {
-		frame := Frame{Start: Bound{Preceding, d}, End: Bound{Kind: CurrentRow}}
-		if err := frame.fault(); err == nil || err.SQLState != "22013" {
+		frame := plan.Frame{Start: preceding(d), End: plan.Bound{Kind: plan.CurrentRow}}
+		if err := checkFrame(&frame); err == nil || err.SQLState != "22013" {
 			t.Errorf("offset %v: %v", d, err)
 		}
 	}
@@ -157,23 +158,25 @@ var counting = group.Call{Call: agg.Call{
 // TestOverFrees checks which rows stay when the mark of the time passes all of them.
 func TestOverFrees(t *testing.T) {
 	order := bidOrder(0, OrderKey{Col: 3})
-	frame := func(f Frame) OverCall {
+	frame := func(f plan.Frame) OverCall {
 		return OverCall{Agg: counting, Frame: f, Type: benchInt}
 	}
 	lag := OverCall{Func: OverLag, Args: []int{2}, Shift: 2, Shifts: true, Type: benchInt}
-	current := Bound{Kind: CurrentRow}
+	current := plan.Bound{Kind: plan.CurrentRow}
 	three := value.NewInt8(3)
 	for name, c := range map[string]struct {
 		call  OverCall
 		stays int // of each partition
 	}{
 		"row_number": {OverCall{Func: OverRowNumber, Type: benchInt}, 1},
-		"running":    {frame(Frame{End: current}), 1},
+		"running":    {frame(plan.Frame{End: current}), 1},
 		"lag 2":      {lag, 2},
-		"3 rows":     {frame(Frame{Mode: FrameRows, Start: Bound{Preceding, three}, End: current}), 3},
-		"3 groups":   {frame(Frame{Mode: FrameGroups, Start: Bound{Preceding, three}, End: current}), 3},
-		"1 ms": {frame(Frame{
-			Start: Bound{Preceding, value.NewInterval(value.IntervalValue{Micros: 1000})},
+		"3 rows":     {frame(plan.Frame{Mode: plan.FrameRows, Start: preceding(three), End: current}), 3},
+		"3 groups": {
+			frame(plan.Frame{Mode: plan.FrameGroups, Start: preceding(three), End: current}), 3,
+		},
+		"1 ms": {frame(plan.Frame{
+			Start: plan.Bound{plan.Preceding, value.NewInterval(value.IntervalValue{Micros: 1000})},
 			End:   current,
 		}), 0},
 	} {
@@ -190,7 +193,7 @@ func TestOverFrees(t *testing.T) {
 				10*c.stays, before)
 		}
 	}
-	whole := frame(Frame{Mode: FrameRows, End: Bound{Preceding, three}})
+	whole := frame(plan.Frame{Mode: plan.FrameRows, End: preceding(three)})
 	if op := NewOver(1, OverSpec{Order: order, Calls: []OverCall{whole}, Timed: 3}); op.keep.frees {
 		t.Error("rows are freed that a frame from the start still needs")
 	}
@@ -200,8 +203,8 @@ func TestOverFrees(t *testing.T) {
 // and one before the end of a running call all behind it.
 func TestOverAppendsWriteOneEntry(t *testing.T) {
 	order := bidOrder(0, OrderKey{Col: 3})
-	rows := Frame{
-		Mode: FrameRows, Start: Bound{Preceding, value.NewInt8(10)}, End: Bound{Kind: CurrentRow},
+	rows := plan.Frame{
+		Mode: plan.FrameRows, Start: preceding(value.NewInt8(10)), End: plan.Bound{Kind: plan.CurrentRow},
 	}
 	for _, c := range []OverCall{
 		{Func: OverRowNumber, Type: benchInt},
@@ -311,4 +314,8 @@ func TestAccumulatorsKeepTheirState(t *testing.T) {
 			}
 		}
 	})
+}
+
+func preceding(offset value.Datum) plan.Bound {
+	return plan.Bound{Kind: plan.Preceding, Offset: offset}
 }

@@ -9,6 +9,7 @@ import (
 	"weir/stream/fn/aggregates"
 	"weir/stream/operator"
 	"weir/stream/operator/group"
+	"weir/stream/plan"
 	"weir/stream/value"
 )
 
@@ -94,7 +95,7 @@ func BenchmarkTopN(b *testing.B) {
 // BenchmarkOver appends rows in order of time.
 func BenchmarkOver(b *testing.B) {
 	order := bidOrder(0, OrderKey{Col: 3})
-	sum := func(f Frame) OverCall {
+	sum := func(f plan.Frame) OverCall {
 		return OverCall{
 			Agg: group.Call{Call: agg.Call{
 				Func: aggregates.Sum, Arg: 2, Extra: -1, Filter: -1, Type: value.Of(value.Numeric),
@@ -102,9 +103,9 @@ func BenchmarkOver(b *testing.B) {
 			Type: value.Of(value.Numeric),
 		}
 	}
-	current := Bound{Kind: CurrentRow}
-	rows10 := Frame{
-		Mode: FrameRows, Start: Bound{Preceding, value.NewInt8(10)}, End: current,
+	current := plan.Bound{Kind: plan.CurrentRow}
+	rows10 := plan.Frame{
+		Mode: plan.FrameRows, Start: preceding(value.NewInt8(10)), End: current,
 	}
 	second := value.NewInterval(value.IntervalValue{Micros: 1_000_000})
 	for _, c := range []struct {
@@ -114,8 +115,8 @@ func BenchmarkOver(b *testing.B) {
 		{"row_number", OverCall{Func: OverRowNumber, Type: benchInt}},
 		{"lag", OverCall{Func: OverLag, Args: []int{2}, Shift: 1, Shifts: true, Type: benchInt}},
 		{"sum,10 rows", sum(rows10)},
-		{"sum,1 second", sum(Frame{Start: Bound{Preceding, second}, End: current})},
-		{"sum,running", sum(Frame{End: current})},
+		{"sum,1 second", sum(plan.Frame{Start: preceding(second), End: current})},
+		{"sum,running", sum(plan.Frame{End: current})},
 	} {
 		for _, auctions := range []int{100, 10_000} {
 			b.Run(fmt.Sprintf("%s/%d", c.name, auctions), func(b *testing.B) {

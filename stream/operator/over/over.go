@@ -4,6 +4,7 @@ import (
 	"weir/stream/fn/windows"
 	"weir/stream/operator"
 	"weir/stream/operator/group"
+	"weir/stream/plan"
 	"weir/stream/state"
 	"weir/stream/value"
 )
@@ -32,7 +33,7 @@ type OverCall struct {
 	Func  OverFunc
 	Args  []int      // input columns
 	Agg   group.Call // of OverAggregate
-	Frame Frame      // of aggregates, first_value, last_value, nth_value
+	Frame plan.Frame // of aggregates, first_value, last_value, nth_value
 	Name  string
 	Type  value.Type
 	// Shift is the offset of lag or lead where it is the same for every row (Shifts).
@@ -100,7 +101,7 @@ func NewOver(op int, s OverSpec) *Over {
 		o.carries = o.carries || o.running[i] != nil || c.numbers()
 		var fault *value.Error
 		if c.framed() {
-			fault = c.Frame.fault()
+			fault = checkFrame(&c.Frame)
 		}
 		o.faults = append(o.faults, fault)
 	}
@@ -121,8 +122,8 @@ func (c *OverCall) framed() bool { return c.Func == OverAggregate || c.Func >= O
 // partition to the current row, and its state can be kept.
 func (c *OverCall) keeper(in []value.Type) group.Keeper {
 	f := c.Frame
-	if !c.framed() || f.Start.Kind != UnboundedPreceding || f.End.Kind != CurrentRow ||
-		f.Exclude != ExcludeNone {
+	if !c.framed() || f.Start.Kind != plan.UnboundedPreceding || f.End.Kind != plan.CurrentRow ||
+		f.Exclude != plan.ExcludeNone {
 		return nil
 	}
 	if c.IgnoreNulls && (c.Func == OverFirst || c.Func == OverLast) {

@@ -6,6 +6,7 @@ import (
 
 	"weir/stream/operator"
 	"weir/stream/operator/group"
+	"weir/stream/plan"
 	"weir/stream/value"
 )
 
@@ -171,7 +172,7 @@ func (v *overEval) runAggregate(c int) {
 	for i := v.lo; i < v.hi; i++ {
 		v.w.ctx.Again(0)
 		from, to := v.frame(call, i)
-		if call.Frame.Exclude == ExcludeNone {
+		if call.Frame.Exclude == plan.ExcludeNone {
 			s.move(from, max(from, to))
 		} else {
 			s.f.Reset()
@@ -218,17 +219,17 @@ func (s *slider) move(from, to int) {
 }
 
 // each visits the units of a frame that are not excluded.
-func (v *overEval) each(f *Frame, i, from, to int, visit func(k int) bool) {
+func (v *overEval) each(f *plan.Frame, i, from, to int, visit func(k int) bool) {
 	g := v.u.group[i]
 	for k := from; k < to; k++ {
 		v.w.ctx.Again(0)
 		out := false
 		switch f.Exclude {
-		case ExcludeRow:
+		case plan.ExcludeRow:
 			out = k == i
-		case ExcludeGroup:
+		case plan.ExcludeGroup:
 			out = v.u.group[k] == g
-		case ExcludeTies:
+		case plan.ExcludeTies:
 			out = v.u.group[k] == g && k != i
 		}
 		if !out && !visit(k) {

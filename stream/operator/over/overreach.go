@@ -3,6 +3,7 @@ package over
 import (
 	"bytes"
 
+	"weir/stream/plan"
 	"weir/stream/value"
 )
 
@@ -49,7 +50,7 @@ func (c *OverCall) looks() (back, ahead reach) {
 	switch {
 	case c.numbers():
 	case c.framed():
-		return c.Frame.looks()
+		return frameReach(&c.Frame)
 	case !c.Shifts || c.Func != OverLag && c.Func != OverLead:
 		back.all, ahead.all = true, true
 	case c.Shift == 0: // the row itself, NULL or not
@@ -69,24 +70,24 @@ func magnitude(v int64) int64 {
 	return v
 }
 
-func (f *Frame) looks() (back, ahead reach) {
+func frameReach(f *plan.Frame) (back, ahead reach) {
 	back, ahead = nowhere, nowhere
-	f.edgeReach(&back, f.Start, UnboundedPreceding, Preceding)
-	f.edgeReach(&ahead, f.End, UnboundedFollowing, Following)
+	edgeReach(f, &back, f.Start, plan.UnboundedPreceding, plan.Preceding)
+	edgeReach(f, &ahead, f.End, plan.UnboundedFollowing, plan.Following)
 	return back, ahead
 }
 
 // edgeReach says how far a frame goes to one side, by its bound on that side.
-func (f *Frame) edgeReach(r *reach, b Bound, unbounded, offset BoundKind) {
+func edgeReach(f *plan.Frame, r *reach, b plan.Bound, unbounded, offset plan.BoundKind) {
 	switch {
 	case b.Kind == unbounded:
 		r.all = true
-	case b.Kind != offset && f.Mode == FrameRows:
+	case b.Kind != offset && f.Mode == plan.FrameRows:
 	case b.Kind != offset: // the current row's peers, also by an offset of 0 to the other side
 		r.groups = 0
-	case f.Mode == FrameRows:
+	case f.Mode == plan.FrameRows:
 		r.rows = b.Offset.I
-	case f.Mode == FrameGroups:
+	case f.Mode == plan.FrameGroups:
 		r.groups = b.Offset.I
 	default:
 		r.groups = 0

@@ -1,6 +1,9 @@
 package over
 
-import "bytes"
+import (
+	"bytes"
+	"weir/stream/plan"
+)
 
 // runRunning computes the running calls from the row before the region's changed part on. Every
 // row from there to the end of the partition is in the region.
@@ -79,7 +82,7 @@ func (v *overEval) running(unit int) {
 		}
 		if k := v.keepers[c]; k != nil {
 			row := v.row(unit)
-			if k.Add(v.w.rows.Cols, row); call.Frame.Mode == FrameRows {
+			if k.Add(v.w.rows.Cols, row); call.Frame.Mode == plan.FrameRows {
 				v.set(unit-v.lo, c, k)
 			}
 		}
@@ -90,7 +93,7 @@ func (v *overEval) running(unit int) {
 // end with the last peer.
 func (v *overEval) settle(from, to int) {
 	for c, k := range v.keepers {
-		if k == nil || v.w.o.spec.Calls[c].Frame.Mode == FrameRows {
+		if k == nil || v.w.o.spec.Calls[c].Frame.Mode == plan.FrameRows {
 			continue
 		}
 		for i := from; i < to; i++ {

@@ -3,6 +3,7 @@ package over
 import (
 	"slices"
 
+	"weir/stream/plan"
 	"weir/stream/value"
 )
 
@@ -43,7 +44,7 @@ func (v *overEval) runValue(c int) {
 // nth returns the nth unit of a frame that a call sees, -1 if there are fewer.
 func (v *overEval) nth(call *OverCall, i, from, to int, n int64) int {
 	f := &call.Frame
-	if f.Exclude == ExcludeNone && !call.IgnoreNulls {
+	if f.Exclude == plan.ExcludeNone && !call.IgnoreNulls {
 		if from >= to || n > int64(to-from) {
 			return -1
 		}
