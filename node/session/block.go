@@ -2,7 +2,6 @@ package session
 
 import (
 	"context"
-	"fmt"
 	"maps"
 	"slices"
 
@@ -41,9 +40,6 @@ func (s *session) Lease(ctx context.Context, sequence, count uint32) (n tx.Numbe
 	}, nil
 }
 
-// tries reports whether the session is in a block whose statements run at once.
-func (s *session) tries() bool { return s.status == pgwire.TxBlock && s.ahead }
-
 // try runs a statement in the block, to be sent with it.
 func (s *session) try(
 	ctx context.Context, one buffer.Statement, stmt sql.Statement, out pgwire.RowWriter,
@@ -70,20 +66,7 @@ func (s *session) try(
 	if err := s.block.Queue.Add(one, kind.Defines(stmt)); err != nil {
 		return 0, err // and the block fails
 	}
-	if err := tell(done.Notices, out); err != nil {
-		return 0, err
-	}
-	for _, r := range done.Returned {
-		if err := out.Row(r); err != nil {
-			return 0, err
-		}
-	}
-	return done.Count, nil
-}
-
-// compared reports whether the answer of a query is a part of what the block has been shown.
-func (s *session) compared(b *bound) bool {
-	return s.tries() && !b.system && s.vars.Level() == settings.Serializable
+	return done.Count, deliver(done.Notices, done.Returned, out)
 }
 
 // body is the write of a block.
@@ -93,24 +76,6 @@ func (s *session) body(ctx context.Context) (Write, error) {
 	w.Number, w.Uncounted, w.Ahead = s.number, true, ahead
 	w.Beside = tx.Beside{Messages: s.block.Queue.Messages, Locks: s.own.Steps(true)}
 	return w, err
-}
-
-// asked answers a query of a block in which answers are compared.
-func (s *session) asked(
-	ctx context.Context, p *prepared, b *bound, args []value.Datum, out pgwire.RowWriter,
-) (string, error) {
-	text, err := s.outgoing(ctx, p, b, args)
-	if err != nil {
-		return "", err
-	}
-	n, err := s.try(ctx, buffer.Statement{Text: text, Path: b.send}, b.stmt, out)
-	return fmt.Sprintf("SELECT %d", n), err
-}
-
-// holds reports whether a query with FOR UPDATE has to look at who holds its rows: outside of a
-// block only if somebody holds any.
-func (s *session) holds(q *sql.Select) bool {
-	return q.Keys != nil && q.AsOf == nil && (s.tries() || s.status == 0 && s.Locks.Any())
 }
 
 // hold answers a query with FOR UPDATE. Outside of a block it is one.

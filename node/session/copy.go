@@ -163,7 +163,8 @@ func (s *session) copyIn(ctx context.Context, texts []string, out pgwire.RowWrit
 		return s.copyInBlock(ctx, texts, bound, out)
 	}
 	if s.block.Private() {
-		_, err := s.foretold(ctx, func() error { return s.copyInBlock(ctx, texts, bound, out) }, out)
+		insert := func() error { return s.copyInBlock(ctx, texts, bound, out) }
+		_, err := s.runImplicitTxn(ctx, insert, out)
 		return err
 	}
 	q := buffer.Body{Limits: state.TxLimits()}
@@ -189,7 +190,7 @@ func (s *session) copyInBlock(
 ) (err error) {
 	for i, text := range texts {
 		one := buffer.Statement{Text: text}
-		if s.tries() {
+		if s.inOptimisticTxn() {
 			_, err = s.try(ctx, one, bound[i], out)
 		} else {
 			err = s.block.Queue.Add(one, false)

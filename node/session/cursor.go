@@ -26,10 +26,10 @@ func (s *session) Hold(ctx context.Context, p pgwire.Prepared, args []value.Datu
 	}
 	q := queryOf(b.stmt)
 	switch {
-	case s.tries() && q.Keys != nil:
+	case s.inOptimisticTxn() && q.Keys != nil:
 		_, err = s.hold(ctx, q, silent{})
-	case s.compared(b):
-		_, err = s.asked(ctx, own, b, args, silent{})
+	case s.validatesRead(b):
+		_, err = own.write(ctx, (*session).writeOptimistic, b, args, silent{})
 	}
 	if err == nil {
 		err = b.state.MayRead(s.role, q.Plan)

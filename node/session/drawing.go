@@ -52,21 +52,16 @@ func (s *session) recalled(stmt sql.Statement) []tx.Numbers {
 	return nil
 }
 
-// drawing answers a query that draws. In a block it is a part of the body, which may draw from the
-// same sequences; else nobody hears of it but those who give the numbers. One that sets a sequence
-// is sent.
-func (s *session) drawing(
+// readVolatile executes a query in modeVolatileRead. Nothing is sent to validators, except for a
+// request for more sequence values if the cache of this node runs out.
+func (s *session) readVolatile(
 	ctx context.Context, p *prepared, b *bound, args []value.Datum, out pgwire.RowWriter,
 ) (string, error) {
-	g, ok := block.Over(b.state)
-	if b.stmt.Common().Sets || s.status == pgwire.TxBlock || !ok || s.block.Private() {
-		return s.statement(ctx, p, b, args, out)
-	}
 	text, err := s.outgoing(ctx, p, b, args)
 	if err != nil {
 		return "", err
 	}
-	t, err := g.Try(s.role, 0, false, nil)
+	t, err := b.state.(Ground).Try(s.role, 0, false, nil)
 	if err != nil {
 		return "", err
 	}
@@ -76,10 +71,5 @@ func (s *session) drawing(
 		return "", err
 	}
 	s.drew(done.Drawn)
-	for _, r := range done.Returned {
-		if err := out.Row(r); err != nil {
-			return "", err
-		}
-	}
-	return fmt.Sprintf("SELECT %d", done.Count), nil
+	return fmt.Sprintf("SELECT %d", done.Count), deliver(nil, done.Returned, out)
 }

@@ -125,7 +125,7 @@ func (s *session) selected(ctx context.Context, b *bound, refused error, out pgw
 	if s.Open(ctx) {
 		defer func() { err = cmp.Or(err, s.End(ctx, err != nil)) }()
 	}
-	if _, ok := s.Sender.(bulk.Sender); !ok || !s.tries() {
+	if _, ok := s.Sender.(bulk.Sender); !ok || !s.inOptimisticTxn() {
 		return "", refused
 	}
 	state, err := s.newest(ctx)
@@ -157,7 +157,7 @@ func (s *session) selected(ctx context.Context, b *bound, refused error, out pgw
 // attach gives a table the rows of a load: in a block with what else that does.
 func (s *session) attach(ctx context.Context, l *bulk.Load, out pgwire.RowWriter) error {
 	one := buffer.Statement{Text: l.Attach()}
-	if s.tries() {
+	if s.inOptimisticTxn() {
 		if err := s.block.Bring(ctx, l.Number(), l.Drop); err != nil {
 			return err
 		}

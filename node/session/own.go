@@ -72,7 +72,7 @@ func (s *session) Notify(ctx context.Context, channel, payload string) error {
 		return err
 	}
 	m := tx.Message{Channel: channel, Payload: payload, Session: s.pid}
-	if s.tries() {
+	if s.inOptimisticTxn() {
 		return s.block.Queue.Say(m)
 	}
 	return s.beside(ctx, tx.Beside{Messages: []tx.Message{m}})

@@ -47,7 +47,7 @@ type Sessions struct {
 	Leases    draws.Room       // numbers of sequences
 	Advisory  *advisory.Locks  // nil: there are none
 	Channels  *notify.Channels // nil: nobody can listen
-	Foretell  bool             // the Sender does not know what statements did: see foretold
+	Foretell  bool             // the Sender cannot report results: see needsLocalRun
 }
 
 var _ pgwire.Backend = (*Sessions)(nil)

@@ -205,116 +205,63 @@ func (p *prepared) run(ctx context.Context, args []value.Datum, out pgwire.RowWr
 	if err != nil {
 		return "", err
 	}
-	stmt, state := b.stmt, b.state
 	if err := s.beginResult(p.raw, b, out); err != nil {
 		return "", err
 	}
 	if b.system && setting.Sets(p.raw.Text) {
 		out = &variables.Rows{RowWriter: out, Place: s.changing()}
 	}
-	switch st := stmt.(type) {
-	case *sql.Select:
-		if b.system && s.own != nil && plan.Draws(st.Plan) {
-			n, err := s.calls(ctx, &Query{st, state}, out)
-			return fmt.Sprintf("SELECT %d", n), err
-		}
-		if !b.system && s.turns(state.Catalog(), st.Plan) {
-			if err := s.next(ctx); err != nil {
-				return "", err
-			}
-			return p.run(ctx, args, out)
-		}
-		if st.Draws {
-			return s.drawing(ctx, p, b, args, out)
-		}
-		if s.holds(st) {
-			return s.hold(ctx, st, out)
-		}
-		if s.compared(b) {
-			return s.asked(ctx, p, b, args, out)
-		}
-		tag, err := s.selectRows(ctx, &Query{st, state}, out)
+	query, _ := b.stmt.(*sql.Select)
+	var write writeFunc
+	switch s.chooseMode(b, p.raw.Text) {
+	case modeUtility:
+		return s.runUtility(ctx, b, out)
+	case modeRead:
+		tag, err := s.selectRows(ctx, &Query{query, b.state}, out)
 		return tag, aboutRows(p.raw.Text, err)
-	case *sql.Copy:
-		if st.Query == nil {
-			break
+	case modeSessionCall:
+		n, err := s.calls(ctx, &Query{query, b.state}, out)
+		return fmt.Sprintf("SELECT %d", n), err
+	case modeCommitThenRead:
+		if err := s.next(ctx); err != nil {
+			return "", err
 		}
-		tag, err := s.selectRows(ctx, &Query{st.Query, state}, out)
-		return strings.Replace(tag, "SELECT", "COPY", 1), err
-	case *sql.Explain:
-		return s.explain(ctx, state, st, out)
-	case *sql.Insert:
-		if st.Kind == catalog.Stream {
-			return s.append(ctx, state, st, out)
-		}
+		return p.run(ctx, args, out)
+	case modeVolatileRead:
+		return s.readVolatile(ctx, p, b, args, out)
+	case modeLockingRead:
+		return s.hold(ctx, query, out)
+	case modeAppend:
+		return s.append(ctx, b.state, b.stmt.(*sql.Insert), out)
+	case modeDirect:
+		write = (*session).writeDirect
+	case modeOptimistic:
+		write = (*session).writeOptimistic
+	case modeImplicitTxn:
+		write = (*session).writeImplicitTxn
+	case modeBuffered:
+		write = (*session).writeBuffered
 	}
-	if !kind.Changes(stmt) {
-		return s.control(ctx, stmt, out)
-	}
-	tag, err := s.statement(ctx, p, b, args, out)
-	if err != nil {
-		return s.selected(ctx, b, err, out)
-	}
-	return tag, nil
+	return p.write(ctx, write, b, args, out)
 }
 
-// statement sends a statement that changes tables or the catalog, or buffers it in a block.
-func (s *session) statement(
-	ctx context.Context, p *prepared, b *bound, args []value.Datum, out pgwire.RowWriter,
-) (string, error) {
-	stmt := b.stmt
-	if _, ok := stmt.(*sql.SetConstraints); ok && s.status == 0 {
-		return stmt.Tag(), out.Notice(&pgwire.Error{
+// runUtility executes a statement in modeUtility.
+func (s *session) runUtility(ctx context.Context, b *bound, out pgwire.RowWriter) (string, error) {
+	switch st := b.stmt.(type) {
+	case *sql.Copy:
+		if st.Query != nil {
+			tag, err := s.selectRows(ctx, &Query{st.Query, b.state}, out)
+			return strings.Replace(tag, "SELECT", "COPY", 1), err
+		}
+	case *sql.Explain:
+		return s.explain(ctx, b.state, st, out)
+	case *sql.SetConstraints:
+		return st.Tag(), out.Notice(&pgwire.Error{
 			Severity: "WARNING", SQLState: "25P01",
 			Message: "SET CONSTRAINTS can only be used in transaction blocks",
 		})
 	}
-	if err := warnOfIntervals(b, out); err != nil {
-		return "", err
-	}
-	text, err := s.outgoing(ctx, p, b, args)
-	if err != nil {
-		return "", err
-	}
-	one := buffer.Statement{Text: text, Path: b.send, Known: s.recalled(stmt)}
-	one.Plain = buffer.PlainInsert(stmt, b.state.Catalog())
-	if s.tries() {
-		n, err := s.try(ctx, one, stmt, out)
-		return kind.Tag(stmt, n), err
-	}
-	if s.status == pgwire.TxBlock {
-		if kind.Returning(stmt) != nil {
-			return "", &pgwire.Error{
-				SQLState: "0A000", Message: "RETURNING in a transaction block is not supported",
-				Hint: "Its rows are known only at COMMIT: run it outside a transaction block.",
-			}
-		}
-		return kind.Tag(stmt, s.expected(ctx, stmt)), s.block.Queue.Add(one, kind.Defines(stmt))
-	}
-	if s.foretells(b.state.Catalog(), stmt, one) {
-		if tag, ok, err := s.told(ctx, one, stmt, out); ok {
-			return tag, err
-		}
-	}
-	if !kind.Defines(stmt) {
-		if err := s.block.Await(ctx, one); err != nil {
-			return "", err
-		}
-	}
-	done, err := s.send(ctx, writeOf(nil, []buffer.Statement{one}))
-	if err != nil {
-		return "", err
-	}
-	rows, warnings := done.returned(0, p.Columns(), out)
-	if err := tell(append(done.Notices, warnings...), out); err != nil {
-		return "", err
-	}
-	for _, r := range rows {
-		if err := out.Row(r); err != nil {
-			return "", err
-		}
-	}
-	return kind.Tag(stmt, done.Changed[0]), nil
+	return s.control(ctx, b.stmt, out)
 }
 
 // send sends what a session changes, and remembers the height of it.

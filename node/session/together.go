@@ -53,7 +53,7 @@ func (s *session) Together(ctx context.Context, calls []pgwire.Call) (
 	var said pgwire.Answer
 	ok := false
 	if held || s.Foretell || s.block.Private() {
-		ok, err = s.foretold(ctx, func() (err error) {
+		ok, err = s.runImplicitTxn(ctx, func() (err error) {
 			answers, err = s.oneByOne(ctx, calls)
 			return err
 		}, &collected{&said})

@@ -7,8 +7,6 @@ import (
 	"weir/node/pgwire"
 	"weir/node/session/block"
 	"weir/stream/batch"
-	"weir/stream/catalog"
-	"weir/stream/plan"
 	"weir/stream/value"
 )
 
@@ -43,16 +41,6 @@ func (s *session) End(ctx context.Context, failed bool) error {
 		_, err = s.commit(ctx, nobody{})
 	}
 	return Refusal(err)
-}
-
-// turns reports whether a query of a message reads streams or views, which have new rows only after
-// the block that brings them: then what its statements have done so far is committed first.
-func (s *session) turns(cat *catalog.Catalog, p plan.Node) bool {
-	return s.implicit && !s.block.Queue.Empty() &&
-		slices.ContainsFunc(plan.Inputs(p), func(id uint32) bool {
-			def := cat.ByID(id)
-			return def == nil || def.Kind != catalog.Table
-		})
 }
 
 // next commits what the statements of a message have done so far, and goes on.

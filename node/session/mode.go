@@ -1,0 +1,152 @@
+package session
+
+import (
+	"slices"
+
+	"weir/node/pgwire"
+	"weir/node/session/block"
+	"weir/node/session/buffer"
+	"weir/node/session/kind"
+	"weir/node/settings"
+	"weir/stream/catalog"
+	"weir/stream/plan"
+	"weir/stream/sql"
+)
+
+// execMode is how a session executes a statement. chooseMode selects it, and prepared.run has one
+// case for each.
+//
+// Validators execute every write themselves. Under optimistic concurrency the session also runs the
+// statement locally first, returns that result to the client, and sends a result digest with the
+// statement at commit. Validators reject the transaction (SQLSTATE 40001) if their result differs.
+// Row locks are local to this node: they make its sessions wait for each other instead of failing.
+//
+//	mode            applies to                         runs locally  digest  row locks
+//	--------------  ---------------------------------  ------------  ------  ----------------------
+//	Direct          a write outside a transaction      no (1)        no      waits, takes none
+//	Optimistic      a write, volatile query or         yes           yes (2) held until the
+//	                SERIALIZABLE query in an open                            transaction ends
+//	                transaction
+//	ImplicitTxn     a write outside a transaction      yes           yes (2) held until it commits
+//	                that needsLocalRun
+//	Buffered        a write in an explicit             no; the row   no      none
+//	                transaction without optimistic     count is an
+//	                concurrency (protocol version 1)   estimate
+//	Append          INSERT into a stream; the rows     only its      no      none
+//	                are sent now or at commit          source
+//	LockingRead     SELECT ... FOR UPDATE in an open   yes           of the  held until the
+//	                transaction, or outside one while                locked  transaction ends (3)
+//	                this node has row locks                          rows (3)
+//	VolatileRead    a query that calls nextval or      yes           no      none
+//	                random outside a transaction
+//	CommitThenRead  a query of a stream or view after  chosen again after the writes have committed
+//	                writes in an implicit transaction
+//	SessionCall     a query that calls pg_notify, an   yes           no      none
+//	                advisory lock function or the like
+//	Read            any other query                    yes           no      none
+//	Utility         BEGIN, SET, EXPLAIN, COPY TO, ...  yes           no      none
+//
+// An open transaction is an explicit one, or the implicit one around the statements of a message.
+//
+//  1. While this node has row locks, a dry run finds the rows to wait for.
+//  2. DDL has no result to digest, and a volatile query is validated only under SERIALIZABLE.
+//  3. Outside a transaction nothing is sent, and the locks are released with the statement.
+type execMode uint8
+
+const (
+	modeUtility execMode = iota
+	modeRead
+	modeSessionCall
+	modeCommitThenRead
+	modeVolatileRead
+	modeLockingRead
+	modeAppend
+	modeDirect
+	modeOptimistic
+	modeImplicitTxn
+	modeBuffered
+)
+
+// chooseMode returns the mode of a bound statement with the given text. It changes nothing.
+func (s *session) chooseMode(b *bound, text string) execMode {
+	switch st := b.stmt.(type) {
+	case *sql.Select:
+		switch {
+		case b.system && s.own != nil && plan.Draws(st.Plan):
+			return modeSessionCall
+		case !b.system && s.readsPendingWrites(b.state.Catalog(), st.Plan):
+			return modeCommitThenRead
+		case st.Draws:
+			_, local := block.Over(b.state)
+			if local && !st.Sets && s.status != pgwire.TxBlock && !s.block.Private() {
+				return modeVolatileRead
+			}
+			// Otherwise it is executed like a write: it changes data, may share sequences with the
+			// writes of its transaction, or needs validators to evaluate it.
+		case st.Keys != nil && st.AsOf == nil && (s.inOptimisticTxn() || s.status == 0 && s.Locks.Any()):
+			return modeLockingRead
+		case s.validatesRead(b):
+			return modeOptimistic
+		default:
+			return modeRead
+		}
+	case *sql.Insert:
+		if st.Kind == catalog.Stream {
+			return modeAppend
+		}
+	case *sql.SetConstraints:
+		if s.status == 0 {
+			return modeUtility // only a warning
+		}
+	default:
+		if !kind.Changes(st) {
+			return modeUtility
+		}
+	}
+	switch {
+	case s.inOptimisticTxn():
+		return modeOptimistic
+	case s.status == pgwire.TxBlock:
+		return modeBuffered
+	case s.needsLocalRun(b, text):
+		return modeImplicitTxn
+	}
+	return modeDirect
+}
+
+// inOptimisticTxn reports whether a transaction is open that uses optimistic concurrency.
+func (s *session) inOptimisticTxn() bool { return s.status == pgwire.TxBlock && s.ahead }
+
+// validatesRead reports whether validators must check the result digest of a plain query.
+func (s *session) validatesRead(b *bound) bool {
+	return s.inOptimisticTxn() && !b.system && s.vars.Level() == settings.Serializable
+}
+
+// readsPendingWrites reports whether a query in an implicit transaction with uncommitted writes
+// reads a stream or a view. Those show the effect of a write only after it has committed.
+func (s *session) readsPendingWrites(cat *catalog.Catalog, p plan.Node) bool {
+	return s.implicit && !s.block.Queue.Empty() &&
+		slices.ContainsFunc(plan.Inputs(p), func(id uint32) bool {
+			def := cat.ByID(id)
+			return def == nil || def.Kind != catalog.Table
+		})
+}
+
+// needsLocalRun reports whether a write outside a transaction depends on something that only this
+// node has (temporary relations, the row locks that SKIP LOCKED skips, cached sequence values), or
+// has a result that the Sender cannot report, as on a light node.
+func (s *session) needsLocalRun(b *bound, text string) bool {
+	cat := b.state.Catalog()
+	_, temporary := sql.Temporary(cat, b.stmt)
+	return temporary || s.block.Private() ||
+		s.Locks.Any() && skips(b.stmt, text) ||
+		s.Leases.Serves(b.stmt) ||
+		s.Foretell && resultDependsOnData(cat, b.stmt)
+}
+
+// resultDependsOnData reports whether the row count or the rows that a write returns are known only
+// by running it.
+func resultDependsOnData(cat *catalog.Catalog, stmt sql.Statement) bool {
+	_, createAs := stmt.(*sql.CreateTableAs)
+	return createAs || !kind.Defines(stmt) && buffer.PlainInsert(stmt, cat) == nil
+}

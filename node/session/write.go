@@ -1,0 +1,140 @@
+package session
+
+import (
+	"context"
+	"errors"
+
+	"weir/node/pgwire"
+	"weir/node/session/buffer"
+	"weir/node/session/kind"
+	"weir/stream/sql"
+	"weir/stream/value"
+)
+
+// writeFunc executes a statement that is sent to validators, and returns its command tag. There is
+// one for each of the modes Direct, Optimistic, ImplicitTxn and Buffered.
+type writeFunc func(
+	s *session, ctx context.Context, one buffer.Statement, stmt sql.Statement, out pgwire.RowWriter,
+) (string, error)
+
+// write renders the statement as validators will receive it, and executes it with run. If the
+// source query of the statement is too large for validators, its rows are bulk-loaded instead.
+func (p *prepared) write(
+	ctx context.Context, run writeFunc, b *bound, args []value.Datum, out pgwire.RowWriter,
+) (tag string, err error) {
+	if err := warnOfIntervals(b, out); err != nil {
+		return "", err
+	}
+	s := p.s
+	text, err := s.outgoing(ctx, p, b, args)
+	if err == nil {
+		tag, err = run(s, ctx, buffer.Statement{
+			Text: text, Path: b.send, Known: s.recalled(b.stmt),
+			Plain: buffer.PlainInsert(b.stmt, b.state.Catalog()),
+		}, b.stmt, out)
+	}
+	if err != nil {
+		return s.selected(ctx, b, err, out)
+	}
+	return tag, nil
+}
+
+// writeDirect sends a statement as a transaction of its own, and returns the validators' result.
+func (s *session) writeDirect(
+	ctx context.Context, one buffer.Statement, stmt sql.Statement, out pgwire.RowWriter,
+) (string, error) {
+	if !kind.Defines(stmt) {
+		if err := s.block.Await(ctx, one); err != nil {
+			return "", err
+		}
+	}
+	done, err := s.send(ctx, writeOf(nil, []buffer.Statement{one}))
+	if err != nil {
+		return "", err
+	}
+	rows, warnings := done.returned(0, (&prepared{stmt: stmt}).Columns(), out)
+	return kind.Tag(stmt, done.Changed[0]), deliver(append(done.Notices, warnings...), rows, out)
+}
+
+// writeOptimistic runs a statement locally in the open transaction, and queues it for COMMIT.
+func (s *session) writeOptimistic(
+	ctx context.Context, one buffer.Statement, stmt sql.Statement, out pgwire.RowWriter,
+) (string, error) {
+	n, err := s.try(ctx, one, stmt, out)
+	return kind.Tag(stmt, n), err
+}
+
+// writeImplicitTxn is writeOptimistic in a transaction of its own. The client receives the result
+// only after the commit. Without optimistic concurrency (protocol version 1) it is writeDirect.
+func (s *session) writeImplicitTxn(
+	ctx context.Context, one buffer.Statement, stmt sql.Statement, out pgwire.RowWriter,
+) (tag string, err error) {
+	var a pgwire.Answer
+	ok, err := s.runImplicitTxn(ctx, func() (err error) {
+		a = pgwire.Answer{}
+		tag, err = s.writeOptimistic(ctx, one, stmt, &collected{&a})
+		return err
+	}, &collected{&a})
+	if !ok {
+		return s.writeDirect(ctx, one, stmt, out)
+	}
+	if err != nil {
+		return "", err
+	}
+	return tag, deliver(a.Notices, a.Rows, out)
+}
+
+// writeBuffered queues a statement for COMMIT without running it, and estimates its row count.
+func (s *session) writeBuffered(
+	ctx context.Context, one buffer.Statement, stmt sql.Statement, _ pgwire.RowWriter,
+) (string, error) {
+	if kind.Returning(stmt) != nil {
+		return "", &pgwire.Error{
+			SQLState: "0A000", Message: "RETURNING in a transaction block is not supported",
+			Hint: "Its rows are known only at COMMIT: run it outside a transaction block.",
+		}
+	}
+	return kind.Tag(stmt, s.expected(ctx, stmt)), s.block.Queue.Add(one, kind.Defines(stmt))
+}
+
+// deliver sends the notices and then the rows of a statement to the client.
+func deliver(notices []*pgwire.Error, rows [][]value.Datum, out pgwire.RowWriter) error {
+	if err := tell(notices, out); err != nil {
+		return err
+	}
+	for _, r := range rows {
+		if err := out.Row(r); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// retries limits the attempts of an implicit transaction that keeps conflicting.
+const retries = 20
+
+// runImplicitTxn calls run in a new implicit transaction and commits it, and starts again after a
+// conflict (SQLSTATE 40001). ok is false if no optimistic transaction could be opened.
+func (s *session) runImplicitTxn(
+	ctx context.Context, run func() error, out pgwire.RowWriter,
+) (ok bool, err error) {
+	for range retries {
+		if !s.Open(ctx) {
+			return false, nil
+		}
+		if err = run(); err != nil {
+			_, _ = s.rollback(nobody{})
+		} else {
+			_, err = s.commit(ctx, out)
+		}
+		if e, differs := errors.AsType[*pgwire.Error](Refusal(err)); !differs || e.SQLState != "40001" {
+			return true, err
+		}
+		state, failed := s.Node.Newest(ctx, s.wrote)
+		if failed != nil {
+			return true, failed
+		}
+		s.wrote = state.Height() + 1 // at the latest that has what came between
+	}
+	return true, err
+}
