@@ -171,6 +171,12 @@ func (s *state) Query(p plan.Node, watch func(held int64) error) (*engine.Answer
 	return s.answer(p, env, watch)
 }
 
+// Executors implements session.State. The environment of a light node offers no point lookups and
+// no column batches: it has only the rows that were fetched for the query.
+func (s *state) Executors(p plan.Node) []engine.Executor {
+	return s.queries.Executors(p, engine.Env{})
+}
+
 // answer evaluates a plan over what was fetched for it.
 func (s *state) answer(
 	p plan.Node, env *engine.Env, watch func(held int64) error,

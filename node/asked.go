@@ -72,6 +72,9 @@ func (s *systemOnly) Query(p plan.Node, watch func(held int64) error) (*engine.A
 	return s.state.Query(p, watch)
 }
 
+// Find implements queries.Finder. It declines, so that Query can refuse to read the relation.
+func (s *systemOnly) Find(plan.Node) (*engine.Answer, error) { return nil, nil }
+
 // Analyze implements session.Inspector.
 func (s *systemOnly) Analyze(p plan.Node, clock func() int64, watch func(held int64) error) (
 	*engine.Answer, *engine.Drawing, error,

@@ -151,9 +151,11 @@ func TestAskedOverHTTP(t *testing.T) {
 	if len(got.Columns) != 1 || len(got.Rows) > 0 {
 		t.Errorf("pg_stat_activity shows others: %+v", got)
 	}
+	const lookup = "WITH unused AS (TABLE weir_views) SELECT * FROM t WHERE id = 1"
 	for sql, want := range map[string]string{
 		"SELECT * FROM t, weir_views":           "0A000 this statement needs a session 0",
 		"EXPLAIN ANALYZE SELECT * FROM t":       "0A000 this statement needs a session 0",
+		lookup:                                  "0A000 this statement needs a session 0",
 		"INSERT INTO t VALUES (1)":              "25006 INSERT is not a query 0",
 		"INSERT INTO t VALUES (1) RETURNING id": "25006 INSERT is not a query 0",
 		"SET timezone = 'UTC'":                  "25006 SET is not a query 0",

@@ -16,7 +16,6 @@ import (
 	"weir/stream/catalog"
 	"weir/stream/engine"
 	"weir/stream/plan"
-	"weir/stream/point"
 )
 
 // states gives sessions the committed states of the application.
@@ -123,14 +122,11 @@ func (s *state) Query(p plan.Node, watch func(held int64) error) (*engine.Answer
 
 // Find implements queries.Finder.
 func (s *state) Find(p plan.Node) (*engine.Answer, error) {
-	at, ok := point.Of(p)
-	if !ok {
-		return nil, nil
-	}
-	if err := s.Readable(p); err != nil {
+	a, err := s.Snapshot.Find(p)
+	if err != nil {
 		return nil, notKept(err)
 	}
-	return s.Snapshot.Find(at)
+	return a, nil
 }
 
 // Notices implements session.State.

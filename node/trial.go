@@ -60,6 +60,9 @@ func (t *tried) Query(p plan.Node, watch func(held int64) error) (*engine.Answer
 	return t.Txn.Answer(p, watch)
 }
 
+// Executors implements session.State.
+func (t *tried) Executors(p plan.Node) []engine.Executor { return t.Txn.Executors(p) }
+
 // MayRead implements session.State. What the block has made is its own.
 func (t *tried) MayRead(_ string, p plan.Node) error { return t.Txn.MayRead(p) }
 

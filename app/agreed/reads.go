@@ -11,7 +11,6 @@ import (
 	"weir/internal/invariant"
 	"weir/stream/engine"
 	"weir/stream/plan"
-	"weir/stream/point"
 )
 
 // Lane is where a lane stands.
@@ -34,17 +33,29 @@ func (s *Snapshot) Answer(p plan.Node, watch func(held int64) error) (a *engine.
 	return a, faultOf(a, err)
 }
 
-// Find is Answer for a query of one row; nil if Answer has to say.
-func (s *Snapshot) Find(at point.Query) (a *engine.Answer, err error) {
-	defer Recover(&err)
-	def := s.Catalog.ByID(at.Scan.Relation)
-	if def == nil || def.Version != at.Scan.Version {
+// Find answers a query by a point lookup, after checking that it is Readable. It returns nil if
+// the query needs another executor, and the caller then uses Answer.
+func (s *Snapshot) Find(p plan.Node) (a *engine.Answer, err error) {
+	q, ok := s.queries.Lookup(p)
+	if !ok {
 		return nil, nil
 	}
-	if !def.Stored() {
-		return at.Search(pieces{Snapshot: s, cached: true}, QueryRows), nil
+	defer Recover(&err)
+	if err := s.Readable(p); err != nil {
+		return nil, err
 	}
-	return at.Answer(s.queries, s.Version.Reader(units.RowsOf(def))), nil
+	def := s.Catalog.ByID(q.Scan.Relation)
+	if !def.Stored() {
+		return engine.LookupStream(q, pieces{Snapshot: s, cached: true}, QueryRows), nil
+	}
+	return s.queries.LookupStored(q, s.Version.Reader(units.RowsOf(def))), nil
+}
+
+// Executors returns the executors that Find and then Answer try for a plan.
+func (s *Snapshot) Executors(p plan.Node) []engine.Executor {
+	env := s.Env()
+	env.PointLookups = true
+	return s.queries.Executors(p, env)
 }
 
 // faultOf makes a query fail with the first scalar error of its rows.

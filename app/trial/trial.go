@@ -219,6 +219,12 @@ func (t *Trial) Answer(p plan.Node, watch func(held int64) error) (a *engine.Ans
 	return a, err
 }
 
+// Executors returns the executors that Answer tries for a plan. The environment of a transaction
+// offers no point lookups and no column batches.
+func (t *Trial) Executors(p plan.Node) []engine.Executor {
+	return t.s.Engine().Executors(p, engine.Env{})
+}
+
 // unmetered keeps reads that validators will not repeat out of the budget, until restore is called.
 func (t *Trial) unmetered() (restore func()) {
 	budget := t.s.Budget

@@ -23,6 +23,10 @@ func (s *session) explain(
 	if err != nil {
 		return "", err
 	}
+	executor := diagram.ExecutorOf(s.executors(state, st))
+	if g != nil {
+		g.Executor = executor
+	}
 	text := st.Text
 	switch {
 	case text != "" || g == nil:
@@ -39,6 +43,9 @@ func (s *session) explain(
 		for _, line := range diagram.Reads(state, st.Plan) {
 			text += line + "\n"
 		}
+		for _, line := range executor.Lines() {
+			text += line + "\n"
+		}
 	}
 	for line := range strings.Lines(text) {
 		line = strings.TrimSuffix(line, "\n")
@@ -47,6 +54,23 @@ func (s *session) explain(
 		}
 	}
 	return "EXPLAIN", nil
+}
+
+// executors returns the preferred executor of the explained statement, followed by its fallbacks.
+// It returns nil if EXPLAIN shows something other than an executable query, UPDATE or DELETE.
+func (s *session) executors(state State, st *sql.Explain) []engine.Executor {
+	if !st.Query || st.What == sql.ExplainLogical {
+		return nil
+	}
+	if st.Select != nil && !st.Analyze {
+		mode := s.chooseMode(&bound{stmt: st.Select, state: state}, "")
+		if mode == modeRead || mode == modeCommitThenRead {
+			return state.Executors(st.Select.Plan)
+		}
+	}
+	// The other modes evaluate the plan as validators do. ANALYZE needs the circuit too, since only
+	// that has operators to count.
+	return []engine.Executor{engine.Circuit}
 }
 
 // explained draws what the binder cannot print by itself; nil if there is nothing to draw.

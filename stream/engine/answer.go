@@ -23,6 +23,8 @@ type Answer struct {
 	// Errors and Fault are as in Rows.
 	Errors int64
 	Fault  *value.Error
+	// Executor is the executor that computed the answer.
+	Executor Executor
 }
 
 // AnswerOf is the answer that has these rows, each once and in their order.

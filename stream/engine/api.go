@@ -160,6 +160,8 @@ type Env struct {
 	// Pieces, if set, reads only the columns that a query needs, and lets it run by operators that
 	// keep nothing. Blocks have none: what their statements cost is agreed.
 	Pieces Pieces
+	// PointLookups tells Executors that the caller tries Engine.Lookup before Engine.Answer.
+	PointLookups bool
 	// Sweep, if set, is tried before the circuit where a query reads a part's worth of Pieces.
 	Sweep Sweep
 	// PartRows is how many rows of Pieces a step takes at least, where a query can run in several; 0:

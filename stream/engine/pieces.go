@@ -23,6 +23,8 @@ type Pieces interface {
 
 // Sweep is a faster way through Pieces for the usual queries.
 type Sweep interface {
+	// Supports reports whether Rows can evaluate a plan. Rows is called for no other.
+	Supports(p plan.Node) bool
 	// Rows gives the rows of a plan below its Sort, or those that the Sort can pick, from what was
 	// read of each relation. It says no to whatever the circuit might not answer without an error.
 	Rows(ctx *operator.Context, p plan.Node, read func(relation uint32) *sieve.Reading) (
@@ -31,15 +33,10 @@ type Sweep interface {
 	Filter(pred expr.Expr) func(*batch.Batch) []int32
 }
 
-// sweep tries Env.Sweep.
+// sweep runs the vectorized executor.
 func (env *Env) sweep(
-	ctx *operator.Context, p plan.Node, ids []uint32, in map[uint32]*input, least int,
+	ctx *operator.Context, p plan.Node, in map[uint32]*input,
 ) (*batch.Batch, bool) {
-	if env.Sweep == nil || env.Budget != nil || !slices.ContainsFunc(ids, func(id uint32) bool {
-		return in[id].parts != nil && in[id].parts.Kept >= least
-	}) {
-		return nil, false
-	}
 	return env.Sweep.Rows(ctx, p, func(id uint32) *sieve.Reading {
 		if in[id].parts == nil {
 			return sieve.Of(in[id].delta.Rows)
@@ -63,8 +60,20 @@ func (e *Engine) Decode(relation uint32, from state.Reader, lo, hi []byte) *batc
 	return rows
 }
 
-// readPieces reads a relation through Env.Pieces; nil if the query reads little of it, by an index
-// or up to a LIMIT.
+// columnar reports whether a query reads a relation in column batches through Env.Pieces. It reads
+// row by row through an index, up to a LIMIT, under an older schema version, and when profiled.
+func (env *Env) columnar(r *relation, version uint32, paths []access.Path) bool {
+	if env.Pieces == nil || env.observe != nil || columnsSince(r.def, version) != nil {
+		return false
+	}
+	if !r.def.Stored() {
+		return true
+	}
+	paths, _ = pathsOf(paths, r.def.ID)
+	return !slices.ContainsFunc(paths, func(p access.Path) bool { return p.Index != nil || p.First() })
+}
+
+// readPieces reads a relation through Env.Pieces.
 func readPieces(
 	ctx *operator.Context, p plan.Node, r *relation, paths []access.Path, spans []access.Span, env Env,
 	budget int64,
@@ -75,9 +84,6 @@ func readPieces(
 	}
 	if r.def.Stored() {
 		paths, _ = pathsOf(paths, r.def.ID)
-		if slices.ContainsFunc(paths, func(p access.Path) bool { return p.Index != nil || p.First() }) {
-			return nil, nil
-		}
 		for i := 0; i < len(paths) && to.Left >= 0; i++ {
 			env.Pieces.Stored(r.def.ID, paths[i].Lo, paths[i].Hi, to.Need, to.Take)
 		}

@@ -2,7 +2,6 @@ package engine
 
 import (
 	"bytes"
-	"cmp"
 	"errors"
 	"fmt"
 	"math"
@@ -127,12 +126,15 @@ func (e *Engine) query(p plan.Node, env Env) (*Answer, error) {
 	if env.observe != nil {
 		env.observe(prog.Circuit)
 	}
-	rows, inParts := evaluate(ctx, p, prog, in, env)
-	if inParts && ctx.Errors.Rows() != nil { // those of the other relations came with each part
+	rows, executor := e.evaluate(ctx, &candidate{plan: p, prog: prog, in: in}, &env)
+	if executor == ChunkedCircuit && ctx.Errors.Rows() != nil {
+		// Each chunk has repeated the errors of the other relations: run again in one step.
 		env.PartRows = math.MaxInt32
 		return e.query(p, env)
 	}
-	res := &Answer{Types: prog.Circuit.Types(), Visible: plan.Visible(prog.Fields)}
+	res := &Answer{
+		Types: prog.Circuit.Types(), Visible: plan.Visible(prog.Fields), Executor: executor,
+	}
 	for _, f := range prog.Fields {
 		res.Names = append(res.Names, f.Name)
 	}
@@ -146,22 +148,25 @@ func (e *Engine) query(p plan.Node, env Env) (*Answer, error) {
 	return res, res.collect(ctx, rows, prog.Sort)
 }
 
-// evaluate steps the circuit of a query through what it has read.
-func evaluate(
-	ctx *operator.Context, p plan.Node, prog *compile.Program, in map[uint32]*input, env Env,
-) (rows *batch.Batch, inParts bool) {
-	least := cmp.Or(env.PartRows, partRows)
-	if rows, ok := env.sweep(ctx, p, prog.Inputs, in, least); ok {
-		return emptyOr(rows), false
+// evaluate runs a query over the inputs that it has read, and returns the executor that did it.
+func (e *Engine) evaluate(ctx *operator.Context, q *candidate, env *Env) (*batch.Batch, Executor) {
+	ids, in := q.prog.Inputs, q.in
+	for executor := PointLookup; ; {
+		switch executor = e.chooseExecutor(q, env, executor+1); executor {
+		case Vectorized:
+			if rows, ok := env.sweep(ctx, q.plan, in); ok {
+				return emptyOr(rows), executor
+			}
+		case ChunkedCircuit:
+			large, others := largest(ids, in, env.chunkRows())
+			whole(ctx, ids, in, large)
+			return partwise(ctx, q.prog.Circuit, in, large, others, env.chunkRows()), executor
+		default:
+			whole(ctx, ids, in, 0)
+			out, _ := q.prog.Circuit.Step(ctx, func(id uint32) operator.Delta { return in[id].delta })
+			return out.Rows, executor
+		}
 	}
-	large, others := largest(prog.Inputs, in, least)
-	if large != 0 && env.Budget == nil && prog.Partwise() && !plan.Draws(p) {
-		whole(ctx, prog.Inputs, in, large)
-		return partwise(ctx, prog.Circuit, in, large, others, least), true
-	}
-	whole(ctx, prog.Inputs, in, 0)
-	out, _ := prog.Circuit.Step(ctx, func(id uint32) operator.Delta { return in[id].delta })
-	return out.Rows, false
 }
 
 // inputs reads what a query needs of each relation.
@@ -182,15 +187,13 @@ func (e *Engine) inputs(ctx *operator.Context, p plan.Node, prog *compile.Progra
 		if r == nil {
 			return nil, ErrUnknown
 		}
-		if env.Pieces != nil && env.observe == nil && columnsSince(r.def, scans[id]) == nil {
+		if env.columnar(r, scans[id], paths) {
 			read, err := readPieces(ctx, p, r, paths, spans, env, budget)
 			if err != nil {
 				return nil, err
 			}
-			if read != nil {
-				in[id], budget = &input{operator.Delta{Marks: e.queryMarks(r, env)}, read}, read.Left
-				continue
-			}
+			in[id], budget = &input{operator.Delta{Marks: e.queryMarks(r, env)}, read}, read.Left
+			continue
 		}
 		var rows *batch.Batch
 		var err error

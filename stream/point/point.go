@@ -5,12 +5,10 @@ import (
 	"strings"
 
 	"weir/stream/batch"
-	"weir/stream/engine"
 	"weir/stream/expr"
 	"weir/stream/index"
 	"weir/stream/plan"
 	"weir/stream/row"
-	"weir/stream/state"
 	"weir/stream/value"
 )
 
@@ -116,15 +114,20 @@ func (q *Query) passes(b *batch.Batch, i int) bool {
 	})
 }
 
-// Answer reads the row from the rows of a stored relation, which must have the version of the
-// scan. It is nil where a key has several rows.
-func (q Query) Answer(e *engine.Engine, rows state.Reader) *engine.Answer {
-	b := e.Decode(q.Scan.Relation, rows, q.key, index.After(q.key))
+// Schema returns the columns of the result.
+func (q Query) Schema() []plan.Field { return q.root.Schema() }
+
+// Range returns the keys lo <= key < hi to read from a stored relation.
+func (q Query) Range() (lo, hi []byte) { return q.key, index.After(q.key) }
+
+// Result filters and projects the rows that were read from Range. It returns nil if the key has
+// several rows.
+func (q Query) Result(b *batch.Batch) *batch.Batch {
 	if b.Len > 1 || b.Weights != nil {
 		return nil
 	}
 	if b.Len > 0 && !q.passes(b, 0) {
 		b = &batch.Batch{Cols: b.Cols}
 	}
-	return engine.AnswerOf(q.root.Schema(), b.Project(q.columns))
+	return b.Project(q.columns)
 }

@@ -85,10 +85,28 @@ func TestPointEqualsCircuit(t *testing.T) {
 				continue
 			}
 			want, err := m.Query(p)
-			got := q.Answer(m.Eng, m.Stored(q.Scan.Name)).Rows()
+			got := m.Eng.LookupStored(q, m.Stored(q.Scan.Name)).Rows()
 			if err != nil || fmt.Sprint(got) != fmt.Sprint(want) || !reflect.DeepEqual(got.Rows, want.Rows) {
 				t.Errorf("%s:\n got %v\nwant %v, %v", text, got, want, err)
 			}
 		}
+	}
+}
+
+// TestChoosingALookupAllocatesNothing checks that the choice of the executor adds no allocation to
+// those of recognising the plan.
+func TestChoosingALookupAllocatesNothing(t *testing.T) {
+	m := machine.New(engine.Limits{})
+	if err := m.Exec("CREATE TABLE kv (k bigint PRIMARY KEY, v text)"); err != nil {
+		t.Fatal(err)
+	}
+	p, err := m.Bind("SELECT v FROM kv WHERE k = 1")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var ok bool
+	want := testing.AllocsPerRun(100, func() { _, ok = point.Of(p) })
+	if got := testing.AllocsPerRun(100, func() { _, ok = m.Eng.Lookup(p) }); !ok || got > want {
+		t.Errorf("lookup: %v, with %v allocations, want %v", ok, got, want)
 	}
 }

@@ -5,17 +5,21 @@ import (
 
 	"weir/stream/access"
 	"weir/stream/batch"
-	"weir/stream/engine"
 	"weir/stream/sieve"
 )
 
 // searchRows is how many rows are looked through at most: a search cannot be canceled.
 const searchRows = 32 << 10
 
+// Log reads the column batches of a stream. It is the part of engine.Pieces that Search needs.
+type Log interface {
+	Logged(relation uint32, at access.Interval, need []int, visit func(sieve.Piece) bool) error
+}
+
 // Search finds the row among the pieces of a stream, which must have the version of the scan. It is
 // nil if the stream has more than most rows or cannot be read, if several rows pass, and if the
 // ranges of the pieces leave too many to look through.
-func (q Query) Search(from engine.Pieces, most int64) *engine.Answer {
+func (q Query) Search(from Log, most int64) *batch.Batch {
 	column, x := q.Scan.Columns[q.sought.column], q.sought.value.I
 	found, left, unsure := &batch.Batch{}, searchRows, false
 	all := access.Interval{From: 0, To: math.MaxInt64}
@@ -42,5 +46,5 @@ func (q Query) Search(from engine.Pieces, most int64) *engine.Answer {
 	if err != nil || unsure || most < 0 {
 		return nil
 	}
-	return engine.AnswerOf(q.root.Schema(), found)
+	return found
 }

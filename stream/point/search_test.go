@@ -1,4 +1,4 @@
-package point
+package point_test
 
 import (
 	"errors"
@@ -9,6 +9,7 @@ import (
 	"weir/stream/access"
 	"weir/stream/batch"
 	"weir/stream/engine"
+	"weir/stream/point"
 	"weir/stream/sieve"
 	"weir/stream/streamtest/machine"
 	"weir/stream/value"
@@ -59,11 +60,11 @@ func (l *log) searched(t *testing.T, text string, most int64) bool {
 	if err != nil {
 		t.Fatal(text, err)
 	}
-	q, ok := Of(p)
+	q, ok := point.Of(p)
 	if !ok {
 		t.Fatalf("%s is not of one row", text)
 	}
-	got := q.Search(pieces{l}, most)
+	got := engine.LookupStream(q, pieces{l}, most)
 	if got == nil {
 		return false
 	}
@@ -104,9 +105,9 @@ func TestSearchLeavesToTheCircuit(t *testing.T) {
 		t.Error("a piece is missing")
 	}
 	for over := range 2 {
-		l := logOf(t, 10, searchRows-10+over)
+		l := logOf(t, 10, point.SearchRows-10+over)
 		if l.searched(t, "SELECT * FROM e WHERE n = 5", 1<<20) != (over == 0) {
-			t.Errorf("%d rows to look through", searchRows+over)
+			t.Errorf("%d rows to look through", point.SearchRows+over)
 		}
 	}
 }

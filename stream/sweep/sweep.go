@@ -28,18 +28,29 @@ func giveUpIf(so bool) {
 // Sweep implements engine.Sweep.
 type Sweep struct{}
 
+// Supports implements engine.Sweep.
+func (Sweep) Supports(p plan.Node) bool {
+	p, top := splitSort(p)
+	return fits(p) && (top != nil || !rowwise(p)) && !plan.Draws(p)
+}
+
+// splitSort returns the plan below its Sort, and the Sort if its LIMIT is small enough for top-N.
+func splitSort(p plan.Node) (input plan.Node, top *plan.Sort) {
+	sort, ok := p.(*plan.Sort)
+	switch {
+	case !ok:
+		return p, nil
+	case sort.Limit > 0 && max(sort.Limit, sort.Offset) <= topRows:
+		return sort.Input, sort
+	}
+	return sort.Input, nil
+}
+
 // Rows implements engine.Sweep.
 func (Sweep) Rows(ctx *operator.Context, p plan.Node, read func(relation uint32) *sieve.Reading) (
 	rows *batch.Batch, ok bool,
 ) {
-	sort, _ := p.(*plan.Sort)
-	if sort != nil {
-		p = sort.Input
-	}
-	few := sort != nil && sort.Limit > 0 && max(sort.Limit, sort.Offset) <= topRows
-	if !fits(p) || !few && rowwise(p) || plan.Draws(p) {
-		return nil, false
-	}
+	p, top := splitSort(p)
 	held := ctx.Held
 	defer func() {
 		if r := recover(); r == (givingUp{}) {
@@ -49,8 +60,8 @@ func (Sweep) Rows(ctx *operator.Context, p plan.Node, read func(relation uint32)
 		}
 	}()
 	s := &sweep{ctx, read}
-	if few {
-		return s.top(sort).rows, true
+	if top != nil {
+		return s.top(top).rows, true
 	}
 	return s.all(p), true
 }

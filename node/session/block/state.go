@@ -28,6 +28,8 @@ type State interface {
 	// Query evaluates a plan, whose relations must all answer. watch follows it as that of engine.Env
 	// does.
 	Query(p plan.Node, watch func(held int64) error) (*engine.Answer, error)
+	// Executors returns the preferred executor for a plan, followed by its fallbacks.
+	Executors(p plan.Node) []engine.Executor
 	// Judge finds the first of some rows that their stream would reject, and says why. The block that
 	// they come into has the last word.
 	Judge(r buffer.Rows) (row int, err error)

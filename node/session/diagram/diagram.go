@@ -3,6 +3,7 @@ package diagram
 import (
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 
 	"weir/node/pgcatalog/views"
@@ -16,6 +17,8 @@ import (
 type Graph struct {
 	Nodes []Node   `json:"nodes"`
 	Info  []string `json:"info,omitempty"`
+	// Executor is set for the plan of a query. Text omits it.
+	Executor *Executor `json:"executor,omitempty"`
 }
 
 // Node is an operator. What is not known is left out.
@@ -92,7 +95,7 @@ func (g *Graph) DOT() string {
 			fmt.Fprintf(&b, "\tn%d -> n%d\n", in, n.ID)
 		}
 	}
-	for _, i := range g.Info {
+	for _, i := range slices.Concat(g.Info, g.Executor.Lines()) {
 		b.WriteString("\t// " + i + "\n")
 	}
 	b.WriteString("}\n")

@@ -26,7 +26,7 @@ func (b *Binder) explain(s *ast.ExplainStmt) (statement.Statement, error) {
 	if b.Raw.Clauses.ExplainView {
 		return b.explainView(s, out)
 	}
-	n, err := b.explained(s, out.Analyze)
+	n, err := b.explained(s, out)
 	if err != nil || n == nil { // IF NOT EXISTS of a view that exists
 		return out, err
 	}
@@ -47,13 +47,15 @@ func (b *Binder) explain(s *ast.ExplainStmt) (statement.Statement, error) {
 	return out, nil
 }
 
-// explained binds the statement and returns its plan.
-func (b *Binder) explained(s *ast.ExplainStmt, analyze bool) (plan.Node, error) {
+// explained binds the statement and returns its plan. For a SELECT it sets out.Select.
+func (b *Binder) explained(s *ast.ExplainStmt, out *statement.Explain) (plan.Node, error) {
+	analyze := out.Analyze
 	switch q := s.Query.(type) {
 	case *ast.SelectStmt:
 		b.Top = q.WithClause
 		st, err := b.SelectStatement(q)
 		if st, ok := st.(*statement.Select); ok && err == nil && (!analyze || b.Parts == nil) {
+			out.Select = st
 			return st.Plan, nil
 		} else if err != nil {
 			return nil, err

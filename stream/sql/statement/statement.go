@@ -244,6 +244,7 @@ type Explain struct {
 	Plan    plan.Node // as rewritten, which is what runs
 	View    uint32    // ExplainRunning: the view
 	Query   bool      // Plan is that of a query
+	Select  *Select   // the statement, if it is a SELECT
 	Analyze bool      // run the query and count
 	// Text is what a plan in text form prints, lines separated by \n; "" for what only who runs
 	// plans can draw.

@@ -214,6 +214,9 @@ func (m *Machine) Bind(query string) (plan.Node, error) {
 // Query evaluates a plan once over what there is; streams need KeepHistory.
 func (m *Machine) Query(p plan.Node) (*engine.Rows, error) { return m.Eng.Query(p, m.env()) }
 
+// Executors returns the executors that Answer tries for a plan.
+func (m *Machine) Executors(p plan.Node) []engine.Executor { return m.Eng.Executors(p, m.env()) }
+
 // Answer is Query in columns, followed by watch.
 func (m *Machine) Answer(p plan.Node, watch func(int64) error) (*engine.Answer, error) {
 	env := m.env()

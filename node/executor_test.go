@@ -1,0 +1,129 @@
+package node_test
+
+import (
+	"context"
+	"encoding/json"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/jackc/pgx/v5"
+
+	"weir/node"
+	"weir/node/session"
+	"weir/node/session/diagram"
+	"weir/node/subscribe"
+)
+
+// startWithSessions runs the node, and returns sessions that read its states directly.
+func (n *network) startWithSessions(t *testing.T) *session.Sessions {
+	t.Helper()
+	states, ended := make(chan session.Node, 1), make(chan struct{})
+	go func() {
+		defer close(ended)
+		err := node.Run(t.Context(), node.Options{
+			Home: n.home, Name: "node0", Gateway: n.key, PG: n.pg,
+		}.WithChanges(func(_ subscribe.Source, s session.Node) { states <- s }))
+		if err != nil {
+			t.Error(err)
+		}
+	}()
+	t.Cleanup(func() { <-ended })
+	select {
+	case s := <-states:
+		return &session.Sessions{Node: s}
+	case <-ended:
+		t.Fatal("the node has ended")
+		return nil
+	}
+}
+
+func explainLines(t *testing.T, c *pgx.Conn, text string) []string {
+	t.Helper()
+	rows, err := c.Query(t.Context(), "EXPLAIN "+text)
+	if err != nil {
+		t.Fatal(text, err)
+	}
+	lines, err := pgx.CollectRows(rows, pgx.RowTo[string])
+	if err != nil {
+		t.Fatal(text, err)
+	}
+	return lines
+}
+
+// explainedExecutors returns the executor and the fallbacks that EXPLAIN names for a statement,
+// and checks that the text and JSON formats agree.
+func explainedExecutors(t *testing.T, c *pgx.Conn, text string) []string {
+	t.Helper()
+	var g diagram.Graph
+	raw := strings.Join(explainLines(t, c, "(FORMAT JSON) "+text), "\n")
+	if err := json.Unmarshal([]byte(raw), &g); err != nil || g.Executor == nil {
+		t.Fatalf("%s: %v, no executor in %s", text, err, raw)
+	}
+	lines, want := explainLines(t, c, text), g.Executor.Lines()
+	if !slices.Equal(lines[len(lines)-len(want):], want) {
+		t.Errorf("%s: the text %q does not end with %q", text, lines, want)
+	}
+	return append([]string{g.Executor.Name}, g.Executor.Fallbacks...)
+}
+
+// TestExplainNamesTheExecutor compares EXPLAIN with the executor that computes the answer.
+func TestExplainNamesTheExecutor(t *testing.T) {
+	n := makeNetwork(t, func(*parameters) {})
+	sessions := n.startWithSessions(t)
+	c := n.reach(t)
+	defer c.Close(context.Background())
+	run(t, c, "CREATE TABLE", "CREATE TABLE t (id bigint PRIMARY KEY, k bigint, f float8)")
+	run(t, c, "CREATE INDEX", "CREATE INDEX ON t (k)")
+	run(t, c, "CREATE STREAM", "CREATE STREAM s (id bigint, k bigint)")
+	run(t, c, "INSERT 0 5000", "INSERT INTO t SELECT g, g % 10, g FROM generate_series(1, 5000) g")
+	run(t, c, "INSERT 0 5000", "INSERT INTO s SELECT g, g % 10 FROM generate_series(1, 5000) g")
+	const aggregate = "vectorized, chunked circuit, circuit"
+	for _, q := range []struct{ text, explained, ran string }{
+		{"SELECT k FROM t WHERE id = 7", "point lookup", "point lookup"},
+		{"SELECT k, count(*) FROM t GROUP BY k", aggregate, "vectorized"},
+		{"SELECT id FROM t ORDER BY f DESC LIMIT 3", "vectorized, circuit", "vectorized"},
+		{"SELECT max_by(k, id) FROM s", "chunked circuit, circuit", "chunked circuit"},
+		{"SELECT id + 1 FROM t", "circuit", "circuit"},
+		{"SELECT count(*) FROM t WHERE k = 3", "circuit", "circuit"}, // read through the index
+		{"SELECT sum(id + k) FROM s", aggregate, "vectorized"},       // which caches the stream
+		{"SELECT k FROM s WHERE id = 7", "point lookup, circuit", "point lookup"},
+		// Fallbacks: several rows match, and the scan keeps too few rows.
+		{"SELECT id FROM s WHERE k = 7", "point lookup, circuit", "circuit"},
+		{"SELECT count(*) FROM t WHERE id < 100", aggregate, "circuit"},
+	} {
+		if got := strings.Join(explainedExecutors(t, c, q.text), ", "); got != q.explained {
+			t.Errorf("%s: EXPLAIN names %q, want %q", q.text, got, q.explained)
+		}
+		query, err := sessions.Ask(t.Context(), q.text)
+		if err != nil {
+			t.Fatal(q.text, err)
+		}
+		a, _, err := sessions.Answer(t.Context(), query)
+		if err != nil {
+			t.Fatal(q.text, err)
+		}
+		if a.Free(); a.Executor.String() != q.ran {
+			t.Errorf("%s: ran on %q, want %q", q.text, a.Executor, q.ran)
+		}
+	}
+	const lookup = "SELECT k FROM t WHERE id = 7"
+	if lines := explainLines(t, c, "ANALYZE "+lookup); !slices.Contains(lines, "Executor: circuit") {
+		t.Errorf("EXPLAIN ANALYZE: %q", lines)
+	}
+	for _, q := range []struct{ before, text, want string }{
+		{"BEGIN", lookup, "point lookup"},
+		{"BEGIN", lookup + " FOR UPDATE", "circuit"},
+		{"BEGIN", "DELETE FROM t WHERE id = 7", "circuit"},
+		{"BEGIN; DELETE FROM t WHERE id = 1", lookup, "circuit"},
+		{"BEGIN ISOLATION LEVEL SERIALIZABLE", lookup, "circuit"},
+	} {
+		if _, err := c.Exec(t.Context(), q.before); err != nil {
+			t.Fatal(q.before, err)
+		}
+		if got := explainedExecutors(t, c, q.text); !slices.Equal(got, []string{q.want}) {
+			t.Errorf("%s; %s: EXPLAIN names %q, want %q", q.before, q.text, got, q.want)
+		}
+		run(t, c, "ROLLBACK", "ROLLBACK")
+	}
+}
