@@ -50,14 +50,17 @@ func after(text string) func(*testing.T, *session) {
 	return func(t *testing.T, s *session) { ask(t, s, text) }
 }
 
+// modeCase is a state of a session, and the mode that each statement must have in it.
+type modeCase struct {
+	name  string
+	setup func(*testing.T, *session)
+	want  map[string]execMode
+}
+
 func TestChooseMode(t *testing.T) {
 	l := &light{}
 	l.grow(t, "CREATE STREAM s (n int)")
-	for _, c := range []struct {
-		name  string
-		setup func(*testing.T, *session)
-		want  map[string]execMode
-	}{
+	for _, c := range []modeCase{
 		{"idle", func(*testing.T, *session) {}, map[string]execMode{
 			sqlQuery: modeRead, sqlForUpdate: modeRead, sqlSystem: modeRead,
 			sqlVolatile: modeVolatileRead,
