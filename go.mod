@@ -10,7 +10,7 @@ require (
 	github.com/cockroachdb/pebble v1.1.5
 	github.com/cometbft/cometbft v0.40.0
 	github.com/cometbft/cometbft-db v0.14.1
-	github.com/cosmos/cosmos-db v1.1.3
+	github.com/cosmos/cosmos-db v1.1.3 // the interface to storage engines, and two of them
 	github.com/cosmos/iavl v1.2.8
 	github.com/cosmos/ics23/go v0.11.0
 	github.com/creack/pty v1.1.24 // virtual serial ports
@@ -29,6 +29,7 @@ require (
 	github.com/simonvetter/modbus v1.6.4 // Modbus RTU and TCP
 	github.com/spf13/cobra v1.10.2
 	github.com/spf13/pflag v1.0.10
+	github.com/syndtr/goleveldb v1.0.1-0.20210819022825-2ae1ddf74ef7 // options for cosmos-db's goleveldb, in the version that cosmos-db pins
 	github.com/twmb/franz-go v1.22.4 // Kafka, with transactions
 	github.com/twmb/franz-go/pkg/kadm v1.20.1 // identities of Kafka clusters and topics
 	go.bug.st/serial v1.8.0 // serial ports
@@ -191,7 +192,6 @@ require (
 	github.com/spf13/cast v1.10.0 // indirect
 	github.com/stretchr/testify v1.11.1 // indirect
 	github.com/supranational/blst v0.3.16 // indirect
-	github.com/syndtr/goleveldb v1.0.1-0.20210819022825-2ae1ddf74ef7 // indirect
 	github.com/wlynxg/anet v0.0.5 // indirect
 	github.com/xdg-go/scram v1.4.1 // the server side of SCRAM with channel binding, which pgx does not have
 	github.com/xdg-go/stringprep v1.0.5 // indirect

@@ -13,14 +13,14 @@ import (
 	disk "weir/ledger/store"
 )
 
-// store makes a store of the ledger's kind usable for CometBFT. SetSync, DeleteSync and WriteSync
-// go through to synced writes: one store is one sequential log. A store that has failed, or found
-// damage, answers nothing any more, so that CometBFT stops.
+// store adapts a ledger/store Store, and so any cosmos-db backend, to CometBFT's own database
+// interface. SetSync, DeleteSync and WriteSync are synced writes. Once the store has failed or has
+// detected corruption, every call returns an error, so that CometBFT stops.
 //
 // CometBFT closes its stores when a node stops and does not wait for the routines that serve its
 // peers, which may read once more. A closed store has nothing for them: pebble would panic.
 type store struct {
-	kv   *disk.Pebble
+	kv   *disk.Store
 	life *life
 }
 
@@ -48,16 +48,16 @@ const (
 
 var _ cmtdb.DB = store{}
 
-// openStore is CometBFT's database provider; it is called once per store name.
-func openStore(c *cfg.DBContext) (cmtdb.DB, error) { return openStoreOn(nil, c) }
+// openStore opens one of CometBFT's stores with the backend that its data directory already uses.
+func openStore(c *cfg.DBContext) (cmtdb.DB, error) { return openStoreOn(disk.Detected, nil, c) }
 
-// openStoreOn opens a store on a file system, nil for that of the machine.
-func openStoreOn(fs disk.FS, c *cfg.DBContext) (cmtdb.DB, error) {
+// openStoreOn opens a store with a backend on a file system, nil for the operating system's.
+func openStoreOn(backend disk.Backend, fs disk.FS, c *cfg.DBContext) (cmtdb.DB, error) {
 	o := disk.Options{CacheSize: storeCache, MemTableSize: storeMemTable, FS: fs}
 	if c.ID == "blockstore" {
 		o.MemTableSize = blocksMemTable
 	}
-	kv, err := disk.OpenPebbleWith(c.ID, c.Config.DBDir(), o)
+	kv, err := disk.Open(backend, c.ID, c.Config.DBDir(), o)
 	if err != nil {
 		return nil, fmt.Errorf("consensus: %w", err)
 	}
@@ -108,21 +108,13 @@ func (s store) Has(key []byte) (bool, error) {
 	return b != nil, err
 }
 
-// iterator is an iterator of a store, with its domain.
-type iterator struct {
-	*disk.Iterator
-	start, end []byte
-}
-
-func (i iterator) Domain() (start, end []byte) { return i.start, i.end }
-
 func (s store) iterate(start, end []byte, back bool) (cmtdb.Iterator, error) {
 	if start != nil && len(start) == 0 || end != nil && len(end) == 0 {
 		return nil, errKey
 	}
-	i := iterator{nil, start, end}
+	var i *disk.Iterator
 	err := s.use(func() (err error) {
-		i.Iterator, err = s.kv.Iterate(start, end, back)
+		i, err = s.kv.Iterate(start, end, back)
 		return err
 	})
 	if err != nil {

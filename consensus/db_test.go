@@ -12,13 +12,15 @@ import (
 	cmtdb "github.com/cometbft/cometbft-db"
 	cfg "github.com/cometbft/cometbft/config"
 	"pgregory.net/rapid"
+
+	disk "weir/ledger/store"
 )
 
 func openTestStore(t testing.TB, fs vfs.FS, dir string) store {
 	t.Helper()
 	c := cfg.DefaultConfig()
 	c.SetRoot(dir)
-	db, err := openStoreOn(fs, &cfg.DBContext{ID: "test", Config: c})
+	db, err := openStoreOn(disk.BackendPebble, fs, &cfg.DBContext{ID: "test", Config: c})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -95,11 +97,17 @@ func TestSyncedWritesSync(t *testing.T) {
 // TestStoreLikeMemDB runs random operations against the store and CometBFT's memory database,
 // which must agree on every read, iterator and error.
 func TestStoreLikeMemDB(t *testing.T) {
+	for _, b := range []disk.Backend{disk.BackendPebble, disk.BackendGoLevelDB, disk.BackendMemory} {
+		t.Run(string(b), func(t *testing.T) { storeLikeMemDB(t, b) })
+	}
+}
+
+func storeLikeMemDB(t *testing.T, backend disk.Backend) {
 	dir := memoryDir(t)
 	c := cfg.DefaultConfig()
 	c.SetRoot(dir)
 	open := func() cmtdb.DB {
-		db, err := openStore(&cfg.DBContext{ID: "test", Config: c})
+		db, err := openStoreOn(backend, nil, &cfg.DBContext{ID: "test", Config: c})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -108,6 +116,7 @@ func TestStoreLikeMemDB(t *testing.T) {
 	db := open()
 	rapid.Check(t, func(t *rapid.T) {
 		m := &twins{store: db, twin: cmtdb.NewMemDB(), open: open}
+		m.durable = backend != disk.BackendMemory
 		defer func() { db = m.store }()
 		m.clear(t)
 		t.Repeat(map[string]func(*rapid.T){
@@ -129,6 +138,7 @@ func TestStoreLikeMemDB(t *testing.T) {
 type twins struct {
 	store, twin cmtdb.DB
 	open        func() cmtdb.DB
+	durable     bool // the store survives being reopened
 }
 
 // key draws short keys, empty and nil ones too.
@@ -237,7 +247,7 @@ func (m *twins) iterate(t *rapid.T) {
 
 // compact must change nothing; its bounds may be open.
 func (m *twins) compact(t *rapid.T) {
-	if rapid.IntRange(0, 4).Draw(t, "seldom") > 0 {
+	if rapid.IntRange(0, 4).Draw(t, "seldom") > 0 || !m.durable {
 		return
 	}
 	start, end := key(t, "start"), key(t, "end")
@@ -267,7 +277,7 @@ func (m *twins) clear(t *rapid.T) {
 }
 
 func (m *twins) reopen(t *rapid.T) {
-	if rapid.IntRange(0, 19).Draw(t, "seldom") > 0 {
+	if rapid.IntRange(0, 19).Draw(t, "seldom") > 0 || !m.durable {
 		return
 	}
 	if err := m.store.Close(); err != nil {

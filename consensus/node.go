@@ -48,6 +48,9 @@ type Config struct {
 	// Peers, if set, returns addresses of nodes to connect to beside those of config.toml.
 	Peers func() []string
 
+	// Backend is the storage backend of all stores. Empty means the one that the home already uses.
+	Backend disk.Backend
+
 	// RPC says how much of CometBFT's RPC is served.
 	RPC rpc.Access
 
@@ -134,7 +137,7 @@ func Start(ctx context.Context, c Config) (_ *Node, err error) {
 	if err := n.book.Attach(n.node); err != nil {
 		return nil, err
 	}
-	db, err := openStoreOn(c.fs, &cfg.DBContext{ID: trustStore, Config: conf})
+	db, err := openStoreOn(c.Backend, c.fs, &cfg.DBContext{ID: trustStore, Config: conf})
 	if err != nil {
 		return nil, err
 	}
@@ -245,7 +248,7 @@ func (n *Node) restrictRPC(access rpc.Access) error {
 // provider opens stores and keeps a reader of the state store for LightBlock.
 func (n *Node) provider(conf *Config) cfg.DBProvider {
 	return func(c *cfg.DBContext) (cmtdb.DB, error) {
-		db, err := openStoreOn(conf.fs, c)
+		db, err := openStoreOn(conf.Backend, conf.fs, c)
 		if err == nil {
 			n.opened = append(n.opened, db)
 		}

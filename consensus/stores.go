@@ -13,6 +13,7 @@ import (
 
 	"weir/consensus/history"
 	"weir/consensus/settings"
+	disk "weir/ledger/store"
 )
 
 // Stores are CometBFT's blocks and state of a node that does not run.
@@ -32,6 +33,11 @@ func OpenStores(home string) (_ *Stores, err error) {
 	if err != nil {
 		return nil, err
 	}
+	backend := disk.Detected
+	if found, err := disk.Detect(conf.DBDir(), disk.Detected); err == nil && found == "" {
+		// The node has never run. Creating stores here would pre-empt the backend in weir.toml.
+		backend = disk.BackendMemory
+	}
 	s := &Stores{dbs: map[string]cmtdb.DB{}}
 	defer func() {
 		if err != nil {
@@ -40,7 +46,7 @@ func OpenStores(home string) (_ *Stores, err error) {
 	}()
 	defer caught(&err)
 	for _, name := range storeNames {
-		db, err := openStore(&cfg.DBContext{ID: name, Config: conf})
+		db, err := openStoreOn(backend, nil, &cfg.DBContext{ID: name, Config: conf})
 		if err != nil {
 			return nil, err
 		}

@@ -37,7 +37,7 @@ type backend struct {
 	sub      *submit.Submitter
 	count    *counts
 	home     string
-	kv       *store.Pebble
+	kv       *store.Store
 	moniker  string
 	pg       int // port of the PostgreSQL wire, 0: none
 }

@@ -49,6 +49,7 @@ type Options struct {
 	Limits  config.PG          // of the PostgreSQL wire
 	Queries config.Queries     // memory of queries; the zero value is the default
 	Ledger  config.Ledger      // what is kept of the past
+	Backend store.Backend      // of all stores; empty: the one that the home uses, or Pebble
 	Log     *slog.Logger
 	// Fault, if set, runs at the start of each transaction of a block. Tests make a faulty release
 	// with it.
@@ -68,9 +69,9 @@ func Run(ctx context.Context, o Options) (err error) {
 	if err != nil {
 		return err
 	}
-	kv, err := store.OpenPebble(home.StoreName, home.Data(o.Home))
+	kv, err := o.openStore()
 	if err != nil {
-		return home.Running(o.Home, fmt.Errorf("opening the ledger's store: %w", err))
+		return err
 	}
 	open, closing := context.WithCancel(ctx) // ends before the store, also when the node fails
 	defer func() { closing(); err = errors.Join(err, kv.Close()) }()
@@ -100,7 +101,7 @@ func Run(ctx context.Context, o Options) (err error) {
 		seen = o.view(a)
 	}
 	chain, err := consensus.Start(ctx, consensus.Config{
-		Home: o.Home, App: seen, Logger: o.Log,
+		Home: o.Home, App: seen, Logger: o.Log, Backend: kv.Backend(),
 		Chunks: fetchedParts(o.Home, o.Log), Peers: around.addresses, Trusted: trusted,
 		Metrics: count.Registry(), Executed: count.Executed, Stall: monitor, RPC: rpcAccess(o.Access),
 	})
@@ -131,6 +132,18 @@ func Run(ctx context.Context, o Options) (err error) {
 	}
 	defer n.closeSessions()
 	return n.serve(ctx, cancel)
+}
+
+// openStore opens the ledger's store, unless any store of the home has another backend.
+func (o *Options) openStore() (*store.Store, error) {
+	if err := home.CheckBackend(o.Home, o.Backend); err != nil {
+		return nil, err
+	}
+	kv, err := store.Open(o.Backend, home.StoreName, home.Data(o.Home), store.Options{})
+	if err != nil {
+		return nil, home.Running(o.Home, fmt.Errorf("opening the ledger's store: %w", err))
+	}
+	return kv, nil
 }
 
 // monitor returns one that the application tells of each transaction.
@@ -225,7 +238,7 @@ func (r *retention) low(needed int64) int64 {
 type assembly struct {
 	opts  Options
 	gen   *home.Genesis
-	kv    *store.Pebble
+	kv    *store.Store
 	app   *app.App
 	hub   *submit.Hub
 	chain *consensus.Node

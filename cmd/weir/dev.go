@@ -19,6 +19,7 @@ import (
 // devFlags are the flags of weir dev.
 type devFlags struct {
 	fresh    bool
+	memory   bool
 	pg, http string
 	protocol uint32
 }
@@ -29,13 +30,15 @@ func (sh *shell) devCommand() *cobra.Command {
 		Use:   "dev",
 		Short: "Run a network of one validator for development",
 		Long: "Runs a one-validator network in this terminal until Ctrl-C. Its data stay in the home\n" +
-			"for the next time. User weir, database weir, without a password, on loopback.",
-		Example: "  weir dev\n  weir dev --home /tmp/try --fresh --pg 127.0.0.1:5433",
+			"for the next time. User weir, database weir, without a password, on loopback.\n" +
+			"With --memory the network is new each time, and nothing is kept when it stops.",
+		Example: "  weir dev\n  weir dev --memory\n  weir dev --home /tmp/try --fresh --pg 127.0.0.1:5433",
 		Args:    cobra.NoArgs,
 		RunE:    func(cmd *cobra.Command, _ []string) error { return sh.dev(cmd, f) },
 	}
 	d := testnet.DefaultPorts()
 	cmd.Flags().BoolVar(&f.fresh, "fresh", false, "delete the network in the home and start a new one")
+	cmd.Flags().BoolVar(&f.memory, "memory", false, "keep all data in memory, with a temporary home")
 	cmd.Flags().StringVar(&f.pg, "pg", loopback(d.PG), "address for PostgreSQL clients")
 	cmd.Flags().StringVar(&f.http, "http", loopback(d.HTTP), "address of the HTTP API")
 	protocolFlag(cmd, &f.protocol)
@@ -46,6 +49,9 @@ func (sh *shell) dev(cmd *cobra.Command, f devFlags) error {
 	if err := checkProtocol(f.protocol); err != nil {
 		return err
 	}
+	if f.memory {
+		return sh.devInMemory(cmd, f)
+	}
 	base, err := sh.homeDir()
 	if err != nil {
 		return err
@@ -55,6 +61,29 @@ func (sh *shell) dev(cmd *cobra.Command, f devFlags) error {
 		if err := discardNetwork(home); err != nil {
 			return err
 		}
+	}
+	return sh.runDev(cmd, f, home)
+}
+
+// devInMemory runs a new network whose stores are in memory. Its keys, its configuration and the
+// consensus log are files, so it has a temporary home, which is removed when the node stops.
+func (sh *shell) devInMemory(cmd *cobra.Command, f devFlags) (err error) {
+	if f.fresh {
+		return usagef("--memory always starts a new network and leaves the home alone: omit --fresh")
+	}
+	base, err := os.MkdirTemp("", "weir-memory-")
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, os.RemoveAll(base)) }()
+	return sh.runDev(cmd, f, filepath.Join(base, "dev"))
+}
+
+// runDev runs the network in home, and creates it first if necessary.
+func (sh *shell) runDev(cmd *cobra.Command, f devFlags, home string) error {
+	run, data := sh.parts.run, "the data stay in "+home
+	if f.memory {
+		run, data = runNodeInMemory, "the data are in memory and will be lost"
 	}
 	pg, err := f.asked(cmd, "pg", f.pg)
 	if err != nil {
@@ -73,7 +102,7 @@ func (sh *shell) dev(cmd *cobra.Command, f devFlags) error {
 	fmt.Fprintf(sh.err, "connect:  psql -h 127.0.0.1 -p %d -U weir weir\n"+
 		"or:       weir sql --home %s --node http://127.0.0.1:%d -c \"SELECT 1\"\n"+
 		"look:     http://127.0.0.1:%d\n"+
-		"stop:     Ctrl-C; the data stay in %s\n", ports.PG, home, ports.HTTP, ports.HTTP, home)
+		"stop:     Ctrl-C; %s\n", ports.PG, home, ports.HTTP, ports.HTTP, data)
 	ctx, cancel := context.WithCancelCause(cmd.Context())
 	defer cancel(nil)
 	go func() {
@@ -83,7 +112,7 @@ func (sh *shell) dev(cmd *cobra.Command, f devFlags) error {
 			cancel(err)
 		}
 	}()
-	if err := maintenance.Explain(home, sh.parts.run(ctx, home)); err != nil {
+	if err := maintenance.Explain(home, run(ctx, home)); err != nil {
 		return err
 	}
 	if cmd.Context().Err() == nil {

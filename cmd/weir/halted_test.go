@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"weir/internal/cli"
+	"weir/node"
 	"weir/node/maintenance"
 	"weir/testnet"
 )
@@ -28,11 +29,12 @@ func startAsNode() int {
 	if trigger := os.Getenv(faultEnv); trigger != "" {
 		debug.SetMaxStack(16 << 20)
 		parts.run = func(ctx context.Context, home string) error {
-			return runNodeWith(ctx, home, func(raw []byte) {
+			fault := func(raw []byte) {
 				if bytes.Contains(raw, []byte(trigger)) {
 					os.Exit(overflow(0))
 				}
-			})
+			}
+			return runNodeWith(ctx, home, func(o *node.Options) { o.Fault = fault })
 		}
 	}
 	return run(cli.Context(), os.Args[1:], os.Stdin, os.Stdout, os.Stderr, parts)

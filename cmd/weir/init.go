@@ -27,6 +27,7 @@ func (sh *shell) initCommand() *cobra.Command {
 	var chainID, host string
 	var unlessThere bool
 	var protocol uint32
+	var storage config.Storage
 	cmd := &cobra.Command{
 		Use:   "init",
 		Short: "Make the home of a new network's first validator",
@@ -45,6 +46,9 @@ func (sh *shell) initCommand() *cobra.Command {
 			if err := checkProtocol(protocol); err != nil {
 				return err
 			}
+			if storage.Check() != nil {
+				return usagef("--storage is %q, but must be pebble or goleveldb", storage.Backend)
+			}
 			if unlessThere {
 				there, err := sh.keepHome(home, chainID)
 				if there && err == nil && host != "" {
@@ -61,10 +65,8 @@ func (sh *shell) initCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if host != "" {
-				if err := encrypt(home, host); err != nil {
-					return err
-				}
+			if err := configure(home, host, storage); err != nil {
+				return err
 			}
 			sh.warnOfDraft(protocol)
 			res := initResult{home, chainID, net.Genesis()}
@@ -80,6 +82,8 @@ func (sh *shell) initCommand() *cobra.Command {
 	cmd.Flags().BoolVar(&unlessThere, "if-not-exists", false, "leave a home that is there as it is")
 	cmd.Flags().StringVar(&host, "tls", "",
 		"make a certificate for this name of the machine, and for localhost")
+	cmd.Flags().StringVar(&storage.Backend, "storage", config.BackendPebble,
+		"storage backend: pebble or goleveldb")
 	return cmd
 }
 
@@ -96,16 +100,20 @@ func certify(home, host string) error {
 	return err
 }
 
-// encrypt makes the node of a new home serve by a certificate of its own.
-func encrypt(home, host string) error {
-	if err := certify(home, host); err != nil {
-		return err
-	}
+// configure sets the storage backend of a new home and, if host is not empty, enables TLS with a
+// new certificate for it.
+func configure(home, host string, storage config.Storage) error {
 	c, err := config.Load(home)
 	if err != nil {
 		return err
 	}
-	c.TLS = &config.TLS{Cert: certificate.CertFile, Key: certificate.KeyFile}
+	c.Storage = storage
+	if host != "" {
+		if err := certify(home, host); err != nil {
+			return err
+		}
+		c.TLS = &config.TLS{Cert: certificate.CertFile, Key: certificate.KeyFile}
+	}
 	return c.Write(home)
 }
 

@@ -7,6 +7,7 @@ import (
 	"os"
 
 	"weir/client"
+	"weir/ledger/store"
 	"weir/node"
 	"weir/node/config"
 	"weir/testnet"
@@ -15,8 +16,13 @@ import (
 // runNode runs the node of a home as its weir.toml says.
 func runNode(ctx context.Context, home string) error { return runNodeWith(ctx, home, nil) }
 
-// runNodeWith also takes a fault, which only tests have: see node.Options.
-func runNodeWith(ctx context.Context, home string, fault func(raw []byte)) error {
+// runNodeInMemory is runNode with all stores in memory.
+func runNodeInMemory(ctx context.Context, home string) error {
+	return runNodeWith(ctx, home, func(o *node.Options) { o.Backend = store.BackendMemory })
+}
+
+// runNodeWith lets adjust, if it is not nil, override options that weir.toml has set.
+func runNodeWith(ctx context.Context, home string, adjust func(*node.Options)) error {
 	c, err := config.Load(home)
 	if err != nil {
 		return err
@@ -46,10 +52,14 @@ func runNodeWith(ctx context.Context, home string, fault func(raw []byte)) error
 	if c.TLS != nil {
 		tls = *c.TLS
 	}
-	return node.Run(ctx, node.Options{
+	o := node.Options{
 		Home: home, Name: c.Name, Gateway: key.Private,
 		PG: c.Listen.PG, HTTP: c.Listen.HTTP, Metrics: c.Listen.Metrics, Limits: c.PG,
-		Queries: c.Queries, Ledger: c.Ledger,
-		TLS: tls, Access: c.Access, Names: c.Listen.Names, Peers: c.Peers, Log: log, Fault: fault,
-	})
+		Queries: c.Queries, Ledger: c.Ledger, Backend: store.Backend(c.Storage.Backend),
+		TLS: tls, Access: c.Access, Names: c.Listen.Names, Peers: c.Peers, Log: log,
+	}
+	if adjust != nil {
+		adjust(&o)
+	}
+	return node.Run(ctx, o)
 }

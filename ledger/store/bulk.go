@@ -12,7 +12,7 @@ import (
 	"github.com/cockroachdb/pebble/vfs"
 )
 
-// Bulk is a large set of entries that becomes part of a store at once. A store on disk writes
+// Bulk is a large set of entries that becomes part of a store at once. Pebble writes
 // its bytes once, as tables, and not to a log before. It is one goroutine's.
 type Bulk interface {
 	// Set adds an entry. Keys with the same first byte ascend strictly; that byte names the
@@ -28,17 +28,19 @@ type Bulk interface {
 // errBulkOrder is a mistake of the caller.
 var errBulkOrder = errors.New("store: keys of a bulk do not ascend")
 
-// memoryBulk is a batch that is checked like tables.
-type memoryBulk struct {
-	m     *Memory
+// batchBulk is a Bulk for a store that cannot ingest tables: one synced batch, built in memory.
+type batchBulk struct {
+	kv    KV
 	batch Batch
 	last  map[byte][]byte
 }
 
-// Bulk implements KV.
-func (m *Memory) Bulk() Bulk { return &memoryBulk{m: m, last: map[byte][]byte{}} }
+func newBatchBulk(kv KV) Bulk { return &batchBulk{kv: kv, last: map[byte][]byte{}} }
 
-func (b *memoryBulk) Set(key, value []byte) error {
+// Bulk implements KV.
+func (m *Memory) Bulk() Bulk { return newBatchBulk(m) }
+
+func (b *batchBulk) Set(key, value []byte) error {
 	if last := b.last[key[0]]; last != nil && bytes.Compare(last, key) >= 0 {
 		return errBulkOrder
 	}
@@ -48,9 +50,9 @@ func (b *memoryBulk) Set(key, value []byte) error {
 	return nil
 }
 
-func (b *memoryBulk) Commit() error { return b.m.Write(&b.batch, true) }
+func (b *batchBulk) Commit() error { return b.kv.Write(&b.batch, true) }
 
-func (b *memoryBulk) Abort() error {
+func (b *batchBulk) Abort() error {
 	b.batch.Reset()
 	return nil
 }
@@ -60,7 +62,7 @@ const bulkPrefix = "bulk-"
 
 // pebbleBulk writes one table per first byte of keys.
 type pebbleBulk struct {
-	p      *Pebble
+	p      *pebbleDB
 	tables []*bulkTable
 	paths  []string
 	ended  bool
@@ -72,8 +74,8 @@ type bulkTable struct {
 	w     *sstable.Writer
 }
 
-// Bulk implements KV.
-func (p *Pebble) Bulk() Bulk { return &pebbleBulk{p: p} }
+// Bulk implements ingester.
+func (p *pebbleDB) Bulk() Bulk { return &pebbleBulk{p: p} }
 
 func (b *pebbleBulk) Set(key, value []byte) error {
 	if err := b.p.Failure(); err != nil {

@@ -17,7 +17,7 @@ import (
 // every block of a table when it is read: pebble does so too, but a compaction that cannot read
 // the first block of a table goes on without its keys, and deletes the table. And once the store
 // has failed it writes nothing more, so that such a compaction cannot end.
-func (p *Pebble) disk(fs vfs.FS) vfs.FS {
+func (p *pebbleDB) disk(fs vfs.FS) vfs.FS {
 	return errorfs.Wrap(tables{fs, p}, errorfs.InjectorFunc(func(op errorfs.Op, _ string) error {
 		if op.OpKind() == errorfs.OpKindRead {
 			return nil
@@ -35,7 +35,7 @@ func (p *Pebble) disk(fs vfs.FS) vfs.FS {
 // tables is a file system that checks the tables.
 type tables struct {
 	vfs.FS
-	store *Pebble
+	store *pebbleDB
 }
 
 // Open implements vfs.FS.
@@ -64,14 +64,14 @@ func (fs tables) Lock(name string) (io.Closer, error) {
 // table is an open table.
 type table struct {
 	vfs.File
-	store *Pebble
+	store *pebbleDB
 	name  string
 	size  int64
 }
 
 // pause slows down what reads from a store that has failed: pebble tries again to read what it
 // wants to know of a table, without a pause, for ever.
-func (p *Pebble) pause() {
+func (p *pebbleDB) pause() {
 	if p.Failure() != nil {
 		//weir:clock a store that has failed; no answer depends on it
 		time.Sleep(100 * time.Millisecond)

@@ -1,15 +1,22 @@
-// Package store is the ledger's key-value store, and the one below CometBFT's: pebble.
+// Package store is the key-value storage of the ledger and of CometBFT.
 //
-// It knows nothing of trees or heights. KV is small on purpose: reads, ordered scans, and one
-// way to write, an atomic batch that is synced or not. Memory is the same store in memory; it
-// is also the one that tests crash: it forgets writes that no sync followed, and can stop
-// at any write.
+// The interface to a storage engine is cosmos-db's DB. Open returns a Store over one of three
+// backends: Pebble, hardened against full and damaged disks, which is the default; cosmos-db's
+// goleveldb; or cosmos-db's MemDB. New accepts any other DB. A Store has one code path for all of
+// them. Where an engine can do more than DB expresses (range deletions, table ingestion, hard-link
+// copies), Store finds that through the optional interfaces in capabilities.go, and otherwise falls
+// back on plain reads and batches or returns errors.ErrUnsupported.
 //
-// What it must never do: report a synced write before it is on the disk; retry a failed sync
-// (the store answers nothing any more, and its owner stops); let half of a batch be seen; end
+// KV is the small part of Store that the ledger uses: point reads, ordered scans, and atomic
+// batches that are synced or not. Two more types implement it. Memory simulates power loss in
+// tests, and Overlay redirects writes away from a store that must not change.
+//
+// The package must never acknowledge a synced write before it is on disk, retry a failed sync,
+// expose part of a batch, open a directory with a backend other than the one that wrote it, or end
 // the process.
 //
-// Invariants: after a crash the store holds a prefix of the batches that were written, which
-// includes the last synced one. A changed bit on the disk gives an error; in the write-ahead
-// log, where it looks like the end that a crash leaves, it may give such a prefix instead.
+// After a crash, a store on disk contains a prefix of the batches that were written, including the
+// last synced one. On Pebble a flipped bit causes an error; in the write-ahead log, where it looks
+// like a torn tail, it may shorten that prefix instead. docs/operations/storage.md lists the
+// guarantees of each backend.
 package store

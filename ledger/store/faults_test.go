@@ -211,7 +211,7 @@ func TestDiskFull(t *testing.T) {
 		}
 		fills++
 		if p != nil && err == nil { // the last write that pebble made by itself
-			<-p.dead
+			<-p.db.(*pebbleDB).dead
 			err = p.Write(&Batch{}, true)
 		}
 		if !errors.Is(err, syscall.ENOSPC) {
@@ -288,7 +288,7 @@ func manyFiles(t *testing.T) (whole files, s *trial, flushed int) {
 	for i := range s.batches {
 		switch i {
 		case 8, 15, 22:
-			if err := p.db.Flush(); err != nil {
+			if err := p.db.(*pebbleDB).db.Flush(); err != nil {
 				t.Fatal(err)
 			}
 			flushed = i
@@ -329,7 +329,7 @@ func TestCompactionOverDamage(t *testing.T) {
 		for i := from; i < scriptKeys; i += 2 {
 			b.Set(scriptKey(i), fmt.Appendf(nil, "%0300d", i))
 		}
-		if err := errors.Join(p.Write(&b, true), p.db.Flush()); err != nil {
+		if err := errors.Join(p.Write(&b, true), p.db.(*pebbleDB).db.Flush()); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -10,7 +10,7 @@ import (
 // Hold makes every write wait until release is called, once; reading goes on. It waits for the
 // writes that are under way. Pebble's own work in the background does not change what a store
 // holds, and goes on too.
-func (p *Pebble) Hold() (release func()) {
+func (p *pebbleDB) Hold() (release func()) {
 	p.writes.Lock()
 	return p.writes.Unlock
 }
@@ -20,7 +20,7 @@ func (p *Pebble) Hold() (release func()) {
 // write comes, see Hold, several stores are copied as of one instant.
 //
 // Errors: those of pebble; this store goes on.
-func (p *Pebble) CopyTo(name, dir string) error {
+func (p *pebbleDB) CopyTo(name, dir string) error {
 	to := filepath.Join(dir, name+".db")
 	err := p.do(func() error { return p.db.Checkpoint(to, pebble.WithFlushedWAL()) })
 	if err != nil {

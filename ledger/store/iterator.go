@@ -3,34 +3,43 @@ package store
 import (
 	"bytes"
 	"errors"
-	"fmt"
 
 	"github.com/cockroachdb/pebble"
+	dbm "github.com/cosmos/cosmos-db"
 )
 
-// Iterator visits the entries that a store had when the iterator was made, one after the other. It
-// is one goroutine's, and closed before the store is.
-type Iterator struct {
-	p     *Pebble
-	it    *pebble.Iterator
-	back  bool
-	value []byte
-	err   error // ends it
+// pebbleIterator iterates over a snapshot of the database. It must be closed before the database.
+type pebbleIterator struct {
+	p          *pebbleDB
+	it         *pebble.Iterator
+	start, end []byte
+	back       bool
+	value      []byte
+	err        error // ends it
 }
 
-// Iterate begins at the first entry with lo <= key < hi, or at the last and goes back. A nil bound
-// is none.
-//
-// Errors: ErrFailed, those of pebble.
-func (p *Pebble) Iterate(lo, hi []byte, back bool) (*Iterator, error) {
+// Iterator implements dbm.DB.
+func (p *pebbleDB) Iterator(start, end []byte) (dbm.Iterator, error) {
+	return p.iterate(start, end, false)
+}
+
+// ReverseIterator implements dbm.DB.
+func (p *pebbleDB) ReverseIterator(start, end []byte) (dbm.Iterator, error) {
+	return p.iterate(start, end, true)
+}
+
+func (p *pebbleDB) iterate(start, end []byte, back bool) (dbm.Iterator, error) {
+	if start != nil && len(start) == 0 || end != nil && len(end) == 0 {
+		return nil, errEmptyKey
+	}
 	if err := p.Failure(); err != nil {
 		return nil, err
 	}
-	it, err := p.db.NewIter(&pebble.IterOptions{LowerBound: lo, UpperBound: hi})
+	it, err := p.db.NewIter(&pebble.IterOptions{LowerBound: start, UpperBound: end})
 	if err != nil {
-		return nil, fmt.Errorf("scan store: %w", err)
+		return nil, err
 	}
-	i := &Iterator{p: p, it: it, back: back}
+	i := &pebbleIterator{p: p, it: it, start: start, end: end, back: back}
 	if back {
 		i.stand(it.Last())
 	} else {
@@ -39,8 +48,14 @@ func (p *Pebble) Iterate(lo, hi []byte, back bool) (*Iterator, error) {
 	return i, nil
 }
 
+// Domain returns the bounds of the iterator.
+func (i *pebbleIterator) Domain() (start, end []byte) { return i.start, i.end }
+
+// Borrow implements borrower.
+func (i *pebbleIterator) Borrow() (key, value []byte) { return i.it.Key(), i.value }
+
 // stand reads the entry that the iterator has come to.
-func (i *Iterator) stand(valid bool) {
+func (i *pebbleIterator) stand(valid bool) {
 	i.value = nil
 	if valid {
 		i.value, i.err = i.it.ValueAndErr()
@@ -52,10 +67,10 @@ func (i *Iterator) stand(valid bool) {
 }
 
 // Valid tells whether there is an entry. After the last one, Error tells whether it was that.
-func (i *Iterator) Valid() bool { return i.err == nil && i.it.Valid() }
+func (i *pebbleIterator) Valid() bool { return i.err == nil && i.it.Valid() }
 
 // Next goes to the next entry. There has to be one now.
-func (i *Iterator) Next() {
+func (i *pebbleIterator) Next() {
 	if i.back {
 		i.stand(i.it.Prev())
 	} else {
@@ -64,13 +79,13 @@ func (i *Iterator) Next() {
 }
 
 // Key returns a copy of the key.
-func (i *Iterator) Key() []byte { return bytes.Clone(i.it.Key()) }
+func (i *pebbleIterator) Key() []byte { return bytes.Clone(i.it.Key()) }
 
 // Value returns a copy of the value, which is not nil.
-func (i *Iterator) Value() []byte { return append([]byte{}, i.value...) }
+func (i *pebbleIterator) Value() []byte { return append([]byte{}, i.value...) }
 
 // Error is why there are no more entries, nil when there are or the last one was visited.
-func (i *Iterator) Error() error { return i.err }
+func (i *pebbleIterator) Error() error { return i.err }
 
 // Close releases the iterator.
-func (i *Iterator) Close() error { return errors.Join(i.err, i.it.Close()) }
+func (i *pebbleIterator) Close() error { return errors.Join(i.err, i.it.Close()) }

@@ -36,7 +36,7 @@ func TestIterateOverDamage(t *testing.T) {
 		b.Set(scriptKey(i), []byte(value))
 		want = append(want, string(scriptKey(i))+"="+value)
 	}
-	if err := errors.Join(p.Write(&b, true), p.db.Flush()); err != nil {
+	if err := errors.Join(p.Write(&b, true), p.db.(*pebbleDB).db.Flush()); err != nil {
 		t.Fatal(err)
 	}
 	for _, back := range []bool{false, true} {

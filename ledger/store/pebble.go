@@ -6,16 +6,17 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
-	"slices"
 	"sync"
 	"sync/atomic"
 
 	"github.com/cockroachdb/pebble"
 	"github.com/cockroachdb/pebble/vfs"
+	dbm "github.com/cosmos/cosmos-db"
 )
 
-// Pebble is a KV on disk.
-type Pebble struct {
+// pebbleDB is the default backend: Pebble behind cosmos-db's DB, hardened against full and damaged
+// disks. It implements every optional interface of capabilities.go.
+type pebbleDB struct {
 	db     *pebble.DB
 	path   string
 	opts   *pebble.Options
@@ -30,46 +31,16 @@ type Pebble struct {
 	dead chan struct{} // closed at the first failure
 }
 
-var _ KV = (*Pebble)(nil)
-
-// FS is a file system below a store.
-type FS = vfs.FS
-
-// Options tune a Pebble. Zero values mean the defaults.
-type Options struct {
-	CacheSize    int64 // bytes of blocks in memory; CacheSizeDefault
-	MemTableSize int64 // bytes of one table in memory before it is written; MemTableSizeDefault
-	OpenFiles    int   // OpenFilesDefault
-	ReadOnly     bool  // nothing is written; the store has to be there
-
-	FS FS // nil: the file system of the machine
-}
-
-// Defaults of Options.
-const (
-	CacheSizeDefault    = 64 << 20
-	MemTableSizeDefault = 16 << 20
-	OpenFilesDefault    = 1000
-)
-
 // compactions is the number of compactions that may run at once.
 const compactions = 2
 
-// OpenPebble opens or creates the store in the folder dir/name.db, with default options.
-func OpenPebble(name, dir string) (*Pebble, error) {
-	return OpenPebbleWith(name, dir, Options{})
-}
-
-// OpenPebbleWith opens or creates the store in the folder dir/name.db.
+// openPebble opens or creates the store in the folder dir/name.db.
 //
 // Errors: ErrDamaged when its table of contents has changed; those of pebble.
-func OpenPebbleWith(name, dir string, o Options) (*Pebble, error) {
+func openPebble(name, dir string, o Options) (dbm.DB, error) {
 	path := filepath.Join(dir, name+".db")
 	//weir:goroutine waits for the disk; no answer depends on it
-	p := &Pebble{path: path, dead: make(chan struct{})}
-	if o.FS == nil {
-		o.FS = vfs.Default
-	}
+	p := &pebbleDB{path: path, dead: make(chan struct{})}
 	po := p.options(o)
 	p.opts, p.fs = po, o.FS
 	defer po.Cache.Unref()
@@ -87,7 +58,7 @@ func OpenPebbleWith(name, dir string, o Options) (*Pebble, error) {
 		err = removeBulks(o.FS, path)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("open store %s in %s: %w", name, dir, err)
+		return nil, err
 	}
 	return p, nil
 }
@@ -108,7 +79,7 @@ func syncFolders(fs vfs.FS, dir string) error {
 }
 
 // options are pebble's own.
-func (p *Pebble) options(o Options) *pebble.Options {
+func (p *pebbleDB) options(o Options) *pebble.Options {
 	po := &pebble.Options{
 		Cache:                    pebble.NewCache(or(o.CacheSize, CacheSizeDefault)),
 		MemTableSize:             uint64(or(o.MemTableSize, MemTableSizeDefault)),
@@ -135,7 +106,7 @@ func or(n, standard int64) int64 {
 
 // failing takes what pebble cannot go on after. Pebble means to end the process then; instead
 // the store answers nothing any more, and its owner ends.
-type failing struct{ p *Pebble }
+type failing struct{ p *pebbleDB }
 
 func (failing) Infof(string, ...any)  {}
 func (failing) Errorf(string, ...any) {}
@@ -151,7 +122,7 @@ func (f failing) Fatalf(format string, args ...any) {
 }
 
 // fail notes the first failure.
-func (p *Pebble) fail(err error) {
+func (p *pebbleDB) fail(err error) {
 	if p.failed.CompareAndSwap(nil, &err) {
 		//weir:goroutine waits for the disk; no answer depends on it
 		close(p.dead)
@@ -159,7 +130,7 @@ func (p *Pebble) fail(err error) {
 }
 
 // Failure is the error of every call after a failure.
-func (p *Pebble) Failure() error {
+func (p *pebbleDB) Failure() error {
 	if err := p.failed.Load(); err != nil {
 		return fmt.Errorf("%w: %w", ErrFailed, *err)
 	}
@@ -168,7 +139,7 @@ func (p *Pebble) Failure() error {
 
 // do waits for something that pebble does or for a failure: on a full disk pebble waits for ever
 // for room.
-func (p *Pebble) do(f func() error) error {
+func (p *pebbleDB) do(f func() error) error {
 	//weir:goroutine waits for the disk; no answer depends on it
 	done := make(chan error, 1)
 	//weir:goroutine waits for the disk; no answer depends on it
@@ -200,24 +171,25 @@ func guard(f func() error) (err error) {
 	return f()
 }
 
-// Get implements KV.
-func (p *Pebble) Get(key []byte) ([]byte, bool, error) {
-	v, ok, err := p.appendValue([]byte{}, key) // not nil, also when it is empty
-	return slices.Clip(v), ok, err
+// Get implements dbm.DB.
+func (p *pebbleDB) Get(key []byte) ([]byte, error) {
+	v, _, err := p.AppendValue([]byte{}, key)
+	return v, err
 }
 
-// Append is Get that appends the value to memory of the caller, who reads many and keeps none.
-func Append(kv KV, b, key []byte) (_ []byte, ok bool, err error) {
-	if p, is := kv.(*Pebble); is {
-		return p.appendValue(b, key)
-	}
-	v, ok, err := kv.Get(key)
-	return append(b, v...), ok, err
+// Has implements dbm.DB.
+func (p *pebbleDB) Has(key []byte) (bool, error) {
+	_, ok, err := p.AppendValue(nil, key)
+	return ok, err
 }
 
-func (p *Pebble) appendValue(b, key []byte) ([]byte, bool, error) {
+// AppendValue implements valueAppender.
+func (p *pebbleDB) AppendValue(b, key []byte) ([]byte, bool, error) {
 	if err := p.Failure(); err != nil {
 		return nil, false, err
+	}
+	if len(key) == 0 {
+		return nil, false, errEmptyKey
 	}
 	v, done, err := p.db.Get(key)
 	if errors.Is(err, pebble.ErrNotFound) {
@@ -233,81 +205,17 @@ func (p *Pebble) appendValue(b, key []byte) ([]byte, bool, error) {
 	return v, true, nil
 }
 
-// Scan implements KV.
-func (p *Pebble) Scan(lo, hi []byte, visit func(key, value []byte) error) (err error) {
-	if err := p.Failure(); err != nil {
-		return err
-	}
-	it, err := p.db.NewIter(&pebble.IterOptions{LowerBound: lo, UpperBound: hi})
-	if err != nil {
-		return fmt.Errorf("scan store: %w", err)
-	}
-	defer func() { err = errors.Join(err, it.Close()) }()
-	for it.First(); it.Valid(); it.Next() {
-		v, err := it.ValueAndErr()
-		if err != nil {
-			return fmt.Errorf("scan store: %w", err)
-		}
-		if err := visit(it.Key(), v); err != nil {
-			return err
-		}
-	}
-	if err := it.Error(); err != nil {
-		return fmt.Errorf("scan store: %w", err)
-	}
-	return nil
-}
-
-// Write implements KV.
-func (p *Pebble) Write(b *Batch, sync bool) error {
-	if err := p.Failure(); err != nil {
-		return err
-	}
-	w := p.db.NewBatchWithSize(b.size + 16*len(b.ops) + 16)
-	for _, o := range b.ops {
-		var err error
-		switch o.kind {
-		case opSet:
-			err = w.Set(o.key, o.value, nil)
-		case opDelete:
-			err = w.Delete(o.key, nil)
-		case opDeleteRange:
-			err = w.DeleteRange(o.key, o.value, nil)
-		}
-		if err != nil {
-			return errors.Join(fmt.Errorf("write store: %w", err), w.Close())
-		}
-	}
-	how := pebble.NoSync
-	if sync {
-		how = pebble.Sync
-		if len(b.ops) == 0 { // pebble takes it for nothing: what is before has to be synced
-			if err := w.LogData(nil, nil); err != nil {
-				return errors.Join(fmt.Errorf("write store: %w", err), w.Close())
-			}
-		}
-	}
-	p.writes.RLock()
-	err := p.do(func() error { return w.Commit(how) })
-	p.writes.RUnlock()
-	if err == nil {
-		return w.Close()
-	}
-	p.fail(err)
-	return fmt.Errorf("write store: %w", p.Failure())
-}
-
-// Flush implements KV. It does not wait.
-func (p *Pebble) Flush() error {
+// Flush implements flusher. It does not wait.
+func (p *pebbleDB) Flush() error {
 	if err := p.Failure(); err != nil {
 		return err
 	}
 	return p.do(func() error { _, err := p.db.AsyncFlush(); return err })
 }
 
-// Close implements KV. A store that has failed is abandoned, because pebble may hold its own locks;
+// Close implements dbm.DB. A store that has failed is abandoned, because pebble may hold its own locks;
 // that of its folder is let go, so that others can look at what is there.
-func (p *Pebble) Close() (err error) {
+func (p *pebbleDB) Close() (err error) {
 	p.closed.Do(func() {
 		if p.Failure() == nil {
 			err = p.do(p.db.Close)
@@ -320,7 +228,7 @@ func (p *Pebble) Close() (err error) {
 
 // Compact rewrites what lies in lo <= key < hi, so that what was deleted there leaves the
 // disk; a nil hi means to the end.
-func (p *Pebble) Compact(lo, hi []byte) error {
+func (p *pebbleDB) Compact(lo, hi []byte) error {
 	hi, err := p.end(hi)
 	if err != nil || bytes.Compare(lo, hi) >= 0 {
 		return err
@@ -332,7 +240,7 @@ func (p *Pebble) Compact(lo, hi []byte) error {
 }
 
 // end returns a key behind all others for a nil hi.
-func (p *Pebble) end(hi []byte) ([]byte, error) {
+func (p *pebbleDB) end(hi []byte) ([]byte, error) {
 	if err := p.Failure(); err != nil || hi != nil {
 		return hi, err
 	}
@@ -351,7 +259,7 @@ func (p *Pebble) end(hi []byte) ([]byte, error) {
 
 // DiskSize estimates the bytes on disk of what lies in lo <= key < hi; a nil hi means to the
 // end. What is still in memory, or was deleted and not compacted yet, shows later.
-func (p *Pebble) DiskSize(lo, hi []byte) (uint64, error) {
+func (p *pebbleDB) DiskSize(lo, hi []byte) (uint64, error) {
 	hi, err := p.end(hi)
 	if err != nil || bytes.Compare(lo, hi) >= 0 {
 		return 0, err
@@ -385,7 +293,7 @@ type Totals struct {
 // Totals describes the store as a whole.
 //
 // Errors: ErrFailed.
-func (p *Pebble) Totals() (t Totals, err error) {
+func (p *pebbleDB) Totals() (t Totals, err error) {
 	var m *pebble.Metrics
 	if err := p.do(func() error { m = p.db.Metrics(); return nil }); err != nil {
 		return t, err
@@ -404,3 +312,9 @@ func (p *Pebble) Totals() (t Totals, err error) {
 		Written:     m.WAL.BytesWritten + m.Total().BytesFlushed + m.Total().BytesCompacted,
 	}, nil
 }
+
+// Print implements dbm.DB. It prints nothing.
+func (p *pebbleDB) Print() error { return nil }
+
+// Stats implements dbm.DB. It is empty: Totals returns the statistics with their types.
+func (p *pebbleDB) Stats() map[string]string { return nil }

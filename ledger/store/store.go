@@ -59,8 +59,8 @@ func (b *Batch) Set(key, value []byte) {
 func (b *Batch) Delete(key []byte) { b.add(op{opDelete, key, nil}) }
 
 // DeleteRange notes that all keys with lo <= key < hi go, also those that this batch has set
-// so far. The work does not grow with their number. The bounds are kept, not copied; an empty
-// range is nothing.
+// so far. On Pebble the work does not grow with their number. The bounds are kept, not copied; an
+// empty range is nothing.
 func (b *Batch) DeleteRange(lo, hi []byte) {
 	if string(lo) < string(hi) {
 		b.add(op{opDeleteRange, lo, hi})

@@ -137,25 +137,6 @@ func TestBulk(t *testing.T) {
 
 func TestMemory(t *testing.T) { conformance(t, NewMemory()) }
 
-func TestPebble(t *testing.T) {
-	dir := t.TempDir()
-	p, err := OpenPebble("ledger", dir)
-	if err != nil {
-		t.Fatal(err)
-	}
-	conformance(t, p)
-	if err := p.Close(); err != nil {
-		t.Fatal(err)
-	}
-	if p, err = OpenPebble("ledger", dir); err != nil {
-		t.Fatal(err)
-	}
-	defer p.Close()
-	if v, ok, err := p.Get([]byte("k4")); string(v) != "new" || !ok || err != nil {
-		t.Fatalf("after reopening: %q %v %v", v, ok, err)
-	}
-}
-
 // TestCrash checks what a crash leaves: all synced batches, and a prefix of the others.
 func TestCrash(t *testing.T) {
 	m := NewMemory()

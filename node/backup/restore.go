@@ -14,6 +14,7 @@ import (
 	"weir/ledger"
 	"weir/ledger/snapshot"
 	"weir/ledger/store"
+	"weir/node/config"
 	"weir/node/home"
 )
 
@@ -51,6 +52,10 @@ func Restore(ctx context.Context, o RestoreOptions) (*Result, error) {
 	if err := o.checkHome(at); err != nil {
 		return nil, err
 	}
+	backend, err := configuredBackend(o.Home)
+	if err != nil {
+		return nil, err
+	}
 	m, state, err := o.choose()
 	if err != nil {
 		return nil, err
@@ -67,7 +72,7 @@ func Restore(ctx context.Context, o RestoreOptions) (*Result, error) {
 	if err := os.Mkdir(at(stagingDir), 0o700); err != nil {
 		return nil, err
 	}
-	res, err := o.build(ctx, m)
+	res, err := o.build(ctx, m, backend)
 	if err != nil {
 		return nil, err
 	}
@@ -75,7 +80,7 @@ func Restore(ctx context.Context, o RestoreOptions) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := o.restoreValidators(at, changes); err != nil {
+	if err := o.restoreValidators(at, changes, backend); err != nil {
 		return nil, err
 	}
 	if err := o.swap(at); err != nil {
@@ -117,12 +122,8 @@ func (o *RestoreOptions) checkHome(at func(string) string) error {
 		}
 		if e.Name() == storeName+".db" {
 			// The store may be damaged, which is why it is replaced: only its lock is looked at.
-			lock, err := store.Lock(filepath.Join(at(dataDir), e.Name(), "LOCK"))
-			if err != nil {
+			if err := store.CheckUnlocked(storeName, at(dataDir)); err != nil {
 				return home.Running(o.Home, err)
-			}
-			if err := lock.Close(); err != nil {
-				return err
 			}
 		}
 	}
@@ -166,11 +167,22 @@ func (o *RestoreOptions) choose() (*snapshot.Manifest, []byte, error) {
 	return m, state, nil
 }
 
-// build restores the ledger into the staging folder.
-func (o *RestoreOptions) build(ctx context.Context, m *snapshot.Manifest) (
+// configuredBackend returns the storage backend in a home's weir.toml. A backup does not depend on
+// the backend, so a restore is also how a home is converted to another one.
+func configuredBackend(dir string) (store.Backend, error) {
+	c, err := config.Load(dir)
+	if errors.Is(err, fs.ErrNotExist) {
+		return store.BackendPebble, nil
+	}
+	return store.Backend(c.Storage.Backend), err
+}
+
+// build restores the ledger into the staging folder. CometBFT's stores, which are created next,
+// take their backend from it.
+func (o *RestoreOptions) build(ctx context.Context, m *snapshot.Manifest, backend store.Backend) (
 	res *Result, err error,
 ) {
-	kv, err := store.OpenPebble(storeName, filepath.Join(o.Home, stagingDir))
+	kv, err := store.Open(backend, storeName, filepath.Join(o.Home, stagingDir), store.Options{})
 	if err != nil {
 		return nil, err
 	}

@@ -48,7 +48,7 @@ func Take(ctx context.Context, o Options) (res *Result, err error) {
 	if err := sameGenesis(o.To, o.Home); err != nil {
 		return nil, err
 	}
-	kv, err := store.OpenPebble(storeName, filepath.Join(o.Home, "data"))
+	kv, err := store.Open(store.Detected, storeName, home.Data(o.Home), store.Options{})
 	if store.IsLocked(err) {
 		return nil, fmt.Errorf("%s: %w", o.Home, home.ErrRunning)
 	}

@@ -8,8 +8,10 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"weir/consensus"
+	"weir/ledger/store"
 )
 
 // validatorsExt is the list of the changes of the validator set that are known at a height:
@@ -107,11 +109,39 @@ func decodeValidators(b []byte) (*consensus.Changes, [][32]byte, error) {
 }
 
 // restoreValidators puts the changes of a snapshot beside those that the home knows.
-func (o *RestoreOptions) restoreValidators(at func(string) string, c *consensus.Changes) error {
-	mine := filepath.Join(at(dataDir), trustStore)
-	err := copyFolder(mine, filepath.Join(at(stagingDir), trustStore))
+func (o *RestoreOptions) restoreValidators(
+	at func(string) string, c *consensus.Changes, backend store.Backend,
+) error {
+	err := copyTrust(at(dataDir), at(stagingDir), backend)
 	if err != nil || c == nil {
 		return err
 	}
 	return consensus.ImportChanges(o.Home, stagingDir, c)
+}
+
+// copyTrust copies the store of validator changes, if there is one, to another data directory. It
+// copies the files if the store has the given backend, and otherwise the entries.
+func copyTrust(from, to string, backend store.Backend) (err error) {
+	name := strings.TrimSuffix(trustStore, ".db")
+	found, err := store.Identify(name, from)
+	if err != nil {
+		return err
+	}
+	if found == "" || found == backend {
+		return copyFolder(filepath.Join(from, trustStore), filepath.Join(to, trustStore))
+	}
+	src, err := store.Open(found, name, from, store.Options{ReadOnly: true})
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, src.Close()) }()
+	dst, err := store.Open(backend, name, to, store.Options{})
+	if err != nil {
+		return err
+	}
+	bulk := dst.Bulk()
+	if err = src.Scan(nil, nil, bulk.Set); err == nil {
+		err = bulk.Commit()
+	}
+	return errors.Join(err, bulk.Abort(), dst.Close())
 }

@@ -42,6 +42,7 @@ type Config struct {
 	Peers    Peers   `toml:"peers"`
 	PG       PG      `toml:"pg"`
 	Queries  Queries `toml:"queries"`
+	Storage  Storage `toml:"storage"`
 	Ledger   Ledger  `toml:"ledger"`
 }
 
@@ -63,7 +64,7 @@ func Default() Config {
 			PG: loopback(PortPG), HTTP: loopback(PortHTTP), Metrics: loopback(PortMetrics),
 		},
 		PG: DefaultPG(), Queries: DefaultQueries(),
-		Ledger: DefaultLedger(),
+		Storage: Storage{Backend: BackendPebble}, Ledger: DefaultLedger(),
 	}
 }
 
@@ -145,6 +146,9 @@ func (c *Config) check() error {
 	if err := c.Peers.check(); err != nil {
 		return err
 	}
+	if err := c.Storage.Check(); err != nil {
+		return err
+	}
 	if err := c.Ledger.check(); err != nil {
 		return err
 	}
@@ -186,6 +190,9 @@ func (c *Config) Text() string {
 	set("Memory of one query, in MiB.", "query_mib", c.Queries.QueryMiB)
 	set("Memory of all queries together, in MiB.", "queries_mib", c.Queries.QueriesMiB)
 	set("Log statements that take at least this long. 0s: none.", "slow", c.Queries.Slow)
+	b.WriteString("# The storage engine of the ledger and the blocks.\n[storage]\n")
+	set("pebble or goleveldb. It must match the data that the home already has.", "backend",
+		c.Storage.Backend)
 	b.WriteString("# History that this node keeps, and its page cache.\n[ledger]\n")
 	set("Heights below the last checkpoint that AS OF HEIGHT can read.", "history_blocks",
 		c.Ledger.HistoryBlocks)

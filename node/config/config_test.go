@@ -12,6 +12,7 @@ func TestTextParsesBack(t *testing.T) {
 	c := Default()
 	c.Name, c.Listen.PG = "node\"7", ""
 	c.PG.Connections, c.PG.IdleTimeout = 7, Duration(90*time.Second)
+	c.Storage.Backend = BackendGoLevelDB
 	c.Ledger.Relations = map[string]uint64{"positions": 500, "Odd \"name\"": 0}
 	got, err := Parse([]byte(c.Text()))
 	if err != nil || !reflect.DeepEqual(got, c) {
@@ -35,6 +36,8 @@ func TestDefaultsAndRefusals(t *testing.T) {
 	for text, want := range map[string]string{
 		"nmae = 'x'":                            "unknown settings",
 		"name = ''":                             "name has 0 bytes",
+		"[storage]\nbackend = 'memory'":         "weir dev --memory",
+		"[storage]\nbackend = ''":               "pebble or goleveldb",
 		"log_level = 'loud'":                    "log_level",
 		"[ledger]\nstate_mib = -1":              "ledger.state_mib",
 		"[ledger]\nstate_mib = 16777217":        "ledger.state_mib",

@@ -2,6 +2,7 @@ package frozen
 
 import (
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"sync"
@@ -34,7 +35,7 @@ const (
 // maker makes copies, one at a time.
 type maker struct {
 	home   string
-	ledger *store.Pebble
+	ledger *store.Store
 	chain  Chain
 	most   int
 
@@ -44,6 +45,9 @@ type maker struct {
 
 // copy makes the next copy. When it fails it leaves nothing.
 func (m *maker) copy() (a answer, err error) {
+	if !m.ledger.CanCopy() {
+		return a, cannotCopy(m.ledger.Backend())
+	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	begin := time.Now()
@@ -72,6 +76,16 @@ func (m *maker) copy() (a answer, err error) {
 		}
 		time.Sleep(settleWait)
 	}
+}
+
+// cannotCopy explains why a node with a backend other than Pebble refuses to make a copy.
+func cannotCopy(backend store.Backend) error {
+	if backend == store.BackendMemory {
+		return errors.New("it keeps its data in memory (weir dev --memory), where no other process " +
+			"can read them")
+	}
+	return fmt.Errorf("its storage backend is %s, and only pebble can be copied while the node "+
+		"runs: stop the node and run the command again", backend)
 }
 
 // config copies the configuration; a home need not have all of it.

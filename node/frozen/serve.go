@@ -25,7 +25,7 @@ const requestWait = 5 * time.Second
 // Options say what a Server copies.
 type Options struct {
 	Home   string
-	Ledger *store.Pebble // of the home
+	Ledger *store.Store // of the home
 	Chain  Chain
 	Copies int // how many there can be at a time; 0: CopiesDefault
 	Log    *slog.Logger

@@ -25,15 +25,27 @@ const SigningWay = `Write {"height":"H","round":0,"step":3} into it, where H is 
 // Data is a home's folder of data.
 func Data(home string) string { return filepath.Join(home, "data") }
 
-// OpenStore opens the ledger's store of a stopped node.
+// OpenStore opens the ledger's store of a stopped node, with the backend that wrote it.
 //
 // Errors: ErrRunning, ErrEmpty, those of the store.
-func OpenStore(home string, o store.Options) (*store.Pebble, error) {
+func OpenStore(home string, o store.Options) (*store.Store, error) {
 	if _, err := os.Stat(filepath.Join(Data(home), StoreName+".db")); err != nil {
 		return nil, fmt.Errorf("%s: %w", home, ErrEmpty)
 	}
-	kv, err := store.OpenPebbleWith(StoreName, Data(home), o)
+	kv, err := store.Open(store.Detected, StoreName, Data(home), o)
 	return kv, Running(home, err)
+}
+
+// CheckBackend verifies that the existing stores of a home were written by the given backend.
+//
+// Errors: a *store.MismatchError with advice, those of the file system.
+func CheckBackend(home string, backend store.Backend) error {
+	_, err := store.Detect(Data(home), backend)
+	if e, ok := errors.AsType[*store.MismatchError](err); ok {
+		return fmt.Errorf("%w: set storage.backend to %q in weir.toml, or convert the home with "+
+			"weir backup and weir restore --replace", err, e.Found)
+	}
+	return err
 }
 
 // Running tells when a store could not be opened because somebody holds it.

@@ -20,7 +20,7 @@ type Part struct {
 // Usage measures the data of a home, whose ledger's store is open. The parts of the ledger are
 // estimates of what lies in sorted tables; "ledger, other" is its write-ahead log and what was
 // deleted and not compacted yet.
-func Usage(home string, kv *store.Pebble) ([]Part, error) {
+func Usage(home string, kv *store.Store) ([]Part, error) {
 	u, err := ledger.UsageOf(kv.DiskSize)
 	if err != nil {
 		return nil, err

@@ -87,7 +87,7 @@ type audit struct {
 	o     AuditOptions
 	r     AuditReport
 	chain *consensus.Stores
-	base  *store.Pebble
+	base  *store.Store
 	live  *ledger.Ledger // of the home
 	kept  []uint64       // its checkpoints
 	app   *app.App       // executes

@@ -8,6 +8,7 @@ import (
 	mathrand "math/rand/v2"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"weir/internal/uncached"
@@ -82,13 +83,16 @@ func examineReads(dir string) (detail string, err error) {
 	return judgeReads(rate, c.Ledger, stored)
 }
 
+// tableExtensions are those of the sorted tables of Pebble and of goleveldb.
+var tableExtensions = []string{".sst", ".ldb"}
+
 // tables returns some tables of the store that are worth reading, and the bytes of all.
 func tables(dir string) (some []string, bytes int64) {
 	db := filepath.Join(home.Data(dir), home.StoreName+".db")
 	entries, _ := os.ReadDir(db) // what is wrong with the store is another finding
 	for _, i := range mathrand.Perm(len(entries)) {
 		info, err := entries[i].Info()
-		if err != nil || filepath.Ext(info.Name()) != ".sst" {
+		if err != nil || !slices.Contains(tableExtensions, filepath.Ext(info.Name())) {
 			continue
 		}
 		if bytes += info.Size(); len(some) < readFiles && info.Size() >= readSample/readFiles {

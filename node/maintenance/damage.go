@@ -140,7 +140,7 @@ func (e *examiner) read(name string) (err error) {
 	if _, err := os.Stat(filepath.Join(home.Data(e.dir), name+".db")); errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
-	kv, err := store.OpenPebbleWith(name, home.Data(e.dir), store.Options{ReadOnly: true})
+	kv, err := store.Open(store.Detected, name, home.Data(e.dir), store.Options{ReadOnly: true})
 	if err != nil {
 		return home.Running(e.dir, err)
 	}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"weir/consensus"
+	"weir/ledger/store"
 	"weir/node/config"
 	"weir/node/home"
 )
@@ -133,6 +134,11 @@ func examineSpace(dir string) (string, error) {
 func examineStores(dir string) (detail string, err error) {
 	if _, err := os.Stat(filepath.Join(home.Data(dir), home.StoreName+".db")); err != nil {
 		return "the node has not run yet", nil
+	}
+	if c, err := config.Load(dir); err == nil { // examineConfig reports an invalid file
+		if err := home.CheckBackend(dir, store.Backend(c.Storage.Backend)); err != nil {
+			return "", err
+		}
 	}
 	found, err := Damages(context.Background(), dir, false)
 	if errors.Is(err, home.ErrRunning) {

@@ -18,7 +18,12 @@ import (
 // Replay executes the chain, and fails at the first block that comes out differently. each, if set,
 // sees the state after every block.
 func (c *Chain) Replay(ctx context.Context, each func(Block, *app.Snapshot)) error {
-	return c.execute(ctx, func(b *Block, got *abci.ResponseFinalizeBlock, s *app.Snapshot) error {
+	return c.ReplayOn(ctx, store.NewMemory(), each)
+}
+
+// ReplayOn is Replay with the ledger in kv, which must be empty.
+func (c *Chain) ReplayOn(ctx context.Context, kv store.KV, each func(Block, *app.Snapshot)) error {
+	return c.execute(ctx, kv, func(b *Block, got *abci.ResponseFinalizeBlock, s *app.Snapshot) error {
 		if got.String() != b.Agreed.String() {
 			return fmt.Errorf("it gives\n%s\nbut was recorded with\n%s", got, b.Agreed)
 		}
@@ -32,7 +37,8 @@ func (c *Chain) Replay(ctx context.Context, each func(Block, *app.Snapshot)) err
 // Keep writes a chain into a folder, unless one of its name is there. Its blocks need no more than
 // the app hash in Agreed: the rest is found by executing them.
 func (c *Chain) Keep(ctx context.Context, dir, name string) error {
-	err := c.execute(ctx, func(b *Block, got *abci.ResponseFinalizeBlock, _ *app.Snapshot) error {
+	kv := store.NewMemory()
+	err := c.execute(ctx, kv, func(b *Block, got *abci.ResponseFinalizeBlock, _ *app.Snapshot) error {
 		if !bytes.Equal(got.AppHash, b.Agreed.AppHash) {
 			return fmt.Errorf("it gives the app hash %x, not %x", got.AppHash, b.Agreed.AppHash)
 		}
@@ -51,9 +57,10 @@ func (c *Chain) Keep(ctx context.Context, dir, name string) error {
 }
 
 func (c *Chain) execute(
-	ctx context.Context, judge func(*Block, *abci.ResponseFinalizeBlock, *app.Snapshot) error,
+	ctx context.Context, kv store.KV,
+	judge func(*Block, *abci.ResponseFinalizeBlock, *app.Snapshot) error,
 ) (err error) {
-	a, err := app.New(app.Config{Domain: c.Domain, Founders: c.Founders, Store: store.NewMemory()})
+	a, err := app.New(app.Config{Domain: c.Domain, Founders: c.Founders, Store: kv})
 	if err != nil {
 		return err
 	}

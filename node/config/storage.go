@@ -1,0 +1,25 @@
+package config
+
+import "fmt"
+
+// Storage selects the storage engine of the ledger and of CometBFT's stores.
+type Storage struct {
+	// Backend is BackendPebble or BackendGoLevelDB. It must match the stores that the home has.
+	Backend string `toml:"backend"`
+}
+
+// The backends that weir.toml can select. The in-memory backend is not among them: a validator that
+// lost its blocks at every restart could not continue from the last height that it signed.
+const (
+	BackendPebble    = "pebble"
+	BackendGoLevelDB = "goleveldb"
+)
+
+// Check reports an unknown backend.
+func (s Storage) Check() error {
+	if s.Backend == BackendPebble || s.Backend == BackendGoLevelDB {
+		return nil
+	}
+	return fmt.Errorf("storage.backend is %q, but must be %s or %s; for a network in memory, run "+
+		"weir dev --memory", s.Backend, BackendPebble, BackendGoLevelDB)
+}

@@ -1,0 +1,54 @@
+package recorded
+
+import (
+	"path/filepath"
+	"testing"
+
+	"weir/ledger"
+	"weir/ledger/store"
+)
+
+// TestBackends replays every chain on each storage backend, and then verifies the hashes of all
+// that the ledger has written there.
+func TestBackends(t *testing.T) {
+	files, err := filepath.Glob("testdata/*/*.chain")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, backend := range []store.Backend{
+		store.BackendPebble, store.BackendGoLevelDB, store.BackendMemory,
+	} {
+		t.Run(string(backend), func(t *testing.T) {
+			t.Parallel()
+			var checkpoints uint64
+			for _, file := range files {
+				checkpoints += replayAndCheck(t, backend, file)
+			}
+			t.Logf("%d chains, %d checkpoints", len(files), checkpoints)
+			if checkpoints == 0 {
+				t.Error("no chain wrote a checkpoint")
+			}
+		})
+	}
+}
+
+// replayAndCheck returns the number of checkpoints that a chain leaves in a new store.
+func replayAndCheck(t *testing.T, backend store.Backend, file string) uint64 {
+	c, err := Read(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	kv, err := store.Open(backend, "weir", t.TempDir(), store.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer kv.Close()
+	if err := c.ReplayOn(t.Context(), kv, nil); err != nil {
+		t.Fatalf("%s: %v", file, err)
+	}
+	report, err := ledger.RunFsck(kv, ledger.FsckOptions{Problems: 1})
+	if err != nil || report.Problems > 0 {
+		t.Fatalf("%s: %+v, %v", file, report, err)
+	}
+	return report.Checkpoints
+}
