@@ -103,6 +103,9 @@ func certify(home, host string) error {
 // configure sets the storage backend of a new home and, if host is not empty, enables TLS with a
 // new certificate for it.
 func configure(home, host string, storage config.Storage) error {
+	if host == "" && storage == config.Default().Storage {
+		return nil
+	}
 	c, err := config.Load(home)
 	if err != nil {
 		return err

@@ -4,12 +4,14 @@ import (
 	"path/filepath"
 	"testing"
 
+	"weir/internal/longtest"
 	"weir/ledger"
 	"weir/ledger/store"
 )
 
-// TestBackends replays every chain on each storage backend, and then verifies the hashes of all
-// that the ledger has written there.
+// TestBackends replays the chains on each storage backend, and then verifies the hashes of all that
+// the ledger has written there. The chains sync thousands of checkpoints, so only the long tests
+// replay all of them; other runs take every eighth.
 func TestBackends(t *testing.T) {
 	files, err := filepath.Glob("testdata/*/*.chain")
 	if err != nil {
@@ -21,10 +23,11 @@ func TestBackends(t *testing.T) {
 		t.Run(string(backend), func(t *testing.T) {
 			t.Parallel()
 			var checkpoints uint64
-			for _, file := range files {
-				checkpoints += replayAndCheck(t, backend, file)
+			for i, file := range files {
+				if i%8 == 0 || longtest.Enabled() {
+					checkpoints += replayAndCheck(t, backend, file)
+				}
 			}
-			t.Logf("%d chains, %d checkpoints", len(files), checkpoints)
 			if checkpoints == 0 {
 				t.Error("no chain wrote a checkpoint")
 			}
