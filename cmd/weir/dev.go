@@ -32,9 +32,10 @@ func (sh *shell) devCommand() *cobra.Command {
 		Long: "Runs a one-validator network in this terminal until Ctrl-C. Its data stay in the home\n" +
 			"for the next time. User weir, database weir, without a password, on loopback.\n" +
 			"With --memory the network is new each time, and nothing is kept when it stops.",
-		Example: "  weir dev\n  weir dev --memory\n  weir dev --home /tmp/try --fresh --pg 127.0.0.1:5433",
-		Args:    cobra.NoArgs,
-		RunE:    func(cmd *cobra.Command, _ []string) error { return sh.dev(cmd, f) },
+		Example: "  weir dev\n  weir dev --memory\n" +
+			"  weir dev --home /tmp/try --fresh --pg 127.0.0.1:5433",
+		Args: cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error { return sh.dev(cmd, f) },
 	}
 	d := testnet.DefaultPorts()
 	cmd.Flags().BoolVar(&f.fresh, "fresh", false, "delete the network in the home and start a new one")

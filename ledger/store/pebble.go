@@ -213,7 +213,7 @@ func (p *pebbleDB) Flush() error {
 	return p.do(func() error { _, err := p.db.AsyncFlush(); return err })
 }
 
-// Close implements dbm.DB. A store that has failed is abandoned, because pebble may hold its own locks;
+// Close implements dbm.DB. A failed store is abandoned, because Pebble may hold its own locks;
 // that of its folder is let go, so that others can look at what is there.
 func (p *pebbleDB) Close() (err error) {
 	p.closed.Do(func() {
