@@ -305,7 +305,12 @@ func (b *Binder) coalesce(e *ast.CoalesceExpr, c *Place) (scope.Scalar, error) {
 	if err != nil {
 		return scope.Scalar{}, err
 	}
-	return scope.Scalar{Expr: &expr.Coalesce{Args: args, T: t}, At: e.Location()}, nil
+	out := scope.Scalar{Expr: &expr.Coalesce{Args: args, T: t}, At: e.Location()}
+	padded, err := b.PaddedBranches(list, args, 0)
+	if padded != nil {
+		out.WithBlanks = &expr.Coalesce{Args: padded, T: t}
+	}
+	return out, err
 }
 
 // unifiedCall binds a function whose arguments take their common type.
@@ -346,7 +351,7 @@ func (b *Binder) caseExpr(e *ast.CaseExpr, c *Place) (scope.Scalar, error) {
 		s, bind = b.Shared(s)
 		arg = &s
 	}
-	out := &expr.Case{}
+	var whens []expr.Expr
 	var results []scope.Scalar
 	for _, n := range e.Args.Items {
 		w, ok := n.(*ast.CaseWhen)
@@ -357,7 +362,7 @@ func (b *Binder) caseExpr(e *ast.CaseExpr, c *Place) (scope.Scalar, error) {
 		if err != nil {
 			return scope.Scalar{}, err
 		}
-		out.Whens = append(out.Whens, cond)
+		whens = append(whens, cond)
 		r, err := b.Expr(w.Result, c)
 		if err != nil {
 			return scope.Scalar{}, err
@@ -375,11 +380,19 @@ func (b *Binder) caseExpr(e *ast.CaseExpr, c *Place) (scope.Scalar, error) {
 	if err != nil {
 		return scope.Scalar{}, err
 	}
-	out.T, out.Thens = t, es[:len(out.Whens)]
-	if !parse.IsNil(e.Defresult) {
-		out.Else = es[len(es)-1]
+	with := func(results []expr.Expr) expr.Expr {
+		c := &expr.Case{Whens: whens, Thens: results[:len(whens)], T: t}
+		if len(results) > len(whens) {
+			c.Else = results[len(whens)]
+		}
+		return bind(c)
 	}
-	return scope.Scalar{Expr: bind(out), At: e.Location()}, nil
+	out := scope.Scalar{Expr: with(es), At: e.Location()}
+	padded, err := b.PaddedBranches(results, es, len(whens)%len(results)) // ELSE decides first
+	if padded != nil {
+		out.WithBlanks = with(padded)
+	}
+	return out, err
 }
 
 // when binds the condition of one branch: CASE x WHEN y compares.

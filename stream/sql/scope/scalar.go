@@ -27,6 +27,9 @@ type Scalar struct {
 	// Varchar marks a text that stands for a varchar: a cast to it, or a parameter, which drivers
 	// declare so or leave to the context.
 	Varchar bool
+	// WithBlanks is set for a CASE or COALESCE that PostgreSQL types as char without a length. It is
+	// Expr with the padding of its char(n) branches.
+	WithBlanks expr.Expr
 
 	// Fields are those of a record that is spelled out where it stands: ROW(a, b), a row of FROM.
 	Fields []Scalar

@@ -65,17 +65,59 @@ func (b *Binder) Padded(name string, args []Scalar) ([]Scalar, error) {
 		from, to = 1, len(args)
 	}
 	for i := from; i < to && b.Options.ExactValues; i++ {
-		if n, padded := args[i].Type().Length(); padded {
-			length := Scalar{Expr: expr.Const{D: value.NewInt4(int32(n)), T: Int4Type}}
-			s, err := b.Apply(args[i].At, "rpad", args[i], length)
+		if args[i].isChar() {
+			e, err := b.withBlanks(args[i])
 			if err != nil {
 				return nil, err
 			}
 			args = slices.Clone(args)
-			args[i] = s
+			args[i] = Scalar{Expr: e, At: args[i].At}
 		}
 	}
 	return args, nil
+}
+
+func (s Scalar) isChar() bool {
+	_, padded := s.Type().Length()
+	return padded || s.WithBlanks != nil
+}
+
+// withBlanks returns a char as text that includes its padding.
+func (b *Binder) withBlanks(s Scalar) (expr.Expr, error) {
+	if s.WithBlanks != nil {
+		return s.WithBlanks, nil
+	}
+	n, _ := s.Type().Length()
+	length := Scalar{Expr: expr.Const{D: value.NewInt4(int32(n)), T: Int4Type}}
+	out, err := b.Apply(s.At, "rpad", s, length)
+	return out.Expr, err
+}
+
+// PaddedBranches returns the unified branches of a CASE or COALESCE with their padding, or nil
+// unless PostgreSQL types the result as char and Weir as text. The first typed branch decides,
+// counting from index first.
+func (b *Binder) PaddedBranches(
+	list []Scalar, unified []expr.Expr, first int,
+) (out []expr.Expr, err error) {
+	if !b.Options.ExactValues || unified[0].Type() != TextType {
+		return nil, nil
+	}
+	i := first
+	if list[i].Untyped() {
+		i = slices.IndexFunc(list, func(s Scalar) bool { return !s.Untyped() })
+	}
+	if i < 0 || !list[i].isChar() {
+		return nil, nil
+	}
+	out = slices.Clone(unified)
+	for i, s := range list {
+		if s.isChar() {
+			if out[i], err = b.withBlanks(s); err != nil {
+				return nil, err
+			}
+		}
+	}
+	return out, nil
 }
 
 // isWide reports whether s is a number that PostgreSQL reads as numeric, and that is double
