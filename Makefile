@@ -30,7 +30,7 @@ stress: ## Repeat the tests of PKG that match RUN until one fails, at most COUNT
 
 generate: ## Regenerate the references for the CLI and weir.toml, and LICENSES-THIRD-PARTY
 	go test ./cmd/weir -run TestReference -rewrite
-	go test ./internal/licences -rewrite
+	go test ./internal/release -run Licen -rewrite
 
 verifier: ## Rebuild the committed verifier for browsers (rarely: see CONTRIBUTING.md)
 	go generate ./web/verify

@@ -3,7 +3,7 @@ package app
 import (
 	"strings"
 
-	"weir/app/trial"
+	"weir/app/optimistic"
 	"weir/app/tx"
 )
 
@@ -24,7 +24,7 @@ func (a *App) admitByRehearsal(s *Snapshot, t *tx.Tx) error {
 	if last := a.rehearsed.Load(); last != nil && *last == t.Hash {
 		return nil
 	}
-	rej, err := trial.Rehearse(s, t)
+	rej, err := optimistic.Rehearse(s, t)
 	if rej != nil {
 		return rej
 	}

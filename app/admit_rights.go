@@ -4,9 +4,9 @@ import (
 	"slices"
 	"strings"
 
-	"weir/app/agreed"
 	"weir/app/entries"
 	"weir/app/members"
+	"weir/app/replicated"
 	"weir/app/statement"
 	"weir/app/table"
 	"weir/app/tx"
@@ -49,7 +49,7 @@ func admitRights(s *Snapshot, t *tx.Tx) (err error) {
 			return err
 		}
 		for _, v := range restarted(s, stmt, len(ops) > 1) {
-			if st, _ := s.Status(v.ID); st.Reason == agreed.ReasonVoted {
+			if st, _ := s.Status(v.ID); st.Reason == replicated.ReasonVoted {
 				return members.SuspendedByVote(v)
 			}
 		}
@@ -124,7 +124,7 @@ func restarted(s *Snapshot, stmt sql.Statement, mayGrow bool) (out []*catalog.Re
 		for _, id := range st.Tables {
 			voted := slices.DeleteFunc(s.Catalog.Readers(id), func(v *catalog.Relation) bool {
 				status, _ := s.Status(v.ID)
-				return status.Reason != agreed.ReasonVoted
+				return status.Reason != replicated.ReasonVoted
 			})
 			if len(voted) > 0 && (mayGrow || large(s, s.Catalog.ByID(id))) {
 				out = append(out, voted...)

@@ -9,13 +9,11 @@ import (
 
 	abci "github.com/cometbft/cometbft/abci/types"
 
-	"weir/app/agreed"
 	"weir/app/auth"
-	"weir/app/columns"
 	"weir/app/execute"
 	"weir/app/members"
 	"weir/app/pool"
-	"weir/app/resident"
+	"weir/app/replicated"
 	"weir/app/tx"
 	"weir/ledger"
 	"weir/ledger/store"
@@ -84,20 +82,20 @@ type App struct {
 	seen   atomic.Pointer[tx.Verifier] // remembers what it has verified
 	pool   atomic.Pointer[pool.Pool]   // nil before the first block
 
-	columns  *columns.Cache // of the queries over published snapshots
-	erasures agreed.ErasureLog
+	columns  *replicated.Cache // of the queries over published snapshots
+	erasures replicated.ErasureLog
 	planned  planned // what admission knows of waiting transactions
 
 	// rehearsed is the transaction that passed its rehearsal last: Offer and CheckTx both ask.
 	rehearsed atomic.Pointer[[32]byte]
 
 	genesis   *auth.Genesis                 // between InitChain and the first Commit
-	state     *agreed.State                 // in memory; owned by FinalizeBlock
-	resident  *resident.States              // of state's operators; under running
+	state     *replicated.State             // in memory; owned by FinalizeBlock
+	resident  *states                       // of state's operators; under running
 	unsettled struct{ blocks, work uint64 } // since settle ran; under running
-	usage     atomic.Pointer[resident.Usage]
+	usage     atomic.Pointer[usage]
 	pending   *execute.Block // executed, not yet committed
-	published atomic.Pointer[agreed.Snapshot]
+	published atomic.Pointer[replicated.Snapshot]
 	running   sync.Mutex // held while FinalizeBlock or InitChain changes state
 	pasts     pasts
 	snaps     snapshots
@@ -111,7 +109,7 @@ type App struct {
 // pasts are snapshots of past heights that were asked for last.
 type pasts struct {
 	mu   sync.Mutex
-	kept []*agreed.Snapshot
+	kept []*replicated.Snapshot
 }
 
 var _ abci.Application = (*App)(nil)
@@ -119,14 +117,14 @@ var _ abci.Application = (*App)(nil)
 // New opens the ledger and restores the state of its last durable checkpoint. The height it
 // stands at is Info's; CometBFT re-executes the blocks above.
 func New(cfg Config) (a *App, err error) {
-	defer agreed.Recover(&err)
+	defer replicated.Recover(&err)
 	if cfg.Log == nil {
 		cfg.Log = slog.New(slog.DiscardHandler)
 	}
 	if cfg.Executing == nil {
 		cfg.Executing = func([]byte) {}
 	}
-	a = &App{cfg: cfg, columns: columns.New(columns.Bytes)}
+	a = &App{cfg: cfg, columns: replicated.NewColumn(replicated.Bytes)}
 	a.erasures.Clock = cfg.Now
 	if err := a.open(); err != nil {
 		return a, err
@@ -153,7 +151,7 @@ func (a *App) open() error {
 
 // openState opens the ledger at the newest checkpoint from which the agreed state in memory can
 // be restored; without any there is no such state.
-func (a *App) openState() (led *ledger.Ledger, x *agreed.State, r *resident.States, err error) {
+func (a *App) openState() (led *ledger.Ledger, x *replicated.State, r *states, err error) {
 	cfg := a.cfg
 	opts := ledger.Options{
 		CrashPoint: cfg.CrashPoint, Versions: cfg.Versions, Window: cfg.Window, Shorter: a.shorter,
@@ -169,7 +167,7 @@ func (a *App) openState() (led *ledger.Ledger, x *agreed.State, r *resident.Stat
 		if led.Height() == 0 {
 			return led, nil, nil, nil
 		}
-		if x, err = agreed.Restore(cfg.Domain, led); err == nil {
+		if x, err = replicated.Restore(cfg.Domain, led); err == nil {
 			x.Founders, r = cfg.Founders, a.newResident(x, led)
 			err = r.Open(cfg.Each)
 		}
@@ -206,9 +204,9 @@ func (a *App) Close() error { return errors.Join(a.ledger().Wait(), a.cfg.Store.
 func (a *App) Ledger() *ledger.Ledger { return a.ledger() }
 
 // Snapshot is the last committed state, nil before the first block.
-func (a *App) Snapshot() *agreed.Snapshot { return a.published.Load() }
+func (a *App) Snapshot() *replicated.Snapshot { return a.published.Load() }
 
-func (a *App) publish(s *agreed.Snapshot) {
+func (a *App) publish(s *replicated.Snapshot) {
 	s.Cached(a.columns)
 	s.Observe(&a.erasures)
 	a.erasures.Commit(s)

@@ -5,11 +5,11 @@ import (
 
 	abci "github.com/cometbft/cometbft/abci/types"
 
-	"weir/app/agreed"
 	"weir/app/auth"
 	"weir/app/execute"
 	"weir/app/lane"
 	"weir/app/pool"
+	"weir/app/replicated"
 	"weir/app/tx"
 	"weir/app/units"
 )
@@ -56,7 +56,7 @@ func (a *App) CheckTx(_ context.Context, r *abci.RequestCheckTx) (*abci.Response
 
 // read decodes and verifies a transaction. Its stamp, if the role takes anybody's who has one, is
 // looked at first: that costs a hundredth of the signature.
-func (a *App) read(s *agreed.Snapshot, raw []byte) (*tx.Tx, error) {
+func (a *App) read(s *replicated.Snapshot, raw []byte) (*tx.Tx, error) {
 	role := tx.RoleOf(raw)
 	of, err := auth.LoadMembership(s.Reader(units.KindAuth), role)
 	if err == nil && of.StampBits > 0 {
@@ -77,7 +77,7 @@ func (a *App) read(s *agreed.Snapshot, raw []byte) (*tx.Tx, error) {
 
 // checkRights judges whether the signer may do what the transaction wants, and has quota left for
 // its rows: as far as that can be told before a block has a time.
-func (a *App) checkRights(s *agreed.Snapshot, t *tx.Tx) error {
+func (a *App) checkRights(s *replicated.Snapshot, t *tx.Tx) error {
 	r := s.Reader(units.KindAuth)
 	m, err := auth.CheckBody(r, t)
 	if err != nil || !s.Rules().Members {
@@ -160,7 +160,7 @@ func (a *App) verifier(lim tx.Limits) *tx.Verifier {
 }
 
 // advancePool moves the pool onto newly committed state. What the block refused leaves it.
-func (a *App) advancePool(s *agreed.Snapshot, results []tx.Result) error {
+func (a *App) advancePool(s *replicated.Snapshot, results []tx.Result) error {
 	next := uint64(s.Height()) + 1
 	if p := a.pool.Load(); p != nil {
 		for i := range results {
@@ -183,7 +183,7 @@ func (a *App) advancePool(s *agreed.Snapshot, results []tx.Result) error {
 
 // dividing are the organisations that share the pool and the turns of blocks, nil if there are not
 // several.
-func dividing(s *agreed.Snapshot) pool.Members {
+func dividing(s *replicated.Snapshot) pool.Members {
 	if !s.Rules().Members {
 		return nil
 	}

@@ -1,8 +1,8 @@
 package app
 
 import (
-	"weir/app/agreed"
-	"weir/app/constraint"
+	"weir/app/dml"
+	"weir/app/replicated"
 	"weir/app/tx"
 	"weir/app/units"
 )
@@ -10,7 +10,7 @@ import (
 // Checked reports whether all rows of a table have been judged by the constraints that came later,
 // and what has taken those away again.
 func Checked(s *Snapshot, table uint32) (done bool, fault *tx.Reject) {
-	c := constraint.LoadChecking(agreed.NewOverlay(s.Reader(units.KindMeta)), table)
+	c := dml.LoadChecking(replicated.NewOverlay(s.Reader(units.KindMeta)), table)
 	if c == nil {
 		return true, nil
 	}

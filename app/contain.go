@@ -3,8 +3,8 @@ package app
 import (
 	abci "github.com/cometbft/cometbft/abci/types"
 
-	"weir/app/elect"
 	"weir/app/execute"
+	"weir/app/members"
 	"weir/app/tx"
 	"weir/internal/invariant"
 )
@@ -22,7 +22,7 @@ const maxCulprits = 4
 // attempt is one execution of a block, up to but not including Seal.
 type attempt struct {
 	block    *execute.Block
-	updates  []elect.Update
+	updates  []members.Update
 	panicked *invariant.Panic
 	begun    int // transactions that had begun when it panicked
 }

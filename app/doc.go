@@ -7,7 +7,7 @@
 //
 //	raw tx -> decode, verify (app/tx) -> judge, apply (app/execute) -> app hash -> Commit publishes
 //	                                              |                                    |
-//	                                     agreed state (app/agreed)  <-- readers: Snapshot
+//	                                     agreed state (app/replicated)  <-- readers: Snapshot
 //
 // Two rules hold in all of them:
 //

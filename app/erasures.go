@@ -6,8 +6,8 @@ import (
 	"maps"
 	"slices"
 
-	"weir/app/agreed"
 	"weir/app/entries"
+	"weir/app/replicated"
 	"weir/app/units"
 	"weir/ledger"
 )
@@ -46,7 +46,7 @@ func (a *App) loadDroppedErasures() error {
 		if !ok {
 			return fmt.Errorf("%w: an erasure of dropped stream %d", ledger.ErrCorrupt, id)
 		}
-		a.erasures.Add(id, []agreed.Erased{e})
+		a.erasures.Add(id, []replicated.Erased{e})
 	}
 	return nil
 }

@@ -10,11 +10,11 @@ import (
 	abci "github.com/cometbft/cometbft/abci/types"
 	cmtproto "github.com/cometbft/cometbft/proto/tendermint/types"
 
-	"weir/app/agreed"
 	"weir/app/auth"
 	"weir/app/execute"
 	"weir/app/members"
-	"weir/app/rules"
+	"weir/app/protocol"
+	"weir/app/replicated"
 	"weir/app/tx"
 	"weir/internal/invariant"
 )
@@ -25,7 +25,7 @@ import (
 func (a *App) FinalizeBlock(_ context.Context, r *abci.RequestFinalizeBlock) (
 	res *abci.ResponseFinalizeBlock, err error,
 ) {
-	defer agreed.Recover(&err) // a store that fails stops this node, and only it
+	defer replicated.Recover(&err) // a store that fails stops this node, and only it
 	a.running.Lock()
 	defer a.running.Unlock()
 	invariant.Check(a.state != nil, "a block came before InitChain")
@@ -106,7 +106,7 @@ const (
 // long misbehaviour can be punished. The version has to be there each time, or headers lose it.
 func consensusParams(version uint32, p *auth.Parameters) *cmtproto.ConsensusParams {
 	out := &cmtproto.ConsensusParams{Version: &cmtproto.VersionParams{App: uint64(version)}}
-	if rules.For(version).Members {
+	if protocol.For(version).Members {
 		out.Evidence = &cmtproto.EvidenceParams{
 			MaxAgeNumBlocks: evidenceBlocks, MaxBytes: evidenceBytes,
 			MaxAgeDuration: time.Duration(p.EvidenceMS) * time.Millisecond,

@@ -6,7 +6,7 @@ import (
 	abci "github.com/cometbft/cometbft/abci/types"
 
 	"weir/app/execute"
-	"weir/app/rules"
+	"weir/app/protocol"
 )
 
 // NextVersion is the version of the rules of the next block, 0 before the first. It may be called
@@ -26,7 +26,7 @@ func (a *App) NextVersion() uint64 {
 
 // Info tells CometBFT the height of the last durable checkpoint, from which it re-executes.
 func (a *App) Info(context.Context, *abci.RequestInfo) (*abci.ResponseInfo, error) {
-	r := &abci.ResponseInfo{Data: "weir", AppVersion: uint64(rules.First)}
+	r := &abci.ResponseInfo{Data: "weir", AppVersion: uint64(protocol.First)}
 	if s := a.Snapshot(); s != nil {
 		r.AppVersion = uint64(s.Rules().Version)
 	}

@@ -6,11 +6,11 @@ import (
 
 	abci "github.com/cometbft/cometbft/abci/types"
 
-	"weir/app/agreed"
 	"weir/app/auth"
 	"weir/app/execute"
 	"weir/app/members"
-	"weir/app/rules"
+	"weir/app/protocol"
+	"weir/app/replicated"
 )
 
 // InitChain makes the state of a new network from the application state of its genesis file. It
@@ -28,7 +28,7 @@ func (a *App) InitChain(_ context.Context, r *abci.RequestInitChain) (
 	if err != nil {
 		return nil, fmt.Errorf("app_state of the genesis file: %w", err)
 	}
-	a.state, a.genesis = agreed.NewState(g.ProtocolVersion, g.Parameters), g
+	a.state, a.genesis = replicated.NewState(g.ProtocolVersion, g.Parameters), g
 	a.state.Founders, a.resident = a.cfg.Founders, a.newResident(a.state, a.ledger())
 	b := execute.Begin(a.state, a.ledger(), members.Head{Now: r.Time.UnixMicro()}, nil)
 	if err := b.Found(a.cfg.Domain, g); err != nil {
@@ -36,7 +36,8 @@ func (a *App) InitChain(_ context.Context, r *abci.RequestInitChain) (
 	}
 	hash := b.Discard() // the first block writes the same again, before its transactions
 	res := &abci.ResponseInitChain{AppHash: hash[:]}
-	if g.ProtocolVersion != rules.First { // whose genesis files leave the version of headers to Info
+	if g.ProtocolVersion != protocol.First {
+		// whose genesis files leave the version of headers to Info
 		res.ConsensusParams = consensusParams(g.ProtocolVersion, &g.Parameters)
 	}
 	return res, nil

@@ -9,7 +9,7 @@ import (
 
 	abci "github.com/cometbft/cometbft/abci/types"
 
-	"weir/app/agreed"
+	"weir/app/replicated"
 	"weir/ledger"
 	"weir/ledger/snapshot"
 )
@@ -60,7 +60,7 @@ func (a *App) OfferSnapshot(_ context.Context, r *abci.RequestOfferSnapshot) (
 func (a *App) ApplySnapshotChunk(_ context.Context, r *abci.RequestApplySnapshotChunk) (
 	resp *abci.ResponseApplySnapshotChunk, err error,
 ) {
-	defer agreed.Recover(&err)
+	defer replicated.Recover(&err)
 	a.running.Lock()
 	defer a.running.Unlock()
 	if a.drained {
@@ -120,7 +120,7 @@ func (a *App) beginJoin(j *joining, chunk []byte) error {
 	}
 	led, err := ledger.Open(a.cfg.Store, ledger.Options{CrashPoint: a.cfg.CrashPoint})
 	if err == nil {
-		j.restore, err = led.Restore(m, &agreed.Leaves{})
+		j.restore, err = led.Restore(m, &replicated.Leaves{})
 	}
 	return err
 }

@@ -1,10 +1,9 @@
 package app
 
 import (
-	"weir/app/agreed"
-	"weir/app/define"
-	"weir/app/inspect"
-	"weir/app/keep"
+	"weir/app/ddl"
+	"weir/app/execute"
+	"weir/app/replicated"
 	"weir/app/schema"
 	"weir/app/table"
 	"weir/app/tx"
@@ -27,43 +26,43 @@ type (
 	// Notice is a message that does not stop a statement.
 	Notice = tx.Notice
 	// Snapshot is committed state, for readers.
-	Snapshot = agreed.Snapshot
+	Snapshot = replicated.Snapshot
 	// Judged is what became of the rows of an Append that are not simply in their stream.
-	Judged = agreed.Judged
+	Judged = replicated.Judged
 	// Erasure is an erasure of rows of a stream, as of a snapshot.
-	Erasure = agreed.Erasure
+	Erasure = replicated.Erasure
 	// ErrNotKept is a question about a height at which this node keeps others, but not this relation.
-	ErrNotKept = agreed.ErrNotKept
+	ErrNotKept = replicated.ErrNotKept
 	// Leaves tells what the leaves of this application's logs bind.
-	Leaves = agreed.Leaves
+	Leaves = replicated.Leaves
 )
 
 // Limits of queries and statements.
 const (
 	// QueryRows is how many rows a query may read or make.
-	QueryRows = agreed.QueryRows
+	QueryRows = replicated.QueryRows
 	// StatementRows is how many rows one INSERT ... SELECT, UPDATE or DELETE may read or make.
 	StatementRows = table.StatementRows
 	// ReturningBytes is how many bytes of encoded rows the RETURNING of one statement may give.
 	ReturningBytes = table.ReturningBytes
 	// MaxFunctions is how many functions a network can have; more are refused with 53400.
-	MaxFunctions = define.MaxFunctions
+	MaxFunctions = ddl.MaxFunctions
 	// MaxErasures is how many erasures of a stream are remembered.
-	MaxErasures = define.MaxErasures
+	MaxErasures = ddl.MaxErasures
 	// MaxEraseLeaves is how many batches one erasure covers.
-	MaxEraseLeaves = agreed.MaxEraseLeaves
+	MaxEraseLeaves = replicated.MaxEraseLeaves
 	// RetentionSegments is how many segments one block forgets at most; more wait for the next.
-	RetentionSegments = keep.RetentionSegments
+	RetentionSegments = execute.RetentionSegments
 )
 
 // Why a view is suspended.
 const (
 	// ReasonGoverned is that its owner or the network's governance stopped it.
-	ReasonGoverned = agreed.ReasonGoverned
+	ReasonGoverned = replicated.ReasonGoverned
 	// ReasonBudget is that it has done more than its budget for too long.
-	ReasonBudget = agreed.ReasonBudget
+	ReasonBudget = replicated.ReasonBudget
 	// ReasonState is that it keeps more state than the network allows.
-	ReasonState = agreed.ReasonState
+	ReasonState = replicated.ReasonState
 )
 
 // ErrProofTooLarge is a proof of a range of rows that is larger than any file of evidence.
@@ -71,18 +70,18 @@ var ErrProofTooLarge = tree.ErrProofTooLarge
 
 // Recover turns the panic of a damaged or failing store into an error of whoever reads. It is
 // deferred; other panics go on.
-func Recover(err *error) { agreed.Recovered(recover(), err) }
+func Recover(err *error) { replicated.Recovered(recover(), err) }
 
 // ApplyRows hands one stored relation's net writes of a step to a block of the ledger.
 func ApplyRows(b *ledger.Block, relation uint32, net []state.Change) error {
-	return agreed.ApplyRows(b, relation, net)
+	return replicated.ApplyRows(b, relation, net)
 }
 
 // BlockRows reads stored relations as a block of the ledger has them so far.
-func BlockRows(b *ledger.Block) state.Relations { return agreed.BlockRows(b) }
+func BlockRows(b *ledger.Block) state.Relations { return replicated.BlockRows(b) }
 
 // JournalStates notes in a block what has changed in an engine's states since the last time.
-func JournalStates(b *ledger.Block, e *engine.Engine) { agreed.JournalStates(b, e) }
+func JournalStates(b *ledger.Block, e *engine.Engine) { replicated.JournalStates(b, e) }
 
 // IndexUnit is the unit that holds the entries of an index.
 func IndexUnit(id uint32) ledger.Unit { return units.Index(id) }
@@ -129,24 +128,24 @@ func Find(s *Snapshot, key [32]byte, name string) (*catalog.Relation, error) {
 
 // CatalogAt reads the catalog of a version.
 func CatalogAt(v *ledger.Version) (*catalog.Catalog, error) {
-	cat, _, err := agreed.CatalogAt(v)
+	cat, _, err := replicated.CatalogAt(v)
 	return cat, err
 }
 
 // CheckPayload tells whether a payload is the one that a leaf of a stream's log binds.
 func CheckPayload(u Unit, leaf, payload []byte) error {
-	return inspect.CheckPayload(u, leaf, payload)
+	return replicated.CheckPayload(u, leaf, payload)
 }
 
 // CheckIndexes compares every index of a version that has all rows with the rows of its relation.
 func CheckIndexes(v *ledger.Version, wrong func(u Unit, key []byte, err error)) (uint64, error) {
-	return inspect.CheckIndexes(v, wrong)
+	return replicated.CheckIndexes(v, wrong)
 }
 
 // UnitName says what a unit holds.
-func UnitName(u Unit, cat *catalog.Catalog) string { return inspect.UnitName(u, cat) }
+func UnitName(u Unit, cat *catalog.Catalog) string { return replicated.UnitName(u, cat) }
 
 // RowText writes an entry of a relation's rows as column = value.
 func RowText(u Unit, entry []byte, cat *catalog.Catalog) (string, bool) {
-	return inspect.RowText(u, entry, cat)
+	return replicated.RowText(u, entry, cat)
 }

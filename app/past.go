@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"weir/app/agreed"
+	"weir/app/replicated"
 	"weir/app/units"
 	"weir/ledger"
 )
@@ -27,8 +27,8 @@ func (e ErrOutside) Error() string {
 // node keeps.
 //
 // Errors: ErrOutside; those of a damaged store.
-func (a *App) SnapshotAt(height int64) (s *agreed.Snapshot, err error) {
-	defer agreed.Recover(&err)
+func (a *App) SnapshotAt(height int64) (s *replicated.Snapshot, err error) {
+	defer replicated.Recover(&err)
 	now := a.Snapshot()
 	if now == nil {
 		return nil, ErrOutside{Height: height}
@@ -43,7 +43,7 @@ func (a *App) SnapshotAt(height int64) (s *agreed.Snapshot, err error) {
 	if err != nil {
 		return nil, err
 	}
-	x, err := agreed.Load(a.cfg.Domain, v)
+	x, err := replicated.Load(a.cfg.Domain, v)
 	if err != nil {
 		return nil, fmt.Errorf("the state of height %d: %w", height, err)
 	}
@@ -92,17 +92,17 @@ func (a *App) shorter() map[ledger.Unit]uint64 {
 }
 
 // find returns the snapshot of a height, if it is kept.
-func (p *pasts) find(height int64) *agreed.Snapshot {
+func (p *pasts) find(height int64) *replicated.Snapshot {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	i := slices.IndexFunc(p.kept, func(s *agreed.Snapshot) bool { return s.Height() == height })
+	i := slices.IndexFunc(p.kept, func(s *replicated.Snapshot) bool { return s.Height() == height })
 	if i < 0 {
 		return nil
 	}
 	return p.kept[i]
 }
 
-func (p *pasts) add(s *agreed.Snapshot) {
+func (p *pasts) add(s *replicated.Snapshot) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.kept = slices.Insert(p.kept, 0, s)

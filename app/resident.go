@@ -4,21 +4,20 @@ import (
 	"math"
 	"slices"
 
-	"weir/app/agreed"
-	"weir/app/resident"
+	"weir/app/replicated"
 	"weir/app/tx"
 	"weir/ledger"
 )
 
 // StateUsage is where the state of all views is on this node.
-type StateUsage = resident.Usage
+type StateUsage = usage
 
-func (a *App) newResident(x *agreed.State, led *ledger.Ledger) *resident.States {
+func (a *App) newResident(x *replicated.State, led *ledger.Ledger) *states {
 	limit := max(0, a.cfg.StateBytes)
 	if a.cfg.StateBytes == 0 {
 		limit = math.MaxInt
 	}
-	return resident.New(x, led, limit, a.cfg.Now)
+	return newResidency(x, led, limit, a.cfg.Now)
 }
 
 // Counting the memory of all states takes time for each view, idle or not. So with many views it is

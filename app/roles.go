@@ -1,8 +1,8 @@
 package app
 
 import (
-	"weir/app/agreed"
 	"weir/app/entries"
+	"weir/app/replicated"
 	"weir/app/units"
 )
 
@@ -14,9 +14,9 @@ type (
 )
 
 // Roles lists the roles of a state, by name.
-func Roles(s *agreed.Snapshot) []Role { return entries.Roles(s.Reader(units.KindAuth)) }
+func Roles(s *replicated.Snapshot) []Role { return entries.Roles(s.Reader(units.KindAuth)) }
 
 // Grants lists the grants of a state, by relation and role.
-func Grants(s *agreed.Snapshot) []Grant {
+func Grants(s *replicated.Snapshot) []Grant {
 	return entries.Grants(s.Reader(units.KindAuth), s.Catalog, s.Rules().ReadRights)
 }

@@ -16,7 +16,7 @@ import (
 	"time"
 
 	"weir/client/api"
-	"weir/internal/pinned"
+	"weir/internal/tlspin"
 )
 
 // maxAnswer is the longest answer that is read: an evidence file and its dress.
@@ -34,7 +34,7 @@ type Client struct {
 	nodes  []string
 	next   atomic.Uint32 // index of the node that answers now
 	http   *http.Client
-	tokens pinned.Tokens
+	tokens tlspin.Tokens
 }
 
 // New returns a client of the nodes at the given base URLs, the preferred one first.
@@ -60,7 +60,7 @@ func New(nodes ...string) (*Client, error) {
 // Trust makes the client trust the certificates of a PEM file at https:// URLs, and nobody else. It
 // is to be called before the first request.
 func (c *Client) Trust(file string) error {
-	conf, err := pinned.File(file)
+	conf, err := tlspin.File(file)
 	if err == nil {
 		c.http.Transport.(*http.Transport).TLSClientConfig = conf
 	}

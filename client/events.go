@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"weir/client/api"
-	"weir/client/pause"
+	"weir/internal/backoff"
 )
 
 // errFeedEnded says that a node ended its feed; the caller goes on with another connection.
@@ -21,7 +21,7 @@ var errFeedEnded = errors.New("the node closed the stream of blocks")
 // next one. It reconnects, to another node if need be, and goes on where it was. It returns
 // deliver's error, a node's refusal, or ctx.Err().
 func (c *Client) Follow(ctx context.Context, after int64, deliver func(api.Block) error) error {
-	wait := pause.New()
+	wait := backoff.New()
 	for {
 		var stop error // what ends Follow rather than the connection
 		err := c.follow(ctx, after, func(b api.Block) error {

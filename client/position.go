@@ -12,10 +12,10 @@ import (
 	"strings"
 	"time"
 
-	"weir/app/rules"
+	"weir/app/protocol"
 	"weir/app/tx"
 	"weir/client/api"
-	"weir/client/pause"
+	"weir/internal/backoff"
 	"weir/stream/row"
 	"weir/stream/value"
 )
@@ -50,8 +50,8 @@ type Unplaced struct {
 // EndsWith reports whether the lane's last batch was one of these rows of a stream, as a Writer
 // sends them under some version of the rules.
 func (u *Unplaced) EndsWith(cols []*value.Vec) bool {
-	for version := rules.First; version <= rules.Newest; version++ {
-		by := rules.For(version)
+	for version := protocol.First; version <= protocol.Newest; version++ {
+		by := protocol.For(version)
 		spec := tx.Spec{Payload: tx.RowFormat(by).Payload(tx.AcceptedNumbers(by, cols), cols[0].Len())}
 		if spec.Pack(by); sha256.Sum256(spec.Payload) == u.Last {
 			return true
@@ -91,7 +91,7 @@ func (w *Writer) Positions() (list []Position, unplaced *Unplaced, err error) {
 	if w.placed.table, err = NewSchema(rel); err != nil {
 		return nil, nil, err
 	}
-	wait, end := pause.New(), time.Now().Add(settling)
+	wait, end := backoff.New(), time.Now().Add(settling)
 	for {
 		list, greatest, err := w.look()
 		switch {

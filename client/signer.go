@@ -9,10 +9,10 @@ import (
 	"sync/atomic"
 	"time"
 
-	"weir/app/rules"
+	"weir/app/protocol"
 	"weir/app/tx"
 	"weir/client/api"
-	"weir/client/pause"
+	"weir/internal/backoff"
 	weirv1 "weir/proto/weir/v1"
 )
 
@@ -32,7 +32,7 @@ type Signer struct {
 	key    *Key
 	role   string
 	domain tx.Domain
-	rules  rules.Rules // as the signer began: what they allow, later ones do
+	rules  protocol.Rules // as the signer began: what they allow, later ones do
 	// patience is how long an undecided transaction is sent again.
 	patience time.Duration
 	height   atomic.Int64 // highest block that this signer heard of
@@ -46,7 +46,7 @@ func (c *Client) NewSigner(ctx context.Context, key *Key, role string) (*Signer,
 		return nil, err
 	}
 	s := &Signer{client: c, key: key, role: role, patience: DefaultPatience}
-	s.domain.ChainID, s.rules = st.ChainID, rules.For(uint32(st.ProtocolVersion))
+	s.domain.ChainID, s.rules = st.ChainID, protocol.For(uint32(st.ProtocolVersion))
 	if copy(s.domain.GenesisHash[:], st.GenesisHash) != tx.HashSize ||
 		len(st.GenesisHash) != tx.HashSize {
 		return nil, fmt.Errorf("%s does not report the hash of its genesis file", c.Node())
@@ -129,7 +129,7 @@ func (s *Signer) Exec(ctx context.Context, sql string) (*api.Receipt, error) {
 	if err != nil {
 		return nil, refusal(err)
 	}
-	wait, end := pause.New(), time.Now().Add(s.patience)
+	wait, end := backoff.New(), time.Now().Add(s.patience)
 	for doubt := false; ; {
 		r, err := s.client.Submit(ctx, raw)
 		switch {

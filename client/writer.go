@@ -12,7 +12,7 @@ import (
 
 	"weir/app/tx"
 	"weir/client/api"
-	"weir/client/pause"
+	"weir/internal/backoff"
 	"weir/stream/row"
 	"weir/stream/value"
 )
@@ -287,7 +287,7 @@ func (w *Writer) add(b *body, payload []byte, rows uint32, end bool) {
 // anew: they are matched by (lane, first_seq, count, hash) whatever the signature, so they
 // cannot apply twice.
 func (w *Writer) send(number uint64, b body) (*api.Receipt, error) {
-	wait, end := pause.New(), time.Now().Add(w.signer.patience)
+	wait, end := backoff.New(), time.Now().Add(w.signer.patience)
 	var raw []byte // nil when it has to be signed
 	for left := maxSignings; left > 0; {
 		if raw == nil {

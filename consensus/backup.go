@@ -14,8 +14,6 @@ import (
 	blockstore "github.com/cometbft/cometbft/store"
 	"github.com/cometbft/cometbft/types"
 	"github.com/cometbft/cometbft/version"
-
-	"weir/consensus/settings"
 )
 
 // ErrNotEmpty is a restore into stores that hold a chain.
@@ -29,7 +27,7 @@ type stores struct {
 
 // openStores opens the stores of a home whose node does not run, in a data folder.
 func openStores(home, data string) (*stores, error) {
-	c, err := settings.Load(home)
+	c, err := loadSettings(home)
 	if err != nil {
 		return nil, err
 	}

@@ -8,7 +8,6 @@ import (
 	"github.com/cometbft/cometbft/types"
 
 	"weir/consensus/history"
-	"weir/consensus/settings"
 )
 
 // Changes are the changes of the validator set that a node knows, Change is one of them, and
@@ -43,7 +42,7 @@ func ExportChanges(home string) (c *Changes, err error) {
 // home. If they do not overlap with those that are there, they take their place: the chain that
 // was restored beside them goes on from theirs.
 func ImportChanges(home, data string, c *Changes) (err error) {
-	conf, err := settings.Load(home)
+	conf, err := loadSettings(home)
 	if err != nil {
 		return err
 	}

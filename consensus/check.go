@@ -13,14 +13,12 @@ import (
 	"github.com/cometbft/cometbft/p2p"
 	"github.com/cometbft/cometbft/types"
 	"github.com/pelletier/go-toml/v2"
-
-	"weir/consensus/settings"
 )
 
 // CheckHome reads a home's configuration, and looks whether its keys are whole, and nobody else's
 // to read. It describes them.
 func CheckHome(home string) (string, error) {
-	c, err := settings.Load(home)
+	c, err := loadSettings(home)
 	if err != nil {
 		return "", err
 	}
@@ -45,7 +43,7 @@ func CheckHome(home string) (string, error) {
 
 // CheckConfig tells whether a home's config.toml can be read.
 func CheckConfig(home string) error {
-	_, err := settings.Load(home)
+	_, err := loadSettings(home)
 	return err
 }
 
@@ -82,7 +80,7 @@ func CheckSections(home string) error {
 
 // CheckNodeKey tells whether the key by which peers know a node is whole, and returns its id.
 func CheckNodeKey(home string) (string, error) {
-	c, err := settings.Load(home)
+	c, err := loadSettings(home)
 	if err != nil {
 		return "", err
 	}
@@ -99,7 +97,7 @@ func CheckNodeKey(home string) (string, error) {
 
 // NewNodeKey makes a key by which peers know a node, where there is none, and returns its id.
 func NewNodeKey(home string) (string, error) {
-	c, err := settings.Load(home)
+	c, err := loadSettings(home)
 	if err != nil {
 		return "", err
 	}
@@ -117,7 +115,7 @@ var ErrGenesis = errors.New("consensus: genesis.json has changed since the node 
 //
 // Errors: ErrGenesis; those of the state.
 func (s *Stores) CheckGenesis(home string) error {
-	conf, err := settings.Load(home)
+	conf, err := loadSettings(home)
 	if err != nil {
 		return err
 	}

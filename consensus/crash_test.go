@@ -16,7 +16,6 @@ import (
 	cfg "github.com/cometbft/cometbft/config"
 	cmtstore "github.com/cometbft/cometbft/store"
 
-	"weir/consensus/settings"
 	"weir/internal/longtest"
 )
 
@@ -194,7 +193,7 @@ func (c *crashes) take(e event) {
 // faults re-executes the stored chain from genesis and compares it with what was acknowledged.
 func (c *crashes) faults() (found []string) {
 	c.t.Helper()
-	conf, err := settings.Load(c.home)
+	conf, err := loadSettings(c.home)
 	if err != nil {
 		c.t.Fatal(err)
 	}

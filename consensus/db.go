@@ -13,13 +13,13 @@ import (
 	disk "weir/ledger/store"
 )
 
-// store adapts a ledger/store Store, and so any cosmos-db backend, to CometBFT's own database
+// cometDB adapts a ledger/store Store, and so any cosmos-db backend, to CometBFT's own database
 // interface. SetSync, DeleteSync and WriteSync are synced writes. Once the store has failed or has
 // detected corruption, every call returns an error, so that CometBFT stops.
 //
 // CometBFT closes its stores when a node stops and does not wait for the routines that serve its
 // peers, which may read once more. A closed store has nothing for them: pebble would panic.
-type store struct {
+type cometDB struct {
 	kv   *disk.Store
 	life *life
 }
@@ -46,7 +46,7 @@ const (
 	blocksMemTable = 32 << 20
 )
 
-var _ cmtdb.DB = store{}
+var _ cmtdb.DB = cometDB{}
 
 // openStore opens one of CometBFT's stores with the backend that its data directory already uses.
 func openStore(c *cfg.DBContext) (cmtdb.DB, error) { return openStoreOn(disk.Detected, nil, c) }
@@ -61,7 +61,7 @@ func openStoreOn(backend disk.Backend, fs disk.FS, c *cfg.DBContext) (cmtdb.DB, 
 	if err != nil {
 		return nil, fmt.Errorf("consensus: %w", err)
 	}
-	return store{kv, &life{}}, nil
+	return cometDB{kv, &life{}}, nil
 }
 
 // caught returns what CometBFT throws when it cannot read or write a store, as an error.
@@ -78,7 +78,7 @@ func caught(err *error) {
 }
 
 // use runs something on an open store.
-func (s store) use(f func() error) error {
+func (s cometDB) use(f func() error) error {
 	s.life.RLock()
 	defer s.life.RUnlock()
 	if s.life.closed {
@@ -88,7 +88,7 @@ func (s store) use(f func() error) error {
 }
 
 // Get returns nil for a key that is absent, and for all keys once the store is closed.
-func (s store) Get(key []byte) (value []byte, err error) {
+func (s cometDB) Get(key []byte) (value []byte, err error) {
 	if len(key) == 0 {
 		return nil, errKey
 	}
@@ -103,12 +103,12 @@ func (s store) Get(key []byte) (value []byte, err error) {
 }
 
 // Has is false for all keys once the store is closed.
-func (s store) Has(key []byte) (bool, error) {
+func (s cometDB) Has(key []byte) (bool, error) {
 	b, err := s.Get(key)
 	return b != nil, err
 }
 
-func (s store) iterate(start, end []byte, back bool) (cmtdb.Iterator, error) {
+func (s cometDB) iterate(start, end []byte, back bool) (cmtdb.Iterator, error) {
 	if start != nil && len(start) == 0 || end != nil && len(end) == 0 {
 		return nil, errKey
 	}
@@ -123,16 +123,16 @@ func (s store) iterate(start, end []byte, back bool) (cmtdb.Iterator, error) {
 	return i, nil
 }
 
-func (s store) Iterator(start, end []byte) (cmtdb.Iterator, error) {
+func (s cometDB) Iterator(start, end []byte) (cmtdb.Iterator, error) {
 	return s.iterate(start, end, false)
 }
 
-func (s store) ReverseIterator(start, end []byte) (cmtdb.Iterator, error) {
+func (s cometDB) ReverseIterator(start, end []byte) (cmtdb.Iterator, error) {
 	return s.iterate(start, end, true)
 }
 
 // one writes one key. Its slices are read before it returns.
-func (s store) one(change func(*batch) error, sync bool) error {
+func (s cometDB) one(change func(*batch) error, sync bool) error {
 	b := &batch{store: s}
 	if err := change(b); err != nil {
 		return err
@@ -140,30 +140,30 @@ func (s store) one(change func(*batch) error, sync bool) error {
 	return b.write(sync)
 }
 
-func (s store) Set(key, value []byte) error {
+func (s cometDB) Set(key, value []byte) error {
 	return s.one(func(b *batch) error { return b.Set(key, value) }, false)
 }
 
-func (s store) SetSync(key, value []byte) error {
+func (s cometDB) SetSync(key, value []byte) error {
 	return s.one(func(b *batch) error { return b.Set(key, value) }, true)
 }
 
-func (s store) Delete(key []byte) error {
+func (s cometDB) Delete(key []byte) error {
 	return s.one(func(b *batch) error { return b.Delete(key) }, false)
 }
 
-func (s store) DeleteSync(key []byte) error {
+func (s cometDB) DeleteSync(key []byte) error {
 	return s.one(func(b *batch) error { return b.Delete(key) }, true)
 }
 
 // batch is a batch of a store. It keeps what it is given, as CometBFT's database in memory does.
 type batch struct {
-	store  store
+	store  cometDB
 	writes disk.Batch
 	used   bool
 }
 
-func (s store) NewBatch() cmtdb.Batch { return &batch{store: s} }
+func (s cometDB) NewBatch() cmtdb.Batch { return &batch{store: s} }
 
 func (b *batch) Set(key, value []byte) error {
 	switch {
@@ -210,7 +210,7 @@ func (b *batch) Close() error {
 }
 
 // Close closes the store, also one that has failed.
-func (s store) Close() error {
+func (s cometDB) Close() error {
 	s.life.Lock()
 	defer s.life.Unlock()
 	s.life.closed = true
@@ -218,12 +218,12 @@ func (s store) Close() error {
 }
 
 // Compact compacts [start, end); nil bounds mean the first key and beyond the last.
-func (s store) Compact(start, end []byte) error {
+func (s cometDB) Compact(start, end []byte) error {
 	return s.use(func() error { return s.kv.Compact(start, end) })
 }
 
 // Print and Stats are for CometBFT's own tools.
-func (s store) Print() error { return nil }
+func (s cometDB) Print() error { return nil }
 
 // Stats says nothing: weir status shows what stores take.
-func (s store) Stats() map[string]string { return nil }
+func (s cometDB) Stats() map[string]string { return nil }

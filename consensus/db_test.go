@@ -16,7 +16,7 @@ import (
 	disk "weir/ledger/store"
 )
 
-func openTestStore(t testing.TB, fs vfs.FS, dir string) store {
+func openTestStore(t testing.TB, fs vfs.FS, dir string) cometDB {
 	t.Helper()
 	c := cfg.DefaultConfig()
 	c.SetRoot(dir)
@@ -24,7 +24,7 @@ func openTestStore(t testing.TB, fs vfs.FS, dir string) store {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return db.(store)
+	return db.(cometDB)
 }
 
 // syncs is a file system that counts how often a log is synced.

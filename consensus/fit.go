@@ -12,9 +12,6 @@ import (
 	blocks "github.com/cometbft/cometbft/store"
 	"github.com/cometbft/cometbft/types"
 	"github.com/cometbft/cometbft/version"
-
-	"weir/consensus/settings"
-	"weir/consensus/signer"
 )
 
 // Errors of stores that do not fit together.
@@ -99,11 +96,11 @@ func (s *Stores) ForgetBlocks(height int64) (err error) {
 // Errors: ErrBlocksLost when no other node could bring the blocks that are missing or would go.
 func (s *Stores) Fit(home string) (height int64, err error) {
 	defer caught(&err)
-	conf, err := settings.Load(home)
+	conf, err := loadSettings(home)
 	if err != nil {
 		return 0, err
 	}
-	who, err := signer.Load(conf)
+	who, err := loadSigner(conf)
 	if err != nil && !errors.Is(err, ErrSigning) { // only the key is needed
 		return 0, err
 	}

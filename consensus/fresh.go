@@ -6,7 +6,6 @@ import (
 	"github.com/cometbft/cometbft/types"
 
 	"weir/consensus/readindex"
-	"weir/consensus/signer"
 )
 
 // ReadIndex tells whether this node has the blocks that the network has decided.
@@ -20,7 +19,7 @@ func (n *Node) readIndexOption(of *node.Node) {
 
 // indexChain implements readindex.Chain.
 type indexChain struct {
-	*signer.Guard
+	*guard
 	node *Node
 }
 

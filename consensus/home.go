@@ -13,8 +13,6 @@ import (
 	"github.com/cometbft/cometbft/p2p"
 	"github.com/cometbft/cometbft/privval"
 	"github.com/cometbft/cometbft/types"
-
-	"weir/consensus/profile"
 )
 
 // BasePort is CometBFT's peer port; RPC has the next one, and node i of a network on one
@@ -28,12 +26,12 @@ const (
 )
 
 // Profile names a set of CometBFT settings.
-type Profile = profile.Name
+type Profile = profileName
 
 // The profiles.
 const (
-	Local      = profile.Local
-	Production = profile.Production
+	Local      = profileLocal
+	Production = profileProduction
 )
 
 // InitOptions say how a home is made. Profile defaults to Local, Port to BasePort. Peers are
@@ -147,7 +145,7 @@ func initKeys(o InitOptions) (Home, error) {
 	if o.Port == 0 {
 		o.Port = BasePort
 	}
-	c, err := profile.Config(o.Profile, o.Home, o.Port)
+	c, err := profileConfig(o.Profile, o.Home, o.Port)
 	if err != nil {
 		return Home{}, err
 	}
@@ -196,7 +194,7 @@ func (h Home) write(peers []string, genesis []byte) error {
 func genesisBytes(
 	chainID string, appState json.RawMessage, vals []types.GenesisValidator,
 ) ([]byte, error) {
-	c := profile.Chain{
+	c := Chain{
 		ID: chainID, Time: time.Now().Truncate(time.Microsecond), Validators: vals, AppState: appState,
 	}
 	return c.Genesis()

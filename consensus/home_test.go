@@ -8,9 +8,6 @@ import (
 	"strings"
 	"testing"
 	"time"
-
-	"weir/consensus/profile"
-	"weir/consensus/settings"
 )
 
 // TestProfilesSurviveTheFile writes each profile's config.toml and reads back the same settings.
@@ -20,11 +17,11 @@ func TestProfilesSurviveTheFile(t *testing.T) {
 		if _, err := InitHome(InitOptions{Home: home, Profile: p, ChainID: "t"}); err != nil {
 			t.Fatal(err)
 		}
-		got, err := settings.Load(home)
+		got, err := loadSettings(home)
 		if err != nil {
 			t.Fatal(err)
 		}
-		want, err := profile.Config(p, home, BasePort)
+		want, err := profileConfig(p, home, BasePort)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -68,7 +65,7 @@ func TestOldHomesKeepResults(t *testing.T) {
 	if err := os.WriteFile(path, []byte(old), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if c, err := settings.Load(home); err != nil || c.Storage.DiscardABCIResponses {
+	if c, err := loadSettings(home); err != nil || c.Storage.DiscardABCIResponses {
 		t.Errorf("results are not kept: %v", err)
 	}
 }
@@ -97,7 +94,7 @@ func TestConfigIsReadStrictly(t *testing.T) {
 		if err := os.WriteFile(path, b, 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := settings.Load(home); err == nil || !strings.Contains(err.Error(), bad[1]) {
+		if _, err := loadSettings(home); err == nil || !strings.Contains(err.Error(), bad[1]) {
 			t.Errorf("%s: %v, want an error with %q", bad[0], err, bad[1])
 		}
 	}
@@ -120,7 +117,7 @@ func TestKeysNeverStartOver(t *testing.T) {
 		}
 	}
 	last := homes[maxNetworkNodes-1]
-	c, err := settings.Load(last.Dir)
+	c, err := loadSettings(last.Dir)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -7,8 +7,6 @@ import (
 	"time"
 
 	cfg "github.com/cometbft/cometbft/config"
-
-	"weir/consensus/profile"
 )
 
 // Join says how a new node of a network gets its state: by state sync, under a header that is
@@ -22,7 +20,7 @@ type Join struct {
 const (
 	// joinTrustPeriod is how old the trusted header may be. Whoever signs another one for a node
 	// that joins can be punished for as long again.
-	joinTrustPeriod = profile.EvidenceAge / 2
+	joinTrustPeriod = profileEvidenceAge / 2
 	// joinDiscovery is how long peers may take to say what they offer; CometBFT's least.
 	joinDiscovery = 5 * time.Second
 	// joinHashSize is the length of a header's hash.

@@ -9,8 +9,6 @@ import (
 	cs "github.com/cometbft/cometbft/consensus"
 	"github.com/cometbft/cometbft/proxy"
 	sm "github.com/cometbft/cometbft/state"
-
-	"weir/consensus/headers"
 )
 
 // Times of a join.
@@ -27,7 +25,7 @@ var joinSnapshot = 15 * time.Second
 // joining watches the state sync of a node until that has its state.
 type joining struct {
 	*Node
-	headers *headers.Source
+	headers *headersSource
 	app     *fetchApp
 	log     *slog.Logger
 	begin   time.Time

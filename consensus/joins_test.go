@@ -12,9 +12,6 @@ import (
 
 	"github.com/cometbft/cometbft/libs/log"
 	"github.com/cometbft/cometbft/types"
-
-	"weir/consensus/headers"
-	"weir/consensus/settings"
 )
 
 // founder runs the only validator of a network whose application has no snapshots.
@@ -74,7 +71,7 @@ func TestJoinYoungNetwork(t *testing.T) {
 // than the trusted one.
 func TestHeadersWait(t *testing.T) {
 	home, rpc, hash := founder(t)
-	conf, err := settings.Load(home.Dir)
+	conf, err := loadSettings(home.Dir)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -93,7 +90,7 @@ func TestHeadersWait(t *testing.T) {
 	if err := join.set(conf.StateSync); err != nil {
 		t.Fatal(err)
 	}
-	s := headers.New(g, conf.StateSync, log.NewNopLogger(), nil, func(err error) { t.Error(err) })
+	s := newHeaders(g, conf.StateSync, log.NewNopLogger(), nil, func(err error) { t.Error(err) })
 	defer s.Close()
 	done := make(chan error, 1)
 	go func() { _, err := s.AppHash(t.Context(), 1); done <- err }()
@@ -113,10 +110,10 @@ func TestHeadersWait(t *testing.T) {
 		t.Fatal(err)
 	}
 	failed := make(chan error, 1)
-	other := headers.New(g, conf.StateSync, log.NewNopLogger(), nil, func(err error) { failed <- err })
+	other := newHeaders(g, conf.StateSync, log.NewNopLogger(), nil, func(err error) { failed <- err })
 	defer other.Close()
-	if _, err := other.AppHash(t.Context(), 1); !errors.Is(err, headers.ErrTrust) ||
-		!errors.Is(<-failed, headers.ErrTrust) {
+	if _, err := other.AppHash(t.Context(), 1); !errors.Is(err, errTrust) ||
+		!errors.Is(<-failed, errTrust) {
 		t.Errorf("another header than the trusted one: %v", err)
 	}
 }

@@ -7,8 +7,6 @@ import (
 	cmtmath "github.com/cometbft/cometbft/libs/math"
 	sm "github.com/cometbft/cometbft/state"
 	"github.com/cometbft/cometbft/statesync"
-
-	"weir/consensus/headers"
 )
 
 // twoThirds is how much of the power of an older set must have signed a header that a node follows.
@@ -41,7 +39,7 @@ func byLinks(ctx context.Context, from statesync.StateProvider, trusted int64, t
 		}
 		between := (at.LastBlockHeight + next.LastBlockHeight) / 2
 		if between == at.LastBlockHeight {
-			return fmt.Errorf("%w %d does not lead to header %d: %w", headers.ErrTrust, trusted,
+			return fmt.Errorf("%w %d does not lead to header %d: %w", errTrust, trusted,
 				next.LastBlockHeight, err)
 		}
 		one, err := from.State(ctx, uint64(between))

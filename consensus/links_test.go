@@ -10,8 +10,6 @@ import (
 	"github.com/cometbft/cometbft/crypto/ed25519"
 	sm "github.com/cometbft/cometbft/state"
 	"github.com/cometbft/cometbft/types"
-
-	"weir/consensus/headers"
 )
 
 // told is a source of headers whose validators are replaced one by one, each after some heights.
@@ -94,7 +92,7 @@ func TestJoinBelievesNoThird(t *testing.T) {
 			t.Fatal(err)
 		}
 		err = byLinks(t.Context(), &c.source, c.trusted, &to)
-		if errors.Is(err, headers.ErrTrust) != c.refused || err != nil && !c.refused {
+		if errors.Is(err, errTrust) != c.refused || err != nil && !c.refused {
 			t.Errorf("%+v from %d to %d: %v", c.source, c.trusted, c.to, err)
 		}
 		if c.source.asked > 200 {

@@ -20,17 +20,9 @@ import (
 	"github.com/cometbft/cometbft/types"
 	"github.com/prometheus/client_golang/prometheus"
 
-	"weir/consensus/alarm"
-	"weir/consensus/attendance"
 	"weir/consensus/gossip"
-	"weir/consensus/headers"
 	"weir/consensus/history"
-	"weir/consensus/peers"
 	"weir/consensus/readindex"
-	"weir/consensus/rpc"
-	"weir/consensus/settings"
-	"weir/consensus/signer"
-	"weir/consensus/stall"
 	disk "weir/ledger/store"
 )
 
@@ -52,14 +44,14 @@ type Config struct {
 	Backend disk.Backend
 
 	// RPC says how much of CometBFT's RPC is served.
-	RPC rpc.Access
+	RPC Access
 
 	// Metrics, if set, gets CometBFT's series.
 	Metrics prometheus.Registerer
 	// Executed, if set, is told how long each block took that came since the start.
 	Executed func(time.Duration)
 	// Stall, if set, logs where a block fails or does not end.
-	Stall *stall.Monitor
+	Stall *Monitor
 
 	fs disk.FS // of tests: below the stores
 }
@@ -70,24 +62,24 @@ type Node struct {
 	states sm.Store
 	trust  *history.Store
 	past   *history.Reactor
-	alarm  *alarm.Alarm
-	book   *attendance.Book
+	alarm  *Alarm
+	book   *Book
 	pool   *gossip.Pool
 	index  *readindex.Reactor
 	fetch  fetch
-	copied map[string]store // those of storeNames
+	copied map[string]cometDB // those of storeNames
 	opened []cmtdb.DB
-	source *headers.Source
+	source *headersSource
 	join   *joining // nil: it does not join by state sync
 
-	persistent string      // peers of config.toml
-	rpc        *rpc.Server // nil: CometBFT serves its RPC itself
+	persistent string  // peers of config.toml
+	rpc        *Server // nil: CometBFT serves its RPC itself
 }
 
 // Start re-executes the blocks above the application's height, then joins the network. It
 // returns once the node runs; ctx bounds only the start.
 func Start(ctx context.Context, c Config) (_ *Node, err error) {
-	conf, err := settings.Load(c.Home)
+	conf, err := loadSettings(c.Home)
 	if err != nil {
 		return nil, err
 	}
@@ -104,7 +96,7 @@ func Start(ctx context.Context, c Config) (_ *Node, err error) {
 		}
 	}()
 	defer caught(&err)
-	signs, err := signer.New(conf, genesis.ChainID, n.alarm.Raise)
+	signs, err := newSigner(conf, genesis.ChainID, n.alarm.Raise)
 	if err != nil {
 		return nil, err
 	}
@@ -115,8 +107,8 @@ func Start(ctx context.Context, c Config) (_ *Node, err error) {
 	if c.Logger == nil {
 		c.Logger = slog.New(slog.DiscardHandler)
 	}
-	log := alarm.Logger{To: c.Logger, Alarm: n.alarm}
-	n.source = headers.New(genesis, conf.StateSync, log, c.Trusted, n.alarm.Raise)
+	log := Logger{To: c.Logger, Alarm: n.alarm}
+	n.source = newHeaders(genesis, conf.StateSync, log, c.Trusted, n.alarm.Raise)
 	fetched := &fetchApp{Application: c.monitored(), fetch: &n.fetch}
 	app := &versionApp{Application: fetched, node: n}
 	app.of, _ = c.App.(Versioned)
@@ -128,7 +120,7 @@ func Start(ctx context.Context, c Config) (_ *Node, err error) {
 		func() (*types.GenesisDoc, error) { return genesis, nil },
 		n.provider(&c), metricsTo(c.Metrics, conf.Instrumentation),
 		log, n.fetch.option, n.pastOption, n.gossipOption, n.readIndexOption,
-		node.StateProvider(&provider{Source: n.source, node: n}))
+		node.StateProvider(&stateProvider{headersSource: n.source, node: n}))
 	app.of = nil // CometBFT has read the record for good
 	if err = errors.Join(err, n.fetch.failed); err != nil {
 		return nil, fmt.Errorf("consensus: build node: %w", err)
@@ -141,7 +133,7 @@ func Start(ctx context.Context, c Config) (_ *Node, err error) {
 	if err != nil {
 		return nil, err
 	}
-	n.copied[trustStore], n.opened = db.(store), append(n.opened, db)
+	n.copied[trustStore], n.opened = db.(cometDB), append(n.opened, db)
 	if n.trust, err = history.Open(db, n.node.BlockStore(), n.states); err != nil {
 		return nil, err
 	}
@@ -161,7 +153,7 @@ func (c *Config) monitored() abci.Application {
 }
 
 // noteInterrupted tells the monitor of a last block that was stored and never finished.
-func (n *Node) noteInterrupted(m *stall.Monitor) error {
+func (n *Node) noteInterrupted(m *Monitor) error {
 	st, err := n.states.Load()
 	last := blocks.LoadBlockStoreState(n.copied["blockstore"]).Height
 	if err == nil && last > st.LastBlockHeight {
@@ -172,8 +164,8 @@ func (n *Node) noteInterrupted(m *stall.Monitor) error {
 
 // newNode returns a node before anything is opened. It may take the peers out of conf.
 func newNode(conf *cfg.Config, chunks Chunks) *Node {
-	n := &Node{copied: map[string]store{}, persistent: conf.P2P.PersistentPeers}
-	n.book, n.alarm, n.fetch.chunks = attendance.New(), alarm.New(n.fetch.ended.Load), chunks
+	n := &Node{copied: map[string]cometDB{}, persistent: conf.P2P.PersistentPeers}
+	n.book, n.alarm, n.fetch.chunks = newAttendance(), NewAlarm(n.fetch.ended.Load), chunks
 	if conf.FilterPeers {
 		// CometBFT dials a persistent peer again at once when that has hung up, and without a pause if
 		// it does so because it does not know this node. Redial waits.
@@ -222,7 +214,7 @@ func (n *Node) run(app *fetchApp, c *Config) error {
 	if err := n.node.Start(); err != nil {
 		return errors.Join(err, n.rpc.Close())
 	}
-	go peers.Redial(n.node.Switch(), n.persistent, c.Peers, c.Logger, n.node.Quit())
+	go redial(n.node.Switch(), n.persistent, c.Peers, c.Logger, n.node.Quit())
 	if n.join != nil {
 		go n.join.watch()
 	}
@@ -230,8 +222,8 @@ func (n *Node) run(app *fetchApp, c *Config) error {
 }
 
 // restrictRPC serves the RPC in CometBFT's place, unless access is full.
-func (n *Node) restrictRPC(access rpc.Access) error {
-	if access == rpc.Full {
+func (n *Node) restrictRPC(access Access) error {
+	if access == Full {
 		return nil
 	}
 	env, err := n.node.ConfigureRPC()
@@ -241,7 +233,7 @@ func (n *Node) restrictRPC(access rpc.Access) error {
 	conf := n.node.Config().RPC
 	addresses := conf.ListenAddress
 	conf.ListenAddress = ""
-	n.rpc, err = rpc.Serve(env, addresses, access, conf, n.node.Logger.With("module", "rpc-server"))
+	n.rpc, err = serveRPC(env, addresses, access, conf, n.node.Logger.With("module", "rpc-server"))
 	return err
 }
 
@@ -253,7 +245,7 @@ func (n *Node) provider(conf *Config) cfg.DBProvider {
 			n.opened = append(n.opened, db)
 		}
 		if err == nil && slices.Contains(storeNames, c.ID) {
-			n.copied[c.ID] = db.(store)
+			n.copied[c.ID] = db.(cometDB)
 		}
 		if err == nil && conf.DBWrap != nil {
 			db, err = conf.DBWrap(c.ID, db)
@@ -351,7 +343,7 @@ func (n *Node) Connections() (id string, list []Peer) {
 }
 
 // Attendance knows who signs blocks.
-func (n *Node) Attendance() *attendance.Book { return n.book }
+func (n *Node) Attendance() *Book { return n.book }
 
 // ErrNoBlock means that this node has no block at a height: pruned, or not yet made.
 var ErrNoBlock = history.ErrNoBlock

@@ -11,7 +11,6 @@ import (
 	"github.com/cometbft/cometbft/types"
 
 	"weir/app/headertree"
-	"weir/consensus/headers"
 	"weir/consensus/history"
 )
 
@@ -77,28 +76,28 @@ func (n *Node) fill(st *sm.State) (err error) {
 	return n.past.Fill(n.source.Context(), st)
 }
 
-// provider fetches the same for a node that joins, before its snapshot is restored.
-type provider struct {
-	*headers.Source
+// stateProvider fetches the same for a node that joins, before its snapshot is restored.
+type stateProvider struct {
+	*headersSource
 	node  *Node
 	state sm.State // that CometBFT will begin with
 }
 
 // State implements statesync.StateProvider.
-func (p *provider) State(ctx context.Context, height uint64) (st sm.State, err error) {
-	if p.state, err = p.Source.State(ctx, height); err != nil {
+func (p *stateProvider) State(ctx context.Context, height uint64) (st sm.State, err error) {
+	if p.state, err = p.headersSource.State(ctx, height); err != nil {
 		return p.state, err
 	}
 	trusted := p.node.node.Config().StateSync.TrustHeight
-	if err = byLinks(ctx, p.Source, trusted, &p.state); errors.Is(err, headers.ErrTrust) {
+	if err = byLinks(ctx, p.headersSource, trusted, &p.state); errors.Is(err, errTrust) {
 		p.node.alarm.Raise(err)
 	}
 	return p.state, err
 }
 
 // Commit implements statesync.StateProvider. CometBFT asks for it after the state.
-func (p *provider) Commit(ctx context.Context, height uint64) (*types.Commit, error) {
-	c, err := p.Source.Commit(ctx, height)
+func (p *stateProvider) Commit(ctx context.Context, height uint64) (*types.Commit, error) {
+	c, err := p.headersSource.Commit(ctx, height)
 	if err == nil && p.state.LastBlockHeight == int64(height) {
 		err = p.node.fill(&p.state)
 	}

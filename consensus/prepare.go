@@ -10,9 +10,6 @@ import (
 
 	cfg "github.com/cometbft/cometbft/config"
 	"github.com/cometbft/cometbft/types"
-
-	"weir/consensus/profile"
-	"weir/consensus/settings"
 )
 
 // Prepare makes the keys and config.toml of a node whose network is still to be founded.
@@ -26,7 +23,7 @@ func Prepare(o InitOptions) (Home, error) {
 
 // Prepared reports whether a home is one that Prepare made, and has no network yet.
 func Prepared(home string) bool {
-	conf, err := settings.Load(home)
+	conf, err := loadSettings(home)
 	if err != nil {
 		return false
 	}
@@ -38,7 +35,7 @@ func Prepared(home string) bool {
 // Found gives a home that Prepare made its network: the genesis file and the other nodes, as
 // ID@HOST:PORT. It refuses a home that has begun with another genesis file.
 func Found(home string, genesis []byte, others []string) error {
-	conf, err := settings.Load(home)
+	conf, err := loadSettings(home)
 	if err != nil {
 		return err
 	}
@@ -72,4 +69,4 @@ func writeConfig(c *cfg.Config) error {
 }
 
 // EvidenceAge is how long evidence that a validator signed two blocks counts in new networks.
-const EvidenceAge = profile.EvidenceAge
+const EvidenceAge = profileEvidenceAge

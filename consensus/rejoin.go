@@ -9,7 +9,6 @@ import (
 	sm "github.com/cometbft/cometbft/state"
 	blocks "github.com/cometbft/cometbft/store"
 
-	"weir/consensus/settings"
 	disk "weir/ledger/store"
 )
 
@@ -18,19 +17,19 @@ import (
 //
 // Errors: those of a store that somebody holds.
 func LastHeader(home string) (height int64, hash []byte, err error) {
-	conf, err := settings.Load(home)
+	conf, err := loadSettings(home)
 	if err != nil {
 		return 0, nil, err
 	}
-	for name, read := range map[string]func(store) error{
-		"state": func(db store) error {
+	for name, read := range map[string]func(cometDB) error{
+		"state": func(db cometDB) error {
 			st, err := sm.NewStore(db, sm.StoreOptions{}).Load()
 			if err == nil && st.LastBlockHeight > height {
 				height, hash = st.LastBlockHeight, st.LastBlockID.Hash
 			}
 			return err
 		},
-		"blockstore": func(db store) error {
+		"blockstore": func(db cometDB) error {
 			b := blocks.NewBlockStore(db)
 			// The commit of the last block has more than two thirds of the signatures; the block
 			// may have been stored just before the end.
@@ -50,7 +49,7 @@ func LastHeader(home string) (height int64, hash []byte, err error) {
 			}
 			continue
 		}
-		_ = guarded(func() error { return read(db.(store)) }) // damage: the other store may say it
+		_ = guarded(func() error { return read(db.(cometDB)) }) // damage: the other store may say it
 		if err := db.Close(); err != nil {
 			return 0, nil, err
 		}
@@ -66,14 +65,14 @@ func guarded(f func() error) (err error) {
 
 // Joins tells whether a home that has no blocks begins by state sync.
 func Joins(home string) bool {
-	conf, err := settings.Load(home)
+	conf, err := loadSettings(home)
 	return err == nil && conf.StateSync.Enable
 }
 
 // SetJoin makes the next start of a home that has no blocks begin by state sync, with its settings
 // else as they are.
 func SetJoin(home string, j *Join) error {
-	conf, err := settings.Load(home)
+	conf, err := loadSettings(home)
 	if err != nil {
 		return err
 	}

@@ -5,39 +5,36 @@ import (
 	"fmt"
 
 	"github.com/cometbft/cometbft/types"
-
-	"weir/consensus/settings"
-	"weir/consensus/signer"
 )
 
 // Errors of validators.
 var (
 	// ErrSigning is a signing state that is not what the validator wrote.
-	ErrSigning = signer.ErrDamaged
+	ErrSigning = ErrDamaged
 	// ErrSignedElsewhere is a validator whose key signs at another node, too.
-	ErrSignedElsewhere = signer.ErrElsewhere
+	ErrSignedElsewhere = errElsewhere
 )
 
 // CheckSigning tells whether a home's validator key and signing state are whole.
 //
 // Errors: ErrSigning.
 func CheckSigning(home string) error {
-	c, err := settings.Load(home)
+	c, err := loadSettings(home)
 	if err != nil {
 		return err
 	}
-	_, err = signer.Load(c)
+	_, err = loadSigner(c)
 	return err
 }
 
 // MendSigning writes a damaged signing state anew from the consensus log of a home whose node is
 // stopped.
 func MendSigning(home string) error {
-	c, err := settings.Load(home)
+	c, err := loadSettings(home)
 	if err != nil {
 		return err
 	}
-	s, err := signer.Load(c)
+	s, err := loadSigner(c)
 	if err == nil || !errors.Is(err, ErrSigning) {
 		return err
 	}
@@ -53,7 +50,7 @@ func MendSigning(home string) error {
 	if err != nil {
 		return err
 	}
-	above := signer.SignedAbove(chain.blocks, s.Address(), last.Height, signer.AllHeights)
+	above := signedAbove(chain.blocks, s.Address(), last.Height, allHeights)
 	if err := chain.Close(); err != nil {
 		return err
 	}
@@ -69,11 +66,11 @@ func MendSigning(home string) error {
 
 // SignReady signs with a home's validator key that it is ready; see signer.Signer.Ready.
 func SignReady(home, chainID string, height int64, block [32]byte) (key, vote []byte, err error) {
-	c, err := settings.Load(home)
+	c, err := loadSettings(home)
 	if err != nil {
 		return nil, nil, err
 	}
-	s, err := signer.Load(c)
+	s, err := loadSigner(c)
 	if s == nil {
 		return nil, nil, err
 	}

@@ -12,7 +12,6 @@ import (
 	"github.com/cometbft/cometbft/types"
 
 	"weir/consensus/history"
-	"weir/consensus/settings"
 	disk "weir/ledger/store"
 )
 
@@ -29,7 +28,7 @@ var storeNames = []string{"blockstore", "state", trustStore}
 
 // OpenStores opens the stores of a home whose node is stopped: they have one user at a time.
 func OpenStores(home string) (_ *Stores, err error) {
-	conf, err := settings.Load(home)
+	conf, err := loadSettings(home)
 	if err != nil {
 		return nil, err
 	}
@@ -204,7 +203,7 @@ func ResultsHash(r *abci.ResponseFinalizeBlock) []byte { return sm.TxResultsHash
 
 // Genesis is what the application is asked to make its first state from.
 func Genesis(home string) (*abci.RequestInitChain, error) {
-	conf, err := settings.Load(home)
+	conf, err := loadSettings(home)
 	if err != nil {
 		return nil, err
 	}

@@ -8,7 +8,6 @@ import (
 	"testing"
 	"time"
 
-	"weir/consensus/profile"
 	"weir/internal/longtest"
 )
 
@@ -17,7 +16,7 @@ import (
 // less than the blocks say does not go on.
 func TestProductionRestarts(t *testing.T) {
 	longtest.Require(t, "runs with the timeouts of separate machines")
-	if c, err := profile.Config(Production, t.TempDir(), BasePort); err != nil ||
+	if c, err := profileConfig(Production, t.TempDir(), BasePort); err != nil ||
 		c.Consensus.DoubleSignCheckHeight == 0 {
 		t.Fatalf("production does not look for signatures of its own key: %v", err)
 	}

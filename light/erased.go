@@ -6,14 +6,14 @@ import (
 	"math"
 	"slices"
 
-	"weir/app/agreed"
 	"weir/app/entries"
-	"weir/client/follow"
+	"weir/app/replicated"
+	"weir/client/lightclient"
 	"weir/stream/plan"
 )
 
 // newestKnown returns what the newest verified header says of the network, however old it is.
-func (s *state) newestKnown(ctx context.Context) (*known, *follow.Head, error) {
+func (s *state) newestKnown(ctx context.Context) (*known, *lightclient.Head, error) {
 	head, err := s.l.Follower.Newest(ctx, s.Height(), math.MaxInt64)
 	if err != nil {
 		return nil, nil, refused(err)
@@ -60,15 +60,15 @@ func (s *state) CheckErased(p plan.Node) error {
 			return err
 		}
 		if now := k.catalog.ByID(stream.ID); now != nil && now.ErasedHeight() > s.Height() {
-			return agreed.KeyErased(def.Name, s.Height(), now.ErasedHeight())
+			return replicated.KeyErased(def.Name, s.Height(), now.ErasedHeight())
 		}
 		if k.kept[stream.ID] == nil {
 			continue
 		}
 		for _, e := range k.kept[stream.ID].erased {
 			if e.Height > s.Height() && e.Expired(head.Now.UnixMicro()) &&
-				agreed.ReadsOffsets(p, id, e.Offset, e.Last) {
-				return agreed.ErasedSince(stream.Name, e.Offset, e.Last)
+				replicated.ReadsOffsets(p, id, e.Offset, e.Last) {
+				return replicated.ErasedSince(stream.Name, e.Offset, e.Last)
 			}
 		}
 	}

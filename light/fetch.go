@@ -8,7 +8,7 @@ import (
 	"net/http"
 
 	"weir/client/api"
-	"weir/client/follow"
+	"weir/client/lightclient"
 	"weir/client/ranges"
 	"weir/client/verify"
 	"weir/client/verify/refusal"
@@ -43,7 +43,7 @@ type want struct {
 func (w *want) waits() bool { return w.done || w.brief && len(w.got.rows) >= joinedWhole }
 
 // fetch gets what is wanted of one state, from copies as far as their units have not changed since.
-func (l *Light) fetch(ctx context.Context, at *follow.Head, wants []*want) error {
+func (l *Light) fetch(ctx context.Context, at *lightclient.Head, wants []*want) error {
 	return (&fetching{l: l, at: at}).fetch(ctx, wants)
 }
 
@@ -99,7 +99,7 @@ func (f *fetching) begin(w *want) error {
 // fetching is what one statement has fetched so far.
 type fetching struct {
 	l     *Light
-	at    *follow.Head
+	at    *lightclient.Head
 	bytes int64
 }
 
@@ -116,7 +116,7 @@ func (f *fetching) ask(ctx context.Context, open []*want) error {
 	}
 	body, asked := q.Append(nil), append(trees, logs...)
 	var took int64
-	err := f.l.Nodes.Ask(ctx, func(ctx context.Context, n *follow.Node) error {
+	err := f.l.Nodes.Ask(ctx, func(ctx context.Context, n *lightclient.Node) error {
 		b, err := n.Client.Ask(ctx, http.MethodPost, api.PathRanges, body)
 		if err != nil {
 			return err
@@ -127,7 +127,7 @@ func (f *fetching) ask(ctx context.Context, open []*want) error {
 			bad, err = f.take(a, asked)
 			return err
 		})
-		return follow.Judge(err, "rows of "+bad, f.at.State(), b)
+		return lightclient.Judge(err, "rows of "+bad, f.at.State(), b)
 	})
 	if err != nil {
 		return nobody(err)
@@ -141,18 +141,18 @@ func (f *fetching) ask(ctx context.Context, open []*want) error {
 // nobody says that no node gave an answer that holds. What a node has refused for a reason of its
 // own is told as it is.
 func nobody(err error) error {
-	if !errors.Is(err, follow.ErrNobody) {
+	if !errors.Is(err, lightclient.ErrNobody) {
 		return err
 	}
-	out := &pgwire.Error{SQLState: "58000", Message: follow.ErrNobody.Error()}
+	out := &pgwire.Error{SQLState: "58000", Message: lightclient.ErrNobody.Error()}
 	e, ok := errors.AsType[*api.Error](err)
 	if ok && e.SQLState == "42501" { // what programs go by where a right is missing
-		out.SQLState, out.Hint = e.SQLState, follow.Plain(e.Hint)
+		out.SQLState, out.Hint = e.SQLState, lightclient.Plain(e.Hint)
 	}
 	if ok {
-		out.Detail = "The last one said: " + follow.Plain(e.Message)
+		out.Detail = "The last one said: " + lightclient.Plain(e.Message)
 	} else {
-		out.Detail = follow.Plain(err.Error())
+		out.Detail = lightclient.Plain(err.Error())
 	}
 	return out
 }

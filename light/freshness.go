@@ -8,9 +8,8 @@ import (
 	"time"
 
 	"weir/client/api"
-	"weir/client/follow"
+	"weir/client/lightclient"
 	"weir/node/session"
-	"weir/node/settings"
 )
 
 // WarnLag is the age of the newest header above which a light node warns its readers. On an idle
@@ -18,13 +17,13 @@ import (
 const WarnLag = 15 * time.Second
 
 // freshness implements session.Freshness by the age of verified headers.
-type freshness struct{ *follow.Follower }
+type freshness struct{ *lightclient.Follower }
 
 var _ session.Freshness = freshness{}
 
 // Lag implements session.Freshness.
 func (f freshness) Lag(ctx context.Context, _ time.Duration) (time.Duration, bool) {
-	head, err := f.Newest(ctx, 0, settings.MaxTimeout)
+	head, err := f.Newest(ctx, 0, session.MaxTimeout)
 	if err != nil {
 		return 0, false // the read fails in the same way
 	}
@@ -36,7 +35,7 @@ func (f freshness) Lag(ctx context.Context, _ time.Duration) (time.Duration, boo
 // for that height being the newest; the rows are verified as always.
 func (f freshness) Sync(ctx context.Context) error {
 	var res api.Result
-	err := f.Nodes.Ask(ctx, func(ctx context.Context, n *follow.Node) error {
+	err := f.Nodes.Ask(ctx, func(ctx context.Context, n *lightclient.Node) error {
 		body, err := n.Client.Ask(ctx, http.MethodPost,
 			api.PathQuery+"?"+api.ParamLinearizable+"=true", []byte(`{"sql": "SELECT 1"}`))
 		if err != nil {
@@ -49,8 +48,8 @@ func (f freshness) Sync(ctx context.Context) error {
 		return nil
 	})
 	if err != nil {
-		return errors.New(follow.Plain(err.Error()))
+		return errors.New(lightclient.Plain(err.Error()))
 	}
-	_, err = f.Newest(ctx, res.Height, settings.MaxTimeout)
+	_, err = f.Newest(ctx, res.Height, session.MaxTimeout)
 	return err
 }

@@ -18,7 +18,7 @@ import (
 	"time"
 
 	"weir/client/api"
-	"weir/client/follow"
+	"weir/client/lightclient"
 	"weir/client/ranges"
 	"weir/client/verify"
 	"weir/client/verify/comet"
@@ -145,7 +145,7 @@ func testFork(t *testing.T, w *world) {
 	})
 	for _, urls := range [][]string{{w.url, forged}, {forged, w.url}, {forged, again, w.url}} {
 		n := w.light(t, w.root, urls...)
-		var fork *follow.Fork
+		var fork *lightclient.Fork
 		select {
 		case err := <-n.ended:
 			if !errors.As(err, &fork) || fork.ExitCode() != 3 {
@@ -177,7 +177,7 @@ func testFork(t *testing.T, w *world) {
 	}
 	select {
 	case err := <-n.ended:
-		if _, ok := errors.AsType[*follow.Fork](err); !ok {
+		if _, ok := errors.AsType[*lightclient.Fork](err); !ok {
 			t.Error(err)
 		}
 	case <-time.After(2 * time.Minute):

@@ -8,9 +8,9 @@ import (
 	"path/filepath"
 
 	"weir/app/units"
-	"weir/client/follow"
+	"weir/client/lightclient"
 	"weir/ledger/proof"
-	"weir/light/keep"
+	"weir/light/replica"
 	"weir/stream/access"
 	"weir/stream/plan"
 	stored "weir/stream/state"
@@ -21,7 +21,7 @@ const KeepBytes = 1 << 30
 
 // keeping follows whole relations.
 type keeping struct {
-	*keep.Keeper
+	*replica.Keeper
 	names   []string
 	of      *known // for which the units were found
 	missing map[string]bool
@@ -30,7 +30,7 @@ type keeping struct {
 // Keep makes a light node have all rows of some relations at hand, which may take most bytes of
 // memory. Their files are in a folder within dir.
 func (l *Light) Keep(names []string, most int64, dir string, log *slog.Logger) {
-	l.kept = &keeping{names: names, missing: map[string]bool{}, Keeper: &keep.Keeper{
+	l.kept = &keeping{names: names, missing: map[string]bool{}, Keeper: &replica.Keeper{
 		Nodes: l.Nodes, Dir: filepath.Join(dir, "keep"), Most: most, Log: log,
 	}}
 }
@@ -47,12 +47,13 @@ func (l *Light) keepOn(ctx context.Context) error {
 		err = l.kept.follow(ctx, l, head)
 		if err != nil && ctx.Err() == nil && err.Error() != said {
 			said = err.Error()
-			l.kept.Log.Warn("rows that are kept cannot be brought up to date", "err", follow.Plain(said))
+			l.kept.Log.Warn("rows that are kept cannot be brought up to date", "err",
+				lightclient.Plain(said))
 		}
 	}
 }
 
-func (k *keeping) follow(ctx context.Context, l *Light, head *follow.Head) error {
+func (k *keeping) follow(ctx context.Context, l *Light, head *lightclient.Head) error {
 	now, err := l.know(ctx, head)
 	if err != nil {
 		return err
@@ -64,7 +65,7 @@ func (k *keeping) follow(ctx context.Context, l *Light, head *follow.Head) error
 			missing := def == nil || !def.Stored()
 			if missing && !k.missing[name] {
 				k.Log.Warn(fmt.Sprintf("%q is not kept: there is no table or view of this name",
-					follow.Plain(name)))
+					lightclient.Plain(name)))
 			}
 			if k.missing[name] = missing; missing {
 				continue

@@ -6,9 +6,9 @@ import (
 
 	"weir/app/auth"
 	"weir/app/entries"
-	"weir/app/rules"
+	"weir/app/protocol"
 	"weir/app/units"
-	"weir/client/follow"
+	"weir/client/lightclient"
 	"weir/ledger/proof"
 	"weir/stream/catalog"
 	"weir/stream/engine"
@@ -25,7 +25,7 @@ type known struct {
 	indexes  map[uint32][]*catalog.Index // by relation: those that have every row
 	roles    sorted
 	kept     map[uint32]*keptRows // by stream
-	rules    rules.Rules
+	rules    protocol.Rules
 	params   auth.Parameters
 	queries  *engine.Engine // evaluates queries; no view of it runs
 
@@ -56,7 +56,7 @@ func whole(u proof.Unit, about string) *want {
 }
 
 // know returns what the network says of itself at a height.
-func (l *Light) know(ctx context.Context, at *follow.Head) (*known, error) {
+func (l *Light) know(ctx context.Context, at *lightclient.Head) (*known, error) {
 	var wants []*want
 	for _, u := range systemUnits {
 		wants = append(wants, whole(units.System(u.kind), u.about))
@@ -94,7 +94,7 @@ func read(defs, roles, kept sorted, u *unsealer) (*known, error) {
 	if err != nil {
 		return nil, err
 	}
-	k.rules = rules.For(version)
+	k.rules = protocol.For(version)
 	if k.params, err = auth.LoadParameters(roles); err != nil {
 		return nil, err
 	}

@@ -8,16 +8,15 @@ import (
 
 	"weir/app/auth"
 	"weir/client/api"
-	"weir/client/follow"
+	"weir/client/lightclient"
 	"weir/ledger/proof"
 	"weir/node/pgwire"
 	"weir/node/session"
-	"weir/node/settings"
 )
 
 // Light has the verified states of a network. It implements session.Node.
 type Light struct {
-	*follow.Follower
+	*lightclient.Follower
 	MaxLag time.Duration // age of the newest header up to which it answers; 0: the default
 
 	unsealer *unsealer // nil: nothing is opened
@@ -34,7 +33,7 @@ type Light struct {
 var _ session.Node = (*Light)(nil)
 
 // New returns a light node over a follower, which its caller runs.
-func New(f *follow.Follower, lag time.Duration) *Light {
+func New(f *lightclient.Follower, lag time.Duration) *Light {
 	return &Light{Follower: f, MaxLag: lag, copies: newCopies(CopiesMax)}
 }
 
@@ -43,7 +42,7 @@ const askWait = 30 * time.Second
 
 // Newest implements session.Node.
 func (l *Light) Newest(ctx context.Context, height int64) (session.State, error) {
-	lag := settings.Lag(ctx)
+	lag := session.Lag(ctx)
 	if lag == 0 {
 		lag = l.MaxLag
 	}
@@ -56,7 +55,7 @@ func (l *Light) Newest(ctx context.Context, height int64) (session.State, error)
 
 // At implements session.Node.
 func (l *Light) At(ctx context.Context, height int64) (session.State, error) {
-	head, err := l.Follower.At(follow.Hearing(ctx, voiceOf(ctx).hear), height)
+	head, err := l.Follower.At(lightclient.Hearing(ctx, voiceOf(ctx).hear), height)
 	if err != nil {
 		return nil, refused(nobody(err))
 	}
@@ -75,7 +74,7 @@ func (l *Light) HasRole(role string) (bool, error) {
 }
 
 // StateAt returns the state that a verified header signs.
-func (l *Light) StateAt(ctx context.Context, head *follow.Head) (session.State, error) {
+func (l *Light) StateAt(ctx context.Context, head *lightclient.Head) (session.State, error) {
 	s, err := l.open(ctx, head)
 	if err != nil {
 		return nil, err
@@ -86,9 +85,9 @@ func (l *Light) StateAt(ctx context.Context, head *follow.Head) (session.State, 
 	return s, nil
 }
 
-func (l *Light) open(ctx context.Context, head *follow.Head) (*state, error) {
+func (l *Light) open(ctx context.Context, head *lightclient.Head) (*state, error) {
 	v := voiceOf(ctx)
-	k, err := l.know(follow.Hearing(ctx, v.hear), head)
+	k, err := l.know(lightclient.Hearing(ctx, v.hear), head)
 	if err != nil {
 		return nil, err
 	}

@@ -23,9 +23,9 @@ import (
 	"weir/app/units"
 	"weir/client"
 	"weir/client/api"
-	"weir/client/follow"
+	"weir/client/lightclient"
 	"weir/client/ranges"
-	"weir/node/doors"
+	"weir/node/authn"
 	"weir/stream/catalog"
 )
 
@@ -53,7 +53,7 @@ func (w *world) serve(
 ) (pg, web string) {
 	t.Helper()
 	o := Options{Version: "test", Log: slog.New(slog.NewTextHandler(log, nil)), Genesis: []byte("{}")}
-	nodes, err := follow.Dial(urls, func(urls ...string) (*client.Client, error) {
+	nodes, err := lightclient.Dial(urls, func(urls ...string) (*client.Client, error) {
 		c, err := client.New(urls...)
 		if err == nil && token != "" {
 			err = c.Authorize(token)
@@ -63,7 +63,7 @@ func (w *world) serve(
 	if err != nil {
 		t.Fatal(err)
 	}
-	o.Follow = follow.Options{Root: w.root, Nodes: nodes, Dir: t.TempDir(), Log: o.Log}
+	o.Follow = lightclient.Options{Root: w.root, Nodes: nodes, Dir: t.TempDir(), Log: o.Log}
 	if more != nil {
 		more(&o)
 	}
@@ -229,11 +229,11 @@ func changed(t *testing.T, lines string) (out string) {
 func testToken(t *testing.T, w *world) {
 	w.run(t, "CREATE TABLE closed (id bigint PRIMARY KEY)", "INSERT INTO closed VALUES (7)",
 		"REVOKE SELECT ON closed FROM PUBLIC")
-	token, _, err := doors.CreateToken(w.home, doors.Token{Role: "weir"})
+	token, _, err := authn.CreateToken(w.home, authn.Token{Role: "weir"})
 	if err != nil {
 		t.Fatal(err)
 	}
-	single, _, err := doors.CreateToken(w.home, doors.Token{
+	single, _, err := authn.CreateToken(w.home, authn.Token{
 		Role: "weir", Relations: []string{"closed", "s"},
 	})
 	if err != nil {

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"weir/app/units"
-	"weir/client/follow"
+	"weir/client/lightclient"
 	"weir/internal/invariant"
 	"weir/ledger/proof"
 	"weir/stream/access"
@@ -49,7 +49,7 @@ func (v Verified) Reading(ctx context.Context) *Reading {
 }
 
 func (r *Reading) get(wants []*want) {
-	ctx := follow.Hearing(r.Ctx, r.s.voice.hear)
+	ctx := lightclient.Hearing(r.Ctx, r.s.voice.hear)
 	if err := r.fetch(ctx, wants); err != nil {
 		invariant.Raise(err)
 	}

@@ -12,11 +12,10 @@ import (
 
 	"filippo.io/age"
 
-	"weir/client/follow"
-	"weir/light/door"
+	"weir/client/lightclient"
 	"weir/node/answers"
+	"weir/node/authn"
 	"weir/node/commands"
-	"weir/node/doors"
 	"weir/node/httpapi"
 	"weir/node/pgwire"
 	"weir/node/session"
@@ -31,7 +30,7 @@ const (
 
 // Options say what a light node serves.
 type Options struct {
-	Follow  follow.Options
+	Follow  lightclient.Options
 	MaxLag  time.Duration // see Light
 	PG      net.Listener  // PostgreSQL wire; nil: not served
 	HTTP    net.Listener  // HTTP API; nil: not served
@@ -51,7 +50,7 @@ type Options struct {
 
 // open makes the light node that is served.
 func (o *Options) open() (*Light, error) {
-	f, err := follow.New(o.Follow)
+	f, err := lightclient.New(o.Follow)
 	if err != nil {
 		return nil, err
 	}
@@ -146,15 +145,15 @@ func Run(ctx context.Context, o Options) error {
 }
 
 // door answers the HTTP API.
-func (l *Light) door(sessions *session.Sessions) *door.Door {
-	return &door.Door{
+func (l *Light) door(sessions *session.Sessions) *door {
+	return &door{
 		Follower: l.Follower, Node: l, MaxLag: l.MaxLag, Sessions: sessions, Changes: changes{l},
 		Refusal: func(err error) error { return refused(nobody(err)) },
 	}
 }
 
 // own refuses pages of other sites whose names lead to this machine: see doors.Hosts.
-func own(next http.Handler) http.Handler { return doors.Hosts(nil, next) }
+func own(next http.Handler) http.Handler { return authn.Hosts(nil, next) }
 
 // shutdownWait is how long clients may take to end after the light node was told to stop.
 const shutdownWait = 3 * time.Second

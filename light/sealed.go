@@ -9,7 +9,7 @@ import (
 
 	"filippo.io/age"
 
-	"weir/client/follow"
+	"weir/client/lightclient"
 	"weir/client/sealed"
 	"weir/node/pgwire"
 	"weir/node/session"
@@ -126,7 +126,7 @@ func (u *unsealer) learn(ctx context.Context, height int64) (int, error) {
 		if err != nil && err.Error() != u.said {
 			u.said = err.Error()
 			u.plain.Log.Warn("a sealed column stays bytea: name its type with --open",
-				"column", c.Relation+"."+c.Column, "why", follow.Plain(u.said))
+				"column", c.Relation+"."+c.Column, "why", lightclient.Plain(u.said))
 		}
 	}
 	u.tried = height

@@ -10,7 +10,7 @@ import (
 	"weir/app/auth"
 	"weir/app/entries"
 	"weir/app/tx"
-	"weir/client/follow"
+	"weir/client/lightclient"
 	"weir/ledger/proof"
 	"weir/node/pgcatalog"
 	"weir/node/pgwire"
@@ -29,7 +29,7 @@ const QueryRows = 5_000_000
 type state struct {
 	*known
 	l     *Light
-	at    *follow.Head
+	at    *lightclient.Head
 	voice *voice
 	above int64 // of streams, only the rows of blocks above this height
 }
@@ -214,7 +214,7 @@ func watched(watch func(held int64) error) (context.Context, func()) {
 
 // env fetches what a plan needs, and no more.
 func (s *state) env(ctx context.Context, p plan.Node) (*engine.Env, error) {
-	ctx = follow.Hearing(ctx, s.voice.hear)
+	ctx = lightclient.Hearing(ctx, s.voice.hear)
 	rows := &trees{
 		relations: map[uint32]cover{}, indexes: map[uint32]cover{}, joined: map[uint32]bool{},
 		kept: map[proof.Unit]stored.Reader{}, s: s,

@@ -9,10 +9,10 @@ import (
 
 	"weir/app/auth"
 	"weir/app/lane"
-	"weir/app/rules"
+	"weir/app/protocol"
 	"weir/app/tx"
 	"weir/app/units"
-	"weir/client/follow"
+	"weir/client/lightclient"
 	"weir/node/pgwire"
 	"weir/node/session"
 	"weir/stream/access"
@@ -73,7 +73,7 @@ func (l *Light) FoundBy(ctx context.Context, height int64) (Verified, error) {
 
 // Hearing lets the session of ctx hear of the lies that nodes tell it.
 func (l *Light) Hearing(ctx context.Context) context.Context {
-	return follow.Hearing(ctx, voiceOf(ctx).hear)
+	return lightclient.Hearing(ctx, voiceOf(ctx).hear)
 }
 
 // Say returns what the session has not heard yet: what its answers rest on, and lies.
@@ -83,10 +83,10 @@ func (v Verified) Say() []*pgwire.Error { return v.voice.say(v.at) }
 func (v Verified) Once(what string) bool { return v.voice.once(what) }
 
 // Head is the header that signs the state.
-func (s *state) Head() *follow.Head { return s.at }
+func (s *state) Head() *lightclient.Head { return s.at }
 
 // Rules are those of the next block.
-func (s *state) Rules() rules.Rules { return s.rules }
+func (s *state) Rules() protocol.Rules { return s.rules }
 
 // Parameters are those of the network.
 func (s *state) Parameters() auth.Parameters { return s.params }

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"sync"
 
-	"weir/client/follow"
+	"weir/client/lightclient"
 	"weir/node/pgwire"
 )
 
@@ -32,7 +32,7 @@ func voiceOf(ctx context.Context) *voice {
 }
 
 // hear keeps a lie for the next answer of the session.
-func (v *voice) hear(lie *follow.Caught) {
+func (v *voice) hear(lie *lightclient.Caught) {
 	v.add(&pgwire.Error{
 		Severity: "WARNING", SQLState: "01000", Message: lie.Error(),
 		Detail: "It is not asked for an hour. What it sent is kept in " + lie.Kept + ".",
@@ -48,7 +48,7 @@ func (v *voice) add(n *pgwire.Error) {
 }
 
 // say returns what the session has not heard yet.
-func (v *voice) say(at *follow.Head) []*pgwire.Error {
+func (v *voice) say(at *lightclient.Head) []*pgwire.Error {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	out := v.heard

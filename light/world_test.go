@@ -18,7 +18,7 @@ import (
 	"weir/app/auth"
 	"weir/client"
 	"weir/client/api"
-	"weir/client/follow"
+	"weir/client/lightclient"
 	"weir/client/ranges"
 	"weir/client/verify/comet"
 	"weir/node/answers"
@@ -140,12 +140,12 @@ func (w *world) light(t testing.TB, root comet.Root, urls ...string) *lightNode 
 	t.Helper()
 	n := &lightNode{dir: t.TempDir(), ended: make(chan error, 1), patience: 2 * time.Minute}
 	log := slog.New(slog.DiscardHandler)
-	nodes, err := follow.Dial(urls, client.New, n.dir, log)
+	nodes, err := lightclient.Dial(urls, client.New, n.dir, log)
 	if err != nil {
 		t.Fatal(err)
 	}
 	nodes.Wait = 2 * time.Second // longer than a block
-	f, err := follow.New(follow.Options{Root: root, Nodes: nodes, Dir: n.dir, Log: log})
+	f, err := lightclient.New(lightclient.Options{Root: root, Nodes: nodes, Dir: n.dir, Log: log})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -6,11 +6,10 @@ import (
 
 	"weir/app"
 	"weir/app/auth"
-	"weir/app/locks"
+	"weir/app/execute"
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/node/session"
-	"weir/node/session/advisory"
 )
 
 // agreedLocks are the advisory locks that all nodes agree on.
@@ -19,7 +18,7 @@ type agreedLocks struct {
 	send session.Sender
 }
 
-var _ advisory.Network = agreedLocks{}
+var _ session.Network = agreedLocks{}
 
 // Space implements advisory.Network.
 func (a agreedLocks) Space(role string) (_ string, err error) {
@@ -42,10 +41,10 @@ func (a agreedLocks) Do(ctx context.Context, role string, steps []tx.LockStep) (
 }
 
 // List implements advisory.Network.
-func (a agreedLocks) List(space string) (out []advisory.Taken, err error) {
+func (a agreedLocks) List(space string) (out []session.Taken, err error) {
 	defer app.Recover(&err)
-	for _, h := range locks.List(a.app.Snapshot().Reader(units.KindLanes), space) {
-		t := advisory.Taken{Lock: h.Lock}
+	for _, h := range execute.List(a.app.Snapshot().Reader(units.KindLanes), space) {
+		t := session.Taken{Lock: h.Lock}
 		if h.Signer == a.key {
 			t.PID = h.Session
 		}
@@ -59,10 +58,10 @@ func (a agreedLocks) Freed(
 	ctx context.Context, space string, l tx.Lock, session uint32,
 ) (err error) {
 	defer app.Recover(&err)
-	own := locks.Owner{Signer: a.key, Session: session}
+	own := execute.Owner{Signer: a.key, Session: session}
 	for {
 		s := a.app.Snapshot()
-		_, taken := locks.Holder(s.Reader(units.KindLanes), space, l, own, s.TimeMicros)
+		_, taken := execute.Holder(s.Reader(units.KindLanes), space, l, own, s.TimeMicros)
 		if !taken {
 			return nil
 		}

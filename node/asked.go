@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"weir/client/api"
-	"weir/node/doors/caller"
+	"weir/node/authn"
 	"weir/node/httpapi"
 	"weir/node/pgwire"
 	"weir/node/session"
@@ -27,7 +27,7 @@ func (b *backend) inSession(ctx context.Context, text string, refused error) (*a
 	if !ok || !slices.Contains(needSession, no.SQLState) {
 		return nil, refused
 	}
-	if err := caller.Known(ctx); err != nil {
+	if err := authn.Known(ctx); err != nil {
 		return nil, err
 	}
 	at, err := b.sessions.Node.Newest(ctx, 0)

@@ -14,11 +14,11 @@ import (
 	"weir/ledger/eventlog"
 	"weir/ledger/store"
 	"weir/node/answers"
-	"weir/node/doors/caller"
+	"weir/node/authn"
 	"weir/node/evidence"
 	"weir/node/home"
 	"weir/node/httpapi"
-	"weir/node/metrics"
+	"weir/node/monitor"
 	"weir/node/session"
 	"weir/node/submit"
 )
@@ -226,7 +226,7 @@ func (b *backend) Lane(ctx context.Context, id api.LaneID) (*api.Lane, error) {
 
 // Query implements httpapi.Querier.
 func (b *backend) Query(ctx context.Context, text string) (_ *api.Result, err error) {
-	defer b.count.asked(metrics.HTTP, time.Now(), &err)
+	defer b.count.asked(monitor.HTTP, time.Now(), &err)
 	if b.app.Snapshot() == nil {
 		return nil, notFound("the network has no block yet")
 	}
@@ -240,12 +240,12 @@ func (b *backend) Query(ctx context.Context, text string) (_ *api.Result, err er
 
 // Prove implements httpapi.Querier.
 func (b *backend) Prove(ctx context.Context, text string) (_ []byte, err error) {
-	defer b.count.asked(metrics.Proof, time.Now(), &err)
+	defer b.count.asked(monitor.Proof, time.Now(), &err)
 	q, err := b.sessions.Ask(ctx, text)
 	if err != nil {
 		return nil, apiError(err)
 	}
-	if err := caller.MayProve(ctx, q.State, q.Plan); err != nil {
+	if err := authn.MayProve(ctx, q.State, q.Plan); err != nil {
 		return nil, apiError(err)
 	}
 	file, err := b.prover.Prove(ctx, q.State.(*state).Snapshot, q.Select, text)

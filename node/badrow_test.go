@@ -11,7 +11,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
-	"weir/app/rules"
+	"weir/app/protocol"
 	"weir/app/tx"
 	"weir/consensus"
 )
@@ -71,7 +71,7 @@ func wantRows(t *testing.T, c *pgx.Conn, want int) {
 // TestInsertOfABadRowFailsAndChangesNothing does under every version of the rules what people do
 // who know PostgreSQL: what it refuses is refused in its words, and no row of the statement is in.
 func TestInsertOfABadRowFailsAndChangesNothing(t *testing.T) {
-	for version := rules.First; version <= rules.Newest; version++ {
+	for version := protocol.First; version <= protocol.Newest; version++ {
 		t.Run(fmt.Sprint("version ", version), func(t *testing.T) {
 			var told []string
 			_, c := meterNetwork(t, version, &told)
@@ -125,7 +125,7 @@ func TestInsertOfABadRowFailsAndChangesNothing(t *testing.T) {
 // that needs several transactions.
 func TestCopyOfABadRowFailsAndSaysTheLine(t *testing.T) {
 	var told []string
-	_, c := meterNetwork(t, rules.Newest, &told)
+	_, c := meterNetwork(t, protocol.Newest, &told)
 	var data strings.Builder
 	data.WriteString("id,kwh,at\n")
 	for i := range 20_000 {
@@ -155,7 +155,7 @@ func TestCopyOfABadRowFailsAndSaysTheLine(t *testing.T) {
 // TestInsertOfLateRowsSaysSo: late rows are no error, and who inserts them learns where they are.
 func TestInsertOfLateRowsSaysSo(t *testing.T) {
 	var told []string
-	n, c := meterNetwork(t, rules.Newest, &told)
+	n, c := meterNetwork(t, protocol.Newest, &told)
 	n.device(t, "readings", `{"id": 9, "kwh": 5, "at": "2026-01-02Z"}`)
 	run(t, c, "INSERT 0 1", "INSERT INTO readings VALUES (1, 5, '2026-01-01Z')")
 	want := "NOTICE 1 row is late: windows that have closed leave it out (see readings_late) This " +
@@ -177,7 +177,7 @@ func TestInsertOfLateRowsSaysSo(t *testing.T) {
 // TestStatementsSendWholeAppends: this node judges rows before it sends them, and the validators
 // are told to take all of them or none, wherever the rules have words for that.
 func TestStatementsSendWholeAppends(t *testing.T) {
-	for version := rules.First; version <= rules.Newest; version++ {
+	for version := protocol.First; version <= protocol.Newest; version++ {
 		var told []string
 		n, c := meterNetwork(t, version, &told)
 		run(t, c, "INSERT 0 1", "INSERT INTO readings VALUES (1, 5, now())")
@@ -201,7 +201,7 @@ func TestStatementsSendWholeAppends(t *testing.T) {
 				}
 				for _, op := range sent.Batches {
 					appends++
-					if want := rules.For(version).WholeAppends; op.Whole != want {
+					if want := protocol.For(version).WholeAppends; op.Whole != want {
 						t.Errorf("version %d: an Append is whole: %v", version, op.Whole)
 					}
 				}
@@ -216,7 +216,7 @@ func TestStatementsSendWholeAppends(t *testing.T) {
 // TestReceiptsCountRejectedRowsByReason: devices send what they have, and learn what became of it.
 func TestReceiptsCountRejectedRowsByReason(t *testing.T) {
 	var told []string
-	n, c := meterNetwork(t, rules.Newest, &told)
+	n, c := meterNetwork(t, protocol.Newest, &told)
 	r := n.device(t, "readings", `{"id": 1, "kwh": 5, "at": "2026-01-02Z"}
 		{"id": 2, "kwh": -5, "at": "2026-01-02Z"}
 		{"id": 3, "kwh": -6, "at": "2026-01-02Z"}

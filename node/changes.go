@@ -3,7 +3,7 @@ package node
 import (
 	"sync"
 
-	"weir/node/feed"
+	"weir/node/changefeed"
 	"weir/node/subscribe"
 )
 
@@ -11,11 +11,11 @@ import (
 // read.
 type feeds struct {
 	once   sync.Once
-	source *feed.Source
+	source *changefeed.Source
 }
 
 // changes is the source of change feeds.
 func (n *assembly) changes() subscribe.Source {
-	n.feeds.once.Do(func() { n.feeds.source = feed.New(n.app, n.hub) })
+	n.feeds.once.Do(func() { n.feeds.source = changefeed.New(n.app, n.hub) })
 	return n.feeds.source
 }

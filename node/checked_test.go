@@ -7,14 +7,14 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"weir/app/auth"
-	"weir/app/rules"
+	"weir/app/protocol"
 	"weir/node/nodetest"
 )
 
 // TestLateConstraintsAreAwaited: ALTER TABLE is done when all rows of a large table have been
 // judged, and fails if one breaks a constraint.
 func TestLateConstraintsAreAwaited(t *testing.T) {
-	n := nodetest.Start(t, func(g *auth.Genesis) { g.ProtocolVersion = rules.Newest })
+	n := nodetest.Start(t, func(g *auth.Genesis) { g.ProtocolVersion = protocol.Newest })
 	c, err := pgconn.Connect(t.Context(), n.DSN("weir"))
 	if err != nil {
 		t.Fatal(err)

@@ -9,7 +9,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"weir/app/auth"
-	"weir/app/rules"
+	"weir/app/protocol"
 	"weir/app/tx"
 	"weir/client"
 	weirv1 "weir/proto/weir/v1"
@@ -63,7 +63,7 @@ func TestValuesAreHiddenAsInPostgreSQL(t *testing.T) {
 	rowsOrError(t, pg, "CREATE ROLE eve LOGIN;"+schema)
 	socket := strings.Trim(rowsOrError(t, pg, "SHOW unix_socket_directories"), "[]")
 	pgEve := dial(t, "user=eve dbname=postgres host="+socket)
-	for _, version := range []uint32{rules.Stable, rules.Drafted} {
+	for _, version := range []uint32{protocol.Stable, protocol.Drafted} {
 		_, owner, eve := withEve(t, version)
 		rowsOrError(t, owner, schema)
 		for _, text := range []string{
@@ -96,7 +96,7 @@ func TestNodeKeepsAVotedSuspension(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, version := range []uint32{rules.Stable, rules.Drafted} {
+	for _, version := range []uint32{protocol.Stable, protocol.Drafted} {
 		n, owner, _ := withEve(t, version, func(g *auth.Genesis) {
 			g.Roles[0].Keys = append(g.Roles[0].Keys,
 				auth.RoleKey{Key: auth.Key(key.Public()), Writers: []string{"*"}, Admin: true})
@@ -130,7 +130,7 @@ func TestNodeKeepsAVotedSuspension(t *testing.T) {
 			{"TRUNCATE t", false}, // of few rows, which the view would get as deletions
 			{"INSERT INTO t SELECT generate_series(1, 60000)", false},
 			{"INSERT INTO t SELECT generate_series(60001, 100001)", false},
-			{"TRUNCATE t", version == rules.Stable},
+			{"TRUNCATE t", version == protocol.Stable},
 		} {
 			if got := rowsOrError(t, owner, step.text); strings.HasPrefix(got, "42501") != step.refused {
 				t.Errorf("version %d: %s: %s", version, step.text, got)

@@ -8,17 +8,15 @@ import (
 	"strings"
 
 	"weir/client/api"
-	"weir/node/console"
 	"weir/node/httpapi"
-	"weir/node/relations"
 	"weir/web"
 	"weir/web/verify"
 )
 
 // consoleRoutes are the console and what its pages ask beside the rest of the API.
 func (n *assembly) consoleRoutes() []httpapi.Route {
-	var counter relations.Counter
-	return append(console.Routes(web.Files, verify.Files), httpapi.Route{
+	var counter counter
+	return append(httpapi.Routes(web.Files, verify.Files), httpapi.Route{
 		Pattern: "GET " + api.PathGenesis,
 		Handle: func(w http.ResponseWriter, _ *http.Request) error {
 			w.Header().Set("Content-Type", "application/json")
@@ -32,7 +30,7 @@ func (n *assembly) consoleRoutes() []httpapi.Route {
 			if s == nil {
 				return notFound("the network has no block yet")
 			}
-			list, err := relations.List(s, &counter, n.marks, r.URL.Query().Get("brief") != "")
+			list, err := list(s, &counter, n.marks, r.URL.Query().Get("brief") != "")
 			if err != nil {
 				return err
 			}

@@ -15,7 +15,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"weir/app/auth"
-	"weir/app/rules"
+	"weir/app/protocol"
 	"weir/node"
 	"weir/node/nodetest"
 	"weir/stream/streamtest/postgres"
@@ -31,7 +31,7 @@ var (
 )
 
 func newestVersion(g *auth.Genesis) {
-	g.ProtocolVersion, g.Parameters = rules.Newest, auth.ParametersOf(rules.Newest)
+	g.ProtocolVersion, g.Parameters = protocol.Newest, auth.ParametersOf(protocol.Newest)
 }
 
 // TestScriptsEqualPostgres runs the programs that once differed, each named for its symptom.

@@ -19,9 +19,8 @@ import (
 	wire "weir/client/ranges"
 	"weir/ledger/proof"
 	"weir/node"
-	"weir/node/certificate"
+	"weir/node/authn"
 	"weir/node/config"
-	"weir/node/doors"
 )
 
 // TestDoors locks both doors of a node and comes in with psql and over HTTP, as those who may and
@@ -32,7 +31,7 @@ func TestDoors(t *testing.T) {
 		t.Skip("psql is not installed: ", err)
 	}
 	n := lockedNetwork(t)
-	ca := filepath.Join(n.home, certificate.CertFile)
+	ca := filepath.Join(n.home, authn.CertFile)
 	host, port, _ := strings.Cut(n.pg, ":")
 	ask := func(user, secret, more, text string) string {
 		t.Helper()
@@ -98,11 +97,11 @@ func lockedNetwork(t *testing.T) *network {
 			})
 		}
 	})
-	if _, err := certificate.Make(n.home, "localhost"); err != nil {
+	if _, err := authn.MakeCertificate(n.home, "localhost"); err != nil {
 		t.Fatal(err)
 	}
 	for role, secret := range map[string]string{"weir": "Grüße an alle", "beta": "b"} {
-		if err := doors.SetPassword(n.home, role, secret); err != nil {
+		if err := authn.SetPassword(n.home, role, secret); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -117,14 +116,14 @@ func (n *network) gamma(t *testing.T) string {
 	if err := os.Mkdir(filepath.Join(home, "config"), 0o700); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := certificate.Make(home, "gamma.example"); err != nil {
+	if _, err := authn.MakeCertificate(home, "gamma.example"); err != nil {
 		t.Fatal(err)
 	}
-	cert := filepath.Join(home, certificate.CertFile)
-	if _, err := doors.AddClient(n.home, "gamma", cert); err != nil {
+	cert := filepath.Join(home, authn.CertFile)
+	if _, err := authn.AddClient(n.home, "gamma", cert); err != nil {
 		t.Fatal(err)
 	}
-	return "sslmode=require sslcert=" + cert + " sslkey=" + filepath.Join(home, certificate.KeyFile)
+	return "sslmode=require sslcert=" + cert + " sslkey=" + filepath.Join(home, authn.KeyFile)
 }
 
 // checkDirect begins with TLS at once, as PostgreSQL 17 can.
@@ -155,7 +154,7 @@ func (n *network) lock(t *testing.T) {
 	go func() {
 		ended <- node.Run(ctx, node.Options{
 			Home: n.home, Name: "node0", Gateway: n.key, PG: n.pg, HTTP: n.http, Access: new(config.Access),
-			TLS: config.TLS{Cert: certificate.CertFile, Key: certificate.KeyFile},
+			TLS: config.TLS{Cert: authn.CertFile, Key: authn.KeyFile},
 		})
 	}()
 	t.Cleanup(func() {
@@ -169,15 +168,15 @@ func (n *network) lock(t *testing.T) {
 // checkTokens asks the HTTP API with and without tokens.
 func (n *network) checkTokens(t *testing.T, ca string) {
 	t.Helper()
-	token := func(one doors.Token) string {
-		secret, _, err := doors.CreateToken(n.home, one)
+	token := func(one authn.Token) string {
+		secret, _, err := authn.CreateToken(n.home, one)
 		if err != nil {
 			t.Fatal(err)
 		}
 		return secret
 	}
-	beta := token(doors.Token{Role: "beta"})
-	ask := ranges(t, "https://"+n.http, ca, token(doors.Token{Role: "weir"}))
+	beta := token(authn.Token{Role: "beta"})
+	ask := ranges(t, "https://"+n.http, ca, token(authn.Token{Role: "weir"}))
 	for _, c := range []struct{ token, text, want string }{
 		{"", "SELECT 1 FROM weir_orgs LIMIT 1", ""},
 		{"", "SELECT version FROM weir_upgrade", ""},
@@ -186,14 +185,14 @@ func (n *network) checkTokens(t *testing.T, ca string) {
 		{"", "SELECT relname FROM pg_class", "has to say who he is"},
 		{beta, "SELECT * FROM open", ""},
 		{beta, "SELECT * FROM closed", "permission denied for closed"},
-		{token(doors.Token{Role: "weir"}), "SELECT * FROM closed", ""},
-		{token(doors.Token{Role: "weir", Relations: []string{"open"}}), "SELECT * FROM open", ""},
+		{token(authn.Token{Role: "weir"}), "SELECT * FROM closed", ""},
+		{token(authn.Token{Role: "weir", Relations: []string{"open"}}), "SELECT * FROM open", ""},
 		{
-			token(doors.Token{Role: "weir", Relations: []string{"open"}}), "SELECT * FROM closed",
+			token(authn.Token{Role: "weir", Relations: []string{"open"}}), "SELECT * FROM closed",
 			"the token does not read closed",
 		},
 		{
-			token(doors.Token{Role: "weir", Expires: time.Now().Add(-time.Hour)}), "SELECT * FROM open",
+			token(authn.Token{Role: "weir", Expires: time.Now().Add(-time.Hour)}), "SELECT * FROM open",
 			"expired on",
 		},
 		{"weir_" + strings.Repeat("A", 43), "SELECT * FROM open", "does not know the token"},

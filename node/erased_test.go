@@ -12,7 +12,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgproto3"
 
-	"weir/app/rules"
+	"weir/app/protocol"
 	"weir/client"
 	"weir/client/api"
 	"weir/node/maintenance"
@@ -79,7 +79,7 @@ func executePortal(t *testing.T, c *pgx.Conn, first ...pgproto3.FrontendMessage)
 // Erased rows were shown AS OF an earlier height, to open transactions and cursors, and for a
 // dropped stream also after a restart.
 func TestErasedRowsAreUnreadableAtEveryHeight(t *testing.T) {
-	for version := rules.First; version <= rules.Newest; version++ {
+	for version := protocol.First; version <= protocol.Newest; version++ {
 		t.Run(fmt.Sprint("version ", version), func(t *testing.T) { testErasedRows(t, version) })
 	}
 }

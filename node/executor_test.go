@@ -11,7 +11,6 @@ import (
 
 	"weir/node"
 	"weir/node/session"
-	"weir/node/session/diagram"
 	"weir/node/subscribe"
 )
 
@@ -55,7 +54,7 @@ func explainLines(t *testing.T, c *pgx.Conn, text string) []string {
 // and checks that the text and JSON formats agree.
 func explainedExecutors(t *testing.T, c *pgx.Conn, text string) []string {
 	t.Helper()
-	var g diagram.Graph
+	var g session.Graph
 	raw := strings.Join(explainLines(t, c, "(FORMAT JSON) "+text), "\n")
 	if err := json.Unmarshal([]byte(raw), &g); err != nil || g.Executor == nil {
 		t.Fatalf("%s: %v, no executor in %s", text, err, raw)

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"io"
 
-	"weir/node/metrics"
+	"weir/node/monitor"
 	"weir/node/subscribe"
 )
 
@@ -32,7 +32,7 @@ func (c counted) Open(ctx context.Context, r subscribe.Request) (subscribe.Feed,
 
 type countedFeed struct {
 	subscribe.Feed
-	reader *metrics.Feed
+	reader *monitor.Feed
 }
 
 // Next implements subscribe.Feed.

@@ -9,14 +9,14 @@ import (
 
 	"weir/app"
 	"weir/app/members"
-	"weir/node/health"
+	"weir/node/monitor"
 	"weir/node/session"
 	"weir/stream/value"
 )
 
 // health is what the node says about itself and its network.
-func (n *assembly) health() *health.Node {
-	return &health.Node{
+func (n *assembly) health() *monitor.Node {
+	return &monitor.Node{
 		ChainID: n.gen.Domain.ChainID, Book: n.chain.Attendance(), Store: n.kv.Failure,
 		Joining: func() string {
 			st, err := n.chain.Status()
@@ -37,7 +37,7 @@ func (n *assembly) health() *health.Node {
 			}
 			return s.Height(), time.UnixMicro(s.TimeMicros)
 		},
-		Members: func() map[[20]byte]health.Member {
+		Members: func() map[[20]byte]monitor.Member {
 			return validators(n.sessions, n.gen.Founders, n.app.Snapshot())
 		},
 	}
@@ -46,11 +46,11 @@ func (n *assembly) health() *health.Node {
 // validators are the agreed ones by address, or those of the genesis file where none are agreed.
 func validators(
 	reads *session.Sessions, founders []members.Founder, s *app.Snapshot,
-) map[[20]byte]health.Member {
-	list := map[[20]byte]health.Member{}
+) map[[20]byte]monitor.Member {
+	list := map[[20]byte]monitor.Member{}
 	for _, f := range founders {
 		hash := sha256.Sum256(f.Key[:]) // CometBFT's address of a key is the beginning of its hash
-		list[[20]byte(hash[:20])] = health.Member{Node: f.Node}
+		list[[20]byte(hash[:20])] = monitor.Member{Node: f.Node}
 	}
 	if s == nil || !s.Rules().Members {
 		return list
@@ -69,7 +69,7 @@ func validators(
 	text := func(c, i int) string { return string(value.AppendText(nil, rows.Cols[c].Datum(i))) }
 	for i := range rows.Len {
 		if b, err := hex.DecodeString(text(0, i)); err == nil && len(b) == 20 {
-			list[[20]byte(b)] = health.Member{Node: text(1, i), Organisation: text(2, i)}
+			list[[20]byte(b)] = monitor.Member{Node: text(1, i), Organisation: text(2, i)}
 		}
 	}
 	return list

@@ -6,14 +6,14 @@ import (
 	"testing"
 	"time"
 
-	"weir/app/rules"
+	"weir/app/protocol"
 	"weir/client/verdict"
 	"weir/client/verify"
 )
 
 // Of the transactions that changed a row in one block, a history kept only the last.
 func TestHistoryKeepsEveryCommit(t *testing.T) {
-	n := makeNetworkOf(t, rules.Newest, func(*parameters) {})
+	n := makeNetworkOf(t, protocol.Newest, func(*parameters) {})
 	n.start(t)
 	c := n.connect(t)
 	execAll(t, c, "CREATE TABLE account (id int PRIMARY KEY, balance int) WITH (history = true)",
@@ -61,7 +61,7 @@ func TestHistoryKeepsEveryCommit(t *testing.T) {
 }
 
 func TestErasedKeyIsUnreadableAtEveryHeight(t *testing.T) {
-	n := makeNetworkOf(t, rules.Newest, func(*parameters) {})
+	n := makeNetworkOf(t, protocol.Newest, func(*parameters) {})
 	n.history = 1000
 	n.start(t)
 	c, open := n.connect(t), n.connect(t)

@@ -27,7 +27,7 @@ import (
 	"weir/consensus"
 	"weir/internal/longtest"
 	"weir/node"
-	"weir/node/certificate"
+	"weir/node/authn"
 	"weir/node/config"
 )
 
@@ -357,7 +357,7 @@ func joinFifth(t *testing.T, nodes []*member, homes []consensus.Home, port int) 
 	if err != nil {
 		t.Fatal(err)
 	}
-	err = os.WriteFile(filepath.Join(joined.Dir, certificate.MembersFile), cert, 0o600)
+	err = os.WriteFile(filepath.Join(joined.Dir, authn.MembersFile), cert, 0o600)
 	if err != nil {
 		t.Fatal(err)
 	}

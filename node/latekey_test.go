@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"weir/app/auth"
-	"weir/app/rules"
+	"weir/app/protocol"
 	"weir/node/nodetest"
 	"weir/stream/streamtest/postgres"
 
@@ -18,7 +18,7 @@ import (
 // dump, with an enum, through changes of keys, TRUNCATE and ALTER TABLE.
 func TestSubscriptionLateKey(t *testing.T) {
 	pg := postgres.Start(t)
-	n := nodetest.Start(t, func(g *auth.Genesis) { g.ProtocolVersion = rules.Newest })
+	n := nodetest.Start(t, func(g *auth.Genesis) { g.ProtocolVersion = protocol.Newest })
 	c, err := pgconn.Connect(t.Context(), n.DSN("weir"))
 	if err != nil {
 		t.Fatal(err)

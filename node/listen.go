@@ -9,28 +9,26 @@ import (
 	"slices"
 	"time"
 
-	"weir/consensus/rpc"
+	"weir/consensus"
 	"weir/node/answers"
-	"weir/node/certificate"
+	"weir/node/authn"
 	"weir/node/config"
-	"weir/node/doors"
-	"weir/node/doors/caller"
 	"weir/node/httpapi"
-	"weir/node/metrics"
+	"weir/node/monitor"
 	"weir/node/pgwire"
 	"weir/node/ranges"
-	"weir/node/subscribe/httpfeed"
+	"weir/node/subscribe"
 )
 
 // listen opens the PostgreSQL wire, the HTTP API, and the port of metrics.
 func (n *assembly) listen(ctx context.Context, start func(string, func() error)) error {
-	keeper, err := doors.Open(n.opts.Home, n.opts.Access, n.opts.Log)
+	keeper, err := authn.Open(n.opts.Home, n.opts.Access, n.opts.Log)
 	if err != nil {
 		return err
 	}
 	var secured *tls.Config
 	if n.opts.TLS.Cert != "" {
-		if secured, err = certificate.Server(n.opts.Home, n.opts.TLS, n.opts.Log); err != nil {
+		if secured, err = authn.Server(n.opts.Home, n.opts.TLS, n.opts.Log); err != nil {
 			return err
 		}
 	}
@@ -58,14 +56,14 @@ func (n *assembly) listen(ctx context.Context, start func(string, func() error))
 
 // rpcAccess says how much of CometBFT's RPC is served. It cannot tell roles apart, so a node with
 // access control never shows blocks there.
-func rpcAccess(a *config.Access) rpc.Access {
+func rpcAccess(a *config.Access) consensus.Access {
 	switch {
 	case a == nil || a.OpenRPC:
-		return rpc.Full
+		return consensus.Full
 	case a.TrustLocal:
-		return rpc.Restricted
+		return consensus.Restricted
 	}
-	return rpc.RemoteOnly
+	return consensus.RemoteOnly
 }
 
 // open listens on an address, or returns nil for an empty one.
@@ -77,7 +75,7 @@ func open(address string) (net.Listener, error) {
 }
 
 func (n *assembly) servePG(ctx context.Context, start func(string, func() error), ln net.Listener,
-	keeper *doors.Doors, secured *tls.Config,
+	keeper *authn.Doors, secured *tls.Config,
 ) {
 	srv := pgwire.New(pgwire.Config{
 		Backend: n.wire(ctx), Keeper: keeper, TLS: secured,
@@ -93,7 +91,7 @@ func (n *assembly) servePG(ctx context.Context, start func(string, func() error)
 }
 
 func (n *assembly) serveHTTP(ctx context.Context, start func(string, func() error), ln net.Listener,
-	keeper *doors.Doors, secured *tls.Config,
+	keeper *authn.Doors, secured *tls.Config,
 ) {
 	back := n.backend()
 	api := httpapi.Options{
@@ -101,7 +99,7 @@ func (n *assembly) serveHTTP(ctx context.Context, start func(string, func() erro
 		Guard: func(next http.Handler) http.Handler {
 			next = keeper.Handler(next)
 			if len(n.opts.Names) > 0 || config.IsLocal(n.opts.HTTP) {
-				next = doors.Hosts(n.opts.Names, next)
+				next = authn.Hosts(n.opts.Names, next)
 			}
 			return next
 		},
@@ -115,7 +113,7 @@ func (n *assembly) serveHTTP(ctx context.Context, start func(string, func() erro
 
 // routes are the paths that other rooms answer on the HTTP port.
 func (n *assembly) routes(b *backend) []httpapi.Route {
-	changes := httpfeed.Door{Sessions: n.sessions, Source: n.counted(metrics.HTTP), Log: n.opts.Log}
+	changes := subscribe.Door{Sessions: n.sessions, Source: n.counted(monitor.HTTP), Log: n.opts.Log}
 	return append(slices.Concat(
 		n.health().Routes(), n.consoleRoutes(),
 		(&ranges.Server{App: n.app, Way: b.prover, MayRead: n.mayRead}).Routes(),
@@ -145,5 +143,5 @@ func (n *assembly) mayRead(r *http.Request, height int64, relation uint32) error
 	if err != nil {
 		return apiError(err)
 	}
-	return apiError(caller.MayFetch(r.Context(), s, relation))
+	return apiError(authn.MayFetch(r.Context(), s, relation))
 }

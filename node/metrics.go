@@ -12,12 +12,12 @@ import (
 	"weir/app"
 	"weir/app/tx"
 	"weir/client/api"
+	"weir/node/authn"
 	"weir/node/config"
-	"weir/node/doors"
 	"weir/node/home"
 	"weir/node/httpapi"
-	"weir/node/metrics"
-	"weir/node/pgcatalog/views"
+	"weir/node/monitor"
+	"weir/node/pgcatalog"
 	"weir/node/pgwire"
 	"weir/node/submit"
 	"weir/stream/catalog"
@@ -44,24 +44,24 @@ func (n *assembly) listenMetrics(ctx context.Context, start func(string, func() 
 	}
 	var served http.Handler = mux
 	if config.IsLocal(n.opts.Metrics) {
-		served = doors.Hosts(n.opts.Names, mux)
+		served = authn.Hosts(n.opts.Names, mux)
 	}
-	start("metrics", func() error { return metrics.Serve(ctx, ln, served, n.opts.Log) })
+	start("metrics", func() error { return monitor.ServeMetrics(ctx, ln, served, n.opts.Log) })
 }
 
 // measured is how the node stands, for a scrape.
-func (n *assembly) measured() (now metrics.State) {
+func (n *assembly) measured() (now monitor.MetricsState) {
 	_, now.PoolBytes = n.app.PoolLen()
 	now.Checkpoint = n.app.Durable()
 	now.CacheLoads = n.app.Ledger().Cache().Loads
 	u := n.app.StateUsage()
-	now.ViewState = metrics.ViewState{
+	now.ViewState = monitor.ViewState{
 		Memory: u.Memory, Held: u.Held, Disk: u.Disk, Budget: u.Limit, Reads: u.Reads,
 		Waited: time.Duration(u.WaitedMicros) * time.Microsecond,
 	}
 	if parts, err := home.Usage(n.opts.Home, n.kv); err == nil {
 		for _, p := range parts {
-			now.Disk = append(now.Disk, metrics.Part(p))
+			now.Disk = append(now.Disk, monitor.Part(p))
 		}
 	}
 	s := n.app.Snapshot()
@@ -71,8 +71,8 @@ func (n *assembly) measured() (now metrics.State) {
 	now.Height, now.BlockTime = s.Height(), time.UnixMicro(s.TimeMicros)
 	for _, def := range s.Catalog.All() {
 		if st, ok := s.Status(def.ID); ok && def.Kind == catalog.View {
-			now.Views = append(now.Views, metrics.View{
-				Name: labelOf(s.Catalog, def), State: views.StateName(st.State),
+			now.Views = append(now.Views, monitor.View{
+				Name: labelOf(s.Catalog, def), State: pgcatalog.StateName(st.State),
 				Errors: st.ErrorCount, Debt: st.Debt, Lag: lag(s, def),
 			})
 		}
@@ -121,17 +121,17 @@ func lag(s *app.Snapshot, view *catalog.Relation) *time.Duration {
 
 // counts are the node's metrics. They begin before the node runs, and count from then on.
 type counts struct {
-	*metrics.Metrics
+	*monitor.Metrics
 	node atomic.Pointer[assembly] // nil until it runs
 }
 
 func newCounts() *counts {
 	c := &counts{}
-	c.Metrics = metrics.New(func() metrics.State {
+	c.Metrics = monitor.NewMetrics(func() monitor.MetricsState {
 		if n := c.node.Load(); n != nil {
 			return n.measured()
 		}
-		return metrics.State{}
+		return monitor.MetricsState{}
 	})
 	return c
 }
@@ -157,7 +157,7 @@ func (c *counts) committed(h *submit.Hub) func(*app.Committed) {
 
 // statement counts one that came over the PostgreSQL wire.
 func (c *counts) statement(took time.Duration, err error) {
-	c.Asked(metrics.PostgreSQL, took, sqlstate(err))
+	c.Asked(monitor.PostgreSQL, took, sqlstate(err))
 }
 
 // asked counts one that came another way.

@@ -2,7 +2,6 @@ package node
 
 import (
 	"weir/node/session"
-	"weir/node/session/block"
 	"weir/node/submit"
 )
 
@@ -12,6 +11,6 @@ const (
 	KeptBlocks         = submit.KeptBlocks
 	MaxBlockStatements = 16 // on any network; newer rules allow more
 	MaxCopyIntoTable   = session.MaxCopyIntoTable
-	MaxSavepoints      = block.MaxSavepoints
+	MaxSavepoints      = session.MaxSavepoints
 	ValidBlocks        = submit.ValidBlocks
 )

@@ -9,7 +9,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
-	"weir/app/rules"
+	"weir/app/protocol"
 	"weir/client"
 	"weir/client/verdict"
 	"weir/client/verify"
@@ -33,7 +33,7 @@ func answerOrState(t *testing.T, c *pgconn.PgConn, text string) string {
 // PostgreSQL, in the same order.
 func TestOrderEqualsPostgres(t *testing.T) {
 	pg := postgres.Start(t)
-	c, _ := writeRoutes(t, rules.Newest)
+	c, _ := writeRoutes(t, protocol.Newest)
 	for _, name := range []string{"row_order", "volatile", "enums"} {
 		script, err := os.ReadFile("testdata/order/" + name + ".sql")
 		if err != nil {
@@ -64,7 +64,7 @@ func expectAll(t *testing.T, c *pgconn.PgConn, pairs ...string) {
 }
 
 func TestMaterializedViewsKeepOrder(t *testing.T) {
-	c, _ := writeRoutes(t, rules.Newest)
+	c, _ := writeRoutes(t, protocol.Newest)
 	expectAll(t, c,
 		"CREATE TYPE level AS ENUM ('low', 'mid', 'high')", "",
 		"CREATE TABLE t (id int PRIMARY KEY, name text, level level, tags text[])", "",
@@ -88,7 +88,7 @@ func TestMaterializedViewsKeepOrder(t *testing.T) {
 }
 
 func TestEnumParametersKeepTheirType(t *testing.T) {
-	c, _ := writeRoutes(t, rules.Newest)
+	c, _ := writeRoutes(t, protocol.Newest)
 	expectAll(t, c, "CREATE TYPE level AS ENUM ('low', 'mid', 'high')", "")
 	const text = "SELECT greatest(x, $2) FROM unnest($1::level[]) x WHERE x <> $3 ORDER BY 1"
 	run := func(last string) *pgconn.Result {
@@ -141,7 +141,7 @@ func TestProofsKeepOrder(t *testing.T) {
 }
 
 func TestOrderRefusals(t *testing.T) {
-	c, _ := writeRoutes(t, rules.Newest)
+	c, _ := writeRoutes(t, protocol.Newest)
 	expectAll(t, c,
 		"WITH RECURSIVE r (n) AS (SELECT 1 UNION ALL (SELECT n + 1 FROM r WHERE n < 3 "+
 			"UNION ALL SELECT 9)) SELECT * FROM r", "0A000",

@@ -12,7 +12,7 @@ import (
 	abci "github.com/cometbft/cometbft/abci/types"
 
 	"weir/app"
-	"weir/consensus/settings"
+	"weir/consensus"
 	"weir/node/config"
 	"weir/node/session"
 	"weir/stream/value"
@@ -34,7 +34,7 @@ type circle struct {
 func newCircle(
 	a *app.App, from session.Node, appState []byte, home string, p config.Peers, log *slog.Logger,
 ) (*circle, error) {
-	configured, err := settings.Peers(home)
+	configured, err := consensus.Peers(home)
 	if err != nil {
 		return nil, err
 	}

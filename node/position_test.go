@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"weir/app/auth"
-	"weir/app/rules"
+	"weir/app/protocol"
 	"weir/client"
 	"weir/internal/longtest"
 	"weir/stream/value"
@@ -30,7 +30,7 @@ func TestKilledReadersGoOnExactly(t *testing.T) {
 		t.Fatal(err)
 	}
 	n := makeNetwork(t, func(p *parameters) { p.CheckpointBlocks = 20 }, func(g *auth.Genesis) {
-		g.ProtocolVersion = rules.Newest
+		g.ProtocolVersion = protocol.Newest
 		g.Roles[0].Keys = []auth.RoleKey{{Key: auth.Key(key.Public()), Writers: []string{"p0"}}}
 	})
 	cmd := n.spawn(t)

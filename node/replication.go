@@ -6,7 +6,7 @@ import (
 	"fmt"
 
 	"weir/node/commands"
-	"weir/node/metrics"
+	"weir/node/monitor"
 	"weir/node/pgcatalog"
 	"weir/node/pgwire"
 	"weir/node/replication"
@@ -17,13 +17,13 @@ import (
 func (n *assembly) wire(stopping context.Context) pgwire.Backend {
 	return commands.Backend{Backend: &replication.Backend{
 		Backend: &subscribe.Backend{
-			Sessions: n.sessions, Source: n.counted(metrics.PostgreSQL), Stopping: stopping,
+			Sessions: n.sessions, Source: n.counted(monitor.PostgreSQL), Stopping: stopping,
 		},
 		Store: n.store, Changes: n.changes(),
 		System: binary.BigEndian.Uint64(n.gen.Domain.GenesisHash[:8]) >> 1,
 		Time:   n.blockTime,
 		Reader: func(after int64) replication.Reader {
-			return n.count.Feed(metrics.PostgreSQL, after)
+			return n.count.Feed(monitor.PostgreSQL, after)
 		},
 	}}
 }

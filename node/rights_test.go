@@ -26,14 +26,14 @@ import (
 	"github.com/jackc/pgx/v5/pgproto3"
 
 	"weir/app/auth"
-	"weir/app/rules"
+	"weir/app/protocol"
 	"weir/app/units"
 	"weir/client/api"
 	wire "weir/client/ranges"
 	"weir/ledger/proof"
 	"weir/node"
+	"weir/node/authn"
 	"weir/node/config"
-	"weir/node/doors"
 	"weir/node/httpapi"
 	"weir/stream/catalog"
 )
@@ -83,7 +83,7 @@ func TestNoInterfaceShowsRowsWithoutSelect(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs validators for some seconds")
 	}
-	for _, version := range []uint32{rules.Stable, rules.Drafted} {
+	for _, version := range []uint32{protocol.Stable, protocol.Drafted} {
 		t.Run(fmt.Sprint("version", version), func(t *testing.T) {
 			w := newWalk(t, version)
 			w.statements(t)
@@ -120,7 +120,7 @@ func newWalk(t *testing.T, version uint32) *walk {
 	w.exec(t, secrets...)
 	for _, role := range []string{"weir", "eve"} {
 		var err error
-		if w.tokens[role], _, err = doors.CreateToken(w.home, doors.Token{Role: role}); err != nil {
+		if w.tokens[role], _, err = authn.CreateToken(w.home, authn.Token{Role: role}); err != nil {
 			t.Fatal(err)
 		}
 		w.say(t, role, "replication=database", "CREATE_REPLICATION_SLOT "+role+" LOGICAL pgoutput")
@@ -481,7 +481,7 @@ func (w *walk) rangeRequests(t *testing.T) (out []probe) {
 func (w *walk) routes(t *testing.T) {
 	t.Helper()
 	var err error
-	w.tokens["scoped"], _, err = doors.CreateToken(w.home, doors.Token{
+	w.tokens["scoped"], _, err = authn.CreateToken(w.home, authn.Token{
 		Role: "weir", Relations: []string{"visible", "top", "kept", "total", "events_rejected"},
 	})
 	if err != nil {

@@ -17,19 +17,15 @@ import (
 
 	"weir/app"
 	"weir/consensus"
-	"weir/consensus/stall"
 	"weir/ledger/store"
-	"weir/node/certificate"
+	"weir/node/authn"
 	"weir/node/config"
 	"weir/node/evidence"
 	"weir/node/frozen"
 	"weir/node/home"
 	"weir/node/httpapi"
-	"weir/node/memory"
-	"weir/node/notify"
 	"weir/node/replication"
 	"weir/node/session"
-	"weir/node/session/advisory"
 	"weir/node/submit"
 	"weir/node/subscribe"
 )
@@ -79,7 +75,7 @@ func Run(ctx context.Context, o Options) (err error) {
 		return err
 	}
 	h, bounds, count := submit.NewHub(), &retention{log: o.Log}, newCounts()
-	conf, channels := o.application(open), &notify.Channels{}
+	conf, channels := o.application(open), &session.Channels{}
 	conf.Domain, conf.Founders, conf.Store, conf.Retain = gen.Domain, gen.Founders, kv, bounds.low
 	conf.OnCommit, conf.Wants = told(channels, count.committed(h)), h.Waits
 	monitor := o.monitor(&conf)
@@ -92,7 +88,7 @@ func Run(ctx context.Context, o Options) (err error) {
 	if err != nil {
 		return err
 	}
-	trusted, err := certificate.Members(o.Home)
+	trusted, err := authn.Members(o.Home)
 	if err != nil {
 		return err
 	}
@@ -147,8 +143,8 @@ func (o *Options) openStore() (*store.Store, error) {
 }
 
 // monitor returns one that the application tells of each transaction.
-func (o *Options) monitor(conf *app.Config) *stall.Monitor {
-	m := stall.New(o.Log)
+func (o *Options) monitor(conf *app.Config) *consensus.Monitor {
+	m := consensus.NewStall(o.Log)
 	conf.Executing = func(raw []byte) {
 		if m.Executing(raw); raw != nil && o.Fault != nil {
 			o.Fault(raw)
@@ -158,7 +154,7 @@ func (o *Options) monitor(conf *app.Config) *stall.Monitor {
 }
 
 // told tells sessions that listen of a block before anybody who waits for it.
-func told(channels *notify.Channels, next func(*app.Committed)) func(*app.Committed) {
+func told(channels *session.Channels, next func(*app.Committed)) func(*app.Committed) {
 	return func(c *app.Committed) {
 		channels.Committed(c)
 		next(c)
@@ -175,7 +171,7 @@ func (n *assembly) openSessions(gate *submit.Gateway) (err error) {
 	to := sender{n.app, gate, n.count, n.hub}
 	n.sessions = sessions(&n.opts, from, to)
 	n.sessions.Freshness = freshness{n.chain.ReadIndex()}
-	n.sessions.Advisory = &advisory.Locks{
+	n.sessions.Advisory = &session.Locks{
 		Network: agreedLocks{from, to}, Names: &n.sessions.Locks,
 	}
 	n.channels.Of(n.key)
@@ -192,13 +188,13 @@ func (n *assembly) closeSessions() {
 // application is what weir.toml says about the state machine. Its budgets of memory count on a
 // limit for the collector, which is set with them.
 func (o *Options) application(ctx context.Context) app.Config {
-	memory.Limit()
-	memory.Relax()
+	config.Limit()
+	config.Relax()
 	return app.Config{
 		Log: o.Log, Now: func() int64 { return time.Now().UnixMicro() },
 		Window: o.Ledger.HistoryBlocks, Windows: o.Ledger.Relations, CacheBytes: o.Ledger.CacheMiB << 20,
 		SnapshotBlocks: o.Ledger.SnapshotBlocks, Beside: beside(ctx), Each: home.Each,
-		StateBytes: memory.StateBytes(o.Ledger, memory.Available()),
+		StateBytes: config.StateBytes(o.Ledger, config.Available()),
 	}
 }
 
@@ -245,7 +241,7 @@ type assembly struct {
 	sub   *submit.Submitter
 	count *counts
 
-	channels *notify.Channels
+	channels *session.Channels
 	sessions *session.Sessions // for the PostgreSQL wire, HTTP and proofs
 	key      [32]byte          // of the gateway
 	feeds    feeds

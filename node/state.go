@@ -10,7 +10,6 @@ import (
 	"weir/node/pgwire"
 	"weir/node/replication"
 	"weir/node/session"
-	"weir/node/session/bulk"
 	"weir/node/submit"
 	"weir/node/writepath"
 	"weir/stream/catalog"
@@ -184,7 +183,7 @@ type sender struct {
 	hub   *submit.Hub
 }
 
-var _ bulk.Sender = sender{}
+var _ session.BulkSender = sender{}
 
 // Send implements session.Sender.
 func (s sender) Send(ctx context.Context, w session.Write) (out *session.Outcome, err error) {
@@ -212,7 +211,7 @@ func (s sender) Send(ctx context.Context, w session.Write) (out *session.Outcome
 	return out, nil
 }
 
-// Stage implements bulk.Sender.
+// Stage implements bulk.BulkSender.
 func (s sender) Stage(ctx context.Context, role string, p *tx.Part, began int64) (
 	height int64, err error,
 ) {
@@ -224,7 +223,7 @@ func (s sender) Stage(ctx context.Context, role string, p *tx.Part, began int64)
 	return done.Ops[0].Height, nil
 }
 
-// Shared implements bulk.Sender.
+// Shared implements bulk.BulkSender.
 func (s sender) Shared() bool { return s.hub.Shared() }
 
 // Number implements session.Sender.

@@ -2,10 +2,9 @@ package node
 
 import (
 	"weir/app"
-	"weir/app/trial"
+	"weir/app/optimistic"
 	"weir/node/pgwire"
 	"weir/node/session"
-	"weir/node/session/block"
 	"weir/node/writepath"
 	"weir/stream/catalog"
 	"weir/stream/engine"
@@ -19,7 +18,8 @@ func (s *state) Try(role string, began int64, found bool, own session.Temporary)
 	_ session.Trial, err error,
 ) {
 	defer app.Recover(&err)
-	t, err := writepath.BeginTrial(trial.On(s.Snapshot), recovering, s.key, role, began, found, own)
+	t, err := writepath.BeginTrial(optimistic.On(s.Snapshot), recovering, s.key, role, began, found,
+		own)
 	if err != nil {
 		return nil, err
 	}
@@ -38,7 +38,7 @@ type tried struct {
 	*writepath.Trial
 }
 
-var _ block.Bringer = (*tried)(nil)
+var _ session.Bringer = (*tried)(nil)
 
 // Find implements queries.Finder. The state below does not have what the block has written.
 func (t *tried) Find(plan.Node) (*engine.Answer, error) { return nil, nil }
@@ -76,7 +76,7 @@ func (t *tried) Notices(p plan.Node) ([]*pgwire.Error, error) {
 func (t *tried) Bring(from session.State, load uint64) (err error) {
 	defer app.Recover(&err)
 	if now, ok := from.(*state); ok {
-		t.Txn.Bring(trial.On(now.Snapshot), load)
+		t.Txn.Bring(optimistic.On(now.Snapshot), load)
 	}
 	return nil
 }
@@ -84,5 +84,5 @@ func (t *tried) Bring(from session.State, load uint64) (err error) {
 // Loading implements block.Bringer.
 func (t *tried) Loading(from session.State, load uint64) bool {
 	now, ok := from.(*state)
-	return ok && trial.On(now.Snapshot).Loading(load)
+	return ok && optimistic.On(now.Snapshot).Loading(load)
 }

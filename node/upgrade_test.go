@@ -7,7 +7,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"weir/app/members"
-	"weir/app/rules"
+	"weir/app/protocol"
 	"weir/client"
 	"weir/client/verify"
 	"weir/consensus"
@@ -22,7 +22,7 @@ func TestUpgrade(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs a validator for some seconds")
 	}
-	n := makeNetworkOf(t, rules.First, func(p *parameters) { p.CheckpointBlocks = 3 })
+	n := makeNetworkOf(t, protocol.First, func(p *parameters) { p.CheckpointBlocks = 3 })
 	n.history = 1000 // so that all blocks stay
 	n.start(t)
 	c := n.connect(t)

@@ -9,7 +9,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
-	"weir/app/rules"
+	"weir/app/protocol"
 	"weir/stream/streamtest/postgres"
 	"weir/stream/value"
 )
@@ -23,7 +23,7 @@ func TestValuesEqualPostgres(t *testing.T) {
 	pg := server.Connect(t, "utf8")
 	expectAll(t, pg,
 		`CREATE COLLATION "de-u-co-phonebk-x-icu" (provider = icu, locale = 'de-u-co-phonebk')`, "")
-	c, _ := writeRoutes(t, rules.Newest)
+	c, _ := writeRoutes(t, protocol.Newest)
 	for _, name := range []string{"unicode", "collate", "grouping", "json", "scalars"} {
 		script, err := os.ReadFile("testdata/values/" + name + ".sql")
 		if err != nil {
@@ -44,7 +44,7 @@ func TestValuesEqualPostgres(t *testing.T) {
 }
 
 func TestValueRefusals(t *testing.T) {
-	c, _ := writeRoutes(t, rules.Newest)
+	c, _ := writeRoutes(t, protocol.Newest)
 	const german = ` COLLATE "de-x-icu"`
 	expectAll(t, c, "CREATE TABLE t (id int PRIMARY KEY, w text, ips inet[], b box)", "",
 		"CREATE STREAM s (at timestamp, took interval, WATERMARK FOR at AS at)", "",
@@ -82,7 +82,7 @@ func TestValueRefusals(t *testing.T) {
 }
 
 func TestCollationsOfOneStatementAreLimited(t *testing.T) {
-	c, _ := writeRoutes(t, rules.Newest)
+	c, _ := writeRoutes(t, protocol.Newest)
 	text, n := "SELECT 1", 0
 	for _, lang := range strings.Fields("de en es fr it nl pl pt") {
 		for _, region := range strings.Fields("AT BE CH DE ES FR IT LU") {
@@ -98,7 +98,7 @@ func TestCollationsOfOneStatementAreLimited(t *testing.T) {
 
 // TestJSONTakesOperatorsOfJSONB: these worked when the functions of json gave jsonb.
 func TestJSONTakesOperatorsOfJSONB(t *testing.T) {
-	c, _ := writeRoutes(t, rules.Newest)
+	c, _ := writeRoutes(t, protocol.Newest)
 	expectAll(t, c,
 		`SELECT json_build_object('b', 1) || json_build_object('a', 2)`, `{"a": 2, "b": 1}`,
 		`SELECT json_build_array(1, 2) @> '[2]', to_json(ARRAY[1, 2]) = '[1, 2]'`, "t|t",
@@ -137,7 +137,7 @@ const numbersSent = "SELECT b::text, l::text, count(*) " +
 	"FROM (TABLE t UNION ALL TABLE s) u GROUP BY 1, 2"
 
 func TestTrailingZerosArriveByEveryRoute(t *testing.T) {
-	c, _ := writeRoutes(t, rules.Newest)
+	c, _ := writeRoutes(t, protocol.Newest)
 	sendNumbers(t, c)
 	expectAll(t, c, numbersSent, "[1.50]|{2.0}|6")
 }
@@ -159,7 +159,7 @@ func TestOlderNetworksKeepTheirValues(t *testing.T) {
 // TestViewsFollowTheFormsOfTheirRows changes rows with equal values at random. After each change a
 // view must have the very text that its query gives.
 func TestViewsFollowTheFormsOfTheirRows(t *testing.T) {
-	c, _ := writeRoutes(t, rules.Newest)
+	c, _ := writeRoutes(t, protocol.Newest)
 	expectAll(t, c, "CREATE TABLE t (id int PRIMARY KEY, n numeric, i interval, j jsonb)", "")
 	queries := []string{
 		"SELECT n, i, j FROM t",

@@ -5,13 +5,13 @@ import (
 	"testing"
 
 	"weir/app/auth"
-	"weir/app/rules"
+	"weir/app/protocol"
 	"weir/client"
 )
 
 // SHOW and pg_settings did not know the parameters of the network.
 func TestSettingsShowVotedParameters(t *testing.T) {
-	for version := uint32(2); version <= rules.Newest; version++ {
+	for version := uint32(2); version <= protocol.Newest; version++ {
 		n := makeNetworkOf(t, version, func(p *parameters) { p.Views = 77 }, func(g *auth.Genesis) {
 			g.Roles[0].Keys[0].Admin = true
 		})

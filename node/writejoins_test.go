@@ -9,7 +9,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"weir/app/auth"
-	"weir/app/rules"
+	"weir/app/protocol"
 	"weir/client"
 	"weir/client/api"
 	"weir/node/nodetest"
@@ -86,17 +86,17 @@ func TestWritesKeepJoinConditions(t *testing.T) {
 		"INSERT INTO l VALUES (1, 10, 0), (2, 20, 0), (3, 30, 0), (4, 40, 0), (5, 50, 0)", rows,
 	}
 	must(pg, writeJoinTables...)
-	for version := rules.First; version <= rules.Newest; version++ {
+	for version := protocol.First; version <= protocol.Newest; version++ {
 		c, routes := writeRoutes(t, version)
 		must(c, writeJoinTables...)
 		before, forms := must(c, reset...), writeJoinForms
-		if !rules.For(version).Programs {
+		if !protocol.For(version).Programs {
 			forms = forms[:2]
 		}
 		for i, j := range writeJoins {
 			for k, form := range forms {
 				text := fmt.Sprintf(form, j.from)
-				if j.refused && !rules.For(version).JoinsInWrites {
+				if j.refused && !protocol.For(version).JoinsInWrites {
 					for _, route := range routes {
 						if err := route(text); !isWriteJoinRefusal(err) || must(c, rows) != before {
 							t.Fatalf("version %d: %s: %v", version, text, err)

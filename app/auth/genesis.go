@@ -10,13 +10,13 @@ import (
 	"slices"
 	"strings"
 
-	"weir/app/rules"
+	"weir/app/protocol"
 	"weir/app/tx"
 )
 
 // ProtocolVersion is the version with which local and test networks begin; it may be a draft.
 // Networks that are meant to last begin with rules.Stable.
-var ProtocolVersion = rules.Newest
+var ProtocolVersion = protocol.Newest
 
 // Limits on the lists of the genesis state, each tested at n and n+1.
 const (
@@ -116,10 +116,10 @@ func Parse(appState []byte) (*Genesis, error) {
 
 // Check returns a *tx.Reject unless the genesis state is valid.
 func (g *Genesis) Check() error {
-	if g.ProtocolVersion < rules.First || g.ProtocolVersion > rules.Newest {
+	if g.ProtocolVersion < protocol.First || g.ProtocolVersion > protocol.Newest {
 		return tx.Rejectf(tx.CodeUnknownProtocol,
 			"protocol_version %d is unknown: this release supports %d to %d",
-			g.ProtocolVersion, rules.First, rules.Newest)
+			g.ProtocolVersion, protocol.First, protocol.Newest)
 	}
 	if err := g.Parameters.Check(); err != nil {
 		return err
@@ -127,12 +127,12 @@ func (g *Genesis) Check() error {
 	if err := g.Parameters.checkVersion(g.ProtocolVersion); err != nil {
 		return err
 	}
-	if r := rules.For(g.ProtocolVersion); r.SafeParameters {
+	if r := protocol.For(g.ProtocolVersion); r.SafeParameters {
 		if err := g.Parameters.CheckSafe(r); err != nil {
 			return err
 		}
 	}
-	lim := g.Parameters.TxLimits(rules.For(g.ProtocolVersion))
+	lim := g.Parameters.TxLimits(protocol.For(g.ProtocolVersion))
 	nodes, keys := map[string]bool{}, map[Key]bool{}
 	if len(g.Gateways) > MaxGateways {
 		return bad("there are %d gateways, more than %d", len(g.Gateways), MaxGateways)
@@ -168,7 +168,7 @@ func (g *Genesis) Check() error {
 
 // checkMembers judges what version 2 of the rules adds to gateways, roles and keys.
 func (g *Genesis) checkMembers() error {
-	has := rules.For(g.ProtocolVersion).Members
+	has := protocol.For(g.ProtocolVersion).Members
 	orgs, governing := map[string]bool{}, 0
 	for i := range g.Roles {
 		if orgs[g.Roles[i].Name] = g.Roles[i].Governs(); g.Roles[i].Governs() {

@@ -1,7 +1,7 @@
 package auth
 
 import (
-	"weir/app/rules"
+	"weir/app/protocol"
 	"weir/app/tx"
 )
 
@@ -47,7 +47,7 @@ type Parameters struct {
 }
 
 // DefaultParameters returns the parameters of a new network.
-func DefaultParameters() Parameters { return ParametersOf(rules.Newest) }
+func DefaultParameters() Parameters { return ParametersOf(protocol.Newest) }
 
 // ParametersOf returns those of a new network that begins with a version of the rules.
 func ParametersOf(version uint32) Parameters {
@@ -55,7 +55,7 @@ func ParametersOf(version uint32) Parameters {
 	if version > 1 {
 		p.ViewWork = 8_000_000
 	}
-	if rules.For(version).BudgetsByUse {
+	if protocol.For(version).BudgetsByUse {
 		p.Views, p.ViewWork = 4096, 6_000_000
 	}
 	return p
@@ -153,7 +153,7 @@ func (p *Parameters) bounds() []bound {
 }
 
 // boundsOf are those that a version of the rules has.
-func (p *Parameters) boundsOf(r rules.Rules) []bound {
+func (p *Parameters) boundsOf(r protocol.Rules) []bound {
 	if !r.CountedParameters {
 		return p.bounds()[:firstParameters]
 	}
@@ -163,10 +163,10 @@ func (p *Parameters) boundsOf(r rules.Rules) []bound {
 // checkVersion refuses a parameter that the rules of a version do not have.
 func (p *Parameters) checkVersion(version uint32) error {
 	usual := DefaultParameters()
-	all, known := p.bounds(), len(p.boundsOf(rules.For(version)))
+	all, known := p.bounds(), len(p.boundsOf(protocol.For(version)))
 	for i, b := range usual.bounds() {
 		if i >= known && all[i].value != b.value {
-			return bad("the parameter %s requires protocol_version %d", b.name, rules.Newest)
+			return bad("the parameter %s requires protocol_version %d", b.name, protocol.Newest)
 		}
 	}
 	return nil
@@ -187,14 +187,14 @@ func (p *Parameters) Check() error {
 		return bad("view_work is %d, less than step_rows and backfill_rows, %d", p.ViewWork,
 			p.StepRows+p.BackfillRows)
 	}
-	if lim := p.TxLimits(rules.For(rules.First)); lim.BodyRows() > p.BlockWork {
+	if lim := p.TxLimits(protocol.For(protocol.First)); lim.BodyRows() > p.BlockWork {
 		return bad("block_work is %d, less than one body may hold", p.BlockWork)
 	}
 	return nil
 }
 
 // TxLimits returns the limits of transactions that the parameters set, under the rules.
-func (p *Parameters) TxLimits(by rules.Rules) tx.Limits {
+func (p *Parameters) TxLimits(by protocol.Rules) tx.Limits {
 	lim := tx.LimitsOf(by)
 	lim.TxBytes = int(p.TxBytes)
 	lim.Work = p.BlockWork

@@ -5,7 +5,7 @@ import (
 	"encoding/json"
 	"strconv"
 
-	"weir/app/rules"
+	"weir/app/protocol"
 	"weir/app/tx"
 )
 
@@ -70,7 +70,7 @@ func (p Parameters) Set(name, value string) (Parameters, *tx.Reject) {
 
 // SetParameters writes the parameters in the form of a version.
 func SetParameters(st State, version uint32, p Parameters) {
-	st.Set([]byte{kindParameters}, p.encode(rules.For(version)))
+	st.Set([]byte{kindParameters}, p.encode(protocol.For(version)))
 }
 
 // LoadProposals returns the number of the next proposal, and those that are open.

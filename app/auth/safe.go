@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strconv"
 
-	"weir/app/rules"
+	"weir/app/protocol"
 	"weir/app/tx"
 )
 
@@ -59,7 +59,7 @@ const safeVersion = 3
 // SafeRanges lists the parameters that a protocol version has. No value within these ranges locks
 // out the vote that would undo it. Blocks enforce them under rules.SafeParameters; on earlier
 // versions only the admission of nodes does.
-func (p *Parameters) SafeRanges(r rules.Rules) []Range {
+func (p *Parameters) SafeRanges(r protocol.Rules) []Range {
 	defaults := ParametersOf(safeVersion)
 	usual := defaults.bounds()
 	var out []Range
@@ -79,7 +79,7 @@ func (r Range) check() error {
 }
 
 // CheckSafe returns a *tx.Reject unless every parameter is within its safe range.
-func (p *Parameters) CheckSafe(by rules.Rules) error {
+func (p *Parameters) CheckSafe(by protocol.Rules) error {
 	for _, r := range p.SafeRanges(by) {
 		if err := r.check(); err != nil {
 			return err
@@ -91,7 +91,7 @@ func (p *Parameters) CheckSafe(by rules.Rules) error {
 // CheckSafeValue refuses a value outside the safe range of a parameter. Whatever else is wrong with
 // the name or the value is left to Parameters.Set. The other parameters do not matter: a network
 // that began with version 2 may have unsafe ones, and has to correct them one at a time.
-func CheckSafeValue(by rules.Rules, name, value string) *tx.Reject {
+func CheckSafeValue(by protocol.Rules, name, value string) *tx.Reject {
 	n, err := strconv.ParseUint(value, 10, 64)
 	if err != nil {
 		return nil
@@ -116,7 +116,7 @@ func IsVoted(name string) bool {
 }
 
 // Voted returns the settings that votes change, by name, as SHOW prints them.
-func Voted(r Reader, p Parameters, by rules.Rules) (map[string]string, error) {
+func Voted(r Reader, p Parameters, by protocol.Rules) (map[string]string, error) {
 	out := map[string]string{}
 	for _, b := range p.boundsOf(by) {
 		out[b.name] = strconv.FormatUint(b.value, 10)

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"slices"
 
-	"weir/app/rules"
+	"weir/app/protocol"
 	"weir/app/tx"
 )
 
@@ -121,7 +121,7 @@ func Install(st State, g *Genesis) error {
 	for _, gw := range g.Gateways {
 		st.Set(gatewayKey(gw.Key), []byte(gw.Node))
 	}
-	lim := g.Parameters.TxLimits(rules.For(g.ProtocolVersion))
+	lim := g.Parameters.TxLimits(protocol.For(g.ProtocolVersion))
 	for _, r := range g.Roles {
 		rights, err := parseRights(r.Rights)
 		if err != nil {
@@ -166,17 +166,17 @@ func RemoveKey(st State, role string, key Key) { st.Delete(memberKey(role, key))
 // SetProtocol writes the version of the rules, and the parameters in its form.
 func SetProtocol(st State, version uint32, p Parameters) {
 	st.Set([]byte{kindProtocol}, binary.BigEndian.AppendUint32(nil, version))
-	if draft := rules.DraftOf(version); draft != 0 {
+	if draft := protocol.DraftOf(version); draft != 0 {
 		st.Set([]byte{kindDraft}, binary.BigEndian.AppendUint32(nil, draft))
 	} else if _, was, _ := st.Probe([]byte{kindDraft}); was {
 		st.Delete([]byte{kindDraft})
 	}
-	st.Set([]byte{kindParameters}, p.encode(rules.For(version)))
+	st.Set([]byte{kindParameters}, p.encode(protocol.For(version)))
 }
 
 // encode returns u64 per parameter, with their number before them where the rules have it. So code
 // that knows version 1 alone refuses to open the state of a later one.
-func (p *Parameters) encode(r rules.Rules) []byte {
+func (p *Parameters) encode(r protocol.Rules) []byte {
 	var b []byte
 	if r.CountedParameters {
 		b = binary.BigEndian.AppendUint64(b, uint64(len(p.boundsOf(r))))
@@ -197,7 +197,7 @@ func LoadParameters(r Reader) (p Parameters, err error) {
 	if err != nil {
 		return Parameters{}, err
 	}
-	v, by := whole, rules.For(version)
+	v, by := whole, protocol.For(version)
 	if by.CountedParameters && len(v) >= 8 {
 		v = v[8:]
 	}
@@ -255,5 +255,5 @@ func LoadProtocol(r Reader) (uint32, error) {
 		draft = binary.BigEndian.Uint32(d)
 	}
 	version := binary.BigEndian.Uint32(v)
-	return version, rules.Known(version, draft)
+	return version, protocol.Known(version, draft)
 }

@@ -1,11 +1,10 @@
 package dml
 
 import (
-	"weir/app/agreed"
-	"weir/app/constraint"
-	"weir/app/staged"
+	"weir/app/replicated"
 	"weir/app/table"
 	"weir/app/tx"
+	"weir/app/writeset"
 	"weir/internal/invariant"
 	"weir/stream/batch"
 	"weir/stream/catalog"
@@ -18,7 +17,7 @@ import (
 // Change is what a statement has done to a table.
 type Change struct {
 	w        *table.Writer
-	judge    *constraint.Judge
+	judge    *Judge
 	returned *table.Returned
 	parts    []*Change // of statements in its WITH
 
@@ -30,8 +29,8 @@ type Change struct {
 // Open begins to change a table as the body has it so far. A budget pays for its rows, that of the
 // body for what foreign keys do. With atEnd constraints are judged at the end of the transaction.
 // Whoever writes ends it with Done.
-func Open(s *staged.State, rel *agreed.Relation, budget *batch.Budget, atEnd bool) *Change {
-	j := constraint.New(s, atEnd, func(child *agreed.Relation, j *constraint.Judge) *table.Writer {
+func Open(s *writeset.State, rel *replicated.Relation, budget *batch.Budget, atEnd bool) *Change {
+	j := newConstraint(s, atEnd, func(child *replicated.Relation, j *Judge) *table.Writer {
 		w := writer(s, child, s.Budget, j)
 		w.Shown = nil // nobody has seen the rows of children
 		return w
@@ -52,7 +51,7 @@ func (c *Change) Done() *tx.Reject {
 
 // Settle judges the constraints that wait for the end of the transaction. It comes behind the last
 // operation of a body, and when a session commits.
-func Settle(s *staged.State) *tx.Reject { return constraint.Settle(s, nil) }
+func Settle(s *writeset.State) *tx.Reject { return constraintSettle(s, nil) }
 
 // Rows is how many rows were inserted, changed or deleted.
 func (c *Change) Rows() int64 {
@@ -84,7 +83,7 @@ func (c *Change) Deltas(stage func(relation uint32, delta *batch.Batch)) {
 
 // Run runs a statement, with those in its WITH that change data; with keep the rows of RETURNING
 // are kept. ok is false for one that is none of these.
-func Run(s *staged.State, stmt sql.Statement, keep bool) (c *Change, ok bool, rej *tx.Reject) {
+func Run(s *writeset.State, stmt sql.Statement, keep bool) (c *Change, ok bool, rej *tx.Reject) {
 	switch st := stmt.(type) {
 	case *sql.Insert, *sql.Update, *sql.Delete:
 	case *sql.Select:
@@ -104,7 +103,7 @@ func Run(s *staged.State, stmt sql.Statement, keep bool) (c *Change, ok bool, re
 }
 
 // schemaOf is the schema of the table that a statement changes.
-func schemaOf(s *staged.State, stmt sql.Statement) string {
+func schemaOf(s *writeset.State, stmt sql.Statement) string {
 	id := uint32(0)
 	switch st := stmt.(type) {
 	case *sql.Insert:
@@ -122,17 +121,17 @@ func schemaOf(s *staged.State, stmt sql.Statement) string {
 
 // setConstraints changes when constraints are judged. Those that are judged at once from now on are
 // judged for what has waited.
-func setConstraints(s *staged.State, st *sql.SetConstraints) (*Change, *tx.Reject) {
+func setConstraints(s *writeset.State, st *sql.SetConstraints) (*Change, *tx.Reject) {
 	s.Timings = s.Timings.With(st.Constraints, st.Deferred)
-	c := &Change{judge: constraint.New(s, false, nil)}
+	c := &Change{judge: newConstraint(s, false, nil)}
 	if st.Deferred {
 		return c, nil
 	}
-	return c, constraint.Settle(s, st.Constraints)
+	return c, constraintSettle(s, st.Constraints)
 }
 
 // Read runs a query, and sums up what it shows.
-func Read(s *staged.State, q *sql.Select) ([][]value.Datum, *tx.Reject) {
+func Read(s *writeset.State, q *sql.Select) ([][]value.Datum, *tx.Reject) {
 	res, rej := s.Answer(q.Plan)
 	if rej != nil {
 		return nil, rej
@@ -145,13 +144,13 @@ func Read(s *staged.State, q *sql.Select) ([][]value.Datum, *tx.Reject) {
 
 // Writer writes to a table without judging its unique constraints and foreign keys: for rows that
 // are written anew. constraint.Fill comes after it.
-func Writer(s *staged.State, rel *agreed.Relation, budget *batch.Budget) *table.Writer {
+func Writer(s *writeset.State, rel *replicated.Relation, budget *batch.Budget) *table.Writer {
 	return writer(s, rel, budget, nil)
 }
 
 // writer writes to a table of a statement.
 func writer(
-	s *staged.State, rel *agreed.Relation, budget *batch.Budget, j *constraint.Judge,
+	s *writeset.State, rel *replicated.Relation, budget *batch.Budget, j *Judge,
 ) *table.Writer {
 	s.Budget.Charge(rel.OpenWork, 0)
 	w := table.NewWriter(rel, s.Rows(rel.Def.ID), s.Now)
@@ -172,7 +171,7 @@ func writer(
 }
 
 // open begins what a statement does.
-func (r *run) open(rel *agreed.Relation, ret *sql.Returning, keep, shown bool) *Change {
+func (r *run) open(rel *replicated.Relation, ret *sql.Returning, keep, shown bool) *Change {
 	s := r.s
 	c := Open(s, rel, s.Budget, false)
 	if len(r.parts) > 0 {
@@ -286,7 +285,7 @@ func (r *run) insert(st *sql.Insert, keep, shown bool) (*Change, *tx.Reject) {
 
 // insertedRows evaluates what an INSERT gives: VALUES in written order, a query in the order of its
 // answer.
-func insertedRows(s *staged.State, st *sql.Insert) ([][]value.Datum, *tx.Reject) {
+func insertedRows(s *writeset.State, st *sql.Insert) ([][]value.Datum, *tx.Reject) {
 	if st.Rows == nil {
 		rows, rej := s.Answer(st.Source)
 		if rej != nil {

@@ -3,8 +3,8 @@ package dml
 import (
 	"slices"
 
-	"weir/app/staged"
 	"weir/app/tx"
+	"weir/app/writeset"
 	"weir/stream/plan"
 	"weir/stream/sql"
 	"weir/stream/value"
@@ -15,7 +15,7 @@ import (
 // statement itself, the last one first, as in PostgreSQL: of several changes of a row the first
 // stays.
 type run struct {
-	s     *staged.State
+	s     *writeset.State
 	parts []*sql.Part
 	begun map[*sql.Part]bool
 	done  []ran // in the order in which they ran
@@ -150,14 +150,14 @@ func plans(stmt sql.Statement) (out []plan.Node) {
 }
 
 // answer gives what RETURNING asks with subqueries.
-func (c *Change) answer(s *staged.State, r *sql.Returning) *tx.Reject {
+func (c *Change) answer(s *writeset.State, r *sql.Returning) *tx.Reject {
 	return c.returned.Answer(func(rows [][]value.Datum) ([][]value.Datum, *tx.Reject) {
 		return ask(s, r.Asked, rows)
 	})
 }
 
 // ask answers a query over rows that a statement has at hand.
-func ask(s *staged.State, q *sql.Asked, rows [][]value.Datum) ([][]value.Datum, *tx.Reject) {
+func ask(s *writeset.State, q *sql.Asked, rows [][]value.Datum) ([][]value.Datum, *tx.Reject) {
 	if len(rows) == 0 {
 		return nil, nil
 	}

@@ -1,13 +1,13 @@
 package dml
 
 import (
-	"weir/app/agreed"
+	"weir/app/replicated"
 	"weir/app/tx"
 	"weir/stream/sql"
 )
 
 // retract runs DELETE over a stream with corrections, for its owner.
-func (r *run) retract(stream *agreed.Relation, st *sql.Delete, keep, shown bool) (
+func (r *run) retract(stream *replicated.Relation, st *sql.Delete, keep, shown bool) (
 	*Change, *tx.Reject,
 ) {
 	s := r.s

@@ -1,13 +1,13 @@
 package execute
 
 import (
-	"weir/app/agreed"
+	"weir/app/replicated"
 	"weir/app/tx"
 	"weir/stream/catalog"
 )
 
 // target returns the relation that a batch is for, if it is of the right kind and version.
-func (b *Block) target(in *tx.Batch, kind catalog.Kind) (*agreed.Relation, *tx.Reject) {
+func (b *Block) target(in *tx.Batch, kind catalog.Kind) (*replicated.Relation, *tx.Reject) {
 	rel := b.x.Relations[in.Lane.Relation]
 	if rel == nil {
 		return nil, tx.Rejectf(tx.CodeUnknownRelation, "relation %d does not exist",

@@ -6,15 +6,14 @@ import (
 	"maps"
 	"slices"
 
-	"weir/app/agreed"
 	"weir/app/auth"
 	"weir/app/lane"
-	"weir/app/locks"
 	"weir/app/members"
-	"weir/app/packed"
-	"weir/app/staged"
+	"weir/app/replicated"
 	"weir/app/tx"
 	"weir/app/units"
+	"weir/app/writeset"
+	"weir/app/zstd"
 	"weir/internal/invariant"
 	"weir/ledger"
 	"weir/stream/batch"
@@ -30,15 +29,15 @@ type Block struct {
 	// Failpoint, if set, is called in each phase of a transaction, so that tests can panic there.
 	Failpoint func(phase string, hash [32]byte)
 
-	x        *agreed.State
-	s        *staged.State // what its transactions see and write
+	x        *replicated.State
+	s        *writeset.State // what its transactions see and write
 	height   int64
 	now      int64 // block time, microseconds since 1970 UTC
 	head     members.Head
 	evidence uint64 // the parameter as the block began
 	ledger   *ledger.Block
 
-	meta, auth, lanes, catalogLeaves, producers, kept *agreed.Overlay
+	meta, auth, lanes, catalogLeaves, producers, kept *replicated.Overlay
 
 	segment  map[uint32][]*batch.Batch // deltas of base relations since the last step
 	payload  int                       // bytes of payload that applied, unpacked
@@ -54,11 +53,11 @@ type Block struct {
 	fillLeft int64                     // rows of history that views may still read in this block
 	fillRows int64                     // as the block began
 	txWork   uint64                    // that transactions have used
-	viewed   *agreed.SharedWork        // what the views did together
+	viewed   *replicated.SharedWork    // what the views did together
 	freeing  int64                     // entries that views may still forget in this block
 	drawn    int64                     // work that bodies without SQL have done beyond their own
 
-	frames packed.Decoder // unpacks one payload after the other
+	frames zstd.Decoder // unpacks one payload after the other
 
 	wants   func(hash [32]byte) bool // whose RETURNING rows to keep; nil: nobody's
 	results []tx.Result
@@ -69,16 +68,17 @@ type Block struct {
 // Begin begins a block over the agreed state at its time. Wants, if set, tells whether a client of
 // this node waits for a transaction: then the rows of its RETURNING are kept.
 func Begin(
-	x *agreed.State, led *ledger.Ledger, head members.Head, wants func(hash [32]byte) bool,
+	x *replicated.State, led *ledger.Ledger, head members.Head, wants func(hash [32]byte) bool,
 ) *Block {
 	b := &Block{
 		x: x, height: head.Height, now: head.Now, head: head, wants: wants,
 		evidence: x.Params.EvidenceMS, ledger: led.Begin(),
-		fillLeft: int64(x.Params.BackfillRows), freeing: agreed.FreedEntries * int64(x.Params.DrainRows),
-		changes: map[uint32]int{}, segment: map[uint32][]*batch.Batch{},
+		fillLeft: int64(x.Params.BackfillRows),
+		freeing:  replicated.FreedEntries * int64(x.Params.DrainRows),
+		changes:  map[uint32]int{}, segment: map[uint32][]*batch.Batch{},
 	}
 	b.fillRows = b.fillLeft
-	b.s = staged.New(x, inBlock{b}, head.Height, head.Now)
+	b.s = writeset.New(x, inBlock{b}, head.Height, head.Now)
 	b.s.Inherit, b.viewed = b.inherit, b.s.Viewed
 	//weir:unordered each overlay is made on its own
 	for kind, o := range b.system() {
@@ -114,7 +114,7 @@ func (b *Block) Finish() {
 		_, err := lane.Sweep(b.lanes, uint64(b.height), lane.SweepEntries)
 		invariant.Check(err == nil, "expired records cannot be forgotten: %v", err)
 		if b.x.Rules.Programs {
-			locks.Sweep(b.lanes, b.now)
+			sweep(b.lanes, b.now)
 		}
 	}
 	b.applyLoads()
@@ -165,7 +165,7 @@ func (b *Block) Seal() {
 	if checkpoint {
 		b.saveCounts()
 		b.ledger.Checkpoint(uint64(b.height))
-		b.x.Work = agreed.Work{}
+		b.x.Work = replicated.Work{}
 	}
 	b.appHash = b.ledger.Root()
 	if b.s.Agenda.Params != nil {
@@ -216,8 +216,8 @@ func (b *Block) Discard() [32]byte {
 }
 
 // system lists the overlays of the system units by kind.
-func (b *Block) system() map[byte]**agreed.Overlay {
-	return map[byte]**agreed.Overlay{
+func (b *Block) system() map[byte]**replicated.Overlay {
+	return map[byte]**replicated.Overlay{
 		units.KindMeta: &b.meta, units.KindAuth: &b.auth, units.KindLanes: &b.lanes,
 		units.KindCatalog: &b.catalogLeaves, units.KindProducers: &b.producers, units.KindKept: &b.kept,
 	}

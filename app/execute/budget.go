@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	"weir/app/agreed"
+	"weir/app/replicated"
 	"weir/stream/catalog"
 	"weir/stream/engine"
 )
@@ -33,14 +33,14 @@ func (b *Block) stopSpenders(res *engine.Result) {
 		return
 	}
 	stopped := slices.ContainsFunc(res.Suspensions, func(s engine.Suspension) bool {
-		return s.Reason == agreed.ReasonBudget
+		return s.Reason == replicated.ReasonBudget
 	})
 	for i := range res.Views {
 		id := res.Views[i].ID
 		st := b.x.Status[id]
 		if st.State == catalog.Live &&
 			st.Debt+b.metered[id] > b.x.Params.StepRows+b.x.Params.StepDebt {
-			b.suspend(id, agreed.ReasonBudget)
+			b.suspend(id, replicated.ReasonBudget)
 			stopped = true
 		}
 	}
@@ -52,7 +52,7 @@ func (b *Block) stopSpenders(res *engine.Result) {
 		return st == nil || st.State != catalog.Live
 	})
 	if id := b.viewed.Greatest(live, b.costs, stopped); id != 0 {
-		b.suspend(id, agreed.ReasonBudget)
+		b.suspend(id, replicated.ReasonBudget)
 	}
 }
 
@@ -78,7 +78,7 @@ func (b *Block) settle() {
 			b.x.Touched[id] = true
 		}
 		if st.Debt > b.x.Params.StepDebt {
-			b.suspend(id, agreed.ReasonBudget)
+			b.suspend(id, replicated.ReasonBudget)
 		}
 	}
 }

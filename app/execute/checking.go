@@ -3,8 +3,8 @@ package execute
 import (
 	"encoding/binary"
 
-	"weir/app/constraint"
-	"weir/app/define"
+	"weir/app/ddl"
+	"weir/app/dml"
 	"weir/app/tx"
 	"weir/app/units"
 )
@@ -17,7 +17,7 @@ func (b *Block) checkRows() {
 	}
 	for _, key := range b.meta.Keys(units.CheckingPrefix) {
 		id := binary.BigEndian.Uint32(key[len(units.CheckingPrefix):])
-		c := constraint.LoadChecking(b.meta, id)
+		c := dml.LoadChecking(b.meta, id)
 		if b.x.Relations[id] == nil || c.Fault != nil && b.height >= c.Until {
 			b.meta.Set(key, nil)
 			continue
@@ -29,10 +29,10 @@ func (b *Block) checkRows() {
 }
 
 // checkSome judges a piece of a table. It returns nil if that was the last one.
-func (b *Block) checkSome(c *constraint.Checking, id uint32) *constraint.Checking {
+func (b *Block) checkSome(c *dml.Checking, id uint32) *dml.Checking {
 	b.s.Begin()
 	defer b.s.Begin()
-	d := define.New(b.s)
+	d := ddl.New(b.s)
 	var n int
 	var done bool
 	name := func() string { return "the new constraints of " + b.relation(id).Name }
@@ -47,7 +47,7 @@ func (b *Block) checkSome(c *constraint.Checking, id uint32) *constraint.Checkin
 		return nil
 	}
 	if rej != nil {
-		c.Fault, c.Until, c.Read = rej, b.height+constraint.FaultBlocks, nil
+		c.Fault, c.Until, c.Read = rej, b.height+dml.FaultBlocks, nil
 		for _, s := range d.TakeBack(c, id) {
 			b.x.Catalog = s.Catalog
 			s.Do(b)

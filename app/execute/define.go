@@ -3,22 +3,22 @@ package execute
 import (
 	"slices"
 
-	"weir/app/agreed"
 	"weir/app/auth"
-	"weir/app/define"
-	"weir/app/staged"
+	"weir/app/ddl"
+	"weir/app/replicated"
 	"weir/app/tx"
+	"weir/app/writeset"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/plan"
 )
 
-var _ define.Block = (*Block)(nil)
+var _ ddl.Block = (*Block)(nil)
 
 // defineEffect is a checked definition, with those before and after it in its body.
 type defineEffect struct {
-	of    *define.Body
-	steps []define.Step
+	of    *ddl.Body
+	steps []ddl.Step
 	rows  int64 // that it has written
 
 	warnings []tx.Notice
@@ -63,7 +63,7 @@ func (b *Block) applyAll(effects []effect, index int) []tx.OpResult {
 	body := effects[first].(*defineEffect).of
 	res[first].Notices = slices.Concat(res[first].Notices, body.Notices, b.x.Unfilled(body.Created),
 		b.leftOutNotices(body.Created), b.x.FailedRows(body.Created),
-		define.AffectedViews(b.s, regranted, stopped))
+		ddl.AffectedViews(b.s, regranted, stopped))
 	return res
 }
 
@@ -85,7 +85,7 @@ func (b *Block) Revoked(relation uint32, role string) { b.x.CloseProducers(role,
 func (b *Block) Stage(relation uint32, delta *batch.Batch) { b.stage(relation, delta) }
 
 // DropGrants implements define.Block.
-func (b *Block) DropGrants(id uint32) { staged.ClearPrefix(b.auth, auth.GrantPrefix(id)) }
+func (b *Block) DropGrants(id uint32) { writeset.ClearPrefix(b.auth, auth.GrantPrefix(id)) }
 
 // Erase implements define.Block.
-func (b *Block) Erase(def *catalog.Relation, e agreed.Erased) { b.keep().Erase(def, e) }
+func (b *Block) Erase(def *catalog.Relation, e replicated.Erased) { b.keep().Erase(def, e) }

@@ -3,14 +3,13 @@ package execute
 import (
 	"fmt"
 
-	"weir/app/agreed"
 	"weir/app/auth"
-	"weir/app/counter"
-	"weir/app/define"
+	"weir/app/ddl"
 	"weir/app/dml"
 	"weir/app/lane"
-	"weir/app/staged"
+	"weir/app/replicated"
 	"weir/app/tx"
+	"weir/app/writeset"
 	"weir/internal/invariant"
 	weirv1 "weir/proto/weir/v1"
 	"weir/stream/value"
@@ -49,7 +48,7 @@ func (b *Block) run(t *tx.Tx, index int, skip *Exclusion) tx.Result {
 	})
 	switch {
 	case rej != nil:
-		var moved map[uint32]counter.Counter
+		var moved map[uint32]writeset.Counter
 		if b.leavesSequences(rej) {
 			moved = b.s.Moved()
 		}
@@ -113,13 +112,13 @@ func (b *Block) check(t *tx.Tx, skip *Exclusion) (
 	effects []effect, before *lane.Outcome, rej *tx.Reject,
 ) {
 	m, err := auth.CheckBody(b.auth, t)
-	if rej := staged.Refusal(err); rej != nil {
+	if rej := writeset.Refusal(err); rej != nil {
 		return nil, nil, rej
 	}
 	b.s.Begin()
 	b.s.Member, b.s.Tx, b.s.Signer = m, int32(len(b.results)), t.Signer()
 	o, err := lane.JudgeBody(b.lanes, t, uint64(b.height), b.x.TxLimits())
-	if rej := staged.Refusal(err); rej != nil {
+	if rej := writeset.Refusal(err); rej != nil {
 		return nil, nil, rej
 	}
 	if o.Resend {
@@ -136,7 +135,7 @@ func (b *Block) check(t *tx.Tx, skip *Exclusion) (
 	}
 	b.s.Budget = b.declared(t)
 	b.s.Seed = func() ([]byte, *value.Error) {
-		return staged.SeedOf(t.Signer(), t.Header.GetNonce()), nil
+		return writeset.SeedOf(t.Signer(), t.Header.GetNonce()), nil
 	}
 	b.s.Calls = b.meter(t)
 	may := b.allow(t)
@@ -150,7 +149,7 @@ func (b *Block) check(t *tx.Tx, skip *Exclusion) (
 	}
 	b.failpoint(PhaseValidate, t.Hash)
 	if rej == nil && b.x.Rules.Members {
-		rej = staged.Refusal(m.TakeRows(b.auth, written(t, effects), b.now))
+		rej = writeset.Refusal(m.TakeRows(b.auth, written(t, effects), b.now))
 	}
 	return effects, nil, rej
 }
@@ -174,7 +173,7 @@ func hasStatement(t *tx.Tx) bool { return t.Laneless && t.Stage == nil }
 // checkOps judges the operations one by one, in order.
 func (b *Block) checkOps(t *tx.Tx) ([]effect, *tx.Reject) {
 	effects := make([]effect, 0, len(t.Header.GetOperations()))
-	defs, definitions := define.New(b.s), 0
+	defs, definitions := ddl.New(b.s), 0
 	defs.Alone = len(t.Header.GetOperations()) == 1
 	lanes := t.Batches
 	for i, op := range t.Header.GetOperations() {
@@ -209,7 +208,7 @@ func (b *Block) checkOps(t *tx.Tx) ([]effect, *tx.Reject) {
 		invariant.Check(e != nil, "operation %d of an accepted body has no effect", i)
 		if b.s.Calls.Out() {
 			return nil, tx.RejectSQL("54000", fmt.Sprintf(
-				"function calls need more than %d units of work, the limit", agreed.BodyCalls))
+				"function calls need more than %d units of work, the limit", replicated.BodyCalls))
 		}
 		if _, ok := e.(*defineEffect); ok {
 			definitions++

@@ -8,8 +8,8 @@
 // There is a file for each kind of operation (op_append, op_change, op_statement, op_govern), one
 // for the statements that change rows (dml.go), and those of definitions start in ddl.go.
 //
-// In go the agreed state (app/agreed) and verified transactions; out come the next version of the
-// ledger and what became of each transaction.
+// In go the agreed state (app/replicated) and verified transactions; out come the next version of
+// the ledger and what became of each transaction.
 //
 // What it must never do: know CometBFT; read a clock, or anything else that is one node's own, but
 // to keep rows for a client that waits.

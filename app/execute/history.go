@@ -5,7 +5,7 @@ import (
 	"encoding/binary"
 	"slices"
 
-	"weir/app/define"
+	"weir/app/ddl"
 	"weir/app/table"
 	"weir/app/units"
 	"weir/internal/invariant"
@@ -58,7 +58,7 @@ func (b *Block) fillsFrom(relation uint32) bool {
 func (b *Block) keepHistory(id uint32, quota *table.Quota) {
 	b.s.Begin()
 	defer b.s.Begin()
-	steps, rej := define.New(b.s).Upkeep(id, quota)
+	steps, rej := ddl.New(b.s).Upkeep(id, quota)
 	invariant.Check(rej == nil, "the upkeep of the history of table %d was refused: %v", id, rej)
 	for _, s := range steps {
 		b.x.Catalog = s.Catalog

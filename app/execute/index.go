@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"weir/app/agreed"
+	"weir/app/replicated"
 	"weir/app/units"
 	"weir/stream/catalog"
 	"weir/stream/engine"
@@ -18,14 +18,14 @@ func (b *Block) DefineIndex(x *catalog.Index) { b.defineIndex(x, true) }
 
 // defineIndex adds an index, which is to be filled if its relation has rows.
 func (b *Block) defineIndex(x *catalog.Index, fill bool) {
-	k := &agreed.Index{Def: x, Filling: fill}
+	k := &replicated.Index{Def: x, Filling: fill}
 	b.x.Indexes[x.Of] = append(b.x.Indexes[x.Of], k)
 	b.ledger.Create(units.Index(x.ID))
 	b.putIndex(k)
 }
 
 // putIndex writes the leaves of an index.
-func (b *Block) putIndex(k *agreed.Index) {
+func (b *Block) putIndex(k *replicated.Index) {
 	b.catalogLeaves.Set(units.CatalogKey(k.Def.ID, catalog.LeafIndex),
 		catalog.AppendIndex(nil, k.Def))
 	if b.relation(k.Def.Of).Kind != catalog.Successor {
@@ -36,7 +36,7 @@ func (b *Block) putIndex(k *agreed.Index) {
 
 // ForgetIndex implements define.Block. It removes an index with its entries and its leaves.
 func (b *Block) ForgetIndex(x *catalog.Index) {
-	b.x.Indexes[x.Of] = slices.DeleteFunc(b.x.Indexes[x.Of], func(k *agreed.Index) bool {
+	b.x.Indexes[x.Of] = slices.DeleteFunc(b.x.Indexes[x.Of], func(k *replicated.Index) bool {
 		return k.Def.ID == x.ID
 	})
 	if len(b.x.Indexes[x.Of]) == 0 {
@@ -56,7 +56,7 @@ func (b *Block) forgetIndexes(relation uint32) {
 }
 
 // saveIndex writes how far an index has been filled.
-func (b *Block) saveIndex(k *agreed.Index) {
+func (b *Block) saveIndex(k *replicated.Index) {
 	var leaf []byte
 	if k.Filling {
 		leaf = catalog.AppendIndexFill(nil, k.Read)
@@ -87,7 +87,7 @@ func (b *Block) applyRows(id uint32, net []state.Change) (changed int) {
 // the views have left of the block's share of backfills. It comes after the last write to rows of
 // the block. A piece that does not end a backfill counts in full.
 func (b *Block) fillIndexes() {
-	var list []*agreed.Index
+	var list []*replicated.Index
 	for _, id := range slices.Sorted(maps.Keys(b.x.Indexes)) {
 		for _, k := range b.x.Indexes[id] {
 			if k.Filling {
@@ -95,7 +95,7 @@ func (b *Block) fillIndexes() {
 			}
 		}
 	}
-	slices.SortFunc(list, func(x, y *agreed.Index) int { return int(x.Def.ID) - int(y.Def.ID) })
+	slices.SortFunc(list, func(x, y *replicated.Index) int { return int(x.Def.ID) - int(y.Def.ID) })
 	for _, k := range list {
 		for k.Filling && b.fillLeft > 0 {
 			b.fillIndex(k, int(min(fillChunk, b.fillLeft)))
@@ -104,7 +104,7 @@ func (b *Block) fillIndexes() {
 }
 
 // fillIndex reads up to limit rows into an index.
-func (b *Block) fillIndex(k *agreed.Index, limit int) {
+func (b *Block) fillIndex(k *replicated.Index, limit int) {
 	var rows []state.Change
 	size, padding := int64(0), engine.FillBytes(b.x.Relations[k.Def.Of].Def, 0)
 	metered := b.x.Rules.MeteredExecution
@@ -122,7 +122,7 @@ func (b *Block) fillIndex(k *agreed.Index, limit int) {
 	b.apply(units.Index(k.Def.ID), entries)
 	b.fillLeft -= int64(limit)
 	if metered {
-		b.fillLeft -= size / agreed.FillRowBytes
+		b.fillLeft -= size / replicated.FillRowBytes
 	}
 	if !k.Filling {
 		b.fillLeft += int64(limit - len(rows))

@@ -4,8 +4,8 @@ import (
 	"encoding/binary"
 	"fmt"
 
-	"weir/app/agreed"
 	"weir/app/leaf"
+	"weir/app/replicated"
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/stream/catalog"
@@ -34,7 +34,7 @@ func (e *appendEffect) leaveOut(b *Block, lf *leaf.Leaf) {
 
 func (b *Block) countLeftOut(view uint32, n uint64) {
 	if n > 0 {
-		sum := agreed.LeftOut(b.meta, view) + n
+		sum := replicated.LeftOut(b.meta, view) + n
 		b.meta.Set(units.LeftOutKey(view), binary.BigEndian.AppendUint64(nil, sum))
 	}
 }
@@ -49,7 +49,7 @@ func (b *Block) recountLeftOut(view uint32) {
 // inheritLeftOut gives a view the count of the successor that takes its place.
 func (b *Block) inheritLeftOut(view, successor uint32) {
 	b.recountLeftOut(view)
-	b.countLeftOut(view, agreed.LeftOut(b.meta, successor))
+	b.countLeftOut(view, replicated.LeftOut(b.meta, successor))
 	b.recountLeftOut(successor)
 }
 
@@ -57,7 +57,7 @@ func (b *Block) inheritLeftOut(view, successor uint32) {
 func (b *Block) leftOutNotices(views []uint32) (out []tx.Notice) {
 	for _, id := range views {
 		filled := b.x.Upcoming(id)
-		n := agreed.LeftOut(b.meta, filled)
+		n := replicated.LeftOut(b.meta, filled)
 		if n == 0 || !b.x.Engine.CountsLate(filled) {
 			continue
 		}

@@ -1,11 +1,10 @@
 package execute
 
 import (
-	"weir/app/agreed"
 	"weir/app/auth"
-	"weir/app/define"
-	"weir/app/elect"
+	"weir/app/ddl"
 	"weir/app/members"
+	"weir/app/replicated"
 	"weir/app/table"
 	"weir/app/tx"
 	"weir/app/units"
@@ -53,7 +52,7 @@ func (b *Block) Attend() {
 
 // Agree does what the votes of the block have decided, and returns how the validators change. It
 // comes after the last transaction.
-func (b *Block) Agree() []elect.Update {
+func (b *Block) Agree() []members.Update {
 	if !b.x.Rules.Members {
 		return nil
 	}
@@ -105,7 +104,7 @@ func (b *Block) checkAct(t *tx.Tx, text string) (e effect, rej *tx.Reject) {
 	}
 	b.s.Calls = b.meter(t)
 	rej = b.withinBudget(func() (rej *tx.Reject) {
-		e, rej = b.checkStatement(t, &weirv1.Statement{Sql: text}, define.New(b.s))
+		e, rej = b.checkStatement(t, &weirv1.Statement{Sql: text}, ddl.New(b.s))
 		if b.s.Budget.Meters() {
 			b.s.PayCalls()
 		}
@@ -131,7 +130,7 @@ func (e memberEffect) apply(b *Block, _ int) tx.OpResult {
 // saveCounts writes what lives in memory between checkpoints: every block moves it, and under the
 // app hash block by block it would make an idle network write one block after the other.
 func (b *Block) saveCounts() {
-	meta := agreed.NewOverlay(b.ledger.Reader(units.System(units.KindMeta)))
+	meta := replicated.NewOverlay(b.ledger.Reader(units.System(units.KindMeta)))
 	if b.x.Rules.OldHeaders {
 		meta.Set(units.MetaHeaders, b.x.Headers.Append(nil))
 	}

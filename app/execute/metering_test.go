@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"weir/app/agreed"
-	"weir/app/rules"
+	"weir/app/protocol"
+	"weir/app/replicated"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/testnet/abcisim"
@@ -60,12 +60,12 @@ func TestDeclaredWorkHoldsToTheUnit(t *testing.T) {
 // statement.
 func TestIndexEntriesAreWork(t *testing.T) {
 	const insert = "INSERT INTO t SELECT g, g, repeat('x', 60000) FROM generate_series(%d, %d) g"
-	for _, version := range []uint32{rules.Stable, rules.Newest} {
+	for _, version := range []uint32{protocol.Stable, protocol.Newest} {
 		x := abcisim.SingleNode(t, fmt.Sprint("version=", version))
 		x.MustExec("CREATE TABLE t (id int PRIMARY KEY, a int, doc text)" +
 			strings.Repeat("; CREATE INDEX ON t (a, id)", 16))
 		raw := x.SignSQL(fmt.Sprintf(insert, 1, 1500))
-		if version == rules.Newest {
+		if version == protocol.Newest {
 			x.ExpectResults("54000", raw)
 		} else if x.Submit(raw) == 0 {
 			t.Error("a node of version 2 admits it")
@@ -79,7 +79,7 @@ func TestIndexEntriesAreWork(t *testing.T) {
 // TestRowsAdmittedByTimeAreWork: rows that a temporal filter let in cost nothing, so one block
 // could take minutes.
 func TestRowsAdmittedByTimeAreWork(t *testing.T) {
-	x := abcisim.Restarting(t, rules.Newest)
+	x := abcisim.Restarting(t, protocol.Newest)
 	x.MustExec(`CREATE TABLE jobs (id int PRIMARY KEY, due timestamptz);
 		CREATE MATERIALIZED VIEW small AS SELECT id FROM jobs WHERE due <= now();
 		CREATE MATERIALIZED VIEW huge AS SELECT count(*) AS n FROM
@@ -90,7 +90,7 @@ func TestRowsAdmittedByTimeAreWork(t *testing.T) {
 	x.Block(nil)
 	limit := x.Snapshot().Params().ViewWork
 	if stateOf(x, "small") != "live" || stateOf(x, "huge") != "BUDGET" ||
-		x.LastBlock.Work > limit+limit/agreed.ReserveShare {
+		x.LastBlock.Work > limit+limit/replicated.ReserveShare {
 		t.Errorf("small is %s, huge %s, after %d units", stateOf(x, "small"), stateOf(x, "huge"),
 			x.LastBlock.Work)
 	}
@@ -130,7 +130,7 @@ func TestIdleViewsCostNothing(t *testing.T) {
 
 // TestViewsHoldToTheirNumber: n and n+1 of the parameter views.
 func TestViewsHoldToTheirNumber(t *testing.T) {
-	x := abcisim.Restarting(t, rules.Newest, "views=50")
+	x := abcisim.Restarting(t, protocol.Newest, "views=50")
 	x.MustExec("CREATE TABLE t (id int)")
 	x.ExpectResults("ok",
 		x.SignSQL(strings.Join(many(50, "CREATE MATERIALIZED VIEW v%d AS TABLE t"), ";")))
@@ -140,7 +140,7 @@ func TestViewsHoldToTheirNumber(t *testing.T) {
 // TestRoutedViewsGetTheirRows: views that select by a constant get only rows that have it, and must
 // show what the oracle makes of all rows, failed ones included.
 func TestRoutedViewsGetTheirRows(t *testing.T) {
-	x := abcisim.Restarting(t, rules.Newest)
+	x := abcisim.Restarting(t, protocol.Newest)
 	x.MustExec(
 		`CREATE TABLE t (id int PRIMARY KEY, k int, name text); CREATE STREAM s (k int, name text);
 		CREATE MATERIALIZED VIEW one AS SELECT id FROM t WHERE k = 1;
@@ -188,7 +188,7 @@ func TestBusyViewsStarveNobody(t *testing.T) {
 
 // TestRebuildingALargeViewIsCheap: RESUME and TRUNCATE deleted every row of a view in one block.
 func TestRebuildingALargeViewIsCheap(t *testing.T) {
-	x := abcisim.Restarting(t, rules.Newest, "backfill_rows=100000")
+	x := abcisim.Restarting(t, protocol.Newest, "backfill_rows=100000")
 	x.MustExec(`CREATE TABLE t (id int PRIMARY KEY);
 		CREATE MATERIALIZED VIEW v AS SELECT id, count(*) AS n, 10 / (id % 700) AS q FROM t GROUP BY id;
 		CREATE INDEX ON v (n); CREATE MATERIALIZED VIEW above AS SELECT id FROM v;

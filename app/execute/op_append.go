@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"math"
 
-	"weir/app/agreed"
 	"weir/app/leaf"
 	"weir/app/logrows"
+	"weir/app/replicated"
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/internal/invariant"
@@ -19,7 +19,7 @@ import (
 
 // appendEffect is a checked Append: its rows are decoded and judged, its lane accepts it.
 type appendEffect struct {
-	rel     *agreed.Relation
+	rel     *replicated.Relation
 	t       *tx.Tx
 	batch   *tx.Batch
 	payload []byte // as it was sent, and as the log keeps it
@@ -50,7 +50,7 @@ func (b *Block) checkAppend(t *tx.Tx, in *tx.Batch) (effect, *tx.Reject) {
 }
 
 // decodeRows decodes the columns of a batch.
-func (b *Block) decodeRows(rel *agreed.Relation, t *tx.Tx, in *tx.Batch) (
+func (b *Block) decodeRows(rel *replicated.Relation, t *tx.Tx, in *tx.Batch) (
 	[]*value.Vec, *tx.Reject,
 ) {
 	raw, rej := b.unpack(t, in)

@@ -4,9 +4,9 @@ import (
 	"strings"
 	"testing"
 
-	"weir/app/agreed"
 	"weir/app/auth"
-	"weir/app/rules"
+	"weir/app/protocol"
+	"weir/app/replicated"
 	"weir/stream/value"
 )
 
@@ -22,8 +22,8 @@ func TestVersion1RefusesWideNumbers(t *testing.T) {
 		plain, array := value.NewVec(json, 1), value.NewVec(value.ArrayOf(json), 1)
 		plain.AppendDatum(d)
 		array.AppendDatum(value.NewArray(json, []value.Datum{value.NullDatum, d}))
-		for version := rules.First; version <= rules.Newest; version++ {
-			b := &Block{x: agreed.NewState(version, auth.Parameters{})}
+		for version := protocol.First; version <= protocol.Newest; version++ {
+			b := &Block{x: replicated.NewState(version, auth.Parameters{})}
 			for _, v := range []*value.Vec{plain, array} {
 				if got := b.strange(nil, []*value.Vec{v}); got != (wide && version == 1) {
 					t.Errorf("version %d, %s %s: %v", version, v.Type, text, got)

@@ -3,9 +3,9 @@ package execute
 import (
 	"weir/app/auth"
 	"weir/app/dml"
-	"weir/app/staged"
 	"weir/app/table"
 	"weir/app/tx"
+	"weir/app/writeset"
 	"weir/stream/catalog"
 	"weir/stream/row"
 	"weir/stream/value"
@@ -87,7 +87,7 @@ func (b *Block) changeRights(in *tx.Batch, def *catalog.Relation) (auth.Rights, 
 		return auth.Owner, nil
 	}
 	rights, err := auth.RightsOn(b.auth, def.ID, in.Lane.Role)
-	return rights, staged.Refusal(err)
+	return rights, writeset.Refusal(err)
 }
 
 func (e *changeEffect) apply(b *Block, _ int) tx.OpResult {

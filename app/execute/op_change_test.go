@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"weir/app/execute"
-	"weir/app/rules"
+	"weir/app/protocol"
 	weirv1 "weir/proto/weir/v1"
 	"weir/testnet/abcisim"
 )
@@ -13,7 +13,7 @@ import (
 // TestTypedRowsUnderConstraints: a body without SQL declares no work, so every change of a table
 // with a unique constraint or a foreign key was refused. Its limit holds to the row.
 func TestTypedRowsUnderConstraints(t *testing.T) {
-	x := abcisim.Restarting(t, rules.Stable)
+	x := abcisim.Restarting(t, protocol.Stable)
 	x.ExecAndRestart(`CREATE TABLE t (id int PRIMARY KEY, n int UNIQUE);
 		CREATE TABLE child (id int PRIMARY KEY, n int REFERENCES t)`, "ok")
 	for _, table := range []string{"t", "child"} {

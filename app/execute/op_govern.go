@@ -1,10 +1,10 @@
 package execute
 
 import (
-	"weir/app/agreed"
-	"weir/app/define"
-	"weir/app/staged"
+	"weir/app/ddl"
+	"weir/app/replicated"
 	"weir/app/tx"
+	"weir/app/writeset"
 	weirv1 "weir/proto/weir/v1"
 	"weir/stream/catalog"
 )
@@ -21,18 +21,18 @@ func (e governEffect) apply(b *Block, _ int) tx.OpResult {
 // govern, later the view has to be the signer's.
 func (b *Block) checkGovern(g *weirv1.Govern) (effect, *tx.Reject) {
 	if !b.x.Rules.Members {
-		if rej := staged.Refusal(b.s.Member.CheckGovern()); rej != nil {
+		if rej := writeset.Refusal(b.s.Member.CheckGovern()); rej != nil {
 			return nil, rej
 		}
 	}
 	switch k := g.GetKind().(type) {
 	case *weirv1.Govern_SuspendView:
 		id := k.SuspendView.GetRelation()
-		return b.governView(id, false, func(b *Block) { b.Halt(id, agreed.ReasonGoverned) })
+		return b.governView(id, false, func(b *Block) { b.Halt(id, replicated.ReasonGoverned) })
 	case *weirv1.Govern_ResumeView:
 		id := k.ResumeView.GetRelation()
 		if def := b.x.Catalog.ByID(id); def != nil && def.Kind == catalog.View {
-			if rej := b.x.Retained(def, false, define.HintResume); rej != nil {
+			if rej := b.x.Retained(def, false, ddl.HintResume); rej != nil {
 				return nil, rej
 			}
 		}

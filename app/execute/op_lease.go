@@ -2,10 +2,10 @@ package execute
 
 import (
 	"weir/app/auth"
-	"weir/app/counter"
 	"weir/app/tx"
+	"weir/app/writeset"
 	weirv1 "weir/proto/weir/v1"
-	"weir/stream/catalog/part"
+	"weir/stream/catalog"
 	"weir/stream/value"
 )
 
@@ -54,7 +54,7 @@ type place struct {
 
 // Take implements staged.Leases. A sequence of which the statement brings none gives its own: the
 // body has made it, or set it.
-func (g *given) Take(id uint32, def *part.Sequence, at counter.Counter) (
+func (g *given) Take(id uint32, def *catalog.Sequence, at writeset.Counter) (
 	int64, bool, *value.Error,
 ) {
 	p := g.at[id]

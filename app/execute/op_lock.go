@@ -3,7 +3,6 @@ package execute
 import (
 	"cmp"
 
-	"weir/app/locks"
 	"weir/app/tx"
 	"weir/internal/invariant"
 	weirv1 "weir/proto/weir/v1"
@@ -27,16 +26,16 @@ func (b *Block) checkLock(t *tx.Tx, op *weirv1.Lock) (effect, *tx.Reject) {
 	}
 	org := cmp.Or(b.s.Member.Org, b.s.Member.Role)
 	l := tx.Lock{Key: op.GetKey(), Pair: op.GetPair(), Shared: op.GetShared()}
-	o := locks.Owner{Signer: t.Signer(), Session: op.GetSession()}
+	o := Owner{Signer: t.Signer(), Session: op.GetSession()}
 	switch op.GetAction() {
 	case weirv1.LockAction_LOCK_ACTION_TAKE:
-		return locked{true}, locks.Take(b.lanes, org, l, o, b.now)
+		return locked{true}, Take(b.lanes, org, l, o, b.now)
 	case weirv1.LockAction_LOCK_ACTION_RENEW:
-		return locked{locks.Renew(b.lanes, org, l, o, b.now)}, nil
+		return locked{Renew(b.lanes, org, l, o, b.now)}, nil
 	case weirv1.LockAction_LOCK_ACTION_RELEASE:
-		return locked{locks.Release(b.lanes, org, l, o)}, nil
+		return locked{Release(b.lanes, org, l, o)}, nil
 	case weirv1.LockAction_LOCK_ACTION_HOLD:
-		if locks.Has(b.lanes, org, l, o) {
+		if has(b.lanes, org, l, o) {
 			return locked{true}, nil
 		}
 		return nil, tx.LockLapsed()

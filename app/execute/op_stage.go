@@ -1,7 +1,7 @@
 package execute
 
 import (
-	"weir/app/bulk"
+	"weir/app/dml"
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/stream/catalog"
@@ -19,7 +19,7 @@ func (e stageEffect) apply(b *Block, _ int) tx.OpResult {
 // checkStage judges the rows of a part, or drops a load.
 func (b *Block) checkStage(t *tx.Tx) (effect, *tx.Reject) {
 	if t.Stage.GetRows() == 0 {
-		l, rej := bulk.Find(b.s, t.Stage.GetLoad())
+		l, rej := dml.Find(b.s, t.Stage.GetLoad())
 		if rej != nil {
 			return nil, rej
 		}
@@ -30,7 +30,7 @@ func (b *Block) checkStage(t *tx.Tx) (effect, *tx.Reject) {
 		return nil, rej
 	}
 	b.loading = true
-	p, rej := bulk.Open(b.s, t.Stage, raw)
+	p, rej := dml.OpenBulk(b.s, t.Stage, raw)
 	if rej != nil {
 		return nil, rej
 	}
@@ -41,7 +41,7 @@ func (b *Block) checkStage(t *tx.Tx) (effect, *tx.Reject) {
 }
 
 // dropped is a load that nobody wants any more.
-type dropped struct{ *bulk.Load }
+type dropped struct{ *dml.LoadBulk }
 
 func (e dropped) apply(b *Block, _ int) tx.OpResult {
 	e.Forget(b.s)
@@ -62,7 +62,7 @@ func (b *Block) applyLoads() {
 	if !b.x.Rules.Programs || len(b.results) == 0 {
 		return
 	}
-	for _, l := range bulk.All(b.meta) {
+	for _, l := range dml.All(b.meta) {
 		if l.Idle(uint64(b.height)) {
 			dropped{l}.apply(b, 0)
 			break
@@ -71,7 +71,7 @@ func (b *Block) applyLoads() {
 	if !b.loading {
 		return
 	}
-	for _, l := range bulk.All(b.meta) {
+	for _, l := range dml.All(b.meta) {
 		b.apply(units.RowsOf(l.Def), b.s.Overlay(units.RowsOf(l.Def)).Net())
 	}
 }

@@ -3,7 +3,7 @@ package execute
 import (
 	"bytes"
 
-	"weir/app/define"
+	"weir/app/ddl"
 	"weir/app/dml"
 	"weir/app/members"
 	"weir/app/table"
@@ -31,7 +31,7 @@ func (e changeOf) apply(b *Block, _ int) tx.OpResult {
 }
 
 // checkStatement parses, binds and judges one SQL statement of a body, and stages what it does.
-func (b *Block) checkStatement(t *tx.Tx, op *weirv1.Statement, defs *define.Body) (
+func (b *Block) checkStatement(t *tx.Tx, op *weirv1.Statement, defs *ddl.Body) (
 	effect, *tx.Reject,
 ) {
 	stmt, rej := b.s.Bind(op.GetSql(), op.GetPath())

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"weir/app/execute"
-	"weir/app/rules"
+	"weir/app/protocol"
 	"weir/app/table"
 	"weir/internal/invariant"
 	"weir/ledger"
@@ -37,7 +37,7 @@ func TestPanicRejectsItsTransactionAlone(t *testing.T) {
 	const culprit = `INSERT INTO t SELECT g, nextval('q') FROM generate_series(10, 20) g;
 		DROP MATERIALIZED VIEW joined; ALTER TABLE t ADD COLUMN c int DEFAULT 1; CREATE INDEX ON t (n);
 		CREATE OR REPLACE MATERIALIZED VIEW total AS SELECT sum(n + 1) AS s FROM t`
-	for _, version := range []uint32{rules.Stable, rules.Newest} {
+	for _, version := range []uint32{protocol.Stable, protocol.Newest} {
 		var want string
 		for _, phase := range phases {
 			x := abcisim.NewScript(t, fmt.Sprint("version=", version), "checkpoint_blocks=3")
@@ -61,7 +61,7 @@ func TestPanicRejectsItsTransactionAlone(t *testing.T) {
 			}
 			// Version 2 leaves sequences where a transaction that panics in validation has moved them.
 			hash := fmt.Sprintf("%x", x.Snapshot().AppHash())
-			if version == rules.Stable && phase == execute.PhaseValidate {
+			if version == protocol.Stable && phase == execute.PhaseValidate {
 				continue
 			}
 			if want != "" && hash != want {
@@ -80,7 +80,7 @@ func TestManyPanicsInABlock(t *testing.T) {
 			4: "ok XX000 ok XX000 ok XX000 ok XX000 ok ok ok",
 			5: "ok XX000 ok XX000 ok XX000 ok XX000 53000 53000 53000",
 		} {
-			x := abcisim.Restarting(t, rules.Newest)
+			x := abcisim.Restarting(t, protocol.Newest)
 			x.MustExec("CREATE TABLE t (id int PRIMARY KEY)")
 			x.MustExec("CREATE MATERIALIZED VIEW v AS SELECT max(id) FROM t")
 			var txs, bad [][]byte
@@ -104,7 +104,7 @@ func TestStorageFaultsEndTheNode(t *testing.T) {
 			"fault":            func() { invariant.Raise(disk) },
 			"panic in storage": func() { (*ledger.Block)(nil).Drop(ledger.Unit{}) },
 		} {
-			x := abcisim.Restarting(t, rules.Newest)
+			x := abcisim.Restarting(t, protocol.Newest)
 			x.MustExec("CREATE TABLE t (id int)")
 			raw := x.SignSQL("INSERT INTO t VALUES (1)")
 			panicsAt(x, phase, do, raw)

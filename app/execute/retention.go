@@ -1,12 +1,8 @@
 package execute
 
-import (
-	"weir/app/keep"
-)
-
 // keep keeps the logs of streams.
-func (b *Block) keep() *keep.Keeper {
-	return &keep.Keeper{
+func (b *Block) keep() *keeper {
+	return &keeper{
 		State: b.x, Ledger: b.ledger, Leaves: b.kept, Height: b.height, Now: b.now, Changed: &b.changed,
 	}
 }

@@ -1,8 +1,8 @@
 package execute
 
 import (
-	"weir/app/agreed"
-	"weir/app/define"
+	"weir/app/ddl"
+	"weir/app/replicated"
 	"weir/stream/catalog"
 )
 
@@ -12,10 +12,10 @@ const regrantPasses = 8
 // stopUnauthorized suspends the views below some relations whose owners may no longer read their
 // inputs, and returns those that were not suspended for that reason already.
 func (b *Block) stopUnauthorized(changed []uint32) (stopped []uint32) {
-	for _, id := range define.Unauthorized(b.s, changed) {
+	for _, id := range ddl.Unauthorized(b.s, changed) {
 		st := b.x.Status[b.x.Upcoming(id)]
 		if st != nil && !b.imposed(st.Reason) { // nil: the body has yet to define it
-			b.Halt(id, agreed.ReasonRevoked)
+			b.Halt(id, replicated.ReasonRevoked)
 			stopped = append(stopped, id)
 		}
 	}
@@ -25,13 +25,14 @@ func (b *Block) stopUnauthorized(changed []uint32) (stopped []uint32) {
 // imposed reports whether a view is suspended for a reason that its owner cannot lift alone. Such a
 // reason replaces any other one, and survives a rebuild of the view.
 func (b *Block) imposed(reason string) bool {
-	return reason == agreed.ReasonRevoked || reason == agreed.ReasonVoted && b.x.Rules.VotedSuspensions
+	return reason == replicated.ReasonRevoked ||
+		reason == replicated.ReasonVoted && b.x.Rules.VotedSuspensions
 }
 
 // impose records such a reason for a view that the engine has stopped, perhaps earlier and for
 // another one. VOTED outranks REVOKED, since RESUME checks the rights in any case.
 func (b *Block) impose(id uint32, reason string) {
-	if b.imposed(reason) && b.x.Status[id].Reason != agreed.ReasonVoted {
+	if b.imposed(reason) && b.x.Status[id].Reason != replicated.ReasonVoted {
 		b.x.SetState(id, catalog.Suspended, reason)
 	}
 }

@@ -3,9 +3,9 @@ package execute
 import (
 	"bytes"
 
-	"weir/app/define"
-	"weir/app/staged"
+	"weir/app/ddl"
 	"weir/app/tx"
+	"weir/app/writeset"
 	weirv1 "weir/proto/weir/v1"
 	"weir/stream/sql"
 )
@@ -18,14 +18,14 @@ import (
 type savepoint struct {
 	read
 	st   *sql.Savepoint
-	defs define.Body // as they were
+	defs ddl.Body // as they were
 }
 
 // operation judges a statement of a body behind those with effects.
 func (b *Block) operation(
-	t *tx.Tx, op *weirv1.Statement, defs *define.Body, effects []effect,
+	t *tx.Tx, op *weirv1.Statement, defs *ddl.Body, effects []effect,
 ) (effect, *tx.Reject) {
-	var before staged.Mark
+	var before writeset.Mark
 	catches := t.Header.GetRepeatable() && len(op.GetShown()) > 0
 	if catches {
 		before = b.s.Mark()

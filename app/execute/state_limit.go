@@ -4,8 +4,8 @@ import (
 	"maps"
 	"slices"
 
-	"weir/app/agreed"
 	"weir/app/entries"
+	"weir/app/replicated"
 	"weir/stream/catalog"
 )
 
@@ -23,8 +23,8 @@ func (b *Block) boundStates() {
 	for _, id := range ids {
 		n := b.x.Engine.StateEntries(id)
 		if n > 0 && b.x.Status[id].State != catalog.Suspended &&
-			n > agreed.StateLimit(b.x.Relations[id].Def, b.x.Params) {
-			b.suspend(id, agreed.ReasonState)
+			n > replicated.StateLimit(b.x.Relations[id].Def, b.x.Params) {
+			b.suspend(id, replicated.ReasonState)
 		}
 	}
 }

@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	"weir/app/agreed"
+	"weir/app/replicated"
 	"weir/internal/invariant"
 	"weir/ledger"
 	"weir/ledger/eventlog"
@@ -29,7 +29,7 @@ func (b *Block) flush() {
 	seg := engine.Segment{
 		Height: b.height, BlockTime: b.now, MeteredPatterns: b.x.Rules.MeteredPatterns,
 		Wide: b.x.Rules.WideRows, Deltas: b.segment, Watermarks: used, Relations: b.x.BlockRows(b.ledger),
-		CallWork: agreed.CallWork(b.x.Rules, &b.x.Params), Runner: b.ledger,
+		CallWork: replicated.CallWork(b.x.Rules, &b.x.Params), Runner: b.ledger,
 	}
 	if b.x.Rules.CallWork {
 		seg.Budget, seg.Freeing = viewBudget{b}, &b.freeing
@@ -77,7 +77,7 @@ func (b *Block) isRead(stream uint32) bool { return b.x.Engine.Reads(stream) }
 // follows block time only if a view reads it, since only the steps of views are paid for.
 func (b *Block) watermarks() map[uint32][]int64 {
 	out := map[uint32][]int64{}
-	b.x.Marked(func(r *agreed.Relation) {
+	b.x.Marked(func(r *replicated.Relation) {
 		if r.Producers[0].Follows() && b.isRead(r.Def.ID) {
 			out[r.Marked] = window.Capped(r.Producers.At(b.now), b.now)
 		} else {
@@ -90,7 +90,7 @@ func (b *Block) watermarks() map[uint32][]int64 {
 // Tick fires the timers that are due at this block's time, before its first transaction, so that
 // what a transaction meets does not depend on how transactions were cut into blocks.
 func (b *Block) Tick() {
-	b.x.Marked(func(r *agreed.Relation) { r.Producers.Tick(b.now) })
+	b.x.Marked(func(r *replicated.Relation) { r.Producers.Tick(b.now) })
 }
 
 // apply hands net writes to the ledger.
@@ -98,7 +98,7 @@ func (b *Block) apply(u ledger.Unit, net []state.Change) {
 	if len(net) == 0 {
 		return
 	}
-	err := b.ledger.Apply(u, agreed.TreeChanges(net))
+	err := b.ledger.Apply(u, replicated.TreeChanges(net))
 	invariant.Check(err == nil, "unit %x refused its changes: %v", u[:], err)
 	b.changed = true
 	if b.x.Rules.MeteredExecution { // wide entries wait in memory for the checkpoint, like payloads

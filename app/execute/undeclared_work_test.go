@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"weir/app"
-	"weir/app/rules"
+	"weir/app/protocol"
 	"weir/app/table"
 	"weir/app/tx"
 	weirv1 "weir/proto/weir/v1"
@@ -21,7 +21,7 @@ import (
 const leastWork, own = 8192, 2 * 16
 
 func narrow(t *testing.T) *abcisim.Script {
-	return abcisim.Restarting(t, rules.Stable, fmt.Sprint("block_work=", leastWork),
+	return abcisim.Restarting(t, protocol.Stable, fmt.Sprint("block_work=", leastWork),
 		"batch_rows=512")
 }
 
@@ -146,7 +146,7 @@ func TestLaterColumnsAreWork(t *testing.T) {
 // TestProceduresPayForTheirArguments: arguments, and the policies that proposals try, were
 // computed for nothing.
 func TestProceduresPayForTheirArguments(t *testing.T) {
-	x := abcisim.Restarting(t, rules.Newest, "orgs=alpha")
+	x := abcisim.Restarting(t, protocol.Newest, "orgs=alpha")
 	x.SignAs("alpha")
 	x.Block(nil)
 	for _, text := range []string{
@@ -165,7 +165,7 @@ func TestProceduresPayForTheirArguments(t *testing.T) {
 // TestLateChecksPayForTheirCalls: a block checked backfill_rows rows of a large table, whatever
 // their calls took.
 func TestLateChecksPayForTheirCalls(t *testing.T) {
-	x := abcisim.Restarting(t, rules.Newest, "backfill_rows=1000")
+	x := abcisim.Restarting(t, protocol.Newest, "backfill_rows=1000")
 	x.KeepOneNode()
 	x.Exec(fmt.Sprintf(`CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t VALUES (0);
 		INSERT INTO t SELECT generate_series(1, %d)`, table.StatementRows), false)
@@ -185,7 +185,7 @@ func TestLateChecksPayForTheirCalls(t *testing.T) {
 // TestEqualRowsCountAsWork: the rows that are equal under a deferred constraint took memory by the
 // square of their number, 40 GB for 100,000, and counted once each.
 func TestEqualRowsCountAsWork(t *testing.T) {
-	x := abcisim.Restarting(t, rules.Stable)
+	x := abcisim.Restarting(t, protocol.Stable)
 	x.ExecAndRestart("CREATE TABLE t (id int PRIMARY KEY, n int UNIQUE DEFERRABLE)", "ok")
 	x.DeclaredWork = 20_000
 	x.ExecAndRestart("INSERT INTO t SELECT generate_series(1, 1000), 1", "23505")

@@ -3,7 +3,7 @@ package execute
 import (
 	"slices"
 
-	"weir/app/rules"
+	"weir/app/protocol"
 	"weir/app/tx"
 	"weir/stream/row"
 	"weir/stream/value"
@@ -13,7 +13,7 @@ import (
 // proposed under the previous one, which must have bounded what it unpacks to.
 func (b *Block) packs() bool {
 	if b.upgraded {
-		return rules.For(b.x.Rules.Version - 1).PackedBodies
+		return protocol.For(b.x.Rules.Version - 1).PackedBodies
 	}
 	return b.x.Rules.PackedBodies
 }

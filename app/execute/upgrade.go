@@ -3,10 +3,10 @@ package execute
 import (
 	"fmt"
 
-	"weir/app/agreed"
 	"weir/app/auth"
 	"weir/app/members"
-	"weir/app/rules"
+	"weir/app/protocol"
+	"weir/app/replicated"
 	"weir/ledger"
 )
 
@@ -20,7 +20,7 @@ func (b *Block) Next() (version uint32, moves bool) {
 }
 
 // NextVersion is the version of the rules for the block that follows the last committed one.
-func NextVersion(x *agreed.State, led *ledger.Ledger, height int64) uint32 {
+func NextVersion(x *replicated.State, led *ledger.Ledger, height int64) uint32 {
 	b := Begin(x, led, members.Head{Height: height}, nil)
 	defer b.ledger.Discard()
 	if next, moves := b.Next(); moves {
@@ -43,11 +43,11 @@ func (b *Block) Upgrade() error {
 	if before.Members {
 		draft = b.s.Members().PlannedDraft(next)
 	}
-	if err := rules.Known(next, draft); err != nil {
+	if err := protocol.Known(next, draft); err != nil {
 		return fmt.Errorf("block %d: %w", b.height, err)
 	}
 	auth.SetProtocol(b.auth, next, b.x.Params)
-	b.x.Rules, b.upgraded = rules.For(next), true
+	b.x.Rules, b.upgraded = protocol.For(next), true
 	if !before.Names {
 		b.s.Names().AddAll(b.x.Catalog)
 	}

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"weir/app/auth"
-	"weir/app/rules"
+	"weir/app/protocol"
 	"weir/app/tx"
 	"weir/internal/cputime"
 	weirv1 "weir/proto/weir/v1"
@@ -117,7 +117,7 @@ func series(from, to int, table, s string) string {
 }
 
 func (l *long) send(t *testing.T) {
-	p := auth.ParametersOf(rules.Newest)
+	p := auth.ParametersOf(protocol.Newest)
 	p.StepRows, p.ViewWork = p.StepRows/10, p.ViewWork/10
 	x := abcisim.NewScript(t, fmt.Sprintf("step_rows=%d view_work=%d", p.StepRows, p.ViewWork))
 	run := func(text string) {

@@ -4,9 +4,9 @@ import (
 	"maps"
 	"slices"
 
-	"weir/app/agreed"
-	"weir/app/staged"
+	"weir/app/replicated"
 	"weir/app/units"
+	"weir/app/writeset"
 	"weir/internal/invariant"
 	"weir/stream/catalog"
 	"weir/stream/engine"
@@ -78,7 +78,7 @@ func (b *Block) Forget(def *catalog.Relation) {
 		b.meta.Set(units.UpkeepKey(def.ID), nil)
 		b.x.DropErasure(def)
 	}
-	staged.ClearPrefix(b.producers, units.RelationPrefix(def.ID))
+	writeset.ClearPrefix(b.producers, units.RelationPrefix(def.ID))
 	b.DropGrants(def.ID)
 	b.keep().Drop(def.ID)
 	b.forgetIndexes(def.ID)
@@ -231,8 +231,8 @@ func (b *Block) resume(id uint32) {
 
 // clear deletes all stored rows of a relation.
 func (b *Block) clear(id uint32) {
-	o := agreed.NewOverlay(b.ledger.Reader(b.x.RowsOf(id)))
-	staged.ClearPrefix(o, []byte{units.Tag})
+	o := replicated.NewOverlay(b.ledger.Reader(b.x.RowsOf(id)))
+	writeset.ClearPrefix(o, []byte{units.Tag})
 	b.applyRows(id, o.Net())
 }
 

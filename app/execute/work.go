@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"math"
 
-	"weir/app/agreed"
+	"weir/app/replicated"
 	"weir/app/table"
 	"weir/app/tx"
 	"weir/stream/batch"
@@ -88,11 +88,11 @@ func (b *Block) own(t *tx.Tx) int64 {
 // meter counts the calls of functions that a body makes. Those of SQL are a part of what it has
 // declared.
 func (b *Block) meter(t *tx.Tx) *expr.Meter {
-	all := int64(agreed.BodyCalls)
+	all := int64(replicated.BodyCalls)
 	if b.s.Budget != nil && hasStatement(t) {
 		all = b.s.Budget.Left
 	}
-	return b.s.NewCalls(agreed.CallWork(b.x.Rules, &b.x.Params), all)
+	return b.s.NewCalls(replicated.CallWork(b.x.Rules, &b.x.Params), all)
 }
 
 // OwnWork is how many units a body without SQL may take for each one that it counts in its block.
@@ -156,7 +156,7 @@ func (b *Block) overdone(t *tx.Tx, a allowance) *tx.Reject {
 	most := min(ChangeWork, a.own+b.pool())
 	if b.x.Rules.MeteredExecution {
 		most = b.bodyLimit(t)
-	} else if !gone && a.most != 0 && a.calls < agreed.BodyCalls {
+	} else if !gone && a.most != 0 && a.calls < replicated.BodyCalls {
 		gone, had = b.s.Calls.Out(), a.calls
 	}
 	switch {

@@ -7,7 +7,7 @@ import (
 
 	"weir/app/leaf"
 	"weir/app/logrows"
-	"weir/app/packed"
+	"weir/app/zstd"
 	"weir/ledger/proof"
 	"weir/stream/batch"
 )
@@ -20,7 +20,7 @@ type Proof struct {
 }
 
 // MaxSize is the greatest Size that is verified. It holds any one batch.
-const MaxSize = 2 * packed.MaxSize
+const MaxSize = 2 * zstd.MaxSize
 
 // Size is the number of bytes of a proof with its payloads unpacked, which is what a verifier has
 // to hold; it stops counting above MaxSize.
@@ -33,7 +33,7 @@ func (p *Proof) Size() int {
 }
 
 // sizeOf is what a payload counts for.
-func sizeOf(payload []byte) int { return max(len(payload), packed.Length(payload)) }
+func sizeOf(payload []byte) int { return max(len(payload), zstd.Length(payload)) }
 
 // Batch are the rows of a relation that one leaf brought, in the relation's row space.
 type Batch struct {

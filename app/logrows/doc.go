@@ -4,7 +4,7 @@
 //	leaf:    who, when, first offset, late and rejected bits ──┐
 //	payload: columns as of some schema version ── Decode ──────┴─ Rows ──► columns of the relation
 //
-// A log keeps payloads as they were sent, so Decode unpacks those that are frames (app/packed).
+// A log keeps payloads as they were sent, so Decode unpacks those that are frames (app/zstd).
 //
 // The application reads history with it, and a verifier proven batches: both see the same rows,
 // since they run the same code over the same bytes. It keeps nothing and reads nothing else; why a

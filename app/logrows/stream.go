@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"weir/app/leaf"
-	"weir/app/packed"
+	"weir/app/zstd"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/row"
@@ -54,8 +54,8 @@ func (s *Stream) Decode(version uint32, payload []byte, rows int) ([]*value.Vec,
 func (s *Stream) DecodeSome(version uint32, payload []byte, rows int, need []bool) (
 	cols []*value.Vec, n int, err error,
 ) {
-	if packed.Is(payload) {
-		if payload, err = new(packed.Decoder).Unpack(payload, packed.MaxSize); err != nil {
+	if zstd.Is(payload) {
+		if payload, err = new(zstd.Decoder).Unpack(payload, zstd.MaxSize); err != nil {
 			return nil, 0, err
 		}
 	}

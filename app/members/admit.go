@@ -1,8 +1,8 @@
 package members
 
 import (
-	"weir/app/agreed"
 	"weir/app/auth"
+	"weir/app/replicated"
 	"weir/app/tx"
 	"weir/stream/expr"
 	"weir/stream/sql"
@@ -13,14 +13,14 @@ import (
 // one. It is for the admission of nodes on protocol versions whose blocks accept such values. What
 // is wrong with the call in any other way is left to its block.
 func RefuseUnsafe(
-	s *agreed.Snapshot, c *sql.Call, bind func(text string) (sql.Statement, *tx.Reject),
+	s *replicated.Snapshot, c *sql.Call, bind func(text string) (sql.Statement, *tx.Reject),
 ) *tx.Reject {
 	if c.Name != "propose" && c.Name != "vote" {
 		return nil
 	}
 	p := s.Params()
 	env := expr.Env{
-		Now: s.TimeMicros, Meter: expr.NewMeter(agreed.CallWork(s.Rules(), &p), int64(p.CallWork)),
+		Now: s.TimeMicros, Meter: expr.NewMeter(replicated.CallWork(s.Rules(), &p), int64(p.CallWork)),
 	}
 	args := make([]value.Datum, len(c.Args))
 	for i, e := range c.Args {

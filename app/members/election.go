@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"weir/app/auth"
-	"weir/app/elect"
 	"weir/app/tx"
 	"weir/internal/invariant"
 	"weir/stream/plan"
@@ -35,14 +34,14 @@ var policies = map[string]string{
 
 // Elect returns how the validators change with this block: at the end of an epoch one step towards
 // what the policy wants, else only those who have to go at once.
-func (s *State) Elect() []elect.Update {
+func (s *State) Elect() []Update {
 	a := &s.Attendance
 	epoch := s.epochOf(s.Now)
 	due := epoch > s.epochOf(a.Begun) && a.Blocks >= leastBlocks && s.Height > a.Changed+settled
 	if !due && !s.Agenda.Ousted {
 		return nil
 	}
-	var wanted []elect.Candidate
+	var wanted []Candidate
 	reason, fault := "misbehaviour", ""
 	if due {
 		s.expire()
@@ -54,8 +53,8 @@ func (s *State) Elect() []elect.Update {
 		}
 		s.countAnew()
 	}
-	o := elect.Options{Unit: int64(s.Params.PowerUnit), Seats: int(s.Params.Seats)}
-	updates := elect.Next(s.present(), wanted, o)
+	o := ElectionOptions{Unit: int64(s.Params.PowerUnit), Seats: int(s.Params.Seats)}
+	updates := next(s.present(), wanted, o)
 	s.enact(updates)
 	if due {
 		s.unbind(wanted, o)
@@ -77,10 +76,10 @@ func (s *State) Elect() []elect.Update {
 }
 
 // present are the validators as CometBFT was told last.
-func (s *State) present() (out []elect.Validator) {
+func (s *State) present() (out []Validator) {
 	for _, v := range s.Rows(&Validators) {
 		if v[validatorPower].I > 0 {
-			out = append(out, elect.Validator{
+			out = append(out, Validator{
 				Key: keyOf(v), Power: v[validatorPower].I, Proven: v[validatorProven].Bool(),
 				Ousted: v[validatorState].S == Ousted,
 			})
@@ -89,7 +88,7 @@ func (s *State) present() (out []elect.Validator) {
 	return out
 }
 
-func keyOf(v []value.Datum) (key elect.Key) {
+func keyOf(v []value.Datum) (key Key) {
 	b, err := hex.DecodeString(v[validatorKey].S)
 	invariant.Check(err == nil && len(b) == len(key), "%q is no key of a validator", v[validatorKey].S)
 	copy(key[:], b)
@@ -97,7 +96,7 @@ func keyOf(v []value.Datum) (key elect.Key) {
 }
 
 // enact writes the powers that CometBFT is told.
-func (s *State) enact(updates []elect.Update) {
+func (s *State) enact(updates []Update) {
 	for _, u := range updates {
 		v := slices.Clone(s.Row(&Validators, text(AddressOf(u.Key))))
 		v[validatorPower] = number(u.Power)
@@ -113,7 +112,7 @@ func (s *State) enact(updates []elect.Update) {
 
 // Candidates runs a policy. Whatever is wrong with what it says, a reason comes back and nobody:
 // the present validators go on.
-func (s *State) Candidates(policy string) (out []elect.Candidate, fault string) {
+func (s *State) Candidates(policy string) (out []Candidate, fault string) {
 	p, rej := s.plan(policy)
 	var rows [][]value.Datum
 	if rej == nil {
@@ -135,7 +134,7 @@ func (s *State) Candidates(policy string) (out []elect.Candidate, fault string) 
 		}
 		seen[r[0].S] = true
 		if !r[1].IsNull() && r[1].I > 0 {
-			out = append(out, elect.Candidate{Key: keyOf(v), Weight: r[1].I})
+			out = append(out, Candidate{Key: keyOf(v), Weight: r[1].I})
 		}
 	}
 	if len(out) == 0 {

@@ -4,7 +4,7 @@ import (
 	"encoding/hex"
 	"strings"
 
-	"weir/app/agreed"
+	"weir/app/replicated"
 )
 
 // Head is what consensus says of a block beside its transactions.
@@ -31,7 +31,7 @@ type Fault struct {
 }
 
 // Founder is a validator of the genesis file.
-type Founder = agreed.Founder
+type Founder = replicated.Founder
 
 // AddressText writes the address of a validator as the tables do.
 func AddressText(address []byte) string { return strings.ToUpper(hex.EncodeToString(address)) }

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"weir/app/agreed"
 	"weir/app/auth"
+	"weir/app/replicated"
 	"weir/app/tx"
 	"weir/internal/invariant"
 	"weir/stream/catalog"
@@ -91,8 +91,8 @@ func (s *State) find(def *catalog.Relation, key value.Datum) []value.Datum {
 // Moves is the height at which a network of version 1 moves to version 2, 0 if its tables do not
 // say that.
 func (s *State) Moves(version uint32) int64 {
-	def := s.Catalog.Lookup(agreed.UpgradeTable)
-	if def == nil || !agreed.Upgrades(def) || !s.governs(def) {
+	def := s.Catalog.Lookup(replicated.UpgradeTable)
+	if def == nil || !replicated.Upgrades(def) || !s.governs(def) {
 		return 0
 	}
 	vals := s.find(def, value.NewInt4(int32(version)))

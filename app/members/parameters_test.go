@@ -12,7 +12,7 @@ import (
 	abci "github.com/cometbft/cometbft/abci/types"
 
 	"weir/app/auth"
-	"weir/app/rules"
+	"weir/app/protocol"
 	"weir/app/tx"
 	weirv1 "weir/proto/weir/v1"
 	"weir/testnet/abcisim"
@@ -162,11 +162,11 @@ func (a *assembly) furthest(name string, end uint64) uint64 {
 }
 
 func eachVotingVersion(t *testing.T, test func(t *testing.T, a *assembly, all []auth.Range)) {
-	for version := uint32(2); version <= rules.Newest; version++ {
+	for version := uint32(2); version <= protocol.Newest; version++ {
 		t.Run(fmt.Sprint("version ", version), func(t *testing.T) {
 			a := newAssembly(t, version)
 			p := a.Snapshot().Params()
-			test(t, a, p.SafeRanges(rules.For(version)))
+			test(t, a, p.SafeRanges(protocol.For(version)))
 		})
 	}
 }
@@ -246,7 +246,7 @@ func TestVersion2KeepsUnsafeValuesOutOfBlocks(t *testing.T) {
 
 func TestUnsafeGenesis(t *testing.T) {
 	key := auth.Key(abcisim.GatewayKey("a").Public().(ed25519.PublicKey))
-	for version := rules.First; version <= rules.Newest; version++ {
+	for version := protocol.First; version <= protocol.Newest; version++ {
 		g := auth.Genesis{
 			ProtocolVersion: version, Parameters: auth.ParametersOf(version),
 			Gateways: []auth.Gateway{{Node: "a", Key: key}},
@@ -259,7 +259,7 @@ func TestUnsafeGenesis(t *testing.T) {
 		}
 		_, err = auth.Parse(text)
 		if refused := err != nil && strings.Contains(err.Error(), "signer_records"); refused !=
-			rules.For(version).SafeParameters || !refused && err != nil {
+			protocol.For(version).SafeParameters || !refused && err != nil {
 			t.Errorf("version %d: %v", version, err)
 		}
 	}

@@ -3,15 +3,15 @@ package members
 import (
 	"bytes"
 
-	"weir/app/agreed"
-	"weir/app/rules"
+	"weir/app/protocol"
+	"weir/app/replicated"
 	"weir/app/units"
 	"weir/stream/row"
 	"weir/stream/value"
 )
 
 // Read returns the rows of a system table in committed state whose key begins with some values.
-func Read(s *agreed.Snapshot, t *Table, prefix ...value.Datum) (out [][]value.Datum) {
+func Read(s *replicated.Snapshot, t *Table, prefix ...value.Datum) (out [][]value.Datum) {
 	def := s.Catalog.Lookup(t.Name)
 	if def == nil {
 		return nil
@@ -34,24 +34,24 @@ func Read(s *agreed.Snapshot, t *Table, prefix ...value.Datum) (out [][]value.Da
 
 // CheckUpgrade returns an error if this release cannot execute the version, or the draft of it,
 // that a vote has planned next. The height is 0 if no upgrade is pending.
-func CheckUpgrade(s *agreed.Snapshot) (height int64, err error) {
+func CheckUpgrade(s *replicated.Snapshot) (height int64, err error) {
 	next := s.Rules().Version + 1
 	plan := Read(s, &Upgrades, value.NewInt4(int32(next)))
 	if len(plan) == 0 || plan[0][upgradeHeight].I <= s.Height() {
 		return 0, nil
 	}
-	return plan[0][upgradeHeight].I, rules.Known(next, rules.DraftIn(plan[0][upgradeName].S))
+	return plan[0][upgradeHeight].I, protocol.Known(next, protocol.DraftIn(plan[0][upgradeName].S))
 }
 
 // Supports returns the version that the gateway of a node should announce in the name of its
 // organisation. It is 0 if no upgrade is pending, or the network has that version on record. A
 // release with another draft than the planned one supports only the current version.
-func Supports(s *agreed.Snapshot, node string) (org string, version uint32) {
+func Supports(s *replicated.Snapshot, node string) (org string, version uint32) {
 	height, err := CheckUpgrade(s)
 	if height == 0 {
 		return "", 0
 	}
-	if version = rules.Newest; err != nil {
+	if version = protocol.Newest; err != nil {
 		version = s.Rules().Version
 	}
 	for _, v := range Read(s, &Validators) {

@@ -6,7 +6,6 @@ import (
 	"strconv"
 
 	"weir/app/auth"
-	"weir/app/elect"
 	"weir/app/tx"
 	"weir/stream/value"
 )
@@ -129,13 +128,13 @@ func transfer(s *State, who auth.Member, args []value.Datum) *tx.Reject {
 
 // unbind frees what has been on its way back long enough, and starts the time of those units that
 // no set of validators has any more.
-func (s *State) unbind(wanted []elect.Candidate, o elect.Options) {
-	var arrived func(elect.Key) bool
+func (s *State) unbind(wanted []Candidate, o ElectionOptions) {
+	var arrived func(Key) bool
 	for _, r := range s.Rows(&Unbonding) {
 		switch free := r[unbondingFree]; {
 		case free.IsNull():
 			if arrived == nil {
-				arrived = elect.Arrived(s.present(), wanted, o)
+				arrived = Arrived(s.present(), wanted, o)
 			}
 			if v := s.Row(&Validators, r[bondValidator]); v[validatorPower].I > 0 && !arrived(keyOf(v)) {
 				continue

@@ -3,8 +3,8 @@ package members
 import (
 	"bytes"
 
-	"weir/app/agreed"
 	"weir/app/lane"
+	"weir/app/replicated"
 	"weir/app/table"
 	"weir/app/tx"
 	"weir/internal/invariant"
@@ -20,9 +20,9 @@ import (
 // State is agreed state as the block has it so far. What is written through it is in the overlays
 // at once, and taken back with them if a transaction is refused; views see it with Deltas.
 type State struct {
-	*agreed.State
-	Auth  *agreed.Overlay // roles, keys and rights
-	Lanes lane.Reader     // of producers
+	*replicated.State
+	Auth  *replicated.Overlay // roles, keys and rights
+	Lanes lane.Reader         // of producers
 	// Defined is the catalog with the definitions of the body so far, which Catalog gets only later.
 	Defined *catalog.Catalog
 	// Domain is what signatures are bound to.
@@ -30,7 +30,7 @@ type State struct {
 	Height int64
 	Now    int64 // block time, microseconds since 1970 UTC
 	// Overlay has the rows of a relation.
-	Overlay func(relation uint32) *agreed.Overlay
+	Overlay func(relation uint32) *replicated.Overlay
 	// Bind binds one statement in the name of the network.
 	Bind func(text string) (sql.Statement, *tx.Reject)
 	// Query answers a query over the state so far.
@@ -103,7 +103,7 @@ func (s *State) Rows(t *Table, prefix ...value.Datum) (out [][]value.Datum) {
 	return out
 }
 
-func (s *State) overlay(t *Table) *agreed.Overlay { return s.Overlay(s.relation(t).Def.ID) }
+func (s *State) overlay(t *Table) *replicated.Overlay { return s.Overlay(s.relation(t).Def.ID) }
 
 func (s *State) decode(t *Table, entry []byte) []value.Datum {
 	_, vals, err := s.relation(t).Shape.DecodeEntry(entry)
@@ -111,7 +111,7 @@ func (s *State) decode(t *Table, entry []byte) []value.Datum {
 	return vals
 }
 
-func (s *State) relation(t *Table) *agreed.Relation {
+func (s *State) relation(t *Table) *replicated.Relation {
 	def := s.Catalog.Lookup(t.Name)
 	invariant.Check(def != nil, "the network has no table %s", t.Name)
 	return s.Relations[def.ID]

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"weir/app/members"
-	"weir/app/rules"
+	"weir/app/protocol"
 	"weir/stream/row"
 	"weir/testnet/abcisim"
 )
@@ -13,7 +13,7 @@ import (
 // TestLongRowOfASystemTable: the address of a node, or the name of an upgrade, that no row could
 // hold stopped all validators.
 func TestLongRowOfASystemTable(t *testing.T) {
-	x := abcisim.Restarting(t, rules.Stable, "orgs=alpha")
+	x := abcisim.Restarting(t, protocol.Stable, "orgs=alpha")
 	x.Block(nil)
 	x.SignAs("alpha")
 	x.ExecAndRestart(fmt.Sprintf("CALL add_node('n', '%x', repeat('x', %d))",
@@ -31,7 +31,7 @@ func TestLongRowOfASystemTable(t *testing.T) {
 // first block of version 2.
 func TestOwnerWithALongName(t *testing.T) {
 	for _, n := range []int{64, 65, 2000} {
-		x := abcisim.Restarting(t, rules.First)
+		x := abcisim.Restarting(t, protocol.First)
 		x.ExecAndRestart(fmt.Sprintf(`
 			CREATE TABLE protocol_owners (validator text PRIMARY KEY, organisation text, admin_key text);
 			INSERT INTO protocol_owners VALUES ('a', repeat('x', %d), '%x');
@@ -47,7 +47,7 @@ func TestOwnerWithALongName(t *testing.T) {
 
 // TestOwnersOfAnybody: a role that may only create could name who gets the network.
 func TestOwnersOfAnybody(t *testing.T) {
-	x := abcisim.Restarting(t, rules.First)
+	x := abcisim.Restarting(t, protocol.First)
 	x.AsFleet = true
 	x.ExecAndRestart(fmt.Sprintf(`
 		CREATE TABLE protocol_owners (validator text PRIMARY KEY, organisation text, admin_key text);

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"weir/app/auth"
-	"weir/app/rules"
+	"weir/app/protocol"
 	"weir/app/tx"
 	"weir/stream/value"
 )
@@ -86,7 +86,7 @@ func (s *State) Planned(version uint32) int64 {
 // PlannedDraft is the draft of a version that the vote named, 0 for the frozen version.
 func (s *State) PlannedDraft(version uint32) uint32 {
 	if r := s.Row(&Upgrades, value.NewInt4(int32(version))); r != nil {
-		return rules.DraftIn(r[upgradeName].S)
+		return protocol.DraftIn(r[upgradeName].S)
 	}
 	return 0
 }

@@ -3,8 +3,8 @@ package members
 import (
 	"strconv"
 
-	"weir/app/agreed"
 	"weir/app/auth"
+	"weir/app/replicated"
 	"weir/app/tx"
 	"weir/stream/catalog"
 )
@@ -13,7 +13,7 @@ import (
 // and what a vote has suspended only a vote resumes.
 func (s *State) MayStop(who auth.Member, def *catalog.Relation, resume bool) *tx.Reject {
 	st := s.Status[s.Upcoming(def.ID)]
-	if who.Network || !resume || st == nil || st.Reason != agreed.ReasonVoted {
+	if who.Network || !resume || st == nil || st.Reason != replicated.ReasonVoted {
 		return nil
 	}
 	return SuspendedByVote(def)
@@ -29,7 +29,7 @@ func SuspendedByVote(def *catalog.Relation) *tx.Reject {
 // StopReason is why a view is suspended that somebody has stopped.
 func StopReason(who auth.Member) string {
 	if who.Network {
-		return agreed.ReasonVoted
+		return replicated.ReasonVoted
 	}
-	return agreed.ReasonGoverned
+	return replicated.ReasonGoverned
 }

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"testing"
 
-	"weir/app/rules"
+	"weir/app/protocol"
 	"weir/app/tx"
 	weirv1 "weir/proto/weir/v1"
 )
@@ -30,7 +30,7 @@ func sqlOf(t *testing.T, role string, nonce, work uint64) []byte {
 
 func blockOf(work, height uint64, version uint32) *Block {
 	return NewBlock(mapState{}, height, BlockLimits{
-		Bytes: 1 << 20, Work: work, Transactions: 100, Tx: tx.LimitsOf(rules.For(version)),
+		Bytes: 1 << 20, Work: work, Transactions: 100, Tx: tx.LimitsOf(protocol.For(version)),
 	})
 }
 
@@ -88,7 +88,7 @@ func TestDeclaredWorkOfBlocks(t *testing.T) {
 	const sum = 5000 + 1 + tx.UndeclaredWork + 1
 	wantCode(t, CheckProposal(open, blockOf(sum, 1, 2), txs), 0)
 	wantCode(t, CheckProposal(open, blockOf(sum-1, 1, 2), txs), tx.CodeBlockWork)
-	first := func(raw []byte) (*tx.Tx, error) { return tx.Decode(raw, tx.LimitsOf(rules.For(1))) }
+	first := func(raw []byte) (*tx.Tx, error) { return tx.Decode(raw, tx.LimitsOf(protocol.For(1))) }
 	wantCode(t, CheckProposal(first, blockOf(1, 1, 1), txs[1:]), 0)
 	wantCode(t, CheckProposal(first, blockOf(1, 1, 1), txs[:1]), tx.CodeQuota)
 }
@@ -122,7 +122,7 @@ func TestOrganisationsTakeTurns(t *testing.T) {
 func TestPartsOfThePool(t *testing.T) {
 	lim := DefaultLimits()
 	lim.Transactions = 6
-	p := New(lim, tx.LimitsOf(rules.For(2)), mapState{}, 1)
+	p := New(lim, tx.LimitsOf(protocol.For(2)), mapState{}, 1)
 	p.Divide(twoOrgs{})
 	offer := func(role string, nonce uint64) error {
 		body, err := open(sqlOf(t, role, nonce, 0))

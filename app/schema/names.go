@@ -1,14 +1,14 @@
 package schema
 
 import (
-	"weir/app/agreed"
+	"weir/app/replicated"
 	"weir/app/units"
 	"weir/stream/catalog"
 )
 
 // Names writes to the catalog unit what has which name, so that one who reads by proofs finds what
 // has a name, or proves that nothing has. Networks of version 1 have no names there: Leaves is nil.
-type Names struct{ Leaves *agreed.Overlay }
+type Names struct{ Leaves *replicated.Overlay }
 
 // Add notes that a name belongs to an id.
 func (n Names) Add(class units.NameClass, name catalog.Name, id uint32) {

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"weir/app/agreed"
 	"weir/app/auth"
+	"weir/app/replicated"
 	"weir/app/tx"
 	"weir/ledger"
 	"weir/stream/catalog"
@@ -37,7 +37,7 @@ func owners(cat *catalog.Catalog) string {
 // TestSeat: the organisation of a network that is alone has no schema. With the second one both get
 // theirs, and that of one that leaves belongs to the network.
 func TestSeat(t *testing.T) {
-	cat, leaves := catalog.New(), agreed.NewOverlay(empty{})
+	cat, leaves := catalog.New(), replicated.NewOverlay(empty{})
 	for _, c := range []struct {
 		orgs, left []string
 		want       string
@@ -73,7 +73,7 @@ func TestCheckOrganisation(t *testing.T) {
 // TestMayCreate says who may create where, for a role of alpha, in networks of one organisation and
 // of two.
 func TestMayCreate(t *testing.T) {
-	cat, roles := catalog.New(), agreed.NewOverlay(empty{})
+	cat, roles := catalog.New(), replicated.NewOverlay(empty{})
 	g := &auth.Genesis{ProtocolVersion: 2, Parameters: auth.ParametersOf(2)}
 	for _, name := range []string{"alpha", "beta", "meters"} {
 		g.Roles = append(g.Roles, auth.Role{Name: name, Rights: []string{"CREATE"}})
@@ -81,7 +81,8 @@ func TestMayCreate(t *testing.T) {
 	if err := auth.Install(roles, g); err != nil {
 		t.Fatal(err)
 	}
-	(&Network{Orgs: []string{"alpha", "beta"}}).Seat(cat, Names{Leaves: agreed.NewOverlay(empty{})})
+	(&Network{Orgs: []string{"alpha", "beta"}}).Seat(cat,
+		Names{Leaves: replicated.NewOverlay(empty{})})
 	alpha, _ := cat.SchemaNamed("alpha")
 	beta, _ := cat.SchemaNamed("beta")
 	grant := func(by string, revoke bool) *tx.Reject {

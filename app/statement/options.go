@@ -1,12 +1,12 @@
 package statement
 
 import (
-	"weir/app/rules"
+	"weir/app/protocol"
 	"weir/stream/sql"
 )
 
 // BindOptions says how the statements in a role's transactions are bound under some rules.
-func BindOptions(r rules.Rules, role string) sql.Options {
+func BindOptions(r protocol.Rules, role string) sql.Options {
 	return sql.Options{
 		Role: role, LateRows: r.LateRows, PlanCodec: r.PlanCodec, Former: !r.Exact,
 		Members: r.Members, Schemas: r.Schemas, Programs: r.Programs,
@@ -15,7 +15,7 @@ func BindOptions(r rules.Rules, role string) sql.Options {
 }
 
 // Features are the rules that the binder asks for.
-func Features(r rules.Rules) sql.Features {
+func Features(r protocol.Rules) sql.Features {
 	return sql.Features{
 		RowOrder:         r.RowOrder,
 		EnumOrder:        r.EnumOrder,

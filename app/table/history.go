@@ -3,7 +3,7 @@ package table
 import (
 	"strconv"
 
-	"weir/app/agreed"
+	"weir/app/replicated"
 	"weir/app/tx"
 	"weir/internal/invariant"
 	"weir/stream/batch"
@@ -17,9 +17,9 @@ import (
 // the row's key and the stamp of its transaction, and replaces one with the same key. A change that
 // undoes another one still leaves a version.
 type history struct {
-	rel     *agreed.Relation
+	rel     *replicated.Relation
 	by      catalog.Stamp
-	overlay *agreed.Overlay
+	overlay *replicated.Overlay
 	delta   *batch.Builder
 	budget  *batch.Budget
 }
@@ -28,7 +28,7 @@ type history struct {
 const versionWork = 6
 
 // KeepHistory makes the writer keep the history of its table too.
-func (w *Writer) KeepHistory(rel *agreed.Relation, rows *agreed.Overlay, by catalog.Stamp) {
+func (w *Writer) KeepHistory(rel *replicated.Relation, rows *replicated.Overlay, by catalog.Stamp) {
 	w.history = &history{
 		budget: w.Wide, rel: rel, by: by, overlay: rows, delta: batch.NewBuilder(rel.Types, 0),
 	}

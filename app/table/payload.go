@@ -3,7 +3,7 @@ package table
 import (
 	"slices"
 
-	"weir/app/agreed"
+	"weir/app/replicated"
 	"weir/stream/row"
 	"weir/stream/value"
 )
@@ -11,7 +11,7 @@ import (
 // DecodeChanges reads the payload of a Change under a schema version: what is done, and the columns
 // of the rows as the table has them now. Clients send the columns that they see; hidden ones are
 // NULL.
-func DecodeChanges(rel *agreed.Relation, version uint32, payload []byte, rows int) (
+func DecodeChanges(rel *replicated.Relation, version uint32, payload []byte, rows int) (
 	ops []row.Op, cols []*value.Vec, n int, err error,
 ) {
 	width := rel.Shape.Width(version)

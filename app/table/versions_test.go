@@ -3,7 +3,7 @@ package table
 import (
 	"testing"
 
-	"weir/app/agreed"
+	"weir/app/replicated"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/value"
@@ -31,13 +31,14 @@ func TestEraseReportsVersionsBeyondItsQuota(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var rels [2]*agreed.Relation
+	var rels [2]*replicated.Relation
 	for i := range rels {
-		if rels[i], err = agreed.NewRelation(made[i]); err != nil {
+		if rels[i], err = replicated.NewRelation(made[i]); err != nil {
 			t.Fatal(err)
 		}
 	}
-	w, versions := NewWriter(rels[0], agreed.NewOverlay(noRows{}), 0), agreed.NewOverlay(noRows{})
+	w, versions := NewWriter(rels[0], replicated.NewOverlay(noRows{}), 0),
+		replicated.NewOverlay(noRows{})
 	for tx := range int32(12) {
 		w.KeepHistory(rels[1], versions, catalog.Stamp{Tx: tx})
 		if rej := w.Insert([]value.Datum{value.NewInt4(tx % 2)}, true); rej != nil {

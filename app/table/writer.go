@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strconv"
 
-	"weir/app/agreed"
+	"weir/app/replicated"
 	"weir/app/tx"
 	"weir/internal/invariant"
 	"weir/stream/batch"
@@ -19,9 +19,9 @@ import (
 // Writer applies changes to a table's overlay, one row at a time and in order, and collects the
 // rows that left and came as the delta that views see.
 type Writer struct {
-	rel     *agreed.Relation
+	rel     *replicated.Relation
 	rows    int64 // rows inserted, changed or deleted
-	overlay *agreed.Overlay
+	overlay *replicated.Overlay
 	delta   *batch.Builder
 	history *history // nil: the table keeps none
 	env     expr.Env
@@ -72,7 +72,7 @@ type Watcher interface {
 }
 
 // NewWriter writes to a table through the overlay of its rows, at the time of a block.
-func NewWriter(rel *agreed.Relation, rows *agreed.Overlay, now int64) *Writer {
+func NewWriter(rel *replicated.Relation, rows *replicated.Overlay, now int64) *Writer {
 	return &Writer{
 		rel: rel, overlay: rows, delta: batch.NewBuilder(rel.Types, 0), env: expr.Env{Now: now},
 		computed: computed(rel.Def), fill: engine.FillBytes(rel.Def, 0),
@@ -208,7 +208,7 @@ func (w *Writer) replace(oldKey []byte, vals []value.Datum) *tx.Reject {
 func (w *Writer) duplicate(key []byte) *tx.Reject {
 	def := w.rel.Def
 	vals := w.decode(w.overlay.Get(key))
-	return w.conceal(agreed.DuplicateRefused(def, catalog.KeyName(def), def.Key, vals))
+	return w.conceal(replicated.DuplicateRefused(def, catalog.KeyName(def), def.Key, vals))
 }
 
 func (w *Writer) conceal(rej *tx.Reject) *tx.Reject {
@@ -263,7 +263,7 @@ func (w *Writer) pay(entry []byte) {
 // chargeCopies charges a metered budget for the copies of an entry that the overlays do not see.
 func (w *Writer) chargeCopies(entry []byte) {
 	late := int64(w.LateIndexes)
-	w.Wide.Charge(late*agreed.IndexWork, (1+late*batch.KeptWeight)*int64(len(entry)))
+	w.Wide.Charge(late*replicated.IndexWork, (1+late*batch.KeptWeight)*int64(len(entry)))
 }
 
 // KiBWork is what a full KiB costs of a row that a payload brings: defaults make rows far longer
@@ -307,12 +307,12 @@ func (w *Writer) validate(vals []value.Datum) *tx.Reject {
 	}
 	for c, def := range w.rel.Def.Columns {
 		if vals[c].IsNull() && (def.NotNull || w.isKey(c)) {
-			return w.conceal(agreed.NullRefused(w.rel.Def, c, vals))
+			return w.conceal(replicated.NullRefused(w.rel.Def, c, vals))
 		}
 	}
 	size := w.size(vals)
 	if size > row.MaxRowBytes {
-		return agreed.SizeRefused()
+		return replicated.SizeRefused()
 	}
 	if !w.Wide.Charge(w.rel.RowWork, int64(size)) {
 		return Overworked()
@@ -323,7 +323,7 @@ func (w *Writer) validate(vals []value.Datum) *tx.Reject {
 			return w.conceal(tx.RejectSQL(err.SQLState, err.Msg))
 		}
 		if !ok {
-			return w.conceal(agreed.CheckRefused(w.rel.Def, i, vals))
+			return w.conceal(replicated.CheckRefused(w.rel.Def, i, vals))
 		}
 	}
 	return nil

@@ -6,9 +6,9 @@ import (
 	"strings"
 	"testing"
 
-	"weir/app/agreed"
 	"weir/app/auth"
-	"weir/app/rules"
+	"weir/app/protocol"
+	"weir/app/replicated"
 	"weir/app/tx"
 	"weir/ledger/tree"
 	"weir/stream/batch"
@@ -26,11 +26,11 @@ func newTable(t *testing.T, n int64) *Writer {
 		ID: 1024, Name: "t", Kind: catalog.Table, Version: 1, Owner: "weir", Key: []int{0},
 		Columns: []catalog.Column{{Name: "k", Type: int8, NotNull: true}, {Name: "v", Type: int8}},
 	}
-	x := agreed.NewState(rules.First, auth.Parameters{})
+	x := replicated.NewState(protocol.First, auth.Parameters{})
 	if err := x.AddRelation(def); err != nil {
 		t.Fatal(err)
 	}
-	w := NewWriter(x.Relations[def.ID], agreed.NewOverlay(tree.New()), 1)
+	w := NewWriter(x.Relations[def.ID], replicated.NewOverlay(tree.New()), 1)
 	for i := range n {
 		if rej := w.Insert(ints(i+1, i+1), false); rej != nil {
 			t.Fatal(rej)

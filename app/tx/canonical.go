@@ -7,7 +7,7 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
-	"weir/app/rules"
+	"weir/app/protocol"
 	"weir/internal/invariant"
 )
 
@@ -16,7 +16,7 @@ import (
 // its default, shortest varints, known enum values. So a header means the same to every decoder,
 // and a field from a newer version is never silently ignored. Depth is bounded by the schema,
 // which has no recursive message.
-func checkCanonical(md protoreflect.MessageDescriptor, b []byte, by rules.Rules) *Reject {
+func checkCanonical(md protoreflect.MessageDescriptor, b []byte, by protocol.Rules) *Reject {
 	var last protowire.Number
 	var oneof protoreflect.OneofDescriptor
 	for len(b) > 0 {
@@ -49,7 +49,7 @@ func checkCanonical(md protoreflect.MessageDescriptor, b []byte, by rules.Rules)
 }
 
 // hasField reports whether the rules know a field of the schema, which has those of all versions.
-func hasField(by rules.Rules, fd protoreflect.FieldDescriptor) bool {
+func hasField(by protocol.Rules, fd protoreflect.FieldDescriptor) bool {
 	switch fd.FullName() {
 	case wholeField:
 		return by.WholeAppends
@@ -76,7 +76,7 @@ const (
 
 // checkField checks the value at the start of b and returns its size.
 func checkField(md protoreflect.MessageDescriptor, fd protoreflect.FieldDescriptor,
-	typ protowire.Type, b []byte, by rules.Rules,
+	typ protowire.Type, b []byte, by protocol.Rules,
 ) (int, *Reject) {
 	if typ != wireType(fd.Kind()) {
 		return 0, notCanonical(md, "field "+string(fd.Name())+" of the wrong wire type")

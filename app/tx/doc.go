@@ -12,7 +12,7 @@
 // and app/execute.
 //
 // It must never marshal a decoded header for hashing, accept two encodings of one header, hold a
-// second signature verifier, let a library judge a frame (see app/packed), or allocate more than in
+// second signature verifier, let a library judge a frame (see app/zstd), or allocate more than in
 // proportion to its input and to what that declares, within the limits, to unpack to.
 //
 // Formats: docs/spec/envelope.md, header.md and frames.md, vectors in docs/spec/vectors.

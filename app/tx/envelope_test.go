@@ -10,7 +10,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"pgregory.net/rapid"
 
-	"weir/app/rules"
+	"weir/app/protocol"
 	weirv1 "weir/proto/weir/v1"
 )
 
@@ -222,7 +222,8 @@ func TestCanonicalIsTheStockEncoding(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if rej := checkCanonical(h.ProtoReflect().Descriptor(), b, rules.For(rules.Newest)); rej != nil {
+		if rej := checkCanonical(h.ProtoReflect().Descriptor(), b,
+			protocol.For(protocol.Newest)); rej != nil {
 			t.Fatal(rej)
 		}
 	})

@@ -3,7 +3,7 @@ package tx
 import (
 	"math"
 
-	"weir/app/rules"
+	"weir/app/protocol"
 )
 
 // Limits are the bounds that every replica applies to a transaction. They are agreed state: a
@@ -24,14 +24,14 @@ type Limits struct {
 
 	// Rules say which fields a header has. They stand here so that whoever keeps a verdict beside
 	// the limits that it was found with keeps it for one version alone.
-	Rules rules.Rules
+	Rules protocol.Rules
 }
 
 // DefaultLimits returns the limits of a new network, and the newest rules.
-func DefaultLimits() Limits { return LimitsOf(rules.For(rules.Newest)) }
+func DefaultLimits() Limits { return LimitsOf(protocol.For(protocol.Newest)) }
 
 // LimitsOf returns the limits of a network that has set no others, under the rules of a version.
-func LimitsOf(by rules.Rules) Limits {
+func LimitsOf(by protocol.Rules) Limits {
 	lim := Limits{
 		TxBytes:         512 << 10,
 		HeaderBytes:     128 << 10,

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"testing"
 
-	"weir/app/rules"
+	"weir/app/protocol"
 	weirv1 "weir/proto/weir/v1"
 )
 
@@ -38,7 +38,7 @@ func TestLimitsOfVersions(t *testing.T) {
 		{"rows", ChangeOp, 2, 16, 8192, CodeBatchRows},
 	} {
 		t.Run(fmt.Sprint(c.name, " of version ", c.version), func(t *testing.T) {
-			lim := LimitsOf(rules.For(c.version))
+			lim := LimitsOf(protocol.For(c.version))
 			for more, code := range []uint32{0, c.code} {
 				ops, payloads := batches(c.op, c.n+more, c.rows)
 				if ops[0].GetStatement() != nil {
@@ -58,7 +58,7 @@ func TestLimitsOfVersions(t *testing.T) {
 // TestLongHeaders has the longest header of each version, and one that is a byte longer.
 func TestLongHeaders(t *testing.T) {
 	for version, most := range map[uint32]int{1: 128 << 10, 2: 512 << 10} {
-		lim := LimitsOf(rules.For(version))
+		lim := LimitsOf(protocol.For(version))
 		lim.TxBytes = 1 << 20
 		// The longest is read, and found to hold nothing but zeros.
 		for more, code := range []uint32{CodeMalformed, CodeHeaderTooLarge} {
@@ -71,11 +71,11 @@ func TestLongHeaders(t *testing.T) {
 // TestVerifierKnowsItsRules opens one transaction under both versions of the rules.
 func TestVerifierKnowsItsRules(t *testing.T) {
 	raw := mustSign(t, testHeader(repeated(ResumeOp(1), 17)...))
-	first := NewVerifier(testDomain(), LimitsOf(rules.For(1)), DefaultCacheLimits())
+	first := NewVerifier(testDomain(), LimitsOf(protocol.For(1)), DefaultCacheLimits())
 	if _, err := first.Open(raw); err == nil {
 		t.Error("version 1 has 17 operations")
 	}
-	second := NewVerifier(testDomain(), LimitsOf(rules.For(2)), DefaultCacheLimits())
+	second := NewVerifier(testDomain(), LimitsOf(protocol.For(2)), DefaultCacheLimits())
 	if _, err := second.Open(raw); err != nil {
 		t.Error(err)
 	}

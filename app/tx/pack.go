@@ -6,7 +6,7 @@ import (
 
 	"github.com/klauspost/compress/zstd"
 
-	"weir/app/rules"
+	"weir/app/protocol"
 	"weir/internal/invariant"
 	weirv1 "weir/proto/weir/v1"
 	"weir/stream/row"
@@ -16,7 +16,7 @@ import (
 // packedFrom is how many bytes are worth a frame.
 const packedFrom = 1 << 10
 
-// packer makes frames as app/packed takes them. What it makes may change with the library: only
+// packer makes frames as app/zstd takes them. What it makes may change with the library: only
 // unpacking is agreed on. The next level saves 2 % and takes up to twice as long. It starts no
 // goroutine, and takes 1 MiB for each processor that packs.
 var packer = sync.OnceValue(func() *zstd.Encoder {
@@ -42,7 +42,7 @@ func pack(raw []byte) []byte {
 }
 
 // RowFormat is the best format of payloads that a network takes.
-func RowFormat(by rules.Rules) row.Format {
+func RowFormat(by protocol.Rules) row.Format {
 	if by.PackedBodies {
 		return row.Format2
 	}
@@ -51,12 +51,12 @@ func RowFormat(by rules.Rules) row.Format {
 
 // RefusesNumbers reports whether rows have a jsonb with trailing zeros and the network takes none:
 // to versions 1 and 2 such a payload is malformed.
-func RefusesNumbers(by rules.Rules, cols []*value.Vec) bool {
+func RefusesNumbers(by protocol.Rules, cols []*value.Vec) bool {
 	return !by.ExactValues && slices.ContainsFunc(cols, (*value.Vec).HasScaledJSON)
 }
 
 // AcceptedNumbers returns rows without the trailing zeros that a network refuses.
-func AcceptedNumbers(by rules.Rules, cols []*value.Vec) []*value.Vec {
+func AcceptedNumbers(by protocol.Rules, cols []*value.Vec) []*value.Vec {
 	if !RefusesNumbers(by, cols) {
 		return cols
 	}
@@ -69,7 +69,7 @@ func AcceptedNumbers(by rules.Rules, cols []*value.Vec) []*value.Vec {
 
 // SetRows makes the payload of an Append, packed, for who has measured its rows in format 1: it is
 // at most 1/256 longer than that. Format 2 is longer for a few rows, and for times out of order.
-func (s *Spec) SetRows(by rules.Rules, cols []*value.Vec, n int) {
+func (s *Spec) SetRows(by protocol.Rules, cols []*value.Vec, n int) {
 	cols = AcceptedNumbers(by, cols)
 	s.Payload = row.EncodePayload(cols, n)
 	if by.PackedBodies {
@@ -82,7 +82,7 @@ func (s *Spec) SetRows(by rules.Rules, cols []*value.Vec, n int) {
 
 // Pack compresses the payload where the rules allow it and it pays. The lane goes on from the hash
 // of what it leaves there.
-func (s *Spec) Pack(by rules.Rules) {
+func (s *Spec) Pack(by protocol.Rules) {
 	if !by.PackedBodies {
 		return
 	}

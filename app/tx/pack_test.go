@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"weir/app/packed"
-	"weir/app/rules"
+	"weir/app/protocol"
+	"weir/app/zstd"
 	weirv1 "weir/proto/weir/v1"
 	"weir/stream/row"
 	"weir/stream/value"
@@ -39,14 +39,14 @@ func TestPackWherePays(t *testing.T) {
 		{"beyond the window", 2, bytes.Repeat(noise, 1000), true},
 	} {
 		s := testSpec("w", 1, string(c.raw), 1)
-		if s.Pack(rules.For(c.version)); packed.Is(s.Payload) != c.packs {
+		if s.Pack(protocol.For(c.version)); zstd.Is(s.Payload) != c.packs {
 			t.Errorf("%s: %d bytes became %d", c.name, len(c.raw), len(s.Payload))
 		}
 		got, err := Decode(mustSign(t, testHeader(AppendOp(s)), s.Payload), DefaultLimits())
 		if err != nil {
 			t.Fatal(err)
 		}
-		raw, rej := got.Batches[0].Unpack(got, new(packed.Decoder))
+		raw, rej := got.Batches[0].Unpack(got, new(zstd.Decoder))
 		if rej != nil || !bytes.Equal(raw, c.raw) || got.Unpacked != uint64(len(raw)) {
 			t.Errorf("%s: %d bytes come back, %d count: %v", c.name, len(raw), got.Unpacked, rej)
 		}
@@ -74,7 +74,7 @@ func TestSetRows(t *testing.T) {
 		{"version 1", 1, ordered, row.Format1},
 	} {
 		var s Spec
-		if s.SetRows(rules.For(c.version), c.cols, 100); row.FormatOf(s.Payload) != c.want {
+		if s.SetRows(protocol.For(c.version), c.cols, 100); row.FormatOf(s.Payload) != c.want {
 			t.Errorf("%s: format %d", c.name, row.FormatOf(s.Payload))
 		}
 	}
@@ -100,7 +100,7 @@ func TestBodyUnpacked(t *testing.T) {
 		_, err := Decode(body(most+1), lim)
 		wantCode(t, err, CodePayloadTooLarge)
 	}
-	if got, err := Decode(body(4<<20+1), LimitsOf(rules.For(1))); err != nil || got.Unpacked != 0 {
+	if got, err := Decode(body(4<<20+1), LimitsOf(protocol.For(1))); err != nil || got.Unpacked != 0 {
 		t.Errorf("version 1 has no such limit: %v", err)
 	}
 }

@@ -7,7 +7,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"weir/app/rules"
+	"weir/app/protocol"
 )
 
 // TestPath: a statement has up to MaxPath schemas in its search path, each a name; under version 1
@@ -39,6 +39,6 @@ func TestPath(t *testing.T) {
 		_, err = Decode(signLoose(b, nil), DefaultLimits())
 		wantCode(t, err, c.code)
 	}
-	_, err := Decode(sign("a"), LimitsOf(rules.For(rules.First)))
+	_, err := Decode(sign("a"), LimitsOf(protocol.For(protocol.First)))
 	wantCode(t, err, CodeUnknownField)
 }

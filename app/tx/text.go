@@ -3,7 +3,7 @@ package tx
 import (
 	"unicode/utf8"
 
-	"weir/app/packed"
+	"weir/app/zstd"
 	weirv1 "weir/proto/weir/v1"
 )
 
@@ -43,7 +43,7 @@ func (t *Tx) unpackTexts(lim Limits) *Reject {
 	if sum == 0 && len(h.GetTexts()) == 0 {
 		return nil
 	}
-	all, err := new(packed.Decoder).Exactly(h.GetTexts(), int(sum))
+	all, err := new(zstd.Decoder).Exactly(h.GetTexts(), int(sum))
 	if err != nil {
 		return Rejectf(CodeBadPayload, "the SQL texts do not unpack to %d bytes: %v", sum, err)
 	}

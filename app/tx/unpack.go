@@ -1,7 +1,7 @@
 package tx
 
 import (
-	"weir/app/packed"
+	"weir/app/zstd"
 	weirv1 "weir/proto/weir/v1"
 )
 
@@ -28,7 +28,7 @@ func (t *Tx) readUnpacked(lim Limits) *Reject {
 
 // Unpack returns the payload of the batch, which is one of t, as it was before Spec.Pack. It lies
 // in t or in d.
-func (b *Batch) Unpack(t *Tx, d *packed.Decoder) ([]byte, *Reject) {
+func (b *Batch) Unpack(t *Tx, d *zstd.Decoder) ([]byte, *Reject) {
 	if b.Compression == weirv1.Compression_COMPRESSION_NONE {
 		return t.Payloads[b.Operation], nil
 	}
@@ -37,14 +37,14 @@ func (b *Batch) Unpack(t *Tx, d *packed.Decoder) ([]byte, *Reject) {
 
 // UnpackPart returns the payload of a part of a load as it was before Part.Pack. It lies in t or
 // in d.
-func (t *Tx) UnpackPart(d *packed.Decoder) ([]byte, *Reject) {
+func (t *Tx) UnpackPart(d *zstd.Decoder) ([]byte, *Reject) {
 	if t.Stage.GetRawLength() == 0 {
 		return t.Payloads[0], nil
 	}
 	return t.unpack(d, 0, t.Stage.GetRawLength())
 }
 
-func (t *Tx) unpack(d *packed.Decoder, operation int, n uint32) ([]byte, *Reject) {
+func (t *Tx) unpack(d *zstd.Decoder, operation int, n uint32) ([]byte, *Reject) {
 	raw, err := d.Exactly(t.Payloads[operation], int(n))
 	if err != nil {
 		return nil, Rejectf(CodeBadPayload,
@@ -62,7 +62,7 @@ func NewUnpacker(Limits) (*Unpacker, error) { return &Unpacker{}, nil }
 // Payload returns the rows of a batch of t as they were before compression, exactly
 // b.RawLength bytes, or a *Reject. An uncompressed payload is returned as it lies in t.
 func (*Unpacker) Payload(t *Tx, b *Batch) ([]byte, error) {
-	raw, rej := b.Unpack(t, new(packed.Decoder))
+	raw, rej := b.Unpack(t, new(zstd.Decoder))
 	if rej != nil {
 		return nil, rej
 	}

@@ -7,7 +7,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"weir/app/rules"
+	"weir/app/protocol"
 	weirv1 "weir/proto/weir/v1"
 )
 
@@ -258,7 +258,7 @@ func TestHeaderVectors(t *testing.T) {
 	var v headerVectors
 	readVectors(t, "header.json", makeHeaderVectors(t), &v)
 	read := func(b []byte, version uint32) (*weirv1.Header, *Reject) {
-		lim := LimitsOf(rules.For(version))
+		lim := LimitsOf(protocol.For(version))
 		h, rej := decodeHeader(b, lim)
 		if rej != nil {
 			return nil, rej
@@ -271,8 +271,8 @@ func TestHeaderVectors(t *testing.T) {
 	}
 	for _, a := range v.Accepted {
 		t.Run(a.Name, func(t *testing.T) {
-			since := max(a.Version, rules.First)
-			for v := rules.First; v < since; v++ {
+			since := max(a.Version, protocol.First)
+			for v := protocol.First; v < since; v++ {
 				if _, rej := read(a.Header, v); rej == nil || rej.Code != a.Earlier {
 					t.Errorf("version %d of the rules: %v", v, rej)
 				}
@@ -293,7 +293,7 @@ func TestHeaderVectors(t *testing.T) {
 	}
 	for _, r := range v.Refused {
 		t.Run(r.Name, func(t *testing.T) {
-			_, rej := read(r.Header, rules.Newest)
+			_, rej := read(r.Header, protocol.Newest)
 			if rej == nil || rej.Code != r.Code || rej.Name() != r.Reason {
 				t.Errorf("rejection %v, want %d %s", rej, r.Code, r.Reason)
 			}

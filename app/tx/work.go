@@ -1,7 +1,7 @@
 package tx
 
 import (
-	"weir/app/rules"
+	"weir/app/protocol"
 )
 
 import weirv1 "weir/proto/weir/v1"
@@ -89,7 +89,7 @@ func DeclareMore(work *uint64, most uint64) bool {
 
 // FirstWork estimates the work of statements that have not run yet. It is enough for most that have
 // their rows in the text; others may need more.
-func FirstWork(r rules.Rules, statements []string) (work uint64) {
+func FirstWork(r protocol.Rules, statements []string) (work uint64) {
 	for _, text := range statements {
 		if r.MeteredPlanning {
 			work += 100 + 3*uint64(len(text))

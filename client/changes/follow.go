@@ -14,7 +14,7 @@ import (
 
 	"weir/client"
 	"weir/client/api"
-	"weir/client/pause"
+	"weir/internal/backoff"
 )
 
 const (
@@ -46,7 +46,7 @@ type Place struct {
 // if the place is no longer kept, or a relation does not answer any more.
 func Follow(ctx context.Context, c *client.Client, f Feed, deliver func(*api.Changes) error) error {
 	w := &follower{client: c, feed: f, deliver: deliver, at: f.From, known: f.From.Height > 0}
-	wait, refused := pause.New(), map[string]bool{}
+	wait, refused := backoff.New(), map[string]bool{}
 	for {
 		came, err := w.once(ctx)
 		if came {

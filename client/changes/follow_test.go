@@ -17,8 +17,8 @@ import (
 	"weir/client/changes"
 	"weir/node/httpapi"
 	"weir/node/session"
+	"weir/node/subscribe"
 	"weir/node/subscribe/feedtest"
-	"weir/node/subscribe/httpfeed"
 	"weir/stream/value"
 )
 
@@ -52,7 +52,7 @@ func (c *cut) Write(b []byte) (int, error) {
 
 func door(t *testing.T, n *feedtest.Network) http.Handler {
 	t.Helper()
-	d := httpfeed.Door{Sessions: &session.Sessions{Node: n}, Source: n}
+	d := subscribe.Door{Sessions: &session.Sessions{Node: n}, Source: n}
 	return httpapi.New(nil, httpapi.Options{Routes: []httpapi.Route{d.Route()}})
 }
 

@@ -7,8 +7,6 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-
-	"weir/client/files"
 )
 
 // badFile has the rows that weir load did not send, beside the file that they come from.
@@ -20,9 +18,9 @@ type badFile struct {
 }
 
 // once is add for the rows of one file, each once: a load that begins anew gives them again.
-func (b *badFile) once() func(files.BadRow) error {
+func (b *badFile) once() func(BadRow) error {
 	has := map[int]bool{}
-	return func(row files.BadRow) error {
+	return func(row BadRow) error {
 		if has[row.Cause.Line] {
 			return nil
 		}
@@ -32,7 +30,7 @@ func (b *badFile) once() func(files.BadRow) error {
 }
 
 // add writes a row, the first with the header above it.
-func (b *badFile) add(row files.BadRow) error {
+func (b *badFile) add(row BadRow) error {
 	text := row.Text + "\n"
 	if b.out == nil {
 		if err := b.create(); err != nil {

@@ -4,8 +4,6 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
-
-	"weir/client/files"
 )
 
 // TestBadRowsKeepWhatIsMended: a second load writes its bad rows beside those of the first, which
@@ -14,7 +12,7 @@ func TestBadRowsKeepWhatIsMended(t *testing.T) {
 	dir := t.TempDir()
 	for _, text := range []string{"first", "second", "third"} {
 		b := &badFile{name: filepath.Join(dir, "export.csv")}
-		if err := b.add(files.BadRow{Header: "v,cause", Text: text}); err != nil {
+		if err := b.add(BadRow{Header: "v,cause", Text: text}); err != nil {
 			t.Fatal(err)
 		}
 		if err := b.close(); err != nil {

@@ -12,7 +12,6 @@ import (
 
 	"weir/client/api"
 	"weir/client/detect"
-	"weir/client/files"
 	"weir/stream/sql/parse"
 	"weir/stream/value"
 )
@@ -37,7 +36,7 @@ func (j Job) Statement(ctx context.Context, name string) (sql string, notes []st
 	if config.JSON, err = isJSON(in, j.Format, name); err != nil {
 		return "", nil, err
 	}
-	cols, err := files.Describe(in, config)
+	cols, err := Describe(in, config)
 	if err != nil {
 		return "", nil, err
 	}
@@ -50,7 +49,7 @@ func (j Job) Statement(ctx context.Context, name string) (sql string, notes []st
 
 // tableFor makes the statement for a table. Columns of the key are named as in the file or as in
 // the statement.
-func tableFor(relation string, cols []files.Column, key []string) (
+func tableFor(relation string, cols []Column, key []string) (
 	sql string, notes []string, err error,
 ) {
 	lines, notes, _ := columns(cols)
@@ -84,7 +83,7 @@ func create(kind, relation string, lines []string) string {
 }
 
 // columns are the lines of a definition for the columns of a file, and those that are times.
-func columns(cols []files.Column) (lines, notes []string, times []files.Column) {
+func columns(cols []Column) (lines, notes []string, times []Column) {
 	for _, c := range cols {
 		lines = append(lines, identifier(c.Name)+" "+typeName(c.Type))
 		if c.Type.Kind == value.Timestamp || c.Type.Kind == value.TimestampTZ {
@@ -98,7 +97,7 @@ func columns(cols []files.Column) (lines, notes []string, times []files.Column) 
 	return lines, notes, times
 }
 
-func statement(relation string, cols []files.Column) (sql string, notes []string) {
+func statement(relation string, cols []Column) (sql string, notes []string) {
 	lines, notes, times := columns(cols)
 	how := func(name string) string {
 		return fmt.Sprintf("to close windows by %s, add WATERMARK FOR %[1]s AS %[1]s - INTERVAL "+
@@ -120,7 +119,7 @@ func statement(relation string, cols []files.Column) (sql string, notes []string
 		lines = append(lines, fmt.Sprintf("WATERMARK FOR %s AS %[1]s - INTERVAL '%d minutes'", at,
 			minutes))
 	}
-	if at := slices.IndexFunc(cols, func(c files.Column) bool { return c.Key }); at >= 0 {
+	if at := slices.IndexFunc(cols, func(c Column) bool { return c.Key }); at >= 0 {
 		notes = append(notes, fmt.Sprintf("each row has its own %[1]s: for a table with this key, add "+
 			"--primary-key %[1]s", identifier(cols[at].Name)))
 	}

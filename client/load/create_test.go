@@ -3,8 +3,6 @@ package load
 import (
 	"strings"
 	"testing"
-
-	"weir/client/files"
 )
 
 func TestStatement(t *testing.T) {
@@ -23,7 +21,7 @@ func TestStatement(t *testing.T) {
 		"Title;;\na;b\n1,5;1e10\n":         "a numeric(8,1), b text",
 		"a;b\n;1\n;99999999999999999999\n": "a text, b numeric(23,0)",
 	} {
-		cols, err := files.Describe(strings.NewReader(text), files.Config{})
+		cols, err := Describe(strings.NewReader(text), FileConfig{})
 		if err != nil {
 			t.Errorf("%q: %v", text, err)
 			continue

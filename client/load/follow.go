@@ -13,8 +13,7 @@ import (
 
 	"weir/client"
 	"weir/client/api"
-	"weir/client/files"
-	"weir/client/tail"
+	"weir/client/fileio"
 )
 
 const (
@@ -30,7 +29,7 @@ const (
 // ends: then what is under way comes in, and the next load goes on behind it. A line counts once it
 // has ended. Where a program turns to a new file, the old one comes first; see package tail.
 func (j Job) Follow(ctx context.Context, patterns []string) (*Result, error) {
-	f := &follower{run: run{Job: j}, patterns: patterns, watch: tail.NewWatcher(), start: time.Now()}
+	f := &follower{run: run{Job: j}, patterns: patterns, watch: fileio.NewWatcher(), start: time.Now()}
 	f.res = Result{Relation: j.Writer.Relation, Writer: j.Writer.Writer}
 	defer f.watch.Close()
 	for left := Attempts; ; left-- {
@@ -52,13 +51,13 @@ func (j Job) Follow(ctx context.Context, patterns []string) (*Result, error) {
 type follower struct {
 	run
 	patterns []string
-	watch    *tail.Watcher
+	watch    *fileio.Watcher
 	start    time.Time
 	told     time.Time // when a line said how many rows came
 	rows     uint64    // of which it spoke
 
 	w      *client.Writer
-	config files.Config
+	config FileConfig
 	aside  *badFile
 	open   []*followed
 }
@@ -67,8 +66,8 @@ type follower struct {
 type followed struct {
 	in     *input
 	info   os.FileInfo // as it was when it was read
-	src    *files.File // nil: not yet, or it is no text that grows
-	loader *files.Loader
+	src    *File       // nil: not yet, or it is no text that grows
+	loader *loader
 	ended  bool // its last line counts without a line end
 	again  bool // it could not be read while it was written
 }
@@ -87,7 +86,7 @@ func (f *follower) attempt(ctx context.Context) (err error) {
 	}
 	defer f.w.Close()
 	defer f.close()
-	f.aside = &badFile{name: files.Unpacked(f.patterns[0])}
+	f.aside = &badFile{name: unpacked(f.patterns[0])}
 	defer f.aside.close()
 	counted := false
 	if f.config, counted, err = f.run.config(f.w, f.aside.add); err != nil {
@@ -157,7 +156,7 @@ func (f *follower) round(ctx context.Context) error {
 			return err
 		}
 		for i, file := range list {
-			last := !slices.ContainsFunc(list[i+1:], func(t tail.File) bool { return t.Info.Size() > 0 })
+			last := !slices.ContainsFunc(list[i+1:], func(t fileio.File) bool { return t.Info.Size() > 0 })
 			if err := f.load(ctx, file, last); err != nil {
 				return fmt.Errorf("%s: %w", file.Name, err)
 			}
@@ -169,17 +168,17 @@ func (f *follower) round(ctx context.Context) error {
 
 // list returns the files of a pattern, the oldest first, or a file with those that it was before,
 // as far as one of them is in.
-func (f *follower) list(pattern string) ([]tail.File, error) {
-	names, err := tail.Expand(pattern)
+func (f *follower) list(pattern string) ([]fileio.File, error) {
+	names, err := fileio.Expand(pattern)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", pattern, err)
 	}
-	f.watch.Add(tail.Folder(pattern))
+	f.watch.Add(fileio.Folder(pattern))
 	if len(names) == 1 && names[0] == pattern {
 		if f.Format == "" { // endings such as .1 say nothing
 			f.Format = strings.TrimPrefix(filepath.Ext(pattern), ".")
 		}
-		all := tail.Turns(pattern)
+		all := fileio.Turns(pattern)
 		log := all[len(all)-1]
 		if log.Info == nil && f.told.IsZero() && len(f.open) == 0 {
 			_, err := os.Stat(pattern)
@@ -187,32 +186,32 @@ func (f *follower) list(pattern string) ([]tail.File, error) {
 		}
 		from := len(all) - 1
 		for i := from - 1; i >= 0; i-- {
-			if !tail.Copied(all[i], log) && f.known(all[i]) {
+			if !fileio.Copied(all[i], log) && f.known(all[i]) {
 				from = i
 				break
 			}
 		}
-		return slices.DeleteFunc(all[from:], func(t tail.File) bool {
-			return t.Info == nil || tail.Copied(t, log)
+		return slices.DeleteFunc(all[from:], func(t fileio.File) bool {
+			return t.Info == nil || fileio.Copied(t, log)
 		}), nil
 	}
-	var list []tail.File
+	var list []fileio.File
 	for _, name := range names {
 		if aside.MatchString(name) {
 			continue
 		}
 		if info, err := os.Stat(name); err == nil && info.Mode().IsRegular() {
-			list = append(list, tail.File{Name: name, Info: info})
+			list = append(list, fileio.File{Name: name, Info: info})
 		}
 	}
-	slices.SortStableFunc(list, func(a, b tail.File) int {
+	slices.SortStableFunc(list, func(a, b fileio.File) int {
 		return cmp.Or(a.Info.ModTime().Compare(b.Info.ModTime()), cmp.Compare(a.Name, b.Name))
 	})
 	return list, nil
 }
 
 // known reports whether rows of a file are in.
-func (f *follower) known(file tail.File) bool {
+func (f *follower) known(file fileio.File) bool {
 	if slices.ContainsFunc(f.open, func(o *followed) bool { return os.SameFile(o.info, file.Info) }) {
 		return true
 	}
@@ -229,11 +228,11 @@ func (f *follower) known(file tail.File) bool {
 	if f.seal != nil {
 		_, schema, err = f.newSealer(schema)
 	}
-	return err == nil && files.Known(in, schema, config)
+	return err == nil && known(in, schema, config)
 }
 
 // load loads what a file has that it had not before. Nothing follows the last one yet.
-func (f *follower) load(ctx context.Context, file tail.File, last bool) error {
+func (f *follower) load(ctx context.Context, file fileio.File, last bool) error {
 	at := slices.IndexFunc(f.open, func(o *followed) bool { return os.SameFile(o.info, file.Info) })
 	if at >= 0 {
 		o := f.open[at]
@@ -244,7 +243,7 @@ func (f *follower) load(ctx context.Context, file tail.File, last bool) error {
 			return nil
 		case o.src != nil && file.Info.Size() >= o.info.Size():
 			o.info, o.ended = file.Info, ended
-			if err := f.more(ctx, o); !errors.Is(err, files.ErrReplaced) {
+			if err := f.more(ctx, o); !errors.Is(err, errReplaced) {
 				return err
 			}
 		}
@@ -262,17 +261,17 @@ func (f *follower) load(ctx context.Context, file tail.File, last bool) error {
 	o := &followed{in: in, info: file.Info}
 	f.name, f.run.told = file.Name, false
 	config := f.config
-	config.Follow = files.Grows(in)
+	config.Follow = grows(in)
 	f.open = append(f.open, o)
 	src, err := f.run.open(f.w, in, config)
 	switch fresh := time.Since(file.Info.ModTime()) < writtenFor; {
-	case errors.Is(err, files.ErrEmpty) || err != nil && !config.Follow && fresh:
-		o.again = !errors.Is(err, files.ErrEmpty)
+	case errors.Is(err, errEmpty) || err != nil && !config.Follow && fresh:
+		o.again = !errors.Is(err, errEmpty)
 		return nil // it is still being written
 	case err != nil:
 		return err
 	}
-	if o.loader, err = files.NewLoader(src, f.w, f.Batch, f.sealer(ctx, f.w)); err != nil {
+	if o.loader, err = newLoader(src, f.w, f.Batch, f.sealer(ctx, f.w)); err != nil {
 		return err
 	}
 	if config.Follow {

@@ -11,7 +11,7 @@ import (
 	"slices"
 	"time"
 
-	"weir/client/tail"
+	"weir/client/fileio"
 )
 
 // Stdin is the name that stands for standard input, which is CSV unless the format says otherwise.
@@ -28,7 +28,7 @@ func Expand(patterns []string) (names []string, err error) {
 			names = append(names, pattern)
 			continue
 		}
-		list, err := tail.Expand(pattern)
+		list, err := fileio.Expand(pattern)
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", pattern, err)
 		}

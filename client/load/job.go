@@ -12,7 +12,6 @@ import (
 
 	"weir/client"
 	"weir/client/api"
-	"weir/client/files"
 	"weir/stream/value"
 )
 
@@ -29,7 +28,7 @@ type Job struct {
 	// Complete says that a last line without a line end is whole, also in a file that has just been
 	// written.
 	Complete bool
-	File     files.Config
+	File     FileConfig
 	Format   string    // csv or ndjson, for what is text; empty: by the file's name
 	Aside    bool      // bad rows go into FILE.bad.csv
 	In       io.Reader // standard input
@@ -129,7 +128,7 @@ func taken(writer string, err error) error {
 }
 
 func (r *run) attempt(
-	ctx context.Context, in *input, aside *badFile, once func(files.BadRow) error,
+	ctx context.Context, in *input, aside *badFile, once func(BadRow) error,
 ) error {
 	cfg := r.Writer
 	cfg.Acknowledged = func(a *api.Receipt, rows int) {
@@ -149,7 +148,7 @@ func (r *run) attempt(
 		return err
 	}
 	src, err := r.open(w, in, config)
-	if bad := (*files.BadRows)(nil); r.refused != "" && errors.As(err, &bad) {
+	if bad := (*BadRows)(nil); r.refused != "" && errors.As(err, &bad) {
 		return fmt.Errorf("%w; the rows before it are loaded", bad.Listed[0])
 	}
 	r.refused = ""
@@ -175,7 +174,7 @@ func (r *run) attempt(
 
 // badRows is where the bad rows of the file go.
 func (r *run) badRows() *badFile {
-	name := files.Unpacked(r.name)
+	name := unpacked(r.name)
 	if r.name == Stdin {
 		name = "stdin.csv"
 	}
@@ -186,8 +185,8 @@ func (r *run) badRows() *badFile {
 	return &badFile{name: name}
 }
 
-func (r *run) write(ctx context.Context, w *client.Writer, src *files.File) error {
-	l, err := files.NewLoader(src, w, cmp.Or(r.limit, r.Batch), r.sealer(ctx, w))
+func (r *run) write(ctx context.Context, w *client.Writer, src *File) error {
+	l, err := newLoader(src, w, cmp.Or(r.limit, r.Batch), r.sealer(ctx, w))
 	if err == nil {
 		_, err = l.Run(ctx)
 	}
@@ -214,7 +213,7 @@ func (r *run) sealer(
 // byCount takes as many rows of the file for in as the producer has sent: the network keeps no
 // positions.
 func (r *run) byCount(
-	ctx context.Context, w *client.Writer, f *files.File, skipped func(uint64),
+	ctx context.Context, w *client.Writer, f *File, skipped func(uint64),
 ) error {
 	_, err := client.Load(ctx, w, f, client.LoadConfig{
 		BatchRows: r.Batch, CloseLane: r.Close,
@@ -229,8 +228,8 @@ func (r *run) byCount(
 
 // config says how the file is read, and whether the network keeps no positions.
 func (r *run) config(
-	w *client.Writer, aside func(files.BadRow) error,
-) (c files.Config, counted bool, err error) {
+	w *client.Writer, aside func(BadRow) error,
+) (c FileConfig, counted bool, err error) {
 	c = r.File
 	c.Refused = r.refused
 	if r.Aside {
@@ -251,7 +250,7 @@ func (r *run) config(
 }
 
 // open finds out how the file is written and where it goes on.
-func (r *run) open(w *client.Writer, in *input, config files.Config) (*files.File, error) {
+func (r *run) open(w *client.Writer, in *input, config FileConfig) (*File, error) {
 	growing, err := in.growing()
 	if err != nil {
 		return nil, err
@@ -267,7 +266,7 @@ func (r *run) open(w *client.Writer, in *input, config files.Config) (*files.Fil
 	if err := r.seal.marks(&config.Resume); err != nil {
 		return nil, err
 	}
-	src, err := files.Open(in, schema, config)
+	src, err := OpenFile(in, schema, config)
 	if err != nil {
 		return nil, err
 	}
@@ -285,14 +284,14 @@ func (r *run) open(w *client.Writer, in *input, config files.Config) (*files.Fil
 
 // isJSON finds out whether a file has lines of JSON. What is no text says so itself.
 func isJSON(in io.ReaderAt, format, name string) (bool, error) {
-	kind, err := files.KindOf(in)
+	kind, err := kindOf(in)
 	switch {
 	case err != nil:
 		return false, err
-	case kind == files.Text && format == "" && name == Stdin:
+	case kind == fileText && format == "" && name == Stdin:
 		return false, nil
-	case kind == files.Text:
-		return files.Format(format, name)
+	case kind == fileText:
+		return Format(format, name)
 	case format != "" && format != string(kind):
 		return false, fmt.Errorf("--format %s does not fit: the file is %s", format, kind)
 	}

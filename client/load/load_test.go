@@ -16,7 +16,6 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"weir/client"
-	"weir/client/files"
 	"weir/client/load"
 	"weir/node/nodetest"
 )
@@ -50,7 +49,7 @@ func newPlant(t testing.TB) *plant {
 	}
 	t.Cleanup(c.Close)
 	p.job = load.Job{
-		Client: c, Out: &p.out, File: files.Config{SkipLast: -1},
+		Client: c, Out: &p.out, File: load.FileConfig{SkipLast: -1},
 		Writer: client.WriterConfig{Key: key, Role: "weir", Writer: "p"},
 	}
 	t.Chdir(t.TempDir())

@@ -8,7 +8,6 @@ import (
 	"sync"
 	"time"
 
-	"weir/client/files"
 	"weir/internal/term"
 )
 
@@ -28,7 +27,7 @@ type Progress struct {
 	size     int64 // of the one that is open
 	past     int64 // of those before it
 	at       int64 // of the one that is open
-	file     *files.File
+	file     *File
 	rows     uint64
 	start    time.Time
 	drawn    time.Time
@@ -52,7 +51,7 @@ func SizeOf(names []string) (total int64) {
 }
 
 // open goes on to a file.
-func (p *Progress) open(in *input, f *files.File) {
+func (p *Progress) open(in *input, f *File) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.file, p.size, p.at = f, in.size(), 0

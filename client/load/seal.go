@@ -12,7 +12,6 @@ import (
 
 	"weir/client"
 	"weir/client/api"
-	"weir/client/files"
 	"weir/client/sealed"
 	"weir/stream/value"
 )
@@ -126,7 +125,7 @@ func (j *Job) newSealer(schema *client.Schema) (*sealer, *client.Schema, error) 
 // marks keys what the network keeps of the file's text. It refuses the first file under another
 // signing key, because it cannot be told whether that one is in already, and clear text from a
 // producer who has sealed before, because nobody can take it back.
-func (s *sealer) marks(of *files.Resume) error {
+func (s *sealer) marks(of *Resume) error {
 	if len(s.columns) > 0 {
 		of.Secret, of.Label = sealed.MarkSecret(s.job.Writer.Key.Private.Seed())
 	}

@@ -3,7 +3,7 @@ package proved
 import (
 	"context"
 
-	"weir/client/follow"
+	"weir/client/lightclient"
 	"weir/light/changefeed"
 )
 
@@ -25,6 +25,6 @@ type (
 )
 
 // Follow calls [changefeed.Follow].
-func Follow(ctx context.Context, f *follow.Follower, feed Feed, deliver Deliver) error {
+func Follow(ctx context.Context, f *lightclient.Follower, feed Feed, deliver Deliver) error {
 	return changefeed.Follow(ctx, f, feed, deliver)
 }

@@ -14,7 +14,7 @@ import (
 
 	"filippo.io/age"
 
-	"weir/internal/replace"
+	"weir/internal/atomicfile"
 )
 
 // Keep has the keys of writers, so that one key does for a month. A key of the month before is
@@ -87,7 +87,7 @@ func (k Keep) Key(u Use, now time.Time) (p Published, err error) {
 		err = os.MkdirAll(k.dir, 0o700)
 	}
 	if err == nil {
-		err = replace.File(p.File, append(text, '\n'))
+		err = atomicfile.File(p.File, append(text, '\n'))
 	}
 	if err != nil {
 		return p, fmt.Errorf("keep the key of the month: %w", err)

@@ -8,12 +8,12 @@ import (
 	"github.com/spf13/cobra"
 
 	"weir/internal/cli"
-	"weir/testnet/families"
+	"weir/testnet/consensussim"
 )
 
 func (sh *shell) consensusCommand() *cobra.Command {
 	var (
-		o    families.Options
+		o    consensussim.Options
 		file string
 	)
 	cmd := &cobra.Command{
@@ -31,7 +31,7 @@ func (sh *shell) consensusCommand() *cobra.Command {
 		if o.Blocks < 100 {
 			return cli.Usagef("--blocks must be at least 100")
 		}
-		runs, err := repeated(cmd.Context(), *repeat, func(run int) ([]families.Result, error) {
+		runs, err := repeated(cmd.Context(), *repeat, func(run int) ([]consensussim.Result, error) {
 			return simulate(o, run), nil
 		})
 		if err != nil {
@@ -46,33 +46,34 @@ func (sh *shell) consensusCommand() *cobra.Command {
 }
 
 // simulate is one run. Each has a seed of its own: with the same one, times would show no spread.
-func simulate(o families.Options, run int) (results []families.Result) {
+func simulate(o consensussim.Options, run int) (results []consensussim.Result) {
 	o.Seed += uint64(run)
 	o.Verify = verifyTime()
-	for _, f := range families.All() {
-		results = append(results, families.Run(f, o))
+	for _, f := range consensussim.All() {
+		results = append(results, consensussim.Run(f, o))
 	}
 	return results
 }
 
 // familyLine is a family in JSON.
 type familyLine struct {
-	families.Result
-	overRuns[families.Result]
+	consensussim.Result
+	overRuns[consensussim.Result]
 	Machine string `json:"machine"`
 }
 
 // printFamilies prints what runs have given, and draws the medians if a file is named.
-func (sh *shell) printFamilies(runs [][]families.Result, file string) error {
-	lines := linesOf(runs, func(r *families.Result) []*float64 {
+func (sh *shell) printFamilies(runs [][]consensussim.Result, file string) error {
+	lines := linesOf(runs, func(r *consensussim.Result) []*float64 {
 		return []*float64{&r.Median, &r.P99, &r.CPU}
 	})
-	all, medians, on := make([]familyLine, len(lines)), make([]families.Result, len(lines)), machine()
+	all, medians, on := make([]familyLine, len(lines)), make([]consensussim.Result, len(lines)),
+		machine()
 	for i, l := range lines {
 		all[i], medians[i] = familyLine{l.median, l, on}, l.median
 	}
 	if file != "" {
-		if err := families.Plot(medians, file); err != nil {
+		if err := consensussim.Plot(medians, file); err != nil {
 			return err
 		}
 	}
@@ -84,7 +85,7 @@ func (sh *shell) printFamilies(runs [][]families.Result, file string) error {
 	})
 }
 
-func familyCells(r families.Result) []string {
+func familyCells(r consensussim.Result) []string {
 	return []string{
 		r.Family, fmt.Sprintf("%.2f s", r.Median), fmt.Sprintf("%.2f s", r.P99),
 		fmt.Sprintf("%.3f s", r.CPU), fmt.Sprintf("%d of %d", r.Stop, r.Members),

@@ -8,11 +8,10 @@ import (
 	"weir/internal/cli"
 	"weir/internal/term"
 	"weir/testnet/bench"
-	"weir/testnet/feedbench"
 )
 
 func (sh *shell) feedCommand() *cobra.Command {
-	cfg := feedbench.Config{}
+	cfg := bench.FeedConfig{}
 	cmd := &cobra.Command{
 		Use:   "feed",
 		Short: "Measure change feeds: speed, memory of readers, effect on blocks",
@@ -27,7 +26,7 @@ func (sh *shell) feedCommand() *cobra.Command {
 		}
 		bar := term.NewProgress(sh.Err, "changes", uint64(cfg.Keys+246*cfg.Batch))
 		cfg.Progress = func(n int) { bar.Add(uint64(n)) }
-		figures, err := feedbench.Feeds(ctx, cfg)
+		figures, err := bench.Feeds(ctx, cfg)
 		bar.Finish()
 		return figures, err
 	})

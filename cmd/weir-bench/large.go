@@ -9,11 +9,10 @@ import (
 	"weir/internal/term"
 	"weir/node/home"
 	"weir/testnet/bench"
-	"weir/testnet/largebench"
 )
 
 func (sh *shell) largeCommand() *cobra.Command {
-	cfg := largebench.Config{Each: home.Each}
+	cfg := bench.LargeConfig{Each: home.Each}
 	cmd := &cobra.Command{
 		Use:   "large-state",
 		Short: "Measure a view whose state is larger than its memory",
@@ -31,7 +30,7 @@ func (sh *shell) largeCommand() *cobra.Command {
 		}
 		bar := term.NewProgress(sh.Err, "rows", uint64(cfg.Rows()))
 		cfg.Progress = func(rows int) { bar.Add(uint64(rows)) }
-		figures, err := largebench.Measure(ctx, cfg)
+		figures, err := bench.MeasureLarge(ctx, cfg)
 		bar.Finish()
 		return figures, err
 	})

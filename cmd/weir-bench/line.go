@@ -9,11 +9,10 @@ import (
 	"weir/internal/cli"
 	"weir/internal/term"
 	"weir/testnet/bench"
-	"weir/testnet/linebench"
 )
 
 func (sh *shell) lineCommand() *cobra.Command {
-	cfg := linebench.Config{}
+	cfg := bench.SerialConfig{}
 	cmd := &cobra.Command{
 		Use:   "line",
 		Short: "Measure serial lines: delay beside ser2net and socat, cost of recording",
@@ -32,12 +31,12 @@ func (sh *shell) lineCommand() *cobra.Command {
 		}
 		cfg.Self = []string{self, "line", "child"}
 		bar := term.NewProgress(sh.Err, "messages", uint64(3*cfg.Messages))
-		figures, err := linebench.Delays(ctx, cfg, func() { bar.Add(1) })
+		figures, err := bench.Delays(ctx, cfg, func() { bar.Add(1) })
 		bar.Finish()
 		if err != nil {
 			return nil, err
 		}
-		records, err := linebench.Records(ctx, cfg)
+		records, err := bench.Records(ctx, cfg)
 		if err != nil {
 			return nil, err
 		}
@@ -49,7 +48,7 @@ func (sh *shell) lineCommand() *cobra.Command {
 	cmd.AddCommand(&cobra.Command{
 		Use: "child", Hidden: true,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return linebench.Child(cmd.Context(), args)
+			return bench.Child(cmd.Context(), args)
 		},
 	})
 	return cmd

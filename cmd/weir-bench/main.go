@@ -12,11 +12,11 @@ import (
 
 	"weir/internal/cli"
 	"weir/node"
-	"weir/node/memory"
+	"weir/node/config"
 )
 
 func main() {
-	memory.Relax() // as a node does
+	config.Relax() // as a node does
 	os.Exit(run(cli.Context(), os.Args[1:], os.Stdout, os.Stderr))
 }
 

@@ -13,7 +13,7 @@ import (
 	"github.com/cockroachdb/datadriven"
 
 	"weir/internal/cli"
-	"weir/testnet/families"
+	"weir/testnet/consensussim"
 )
 
 // programs has what the tests build.
@@ -98,7 +98,7 @@ func TestConsensus(t *testing.T) {
 		&errOut); status != cli.Done {
 		t.Fatal(errOut.String())
 	}
-	for _, f := range families.All() {
+	for _, f := range consensussim.All() {
 		if !strings.Contains(out.String(), f.Name) {
 			t.Errorf("no line for %q:\n%s", f.Name, out.String())
 		}

@@ -8,11 +8,10 @@ import (
 
 	"weir/internal/cli"
 	"weir/testnet/bench"
-	"weir/testnet/churn"
 )
 
 func (sh *shell) membersCommand() *cobra.Command {
-	cfg := churn.Config{Out: sh.Err}
+	cfg := bench.ChurnConfig{Out: sh.Err}
 	cmd := &cobra.Command{
 		Use:   "members",
 		Short: "Measure a network whose validators change while rows are written",
@@ -28,19 +27,19 @@ func (sh *shell) membersCommand() *cobra.Command {
 		if err := cfg.Check(); err != nil {
 			return cli.Usage(err)
 		}
-		runs, err := repeated(cmd.Context(), *repeat, func(int) (_ *churn.Result, err error) {
+		runs, err := repeated(cmd.Context(), *repeat, func(int) (_ *bench.ChurnResult, err error) {
 			if cfg.Weir, err = sh.validator(); err != nil {
 				return nil, err
 			}
-			return churn.Run(cmd.Context(), cfg)
+			return bench.RunChurn(cmd.Context(), cfg)
 		})
 		if err != nil {
 			return err
 		}
 		return sh.printChurn(runs)
 	}
-	cmd.Flags().IntVar(&cfg.Validators, "validators", churn.MaxValidators,
-		fmt.Sprintf("validators at the beginning, at least %d", churn.MinValidators))
+	cmd.Flags().IntVar(&cfg.Validators, "validators", bench.MaxValidators,
+		fmt.Sprintf("validators at the beginning, at least %d", bench.MinValidators))
 	cmd.Flags().DurationVar(&cfg.Epoch, "epoch", 10*time.Second, "time between two elections")
 	cmd.Flags().Float64Var(&cfg.Rate, "rate", 2, "MB of rows to write a second")
 	cmd.Flags().BoolVar(&cfg.Short, "short", false,
@@ -50,31 +49,31 @@ func (sh *shell) membersCommand() *cobra.Command {
 
 // phaseLine is a phase in JSON.
 type phaseLine struct {
-	churn.Phase
-	overRuns[churn.Phase]
+	bench.Phase
+	overRuns[bench.Phase]
 }
 
 // churnReport is what all runs have given. Arrivals, rows and blocks are those of all together.
 type churnReport struct {
 	Phases   []phaseLine     `json:"phases"`
-	Arrivals []churn.Arrival `json:"arrivals"`
+	Arrivals []bench.Arrival `json:"arrivals"`
 	Rows     int             `json:"rows"`
 	Blocks   int             `json:"blocks"`
 	Machine  bench.Figure    `json:"machine"`
 }
 
-func (sh *shell) printChurn(runs []*churn.Result) error {
-	all, phases := churnReport{Machine: bench.Machine()}, make([][]churn.Phase, len(runs))
+func (sh *shell) printChurn(runs []*bench.ChurnResult) error {
+	all, phases := churnReport{Machine: bench.Machine()}, make([][]bench.Phase, len(runs))
 	for i, res := range runs {
 		phases[i], all.Rows, all.Blocks = res.Phases, all.Rows+res.Rows, all.Blocks+res.Blocks
 		for k, a := range res.Arrivals { // each run has the same kinds in the same order
 			if i == 0 {
-				all.Arrivals = append(all.Arrivals, churn.Arrival{Name: a.Name})
+				all.Arrivals = append(all.Arrivals, bench.Arrival{Name: a.Name})
 			}
 			all.Arrivals[k].Seconds = append(all.Arrivals[k].Seconds, a.Seconds...)
 		}
 	}
-	lines := linesOf(phases, func(p *churn.Phase) []*float64 {
+	lines := linesOf(phases, func(p *bench.Phase) []*float64 {
 		return []*float64{&p.Seconds, &p.Blocks, &p.Written, &p.Inserts, &p.P50, &p.P99, &p.Pause}
 	})
 	for _, l := range lines {
@@ -93,7 +92,7 @@ func (sh *shell) printChurn(runs []*churn.Result) error {
 	})
 }
 
-func phaseCells(p churn.Phase) []string {
+func phaseCells(p bench.Phase) []string {
 	return []string{
 		p.Name, fmt.Sprintf("%.0f s", p.Seconds), fmt.Sprintf("%.1f", p.Blocks),
 		fmt.Sprintf("%.1f", p.Written), fmt.Sprintf("%.0f", p.Inserts),

@@ -7,7 +7,7 @@ import (
 
 	"weir/internal/cli"
 	"weir/internal/longtest"
-	"weir/testnet/churn"
+	"weir/testnet/bench"
 )
 
 // TestMembers lets validators come and go, each change once.
@@ -21,7 +21,7 @@ func TestMembers(t *testing.T) {
 	if status := run(t.Context(), args, &out, &errOut); status != cli.Done {
 		t.Fatal(errOut.String())
 	}
-	var res churn.Result
+	var res bench.ChurnResult
 	if err := json.Unmarshal(out.Bytes(), &res); err != nil {
 		t.Fatalf("%v: %s", err, out.String())
 	}

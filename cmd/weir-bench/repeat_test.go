@@ -14,8 +14,7 @@ import (
 	"weir/internal/cli"
 	"weir/internal/longtest"
 	"weir/testnet/bench"
-	"weir/testnet/churn"
-	"weir/testnet/families"
+	"weir/testnet/consensussim"
 )
 
 // invented makes up a run of one line for each factor. Its k-th figure is k times the factor, so a
@@ -42,13 +41,14 @@ func printInvented(sh *shell, command string, factors []float64) error {
 	case "steady":
 		return sh.printParts(invented(bench.Part{}, factors))
 	case "consensus":
-		return sh.printFamilies(invented(families.Result{Family: "f", Members: 4, Stop: 2}, factors), "")
+		return sh.printFamilies(invented(consensussim.Result{Family: "f", Members: 4, Stop: 2}, factors),
+			"")
 	}
-	var runs []*churn.Result
-	for i, phases := range invented(churn.Phase{Name: "one joins"}, factors) {
-		runs = append(runs, &churn.Result{
+	var runs []*bench.ChurnResult
+	for i, phases := range invented(bench.Phase{Name: "one joins"}, factors) {
+		runs = append(runs, &bench.ChurnResult{
 			Phases: phases, Rows: 100, Blocks: 10,
-			Arrivals: []churn.Arrival{{Name: "a new one", Seconds: factors[i : i+1]}},
+			Arrivals: []bench.Arrival{{Name: "a new one", Seconds: factors[i : i+1]}},
 		})
 	}
 	return sh.printChurn(runs)
@@ -116,12 +116,12 @@ func TestRepeatTakesNextSeed(t *testing.T) {
 		t.Fatal(errOut.String())
 	}
 	var all []familyLine
-	if err := json.Unmarshal(out.Bytes(), &all); err != nil || len(all) != len(families.All()) {
+	if err := json.Unmarshal(out.Bytes(), &all); err != nil || len(all) != len(consensussim.All()) {
 		t.Fatalf("%v: %s", err, out.String())
 	}
-	for i, f := range families.All() {
-		a := families.Run(f, families.Options{Seed: 5, Blocks: 100}).Median
-		b := families.Run(f, families.Options{Seed: 6, Blocks: 100}).Median
+	for i, f := range consensussim.All() {
+		a := consensussim.Run(f, consensussim.Options{Seed: 5, Blocks: 100}).Median
+		b := consensussim.Run(f, consensussim.Options{Seed: 6, Blocks: 100}).Median
 		if l := all[i]; l.Runs != 2 || l.Median != (a+b)/2 || l.Least.Median != min(a, b) ||
 			l.Most.Median != max(a, b) || l.Machine != machine() {
 			t.Errorf("%+v, but the seeds give %v and %v", l, a, b)

@@ -8,7 +8,6 @@ import (
 
 	"weir/internal/cli"
 	"weir/internal/term"
-	"weir/node/checkup"
 	"weir/node/maintenance"
 )
 
@@ -32,7 +31,7 @@ func (sh *shell) doctorCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			found := append(maintenance.Examine(dir), checkup.Examine(cmd.Context(), dir)...)
+			found := append(maintenance.Examine(dir), maintenance.CheckupExamine(cmd.Context(), dir)...)
 			wrong := 0
 			for _, f := range found {
 				if !f.OK {

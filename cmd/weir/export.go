@@ -2,12 +2,10 @@ package main
 
 import (
 	"github.com/spf13/cobra"
-
-	"weir/cmd/weir/export"
 )
 
 func (sh *shell) exportCommand() *cobra.Command {
-	out := export.Shell{
+	out := exportShell{
 		Out: sh.out, Err: sh.err, NodeFlag: sh.nodeFlag, Connect: sh.connect, Print: sh.print,
 		JSON: sh.json, Sinks: sinks,
 	}

@@ -10,8 +10,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"weir/app/rules"
-	"weir/node/certificate"
+	"weir/app/protocol"
+	"weir/node/authn"
 	"weir/node/config"
 	"weir/testnet"
 )
@@ -26,7 +26,7 @@ type initResult struct {
 func (sh *shell) initCommand() *cobra.Command {
 	var chainID, host string
 	var unlessThere bool
-	var protocol uint32
+	var protocolVersion uint32
 	var storage config.Storage
 	cmd := &cobra.Command{
 		Use:   "init",
@@ -43,7 +43,7 @@ func (sh *shell) initCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if err := checkProtocol(protocol); err != nil {
+			if err := checkProtocol(protocolVersion); err != nil {
 				return err
 			}
 			if storage.Check() != nil {
@@ -60,7 +60,7 @@ func (sh *shell) initCommand() *cobra.Command {
 			}
 			net, err := testnet.SingleOf(testnet.Options{
 				Dir: home, ChainID: chainID, Ports: testnet.DefaultPorts(), Homes: sh.parts.homes,
-				Protocol: cmp.Or(protocol, rules.Stable),
+				Protocol: cmp.Or(protocolVersion, protocol.Stable),
 			})
 			if err != nil {
 				return err
@@ -68,7 +68,7 @@ func (sh *shell) initCommand() *cobra.Command {
 			if err := configure(home, host, storage); err != nil {
 				return err
 			}
-			sh.warnOfDraft(protocol)
+			sh.warnOfDraft(protocolVersion)
 			res := initResult{home, chainID, net.Genesis()}
 			return sh.print(res, func() {
 				fmt.Fprintf(sh.out, "made %s for chain %s\nrun it with: weir start --home %s\n",
@@ -77,7 +77,7 @@ func (sh *shell) initCommand() *cobra.Command {
 		},
 	}
 	cmd.Flags().StringVar(&chainID, "chain-id", "weir-local", "name of the new network")
-	cmd.Flags().Uint32Var(&protocol, "protocol", 0,
+	cmd.Flags().Uint32Var(&protocolVersion, "protocol", 0,
 		"protocol version to begin with (0: the newest that is frozen)")
 	cmd.Flags().BoolVar(&unlessThere, "if-not-exists", false, "leave a home that is there as it is")
 	cmd.Flags().StringVar(&host, "tls", "",
@@ -93,9 +93,9 @@ func certify(home, host string) error {
 	if err != nil || c.Encrypted() {
 		return err
 	}
-	_, err = os.Stat(filepath.Join(home, certificate.CertFile))
+	_, err = os.Stat(filepath.Join(home, authn.CertFile))
 	if errors.Is(err, fs.ErrNotExist) {
-		_, err = certificate.Make(home, host)
+		_, err = authn.MakeCertificate(home, host)
 	}
 	return err
 }
@@ -115,7 +115,7 @@ func configure(home, host string, storage config.Storage) error {
 		if err := certify(home, host); err != nil {
 			return err
 		}
-		c.TLS = &config.TLS{Cert: certificate.CertFile, Key: certificate.KeyFile}
+		c.TLS = &config.TLS{Cert: authn.CertFile, Key: authn.KeyFile}
 	}
 	return c.Write(home)
 }

@@ -7,7 +7,6 @@ import (
 
 	"weir/client"
 	"weir/client/api"
-	"weir/cmd/weir/unseal"
 	"weir/internal/cli"
 )
 
@@ -26,7 +25,7 @@ func (sh *shell) keysCommand() *cobra.Command {
 		RunE:    cli.NeedSubcommand,
 	}
 	cmd.AddCommand(
-		sh.keysAddCommand(), sh.keysListCommand(), unseal.IdentityCommand(sh.out, sh.print),
+		sh.keysAddCommand(), sh.keysListCommand(), identityCommand(sh.out, sh.print),
 	)
 	return cmd
 }

@@ -1,20 +1,19 @@
 package main
 
 import (
+	"weir/edge/kafka"
 	"weir/edge/sink"
 	"weir/edge/sink/files"
-	topics "weir/edge/sink/kafka"
 	"weir/edge/sink/postgres"
 	hook "weir/edge/sink/webhook"
 	"weir/edge/source"
-	"weir/edge/source/kafka"
 	database "weir/edge/source/postgres"
 	"weir/edge/source/rocketmq"
 )
 
 // queues are the kinds of sources that weir edge has and the small weir-edge has not.
 var queues = map[string]source.Open{
-	"kafka":      kafka.Open,
+	"kafka":      kafka.OpenSource,
 	"postgres":   database.Open,
 	"postgresql": database.Open,
 	"rocketmq":   rocketmq.Open,
@@ -23,7 +22,7 @@ var queues = map[string]source.Open{
 // sinks are the kinds of targets, which weir-edge has not either.
 var sinks = map[string]sink.Open{
 	"files":      files.Open,
-	"kafka":      topics.Open,
+	"kafka":      kafka.OpenSink,
 	"postgres":   postgres.Open,
 	"postgresql": postgres.Open,
 	"webhook":    hook.Open,

@@ -10,6 +10,7 @@ func TestMain(m *testing.M) {
 	if len(os.Args) > 1 && os.Args[1] == "start" { // a test network runs its copy of this program
 		os.Exit(startAsNode())
 	}
+	subscribeChild()
 	dir, err := os.MkdirTemp("", "weir-state-")
 	if err == nil {
 		err = os.Setenv("XDG_STATE_HOME", dir)

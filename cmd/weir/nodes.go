@@ -8,9 +8,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"weir/client"
-	"weir/node/certificate"
+	"weir/node/authn"
 	"weir/node/config"
-	"weir/node/founding"
 	"weir/node/setup"
 	"weir/testnet"
 )
@@ -47,7 +46,7 @@ func (sh *shell) connect(nodes ...string) (*client.Client, error) {
 	if file == "" {
 		file = os.Getenv(trustVariable)
 	}
-	return c, certificate.Introduce(c, home, file)
+	return c, authn.Introduce(c, home, file)
 }
 
 // findRole makes a command without --role or --key act for the organisation whose home it is.
@@ -59,7 +58,7 @@ func (sh *shell) findRole(cmd *cobra.Command) error {
 	if err != nil {
 		return err
 	}
-	owner := founding.Owner(home)
+	owner := setup.Owner(home)
 	for _, name := range []string{"role", "key"} {
 		f := cmd.Flags().Lookup(name)
 		if owner != "" && !f.Changed && f.DefValue == setup.OwnerRole {

@@ -12,7 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"weir/app/members"
-	"weir/app/rules"
+	"weir/app/protocol"
 	"weir/client"
 	"weir/client/api"
 	"weir/node/home"
@@ -41,11 +41,11 @@ func protocolFlag(cmd *cobra.Command, version *uint32) {
 
 // checkProtocol refuses a version that this release does not know.
 func checkProtocol(version uint32) error {
-	if version == 0 || version >= rules.First && version <= rules.Newest {
+	if version == 0 || version >= protocol.First && version <= protocol.Newest {
 		return nil
 	}
 	return usagef("this release supports protocol versions %d to %d, not %d",
-		rules.First, rules.Newest, version)
+		protocol.First, protocol.Newest, version)
 }
 
 // beganWithFirst reports whether a local network was made with version 1 of the rules.
@@ -54,7 +54,7 @@ func beganWithFirst(dir string) bool {
 		Version uint32 `json:"protocol_version"`
 	}
 	gen, err := localGenesis(dir)
-	return err == nil && json.Unmarshal(gen.AppState, &begun) == nil && begun.Version == rules.First
+	return err == nil && json.Unmarshal(gen.AppState, &begun) == nil && begun.Version == protocol.First
 }
 
 // moveOn moves a local network that still runs by version 1, where no flag says what it is to run
@@ -63,7 +63,7 @@ func (sh *shell) moveOn(ctx context.Context, node, dir string) {
 	if !beganWithFirst(dir) {
 		return
 	}
-	err := sh.moveTo(ctx, node, dir, rules.First+1)
+	err := sh.moveTo(ctx, node, dir, protocol.First+1)
 	if err != nil && !errors.Is(err, errDowngrade) && ctx.Err() == nil {
 		fmt.Fprintf(sh.err, "protocol: the network was not upgraded: %v\n", err)
 	}
@@ -108,7 +108,7 @@ func (sh *shell) moveTo(ctx context.Context, node, dir string, version uint32) e
 	}
 	for next := uint32(st.ProtocolVersion) + 1; next <= version; next++ {
 		var at int64
-		if rules.For(next - 1).Members {
+		if protocol.For(next - 1).Members {
 			at, err = upgradeByVote(ctx, c, signer, next)
 		} else if err = upgradeTables(ctx, signer, dir, key); err == nil {
 			at, err = upgradeByRow(ctx, c, signer, next)
@@ -123,7 +123,7 @@ func (sh *shell) moveTo(ctx context.Context, node, dir string, version uint32) e
 }
 
 func (sh *shell) warnOfDraft(version uint32) {
-	if rules.DraftOf(version) != 0 {
+	if protocol.DraftOf(version) != 0 {
 		fmt.Fprintf(sh.err, "protocol: version %d is a draft: a later release may refuse this network\n",
 			version)
 	}
@@ -167,7 +167,7 @@ func upgradeByVote(ctx context.Context, c *client.Client, signer *client.Signer,
 			}
 			at = st.Height + voteAhead
 			statement = fmt.Sprintf("CALL propose($$CALL upgrade(%d, %d, '%s')$$)", next, at,
-				rules.UpgradeName("weir --protocol", next))
+				protocol.UpgradeName("weir --protocol", next))
 		}
 		if _, err := signer.Exec(ctx, statement); err != nil {
 			return 0, err

@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"weir/app/rules"
+	"weir/app/protocol"
 	"weir/client"
 )
 
@@ -141,7 +141,7 @@ func TestLoadKnowsFilesByTheirText(t *testing.T) {
 		t.Skip("runs a validator")
 	}
 	o := newOperated(t)
-	o.found("protocol_version", int(rules.Newest))
+	o.found("protocol_version", int(protocol.Newest))
 	o.during(func() {
 		for i, c := range loadCases {
 			t.Run(c.name, func(t *testing.T) {
@@ -196,7 +196,7 @@ func TestALoadThatIsCutShortGoesOnExactly(t *testing.T) {
 		t.Fatal(err)
 	}
 	o := newOperated(t)
-	o.found("protocol_version", int(rules.Newest))
+	o.found("protocol_version", int(protocol.Newest))
 	o.during(func() {
 		o.sql(t, "CREATE STREAM numbers (n int, note text)")
 		cuts, status := 0, exitFailed
@@ -236,7 +236,7 @@ func TestAFileThatWasLoadedByCountGoesOn(t *testing.T) {
 		t.Fatal(err)
 	}
 	o := newOperated(t)
-	o.found("protocol_version", int(rules.Newest))
+	o.found("protocol_version", int(protocol.Newest))
 	o.during(func() {
 		for _, c := range []struct {
 			name        string

@@ -11,14 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"weir/client"
-	"weir/cmd/weir/access"
 	"weir/cmd/weir/edge"
-	"weir/cmd/weir/found"
-	"weir/cmd/weir/govern"
-	"weir/cmd/weir/lightnode"
-	"weir/cmd/weir/load"
-	"weir/cmd/weir/status"
-	"weir/cmd/weir/subscribe"
 	"weir/internal/cli"
 	"weir/node"
 )
@@ -90,7 +83,7 @@ func (sh *shell) root() *cobra.Command {
 	flags := root.PersistentFlags()
 	flags.StringVar(&sh.Output, "output", cli.Text, "output format: text or json")
 	flags.StringVar(&sh.home, "home", defaultHome(), "directory of configuration, keys and data")
-	status := status.Shell{
+	status := statusShell{
 		Out: sh.out, Print: sh.print, JSON: sh.json, NodeFlag: sh.nodeFlag, Connect: sh.connect,
 	}
 	root.AddCommand(
@@ -108,24 +101,24 @@ func (sh *shell) root() *cobra.Command {
 
 // addRooms adds the commands that have a package each.
 func (sh *shell) addRooms(root *cobra.Command) {
-	root.AddCommand(lightnode.Shell{
+	root.AddCommand(lightShell{
 		Out: sh.out, Err: sh.err, HomeDir: sh.homeDir, NodeFlag: sh.nodeFlag, Connect: sh.connect,
 		LoadKey: sh.loadKey, Version: node.Version,
 	}.Command())
-	govern := govern.Shell{
+	govern := governShell{
 		Out: sh.out, Print: sh.print, HomeDir: sh.homeDir, LoadKey: sh.loadKey, NodeFlag: sh.nodeFlag,
 		Connect: sh.connect,
 	}
 	root.AddCommand(govern.Commands()...)
-	found := found.Shell{
+	found := foundShell{
 		Out: sh.out, Print: sh.print, HomeDir: sh.homeDir, Register: govern.RegisterCommand(),
 	}
 	root.AddCommand(found.Commands()...)
-	access := access.Shell{
+	access := Shell{
 		In: sh.in, Out: sh.out, Err: sh.err, Print: sh.print, HomeDir: sh.homeDir,
 	}
 	root.AddCommand(access.Commands()...)
-	follow := subscribe.Shell{
+	follow := subscribeShell{
 		Out: sh.out, Err: sh.err, NodeFlag: sh.nodeFlag, Connect: sh.connect, HomeDir: sh.homeDir,
 	}
 	root.AddCommand(follow.Command())
@@ -135,7 +128,7 @@ func (sh *shell) addRooms(root *cobra.Command) {
 // intake are the commands that bring rows in from elsewhere.
 func (sh *shell) intake() []*cobra.Command {
 	return []*cobra.Command{
-		load.Shell{
+		loadShell{
 			In: sh.in, Out: sh.out, Err: sh.err, Print: sh.print, JSON: sh.json, NodeFlag: sh.nodeFlag,
 			Connect: sh.connect, HomeDir: sh.homeDir, LoadKey: sh.loadKey,
 		}.Command(),

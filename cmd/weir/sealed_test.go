@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"weir/app/rules"
+	"weir/app/protocol"
 )
 
 // write makes a file of the test.
@@ -32,7 +32,7 @@ func TestSealedColumns(t *testing.T) {
 		t.Skip("runs a validator")
 	}
 	o := newOperated(t)
-	o.found("protocol_version", int(rules.Newest))
+	o.found("protocol_version", int(protocol.Newest))
 	dir := t.TempDir()
 	alice, bob := filepath.Join(dir, "alice.txt"), filepath.Join(dir, "bob.txt")
 	bills := write(t, "bills.csv", "meter;price;note\nm1;12,50;hello\nm2;;\nm3;8,25;later\n")
@@ -140,7 +140,7 @@ func TestASealedLoadThatIsCutShortGoesOnExactly(t *testing.T) {
 	file := write(t, "numbers.csv", text.String())
 	reader := filepath.Join(t.TempDir(), "reader.txt")
 	o := newOperated(t)
-	o.found("protocol_version", int(rules.Newest))
+	o.found("protocol_version", int(protocol.Newest))
 	o.during(func() {
 		recipient := strings.TrimSpace(o.must("keys", "identity", reader))
 		o.sql(t, "CREATE STREAM numbers (n int, secret bytea)")

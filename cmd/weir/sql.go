@@ -12,8 +12,6 @@ import (
 
 	"weir/client"
 	"weir/client/api"
-	console "weir/client/shell"
-	"weir/cmd/weir/unseal"
 	"weir/internal/cli"
 	"weir/internal/term"
 )
@@ -23,7 +21,7 @@ type sqlFlags struct {
 	nodes     []string
 	command   string
 	key, role string
-	open      unseal.Flags
+	open      Flags
 }
 
 func (sh *shell) sqlCommand() *cobra.Command {
@@ -48,7 +46,7 @@ func (sh *shell) sqlCommand() *cobra.Command {
 			defer r.close()
 			text := f.command
 			if !cmd.Flags().Changed("command") {
-				if in, ok := sh.in.(*os.File); ok && console.Terminal(sh.in, sh.out) && f.key == "" {
+				if in, ok := sh.in.(*os.File); ok && Terminal(sh.in, sh.out) && f.key == "" {
 					return r.prompt(cmd.Context(), in)
 				}
 				b, err := io.ReadAll(sh.in)
@@ -57,7 +55,7 @@ func (sh *shell) sqlCommand() *cobra.Command {
 				}
 				text = string(b)
 			}
-			statements := console.Statements(text)
+			statements := statements(text)
 			if len(statements) == 0 {
 				return usagef("no statement to run: give one with -c or on standard input")
 			}
@@ -89,8 +87,8 @@ type runner struct {
 	f       sqlFlags
 	client  *client.Client
 	signer  *client.Signer
-	session *console.Session
-	sealed  *unseal.Reader
+	session *Session
+	sealed  *reader
 }
 
 func (r *runner) close() {
@@ -118,7 +116,7 @@ func (r *runner) begin(ctx context.Context) (err error) {
 
 // ask runs a statement in the session.
 func (r *runner) ask(ctx context.Context, statement string, in io.Reader, out io.Writer) (
-	*console.Answer, error,
+	*Answer, error,
 ) {
 	a, err := r.session.Run(ctx, statement, in, out)
 	if err != nil {
@@ -136,7 +134,7 @@ func (r *runner) run(ctx context.Context, statement string) error {
 	if err := r.begin(ctx); err != nil {
 		return err
 	}
-	verb := console.Verb(statement)
+	verb := verb(statement)
 	switch verb {
 	case "SELECT", "WITH", "VALUES", "TABLE":
 		if r.session != nil || r.client == nil {
@@ -184,7 +182,7 @@ const notAQuery = "25006"
 // connect opens the session, with the first node that has one.
 func (r *runner) connect(ctx context.Context) (err error) {
 	if r.session == nil {
-		r.session, err = console.Open(ctx, r.f.nodes, r.f.role, r.sh.connect)
+		r.session, err = openShell(ctx, r.f.nodes, r.f.role, r.sh.connect)
 	}
 	return err
 }
@@ -223,7 +221,7 @@ func (r *runner) prompt(ctx context.Context, in *os.File) error {
 		if again && err == nil {
 			fmt.Fprintln(out, "The connection was lost; this is a new session.")
 		}
-		var a *console.Answer
+		var a *Answer
 		if err == nil {
 			a, err = r.ask(ctx, s, strings.NewReader(""), out)
 		}
@@ -236,7 +234,7 @@ func (r *runner) prompt(ctx context.Context, in *os.File) error {
 }
 
 // printAnswer writes what a session answered as psql does.
-func printAnswer(out io.Writer, a *console.Answer) {
+func printAnswer(out io.Writer, a *Answer) {
 	for _, n := range a.Notices {
 		fmt.Fprintln(out, n)
 	}

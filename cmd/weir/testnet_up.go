@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"weir/app/rules"
+	"weir/app/protocol"
 	"weir/client/api"
 	"weir/testnet"
 )
@@ -19,7 +19,7 @@ const upWait = time.Minute
 
 func (sh *shell) testnetUpCommand(f *testnetFlags) *cobra.Command {
 	var nodes, basePort int
-	var protocol uint32
+	var protocolVersion uint32
 	cmd := &cobra.Command{
 		Use:   "up",
 		Short: "Create a network of -n validators, or start the existing one",
@@ -29,10 +29,10 @@ func (sh *shell) testnetUpCommand(f *testnetFlags) *cobra.Command {
 		Example: "  weir testnet up -n 4\n  weir testnet up -n 7 --dir /tmp/seven --base-port 30000",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if err := checkProtocol(protocol); err != nil {
+			if err := checkProtocol(protocolVersion); err != nil {
 				return err
 			}
-			net, err := sh.openOrCreate(f, nodes, basePort, protocol)
+			net, err := sh.openOrCreate(f, nodes, basePort, protocolVersion)
 			if err != nil {
 				return err
 			}
@@ -43,7 +43,8 @@ func (sh *shell) testnetUpCommand(f *testnetFlags) *cobra.Command {
 			ctx, cancel := context.WithTimeout(cmd.Context(), upWait)
 			defer cancel()
 			// A node that runs may be of a release that does not know the newest rules.
-			moves := protocol > rules.First+1 || protocol != rules.First && beganWithFirst(net.Dir)
+			moves := protocolVersion > protocol.First+1 ||
+				protocolVersion != protocol.First && beganWithFirst(net.Dir)
 			for i := range net.Nodes {
 				moves = moves && !net.Running(i)
 			}
@@ -55,8 +56,8 @@ func (sh *shell) testnetUpCommand(f *testnetFlags) *cobra.Command {
 			if err := startAll(ctx, net); err != nil {
 				return errors.Join(err, net.Down())
 			}
-			if protocol != 0 {
-				if err := sh.moveTo(ctx, net.Nodes[0].HTTP(), net.Dir, protocol); err != nil {
+			if protocolVersion != 0 {
+				if err := sh.moveTo(ctx, net.Nodes[0].HTTP(), net.Dir, protocolVersion); err != nil {
 					return err
 				}
 			} else if moves {
@@ -68,12 +69,12 @@ func (sh *shell) testnetUpCommand(f *testnetFlags) *cobra.Command {
 	cmd.Flags().IntVarP(&nodes, "nodes", "n", 4, "number of validators of a new network, 1 to 32")
 	cmd.Flags().IntVar(&basePort, "base-port", 0,
 		"first port of node 0 (default: the usual ports if they are free, else free ones)")
-	protocolFlag(cmd, &protocol)
+	protocolFlag(cmd, &protocolVersion)
 	return cmd
 }
 
 // openOrCreate finds the network of the directory or makes a new one.
-func (sh *shell) openOrCreate(f *testnetFlags, nodes, basePort int, protocol uint32) (
+func (sh *shell) openOrCreate(f *testnetFlags, nodes, basePort int, protocolVersion uint32) (
 	*testnet.Network, error,
 ) {
 	dir, err := f.directory(sh)
@@ -91,7 +92,7 @@ func (sh *shell) openOrCreate(f *testnetFlags, nodes, basePort int, protocol uin
 	}
 	return testnet.Create(testnet.Options{
 		Dir: dir, ChainID: "weir-testnet", Nodes: nodes, Ports: ports, Homes: sh.parts.homes,
-		Protocol: protocol,
+		Protocol: protocolVersion,
 	})
 }
 

@@ -9,15 +9,13 @@ import (
 	"github.com/spf13/cobra"
 
 	"weir/client/verdict"
-	"weir/cmd/weir/found"
-	"weir/cmd/weir/seen"
 	"weir/internal/term"
 	"weir/node"
 	"weir/web/verify"
 )
 
 // trustedHeader is the form of --trust that names a header.
-var trustedHeader = found.TrustedHeader
+var trustedHeader = TrustedHeader
 
 // attackFile is where weir verify --against writes two headers that contradict each other.
 const attackFile = "attack.weir"
@@ -73,7 +71,7 @@ func (sh *shell) verifyCommand() *cobra.Command {
 				return sh.compare(args[0], f.against, o)
 			}
 			if f.remember && v.Header.Height > 0 {
-				err := seen.Recall(v.Header, func(err error) { fmt.Fprintln(sh.err, "note:", err) })
+				err := recall(v.Header, func(err error) { fmt.Fprintln(sh.err, "note:", err) })
 				if err != nil {
 					return fmt.Errorf("%s: %w", args[0], err)
 				}

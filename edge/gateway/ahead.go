@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"weir/client"
-	"weir/edge/pump"
+	"weir/edge/ingest"
 	"weir/edge/record"
 	"weir/edge/settings"
 	"weir/stream/value"
@@ -17,14 +17,14 @@ const maxAhead = 5 * time.Minute
 
 // punctual puts rows from the future aside.
 type punctual struct {
-	pump.Shape
+	ingest.Shape
 	column int
 	name   string
 	now    func() time.Time
 }
 
 // ahead guards the column that says when: that of the settings, else the only one that could.
-func ahead(shape pump.Shape, schema *client.Schema, s *settings.Source) pump.Shape {
+func ahead(shape ingest.Shape, schema *client.Schema, s *settings.Source) ingest.Shape {
 	column, count := -1, 0
 	for i, t := range schema.Types {
 		if t.Kind != value.TimestampTZ && t.Kind != value.Timestamp {

@@ -10,7 +10,6 @@ import (
 
 	"weir/edge/gateway"
 	"weir/edge/source"
-	"weir/edge/source/stdin"
 )
 
 // scale is a gateway with one source, which in feeds.
@@ -26,7 +25,7 @@ match = '^(?P<id>\d+): (?P<kg>[0-9.]+) kg$'
 time = "received"
 to = ["plant.weights"]
 wait = "`+wait+`"
-`, map[string]source.Open{"stdin": stdin.From(in)}))
+`, map[string]source.Open{"stdin": source.From(in)}))
 	if err != nil {
 		b.Fatal(err)
 	}

@@ -7,18 +7,16 @@ import (
 	"strings"
 	"testing"
 
-	"weir/edge/clock"
 	"weir/edge/gateway"
 	"weir/edge/record"
 	"weir/edge/source"
-	"weir/edge/source/stdin"
 	"weir/edge/spool"
 )
 
 // damage makes a spool whose first record is broken, though it was on disk.
 func damage(t *testing.T, dir string) {
 	t.Helper()
-	c, err := clock.Open("")
+	c, err := spool.OpenClock("")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -69,7 +67,7 @@ name = "whole"
 from = "stdin:"
 match = '^(?P<n>\d+)$'
 to = ["plant.got"]
-`, map[string]source.Open{"stdin": stdin.From(strings.NewReader("1\n2\n"))})
+`, map[string]source.Open{"stdin": source.From(strings.NewReader("1\n2\n"))})
 	cfg.Patient = true
 	g, err := gateway.New(cfg)
 	if err != nil {

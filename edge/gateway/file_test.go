@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"weir/edge/source"
-	"weir/edge/source/file"
 )
 
 // TestLog follows a log that grows, turns to a new file, and is written to while no gateway runs.
@@ -37,7 +36,7 @@ name = "log"
 from = "file:`+path+`"
 wait = "10ms"
 to = ["plant.got"]
-`, map[string]source.Open{"file": file.Open})
+`, map[string]source.Open{"file": source.OpenFile})
 	write(5)
 	_, stop := start(t, cfg)
 	w.eventually(t, 5, "SELECT count(*) FROM got")

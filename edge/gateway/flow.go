@@ -11,7 +11,7 @@ import (
 
 	"weir/client"
 	"weir/client/api"
-	"weir/edge/pump"
+	"weir/edge/ingest"
 	"weir/edge/record"
 	"weir/edge/settings"
 	"weir/edge/spool"
@@ -24,7 +24,7 @@ const (
 )
 
 // shaper makes the shape of a relation's rows.
-type shaper func(*client.Schema) (pump.Shape, error)
+type shaper func(*client.Schema) (ingest.Shape, error)
 
 // flow brings the records of a source, or of its part, into a relation.
 type flow struct {
@@ -33,7 +33,7 @@ type flow struct {
 	network  string
 	relation string
 	producer string
-	reader   pump.Reader
+	reader   ingest.Reader
 	spooled  *spool.Reader // reader, if it is that of a spool
 	shape    shaper
 	key      *client.Key
@@ -58,7 +58,7 @@ func (in *input) add(to, part string, from *spool.Spool, shape shaper) error {
 	return err
 }
 
-func (in *input) newFlow(to, part string, from pump.Reader, shape shaper) (*flow, error) {
+func (in *input) newFlow(to, part string, from ingest.Reader, shape shaper) (*flow, error) {
 	f := &flow{
 		in: in, to: to, producer: producer(in.settings.Name, part), reader: from, shape: shape,
 		tell: 1,
@@ -159,7 +159,7 @@ func (f *flow) check(ctx context.Context) error {
 
 // final reports whether waiting does not mend an error.
 func final(err error) bool {
-	return errors.Is(err, pump.ErrOther) || errors.Is(err, spool.ErrDamaged) ||
+	return errors.Is(err, ingest.ErrOther) || errors.Is(err, spool.ErrDamaged) ||
 		errors.Is(err, spool.ErrForeign)
 }
 
@@ -187,10 +187,10 @@ func (f *flow) attempt(ctx context.Context) error {
 	if f.in.source.Follow != nil {
 		return f.follow(ctx, writer)
 	}
-	return pump.Run(ctx, f.reader, pump.Config{
+	return ingest.Run(ctx, f.reader, ingest.Config{
 		Client: c, Writer: writer,
 		Wait: f.in.wait(),
-		Shape: func(s *client.Schema) (pump.Shape, error) {
+		Shape: func(s *client.Schema) (ingest.Shape, error) {
 			shape, err := f.shape(s)
 			if err != nil {
 				return nil, err

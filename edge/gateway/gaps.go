@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"weir/client"
-	"weir/client/pause"
 	"weir/edge/record"
+	"weir/internal/backoff"
 	"weir/stream/value"
 )
 
@@ -62,7 +62,7 @@ func (f *flow) gap(ctx context.Context, r *record.Record, writer client.WriterCo
 	writer.Relation, writer.Acknowledged, writer.Committed = relation, nil, nil
 	to.mu.Lock()
 	defer to.mu.Unlock()
-	wait, end := pause.New(), time.Now().Add(settling)
+	wait, end := backoff.New(), time.Now().Add(settling)
 	for {
 		err := to.write(ctx, f.in.g.clients[f.network], writer, f.reader.Source(), r)
 		if err == nil {

@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"weir/client"
-	"weir/edge/clock"
 	"weir/edge/settings"
 	"weir/edge/sink"
 	"weir/edge/source"
@@ -38,7 +37,7 @@ type Config struct {
 // Gateway runs sources and sinks.
 type Gateway struct {
 	Config
-	clock   *clock.Clock
+	clock   *spool.Clock
 	ready   chan struct{} // closed when rows need not wait for the clock any longer
 	room    *spool.Room
 	clients map[string]*client.Client
@@ -125,7 +124,7 @@ func (g *Gateway) Run(ctx context.Context) (err error) {
 	g.began = time.Now()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	if g.clock, err = clock.Open(filepath.Join(g.Home, "clock.json")); err != nil {
+	if g.clock, err = spool.OpenClock(filepath.Join(g.Home, "clock.json")); err != nil {
 		return err
 	}
 	for network := range g.Settings.Network {

@@ -11,12 +11,11 @@ import (
 	"time"
 
 	"weir/client"
-	"weir/edge/aside"
+	"weir/edge/decode"
 	"weir/edge/frame"
-	"weir/edge/pump"
+	"weir/edge/ingest"
 	"weir/edge/record"
 	"weir/edge/settings"
-	"weir/edge/shape"
 	"weir/edge/source"
 	"weir/edge/spool"
 )
@@ -31,7 +30,7 @@ type input struct {
 	reads    []reading    // of a source that can be read again
 	spool    *spool.Spool // nil for those
 	record   *spool.Spool // of all bytes of a line, nil unless asked for
-	aside    *aside.File
+	aside    *file
 	broken   error // why the source cannot run
 	follows  bool  // the source writes itself; known once it was looked at
 
@@ -109,7 +108,7 @@ func (in *input) newSpool(name string, repeats, off bool) (*spool.Spool, error) 
 // open opens the source, its spools and the way to each relation.
 func (in *input) open(ctx context.Context) (err error) {
 	s := in.settings
-	if in.aside, err = aside.Open(filepath.Join(in.g.Home, "aside"), s.Name); err != nil {
+	if in.aside, err = openDeadLetter(filepath.Join(in.g.Home, "aside"), s.Name); err != nil {
 		return err
 	}
 	env := source.Env{Log: in.log, Dir: in.folder(s.Name + ".kept")}
@@ -181,8 +180,8 @@ func (in *input) find(ctx context.Context, r reading) (flows []*flow, err error)
 
 // rows makes rows of the records of a part.
 func (in *input) rows(part string) shaper {
-	return func(schema *client.Schema) (pump.Shape, error) {
-		return shape.New(in.rule, in.settings, part, schema)
+	return func(schema *client.Schema) (ingest.Shape, error) {
+		return decode.New(in.rule, in.settings, part, schema)
 	}
 }
 

@@ -16,7 +16,6 @@ import (
 	"weir/client"
 	"weir/edge/gateway"
 	"weir/edge/source"
-	"weir/edge/source/tcp"
 )
 
 // childHome says that this process is a gateway that is to be killed.
@@ -46,7 +45,7 @@ func TestGatewayProcess(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	cfg := configOf(t, home, string(text), map[string]source.Open{"tcp": tcp.Open})
+	cfg := configOf(t, home, string(text), map[string]source.Open{"tcp": source.OpenTCP})
 	cfg.Log = func(format string, args ...any) { fmt.Fprintf(os.Stderr, format+"\n", args...) }
 	g, err := gateway.New(cfg)
 	if err != nil {

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"weir/client"
-	"weir/edge/pump"
+	"weir/edge/ingest"
 	"weir/edge/record"
 	"weir/stream/value"
 )
@@ -73,7 +73,7 @@ func moment(of func(r *record.Record) time.Time) column {
 
 // trafficShape is for all that passes a line.
 func trafficShape(name string) shaper {
-	return func(s *client.Schema) (pump.Shape, error) {
+	return func(s *client.Schema) (ingest.Shape, error) {
 		return newNamed(s, map[string]column{
 			"source":    text(func(*record.Record) string { return name }),
 			"received":  moment(func(r *record.Record) time.Time { return r.At }),

@@ -15,10 +15,6 @@ import (
 
 	"weir/edge/gateway"
 	"weir/edge/source"
-	"weir/edge/source/stdin"
-	"weir/edge/source/tcp"
-	"weir/edge/source/udp"
-	"weir/edge/source/webhook"
 	"weir/edge/spool"
 )
 
@@ -103,7 +99,7 @@ func postAll(t *testing.T, web string) {
 		{"0123456789abcdef", `{"id":"a","v":1}`, 204},
 		{"0123456789abcdef", `{"v":1, "id":"a"}`, 204}, // its answer was lost
 		{"0123456789abcdef", "{\n  \"id\": \"b\",\n  \"v\": 2\n}\n", 204},
-		{"0123456789abcdef", strings.Repeat("x", webhook.MaxBody+1), 413},
+		{"0123456789abcdef", strings.Repeat("x", source.MaxBody+1), 413},
 	} {
 		if got := post(t, web, c.token, strings.NewReader(c.body)); got != c.status {
 			t.Errorf("%.20q: status %d, not %d", c.body, got, c.status)
@@ -158,7 +154,7 @@ to = ["plant.read"]
 gaps = "plant.gaps"
 wait = "10ms"
 `, web, token, datagrams, device.Addr()), map[string]source.Open{
-		"http": webhook.Open, "udp": udp.Open, "tcp": tcp.Open,
+		"http": source.OpenWebhook, "udp": source.OpenUDP, "tcp": source.OpenTCP,
 	}))
 	postAll(t, web)
 	conn, err := net.Dial("udp", datagrams)
@@ -201,7 +197,7 @@ name = "numbers"
 from = "stdin:"
 wait = "10ms"
 to = ["test.got", "plant.got"]
-`, map[string]source.Open{"stdin": stdin.From(from)})
+`, map[string]source.Open{"stdin": source.From(from)})
 	cfg.Patient = true // as with a file
 	g, _ := start(t, cfg)
 	if _, err := io.WriteString(to, "1\n2\n"); err != nil {
@@ -234,7 +230,7 @@ to = ["plant.got"]
 		in[i] = to
 		t.Cleanup(func() { _ = to.Close() })
 		return start(t, w.config(t, homes[i], text, map[string]source.Open{
-			"stdin": stdin.From(from),
+			"stdin": source.From(from),
 		}))
 	}
 	say := func(i int, line string) {

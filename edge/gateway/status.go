@@ -14,7 +14,7 @@ import (
 	"strings"
 	"time"
 
-	"weir/internal/replace"
+	"weir/internal/atomicfile"
 )
 
 // Status is what a running gateway says of itself.
@@ -125,7 +125,7 @@ func (g *Gateway) serveStatus() (end func(), err error) {
 		err = os.MkdirAll(dir, 0o700)
 	}
 	if err == nil {
-		err = replace.File(path, text)
+		err = atomicfile.File(path, text)
 	}
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("serve the status: %w", err), l.Close())

@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"time"
 
-	"weir/edge/clock"
+	"weir/edge/spool"
 )
 
 const (
@@ -58,7 +58,7 @@ func (g *Gateway) keepTime(ctx context.Context) {
 
 // rightTime says why the clock is not known to be right, nil if it is.
 func (g *Gateway) rightTime(ctx context.Context) (err error) {
-	if clock.Synchronised() {
+	if spool.Synchronised() {
 		return nil
 	}
 	for network, c := range g.clients {

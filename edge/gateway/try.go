@@ -10,7 +10,7 @@ import (
 
 	"weir/client"
 	"weir/client/api"
-	"weir/edge/pump"
+	"weir/edge/ingest"
 	"weir/edge/record"
 	"weir/edge/source"
 	"weir/stream/value"
@@ -72,7 +72,7 @@ type trial struct {
 type target struct {
 	name   string
 	schema *client.Schema
-	shape  pump.Shape
+	shape  ingest.Shape
 	row    []value.Datum
 }
 
@@ -143,7 +143,7 @@ func (t *trial) readAll(ctx context.Context) (err error) {
 }
 
 // read shows a part from its beginning.
-func (t *trial) read(ctx context.Context, r pump.Reader) error {
+func (t *trial) read(ctx context.Context, r ingest.Reader) error {
 	if err := r.Seek(ctx, 0, nil); err != nil {
 		return err
 	}

@@ -13,11 +13,11 @@ import (
 	"time"
 
 	"weir/client"
+	"weir/edge/decode"
 	"weir/edge/frame"
-	"weir/edge/pump"
+	"weir/edge/ingest"
 	"weir/edge/record"
 	"weir/edge/settings"
-	"weir/edge/shape"
 	"weir/edge/source"
 )
 
@@ -106,14 +106,14 @@ func (g *Gateway) Serve(ctx context.Context, open source.Open) error {
 	for _, p := range o.Parts {
 		running.Go(func() {
 			for ctx.Err() == nil {
-				err := pump.Run(ctx, p.Reader, pump.Config{
+				err := ingest.Run(ctx, p.Reader, ingest.Config{
 					Client: c, Batch: g.Batch, Wait: 20 * time.Millisecond,
 					Writer: client.WriterConfig{
 						Key: g.Key, Role: "weir", Writer: "s-" + p.Name, Relation: g.Relation,
 						Replace: true,
 					},
-					Shape: func(schema *client.Schema) (pump.Shape, error) {
-						return shape.New(rule, s, p.Name, schema)
+					Shape: func(schema *client.Schema) (ingest.Shape, error) {
+						return decode.New(rule, s, p.Name, schema)
 					},
 					Committed: g.Committed,
 					Aside:     func(_ *record.Record, cause error) error { return cause },

@@ -11,7 +11,7 @@ import (
 	"weir/client"
 	"weir/client/api"
 	"weir/client/changes"
-	"weir/client/pause"
+	"weir/internal/backoff"
 )
 
 // Options are how Run goes about it.
@@ -50,7 +50,7 @@ func Run(
 	ctx context.Context, c *client.Client, f changes.Feed, to Target, o Options,
 ) error {
 	o.fill()
-	r := &run{Options: o, client: c, feed: f, target: to, wait: pause.New()}
+	r := &run{Options: o, client: c, feed: f, target: to, wait: backoff.New()}
 	told := ""
 	for {
 		err := r.attempt(ctx)
@@ -82,7 +82,7 @@ type run struct {
 	client *client.Client
 	feed   changes.Feed
 	target Target
-	wait   *pause.Pause
+	wait   *backoff.Pause
 
 	anew bool // the target's rows are to be replaced
 

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"weir/client"
-	"weir/edge/pump"
+	"weir/edge/ingest"
 	"weir/edge/record"
 	"weir/edge/settings"
 )
@@ -66,7 +66,7 @@ type Opened struct {
 // producer of its own: their times differ, and a stream waits for the slowest.
 type Part struct {
 	Name   string // behind the source's name in that of the producer; empty if there is one part
-	Reader pump.Reader
+	Reader ingest.Reader
 }
 
 // ErrFull is what Add returns while there is no room.

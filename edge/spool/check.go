@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-
-	"weir/edge/clock"
 )
 
 // Report is what is found in the folder of a spool.
@@ -63,7 +61,7 @@ func (s *Spool) check(i int, r *Report, mend bool) error {
 	}
 	r.Bytes += int64(len(text))
 	var mended []byte
-	var last clock.Stamp
+	var last Stamp
 	found, damaged := 0, len(r.Damaged)
 	for number, at := g.first, 0; number != until; {
 		e, size, err := decode(text[at:])
@@ -84,7 +82,7 @@ func (s *Spool) check(i int, r *Report, mend bool) error {
 			if found == 0 {
 				lost.since = e.at
 			}
-			if lost.until == (clock.Stamp{}) {
+			if lost.until == (Stamp{}) {
 				lost.until = last
 			}
 			hole := entry{number: e.number - 1, at: lost.until, kind: kindGap, body: lost.append(nil)}

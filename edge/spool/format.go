@@ -5,8 +5,6 @@ import (
 	"errors"
 	"hash/crc32"
 	"math"
-
-	"weir/edge/clock"
 )
 
 // The header of an entry, little-endian:
@@ -41,7 +39,7 @@ var (
 type entry struct {
 	number   int64
 	unsynced uint32 // how many entries before it were not known to be on disk
-	at       clock.Stamp
+	at       Stamp
 	kind     byte
 	body     []byte
 	sum      uint32
@@ -84,7 +82,7 @@ func decode(b []byte) (e entry, size int, err error) {
 	}
 	e = entry{
 		number: int64(number), unsynced: binary.LittleEndian.Uint32(b[16:]),
-		at: clock.Stamp{
+		at: Stamp{
 			Boot: binary.LittleEndian.Uint64(b[20:]), Mono: int64(binary.LittleEndian.Uint64(b[28:])),
 			Wall: int64(binary.LittleEndian.Uint64(b[36:])),
 		},

@@ -5,13 +5,12 @@ import (
 	"math"
 	"time"
 
-	"weir/edge/clock"
 	"weir/edge/record"
 )
 
 // gap is a stretch that is missing, by the clocks of its time.
 type gap struct {
-	since, until clock.Stamp
+	since, until Stamp
 	missing      int64
 	cause        string
 }
@@ -44,7 +43,7 @@ func pack(r *record.Record, to []byte) (kind byte, body []byte, ok bool) {
 }
 
 // unpack is the record of an entry, whose bytes it shares.
-func unpack(e *entry, c *clock.Clock) (record.Record, error) {
+func unpack(e *entry, c *Clock) (record.Record, error) {
 	r := record.Record{Next: e.number + 1}
 	at, sure := c.At(e.at)
 	r.At, r.Unsure = at, !sure
@@ -83,7 +82,7 @@ func unpack(e *entry, c *clock.Clock) (record.Record, error) {
 const maxCause = 1000
 
 func (g *gap) append(b []byte) []byte {
-	for _, s := range []clock.Stamp{g.since, g.until} {
+	for _, s := range []Stamp{g.since, g.until} {
 		b = binary.LittleEndian.AppendUint64(b, s.Boot)
 		b = binary.LittleEndian.AppendUint64(b, uint64(s.Mono))
 		b = binary.LittleEndian.AppendUint64(b, uint64(s.Wall))
@@ -101,15 +100,15 @@ func unpackGap(b []byte) (g gap, err error) {
 	for i := range n {
 		n[i] = binary.LittleEndian.Uint64(b[8*i:])
 	}
-	g.since = clock.Stamp{Boot: n[0], Mono: int64(n[1]), Wall: int64(n[2])}
-	g.until = clock.Stamp{Boot: n[3], Mono: int64(n[4]), Wall: int64(n[5])}
+	g.since = Stamp{Boot: n[0], Mono: int64(n[1]), Wall: int64(n[2])}
+	g.until = Stamp{Boot: n[3], Mono: int64(n[4]), Wall: int64(n[5])}
 	g.missing, g.cause = int64(n[6]), string(b[fixed:])
 	return g, nil
 }
 
 // stamp is that of a record: of now, or of when its source says that it came. The wall clock may
 // have been set since, by decades.
-func stamp(c *clock.Clock, at time.Time) clock.Stamp {
+func stamp(c *Clock, at time.Time) Stamp {
 	s := c.Now()
 	if at.IsZero() {
 		return s

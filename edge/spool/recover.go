@@ -16,7 +16,7 @@ import (
 	"strconv"
 	"strings"
 
-	"weir/internal/replace"
+	"weir/internal/atomicfile"
 )
 
 // ErrDamaged says that a spool has lost what was on disk.
@@ -53,7 +53,7 @@ func (s *Spool) identify() error {
 	text, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		text = []byte(strings.ToLower(rand.Text()))
-		err = replace.File(path, text)
+		err = atomicfile.File(path, text)
 	}
 	if err != nil {
 		return fmt.Errorf("name the spool: %w", err)

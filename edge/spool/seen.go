@@ -8,7 +8,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"weir/internal/replace"
+	"weir/internal/atomicfile"
 )
 
 // Remembered is how many message numbers a spool knows again.
@@ -62,7 +62,7 @@ func (s *Spool) keepSeen() {
 	for i := range s.seen.ring {
 		text = append(text, s.seen.ring[(s.seen.at+i)%len(s.seen.ring)][:]...)
 	}
-	if err := replace.File(s.seenPath(), text); err != nil {
+	if err := atomicfile.File(s.seenPath(), text); err != nil {
 		s.Log("the numbers of messages cannot be kept, and are forgotten with the next start: %v", err)
 	}
 }

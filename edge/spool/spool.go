@@ -8,7 +8,6 @@ import (
 	"sync"
 	"time"
 
-	"weir/edge/clock"
 	"weir/edge/record"
 	"weir/edge/source"
 )
@@ -25,7 +24,7 @@ const (
 // Options say where a spool is and whom it serves.
 type Options struct {
 	Dir   string
-	Clock *clock.Clock
+	Clock *Clock
 	Room  *Room // shared by all spools of a gateway
 	// Repeats says that senders repeat what Add refuses. Else it is lost, and a gap says so.
 	Repeats bool

@@ -13,7 +13,6 @@ import (
 	"testing"
 	"time"
 
-	"weir/edge/clock"
 	"weir/edge/record"
 	"weir/edge/source"
 )
@@ -21,7 +20,7 @@ import (
 // begin opens a spool with small files.
 func begin(t testing.TB, dir string, change ...func(*Options)) *Spool {
 	t.Helper()
-	c, err := clock.Open("")
+	c, err := OpenClock("")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -389,10 +388,10 @@ func TestRemember(t *testing.T) {
 // TestOff: what came while the gateway was off is a gap, where that is asked for.
 func TestOff(t *testing.T) {
 	for _, asked := range []bool{false, true} {
-		dir, now := t.TempDir(), clock.Stamp{Boot: 1, Wall: time.Now().UnixNano()}
+		dir, now := t.TempDir(), Stamp{Boot: 1, Wall: time.Now().UnixNano()}
 		open := func() *Spool {
 			return begin(t, dir, func(o *Options) {
-				o.Off, o.Clock.Now = asked, func() clock.Stamp { return now }
+				o.Off, o.Clock.Now = asked, func() Stamp { return now }
 			})
 		}
 		s, off := open(), now
@@ -432,12 +431,12 @@ func TestOff(t *testing.T) {
 func TestThreeDaysOffline(t *testing.T) {
 	const every, count = time.Minute, 72 * 60
 	dir := t.TempDir()
-	now := clock.Stamp{Boot: 1, Mono: int64(20 * time.Second), Wall: int64(20 * time.Second)}
-	c, err := clock.Open(filepath.Join(dir, "clock.json"))
+	now := Stamp{Boot: 1, Mono: int64(20 * time.Second), Wall: int64(20 * time.Second)}
+	c, err := OpenClock(filepath.Join(dir, "clock.json"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	c.Now = func() clock.Stamp { return now }
+	c.Now = func() Stamp { return now }
 	s := begin(t, filepath.Join(dir, "s"), func(o *Options) {
 		o.Clock, o.Room = c, &Room{Max: 64 << 10, Segment: 16 << 10}
 	})
@@ -485,8 +484,8 @@ func TestThreeDaysOffline(t *testing.T) {
 		t.Errorf("%d rows and %+v", rows, g)
 	}
 	// A later boot that never learns the time says so, and still knows that of the one before.
-	later := clock.Stamp{Boot: 2, Mono: 1, Wall: 1}
-	if c, err = clock.Open(filepath.Join(dir, "clock.json")); err != nil {
+	later := Stamp{Boot: 2, Mono: 1, Wall: 1}
+	if c, err = OpenClock(filepath.Join(dir, "clock.json")); err != nil {
 		t.Fatal(err)
 	}
 	if at, sure := c.At(later); sure || at.Year() != 1970 {
@@ -498,13 +497,13 @@ func TestThreeDaysOffline(t *testing.T) {
 }
 
 func FuzzDecode(f *testing.F) {
-	e := entry{number: 7, unsynced: 3, at: clock.Stamp{Boot: 1, Mono: 2, Wall: 3}, kind: kindRecord}
+	e := entry{number: 7, unsynced: 3, at: Stamp{Boot: 1, Mono: 2, Wall: 3}, kind: kindRecord}
 	e.kind, e.body, _ = pack(&record.Record{Client: "c", Key: []byte("k"), Body: []byte("text")}, nil)
 	f.Add(e.append(nil))
 	e.kind, e.body = kindGap, (&gap{missing: 4, cause: "noise"}).append(nil)
 	f.Add(e.append(nil))
 	f.Add([]byte("no entry at all, but long enough for its header"))
-	c, _ := clock.Open("")
+	c, _ := OpenClock("")
 	f.Fuzz(func(t *testing.T, b []byte) {
 		e, size, err := decode(b)
 		if err != nil {

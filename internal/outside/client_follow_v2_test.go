@@ -8,31 +8,33 @@ import (
 	"time"
 
 	"weir/client"
-	"weir/client/follow"
+	"weir/client/lightclient"
 	"weir/client/verify/comet"
 )
 
 const (
-	_ = follow.AnswerWait
-	_ = follow.LeftOut
-	_ = follow.MaxLag
-	_ = follow.TrustPeriod
-	_ = follow.Witnesses
+	_ = lightclient.AnswerWait
+	_ = lightclient.LeftOut
+	_ = lightclient.MaxLag
+	_ = lightclient.TrustPeriod
+	_ = lightclient.Witnesses
 )
 
 var (
-	_ func([]string, func(...string) (*client.Client, error), string, *slog.Logger) (*follow.Nodes, error) = follow.Dial
-	_ func(follow.Options) (*follow.Follower, error)                                                       = follow.New
+	_ func([]string, func(...string) (*client.Client, error), string,
+		*slog.Logger) (*lightclient.Nodes, error) = lightclient.Dial
+	_ func(lightclient.Options) (*lightclient.Follower,
+		error) = lightclient.New
 )
 
-func _(x *follow.Follower) {
-	var _ func(context.Context, int64) (*follow.Head, error) = x.At
-	var _ func(context.Context, int64, time.Duration) (*follow.Head, error) = x.Newest
-	var _ func(context.Context, int64) (*follow.Head, error) = x.Next
+func _(x *lightclient.Follower) {
+	var _ func(context.Context, int64) (*lightclient.Head, error) = x.At
+	var _ func(context.Context, int64, time.Duration) (*lightclient.Head, error) = x.Newest
+	var _ func(context.Context, int64) (*lightclient.Head, error) = x.Next
 	var _ func(context.Context) error = x.Run
 }
 
-func _(x *follow.Head) {
+func _(x *lightclient.Head) {
 	var _ comet.Signed = x.Signed
 	var _ time.Time = x.Now
 	var _ comet.Address = x.Proposer
@@ -42,15 +44,15 @@ func _(x *follow.Head) {
 	var _ func() time.Time = x.Time
 }
 
-type _ = follow.Nodes
+type _ = lightclient.Nodes
 
-type _ = follow.Fork
+type _ = lightclient.Fork
 
-type _ = follow.Expired
+type _ = lightclient.Expired
 
-func _(x *follow.Options) {
+func _(x *lightclient.Options) {
 	var _ comet.Root = x.Root
-	var _ *follow.Nodes = x.Nodes
+	var _ *lightclient.Nodes = x.Nodes
 	var _ int = x.Witnesses
 	var _ string = x.Dir
 	var _ *slog.Logger = x.Log

@@ -7,7 +7,7 @@ package outside_test
 import (
 	"context"
 
-	"weir/client/follow"
+	"weir/client/lightclient"
 	"weir/client/proved"
 )
 
@@ -18,9 +18,8 @@ const (
 	_ = proved.RunMax
 )
 
-var (
-	_ func(context.Context, *follow.Follower, proved.Feed, proved.Deliver) error = proved.Follow
-)
+var _ func(context.Context, *lightclient.Follower, proved.Feed,
+	proved.Deliver) error = proved.Follow
 
 type _ = proved.Deliver
 

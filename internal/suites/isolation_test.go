@@ -13,7 +13,7 @@ import (
 	"github.com/cockroachdb/datadriven"
 
 	"weir/app/auth"
-	"weir/app/rules"
+	"weir/app/protocol"
 	"weir/node/nodetest"
 	"weir/stream/streamtest/postgres"
 )
@@ -61,7 +61,7 @@ func TestIsolation(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs a validator for some seconds")
 	}
-	n := nodetest.Start(t, func(g *auth.Genesis) { g.ProtocolVersion = rules.Newest })
+	n := nodetest.Start(t, func(g *auth.Genesis) { g.ProtocolVersion = protocol.Newest })
 	files, _ := filepath.Glob("testdata/isolation/*")
 	for _, path := range files {
 		t.Run(filepath.Base(path), func(t *testing.T) {

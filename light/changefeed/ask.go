@@ -6,7 +6,7 @@ import (
 	"net/http"
 
 	"weir/client/api"
-	"weir/client/follow"
+	"weir/client/lightclient"
 	"weir/client/ranges"
 	"weir/client/verify/refusal"
 	"weir/ledger/proof"
@@ -22,7 +22,7 @@ type part struct {
 // ask has a question answered by a node whose answer holds. A *refusal.Error of check makes the
 // answer a lie.
 func (w *follower) ask(
-	ctx context.Context, head *follow.Head, q ranges.Request, check func(p *part) error,
+	ctx context.Context, head *lightclient.Head, q ranges.Request, check func(p *part) error,
 ) error {
 	q.Height = head.State()
 	return w.askAll(ctx, &q, func(a *ranges.Answer) error {
@@ -38,12 +38,12 @@ func (w *follower) askAll(
 	ctx context.Context, q *ranges.Request, check func(*ranges.Answer) error,
 ) error {
 	body := q.Append(nil)
-	return w.Nodes.Ask(ctx, func(ctx context.Context, n *follow.Node) error {
+	return w.Nodes.Ask(ctx, func(ctx context.Context, n *lightclient.Node) error {
 		b, err := n.Client.Ask(ctx, http.MethodPost, api.PathRanges, body)
 		if err != nil {
 			return err
 		}
-		err = follow.Judge(ranges.Check(b, check), "changes of "+w.at.def.Name, q.Height, b)
+		err = lightclient.Judge(ranges.Check(b, check), "changes of "+w.at.def.Name, q.Height, b)
 		if err != nil {
 			return fmt.Errorf("%s: %w", n.URL, err)
 		}

@@ -8,7 +8,7 @@ import (
 
 	"weir/client"
 	"weir/client/api"
-	"weir/client/follow"
+	"weir/client/lightclient"
 	"weir/client/verify"
 	"weir/light/changefeed"
 	"weir/node/nodetest"
@@ -44,9 +44,9 @@ func ExampleFollow() {
 	dir, err := os.MkdirTemp("", "light-client-") // stores the newest verified header
 	must(err)
 	defer os.RemoveAll(dir)
-	nodes, err := follow.Dial([]string{node.URL()}, client.New, dir, slog.Default())
+	nodes, err := lightclient.Dial([]string{node.URL()}, client.New, dir, slog.Default())
 	must(err)
-	follower, err := follow.New(follow.Options{
+	follower, err := lightclient.New(lightclient.Options{
 		Root: root, Nodes: nodes, Dir: dir, Log: slog.Default(),
 	})
 	must(err)

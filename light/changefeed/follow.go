@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"weir/client/api"
-	"weir/client/follow"
-	"weir/client/pause"
+	"weir/client/lightclient"
+	"weir/internal/backoff"
 	"weir/light"
 	"weir/node/answers"
 	"weir/node/pgwire"
@@ -51,9 +51,9 @@ type Deliver func(*api.Changes, *Proof) error
 // Follow delivers changes, in order, until ctx ends, deliver fails, or UpTo is reached, which is no
 // error. Somebody else runs the follower. It waits for nodes that fail, and ends once all of them
 // have lied. An *api.Error that is not theirs says why a relation cannot be followed further.
-func Follow(ctx context.Context, f *follow.Follower, feed Feed, deliver Deliver) error {
+func Follow(ctx context.Context, f *lightclient.Follower, feed Feed, deliver Deliver) error {
 	w := &follower{Light: light.New(f, 0), feed: feed, deliver: deliver}
-	wait := pause.New()
+	wait := backoff.New()
 	for tries := 1; ; tries++ { // nodes may be busy
 		err := w.begin(ctx)
 		if err == nil {
@@ -92,7 +92,8 @@ func Follow(ctx context.Context, f *follow.Follower, feed Feed, deliver Deliver)
 			return shown(w.explained(ctx, err))
 		}
 		if time.Since(told) > time.Minute {
-			f.Log.Warn(fmt.Sprintf("no proof of block %d yet", to), "why", follow.Plain(shown(err).Error()))
+			f.Log.Warn(fmt.Sprintf("no proof of block %d yet", to), "why",
+				lightclient.Plain(shown(err).Error()))
 			told = time.Now()
 		}
 		if err := wait.Wait(ctx); err != nil {
@@ -147,7 +148,9 @@ func (w *follower) begin(ctx context.Context) error {
 	return w.deliver(&api.Changes{Height: w.at.height(), Columns: w.at.columns()}, w.proof(w.at))
 }
 
-func named(h *follow.Head) string { return fmt.Sprintf("%d:%s", h.Header.Height, h.Header.Hash()) }
+func named(h *lightclient.Head) string {
+	return fmt.Sprintf("%d:%s", h.Header.Height, h.Header.Hash())
+}
 
 func (w *follower) proof(to *point) *Proof {
 	p := &Proof{Header: named(to.head)}
@@ -205,7 +208,7 @@ func (s *stopped) Unwrap() error { return s.error }
 
 // nobody reports whether no node is left that has not lied.
 func (w *follower) nobody() bool {
-	return !slices.ContainsFunc(w.Nodes.All, (*follow.Node).Present)
+	return !slices.ContainsFunc(w.Nodes.All, (*lightclient.Node).Present)
 }
 
 // passes reports whether a failure may pass: nodes are away or behind, and not all have lied.
@@ -223,7 +226,7 @@ func (w *follower) passes(err error) bool {
 	if e, ok := errors.AsType[*pgwire.Error](err); ok {
 		return e.SQLState == "58000"
 	}
-	return errors.Is(err, follow.ErrNobody)
+	return errors.Is(err, lightclient.ErrNobody)
 }
 
 // explained finds out why nodes refuse the rows of a relation: one that is gone by now is proven to
@@ -239,7 +242,7 @@ func (w *follower) explained(ctx context.Context, err error) error {
 		return err
 	}
 	// The node may know it from a block that no header proves yet.
-	ctx, cancel := context.WithTimeout(ctx, follow.AnswerWait)
+	ctx, cancel := context.WithTimeout(ctx, lightclient.AnswerWait)
 	defer cancel()
 	for above := w.at.height(); ; {
 		head, failed := w.Follower.Newest(ctx, above+1, always)

@@ -6,14 +6,14 @@ import (
 
 	"weir/app/units"
 	"weir/client/api"
-	"weir/client/follow"
+	"weir/client/lightclient"
 	"weir/ledger/proof"
 	"weir/stream/catalog"
 )
 
 // point is a relation as of a verified header.
 type point struct {
-	head  *follow.Head
+	head  *lightclient.Head
 	def   *catalog.Relation
 	of    *catalog.Relation // the stream whose log has the rows, or def
 	root  proof.Hash        // of the rows, if they are known to have one
@@ -34,7 +34,7 @@ func (p *point) columns() (out []api.Column) {
 }
 
 // find looks a name up.
-func (w *follower) find(ctx context.Context, head *follow.Head) (*point, error) {
+func (w *follower) find(ctx context.Context, head *lightclient.Head) (*point, error) {
 	s, err := w.StateAt(ctx, head)
 	if err != nil {
 		return nil, err
@@ -84,7 +84,7 @@ func alive(def *catalog.Relation, s catalog.Status, when string) error {
 }
 
 // move finds the relation as of a later header. It must be the same one, with the same columns.
-func (w *follower) move(ctx context.Context, head *follow.Head) (*point, error) {
+func (w *follower) move(ctx context.Context, head *lightclient.Head) (*point, error) {
 	s, err := w.StateAt(ctx, head)
 	if err != nil {
 		return nil, err

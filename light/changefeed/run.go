@@ -11,7 +11,7 @@ import (
 	"weir/app/logrows"
 	"weir/app/units"
 	"weir/client/api"
-	"weir/client/follow"
+	"weir/client/lightclient"
 	"weir/client/ranges"
 	"weir/client/verify/refusal"
 	"weir/ledger/proof"
@@ -72,8 +72,8 @@ func (m *moved) add(out *lines) error {
 }
 
 // heads gets the headers that sign the next states.
-func (w *follower) heads(ctx context.Context, n int) ([]*follow.Head, error) {
-	heads, errs := make([]*follow.Head, n), make([]error, n)
+func (w *follower) heads(ctx context.Context, n int) ([]*lightclient.Head, error) {
+	heads, errs := make([]*lightclient.Head, n), make([]error, n)
 	var all sync.WaitGroup
 	room := make(chan struct{}, HeadersMax)
 	for i := range n {
@@ -141,14 +141,14 @@ func (w *follower) ready(ctx context.Context, n int) (all []moved, err error) {
 }
 
 // to is the same relation as of another header.
-func (p *point) to(head *follow.Head) *point {
+func (p *point) to(head *lightclient.Head) *point {
 	next := *p
 	next.head = head
 	return &next
 }
 
 // step verifies what leads to the next state. It is nil if the answer does not say.
-func (p *point) step(head *follow.Head, a *ranges.Answer) (*moved, error) {
+func (p *point) step(head *lightclient.Head, a *ranges.Answer) (*moved, error) {
 	if len(a.Parts) != 2 || a.Parts[0].Kind == ranges.Gone {
 		return nil, nil
 	}

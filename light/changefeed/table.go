@@ -5,7 +5,7 @@ import (
 	"context"
 
 	"weir/app/units"
-	"weir/client/follow"
+	"weir/client/lightclient"
 	"weir/client/ranges"
 	"weir/client/verify/refusal"
 	"weir/ledger/proof"
@@ -19,7 +19,7 @@ var (
 
 // side is one of two states of a relation that are compared: its entries, piece by piece.
 type side struct {
-	head  *follow.Head
+	head  *lightclient.Head
 	unit  proof.Unit
 	root  proof.Hash
 	there bool          // there is such a unit

@@ -11,7 +11,6 @@ import (
 	"weir/app/tx"
 	"weir/client/api"
 	"weir/light"
-	"weir/light/fate"
 	"weir/node/pgwire"
 	"weir/node/session"
 	"weir/node/writepath"
@@ -104,7 +103,7 @@ func (s *Sender) sign(ctx context.Context, jobs []*job, work uint64) (*body, err
 // one record would stand for both. The journal has those from before a crash, too.
 func (s *Sender) clear(ctx context.Context, b *body) error {
 	for _, e := range s.journal.like(b.entry) {
-		f, err := fate.Of(ctx, s.l, e.tx(), b.v.Height())
+		f, err := light.TxStatusOf(ctx, s.l, e.tx(), b.v.Height())
 		if err != nil {
 			return err
 		}

@@ -8,9 +8,9 @@ import (
 
 	"weir/app/tx"
 	"weir/client/api"
-	"weir/client/follow"
-	"weir/client/pause"
-	"weir/light/fate"
+	"weir/client/lightclient"
+	"weir/internal/backoff"
+	"weir/light"
 	"weir/node/pgwire"
 	"weir/node/writepath"
 )
@@ -28,15 +28,15 @@ const (
 type answer struct {
 	from int // the node
 	said *api.Receipt
-	fate *fate.Fate
+	fate *light.Fate
 	err  error
 }
 
 // deliver hands a body to one node after the other, until the network's records say what became of
 // it. The same bytes apply once, whoever gets them. A *tx.Reject is a refusal that is recorded, or
 // says that the body can no longer apply.
-func (s *Sender) deliver(ctx context.Context, b *body) (*fate.Fate, error) {
-	all, wait, sent := s.l.Nodes.All, pause.New(), false
+func (s *Sender) deliver(ctx context.Context, b *body) (*light.Fate, error) {
+	all, wait, sent := s.l.Nodes.All, backoff.New(), false
 	for {
 		answers := make(chan answer, len(all))
 		asked, running, first := 0, 0, int(s.first.Load())
@@ -72,17 +72,17 @@ func (s *Sender) deliver(ctx context.Context, b *body) (*fate.Fate, error) {
 		}
 		if !sent {
 			return nil, &pgwire.Error{
-				SQLState: "58000", Message: follow.ErrNobody.Error(), Detail: "Nothing was changed.",
+				SQLState: "58000", Message: lightclient.ErrNobody.Error(), Detail: "Nothing was changed.",
 			}
 		}
-		f, err := fate.Of(ctx, s.l, b.Tx, 0)
+		f, err := light.TxStatusOf(ctx, s.l, b.Tx, 0)
 		if err == nil && decided(f) {
 			return s.verdict(ctx, b, f, refused)
 		}
 		if refused != nil && refused.Code != tx.CodePoolFull && refused.Code != tx.CodeWaitingFull {
 			return nil, writepath.OutcomeUnknown(b.signedTx(), fmt.Sprintf(
 				"No node took it (%s), but the network has not recorded a rejection. ",
-				follow.Plain(refused.Message)))
+				lightclient.Plain(refused.Message)))
 		}
 		if wait.Wait(ctx) != nil {
 			return nil, writepath.OutcomeUnknown(b.signedTx(), "")
@@ -94,7 +94,7 @@ func (s *Sender) deliver(ctx context.Context, b *body) (*fate.Fate, error) {
 func (s *Sender) ask(ctx context.Context, b *body, at int) (a answer) {
 	a.from = at
 	node := s.l.Nodes.All[at]
-	a.err = s.l.Nodes.Try(ctx, node, func(ctx context.Context, n *follow.Node) (err error) {
+	a.err = s.l.Nodes.Try(ctx, node, func(ctx context.Context, n *lightclient.Node) (err error) {
 		if a.said, err = n.Client.Submit(ctx, b.Raw); a.said != nil {
 			return nil
 		}
@@ -110,23 +110,23 @@ func (s *Sender) ask(ctx context.Context, b *body, at int) (a answer) {
 		from, more = b.v.Height()+1, looks
 	}
 	for ; more > 0 && !decided(a.fate); more-- {
-		if a.fate, a.err = fate.Of(ctx, s.l, b.Tx, from); a.err != nil {
+		if a.fate, a.err = light.TxStatusOf(ctx, s.l, b.Tx, from); a.err != nil {
 			return a
 		}
 		from = a.fate.AsOf + 1
 	}
 	if a.said.Code == 0 && a.fate.Applied == 0 {
-		lie := &follow.Lie{
+		lie := &lightclient.Lie{
 			About: "receipts", Height: a.said.Height, File: b.Raw,
 			Why: fmt.Errorf("the network has no record of the transaction at height %d", a.fate.AsOf),
 		}
-		a.err = s.l.Nodes.Try(ctx, node, func(context.Context, *follow.Node) error { return lie })
+		a.err = s.l.Nodes.Try(ctx, node, func(context.Context, *lightclient.Node) error { return lie })
 	}
 	return a
 }
 
 // decided reports whether the records say for good what became of a transaction.
-func decided(f *fate.Fate) bool {
+func decided(f *light.Fate) bool {
 	return f != nil && (f.Applied > 0 || f.Rejected > 0 || f.Next != nil && lost(f.Next))
 }
 
@@ -142,8 +142,8 @@ func lost(rej *tx.Reject) bool {
 
 // verdict turns what is recorded into a success or a refusal. That a body was rejected is proven;
 // why, only the node has said, unless its statements fail here in the same way.
-func (s *Sender) verdict(ctx context.Context, b *body, f *fate.Fate, said *api.Receipt) (
-	*fate.Fate, error,
+func (s *Sender) verdict(ctx context.Context, b *body, f *light.Fate, said *api.Receipt) (
+	*light.Fate, error,
 ) {
 	switch {
 	case f.Applied > 0 && said != nil:
@@ -158,8 +158,8 @@ func (s *Sender) verdict(ctx context.Context, b *body, f *fate.Fate, said *api.R
 	var why *tx.Reject
 	if said != nil && said.Code != 0 {
 		why = &tx.Reject{
-			Code: said.Code, SQLState: plainState(said.SQLState), Message: follow.Plain(said.Message),
-			Hint: follow.Plain(said.Hint), Expected: said.Expected,
+			Code: said.Code, SQLState: plainState(said.SQLState), Message: lightclient.Plain(said.Message),
+			Hint: lightclient.Plain(said.Hint), Expected: said.Expected,
 		}
 	}
 	if why != nil && why.Code != tx.CodeSQL && why.Code != tx.CodeAlreadyRejected {

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"time"
 
-	"weir/app/agreed"
-	"weir/app/trial"
+	"weir/app/optimistic"
+	"weir/app/replicated"
 	"weir/app/units"
 	"weir/internal/invariant"
 	"weir/ledger"
@@ -27,10 +27,12 @@ type ground struct {
 }
 
 // groundOf is a verified state with what statements need of it in memory.
-func (s *Sender) groundOf(ctx context.Context, v light.Verified) (*ground, trial.Ground, error) {
+func (s *Sender) groundOf(
+	ctx context.Context, v light.Verified,
+) (*ground, optimistic.Ground, error) {
 	x, err := s.rules.state(v)
 	g := &ground{Reading: v.Reading(ctx), v: v, units: map[ledger.Unit]ledger.Reader{}}
-	return g, trial.Ground{X: x, Base: g, Height: v.Height(), Now: v.Now()}, err
+	return g, optimistic.Ground{X: x, Base: g, Height: v.Height(), Now: v.Now()}, err
 }
 
 // limited bounds what is read until end is called.
@@ -115,13 +117,13 @@ func caught(err *error) {
 }
 
 // state is what validators have in memory, as long as the catalog is the same.
-func (r *relations) state(v light.Verified) (*agreed.State, error) {
+func (r *relations) state(v light.Verified) (*replicated.State, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.whole != nil && r.whole.Catalog == v.Catalog() {
 		return r.whole, nil
 	}
-	x := agreed.NewState(v.Rules().Version, v.Parameters())
+	x := replicated.NewState(v.Rules().Version, v.Parameters())
 	x.Catalog, x.Engine = v.Catalog(), v.Engine()
 	all, _ := x.Catalog.InOrder()
 	for _, def := range all {
@@ -132,7 +134,7 @@ func (r *relations) state(v light.Verified) (*agreed.State, error) {
 			x.Status[def.ID] = &st
 		}
 		for _, i := range v.Indexes(def.ID) {
-			x.Indexes[def.ID] = append(x.Indexes[def.ID], &agreed.Index{Def: i})
+			x.Indexes[def.ID] = append(x.Indexes[def.ID], &replicated.Index{Def: i})
 		}
 	}
 	r.whole = x

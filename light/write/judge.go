@@ -3,7 +3,7 @@ package write
 import (
 	"sync"
 
-	"weir/app/agreed"
+	"weir/app/replicated"
 	"weir/light"
 	"weir/node/session"
 	"weir/stream/catalog"
@@ -32,17 +32,17 @@ func (s *Sender) judge(now light.Verified, r session.Rows) (row int, err error) 
 type relations struct {
 	mu sync.Mutex
 	at *catalog.Catalog
-	x  *agreed.State // has those that were asked for
+	x  *replicated.State // has those that were asked for
 
-	whole *agreed.State // see state
+	whole *replicated.State // see state
 }
 
 // of returns the rules of a stream or a table.
-func (r *relations) of(v light.Verified, def *catalog.Relation) (*agreed.Relation, error) {
+func (r *relations) of(v light.Verified, def *catalog.Relation) (*replicated.Relation, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.at != v.Catalog() {
-		r.at, r.x = v.Catalog(), agreed.NewState(v.Rules().Version, v.Parameters())
+		r.at, r.x = v.Catalog(), replicated.NewState(v.Rules().Version, v.Parameters())
 	}
 	if r.x.Relations[def.ID] == nil {
 		if err := r.x.AddRelation(def); err != nil {

@@ -4,9 +4,9 @@ import (
 	"context"
 	"fmt"
 
-	"weir/app/counter"
 	"weir/app/tx"
 	"weir/app/units"
+	"weir/app/writeset"
 	"weir/light"
 	"weir/node/pgwire"
 	"weir/node/session"
@@ -72,7 +72,7 @@ func (s *Sender) leased(ctx context.Context, l tx.Numbers, height int64) (
 }
 
 // stands is where a sequence stands.
-func stands(ctx context.Context, v light.Verified, id uint32) (c counter.Counter, err error) {
+func stands(ctx context.Context, v light.Verified, id uint32) (c writeset.Counter, err error) {
 	defer caught(&err)
 	def := v.Catalog().ByID(id)
 	if def == nil || def.Sequence == nil {
@@ -80,7 +80,7 @@ func stands(ctx context.Context, v light.Verified, id uint32) (c counter.Counter
 	}
 	v.Reading(ctx).Unit(units.System(units.KindMeta), nil).ProbeSorted(
 		[][]byte{units.SequenceKey(id)}, func(_ int, leaf []byte) {
-			c = counter.Decode(leaf, def.Sequence)
+			c = writeset.Decode(leaf, def.Sequence)
 		})
 	return c, nil
 }

@@ -8,9 +8,8 @@ import (
 
 	"weir/app/tx"
 	"weir/client/api"
-	"weir/client/follow"
+	"weir/client/lightclient"
 	"weir/light"
-	"weir/light/fate"
 	"weir/node/pgwire"
 	"weir/node/session"
 	"weir/stream/catalog"
@@ -19,7 +18,7 @@ import (
 )
 
 // tell tells jobs what the body has done that has applied them.
-func (s *Sender) tell(jobs []*job, b *body, f *fate.Fate) {
+func (s *Sender) tell(jobs []*job, b *body, f *light.Fate) {
 	from := uint64(0)
 	for _, j := range jobs {
 		behind := from
@@ -33,7 +32,7 @@ func (s *Sender) tell(jobs []*job, b *body, f *fate.Fate) {
 }
 
 // outcome is what a job did. Its rows stand behind some others of the same batch.
-func (s *Sender) outcome(j *job, b *body, f *fate.Fate, behind uint64) (
+func (s *Sender) outcome(j *job, b *body, f *light.Fate, behind uint64) (
 	*session.Outcome, error,
 ) {
 	ctx, cancel := s.context(j)
@@ -53,8 +52,8 @@ func (s *Sender) outcome(j *job, b *body, f *fate.Fate, behind uint64) (
 	for _, n := range b.said {
 		out.Notices = append(out.Notices, &pgwire.Error{
 			Severity: tx.Notice{SQLState: n.SQLState}.Severity(),
-			SQLState: plainState(n.SQLState), Message: follow.Plain(n.Message),
-			Detail: "A node says so; it is not verified.", Hint: follow.Plain(n.Hint),
+			SQLState: plainState(n.SQLState), Message: lightclient.Plain(n.Message),
+			Detail: "A node says so; it is not verified.", Hint: lightclient.Plain(n.Hint),
 		})
 	}
 	if j.expected == nil { // nobody asks what its statements did
@@ -83,7 +82,7 @@ func (s *Sender) outcome(j *job, b *body, f *fate.Fate, behind uint64) (
 
 // effects are what the statements of a job did. They are sure if no other transaction of their
 // block can have had a say.
-func (s *Sender) effects(ctx context.Context, j *job, b *body, f *fate.Fate) (
+func (s *Sender) effects(ctx context.Context, j *job, b *body, f *light.Fate) (
 	e *effects, sure bool, err error,
 ) {
 	if j.expected.fixed {

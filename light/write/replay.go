@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"slices"
 
-	"weir/app/agreed"
 	"weir/app/auth"
+	"weir/app/replicated"
 	"weir/app/statement"
 	"weir/app/table"
 	"weir/app/tx"
@@ -106,7 +106,7 @@ func (s *Sender) run(
 	}
 	r := &replay{
 		ctx: ctx, v: v, s: s, role: role, effects: e, env: expr.Env{Now: v.Now(), Role: role},
-		over: map[uint32]*agreed.Overlay{}, base: map[uint32]*light.Rows{},
+		over: map[uint32]*replicated.Overlay{}, base: map[uint32]*light.Rows{},
 	}
 	for _, stmt := range stmts {
 		n, rows, err := r.statement(stmt)
@@ -151,8 +151,8 @@ type replay struct {
 	s    *Sender
 	role string
 	env  expr.Env
-	over map[uint32]*agreed.Overlay // tables that statements write to
-	base map[uint32]*light.Rows     // the same, as they were
+	over map[uint32]*replicated.Overlay // tables that statements write to
+	base map[uint32]*light.Rows         // the same, as they were
 }
 
 // statement runs one, and returns how many rows it has changed and what it gives back.
@@ -212,7 +212,7 @@ func (r *replay) writer(id uint32) (*table.Writer, error) {
 	}
 	if r.over[id] == nil {
 		r.base[id] = r.v.Rows(r.ctx, def)
-		r.over[id] = agreed.NewOverlay(r.base[id])
+		r.over[id] = replicated.NewOverlay(r.base[id])
 	}
 	r.read(id)
 	w := table.NewWriter(rel, r.over[id], r.v.Now())

@@ -11,7 +11,6 @@ import (
 	"weir/app/tx"
 	"weir/client"
 	"weir/light"
-	"weir/light/fate"
 	"weir/node/pgwire"
 	"weir/node/session"
 	"weir/node/writepath"
@@ -118,7 +117,7 @@ func (s *Sender) settle(jobs []*job) {
 			return
 		}
 		b, err := s.sign(ctx, jobs, work)
-		var f *fate.Fate
+		var f *light.Fate
 		if err == nil {
 			f, err = s.deliver(ctx, b)
 		}

@@ -5,7 +5,7 @@ import (
 	"sync"
 
 	"weir/app/tx"
-	"weir/light/fate"
+	"weir/light"
 	"weir/node/writepath"
 )
 
@@ -75,7 +75,7 @@ func (s *Sender) Fate(ctx context.Context, id uint64) (string, error) {
 	}
 	is := writepath.Aborted
 	for _, e := range signed {
-		f, err := fate.Of(ctx, s.l, e.tx(), s.wrote.Load())
+		f, err := light.TxStatusOf(ctx, s.l, e.tx(), s.wrote.Load())
 		switch {
 		case err != nil:
 			return "", err

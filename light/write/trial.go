@@ -3,7 +3,7 @@ package write
 import (
 	"context"
 
-	"weir/app/trial"
+	"weir/app/optimistic"
 	"weir/light"
 	"weir/node/session"
 	"weir/node/writepath"
@@ -85,7 +85,7 @@ func (s *Sender) retrace(ctx context.Context, v light.Verified, role string, tex
 		return err
 	}
 	defer g.limited()()
-	b, err := trial.Begin(on, s.key(), role, 0, false, nil)
+	b, err := optimistic.Begin(on, s.key(), role, 0, false, nil)
 	if err != nil {
 		return err
 	}

@@ -20,7 +20,7 @@ import (
 
 	"weir/app/auth"
 	"weir/client"
-	"weir/client/follow"
+	"weir/client/lightclient"
 	"weir/client/verify/comet"
 	"weir/light"
 	"weir/light/write"
@@ -89,13 +89,13 @@ type lightNode struct {
 func (w *world) light(t testing.TB, dir string, signs *write.Options, urls ...string) *lightNode {
 	t.Helper()
 	log := slog.New(slog.NewTextHandler(io.Discard, nil))
-	nodes, err := follow.Dial(urls, client.New, dir, log)
+	nodes, err := lightclient.Dial(urls, client.New, dir, log)
 	if err != nil {
 		t.Fatal(err)
 	}
 	o := light.Options{
 		Version: "test", Log: log,
-		Follow: follow.Options{Root: w.root, Nodes: nodes, Dir: dir, Log: log},
+		Follow: lightclient.Options{Root: w.root, Nodes: nodes, Dir: dir, Log: log},
 	}
 	if signs != nil {
 		signs.Dir = dir

@@ -8,7 +8,6 @@ import (
 	"weir/client/api"
 	"weir/node/httpapi"
 	"weir/node/session"
-	"weir/node/settings"
 )
 
 // CheckFresh implements httpapi.FreshnessChecker over sessions.
@@ -16,13 +15,13 @@ func CheckFresh(ctx context.Context, n *session.Sessions, want httpapi.Freshness
 	_ context.Context, warning string, err error,
 ) {
 	if want.MaxLag != "" {
-		lag, err := settings.ParseTime(settings.MaxLag, want.MaxLag)
+		lag, err := session.ParseTime(session.MaxLag, want.MaxLag)
 		if err != nil {
 			return nil, "", Error(err)
 		}
-		ctx = settings.WithLag(ctx, lag)
+		ctx = session.WithLag(ctx, lag)
 	}
-	w, err := n.CheckFresh(ctx, settings.Lag(ctx), want.Linearizable)
+	w, err := n.CheckFresh(ctx, session.Lag(ctx), want.Linearizable)
 	if err != nil {
 		err = Error(err)
 		if e, ok := errors.AsType[*api.Error](err); ok && e.SQLState == "57P03" {

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"weir/client/api"
-	"weir/node/pgcatalog/views"
+	"weir/node/pgcatalog"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 )
@@ -47,7 +47,7 @@ func Listed(
 		one.Relation, one.Owner, one.SQL = Relation(def), def.Owner, def.SQL
 	}
 	if st, ok := status(def.ID); ok && def.Kind == catalog.View {
-		one.State, one.Reason, one.Errors = views.StateName(st.State), st.Reason, st.ErrorCount
+		one.State, one.Reason, one.Errors = pgcatalog.StateName(st.State), st.Reason, st.ErrorCount
 	}
 	return one
 }

@@ -8,7 +8,7 @@ import (
 
 	"weir/node/pgwire"
 	"weir/node/session"
-	"weir/node/subscribe/syntax"
+	"weir/node/subscribe"
 	"weir/stream/sql/parse"
 	"weir/stream/value"
 )
@@ -79,8 +79,8 @@ func (s *connection) Parse(text string) ([]pgwire.Statement, error) {
 	if err != nil {
 		return s.inner.Parse(text) // which says what is wrong
 	}
-	return syntax.Share(text, toks, func(one []parse.Token) (pgwire.Statement, error) {
-		r := &reader{syntax.Reader{Text: text, Tokens: one}}
+	return subscribe.Share(text, toks, func(one []parse.Token) (pgwire.Statement, error) {
+		r := &reader{subscribe.Reader{Text: text, Tokens: one}}
 		st, err := s.statement(r)
 		if err != nil {
 			return nil, s.host.Run(context.Background(), r.whole(), func(context.Context) error {
@@ -125,7 +125,7 @@ func (s *connection) statement(r *reader) (pgwire.Statement, error) {
 }
 
 // reader reads one statement of a text.
-type reader struct{ syntax.Reader }
+type reader struct{ subscribe.Reader }
 
 // whole is the text of the statement.
 func (r *reader) whole() string { return r.from(0) }

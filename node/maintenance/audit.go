@@ -18,7 +18,6 @@ import (
 	"weir/ledger/store"
 	"weir/node/config"
 	"weir/node/home"
-	"weir/node/memory"
 )
 
 // AuditReport says how far the executed blocks agree with what the network agreed on.
@@ -155,7 +154,7 @@ func (a *audit) startAt(height int64) error {
 		Domain: gen.Domain, Founders: gen.Founders, Store: store.NewOverlay(a.base, top),
 		Below:      uint64(height) + 1,
 		CacheBytes: toolCache, Beside: func(f func()) { go f() }, Each: home.Each,
-		StateBytes: memory.StateBytes(config.DefaultLedger(), memory.Available()),
+		StateBytes: config.StateBytes(config.DefaultLedger(), config.Available()),
 	})
 	if err != nil {
 		return err

@@ -9,7 +9,7 @@ import (
 	"math"
 	"time"
 
-	"weir/app/rules"
+	"weir/app/protocol"
 	"weir/app/tx"
 	"weir/consensus"
 	"weir/node/home"
@@ -87,7 +87,7 @@ func Block(dir string, height int64) (r *BlockReport, err error) {
 	}
 	r = &BlockReport{
 		Height: height, Time: b.Time.UTC(), Hash: hex.EncodeToString(b.Hash()),
-		Protocol: max(uint32(b.Version.App), rules.First), Executed: height <= executed,
+		Protocol: max(uint32(b.Version.App), protocol.First), Executed: height <= executed,
 		Transactions: []BlockTransaction{},
 	}
 	for i, raw := range b.Txs {
@@ -106,7 +106,7 @@ func describeTx(raw []byte, version uint32) BlockTransaction {
 		Hash: hex.EncodeToString(hash[:]), Bytes: len(raw), Operations: []BlockOperation{},
 	}
 	// The network's parameters are in the ledger. These limits pass whatever they could.
-	lim := tx.LimitsOf(rules.For(version))
+	lim := tx.LimitsOf(protocol.For(version))
 	lim.TxBytes, lim.Work = math.MaxInt32, math.MaxInt64
 	lim.BatchRows, lim.RawPayload = math.MaxInt32, math.MaxInt32
 	t, err := tx.Decode(raw, lim)

@@ -15,7 +15,6 @@ import (
 	"weir/ledger/layout"
 	"weir/node/config"
 	"weir/node/home"
-	"weir/node/memory"
 )
 
 // ReadsMin is how many random reads a second a disk must make for state that is not in memory.
@@ -33,18 +32,18 @@ func examineMemory(dir string) (string, error) {
 	if err != nil {
 		return "not checked: weir.toml is wrong", nil
 	}
-	return judgeMemory(c.Ledger, memory.Available())
+	return judgeMemory(c.Ledger, config.Available())
 }
 
 func judgeMemory(c config.Ledger, available int64) (string, error) {
-	if err := memory.Check(c, available); err != nil {
+	if err := config.CheckMemory(c, available); err != nil {
 		return "", err
 	}
-	budget := memory.StateBytes(c, available) >> 20
+	budget := config.StateBytes(c, available) >> 20
 	switch {
 	case budget == 0:
 		return "unknown, so the state of views has no limit: set ledger.state_mib", nil
-	case available == memory.Unknown:
+	case available == config.Unknown:
 		return fmt.Sprintf("unknown; %d MiB for the state of views", budget), nil
 	}
 	return fmt.Sprintf("%d MiB, of which %d for the state of views and %d for the page cache",

@@ -9,7 +9,6 @@ import (
 
 	"weir/node/config"
 	"weir/node/home"
-	"weir/node/memory"
 )
 
 func TestJudgeReads(t *testing.T) {
@@ -39,8 +38,8 @@ func TestJudgeMemory(t *testing.T) {
 		{0, 8 << 30, "8192 MiB, of which 2048 for the state of views"},
 		{2560, 8 << 30, "of which 2560 for"},
 		{2561, 8 << 30, "need up to 8194 MiB"},
-		{0, memory.Unknown, "no limit"},
-		{100, memory.Unknown, "unknown; 100 MiB"},
+		{0, config.Unknown, "no limit"},
+		{100, config.Unknown, "unknown; 100 MiB"},
 	} {
 		text, err := judgeMemory(config.Ledger{StateMiB: c.mib, CacheMiB: 1024}, c.available)
 		if err != nil {

@@ -7,7 +7,7 @@ import (
 	"fmt"
 
 	"weir/app"
-	"weir/app/inspect"
+	"weir/app/replicated"
 	"weir/ledger"
 	"weir/ledger/store"
 	"weir/node/home"
@@ -84,7 +84,7 @@ func Check(ctx context.Context, dir string, problems int, progress func(done, to
 	}
 	defer func() { err = errors.Join(err, kv.Close()) }()
 	f, err := ledger.RunFsck(stoppable{kv, ctx}, ledger.FsckOptions{
-		Payload: inspect.CheckPayload, Progress: progress, Problems: problems,
+		Payload: replicated.CheckPayload, Progress: progress, Problems: problems,
 		CacheBytes: toolCache,
 	})
 	if err != nil {
@@ -107,7 +107,7 @@ func Check(ctx context.Context, dir string, problems int, progress func(done, to
 	for _, p := range f.First {
 		c := CheckProblem{Height: p.Height, Key: hex.EncodeToString(p.Key), Error: p.Err.Error()}
 		if p.Unit != (ledger.Unit{}) {
-			c.Unit = inspect.UnitName(p.Unit, nil)
+			c.Unit = replicated.UnitName(p.Unit, nil)
 		}
 		r.First = append(r.First, c)
 	}
@@ -121,7 +121,7 @@ func checkIndexes(kv store.KV, f *ledger.Fsck) (uint64, error) {
 	if err != nil {
 		return 0, err
 	}
-	return inspect.CheckIndexes(l.Latest(), func(u ledger.Unit, key []byte, err error) {
+	return replicated.CheckIndexes(l.Latest(), func(u ledger.Unit, key []byte, err error) {
 		f.Problems++
 		f.First = append(f.First, ledger.FsckProblem{Height: l.Height(), Unit: u, Key: key, Err: err})
 	})

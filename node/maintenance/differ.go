@@ -7,7 +7,7 @@ import (
 	"fmt"
 
 	"weir/app"
-	"weir/app/inspect"
+	"weir/app/replicated"
 	"weir/ledger"
 	"weir/ledger/store"
 	"weir/node/home"
@@ -110,7 +110,7 @@ func describe(a, b *ledger.Ledger, heightA, heightB uint64, found []ledger.Diffe
 			cat = catA
 		}
 		r.Differences = append(r.Differences, Difference{
-			Unit: inspect.UnitName(d.Unit, cat), Key: hex.EncodeToString(d.Key),
+			Unit: replicated.UnitName(d.Unit, cat), Key: hex.EncodeToString(d.Key),
 			A: entryText(d.Unit, d.A, catA), B: entryText(d.Unit, d.B, catB), Note: d.Note,
 		})
 	}
@@ -121,7 +121,7 @@ func entryText(u ledger.Unit, entry []byte, cat *catalog.Catalog) *string {
 	if entry == nil {
 		return nil
 	}
-	text, ok := inspect.RowText(u, entry, cat)
+	text, ok := replicated.RowText(u, entry, cat)
 	if !ok {
 		text = hex.EncodeToString(entry)
 	}

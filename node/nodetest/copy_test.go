@@ -12,7 +12,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"weir/app/auth"
-	"weir/app/constraint"
+	"weir/app/dml"
 	"weir/app/table"
 	"weir/node/nodetest"
 )
@@ -132,7 +132,7 @@ func TestCopyInParts(t *testing.T) {
 // takes them: those of the same transaction count, those that have gone meanwhile do not.
 func TestLargeCopyWithForeignKeys(t *testing.T) {
 	c := large(t)
-	const rows = constraint.MaxParents + 1
+	const rows = dml.MaxParents + 1
 	children := func(parents int) io.Reader {
 		var b strings.Builder
 		for i := range rows {
@@ -151,10 +151,10 @@ func TestLargeCopyWithForeignKeys(t *testing.T) {
 		t.Fatal(err)
 	}
 	c.run("SAVEPOINT s")
-	_, err = c.copies("child", children(constraint.MaxParents+1))
+	_, err = c.copies("child", children(dml.MaxParents+1))
 	refused(t, err, "54000", "more than 100000 different rows", "")
 	c.run("ROLLBACK TO s")
-	if _, err := c.copies("child", children(constraint.MaxParents)); err != nil {
+	if _, err := c.copies("child", children(dml.MaxParents)); err != nil {
 		t.Fatal(err)
 	}
 	c.run("COMMIT", "DELETE FROM parent WHERE id = 1")

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"weir/app/rules"
+	"weir/app/protocol"
 	"weir/client/api"
 	"weir/client/changes"
 	"weir/client/verdict"
@@ -47,7 +47,7 @@ func (n *viewNet) feedWarnings(relation string, from int64) (warnings []string, 
 }
 
 func TestFailedRowsWarnEveryReader(t *testing.T) {
-	for version := rules.First; version <= rules.Newest; version++ {
+	for version := protocol.First; version <= protocol.Newest; version++ {
 		t.Run(strconv.Itoa(int(version)), func(t *testing.T) {
 			n := startViewNet(t, version)
 			n.run(createInvoices, "INSERT INTO invoice VALUES (1, '10'), (2, '1,5')",
@@ -61,7 +61,7 @@ func TestFailedRowsWarnEveryReader(t *testing.T) {
 			n.warns("INSERT INTO bill TABLE total", totalWarning)
 			n.warns("INSERT INTO sent TABLE total", totalWarning)
 			n.warns("DELETE FROM bill WHERE eur IN (TABLE total)", totalWarning)
-			if rules.For(version).Programs {
+			if protocol.For(version).Programs {
 				n.run("CREATE VIEW plain AS TABLE total")
 				n.warns("COPY (TABLE plain) TO STDOUT", totalWarning)
 				n.warns("CREATE TABLE copied AS TABLE plain", totalWarning)
@@ -92,7 +92,7 @@ func TestFailedRowsWarnEveryReader(t *testing.T) {
 }
 
 func TestProofCannotHideFailedRows(t *testing.T) {
-	n := startViewNet(t, rules.Newest)
+	n := startViewNet(t, protocol.Newest)
 	n.run(createInvoices, "INSERT INTO invoice VALUES (1, '10'), (2, '1,5')",
 		"CREATE MATERIALIZED VIEW owed AS "+owedQuery, createTotal,
 		"CREATE MATERIALIZED VIEW top AS TABLE total")
@@ -114,7 +114,7 @@ func TestProofCannotHideFailedRows(t *testing.T) {
 }
 
 func TestOnErrorFailRefusesReads(t *testing.T) {
-	n := startViewNet(t, rules.Newest)
+	n := startViewNet(t, protocol.Newest)
 	n.run(createInvoices, "INSERT INTO invoice VALUES (1, '10')", "CREATE TABLE bill (eur numeric)",
 		"CREATE MATERIALIZED VIEW owed AS "+owedQuery,
 		"CREATE MATERIALIZED VIEW total WITH (on_error = 'fail') AS SELECT sum(eur) AS eur FROM owed",
@@ -144,7 +144,7 @@ func TestOnErrorFailRefusesReads(t *testing.T) {
 	n.refuses("ALTER MATERIALIZED VIEW owed SET (on_error = 'skip')", "22023", "'warn' or 'fail'")
 	n.run("UPDATE invoice SET amount = '1.5' WHERE id = 2")
 	n.expect("TABLE plain", "11.5")
-	restored := n.restored(rules.Newest)
+	restored := n.restored(protocol.Newest)
 	restored.run("INSERT INTO invoice VALUES (3, 'x')")
 	restored.refuses("TABLE plain", "22000", `"owed" has on_error`)
 }

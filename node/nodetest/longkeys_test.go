@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"weir/app/auth"
-	"weir/app/rules"
+	"weir/app/protocol"
 	rowcodec "weir/stream/row"
 	"weir/stream/streamtest/postgres"
 )
@@ -30,7 +30,7 @@ var longViews = []string{
 // ranges, indexes and proofs.
 func TestLongKeysDropNoRow(t *testing.T) {
 	pg := &viewSession{t: t, conn: postgres.Start(t)}
-	n := startViewNet(t, rules.Newest, func(g *auth.Genesis) { g.Parameters.BackfillRows = 16 })
+	n := startViewNet(t, protocol.Newest, func(g *auth.Genesis) { g.Parameters.BackfillRows = 16 })
 	both := func(text string) { t.Helper(); pg.run(text); n.run(text) }
 	pg.run(`CREATE TABLE doc (id int PRIMARY KEY, grp int, body text COLLATE "C")`)
 	n.run("CREATE TABLE doc (id int PRIMARY KEY, grp int, body text)")
@@ -80,7 +80,7 @@ func TestLongKeysDropNoRow(t *testing.T) {
 
 // TestWidestRowOfAView: one byte beyond the limit a row is left out, with a warning.
 func TestWidestRowOfAView(t *testing.T) {
-	n := startViewNet(t, rules.Newest)
+	n := startViewNet(t, protocol.Newest)
 	n.run("CREATE TABLE part (id int PRIMARY KEY, a text, size int)",
 		"CREATE MATERIALIZED VIEW wide AS "+
 			"SELECT a, a a1, a a2, a a3, a a4, a a5, left(a, size) b FROM part",

@@ -10,7 +10,7 @@ import (
 //
 // Packages are tested side by side, and a port that was found free is open to all until its node
 // listens. So each package seeks in a range of its own: edge/queuetest from 12,000, cmd/weir from
-// 13,000, node from 16,000, testnet/rolling from 20,000, whoever calls testnet.FreePorts from
+// 13,000, node from 16,000, testnet/scenario from 20,000, whoever calls testnet.FreePorts from
 // 21,000, consensus from 23,000, and the other packages of testnet from 26,100.
 const (
 	firstPort = 10_000

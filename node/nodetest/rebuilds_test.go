@@ -10,8 +10,8 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"weir/app/auth"
-	"weir/app/define"
-	"weir/app/rules"
+	"weir/app/ddl"
+	"weir/app/protocol"
 	"weir/app/table"
 )
 
@@ -21,7 +21,7 @@ func TestRefillKeepsForgottenRows(t *testing.T) {
 	if testing.Short() {
 		t.Skip("writes half a million rows")
 	}
-	for version := rules.Stable; version <= rules.Newest; version++ {
+	for version := protocol.Stable; version <= protocol.Newest; version++ {
 		t.Run(strconv.Itoa(int(version)), func(t *testing.T) {
 			n := startViewNet(t, version, func(g *auth.Genesis) { g.Parameters.SegmentLeaves = 1 })
 			n.run("CREATE STREAM sales (shop int, n int) WITH (retention = '1 second')",
@@ -37,18 +37,18 @@ func TestRefillKeepsForgottenRows(t *testing.T) {
 				fmt.Fprintln(&rows, id)
 			}
 			_, err := n.conn.CopyFrom(t.Context(), strings.NewReader(rows.String()), "COPY shops FROM STDIN")
-			if e, ok := errors.AsType[*pgconn.PgError](err); !ok || e.Hint != define.HintCopy {
+			if e, ok := errors.AsType[*pgconn.PgError](err); !ok || e.Hint != ddl.HintCopy {
 				t.Errorf("COPY: %v", err)
 			}
-			for from := 0; from < define.MaxTruncatedRows; from += 50_000 {
+			for from := 0; from < ddl.MaxTruncatedRows; from += 50_000 {
 				n.run(fmt.Sprintf("INSERT INTO shops SELECT generate_series(%d, %d)", from+1, from+50_000))
 			}
 			n.run("INSERT INTO shops VALUES (0)")
-			n.refuses("TRUNCATE shops", "55000", define.HintTruncate)
+			n.refuses("TRUNCATE shops", "55000", ddl.HintTruncate)
 			n.run("DELETE FROM shops WHERE id = 0")
 			n.expect("TABLE totals", "1|110|2")
-			if !rules.For(version).CompleteViews {
-				n.refuses("TRUNCATE shops", "55000", define.HintTruncate)
+			if !protocol.For(version).CompleteViews {
+				n.refuses("TRUNCATE shops", "55000", ddl.HintTruncate)
 				return
 			}
 			n.run("TRUNCATE shops")
@@ -71,12 +71,12 @@ func TestSuspendAndResumeInOneTransaction(t *testing.T) {
 		"CREATE TABLE t (id int)", "CREATE MATERIALIZED VIEW v AS TABLE t",
 		"CREATE MATERIALIZED VIEW w AS TABLE v", "INSERT INTO t VALUES (1)",
 	}
-	old := startViewNet(t, rules.Stable)
+	old := startViewNet(t, protocol.Stable)
 	old.run(setup...)
-	old.refuses(alter+"v SUSPEND;"+alter+"v RESUME", "55000", define.HintResumeLater)
+	old.refuses(alter+"v SUSPEND;"+alter+"v RESUME", "55000", ddl.HintResumeLater)
 	old.expect("TABLE w", "1")
 
-	n := startViewNet(t, rules.Newest)
+	n := startViewNet(t, protocol.Newest)
 	n.run(setup...)
 	for _, c := range []struct{ text, states string }{
 		{alter + "w SUSPEND;" + alter + "w RESUME", "live;live"},

@@ -13,7 +13,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
-	"weir/app/rules"
+	"weir/app/protocol"
 	"weir/client/verdict"
 	"weir/client/verify"
 	"weir/stream/streamtest/postgres"
@@ -51,7 +51,7 @@ func rowsOrState(t *testing.T, conn *pgconn.PgConn, text string) string {
 
 func TestSettingsEqualPostgres(t *testing.T) {
 	pg := postgres.Start(t)
-	for _, version := range []uint32{rules.Stable, rules.Newest} {
+	for _, version := range []uint32{protocol.Stable, protocol.Newest} {
 		t.Run(fmt.Sprint("version ", version), func(t *testing.T) {
 			n := startViewNet(t, version)
 			rowsOrState(t, pg, "DISCARD ALL")
@@ -62,7 +62,7 @@ func TestSettingsEqualPostgres(t *testing.T) {
 			}
 			script = slices.Concat(script, []string{"RESET ALL"}, settingsScript(t, "session"),
 				settingsScript(t, "writes"))
-			if rules.For(version).SessionZones {
+			if protocol.For(version).SessionZones {
 				script = slices.Concat(script, settingsScript(t, "writes3"), settingsScript(t, "infinity"))
 			}
 			for _, text := range script {
@@ -90,7 +90,7 @@ func (n *viewNet) connectWith(params map[string]string) (*viewSession, error) {
 
 // The parameters are those of JDBC's setObject with a LocalDateTime, and of a plain string.
 func TestStartupZoneReadsParametersOnEveryVersion(t *testing.T) {
-	for version := rules.First; version <= rules.Newest; version++ {
+	for version := protocol.First; version <= protocol.Newest; version++ {
 		n := startViewNet(t, version)
 		n.run("CREATE TABLE v (id int PRIMARY KEY, a timestamptz, b timestamptz)",
 			"CREATE STREAM s (a timestamptz)")
@@ -121,7 +121,7 @@ func TestStartupZoneReadsParametersOnEveryVersion(t *testing.T) {
 }
 
 func TestLargeCopyFollowsTheZone(t *testing.T) {
-	n := startViewNet(t, rules.Stable)
+	n := startViewNet(t, protocol.Stable)
 	n.run("CREATE TABLE big (id int PRIMARY KEY, at timestamptz, made timestamp DEFAULT now())",
 		"SET TIME ZONE 'Asia/Shanghai'")
 	var data strings.Builder
@@ -138,7 +138,7 @@ func TestLargeCopyFollowsTheZone(t *testing.T) {
 }
 
 func TestNoSettingIsAcceptedAndIgnored(t *testing.T) {
-	n := startViewNet(t, rules.Newest)
+	n := startViewNet(t, protocol.Newest)
 	for name, to := range map[string]string{
 		"client_encoding": "LATIN1", "standard_conforming_strings": "off", "array_nulls": "off",
 		"transform_null_equals": "on", "lc_numeric": "de_DE", "session_replication_role": "replica",
@@ -159,7 +159,7 @@ func TestNoSettingIsAcceptedAndIgnored(t *testing.T) {
 }
 
 func TestViewKeepsItsZone(t *testing.T) {
-	n := startViewNet(t, rules.Newest)
+	n := startViewNet(t, protocol.Newest)
 	n.run("CREATE STREAM s (at timestamptz, WATERMARK FOR at AS at)", "SET TIME ZONE 'Europe/Berlin'",
 		"CREATE MATERIALIZED VIEW days AS SELECT at::date AS day, count(*) FROM s GROUP BY 1",
 		"CREATE MATERIALIZED VIEW closed AS SELECT date_trunc('day', at) AS day, count(*) FROM s "+
@@ -175,7 +175,7 @@ func TestViewKeepsItsZone(t *testing.T) {
 
 // At any time of day one of the two zones has another date than UTC.
 func TestViewComparesWithTheLocalDate(t *testing.T) {
-	n := startViewNet(t, rules.Newest)
+	n := startViewNet(t, protocol.Newest)
 	n.run("CREATE TABLE due (d date PRIMARY KEY, ts timestamp)", "INSERT INTO due "+
 		"SELECT current_date + i, localtimestamp + i * interval '5 hours' FROM generate_series(-4, 4) i")
 	for i, zone := range []string{"Etc/GMT-14", "Etc/GMT+12"} {
@@ -193,7 +193,7 @@ func TestViewComparesWithTheLocalDate(t *testing.T) {
 }
 
 func TestProofCarriesItsZone(t *testing.T) {
-	n := startViewNet(t, rules.Stable)
+	n := startViewNet(t, protocol.Stable)
 	n.run("CREATE TABLE v (at timestamptz PRIMARY KEY)", "INSERT INTO v VALUES ('2026-02-28 20:00Z')")
 	v, file := n.proven("SET STATEMENT timezone = 'Asia/Shanghai' FOR SELECT at, at::date FROM v")
 	if row := v.Answer.Rows[0]; *row[0] != "2026-03-01 04:00:00+08" || *row[1] != "2026-03-01" ||
@@ -214,7 +214,7 @@ func TestProofCarriesItsZone(t *testing.T) {
 }
 
 func TestVersion2RefusesWhatItWouldStoreWrongly(t *testing.T) {
-	n := startViewNet(t, rules.Stable)
+	n := startViewNet(t, protocol.Stable)
 	n.run("CREATE TABLE v (at timestamptz PRIMARY KEY, t text)", "CREATE STREAM s (at timestamptz)",
 		"INSERT INTO v VALUES ('2026-02-28 20:00Z', 'infinity')")
 	n.refuses("INSERT INTO v VALUES ('infinity')", "0A000", "infinite")
@@ -228,7 +228,7 @@ func TestVersion2RefusesWhatItWouldStoreWrongly(t *testing.T) {
 }
 
 func TestInfinityInBinaryFormat(t *testing.T) {
-	n := startViewNet(t, rules.Newest)
+	n := startViewNet(t, protocol.Newest)
 	n.run("CREATE STREAM s (at timestamptz, d date)")
 	params := [][]byte{
 		binary.BigEndian.AppendUint64(nil, math.MaxInt64), binary.BigEndian.AppendUint32(nil, 1<<31),
@@ -246,7 +246,7 @@ func TestInfinityInBinaryFormat(t *testing.T) {
 }
 
 func TestInfinityLiesInNoWindow(t *testing.T) {
-	n := startViewNet(t, rules.Newest)
+	n := startViewNet(t, protocol.Newest)
 	n.run("CREATE STREAM s (at timestamptz, WATERMARK FOR at AS at)",
 		"CREATE TABLE t (at timestamptz PRIMARY KEY)",
 		"CREATE MATERIALIZED VIEW v AS SELECT window_start FROM TUMBLE(t, at, interval '1 hour')",

@@ -4,12 +4,12 @@ import (
 	"errors"
 	"testing"
 
-	"weir/app/rules"
+	"weir/app/protocol"
 	"weir/client/api"
 )
 
 func TestProofsKeepValues(t *testing.T) {
-	n := startViewNet(t, rules.Newest)
+	n := startViewNet(t, protocol.Newest)
 	n.run("CREATE TABLE loan (id int PRIMARY KEY, shelf text, took interval, doc jsonb)",
 		"CREATE MATERIALIZED VIEW forms AS SELECT shelf, took, doc FROM loan",
 		"CREATE INDEX ON forms (took)",

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"weir/app/rules"
+	"weir/app/protocol"
 	"weir/stream/streamtest/postgres"
 )
 
@@ -74,7 +74,7 @@ func viewContents(relation string) string {
 // TestViewTextFollowsRenames: after each rename the text of every view gives the view's rows, and
 // so does a dump that is restored.
 func TestViewTextFollowsRenames(t *testing.T) {
-	for version := rules.Stable; version <= rules.Newest; version++ {
+	for version := protocol.Stable; version <= protocol.Newest; version++ {
 		t.Run(strconv.Itoa(int(version)), func(t *testing.T) {
 			n := startViewNet(t, version)
 			n.run(renamedTables...)
@@ -88,7 +88,7 @@ func TestViewTextFollowsRenames(t *testing.T) {
 				}
 			}
 			steps := renames
-			if rules.For(version).CompleteViews {
+			if protocol.For(version).CompleteViews {
 				steps = append(steps[:len(steps):len(steps)], renamesOfVersion3)
 			}
 			for i, step := range steps {
@@ -107,11 +107,11 @@ func TestViewTextFollowsRenames(t *testing.T) {
 						"SELECT id, net_2025 AS net, tax, note FROM price;")
 				}
 			}
-			if !rules.For(version).CompleteViews { // it knows no dependence on a key that was added
+			if !protocol.For(version).CompleteViews { // it knows no dependence on a key that was added
 				n.run("DROP VIEW v16", "DROP MATERIALIZED VIEW m16")
 				views = slices.DeleteFunc(views, func(v string) bool { return v[1:] == "16" })
 			}
-			if rules.For(version).CompleteViews {
+			if protocol.For(version).CompleteViews {
 				n.expect("SELECT pg_get_functiondef(oid) ~ 'other.four.*double_it[(]double_it' "+
 					"FROM pg_proc WHERE proname = 'four'", "t")
 			}
@@ -148,7 +148,7 @@ func (n *viewNet) restored(version uint32) *viewNet {
 }
 
 func TestStreamViewTextFollowsRenames(t *testing.T) {
-	n := startViewNet(t, rules.Newest)
+	n := startViewNet(t, protocol.Newest)
 	n.run("CREATE STREAM s (at timestamp, v int, WATERMARK FOR at AS at - INTERVAL '1 second')")
 	queries := []string{
 		"SELECT window_end, sum(v) AS v FROM TUMBLE(s, at, INTERVAL '1 minute') GROUP BY window_end " +
@@ -173,7 +173,7 @@ func TestStreamViewTextFollowsRenames(t *testing.T) {
 
 // TestDefinitionsFollowReplacedFunction compares each statement with PostgreSQL.
 func TestDefinitionsFollowReplacedFunction(t *testing.T) {
-	pg, n := &viewSession{t: t, conn: postgres.Start(t)}, startViewNet(t, rules.Newest)
+	pg, n := &viewSession{t: t, conn: postgres.Start(t)}, startViewNet(t, protocol.Newest)
 	replace := func(body string) string {
 		return "CREATE OR REPLACE FUNCTION vat(x int) RETURNS int IMMUTABLE RETURN " + body
 	}
@@ -216,7 +216,7 @@ func TestOldBodyIsNeverKeptSilently(t *testing.T) {
 		create + "19", "CREATE TABLE sale (net int)", "CREATE VIEW taxes AS SELECT vat(net) FROM sale",
 		"CREATE MATERIALIZED VIEW kept AS TABLE taxes",
 	}
-	n := startViewNet(t, rules.Newest)
+	n := startViewNet(t, protocol.Newest)
 	n.run(append(setup, create+"19")...)
 	n.refuses(create+"7", "0A000", "kept")
 	n.run("CREATE OR REPLACE MATERIALIZED VIEW kept AS SELECT vat(net) FROM sale")
@@ -226,7 +226,7 @@ func TestOldBodyIsNeverKeptSilently(t *testing.T) {
 	n.run("CREATE STREAM s (a int CHECK (f(a) > 0))")
 	n.refuses(create+"7", "0A000", "stream s")
 
-	old := startViewNet(t, rules.Stable)
+	old := startViewNet(t, protocol.Stable)
 	old.run(setup...)
 	old.warns(create + "19")
 	for _, text := range []string{create + "7", "DROP FUNCTION vat"} {
@@ -237,7 +237,7 @@ func TestOldBodyIsNeverKeptSilently(t *testing.T) {
 }
 
 func TestPlainViewKeepsItsLiterals(t *testing.T) {
-	n := startViewNet(t, rules.Newest)
+	n := startViewNet(t, protocol.Newest)
 	n.run("SET TIME ZONE 'Asia/Tokyo'", "CREATE FUNCTION f(x int) RETURNS int RETURN x",
 		"CREATE VIEW v AS SELECT f(1), timestamptz '2020-01-01 09:00' a, '2020-01-01'::timestamptz b",
 		"SET TIME ZONE 'UTC'", "CREATE OR REPLACE FUNCTION f(x int) RETURNS int RETURN -x")

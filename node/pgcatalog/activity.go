@@ -4,14 +4,13 @@ import (
 	"strconv"
 
 	"weir/internal/invariant"
-	"weir/node/pgcatalog/running"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/value"
 )
 
 // Activity is what a session does now, or did last.
-type Activity = running.Activity
+type Activity = activityActivity
 
 // activity are the rows of pg_stat_activity. A role sees what its own sessions do, and an
 // organisation also what those of its parts do.

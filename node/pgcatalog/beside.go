@@ -3,8 +3,6 @@ package pgcatalog
 import (
 	"strings"
 
-	"weir/node/pgcatalog/phrase"
-	"weir/node/pgcatalog/views"
 	"weir/stream/catalog"
 	"weir/stream/plan"
 	"weir/stream/value"
@@ -22,8 +20,8 @@ type Views map[uint32]View
 // Asks reports whether Beside has anything for a text.
 func Asks(text string) bool {
 	text = strings.ToLower(text)
-	return strings.Contains(text, views.Name) || strings.Contains(text, views.HistoriesName) ||
-		phrase.Asked(text)
+	return strings.Contains(text, viewsName) || strings.Contains(text, historiesName) ||
+		Asked(text)
 }
 
 // Beside returns the catalog of a source with what a text may ask about the system, and the rows
@@ -32,18 +30,18 @@ func Beside(text string, s Source) (*catalog.Catalog, Views) {
 	text = strings.ToLower(text)
 	s.Text = text
 	cat, out := s.Catalog(), Views{}
-	if strings.Contains(text, views.Name) {
-		def := views.Relation()
-		streams, _ := s.State.(views.Watermarked)
-		rows := func() [][]value.Datum { return views.Rows(s, streams) }
+	if strings.Contains(text, viewsName) {
+		def := Relation()
+		streams, _ := s.State.(Watermarked)
+		rows := func() [][]value.Datum { return rows(s, streams) }
 		cat, out[def.ID] = cat.With(def), View{def, rows}
 	}
-	if strings.Contains(text, views.HistoriesName) {
-		def := views.Histories()
-		rows := func() [][]value.Datum { return views.HistoryRows(s.Catalog()) }
+	if strings.Contains(text, historiesName) {
+		def := histories()
+		rows := func() [][]value.Datum { return historyRows(s.Catalog()) }
 		cat, out[def.ID] = cat.With(def), View{def, rows}
 	}
-	if phrase.Asked(text) {
+	if Asked(text) {
 		with, all := Over(cat, s)
 		cat = with
 		for _, v := range all {

@@ -4,7 +4,6 @@ import (
 	"strconv"
 	"sync"
 
-	"weir/node/pgcatalog/types"
 	"weir/stream/expr"
 	"weir/stream/fn/library"
 )
@@ -33,7 +32,7 @@ var builtin = sync.OnceValue(func() builtins {
 				oid := firstBuiltin + len(b.procs)
 				b.procs = append(b.procs, proc(oid, name, f.Kind, s))
 				id := strconv.Itoa(oid)
-				arguments[id], results[id], docs[id] = types.Arguments(s), types.Result(s), f.Doc
+				arguments[id], results[id], docs[id] = Arguments(s), typeResult(s), f.Doc
 				if f.Kind == library.Aggregate {
 					b.aggregates = append(b.aggregates, aggregate(name, s))
 				}
@@ -47,12 +46,12 @@ var builtin = sync.OnceValue(func() builtins {
 func proc(oid int, name string, kind library.Kind, s library.Signature) row {
 	args := make([]int, len(s.Args))
 	for i, a := range s.Args {
-		args[i] = types.OID(a)
+		args[i] = OID(a)
 	}
 	r := row{
 		"oid": oid, "proname": name, "pronamespace": schemaCatalog, "proowner": firstRole,
 		"prolang": 12, "prokind": "f", "proisstrict": true, "provolatile": "i", "proparallel": "s",
-		"pronargs": len(args), "proargtypes": args, "prorettype": types.OID(s.Result), "prosrc": name,
+		"pronargs": len(args), "proargtypes": args, "prorettype": OID(s.Result), "prosrc": name,
 	}
 	switch kind {
 	case library.Aggregate:
@@ -62,7 +61,7 @@ func proc(oid int, name string, kind library.Kind, s library.Signature) row {
 	case library.Set:
 		r["proretset"] = true
 		if r["prorettype"] = recordType; len(s.Columns) == 1 {
-			r["prorettype"] = types.OID(s.Columns[0].Type)
+			r["prorettype"] = OID(s.Columns[0].Type)
 		}
 	}
 	if s.Variadic {

@@ -3,7 +3,6 @@ package pgcatalog
 import (
 	"strconv"
 
-	"weir/node/pgcatalog/types"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/value"
@@ -50,14 +49,14 @@ func fixedCasts() []*catalog.Function {
 		function("bpchar", call("left", name, constant(1, value.Of(small))), text),
 		function("regproc", call("replace", name, textOf("pg_catalog."), textOf("")), text),
 		function("regproc", cast(id, text), number),
-		function("regtype", lookup(types.Names(), id), number),
+		function("regtype", lookup(names(), id), number),
 		function("regtype", typeID(), text), function("to_regtype", typeID(), text),
 	}
 }
 
 // typeID is the id of the type that the first argument names.
 func typeID() expr.Expr {
-	return cast(lookup(types.IDs(), call("lower", argument(0, text))), number)
+	return cast(lookup(iDs(), call("lower", argument(0, text))), number)
 }
 
 // relationID is the id of the relation or index that the first argument names as SQL does, or has

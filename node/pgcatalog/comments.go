@@ -2,7 +2,6 @@ package pgcatalog
 
 import (
 	"weir/stream/catalog"
-	"weir/stream/catalog/part"
 	"weir/stream/expr"
 	"weir/stream/value"
 )
@@ -15,7 +14,7 @@ func (t *tables) descriptions() []row {
 	for _, r := range t.Catalog().All() {
 		out = append(out, t.comments(r)...)
 		for _, w := range r.Watermarks {
-			if r.Comments.On(part.OnColumn, uint32(w.Column), "") != "" {
+			if r.Comments.On(catalog.OnColumn, uint32(w.Column), "") != "" {
 				continue
 			}
 			delay := value.NewInterval(value.IntervalValue{Micros: w.DelayMicros})
@@ -35,11 +34,11 @@ func (t *tables) comments(r *catalog.Relation) (out []row) {
 			"objoid": int(r.ID), "classoid": classTable, "objsubid": 0, "description": c.Text,
 		}
 		switch c.On {
-		case part.OnColumn:
+		case catalog.OnColumn:
 			line["objsubid"] = numbers(r, []int{int(c.Number)})[0]
-		case part.OnIndex:
+		case catalog.OnIndex:
 			line["objoid"] = int(c.Number)
-		case part.OnConstraint:
+		case catalog.OnConstraint:
 			line["classoid"] = classConstraint
 			t.eachConstraint(func(one constraint) {
 				if one.of == r && one.name == c.Name {

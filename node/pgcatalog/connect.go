@@ -1,7 +1,6 @@
 package pgcatalog
 
 import (
-	"weir/node/pgcatalog/setting"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/value"
@@ -11,9 +10,9 @@ import (
 func forDrivers() []*catalog.Function {
 	name, local := argument(0, text), argument(2, truth)
 	return []*catalog.Function{
-		function("set_config", call("||", call("||", call("||", textOf(setting.Mark), cast(local, text)),
-			call("||", textOf(setting.Mark), name)),
-			either(call("||", textOf(setting.Mark), argument(1, text)), textOf(""))), text, text, truth),
+		function("set_config", call("||", call("||", call("||", textOf(mark), cast(local, text)),
+			call("||", textOf(mark), name)),
+			either(call("||", textOf(mark), argument(1, text)), textOf(""))), text, text, truth),
 		function("parse_ident", parts(name), text),
 		function("parse_ident", parts(name, argument(1, truth)), text, truth),
 	}

@@ -3,9 +3,7 @@ package pgcatalog
 import (
 	"slices"
 
-	"weir/node/pgcatalog/written"
 	"weir/stream/catalog"
-	"weir/stream/catalog/part"
 )
 
 // constraint is one of a relation, for pg_constraint and for information_schema.
@@ -43,7 +41,7 @@ func (t *tables) eachConstraint(visit func(constraint)) {
 		}
 		for i, c := range r.Checks {
 			visit(constraint{
-				id: n + i + 1, of: r, name: c.Name, kind: "c", columns: written.Mentioned(c.Expr), check: c.SQL,
+				id: n + i + 1, of: r, name: c.Name, kind: "c", columns: mentioned(c.Expr), check: c.SQL,
 			})
 		}
 		for _, u := range r.Uniques {
@@ -72,8 +70,8 @@ func (t *tables) eachConstraint(visit func(constraint)) {
 	}
 }
 
-func (c *constraint) judged(at part.Timing) {
-	c.deferrable, c.deferred = at != part.Immediate, at == part.InitiallyDelayed
+func (c *constraint) judged(at catalog.Timing) {
+	c.deferrable, c.deferred = at != catalog.Immediate, at == catalog.InitiallyDelayed
 }
 
 // constraints are pg_constraint.
@@ -125,10 +123,10 @@ func (c *constraint) text(cat *catalog.Catalog) string {
 	if c.nullsEqual {
 		out += "NULLS NOT DISTINCT "
 	}
-	out += written.Columns(c.of, c.columns)
+	out += Columns(c.of, c.columns)
 	if c.parent != nil {
 		out += " REFERENCES " + shownName(cat, c.parent, c.parent.Name, cat.Visible(c.parent)) +
-			written.Columns(c.parent, c.referenced)
+			Columns(c.parent, c.referenced)
 		if c.full {
 			out += " MATCH FULL"
 		}
@@ -138,7 +136,7 @@ func (c *constraint) text(cat *catalog.Catalog) string {
 		if c.onDelete != "a" {
 			out += " ON DELETE " + referenceActions[c.onDelete]
 			if len(c.set) > 0 {
-				out += " " + written.Columns(c.of, c.set)
+				out += " " + Columns(c.of, c.set)
 			}
 		}
 	}

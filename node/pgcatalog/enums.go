@@ -3,7 +3,6 @@ package pgcatalog
 import (
 	"strconv"
 
-	"weir/node/pgcatalog/types"
 	"weir/node/pgwire"
 	"weir/stream/catalog"
 	"weir/stream/expr"
@@ -57,7 +56,7 @@ func (t *tables) enumNames(f *catalog.Function) {
 			Args: []expr.Expr{cast(lookup(ids, plain), number), typeID()}, T: value.Of(number),
 		})
 	case byType, f.Name == "format_type":
-		names, cat := types.Names(), along(t.Catalog(), t.Path)
+		names, cat := names(), along(t.Catalog(), t.Path)
 		for _, r := range made {
 			names[strconv.Itoa(int(pgwire.OID(r.Type())))] = shownName(cat, r, r.Name, cat.Visible(r))
 		}

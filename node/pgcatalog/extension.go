@@ -5,9 +5,7 @@ import (
 	"strings"
 
 	"weir/node/pgcatalog/deparse"
-	"weir/node/pgcatalog/written"
 	"weir/stream/catalog"
-	"weir/stream/catalog/part"
 )
 
 // Relations that the network makes itself look like members of an extension, which is there before
@@ -55,7 +53,7 @@ func (t *tables) dependencies() (out []row) {
 		}
 		for n, i := range visible(r) { // pg_dump sets such defaults when the sequence is there
 			c := r.Columns[i]
-			if id := written.Sequence(c.Default); id > 0 && c.Identity == part.NoIdentity {
+			if id := sequence(c.Default); id > 0 && c.Identity == catalog.NoIdentity {
 				out = append(out, row{
 					"classid": classDefault, "objid": defaultID(r, n), "refclassid": classTable,
 					"refobjid": int(id), "deptype": "n",

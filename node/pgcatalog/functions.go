@@ -10,7 +10,6 @@ import (
 
 	"weir/internal/invariant"
 	"weir/node/pgcatalog/deparse"
-	"weir/node/pgcatalog/types"
 	"weir/node/pgwire"
 	"weir/stream/catalog"
 	"weir/stream/expr"
@@ -61,7 +60,7 @@ func (t *tables) mentions(parts ...string) bool {
 // fixed are the functions that are the same for every session and catalog.
 var fixed = sync.OnceValue(func() []*catalog.Function {
 	return slices.Concat([]*catalog.Function{
-		function("format_type", formatType(types.Names()), number, small),
+		function("format_type", formatType(names()), number, small),
 	}, plainAnswers(), rights(), fixedCasts(), forDrivers())
 })
 

@@ -3,9 +3,7 @@ package pgcatalog
 import (
 	"slices"
 
-	"weir/node/pgcatalog/written"
 	"weir/stream/catalog"
-	"weir/stream/catalog/part"
 )
 
 // keyIndex and the id of a table are the id of the index of its primary key.
@@ -41,7 +39,7 @@ func (t *tables) eachIndex(visit func(index)) {
 		i.valid = i.valid || slices.Contains(t.Indexes(x.Of), x)
 		if u := r.UniqueBy(x.ID); u != nil {
 			i.unique, i.primary, i.nullsEqual = true, u.Primary, u.NullsNotDistinct
-			i.deferrable = u.Timing != part.Immediate
+			i.deferrable = u.Timing != catalog.Immediate
 		}
 		for _, c := range x.Columns {
 			option := 0
@@ -70,7 +68,7 @@ func (t *tables) indexes() (out []row) {
 	t.eachIndex(func(x index) {
 		var condition any
 		if x.def != nil && x.of.Condition(x.def) != nil {
-			condition = written.Condition(x.of, x.def, "")
+			condition = Condition(x.of, x.def, "")
 		}
 		out = append(out, row{
 			"indpred": condition, "indexrelid": x.id, "indrelid": int(x.of.ID), "indnatts": len(x.columns),

@@ -4,7 +4,6 @@ import (
 	"maps"
 	"strconv"
 
-	"weir/node/pgcatalog/types"
 	"weir/stream/catalog"
 )
 
@@ -83,7 +82,7 @@ func (t *tables) infoColumns() (out []row) {
 			} else if text != "" {
 				line["column_default"] = text
 			}
-			maps.Copy(line, types.Standard(c.Type))
+			maps.Copy(line, standard(c.Type))
 			if e := t.enumOf(c.Type); e != nil {
 				line["data_type"], line["udt_name"] = "USER-DEFINED", e.Name
 				line["udt_schema"] = t.Catalog().SchemaName(e.Schema)

@@ -1,7 +1,6 @@
 package pgcatalog
 
 import (
-	"weir/node/pgcatalog/types"
 	"weir/node/pgwire"
 )
 
@@ -19,7 +18,7 @@ func (t *tables) cursors() (out []row) {
 
 // statements are pg_prepared_statements.
 func (t *tables) statements() (out []row) {
-	byID := types.Names()
+	byID := names()
 	for _, s := range t.Client.Statements() {
 		names := []string{}
 		for _, p := range s.Params {

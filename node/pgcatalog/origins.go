@@ -3,7 +3,6 @@ package pgcatalog
 import (
 	"slices"
 
-	"weir/node/pgcatalog/origin"
 	"weir/node/pgwire"
 	"weir/stream/catalog"
 	"weir/stream/expr"
@@ -13,7 +12,7 @@ import (
 
 // Origins returns for each column that a query shows the column of a relation that it is.
 func Origins(cat *catalog.Catalog, n plan.Node) (out []pgwire.Origin) {
-	all, shown := origin.Of(n), map[uint32][]int{}
+	all, shown := OriginOf(n), map[uint32][]int{}
 	out = make([]pgwire.Origin, len(all))
 	for i, o := range all {
 		if r := cat.ByID(o.Relation); r != nil && shown[r.ID] == nil {

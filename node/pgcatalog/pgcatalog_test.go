@@ -5,7 +5,6 @@ import (
 	"strings"
 	"testing"
 
-	"weir/node/pgcatalog/phrase"
 	"weir/stream/catalog"
 	"weir/stream/plan"
 	"weir/stream/value"
@@ -105,7 +104,7 @@ func TestAsked(t *testing.T) {
 		"SELECT format_type(20, -1)":                     true,
 		"INSERT INTO trips VALUES ('2024-01-01', 1, $1)": false,
 	} {
-		if phrase.Asked(text) != want {
+		if Asked(text) != want {
 			t.Errorf("%s: %v", text, !want)
 		}
 	}

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"weir/internal/invariant"
-	"weir/node/pgcatalog/views"
 	"weir/node/pgwire"
 	"weir/stream/catalog"
 	"weir/stream/value"
@@ -22,7 +21,7 @@ const firstID = 16
 
 // State is what the answers are made of: the catalog of a height, and how its relations stand.
 type State interface {
-	views.State
+	viewsState
 	// Indexes returns the indexes of a relation that have every row of it.
 	Indexes(relation uint32) []*catalog.Index
 }

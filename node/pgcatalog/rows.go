@@ -6,9 +6,8 @@ import (
 	"strings"
 
 	"weir/app/auth"
-	"weir/app/rules"
+	"weir/app/protocol"
 	"weir/node/pgcatalog/deparse"
-	"weir/node/pgcatalog/types"
 	"weir/node/pgwire"
 	"weir/stream/catalog"
 	"weir/stream/value"
@@ -209,7 +208,7 @@ func defaultID(r *catalog.Relation, n int) int { return int(r.ID)*256 + n }
 
 // attribute is a row of pg_attribute.
 func attribute(of, number int, name string, typ value.Type) row {
-	length, byValue := types.Size(typ)
+	length, byValue := size(typ)
 	return row{
 		"attrelid": of, "attname": name, "atttypid": int(pgwire.OID(typ)), "attstattarget": -1,
 		"attlen": length, "attbyval": byValue, "attnum": number,
@@ -220,7 +219,7 @@ func attribute(of, number int, name string, typ value.Type) row {
 
 func (t *tables) types() (out []row) {
 	add := func(typ value.Type, name, category string, elem, array int) row {
-		length, byValue := types.Size(typ)
+		length, byValue := size(typ)
 		kind := "b"
 		if typ.Kind == value.Record {
 			kind = "p"
@@ -231,7 +230,7 @@ func (t *tables) types() (out []row) {
 			"typcategory": category, "typisdefined": true, "typdelim": ",", "typelem": elem,
 			"typarray": array, "typtypmod": -1, "typalign": "i", "typstorage": "p",
 		})
-		stem := types.Stem(name, elem)
+		stem := stem(name, elem)
 		for column, does := range map[string]string{
 			"typinput": "in", "typoutput": "out", "typreceive": "recv", "typsend": "send",
 		} {
@@ -242,14 +241,14 @@ func (t *tables) types() (out []row) {
 	for k := value.Bool; k < value.Array; k++ {
 		typ := value.Of(k)
 		array := value.ArrayOf(typ)
-		add(typ, k.String(), types.Category(k), 0, int(pgwire.OID(array)))
+		add(typ, k.String(), category(k), 0, int(pgwire.OID(array)))
 		add(array, "_"+k.String(), "A", int(pgwire.OID(typ)), 0)
 	}
 	add(value.Of(value.Record), "record", "P", 0, 0)
-	for _, c := range types.OfCatalogs {
+	for _, c := range ofCatalogs {
 		add(c.Type, c.Name, c.Category, c.Elem, c.Array)["oid"] = int(c.OID)
 	}
-	for _, d := range types.Declared {
+	for _, d := range Declared {
 		array := value.ArrayOf(d.Type)
 		add(d.Type, d.Name, d.Category, 0, int(pgwire.OID(array)))
 		add(array, "_"+d.Name, "A", int(pgwire.OID(d.Type)), 0)
@@ -291,7 +290,7 @@ func (t *tables) users() (out []row) {
 
 func (t *tables) settings() (out []row) {
 	defaults := auth.DefaultParameters()
-	ranges := defaults.SafeRanges(rules.For(rules.Newest))
+	ranges := defaults.SafeRanges(protocol.For(protocol.Newest))
 	for name, setting := range t.Settings {
 		r := row{
 			"name": name, "setting": setting, "category": "Session", "short_desc": "",

@@ -4,16 +4,14 @@ import (
 	"maps"
 	"strconv"
 
-	"weir/node/pgcatalog/types"
 	"weir/node/pgwire"
 	"weir/stream/catalog"
-	"weir/stream/catalog/part"
 	"weir/stream/expr"
 	"weir/stream/value"
 )
 
 // eachSequence visits the sequences.
-func (t *tables) eachSequence(visit func(r *catalog.Relation, s *part.Sequence)) {
+func (t *tables) eachSequence(visit func(r *catalog.Relation, s *catalog.Sequence)) {
 	for _, r := range t.Catalog().All() {
 		if r.Sequence != nil {
 			visit(r, r.Sequence)
@@ -23,7 +21,7 @@ func (t *tables) eachSequence(visit func(r *catalog.Relation, s *part.Sequence))
 
 // sequences are the rows of pg_sequence.
 func (t *tables) sequences() (out []row) {
-	t.eachSequence(func(r *catalog.Relation, s *part.Sequence) {
+	t.eachSequence(func(r *catalog.Relation, s *catalog.Sequence) {
 		out = append(out, row{
 			"seqrelid": int(r.ID), "seqtypid": int(pgwire.OID(value.Of(s.Type))), "seqstart": int(s.Start),
 			"seqincrement": int(s.Increment), "seqmax": int(s.Max), "seqmin": int(s.Min), "seqcache": 1,
@@ -35,7 +33,7 @@ func (t *tables) sequences() (out []row) {
 
 // sequenceRows are those of pg_sequences. Where one stands, SELECT last_value FROM it tells.
 func (t *tables) sequenceRows() (out []row) {
-	t.eachSequence(func(r *catalog.Relation, s *part.Sequence) {
+	t.eachSequence(func(r *catalog.Relation, s *catalog.Sequence) {
 		out = append(out, row{
 			"schemaname": schemaOf(t.Catalog(), r), "sequencename": r.Name, "sequenceowner": r.Owner,
 			"data_type": value.Of(s.Type).String(), "start_value": int(s.Start), "min_value": int(s.Min),
@@ -47,8 +45,8 @@ func (t *tables) sequenceRows() (out []row) {
 
 // infoSequences are those of information_schema.sequences. All of their numbers are texts.
 func (t *tables) infoSequences() (out []row) {
-	t.eachSequence(func(r *catalog.Relation, s *part.Sequence) {
-		standard := types.Standard(value.Of(s.Type))
+	t.eachSequence(func(r *catalog.Relation, s *catalog.Sequence) {
+		standard := standard(value.Of(s.Type))
 		delete(standard, "udt_name")
 		line := row{
 			"sequence_catalog": t.Database, "sequence_schema": schemaOf(t.Catalog(), r),
@@ -65,7 +63,7 @@ func (t *tables) infoSequences() (out []row) {
 }
 
 // numbering says how a sequence counts, in the words of information_schema.
-func numbering(s *part.Sequence) map[string]string {
+func numbering(s *catalog.Sequence) map[string]string {
 	return map[string]string{
 		"start_value": strconv.FormatInt(s.Start, 10), "increment": strconv.FormatInt(s.Increment, 10),
 		"maximum_value": strconv.FormatInt(s.Max, 10), "minimum_value": strconv.FormatInt(s.Min, 10),
@@ -88,9 +86,9 @@ type column struct {
 // identities are what information_schema.columns says of identity columns.
 func (t *tables) identities() map[column]row {
 	out := map[column]row{}
-	t.eachSequence(func(_ *catalog.Relation, s *part.Sequence) {
+	t.eachSequence(func(_ *catalog.Relation, s *catalog.Sequence) {
 		table := t.Catalog().ByID(s.Table)
-		if table == nil || table.Columns[s.Column].Identity == part.NoIdentity {
+		if table == nil || table.Columns[s.Column].Identity == catalog.NoIdentity {
 			return
 		}
 		n := numbering(s)
@@ -107,13 +105,13 @@ func (t *tables) identities() map[column]row {
 
 // owned says in pg_depend which columns own sequences.
 func (t *tables) owned() (out []row) {
-	t.eachSequence(func(r *catalog.Relation, s *part.Sequence) {
+	t.eachSequence(func(r *catalog.Relation, s *catalog.Sequence) {
 		table := t.Catalog().ByID(s.Table)
 		if table == nil {
 			return
 		}
 		kind := "a"
-		if table.Columns[s.Column].Identity != part.NoIdentity {
+		if table.Columns[s.Column].Identity != catalog.NoIdentity {
 			kind = "i"
 		}
 		out = append(out, row{
@@ -127,7 +125,7 @@ func (t *tables) owned() (out []row) {
 // serialSequence is the body of pg_get_serial_sequence, for tables as programs write them.
 func (t *tables) serialSequence() expr.Expr {
 	of := map[string]string{}
-	t.eachSequence(func(r *catalog.Relation, s *part.Sequence) {
+	t.eachSequence(func(r *catalog.Relation, s *catalog.Sequence) {
 		table := t.Catalog().ByID(s.Table)
 		if table == nil {
 			return

@@ -5,8 +5,6 @@ import (
 	"strconv"
 	"strings"
 
-	"weir/node/pgcatalog/origin"
-	"weir/node/pgcatalog/types"
 	"weir/node/pgwire"
 	"weir/stream/plan"
 	"weir/stream/value"
@@ -33,7 +31,7 @@ var specialTypes = map[string]value.Type{
 // seen are the OIDs of the types as which clients see such columns; a regproc is text to them.
 var seen = func() map[string]uint32 {
 	out := map[string]uint32{}
-	for _, c := range types.OfCatalogs {
+	for _, c := range ofCatalogs {
 		name := c.Name
 		if elem, array := strings.CutPrefix(name, "_"); array {
 			name = elem + "[]"
@@ -50,7 +48,7 @@ var asArray = regexp.MustCompile(`(?i)(?:::|\bas)\s*(?:int2|smallint|oid)\s*\[\s
 // else 0.
 func Vectors(text string, n plan.Node) (out []uint32) {
 	plain := asArray.MatchString(text)
-	for _, o := range origin.Of(n) {
+	for _, o := range OriginOf(n) {
 		as := uint32(0)
 		if types := special[o.Relation]; types != nil {
 			as = seen[types[o.Place]]

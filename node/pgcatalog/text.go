@@ -7,9 +7,7 @@ import (
 
 	"weir/internal/invariant"
 	"weir/node/pgcatalog/deparse"
-	"weir/node/pgcatalog/written"
 	"weir/stream/catalog"
-	"weir/stream/catalog/part"
 	"weir/stream/expr"
 )
 
@@ -45,7 +43,7 @@ func (t *tables) viewQuery(def *catalog.Relation) string {
 // or what it is computed by; "" if it has none.
 func DefaultText(cat *catalog.Catalog, r *catalog.Relation, i int) string {
 	c := r.Columns[i]
-	if len(c.Default) == 0 || c.Identity != part.NoIdentity {
+	if len(c.Default) == 0 || c.Identity != catalog.NoIdentity {
 		return ""
 	}
 	e, _, err := expr.DecodeExpr(c.Default)
@@ -57,7 +55,7 @@ func DefaultText(cat *catalog.Catalog, r *catalog.Relation, i int) string {
 		}
 		return expr.Print(e, names)
 	}
-	return written.Default(e, written.Names{
+	return Default(e, literalNames{
 		Sequence: func(id uint32) string {
 			if seq := cat.ByID(id); seq != nil {
 				return shownName(cat, seq, seq.Name, cat.Visible(seq))
@@ -78,13 +76,13 @@ func IndexText(cat *catalog.Catalog, def *catalog.Relation, x *catalog.Index) st
 		create = "CREATE UNIQUE INDEX "
 	}
 	return create + expr.QuoteIdent(x.Name) + " ON " + shownName(cat, def, def.Name, false) +
-		" USING btree " + written.IndexColumns(def, x) + written.Condition(def, x, " WHERE ")
+		" USING btree " + IndexColumns(def, x) + Condition(def, x, " WHERE ")
 }
 
 // KeyText is the statement that would create the index of a table's primary key.
 func KeyText(cat *catalog.Catalog, def *catalog.Relation) string {
 	return "CREATE UNIQUE INDEX " + expr.QuoteIdent(catalog.KeyName(def)) + " ON " +
-		shownName(cat, def, def.Name, false) + " USING btree " + written.Columns(def, def.Key)
+		shownName(cat, def, def.Name, false) + " USING btree " + Columns(def, def.Key)
 }
 
 // relkind is that letter for a relation. Programs look for the views that they have made, so the

@@ -13,7 +13,6 @@ import (
 
 	"github.com/jackc/pgx/v5/pgproto3"
 
-	"weir/node/pgwire/ahead"
 	"weir/stream/value"
 )
 
@@ -23,7 +22,7 @@ type conn struct {
 
 	server   *Server
 	net      net.Conn
-	in       *ahead.Reader
+	in       *reader
 	out      *output
 	messages *pgproto3.Backend // decodes only
 	ctx      context.Context   // ends with the connection
@@ -63,7 +62,7 @@ type conn struct {
 func newConn(s *Server, nc net.Conn) *conn {
 	l := s.config.Limits
 	c := &conn{
-		server: s, net: nc, in: ahead.New(s.stop, l.Message),
+		server: s, net: nc, in: newReadAhead(s.stop, l.Message),
 		out:        &output{conn: nc, timeout: l.Write},
 		statements: map[string]*statement{}, portals: map[string]*portal{},
 	}
@@ -140,7 +139,7 @@ func (c *conn) serve() error {
 	}
 	for {
 		m, err := c.receive()
-		if errors.Is(err, ahead.ErrEnded) {
+		if errors.Is(err, errEnded) {
 			return c.over()
 		}
 		if err != nil {
@@ -187,7 +186,7 @@ func receiveError(err error) error {
 	case errors.As(err, &tooLong):
 		return fatalf(stateTooLarge, "message of %d bytes exceeds the limit of %d",
 			tooLong.ActualBodyLen, tooLong.MaxExpectedBodyLen)
-	case errors.Is(err, ahead.ErrStopping):
+	case errors.Is(err, errStopping):
 		return fatalf(stateShutdown, shutdownMessage)
 	}
 	return fatalf(stateProtocol, "%v", err)

@@ -3,7 +3,6 @@ package pgwire
 import (
 	"github.com/jackc/pgx/v5/pgproto3"
 
-	"weir/node/pgwire/charset"
 	"weir/node/pgwire/format"
 	"weir/stream/value"
 )
@@ -52,8 +51,8 @@ func (w *resultWriter) beginCopy(p Prepared) error {
 }
 
 // findCharset finds the encoding of a COPY.
-func findCharset(name string) (*charset.Charset, error) {
-	c, ok := charset.Find(name)
+func findCharset(name string) (*charset, error) {
+	c, ok := find(name)
 	if !ok {
 		err := errorf(stateBadParameter,
 			`argument to option "encoding" must be a valid encoding name`)

@@ -4,8 +4,6 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5/pgproto3"
-
-	"weir/node/pgwire/ahead"
 )
 
 // Notification is a message of NOTIFY. PID is the session that has sent it, 0 if it is another
@@ -68,8 +66,8 @@ func (c *conn) over() error {
 var tooIdle = fatalf(stateIdle, "terminating connection due to idle-session timeout")
 
 // silence is how long any client may be silent.
-func (c *conn) silence() ahead.Silence {
-	return ahead.Silence{Limit: c.server.config.Limits.Idle, Late: tooIdle}
+func (c *conn) silence() silence {
+	return silence{Limit: c.server.config.Limits.Idle, Late: tooIdle}
 }
 
 // await prepares for a client that is silent.

@@ -6,7 +6,6 @@ import (
 
 	"github.com/jackc/pgx/v5/pgproto3"
 
-	"weir/node/pgwire/charset"
 	"weir/node/pgwire/format"
 	"weir/stream/batch"
 	"weir/stream/value"
@@ -33,7 +32,7 @@ type resultWriter struct {
 	copy    bool                     // rows are COPY data
 	headed  bool                     // the binary header of COPY is sent
 	format  CopyFormat
-	charset *charset.Charset
+	charset *charset
 	scratch []byte // of copyRow
 
 	settings value.Settings // of the session when the result began

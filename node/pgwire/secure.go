@@ -6,8 +6,6 @@ import (
 	"io"
 	"net"
 	"time"
-
-	"weir/node/pgwire/encrypted"
 )
 
 // What a client begins with that wants encryption, both 8 bytes long: a length and a code.
@@ -48,7 +46,7 @@ func (c *conn) secure() error {
 		case err != nil && !errors.Is(err, io.ErrUnexpectedEOF):
 			return err
 		case n == 1 && asked[0] == tlsHandshake && c.server.config.TLS != nil:
-			return c.encrypt(&encrypted.Begun{Conn: raw, First: asked}, true)
+			return c.encrypt(&begun{Conn: raw, First: asked}, true)
 		case bytes.Equal(asked, sslRequest) && c.server.config.TLS != nil:
 			if _, err := raw.Write([]byte{'S'}); err != nil {
 				return err
@@ -68,7 +66,7 @@ func (c *conn) secure() error {
 
 // encrypt goes on over TLS.
 func (c *conn) encrypt(raw net.Conn, direct bool) error {
-	over, err := encrypted.Server(c.ctx, raw, c.server.config.TLS, direct)
+	over, err := tlsServer(c.ctx, raw, c.server.config.TLS, direct)
 	if err != nil {
 		return err
 	}

@@ -8,7 +8,6 @@ import (
 	"weir/node/pgwire"
 	"weir/node/session"
 	"weir/node/subscribe"
-	"weir/node/subscribe/syntax"
 	"weir/stream/sql/parse"
 	"weir/stream/value"
 )
@@ -157,7 +156,7 @@ func (s *connection) refuse(text string, err error) error {
 
 // cut finds the statements of this package in a text, and leaves the others to the session.
 func (s *connection) cut(text string, toks []parse.Token) ([]pgwire.Statement, error) {
-	return syntax.Share(text, toks, func(one []parse.Token) (pgwire.Statement, error) {
+	return subscribe.Share(text, toks, func(one []parse.Token) (pgwire.Statement, error) {
 		own := text[one[0].Start:one[len(one)-1].End]
 		do, err := s.statement(newReader(text, one))
 		if err != nil {

@@ -6,15 +6,15 @@ import (
 	"strings"
 
 	"weir/node/pgwire"
-	"weir/node/subscribe/syntax"
+	"weir/node/subscribe"
 	"weir/stream/sql/parse"
 )
 
 // reader reads one statement.
-type reader struct{ syntax.Reader }
+type reader struct{ subscribe.Reader }
 
 func newReader(text string, toks []parse.Token) *reader {
-	return &reader{syntax.Reader{Text: text, Tokens: toks}}
+	return &reader{subscribe.Reader{Text: text, Tokens: toks}}
 }
 
 // command matches a token of the replication protocol's own grammar, which has positions.

@@ -5,14 +5,8 @@ import (
 	"maps"
 	"slices"
 
-	"weir/node/session/refusal"
-
 	"weir/app/tx"
 	"weir/node/pgwire"
-	"weir/node/session/block"
-	"weir/node/session/buffer"
-	"weir/node/session/kind"
-	"weir/node/settings"
 	"weir/stream/sql"
 	"weir/stream/value"
 )
@@ -20,15 +14,15 @@ import (
 // Where the rules of the network and the state allow it, statements of a transaction block run at
 // once: see package block.
 
-var _ block.Session = (*session)(nil)
+var _ txnSession = (*session)(nil)
 
-// Reads implements block.Session.
+// Reads implements block.TxnSession.
 func (s *session) Reads(ctx context.Context) (State, error) { return s.newest(ctx) }
 
-// Latest implements block.Session.
+// Latest implements block.TxnSession.
 func (s *session) Latest(ctx context.Context) (State, error) { return s.Node.Newest(ctx, s.wrote) }
 
-// Lease implements block.Session.
+// Lease implements block.TxnSession.
 func (s *session) Lease(ctx context.Context, sequence, count uint32) (n tx.Numbers, err error) {
 	done, err := s.send(ctx, Write{Lease: &tx.Numbers{Sequence: sequence, Count: count}})
 	if err != nil {
@@ -42,7 +36,7 @@ func (s *session) Lease(ctx context.Context, sequence, count uint32) (n tx.Numbe
 
 // try runs a statement in the block, to be sent with it.
 func (s *session) try(
-	ctx context.Context, one buffer.Statement, stmt sql.Statement, out pgwire.RowWriter,
+	ctx context.Context, one Statement, stmt sql.Statement, out pgwire.RowWriter,
 ) (int64, error) {
 	if skips(stmt, one.Text) {
 		text, err := s.picked(ctx, one.Text)
@@ -60,10 +54,10 @@ func (s *session) try(
 	one.Sent(done.Text)
 	_, query := stmt.(*sql.Select)
 	one.Reads = query && !stmt.Common().Sets
-	if !stmt.Common().Draws || !query || s.vars.Level() == settings.Serializable {
+	if !stmt.Common().Draws || !query || s.vars.Level() == serializable {
 		one.Shown = done.Shown
 	}
-	if err := s.block.Queue.Add(one, kind.Defines(stmt)); err != nil {
+	if err := s.block.Queue.Add(one, defines(stmt)); err != nil {
 		return 0, err // and the block fails
 	}
 	return done.Count, deliver(done.Notices, done.Returned, out)
@@ -90,7 +84,7 @@ func (s *session) hold(ctx context.Context, q *sql.Select, out pgwire.RowWriter)
 	if alone {
 		_, _ = s.rollback(nobody{})
 	}
-	return tag, refusal.OfQuery(err)
+	return tag, ofQuery(err)
 }
 
 // savepoint runs SAVEPOINT, RELEASE and ROLLBACK TO.

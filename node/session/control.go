@@ -6,9 +6,6 @@ import (
 	"strings"
 
 	"weir/node/pgwire"
-	"weir/node/session/block"
-	"weir/node/session/erasures"
-	"weir/node/settings"
 	"weir/stream/sql"
 )
 
@@ -31,7 +28,7 @@ func (s *session) control(ctx context.Context, stmt sql.Statement, out pgwire.Ro
 		_, err := s.changing().Assign(st)
 		return stmt.Tag(), err
 	case *sql.Show:
-		if strings.ToLower(st.Name) == erasures.Name {
+		if strings.ToLower(st.Name) == erasuresName {
 			return "SHOW", s.erasures(ctx, out)
 		}
 		return "SHOW", s.show(ctx, st, out)
@@ -71,7 +68,7 @@ func (s *session) begin(ctx context.Context, st *sql.Begin, out pgwire.RowWriter
 	if err != nil {
 		return "", err
 	}
-	if _, s.ahead = block.Over(state); !s.ahead { // the block reads as of its BEGIN
+	if _, s.ahead = over(state); !s.ahead { // the block reads as of its BEGIN
 		if err := s.refresh(ctx); err != nil {
 			return "", err
 		}
@@ -93,7 +90,7 @@ func (s *session) chained(
 			SQLState: "25P01", Message: what + " AND CHAIN can only be used in transaction blocks",
 		}
 	}
-	next := sql.Begin{ReadOnly: s.vars[settings.ReadOnly], Isolation: s.vars[settings.Isolation]}
+	next := sql.Begin{ReadOnly: s.vars[ReadOnly], Isolation: s.vars[Isolation]}
 	tag, err := end()
 	if chain && err == nil {
 		_, err = s.begin(ctx, &next, out)
@@ -183,6 +180,6 @@ func (s *session) undoSettings(before vars) {
 
 // defaultModes gives the next transaction the modes of the session.
 func (s *session) defaultModes() {
-	s.vars[settings.ReadOnly] = s.vars[settings.DefaultReadOnly]
-	s.vars[settings.Isolation] = s.vars[settings.DefaultIsolation]
+	s.vars[ReadOnly] = s.vars[defaultReadOnly]
+	s.vars[Isolation] = s.vars[defaultIsolation]
 }

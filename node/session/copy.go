@@ -8,9 +8,7 @@ import (
 	"weir/node/pgcatalog"
 	"weir/node/pgwire"
 	"weir/node/pgwire/format"
-	"weir/node/session/buffer"
-	"weir/node/session/bulk"
-	"weir/node/session/shape"
+	"weir/node/plancache"
 	"weir/stream/catalog"
 	"weir/stream/sql"
 	"weir/stream/value"
@@ -41,7 +39,7 @@ func (p *prepared) CopiesOut() bool {
 // CopyFormat implements pgwire.CopyFormatted.
 func (p *prepared) CopyFormat() pgwire.CopyFormat {
 	st, _ := p.copies()
-	return bulk.FormatOf(st)
+	return formatOf(st)
 }
 
 // CopiesIn implements pgwire.CopyIn.
@@ -74,21 +72,21 @@ func (p *prepared) copyIn(
 	if err != nil {
 		return "", err
 	}
-	data, whole, err := bulk.Collect(more, load != nil)
+	data, whole, err := collect(more, load != nil)
 	if err == nil && !whole {
 		return p.s.load(ctx, st, load, data, more, out)
 	}
 	if err == nil && !st.Binary {
-		err = bulk.CheckText(data)
+		err = checkText(data)
 	}
 	if err != nil {
 		return "", err
 	}
-	rows, err := format.ReadCopy(data, bulk.FormatOf(st))
+	rows, err := format.ReadCopy(data, formatOf(st))
 	if err != nil {
 		return "", err
 	}
-	texts, ends, err := bulk.InsertTexts(st, rows)
+	texts, ends, err := insertTexts(st, rows)
 	if err == nil && len(texts) > 0 {
 		err = p.s.copyIn(ctx, texts, out)
 	}
@@ -96,13 +94,13 @@ func (p *prepared) copyIn(
 		err = p.s.badRowOf(ctx, bad, st, rows, ends)
 	}
 	if err != nil {
-		return "", bulk.InLine(err, st, rows)
+		return "", inLine(err, st, rows)
 	}
 	return fmt.Sprintf("COPY %d", len(rows)), nil
 }
 
 // badText is the error of a text of bulk.InsertTexts that cannot be bound.
-type badText struct{ bulk.BadRow }
+type badText struct{ badRow }
 
 // badRowOf finds the row that keeps a text from being bound: ends says where the rows of each end.
 func (s *session) badRowOf(
@@ -110,16 +108,16 @@ func (s *session) badRowOf(
 ) error {
 	state, err := s.newest(ctx)
 	for i := append([]int{0}, ends...)[bad.At]; err == nil && i < ends[bad.At]; i++ {
-		one, _, _ := bulk.InsertTexts(st, rows[i:i+1])
+		one, _, _ := insertTexts(st, rows[i:i+1])
 		if _, err := s.bindText(state, one[0]); err != nil {
-			return &bulk.BadRow{At: i, Err: err}
+			return &badRow{At: i, Err: err}
 		}
 	}
 	return bad.Err
 }
 
 func (s *session) bindText(state State, text string) (sql.Statement, error) {
-	raws, err := shape.Parse(text)
+	raws, err := plancache.Parse(text)
 	if err != nil {
 		return nil, err
 	}
@@ -142,7 +140,7 @@ func (s *session) copyIn(ctx context.Context, texts []string, out pgwire.RowWrit
 	for i, text := range texts {
 		stmt, err := s.bindText(state, text)
 		if err != nil {
-			return &badText{bulk.BadRow{At: i, Err: err}}
+			return &badText{badRow{At: i, Err: err}}
 		}
 		st := stmt.(*sql.Insert)
 		bound[i] = st
@@ -167,9 +165,9 @@ func (s *session) copyIn(ctx context.Context, texts []string, out pgwire.RowWrit
 		_, err := s.runImplicitTxn(ctx, insert, out)
 		return err
 	}
-	q := buffer.Body{Limits: state.TxLimits()}
+	q := body{Limits: state.TxLimits()}
 	for _, text := range texts {
-		if q.Add(buffer.Statement{Text: text}, false) != nil {
+		if q.Add(Statement{Text: text}, false) != nil {
 			return &pgwire.Error{
 				SQLState: "54000", Message: "the data exceed the size limit of a transaction",
 				Hint: "COPY them in parts, or COPY them into a stream and use " +
@@ -189,7 +187,7 @@ func (s *session) copyInBlock(
 	ctx context.Context, texts []string, bound []*sql.Insert, out pgwire.RowWriter,
 ) (err error) {
 	for i, text := range texts {
-		one := buffer.Statement{Text: text}
+		one := Statement{Text: text}
 		if s.inOptimisticTxn() {
 			_, err = s.try(ctx, one, bound[i], out)
 		} else {

@@ -7,9 +7,7 @@ import (
 	"strings"
 
 	"weir/app/tx"
-	"weir/node/hold"
 	"weir/node/pgwire"
-	"weir/node/session/buffer"
 	"weir/stream/catalog"
 	"weir/stream/row"
 	"weir/stream/sql"
@@ -29,7 +27,7 @@ func (s *session) copyRows(ctx context.Context, state State, st *sql.Insert,
 	parts := cut(all, tx.DefaultLimits())
 	if s.status == pgwire.TxBlock {
 		if len(parts) > 1 {
-			return buffer.ErrFull
+			return errFull
 		}
 		return s.block.Queue.AddRows(all)
 	}
@@ -53,7 +51,7 @@ func (s *session) copyRows(ctx context.Context, state State, st *sql.Insert,
 // holdParts gives each part the least event time of those behind it, so that it does not make them
 // late.
 func holdParts(statement context.Context, stream *catalog.Relation, parts []Rows) {
-	h := hold.Hold{Statement: statement}
+	h := Hold{Statement: statement}
 	for i, part := range slices.Backward(parts) {
 		parts[i].Hold = h
 		for _, w := range stream.Watermarks {
@@ -68,7 +66,7 @@ func cut(r Rows, lim tx.Limits) []Rows {
 	switch {
 	case r.N > int(lim.BatchRows):
 		at = int(lim.BatchRows)
-	case r.N == 1 || len(row.EncodePayload(r.Cols, r.N)) <= lim.TxBytes-buffer.HeaderRoom:
+	case r.N == 1 || len(row.EncodePayload(r.Cols, r.N)) <= lim.TxBytes-headerRoom:
 		return []Rows{r}
 	}
 	return append(cut(r.Slice(0, at), lim), cut(r.Slice(at, r.N), lim)...)

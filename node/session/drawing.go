@@ -6,9 +6,6 @@ import (
 
 	"weir/app/tx"
 	"weir/node/pgwire"
-	"weir/node/session/block"
-	"weir/node/session/buffer"
-	"weir/node/session/draws"
 	"weir/stream/sql"
 	"weir/stream/value"
 )
@@ -17,8 +14,8 @@ import (
 // with the answer; in one, and for queries, they come from this node: see package draws.
 
 // draw is what a statement draws from. One that is sent follows the number of its transaction.
-func (s *session) draw(stmt sql.Statement) *draws.Draw {
-	d := &draws.Draw{Room: &s.Leases, Last: s.drawn}
+func (s *session) draw(stmt sql.Statement) *Draw {
+	d := &Draw{Room: &s.Leases, Last: s.drawn}
 	if st, ok := stmt.(*sql.Insert); ok {
 		d.Rows = uint32(len(st.Rows))
 	}
@@ -65,8 +62,8 @@ func (s *session) readVolatile(
 	if err != nil {
 		return "", err
 	}
-	done, err := block.Runs(ctx, t,
-		buffer.Statement{Text: text, Path: b.send, Draw: s.draw(b.stmt)}, s.Lease)
+	done, err := runs(ctx, t,
+		Statement{Text: text, Path: b.send, Draw: s.draw(b.stmt)}, s.Lease)
 	if err != nil {
 		return "", err
 	}

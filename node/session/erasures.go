@@ -4,7 +4,6 @@ import (
 	"context"
 
 	"weir/node/pgwire"
-	"weir/node/session/erasures"
 	"weir/stream/plan"
 	"weir/stream/sql"
 )
@@ -19,7 +18,7 @@ func (s *session) erasures(ctx context.Context, out pgwire.RowWriter) error {
 	if err != nil {
 		return err
 	}
-	return erasures.Write(from.Erasures(), out)
+	return writeErasures(from.Erasures(), out)
 }
 
 // CheckErased returns 55000 if a plan may have read rows of a state that have been erased since. A

@@ -1,6 +1,4 @@
 package session
 
-import "weir/node/session/refusal"
-
 // Refusal turns a refusal into what a client sees; other errors stay as they are.
-func Refusal(err error) error { return refusal.Of(err) }
+func Refusal(err error) error { return refusalOf(err) }

@@ -7,8 +7,6 @@ import (
 	"time"
 
 	"weir/node/pgwire"
-	"weir/node/session/diagram"
-	"weir/node/session/refusal"
 	"weir/stream/engine"
 	"weir/stream/plan"
 	"weir/stream/sql"
@@ -23,7 +21,7 @@ func (s *session) explain(
 	if err != nil {
 		return "", err
 	}
-	executor := diagram.ExecutorOf(s.executors(state, st))
+	executor := executorOf(s.executors(state, st))
 	if g != nil {
 		g.Executor = executor
 	}
@@ -40,7 +38,7 @@ func (s *session) explain(
 		text = g.Text()
 	}
 	if st.Query && st.Format == sql.FormatText && st.What != sql.ExplainLogical {
-		for _, line := range diagram.Reads(state, st.Plan) {
+		for _, line := range Reads(state, st.Plan) {
 			text += line + "\n"
 		}
 		for _, line := range executor.Lines() {
@@ -76,7 +74,7 @@ func (s *session) executors(state State, st *sql.Explain) []engine.Executor {
 // explained draws what the binder cannot print by itself; nil if there is nothing to draw.
 func (s *session) explained(
 	ctx context.Context, state State, st *sql.Explain,
-) (*diagram.Graph, error) {
+) (*Graph, error) {
 	if st.What == sql.ExplainRunning {
 		from, err := inspector(state)
 		if err != nil {
@@ -90,7 +88,7 @@ func (s *session) explained(
 		if state.MayRead(s.role, &plan.Scan{Relation: st.View}) != nil {
 			d.Marks = nil // they are times of its rows
 		}
-		return diagram.Running(state.Catalog(), v.Def, &d, v.Status), nil
+		return diagramRunning(state.Catalog(), v.Def, &d, v.Status), nil
 	}
 	if st.Plan == nil || st.Text != "" {
 		return nil, nil
@@ -101,20 +99,20 @@ func (s *session) explained(
 	case st.What == sql.ExplainCircuit:
 		d, err := engine.Draw(st.Plan)
 		if err != nil {
-			return nil, refusal.OfQuery(err)
+			return nil, ofQuery(err)
 		}
-		return diagram.Circuit(state.Catalog(), d), nil
+		return circuit(state.Catalog(), d), nil
 	case st.What == sql.ExplainLogical:
-		return diagram.Plan(st.Logical), nil
+		return Plan(st.Logical), nil
 	default:
-		return diagram.Plan(st.Plan), nil
+		return Plan(st.Plan), nil
 	}
 }
 
 // analyzed runs a query and draws what each operator did.
 func (s *session) analyzed(
 	ctx context.Context, state State, st *sql.Explain,
-) (*diagram.Graph, error) {
+) (*Graph, error) {
 	from, err := inspector(state)
 	if err == nil {
 		err = state.MayRead(s.role, st.Plan)
@@ -129,10 +127,10 @@ func (s *session) analyzed(
 		return a, err
 	})
 	if err != nil {
-		return nil, refusal.OfQuery(err)
+		return nil, ofQuery(err)
 	}
 	defer a.Free()
-	g := diagram.Circuit(state.Catalog(), d)
+	g := circuit(state.Catalog(), d)
 	for i := range g.Nodes {
 		g.Nodes[i].Rows = &d.Nodes[i].Rows
 		g.Nodes[i].Micros = float64(d.Nodes[i].Nanos) / 1000

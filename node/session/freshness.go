@@ -7,8 +7,7 @@ import (
 	"time"
 
 	"weir/node/pgwire"
-	"weir/node/session/shape"
-	"weir/node/settings"
+	"weir/node/plancache"
 )
 
 // UnknownLag is the lag of a node that has not been up to date at any time since it started.
@@ -49,7 +48,7 @@ func (n *Sessions) CheckFresh(ctx context.Context, maxLag time.Duration, lineari
 	if maxLag > 0 && lag > maxLag {
 		return nil, &pgwire.Error{
 			SQLState: "57P03", Message: message,
-			Detail: fmt.Sprintf("%s is %s.", settings.MaxLag, settings.ShownTime(maxLag)),
+			Detail: fmt.Sprintf("%s is %s.", MaxLag, shownTime(maxLag)),
 			Hint:   "Ask another node, or accept older answers with SET weir.max_lag.",
 		}
 	}
@@ -93,13 +92,13 @@ func (s *session) refresh(ctx context.Context) (err error) {
 	}
 	ctx, cancel := s.vars.Timed(ctx)
 	defer cancel()
-	s.lagging, err = s.CheckFresh(ctx, s.vars.Duration(settings.MaxLag),
-		s.vars[settings.Linearizable] == settings.OnOff[true])
+	s.lagging, err = s.CheckFresh(ctx, s.vars.Duration(MaxLag),
+		s.vars[linearizable] == onOff[true])
 	return err
 }
 
 // lagNotices has the warning for a statement that reads the state of a lagging node.
-func (s *session) lagNotices(raw *shape.Raw) []*pgwire.Error {
+func (s *session) lagNotices(raw *plancache.Raw) []*pgwire.Error {
 	if s.lagging == nil || raw.Clauses.AsOf != nil {
 		return nil
 	}
@@ -108,7 +107,7 @@ func (s *session) lagNotices(raw *shape.Raw) []*pgwire.Error {
 
 // local reports whether a statement concerns only the session. It runs however far the node lags,
 // and does not choose the snapshot of its transaction.
-func local(raw *shape.Raw) bool {
+func local(raw *plancache.Raw) bool {
 	switch firstWord(raw) {
 	case "SET", "RESET", "SHOW", "DISCARD", "DEALLOCATE", "BEGIN", "START", "COMMIT", "END",
 		"ROLLBACK", "ABORT", "SAVEPOINT", "RELEASE":
@@ -122,5 +121,5 @@ func (s *session) localState(ctx context.Context) (State, error) {
 	if s.block.Trial != nil || s.asOf != nil {
 		return s.newest(ctx)
 	}
-	return s.Node.Newest(settings.WithLag(ctx, settings.MaxTimeout), s.wrote)
+	return s.Node.Newest(WithLag(ctx, MaxTimeout), s.wrote)
 }

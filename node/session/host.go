@@ -4,8 +4,7 @@ import (
 	"context"
 
 	"weir/node/pgwire"
-	"weir/node/session/calls"
-	"weir/node/session/shape"
+	"weir/node/plancache"
 	"weir/stream/value"
 )
 
@@ -22,7 +21,7 @@ type Host interface {
 	// ReadAsOf makes the transaction block that has begun read a height.
 	ReadAsOf(ctx context.Context, height int64) error
 	// Own is what the session has beside its transaction.
-	Own() *calls.Session
+	Own() *CallSession
 }
 
 // Bound implements Host.
@@ -49,7 +48,7 @@ func (s *session) Run(ctx context.Context, text string, do func(context.Context)
 	defer func() { ended(s.TxStatus()) }()
 	ctx, cancel := s.vars.Timed(ctx)
 	defer cancel()
-	err := s.allowed(&shape.Raw{})
+	err := s.allowed(&plancache.Raw{})
 	if err == nil {
 		err = do(ctx)
 	}

@@ -4,11 +4,8 @@ import (
 	"context"
 	"fmt"
 
-	"weir/node/session/refusal"
-
 	"weir/app/tx"
 	"weir/node/pgwire"
-	"weir/node/session/bulk"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/expr"
@@ -97,7 +94,7 @@ func streamRows(state State, st *sql.Insert, given [][]value.Datum) (Rows, error
 	b := batch.FromRows(types, given, nil)
 	r := Rows{Relation: def.ID, Version: def.Version, Cols: b.Cols, N: b.Len}
 	if at, err := state.Judge(r); err != nil {
-		return Rows{}, &bulk.BadRow{At: at, Err: err}
+		return Rows{}, &badRow{At: at, Err: err}
 	}
 	return r, nil
 }
@@ -115,7 +112,7 @@ func generate(def *catalog.Relation, rows [][]value.Datum) error {
 		for i, row := range rows {
 			d, fault := expr.EvalRow(e, row, expr.Env{})
 			if fault != nil {
-				return &bulk.BadRow{At: i, Err: fault}
+				return &badRow{At: i, Err: fault}
 			}
 			row[c] = d
 		}
@@ -134,7 +131,7 @@ func (s *session) insertRows(ctx context.Context, state State, st *sql.Insert) (
 		}
 		a, err := s.Queries.Answer(ctx, state, st.Source)
 		if err != nil {
-			return nil, refusal.OfQuery(err)
+			return nil, ofQuery(err)
 		}
 		defer a.Free()
 		res := a.Rows()

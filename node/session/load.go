@@ -7,12 +7,6 @@ import (
 	"slices"
 
 	"weir/node/pgwire"
-	"weir/node/session/block"
-	"weir/node/session/buffer"
-	"weir/node/session/bulk"
-	"weir/node/session/kind"
-	"weir/node/session/refusal"
-	"weir/node/settings"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/sql"
@@ -21,8 +15,8 @@ import (
 
 // large returns what takes the rows of a COPY in parts, if they are too many for one transaction;
 // nil: they cannot come so.
-func (s *session) large(ctx context.Context, st *sql.Copy) (*bulk.Load, error) {
-	to, ok := s.Sender.(bulk.Sender)
+func (s *session) large(ctx context.Context, st *sql.Copy) (*loadBulk, error) {
+	to, ok := s.Sender.(BulkSender)
 	now, err := s.newest(ctx)
 	if err != nil || !ok || s.status == pgwire.TxBlock && !s.ahead ||
 		!now.TxLimits().Rules.Programs {
@@ -36,7 +30,7 @@ func (s *session) large(ctx context.Context, st *sql.Copy) (*bulk.Load, error) {
 	if !ok {
 		return nil, nil
 	}
-	t := bulk.TargetOf(filled, now.Catalog(), agreed.Catalog(),
+	t := targetOf(filled, now.Catalog(), agreed.Catalog(),
 		func(text string) (sql.Statement, error) {
 			return s.bindText(agreed, "SET STATEMENT timezone = 'UTC' FOR "+text) // as validators do
 		})
@@ -44,7 +38,7 @@ func (s *session) large(ctx context.Context, st *sql.Copy) (*bulk.Load, error) {
 		return nil, nil
 	}
 	t.Fill, t.Settings, t.Finite = fill, st.Settings, !now.TxLimits().Rules.SessionZones
-	return bulk.New(ctx, to, s.role, t, now.Now(), now.TxLimits(), func() error {
+	return newBulk(ctx, to, s.role, t, now.Now(), now.TxLimits(), func() error {
 		return s.crowded(ctx, now, t)
 	}), nil
 }
@@ -79,14 +73,14 @@ func (s *session) localDefaults(state State, st *sql.Copy) (
 }
 
 // crowded refuses more rows than a table takes at once that cannot exchange all of them.
-func (s *session) crowded(ctx context.Context, state State, t *bulk.Target) error {
+func (s *session) crowded(ctx context.Context, state State, t *target) error {
 	stmt, err := s.bindText(state, "SELECT 1 FROM "+t.Into+" LIMIT 1")
 	if err != nil {
 		return err
 	}
 	a, err := s.Queries.Answer(ctx, state, stmt.(*sql.Select).Plan)
 	if err != nil {
-		return refusal.OfQuery(err)
+		return ofQuery(err)
 	}
 	defer a.Free()
 	return t.Takes(a.Len() == 0)
@@ -94,15 +88,15 @@ func (s *session) crowded(ctx context.Context, state State, t *bulk.Target) erro
 
 // load takes the rows of a COPY in parts and gives them to their table.
 func (s *session) load(
-	ctx context.Context, st *sql.Copy, l *bulk.Load, data []byte, more pgwire.CopyData,
+	ctx context.Context, st *sql.Copy, l *loadBulk, data []byte, more pgwire.CopyData,
 	out pgwire.RowWriter,
 ) (string, error) {
-	err := s.loaded(ctx, l, l.Copy(bulk.FormatOf(st), data, more), out)
-	return fmt.Sprintf("COPY %d", l.Rows), bulk.InLine(err, st, nil)
+	err := s.loaded(ctx, l, l.Copy(formatOf(st), data, more), out)
+	return fmt.Sprintf("COPY %d", l.Rows), inLine(err, st, nil)
 }
 
 // loaded attaches a load whose parts were sent without an error, and drops any other.
-func (s *session) loaded(ctx context.Context, l *bulk.Load, err error, out pgwire.RowWriter) error {
+func (s *session) loaded(ctx context.Context, l *loadBulk, err error, out pgwire.RowWriter) error {
 	s.Leases.Loaded(l.Table())
 	if s.wrote = max(s.wrote, l.Height); err == nil {
 		err = s.attach(ctx, l, out)
@@ -118,14 +112,14 @@ func (s *session) loaded(ctx context.Context, l *bulk.Load, err error, out pgwir
 func (s *session) selected(ctx context.Context, b *bound, refused error, out pgwire.RowWriter) (
 	tag string, err error,
 ) {
-	sel := bulk.SelectedOf(b.stmt, b.state.Catalog(), refused)
-	if sel == nil || s.vars.Level() == settings.Serializable {
+	sel := selectedOf(b.stmt, b.state.Catalog(), refused)
+	if sel == nil || s.vars.Level() == serializable {
 		return "", refused
 	}
 	if s.Open(ctx) {
 		defer func() { err = cmp.Or(err, s.End(ctx, err != nil)) }()
 	}
-	if _, ok := s.Sender.(bulk.Sender); !ok || !s.inOptimisticTxn() {
+	if _, ok := s.Sender.(BulkSender); !ok || !s.inOptimisticTxn() {
 		return "", refused
 	}
 	state, err := s.newest(ctx)
@@ -138,25 +132,25 @@ func (s *session) selected(ctx context.Context, b *bound, refused error, out pgw
 	}
 	defer a.Free()
 	if sel.Create != "" {
-		if _, err := s.try(ctx, buffer.Statement{Text: sel.Create}, &sql.CreateTable{}, out); err != nil {
+		if _, err := s.try(ctx, Statement{Text: sel.Create}, &sql.CreateTable{}, out); err != nil {
 			return "", err
 		}
 		state = s.block.Trial
 	}
 	into, err := s.bindText(state, sel.Copy)
 	if err != nil || a.Len() == 0 {
-		return kind.Tag(b.stmt, 0), err
+		return Tag(b.stmt, 0), err
 	}
 	l, err := s.large(ctx, into.(*sql.Copy))
 	if l == nil {
 		return "", cmp.Or(err, refused)
 	}
-	return kind.Tag(b.stmt, int64(a.Len())), s.loaded(ctx, l, l.Select(ctx, sel, a), out)
+	return Tag(b.stmt, int64(a.Len())), s.loaded(ctx, l, l.Select(ctx, sel, a), out)
 }
 
 // attach gives a table the rows of a load: in a block with what else that does.
-func (s *session) attach(ctx context.Context, l *bulk.Load, out pgwire.RowWriter) error {
-	one := buffer.Statement{Text: l.Attach()}
+func (s *session) attach(ctx context.Context, l *loadBulk, out pgwire.RowWriter) error {
+	one := Statement{Text: l.Attach()}
 	if s.inOptimisticTxn() {
 		if err := s.block.Bring(ctx, l.Number(), l.Drop); err != nil {
 			return err
@@ -166,7 +160,7 @@ func (s *session) attach(ctx context.Context, l *bulk.Load, out pgwire.RowWriter
 	}
 	done, err := s.send(ctx, Write{
 		Statements: []string{one.Text}, Uncounted: true,
-		Ahead: &block.Ahead{Shown: [][]byte{nil}, Work: l.Work()},
+		Ahead: &Ahead{Shown: [][]byte{nil}, Work: l.Work()},
 	})
 	if err != nil {
 		return err

@@ -4,10 +4,6 @@ import (
 	"slices"
 
 	"weir/node/pgwire"
-	"weir/node/session/block"
-	"weir/node/session/buffer"
-	"weir/node/session/kind"
-	"weir/node/settings"
 	"weir/stream/catalog"
 	"weir/stream/plan"
 	"weir/stream/sql"
@@ -77,7 +73,7 @@ func (s *session) chooseMode(b *bound, text string) execMode {
 		case !b.system && s.readsPendingWrites(b.state.Catalog(), st.Plan):
 			return modeCommitThenRead
 		case st.Draws:
-			_, local := block.Over(b.state)
+			_, local := over(b.state)
 			if local && !st.Sets && s.status != pgwire.TxBlock && !s.block.Private() {
 				return modeVolatileRead
 			}
@@ -99,7 +95,7 @@ func (s *session) chooseMode(b *bound, text string) execMode {
 			return modeUtility // only a warning
 		}
 	default:
-		if !kind.Changes(st) {
+		if !changes(st) {
 			return modeUtility
 		}
 	}
@@ -119,7 +115,7 @@ func (s *session) inOptimisticTxn() bool { return s.status == pgwire.TxBlock && 
 
 // validatesRead reports whether validators must check the result digest of a plain query.
 func (s *session) validatesRead(b *bound) bool {
-	return s.inOptimisticTxn() && !b.system && s.vars.Level() == settings.Serializable
+	return s.inOptimisticTxn() && !b.system && s.vars.Level() == serializable
 }
 
 // readsPendingWrites reports whether a query in an implicit transaction with uncommitted writes
@@ -148,5 +144,5 @@ func (s *session) needsLocalRun(b *bound, text string) bool {
 // by running it.
 func resultDependsOnData(cat *catalog.Catalog, stmt sql.Statement) bool {
 	_, createAs := stmt.(*sql.CreateTableAs)
-	return createAs || !kind.Defines(stmt) && buffer.PlainInsert(stmt, cat) == nil
+	return createAs || !defines(stmt) && plainInsert(stmt, cat) == nil
 }

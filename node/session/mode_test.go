@@ -5,8 +5,7 @@ import (
 	"testing"
 
 	"weir/app/tx"
-	"weir/node/session/rowlock"
-	"weir/node/session/shape"
+	"weir/node/plancache"
 	"weir/stream/sql"
 )
 
@@ -73,7 +72,7 @@ func TestChooseMode(t *testing.T) {
 			"WITH d AS (" + sqlRemove + " RETURNING id) SELECT * FROM d": modeDirect,
 		}},
 		{"another session holds a row lock", func(_ *testing.T, s *session) {
-			s.Locks.Take(rowlock.NewOwner(2), rowlock.Rows{Written: []string{"row"}})
+			s.Locks.Take(newOwner(2), RowLockRows{Written: []string{"row"}})
 		}, map[string]execMode{
 			sqlQuery: modeRead, sqlForUpdate: modeLockingRead, sqlRemove: modeDirect,
 			sqlSkipLocked: modeImplicitTxn,
@@ -112,7 +111,7 @@ func TestChooseMode(t *testing.T) {
 			s.Node = optimisticNode{l}
 			c.setup(t, s)
 			for text, want := range c.want {
-				raws, err := shape.Parse(text)
+				raws, err := plancache.Parse(text)
 				if err != nil {
 					t.Fatalf("%s: %v", text, err)
 				}

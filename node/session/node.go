@@ -6,10 +6,6 @@ import (
 
 	"weir/app/tx"
 	"weir/node/pgwire"
-	"weir/node/session/block"
-	"weir/node/session/buffer"
-	"weir/node/session/erasures"
-	"weir/node/session/queries"
 	"weir/stream/catalog"
 	"weir/stream/engine"
 	"weir/stream/plan"
@@ -18,8 +14,8 @@ import (
 
 // Queries runs the queries of sessions, and Held is what one holds.
 type (
-	Queries = queries.Queries
-	Held    = queries.Held
+	Queries = queryQueries
+	Held    = queryHeld
 )
 
 // Node has the states that statements read.
@@ -34,12 +30,12 @@ type Node interface {
 
 // What statements read and run over; see package block.
 type (
-	State  = block.State
-	Ground = block.Ground
-	Trial  = block.Trial
+	State  = TxnState
+	Ground = txnGround
+	Trial  = txnTrial
 	// Temporary are the temporary relations of a session.
-	Temporary = block.Temporary
-	Ran       = block.Ran
+	Temporary = txnTemporary
+	Ran       = txnRan
 )
 
 // Sender takes changes into the network.
@@ -69,12 +65,12 @@ type Write struct {
 	Uncounted  bool           // nobody asks what its statements have changed
 	Numbers    [][]tx.Numbers // that each statement brings; nil: none does
 	Lease      *tx.Numbers    // it does nothing but take so many from a sequence; nil: no lease
-	Ahead      *block.Ahead   // of a block whose statements have run before; nil: they have not
+	Ahead      *Ahead         // of a block whose statements have run before; nil: they have not
 	Beside     tx.Beside      // messages, and what becomes of advisory locks
 }
 
 // Rows are rows of one stream.
-type Rows = buffer.Rows
+type Rows = BufferRows
 
 // Outcome is what the network did.
 type Outcome struct {
@@ -107,7 +103,7 @@ type Running struct {
 }
 
 // Erasure is a row of SHOW ERASURES.
-type Erasure = erasures.Erasure
+type Erasure = erasuresErasure
 
 // inspector returns a state that can tell more, or a refusal.
 func inspector(s State) (Inspector, error) {

@@ -3,7 +3,6 @@ package session
 import (
 	"weir/node/pgcatalog"
 	"weir/node/pgwire"
-	"weir/node/session/kind"
 	"weir/stream/plan"
 	"weir/stream/sql"
 )
@@ -30,7 +29,7 @@ func (p *prepared) Origins() []pgwire.Origin {
 func (p *prepared) Constant() bool {
 	st, ok := p.stmt.(*sql.Select)
 	if !ok || st.Sets {
-		return kind.Returning(p.stmt) != nil || ok
+		return returning(p.stmt) != nil || ok
 	}
 	n := st.Plan
 	for {

@@ -4,9 +4,7 @@ import (
 	"context"
 
 	"weir/node/pgcatalog"
-	"weir/node/session/buffer"
-	"weir/node/session/kind"
-	"weir/node/session/shape"
+	"weir/node/plancache"
 	"weir/stream/sql"
 	"weir/stream/sql/explicit"
 	"weir/stream/value"
@@ -31,7 +29,7 @@ func (s *session) outgoing(ctx context.Context, p *prepared, b *bound, args []va
 func (s *session) withSettings(state State, stmt sql.Statement, text string) (string, error) {
 	info := stmt.Common()
 	bind := func(text string) (sql.Statement, error) {
-		raws, err := shape.Parse(text)
+		raws, err := plancache.Parse(text)
 		if err != nil {
 			return nil, err
 		}
@@ -48,11 +46,11 @@ func (s *session) withSettings(state State, stmt sql.Statement, text string) (st
 	case !travel && len(info.SettingUses) == 0:
 		return text, nil
 	case !travel:
-		if plain := buffer.PlainInsert(stmt, state.Catalog()); plain != nil {
+		if plain := plainInsert(stmt, state.Catalog()); plain != nil {
 			return plain.Text(), nil // its values have been computed
 		}
-		return explicit.Statement(text, kind.Defines(stmt), bind)
-	case len(info.SettingUses) > 0 && kind.Defines(stmt): // its text is stored, and shown to others
+		return explicit.Statement(text, defines(stmt), bind)
+	case len(info.SettingUses) > 0 && defines(stmt): // its text is stored, and shown to others
 		text, err = explicit.Literals(text, bind)
 	}
 	return sql.WithSettings(text, info.Settings), err

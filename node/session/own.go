@@ -5,21 +5,18 @@ import (
 
 	"weir/app/tx"
 	"weir/node/pgwire"
-	"weir/node/session/calls"
-	"weir/node/session/refusal"
-	"weir/node/settings"
 	"weir/stream/engine"
 	"weir/stream/plan"
 )
 
-var _ calls.Host = (*session)(nil)
+var _ CallHost = (*session)(nil)
 
 // Own implements Host.
-func (s *session) Own() *calls.Session { return s.own }
+func (s *session) Own() *CallSession { return s.own }
 
 // opened makes what the session of a connection has beside its transaction.
 func (s *session) opened() {
-	s.own = &calls.Session{
+	s.own = &CallSession{
 		Host: s, Role: s.role, Client: s.client, Sessions: s.Activity.List, Run: s.rows,
 	}
 	if s.Advisory != nil {
@@ -39,7 +36,7 @@ func (s *session) rows(ctx context.Context, p plan.Node) (*engine.Rows, error) {
 	}
 	a, err := s.Queries.Answer(ctx, state, p)
 	if err != nil {
-		return nil, refusal.OfQuery(err)
+		return nil, ofQuery(err)
 	}
 	defer a.Free()
 	return a.Rows(), nil
@@ -61,14 +58,14 @@ func (s *session) calls(ctx context.Context, q *Query, out pgwire.RowWriter) (in
 	return n, err
 }
 
-// Step implements calls.Host.
+// Step implements calls.CallHost.
 func (s *session) Step(ctx context.Context, l tx.LockStep) error {
 	return s.beside(ctx, tx.Beside{Locks: append(s.own.Steps(false), l)})
 }
 
-// Notify implements calls.Host.
+// Notify implements calls.CallHost.
 func (s *session) Notify(ctx context.Context, channel, payload string) error {
-	if err := calls.CheckMessage(channel, payload); err != nil {
+	if err := checkMessage(channel, payload); err != nil {
 		return err
 	}
 	m := tx.Message{Channel: channel, Payload: payload, Session: s.pid}
@@ -94,8 +91,8 @@ func (s *session) beside(ctx context.Context, what tx.Beside) error {
 	return err
 }
 
-// Refresh implements calls.Host.
+// Refresh implements calls.CallHost.
 func (s *session) Refresh(ctx context.Context) error { return s.block.Refresh(ctx) }
 
 // Variables implements block.Session.
-func (s *session) Variables() settings.Vars { return s.vars }
+func (s *session) Variables() Vars { return s.vars }

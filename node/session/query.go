@@ -4,11 +4,9 @@ import (
 	"context"
 	"fmt"
 
-	"weir/node/session/refusal"
-
-	"weir/node/doors/caller"
+	"weir/node/authn"
 	"weir/node/pgwire"
-	"weir/node/session/shape"
+	"weir/node/plancache"
 	"weir/stream/sql"
 )
 
@@ -22,14 +20,15 @@ type Query struct {
 // reads the state that the text would read as the first one of a connection.
 // Whose question it is stands in the context; one who may not read what the query reads gets 42501.
 func (n *Sessions) Ask(ctx context.Context, text string) (*Query, error) {
-	raws, err := shape.Parse(text)
+	raws, err := plancache.Parse(text)
 	if err != nil {
 		return nil, err
 	}
 	if len(raws) != 1 {
 		return nil, &pgwire.Error{SQLState: "42601", Message: "exactly one statement is expected"}
 	}
-	b, err := (&session{Sessions: n, role: caller.Of(ctx).Role}).bind(ctx, &raws[0], sql.Options{})
+	b, err := (&session{Sessions: n, role: authn.CallerOf(ctx).Role}).bind(ctx, &raws[0],
+		sql.Options{})
 	if err != nil {
 		return nil, err
 	}
@@ -52,7 +51,7 @@ func (n *Sessions) Ask(ctx context.Context, text string) (*Query, error) {
 			SQLState: "08P01", Message: "parameters are not supported here",
 		}
 	}
-	if err := caller.MayRead(ctx, b.state, st.Plan); err != nil {
+	if err := authn.MayRead(ctx, b.state, st.Plan); err != nil {
 		return nil, err
 	}
 	return &Query{st, b.state}, nil
@@ -63,7 +62,7 @@ func (n *Sessions) Ask(ctx context.Context, text string) (*Query, error) {
 func (n *Sessions) Answer(ctx context.Context, q *Query) (*Held, []*pgwire.Error, error) {
 	a, err := n.Queries.Answer(ctx, q.State, q.Plan)
 	if err != nil {
-		return nil, nil, refusal.OfQuery(err)
+		return nil, nil, ofQuery(err)
 	}
 	missing, err := q.State.Notices(q.Plan)
 	if err != nil {

@@ -4,8 +4,6 @@ import (
 	"fmt"
 
 	"weir/node/pgwire"
-	"weir/node/session/kind"
-	"weir/node/settings"
 	"weir/stream/sql"
 )
 
@@ -14,10 +12,10 @@ func (s *session) writable(stmt sql.Statement) error {
 	what := stmt.Tag()
 	if c, ok := stmt.(*sql.Copy); ok && c.Query == nil {
 		what = "COPY FROM"
-	} else if !kind.Changes(stmt) || !kind.Defines(stmt) && kind.Temporary(stmt) {
+	} else if !changes(stmt) || !defines(stmt) && statementTemporary(stmt) {
 		return nil
 	}
-	if s.vars[settings.ReadOnly] == "on" {
+	if s.vars[ReadOnly] == "on" {
 		return cannotWrite(what)
 	}
 	return s.ReadOnly

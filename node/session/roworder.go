@@ -6,10 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"weir/node/pgcatalog/written"
+	"weir/node/pgcatalog"
 	"weir/node/pgwire"
-	"weir/node/session/refusal"
-	"weir/node/session/shape"
+	"weir/node/plancache"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/plan"
@@ -29,7 +28,7 @@ func needsVersion3(what, hint string) error {
 }
 
 // withoutRowOrder checks a statement that was bound with options o for such a network.
-func (b *bound) withoutRowOrder(raw *shape.Raw, o sql.Options) error {
+func (b *bound) withoutRowOrder(raw *plancache.Raw, o sql.Options) error {
 	if b.stmt.Common().Rereads {
 		return needsVersion3("reading a WITH query with volatile functions more than once",
 			"Store its rows in a temporary table first, or return them from an INSERT in WITH.")
@@ -121,14 +120,14 @@ func (s *session) asValues(ctx context.Context, b *bound, text string) (string, 
 	}
 	a, err := s.Queries.Answer(ctx, b.state, query.Plan)
 	if err != nil {
-		return "", refusal.OfQuery(err)
+		return "", ofQuery(err)
 	}
 	defer a.Free()
 	tuples := make([]string, 0, a.Len())
 	for _, r := range a.Rows().Rows {
 		literals := make([]string, len(query.Columns))
 		for i, c := range query.Columns {
-			literals[i] = written.Literal(r[i], c.Type.Loose())
+			literals[i] = pgcatalog.Literal(r[i], c.Type.Loose())
 			if c.Type.Kind == value.Text { // also an enum or json: the column gives the type
 				literals[i] = strings.TrimSuffix(literals[i], "::"+c.Type.Loose().String())
 			}

@@ -10,18 +10,9 @@ import (
 	txsql "weir/app/statement"
 	"weir/app/tx"
 	_ "weir/node/collation" // for sql.Options.Collations
-	"weir/node/notify"
 	"weir/node/pgcatalog"
 	"weir/node/pgwire"
-	"weir/node/session/activity"
-	"weir/node/session/advisory"
-	"weir/node/session/block"
-	"weir/node/session/calls"
-	"weir/node/session/draws"
-	"weir/node/session/room"
-	"weir/node/session/rowlock"
-	"weir/node/session/shape"
-	"weir/node/settings"
+	"weir/node/plancache"
 	"weir/stream/plan"
 	"weir/stream/sql"
 	"weir/stream/value"
@@ -41,13 +32,13 @@ type Sessions struct {
 	Freshness Freshness // nil: the node never lags
 	Queries   Queries
 	Activity  Activity
-	ReadOnly  error            // refuses every write; nil allows writes
-	Locks     rowlock.Locks    // rows of transaction blocks
-	Blocks    room.Blocks      // memory of transaction blocks
-	Leases    draws.Room       // numbers of sequences
-	Advisory  *advisory.Locks  // nil: there are none
-	Channels  *notify.Channels // nil: nobody can listen
-	Foretell  bool             // the Sender cannot report results: see needsLocalRun
+	ReadOnly  error        // refuses every write; nil allows writes
+	Locks     RowLockLocks // rows of transaction blocks
+	Blocks    Blocks       // memory of transaction blocks
+	Leases    Room         // numbers of sequences
+	Advisory  *Locks       // nil: there are none
+	Channels  *Channels    // nil: nobody can listen
+	Foretell  bool         // the Sender cannot report results: see needsLocalRun
 }
 
 var _ pgwire.Backend = (*Sessions)(nil)
@@ -71,19 +62,19 @@ func (n *Sessions) NewSession(ctx context.Context, p pgwire.StartupParams) (pgwi
 			Message: fmt.Sprintf("role %q does not exist", p.User),
 		}
 	}
-	if err := settings.Check(p); err != nil {
+	if err := checkSettings(p); err != nil {
 		return nil, err
 	}
 	s := &session{
-		Sessions: n, role: p.User, vars: settings.New(p), pid: p.PID, client: pgwire.ConnectionOf(ctx),
+		Sessions: n, role: p.User, vars: newSettings(p), pid: p.PID, client: pgwire.ConnectionOf(ctx),
 		outside: vars{},
 	}
 	s.initial = maps.Clone(s.vars)
-	s.block = block.New(s, s.role, s.pid, &n.Queries, &n.Locks, &n.Blocks)
+	s.block = newTxn(s, s.role, s.pid, &n.Queries, &n.Locks, &n.Blocks)
 	s.client.Reports(func(name string) string { return s.vars[name] })
 	s.client.Formats(s.vars.Formats)
 	s.client.OnError(s.fail)
-	s.client.Times(func() time.Duration { return s.vars.Duration(settings.StatementTimeout) })
+	s.client.Times(func() time.Duration { return s.vars.Duration(statementTimeout) })
 	s.does = n.Activity.Connected(p)
 	s.opened()
 	return s, nil
@@ -101,18 +92,18 @@ type session struct {
 	initial vars          // as the connection began
 	lagging *pgwire.Error // the warning about the state that was chosen last; nil: none
 
-	drawn []tx.Numbers // the last numbers of sequences, the latest one last
-	known shape.Known  // the queries that it repeats
+	drawn []tx.Numbers    // the last numbers of sequences, the latest one last
+	known plancache.Known // the queries that it repeats
 
 	client *pgwire.Connection // nil: none
-	does   *activity.Session  // for others to see
-	own    *calls.Session     // nil: it is that of nobody
+	does   *Session           // for others to see
+	own    *CallSession       // nil: it is that of nobody
 
-	status   byte        // pgwire's transaction status; 0 is idle
-	asOf     State       // in a block: the state at BEGIN
-	block    block.Block // what it has done so far
-	implicit bool        // in a block: of the statements of one message
-	ahead    bool        // in a block: its statements run at once
+	status   byte  // pgwire's transaction status; 0 is idle
+	asOf     State // in a block: the state at BEGIN
+	block    Block // what it has done so far
+	implicit bool  // in a block: of the statements of one message
+	ahead    bool  // in a block: its statements run at once
 
 	inserted []insertedRow // in a block that is not tried: see expected
 	outside  vars          // in a block: what variables were before it set them for itself
@@ -156,7 +147,7 @@ type bound struct {
 
 // bind chooses the state that a statement reads, and binds it over that state's catalog, for its
 // description. Queries of connections see the relations and functions of the system too.
-func (s *session) bind(ctx context.Context, raw *shape.Raw, o sql.Options) (*bound, error) {
+func (s *session) bind(ctx context.Context, raw *plancache.Raw, o sql.Options) (*bound, error) {
 	state, err := s.stateFor(ctx, raw)
 	if err != nil {
 		return nil, err
@@ -165,7 +156,7 @@ func (s *session) bind(ctx context.Context, raw *shape.Raw, o sql.Options) (*bou
 }
 
 // stateFor is the state that a statement reads: what AS OF HEIGHT asks for, else the newest.
-func (s *session) stateFor(ctx context.Context, raw *shape.Raw) (State, error) {
+func (s *session) stateFor(ctx context.Context, raw *plancache.Raw) (State, error) {
 	if h := raw.Clauses.AsOf; h != nil {
 		return s.Node.At(ctx, int64(*h)) // the grammar takes no more than 63 bits
 	}
@@ -190,14 +181,14 @@ func (s *session) newest(ctx context.Context) (State, error) {
 	if err == nil {
 		state, err = s.block.See(state)
 	}
-	if err == nil && s.ahead && s.vars.Level() != settings.ReadCommitted {
+	if err == nil && s.ahead && s.vars.Level() != readCommitted {
 		s.asOf = state // the first statement of a block chooses
 	}
 	return state, err
 }
 
 func (s *session) bindOver(
-	state State, raw *shape.Raw, o sql.Options, asked pgcatalog.Transactions,
+	state State, raw *plancache.Raw, o sql.Options, asked pgcatalog.Transactions,
 ) (*bound, error) {
 	own, err := state.Path(s.role)
 	if err != nil {
@@ -217,7 +208,7 @@ func (s *session) bindOver(
 	}
 	o.StrictStatements = true // refuse here what validators of earlier versions would get wrong
 	o.Settings = s.vars.Formats()
-	b := &bound{state: state, text: s.vars[settings.SearchPath], formats: o.Settings}
+	b := &bound{state: state, text: s.vars[searchPath], formats: o.Settings}
 	if o.Schemas {
 		if b.path = s.vars.Path(own); !slices.Equal(b.path, own) {
 			b.send = b.path
@@ -284,7 +275,7 @@ func (s *session) source(state State) pgcatalog.Source {
 
 // allowed refuses everything but the end of a block that has failed.
 // It comes before any other error but one of syntax, as in PostgreSQL.
-func (s *session) allowed(raw *shape.Raw) error {
+func (s *session) allowed(raw *plancache.Raw) error {
 	if s.status != pgwire.TxFailed {
 		return nil
 	}

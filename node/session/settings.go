@@ -5,25 +5,23 @@ import (
 	"maps"
 
 	"weir/node/pgwire"
-	"weir/node/session/variables"
-	"weir/node/settings"
 	"weir/stream/sql"
 )
 
 // vars are the session variables that clients set and read.
-type vars = settings.Vars
+type vars = Vars
 
 // place is where the session sets variables.
-func (s *session) place() variables.Place {
+func (s *session) place() Place {
 	pinned := s.block.Trial != nil || s.asOf != nil
-	return variables.Place{
+	return Place{
 		Vars: s.vars, Outside: s.outside, Initial: s.initial, Block: s.status != 0,
 		Read: s.ahead && pinned, Pinned: pinned, Role: s.role,
 	}
 }
 
 // changing is place for a change that a rollback of the block undoes.
-func (s *session) changing() variables.Place {
+func (s *session) changing() Place {
 	if s.status != 0 && s.undo == nil {
 		s.undo = maps.Clone(s.vars)
 	}
@@ -52,7 +50,7 @@ func (s *session) show(ctx context.Context, st *sql.Show, out pgwire.RowWriter) 
 	if err != nil {
 		return err
 	}
-	return variables.Show(all, st, out)
+	return show(all, st, out)
 }
 
 // shown are the settings that SHOW and pg_settings list: the session's, and the network's as of a

@@ -5,11 +5,8 @@ import (
 	"strings"
 
 	"weir/node/pgcatalog"
-	"weir/node/pgcatalog/written"
 	"weir/node/pgwire"
-	"weir/node/session/kind"
-	"weir/node/session/refusal"
-	"weir/node/session/shape"
+	"weir/node/plancache"
 	"weir/stream/expr"
 	"weir/stream/sql"
 )
@@ -21,7 +18,7 @@ import (
 // skips reports whether a statement changes rows that nobody holds.
 func skips(stmt sql.Statement, text string) bool {
 	_, _, ok := sql.Skipping(text)
-	return ok && kind.Changes(stmt) && !kind.Defines(stmt)
+	return ok && changes(stmt) && !defines(stmt)
 }
 
 // picked is the text of such a statement with rows in the place of subqueries, which the block
@@ -46,7 +43,7 @@ func (s *session) pick(ctx context.Context, text string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	raws, err := shape.Parse(text)
+	raws, err := plancache.Parse(text)
 	if err != nil {
 		return "", err
 	}
@@ -65,7 +62,7 @@ func (s *session) pick(ctx context.Context, text string) (string, error) {
 		return err
 	})
 	if err != nil {
-		return "", refusal.OfQuery(err)
+		return "", ofQuery(err)
 	}
 	return valuesOf(q, &a), nil
 }
@@ -83,7 +80,7 @@ func valuesOf(q *sql.Select, a *pgwire.Answer) string {
 	for _, r := range a.Rows {
 		list := make([]string, len(r))
 		for i, d := range r {
-			if list[i] = written.Literal(d, q.Columns[i].Type); d.IsNull() {
+			if list[i] = pgcatalog.Literal(d, q.Columns[i].Type); d.IsNull() {
 				list[i] += "::" + q.Columns[i].Type.String()
 			}
 		}

@@ -7,16 +7,9 @@ import (
 	"strings"
 
 	"weir/node/pgcatalog"
-	"weir/node/pgcatalog/phrase"
-	"weir/node/pgcatalog/setting"
 	"weir/node/pgwire"
 	"weir/node/pgwire/format"
-	"weir/node/session/buffer"
-	"weir/node/session/erasures"
-	"weir/node/session/kind"
-	"weir/node/session/shape"
-	"weir/node/session/variables"
-	"weir/node/settings"
+	"weir/node/plancache"
 	"weir/stream/catalog"
 	"weir/stream/plan"
 	"weir/stream/sql"
@@ -41,7 +34,7 @@ func (s *session) Parse(text string) ([]pgwire.Statement, error) {
 // statement is one parsed statement of a session.
 type statement struct {
 	s   *session
-	raw *shape.Raw
+	raw *plancache.Raw
 }
 
 // Prepare implements pgwire.Statement.
@@ -61,9 +54,9 @@ func (t *statement) prepare(ctx context.Context, oids []uint32) (*prepared, erro
 	}
 	var declared []value.Type
 	raw := t.raw
-	text, oids := phrase.WithoutVoid(phrase.WithData(raw.Text), oids)
+	text, oids := pgcatalog.WithoutVoid(pgcatalog.WithData(raw.Text), oids)
 	if text != raw.Text {
-		again, err := shape.Parse(text)
+		again, err := plancache.Parse(text)
 		if err != nil {
 			return nil, err
 		}
@@ -96,7 +89,7 @@ func (t *statement) prepare(ctx context.Context, oids []uint32) (*prepared, erro
 // prepared is one bound statement of a session.
 type prepared struct {
 	s    *session
-	raw  *shape.Raw
+	raw  *plancache.Raw
 	stmt sql.Statement    // bound for its description
 	cat  *catalog.Catalog // that it was bound over; nil: with the system beside it
 	over *bound           // with it; nil: the same
@@ -114,8 +107,8 @@ func (p *prepared) again(ctx context.Context, args []value.Datum) (*bound, error
 		return nil, err
 	}
 	_, query := p.stmt.(*sql.Select)
-	if (query || kind.Changes(p.stmt)) && len(p.Params()) == 0 && p.cat == state.Catalog() &&
-		p.over.text == p.s.vars[settings.SearchPath] && p.over.formats == p.s.vars.Formats() {
+	if (query || changes(p.stmt)) && len(p.Params()) == 0 && p.cat == state.Catalog() &&
+		p.over.text == p.s.vars[searchPath] && p.over.formats == p.s.vars.Formats() {
 		b := *p.over
 		b.state = state
 		return &b, nil
@@ -158,12 +151,12 @@ func (p *prepared) Columns() []pgwire.Column {
 	case *sql.Explain:
 		return []pgwire.Column{{Name: "QUERY PLAN", Type: value.Of(value.Text)}}
 	case *sql.Show:
-		if strings.ToLower(st.Name) == erasures.Name {
-			return erasures.Columns
+		if strings.ToLower(st.Name) == erasuresName {
+			return columns
 		}
-		return variables.Columns(st)
+		return variablesColumns(st)
 	}
-	if r := kind.Returning(p.stmt); r != nil {
+	if r := returning(p.stmt); r != nil {
 		return fieldColumns(r.Columns)
 	}
 	return nil
@@ -208,8 +201,8 @@ func (p *prepared) run(ctx context.Context, args []value.Datum, out pgwire.RowWr
 	if err := s.beginResult(p.raw, b, out); err != nil {
 		return "", err
 	}
-	if b.system && setting.Sets(p.raw.Text) {
-		out = &variables.Rows{RowWriter: out, Place: s.changing()}
+	if b.system && pgcatalog.Sets(p.raw.Text) {
+		out = &variablesRows{RowWriter: out, Place: s.changing()}
 	}
 	query, _ := b.stmt.(*sql.Select)
 	var write writeFunc
@@ -266,7 +259,7 @@ func (s *session) runUtility(ctx context.Context, b *bound, out pgwire.RowWriter
 
 // send sends what a session changes, and remembers the height of it.
 func (s *session) send(ctx context.Context, w Write) (*Outcome, error) {
-	w.Role, w.Wait = s.role, s.vars.Duration(settings.CommitWait)
+	w.Role, w.Wait = s.role, s.vars.Duration(commitWait)
 	if w.Beside.Locks == nil {
 		w.Beside.Locks = s.own.Steps(false)
 	}
@@ -283,7 +276,7 @@ func (s *session) send(ctx context.Context, w Write) (*Outcome, error) {
 }
 
 // writeOf is what sends rows and statements.
-func writeOf(rows []Rows, list []buffer.Statement) Write {
+func writeOf(rows []Rows, list []Statement) Write {
 	w := Write{Rows: rows}
 	for _, one := range list {
 		w.Statements, w.Paths = append(w.Statements, one.Text), append(w.Paths, one.Path)
@@ -297,7 +290,7 @@ func writeOf(rows []Rows, list []buffer.Statement) Write {
 }
 
 // beginResult gives the notices that come before a statement runs, and guards the rows of a query.
-func (s *session) beginResult(raw *shape.Raw, b *bound, out pgwire.RowWriter) error {
+func (s *session) beginResult(raw *plancache.Raw, b *bound, out pgwire.RowWriter) error {
 	q := queryOf(b.stmt)
 	if err := tellBound(b.stmt, out); err != nil || q == nil {
 		return err

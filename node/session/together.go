@@ -6,11 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"weir/node/pgcatalog/written"
+	"weir/node/pgcatalog"
 	"weir/node/pgwire"
-	"weir/node/session/buffer"
-	"weir/node/session/kind"
-	"weir/node/session/shape"
+	"weir/node/plancache"
 	"weir/stream/catalog"
 	"weir/stream/plan"
 	"weir/stream/sql"
@@ -28,12 +26,12 @@ func (s *session) Joins(one pgwire.Statement) bool {
 
 // changesRows reports whether a text is one of INSERT, UPDATE and DELETE, before it is bound: what
 // comes behind DDL may need it.
-func changesRows(raw *shape.Raw) bool {
+func changesRows(raw *plancache.Raw) bool {
 	word := firstWord(raw)
 	return word == "INSERT" || word == "UPDATE" || word == "DELETE"
 }
 
-func firstWord(raw *shape.Raw) string {
+func firstWord(raw *plancache.Raw) string {
 	word, _, _ := strings.Cut(raw.Canonical, " ")
 	return strings.ToUpper(word)
 }
@@ -87,7 +85,7 @@ func (s *session) alone(stmt sql.Statement) bool {
 // message is what becomes one body, and the answers of those that were sent before it.
 type message struct {
 	s       *session
-	queue   buffer.Body
+	queue   body
 	stmts   []sql.Statement
 	rows    []int64 // that each inserts, if it does nothing else
 	at      []int   // its place among the statements of the queue, -1 for one into a stream
@@ -113,7 +111,7 @@ func (m *message) add(ctx context.Context, c pgwire.Call) error {
 		m.queue.Limits = b.state.TxLimits()
 	}
 	err = m.put(ctx, b, p, c.Args)
-	if !errors.Is(err, buffer.ErrFull) || len(m.stmts) == 0 {
+	if !errors.Is(err, errFull) || len(m.stmts) == 0 {
 		return err
 	}
 	if err := m.send(ctx); err != nil {
@@ -163,8 +161,8 @@ func (m *message) put(ctx context.Context, b *bound, p *prepared, args []value.D
 		if err != nil {
 			return err
 		}
-		plain := buffer.PlainInsert(b.stmt, b.state.Catalog())
-		err = m.queue.Add(buffer.Statement{
+		plain := plainInsert(b.stmt, b.state.Catalog())
+		err = m.queue.Add(Statement{
 			Text: text, Path: b.send, Plain: plain, Known: m.s.recalled(b.stmt),
 		}, false)
 		if err != nil {
@@ -185,7 +183,7 @@ func inlined(p *prepared, args []value.Datum) (string, error) {
 	}
 	literals := make([]string, len(args))
 	for i, a := range args {
-		literals[i] = written.Literal(a, p.Params()[i])
+		literals[i] = pgcatalog.Literal(a, p.Params()[i])
 	}
 	return sql.Inline(p.raw.Text, literals)
 }
@@ -211,7 +209,7 @@ func (m *message) send(ctx context.Context) error {
 		if i == 0 {
 			a.Notices = append(a.Notices, done.Notices...)
 		}
-		a.Tag = kind.Tag(stmt, n)
+		a.Tag = Tag(stmt, n)
 		m.answers = append(m.answers, a)
 	}
 	*m = message{s: m.s, answers: m.answers}

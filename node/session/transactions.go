@@ -6,7 +6,6 @@ import (
 	"fmt"
 
 	"weir/node/pgcatalog"
-	"weir/node/pgcatalog/phrase"
 	"weir/node/pgwire"
 	"weir/stream/value"
 )
@@ -19,7 +18,7 @@ const AskedFates = 16
 func (s *session) transactions(ctx context.Context, text string, args []value.Datum) (
 	t pgcatalog.Transactions, err error,
 ) {
-	if !phrase.Asked(text) {
+	if !pgcatalog.Asked(text) {
 		return t, nil // it may write the names of these functions into a table
 	}
 	asks := pgcatalog.AsksNumber(text)

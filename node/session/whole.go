@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"weir/node/pgwire"
-	"weir/node/session/block"
 	"weir/stream/batch"
 	"weir/stream/value"
 )
@@ -21,7 +20,7 @@ func (s *session) Open(ctx context.Context) bool {
 	if err != nil {
 		return false
 	}
-	if _, ok := block.Over(state); !ok {
+	if _, ok := over(state); !ok {
 		return false
 	}
 	s.status, s.ahead, s.implicit = pgwire.TxBlock, true, true

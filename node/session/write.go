@@ -5,8 +5,6 @@ import (
 	"errors"
 
 	"weir/node/pgwire"
-	"weir/node/session/buffer"
-	"weir/node/session/kind"
 	"weir/stream/sql"
 	"weir/stream/value"
 )
@@ -14,7 +12,7 @@ import (
 // writeFunc executes a statement that is sent to validators, and returns its command tag. There is
 // one for each of the modes Direct, Optimistic, ImplicitTxn and Buffered.
 type writeFunc func(
-	s *session, ctx context.Context, one buffer.Statement, stmt sql.Statement, out pgwire.RowWriter,
+	s *session, ctx context.Context, one Statement, stmt sql.Statement, out pgwire.RowWriter,
 ) (string, error)
 
 // write renders the statement as validators will receive it, and executes it with run. If the
@@ -28,9 +26,9 @@ func (p *prepared) write(
 	s := p.s
 	text, err := s.outgoing(ctx, p, b, args)
 	if err == nil {
-		tag, err = run(s, ctx, buffer.Statement{
+		tag, err = run(s, ctx, Statement{
 			Text: text, Path: b.send, Known: s.recalled(b.stmt),
-			Plain: buffer.PlainInsert(b.stmt, b.state.Catalog()),
+			Plain: plainInsert(b.stmt, b.state.Catalog()),
 		}, b.stmt, out)
 	}
 	if err != nil {
@@ -41,33 +39,33 @@ func (p *prepared) write(
 
 // writeDirect sends a statement as a transaction of its own, and returns the validators' result.
 func (s *session) writeDirect(
-	ctx context.Context, one buffer.Statement, stmt sql.Statement, out pgwire.RowWriter,
+	ctx context.Context, one Statement, stmt sql.Statement, out pgwire.RowWriter,
 ) (string, error) {
-	if !kind.Defines(stmt) {
+	if !defines(stmt) {
 		if err := s.block.Await(ctx, one); err != nil {
 			return "", err
 		}
 	}
-	done, err := s.send(ctx, writeOf(nil, []buffer.Statement{one}))
+	done, err := s.send(ctx, writeOf(nil, []Statement{one}))
 	if err != nil {
 		return "", err
 	}
 	rows, warnings := done.returned(0, (&prepared{stmt: stmt}).Columns(), out)
-	return kind.Tag(stmt, done.Changed[0]), deliver(append(done.Notices, warnings...), rows, out)
+	return Tag(stmt, done.Changed[0]), deliver(append(done.Notices, warnings...), rows, out)
 }
 
 // writeOptimistic runs a statement locally in the open transaction, and queues it for COMMIT.
 func (s *session) writeOptimistic(
-	ctx context.Context, one buffer.Statement, stmt sql.Statement, out pgwire.RowWriter,
+	ctx context.Context, one Statement, stmt sql.Statement, out pgwire.RowWriter,
 ) (string, error) {
 	n, err := s.try(ctx, one, stmt, out)
-	return kind.Tag(stmt, n), err
+	return Tag(stmt, n), err
 }
 
 // writeImplicitTxn is writeOptimistic in a transaction of its own. The client receives the result
 // only after the commit. Without optimistic concurrency (protocol version 1) it is writeDirect.
 func (s *session) writeImplicitTxn(
-	ctx context.Context, one buffer.Statement, stmt sql.Statement, out pgwire.RowWriter,
+	ctx context.Context, one Statement, stmt sql.Statement, out pgwire.RowWriter,
 ) (tag string, err error) {
 	var a pgwire.Answer
 	ok, err := s.runImplicitTxn(ctx, func() (err error) {
@@ -86,15 +84,15 @@ func (s *session) writeImplicitTxn(
 
 // writeBuffered queues a statement for COMMIT without running it, and estimates its row count.
 func (s *session) writeBuffered(
-	ctx context.Context, one buffer.Statement, stmt sql.Statement, _ pgwire.RowWriter,
+	ctx context.Context, one Statement, stmt sql.Statement, _ pgwire.RowWriter,
 ) (string, error) {
-	if kind.Returning(stmt) != nil {
+	if returning(stmt) != nil {
 		return "", &pgwire.Error{
 			SQLState: "0A000", Message: "RETURNING in a transaction block is not supported",
 			Hint: "Its rows are known only at COMMIT: run it outside a transaction block.",
 		}
 	}
-	return kind.Tag(stmt, s.expected(ctx, stmt)), s.block.Queue.Add(one, kind.Defines(stmt))
+	return Tag(stmt, s.expected(ctx, stmt)), s.block.Queue.Add(one, defines(stmt))
 }
 
 // deliver sends the notices and then the rows of a statement to the client.

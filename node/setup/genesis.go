@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"weir/app/auth"
-	"weir/app/rules"
+	"weir/app/protocol"
 	"weir/client"
 )
 
@@ -33,7 +33,7 @@ type Member struct {
 // CREATE, whose key lies in keyHome, a gateway key in every node's home, and the members' roles.
 // The network begins with the newest frozen version.
 func Genesis(keyHome string, nodeHomes []string, members []Member) (json.RawMessage, error) {
-	return GenesisOf(rules.Stable, keyHome, nodeHomes, members)
+	return GenesisOf(protocol.Stable, keyHome, nodeHomes, members)
 }
 
 // GenesisOf is Genesis for a network that begins with a version of the rules.
@@ -58,7 +58,7 @@ func GenesisOf(version uint32, keyHome string, nodeHomes []string, members []Mem
 		Name: OwnerRole, Rights: []string{"CREATE", "GOVERN"}, Gateways: []string{auth.AnyWriter},
 		Keys: []auth.RoleKey{{
 			Key: auth.Key(owner.Public()), Writers: []string{auth.AnyWriter},
-			Admin: rules.For(version).Members,
+			Admin: protocol.For(version).Members,
 		}},
 	}}
 	for _, m := range members {

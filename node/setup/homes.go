@@ -13,7 +13,7 @@ import (
 
 	"weir/client"
 	"weir/consensus"
-	"weir/node/certificate"
+	"weir/node/authn"
 	"weir/node/config"
 )
 
@@ -125,17 +125,17 @@ func (m *Members) Write(home string) error {
 	if m.Certificates == nil {
 		return nil
 	}
-	if err := certificate.Trust(home, m.Certificates); err != nil {
+	if err := authn.Trust(home, m.Certificates); err != nil {
 		return err
 	}
-	own, err := os.ReadFile(filepath.Join(home, certificate.CertFile))
+	own, err := os.ReadFile(filepath.Join(home, authn.CertFile))
 	if errors.Is(err, fs.ErrNotExist) { // its HTTP API is for its own machine
 		return nil
 	}
 	if err != nil {
 		return fmt.Errorf("the node's own certificate: %w", err)
 	}
-	return certificate.Trust(home, own)
+	return authn.Trust(home, own)
 }
 
 // checkAddresses checks how peers and the nodes to ask are written.

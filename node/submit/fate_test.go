@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"weir/app/rules"
+	"weir/app/protocol"
 	"weir/node/writepath"
 )
 
@@ -42,7 +42,7 @@ func (b *byHand) settled(g *Gateway) {
 // TestLostAnswerIsKnownAtEveryNode: who was told 08007 learns the outcome, at the node that took
 // the write, at another one, and after a restart.
 func TestLostAnswerIsKnownAtEveryNode(t *testing.T) {
-	b := newByHand(t, rules.Newest)
+	b := newByHand(t, protocol.Newest)
 	lose := func(stream string, v *int) uint64 {
 		t.Helper()
 		for wait := 100 * time.Millisecond; ; wait *= 4 { // a slow machine may not have sent it yet
@@ -89,7 +89,7 @@ func TestLostAnswerIsKnownAtEveryNode(t *testing.T) {
 // TestNumberIsKnownBeforeCommit: the write of a block goes out under the number that was asked for,
 // and the nodes tell what became of it.
 func TestNumberIsKnownBeforeCommit(t *testing.T) {
-	b := newByHand(t, rules.Newest)
+	b := newByHand(t, protocol.Newest)
 	other := b.gateway("other")
 	b.settled(b.gate)
 	b.block()
@@ -116,7 +116,7 @@ func TestNumberIsKnownBeforeCommit(t *testing.T) {
 // TestNumberedRowsDoNotWaitForEachOther: rows with numbers of their own share no body, and many
 // come into one block all the same. A number is open until its write is decided, whoever waits.
 func TestNumberedRowsDoNotWaitForEachOther(t *testing.T) {
-	b := newByHand(t, rules.Newest)
+	b := newByHand(t, protocol.Newest)
 	b.settled(b.gate)
 	b.block()
 	const sessions = 40
@@ -158,7 +158,7 @@ func TestNumberedRowsDoNotWaitForEachOther(t *testing.T) {
 // TestRestartedNodeKnowsWhatItHasNotSent: its former run signed nothing that can still apply once
 // ValidBlocks have come since it had all blocks. While it fetches some it says nothing of the kind.
 func TestRestartedNodeKnowsWhatItHasNotSent(t *testing.T) {
-	b := newByHand(t, rules.Newest)
+	b := newByHand(t, protocol.Newest)
 	id := b.gate.Number(true)
 	b.behind = true
 	again := b.gateway("n")
@@ -181,7 +181,7 @@ func TestRestartedNodeKnowsWhatItHasNotSent(t *testing.T) {
 // TestLimitsOfNumbers: COMMIT may come AskedBlocks after the number, not one more, and a question
 // reads FateBlocks at most.
 func TestLimitsOfNumbers(t *testing.T) {
-	b := newByHand(t, rules.Newest)
+	b := newByHand(t, protocol.Newest)
 	inTime, late := b.gate.Number(true), b.gate.Number(true)
 	b.blocks(AskedBlocks)
 	write := func(id uint64) (err error) {

@@ -13,7 +13,6 @@ import (
 	"weir/app/auth"
 	"weir/app/tx"
 	"weir/node/session"
-	"weir/node/session/block"
 	"weir/node/writepath"
 	weirv1 "weir/proto/weir/v1"
 )
@@ -69,7 +68,7 @@ func (g *Gateway) Write(ctx context.Context, what session.Write) (app.TxResult, 
 func (g *Gateway) Stage(ctx context.Context, role string, part *tx.Part, began int64) (
 	app.TxResult, error,
 ) {
-	return g.write(ctx, session.Write{Role: role, Ahead: &block.Ahead{Began: began}}, part)
+	return g.write(ctx, session.Write{Role: role, Ahead: &session.Ahead{Began: began}}, part)
 }
 
 func (g *Gateway) write(ctx context.Context, what session.Write, part *tx.Part) (

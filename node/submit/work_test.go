@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"weir/app"
-	"weir/app/rules"
+	"weir/app/protocol"
 	"weir/app/tx"
 	"weir/node/writepath"
 )
@@ -27,7 +27,7 @@ func (b *byHand) run(statements ...string) (rej *tx.Reject, bodies int) {
 // TestMoreWorkIsDeclared: a statement that needs more than its first body declares is signed anew,
 // and nobody sees that. Rows that stand in the text need one body, however many they are.
 func TestMoreWorkIsDeclared(t *testing.T) {
-	b := newByHand(t, rules.Newest)
+	b := newByHand(t, protocol.Newest)
 	for _, c := range []struct {
 		text   string
 		bodies int
@@ -53,7 +53,7 @@ func TestMoreWorkIsDeclared(t *testing.T) {
 
 // TestTooMuchWorkIsRefused: what a whole block cannot do is not tried for ever.
 func TestTooMuchWorkIsRefused(t *testing.T) {
-	b := newByHand(t, rules.Newest)
+	b := newByHand(t, protocol.Newest)
 	w := &write{Request: writepath.NewRequest[app.TxResult](Write{
 		Statements: []string{"DELETE FROM t"},
 	})}

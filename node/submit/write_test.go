@@ -17,7 +17,7 @@ import (
 
 	"weir/app"
 	"weir/app/auth"
-	"weir/app/rules"
+	"weir/app/protocol"
 	"weir/app/tx"
 	"weir/ledger/store"
 	"weir/node/session"
@@ -245,7 +245,7 @@ func (b *byHand) wantRows(stream string, want uint64) {
 
 // TestInsertsOfManySessionsShareBodies: each is told of its own row, however many share a body.
 func TestInsertsOfManySessionsShareBodies(t *testing.T) {
-	b := newByHand(t, rules.Newest)
+	b := newByHand(t, protocol.Newest)
 	before := b.bodies
 	var mu sync.Mutex
 	at := map[uint64]bool{}
@@ -273,7 +273,7 @@ func TestInsertsOfManySessionsShareBodies(t *testing.T) {
 // TestOneBadRowDoesNotFailItsNeighbours: every row is in once, and the bad ones are in not at all,
 // though all rows are equal, so that a body that was given up looks like the ones that follow.
 func TestOneBadRowDoesNotFailItsNeighbours(t *testing.T) {
-	b := newByHand(t, rules.Newest)
+	b := newByHand(t, protocol.Newest)
 	one := 1
 	var all sync.WaitGroup
 	for i := range 200 {
@@ -295,7 +295,7 @@ func TestOneBadRowDoesNotFailItsNeighbours(t *testing.T) {
 
 // TestLostBodyIsSignedAnew: nobody sees that the pool dropped a body, and those behind it.
 func TestLostBodyIsSignedAnew(t *testing.T) {
-	b := newByHand(t, rules.Newest)
+	b := newByHand(t, protocol.Newest)
 	b.set(true, false)
 	var all sync.WaitGroup
 	for i := range 20 {
@@ -321,7 +321,7 @@ func TestLostBodyIsSignedAnew(t *testing.T) {
 
 // TestCanceledInsertIsNeverAppliedLater: a wish that comes too late gets the verdict.
 func TestCanceledInsertIsNeverAppliedLater(t *testing.T) {
-	b := newByHand(t, rules.Newest)
+	b := newByHand(t, protocol.Newest)
 	for _, lost := range []bool{false, true} {
 		b.set(lost, false)
 		ctx, cancel := context.WithCancel(t.Context())
@@ -349,7 +349,7 @@ func TestCanceledInsertIsNeverAppliedLater(t *testing.T) {
 
 // TestInsertWithoutBlocksIsAnswered within its limit, and keeps the lane: the next one goes behind.
 func TestInsertWithoutBlocksIsAnswered(t *testing.T) {
-	b := newByHand(t, rules.Newest)
+	b := newByHand(t, protocol.Newest)
 	_, err := b.insert(t.Context(), "a", new(int), 500*time.Millisecond)
 	u, ok := errors.AsType[*writepath.UndecidedError](err)
 	if !ok || u.Hash == [32]byte{} || u.Until != uint64(b.height)+ValidBlocks {
@@ -365,7 +365,7 @@ func TestInsertWithoutBlocksIsAnswered(t *testing.T) {
 
 // TestFullPoolIsNoInternalError: it is 53000, whoever of both pools is full first.
 func TestFullPoolIsNoInternalError(t *testing.T) {
-	b := newByHand(t, rules.Newest)
+	b := newByHand(t, protocol.Newest)
 	b.set(false, true)
 	_, err := b.insert(t.Context(), "a", new(int), 0)
 	if rej := tx.AsReject(err); rej == nil || rej.SQLState != "53000" {
@@ -375,7 +375,7 @@ func TestFullPoolIsNoInternalError(t *testing.T) {
 
 // TestBodiesOfSeveralStreamsDoNotWaitForEachOther: they take their lanes in one order.
 func TestBodiesOfSeveralStreamsDoNotWaitForEachOther(t *testing.T) {
-	b := newByHand(t, rules.Newest)
+	b := newByHand(t, protocol.Newest)
 	var all sync.WaitGroup
 	for i := range 30 {
 		all.Go(func() {

@@ -6,7 +6,6 @@ import (
 
 	"weir/node/pgwire"
 	"weir/node/session"
-	"weir/node/subscribe/syntax"
 	"weir/stream/plan"
 	"weir/stream/sql/parse"
 )
@@ -94,10 +93,10 @@ func (s *connection) run(ctx context.Context, text string, do func(context.Conte
 
 // Parse implements pgwire.Session.
 func (s *connection) Parse(text string) ([]pgwire.Statement, error) {
-	if !syntax.May(text) {
+	if !may(text) {
 		return s.host.Parse(text)
 	}
-	parts, rest, err := syntax.Parse(text)
+	parts, rest, err := parseSyntax(text)
 	if e, ok := errors.AsType[*parse.Error](err); ok && e.SQLState[:2] == "54" {
 		return s.host.Parse(text) // which has its own words for what is too long
 	}

@@ -5,14 +5,13 @@ import (
 	"fmt"
 
 	"weir/node/pgwire"
-	"weir/node/subscribe/syntax"
 	"weir/stream/value"
 )
 
 // declare is DECLARE.
 type declare struct {
 	*prepared
-	st *syntax.Declare
+	st *Declare
 }
 
 // Columns implements pgwire.Prepared.

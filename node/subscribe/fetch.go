@@ -7,7 +7,6 @@ import (
 	"io"
 
 	"weir/node/pgwire"
-	"weir/node/subscribe/syntax"
 	"weir/stream/value"
 )
 
@@ -15,7 +14,7 @@ import (
 type fetch struct {
 	s      *connection
 	text   string
-	st     *syntax.Fetch
+	st     *Fetch
 	cursor *cursor // that it was prepared for
 }
 
@@ -68,7 +67,7 @@ func (p *fetch) Execute(ctx context.Context, _ []value.Datum, out pgwire.RowWrit
 // fetching is one FETCH.
 type fetching struct {
 	*cursor
-	st     *syntax.Fetch
+	st     *Fetch
 	out    pgwire.RowWriter
 	newest int64 // it does not wait for blocks above this one, once it has given a row
 	given  int64

@@ -8,7 +8,6 @@ import (
 
 	"weir/node/pgwire"
 	"weir/node/session"
-	"weir/node/subscribe/syntax"
 	"weir/stream/batch"
 	"weir/stream/value"
 )
@@ -66,7 +65,7 @@ func (c *changes) next(ctx context.Context) (*chunk, error) {
 }
 
 // request is what a SUBSCRIBE asks of a source.
-func request(q *session.Query, st *syntax.Subscribe) (Request, error) {
+func request(q *session.Query, st *subscribe) (Request, error) {
 	r := Request{
 		Query: q.Plan, Catalog: q.State.Catalog(), After: q.State.Height(), Snapshot: !st.NoSnapshot,
 	}
@@ -86,7 +85,7 @@ func request(q *session.Query, st *syntax.Subscribe) (Request, error) {
 type prepared struct {
 	s *connection
 	pgwire.Prepared
-	st   *syntax.Subscribe
+	st   *subscribe
 	text string
 	form *form
 	copy pgwire.CopyFormatted // nil: the rows are a result

@@ -2,7 +2,6 @@ package subscribe
 
 import (
 	"weir/node/pgwire"
-	"weir/node/subscribe/syntax"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/plan"
@@ -24,7 +23,7 @@ type form struct {
 }
 
 // newForm says what the rows of a SUBSCRIBE look like.
-func newForm(cat *catalog.Catalog, query plan.Node, st *syntax.Subscribe) (*form, error) {
+func newForm(cat *catalog.Catalog, query plan.Node, st *subscribe) (*form, error) {
 	fields := query.Schema()
 	f := &form{
 		progress: st.Progress, upsert: st.Upsert, shown: plan.Visible(fields), types: plan.Types(fields),

@@ -3,7 +3,7 @@ package subscribe
 import (
 	"slices"
 
-	"weir/node/pgcatalog/origin"
+	"weir/node/pgcatalog"
 	"weir/stream/catalog"
 	"weir/stream/plan"
 )
@@ -21,9 +21,9 @@ func keyOf(cat *catalog.Catalog, query plan.Node) []int {
 		return plan.Derive(query).Key
 	}
 	var key []int
-	from, shown := origin.Of(query), plan.Visible(query.Schema())
+	from, shown := pgcatalog.OriginOf(query), plan.Visible(query.Schema())
 	for _, c := range def.ShownKey() {
-		i := slices.Index(from, origin.Column{Relation: def.ID, Place: c})
+		i := slices.Index(from, pgcatalog.Column{Relation: def.ID, Place: c})
 		if i < 0 {
 			return nil
 		}

@@ -5,31 +5,30 @@ import (
 	"fmt"
 
 	"weir/node/pgwire"
-	"weir/node/subscribe/syntax"
 	"weir/stream/value"
 )
 
 // statement is one of this package's.
 type statement struct {
 	s    *connection
-	part syntax.Part
+	part part
 }
 
 // Prepare implements pgwire.Statement.
 func (t *statement) Prepare(ctx context.Context, oids []uint32) (p pgwire.Prepared, err error) {
 	err = t.s.run(ctx, t.part.Text, func(ctx context.Context) error {
 		switch st := t.part.Statement.(type) {
-		case *syntax.Subscribe:
+		case *subscribe:
 			p, err = t.subscribe(ctx, st, oids)
-		case *syntax.Declare:
+		case *Declare:
 			var of *prepared
 			of, err = t.subscribe(ctx, st.Of, oids)
 			p = &declare{of, st}
-		case *syntax.Fetch:
+		case *Fetch:
 			var c *cursor
 			c, err = t.s.cursor(st.Name)
 			p = &fetch{t.s, t.part.Text, st, c}
-		case *syntax.Close:
+		case *close:
 			p = &closing{t.s, t.part.Text, st}
 		}
 		return err
@@ -38,7 +37,7 @@ func (t *statement) Prepare(ctx context.Context, oids []uint32) (p pgwire.Prepar
 }
 
 // subscribe has the session prepare the query of a SUBSCRIBE.
-func (t *statement) subscribe(ctx context.Context, st *syntax.Subscribe, oids []uint32) (
+func (t *statement) subscribe(ctx context.Context, st *subscribe, oids []uint32) (
 	*prepared, error,
 ) {
 	if _, err := StateAt(ctx, t.s.node, st.AsOf); err != nil {
@@ -82,7 +81,7 @@ func (t *statement) prepare(ctx context.Context, text string, oids []uint32) (
 type closing struct {
 	s    *connection
 	text string
-	st   *syntax.Close
+	st   *close
 }
 
 // Params implements pgwire.Prepared.

@@ -8,7 +8,6 @@ import (
 	"sync/atomic"
 
 	"weir/app/tx"
-	"weir/node/hold"
 	"weir/node/session"
 	"weir/stream/row"
 	"weir/stream/value"
@@ -25,7 +24,7 @@ const headerReserve = 4 << 10
 type Batcher[P Pending] struct {
 	// Holds are the watermark holds of the COPY statements that use the lane. The lane lock guards
 	// them.
-	Holds hold.Lane
+	Holds session.Lane
 
 	ctx      context.Context
 	relation uint32

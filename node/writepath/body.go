@@ -1,7 +1,7 @@
 package writepath
 
 import (
-	"weir/app/rules"
+	"weir/app/protocol"
 	"weir/app/tx"
 	"weir/node/session"
 	weirv1 "weir/proto/weir/v1"
@@ -32,7 +32,7 @@ func StatementOps(w *session.Write) (ops []*weirv1.Operation) {
 
 // InitialWork returns the work that the first transaction for a write declares, given the work
 // limit of a block. Zero declares nothing, which allows tx.UndeclaredWork.
-func InitialWork(w *session.Write, r rules.Rules, blockWork uint64) uint64 {
+func InitialWork(w *session.Write, r protocol.Rules, blockWork uint64) uint64 {
 	if !r.DeclaredWork {
 		return 0
 	}

@@ -2,10 +2,8 @@ package writepath
 
 import (
 	"weir/app/auth"
-	"weir/app/trial"
+	"weir/app/optimistic"
 	"weir/node/session"
-	"weir/node/session/draws"
-	"weir/node/session/rowlock"
 	"weir/stream/value"
 )
 
@@ -16,20 +14,20 @@ type Guard func(run func() error) error
 // use. It implements the methods of session.Trial that do not depend on where the snapshot comes
 // from. A node and a light node embed it and add the methods that read.
 type Trial struct {
-	Txn   *trial.Trial // the write set and the results so far
+	Txn   *optimistic.Trial // the write set and the results so far
 	guard Guard
 }
 
 // BeginTrial starts a transaction that key will sign. For role, began, found and temp, see
 // session.Ground.
 func BeginTrial(
-	on trial.Ground, guard Guard, key auth.Key, role string, began int64, found bool,
+	on optimistic.Ground, guard Guard, key auth.Key, role string, began int64, found bool,
 	temp session.Temporary,
 ) (*Trial, error) {
 	t := &Trial{guard: guard}
-	tables, _ := temp.(*trial.Temporaries)
+	tables, _ := temp.(*optimistic.Temporaries)
 	err := guard(func() (err error) {
-		t.Txn, err = trial.Begin(on, key, role, began, found, tables)
+		t.Txn, err = optimistic.Begin(on, key, role, began, found, tables)
 		return err
 	})
 	if err != nil {
@@ -42,8 +40,8 @@ func BeginTrial(
 func (t *Trial) Exclusive() {}
 
 // Run implements session.Trial.
-func (t *Trial) Run(text string, path []string, from *draws.Draw) (ran *session.Ran, err error) {
-	var volatile trial.Draws
+func (t *Trial) Run(text string, path []string, from *session.Draw) (ran *session.Ran, err error) {
+	var volatile optimistic.Draws
 	if from != nil { // a nil pointer must not become a non-nil interface
 		volatile = from
 	}
@@ -54,7 +52,7 @@ func (t *Trial) Run(text string, path []string, from *draws.Draw) (ran *session.
 		}
 		ran = &session.Ran{
 			Count: done.Rows, Returned: done.Returned, Notices: Notices(done.Notices), Shown: done.Shown,
-			Rows: rowlock.Rows{Written: done.Wrote, Needed: done.Needs}, Drawn: done.Drawn,
+			Rows: session.RowLockRows{Written: done.Wrote, Needed: done.Needs}, Drawn: done.Drawn,
 			Text: done.Text, Untold: done.Untold,
 		}
 		return nil

@@ -1,7 +1,6 @@
 package catalog
 
 import (
-	"weir/stream/catalog/part"
 	"weir/stream/value"
 )
 
@@ -52,7 +51,7 @@ type Column struct {
 	// codec) over no columns, constant but for now() and what is drawn
 	// (see fn.Draws). Empty: NULL.
 	Default  []byte
-	Identity part.Identity
+	Identity Identity
 	// Computed: GENERATED ALWAYS AS ... STORED. Default is an expression over the row, of which every
 	// new row gets the value.
 	Computed bool
@@ -133,11 +132,11 @@ type Relation struct {
 	Frozen       []int
 	Watermarks   []Watermark // of a stream, in written order
 	Checks       []Check
-	Uniques      []part.Unique    // of a table, beside the key that its rows are kept by
-	References   []part.Reference // foreign keys of a table
-	KeyName      string           // of the primary key by which rows are kept; "": see KeyName
-	Comments     part.Comments    // on it and on what belongs to it, in order
-	Sequence     *part.Sequence   // of a sequence alone
+	Uniques      []Unique    // of a table, beside the key that its rows are kept by
+	References   []Reference // foreign keys of a table
+	KeyName      string      // of the primary key by which rows are kept; "": see KeyName
+	Comments     Comments    // on it and on what belongs to it, in order
+	Sequence     *Sequence   // of a sequence alone
 	EmitOnClose  bool
 	StateEntries uint64 // a view's own bound of its state, beside view_entries; 0: none
 	// Retention is how long a stream keeps its rows, and the history of a table its old versions.

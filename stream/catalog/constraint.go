@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"weir/internal/canon"
-	"weir/stream/catalog/part"
 	"weir/stream/value"
 )
 
@@ -15,7 +14,7 @@ const MaxReferences = 64
 
 // Strange is the first column of a foreign key of r whose values are no keys of the parent's, by
 // the types that both have; -1: there is none.
-func (r *Relation) Strange(f *part.Reference, parent *Relation) int {
+func (r *Relation) Strange(f *Reference, parent *Relation) int {
 	whole := func(k value.Kind) bool { return k == value.Int2 || k == value.Int4 || k == value.Int8 }
 	for i, c := range f.Columns {
 		x, y := r.Columns[c].Type.Kind, parent.Columns[f.To[i]].Type.Kind
@@ -31,12 +30,12 @@ func (r *Relation) TakesConstraint(name string) bool {
 	key, _ := r.PrimaryKey()
 	return name != key &&
 		!slices.ContainsFunc(r.Checks, func(c Check) bool { return c.Name == name }) &&
-		!slices.ContainsFunc(r.Uniques, func(u part.Unique) bool { return u.Name == name && !u.Index }) &&
-		!slices.ContainsFunc(r.References, func(f part.Reference) bool { return f.Name == name })
+		!slices.ContainsFunc(r.Uniques, func(u Unique) bool { return u.Name == name && !u.Index }) &&
+		!slices.ContainsFunc(r.References, func(f Reference) bool { return f.Name == name })
 }
 
 // UniqueBy is the constraint of an index of r, nil if that is an index like any other.
-func (r *Relation) UniqueBy(index uint32) *part.Unique {
+func (r *Relation) UniqueBy(index uint32) *Unique {
 	for i := range r.Uniques {
 		if r.Uniques[i].ID == index {
 			return &r.Uniques[i]
@@ -46,7 +45,7 @@ func (r *Relation) UniqueBy(index uint32) *part.Unique {
 }
 
 // Reference is the foreign key of r with an id, nil if there is none.
-func (r *Relation) Reference(id uint32) *part.Reference {
+func (r *Relation) Reference(id uint32) *Reference {
 	for i := range r.References {
 		if r.References[i].ID == id {
 			return &r.References[i]
@@ -130,16 +129,16 @@ func (c *Catalog) Constrain(r *Relation) (made []*Index, err error) {
 // appendConstraints appends the constraints of a table: name of the primary key, uniques,
 // references.
 func appendConstraints(b []byte, r *Relation) []byte {
-	b = part.AppendUniques(canon.AppendString(b, r.KeyName), r.Uniques)
-	return part.AppendReferences(b, r.References)
+	b = AppendUniques(canon.AppendString(b, r.KeyName), r.Uniques)
+	return AppendReferences(b, r.References)
 }
 
 // readConstraints reads what appendConstraints writes.
 func readConstraints(rd *canon.Reader, r *Relation) {
 	own := max(len(r.Columns)-1, 0)
 	r.KeyName = rd.String()
-	r.Uniques = part.ReadUniques(rd, own)
-	r.References = part.ReadReferences(rd, own, MaxColumns)
+	r.Uniques = ReadUniques(rd, own)
+	r.References = ReadReferences(rd, own, MaxColumns)
 	if r.Kind != Table && (r.KeyName != "" || len(r.Uniques)+len(r.References) > 0) {
 		rd.Fail(canon.ErrValue)
 	}

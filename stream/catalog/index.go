@@ -7,7 +7,6 @@ import (
 
 	"weir/internal/canon"
 	"weir/internal/invariant"
-	"weir/stream/catalog/part"
 )
 
 // The leaves of an index. Its id comes from the counter of relations.
@@ -44,7 +43,7 @@ type Index struct {
 }
 
 // IndexColumn is a column of an index with its order.
-type IndexColumn = part.IndexColumn
+type IndexColumn = PartIndexColumn
 
 // Indexes returns the indexes of a relation in ascending order of ids; every one for 0, but for
 // those of successors.
@@ -164,7 +163,7 @@ func AppendIndex(b []byte, x *Index) []byte {
 	b = canon.AppendU32(b, x.Of)
 	b = canon.AppendString(b, x.Name)
 	b = canon.AppendString(b, x.SQL)
-	b = part.AppendIndexColumns(b, x.Columns)
+	b = AppendIndexColumns(b, x.Columns)
 	if len(x.Where) > 0 {
 		b = canon.AppendString(b, string(x.Where))
 	}
@@ -186,7 +185,7 @@ func DecodeIndex(b []byte) (*Index, error) {
 		rd.Fail(errFormat)
 	}
 	x := &Index{ID: rd.U32(), Of: rd.U32(), Name: rd.String(), SQL: rd.String()}
-	x.Columns = part.ReadIndexColumns(rd, MaxIndexColumns, widest-1)
+	x.Columns = ReadIndexColumns(rd, MaxIndexColumns, widest-1)
 	if rd.Len() > 0 {
 		x.Where = []byte(rd.String())
 	}

@@ -3,7 +3,6 @@ package catalog
 import (
 	"slices"
 
-	"weir/stream/catalog/part"
 	"weir/stream/value"
 )
 
@@ -48,7 +47,7 @@ func (r *Relation) PrimaryKey() (name string, columns []int) {
 	if r.RowNumber() < 0 {
 		return KeyName(r), r.Key
 	}
-	if i := slices.IndexFunc(r.Uniques, func(u part.Unique) bool { return u.Primary }); i >= 0 {
+	if i := slices.IndexFunc(r.Uniques, func(u Unique) bool { return u.Primary }); i >= 0 {
 		return r.Uniques[i].Name, r.Uniques[i].Columns
 	}
 	return "", nil

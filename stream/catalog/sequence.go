@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"weir/internal/canon"
-	"weir/stream/catalog/part"
 )
 
 // Static reports whether a relation has no rows of its own and runs nowhere: a plain view, a
@@ -44,7 +43,7 @@ const wayComputed = 3
 func appendSequence(b []byte, r *Relation) []byte {
 	n := 0
 	for _, c := range r.Columns {
-		if c.Identity != part.NoIdentity || c.Computed {
+		if c.Identity != NoIdentity || c.Computed {
 			n++
 		}
 	}
@@ -73,11 +72,11 @@ func readSequence(rd *canon.Reader, r *Relation) {
 			return
 		}
 		if r.Columns[i].Computed = way == wayComputed; !r.Columns[i].Computed {
-			r.Columns[i].Identity = part.Identity(way)
+			r.Columns[i].Identity = Identity(way)
 		}
 	}
 	if r.Kind != Numbers {
 		return
 	}
-	r.Sequence = part.ReadSequence(rd, MaxColumns+NumHidden)
+	r.Sequence = ReadSequence(rd, MaxColumns+NumHidden)
 }

@@ -2,7 +2,6 @@ package catalog
 
 import (
 	"weir/internal/canon"
-	"weir/stream/catalog/part"
 )
 
 // Users returns everything that a relation cannot be dropped without: the views that read it, as
@@ -33,6 +32,6 @@ func readUses(rd *canon.Reader, r *Relation) {
 		}
 		r.Uses = append(r.Uses, id)
 	}
-	r.Comments = part.ReadComments(rd)
+	r.Comments = ReadComments(rd)
 	readSequence(rd, r)
 }

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"weir/stream/operator/group"
-	"weir/stream/operator/over"
+	"weir/stream/operator/windowfunc"
 	"weir/stream/plan"
 )
 
@@ -14,7 +14,7 @@ func (c *compiler) over(op int, n *plan.Over) (built, error) {
 		return in, err
 	}
 	order, freed := ordering(in, n.Input, n.PartitionBy, n.Keys)
-	spec := over.OverSpec{Order: order, Freed: freed, Timed: -1}
+	spec := windowfunc.OverSpec{Order: order, Freed: freed, Timed: -1}
 	timed := make([]bool, len(in.types)+len(n.Calls))
 	for _, p := range n.PartitionBy {
 		timed[p] = in.timed[p]
@@ -31,16 +31,16 @@ func (c *compiler) over(op int, n *plan.Over) (built, error) {
 		oc.Agg.Name = n.Names[i]
 		spec.Calls = append(spec.Calls, oc)
 	}
-	o := over.NewOver(op, spec)
+	o := windowfunc.NewOver(op, spec)
 	if o == nil {
 		return in, &Unsupported{"this aggregate function is not supported with OVER"}
 	}
 	return c.add(o, 0, timed, in.at), nil
 }
 
-func overCall(n *plan.Over, call plan.OverCall) (over.OverCall, error) {
-	out := over.OverCall{
-		Func: over.OverFunc(call.Func), Args: call.Args, Type: call.Type,
+func overCall(n *plan.Over, call plan.OverCall) (windowfunc.OverCall, error) {
+	out := windowfunc.OverCall{
+		Func: windowfunc.OverFunc(call.Func), Args: call.Args, Type: call.Type,
 		IgnoreNulls: call.IgnoreNulls, Frame: call.Frame,
 	}
 	out.Shift, out.Shifts = n.Shift(call)

@@ -1,7 +1,7 @@
 package compile
 
 import (
-	"weir/stream/operator/over"
+	"weir/stream/operator/windowfunc"
 	"weir/stream/plan"
 	"weir/stream/value"
 )
@@ -12,8 +12,8 @@ func (c *compiler) topN(n *plan.TopN) (built, error) {
 		return in, err
 	}
 	order, freed := ordering(in, n.Input, n.PartitionBy, n.Keys)
-	spec := over.TopNSpec{
-		Order: order, Freed: freed, Kind: over.RankKind(n.Kind), Limit: n.Limit,
+	spec := windowfunc.TopNSpec{
+		Order: order, Freed: freed, Kind: windowfunc.RankKind(n.Kind), Limit: n.Limit,
 		Offset: n.Offset, Numbered: n.Numbered, Timed: -1,
 		AppendOnly: c.plain(n.Input) || plan.Derive(n.Input).AppendOnly,
 	}
@@ -24,15 +24,15 @@ func (c *compiler) topN(n *plan.TopN) (built, error) {
 	if t := n.Timed(); t >= 0 && in.timed[t] {
 		spec.Timed, timed[t] = t, true
 	}
-	return c.add(over.NewTopN(spec), 0, timed, in.at), nil
+	return c.add(windowfunc.NewTopN(spec), 0, timed, in.at), nil
 }
 
 // ordering is how an ordered operator keeps its rows: the first partition column that carries a
 // mark, if one does (freed), comes first.
 func ordering(in built, input plan.Node, partition []int, keys []plan.SortKey) (
-	o over.Order, freed bool,
+	o windowfunc.Order, freed bool,
 ) {
-	o = over.Order{Types: in.types, Visible: plan.Visible(input.Schema())}
+	o = windowfunc.Order{Types: in.types, Visible: plan.Visible(input.Schema())}
 	o.Partition = append([]int{}, partition...)
 	for i, p := range o.Partition {
 		if in.timed[p] && markable(in.types[p]) {
@@ -42,7 +42,7 @@ func ordering(in built, input plan.Node, partition []int, keys []plan.SortKey) (
 		}
 	}
 	for _, k := range keys {
-		o.Keys = append(o.Keys, over.OrderKey{
+		o.Keys = append(o.Keys, windowfunc.OrderKey{
 			Col: k.Col, Desc: k.Desc, NullsFirst: k.NullsFirst,
 		})
 	}

@@ -4,7 +4,7 @@ import (
 	"weir/stream/batch"
 	"weir/stream/circuit"
 	"weir/stream/operator"
-	"weir/stream/sieve"
+	"weir/stream/zonemap"
 )
 
 // A query that sums up a large relation takes it in parts that fit the caches of the processor,
@@ -21,7 +21,7 @@ const (
 // input is what a query has read of a relation.
 type input struct {
 	delta operator.Delta
-	parts *sieve.Reading // set: delta has no rows yet
+	parts *zonemap.Reading // set: delta has no rows yet
 }
 
 // whole gives all relations their rows, but for one.

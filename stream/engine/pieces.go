@@ -8,17 +8,17 @@ import (
 	"weir/stream/expr"
 	"weir/stream/operator"
 	"weir/stream/plan"
-	"weir/stream/sieve"
 	"weir/stream/state"
+	"weir/stream/zonemap"
 )
 
 // Pieces reads some columns of a relation's row space, some thousand rows at a time, until visit
 // says no.
 type Pieces interface {
 	// Stored visits the rows with lo <= key < hi.
-	Stored(relation uint32, lo, hi []byte, need []int, visit func(sieve.Piece) bool)
+	Stored(relation uint32, lo, hi []byte, need []int, visit func(zonemap.Piece) bool)
 	// Logged visits the rows at some offsets, and perhaps some around them.
-	Logged(relation uint32, at access.Interval, need []int, visit func(sieve.Piece) bool) error
+	Logged(relation uint32, at access.Interval, need []int, visit func(zonemap.Piece) bool) error
 }
 
 // Sweep is a faster way through Pieces for the usual queries.
@@ -27,7 +27,7 @@ type Sweep interface {
 	Supports(p plan.Node) bool
 	// Rows gives the rows of a plan below its Sort, or those that the Sort can pick, from what was
 	// read of each relation. It says no to whatever the circuit might not answer without an error.
-	Rows(ctx *operator.Context, p plan.Node, read func(relation uint32) *sieve.Reading) (
+	Rows(ctx *operator.Context, p plan.Node, read func(relation uint32) *zonemap.Reading) (
 		rows *batch.Batch, ok bool)
 	// Filter returns what lists the rows that pass a predicate which cannot fail, or nil.
 	Filter(pred expr.Expr) func(*batch.Batch) []int32
@@ -37,9 +37,9 @@ type Sweep interface {
 func (env *Env) sweep(
 	ctx *operator.Context, p plan.Node, in map[uint32]*input,
 ) (*batch.Batch, bool) {
-	return env.Sweep.Rows(ctx, p, func(id uint32) *sieve.Reading {
+	return env.Sweep.Rows(ctx, p, func(id uint32) *zonemap.Reading {
 		if in[id].parts == nil {
-			return sieve.Of(in[id].delta.Rows)
+			return zonemap.Of(in[id].delta.Rows)
 		}
 		return in[id].parts
 	})
@@ -77,8 +77,8 @@ func (env *Env) columnar(r *relation, version uint32, paths []access.Path) bool 
 func readPieces(
 	ctx *operator.Context, p plan.Node, r *relation, paths []access.Path, spans []access.Span, env Env,
 	budget int64,
-) (_ *sieve.Reading, err error) {
-	to := sieve.New(ctx, p, r.def.ID, r.types, budget)
+) (_ *zonemap.Reading, err error) {
+	to := zonemap.New(ctx, p, r.def.ID, r.types, budget)
 	if env.Sweep != nil && to.Pred != nil {
 		to.Quick = env.Sweep.Filter(to.Pred)
 	}

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"weir/stream/fn"
-	"weir/stream/fn/draws"
 	"weir/stream/fn/library"
+	"weir/stream/fn/volatile"
 	"weir/stream/value"
 )
 
@@ -47,7 +47,7 @@ func check(e Expr, input []value.Type, depth int) *value.Error {
 	case Const:
 		return checkConst(e)
 	case *Call:
-		if e.Fn == draws.Let || e.Fn == draws.LetValue {
+		if e.Fn == volatile.Let || e.Fn == volatile.LetValue {
 			return checkLet(e)
 		}
 		return checkCall(e)

@@ -2,7 +2,7 @@ package expr
 
 import (
 	"weir/stream/fn"
-	"weir/stream/fn/draws"
+	"weir/stream/fn/volatile"
 	"weir/stream/value"
 )
 
@@ -10,18 +10,18 @@ import (
 // LetValue(id, ...). It is a call of (id, operand, body), so code that walks or encodes expressions
 // needs no case for it. No Let in the body may have the same id.
 func NewLet(id int64, operand, body Expr) Expr {
-	return &Call{Fn: draws.Let, Args: []Expr{letID(id), operand, body}, T: body.Type()}
+	return &Call{Fn: volatile.Let, Args: []Expr{letID(id), operand, body}, T: body.Type()}
 }
 
 // LetValue is the value of the operand of the enclosing Let with an id.
 func LetValue(id int64, t value.Type) Expr {
-	return &Call{Fn: draws.LetValue, Args: []Expr{letID(id)}, T: t}
+	return &Call{Fn: volatile.LetValue, Args: []Expr{letID(id)}, T: t}
 }
 
 // MaxLetID returns the greatest id of a Let in e, or 0.
 func MaxLetID(e Expr) (id int64) {
 	Walk(e, func(e Expr) bool {
-		if c, ok := e.(*Call); ok && c.Fn == draws.Let {
+		if c, ok := e.(*Call); ok && c.Fn == volatile.Let {
 			id = max(id, c.Args[0].(Const).D.I)
 		}
 		return true
@@ -35,7 +35,7 @@ func letID(id int64) Expr { return Const{D: value.NewInt8(id), T: value.Of(value
 func letBody(let *Call, operand Expr) Expr {
 	return Rewrite(let.Args[2], func(e Expr) Expr {
 		c, ok := e.(*Call)
-		if ok && c.Fn == draws.LetValue && c.Args[0] == let.Args[0] && c.T == operand.Type() {
+		if ok && c.Fn == volatile.LetValue && c.Args[0] == let.Args[0] && c.T == operand.Type() {
 			return operand
 		}
 		return e
@@ -55,8 +55,8 @@ func evalLet(let *Call, row []value.Datum, env fn.Env) (value.Datum, *value.Erro
 }
 
 func checkLet(e *Call) *value.Error {
-	ok := e.Fn == draws.LetValue && len(e.Args) == 1 ||
-		e.Fn == draws.Let && len(e.Args) == 3 && fn.ShapeOf(e.Args[2].Type()) == fn.ShapeOf(e.T)
+	ok := e.Fn == volatile.LetValue && len(e.Args) == 1 ||
+		e.Fn == volatile.Let && len(e.Args) == 3 && fn.ShapeOf(e.Args[2].Type()) == fn.ShapeOf(e.T)
 	if ok {
 		id, constant := e.Args[0].(Const)
 		ok = constant && id.D.Kind == value.Int8

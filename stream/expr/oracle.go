@@ -4,8 +4,8 @@ import "weir/stream/value"
 
 import (
 	"weir/stream/fn"
-	"weir/stream/fn/draws"
 	"weir/stream/fn/library"
+	"weir/stream/fn/volatile"
 )
 
 // EvalRow evaluates e for one row: the naive evaluator of the oracle and of verifiers. It shares
@@ -17,7 +17,7 @@ func EvalRow(e Expr, row []value.Datum, env fn.Env) (value.Datum, *value.Error) 
 	case Const:
 		return e.D, nil
 	case *Call:
-		if e.Fn == draws.Let {
+		if e.Fn == volatile.Let {
 			return evalLet(e, row, env)
 		}
 		return evalCall(e, row, env)

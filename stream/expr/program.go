@@ -7,8 +7,8 @@ import (
 	"weir/internal/invariant"
 	"weir/stream/batch"
 	"weir/stream/fn"
-	"weir/stream/fn/draws"
 	"weir/stream/fn/library"
+	"weir/stream/fn/volatile"
 	"weir/stream/value"
 )
 
@@ -133,7 +133,7 @@ func (c *compiler) form(e Expr) node {
 		v.AppendDatum(e.D)
 		return constNode{v}
 	case *Call:
-		if e.Fn == draws.Let { // for EXPLAIN: programs never evaluate volatile functions
+		if e.Fn == volatile.Let { // for EXPLAIN: programs never evaluate volatile functions
 			return c.compile(e.Args[2])
 		}
 		f, _ := library.Find(e.Fn)

@@ -3,9 +3,9 @@ package expr
 import "slices"
 
 import (
-	"weir/stream/fn/draws"
 	"weir/stream/fn/library"
 	"weir/stream/fn/times"
+	"weir/stream/fn/volatile"
 )
 
 // Children returns the operands of e, left to right (CASE: when, then, when, then, ..., else).
@@ -157,7 +157,7 @@ func ChangesSequence(e Expr) bool {
 	found := false
 	Walk(e, func(e Expr) bool {
 		c, ok := e.(*Call)
-		found = found || ok && (c.Fn == draws.Next || c.Fn == draws.Set)
+		found = found || ok && (c.Fn == volatile.Next || c.Fn == volatile.Set)
 		return !found
 	})
 	return found
@@ -167,7 +167,7 @@ func ChangesSequence(e Expr) bool {
 func Random(e Expr) bool {
 	found := false
 	Walk(e, func(e Expr) bool {
-		if c, ok := e.(*Call); ok && !found && c.Fn != draws.Next {
+		if c, ok := e.(*Call); ok && !found && c.Fn != volatile.Next {
 			f, _ := library.Find(c.Fn)
 			found = f != nil && f.Draws
 		}

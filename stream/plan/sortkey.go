@@ -1,7 +1,7 @@
 package plan
 
 import (
-	"weir/stream/spelling"
+	"weir/stream/texttype"
 	"weir/stream/value"
 )
 
@@ -19,7 +19,7 @@ func HasSortKey(t value.Type) bool {
 		}
 	}
 	s := t.Spelling()
-	return t.Collation() > value.CollationC || t.Read() && s != spelling.MACAddr && s != spelling.Bits
+	return t.Collation() > value.CollationC || t.Read() && s != texttype.MACAddr && s != texttype.Bits
 }
 
 // HasRank reports whether values of a type are sorted by something that is computed from them.

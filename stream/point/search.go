@@ -5,7 +5,7 @@ import (
 
 	"weir/stream/access"
 	"weir/stream/batch"
-	"weir/stream/sieve"
+	"weir/stream/zonemap"
 )
 
 // searchRows is how many rows are looked through at most: a search cannot be canceled.
@@ -13,7 +13,7 @@ const searchRows = 32 << 10
 
 // Log reads the column batches of a stream. It is the part of engine.Pieces that Search needs.
 type Log interface {
-	Logged(relation uint32, at access.Interval, need []int, visit func(sieve.Piece) bool) error
+	Logged(relation uint32, at access.Interval, need []int, visit func(zonemap.Piece) bool) error
 }
 
 // Search finds the row among the pieces of a stream, which must have the version of the scan. It is
@@ -23,7 +23,7 @@ func (q Query) Search(from Log, most int64) *batch.Batch {
 	column, x := q.Scan.Columns[q.sought.column], q.sought.value.I
 	found, left, unsure := &batch.Batch{}, searchRows, false
 	all := access.Interval{From: 0, To: math.MaxInt64}
-	err := from.Logged(q.Scan.Relation, all, q.Scan.Columns, func(p sieve.Piece) bool {
+	err := from.Logged(q.Scan.Relation, all, q.Scan.Columns, func(p zonemap.Piece) bool {
 		most -= int64(p.Rows.Len)
 		if p.Ranges != nil && (x < p.Ranges[column].From || x > p.Ranges[column].To) {
 			return most >= 0

@@ -10,15 +10,15 @@ import (
 	"weir/stream/batch"
 	"weir/stream/engine"
 	"weir/stream/point"
-	"weir/stream/sieve"
 	"weir/stream/streamtest/machine"
 	"weir/stream/value"
+	"weir/stream/zonemap"
 )
 
 // log is a stream e in pieces. Its ids ascend; n is 0 and 9 at the ends of each piece, else NULL.
 type log struct {
 	*machine.Machine
-	pieces []sieve.Piece
+	pieces []zonemap.Piece
 	err    error
 }
 
@@ -35,7 +35,7 @@ func logOf(t *testing.T, sizes ...int) *log {
 			id++
 		}
 		rows[0][1], rows[size-1][1] = value.NewInt4(0), value.NewInt4(9)
-		p := sieve.Piece{Rows: batch.FromRows(l.Types("e"), rows, nil)}
+		p := zonemap.Piece{Rows: batch.FromRows(l.Types("e"), rows, nil)}
 		for _, v := range p.Rows.Cols[:2] {
 			p.Ranges = append(p.Ranges, access.Interval{From: slices.Min(v.Ints), To: slices.Max(v.Ints)})
 		}
@@ -44,7 +44,7 @@ func logOf(t *testing.T, sizes ...int) *log {
 	return l
 }
 
-func (l *log) Logged(_ uint32, _ access.Interval, _ []int, visit func(sieve.Piece) bool) error {
+func (l *log) Logged(_ uint32, _ access.Interval, _ []int, visit func(zonemap.Piece) bool) error {
 	for _, p := range l.pieces {
 		if !visit(p) {
 			break
@@ -77,7 +77,7 @@ func (l *log) searched(t *testing.T, text string, most int64) bool {
 
 type pieces struct{ *log }
 
-func (pieces) Stored(uint32, []byte, []byte, []int, func(sieve.Piece) bool) {
+func (pieces) Stored(uint32, []byte, []byte, []int, func(zonemap.Piece) bool) {
 	panic("there is no table")
 }
 

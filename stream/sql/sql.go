@@ -5,13 +5,13 @@ import (
 	"weir/stream/expr"
 	"weir/stream/plan"
 	"weir/stream/sql/bind"
-	"weir/stream/sql/define"
+	"weir/stream/sql/ddl"
+	"weir/stream/sql/dml"
 	"weir/stream/sql/parse"
 	"weir/stream/sql/rewrite"
 	"weir/stream/sql/scope"
 	"weir/stream/sql/sequence"
 	"weir/stream/sql/statement"
-	"weir/stream/sql/write"
 	"weir/stream/value"
 )
 
@@ -197,14 +197,14 @@ func CheckWriteJoins(raw *Raw) error { return parse.CheckWriteJoins(raw) }
 
 // Changed is a query for the rows of r, its target, that an UPDATE or DELETE changes; nil for other
 // statements. The visible columns of r come first.
-func Changed(r *catalog.Relation, stmt Statement) plan.Node { return write.Changed(r, stmt) }
+func Changed(r *catalog.Relation, stmt Statement) plan.Node { return dml.Changed(r, stmt) }
 
 // Calls reports whether the definition of a relation has recorded a call of a function.
-func Calls(r *catalog.Relation, function uint32) bool { return define.Calls(r, function) }
+func Calls(r *catalog.Relation, function uint32) bool { return ddl.Calls(r, function) }
 
 // RecordedSettings returns the settings under which the literals of a plain view or a function were
 // read.
-func RecordedSettings(o catalog.Options) value.Settings { return define.RecordedSettings(o) }
+func RecordedSettings(o catalog.Options) value.Settings { return ddl.RecordedSettings(o) }
 
 // Returns is what a statement gives back, nil if nothing.
 func Returns(stmt Statement) *Returning { return statement.Returns(stmt) }

@@ -8,7 +8,7 @@ import (
 
 	"weir/stream/expr"
 	"weir/stream/operator"
-	"weir/stream/operator/over"
+	"weir/stream/operator/windowfunc"
 	"weir/stream/plan"
 	"weir/stream/value"
 )
@@ -75,49 +75,50 @@ func TestOrderedOperatorsEqualOracle(t *testing.T) {
 // orderedMutants are bugs that an ordered operator could have: each makes another operator of the
 // specification of the right one.
 func orderedMutants() map[string]func(operator.Operator) operator.Operator {
-	top := func(change func(s *over.TopNSpec)) func(operator.Operator) operator.Operator {
+	top := func(change func(s *windowfunc.TopNSpec)) func(operator.Operator) operator.Operator {
 		return func(op operator.Operator) operator.Operator {
-			if t, ok := op.(*over.TopN); ok {
+			if t, ok := op.(*windowfunc.TopN); ok {
 				s := t.Spec()
 				change(&s)
-				return over.NewTopN(s)
+				return windowfunc.NewTopN(s)
 			}
 			return op
 		}
 	}
-	windows := func(change func(s *over.OverSpec)) func(operator.Operator) operator.Operator {
+	windows := func(change func(s *windowfunc.OverSpec)) func(operator.Operator) operator.Operator {
 		return func(op operator.Operator) operator.Operator {
-			if o, ok := op.(*over.Over); ok {
+			if o, ok := op.(*windowfunc.Over); ok {
 				s := o.Spec()
-				s.Calls = append([]over.OverCall{}, s.Calls...)
+				s.Calls = append([]windowfunc.OverCall{}, s.Calls...)
 				change(&s)
-				return over.NewOver(1, s)
+				return windowfunc.NewOver(1, s)
 			}
 			return op
 		}
 	}
 	frames := func(change func(f *plan.Frame)) func(operator.Operator) operator.Operator {
-		return windows(func(s *over.OverSpec) {
+		return windows(func(s *windowfunc.OverSpec) {
 			for i := range s.Calls {
 				change(&s.Calls[i].Frame)
 			}
 		})
 	}
-	desc := func(keys []over.OrderKey) []over.OrderKey {
-		out := append([]over.OrderKey{}, keys...)
+	desc := func(keys []windowfunc.OrderKey) []windowfunc.OrderKey {
+		out := append([]windowfunc.OrderKey{}, keys...)
 		for i := range out {
 			out[i].NullsFirst = !out[i].NullsFirst
 		}
 		return out
 	}
 	return map[string]func(operator.Operator) operator.Operator{
-		"topn breaks no ties":          top(func(s *over.TopNSpec) { s.Visible = nil }),
-		"topn keeps one row too many":  top(func(s *over.TopNSpec) { s.Limit += min(s.Limit, 1) }),
-		"topn skips one row too many":  top(func(s *over.TopNSpec) { s.Offset++ }),
-		"topn thinks its input grows":  top(func(s *over.TopNSpec) { s.AppendOnly = true }),
-		"topn takes ranks for numbers": top(func(s *over.TopNSpec) { s.Kind = over.RowNumber }),
-		"topn has NULLs elsewhere":     top(func(s *over.TopNSpec) { s.Keys = desc(s.Keys) }),
-		"over breaks no ties":          windows(func(s *over.OverSpec) { s.Visible = nil }),
+		"topn breaks no ties":         top(func(s *windowfunc.TopNSpec) { s.Visible = nil }),
+		"topn keeps one row too many": top(func(s *windowfunc.TopNSpec) { s.Limit += min(s.Limit, 1) }),
+		"topn skips one row too many": top(func(s *windowfunc.TopNSpec) { s.Offset++ }),
+		"topn thinks its input grows": top(func(s *windowfunc.TopNSpec) { s.AppendOnly = true }),
+		"topn takes ranks for numbers": top(
+			func(s *windowfunc.TopNSpec) { s.Kind = windowfunc.RowNumber }),
+		"topn has NULLs elsewhere": top(func(s *windowfunc.TopNSpec) { s.Keys = desc(s.Keys) }),
+		"over breaks no ties":      windows(func(s *windowfunc.OverSpec) { s.Visible = nil }),
 		"over ignores peers": frames(func(f *plan.Frame) {
 			if f.Mode == plan.FrameRange {
 				f.Mode = plan.FrameRows
@@ -130,7 +131,7 @@ func orderedMutants() map[string]func(operator.Operator) operator.Operator {
 				f.Start.Offset.I--
 			}
 		}),
-		"over forgets the lag": windows(func(s *over.OverSpec) {
+		"over forgets the lag": windows(func(s *windowfunc.OverSpec) {
 			for i := range s.Calls {
 				s.Calls[i].Shift = min(s.Calls[i].Shift, 1)
 			}

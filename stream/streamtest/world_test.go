@@ -13,8 +13,8 @@ import (
 	"weir/stream/row"
 	"weir/stream/state"
 	"weir/stream/streamtest/machine"
-	"weir/stream/sweep"
 	"weir/stream/value"
+	"weir/stream/vectorized"
 	"weir/stream/window"
 )
 
@@ -242,7 +242,7 @@ func (w *world) env() engine.Env {
 		Watermarks: map[uint32][]int64{events: {w.mark}},
 	}
 	if len(w.rows[events])%4 == 0 {
-		env.Sweep = sweep.Sweep{}
+		env.Sweep = vectorized.Sweep{}
 	}
 	if len(w.rows[events])%2 == 0 {
 		return machine.InPieces(w.eng, env)

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"weir/stream/spelling"
+	"weir/stream/texttype"
 )
 
 // Types as programs declare them: varchar(n) and char(n) are texts of limited length, json is a
@@ -150,7 +150,7 @@ func DeclaredNamed(name string) (Type, bool) {
 	if name == "character varying" {
 		return UnboundedVarchar(), true
 	}
-	if s, ok := spelling.Named(name); ok {
+	if s, ok := texttype.Named(name); ok {
 		return Spelled(s), true
 	}
 	stem, rest, _ := strings.Cut(name, "(")

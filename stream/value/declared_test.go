@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"weir/stream/spelling"
+	"weir/stream/texttype"
 	"weir/stream/value"
 )
 
@@ -25,8 +25,8 @@ func TestDeclaredTypes(t *testing.T) {
 		{value.JSONText(), "json", `{b}`, "22P02"},
 		{value.VarBit(3), "bit varying(3)", "xA", "22001"},
 		{value.VarBit(value.MaxBits), "bit varying(128)", "101", "101"},
-		{value.Spelled(spelling.Inet), "inet", "10.0.0.1/32", "10.0.0.1"},
-		{value.Spelled(spelling.Bits), "bit varying", "2", "22P02"},
+		{value.Spelled(texttype.Inet), "inet", "10.0.0.1/32", "10.0.0.1"},
+		{value.Spelled(texttype.Bits), "bit varying", "2", "22P02"},
 		{
 			value.Rounded(value.Timestamp, 0), "timestamp(0) without time zone",
 			"1969-12-31 23:59:59.5", "1969-12-31 23:59:59",

@@ -1,19 +1,19 @@
 package value
 
-import "weir/stream/spelling"
+import "weir/stream/texttype"
 
 // Spelled returns the type of texts that are written in one way only.
-func Spelled(s spelling.Type) Type { return withModifier(Text, jsonText|MaxEnum+int(s)) }
+func Spelled(s texttype.Type) Type { return withModifier(Text, jsonText|MaxEnum+int(s)) }
 
 // Spelling returns how the texts of a type are written, 0 for other types.
-func (t Type) Spelling() spelling.Type {
+func (t Type) Spelling() texttype.Type {
 	if t.Kind != Text || t.modifier() <= jsonText+MaxEnum || t.Collation() > 0 {
 		return 0
 	}
 	if t.Bits() > 0 {
-		return spelling.Bits
+		return texttype.Bits
 	}
-	return spelling.Type(t.modifier() - jsonText - MaxEnum)
+	return texttype.Type(t.modifier() - jsonText - MaxEnum)
 }
 
 // Read reports whether a type reads its values from text: in PostgreSQL a text is none of them
@@ -22,7 +22,7 @@ func (t Type) Read() bool { return t.IsJSON() || t.Spelling() > 0 }
 
 // spelled writes a text as its type does.
 func (t Type) spelled(d Datum) (Datum, *Error) {
-	if t.Spelling() == spelling.TimeTZ {
+	if t.Spelling() == texttype.TimeTZ {
 		micros, east, err := ParseTimeTZ(d.S)
 		d.S = string(AppendTimeTZ(nil, micros, east))
 		return d, err

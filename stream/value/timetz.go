@@ -1,9 +1,9 @@
 package value
 
-import "weir/stream/spelling"
+import "weir/stream/texttype"
 
 // TimeTZ returns the type of a time of day with its zone.
-func TimeTZ() Type { return Spelled(spelling.TimeTZ) }
+func TimeTZ() Type { return Spelled(texttype.TimeTZ) }
 
 // ParseTimeTZ reads a time of day with a zone: microseconds, and seconds east of UTC, which is the
 // zone of a text without one.

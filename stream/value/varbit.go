@@ -1,6 +1,6 @@
 package value
 
-import "weir/stream/spelling"
+import "weir/stream/texttype"
 
 // MaxBits is the greatest length of bit varying(n).
 const MaxBits = 128
@@ -22,7 +22,7 @@ func (t Type) Bits() int {
 // fitBits makes bits fit a length.
 func (t Type) fitBits(d Datum, cut bool) (Datum, *Error) {
 	n := t.Bits()
-	if n == 0 || t.Spelling() != spelling.Bits || len(d.S) <= n {
+	if n == 0 || t.Spelling() != texttype.Bits || len(d.S) <= n {
 		return d, nil
 	}
 	if !cut {

@@ -8,7 +8,7 @@ import (
 
 	"weir/app/auth"
 	"weir/app/members"
-	"weir/app/rules"
+	"weir/app/protocol"
 	"weir/app/tx"
 	weirv1 "weir/proto/weir/v1"
 )
@@ -19,7 +19,7 @@ const epochMS = 10_000
 // govern gives the network of a walk validators who come, go, are silent and misbehave, if its
 // rules know members. They have a source of randomness of their own.
 func (s *sim) govern() error {
-	if !rules.For(s.opts.version()).Members {
+	if !protocol.For(s.opts.version()).Members {
 		return nil
 	}
 	s.lots = rand.New(rand.NewPCG(s.opts.Seed, 12))

@@ -16,6 +16,6 @@
 // and how to run it again.
 //
 // [Script] drives the same nodes with SQL instead of a random walk, and [RunScripts] runs scenario
-// files on it. The tests of app/members, app/staged and app/execute use both from their own
+// files on it. The tests of app/members, app/writeset and app/execute use both from their own
 // directories; tests of the application as a whole are in this package.
 package abcisim

@@ -4,8 +4,8 @@ import (
 	"context"
 	"testing"
 
-	"weir/app/rules"
-	"weir/node/feed"
+	"weir/app/protocol"
+	"weir/node/changefeed"
 	"weir/node/subscribe"
 )
 
@@ -15,10 +15,10 @@ import (
 func TestFeedSnapshotStays(t *testing.T) {
 	x := retaining(t, 5)
 	snap := x.nodes[0].app.Snapshot()
-	source := feed.New(x.nodes[0].app, committed{x.nodes[0].app})
+	source := changefeed.New(x.nodes[0].app, committed{x.nodes[0].app})
 	rows := func() (n int) {
 		f, err := source.Open(t.Context(), subscribe.Request{
-			Query: scanOf(snap.Catalog.ByID(streamID(rules.Newest))), Catalog: snap.Catalog,
+			Query: scanOf(snap.Catalog.ByID(streamID(protocol.Newest))), Catalog: snap.Catalog,
 			After: snap.Height(), Snapshot: true, UpTo: snap.Height(),
 		})
 		if err != nil {

@@ -9,7 +9,7 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 
-	"weir/node/feed"
+	"weir/node/changefeed"
 	"weir/node/subscribe"
 )
 
@@ -31,7 +31,7 @@ func TestIdleFeedLeavesNothing(t *testing.T) {
 	x := newScript(t, &datadriven.TestData{Cmd: "exec"})
 	x.Exec("CREATE TABLE t (k int PRIMARY KEY)", false)
 	snap, waiting := x.nodes[0].app.Snapshot(), new(atomic.Int64)
-	source := feed.New(x.nodes[0].app, counting{committed{x.nodes[0].app}, waiting})
+	source := changefeed.New(x.nodes[0].app, counting{committed{x.nodes[0].app}, waiting})
 	for range 3 {
 		f, err := source.Open(t.Context(), subscribe.Request{
 			Query: scanOf(snap.Catalog.Lookup("t")), Catalog: snap.Catalog, After: snap.Height(),

@@ -11,14 +11,14 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 
-	"weir/node/feed"
+	"weir/node/changefeed"
 	"weir/node/pgwire"
 	"weir/node/subscribe"
 	"weir/stream/sql"
 )
 
 // pieces reads a feed of a query to the last height.
-func (x *Script) pieces(s *feed.Source, query string, after int64) (
+func (x *Script) pieces(s *changefeed.Source, query string, after int64) (
 	out []subscribe.Piece, err error,
 ) {
 	snap := x.nodes[0].app.Snapshot()
@@ -60,7 +60,7 @@ func TestFeedLimits(t *testing.T) {
 	}
 	x.Exec(`CREATE TABLE t (k int PRIMARY KEY, s text); CREATE STREAM s (k int);
 		CREATE MATERIALIZED VIEW same AS SELECT 1 AS one FROM t`, false)
-	source := feed.New(x.nodes[0].app, committed{x.nodes[0].app})
+	source := changefeed.New(x.nodes[0].app, committed{x.nodes[0].app})
 	check := func(query string, want ...int) {
 		t.Helper()
 		got, err := x.pieces(source, query, x.LastBlock.Height-1)
@@ -76,18 +76,18 @@ func TestFeedLimits(t *testing.T) {
 	rows := func(from, n int) string {
 		return strings.ReplaceAll(manyRows(from, n), ")", ", '')")
 	}
-	run("INSERT INTO t VALUES " + rows(0, feed.PieceRows))
-	check("SELECT k FROM t", feed.PieceRows)
-	check("SELECT one FROM same", feed.PieceRows)
-	run("INSERT INTO t VALUES " + rows(feed.PieceRows, feed.PieceRows+1))
-	check("SELECT k FROM t", feed.PieceRows, 1)
-	check("SELECT one FROM same", feed.PieceRows, 1)
-	run("INSERT INTO s VALUES " + manyRows(0, feed.PieceRows))
-	check("SELECT k FROM s", feed.PieceRows)
-	run("INSERT INTO s VALUES " + manyRows(0, feed.PieceRows+1))
-	check("SELECT k FROM s", feed.PieceRows, 1)
+	run("INSERT INTO t VALUES " + rows(0, changefeed.PieceRows))
+	check("SELECT k FROM t", changefeed.PieceRows)
+	check("SELECT one FROM same", changefeed.PieceRows)
+	run("INSERT INTO t VALUES " + rows(changefeed.PieceRows, changefeed.PieceRows+1))
+	check("SELECT k FROM t", changefeed.PieceRows, 1)
+	check("SELECT one FROM same", changefeed.PieceRows, 1)
+	run("INSERT INTO s VALUES " + manyRows(0, changefeed.PieceRows))
+	check("SELECT k FROM s", changefeed.PieceRows)
+	run("INSERT INTO s VALUES " + manyRows(0, changefeed.PieceRows+1))
+	check("SELECT k FROM s", changefeed.PieceRows, 1)
 
-	wide := strings.Repeat("x", feed.PieceBytes/8)
+	wide := strings.Repeat("x", changefeed.PieceBytes/8)
 	for k := range 9 {
 		run(fmt.Sprintf("INSERT INTO t VALUES (%d, '%s')", -k-1, wide))
 	}
@@ -100,19 +100,19 @@ func TestFeedLimits(t *testing.T) {
 	made := func(n int) string {
 		return fmt.Sprintf("SELECT generate_series(1, %d) FROM t WHERE s = 'z'", n)
 	}
-	check(made(feed.MadeRows), feed.MadeRows)
-	_, err := x.pieces(source, made(feed.MadeRows+1), x.LastBlock.Height-1)
+	check(made(changefeed.MadeRows), changefeed.MadeRows)
+	_, err := x.pieces(source, made(changefeed.MadeRows+1), x.LastBlock.Height-1)
 	if e, ok := errors.AsType[*pgwire.Error](err); !ok || e.SQLState != "54000" {
-		t.Errorf("%d rows of one: %v", feed.MadeRows+1, err)
+		t.Errorf("%d rows of one: %v", changefeed.MadeRows+1, err)
 	}
 	long := func(n int) string { // a KiB each, and some bytes more
 		return fmt.Sprintf("SELECT repeat(s, 1024) FROM (SELECT s, generate_series(1, %d) FROM t "+
 			"WHERE s = 'z') x", n)
 	}
-	check(long(feed.MadeBytes>>10*9/10), feed.MadeBytes>>10*9/10)
-	_, err = x.pieces(source, long(feed.MadeBytes>>10), x.LastBlock.Height-1)
+	check(long(changefeed.MadeBytes>>10*9/10), changefeed.MadeBytes>>10*9/10)
+	_, err = x.pieces(source, long(changefeed.MadeBytes>>10), x.LastBlock.Height-1)
 	if e, ok := errors.AsType[*pgwire.Error](err); !ok || e.SQLState != "54000" {
-		t.Errorf("%d bytes of one row: %v", feed.MadeBytes, err)
+		t.Errorf("%d bytes of one row: %v", changefeed.MadeBytes, err)
 	}
 }
 
@@ -121,18 +121,18 @@ func TestFeedLimits(t *testing.T) {
 func TestFeedWalks(t *testing.T) {
 	x := newScript(t, &datadriven.TestData{Cmd: "exec"})
 	var ddl strings.Builder
-	for i := range feed.WalksMax + 1 {
+	for i := range changefeed.WalksMax + 1 {
 		fmt.Fprintf(&ddl, "CREATE TABLE t%d (k int PRIMARY KEY);", i)
 	}
 	x.Exec(ddl.String(), false)
 	from := x.LastBlock.Height
-	for i := range feed.WalksMax + 1 {
+	for i := range changefeed.WalksMax + 1 {
 		x.Exec(fmt.Sprintf("INSERT INTO t%d VALUES (1), (2)", i), true)
 	}
 	for range 70 { // out of memory
 		x.Block(nil)
 	}
-	source := feed.New(x.nodes[0].app, committed{x.nodes[0].app})
+	source := changefeed.New(x.nodes[0].app, committed{x.nodes[0].app})
 	open := func(i int) subscribe.Feed {
 		snap := x.nodes[0].app.Snapshot()
 		raws, _ := sql.Parse(fmt.Sprintf("SELECT k FROM t%d", i))
@@ -148,16 +148,16 @@ func TestFeedWalks(t *testing.T) {
 		}
 		return f
 	}
-	for i := range feed.WalksMax {
+	for i := range changefeed.WalksMax {
 		if p, err := open(i).Next(t.Context()); err != nil || p.Rows.Len != 2 {
 			t.Fatal(p, err)
 		}
 	}
-	last := open(feed.WalksMax)
+	last := open(changefeed.WalksMax)
 	short, cancel := context.WithTimeout(t.Context(), time.Millisecond)
 	defer cancel()
 	if p, err := last.Next(short); !errors.Is(err, context.DeadlineExceeded) {
-		t.Errorf("reader %d did not wait: %v, %v", feed.WalksMax+1, p, err)
+		t.Errorf("reader %d did not wait: %v, %v", changefeed.WalksMax+1, p, err)
 	}
 	if p, err := last.Next(t.Context()); err != nil || p.Rows.Len != 2 {
 		t.Error("it moved on while it waited: ", p, err)

@@ -5,7 +5,7 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 
-	"weir/node/feed"
+	"weir/node/changefeed"
 )
 
 // TestStill: a relation is still after a block if, and only if, the block has left its rows as they
@@ -29,7 +29,7 @@ func TestStill(t *testing.T) {
 		}
 	}
 	last := x.LastBlock.Height
-	source := feed.New(x.nodes[0].app, committed{x.nodes[0].app})
+	source := changefeed.New(x.nodes[0].app, committed{x.nodes[0].app})
 	cat := x.nodes[0].app.Snapshot().Catalog
 	check := func() {
 		t.Helper()

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"weir/app"
-	"weir/node/feed"
+	"weir/node/changefeed"
 	"weir/node/pgwire"
 	"weir/node/subscribe"
 	"weir/stream/catalog"
@@ -48,7 +48,7 @@ type followers struct {
 	*sim
 	t       *testing.T
 	heights []map[uint32]*seenRelation // from 1
-	sources map[*app.App]*feed.Source
+	sources map[*app.App]*changefeed.Source
 	open    []*follower
 
 	checked, ended, resumed, logs, gone int
@@ -61,7 +61,7 @@ func TestFeeds(t *testing.T) {
 	var sum followers
 	for seed := range uint64(1) {
 		f := &followers{
-			t: t, sources: map[*app.App]*feed.Source{},
+			t: t, sources: map[*app.App]*changefeed.Source{},
 			sim: &sim{opts: Options{Seed: seed}, rng: rand.New(rand.NewPCG(seed, 99)), now: start},
 		}
 		if err := f.walk(45); err != nil {
@@ -167,9 +167,9 @@ func (f *followers) look() error {
 	return nil
 }
 
-func (f *followers) source(a *app.App) *feed.Source {
+func (f *followers) source(a *app.App) *changefeed.Source {
 	if f.sources[a] == nil {
-		f.sources[a] = feed.New(a, committed{a})
+		f.sources[a] = changefeed.New(a, committed{a})
 	}
 	return f.sources[a]
 }

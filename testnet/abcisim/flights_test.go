@@ -15,7 +15,7 @@ import (
 	"weir/stream/value"
 	"weir/testnet/flights"
 
-	"weir/app/rules"
+	"weir/app/protocol"
 )
 
 const flightBatch = 100 // rows of a batch, as in the demo
@@ -64,7 +64,7 @@ func loadFlights(t *testing.T, seed uint64) map[string][]string {
 	rng := rand.New(rand.NewPCG(seed, 11))
 	s := &sim{opts: Options{Nodes: 1, Seed: seed}, rng: rng, now: start}
 	var err error
-	if s.world, err = newWorldOf(rng, rules.First, 5); err != nil {
+	if s.world, err = newWorldOf(rng, protocol.First, 5); err != nil {
 		t.Fatal(err)
 	}
 	n := newNode()

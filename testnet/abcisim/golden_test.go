@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"weir/app/rules"
+	"weir/app/protocol"
 )
 
 // rewriting reports whether -rewrite, datadriven's flag, asks for new goldens.
@@ -19,7 +19,7 @@ func rewriting() bool { return flag.Lookup("rewrite").Value.String() == "true" }
 // A change of an app hash is a change of the agreed rules, which a frozen version does not allow.
 // scripts/determinism runs this test with other numbers of threads and for other processors.
 func TestGoldenAppHashes(t *testing.T) {
-	for version := rules.First; version <= rules.Newest; version++ {
+	for version := protocol.First; version <= protocol.Newest; version++ {
 		compareHashes(t, version, fmt.Sprintf("testdata/apphash%d.golden", version))
 	}
 }

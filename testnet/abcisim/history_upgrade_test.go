@@ -3,13 +3,13 @@ package abcisim
 import (
 	"testing"
 
-	"weir/app/rules"
+	"weir/app/protocol"
 )
 
 // A history from version 2 keeps one version for each block, and can be read at a time, pruned,
 // erased from, and replaced by one with a version for each transaction.
 func TestHistoryAfterUpgrade(t *testing.T) {
-	x := votedUpgrade(t, rules.UpgradeName("", 3), "")
+	x := votedUpgrade(t, protocol.UpgradeName("", 3), "")
 	for _, org := range fourOrgs {
 		x.supports(org)
 	}

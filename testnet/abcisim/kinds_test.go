@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"weir/app/rules"
+	"weir/app/protocol"
 	"weir/app/tx"
 	weirv1 "weir/proto/weir/v1"
 	"weir/stream/value"
@@ -14,7 +14,7 @@ import (
 // TestRareKinds has the views and bodies that no scenario has, so that the recorded chains of a
 // version have all. After each block the oracle judges the views.
 func TestRareKinds(t *testing.T) {
-	x := Restarting(t, rules.Newest)
+	x := Restarting(t, protocol.Newest)
 	x.ExecAndRestart("CREATE TABLE edges (a int, b int, at timestamptz, PRIMARY KEY (a, b))", "ok")
 	x.ExecAndRestart("CREATE STREAM s (n int)", "ok")
 	for _, query := range [][2]string{

@@ -13,7 +13,7 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 
-	"weir/app/rules"
+	"weir/app/protocol"
 	"weir/app/tx"
 	weirv1 "weir/proto/weir/v1"
 	"weir/stream/engine"
@@ -51,11 +51,11 @@ func TestMigrations(t *testing.T) {
 // migrated is a network with some relations. The seed picks its version; one of version 1 then
 // moves to version 2.
 func migrated(t *testing.T, seed int, setup string) *Script {
-	version := []uint32{rules.Newest, rules.Stable, rules.First}[seed%3]
+	version := []uint32{protocol.Newest, protocol.Stable, protocol.First}[seed%3]
 	x := Restarting(t, version, fmt.Sprint("backfill_rows=", 1+seed%2*100))
 	x.Block(nil)
 	x.Exec(setup, false)
-	if version == rules.First {
+	if version == protocol.First {
 		x.Exec(fmt.Sprintf("CREATE TABLE protocol_upgrade (version integer PRIMARY KEY, height bigint, "+
 			"note text); INSERT INTO protocol_upgrade VALUES (2, %d, '')", len(x.history)+4), false)
 		x.Block(nil)

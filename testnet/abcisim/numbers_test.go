@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"weir/app/rules"
+	"weir/app/protocol"
 	"weir/app/tx"
 	"weir/stream/row"
 	"weir/stream/value"
@@ -13,7 +13,7 @@ import (
 
 // TestTrailingZerosInPayloads: to versions 1 and 2 such a jsonb is malformed, as it always was.
 func TestTrailingZerosInPayloads(t *testing.T) {
-	for version := rules.First; version <= rules.Newest; version++ {
+	for version := protocol.First; version <= protocol.Newest; version++ {
 		x := NewScript(t, fmt.Sprint("version=", version))
 		x.Exec("CREATE STREAM docs (b jsonb); CREATE STREAM lists (b jsonb[])", false)
 		for name, typ := range map[string]value.Type{
@@ -26,7 +26,7 @@ func TestTrailingZerosInPayloads(t *testing.T) {
 				}
 				cols := []*value.Vec{value.FromDatums(typ, slices.Repeat([]value.Datum{d}, 200)...)}
 				want := uint32(0)
-				if text == "1.50" && !rules.For(version).ExactValues {
+				if text == "1.50" && !protocol.For(version).ExactValues {
 					want = tx.CodeBadPayload
 				}
 				if got := x.batchOf200(name, tx.Spec{Payload: row.EncodePayload(cols, 200)}); got != want {

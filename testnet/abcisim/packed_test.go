@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"weir/app/rules"
+	"weir/app/protocol"
 	"weir/app/tx"
 	weirv1 "weir/proto/weir/v1"
 	"weir/stream/batch"
@@ -38,7 +38,7 @@ func visitRows(minute int) []*value.Vec {
 // packedSpec is a payload in its frame.
 func packedSpec(t *testing.T, payload []byte) tx.Spec {
 	s := tx.Spec{Payload: payload}
-	if s.Pack(rules.For(2)); s.RawLength == 0 {
+	if s.Pack(protocol.For(2)); s.RawLength == 0 {
 		t.Fatalf("%d bytes are not packed", len(payload))
 	}
 	return s

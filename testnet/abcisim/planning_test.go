@@ -7,7 +7,7 @@ import (
 
 	abci "github.com/cometbft/cometbft/abci/types"
 
-	"weir/app/rules"
+	"weir/app/protocol"
 	"weir/app/tx"
 	weirv1 "weir/proto/weir/v1"
 )
@@ -38,12 +38,12 @@ func (x *Script) proposed(txs ...[]byte) int {
 // TestExpensivePlanning: a network that meters planning rejects the statement in its block. On
 // others a node neither admits nor proposes it, but accepts a block that has it.
 func TestExpensivePlanning(t *testing.T) {
-	for version := rules.First; version <= rules.Newest; version++ {
+	for version := protocol.First; version <= protocol.Newest; version++ {
 		x := NewScript(t, fmt.Sprint("version=", version))
 		x.Block(nil)
 		raw := x.statements("CREATE TABLE t (id int PRIMARY KEY, b boolean)",
 			"CREATE MATERIALIZED VIEW v AS SELECT id FROM t WHERE "+doubling(25))
-		a, metered := x.nodes[0].app, rules.For(version).MeteredPlanning
+		a, metered := x.nodes[0].app, protocol.For(version).MeteredPlanning
 		checked, err := a.CheckTx(t.Context(), &abci.RequestCheckTx{Tx: raw})
 		if err != nil || checked.IsOK() != metered ||
 			!metered && !strings.Contains(checked.Log, "2000000 units of work to plan") {

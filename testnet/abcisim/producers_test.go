@@ -10,7 +10,7 @@ import (
 
 	"weir/app"
 	"weir/app/auth"
-	"weir/app/rules"
+	"weir/app/protocol"
 	"weir/app/tx"
 	"weir/internal/cputime"
 	weirv1 "weir/proto/weir/v1"
@@ -32,7 +32,7 @@ func newCrowd(b *testing.B, producers int) *crowd {
 	c := &crowd{sim: sim{now: start}, b: b, lanes: make([][2]scriptedSeq, producers)}
 	var g auth.Genesis
 	var err error
-	if c.world, err = newWorld(rand.New(rand.NewPCG(1, 1)), rules.Newest); err == nil {
+	if c.world, err = newWorld(rand.New(rand.NewPCG(1, 1)), protocol.Newest); err == nil {
 		err = json.Unmarshal(c.world.appState, &g)
 	}
 	if g.Parameters = auth.DefaultParameters(); err == nil {

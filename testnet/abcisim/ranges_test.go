@@ -15,7 +15,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"weir/app/auth"
-	"weir/app/rules"
+	"weir/app/protocol"
 	"weir/app/tx"
 	"weir/ledger/eventlog"
 	weirv1 "weir/proto/weir/v1"
@@ -25,7 +25,7 @@ import (
 )
 
 // voting is a network of one organisation, whose proposals pass at once.
-func voting(t *testing.T, more ...string) *Script { return votingAt(t, rules.Newest, more...) }
+func voting(t *testing.T, more ...string) *Script { return votingAt(t, protocol.Newest, more...) }
 
 func votingAt(t *testing.T, version uint32, more ...string) *Script {
 	x := Restarting(t, version, append(more, "orgs=alpha")...)
@@ -54,7 +54,7 @@ func (x *Script) until(blocks int, text string) []byte {
 // TestSignerWithAllItsRecordsComesBack: expired records are forgotten only by blocks that have a
 // transaction, and pools took none of a signer without room. If nobody else wrote, it never could.
 func TestSignerWithAllItsRecordsComesBack(t *testing.T) {
-	x := votingAt(t, rules.Stable, "signer_records=1")
+	x := votingAt(t, protocol.Stable, "signer_records=1")
 	var got []uint32
 	for i := range 7 {
 		got = append(got, x.Submit(x.until(3, fmt.Sprintf("CREATE TABLE t%d (id int)", i))))
@@ -114,13 +114,13 @@ func ends(p auth.Parameters, name string, now uint64) (least, greatest uint64) {
 // no longer admit all of them. Blocks go on, a node that starts again agrees, and the next vote
 // undoes it.
 func TestEndsOfParameters(t *testing.T) {
-	p := votingAt(t, rules.Stable).nodes[0].app.Snapshot().Params()
+	p := votingAt(t, protocol.Stable).nodes[0].app.Snapshot().Params()
 	text, _ := json.Marshal(p)
 	for _, m := range regexp.MustCompile(`"(\w+)":(\d+)`).FindAllStringSubmatch(string(text), -1) {
 		name := m[1]
 		was, _ := strconv.ParseUint(m[2], 10, 64)
 		t.Run(name, func(t *testing.T) {
-			x := votingAt(t, rules.Stable)
+			x := votingAt(t, protocol.Stable)
 			x.Exec(busy, true)
 			least, greatest := ends(p, name, was)
 			for i, n := range []uint64{least, greatest, was} {
@@ -191,7 +191,7 @@ func (x *Script) appends(stream string, rows [][]value.Datum) uint32 {
 // TestPayloadThatNoLogHolds: where tx_bytes allowed more than a MiB, such a batch stopped all
 // validators.
 func TestPayloadThatNoLogHolds(t *testing.T) {
-	x := votingAt(t, rules.Stable, roomy...)
+	x := votingAt(t, protocol.Stable, roomy...)
 	x.ExecAndRestart("CREATE STREAM s (t text)", "ok")
 	rows := make([][]value.Datum, 21)
 	for i := range rows {
@@ -213,7 +213,7 @@ func TestPayloadThatNoLogHolds(t *testing.T) {
 // rejected. Else it is kept, read by views, proven, fetched by a node that joins, and erased.
 func TestGreatestBatch(t *testing.T) {
 	const n = 1 << 20
-	x := votingAt(t, rules.Stable, roomy...)
+	x := votingAt(t, protocol.Stable, roomy...)
 	x.nodes[0].snapshots = 1
 	if err := x.crash(x.nodes[0]); err != nil {
 		t.Fatal(err)

@@ -9,7 +9,7 @@ import (
 	"github.com/cockroachdb/datadriven"
 
 	"weir/app"
-	"weir/app/rules"
+	"weir/app/protocol"
 	"weir/stream/sql"
 )
 
@@ -31,7 +31,7 @@ func retaining(t *testing.T, n int) *Script {
 
 // keptFrom is the first offset that the stream of retaining keeps.
 func keptFrom(s *app.Snapshot) uint64 {
-	if st, _ := s.Status(streamID(rules.Newest)); len(st.CompleteFrom) > 0 {
+	if st, _ := s.Status(streamID(protocol.Newest)); len(st.CompleteFrom) > 0 {
 		return st.CompleteFrom[0]
 	}
 	return 0
@@ -64,7 +64,7 @@ func TestRetentionIsBounded(t *testing.T) {
 // first batch: one more than n, and it holds one batch more.
 func TestSegmentsEnd(t *testing.T) {
 	x := retaining(t, 1)
-	log := x.nodes[0].app.Snapshot().Version.Log(app.LogUnit(streamID(rules.Newest)))
+	log := x.nodes[0].app.Snapshot().Version.Log(app.LogUnit(streamID(protocol.Newest)))
 	payload, err := log.Payload(0)
 	if err != nil {
 		t.Fatal(err)

@@ -14,7 +14,7 @@ import (
 
 	"weir/app"
 	"weir/app/auth"
-	"weir/app/rules"
+	"weir/app/protocol"
 	"weir/app/tx"
 	"weir/node/pgwire"
 	weirv1 "weir/proto/weir/v1"
@@ -115,13 +115,13 @@ const scriptWindow = 200
 
 func newScript(t *testing.T, d *datadriven.TestData) *Script {
 	t.Helper()
-	version := rules.Newest
+	version := protocol.Newest
 	if d.Cmd == "network" {
 		d.MaybeScanArgs(t, "version", &version)
 	}
 	rng := rand.New(rand.NewPCG(3, 17))
 	x := &Script{
-		sim: &sim{rng: rng, now: start}, t: t, metered: rules.For(version).MeteredExecution,
+		sim: &sim{rng: rng, now: start}, t: t, metered: protocol.For(version).MeteredExecution,
 		seqs: map[tx.Lane]*scriptedSeq{}, places: map[uint32]scriptedSeq{},
 	}
 	var err error

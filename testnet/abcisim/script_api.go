@@ -10,7 +10,7 @@ import (
 	abci "github.com/cometbft/cometbft/abci/types"
 
 	"weir/app"
-	"weir/app/rules"
+	"weir/app/protocol"
 	"weir/app/tx"
 	weirv1 "weir/proto/weir/v1"
 	"weir/stream/batch"
@@ -47,7 +47,7 @@ func SingleNode(t *testing.T, args ...string) *Script {
 // over t, and a materialized view w over v.
 func WithViews(t *testing.T, args ...string) *Script {
 	t.Helper()
-	x := Restarting(t, rules.Newest, args...)
+	x := Restarting(t, protocol.Newest, args...)
 	x.ExecAndRestart(`CREATE TABLE t (id int PRIMARY KEY, n int);
 		INSERT INTO t VALUES (1, 1), (2, 2), (3, 3);
 		CREATE MATERIALIZED VIEW v AS SELECT id, n FROM t;

@@ -10,7 +10,7 @@ import (
 	"github.com/cockroachdb/datadriven"
 
 	"weir/app"
-	"weir/node/feed"
+	"weir/node/changefeed"
 	"weir/node/subscribe"
 	"weir/stream/sql"
 )
@@ -38,7 +38,7 @@ func (x *Script) feed(d *datadriven.TestData) string {
 	if err != nil {
 		return describe(err)
 	}
-	f, err := feed.New(a, committed{a}).Open(x.t.Context(), subscribe.Request{
+	f, err := changefeed.New(a, committed{a}).Open(x.t.Context(), subscribe.Request{
 		Query: st.(*sql.Select).Plan, Catalog: began.Catalog, After: int64(after),
 		Snapshot: height >= 0, UpTo: int64(last),
 	})

@@ -16,10 +16,10 @@ import (
 
 	"weir/app"
 	"weir/app/auth"
-	"weir/app/staged"
-	"weir/app/trial"
+	"weir/app/optimistic"
 	"weir/app/tx"
-	"weir/node/session/draws"
+	"weir/app/writeset"
+	"weir/node/session"
 	weirv1 "weir/proto/weir/v1"
 	"weir/stream/value"
 )
@@ -62,7 +62,7 @@ type programs struct {
 	sessions []*program
 	sent     []*program      // whose bodies wait for a block
 	states   []*app.Snapshot // after the last blocks, for nodes that are behind
-	leases   draws.Room
+	leases   session.Room
 
 	committed, refused map[string]int // by level; by SQLSTATE
 }
@@ -73,7 +73,7 @@ var levels = []string{"READ COMMITTED", "REPEATABLE READ", "SERIALIZABLE", "AUTO
 // program is a session. It has a transaction block while level is not empty.
 type program struct {
 	level string
-	trial *trial.Trial
+	trial *optimistic.Trial
 	saved *savepoint
 	ops   []*weirv1.Operation // what COMMIT sends
 	raw   []byte              // the same, signed
@@ -83,7 +83,7 @@ type program struct {
 }
 
 type savepoint struct {
-	mark staged.Mark
+	mark writeset.Mark
 	ops  int
 }
 
@@ -155,10 +155,10 @@ func (p *programs) begin(s *program) {
 		return
 	}
 	behind := below(p.rt, len(p.states))
-	on := trial.On(p.states[len(p.states)-1-behind])
+	on := optimistic.On(p.states[len(p.states)-1-behind])
 	found := s.level != "READ COMMITTED"
 	var err error
-	if s.trial, err = trial.Begin(on, p.key(), "weir", 0, found, nil); err != nil {
+	if s.trial, err = optimistic.Begin(on, p.key(), "weir", 0, found, nil); err != nil {
 		p.rt.Fatal(err)
 	}
 }
@@ -167,7 +167,7 @@ func (p *programs) key() auth.Key { return auth.Key(p.world.owner.Public().(ed25
 
 // run runs a statement in a session's block, as sessions do.
 func (p *programs) run(s *program, one *step) {
-	draw := &draws.Draw{Room: &p.leases, Number: func() uint64 { return 1 }}
+	draw := &session.Draw{Room: &p.leases, Number: func() uint64 { return 1 }}
 	done, rej := s.trial.Run(one.text, nil, draw)
 	for rej != nil {
 		more, err := draw.Fill(p.t.Context(), p.lease)

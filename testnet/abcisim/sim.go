@@ -15,7 +15,7 @@ import (
 
 	"weir/app"
 	"weir/app/members"
-	"weir/app/rules"
+	"weir/app/protocol"
 	"weir/ledger/store"
 )
 
@@ -34,7 +34,7 @@ func (o Options) version() uint32 {
 	if o.Version != 0 {
 		return o.Version
 	}
-	return rules.Newest - uint32(o.Seed%uint64(rules.Newest))
+	return protocol.Newest - uint32(o.Seed%uint64(protocol.Newest))
 }
 
 // Report counts what a walk did.
@@ -487,7 +487,7 @@ func (s *sim) open(n *node) error {
 		return err
 	}
 	res, err := a.InitChain(context.Background(), s.genesis())
-	n.rules = uint64(rules.First)
+	n.rules = uint64(protocol.First)
 	if err == nil && res.ConsensusParams != nil {
 		n.rules = res.ConsensusParams.Version.App
 	}

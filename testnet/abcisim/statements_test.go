@@ -13,7 +13,7 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 
-	"weir/app/define"
+	"weir/app/ddl"
 	"weir/app/tx"
 	"weir/internal/cputime"
 	"weir/internal/longtest"
@@ -28,7 +28,7 @@ const maxBlockTime = 5 * time.Second
 
 // statementFiles have statements, by file, in an order in which they make sense.
 var statementFiles = []string{
-	"testdata/sql/*", "../../app/members/testdata/*", "../../app/staged/testdata/*",
+	"testdata/sql/*", "../../app/members/testdata/*", "../../app/writeset/testdata/*",
 	"../../app/execute/testdata/*", "../../stream/streamtest/testdata/scenarios/*",
 	"../../stream/sql/testdata/bind/*", "../../stream/sql/testdata/postgres/*",
 }
@@ -347,8 +347,8 @@ func TestLargeStatements(t *testing.T) {
 		n    int
 		ok   bool
 	}{
-		{"CREATE TABLE large%d (id int PRIMARY KEY)", define.MaxDefinitions, true},
-		{"CREATE TABLE larger%d (id int PRIMARY KEY)", define.MaxDefinitions + 1, false},
+		{"CREATE TABLE large%d (id int PRIMARY KEY)", ddl.MaxDefinitions, true},
+		{"CREATE TABLE larger%d (id int PRIMARY KEY)", ddl.MaxDefinitions + 1, false},
 		{"INSERT INTO large10 VALUES (%d)", tx.DefaultLimits().Operations, true},
 	} {
 		var ops []*weirv1.Operation

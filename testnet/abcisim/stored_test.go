@@ -8,9 +8,9 @@ import (
 	"github.com/cockroachdb/datadriven"
 
 	"weir/app"
-	"weir/app/bulk"
-	"weir/app/define"
-	"weir/app/rules"
+	"weir/app/ddl"
+	"weir/app/dml"
+	"weir/app/protocol"
 	"weir/app/units"
 	"weir/stream/catalog"
 )
@@ -26,7 +26,7 @@ func numberedList(n int, format string) string {
 // TestLongDefinitionIsRefused: a plan, a definition or a function that no leaf can hold stopped all
 // validators.
 func TestLongDefinitionIsRefused(t *testing.T) {
-	for version := rules.First; version <= rules.Newest; version++ {
+	for version := protocol.First; version <= protocol.Newest; version++ {
 		x := Restarting(t, version)
 		x.ExecAndRestart("CREATE TABLE d (id int PRIMARY KEY, body text)", "ok")
 		x.ExecAndRestart("CREATE FUNCTION f(t text) RETURNS boolean LANGUAGE sql RETURN t = '"+
@@ -44,7 +44,7 @@ func TestLongDefinitionIsRefused(t *testing.T) {
 
 // TestLimitOfLeaves: at n and n+1.
 func TestLimitOfLeaves(t *testing.T) {
-	x := Restarting(t, rules.Newest)
+	x := Restarting(t, protocol.Newest)
 	x.ExecAndRestart("CREATE TABLE d (id int PRIMARY KEY, body text)", "ok")
 	x.ExecAndRestart("CREATE FUNCTION f(t text) RETURNS boolean LANGUAGE sql RETURN t = '"+
 		strings.Repeat("x", 60_000)+"'", "ok")
@@ -53,14 +53,14 @@ func TestLimitOfLeaves(t *testing.T) {
 			"FROM d", name, numberedList(16, "f(body || '%d')"), strings.Repeat("y", 20_000+more))
 	}
 	x.ExecAndRestart(view("a", 0), "ok")
-	left := define.MaxLeafBytes - len(x.nodes[0].app.Snapshot().Catalog.Lookup("a").Plan)
+	left := ddl.MaxLeafBytes - len(x.nodes[0].app.Snapshot().Catalog.Lookup("a").Plan)
 	x.ExecAndRestart(view("b", left), "ok")
 	x.ExecAndRestart(view("c", left+1), "has 1000001 bytes, more than 1000000")
 }
 
 // TestWidestRelationsOpenAgain: a node could not start with what these statements had stored.
 func TestWidestRelationsOpenAgain(t *testing.T) {
-	x := Restarting(t, rules.Newest)
+	x := Restarting(t, protocol.Newest)
 	x.Block(nil) // a script declares no work in the first block
 	marks := catalog.MaxWatermarks
 	x.ExecAndRestart(fmt.Sprintf("CREATE STREAM s (%s, %s, %s)", numberedList(marks, "t%d timestamp"),
@@ -78,7 +78,7 @@ func TestWidestRelationsOpenAgain(t *testing.T) {
 // TestWordsOfAFaultAreNoState: a node that has seen a row break a constraint has the refusal; one
 // that has started since names the constraint.
 func TestWordsOfAFaultAreNoState(t *testing.T) {
-	x := Restarting(t, rules.Newest)
+	x := Restarting(t, protocol.Newest)
 	x.SkipChecks = true
 	x.ExecAndRestart("CREATE TABLE t (id int PRIMARY KEY)", "ok")
 	x.ExecAndRestart("INSERT INTO t SELECT generate_series(1, 100000)", "ok")
@@ -97,14 +97,14 @@ func TestWordsOfAFaultAreNoState(t *testing.T) {
 
 // TestLongEntrySuspendsItsView: a row or a result that no checkpoint holds stopped all validators.
 func TestLongEntrySuspendsItsView(t *testing.T) {
-	for version := rules.First; version <= rules.Newest; version++ {
+	for version := protocol.First; version <= protocol.Newest; version++ {
 		for query, rows := range map[string]string{
 			"SELECT a.id FROM d a JOIN d b ON a.body = b.body":             "VALUES (1, repeat('x', 40000))",
 			"SELECT id, body, row_number() OVER (ORDER BY id) AS n FROM d": "VALUES (1, repeat('x', 40000))",
 			"SELECT id, length(string_agg(body, ',') OVER (ORDER BY id)) AS n FROM d": "SELECT i, " +
 				"repeat('x', 20000) || i FROM generate_series(1, 60) i",
 		} {
-			if rules.For(version).LongKeys && !strings.Contains(query, "string_agg") {
+			if protocol.For(version).LongKeys && !strings.Contains(query, "string_agg") {
 				continue // such rows fit
 			}
 			x := Restarting(t, version)
@@ -128,7 +128,7 @@ func TestLongEntrySuspendsItsView(t *testing.T) {
 
 // TestLongDefinitionOfALoad: one that no leaf could hold stopped all validators.
 func TestLongDefinitionOfALoad(t *testing.T) {
-	x := Restarting(t, rules.Newest)
+	x := Restarting(t, protocol.Newest)
 	x.Block(nil) // a script declares no work in the first block
 	x.ExecAndRestart("CREATE FUNCTION f(t text) RETURNS boolean LANGUAGE sql RETURN t = '"+
 		strings.Repeat("x", 30_000)+"'", "ok")
@@ -141,8 +141,8 @@ func TestLongDefinitionOfALoad(t *testing.T) {
 		})
 	}
 	part("1", 16, 0)
-	first := bulk.All(x.nodes[0].app.Snapshot().Reader(units.KindMeta))[0]
-	left := bulk.MaxDefinitionBytes - len(catalog.AppendDefinition(nil, first.Def))
+	first := dml.All(x.nodes[0].app.Snapshot().Reader(units.KindMeta))[0]
+	left := dml.MaxDefinitionBytes - len(catalog.AppendDefinition(nil, first.Def))
 	for _, c := range [][2]string{
 		{part("2", 16, left), "ok 1"},
 		{part("3", 16, left+1), "has 1000001 bytes, more than 1000000"},
@@ -157,7 +157,7 @@ func TestLongDefinitionOfALoad(t *testing.T) {
 
 // TestCircleThroughAPlainView: a view that came to depend on itself stopped all validators.
 func TestCircleThroughAPlainView(t *testing.T) {
-	x := Restarting(t, rules.Newest, "backfill_rows=1")
+	x := Restarting(t, protocol.Newest, "backfill_rows=1")
 	x.ExecAndRestart(
 		`CREATE TABLE t (id int PRIMARY KEY); CREATE MATERIALIZED VIEW v AS SELECT id FROM t;
 		CREATE VIEW over_v AS SELECT id FROM v; CREATE VIEW over_t AS SELECT id FROM t;

@@ -11,7 +11,7 @@ import (
 	"weir/stream/row"
 	"weir/stream/value"
 
-	"weir/app/rules"
+	"weir/app/protocol"
 )
 
 // suspender is one node with a stream, a view over it, and a view over that view; every block
@@ -27,7 +27,7 @@ func newSuspender(t *testing.T) *suspender {
 	rng := rand.New(rand.NewPCG(5, 13))
 	s := &sim{opts: Options{Nodes: 1}, rng: rng, now: start}
 	var err error
-	if s.world, err = newWorld(rng, rules.Newest); err != nil {
+	if s.world, err = newWorld(rng, protocol.Newest); err != nil {
 		t.Fatal(err)
 	}
 	x := &suspender{s, t, newNode()}

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"weir/app/members"
-	"weir/app/rules"
+	"weir/app/protocol"
 	"weir/stream/row"
 )
 
@@ -27,7 +27,7 @@ func votedUpgrade(t *testing.T, name, parameters string) *Script {
 // TestCrashesAroundVote moves a network to version 3, which a vote has planned and all nodes know.
 func TestCrashesAroundVote(t *testing.T) {
 	for _, every := range []string{"1", "100"} {
-		x := votedUpgrade(t, rules.UpgradeName("", 3), "checkpoint_blocks="+every)
+		x := votedUpgrade(t, protocol.UpgradeName("", 3), "checkpoint_blocks="+every)
 		for _, org := range fourOrgs {
 			x.supports(org)
 		}
@@ -45,8 +45,8 @@ func TestCrashesAroundVote(t *testing.T) {
 // the first block if the others move to another one.
 func TestOtherDraftIsNotExecuted(t *testing.T) {
 	for name, want := range map[string]uint32{
-		rules.UpgradeName("ours", 3):                   rules.Newest,
-		fmt.Sprintf("later (draft %d)", rules.Draft+1): 2,
+		protocol.UpgradeName("ours", 3):                   protocol.Newest,
+		fmt.Sprintf("later (draft %d)", protocol.Draft+1): 2,
 		"frozen": 2,
 	} {
 		x := votedUpgrade(t, name, "")
@@ -61,7 +61,7 @@ func TestOtherDraftIsNotExecuted(t *testing.T) {
 			x.Block(nil)
 		}
 		_, err := n.app.FinalizeBlock(t.Context(), x.history[12].request(14))
-		if _, stops := errors.AsType[rules.Unsupported](err); stops != (want == 2) {
+		if _, stops := errors.AsType[protocol.Unsupported](err); stops != (want == 2) {
 			t.Errorf("%s: block 14: %v", name, err)
 		}
 	}
@@ -69,7 +69,7 @@ func TestOtherDraftIsNotExecuted(t *testing.T) {
 
 // TestPackedRowsInFirstBlockOfVersion3: version 2 has frames already, so the upgrade refuses none.
 func TestPackedRowsInFirstBlockOfVersion3(t *testing.T) {
-	x := votedUpgrade(t, rules.UpgradeName("", 3), "")
+	x := votedUpgrade(t, protocol.UpgradeName("", 3), "")
 	x.says("alpha", visits, "ok 0\n")
 	for _, org := range fourOrgs {
 		x.supports(org)

@@ -10,7 +10,7 @@ import (
 
 	"weir/app/auth"
 	"weir/app/members"
-	"weir/app/rules"
+	"weir/app/protocol"
 	"weir/app/tx"
 	weirv1 "weir/proto/weir/v1"
 	"weir/stream/catalog"
@@ -54,7 +54,7 @@ type pending struct {
 // streamID is the first relation of the walk: ids are counters, and the system tables have the
 // first ones where there are any.
 func streamID(version uint32) uint32 {
-	if rules.For(version).Members {
+	if protocol.For(version).Members {
 		return catalog.FirstUserID + uint32(len(members.Tables))
 	}
 	return catalog.FirstUserID
@@ -94,7 +94,7 @@ func newWorldOf(rng *rand.Rand, version uint32, writers int) (*world, error) {
 		stream: streamID(version),
 		domain: tx.Domain{ChainID: "abcisim", GenesisHash: sha256.Sum256([]byte("abcisim"))},
 	}
-	if rules.For(version).MeteredExecution {
+	if protocol.For(version).MeteredExecution {
 		w.work = 20_000
 	}
 	w.setup = w.richer()

@@ -6,7 +6,7 @@ import (
 
 	abci "github.com/cometbft/cometbft/abci/types"
 
-	"weir/app/rules"
+	"weir/app/protocol"
 	"weir/app/tx"
 	weirv1 "weir/proto/weir/v1"
 )
@@ -14,13 +14,13 @@ import (
 // TestIgnoredJoinConditionReplays: on versions 1 and 2 a node neither admits nor proposes a DELETE
 // whose join condition would be ignored, but accepts and replays a block that has one.
 func TestIgnoredJoinConditionReplays(t *testing.T) {
-	for version := rules.First; version <= rules.Newest; version++ {
+	for version := protocol.First; version <= protocol.Newest; version++ {
 		x := NewScript(t, fmt.Sprint("version=", version))
 		x.Exec("CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t VALUES (1), (2), (3)", false)
 		raw := x.Sign([]*weirv1.Operation{
 			tx.StatementOp("DELETE FROM t USING t a JOIN t b ON a.id = b.id + 2 WHERE t.id = a.id"),
 		}, nil)
-		a, height, correct := x.nodes[0].app, int64(len(x.history)+1), rules.For(version).JoinsInWrites
+		a, height, correct := x.nodes[0].app, int64(len(x.history)+1), protocol.For(version).JoinsInWrites
 		checked, err := a.CheckTx(t.Context(), &abci.RequestCheckTx{Tx: raw})
 		if err != nil || checked.IsOK() != correct {
 			t.Errorf("version %d: CheckTx: %v, %v", version, checked, err)

@@ -14,7 +14,7 @@ import (
 
 	"weir/app"
 	"weir/app/auth"
-	"weir/app/rules"
+	"weir/app/protocol"
 	"weir/app/tx"
 	"weir/ledger/store"
 	weirv1 "weir/proto/weir/v1"
@@ -41,11 +41,11 @@ func newNetwork(scale uint64) (*network, error) {
 		key: ed25519.NewKeyFromSeed(seed[:]), domain: tx.Domain{ChainID: "blockfuzz", GenesisHash: seed},
 		now: time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC),
 	}
-	p := auth.ParametersOf(rules.Newest)
+	p := auth.ParametersOf(protocol.Newest)
 	p.BlockWork, p.ViewWork, p.StepRows = p.BlockWork/scale, p.ViewWork/scale, p.StepRows/scale
 	p.BackfillRows /= scale
 	state, err := json.Marshal(auth.Genesis{
-		ProtocolVersion: rules.Newest, Parameters: p, Gateways: []auth.Gateway{},
+		ProtocolVersion: protocol.Newest, Parameters: p, Gateways: []auth.Gateway{},
 		Roles: []auth.Role{{
 			Name: role, Rights: []string{"CREATE", "GOVERN"}, Gateways: []string{},
 			Keys: []auth.RoleKey{{

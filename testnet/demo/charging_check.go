@@ -7,8 +7,8 @@ import (
 	"fmt"
 	"time"
 
+	"weir/edge/decode"
 	"weir/edge/frame"
-	"weir/edge/ocmf"
 )
 
 // settle shows the bills, which are a view.
@@ -56,9 +56,9 @@ func (c *charging) unsigned(ctx context.Context) (checked int, bad []string, err
 	if err != nil {
 		return 0, nil, err
 	}
-	keys := map[string]*ocmf.Key{}
+	keys := map[string]*decode.Key{}
 	for _, r := range registered.Answer.Rows {
-		if keys[*r[0]], err = ocmf.ParseKey(*r[1]); err != nil {
+		if keys[*r[0]], err = decode.ParseKey(*r[1]); err != nil {
 			return 0, nil, err
 		}
 	}
@@ -67,7 +67,7 @@ func (c *charging) unsigned(ctx context.Context) (checked int, bad []string, err
 		return 0, nil, err
 	}
 	for _, row := range records.Answer.Rows {
-		r, err := ocmf.Parse(*row[0])
+		r, err := decode.ParseOCMF(*row[0])
 		if err != nil || keys[r.Payload.Meter()] == nil || r.Verify(keys[r.Payload.Meter()]) != nil {
 			bad = append(bad, *row[0])
 		}
@@ -112,7 +112,7 @@ func (c *charging) forge(ctx context.Context) error {
 	if len(bad) != 1 || bad[0] != c.altered {
 		return fmt.Errorf("the check finds %d records, not the one that was altered", len(bad))
 	}
-	r, err := ocmf.Parse(bad[0])
+	r, err := decode.ParseOCMF(bad[0])
 	if err != nil {
 		return err
 	}

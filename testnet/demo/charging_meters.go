@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"weir/edge/ocmf"
+	"weir/edge/decode"
 )
 
 // realMeters has records of real meters with their keys.
@@ -42,7 +42,7 @@ func newMeters() (*meters, error) {
 		if !strings.HasPrefix(line, "OCMF") {
 			continue
 		}
-		r, err := ocmf.Parse(line)
+		r, err := decode.ParseOCMF(line)
 		if err != nil {
 			return nil, err
 		}
@@ -78,7 +78,7 @@ func (m *meters) run(n int) error {
 	for i := range ownSessions {
 		used := 4000 + 317*((7*i+5*n)%41)
 		begin, end := at, at.Add(time.Duration(used)*time.Second/2)
-		record, err := ocmf.Sign(payload(serial, i+1, (i+n)%4+1, begin, end, watts, watts+used), key)
+		record, err := decode.Sign(payload(serial, i+1, (i+n)%4+1, begin, end, watts, watts+used), key)
 		if err != nil {
 			return err
 		}

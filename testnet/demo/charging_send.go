@@ -9,11 +9,11 @@ import (
 	"strings"
 
 	"weir/client"
+	"weir/edge/decode"
 	"weir/edge/frame"
-	"weir/edge/pump"
+	"weir/edge/ingest"
 	"weir/edge/record"
 	"weir/edge/settings"
-	"weir/edge/shape"
 )
 
 // texts are records in memory.
@@ -59,13 +59,13 @@ func (c *charging) pump(ctx context.Context, writer string, rule frame.Rule, lis
 	refused int, err error,
 ) {
 	p := &c.party[operator]
-	err = pump.Run(ctx, &texts{list: list}, pump.Config{
+	err = ingest.Run(ctx, &texts{list: list}, ingest.Config{
 		Client: p.client,
 		Writer: client.WriterConfig{
 			Key: p.key, Role: partyNames[operator], Writer: writer, Relation: "operator.records",
 		},
-		Shape: func(schema *client.Schema) (pump.Shape, error) {
-			return shape.New(rule, &settings.Source{Name: "points"}, "", schema)
+		Shape: func(schema *client.Schema) (ingest.Shape, error) {
+			return decode.New(rule, &settings.Source{Name: "points"}, "", schema)
 		},
 		Aside: func(_ *record.Record, cause error) error {
 			refused++

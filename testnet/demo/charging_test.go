@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"weir/edge/ocmf"
+	"weir/edge/decode"
 )
 
 // The records of the example are what their meters have signed.
@@ -14,12 +14,12 @@ func TestMeters(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	keys := map[string]*ocmf.Key{}
+	keys := map[string]*decode.Key{}
 	for _, k := range m.keys {
 		if keys[k[0]] != nil {
 			t.Errorf("meter %s has two keys", k[0])
 		}
-		if keys[k[0]], err = ocmf.ParseKey(k[1]); err != nil {
+		if keys[k[0]], err = decode.ParseKey(k[1]); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -27,7 +27,7 @@ func TestMeters(t *testing.T) {
 		t.Errorf("%d records, %d of real meters", len(m.records), m.real)
 	}
 	for _, text := range m.records {
-		r, err := ocmf.Parse(text)
+		r, err := decode.ParseOCMF(text)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -11,9 +11,9 @@ import (
 	"sync"
 	"time"
 
-	"weir/app/packed"
-	"weir/app/rules"
+	"weir/app/protocol"
 	"weir/app/tx"
+	"weir/app/zstd"
 	"weir/client"
 	"weir/client/api"
 	"weir/stream/row"
@@ -64,7 +64,7 @@ func New(rel api.Relation, room int) (*Network, error) {
 		return nil, err
 	}
 	return &Network{
-		Version: rules.Newest,
+		Version: protocol.Newest,
 		domain:  tx.Domain{ChainID: "memory", GenesisHash: sha256.Sum256([]byte("memory"))},
 		rel:     rel, types: schema.Types, height: 1, room: room,
 		lanes: map[string]*Lane{}, nonces: map[uint64]bool{}, changed: make(chan struct{}),
@@ -172,7 +172,7 @@ func (n *Network) appendBatch(ctx context.Context, t *tx.Tx) (*api.Receipt, erro
 func (n *Network) apply(l *Lane, id string, t *tx.Tx) (*api.Receipt, error) {
 	b := t.Batches[0]
 	if b.Rows > 0 {
-		raw, rej := b.Unpack(t, new(packed.Decoder))
+		raw, rej := b.Unpack(t, new(zstd.Decoder))
 		if rej != nil {
 			return rejected(t, rej.Code), nil
 		}

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"time"
 
-	"weir/app/rules"
+	"weir/app/protocol"
 	"weir/client/verdict"
 	"weir/client/verify"
 	"weir/client/verify/refusal"
@@ -25,7 +25,7 @@ type failure struct {
 // judge returns the verdict on an evidence file as JSON. A nil genesis leaves the trust to header.
 func judge(file, genesis []byte, header string) []byte {
 	v, err := verdict.Judge(file, verdict.Options{Genesis: genesis, Header: header, Now: time.Now()})
-	err = blameAge(err, file, rules.Newest)
+	err = blameAge(err, file, protocol.Newest)
 	out := said{Verdict: v}
 	if err != nil {
 		out = said{Error: &failure{refusal.Trust.String(), err.Error()}}

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"os"
 
-	"weir/app/rules"
+	"weir/app/protocol"
 	"weir/client/verify"
 	"weir/stream/plan"
 )
@@ -37,5 +37,5 @@ func main() {
 
 func formats() string {
 	return fmt.Sprintf("protocol version %d\nplan codec %d\nfunction library %d\n",
-		rules.Newest, plan.NewestCodec, verify.Functions)
+		protocol.Newest, plan.NewestCodec, verify.Functions)
 }

@@ -10,7 +10,6 @@ import (
 	"weir/client/api"
 	"weir/edge/sink"
 	"weir/edge/sink/format"
-	"weir/edge/sink/kept"
 )
 
 // File is a sink of rows as of a height, which end it.
@@ -91,7 +90,7 @@ func (f *File) Commit(context.Context, sink.Place) error {
 		return err
 	}
 	f.file = nil
-	return kept.SyncFolder(filepath.Dir(f.Name))
+	return sink.SyncFolder(filepath.Dir(f.Name))
 }
 
 // Close implements sink.Target.

@@ -16,7 +16,6 @@ import (
 	"weir/edge/settings"
 	"weir/edge/sink"
 	"weir/edge/sink/format"
-	"weir/edge/sink/kept"
 )
 
 const (
@@ -35,7 +34,7 @@ type Folder struct {
 	Size  int64
 	Every time.Duration
 
-	kept  *kept.File
+	kept  *sink.File
 	at    sink.Place // up to which height there are files
 	rel   *api.Relation
 	file  *os.File // that is being written; nil: none
@@ -120,7 +119,7 @@ func (f *Folder) Place(context.Context) (sink.Place, error) {
 		return sink.Place{}, sink.Refuse("%w", err)
 	}
 	if f.kept == nil {
-		file, err := kept.Open(filepath.Join(f.Dir, "."+f.Name+".place"))
+		file, err := sink.OpenPosition(filepath.Join(f.Dir, "."+f.Name+".place"))
 		if err != nil {
 			return sink.Place{}, err
 		}
@@ -214,7 +213,7 @@ func (f *Folder) Commit(_ context.Context, at sink.Place) error {
 			return err
 		}
 		f.file = nil
-		if err := kept.SyncFolder(f.Dir); err != nil {
+		if err := sink.SyncFolder(f.Dir); err != nil {
 			return err
 		}
 	}

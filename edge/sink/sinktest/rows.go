@@ -13,8 +13,8 @@ import (
 	"weir/client/api"
 	"weir/node/httpapi"
 	"weir/node/session"
+	"weir/node/subscribe"
 	"weir/node/subscribe/feedtest"
-	"weir/node/subscribe/httpfeed"
 	"weir/stream/value"
 )
 
@@ -92,7 +92,7 @@ func (b *backend) Relation(ctx context.Context, name string) (*api.Relation, err
 
 // Handler is the HTTP API of a network.
 func Handler(n *feedtest.Network) http.Handler {
-	d := httpfeed.Door{Sessions: &session.Sessions{Node: n}, Source: n}
+	d := subscribe.Door{Sessions: &session.Sessions{Node: n}, Source: n}
 	return httpapi.New(&backend{n: n}, httpapi.Options{Routes: []httpapi.Route{d.Route()}})
 }
 

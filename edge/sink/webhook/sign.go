@@ -10,7 +10,7 @@ import (
 	"slices"
 
 	"weir/client/keys"
-	"weir/internal/replace"
+	"weir/internal/atomicfile"
 )
 
 // signer returns the key of a sink, and makes one for a new sink. Its public half is NAME.pem
@@ -34,7 +34,7 @@ func signer(dir, name string) (*keys.Key, error) {
 		return nil, err
 	}
 	text := pem.EncodeToMemory(&pem.Block{Type: "PUBLIC KEY", Bytes: public})
-	return key, replace.File(filepath.Join(dir, name+".pem"), text)
+	return key, atomicfile.File(filepath.Join(dir, name+".pem"), text)
 }
 
 // signature is that of a request, as Standard Webhooks has it for Ed25519.

@@ -14,7 +14,6 @@ import (
 	"weir/client/keys"
 	"weir/edge/settings"
 	"weir/edge/sink"
-	"weir/edge/sink/kept"
 )
 
 const (
@@ -35,7 +34,7 @@ type Target struct {
 	now           func() time.Time
 
 	key  *keys.Key
-	kept *kept.File
+	kept *sink.File
 	body body
 }
 
@@ -79,7 +78,7 @@ func (t *Target) Place(context.Context) (at sink.Place, err error) {
 		}
 	}
 	if t.kept == nil {
-		file, err := kept.Open(filepath.Join(t.dir, t.name+".place"))
+		file, err := sink.OpenPosition(filepath.Join(t.dir, t.name+".place"))
 		if err != nil {
 			return at, err
 		}

@@ -7,10 +7,8 @@ import (
 	"net"
 	"strings"
 
-	"weir/edge/line"
-	"weir/edge/line/tty"
-	"weir/edge/poll"
-	"weir/edge/rfc2217/peer"
+	"weir/edge/rfc2217"
+	"weir/edge/serialport"
 	"weir/edge/settings"
 	"weir/edge/source"
 )
@@ -19,12 +17,12 @@ import (
 const tries = 2
 
 // usual is how a meter listens at first.
-var usual = line.Mode{Speed: 300, Bits: 7, Parity: line.Even, Stop: 1}
+var usual = serialport.Mode{Speed: 300, Bits: 7, Parity: serialport.Even, Stop: 1}
 
 // meter is what is asked.
 type meter struct {
-	open      func(ctx context.Context) (line.Port, error)
-	mode      line.Mode
+	open      func(ctx context.Context) (serialport.Port, error)
+	mode      serialport.Mode
 	device    string
 	registers []settings.Register
 	log       func(format string, args ...any)
@@ -37,13 +35,13 @@ func Open(
 ) (*source.Opened, error) {
 	m := &meter{registers: s.Registers, log: env.Log, device: at.Options.Get("device")}
 	var err error
-	if m.mode, err = poll.Mode(&at, usual); err != nil {
+	if m.mode, err = source.Mode(&at, usual); err != nil {
 		return nil, err
 	}
 	if err := at.Only("every", "device", "300,7e1"); err != nil {
 		return nil, err
 	}
-	every, err := poll.Every(at.Options.Get("every"))
+	every, err := source.Every(at.Options.Get("every"))
 	if err != nil {
 		return nil, err
 	}
@@ -61,18 +59,22 @@ func Open(
 				"1.8.0", r.Name+r.Code)
 		}
 	}
-	m.open = func(context.Context) (line.Port, error) {
-		return tty.Open(at.Target, m.mode, tty.Options{})
+	m.open = func(context.Context) (serialport.Port, error) {
+		return serialport.OpenTTY(at.Target, m.mode, serialport.TTYOptions{})
 	}
 	if !strings.HasPrefix(at.Target, "/") {
 		if _, _, err := net.SplitHostPort(at.Target); err != nil {
 			return nil, fmt.Errorf("%q is no port: write it as iec62056:/dev/ttyUSB0, or "+
 				"iec62056:10.0.0.7:4002 for one that is served by RFC 2217", at.Target)
 		}
-		m.open = func(ctx context.Context) (line.Port, error) { return peer.Dial(ctx, at.Target) }
+		m.open = func(ctx context.Context) (serialport.Port,
+			error,
+		) {
+			return rfc2217.Dial(ctx, at.Target)
+		}
 	}
 	return &source.Opened{Receive: func(ctx context.Context, to source.Receiver) error {
-		return poll.Run(ctx, to, poll.Config{Every: every, Ask: m.ask, Log: env.Log})
+		return source.RunPoll(ctx, to, source.PollConfig{Every: every, Ask: m.ask, Log: env.Log})
 	}}, nil
 }
 
@@ -100,7 +102,7 @@ func (m *meter) ask(ctx context.Context) ([][]byte, error) {
 
 // pick finds the registers among the values of a meter.
 func (m *meter) pick(values []Value) ([]byte, error) {
-	var o poll.Object
+	var o source.Object
 	var missing []string
 	for _, r := range m.registers {
 		i := 0

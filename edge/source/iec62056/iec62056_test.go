@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"weir/edge/line"
-	"weir/edge/line/linetest"
+	"weir/edge/serialport"
+	"weir/edge/serialport/porttest"
 	"weir/edge/settings"
 )
 
@@ -27,7 +27,7 @@ func framed(data string) []byte {
 }
 
 // fake is a meter at the other end of a port. The first answer of each is spoilt noise times.
-func fake(t *testing.T, p *linetest.Port, ident string, noise int, echo bool) {
+func fake(t *testing.T, p *porttest.Port, ident string, noise int, echo bool) {
 	d := p.Device()
 	var heard []byte
 	piece := make([]byte, 64)
@@ -77,10 +77,11 @@ func TestMeters(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			p := linetest.New(usual)
+			p := porttest.New(usual)
 			go fake(t, p, c.ident, c.noise, c.echo)
 			m := &meter{
-				open: func(context.Context) (line.Port, error) { return p, nil }, mode: usual, log: t.Logf,
+				open: func(context.Context) (serialport.Port, error) { return p, nil }, mode: usual,
+				log: t.Logf,
 				registers: []settings.Register{
 					{Name: "kwh", Code: "1.8.0"},
 					{Name: "watts", Code: "1.6.1", Scale: 3},
@@ -99,8 +100,8 @@ func TestMeters(t *testing.T) {
 // A device that never ends costs bounded memory.
 func TestLongestReadout(t *testing.T) {
 	for n, ok := range map[int]bool{MaxReadout: true, MaxReadout + 1: false} {
-		fast := line.Mode{Speed: line.MaxSpeed, Bits: 8, Parity: line.None, Stop: 1}
-		p := linetest.New(fast)
+		fast := serialport.Mode{Speed: serialport.MaxSpeed, Bits: 8, Parity: serialport.None, Stop: 1}
+		p := porttest.New(fast)
 		w := newWire(p, fast)
 		go func() { _, _ = p.Device().Write(make([]byte, n)) }()
 		got, err := w.Receive(func(data []byte) bool { return len(data) == n }, silence)

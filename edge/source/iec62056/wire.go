@@ -5,18 +5,18 @@ import (
 	"fmt"
 	"time"
 
-	"weir/edge/line"
+	"weir/edge/serialport"
 )
 
 // portWire is a meter at a port.
 type portWire struct {
-	port line.Port
-	mode line.Mode
+	port serialport.Port
+	mode serialport.Mode
 	came chan []byte // closed when the port fails
 	err  error       // why, set before
 }
 
-func newWire(port line.Port, m line.Mode) *portWire {
+func newWire(port serialport.Port, m serialport.Mode) *portWire {
 	w := &portWire{port: port, mode: m, came: make(chan []byte, 64)}
 	go func() {
 		defer close(w.came)

@@ -8,7 +8,7 @@ import (
 
 	"github.com/simonvetter/modbus"
 
-	"weir/edge/poll"
+	"weir/edge/source"
 )
 
 // ask reads the registers of each unit.
@@ -25,7 +25,7 @@ func (d *device) ask(ctx context.Context) (answers [][]byte, err error) {
 			err = errors.Join(err, failed)
 			continue
 		}
-		var o poll.Object
+		var o source.Object
 		if len(d.units) > 1 {
 			o.Number("unit", strconv.Itoa(int(unit)))
 		}

@@ -12,9 +12,7 @@ import (
 
 	"github.com/simonvetter/modbus"
 
-	"weir/edge/line"
-	"weir/edge/poll"
-	"weir/edge/serve/option"
+	"weir/edge/serialport"
 	"weir/edge/settings"
 	"weir/edge/source"
 )
@@ -51,7 +49,7 @@ func Open(
 	}
 	return &source.Opened{
 		Receive: func(ctx context.Context, to source.Receiver) error {
-			return poll.Run(ctx, to, poll.Config{Every: every, Ask: d.ask, Log: env.Log})
+			return source.RunPoll(ctx, to, source.PollConfig{Every: every, Ask: d.ask, Log: env.Log})
 		},
 		Close: d.close,
 	}, nil
@@ -84,12 +82,12 @@ func newDevice(s *settings.Source, at settings.Address) (*device, time.Duration,
 	if serial { // the library counts from the first character of the request to the last of the answer
 		conf.Timeout += longest * 12 * time.Second / time.Duration(conf.Speed)
 	}
-	every, err := poll.Every(at.Options.Get("every"))
+	every, err := source.Every(at.Options.Get("every"))
 	if err != nil {
 		return nil, 0, err
 	}
 	d := &device{}
-	if d.units, err = option.Units(at.Options.Get("unit")); err != nil {
+	if d.units, err = settings.Units(at.Options.Get("unit")); err != nil {
 		return nil, 0, err
 	}
 	if d.units == nil {
@@ -107,15 +105,16 @@ func newDevice(s *settings.Source, at settings.Address) (*device, time.Duration,
 
 // onLine takes the mode of a serial line from the options.
 func onLine(conf *modbus.ClientConfiguration, at *settings.Address) error {
-	m, err := poll.Mode(at, line.DefaultMode)
+	m, err := source.Mode(at, serialport.DefaultMode)
 	if err != nil {
 		return err
 	}
-	parity := map[line.Parity]uint{
-		line.None: modbus.PARITY_NONE, line.Even: modbus.PARITY_EVEN, line.Odd: modbus.PARITY_ODD,
+	parity := map[serialport.Parity]uint{
+		serialport.None: modbus.PARITY_NONE, serialport.Even: modbus.PARITY_EVEN,
+		serialport.Odd: modbus.PARITY_ODD,
 	}
 	p, ok := parity[m.Parity]
-	if !ok || m.Flow != line.NoFlow {
+	if !ok || m.Flow != serialport.NoFlow {
 		return fmt.Errorf("%s is no mode of Modbus: its parity is none, even or odd, without flow "+
 			"control", m)
 	}

@@ -14,7 +14,6 @@ import (
 	"github.com/simonvetter/modbus"
 
 	"weir/edge/record"
-	"weir/edge/serve/option"
 	"weir/edge/settings"
 	"weir/edge/source"
 )
@@ -373,7 +372,7 @@ func TestSettingsThatAreWrong(t *testing.T) {
 			t.Errorf("%s, %+v: got %v, want %s", c.address, c.r, err, c.want)
 		}
 	}
-	if all, err := option.Units("254-255"); err != nil || len(all) != 2 {
+	if all, err := settings.Units("254-255"); err != nil || len(all) != 2 {
 		t.Errorf("units %d: %v", all, err)
 	}
 	at, _ := settings.Parse("modbus:h")

@@ -9,8 +9,8 @@ import (
 	"strconv"
 	"strings"
 
-	"weir/edge/poll"
 	"weir/edge/settings"
+	"weir/edge/source"
 )
 
 const (
@@ -158,7 +158,7 @@ func (r *register) value(words []uint16) string {
 		}
 		return strconv.FormatFloat(f, 'g', -1, bits)
 	case 'i':
-		return poll.Scaled(strconv.FormatInt(int64(n)<<(64-bits)>>(64-bits), 10), r.Scale)
+		return source.Scaled(strconv.FormatInt(int64(n)<<(64-bits)>>(64-bits), 10), r.Scale)
 	}
-	return poll.Scaled(strconv.FormatUint(n, 10), r.Scale)
+	return source.Scaled(strconv.FormatUint(n, 10), r.Scale)
 }

@@ -11,10 +11,9 @@ import (
 	"strings"
 	"time"
 
-	"weir/client/pause"
 	"weir/edge/settings"
 	"weir/edge/source"
-	"weir/edge/source/stream"
+	"weir/internal/backoff"
 )
 
 const (
@@ -35,7 +34,7 @@ type broker struct {
 	user     string
 	password []byte
 	tls      *tls.Config // nil for none
-	messages stream.Messages
+	messages source.Messages
 	log      func(format string, args ...any)
 }
 
@@ -99,7 +98,7 @@ func newBroker(s *settings.Source, at settings.Address) (*broker, error) {
 		b.password = []byte(strings.TrimRight(string(text), "\r\n"))
 	}
 	var err error
-	if b.messages, err = stream.NewMessages(s.Frame); err != nil {
+	if b.messages, err = source.NewMessages(s.Frame); err != nil {
 		return nil, err
 	}
 	return b, b.secure(at)
@@ -144,7 +143,7 @@ func (b *broker) secure(at settings.Address) error {
 func (b *broker) receive(ctx context.Context, to source.Receiver) error {
 	s := newSession(b, to)
 	defer s.close()
-	wait, told := pause.New(), ""
+	wait, told := backoff.New(), ""
 	for {
 		up, err := s.run(ctx)
 		if ctx.Err() != nil {
@@ -154,7 +153,7 @@ func (b *broker) receive(ctx context.Context, to source.Receiver) error {
 			return fatal.err
 		}
 		if up {
-			wait, told = pause.New(), ""
+			wait, told = backoff.New(), ""
 		}
 		if text := err.Error(); text != told { // once, however long it lasts
 			b.log("%s: %s; connecting again", b.address, text)

@@ -11,8 +11,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"weir/client/pause"
 	"weir/edge/record"
+	"weir/internal/backoff"
 )
 
 const (
@@ -156,7 +156,7 @@ type puller struct {
 
 // run pulls until ctx ends, or something fails that waiting does not mend.
 func (p *puller) run(ctx context.Context) error {
-	wait := pause.New()
+	wait := backoff.New()
 	defer p.hangUp()
 	for {
 		err := p.pull(ctx)

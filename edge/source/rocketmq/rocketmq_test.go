@@ -11,7 +11,7 @@ import (
 	"github.com/apache/rocketmq-client-go/v2/producer"
 	"github.com/apache/rocketmq-client-go/v2/rlog"
 
-	"weir/edge/pump"
+	"weir/edge/ingest"
 	"weir/edge/queuetest"
 	"weir/edge/settings"
 	"weir/edge/source"
@@ -95,7 +95,7 @@ func open(t *testing.T, address string) (parts []source.Part, log *strings.Build
 }
 
 // read reads up to an error or count records, and returns them as one text.
-func read(t *testing.T, r pump.Reader, count int) (text string, next int64, err error) {
+func read(t *testing.T, r ingest.Reader, count int) (text string, next int64, err error) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
 	defer cancel()

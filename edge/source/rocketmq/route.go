@@ -11,8 +11,8 @@ import (
 	"sync"
 	"time"
 
-	"weir/client/pause"
 	"weir/edge/source"
+	"weir/internal/backoff"
 )
 
 // routeAge is how soon a new queue is noticed, and a broker that has moved.
@@ -118,7 +118,7 @@ func (r *route) master(broker string) string {
 
 // find asks for the topic's queues, and waits for a server that does not answer.
 func (t *topic) find(ctx context.Context) ([]source.Part, error) {
-	wait := pause.New()
+	wait := backoff.New()
 	for {
 		r, err := t.lookUp(ctx)
 		var no *refusal

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"weir/edge/serve"
+	"weir/edge/serialserver"
 	"weir/edge/settings"
 	"weir/edge/source"
 	"weir/edge/source/modbus"
@@ -44,7 +44,7 @@ func TestDocs(t *testing.T) {
 		t.Errorf("the page has %d addresses", len(found))
 	}
 	for _, a := range found {
-		if _, err := serve.Parse([]string{a[1]}); err != nil {
+		if _, err := serialserver.Parse([]string{a[1]}); err != nil {
 			t.Error(err)
 		}
 	}
@@ -57,7 +57,7 @@ func TestDocs(t *testing.T) {
 			if target == "" {
 				target = "1"
 			}
-			if _, err := serve.Parse([]string{kind + ":" + target + "?" + o[1]}); err != nil {
+			if _, err := serialserver.Parse([]string{kind + ":" + target + "?" + o[1]}); err != nil {
 				t.Error(err)
 			}
 		}

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"weir/edge/frame"
-	"weir/edge/line"
 	"weir/edge/record"
+	"weir/edge/serialport"
 	"weir/edge/source"
 )
 
@@ -19,7 +19,7 @@ const silence = 20 * time.Millisecond
 // frames makes records of what a device says.
 type frames struct {
 	rule frame.Rule
-	line *line.Line
+	line *serialport.Line
 	to   source.Receiver
 	asks bool // what comes first answers the gateway, so it is whole
 
@@ -31,14 +31,14 @@ type frames struct {
 
 // join makes a client of the line that makes records. It has to be there before the line runs, or
 // it would miss what comes first.
-func (p *port) join(l *line.Line, to source.Receiver) (cut func(context.Context) error) {
+func (p *port) join(l *serialport.Line, to source.Receiver) (cut func(context.Context) error) {
 	f := &frames{rule: p.rule, line: l, to: to, asks: len(p.line.OnOpen) > 0}
 	cutter := p.rule.Cutter(l.Mode().Char(), f.take)
 	quiet := cutter.Quiet()
 	if quiet == 0 {
-		quiet = line.AtOnce
+		quiet = serialport.AtOnce
 	}
-	c := l.Join("weir", line.Options{Source: true, Quiet: quiet})
+	c := l.Join("weir", serialport.Options{Source: true, Quiet: quiet})
 	return func(ctx context.Context) error {
 		defer c.Close()
 		return f.run(ctx, c, cutter)
@@ -46,7 +46,7 @@ func (p *port) join(l *line.Line, to source.Receiver) (cut func(context.Context)
 }
 
 // run makes records until ctx ends.
-func (f *frames) run(ctx context.Context, c *line.Client, cutter *frame.Cutter) error {
+func (f *frames) run(ctx context.Context, c *serialport.Client, cutter *frame.Cutter) error {
 	for f.failed == nil {
 		packet, err := c.Next(ctx)
 		if err != nil {
@@ -58,7 +58,7 @@ func (f *frames) run(ctx context.Context, c *line.Client, cutter *frame.Cutter) 
 	return fmt.Errorf("keep what came: %w", f.failed)
 }
 
-func (f *frames) packet(cutter *frame.Cutter, p line.Packet) {
+func (f *frames) packet(cutter *frame.Cutter, p serialport.Packet) {
 	f.at = p.At
 	opened := f.line.Opened()
 	if len(p.Data) > 0 && opened != f.opened && !p.At.Before(opened) {

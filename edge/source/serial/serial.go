@@ -7,11 +7,9 @@ import (
 	"sync"
 
 	"weir/edge/frame"
-	"weir/edge/line"
-	"weir/edge/line/tty"
-	"weir/edge/rfc2217/peer"
-	"weir/edge/serve"
-	"weir/edge/serve/option"
+	"weir/edge/rfc2217"
+	"weir/edge/serialport"
+	"weir/edge/serialserver"
 	"weir/edge/settings"
 	"weir/edge/source"
 )
@@ -20,14 +18,14 @@ import (
 type port struct {
 	name  string
 	reads bool // there is a relation for what the device says
-	line  line.Config
+	line  serialport.Config
 	rule  frame.Rule
-	modes serve.Modes
+	modes serialserver.Modes
 	dir   string
 	log   func(format string, args ...any)
 
 	mu      sync.Mutex
-	running *line.Line
+	running *serialport.Line
 }
 
 // Open makes a line ready, with all that serves it.
@@ -42,10 +40,10 @@ func Open(
 	if p.line, err = parse(at); err != nil {
 		return nil, err
 	}
-	if p.line.Write, err = line.ParsePolicy(s.Write); err != nil {
+	if p.line.Write, err = serialport.ParsePolicy(s.Write); err != nil {
 		return nil, err
 	}
-	if p.modes, err = serve.Parse(s.Serve); err != nil {
+	if p.modes, err = serialserver.Parse(s.Serve); err != nil {
 		return nil, err
 	}
 	if p.line.RecordFirst = s.RecordFirst; s.RecordFirst && s.Record == "" {
@@ -59,50 +57,50 @@ func Open(
 }
 
 // parse reads the port and its options.
-func parse(at settings.Address) (line.Config, error) {
-	o := option.Of(at)
-	cfg := line.Config{
+func parse(at settings.Address) (serialport.Config, error) {
+	o := settings.QueryOf(at)
+	cfg := serialport.Config{
 		Mode: mode(at, o), Gap: o.Duration("gap", 0),
 		OnOpen: []byte(o.Text("on_open")), OnClose: []byte(o.Text("on_close")),
 	}
 	if at.Kind == "rfc2217" {
 		address := o.Host(at.Target)
-		cfg.Open = func(ctx context.Context, m line.Mode) (line.Port, error) {
+		cfg.Open = func(ctx context.Context, m serialport.Mode) (serialport.Port, error) {
 			return dial(ctx, address, m)
 		}
 		return cfg, o.End()
 	}
-	hardware := tty.Options{
+	hardware := serialport.TTYOptions{
 		RS485:  o.Yes("rs485"),
 		Before: o.Duration("rs485_before", 0), After: o.Duration("rs485_after", 0),
 	}
 	if !filepath.IsAbs(at.Target) {
 		o.Fail("%q is no port: name it as /dev/serial/by-id/... or /dev/ttyS0", at.Target)
 	}
-	cfg.Open = func(_ context.Context, m line.Mode) (line.Port, error) {
-		return tty.Open(at.Target, m, hardware)
+	cfg.Open = func(_ context.Context, m serialport.Mode) (serialport.Port, error) {
+		return serialport.OpenTTY(at.Target, m, hardware)
 	}
 	return cfg, o.End()
 }
 
 // mode takes the one option that has no name, such as 9600,8n1.
-func mode(at settings.Address, o *option.Set) line.Mode {
-	m := line.DefaultMode
+func mode(at settings.Address, o *settings.SetQuery) serialport.Mode {
+	m := serialport.DefaultMode
 	for name, values := range at.Options {
 		if name == "" || name[0] < '0' || name[0] > '9' || values[0] != "" {
 			continue
 		}
 		o.Text(name)
 		var err error
-		if m, err = line.ParseMode(name); err != nil {
+		if m, err = serialport.ParseMode(name); err != nil {
 			o.Fail("%w", err)
 		}
 	}
 	return m
 }
 
-func dial(ctx context.Context, address string, m line.Mode) (line.Port, error) {
-	far, err := peer.Dial(ctx, address)
+func dial(ctx context.Context, address string, m serialport.Mode) (serialport.Port, error) {
+	far, err := rfc2217.Dial(ctx, address)
 	if err != nil {
 		return nil, err
 	}
@@ -114,7 +112,7 @@ func dial(ctx context.Context, address string, m line.Mode) (line.Port, error) {
 
 // receive runs the line until ctx ends.
 func (p *port) receive(ctx context.Context, to source.Receiver) error {
-	l := line.New(p.line)
+	l := serialport.New(p.line)
 	p.mu.Lock()
 	p.running = l
 	p.mu.Unlock()
@@ -122,7 +120,7 @@ func (p *port) receive(ctx context.Context, to source.Receiver) error {
 	defer cancel(nil)
 	var running sync.WaitGroup
 	running.Go(func() {
-		p.modes.Run(ctx, serve.Config{Line: l, Name: p.name, Dir: p.dir, Log: p.log})
+		p.modes.Run(ctx, serialserver.Config{Line: l, Name: p.name, Dir: p.dir, Log: p.log})
 	})
 	if p.reads {
 		cut := p.join(l, to)

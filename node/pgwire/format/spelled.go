@@ -6,30 +6,30 @@ import (
 	"strconv"
 	"strings"
 
-	"weir/stream/spelling"
+	"weir/stream/texttype"
 	"weir/stream/value"
 )
 
 // spelledInfos are how types that are kept as text are named on the wire.
 var spelledInfos = [...]typeInfo{
-	spelling.Inet:    {869, -1, 1041},
-	spelling.CIDR:    {650, -1, 651},
-	spelling.MACAddr: {829, 6, 1040},
-	spelling.Point:   {600, 16, 1017},
-	spelling.LSeg:    {601, 32, 1018},
-	spelling.Path:    {602, -1, 1019},
-	spelling.Box:     {603, 32, 1020},
-	spelling.Polygon: {604, -1, 1027},
-	spelling.Line:    {628, 24, 629},
-	spelling.Circle:  {718, 24, 719},
-	spelling.Bits:    {1562, -1, 1563},
-	spelling.TimeTZ:  {1266, 12, 1270},
+	texttype.Inet:    {869, -1, 1041},
+	texttype.CIDR:    {650, -1, 651},
+	texttype.MACAddr: {829, 6, 1040},
+	texttype.Point:   {600, 16, 1017},
+	texttype.LSeg:    {601, 32, 1018},
+	texttype.Path:    {602, -1, 1019},
+	texttype.Box:     {603, 32, 1020},
+	texttype.Polygon: {604, -1, 1027},
+	texttype.Line:    {628, 24, 629},
+	texttype.Circle:  {718, 24, 719},
+	texttype.Bits:    {1562, -1, 1563},
+	texttype.TimeTZ:  {1266, 12, 1270},
 }
 
 // spelledByOID is the type of an OID, or the array of one.
 func spelledByOID(oid uint32) (value.Type, bool) {
 	for s, info := range spelledInfos {
-		switch t := value.Spelled(spelling.Type(s)); {
+		switch t := value.Spelled(texttype.Type(s)); {
 		case s == 0:
 		case oid == info.oid:
 			return t, true
@@ -49,33 +49,33 @@ const (
 // appendSpelled appends the binary form of a text. Source: the send functions of PostgreSQL 15
 // (network.c, mac.c, geo_ops.c, varbit.c,
 // date.c).
-func appendSpelled(dst []byte, s spelling.Type, text string) []byte {
+func appendSpelled(dst []byte, s texttype.Type, text string) []byte {
 	switch s {
-	case spelling.Inet, spelling.CIDR:
-		address, prefix := spelling.Address(text)
+	case texttype.Inet, texttype.CIDR:
+		address, prefix := texttype.Address(text)
 		family := byte(family4)
 		if len(address) == 16 {
 			family = family6
 		}
 		whole := byte(0)
-		if s == spelling.CIDR {
+		if s == texttype.CIDR {
 			whole = 1
 		}
 		return append(append(dst, family, byte(prefix), whole, byte(len(address))), address...)
-	case spelling.MACAddr:
+	case texttype.MACAddr:
 		for part := range strings.SplitSeq(text, ":") {
 			n, _ := strconv.ParseUint(part, 16, 8)
 			dst = append(dst, byte(n))
 		}
 		return dst
-	case spelling.Bits:
+	case texttype.Bits:
 		dst = binary.BigEndian.AppendUint32(dst, uint32(len(text)))
 		packed := make([]byte, (len(text)+7)/8)
 		for i := range text {
 			packed[i/8] |= (text[i] - '0') << (7 - i%8)
 		}
 		return append(dst, packed...)
-	case spelling.TimeTZ: // PostgreSQL counts seconds west of UTC
+	case texttype.TimeTZ: // PostgreSQL counts seconds west of UTC
 		micros, east, _ := value.ParseTimeTZ(text)
 		dst = binary.BigEndian.AppendUint64(dst, uint64(micros))
 		return binary.BigEndian.AppendUint32(dst, uint32(-east))
@@ -83,10 +83,10 @@ func appendSpelled(dst []byte, s spelling.Type, text string) []byte {
 	numbers := strings.FieldsFunc(text, func(r rune) bool {
 		return strings.ContainsRune("()[]{}<>,", r)
 	})
-	if s == spelling.Path {
+	if s == texttype.Path {
 		dst = append(dst, map[bool]byte{true: 1}[text[0] == '('])
 	}
-	if s == spelling.Path || s == spelling.Polygon {
+	if s == texttype.Path || s == texttype.Polygon {
 		dst = binary.BigEndian.AppendUint32(dst, uint32(len(numbers)/2))
 	}
 	for _, number := range numbers {
@@ -108,19 +108,19 @@ func parseSpelled(t value.Type, b []byte, what string) (value.Datum, error) {
 }
 
 // spelledText is a text that means a value. It is not judged here.
-func spelledText(s spelling.Type, b []byte) (text string, ok bool) {
+func spelledText(s texttype.Type, b []byte) (text string, ok bool) {
 	switch s {
-	case spelling.Inet, spelling.CIDR:
+	case texttype.Inet, texttype.CIDR:
 		if len(b) < 4 || len(b) != 4+int(b[3]) {
 			return "", false
 		}
-		return spelling.Network(b[4:], int(b[1]))
-	case spelling.MACAddr:
+		return texttype.Network(b[4:], int(b[1]))
+	case texttype.MACAddr:
 		for _, n := range b {
 			text += ":" + strconv.FormatUint(256|uint64(n), 16)[1:]
 		}
 		return strings.TrimPrefix(text, ":"), len(b) == 6
-	case spelling.Bits:
+	case texttype.Bits:
 		if len(b) < 4 || uint64(binary.BigEndian.Uint32(b)) > 8*uint64(len(b)-4) {
 			return "", false
 		}
@@ -130,7 +130,7 @@ func spelledText(s spelling.Type, b []byte) (text string, ok bool) {
 			out[i] = '0' + b[4+i/8]>>(7-i%8)&1
 		}
 		return string(out), true
-	case spelling.TimeTZ:
+	case texttype.TimeTZ:
 		if len(b) != 12 {
 			return "", false
 		}
@@ -139,13 +139,13 @@ func spelledText(s spelling.Type, b []byte) (text string, ok bool) {
 		return string(value.AppendTimeTZ(nil, micros, east)), micros >= 0
 	}
 	open := "("
-	if s == spelling.Path && len(b) > 0 {
+	if s == texttype.Path && len(b) > 0 {
 		if b[0] == 0 {
 			open = "["
 		}
 		b = b[1:]
 	}
-	if (s == spelling.Path || s == spelling.Polygon) && len(b) >= 4 {
+	if (s == texttype.Path || s == texttype.Polygon) && len(b) >= 4 {
 		b = b[4:]
 	}
 	var numbers []string
@@ -155,7 +155,7 @@ func spelledText(s spelling.Type, b []byte) (text string, ok bool) {
 	}
 	text = strings.Join(numbers, ",")
 	switch {
-	case s == spelling.Line:
+	case s == texttype.Line:
 		text = "{" + text + "}"
 	case open == "[":
 		text = "[" + text + "]"

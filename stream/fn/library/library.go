@@ -6,11 +6,11 @@ import (
 
 	"weir/internal/invariant"
 	"weir/stream/fn"
-	"weir/stream/fn/draws"
 	"weir/stream/fn/nested"
 	"weir/stream/fn/numbers"
 	"weir/stream/fn/texts"
 	"weir/stream/fn/times"
+	"weir/stream/fn/volatile"
 	"weir/stream/value"
 )
 
@@ -30,7 +30,7 @@ type table struct {
 var library = newTable(
 	fn.Under(fn.TopicComparisons, boolFunctions(), countFunctions(), compareFunctions()),
 	numbers.Functions(), times.Functions(), texts.Functions(), nested.Functions(),
-	allCasts(), draws.Functions(), ambientFunctions(), settingsFunctions(),
+	allCasts(), volatile.Functions(), ambientFunctions(), settingsFunctions(),
 )
 
 // Find returns the overload that an ID names, with the kinds of its arguments; nil: there is none.

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"weir/stream/fn"
-	"weir/stream/spelling"
+	"weir/stream/texttype"
 	"weir/stream/value"
 )
 
@@ -61,8 +61,8 @@ func exactFunctions() []*fn.Form {
 }
 
 func sortKey(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-	if x.In[0].Spelling() != spelling.TimeTZ {
-		return value.Datum{Kind: value.Bytea, S: withText(spelling.NetworkKey(a[0].S), a[0].S)}, nil
+	if x.In[0].Spelling() != texttype.TimeTZ {
+		return value.Datum{Kind: value.Bytea, S: withText(texttype.NetworkKey(a[0].S), a[0].S)}, nil
 	}
 	// By the time in UTC, then from east to west. The offset makes both numbers positive.
 	const offset = 1 << 40

@@ -2,6 +2,6 @@
 // and gives.
 //
 // Binder, plans, rewritings, pages and tests read the declarations. The engine computes the
-// functions in stream/operator/over, the oracle apart from it. Aggregate functions over a frame are
-// those of package aggregates.
+// functions in stream/operator/windowfunc, the oracle apart from it. Aggregate functions over a
+// frame are those of package aggregates.
 package windows

@@ -1,6 +1,6 @@
 package alter
 
-import "weir/stream/sql/write"
+import "weir/stream/sql/dml"
 
 // Binder binds statements that change definitions.
-type Binder struct{ *write.Binder }
+type Binder struct{ *dml.Binder }

@@ -8,7 +8,7 @@ import (
 	"weir/internal/invariant"
 	"weir/stream/catalog"
 	"weir/stream/expr"
-	"weir/stream/sql/define"
+	"weir/stream/sql/ddl"
 	"weir/stream/sql/expression"
 	"weir/stream/sql/parse"
 )
@@ -31,7 +31,7 @@ func (c *change) takeLengths(i int) (others []string) {
 			}
 			return false
 		}
-		own := define.IsLength(c.next, k)
+		own := ddl.IsLength(c.next, k)
 		if !own {
 			others = append(others, k.Name)
 		}
@@ -53,7 +53,7 @@ func (c *change) rebind(names []string, col int) error {
 		}
 		q, _ := raw.Tree.(*ast.SelectStmt)
 		e, err := c.Condition(q.TargetList.Items[0].(*ast.ResTarget).Val, &expression.Place{
-			Scope: define.RowScope(c.next), Clause: "CHECK", NoTime: true,
+			Scope: ddl.RowScope(c.next), Clause: "CHECK", NoTime: true,
 		})
 		if err != nil {
 			c.AsError(err).Detail = "The constraint \"" + k.Name + "\" reads the column \"" +

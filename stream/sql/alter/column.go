@@ -7,9 +7,8 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/stream/catalog"
-	"weir/stream/catalog/part"
 	"weir/stream/expr"
-	"weir/stream/sql/define"
+	"weir/stream/sql/ddl"
 	"weir/stream/sql/expression"
 	"weir/stream/sql/parse"
 	"weir/stream/sql/scope"
@@ -22,7 +21,7 @@ func (c *change) addColumn(cmd *ast.AlterTableCmd) error {
 	if !ok {
 		return c.Unsupported(c.at, "this form of ADD COLUMN is", "")
 	}
-	if define.ColumnNamed(c.next.Columns, def.Colname) >= 0 {
+	if ddl.ColumnNamed(c.next.Columns, def.Colname) >= 0 {
 		if !cmd.MissingOk {
 			return c.Errorf(c.at, scope.StateDuplicateColumn, "column %q of relation %q already exists",
 				def.Colname, c.next.Name)
@@ -63,7 +62,7 @@ func (c *change) setDefault(cmd *ast.AlterTableCmd) error {
 // dropColumn hides a column, with the indexes and constraints that have it. A table that loses its
 // key is kept by the numbers of its rows from then on.
 func (c *change) dropColumn(cmd *ast.AlterTableCmd) error {
-	if cmd.MissingOk && define.ColumnNamed(c.next.Columns, cmd.Name) < 0 {
+	if cmd.MissingOk && ddl.ColumnNamed(c.next.Columns, cmd.Name) < 0 {
 		c.Notice("00000", "column \""+cmd.Name+"\" of relation \""+c.next.Name+
 			"\" does not exist, skipping", "")
 		return nil
@@ -90,10 +89,10 @@ func (c *change) dropColumn(cmd *ast.AlterTableCmd) error {
 	c.next.Checks = slices.DeleteFunc(c.next.Checks, func(k catalog.Check) bool {
 		return slices.Contains(expr.Columns(checkOf(k)), i)
 	})
-	c.next.Uniques = slices.DeleteFunc(c.next.Uniques, func(u part.Unique) bool {
+	c.next.Uniques = slices.DeleteFunc(c.next.Uniques, func(u catalog.Unique) bool {
 		return slices.Contains(u.Columns, i) || reads(u.Where, i)
 	})
-	c.next.References = slices.DeleteFunc(c.next.References, func(f part.Reference) bool {
+	c.next.References = slices.DeleteFunc(c.next.References, func(f catalog.Reference) bool {
 		return slices.Contains(f.Columns, i)
 	})
 	keyed := slices.Contains(c.next.Key, i)
@@ -171,7 +170,7 @@ func widens(old, now value.Type) bool {
 // used refuses to change the type of a column that a view reads.
 func (c *change) used(i int, by *catalog.Relation) error {
 	e := c.Errorf(c.at, scope.StateUnsupported, "cannot alter type of a column used by a view or rule")
-	e.Detail = define.KindWord(by.Kind) + " " + by.Name + " depends on column \"" +
+	e.Detail = ddl.KindWord(by.Kind) + " " + by.Name + " depends on column \"" +
 		c.old.Columns[i].Name + "\""
 	return e
 }
@@ -192,7 +191,7 @@ func (c *change) convert(i int, t value.Type, using ast.Node) error {
 	s := scope.Scalar{Expr: scope.ColumnAt(i, c.old.Columns[i].Type)}
 	if !parse.IsNil(using) {
 		var err error
-		place := &expression.Place{Scope: define.RowScope(c.old), Clause: "transform expression"}
+		place := &expression.Place{Scope: ddl.RowScope(c.old), Clause: "transform expression"}
 		if s, err = c.Expr(using, place); err != nil {
 			return err
 		}
@@ -228,7 +227,7 @@ func (c *change) retype(i int, t value.Type) error {
 	}
 	given := c.StoredDefault
 	if was.Computed {
-		given = define.ExpressionOf
+		given = ddl.ExpressionOf
 	}
 	source := given(was)
 	if seq := c.Catalog.OwnedBy(c.old.ID, i); seq != nil && c.Options.StrictStatements &&

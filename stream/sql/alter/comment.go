@@ -7,8 +7,7 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/stream/catalog"
-	"weir/stream/catalog/part"
-	"weir/stream/sql/define"
+	"weir/stream/sql/ddl"
 	"weir/stream/sql/scope"
 	"weir/stream/sql/statement"
 )
@@ -26,9 +25,9 @@ func (b *Binder) Comment(s *ast.CommentStmt) (statement.Statement, error) {
 			"Comments on tables, views, columns, indexes and constraints are.")
 		return &statement.Release{What: "COMMENT"}, nil
 	}
-	if len(s.Comment) > part.MaxCommentBytes {
+	if len(s.Comment) > catalog.MaxCommentBytes {
 		return nil, b.Errorf(b.Raw.Offset, scope.StateProgramLimit, "a comment has at most %d bytes",
-			part.MaxCommentBytes)
+			catalog.MaxCommentBytes)
 	}
 	list, _ := s.Object.(*ast.NodeList)
 	parts, _ := scope.NameParts(list)
@@ -43,7 +42,7 @@ func (b *Binder) Comment(s *ast.CommentStmt) (statement.Statement, error) {
 	if len(of) > 1 {
 		rv.SchemaName = of[len(of)-2]
 	}
-	c := part.Comment{Text: s.Comment}
+	c := catalog.Comment{Text: s.Comment}
 	if s.Objtype == ast.OBJECT_INDEX {
 		return b.commentIndex(rv, c)
 	}
@@ -53,22 +52,22 @@ func (b *Binder) Comment(s *ast.CommentStmt) (statement.Statement, error) {
 	}
 	if word := commented[s.Objtype]; word != 0 && r.Kind != word {
 		return nil, b.Errorf(b.Raw.Offset, scope.StateWrongObject, "%q is not a %s", r.Name,
-			define.KindWord(word))
+			ddl.KindWord(word))
 	}
 	switch s.Objtype {
 	case ast.OBJECT_COLUMN:
-		i := define.ColumnNamed(r.Columns, last)
+		i := ddl.ColumnNamed(r.Columns, last)
 		if i < 0 {
 			return nil, b.Errorf(b.Raw.Offset, scope.StateNoColumn,
 				"column %q of relation %q does not exist", last, r.Name)
 		}
-		c.On, c.Number = part.OnColumn, uint32(i)
+		c.On, c.Number = catalog.OnColumn, uint32(i)
 	case ast.OBJECT_TABCONSTRAINT:
 		if r.TakesConstraint(last) {
 			return nil, b.Errorf(b.Raw.Offset, scope.StateNoObject,
 				"constraint %q for table %q does not exist", last, r.Name)
 		}
-		c.On, c.Name = part.OnConstraint, last
+		c.On, c.Name = catalog.OnConstraint, last
 	}
 	return commentOn(r, c), nil
 }
@@ -79,7 +78,7 @@ var commented = map[ast.ObjectType]catalog.Kind{
 	ast.OBJECT_MATVIEW: catalog.View,
 }
 
-func (b *Binder) commentIndex(n *ast.RangeVar, c part.Comment) (statement.Statement, error) {
+func (b *Binder) commentIndex(n *ast.RangeVar, c catalog.Comment) (statement.Statement, error) {
 	in, name, err := b.Place(n)
 	if err != nil {
 		return nil, err
@@ -88,11 +87,11 @@ func (b *Binder) commentIndex(n *ast.RangeVar, c part.Comment) (statement.Statem
 	if x == nil {
 		return nil, b.NoRelation(n)
 	}
-	c.On, c.Number = part.OnIndex, x.ID
+	c.On, c.Number = catalog.OnIndex, x.ID
 	return commentOn(b.Catalog.ByID(x.Of), c), nil
 }
 
-func commentOn(r *catalog.Relation, c part.Comment) statement.Statement {
+func commentOn(r *catalog.Relation, c catalog.Comment) statement.Statement {
 	next := *r
 	c.Text = strings.ToValidUTF8(c.Text, "")
 	next.Comments = next.Comments.With(c)

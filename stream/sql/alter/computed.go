@@ -3,7 +3,7 @@ package alter
 import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
-	"weir/stream/sql/define"
+	"weir/stream/sql/ddl"
 	"weir/stream/sql/parse"
 	"weir/stream/sql/scope"
 )
@@ -46,7 +46,7 @@ func (c *change) freeOfExpression(i int, drop bool) error {
 // that is computed.
 func (c *change) retypable(i int, using ast.Node) error {
 	col := c.next.Columns[i]
-	if by := define.ComputedBy(c.next, i); len(by) > 0 {
+	if by := ddl.ComputedBy(c.next, i); len(by) > 0 {
 		e := c.Errorf(c.at, scope.StateUnsupported,
 			"cannot alter type of a column used by a generated column")
 		e.Detail = "Column \"" + col.Name + "\" is used by generated column \"" +
@@ -63,7 +63,7 @@ func (c *change) retypable(i int, using ast.Node) error {
 
 // dropComputed refuses to drop a column from which others are computed, or drops those too.
 func (c *change) dropComputed(i int, cascade bool) error {
-	by := define.ComputedBy(c.next, i)
+	by := ddl.ComputedBy(c.next, i)
 	if len(by) == 0 {
 		return nil
 	}

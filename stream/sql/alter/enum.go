@@ -8,7 +8,7 @@ import (
 
 	"weir/stream/catalog"
 	"weir/stream/expr"
-	"weir/stream/sql/define"
+	"weir/stream/sql/ddl"
 	"weir/stream/sql/scope"
 	"weir/stream/sql/statement"
 	"weir/stream/value"
@@ -65,7 +65,7 @@ func (b *Binder) addLabel(r *catalog.Relation, at int, label string) error {
 		e := b.Errorf(b.Raw.Offset, "42602", "invalid enum label %q", label)
 		e.Detail = "Labels must be 63 bytes or less."
 		return e
-	case define.ColumnNamed(r.Columns, label) >= 0:
+	case ddl.ColumnNamed(r.Columns, label) >= 0:
 		return b.Errorf(b.Raw.Offset, "42710", "enum label %q already exists", label)
 	case len(r.Columns) >= catalog.MaxLabels:
 		return b.Errorf(b.Raw.Offset, scope.StateProgramLimit, "an enum can have at most %d labels",
@@ -89,11 +89,11 @@ func (b *Binder) AlterEnum(s *ast.AlterEnumStmt) (statement.Statement, error) {
 	next := *old
 	next.Columns, next.SQL = slices.Clone(old.Columns), old.SQL+"; "+b.Raw.Canonical
 	if s.OldVal != "" {
-		i := define.ColumnNamed(old.Columns, s.OldVal)
+		i := ddl.ColumnNamed(old.Columns, s.OldVal)
 		switch {
 		case i < 0:
 			return nil, b.Errorf(at, scope.StateBadParameter, "%q is not an existing enum label", s.OldVal)
-		case define.ColumnNamed(old.Columns, s.NewVal) >= 0:
+		case ddl.ColumnNamed(old.Columns, s.NewVal) >= 0:
 			return nil, b.Errorf(at, "42710", "enum label %q already exists", s.NewVal)
 		case len(b.Catalog.TypedBy(old)) > 0:
 			return nil, b.Unsupported(at, "renaming a value of a type that columns have is",
@@ -103,7 +103,7 @@ func (b *Binder) AlterEnum(s *ast.AlterEnumStmt) (statement.Statement, error) {
 		st.Relation = &next
 		return st, nil
 	}
-	if s.SkipIfNewValExists && define.ColumnNamed(old.Columns, s.NewVal) >= 0 {
+	if s.SkipIfNewValExists && ddl.ColumnNamed(old.Columns, s.NewVal) >= 0 {
 		b.Notice("42710", "enum label \""+s.NewVal+"\" already exists, skipping", "")
 		return st, nil
 	}
@@ -112,7 +112,7 @@ func (b *Binder) AlterEnum(s *ast.AlterEnumStmt) (statement.Statement, error) {
 	}
 	place := len(old.Columns)
 	if s.NewValNeighbor != "" {
-		if place = define.ColumnNamed(old.Columns, s.NewValNeighbor); place < 0 {
+		if place = ddl.ColumnNamed(old.Columns, s.NewValNeighbor); place < 0 {
 			return nil, b.Errorf(at, scope.StateBadParameter, "%q is not an existing enum label",
 				s.NewValNeighbor)
 		}
@@ -140,7 +140,7 @@ func (b *Binder) mayAddLabel(enum *catalog.Relation) error {
 		b.Catalog.Next().Users(enum.ID)) {
 		b.PayDefinition(r)
 		if r.Kind != catalog.PlainView && (has(r.Plan) || has(catalog.AppendDefinition(nil, r))) {
-			user = define.KindWord(r.Kind) + " " + r.Name
+			user = ddl.KindWord(r.Kind) + " " + r.Name
 		}
 	}
 	for _, f := range b.Catalog.Functions("") {
@@ -182,7 +182,7 @@ func (b *Binder) DropTypes(s *ast.DropStmt) (statement.Statement, error) {
 		for _, u := range append(b.Catalog.TypedBy(r), b.Catalog.Users(r.ID)...) {
 			e := b.Errorf(b.Raw.Offset, scope.StateDependents,
 				"cannot drop type %s because other objects depend on it", name)
-			e.Detail = define.KindWord(u.Kind) + " " + u.Name + " depends on type " + name
+			e.Detail = ddl.KindWord(u.Kind) + " " + u.Name + " depends on type " + name
 			e.Hint = "Drop the dependents first."
 			return nil, e
 		}

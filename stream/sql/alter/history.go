@@ -7,7 +7,7 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/stream/catalog"
-	"weir/stream/sql/define"
+	"weir/stream/sql/ddl"
 	"weir/stream/sql/scope"
 )
 
@@ -80,7 +80,7 @@ func (c *change) checkHistory() error {
 	if users := c.Catalog.Users(h.ID); len(users) > 0 {
 		u := users[len(users)-1]
 		e := c.Errorf(c.at, scope.StateDependents, "cannot drop %q because %s %q depends on it",
-			h.Name, define.KindWord(u.Kind), u.Name)
+			h.Name, ddl.KindWord(u.Kind), u.Name)
 		e.Hint = "Drop the dependents first."
 		return e
 	}

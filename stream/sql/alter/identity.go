@@ -3,8 +3,8 @@ package alter
 import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
-	"weir/stream/catalog/part"
-	"weir/stream/sql/define"
+	"weir/stream/catalog"
+	"weir/stream/sql/ddl"
 	"weir/stream/sql/scope"
 	"weir/stream/value"
 )
@@ -12,8 +12,8 @@ import (
 // keepsIdentity refuses a subcommand that would leave an identity column nullable, with another
 // default, or of a type that is no integer. The sequence follows the type of its column.
 func (c *change) keepsIdentity(cmd *ast.AlterTableCmd) error {
-	i := define.ColumnNamed(c.next.Columns, cmd.Name)
-	if !c.Options.StrictStatements || i < 0 || c.next.Columns[i].Identity == part.NoIdentity {
+	i := ddl.ColumnNamed(c.next.Columns, cmd.Name)
+	if !c.Options.StrictStatements || i < 0 || c.next.Columns[i].Identity == catalog.NoIdentity {
 		return nil
 	}
 	switch cmd.Subtype {
@@ -54,7 +54,7 @@ func (c *change) identity(cmd *ast.AlterTableCmd) error {
 		switch {
 		case !ok:
 			return c.Unsupported(c.at, "this form of ALTER COLUMN is", "")
-		case col.Identity != part.NoIdentity:
+		case col.Identity != catalog.NoIdentity:
 			return c.Errorf(c.at, "55000", "column %q of relation %q is already an identity column",
 				col.Name, c.next.Name)
 		case len(col.Default) > 0:
@@ -71,7 +71,7 @@ func (c *change) identity(cmd *ast.AlterTableCmd) error {
 		c.Numbered[len(c.Numbered)-1].Later = c.Options.StrictStatements
 		return nil
 	}
-	if col.Identity == part.NoIdentity {
+	if col.Identity == catalog.NoIdentity {
 		if cmd.MissingOk {
 			c.Notice("00000", "column \""+col.Name+"\" of relation \""+c.next.Name+
 				"\" is not an identity column, skipping", "")
@@ -81,7 +81,7 @@ func (c *change) identity(cmd *ast.AlterTableCmd) error {
 			c.next.Name)
 	}
 	if cmd.Subtype == ast.AT_DropIdentity {
-		col.Identity, col.Default = part.NoIdentity, nil
+		col.Identity, col.Default = catalog.NoIdentity, nil
 		if seq := c.Catalog.OwnedBy(c.old.ID, i); seq != nil {
 			c.st.Drops = append(c.st.Drops, seq.ID)
 		}
@@ -95,9 +95,9 @@ func (c *change) identity(cmd *ast.AlterTableCmd) error {
 				"Use ALTER SEQUENCE.")
 		}
 		way, _ := d.Arg.(*ast.Integer)
-		if col.Identity = part.IdentityByDefault; way != nil &&
+		if col.Identity = catalog.IdentityByDefault; way != nil &&
 			byte(way.IVal) == ast.ATTRIBUTE_IDENTITY_ALWAYS {
-			col.Identity = part.IdentityAlways
+			col.Identity = catalog.IdentityAlways
 		}
 	}
 	return nil

@@ -4,7 +4,7 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/stream/catalog"
-	"weir/stream/sql/define"
+	"weir/stream/sql/ddl"
 	"weir/stream/sql/scope"
 	"weir/stream/sql/statement"
 )
@@ -80,7 +80,7 @@ func (c *change) renameColumn(s *ast.RenameStmt) error {
 	if err != nil {
 		return err
 	}
-	if define.ColumnNamed(c.next.Columns, s.Newname) >= 0 {
+	if ddl.ColumnNamed(c.next.Columns, s.Newname) >= 0 {
 		return c.Errorf(c.at, scope.StateDuplicateColumn, "column %q of relation %q already exists",
 			s.Newname, c.next.Name)
 	}
@@ -103,7 +103,7 @@ func (c *change) renameConstraint(s *ast.RenameStmt) error {
 	for i := range c.next.Checks {
 		if c.next.Checks[i].Name == s.Subname {
 			c.next.Checks[i].Name = s.Newname
-			define.RenameTemplate(c.next, s.Subname, s.Newname)
+			ddl.RenameTemplate(c.next, s.Subname, s.Newname)
 			return nil
 		}
 	}

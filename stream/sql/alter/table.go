@@ -7,7 +7,7 @@ import (
 
 	"weir/stream/catalog"
 	"weir/stream/expr"
-	"weir/stream/sql/define"
+	"weir/stream/sql/ddl"
 	"weir/stream/sql/parse"
 	"weir/stream/sql/scope"
 	"weir/stream/sql/statement"
@@ -121,7 +121,7 @@ func (c *change) form(cmd *ast.AlterTableCmd) error {
 	if c.old.Kind != catalog.Table {
 		e := c.Errorf(c.at, scope.StateWrongObject, "ALTER action cannot be performed on relation %q",
 			c.old.Name)
-		e.Detail = "This operation is not supported for " + define.KindWord(c.old.Kind) + "s."
+		e.Detail = "This operation is not supported for " + ddl.KindWord(c.old.Kind) + "s."
 		return e
 	}
 	if known, err := c.history(cmd); known {
@@ -154,7 +154,7 @@ func (c *change) form(cmd *ast.AlterTableCmd) error {
 
 // column finds a column of the next definition.
 func (c *change) column(name string) (int, error) {
-	i := define.ColumnNamed(c.next.Columns, name)
+	i := ddl.ColumnNamed(c.next.Columns, name)
 	if i < 0 || c.next.Columns[i].Dropped() {
 		return 0, c.Errorf(c.at, scope.StateNoColumn, "column %q of relation %q does not exist", name,
 			c.next.Name)

@@ -5,7 +5,7 @@ import (
 
 	"weir/stream/catalog"
 	"weir/stream/plan"
-	"weir/stream/sql/define"
+	"weir/stream/sql/ddl"
 	"weir/stream/sql/parse"
 	"weir/stream/sql/scope"
 )
@@ -66,7 +66,7 @@ func (c *change) dropUsers(col int, cascade bool) error {
 			"cannot drop column %s of table %s because other objects depend on it", name,
 			parse.QuoteIdent(c.old.Name))
 		u := users[0]
-		e.Detail = define.KindWord(u.Kind) + " " + u.Name + " depends on column " + name + " of table " +
+		e.Detail = ddl.KindWord(u.Kind) + " " + u.Name + " depends on column " + name + " of table " +
 			c.old.Name
 		e.Hint = "Use DROP ... CASCADE to drop the dependent objects too."
 		return e
@@ -83,7 +83,7 @@ func (c *change) dropUsers(col int, cascade bool) error {
 	for _, r := range slices.Backward(order) {
 		if all[r.ID] && !slices.Contains(c.st.Drops, r.ID) {
 			c.st.Drops = append(c.st.Drops, r.ID)
-			told = append(told, define.KindWord(r.Kind)+" "+parse.QuoteIdent(r.Name))
+			told = append(told, ddl.KindWord(r.Kind)+" "+parse.QuoteIdent(r.Name))
 		}
 	}
 	slices.Reverse(told)

@@ -4,12 +4,12 @@ import (
 	"weir/stream/catalog"
 	"weir/stream/plan"
 	"weir/stream/sql/alter"
-	"weir/stream/sql/define"
+	"weir/stream/sql/ddl"
+	"weir/stream/sql/dml"
 	"weir/stream/sql/govern"
 	"weir/stream/sql/parse"
 	"weir/stream/sql/query"
 	"weir/stream/sql/statement"
-	"weir/stream/sql/write"
 )
 
 // Binder binds statements of every kind.
@@ -19,7 +19,7 @@ func newBinder(
 	raw *parse.Raw, cat *catalog.Catalog, opts statement.Options, tidy func(plan.Node) plan.Node,
 ) *Binder {
 	q := query.New(raw, cat, opts, tidy)
-	changes := &write.Binder{Binder: &define.Binder{Binder: q}}
+	changes := &dml.Binder{Binder: &ddl.Binder{Binder: q}}
 	q.Change = changes.WithChange
 	return &Binder{&govern.Binder{Binder: &alter.Binder{Binder: changes}}}
 }

@@ -7,9 +7,9 @@ import (
 
 	"weir/stream/catalog"
 	"weir/stream/plan"
+	"weir/stream/sql/dml"
 	"weir/stream/sql/scope"
 	"weir/stream/sql/statement"
-	"weir/stream/sql/write"
 	"weir/stream/value"
 )
 
@@ -113,7 +113,7 @@ func (b *Binder) finds(st statement.Statement, err error) (plan.Node, error) {
 	case *statement.Delete:
 		target, source = st.Target, st.Source
 	}
-	n := write.Changed(b.Catalog.ByID(target), st)
+	n := dml.Changed(b.Catalog.ByID(target), st)
 	if source == nil {
 		b.Logical = n
 	}

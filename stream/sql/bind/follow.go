@@ -7,7 +7,7 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/stream/catalog"
-	"weir/stream/sql/define"
+	"weir/stream/sql/ddl"
 	"weir/stream/sql/parse"
 	"weir/stream/sql/scope"
 	"weir/stream/sql/statement"
@@ -49,7 +49,7 @@ func (b *Binder) createFunction(s *ast.CreateFunctionStmt) (statement.Statement,
 		}
 		follower, err := b.followRelation(next, r, changed)
 		if err != nil {
-			return nil, b.inUser(err, define.KindWord(r.Kind)+" "+parse.QuoteIdent(r.Name))
+			return nil, b.inUser(err, ddl.KindWord(r.Kind)+" "+parse.QuoteIdent(r.Name))
 		}
 		st.Followers = append(st.Followers, follower)
 	}
@@ -122,7 +122,7 @@ func (b *Binder) rebind(
 	}
 	opts := b.Options
 	opts.ParamTypes, opts.Args, opts.Path = nil, nil, nil
-	opts.Settings = define.RecordedSettings(stored)
+	opts.Settings = ddl.RecordedSettings(stored)
 	opts.Bindings, _ = stored.Bindings()
 	return bindBy(by, &raws[0], cat, opts, b.Tidy)
 }

@@ -8,7 +8,7 @@ import (
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/fn"
-	"weir/stream/fn/draws"
+	"weir/stream/fn/volatile"
 	"weir/stream/sql/expression"
 	"weir/stream/sql/scope"
 	"weir/stream/value"
@@ -41,11 +41,11 @@ func (b *Binder) drawn(
 	b.Recalls = b.Recalls || name == "currval" || name == "lastval"
 	switch name {
 	case "random":
-		return draw(at, draws.Random, value.Float8), true, nil
+		return draw(at, volatile.Random, value.Float8), true, nil
 	case "gen_random_uuid", "uuid_generate_v4":
-		return draw(at, draws.UUID, value.UUID), true, nil
+		return draw(at, volatile.UUID, value.UUID), true, nil
 	case "lastval":
-		return draw(at, draws.Last, value.Int8, number(0)), true, nil
+		return draw(at, volatile.Last, value.Int8, number(0)), true, nil
 	}
 	seq, err := b.sequence(args[0], c)
 	if err != nil {
@@ -53,9 +53,9 @@ func (b *Binder) drawn(
 	}
 	switch name {
 	case "nextval":
-		return draw(at, draws.Next, value.Int8, seq), true, nil
+		return draw(at, volatile.Next, value.Int8, seq), true, nil
 	case "currval":
-		return draw(at, draws.Last, value.Int8, seq), true, nil
+		return draw(at, volatile.Last, value.Int8, seq), true, nil
 	}
 	b.Sets = true
 	list := []expr.Expr{seq, nil, expr.Const{D: value.NewBool(true), T: scope.BoolType}}
@@ -68,7 +68,7 @@ func (b *Binder) drawn(
 			return s, true, err
 		}
 	}
-	return draw(at, draws.Set, value.Int8, list...), true, nil
+	return draw(at, volatile.Set, value.Int8, list...), true, nil
 }
 
 func draw(at int, id fn.Func, result value.Kind, args ...expr.Expr) scope.Scalar {

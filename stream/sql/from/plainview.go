@@ -7,7 +7,7 @@ import (
 
 	"weir/stream/catalog"
 	"weir/stream/expr"
-	"weir/stream/fn/draws"
+	"weir/stream/fn/volatile"
 	"weir/stream/plan"
 	"weir/stream/sql/scope"
 )
@@ -107,7 +107,7 @@ func (b *Binder) refreshed(n plan.Node, onces map[int]int, at int) (plan.Node, e
 func setsSequence(e expr.Expr) bool {
 	return !scope.WalkWhile(e, func(e expr.Expr) bool {
 		c, ok := e.(*expr.Call)
-		return !ok || c.Fn != draws.Set
+		return !ok || c.Fn != volatile.Set
 	})
 }
 

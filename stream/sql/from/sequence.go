@@ -3,7 +3,7 @@ package from
 import (
 	"weir/stream/catalog"
 	"weir/stream/expr"
-	"weir/stream/fn/draws"
+	"weir/stream/fn/volatile"
 	"weir/stream/plan"
 	"weir/stream/sql/scope"
 	"weir/stream/value"
@@ -16,9 +16,9 @@ func (b *Binder) sequence(r *catalog.Relation) (plan.Node, []string) {
 	p := &plan.Project{
 		Input: scope.OneRow(), Names: []string{"last_value", "log_cnt", "is_called"},
 		Exprs: []expr.Expr{
-			&expr.Call{Fn: draws.Stands, Args: id, T: scope.Int8Type},
+			&expr.Call{Fn: volatile.Stands, Args: id, T: scope.Int8Type},
 			expr.Const{D: value.NewInt8(0), T: scope.Int8Type},
-			&expr.Call{Fn: draws.Called, Args: id, T: scope.BoolType},
+			&expr.Call{Fn: volatile.Called, Args: id, T: scope.BoolType},
 		},
 	}
 	return p, p.Names

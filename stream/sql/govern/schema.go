@@ -7,7 +7,7 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/stream/catalog"
-	"weir/stream/sql/define"
+	"weir/stream/sql/ddl"
 	"weir/stream/sql/parse"
 	"weir/stream/sql/scope"
 	"weir/stream/sql/statement"
@@ -87,7 +87,7 @@ func (b *Binder) dropContents(st *statement.DropSchema, cascade bool) error {
 			for _, d := range append(b.Catalog.Users(r.ID), r) {
 				if !drop[d.ID] {
 					drop[d.ID] = true
-					told = append(told, define.KindWord(d.Kind)+" "+scope.Written(b.Catalog, d))
+					told = append(told, ddl.KindWord(d.Kind)+" "+scope.Written(b.Catalog, d))
 				}
 			}
 		}

@@ -5,13 +5,13 @@ import (
 
 	"weir/stream/expr"
 	"weir/stream/fn/texts"
-	"weir/stream/spelling"
+	"weir/stream/texttype"
 	"weir/stream/value"
 )
 
 // NetworkText prepares a value for its cast to type t: as a text an inet always shows its prefix.
 func (b *Binder) NetworkText(s Scalar, t value.Type) Scalar {
-	if b.Options.ExactValues && s.Type().Spelling() == spelling.Inet && t.Kind == value.Text &&
+	if b.Options.ExactValues && s.Type().Spelling() == texttype.Inet && t.Kind == value.Text &&
 		!t.Read() {
 		s.Expr = &expr.Call{Fn: texts.NetworkText, Args: []expr.Expr{s.Expr}, T: TextType}
 	}
@@ -19,7 +19,7 @@ func (b *Binder) NetworkText(s Scalar, t value.Type) Scalar {
 }
 
 func isNetwork(t value.Type) bool {
-	return t.Spelling() == spelling.Inet || t.Spelling() == spelling.CIDR
+	return t.Spelling() == texttype.Inet || t.Spelling() == texttype.CIDR
 }
 
 // networkFunction binds host; ok: it is that function.
@@ -47,7 +47,7 @@ func (b *Binder) spelledOperands(op string, args []Scalar) (out []Scalar, err er
 			out[k] = b.NetworkText(out[k], TextType)
 		case !isEquality(op) || t.Bits() > 0:
 		case isNetwork(t) && isNetwork(other) && t != other:
-			out[k].Expr, err = b.CastTo(out[k], value.Spelled(spelling.Inet), true)
+			out[k].Expr, err = b.CastTo(out[k], value.Spelled(texttype.Inet), true)
 		default:
 			out[k], err = b.AsType(out[k], t)
 		}

@@ -6,7 +6,7 @@ import (
 	"weir/stream/expr"
 	"weir/stream/fn/texts"
 	"weir/stream/plan"
-	"weir/stream/spelling"
+	"weir/stream/texttype"
 	"weir/stream/value"
 )
 
@@ -31,7 +31,7 @@ func (b *Binder) sortKeyOf(e expr.Expr, at int) (expr.Expr, error) {
 	case t.Kind != value.Text:
 	case t.IsJSON(): // PostgreSQL has no order for json; functions that give it once gave jsonb
 		return b.CastTo(Scalar{Expr: e}, value.Of(value.JSONB), true)
-	case s == spelling.Inet || s == spelling.CIDR || s == spelling.TimeTZ:
+	case s == texttype.Inet || s == texttype.CIDR || s == texttype.TimeTZ:
 		return &expr.Call{Fn: texts.SortKey, Args: []expr.Expr{e}, T: byteaType}, nil
 	}
 	if name, ok := b.language(t); ok && t.Kind == value.Text {
@@ -65,7 +65,7 @@ func (b *Binder) fromSortKey(key expr.Expr, t value.Type) expr.Expr {
 // byArea reports whether PostgreSQL calls values of a type equal if their sizes are.
 func byArea(t value.Type) bool {
 	s := t.Spelling()
-	return s == spelling.Box || s == spelling.Circle || s == spelling.Path
+	return s == texttype.Box || s == texttype.Circle || s == texttype.Path
 }
 
 // keyedFunction binds a comparison, greatest or least over sort keys; ok: it needs them.
@@ -106,10 +106,10 @@ func (b *Binder) operandKey(s Scalar, t value.Type, at int) (e expr.Expr, err er
 			return nil, err
 		}
 		return b.Rank(e), b.unordered
-	case have.Kind != t.Kind && (t.Spelling() != spelling.TimeTZ || have.Kind != value.Time):
+	case have.Kind != t.Kind && (t.Spelling() != texttype.TimeTZ || have.Kind != value.Time):
 		return nil, b.Errorf(at, "42883", "operator does not exist for %s and %s", t, have)
-	case t.Spelling() == spelling.CIDR:
-		t = value.Spelled(spelling.Inet)
+	case t.Spelling() == texttype.CIDR:
+		t = value.Spelled(texttype.Inet)
 	}
 	if e, err = b.CastTo(s, t, true); err != nil {
 		return nil, err

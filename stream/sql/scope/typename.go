@@ -6,7 +6,7 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
-	"weir/stream/spelling"
+	"weir/stream/texttype"
 	"weir/stream/value"
 )
 
@@ -83,9 +83,9 @@ func (b *Binder) declared(name string, t *ast.TypeName) (out value.Type, ok bool
 		return out, true, err
 	}
 	at := t.Location()
-	if s, ok := spelling.Named(name); ok && s == spelling.TimeTZ && len(mods) == 1 && mods[0] < 6 {
+	if s, ok := texttype.Named(name); ok && s == texttype.TimeTZ && len(mods) == 1 && mods[0] < 6 {
 		return out, true, b.Unsupported(at, "timetz with fewer digits is", "Use timetz.")
-	} else if ok && (len(mods) == 0 || s == spelling.TimeTZ) {
+	} else if ok && (len(mods) == 0 || s == texttype.TimeTZ) {
 		return value.Spelled(s), true, nil
 	}
 	switch k := TypeKinds[name]; {

@@ -7,7 +7,6 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/stream/catalog"
-	"weir/stream/catalog/part"
 	"weir/stream/sql/scope"
 	"weir/stream/sql/statement"
 	"weir/stream/value"
@@ -36,7 +35,7 @@ func (b Binder) Free(r *catalog.Relation, column, at int) error {
 	for _, n := range b.Numbered {
 		switch {
 		case n.Of != r || n.Column != column:
-		case c.Identity != part.NoIdentity:
+		case c.Identity != catalog.NoIdentity:
 			return b.Errorf(at, scope.StateSyntax,
 				"both default and identity specified for column %q of table %q", c.Name, r.Name)
 		default:
@@ -59,7 +58,7 @@ func (b Binder) Number(r *catalog.Relation, column int, options *ast.NodeList) e
 	}
 	seq := &catalog.Relation{
 		Schema: r.Schema, Kind: catalog.Numbers, Owner: r.Owner, Version: 1,
-		Sequence: part.NewSequence(c.Type.Kind),
+		Sequence: catalog.NewSequence(c.Type.Kind),
 	}
 	given, err := b.options(options, seq.Sequence, true)
 	if err != nil {
@@ -83,12 +82,12 @@ func (b Binder) Number(r *catalog.Relation, column int, options *ast.NodeList) e
 // Identify binds GENERATED AS IDENTITY.
 func (b Binder) Identify(r *catalog.Relation, column int, n *ast.Constraint) error {
 	c := &r.Columns[column]
-	if c.Identity != part.NoIdentity {
+	if c.Identity != catalog.NoIdentity {
 		return b.Errorf(n.Location(), scope.StateSyntax,
 			"multiple identity specifications for column %q of table %q", c.Name, r.Name)
 	}
-	if c.Identity = part.IdentityByDefault; n.GeneratedWhen == ast.ATTRIBUTE_IDENTITY_ALWAYS {
-		c.Identity = part.IdentityAlways
+	if c.Identity = catalog.IdentityByDefault; n.GeneratedWhen == ast.ATTRIBUTE_IDENTITY_ALWAYS {
+		c.Identity = catalog.IdentityAlways
 	}
 	return b.Number(r, column, n.Options)
 }

@@ -6,9 +6,8 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/stream/catalog"
-	"weir/stream/catalog/part"
 	"weir/stream/expr"
-	"weir/stream/fn/draws"
+	"weir/stream/fn/volatile"
 	"weir/stream/sql/scope"
 	"weir/stream/sql/statement"
 	"weir/stream/value"
@@ -31,7 +30,7 @@ func (b Binder) Create(s *ast.CreateSeqStmt) (statement.Statement, error) {
 	}
 	r := &catalog.Relation{
 		Schema: schema, Name: name, Kind: catalog.Numbers, Owner: b.Options.Role, Version: 1,
-		Sequence: part.NewSequence(value.Int8),
+		Sequence: catalog.NewSequence(value.Int8),
 	}
 	if _, err := b.options(s.Options, r.Sequence, true); err != nil {
 		return nil, err
@@ -71,7 +70,7 @@ func (b Binder) Alter(s *ast.AlterSeqStmt) (statement.Statement, error) {
 		return nil, err
 	}
 	if t := b.Catalog.ByID(r.Sequence.Table); given.owned && t != nil &&
-		t.Columns[r.Sequence.Column].Identity != part.NoIdentity {
+		t.Columns[r.Sequence.Column].Identity != catalog.NoIdentity {
 		e := b.Errorf(s.Sequence.Location(), scope.StateUnsupported,
 			"cannot change ownership of identity sequence")
 		e.Detail = "Sequence \"" + r.Name + "\" is linked to table \"" + t.Name + "\"."
@@ -90,7 +89,7 @@ func (b Binder) Unused(seq *catalog.Relation, gone map[uint32]*catalog.Relation)
 			if gone[r.ID] != nil || !DrawsFrom(c, seq.ID) {
 				continue
 			}
-			if c.Identity != part.NoIdentity {
+			if c.Identity != catalog.NoIdentity {
 				e := b.Errorf(b.Raw.Offset, scope.StateDependents,
 					"cannot drop sequence %q because column %q of table %q requires it", seq.Name, c.Name, r.Name)
 				e.Hint = "You can drop column " + c.Name + " of table " + r.Name + " instead."
@@ -116,7 +115,7 @@ func DrawsFrom(c catalog.Column, id uint32) bool {
 	found := false
 	if err == nil {
 		expr.Walk(e, func(e expr.Expr) bool {
-			if call, ok := e.(*expr.Call); ok && call.Fn == draws.Next {
+			if call, ok := e.(*expr.Call); ok && call.Fn == volatile.Next {
 				k, _ := call.Args[0].(expr.Const)
 				found = found || uint32(k.D.I) == id
 			}
@@ -130,7 +129,7 @@ func DrawsFrom(c catalog.Column, id uint32) bool {
 func Default(id uint32, t value.Type) expr.Expr {
 	int8 := value.Of(value.Int8)
 	next := &expr.Call{
-		Fn: draws.Next, Args: []expr.Expr{expr.Const{D: value.NewInt8(int64(id)), T: int8}}, T: int8,
+		Fn: volatile.Next, Args: []expr.Expr{expr.Const{D: value.NewInt8(int64(id)), T: int8}}, T: int8,
 	}
 	cast, err := expr.Cast(int8, t, false)
 	if err != nil || cast == "" {

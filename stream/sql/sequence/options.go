@@ -6,7 +6,6 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/stream/catalog"
-	"weir/stream/catalog/part"
 	"weir/stream/sql/query"
 	"weir/stream/sql/scope"
 	"weir/stream/value"
@@ -23,7 +22,7 @@ type said struct {
 }
 
 // options reads options into s, of a sequence that is made or changed.
-func (b Binder) options(list *ast.NodeList, s *part.Sequence, made bool) (out said, err error) {
+func (b Binder) options(list *ast.NodeList, s *catalog.Sequence, made bool) (out said, err error) {
 	given := map[string]*ast.DefElem{}
 	for _, n := range scope.Items(list) {
 		if d, ok := n.(*ast.DefElem); ok {
@@ -55,7 +54,7 @@ func (b Binder) options(list *ast.NodeList, s *part.Sequence, made bool) (out sa
 		v, _ := d.Arg.(*ast.Boolean)
 		s.Cycle = v != nil && v.BoolVal
 	}
-	least, greatest := int64(1), part.GreatestOf(s.Type)
+	least, greatest := int64(1), catalog.GreatestOf(s.Type)
 	if s.Increment < 0 {
 		least, greatest = -greatest-1, -1
 	}
@@ -94,7 +93,7 @@ func (b Binder) options(list *ast.NodeList, s *part.Sequence, made bool) (out sa
 }
 
 // typed reads AS. A bound that was that of the type before becomes that of the new one.
-func (b Binder) typed(d *ast.DefElem, s *part.Sequence) error {
+func (b Binder) typed(d *ast.DefElem, s *catalog.Sequence) error {
 	if d == nil {
 		return nil
 	}
@@ -111,7 +110,7 @@ func (b Binder) typed(d *ast.DefElem, s *part.Sequence) error {
 		return b.Errorf(d.Location(), scope.StateBadParameter,
 			"sequence type must be smallint, integer, or bigint")
 	}
-	was, now := part.GreatestOf(s.Type), part.GreatestOf(t.Kind)
+	was, now := catalog.GreatestOf(s.Type), catalog.GreatestOf(t.Kind)
 	if s.Type = t.Kind; s.Max == was {
 		s.Max = now
 	}
@@ -122,9 +121,9 @@ func (b Binder) typed(d *ast.DefElem, s *part.Sequence) error {
 }
 
 // judge refuses bounds that do not fit together.
-func (b Binder) judge(s *part.Sequence, restart *int64) error {
+func (b Binder) judge(s *catalog.Sequence, restart *int64) error {
 	text := func(n int64) string { return strconv.FormatInt(n, 10) }
-	greatest := part.GreatestOf(s.Type)
+	greatest := catalog.GreatestOf(s.Type)
 	last := s.Start
 	if restart != nil {
 		last = *restart
@@ -156,7 +155,7 @@ func (b Binder) judge(s *part.Sequence, restart *int64) error {
 }
 
 // ownedBy reads OWNED BY table.column, or NONE.
-func (b Binder) ownedBy(d *ast.DefElem, s *part.Sequence) error {
+func (b Binder) ownedBy(d *ast.DefElem, s *catalog.Sequence) error {
 	list, _ := d.Arg.(*ast.NodeList)
 	parts, _ := scope.NameParts(list)
 	if len(parts) == 1 && parts[0] == "none" {

@@ -1,7 +1,7 @@
 package statement
 
 // Features are the parts of protocol version 3 that change what a statement means. Package
-// app/rules describes each under the same name. The zero value binds as versions 1 and 2 do.
+// app/protocol describes each under the same name. The zero value binds as versions 1 and 2 do.
 type Features struct {
 	RowOrder         bool
 	EnumOrder        bool

@@ -14,8 +14,8 @@ import (
 	"weir/stream/row"
 	"weir/stream/sql"
 	"weir/stream/state"
-	"weir/stream/sweep"
 	"weir/stream/value"
+	"weir/stream/vectorized"
 )
 
 // Store keeps the stored relations of a machine.
@@ -284,7 +284,7 @@ func (m *Machine) View(name string) []oracle.Row {
 func (m *Machine) env() engine.Env {
 	return InPieces(m.Eng, engine.Env{
 		BlockTime: m.Now, Relations: m.store, History: m, Watermarks: m.marks,
-		Sweep: sweep.Sweep{},
+		Sweep: vectorized.Sweep{},
 	})
 }
 

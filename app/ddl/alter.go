@@ -1,0 +1,236 @@
+package ddl
+
+import (
+	"slices"
+	"strconv"
+
+	"weir/app/auth"
+	"weir/app/dml"
+	"weir/app/statement"
+	"weir/app/tx"
+	"weir/app/units"
+	"weir/app/writeset"
+	"weir/stream/catalog"
+	"weir/stream/expr"
+	"weir/stream/sql"
+	"weir/stream/value"
+)
+
+// alter gives a relation another definition, and rows that fit it.
+func (d *Body) alter(s *sql.Alter) *tx.Reject {
+	if s.Relation == nil {
+		return nil
+	}
+	old := d.s.Catalog().ByID(s.Relation.ID)
+	if rej := d.redefine(old, s); rej != nil {
+		return rej
+	}
+	return d.alteredHistory(old, s.Relation)
+}
+
+// redefine is alter without the background work on a history.
+func (d *Body) redefine(old *catalog.Relation, s *sql.Alter) *tx.Reject {
+	if rej := d.mayAlter(old, s.Relation); rej != nil {
+		return rej
+	}
+	if rej := d.unreplaced(old); rej != nil {
+		return rej
+	}
+	if old.Kind == catalog.Table {
+		if rej := dml.Unchecked(d.s, old); rej != nil {
+			return rej
+		}
+	}
+	for _, id := range s.Indexes {
+		d.removeIndex(d.s.Catalog().IndexByID(id))
+	}
+	for _, id := range s.Drops {
+		if rej := d.s.MayOwn(d.s.Catalog().ByID(id)); rej != nil {
+			return rej
+		}
+		if rej := d.remove(id); rej != nil {
+			return rej
+		}
+	}
+	if rej := d.unread(old, s); rej != nil {
+		return rej
+	}
+	var rows [][]value.Datum
+	var anew []*catalog.Index
+	if s.Set != nil {
+		var rej *tx.Reject
+		if rows, rej = dml.Writer(d.s, d.s.Relation(old.ID), d.s.Budget).All(); rej != nil {
+			return rej
+		}
+		s.Relation.Storage = d.s.NextStorage(old.Schema)
+		anew = d.takeIndexes(old.ID)
+	}
+	if rej := d.change(s.Relation); rej != nil {
+		return rej
+	}
+	for _, seq := range s.Sequences {
+		if rej := d.alterSequence(&sql.AlterSequence{Relation: seq}); rej != nil {
+			return rej
+		}
+	}
+	if rej := d.unowned(s.Relation); rej != nil {
+		return rej
+	}
+	if later, rej := d.later(old, s); later || rej != nil {
+		return rej
+	}
+	return d.alterRows(old, s, rows, anew)
+}
+
+// alterRows rewrites or validates the rows of a table under its new definition.
+func (d *Body) alterRows(
+	old *catalog.Relation, s *sql.Alter, rows [][]value.Datum, anew []*catalog.Index,
+) *tx.Reject {
+	w := func() *tx.Reject { return nil }
+	switch now := d.s.Relation(old.ID); {
+	case s.Set != nil:
+		writer := dml.Writer(d.s, now, d.s.Budget)
+		w = func() *tx.Reject { return writer.Rewrite(rows, s.Set) }
+		d.then(func(b Block) { writer.Deltas(b.Stage) })
+	case s.Judged:
+		w = dml.Writer(d.s, now, d.s.Budget).Judge
+	}
+	if rej := w(); rej != nil {
+		return rej
+	}
+	if rej := d.makeIndexes(anew); rej != nil {
+		return rej
+	}
+	rej := dml.Fill(d.s, old, d.s.Relation(old.ID))
+	if rej != nil || s.Set == nil || !d.s.X.Rules.StrictStatements {
+		return rej
+	}
+	return dml.Children(d.s, old.ID, func(c int) bool {
+		from, kept := s.Set[c].(expr.Column)
+		return !kept || from.Index != c
+	})
+}
+
+// change stages another definition of a relation and of what belongs to it.
+func (d *Body) change(def *catalog.Relation) *tx.Reject {
+	old := d.s.Catalog().ByID(def.ID)
+	if rej := d.dropHistory(old, def); rej != nil {
+		return rej
+	}
+	cat := d.s.Define()
+	changed, err := cat.Change(def)
+	if err != nil {
+		return statement.Refused(err)
+	}
+	made, rej := d.constrain(cat, old, def)
+	if rej != nil {
+		return rej
+	}
+	for _, r := range changed {
+		d.s.Defined(r)
+	}
+	d.then(func(b Block) {
+		for _, r := range changed {
+			b.Redefine(r)
+		}
+	})
+	d.startIndexes(made)
+	if def.Versioned && !old.Versioned {
+		return d.addHistory(def)
+	}
+	return nil
+}
+
+// mayAlter judges who gives a relation another definition, another schema and another owner.
+func (d *Body) mayAlter(old, now *catalog.Relation) *tx.Reject {
+	if rej := d.s.MayOwn(old); rej != nil {
+		return rej
+	}
+	if old.Schema != now.Schema {
+		if rej := d.s.MayCreate(now.Schema); rej != nil {
+			return rej
+		}
+	}
+	if old.Owner == now.Owner {
+		return nil
+	}
+	roles := d.s.System(units.KindAuth)
+	there, err := auth.RoleExists(roles, now.Owner)
+	if rej := writeset.Refusal(err); rej != nil {
+		return rej
+	}
+	if !there {
+		return tx.RejectSQL("42704", "role "+strconv.Quote(now.Owner)+" does not exist")
+	}
+	owns, err := d.s.Member.Owns(roles, now.Owner)
+	if rej := writeset.Refusal(err); rej != nil {
+		return rej
+	}
+	if !owns {
+		return tx.RejectSQL("42501", "must be member of role "+strconv.Quote(now.Owner))
+	}
+	err = auth.RevokeGrant(roles, old.ID, old.Owner, auth.Owner|auth.Select)
+	if rej := writeset.Refusal(err); rej != nil {
+		return rej
+	}
+	d.Regranted = append(d.Regranted, old.ID)
+	return d.s.Own(now)
+}
+
+// takeIndexes removes the indexes of a table whose rows are written anew. makeIndexes brings them
+// back, to be filled.
+func (d *Body) takeIndexes(table uint32) (out []*catalog.Index) {
+	for _, x := range d.s.Catalog().Indexes(table) {
+		again := *x
+		out = append(out, &again)
+		d.removeIndex(x)
+	}
+	return out
+}
+
+func (d *Body) makeIndexes(list []*catalog.Index) *tx.Reject {
+	for _, x := range list {
+		def := d.s.Catalog().ByID(x.Of)
+		def.Uniques = slices.Clone(def.Uniques) // the definition before has the old ones
+		unique := def.UniqueBy(x.ID)
+		if err := d.s.Define().CreateIndex(x); err != nil {
+			return statement.Refused(err)
+		}
+		if unique != nil {
+			unique.ID = x.ID
+		}
+		d.then(func(b Block) { b.DefineIndex(x) })
+	}
+	return nil
+}
+
+func (d *Body) removeIndex(x *catalog.Index) {
+	d.s.Define().DropIndex(x.ID)
+	d.then(func(b Block) { b.ForgetIndex(x) })
+}
+
+// renameIndex gives an index another name.
+func (d *Body) renameIndex(s *sql.RenameIndex) *tx.Reject {
+	x := d.s.Catalog().IndexByID(s.Index)
+	if x == nil {
+		return nil
+	}
+	of := d.s.Catalog().ByID(x.Of)
+	if rej := d.s.MayOwn(of); rej != nil {
+		return rej
+	}
+	if rej := d.unreplaced(of); rej != nil {
+		return rej
+	}
+	if i := slices.IndexFunc(of.Uniques, func(u catalog.Unique) bool { return u.ID == x.ID }); i >= 0 {
+		next := *of
+		next.Uniques = slices.Clone(of.Uniques)
+		next.Uniques[i].Name = s.Name
+		return d.change(&next)
+	}
+	if err := d.s.Define().RenameIndex(x.ID, s.Name); err != nil {
+		return statement.Refused(err)
+	}
+	d.then(func(b Block) { b.Redefine(of) })
+	return nil
+}

@@ -1,0 +1,93 @@
+package ddl
+
+import (
+	"slices"
+	"strconv"
+
+	"weir/app/dml"
+	"weir/app/statement"
+	"weir/app/tx"
+	"weir/stream/catalog"
+)
+
+// constrain gives the new constraints of a table their ids, drops the indexes of those that are
+// gone, and judges who may refer to parents.
+func (d *Body) constrain(cat *catalog.Catalog, old, def *catalog.Relation) (
+	[]*catalog.Index, *tx.Reject,
+) {
+	if def.Kind != catalog.Table {
+		return nil, nil
+	}
+	for i := range def.References {
+		f := &def.References[i]
+		if f.Parent != 0 && catalog.IsTemporary(f.Parent) != (def.Schema == catalog.Temporary) {
+			return nil, tx.RejectSQL("42P16",
+				"constraints on temporary tables may reference only temporary tables, and others only others")
+		}
+		if f.ID != 0 || f.Parent == 0 || f.Parent == def.ID {
+			continue
+		}
+		if rej := d.s.MayRefer(cat.ByID(f.Parent)); rej != nil {
+			return nil, rej
+		}
+		if rej := dml.Unchecked(d.s, cat.ByID(f.Parent)); rej != nil {
+			return nil, rej
+		}
+	}
+	if old != nil {
+		for _, u := range old.Uniques {
+			if x := cat.IndexByID(u.ID); x != nil && def.UniqueBy(u.ID) == nil {
+				cat.DropIndex(u.ID)
+				d.then(func(b Block) { b.ForgetIndex(x) })
+			}
+		}
+	}
+	made, err := cat.Constrain(def)
+	if err != nil {
+		return nil, statement.Refused(err)
+	}
+	for _, child := range append(cat.ReferredBy(def.ID), def) {
+		for _, f := range child.References {
+			if (child == def || f.Parent == def.ID) && child.Strange(&f, cat.ByID(f.Parent)) >= 0 {
+				return nil, tx.RejectSQL("42804", "foreign key constraint "+strconv.Quote(f.Name)+
+					" cannot be implemented")
+			}
+		}
+	}
+	return made, nil
+}
+
+// startIndexes lets new indexes be filled.
+func (d *Body) startIndexes(made []*catalog.Index) {
+	for _, x := range made {
+		d.then(func(b Block) { b.DefineIndex(x) })
+	}
+}
+
+// unrefer takes the foreign keys to a table away that is to be dropped.
+func (d *Body) unrefer(id uint32) *tx.Reject {
+	for _, child := range d.s.Catalog().ReferredBy(id) {
+		if child.ID == id {
+			continue
+		}
+		next := *child
+		next.References = slices.DeleteFunc(slices.Clone(child.References),
+			func(f catalog.Reference) bool { return f.Parent == id })
+		if rej := d.change(&next); rej != nil {
+			return rej
+		}
+	}
+	return nil
+}
+
+// dropUnique takes the constraint away that an index serves.
+func (d *Body) dropUnique(x *catalog.Index) (dropped bool, rej *tx.Reject) {
+	def := d.s.Catalog().ByID(x.Of)
+	if def.UniqueBy(x.ID) == nil {
+		return false, nil
+	}
+	next := *def
+	next.Uniques = slices.DeleteFunc(slices.Clone(def.Uniques),
+		func(u catalog.Unique) bool { return u.ID == x.ID })
+	return true, d.change(&next)
+}

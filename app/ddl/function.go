@@ -1,0 +1,109 @@
+package ddl
+
+import (
+	"bytes"
+
+	"weir/app/dml"
+	"weir/app/tx"
+	"weir/app/units"
+	"weir/stream/catalog"
+	"weir/stream/sql"
+)
+
+// createFunction defines a function, in the place of one that it replaces.
+func (d *Body) createFunction(s *sql.CreateFunction) *tx.Reject {
+	f, old := s.Function, d.s.Catalog().FunctionByID(s.Replaces)
+	if old != nil {
+		if rej := d.mayOwnFunction(old); rej != nil {
+			return rej
+		}
+		f.Owner = old.Owner
+	} else if len(d.s.Catalog().Functions("")) >= MaxFunctions {
+		return tx.RejectSQL("53400", "the network has reached its maximum number of functions")
+	}
+	if old == nil || old.Schema != f.Schema {
+		if rej := d.s.MayCreate(f.Schema); rej != nil {
+			return rej
+		}
+	}
+	if s.Moves {
+		d.removeFunction(old)
+		d.s.Define().MoveFunction(f)
+	} else {
+		d.s.Define().CreateFunction(f)
+	}
+	d.putFunction(f)
+	if old != nil && (s.Moves || !bytes.Equal(old.Body, f.Body) || old.Strict != f.Strict) {
+		d.warnOfCopies(append([]*catalog.Function{old}, s.Callers...))
+	}
+	return d.follow(s)
+}
+
+func (d *Body) putFunction(f *catalog.Function) {
+	d.then(func(Block) {
+		d.s.System(units.KindCatalog).Set(units.CatalogKey(f.ID, catalog.LeafFunction),
+			catalog.AppendFunction(nil, f))
+		d.s.Names().Add(units.FunctionNames, f.Named(), f.ID)
+	})
+}
+
+// follow gives the definitions that call a replaced function its new body. As in PostgreSQL, that
+// needs no right on them: their owners chose to call it.
+func (d *Body) follow(s *sql.CreateFunction) *tx.Reject {
+	for _, f := range s.Callers {
+		d.s.Define().MoveFunction(f)
+		d.putFunction(f)
+	}
+	for _, r := range s.Followers {
+		d.s.ChargeCatalog(1)
+		if r.Kind == catalog.PlainView {
+			d.s.Define().Replace(r)
+			d.s.Defined(r)
+			d.then(func(b Block) { b.Redefine(r) })
+			continue
+		}
+		if rej := dml.Unchecked(d.s, r); rej != nil {
+			return rej
+		}
+		if rej := d.change(r); rej != nil {
+			return rej
+		}
+	}
+	return nil
+}
+
+// MaxFunctions is how many functions a network can have; more are refused with 53400.
+const MaxFunctions = 1024
+
+// dropFunctions removes functions, and the views that go with them.
+func (d *Body) dropFunctions(s *sql.DropFunction) *tx.Reject {
+	if rej := d.drop(&sql.Drop{Relations: s.Relations}); rej != nil {
+		return rej
+	}
+	var gone []*catalog.Function
+	for _, id := range s.Functions {
+		f := d.s.Catalog().FunctionByID(id)
+		if f == nil {
+			continue // named twice
+		}
+		if rej := d.mayOwnFunction(f); rej != nil {
+			return rej
+		}
+		d.removeFunction(f)
+		gone = append(gone, f)
+	}
+	d.warnOfCopies(gone)
+	return nil
+}
+
+func (d *Body) removeFunction(f *catalog.Function) {
+	d.s.Define().DropFunction(f.ID)
+	d.then(func(Block) {
+		d.s.System(units.KindCatalog).Set(units.CatalogKey(f.ID, catalog.LeafFunction), nil)
+		d.s.Names().Remove(units.FunctionNames, f.Named(), f.ID)
+	})
+}
+
+func (d *Body) mayOwnFunction(f *catalog.Function) *tx.Reject {
+	return d.s.MayOwn(&catalog.Relation{Name: "function " + f.Name, Owner: f.Owner})
+}

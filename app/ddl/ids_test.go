@@ -1,0 +1,27 @@
+package ddl
+
+import (
+	"math"
+	"testing"
+
+	"weir/stream/catalog"
+)
+
+// TestIDsRunOut: the last ids of relations are not given out, rather than the first ones again.
+func TestIDsRunOut(t *testing.T) {
+	for next, want := range map[uint32]string{
+		catalog.FirstUserID: "", math.MaxUint32 - spareIDs: "", math.MaxUint32 - spareIDs + 1: "54000",
+	} {
+		cat, err := catalog.Load(nil, nil, nil, next)
+		if err != nil {
+			t.Fatal(err)
+		}
+		got := ""
+		if rej := idsLeft(cat); rej != nil {
+			got = rej.SQLState
+		}
+		if got != want {
+			t.Errorf("with %d as the next id: %q, want %q", next, got, want)
+		}
+	}
+}

@@ -1,0 +1,190 @@
+package ddl
+
+import (
+	"slices"
+
+	"weir/app/statement"
+	"weir/app/tx"
+	"weir/stream/catalog"
+	"weir/stream/engine"
+	"weir/stream/plan"
+	"weir/stream/sql"
+)
+
+// create defines a relation with all that derives from it.
+func (d *Body) create(def *catalog.Relation, p plan.Node, exists bool) *tx.Reject {
+	if exists {
+		return nil
+	}
+	if rej := d.s.MayCreate(def.Schema); rej != nil {
+		return rej
+	}
+	if p != nil {
+		if rej := d.mayRun(def, p); rej != nil {
+			return rej
+		}
+		d.noteNamed(def, p)
+	}
+	d.beginHistory(def)
+	cat := d.s.Define()
+	made, err := cat.Create(def)
+	if err != nil {
+		return statement.Refused(err)
+	}
+	if d.s.X.Rules.Storage {
+		for _, r := range made {
+			r.Storage = d.s.NextStorage(def.Schema)
+		}
+	}
+	indexes, rej := d.constrain(cat, nil, def)
+	if rej != nil {
+		return rej
+	}
+	if rej := d.s.Own(def); rej != nil {
+		return rej
+	}
+	d.s.InheritReaders(def)
+	waits := cat.ReadsNext(def)
+	d.then(func(b Block) {
+		for _, r := range made {
+			b.Define(r)
+		}
+	})
+	for _, r := range made {
+		d.s.Defined(r)
+	}
+	d.startIndexes(indexes)
+	if def.Retention.Micros > 0 {
+		d.scheduleUpkeep(def)
+	}
+	switch {
+	case waits:
+		d.then(func(b Block) { b.AwaitView(def, p) })
+		d.succeed(def)
+	case p != nil:
+		d.then(func(b Block) { b.StartView(def, p) })
+	}
+	if p != nil {
+		d.Created = append(d.Created, def.ID)
+		if slices.ContainsFunc(def.Inputs, func(id uint32) bool { return d.s.Halted[id] }) {
+			d.noteHalted(true, def)
+		}
+	}
+	return nil
+}
+
+// mayRun judges the query of a new view.
+func (d *Body) mayRun(def *catalog.Relation, p plan.Node) *tx.Reject {
+	if rej := d.s.MayRead(p); rej != nil {
+		return rej
+	}
+	if rej := d.s.Viewed.Place(d.s.Catalog(), d.s.Member.Org); rej != nil {
+		return rej
+	}
+	if rej := d.s.Viewed.Admit(d.s.Catalog(), d.s.Member.Org, 1, d.resumed); rej != nil {
+		return rej
+	}
+	if rej := d.s.X.InputsLive(def); rej != nil {
+		return rej
+	}
+	if err := engine.CanRun(p); err != nil {
+		return statement.QueryRefused(err)
+	}
+	return nil
+}
+
+// drop removes relations, dependents first.
+func (d *Body) drop(s *sql.Drop) *tx.Reject {
+	for _, id := range s.Relations {
+		def := d.s.Catalog().ByID(id)
+		if def == nil {
+			return unknown(id)
+		}
+		if rej := d.s.MayOwn(def); rej != nil {
+			return rej
+		}
+		if rej := d.remove(id); rej != nil {
+			return rej
+		}
+	}
+	return nil
+}
+
+// remove takes a relation away with all that belongs to it.
+func (d *Body) remove(id uint32) *tx.Reject {
+	if rej := d.unrefer(id); rej != nil {
+		return rej
+	}
+	gone, err := d.s.Define().Drop(id)
+	if err != nil {
+		return statement.Refused(err)
+	}
+	for _, r := range gone {
+		d.s.Dropped(r.ID)
+	}
+	d.then(func(b Block) {
+		for _, r := range slices.Backward(gone) {
+			b.Forget(r)
+		}
+	})
+	return nil
+}
+
+// alterTable gives a stream or a table more columns.
+func (d *Body) alterTable(s *sql.AlterTable) *tx.Reject {
+	for _, a := range s.Advances {
+		if rej := d.advance(a); rej != nil {
+			return rej
+		}
+	}
+	if s.Relation == nil {
+		return nil
+	}
+	if rej := d.s.MayOwn(s.Relation); rej != nil {
+		return rej
+	}
+	changed := d.s.Define().Alter(s.Relation)
+	for _, r := range changed {
+		d.s.Defined(r)
+	}
+	d.then(func(b Block) {
+		for _, r := range changed {
+			b.Redefine(r)
+		}
+	})
+	return nil
+}
+
+// grant gives roles rights on relations, or takes them back, and opens the writers that it names.
+func (d *Body) grant(all *sql.Grant) *tx.Reject {
+	if all.Relation == 0 {
+		return nil
+	}
+	d.s.Budget.Take(int64(len(all.Also)))
+	for _, s := range append([]*sql.Grant{all}, all.Also...) {
+		def := d.s.Catalog().ByID(s.Relation)
+		if def == nil {
+			return unknown(s.Relation)
+		}
+		if rej := d.s.MayOwn(def); rej != nil {
+			return rej
+		}
+		opened, notice, rej := d.s.Members().Grant(s, def)
+		if rej != nil {
+			return rej
+		}
+		if slices.Contains(s.Privileges, sql.PrivSelect) {
+			d.Regranted = append(d.Regranted, def.ID)
+		}
+		if notice != nil {
+			d.Notices = append(d.Notices, *notice)
+		}
+		d.then(func(b Block) {
+			b.Granted(def.ID, s.Role, opened)
+			if s.Revoke && slices.Contains(s.Privileges, sql.PrivInsert) {
+				b.Revoked(def.ID, s.Role)
+			}
+		})
+	}
+	return nil
+}

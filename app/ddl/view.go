@@ -1,0 +1,218 @@
+package ddl
+
+import (
+	"slices"
+	"strconv"
+
+	"weir/app/members"
+	"weir/app/statement"
+	"weir/app/tx"
+	"weir/internal/invariant"
+	"weir/stream/catalog"
+	"weir/stream/engine"
+	"weir/stream/expr"
+	"weir/stream/plan"
+	"weir/stream/sql"
+)
+
+// What a statement must say to fill a view from what is left of its inputs.
+const (
+	HintCreate = "CREATE MATERIALIZED VIEW ... FROM RETAINED AS fills it from the rows that are kept."
+	HintResume = "RESUME ... FROM RETAINED fills it from the rows that are kept."
+)
+
+// createView defines a view.
+func (d *Body) createView(s *sql.CreateView) *tx.Reject {
+	if s.Exists {
+		return nil
+	}
+	if rej := d.s.X.Retained(s.Relation, s.Retained, HintCreate); rej != nil {
+		return rej
+	}
+	return d.create(s.Relation, s.Plan, false)
+}
+
+// replace gives a view another query. It and all that reads it are rebuilt.
+func (d *Body) replace(s *sql.CreateView) *tx.Reject {
+	if rej := d.acyclic(s.Relation); rej != nil {
+		return rej
+	}
+	cat := d.s.Catalog()
+	if rej := d.s.MayReplace(cat.ByID(s.Relation.ID)); rej != nil {
+		return rej
+	}
+	if rej := d.s.MayRead(s.Plan); rej != nil {
+		return rej
+	}
+	if rej := d.s.X.InputsLive(s.Relation); rej != nil {
+		return rej
+	}
+	if err := engine.CanRun(s.Plan); err != nil {
+		return statement.QueryRefused(err)
+	}
+	rebuilt := append(cat.Next().Dependents(s.Relation.ID), s.Relation)
+	if rej := d.s.PayRestart(rebuilt...); rej != nil {
+		return rej
+	}
+	for _, def := range rebuilt {
+		if rej := d.s.X.Retained(def, s.Retained, HintCreate); rej != nil {
+			return rej
+		}
+	}
+	d.noteNamed(s.Relation, s.Plan)
+	d.Created, d.Regranted = append(d.Created, s.Relation.ID), append(d.Regranted, s.Relation.ID)
+	if d.s.X.Rules.Successors && cat.CanSucceed(spareIDs) {
+		d.succeed(s.Relation)
+		return nil
+	}
+	d.s.Define().Replace(s.Relation)
+	d.s.Defined(s.Relation)
+	d.then(func(b Block) { b.ReplaceView(s.Relation, s.Plan) })
+	return nil
+}
+
+// succeed gives a view its next definition, and stages that it is filled beside the view with all
+// that read it: see catalog.Succeed.
+func (d *Body) succeed(def *catalog.Relation) {
+	made := d.s.Define().Succeed(def)
+	for _, s := range made {
+		s.Storage = d.s.NextStorage(s.Schema)
+	}
+	d.then(func(b Block) { b.Succeed(made) })
+}
+
+// unreplaced refuses a view that has a successor, and a successor. Statements are bound over the
+// next definition, which the rows and states of the view do not fit.
+func (d *Body) unreplaced(def *catalog.Relation) *tx.Reject {
+	if d.s.Catalog().ByID(catalog.SuccessorOf(def.ID)) == nil {
+		return nil
+	}
+	rej := tx.RejectSQL("55000", "materialized view "+strconv.Quote(def.Name)+" is being replaced")
+	rej.Hint = "Try again when it answers by its new query."
+	return rej
+}
+
+// unread refuses to drop a column of a table, or to give it another type or other values, while the
+// old query of a view reads it. The statement was bound over the next ones.
+func (d *Body) unread(old *catalog.Relation, s *sql.Alter) *tx.Reject {
+	if old.Kind != catalog.Table {
+		return nil
+	}
+	cat := d.s.Catalog()
+	history := cat.HistoryOf(old)
+	changes := func(c int) bool {
+		if c < 0 || c >= len(old.Columns) {
+			return false
+		}
+		was, now := &old.Columns[c], &s.Relation.Columns[c]
+		if s.Set != nil {
+			if from, kept := s.Set[c].(expr.Column); !kept || from.Index != c {
+				return true
+			}
+		}
+		return was.Type != now.Type || was.Dropped() != now.Dropped()
+	}
+	if s.Set != nil && (old.RowNumber() >= 0 || !slices.Equal(old.Key, s.Relation.Key) ||
+		slices.ContainsFunc(old.Key, changes)) {
+		if rej := d.unfilling(old); rej != nil {
+			return rej
+		}
+	}
+	for _, next := range cat.Successors() {
+		view := cat.ByID(next.Of)
+		if rej := d.s.PayRestart(view); rej != nil {
+			return rej
+		}
+		p, err := plan.Decode(view.Plan)
+		invariant.Check(err == nil, "the plan of view %d does not decode: %v", view.ID, err)
+		reads := false
+		plan.Walk(p, func(n plan.Node) {
+			scan, ok := n.(*plan.Scan)
+			if !ok {
+				return
+			}
+			for _, c := range scan.Columns {
+				reads = reads || scan.Relation == old.ID && changes(c) ||
+					history != nil && scan.Relation == history.ID && changes(c-old.HistoryColumns())
+			}
+		})
+		if reads {
+			return d.unreplaced(view)
+		}
+	}
+	return nil
+}
+
+// unfilling refuses to give the rows of a table other keys while a view is filled from it: it knows
+// by a key which of them it has read.
+func (d *Body) unfilling(table *catalog.Relation) *tx.Reject {
+	for _, r := range d.readers(table.ID) {
+		if st := d.s.X.Status[r.ID]; st != nil && st.State == catalog.Backfilling {
+			rej := tx.RejectSQL("55000", "materialized view "+strconv.Quote(r.Name)+" is being filled")
+			rej.Hint = "Try again when it has read the rows of the table."
+			return rej
+		}
+	}
+	return nil
+}
+
+// alterView suspends or resumes a view.
+func (d *Body) alterView(s *sql.AlterView) *tx.Reject {
+	cat := d.s.Catalog()
+	def := cat.ByID(s.View)
+	if def == nil || def.Kind != catalog.View {
+		return tx.Rejectf(tx.CodeUnknownRelation, "view %d does not exist", s.View)
+	}
+	if rej := d.s.MayStop(def, s.Resume); rej != nil {
+		return rej
+	}
+	if rej := d.s.PayRestart(append(cat.Dependents(def.ID), def)...); rej != nil {
+		return rej
+	}
+	if reason := members.StopReason(d.s.Member); !s.Resume {
+		d.noteHalted(true, append(cat.Next().Dependents(def.ID), def)...)
+		d.then(func(b Block) { b.Halt(def.ID, reason) })
+		return nil
+	}
+	if d.resumed == nil {
+		d.resumed = map[uint32]bool{}
+	}
+	x := d.s.X
+	for _, v := range cat.Next().ReadBy(def.ID) {
+		st := x.Status[x.Upcoming(v.ID)]
+		resumes := st != nil && st.State == catalog.Suspended && !d.resumed[v.ID]
+		if x.Rules.CompleteViews {
+			resumes = d.suspended(v)
+		} else if !resumes && d.s.Rehearsing() && d.suspended(v) {
+			rej := tx.RejectSQL("55000", "cannot resume "+strconv.Quote(v.Name)+
+				" in the transaction that suspends it")
+			rej.Hint = HintResumeLater
+			return rej
+		}
+		if !resumes {
+			continue
+		}
+		if !s.Cascade && v.ID != def.ID {
+			rej := tx.Rejectf(tx.CodeSuspended, "%q reads %q, which is suspended", def.Name, v.Name)
+			rej.Hint = "Use RESUME CASCADE to resume the inputs first."
+			return rej
+		}
+		if rej := d.s.MayStop(v, true); rej != nil {
+			return rej
+		}
+		if rej := x.Retained(v, s.Retained, HintResume); rej != nil {
+			return rej
+		}
+		if rej := d.s.PayRestart(v); rej != nil {
+			return rej
+		}
+		if _, rej := d.beforeRebuild(v); rej != nil {
+			return rej
+		}
+		d.resumed[v.ID] = true
+		d.noteHalted(false, v)
+		d.then(func(b Block) { b.Restart(v.ID) })
+		d.Created = append(d.Created, v.ID)
+	}
+	return d.s.Viewed.Admit(cat, d.s.Member.Org, 0, d.resumed)
+}

@@ -1,0 +1,92 @@
+package dml
+
+import (
+	"bytes"
+	"strconv"
+
+	"weir/app/replicated"
+	"weir/app/table"
+	"weir/app/tx"
+	"weir/app/writeset"
+	"weir/internal/invariant"
+	"weir/stream/catalog"
+	"weir/stream/value"
+)
+
+// Fill makes the entries of constraints that old, the definition before, has not, and judges the
+// rows that there are: at most table.StatementRows.
+func Fill(s *writeset.State, old *catalog.Relation, rel *replicated.Relation) *tx.Reject {
+	f := Filler{s: s, def: rel.Def}
+	moved := old.Storage != rel.Def.Storage
+	for i := range rel.Def.Uniques {
+		if u := &rel.Def.Uniques[i]; moved || old.UniqueBy(u.ID) == nil {
+			f.uniques = append(f.uniques, u)
+		}
+	}
+	for i := range rel.Def.References {
+		if r := &rel.Def.References[i]; moved || old.Reference(r.ID) == nil {
+			f.references = append(f.references, r)
+		}
+	}
+	if len(f.uniques)+len(f.references) == 0 {
+		return nil
+	}
+	seen, rej := 0, (*tx.Reject)(nil)
+	s.Rows(rel.Def.ID).Scan(nil, nil, func(key, entry []byte) bool {
+		if seen++; seen > table.StatementRows {
+			rej = table.TooManyRows()
+			return false
+		}
+		_, vals, err := rel.Shape.DecodeEntry(entry)
+		invariant.Check(err == nil, "a row of table %d is broken: %v", rel.Def.ID, err)
+		rej = f.Row(bytes.Clone(key), vals)
+		return rej == nil && !s.Budget.Gone()
+	})
+	return rej
+}
+
+// Filler judges rows of a table by some of its constraints, and makes their entries.
+type Filler struct {
+	s          *writeset.State
+	def        *catalog.Relation
+	uniques    []*catalog.Unique
+	references []*catalog.Reference
+	where      conditions
+}
+
+// Row judges a row, which may have its entries already.
+func (f *Filler) Row(key []byte, vals []value.Datum) *tx.Reject {
+	f.s.Budget.Take(1 + int64(len(f.uniques)+len(f.references)))
+	for _, u := range f.uniques {
+		at := f.where.place(u, vals)
+		if at == nil {
+			continue
+		}
+		entries := f.s.Judged(f.def, u.ID)
+		has := holders(entries.Get(at))
+		if len(has) == 1 && bytes.Equal(has[0], key) {
+			continue
+		}
+		if len(has) > 0 {
+			rej := tx.RejectSQL("23505", "could not create unique index "+strconv.Quote(u.Name))
+			rej.Detail = replicated.KeyText(f.def, u.Columns, vals) + " is duplicated."
+			rej.Object = object(f.s, f.def, u.Name)
+			return rej
+		}
+		entries.Set(at, withHolder(nil, key))
+	}
+	for _, r := range f.references {
+		picked, nulls := pick(vals, r.Columns)
+		if nulls > 0 && (!r.Full || nulls == len(picked)) {
+			continue
+		}
+		if nulls > 0 {
+			return mixed(f.s, f.def, r, picked)
+		}
+		f.s.Judged(f.def, r.ID).Set(append(entryKey(picked), key...), []byte{1})
+		if rej := judge(f.s, check{f.def.ID, r.ID, picked, false}); rej != nil {
+			return rej
+		}
+	}
+	return nil
+}

@@ -1,0 +1,97 @@
+package execute
+
+import (
+	"maps"
+	"slices"
+
+	"weir/app/replicated"
+	"weir/app/units"
+	"weir/internal/invariant"
+	"weir/stream/catalog"
+)
+
+// FORMER PACKAGE keep has what streams keep of their logs: segments, what retention forgets of
+// them, and erasures on their way through checkpoints.
+//
+//	appended leaves, block time, erasures ─> what goes from the logs, and the unit that says so
+//
+// All of it is agreed: it follows from the blocks alone.
+
+// Erase makes the rows of an erasure unreadable. Views that are being filled and would have
+// read them are complete only from behind it.
+func (k *keeper) Erase(def *catalog.Relation, e replicated.Erased) {
+	s := k.State.Segments[def.ID]
+	i, _ := slices.BinarySearchFunc(s.Erased, e.First, func(o replicated.Erased, first uint64) int {
+		if o.First < first {
+			return -1
+		}
+		return 1
+	})
+	s.Erased = slices.Insert(slices.Clone(s.Erased), i, e)
+	k.Leaves.Set(units.ErasureKey(def.ID, e.First), e.Encode())
+	*k.Changed = true
+	k.State.Complete(def.ID, e.Last)
+	of := append(k.State.Catalog.Derived(def.ID), def)
+	for _, v := range k.State.InOrder() {
+		if !k.State.Engine.Filling(v.ID) {
+			continue
+		}
+		for i, in := range v.Inputs {
+			reads := slices.ContainsFunc(of, func(r *catalog.Relation) bool { return r.ID == in })
+			if at, ok := k.State.Engine.UnreadBy(v.ID, in); reads && ok && uint64(at) < e.Last {
+				k.State.Raise(v, i, e.Last)
+			} else if r := k.State.Catalog.ByID(in); !reads && r.Kind != catalog.Table {
+				k.State.Raise(v, i, slices.Max(append(k.State.Status[k.State.InputOf(v, in)].CompleteFrom, 0)))
+			}
+		}
+	}
+}
+
+// Overdue reports whether an erasure needs a checkpoint now.
+func (k *keeper) Overdue() bool {
+	//weir:unordered a disjunction does not depend on order
+	for _, s := range k.State.Segments {
+		if slices.ContainsFunc(s.Erased, func(e replicated.Erased) bool { return e.Due(k.Now) }) {
+			return true
+		}
+	}
+	return false
+}
+
+// MoveErasures takes every erasure one checkpoint further. It comes with a checkpoint.
+func (k *keeper) MoveErasures() {
+	for _, id := range slices.Sorted(maps.Keys(k.State.Segments)) {
+		s := k.State.Segments[id]
+		if !slices.ContainsFunc(s.Erased, replicated.Erased.Waits) {
+			continue
+		}
+		s.Erased = slices.Clone(s.Erased)
+		for i := range s.Erased {
+			e := &s.Erased[i]
+			switch e.State {
+			case replicated.EraseRequested:
+				e.State = replicated.EraseAgreed
+			case replicated.EraseAgreed:
+				e.State, e.Done = replicated.EraseDone, k.Height
+				for at := e.First; at < e.End; at++ {
+					err := k.Ledger.Erase(units.Log(id), at)
+					invariant.Check(err == nil, "leaf %d of stream %d cannot be erased: %v", at, id, err)
+				}
+			default:
+				continue
+			}
+			k.Leaves.Set(units.ErasureKey(id, e.First), e.Encode())
+		}
+	}
+}
+
+// dropErased forgets the erasures of leaves that retention has taken whole.
+func (k *keeper) dropErased(id uint32, from uint64) {
+	s := k.State.Segments[id]
+	n := 0
+	for n < len(s.Erased) && s.Erased[n].End <= from {
+		k.Leaves.Set(units.ErasureKey(id, s.Erased[n].First), nil)
+		n++
+	}
+	s.Erased = s.Erased[n:]
+}

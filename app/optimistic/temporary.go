@@ -1,0 +1,123 @@
+package optimistic
+
+import (
+	"slices"
+	"strings"
+
+	"weir/app/tx"
+	"weir/app/writeset"
+	"weir/stream/batch"
+	"weir/stream/catalog"
+	"weir/stream/expr"
+	"weir/stream/sql"
+	"weir/stream/value"
+)
+
+// Temporary relations are those of a session: validators have none of them. Statements that change
+// nothing else run here alone. Others are sent with the rows of those that they read, as common
+// table expressions of their names.
+
+// Temporaries are the temporary relations of a session.
+type Temporaries = writeset.Temporaries
+
+// names are the relations that a statement names.
+type names struct{ temporary, network []*catalog.Relation }
+
+func (n *names) note(r *catalog.Relation) {
+	list := &n.network
+	if r.Schema == catalog.Temporary {
+		list = &n.temporary
+	}
+	if !slices.Contains(*list, r) {
+		*list = append(*list, r)
+	}
+}
+
+// private reports whether a statement concerns the temporary relations of the session alone.
+func (n *names) private(cat *catalog.Catalog, stmt sql.Statement) (bool, *tx.Reject) {
+	if _, query := stmt.(*sql.Select); query && len(stmt.Common().Parts) == 0 {
+		return len(n.temporary) > 0 && len(n.network) == 0, nil
+	}
+	all, some := sql.Temporary(cat, stmt)
+	if some && !all {
+		return false, tx.RejectSQL("0A000",
+			"temporary relations and others cannot be changed by one statement")
+	}
+	return all, nil
+}
+
+// aside lets a statement work that no validator has to run; the result ends that.
+func (t *Trial) aside(before batch.Budget) func() {
+	of := t.s.Budget
+	t.s.Budget = t.budget()
+	return func() { *of, t.s.Budget = before, of }
+}
+
+// atCommit notes what a statement says of its temporary table.
+func (t *Trial) atCommit(stmt sql.Statement) {
+	do := stmt.Common().AtCommit
+	if do == sql.KeepRows {
+		return
+	}
+	switch s := stmt.(type) {
+	case *sql.CreateTable:
+		t.s.AtCommit(s.Relation.ID, do)
+	case *sql.CreateTableAs:
+		t.s.AtCommit(s.Relation.ID, do)
+	}
+}
+
+// Left returns the temporary relations of the session as the block leaves them when it commits.
+func (t *Trial) Left() *writeset.Temporaries { return t.s.Left() }
+
+// given is a statement with the rows of the temporary relations that it reads.
+func (t *Trial) given(text string, read []*catalog.Relation) (string, *tx.Reject) {
+	if len(read) == 0 {
+		return text, nil
+	}
+	defer t.aside(*t.s.Budget)()
+	ctes := make([]string, len(read))
+	for i, r := range read {
+		q, rej := t.s.Bind("SELECT * FROM "+sql.Written(t.s.Catalog(), r), nil)
+		if rej != nil {
+			return "", rej
+		}
+		rows, rej := t.s.Answer(q.(*sql.Select).Plan)
+		if rej != nil {
+			return "", rej
+		}
+		ctes[i] = expr.QuoteIdent(r.Name) + rowsAsText(q.(*sql.Select), rows.Rows)
+	}
+	out, ok := sql.With(text, strings.Join(ctes, ", "))
+	if !ok {
+		return "", tx.RejectSQL("0A000", "this statement cannot read temporary relations")
+	}
+	if limit := t.on.X.TxLimits().SQLBytes; len(out) > limit {
+		rej := tx.RejectSQL("54000", "the temporary relations that the statement reads are too large to "+
+			"be sent with it")
+		rej.Hint = "Use an ordinary table, or smaller steps."
+		return "", rej
+	}
+	return out, nil
+}
+
+// rowsAsText is the rest of a common table expression that has some rows. Arrays keep the number of
+// tokens small, whatever there are of them.
+func rowsAsText(q *sql.Select, rows [][]value.Datum) string {
+	var cols, casts, arrays []string
+	for i, f := range q.Columns {
+		name := expr.QuoteIdent(f.Name)
+		cols, casts = append(cols, name), append(casts, name+"::"+f.Type.String())
+		list := make([]value.Datum, len(rows))
+		for j, r := range rows {
+			if !r[i].IsNull() {
+				list[j] = value.NewText(string(value.AppendText(nil, r[i])))
+			}
+		}
+		text := value.AppendText(nil, value.NewArray(value.Of(value.Text), list))
+		arrays = append(arrays, "'"+strings.ReplaceAll(string(text), "'", "''")+"'::text[]")
+	}
+	names := strings.Join(cols, ", ")
+	return " (" + names + ") AS (SELECT " + strings.Join(casts, ", ") + " FROM unnest(" +
+		strings.Join(arrays, ", ") + ") AS weir_rows (" + names + "))"
+}

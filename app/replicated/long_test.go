@@ -1,0 +1,21 @@
+package replicated
+
+import (
+	"testing"
+
+	"weir/app/units"
+	"weir/ledger/layout"
+	"weir/ledger/pages"
+	"weir/stream/state"
+)
+
+// TestLongestEntryFitsTheJournal exactly: no view is suspended that a checkpoint could hold.
+func TestLongestEntryFitsTheJournal(t *testing.T) {
+	longest := pages.Change{Key: make([]byte, state.MaxLongKey), Value: make([]byte, state.MaxValue)}
+	c := layout.NewJournalPart(0, []layout.OpChanges{
+		{Unit: units.Operator(1, 1), Changes: []pages.Change{longest}},
+	}).Changes[0]
+	if len(c.Key) != pages.StateKeyMax || len(c.Value) != pages.StateValueMax {
+		t.Errorf("the journal has a key of %d bytes and a value of %d", len(c.Key), len(c.Value))
+	}
+}

@@ -1,0 +1,170 @@
+package replicated
+
+import (
+	"github.com/google/btree"
+)
+
+// A scan merges the base with the written keys. Deleted keys make no row and so count no work;
+// passing over them again and again would let a short transaction take minutes. Scans therefore
+// record long runs of them as gaps, like range tombstones, and jump over these from then on.
+
+// gapKeys is the number of consecutive deleted keys that makes a gap.
+const gapKeys = 16
+
+// degree is that of the B-trees of an overlay.
+const degree = 32
+
+// gap is a range of keys, lo <= key < hi, without a live entry.
+type gap struct{ lo, hi string }
+
+// Scan visits the entries with lo <= key < hi in order, as they stand with all writes so far;
+// a nil hi means to the end. visit must not write.
+func (o *Overlay) Scan(lo, hi []byte, visit func(key, value []byte) bool) {
+	if o.metered() {
+		o.charge(ScanWork, 0)
+		unmetered := visit
+		visit = func(key, value []byte) bool {
+			o.charge(0, int64(len(key)+len(value)+ScanEntryBytes))
+			return unmetered(key, value)
+		}
+	}
+	if o.dequeue(); len(o.cur) == 0 {
+		o.base.Scan(lo, hi, visit)
+		return
+	}
+	o.indexKeys()
+	for {
+		run := o.merge(lo, hi, visit)
+		if run == nil {
+			return
+		}
+		if lo = []byte(o.addGap(*run).hi); hi != nil && string(lo) >= string(hi) {
+			return
+		}
+	}
+}
+
+// merge is Scan up to the first gapKeys consecutive deleted keys, whose range it returns. It
+// returns nil at the end of the scan.
+func (o *Overlay) merge(lo, hi []byte, visit func(key, value []byte) bool) (run *gap) {
+	written := keyCursor{keys: o.keys, from: string(lo), hi: hi}
+	first, deleted, stopped := string(lo), 0, false // a run at the start joins the gap before it
+	emit := func(k string) bool {
+		if v := o.cur[k]; v != nil {
+			first, deleted = "", -1
+			return visit([]byte(k), v)
+		}
+		if deleted < 0 {
+			first, deleted = k, 0
+		}
+		if deleted++; deleted == gapKeys {
+			run = &gap{first, k + "\x00"}
+		}
+		return run == nil
+	}
+	o.base.Scan(lo, hi, func(key, value []byte) bool {
+		for k, ok := written.peek(); ok && k <= string(key); k, ok = written.peek() {
+			written.next()
+			if stopped = !emit(k); stopped || k == string(key) {
+				return !stopped
+			}
+		}
+		deleted, stopped = -1, !visit(key, value)
+		return !stopped
+	})
+	for k, ok := written.peek(); ok && !stopped; k, ok = written.peek() {
+		written.next()
+		stopped = !emit(k)
+	}
+	return run
+}
+
+// indexKeys brings the ordered keys up to date. Most overlays are never scanned, and have none.
+func (o *Overlay) indexKeys() {
+	if o.keys == nil {
+		o.keys = btree.NewOrderedG[string](degree)
+	}
+	for _, w := range o.journal[o.indexed:] {
+		if !w.present {
+			o.keys.ReplaceOrInsert(w.key)
+		}
+	}
+	o.indexed = len(o.journal)
+}
+
+// addGap records a gap, joined with those that it touches, and returns the result.
+func (o *Overlay) addGap(g gap) gap {
+	if o.gaps == nil {
+		o.gaps = btree.NewG(degree, func(a, b gap) bool { return a.lo < b.lo })
+	}
+	for {
+		other, ok := o.gapBefore(g.hi)
+		if !ok || other.hi < g.lo {
+			o.gaps.ReplaceOrInsert(g)
+			return g
+		}
+		o.gaps.Delete(other)
+		g = gap{min(g.lo, other.lo), max(g.hi, other.hi)}
+	}
+}
+
+// gapBefore returns the last gap that begins at or before a key.
+func (o *Overlay) gapBefore(key string) (g gap, ok bool) {
+	o.gaps.DescendLessOrEqual(gap{lo: key}, func(found gap) bool {
+		g, ok = found, true
+		return false
+	})
+	return g, ok
+}
+
+// splitGap takes a key out of the gap that has it, if any: the key may be live from now on.
+func (o *Overlay) splitGap(key string) {
+	if o.gaps == nil {
+		return
+	}
+	g, ok := o.gapBefore(key)
+	if !ok || key >= g.hi {
+		return
+	}
+	o.gaps.Delete(g)
+	for _, part := range []gap{{g.lo, key}, {key + "\x00", g.hi}} {
+		if part.lo < part.hi {
+			o.gaps.ReplaceOrInsert(part)
+		}
+	}
+}
+
+// keyCursor reads ordered keys in growing chunks, so that a short scan reads few.
+type keyCursor struct {
+	keys  *btree.BTreeG[string]
+	from  string // the next chunk begins here
+	hi    []byte
+	chunk []string
+	at    int
+	done  bool
+}
+
+const maxChunk = 256
+
+func (c *keyCursor) peek() (key string, ok bool) {
+	if c.at == len(c.chunk) && !c.done {
+		size := min(2*len(c.chunk)+2, maxChunk)
+		c.chunk, c.at = c.chunk[:0], 0
+		c.keys.AscendGreaterOrEqual(c.from, func(k string) bool {
+			if c.hi != nil && k >= string(c.hi) {
+				return false
+			}
+			c.chunk = append(c.chunk, k)
+			return len(c.chunk) < size
+		})
+		if c.done = len(c.chunk) < size; !c.done {
+			c.from = c.chunk[size-1] + "\x00"
+		}
+	}
+	if c.at == len(c.chunk) {
+		return "", false
+	}
+	return c.chunk[c.at], true
+}
+
+func (c *keyCursor) next() { c.at++ }

@@ -1,0 +1,158 @@
+package replicated
+
+import (
+	"encoding/binary"
+	"fmt"
+
+	"weir/app/auth"
+	"weir/app/entries"
+	"weir/app/headertree"
+	"weir/app/tx"
+	"weir/app/units"
+	"weir/ledger"
+	"weir/stream/catalog"
+	"weir/stream/engine"
+	"weir/stream/plan"
+)
+
+// Restore rebuilds the agreed state in memory from the last checkpoint of a network's ledger, but
+// for the state of operators: see app.
+func Restore(domain tx.Domain, led *ledger.Ledger) (*State, error) {
+	x, err := Load(domain, led.Latest())
+	if err != nil {
+		return nil, err
+	}
+	return x, x.checkKept(led.Latest())
+}
+
+// Load rebuilds what a version says about its relations, without the state of operators.
+func Load(domain tx.Domain, v *ledger.Version) (*State, error) {
+	meta := NewOverlay(v.Reader(units.System(units.KindMeta)))
+	if err := checkDomain(domain, meta); err != nil {
+		return nil, err
+	}
+	roles := NewOverlay(v.Reader(units.System(units.KindAuth)))
+	version, err := auth.LoadProtocol(roles)
+	if err != nil {
+		return nil, err
+	}
+	params, err := auth.LoadParameters(roles)
+	if err != nil {
+		return nil, err
+	}
+	x := NewState(version, params)
+	if leaf := meta.Get(units.MetaHeaders); leaf != nil {
+		tree, err := headertree.Decode(leaf)
+		if err != nil {
+			return nil, err
+		}
+		x.Headers = *tree
+	}
+	if x.Attendance, err = DecodeAttendance(meta.Get(units.MetaAttendance)); err != nil {
+		return nil, err
+	}
+	l, err := entries.ReadCatalog(v.Reader(units.System(units.KindCatalog)))
+	if err != nil {
+		return nil, err
+	}
+	x.Status = l.Statuses
+	if err := x.loadSegments(v.Reader(units.System(units.KindKept))); err != nil {
+		return nil, err
+	}
+	next := meta.Get(units.MetaNextID)
+	if len(next) != 4 {
+		return nil, fmt.Errorf("the counter of relation ids is missing")
+	}
+	if x.Catalog, err = l.Set(binary.BigEndian.Uint32(next)); err != nil {
+		return nil, err
+	}
+	x.loadIndexes(l.Fills)
+	all, _ := x.Catalog.InOrder()
+	for _, s := range x.Catalog.Successors() {
+		all = append(append(all, s), x.Catalog.Derived(s.ID)...)
+	}
+	for _, def := range all {
+		if err := x.restoreRelation(def, l.Plans[def.ID], v); err != nil {
+			return nil, err
+		}
+	}
+	return x, nil
+}
+
+// checkDomain refuses a store that belongs to another chain or another genesis file.
+func checkDomain(domain tx.Domain, meta *Overlay) error {
+	if got := string(meta.Get(units.MetaChain)); got != domain.ChainID {
+		return fmt.Errorf("the data are from chain %q, but the genesis file is from %q", got,
+			domain.ChainID)
+	}
+	if got := meta.Get(units.MetaGenesis); string(got) != string(domain.GenesisHash[:]) {
+		return fmt.Errorf("the data were made with genesis hash %x, but the genesis file has %x",
+			got, domain.GenesisHash)
+	}
+	return nil
+}
+
+// CatalogAt reads the catalog of a version, and of the indexes that are being filled the greatest
+// key that was read.
+func CatalogAt(v *ledger.Version) (cat *catalog.Catalog, filling map[uint32][]byte, err error) {
+	defer Recover(&err)
+	l, err := entries.ReadCatalog(v.Reader(units.System(units.KindCatalog)))
+	if err != nil {
+		return nil, nil, err
+	}
+	for _, r := range l.Relations {
+		r.Plan = l.Plans[r.ID]
+	}
+	next := NewOverlay(v.Reader(units.System(units.KindMeta))).Get(units.MetaNextID)
+	if len(next) != 4 {
+		return nil, nil, fmt.Errorf("the counter of relation ids is missing")
+	}
+	cat, err = l.Set(binary.BigEndian.Uint32(next))
+	return cat, l.Fills, err
+}
+
+// restoreRelation makes the in-memory side of a relation: its checks, watermarks and circuit.
+func (x *State) restoreRelation(def *catalog.Relation, code []byte, v *ledger.Version) error {
+	def.Plan = code
+	if err := x.AddRelation(def); err != nil {
+		return err
+	}
+	if p := x.Relations[def.ID].Producers; p != nil {
+		err := entries.ReadMarks(v.Reader(units.System(units.KindProducers)), def.ID, p)
+		if err != nil {
+			return err
+		}
+	}
+	if x.Status[def.ID] == nil {
+		return fmt.Errorf("relation %d has no status", def.ID)
+	}
+	if def.Static() {
+		return nil // it runs nowhere
+	}
+	var p plan.Node
+	if def.Kind == catalog.View || def.Kind == catalog.Successor {
+		var err error
+		if p, err = plan.Decode(code); err != nil {
+			return fmt.Errorf("plan of view %d: %w", def.ID, err)
+		}
+	}
+	if err := x.Engine.Define(def, p); err != nil {
+		return fmt.Errorf("relation %d: %w", def.ID, err)
+	}
+	reason := x.Status[def.ID].Reason
+	if x.Replaced(def.ID) {
+		reason = engine.ReasonReplaced
+	}
+	if reason != "" {
+		if _, err := x.Engine.Suspend(def.ID, reason); err != nil {
+			return fmt.Errorf("view %d: %w", def.ID, err)
+		}
+	}
+	return nil
+}
+
+// Replaced reports whether a view waits for its successor and does not answer meanwhile.
+func (x *State) Replaced(id uint32) bool {
+	next := catalog.SuccessorOf(id)
+	return next != id && x.Status[id].State == catalog.Backfilling && x.Catalog.ByID(next) != nil
+}

@@ -1,0 +1,42 @@
+package replicated
+
+import (
+	"fmt"
+	"maps"
+
+	"weir/app/tx"
+	"weir/ledger"
+)
+
+// Savepoint is the part of the state at the beginning of a block that the block may change and
+// that cannot be rebuilt from the ledger.
+type Savepoint struct {
+	attendance Attendance
+	used       map[uint32][]int64
+}
+
+// Savepoint is taken before a block, for Rewind.
+func (x *State) Savepoint() Savepoint { return Savepoint{x.Attendance.clone(), x.Used} }
+
+func (a Attendance) clone() Attendance {
+	a.Present, a.Jailed = maps.Clone(a.Present), maps.Clone(a.Jailed)
+	return a
+}
+
+// Rewind undoes whatever a block has done to the state before JournalStates, even if it stopped
+// half-way. Like a restart it loads the definitions from the last version of the ledger. The states
+// of operators are persistent data structures, of which the engine still has that block's versions.
+func (x *State) Rewind(to Savepoint, domain tx.Domain, last *ledger.Version) error {
+	fresh, err := Load(domain, last)
+	if err != nil {
+		return fmt.Errorf("loading the state of height %d: %w", last.Height(), err)
+	}
+	if err := fresh.Engine.RestoreSaved(x.Engine); err != nil {
+		return fmt.Errorf("restoring the views of height %d: %w", last.Height(), err)
+	}
+	fresh.Work, fresh.Headers, fresh.Founders = x.Work, x.Headers, x.Founders
+	fresh.Attendance, fresh.Used = to.attendance.clone(), to.used
+	fresh.Weigh()
+	*x = *fresh
+	return nil
+}

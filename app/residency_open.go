@@ -1,0 +1,149 @@
+package app
+
+import (
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+
+	"weir/ledger"
+	"weir/ledger/layout"
+	"weir/ledger/pages"
+	"weir/stream/engine"
+	"weir/stream/state"
+)
+
+// readAtStart is what the states that a start reads may cost together, in bytes, unless the limit
+// is less. Reading verifies: a start that finds damage can still go back to the checkpoint before.
+// All other states are opened by their inner pages, a hundredth of them.
+const readAtStart = 64 << 20
+
+// sampleLeaves is how many leaves of a state that is not read tell how long its entries are.
+const sampleLeaves = 8
+
+// Open gives the operators of an engine that has just been defined their states as of the last
+// checkpoint. It waits until the journal of that is packed. each, when set, runs f for 0 to n-1 on
+// several processors.
+//
+// Errors: ledger.ErrCorrupt, engine.ErrState, those of the store.
+func (s *states) Open(each func(n int, f func(i int))) error {
+	if err := s.led.Pack(); err != nil {
+		return err
+	}
+	p := s.led.Packed()
+	operators := map[ledger.Unit]*state.Runs{}
+	s.x.Engine.Operators(func(id engine.StreamID, r *state.Runs) { operators[s.unit(id)] = r })
+	relations := make(map[uint64]uint32, len(s.x.Relations))
+	//weir:unordered fills a map
+	for id := range s.x.Relations {
+		relations[s.x.StorageOf(id)] = id
+	}
+	var jobs []func() error
+	left := min(s.limit, readAtStart)
+	for _, u := range slices.SortedFunc(maps.Keys(p.States), ledger.Unit.Compare) {
+		id := engine.StreamID{
+			Relation: relations[binary.BigEndian.Uint64(u[1:])],
+			Stream:   int(binary.BigEndian.Uint32(u[9:])),
+		}
+		switch r, cost := operators[u], costOf(p.States[u]); {
+		case r == nil: // marks and cursors, which share a map of the engine
+			if err := s.read(p, u, id); err != nil {
+				return err
+			}
+		case cost <= left:
+			left -= cost
+			jobs = append(jobs, func() error { return s.read(p, u, id) })
+		default:
+			jobs = append(jobs, func() error { return s.leave(p, u, r) })
+		}
+	}
+	errs := make([]error, len(jobs))
+	if each != nil {
+		each(len(jobs), func(i int) { errs[i] = jobs[i]() })
+	} else {
+		for i, job := range jobs {
+			errs[i] = job()
+		}
+	}
+	s.x.Engine.SavedAll()
+	s.x.Weigh()
+	return errors.Join(errs...)
+}
+
+func costOf(s *pages.State) (cost int) {
+	for l := range s.Leaves() {
+		cost += l.Cost
+	}
+	return cost
+}
+
+// read brings a whole state into memory.
+func (s *states) read(p *layout.Packed, u ledger.Unit, id engine.StreamID) error {
+	var b saved
+	if err := p.Scan(u, b.add); err != nil {
+		return err
+	}
+	if err := s.x.Engine.LoadStream(id, b.next); err != nil {
+		return fmt.Errorf("operator state %x: %w", u[:], err)
+	}
+	return nil
+}
+
+// leave opens a state with each leaf as a chunk that is not in memory. The cost of a leaf says
+// nothing of its bytes if its entries are short, so a few are read for a guess.
+func (s *states) leave(p *layout.Packed, u ledger.Unit, r *state.Runs) error {
+	stored := p.States[u]
+	var wants []pages.Want
+	entries, step := 0, int(stored.Entries())/sampleLeaves+1
+	for l := range stored.Leaves() {
+		if entries >= len(wants)*step {
+			wants = append(wants, pages.Want{From: l.Key, Entries: l.Entries})
+		}
+		entries += l.Entries
+	}
+	bytes, cost := 0, 0
+	err := p.Read(u, wants, func(_ int, key, value []byte) {
+		bytes, cost = bytes+len(key)+len(value), cost+max(len(key)+len(value), state.EntryCost)
+	})
+	if err != nil {
+		return err
+	}
+	r.Open(&residencyStore{s, u}, func(yield func(state.Leaf) bool) {
+		for l := range stored.Leaves() {
+			guess := int(int64(l.Cost) * int64(bytes) / int64(cost))
+			if !yield(state.Leaf{Key: l.Key, Entries: l.Entries, Cost: l.Cost, Bytes: guess}) {
+				return
+			}
+		}
+	})
+	return nil
+}
+
+// saved holds the entries of one operator on their way into the engine.
+type saved struct {
+	data []byte
+	ends []int // of each key and each value
+	at   int
+}
+
+func (s *saved) add(key, value []byte) bool {
+	s.data = append(s.data, key...)
+	s.ends = append(s.ends, len(s.data))
+	s.data = append(s.data, value...)
+	s.ends = append(s.ends, len(s.data))
+	return true
+}
+
+func (s *saved) next() (key, value []byte, ok bool) {
+	if s.at == len(s.ends) {
+		return nil, nil, false
+	}
+	begin := 0
+	if s.at > 0 {
+		begin = s.ends[s.at-1]
+	}
+	mid, end := s.ends[s.at], s.ends[s.at+1]
+	s.at += 2
+	return s.data[begin:mid:mid], s.data[mid:end:end], true
+}

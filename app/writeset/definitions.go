@@ -1,0 +1,140 @@
+package writeset
+
+import (
+	"slices"
+	"strconv"
+
+	"weir/app/replicated"
+	"weir/app/tx"
+	"weir/internal/invariant"
+	"weir/stream/catalog"
+	"weir/stream/engine"
+	"weir/stream/plan"
+)
+
+// Catalog is the catalog as the body has it so far. It must not be changed: see Define.
+func (s *State) Catalog() *catalog.Catalog {
+	if s.catalog != nil {
+		return s.catalog
+	}
+	return s.X.Catalog
+}
+
+// Define returns a catalog that the next definition may change. The one before stays as it is, so
+// that a mark can go back to it.
+func (s *State) Define() *catalog.Catalog {
+	s.ChargeCatalog(1)
+	s.catalog = s.Catalog().Clone()
+	return s.catalog
+}
+
+// Defined makes a relation known that the body has defined or changed in the catalog.
+func (s *State) Defined(def *catalog.Relation) {
+	r, err := replicated.NewRelation(def)
+	invariant.Check(err == nil, "an accepted definition does not load: %v", err)
+	s.keep(def.ID, r)
+	if s.Budget.Meters() {
+		s.ChargeDefinition(len(catalog.AppendDefinition(nil, def)) + len(def.Plan))
+	}
+}
+
+// Dropped makes a relation unknown that the body has dropped.
+func (s *State) Dropped(id uint32) { s.keep(id, nil) }
+
+// keep never changes the map that a mark may have.
+func (s *State) keep(id uint32, r *replicated.Relation) {
+	s.Budget.Charge(int64(len(s.relations)/statementTrees), 0)
+	next := make(map[uint32]*replicated.Relation, len(s.relations)+1)
+	//weir:unordered copies one map into another
+	for k, v := range s.relations {
+		next[k] = v
+	}
+	next[id] = r
+	s.relations, s.engine = next, nil
+}
+
+// Relation returns a relation, nil if there is none.
+func (s *State) Relation(id uint32) *replicated.Relation {
+	if r, changed := s.relations[id]; changed {
+		return r
+	}
+	return s.X.Relations[id]
+}
+
+// Engine answers queries over the relations as the body has them.
+func (s *State) Engine() *engine.Engine {
+	if len(s.relations) == 0 {
+		return s.X.Engine
+	}
+	if s.engine == nil {
+		var defs []*catalog.Relation
+		columns := 0
+		//weir:unordered each definition goes to its own id
+		for _, r := range s.relations {
+			if r != nil && s.readsStaged(r.Def) {
+				defs, columns = append(defs, r.Def), columns+len(r.Def.Columns)
+			}
+		}
+		s.Budget.Charge(int64(len(s.X.Relations)/4+columns), 0)
+		e, err := s.X.Engine.With(defs)
+		invariant.Check(err == nil, "the engine refused a definition: %v", err)
+		s.engine = e
+	}
+	return s.engine
+}
+
+// readsStaged reports whether queries read a relation by the definition that the body gave it.
+func (s *State) readsStaged(def *catalog.Relation) bool {
+	if s.X.Rules.StagedReads && (def.Log() || def.Grows()) {
+		return true
+	}
+	return def.Kind == catalog.Table || def.Kind == catalog.Stream
+}
+
+// logRelation is the definition by which the batches of a log are decoded. Before StagedReads that
+// is the one from before the body, whatever the query was bound over: see refuseStale.
+func (s *State) logRelation(id uint32) *replicated.Relation {
+	if s.X.Rules.StagedReads {
+		return s.Relation(id)
+	}
+	return s.X.Relations[id]
+}
+
+// HintStale is the hint of a refusal by refuseStale.
+const HintStale = "Commit the definition first."
+
+// refuseStale refuses a query over a relation that the body has defined or altered, if it cannot be
+// read that way before the body has applied. Before StagedReads only sessions refuse: validators
+// must give such a query the result that it always had, even a wrong one.
+func (s *State) refuseStale(p plan.Node) (rej *tx.Reject) {
+	if len(s.relations) == 0 || !s.session && !s.X.Rules.StagedReads {
+		return nil
+	}
+	plan.Walk(p, func(n plan.Node) {
+		scan, ok := n.(*plan.Scan)
+		if ok && rej == nil && s.relations[scan.Relation] != nil && s.stale(scan) {
+			rej = tx.RejectSQL("0A000", "cannot read "+strconv.Quote(s.Relation(scan.Relation).Def.Name)+
+				" in the transaction that creates it or adds columns to it")
+			rej.Hint = HintStale
+		}
+	})
+	return rej
+}
+
+func (s *State) stale(scan *plan.Scan) bool {
+	def, old := s.Relation(scan.Relation).Def, s.X.Relations[scan.Relation]
+	switch {
+	case def.Kind == catalog.Errors:
+		return old == nil
+	case s.X.Rules.StagedReads || !def.Log() && def.Kind != catalog.History:
+		return false
+	case old == nil:
+		return def.Kind != catalog.Stream
+	}
+	kept := len(old.Def.Columns) // those of a log that follow the added ones have moved
+	if def.Kind == catalog.Late || def.Kind == catalog.Rejected {
+		kept = len(s.X.Relations[def.Of].Def.Columns)
+	}
+	return len(def.Columns) > len(old.Def.Columns) &&
+		slices.ContainsFunc(scan.Columns, func(c int) bool { return c >= kept })
+}

@@ -1,0 +1,40 @@
+package writeset
+
+import (
+	"strconv"
+
+	"weir/app/tx"
+	"weir/stream/sql"
+)
+
+// savepoint is a place in a body to which it can go back.
+type savepoint struct {
+	name   string
+	mark   Mark
+	at     int
+	before *savepoint
+}
+
+// Savepoint runs SAVEPOINT, RELEASE and ROLLBACK TO, the operation at a place in the body; back is
+// the first one that is taken back, -1 if none is.
+func (s *State) Savepoint(st *sql.Savepoint, at int) (back int, rej *tx.Reject) {
+	if st.Do == sql.SavepointSet {
+		s.saved = &savepoint{st.Name, s.Mark(), at, s.saved}
+		return -1, nil
+	}
+	for p := s.saved; p != nil; p = p.before {
+		switch {
+		case p.name != st.Name:
+			s.Budget.Charge(0, savepointBytes)
+			continue
+		case st.Do == sql.SavepointRelease:
+			s.saved = p.before
+			return -1, nil
+		}
+		s.Budget.Charge(0, savepointBytes*int64(at-p.at))
+		s.Undo(p.mark)
+		s.saved = p
+		return p.at, nil
+	}
+	return -1, tx.RejectSQL("3B001", "savepoint "+strconv.Quote(st.Name)+" does not exist")
+}

@@ -1,0 +1,207 @@
+package writeset
+
+import (
+	"encoding/binary"
+	"maps"
+
+	"github.com/google/btree"
+
+	"weir/app/replicated"
+	"weir/app/units"
+	"weir/internal/invariant"
+	"weir/ledger"
+	"weir/stream/catalog"
+	"weir/stream/sql"
+)
+
+// Temporaries are the temporary relations of a session with their rows. They are no agreed state:
+// no transaction carries them. Each transaction leaves the next ones, and those before stay as they
+// are. nil: there are none.
+type Temporaries struct {
+	defs      catalog.Temporaries
+	relations map[uint32]*replicated.Relation
+	atCommit  map[uint32]sql.AtCommit
+	units     map[ledger.Unit]*tree
+}
+
+// tree has the entries of a unit.
+type tree struct {
+	*btree.BTreeG[leaf]
+	size int64
+}
+
+type leaf struct {
+	key   string
+	value []byte
+}
+
+func (l leaf) size() int64 { return int64(len(l.key)+len(l.value)) + leafBytes }
+
+const (
+	leafBytes = 64 // that an entry takes beside its key and value, about
+	degree    = 32 // of the trees: most entries of a node lie in one or two pages of memory
+)
+
+func newTree() *tree {
+	return &tree{BTreeG: btree.NewG(degree, func(a, b leaf) bool { return a.key < b.key })}
+}
+
+// next returns a copy to write to.
+func (t *tree) next() *tree { return &tree{t.Clone(), t.size} }
+
+func (t *tree) put(key string, v []byte) {
+	l := leaf{key, v}
+	was, had := t.ReplaceOrInsert(l)
+	if t.size += l.size(); had {
+		t.size -= was.size()
+	}
+}
+
+func (t *tree) remove(key string) {
+	if was, had := t.Delete(leaf{key: key}); had {
+		t.size -= was.size()
+	}
+}
+
+// Size is how much memory they take, about.
+func (t *Temporaries) Size() (sum int64) {
+	if t == nil {
+		return 0
+	}
+	//weir:unordered a sum has no order
+	for _, tree := range t.units {
+		sum += tree.size
+	}
+	return sum
+}
+
+// Adopt gives a new state the temporary relations of a session, which may then make others.
+func (s *State) Adopt(t *Temporaries) {
+	s.session = true
+	if t == nil || len(t.relations) == 0 {
+		return
+	}
+	s.own, s.atCommit = t, t.atCommit
+	s.Define().Adopt(t.defs)
+	s.relations = maps.Clone(t.relations)
+}
+
+// AtCommit notes what becomes of a temporary table at the end of each transaction.
+func (s *State) AtCommit(table uint32, do sql.AtCommit) {
+	next := map[uint32]sql.AtCommit{table: do}
+	maps.Copy(next, s.atCommit)
+	next[table] = do
+	s.atCommit = next // a mark may have the old one
+}
+
+// Left returns the temporary relations as the transaction leaves them when it commits.
+func (s *State) Left() *Temporaries {
+	if !s.Catalog().HasTemporaries() {
+		return nil
+	}
+	for _, r := range s.Catalog().Temporaries().Relations {
+		if s.atCommit[r.ID] == sql.DropTable {
+			s.dropTemporary(r.ID)
+		}
+	}
+	out := &Temporaries{
+		defs: s.Catalog().Temporaries(), relations: map[uint32]*replicated.Relation{},
+		atCommit: s.atCommit, units: map[ledger.Unit]*tree{},
+	}
+	if len(out.defs.Relations) == 0 {
+		return nil
+	}
+	live := map[uint64]bool{units.FirstTemporary: true}
+	for _, r := range out.defs.Relations {
+		out.relations[r.ID] = s.Relation(r.ID)
+		live[r.Storage] = s.atCommit[r.ID] != sql.DeleteRows
+	}
+	if s.own != nil {
+		//weir:unordered copies one map into another
+		for u, tree := range s.own.units {
+			if live[storageOf(u)] {
+				out.units[u] = tree.next()
+			}
+		}
+	}
+	for i, u := range s.units {
+		if units.IsTemporary(u) && live[storageOf(u)] {
+			out.apply(u, s.order[i])
+		}
+	}
+	return out
+}
+
+func storageOf(u ledger.Unit) uint64 { return binary.BigEndian.Uint64(u[1:]) }
+
+func (t *Temporaries) apply(u ledger.Unit, o *replicated.Overlay) {
+	into := t.units[u]
+	if into == nil {
+		into = newTree()
+		t.units[u] = into
+	}
+	for _, c := range o.Net() {
+		if c.Value == nil {
+			into.remove(string(c.Key))
+		} else {
+			into.put(string(c.Key), c.Value)
+		}
+	}
+}
+
+// dropTemporary removes a temporary relation with what reads it.
+func (s *State) dropTemporary(id uint32) {
+	for _, r := range s.Catalog().Users(id) {
+		s.dropTemporary(r.ID)
+	}
+	if s.Catalog().ByID(id) == nil {
+		return
+	}
+	gone, err := s.Define().Drop(id)
+	invariant.Check(err == nil, "a temporary relation cannot be dropped: %v", err)
+	for _, r := range gone {
+		s.Dropped(r.ID)
+	}
+}
+
+// reader reads a unit as the transaction found it.
+func (s *State) reader(u ledger.Unit) ledger.Reader {
+	if !s.session || !units.IsTemporary(u) {
+		return s.Base.Reader(u)
+	}
+	if s.own != nil {
+		if tree := s.own.units[u]; tree != nil {
+			return rowsOf{tree}
+		}
+	}
+	return rowsOf{newTree()}
+}
+
+// meta has the counters of a relation.
+func (s *State) meta(relation uint32) *replicated.Overlay {
+	if s.session && catalog.IsTemporary(relation) {
+		return s.Overlay(units.TemporaryMeta())
+	}
+	return s.System(units.KindMeta)
+}
+
+// rowsOf implements ledger.Reader.
+type rowsOf struct{ *tree }
+
+// ProbeSorted implements ledger.Reader.
+func (t rowsOf) ProbeSorted(keys [][]byte, visit func(i int, value []byte)) {
+	for i, k := range keys {
+		l, _ := t.Get(leaf{key: string(k)})
+		visit(i, l.value)
+	}
+}
+
+// Scan implements ledger.Reader.
+func (t rowsOf) Scan(lo, hi []byte, visit func(key, value []byte) bool) {
+	each := func(l leaf) bool { return visit([]byte(l.key), l.value) }
+	if hi == nil {
+		t.AscendGreaterOrEqual(leaf{key: string(lo)}, each)
+		return
+	}
+	t.AscendRange(leaf{key: string(lo)}, leaf{key: string(hi)}, each)
+}

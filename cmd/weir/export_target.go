@@ -1,0 +1,128 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+
+	"weir/edge/settings"
+	"weir/edge/sink"
+	"weir/edge/sink/files"
+	"weir/edge/sink/format"
+	"weir/internal/cli"
+	"weir/internal/term"
+)
+
+// address is what names a kind. One letter is a drive.
+var address = regexp.MustCompile(`^[a-z][a-z0-9]+:`)
+
+// target opens what --to names, and says what that is for people.
+func (sh *exportShell) target(
+	ctx context.Context, f *flags,
+) (to sink.Target, what string, err error) {
+	switch {
+	case f.to == "-":
+		to, err = sh.lines(f)
+		return to, "", err
+	case address.MatchString(f.to):
+		return sh.kind(ctx, f)
+	}
+	if info, err := os.Stat(f.to); strings.HasSuffix(f.to, "/") || err == nil && info.IsDir() {
+		name, err := f.targetName()
+		if err != nil {
+			return nil, "", err
+		}
+		into := &files.Folder{Dir: f.to, Name: name, Format: f.format, Options: f.csv}
+		if f.format == "" {
+			into.Format = "parquet"
+		}
+		return into, f.to, usage(into.Check())
+	}
+	if f.follow {
+		return nil, "", cli.Usagef("a file that grows would be read half: name a folder, as in --to "+
+			"%s/, or leave out --to and append standard output to the file", f.to)
+	}
+	if f.format == "" {
+		f.format = format.Of(f.to)
+	}
+	if f.format == "" {
+		return nil, "", cli.Usagef("the name %q does not say which format to write: give it the end "+
+			".csv, .ndjson or .parquet, or use --format", f.to)
+	}
+	if err := f.csv.Check(f.format); err != nil {
+		return nil, "", cli.Usage(err)
+	}
+	return &files.File{Name: f.to, Format: f.format, Options: f.csv}, f.to, nil
+}
+
+// lines is standard output.
+func (sh *exportShell) lines(f *flags) (sink.Target, error) {
+	if f.format == "" {
+		f.format = "csv"
+		if sh.JSON() {
+			f.format = "ndjson"
+		}
+	}
+	if err := f.csv.Check(f.format); err != nil {
+		return nil, cli.Usage(err)
+	}
+	out := sh.Out
+	if term.IsTerminal(out) {
+		if f.format == "parquet" {
+			return nil, cli.Usagef("Parquet is not for people: name a file with --to usage.parquet")
+		}
+		out = terminal{out}
+	}
+	if !f.changes() {
+		return &files.File{Out: out, Format: f.format, Options: f.csv}, nil
+	}
+	if f.format == "parquet" {
+		return nil, cli.Usagef("Parquet has no lines that could go on: use --format ndjson, or name a " +
+			"folder with --to")
+	}
+	return &files.Lines{Out: out, Format: f.format, Options: f.csv, At: f.place}, nil
+}
+
+// kind opens an address.
+func (sh *exportShell) kind(
+	ctx context.Context, f *flags,
+) (to sink.Target, what string, err error) {
+	at, err := settings.Parse(f.to)
+	if err != nil {
+		return nil, "", cli.Usage(err)
+	}
+	if at.Kind == "webhook" {
+		return nil, "", cli.Usagef("only a gateway posts to webhooks: write a [[sink]] with this " +
+			"address into its file, such as edge.toml, and start it with weir edge run edge.toml")
+	}
+	open := sh.Sinks[at.Kind]
+	if open == nil {
+		return nil, "", cli.Usagef("%q is no kind of target: there are %s", at.Kind,
+			strings.Join(slices.Sorted(maps.Keys(sh.Sinks)), ", "))
+	}
+	if f.format != "" {
+		return nil, "", cli.Usagef("--format belongs to files, folders and standard output")
+	}
+	name, err := f.targetName()
+	if err != nil {
+		return nil, "", err
+	}
+	to, err = open(ctx, name, at, sink.Env{Log: sh.tell})
+	return to, at.Kind, usage(err)
+}
+
+// usage makes an error of the command line itself, if there is one.
+func usage(err error) error {
+	if err == nil {
+		return nil
+	}
+	return cli.Usage(err)
+}
+
+func (sh *exportShell) tell(format string, args ...any) {
+	fmt.Fprintf(sh.Err, format+"\n", args...)
+}

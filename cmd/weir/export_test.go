@@ -1,0 +1,195 @@
+package main
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"maps"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/spf13/cobra"
+
+	"weir/client"
+	"weir/edge/kafka"
+	"weir/edge/sink"
+	"weir/edge/sink/files"
+	"weir/edge/sink/sinktest"
+	"weir/internal/cli"
+	"weir/node/subscribe/feedtest"
+	"weir/stream/value"
+)
+
+// exportRun runs a command line.
+func exportRun(ctx context.Context, node string, out, errOut io.Writer, args ...string) int {
+	program := &cli.Shell{Out: out, Err: errOut, Output: cli.Text}
+	sh := exportShell{
+		Out: out, Err: errOut, Connect: client.New, Print: program.Print,
+		JSON:  func() bool { return program.Output == cli.JSON },
+		Sinks: map[string]sink.Open{"files": files.Open, "kafka": kafka.OpenSink},
+		NodeFlag: func(cmd *cobra.Command, to *[]string) {
+			cmd.Flags().StringSliceVar(to, "node", []string{node}, "")
+		},
+	}
+	cmd := sh.Command()
+	cmd.Flags().StringVar(&program.Output, "output", cli.Text, "")
+	cmd.PreRunE = func(*cobra.Command, []string) error { return program.Begin() }
+	return program.Run(ctx, cmd, args)
+}
+
+func row(weight, id int64, v string) feedtest.Change {
+	return feedtest.Change{
+		Table: "t", Weight: weight, Row: []value.Datum{value.NewInt8(id), value.NewText(v)},
+	}
+}
+
+const ddl = "CREATE TABLE t (id bigint PRIMARY KEY, v text)"
+
+// TestOutput: what people and programs read.
+func TestOutput(t *testing.T) {
+	n := feedtest.New(t, ddl)
+	n.Block(t, "", row(1, 1, "=1+1"), row(1, 2, `say "x", y`), row(1, 3, ""))
+	n.Block(t, "", row(-1, 3, ""), row(1, 4, "a\nb"))
+	node, dir := sinktest.Serve(t, n), t.TempDir()
+	for _, c := range []struct{ args, want string }{
+		{"t", "id,v\n1,\"=1+1\"\n2,\"say \"\"x\"\", y\"\n4,\"a\nb\"\n"},
+		{
+			"t --as-of 2 --excel-safe --separator tab",
+			"id\tv\n1\t\"'=1+1\"\n2\t\"say \"\"x\"\", y\"\n3\t\"\"\n",
+		},
+		{"t --output json --as-of 2", `{"id":1,"v":"=1+1"}` + "\n" + `{"id":2,"v":"say \"x\", y"}` +
+			"\n" + `{"id":3,"v":""}` + "\n"},
+		{"SELECT+id+FROM+t+WHERE+id=2 --bom", "\ufeffid\n2\n"},
+		{"t --after 2", "3,1,-1,3,\"\"\n3,2,1,4,\"a\nb\"\n"},
+		{
+			"t --after 3,1 --format ndjson",
+			`{"weir_height":3,"weir_index":2,"weir_diff":1,"id":4,"v":"a\nb"}` + "\n",
+		},
+		{
+			"t --after 2,-1",
+			"2,-2,1,2,\"say \"\"x\"\", y\"\n2,-3,1,3,\"\"\n3,1,-1,3,\"\"\n3,2,1,4,\"a\nb\"\n",
+		},
+		{"t --after 3", ""},
+		{"t --to DIR/t.csv", "3 rows written to DIR/t.csv, as of block 3\n"},
+		{"t --to DIR/all/ --format csv", "3 rows written to DIR/all/, as of block 3\n"},
+		{"t --to DIR/all/ --format csv", "no new rows for DIR/all/\n"},
+		{"t --to files:DIR/all?format=csv", "no new rows for files\n"},
+	} {
+		var out, errOut bytes.Buffer
+		words := strings.Fields(strings.ReplaceAll(c.args, "DIR", dir))
+		words[0] = strings.ReplaceAll(words[0], "+", " ")
+		status := exportRun(t.Context(), node, &out, &errOut, words...)
+		if got := strings.ReplaceAll(out.String(), dir, "DIR"); status != 0 || got != c.want {
+			t.Errorf("%s: status %d, %s\n%q\nwant\n%q", c.args, status, errOut.String(), got, c.want)
+		}
+	}
+	text, err := os.ReadFile(filepath.Join(dir, "t.csv"))
+	if err != nil || !strings.HasPrefix(string(text), "id,v\n1,") {
+		t.Errorf("%q, %v", text, err)
+	}
+}
+
+// TestRefusals: each wrong command line has its sentence.
+func TestRefusals(t *testing.T) {
+	n := feedtest.New(t, ddl)
+	node := sinktest.Serve(t, n)
+	for args, want := range map[string]string{
+		"t --to x.csv --follow":            "2 weir: a file that grows would be read half: name a folder",
+		"t --to x":                         `2 weir: the name "x" does not say which format to write`,
+		"t --to x.csv --format xml":        `2 weir: "xml" is no format`,
+		"t --to x.parquet --bom":           "2 weir: a byte-order mark, a separator, a decimal mark",
+		"t --decimal ,":                    "2 weir: a decimal comma needs another separator",
+		"t --separator ;;":                 "2 weir: --separator and --decimal are one character each",
+		"t --follow --format parquet":      "2 weir: Parquet has no lines that could go on",
+		"t --after x":                      `2 weir: --after: "x" is no place`,
+		"t --after 2 --to x/":              "2 weir: --after belongs to standard output",
+		"t --after 2 --as-of 2":            "2 weir: --after and --as-of exclude each other",
+		"t --as-of 0":                      "2 weir: --as-of is the height of a block",
+		"t --to ftp:x":                     `2 weir: "ftp" is no kind of target`,
+		"t --to webhook:https://x":         "2 weir: only a gateway posts to webhooks: write a [[sink]]",
+		"SELECT+1+FROM+t --to x/":          "2 weir: give the export of a query a --name",
+		"t --to files:x?compression=brief": "2 weir: compression=brief: a folder has no such option",
+		"nothing":                          `1 weir: relation "nothing" did not exist at height 1`,
+		"t --to /no/such/folder/t.csv":     "1 weir: open /no/such/folder/t.csv.",
+	} {
+		var out, errOut bytes.Buffer
+		words := strings.Fields(args)
+		words[0] = strings.ReplaceAll(words[0], "+", " ")
+		status := exportRun(t.Context(), node, &out, &errOut, words...)
+		if got := fmt.Sprint(status, " ", errOut.String()); !strings.HasPrefix(got, want) {
+			t.Errorf("%s: %s, want %s", args, got, want)
+		}
+	}
+}
+
+type writer func([]byte) (int, error)
+
+func (w writer) Write(b []byte) (int, error) { return w(b) }
+
+// TestFollow: lines that were kept say from where to go on, wherever the command ended.
+func TestFollow(t *testing.T) {
+	n, rows, r := feedtest.New(t, ddl), sinktest.NewRows(), rand.New(rand.NewPCG(1, 2))
+	node := sinktest.Serve(t, n)
+	var all, errOut bytes.Buffer
+	args := []string{"t", "--format", "ndjson", "--follow"}
+	for range 12 {
+		now := rows.Change(r)
+		n.Block(t, "", now...)
+		if len(now) == 0 {
+			continue
+		}
+		ctx, stop := context.WithCancel(t.Context())
+		lines := 1 + r.IntN(len(now))
+		out := writer(func(b []byte) (int, error) {
+			if lines -= bytes.Count(b, []byte("\n")); lines <= 0 {
+				stop()
+			}
+			return all.Write(b)
+		})
+		if status := exportRun(ctx, node, out, &errOut, args...); status != 0 {
+			t.Fatal(status, errOut.String())
+		}
+		args = append(args[:4], "--after", lastPlace(t, all.String()))
+	}
+	if status := exportRun(t.Context(), node, &all, &errOut,
+		append(args[:3], args[4:]...)...); status != 0 {
+		t.Fatal(status, errOut.String())
+	}
+	count := map[string]int64{}
+	for line := range strings.Lines(all.String()) {
+		var c struct {
+			Diff int64 `json:"weir_diff"`
+			ID   int64
+			V    string
+		}
+		if err := json.Unmarshal([]byte(line), &c); err != nil {
+			t.Fatal(err)
+		}
+		if count[fmt.Sprintf("%d=%s", c.ID, c.V)] += c.Diff; c.Diff == 0 {
+			t.Error(line)
+		}
+	}
+	maps.DeleteFunc(count, func(_ string, n int64) bool { return n == 0 })
+	if !maps.Equal(count, rows.Count()) {
+		t.Errorf("%v\nwant\n%v", count, rows.Count())
+	}
+	if !strings.Contains(errOut.String(), "goes on there\n") {
+		t.Errorf("%q", errOut.String())
+	}
+}
+
+func lastPlace(t *testing.T, text string) string {
+	t.Helper()
+	lines := strings.Split(strings.TrimSpace(text), "\n")
+	var height, index int64
+	_, err := fmt.Sscanf(lines[len(lines)-1], `{"weir_height":%d,"weir_index":%d,`, &height, &index)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return fmt.Sprintf("%d,%d", height, index)
+}

@@ -1,0 +1,136 @@
+package main
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"weir/internal/cli"
+	"weir/node/setup"
+)
+
+// FORMER PACKAGE found has the commands with which organisations found a network, and nodes join
+// one: weir org new makes the keys of an organisation, weir found computes the genesis file of all,
+// and weir join makes the home of one more node. node/setup and node/setup do the work.
+
+// foundResult is what weir found prints.
+type foundResult struct {
+	ChainID       string       `json:"chain_id"`
+	GenesisTime   time.Time    `json:"genesis_time"`
+	Policy        string       `json:"policy"`
+	Organisations []foundedOrg `json:"organisations"`
+	Stoppers      int          `json:"stoppers"` // how few together can stop the network
+	Warnings      []string     `json:"warnings"`
+	Fingerprint   string       `json:"fingerprint"`
+	Home          string       `json:"home,omitempty"` // where it was installed
+	Organisation  string       `json:"organisation,omitempty"`
+}
+
+type foundedOrg struct {
+	Name string `json:"name"`
+	Node string `json:"node"`
+	Peer string `json:"peer"`
+}
+
+func (sh *foundShell) foundCommand() *cobra.Command {
+	var check, example bool
+	cmd := &cobra.Command{
+		Use:   "found network.toml FILE.org.json...",
+		Short: "Found a network of several organisations from their files",
+		Long: "Computes the genesis file of a network from network.toml and the files that all its\n" +
+			"organisations made with weir org new. The same files give the same bytes everywhere, in\n" +
+			"whatever order they come. With --home it installs the genesis file and the peers in the\n" +
+			"home of your organisation; without, or with --check, it only checks and prints. Compare\n" +
+			"the fingerprint with all organisations by voice before anybody starts a node.",
+		Example: "  weir found --example > network.toml\n" +
+			"  weir found network.toml *.org.json --home /srv/weir",
+		Args: cobra.ArbitraryArgs,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if example {
+				_, err := fmt.Fprint(sh.Out, setup.Example)
+				return err
+			}
+			if len(args) < 2 {
+				return cli.Usagef("network.toml and the files of all organisations are required; " +
+					"--example prints a network.toml")
+			}
+			n, err := readNetwork(args[0], args[1:])
+			if err != nil {
+				return err
+			}
+			res := founded(n)
+			res.Warnings = append(res.Warnings, n.Unresolved(cmd.Context())...)
+			if cmd.Flags().Changed("home") && !check {
+				home, err := sh.HomeDir()
+				if err != nil {
+					return err
+				}
+				own, err := n.Install(home)
+				if err != nil {
+					return err
+				}
+				res.Home, res.Organisation = home, own.Name
+			}
+			return sh.Print(res, func() { sh.printFounded(res) })
+		},
+	}
+	cmd.Flags().BoolVar(&check, "check", false, "only check and print, and change no home")
+	cmd.Flags().BoolVar(&example, "example", false, "print a network.toml with comments")
+	return cmd
+}
+
+// readNetwork reads all files of a network.
+func readNetwork(plan string, files []string) (*setup.Network, error) {
+	p, err := setup.ReadPlan(plan)
+	if err != nil {
+		return nil, err
+	}
+	var all []*setup.Organisation
+	for _, f := range files {
+		o, err := setup.ReadOrganisation(f)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, o)
+	}
+	return setup.FoundingFound(p, all)
+}
+
+func founded(n *setup.Network) *foundResult {
+	res := &foundResult{
+		ChainID: n.ChainID, GenesisTime: n.Plan.GenesisTime, Policy: n.Plan.Policy,
+		Stoppers: n.Stoppers(), Warnings: slices.Concat([]string{}, n.Warnings()),
+		Fingerprint: n.Fingerprint(),
+	}
+	for _, o := range n.Organisations {
+		res.Organisations = append(res.Organisations, foundedOrg{o.Name, o.Node, o.Peer()})
+	}
+	return res
+}
+
+// printFounded writes for people what was founded.
+func (sh *foundShell) printFounded(res *foundResult) {
+	fmt.Fprintf(sh.Out, "chain        %s\nbegins       %s\npolicy       %s\n", res.ChainID,
+		res.GenesisTime.Format(time.RFC3339), res.Policy)
+	for _, o := range res.Organisations {
+		fmt.Fprintf(sh.Out, "organisation %s, node %s\n", o.Name, o.Peer)
+	}
+	switch n := len(res.Organisations); {
+	case res.Stoppers == 1:
+		fmt.Fprintln(sh.Out, "can stop it  each organisation")
+	default:
+		fmt.Fprintf(sh.Out, "can stop it  %d of the %d organisations together\n", res.Stoppers, n)
+	}
+	for _, w := range res.Warnings {
+		fmt.Fprintf(sh.Out, "warning      %s\n", w)
+	}
+	fmt.Fprintf(sh.Out, "fingerprint  %s\n", res.Fingerprint)
+	if res.Home == "" {
+		return
+	}
+	fmt.Fprintf(sh.Out, "installed in %s, the home of %s\n"+
+		"Compare the fingerprint by voice with all organisations. If it is the same everywhere, run:\n"+
+		"weir start --home %[1]s\n", res.Home, res.Organisation)
+}

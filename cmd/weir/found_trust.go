@@ -1,0 +1,38 @@
+package main
+
+import (
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"weir/node/authn"
+	"weir/node/setup"
+)
+
+func (sh *foundShell) orgTrustCommand() *cobra.Command {
+	return &cobra.Command{
+		Use:   "trust FILE",
+		Short: "Trust the node of an organisation that has joined",
+		Long: "Adds the certificate in the file of an organisation to those that --home trusts, so\n" +
+			"that commands and the node of the home can ask its HTTP API. The founders trust one\n" +
+			"another from the beginning.",
+		Example: "  weir org trust epsilon.org.json --home /srv/weir",
+		Args:    cobra.ExactArgs(1),
+		RunE: func(_ *cobra.Command, args []string) error {
+			o, err := setup.ReadOrganisation(args[0])
+			if err != nil {
+				return err
+			}
+			home, err := sh.HomeDir()
+			if err != nil {
+				return err
+			}
+			if err := authn.Trust(home, []byte(o.Certificate)); err != nil {
+				return err
+			}
+			return sh.Print(map[string]string{"organisation": o.Name, "node": o.Node}, func() {
+				fmt.Fprintf(sh.Out, "%s trusts node %s of %s\n", home, o.Node, o.Name)
+			})
+		},
+	}
+}

@@ -1,0 +1,179 @@
+package main
+
+import (
+	"encoding/hex"
+	"fmt"
+	"io"
+	"log/slog"
+	"net"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"weir/client"
+	"weir/client/lightclient"
+	"weir/client/verify/comet"
+	"weir/internal/cli"
+	"weir/light"
+)
+
+// FORMER PACKAGE lightnode is the command that runs a light node: weir light.
+
+// lightShell is what the command has at hand.
+type lightShell struct {
+	Out, Err io.Writer
+	HomeDir  func() (string, error)
+	NodeFlag func(cmd *cobra.Command, to *[]string)
+	Connect  func(nodes ...string) (*client.Client, error)
+	LoadKey  func(name string) (*client.Key, error)
+	Version  string
+}
+
+type lightFlags struct {
+	trust     string
+	nodes     []string
+	witnesses int
+	pg, http  string
+	lag       time.Duration
+	open      Flags
+	write     writing
+	keep      []string
+	keepMiB   int64
+}
+
+// Command is weir light.
+func (sh lightShell) Command() *cobra.Command {
+	var f lightFlags
+	cmd := &cobra.Command{
+		Use:   "light",
+		Short: "Answer psql and programs with rows verified on this machine",
+		Long: "Follows a network from the genesis file or the header that you trust, and answers SQL\n" +
+			"on this machine. The nodes send rows with their proofs: none of them is trusted, and\n" +
+			"none sees a query. A node that lies is left out for an hour.\n" +
+			"\n" +
+			"With --key, psql and programs can write too, signed with your own key.",
+		Example: "  weir light --trust genesis.json\n" +
+			"  weir light --trust genesis.json --node http://a.example:9348 --node http://b.example:9348\n" +
+			"  weir light --trust genesis.json --key alice",
+		Args: cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error { return sh.run(cmd, &f) },
+	}
+	cmd.Flags().StringVar(&f.trust, "trust", "",
+		"genesis.json that you trust, or HEIGHT:HASH of a header")
+	sh.NodeFlag(cmd, &f.nodes)
+	cmd.Flags().IntVar(&f.witnesses, "witnesses", 0,
+		"other nodes that must have the same header before an answer rests on it")
+	cmd.Flags().StringVar(&f.pg, "pg", "127.0.0.1:9347", "address for PostgreSQL clients; empty: none")
+	cmd.Flags().StringVar(&f.http, "http", "127.0.0.1:9348", "address of the HTTP API; empty: none")
+	cmd.Flags().DurationVar(&f.lag, "max-lag", lightclient.MaxLag,
+		"age of the newest block up to which queries are answered")
+	cmd.Flags().StringArrayVar(&f.keep, "keep", nil,
+		"table or view of which all rows are kept at hand; repeat it for each")
+	cmd.Flags().Int64Var(&f.keepMiB, "keep-memory", light.KeepBytes>>20, "MiB that these may take")
+	f.open.Add(cmd)
+	f.write.add(cmd)
+	return cmd
+}
+
+func (sh lightShell) run(cmd *cobra.Command, f *lightFlags) error {
+	if f.keepMiB <= 0 {
+		return cli.Usagef("--keep-memory must be at least 1 MiB")
+	}
+	if f.trust == "" {
+		return cli.Usagef("--trust is required: the genesis file or the HEIGHT:HASH that you trust")
+	}
+	root, genesis, dir, err := trust(f.trust, sh.HomeDir)
+	if err != nil {
+		return err
+	}
+	log := slog.New(slog.NewTextHandler(sh.Err, nil))
+	nodes, err := lightclient.Dial(f.nodes, sh.Connect, dir, log)
+	if err != nil {
+		return err
+	}
+	if n := len(nodes.All); f.witnesses >= n {
+		return cli.Usagef("--witnesses %d needs %d nodes, and --node names %d", f.witnesses,
+			f.witnesses+1, n)
+	}
+	columns, identities, err := f.open.Light()
+	if err != nil {
+		return err
+	}
+	o := light.Options{
+		Sealed: columns, Identities: identities,
+		Keep: f.keep, KeepBytes: f.keepMiB << 20,
+		MaxLag: f.lag, Version: sh.Version, Log: log, Genesis: genesis,
+		Follow: lightclient.Options{
+			Root: root, Nodes: nodes, Witnesses: f.witnesses, Dir: dir, Log: log,
+			Again: func(root string) string {
+				return "weir light --trust " + root + " --node " + strings.Join(f.nodes, " --node ")
+			},
+		},
+	}
+	signs, err := f.write.options(sh, dir, f.pg, f.http)
+	if err != nil {
+		return err
+	}
+	if signs != nil {
+		o.Sender = signs.Sender
+	}
+	if o.PG, err = listen(f.pg); err != nil {
+		return err
+	}
+	if o.HTTP, err = listen(f.http); err != nil {
+		return err
+	}
+	if o.PG != nil {
+		fmt.Fprintf(sh.Out, "psql postgres://weir@%s/weir\n", o.PG.Addr())
+	}
+	if o.HTTP != nil {
+		fmt.Fprintf(sh.Out, "http://%s\n", o.HTTP.Addr())
+	}
+	return light.Run(cmd.Context(), o)
+}
+
+func listen(address string) (net.Listener, error) {
+	if address == "" {
+		return nil, nil
+	}
+	ln, err := net.Listen("tcp", address)
+	if err != nil {
+		return nil, fmt.Errorf("%w: choose another address with --pg and --http", err)
+	}
+	return ln, nil
+}
+
+// trust reads what --trust says, with the genesis file if it names one, and makes the folder in the
+// home that keeps what was verified from there.
+func trust(trust string, homeDir func() (string, error)) (
+	root comet.Root, genesis []byte, dir string, err error,
+) {
+	if root, genesis, err = readRoot(trust); err != nil {
+		return root, nil, "", err
+	}
+	home, err := homeDir()
+	if err != nil {
+		return root, nil, "", err
+	}
+	of := root.Hash
+	if root.Genesis != nil {
+		of = root.Genesis.Hash
+	}
+	dir = filepath.Join(home, "light", hex.EncodeToString(of[:8]))
+	return root, genesis, dir, os.MkdirAll(dir, 0o700)
+}
+
+// readRoot reads a genesis file, which it returns too, or HEIGHT:HASH.
+func readRoot(trust string) (root comet.Root, genesis []byte, err error) {
+	if root, err = comet.ParseRoot(trust); err == nil {
+		return root, nil, nil
+	}
+	if genesis, err = os.ReadFile(trust); err != nil {
+		return comet.Root{}, nil, err
+	}
+	root.Genesis, err = comet.ParseGenesis(genesis)
+	return root, genesis, err
+}

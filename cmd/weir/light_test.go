@@ -1,0 +1,35 @@
+package main
+
+import (
+	"context"
+	"io"
+	"strings"
+	"testing"
+
+	"github.com/spf13/cobra"
+
+	"weir/client"
+)
+
+// TestWitnesses: a light node needs a node more than witnesses, or it would wait for ever.
+func TestWitnesses(t *testing.T) {
+	home := t.TempDir()
+	ended, cancel := context.WithCancel(t.Context())
+	cancel() // nobody is asked
+	for witnesses, ok := range map[string]bool{"0": true, "1": true, "2": false} {
+		cmd := lightShell{
+			Out: io.Discard, Err: io.Discard, Connect: client.New,
+			HomeDir: func() (string, error) { return home, nil },
+			NodeFlag: func(cmd *cobra.Command, to *[]string) {
+				cmd.Flags().StringSliceVar(to, "node", []string{"http://127.0.0.1:1", "http://127.0.0.1:2"}, "")
+			},
+		}.Command()
+		cmd.SilenceErrors, cmd.SilenceUsage = true, true
+		cmd.SetArgs([]string{
+			"--trust", "7:" + strings.Repeat("ab", 32), "--pg", "", "--http", "", "--witnesses", witnesses,
+		})
+		if err := cmd.ExecuteContext(ended); (err == nil) != ok {
+			t.Errorf("--witnesses %s with two nodes: %v", witnesses, err)
+		}
+	}
+}

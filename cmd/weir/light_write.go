@@ -1,0 +1,51 @@
+package main
+
+import (
+	"path/filepath"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"weir/client"
+	"weir/internal/cli"
+	"weir/light/write"
+	"weir/node/config"
+)
+
+// writing are the flags by which sessions write.
+type writing struct{ key, role string }
+
+func (w *writing) add(cmd *cobra.Command) {
+	cmd.Flags().StringVar(&w.key, "key", "",
+		"sign what sessions write with this key: its name in the home, or its file")
+	cmd.Flags().StringVar(&w.role, "role", "",
+		"let only sessions of this role write (default: each role that the key belongs to)")
+}
+
+// options say who signs for sessions; nil without --key. Whoever connects writes in the name of the
+// user, so the doors must be on this machine.
+func (w *writing) options(sh lightShell, dir string, doors ...string) (*write.Options, error) {
+	if w.key == "" {
+		if w.role != "" {
+			return nil, cli.Usagef("--role needs --key")
+		}
+		return nil, nil
+	}
+	for _, at := range doors {
+		if at != "" && !config.IsLocal(at) {
+			return nil, cli.Usagef("with --key, whoever connects to %s could write in your name: "+
+				"listen on 127.0.0.1", at)
+		}
+	}
+	load := sh.LoadKey
+	name := w.key
+	if strings.HasSuffix(name, ".json") { // kept away from the home
+		load = client.KeysIn(filepath.Dir(name)).Load
+		name = strings.TrimSuffix(filepath.Base(name), ".json")
+	}
+	key, err := load(name)
+	if err != nil {
+		return nil, err
+	}
+	return &write.Options{Key: key, Role: w.role, Dir: dir}, nil
+}

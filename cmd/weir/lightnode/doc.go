@@ -1,2 +1,0 @@
-// Package lightnode is the command that runs a light node: weir light.
-package lightnode

@@ -1,0 +1,366 @@
+package main
+
+import (
+	"bufio"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"weir/client"
+	"weir/client/detect"
+	jobs "weir/client/load"
+	"weir/internal/cli"
+)
+
+// FORMER PACKAGE load is the command weir load: it turns flags into a job of client/load, and
+// results into text. It reads no files itself.
+
+// loadShell is what the command needs of the program.
+type loadShell struct {
+	In       io.Reader
+	Out, Err io.Writer
+	Print    func(v any, text func()) error
+	JSON     func() bool
+	NodeFlag func(cmd *cobra.Command, to *[]string)
+	Connect  func(nodes ...string) (*client.Client, error)
+	HomeDir  func() (string, error)
+	LoadKey  func(name string) (*client.Key, error)
+}
+
+// loadFlags are the flags of weir load.
+type loadFlags struct {
+	nodes             []string
+	key, role, writer string
+	batch, inFlight   int
+	end               bool
+	format, bad       string
+	maxBad            string
+	file              detect.Options
+	skipLast          int
+	complete          bool
+	resume            jobs.Resume
+	seal              []string
+	sheet             string
+	follow            bool
+	create, yes       bool
+	primaryKey        []string
+	onConflict        string
+}
+
+// Command is weir load.
+func (sh loadShell) Command() *cobra.Command {
+	var f loadFlags
+	cmd := &cobra.Command{
+		Use:   "load RELATION FILE...",
+		Short: "Sign the rows of files and load them into a stream or a table",
+		Long: "Loads CSV, NDJSON, Excel workbooks (.xlsx) and Parquet files in signed batches. A\n" +
+			"header names the columns. Each row is loaded exactly once: if a load was cut short, or\n" +
+			"the file has grown, run the same command again, and it loads the rest. It recognises a\n" +
+			"file by its text, not by its name. Compressed files (gzip, zstd, bzip2, zip) are\n" +
+			"unpacked. - is standard input, which is read to its end first.\n" +
+			"\n" +
+			"It detects the encoding, separator, header, dates and decimal marks. If a file can be\n" +
+			"read in two ways, it is refused, and the message names the flag that decides. Files up\n" +
+			"to 64 MiB are checked completely before anything is sent.\n" +
+			"\n" +
+			"--create makes the stream for the first file, if there is none yet: it shows the statement\n" +
+			"and asks. With --primary-key it makes a table. --follow goes on with what is written to\n" +
+			"the files until you press Ctrl-C.\n" +
+			"--seal encrypts a column before it is sent. Only its recipients can open it.",
+		Example: "  weir load flights flights.csv --writer p0 --close\n" +
+			"  weir load usage meters.xlsx --create\n" +
+			"  weir load customers customers.csv --create --primary-key id\n" +
+			"  weir load customers changed.csv --on-conflict replace\n" +
+			"  weir load readings today.ndjson --key meter7 --role meters --writer meter7\n" +
+			"  weir load readings january.csv february.csv.gz march.parquet\n" +
+			"  weir load readings '2026-*.csv.gz'\n" +
+			"  weir load log /var/log/plant.csv --follow\n" +
+			"  weir load readings export.csv --dates dmy --ignore remarks --bad aside\n" +
+			"  weir load bills bills.csv --seal \"price numeric(12,2)=recipients.txt\"",
+		Args: cobra.MinimumNArgs(2),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			return sh.load(cmd, f, args[0], args[1:])
+		},
+	}
+	sh.NodeFlag(cmd, &f.nodes)
+	set := cmd.Flags()
+	set.StringVar(&f.key, "key", "weir", "name of the key in the home to sign with")
+	set.StringVar(&f.role, "role", "weir", "role to sign as")
+	set.StringVar(&f.writer, "writer", "",
+		"name of the producer within the role (default: the key's name)")
+	set.IntVar(&f.batch, "batch", client.DefaultBatchRows, "most rows in a batch, 1 to 8192")
+	set.IntVar(&f.inFlight, "in-flight", client.DefaultInFlight,
+		"batches sent without waiting for an answer, 1 to 16")
+	set.BoolVar(&f.end, "close", false,
+		"declare at the end that this producer will send no more rows")
+	set.StringVar(&f.format, "format", "", "csv or ndjson, for files of text (default: by the "+
+		"file's name)")
+	set.BoolVar(&f.create, "create", false, "create the stream for the first file, if there is none")
+	set.StringSliceVar(&f.primaryKey, "primary-key", nil,
+		"with --create: create a table with these columns as its key")
+	set.StringVar(&f.onConflict, "on-conflict", "refuse",
+		"what to do with a row whose key the table has: refuse it as a bad row, or replace the old one")
+	set.BoolVar(&f.yes, "yes", false, "with --create: do not ask")
+	set.BoolVar(&f.follow, "follow", false, "go on with what is written to the files, until Ctrl-C")
+	dialectFlags(cmd, &f)
+	set.BoolVar(&f.complete, "complete", false,
+		"load the last line even if it has no line end and the file has just changed")
+	set.BoolVar(&f.resume.Again, "again", false, "load the file a second time")
+	set.BoolVar(&f.resume.New, "new", false,
+		"load the whole file even if it begins like one that was loaded before")
+	set.IntVar(&f.resume.FromLine, "from-line", 0, "like --new, but start at this line")
+	set.IntVar(&f.skipLast, "skip-last", -1, "lines at the end of the file to leave out, such as "+
+		"a total (default: none, but ask if there seems to be one)")
+	set.StringArrayVar(&f.seal, "seal", nil, "column to seal, with the type of its values and "+
+		"its recipients: \"price numeric(12,2)=age1...,FILE\"")
+	return cmd
+}
+
+// dialectFlags settle what a file leaves open.
+func dialectFlags(cmd *cobra.Command, f *loadFlags) {
+	set := cmd.Flags()
+	set.StringVar(&f.bad, "bad", "refuse", "what to do with bad rows: refuse the file, or "+
+		"put them aside into FILE.bad.csv and load the others")
+	set.StringVar(&f.maxBad, "max-bad", "", "with --bad aside: refuse the file if there are "+
+		"more bad rows than this, such as 100 or 1%")
+	set.StringVar(&f.file.Encoding, "encoding", "",
+		"encoding of the file, such as windows-1252 (default: UTF-8, or UTF-16 if detected)")
+	set.StringVar(&f.file.Separator, "separator", "", "character between fields, or tab")
+	set.StringVar(&f.file.Decimal, "decimal", "", "decimal mark of numbers: . or ,")
+	set.StringVar(&f.file.Dates, "dates", "", "order of dates such as 03/04/2026: dmy, mdy or ymd")
+	set.StringVar(&f.file.Zone, "zone", "",
+		"time zone of timestamptz values that name none, such as Europe/Berlin")
+	set.StringSliceVar(&f.file.Ignore, "ignore", nil, "columns of the file to leave out")
+	set.StringSliceVar(&f.file.Null, "null", nil, "texts that stand for NULL, such as NA,-")
+	set.StringSliceVar(&f.file.Unit, "unit", nil, "texts beside numbers to leave out, such as € or "+
+		"kWh")
+	set.StringVar(&f.sheet, "sheet", "", "sheet of a workbook (default: the first whose header fits)")
+	set.StringVar(&f.file.EmptyRows, "empty-rows", "",
+		"what to do with lines of separators alone: skip, or null to load rows of NULLs")
+}
+
+// check refuses flags that contradict each other or the files.
+func (f *loadFlags) check(files []string) error {
+	if f.bad != "refuse" && f.bad != "aside" {
+		return cli.Usagef("--bad must be refuse or aside, not %q", f.bad)
+	}
+	if err := f.file.Check(); err != nil {
+		return cli.Usage(err)
+	}
+	if f.skipLast < -1 || f.resume.FromLine < 0 {
+		return cli.Usagef("--skip-last and --from-line must not be negative")
+	}
+	if f.follow && (f.end || f.skipLast > 0 || slices.Contains(files, jobs.Stdin)) {
+		return cli.Usagef("--follow cannot be used with --close, --skip-last or standard input")
+	}
+	if f.yes && !f.create {
+		return cli.Usagef("--yes can only be used with --create")
+	}
+	if f.primaryKey != nil && !f.create {
+		return cli.Usagef("--primary-key can only be used with --create")
+	}
+	if f.onConflict != "refuse" && f.onConflict != "replace" {
+		return cli.Usagef("--on-conflict must be refuse or replace, not %q", f.onConflict)
+	}
+	if len(files) > 1 && f.resume.FromLine > 0 {
+		return cli.Usagef("--from-line can only be used with a single file")
+	}
+	if !slices.Contains([]string{"", "csv", "ndjson", "xlsx", "parquet"}, f.format) {
+		return cli.Usagef("--format must be csv, ndjson, xlsx or parquet, not %q", f.format)
+	}
+	if f.maxBad != "" && f.bad != "aside" {
+		return cli.Usagef("--max-bad can only be used with --bad aside")
+	}
+	return nil
+}
+
+func (sh loadShell) load(
+	cmd *cobra.Command, f loadFlags, relation string, patterns []string,
+) error {
+	if err := f.check(patterns); err != nil {
+		return err
+	}
+	names, err := jobs.Expand(patterns)
+	if err != nil && (!f.follow || f.create) { // files may still come
+		return err
+	}
+	job, err := sh.loadJob(cmd, f, relation)
+	if err != nil {
+		return err
+	}
+	defer job.Client.Close()
+	if f.create {
+		if err := sh.createStream(cmd, job, names[0], f.yes); err != nil {
+			return fmt.Errorf("%s: %w", names[0], err)
+		}
+	}
+	if f.follow {
+		res, err := job.Follow(cmd.Context(), patterns)
+		if err != nil {
+			return err
+		}
+		return sh.loaded(res, "")
+	}
+	if len(names) > 1 {
+		job.Progress = jobs.NewProgress(sh.Err, jobs.SizeOf(names))
+		defer job.Progress.Finish()
+	}
+	var rejected error
+	for i, file := range names {
+		job.Close = f.end && i == len(names)-1
+		res, err := job.Run(cmd.Context(), file)
+		if err != nil && cmd.Context().Err() != nil {
+			return fmt.Errorf("%s: %w; run the same command again to load the rest", file, err)
+		}
+		if err != nil {
+			return fmt.Errorf("%s: %w", file, err)
+		}
+		name := ""
+		if len(names) > 1 {
+			name = file
+		}
+		rejected = errors.Join(rejected, sh.loaded(res, name))
+	}
+	return rejected
+}
+
+// loadJob says what the flags mean.
+func (sh loadShell) loadJob(
+	cmd *cobra.Command, f loadFlags, relation string,
+) (job jobs.Job, err error) {
+	var maxBad jobs.Share
+	if f.maxBad != "" {
+		if maxBad, err = jobs.ParseShare(f.maxBad); err != nil {
+			return job, cli.Usagef("--max-bad: %v", err)
+		}
+	}
+	seals, err := jobs.ParseSeals(f.seal)
+	if err != nil {
+		return job, cli.Usage(err)
+	}
+	home, err := sh.HomeDir()
+	if err != nil {
+		return job, err
+	}
+	key, err := sh.LoadKey(f.key)
+	if err != nil {
+		return job, err
+	}
+	c, err := sh.Connect(f.nodes...)
+	if err != nil {
+		return job, cli.Usage(err)
+	}
+	if f.writer == "" {
+		f.writer = c.Producer(cmd.Context(), key, f.role, f.key)
+	}
+	return jobs.Job{
+		Client: c, Batch: f.batch, Format: f.format, Aside: f.bad == "aside", In: sh.In,
+		Complete: f.complete, Out: sh.Err, Seal: seals, Home: home,
+		Key: f.primaryKey,
+		Writer: client.WriterConfig{
+			Key: key, Role: f.role, Writer: f.writer, Relation: relation, InFlight: f.inFlight,
+			Replace: f.onConflict == "replace",
+		},
+		File: jobs.FileConfig{
+			Options: f.file, SkipLast: f.skipLast, MaxBad: maxBad, Resume: f.resume, Sheet: f.sheet,
+		},
+	}, nil
+}
+
+// createStream makes the stream or the table for a file, if there is none, and asks before.
+func (sh loadShell) createStream(cmd *cobra.Command, job jobs.Job, file string, yes bool) error {
+	if file == jobs.Stdin {
+		return cli.Usagef("--create cannot read standard input: save it as a file first")
+	}
+	sql, notes, err := job.Statement(cmd.Context(), file)
+	if sql == "" || err != nil {
+		return err
+	}
+	fmt.Fprintln(sh.Err, sql+";")
+	for _, n := range notes {
+		fmt.Fprintln(sh.Err, "--", n)
+	}
+	if !yes {
+		kind := "stream"
+		if len(job.Key) > 0 {
+			kind = "table"
+		}
+		fmt.Fprintf(sh.Err, "Create this %s? [y/N] ", kind)
+		answer, err := bufio.NewReader(sh.In).ReadString('\n')
+		if err != nil && answer == "" {
+			fmt.Fprintln(sh.Err)
+			return errors.New("nobody answered: use --yes in scripts")
+		}
+		if answer = strings.ToLower(strings.TrimSpace(answer)); answer != "y" && answer != "yes" {
+			return fmt.Errorf("the %s was not created: run the statement with the changes that you want, "+
+				"and load the file then", kind)
+		}
+	}
+	signer, err := job.Client.NewSigner(cmd.Context(), job.Writer.Key, job.Writer.Role)
+	if err != nil {
+		return err
+	}
+	_, err = signer.Exec(cmd.Context(), sql)
+	return err
+}
+
+// loaded prints what became of a file, which is named if there are several, and fails if rows were
+// rejected.
+func (sh loadShell) loaded(res *jobs.Result, file string) error {
+	if file != "" && !sh.JSON() {
+		fmt.Fprintf(sh.Out, "%s: ", file)
+	}
+	if err := sh.Print(res, func() { sh.printLoaded(res) }); err != nil {
+		return err
+	}
+	if res.Rejected > 0 {
+		return cli.Silent(fmt.Errorf("%s were rejected", loadCount(int(res.Rejected), "row")))
+	}
+	return nil
+}
+
+func (sh loadShell) printLoaded(res *jobs.Result) {
+	switch {
+	case res.Rows > 0:
+		fmt.Fprintf(sh.Out, "%s committed by block %d in %.1f s",
+			loadCount(int(res.Rows-res.Rejected), "row"), res.Height, res.Seconds)
+	case res.Skipped == 1:
+		fmt.Fprint(sh.Out, "its only row is in already")
+	case res.Skipped > 0:
+		fmt.Fprintf(sh.Out, "all %d rows are in already", res.Skipped)
+	default:
+		fmt.Fprint(sh.Out, "no rows to load")
+	}
+	if rejected := res.RejectedRows(res.Relation); rejected != "" {
+		fmt.Fprint(sh.Out, "; ", rejected)
+	}
+	if res.Rows > 0 && res.Skipped > 0 {
+		were := "were"
+		if res.Skipped == 1 {
+			were = "was"
+		}
+		fmt.Fprintf(sh.Out, "; %d %s in already", res.Skipped, were)
+	}
+	if res.Aside > 0 {
+		fmt.Fprintf(sh.Out, "; %s put into %s", loadCount(res.Aside, "bad row"), res.BadFile)
+	}
+	fmt.Fprintln(sh.Out)
+	if res.Waits > 0 {
+		fmt.Fprintf(sh.Out, "line %d was not loaded: it has no line end and may be incomplete; load "+
+			"the file again later, or use --complete\n", res.Waits)
+	}
+	for _, line := range res.LateRows(res.Relation) {
+		fmt.Fprintln(sh.Out, line)
+	}
+}
+
+func loadCount(n int, thing string) string {
+	if n == 1 {
+		return "1 " + thing
+	}
+	return fmt.Sprintf("%d %ss", n, thing)
+}

@@ -1,0 +1,61 @@
+package main
+
+import (
+	"bytes"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"weir/client/verdict"
+)
+
+// header is one of a network.
+func header(chain string, height int64, hash byte, second int64) verdict.Header {
+	return verdict.Header{
+		ChainID: chain, Genesis: []byte{1}, Height: height, Hash: bytes.Repeat([]byte{hash}, 32),
+		Time: time.Unix(second, 0).UTC(),
+	}
+}
+
+// The newest header of each network is noted, and only what contradicts it is refused.
+func TestRecall(t *testing.T) {
+	dir := t.TempDir()
+	t.Setenv("XDG_STATE_HOME", dir)
+	trouble := func(err error) { t.Error(err) }
+	for i, c := range []struct {
+		header  verdict.Header
+		refused bool
+	}{
+		{header("a", 100, 1, 1000), false},
+		{header("a", 100, 1, 1000), false},
+		{header("a", 100, 2, 1000), true},  // another header of the same height
+		{header("b", 100, 2, 1000), false}, // of another network
+		{header("a", 50, 3, 500), false},
+		{header("a", 50, 3, 1500), true}, // an older one that is later
+		{header("a", 200, 4, 900), true}, // a newer one that is earlier
+		{header("a", 200, 4, 2000), false},
+		{header("a", 200, 5, 2000), true},
+		{header("a", 100, 9, 1000), false}, // only the newest is kept
+	} {
+		err := recall(c.header, trouble)
+		if (err != nil) != c.refused {
+			t.Errorf("header %d: %v", i, err)
+		}
+		if c.refused && !strings.Contains(err.Error(), "contradicts header") {
+			t.Errorf("header %d: %v", i, err)
+		}
+	}
+	path := filepath.Join(dir, "weir", "headers.json")
+	if b, err := os.ReadFile(path); err != nil || bytes.Count(b, []byte("chain_id")) != 2 {
+		t.Errorf("%s, %v", b, err)
+	}
+	if err := os.WriteFile(path, []byte("{"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	told := 0
+	if err := recall(header("a", 1, 1, 1), func(error) { told++ }); err != nil || told != 1 {
+		t.Errorf("a damaged file: %v, told %d times", err, told)
+	}
+}

@@ -1,0 +1,113 @@
+package main
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"strings"
+	"unicode"
+
+	"weir/client/api"
+	"weir/internal/cli"
+	"weir/internal/term"
+)
+
+// subscribeFormat writes lines. Each line depends on its change alone. To a terminal no character
+// goes that steers it.
+type subscribeFormat struct {
+	head func(b *bytes.Buffer, names []string, terminal bool)
+	row  func(b *bytes.Buffer, names []string, height int64, c *api.RowChange, terminal bool)
+	// proof adds to the line that was written last what proves it; nil: there is no place for it.
+	proof func(b *bytes.Buffer, text string)
+}
+
+var formats = map[string]subscribeFormat{
+	cli.Text: {func(*bytes.Buffer, []string, bool) {}, textRow, nil},
+	cli.JSON: {func(*bytes.Buffer, []string, bool) {}, jsonRow, jsonProof},
+	"csv":    {csvHead, csvRow, nil},
+}
+
+// textRow writes block 12 + meter=m1 total=3.
+func textRow(b *bytes.Buffer, names []string, height int64, c *api.RowChange, _ bool) {
+	sign := "+"
+	if c.Diff < 0 {
+		sign = "-"
+	}
+	fmt.Fprintf(b, "block %d %s", height, sign)
+	for i, v := range c.Row {
+		text := "NULL"
+		if v != nil {
+			text = term.Printable(*v)
+		}
+		fmt.Fprintf(b, " %s=%s", term.Printable(names[i]), text)
+	}
+	b.WriteByte('\n')
+}
+
+// jsonRow writes an object: the height, the change, and the row by the names of its columns.
+func jsonRow(b *bytes.Buffer, names []string, height int64, c *api.RowChange, _ bool) {
+	fmt.Fprintf(b, `{"height":%d,"diff":%d,"row":{`, height, c.Diff)
+	for i, v := range c.Row {
+		if i > 0 {
+			b.WriteByte(',')
+		}
+		jsonText(b, &names[i])
+		b.WriteByte(':')
+		jsonText(b, v)
+	}
+	b.WriteString("}}\n")
+}
+
+// jsonProof adds a member to the object that was written last.
+func jsonProof(b *bytes.Buffer, text string) {
+	b.Truncate(b.Len() - len("}\n"))
+	b.WriteString(`,"proof":` + text + "}\n")
+}
+
+// jsonText writes a text with codes for what is not to be seen, which mean the same to a program.
+func jsonText(b *bytes.Buffer, text *string) {
+	out, err := json.Marshal(text)
+	if err != nil {
+		panic(err) // a text always encodes
+	}
+	for _, r := range string(out) {
+		if r > 0x7e && (unicode.IsControl(r) || unicode.Is(unicode.Bidi_Control, r)) {
+			fmt.Fprintf(b, `\u%04x`, r)
+		} else {
+			b.WriteRune(r)
+		}
+	}
+}
+
+func csvHead(b *bytes.Buffer, names []string, terminal bool) {
+	b.WriteString("weir_height,weir_diff")
+	for _, n := range names {
+		csvText(b, &n, terminal)
+	}
+	b.WriteByte('\n')
+}
+
+func csvRow(b *bytes.Buffer, _ []string, height int64, c *api.RowChange, terminal bool) {
+	fmt.Fprintf(b, "%d,%d", height, c.Diff)
+	for _, v := range c.Row {
+		csvText(b, v, terminal)
+	}
+	b.WriteByte('\n')
+}
+
+// csvText writes a further value as COPY does: NULL is empty, and an empty text has quotes.
+func csvText(b *bytes.Buffer, v *string, terminal bool) {
+	b.WriteByte(',')
+	if v == nil {
+		return
+	}
+	text := *v
+	if terminal {
+		text = term.Printable(text)
+	}
+	if text != "" && !strings.ContainsAny(text, ",\"\r\n") {
+		b.WriteString(text)
+		return
+	}
+	b.WriteString(`"` + strings.ReplaceAll(text, `"`, `""`) + `"`)
+}

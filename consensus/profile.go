@@ -1,0 +1,116 @@
+package consensus
+
+import (
+	"fmt"
+	"time"
+
+	cfg "github.com/cometbft/cometbft/config"
+)
+
+// FORMER PACKAGE profile has what homes and networks begin with: every setting of CometBFT, for
+// networks on one machine and for organisations apart, and the genesis file.
+//
+//	a profile's name, ports -> Config -> config.toml
+//	time, chain id, validators, app_state -> Genesis -> genesis.json
+//
+// What it must never do: read a clock or a file. The same validators get the same genesis file on
+// every machine.
+
+// profileName names a set of CometBFT settings.
+type profileName string
+
+// profileLocal is for networks on one machine, Production for organisations apart.
+const (
+	profileLocal      profileName = "local"
+	profileProduction profileName = "production"
+)
+
+// Limits that both profiles set.
+const (
+	maxTxBytes      = 1 << 20
+	maxRPCBodyBytes = 4_000_000
+	mempoolTxs      = 5000
+	mempoolBytes    = 64 << 20
+	maxBlockGap     = time.Second
+	packetBytes     = 32768 // not negotiated: every node must have the same
+)
+
+// profileConfig returns every setting of a profile, rooted at home. Its ports are basePort, for
+// peers, and the next one.
+func profileConfig(p profileName, home string, basePort int) (*cfg.Config, error) {
+	c := cfg.DefaultConfig()
+	c.SetRoot(home)
+	c.DBBackend = "pebbledb"
+	setCommon(c, basePort)
+	switch p {
+	case profileLocal:
+		setLocal(c)
+	case profileProduction:
+		setProduction(c, basePort)
+	default:
+		return nil, fmt.Errorf("consensus: unknown profile %q: must be local or production", p)
+	}
+	return c, nil
+}
+
+func setCommon(c *cfg.Config, basePort int) {
+	c.P2P.ListenAddress = fmt.Sprintf("tcp://127.0.0.1:%d", basePort)
+	c.P2P.PexReactor = false
+	c.P2P.MaxPacketMsgPayloadSize = packetBytes
+	c.RPC.ListenAddress = fmt.Sprintf("tcp://127.0.0.1:%d", basePort+1)
+	c.RPC.MaxBodyBytes = maxRPCBodyBytes
+	c.Mempool.Type = cfg.MempoolTypeFlood
+	c.Mempool.Size = mempoolTxs
+	c.Mempool.MaxTxsBytes = mempoolBytes
+	c.Mempool.MaxTxBytes = maxTxBytes
+	c.Mempool.Recheck = true
+	c.Mempool.Broadcast = true
+	c.TxIndex.Indexer = "null"
+	c.Storage.DiscardABCIResponses = false // see Results
+	c.Consensus.CreateEmptyBlocks = false
+	c.Consensus.CreateEmptyBlocksInterval = maxBlockGap
+}
+
+func setLocal(c *cfg.Config) {
+	c.P2P.AddrBookStrict = false
+	c.P2P.AllowDuplicateIP = true
+	c.P2P.SendRate, c.P2P.RecvRate = 500_000_000, 500_000_000
+	c.P2P.FlushThrottleTimeout = 100 * time.Microsecond
+	c.Consensus.PeerGossipSleepDuration = 2 * time.Millisecond
+	// A proposer that is down costs the first of these at each of its turns. One that is only slow
+	// loses its turn; each round gives the next one more time.
+	c.Consensus.TimeoutPropose = 400 * time.Millisecond
+	c.Consensus.TimeoutProposeDelta = 400 * time.Millisecond
+	c.Consensus.TimeoutPrevote = 250 * time.Millisecond
+	c.Consensus.TimeoutPrevoteDelta = 250 * time.Millisecond
+	c.Consensus.TimeoutPrecommit = 250 * time.Millisecond
+	c.Consensus.TimeoutPrecommitDelta = 250 * time.Millisecond
+	// After a block that changed something a second one follows with its app hash. The pause lets
+	// what a client sends next into that one: without it each write waits for two blocks.
+	c.Consensus.TimeoutCommit = 10 * time.Millisecond
+	c.Consensus.SkipTimeoutCommit = false
+	// Keys of a network on one machine lie beside one another, and homes are made anew at will.
+	c.Consensus.DoubleSignCheckHeight = 0
+}
+
+func setProduction(c *cfg.Config, port int) {
+	// p2p.external_address stays empty. Without exchange of addresses nobody uses it, but a name in
+	// it that one peer cannot resolve makes that peer refuse the node, and one that the node itself
+	// cannot resolve keeps it from starting.
+	c.P2P.ListenAddress = fmt.Sprintf("tcp://0.0.0.0:%d", port)
+	c.P2P.AddrBookStrict = false  // organisations may reach one another in a private network
+	c.P2P.AllowDuplicateIP = true // several may stand behind one address
+	c.FilterPeers = true
+	c.P2P.SendRate, c.P2P.RecvRate = 100_000_000, 100_000_000
+	c.P2P.FlushThrottleTimeout = 5 * time.Millisecond
+	c.Consensus.PeerGossipSleepDuration = 10 * time.Millisecond
+	c.Consensus.TimeoutPropose = 2 * time.Second
+	c.Consensus.TimeoutProposeDelta = 500 * time.Millisecond
+	c.Consensus.TimeoutPrevote = time.Second
+	c.Consensus.TimeoutPrevoteDelta = 500 * time.Millisecond
+	c.Consensus.TimeoutPrecommit = time.Second
+	c.Consensus.TimeoutPrecommitDelta = 500 * time.Millisecond
+	c.Consensus.TimeoutCommit = 200 * time.Millisecond
+	c.Consensus.SkipTimeoutCommit = false
+	c.Consensus.DoubleSignCheckHeight = 10 // ours, not CometBFT's: consensus
+}

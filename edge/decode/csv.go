@@ -1,0 +1,143 @@
+package decode
+
+import (
+	"fmt"
+	"strings"
+
+	"weir/edge/record"
+	"weir/stream/value"
+)
+
+// separated is a record of CSV. Its fields are in the order of rule.Columns, or of the relation: a
+// header is read once in the life of a source, so what it says must stand in the settings.
+type separated struct {
+	separator byte
+	names     []string
+	columns   []int // per field, -1 for one that is passed over
+	text      []byte
+	cut       string // the separator
+}
+
+func newSeparated(s *Shape) (fields, error) {
+	f := &separated{separator: s.rule.Separator, names: s.rule.Columns}
+	if f.separator == 0 {
+		f.separator = ','
+	}
+	f.cut = string([]byte{f.separator})
+	if f.names == nil {
+		for i, c := range s.cols {
+			if !s.given(i) {
+				f.names = append(f.names, c.Name)
+			}
+		}
+	}
+	seen := map[int]bool{-1: false}
+	for _, name := range f.names {
+		c, err := s.named(name)
+		if err != nil {
+			return nil, fmt.Errorf("frame %q: %w", s.rule, err)
+		}
+		if seen[c] {
+			return nil, fmt.Errorf("frame %q: column %s appears twice", s.rule, name)
+		}
+		seen[c] = c >= 0
+		f.columns = append(f.columns, c)
+	}
+	return f, nil
+}
+
+func (f *separated) fill(s *Shape, text string, row []value.Datum) error {
+	rest, n := text, 0
+	for more := true; more; n++ {
+		var field string
+		var quoted bool
+		var err error
+		if field, quoted, rest, more, err = f.next(rest); err != nil {
+			return err
+		}
+		if n >= len(f.columns) {
+			return &record.Bad{Reason: fmt.Sprintf("more than %d fields", len(f.columns))}
+		}
+		c := f.columns[n]
+		if c < 0 {
+			continue
+		}
+		if field == "" && !(s.schema.Types[c].Kind == value.Text && (quoted || s.cols[c].NotNull)) {
+			s.filled[c] = true
+			continue
+		}
+		if err := s.set(c, field, row); err != nil {
+			if f.header(text) {
+				return record.ErrHeader
+			}
+			return err
+		}
+	}
+	switch {
+	case n < len(f.columns):
+		return &record.Bad{Reason: fmt.Sprintf("%d fields, not %d", n, len(f.columns))}
+	case f.header(text):
+		return record.ErrHeader
+	}
+	return nil
+}
+
+// header reports whether a record has the names of the columns as its fields.
+func (f *separated) header(text string) bool {
+	text = strings.TrimPrefix(text, "\ufeff")
+	if n := len(f.names[0]); !strings.HasPrefix(text, `"`) &&
+		(len(text) < n || !strings.EqualFold(text[:n], f.names[0])) {
+		return false
+	}
+	for i, name := range f.names {
+		field, _, rest, more, err := f.next(text)
+		if err != nil || more != (i < len(f.names)-1) || !strings.EqualFold(field, name) {
+			return false
+		}
+		text = rest
+	}
+	return true
+}
+
+// next cuts the next field off.
+func (f *separated) next(text string) (field string, quoted bool, rest string, more bool,
+	err error,
+) {
+	if !strings.HasPrefix(text, `"`) {
+		field, rest, more = strings.Cut(text, f.cut)
+		if strings.Contains(field, `"`) {
+			err = &record.Bad{
+				Reason: "a quote in an unquoted field: put the field in quotes and double the quote",
+			}
+		}
+		return field, false, rest, more, err
+	}
+	text = text[1:]
+	end := strings.IndexByte(text, '"')
+	if end >= 0 && !strings.HasPrefix(text[end+1:], `"`) { // the usual case keeps its bytes
+		field, rest = text[:end], text[end+1:]
+	} else {
+		f.text = f.text[:0]
+		for {
+			if end < 0 {
+				return "", true, "", false, &record.Bad{Reason: "a closing quote is missing"}
+			}
+			f.text, text = append(f.text, text[:end]...), text[end+1:]
+			if !strings.HasPrefix(text, `"`) {
+				break
+			}
+			f.text, text = append(f.text, '"'), text[1:]
+			end = strings.IndexByte(text, '"')
+		}
+		field, rest = string(f.text), text
+	}
+	if rest == "" {
+		return field, true, "", false, nil
+	}
+	if rest[0] != f.separator {
+		return "", true, "", false, &record.Bad{
+			Reason: "text after the closing quote of a field; double a quote inside a field",
+		}
+	}
+	return field, true, rest[1:], true, nil
+}

@@ -1,0 +1,136 @@
+package decode
+
+import (
+	"crypto"
+	"crypto/ecdsa"
+	"crypto/elliptic"
+	"crypto/rand"
+	_ "crypto/sha256" // hashes of signatures
+	_ "crypto/sha512"
+	"crypto/x509"
+	"encoding/asn1"
+	"encoding/base64"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"math/big"
+	"strings"
+)
+
+// Key is the public key of a meter.
+type Key struct {
+	standard *ecdsa.PublicKey // set for the curves of the standard library
+	curve    *curve
+	point    point
+}
+
+// ParseKey reads a public key as meters and registers show it: DER, in hexadecimal digits with or
+// without spaces, or in base64.
+func ParseKey(text string) (*Key, error) {
+	der, err := binary(text)
+	if err != nil {
+		return nil, fmt.Errorf("the public key is neither hexadecimal nor base64: %.40q", text)
+	}
+	if key, err := x509.ParsePKIXPublicKey(der); err == nil {
+		if k, ok := key.(*ecdsa.PublicKey); ok {
+			return &Key{standard: k}, nil
+		}
+		return nil, fmt.Errorf("the public key is for %T, not for ECDSA", key)
+	}
+	var info struct {
+		Algorithm struct{ Kind, Curve asn1.ObjectIdentifier }
+		Key       asn1.BitString
+	}
+	if rest, err := asn1.Unmarshal(der, &info); err != nil || len(rest) > 0 {
+		return nil, errors.New("the public key is not DER")
+	}
+	c := curves[info.Algorithm.Curve.String()]
+	if c == nil {
+		return nil, fmt.Errorf("the public key is on an unknown curve, %s", info.Algorithm.Curve)
+	}
+	raw, size := info.Key.Bytes, (c.p.BitLen()+7)/8
+	if len(raw) != 1+2*size || raw[0] != 4 {
+		return nil, errors.New("the public key is not an uncompressed point")
+	}
+	q := point{new(big.Int).SetBytes(raw[1 : 1+size]), new(big.Int).SetBytes(raw[1+size:])}
+	if !c.has(q) {
+		return nil, fmt.Errorf("the public key is not a point of the curve %s", c.name)
+	}
+	return &Key{curve: c, point: q}, nil
+}
+
+// binary reads hexadecimal digits or base64.
+func binary(text string) ([]byte, error) {
+	text = strings.Join(strings.Fields(text), "")
+	if b, err := hex.DecodeString(text); err == nil {
+		return b, nil
+	}
+	return base64.StdEncoding.DecodeString(text)
+}
+
+// errSignature is the error of a record that a key has not signed as it is.
+var errSignature = errors.New("the signature does not match: the record was altered, or another " +
+	"meter signed it")
+
+// Verify checks that a key has signed a record.
+func (r *Record) Verify(k *Key) error {
+	hash := crypto.SHA256
+	switch {
+	case strings.HasSuffix(r.Sig.Algorithm, "SHA384"):
+		hash = crypto.SHA384
+	case strings.HasSuffix(r.Sig.Algorithm, "SHA512"):
+		hash = crypto.SHA512
+	case r.Sig.Algorithm != "" && !strings.HasSuffix(r.Sig.Algorithm, "SHA256"):
+		return fmt.Errorf("the algorithm %q is unknown", r.Sig.Algorithm)
+	}
+	h := hash.New()
+	h.Write([]byte(r.signed))
+	x, y, err := r.Sig.numbers()
+	if err != nil {
+		return err
+	}
+	ok := false
+	if k.standard != nil {
+		ok = ecdsa.Verify(k.standard, h.Sum(nil), x, y)
+	} else {
+		ok = k.curve.verify(k.point, h.Sum(nil), x, y)
+	}
+	if !ok {
+		return errSignature
+	}
+	return nil
+}
+
+// numbers reads the two numbers of a signature. Some meters leave out the zero that DER wants in
+// front of a number whose first bit is set, so both are read without a sign.
+func (s *Signature) numbers() (r, t *big.Int, err error) {
+	if s.Type != "" && s.Type != "application/x-der" {
+		return nil, nil, fmt.Errorf("the signature has the unknown type %q", s.Type)
+	}
+	der, err := binary(s.Data)
+	if s.Encoding == "base64" {
+		der, err = base64.StdEncoding.DecodeString(s.Data)
+	}
+	var pair struct{ R, S asn1.RawValue }
+	if err == nil {
+		_, err = asn1.Unmarshal(der, &pair)
+	}
+	if err != nil || pair.R.Tag != asn1.TagInteger || pair.S.Tag != asn1.TagInteger {
+		return nil, nil, errors.New("the signature is not DER")
+	}
+	return new(big.Int).SetBytes(pair.R.Bytes), new(big.Int).SetBytes(pair.S.Bytes), nil
+}
+
+// Sign makes a record of a payload, as a meter does.
+func Sign(payload string, key *ecdsa.PrivateKey) (string, error) {
+	if strings.Contains(payload, "|") || key.Curve != elliptic.P256() {
+		return "", errors.New("a payload has no bars, and the key is on P-256")
+	}
+	h := crypto.SHA256.New()
+	h.Write([]byte(payload))
+	der, err := ecdsa.SignASN1(rand.Reader, key, h.Sum(nil))
+	if err != nil {
+		return "", fmt.Errorf("sign a record: %w", err)
+	}
+	return fmt.Sprintf(`OCMF|%s|{"SA":"ECDSA-secp256r1-SHA256","SD":"%X"}`, payload, der), nil
+}

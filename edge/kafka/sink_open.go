@@ -1,0 +1,27 @@
+package kafka
+
+import (
+	"context"
+	"crypto/rand"
+	"fmt"
+
+	"weir/edge/settings"
+	"weir/edge/sink"
+)
+
+// OpenSink implements sink.Open for kafka:BROKER,.../TOPIC.
+func OpenSink(
+	_ context.Context, name string, at settings.Address, env sink.Env,
+) (sink.Target, error) {
+	address, err := Parse(at)
+	if err != nil {
+		return nil, err
+	}
+	if err := address.Done(); err != nil {
+		return nil, err
+	}
+	if address.Topic == positions {
+		return nil, fmt.Errorf("topic %s has the places of sinks: name another one", positions)
+	}
+	return &target{Address: address, name: name, log: env.Log, id: rand.Text()}, nil
+}

@@ -1,0 +1,232 @@
+package kafka_test
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"strings"
+	"testing"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"weir/client/api"
+	"weir/client/changes"
+	"weir/edge/kafka"
+	"weir/edge/queuetest"
+	"weir/edge/sink"
+	"weir/edge/sink/sinktest"
+	"weir/node/subscribe/feedtest"
+)
+
+// consume returns the committed records of a topic, each as key, value and headers.
+func consume(t *testing.T, k *queuetest.Kafka, topic string) (all []*kgo.Record) {
+	t.Helper()
+	// A transaction is seen a moment after its end: consumers wait for that.
+	ends, err := kadm.NewClient(k.Client(t)).ListEndOffsets(t.Context(), topic)
+	if err != nil || ends.Error() != nil {
+		t.Fatal(err, ends.Error())
+	}
+	end, _ := ends.Lookup(topic, 0)
+	c := k.Client(t, kgo.ConsumeTopics(topic), kgo.FetchIsolationLevel(kgo.ReadCommitted()),
+		kgo.KeepControlRecords())
+	for at := int64(0); at < end.Offset; {
+		fetches := c.PollFetches(t.Context())
+		if err := fetches.Err(); err != nil {
+			t.Fatal(err)
+		}
+		for _, r := range fetches.Records() {
+			if at = r.Offset + 1; !r.Attrs.IsControl() {
+				all = append(all, r)
+			}
+		}
+	}
+	return all
+}
+
+func shown(r *kgo.Record) string {
+	text := string(r.Key) + " " + string(r.Value)
+	for _, h := range r.Headers {
+		text += " " + strings.TrimPrefix(h.Key, "weir-") + "=" + string(h.Value)
+	}
+	return text
+}
+
+// TestSinkTable: a table that changes is what a consumer has who keeps the last record of each key.
+func TestSinkTable(t *testing.T) {
+	k := queuetest.StartKafka(t)
+	n, rows := feedtest.New(t, "CREATE TABLE t (id bigint PRIMARY KEY, v text)"), sinktest.NewRows()
+	c, to, r := sinktest.Client(t, n), opened(t, k, "t"), rand.New(rand.NewPCG(5, 6))
+	for range 5 {
+		last := int64(0)
+		for range 5 {
+			last = n.Block(t, "", rows.Change(r)...)
+		}
+		err := sink.Run(t.Context(), c, changes.Feed{Relation: "t", UpTo: last}, to, sink.Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	there, got := map[string]string{}, map[string]int64{}
+	for _, r := range consume(t, k, "t") {
+		if there[string(r.Key)] = string(r.Value); r.Value == nil {
+			delete(there, string(r.Key))
+		}
+	}
+	for _, value := range there {
+		var row struct {
+			ID int64
+			V  string
+		}
+		if err := json.Unmarshal([]byte(value), &row); err != nil {
+			t.Fatal(err)
+		}
+		got[fmt.Sprintf("%d=%s", row.ID, row.V)]++
+	}
+	if !maps.Equal(got, rows.Count()) {
+		t.Errorf("%v\nwant\n%v", got, rows.Count())
+	}
+}
+
+// opened opens the sink t for a topic.
+func opened(t *testing.T, k *queuetest.Kafka, topic string) sink.Target {
+	t.Helper()
+	to, err := sinktest.Open(t.Context(), kafka.OpenSink, "kafka:"+k.Address+"/"+topic, "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = to.Close() })
+	return to
+}
+
+func texts(row ...string) (out []*string) {
+	for _, v := range row {
+		out = append(out, &v)
+	}
+	return out
+}
+
+// TestRecords: what becomes of each kind of change, with and without a key.
+func TestRecords(t *testing.T) {
+	k := queuetest.StartKafka(t)
+	rel := &api.Relation{Name: "r", Key: []int{0}, Columns: []api.RelationColumn{
+		{Name: "id", Type: "bigint"}, {Name: "v", Type: "text"},
+	}}
+	all := &api.Changes{Height: 7, Whole: true, Changes: []api.RowChange{
+		{Diff: 1, Row: texts("1", "a")},
+		{Diff: -1, Row: texts("2", "old")},
+		{Diff: 1, Row: texts("2", "new")},
+		{Diff: -1, Row: texts("3", "gone")},
+		{Diff: -1, Row: texts("4", "last")},
+	}}
+	for topic, want := range map[string]string{
+		"keyed": `{"id":1} {"id":1,"v":"a"} height=7 index=1
+{"id":2} {"id":2,"v":"new"} height=7 index=3
+{"id":3}  height=7 index=4
+{"id":4}  height=7 index=5`,
+		"keyless": ` {"id":1,"v":"a"} height=7 index=1 diff=1
+ {"id":2,"v":"old"} height=7 index=2 diff=-1
+ {"id":2,"v":"new"} height=7 index=3 diff=1
+ {"id":3,"v":"gone"} height=7 index=4 diff=-1
+ {"id":4,"v":"last"} height=7 index=5 diff=-1`,
+	} {
+		to := opened(t, k, topic)
+		if at, err := to.Place(t.Context()); err != nil || at != (sink.Place{}) {
+			t.Fatal(at, err)
+		}
+		one := *rel
+		if topic == "keyless" {
+			one.Key = nil
+		}
+		err := errors.Join(to.Begin(t.Context(), &one), to.Write(t.Context(), &sink.Part{Changes: all}),
+			to.Commit(t.Context(), sink.Place{Height: 7, Index: 5}))
+		if err != nil {
+			t.Fatal(err)
+		}
+		var got []string
+		for _, r := range consume(t, k, topic) {
+			got = append(got, shown(r))
+		}
+		if strings.Join(got, "\n") != want {
+			t.Errorf("%s\nwant\n%s", strings.Join(got, "\n"), want)
+		}
+		if at, err := to.Place(t.Context()); err != nil || at != (sink.Place{Height: 7, Index: 5}) {
+			t.Errorf("the place is %v: %v", at, err)
+		}
+	}
+}
+
+// TestLargeRow: a row is as long as the topic lets it be, or named.
+func TestLargeRow(t *testing.T) {
+	k := queuetest.StartKafka(t)
+	k.Topic(t, "small", 1, nil)
+	k.Topic(t, "large", 1, map[string]string{"max.message.bytes": "3000000"})
+	rel := &api.Relation{Name: "r", Key: []int{0}, Columns: []api.RelationColumn{
+		{Name: "id", Type: "bigint"}, {Name: "v", Type: "text"},
+	}}
+	write := func(topic string, size int) error {
+		to := opened(t, k, topic)
+		defer func() { _ = to.Close() }() // what is left open would keep the next one waiting
+		row := &sink.Part{Changes: &api.Changes{
+			Height: 2, Whole: true, Changes: []api.RowChange{
+				{Diff: 1, Row: texts("1", strings.Repeat("v", size))},
+			},
+		}}
+		if _, err := to.Place(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		if err := errors.Join(to.Begin(t.Context(), rel), to.Write(t.Context(), row)); err != nil {
+			return err
+		}
+		return to.Commit(t.Context(), sink.Place{Height: 2})
+	}
+	if err := errors.Join(write("small", 999_000), write("large", 2_999_000)); err != nil {
+		t.Error(err)
+	}
+	for topic, size := range map[string]int{"small": 1_048_588, "large": 3_000_000} {
+		err := write(topic, size)
+		if err == nil || !strings.Contains(err.Error(), "max.message.bytes") {
+			t.Errorf("%d bytes in %s: %v", size, topic, err)
+		}
+	}
+}
+
+// TestForeign: a topic is of one relation.
+func TestForeign(t *testing.T) {
+	k := queuetest.StartKafka(t)
+	sinktest.Foreign(t, kafka.OpenSink, "kafka:"+k.Address+"/foreign", "")
+}
+
+// TestTwoPrograms: the older of two with one name is fenced, and stops.
+func TestTwoPrograms(t *testing.T) {
+	k := queuetest.StartKafka(t)
+	rel := &api.Relation{Name: "r", Columns: []api.RelationColumn{{Name: "id", Type: "bigint"}}}
+	old := opened(t, k, "two")
+	if _, err := old.Place(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	row := &sink.Part{Changes: &api.Changes{
+		Height: 2, Whole: true, Changes: []api.RowChange{{Diff: 1, Row: texts("1")}},
+	}}
+	if err := errors.Join(old.Begin(t.Context(), rel), old.Write(t.Context(), row)); err != nil {
+		t.Fatal(err)
+	}
+	young := opened(t, k, "two")
+	if at, err := young.Place(t.Context()); err != nil || at.Height != 0 {
+		t.Fatal(at, err)
+	}
+	if err := old.Commit(t.Context(), sink.Place{Height: 2}); err == nil {
+		t.Error("a fenced program commits")
+	}
+	_, err := old.Place(t.Context())
+	if err == nil || !strings.Contains(err.Error(), "another program writes") {
+		t.Error(err)
+	}
+	err = errors.Join(young.Begin(t.Context(), rel), young.Write(t.Context(), row),
+		young.Commit(t.Context(), sink.Place{Height: 2}))
+	if err != nil {
+		t.Error("the younger one does not go on: ", err)
+	}
+}

@@ -1,0 +1,40 @@
+package kafka
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"weir/edge/settings"
+	"weir/edge/source"
+)
+
+// OpenSource implements source.Open for kafka:BROKER,.../TOPIC.
+func OpenSource(
+	_ context.Context, s *settings.Source, at settings.Address, env source.Env,
+) (*source.Opened, error) {
+	address, err := Parse(at)
+	if err != nil {
+		return nil, err
+	}
+	t := &topic{
+		Address: address, name: s.Name, log: env.Log, group: address.Option("group"),
+		refresh: metadataAge, offsets: map[int32]int64{}, wake: make(chan struct{}, 1),
+	}
+	if t.group == "" {
+		t.group = "weir-" + s.Name
+	}
+	if t.acceptGap, err = address.Flag("accept-gap"); err != nil {
+		return nil, err
+	}
+	if since := address.Option("since"); since != "" {
+		if t.since, err = time.Parse(time.RFC3339, since); err != nil {
+			return nil, fmt.Errorf("option since is %q, but it must be a time such as "+
+				"2026-03-01T00:00:00Z", since)
+		}
+	}
+	if err := address.Done("accept-gap", "group", "since"); err != nil {
+		return nil, err
+	}
+	return &source.Opened{Find: t.find, Close: t.close}, nil
+}

@@ -1,0 +1,142 @@
+package serialserver
+
+import (
+	"bytes"
+	"encoding/binary"
+	"errors"
+	"io"
+	"net"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/simonvetter/modbus"
+
+	"weir/edge/serialport"
+	"weir/edge/serialport/porttest"
+)
+
+// meter is a Modbus RTU device with unit 7, whose register n has the value 100+n. It knows
+// functions 3 and 6 and registers 0 to 99, and begins each answer with some noise.
+func meter(device porttest.Device) {
+	for request := make([]byte, 8); ; {
+		if _, err := io.ReadFull(device, request); err != nil {
+			return
+		}
+		if !right(request) || request[0] != 7 {
+			continue
+		}
+		answer := []byte{7, 3, 2, 0, 100 + request[3]}
+		switch {
+		case request[1] == 6:
+			answer = request[:6:6]
+		case request[3] > 99:
+			answer = []byte{7, 0x83, 2}
+		}
+		sum := crc(answer)
+		device.Write(append(answer, byte(sum), byte(sum>>8)))
+	}
+}
+
+func modbusClient(t *testing.T, url string) *modbus.ModbusClient {
+	t.Helper()
+	c, err := modbus.NewClient(&modbus.ClientConfiguration{URL: url, Timeout: 10 * time.Second})
+	if err == nil {
+		err = c.Open()
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { c.Close() })
+	if err := c.SetUnitId(7); err != nil {
+		t.Fatal(err)
+	}
+	return c
+}
+
+// TestModbus has four programs ask a device at once.
+func TestModbus(t *testing.T) {
+	t.Parallel()
+	port, open := fake(serialport.Mode{Speed: 115_200, Bits: 8, Parity: serialport.Even, Stop: 1})
+	r := run(t, serialport.Config{Open: open, Mode: port.Device().Mode()},
+		"modbus:0?units=7-9&timeout=300ms", "tcp:0?answers=own")
+	go meter(port.Device())
+	var asking sync.WaitGroup
+	for program := range uint16(4) {
+		url := "tcp://" + r.at["modbus"]
+		if program == 3 { // it speaks Modbus RTU itself, and shares the line
+			url = "rtuovertcp://" + r.at["tcp"]
+		}
+		c := modbusClient(t, url)
+		asking.Go(func() {
+			for i := range uint16(10) {
+				n := 10*program + i
+				if got, err := c.ReadRegister(n, modbus.HOLDING_REGISTER); err != nil || got != 100+n {
+					t.Errorf("register %d is %d: %v", n, got, err)
+				}
+			}
+		})
+	}
+	asking.Wait()
+	c := modbusClient(t, "tcp://"+r.at["modbus"])
+	if err := c.WriteRegister(5, 1234); err != nil {
+		t.Error(err)
+	}
+	_, err := c.ReadRegister(100, modbus.HOLDING_REGISTER)
+	if !errors.Is(err, modbus.ErrIllegalDataAddress) {
+		t.Errorf("the refusal of the device arrives as %v", err)
+	}
+	for unit, want := range map[uint8]error{
+		8: modbus.ErrGWTargetFailedToRespond, 1: modbus.ErrGWPathUnavailable,
+	} {
+		if err := c.SetUnitId(unit); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := c.ReadRegister(0, modbus.HOLDING_REGISTER); !errors.Is(err, want) {
+			t.Errorf("unit %d: %v, want %v", unit, err, want)
+		}
+	}
+}
+
+// TestChecksum is the example of the Modbus specification over serial lines.
+func TestChecksum(t *testing.T) {
+	if got := crc([]byte{0x02, 0x07}); got != 0x1241 {
+		t.Errorf("%#x", got)
+	}
+}
+
+// TestNoModbus ends connections that speak something else.
+func TestNoModbus(t *testing.T) {
+	t.Parallel()
+	_, open := fake(serialport.DefaultMode)
+	r := run(t, serialport.Config{Open: open}, "modbus:0")
+	conn := r.dial("modbus")
+	conn.Write([]byte("GET / HTTP/1.1\r\n\r\n"))
+	if _, err := io.ReadAll(conn); err != nil && !errors.Is(err, net.ErrClosed) &&
+		!r.logs.has("what it sends is no Modbus TCP") {
+		t.Errorf("the connection goes on: %v", err)
+	}
+}
+
+// TestAnswerIn finds answers of unit 7 to function 3, whatever the line brings before.
+func TestAnswerIn(t *testing.T) {
+	framed := func(b ...byte) []byte { return binary.LittleEndian.AppendUint16(b, crc(b)) }
+	answer, request := framed(7, 3, 2, 0, 9), framed(7, 3, 0, 1, 0, 1)
+	for _, c := range []struct {
+		name string
+		got  []byte
+		want []byte
+	}{
+		{"alone", answer, answer[:5]},
+		{"behind noise", append([]byte{0xFF, 7, 3}, answer...), answer[:5]},
+		{"behind the echo of the request", append(request, answer...), answer[:5]},
+		{"a refusal", framed(7, 0x83, 2), []byte{7, 0x83, 2}},
+		{"half", answer[:6], nil},
+		{"of another unit", framed(8, 3, 2, 0, 9), nil},
+		{"damaged", append([]byte{7, 3, 2, 0, 8}, answer[5:]...), nil},
+	} {
+		if got := answerIn(c.got, 7, 3); !bytes.Equal(got, c.want) {
+			t.Errorf("%s: %x, want %x", c.name, got, c.want)
+		}
+	}
+}

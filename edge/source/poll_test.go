@@ -1,0 +1,89 @@
+package source
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"weir/edge/record"
+)
+
+type kept []record.Record
+
+func (k *kept) Add(r record.Record) error { *k = append(*k, r); return nil }
+func (k *kept) Sync() error               { return nil }
+
+// Each missed time is in a gap, and a long failure is one gap behind its first.
+func TestGaps(t *testing.T) { synctest.Test(t, testGaps) }
+
+func testGaps(t *testing.T) {
+	ctx, stop := context.WithCancel(t.Context())
+	defer stop()
+	var got kept
+	n := 0
+	err := RunPoll(ctx, &got, PollConfig{Every: leastEvery, Log: t.Logf, Ask: func(context.Context) (
+		[][]byte, error,
+	) {
+		n++
+		switch {
+		case n > 6:
+			stop()
+		case n > 1 && n < 6:
+			return nil, errors.New("no answer")
+		}
+		return [][]byte{{'{', '}'}}, nil
+	}})
+	if err != nil || len(got) != 4 {
+		t.Fatalf("got %+v: %v", got, err)
+	}
+	if got[0].Gap != nil || got[1].Gap == nil || got[1].Gap.Missing != 1 || got[2].Gap == nil ||
+		got[2].Gap.Missing != 3 || got[2].Gap.Until.Sub(got[2].Gap.Since) < 3*leastEvery/2 ||
+		got[3].Gap != nil {
+		t.Errorf("got %+v", got)
+	}
+}
+
+func TestEvery(t *testing.T) {
+	for text, want := range map[string]time.Duration{
+		"": defaultEvery, "100ms": leastEvery, "99ms": 0, "15m": 15 * time.Minute, "x": 0,
+	} {
+		if got, err := Every(text); got != want || (err != nil) != (want == 0) {
+			t.Errorf("%q: %v, %v", text, got, err)
+		}
+	}
+}
+
+func TestScaled(t *testing.T) {
+	for _, c := range []struct {
+		digits string
+		scale  int
+		want   string
+	}{
+		{"1234", -2, "12.34"},
+		{"-5", -2, "-0.05"},
+		{"0", -1, "0.0"},
+		{"0", 3, "0"},
+		{"12", 3, "12000"},
+		{"12", 0, "12"},
+		{"12", -2, "0.12"},
+	} {
+		if got := Scaled(c.digits, c.scale); got != c.want {
+			t.Errorf("%s by %d: %s, want %s", c.digits, c.scale, got, c.want)
+		}
+	}
+}
+
+func FuzzObject(f *testing.F) {
+	f.Add("a\"\\\n\x00", "ü")
+	f.Fuzz(func(t *testing.T, name, text string) {
+		var o Object
+		o.Text(name, text)
+		o.Number("n", "")
+		if !json.Valid(o.Bytes()) {
+			t.Errorf("%q: %q gives %s", name, text, o.Bytes())
+		}
+	})
+}

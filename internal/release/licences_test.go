@@ -1,0 +1,197 @@
+package release
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"flag"
+	"fmt"
+	"io"
+	"maps"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// FORMER PACKAGE licences keeps LICENSES-THIRD-PARTY: the licences of all modules that Weir's
+// programs are built from, and of the libraries of the console, which go with every copy of them.
+// Its test fails when a dependency has come or changed, and writes the file again with -rewrite. It
+// is no part of any program.
+
+var rewrite = flag.Bool("rewrite", false, "write LICENSES-THIRD-PARTY anew")
+
+const file = "../../LICENSES-THIRD-PARTY"
+
+// module is a module with the licences that its folder holds.
+type module struct {
+	Path, Version, Dir string
+	texts              []string
+}
+
+// names of licences by words that only they have, the longest texts first.
+var names = []struct{ name, words string }{
+	{"FTL", "choice of exactly one of the following two licenses: * the freetype license"},
+	{"Apache-2.0", "apache license version 2.0"},
+	{"Apache-2.0", "apache-2.0 software license"},
+	{"CC-BY-4.0", "creative commons attribution 4.0 international public license"},
+	{"MPL-2.0", "mozilla public license version 2.0"},
+	{"BSL-1.0", "boost software license"},
+	{"OFL-1.1", "sil open font license"},
+	{"CC0-1.0", "cc0 1.0"},
+	{"BSD-3-Clause", "neither the name"},
+	{"BSD-3-Clause", "names of its contributors may be used to endorse"},
+	{"BSD-2-Clause", "redistributions in binary form must reproduce"},
+	{"ISC", "with or without fee is hereby granted"},
+	{"MIT", "permission is hereby granted, free of charge"},
+	{"Unlicense", "free and unencumbered software released into the public domain"},
+}
+
+// TestLicences: the file has every module of the programs, in its version, with its licence.
+func TestLicences(t *testing.T) {
+	mods, err := modules("weir/cmd/weir", "weir/cmd/weir-bench", "weir/cmd/weir-edge")
+	if err != nil {
+		t.Fatal(err)
+	}
+	scripts, err := scripts("../../web/packages")
+	if err != nil {
+		t.Fatal(err)
+	}
+	text := write(t, append(mods, scripts...))
+	if *rewrite {
+		if err := os.WriteFile(file, []byte(text), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	got, err := os.ReadFile(file)
+	if err != nil || string(got) != text {
+		t.Errorf("%s is not what the modules say (%v): write it anew with -rewrite",
+			filepath.Base(file), err)
+	}
+}
+
+// modules lists what programs are built from, in order, but for Weir itself.
+func modules(programs ...string) ([]*module, error) {
+	cmd := exec.Command("go", append([]string{"list", "-deps", "-json=Module"}, programs...)...)
+	cmd.Env = append(os.Environ(), "GOOS=linux", "GOARCH=amd64", "CGO_ENABLED=1") // the same anywhere
+	out, err := cmd.Output()
+	if err != nil {
+		return nil, fmt.Errorf("go list: %w", err)
+	}
+	found := map[string]*module{}
+	for dec := json.NewDecoder(strings.NewReader(string(out))); ; {
+		var p struct{ Module *module }
+		if err := dec.Decode(&p); errors.Is(err, io.EOF) {
+			break
+		} else if err != nil {
+			return nil, err
+		}
+		if m := p.Module; m != nil && m.Version != "" && found[m.Path] == nil {
+			found[m.Path] = m
+			if err := m.read(); err != nil {
+				return nil, err
+			}
+		}
+	}
+	return slices.SortedFunc(maps.Values(found), func(a, b *module) int {
+		return cmp.Compare(a.Path, b.Path)
+	}), nil
+}
+
+// scripts lists the libraries of the console, one in each folder NAME-VERSION.
+func scripts(dir string) (out []*module, err error) {
+	all, err := os.ReadDir(dir)
+	if err != nil {
+		return nil, err
+	}
+	for _, one := range all {
+		name, version, _ := strings.Cut(one.Name(), "-")
+		m := &module{Path: "npm " + name, Version: version, Dir: filepath.Join(dir, one.Name())}
+		if err := m.read(); err != nil {
+			return nil, err
+		}
+		out = append(out, m)
+	}
+	return out, nil
+}
+
+// read reads the licences of a module, some of which are in a folder of their own. Those of Eclipse
+// may be taken under its Distribution License, which is BSD-3-Clause and has a file beside them.
+func (m *module) read() error {
+	var files []string
+	for _, words := range []string{"[Ll][Ii][Cc][Ee][Nn]*", "COPYING*", "NOTICE*", "edl-v*"} {
+		at, err := filepath.Glob(filepath.Join(m.Dir, words))
+		if err != nil {
+			return err
+		}
+		files = append(files, at...)
+	}
+	// Modules of Eclipse come under two licences to choose from. Weir takes the one that is BSD's.
+	if chosen := filepath.Join(m.Dir, "edl-v10"); exists(chosen) {
+		files = []string{chosen}
+	}
+	inside, err := filepath.Glob(filepath.Join(m.Dir, "licenses", "*.txt"))
+	if err != nil {
+		return err
+	}
+	for _, f := range append(files, inside...) {
+		if s, err := os.Stat(f); err != nil || s.IsDir() || strings.HasSuffix(f, ".go") {
+			continue
+		}
+		b, err := os.ReadFile(f)
+		if err != nil {
+			return err
+		}
+		lines := strings.Split(strings.ReplaceAll(string(b), "\r\n", "\n"), "\n")
+		for i, l := range lines {
+			lines[i] = strings.TrimRight(l, " \t")
+		}
+		m.texts = append(m.texts, strings.Trim(strings.Join(lines, "\n"), "\n"))
+	}
+	return nil
+}
+
+func exists(file string) bool {
+	_, err := os.Stat(file)
+	return err == nil
+}
+
+// nameOf names the licence of a module.
+func (m *module) nameOf() string {
+	words := strings.ToLower(strings.Join(strings.Fields(strings.Join(m.texts, "\n")), " "))
+	words = strings.ReplaceAll(words, "license, version", "license version")
+	for _, n := range names {
+		if strings.Contains(words, n.words) {
+			return n.name
+		}
+	}
+	return ""
+}
+
+// write lists the modules, then each text once with those that it is of.
+func write(t *testing.T, mods []*module) string {
+	var b strings.Builder
+	b.WriteString("Weir's programs contain these modules. The texts of their licences follow.\n\n")
+	var texts []string
+	of := map[string][]string{}
+	for _, m := range mods {
+		name := m.nameOf()
+		if name == "" {
+			t.Errorf("%s %s has no licence that is known here", m.Path, m.Version)
+		}
+		fmt.Fprintf(&b, "%-13s %s %s\n", name, m.Path, m.Version)
+		for _, text := range m.texts {
+			if of[text] == nil {
+				texts = append(texts, text)
+			}
+			of[text] = append(of[text], m.Path)
+		}
+	}
+	for _, text := range texts {
+		covers := strings.Join(of[text], "\n")
+		fmt.Fprintf(&b, "\n%s\n%s\n\n%s\n", strings.Repeat("=", 80), covers, text)
+	}
+	return b.String()
+}

@@ -1,7 +1,0 @@
-//go:build !unix
-
-package replace
-
-import "os"
-
-func give(*os.File, string) error { return nil }

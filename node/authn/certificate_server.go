@@ -1,0 +1,105 @@
+package authn
+
+import (
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"sync"
+	"time"
+
+	"weir/node/config"
+)
+
+// lookEvery is how long a server serves before it looks whether its files have changed.
+const lookEvery = 10 * time.Second
+
+// Server returns the settings of a server by the files that weir.toml names, relative to the home.
+// It reads them again when they change.
+func Server(home string, files config.TLS, log *slog.Logger) (*tls.Config, error) {
+	s := &server{log: log}
+	for _, name := range []string{files.Cert, files.Key, files.ClientCA} {
+		if name != "" && !filepath.IsAbs(name) {
+			name = filepath.Join(home, name)
+		}
+		s.files = append(s.files, name)
+	}
+	now, err := s.read()
+	if err != nil {
+		return nil, err
+	}
+	s.now, s.stamp, s.looked = now, s.stamps(), time.Now()
+	return &tls.Config{
+		MinVersion: tls.VersionTLS12, NextProtos: []string{"h2", "http/1.1"},
+		GetConfigForClient: func(*tls.ClientHelloInfo) (*tls.Config, error) { return s.current(), nil },
+	}, nil
+}
+
+// server has what its files said last.
+type server struct {
+	files []string // certificate, key, authorities of clients
+	log   *slog.Logger
+
+	mu     sync.Mutex
+	now    *tls.Config
+	stamp  string
+	looked time.Time
+}
+
+// current returns the settings for a new connection.
+func (s *server) current() *tls.Config {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if time.Since(s.looked) < lookEvery {
+		return s.now
+	}
+	s.looked = time.Now()
+	stamp := s.stamps()
+	if stamp == s.stamp {
+		return s.now
+	}
+	next, err := s.read()
+	if err != nil { // the key may not be there yet; the next look tries again
+		s.log.Error("the new certificate cannot be used; serving the old one", "err", err)
+		return s.now
+	}
+	s.now, s.stamp = next, stamp
+	s.log.Info("serving a new certificate", "file", s.files[0])
+	return next
+}
+
+// stamps tells the versions of the files apart.
+func (s *server) stamps() (text string) {
+	for _, name := range s.files {
+		if info, err := os.Stat(name); err == nil {
+			text += fmt.Sprintf("%d %d;", info.ModTime().UnixNano(), info.Size())
+		}
+	}
+	return text
+}
+
+func (s *server) read() (*tls.Config, error) {
+	cert, err := tls.LoadX509KeyPair(s.files[0], s.files[1])
+	if err != nil {
+		return nil, fmt.Errorf("the certificate of [tls] in weir.toml: %w", err)
+	}
+	c := &tls.Config{
+		MinVersion: tls.VersionTLS12, NextProtos: []string{"h2", "http/1.1"},
+		Certificates: []tls.Certificate{cert},
+	}
+	if s.files[2] == "" {
+		return c, nil
+	}
+	text, err := os.ReadFile(s.files[2])
+	if err != nil {
+		return nil, fmt.Errorf("client_ca of [tls] in weir.toml: %w", err)
+	}
+	c.ClientAuth, c.ClientCAs = tls.RequireAndVerifyClientCert, x509.NewCertPool()
+	if !c.ClientCAs.AppendCertsFromPEM(text) {
+		return nil, errors.New("client_ca of [tls] in weir.toml has no certificate")
+	}
+	return c, nil
+}

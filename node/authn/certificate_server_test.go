@@ -1,0 +1,136 @@
+package authn
+
+import (
+	"crypto/tls"
+	"log/slog"
+	"net"
+	"net/http"
+	"os"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"weir/internal/tlspin"
+	"weir/node/config"
+)
+
+var own = config.TLS{Cert: CertFile, Key: KeyFile}
+
+func certificateNewHome(t *testing.T) (home string, cert []byte) {
+	t.Helper()
+	home = t.TempDir()
+	if err := os.Mkdir(filepath.Join(home, "config"), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	cert, err := MakeCertificate(home, "alpha.example")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return home, cert
+}
+
+// certificateServe answers over TLS until the test ends.
+func certificateServe(t *testing.T, c *tls.Config) (url string) {
+	t.Helper()
+	ln, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	srv := &http.Server{TLSConfig: c, Handler: http.NotFoundHandler()}
+	go func() { _ = srv.ServeTLS(ln, "", "") }()
+	t.Cleanup(func() { _ = srv.Close() })
+	return "https://" + ln.Addr().String()
+}
+
+// certificateAsk tells the protocol of an answer to a client who trusts a certificate and may show
+// one.
+func certificateAsk(
+	t *testing.T, url string, trusted []byte, shown ...tls.Certificate,
+) (string, error) {
+	t.Helper()
+	c, err := tlspin.Config(trusted)
+	if err != nil {
+		t.Fatal(err)
+	}
+	c.Certificates = shown
+	tr := &http.Transport{TLSClientConfig: c, ForceAttemptHTTP2: true}
+	defer tr.CloseIdleConnections()
+	res, err := (&http.Client{Transport: tr, Timeout: 10 * time.Second}).Get(url)
+	if err != nil {
+		return "", err
+	}
+	return res.Proto, res.Body.Close()
+}
+
+// TestServer serves by a self-signed certificate, which a client trusts by itself, and goes on with
+// a new one when the files change.
+func TestServer(t *testing.T) {
+	home, cert := certificateNewHome(t)
+	_, other := certificateNewHome(t)
+	c, err := Server(home, own, slog.New(slog.DiscardHandler))
+	if err != nil {
+		t.Fatal(err)
+	}
+	url := certificateServe(t, c)
+	if proto, err := certificateAsk(t, url, cert); err != nil || proto != "HTTP/2.0" {
+		t.Errorf("with its certificate: %q, %v", proto, err)
+	}
+	if _, err := certificateAsk(t, url, other); err == nil {
+		t.Error("a client trusts a certificate that it does not know")
+	}
+
+	s := &server{log: slog.New(slog.DiscardHandler), files: []string{
+		filepath.Join(home, CertFile), filepath.Join(home, KeyFile), "",
+	}}
+	if s.now, err = s.read(); err != nil {
+		t.Fatal(err)
+	}
+	s.stamp = s.stamps()
+	first := s.now
+	if err := os.WriteFile(s.files[0], []byte("half a file"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if s.current() != first {
+		t.Error("a damaged certificate took the place of the old one")
+	}
+	if _, err := MakeCertificate(home, "alpha.example"); err != nil {
+		t.Fatal(err)
+	}
+	if s.current() != first {
+		t.Error("the files are read with every connection")
+	}
+	s.looked = time.Time{}
+	if s.current() == first {
+		t.Error("a new certificate is not served")
+	}
+}
+
+// TestClientCertificates asks for those of an authority.
+func TestClientCertificates(t *testing.T) {
+	home, cert := certificateNewHome(t)
+	member, theirs := certificateNewHome(t)
+	if err := os.WriteFile(filepath.Join(home, "clients.pem"), theirs, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	files := own
+	files.ClientCA = "clients.pem"
+	c, err := Server(home, files, slog.New(slog.DiscardHandler))
+	if err != nil {
+		t.Fatal(err)
+	}
+	url := certificateServe(t, c)
+	if _, err := certificateAsk(t, url, cert); err == nil {
+		t.Error("a client without a certificate is served")
+	}
+	key, err := tls.LoadX509KeyPair(filepath.Join(member, CertFile), filepath.Join(member, KeyFile))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := certificateAsk(t, url, cert, key); err != nil {
+		t.Errorf("a client with a certificate: %v", err)
+	}
+	files.ClientCA = "config/tls.key"
+	if _, err := Server(home, files, nil); err == nil {
+		t.Error("a file without certificates is taken for authorities")
+	}
+}

@@ -1,0 +1,152 @@
+package authn
+
+import (
+	"crypto/hmac"
+	"crypto/rand"
+	"crypto/sha256"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"io/fs"
+	"log/slog"
+	"net"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/xdg-go/scram"
+
+	"weir/internal/tlspin"
+	"weir/node/config"
+	"weir/node/pgwire"
+)
+
+// Doors knows who may come in to the node of a home.
+type Doors struct {
+	access    *config.Access
+	secret    []byte // of verifiers that nobody has
+	passwords *file[password]
+	clients   *file[Client]
+	tokens    *file[Token]
+	members   *file[member] // whose nodes may ask in nobody's name
+}
+
+var _ pgwire.Keeper = (*Doors)(nil)
+
+// Open reads the files of a home. It refuses one that cannot be read. Without access everybody
+// may come in.
+func Open(home string, access *config.Access, log *slog.Logger) (*Doors, error) {
+	_, err1 := readFile(filepath.Join(home, PasswordsFile), parsePassword)
+	_, err2 := Clients(home)
+	_, err3 := Tokens(home)
+	if err := errors.Join(err1, err2, err3); err != nil {
+		return nil, err
+	}
+	d := &Doors{
+		access: access, secret: secretOf(home),
+		passwords: lines(home, PasswordsFile, parsePassword, log),
+		clients:   lines(home, ClientsFile, parseClient, log),
+		tokens:    lines(home, TokensFile, parseToken, log),
+		members: &file[member]{
+			path: filepath.Join(home, MembersFile), load: loadMembers, log: log,
+		},
+	}
+	d.passwords.read() // so that there is something that stays if the next version is damaged
+	d.clients.read()
+	d.tokens.read()
+	d.members.read()
+	return d, nil
+}
+
+// secretOf is a secret that stays the same when the node starts again.
+func secretOf(home string) []byte {
+	b, err := os.ReadFile(filepath.Join(home, "config", "node_key.json"))
+	if err != nil {
+		b = make([]byte, sha256.Size)
+		rand.Read(b) // never fails
+	}
+	h := hmac.New(sha256.New, b)
+	h.Write([]byte("weir/doors"))
+	return h.Sum(nil)
+}
+
+// member is the node of one.
+type member struct{ cert *x509.Certificate }
+
+// loadMembers reads the certificates of the members' nodes.
+func loadMembers(path string) (out []member, err error) {
+	text, err := os.ReadFile(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	certs, err := tlspin.Parse(text)
+	for _, c := range certs {
+		out = append(out, member{c})
+	}
+	return out, err
+}
+
+// trusts reports whether a client has to prove nothing.
+func (d *Doors) trusts(addr net.Addr) bool {
+	return d.access == nil || d.access.TrustLocal && isLocal(addr)
+}
+
+// isLocal reports whether a client is on this machine.
+func isLocal(addr net.Addr) bool {
+	if addr == nil {
+		return false
+	}
+	host, _, err := net.SplitHostPort(addr.String())
+	ip := net.ParseIP(host)
+	return err == nil && ip != nil && ip.IsLoopback()
+}
+
+func refused(message, hint string) error {
+	return &pgwire.Error{SQLState: "28000", Message: message, Hint: hint}
+}
+
+// Admit implements pgwire.Keeper.
+func (d *Doors) Admit(v pgwire.Visitor) (*scram.StoredCredentials, error) {
+	if d.trusts(v.Addr) {
+		return nil, nil
+	}
+	if v.TLS == nil && !isLocal(v.Addr) {
+		return nil, refused("connections from other machines need TLS",
+			"Connect with sslmode=require, or with sslmode=verify-full and the node's certificate.")
+	}
+	roles, err := d.rolesOf(v.TLS)
+	if err != nil {
+		return nil, refused(err.Error(), "")
+	}
+	if slices.Contains(roles, v.User) {
+		return nil, nil
+	}
+	verifier := nobodys(d.secret, v.User)
+	for _, p := range d.passwords.read() { // to the last, so that all take as long
+		if p.role == v.User {
+			verifier = &p.StoredCredentials
+		}
+	}
+	return verifier, nil
+}
+
+// rolesOf are those for which the certificate of a client stands.
+func (d *Doors) rolesOf(state *tls.ConnectionState) (roles []string, err error) {
+	if state == nil || len(state.PeerCertificates) == 0 {
+		return nil, nil
+	}
+	cert := state.PeerCertificates[0]
+	key := keyOf(cert)
+	for _, c := range d.clients.read() {
+		if c.Key == key {
+			roles = append(roles, c.Role)
+		}
+	}
+	if len(roles) > 0 {
+		err = valid(cert)
+	}
+	return roles, err
+}

@@ -1,0 +1,242 @@
+package maintenance
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+
+	"weir/app/protocol"
+	"weir/client"
+	"weir/client/api"
+	"weir/consensus"
+	"weir/node/authn"
+	"weir/node/config"
+	"weir/node/home"
+	"weir/node/setup"
+)
+
+// FORMER PACKAGE checkup looks how a node fits into a network of several organisations, for weir
+// doctor.
+//
+//	a home, its peers, its running node -> Examine -> findings for people
+//
+// It changes nothing. A network that weir found has not made has no findings: its nodes run on one
+// machine, or their operators know better.
+
+// What Examine takes for too little or too much.
+const (
+	peersMin = 2           // with one peer, a node stands still when that does
+	clockMax = time.Second // between this clock and those of the others
+)
+
+// checker has what the checks look at.
+type checker struct {
+	ctx     context.Context
+	dir     string
+	id      string
+	members []string            // the other nodes, ID@HOST:PORT
+	node    *client.Client      // of its HTTP API
+	now     *consensus.Standing // nil: the node does not run
+}
+
+// CheckupExamine looks how the node of a home fits into its network.
+func CheckupExamine(ctx context.Context, dir string) (out []Finding) {
+	g, err := home.ReadGenesis(dir)
+	if err != nil {
+		return nil // maintenance.Examine has said so
+	}
+	members, err := setup.Peers(g.File)
+	if err != nil || len(members) == 0 {
+		return nil
+	}
+	c := &checker{ctx: ctx, dir: dir}
+	c.id, _ = consensus.CheckNodeKey(dir) // a damaged one is a finding of maintenance, too
+	c.members = slices.DeleteFunc(members, func(m string) bool {
+		return strings.HasPrefix(m, c.id+"@")
+	})
+	add := func(name, detail string, err error) {
+		if err != nil {
+			detail = err.Error()
+		}
+		out = append(out, Finding{Name: name, OK: err == nil, Detail: detail})
+	}
+	add("fingerprint", setup.Fingerprint(g.File)+" (compare it with the other organisations)", nil)
+	detail, err := consensus.CheckPackets(dir)
+	add("packet size", detail, err)
+	if c.node, err = connect(dir); err == nil {
+		defer c.node.Close()
+		c.now, err = consensus.Ask(ctx, dir, func(ctx context.Context, path string) ([]byte, error) {
+			return c.node.Ask(ctx, http.MethodGet, path, nil)
+		})
+	}
+	running := err == nil
+	detail, err = c.addresses()
+	add("addresses", detail, err)
+	if !running {
+		add("network", "not checked: the node is not running", nil)
+		return out
+	}
+	for _, check := range []struct {
+		name string
+		run  func() (string, error)
+	}{
+		{"peers", c.peers},
+		{"clock", c.clock},
+		{"validator", c.validator},
+		{"protocol", c.protocol},
+		{"evidence", c.evidence},
+	} {
+		detail, err := check.run()
+		add(check.name, detail, err)
+	}
+	return out
+}
+
+// addresses dials every other member. One that cannot be reached is no fault if it is connected: of
+// two nodes one has to be reachable.
+func (c *checker) addresses() (string, error) {
+	faults := make([]error, len(c.members))
+	var asked sync.WaitGroup
+	for i, m := range c.members {
+		asked.Go(func() {
+			id, address, _ := strings.Cut(m, "@")
+			got, err := consensus.Identify(c.ctx, address)
+			switch {
+			case err == nil && got != id:
+				faults[i] = fmt.Errorf("%s answers as node %s, not %s", address, got, id)
+			case err != nil && !c.connected(id):
+				faults[i] = fmt.Errorf("%s cannot be reached: %w", address, err)
+			}
+		})
+	}
+	asked.Wait()
+	if err := errors.Join(faults...); err != nil {
+		return "", err
+	}
+	return fmt.Sprintf("all %d other members answer or are connected", len(c.members)), nil
+}
+
+func (c *checker) connected(id string) bool {
+	return c.now != nil &&
+		slices.ContainsFunc(c.now.Peers, func(p api.Peer) bool { return p.ID == id })
+}
+
+// peers counts the connections, and tells whether others can reach this node.
+func (c *checker) peers() (string, error) {
+	var dialled []string
+	for _, p := range c.now.Peers {
+		if p.Inbound {
+			dialled = append(dialled, p.Name)
+		}
+	}
+	if have := len(c.now.Peers); have < min(peersMin, len(c.members)) {
+		return "", fmt.Errorf("%d are connected, but %d are needed: compare the fingerprints, and let "+
+			"the other members through the firewall", have, min(peersMin, len(c.members)))
+	}
+	reach := "none has dialled this node, so others may not reach it"
+	if len(dialled) > 0 {
+		reach = strings.Join(dialled, ", ") + " can reach this node"
+	}
+	return fmt.Sprintf("%d are connected; %s", len(c.now.Peers), reach), nil
+}
+
+func (c *checker) clock() (string, error) {
+	if c.now.Clock == nil {
+		return "not checked: no new block came", nil
+	}
+	off := c.now.Clock.Round(10 * time.Millisecond)
+	if off.Abs() > clockMax {
+		word := "behind"
+		if off < 0 {
+			word = "ahead of"
+		}
+		return "", fmt.Errorf("it is %v %s those of the other validators: synchronise it", off.Abs(),
+			word)
+	}
+	return fmt.Sprintf("it differs by less than %v from those of the other validators", clockMax), nil
+}
+
+func (c *checker) validator() (string, error) {
+	switch s := c.now; {
+	case s.Elsewhere > 0:
+		return "", fmt.Errorf("another node signs with its key: block %d has a signature that this node "+
+			"has not made. Stop one of the two at once", s.Elsewhere)
+	case s.Power == 0:
+		return "this node is no validator", nil
+	case s.Signed == 0:
+		return "", fmt.Errorf("it has signed none of the last %d blocks", s.Blocks)
+	default:
+		return fmt.Sprintf("power %d, has signed %d of the last %d blocks", s.Power, s.Signed,
+			s.Blocks), nil
+	}
+}
+
+// connect returns a client of the HTTP API of a home's node.
+func connect(dir string) (*client.Client, error) {
+	conf, err := config.Load(dir)
+	if err != nil {
+		return nil, err
+	}
+	cl, err := client.New(conf.URL())
+	if err != nil || !conf.Encrypted() {
+		return cl, err
+	}
+	if err := authn.Introduce(cl, dir, ""); err != nil {
+		cl.Close()
+		return nil, err
+	}
+	return cl, nil
+}
+
+// protocol asks the node for planned versions of the rules.
+func (c *checker) protocol() (string, error) {
+	res, err := c.node.Query(c.ctx, "SELECT version, height, coalesce(name, '') FROM weir_upgrade "+
+		"WHERE height > 0 ORDER BY version")
+	if err != nil {
+		return "", err
+	}
+	for _, r := range res.Rows {
+		version, err := strconv.ParseUint(*r[0], 10, 32)
+		if err != nil {
+			return "", err
+		}
+		if version > uint64(protocol.Newest) {
+			return "", fmt.Errorf("version %d is planned for block %s, but this release knows only %d: "+
+				"install the next release before", version, *r[1], protocol.Newest)
+		}
+		if err := protocol.Known(uint32(version), protocol.DraftIn(*r[2])); err != nil {
+			return "", fmt.Errorf("from block %s on %w", *r[1], err)
+		}
+	}
+	return "this release knows all planned versions", nil
+}
+
+// evidence estimates whether the disk has room for the blocks that evidence may name.
+func (c *checker) evidence() (string, error) {
+	free, err := FreeBytes(home.Data(c.dir))
+	if err != nil {
+		return "not checked: " + err.Error(), nil
+	}
+	used, err := home.DirBytes(filepath.Join(home.Data(c.dir), "blockstore.db"))
+	if err != nil {
+		return "", err
+	}
+	age, kept := consensus.EvidenceAge, c.now.Newest.Sub(c.now.Oldest)
+	if kept < time.Minute {
+		return "not checked: the network has only begun", nil
+	}
+	if kept < age {
+		if more := uint64(float64(used) / kept.Hours() * (age - kept).Hours()); more > free {
+			return "", fmt.Errorf("the blocks of %v will take %d MiB more, but only %d MiB are free", age,
+				more>>20, free>>20)
+		}
+	}
+	return fmt.Sprintf("the disk has room for the blocks of %v", age), nil
+}

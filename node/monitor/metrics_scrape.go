@@ -1,0 +1,119 @@
+package monitor
+
+import (
+	"strings"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+)
+
+// MetricsState is how a node stands when somebody scrapes.
+type MetricsState struct {
+	Height, Checkpoint int64
+	BlockTime          time.Time // zero before the first block
+	PoolBytes          int
+	CacheLoads         uint64
+	Disk               []Part
+	Views              []View
+	ViewState          ViewState
+}
+
+// ViewState is where the state of all views is, in bytes.
+type ViewState struct {
+	Memory, Held, Disk int // Held is a part of Memory
+	Budget             int // 0: no limit
+	Reads              uint64
+	Waited             time.Duration
+}
+
+// Part is a part of the node's data on disk.
+type Part struct {
+	Name  string
+	Bytes uint64
+}
+
+// View is a materialized view.
+type View struct {
+	Name, State  string
+	Errors, Debt uint64
+	// Lag is the time of the last block less the watermark up to which the view's streams are
+	// complete; nil if they have none.
+	Lag *time.Duration
+}
+
+// scrape reads a State when somebody asks.
+type scrape struct {
+	state func() MetricsState
+	feeds *feeds
+}
+
+func desc(name, help string, labels ...string) *prometheus.Desc {
+	return prometheus.NewDesc(name, help, labels, nil)
+}
+
+var (
+	height     = desc("weir_height", "Height of the last committed block.")
+	blockTime  = desc("weir_block_time_seconds", "Time of that block, in seconds since 1970.")
+	checkpoint = desc("weir_checkpoint_height", "Height from which a restart executes blocks again.")
+	poolBytes  = desc("weir_pool_bytes", "Bytes of transactions that wait for a block.")
+	cacheLoads = desc("weir_cache_loads_total", "Pages that were read from disk.")
+	stateBytes = desc("weir_state_bytes",
+		"State of views: in memory, held there until the next checkpoint, or on disk alone.", "where")
+	stateBudget = desc("weir_state_budget_bytes", "Memory for the state of views; 0: no limit.")
+	stateReads  = desc("weir_state_reads_total", "Chunks of the state of views read from disk.")
+	stateWait   = desc("weir_state_wait_seconds_total", "Time that views have waited for their state.")
+	diskBytes   = desc("weir_disk_bytes", "Disk space that a part of the node's data takes.", "part")
+	feedBehind  = desc("weir_feed_behind_blocks",
+		"Blocks by which the last reader of changes is behind.")
+	viewState = desc("weir_view_state", "1 for the state of a view: live, backfilling or suspended.",
+		"view", "state")
+	viewLag = desc("weir_view_lag_seconds",
+		"Time of the last block less the watermark of the streams that a view reads.", "view")
+	viewErrors = desc("weir_view_errors", "Rows in the errors of a view.", "view")
+	viewDebt   = desc("weir_view_debt_rows", "Rows by which a view is above its budget.", "view")
+)
+
+// Describe implements prometheus.Collector.
+func (s *scrape) Describe(out chan<- *prometheus.Desc) {
+	for _, d := range []*prometheus.Desc{
+		height, blockTime, checkpoint, poolBytes, cacheLoads, diskBytes, feedBehind, viewState, viewLag,
+		viewErrors, viewDebt, stateBytes, stateBudget, stateReads, stateWait,
+	} {
+		out <- d
+	}
+}
+
+// Collect implements prometheus.Collector.
+func (s *scrape) Collect(out chan<- prometheus.Metric) {
+	now := s.state()
+	gauge := func(d *prometheus.Desc, v float64, labels ...string) {
+		out <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, v, labels...)
+	}
+	gauge(height, float64(now.Height))
+	if !now.BlockTime.IsZero() {
+		gauge(blockTime, float64(now.BlockTime.UnixMicro())/1e6)
+	}
+	gauge(checkpoint, float64(now.Checkpoint))
+	gauge(poolBytes, float64(now.PoolBytes))
+	gauge(feedBehind, float64(s.feeds.behind(now.Height)))
+	out <- prometheus.MustNewConstMetric(cacheLoads, prometheus.CounterValue, float64(now.CacheLoads))
+	u := now.ViewState
+	gauge(stateBytes, float64(u.Memory-u.Held), "memory")
+	gauge(stateBytes, float64(u.Held), "held")
+	gauge(stateBytes, float64(u.Disk), "disk")
+	gauge(stateBudget, float64(u.Budget))
+	out <- prometheus.MustNewConstMetric(stateReads, prometheus.CounterValue, float64(u.Reads))
+	out <- prometheus.MustNewConstMetric(stateWait, prometheus.CounterValue, u.Waited.Seconds())
+	for _, p := range now.Disk {
+		gauge(diskBytes, float64(p.Bytes), p.Name)
+	}
+	for _, v := range now.Views[:min(len(now.Views), maxRelations)] {
+		v.Name = strings.ToValidUTF8(v.Name, "?")
+		gauge(viewState, 1, v.Name, v.State)
+		gauge(viewErrors, float64(v.Errors), v.Name)
+		gauge(viewDebt, float64(v.Debt), v.Name)
+		if v.Lag != nil {
+			gauge(viewLag, v.Lag.Seconds(), v.Name)
+		}
+	}
+}

@@ -1,0 +1,186 @@
+package pgcatalog
+
+import (
+	"strconv"
+	"strings"
+
+	"weir/node/pgwire"
+	"weir/stream/texttype"
+	"weir/stream/value"
+)
+
+// FORMER PACKAGE types tells clients of PostgreSQL what Weir's types are there: their names, ids,
+// sizes and families, and the signatures that are made of them.
+
+// What takes or gives every type has PostgreSQL's pseudo-types.
+const (
+	anyElement     = 2283
+	anyArray       = 2277
+	typeRecordType = 2249
+)
+
+// Declared are the texts that programs declare, as pg_type has them.
+var Declared = []struct {
+	Name, SQL, Category string
+	Type                value.Type
+}{
+	{"varchar", "character varying", "S", value.Varchar(1)},
+	{"bpchar", "character", "S", value.Char(1)},
+	{"json", "json", "U", value.JSONText()},
+	{"inet", "inet", "I", value.Spelled(texttype.Inet)},
+	{"cidr", "cidr", "I", value.Spelled(texttype.CIDR)},
+	{"macaddr", "macaddr", "U", value.Spelled(texttype.MACAddr)},
+	{"point", "point", "G", value.Spelled(texttype.Point)},
+	{"lseg", "lseg", "G", value.Spelled(texttype.LSeg)},
+	{"path", "path", "G", value.Spelled(texttype.Path)},
+	{"box", "box", "G", value.Spelled(texttype.Box)},
+	{"polygon", "polygon", "G", value.Spelled(texttype.Polygon)},
+	{"line", "line", "G", value.Spelled(texttype.Line)},
+	{"circle", "circle", "G", value.Spelled(texttype.Circle)},
+	{"varbit", "bit varying", "V", value.Spelled(texttype.Bits)},
+	{"timetz", "time with time zone", "D", value.Spelled(texttype.TimeTZ)},
+}
+
+// ofCatalogs are types of columns of catalogs that clients look up in pg_type.
+var ofCatalogs = []struct {
+	Name, Category string
+	Type           value.Type
+	OID            uint32
+	Elem, Array    int
+}{
+	{"oid", "N", value.Of(value.Int4), pgwire.OIDOid, 0, int(pgwire.OIDOids)},
+	{"_oid", "A", value.ArrayOf(value.Of(value.Int8)), pgwire.OIDOids, int(pgwire.OIDOid), 0},
+	{"name", "S", value.Of(value.Text), pgwire.OIDName, 0, int(pgwire.OIDNames)},
+	{"_name", "A", value.ArrayOf(value.Of(value.Text)), pgwire.OIDNames, int(pgwire.OIDName), 0},
+	{"char", "Z", value.Of(value.Text), pgwire.OIDChar, 0, int(pgwire.OIDChars)},
+	{"_char", "A", value.ArrayOf(value.Of(value.Text)), pgwire.OIDChars, int(pgwire.OIDChar), 0},
+	{"xid", "U", value.Of(value.Int4), pgwire.OIDXid, 0, 0},
+	{"int2vector", "A", value.ArrayOf(value.Of(value.Int2)), pgwire.OIDVector, 21, 0},
+	{
+		"oidvector", "A", value.ArrayOf(value.Of(value.Int8)), pgwire.OIDOidVector, int(pgwire.OIDOid), 0,
+	},
+}
+
+// OID is the id of a type, or of the pseudo-type in its place.
+func OID(t value.Type) int {
+	switch {
+	case t.Kind == value.Null:
+		return anyElement
+	case t.Kind == value.Array && t.Elem == value.Null:
+		return anyArray
+	case t.Kind == value.Record:
+		return typeRecordType
+	}
+	return int(pgwire.OID(t))
+}
+
+// typeName is the name of a type, or of the pseudo-type in its place.
+func typeName(t value.Type) string {
+	switch OID(t) {
+	case anyElement:
+		return "anyelement"
+	case anyArray:
+		return "anyarray"
+	case typeRecordType:
+		return "record"
+	}
+	return t.String()
+}
+
+// names has the names of types by id.
+func names() map[string]string {
+	out := map[string]string{}
+	for _, t := range []value.Type{{}, {Kind: value.Array}, value.Of(value.Record)} {
+		out[strconv.Itoa(OID(t))] = typeName(t)
+	}
+	for k := value.Bool; k < value.Array; k++ {
+		for _, typ := range []value.Type{value.Of(k), value.ArrayOf(value.Of(k))} {
+			out[strconv.Itoa(int(pgwire.OID(typ)))] = typ.String()
+		}
+	}
+	for _, c := range ofCatalogs {
+		out[strconv.Itoa(int(c.OID))] = c.Name
+	}
+	for _, d := range Declared {
+		out[strconv.Itoa(int(pgwire.OID(d.Type)))] = d.SQL
+		out[strconv.Itoa(int(pgwire.OID(value.ArrayOf(d.Type))))] = d.SQL + "[]"
+	}
+	return out
+}
+
+// iDs has the ids of types by the names that SQL and pg_type give them.
+func iDs() map[string]string {
+	out := map[string]string{}
+	add := func(id uint32, names ...string) {
+		for _, name := range names {
+			out[name], out["pg_catalog."+name] = strconv.Itoa(int(id)), strconv.Itoa(int(id))
+		}
+	}
+	for k := value.Bool; k < value.Array; k++ {
+		typ, array := pgwire.OID(value.Of(k)), pgwire.OID(value.ArrayOf(value.Of(k)))
+		add(typ, k.String(), value.Of(k).String())
+		add(array, "_"+k.String(), k.String()+"[]", value.Of(k).String()+"[]")
+	}
+	for _, d := range Declared {
+		add(pgwire.OID(d.Type), d.Name, d.SQL)
+		add(pgwire.OID(value.ArrayOf(d.Type)), "_"+d.Name, d.Name+"[]", d.SQL+"[]")
+	}
+	for _, c := range ofCatalogs {
+		add(c.OID, c.Name)
+	}
+	add(pgwire.OID(value.Of(value.Int4)), "int")
+	add(pgwire.OID(value.Of(value.Numeric)), "decimal")
+	return out
+}
+
+// size is the length of a type's values, -1 if they differ, and whether they are passed by value.
+func size(t value.Type) (length int, byValue bool) {
+	switch t.Kind {
+	case value.Bool:
+		return 1, true
+	case value.Int2:
+		return 2, true
+	case value.Int4, value.Float4, value.Date:
+		return 4, true
+	case value.Int8, value.Float8, value.Time, value.Timestamp, value.TimestampTZ:
+		return 8, true
+	case value.Interval, value.UUID:
+		return 16, false
+	}
+	return -1, false
+}
+
+// stem begins the names of a type's functions: boolin, date_in, array_in.
+func stem(name string, elem int) string {
+	switch k, _ := value.KindByName(name); {
+	case elem != 0 && strings.HasPrefix(name, "_"):
+		return "array_"
+	case name == "polygon":
+		return "poly_"
+	case k >= value.Date, k == value.Numeric:
+		return name + "_"
+	}
+	for _, d := range Declared {
+		if d.Name == name && d.Type.Read() {
+			return name + "_"
+		}
+	}
+	return name
+}
+
+// category is PostgreSQL's letter for a family of types.
+func category(k value.Kind) string {
+	switch k {
+	case value.Bool:
+		return "B"
+	case value.Int2, value.Int4, value.Int8, value.Numeric, value.Float4, value.Float8:
+		return "N"
+	case value.Text:
+		return "S"
+	case value.Date, value.Time, value.Timestamp, value.TimestampTZ:
+		return "D"
+	case value.Interval:
+		return "T"
+	}
+	return "U"
+}

@@ -1,0 +1,56 @@
+package pgcatalog
+
+import (
+	"strings"
+
+	"weir/node/pgwire"
+	"weir/stream/value"
+)
+
+// standard says what a type is in the words of the standard: columns of information_schema.columns.
+func standard(t value.Type) map[string]any {
+	line := map[string]any{}
+	line["data_type"], _, _ = strings.Cut(t.String(), "(")
+	line["udt_name"] = t.Kind.String()
+	bits := map[value.Kind]int{
+		value.Int2: 16, value.Int4: 32, value.Int8: 64, value.Float4: 24, value.Float8: 53,
+	}[t.Kind]
+	switch t.Kind {
+	case value.Array:
+		line["data_type"], line["udt_name"] = "ARRAY", "_"+t.Elem.String()
+	case value.Numeric:
+		if line["numeric_precision_radix"] = 10; t.Precision > 0 {
+			line["numeric_precision"], line["numeric_scale"] = int(t.Precision), int(t.Scale)
+		}
+	case value.Date:
+		line["datetime_precision"] = 0
+	case value.Time, value.Timestamp, value.TimestampTZ, value.Interval:
+		line["datetime_precision"] = 6
+	case value.Int2, value.Int4, value.Int8:
+		line["numeric_precision"], line["numeric_precision_radix"] = bits, 2
+		line["numeric_scale"] = 0
+	case value.Float4, value.Float8:
+		line["numeric_precision"], line["numeric_precision_radix"] = bits, 2
+	}
+	declared(line, t)
+	return line
+}
+
+// declared says what a declared type is in the words of the standard.
+func declared(line map[string]any, t value.Type) {
+	if !t.Declared() {
+		return
+	}
+	if n, _ := t.Length(); n > 0 {
+		line["character_maximum_length"] = n
+	}
+	if t.Kind != value.Text {
+		line["datetime_precision"] = t.Digits()
+		line["data_type"] = value.Of(t.Kind).String()
+	}
+	for _, d := range Declared {
+		if pgwire.OID(d.Type) == pgwire.OID(t) {
+			line["udt_name"] = d.Name
+		}
+	}
+}

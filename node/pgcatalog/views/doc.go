@@ -1,2 +1,0 @@
-// Package views has the relation weir_views: every materialized view with its state.
-package views

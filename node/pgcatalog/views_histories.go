@@ -1,0 +1,59 @@
+package pgcatalog
+
+import (
+	"cmp"
+	"slices"
+
+	"weir/stream/catalog"
+	"weir/stream/value"
+)
+
+// historiesName is that of a relation like weir_views, which lists the tables with history.
+const (
+	historiesName = "weir_histories"
+	historiesID   = 2
+)
+
+// histories is its definition.
+func histories() *catalog.Relation {
+	text := value.Of(value.Text)
+	return &catalog.Relation{
+		ID: historiesID, Name: historiesName, Kind: catalog.Table, Version: 1, Key: []int{0, 1},
+		Columns: []catalog.Column{
+			{Name: "schema", Type: text, NotNull: true},
+			{Name: "name", Type: text, NotNull: true},
+			{Name: "versions", Type: text, NotNull: true},
+			{Name: "since", Type: value.Of(value.TimestampTZ)},
+			{Name: "retention", Type: value.Of(value.Interval)},
+			{Name: "erased_height", Type: value.Of(value.Int8)},
+		},
+	}
+}
+
+// historyRows are the rows of weir_histories, by schema and name.
+func historyRows(cat *catalog.Catalog) (out [][]value.Datum) {
+	for _, def := range cat.All() {
+		if !def.Versioned {
+			continue
+		}
+		row := make([]value.Datum, 6)
+		row[0], row[1] = value.NewText(cat.SchemaName(def.Schema)), value.NewText(def.Name)
+		row[2] = value.NewText(cmp.Or(def.Options.Get(catalog.OptionVersions), "block"))
+		if since, ok := def.HistorySince(); ok {
+			row[3] = value.NewTimestampTZ(since)
+		}
+		if micros := def.Retention.Micros; micros > 0 {
+			row[4] = value.NewInterval(value.IntervalValue{
+				Days: int32(micros / value.MicrosPerDay), Micros: micros % value.MicrosPerDay,
+			})
+		}
+		if height := def.ErasedHeight(); height > 0 {
+			row[5] = value.NewInt8(height)
+		}
+		out = append(out, row)
+	}
+	slices.SortFunc(out, func(a, b []value.Datum) int {
+		return cmp.Or(cmp.Compare(a[0].S, b[0].S), cmp.Compare(a[1].S, b[1].S))
+	})
+	return out
+}

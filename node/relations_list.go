@@ -1,0 +1,120 @@
+package node
+
+import (
+	"time"
+
+	"weir/app"
+	"weir/client/api"
+	"weir/node/answers"
+	"weir/node/pgcatalog"
+	"weir/stream/catalog"
+	"weir/stream/value"
+)
+
+// marks gives the watermarks of a view's columns as the last block left them, nil if it has none.
+type marks func(view uint32) []int64
+
+// list lists all relations that queries can read, by name. Without brief they have their
+// definitions too.
+func list(s *app.Snapshot, c *counter, marks marks, brief bool) (*api.Relations, error) {
+	left := c.begin()
+	defer c.end()
+	out := &api.Relations{
+		Height: s.Height(), BlockTime: time.UnixMicro(s.TimeMicros).UTC(), Relations: []api.Listed{},
+	}
+	waits := pgcatalog.Waits{Catalog: s.Catalog, Streams: s}
+	for _, def := range answers.All(s.Catalog) {
+		one := listed(s, def, brief)
+		if err := c.count(&one, s, def, left); err != nil {
+			return nil, err
+		}
+		if def.Kind == catalog.View && len(def.Frozen) > 0 {
+			one.Watermarks = viewMarks(def, marks(def.ID))
+		}
+		if one.State == pgcatalog.StateName(catalog.Live) {
+			one.WaitingFor = waits.For(def)
+		}
+		out.Relations = append(out.Relations, one)
+	}
+	c.sweep()
+	return out, nil
+}
+
+// listed is a relation without its numbers.
+func listed(s *app.Snapshot, def *catalog.Relation, brief bool) api.Listed {
+	one := answers.Listed(s.Catalog, s.Status, def, brief)
+	if one.State != "" {
+		one.Late = s.LeftOut(def.ID)
+	}
+	if def.Kind == catalog.Stream {
+		at := s.Watermarks(def.ID)
+		for i, w := range def.Watermarks {
+			m := mark(def, w.Column, at[i])
+			m.Waits = float64(w.DelayMicros) / 1e6
+			one.Watermarks = append(one.Watermarks, m)
+		}
+	}
+	return one
+}
+
+// count adds the numbers of rows, as far as they are known.
+func (c *counter) count(
+	one *api.Listed, s *app.Snapshot, def *catalog.Relation, left *step,
+) error {
+	if def.Stored() {
+		if n, all := c.stored(s.Version, def, left); all {
+			one.Rows = &n
+		}
+		return nil
+	}
+	of := def.ID
+	if def.Of != 0 {
+		of = def.Of
+	}
+	l := s.Version.Log(app.LogUnit(of))
+	if l == nil {
+		one.Rows = new(uint64)
+		return nil
+	}
+	one.Next = l.Next()
+	j, all, err := c.log(l, app.LogUnit(of), left)
+	if err != nil || !all {
+		return err
+	}
+	rows := l.Next() - l.Kept().Offset - j.rejected
+	switch def.Shown() {
+	case catalog.Late:
+		rows = j.late
+	case catalog.Rejected:
+		rows = j.rejected
+	case catalog.OnTime:
+		rows -= j.late
+	}
+	one.Rows = &rows
+	if def.Kind == catalog.Stream {
+		one.Late, one.Rejected = j.late, j.rejected
+	}
+	return nil
+}
+
+// viewMarks are the watermarks of a view's visible columns.
+func viewMarks(def *catalog.Relation, at []int64) (out []api.Watermark) {
+	for _, i := range def.Frozen {
+		if i < len(at) && i < len(def.Columns) && !def.Columns[i].Hidden {
+			out = append(out, mark(def, i, at[i]))
+		}
+	}
+	return out
+}
+
+func mark(def *catalog.Relation, column int, at int64) api.Watermark {
+	m := api.Watermark{Column: def.Columns[column].Name}
+	if at > value.MinTimestamp {
+		if def.Columns[column].Type.Kind == value.Date {
+			at *= value.MicrosPerDay
+		}
+		t := time.UnixMicro(at).UTC()
+		m.Upto = &t
+	}
+	return m
+}

@@ -1,0 +1,145 @@
+package session
+
+import (
+	"context"
+	"errors"
+	"sync"
+	"testing"
+
+	"weir/app/execute"
+	"weir/app/replicated"
+	"weir/app/tx"
+	"weir/node/pgwire"
+	weirv1 "weir/proto/weir/v1"
+	"weir/stream/state"
+)
+
+// agreement is what the nodes of a test agree on; each has a key.
+type agreement struct {
+	mu    sync.Mutex
+	state *replicated.Overlay
+	next  *sync.Cond
+}
+
+type node struct {
+	*agreement
+	key byte
+}
+
+func (n node) owner(session uint32) execute.Owner {
+	return execute.Owner{Signer: [32]byte{n.key}, Session: session}
+}
+
+func (n node) Space(string) (string, error) { return "org", nil }
+
+func (n node) Do(_ context.Context, _ string, steps []tx.LockStep) ([]bool, error) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	defer n.next.Broadcast()
+	had := make([]bool, len(steps))
+	for i, s := range steps {
+		switch s.Action {
+		case weirv1.LockAction_LOCK_ACTION_TAKE:
+			if rej := execute.Take(n.state, "org", s.Lock, n.owner(s.Session), 0); rej != nil {
+				return nil, rej
+			}
+			had[i] = true
+		case weirv1.LockAction_LOCK_ACTION_RENEW:
+			had[i] = execute.Renew(n.state, "org", s.Lock, n.owner(s.Session), 0)
+		case weirv1.LockAction_LOCK_ACTION_RELEASE:
+			had[i] = execute.Release(n.state, "org", s.Lock, n.owner(s.Session))
+		}
+	}
+	return had, nil
+}
+
+func (n node) List(string) (out []Taken, err error) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	for _, h := range execute.List(n.state, "org") {
+		t := Taken{Lock: h.Lock}
+		if h.Signer == n.owner(0).Signer {
+			t.PID = h.Session
+		}
+		out = append(out, t)
+	}
+	return out, nil
+}
+
+func (n node) Freed(_ context.Context, _ string, l tx.Lock, session uint32) error {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	for {
+		if _, taken := execute.Holder(n.state, "org", l, n.owner(session), 0); !taken {
+			return nil
+		}
+		n.next.Wait()
+	}
+}
+
+func start(a *agreement, key byte) *Locks {
+	return &Locks{Network: node{a, key}, Names: &RowLockLocks{}}
+}
+
+func agree() *agreement {
+	a := &agreement{state: replicated.NewOverlay(state.Version{})}
+	a.next = sync.NewCond(&a.mu)
+	return a
+}
+
+func advisorySession(n *Locks, pid uint32) *AdvisorySession {
+	return n.Open("role", newOwner(pid), nil)
+}
+
+// takes takes a lock for the session, or only tries.
+func takes(t *testing.T, s *AdvisorySession, key int64, try bool) bool {
+	t.Helper()
+	got, err := s.Lock(t.Context(), tx.Lock{Key: key}, false, try,
+		func(ctx context.Context, step tx.LockStep) error {
+			_, err := s.node.Network.Do(ctx, s.role, []tx.LockStep{step})
+			return err
+		})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return got
+}
+
+// TestNodes: a session waits for one of another node; what the sessions of a node had before it was
+// killed is free for those that it has now, and only what is gone.
+func TestNodes(t *testing.T) {
+	a := agree()
+	here, there := start(a, 1), start(a, 2)
+	one, two := advisorySession(here, 1), advisorySession(there, 1)
+	if !takes(t, one, 7, false) || takes(t, two, 7, true) {
+		t.Fatal("not one of two nodes has it")
+	}
+	got := make(chan bool)
+	go func() { got <- takes(t, two, 7, false) }()
+	if one.Unlock(tx.Lock{Key: 7}); !<-got || takes(t, one, 7, true) {
+		t.Fatal("the lock did not go to who has waited")
+	}
+	again := start(a, 2) // two is gone
+	if !takes(t, advisorySession(again, 5), 7, true) {
+		t.Error("a session that is gone has a lock")
+	}
+	if takes(t, advisorySession(again, 6), 7, true) || takes(t, one, 7, true) {
+		t.Error("the lock of a session was given away")
+	}
+}
+
+// TestLimitOfLocks: a session has maxLocks locks, and no more.
+func TestLimitOfLocks(t *testing.T) {
+	s := advisorySession(start(agree(), 1), 1)
+	for i := range maxLocks {
+		takes(t, s, int64(i), false)
+	}
+	_, err := s.Lock(t.Context(), tx.Lock{Key: -1}, false, false, nil)
+	if e, ok := errors.AsType[*pgwire.Error](err); !ok || e.SQLState != "53200" {
+		t.Errorf("one more: %v", err)
+	}
+	takes(t, s, 0, false) // once more
+	if s.Close(); len(s.all()) > 0 {
+		t.Error("it has locks after its end")
+	}
+}

@@ -1,2 +1,0 @@
-// Package erasures writes the rows of SHOW ERASURES.
-package erasures

@@ -1,2 +1,0 @@
-// Package room bounds the memory that open transaction blocks take on a node.
-package room

@@ -1,0 +1,49 @@
+package session
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"weir/app/tx"
+	"weir/node/pgwire"
+)
+
+// TestPath: a session that has set no path has that of its role. Public alone is nothing to tell
+// validators in a network without other schemas.
+func TestPath(t *testing.T) {
+	own := []string{"alpha", "public"}
+	for _, c := range []struct {
+		set         string
+		own         []string
+		want, shown string
+	}{
+		{"", nil, "[]", "public"},
+		{"", own, "[alpha public]", `"$user", public`},
+		{"public", nil, "[]", "public"},
+		{"public", own, "[public]", "public"},
+		{`"$user", public`, nil, "[]", `"$user", public`},
+		{`"$user", public`, own, "[alpha public]", `"$user", public`},
+		{`shop, "My shop"`, own, "[shop My shop]", `shop, "My shop"`},
+		{`""`, own, "[pg_catalog]", `""`},
+	} {
+		v := newSettings(pgwire.StartupParams{Options: map[string]string{searchPath: c.set}})
+		if got := fmt.Sprint(v.Path(c.own)); got != c.want {
+			t.Errorf("%q of %v: %s, want %s", c.set, c.own, got, c.want)
+		}
+		if got := v.Shown(c.own)[searchPath]; got != c.shown {
+			t.Errorf("%q of %v is shown as %s, want %s", c.set, c.own, got, c.shown)
+		}
+	}
+}
+
+func TestCheckPath(t *testing.T) {
+	most := strings.Repeat("a, ", tx.MaxPath-1) + "a"
+	for text, ok := range map[string]bool{
+		"": true, "public": true, "a b": false, `"a`: false, most: true, most + ", a": false,
+	} {
+		if got, err := checkPath(text); (err == nil) != ok || got == "" && ok {
+			t.Errorf("%q: %q, %v", text, got, err)
+		}
+	}
+}

@@ -1,0 +1,137 @@
+package setup
+
+import (
+	"errors"
+	"fmt"
+	"net"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+
+	"weir/app/auth"
+	"weir/client"
+	"weir/consensus"
+	"weir/node/authn"
+	"weir/node/config"
+	"weir/node/home"
+)
+
+// AdminKey is the name of the key in a home that votes and changes keys. The node runs without it.
+const AdminKey = "admin"
+
+// NewOrganisation makes all keys of an organisation in a new home, and returns what the others have
+// to know. Others reach the node at the address, whose port it listens on.
+func NewOrganisation(dir, name, node, address string) (o *Organisation, err error) {
+	if err = checkName("an organisation", name); err == nil {
+		err = checkName("a node", node)
+	}
+	if err = errors.Join(err, checkAddress(address)); err != nil {
+		return nil, err
+	}
+	if list, _ := os.ReadDir(dir); len(list) > 0 {
+		return nil, fmt.Errorf("%s is not empty: a new organisation needs a home of its own", dir)
+	}
+	defer func() {
+		if err != nil { // so that the command can be given again
+			err = errors.Join(err, os.RemoveAll(dir))
+		}
+	}()
+	host, port, _ := net.SplitHostPort(address)
+	number, _ := strconv.Atoi(port) // checkAddress has
+	made, err := consensus.Prepare(consensus.InitOptions{
+		Home: dir, Profile: consensus.Production, Port: number, Name: node,
+	})
+	if err != nil {
+		return nil, err
+	}
+	o = &Organisation{Format: format, Name: name, Node: node, NodeID: made.NodeID, Address: address}
+	copy(o.Validator[:], made.PubKey)
+	cert, err := authn.MakeCertificate(dir, host)
+	if err != nil {
+		return nil, err
+	}
+	o.Certificate = string(cert)
+	if err := configure(dir, node); err != nil {
+		return nil, err
+	}
+	keys := client.HomeKeys(dir)
+	for to, key := range map[*auth.Key]string{&o.Role: name, &o.Gateway: GatewayKey} {
+		k, err := keys.Create(key)
+		if err != nil {
+			return nil, err
+		}
+		*to = auth.Key(k.Public())
+	}
+	admin, err := keys.Create(AdminKey)
+	if err != nil {
+		return nil, err
+	}
+	o.Admin = auth.Key(admin.Public())
+	return o, o.sign(admin.Private)
+}
+
+// configure writes weir.toml. The other members reach the HTTP API over TLS.
+func configure(dir, node string) error {
+	c := config.Default()
+	c.Name = node
+	c.Listen.HTTP = net.JoinHostPort("0.0.0.0", strconv.Itoa(config.PortHTTP))
+	c.TLS = &config.TLS{Cert: authn.CertFile, Key: authn.KeyFile}
+	c.Access = &config.Access{TrustLocal: true}
+	return c.Write(dir)
+}
+
+// Install gives the home of one of the organisations its genesis file, its peers and their
+// certificates, and returns whose home it is.
+func (n *Network) Install(dir string) (*Organisation, error) {
+	id, err := consensus.CheckNodeKey(dir)
+	if err != nil {
+		return nil, fmt.Errorf("%s is not the home of an organisation, which weir org new makes: %w",
+			dir, err)
+	}
+	var own *Organisation
+	var others, certs []string
+	for _, o := range n.Organisations {
+		if certs = append(certs, o.Certificate); o.NodeID == id {
+			own = o
+			continue
+		}
+		others = append(others, o.Peer())
+	}
+	if own == nil {
+		return nil, fmt.Errorf("%s belongs to none of the organisations: node %s is in no file", dir, id)
+	}
+	if err := consensus.Found(dir, n.Genesis, others); err != nil {
+		return nil, err
+	}
+	err = os.WriteFile(filepath.Join(dir, authn.MembersFile),
+		[]byte(strings.Join(certs, "")), 0o644)
+	if err != nil {
+		return nil, fmt.Errorf("store the members' certificates: %w", err)
+	}
+	return own, nil
+}
+
+// Owner is the organisation to which the node of a home belongs, empty if the home is none of
+// Install's.
+func Owner(dir string) string {
+	c, err := config.Load(dir)
+	if err != nil {
+		return ""
+	}
+	g, err := home.ReadGenesis(dir)
+	if err != nil {
+		return ""
+	}
+	state, err := auth.Parse(g.AppState)
+	if err != nil {
+		return ""
+	}
+	for i := range state.Roles {
+		if r := &state.Roles[i]; r.Governs() && slices.Contains(r.Gateways, c.Name) {
+			return r.Name
+		}
+	}
+	return ""
+}

@@ -1,0 +1,228 @@
+package setup
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/cometbft/cometbft/types"
+
+	"weir/app/auth"
+	"weir/consensus"
+)
+
+// FORMER PACKAGE founding founds a network of organisations that do not trust one another. Nobody
+// sends a private key, and everybody computes the same genesis file.
+//
+//	NewOrganisation -> a home with all keys, NAME.org.json with their public halves
+//	network.toml, all NAME.org.json -> Found -> genesis.json, a fingerprint to compare
+//	Network.Install -> the home of one organisation, with its peers and their certificates
+//
+// The same files give the same bytes in whatever order they come. So nothing here may depend on a
+// clock, on the machine, or on the network: Unresolved asks for names, and only warns.
+
+// enough is how many organisations a network needs to go on without one of them.
+const enough = 4
+
+// Network is a network that is founded.
+type Network struct {
+	Plan          *Plan
+	ChainID       string
+	Organisations []*Organisation // by name
+	Powers        []int64         // of each
+	Genesis       []byte          // genesis.json
+}
+
+// FoundingFound computes the network of a plan. The organisations may come in any order.
+func FoundingFound(p *Plan, all []*Organisation) (*Network, error) {
+	all = slices.Clone(all)
+	slices.SortFunc(all, func(a, b *Organisation) int { return strings.Compare(a.Name, b.Name) })
+	if err := errors.Join(expected(p, all), distinct(all)); err != nil {
+		return nil, err
+	}
+	n := &Network{Plan: p, Organisations: all}
+	sum, err := n.inputs()
+	if err != nil {
+		return nil, err
+	}
+	n.ChainID = fmt.Sprintf("%s-%x", p.Name, sum[:16])
+	state, err := n.appState()
+	if err != nil {
+		return nil, err
+	}
+	chain := consensus.Chain{
+		ID: n.ChainID, Time: p.GenesisTime, Version: uint64(p.Version()), AppState: state,
+	}
+	if n.Powers, err = powers(p, all); err != nil {
+		return nil, err
+	}
+	for i, o := range all {
+		chain.Validators = append(chain.Validators,
+			consensus.ProfileValidator(o.Node, o.Validator, n.Powers[i]))
+	}
+	if len(n.ChainID) > types.MaxChainIDLen {
+		return nil, fmt.Errorf("the chain id %s has more than %d bytes", n.ChainID, types.MaxChainIDLen)
+	}
+	n.Genesis, err = chain.Genesis()
+	return n, err
+}
+
+// inputs is the hash of all that was agreed on. Votes sign nothing of the genesis file but the
+// chain id, so that has to differ where anything does.
+func (n *Network) inputs() ([32]byte, error) {
+	all := make([]Organisation, len(n.Organisations))
+	for i, o := range n.Organisations {
+		all[i] = *o
+		all[i].Signature = nil
+	}
+	plan := *n.Plan
+	plan.Organisations = nil // they follow
+	text, err := json.Marshal(struct {
+		Plan          Plan           `json:"plan"`
+		Organisations []Organisation `json:"organisations"`
+	}{plan, all})
+	if err != nil {
+		return [32]byte{}, fmt.Errorf("encode the network: %w", err)
+	}
+	return sha256.Sum256(text), nil
+}
+
+// appState is what the application begins with.
+func (n *Network) appState() (json.RawMessage, error) {
+	g := auth.Genesis{
+		ProtocolVersion: n.Plan.Version(), Parameters: n.Plan.Parameters, Policy: n.Plan.Policy,
+		Units: n.Plan.Units,
+	}
+	for _, o := range n.Organisations {
+		g.Gateways = append(g.Gateways, auth.Gateway{Node: o.Node, Key: o.Gateway, Address: o.Peer()})
+		g.Roles = append(g.Roles, auth.Role{
+			Name: o.Name, Rights: []string{"CREATE", "GOVERN"}, Gateways: []string{o.Node},
+			Keys: []auth.RoleKey{
+				{Key: o.Role, Writers: []string{auth.AnyWriter}},
+				{Key: o.Admin, Writers: []string{}, Admin: true},
+			},
+		})
+	}
+	if err := g.Check(); err != nil {
+		return nil, err
+	}
+	text, err := json.Marshal(g)
+	if err != nil {
+		return nil, fmt.Errorf("encode the genesis state: %w", err)
+	}
+	return text, nil
+}
+
+// Fingerprint is what people compare by voice: 160 bits of the hash of genesis.json.
+func (n *Network) Fingerprint() string { return Fingerprint(n.Genesis) }
+
+// Fingerprint is that of a genesis file.
+func Fingerprint(genesis []byte) string {
+	sum := sha256.Sum256(genesis)
+	var groups []string
+	for i := range 10 {
+		groups = append(groups, fmt.Sprintf("%x", sum[2*i:2*i+2]))
+	}
+	return strings.Join(groups, " ")
+}
+
+// Warnings are what may be meant so, but seldom is.
+func (n *Network) Warnings() (list []string) {
+	if n.Plan.Draft != 0 {
+		list = append(list, fmt.Sprintf("protocol version %d is a draft: a later release may refuse "+
+			"this network", n.Plan.Version()))
+	}
+	if have := len(n.Organisations); have < enough {
+		list = append(list, fmt.Sprintf("with %d organisations each one can stop the network: %d are "+
+			"needed to go on without one", have, enough))
+	}
+	return list
+}
+
+// resolveWait is how long names may take to resolve, all together.
+const resolveWait = 5 * time.Second
+
+// Unresolved lists the addresses whose names this machine cannot resolve.
+func (n *Network) Unresolved(ctx context.Context) (list []string) {
+	ctx, cancel := context.WithTimeout(ctx, resolveWait)
+	defer cancel()
+	for _, o := range n.Organisations {
+		host, _, _ := net.SplitHostPort(o.Address)
+		if _, err := net.DefaultResolver.LookupHost(ctx, host); err != nil {
+			list = append(list, fmt.Sprintf("the name %s of %s does not resolve on this machine",
+				host, o.Name))
+		}
+	}
+	return list
+}
+
+// expected refuses organisations that the plan does not have, and a plan without some of them.
+func expected(p *Plan, all []*Organisation) error {
+	var faults []error
+	want := slices.Sorted(slices.Values(p.Organisations))
+	if len(slices.Compact(slices.Clone(want))) != len(want) {
+		faults = append(faults, errors.New("network.toml names an organisation twice"))
+	}
+	for _, name := range want {
+		if !slices.ContainsFunc(all, func(o *Organisation) bool { return o.Name == name }) {
+			faults = append(faults, fmt.Errorf("the file of %s is missing: ask it for %[1]s.org.json", name))
+		}
+	}
+	for _, o := range all {
+		if !slices.Contains(want, o.Name) {
+			faults = append(faults, fmt.Errorf("network.toml does not name the organisation %s", o.Name))
+		}
+	}
+	return errors.Join(faults...)
+}
+
+// distinct refuses what two organisations, or two purposes, have in common.
+func distinct(all []*Organisation) error {
+	var faults []error
+	seen := map[string]string{}
+	once := func(what, value, owner string) {
+		if before, ok := seen[what+value]; ok {
+			faults = append(faults, fmt.Errorf("%s and %s have the same %s: one of them has to run "+
+				"weir org new again", before, owner, what))
+		}
+		seen[what+value] = owner
+	}
+	for _, o := range all {
+		once("name", o.Name, o.Name)
+		once("node name", o.Node, o.Name)
+		once("node id", o.NodeID, o.Name)
+		once("address", o.Address, o.Name)
+		once("certificate", o.Certificate, o.Name)
+		for _, k := range o.keys() {
+			once("key", string(k.key[:]), "the "+k.name+" key of "+o.Name)
+		}
+	}
+	return errors.Join(faults...)
+}
+
+// Peers are the nodes that a genesis file names with their addresses, as ID@HOST:PORT. One that
+// Found has not made names none.
+func Peers(genesis []byte) (list []string, err error) {
+	var doc struct {
+		State struct {
+			Gateways []struct {
+				Address string `json:"address"`
+			} `json:"gateways"`
+		} `json:"app_state"`
+	}
+	if err := json.Unmarshal(genesis, &doc); err != nil {
+		return nil, fmt.Errorf("the genesis file: %w", err)
+	}
+	for _, g := range doc.State.Gateways {
+		if g.Address != "" {
+			list = append(list, g.Address)
+		}
+	}
+	return list, nil
+}

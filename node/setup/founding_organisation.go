@@ -1,0 +1,207 @@
+package setup
+
+import (
+	"bytes"
+	"crypto/ed25519"
+	"encoding/hex"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+
+	"weir/app/auth"
+	"weir/app/tx"
+	"weir/client/api"
+	"weir/internal/tlspin"
+)
+
+// Limits of an organisation's file.
+const (
+	maxNameBytes = 32       // of an organisation, and of its node
+	maxFileBytes = 64 << 10 // of its file, and of network.toml
+)
+
+// format is the version of the file.
+const format = 1
+
+// signContext begins what the admin key signs.
+const signContext = "weir organisation\n"
+
+// Organisation is NAME.org.json: what the others have to know of an organisation.
+type Organisation struct {
+	Format    int      `json:"format"`
+	Name      string   `json:"organisation"`
+	Admin     auth.Key `json:"admin_key"` // votes and changes keys
+	Role      auth.Key `json:"role_key"`
+	Gateway   auth.Key `json:"gateway_key"`
+	Validator auth.Key `json:"validator_key"`
+	Node      string   `json:"node"` // its name
+	NodeID    string   `json:"node_id"`
+	Address   string   `json:"address"` // where other nodes reach it: HOST:PORT
+	// Certificate is that of the node's HTTP API, as PEM. The others trust it by itself.
+	Certificate string  `json:"certificate"`
+	Signature   api.Hex `json:"signature,omitempty"` // of the admin key, over all else
+}
+
+// Peer is the node's address with its id.
+func (o *Organisation) Peer() string { return o.NodeID + "@" + o.Address }
+
+// signed is what the admin key signs.
+func (o *Organisation) signed() ([]byte, error) {
+	bare := *o
+	bare.Signature = nil
+	text, err := json.Marshal(bare)
+	if err != nil {
+		return nil, fmt.Errorf("encode organisation %s: %w", o.Name, err)
+	}
+	return append([]byte(signContext), text...), nil
+}
+
+// sign signs the file.
+func (o *Organisation) sign(admin ed25519.PrivateKey) error {
+	text, err := o.signed()
+	if err == nil {
+		o.Signature = ed25519.Sign(admin, text)
+	}
+	return err
+}
+
+// Text is the content of the file.
+func (o *Organisation) Text() ([]byte, error) {
+	text, err := json.MarshalIndent(o, "", "  ")
+	if err != nil {
+		return nil, fmt.Errorf("encode organisation %s: %w", o.Name, err)
+	}
+	return append(text, '\n'), nil
+}
+
+// ReadOrganisation reads and checks a file.
+func ReadOrganisation(path string) (*Organisation, error) {
+	text, err := readFile(path)
+	if err != nil {
+		return nil, err
+	}
+	o, err := parseOrganisation(text)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", filepath.Base(path), err)
+	}
+	return o, nil
+}
+
+func readFile(path string) ([]byte, error) {
+	f, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	text, err := io.ReadAll(io.LimitReader(f, maxFileBytes+1))
+	if err == nil && len(text) > maxFileBytes {
+		err = fmt.Errorf("%s has more than %d bytes, which no such file has", path, maxFileBytes)
+	}
+	return text, err
+}
+
+// parseOrganisation checks all that can be told from one file.
+func parseOrganisation(text []byte) (*Organisation, error) {
+	o := new(Organisation)
+	d := json.NewDecoder(bytes.NewReader(text))
+	d.DisallowUnknownFields()
+	if err := d.Decode(o); err != nil {
+		return nil, fmt.Errorf("this is no file of weir org new: %w", err)
+	}
+	if o.Format != format {
+		return nil, fmt.Errorf("the file has format %d, but this release reads format %d: use the "+
+			"same release everywhere", o.Format, format)
+	}
+	if err := o.check(); err != nil {
+		return nil, err
+	}
+	signed, err := o.signed()
+	if err != nil {
+		return nil, err
+	}
+	if len(o.Signature) != ed25519.SignatureSize ||
+		!ed25519.Verify(o.Admin[:], signed, o.Signature) {
+		return nil, errors.New("the signature is wrong: the file was changed after weir org new wrote " +
+			"it. Ask the organisation for it again")
+	}
+	return o, nil
+}
+
+// reserved are names of other things: keys of a home, and roles of the network.
+var reserved = []string{"admin", "gateway", "network", "public", "postgres", "weir"}
+
+// checkName checks the name of an organisation or node. It becomes a role, a schema and a file.
+func checkName(what, name string) error {
+	ok := name != "" && len(name) <= maxNameBytes && name[0] >= 'a' && name[0] <= 'z' &&
+		strings.Trim(name, "abcdefghijklmnopqrstuvwxyz0123456789_") == ""
+	if !ok {
+		return fmt.Errorf("%q is not a valid name of %s: use 1 to %d characters a to z, 0 to 9 and _, "+
+			"the first a letter", name, what, maxNameBytes)
+	}
+	for _, r := range reserved {
+		if name == r || strings.HasPrefix(name, "pg_") || strings.HasPrefix(name, "weir_") {
+			return fmt.Errorf("%s cannot be called %s: the name has another meaning. Choose another one",
+				what, name)
+		}
+	}
+	return nil
+}
+
+// checkAddress checks where others reach a node.
+func checkAddress(address string) error {
+	host, port, err := net.SplitHostPort(address)
+	n, bad := strconv.Atoi(port)
+	if err != nil || bad != nil || n < 1 || n > 65535 || host == "" ||
+		strings.ContainsAny(host, "@, /\t\"") {
+		return fmt.Errorf("%q is not an address that others can reach, such as alpha.example:26656",
+			address)
+	}
+	if ip := net.ParseIP(host); ip != nil && ip.IsUnspecified() {
+		return fmt.Errorf("%s means every address of a machine: give the one that others can reach",
+			address)
+	}
+	return nil
+}
+
+func (o *Organisation) check() error {
+	if err := checkName("an organisation", o.Name); err != nil {
+		return err
+	}
+	if err := checkName("a node", o.Node); err != nil {
+		return err
+	}
+	if err := checkAddress(o.Address); err != nil {
+		return err
+	}
+	if id, err := hex.DecodeString(o.NodeID); err != nil || len(id) != 20 ||
+		strings.ToLower(o.NodeID) != o.NodeID {
+		return fmt.Errorf("%q is not the id of a node", o.NodeID)
+	}
+	for _, k := range o.keys() {
+		if err := tx.CheckKey(k.key[:]); err != nil {
+			return fmt.Errorf("the %s key: %w", k.name, err)
+		}
+	}
+	if _, err := tlspin.Parse([]byte(o.Certificate)); err != nil {
+		return fmt.Errorf("the certificate: %w", err)
+	}
+	return nil
+}
+
+// namedKey is a key with what it is for.
+type namedKey struct {
+	name string
+	key  auth.Key
+}
+
+func (o *Organisation) keys() []namedKey {
+	return []namedKey{
+		{"admin", o.Admin}, {"role", o.Role}, {"gateway", o.Gateway}, {"validator", o.Validator},
+	}
+}

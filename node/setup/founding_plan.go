@@ -1,0 +1,156 @@
+package setup
+
+import (
+	"bytes"
+	"cmp"
+	_ "embed"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/pelletier/go-toml/v2"
+
+	"weir/app/auth"
+	"weir/app/protocol"
+)
+
+// maxNetworkName is the longest name of a network, in bytes: CometBFT takes chain ids of 50.
+const maxNetworkName = 17
+
+// Example is a network.toml with comments.
+//
+//go:embed network.toml
+var Example string
+
+// Plan is network.toml: what the organisations agree on before they found a network.
+type Plan struct {
+	Name          string          `json:"name"`
+	GenesisTime   time.Time       `json:"genesis_time"`
+	Policy        string          `json:"policy"`
+	Organisations []string        `json:"organisations"`
+	Parameters    auth.Parameters `json:"parameters"`
+	// Units are what each organisation stakes, where the policy goes by that.
+	Units map[string]uint64 `json:"units,omitempty"`
+	// Protocol is the version that the network begins with, and Draft the draft of it. Both are 0
+	// for defaultProtocol, so that the chain id of a plan that names no version never changes.
+	Protocol uint32 `json:"protocol_version,omitempty"`
+	Draft    uint32 `json:"draft,omitempty"`
+}
+
+// defaultProtocol is the version of a plan that names none, and the first that has organisations.
+const defaultProtocol uint32 = 2
+
+// Version is the protocol version that the network begins with.
+func (p *Plan) Version() uint32 { return cmp.Or(p.Protocol, defaultProtocol) }
+
+// ReadPlan reads and checks a network.toml.
+func ReadPlan(path string) (*Plan, error) {
+	text, err := readFile(path)
+	if err != nil {
+		return nil, err
+	}
+	p, err := parsePlan(text)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", path, err)
+	}
+	return p, nil
+}
+
+// parsePlan checks all that can be told from network.toml.
+func parsePlan(text []byte) (*Plan, error) {
+	var file struct {
+		Name          string         `toml:"name"`
+		GenesisTime   any            `toml:"genesis_time"`
+		Policy        string         `toml:"policy"`
+		Organisations []string       `toml:"organisations"`
+		Parameters    map[string]any `toml:"parameters"`
+
+		Units    map[string]uint64 `toml:"units"`
+		Protocol uint32            `toml:"protocol_version"`
+	}
+	file.Protocol = defaultProtocol
+	in := toml.NewDecoder(bytes.NewReader(text)).DisallowUnknownFields()
+	if err := in.Decode(&file); err != nil {
+		if e, ok := errors.AsType[*toml.StrictMissingError](err); ok {
+			return nil, fmt.Errorf("unknown settings:\n%s", e.String())
+		}
+		return nil, err
+	}
+	if file.Protocol < defaultProtocol || file.Protocol > protocol.Newest {
+		return nil, fmt.Errorf("protocol_version is %d, but this release founds networks of versions "+
+			"%d to %d", file.Protocol, defaultProtocol, protocol.Newest)
+	}
+	p := &Plan{
+		Name: file.Name, Policy: file.Policy, Organisations: file.Organisations,
+		Parameters: auth.ParametersOf(file.Protocol), Units: file.Units,
+	}
+	if file.Protocol != defaultProtocol {
+		p.Protocol, p.Draft = file.Protocol, protocol.DraftOf(file.Protocol)
+	}
+	at, ok := file.GenesisTime.(time.Time) // one without a zone has another type
+	if !ok || at.Unix() <= 0 {
+		return nil, errors.New("genesis_time must be a time with its zone, such as 2027-01-04T09:00:00Z")
+	}
+	p.GenesisTime = at.UTC().Truncate(time.Second)
+	set, err := json.Marshal(file.Parameters)
+	if err != nil {
+		return nil, fmt.Errorf("[parameters]: %w", err)
+	}
+	d := json.NewDecoder(bytes.NewReader(set))
+	d.DisallowUnknownFields()
+	if err := d.Decode(&p.Parameters); err != nil {
+		return nil, fmt.Errorf("[parameters]: %w", err)
+	}
+	if err := p.check(); err != nil {
+		return p, err
+	}
+	// Nodes accept an existing genesis of versions 1 and 2 with unsafe values; a new one has none.
+	err = cmp.Or(p.Parameters.Check(), p.Parameters.CheckSafe(protocol.For(p.Version())))
+	if err != nil {
+		return nil, fmt.Errorf("[parameters]: %w", err)
+	}
+	return p, nil
+}
+
+func (p *Plan) check() error {
+	if p.Name == "" || len(p.Name) > maxNetworkName || p.Name[0] < 'a' || p.Name[0] > 'z' ||
+		strings.Trim(p.Name, "abcdefghijklmnopqrstuvwxyz0123456789-") != "" {
+		return fmt.Errorf("name is %q, but must have 1 to %d characters a to z, 0 to 9 and -, the first "+
+			"a letter", p.Name, maxNetworkName)
+	}
+	if len(p.Organisations) == 0 {
+		return errors.New("organisations must list the names of all that found the network")
+	}
+	for _, o := range p.Organisations {
+		if err := checkName("an organisation", o); err != nil {
+			return err
+		}
+	}
+	return p.checkPolicy()
+}
+
+// checkPolicy makes sure that every organisation has units where the policy goes by them, and none
+// elsewhere.
+func (p *Plan) checkPolicy() error {
+	switch p.Policy {
+	case auth.Authority:
+		if len(p.Units) > 0 {
+			return errors.New("[units] has no meaning with the policy authority: leave it out")
+		}
+		return nil
+	case auth.Stake, auth.Delegated:
+	default:
+		return fmt.Errorf("policy is %q, but must be authority, stake or delegated", p.Policy)
+	}
+	for _, o := range p.Organisations {
+		if p.Units[o] == 0 {
+			return fmt.Errorf("[units] must give %s some: the policy %s goes by them", o, p.Policy)
+		}
+	}
+	if len(p.Units) > len(p.Organisations) {
+		return errors.New("[units] names somebody who is not among the organisations")
+	}
+	return nil
+}

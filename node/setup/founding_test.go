@@ -1,0 +1,265 @@
+package setup
+
+import (
+	"bytes"
+	"crypto/ed25519"
+	"flag"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"weir/app/auth"
+	"weir/node/authn"
+)
+
+// rewrite is for a change of what new networks begin with.
+var rewrite = flag.Bool("rewrite", false, "write testdata/genesis.json anew")
+
+// organisations reads the files of testdata.
+func organisations(t *testing.T) (all []*Organisation) {
+	t.Helper()
+	for _, name := range []string{"alpha", "beta", "gamma", "delta"} {
+		o, err := ReadOrganisation(filepath.Join("testdata", name+".org.json"))
+		foundingMust(t, err)
+		all = append(all, o)
+	}
+	return all
+}
+
+func plan(t *testing.T, old, now string) *Plan {
+	t.Helper()
+	p, err := parsePlan([]byte(strings.Replace(Example, old, now, 1)))
+	foundingMust(t, err)
+	return p
+}
+
+func foundingMust(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// TestSameBytesEverywhere holds the genesis file to the one that is stored, whatever order the
+// files come in.
+func TestSameBytesEverywhere(t *testing.T) {
+	all := organisations(t)
+	if *rewrite {
+		n, err := FoundingFound(plan(t, "", ""), all)
+		foundingMust(t, err)
+		foundingMust(t, os.WriteFile("testdata/genesis.json", n.Genesis, 0o644))
+	}
+	want, err := os.ReadFile("testdata/genesis.json")
+	foundingMust(t, err)
+	for range 4 {
+		all = append(all[1:], all[0])
+		for _, order := range [][]*Organisation{all, {all[2], all[0], all[3], all[1]}} {
+			n, err := FoundingFound(plan(t, "", ""), order)
+			foundingMust(t, err)
+			if !bytes.Equal(n.Genesis, want) {
+				t.Fatalf("the genesis file is\n%s\nnot that of testdata", n.Genesis)
+			}
+			if n.Stoppers() != 2 || len(n.Warnings()) != 0 {
+				t.Errorf("%d can stop it, warnings %q", n.Stoppers(), n.Warnings())
+			}
+		}
+	}
+	peers, err := Peers(want)
+	if err != nil || len(peers) != 4 || !strings.HasSuffix(peers[0], "@alpha.example:26656") {
+		t.Errorf("peers %q, %v", peers, err)
+	}
+}
+
+// TestOtherInputsOtherChain: votes sign the chain id, so it differs wherever anything does. The
+// same moment in another zone is no difference.
+func TestOtherInputsOtherChain(t *testing.T) {
+	all := organisations(t)
+	seen := map[string]string{}
+	for what, p := range map[string]*Plan{
+		"example":   plan(t, "", ""),
+		"time":      plan(t, "09:00:00Z", "09:00:01Z"),
+		"parameter": plan(t, "# batch_rows = 8192", "batch_rows = 8191"),
+	} {
+		n, err := FoundingFound(p, all)
+		foundingMust(t, err)
+		if other, ok := seen[n.ChainID]; ok {
+			t.Errorf("%s and %s have the chain id %s", what, other, n.ChainID)
+		}
+		seen[n.ChainID] = what
+	}
+	moved := *all[0]
+	moved.Address = "alpha.example:26657"
+	n, err := FoundingFound(plan(t, "", ""), append([]*Organisation{&moved}, all[1:]...))
+	foundingMust(t, err)
+	if other, ok := seen[n.ChainID]; ok {
+		t.Errorf("another address and %s have the chain id %s", other, n.ChainID)
+	}
+	n, err = FoundingFound(plan(t, "09:00:00Z", "10:00:00+01:00"), all)
+	if foundingMust(t, err); seen[n.ChainID] != "example" {
+		t.Errorf("another zone gives the chain id %s", n.ChainID)
+	}
+}
+
+// TestRefusedFiles changes what is in the files of organisations that found a network.
+func TestRefusedFiles(t *testing.T) {
+	_, key, err := ed25519.GenerateKey(nil)
+	foundingMust(t, err)
+	for want, change := range map[string]func(all []*Organisation){
+		"same key":         func(all []*Organisation) { all[1].Validator = all[0].Validator },
+		"have the same ad": func(all []*Organisation) { all[1].Address = all[0].Address },
+		"same node id":     func(all []*Organisation) { all[1].NodeID = all[0].NodeID },
+		"same node name":   func(all []*Organisation) { all[1].Node = all[0].Node },
+		"does not name":    func(all []*Organisation) { all[1].Name = "omega" },
+		"file of beta is":  func(all []*Organisation) { all[1].Name = "omega" },
+	} {
+		all := organisations(t)
+		change(all)
+		if _, err := FoundingFound(plan(t, "", ""), all); err == nil ||
+			!strings.Contains(err.Error(), want) {
+			t.Errorf("%v, want an error with %q", err, want)
+		}
+	}
+	for want, change := range map[string]func(o *Organisation){
+		"small order":         func(o *Organisation) { o.Validator = auth.Key{1} },
+		"not an address":      func(o *Organisation) { o.Address = "alpha.example" },
+		"every address":       func(o *Organisation) { o.Address = "0.0.0.0:26656" },
+		"has another meaning": func(o *Organisation) { o.Name = "network" },
+		"1 to 32 characters":  func(o *Organisation) { o.Name = strings.Repeat("a", maxNameBytes+1) },
+		"id of a node":        func(o *Organisation) { o.NodeID = "ab" },
+		"no certificate":      func(o *Organisation) { o.Certificate = "" },
+		"format 2":            func(o *Organisation) { o.Format = 2 },
+		"":                    func(o *Organisation) { o.Name = strings.Repeat("a", maxNameBytes) },
+	} {
+		o := organisations(t)[0]
+		change(o)
+		o.Admin = auth.Key(key.Public().(ed25519.PublicKey))
+		foundingMust(t, o.sign(key))
+		text, err := o.Text()
+		foundingMust(t, err)
+		_, err = parseOrganisation(text)
+		if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
+			t.Errorf("%v, want an error with %q", err, want)
+		}
+	}
+	text, err := os.ReadFile("testdata/alpha.org.json")
+	foundingMust(t, err)
+	text = bytes.Replace(text, []byte("alpha.example"), []byte("omega.example"), 1)
+	if _, err := parseOrganisation(text); err == nil || !strings.Contains(err.Error(), "signature") {
+		t.Errorf("a file that somebody changed: %v", err)
+	}
+	long := filepath.Join(t.TempDir(), "long")
+	for size, fits := range map[int]bool{maxFileBytes: true, maxFileBytes + 1: false} {
+		foundingMust(t, os.WriteFile(long, make([]byte, size), 0o600))
+		if _, err := readFile(long); (err == nil) != fits {
+			t.Errorf("a file of %d bytes: %v", size, err)
+		}
+	}
+}
+
+// TestProtocolVersion: naming the default changes nothing, and a draft is founded with a warning.
+func TestProtocolVersion(t *testing.T) {
+	want, err := os.ReadFile("testdata/genesis.json")
+	foundingMust(t, err)
+	second, err := FoundingFound(plan(t, "# protocol_version = 2", "protocol_version = 2"),
+		organisations(t))
+	foundingMust(t, err)
+	if !bytes.Equal(second.Genesis, want) {
+		t.Errorf("the genesis file is\n%s\nnot that of testdata", second.Genesis)
+	}
+	third, err := FoundingFound(plan(t, "# protocol_version = 2", "protocol_version = 3"),
+		organisations(t))
+	foundingMust(t, err)
+	if third.ChainID == second.ChainID || len(third.Warnings()) != 1 ||
+		!bytes.Contains(third.Genesis, []byte(`"protocol_version": 3`)) {
+		t.Errorf("version 3 gives warnings %q and\n%s", third.Warnings(), third.Genesis)
+	}
+}
+
+func TestRefusedPlans(t *testing.T) {
+	for _, c := range []struct{ old, now, want string }{
+		{`"readings"`, `"` + strings.Repeat("a", maxNetworkName) + `"`, ""},
+		{`"readings"`, `"` + strings.Repeat("a", maxNetworkName+1) + `"`, "1 to 17 characters"},
+		{"09:00:00Z", "09:00:00", "with its zone"},
+		{`"authority"`, `"lottery"`, "authority, stake or delegated"},
+		{`"authority"`, `"stake"`, "[units] must give alpha some"},
+		{"# [units]\n# alpha = 250", "[units]\nalpha = 1", "has no meaning"},
+		{"# batch_rows = 8192", "batch_rows = 0", "batch_rows"},
+		{"# batch_rows = 8192", "batch_row = 1", "batch_row"},
+		{"# protocol_version = 2", "protocol_version = 1", "versions 2 to"},
+		{"# protocol_version = 2", "protocol_version = 99", "versions 2 to"},
+		{"policy", "polcy", "unknown settings"},
+		{`, "gamma"`, `, "alpha"`, "twice"},
+	} {
+		p, err := parsePlan([]byte(strings.Replace(Example, c.old, c.now, 1)))
+		if err == nil {
+			_, err = FoundingFound(p, organisations(t))
+		}
+		if (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
+			t.Errorf("%s: %v, want an error with %q", c.now, err, c.want)
+		}
+	}
+}
+
+// TestPowerByStake gives validators what their organisations stake, and nobody a third.
+func TestPowerByStake(t *testing.T) {
+	for _, c := range []struct {
+		units string
+		want  string
+	}{
+		{"alpha = 33, beta = 32, gamma = 25, delta = 10", "[1320 1280 400 1000] 2"},
+		{"alpha = 333, beta = 333, gamma = 333, delta = 1", "[1332 1332 4 1332] 2"},
+		{"alpha = 1, beta = 1, gamma = 1, delta = 0", "must give delta some"},
+		{"alpha = 2, beta = 2, gamma = 1, delta = 1", "alpha would have 2 of 6 units"},
+		{"alpha = 332, beta = 334, gamma = 333, delta = 1", "beta would have 334 of 1000 units"},
+	} {
+		p, err := parsePlan([]byte("units = {" + c.units + "}\n" +
+			strings.Replace(Example, `"authority"`, `"stake"`, 1)))
+		got := ""
+		if err == nil {
+			var n *Network
+			if n, err = FoundingFound(p, organisations(t)); err == nil {
+				got = fmt.Sprint(n.Powers, n.Stoppers())
+			}
+		}
+		if err != nil {
+			got = err.Error()
+		}
+		if !strings.Contains(got, c.want) {
+			t.Errorf("%s: %s, want %s", c.units, got, c.want)
+		}
+	}
+}
+
+// TestInstall makes an organisation's home and founds a network of it alone.
+func TestInstall(t *testing.T) {
+	dir := filepath.Join(t.TempDir(), "omega")
+	o, err := NewOrganisation(dir, "omega", "omega1", "omega.example:26656")
+	foundingMust(t, err)
+	if _, err := NewOrganisation(dir, "omega", "omega1", "omega.example:26656"); err == nil {
+		t.Error("keys are made twice in one home")
+	}
+	p := plan(t, `"alpha", "beta", "gamma", "delta"`, `"omega"`)
+	n, err := FoundingFound(p, []*Organisation{o})
+	foundingMust(t, err)
+	if len(n.Warnings()) != 1 {
+		t.Errorf("one organisation: warnings %q", n.Warnings())
+	}
+	own, err := n.Install(dir)
+	foundingMust(t, err)
+	got, err := os.ReadFile(filepath.Join(dir, "config", "genesis.json"))
+	if err != nil || !bytes.Equal(got, n.Genesis) || own != o || Owner(dir) != "omega" {
+		t.Errorf("installed for %v, whose owner is %q: %v", own, Owner(dir), err)
+	}
+	if _, err := authn.Members(dir); err != nil {
+		t.Error(err)
+	}
+	all := organisations(t)
+	others, err := FoundingFound(plan(t, "", ""), slices.Clone(all))
+	foundingMust(t, err)
+	if _, err := others.Install(dir); err == nil || !strings.Contains(err.Error(), "belongs to none") {
+		t.Errorf("a network of others: %v", err)
+	}
+}

@@ -1,0 +1,124 @@
+package subscribe
+
+import (
+	"strconv"
+
+	"weir/node/session"
+	"weir/stream/sql/parse"
+)
+
+// declare reads DECLARE c CURSOR [WITH HOLD] FOR SUBSCRIBE ...
+func (r *reader) declare() (*Declare, error) {
+	r.At++
+	name, err := r.Name()
+	if err != nil {
+		return nil, err
+	}
+	for r.Word("insensitive") || r.Word("asensitive") || r.Word("no", "scroll") {
+		continue // what every cursor is here
+	}
+	switch {
+	case r.Word("binary"), r.Word("scroll"):
+		return nil, r.refuse(r.At-1, "0A000", "cursors are neither BINARY nor SCROLL", "")
+	case r.Word("subscription", "cursor"):
+		return nil, r.refuse(r.At-2, "0A000", "SUBSCRIPTION CURSOR is not supported",
+			"Use DECLARE c CURSOR FOR SUBSCRIBE v.")
+	case !r.Word("cursor"):
+		return nil, r.Syntax()
+	}
+	st := &Declare{Name: name, Hold: r.Word("with", "hold")}
+	if !st.Hold {
+		r.Word("without", "hold")
+	}
+	if !r.Word("for") {
+		return nil, r.Syntax()
+	}
+	if r.Done() {
+		return nil, r.Syntax()
+	}
+	if t := r.Tokens[r.At]; t.Kind != parse.Word || t.Text != "subscribe" {
+		return nil, r.refuse(r.At, "0A000", "a cursor can only be declared for SUBSCRIBE",
+			"Run the query itself: its rows come as the client takes them.")
+	}
+	st.Of, err = r.subscribe()
+	return st, err
+}
+
+// fetch reads FETCH [NEXT | n | ALL | FORWARD [n | ALL]] [FROM | IN] c [WITH (timeout = '1s')].
+func (r *reader) fetch() (*Fetch, error) {
+	r.At++
+	st := &Fetch{Count: 1}
+	if r.backward() {
+		return nil, r.refuse(r.At, "55000", "cursor can only scan forward", "")
+	}
+	// A cursor may be called next, all or forward.
+	if last := r.At+1 >= len(r.Tokens) || r.Tokens[r.At+1].Text == "with"; !last && !r.Word("next") {
+		r.Word("forward")
+		text, number := r.Value(parse.Number)
+		n, err := strconv.ParseInt(text, 10, 64)
+		switch {
+		case number && err != nil:
+			return nil, r.refuse(r.At-1, "22003", "the count of FETCH is out of range", "")
+		case number:
+			st.Count = n
+		case r.Word("all"):
+			st.Count = all
+		}
+	}
+	if !r.Word("from") {
+		r.Word("in")
+	}
+	var err error
+	if st.Name, err = r.Name(); err != nil {
+		return nil, err
+	}
+	err = r.options(func(name string) error {
+		if name != "timeout" {
+			return r.unknown(name, "The option is timeout.")
+		}
+		r.Sign("=")
+		text, ok := r.Value(parse.String)
+		if !ok {
+			if text, ok = r.Value(parse.Number); !ok {
+				return r.Syntax()
+			}
+		}
+		st.Waits = true
+		st.Timeout, err = session.ParseTime(name, text)
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	return st, r.end()
+}
+
+// backward reports whether the direction that stands here is not forward.
+func (r *reader) backward() bool {
+	if r.At+1 >= len(r.Tokens) || r.Tokens[r.At+1].Text == "with" {
+		return false // it is the name of a cursor
+	}
+	t := r.Tokens[r.At]
+	if t.Kind == parse.Sign {
+		return t.Text == "-"
+	}
+	for _, w := range []string{"prior", "first", "last", "absolute", "relative", "backward"} {
+		if t.Kind == parse.Word && t.Text == w {
+			return true
+		}
+	}
+	return r.Tokens[r.At].Text == "forward" && r.Tokens[r.At+1].Text == "-"
+}
+
+// close reads CLOSE c and CLOSE ALL.
+func (r *reader) close() (*close, error) {
+	r.At++
+	if r.Word("all") {
+		return &close{All: true}, r.end()
+	}
+	name, err := r.Name()
+	if err != nil {
+		return nil, err
+	}
+	return &close{Name: name}, r.end()
+}

@@ -1,0 +1,88 @@
+package subscribe
+
+import (
+	"strconv"
+	"strings"
+
+	"weir/stream/sql/parse"
+)
+
+// reader reads one statement of a text.
+type reader struct{ Reader }
+
+// end refuses what stands behind a statement.
+func (r *reader) end() error {
+	if r.Done() {
+		return nil
+	}
+	return r.Syntax()
+}
+
+// refuse is the error of a token.
+func (r *reader) refuse(at int, state, message, hint string) error {
+	e := parse.SyntaxError(r.Text, r.Tokens, at)
+	e.SQLState, e.Message, e.Hint = state, message, hint
+	return e
+}
+
+// height reads a height.
+func (r *reader) height() (int64, error) {
+	text, ok := r.Value(parse.Number)
+	if !ok {
+		return 0, r.Syntax()
+	}
+	h, err := strconv.ParseInt(text, 10, 64)
+	if err != nil {
+		return 0, r.refuse(r.At-1, "22023", "invalid height: "+text, "")
+	}
+	return h, nil
+}
+
+// truth reads what may follow the name of an option: = true, false, or nothing, which is true.
+func (r *reader) truth() (bool, error) {
+	if !r.Sign("=") && (r.Done() || r.Tokens[r.At].Text == "," || r.Tokens[r.At].Text == ")") {
+		return true, nil
+	}
+	if r.Done() {
+		return false, r.Syntax()
+	}
+	switch strings.ToLower(r.Tokens[r.At].Text) {
+	case "true", "on", "1":
+		r.At++
+		return true, nil
+	case "false", "off", "0":
+		r.At++
+		return false, nil
+	}
+	return false, r.Syntax()
+}
+
+// options reads WITH (...), if it stands here: read gets each name.
+func (r *reader) options(read func(name string) error) error {
+	if !r.Word("with") {
+		return nil
+	}
+	if !r.Sign("(") {
+		return r.Syntax()
+	}
+	for {
+		name, ok := r.Value(parse.Word)
+		if !ok {
+			return r.Syntax()
+		}
+		if err := read(name); err != nil {
+			return err
+		}
+		if r.Sign(")") {
+			return nil
+		}
+		if !r.Sign(",") {
+			return r.Syntax()
+		}
+	}
+}
+
+// unknown refuses the option that was read last.
+func (r *reader) unknown(name, known string) error {
+	return r.refuse(r.At-1, "42601", "unrecognized option "+strconv.Quote(name), known)
+}

@@ -1,0 +1,182 @@
+package ddl
+
+import (
+	"slices"
+
+	"github.com/multigres/multigres/go/common/parser/ast"
+
+	"weir/stream/catalog"
+	"weir/stream/sql/parse"
+	"weir/stream/sql/scope"
+)
+
+// AlterConstraint reads a form of ALTER TABLE that changes constraints of r, the next definition.
+// known is false for another form; judged tells whether the rows that there are must be looked at.
+func (b *Binder) AlterConstraint(r *catalog.Relation, c *ast.AlterTableCmd) (
+	known, judged bool, err error,
+) {
+	switch c.Subtype {
+	case ast.AT_AddConstraint:
+		n, ok := c.Def.(*ast.Constraint)
+		switch {
+		case !ok:
+		case n.Contype == ast.CONSTR_CHECK:
+			if n.SkipValidation {
+				return true, false, b.notValid(n)
+			}
+			return true, true, b.checks(r, &tableShape{scope: RowScope(r), checks: []check{{n, -1}}})
+		case n.Contype == ast.CONSTR_UNIQUE, n.Contype == ast.CONSTR_PRIMARY,
+			n.Contype == ast.CONSTR_FOREIGN:
+			return true, n.Contype == ast.CONSTR_PRIMARY, b.constrain(r, []declared{{n, -1}})
+		}
+	case ast.AT_DropConstraint:
+		return true, false, b.dropConstraint(r, c)
+	case ast.AT_SetNotNull, ast.AT_DropNotNull:
+		return true, c.Subtype == ast.AT_SetNotNull, b.setNotNull(r, c)
+	}
+	return false, false, nil
+}
+
+func (b *Binder) notValid(n *ast.Constraint) error {
+	return b.Unsupported(n.Location(), "NOT VALID is", "Leave it out: the rows are judged at once.")
+}
+
+// setNotNull binds SET and DROP NOT NULL.
+func (b *Binder) setNotNull(r *catalog.Relation, c *ast.AlterTableCmd) error {
+	i := ColumnNamed(r.Columns, c.Name)
+	if i < 0 || r.Columns[i].Hidden {
+		return b.Errorf(b.Raw.Offset, scope.StateNoColumn, "column %q of relation %q does not exist",
+			c.Name, r.Name)
+	}
+	_, key := r.PrimaryKey()
+	if c.Subtype == ast.AT_DropNotNull && slices.Contains(key, i) {
+		return b.Errorf(b.Raw.Offset, scope.StateBadTable, "column %q is in a primary key", c.Name)
+	}
+	r.Columns[i].NotNull = c.Subtype == ast.AT_SetNotNull
+	return nil
+}
+
+// dropConstraint takes a constraint away. NOT NULL that came with a primary key stays, as in
+// PostgreSQL.
+func (b *Binder) dropConstraint(r *catalog.Relation, c *ast.AlterTableCmd) error {
+	for i, x := range r.Checks {
+		if x.Name == c.Name {
+			r.Checks = slices.Delete(r.Checks, i, i+1)
+			return nil
+		}
+	}
+	for i, x := range r.References {
+		if x.Name == c.Name {
+			r.References = slices.Delete(r.References, i, i+1)
+			return nil
+		}
+	}
+	for i, x := range r.Uniques {
+		if x.Name == c.Name && !x.Index {
+			if err := b.unneeded(r, &x, "constraint", c.Behavior == ast.DropCascade); err != nil {
+				return err
+			}
+			r.Uniques = slices.Delete(r.Uniques, i, i+1)
+			return nil
+		}
+	}
+	if name, _ := r.PrimaryKey(); name == c.Name {
+		return b.Unsupported(b.Raw.Offset, "dropping the primary key that came with CREATE TABLE is",
+			"The rows are kept by it: copy them into a new table.")
+	}
+	if c.MissingOk {
+		b.Notice("00000", "constraint \""+c.Name+"\" of relation \""+r.Name+
+			"\" does not exist, skipping", "")
+		return nil
+	}
+	return b.Errorf(b.Raw.Offset, scope.StateNoObject,
+		"constraint %q of relation %q does not exist", c.Name, r.Name)
+}
+
+// unneeded refuses to drop a unique constraint or index that foreign keys rest on.
+func (b *Binder) unneeded(r *catalog.Relation, u *catalog.Unique, what string, cascade bool) error {
+	for _, child := range b.Catalog.ReferredBy(r.ID) {
+		for _, f := range child.References {
+			if f.Parent != r.ID || !sameColumns(f.To, u.Columns) {
+				continue
+			}
+			if cascade {
+				return b.Unsupported(b.Raw.Offset, "DROP CONSTRAINT ... CASCADE is",
+					"Drop constraint "+parse.QuoteIdent(f.Name)+" of table "+parse.QuoteIdent(child.Name)+
+						" first.")
+			}
+			e := b.Errorf(b.Raw.Offset, scope.StateDependents,
+				"cannot drop %s %s on table %s because other objects depend on it", what, u.Name, r.Name)
+			e.Detail = "constraint " + f.Name + " on table " + child.Name + " depends on index " + u.Name
+			e.Hint = "Use DROP ... CASCADE to drop the dependent objects too."
+			return e
+		}
+	}
+	return nil
+}
+
+func sameColumns(x, y []int) bool {
+	return slices.Equal(slices.Sorted(slices.Values(x)), slices.Sorted(slices.Values(y)))
+}
+
+// uniqueIndex binds CREATE UNIQUE INDEX: a constraint that is none.
+func (b *Binder) uniqueIndex(
+	s *ast.IndexStmt, r *catalog.Relation, x *catalog.Index, where []byte,
+) (
+	*catalog.Relation, error,
+) {
+	if r.Kind != catalog.Table {
+		return nil, b.Unsupported(s.Relation.Location(), "a unique index of a view is",
+			"The key of a view follows from its query.")
+	}
+	next := *r
+	u := catalog.Unique{Name: x.Name, NullsNotDistinct: s.NullsNotDistinct, Index: true, Where: where}
+	for _, c := range x.Columns {
+		if slices.Contains(u.Columns, c.Column) {
+			return nil, b.Unsupported(s.Relation.Location(), "a column twice in a unique index is", "")
+		}
+		u.Columns = append(u.Columns, c.Column)
+	}
+	next.Uniques = append(slices.Clone(r.Uniques), u)
+	next.SQL = r.SQL + "; " + b.Raw.Canonical
+	return &next, nil
+}
+
+// droppedIndex judges DROP INDEX of an index that a constraint may need.
+func (b *Binder) droppedIndex(x *catalog.Index, cascade bool) error {
+	r := b.Catalog.ByID(x.Of)
+	u := r.UniqueBy(x.ID)
+	switch {
+	case u == nil:
+		return nil
+	case u.Index:
+		return b.unneeded(r, u, "index", cascade)
+	}
+	e := b.Errorf(b.Raw.Offset, scope.StateDependents,
+		"cannot drop index %s because constraint %s on table %s requires it", u.Name, u.Name, r.Name)
+	e.Hint = "You can drop constraint " + u.Name + " on table " + r.Name + " instead."
+	return e
+}
+
+// dropReferences lists the foreign keys that go with a table, or refuses.
+func (b *Binder) dropReferences(
+	r *catalog.Relation, drop map[uint32]*catalog.Relation, cascade bool,
+) (gone []string, err error) {
+	for _, child := range b.Catalog.ReferredBy(r.ID) {
+		for _, f := range child.References {
+			if f.Parent != r.ID || drop[child.ID] != nil {
+				continue
+			}
+			what := "constraint " + f.Name + " on table " + child.Name
+			if !cascade {
+				e := b.Errorf(b.Raw.Offset, scope.StateDependents,
+					"cannot drop table %s because other objects depend on it", r.Name)
+				e.Detail = what + " depends on table " + r.Name
+				e.Hint = "Use DROP ... CASCADE to drop the dependent objects too."
+				return nil, e
+			}
+			gone = append(gone, what)
+		}
+	}
+	return gone, nil
+}

@@ -1,0 +1,463 @@
+package ddl
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/multigres/multigres/go/common/parser/ast"
+
+	"weir/stream/catalog"
+	"weir/stream/expr"
+	"weir/stream/fn/library"
+	"weir/stream/plan"
+	"weir/stream/sql/expression"
+	"weir/stream/sql/parse"
+	"weir/stream/sql/scope"
+	"weir/stream/sql/sequence"
+	"weir/stream/value"
+)
+
+// definition starts the relation that a CREATE statement defines. exists: IF NOT EXISTS and the
+// name is taken.
+func (b *Binder) definition(
+	n *ast.RangeVar, kind catalog.Kind, ifNotExists bool,
+) (r *catalog.Relation, exists bool, err error) {
+	if !b.Options.Programs && (n.RelPersistence == 't' || n.RelPersistence == 'u') {
+		if _, _, err := b.NewName(n); err != nil {
+			return nil, false, err
+		}
+		return nil, false, b.Unsupported(n.Location(), "temporary and unlogged relations are", "")
+	}
+	schema, name, err := b.NewName(n) // UNLOGGED asks for less than every table has
+	if err != nil {
+		return nil, false, err
+	}
+	if schema == catalog.Temporary && kind != catalog.Table && kind != catalog.PlainView {
+		return nil, false, b.Unsupported(n.Location(), "temporary streams and materialized views are", "")
+	}
+	r = &catalog.Relation{
+		Schema: schema, Name: name, Kind: kind, Owner: b.Options.Role, Version: 1, SQL: b.Raw.Canonical,
+		PlanCodec: max(b.Options.PlanCodec, plan.CodecVersion), Functions: library.Version,
+	}
+	if b.Raw.Clauses.OrReplace {
+		return r, false, b.replaces(n, r, ifNotExists)
+	}
+	if ifNotExists && b.Catalog.Within(schema).Lookup(name) != nil {
+		b.Notice(scope.StateDuplicateTable, "relation \""+name+"\" already exists, skipping", "")
+		return r, true, nil
+	}
+	return r, false, nil
+}
+
+// defined judges the finished relation.
+func (b *Binder) defined(r *catalog.Relation, at int) error {
+	b.keepTemplates(r)
+	seen := map[string]bool{}
+	for _, c := range r.Columns {
+		if err := catalog.CheckColumnName(c.Name); err != nil && !c.Hidden {
+			return b.At(at, err)
+		}
+		if seen[c.Name] {
+			return b.Errorf(at, scope.StateDuplicateColumn, "column %q specified more than once", c.Name)
+		}
+		seen[c.Name] = true
+	}
+	var err error
+	if r.ID != 0 {
+		err = catalog.CheckWidth(r)
+	} else {
+		err = b.Catalog.CheckNew(r)
+	}
+	if err != nil {
+		return b.At(at, err)
+	}
+	return nil
+}
+
+// plainTable refuses what CREATE TABLE has in PostgreSQL and here has not, and reads the options.
+func (b *Binder) plainTable(s *ast.CreateStmt, r *catalog.Relation) error {
+	at := s.Relation.Location()
+	switch {
+	case scope.HasItems(s.InhRelations):
+		return b.Unsupported(at, "INHERITS is", "")
+	case s.PartSpec != nil || s.PartBound != nil:
+		return b.Unsupported(at, "partitioning is", "")
+	case s.OfTypename != nil:
+		return b.Unsupported(at, "typed tables are", "")
+	case s.TableSpaceName != "" || s.AccessMethod != "":
+		return b.Unsupported(at, "TABLESPACE and USING are", "")
+	}
+	for _, n := range scope.Items(s.Options) {
+		d, ok := n.(*ast.DefElem)
+		if !ok {
+			continue
+		}
+		if d.Defname == "connector" {
+			return b.Unsupported(n.Location(), "WITH (connector = ...) is",
+				"Producers sign their batches: send the rows with `weir load`.")
+		}
+		if r.Kind == catalog.Stream && d.Defname == catalog.OptionCorrections {
+			if err := b.correctionsOption(r, d); err != nil {
+				return err
+			}
+			continue
+		}
+		if known, err := b.idleOption(r, d, false); err != nil {
+			return err
+		} else if known {
+			continue
+		}
+		if r.Kind == catalog.Stream {
+			if known, err := b.retentionOption(&r.Retention, d); known || err != nil {
+				if err != nil {
+					return err
+				}
+				continue
+			}
+		}
+		if known, err := b.HistoryOption(r, d, false); err != nil {
+			return err
+		} else if !known {
+			return b.UnknownOption(r, d)
+		}
+	}
+	b.SetHistory(r, r.Versioned || b.Raw.Clauses.Versioned)
+	if r.Versioned && r.Kind != catalog.Table {
+		return b.Unsupported(at, "a stream with history is", "A stream keeps every row already.")
+	}
+	return b.CheckHistory(r, at)
+}
+
+// truth reads the value of an option that is on or off; the name alone is on.
+func (b *Binder) truth(d *ast.DefElem) (bool, error) {
+	switch v := d.Arg.(type) {
+	case nil:
+		return true, nil
+	case *ast.Boolean:
+		return v.BoolVal, nil
+	case *ast.String:
+		switch strings.ToLower(v.SVal) {
+		case "true", "on":
+			return true, nil
+		case "false", "off":
+			return false, nil
+		}
+	case *ast.Integer:
+		if v.IVal == 0 || v.IVal == 1 {
+			return v.IVal == 1, nil
+		}
+	case *ast.TypeName:
+		if name := scope.LastPart(v.Names); name == "on" || name == "off" {
+			return name == "on", nil
+		}
+	}
+	return false, b.Errorf(d.Location(), scope.StateBadParameter, "%s requires a Boolean value",
+		d.Defname)
+}
+
+// tableShape is what the column list of CREATE STREAM or TABLE says.
+type tableShape struct {
+	scope    *scope.Scope
+	checks   []check
+	defaults []columnDefault
+	computed []columnDefault // GENERATED ALWAYS AS ... STORED
+	key      []int
+	keyAt    int
+	likes    int              // how many LIKE clauses have been bound
+	indexes  []*catalog.Index // of a table that LIKE names
+	keyName  string           // that PRIMARY KEY gives itself
+	declared []declared       // UNIQUE and REFERENCES
+}
+
+// check is a CHECK constraint of column col, or of the table (col < 0), not bound yet.
+type check struct {
+	*ast.Constraint
+	col int
+}
+
+// columnDefault is the DEFAULT of a column, not bound yet.
+type columnDefault struct {
+	col  int
+	expr ast.Node
+}
+
+// shape reads the column list into r: first the columns, then what constrains them.
+func (b *Binder) shape(s *ast.CreateStmt, r *catalog.Relation) (*tableShape, error) {
+	out := &tableShape{scope: &scope.Scope{Tables: []string{r.Name}}}
+	var constraints []*ast.Constraint
+	for _, n := range scope.Items(s.TableElts) {
+		switch n := n.(type) {
+		case *ast.ColumnDef:
+			if err := b.columnDef(n, r, out); err != nil {
+				return nil, err
+			}
+		case *ast.Constraint:
+			constraints = append(constraints, n)
+		case *ast.TableLikeClause:
+			b.PayDefinition(r)
+			if err := b.like(n, r, out); err != nil {
+				return nil, err
+			}
+		default:
+			return nil, b.Unsupported(n.Location(), "this in a column list is", "")
+		}
+	}
+	for _, c := range append(constraints, s.Constraints...) {
+		if err := b.constraint(c, r, out, -1); err != nil {
+			return nil, err
+		}
+	}
+	if len(r.Columns) == 0 {
+		return nil, b.Errorf(s.Relation.Location(), scope.StateBadTable, "a relation needs a column")
+	}
+	return out, nil
+}
+
+func (b *Binder) columnDef(n *ast.ColumnDef, r *catalog.Relation, out *tableShape) error {
+	at := n.Location()
+	if n.TypeName == nil {
+		return b.Errorf(at, scope.StateSyntax, "column %q has no type", n.Colname)
+	}
+	if scope.IsRecordName(n.TypeName) {
+		return b.PseudoType(n.Colname, at)
+	}
+	length, typeName := b.Varchar(n.TypeName)
+	serial := false
+	if b.Options.Programs && r.Kind == catalog.Table {
+		typeName, serial = sequence.Serial(typeName)
+	}
+	t, err := b.ColumnType(typeName)
+	if err == nil {
+		t, length, err = b.ColumnCollation(t, length, n.Collclause)
+	}
+	if err != nil {
+		return err
+	}
+	if length > 0 {
+		out.checks = append(out.checks, check{expression.AtMost(n, length), len(r.Columns)})
+	}
+	if !b.Options.Unicode && n.Collclause != nil && scope.LastPart(n.Collclause.Collname) != "C" {
+		return b.Unsupported(at, `collations other than "C" are`, "")
+	}
+	b.Pay(2*scope.ColumnTicks + len(r.Columns)/4)
+	for _, c := range r.Columns {
+		if c.Name == n.Colname {
+			return b.Errorf(at, scope.StateDuplicateColumn, "column %q specified more than once", c.Name)
+		}
+	}
+	i := len(r.Columns)
+	r.Columns = append(r.Columns, catalog.Column{Name: n.Colname, Type: t, NotNull: n.IsNotNull})
+	out.scope.Cols = append(out.scope.Cols, scope.Column{
+		Table: r.Name, Name: n.Colname, Type: t, Index: i,
+	})
+	if serial {
+		if err := b.Sequences().Number(r, i, nil); err != nil {
+			return err
+		}
+	}
+	for _, c := range scope.Items(n.Constraints) {
+		if c, ok := c.(*ast.Constraint); ok {
+			if err := b.constraint(c, r, out, i); err != nil {
+				return err
+			}
+		}
+	}
+	if !parse.IsNil(n.RawDefault) {
+		out.defaults = append(out.defaults, columnDefault{i, n.RawDefault})
+	}
+	return nil
+}
+
+// constraint reads a constraint of column col, or of the table (col < 0).
+func (b *Binder) constraint(
+	c *ast.Constraint, r *catalog.Relation, out *tableShape, col int,
+) error {
+	b.PaySearch(len(out.defaults) + len(out.computed))
+	at := c.Location()
+	if b.Options.Programs && r.Kind == catalog.Table {
+		if ok, err := b.attribute(c, out); ok || err != nil {
+			return err
+		}
+		if c.Contype == ast.CONSTR_UNIQUE || c.Contype == ast.CONSTR_FOREIGN {
+			out.declared = append(out.declared, declared{c, col})
+			return nil
+		}
+		if c.Contype == ast.CONSTR_IDENTITY {
+			return b.Sequences().Identify(r, col, c)
+		}
+	}
+	if c.Contype == ast.CONSTR_GENERATED &&
+		(b.Options.Programs && r.Kind == catalog.Table || b.Options.EventTime) {
+		if slices.ContainsFunc(out.computed, func(d columnDefault) bool { return d.col == col }) {
+			return b.Errorf(at, scope.StateSyntax,
+				"multiple generation clauses specified for column %q of table %q",
+				r.Columns[col].Name, r.Name)
+		}
+		if c.GeneratedWhen != ast.ATTRIBUTE_IDENTITY_ALWAYS {
+			return b.Errorf(at, scope.StateSyntax,
+				"for a generated column, GENERATED ALWAYS must be specified")
+		}
+		out.computed = append(out.computed, columnDefault{col, c.RawExpr})
+		return nil
+	}
+	switch c.Contype {
+	case ast.CONSTR_NULL:
+	case ast.CONSTR_NOTNULL:
+		if col >= 0 {
+			r.Columns[col].NotNull = true
+		}
+	case ast.CONSTR_CHECK:
+		out.checks = append(out.checks, check{c, col})
+	case ast.CONSTR_PRIMARY:
+		return b.primaryKey(c, r, out, col)
+	case ast.CONSTR_DEFAULT:
+		for _, d := range out.defaults {
+			if d.col == col {
+				return b.Errorf(at, scope.StateSyntax,
+					"multiple default values specified for column %q of table %q",
+					r.Columns[col].Name, r.Name)
+			}
+		}
+		out.defaults = append(out.defaults, columnDefault{col, c.RawExpr})
+	case ast.CONSTR_UNIQUE:
+		return b.Unsupported(at, "UNIQUE is", "A table has one key: its PRIMARY KEY.")
+	case ast.CONSTR_FOREIGN:
+		return b.Unsupported(at, "FOREIGN KEY is", "")
+	case ast.CONSTR_IDENTITY, ast.CONSTR_GENERATED:
+		return b.Unsupported(at, "GENERATED columns are", "Compute the value in a view.")
+	default:
+		return b.Unsupported(at, "this kind of constraint is", "")
+	}
+	return nil
+}
+
+func (b *Binder) primaryKey(
+	c *ast.Constraint, r *catalog.Relation, out *tableShape, col int,
+) error {
+	at := c.Location()
+	if out.key != nil {
+		return b.Errorf(at, scope.StateBadTable, "multiple primary keys for table %q are not allowed",
+			r.Name)
+	}
+	out.keyAt, out.keyName = at, c.Conname
+	if col >= 0 {
+		out.key = []int{col}
+	}
+	for _, n := range scope.Items(c.Keys) {
+		s, ok := n.(*ast.String)
+		if !ok {
+			continue
+		}
+		b.PaySearch(2 * len(r.Columns))
+		i := ColumnNamed(r.Columns, s.SVal)
+		if i < 0 {
+			return b.Errorf(n.Location(), scope.StateNoColumn, "column %q named in key does not exist",
+				s.SVal)
+		}
+		for _, k := range out.key {
+			if k == i {
+				return b.Errorf(n.Location(), scope.StateDuplicateColumn,
+					"column %q appears twice in primary key constraint", s.SVal)
+			}
+		}
+		out.key = append(out.key, i)
+	}
+	for _, k := range out.key {
+		r.Columns[k].NotNull = true
+	}
+	return nil
+}
+
+func ColumnNamed(cols []catalog.Column, name string) int {
+	for i, c := range cols {
+		if c.Name == name {
+			return i
+		}
+	}
+	return -1
+}
+
+// checks binds the defaults, and the CHECK constraints over the columns.
+func (b *Binder) checks(r *catalog.Relation, sh *tableShape) error {
+	for _, d := range sh.defaults {
+		b.PaySearch(len(b.Numbered))
+		var err error
+		c := &r.Columns[d.col]
+		if err := b.Sequences().Free(r, d.col, d.expr.Location()); err != nil {
+			return err
+		}
+		if c.Default, err = b.defaultExpr(d.expr, *c, false); err != nil {
+			return err
+		}
+		if b.Draws && r.Kind == catalog.Stream {
+			return b.Unsupported(d.expr.Location(), "random values and sequences in a stream are", "")
+		}
+	}
+	b.Now, b.Draws = false, false // the defaults are evaluated by INSERT
+	for _, d := range sh.computed {
+		r.Columns[d.col].Computed = true
+	}
+	for _, d := range sh.computed {
+		b.Pay(2 * len(r.Columns))
+		if err := b.computed(d.expr, r, d.col, sh.scope); err != nil {
+			return err
+		}
+	}
+	b.Pay(2 * len(r.Columns))
+	names := make([]string, len(r.Columns))
+	types := make([]value.Type, len(r.Columns))
+	for i, c := range r.Columns {
+		names[i], types[i] = c.Name, c.Type
+	}
+	for _, c := range sh.checks {
+		e, err := b.Condition(c.RawExpr, &expression.Place{
+			Scope: sh.scope, Clause: "CHECK", NoTime: true,
+		})
+		if err != nil {
+			return err
+		}
+		if err := b.CheckExpr(e, types); err != nil {
+			return b.At(c.Location(), err)
+		}
+		name, err := b.checkName(r, c, e)
+		if err != nil {
+			return err
+		}
+		b.noteTemplate(scope.Template{Check: true, Name: name}, c.RawExpr, e.Type(),
+			&expression.Place{Scope: sh.scope, Clause: "CHECK", NoTime: true})
+		r.Checks = append(r.Checks, catalog.Check{
+			Name: name, SQL: expr.Print(e, names), Expr: expr.AppendExpr(nil, e),
+		})
+	}
+	if len(b.Params) > 0 {
+		return b.Errorf(0, scope.StateNoParameter, "parameters are not allowed in a definition")
+	}
+	return nil
+}
+
+// checkName is the name of a constraint: its own, or table_column_check if it reads one column,
+// or table_check, with a number if the name is taken.
+func (b *Binder) checkName(r *catalog.Relation, c check, e expr.Expr) (string, error) {
+	taken := func(name string) bool {
+		b.PayName(r)
+		return name == catalog.KeyName(r) || slices.ContainsFunc(r.Checks,
+			func(o catalog.Check) bool { return o.Name == name })
+	}
+	if c.Conname != "" {
+		if taken(c.Conname) {
+			return "", b.Errorf(c.Location(), "42710",
+				"constraint %q for relation %q already exists", c.Conname, r.Name)
+		}
+		return c.Conname, nil
+	}
+	base := r.Name
+	if cols := expr.Columns(e); len(cols) == 1 {
+		base += "_" + r.Columns[cols[0]].Name
+	}
+	name := base + "_check"
+	for i := 1; taken(name); i++ {
+		name = base + "_check" + strconv.Itoa(i)
+	}
+	return name, nil
+}

@@ -1,0 +1,354 @@
+package ddl
+
+import (
+	"strings"
+
+	"github.com/multigres/multigres/go/common/parser/ast"
+
+	"weir/stream/catalog"
+	"weir/stream/expr"
+	"weir/stream/fn/aggregates"
+	"weir/stream/fn/library"
+	"weir/stream/plan"
+	"weir/stream/sql/expression"
+	"weir/stream/sql/parse"
+	"weir/stream/sql/query"
+	"weir/stream/sql/scope"
+	"weir/stream/sql/statement"
+	"weir/stream/value"
+)
+
+// MaxFunctionNodes bounds the body of a function, with the functions that it calls; else 54001.
+const MaxFunctionNodes = 1024
+
+// CreateFunction binds CREATE FUNCTION ... LANGUAGE SQL whose body is one scalar expression.
+func (b *Binder) CreateFunction(s *ast.CreateFunctionStmt) (statement.Statement, error) {
+	at := b.Raw.Offset
+	parts, _ := scope.NameParts(s.FuncName)
+	schema, err := b.functionSchema(parts)
+	if err != nil {
+		return nil, err
+	}
+	if s.IsProcedure {
+		return nil, b.Unsupported(at, "CREATE PROCEDURE is", "")
+	}
+	f := &catalog.Function{
+		Schema: schema, Name: parts[len(parts)-1], Owner: b.Options.Role, SQL: b.Raw.Canonical,
+		Functions: library.Version,
+	}
+	if err := b.functionShape(s, f); err != nil {
+		return nil, err
+	}
+	body, err := b.functionOptions(s, f)
+	if err != nil {
+		return nil, err
+	}
+	if err := b.Catalog.CheckNewFunction(f, s.Replace); err != nil {
+		return nil, b.At(at, err)
+	}
+	if err := b.builtinTaken(f); err != nil {
+		return nil, err
+	}
+	old := b.Catalog.SameFunction(f)
+	if old != nil && old.Result != f.Result {
+		e := b.Errorf(at, "42P13", "cannot change return type of existing function")
+		e.Hint = "Use DROP FUNCTION " + old.Signature() + " first."
+		return nil, e
+	}
+	if err := b.functionBody(f, body, s.SQLBody); err != nil {
+		return nil, err
+	}
+	st := &statement.CreateFunction{Function: f}
+	if old != nil {
+		st.Replaces = old.ID
+	}
+	return st, nil
+}
+
+// functionSchema is the schema in which a function is created.
+func (b *Binder) functionSchema(parts []string) (uint32, error) {
+	at := b.Raw.Offset
+	switch {
+	case len(parts) > 2 || !b.Options.Schemas && len(parts) == 2 && parts[0] != catalog.PublicName:
+		return 0, b.Unsupported(at, "names with a schema are", "")
+	case !b.Options.Schemas:
+		return catalog.Public, nil
+	case len(parts) == 2:
+		return b.SchemaFor(parts[0], at)
+	}
+	return b.SchemaFor("", at)
+}
+
+// functionShape reads the parameters and the result.
+func (b *Binder) functionShape(s *ast.CreateFunctionStmt, f *catalog.Function) error {
+	at := b.Raw.Offset
+	for _, n := range scope.Items(s.Parameters) {
+		p, ok := n.(*ast.FunctionParameter)
+		if !ok || p.Mode != ast.FUNC_PARAM_IN && p.Mode != ast.FUNC_PARAM_DEFAULT ||
+			!parse.IsNil(p.DefExpr) {
+			return b.Unsupported(at, "parameters other than IN without a default are", "")
+		}
+		t, err := b.TypeName(p.ArgType)
+		if err != nil {
+			return err
+		}
+		b.PaySearch(2 * len(f.Args))
+		for _, o := range f.Args {
+			if p.Name != "" && o.Name == p.Name {
+				return b.Errorf(at, "42P13", "parameter name %q used more than once", p.Name)
+			}
+		}
+		f.Args = append(f.Args, catalog.Argument{Name: p.Name, Type: b.plainType(t)})
+	}
+	if s.ReturnType == nil {
+		return b.Errorf(at, "42P13", "function result type must be specified")
+	}
+	if s.ReturnType.Setof {
+		return b.Unsupported(at, "a function that returns rows is", "")
+	}
+	t, err := b.TypeName(s.ReturnType)
+	f.Result = b.plainType(t)
+	return err
+}
+
+// plainType is a type without its modifier. Older rules forget the elements of an array too.
+func (b *Binder) plainType(t value.Type) value.Type {
+	if b.Options.EnumOrder && plan.HasEnum(t) { // the body and its callers order by its labels
+		return t
+	}
+	if !b.Options.Programs {
+		return value.Of(t.Kind)
+	}
+	return value.Type{Kind: t.Kind, Elem: t.Elem}
+}
+
+// functionOptions reads what stands behind the parameters and returns the text of the body.
+func (b *Binder) functionOptions(s *ast.CreateFunctionStmt, f *catalog.Function) (
+	body string, err error,
+) {
+	at := b.Raw.Offset
+	language := ""
+	for _, n := range scope.Items(s.Options) {
+		d, ok := n.(*ast.DefElem)
+		if !ok {
+			continue
+		}
+		switch d.Defname {
+		case "language":
+			language, _ = scope.SettingText(d.Arg)
+		case "as":
+			list, ok := d.Arg.(*ast.NodeList)
+			if ok && len(list.Items) == 1 {
+				body, _ = scope.SettingText(list.Items[0])
+			} else {
+				body, _ = scope.SettingText(d.Arg)
+			}
+		case "strict":
+			text, _ := scope.SettingText(d.Arg)
+			f.Strict = text == "true"
+		case "volatility", "parallel", "leakproof", "cost": // the body says all of it
+		default:
+			return "", b.Unsupported(at, strings.ToUpper(d.Defname)+" of a function is", "")
+		}
+	}
+	if language == "" && s.SQLBody == nil {
+		return "", b.Errorf(at, "42P13", "no language specified")
+	}
+	if language != "" && strings.ToLower(language) != "sql" {
+		return "", b.Unsupported(at, "language \""+language+"\" is", "Functions are in SQL.")
+	}
+	return body, nil
+}
+
+// builtinTaken refuses a signature that the function library or the grammar has already, since a
+// call would never reach the new function.
+func (b *Binder) builtinTaken(f *catalog.Function) error {
+	types := make([]value.Type, len(f.Args))
+	for i, a := range f.Args {
+		types[i] = a.Type
+	}
+	_, casts, _, err := library.Resolve(f.Name, types)
+	exact := err == nil
+	for i := range casts {
+		exact = exact && casts[i] == types[i]
+	}
+	aggregate := aggregates.ByName(f.Name) != nil
+	switch f.Name {
+	case "now", "transaction_timestamp", "statement_timestamp", "tumble", "hop", "cumulate",
+		"session", "timezone":
+		exact = true
+	}
+	if !exact && !aggregate {
+		return nil
+	}
+	return b.Errorf(b.Raw.Offset, "42723", "function %q already exists with same argument types",
+		f.Name)
+}
+
+// functionBody binds the body: SELECT expression, or RETURN expression.
+func (b *Binder) functionBody(f *catalog.Function, text string, tree ast.Node) error {
+	opts := b.Options
+	opts.ParamTypes, opts.Args = nil, nil
+	raw := b.Raw
+	var n ast.Node
+	var err error
+	if ret, ok := tree.(*ast.ReturnStmt); ok {
+		n = ret.ReturnVal
+	} else if !parse.IsNil(tree) {
+		return b.Unsupported(b.Raw.Offset, "BEGIN ATOMIC is", "Write RETURN expression.")
+	} else if n, raw, err = b.selectBody(f, text); err != nil {
+		return err
+	}
+	sub := query.New(raw, b.Catalog, opts, b.Tidy)
+	sub.Function = f
+	sc := &scope.Scope{Tables: []string{f.Name}}
+	for i, a := range f.Args {
+		if a.Name != "" {
+			sc.Cols = append(sc.Cols, scope.Column{Table: f.Name, Name: a.Name, Type: a.Type, Index: i})
+		}
+	}
+	s, err := sub.Expr(n, &expression.Place{Scope: sc, Clause: "a function"})
+	if err != nil {
+		return b.inFunction(f, err)
+	}
+	e, err := sub.Assign(s, f.Result)
+	if err != nil {
+		perr := b.Errorf(0, "42P13", "return type mismatch in function declared to return %s",
+			f.Result)
+		perr.Detail = "Actual return type is " + s.Type().String() + "."
+		return perr
+	}
+	b.SettingUses = append(b.SettingUses, sub.SettingUses...)
+	types := make([]value.Type, len(f.Args))
+	for i, a := range f.Args {
+		types[i] = a.Type
+	}
+	if err := b.CheckExpr(e, types); err != nil {
+		return b.inFunction(f, err)
+	}
+	if scope.SizeOf(e, MaxFunctionNodes) > MaxFunctionNodes {
+		return b.Errorf(0, scope.StateTooComplex, "the body of a function has at most %d parts",
+			MaxFunctionNodes)
+	}
+	f.Body = expr.AppendExpr(nil, e)
+	if b.Options.CompleteViews {
+		f.Options = b.WithBindings(f.Options, append(b.Bindings, sub.Bindings...))
+	}
+	return nil
+}
+
+// selectBody parses a body that is a text: one SELECT of one expression, and nothing else.
+func (b *Binder) selectBody(f *catalog.Function, text string) (ast.Node, *parse.Raw, error) {
+	dialect := parse.NoSettings
+	if b.Options.Former {
+		dialect = parse.Former
+	}
+	raws, err := parse.ParseAs(text, dialect, b.Meter)
+	if err != nil {
+		return nil, nil, b.inFunction(f, err)
+	}
+	if len(raws) != 1 {
+		return nil, nil, b.Unsupported(b.Raw.Offset, "a function of other than one SELECT is", "")
+	}
+	q, ok := raws[0].Tree.(*ast.SelectStmt)
+	if !ok || scope.HasItems(q.FromClause) || scope.HasItems(q.ValuesLists) || q.WithClause != nil ||
+		!parse.IsNil(q.WhereClause) || scope.HasItems(q.GroupClause) || scope.HasItems(q.SortClause) ||
+		!parse.IsNil(q.HavingClause) || !parse.IsNil(q.LimitCount) || !parse.IsNil(q.LimitOffset) ||
+		q.Op != ast.SETOP_NONE || q.DistinctClause != nil {
+		return nil, nil, b.Unsupported(b.Raw.Offset, "a function other than SELECT expression is",
+			"Write what reads relations as a view.")
+	}
+	list := scope.Items(q.TargetList)
+	if len(list) != 1 {
+		e := b.Errorf(b.Raw.Offset, "42P13",
+			"return type mismatch in function declared to return %s", f.Result)
+		e.Detail = "Final statement must return exactly one column."
+		return nil, nil, e
+	}
+	t, ok := list[0].(*ast.ResTarget)
+	if !ok {
+		return nil, nil, b.Errorf(b.Raw.Offset, scope.StateSyntax, "malformed body of a function")
+	}
+	return t.Val, &raws[0], nil
+}
+
+// inFunction is an error in the body, whose positions mean nothing in the statement.
+func (b *Binder) inFunction(f *catalog.Function, err error) error {
+	e := *b.AsError(err)
+	e.Position = 0
+	if e.Detail == "" {
+		e.Detail = "It is in the body of SQL function \"" + f.Name + "\"."
+	}
+	return &e
+}
+
+// dropFunction binds DROP FUNCTION. Before version 3 nothing depends on a function: who calls it
+// has its body.
+func (b *Binder) dropFunction(s *ast.DropStmt) (statement.Statement, error) {
+	st := &statement.DropFunction{}
+	for _, n := range scope.Items(s.Objects) {
+		o, ok := n.(*ast.ObjectWithArgs)
+		if !ok {
+			return nil, b.Errorf(b.Raw.Offset, scope.StateSyntax, "malformed DROP FUNCTION")
+		}
+		f, err := b.FunctionNamed(o, s.MissingOk)
+		if err != nil {
+			return nil, err
+		}
+		if f != nil {
+			st.Functions = append(st.Functions, f.ID)
+		}
+	}
+	if b.Options.CompleteViews && len(st.Functions) > 0 {
+		return st, b.dropFunctionUsers(st, s.Behavior == ast.DropCascade)
+	}
+	return st, nil
+}
+
+// FunctionNamed finds the function that a statement names. With missingOK it is nil if there is
+// none.
+func (b *Binder) FunctionNamed(o *ast.ObjectWithArgs, missingOK bool) (
+	*catalog.Function, error,
+) {
+	want, in := &catalog.Function{Name: scope.LastPart(o.Objname)}, b.Catalog
+	if parts, _ := scope.NameParts(o.Objname); len(parts) == 2 && b.Options.Schemas {
+		schema, err := b.Schema(parts[0], b.Raw.Offset)
+		if err != nil {
+			return nil, err
+		}
+		in = b.Catalog.Within(schema)
+	}
+	for _, n := range scope.Items(o.Objargs) {
+		tn, ok := n.(*ast.TypeName)
+		if !ok {
+			return nil, b.Errorf(b.Raw.Offset, scope.StateSyntax, "malformed DROP FUNCTION")
+		}
+		t, err := b.TypeName(tn)
+		if err != nil {
+			return nil, err
+		}
+		want.Args = append(want.Args, catalog.Argument{Type: value.Of(t.Kind)})
+	}
+	f, named := in.FunctionLike(want), want.Signature()
+	if o.ArgsUnspecified {
+		f, named = nil, want.Name
+		switch all := in.Functions(want.Name); {
+		case len(all) == 1:
+			f = all[0]
+		case len(all) > 1:
+			e := b.Errorf(b.Raw.Offset, "42725", "function name %q is not unique", want.Name)
+			e.Hint = "Specify the argument list to select the function unambiguously."
+			return nil, e
+		}
+	}
+	switch {
+	case f != nil:
+		return f, nil
+	case missingOK:
+		b.Notice("00000", "function "+named+" does not exist, skipping", "")
+		return nil, nil
+	case o.ArgsUnspecified:
+		return nil, b.Errorf(b.Raw.Offset, "42883", "could not find a function named %q", named)
+	}
+	return nil, b.Errorf(b.Raw.Offset, "42883", "function %s does not exist", named)
+}

@@ -1,0 +1,118 @@
+package ddl
+
+import (
+	"slices"
+
+	"github.com/multigres/multigres/go/common/parser/ast"
+
+	"weir/stream/catalog"
+	"weir/stream/sql/parse"
+	"weir/stream/sql/scope"
+	"weir/stream/sql/statement"
+	"weir/stream/value"
+)
+
+// CreateStream binds CREATE STREAM.
+func (b *Binder) CreateStream(s *ast.CreateStmt) (statement.Statement, error) {
+	r, exists, err := b.definition(s.Relation, catalog.Stream, s.IfNotExists)
+	if err != nil || exists {
+		return &statement.CreateStream{Relation: r, Exists: exists}, err
+	}
+	if err := b.plainTable(s, r); err != nil {
+		return nil, err
+	}
+	r.AppendOnly = true
+	sh, err := b.shape(s, r)
+	if err != nil {
+		return nil, err
+	}
+	if sh.key != nil {
+		return nil, b.Unsupported(sh.keyAt, "PRIMARY KEY on a stream is",
+			"A stream keeps every row; use CREATE TABLE for rows that replace each other.")
+	}
+	if err := b.watermarks(r); err != nil {
+		return nil, err
+	}
+	r.ShowsLate = b.Options.LateRows && len(r.Watermarks) > 0
+	if err := b.checks(r, sh); err != nil {
+		return nil, err
+	}
+	if err := b.checkGenerated(r, s.Relation.Location()); err != nil {
+		return nil, err
+	}
+	if err := b.defined(r, s.Relation.Location()); err != nil {
+		return nil, err
+	}
+	return &statement.CreateStream{Relation: r}, nil
+}
+
+// watermarks binds all WATERMARK FOR clauses, each on a column of its own.
+func (b *Binder) watermarks(r *catalog.Relation) error {
+	for _, raw := range b.Raw.Clauses.Watermarks {
+		w, err := b.watermark(raw, r)
+		if err != nil {
+			return err
+		}
+		if slices.ContainsFunc(r.Watermarks, func(o catalog.Watermark) bool {
+			return o.Column == w.Column
+		}) {
+			return b.Errorf(raw.Column.At, scope.StateDuplicateColumn, "column %q has two watermarks",
+				raw.Column.Name)
+		}
+		if len(r.Watermarks) == catalog.MaxWatermarks {
+			return b.Errorf(raw.Column.At, scope.StateProgramLimit, "a stream has at most %d watermarks",
+				catalog.MaxWatermarks)
+		}
+		r.Watermarks = append(r.Watermarks, *w)
+	}
+	return nil
+}
+
+// watermark binds WATERMARK FOR c AS c and WATERMARK FOR c AS c - INTERVAL '...'.
+func (b *Binder) watermark(
+	w parse.Watermark, r *catalog.Relation,
+) (*catalog.Watermark, error) {
+	i := ColumnNamed(r.Columns, w.Column.Name)
+	if i < 0 {
+		return nil, b.Errorf(w.Column.At, scope.StateNoColumn, "column %q does not exist", w.Column.Name)
+	}
+	t := r.Columns[i].Type
+	if t.Kind != value.Timestamp && t.Kind != value.TimestampTZ {
+		return nil, b.Errorf(w.Column.At, scope.StateMismatch,
+			"a watermark needs a column of type timestamp or timestamptz, not %s", t)
+	}
+	out := &catalog.Watermark{Column: i, Global: w.Global}
+	e := w.Expr
+	if op, ok := e.(*ast.A_Expr); ok && op.Kind == ast.AEXPR_OP && scope.LastPart(op.Name) == "-" &&
+		!parse.IsNil(op.Lexpr) {
+		delay, err := b.FixedInterval(op.Rexpr, "the delay of a watermark")
+		if err != nil {
+			return nil, err
+		}
+		if delay < 0 {
+			return nil, b.Errorf(w.Column.At, scope.StateBadParameter,
+				"the delay of a watermark must not be negative")
+		}
+		out.DelayMicros, e = delay, op.Lexpr
+	}
+	if ref, ok := e.(*ast.ColumnRef); ok {
+		if parts, star := scope.NameParts(ref.Fields); len(parts) == 1 && !star &&
+			parts[0] == w.Column.Name {
+			return out, nil
+		}
+	}
+	return nil, b.Unsupported(w.Column.At, "this expression for a watermark is",
+		"Write WATERMARK FOR ts AS ts - INTERVAL '5 minutes'.")
+}
+
+// correctionsOption reads WITH (corrections = true).
+func (b *Binder) correctionsOption(r *catalog.Relation, d *ast.DefElem) error {
+	if !b.Options.Corrections {
+		return b.NeedsVersion3(d.Location(), "a stream with corrections")
+	}
+	on, err := b.truth(d)
+	if r.Options = r.Options.With(catalog.OptionCorrections, ""); on {
+		r.Options = r.Options.With(catalog.OptionCorrections, "true")
+	}
+	return err
+}

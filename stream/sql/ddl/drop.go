@@ -1,0 +1,214 @@
+package ddl
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/multigres/multigres/go/common/parser/ast"
+
+	"weir/stream/catalog"
+	"weir/stream/sql/parse"
+	"weir/stream/sql/scope"
+	"weir/stream/sql/statement"
+)
+
+// kindWords are the kinds in messages.
+var kindWords = map[catalog.Kind]string{
+	catalog.Stream: "stream", catalog.Table: "table", catalog.View: "materialized view",
+	catalog.Late: "late relation", catalog.Rejected: "rejected relation",
+	catalog.OnTime: "on-time relation", catalog.Corrections: "corrections relation",
+	catalog.Errors: "error relation", catalog.History: "history", catalog.PlainView: "view",
+	catalog.Numbers: "sequence",
+}
+
+// KindWord is the word for a kind of relations.
+func KindWord(k catalog.Kind) string { return kindWords[k] }
+
+// Drop binds DROP STREAM, TABLE and MATERIALIZED VIEW.
+func (b *Binder) Drop(s *ast.DropStmt) (statement.Statement, error) {
+	st := &statement.Drop{}
+	if s.RemoveType == ast.OBJECT_FUNCTION {
+		return b.dropFunction(s)
+	}
+	if s.RemoveType == ast.OBJECT_INDEX {
+		return b.dropIndex(s)
+	}
+	switch {
+	case s.RemoveType == ast.OBJECT_TABLE && b.Raw.Clauses.Stream:
+		st.Kind = catalog.Stream
+	case s.RemoveType == ast.OBJECT_TABLE:
+		st.Kind = catalog.Table
+	case s.RemoveType == ast.OBJECT_MATVIEW:
+		st.Kind = catalog.View
+	case s.RemoveType == ast.OBJECT_VIEW && b.Options.Programs:
+		st.Kind = catalog.PlainView
+	case s.RemoveType == ast.OBJECT_SEQUENCE && b.Options.Programs:
+		st.Kind = catalog.Numbers
+	default:
+		return nil, b.Unsupported(b.Raw.Offset, "this kind of DROP is", "")
+	}
+	drop := map[uint32]*catalog.Relation{}
+	for _, n := range scope.Items(s.Objects) {
+		r, err := b.dropped(n, st.Kind, s.MissingOk)
+		if err != nil {
+			return nil, err
+		}
+		if r != nil {
+			drop[r.ID] = r
+		}
+		if r != nil && st.Kind == catalog.Numbers {
+			if err := b.Sequences().Unused(r, nil); err != nil {
+				return nil, err
+			}
+		}
+	}
+	if err := b.dropDependents(drop, s.Behavior == ast.DropCascade); err != nil {
+		return nil, err
+	}
+	if err := b.sequencesUnused(drop); err != nil {
+		return nil, err
+	}
+	all, _ := b.Catalog.InOrder()
+	for _, r := range slices.Backward(all) {
+		if drop[r.ID] != nil {
+			st.Relations = append(st.Relations, r.ID)
+		}
+	}
+	return st, nil
+}
+
+// sequencesUnused refuses to drop a table whose sequence another table still draws from, as one
+// made with LIKE ... INCLUDING DEFAULTS does.
+func (b *Binder) sequencesUnused(drop map[uint32]*catalog.Relation) error {
+	if !b.Options.StrictStatements {
+		return nil
+	}
+	for _, id := range slices.Sorted(maps.Keys(drop)) {
+		for _, seq := range b.Catalog.Owned(id) {
+			if err := b.Sequences().Unused(seq, drop); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// droppedName reads one name of a DROP, and where it is looked up; nil: in a schema that does not
+// exist, which may be.
+func (b *Binder) droppedName(n ast.Node, missingOK bool) (*catalog.Catalog, string, error) {
+	list, _ := n.(*ast.NodeList)
+	parts, _ := scope.NameParts(list)
+	rv := &ast.RangeVar{RelName: parts[len(parts)-1]}
+	if len(parts) > 1 {
+		rv.SchemaName = parts[len(parts)-2]
+	}
+	if len(parts) > 2 {
+		rv.CatalogName = parts[0]
+	}
+	rv.SetLocation(n.Location())
+	in, name, err := b.Place(rv)
+	if err == nil || !b.Options.Schemas || len(parts) != 2 {
+		return in, name, err
+	}
+	if _, err := b.Schema(rv.SchemaName, n.Location()); err != nil {
+		if missingOK {
+			b.Notice("00000", "schema \""+rv.SchemaName+"\" does not exist, skipping", "")
+			return nil, "", nil
+		}
+		return nil, "", err
+	}
+	return in, name, err
+}
+
+// dropped looks one name up, nil if it may be missing and is.
+func (b *Binder) dropped(
+	n ast.Node, kind catalog.Kind, missingOK bool,
+) (*catalog.Relation, error) {
+	in, name, err := b.droppedName(n, missingOK)
+	if err != nil || in == nil {
+		return nil, err
+	}
+	at := n.Location()
+	word := kindWords[kind]
+	r := in.Lookup(name)
+	switch {
+	case r == nil && in.LookupIndex(name) != nil:
+		e := b.Errorf(at, scope.StateWrongObject, "%q is not a %s", name, word)
+		e.Hint = "Use DROP INDEX to remove an index."
+		return nil, e
+	case r == nil && missingOK:
+		b.Notice("00000", word+" \""+name+"\" does not exist, skipping", "")
+		return nil, nil
+	case r == nil:
+		return nil, b.Errorf(at, scope.StateNoTable, "%s %q does not exist", word, name)
+	case r.Of != 0:
+		return nil, b.Errorf(at, scope.StateWrongObject, "%q belongs to %q and lives as long as it", name,
+			b.Catalog.ByID(r.Of).Name)
+	case r.Kind != kind:
+		return nil, b.wrongKind(at, r, "a "+word)
+	}
+	return r, nil
+}
+
+// wrongKind refuses to drop a relation as something that it is not.
+func (b *Binder) wrongKind(at int, r *catalog.Relation, what string) error {
+	e := b.Errorf(at, scope.StateWrongObject, "%q is not %s", r.Name, what)
+	e.Hint = map[catalog.Kind]string{
+		catalog.Stream: "Use DROP STREAM to remove a stream.",
+		catalog.Table:  "Use DROP TABLE to remove a table.",
+		catalog.View:   "Use DROP MATERIALIZED VIEW to remove a materialized view.",
+
+		catalog.PlainView: "Use DROP VIEW to remove a view.",
+		catalog.Numbers:   "Use DROP SEQUENCE to remove a sequence.",
+	}[r.Kind]
+	return e
+}
+
+// dropDependents adds what reads the relations, or refuses.
+func (b *Binder) dropDependents(drop map[uint32]*catalog.Relation, cascade bool) error {
+	var named []*catalog.Relation
+	for _, r := range b.Catalog.All() {
+		if drop[r.ID] != nil {
+			named = append(named, r)
+		}
+	}
+	var cascaded []string
+	for _, r := range named {
+		for _, d := range b.Catalog.Users(r.ID) {
+			if drop[d.ID] != nil {
+				continue
+			}
+			if !cascade {
+				e := b.Errorf(b.Raw.Offset, scope.StateDependents,
+					"cannot drop %s %q because other objects depend on it", kindWords[r.Kind], r.Name)
+				e.Detail = kindWords[d.Kind] + " \"" + d.Name + "\" depends on it."
+				e.Hint = "Use DROP ... CASCADE to drop the dependent objects too."
+				return e
+			}
+			drop[d.ID] = d
+			cascaded = append(cascaded, kindWords[d.Kind]+" "+parse.QuoteIdent(d.Name))
+		}
+		keys, err := b.dropReferences(r, drop, cascade)
+		if err != nil {
+			return err
+		}
+		cascaded = append(cascaded, keys...)
+	}
+	b.CascadeNotice(cascaded)
+	return nil
+}
+
+// CascadeNotice tells what goes with what was named, as PostgreSQL does.
+func (b *Binder) CascadeNotice(list []string) {
+	switch len(list) {
+	case 0:
+	case 1:
+		b.Notice("00000", "drop cascades to "+list[0], "")
+	default:
+		b.Notice("00000", fmt.Sprintf("drop cascades to %d other objects", len(list)), "")
+		b.Notices[len(b.Notices)-1].Detail = "drop cascades to " +
+			strings.Join(list, "\ndrop cascades to ")
+	}
+}

@@ -1,0 +1,36 @@
+package ddl
+
+import (
+	"weir/stream/catalog"
+	"weir/stream/sql/parse"
+	"weir/stream/sql/scope"
+	"weir/stream/sql/statement"
+)
+
+// Erase binds ERASE FROM s WHERE weir_offset BETWEEN a AND b [WITHIN 'interval'].
+func (b *Binder) Erase(e *parse.Erase) (statement.Statement, error) {
+	r, err := b.relationNamed(e.Stream)
+	if err != nil {
+		return nil, err
+	}
+	if r.Kind != catalog.Stream {
+		err := b.Errorf(e.Stream.At, scope.StateWrongObject, "%q is not a stream", r.Name)
+		if r.Kind == catalog.Table {
+			err.Hint = "DELETE takes rows out of a table."
+		}
+		if r.Versioned && b.Options.Histories {
+			err.Hint = "Name the primary key of the row to erase."
+		}
+		return nil, err
+	}
+	if e.First > e.Last {
+		return nil, b.Errorf(0, scope.StateBadParameter, "offset %d comes after offset %d", e.First,
+			e.Last)
+	}
+	st := &statement.Erase{Stream: r.ID, Name: r.Name, First: e.First, Last: e.Last}
+	if e.Within == "" {
+		return st, nil
+	}
+	st.Within, err = b.spanText(e.WithinAt, "the time of an erasure", e.Within)
+	return st, err
+}

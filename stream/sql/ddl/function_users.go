@@ -1,0 +1,136 @@
+package ddl
+
+import (
+	"slices"
+
+	"github.com/multigres/multigres/go/common/parser/ast"
+
+	"weir/stream/catalog"
+	"weir/stream/sql/scope"
+	"weir/stream/sql/statement"
+)
+
+// Calls reports whether the definition of a relation has recorded a call of a function.
+func Calls(r *catalog.Relation, function uint32) bool {
+	return r.Options.Calls(function) ||
+		slices.ContainsFunc(r.Options, func(o catalog.Option) bool { return templateCalls(o, function) })
+}
+
+// FunctionUsers returns the relations that call one of some functions, ascending by id, with the
+// next definitions of views that are being replaced. Validators do not know temporary ones.
+func (b *Binder) FunctionUsers(functions []uint32) (out []*catalog.Relation) {
+	for _, r := range append(slices.Clip(b.Catalog.All()), b.Catalog.Successors()...) {
+		b.payOptions(r.Options, len(functions))
+		if !catalog.IsTemporary(r.ID) &&
+			slices.ContainsFunc(functions, func(id uint32) bool { return Calls(r, id) }) {
+			out = append(out, r)
+		}
+	}
+	return out
+}
+
+// WithCallers returns some functions and all that call them, directly or not, each behind those
+// that it calls.
+func (b *Binder) WithCallers(functions []uint32) (out []uint32) {
+	all, seen := b.Catalog.Functions(""), map[uint32]bool{}
+	var visit func(id uint32)
+	visit = func(id uint32) {
+		if seen[id] {
+			return
+		}
+		seen[id] = true
+		for _, f := range all {
+			if b.payOptions(f.Options, 1); f.Options.Calls(id) {
+				visit(f.ID)
+			}
+		}
+		out = append(out, id)
+	}
+	for _, id := range functions {
+		visit(id)
+	}
+	slices.Reverse(out)
+	return out
+}
+
+// payOptions pays for decoding options several times.
+func (b *Binder) payOptions(options catalog.Options, times int) {
+	for _, o := range options {
+		b.Pay(times * (1 + len(o.Value)/8))
+	}
+}
+
+// dropFunctionUsers refuses to drop functions that definitions call, or adds those to a statement.
+func (b *Binder) dropFunctionUsers(st *statement.DropFunction, cascade bool) error {
+	refuse := func(user, hint string) error {
+		e := b.Errorf(b.Raw.Offset, scope.StateDependents,
+			"cannot drop function %s because other objects depend on it",
+			b.Catalog.FunctionByID(st.Functions[0]).Signature())
+		if len(st.Functions) > 1 {
+			e.Message = "cannot drop desired object(s) because other objects depend on them"
+		}
+		e.Detail, e.Hint = user+" depends on it.", hint
+		return e
+	}
+	const useCascade = "Use DROP ... CASCADE to drop the dependent objects too."
+	var told []string
+	all := b.WithCallers(st.Functions)
+	for _, id := range all {
+		name := "function " + b.Catalog.FunctionByID(id).Signature()
+		if !slices.Contains(st.Functions, id) {
+			if told = append(told, name); !cascade {
+				return refuse(name, useCascade)
+			}
+		}
+	}
+	drop := map[uint32]bool{}
+	for _, r := range b.FunctionUsers(all) {
+		if r.Kind == catalog.Successor {
+			r = b.Catalog.ByID(r.Of)
+		}
+		switch name := kindWords[r.Kind] + " \"" + r.Name + "\""; {
+		case r.Kind != catalog.View && r.Kind != catalog.PlainView:
+			return refuse(name, "Drop the default, generated column or check that calls it first.")
+		case !cascade:
+			return refuse(name, useCascade)
+		}
+		for _, user := range append(b.Catalog.Users(r.ID), r) {
+			drop[user.ID] = true
+		}
+	}
+	order, _ := b.Catalog.InOrder()
+	for _, r := range slices.Backward(order) {
+		if drop[r.ID] {
+			st.Relations, told = append(st.Relations, r.ID), append(told, kindWords[r.Kind]+" "+r.Name)
+		}
+	}
+	st.Functions = all
+	b.CascadeNotice(told)
+	return nil
+}
+
+// MoveFunction binds ALTER FUNCTION ... RENAME TO and SET SCHEMA; the other of name and schema is
+// empty.
+func (b *Binder) MoveFunction(object ast.Node, schema, name string) (statement.Statement, error) {
+	o, ok := object.(*ast.ObjectWithArgs)
+	if !ok {
+		return nil, b.Errorf(b.Raw.Offset, scope.StateSyntax, "malformed ALTER FUNCTION")
+	}
+	old, err := b.FunctionNamed(o, false)
+	if err != nil {
+		return nil, err
+	}
+	f := *old
+	if name != "" {
+		f.Name = name
+	} else if f.Schema, err = b.SchemaFor(schema, b.Raw.Offset); err != nil {
+		return nil, err
+	}
+	if err := b.Catalog.CheckNewFunction(&f, name == "" && f.Schema == old.Schema); err != nil {
+		return nil, b.At(b.Raw.Offset, err)
+	}
+	if err := b.builtinTaken(&f); err != nil {
+		return nil, err
+	}
+	return &statement.CreateFunction{Function: &f, Replaces: old.ID, Moves: true}, nil
+}

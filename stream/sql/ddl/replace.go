@@ -1,0 +1,117 @@
+package ddl
+
+import (
+	"slices"
+
+	"github.com/multigres/multigres/go/common/parser/ast"
+
+	"weir/stream/catalog"
+	"weir/stream/plan"
+	"weir/stream/sql/scope"
+)
+
+// replaces makes r the next version of the view that has its name, if there is one.
+func (b *Binder) replaces(n *ast.RangeVar, r *catalog.Relation, ifNotExists bool) error {
+	if ifNotExists {
+		return b.Errorf(n.Location(), scope.StateSyntax,
+			"OR REPLACE and IF NOT EXISTS cannot be used together")
+	}
+	old := b.Catalog.Within(r.Schema).Lookup(r.Name)
+	if old == nil {
+		return nil
+	}
+	if old.Kind != catalog.View {
+		return b.Errorf(n.Location(), scope.StateWrongObject, "%q is not a materialized view", r.Name)
+	}
+	r.ID, r.Version, r.Owner, r.Storage = old.ID, old.Version+1, old.Owner, old.Storage
+	return nil
+}
+
+// replaceable judges whether r may take the place of the view with its id: the columns stay and
+// new ones follow them, as PostgreSQL asks of CREATE OR REPLACE VIEW; a view that others read
+// keeps what their plans rest on.
+func (b *Binder) replaceable(r *catalog.Relation, n plan.Node, at int) error {
+	old := b.Catalog.ByID(r.ID)
+	deps := b.Catalog.Dependents(r.ID)
+	all := append([]*catalog.Relation{old}, deps...)
+	for _, d := range slices.Clone(all) {
+		all = append(all, b.Catalog.Derived(d.ID)...)
+	}
+	for _, d := range all {
+		if slices.Contains(r.Inputs, d.ID) {
+			return b.Errorf(at, "42P17", "materialized view %q cannot read itself, through %q",
+				r.Name, d.Name)
+		}
+	}
+	if err := b.KeepsColumns(old, r, at); err != nil || len(deps) == 0 {
+		return err
+	}
+	was := b.Decode(old.Plan)
+	before, after := plan.Derive(was), plan.Derive(n)
+	frozen := true
+	for i := range min(len(old.Columns), len(r.Columns)) {
+		frozen = frozen && (!before.Frozen[i] || after.Frozen[i])
+	}
+	if !keepsHidden(old, r) || !slices.Equal(old.Key, r.Key) || old.AppendOnly && !r.AppendOnly ||
+		!frozen {
+		e := b.Errorf(at, scope.StateBadTable,
+			"cannot change the key or the watermark of view %q while %q reads it", r.Name,
+			deps[len(deps)-1].Name)
+		e.Hint = "Drop the views that read it first."
+		return e
+	}
+	return nil
+}
+
+// KeepsColumns asks that the columns that a view shows stay as they are. What is new is marked as
+// such, the hidden columns at the end too: they stand elsewhere if columns came before them.
+func (b *Binder) KeepsColumns(old, r *catalog.Relation, at int) error {
+	shown := shownColumns(old)
+	if shownColumns(r) < shown {
+		return b.Errorf(at, scope.StateBadTable, "cannot drop columns from view")
+	}
+	for i := range r.Columns {
+		if i >= shown {
+			r.Columns[i].Since = r.Version
+			continue
+		}
+		was, is := old.Columns[i], &r.Columns[i]
+		if was.Name != is.Name {
+			return b.Errorf(at, scope.StateBadTable,
+				"cannot change name of view column %q to %q", was.Name, is.Name)
+		}
+		if was.Type != is.Type {
+			return b.Errorf(at, scope.StateBadTable,
+				"cannot change data type of view column %q from %s to %s", was.Name, was.Type,
+				is.Type)
+		}
+		is.Since = was.Since
+	}
+	return nil
+}
+
+// shownColumns counts the columns before the hidden ones.
+func shownColumns(r *catalog.Relation) int {
+	n := slices.IndexFunc(r.Columns, func(c catalog.Column) bool { return c.Hidden })
+	if n < 0 {
+		return len(r.Columns)
+	}
+	return n
+}
+
+// keepsHidden reports whether the hidden columns of a view, which others may read, stay in their
+// places.
+func keepsHidden(old, r *catalog.Relation) bool {
+	n := shownColumns(old)
+	if len(r.Columns) < len(old.Columns) {
+		return false
+	}
+	for i := n; i < len(old.Columns); i++ {
+		was, is := old.Columns[i], &r.Columns[i]
+		if !is.Hidden || is.Name != was.Name || is.Type != was.Type {
+			return false
+		}
+		is.Since = was.Since
+	}
+	return true
+}

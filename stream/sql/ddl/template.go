@@ -1,0 +1,251 @@
+package ddl
+
+import (
+	"crypto/sha256"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/multigres/multigres/go/common/parser/ast"
+
+	"weir/internal/canon"
+	"weir/stream/catalog"
+	"weir/stream/expr"
+	"weir/stream/plan"
+	"weir/stream/sql/expression"
+	"weir/stream/sql/scope"
+	"weir/stream/value"
+)
+
+// Defaults, generation expressions and checks are stored with the bodies of the functions that they
+// call. An option of their table has the template from which each is made again when one of those
+// is replaced. It begins with the hash of the stored expression, so that it lapses when anything
+// else changes that.
+
+// Names of those options begin with one of these, and end with the number of a column or the name
+// of a check.
+const (
+	defaultOption = "weir.default."
+	checkOption   = "weir.check."
+)
+
+// noteTemplate binds an expression that has just been bound once more, as a template. One without
+// calls is noted too: it takes the place of an earlier one.
+func (b *Binder) noteTemplate(t scope.Template, n ast.Node, to value.Type, c *expression.Place) {
+	if !b.Options.CompleteViews {
+		return
+	}
+	if b.Called {
+		notices := b.Notices
+		b.Placeholders = &t.Calls
+		s, err := b.Expr(n, c)
+		if err == nil {
+			t.Root, err = b.Assign(s, to)
+		}
+		if b.Placeholders, b.Notices = nil, notices; err != nil {
+			t.Calls = nil // it needs a constant where the call stands
+		}
+	}
+	b.Templates = append(b.Templates, t)
+}
+
+// ForgetTemplate notes that a column has lost its default.
+func (b *Binder) ForgetTemplate(column string) {
+	if b.Options.CompleteViews {
+		b.Templates = append(b.Templates, scope.Template{Name: column})
+	}
+}
+
+// RenameTemplate lets the template of a check follow it to another name.
+func RenameTemplate(r *catalog.Relation, old, name string) {
+	r.Options = r.Options.With(checkOption+name, r.Options.Get(checkOption+old))
+}
+
+// likeTemplates notes the templates of the expressions that LIKE has copied from src to r. to maps
+// the numbers of their columns.
+func (b *Binder) likeTemplates(
+	src, r *catalog.Relation, to map[int]int, has func(ast.TableLikeOption) bool,
+) {
+	decode := func(code []byte) expr.Expr {
+		return expr.Remap(b.StoredExpr(code), func(i int) int {
+			if i >= scope.FirstPlaceholder {
+				return i
+			}
+			return to[i]
+		})
+	}
+	for _, o := range src.Options {
+		if !isTemplate(o) {
+			continue
+		}
+		t := decodeTemplate(o.Value, decode)
+		copied := false
+		if k := checkFor(src, o.Name); k != nil {
+			t.Check, t.Name = true, k.Name
+			copied = has(ast.CREATE_TABLE_LIKE_CONSTRAINTS) && checkFor(r, o.Name) != nil
+		} else if c := columnFor(src, o.Name); c != nil {
+			t.Name = c.Name
+			copied = c.Computed && has(ast.CREATE_TABLE_LIKE_GENERATED) ||
+				!c.Computed && has(ast.CREATE_TABLE_LIKE_DEFAULTS)
+		}
+		if copied {
+			b.Templates = append(b.Templates, *t)
+		}
+	}
+}
+
+// keepTemplates stores the templates that were noted for a relation, and drops those that lapsed.
+func (b *Binder) keepTemplates(r *catalog.Relation) {
+	for _, t := range b.Templates {
+		option, text := checkOption+t.Name, ""
+		if !t.Check {
+			option = defaultOption + strconv.Itoa(ColumnNamed(r.Columns, t.Name))
+		}
+		b.Pay(len(r.Options) + len(r.Columns) + len(r.Checks))
+		if code := storedFor(r, option); code != nil && t.Calls != nil {
+			text = encodeTemplate(*code, &t)
+		}
+		r.Options = r.Options.With(option, text)
+	}
+	for _, o := range r.Options {
+		if !isTemplate(o) {
+			continue
+		}
+		b.Pay(len(r.Options) + len(r.Checks))
+		if code := storedFor(r, o.Name); code == nil || !strings.HasPrefix(o.Value, hashOf(*code)) {
+			r.Options = r.Options.With(o.Name, "")
+		}
+	}
+}
+
+func isTemplate(o catalog.Option) bool {
+	return strings.HasPrefix(o.Name, defaultOption) || strings.HasPrefix(o.Name, checkOption)
+}
+
+// storedFor returns the expression of r that an option is about, nil if there is none.
+func storedFor(r *catalog.Relation, option string) *[]byte {
+	if k := checkFor(r, option); k != nil {
+		return &k.Expr
+	}
+	if c := columnFor(r, option); c != nil {
+		return &c.Default
+	}
+	return nil
+}
+
+func checkFor(r *catalog.Relation, option string) *catalog.Check {
+	name, ok := strings.CutPrefix(option, checkOption)
+	i := slices.IndexFunc(r.Checks, func(k catalog.Check) bool { return k.Name == name })
+	if !ok || i < 0 {
+		return nil
+	}
+	return &r.Checks[i]
+}
+
+func columnFor(r *catalog.Relation, option string) *catalog.Column {
+	i, err := strconv.Atoi(strings.TrimPrefix(option, defaultOption))
+	if err != nil || i < 0 || i >= len(r.Columns) || r.Columns[i].Dropped() {
+		return nil
+	}
+	return &r.Columns[i]
+}
+
+func hashOf(code []byte) string {
+	sum := sha256.Sum256(code)
+	return string(sum[:])
+}
+
+func encodeTemplate(stored []byte, t *scope.Template) string {
+	out := canon.AppendUvarint([]byte(hashOf(stored)), uint64(len(t.Calls)))
+	for _, p := range t.Calls {
+		out = canon.AppendUvarint(canon.AppendU32(out, p.Function), uint64(len(p.Args)))
+		for _, a := range p.Args {
+			out = canon.AppendString(out, expr.AppendExpr(nil, a))
+		}
+	}
+	return string(canon.AppendString(out, expr.AppendExpr(nil, t.Root)))
+}
+
+// decodeTemplate reads the value of an option. decode makes an expression of its bytes.
+func decodeTemplate(text string, decode func([]byte) expr.Expr) *scope.Template {
+	rd, t := canon.NewReader([]byte(text[sha256.Size:])), &scope.Template{}
+	for range rd.Count() {
+		p := scope.Placeholder{Function: rd.U32()}
+		for range rd.Count() {
+			p.Args = append(p.Args, decode(rd.Bytes()))
+		}
+		t.Calls = append(t.Calls, p)
+	}
+	t.Root = decode(rd.Bytes())
+	return t
+}
+
+// templateCalls reports whether an option is a template that calls a function.
+func templateCalls(o catalog.Option, function uint32) bool {
+	if !isTemplate(o) {
+		return false
+	}
+	t := decodeTemplate(o.Value, func([]byte) expr.Expr { return nil })
+	return slices.ContainsFunc(t.Calls, func(p scope.Placeholder) bool {
+		return p.Function == function
+	})
+}
+
+// Expanded returns the next definition of a table or stream, in which the expressions that call
+// one of some functions have their present bodies.
+func (b *Binder) Expanded(old *catalog.Relation, functions []uint32) (*catalog.Relation, error) {
+	b.Times(4, func() { b.PayDefinition(old) })
+	r := *old
+	r.Columns, r.Checks = slices.Clone(old.Columns), slices.Clone(old.Checks)
+	r.Version++
+	for _, o := range old.Options {
+		b.PaySearch(len(functions) * len(o.Value))
+		if !slices.ContainsFunc(functions, func(id uint32) bool { return templateCalls(o, id) }) {
+			continue
+		}
+		t := decodeTemplate(o.Value, b.StoredExpr)
+		code, err := b.expand(&r, o.Name, t)
+		if err != nil {
+			return nil, err
+		}
+		*storedFor(&r, o.Name) = code
+		r.Options = r.Options.With(o.Name, encodeTemplate(code, t))
+	}
+	return &r, nil
+}
+
+// expand makes the expression of r that an option is about.
+func (b *Binder) expand(r *catalog.Relation, option string, t *scope.Template) ([]byte, error) {
+	k, c := checkFor(r, option), columnFor(r, option)
+	if k != nil && r.Kind == catalog.Stream {
+		// Why a row was rejected is found by evaluating the checks over it again.
+		return nil, b.Unsupported(0, "replacing a function that the check of a stream calls is",
+			"Create the function under another name.")
+	}
+	place := &expression.Place{Scope: &scope.Scope{}, Clause: "DEFAULT"}
+	if b.InDefault = k == nil && !c.Computed; !b.InDefault {
+		place.Clause = "CHECK"
+	}
+	e, err := b.Expand(t, place)
+	if err != nil {
+		return nil, err
+	}
+	if (k != nil || c.Computed) && (scope.ReadsNow(e) || expr.Draws(e)) {
+		return nil, b.Errorf(0, StateInvalid, "a check or a generated column would not be immutable")
+	}
+	names, fields := make([]string, len(r.Columns)), make([]plan.Field, len(r.Columns))
+	for i, c := range r.Columns {
+		names[i], fields[i].Type = c.Name, c.Type
+	}
+	if err := b.CheckExpr(e, plan.Types(fields)); err != nil {
+		return nil, err
+	}
+	if k != nil {
+		k.SQL = expr.Print(e, names)
+	} else if d, ok := b.ConstantOf(e); ok && !c.Computed {
+		if e = (expr.Const{D: d, T: c.Type}); d.IsNull() {
+			return nil, nil
+		}
+	}
+	return expr.AppendExpr(nil, e), nil
+}

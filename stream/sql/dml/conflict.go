@@ -1,0 +1,237 @@
+package dml
+
+import (
+	"bytes"
+	"slices"
+
+	"github.com/multigres/multigres/go/common/parser/ast"
+
+	"weir/stream/catalog"
+	"weir/stream/expr"
+	"weir/stream/plan"
+	"weir/stream/sql/ddl"
+	"weir/stream/sql/expression"
+	"weir/stream/sql/parse"
+	"weir/stream/sql/query"
+	"weir/stream/sql/scope"
+	"weir/stream/sql/statement"
+	"weir/stream/value"
+)
+
+// excluded is the name of the row that was to be inserted.
+const excluded = "excluded"
+
+// onConflict binds ON CONFLICT, nil if there is none. sc has the target's
+// row.
+func (b *Binder) onConflict(
+	c *ast.OnConflictClause, r *catalog.Relation, sc *scope.Scope,
+) (*statement.Conflict, error) {
+	if c == nil || c.Action == ast.ONCONFLICT_NONE {
+		return nil, nil
+	}
+	at := b.Raw.Offset
+	if r.Kind != catalog.Table {
+		return nil, b.Unsupported(at, "ON CONFLICT on a stream is",
+			"Its rows have no key to conflict on.")
+	}
+	out, err := b.decides(c, r)
+	if err != nil || c.Action == ast.ONCONFLICT_NOTHING {
+		return out, err
+	}
+	if c.Infer == nil {
+		e := b.Errorf(at, scope.StateSyntax,
+			"ON CONFLICT DO UPDATE requires inference specification or constraint name")
+		e.Hint = "For example, ON CONFLICT (column_name)."
+		return nil, e
+	}
+	both := &scope.Scope{
+		Cols: slices.Clone(sc.Cols), Tables: append(slices.Clone(sc.Tables), excluded),
+	}
+	for i, col := range r.Columns {
+		both.Cols = append(both.Cols, scope.Column{
+			Table: excluded, Name: col.Name, Type: col.Type, Index: len(r.Columns) + i,
+			Hidden: col.Hidden,
+		})
+	}
+	types := plan.Types(targetFields(r))
+	types = append(types, types...)
+	both = b.asking(both, len(types))
+	if out.Set, err = b.assignments(c.TargetList, r, both); err != nil {
+		return nil, err
+	}
+	if !parse.IsNil(c.WhereClause) {
+		out.Where, err = b.Condition(c.WhereClause, &expression.Place{Scope: both, Clause: "WHERE"})
+		if err != nil {
+			return nil, err
+		}
+	}
+	if both.Space != nil && both.Space.Subqueries > 0 {
+		return out, b.askConflict(out, types, both.Space)
+	}
+	return out, b.checkExprs(types, append(slices.Clone(out.Set), out.Where))
+}
+
+// askConflict makes what DO UPDATE says, with subqueries, a query over the rows in conflict.
+func (b *Binder) askConflict(
+	c *statement.Conflict, types []value.Type, s *scope.Space,
+) (err error) {
+	if c.Where == nil {
+		c.Where = scope.Bool(true)
+	}
+	if c.Asked, err = b.asked(types, s, append([]expr.Expr{c.Where}, c.Set...)); err != nil {
+		return err
+	}
+	c.Where = scope.ColumnAt(0, scope.BoolType)
+	for i := range c.Set {
+		c.Set[i] = scope.ColumnAt(i+1, types[i])
+	}
+	return nil
+}
+
+// decides finds what decides a conflict: the constraint or the columns that are named, else any.
+func (b *Binder) decides(
+	c *ast.OnConflictClause, r *catalog.Relation,
+) (*statement.Conflict, error) {
+	if c.Infer == nil {
+		return &statement.Conflict{Any: true}, nil
+	}
+	rowKey := r.RowNumber() < 0
+	if name := c.Infer.Conname; name != "" {
+		if rowKey && name == catalog.KeyName(r) {
+			return &statement.Conflict{}, nil
+		}
+		for _, u := range r.Uniques {
+			if u.Name == name && !u.Index {
+				return b.arbiter(&u)
+			}
+		}
+		return nil, b.Errorf(b.Raw.Offset, scope.StateNoObject,
+			"constraint %q for table %q does not exist", name, r.Name)
+	}
+	var cols []int
+	for _, n := range scope.Items(c.Infer.IndexElems) {
+		e, ok := n.(*ast.IndexElem)
+		if !ok {
+			continue
+		}
+		i := -1
+		if e.Name != "" {
+			if i = ddl.ColumnNamed(r.Columns, e.Name); i < 0 {
+				return nil, b.Errorf(b.Raw.Offset, scope.StateNoColumn, "column %q does not exist", e.Name)
+			}
+		}
+		cols = append(cols, i)
+	}
+	slices.Sort(cols)
+	cols = slices.Compact(cols)
+	same := func(columns []int) bool {
+		return slices.Equal(cols, slices.Sorted(slices.Values(columns)))
+	}
+	if rowKey && same(r.Key) {
+		return &statement.Conflict{}, nil
+	}
+	where, err := b.inferred(c.Infer, r)
+	if err != nil {
+		return nil, err
+	}
+	return b.strongestArbiter(slices.DeleteFunc(slices.Clone(r.Uniques), func(u catalog.Unique) bool {
+		return !same(u.Columns) || u.Where != nil && !bytes.Equal(u.Where, where)
+	}))
+}
+
+// strongestArbiter picks, among unique indexes on the same columns, one that finds the conflicts of
+// all. PostgreSQL consults each of them.
+func (b *Binder) strongestArbiter(matching []catalog.Unique) (*statement.Conflict, error) {
+	if len(matching) == 0 {
+		return nil, b.Errorf(b.Raw.Offset, scope.StateBadReference,
+			"there is no unique or exclusion constraint matching the ON CONFLICT specification")
+	}
+	for _, u := range matching {
+		missed := func(other catalog.Unique) bool {
+			return other.NullsNotDistinct && !u.NullsNotDistinct || other.Where == nil && u.Where != nil
+		}
+		if !b.Options.StrictStatements || !slices.ContainsFunc(matching, missed) {
+			return b.arbiter(&u)
+		}
+	}
+	return nil, b.Unsupported(b.Raw.Offset,
+		"ON CONFLICT over unique indexes that differ in both WHERE and NULLS NOT DISTINCT is",
+		"Leave out the WHERE of ON CONFLICT, or drop one of the indexes.")
+}
+
+// inferred is the condition that ON CONFLICT names, nil if there is none.
+func (b *Binder) inferred(c *ast.InferClause, r *catalog.Relation) ([]byte, error) {
+	if parse.IsNil(c.WhereClause) {
+		return nil, nil
+	}
+	e, err := b.Condition(c.WhereClause, &expression.Place{
+		Scope: ddl.RowScope(r), Clause: "index predicate", NoTime: true,
+	})
+	if err != nil {
+		return nil, err
+	}
+	return b.Encoded(e)
+}
+
+// arbiter is a unique constraint that decides conflicts.
+func (b *Binder) arbiter(u *catalog.Unique) (*statement.Conflict, error) {
+	if u.Timing != catalog.Immediate {
+		return nil, b.Errorf(b.Raw.Offset, "55000",
+			"ON CONFLICT does not support deferrable unique constraints/exclusion constraints as arbiters")
+	}
+	return &statement.Conflict{Constraint: u.ID}, nil
+}
+
+// returning binds RETURNING over a row of sc, whose columns have these types; nil if there is none.
+func (b *Binder) returning(
+	list *ast.NodeList, types []value.Type, sc *scope.Scope,
+) (*statement.Returning, error) {
+	if !scope.HasItems(list) {
+		return nil, nil
+	}
+	sc = b.asking(sc, len(types))
+	blk := &query.Block{Scope: sc, Seen: map[int]int{}}
+	c := &expression.Place{Scope: sc, Clause: "RETURNING"}
+	for _, n := range scope.Items(list) {
+		t, ok := n.(*ast.ResTarget)
+		if !ok {
+			return nil, b.Errorf(n.Location(), scope.StateSyntax, "malformed RETURNING list")
+		}
+		if ref, ok := t.Val.(*ast.ColumnRef); ok {
+			if parts, star := scope.NameParts(ref.Fields); star {
+				if err := b.Star(blk, ref, parts); err != nil {
+					return nil, err
+				}
+				continue
+			}
+		}
+		s, err := b.Expr(t.Val, c)
+		if err != nil {
+			return nil, err
+		}
+		name := t.Name
+		if name == "" {
+			name = scope.OutputName(t.Val)
+		}
+		blk.Outs, blk.Names = append(blk.Outs, s), append(blk.Names, name)
+	}
+	out := &statement.Returning{}
+	for i, s := range blk.Outs {
+		s, err := b.Settled(s)
+		if err != nil {
+			return nil, err
+		}
+		out.Exprs = append(out.Exprs, s.Expr)
+		out.Columns = append(out.Columns, plan.Field{Name: blk.Names[i], Type: s.Expr.Type()})
+	}
+	if len(out.Exprs) > plan.MaxColumns {
+		return nil, b.Errorf(0, "54011", "a query can have at most %d columns", plan.MaxColumns)
+	}
+	if sc.Space == nil || sc.Space.Subqueries == 0 {
+		return out, b.checkExprs(types, out.Exprs)
+	}
+	var err error
+	out.Asked, err = b.asked(types, sc.Space, out.Exprs)
+	out.Exprs = nil
+	return out, err
+}

@@ -1,0 +1,251 @@
+package dml
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/multigres/multigres/go/common/parser/ast"
+
+	"weir/stream/catalog"
+	"weir/stream/expr"
+	"weir/stream/plan"
+	"weir/stream/sql/expression"
+	"weir/stream/sql/scope"
+	"weir/stream/sql/statement"
+	"weir/stream/value"
+)
+
+// Update binds UPDATE.
+func (b *Binder) Update(s *ast.UpdateStmt) (statement.Statement, error) {
+	leave, err := b.WithClause(s.WithClause)
+	if err != nil {
+		return nil, err
+	}
+	defer leave()
+	ch, err := b.change(s.Relation, "update", s.FromClause, s.WhereClause)
+	if err != nil {
+		return nil, err
+	}
+	st := &statement.Update{Target: ch.r.ID, Name: ch.r.Name}
+	if st.Set, err = b.assignments(s.TargetList, ch.r, ch.scope); err != nil {
+		return nil, err
+	}
+	if st.Returning, err = ch.returning(s.ReturningList); err != nil {
+		return nil, err
+	}
+	if ch.needsSource() {
+		st.Source, err = ch.source(st.Set, st.Returning != nil)
+		st.Set = nil
+		return st, err
+	}
+	if st.Key, st.Where, err = b.byKey(ch.where, ch.r, s.Relation.Location()); err != nil {
+		return nil, err
+	}
+	return st, b.checkRowExprs(ch.r, append(slices.Clone(st.Set), st.Where))
+}
+
+// DeleteRow binds DELETE.
+func (b *Binder) DeleteRow(s *ast.DeleteStmt) (statement.Statement, error) {
+	leave, err := b.WithClause(s.WithClause)
+	if err != nil {
+		return nil, err
+	}
+	defer leave()
+	ch, err := b.change(s.Relation, deleteVerb, s.UsingClause, s.WhereClause)
+	if err != nil {
+		return nil, err
+	}
+	st := &statement.Delete{Target: ch.r.ID, Name: ch.r.Name}
+	if st.Returning, err = ch.returning(s.ReturningList); err != nil {
+		return nil, err
+	}
+	if ch.needsSource() {
+		st.Source, err = ch.source(nil, st.Returning != nil)
+		return st, err
+	}
+	if st.Key, st.Where, err = b.byKey(ch.where, ch.r, s.Relation.Location()); err != nil {
+		return nil, err
+	}
+	return st, b.checkRowExprs(ch.r, []expr.Expr{st.Where})
+}
+
+// rowScope has the visible columns of a relation in place.
+func (b *Binder) rowScope(r *catalog.Relation, alias *ast.Alias) *scope.Scope {
+	name, schema := r.Name, b.SchemaOf(r)
+	if alias != nil {
+		name, schema = alias.AliasName, ""
+	}
+	b.Pay(scope.ColumnTicks * len(r.Columns))
+	sc := &scope.Scope{Tables: []string{name}}
+	for i, c := range r.Columns {
+		sc.Cols = append(sc.Cols, scope.Column{
+			Table: name, Name: c.Name, Type: c.Type, Index: i, Schema: schema, Hidden: c.Hidden,
+		})
+		if !c.Hidden {
+			sc.Star = append(sc.Star, i)
+		}
+	}
+	return sc
+}
+
+// checkRowExprs asks that expressions over the row are within the limits.
+func (b *Binder) checkRowExprs(r *catalog.Relation, list []expr.Expr) error {
+	return b.checkExprs(plan.Types(targetFields(r)), list)
+}
+
+// checkExprs asks that expressions over columns of given types are within the limits.
+func (b *Binder) checkExprs(types []value.Type, list []expr.Expr) error {
+	for _, e := range list {
+		if e == nil {
+			continue
+		}
+		if err := b.CheckExpr(e, types); err != nil {
+			return b.At(0, err)
+		}
+	}
+	return nil
+}
+
+// assignments binds SET: the new row.
+func (b *Binder) assignments(
+	list *ast.NodeList, r *catalog.Relation, sc *scope.Scope,
+) ([]expr.Expr, error) {
+	out := make([]expr.Expr, len(r.Columns))
+	for _, n := range scope.Items(list) {
+		t, ok := n.(*ast.ResTarget)
+		if !ok {
+			continue
+		}
+		if scope.HasItems(t.Indirection) {
+			return nil, b.Unsupported(n.Location(), "assigning to a part of a column is", "")
+		}
+		i, err := b.givenColumn(r, t.Name, n.Location())
+		switch {
+		case err != nil:
+			return nil, err
+		case out[i] != nil:
+			return nil, b.Errorf(n.Location(), scope.StateSyntax,
+				"multiple assignments to same column %q", t.Name)
+		}
+		s, err := b.assigned(t.Val, &expression.Place{Scope: sc, Clause: "UPDATE"})
+		if err != nil {
+			return nil, err
+		}
+		if s.IsDefault {
+			out[i] = b.DefaultOf(r, r.Columns[i])
+			continue
+		}
+		if r.Columns[i].Computed {
+			return nil, b.computedColumn(n.Location(), r.Columns[i],
+				"column %q can only be updated to DEFAULT")
+		}
+		if r.Columns[i].Identity == catalog.IdentityAlways {
+			return nil, b.alwaysIdentity(n.Location(), r.Columns[i],
+				"column %q can only be updated to DEFAULT")
+		}
+		if out[i], err = b.assignTo(s, r.Columns[i]); err != nil {
+			return nil, err
+		}
+	}
+	for i, c := range r.Columns {
+		if out[i] == nil {
+			out[i] = scope.ColumnAt(i, c.Type)
+		}
+	}
+	return out, nil
+}
+
+// byKey splits WHERE into the value of each key column and what else it asks of the row. The key
+// is nil, and rest the whole of WHERE, if WHERE does not name the whole key.
+func (b *Binder) byKey(
+	conds []expr.Expr, r *catalog.Relation, at int,
+) (key []expr.Expr, rest expr.Expr, err error) {
+	var other []expr.Expr
+	key = make([]expr.Expr, len(r.Key))
+	for _, c := range conds {
+		col, v, exact := keyEquality(c)
+		i := -1
+		for k, kc := range r.Key {
+			if col == kc && key[k] == nil {
+				i = k
+			}
+		}
+		if i < 0 {
+			other = append(other, c)
+			continue
+		}
+		t := r.Columns[col].Type
+		key[i], err = b.Assign(scope.Scalar{Expr: v, At: at}, t)
+		if b.Options.StrictStatements {
+			key[i], exact, err = b.strictKey(v, key[i], t, exact, err)
+		}
+		if err != nil {
+			return nil, nil, err
+		}
+		if !exact { // 1.5 is no integer key, though it rounds to one
+			other = append(other, c)
+		}
+	}
+	for _, k := range key {
+		if k == nil {
+			if len(conds) == 0 {
+				return nil, nil, nil
+			}
+			return nil, scope.AllOf(conds), nil
+		}
+	}
+	if len(other) > 0 {
+		rest = scope.AllOf(other)
+	}
+	return key, rest, nil
+}
+
+// strictKey checks the conversion of a compared value v to the key type t, which gave key or err. A
+// constant that the type cannot hold matches no row. A type modifier may round the value, so the
+// comparison must then be checked again: 1.54 is no key of numeric(4, 1).
+func (b *Binder) strictKey(v, key expr.Expr, t value.Type, exact bool, err error) (
+	expr.Expr, bool, error,
+) {
+	given, constant := b.ConstantOf(v)
+	modified := t != value.Of(t.Kind) && !t.Read() && t != v.Type()
+	if !constant {
+		return key, exact && !modified, err
+	}
+	var stored value.Datum
+	if err == nil {
+		stored, constant = b.ConstantOf(key)
+	}
+	if err != nil || !constant {
+		return expr.Const{T: t}, true, nil
+	}
+	if exact && modified && stored.Kind == given.Kind &&
+		value.CompareNulls(stored, given, false) != 0 {
+		b.RoundsKey = true
+		return key, false, nil
+	}
+	return key, exact, nil
+}
+
+// keyEquality reads column = constant, with the column cast or not. exact: not.
+func keyEquality(e expr.Expr) (col int, v expr.Expr, exact bool) {
+	c, ok := e.(*expr.Call)
+	if !ok || !strings.HasPrefix(string(c.Fn), "eq(") || len(c.Args) != 2 {
+		return -1, nil, false
+	}
+	for i, side := range c.Args {
+		other := c.Args[1-i]
+		if len(expr.Columns(other)) > 0 {
+			continue
+		}
+		if at, ok := side.(expr.Column); ok {
+			return at.Index, other, true
+		}
+		if cast, ok := side.(*expr.Call); ok && len(cast.Args) == 1 &&
+			strings.HasPrefix(string(cast.Fn), "cast(") {
+			if at, ok := cast.Args[0].(expr.Column); ok {
+				return at.Index, other, false
+			}
+		}
+	}
+	return -1, nil, false
+}

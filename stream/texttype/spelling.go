@@ -1,0 +1,75 @@
+package texttype
+
+// Type is a type that is kept as text. The numbers stand in catalogs: they are frozen.
+type Type uint8
+
+// The types.
+const (
+	Inet Type = iota + 1
+	CIDR
+	MACAddr
+	Point
+	LSeg
+	Path
+	Box
+	Polygon
+	Line
+	Circle
+	Bits   // bit varying
+	TimeTZ // a time of day with its zone
+	last   = TimeTZ
+)
+
+// Number reads a double precision number, and writes it as PostgreSQL does.
+type Number func(text string) (f float64, written string, ok bool)
+
+var types = [last + 1]struct {
+	name string
+	read func(text string, n Number) (string, bool)
+}{
+	Inet:    {"inet", func(text string, _ Number) (string, bool) { return network(text, false) }},
+	CIDR:    {"cidr", func(text string, _ Number) (string, bool) { return network(text, true) }},
+	MACAddr: {"macaddr", func(text string, _ Number) (string, bool) { return hardware(text) }},
+	Point:   {"point", point},
+	LSeg:    {"lseg", segment},
+	Path:    {"path", path},
+	Box:     {"box", box},
+	Polygon: {"polygon", polygon},
+	Line:    {"line", line},
+	Circle:  {"circle", circle},
+	Bits:    {"bit varying", func(text string, _ Number) (string, bool) { return bits(text) }},
+	// package value reads it, as all times
+	TimeTZ: {"time with time zone", func(string, Number) (string, bool) { return "", false }},
+}
+
+// Valid reports whether t is one of the types.
+func (t Type) Valid() bool { return t > 0 && t <= last }
+
+// String is the name of the type.
+func (t Type) String() string {
+	if !t.Valid() {
+		return "text"
+	}
+	return types[t].name
+}
+
+// Named is the type of a name.
+func Named(name string) (Type, bool) {
+	switch name {
+	case "varbit":
+		return Bits, true
+	case "timetz":
+		return TimeTZ, true
+	}
+	for t := Inet; t <= last; t++ {
+		if types[t].name == name {
+			return t, true
+		}
+	}
+	return 0, false
+}
+
+// Read returns what a text means as PostgreSQL writes it; ok is false if it means nothing.
+func (t Type) Read(text string, n Number) (written string, ok bool) {
+	return types[t].read(text, n)
+}

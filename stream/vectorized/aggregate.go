@@ -1,0 +1,171 @@
+package vectorized
+
+import (
+	"weir/stream/batch"
+	"weir/stream/fn/aggregates"
+	"weir/stream/operator"
+	"weir/stream/plan"
+	"weir/stream/value"
+)
+
+func callFits(c plan.AggCall, in []value.Type) bool {
+	if c.Func == plan.Min || c.Func == plan.Max || c.Func == plan.SingleValue ||
+		c.Func == aggregates.Representative {
+		return true
+	}
+	// Which of several equal values stands for all is the circuit's to say.
+	return c.Func.Def().Family == aggregates.Additive &&
+		!(c.Distinct && c.Arg >= 0 && (c.Extra >= 0 || operator.Variable(in[c.Arg])))
+}
+
+// groupBytes is about what a call keeps for a group.
+const groupBytes = 24
+
+func (s *sweep) aggregate(n *plan.Aggregate) *batch.Batch {
+	in := plan.Types(n.Input.Schema())
+	keys, held := newNumbering(len(n.GroupBy)), int64(0)
+	out := &batch.Batch{AppendOnly: true}
+	for _, col := range n.GroupBy {
+		out.Cols = append(out.Cols, value.NewVec(in[col], 0))
+	}
+	calls := make([]*call, len(n.Calls))
+	for i, c := range n.Calls {
+		calls[i] = newCall(c, in, len(n.GroupBy) > 0)
+	}
+	s.each(n.Input, func(c *chunk) {
+		of := keys.number(c, n.GroupBy)
+		for i := 0; out.Len < keys.count(); i++ { // new groups have their numbers in order
+			if int(of[i]) < out.Len {
+				continue
+			}
+			for k, col := range n.GroupBy {
+				out.Cols[k].AppendFrom(c.cols[col].vec, c.cols[col].row(i))
+			}
+			out.Len++
+		}
+		now := keys.size() + out.Size()
+		for _, call := range calls {
+			call.take(c, of, out.Len)
+			now += call.size() + groupBytes*int64(out.Len)
+		}
+		s.ctx.Held, held = s.ctx.Held+now-held, now
+	})
+	out.Len = keys.count()
+	for i, v := range out.Cols {
+		if operator.Variable(v.Type) {
+			out.Cols[i] = operator.CanonicalVec(v, out.Len)
+		}
+	}
+	for _, call := range calls {
+		v := value.NewVec(call.Type, out.Len)
+		call.grow(out.Len)
+		for g := range out.Len {
+			s.ctx.Tick()
+			d, err := call.result(g)
+			giveUpIf(err != nil)
+			v.AppendDatum(d)
+		}
+		out.Cols = append(out.Cols, v)
+	}
+	s.ctx.Held -= held
+	s.hold(out.Cols...)
+	return out
+}
+
+// call hands its totals the rows that take part.
+type call struct {
+	plan.AggCall
+	totals
+	args chunk
+	some selection
+	sel  []int32
+	of   []int32
+	// Of DISTINCT: the values, and the pairs of group and value.
+	distinct, grouped bool
+	values, pairs     table
+	numbers           []int32
+	both              []int64
+}
+
+func newCall(c plan.AggCall, in []value.Type, grouped bool) *call {
+	return &call{
+		AggCall: c, totals: newTotals(c, in), grouped: grouped,
+		distinct: c.Distinct && c.Arg >= 0 && !c.Func.Def().OnceIsEnough,
+	}
+}
+
+func (c *call) size() int64 { return c.values.size() + c.pairs.size() + c.totals.size() }
+
+// take adds the rows of a chunk to their groups.
+func (c *call) take(in *chunk, of []int32, groups int) {
+	c.grow(groups)
+	args, every := &c.args, c.Filter < 0
+	args.n, args.cols = in.n, args.cols[:0]
+	for _, i := range [...]int{c.Arg, c.Extra} {
+		if i >= 0 {
+			args.cols, every = append(args.cols, in.cols[i]), every && in.cols[i].vec.Nulls == nil
+		}
+	}
+	if c.Func == plan.SingleValue { // a NULL is a row too
+		giveUpIf(c.Filter >= 0 || c.Distinct)
+		every = true
+	}
+	if !every || c.distinct {
+		if c.choose(in, of); len(c.sel) == 0 {
+			return
+		}
+		c.of = pick(c.of, of, c.sel)
+		args, of = c.some.of(args, c.sel), c.of
+	}
+	c.add(args.cols, of)
+}
+
+// choose lists in sel the rows that take part: FILTER lets them in, no argument is NULL, and for
+// DISTINCT the value is new to its group.
+func (c *call) choose(in *chunk, of []int32) {
+	sel := operator.Resize(c.sel, in.n)
+	for i := range sel {
+		sel[i] = int32(i)
+	}
+	if c.Filter >= 0 {
+		col, n := in.cols[c.Filter], 0
+		for i := range sel {
+			if sel[n] = int32(i); col.vec.Ints[col.row(i)] != 0 {
+				n++
+			}
+		}
+		sel = sel[:n]
+	}
+	for _, col := range c.args.cols {
+		if col.vec.Nulls == nil {
+			continue
+		}
+		n := 0
+		for _, i := range sel {
+			if sel[n] = i; !col.vec.Nulls.Get(col.row(int(i))) {
+				n++
+			}
+		}
+		sel = sel[:n]
+	}
+	if c.sel = sel; c.distinct && len(sel) > 0 {
+		c.keepNew(of)
+	}
+}
+
+// keepNew leaves in sel the rows whose value its group has not had.
+func (c *call) keepNew(of []int32) {
+	c.numbers, c.of = operator.Resize(c.numbers, len(c.sel)), pick(c.of, of, c.sel)
+	next, n := c.values.count, 0
+	c.values.column(c.some.of(&c.args, c.sel).cols[0], c.numbers)
+	if c.grouped {
+		next, c.both = c.pairs.count, paired(c.both, c.of, c.numbers)
+		c.pairs.ints(c.both, c.numbers)
+	}
+	for i, number := range c.numbers {
+		if number == next {
+			c.sel[n], n, next = c.sel[i], n+1, next+1
+		}
+	}
+	c.sel = c.sel[:n]
+}

@@ -1,0 +1,309 @@
+package vectorized_test
+
+import (
+	"errors"
+	"fmt"
+	"math"
+	"math/rand/v2"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+
+	"pgregory.net/rapid"
+
+	"weir/internal/cputime"
+	"weir/stream/access"
+	"weir/stream/batch"
+	"weir/stream/engine"
+	"weir/stream/operator"
+	"weir/stream/plan"
+	"weir/stream/row"
+	"weir/stream/streamtest/machine"
+	"weir/stream/value"
+	"weir/stream/vectorized"
+	"weir/stream/zonemap"
+)
+
+const columns = "(id bigint, k int, n bigint, s text, d numeric, f float8, b boolean)"
+
+// world is three streams, whose pieces a test makes.
+type world struct {
+	*machine.Machine
+	pieces map[uint32][]*batch.Batch
+}
+
+func newWorld(t testing.TB) *world {
+	w := &world{machine.New(engine.Limits{}), map[uint32][]*batch.Batch{}}
+	for _, name := range []string{"x", "y", "z"} {
+		if err := w.Exec("CREATE STREAM " + name + columns); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return w
+}
+
+func (*world) Stored(uint32, []byte, []byte, []int, func(zonemap.Piece) bool) {
+	panic("the world has no tables")
+}
+
+func (w *world) Logged(
+	id uint32, _ access.Interval, _ []int, visit func(zonemap.Piece) bool,
+) error {
+	for _, b := range w.pieces[id] {
+		if !visit(zonemap.Piece{Rows: b}) {
+			break
+		}
+	}
+	return nil
+}
+
+// shape says what the rows of a relation are like.
+type shape struct {
+	Rows, Piece, Keys int
+	Step              int64 // between values of n
+	Nulls, Weights    bool
+	Scales, Long      bool // equal numbers are written differently; some texts count as several rows
+	Seed              uint64
+}
+
+func shapes(rows ...int) *rapid.Generator[shape] {
+	return rapid.Custom(func(t *rapid.T) shape {
+		rare := rapid.SampledFrom([]bool{false, false, false, true})
+		return shape{
+			Rows:  rapid.SampledFrom(rows).Draw(t, "rows"),
+			Piece: rapid.SampledFrom([]int{3, 200, 2500}).Draw(t, "piece"),
+			Keys:  rapid.SampledFrom([]int{2, 9, 40, 1500}).Draw(t, "keys"),
+			Step:  rapid.SampledFrom([]int64{1, 1, 1 << 33, math.MaxInt64}).Draw(t, "step"),
+			Nulls: rapid.Bool().Draw(t, "nulls"), Weights: rare.Draw(t, "weights"),
+			Scales: rare.Draw(t, "scales"), Long: rare.Draw(t, "long"),
+			Seed: rapid.Uint64().Draw(t, "seed"),
+		}
+	})
+}
+
+func (w *world) fill(name string, s shape) {
+	r, id := rand.New(rand.NewPCG(s.Seed, 0)), w.Cat.Lookup(name).ID
+	w.pieces[id] = nil
+	for lo := 0; lo < s.Rows; lo += s.Piece {
+		var rows [][]value.Datum
+		var weights []int64
+		for i := lo; i < min(lo+s.Piece, s.Rows); i++ {
+			if rows = append(rows, s.row(r, i, len(w.Types(name)))); s.Weights {
+				weights = append(weights, 1+r.Int64N(3))
+			}
+		}
+		w.pieces[id] = append(w.pieces[id], batch.FromRows(w.Types(name), rows, weights))
+	}
+}
+
+func (s shape) row(r *rand.Rand, i, width int) []value.Datum {
+	key := func() int64 { return int64(r.IntN(s.Keys) - 1) }
+	k, d, f := key(), value.DecimalFromInt64(key()), float64(key())
+	text := strings.Repeat("ab", int(k+1)%11) + strings.TrimPrefix(fmt.Sprint(k), "-1")
+	if s.Long && k == 0 {
+		text = strings.Repeat("long", 600)
+	}
+	if s.Scales && r.IntN(2) == 0 {
+		d, f = value.Decimal{Coef: value.Int128FromInt64(10 * key()), Scale: 1}, -f
+	}
+	row := make([]value.Datum, width)
+	copy(row, []value.Datum{
+		value.NewInt8(int64(i)), value.NewInt(value.Int4, key()), value.NewInt8(key() * s.Step),
+		value.NewText(text), value.NewDecimal(d), value.NewFloat(value.Float8, f/3),
+		value.NewBool(r.IntN(2) == 0),
+	})
+	if s.Nulls && r.IntN(2) == 0 {
+		row[1+r.IntN(6)] = value.NullDatum
+	}
+	return row
+}
+
+// query draws a text. Each $ in its parts is a column of one of the relations that it reads.
+func query(t *rapid.T) string {
+	one := func(of ...string) string { return rapid.SampledFrom(of).Draw(t, "part") }
+	some := func(least int, of ...string) []string {
+		return rapid.SliceOfN(rapid.SampledFrom(of), least, 3).Draw(t, "parts")
+	}
+	on := func() string {
+		return " ON " + one("x.k = y.id", "x.k = y.k", "x.s = y.s", "x.n = y.n", "x.d = y.d",
+			"x.f = y.f", "x.k = y.k AND x.s = y.s", "x.id = y.id AND x.n < y.n", "x.k = y.id AND y.b",
+			"ARRAY[x.d] = ARRAY[y.d]")
+	}
+	compared := func() string {
+		return one("$k", "$n", "$id") + one(" < ", " <= ", " = ", " <> ", " >= ", " > ") +
+			one("0", "1", "-1", "20", "9223372036854775807", "-9223372036854775808", "NULL")
+	}
+	from := one("x", "x", "x JOIN y"+on(), "y JOIN x"+on(), "x LEFT JOIN y"+on(), "y LEFT JOIN x"+on(),
+		"x LEFT JOIN y"+on()+" JOIN z ON z.id = y.k", "x, (SELECT * FROM y WHERE id < 2) y",
+		"x JOIN (SELECT k, max(n) FROM x GROUP BY k) m ON m.max = x.n")
+	text := " FROM " + from + one("", "", " WHERE "+compared(), " WHERE $k IN (0, 3, 5)",
+		" WHERE "+compared()+" AND ("+compared()+" OR "+compared()+")",
+		" WHERE "+compared()+" AND 1 / ($id - 20) = 0", " WHERE "+compared()+" AND $b AND $s > 'a'",
+		" WHERE $s LIKE '%1' OR $b",
+		" WHERE x.k >= -1 AND 1 / (x.k IS NOT NULL)::int = 1",
+		" WHERE 1 / ($id - 20) = 0", " WHERE $id < 0", " WHERE $n IN (SELECT n FROM z)",
+		" WHERE NOT EXISTS (SELECT FROM z WHERE z.s = $s)", " WHERE EXISTS (SELECT FROM z WHERE z.b)")
+	keys := []string{
+		"$k", "$n", "$s", "$d", "$f", "$b", "$id", "$k % 3", "upper($s)", "to_jsonb($d)", "ARRAY[$d]",
+		"$k * interval '1 day'", "$d::numeric(9, 2)",
+	}
+	list := some(1, keys...)
+	if rapid.Bool().Draw(t, "grouped") {
+		list = list[rapid.IntRange(0, 1).Draw(t, "dropped"):]
+		text += []string{"", " GROUP BY 1", " GROUP BY 1, 2", " GROUP BY 1, 2, 3"}[len(list)]
+		list = append(list, some(1, "count(*)", "count($s)", "sum($k)", "sum($n)", "avg($n)", "sum($d)",
+			"avg($f)", "min($n)", "max($k)", "min($s)", "max($d)", "min($f)", "bool_and($b)",
+			"count(DISTINCT $s)", "sum(DISTINCT $k)", "max(DISTINCT $n)", "count(*) FILTER (WHERE $b)",
+			"count(DISTINCT $n) FILTER (WHERE $b)", "var_pop($k)", "corr($k, $f)", "bit_xor($n)",
+			"sum($n * 2)", "sum($d::numeric(9, 2))", "avg($k * interval '1 day')", "max(ARRAY[$k])",
+			"count(DISTINCT to_jsonb($d))", "max(date '2026-01-01' + $k)", "stddev(DISTINCT $k)")...)
+	}
+	text = "SELECT " + strings.Join(list, ", ") + text + one("", "", " LIMIT 5", " ORDER BY 1 LIMIT 3",
+		" ORDER BY 1 DESC LIMIT 2 OFFSET 70", " ORDER BY 1 DESC NULLS LAST FETCH FIRST 4 ROWS WITH TIES",
+		" ORDER BY 1 NULLS FIRST LIMIT 1")
+	for strings.Contains(text, "$") {
+		of := "x."
+		if strings.Contains(from, "y") {
+			of = one("x.", "y.")
+		}
+		text = strings.Replace(text, "$", of, 1)
+	}
+	return text
+}
+
+// noted is a sweep that tells whether it has answered.
+type noted struct {
+	vectorized.Sweep
+	swept *bool
+}
+
+func (n noted) Rows(ctx *operator.Context, p plan.Node, read func(uint32) *zonemap.Reading) (
+	rows *batch.Batch, _ bool,
+) {
+	rows, *n.swept = n.Sweep.Rows(ctx, p, read)
+	return rows, *n.swept
+}
+
+// answer is all that a client can see of a query, and whether a sweep gave it.
+func (w *world) answer(p plan.Node, env engine.Env, sweeps bool) (
+	_ *engine.Rows, swept bool, _ error,
+) {
+	if env.Pieces, env.Wide = w, true; sweeps {
+		env.Sweep = noted{swept: &swept}
+	}
+	rows, err := w.Eng.Query(p, env)
+	return rows, swept, err
+}
+
+func identical(a, b []value.Datum) bool {
+	return string(row.AppendRowDatums(nil, a)) == string(row.AppendRowDatums(nil, b))
+}
+
+// agree asks a sweep and the circuit, and reports whether the sweep has answered.
+func (w *world) agree(t *rapid.T, text string) bool {
+	p, err := w.Bind(text)
+	if err != nil {
+		t.Fatal(text, err)
+	}
+	env := engine.Env{
+		PartRows: 1, MaxRows: rapid.SampledFrom([]int64{9000, 9000, 2700, 400}).Draw(t, "most"),
+	}
+	want, _, wantErr := w.answer(p, env, false)
+	got, swept, err := w.answer(p, env, true)
+	if !errors.Is(err, wantErr) || err == nil && (got.Errors != want.Errors ||
+		!reflect.DeepEqual(got.Fault, want.Fault) ||
+		!slices.EqualFunc(got.Rows, want.Rows, identical)) {
+		t.Fatalf("%s\n got %.300s, %v\nwant %.300s, %v", text, fmt.Sprint(got), err,
+			fmt.Sprint(want), wantErr)
+	}
+	return swept
+}
+
+// A sweep gives the rows, the order and the errors of the circuit, also at the limit of rows.
+func TestSweepEqualsCircuit(t *testing.T) {
+	w, asked, answered := newWorld(t), 0, 0
+	rapid.Check(t, func(t *rapid.T) {
+		w.fill("x", shapes(300, 30, 2600, 0).Draw(t, "x"))
+		w.fill("y", shapes(30, 5, 1, 0).Draw(t, "y"))
+		w.fill("z", shapes(8, 0).Draw(t, "z"))
+		for range 4 {
+			if asked++; w.agree(t, query(t)) {
+				answered++
+			}
+		}
+	})
+	if answered < asked/3 {
+		t.Errorf("sweeps answered %d of %d queries", answered, asked)
+	}
+}
+
+// What a sweep keeps counts as memory of its query, and the watch can end it.
+func TestSweepIsWatched(t *testing.T) {
+	w, tooMuch := newWorld(t), errors.New("too much")
+	w.fill("x", shape{Rows: 20_000, Piece: 2500, Keys: 9, Step: 1})
+	for text, want := range map[string]error{
+		"SELECT k, count(*) FROM x GROUP BY k":                          nil,
+		"SELECT id FROM x ORDER BY id LIMIT 1":                          nil,
+		"SELECT id, count(*) FROM x GROUP BY id":                        tooMuch,
+		"SELECT count(DISTINCT id * 9) FROM x":                          tooMuch,
+		"SELECT count(*) FROM x JOIN x y USING (id)":                    tooMuch,
+		"SELECT id, s FROM x JOIN (SELECT max(k) FROM x) m ON k <= max": tooMuch,
+		"SELECT k FROM x ORDER BY k LIMIT 10000":                        nil,
+		"SELECT id, n FROM x ORDER BY k LIMIT 10000":                    tooMuch,
+	} {
+		p, err := w.Bind(text)
+		if err != nil {
+			t.Fatal(err)
+		}
+		_, swept, err := w.answer(p, engine.Env{Watch: func(held int64) error {
+			if held > 200_000 {
+				return tooMuch
+			}
+			return nil
+		}}, true)
+		if !errors.Is(err, want) || swept != (want == nil) {
+			t.Errorf("%s: %v, swept: %v", text, err, swept)
+		}
+	}
+}
+
+// BenchmarkQueries gives the processor time of queries over a million decoded rows.
+func BenchmarkQueries(b *testing.B) {
+	w := newWorld(b)
+	w.fill("x", shape{Rows: 1_000_000, Piece: 8192, Keys: 1000, Step: 1 << 33})
+	w.fill("y", shape{Rows: 1000, Piece: 1000, Keys: 10, Step: 1})
+	for _, text := range []string{
+		"count(*) FROM x", "sum(n) FROM x WHERE k > 900", "sum(n) FROM x WHERE k > 100",
+		"k, count(*), max(n) FROM x GROUP BY k", "n, count(*), sum(k) FROM x GROUP BY n",
+		"s, count(*), avg(k) FROM x GROUP BY s", "k, b, sum(d), avg(f) FROM x GROUP BY k, b",
+		"id / 20, count(*) FROM x GROUP BY 1", "count(DISTINCT k) FROM x",
+		"sum(n) FROM x WHERE k > 100 AND id < 800000", "count(*) FROM x WHERE k IN (1, 5, 77)",
+		"k, sum(k::float8) FROM x GROUP BY k", "k, sum(k::numeric(9, 2)) FROM x GROUP BY k",
+		"count(*) FROM x WHERE s LIKE '%77%'", "count(*) FROM x WHERE s = 'ab0'",
+		"y.k, sum(x.n) FROM x JOIN y ON y.id = x.k GROUP BY 1",
+		"y.s, sum(x.n) FROM x LEFT JOIN y ON y.id = x.k GROUP BY 1",
+		"id, n FROM x ORDER BY n DESC, id LIMIT 10", "* FROM x ORDER BY id DESC LIMIT 10",
+		"id, s FROM x ORDER BY s LIMIT 10",
+		"count(*) FROM x WHERE n > (SELECT avg(n) FROM x)", "id FROM x WHERE n = (SELECT max(n) FROM x)",
+		"count(*) FROM x WHERE n > (SELECT n FROM x WHERE id = 7)",
+	} {
+		p, err := w.Bind("SELECT " + text)
+		if err != nil {
+			b.Fatal(err)
+		}
+		for i, with := range []engine.Sweep{nil, vectorized.Sweep{}} {
+			b.Run([]string{"circuit/", "sweep/"}[i]+text, func(b *testing.B) {
+				env := engine.Env{Pieces: w, Sweep: with, Wide: true, CallWork: 1000, MaxRows: 5_000_000}
+				env.Watch = func(int64) error { return nil }
+				began := cputime.Now()
+				for b.Loop() {
+					if _, err := w.Eng.Answer(p, env); err != nil {
+						b.Fatal(err)
+					}
+				}
+				b.ReportMetric((cputime.Now()-began).Seconds()*1000/float64(b.N), "cpu-ms/op")
+			})
+		}
+	}
+}

@@ -1,0 +1,231 @@
+package bench
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"weir/app/members"
+	"weir/app/tx"
+	"weir/client"
+	"weir/client/api"
+	"weir/consensus"
+	"weir/node/setup"
+	"weir/testnet"
+)
+
+// Address is that of the validator key in a home.
+func Address(home string) (string, error) {
+	key, _, err := consensus.SignReady(home, "", 0, [32]byte{})
+	if err != nil {
+		return "", err
+	}
+	return members.AddressOf([32]byte(key)), nil
+}
+
+// Ready says that node i is ready to validate with the key in a home, which is the node's own, or
+// has the key that it gets next. A validator that was jailed comes back by it.
+func (n *churnNetwork) Ready(ctx context.Context, i int, home string) (address string, err error) {
+	st, err := n.Client.Status(ctx)
+	if err != nil {
+		return "", err
+	}
+	d := tx.Domain{ChainID: st.ChainID, GenesisHash: [32]byte(st.GenesisHash)}
+	key, vote, err := consensus.SignReady(home, d.ChainID+members.ReadyChain, st.Height,
+		members.ReadyHash(d, testnet.OwnerRole))
+	if err != nil {
+		return "", err
+	}
+	return members.AddressOf([32]byte(key)), n.Exec(ctx, fmt.Sprintf("CALL ready('%x', %s, %d, '%x')",
+		key, quoted(testnet.NodeName(i)), st.Height, vote))
+}
+
+// Leave takes a validator out with the next election.
+func (n *churnNetwork) Leave(ctx context.Context, address string) error {
+	return n.Exec(ctx, "CALL leave("+quoted(address)+")")
+}
+
+// Join adds a node, which gets its state from the others, and waits until it has all blocks.
+func (n *churnNetwork) Join(ctx context.Context) (i int, err error) {
+	i = len(n.Nodes)
+	if i >= testnet.MaxNodes {
+		return 0, fmt.Errorf("the network has had %d nodes, the most that it can", i)
+	}
+	st, err := n.WaitReady(ctx, 0)
+	if err != nil {
+		return 0, err
+	}
+	if st.CheckpointHeight < 1 {
+		return 0, errors.New("the network has no checkpoint yet")
+	}
+	rpc := fmt.Sprint("127.0.0.1:", n.Nodes[0].Ports.RPC)
+	c, err := commitOf(ctx, rpc, st.CheckpointHeight)
+	if err != nil {
+		return 0, err
+	}
+	genesis, err := os.ReadFile(n.Genesis())
+	if err != nil {
+		return 0, err
+	}
+	peers, err := n.peers()
+	if err != nil {
+		return 0, err
+	}
+	node := &testnet.Node{
+		Index: i, Home: filepath.Join(n.Dir, testnet.NodeName(i)), Ports: n.ports.Node(i),
+	}
+	_, err = setup.Join(setup.Node{
+		Home: node.Home, Name: testnet.NodeName(i), PG: node.Ports.PG, HTTP: node.Ports.HTTP,
+		Metrics: node.Ports.Metrics,
+		P2P:     node.Ports.P2P,
+	}, genesis, peers, &consensus.Join{
+		RPC: []string{rpc}, Height: st.CheckpointHeight, Hash: c.ID.Hash,
+	}, setup.Members{})
+	if err != nil {
+		return 0, err
+	}
+	n.Nodes = append(n.Nodes, node)
+	gateway, err := client.HomeKeys(node.Home).Load(testnet.GatewayKey)
+	if err != nil {
+		return 0, err
+	}
+	err = n.Exec(ctx, fmt.Sprintf("CALL add_node(%s, '%s')", quoted(testnet.NodeName(i)),
+		gateway.Public()))
+	if err != nil {
+		return 0, err
+	}
+	if err := n.Start(i, true); err != nil {
+		return 0, err
+	}
+	return i, n.synced(ctx, i)
+}
+
+// peers are the addresses of all nodes that run.
+func (n *churnNetwork) peers() (out []string, err error) {
+	for i, node := range n.Nodes {
+		if !n.Running(i) {
+			continue
+		}
+		id, err := consensus.CheckNodeKey(node.Home)
+		if err != nil {
+			return nil, err
+		}
+		out = append(out, fmt.Sprintf("%s@127.0.0.1:%d", id, node.Ports.P2P))
+	}
+	return out, nil
+}
+
+// NewKey makes a validator key for node i and returns the directory that has it.
+func (n *churnNetwork) NewKey(i int) (home string, err error) {
+	home = n.Nodes[i].Home + ".next"
+	_, err = consensus.Prepare(consensus.InitOptions{Home: home})
+	return home, err
+}
+
+// TakeKey stops node i, gives it the validator key that NewKey has made, and starts it again.
+func (n *churnNetwork) TakeKey(ctx context.Context, i int, from string) error {
+	if err := n.Stop(i); err != nil {
+		return err
+	}
+	for _, file := range []string{"config/priv_validator_key.json", "data/priv_validator_state.json"} {
+		err := os.Rename(filepath.Join(from, file), filepath.Join(n.Nodes[i].Home, file))
+		if err != nil {
+			return fmt.Errorf("replace the key of node %d: %w", i, err)
+		}
+	}
+	if err := os.RemoveAll(from); err != nil {
+		return fmt.Errorf("replace the key of node %d: %w", i, err)
+	}
+	if err := n.Start(i, true); err != nil {
+		return err
+	}
+	return n.synced(ctx, i)
+}
+
+// commit is what CometBFT has about the signatures below a block.
+type commit struct {
+	ID struct {
+		Hash api.Hex `json:"hash"`
+	} `json:"block_id"`
+	Signatures []struct {
+		Flag      int       `json:"block_id_flag"`
+		Validator string    `json:"validator_address"`
+		Time      time.Time `json:"timestamp"`
+	} `json:"signatures"`
+}
+
+// signed is the flag of a signature for the block, rather than for none.
+const signed = 2
+
+// errNoCommit says that a height has no commit yet.
+var errNoCommit = errors.New("there is no such block yet")
+
+// commitOf asks the CometBFT of a node for the commit of a height.
+func commitOf(ctx context.Context, rpc string, height int64) (*commit, error) {
+	url := fmt.Sprintf("http://%s/commit?height=%d", rpc, height)
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
+	if err != nil {
+		return nil, err
+	}
+	res, err := http.DefaultClient.Do(req)
+	if err != nil {
+		return nil, fmt.Errorf("ask for a commit: %w", err)
+	}
+	defer res.Body.Close()
+	text, err := io.ReadAll(res.Body)
+	if err != nil {
+		return nil, fmt.Errorf("ask for a commit: %w", err)
+	}
+	var answer struct {
+		Result struct {
+			Header struct {
+				Commit *commit `json:"commit"`
+			} `json:"signed_header"`
+		} `json:"result"`
+	}
+	if err := json.Unmarshal(text, &answer); err != nil {
+		return nil, fmt.Errorf("ask for a commit: %w in %.200s", err, text)
+	}
+	if answer.Result.Header.Commit == nil {
+		return nil, errNoCommit
+	}
+	return answer.Result.Header.Commit, nil
+}
+
+// FirstSigned waits for the first block above a height that a validator signs, and returns when it
+// did.
+func (n *churnNetwork) FirstSigned(
+	ctx context.Context, address string, above int64,
+) (time.Time, error) {
+	ctx, cancel := context.WithTimeout(ctx, churnUpWait)
+	defer cancel()
+	rpc := fmt.Sprint("127.0.0.1:", n.Nodes[0].Ports.RPC)
+	for h := above + 1; ; {
+		c, err := commitOf(ctx, rpc, h)
+		switch {
+		case errors.Is(err, errNoCommit):
+		case err != nil:
+			return time.Time{}, fmt.Errorf("wait until validator %s signs: %w", address, err)
+		default:
+			for _, s := range c.Signatures {
+				if s.Flag == signed && strings.EqualFold(s.Validator, address) {
+					return s.Time, nil
+				}
+			}
+			h++
+			continue
+		}
+		select {
+		case <-ctx.Done():
+			return time.Time{}, fmt.Errorf("wait until validator %s signs: %w", address, ctx.Err())
+		case <-time.After(20 * time.Millisecond):
+		}
+	}
+}

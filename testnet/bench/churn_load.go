@@ -1,0 +1,196 @@
+package bench
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"time"
+
+	"weir/client"
+	"weir/client/api"
+	"weir/stream/value"
+	"weir/testnet"
+)
+
+const (
+	// inserters insert one row after the other; the bulk of the rows has a writer of its own.
+	inserters = 4
+	// churnNoteBytes is the length of the text that makes up most of a row of the bulk, churnRowBytes
+	// about what such a row takes.
+	churnNoteBytes = 160
+	churnRowBytes  = churnNoteBytes + 16
+	bulkBatch      = 1000
+)
+
+// churnLoad writes rows until it is told to end.
+type churnLoad struct {
+	net  *churnNetwork
+	rate float64 // bytes a second of the bulk
+	fail context.CancelCauseFunc
+	end  chan struct{}
+	wg   sync.WaitGroup
+
+	mu      sync.Mutex
+	inserts []moment
+	bulk    []moment           // batches
+	rows    [1 + inserters]int // that were acknowledged, by writer; the first is the bulk
+}
+
+// newLoad declares what it writes to.
+func newLoad(
+	ctx context.Context, net *churnNetwork, rate float64, fail context.CancelCauseFunc,
+) (*churnLoad, error) {
+	for _, sql := range []string{
+		"CREATE STREAM churn (writer bigint, id bigint, note text)",
+		"CREATE MATERIALIZED VIEW churn_rows AS " +
+			"SELECT writer, count(*) AS n, sum(id) AS ids FROM churn GROUP BY writer",
+	} {
+		if err := net.Exec(ctx, sql); err != nil {
+			return nil, err
+		}
+	}
+	return &churnLoad{net: net, rate: rate, fail: fail, end: make(chan struct{})}, nil
+}
+
+// begin starts all writers. They send to the first two nodes, which stay.
+func (l *churnLoad) begin(ctx context.Context) {
+	nodes := l.net.URLs()[:2]
+	for w := range 1 + inserters {
+		l.wg.Go(func() {
+			if err := l.write(ctx, nodes, w); err != nil {
+				l.fail(fmt.Errorf("write rows: %w", err))
+			}
+		})
+	}
+}
+
+// stop ends the writers, once all that they have sent is acknowledged.
+func (l *churnLoad) stop() {
+	close(l.end)
+	l.wg.Wait()
+}
+
+// write is one writer: the bulk, if it is the first.
+func (l *churnLoad) write(ctx context.Context, nodes []string, writer int) error {
+	c, err := client.New(nodes...)
+	if err != nil {
+		return err
+	}
+	defer c.Close()
+	cfg := client.WriterConfig{
+		Key: l.net.Key, Role: testnet.OwnerRole, Writer: fmt.Sprint("churn-", writer),
+		Relation: "churn", Acknowledged: func(_ *api.Receipt, rows int) { l.acknowledged(writer, rows) },
+	}
+	if writer > 0 {
+		cfg.InFlight = 1
+	}
+	w, err := c.NewWriter(ctx, cfg)
+	if err != nil {
+		return err
+	}
+	if writer > 0 {
+		err = l.insert(w, writer)
+	} else {
+		err = l.fill(w)
+	}
+	return errors.Join(err, w.Close())
+}
+
+func (l *churnLoad) acknowledged(writer, rows int) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.rows[writer] += rows
+	if writer == 0 {
+		l.bulk = append(l.bulk, moment{at: time.Now()})
+	}
+}
+
+// ended reports whether the writers are to end.
+func (l *churnLoad) ended() bool {
+	select {
+	case <-l.end:
+		return true
+	default:
+		return false
+	}
+}
+
+// insert writes one row after the other, each once the one before is committed.
+func (l *churnLoad) insert(w *client.Writer, writer int) error {
+	for id := 0; !l.ended(); id++ {
+		began := time.Now()
+		if err := w.Write(churnRows(w.Schema(), writer, id, 1, 8)); err != nil {
+			return err
+		}
+		if err := w.Flush(); err != nil {
+			return err
+		}
+		l.mu.Lock()
+		l.inserts = append(l.inserts, moment{time.Now(), time.Since(began)})
+		l.mu.Unlock()
+	}
+	return nil
+}
+
+// fill writes the bulk at its rate.
+func (l *churnLoad) fill(w *client.Writer) error {
+	pause := time.Duration(bulkBatch * churnRowBytes / l.rate * float64(time.Second))
+	next := time.Now()
+	for id := 0; !l.ended(); id += bulkBatch {
+		if err := w.Write(churnRows(w.Schema(), 0, id, bulkBatch, churnNoteBytes)); err != nil {
+			return err
+		}
+		// What the network did not take in time is not sent later: the rate would rise.
+		if next = next.Add(pause); time.Until(next) < -time.Second {
+			next = time.Now()
+		}
+		time.Sleep(time.Until(next))
+	}
+	return w.Flush()
+}
+
+// churnRows makes rows from number first on. Texts differ, so that nothing shrinks them.
+func churnRows(s *client.Schema, writer, first, n, bytes int) []*value.Vec {
+	cols := s.NewColumns(n)
+	note := make([]byte, 0, bytes+16)
+	for i := range n {
+		cols[0].AppendInt(int64(writer))
+		cols[1].AppendInt(int64(first + i))
+		note = note[:0]
+		for x := uint64(first + i); len(note) < bytes; {
+			x = x*0x9E3779B97F4A7C15 + 0xD1B54A32D192ED03
+			note = fmt.Appendf(note, "%016x", x)
+		}
+		cols[2].AppendBytes(note[:bytes])
+	}
+	return cols
+}
+
+// check compares what a node has with what was acknowledged, row numbers included. No writer may
+// run.
+func (l *churnLoad) check(ctx context.Context, url string) error {
+	c, err := client.New(url)
+	if err != nil {
+		return err
+	}
+	defer c.Close()
+	res, err := c.Query(ctx, "SELECT writer, n, ids FROM churn_rows ORDER BY writer")
+	if err != nil {
+		return err
+	}
+	got, want := "", ""
+	for _, r := range res.Rows {
+		got += fmt.Sprintln(*r[0], *r[1], *r[2])
+	}
+	for w, n := range l.rows {
+		if n > 0 {
+			want += fmt.Sprintln(w, n, n*(n-1)/2)
+		}
+	}
+	if got != want {
+		return fmt.Errorf("the node at %s has not the rows that were acknowledged; it has, by writer, "+
+			"their count and the sum of their numbers\n%swant\n%s", url, got, want)
+	}
+	return nil
+}

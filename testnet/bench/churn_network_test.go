@@ -1,0 +1,263 @@
+package bench
+
+import (
+	"bytes"
+	"fmt"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"weir/internal/longtest"
+	"weir/testnet"
+)
+
+// testPorts are not where the tests of other packages look.
+const testPorts = 28_500
+
+// networks counts those of the tests, which run beside one another.
+var networks atomic.Int32
+
+// program builds what nodes run, once.
+var program = sync.OnceValues(func() (string, error) {
+	to := filepath.Join(programDir, "weir")
+	out, err := exec.Command("go", "build", "-o", to, "weir/cmd/weir").CombinedOutput()
+	if err != nil {
+		err = fmt.Errorf("%w: %s", err, out)
+	}
+	return to, err
+})
+
+// found starts a network of n validators, which has an election each second.
+func found(t *testing.T, n int) *churnNetwork {
+	t.Helper()
+	longtest.Require(t, "runs a network of processes")
+	t.Parallel() // it waits most of the time
+	weir, err := program()
+	if err != nil {
+		t.Fatal(err)
+	}
+	ports, err := testnet.FreePortsFrom(testPorts+100*int(networks.Add(1)), 8)
+	if err != nil {
+		t.Fatal(err)
+	}
+	net, err := startChurn(t.Context(), filepath.Join(t.TempDir(), "net"), weir, n, ports)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() {
+		if err := net.End(); err != nil {
+			t.Error(err)
+		}
+	})
+	return net
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// elect gives the network a policy by which its nodes have these powers, and waits until they do.
+// There is no election after that, which would jail those who are silent.
+func elect(t *testing.T, net *churnNetwork, powers ...int64) {
+	t.Helper()
+	policy, want := "SELECT validator, CASE node", map[string]int64{}
+	for i, p := range powers {
+		policy += fmt.Sprintf(" WHEN '%s' THEN %d", testnet.NodeName(i), p)
+		address, err := Address(net.Nodes[i].Home)
+		must(t, err)
+		want[address] = p
+	}
+	policy += " ELSE 0 END::bigint FROM weir_validators WHERE state = 'ready'"
+	must(t, net.Decide(t.Context(), "ALTER SYSTEM SET policy = "+quoted(policy)))
+	must(t, net.Decide(t.Context(), "ALTER SYSTEM SET epoch_ms = 1000"))
+	must(t, net.Until(t.Context(), fmt.Sprint("they have the powers ", powers),
+		func(all map[string]validator) bool {
+			for address, power := range want {
+				if all[address].Power != power {
+					return false
+				}
+			}
+			return true
+		}))
+	must(t, net.Decide(t.Context(), fmt.Sprint("ALTER SYSTEM SET epoch_ms = ", noEpoch)))
+	must(t, net.Pass(t.Context(), 3)) // the powers hold
+}
+
+// noEpoch is a year, the longest epoch.
+const noEpoch = 365 * 24 * 60 * 60 * 1000
+
+// kill ends nodes, all at once.
+func kill(t *testing.T, net *churnNetwork, nodes ...int) {
+	t.Helper()
+	for _, i := range nodes {
+		must(t, net.Kill(i))
+	}
+}
+
+// revive starts nodes, and waits until the network goes on and they have its blocks.
+func revive(t *testing.T, net *churnNetwork, nodes ...int) {
+	t.Helper()
+	for _, i := range nodes {
+		must(t, net.Start(i, true))
+	}
+	must(t, net.Pass(t.Context(), 2))
+	for _, i := range nodes {
+		must(t, net.synced(t.Context(), i))
+	}
+	agree(t, net)
+}
+
+// goesOn checks that blocks come and statements are committed.
+func goesOn(t *testing.T, net *churnNetwork, table string) {
+	t.Helper()
+	must(t, net.Exec(t.Context(), "CREATE TABLE "+table+" (id bigint PRIMARY KEY)"))
+	must(t, net.Pass(t.Context(), 5))
+}
+
+// standsStill checks that no block comes. The last one from before may be under way.
+func standsStill(t *testing.T, net *churnNetwork) {
+	t.Helper()
+	time.Sleep(time.Second)
+	before, err := net.Client.Status(t.Context())
+	must(t, err)
+	time.Sleep(6 * time.Second)
+	after, err := net.Client.Status(t.Context())
+	must(t, err)
+	if after.Height != before.Height {
+		t.Errorf("the network has gone on from block %d to %d", before.Height, after.Height)
+	}
+}
+
+// agree checks that all nodes that run have the same state at the newest common height.
+func agree(t *testing.T, net *churnNetwork) {
+	t.Helper()
+	height := int64(1 << 62)
+	for i := range net.Nodes {
+		if net.Running(i) {
+			st, err := net.WaitReady(t.Context(), i)
+			must(t, err)
+			height = min(height, st.Height)
+		}
+	}
+	var first []byte
+	for i := range net.Nodes {
+		if !net.Running(i) {
+			continue
+		}
+		hash, err := appHash(t, net, i, height)
+		must(t, err)
+		if first == nil {
+			first = hash
+		}
+		if !bytes.Equal(hash, first) || len(hash) != 32 {
+			t.Errorf("at height %d node %d has the app hash %x, another one %x", height, i, hash, first)
+		}
+	}
+}
+
+// TestOneOfFour: without one of four validators blocks go on, without two they do not, until one of
+// them is back. It is so for the founders, and after an election in which one had a new key.
+func TestOneOfFour(t *testing.T) {
+	net := found(t, 4)
+	must(t, net.Decide(t.Context(), fmt.Sprint("ALTER SYSTEM SET epoch_ms = ", noEpoch)))
+	for round, table := range []string{"founders", "elected"} {
+		if round > 0 {
+			old, err := Address(net.Nodes[1].Home)
+			must(t, err)
+			must(t, net.Decide(t.Context(), "ALTER SYSTEM SET epoch_ms = 1000"))
+			r := &churnRun{net: net, turn: []int{1, 3}, jailed: time.Now()} // beside nodes 0 and 2
+			must(t, r.replace(t.Context()))
+			must(t, net.Decide(t.Context(), fmt.Sprint("ALTER SYSTEM SET epoch_ms = ", noEpoch)))
+			if now, err := Address(net.Nodes[1].Home); err != nil || now == old {
+				t.Fatalf("node 1 has the key %s, as before: %v", now, err)
+			}
+		}
+		kill(t, net, 3)
+		goesOn(t, net, table)
+		kill(t, net, 2)
+		standsStill(t, net)
+		revive(t, net, 2)
+		revive(t, net, 3)
+	}
+}
+
+// TestOneThird: blocks go on while those that are down have less than a third of the power, and
+// stand still when it is a third.
+func TestOneThird(t *testing.T) {
+	net := found(t, 5)
+	elect(t, net, 201, 200, 200, 150, 149)
+	kill(t, net, 3, 4)
+	goesOn(t, net, "less")
+	revive(t, net, 3, 4)
+
+	elect(t, net, 200, 200, 200, 150, 150)
+	kill(t, net, 3, 4)
+	standsStill(t, net)
+	revive(t, net, 4, 3)
+}
+
+// TestIdleNetworkWithOneDown: the network writes nothing while nothing happens, whoever is missing,
+// and makes as many blocks as with all validators.
+func TestIdleNetworkWithOneDown(t *testing.T) {
+	net := found(t, 4)
+	const idle = 40 // blocks between two checkpoints
+	must(t, net.Decide(t.Context(), fmt.Sprint("ALTER SYSTEM SET idle_blocks = ", idle)))
+	must(t, net.Decide(t.Context(), "ALTER SYSTEM SET epoch_ms = 10000"))
+	must(t, net.Pass(t.Context(), 3))
+	all := blocksIn(t, net, 15*time.Second)
+	kill(t, net, 3)
+	proven := "4"
+	for proven != "3" { // the network notes once, at the end of an epoch, that one is silent
+		must(t, net.Pass(t.Context(), 3))
+		rows, err := net.table(t.Context(), "SELECT count(*) FROM weir_validators WHERE proven")
+		must(t, err)
+		proven = rows[0][0]
+	}
+	before, err := net.Client.Status(t.Context())
+	must(t, err)
+	began := time.Now()
+	for range 2*idle/10 + 1 {
+		must(t, net.Pass(t.Context(), 10))
+	}
+	rate := float64(2*idle+10) / time.Since(began).Seconds()
+	if rate < all/2 {
+		t.Errorf("%.2f blocks a second without one validator, %.2f with all", rate, all)
+	}
+	changes, last := []int64{}, ""
+	for h := before.Height; h <= before.Height+2*idle; h++ { // one hash to compare with, and 2*idle
+		hash, err := appHash(t, net, 0, h)
+		must(t, err)
+		if last != "" && last != string(hash) {
+			changes = append(changes, h)
+		}
+		last = string(hash)
+	}
+	t.Logf("%.2f blocks a second, %.2f with all; new app hashes at %v", rate, all, changes)
+	if len(changes) != 2 || changes[1]-changes[0] != idle {
+		t.Errorf("new app hashes at %v, want those of two checkpoints", changes)
+	}
+	rows, err := net.table(t.Context(), "SELECT state, count(*) FROM weir_validators GROUP BY state")
+	must(t, err)
+	if len(rows) != 1 || strings.Join(rows[0], " ") != "ready 4" {
+		t.Errorf("validators: %v", rows)
+	}
+}
+
+// blocksIn returns how many blocks a second come.
+func blocksIn(t *testing.T, net *churnNetwork, d time.Duration) float64 {
+	t.Helper()
+	before, err := net.Client.Status(t.Context())
+	must(t, err)
+	began := time.Now()
+	time.Sleep(d)
+	after, err := net.Client.Status(t.Context())
+	must(t, err)
+	return float64(after.Height-before.Height) / time.Since(began).Seconds()
+}

@@ -1,0 +1,186 @@
+package bench
+
+import (
+	"bytes"
+	"context"
+	"crypto/ed25519"
+	"crypto/sha256"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"path/filepath"
+	"time"
+
+	abci "github.com/cometbft/cometbft/abci/types"
+
+	"weir/app"
+	"weir/app/auth"
+	"weir/app/tx"
+	"weir/internal/cputime"
+	"weir/internal/uncached"
+	"weir/ledger/store"
+	weirv1 "weir/proto/weir/v1"
+	"weir/stream/row"
+	"weir/stream/value"
+)
+
+var (
+	domain     = tx.Domain{ChainID: "largebench", GenesisHash: sha256.Sum256([]byte("largebench"))}
+	key        = ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))
+	largeBegin = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
+)
+
+// cacheBytes is the page cache of a node: small, so that it does not hide reads of state.
+const cacheBytes = 16 << 20
+
+// node is one application.
+type node struct {
+	app *app.App
+	cfg app.Config
+	dir string
+	kv  *store.Pebble
+
+	took []time.Duration // by each block since the last look
+	used time.Duration   // processor time of the process during them
+	most int             // memory of its state after one of them
+}
+
+func (n *node) open() error {
+	kv, err := store.OpenPebble("state", n.dir)
+	if err != nil {
+		return err
+	}
+	n.cfg.Domain, n.cfg.Store, n.cfg.CacheBytes = domain, kv, cacheBytes
+	n.kv, n.cfg.Beside = kv, func(f func()) { go f() }
+	if n.app, err = app.New(n.cfg); err != nil {
+		n.app = nil
+		return errors.Join(err, kv.Close())
+	}
+	return nil
+}
+
+func (n *node) close() error {
+	a := n.app
+	if n.app = nil; a == nil {
+		return nil
+	}
+	return a.Close()
+}
+
+// forget takes the files of a closed node out of the system's cache.
+func (n *node) forget() error {
+	return filepath.WalkDir(n.dir, func(path string, d fs.DirEntry, err error) error {
+		if err != nil || d.IsDir() {
+			return err
+		}
+		return uncached.Forget(path)
+	})
+}
+
+// found gives a new node its genesis.
+func (n *node) found(checkpointBlocks int) error {
+	params := auth.DefaultParameters()
+	params.CheckpointBlocks = uint64(checkpointBlocks)
+	params.ViewEntries = 2 * (maxMiB << 20) / rowMemory // the default ends at 22 GiB
+	genesis, err := json.Marshal(auth.Genesis{
+		ProtocolVersion: auth.ProtocolVersion, Parameters: params,
+		Gateways: []auth.Gateway{}, Roles: []auth.Role{{
+			Name: "weir", Rights: []string{"CREATE", "GOVERN"}, Gateways: []string{},
+			Keys: []auth.RoleKey{{
+				Key: auth.Key(key.Public().(ed25519.PublicKey)), Writers: []string{auth.AnyWriter},
+			}},
+		}},
+	})
+	if err == nil {
+		_, err = n.app.InitChain(context.Background(), &abci.RequestInitChain{
+			ChainId: domain.ChainID, AppStateBytes: genesis, Time: largeBegin, InitialHeight: 1,
+		})
+	}
+	return err
+}
+
+// execute executes a block and returns its app hash.
+func (n *node) execute(ctx context.Context, b *abci.RequestFinalizeBlock) ([]byte, error) {
+	start, used := time.Now(), cputime.Now()
+	r, err := n.app.FinalizeBlock(ctx, b)
+	if err == nil {
+		_, err = n.app.Commit(ctx, &abci.RequestCommit{})
+	}
+	if err != nil {
+		return nil, err
+	}
+	n.took, n.used = append(n.took, time.Since(start)), n.used+cputime.Now()-used
+	n.most = max(n.most, n.app.StateUsage().Memory)
+	for _, t := range r.TxResults {
+		if t.Code != 0 {
+			return nil, fmt.Errorf("block %d refused a transaction: %s", b.Height, t.Log)
+		}
+	}
+	return r.AppHash, ctx.Err()
+}
+
+// largeChain makes the blocks of one client, and has them executed by its nodes.
+type largeChain struct {
+	nodes  []*node
+	height int64
+	nonce  uint64
+	lanes  map[string]largeLane // by stream
+	txs    [][]byte             // of the next block
+	// since are the blocks above the first node's last durable checkpoint.
+	since []*abci.RequestFinalizeBlock
+}
+
+// largeLane is where the client's rows of a stream stand.
+type largeLane struct {
+	rows uint64
+	last [32]byte // payload of the batch before
+}
+
+// send adds a transaction of one operation to the next block.
+func (c *largeChain) send(op *weirv1.Operation, payloads ...[]byte) error {
+	c.nonce++
+	raw, err := tx.Sign(key, domain, &weirv1.Header{
+		Role: "weir", ValidUntil: uint64(c.height) + 100, Nonce: c.nonce,
+		Operations: []*weirv1.Operation{op},
+	}, payloads)
+	c.txs = append(c.txs, raw)
+	return err
+}
+
+// insert sends rows to a stream.
+func (c *largeChain) insert(stream string, n int, cols ...*value.Vec) error {
+	at, payload := c.lanes[stream], row.EncodePayload(cols, n)
+	c.lanes[stream] = largeLane{at.rows + uint64(n), sha256.Sum256(payload)}
+	return c.send(tx.AppendOp(tx.Spec{
+		Relation: c.nodes[0].app.Snapshot().Catalog.Lookup(stream).ID, SchemaVersion: 1, Writer: "w",
+		FirstSeq: at.rows + 1, Rows: uint32(n), Previous: at.last, Payload: payload,
+	}), payload)
+}
+
+// block has all nodes execute what was sent; each comes first in turn.
+func (c *largeChain) block(ctx context.Context) error {
+	c.height++
+	hash := sha256.Sum256(fmt.Append(nil, c.height))
+	b := &abci.RequestFinalizeBlock{
+		Txs: c.txs, Height: c.height, Time: largeBegin.Add(time.Duration(c.height) * blockTime),
+		Hash: hash[:],
+	}
+	c.txs = nil
+	var first []byte
+	for i := range c.nodes {
+		got, err := c.nodes[(i+int(c.height))%len(c.nodes)].execute(ctx, b)
+		if err != nil {
+			return err
+		}
+		if first != nil && !bytes.Equal(first, got) {
+			return fmt.Errorf("the nodes have different app hashes at height %d", c.height)
+		}
+		first = got
+	}
+	c.since = append(c.since, b)
+	for len(c.since) > 0 && c.since[0].Height <= c.nodes[0].app.Durable() {
+		c.since[0], c.since = nil, c.since[1:]
+	}
+	return nil
+}

@@ -1,0 +1,68 @@
+package bench
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"os"
+	"os/exec"
+	"slices"
+	"time"
+
+	"github.com/creack/pty"
+)
+
+const (
+	// Each line says burst characters every burstTime, which is all that 9,600 baud carry. That is
+	// how a UART hands them over.
+	recordSpeed = 9600
+	burst       = 10
+	burstTime   = burst * 10 * time.Second / recordSpeed
+)
+
+// usage is what a child has needed.
+type usage struct{ Core, Memory, Bytes float64 }
+
+// Records measures what it costs to record lines that never pause.
+func Records(ctx context.Context, cfg SerialConfig) ([]Figure, error) {
+	args := append(slices.Clone(cfg.Self), "record", fmt.Sprint(cfg.Seconds))
+	var devices []*os.File
+	for range cfg.Lines {
+		device, port, err := pty.Open()
+		if err != nil {
+			return nil, err
+		}
+		defer device.Close()
+		defer port.Close()
+		devices, args = append(devices, device), append(args, port.Name())
+	}
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	go func() {
+		text := []byte("123456789\n")
+		for next := time.Now(); ctx.Err() == nil; next = next.Add(burstTime) {
+			time.Sleep(time.Until(next))
+			for _, d := range devices {
+				_, _ = d.Write(text) // what is not read is not counted
+			}
+		}
+	}()
+	cmd := exec.CommandContext(ctx, args[0], args[1:]...)
+	cmd.Stderr = os.Stderr
+	said, err := cmd.Output()
+	if err != nil {
+		return nil, err
+	}
+	var u usage
+	if err := json.Unmarshal(said, &u); err != nil {
+		return nil, err
+	}
+	name := func(what string) string {
+		return fmt.Sprintf("%d recorded lines of %d baud: %s", cfg.Lines, recordSpeed, what)
+	}
+	return []Figure{
+		{Name: name("processor"), Value: 100 * u.Core, Unit: "% of a core"},
+		{Name: name("memory beside the program"), Value: u.Memory / 1e6, Unit: "MB"},
+		{Name: name("recorded"), Value: u.Bytes, Unit: "bytes/s"},
+	}, nil
+}

@@ -1,0 +1,104 @@
+package consensussim
+
+import (
+	"math"
+	"math/rand/v2"
+	"slices"
+)
+
+// Times in seconds.
+const (
+	near, far = 0.010, 0.075 // one way within one of three regions, and between them
+	jitter    = 0.1          // mean delay on top, as a part of it
+	pause     = 0.2          // between a block and the next proposal
+	patience  = 2.0          // for a proposer who is down
+	users     = 5            // writes between two proposals
+)
+
+// network is a set of validators who vote.
+type network struct {
+	r      *rand.Rand
+	powers []float64
+	total  float64
+	up     int // the first so many run
+}
+
+// delay draws how long a message takes.
+func (n *network) delay(from, to int) float64 {
+	switch {
+	case from == to:
+		return 0
+	case from%3 == to%3:
+		return near * (1 + jitter*n.r.ExpFloat64())
+	}
+	return far * (1 + jitter*n.r.ExpFloat64())
+}
+
+// gather returns when each validator has votes with more than two thirds of the power, given when
+// each one sends its own.
+func (n *network) gather(sent []float64) []float64 {
+	type vote struct{ at, power float64 }
+	all := make([]float64, n.up)
+	votes := make([]vote, n.up)
+	for to := range all {
+		for from, at := range sent {
+			votes[from] = vote{at + n.delay(from, to), n.powers[from]}
+		}
+		slices.SortFunc(votes, func(a, b vote) int {
+			if a.at < b.at {
+				return -1
+			}
+			return 1
+		})
+		sum := 0.0
+		all[to] = math.Inf(1)
+		for _, v := range votes {
+			if sum += v.power; 3*sum > 2*n.total {
+				all[to] = v.at
+				break
+			}
+		}
+	}
+	return all
+}
+
+// voted returns how long writes take until the node that took them knows that they are final. Each
+// block is proposed, and voted on in two rounds, as in PBFT and CometBFT.
+func voted(r *rand.Rand, f Family, blocks int) (waits []float64) {
+	n := &network{r: r, powers: f.Powers, up: len(f.Powers) - f.Down}
+	for _, p := range f.Powers {
+		n.total += p
+	}
+	type write struct {
+		at float64
+		by int
+	}
+	var writes []write
+	now, turn := 0.0, 0
+	for range blocks {
+		for ; turn%len(f.Powers) >= n.up; turn++ {
+			now += patience
+		}
+		proposer := turn % len(f.Powers)
+		turn++
+		got := make([]float64, n.up)
+		for i := range got {
+			got[i] = now + n.delay(proposer, i)
+		}
+		final := n.gather(n.gather(got))
+		var late []write
+		for _, w := range writes {
+			if w.at+n.delay(w.by, proposer) > now { // for the next proposal
+				late = append(late, w)
+				continue
+			}
+			waits = append(waits, final[w.by]-w.at)
+		}
+		next := final[(proposer+1)%n.up] + pause
+		for range users {
+			late = append(late, write{now + r.Float64()*(next-now), r.IntN(n.up)})
+		}
+		writes, now = late, next
+	}
+	return waits
+}

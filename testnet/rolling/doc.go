@@ -1,2 +1,0 @@
-// Package rolling upgrades a network under load, one node after the other. It has tests alone.
-package rolling

@@ -1,0 +1,120 @@
+package scenario
+
+import (
+	"context"
+	"os/exec"
+	"path/filepath"
+	"strconv"
+	"testing"
+	"time"
+
+	"weir/client"
+	"weir/client/api"
+	"weir/consensus"
+	"weir/internal/longtest"
+	"weir/testnet"
+)
+
+// TestLateRelease moves a network to version 2 while one of four nodes runs the release that does
+// not know it. That one stops before the first block of version 2, gets the program of today
+// late, and goes on. The first release refuses a home that has moved.
+func TestLateRelease(t *testing.T) {
+	longtest.Require(t, "builds two programs and runs four validators")
+	t.Parallel()
+	dir := t.TempDir()
+	first, today := old(t, dir), today(t)
+	n := begin(t, first, filepath.Join(dir, "net"))
+	t.Cleanup(func() {
+		if err := n.Down(); err != nil {
+			t.Error(err)
+		}
+	})
+	key, err := client.HomeKeys(n.Dir).Load("weir")
+	if err != nil {
+		t.Fatal(err)
+	}
+	l := load(t, n, key)
+	l.await(20)
+	replace(t, n, today, l, 0, 1, 2)
+	run(t, today, "testnet", "up", "--dir", n.Dir, "--protocol", "2")
+	l.await(20)
+	at := begins(t, n)
+
+	if err := n.Stop(3); err != nil {
+		t.Fatal(err)
+	}
+	if h := stateHeight(t, n.Nodes[3].Home); h != at-1 {
+		t.Errorf("the first release has executed block %d; version 2 begins with %d", h, at)
+	}
+	restart(t, n, 3)
+
+	if err := n.Stop(2); err != nil {
+		t.Fatal(err)
+	}
+	refuses(t, first, n.Nodes[2].Home)
+	restart(t, n, 2)
+	l.await(10)
+	l.end()
+	agree(t, n)
+}
+
+// begins is the height at which version 2 began.
+func begins(t *testing.T, n *testnet.Network) int64 {
+	t.Helper()
+	c, err := client.New(n.Nodes[0].HTTP())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer c.Close()
+	res, err := c.Query(t.Context(), "SELECT height FROM protocol_upgrade")
+	if err != nil || len(res.Rows) != 1 {
+		t.Fatalf("the height of the upgrade: %v", err)
+	}
+	at, err := strconv.ParseInt(*res.Rows[0][0], 10, 64)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return at
+}
+
+// stateHeight is the last block that consensus of a stopped node has executed.
+func stateHeight(t *testing.T, home string) int64 {
+	t.Helper()
+	stores, err := consensus.OpenStores(home)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer stores.Close()
+	h, err := stores.StateHeight()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return h
+}
+
+// restart runs a stopped node and waits until it has what the others have.
+func restart(t *testing.T, n *testnet.Network, i int) {
+	t.Helper()
+	if err := n.Start(i, false); err != nil {
+		t.Fatal(err)
+	}
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	if _, err := n.WaitFor(ctx, i, func(st *api.Status) bool {
+		return st.ProtocolVersion == 2 && !st.CatchingUp
+	}); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// refuses runs a program that must not open a home, and says so.
+func refuses(t *testing.T, program, home string) {
+	t.Helper()
+	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
+	defer cancel()
+	out, err := exec.CommandContext(ctx, program, "start", "--home", home).CombinedOutput()
+	if err == nil || ctx.Err() != nil {
+		t.Errorf("the first release runs a home that has moved: %s", out)
+	}
+	t.Logf("the first release says: %s", out)
+}

@@ -1,0 +1,305 @@
+package scenario
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"weir/client"
+	"weir/client/api"
+	"weir/internal/longtest"
+	"weir/testnet"
+)
+
+// firstRelease is the commit of the release that knows version 1 of the rules alone.
+const firstRelease = "939663c"
+
+// TestRollingUpgrade runs four validators of the first release under load. Each gets the program of
+// today while the others go on; then the network moves to version 2 of the rules, and by a vote to
+// version 3. The nodes get a program that knows one version more, and a vote moves the network to
+// that. No acknowledged row is lost, all nodes agree, and evidence from before still holds.
+func TestRollingUpgrade(t *testing.T) {
+	longtest.Require(t, "builds three programs and runs four validators")
+	t.Parallel()
+	dir := t.TempDir()
+	first, today, next := old(t, dir), today(t), next(t)
+	n := begin(t, first, filepath.Join(dir, "net"))
+	t.Cleanup(func() {
+		if err := n.Down(); err != nil {
+			t.Error(err)
+		}
+	})
+	key, err := client.HomeKeys(n.Dir).Load("weir")
+	if err != nil {
+		t.Fatal(err)
+	}
+	l := load(t, n, key)
+	evidence := filepath.Join(dir, "before.weir")
+	l.await(20)
+	run(t, first, "prove", "SELECT * FROM numbers WHERE id = 1", "-o", evidence, "--node",
+		n.Nodes[0].HTTP())
+
+	replace(t, n, today, l, 0, 1, 2, 3)
+	run(t, today, "testnet", "up", "--dir", n.Dir, "--protocol", "2")
+	wait(t, n, 2)
+	l.await(20)
+
+	run(t, today, "testnet", "up", "--dir", n.Dir, "--protocol", "3")
+	wait(t, n, 3)
+	l.await(20)
+
+	replace(t, n, next, l, 0, 1, 2, 3)
+	st := wait(t, n, 3)
+	home := []string{"--home", n.Dir, "--node", n.Nodes[1].HTTP()}
+	run(t, next, append(home, "vote", "upgrade", "4", "--height", fmt.Sprint(st.Height+100))...)
+	wait(t, n, 4)
+	l.await(20)
+	l.end()
+
+	rows := strings.TrimSpace(run(t, next, append(home, "sql", "--output", "json", "-c",
+		"SELECT count(*) FROM numbers")...))
+	if want := fmt.Sprintf(`"%d"`, l.done.Load()); !strings.Contains(rows, want) {
+		t.Errorf("%d rows were acknowledged, and the table has %s", l.done.Load(), rows)
+	}
+	agree(t, n)
+	run(t, next, "verify", evidence, "--trust", n.Genesis())
+	t.Logf("%d inserts; the longest pause took %v", l.done.Load(), l.pause)
+}
+
+// run runs a program to its end and returns what it prints.
+func run(t *testing.T, program string, args ...string) string {
+	t.Helper()
+	var out, errs bytes.Buffer
+	cmd := exec.Command(program, args...)
+	cmd.Stdout, cmd.Stderr = &out, &errs
+	if err := cmd.Run(); err != nil {
+		t.Fatalf("%s %v: %v\n%s%s", filepath.Base(program), args, err, out.String(), errs.String())
+	}
+	return out.String()
+}
+
+// programs are built once for all tests.
+var programs struct {
+	today, next sync.Once
+	dir         string
+}
+
+func TestMain(m *testing.M) {
+	startChild()
+	dir, err := os.MkdirTemp("", "rolling")
+	if err != nil {
+		panic(err)
+	}
+	programs.dir = dir
+	status := m.Run()
+	os.RemoveAll(dir)
+	os.Exit(status)
+}
+
+// today is the program of today, and next one that knows a further version of the rules.
+func today(t *testing.T) string {
+	t.Helper()
+	to := filepath.Join(programs.dir, "today")
+	programs.today.Do(func() { run(t, "go", "build", "-o", to, "weir/cmd/weir") })
+	return to
+}
+
+func next(t *testing.T) string {
+	t.Helper()
+	to := filepath.Join(programs.dir, "next")
+	programs.next.Do(func() {
+		run(t, "go", "build", "-ldflags=-X weir/app/protocol.further=yes", "-o", to, "weir/cmd/weir")
+	})
+	return to
+}
+
+// old builds the program of the first release from the repository's history.
+func old(t *testing.T, dir string) string {
+	t.Helper()
+	source := filepath.Join(dir, "source")
+	if err := os.Mkdir(source, 0o700); err != nil {
+		t.Fatal(err)
+	}
+	text, err := exec.Command("git", "-C", "../..", "archive", "--format=tar", firstRelease).Output()
+	if err != nil {
+		t.Skipf("the history of the repository does not have %s: %v", firstRelease, err)
+	}
+	tar := exec.Command("tar", "x", "-C", source)
+	tar.Stdin = bytes.NewReader(text)
+	if out, err := tar.CombinedOutput(); err != nil {
+		t.Skipf("tar: %v %s", err, out)
+	}
+	to := filepath.Join(dir, "first")
+	cmd := exec.Command("go", "build", "-o", to, "./cmd/weir")
+	cmd.Dir = source
+	if out, err := cmd.CombinedOutput(); err != nil {
+		t.Skipf("the first release does not build here: %v\n%s", err, out)
+	}
+	return to
+}
+
+// beginning is held from finding free ports until a network listens on them.
+var beginning sync.Mutex
+
+// begin makes a network with a program, in which each node has a copy of its own.
+func begin(t *testing.T, program, dir string) *testnet.Network {
+	t.Helper()
+	beginning.Lock()
+	defer beginning.Unlock()
+	ports, err := testnet.FreePortsFrom(20_000+40*(os.Getpid()%8), 4)
+	if err != nil {
+		t.Fatal(err)
+	}
+	run(t, program, "testnet", "up", "-n", "4", "--dir", dir, "--base-port", fmt.Sprint(ports.PG))
+	n, err := testnet.Open(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return n
+}
+
+// replace gives nodes another program, one after the other.
+func replace(t *testing.T, n *testnet.Network, program string, l *loaded, nodes ...int) {
+	t.Helper()
+	for _, i := range nodes {
+		if err := n.Stop(i); err != nil {
+			t.Fatal(err)
+		}
+		to := filepath.Join(n.Dir, "bin", "weir")
+		text, err := os.ReadFile(program)
+		if err == nil {
+			err = os.WriteFile(to+".new", text, 0o700)
+		}
+		if err == nil {
+			err = os.Rename(to+".new", to) // the others still run the old one
+		}
+		if err == nil {
+			err = n.Start(i, false)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+		_, err = n.WaitReady(ctx, i)
+		cancel()
+		if err != nil {
+			t.Fatal(err)
+		}
+		l.await(5)
+	}
+}
+
+// wait waits until all nodes run by a version of the rules.
+func wait(t *testing.T, n *testnet.Network, version int64) (st *api.Status) {
+	t.Helper()
+	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
+	defer cancel()
+	for i := range n.Nodes {
+		var err error
+		st, err = n.WaitFor(ctx, i, func(st *api.Status) bool { return st.ProtocolVersion >= version })
+		if err != nil {
+			t.Fatalf("version %d: %v", version, err)
+		}
+	}
+	return st
+}
+
+// agree compares what the nodes say of a height that all have.
+func agree(t *testing.T, n *testnet.Network) {
+	t.Helper()
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	var first *api.AppHash
+	for _, node := range n.Nodes {
+		c, err := client.New(node.HTTP())
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer c.Close()
+		height := int64(0)
+		if first != nil {
+			height = first.Height
+		}
+		if _, err := n.WaitFor(ctx, node.Index, func(st *api.Status) bool {
+			return st.Height >= height // it may be some blocks behind
+		}); err != nil {
+			t.Fatal(err)
+		}
+		h, err := c.AppHash(ctx, height)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if first == nil {
+			first = h
+		}
+		if h.AppHash.String() != first.AppHash.String() {
+			t.Errorf("node %d has app hash %s at height %d, node 0 %s", node.Index, h.AppHash, h.Height,
+				first.AppHash)
+		}
+	}
+}
+
+// loaded is a writer that goes on whatever happens to single nodes.
+type loaded struct {
+	t     *testing.T
+	done  atomic.Int64
+	stop  context.CancelFunc
+	gone  chan struct{}
+	pause time.Duration // the longest between two answers
+}
+
+func load(t *testing.T, n *testnet.Network, key *client.Key) *loaded {
+	t.Helper()
+	c, err := client.New(n.URLs()...)
+	if err != nil {
+		t.Fatal(err)
+	}
+	s, err := c.NewSigner(t.Context(), key, "weir")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := s.Exec(t.Context(), "CREATE TABLE numbers (id bigint PRIMARY KEY)"); err != nil {
+		t.Fatal(err)
+	}
+	ctx, cancel := context.WithCancel(t.Context())
+	l := &loaded{t: t, stop: cancel, gone: make(chan struct{})}
+	go func() {
+		defer close(l.gone)
+		defer c.Close()
+		for last := time.Now(); ctx.Err() == nil; last = time.Now() {
+			// t.Context ends only with the test: a row under way is waited for.
+			_, err := s.Exec(t.Context(), fmt.Sprintf("INSERT INTO numbers VALUES (%d)", l.done.Load()))
+			if err != nil {
+				t.Errorf("insert %d: %v", l.done.Load(), err)
+				return
+			}
+			l.done.Add(1)
+			l.pause = max(l.pause, time.Since(last))
+		}
+	}()
+	return l
+}
+
+// await waits for so many more rows.
+func (l *loaded) await(rows int64) {
+	l.t.Helper()
+	end := time.Now().Add(2 * time.Minute)
+	for want := l.done.Load() + rows; l.done.Load() < want; time.Sleep(10 * time.Millisecond) {
+		if time.Now().After(end) || l.t.Failed() {
+			l.t.Fatalf("the network stands still after %d rows", l.done.Load())
+		}
+	}
+}
+
+func (l *loaded) end() {
+	l.stop()
+	<-l.gone
+}
