@@ -21,7 +21,7 @@ var (
 	callDetails  = flag.String("call-details", "", "write the outcome of every call to a file")
 )
 
-// groupFunctions are called over groups or windows.
+// groupFunctions lists the aggregate and window functions.
 var groupFunctions = strings.Fields(`count sum min max avg bool_and every bool_or bit_and bit_or
 	bit_xor stddev stddev_pop stddev_samp variance var_pop var_samp string_agg array_agg jsonb_agg
 	jsonb_object_agg first_value last_value percentile_cont percentile_disc mode covar_pop covar_samp
@@ -29,16 +29,17 @@ var groupFunctions = strings.Fields(`count sum min max avg bool_and every bool_o
 	approx_count_distinct row_number rank dense_rank percent_rank cume_dist ntile lag lead nth_value
 	single_value no_such_function`)
 
-// callForms are the ways to call them; # stands for the arguments.
+// callForms lists the syntactic forms of a call, with # as the placeholder for the arguments.
 var callForms = []string{
 	"%s(#)", "%s(DISTINCT #)", "%s(#) OVER (ORDER BY at)", "%s(#) FILTER (WHERE c_bool)",
 	"%s(#) WITHIN GROUP (ORDER BY c_float8)",
 }
 
-// TestCalls: what a function over groups or windows means for each tuple of up to two arguments,
-// down to the bytes of the plan, is what it meant when views were first stored. The golden file
-// has a line for each name, form and number of arguments: how many calls bind, and a hash of all
-// outcomes. To see which differ, write them with -call-details on both sides and compare the files.
+// TestCalls checks that each aggregate and window function still binds to the same plan, byte for
+// byte, as when views were first stored, for every tuple of up to two arguments. The golden file
+// has a line for each function, form and number of arguments, with the number of calls that bind
+// and a hash of all outcomes. To find the calls that differ, run both revisions with -call-details
+// and compare the files.
 func TestCalls(t *testing.T) {
 	var details *bufio.Writer
 	if *callDetails != "" {
@@ -90,8 +91,8 @@ func TestCalls(t *testing.T) {
 	}
 }
 
-// everyKind is a catalog with a stream that has a column of each kind, of some arrays, and their
-// names.
+// everyKind returns a catalog with a stream that has a column of each kind and of some array types,
+// and the names of these columns.
 func everyKind(t *testing.T) (*catalog.Catalog, []string) {
 	t.Helper()
 	var columns []string
@@ -109,7 +110,8 @@ func everyKind(t *testing.T) (*catalog.Catalog, []string) {
 	return cat, columns
 }
 
-// argumentTuples are the lists of arguments by their number; pairs only when asked for.
+// argumentTuples returns the argument lists, grouped by length. It includes lists of two arguments
+// only if pairs is set.
 func argumentTuples(columns []string, pairs bool) [][]string {
 	out := [][]string{
 		{"", "*"}, columns, {"c_float8, c_int4", "c_text, ','", "c_int4, 2", "c_text, 1"},
@@ -125,8 +127,8 @@ func argumentTuples(columns []string, pairs bool) [][]string {
 	return out
 }
 
-// callOutcome is the SQLSTATE and message of a refusal, or the type and the plan, by the rules of
-// version 1, which keep it for ever.
+// callOutcome binds text under protocol version 1, whose results must never change. It returns the
+// SQLSTATE and message of the error, or the result type and the plan.
 func callOutcome(cat *catalog.Catalog, text string) string {
 	raws, err := sql.Parse(text)
 	if err == nil {

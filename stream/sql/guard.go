@@ -11,9 +11,10 @@ import (
 	"weir/stream/sql/scope"
 )
 
-// guard turns what breaks while a statement is bound into its refusal. Binding is a pure function
-// of text and catalog, and changes nothing: it breaks at every validator alike, and costs the
-// statement, not the node. Only trouble of this node's disk passes.
+// guard is deferred to convert a panic during binding into an error. Binding is a pure function of
+// the text and the catalog, so it panics identically on every validator and leaves no partial
+// changes. It is therefore safe to reject the statement instead of stopping the node. Only a fault
+// of this node's storage is re-raised.
 func guard(err *error) {
 	switch p := recover().(type) {
 	case nil:
@@ -23,14 +24,14 @@ func guard(err *error) {
 		panic(p)
 	default:
 		*err = &Error{
-			SQLState: scope.StateInternal, Message: "the statement met an internal error",
+			SQLState: scope.StateInternal, Message: "internal error while planning the statement",
 			Detail: fmt.Sprint(p),
 		}
 	}
 }
 
-// metered gives options that name no budget the largest one, so that nobody plans without a bound
-// by omission.
+// metered fills in the maximum budgets for options that specify none, so that planning is never
+// unbounded by accident.
 func metered(o Options) Options {
 	if o.Meter == nil {
 		o.Meter = cost.New(cost.MaxWork)

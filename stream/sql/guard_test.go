@@ -7,9 +7,9 @@ import (
 	"weir/internal/invariant"
 )
 
-// TestABrokenStatementIsRefused: an assertion that a text brings down costs the statement; trouble
-// of the disk still ends what reads it.
-func TestABrokenStatementIsRefused(t *testing.T) {
+// TestBinderPanicRejectsStatement checks that a failed assertion during binding only rejects the
+// statement, while a storage fault still propagates.
+func TestBinderPanicRejectsStatement(t *testing.T) {
 	bind := func(broken any) (err error) {
 		defer guard(&err)
 		panic(broken)

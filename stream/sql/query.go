@@ -7,8 +7,8 @@ import (
 	"weir/stream/sql/rewrite"
 )
 
-// Query parses and binds a text that is one query, as Parse and Bind do. A program that calls no
-// other of these has the code of no other statement.
+// Query parses and binds a text that consists of one query, like Parse followed by Bind. A program
+// that calls only Query does not link the code for other statements.
 func Query(text string, cat *catalog.Catalog, opts Options) (q *Select, err error) {
 	defer guard(&err)
 	opts = metered(opts)

@@ -210,7 +210,9 @@ func RecordedSettings(o catalog.Options) value.Settings { return ddl.RecordedSet
 func Returns(stmt Statement) *Returning { return statement.Returns(stmt) }
 
 // Written is the name of a relation in a statement that any session understands.
-func Written(cat *catalog.Catalog, r *catalog.Relation) string { return scope.Written(cat, r) }
+func Written(cat *catalog.Catalog, r *catalog.Relation) string {
+	return scope.QualifiedName(cat, r)
+}
 
 // NextNumber is the default of a column of a type that draws from a sequence.
 func NextNumber(id uint32, t value.Type) expr.Expr { return sequence.Default(id, t) }

@@ -2,5 +2,5 @@ package alter
 
 import "weir/stream/sql/dml"
 
-// Binder binds statements that change definitions.
+// Binder adds the statements that change definitions to dml.Binder.
 type Binder struct{ *dml.Binder }

@@ -13,16 +13,16 @@ import (
 	"weir/stream/sql/parse"
 )
 
-// checkOf is the condition of a CHECK.
+// checkOf decodes the condition of a CHECK constraint.
 func checkOf(k catalog.Check) expr.Expr {
 	e, _, err := expr.DecodeExpr(k.Expr)
 	invariant.Check(err == nil, "CHECK %q does not decode: %v", k.Name, err)
 	return e
 }
 
-// takeLengths takes the CHECK of a varchar's length off a column, and gives the others that read
-// it.
-func (c *change) takeLengths(i int) (others []string) {
+// dropLengthChecks removes the CHECK constraints that enforce the varchar length of column i. It
+// returns the names of the other checks that read the column.
+func (c *change) dropLengthChecks(i int) (others []string) {
 	c.next.Checks = slices.DeleteFunc(c.next.Checks, func(k catalog.Check) bool {
 		e := checkOf(k)
 		if cols := expr.Columns(e); len(cols) != 1 || cols[0] != i {
@@ -31,16 +31,16 @@ func (c *change) takeLengths(i int) (others []string) {
 			}
 			return false
 		}
-		own := ddl.IsLength(c.next, k)
-		if !own {
+		isLength := ddl.IsLengthCheck(c.next, k)
+		if !isLength {
 			others = append(others, k.Name)
 		}
-		return own
+		return isLength
 	})
 	return others
 }
 
-// rebind binds CHECK constraints again after a column that they read has changed its type.
+// rebind binds the named CHECK constraints again, after the type of column col has changed.
 func (c *change) rebind(names []string, col int) error {
 	for i := range c.next.Checks {
 		k := &c.next.Checks[i]
@@ -52,7 +52,7 @@ func (c *change) rebind(names []string, col int) error {
 			return err
 		}
 		q, _ := raw.Tree.(*ast.SelectStmt)
-		e, err := c.Condition(q.TargetList.Items[0].(*ast.ResTarget).Val, &expression.Place{
+		e, err := c.Condition(q.TargetList.Items[0].(*ast.ResTarget).Val, &expression.Context{
 			Scope: ddl.RowScope(c.next), Clause: "CHECK", NoTime: true,
 		})
 		if err != nil {
@@ -60,17 +60,17 @@ func (c *change) rebind(names []string, col int) error {
 				c.next.Columns[col].Name + "\"."
 			return err
 		}
-		if k.Expr, err = c.Encoded(e); err != nil {
+		if k.Expr, err = c.EncodeExpr(e); err != nil {
 			return err
 		}
-		c.print(k)
+		c.reprint(k)
 		c.st.Judged = true
 	}
 	return nil
 }
 
-// print writes a CHECK with the names that columns have now.
-func (c *change) print(k *catalog.Check) {
+// reprint regenerates the SQL text of a CHECK constraint with the current column names.
+func (c *change) reprint(k *catalog.Check) {
 	names := make([]string, len(c.next.Columns))
 	for i, col := range c.next.Columns {
 		names[i] = col.Name

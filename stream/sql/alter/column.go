@@ -31,14 +31,14 @@ func (c *change) addColumn(cmd *ast.AlterTableCmd) error {
 		return nil
 	}
 	c.PayDefinition(c.next)
-	fill, judged, err := c.AddedColumn(c.next, def)
+	fill, validate, err := c.AddColumn(c.next, def)
 	if err != nil {
 		return err
 	}
 	if fill != nil {
 		c.set[len(c.next.Columns)-1] = fill
 	}
-	c.st.Judged = c.st.Judged || judged
+	c.st.Judged = c.st.Judged || validate
 	return nil
 }
 
@@ -47,7 +47,7 @@ func (c *change) setDefault(cmd *ast.AlterTableCmd) error {
 	if err != nil {
 		return err
 	}
-	if err := c.freeOfExpression(i, parse.IsNil(cmd.Def)); err != nil {
+	if err := c.checkNotGenerated(i, parse.IsNil(cmd.Def)); err != nil {
 		return err
 	}
 	if parse.IsNil(cmd.Def) {
@@ -59,8 +59,8 @@ func (c *change) setDefault(cmd *ast.AlterTableCmd) error {
 	return err
 }
 
-// dropColumn hides a column, with the indexes and constraints that have it. A table that loses its
-// key is kept by the numbers of its rows from then on.
+// dropColumn hides a column, and drops the indexes and constraints that include it. A table that
+// loses its primary key is stored by row number from then on.
 func (c *change) dropColumn(cmd *ast.AlterTableCmd) error {
 	if cmd.MissingOk && ddl.ColumnNamed(c.next.Columns, cmd.Name) < 0 {
 		c.Notice("00000", "column \""+cmd.Name+"\" of relation \""+c.next.Name+
@@ -74,14 +74,14 @@ func (c *change) dropColumn(cmd *ast.AlterTableCmd) error {
 	if err := c.dropUsers(i, cmd.Behavior == ast.DropCascade); err != nil {
 		return err
 	}
-	if err := c.dropComputed(i, cmd.Behavior == ast.DropCascade); err != nil {
+	if err := c.dropGenerated(i, cmd.Behavior == ast.DropCascade); err != nil {
 		return err
 	}
 	for _, x := range c.Catalog.Indexes(c.old.ID) {
 		if c.Options.StrictStatements && slices.Contains(c.st.Indexes, x.ID) {
-			continue // dropped with an earlier column
+			continue // already dropped with an earlier column
 		}
-		if c.conditions(x, i) ||
+		if c.predicateReads(x, i) ||
 			slices.ContainsFunc(x.Columns, func(k catalog.IndexColumn) bool { return k.Column == i }) {
 			c.st.Indexes = append(c.st.Indexes, x.ID)
 		}
@@ -103,12 +103,12 @@ func (c *change) dropColumn(cmd *ast.AlterTableCmd) error {
 		c.next.NumberRows()
 		last := len(c.next.Columns) - 1
 		c.next.Columns[last].Since, c.next.KeyName = c.next.Version, ""
-		c.set[last] = expr.Const{T: c.next.Columns[last].Type} // given as rows are written
+		c.set[last] = expr.Const{T: c.next.Columns[last].Type} // assigned when the rows are rewritten
 	}
 	return nil
 }
 
-// setType gives a column another type. Rows are written again, unless it only changes its length.
+// setType changes the type of a column. Existing rows are rewritten unless only the length changes.
 func (c *change) setType(cmd *ast.AlterTableCmd) error {
 	i, err := c.column(cmd.Name)
 	if err != nil {
@@ -118,13 +118,13 @@ func (c *change) setType(cmd *ast.AlterTableCmd) error {
 		return c.alteredTwice()
 	}
 	def := cmd.Def.(*ast.ColumnDef)
-	if err := c.retypable(i, def.RawDefault); err != nil {
+	if err := c.checkRetype(i, def.RawDefault); err != nil {
 		return err
 	}
 	for _, x := range c.Catalog.Indexes(c.old.ID) {
-		if c.conditions(x, i) {
-			return c.Unsupported(c.at, "another type for a column in the condition of an index is",
-				"Drop the index "+parse.QuoteIdent(x.Name)+" first, and make it again.")
+		if c.predicateReads(x, i) {
+			return c.Unsupported(c.at, "changing the type of a column used in an index predicate is",
+				"Drop the index "+parse.QuoteIdent(x.Name)+" first, and recreate it afterwards.")
 		}
 	}
 	length, name := c.Varchar(def.TypeName)
@@ -136,12 +136,12 @@ func (c *change) setType(cmd *ast.AlterTableCmd) error {
 		return err
 	}
 	col := &c.next.Columns[i]
-	checks := c.takeLengths(i)
-	// An enum or an address is stored as text, but not every text is one.
+	checks := c.dropLengthChecks(i)
+	// Enums and network addresses are stored as text, but not every text is a valid value.
 	parsed := c.Options.StrictStatements && (col.Type.Read() || t.Read() || t.EnumNumber() != 0)
 	if widens(col.Type, t) && !parsed && parse.IsNil(def.RawDefault) {
 		if u := c.users(i); len(u) > 0 {
-			return c.used(i, u[0])
+			return c.usedByViewError(i, u[0])
 		}
 		col.Type = t
 	} else if t != col.Type || !parse.IsNil(def.RawDefault) {
@@ -153,13 +153,14 @@ func (c *change) setType(cmd *ast.AlterTableCmd) error {
 		}
 	}
 	c.st.Judged = c.st.Judged || length > 0
-	if err := c.CheckColumn(c.next, i, length); err != nil {
+	if err := c.AddLengthCheck(c.next, i, length); err != nil {
 		return err
 	}
 	return c.rebind(checks, i)
 }
 
-// widens reports whether every text of a type is one of another, as it is stored.
+// widens reports whether every stored value of the text type old is also a valid stored value of
+// the text type now.
 func widens(old, now value.Type) bool {
 	from, padded := old.Length()
 	to, padding := now.Length()
@@ -167,8 +168,8 @@ func widens(old, now value.Type) bool {
 		!old.IsJSON() && !now.IsJSON() && (to == 0 || from > 0 && from <= to)
 }
 
-// used refuses to change the type of a column that a view reads.
-func (c *change) used(i int, by *catalog.Relation) error {
+// usedByViewError returns the error for changing the type of a column that a view reads.
+func (c *change) usedByViewError(i int, by *catalog.Relation) error {
 	e := c.Errorf(c.at, scope.StateUnsupported, "cannot alter type of a column used by a view or rule")
 	e.Detail = ddl.KindWord(by.Kind) + " " + by.Name + " depends on column \"" +
 		c.old.Columns[i].Name + "\""
@@ -179,24 +180,24 @@ func (c *change) alteredTwice() error {
 	return c.Unsupported(c.at, "altering a column twice in one statement is", "Use two statements.")
 }
 
-// convert says what the rows that there are get.
+// convert binds the expression that converts the existing values of column i to type t.
 func (c *change) convert(i int, t value.Type, using ast.Node) error {
 	if i >= len(c.old.Columns) || c.set[i] != nil {
 		return c.alteredTwice()
 	}
 	if c.old.Versioned {
-		return c.Unsupported(c.at, "another type for a column of a table with history is",
+		return c.Unsupported(c.at, "changing the type of a column in a table with history is",
 			"Add a column of that type, and drop the old one.")
 	}
 	s := scope.Scalar{Expr: scope.ColumnAt(i, c.old.Columns[i].Type)}
 	if !parse.IsNil(using) {
 		var err error
-		place := &expression.Place{Scope: ddl.RowScope(c.old), Clause: "transform expression"}
-		if s, err = c.Expr(using, place); err != nil {
+		ctx := &expression.Context{Scope: ddl.RowScope(c.old), Clause: "transform expression"}
+		if s, err = c.Expr(using, ctx); err != nil {
 			return err
 		}
 	}
-	e, err := c.Assign(s, t)
+	e, err := c.CoerceAssign(s, t)
 	if err != nil {
 		name := c.old.Columns[i].Name
 		e := c.Errorf(c.at, scope.StateMismatch,
@@ -210,13 +211,13 @@ func (c *change) convert(i int, t value.Type, using ast.Node) error {
 		return e
 	}
 	if u := c.users(i); len(u) > 0 {
-		return c.used(i, u[0])
+		return c.usedByViewError(i, u[0])
 	}
 	c.set[i] = e
 	return nil
 }
 
-// retype changes the type of a column, and of its default.
+// retype changes the type of a column and coerces its default to the new type.
 func (c *change) retype(i int, t value.Type) error {
 	col := &c.next.Columns[i]
 	was := *col
@@ -225,17 +226,17 @@ func (c *change) retype(i int, t value.Type) error {
 	if len(was.Default) == 0 {
 		return nil
 	}
-	given := c.StoredDefault
+	exprOf := c.StoredDefault
 	if was.Computed {
-		given = ddl.ExpressionOf
+		exprOf = ddl.GenerationExpr
 	}
-	source := given(was)
+	source := exprOf(was)
 	if seq := c.Catalog.OwnedBy(c.old.ID, i); seq != nil && c.Options.StrictStatements &&
 		bytes.Equal(was.Default, expr.AppendExpr(nil, sequence.Default(seq.ID, was.Type))) {
 		source = sequence.Default(seq.ID, value.Of(value.Int8)) // without the cast to the old type
 	}
 	c.InDefault = !was.Computed
-	e, err := c.Assign(scope.Scalar{Expr: source}, t)
+	e, err := c.CoerceAssign(scope.Scalar{Expr: source}, t)
 	c.InDefault = false
 	if err != nil {
 		return c.Errorf(c.at, scope.StateMismatch,
@@ -244,6 +245,6 @@ func (c *change) retype(i int, t value.Type) error {
 	if d, ok := c.ConstantOf(e); ok {
 		e = expr.Const{D: d, T: t}
 	}
-	col.Default, err = c.Encoded(e)
+	col.Default, err = c.EncodeExpr(e)
 	return err
 }

@@ -12,21 +12,21 @@ import (
 	"weir/stream/sql/statement"
 )
 
-// kept are the kinds whose comments are kept: relations and what belongs to them.
-var kept = []ast.ObjectType{
+// commentable lists the kinds of objects whose comments are stored: relations and their parts.
+var commentable = []ast.ObjectType{
 	ast.OBJECT_TABLE, ast.OBJECT_VIEW, ast.OBJECT_MATVIEW, ast.OBJECT_COLUMN, ast.OBJECT_INDEX,
 	ast.OBJECT_TABCONSTRAINT,
 }
 
-// Comment binds COMMENT ON. A comment is a part of the definition of a relation.
+// Comment binds COMMENT ON. Comments are stored in the definition of a relation.
 func (b *Binder) Comment(s *ast.CommentStmt) (statement.Statement, error) {
-	if !slices.Contains(kept, s.Objtype) {
-		b.Notice("01000", "this comment is not kept",
-			"Comments on tables, views, columns, indexes and constraints are.")
+	if !slices.Contains(commentable, s.Objtype) {
+		b.Notice("01000", "this comment is not stored",
+			"Only comments on tables, views, columns, indexes and constraints are stored.")
 		return &statement.Release{What: "COMMENT"}, nil
 	}
 	if len(s.Comment) > catalog.MaxCommentBytes {
-		return nil, b.Errorf(b.Raw.Offset, scope.StateProgramLimit, "a comment has at most %d bytes",
+		return nil, b.Limitf(b.Raw.Offset, scope.StateProgramLimit, "a comment can have at most %d bytes",
 			catalog.MaxCommentBytes)
 	}
 	list, _ := s.Object.(*ast.NodeList)
@@ -50,7 +50,7 @@ func (b *Binder) Comment(s *ast.CommentStmt) (statement.Statement, error) {
 	if err != nil {
 		return nil, err
 	}
-	if word := commented[s.Objtype]; word != 0 && r.Kind != word {
+	if word := commentKinds[s.Objtype]; word != 0 && r.Kind != word {
 		return nil, b.Errorf(b.Raw.Offset, scope.StateWrongObject, "%q is not a %s", r.Name,
 			ddl.KindWord(word))
 	}
@@ -72,14 +72,14 @@ func (b *Binder) Comment(s *ast.CommentStmt) (statement.Statement, error) {
 	return commentOn(r, c), nil
 }
 
-// commented are the kinds that COMMENT names.
-var commented = map[ast.ObjectType]catalog.Kind{
+// commentKinds maps the object types of COMMENT to relation kinds.
+var commentKinds = map[ast.ObjectType]catalog.Kind{
 	ast.OBJECT_TABLE: catalog.Table, ast.OBJECT_VIEW: catalog.PlainView,
 	ast.OBJECT_MATVIEW: catalog.View,
 }
 
 func (b *Binder) commentIndex(n *ast.RangeVar, c catalog.Comment) (statement.Statement, error) {
-	in, name, err := b.Place(n)
+	in, name, err := b.ResolveName(n)
 	if err != nil {
 		return nil, err
 	}

@@ -11,29 +11,29 @@ import (
 	"weir/stream/value"
 )
 
-// SelectInto binds SELECT ... INTO, which is CREATE TABLE AS.
+// SelectInto binds SELECT ... INTO as CREATE TABLE AS.
 func (b *Binder) SelectInto(s *ast.SelectStmt) (statement.Statement, error) {
 	q := *s
 	q.IntoClause = nil
 	return b.CreateTableAs(&ast.CreateTableAsStmt{Query: &q, Into: s.IntoClause})
 }
 
-// CreateTableAs binds CREATE TABLE ... AS of a query. Rows come in its order.
+// CreateTableAs binds CREATE TABLE ... AS. Rows are inserted in the order of the query.
 func (b *Binder) CreateTableAs(s *ast.CreateTableAsStmt) (statement.Statement, error) {
 	rel := s.Into.Rel
 	at := rel.Location()
 	q, ok := s.Query.(*ast.SelectStmt)
 	switch {
 	case !ok:
-		return nil, b.Unsupported(at, "CREATE TABLE AS of other than a query is", "")
+		return nil, b.Unsupported(at, "CREATE TABLE AS with a statement other than a query is", "")
 	case scope.HasItems(s.Into.Options) || s.Into.TableSpaceName != "" || s.Into.AccessMethod != "":
 		return nil, b.Unsupported(at, "an option of CREATE TABLE AS is", "")
 	}
-	r, exists, err := b.Definition(rel, catalog.Table, s.IfNotExists)
+	r, exists, err := b.NewDefinition(rel, catalog.Table, s.IfNotExists)
 	if err != nil || exists {
 		return &statement.CreateTableAs{Relation: r, Exists: exists}, err
 	}
-	if err := b.AtCommitOf(s.Into.OnCommit, r, at); err != nil {
+	if err := b.OnCommit(s.Into.OnCommit, r, at); err != nil {
 		return nil, err
 	}
 	n, err := b.RootQuery(q)
@@ -51,21 +51,21 @@ func (b *Binder) CreateTableAs(s *ast.CreateTableAsStmt) (statement.Statement, e
 	}
 	for i, t := range types {
 		if t.Kind == value.Record {
-			return nil, b.PseudoType(names[i], at)
+			return nil, b.PseudoTypeError(names[i], at)
 		}
 		r.Columns = append(r.Columns, catalog.Column{Name: names[i], Type: t})
 	}
 	r.NumberRows()
-	if err := b.Defined(r, at); err != nil {
+	if err := b.CheckDefinition(r, at); err != nil {
 		return nil, err
 	}
 	st := &statement.CreateTableAs{Relation: r}
 	switch {
 	case s.Into.SkipData:
 	case b.Options.RowOrder:
-		st.Source, err = b.FinishedFor(n, order.Inserted)
+		st.Source, err = b.FinishPlanFor(n, order.Inserted)
 	default:
-		st.Source, err = b.Finished(n)
+		st.Source, err = b.FinishPlan(n)
 	}
 	return st, err
 }

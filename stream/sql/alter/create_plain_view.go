@@ -14,8 +14,8 @@ import (
 	"weir/stream/value"
 )
 
-// CreatePlainView binds CREATE [OR REPLACE] VIEW ... AS SELECT. The view is its plan: names are
-// resolved now, so that what it reads can be renamed.
+// CreatePlainView binds CREATE [OR REPLACE] VIEW ... AS SELECT. The view stores its plan, with
+// names resolved now, so the relations that it reads can be renamed later.
 func (b *Binder) CreatePlainView(s *ast.ViewStmt) (statement.Statement, error) {
 	at := s.View.Location()
 	q, ok := s.Query.(*ast.SelectStmt)
@@ -30,7 +30,7 @@ func (b *Binder) CreatePlainView(s *ast.ViewStmt) (statement.Statement, error) {
 			return nil, b.Unsupported(n.Location(), "this option of a view is", "")
 		}
 	}
-	r, _, err := b.Definition(s.View, catalog.PlainView, false)
+	r, _, err := b.NewDefinition(s.View, catalog.PlainView, false)
 	if err != nil {
 		return nil, err
 	}
@@ -39,7 +39,7 @@ func (b *Binder) CreatePlainView(s *ast.ViewStmt) (statement.Statement, error) {
 			return nil, err
 		}
 	}
-	b.InPlain = true
+	b.InPlainView = true
 	n, names, err := b.Sources.Rows(q)
 	if err != nil {
 		return nil, err
@@ -49,17 +49,17 @@ func (b *Binder) CreatePlainView(s *ast.ViewStmt) (statement.Statement, error) {
 	}
 	for i, f := range n.Schema() {
 		if f.Type.Kind == value.Record {
-			return nil, b.PseudoType(names[i], at)
+			return nil, b.PseudoTypeError(names[i], at)
 		}
 		r.Columns = append(r.Columns, catalog.Column{Name: names[i], Type: f.Type})
 	}
 	if len(b.Params) > 0 {
 		return nil, b.Errorf(0, scope.StateNoParameter, "parameters are not allowed in a definition")
 	}
-	if n, err = b.Finished(n); err != nil {
+	if n, err = b.FinishPlan(n); err != nil {
 		return nil, err
 	}
-	r.Uses = append(plan.Inputs(n), b.Views...) // what it reads, and types
+	r.Uses = append(plan.Inputs(n), b.Views...) // the relations and enums that it depends on
 	if r.Schema != catalog.Temporary && slices.ContainsFunc(r.Uses, catalog.IsTemporary) {
 		if r.Schema, r.ID = catalog.Temporary, 0; s.Replace {
 			return nil, b.Unsupported(at, "replacing a view by one over temporary relations is", "")
@@ -73,18 +73,19 @@ func (b *Binder) CreatePlainView(s *ast.ViewStmt) (statement.Statement, error) {
 	}
 	r.Plan = plan.EncodeAs(r.PlanCodec, n)
 	r.PlanHash = sha256.Sum256(r.Plan)
-	if err := b.Defined(r, at); err != nil {
+	if err := b.CheckDefinition(r, at); err != nil {
 		return nil, err
 	}
 	if r.ID != 0 {
-		if err := b.replaceablePlain(r, at); err != nil {
+		if err := b.checkReplacePlain(r, at); err != nil {
 			return nil, err
 		}
 	}
 	return &statement.CreatePlainView{Relation: r}, nil
 }
 
-// replacesPlain makes r the next version of the plain view that has its name, if there is one.
+// replacesPlain makes r the next version of the existing plain view with the same name, if there is
+// one.
 func (b *Binder) replacesPlain(r *catalog.Relation, at int) error {
 	old := b.Catalog.Named(r.Named())
 	if old == nil {
@@ -97,14 +98,16 @@ func (b *Binder) replacesPlain(r *catalog.Relation, at int) error {
 	return nil
 }
 
-// replaceablePlain judges whether r may take the place of the plain view with its id. Plain views
-// over it follow; the rows of materialized ones were made by its query.
-func (b *Binder) replaceablePlain(r *catalog.Relation, at int) error {
+// checkReplacePlain checks that r may replace the plain view with the same ID. Plain views over it
+// pick up the new query. Materialized views over it prevent a change, since their rows were
+// computed by the old query.
+func (b *Binder) checkReplacePlain(r *catalog.Relation, at int) error {
 	old := b.Catalog.ByID(r.ID)
 	if err := b.KeepsColumns(old, r, at); err != nil || slices.Equal(old.Plan, r.Plan) {
 		return err
 	}
-	users := slices.Concat(b.Catalog.Users(r.ID), b.Catalog.Next().Users(r.ID)) // also those to come
+	// including pending ones
+	users := slices.Concat(b.Catalog.Users(r.ID), b.Catalog.Next().Users(r.ID))
 	for _, d := range append(users, old) {
 		if slices.Contains(r.Uses, d.ID) {
 			return b.Errorf(at, "42P17", "infinite recursion detected in rules for relation %q", r.Name)

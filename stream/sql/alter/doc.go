@@ -1,10 +1,13 @@
-// Package alter binds statements that change what is defined already: ALTER of tables, views and
-// indexes, in every form that migration tools send.
+// Package alter binds the statements that change existing definitions: ALTER of tables, views,
+// indexes and types, in the forms that migration tools use, and COMMENT and TRUNCATE. It also binds
+// CREATE VIEW, CREATE TABLE AS, and CREATE and DROP TYPE.
 //
-//	ALTER statement, catalog ─> the next definition, what goes with it, what becomes of the rows
+// A bound ALTER contains the new definition, the objects that are dropped with the change, and the
+// expressions that rewrite existing rows.
 //
-// Columns are numbered for ever. One that is dropped is hidden and stays in the rows.
+// Column indexes never change. A dropped column is hidden and remains in the stored rows.
 //
-// It must not change the catalog. Invariant: whatever reads a relation fits its next definition, or
-// is refused with 2BP01, or is among what goes.
+// Every object that depends on a relation is either compatible with the new definition or dropped
+// with the change. Otherwise the statement is rejected with 2BP01. This package must never modify
+// the catalog.
 package alter

@@ -14,17 +14,18 @@ import (
 	"weir/stream/value"
 )
 
-// typeNamed reads the name of a type, and finds the enum that has it, nil if there is none.
+// typeNamed resolves a type name to a schema, a name and the enum with that name, which is nil if
+// there is none.
 func (b *Binder) typeNamed(list *ast.NodeList) (
 	schema uint32, name string, r *catalog.Relation, err error,
 ) {
 	parts, _ := scope.NameParts(list)
 	name = parts[len(parts)-1]
 	if len(parts) == 1 {
-		schema, err = b.SchemaFor("", list.Location())
+		schema, err = b.CreationSchema("", list.Location())
 		return schema, name, b.Catalog.TypeNamed(name), err
 	}
-	schema, err = b.SchemaFor(parts[len(parts)-2], list.Location())
+	schema, err = b.CreationSchema(parts[len(parts)-2], list.Location())
 	if err != nil {
 		return 0, "", nil, err
 	}
@@ -58,7 +59,7 @@ func (b *Binder) CreateEnum(s *ast.CreateEnumStmt) (statement.Statement, error) 
 	return &statement.CreateEnum{Relation: r}, nil
 }
 
-// addLabel puts a label at a place among those of an enum.
+// addLabel inserts a label into an enum at index at.
 func (b *Binder) addLabel(r *catalog.Relation, at int, label string) error {
 	switch {
 	case len(label) > catalog.MaxNameBytes || label == "":
@@ -68,7 +69,7 @@ func (b *Binder) addLabel(r *catalog.Relation, at int, label string) error {
 	case ddl.ColumnNamed(r.Columns, label) >= 0:
 		return b.Errorf(b.Raw.Offset, "42710", "enum label %q already exists", label)
 	case len(r.Columns) >= catalog.MaxLabels:
-		return b.Errorf(b.Raw.Offset, scope.StateProgramLimit, "an enum can have at most %d labels",
+		return b.Limitf(b.Raw.Offset, scope.StateProgramLimit, "an enum can have at most %d labels",
 			catalog.MaxLabels)
 	}
 	r.Columns = slices.Insert(r.Columns, at, catalog.Column{Name: label, Type: value.Of(value.Text)})
@@ -96,7 +97,7 @@ func (b *Binder) AlterEnum(s *ast.AlterEnumStmt) (statement.Statement, error) {
 		case ddl.ColumnNamed(old.Columns, s.NewVal) >= 0:
 			return nil, b.Errorf(at, "42710", "enum label %q already exists", s.NewVal)
 		case len(b.Catalog.TypedBy(old)) > 0:
-			return nil, b.Unsupported(at, "renaming a value of a type that columns have is",
+			return nil, b.Unsupported(at, "renaming a value of a type that is used by columns is",
 				"Add a value, and UPDATE the rows.")
 		}
 		next.Columns[i].Name = s.NewVal
@@ -107,26 +108,27 @@ func (b *Binder) AlterEnum(s *ast.AlterEnumStmt) (statement.Statement, error) {
 		b.Notice("42710", "enum label \""+s.NewVal+"\" already exists, skipping", "")
 		return st, nil
 	}
-	if err := b.mayAddLabel(old); err != nil {
+	if err := b.checkAddLabel(old); err != nil {
 		return nil, err
 	}
-	place := len(old.Columns)
+	index := len(old.Columns)
 	if s.NewValNeighbor != "" {
-		if place = ddl.ColumnNamed(old.Columns, s.NewValNeighbor); place < 0 {
+		if index = ddl.ColumnNamed(old.Columns, s.NewValNeighbor); index < 0 {
 			return nil, b.Errorf(at, scope.StateBadParameter, "%q is not an existing enum label",
 				s.NewValNeighbor)
 		}
 		if s.NewValIsAfter {
-			place++
+			index++
 		}
 	}
 	st.Relation = &next
-	return st, b.addLabel(&next, place, s.NewVal)
+	return st, b.addLabel(&next, index, s.NewVal)
 }
 
-// mayAddLabel refuses a new label while a stored plan or expression has the list of labels built
-// in, to compare or cast by it: it would not know the new one. Plain views look the labels up.
-func (b *Binder) mayAddLabel(enum *catalog.Relation) error {
+// checkAddLabel rejects a new label while a stored plan or expression embeds the list of labels for
+// comparisons or casts, since that list would lack the new label. Plain views are exempt, because
+// they look the labels up at each use.
+func (b *Binder) checkAddLabel(enum *catalog.Relation) error {
 	if !b.Options.EnumOrder {
 		return nil
 	}
@@ -158,7 +160,7 @@ func (b *Binder) mayAddLabel(enum *catalog.Relation) error {
 	return e
 }
 
-// DropTypes binds DROP TYPE. Columns keep their type: it goes when they have gone.
+// DropTypes binds DROP TYPE. It does not cascade: a type can be dropped only when nothing uses it.
 func (b *Binder) DropTypes(s *ast.DropStmt) (statement.Statement, error) {
 	st := &statement.Drop{Kind: catalog.Enum}
 	for _, n := range scope.Items(s.Objects) {
@@ -195,7 +197,7 @@ func (b *Binder) DropTypes(s *ast.DropStmt) (statement.Statement, error) {
 	return st, nil
 }
 
-// functionOver returns a function that takes or returns an enum, nil if there is none.
+// functionOver returns a function that takes or returns the enum type t, or nil.
 func (b *Binder) functionOver(t value.Type) *catalog.Function {
 	if !b.Options.EnumOrder {
 		return nil

@@ -11,7 +11,8 @@ import (
 	"weir/stream/sql/scope"
 )
 
-// history reads the forms of ALTER TABLE about a history; known is false for any other.
+// history binds the ALTER TABLE subcommands that concern a table's history. known is false for all
+// others.
 func (c *change) history(cmd *ast.AlterTableCmd) (known bool, err error) {
 	list, _ := cmd.Def.(*ast.NodeList)
 	options := cmd.Subtype == ast.AT_SetRelOptions || cmd.Subtype == ast.AT_ResetRelOptions
@@ -51,8 +52,8 @@ func aboutHistory(n ast.Node) bool {
 	return ok && (strings.HasPrefix(d.Defname, "history") || d.Defname == "retention")
 }
 
-// addsVersioning recognizes ADD SYSTEM VERSIONING, which the grammar reads as a column of a type.
-// If there is such a type, that is what it means.
+// addsVersioning recognises ADD SYSTEM VERSIONING, which the grammar parses as adding a column
+// "system" of type "versioning". If such a type exists, that reading takes precedence.
 func (c *change) addsVersioning(cmd *ast.AlterTableCmd) bool {
 	col, ok := cmd.Def.(*ast.ColumnDef)
 	if !ok || cmd.Subtype != ast.AT_AddColumn || col.Colname != "system" || col.TypeName == nil {
@@ -67,7 +68,7 @@ func (c *change) addsVersioning(cmd *ast.AlterTableCmd) bool {
 	return err != nil
 }
 
-// checkHistory checks what the forms have made of the history.
+// checkHistory validates the combined effect of all subcommands on the table's history.
 func (c *change) checkHistory() error {
 	if !c.dropsHistory {
 		return c.CheckHistory(c.next, c.at)

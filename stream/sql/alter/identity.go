@@ -9,9 +9,10 @@ import (
 	"weir/stream/value"
 )
 
-// keepsIdentity refuses a subcommand that would leave an identity column nullable, with another
-// default, or of a type that is no integer. The sequence follows the type of its column.
-func (c *change) keepsIdentity(cmd *ast.AlterTableCmd) error {
+// checkIdentity rejects a subcommand that would make an identity column nullable, change its
+// default or give it a non-integer type. If the type changes, it also changes the type of the
+// column's sequence.
+func (c *change) checkIdentity(cmd *ast.AlterTableCmd) error {
 	i := ddl.ColumnNamed(c.next.Columns, cmd.Name)
 	if !c.Options.StrictStatements || i < 0 || c.next.Columns[i].Identity == catalog.NoIdentity {
 		return nil
@@ -42,7 +43,7 @@ func (c *change) keepsIdentity(cmd *ast.AlterTableCmd) error {
 	return nil
 }
 
-// identity binds ADD GENERATED ... AS IDENTITY, SET GENERATED and DROP IDENTITY of a column.
+// identity binds ADD GENERATED ... AS IDENTITY, SET GENERATED and DROP IDENTITY.
 func (c *change) identity(cmd *ast.AlterTableCmd) error {
 	i, err := c.column(cmd.Name)
 	if err != nil {
@@ -65,10 +66,10 @@ func (c *change) identity(cmd *ast.AlterTableCmd) error {
 				"column %q of relation %q must be declared NOT NULL before identity can be added", col.Name,
 				c.next.Name)
 		}
-		if err := c.Sequences().Identify(c.next, i, def); err != nil {
+		if err := c.Sequences().AddIdentity(c.next, i, def); err != nil {
 			return err
 		}
-		c.Numbered[len(c.Numbered)-1].Later = c.Options.StrictStatements
+		c.NewSequences[len(c.NewSequences)-1].Later = c.Options.StrictStatements
 		return nil
 	}
 	if col.Identity == catalog.NoIdentity {

@@ -7,8 +7,8 @@ import (
 	"weir/stream/sql/statement"
 )
 
-// Owner binds OWNER TO of types, functions and schemas, which pg_dump writes behind each of them.
-// It returns nil for any other object.
+// Owner binds OWNER TO for types, functions and schemas, which pg_dump emits after each of them. It
+// returns nil for any other object.
 func (b *Binder) Owner(s *ast.AlterOwnerStmt) (statement.Statement, error) {
 	at := b.Raw.Offset
 	owner, err := b.newOwner(at, s.Newowner)
@@ -42,7 +42,7 @@ func (b *Binder) Owner(s *ast.AlterOwnerStmt) (statement.Statement, error) {
 	return nil, nil
 }
 
-// newOwner is the role that OWNER TO names.
+// newOwner returns the role that OWNER TO names.
 func (b *Binder) newOwner(at int, n *ast.RoleSpec) (string, error) {
 	switch n.Roletype {
 	case ast.ROLESPEC_PUBLIC:
@@ -66,10 +66,10 @@ func (b *Binder) typeOwner(list *ast.NodeList, owner string) (statement.Statemen
 	return &statement.Alter{What: "ALTER TYPE", Relation: &next}, nil
 }
 
-// sameOwner accepts the owner that an object has, which changes nothing and, as in PostgreSQL,
-// needs no right.
-func (b *Binder) sameOwner(tag, kind, has, named string) (statement.Statement, error) {
-	if has != named {
+// sameOwner accepts OWNER TO only if it names the current owner. That changes nothing and, as in
+// PostgreSQL, requires no privilege.
+func (b *Binder) sameOwner(tag, kind, current, named string) (statement.Statement, error) {
+	if current != named {
 		return nil, b.Unsupported(b.Raw.Offset, "changing the owner of a "+kind+" is",
 			"Create it as its owner, or restore a dump with --no-owner.")
 	}

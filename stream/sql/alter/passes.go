@@ -11,7 +11,7 @@ import (
 )
 
 // commands returns the subcommands of an ALTER TABLE in the order in which they apply. PostgreSQL
-// applies them in passes, not as written: ADD x, DROP x replaces a column.
+// applies them in passes rather than as written, so ADD x, DROP x replaces a column.
 func (b *Binder) commands(s *ast.AlterTableStmt) (cmds []*ast.AlterTableCmd) {
 	for _, n := range scope.Items(s.Cmds) {
 		if cmd, ok := n.(*ast.AlterTableCmd); ok {
@@ -26,6 +26,7 @@ func (b *Binder) commands(s *ast.AlterTableStmt) (cmds []*ast.AlterTableCmd) {
 	return cmds
 }
 
+// The passes of ALTER TABLE, in order.
 const (
 	passDrop = iota
 	passType

@@ -17,24 +17,25 @@ func (b *Binder) Rename(s *ast.RenameStmt) (statement.Statement, error) {
 		if st, err := b.renameIndex(s); st != nil || err != nil {
 			return st, err
 		}
-		return b.renamed(s, s.RenameType, func(c *change) error {
+		return b.applyRename(s, s.RenameType, func(c *change) error {
 			c.next.Name = s.Newname
 			return nil
 		})
 	case ast.OBJECT_COLUMN:
-		return b.renamed(s, s.RelationType, func(c *change) error { return c.renameColumn(s) })
+		return b.applyRename(s, s.RelationType, func(c *change) error { return c.renameColumn(s) })
 	case ast.OBJECT_FUNCTION:
 		if b.Options.CompleteViews {
 			return b.MoveFunction(s.Object, "", s.Newname)
 		}
 	case ast.OBJECT_TABCONSTRAINT:
-		return b.renamed(s, ast.OBJECT_TABLE, func(c *change) error { return c.renameConstraint(s) })
+		return b.applyRename(s, ast.OBJECT_TABLE, func(c *change) error { return c.renameConstraint(s) })
 	}
 	return nil, b.Unsupported(b.Raw.Offset, "this kind of RENAME is", "")
 }
 
-func (b *Binder) renamed(
-	s *ast.RenameStmt, kind ast.ObjectType, does func(c *change) error,
+// applyRename applies a rename to a new definition of the relation that s names.
+func (b *Binder) applyRename(
+	s *ast.RenameStmt, kind ast.ObjectType, apply func(c *change) error,
 ) (statement.Statement, error) {
 	c, err := b.begin(s.Relation, kind, s.MissingOk)
 	if err != nil {
@@ -43,15 +44,16 @@ func (b *Binder) renamed(
 	if c.old == nil {
 		return c.st, nil
 	}
-	if err := does(c); err != nil {
+	if err := apply(c); err != nil {
 		return nil, err
 	}
 	return c.end()
 }
 
-// renameIndex binds it for an index, which ALTER TABLE can name too; nil: it is none.
+// renameIndex binds the renaming of an index, for which ALTER TABLE may also be used. It returns
+// nil if the name does not refer to an index.
 func (b *Binder) renameIndex(s *ast.RenameStmt) (statement.Statement, error) {
-	in, name, err := b.Place(s.Relation)
+	in, name, err := b.ResolveName(s.Relation)
 	if err != nil || in.Lookup(name) != nil {
 		return nil, nil
 	}
@@ -62,10 +64,10 @@ func (b *Binder) renameIndex(s *ast.RenameStmt) (statement.Statement, error) {
 	case s.RenameType != ast.OBJECT_INDEX:
 		return nil, nil
 	}
-	for _, r := range in.All() { // the index of a primary key has the name of the constraint
+	for _, r := range in.All() { // a primary key's index is named after the constraint
 		if r.Kind == catalog.Table && catalog.KeyName(r) == name && in.Visible(r) {
 			s.Relation, s.Subname = &ast.RangeVar{SchemaName: s.Relation.SchemaName, RelName: r.Name}, name
-			return b.renamed(s, ast.OBJECT_INDEX, func(c *change) error { return c.renameConstraint(s) })
+			return b.applyRename(s, ast.OBJECT_INDEX, func(c *change) error { return c.renameConstraint(s) })
 		}
 	}
 	if s.MissingOk {
@@ -86,7 +88,7 @@ func (c *change) renameColumn(s *ast.RenameStmt) error {
 	}
 	c.next.Columns[i].Name = s.Newname
 	for k := range c.next.Checks {
-		c.print(&c.next.Checks[k])
+		c.reprint(&c.next.Checks[k])
 	}
 	return nil
 }
@@ -131,7 +133,7 @@ func (b *Binder) SetSchema(s *ast.AlterObjectSchemaStmt) (statement.Statement, e
 	switch s.ObjectType {
 	case ast.OBJECT_TABLE, ast.OBJECT_VIEW, ast.OBJECT_MATVIEW, ast.OBJECT_SEQUENCE:
 	default:
-		return nil, b.Unsupported(b.Raw.Offset, "SET SCHEMA of this kind is", "")
+		return nil, b.Unsupported(b.Raw.Offset, "SET SCHEMA for this kind of object is", "")
 	}
 	c, err := b.begin(s.Relation, s.ObjectType, s.MissingOk)
 	if err != nil {
@@ -140,7 +142,7 @@ func (b *Binder) SetSchema(s *ast.AlterObjectSchemaStmt) (statement.Statement, e
 	if c.old == nil {
 		return c.st, nil
 	}
-	if c.next.Schema, err = b.SchemaFor(s.NewSchema, c.at); err != nil {
+	if c.next.Schema, err = b.CreationSchema(s.NewSchema, c.at); err != nil {
 		return nil, err
 	}
 	return c.end()

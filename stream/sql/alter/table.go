@@ -13,25 +13,26 @@ import (
 	"weir/stream/sql/statement"
 )
 
-// change is an ALTER whose forms are read one after the other.
+// change is an ALTER statement that is being bound. Its subcommands are applied to next one at a
+// time.
 type change struct {
 	*Binder
 	old, next *catalog.Relation
 	st        *statement.Alter
-	set       map[int]expr.Expr // what columns become in the rows that there are, over the old ones
+	set       map[int]expr.Expr // new column values for existing rows, over the old columns
 	at        int
 
 	dropsHistory bool
 }
 
-// tags are the statements by what they name.
+// tags maps object types to command tags.
 var tags = map[ast.ObjectType]string{
 	ast.OBJECT_VIEW: "ALTER VIEW", ast.OBJECT_MATVIEW: "ALTER MATERIALIZED VIEW",
 	ast.OBJECT_INDEX: "ALTER INDEX", ast.OBJECT_SEQUENCE: "ALTER SEQUENCE",
 }
 
-// Alter binds ALTER TABLE, and ALTER VIEW where it says the same. All forms of a statement make one
-// definition.
+// Alter binds ALTER TABLE, and the equivalent forms for views, indexes and sequences. All
+// subcommands together produce one new definition.
 func (b *Binder) Alter(s *ast.AlterTableStmt) (statement.Statement, error) {
 	c, err := b.begin(s.Relation, s.Objtype, s.MissingOk)
 	if err != nil {
@@ -42,17 +43,18 @@ func (b *Binder) Alter(s *ast.AlterTableStmt) (statement.Statement, error) {
 	}
 	for _, cmd := range b.commands(s) {
 		b.PayDefinition(c.next)
-		if err := c.keepsIdentity(cmd); err != nil {
+		if err := c.checkIdentity(cmd); err != nil {
 			return nil, err
 		}
-		if err := c.form(cmd); err != nil {
+		if err := c.subcommand(cmd); err != nil {
 			return nil, err
 		}
 	}
 	return c.end()
 }
 
-// begin looks the relation up.
+// begin looks up the relation and copies its definition. If missingOK is set and the relation does
+// not exist, the result has no definitions.
 func (b *Binder) begin(n *ast.RangeVar, kind ast.ObjectType, missingOK bool) (*change, error) {
 	tag := tags[kind]
 	if tag == "" {
@@ -74,7 +76,8 @@ func (b *Binder) begin(n *ast.RangeVar, kind ast.ObjectType, missingOK bool) (*c
 		kind == ast.OBJECT_MATVIEW && old.Kind == catalog.View
 	switch {
 	case old.Of != 0:
-		return nil, b.Errorf(c.at, scope.StateWrongObject, "%q belongs to %q and changes with it",
+		return nil, b.Errorf(c.at, scope.StateWrongObject,
+			"%q belongs to %q and cannot be altered separately",
 			old.Name, b.Catalog.ByID(old.Of).Name)
 	case !fits && kind == ast.OBJECT_VIEW:
 		return nil, b.Errorf(c.at, scope.StateWrongObject, "%q is not a view", old.Name)
@@ -82,7 +85,7 @@ func (b *Binder) begin(n *ast.RangeVar, kind ast.ObjectType, missingOK bool) (*c
 		return nil, b.Errorf(c.at, scope.StateWrongObject, "%q is not a materialized view", old.Name)
 	case old.Kind == catalog.View && b.Catalog.ByID(catalog.SuccessorOf(old.ID)) != nil:
 		e := b.Errorf(c.at, "55000", "materialized view %q is being replaced", old.Name)
-		e.Hint = "Try again once its new rows are there."
+		e.Hint = "Try again when the backfill of its new query has finished."
 		return nil, e
 	}
 	b.Times(4, func() { b.PayDefinition(old) })
@@ -94,26 +97,26 @@ func (b *Binder) begin(n *ast.RangeVar, kind ast.ObjectType, missingOK bool) (*c
 		next.SQL = old.SQL + "; " + b.Raw.Canonical
 	}
 	if old.Kind == catalog.Table {
-		next.KeyName = catalog.KeyName(old) // it keeps its name, whatever the table is called
+		next.KeyName = catalog.KeyName(old) // the key keeps its name if the table is renamed
 	}
 	c.old, c.next = old, &next
 	return c, nil
 }
 
-// isMissing reports whether a name means no relation.
+// isMissing reports whether a name refers to neither a relation nor an index.
 func (b *Binder) isMissing(n *ast.RangeVar) bool {
-	in, name, err := b.Place(n)
+	in, name, err := b.ResolveName(n)
 	return err != nil || in.Lookup(name) == nil && in.LookupIndex(name) == nil
 }
 
-// form reads one form of ALTER TABLE.
-func (c *change) form(cmd *ast.AlterTableCmd) error {
+// subcommand binds one subcommand of ALTER TABLE.
+func (c *change) subcommand(cmd *ast.AlterTableCmd) error {
 	switch cmd.Subtype {
 	case ast.AT_ChangeOwner:
 		return c.owner(cmd.Newowner)
 	case ast.AT_SetStatistics, ast.AT_SetStorage, ast.AT_SetCompression, ast.AT_ClusterOn,
 		ast.AT_DropCluster, ast.AT_SetLogged:
-		return nil // it says nothing here: there is one way to keep rows
+		return nil // ignored, since Weir has only one storage format
 	}
 	if c.setsViewOptions(cmd) {
 		return c.viewOptions(cmd)
@@ -141,18 +144,18 @@ func (c *change) form(cmd *ast.AlterTableCmd) error {
 	case ast.AT_AddIdentity, ast.AT_SetIdentity, ast.AT_DropIdentity:
 		return c.identity(cmd)
 	}
-	known, judged, err := c.AlterConstraint(c.next, cmd)
+	known, validate, err := c.AlterConstraint(c.next, cmd)
 	if err != nil {
 		return err
 	}
-	c.st.Judged = c.st.Judged || judged
+	c.st.Judged = c.st.Judged || validate
 	if !known {
 		return c.Unsupported(c.at, "this form of ALTER TABLE is", "")
 	}
 	return nil
 }
 
-// column finds a column of the next definition.
+// column returns the index of a user column in the new definition.
 func (c *change) column(name string) (int, error) {
 	i := ddl.ColumnNamed(c.next.Columns, name)
 	if i < 0 || c.next.Columns[i].Dropped() {
@@ -170,12 +173,12 @@ func (c *change) owner(n *ast.RoleSpec) (err error) {
 	return err
 }
 
-// end judges the definition that the forms have made.
+// end validates the new definition and completes the statement.
 func (c *change) end() (statement.Statement, error) {
 	if len(c.Params) > 0 {
 		return nil, c.Errorf(0, scope.StateNoParameter, "parameters are not allowed in a definition")
 	}
-	if err := c.Defined(c.next, c.at); err != nil {
+	if err := c.CheckDefinition(c.next, c.at); err != nil {
 		return nil, err
 	}
 	if err := c.checkHistory(); err != nil {

@@ -11,7 +11,8 @@ import (
 	"weir/stream/sql/statement"
 )
 
-// Truncate binds TRUNCATE. Tables whose rows name those of another one go with it.
+// Truncate binds TRUNCATE. Tables that reference a truncated table by a foreign key must be
+// truncated too.
 func (b *Binder) Truncate(s *ast.TruncateStmt) (statement.Statement, error) {
 	st := &statement.Truncate{Restart: s.RestartSeqs}
 	for _, n := range scope.Items(s.Relations) {

@@ -10,8 +10,8 @@ import (
 	"weir/stream/sql/scope"
 )
 
-// users are the views whose queries read a column of the table, or of its history, in ascending
-// order of ids.
+// users returns the views whose queries read a column of the table or of its history, in ascending
+// order of ID.
 func (c *change) users(col int) (out []*catalog.Relation) {
 	history := c.Catalog.HistoryOf(c.old)
 	for _, r := range c.Catalog.All() {
@@ -42,7 +42,8 @@ func (c *change) users(col int) (out []*catalog.Relation) {
 	return out
 }
 
-// dropUsers refuses to drop a column that views read, or drops them with all that reads them.
+// dropUsers drops the views that read a column, and their dependents. Without cascade, any such
+// view is an error. A foreign key that references the column is always an error.
 func (c *change) dropUsers(col int, cascade bool) error {
 	name := parse.QuoteIdent(c.old.Columns[col].Name)
 	for _, r := range c.Catalog.ReferredBy(c.old.ID) {
@@ -78,15 +79,15 @@ func (c *change) dropUsers(col int, cascade bool) error {
 			all[r.ID] = true
 		}
 	}
-	var told []string
+	var cascaded []string
 	order, _ := c.Catalog.InOrder()
 	for _, r := range slices.Backward(order) {
 		if all[r.ID] && !slices.Contains(c.st.Drops, r.ID) {
 			c.st.Drops = append(c.st.Drops, r.ID)
-			told = append(told, ddl.KindWord(r.Kind)+" "+parse.QuoteIdent(r.Name))
+			cascaded = append(cascaded, ddl.KindWord(r.Kind)+" "+parse.QuoteIdent(r.Name))
 		}
 	}
-	slices.Reverse(told)
-	c.CascadeNotice(told)
+	slices.Reverse(cascaded)
+	c.CascadeNotice(cascaded)
 	return nil
 }

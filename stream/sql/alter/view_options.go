@@ -7,20 +7,20 @@ import (
 	"weir/stream/sql/scope"
 )
 
-// setsViewOptions reports whether a form is SET (...) or RESET (...) of a materialized view.
+// setsViewOptions reports whether a subcommand is SET (...) or RESET (...) on a materialized view.
 func (c *change) setsViewOptions(cmd *ast.AlterTableCmd) bool {
 	return c.Options.CompleteViews && c.old.Kind == catalog.View &&
 		(cmd.Subtype == ast.AT_SetRelOptions || cmd.Subtype == ast.AT_ResetRelOptions)
 }
 
-// viewOptions reads such a form.
+// viewOptions binds SET (...) or RESET (...) on a materialized view.
 func (c *change) viewOptions(cmd *ast.AlterTableCmd) error {
 	list, _ := cmd.Def.(*ast.NodeList)
 	for _, n := range scope.Items(list) {
 		d, ok := n.(*ast.DefElem)
 		switch {
 		case !ok || d.Defname != catalog.OptionOnError:
-			return c.Unsupported(c.at, "changing another option of a materialized view than on_error is",
+			return c.Unsupported(c.at, "changing an option of a materialized view other than on_error is",
 				"Use CREATE OR REPLACE MATERIALIZED VIEW.")
 		case cmd.Subtype == ast.AT_ResetRelOptions:
 			c.next.Options = c.next.Options.With(catalog.OptionOnError, "")

@@ -15,36 +15,37 @@ import (
 	"weir/stream/value"
 )
 
-// Bind resolves a statement over a catalog and checks its types; tidy rewrites its plans (nil:
-// they stay as they are). The error is a *parse.Error.
+// Bind resolves the names of a statement against a catalog and checks its types. rewriter optimises
+// its plans and may be nil. The error is a *parse.Error.
 func Bind(
-	raw parse.Raw, cat *catalog.Catalog, opts statement.Options, tidy func(plan.Node) plan.Node,
+	raw parse.Raw, cat *catalog.Catalog, opts statement.Options, rewriter func(plan.Node) plan.Node,
 ) (statement.Statement, error) {
 	if opts.Meter.On() {
 		cat = cat.Counting(opts.Meter.PayScan)
 	}
-	if defines(&raw) {
+	if usesPendingCatalog(&raw) {
 		cat = cat.Next()
 	}
-	return bindBy((*Binder).statement, &raw, cat, opts, tidy)
+	return bindBy((*Binder).statement, &raw, cat, opts, rewriter)
 }
 
-// Query is Bind for what parse.Query gives. It reaches no code that defines or writes.
+// Query is like Bind for the result of parse.Query. It does not refer to the code for DDL and DML,
+// so the linker can omit that code.
 func Query(
-	raw parse.Raw, cat *catalog.Catalog, opts statement.Options, tidy func(plan.Node) plan.Node,
+	raw parse.Raw, cat *catalog.Catalog, opts statement.Options, rewriter func(plan.Node) plan.Node,
 ) (statement.Statement, error) {
 	return bindBy(func(b *Binder) (statement.Statement, error) {
-		if err := b.strayClauses(); err != nil {
+		if err := b.checkClausePlacement(); err != nil {
 			return nil, err
 		}
 		return b.SelectStatement(b.Raw.Tree.(*ast.SelectStmt))
-	}, &raw, cat, opts, tidy)
+	}, &raw, cat, opts, rewriter)
 }
 
-// bindBy binds a statement by a method that knows its kind.
+// bindBy binds a statement with the function by, and fills in its statement.Info.
 func bindBy(
 	by func(*Binder) (statement.Statement, error), raw *parse.Raw, cat *catalog.Catalog,
-	opts statement.Options, tidy func(plan.Node) plan.Node,
+	opts statement.Options, rewriter func(plan.Node) plan.Node,
 ) (statement.Statement, error) {
 	if raw.Settings != nil {
 		opts.Settings = *raw.Settings
@@ -59,20 +60,20 @@ func bindBy(
 	if opts.Path != nil {
 		cat = cat.Along(opts.Path).Noting(func(n catalog.Name) { missing = append(missing, n) })
 	}
-	b := newBinder(raw, cat, opts, tidy)
+	b := newBinder(raw, cat, opts, rewriter)
 	if len(b.Params) > scope.MaxParams {
-		return nil, b.Errorf(0, scope.StateProgramLimit, "a statement has at most %d parameters",
+		return nil, b.Limitf(0, scope.StateProgramLimit, "a statement can have at most %d parameters",
 			scope.MaxParams)
 	}
 	st, err := by(b)
-	if len(b.Unmarked) > 0 { // rows of a nullable side are asked for: again, with markers
-		unmarked := b.Unmarked
-		b = newBinder(raw, cat, opts, tidy)
+	if len(b.MissingMarkers) > 0 { // whole-row references need marker columns, so bind again
+		unmarked := b.MissingMarkers
+		b = newBinder(raw, cat, opts, rewriter)
 		b.Markers = unmarked
 		st, err = by(b)
 	}
 	if err == nil {
-		err = b.UnreadTimes()
+		err = b.CheckSystemTimes()
 	}
 	if err == nil {
 		err = b.checkConsumed()
@@ -82,13 +83,13 @@ func bindBy(
 	}
 	info := st.Common()
 	slices.Sort(b.Bases)
-	info.Role, info.Bases = b.Role, slices.Compact(b.Bases)
-	info.Now, info.Notices, info.Functions = b.Now, b.Notices, b.Called
-	info.Draws, info.Sets, info.Numbered = b.Draws, b.Sets, b.Numbered
+	info.Role, info.Bases = b.UsesRole, slices.Compact(b.Bases)
+	info.Now, info.Notices, info.Functions = b.UsesNow, b.Notices, b.CallsUDF
+	info.Draws, info.Sets, info.Numbered = b.HasVolatile, b.CallsSetval, b.NewSequences
 	info.AtCommit, info.Rereads, info.RanksEnums = b.AtCommit, b.Rereads, b.RanksEnums
 	info.Settings, info.SettingUses = b.Options.Settings, b.SettingUses
 	info.Collates, info.RoundsKey = b.Collates(), b.RoundsKey
-	info.Recalls, info.Parts = b.Recalls, b.Parts
+	info.Recalls, info.Parts = b.CallsCurrval, b.Parts
 	if _, ok := st.(*statement.Select); ok && len(b.Parts) > 0 {
 		info.Draws, info.Sets = true, true
 	}
@@ -109,9 +110,10 @@ func bindBy(
 	return st, nil
 }
 
-// defines reports whether a statement is bound over definitions as they will be, not as they answer
-// now: see catalog.Next.
-func defines(raw *parse.Raw) bool {
+// usesPendingCatalog reports whether a statement is bound against the pending definitions of views
+// that are being replaced, rather than those that currently answer queries (see
+// catalog.Catalog.Next).
+func usesPendingCatalog(raw *parse.Raw) bool {
 	switch raw.Tree.(type) {
 	case *ast.CreateTableAsStmt, *ast.IndexStmt, *ast.DropStmt, *ast.AlterTableStmt:
 		return true
@@ -119,32 +121,32 @@ func defines(raw *parse.Raw) bool {
 	return raw.Clauses.Alter != nil
 }
 
-// statement binds by kind.
+// statement dispatches on the kind of statement.
 func (b *Binder) statement() (statement.Statement, error) {
 	c := &b.Raw.Clauses
 	if c.Whole() {
-		return b.ownGrammar(c)
+		return b.extensionStatement(c)
 	}
-	if err := b.strayClauses(); err != nil {
+	if err := b.checkClausePlacement(); err != nil {
 		return nil, err
 	}
 	if b.Options.Programs {
-		if st, err := b.programs(b.Raw.Tree); st != nil || err != nil {
+		if st, err := b.compatStatement(b.Raw.Tree); st != nil || err != nil {
 			return st, err
 		}
 	}
 	switch s := b.Raw.Tree.(type) {
 	case *ast.SelectStmt:
-		b.Top = s.WithClause
+		b.TopWith = s.WithClause
 		return b.SelectStatement(s)
 	case *ast.InsertStmt:
-		b.Top = s.WithClause
+		b.TopWith = s.WithClause
 		return b.Insert(s)
 	case *ast.UpdateStmt:
-		b.Top = s.WithClause
+		b.TopWith = s.WithClause
 		return b.Update(s)
 	case *ast.DeleteStmt:
-		b.Top = s.WithClause
+		b.TopWith = s.WithClause
 		return b.DeleteRow(s)
 	case *ast.CreateStmt:
 		if c.Stream {
@@ -171,19 +173,19 @@ func (b *Binder) statement() (statement.Statement, error) {
 	case *ast.GrantStmt:
 		return b.Grant(s)
 	}
-	if s, ok := b.Raw.Tree.(*ast.CreateSchemaStmt); ok && (b.Options.Schemas || b.asksForPublic(s)) {
+	if s, ok := b.Raw.Tree.(*ast.CreateSchemaStmt); ok && (b.Options.Schemas || b.ensuresPublic(s)) {
 		return b.CreateSchema(s)
 	}
 	if b.Options.Members {
-		if st, err := b.members(b.Raw.Tree); st != nil || err != nil {
+		if st, err := b.memberStatement(b.Raw.Tree); st != nil || err != nil {
 			return st, err
 		}
 	}
 	return b.session(b.Raw.Tree)
 }
 
-// ownGrammar binds statements that PostgreSQL's grammar does not know.
-func (b *Binder) ownGrammar(c *parse.Clauses) (statement.Statement, error) {
+// extensionStatement binds the statements that PostgreSQL's grammar does not have.
+func (b *Binder) extensionStatement(c *parse.Clauses) (statement.Statement, error) {
 	if c.Alter != nil {
 		return b.AlterView(c.Alter)
 	}
@@ -196,13 +198,13 @@ func (b *Binder) ownGrammar(c *parse.Clauses) (statement.Statement, error) {
 	if c.AlterWatermark != nil {
 		return b.AlterWatermark(c.AlterWatermark)
 	}
-	if c.Flush { // what a statement wrote is visible once it has returned
+	if c.Flush { // a no-op, since writes are visible once their statement returns
 		return &statement.Release{What: "FLUSH"}, nil
 	}
 	return nil, b.unknownStatement()
 }
 
-// drop binds DROP by what it names.
+// drop dispatches on the kind of object that DROP names.
 func (b *Binder) drop(s *ast.DropStmt) (statement.Statement, error) {
 	switch {
 	case s.RemoveType == ast.OBJECT_SCHEMA && b.Options.Schemas:
@@ -213,14 +215,15 @@ func (b *Binder) drop(s *ast.DropStmt) (statement.Statement, error) {
 	return b.Drop(s)
 }
 
-// asksForPublic reports whether a program of a session makes sure that there is the schema public,
-// which every network has.
-func (b *Binder) asksForPublic(s *ast.CreateSchemaStmt) bool {
+// ensuresPublic reports whether s is CREATE SCHEMA IF NOT EXISTS public. Applications send it, and
+// it is accepted even without schemas, since every network has that schema.
+func (b *Binder) ensuresPublic(s *ast.CreateSchemaStmt) bool {
 	return !b.Options.Former && s.IfNotExists && s.Schemaname == catalog.PublicName
 }
 
-// programs binds definitions that only programs for PostgreSQL send; nil: it is none.
-func (b *Binder) programs(tree ast.Stmt) (statement.Statement, error) {
+// compatStatement binds the statements that Options.Programs enables. It returns nil for all
+// others.
+func (b *Binder) compatStatement(tree ast.Stmt) (statement.Statement, error) {
 	switch s := tree.(type) {
 	case *ast.SelectStmt:
 		if s.IntoClause != nil {
@@ -262,8 +265,8 @@ func (b *Binder) programs(tree ast.Stmt) (statement.Statement, error) {
 	return nil, nil
 }
 
-// members binds the statements about members of the network; nil: it is none.
-func (b *Binder) members(tree ast.Stmt) (statement.Statement, error) {
+// memberStatement binds the statements that Options.Members enables. It returns nil for all others.
+func (b *Binder) memberStatement(tree ast.Stmt) (statement.Statement, error) {
 	switch s := tree.(type) {
 	case *ast.CreateRoleStmt:
 		return b.CreateRole(s)
@@ -283,8 +286,8 @@ func (b *Binder) members(tree ast.Stmt) (statement.Statement, error) {
 	return nil, nil
 }
 
-// strayClauses refuses streaming clauses on statements that cannot have them.
-func (b *Binder) strayClauses() error {
+// checkClausePlacement rejects streaming clauses on statements that do not allow them.
+func (b *Binder) checkClausePlacement() error {
 	c := &b.Raw.Clauses
 	tree := b.Raw.Tree
 	if e, ok := tree.(*ast.ExplainStmt); ok {
@@ -294,7 +297,7 @@ func (b *Binder) strayClauses() error {
 	}
 	_, isSelect := tree.(*ast.SelectStmt)
 	_, isCreate := tree.(*ast.CreateStmt)
-	made, isView := tree.(*ast.CreateTableAsStmt)
+	create, isView := tree.(*ast.CreateTableAsStmt)
 	_, isGrant := tree.(*ast.GrantStmt)
 	switch {
 	case c.AsOf != nil && !isSelect:
@@ -311,17 +314,17 @@ func (b *Binder) strayClauses() error {
 	case c.Writers != nil && !isGrant:
 		return b.Errorf(c.Writers[0].At, scope.StateSyntax, "WRITERS belongs to GRANT")
 	case !b.Options.StrictStatements:
-	case (c.Retained || c.Key != nil) && !(isView && made.ObjType == ast.OBJECT_MATVIEW):
+	case (c.Retained || c.Key != nil) && !(isView && create.ObjType == ast.OBJECT_MATVIEW):
 		return b.Errorf(0, scope.StateSyntax,
 			"FROM RETAINED and the option key belong to CREATE MATERIALIZED VIEW")
-	case (c.EmitOnClose || c.OrReplace) && made.ObjType != ast.OBJECT_MATVIEW:
+	case (c.EmitOnClose || c.OrReplace) && create.ObjType != ast.OBJECT_MATVIEW:
 		return b.Errorf(c.EmitAt, scope.StateSyntax,
 			"EMIT ON WINDOW CLOSE and OR REPLACE belong to CREATE MATERIALIZED VIEW")
 	}
 	return nil
 }
 
-// insteadOf says what to do where a statement of PostgreSQL is missing, by its first words.
+// insteadOf maps the first words of unsupported PostgreSQL statements to hints.
 var insteadOf = map[string]string{
 	"TRUNCATE": "Use DELETE FROM.",
 	"MERGE":    "Use INSERT ... ON CONFLICT, UPDATE ... FROM or DELETE ... USING.",
@@ -329,19 +332,19 @@ var insteadOf = map[string]string{
 	"EXECUTE":  "Drivers prepare statements through the protocol.",
 	"DECLARE":  "Drivers read results in parts through the protocol.",
 	"FETCH":    "Drivers read results in parts through the protocol.",
-	"VACUUM":   "Nothing here needs it.",
-	"ANALYZE":  "Nothing here needs it.",
-	"REINDEX":  "Nothing here needs it.",
-	"CLUSTER":  "Nothing here needs it.",
+	"VACUUM":   "Weir does not need it.",
+	"ANALYZE":  "Weir does not need it.",
+	"REINDEX":  "Weir does not need it.",
+	"CLUSTER":  "Weir does not need it.",
 
-	"REFRESH MATERIALIZED": "Nothing here needs it: views are up to date with every block.",
+	"REFRESH MATERIALIZED": "Weir does not need it: views are updated in every block.",
 	"CREATE SCHEMA":        "There is one schema, public.",
 	"CREATE TYPE":          "Use text with a CHECK, or jsonb.",
 	"CREATE SEQUENCE":      "Number the rows where you insert them.",
 	"CREATE TRIGGER":       "Use a materialized view.",
 }
 
-// unknownStatement refuses a statement by its name.
+// unknownStatement returns the error for an unsupported statement, named by its first words.
 func (b *Binder) unknownStatement() error {
 	words := strings.FieldsFunc(strings.ToUpper(b.Raw.Canonical), func(r rune) bool {
 		return !unicode.IsLetter(r)

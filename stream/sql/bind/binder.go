@@ -16,10 +16,10 @@ import (
 type Binder struct{ *govern.Binder }
 
 func newBinder(
-	raw *parse.Raw, cat *catalog.Catalog, opts statement.Options, tidy func(plan.Node) plan.Node,
+	raw *parse.Raw, cat *catalog.Catalog, opts statement.Options, rewriter func(plan.Node) plan.Node,
 ) *Binder {
-	q := query.New(raw, cat, opts, tidy)
+	q := query.New(raw, cat, opts, rewriter)
 	changes := &dml.Binder{Binder: &ddl.Binder{Binder: q}}
-	q.Change = changes.WithChange
+	q.BindDMLInWith = changes.ModifyingCTE
 	return &Binder{&govern.Binder{Binder: &alter.Binder{Binder: changes}}}
 }

@@ -8,11 +8,11 @@ import (
 	"weir/stream/sql/statement"
 )
 
-// checkConsumed refuses a statement with a streaming clause that binding has not used. The parser
-// cuts these clauses out wherever they stand, so the grammar does not check their place.
+// checkConsumed rejects a statement with a streaming clause that the binder has not used. The
+// parser removes these clauses wherever they occur, so the grammar cannot check their position.
 func (b *Binder) checkConsumed() error {
 	skipped := slices.ContainsFunc(b.Notices, func(n statement.Notice) bool {
-		return n.SQLState == scope.StateDuplicateTable // IF NOT EXISTS: the query was not bound
+		return n.SQLState == scope.StateDuplicateTable // IF NOT EXISTS skipped the query
 	})
 	if !b.Options.StrictStatements || skipped {
 		return nil
@@ -33,7 +33,7 @@ func (b *Binder) checkConsumed() error {
 		note(at, "ASOF or FOR SYSTEM_TIME")
 	}
 	for _, at := range slices.Sorted(maps.Keys(c.Except)) {
-		note(at, "EXCEPT behind a star")
+		note(at, "EXCEPT after *")
 	}
 	for _, at := range slices.Sorted(maps.Keys(c.IgnoreNulls)) {
 		note(at, "IGNORE NULLS")

@@ -1,15 +1,17 @@
-// Package bind turns syntax trees into typed statements over a catalog.
+// Package bind is the top layer of the binder, which turns syntax trees into typed statements over
+// a catalog.
 //
 //	Raw ─ names, types, overloads ─> Statement{plan.Node, catalog.Relation, ...}
 //
-// It picks the room for each kind of statement: write, define, or query; transactions, settings and
-// EXPLAIN are bound here. Each room stands on those after it:
+// It dispatches each kind of statement to the layer that binds it, and binds transaction control,
+// settings and EXPLAIN itself. The Binder of each layer embeds that of the next:
 //
-//	bind ─> alter ─> write ─> define ─> query ─> from ─> call ─> expression ─> unnest ─> scope
+//	bind > govern > alter > dml > ddl > query > from > call > expression > unnest > scope
 //
-// What Weir does not do yet is refused with 0A000 and a hint, never accepted with another meaning.
+// A feature that Weir does not support is rejected with 0A000 and a hint. It must never be accepted
+// with a different meaning.
 //
-// Invariants: binding changes nothing and reads nothing but its arguments; equal texts over equal
-// catalogs give equal plans; every plan passes plan.Check; no input panics, but that
-// Options.Meter does when its budget is gone.
+// Binding reads nothing but its arguments and modifies nothing. Equal texts over equal catalogs
+// produce equal plans, and every plan passes plan.Check. No input causes a panic, except that
+// Options.Meter panics when its budget is exhausted.
 package bind

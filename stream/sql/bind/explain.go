@@ -52,7 +52,7 @@ func (b *Binder) explained(s *ast.ExplainStmt, out *statement.Explain) (plan.Nod
 	analyze := out.Analyze
 	switch q := s.Query.(type) {
 	case *ast.SelectStmt:
-		b.Top = q.WithClause
+		b.TopWith = q.WithClause
 		st, err := b.SelectStatement(q)
 		if st, ok := st.(*statement.Select); ok && err == nil && (!analyze || b.Parts == nil) {
 			out.Select = st
@@ -73,7 +73,7 @@ func (b *Binder) explained(s *ast.ExplainStmt, out *statement.Explain) (plan.Nod
 		if analyze {
 			break
 		}
-		b.Top = q.WithClause
+		b.TopWith = q.WithClause
 		st, err := b.Insert(q)
 		if st, ok := st.(*statement.Insert); ok && err == nil {
 			return st.Source, nil
@@ -83,14 +83,14 @@ func (b *Binder) explained(s *ast.ExplainStmt, out *statement.Explain) (plan.Nod
 		if analyze || !b.Options.Programs {
 			break
 		}
-		b.Top = q.WithClause
+		b.TopWith = q.WithClause
 		st, err := b.Update(q)
 		return b.finds(st, err)
 	case *ast.DeleteStmt:
 		if analyze || !b.Options.Programs {
 			break
 		}
-		b.Top = q.WithClause
+		b.TopWith = q.WithClause
 		st, err := b.DeleteRow(q)
 		return b.finds(st, err)
 	}

@@ -8,7 +8,8 @@ import (
 	"weir/stream/sql/statement"
 )
 
-// refresh binds REFRESH MATERIALIZED VIEW for a session. It has nothing to do, and dumps have it.
+// refresh binds REFRESH MATERIALIZED VIEW for a session. It is a no-op that is accepted because
+// dumps contain it.
 func (b *Binder) refresh(s *ast.RefreshMatViewStmt) (statement.Statement, error) {
 	r, err := b.Relation(s.Relation)
 	switch {

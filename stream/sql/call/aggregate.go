@@ -12,9 +12,9 @@ import (
 	"weir/stream/value"
 )
 
-// aggregate binds a call of an aggregate function over groups.
+// aggregate binds an aggregate call without an OVER clause.
 func (b *Binder) aggregate(
-	f *ast.FuncCall, name string, c *expression.Place,
+	f *ast.FuncCall, name string, c *expression.Context,
 ) (scope.Scalar, error) {
 	at := f.Location()
 	if s, ok, err := b.outerAggregate(f, name, c); ok {
@@ -26,22 +26,22 @@ func (b *Binder) aggregate(
 	if list := fractions(f, name); list != nil {
 		return b.percentiles(f, name, list, c)
 	}
-	call, err := b.aggregateCall(f, name, &expression.Place{
+	call, err := b.aggregateCall(f, name, &expression.Context{
 		Scope: c.Scope, Clause: "an aggregate", InAggregate: true, Seen: c.Seen,
 	})
 	if err != nil {
 		return scope.Scalar{}, err
 	}
-	if len(call.Order) == 0 { // an order may have to equal an argument
-		b.Separate(c.Clause, &call.Arg, &call.Extra)
+	if len(call.Order) == 0 { // an ORDER BY expression may have to equal an argument
+		b.KeepDistinct(c.Clause, &call.Arg, &call.Extra)
 	}
 	return scope.Scalar{
 		Expr: scope.ColumnAt(scope.AggBase+c.Aggregates.Add(call), call.Type), At: at,
 	}, nil
 }
 
-// aggregateAllowed refuses what needs groups where there are none.
-func (b *Binder) aggregateAllowed(at int, what string, c *expression.Place) error {
+// aggregateAllowed rejects an aggregate or GROUPING call in a context that does not allow one.
+func (b *Binder) aggregateAllowed(at int, what string, c *expression.Context) error {
 	switch {
 	case c.Aggregates != nil:
 		return nil
@@ -51,7 +51,7 @@ func (b *Binder) aggregateAllowed(at int, what string, c *expression.Place) erro
 	return b.Errorf(at, scope.StateGrouping, "%s not allowed in %s", what, clauseName(c.Clause))
 }
 
-// clauseName is how PostgreSQL's messages call a clause.
+// clauseName returns the name that PostgreSQL's messages use for a clause.
 func clauseName(clause string) string {
 	if clause == "JOIN/ON" {
 		return "JOIN conditions"
@@ -59,13 +59,13 @@ func clauseName(clause string) string {
 	return clause
 }
 
-// aggregateCall binds the call itself, whose expressions stand in inner.
+// aggregateCall binds the arguments, FILTER and ORDER BY of an aggregate call in the context inner.
 func (b *Binder) aggregateCall(
-	f *ast.FuncCall, name string, inner *expression.Place,
+	f *ast.FuncCall, name string, inner *expression.Context,
 ) (call expression.AggCall, err error) {
 	call = expression.AggCall{Name: name, Distinct: f.AggDistinct, At: f.Location()}
 	call.Distinct = call.Distinct || name == library.ApproxCount
-	if err := b.AggregateForm(f, name); err != nil {
+	if err := b.CheckAggregateSyntax(f, name); err != nil {
 		return call, err
 	}
 	if f, err = b.withoutNulls(f, name); err != nil {
@@ -86,7 +86,7 @@ func (b *Binder) aggregateCall(
 		return call, err
 	}
 	if call.Distinct {
-		if err := b.orderedByArgs(&call, f); err != nil {
+		if err := b.checkDistinctOrder(&call, f); err != nil {
 			return call, err
 		}
 	}
@@ -94,7 +94,7 @@ func (b *Binder) aggregateCall(
 	return call, nil
 }
 
-// withoutNulls writes IGNORE NULLS of an aggregate function as a FILTER.
+// withoutNulls rewrites IGNORE NULLS on an aggregate call as a FILTER condition.
 func (b *Binder) withoutNulls(f *ast.FuncCall, name string) (*ast.FuncCall, error) {
 	ignore, err := b.ignoresNulls(f, name)
 	if err != nil || !ignore || len(scope.Items(f.Args)) != 1 {
@@ -109,8 +109,8 @@ func (b *Binder) withoutNulls(f *ast.FuncCall, name string) (*ast.FuncCall, erro
 	return &out, nil
 }
 
-// AggregateForm judges the shape of a call.
-func (b *Binder) AggregateForm(f *ast.FuncCall, name string) error {
+// CheckAggregateSyntax rejects VARIADIC and misuses of * in an aggregate call.
+func (b *Binder) CheckAggregateSyntax(f *ast.FuncCall, name string) error {
 	at := f.Location()
 	switch {
 	case f.FuncVariadic:
@@ -124,9 +124,9 @@ func (b *Binder) AggregateForm(f *ast.FuncCall, name string) error {
 	return nil
 }
 
-// aggregateArgs binds the arguments and ORDER BY, and picks the overload.
+// aggregateArgs binds the arguments and ORDER BY of a call, and resolves the overload.
 func (b *Binder) aggregateArgs(
-	call *expression.AggCall, f *ast.FuncCall, inner *expression.Place,
+	call *expression.AggCall, f *ast.FuncCall, inner *expression.Context,
 ) error {
 	args, err := b.Exprs(f.Args, inner)
 	if err != nil {
@@ -138,7 +138,7 @@ func (b *Binder) aggregateArgs(
 	}
 	fn := scope.CalledName(f)
 	if b.JSONName(f) == "" && (fn == "jsonb_agg" || fn == "jsonb_object_agg") {
-		if args, err = b.documents(f, args, order); err != nil {
+		if args, err = b.jsonbArgs(f, args, order); err != nil {
 			return err
 		}
 	}
@@ -153,18 +153,18 @@ func (b *Binder) aggregateArgs(
 	}
 	sig, verr := library.ResolveAggregate(call.Name, types)
 	if verr != nil {
-		return b.NoAggregate(f, verr)
+		return b.OverloadError(f, verr)
 	}
-	if err := b.withinGroup(f, call.Name); err != nil {
+	if err := b.checkWithinGroup(f, call.Name); err != nil {
 		return err
 	}
 	if sig.Func == plan.ArrayAgg && types[0].Kind == value.Array && b.Options.Former {
-		return b.NoAggregate(f, value.Errorf(value.StateUnsupported,
+		return b.OverloadError(f, value.Errorf(value.StateUnsupported,
 			"arrays of more than one dimension are not supported"))
 	}
 	es := make([]expr.Expr, len(args))
 	for i, a := range args {
-		if es[i], err = b.Implicit(a, sig.Casts[i]); err != nil {
+		if es[i], err = b.CoerceImplicit(a, sig.Casts[i]); err != nil {
 			return err
 		}
 	}
@@ -176,7 +176,7 @@ func (b *Binder) aggregateArgs(
 	if len(es) > 1 {
 		call.Extra = es[1]
 	}
-	if f.AggWithinGroup { // the ordered value is the argument, the fraction comes beside it
+	if f.AggWithinGroup { // the ordered value becomes Arg, and the fraction becomes Extra
 		call.Order[0].Expr = es[len(es)-1]
 		call.Arg, call.Extra, call.Direct = es[len(es)-1], nil, len(es) > 1
 		if call.Direct {
@@ -186,8 +186,8 @@ func (b *Binder) aggregateArgs(
 	return b.exactAggregate(call, f)
 }
 
-// keepEnum leaves the argument of an aggregate that picks a value by order its enum type, for
-// order.RankEnums to find.
+// keepEnum restores the enum type of the argument of an aggregate that selects a value by order, so
+// that order.RankEnums finds it.
 func (b *Binder) keepEnum(
 	call *expression.AggCall, f *ast.FuncCall, args []scope.Scalar, es []expr.Expr,
 ) error {
@@ -203,8 +203,9 @@ func (b *Binder) keepEnum(
 	return nil
 }
 
-// withinGroup judges whether a call that fits its function is made in the right form.
-func (b *Binder) withinGroup(f *ast.FuncCall, name string) error {
+// checkWithinGroup checks that a call has WITHIN GROUP if and only if its function is an
+// ordered-set aggregate.
+func (b *Binder) checkWithinGroup(f *ast.FuncCall, name string) error {
 	switch {
 	case library.AggregateNamed(name).WithinGroup && !f.AggWithinGroup:
 		return b.Errorf(f.Location(), scope.StateWrongObject,
@@ -216,8 +217,9 @@ func (b *Binder) withinGroup(f *ast.FuncCall, name string) error {
 	return nil
 }
 
-// NoAggregate is the refusal of arguments.
-func (b *Binder) NoAggregate(f *ast.FuncCall, err *value.Error) error {
+// OverloadError converts a failure to resolve an overload to an error with a position and
+// PostgreSQL's hint.
+func (b *Binder) OverloadError(f *ast.FuncCall, err *value.Error) error {
 	e := b.Errorf(f.Location(), err.SQLState, "%s", err.Msg)
 	switch e.SQLState {
 	case "42883":
@@ -230,9 +232,10 @@ func (b *Binder) NoAggregate(f *ast.FuncCall, err *value.Error) error {
 	return e
 }
 
-// orderExprs binds an ORDER BY whose elements are expressions and nothing else.
+// orderExprs binds an ORDER BY list in which all items are expressions, not output names or
+// positions.
 func (b *Binder) orderExprs(
-	list *ast.NodeList, c *expression.Place,
+	list *ast.NodeList, c *expression.Context,
 ) ([]expression.OrderExpr, error) {
 	var out []expression.OrderExpr
 	for _, n := range scope.Items(list) {
@@ -244,7 +247,7 @@ func (b *Binder) orderExprs(
 		if err != nil {
 			return nil, err
 		}
-		if s, err = b.Settled(s); err != nil {
+		if s, err = b.DefaultToText(s); err != nil {
 			return nil, err
 		}
 		var k plan.Sort
@@ -258,8 +261,9 @@ func (b *Binder) orderExprs(
 	return out, nil
 }
 
-// orderedByArgs judges DISTINCT with ORDER BY: distinct values have no other columns to go by.
-func (b *Binder) orderedByArgs(call *expression.AggCall, f *ast.FuncCall) error {
+// checkDistinctOrder checks that a DISTINCT aggregate is ordered only by its arguments, since no
+// other columns remain after duplicates are removed.
+func (b *Binder) checkDistinctOrder(call *expression.AggCall, f *ast.FuncCall) error {
 	for i, o := range call.Order {
 		if call.Arg != nil && b.Equal(o.Expr, call.Arg) ||
 			call.Extra != nil && b.Equal(o.Expr, call.Extra) {
@@ -272,7 +276,7 @@ func (b *Binder) orderedByArgs(call *expression.AggCall, f *ast.FuncCall) error 
 }
 
 // Grouping binds GROUPING(a, b, ...).
-func (b *Binder) Grouping(f *ast.GroupingFunc, c *expression.Place) (scope.Scalar, error) {
+func (b *Binder) Grouping(f *ast.GroupingFunc, c *expression.Context) (scope.Scalar, error) {
 	at := f.Location()
 	if err := b.aggregateAllowed(at, "grouping operations are", c); err != nil {
 		return scope.Scalar{}, err
@@ -282,12 +286,12 @@ func (b *Binder) Grouping(f *ast.GroupingFunc, c *expression.Place) (scope.Scala
 			expression.MaxGroupingArgs+1)
 	}
 	call := expression.GroupingCall{At: at}
-	args, err := b.Exprs(f.Args, &expression.Place{Scope: c.Scope, Clause: "GROUPING", Seen: c.Seen})
+	args, err := b.Exprs(f.Args, &expression.Context{Scope: c.Scope, Clause: "GROUPING", Seen: c.Seen})
 	if err != nil {
 		return scope.Scalar{}, err
 	}
 	for _, a := range args {
-		if a, err = b.Settled(a); err != nil {
+		if a, err = b.DefaultToText(a); err != nil {
 			return scope.Scalar{}, err
 		}
 		call.Args = append(call.Args, a.Expr)

@@ -2,5 +2,5 @@ package call
 
 import "weir/stream/sql/expression"
 
-// Binder binds calls of functions.
+// Binder adds function calls to expression.Binder.
 type Binder struct{ *expression.Binder }

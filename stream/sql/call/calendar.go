@@ -7,19 +7,19 @@ import (
 	"weir/stream/value"
 )
 
-// Tumble is the shape of tumbling windows.
+// Tumble holds the parameters of a tumbling window.
 type Tumble struct {
 	Size      value.IntervalValue
 	Offset    value.IntervalValue
 	HasOffset bool
-	Zone      string // "": the session's
+	Zone      string // "" for the session's time zone
 }
 
-// mondayDays is the first Monday since 1970-01-01, a Thursday.
+// mondayDays is the number of days from 1970-01-01, a Thursday, to the following Monday.
 const mondayDays = 4
 
-// WeekOffset is where windows of a size begin without an offset: whole weeks on a Monday, as
-// date_trunc has them.
+// WeekOffset returns the default offset for windows of the given size. Windows of whole weeks begin
+// on a Monday, as in date_trunc.
 func (b *Binder) WeekOffset(size value.IntervalValue) value.IntervalValue {
 	if b.Options.EventTime && size.Months == 0 && size.Micros == 0 && size.Days%7 == 0 {
 		return value.IntervalValue{Days: mondayDays}
@@ -27,14 +27,15 @@ func (b *Binder) WeekOffset(size value.IntervalValue) value.IntervalValue {
 	return value.IntervalValue{}
 }
 
-// ByCalendar reports whether windows over a kind of time differ in length: months, and days in a
-// time zone. Others have a fixed length, and are faster.
+// ByCalendar reports whether the windows t over a time of the given kind vary in length, as months
+// and local days do. All other windows have a fixed length and use a faster operator.
 func (b *Binder) ByCalendar(t Tumble, kind value.Kind) bool {
 	localDays := t.Size.Days > 0 && t.Size.Micros == 0 && kind == value.TimestampTZ && b.MayBeZoned()
 	return b.Options.EventTime && (t.Size.Months != 0 || t.Zone != "" || localDays)
 }
 
-// CalendarBound returns times.WindowStart or times.WindowEnd of a time.
+// CalendarBound returns the start or end of the calendar window that contains the time of. name is
+// times.WindowStart or times.WindowEnd.
 func (b *Binder) CalendarBound(name string, t Tumble, of expr.Expr, at int) (expr.Expr, error) {
 	if !t.HasOffset {
 		t.Offset = b.WeekOffset(t.Size)
@@ -55,7 +56,7 @@ func (b *Binder) CalendarBound(name string, t Tumble, of expr.Expr, at int) (exp
 		call.Fn = expr.Func(name + "(interval,timestamp,interval)")
 	case t.Zone == "":
 		call.Fn = expr.Func(name + "(interval,timestamptz,interval)")
-		return b.Localized(call), nil
+		return b.Localize(call), nil
 	default:
 		call.Fn = expr.Func(name + "(interval,timestamptz,interval,text)")
 		call.Args = append(call.Args, expr.Const{D: value.NewText(t.Zone), T: scope.TextType})

@@ -1,8 +1,8 @@
-// Package call binds calls of functions of every kind: of one value, over groups, over windows,
-// set-returning ones, and those that users define, whose bodies it puts in the place of the call.
+// Package call binds calls of scalar, aggregate, window and set-returning functions, and inlines
+// the bodies of user-defined functions.
 //
-// In goes a syntax tree and the expression.Place where it stands. A call that needs groups, windows
-// or rows of its own is collected there, and stands as a column from scope.AggBase, OverBase or
-// SetBase on until the query has them. Which function a name means is not decided here but by the
-// tables of functions.
+// Aggregate, window and set-returning calls need plan nodes of their own. They are collected in the
+// expression.Context, and represented by placeholder columns, starting at scope.AggBase,
+// scope.OverBase and scope.SetBase, until package query builds those nodes. Overloads of built-in
+// functions are resolved by the function library, not here.
 package call

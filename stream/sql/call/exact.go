@@ -13,7 +13,8 @@ import (
 	"weir/stream/value"
 )
 
-// exactAggregate replaces the function of a bound call by the one that keeps values as they are.
+// exactAggregate switches a bound call to the variant of its function that preserves the
+// representation of values, if the feature ExactValues is on.
 func (b *Binder) exactAggregate(call *expression.AggCall, f *ast.FuncCall) error {
 	if !b.Options.ExactValues {
 		return nil
@@ -40,8 +41,9 @@ func (b *Binder) exactAggregate(call *expression.AggCall, f *ast.FuncCall) error
 	return nil
 }
 
-// jsonAgg binds json_agg. PostgreSQL starts a new line before each array and each record. The
-// function writes the values itself, so that DISTINCT sees them, unless session settings apply.
+// jsonAgg binds json_agg. PostgreSQL starts a new line before each element that is an array or a
+// record. The aggregate converts the values to json itself, so that DISTINCT compares the original
+// values, unless the conversion depends on session settings.
 func (b *Binder) jsonAgg(call *expression.AggCall) error {
 	separator := ", "
 	if k := call.Arg.Type().Kind; k == value.Array || k == value.Record {
@@ -69,14 +71,14 @@ func (b *Binder) jsonObjectAgg(call *expression.AggCall) error {
 	return err
 }
 
-// documents makes jsonb of those arguments of jsonb_agg and jsonb_object_agg that need it. Where a
-// DISTINCT call is ordered by such an argument, it is then ordered by the jsonb.
-func (b *Binder) documents(
+// jsonbArgs converts the arguments of jsonb_agg and jsonb_object_agg to jsonb where necessary. If a
+// DISTINCT call is ordered by such an argument, it is then ordered by the converted value.
+func (b *Binder) jsonbArgs(
 	f *ast.FuncCall, args []scope.Scalar, order []expression.OrderExpr,
 ) ([]scope.Scalar, error) {
 	out, err := b.LocalJSON(args)
 	if err == nil {
-		out, err = b.AsDocuments(out)
+		out, err = b.JSONToJSONB(out)
 	}
 	if err == nil {
 		out, err = b.AsJSON(scope.CalledName(f), out)
@@ -94,7 +96,8 @@ func (b *Binder) documents(
 	return out, nil
 }
 
-// ResolveSetCall is ResolveSet for a call as it is written, which may be one of a function of json.
+// ResolveSetCall is like ResolveSet, but takes the syntax of the call so that it can also resolve
+// json functions.
 func (b *Binder) ResolveSetCall(
 	f *ast.FuncCall, args []scope.Scalar,
 ) (plan.SetCall, []fn.SetColumn, error) {

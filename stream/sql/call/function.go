@@ -14,13 +14,13 @@ import (
 	"weir/stream/value"
 )
 
-// FuncCall binds a function or an aggregate.
-func (b *Binder) FuncCall(f *ast.FuncCall, c *expression.Place) (scope.Scalar, error) {
+// FuncCall binds a call of a scalar, aggregate or window function.
+func (b *Binder) FuncCall(f *ast.FuncCall, c *expression.Context) (scope.Scalar, error) {
 	parts, _ := scope.NameParts(f.Funcname)
 	name := scope.CalledName(f)
 	at := f.Location()
 	if len(parts) > 2 || len(parts) == 2 && parts[0] != "pg_catalog" {
-		return b.schemeCall(f, parts, c)
+		return b.qualifiedCall(f, parts, c)
 	}
 	if c.Match != nil {
 		if s, ok, err := c.Match.Call(f); ok {
@@ -30,7 +30,7 @@ func (b *Binder) FuncCall(f *ast.FuncCall, c *expression.Place) (scope.Scalar, e
 	if f.Over != nil {
 		return b.overCall(f, name, c)
 	}
-	if e, err := b.writtenOut(f, name); e != nil || err != nil {
+	if e, err := b.expandAggregate(f, name); e != nil || err != nil {
 		if err != nil {
 			return scope.Scalar{}, err
 		}
@@ -51,12 +51,12 @@ func (b *Binder) FuncCall(f *ast.FuncCall, c *expression.Place) (scope.Scalar, e
 	if f.FuncVariadic {
 		return b.variadic(f, name, c)
 	}
-	return b.plain(f, name, c)
+	return b.scalarCall(f, name, c)
 }
 
 // variadic binds f(x, VARIADIC array).
 func (b *Binder) variadic(
-	f *ast.FuncCall, name string, c *expression.Place,
+	f *ast.FuncCall, name string, c *expression.Context,
 ) (scope.Scalar, error) {
 	if b.Options.Former {
 		return scope.Scalar{}, b.Unsupported(f.Location(), "VARIADIC is", "")
@@ -71,10 +71,12 @@ func (b *Binder) variadic(
 	return b.ApplyVariadic(f.Location(), name, args)
 }
 
-// plain binds a call of a function of one row's values.
-func (b *Binder) plain(f *ast.FuncCall, name string, c *expression.Place) (scope.Scalar, error) {
+// scalarCall binds a call of a scalar function.
+func (b *Binder) scalarCall(
+	f *ast.FuncCall, name string, c *expression.Context,
+) (scope.Scalar, error) {
 	at := f.Location()
-	if s, ok, err := b.drawn(f, name, c); ok {
+	if s, ok, err := b.volatileCall(f, name, c); ok {
 		return s, err
 	}
 	switch name {
@@ -88,16 +90,16 @@ func (b *Binder) plain(f *ast.FuncCall, name string, c *expression.Place) (scope
 		return b.atTimeZone(f, c)
 	case "tumble", "tumble_start", "tumble_end":
 		if len(scope.Items(f.Args)) == 2 {
-			return b.tumbled(f, name, c)
+			return b.tumbleExpr(f, name, c)
 		}
 		fallthrough
 	case "hop", "cumulate", "session":
 		return scope.Scalar{}, b.Errorf(at, scope.StateWrongObject,
-			"%s is a table function: it stands in FROM", strings.ToUpper(name))
+			"%s is a table function and can only be used in FROM", strings.ToUpper(name))
 	case "hop_start", "hop_end", "session_start", "session_end":
 		window, _, _ := strings.Cut(strings.ToUpper(name), "_")
 		return scope.Scalar{}, b.Unsupported(at, strings.ToUpper(name)+" is",
-			window+" stands in FROM and adds window_start and window_end to the rows.")
+			"Use "+window+" in FROM, which adds the columns window_start and window_end.")
 	}
 	list, err := b.positional(f, name)
 	if err != nil {
@@ -110,16 +112,16 @@ func (b *Binder) plain(f *ast.FuncCall, name string, c *expression.Place) (scope
 	if name == "age" && len(args) == 1 {
 		return b.ageOf(args[0], c)
 	}
-	if own := b.JSONName(f); own != "" {
-		if s, ok, err := b.ApplyJSON(at, own, args); ok {
+	if jsonName := b.JSONName(f); jsonName != "" {
+		if s, ok, err := b.ApplyJSON(at, jsonName, args); ok {
 			return s, err
 		}
 	}
 	return b.UserCall(at, name, args, c)
 }
 
-// ageOf binds age(x): from today, at midnight.
-func (b *Binder) ageOf(x scope.Scalar, c *expression.Place) (scope.Scalar, error) {
+// ageOf binds age(x), which subtracts x from midnight of the current date.
+func (b *Binder) ageOf(x scope.Scalar, c *expression.Context) (scope.Scalar, error) {
 	today, err := b.blockTime(value.Date, x.At, c)
 	if err != nil {
 		return scope.Scalar{}, err
@@ -135,8 +137,10 @@ func (b *Binder) ageOf(x scope.Scalar, c *expression.Place) (scope.Scalar, error
 	return b.Apply(x.At, "age", scope.Scalar{Expr: e, At: x.At}, x)
 }
 
-// ValueFunction binds CURRENT_TIMESTAMP and its relatives.
-func (b *Binder) ValueFunction(f *ast.SQLValueFunction, c *expression.Place) (scope.Scalar, error) {
+// ValueFunction binds the SQL value functions, such as CURRENT_TIMESTAMP.
+func (b *Binder) ValueFunction(
+	f *ast.SQLValueFunction, c *expression.Context,
+) (scope.Scalar, error) {
 	kind := value.TimestampTZ
 	switch f.Op {
 	case ast.SVFOP_CURRENT_TIMESTAMP:
@@ -149,7 +153,7 @@ func (b *Binder) ValueFunction(f *ast.SQLValueFunction, c *expression.Place) (sc
 	case ast.SVFOP_CURRENT_TIME:
 		if !b.Options.Former {
 			if kind = value.Time; b.Options.SessionZones && !b.InView {
-				kind = value.TimestampTZ // which has the offset
+				kind = value.TimestampTZ // so that the result has the session's offset
 			}
 			s, err := b.blockTime(kind, f.Location(), c)
 			if err == nil {
@@ -168,15 +172,15 @@ func (b *Binder) ValueFunction(f *ast.SQLValueFunction, c *expression.Place) (sc
 	return b.blockTime(kind, f.Location(), c)
 }
 
-// blockTime is now(), cast to a kind.
-func (b *Binder) blockTime(kind value.Kind, at int, c *expression.Place) (scope.Scalar, error) {
+// blockTime binds now() and casts it to the given kind.
+func (b *Binder) blockTime(kind value.Kind, at int, c *expression.Context) (scope.Scalar, error) {
 	if b.InView {
 		return b.viewTime(kind, at, c)
 	}
 	if c.NoTime {
 		return scope.Scalar{}, b.Unsupported(at, "now() in "+c.Clause+" is", "")
 	}
-	b.Now = true
+	b.UsesNow = true
 	s, err := b.Apply(at, "now")
 	if err != nil {
 		return scope.Scalar{}, err
@@ -185,8 +189,9 @@ func (b *Binder) blockTime(kind value.Kind, at int, c *expression.Place) (scope.
 	return scope.Scalar{Expr: e, At: at}, err
 }
 
-// atTimeZone binds x AT TIME ZONE. In UTC it changes the type alone, so that watermarks pass.
-func (b *Binder) atTimeZone(f *ast.FuncCall, c *expression.Place) (scope.Scalar, error) {
+// atTimeZone binds x AT TIME ZONE. For UTC it only changes the type, so that watermarks propagate
+// through it.
+func (b *Binder) atTimeZone(f *ast.FuncCall, c *expression.Context) (scope.Scalar, error) {
 	args, err := b.Exprs(f.Args, c)
 	if err != nil {
 		return scope.Scalar{}, err
@@ -196,13 +201,14 @@ func (b *Binder) atTimeZone(f *ast.FuncCall, c *expression.Place) (scope.Scalar,
 	}
 	zone, ok := args[0].Expr.(expr.Const)
 	name := strings.ToUpper(zone.D.S)
-	s, err := b.zoned(args[1])
+	s, err := b.zoneOperand(args[1])
 	if err != nil {
 		return scope.Scalar{}, err
 	}
-	// A default is shown as its expression, in which a cast would mean the session's zone.
-	shown := b.Options.SessionZones && (b.InDefault || b.Function != nil)
-	if !ok || shown || zone.D.Kind != value.Text || name != "UTC" && name != "GMT" && name != "Z" {
+	// A stored default or function body is printed from its expression, in which a cast would imply
+	// the session's time zone.
+	stored := b.Options.SessionZones && (b.InDefault || b.Function != nil)
+	if !ok || stored || zone.D.Kind != value.Text || name != "UTC" && name != "GMT" && name != "Z" {
 		return b.Apply(f.Location(), "timezone", args[0], s)
 	}
 	to := value.Timestamp
@@ -213,9 +219,10 @@ func (b *Binder) atTimeZone(f *ast.FuncCall, c *expression.Place) (scope.Scalar,
 	return scope.Scalar{Expr: e, At: f.Location()}, err
 }
 
-// zoned types what stands before AT TIME ZONE: a literal is a time with a zone, and so is a date.
-func (b *Binder) zoned(s scope.Scalar) (scope.Scalar, error) {
-	s, err := b.AsType(s, value.Type{Kind: value.TimestampTZ})
+// zoneOperand coerces the left operand of AT TIME ZONE. Untyped literals and dates become
+// timestamptz.
+func (b *Binder) zoneOperand(s scope.Scalar) (scope.Scalar, error) {
+	s, err := b.CoerceUntyped(s, value.Type{Kind: value.TimestampTZ})
 	if err != nil || s.Type().Kind != value.Date {
 		return s, err
 	}
@@ -223,9 +230,10 @@ func (b *Binder) zoned(s scope.Scalar) (scope.Scalar, error) {
 	return scope.Scalar{Expr: e, At: s.At}, err
 }
 
-// systemValue binds CURRENT_USER and its like, which are functions of the system too.
+// systemValue binds CURRENT_USER and similar keywords, which may also be system functions in the
+// catalog. The boolean result is false for other value functions.
 func (b *Binder) systemValue(
-	f *ast.SQLValueFunction, c *expression.Place,
+	f *ast.SQLValueFunction, c *expression.Context,
 ) (scope.Scalar, bool, error) {
 	name, ok := scope.ValueFunctionNames[f.Op]
 	system := ok && len(b.Catalog.SystemFunctions(name)) > 0

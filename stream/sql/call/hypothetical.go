@@ -7,8 +7,9 @@ import (
 	"weir/stream/sql/scope"
 )
 
-// writtenOut is a call of an aggregate in terms of others, nil for most.
-func (b *Binder) writtenOut(f *ast.FuncCall, name string) (ast.Node, error) {
+// expandAggregate rewrites a call of an aggregate that is defined in terms of other aggregates. It
+// returns nil for all other calls.
+func (b *Binder) expandAggregate(f *ast.FuncCall, name string) (ast.Node, error) {
 	if e := regression(f, name); e != nil {
 		return e, nil
 	}
@@ -18,8 +19,8 @@ func (b *Binder) writtenOut(f *ast.FuncCall, name string) (ast.Node, error) {
 	return hypothetical(f, name), nil
 }
 
-// isHypothetical reports whether a call is one that hypothetical writes out: rank(v) WITHIN GROUP
-// (ORDER BY x) and its like, or approx_percentile.
+// isHypothetical reports whether f calls a hypothetical-set aggregate, such as rank(v) WITHIN GROUP
+// (ORDER BY x), or approx_percentile.
 func (b *Binder) isHypothetical(f *ast.FuncCall, name string) (bool, error) {
 	if b.Options.Former || f.Over != nil {
 		return false, nil
@@ -52,18 +53,19 @@ func (b *Binder) isHypothetical(f *ast.FuncCall, name string) (bool, error) {
 	return false, nil
 }
 
-// hypothetical writes such a call out in terms of counts, which follow retractions as they are.
+// hypothetical rewrites a hypothetical-set aggregate in terms of counts, which already support
+// retractions:
 //
-//	rank          rows that sort before v, and 1
-//	dense_rank    different ones among them, and 1
-//	percent_rank  rows before v, of all
-//	cume_dist     rows before v or beside it, and 1, of all and 1
+//	rank          (rows that sort before v) + 1
+//	dense_rank    (distinct rows that sort before v) + 1
+//	percent_rank  (rows that sort before v) / (all rows)
+//	cume_dist     (rows that sort before v or are its peers, + 1) / (all rows + 1)
 func hypothetical(f *ast.FuncCall, name string) ast.Node {
 	h := hypotheticalRow{regr{f: f}}
 	if name == "approx_percentile" {
 		return h.percentile()
 	}
-	before, beside := h.place(0)
+	before, peer := h.compare(0)
 	keys := make([]ast.Node, 0, len(f.AggOrder.Items))
 	for _, by := range f.AggOrder.Items {
 		keys = append(keys, by.(*ast.SortBy).Node)
@@ -77,16 +79,17 @@ func hypothetical(f *ast.FuncCall, name string) ast.Node {
 		rank = h.count(before, row)
 		rank.AggDistinct = true
 	case "percent_rank":
-		return h.grouped(ast.NewCoalesceExpr(0, ast.NewNodeList(
+		return h.requireGrouped(ast.NewCoalesceExpr(0, ast.NewNodeList(
 			h.op("/", h.float(rank), h.nullif(h.float(all))), h.float(h.number(0)))))
 	case "cume_dist":
-		upTo := h.count(h.either(before, beside))
-		return h.grouped(h.op("/", h.float(h.op("+", upTo, one)), h.float(h.op("+", all, one))))
+		upTo := h.count(h.either(before, peer))
+		return h.requireGrouped(h.op("/", h.float(h.op("+", upTo, one)), h.float(h.op("+", all, one))))
 	}
-	return h.grouped(h.op("+", rank, one))
+	return h.requireGrouped(h.op("+", rank, one))
 }
 
-// hypotheticalRow makes conditions on where the row of the arguments would stand.
+// hypotheticalRow builds conditions that compare input rows with the hypothetical row formed by the
+// direct arguments.
 type hypotheticalRow struct{ regr }
 
 func (h hypotheticalRow) both(a, b ast.Node) ast.Node {
@@ -101,31 +104,32 @@ func (h hypotheticalRow) isNull(v ast.Node) ast.Node {
 	return besideNull(ast.AEXPR_NOT_DISTINCT, v, h.f.Location())
 }
 
-// place returns when a row sorts before the hypothetical one, by the keys from i on, and when it
-// stands beside it.
-func (h hypotheticalRow) place(i int) (before, beside ast.Node) {
+// compare returns the conditions under which a row sorts before the hypothetical row, and under
+// which it is a peer, considering the sort keys from i on.
+func (h hypotheticalRow) compare(i int) (before, peer ast.Node) {
 	by := h.f.AggOrder.Items[i].(*ast.SortBy)
 	x, v := by.Node, h.f.Args.Items[i]
 	less, nullsFirst := "<", by.SortbyNulls == ast.SORTBY_NULLS_FIRST
 	if by.SortbyDir == ast.SORTBY_DESC {
 		less, nullsFirst = ">", by.SortbyNulls != ast.SORTBY_NULLS_LAST
 	}
-	first, second := v, x // of which the one that is NULL stands behind the other
+	first, second := v, x // x sorts before v if first is NULL and second is not
 	if nullsFirst {
 		first, second = x, v
 	}
 	before = h.either(h.op(less, x, v),
 		h.both(h.isNull(first), isKnown(second, h.f.Location())))
-	beside = ast.NewA_Expr(ast.AEXPR_NOT_DISTINCT, ast.NewNodeList(ast.NewString("=")), x, v,
+	peer = ast.NewA_Expr(ast.AEXPR_NOT_DISTINCT, ast.NewNodeList(ast.NewString("=")), x, v,
 		h.f.Location())
 	if i+1 < len(h.f.AggOrder.Items) {
-		next, same := h.place(i + 1)
-		before, beside = h.either(before, h.both(beside, next)), h.both(beside, same)
+		next, same := h.compare(i + 1)
+		before, peer = h.either(before, h.both(peer, next)), h.both(peer, same)
 	}
-	return before, beside
+	return before, peer
 }
 
-// count counts the rows, or values, that the call sees and a condition lets in; nil: all.
+// count returns a call that counts the rows, or the values of args, that pass the original FILTER
+// and the condition when, which may be nil.
 func (h hypotheticalRow) count(when ast.Node, args ...ast.Node) *ast.FuncCall {
 	out := ast.NewFuncCall(ast.NewNodeList(ast.NewString("count")), ast.NewNodeList(args...),
 		h.f.Location())
@@ -140,9 +144,9 @@ func (h hypotheticalRow) count(when ast.Node, args ...ast.Node) *ast.FuncCall {
 	return out
 }
 
-// grouped is a result that also names the arguments, outside of any aggregate: they must be the
-// same in a whole group.
-func (h hypotheticalRow) grouped(result ast.Node) ast.Node {
+// requireGrouped wraps result in an expression that also refers to the direct arguments outside any
+// aggregate. The usual grouping check then ensures that they are constant within a group.
+func (h hypotheticalRow) requireGrouped(result ast.Node) ast.Node {
 	at := h.f.Location()
 	never := ast.Node(ast.NewA_Const(ast.NewBoolean(false), at))
 	for _, v := range h.f.Args.Items {
@@ -152,8 +156,9 @@ func (h hypotheticalRow) grouped(result ast.Node) ast.Node {
 	return ast.NewCaseExpr(0, nil, ast.NewNodeList(when), result)
 }
 
-// percentile is percentile_disc over values that are rounded by at most the error, 0.01 if there is
-// none: the rows that are kept are one for each different value, with its number.
+// percentile rewrites approx_percentile as percentile_disc over values that are rounded to the
+// given relative error, 0.01 by default. The aggregate's state then has only one counted entry for
+// each distinct rounded value.
 func (h hypotheticalRow) percentile() ast.Node {
 	limit := ast.Node(ast.NewA_Const(ast.NewFloat("0.01"), h.f.Location()))
 	if len(h.f.Args.Items) > 1 {

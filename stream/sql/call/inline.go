@@ -11,10 +11,10 @@ import (
 	"weir/stream/value"
 )
 
-// UserCall calls a function of the library, or takes over the body of one from the catalog. The
-// library comes first, as pg_catalog does in PostgreSQL.
+// UserCall binds a call of a built-in function or, if none matches, inlines a user-defined one.
+// Built-in functions take precedence, as pg_catalog does in PostgreSQL.
 func (b *Binder) UserCall(
-	at int, name string, args []scope.Scalar, c *expression.Place,
+	at int, name string, args []scope.Scalar, c *expression.Context,
 ) (scope.Scalar, error) {
 	s, err := b.Apply(at, name, args...)
 	if err == nil || b.AsError(err).SQLState != "42883" {
@@ -27,11 +27,12 @@ func (b *Binder) UserCall(
 	if f == nil {
 		return scope.Scalar{}, err
 	}
-	return b.callOf(at, "", name, f, args, c)
+	return b.callUDF(at, "", name, f, args, c)
 }
 
-// overload picks the function whose parameters take the arguments: by their types exactly, an
-// untyped literal being text, else the only one that they convert to; nil if there is none.
+// overload resolves a call among user-defined functions. It prefers an exact match, in which an
+// untyped literal counts as text. Otherwise the arguments must be coercible to exactly one
+// candidate. It returns nil if there is none.
 func (b *Binder) overload(at int, list []*catalog.Function, args []scope.Scalar) (
 	*catalog.Function, error,
 ) {
@@ -67,31 +68,31 @@ func (b *Binder) overload(at int, list []*catalog.Function, args []scope.Scalar)
 	return fits, nil
 }
 
-// inline puts arguments into the body of a function. An argument that the body reads twice is
-// evaluated twice, unless it is volatile; MaxRepeated bounds it.
+// inline substitutes the arguments into the body of a function. An argument that the body reads
+// twice is evaluated twice, unless it is volatile. scope.MaxRepeated limits the duplication.
 func (b *Binder) inline(
-	at int, f *catalog.Function, args []scope.Scalar, c *expression.Place,
+	at int, f *catalog.Function, args []scope.Scalar, c *expression.Context,
 ) (scope.Scalar, error) {
 	if d := b.Function; d != nil && b.Catalog.SameFunction(d) == f {
 		return scope.Scalar{}, b.Unsupported(at, "a function that calls itself is", "")
 	}
-	body, err := b.WithRole(b.Adopted(b.StoredExpr(f.Body), f.SQL), "current_user", c.Clause, at)
+	body, err := b.WithRole(b.ApplySettings(b.StoredExpr(f.Body), f.SQL), "current_user", c.Clause, at)
 	if err != nil {
 		return scope.Scalar{}, err
 	}
-	if err := b.NoLanguage(f.Name, args); err != nil {
+	if err := b.RejectCollation(f.Name, args); err != nil {
 		return scope.Scalar{}, err
 	}
-	b.Called = true
+	b.CallsUDF = true
 	with := make([]expr.Expr, len(args))
 	var nulls []expr.Expr
 	binds := make([]func(expr.Expr) expr.Expr, len(args))
 	b.AvoidLets(body)
 	for i, a := range args {
-		if with[i], err = b.Implicit(a, f.Args[i].Type); err != nil {
+		if with[i], err = b.CoerceImplicit(a, f.Args[i].Type); err != nil {
 			return scope.Scalar{}, err
 		}
-		a, binds[i] = b.Shared(scope.Scalar{Expr: with[i], At: a.At})
+		a, binds[i] = b.Share(scope.Scalar{Expr: with[i], At: a.At})
 		if with[i] = a.Expr; f.Strict {
 			isNull, err := b.Apply(at, "is_null", scope.Scalar{Expr: with[i], At: a.At})
 			if err != nil {
@@ -121,7 +122,7 @@ func (b *Binder) inline(
 	return scope.Scalar{Expr: out, At: at}, nil
 }
 
-// countUses accounts for what the body and its repeated arguments add to the statement.
+// countUses counts the inlined body and its duplicated arguments against the statement's limits.
 func (b *Binder) countUses(at int, body expr.Expr, with []expr.Expr, strict bool) error {
 	uses := make([]int, len(with))
 	scope.WalkWhile(body, func(e expr.Expr) bool {
@@ -130,7 +131,7 @@ func (b *Binder) countUses(at int, body expr.Expr, with []expr.Expr, strict bool
 		}
 		return true
 	})
-	if err := b.Repeat(scope.Scalar{Expr: body, At: at}); err != nil {
+	if err := b.CountRepeat(scope.Scalar{Expr: body, At: at}); err != nil {
 		return err
 	}
 	for i, n := range uses {
@@ -138,7 +139,7 @@ func (b *Binder) countUses(at int, body expr.Expr, with []expr.Expr, strict bool
 			n++
 		}
 		for range n - 1 {
-			if err := b.Repeat(scope.Scalar{Expr: with[i], At: at}); err != nil {
+			if err := b.CountRepeat(scope.Scalar{Expr: with[i], At: at}); err != nil {
 				return err
 			}
 		}

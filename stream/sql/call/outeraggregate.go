@@ -9,20 +9,20 @@ import (
 	"weir/stream/sql/scope"
 )
 
-// outerAggregate binds an aggregate whose arguments name columns of enclosing queries and none of
-// its own: as in PostgreSQL it belongs to the innermost query that it names, and is a value from
-// around here. ok is false for all others.
+// outerAggregate binds an aggregate whose arguments contain outer references and no columns of the
+// current query. As in PostgreSQL, it belongs to the innermost query that it refers to, and is
+// itself an outer reference in the current query. ok is false for other aggregates.
 func (b *Binder) outerAggregate(
-	f *ast.FuncCall, name string, c *expression.Place,
+	f *ast.FuncCall, name string, c *expression.Context,
 ) (s scope.Scalar, ok bool, err error) {
 	if len(b.Enclosing) == 0 || b.Options.Former || hasSubLink(f) {
 		return s, false, nil
 	}
-	call, err := b.aggregateCall(f, name, &expression.Place{
+	call, err := b.aggregateCall(f, name, &expression.Context{
 		Scope: c.Scope, Clause: "an aggregate", InAggregate: true,
 	})
 	if err != nil {
-		return s, false, nil //nolint:nilerr // binding it here says what is wrong
+		return s, false, nil //nolint:nilerr // the caller binds it again and reports the error
 	}
 	i := b.ownerOf(&call)
 	if i < 0 {
@@ -36,22 +36,23 @@ func (b *Binder) outerAggregate(
 		return s, true, err
 	}
 	at := f.Location()
-	e := b.Around(scope.Outer{Space: owner.Scope.Space, Expr: s.Expr, Name: name, At: at}, s.Type())
+	e := b.NewOuterRef(scope.OuterRef{Space: owner.Scope.Space, Expr: s.Expr, Name: name, At: at},
+		s.Type())
 	return scope.Scalar{Expr: e, At: at}, true, nil
 }
 
-// ownerOf returns the place in Enclosing of the innermost query that a call names columns of; -1 if
-// that is its own, or none.
+// ownerOf returns the index in Enclosing of the innermost query whose columns a call refers to. It
+// returns -1 if the call refers to columns of the current query, or to no columns.
 func (b *Binder) ownerOf(call *expression.AggCall) int {
-	owner, own := -1, false
+	owner, local := -1, false
 	call.Each(func(e *expr.Expr) {
 		expr.Walk(*e, func(e expr.Expr) bool {
 			switch e := e.(type) {
 			case expr.Column:
-				own = true
+				local = true
 			case expr.Outer:
 				for i, p := range b.Enclosing {
-					if o := b.Outers[e.ID]; o.Sub == nil && o.Space == p.Scope.Space {
+					if o := b.OuterRefs[e.ID]; o.Sub == nil && o.Space == p.Scope.Space {
 						owner = max(owner, i)
 					}
 				}
@@ -59,7 +60,7 @@ func (b *Binder) ownerOf(call *expression.AggCall) int {
 			return true
 		})
 	})
-	if own {
+	if local {
 		return -1
 	}
 	return owner

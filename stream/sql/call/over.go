@@ -13,7 +13,10 @@ import (
 	"weir/stream/value"
 )
 
-func (b *Binder) overCall(f *ast.FuncCall, name string, c *expression.Place) (scope.Scalar, error) {
+// overCall binds a call with an OVER clause.
+func (b *Binder) overCall(
+	f *ast.FuncCall, name string, c *expression.Context,
+) (scope.Scalar, error) {
 	at := f.Location()
 	if e := regression(f, name); e != nil && !b.Options.Former {
 		return b.Expr(e, c)
@@ -26,7 +29,7 @@ func (b *Binder) overCall(f *ast.FuncCall, name string, c *expression.Place) (sc
 	case c.Windows == nil:
 		return scope.Scalar{}, b.noWindowHere(at, c)
 	}
-	inner := &expression.Place{
+	inner := &expression.Context{
 		Scope: c.Scope, Clause: "OVER", Aggregates: c.Aggregates, InOver: true, Seen: c.Seen,
 	}
 	w, err := b.Window(f.Over, c.Windows, inner)
@@ -42,15 +45,15 @@ func (b *Binder) overCall(f *ast.FuncCall, name string, c *expression.Place) (sc
 	} else {
 		err = b.overAggregate(&call, f, inner)
 		if !b.Options.Former && err == nil && library.AggregateNamed(name).SeesOrder {
-			call.Agg.Order = w.Order // a frame has its rows in the order of the window
+			call.Agg.Order = w.Order // the rows of a frame are in window order
 		}
 	}
 	if err != nil {
 		return scope.Scalar{}, err
 	}
-	b.Separate(c.Clause, &call.Agg.Arg, &call.Agg.Extra)
+	b.KeepDistinct(c.Clause, &call.Agg.Arg, &call.Agg.Extra)
 	if len(call.Args) > 0 {
-		b.Separate(c.Clause, &call.Args[0])
+		b.KeepDistinct(c.Clause, &call.Args[0])
 	}
 	call.Spec = c.Windows.Spec(w.WindowSpec)
 	return scope.Scalar{
@@ -58,8 +61,8 @@ func (b *Binder) overCall(f *ast.FuncCall, name string, c *expression.Place) (sc
 	}, nil
 }
 
-// ignoresNulls reports whether a call has IGNORE NULLS, which only functions have that give the
-// value of one row.
+// ignoresNulls reports whether a call has IGNORE NULLS. Only functions that return the value of one
+// row allow it.
 func (b *Binder) ignoresNulls(f *ast.FuncCall, name string) (bool, error) {
 	if !b.Raw.Clauses.IgnoreNulls[f.Location()] {
 		return false, nil
@@ -73,8 +76,8 @@ func (b *Binder) ignoresNulls(f *ast.FuncCall, name string) (bool, error) {
 		"function %s does not allow IGNORE NULLS", name)
 }
 
-// noWindowHere refuses a window function where none may stand.
-func (b *Binder) noWindowHere(at int, c *expression.Place) error {
+// noWindowHere returns the error for a window function in a context that does not allow one.
+func (b *Binder) noWindowHere(at int, c *expression.Context) error {
 	switch {
 	case c.InAggregate:
 		return b.Errorf(at, scope.StateGrouping,
@@ -86,9 +89,9 @@ func (b *Binder) noWindowHere(at int, c *expression.Place) error {
 		clauseName(c.Clause))
 }
 
-// overAggregate binds an aggregate over a frame.
+// overAggregate binds an aggregate that is used as a window function.
 func (b *Binder) overAggregate(
-	call *expression.WindowCall, f *ast.FuncCall, inner *expression.Place,
+	call *expression.WindowCall, f *ast.FuncCall, inner *expression.Context,
 ) error {
 	at := f.Location()
 	switch {
@@ -106,9 +109,9 @@ func (b *Binder) overAggregate(
 	return err
 }
 
-// windowFunction binds a function that is no aggregate.
+// windowFunction binds a window function that is not an aggregate.
 func (b *Binder) windowFunction(
-	call *expression.WindowCall, f *ast.FuncCall, rule *windows.Function, inner *expression.Place,
+	call *expression.WindowCall, f *ast.FuncCall, rule *windows.Function, inner *expression.Context,
 ) error {
 	at := f.Location()
 	switch {
@@ -134,7 +137,7 @@ func (b *Binder) windowFunction(
 			return b.Errorf(at, scope.StateWrongObject,
 				"WITHIN GROUP is required for ordered-set aggregate %s", call.Name)
 		}
-		return b.NoAggregate(f, library.NoFunction(call.Name, types))
+		return b.OverloadError(f, library.NoFunction(call.Name, types))
 	}
 	if !rule.Framed {
 		call.Frame = plan.Frame{End: plan.Bound{Kind: plan.CurrentRow}}
@@ -149,9 +152,10 @@ func (b *Binder) windowFunction(
 	return b.valueArgs(call, args, at)
 }
 
-// countArg appends an argument that counts rows or buckets: an integer, held as a bigint.
+// countArg appends an argument that is a number of rows or buckets. It must be an integer, and is
+// cast to bigint.
 func (b *Binder) countArg(call *expression.WindowCall, s scope.Scalar) error {
-	s, err := b.AsType(s, scope.Int4Type)
+	s, err := b.CoerceUntyped(s, scope.Int4Type)
 	if err != nil {
 		return err
 	}
@@ -169,7 +173,7 @@ func (b *Binder) countArg(call *expression.WindowCall, s scope.Scalar) error {
 // valueArgs binds the arguments of lag, lead, first_value, last_value and nth_value.
 func (b *Binder) valueArgs(call *expression.WindowCall, args []scope.Scalar, at int) error {
 	if len(args) < 3 {
-		s, err := b.Settled(args[0])
+		s, err := b.DefaultToText(args[0])
 		if err != nil {
 			return err
 		}
@@ -179,7 +183,7 @@ func (b *Binder) valueArgs(call *expression.WindowCall, args []scope.Scalar, at 
 				return err
 			}
 		}
-		return b.backwards(call, at)
+		return b.normalizeLag(call, at)
 	}
 	es, t, err := b.Unify([]scope.Scalar{args[0], args[2]}, at)
 	if err != nil {
@@ -190,12 +194,12 @@ func (b *Binder) valueArgs(call *expression.WindowCall, args []scope.Scalar, at 
 		return err
 	}
 	call.Args = append(call.Args, es[1])
-	return b.backwards(call, at)
+	return b.normalizeLag(call, at)
 }
 
-// backwards makes lag look back for sure: with an offset that is negative, or that is no
-// constant, it is lead by the opposite offset.
-func (b *Binder) backwards(call *expression.WindowCall, at int) error {
+// normalizeLag ensures that lag only looks backwards. A call with a negative or non-constant offset
+// becomes lead with the negated offset.
+func (b *Binder) normalizeLag(call *expression.WindowCall, at int) error {
 	if call.Func != plan.OverLag || len(call.Args) < 2 {
 		return nil
 	}

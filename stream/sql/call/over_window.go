@@ -13,7 +13,7 @@ import (
 
 // Window binds OVER w, OVER (...) or an element of WINDOW.
 func (b *Binder) Window(
-	d *ast.WindowDef, known *expression.WindowCalls, c *expression.Place,
+	d *ast.WindowDef, known *expression.WindowCalls, c *expression.Context,
 ) (*expression.BoundWindow, error) {
 	out := &expression.BoundWindow{Frame: plan.Frame{End: plan.Bound{Kind: plan.CurrentRow}}}
 	if d.Refname != "" {
@@ -31,7 +31,7 @@ func (b *Binder) Window(
 		if d.Name == "" && !b.parenthesised(d) {
 			return base, nil
 		}
-		if err := b.mayBuildOn(d, base); err != nil {
+		if err := b.checkInheritance(d, base); err != nil {
 			return nil, err
 		}
 		out.WindowSpec = base.WindowSpec
@@ -43,7 +43,7 @@ func (b *Binder) Window(
 		return nil, err
 	}
 	for _, s := range parts {
-		if s, err = b.Settled(s); err != nil {
+		if s, err = b.DefaultToText(s); err != nil {
 			return nil, err
 		}
 		out.Partition = append(out.Partition, s.Expr)
@@ -58,14 +58,14 @@ func (b *Binder) Window(
 	return out, b.frame(out, d)
 }
 
-// parenthesised tells OVER (w) from OVER w, which the grammar does not.
+// parenthesised distinguishes OVER (w) from OVER w, for which the grammar builds the same tree.
 func (b *Binder) parenthesised(d *ast.WindowDef) bool {
 	i := d.Location() - b.Raw.Offset
 	return i >= 0 && i < len(b.Raw.Text) && b.Raw.Text[i] == '('
 }
 
-// mayBuildOn judges what a window adds to another.
-func (b *Binder) mayBuildOn(d *ast.WindowDef, base *expression.BoundWindow) error {
+// checkInheritance checks that window d may extend the named window base.
+func (b *Binder) checkInheritance(d *ast.WindowDef, base *expression.BoundWindow) error {
 	at := d.Location()
 	switch {
 	case scope.HasItems(d.PartitionClause):
@@ -85,7 +85,7 @@ func (b *Binder) mayBuildOn(d *ast.WindowDef, base *expression.BoundWindow) erro
 	return nil
 }
 
-// frame binds the frame of a window.
+// frame binds the frame clause of a window.
 func (b *Binder) frame(w *expression.BoundWindow, d *ast.WindowDef) error {
 	opts := d.FrameOptions
 	has := func(flag int) bool { return opts&flag != 0 }
@@ -144,7 +144,7 @@ func boundKind(unbounded, preceding, current, following bool) plan.BoundKind {
 	return plan.UnboundedFollowing
 }
 
-// frameOffset evaluates the distance of an end of a frame, which is a constant.
+// frameOffset evaluates the constant offset of a frame bound.
 func (b *Binder) frameOffset(
 	w *expression.BoundWindow, n ast.Node, end string,
 ) (value.Datum, error) {
@@ -153,7 +153,7 @@ func (b *Binder) frameOffset(
 		return value.Datum{}, b.Errorf(0, scope.StateSyntax, "an expression is missing")
 	}
 	at := n.Location()
-	s, err := b.Expr(n, &expression.Place{Scope: &scope.Scope{}, Clause: mode, InOver: true})
+	s, err := b.Expr(n, &expression.Context{Scope: &scope.Scope{}, Clause: mode, InOver: true})
 	if err != nil {
 		if e := b.AsError(err); e.SQLState == scope.StateNoColumn || e.SQLState == scope.StateNoTable {
 			return value.Datum{}, b.Errorf(at, scope.StateBadReference,
@@ -167,12 +167,12 @@ func (b *Binder) frameOffset(
 			return value.Datum{}, err
 		}
 	}
-	e, err := b.Assign(s, value.Of(want))
+	e, err := b.CoerceAssign(s, value.Of(want))
 	if err != nil {
 		return value.Datum{}, err
 	}
 	d, ok := b.ConstantOf(e)
-	if d.IsNull() && b.Options.Args == nil && len(b.Params) > 0 { // a parameter, described only
+	if d.IsNull() && b.Options.Args == nil && len(b.Params) > 0 { // a parameter without a value
 		if want == value.Interval {
 			return value.NewInterval(value.IntervalValue{}), nil
 		}
@@ -192,7 +192,7 @@ func (b *Binder) frameOffset(
 	return d, nil
 }
 
-// rangeOffset returns the kind of distances in the order of a RANGE frame.
+// rangeOffset returns the kind of the offsets of a RANGE frame whose sort key has type key.
 func (b *Binder) rangeOffset(key value.Type, s scope.Scalar) (value.Kind, error) {
 	want := value.Null
 	switch k := key.Kind; k {

@@ -54,7 +54,7 @@ func numbersOf(c *ast.A_Const) (out []ast.Node) {
 // percentiles binds a call for several fractions as an array of calls for one, which share the
 // sorted values. Over no values it is NULL and no array of NULLs.
 func (b *Binder) percentiles(
-	f *ast.FuncCall, name string, list []ast.Node, c *expression.Place,
+	f *ast.FuncCall, name string, list []ast.Node, c *expression.Context,
 ) (scope.Scalar, error) {
 	at := f.Location()
 	out := make([]scope.Scalar, len(list))

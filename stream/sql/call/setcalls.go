@@ -12,8 +12,9 @@ import (
 	"weir/stream/value"
 )
 
-// setRecord is a call of a set-returning function of several columns as one value: NULL where the
-// call has no more rows and others go on, which its first column, never NULL otherwise, tells.
+// setRecord returns the columns of a set-returning call as one record. The record is NULL once this
+// call has run out of rows while other calls continue. The first column indicates that, since it is
+// never NULL otherwise.
 func (b *Binder) setRecord(call *expression.SetCall, at int) (scope.Scalar, error) {
 	var fields []scope.Scalar
 	var names []string
@@ -29,9 +30,10 @@ func (b *Binder) setRecord(call *expression.SetCall, at int) (scope.Scalar, erro
 	return s, nil
 }
 
-// SetCall binds a set-returning function in an expression: its column, or a record of several.
-func (b *Binder) SetCall(f *ast.FuncCall, c *expression.Place) (scope.Scalar, error) {
-	call, err := b.SelectSet(f, c)
+// SetCall binds a set-returning function in an expression. The result is its only column, or a
+// record if it has several.
+func (b *Binder) SetCall(f *ast.FuncCall, c *expression.Context) (scope.Scalar, error) {
+	call, err := b.CollectSet(f, c)
 	if err != nil {
 		return scope.Scalar{}, err
 	}
@@ -41,12 +43,12 @@ func (b *Binder) SetCall(f *ast.FuncCall, c *expression.Place) (scope.Scalar, er
 	return call.Scalar(0, f.Location()), nil
 }
 
-// SelectSet binds the call of a set-returning function in an expression.
-func (b *Binder) SelectSet(f *ast.FuncCall, c *expression.Place) (*expression.SetCall, error) {
+// CollectSet binds a call of a set-returning function and adds it to c.Sets.
+func (b *Binder) CollectSet(f *ast.FuncCall, c *expression.Context) (*expression.SetCall, error) {
 	if c.Sets == nil {
 		return nil, b.noSetHere(f.Location(), c)
 	}
-	if err := b.PlainCall(f); err != nil {
+	if err := b.CheckPlainCall(f); err != nil {
 		return nil, err
 	}
 	if err := b.CountFrom(1, f.Location()); err != nil {
@@ -67,9 +69,10 @@ func (b *Binder) SelectSet(f *ast.FuncCall, c *expression.Place) (*expression.Se
 	return &c.Sets.Calls[i], nil
 }
 
-// SetField binds (f(x)).name of a set-returning function of several columns; ok: it is one.
+// SetField binds (f(x)).name, where f is a set-returning function with several columns. ok is false
+// for other expressions.
 func (b *Binder) SetField(
-	e *ast.A_Indirection, c *expression.Place,
+	e *ast.A_Indirection, c *expression.Context,
 ) (s scope.Scalar, ok bool, err error) {
 	f := b.SetCallIn(e)
 	if f == nil || len(e.Indirection.Items) != 1 {
@@ -79,7 +82,7 @@ func (b *Binder) SetField(
 	if !isName {
 		return scope.Scalar{}, false, nil
 	}
-	call, err := b.SelectSet(f, c)
+	call, err := b.CollectSet(f, c)
 	if err != nil {
 		return scope.Scalar{}, true, err
 	}
@@ -97,9 +100,10 @@ func (b *Binder) SetField(
 		"column %q not found in data type of %s", name.SVal, scope.LastPart(f.Funcname))
 }
 
-// SetCallIn is the set-returning function whose field is taken, nil if it is something else.
+// SetCallIn returns the operand of an indirection if it is a call of a set-returning function, and
+// nil otherwise.
 func (b *Binder) SetCallIn(e *ast.A_Indirection) *ast.FuncCall {
-	f, ok := scope.Unwrapped(e.Arg).(*ast.FuncCall)
+	f, ok := scope.StripParens(e.Arg).(*ast.FuncCall)
 	if !ok || !b.IsSet(f) {
 		return nil
 	}
@@ -108,13 +112,14 @@ func (b *Binder) SetCallIn(e *ast.A_Indirection) *ast.FuncCall {
 
 const setHint = "You might be able to move the set-returning function into a LATERAL FROM item."
 
-// setPlaces is how PostgreSQL's messages call a clause without set-returning functions.
-var setPlaces = map[string]string{
+// setClauseNames maps clauses that forbid set-returning functions to their names in PostgreSQL's
+// messages.
+var setClauseNames = map[string]string{
 	"CHECK": "check constraints", "DEFAULT": "DEFAULT expressions",
 }
 
-// noSetHere refuses a set-returning function where none may stand.
-func (b *Binder) noSetHere(at int, c *expression.Place) error {
+// noSetHere returns the error for a set-returning function in a context that does not allow one.
+func (b *Binder) noSetHere(at int, c *expression.Context) error {
 	var e *parse.Error
 	switch {
 	case c.NoSets != "":
@@ -130,22 +135,22 @@ func (b *Binder) noSetHere(at int, c *expression.Place) error {
 		return b.Errorf(at, scope.StateUnsupported,
 			"set-returning functions must appear at top level of FROM")
 	default:
-		place, ok := setPlaces[c.Clause]
+		clause, ok := setClauseNames[c.Clause]
 		if !ok {
-			place = clauseName(c.Clause)
+			clause = clauseName(c.Clause)
 		}
 		return b.Errorf(at, scope.StateUnsupported, "set-returning functions are not allowed in %s",
-			place)
+			clause)
 	}
 	e.Hint = setHint
 	return e
 }
 
-// ResolveSet resolves a set-returning function.
+// ResolveSet resolves the overload of a set-returning function and coerces its arguments.
 func (b *Binder) ResolveSet(
 	name string, args []scope.Scalar, at int,
 ) (call plan.SetCall, cols []fn.SetColumn, err error) {
-	if args, err = b.AsDocuments(args); err != nil {
+	if args, err = b.JSONToJSONB(args); err != nil {
 		return call, nil, err
 	}
 	types := make([]value.Type, len(args))
@@ -166,22 +171,22 @@ func (b *Binder) ResolveSet(
 	if name == "unnest" && b.Options.ExactValues && types[0].ElemType().Read() {
 		cols[0].Type = types[0].ElemType()
 	}
-	if err := b.NoLanguage(name, args); err != nil {
+	if err := b.RejectCollation(name, args); err != nil {
 		return call, nil, err
 	}
 	call.Fn, call.Width = b.SetVariant(fn, casts...), len(cols)
 	for i, a := range args {
-		e, err := b.Implicit(a, casts[i])
+		e, err := b.CoerceImplicit(a, casts[i])
 		if err != nil {
 			return call, nil, err
 		}
 		call.Args = append(call.Args, e)
 	}
-	return b.LocalizedSet(call), cols, nil
+	return b.LocalizeSet(call), cols, nil
 }
 
-// PlainCall refuses what only aggregates and window functions have.
-func (b *Binder) PlainCall(f *ast.FuncCall) error {
+// CheckPlainCall rejects VARIADIC and the syntax that only aggregates and window functions allow.
+func (b *Binder) CheckPlainCall(f *ast.FuncCall) error {
 	parts, _ := scope.NameParts(f.Funcname)
 	name := parts[len(parts)-1]
 	if f.Over != nil || f.AggDistinct || f.AggStar || f.AggFilter != nil ||
@@ -194,4 +199,5 @@ func (b *Binder) PlainCall(f *ast.FuncCall) error {
 	return nil
 }
 
-const InFrom = "function in FROM" // the place of its arguments
+// InFrom is the clause name for the arguments of a function in FROM.
+const InFrom = "function in FROM"

@@ -6,6 +6,7 @@ import (
 	"weir/stream/plan"
 )
 
+// SortKey appends to s a key on column col, with the direction and NULL ordering of by.
 func (b *Binder) SortKey(s *plan.Sort, by *ast.SortBy, col int) error {
 	if by.SortbyDir == ast.SORTBY_USING {
 		return b.Unsupported(by.Location(), "ORDER BY ... USING is", "")

@@ -7,10 +7,10 @@ import (
 	"weir/stream/sql/scope"
 )
 
-// callOf calls a function of the catalog by a name: it inlines the body, or in a template leaves a
-// placeholder.
-func (b *Binder) callOf(
-	at int, schema, name string, f *catalog.Function, args []scope.Scalar, c *expression.Place,
+// callUDF binds a call of the user-defined function f under the given name. It inlines the body or,
+// while a template is being bound, returns a placeholder.
+func (b *Binder) callUDF(
+	at int, schema, name string, f *catalog.Function, args []scope.Scalar, c *expression.Context,
 ) (scope.Scalar, error) {
 	b.NoteBinding(catalog.ClassFunction, schema, name, f.ID)
 	if b.Placeholders == nil {
@@ -19,7 +19,7 @@ func (b *Binder) callOf(
 	p := scope.Placeholder{Function: f.ID, Args: make([]expr.Expr, len(args))}
 	for i, a := range args {
 		var err error
-		if p.Args[i], err = b.Implicit(a, f.Args[i].Type); err != nil {
+		if p.Args[i], err = b.CoerceImplicit(a, f.Args[i].Type); err != nil {
 			return scope.Scalar{}, err
 		}
 	}
@@ -28,8 +28,8 @@ func (b *Binder) callOf(
 	return scope.Scalar{Expr: column, At: at}, nil
 }
 
-// Expand inlines the present bodies of the functions that a template calls.
-func (b *Binder) Expand(t *scope.Template, c *expression.Place) (expr.Expr, error) {
+// Expand inlines the current bodies of the functions that a template calls.
+func (b *Binder) Expand(t *scope.Template, c *expression.Context) (expr.Expr, error) {
 	var results []expr.Expr
 	fill := func(e expr.Expr) expr.Expr {
 		b.AvoidLets(e)

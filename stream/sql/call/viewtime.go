@@ -6,9 +6,9 @@ import (
 	"weir/stream/value"
 )
 
-// viewTime is now() in the query of a view: only conditions may compare with it, which
-// temporalFilters then takes out.
-func (b *Binder) viewTime(kind value.Kind, at int, c *expression.Place) (scope.Scalar, error) {
+// viewTime binds now() in the query of a materialized view. It is allowed only in conditions, which
+// package from later turns into temporal filters.
+func (b *Binder) viewTime(kind value.Kind, at int, c *expression.Context) (scope.Scalar, error) {
 	having := c.Clause == "HAVING" && b.Options.EventTime
 	if c.Clause != "WHERE" && c.Clause != "JOIN/ON" && !having || kind == value.Time {
 		return scope.Scalar{}, b.Unsupported(at, "now() in a materialized view is",

@@ -21,7 +21,7 @@ func (b *Binder) AlterView(a *parse.Alter) (statement.Statement, error) {
 	}, nil
 }
 
-// relationNamed looks the name of a relation up that the grammar did not read.
+// relationNamed looks up a relation whose name was parsed by Weir's own syntax extensions.
 func (b *Binder) relationNamed(n parse.Name) (*catalog.Relation, error) {
 	if n.Schema != "" && !b.Options.Schemas {
 		return nil, b.Errorf(n.At, scope.StateSyntax, "syntax error at or near \".\"")

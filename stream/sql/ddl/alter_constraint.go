@@ -10,10 +10,11 @@ import (
 	"weir/stream/sql/scope"
 )
 
-// AlterConstraint reads a form of ALTER TABLE that changes constraints of r, the next definition.
-// known is false for another form; judged tells whether the rows that there are must be looked at.
+// AlterConstraint applies an ALTER TABLE subcommand that changes constraints to the new definition
+// r. known is false for other subcommands. validate reports whether existing rows must be
+// validated.
 func (b *Binder) AlterConstraint(r *catalog.Relation, c *ast.AlterTableCmd) (
-	known, judged bool, err error,
+	known, validate bool, err error,
 ) {
 	switch c.Subtype {
 	case ast.AT_AddConstraint:
@@ -24,10 +25,10 @@ func (b *Binder) AlterConstraint(r *catalog.Relation, c *ast.AlterTableCmd) (
 			if n.SkipValidation {
 				return true, false, b.notValid(n)
 			}
-			return true, true, b.checks(r, &tableShape{scope: RowScope(r), checks: []check{{n, -1}}})
+			return true, true, b.bindExprs(r, &tableShape{scope: RowScope(r), checks: []check{{n, -1}}})
 		case n.Contype == ast.CONSTR_UNIQUE, n.Contype == ast.CONSTR_PRIMARY,
 			n.Contype == ast.CONSTR_FOREIGN:
-			return true, n.Contype == ast.CONSTR_PRIMARY, b.constrain(r, []declared{{n, -1}})
+			return true, n.Contype == ast.CONSTR_PRIMARY, b.bindConstraints(r, []constraintDecl{{n, -1}})
 		}
 	case ast.AT_DropConstraint:
 		return true, false, b.dropConstraint(r, c)
@@ -38,10 +39,11 @@ func (b *Binder) AlterConstraint(r *catalog.Relation, c *ast.AlterTableCmd) (
 }
 
 func (b *Binder) notValid(n *ast.Constraint) error {
-	return b.Unsupported(n.Location(), "NOT VALID is", "Leave it out: the rows are judged at once.")
+	return b.Unsupported(n.Location(), "NOT VALID is",
+		"Omit it. Existing rows are always validated when the constraint is added.")
 }
 
-// setNotNull binds SET and DROP NOT NULL.
+// setNotNull binds SET NOT NULL and DROP NOT NULL.
 func (b *Binder) setNotNull(r *catalog.Relation, c *ast.AlterTableCmd) error {
 	i := ColumnNamed(r.Columns, c.Name)
 	if i < 0 || r.Columns[i].Hidden {
@@ -56,8 +58,8 @@ func (b *Binder) setNotNull(r *catalog.Relation, c *ast.AlterTableCmd) error {
 	return nil
 }
 
-// dropConstraint takes a constraint away. NOT NULL that came with a primary key stays, as in
-// PostgreSQL.
+// dropConstraint removes a constraint. As in PostgreSQL, the NOT NULL constraints implied by a
+// primary key remain.
 func (b *Binder) dropConstraint(r *catalog.Relation, c *ast.AlterTableCmd) error {
 	for i, x := range r.Checks {
 		if x.Name == c.Name {
@@ -73,7 +75,7 @@ func (b *Binder) dropConstraint(r *catalog.Relation, c *ast.AlterTableCmd) error
 	}
 	for i, x := range r.Uniques {
 		if x.Name == c.Name && !x.Index {
-			if err := b.unneeded(r, &x, "constraint", c.Behavior == ast.DropCascade); err != nil {
+			if err := b.checkUnreferenced(r, &x, "constraint", c.Behavior == ast.DropCascade); err != nil {
 				return err
 			}
 			r.Uniques = slices.Delete(r.Uniques, i, i+1)
@@ -81,8 +83,8 @@ func (b *Binder) dropConstraint(r *catalog.Relation, c *ast.AlterTableCmd) error
 		}
 	}
 	if name, _ := r.PrimaryKey(); name == c.Name {
-		return b.Unsupported(b.Raw.Offset, "dropping the primary key that came with CREATE TABLE is",
-			"The rows are kept by it: copy them into a new table.")
+		return b.Unsupported(b.Raw.Offset, "dropping the primary key declared in CREATE TABLE is",
+			"Rows are stored by this key. Copy them into a new table instead.")
 	}
 	if c.MissingOk {
 		b.Notice("00000", "constraint \""+c.Name+"\" of relation \""+r.Name+
@@ -93,8 +95,10 @@ func (b *Binder) dropConstraint(r *catalog.Relation, c *ast.AlterTableCmd) error
 		"constraint %q of relation %q does not exist", c.Name, r.Name)
 }
 
-// unneeded refuses to drop a unique constraint or index that foreign keys rest on.
-func (b *Binder) unneeded(r *catalog.Relation, u *catalog.Unique, what string, cascade bool) error {
+// checkUnreferenced rejects dropping a unique constraint or index that a foreign key depends on.
+func (b *Binder) checkUnreferenced(
+	r *catalog.Relation, u *catalog.Unique, what string, cascade bool,
+) error {
 	for _, child := range b.Catalog.ReferredBy(r.ID) {
 		for _, f := range child.References {
 			if f.Parent != r.ID || !sameColumns(f.To, u.Columns) {
@@ -119,7 +123,8 @@ func sameColumns(x, y []int) bool {
 	return slices.Equal(slices.Sorted(slices.Values(x)), slices.Sorted(slices.Values(y)))
 }
 
-// uniqueIndex binds CREATE UNIQUE INDEX: a constraint that is none.
+// uniqueIndex binds CREATE UNIQUE INDEX. It returns a new table definition with a catalog.Unique
+// that is marked as an index rather than a constraint.
 func (b *Binder) uniqueIndex(
 	s *ast.IndexStmt, r *catalog.Relation, x *catalog.Index, where []byte,
 ) (
@@ -127,13 +132,13 @@ func (b *Binder) uniqueIndex(
 ) {
 	if r.Kind != catalog.Table {
 		return nil, b.Unsupported(s.Relation.Location(), "a unique index of a view is",
-			"The key of a view follows from its query.")
+			"The key of a view is derived from its query.")
 	}
 	next := *r
 	u := catalog.Unique{Name: x.Name, NullsNotDistinct: s.NullsNotDistinct, Index: true, Where: where}
 	for _, c := range x.Columns {
 		if slices.Contains(u.Columns, c.Column) {
-			return nil, b.Unsupported(s.Relation.Location(), "a column twice in a unique index is", "")
+			return nil, b.Unsupported(s.Relation.Location(), "repeating a column in a unique index is", "")
 		}
 		u.Columns = append(u.Columns, c.Column)
 	}
@@ -142,15 +147,15 @@ func (b *Binder) uniqueIndex(
 	return &next, nil
 }
 
-// droppedIndex judges DROP INDEX of an index that a constraint may need.
-func (b *Binder) droppedIndex(x *catalog.Index, cascade bool) error {
+// checkDropIndex rejects DROP INDEX if a constraint depends on the index.
+func (b *Binder) checkDropIndex(x *catalog.Index, cascade bool) error {
 	r := b.Catalog.ByID(x.Of)
 	u := r.UniqueBy(x.ID)
 	switch {
 	case u == nil:
 		return nil
 	case u.Index:
-		return b.unneeded(r, u, "index", cascade)
+		return b.checkUnreferenced(r, u, "index", cascade)
 	}
 	e := b.Errorf(b.Raw.Offset, scope.StateDependents,
 		"cannot drop index %s because constraint %s on table %s requires it", u.Name, u.Name, r.Name)
@@ -158,10 +163,11 @@ func (b *Binder) droppedIndex(x *catalog.Index, cascade bool) error {
 	return e
 }
 
-// dropReferences lists the foreign keys that go with a table, or refuses.
+// dropReferences returns descriptions of the foreign keys that are dropped together with table r.
+// Without cascade, any such key is an error.
 func (b *Binder) dropReferences(
 	r *catalog.Relation, drop map[uint32]*catalog.Relation, cascade bool,
-) (gone []string, err error) {
+) (dropped []string, err error) {
 	for _, child := range b.Catalog.ReferredBy(r.ID) {
 		for _, f := range child.References {
 			if f.Parent != r.ID || drop[child.ID] != nil {
@@ -175,8 +181,8 @@ func (b *Binder) dropReferences(
 				e.Hint = "Use DROP ... CASCADE to drop the dependent objects too."
 				return nil, e
 			}
-			gone = append(gone, what)
+			dropped = append(dropped, what)
 		}
 	}
-	return gone, nil
+	return dropped, nil
 }

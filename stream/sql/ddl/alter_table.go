@@ -47,8 +47,7 @@ func (b *Binder) AlterTable(s *ast.AlterTableStmt) (statement.Statement, error) 
 		}
 		def, isColumn := columnOf(c, ok)
 		if !isColumn {
-			return nil, b.Unsupported(at, "this form of ALTER is",
-				"ADD COLUMN and, of a stream, SET (retention = ...) are what can change.")
+			return nil, b.Unsupported(at, "this form of ALTER is", b.alterHint())
 		}
 		if err := b.addColumn(&next, def, c.MissingOk); err != nil {
 			return nil, err
@@ -60,7 +59,7 @@ func (b *Binder) AlterTable(s *ast.AlterTableStmt) (statement.Statement, error) 
 		}
 		next.Version = old.Version // batches stay as they are
 	}
-	if err := b.defined(&next, at); err != nil {
+	if err := b.CheckDefinition(&next, at); err != nil {
 		return nil, err
 	}
 	if len(b.Params) > 0 {
@@ -70,12 +69,22 @@ func (b *Binder) AlterTable(s *ast.AlterTableStmt) (statement.Statement, error) 
 	return st, nil
 }
 
+// alterHint returns the hint for an unsupported subcommand. With Options.Programs, package alter
+// binds ALTER TABLE, so only ALTER STREAM gets here.
+func (b *Binder) alterHint() string {
+	if !b.Options.Programs {
+		return "Only ADD COLUMN and, for a stream, SET (retention = ...) are supported."
+	}
+	return "ALTER STREAM supports ADD COLUMN, SET (...), RESET (...), RENAME and SET SCHEMA. " +
+		"To change the owner of a stream, use ALTER TABLE ... OWNER TO."
+}
+
 // missing reports whether a name means no relation.
 func (b *Binder) missing(n *ast.RangeVar) bool {
 	if !b.Options.Schemas {
 		return b.Catalog.Lookup(n.RelName) == nil
 	}
-	in, name, err := b.Place(n)
+	in, name, err := b.ResolveName(n)
 	return err != nil || in.Lookup(name) == nil
 }
 

@@ -53,7 +53,7 @@ func (b *Binder) AlterWatermark(a *parse.AlterWatermark) (statement.Statement, e
 	return st, nil
 }
 
-// watermarkOn returns the place of a column's watermark among those of a stream.
+// watermarkOn returns the index in r.Watermarks of the watermark on a column.
 func (b *Binder) watermarkOn(r *catalog.Relation, column parse.Name) (int, error) {
 	i := ColumnNamed(r.Columns, column.Name)
 	if i < 0 {
@@ -87,11 +87,11 @@ func (b *Binder) advanceWatermark(r *catalog.Relation, a *parse.AlterWatermark) 
 		if named >= 0 && k != named {
 			continue
 		}
-		s, err := b.Expr(a.To, &expression.Place{Scope: &scope.Scope{}, Clause: "ADVANCE WATERMARK"})
+		s, err := b.Expr(a.To, &expression.Context{Scope: &scope.Scope{}, Clause: "ADVANCE WATERMARK"})
 		if err != nil {
 			return nil, err
 		}
-		to, err := b.Assign(s, r.Columns[w.Column].Type)
+		to, err := b.CoerceAssign(s, r.Columns[w.Column].Type)
 		if err == nil {
 			err = b.CheckExpr(to, nil)
 		}
@@ -100,13 +100,13 @@ func (b *Binder) advanceWatermark(r *catalog.Relation, a *parse.AlterWatermark) 
 		}
 		st.Advances = append(st.Advances, statement.Advance{Stream: r.ID, Watermark: k, To: to})
 	}
-	if b.Draws {
+	if b.HasVolatile {
 		return nil, b.Unsupported(a.To.Location(), "random values and sequences in a watermark are", "")
 	}
 	return st, nil
 }
 
-// idleOption sets or resets idle_timeout of a stream; known is false for any other option.
+// idleOption sets or resets the idle_timeout of a stream. known is false for any other option.
 func (b *Binder) idleOption(r *catalog.Relation, d *ast.DefElem, reset bool) (known bool, _ error) {
 	if d.Defname != catalog.IdleTimeout || r.Kind != catalog.Stream || !b.Options.EventTime {
 		return false, nil

@@ -5,8 +5,8 @@ import (
 	"weir/stream/sql/sequence"
 )
 
-// Binder binds what defines, changes and drops relations, functions and rights.
+// Binder adds data definition statements to query.Binder.
 type Binder struct{ *query.Binder }
 
-// Sequences binds what is about sequences.
+// Sequences returns the binder for sequences.
 func (b *Binder) Sequences() sequence.Binder { return sequence.Binder{Binder: b.Binder} }

@@ -11,14 +11,16 @@ import (
 	"weir/stream/sql/scope"
 )
 
-// declared is a constraint of column col, or of the table (col < 0), that is not bound yet.
-type declared struct {
+// constraintDecl is an unbound constraint on column col, or on the table if col is negative.
+type constraintDecl struct {
 	*ast.Constraint
 	col int
 }
 
-// columns are the places of the columns that a constraint names.
-func (b *Binder) constrained(r *catalog.Relation, c declared, names *ast.NodeList) ([]int, error) {
+// constraintColumns returns the indexes of the columns that a constraint names.
+func (b *Binder) constraintColumns(
+	r *catalog.Relation, c constraintDecl, names *ast.NodeList,
+) ([]int, error) {
 	var out []int
 	for _, n := range scope.Items(names) {
 		s, ok := n.(*ast.String)
@@ -59,20 +61,21 @@ func timingOf(c *ast.Constraint) catalog.Timing {
 	return catalog.Immediate
 }
 
-// chosenName makes a name as PostgreSQL does: table, columns and a label with _ between them, of
-// which the longer of the first two is cut first, and a number if it is taken.
-func chosenName(table, columns, label string, taken func(string) bool) string {
+// chooseName generates a name as PostgreSQL does: table, columns and label, joined by underscores.
+// If it is too long, the longer of table and columns is truncated first. If it is taken, a number
+// is appended.
+func chooseName(table, columns, label string, taken func(string) bool) string {
 	for n := 0; ; n++ {
 		end := "_" + label
 		if n > 0 {
 			end += strconv.Itoa(n)
 		}
 		one, two := len(table), len(columns)
-		room := catalog.MaxNameBytes - len(end)
+		maxLen := catalog.MaxNameBytes - len(end)
 		if two > 0 {
-			room--
+			maxLen--
 		}
-		for one+two > room {
+		for one+two > maxLen {
 			if one > two {
 				one--
 			} else {
@@ -89,7 +92,7 @@ func chosenName(table, columns, label string, taken func(string) bool) string {
 	}
 }
 
-func joined(r *catalog.Relation, columns []int) string {
+func joinColumnNames(r *catalog.Relation, columns []int) string {
 	names := make([]string, len(columns))
 	for i, c := range columns {
 		names[i] = r.Columns[c].Name
@@ -97,8 +100,8 @@ func joined(r *catalog.Relation, columns []int) string {
 	return strings.Join(names, "_")
 }
 
-// constraintName is the name that a constraint has, or gets. Unique ones share theirs with
-// relations.
+// constraintName returns the declared name of a constraint, or generates one. If relation is set,
+// as it is for unique constraints, the name must also differ from those of relations and indexes.
 func (b *Binder) constraintName(
 	r *catalog.Relation, c *ast.Constraint, columns, label string, relation bool,
 ) (string, error) {
@@ -109,7 +112,7 @@ func (b *Binder) constraintName(
 			slices.ContainsFunc(r.Uniques, func(u catalog.Unique) bool { return u.Name == name }))
 	}
 	if c.Conname == "" {
-		return chosenName(r.Name, columns, label, taken), nil
+		return chooseName(r.Name, columns, label, taken), nil
 	}
 	switch {
 	case !r.TakesConstraint(c.Conname):
@@ -122,12 +125,12 @@ func (b *Binder) constraintName(
 	return c.Conname, nil
 }
 
-// unique binds UNIQUE, and a PRIMARY KEY of a table whose rows are kept by their numbers.
-func (b *Binder) unique(r *catalog.Relation, c declared) error {
+// unique binds UNIQUE, and a PRIMARY KEY on a table whose rows are stored by row number.
+func (b *Binder) unique(r *catalog.Relation, c constraintDecl) error {
 	if scope.HasItems(c.Including) || c.Indexname != "" {
 		return b.Unsupported(c.Location(), "INCLUDE and USING INDEX are", "")
 	}
-	columns, err := b.constrained(r, c, c.Keys)
+	columns, err := b.constraintColumns(r, c, c.Keys)
 	if err != nil {
 		return err
 	}
@@ -135,7 +138,7 @@ func (b *Binder) unique(r *catalog.Relation, c declared) error {
 		Columns: columns, Timing: timingOf(c.Constraint), NullsNotDistinct: c.NullsNotDistinct,
 		Primary: c.Contype == ast.CONSTR_PRIMARY,
 	}
-	named, label := joined(r, columns), "key"
+	named, label := joinColumnNames(r, columns), "key"
 	if u.Primary {
 		if have, _ := r.PrimaryKey(); have != "" {
 			return b.Errorf(c.Location(), scope.StateBadTable,
@@ -154,8 +157,8 @@ func (b *Binder) unique(r *catalog.Relation, c declared) error {
 }
 
 // reference binds FOREIGN KEY and REFERENCES.
-func (b *Binder) reference(r *catalog.Relation, c declared) error {
-	columns, err := b.constrained(r, c, c.FkAttrs)
+func (b *Binder) reference(r *catalog.Relation, c constraintDecl) error {
+	columns, err := b.constraintColumns(r, c, c.FkAttrs)
 	if err != nil {
 		return err
 	}
@@ -166,7 +169,7 @@ func (b *Binder) reference(r *catalog.Relation, c declared) error {
 		return b.notValid(c.Constraint)
 	}
 	parent := r
-	if in, name, err := b.Place(c.Pktable); r.ID != 0 || err != nil || name != r.Name ||
+	if in, name, err := b.ResolveName(c.Pktable); r.ID != 0 || err != nil || name != r.Name ||
 		in.Lookup(name) != nil {
 		if parent, err = b.Relation(c.Pktable); err != nil {
 			return err
@@ -184,19 +187,21 @@ func (b *Binder) reference(r *catalog.Relation, c declared) error {
 		Full:     c.FkMatchtype == ast.FKCONSTR_MATCH_FULL,
 		OnDelete: actionOf(c.FkDelAction), OnUpdate: actionOf(c.FkUpdAction),
 	}
-	if err := b.actsOnComputed(r, &f, c.Location()); err != nil {
+	if err := b.checkGeneratedActions(r, &f, c.Location()); err != nil {
 		return err
 	}
-	if f.To, err = b.referredColumns(parent, c); err != nil {
+	if f.To, err = b.referencedColumns(parent, c); err != nil {
 		return err
 	}
-	if f.Set, err = b.constrained(r, declared{c.Constraint, -1}, c.FkDelSetCols); err != nil {
+	if f.Set, err = b.constraintColumns(r, constraintDecl{c.Constraint, -1},
+		c.FkDelSetCols); err != nil {
 		return err
 	}
-	if f.Name, err = b.constraintName(r, c.Constraint, joined(r, columns), "fkey", false); err != nil {
+	if f.Name, err = b.constraintName(r, c.Constraint, joinColumnNames(r, columns), "fkey",
+		false); err != nil {
 		return err
 	}
-	if err := b.comparable(r, parent, &f, c.Location()); err != nil {
+	if err := b.checkKeyTypes(r, parent, &f, c.Location()); err != nil {
 		return err
 	}
 	r.References = append(r.References, f)
@@ -210,9 +215,9 @@ func actionOf(b byte) catalog.Action {
 	return catalog.Action(b)
 }
 
-// referredColumns are those of the parent: the ones that are named, else its primary key. They are
-// unique.
-func (b *Binder) referredColumns(parent *catalog.Relation, c declared) ([]int, error) {
+// referencedColumns returns the referenced columns of a foreign key: those that it names, or else
+// the parent's primary key. They must have a unique constraint.
+func (b *Binder) referencedColumns(parent *catalog.Relation, c constraintDecl) ([]int, error) {
 	_, key := parent.PrimaryKey()
 	if !scope.HasItems(c.PkAttrs) {
 		if key == nil {
@@ -221,7 +226,7 @@ func (b *Binder) referredColumns(parent *catalog.Relation, c declared) ([]int, e
 		}
 		return key, nil
 	}
-	to, err := b.constrained(parent, declared{c.Constraint, -1}, c.PkAttrs)
+	to, err := b.constraintColumns(parent, constraintDecl{c.Constraint, -1}, c.PkAttrs)
 	if err != nil {
 		return nil, err
 	}
@@ -235,8 +240,9 @@ func (b *Binder) referredColumns(parent *catalog.Relation, c declared) ([]int, e
 		"there is no unique constraint matching given keys for referenced table %q", parent.Name)
 }
 
-// comparable asks that columns of children and parents have equal keys for equal values.
-func (b *Binder) comparable(r, parent *catalog.Relation, f *catalog.Reference, at int) error {
+// checkKeyTypes checks that equal values in the referencing and referenced columns of a foreign key
+// have equal key encodings.
+func (b *Binder) checkKeyTypes(r, parent *catalog.Relation, f *catalog.Reference, at int) error {
 	if len(f.Columns) != len(f.To) {
 		return b.Errorf(at, "42830",
 			"number of referencing and referenced columns for foreign key disagree")
@@ -252,9 +258,9 @@ func (b *Binder) comparable(r, parent *catalog.Relation, f *catalog.Reference, a
 	return e
 }
 
-// constrain binds the unique constraints, then the foreign keys, of a table that has its columns
-// and its key.
-func (b *Binder) constrain(r *catalog.Relation, list []declared) error {
+// bindConstraints binds the unique constraints and then the foreign keys of a table whose columns
+// and primary key are complete.
+func (b *Binder) bindConstraints(r *catalog.Relation, list []constraintDecl) error {
 	for _, foreign := range []bool{false, true} {
 		for _, c := range list {
 			var err error
@@ -274,12 +280,12 @@ func (b *Binder) constrain(r *catalog.Relation, list []declared) error {
 	return nil
 }
 
-// attribute adds DEFERRABLE and its like to the constraint of a column that they stand behind. ok
-// is false for other constraints.
+// attribute applies an attribute such as DEFERRABLE to the preceding column constraint. ok is false
+// if c is not an attribute.
 func (b *Binder) attribute(c *ast.Constraint, out *tableShape) (ok bool, err error) {
 	var last *ast.Constraint
-	if n := len(out.declared); n > 0 {
-		last = out.declared[n-1].Constraint
+	if n := len(out.constraints); n > 0 {
+		last = out.constraints[n-1].Constraint
 	}
 	switch c.Contype {
 	case ast.CONSTR_ATTR_DEFERRABLE, ast.CONSTR_ATTR_DEFERRED:
@@ -295,8 +301,8 @@ func (b *Binder) attribute(c *ast.Constraint, out *tableShape) (ok bool, err err
 	return true, nil
 }
 
-// actsOnComputed refuses actions of a foreign key that would change a column that is computed.
-func (b *Binder) actsOnComputed(r *catalog.Relation, f *catalog.Reference, at int) error {
+// checkGeneratedActions rejects referential actions that would change a generated column.
+func (b *Binder) checkGeneratedActions(r *catalog.Relation, f *catalog.Reference, at int) error {
 	if !slices.ContainsFunc(f.Columns, func(i int) bool { return r.Columns[i].Computed }) {
 		return nil
 	}

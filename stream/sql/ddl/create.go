@@ -18,18 +18,18 @@ import (
 	"weir/stream/value"
 )
 
-// definition starts the relation that a CREATE statement defines. exists: IF NOT EXISTS and the
-// name is taken.
-func (b *Binder) definition(
+// NewDefinition starts the definition of the relation that a CREATE statement creates. exists is
+// true if the statement has IF NOT EXISTS and the name is taken.
+func (b *Binder) NewDefinition(
 	n *ast.RangeVar, kind catalog.Kind, ifNotExists bool,
 ) (r *catalog.Relation, exists bool, err error) {
 	if !b.Options.Programs && (n.RelPersistence == 't' || n.RelPersistence == 'u') {
-		if _, _, err := b.NewName(n); err != nil {
+		if _, _, err := b.ResolveNewName(n); err != nil {
 			return nil, false, err
 		}
 		return nil, false, b.Unsupported(n.Location(), "temporary and unlogged relations are", "")
 	}
-	schema, name, err := b.NewName(n) // UNLOGGED asks for less than every table has
+	schema, name, err := b.ResolveNewName(n) // UNLOGGED is ignored: every table is durable
 	if err != nil {
 		return nil, false, err
 	}
@@ -50,9 +50,9 @@ func (b *Binder) definition(
 	return r, false, nil
 }
 
-// defined judges the finished relation.
-func (b *Binder) defined(r *catalog.Relation, at int) error {
-	b.keepTemplates(r)
+// CheckDefinition stores the templates of a finished definition and validates it.
+func (b *Binder) CheckDefinition(r *catalog.Relation, at int) error {
+	b.storeTemplates(r)
 	seen := map[string]bool{}
 	for _, c := range r.Columns {
 		if err := catalog.CheckColumnName(c.Name); err != nil && !c.Hidden {
@@ -75,8 +75,9 @@ func (b *Binder) defined(r *catalog.Relation, at int) error {
 	return nil
 }
 
-// plainTable refuses what CREATE TABLE has in PostgreSQL and here has not, and reads the options.
-func (b *Binder) plainTable(s *ast.CreateStmt, r *catalog.Relation) error {
+// tableOptions binds the WITH options of CREATE TABLE or CREATE STREAM, and rejects the PostgreSQL
+// clauses that Weir does not support.
+func (b *Binder) tableOptions(s *ast.CreateStmt, r *catalog.Relation) error {
 	at := s.Relation.Location()
 	switch {
 	case scope.HasItems(s.InhRelations):
@@ -124,13 +125,13 @@ func (b *Binder) plainTable(s *ast.CreateStmt, r *catalog.Relation) error {
 	}
 	b.SetHistory(r, r.Versioned || b.Raw.Clauses.Versioned)
 	if r.Versioned && r.Kind != catalog.Table {
-		return b.Unsupported(at, "a stream with history is", "A stream keeps every row already.")
+		return b.Unsupported(at, "a stream with history is", "A stream already keeps every row.")
 	}
 	return b.CheckHistory(r, at)
 }
 
-// truth reads the value of an option that is on or off; the name alone is on.
-func (b *Binder) truth(d *ast.DefElem) (bool, error) {
+// boolOption parses the value of a boolean option. A name without a value means true.
+func (b *Binder) boolOption(d *ast.DefElem) (bool, error) {
 	switch v := d.Arg.(type) {
 	case nil:
 		return true, nil
@@ -156,33 +157,33 @@ func (b *Binder) truth(d *ast.DefElem) (bool, error) {
 		d.Defname)
 }
 
-// tableShape is what the column list of CREATE STREAM or TABLE says.
+// tableShape collects the contents of the column list of CREATE STREAM or CREATE TABLE.
 type tableShape struct {
-	scope    *scope.Scope
-	checks   []check
-	defaults []columnDefault
-	computed []columnDefault // GENERATED ALWAYS AS ... STORED
-	key      []int
-	keyAt    int
-	likes    int              // how many LIKE clauses have been bound
-	indexes  []*catalog.Index // of a table that LIKE names
-	keyName  string           // that PRIMARY KEY gives itself
-	declared []declared       // UNIQUE and REFERENCES
+	scope       *scope.Scope
+	checks      []check
+	defaults    []columnDefault
+	computed    []columnDefault // GENERATED ALWAYS AS ... STORED
+	key         []int
+	keyAt       int
+	likes       int              // number of LIKE clauses bound so far
+	indexes     []*catalog.Index // indexes copied by LIKE
+	keyName     string           // the declared name of the PRIMARY KEY constraint
+	constraints []constraintDecl // UNIQUE and FOREIGN KEY constraints
 }
 
-// check is a CHECK constraint of column col, or of the table (col < 0), not bound yet.
+// check is an unbound CHECK constraint on column col, or on the table if col is negative.
 type check struct {
 	*ast.Constraint
 	col int
 }
 
-// columnDefault is the DEFAULT of a column, not bound yet.
+// columnDefault is the unbound default or generation expression of a column.
 type columnDefault struct {
 	col  int
 	expr ast.Node
 }
 
-// shape reads the column list into r: first the columns, then what constrains them.
+// shape adds the columns of the column list to r, and then collects the table constraints.
 func (b *Binder) shape(s *ast.CreateStmt, r *catalog.Relation) (*tableShape, error) {
 	out := &tableShape{scope: &scope.Scope{Tables: []string{r.Name}}}
 	var constraints []*ast.Constraint
@@ -200,7 +201,7 @@ func (b *Binder) shape(s *ast.CreateStmt, r *catalog.Relation) (*tableShape, err
 				return nil, err
 			}
 		default:
-			return nil, b.Unsupported(n.Location(), "this in a column list is", "")
+			return nil, b.Unsupported(n.Location(), "this kind of element in a column list is", "")
 		}
 	}
 	for _, c := range append(constraints, s.Constraints...) {
@@ -220,7 +221,7 @@ func (b *Binder) columnDef(n *ast.ColumnDef, r *catalog.Relation, out *tableShap
 		return b.Errorf(at, scope.StateSyntax, "column %q has no type", n.Colname)
 	}
 	if scope.IsRecordName(n.TypeName) {
-		return b.PseudoType(n.Colname, at)
+		return b.PseudoTypeError(n.Colname, at)
 	}
 	length, typeName := b.Varchar(n.TypeName)
 	serial := false
@@ -235,7 +236,7 @@ func (b *Binder) columnDef(n *ast.ColumnDef, r *catalog.Relation, out *tableShap
 		return err
 	}
 	if length > 0 {
-		out.checks = append(out.checks, check{expression.AtMost(n, length), len(r.Columns)})
+		out.checks = append(out.checks, check{expression.LengthCheck(n, length), len(r.Columns)})
 	}
 	if !b.Options.Unicode && n.Collclause != nil && scope.LastPart(n.Collclause.Collname) != "C" {
 		return b.Unsupported(at, `collations other than "C" are`, "")
@@ -252,7 +253,7 @@ func (b *Binder) columnDef(n *ast.ColumnDef, r *catalog.Relation, out *tableShap
 		Table: r.Name, Name: n.Colname, Type: t, Index: i,
 	})
 	if serial {
-		if err := b.Sequences().Number(r, i, nil); err != nil {
+		if err := b.Sequences().AddSequence(r, i, nil); err != nil {
 			return err
 		}
 	}
@@ -269,7 +270,7 @@ func (b *Binder) columnDef(n *ast.ColumnDef, r *catalog.Relation, out *tableShap
 	return nil
 }
 
-// constraint reads a constraint of column col, or of the table (col < 0).
+// constraint records a constraint on column col, or on the table if col is negative.
 func (b *Binder) constraint(
 	c *ast.Constraint, r *catalog.Relation, out *tableShape, col int,
 ) error {
@@ -280,11 +281,11 @@ func (b *Binder) constraint(
 			return err
 		}
 		if c.Contype == ast.CONSTR_UNIQUE || c.Contype == ast.CONSTR_FOREIGN {
-			out.declared = append(out.declared, declared{c, col})
+			out.constraints = append(out.constraints, constraintDecl{c, col})
 			return nil
 		}
 		if c.Contype == ast.CONSTR_IDENTITY {
-			return b.Sequences().Identify(r, col, c)
+			return b.Sequences().AddIdentity(r, col, c)
 		}
 	}
 	if c.Contype == ast.CONSTR_GENERATED &&
@@ -321,7 +322,11 @@ func (b *Binder) constraint(
 		}
 		out.defaults = append(out.defaults, columnDefault{col, c.RawExpr})
 	case ast.CONSTR_UNIQUE:
-		return b.Unsupported(at, "UNIQUE is", "A table has one key: its PRIMARY KEY.")
+		hint := "UNIQUE constraints need protocol version 2. Use the PRIMARY KEY instead."
+		if r.Kind == catalog.Stream {
+			hint = "A stream has no unique constraints. Use a table, or remove duplicates in a view."
+		}
+		return b.Unsupported(at, "UNIQUE is", hint)
 	case ast.CONSTR_FOREIGN:
 		return b.Unsupported(at, "FOREIGN KEY is", "")
 	case ast.CONSTR_IDENTITY, ast.CONSTR_GENERATED:
@@ -369,6 +374,7 @@ func (b *Binder) primaryKey(
 	return nil
 }
 
+// ColumnNamed returns the index of the named column, or -1.
 func ColumnNamed(cols []catalog.Column, name string) int {
 	for i, c := range cols {
 		if c.Name == name {
@@ -378,29 +384,29 @@ func ColumnNamed(cols []catalog.Column, name string) int {
 	return -1
 }
 
-// checks binds the defaults, and the CHECK constraints over the columns.
-func (b *Binder) checks(r *catalog.Relation, sh *tableShape) error {
+// bindExprs binds the defaults, generation expressions and CHECK constraints in sh.
+func (b *Binder) bindExprs(r *catalog.Relation, sh *tableShape) error {
 	for _, d := range sh.defaults {
-		b.PaySearch(len(b.Numbered))
+		b.PaySearch(len(b.NewSequences))
 		var err error
 		c := &r.Columns[d.col]
-		if err := b.Sequences().Free(r, d.col, d.expr.Location()); err != nil {
+		if err := b.Sequences().CheckNoSequence(r, d.col, d.expr.Location()); err != nil {
 			return err
 		}
 		if c.Default, err = b.defaultExpr(d.expr, *c, false); err != nil {
 			return err
 		}
-		if b.Draws && r.Kind == catalog.Stream {
+		if b.HasVolatile && r.Kind == catalog.Stream {
 			return b.Unsupported(d.expr.Location(), "random values and sequences in a stream are", "")
 		}
 	}
-	b.Now, b.Draws = false, false // the defaults are evaluated by INSERT
+	b.UsesNow, b.HasVolatile = false, false // defaults are evaluated by INSERT
 	for _, d := range sh.computed {
 		r.Columns[d.col].Computed = true
 	}
 	for _, d := range sh.computed {
 		b.Pay(2 * len(r.Columns))
-		if err := b.computed(d.expr, r, d.col, sh.scope); err != nil {
+		if err := b.generatedColumn(d.expr, r, d.col, sh.scope); err != nil {
 			return err
 		}
 	}
@@ -411,7 +417,7 @@ func (b *Binder) checks(r *catalog.Relation, sh *tableShape) error {
 		names[i], types[i] = c.Name, c.Type
 	}
 	for _, c := range sh.checks {
-		e, err := b.Condition(c.RawExpr, &expression.Place{
+		e, err := b.Condition(c.RawExpr, &expression.Context{
 			Scope: sh.scope, Clause: "CHECK", NoTime: true,
 		})
 		if err != nil {
@@ -425,7 +431,7 @@ func (b *Binder) checks(r *catalog.Relation, sh *tableShape) error {
 			return err
 		}
 		b.noteTemplate(scope.Template{Check: true, Name: name}, c.RawExpr, e.Type(),
-			&expression.Place{Scope: sh.scope, Clause: "CHECK", NoTime: true})
+			&expression.Context{Scope: sh.scope, Clause: "CHECK", NoTime: true})
 		r.Checks = append(r.Checks, catalog.Check{
 			Name: name, SQL: expr.Print(e, names), Expr: expr.AppendExpr(nil, e),
 		})
@@ -436,8 +442,9 @@ func (b *Binder) checks(r *catalog.Relation, sh *tableShape) error {
 	return nil
 }
 
-// checkName is the name of a constraint: its own, or table_column_check if it reads one column,
-// or table_check, with a number if the name is taken.
+// checkName returns the name of a CHECK constraint. Unless one is declared, it is
+// table_column_check if the condition reads one column and table_check otherwise, with a number
+// appended if that name is taken.
 func (b *Binder) checkName(r *catalog.Relation, c check, e expr.Expr) (string, error) {
 	taken := func(name string) bool {
 		b.PayName(r)

@@ -18,7 +18,8 @@ import (
 	"weir/stream/value"
 )
 
-// MaxFunctionNodes bounds the body of a function, with the functions that it calls; else 54001.
+// MaxFunctionNodes is the maximum number of expression nodes in a function body, including the
+// functions that it inlines. Exceeding it is SQLSTATE 54001.
 const MaxFunctionNodes = 1024
 
 // CreateFunction binds CREATE FUNCTION ... LANGUAGE SQL whose body is one scalar expression.
@@ -36,7 +37,7 @@ func (b *Binder) CreateFunction(s *ast.CreateFunctionStmt) (statement.Statement,
 		Schema: schema, Name: parts[len(parts)-1], Owner: b.Options.Role, SQL: b.Raw.Canonical,
 		Functions: library.Version,
 	}
-	if err := b.functionShape(s, f); err != nil {
+	if err := b.functionSignature(s, f); err != nil {
 		return nil, err
 	}
 	body, err := b.functionOptions(s, f)
@@ -46,7 +47,7 @@ func (b *Binder) CreateFunction(s *ast.CreateFunctionStmt) (statement.Statement,
 	if err := b.Catalog.CheckNewFunction(f, s.Replace); err != nil {
 		return nil, b.At(at, err)
 	}
-	if err := b.builtinTaken(f); err != nil {
+	if err := b.checkNotBuiltin(f); err != nil {
 		return nil, err
 	}
 	old := b.Catalog.SameFunction(f)
@@ -65,7 +66,7 @@ func (b *Binder) CreateFunction(s *ast.CreateFunctionStmt) (statement.Statement,
 	return st, nil
 }
 
-// functionSchema is the schema in which a function is created.
+// functionSchema returns the schema in which a function is created.
 func (b *Binder) functionSchema(parts []string) (uint32, error) {
 	at := b.Raw.Offset
 	switch {
@@ -74,13 +75,13 @@ func (b *Binder) functionSchema(parts []string) (uint32, error) {
 	case !b.Options.Schemas:
 		return catalog.Public, nil
 	case len(parts) == 2:
-		return b.SchemaFor(parts[0], at)
+		return b.CreationSchema(parts[0], at)
 	}
-	return b.SchemaFor("", at)
+	return b.CreationSchema("", at)
 }
 
-// functionShape reads the parameters and the result.
-func (b *Binder) functionShape(s *ast.CreateFunctionStmt, f *catalog.Function) error {
+// functionSignature binds the parameters and the result type.
+func (b *Binder) functionSignature(s *ast.CreateFunctionStmt, f *catalog.Function) error {
 	at := b.Raw.Offset
 	for _, n := range scope.Items(s.Parameters) {
 		p, ok := n.(*ast.FunctionParameter)
@@ -111,9 +112,10 @@ func (b *Binder) functionShape(s *ast.CreateFunctionStmt, f *catalog.Function) e
 	return err
 }
 
-// plainType is a type without its modifier. Older rules forget the elements of an array too.
+// plainType returns t without its type modifier. Protocol version 1 also drops the element type of
+// an array.
 func (b *Binder) plainType(t value.Type) value.Type {
-	if b.Options.EnumOrder && plan.HasEnum(t) { // the body and its callers order by its labels
+	if b.Options.EnumOrder && plan.HasEnum(t) { // the body and its callers need the label order
 		return t
 	}
 	if !b.Options.Programs {
@@ -122,7 +124,7 @@ func (b *Binder) plainType(t value.Type) value.Type {
 	return value.Type{Kind: t.Kind, Elem: t.Elem}
 }
 
-// functionOptions reads what stands behind the parameters and returns the text of the body.
+// functionOptions binds the options that follow the signature, and returns the text of the body.
 func (b *Binder) functionOptions(s *ast.CreateFunctionStmt, f *catalog.Function) (
 	body string, err error,
 ) {
@@ -146,7 +148,7 @@ func (b *Binder) functionOptions(s *ast.CreateFunctionStmt, f *catalog.Function)
 		case "strict":
 			text, _ := scope.SettingText(d.Arg)
 			f.Strict = text == "true"
-		case "volatility", "parallel", "leakproof", "cost": // the body says all of it
+		case "volatility", "parallel", "leakproof", "cost": // ignored, since the body is inlined
 		default:
 			return "", b.Unsupported(at, strings.ToUpper(d.Defname)+" of a function is", "")
 		}
@@ -155,14 +157,14 @@ func (b *Binder) functionOptions(s *ast.CreateFunctionStmt, f *catalog.Function)
 		return "", b.Errorf(at, "42P13", "no language specified")
 	}
 	if language != "" && strings.ToLower(language) != "sql" {
-		return "", b.Unsupported(at, "language \""+language+"\" is", "Functions are in SQL.")
+		return "", b.Unsupported(at, "language \""+language+"\" is", "Use LANGUAGE SQL.")
 	}
 	return body, nil
 }
 
-// builtinTaken refuses a signature that the function library or the grammar has already, since a
-// call would never reach the new function.
-func (b *Binder) builtinTaken(f *catalog.Function) error {
+// checkNotBuiltin rejects a signature that a built-in function or special syntax already has, since
+// no call could reach the new function.
+func (b *Binder) checkNotBuiltin(f *catalog.Function) error {
 	types := make([]value.Type, len(f.Args))
 	for i, a := range f.Args {
 		types[i] = a.Type
@@ -185,7 +187,7 @@ func (b *Binder) builtinTaken(f *catalog.Function) error {
 		f.Name)
 }
 
-// functionBody binds the body: SELECT expression, or RETURN expression.
+// functionBody binds the body, which is SELECT expression or RETURN expression.
 func (b *Binder) functionBody(f *catalog.Function, text string, tree ast.Node) error {
 	opts := b.Options
 	opts.ParamTypes, opts.Args = nil, nil
@@ -199,7 +201,7 @@ func (b *Binder) functionBody(f *catalog.Function, text string, tree ast.Node) e
 	} else if n, raw, err = b.selectBody(f, text); err != nil {
 		return err
 	}
-	sub := query.New(raw, b.Catalog, opts, b.Tidy)
+	sub := query.New(raw, b.Catalog, opts, b.Rewriter)
 	sub.Function = f
 	sc := &scope.Scope{Tables: []string{f.Name}}
 	for i, a := range f.Args {
@@ -207,11 +209,11 @@ func (b *Binder) functionBody(f *catalog.Function, text string, tree ast.Node) e
 			sc.Cols = append(sc.Cols, scope.Column{Table: f.Name, Name: a.Name, Type: a.Type, Index: i})
 		}
 	}
-	s, err := sub.Expr(n, &expression.Place{Scope: sc, Clause: "a function"})
+	s, err := sub.Expr(n, &expression.Context{Scope: sc, Clause: "a function"})
 	if err != nil {
-		return b.inFunction(f, err)
+		return b.bodyError(f, err)
 	}
-	e, err := sub.Assign(s, f.Result)
+	e, err := sub.CoerceAssign(s, f.Result)
 	if err != nil {
 		perr := b.Errorf(0, "42P13", "return type mismatch in function declared to return %s",
 			f.Result)
@@ -224,10 +226,11 @@ func (b *Binder) functionBody(f *catalog.Function, text string, tree ast.Node) e
 		types[i] = a.Type
 	}
 	if err := b.CheckExpr(e, types); err != nil {
-		return b.inFunction(f, err)
+		return b.bodyError(f, err)
 	}
 	if scope.SizeOf(e, MaxFunctionNodes) > MaxFunctionNodes {
-		return b.Errorf(0, scope.StateTooComplex, "the body of a function has at most %d parts",
+		return b.Limitf(0, scope.StateTooComplex,
+			"the body of a function can have at most %d expression nodes",
 			MaxFunctionNodes)
 	}
 	f.Body = expr.AppendExpr(nil, e)
@@ -237,7 +240,7 @@ func (b *Binder) functionBody(f *catalog.Function, text string, tree ast.Node) e
 	return nil
 }
 
-// selectBody parses a body that is a text: one SELECT of one expression, and nothing else.
+// selectBody parses a body given as a string, which must be a single SELECT of a single expression.
 func (b *Binder) selectBody(f *catalog.Function, text string) (ast.Node, *parse.Raw, error) {
 	dialect := parse.NoSettings
 	if b.Options.Former {
@@ -245,10 +248,10 @@ func (b *Binder) selectBody(f *catalog.Function, text string) (ast.Node, *parse.
 	}
 	raws, err := parse.ParseAs(text, dialect, b.Meter)
 	if err != nil {
-		return nil, nil, b.inFunction(f, err)
+		return nil, nil, b.bodyError(f, err)
 	}
 	if len(raws) != 1 {
-		return nil, nil, b.Unsupported(b.Raw.Offset, "a function of other than one SELECT is", "")
+		return nil, nil, b.Unsupported(b.Raw.Offset, "a function body other than a single SELECT is", "")
 	}
 	q, ok := raws[0].Tree.(*ast.SelectStmt)
 	if !ok || scope.HasItems(q.FromClause) || scope.HasItems(q.ValuesLists) || q.WithClause != nil ||
@@ -256,7 +259,7 @@ func (b *Binder) selectBody(f *catalog.Function, text string) (ast.Node, *parse.
 		!parse.IsNil(q.HavingClause) || !parse.IsNil(q.LimitCount) || !parse.IsNil(q.LimitOffset) ||
 		q.Op != ast.SETOP_NONE || q.DistinctClause != nil {
 		return nil, nil, b.Unsupported(b.Raw.Offset, "a function other than SELECT expression is",
-			"Write what reads relations as a view.")
+			"Use a view for a query that reads relations.")
 	}
 	list := scope.Items(q.TargetList)
 	if len(list) != 1 {
@@ -272,18 +275,19 @@ func (b *Binder) selectBody(f *catalog.Function, text string) (ast.Node, *parse.
 	return t.Val, &raws[0], nil
 }
 
-// inFunction is an error in the body, whose positions mean nothing in the statement.
-func (b *Binder) inFunction(f *catalog.Function, err error) error {
+// bodyError adapts an error in a function body, whose position does not refer to the statement's
+// text.
+func (b *Binder) bodyError(f *catalog.Function, err error) error {
 	e := *b.AsError(err)
 	e.Position = 0
 	if e.Detail == "" {
-		e.Detail = "It is in the body of SQL function \"" + f.Name + "\"."
+		e.Detail = "The error is in the body of SQL function \"" + f.Name + "\"."
 	}
 	return &e
 }
 
-// dropFunction binds DROP FUNCTION. Before version 3 nothing depends on a function: who calls it
-// has its body.
+// dropFunction binds DROP FUNCTION. Before protocol version 3, nothing depends on a function,
+// because callers keep their inlined copy of its body.
 func (b *Binder) dropFunction(s *ast.DropStmt) (statement.Statement, error) {
 	st := &statement.DropFunction{}
 	for _, n := range scope.Items(s.Objects) {
@@ -305,8 +309,8 @@ func (b *Binder) dropFunction(s *ast.DropStmt) (statement.Statement, error) {
 	return st, nil
 }
 
-// FunctionNamed finds the function that a statement names. With missingOK it is nil if there is
-// none.
+// FunctionNamed looks up the function that a statement names. If there is none and missingOK is
+// set, it returns nil.
 func (b *Binder) FunctionNamed(o *ast.ObjectWithArgs, missingOK bool) (
 	*catalog.Function, error,
 ) {

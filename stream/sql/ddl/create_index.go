@@ -14,10 +14,10 @@ import (
 	"weir/stream/sql/statement"
 )
 
-// CreateIndex binds CREATE INDEX: another order of a table's or a view's rows. CONCURRENTLY says
-// nothing: an index never holds its relation up.
+// CreateIndex binds CREATE INDEX on a table or materialized view. CONCURRENTLY is ignored, since
+// building an index never blocks its relation.
 func (b *Binder) CreateIndex(s *ast.IndexStmt) (statement.Statement, error) {
-	if s.IfNotExists && indexTaken(b.besides(s.Relation), s.Idxname) {
+	if s.IfNotExists && indexTaken(b.schemaCatalog(s.Relation), s.Idxname) {
 		b.Notice(scope.StateDuplicateTable, "relation \""+s.Idxname+"\" already exists, skipping", "")
 		return &statement.CreateIndex{Exists: true}, nil
 	}
@@ -28,10 +28,10 @@ func (b *Binder) CreateIndex(s *ast.IndexStmt) (statement.Statement, error) {
 	at := s.Relation.Location()
 	if !r.Indexable() {
 		e := b.Errorf(at, scope.StateWrongObject, "cannot create index on relation %q", r.Name)
-		e.Hint = "Tables and materialized views have indexes."
+		e.Hint = "Only tables and materialized views can be indexed."
 		return nil, e
 	}
-	if err := b.plainIndex(s); err != nil {
+	if err := b.checkIndexKind(s); err != nil {
 		return nil, err
 	}
 	x := &catalog.Index{Name: s.Idxname, Of: r.ID, SQL: b.Raw.Canonical}
@@ -42,7 +42,7 @@ func (b *Binder) CreateIndex(s *ast.IndexStmt) (statement.Statement, error) {
 		}
 		x.Columns = append(x.Columns, c)
 	}
-	for _, n := range scope.Items(s.IndexIncludingParams) { // which an index has in any case
+	for _, n := range scope.Items(s.IndexIncludingParams) { // every index includes all columns anyway
 		if _, err := b.indexColumn(r, n); err != nil {
 			return nil, err
 		}
@@ -65,26 +65,26 @@ func (b *Binder) CreateIndex(s *ast.IndexStmt) (statement.Statement, error) {
 	return &statement.CreateIndex{Index: x}, nil
 }
 
-// indexCondition binds what a partial index says of its rows. It cannot fail, since it decides
-// about rows that come and go.
+// indexCondition binds the predicate of a partial index. The predicate must be unable to fail,
+// since it is evaluated whenever a row is inserted or deleted.
 func (b *Binder) indexCondition(s *ast.IndexStmt, r *catalog.Relation) ([]byte, error) {
 	if parse.IsNil(s.WhereClause) {
 		return nil, nil
 	}
-	e, err := b.Condition(s.WhereClause, &expression.Place{
+	e, err := b.Condition(s.WhereClause, &expression.Context{
 		Scope: RowScope(r), Clause: "index predicate", NoTime: true,
 	})
 	if err != nil {
 		return nil, err
 	}
 	if expr.CanFail(expr.Rewrite(e, castConstant)) || expr.Draws(e) {
-		return nil, b.Unsupported(s.WhereClause.Location(), "a condition of an index that can fail is",
+		return nil, b.Unsupported(s.WhereClause.Location(), "an index predicate that can fail is",
 			"Use comparisons, IN, LIKE and IS NULL.")
 	}
-	return b.Encoded(e)
+	return b.EncodeExpr(e)
 }
 
-// castConstant is the value of a constant that is cast, as 0 is to be compared with a numeric.
+// castConstant folds a cast of a constant, such as that of 0 in a comparison with a numeric.
 func castConstant(e expr.Expr) expr.Expr {
 	c, ok := e.(*expr.Call)
 	if !ok || !strings.HasPrefix(string(c.Fn), "cast") || len(c.Args) != 1 {
@@ -98,8 +98,8 @@ func castConstant(e expr.Expr) expr.Expr {
 	return e
 }
 
-// plainIndex refuses what an index of another kind would be.
-func (b *Binder) plainIndex(s *ast.IndexStmt) error {
+// checkIndexKind rejects the kinds and options of indexes that are not supported.
+func (b *Binder) checkIndexKind(s *ast.IndexStmt) error {
 	at := b.Raw.Offset
 	switch {
 	case s.Unique && !b.Options.Programs:
@@ -110,7 +110,7 @@ func (b *Binder) plainIndex(s *ast.IndexStmt) error {
 	case !parse.IsNil(s.WhereClause) && !b.Options.Programs:
 		return b.Unsupported(at, "a partial index is", "Index a materialized view of those rows.")
 	case scope.HasItems(s.IndexIncludingParams) && !b.Options.Programs:
-		return b.Unsupported(at, "INCLUDE is", "An index has all columns of its rows.")
+		return b.Unsupported(at, "INCLUDE is", "Every index already includes all columns.")
 	case scope.HasItems(s.Options):
 		return b.Unsupported(at, "an option of an index is", "")
 	case s.TableSpace != "":
@@ -119,14 +119,15 @@ func (b *Binder) plainIndex(s *ast.IndexStmt) error {
 	return nil
 }
 
-// bytewise names the operator classes by which text sorts by its bytes, as it does here in any
-// case.
+// bytewise reports whether an operator class sorts text by its bytes, which is what every index
+// does.
 func bytewise(class string) bool {
 	return class == "varchar_pattern_ops" || class == "text_pattern_ops" || class == "text_ops" ||
 		class == "varchar_ops"
 }
 
-// indexColumn resolves a column of an index and its order: NULLs sort as if they were greatest.
+// indexColumn resolves a column of an index and its sort order. By default, NULLs sort as the
+// greatest values.
 func (b *Binder) indexColumn(r *catalog.Relation, n ast.Node) (c catalog.IndexColumn, err error) {
 	e, ok := n.(*ast.IndexElem)
 	at := n.Location()
@@ -159,42 +160,43 @@ func (b *Binder) indexColumn(r *catalog.Relation, n ast.Node) (c catalog.IndexCo
 	return c, nil
 }
 
-// indexName makes the name of an index that has none as PostgreSQL does: relation, columns, idx,
-// and a number if that is taken.
+// indexName generates the name of an index as PostgreSQL does: relation_columns_idx, with a number
+// appended if that name is taken.
 func (b *Binder) indexName(r *catalog.Relation, x *catalog.Index) string {
 	var names []string
 	for _, c := range x.Columns {
 		names = append(names, r.Columns[c.Column].Name)
 	}
-	columns := cutName(strings.Join(names, "_"), catalog.MaxNameBytes/2)
+	columns := truncateName(strings.Join(names, "_"), catalog.MaxNameBytes/2)
 	for n := 0; ; n++ {
 		end := "_" + columns + "_idx"
 		if n > 0 {
 			end += strconv.Itoa(n)
 		}
-		name := cutName(r.Name, catalog.MaxNameBytes-len(end)) + end
+		name := truncateName(r.Name, catalog.MaxNameBytes-len(end)) + end
 		if !indexTaken(b.Catalog.Within(r.Schema), name) {
 			return name
 		}
 	}
 }
 
-// cutName is the beginning of a name in at most n bytes.
-func cutName(name string, n int) string {
+// truncateName truncates a name to at most n bytes of valid UTF-8.
+func truncateName(name string, n int) string {
 	if len(name) <= n {
 		return name
 	}
 	return strings.ToValidUTF8(name[:n], "")
 }
 
-// indexTaken reports whether an index could not have a name.
+// indexTaken reports whether a relation or an index already has the name.
 func indexTaken(in *catalog.Catalog, name string) bool {
 	return in.Lookup(name) != nil || in.LookupIndex(name) != nil
 }
 
-// besides is the catalog of what has its names beside a relation: its schema.
-func (b *Binder) besides(n *ast.RangeVar) *catalog.Catalog {
-	if in, name, err := b.Place(n); err == nil {
+// schemaCatalog returns the catalog restricted to the schema of relation n, or the unrestricted
+// catalog if n does not exist.
+func (b *Binder) schemaCatalog(n *ast.RangeVar) *catalog.Catalog {
+	if in, name, err := b.ResolveName(n); err == nil {
 		if r := in.Lookup(name); r != nil {
 			return b.Catalog.Within(r.Schema)
 		}
@@ -202,11 +204,11 @@ func (b *Binder) besides(n *ast.RangeVar) *catalog.Catalog {
 	return b.Catalog
 }
 
-// dropIndex binds DROP INDEX. Nothing depends on an index.
+// dropIndex binds DROP INDEX.
 func (b *Binder) dropIndex(s *ast.DropStmt) (statement.Statement, error) {
 	st := &statement.DropIndex{}
 	for _, n := range scope.Items(s.Objects) {
-		in, name, err := b.droppedName(n, s.MissingOk)
+		in, name, err := b.resolveDropName(n, s.MissingOk)
 		if err != nil {
 			return nil, err
 		}
@@ -216,7 +218,7 @@ func (b *Binder) dropIndex(s *ast.DropStmt) (statement.Statement, error) {
 		x, r := in.LookupIndex(name), in.Lookup(name)
 		switch {
 		case x != nil:
-			if err := b.droppedIndex(x, s.Behavior == ast.DropCascade); err != nil {
+			if err := b.checkDropIndex(x, s.Behavior == ast.DropCascade); err != nil {
 				return nil, err
 			}
 			st.Indexes = append(st.Indexes, x.ID)

@@ -14,11 +14,11 @@ import (
 
 // CreateStream binds CREATE STREAM.
 func (b *Binder) CreateStream(s *ast.CreateStmt) (statement.Statement, error) {
-	r, exists, err := b.definition(s.Relation, catalog.Stream, s.IfNotExists)
+	r, exists, err := b.NewDefinition(s.Relation, catalog.Stream, s.IfNotExists)
 	if err != nil || exists {
 		return &statement.CreateStream{Relation: r, Exists: exists}, err
 	}
-	if err := b.plainTable(s, r); err != nil {
+	if err := b.tableOptions(s, r); err != nil {
 		return nil, err
 	}
 	r.AppendOnly = true
@@ -34,13 +34,13 @@ func (b *Binder) CreateStream(s *ast.CreateStmt) (statement.Statement, error) {
 		return nil, err
 	}
 	r.ShowsLate = b.Options.LateRows && len(r.Watermarks) > 0
-	if err := b.checks(r, sh); err != nil {
+	if err := b.bindExprs(r, sh); err != nil {
 		return nil, err
 	}
 	if err := b.checkGenerated(r, s.Relation.Location()); err != nil {
 		return nil, err
 	}
-	if err := b.defined(r, s.Relation.Location()); err != nil {
+	if err := b.CheckDefinition(r, s.Relation.Location()); err != nil {
 		return nil, err
 	}
 	return &statement.CreateStream{Relation: r}, nil
@@ -110,7 +110,7 @@ func (b *Binder) correctionsOption(r *catalog.Relation, d *ast.DefElem) error {
 	if !b.Options.Corrections {
 		return b.NeedsVersion3(d.Location(), "a stream with corrections")
 	}
-	on, err := b.truth(d)
+	on, err := b.boolOption(d)
 	if r.Options = r.Options.With(catalog.OptionCorrections, ""); on {
 		r.Options = r.Options.With(catalog.OptionCorrections, "true")
 	}

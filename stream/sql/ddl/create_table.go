@@ -10,14 +10,14 @@ import (
 
 // CreateTable binds CREATE TABLE.
 func (b *Binder) CreateTable(s *ast.CreateStmt) (statement.Statement, error) {
-	r, exists, err := b.definition(s.Relation, catalog.Table, s.IfNotExists)
+	r, exists, err := b.NewDefinition(s.Relation, catalog.Table, s.IfNotExists)
 	if err != nil || exists {
 		return &statement.CreateTable{Relation: r, Exists: exists}, err
 	}
-	if err := b.AtCommitOf(s.OnCommit, r, s.Relation.Location()); err != nil {
+	if err := b.OnCommit(s.OnCommit, r, s.Relation.Location()); err != nil {
 		return nil, err
 	}
-	if err := b.plainTable(s, r); err != nil {
+	if err := b.tableOptions(s, r); err != nil {
 		return nil, err
 	}
 	sh, err := b.shape(s, r)
@@ -36,20 +36,20 @@ func (b *Binder) CreateTable(s *ast.CreateStmt) (statement.Statement, error) {
 		return nil, b.Unsupported(s.Relation.Location(), "a table without PRIMARY KEY is",
 			"Declare a PRIMARY KEY, or use CREATE STREAM for rows that are only ever added.")
 	}
-	if err := b.checks(r, sh); err != nil {
+	if err := b.bindExprs(r, sh); err != nil {
 		return nil, err
 	}
-	if err := b.constrain(r, sh.declared); err != nil {
+	if err := b.bindConstraints(r, sh.constraints); err != nil {
 		return nil, err
 	}
-	if err := b.defined(r, s.Relation.Location()); err != nil {
+	if err := b.CheckDefinition(r, s.Relation.Location()); err != nil {
 		return nil, err
 	}
 	return &statement.CreateTable{Relation: r, Indexes: sh.indexes}, nil
 }
 
-// AtCommitOf reads ON COMMIT of a table.
-func (b *Binder) AtCommitOf(do ast.OnCommitAction, r *catalog.Relation, at int) error {
+// OnCommit binds the ON COMMIT clause of a table.
+func (b *Binder) OnCommit(do ast.OnCommitAction, r *catalog.Relation, at int) error {
 	if do != ast.ONCOMMIT_NOOP && r.Schema != catalog.Temporary {
 		return b.Errorf(at, scope.StateBadTable, "ON COMMIT can only be used on temporary tables")
 	}

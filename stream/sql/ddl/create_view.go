@@ -23,7 +23,7 @@ func (b *Binder) CreateView(s *ast.CreateTableAsStmt) (statement.Statement, erro
 			"Use CREATE MATERIALIZED VIEW: its rows are kept up to date.")
 	}
 	rel := s.Into.Rel
-	r, exists, err := b.definition(rel, catalog.View, s.IfNotExists)
+	r, exists, err := b.NewDefinition(rel, catalog.View, s.IfNotExists)
 	if err != nil || exists {
 		return &statement.CreateView{Relation: r, Exists: exists}, err
 	}
@@ -35,7 +35,7 @@ func (b *Binder) CreateView(s *ast.CreateTableAsStmt) (statement.Statement, erro
 		return nil, err
 	}
 	b.recordSettings(r)
-	var names []string // hidden columns, which stand at the end, have no aliases
+	var names []string // hidden columns come last and have no aliases
 	for _, f := range n.Schema() {
 		if !f.Hidden {
 			names = append(names, f.Name)
@@ -49,7 +49,7 @@ func (b *Binder) CreateView(s *ast.CreateTableAsStmt) (statement.Statement, erro
 			names = append(names, scope.UnusedName(f.Name, names))
 		}
 		if f.Type.Kind == value.Record {
-			return nil, b.PseudoType(names[i], rel.Location())
+			return nil, b.PseudoTypeError(names[i], rel.Location())
 		}
 		r.Columns = append(r.Columns,
 			catalog.Column{Name: names[i], Type: f.Type, Hidden: f.Hidden})
@@ -72,7 +72,7 @@ func (b *Binder) CreateView(s *ast.CreateTableAsStmt) (statement.Statement, erro
 	}
 	r.Plan = plan.EncodeAs(r.PlanCodec, n)
 	r.PlanHash = sha256.Sum256(r.Plan)
-	if err := b.defined(r, rel.Location()); err != nil {
+	if err := b.CheckDefinition(r, rel.Location()); err != nil {
 		return nil, err
 	}
 	if r.ID != 0 {
@@ -85,7 +85,7 @@ func (b *Binder) CreateView(s *ast.CreateTableAsStmt) (statement.Statement, erro
 	}, nil
 }
 
-// viewPlan binds the query of a view: rows have no order there.
+// viewPlan binds the query of a materialized view, whose rows are unordered.
 func (b *Binder) viewPlan(q *ast.SelectStmt) (plan.Node, error) {
 	b.InView = true
 	n, err := b.RootQuery(q)
@@ -96,9 +96,9 @@ func (b *Binder) viewPlan(q *ast.SelectStmt) (plan.Node, error) {
 	if o := (&query.Ordering{}); ok {
 		o.Sort = *s
 		switch {
-		case o.Cuts():
+		case o.HasLimit():
 			n = o.Top(s.Input)
-		case scope.HasItems(q.DistinctClause): // DISTINCT ON goes by the order
+		case scope.HasItems(q.DistinctClause): // DISTINCT ON has already used the order
 			n = s.Input
 		default:
 			b.Notice("01000", "ORDER BY in a materialized view is ignored",
@@ -115,7 +115,7 @@ func (b *Binder) viewPlan(q *ast.SelectStmt) (plan.Node, error) {
 	if err := b.EmitsOnce(n); err != nil {
 		return nil, err
 	}
-	if n, err = b.Finished(withKey(n)); err != nil {
+	if n, err = b.FinishPlan(withKey(n)); err != nil {
 		return nil, err
 	}
 	if n, err = b.AdmitLateRows(n); err != nil {
@@ -156,19 +156,20 @@ func (b *Binder) viewOptions(r *catalog.Relation, into *ast.IntoClause) error {
 	return nil
 }
 
-// viewKey takes the key that the plan derives; WITH (key = (...)) puts it into another order.
+// viewKey sets the key of a view to the key derived from its plan. WITH (key = (...)) may reorder
+// its columns.
 func (b *Binder) viewKey(r *catalog.Relation, p plan.Props) error {
 	if b.Options.ExactValues {
 		r.Options = r.Options.With(catalog.OptionExactValues, "on")
 	}
 	r.AppendOnly = p.AppendOnly
 	r.Key = p.Key
-	asked := b.Raw.Clauses.Key
-	if asked == nil {
+	declaredKey := b.Raw.Clauses.Key
+	if declaredKey == nil {
 		return nil
 	}
 	var key []int
-	for _, n := range asked {
+	for _, n := range declaredKey {
 		i := ColumnNamed(r.Columns, n.Name)
 		if i < 0 {
 			return b.Errorf(n.At, scope.StateNoColumn, "column %q does not exist", n.Name)
@@ -183,9 +184,9 @@ func (b *Binder) viewKey(r *catalog.Relation, p plan.Props) error {
 		for _, k := range p.Key {
 			have = append(have, r.Columns[k].Name)
 		}
-		e := b.Errorf(asked[0].At, scope.StateBadTable,
+		e := b.Errorf(declaredKey[0].At, scope.StateBadTable,
 			"WITH (key = ...) can only reorder the key that the query has")
-		e.Hint = "The query has no key but its whole row."
+		e.Hint = "The query has no key other than the entire row."
 		if len(have) > 0 {
 			e.Hint = "The key of the query is " + quotedList(have) + "."
 		}

@@ -10,19 +10,19 @@ import (
 	"weir/stream/sql/scope"
 )
 
-// defaultExpr binds the DEFAULT of a column: an expression over no columns, constant but for
-// now(). nil means NULL.
+// defaultExpr binds and encodes the DEFAULT of a column, which must not refer to columns. A nil
+// result means NULL.
 func (b *Binder) defaultExpr(n ast.Node, c catalog.Column, noTime bool) ([]byte, error) {
 	b.InDefault = true
 	defer func() { b.InDefault = false }()
-	s, err := b.Expr(n, &expression.Place{Scope: &scope.Scope{}, Clause: "DEFAULT", NoTime: noTime})
+	s, err := b.Expr(n, &expression.Context{Scope: &scope.Scope{}, Clause: "DEFAULT", NoTime: noTime})
 	if err != nil {
 		if e := b.AsError(err); e.SQLState == scope.StateNoColumn {
 			return nil, b.Unsupported(n.Location(), "a column reference in DEFAULT is", "")
 		}
 		return nil, err
 	}
-	e, err := b.Assign(s, c.Type)
+	e, err := b.CoerceAssign(s, c.Type)
 	if err != nil {
 		perr := b.AsError(err)
 		if perr.SQLState == scope.StateMismatch && !s.Untyped() {
@@ -36,7 +36,7 @@ func (b *Binder) defaultExpr(n ast.Node, c catalog.Column, noTime bool) ([]byte,
 		return nil, b.At(n.Location(), err)
 	}
 	b.noteTemplate(scope.Template{Name: c.Name}, n, c.Type,
-		&expression.Place{Scope: &scope.Scope{}, Clause: "DEFAULT", NoTime: noTime})
+		&expression.Context{Scope: &scope.Scope{}, Clause: "DEFAULT", NoTime: noTime})
 	if d, ok := b.ConstantOf(e); ok {
 		if d.IsNull() {
 			return nil, nil
@@ -46,11 +46,11 @@ func (b *Binder) defaultExpr(n ast.Node, c catalog.Column, noTime bool) ([]byte,
 	return expr.AppendExpr(nil, e), nil
 }
 
-// DefaultOf is what a column gets when nobody gives it a value. One that is computed gets its own
-// when the row is written.
+// DefaultOf returns the value of a column that a statement does not assign. For a generated column
+// it is NULL, since the value is computed when the row is written.
 func (b *Binder) DefaultOf(r *catalog.Relation, c catalog.Column) expr.Expr {
 	stored, uses := b.StoredDefault(c), len(b.SettingUses)
-	e := b.Adopted(stored, r.SQL)
+	e := b.ApplySettings(stored, r.SQL)
 	for i := uses; i < len(b.SettingUses); i++ {
 		b.SettingUses[i].Column, b.SettingUses[i].Default = c.Name, stored
 	}
@@ -60,7 +60,8 @@ func (b *Binder) DefaultOf(r *catalog.Relation, c catalog.Column) expr.Expr {
 	return e
 }
 
-// StoredDefault is DefaultOf for an expression that is stored again: it keeps current_user.
+// StoredDefault is like DefaultOf for an expression that will be stored again, so it keeps calls of
+// current_user.
 func (b *Binder) StoredDefault(c catalog.Column) expr.Expr {
 	if len(c.Default) == 0 || c.Computed {
 		return expr.Const{T: c.Type}
@@ -68,10 +69,10 @@ func (b *Binder) StoredDefault(c catalog.Column) expr.Expr {
 	e := b.StoredExpr(c.Default)
 	expr.Walk(e, func(x expr.Expr) bool {
 		if call, ok := x.(*expr.Call); ok && call.Fn == times.NowFunc {
-			b.Now = true
+			b.UsesNow = true
 		}
 		return true
 	})
-	b.Draws = b.Draws || expr.Draws(e)
+	b.HasVolatile = b.HasVolatile || expr.Draws(e)
 	return e
 }

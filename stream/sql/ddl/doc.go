@@ -1,6 +1,7 @@
-// Package ddl binds CREATE, ALTER, DROP, GRANT and ERASE: what defines, changes and removes
-// relations, indexes, functions and rights.
+// Package ddl binds the statements that create and drop streams, tables, materialized views,
+// indexes and functions. It also binds ERASE for streams, and the forms of ALTER for streams and
+// materialized views. Package alter builds on it for the remaining forms of ALTER.
 //
-// In go syntax trees, out come bound statements with the catalog.Relation that would be. Nothing is
-// defined here: the catalog is only read.
+// A bound statement contains the catalog.Relation, or other definition, that executing it would
+// store. This package only reads the catalog and must never modify it.
 package ddl

@@ -14,7 +14,7 @@ import (
 	"weir/stream/sql/statement"
 )
 
-// kindWords are the kinds in messages.
+// kindWords maps relation kinds to their names in messages.
 var kindWords = map[catalog.Kind]string{
 	catalog.Stream: "stream", catalog.Table: "table", catalog.View: "materialized view",
 	catalog.Late: "late relation", catalog.Rejected: "rejected relation",
@@ -23,10 +23,10 @@ var kindWords = map[catalog.Kind]string{
 	catalog.Numbers: "sequence",
 }
 
-// KindWord is the word for a kind of relations.
+// KindWord returns the name of a relation kind for use in messages.
 func KindWord(k catalog.Kind) string { return kindWords[k] }
 
-// Drop binds DROP STREAM, TABLE and MATERIALIZED VIEW.
+// Drop binds DROP of relations, indexes and functions.
 func (b *Binder) Drop(s *ast.DropStmt) (statement.Statement, error) {
 	st := &statement.Drop{}
 	if s.RemoveType == ast.OBJECT_FUNCTION {
@@ -51,7 +51,7 @@ func (b *Binder) Drop(s *ast.DropStmt) (statement.Statement, error) {
 	}
 	drop := map[uint32]*catalog.Relation{}
 	for _, n := range scope.Items(s.Objects) {
-		r, err := b.dropped(n, st.Kind, s.MissingOk)
+		r, err := b.relationToDrop(n, st.Kind, s.MissingOk)
 		if err != nil {
 			return nil, err
 		}
@@ -59,7 +59,7 @@ func (b *Binder) Drop(s *ast.DropStmt) (statement.Statement, error) {
 			drop[r.ID] = r
 		}
 		if r != nil && st.Kind == catalog.Numbers {
-			if err := b.Sequences().Unused(r, nil); err != nil {
+			if err := b.Sequences().CheckUnused(r, nil); err != nil {
 				return nil, err
 			}
 		}
@@ -67,7 +67,7 @@ func (b *Binder) Drop(s *ast.DropStmt) (statement.Statement, error) {
 	if err := b.dropDependents(drop, s.Behavior == ast.DropCascade); err != nil {
 		return nil, err
 	}
-	if err := b.sequencesUnused(drop); err != nil {
+	if err := b.checkSequencesUnused(drop); err != nil {
 		return nil, err
 	}
 	all, _ := b.Catalog.InOrder()
@@ -79,15 +79,15 @@ func (b *Binder) Drop(s *ast.DropStmt) (statement.Statement, error) {
 	return st, nil
 }
 
-// sequencesUnused refuses to drop a table whose sequence another table still draws from, as one
-// made with LIKE ... INCLUDING DEFAULTS does.
-func (b *Binder) sequencesUnused(drop map[uint32]*catalog.Relation) error {
+// checkSequencesUnused rejects dropping a table whose sequence another table still uses in a
+// default, as one created with LIKE ... INCLUDING DEFAULTS does.
+func (b *Binder) checkSequencesUnused(drop map[uint32]*catalog.Relation) error {
 	if !b.Options.StrictStatements {
 		return nil
 	}
 	for _, id := range slices.Sorted(maps.Keys(drop)) {
 		for _, seq := range b.Catalog.Owned(id) {
-			if err := b.Sequences().Unused(seq, drop); err != nil {
+			if err := b.Sequences().CheckUnused(seq, drop); err != nil {
 				return err
 			}
 		}
@@ -95,9 +95,9 @@ func (b *Binder) sequencesUnused(drop map[uint32]*catalog.Relation) error {
 	return nil
 }
 
-// droppedName reads one name of a DROP, and where it is looked up; nil: in a schema that does not
-// exist, which may be.
-func (b *Binder) droppedName(n ast.Node, missingOK bool) (*catalog.Catalog, string, error) {
+// resolveDropName returns the catalog in which to look up one name of a DROP, and the name. The
+// catalog is nil if the schema does not exist and missingOK is set.
+func (b *Binder) resolveDropName(n ast.Node, missingOK bool) (*catalog.Catalog, string, error) {
 	list, _ := n.(*ast.NodeList)
 	parts, _ := scope.NameParts(list)
 	rv := &ast.RangeVar{RelName: parts[len(parts)-1]}
@@ -108,7 +108,7 @@ func (b *Binder) droppedName(n ast.Node, missingOK bool) (*catalog.Catalog, stri
 		rv.CatalogName = parts[0]
 	}
 	rv.SetLocation(n.Location())
-	in, name, err := b.Place(rv)
+	in, name, err := b.ResolveName(rv)
 	if err == nil || !b.Options.Schemas || len(parts) != 2 {
 		return in, name, err
 	}
@@ -122,11 +122,12 @@ func (b *Binder) droppedName(n ast.Node, missingOK bool) (*catalog.Catalog, stri
 	return in, name, err
 }
 
-// dropped looks one name up, nil if it may be missing and is.
-func (b *Binder) dropped(
+// relationToDrop looks up one relation of a DROP. It returns nil if the relation does not exist and
+// missingOK is set.
+func (b *Binder) relationToDrop(
 	n ast.Node, kind catalog.Kind, missingOK bool,
 ) (*catalog.Relation, error) {
-	in, name, err := b.droppedName(n, missingOK)
+	in, name, err := b.resolveDropName(n, missingOK)
 	if err != nil || in == nil {
 		return nil, err
 	}
@@ -144,7 +145,8 @@ func (b *Binder) dropped(
 	case r == nil:
 		return nil, b.Errorf(at, scope.StateNoTable, "%s %q does not exist", word, name)
 	case r.Of != 0:
-		return nil, b.Errorf(at, scope.StateWrongObject, "%q belongs to %q and lives as long as it", name,
+		return nil, b.Errorf(at, scope.StateWrongObject,
+			"%q belongs to %q and cannot be dropped separately", name,
 			b.Catalog.ByID(r.Of).Name)
 	case r.Kind != kind:
 		return nil, b.wrongKind(at, r, "a "+word)
@@ -152,7 +154,7 @@ func (b *Binder) dropped(
 	return r, nil
 }
 
-// wrongKind refuses to drop a relation as something that it is not.
+// wrongKind returns the error for dropping a relation with the statement for another kind.
 func (b *Binder) wrongKind(at int, r *catalog.Relation, what string) error {
 	e := b.Errorf(at, scope.StateWrongObject, "%q is not %s", r.Name, what)
 	e.Hint = map[catalog.Kind]string{
@@ -166,7 +168,8 @@ func (b *Binder) wrongKind(at int, r *catalog.Relation, what string) error {
 	return e
 }
 
-// dropDependents adds what reads the relations, or refuses.
+// dropDependents adds to drop the relations that depend on those in it. Without cascade, any
+// dependent is an error.
 func (b *Binder) dropDependents(drop map[uint32]*catalog.Relation, cascade bool) error {
 	var named []*catalog.Relation
 	for _, r := range b.Catalog.All() {
@@ -200,7 +203,7 @@ func (b *Binder) dropDependents(drop map[uint32]*catalog.Relation, cascade bool)
 	return nil
 }
 
-// CascadeNotice tells what goes with what was named, as PostgreSQL does.
+// CascadeNotice reports the objects that a DROP cascades to, as PostgreSQL does.
 func (b *Binder) CascadeNotice(list []string) {
 	switch len(list) {
 	case 0:

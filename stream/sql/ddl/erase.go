@@ -16,7 +16,7 @@ func (b *Binder) Erase(e *parse.Erase) (statement.Statement, error) {
 	if r.Kind != catalog.Stream {
 		err := b.Errorf(e.Stream.At, scope.StateWrongObject, "%q is not a stream", r.Name)
 		if r.Kind == catalog.Table {
-			err.Hint = "DELETE takes rows out of a table."
+			err.Hint = "Use DELETE to remove rows from a table."
 		}
 		if r.Versioned && b.Options.Histories {
 			err.Hint = "Name the primary key of the row to erase."

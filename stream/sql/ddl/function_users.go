@@ -10,14 +10,15 @@ import (
 	"weir/stream/sql/statement"
 )
 
-// Calls reports whether the definition of a relation has recorded a call of a function.
+// Calls reports whether the definition of a relation records a call of the given function.
 func Calls(r *catalog.Relation, function uint32) bool {
 	return r.Options.Calls(function) ||
 		slices.ContainsFunc(r.Options, func(o catalog.Option) bool { return templateCalls(o, function) })
 }
 
-// FunctionUsers returns the relations that call one of some functions, ascending by id, with the
-// next definitions of views that are being replaced. Validators do not know temporary ones.
+// FunctionUsers returns the relations that call any of the functions, in ascending order of ID,
+// followed by the pending definitions of views that are being replaced. Temporary relations are
+// omitted, since validators do not know them.
 func (b *Binder) FunctionUsers(functions []uint32) (out []*catalog.Relation) {
 	for _, r := range append(slices.Clip(b.Catalog.All()), b.Catalog.Successors()...) {
 		b.payOptions(r.Options, len(functions))
@@ -29,8 +30,8 @@ func (b *Binder) FunctionUsers(functions []uint32) (out []*catalog.Relation) {
 	return out
 }
 
-// WithCallers returns some functions and all that call them, directly or not, each behind those
-// that it calls.
+// WithCallers returns the functions and all their direct and indirect callers, in topological
+// order: each function follows those that it calls.
 func (b *Binder) WithCallers(functions []uint32) (out []uint32) {
 	all, seen := b.Catalog.Functions(""), map[uint32]bool{}
 	var visit func(id uint32)
@@ -53,16 +54,17 @@ func (b *Binder) WithCallers(functions []uint32) (out []uint32) {
 	return out
 }
 
-// payOptions pays for decoding options several times.
+// payOptions charges for decoding options the given number of times.
 func (b *Binder) payOptions(options catalog.Options, times int) {
 	for _, o := range options {
 		b.Pay(times * (1 + len(o.Value)/8))
 	}
 }
 
-// dropFunctionUsers refuses to drop functions that definitions call, or adds those to a statement.
+// dropFunctionUsers adds to st the functions and views that call the dropped functions. Without
+// cascade, any caller is an error.
 func (b *Binder) dropFunctionUsers(st *statement.DropFunction, cascade bool) error {
-	refuse := func(user, hint string) error {
+	reject := func(user, hint string) error {
 		e := b.Errorf(b.Raw.Offset, scope.StateDependents,
 			"cannot drop function %s because other objects depend on it",
 			b.Catalog.FunctionByID(st.Functions[0]).Signature())
@@ -73,13 +75,13 @@ func (b *Binder) dropFunctionUsers(st *statement.DropFunction, cascade bool) err
 		return e
 	}
 	const useCascade = "Use DROP ... CASCADE to drop the dependent objects too."
-	var told []string
+	var cascaded []string
 	all := b.WithCallers(st.Functions)
 	for _, id := range all {
 		name := "function " + b.Catalog.FunctionByID(id).Signature()
 		if !slices.Contains(st.Functions, id) {
-			if told = append(told, name); !cascade {
-				return refuse(name, useCascade)
+			if cascaded = append(cascaded, name); !cascade {
+				return reject(name, useCascade)
 			}
 		}
 	}
@@ -90,9 +92,9 @@ func (b *Binder) dropFunctionUsers(st *statement.DropFunction, cascade bool) err
 		}
 		switch name := kindWords[r.Kind] + " \"" + r.Name + "\""; {
 		case r.Kind != catalog.View && r.Kind != catalog.PlainView:
-			return refuse(name, "Drop the default, generated column or check that calls it first.")
+			return reject(name, "Drop the default, generated column or check that calls it first.")
 		case !cascade:
-			return refuse(name, useCascade)
+			return reject(name, useCascade)
 		}
 		for _, user := range append(b.Catalog.Users(r.ID), r) {
 			drop[user.ID] = true
@@ -101,16 +103,17 @@ func (b *Binder) dropFunctionUsers(st *statement.DropFunction, cascade bool) err
 	order, _ := b.Catalog.InOrder()
 	for _, r := range slices.Backward(order) {
 		if drop[r.ID] {
-			st.Relations, told = append(st.Relations, r.ID), append(told, kindWords[r.Kind]+" "+r.Name)
+			st.Relations, cascaded = append(st.Relations, r.ID),
+				append(cascaded, kindWords[r.Kind]+" "+r.Name)
 		}
 	}
 	st.Functions = all
-	b.CascadeNotice(told)
+	b.CascadeNotice(cascaded)
 	return nil
 }
 
-// MoveFunction binds ALTER FUNCTION ... RENAME TO and SET SCHEMA; the other of name and schema is
-// empty.
+// MoveFunction binds ALTER FUNCTION ... RENAME TO or SET SCHEMA. Exactly one of schema and name is
+// set.
 func (b *Binder) MoveFunction(object ast.Node, schema, name string) (statement.Statement, error) {
 	o, ok := object.(*ast.ObjectWithArgs)
 	if !ok {
@@ -123,13 +126,13 @@ func (b *Binder) MoveFunction(object ast.Node, schema, name string) (statement.S
 	f := *old
 	if name != "" {
 		f.Name = name
-	} else if f.Schema, err = b.SchemaFor(schema, b.Raw.Offset); err != nil {
+	} else if f.Schema, err = b.CreationSchema(schema, b.Raw.Offset); err != nil {
 		return nil, err
 	}
 	if err := b.Catalog.CheckNewFunction(&f, name == "" && f.Schema == old.Schema); err != nil {
 		return nil, b.At(b.Raw.Offset, err)
 	}
-	if err := b.builtinTaken(&f); err != nil {
+	if err := b.checkNotBuiltin(&f); err != nil {
 		return nil, err
 	}
 	return &statement.CreateFunction{Function: &f, Replaces: old.ID, Moves: true}, nil

@@ -10,8 +10,9 @@ import (
 	"weir/stream/value"
 )
 
-// checkGenerated adds a CHECK constraint for each generated column of a stream. The log keeps rows
-// as they were signed, so the sender computes such a column, and validators check its value.
+// checkGenerated adds a CHECK constraint for each generated column of a stream. The log stores rows
+// exactly as they were signed, so the producer computes such a column and validators check its
+// value.
 func (b *Binder) checkGenerated(r *catalog.Relation, at int) error {
 	names, types := make([]string, len(r.Columns)), make([]value.Type, len(r.Columns))
 	for i, c := range r.Columns {

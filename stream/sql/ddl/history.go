@@ -7,8 +7,8 @@ import (
 	"weir/stream/sql/scope"
 )
 
-// HistoryOption applies one option of WITH, SET or RESET to a table that is being defined; known is
-// false for an option that is not about its history.
+// HistoryOption applies one option of WITH, SET or RESET to the table definition r. known is false
+// if the option does not concern the table's history.
 func (b *Binder) HistoryOption(r *catalog.Relation, d *ast.DefElem, reset bool) (
 	known bool, err error,
 ) {
@@ -16,7 +16,7 @@ func (b *Binder) HistoryOption(r *catalog.Relation, d *ast.DefElem, reset bool) 
 	case d.Defname == "history":
 		on := false
 		if !reset {
-			on, err = b.truth(d)
+			on, err = b.boolOption(d)
 		}
 		b.SetHistory(r, on)
 	case d.Defname != "history_retention" || !b.Options.Histories || r.Kind != catalog.Table:
@@ -29,7 +29,7 @@ func (b *Binder) HistoryOption(r *catalog.Relation, d *ast.DefElem, reset bool) 
 	return true, err
 }
 
-// SetHistory switches the history of a table that is being defined on or off.
+// SetHistory turns history on or off in the table definition r.
 func (b *Binder) SetHistory(r *catalog.Relation, on bool) {
 	switch {
 	case on == r.Versioned:
@@ -42,7 +42,7 @@ func (b *Binder) SetHistory(r *catalog.Relation, on bool) {
 	}
 }
 
-// CheckHistory refuses a retention for a table without history.
+// CheckHistory rejects history_retention on a table without history.
 func (b *Binder) CheckHistory(r *catalog.Relation, at int) error {
 	if r.Kind != catalog.Table || r.Versioned || r.Retention.Micros == 0 {
 		return nil
@@ -52,11 +52,11 @@ func (b *Binder) CheckHistory(r *catalog.Relation, at int) error {
 	return e
 }
 
-// UnknownOption refuses an option of a table or stream.
+// UnknownOption returns the error for an unrecognised option of a table or stream.
 func (b *Binder) UnknownOption(r *catalog.Relation, d *ast.DefElem) error {
 	e := b.Errorf(d.Location(), scope.StateBadParameter, "unrecognized parameter %q", d.Defname)
 	if r.Versioned && d.Defname == "retention" && b.Options.Histories {
-		e.Hint = "history_retention says how long old versions are kept."
+		e.Hint = "Use history_retention to set how long old versions are kept."
 	}
 	return e
 }

@@ -13,7 +13,8 @@ import (
 	"weir/stream/sql/scope"
 )
 
-// like copies the columns of another relation, and what of them INCLUDING names.
+// like binds a LIKE clause. It copies the columns of another relation, and the properties that
+// INCLUDING selects.
 func (b *Binder) like(n *ast.TableLikeClause, r *catalog.Relation, out *tableShape) error {
 	if !b.Options.Programs {
 		return b.Unsupported(n.Location(), "LIKE in a column list is", "")
@@ -34,13 +35,13 @@ func (b *Binder) like(n *ast.TableLikeClause, r *catalog.Relation, out *tableSha
 				"column %q specified more than once", c.Name)
 		}
 		to[i] = len(r.Columns)
-		now := catalog.Column{Name: c.Name, Type: c.Type, NotNull: c.NotNull}
+		column := catalog.Column{Name: c.Name, Type: c.Type, NotNull: c.NotNull}
 		if !c.Computed && has(ast.CREATE_TABLE_LIKE_DEFAULTS) &&
 			!(strict && c.Identity != catalog.NoIdentity) {
-			now.Default = c.Default
+			column.Default = c.Default
 		}
 		if c.Computed && has(ast.CREATE_TABLE_LIKE_GENERATED) {
-			now.Default, now.Computed = c.Default, true
+			column.Default, column.Computed = c.Default, true
 		}
 		if text := src.Comments.On(catalog.OnColumn, uint32(i), ""); text != "" &&
 			has(ast.CREATE_TABLE_LIKE_COMMENTS) {
@@ -52,17 +53,17 @@ func (b *Binder) like(n *ast.TableLikeClause, r *catalog.Relation, out *tableSha
 		out.scope.Cols = append(out.scope.Cols, scope.Column{
 			Table: r.Name, Name: c.Name, Type: c.Type, Index: len(r.Columns),
 		})
-		r.Columns = append(r.Columns, now)
+		r.Columns = append(r.Columns, column)
 		if strict && c.Identity != catalog.NoIdentity && has(ast.CREATE_TABLE_LIKE_IDENTITY) {
 			if err := b.likeIdentity(src, i, r); err != nil {
 				return err
 			}
 		}
 	}
-	//weir:unordered each column for itself
+	//weir:unordered the columns are independent
 	for i, at := range to {
 		if c := &r.Columns[at]; c.Computed {
-			e := expr.Remap(ExpressionOf(src.Columns[i]), func(i int) int { return to[i] })
+			e := expr.Remap(GenerationExpr(src.Columns[i]), func(i int) int { return to[i] })
 			c.Default = expr.AppendExpr(nil, e)
 		}
 	}
@@ -82,8 +83,8 @@ var likeWords = map[string]ast.TableLikeOption{
 	"all": ast.CREATE_TABLE_LIKE_ALL - 1,
 }
 
-// likeOptions reads INCLUDING and EXCLUDING from the text. The grammar has a separate bit for ALL,
-// so it loses what is excluded after it.
+// likeOptions reads INCLUDING and EXCLUDING from the statement text. The grammar represents ALL as
+// a separate bit, and so loses any exclusions that follow it.
 func (b *Binder) likeOptions(n *ast.TableLikeClause, index int) (options ast.TableLikeOption) {
 	if !b.Options.StrictStatements {
 		return n.Options
@@ -100,45 +101,47 @@ func (b *Binder) likeOptions(n *ast.TableLikeClause, index int) (options ast.Tab
 	return options
 }
 
-// likeIdentity gives the last column of r a sequence of its own, like that of a column of src.
+// likeIdentity gives the last column of r a new sequence with the same options as that of column
+// from of src.
 func (b *Binder) likeIdentity(src *catalog.Relation, from int, r *catalog.Relation) error {
 	to := len(r.Columns) - 1
 	r.Columns[to].Identity = src.Columns[from].Identity
-	if err := b.Sequences().Number(r, to, nil); err != nil {
+	if err := b.Sequences().AddSequence(r, to, nil); err != nil {
 		return err
 	}
 	if model := b.Catalog.OwnedBy(src.ID, from); model != nil {
 		options := *model.Sequence
 		options.Table, options.Column = 0, 0
-		b.Numbered[len(b.Numbered)-1].Sequence.Sequence = &options
+		b.NewSequences[len(b.NewSequences)-1].Sequence.Sequence = &options
 	}
 	return nil
 }
 
-// likeUnique declares a copy of a unique constraint.
-func likeUnique(src *catalog.Relation, u catalog.Unique) declared {
+// likeUnique returns a declaration that copies a unique constraint of src.
+func likeUnique(src *catalog.Relation, u catalog.Unique) constraintDecl {
 	c := ast.NewConstraint(ast.CONSTR_UNIQUE)
 	c.Keys, c.NullsNotDistinct = ast.NewNodeList(), u.NullsNotDistinct
 	c.Deferrable, c.Initdeferred = u.Timing != catalog.Immediate, u.Timing == catalog.InitiallyDelayed
 	for _, i := range u.Columns {
 		c.Keys.Append(ast.NewString(src.Columns[i].Name))
 	}
-	return declared{c, -1}
+	return constraintDecl{c, -1}
 }
 
-// likeChecks copies CHECK constraints: those that are the length of a varchar belong to its type.
+// likeChecks copies CHECK constraints. Unless all is set, it copies only those that enforce the
+// length of a varchar, which are part of the column's type.
 func (b *Binder) likeChecks(src, r *catalog.Relation, to map[int]int, all bool) {
 	names := make([]string, len(r.Columns))
 	for i, c := range r.Columns {
 		names[i] = c.Name
 	}
 	for _, k := range src.Checks {
-		if !all && !IsLength(src, k) {
+		if !all && !IsLengthCheck(src, k) {
 			continue
 		}
 		e, _, err := expr.DecodeExpr(k.Expr)
 		if err != nil {
-			continue // it was bound by an older library
+			continue // bound with an older function library
 		}
 		e = expr.Remap(e, func(i int) int { return to[i] })
 		r.Checks = append(r.Checks, catalog.Check{
@@ -147,7 +150,7 @@ func (b *Binder) likeChecks(src, r *catalog.Relation, to map[int]int, all bool) 
 	}
 }
 
-// likeIndexes copies the primary key and the indexes, under names of their own.
+// likeIndexes copies the primary key, unique constraints and indexes, under new names.
 func (b *Binder) likeIndexes(
 	n *ast.TableLikeClause, src, r *catalog.Relation, to map[int]int, out *tableShape,
 ) error {
@@ -167,7 +170,7 @@ func (b *Binder) likeIndexes(
 			return b.Unsupported(n.Relation.Location(), "copying a unique index with a condition is",
 				"Write EXCLUDING INDEXES, and create the indexes afterwards.")
 		case b.Options.StrictStatements:
-			out.declared = append(out.declared, likeUnique(src, u))
+			out.constraints = append(out.constraints, likeUnique(src, u))
 		default:
 			b.Notice("01000", "the unique constraint \""+u.Name+"\" is not copied",
 				"Add it to the new table.")
@@ -175,30 +178,30 @@ func (b *Binder) likeIndexes(
 	}
 	for _, x := range b.Catalog.Indexes(src.ID) {
 		if b.Options.StrictStatements && src.UniqueBy(x.ID) != nil {
-			continue // its constraint brings it
+			continue // created by its unique constraint
 		}
-		again := catalog.Index{SQL: x.SQL, Columns: slices.Clone(x.Columns)}
-		for i := range again.Columns {
-			again.Columns[i].Column = to[again.Columns[i].Column]
+		index := catalog.Index{SQL: x.SQL, Columns: slices.Clone(x.Columns)}
+		for i := range index.Columns {
+			index.Columns[i].Column = to[index.Columns[i].Column]
 		}
 		if where, _, err := expr.DecodeExpr(src.Condition(x)); err == nil {
-			again.Where = expr.AppendExpr(nil, expr.Remap(where, func(i int) int { return to[i] }))
+			index.Where = expr.AppendExpr(nil, expr.Remap(where, func(i int) int { return to[i] }))
 		}
-		again.Name = b.indexName(r, &again)
+		index.Name = b.indexName(r, &index)
 		for same := 1; slices.ContainsFunc(out.indexes, func(o *catalog.Index) bool {
 			b.Pay(1)
-			return o.Name == again.Name
+			return o.Name == index.Name
 		}); same++ {
-			again.Name = strings.TrimRight(again.Name, "0123456789") + strconv.Itoa(same)
+			index.Name = strings.TrimRight(index.Name, "0123456789") + strconv.Itoa(same)
 		}
-		out.indexes = append(out.indexes, &again)
+		out.indexes = append(out.indexes, &index)
 	}
 	return nil
 }
 
-// IsLength reports whether a CHECK is the length of a varchar, which belongs to the type of a
-// column.
-func IsLength(r *catalog.Relation, k catalog.Check) bool {
+// IsLengthCheck reports whether a CHECK constraint enforces the length of a varchar, and so is part
+// of a column's type.
+func IsLengthCheck(r *catalog.Relation, k catalog.Check) bool {
 	e, _, err := expr.DecodeExpr(k.Expr)
 	if err != nil || !strings.HasSuffix(k.Name, "_check") {
 		return false

@@ -9,7 +9,7 @@ import (
 	"weir/stream/sql/scope"
 )
 
-// OnError reads the option on_error = 'warn' | 'fail' of a materialized view.
+// OnError binds the option on_error = 'warn' | 'fail' of a materialized view.
 func (b *Binder) OnError(r *catalog.Relation, d *ast.DefElem) error {
 	text, _ := scope.SettingText(d.Arg)
 	if word, ok := d.Arg.(*ast.TypeName); ok { // written without quotes

@@ -17,52 +17,52 @@ import (
 	"weir/stream/value"
 )
 
-// Defaults, generation expressions and checks are stored with the bodies of the functions that they
-// call. An option of their table has the template from which each is made again when one of those
-// is replaced. It begins with the hash of the stored expression, so that it lapses when anything
-// else changes that.
+// Defaults, generation expressions and CHECK conditions are stored with the functions that they
+// call inlined. To rebuild such an expression when one of these functions is replaced, the relation
+// also stores its template (see scope.Template) in an option. The option's value begins with the
+// hash of the stored expression, so the template becomes stale if anything else changes that
+// expression.
 
-// Names of those options begin with one of these, and end with the number of a column or the name
-// of a check.
+// Prefixes of the names of template options. The suffix is a column index or a constraint name.
 const (
 	defaultOption = "weir.default."
 	checkOption   = "weir.check."
 )
 
-// noteTemplate binds an expression that has just been bound once more, as a template. One without
-// calls is noted too: it takes the place of an earlier one.
-func (b *Binder) noteTemplate(t scope.Template, n ast.Node, to value.Type, c *expression.Place) {
+// noteTemplate binds an expression a second time, as a template. It records a template even if
+// there are no calls, so that any earlier one is replaced.
+func (b *Binder) noteTemplate(t scope.Template, n ast.Node, to value.Type, c *expression.Context) {
 	if !b.Options.CompleteViews {
 		return
 	}
-	if b.Called {
+	if b.CallsUDF {
 		notices := b.Notices
 		b.Placeholders = &t.Calls
 		s, err := b.Expr(n, c)
 		if err == nil {
-			t.Root, err = b.Assign(s, to)
+			t.Root, err = b.CoerceAssign(s, to)
 		}
 		if b.Placeholders, b.Notices = nil, notices; err != nil {
-			t.Calls = nil // it needs a constant where the call stands
+			t.Calls = nil // the call is in a position that requires a constant
 		}
 	}
 	b.Templates = append(b.Templates, t)
 }
 
-// ForgetTemplate notes that a column has lost its default.
+// ForgetTemplate records that the default of a column has been dropped.
 func (b *Binder) ForgetTemplate(column string) {
 	if b.Options.CompleteViews {
 		b.Templates = append(b.Templates, scope.Template{Name: column})
 	}
 }
 
-// RenameTemplate lets the template of a check follow it to another name.
+// RenameTemplate copies the template of a CHECK constraint to the constraint's new name.
 func RenameTemplate(r *catalog.Relation, old, name string) {
 	r.Options = r.Options.With(checkOption+name, r.Options.Get(checkOption+old))
 }
 
-// likeTemplates notes the templates of the expressions that LIKE has copied from src to r. to maps
-// the numbers of their columns.
+// likeTemplates records the templates of the expressions that LIKE has copied from src to r. to
+// maps the column indexes of src to those of r.
 func (b *Binder) likeTemplates(
 	src, r *catalog.Relation, to map[int]int, has func(ast.TableLikeOption) bool,
 ) {
@@ -94,8 +94,8 @@ func (b *Binder) likeTemplates(
 	}
 }
 
-// keepTemplates stores the templates that were noted for a relation, and drops those that lapsed.
-func (b *Binder) keepTemplates(r *catalog.Relation) {
+// storeTemplates stores the recorded templates in the options of r, and removes stale ones.
+func (b *Binder) storeTemplates(r *catalog.Relation) {
 	for _, t := range b.Templates {
 		option, text := checkOption+t.Name, ""
 		if !t.Check {
@@ -122,7 +122,8 @@ func isTemplate(o catalog.Option) bool {
 	return strings.HasPrefix(o.Name, defaultOption) || strings.HasPrefix(o.Name, checkOption)
 }
 
-// storedFor returns the expression of r that an option is about, nil if there is none.
+// storedFor returns a pointer to the encoded expression of r that a template option belongs to, or
+// nil.
 func storedFor(r *catalog.Relation, option string) *[]byte {
 	if k := checkFor(r, option); k != nil {
 		return &k.Expr
@@ -166,7 +167,7 @@ func encodeTemplate(stored []byte, t *scope.Template) string {
 	return string(canon.AppendString(out, expr.AppendExpr(nil, t.Root)))
 }
 
-// decodeTemplate reads the value of an option. decode makes an expression of its bytes.
+// decodeTemplate decodes the value of a template option, using decode for its expressions.
 func decodeTemplate(text string, decode func([]byte) expr.Expr) *scope.Template {
 	rd, t := canon.NewReader([]byte(text[sha256.Size:])), &scope.Template{}
 	for range rd.Count() {
@@ -180,7 +181,7 @@ func decodeTemplate(text string, decode func([]byte) expr.Expr) *scope.Template 
 	return t
 }
 
-// templateCalls reports whether an option is a template that calls a function.
+// templateCalls reports whether an option is a template that calls the given function.
 func templateCalls(o catalog.Option, function uint32) bool {
 	if !isTemplate(o) {
 		return false
@@ -191,9 +192,11 @@ func templateCalls(o catalog.Option, function uint32) bool {
 	})
 }
 
-// Expanded returns the next definition of a table or stream, in which the expressions that call
-// one of some functions have their present bodies.
-func (b *Binder) Expanded(old *catalog.Relation, functions []uint32) (*catalog.Relation, error) {
+// ExpandTemplates returns a new definition of a table or stream, in which the expressions that call
+// any of the functions inline their current bodies.
+func (b *Binder) ExpandTemplates(
+	old *catalog.Relation, functions []uint32,
+) (*catalog.Relation, error) {
 	b.Times(4, func() { b.PayDefinition(old) })
 	r := *old
 	r.Columns, r.Checks = slices.Clone(old.Columns), slices.Clone(old.Checks)
@@ -214,19 +217,19 @@ func (b *Binder) Expanded(old *catalog.Relation, functions []uint32) (*catalog.R
 	return &r, nil
 }
 
-// expand makes the expression of r that an option is about.
+// expand rebuilds the expression of r that a template option belongs to.
 func (b *Binder) expand(r *catalog.Relation, option string, t *scope.Template) ([]byte, error) {
 	k, c := checkFor(r, option), columnFor(r, option)
 	if k != nil && r.Kind == catalog.Stream {
-		// Why a row was rejected is found by evaluating the checks over it again.
+		// The reason for a rejected row is found by evaluating the checks again, so they must not change.
 		return nil, b.Unsupported(0, "replacing a function that the check of a stream calls is",
 			"Create the function under another name.")
 	}
-	place := &expression.Place{Scope: &scope.Scope{}, Clause: "DEFAULT"}
+	ctx := &expression.Context{Scope: &scope.Scope{}, Clause: "DEFAULT"}
 	if b.InDefault = k == nil && !c.Computed; !b.InDefault {
-		place.Clause = "CHECK"
+		ctx.Clause = "CHECK"
 	}
-	e, err := b.Expand(t, place)
+	e, err := b.Expand(t, ctx)
 	if err != nil {
 		return nil, err
 	}

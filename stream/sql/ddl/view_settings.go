@@ -8,10 +8,11 @@ import (
 	"weir/stream/value"
 )
 
-// A materialized view computes under the settings that it was created with. Its options name those
-// that are not the defaults, so that a dump creates the same view in any session.
+// A materialized view is computed under the session settings with which it was created. Its options
+// record those that differ from the defaults, so that a dump recreates the same view in any
+// session.
 
-// viewSetting binds the view under WITH (timezone = ...) or another setting.
+// viewSetting binds a view option that overrides a session setting, such as WITH (timezone = ...).
 func (b *Binder) viewSetting(r *catalog.Relation, d *ast.DefElem) error {
 	text, _ := scope.SettingText(d.Arg)
 	if _, err := b.Options.Settings.Set(d.Defname, text); err != nil {
@@ -21,7 +22,8 @@ func (b *Binder) viewSetting(r *catalog.Relation, d *ast.DefElem) error {
 	return nil
 }
 
-// recordSettings notes the settings of a view whose query depends on them.
+// recordSettings stores the non-default settings in the options of a view whose query depends on
+// them.
 func (b *Binder) recordSettings(r *catalog.Relation) {
 	if !b.Options.SessionZones || len(b.SettingUses) == 0 {
 		return
@@ -31,11 +33,12 @@ func (b *Binder) recordSettings(r *catalog.Relation) {
 	}
 }
 
-// settingOption begins the names of the options that keep the settings under which the literals of
-// a plain view or a function were read.
+// settingOption is the prefix of the options that record the settings under which the literals of a
+// plain view or function were parsed.
 const settingOption = "weir.setting."
 
-// WithBindings adds to some options what is needed to bind the text of the statement again.
+// WithBindings returns o extended with the settings and name bindings that are needed to bind the
+// statement's text again.
 func (b *Binder) WithBindings(o catalog.Options, list []catalog.Binding) catalog.Options {
 	if len(b.SettingUses) > 0 {
 		for _, name := range b.Options.Settings.Changed() {
@@ -45,11 +48,11 @@ func (b *Binder) WithBindings(o catalog.Options, list []catalog.Binding) catalog
 	return o.WithBindings(list)
 }
 
-// RecordedSettings returns the settings that WithBindings has added to some options.
+// RecordedSettings returns the settings that WithBindings has recorded in o.
 func RecordedSettings(o catalog.Options) (s value.Settings) {
 	for _, name := range value.SettingNames() {
 		if to := o.Get(settingOption + name); to != "" {
-			_, _ = s.Set(name, to) // it was accepted before
+			_, _ = s.Set(name, to) // the value was validated when it was stored
 		}
 	}
 	return s

@@ -7,10 +7,12 @@ import (
 	"weir/stream/sql/ddl"
 )
 
-// Binder binds what writes rows. Columns that are left out have the defaults that define binds.
+// Binder adds data-modifying statements to ddl.Binder, which provides the defaults of omitted
+// columns.
 type Binder struct {
 	*ddl.Binder
-	override ast.OverridingKind // what INSERT says of identity columns
-	// volatileRows is the record of the subquery that SET (a, b) = (SELECT ...) is being bound from.
+	override ast.OverridingKind // the OVERRIDING clause of the current INSERT
+	// volatileRows maps the volatile subquery of the SET (a, b) = (SELECT ...) being bound to its
+	// result, as a record.
 	volatileRows map[*ast.SubLink]expr.Expr
 }

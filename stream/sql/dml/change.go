@@ -15,22 +15,23 @@ import (
 	"weir/stream/sql/unnest"
 )
 
-// change is an UPDATE or DELETE under construction: its table beside the items of FROM or USING,
-// in whose columns its expressions are numbered, those of the table first.
+// change is an UPDATE or DELETE that is being bound. Its expressions refer to the columns of the
+// target table, followed by those of the items in FROM or USING.
 type change struct {
 	b     *Binder
 	r     *catalog.Relation
 	list  *unnest.FromList
 	scope *scope.Scope
-	joins bool // there is FROM or USING
+	joins bool // the statement has FROM or USING
 	where []expr.Expr
 }
 
-// change binds the table, FROM or USING, and WHERE. The items do not see the table.
+// change binds the target table, FROM or USING, and WHERE. The FROM items cannot refer to the
+// target table.
 func (b *Binder) change(
 	target *ast.RangeVar, verb string, from *ast.NodeList, where ast.Node,
 ) (*change, error) {
-	r, scan, err := b.changed(target, verb)
+	r, scan, err := b.changeTarget(target, verb)
 	if err != nil {
 		return nil, err
 	}
@@ -43,23 +44,23 @@ func (b *Binder) change(
 	if err := b.CountFrom(1, target.Location()); err != nil {
 		return nil, err
 	}
-	around := &scope.Scope{Outer: b.Outer, Space: ch.list.Space}
+	left := &scope.Scope{Outer: b.Outer, Space: ch.list.Space}
 	for _, n := range scope.Items(from) {
-		next, err := b.FromNode(ch.list, n, around)
+		next, err := b.FromNode(ch.list, n, left)
 		if err != nil {
 			return nil, err
 		}
-		if around, err = b.Beside(around, next, n.Location()); err != nil {
+		if left, err = b.ConcatScopes(left, next, n.Location()); err != nil {
 			return nil, err
 		}
-		if ch.scope, err = b.Beside(ch.scope, next, n.Location()); err != nil {
+		if ch.scope, err = b.ConcatScopes(ch.scope, next, n.Location()); err != nil {
 			return nil, err
 		}
 	}
 	if parse.IsNil(where) {
 		return ch, nil
 	}
-	e, err := b.Condition(where, &expression.Place{Scope: ch.scope, Clause: "WHERE"})
+	e, err := b.Condition(where, &expression.Context{Scope: ch.scope, Clause: "WHERE"})
 	if err != nil {
 		return nil, err
 	}
@@ -67,12 +68,12 @@ func (b *Binder) change(
 	return ch, nil
 }
 
-// deleteVerb is the verb of DELETE in messages.
+// deleteVerb names DELETE in error messages.
 const deleteVerb = "delete from"
 
-// changed looks up the table of an UPDATE or DELETE. A stream with corrections takes DELETE, as a
-// table would whose key is the offset and whose columns include the hidden ones.
-func (b *Binder) changed(n *ast.RangeVar, verb string) (*catalog.Relation, *plan.Scan, error) {
+// changeTarget looks up the target of an UPDATE or DELETE. For DELETE, a stream with corrections is
+// treated as a table whose key is the offset and whose columns include the hidden ones.
+func (b *Binder) changeTarget(n *ast.RangeVar, verb string) (*catalog.Relation, *plan.Scan, error) {
 	r, err := b.Relation(n)
 	if err != nil || !r.Corrected() || verb != deleteVerb {
 		if r, err = b.target(n, verb, catalog.Table); err != nil {
@@ -96,17 +97,17 @@ func columnNames(r *catalog.Relation) []string {
 	return out
 }
 
-// needsSource reports whether a query has to find the rows.
+// needsSource reports whether the affected rows must be found by a query.
 func (ch *change) needsSource() bool {
 	return ch.joins || ch.list.Space.Subqueries > 0 || ch.r.Corrected()
 }
 
-// returning binds RETURNING over the row and the columns of FROM.
+// returning binds RETURNING over the target row and the columns of FROM.
 func (ch *change) returning(list *ast.NodeList) (*statement.Returning, error) {
 	types := plan.Types(targetFields(ch.r))
 	for _, it := range ch.list.Items[1:] {
 		for len(types) <= lastOf(it.Cols) {
-			types = append(types, scope.Int8Type) // a number that no column has
+			types = append(types, scope.Int8Type) // filler for an unused column number
 		}
 		for i, f := range it.Node.Schema() {
 			if it.Cols[i] >= 0 {
@@ -125,10 +126,10 @@ func lastOf(cols []int) int {
 	return last
 }
 
-// source is the query for the rows: the table's row, the new row (of UPDATE), and, where they are
-// asked for, the columns of FROM. Of several rows of FROM for one row of the table the first in
-// their order counts.
-func (ch *change) source(set []expr.Expr, beside bool) (plan.Node, error) {
+// source plans the query for the affected rows. It returns the old row, the new row for UPDATE,
+// and, if withFrom is set, the columns of FROM. If several rows of FROM match one target row, the
+// first in sort order is used.
+func (ch *change) source(set []expr.Expr, withFrom bool) (plan.Node, error) {
 	b, list := ch.b, ch.list
 	if b.Options.IgnoreJoinConditions {
 		list.Conds = nil
@@ -138,11 +139,11 @@ func (ch *change) source(set []expr.Expr, beside bool) (plan.Node, error) {
 	if err != nil {
 		return nil, err
 	}
-	n := ch.first(inPlace(it, list.Space.Width))
+	n := ch.firstMatch(inClauseOrder(it, list.Space.Width))
 	l := b.Linker(n, list.Space, func(e expr.Expr) (expr.Expr, error) { return e, nil })
 	fields := n.Schema()
 	width := len(ch.r.Columns)
-	p := scope.Picked(n, width)
+	p := scope.ProjectFirst(n, width)
 	for i, e := range set {
 		if e, err = l.Expr(e); err != nil {
 			return nil, err
@@ -151,17 +152,18 @@ func (ch *change) source(set []expr.Expr, beside bool) (plan.Node, error) {
 		p.Hide = append(p.Hide, false)
 	}
 	p.Input = l.Node
-	if beside {
+	if withFrom {
 		unnest.AppendColumns(p, fields[width:], width)
 	}
 	for i := range p.Hide {
 		p.Hide[i] = false
 	}
-	return b.Finished(p)
+	return b.FinishPlan(p)
 }
 
-// inPlace puts the columns of a FROM clause where their numbers are.
-func inPlace(it unnest.FromItem, width int) plan.Node {
+// inClauseOrder projects a joined FROM clause so that each column's index equals its number in the
+// clause.
+func inClauseOrder(it unnest.FromItem, width int) plan.Node {
 	fields := it.Node.Schema()
 	p := &plan.Project{Input: it.Node}
 	pos := it.Positions(width)
@@ -177,8 +179,8 @@ func inPlace(it unnest.FromItem, width int) plan.Node {
 	return p
 }
 
-// first keeps the first row of FROM for each row of the table.
-func (ch *change) first(n plan.Node) plan.Node {
+// firstMatch keeps the first matching row of FROM for each target row.
+func (ch *change) firstMatch(n plan.Node) plan.Node {
 	if !ch.joins {
 		return n
 	}
@@ -189,11 +191,11 @@ func (ch *change) first(n plan.Node) plan.Node {
 	return top
 }
 
-// assigned binds what SET gives a column; one of several in parentheses is that part of the row on
-// the right.
-func (b *Binder) assigned(n ast.Node, c *expression.Place) (scope.Scalar, error) {
+// setValue binds the value that SET assigns to one column. In a multiple-column assignment, that is
+// the corresponding field of the right side.
+func (b *Binder) setValue(n ast.Node, c *expression.Context) (scope.Scalar, error) {
 	if m, ok := n.(*ast.MultiAssignRef); ok {
-		return b.assignedPart(m, c)
+		return b.multiSetValue(m, c)
 	}
 	if _, ok := n.(*ast.SetToDefault); ok {
 		return scope.Scalar{At: n.Location(), IsDefault: true}, nil
@@ -201,16 +203,16 @@ func (b *Binder) assigned(n ast.Node, c *expression.Place) (scope.Scalar, error)
 	return b.Expr(n, c)
 }
 
-// assignedPart binds one column of (a, b) = (x, y) or (a, b) = (SELECT ...).
-func (b *Binder) assignedPart(m *ast.MultiAssignRef, c *expression.Place) (scope.Scalar, error) {
+// multiSetValue binds one column of (a, b) = (x, y) or (a, b) = (SELECT ...).
+func (b *Binder) multiSetValue(m *ast.MultiAssignRef, c *expression.Context) (scope.Scalar, error) {
 	at := m.Location()
-	src := scope.Unwrapped(m.Source)
+	src := scope.StripParens(m.Source)
 	if row := expression.RowOf(src); row != nil {
 		if len(scope.Items(row.Args)) != m.Ncolumns {
 			return scope.Scalar{}, b.Errorf(at, scope.StateSyntax,
 				"number of columns does not match number of values")
 		}
-		return b.assigned(row.Args.Items[m.Colno-1], c)
+		return b.setValue(row.Args.Items[m.Colno-1], c)
 	}
 	sub, ok := src.(*ast.SubLink)
 	if !ok || sub.SubLinkType != ast.EXPR_SUBLINK {
@@ -241,27 +243,27 @@ func (b *Binder) assignedPart(m *ast.MultiAssignRef, c *expression.Place) (scope
 			"number of columns does not match number of values")
 	}
 	if b.Options.RowOrder && plan.Draws(n) {
-		return b.volatilePart(m, sub, n)
+		return b.volatileSetValue(m, sub, n)
 	}
 	f := fields[m.Colno-1]
 	p := &plan.Project{
 		Input: n, Names: []string{f.Name}, Exprs: []expr.Expr{scope.ColumnAt(m.Colno-1, f.Type)},
 	}
 	sq := &scope.Subquery{Node: p, Type: f.Type}
-	return scope.Scalar{Expr: b.Around(scope.Outer{At: at, Sub: sq}, f.Type), At: at}, nil
+	return scope.Scalar{Expr: b.NewOuterRef(scope.OuterRef{At: at, Sub: sq}, f.Type), At: at}, nil
 }
 
-// volatilePart binds the first column of (a, b) = (SELECT ...) with volatile functions. All columns
-// are fields of one record, so that they come from the same evaluation.
-func (b *Binder) volatilePart(
+// volatileSetValue binds the first column of (a, b) = (SELECT ...) if the subquery is volatile. All
+// columns become fields of one record, so that they come from the same evaluation.
+func (b *Binder) volatileSetValue(
 	m *ast.MultiAssignRef, sub *ast.SubLink, n plan.Node,
 ) (scope.Scalar, error) {
 	at := m.Location()
-	n, t, err := b.RowsOf(n, at)
+	n, t, err := b.AsRecord(n, at)
 	if err != nil {
 		return scope.Scalar{}, err
 	}
-	row := b.Around(scope.Outer{At: at, Sub: &scope.Subquery{Node: n, Type: t}}, t)
+	row := b.NewOuterRef(scope.OuterRef{At: at, Sub: &scope.Subquery{Node: n, Type: t}}, t)
 	b.volatileRows = map[*ast.SubLink]expr.Expr{sub: row}
 	return scope.Scalar{Expr: expr.NewField(row, m.Colno-1), At: at}, nil
 }

@@ -18,10 +18,10 @@ import (
 	"weir/stream/value"
 )
 
-// excluded is the name of the row that was to be inserted.
+// excluded is the table name of the row proposed for insertion.
 const excluded = "excluded"
 
-// onConflict binds ON CONFLICT, nil if there is none. sc has the target's
+// onConflict binds ON CONFLICT, and returns nil if the clause is absent. sc contains the target
 // row.
 func (b *Binder) onConflict(
 	c *ast.OnConflictClause, r *catalog.Relation, sc *scope.Scope,
@@ -32,9 +32,9 @@ func (b *Binder) onConflict(
 	at := b.Raw.Offset
 	if r.Kind != catalog.Table {
 		return nil, b.Unsupported(at, "ON CONFLICT on a stream is",
-			"Its rows have no key to conflict on.")
+			"The rows of a stream have no key that could conflict.")
 	}
-	out, err := b.decides(c, r)
+	out, err := b.inferArbiter(c, r)
 	if err != nil || c.Action == ast.ONCONFLICT_NOTHING {
 		return out, err
 	}
@@ -55,30 +55,31 @@ func (b *Binder) onConflict(
 	}
 	types := plan.Types(targetFields(r))
 	types = append(types, types...)
-	both = b.asking(both, len(types))
+	both = b.withSubqueries(both, len(types))
 	if out.Set, err = b.assignments(c.TargetList, r, both); err != nil {
 		return nil, err
 	}
 	if !parse.IsNil(c.WhereClause) {
-		out.Where, err = b.Condition(c.WhereClause, &expression.Place{Scope: both, Clause: "WHERE"})
+		out.Where, err = b.Condition(c.WhereClause, &expression.Context{Scope: both, Clause: "WHERE"})
 		if err != nil {
 			return nil, err
 		}
 	}
 	if both.Space != nil && both.Space.Subqueries > 0 {
-		return out, b.askConflict(out, types, both.Space)
+		return out, b.planConflict(out, types, both.Space)
 	}
 	return out, b.checkExprs(types, append(slices.Clone(out.Set), out.Where))
 }
 
-// askConflict makes what DO UPDATE says, with subqueries, a query over the rows in conflict.
-func (b *Binder) askConflict(
+// planConflict plans a DO UPDATE clause that contains subqueries as a query over the conflicting
+// rows.
+func (b *Binder) planConflict(
 	c *statement.Conflict, types []value.Type, s *scope.Space,
 ) (err error) {
 	if c.Where == nil {
 		c.Where = scope.Bool(true)
 	}
-	if c.Asked, err = b.asked(types, s, append([]expr.Expr{c.Where}, c.Set...)); err != nil {
+	if c.Asked, err = b.planOverRows(types, s, append([]expr.Expr{c.Where}, c.Set...)); err != nil {
 		return err
 	}
 	c.Where = scope.ColumnAt(0, scope.BoolType)
@@ -88,8 +89,9 @@ func (b *Binder) askConflict(
 	return nil
 }
 
-// decides finds what decides a conflict: the constraint or the columns that are named, else any.
-func (b *Binder) decides(
+// inferArbiter finds the arbiter of ON CONFLICT: the named constraint, a unique key on the named
+// columns or, without a conflict target, any unique key.
+func (b *Binder) inferArbiter(
 	c *ast.OnConflictClause, r *catalog.Relation,
 ) (*statement.Conflict, error) {
 	if c.Infer == nil {
@@ -130,7 +132,7 @@ func (b *Binder) decides(
 	if rowKey && same(r.Key) {
 		return &statement.Conflict{}, nil
 	}
-	where, err := b.inferred(c.Infer, r)
+	where, err := b.arbiterPredicate(c.Infer, r)
 	if err != nil {
 		return nil, err
 	}
@@ -139,8 +141,8 @@ func (b *Binder) decides(
 	}))
 }
 
-// strongestArbiter picks, among unique indexes on the same columns, one that finds the conflicts of
-// all. PostgreSQL consults each of them.
+// strongestArbiter chooses, among unique indexes on the same columns, one that detects the
+// conflicts of all of them. PostgreSQL checks each index instead.
 func (b *Binder) strongestArbiter(matching []catalog.Unique) (*statement.Conflict, error) {
 	if len(matching) == 0 {
 		return nil, b.Errorf(b.Raw.Offset, scope.StateBadReference,
@@ -159,21 +161,22 @@ func (b *Binder) strongestArbiter(matching []catalog.Unique) (*statement.Conflic
 		"Leave out the WHERE of ON CONFLICT, or drop one of the indexes.")
 }
 
-// inferred is the condition that ON CONFLICT names, nil if there is none.
-func (b *Binder) inferred(c *ast.InferClause, r *catalog.Relation) ([]byte, error) {
+// arbiterPredicate binds and encodes the index predicate of a conflict target. It returns nil if
+// there is none.
+func (b *Binder) arbiterPredicate(c *ast.InferClause, r *catalog.Relation) ([]byte, error) {
 	if parse.IsNil(c.WhereClause) {
 		return nil, nil
 	}
-	e, err := b.Condition(c.WhereClause, &expression.Place{
+	e, err := b.Condition(c.WhereClause, &expression.Context{
 		Scope: ddl.RowScope(r), Clause: "index predicate", NoTime: true,
 	})
 	if err != nil {
 		return nil, err
 	}
-	return b.Encoded(e)
+	return b.EncodeExpr(e)
 }
 
-// arbiter is a unique constraint that decides conflicts.
+// arbiter returns the Conflict for a unique constraint, which must not be deferrable.
 func (b *Binder) arbiter(u *catalog.Unique) (*statement.Conflict, error) {
 	if u.Timing != catalog.Immediate {
 		return nil, b.Errorf(b.Raw.Offset, "55000",
@@ -182,16 +185,17 @@ func (b *Binder) arbiter(u *catalog.Unique) (*statement.Conflict, error) {
 	return &statement.Conflict{Constraint: u.ID}, nil
 }
 
-// returning binds RETURNING over a row of sc, whose columns have these types; nil if there is none.
+// returning binds a RETURNING list over a row of sc with the given column types. It returns nil if
+// the list is empty.
 func (b *Binder) returning(
 	list *ast.NodeList, types []value.Type, sc *scope.Scope,
 ) (*statement.Returning, error) {
 	if !scope.HasItems(list) {
 		return nil, nil
 	}
-	sc = b.asking(sc, len(types))
+	sc = b.withSubqueries(sc, len(types))
 	blk := &query.Block{Scope: sc, Seen: map[int]int{}}
-	c := &expression.Place{Scope: sc, Clause: "RETURNING"}
+	c := &expression.Context{Scope: sc, Clause: "RETURNING"}
 	for _, n := range scope.Items(list) {
 		t, ok := n.(*ast.ResTarget)
 		if !ok {
@@ -217,7 +221,7 @@ func (b *Binder) returning(
 	}
 	out := &statement.Returning{}
 	for i, s := range blk.Outs {
-		s, err := b.Settled(s)
+		s, err := b.DefaultToText(s)
 		if err != nil {
 			return nil, err
 		}
@@ -225,13 +229,13 @@ func (b *Binder) returning(
 		out.Columns = append(out.Columns, plan.Field{Name: blk.Names[i], Type: s.Expr.Type()})
 	}
 	if len(out.Exprs) > plan.MaxColumns {
-		return nil, b.Errorf(0, "54011", "a query can have at most %d columns", plan.MaxColumns)
+		return nil, b.Limitf(0, "54011", "a query can have at most %d columns", plan.MaxColumns)
 	}
 	if sc.Space == nil || sc.Space.Subqueries == 0 {
 		return out, b.checkExprs(types, out.Exprs)
 	}
 	var err error
-	out.Asked, err = b.asked(types, sc.Space, out.Exprs)
+	out.Asked, err = b.planOverRows(types, sc.Space, out.Exprs)
 	out.Exprs = nil
 	return out, err
 }

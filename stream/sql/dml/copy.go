@@ -13,7 +13,8 @@ import (
 	"weir/stream/sql/statement"
 )
 
-// CopyRows binds COPY. Rows go through the connection: a file of the server is nobody's business.
+// CopyRows binds COPY. Rows are transferred over the client's connection, and files on the server
+// are never accessible.
 func (b *Binder) CopyRows(s *ast.CopyStmt) (statement.Statement, error) {
 	at := b.Raw.Offset
 	if b.Options.Programs && s.IsFrom && !s.IsProgram &&
@@ -22,7 +23,7 @@ func (b *Binder) CopyRows(s *ast.CopyStmt) (statement.Statement, error) {
 	}
 	switch {
 	case s.Filename != "" || s.IsProgram:
-		return nil, b.Unsupported(at, "COPY with a file of the server is",
+		return nil, b.Unsupported(at, "COPY with a file on the server is",
 			"Use STDIN or STDOUT, or psql's \\copy.")
 	case !parse.IsNil(s.WhereClause):
 		return nil, b.Unsupported(at, "COPY ... WHERE is", "")
@@ -46,7 +47,7 @@ func (b *Binder) CopyRows(s *ast.CopyStmt) (statement.Statement, error) {
 		}
 	}
 	if !ok {
-		return nil, b.Unsupported(at, "COPY of other than a query is", "")
+		return nil, b.Unsupported(at, "COPY of a statement other than a query is", "")
 	}
 	st, err := b.SelectStatement(q)
 	if err != nil {
@@ -56,7 +57,7 @@ func (b *Binder) CopyRows(s *ast.CopyStmt) (statement.Statement, error) {
 	return out, nil
 }
 
-// copiedColumns are what COPY gives of a relation: all columns but those that are computed.
+// copiedColumns returns the select list for COPY relation TO, which omits generated columns.
 func (b *Binder) copiedColumns(n *ast.RangeVar) (out []ast.Node) {
 	all := []ast.Node{ast.NewResTarget("", ast.NewColumnRef(&ast.A_Star{}))}
 	computed := func(c catalog.Column) bool { return c.Computed }
@@ -82,12 +83,12 @@ func (b *Binder) attach(s *ast.CopyStmt) (statement.Statement, error) {
 	if err != nil || id == 0 || scope.HasItems(s.Attlist) || scope.HasItems(s.Options) ||
 		!parse.IsNil(s.WhereClause) {
 		return nil, b.Errorf(b.Raw.Offset, scope.StateSyntax,
-			"a load is given to a table with COPY table FROM 'load:number'")
+			"attaching a load requires the form COPY table FROM 'load:number'")
 	}
 	return &statement.Attach{Table: r.ID, Load: id}, nil
 }
 
-// copyFrom reads which columns the rows have.
+// copyFrom resolves the target and the column list of COPY FROM.
 func (b *Binder) copyFrom(s *ast.CopyStmt, out *statement.Copy) error {
 	r, err := b.Relation(s.Relation)
 	if err != nil {
@@ -96,12 +97,12 @@ func (b *Binder) copyFrom(s *ast.CopyStmt, out *statement.Copy) error {
 	if r.Kind != catalog.Table && r.Kind != catalog.Stream {
 		return b.Errorf(s.Relation.Location(), scope.StateWrongObject, "cannot copy to %q", r.Name)
 	}
-	out.Name, out.Table, out.Into = r.Name, r.ID, scope.Written(b.Catalog, r)
+	out.Name, out.Table, out.Into = r.Name, r.ID, scope.QualifiedName(b.Catalog, r)
 	out.Identity = slices.ContainsFunc(r.Columns, func(c catalog.Column) bool {
 		return c.Identity == catalog.IdentityAlways
 	})
 	for _, n := range scope.Items(s.Attlist) {
-		i, err := b.givenColumn(r, scope.LastPart(ast.NewNodeList(n)), n.Location())
+		i, err := b.targetColumn(r, scope.LastPart(ast.NewNodeList(n)), n.Location())
 		if err != nil {
 			return err
 		}
@@ -122,7 +123,7 @@ func (b *Binder) copyFrom(s *ast.CopyStmt, out *statement.Copy) error {
 	return nil
 }
 
-// copyOptions reads the format.
+// copyOptions binds the format options.
 func (b *Binder) copyOptions(s *ast.CopyStmt, out *statement.Copy) error {
 	given := map[string]string{}
 	for _, n := range scope.Items(s.Options) {
@@ -160,10 +161,10 @@ func (b *Binder) copyOptions(s *ast.CopyStmt, out *statement.Copy) error {
 			return b.Errorf(b.Raw.Offset, scope.StateSyntax, "option %q not recognized", name)
 		}
 	}
-	return b.copyMarks(given, out)
+	return b.copyDelimiters(given, out)
 }
 
-// copyHeader reads the option HEADER.
+// copyHeader binds the option HEADER.
 func (b *Binder) copyHeader(s *ast.CopyStmt, text string, out *statement.Copy) error {
 	switch strings.ToLower(text) {
 	case "true", "on", "1":
@@ -182,8 +183,8 @@ func (b *Binder) copyHeader(s *ast.CopyStmt, text string, out *statement.Copy) e
 	return nil
 }
 
-// copyMarks sets what separates values and what stands for NULL.
-func (b *Binder) copyMarks(given map[string]string, out *statement.Copy) error {
+// copyDelimiters sets the delimiter and the text that represents NULL.
+func (b *Binder) copyDelimiters(given map[string]string, out *statement.Copy) error {
 	if out.CSV {
 		out.Delimiter, out.Null = ',', ""
 	}

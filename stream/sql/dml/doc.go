@@ -1,5 +1,6 @@
-// Package dml binds INSERT, UPDATE, DELETE and COPY.
+// Package dml binds INSERT, UPDATE, DELETE and COPY, as well as SET CONSTRAINTS and ERASE for
+// tables.
 //
-// In go syntax trees, out come bound statements with the query that gives the rows. An UPDATE or
-// DELETE becomes a query for the rows that it changes, with their new values beside them.
+// A bound INSERT contains the query that produces its rows. An UPDATE or DELETE with joins or
+// subqueries is bound to a query that returns the affected rows together with their new values.
 package dml

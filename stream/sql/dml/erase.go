@@ -25,7 +25,7 @@ func (b *Binder) EraseKey(e *parse.Erase) (statement.Statement, error) {
 		return nil, b.NeedsVersion3(e.Stream.At, "ERASE from a table")
 	case !r.Versioned:
 		err := b.Errorf(e.Stream.At, scope.StateWrongObject, "%q is not a table with history", r.Name)
-		err.Hint = "DELETE takes rows out of a table. Versions are erased by the name of their table."
+		err.Hint = "Use DELETE to remove rows. To erase versions, name the table, not its history."
 		return nil, err
 	}
 	ch, err := b.change(e.Stream.Range(), "erase from", nil, e.Where)
@@ -39,7 +39,7 @@ func (b *Binder) EraseKey(e *parse.Erase) (statement.Statement, error) {
 		}
 	}
 	outside := func(c int) bool { return !slices.Contains(r.Key, c) }
-	if del.Key == nil || b.Draws ||
+	if del.Key == nil || b.HasVolatile ||
 		del.Where != nil && slices.ContainsFunc(expr.Columns(del.Where), outside) {
 		return nil, b.Unsupported(at, "ERASE by anything but the whole primary key is",
 			"Compare each column of the key with a value, and no other column.")

@@ -15,7 +15,7 @@ import (
 	"weir/stream/sql/statement"
 )
 
-// target looks up a relation that a statement changes.
+// target looks up the target relation of a statement, which must have one of the given kinds.
 func (b *Binder) target(
 	n *ast.RangeVar, verb string, kinds ...catalog.Kind,
 ) (*catalog.Relation, error) {
@@ -39,9 +39,9 @@ func (b *Binder) target(
 			e.Hint = "DELETE the wrong row and INSERT the right one, in one transaction."
 		}
 	case catalog.View:
-		e.Detail = "It is a materialized view: its rows follow from its query."
+		e.Detail = "It is a materialized view: its rows are computed by its query."
 	default:
-		e.Detail = "Its rows are made by the system."
+		e.Detail = "Its rows are maintained by the system."
 	}
 	return nil, e
 }
@@ -71,25 +71,25 @@ func (b *Binder) Insert(s *ast.InsertStmt) (statement.Statement, error) {
 		return nil, err
 	}
 	if r.Kind == catalog.Stream && scope.HasItems(s.ReturningList) {
-		return nil, b.Unsupported(s.Relation.Location(), "RETURNING of a stream is",
+		return nil, b.Unsupported(s.Relation.Location(), "RETURNING on a stream is",
 			"Select the rows afterwards: a session sees its own writes.")
 	}
 	if st.Returning, err = b.returning(s.ReturningList, plan.Types(targetFields(r)), sc); err != nil {
 		return nil, err
 	}
 	if st.Rows != nil {
-		err = b.Checked(st.Source)
+		err = b.CheckPlan(st.Source)
 		b.PayCompile(st.Source)
 	} else {
-		st.Source, err = b.FinishedFor(st.Source, order.Inserted)
+		st.Source, err = b.FinishPlanFor(st.Source, order.Inserted)
 	}
 	if err != nil {
 		return nil, err
 	}
-	return st, b.toStream(st, "", s.Relation.Location())
+	return st, b.checkStreamInsert(st, "", s.Relation.Location())
 }
 
-// insertSource binds what gives the rows: VALUES, a query, or the defaults of one row.
+// insertSource binds the source of the rows: VALUES, a query or DEFAULT VALUES.
 func (b *Binder) insertSource(
 	s *ast.InsertStmt, r *catalog.Relation, cols []int, st *statement.Insert,
 ) (err error) {
@@ -103,12 +103,12 @@ func (b *Binder) insertSource(
 		st.Rows = [][]expr.Expr{row}
 	case scope.HasItems(q.ValuesLists) && q.WithClause == nil && !scope.HasItems(q.SortClause) &&
 		parse.IsNil(q.LimitCount) && parse.IsNil(q.LimitOffset):
-		around := &scope.Space{}
-		if st.Rows, err = b.insertValues(q, r, cols, scope.HasItems(s.Cols), around); err != nil {
+		space := &scope.Space{}
+		if st.Rows, err = b.insertValues(q, r, cols, scope.HasItems(s.Cols), space); err != nil {
 			return err
 		}
-		if around.Subqueries > 0 {
-			st.Source, err = b.OrderedValues(targetFields(r), st.Rows, around)
+		if space.Subqueries > 0 {
+			st.Source, err = b.OrderedValues(targetFields(r), st.Rows, space)
 			st.Rows = nil
 			return err
 		}
@@ -120,7 +120,7 @@ func (b *Binder) insertSource(
 	return nil
 }
 
-// insertColumns are the columns that the rows give, in their order.
+// insertColumns returns the indexes of the target columns, in the order of the column list.
 func (b *Binder) insertColumns(list *ast.NodeList, r *catalog.Relation) ([]int, error) {
 	var out []int
 	for _, n := range scope.Items(list) {
@@ -131,7 +131,7 @@ func (b *Binder) insertColumns(list *ast.NodeList, r *catalog.Relation) ([]int, 
 		if scope.HasItems(t.Indirection) {
 			return nil, b.Unsupported(n.Location(), "assigning to a part of a column is", "")
 		}
-		i, err := b.givenColumn(r, t.Name, n.Location())
+		i, err := b.targetColumn(r, t.Name, n.Location())
 		if err != nil {
 			return nil, err
 		}
@@ -147,8 +147,8 @@ func (b *Binder) insertColumns(list *ast.NodeList, r *catalog.Relation) ([]int, 
 	return out, nil
 }
 
-// givenColumn is the column to which a statement gives a value.
-func (b *Binder) givenColumn(r *catalog.Relation, name string, at int) (int, error) {
+// targetColumn looks up a column that a statement assigns to.
+func (b *Binder) targetColumn(r *catalog.Relation, name string, at int) (int, error) {
 	i := ddl.ColumnNamed(r.Columns, name)
 	switch {
 	case i < 0:
@@ -160,7 +160,7 @@ func (b *Binder) givenColumn(r *catalog.Relation, name string, at int) (int, err
 	return i, nil
 }
 
-// insertValues gives each literal the type of its column.
+// insertValues binds VALUES and coerces each value to the type of its column.
 func (b *Binder) insertValues(
 	q *ast.SelectStmt, r *catalog.Relation, cols []int, listed bool, s *scope.Space,
 ) ([][]expr.Expr, error) {
@@ -187,8 +187,7 @@ func targetFields(r *catalog.Relation) []plan.Field {
 	return out
 }
 
-// insertRow assigns a row to the target's columns; those that it does not give have their
-// defaults.
+// insertRow assigns a row to the target columns, and fills the other columns with their defaults.
 func (b *Binder) insertRow(
 	row []scope.Scalar, r *catalog.Relation, cols []int, listed bool, at int,
 ) ([]expr.Expr, error) {
@@ -207,13 +206,13 @@ func (b *Binder) insertRow(
 		}
 		c := r.Columns[cols[i]]
 		if c.Computed {
-			return nil, b.computedColumn(s.At, c, "cannot insert a non-DEFAULT value into column %q")
+			return nil, b.generatedError(s.At, c, "cannot insert a non-DEFAULT value into column %q")
 		}
 		if c.Identity != catalog.NoIdentity && b.override == ast.OVERRIDING_USER_VALUE {
 			continue
 		}
 		if c.Identity == catalog.IdentityAlways && b.override != ast.OVERRIDING_SYSTEM_VALUE {
-			e := b.alwaysIdentity(s.At, c, "cannot insert a non-DEFAULT value into column %q")
+			e := b.identityError(s.At, c, "cannot insert a non-DEFAULT value into column %q")
 			e.Hint = "Use OVERRIDING SYSTEM VALUE to override."
 			return nil, e
 		}
@@ -231,23 +230,24 @@ func (b *Binder) insertRow(
 	return out, nil
 }
 
-// alwaysIdentity refuses a value for a column that is GENERATED ALWAYS AS IDENTITY.
-func (b *Binder) alwaysIdentity(at int, c catalog.Column, message string) *parse.Error {
+// identityError returns the error for assigning to a column that is GENERATED ALWAYS AS IDENTITY.
+func (b *Binder) identityError(at int, c catalog.Column, message string) *parse.Error {
 	e := b.Errorf(at, "428C9", message, c.Name)
 	e.Detail = "Column \"" + c.Name + "\" is an identity column defined as GENERATED ALWAYS."
 	return e
 }
 
-// computedColumn refuses a value for a column that is GENERATED ALWAYS AS ... STORED.
-func (b *Binder) computedColumn(at int, c catalog.Column, message string) *parse.Error {
+// generatedError returns the error for assigning to a column that is GENERATED ALWAYS AS ...
+// STORED.
+func (b *Binder) generatedError(at int, c catalog.Column, message string) *parse.Error {
 	e := b.Errorf(at, "428C9", message, c.Name)
 	e.Detail = "Column \"" + c.Name + "\" is a generated column."
 	return e
 }
 
-// assignTo converts a value to a column's type.
+// assignTo coerces a value to the type of a column.
 func (b *Binder) assignTo(s scope.Scalar, c catalog.Column) (expr.Expr, error) {
-	e, err := b.Assign(s, c.Type)
+	e, err := b.CoerceAssign(s, c.Type)
 	if err == nil {
 		return e, nil
 	}
@@ -260,7 +260,7 @@ func (b *Binder) assignTo(s scope.Scalar, c catalog.Column) (expr.Expr, error) {
 	return nil, perr
 }
 
-// insertQuery takes the rows of a query.
+// insertQuery binds the query of INSERT ... SELECT.
 func (b *Binder) insertQuery(
 	q *ast.SelectStmt, r *catalog.Relation, cols []int, listed bool,
 ) (plan.Node, error) {
@@ -282,8 +282,8 @@ func (b *Binder) insertQuery(
 	return p, nil
 }
 
-// insertOrdered takes the rows of a query with ORDER BY, in that order: numbers of sequences follow
-// it.
+// insertOrdered binds INSERT ... SELECT with ORDER BY. Rows are inserted in that order, so that
+// sequence values follow it.
 func (b *Binder) insertOrdered(
 	q *ast.SelectStmt, r *catalog.Relation, cols []int, listed bool,
 ) (plan.Node, error) {
@@ -292,7 +292,7 @@ func (b *Binder) insertOrdered(
 		return nil, err
 	}
 	defer leave()
-	row, err := b.insertRow(o.Shown(), r, cols, listed, q.Location())
+	row, err := b.insertRow(o.SelectList(), r, cols, listed, q.Location())
 	if err != nil {
 		return nil, err
 	}
@@ -303,7 +303,7 @@ func (b *Binder) insertOrdered(
 	s := o.Sort
 	s.Input, s.Keys = p, slices.Clone(s.Keys)
 	for i := range s.Keys {
-		by, err := b.Settled(o.Outs[s.Keys[i].Col])
+		by, err := b.DefaultToText(o.Outs[s.Keys[i].Col])
 		if err != nil {
 			return nil, err
 		}

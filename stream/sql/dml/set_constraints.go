@@ -8,8 +8,8 @@ import (
 	"weir/stream/sql/statement"
 )
 
-// SetConstraints binds SET CONSTRAINTS. A name means every constraint of the first schema along the
-// path that has one with it.
+// SetConstraints binds SET CONSTRAINTS. A name refers to all constraints with that name in the
+// first schema of the search path that has any.
 func (b *Binder) SetConstraints(s *ast.ConstraintsSetStmt) (statement.Statement, error) {
 	st := &statement.SetConstraints{Deferred: s.Deferred}
 	for _, n := range scope.Items(s.Constraints) {

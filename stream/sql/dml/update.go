@@ -119,7 +119,7 @@ func (b *Binder) assignments(
 		if scope.HasItems(t.Indirection) {
 			return nil, b.Unsupported(n.Location(), "assigning to a part of a column is", "")
 		}
-		i, err := b.givenColumn(r, t.Name, n.Location())
+		i, err := b.targetColumn(r, t.Name, n.Location())
 		switch {
 		case err != nil:
 			return nil, err
@@ -127,7 +127,7 @@ func (b *Binder) assignments(
 			return nil, b.Errorf(n.Location(), scope.StateSyntax,
 				"multiple assignments to same column %q", t.Name)
 		}
-		s, err := b.assigned(t.Val, &expression.Place{Scope: sc, Clause: "UPDATE"})
+		s, err := b.setValue(t.Val, &expression.Context{Scope: sc, Clause: "UPDATE"})
 		if err != nil {
 			return nil, err
 		}
@@ -136,11 +136,11 @@ func (b *Binder) assignments(
 			continue
 		}
 		if r.Columns[i].Computed {
-			return nil, b.computedColumn(n.Location(), r.Columns[i],
+			return nil, b.generatedError(n.Location(), r.Columns[i],
 				"column %q can only be updated to DEFAULT")
 		}
 		if r.Columns[i].Identity == catalog.IdentityAlways {
-			return nil, b.alwaysIdentity(n.Location(), r.Columns[i],
+			return nil, b.identityError(n.Location(), r.Columns[i],
 				"column %q can only be updated to DEFAULT")
 		}
 		if out[i], err = b.assignTo(s, r.Columns[i]); err != nil {
@@ -175,7 +175,7 @@ func (b *Binder) byKey(
 			continue
 		}
 		t := r.Columns[col].Type
-		key[i], err = b.Assign(scope.Scalar{Expr: v, At: at}, t)
+		key[i], err = b.CoerceAssign(scope.Scalar{Expr: v, At: at}, t)
 		if b.Options.StrictStatements {
 			key[i], exact, err = b.strictKey(v, key[i], t, exact, err)
 		}

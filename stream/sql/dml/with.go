@@ -10,12 +10,13 @@ import (
 	"weir/stream/sql/statement"
 )
 
-// WithChange binds a statement in WITH that changes data. Whoever names it reads what it returns.
-func (b *Binder) WithChange(c *ast.CommonTableExpr, s *scope.WithQuery) error {
+// ModifyingCTE binds a data-modifying statement in WITH. References to the CTE read its RETURNING
+// rows.
+func (b *Binder) ModifyingCTE(c *ast.CommonTableExpr, s *scope.WithQuery) error {
 	switch {
 	case !b.Options.Programs:
 		return b.Unsupported(c.Location(), "statements that change data in WITH are", "")
-	case b.Top == nil || !slices.Contains(b.Top.Ctes.Items, ast.Node(c)):
+	case b.TopWith == nil || !slices.Contains(b.TopWith.Ctes.Items, ast.Node(c)):
 		return b.Errorf(c.Location(), scope.StateUnsupported,
 			"WITH clause containing a data-modifying statement must be at the top level")
 	}
@@ -23,23 +24,23 @@ func (b *Binder) WithChange(c *ast.CommonTableExpr, s *scope.WithQuery) error {
 		return err
 	}
 	before := b.With
-	if s.Scope != nil { // of WITH RECURSIVE
+	if s.Scope != nil { // WITH RECURSIVE
 		b.With = s.Scope
 	}
 	s.Binding = &scope.Recursion{Name: s.Name}
-	st, err := b.changeIn(c)
+	st, err := b.modifyingStatement(c)
 	b.With, s.Binding = before, nil
 	if err != nil {
 		return err
 	}
-	if err := b.toStream(st, s.Name, c.Location()); err != nil {
+	if err := b.checkStreamInsert(st, s.Name, c.Location()); err != nil {
 		return err
 	}
 	part := &statement.Part{Statement: st}
 	b.Parts = append(b.Parts, part)
 	s.Pending = nil
 	r := statement.Returns(st)
-	if s.Mute = r == nil; s.Mute {
+	if s.NoReturning = r == nil; s.NoReturning {
 		s.Node = scope.OneRow()
 		return nil
 	}
@@ -53,19 +54,19 @@ func (b *Binder) WithChange(c *ast.CommonTableExpr, s *scope.WithQuery) error {
 	return err
 }
 
-// toStream refuses rows of a stream in a statement that changes tables, too: they come in signed
-// batches, not as statements.
-func (b *Binder) toStream(st statement.Statement, with string, at int) error {
+// checkStreamInsert rejects an INSERT into a stream that is in a CTE, or in a statement with
+// data-modifying CTEs. Stream rows are sent as signed batches, not as statements.
+func (b *Binder) checkStreamInsert(st statement.Statement, with string, at int) error {
 	ins, ok := st.(*statement.Insert)
 	if !ok || ins.Kind != catalog.Stream || with == "" && len(b.Parts) == 0 {
 		return nil
 	}
-	return b.Unsupported(at, "INSERT into a stream beside changes in WITH is",
-		"Insert the rows with a statement of their own, in the same transaction.")
+	return b.Unsupported(at, "INSERT into a stream combined with a data-modifying WITH is",
+		"Insert the rows with a separate statement in the same transaction.")
 }
 
-// changeIn binds the statement itself.
-func (b *Binder) changeIn(c *ast.CommonTableExpr) (statement.Statement, error) {
+// modifyingStatement binds the INSERT, UPDATE or DELETE of a CTE.
+func (b *Binder) modifyingStatement(c *ast.CommonTableExpr) (statement.Statement, error) {
 	override := b.override
 	defer func() { b.override = override }()
 	switch s := c.Ctequery.(type) {

@@ -13,14 +13,15 @@ import (
 	"weir/stream/zone"
 )
 
-// zoneText writes the zone of some settings as timezone() of version 1 reads it; "" if it cannot.
+// zoneText returns the time zone of s as a literal that timezone() accepts in protocol version 1,
+// or "" if there is no such literal.
 func zoneText(s value.Settings) string {
 	z, name := s.Zone(), s.Get(value.TimeZone)
 	if z == nil {
 		return ""
 	}
 	if east, fixed := z.Fixed(); fixed {
-		sign := '-' // positive to the west
+		sign := '-' // POSIX offsets are positive west of Greenwich
 		if east < 0 {
 			sign, east = '+', -east
 		}
@@ -32,11 +33,12 @@ func zoneText(s value.Settings) string {
 	return quoted(name)
 }
 
-// LocalNow writes an expression that is the local date or time of now() in some zone, as a value
-// for a column of its type; ok is false for any other expression.
+// LocalNow recognises an expression that converts now() to the local date or time in some zone, and
+// returns equivalent SQL that can be assigned to a column of its type. ok is false for any other
+// expression.
 func LocalNow(e expr.Expr) (text string, ok bool) {
 	call, ok := e.(*expr.Call)
-	if ok && call.Fn == "cast(timestamp):timestamp" { // to the digits of the column
+	if ok && call.Fn == "cast(timestamp):timestamp" { // rounds to the column's precision
 		call, ok = call.Args[0].(*expr.Call)
 	}
 	if !ok || call.T.Kind == value.Text || call.WithoutSettings() == call ||
@@ -57,8 +59,8 @@ var clockTypes = map[string]string{
 	"localtime": "time",
 }
 
-// clockWords writes current_date and its like as casts of now(), whose operand a later round finds.
-// It reports whether there were any.
+// clockWords rewrites current_date and similar keywords as casts of now(), so that a later round
+// can find the operand of the cast. It reports whether there were any.
 func (e *editor) clockWords() bool {
 	for i, t := range e.toks {
 		if to := clockTypes[t.Text]; to != "" && t.Kind == parse.Word && !e.is(i-1, ".", "as") &&
@@ -69,7 +71,8 @@ func (e *editor) clockWords() bool {
 	return len(e.edits) > 0
 }
 
-// call names the zone in a call: the zone's local time is a timestamp, which knows no settings.
+// call makes the time zone of a call explicit. It converts the argument to a local timestamp, on
+// which no function depends on the settings.
 func (e *editor) call(use statement.SettingUse) {
 	call := use.Call
 	if len(use.Args) != len(call.Args) {
@@ -118,10 +121,11 @@ func mentionsZone(text string, words ...string) bool {
 	return false
 }
 
-// shift computes x + interval in local time. Tokens lo to hi are x, and the interval ends at end.
+// shift rewrites x + interval to be computed in local time. x spans tokens lo to hi, and the
+// interval ends at token end.
 func (e *editor) shift(lo, hi, end int, open string) {
 	first := lo
-	for e.depth(first, end) != 0 || !e.balanced(first, end) { // parentheses around an operand
+	for e.depth(first, end) != 0 || !e.balanced(first, end) { // include parentheses around an operand
 		switch {
 		case !e.balanced(first, end) && e.is(first-1, "("):
 			first--
@@ -135,8 +139,8 @@ func (e *editor) shift(lo, hi, end int, open string) {
 	e.wrap(lo, hi, open+"(", ")::timestamptz)")
 }
 
-// wrap puts texts around tokens lo to hi. Of edits at one place those that close come first, the
-// innermost before the others, and then those that open, the outermost first.
+// wrap inserts text before and after tokens lo to hi. Among edits at the same offset, closing texts
+// come first, innermost first, followed by opening texts, outermost first.
 func (e *editor) wrap(lo, hi int, before, after string) {
 	start, end := e.toks[lo].Start, e.toks[hi].End
 	e.edits = append(e.edits,
@@ -144,7 +148,7 @@ func (e *editor) wrap(lo, hi int, before, after string) {
 		edit{lo: end, hi: end, text: after, order: end - start - len(e.text) - 1})
 }
 
-// depth is how many parentheses tokens lo to hi leave open.
+// depth returns the number of parentheses that tokens lo to hi leave open.
 func (e *editor) depth(lo, hi int) (n int) {
 	for i := lo; i <= hi; i++ {
 		n += e.step(i)
@@ -171,11 +175,12 @@ func (e *editor) step(i int) int {
 	return 0
 }
 
-// slack is how many tokens of an expression may lie beyond those whose places its tree has.
+// slack is the maximum number of tokens by which an expression may extend beyond those whose
+// positions its syntax tree records.
 const slack = 12
 
-// extent finds the first and last token of an expression. Trees have the places of some tokens
-// only, so candidates around them are parsed and compared.
+// extent finds the first and last token of an expression. A syntax tree records the positions of
+// only some tokens, so candidate ranges around those are parsed and compared with the tree.
 func (e *editor) extent(tree any) (lo, hi int, ok bool) {
 	n, _ := tree.(ast.Node)
 	if parse.IsNil(n) {
@@ -183,7 +188,7 @@ func (e *editor) extent(tree any) (lo, hi int, ok bool) {
 	}
 	first, last := len(e.toks), -1
 	parse.Visit(n, func(n ast.Node) bool {
-		if _, named := n.(*ast.TypeName); named { // the places of casts are guesses
+		if _, named := n.(*ast.TypeName); named { // the positions of casts are unreliable
 			return false
 		}
 		if _, cast := n.(*ast.TypeCast); !cast && n.Location() > 0 {
@@ -196,7 +201,7 @@ func (e *editor) extent(tree any) (lo, hi int, ok bool) {
 	for lo = first; last >= 0 && lo >= max(first-slack, 0); lo-- {
 		for hi = last; hi < min(last+slack, len(e.toks)) && e.balanced(lo, hi); hi++ {
 			if e.depth(lo, hi) == 0 && !e.is(hi+1, "with", "without", "(", "[") &&
-				reads(e.text[e.toks[lo].Start:e.toks[hi].End], want) {
+				parsesAs(e.text[e.toks[lo].Start:e.toks[hi].End], want) {
 				return lo, hi, true
 			}
 		}
@@ -204,8 +209,8 @@ func (e *editor) extent(tree any) (lo, hi int, ok bool) {
 	return 0, 0, false
 }
 
-// reads reports whether a text is an expression that the grammar writes as want.
-func reads(text, want string) bool {
+// parsesAs reports whether text is an expression whose syntax tree prints as want.
+func parsesAs(text, want string) bool {
 	raws, err := parse.Parse("SELECT (" + text + ")")
 	if err != nil || len(raws) != 1 {
 		return false

@@ -8,8 +8,8 @@ import (
 	"weir/stream/sql/statement"
 )
 
-// columnDefault writes the default of a column into INSERT INTO t (columns) VALUES ..., where a
-// later round finds its calls.
+// columnDefault inserts the default of a column explicitly into INSERT INTO t (columns) VALUES ...,
+// so that a later round can rewrite its calls.
 func (e *editor) columnDefault(use statement.SettingUse) {
 	if slices.Contains(e.filled, use.Column) || !e.is(0, "insert") || expr.Draws(use.Default) {
 		return
@@ -47,7 +47,8 @@ func (e *editor) columnDefault(use statement.SettingUse) {
 	}
 }
 
-// list returns the first tokens of the items in the parentheses at open, and the closing token.
+// list returns the first token of each item in the parenthesised list that starts at token open,
+// and the closing token.
 func (e *editor) list(open int) (items []int, end int) {
 	if !e.is(open, "(") {
 		return nil, open

@@ -1,7 +1,8 @@
-// Package explicit rewrites a statement so that it means under the default settings what it meant
-// under those of its session: literals get their offsets, and conversions name their time zone.
-// Validators of protocol versions 1 and 2 know no other settings.
+// Package explicit rewrites the text of a statement so that it no longer depends on session
+// settings: literals get explicit UTC offsets, and conversions name their time zone. This is needed
+// because validators of protocol versions 1 and 2 run every statement under the default settings.
 //
-// Each edit keeps the meaning under the session's settings. The text is bound again until it has no
-// statement.SettingUse left, so what cannot be rewritten is refused and never sent.
+// Each edit preserves the statement's meaning under the session's settings. The text is edited and
+// bound again until no statement.SettingUse remains. A statement that cannot be fully rewritten is
+// rejected and must never be sent.
 package explicit

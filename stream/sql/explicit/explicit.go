@@ -10,14 +10,15 @@ import (
 	"weir/stream/value"
 )
 
-// Bind binds a text under the session's settings, with statement.Options.Syntax.
+// Bind binds a text under the session's settings, with statement.Options.Syntax set.
 type Bind func(text string) (statement.Statement, error)
 
-// maxRounds bounds how often a text is edited: an edit may uncover another use.
+// maxRounds limits the rounds of editing. Several may be needed, since an edit can expose another
+// use of the settings.
 const maxRounds = 6
 
-// Statement rewrites all uses of the settings in a text, or refuses it. In a definition it rewrites
-// only literals, since other edits would change the names of columns.
+// Statement rewrites all uses of the settings in a text, or returns an error. In a definition it
+// rewrites only literals, since other edits would change column names.
 func Statement(text string, definition bool, bind Bind) (string, error) {
 	stmt, err := bind(text)
 	if err != nil {
@@ -28,7 +29,7 @@ func Statement(text string, definition bool, bind Bind) (string, error) {
 		if len(stmt.Common().SettingUses) == 0 {
 			return text, nil
 		}
-		next := edited(text, stmt.Common(), !definition)
+		next := applyRound(text, stmt.Common(), !definition)
 		if next == text {
 			break
 		}
@@ -37,7 +38,7 @@ func Statement(text string, definition bool, bind Bind) (string, error) {
 			break
 		}
 	}
-	return "", refusal(settings)
+	return "", settingsError(settings)
 }
 
 // Literals rewrites the literals of a text that depend on the settings.
@@ -46,10 +47,10 @@ func Literals(text string, bind Bind) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	return edited(text, stmt.Common(), false), nil
+	return applyRound(text, stmt.Common(), false), nil
 }
 
-func refusal(s value.Settings) error {
+func settingsError(s value.Settings) error {
 	names := strings.Join(s.Changed(), ", ")
 	return &parse.Error{
 		SQLState: value.StateUnsupported,
@@ -64,7 +65,7 @@ func refusal(s value.Settings) error {
 type edit struct {
 	lo, hi int
 	text   string
-	// order sorts edits at one place: see wrap.
+	// order sorts edits at the same offset (see wrap).
 	order int
 }
 
@@ -72,12 +73,13 @@ type edit struct {
 type editor struct {
 	text   string
 	toks   []parse.Token
-	zone   string // as an argument of timezone(); "": it cannot be written
+	zone   string // the argument for timezone(), or "" if there is none
 	edits  []edit
-	filled []string // the columns whose defaults have been written out
+	filled []string // columns whose defaults have been inserted
 }
 
-func edited(text string, info *statement.Info, calls bool) string {
+// applyRound performs one round of edits. It rewrites calls only if calls is set.
+func applyRound(text string, info *statement.Info, calls bool) string {
 	toks, err := parse.Tokens(text)
 	if err != nil {
 		return text
@@ -97,7 +99,7 @@ func edited(text string, info *statement.Info, calls bool) string {
 	return e.apply()
 }
 
-// tokenAt is the index of the first token that starts at or behind an offset.
+// tokenAt returns the index of the first token that starts at or after a byte offset.
 func (e *editor) tokenAt(offset int) int {
 	i, _ := slices.BinarySearchFunc(e.toks, offset, func(t parse.Token, at int) int {
 		return cmp.Compare(t.Start, at)
@@ -105,7 +107,7 @@ func (e *editor) tokenAt(offset int) int {
 	return i
 }
 
-// is reports whether token i is a word or a sign.
+// is reports whether token i equals one of texts, ignoring case.
 func (e *editor) is(i int, texts ...string) bool {
 	return i >= 0 && i < len(e.toks) &&
 		slices.Contains(texts, strings.ToLower(e.text[e.toks[i].Start:e.toks[i].End]))
@@ -113,7 +115,7 @@ func (e *editor) is(i int, texts ...string) bool {
 
 func (e *editor) literal(use statement.SettingUse) {
 	i := e.tokenAt(use.At)
-	for i < len(e.toks) && e.toks[i].Kind != parse.String { // behind the name of its type
+	for i < len(e.toks) && e.toks[i].Kind != parse.String { // skip the type name
 		i++
 	}
 	if i < len(e.toks) && e.toks[i].Text == use.Literal {
@@ -123,7 +125,8 @@ func (e *editor) literal(use statement.SettingUse) {
 
 func quoted(text string) string { return "'" + strings.ReplaceAll(text, "'", "''") + "'" }
 
-// apply makes the edits. Equal ones, of an operand that the binder uses twice, are made once.
+// apply returns the edited text. Duplicate edits, which arise when the binder uses an operand
+// twice, are applied once. If edits overlap, the text is returned unchanged.
 func (e *editor) apply() string {
 	slices.SortStableFunc(e.edits, func(a, b edit) int {
 		return cmp.Or(cmp.Compare(a.lo, b.lo), cmp.Compare(a.hi, b.hi), cmp.Compare(a.order, b.order))

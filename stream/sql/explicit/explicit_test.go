@@ -11,7 +11,8 @@ import (
 	"weir/stream/value"
 )
 
-// inBerlin binds as a session in Berlin with days before months does on a network of version 2.
+// inBerlin returns a Bind for a session on protocol version 2 with the time zone of Berlin and
+// day-first dates.
 func inBerlin(t *testing.T) explicit.Bind {
 	t.Helper()
 	var s value.Settings
@@ -67,7 +68,7 @@ func TestStatementsNameTheirZone(t *testing.T) {
 	}
 }
 
-func TestWhatCannotBeRewrittenIsRefused(t *testing.T) {
+func TestUnrewritableStatementsAreRejected(t *testing.T) {
 	bind := inBerlin(t)
 	for text, definition := range map[string]bool{
 		"DELETE FROM t WHERE tz::text = ''":                        false,

@@ -13,15 +13,15 @@ import (
 	"weir/stream/value"
 )
 
-// array binds ARRAY[a, b, ...]; to is the type that a cast around it asks for, nil if none does.
-func (b *Binder) array(e *ast.ArrayExpr, to *value.Type, c *Place) (scope.Scalar, error) {
+// array binds ARRAY[a, b, ...]. to is the target type of an enclosing cast, or nil.
+func (b *Binder) array(e *ast.ArrayExpr, to *value.Type, c *Context) (scope.Scalar, error) {
 	at := e.Location()
 	items, err := b.elements(e, to, c)
 	if err != nil {
 		return scope.Scalar{}, err
 	}
 	if !b.Options.Former && slices.ContainsFunc(items, isArray) {
-		return b.nested(items, to, at)
+		return b.nestedArray(items, to, at)
 	}
 	for _, s := range items {
 		if s.Type().Kind == value.Array {
@@ -42,7 +42,7 @@ func (b *Binder) array(e *ast.ArrayExpr, to *value.Type, c *Place) (scope.Scalar
 		t = to.ElemType()
 		elems = make([]expr.Expr, len(items))
 		for i, s := range items {
-			if s, err = b.AsType(s, t); err != nil {
+			if s, err = b.CoerceUntyped(s, t); err != nil {
 				return scope.Scalar{}, err
 			}
 			if elems[i], err = b.CastTo(s, t, true); err != nil {
@@ -55,7 +55,7 @@ func (b *Binder) array(e *ast.ArrayExpr, to *value.Type, c *Place) (scope.Scalar
 	return b.arrayOf(elems, t, at)
 }
 
-// arrayOf makes an array of elements of type t: a literal if all of them are.
+// arrayOf builds an array of elements of type t. The result is a constant if all elements are.
 func (b *Binder) arrayOf(elems []expr.Expr, t value.Type, at int) (scope.Scalar, error) {
 	ds := make([]value.Datum, len(elems))
 	constant := true
@@ -85,25 +85,26 @@ func (b *Binder) arrayOf(elems []expr.Expr, t value.Type, at int) (scope.Scalar,
 	return *out, nil
 }
 
-// indirection binds a[i], a[i:j], the subscripts of jsonb and the fields of records.
-func (b *Binder) indirection(e *ast.A_Indirection, c *Place) (scope.Scalar, error) {
+// indirection binds a[i], a[i:j], jsonb subscripts and field selections.
+func (b *Binder) indirection(e *ast.A_Indirection, c *Context) (scope.Scalar, error) {
 	if s, ok, err := b.Functions.SetField(e, c); ok {
 		return s, err
 	}
-	return b.indirected(e.Arg, e.Indirection.Items, placeOf(e), c)
+	return b.applyIndirection(e.Arg, e.Indirection.Items, startOf(e), c)
 }
 
-// placeOf is where an indirection begins, which the grammar does not say.
-func placeOf(e *ast.A_Indirection) int {
+// startOf returns the byte offset of an indirection, which the grammar does not always record.
+func startOf(e *ast.A_Indirection) int {
 	if at := e.Location(); at > 0 {
 		return at
 	}
 	return e.Arg.Location()
 }
 
-// indirected binds what subscripts and names of fields take out of a value, one after the other.
-func (b *Binder) indirected(
-	arg ast.Node, path []ast.Node, at int, c *Place,
+// applyIndirection binds arg and applies a path of subscripts and field selections to it, from left
+// to right.
+func (b *Binder) applyIndirection(
+	arg ast.Node, path []ast.Node, at int, c *Context,
 ) (scope.Scalar, error) {
 	s, err := b.Expr(arg, c)
 	for len(path) > 0 {
@@ -140,12 +141,12 @@ func (b *Binder) indirected(
 	return s, err
 }
 
-// subscript binds one subscript or slice of an array. The ends of a slice that are left out are
-// the array's.
+// subscript binds one subscript or slice of an array. Omitted slice bounds default to those of the
+// array.
 func (b *Binder) subscript(
-	s scope.Scalar, idx *ast.A_Indices, at int, c *Place,
+	s scope.Scalar, idx *ast.A_Indices, at int, c *Context,
 ) (scope.Scalar, error) {
-	hi, err := b.position(idx.Uidx, math.MaxInt32, at, c)
+	hi, err := b.subscriptBound(idx.Uidx, math.MaxInt32, at, c)
 	if err != nil {
 		return scope.Scalar{}, err
 	}
@@ -157,14 +158,14 @@ func (b *Binder) subscript(
 	if b.Options.Former {
 		least = 1
 	}
-	lo, err := b.position(idx.Lidx, least, at, c)
+	lo, err := b.subscriptBound(idx.Lidx, least, at, c)
 	if err != nil {
 		return scope.Scalar{}, err
 	}
 	return b.Apply(at, "[:]", s, lo, hi)
 }
 
-// withModifier gives an element the modifier of its array's type.
+// withModifier gives an array element the type modifier of its array.
 func (b *Binder) withModifier(out, array scope.Scalar) scope.Scalar {
 	if call, ok := out.Expr.(*expr.Call); ok && array.Type().Precision > 0 {
 		out.Expr = &expr.Call{Fn: call.Fn, Args: call.Args, T: array.Type().ElemType()}
@@ -172,8 +173,8 @@ func (b *Binder) withModifier(out, array scope.Scalar) scope.Scalar {
 	return out
 }
 
-// overArray binds x op ANY (array) and x op ALL (array).
-func (b *Binder) overArray(e *ast.A_Expr, c *Place) (scope.Scalar, error) {
+// quantifiedArray binds x op ANY (array) and x op ALL (array).
+func (b *Binder) quantifiedArray(e *ast.A_Expr, c *Context) (scope.Scalar, error) {
 	l, r, err := b.operands(e, c)
 	if err != nil {
 		return scope.Scalar{}, err
@@ -190,11 +191,11 @@ func (b *Binder) overArray(e *ast.A_Expr, c *Place) (scope.Scalar, error) {
 	if err != nil {
 		return scope.Scalar{}, b.At(e.Location(), err)
 	}
-	x, err := b.Implicit(l, casts[0])
+	x, err := b.CoerceImplicit(l, casts[0])
 	if err != nil {
 		return scope.Scalar{}, err
 	}
-	list, err := b.Implicit(r, casts[1])
+	list, err := b.CoerceImplicit(r, casts[1])
 	if err != nil {
 		return scope.Scalar{}, err
 	}
@@ -203,9 +204,9 @@ func (b *Binder) overArray(e *ast.A_Expr, c *Place) (scope.Scalar, error) {
 	return scope.Scalar{Expr: call, At: e.Location()}, nil
 }
 
-// subscripted separates the subscripts that the grammar puts among the parts of a column's name;
-// nil if there are none.
-func subscripted(ref *ast.ColumnRef) *ast.A_Indirection {
+// splitSubscripts converts a column reference in which the grammar has included subscripts to an
+// indirection. It returns nil if there are no subscripts.
+func splitSubscripts(ref *ast.ColumnRef) *ast.A_Indirection {
 	for i, f := range ref.Fields.Items {
 		if _, ok := f.(*ast.A_Indices); ok {
 			base := ast.NewColumnRef(ref.Fields.Items[:i]...)

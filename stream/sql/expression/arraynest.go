@@ -15,9 +15,9 @@ import (
 
 func isArray(s scope.Scalar) bool { return s.Type().Kind == value.Array }
 
-// elements binds the elements of ARRAY[...]. Arrays that are written out within it get the type
-// that it is cast to as well.
-func (b *Binder) elements(e *ast.ArrayExpr, to *value.Type, c *Place) ([]scope.Scalar, error) {
+// elements binds the elements of ARRAY[...]. The target type of an enclosing cast also applies to
+// nested array constructors.
+func (b *Binder) elements(e *ast.ArrayExpr, to *value.Type, c *Context) ([]scope.Scalar, error) {
 	if b.Options.Former {
 		return b.Exprs(e.Elements, c)
 	}
@@ -38,8 +38,8 @@ func (b *Binder) elements(e *ast.ArrayExpr, to *value.Type, c *Place) ([]scope.S
 	return out, nil
 }
 
-// nested makes an array of arrays of one shape; to is as for array.
-func (b *Binder) nested(items []scope.Scalar, to *value.Type, at int) (scope.Scalar, error) {
+// nestedArray builds a multidimensional array from arrays of the same shape. to is as for array.
+func (b *Binder) nestedArray(items []scope.Scalar, to *value.Type, at int) (scope.Scalar, error) {
 	array := items[slices.IndexFunc(items, isArray)].Type()
 	for _, s := range items {
 		if !s.Untyped() && !isArray(s) {
@@ -55,7 +55,7 @@ func (b *Binder) nested(items []scope.Scalar, to *value.Type, at int) (scope.Sca
 		}
 	} else {
 		for _, s := range items {
-			e, err := b.Implicit(s, *to)
+			e, err := b.CoerceImplicit(s, *to)
 			if err != nil {
 				return scope.Scalar{}, err
 			}
@@ -80,7 +80,7 @@ func (b *Binder) nested(items []scope.Scalar, to *value.Type, at int) (scope.Sca
 	return *out, nil
 }
 
-// subscriptsOf are the subscripts at the front of a path.
+// subscriptsOf returns the leading subscripts of an indirection path.
 func subscriptsOf(path []ast.Node) (out []*ast.A_Indices) {
 	for _, n := range path {
 		i, ok := n.(*ast.A_Indices)
@@ -92,39 +92,43 @@ func subscriptsOf(path []ast.Node) (out []*ast.A_Indices) {
 	return out
 }
 
-// subscripts binds a[1][2] and a[1:2][2:3]. Beside a slice, a single position n is 1:n.
+// subscripts binds a[1][2] and a[1:2][2:3]. If any subscript is a slice, a single index n means
+// 1:n.
 func (b *Binder) subscripts(
-	s scope.Scalar, list []*ast.A_Indices, at int, c *Place,
+	s scope.Scalar, list []*ast.A_Indices, at int, c *Context,
 ) (scope.Scalar, error) {
-	cuts := slices.ContainsFunc(list, func(i *ast.A_Indices) bool { return i.IsSlice })
+	hasSlice := slices.ContainsFunc(list, func(i *ast.A_Indices) bool { return i.IsSlice })
 	args := []scope.Scalar{s}
 	for _, i := range list {
-		if cuts {
+		if hasSlice {
 			least := int32(math.MinInt32)
 			if !i.IsSlice {
 				least = 1
 			}
-			lo, err := b.position(i.Lidx, least, at, c)
+			lo, err := b.subscriptBound(i.Lidx, least, at, c)
 			if err != nil {
 				return scope.Scalar{}, err
 			}
 			args = append(args, lo)
 		}
-		hi, err := b.position(i.Uidx, math.MaxInt32, at, c)
+		hi, err := b.subscriptBound(i.Uidx, math.MaxInt32, at, c)
 		if err != nil {
 			return scope.Scalar{}, err
 		}
 		args = append(args, hi)
 	}
-	if cuts {
+	if hasSlice {
 		return b.Apply(at, "[:][:]", args...)
 	}
 	out, err := b.Apply(at, "[][]", args...)
 	return b.withModifier(out, s), err
 }
 
-// position binds an end of a subscript, which may be left out.
-func (b *Binder) position(n ast.Node, missing int32, at int, c *Place) (scope.Scalar, error) {
+// subscriptBound binds an index or slice bound. If it is omitted, the result is the constant
+// missing.
+func (b *Binder) subscriptBound(
+	n ast.Node, missing int32, at int, c *Context,
+) (scope.Scalar, error) {
 	if parse.IsNil(n) {
 		return scope.Scalar{Expr: expr.Const{D: value.NewInt4(missing), T: scope.Int4Type}, At: at}, nil
 	}
@@ -132,9 +136,9 @@ func (b *Binder) position(n ast.Node, missing int32, at int, c *Place) (scope.Sc
 	if err != nil {
 		return i, err
 	}
-	if i, err = b.AsType(i, scope.Int4Type); err != nil {
+	if i, err = b.CoerceUntyped(i, scope.Int4Type); err != nil {
 		return i, err
 	}
-	e, err := b.Assign(i, scope.Int4Type)
+	e, err := b.CoerceAssign(i, scope.Int4Type)
 	return scope.Scalar{Expr: e, At: i.At}, err
 }

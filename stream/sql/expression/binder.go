@@ -6,17 +6,18 @@ import (
 	"weir/stream/sql/unnest"
 )
 
-// Binder binds expressions. What they hold of functions and queries is bound above.
+// Binder binds expressions. It delegates function calls and subqueries to higher layers.
 type Binder struct {
 	*unnest.Binder
 	Functions Functions
 	Queries   Queries
-	// Enclosing are the places of the subqueries that are being bound, outermost first.
-	Enclosing []*Place
+	// Enclosing holds the contexts in which the subqueries currently being bound appear, outermost
+	// first.
+	Enclosing []*Context
 }
 
-// Within notes that a subquery at c is bound until the result is called.
-func (b *Binder) Within(c *Place) (leave func()) {
+// EnterSubquery pushes c onto Enclosing until leave is called.
+func (b *Binder) EnterSubquery(c *Context) (leave func()) {
 	before := b.Enclosing
 	b.Enclosing = append(slices.Clip(before), c)
 	return func() { b.Enclosing = before }

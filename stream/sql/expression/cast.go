@@ -11,7 +11,7 @@ import (
 )
 
 // typeCast binds CAST(x AS t), x::t and t 'literal'.
-func (b *Binder) typeCast(e *ast.TypeCast, c *Place) (scope.Scalar, error) {
+func (b *Binder) typeCast(e *ast.TypeCast, c *Context) (scope.Scalar, error) {
 	if scope.IsRecordName(e.TypeName) {
 		return b.recordCast(e, c)
 	}
@@ -19,9 +19,9 @@ func (b *Binder) typeCast(e *ast.TypeCast, c *Place) (scope.Scalar, error) {
 		return s, err
 	}
 	if length, plain := b.Varchar(e.TypeName); length > 0 {
-		return b.cutTo(length, ast.NewTypeCast(e.Arg, plain, e.Location()), c)
+		return b.truncatingCast(length, ast.NewTypeCast(e.Arg, plain, e.Location()), c)
 	}
-	t, err := b.TypeName(b.withoutUnit(e, b.withoutNames(e.TypeName)))
+	t, err := b.TypeName(b.withoutUnit(e, b.systemArrayType(e.TypeName)))
 	if err != nil {
 		return scope.Scalar{}, err
 	}
@@ -39,7 +39,7 @@ func (b *Binder) typeCast(e *ast.TypeCast, c *Place) (scope.Scalar, error) {
 	}
 	varchar := t == scope.TextType && scope.LastPart(e.TypeName.Names) == "varchar"
 	if s.Untyped() {
-		s, err = b.AsType(s, t)
+		s, err = b.CoerceUntyped(s, t)
 		s.Varchar = varchar
 		return s, err
 	}
@@ -54,8 +54,8 @@ func (b *Binder) typeCast(e *ast.TypeCast, c *Place) (scope.Scalar, error) {
 	return scope.WithCollation(cast, s.Type().Collation()), nil
 }
 
-// recordCast binds x::record, which a record is already.
-func (b *Binder) recordCast(e *ast.TypeCast, c *Place) (scope.Scalar, error) {
+// recordCast binds x::record, which leaves a record unchanged.
+func (b *Binder) recordCast(e *ast.TypeCast, c *Context) (scope.Scalar, error) {
 	s, err := b.Expr(e.Arg, c)
 	if err != nil || s.Type().Kind == value.Record {
 		return s, err
@@ -71,8 +71,8 @@ func (b *Binder) recordCast(e *ast.TypeCast, c *Place) (scope.Scalar, error) {
 		"cannot cast type %s to record", s.Type())
 }
 
-// withoutUnit drops the unit from the type of INTERVAL '5' MINUTE: a whole number of one unit has
-// no fields that the type would cut off.
+// withoutUnit removes the unit from the type of a literal such as INTERVAL '5' MINUTE. A whole
+// number of one unit has no fields that the type modifier would truncate.
 func (b *Binder) withoutUnit(e *ast.TypeCast, t *ast.TypeName) *ast.TypeName {
 	literal, ok := e.Arg.(*ast.A_Const)
 	if !ok || !b.Options.StrictStatements || len(scope.Items(t.Typmods)) != 1 {
@@ -88,7 +88,7 @@ func (b *Binder) withoutUnit(e *ast.TypeCast, t *ast.TypeName) *ast.TypeName {
 	return &plain
 }
 
-// withUnit writes the unit of INTERVAL '5' MINUTE into the literal.
+// withUnit appends the unit of a literal such as INTERVAL '5' MINUTE to its text.
 func (b *Binder) withUnit(s scope.Scalar, t *ast.TypeName) (scope.Scalar, error) {
 	mods, err := b.Typmods(t)
 	if err != nil {

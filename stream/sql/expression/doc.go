@@ -1,7 +1,8 @@
-// Package expression binds expressions: operators, casts, CASE, rows, arrays, fields and
-// subscripts.
+// Package expression binds scalar expressions: operators, casts, CASE, row constructors, arrays,
+// field selections and subscripts.
 //
-// In go a syntax tree and its Place, which says what may stand there and collects the calls that
-// need groups, windows or rows of their own; out comes a scope.Scalar. Functions and queries inside
-// an expression are bound by the rooms above, through the interfaces Functions and Queries.
+// Binder.Expr turns a syntax tree into a scope.Scalar. Its Context specifies which constructs are
+// allowed, and collects the aggregate, window and set-returning calls, which need plan nodes of
+// their own. Function calls and subqueries are bound by higher layers of the binder, which this
+// package reaches through the interfaces Functions and Queries.
 package expression

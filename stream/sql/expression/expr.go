@@ -12,54 +12,56 @@ import (
 	"weir/stream/value"
 )
 
-// Place is where an expression stands.
-type Place struct {
+// Context describes where in a statement an expression appears, and which constructs it may
+// contain.
+type Context struct {
 	Scope  *scope.Scope
-	Clause string // its name in messages, such as "WHERE"
-	// Aggregates collects aggregate calls; nil: they are not allowed here.
+	Clause string // name of the clause for messages, such as "WHERE"
+	// Aggregates collects aggregate calls. If it is nil, they are not allowed.
 	Aggregates  *Aggregates
-	InAggregate bool // inside the arguments of one
-	// Windows collects window functions; nil: they are not allowed here.
+	InAggregate bool // inside the arguments of an aggregate
+	// Windows collects window function calls. If it is nil, they are not allowed.
 	Windows *WindowCalls
-	InOver  bool // inside the arguments or the window of one
-	// Sets collects set-returning functions; nil: they are not allowed here, in the operands of
-	// NoSets if it is not empty.
+	InOver  bool // inside the arguments or window definition of a window function
+	// Sets collects calls of set-returning functions. If it is nil, they are not allowed, and NoSets
+	// may name the construct that forbids them.
 	Sets   *SetCalls
 	NoSets string
-	// NoTime: now() and its relatives are not allowed here either outside views.
+	// NoTime forbids now() and related functions, and volatile functions. Views have separate rules
+	// for now().
 	NoTime bool
-	Match  PatternNames // inside MATCH_RECOGNIZE
-	Seen   map[int]int  // column -> where it was first named; nil: nobody asks
+	Match  PatternNames // set inside MATCH_RECOGNIZE
+	Seen   map[int]int  // if not nil, records the byte offset of each column's first reference
 }
 
-// PatternNames says what columns and functions mean inside MATCH_RECOGNIZE.
+// PatternNames resolves column references and function calls inside MATCH_RECOGNIZE.
 type PatternNames interface {
 	Column(e *ast.ColumnRef) (scope.Scalar, error)
-	// Call binds a function that only patterns have; ok: it is one.
+	// Call binds a function that is specific to row patterns. ok is false for other functions.
 	Call(f *ast.FuncCall) (s scope.Scalar, ok bool, err error)
 }
 
-// Functions binds functions of all kinds.
+// Functions binds function calls of all kinds. Package call implements it.
 type Functions interface {
-	FuncCall(f *ast.FuncCall, c *Place) (scope.Scalar, error)
-	UserCall(at int, name string, args []scope.Scalar, c *Place) (scope.Scalar, error)
-	ValueFunction(f *ast.SQLValueFunction, c *Place) (scope.Scalar, error)
-	Grouping(f *ast.GroupingFunc, c *Place) (scope.Scalar, error)
-	SetCall(f *ast.FuncCall, c *Place) (scope.Scalar, error)
-	SetField(e *ast.A_Indirection, c *Place) (s scope.Scalar, ok bool, err error)
+	FuncCall(f *ast.FuncCall, c *Context) (scope.Scalar, error)
+	UserCall(at int, name string, args []scope.Scalar, c *Context) (scope.Scalar, error)
+	ValueFunction(f *ast.SQLValueFunction, c *Context) (scope.Scalar, error)
+	Grouping(f *ast.GroupingFunc, c *Context) (scope.Scalar, error)
+	SetCall(f *ast.FuncCall, c *Context) (scope.Scalar, error)
+	SetField(e *ast.A_Indirection, c *Context) (s scope.Scalar, ok bool, err error)
 }
 
-// Queries binds the queries that stand in expressions.
+// Queries binds subqueries in expressions. Package query implements it.
 type Queries interface {
-	SubLink(e *ast.SubLink, c *Place) (scope.Scalar, error)
+	SubLink(e *ast.SubLink, c *Context) (scope.Scalar, error)
 	RowSubquery(
-		row *ast.RowExpr, sub *ast.SubLink, op string, at int, c *Place,
+		row *ast.RowExpr, sub *ast.SubLink, op string, at int, c *Context,
 	) (scope.Scalar, error)
 }
 
-// Expr binds an expression, and pays for the result at its expanded size: many forms repeat their
-// operands.
-func (b *Binder) Expr(n ast.Node, c *Place) (s scope.Scalar, err error) {
+// Expr binds an expression. It charges the meter for the expanded size of the result, since many
+// constructs duplicate their operands.
+func (b *Binder) Expr(n ast.Node, c *Context) (s scope.Scalar, err error) {
 	if parse.IsNil(n) {
 		return s, b.Errorf(0, scope.StateSyntax, "an expression is missing")
 	}
@@ -67,19 +69,19 @@ func (b *Binder) Expr(n ast.Node, c *Place) (s scope.Scalar, err error) {
 	if err := b.CountParts(1, n.Location()); err != nil {
 		return s, err
 	}
-	// Without metered planning only parse.MaxTokens bounds the depth of a tree. Operators take the
-	// fewest tokens for a level, so they must take the least stack.
+	// Without metered planning, only parse.MaxTokens limits the depth of a tree. Operators need the
+	// fewest tokens per level, so they bypass dispatch to use the least stack.
 	b.Depth++
 	switch e, name := simpleOperator(n); {
 	case e == nil:
-		s, err = b.form(n, c)
+		s, err = b.dispatch(n, c)
 	case parse.IsNil(e.Lexpr):
 		s, err = b.unary(e, name, c)
 	default:
 		s, err = b.binary(e, name, c)
 	}
 	if b.Depth--; err == nil {
-		b.Wrote(n, s)
+		b.RecordSyntax(n, s)
 		if b.PayExpr(s.Expr); b.Depth == 0 {
 			b.PayPatterns(s.Expr) // not every expression becomes part of a plan
 		}
@@ -87,13 +89,13 @@ func (b *Binder) Expr(n ast.Node, c *Place) (s scope.Scalar, err error) {
 	return s, err
 }
 
-// form binds an expression by its kind.
-func (b *Binder) form(n ast.Node, c *Place) (scope.Scalar, error) {
+// dispatch binds an expression according to its node type.
+func (b *Binder) dispatch(n ast.Node, c *Context) (scope.Scalar, error) {
 	switch e := n.(type) {
 	case *ast.ParenExpr:
 		return b.Expr(e.Expr, c)
 	case *ast.ColumnRef:
-		if sub := subscripted(e); sub != nil {
+		if sub := splitSubscripts(e); sub != nil {
 			return b.indirection(sub, c)
 		}
 		return b.columnRef(e, c)
@@ -153,8 +155,8 @@ func (b *Binder) form(n ast.Node, c *Place) (scope.Scalar, error) {
 	}
 }
 
-// columnRef binds a column by its name.
-func (b *Binder) columnRef(e *ast.ColumnRef, c *Place) (scope.Scalar, error) {
+// columnRef binds a column reference.
+func (b *Binder) columnRef(e *ast.ColumnRef, c *Context) (scope.Scalar, error) {
 	if c.Match != nil {
 		return c.Match.Column(e)
 	}
@@ -167,8 +169,8 @@ func (b *Binder) columnRef(e *ast.ColumnRef, c *Place) (scope.Scalar, error) {
 	return s, err
 }
 
-// nullTest binds IS NULL and IS NOT NULL, of a row as well.
-func (b *Binder) nullTest(e *ast.NullTest, c *Place) (scope.Scalar, error) {
+// nullTest binds IS NULL and IS NOT NULL, including those on rows.
+func (b *Binder) nullTest(e *ast.NullTest, c *Context) (scope.Scalar, error) {
 	name := "is_null"
 	if e.Nulltesttype == ast.IS_NOT_NULL {
 		name = "is_not_null"
@@ -183,10 +185,11 @@ func (b *Binder) nullTest(e *ast.NullTest, c *Place) (scope.Scalar, error) {
 	if s.Type().Kind == value.Record {
 		return b.recordTest(s, name, e.Location())
 	}
-	return b.tested(s, name, e.Location())
+	return b.applyTest(s, name, e.Location())
 }
 
-func (b *Binder) Exprs(list *ast.NodeList, c *Place) ([]scope.Scalar, error) {
+// Exprs binds each expression in a list, which may be nil.
+func (b *Binder) Exprs(list *ast.NodeList, c *Context) ([]scope.Scalar, error) {
 	if list == nil {
 		return nil, nil
 	}
@@ -202,12 +205,12 @@ func (b *Binder) Exprs(list *ast.NodeList, c *Place) ([]scope.Scalar, error) {
 }
 
 // Condition binds an expression that must be boolean.
-func (b *Binder) Condition(n ast.Node, c *Place) (expr.Expr, error) {
+func (b *Binder) Condition(n ast.Node, c *Context) (expr.Expr, error) {
 	s, err := b.Expr(n, c)
 	if err != nil {
 		return nil, err
 	}
-	return b.Boolean(s, c.Clause)
+	return b.CoerceBool(s, c.Clause)
 }
 
 // constant binds a literal.
@@ -234,14 +237,15 @@ func (b *Binder) constant(c *ast.A_Const) (scope.Scalar, error) {
 	}
 }
 
-// boolExpr binds AND, OR and NOT. The grammar nests chains to the left; they become one node.
-func (b *Binder) boolExpr(e *ast.BoolExpr, c *Place) (scope.Scalar, error) {
+// boolExpr binds AND, OR and NOT. The grammar nests chains to the left, and each chain becomes a
+// single node.
+func (b *Binder) boolExpr(e *ast.BoolExpr, c *Context) (scope.Scalar, error) {
 	if e.Boolop == ast.NOT_EXPR {
 		s, err := b.Expr(e.Args.Items[0], c)
 		if err != nil {
 			return scope.Scalar{}, err
 		}
-		cond, err := b.Boolean(s, "NOT")
+		cond, err := b.CoerceBool(s, "NOT")
 		if err != nil {
 			return scope.Scalar{}, err
 		}
@@ -257,7 +261,7 @@ func (b *Binder) boolExpr(e *ast.BoolExpr, c *Place) (scope.Scalar, error) {
 		if err != nil {
 			return scope.Scalar{}, err
 		}
-		cond, err := b.Boolean(s, word)
+		cond, err := b.CoerceBool(s, word)
 		if err != nil {
 			return scope.Scalar{}, err
 		}
@@ -266,25 +270,25 @@ func (b *Binder) boolExpr(e *ast.BoolExpr, c *Place) (scope.Scalar, error) {
 	return scope.Scalar{Expr: join(list), At: e.Location()}, nil
 }
 
-// test binds x IS TRUE and its like.
-func (b *Binder) test(arg ast.Node, name string, at int, c *Place) (scope.Scalar, error) {
+// test binds a boolean test such as x IS TRUE.
+func (b *Binder) test(arg ast.Node, name string, at int, c *Context) (scope.Scalar, error) {
 	s, err := b.Expr(arg, c)
 	if err != nil {
 		return scope.Scalar{}, err
 	}
-	return b.tested(s, name, at)
+	return b.applyTest(s, name, at)
 }
 
-// tested applies IS NULL, IS TRUE and their like.
-func (b *Binder) tested(s scope.Scalar, name string, at int) (scope.Scalar, error) {
+// applyTest applies a test such as IS NULL or IS TRUE to a bound operand.
+func (b *Binder) applyTest(s scope.Scalar, name string, at int) (scope.Scalar, error) {
 	if name != "is_null" && name != "is_not_null" {
-		e, err := b.Boolean(s, strings.ToUpper(strings.ReplaceAll(name, "_", " ")))
+		e, err := b.CoerceBool(s, strings.ToUpper(strings.ReplaceAll(name, "_", " ")))
 		if err != nil {
 			return scope.Scalar{}, err
 		}
 		return b.Apply(at, name, scope.Scalar{Expr: e, At: s.At})
 	}
-	s, err := b.Settled(s)
+	s, err := b.DefaultToText(s)
 	if err != nil {
 		return scope.Scalar{}, err
 	}
@@ -292,13 +296,13 @@ func (b *Binder) tested(s scope.Scalar, name string, at int) (scope.Scalar, erro
 }
 
 // coalesce binds COALESCE.
-func (b *Binder) coalesce(e *ast.CoalesceExpr, c *Place) (scope.Scalar, error) {
+func (b *Binder) coalesce(e *ast.CoalesceExpr, c *Context) (scope.Scalar, error) {
 	list, err := b.Exprs(e.Args, c.withoutSets("COALESCE"))
 	if err != nil {
 		return scope.Scalar{}, err
 	}
 	if len(list) > fn.MaxArgs {
-		return scope.Scalar{}, b.Errorf(e.Location(), scope.StateTooComplex,
+		return scope.Scalar{}, b.Limitf(e.Location(), scope.StateTooComplex,
 			"COALESCE takes at most %d arguments", fn.MaxArgs)
 	}
 	args, t, err := b.Unify(list, e.Location())
@@ -313,9 +317,9 @@ func (b *Binder) coalesce(e *ast.CoalesceExpr, c *Place) (scope.Scalar, error) {
 	return out, err
 }
 
-// unifiedCall binds a function whose arguments take their common type.
+// unifiedCall binds a function whose arguments are coerced to their common type.
 func (b *Binder) unifiedCall(
-	name string, args *ast.NodeList, at int, c *Place,
+	name string, args *ast.NodeList, at int, c *Context,
 ) (scope.Scalar, error) {
 	list, err := b.Exprs(args, c)
 	if err != nil {
@@ -331,10 +335,10 @@ func (b *Binder) unifiedCall(
 	return b.Apply(at, name, list...)
 }
 
-// caseExpr binds both forms of CASE.
-func (b *Binder) caseExpr(e *ast.CaseExpr, c *Place) (scope.Scalar, error) {
+// caseExpr binds simple and searched CASE expressions.
+func (b *Binder) caseExpr(e *ast.CaseExpr, c *Context) (scope.Scalar, error) {
 	if len(e.Args.Items) > fn.MaxArgs {
-		return scope.Scalar{}, b.Errorf(e.Location(), scope.StateTooComplex,
+		return scope.Scalar{}, b.Limitf(e.Location(), scope.StateTooComplex,
 			"CASE takes at most %d branches", fn.MaxArgs)
 	}
 	c = c.withoutSets("CASE")
@@ -345,10 +349,10 @@ func (b *Binder) caseExpr(e *ast.CaseExpr, c *Place) (scope.Scalar, error) {
 		if err != nil {
 			return scope.Scalar{}, err
 		}
-		if s, err = b.Settled(s); err != nil {
+		if s, err = b.DefaultToText(s); err != nil {
 			return scope.Scalar{}, err
 		}
-		s, bind = b.Shared(s)
+		s, bind = b.Share(s)
 		arg = &s
 	}
 	var whens []expr.Expr
@@ -388,23 +392,24 @@ func (b *Binder) caseExpr(e *ast.CaseExpr, c *Place) (scope.Scalar, error) {
 		return bind(c)
 	}
 	out := scope.Scalar{Expr: with(es), At: e.Location()}
-	padded, err := b.PaddedBranches(results, es, len(whens)%len(results)) // ELSE decides first
+	// PostgreSQL considers ELSE first
+	padded, err := b.PaddedBranches(results, es, len(whens)%len(results))
 	if padded != nil {
 		out.WithBlanks = with(padded)
 	}
 	return out, err
 }
 
-// when binds the condition of one branch: CASE x WHEN y compares.
-func (b *Binder) when(arg *scope.Scalar, w *ast.CaseWhen, c *Place) (expr.Expr, error) {
+// when binds the condition of one CASE branch. arg is the operand of a simple CASE, or nil.
+func (b *Binder) when(arg *scope.Scalar, w *ast.CaseWhen, c *Context) (expr.Expr, error) {
 	s, err := b.Expr(w.Expr, c)
 	if err != nil {
 		return nil, err
 	}
 	if arg == nil {
-		return b.Boolean(s, "CASE/WHEN")
+		return b.CoerceBool(s, "CASE/WHEN")
 	}
-	if err := b.Repeat(*arg); err != nil {
+	if err := b.CountRepeat(*arg); err != nil {
 		return nil, err
 	}
 	eq, err := b.Apply(w.Location(), "=", *arg, s)
@@ -412,14 +417,14 @@ func (b *Binder) when(arg *scope.Scalar, w *ast.CaseWhen, c *Place) (expr.Expr, 
 }
 
 // collate binds COLLATE. Without the feature Unicode there is only one collation.
-func (b *Binder) collate(e *ast.CollateClause, c *Place) (scope.Scalar, error) {
+func (b *Binder) collate(e *ast.CollateClause, c *Context) (scope.Scalar, error) {
 	if b.Options.Unicode {
 		s, err := b.Expr(e.Arg, c)
 		if err == nil {
 			s, err = b.Collate(s, e)
 		}
 		if err == nil && c.Match != nil {
-			err = b.NoLanguage("MATCH_RECOGNIZE", []scope.Scalar{s})
+			err = b.RejectCollation("MATCH_RECOGNIZE", []scope.Scalar{s})
 		}
 		return s, err
 	}

@@ -7,9 +7,9 @@ import (
 	"weir/stream/value"
 )
 
-// jsonSubscript binds j['key'] and j[2]: the member, NULL if there is none.
+// jsonSubscript binds j['key'] and j[2], which are NULL if there is no such element.
 func (b *Binder) jsonSubscript(
-	s scope.Scalar, idx *ast.A_Indices, at int, c *Place,
+	s scope.Scalar, idx *ast.A_Indices, at int, c *Context,
 ) (scope.Scalar, error) {
 	if idx.IsSlice {
 		return scope.Scalar{}, b.Errorf(at, scope.StateMismatch,
@@ -20,7 +20,7 @@ func (b *Binder) jsonSubscript(
 		return scope.Scalar{}, err
 	}
 	if i.Untyped() {
-		if i, err = b.AsType(i, scope.TextType); err != nil {
+		if i, err = b.CoerceUntyped(i, scope.TextType); err != nil {
 			return scope.Scalar{}, err
 		}
 	}

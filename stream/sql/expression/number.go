@@ -10,14 +10,15 @@ import (
 	"weir/stream/value"
 )
 
-// floatDigits are as many as tell any two values of double precision apart.
+// floatDigits is the number of decimal digits that distinguishes any two double precision values.
 const floatDigits = 17
 
-// number binds a number that does not fit in an integer. It is numeric as in PostgreSQL, but for
-// those that only double precision can hold: 1e40, 1e-40.
+// number binds a numeric literal that does not fit an integer. As in PostgreSQL it becomes a bigint
+// or a numeric, except that values such as 1e40 and 1e-40, which a numeric cannot hold, become
+// double precision.
 func (b *Binder) number(text string, at int) (scope.Scalar, error) {
 	if i, err := strconv.ParseInt(text, 10, 64); err == nil {
-		if i == math.MinInt32 && b.Options.ExactValues { // its digits alone are no integer
+		if i == math.MinInt32 && b.Options.ExactValues { // only its absolute value overflows an integer
 			return scope.Scalar{Expr: expr.Const{D: value.NewInt4(int32(i)), T: scope.Int4Type}, At: at}, nil
 		}
 		return scope.Scalar{Expr: expr.Const{D: value.NewInt8(i), T: scope.Int8Type}, At: at}, nil
@@ -39,8 +40,8 @@ func (b *Binder) number(text string, at int) (scope.Scalar, error) {
 	return out, nil
 }
 
-// numericDigits counts the significant digits of a number, and says whether a numeric has room for
-// all of them where they stand.
+// numericDigits returns the number of significant digits of a literal, and whether a numeric can
+// represent it exactly.
 func numericDigits(text string) (digits int, exact bool) {
 	mantissa, exponent, scaled := strings.Cut(strings.ToLower(text), "e")
 	whole, fraction, _ := strings.Cut(strings.TrimLeft(mantissa, "+-"), ".")

@@ -12,8 +12,8 @@ import (
 	"weir/stream/value"
 )
 
-// operator binds A_Expr, the grammar's node for everything written with an operator.
-func (b *Binder) operator(e *ast.A_Expr, c *Place) (scope.Scalar, error) {
+// operator binds an A_Expr, the grammar's node for all operator syntax.
+func (b *Binder) operator(e *ast.A_Expr, c *Context) (scope.Scalar, error) {
 	if parts, _ := scope.NameParts(e.Name); len(parts) > 1 && !b.Options.Former &&
 		(len(parts) > 2 || parts[0] != "pg_catalog") {
 		return scope.Scalar{}, b.Errorf(e.Location(), "42883", "operator does not exist: %s",
@@ -37,13 +37,14 @@ func (b *Binder) operator(e *ast.A_Expr, c *Place) (scope.Scalar, error) {
 		ast.AEXPR_NOT_BETWEEN_SYM:
 		return b.between(e, c)
 	case ast.AEXPR_OP_ANY, ast.AEXPR_OP_ALL:
-		return b.overArray(e, c)
+		return b.quantifiedArray(e, c)
 	default:
 		return scope.Scalar{}, b.Unsupported(e.Location(), "this operator is", "")
 	}
 }
 
-// simpleOperator returns n and its name if it is x op y or op y, without a schema, rows or ESCAPE.
+// simpleOperator returns n and its operator name if n has the form x op y or op y, without a
+// schema, row operands or ESCAPE. Otherwise it returns nil.
 func simpleOperator(n ast.Node) (*ast.A_Expr, string) {
 	e, ok := n.(*ast.A_Expr)
 	if !ok || e.Kind != ast.AEXPR_OP || len(scope.Items(e.Name)) != 1 || hasRow(e) {
@@ -55,8 +56,8 @@ func simpleOperator(n ast.Node) (*ast.A_Expr, string) {
 	return e, scope.LastPart(e.Name)
 }
 
-// plainOperator binds x op y and op y, with x LIKE y ESCAPE z.
-func (b *Binder) plainOperator(e *ast.A_Expr, c *Place) (scope.Scalar, error) {
+// plainOperator binds x op y, op y and x LIKE y ESCAPE z.
+func (b *Binder) plainOperator(e *ast.A_Expr, c *Context) (scope.Scalar, error) {
 	name := scope.LastPart(e.Name)
 	if f, ok := e.Rexpr.(*ast.FuncCall); ok && scope.LastPart(f.Funcname) == "like_escape" {
 		return b.likeEscape(e, f, name, c)
@@ -67,8 +68,9 @@ func (b *Binder) plainOperator(e *ast.A_Expr, c *Place) (scope.Scalar, error) {
 	return b.binary(e, name, c)
 }
 
-// unary binds a sign. A minus before a literal makes a negative literal, as PostgreSQL does.
-func (b *Binder) unary(e *ast.A_Expr, name string, c *Place) (scope.Scalar, error) {
+// unary binds a prefix operator. As in PostgreSQL, a minus sign before a literal becomes part of
+// the literal.
+func (b *Binder) unary(e *ast.A_Expr, name string, c *Context) (scope.Scalar, error) {
 	if k, ok := e.Rexpr.(*ast.A_Const); ok && name == "-" {
 		if lit, ok := negated(k); ok {
 			lit.SetLocation(e.Location())
@@ -95,7 +97,7 @@ func negated(c *ast.A_Const) (*ast.A_Const, bool) {
 	return nil, false
 }
 
-func (b *Binder) binary(e *ast.A_Expr, name string, c *Place) (scope.Scalar, error) {
+func (b *Binder) binary(e *ast.A_Expr, name string, c *Context) (scope.Scalar, error) {
 	l, r, err := b.operands(e, c)
 	if err != nil {
 		return scope.Scalar{}, err
@@ -103,7 +105,7 @@ func (b *Binder) binary(e *ast.A_Expr, name string, c *Place) (scope.Scalar, err
 	return b.Apply(e.Location(), name, l, r)
 }
 
-func (b *Binder) operands(e *ast.A_Expr, c *Place) (l, r scope.Scalar, err error) {
+func (b *Binder) operands(e *ast.A_Expr, c *Context) (l, r scope.Scalar, err error) {
 	if l, err = b.Expr(e.Lexpr, c); err != nil {
 		return l, r, err
 	}
@@ -111,9 +113,9 @@ func (b *Binder) operands(e *ast.A_Expr, c *Place) (l, r scope.Scalar, err error
 	return l, r, err
 }
 
-// likeEscape binds LIKE and ILIKE with an escape character of their own.
+// likeEscape binds LIKE and ILIKE with an ESCAPE clause.
 func (b *Binder) likeEscape(
-	e *ast.A_Expr, f *ast.FuncCall, op string, c *Place,
+	e *ast.A_Expr, f *ast.FuncCall, op string, c *Context,
 ) (scope.Scalar, error) {
 	l, err := b.Expr(e.Lexpr, c)
 	if err != nil {
@@ -130,18 +132,18 @@ func (b *Binder) likeEscape(
 }
 
 // nullif binds NULLIF(x, y) as CASE WHEN x = y THEN NULL ELSE x END.
-func (b *Binder) nullif(e *ast.A_Expr, c *Place) (scope.Scalar, error) {
+func (b *Binder) nullif(e *ast.A_Expr, c *Context) (scope.Scalar, error) {
 	l, r, err := b.operands(e, c)
 	if err != nil {
 		return scope.Scalar{}, err
 	}
 	if l.Untyped() {
-		if l, err = b.AsType(l, typeOr(r.Type(), scope.TextType)); err != nil {
+		if l, err = b.CoerceUntyped(l, typeOr(r.Type(), scope.TextType)); err != nil {
 			return scope.Scalar{}, err
 		}
 	}
-	l, bind := b.Shared(l)
-	if err := b.Repeat(l); err != nil {
+	l, bind := b.Share(l)
+	if err := b.CountRepeat(l); err != nil {
 		return scope.Scalar{}, err
 	}
 	eq, err := b.Apply(e.Location(), "=", l, r)
@@ -155,7 +157,7 @@ func (b *Binder) nullif(e *ast.A_Expr, c *Place) (scope.Scalar, error) {
 }
 
 // in binds x IN (a, b, ...) as x = a OR x = b ..., and NOT IN as x <> a AND x <> b ...
-func (b *Binder) in(e *ast.A_Expr, c *Place) (scope.Scalar, error) {
+func (b *Binder) in(e *ast.A_Expr, c *Context) (scope.Scalar, error) {
 	l, err := b.Expr(e.Lexpr, c)
 	if err != nil {
 		return scope.Scalar{}, err
@@ -174,7 +176,7 @@ func (b *Binder) in(e *ast.A_Expr, c *Place) (scope.Scalar, error) {
 		for _, s := range items {
 			types = typeOr(types, s.Type())
 		}
-		if l, err = b.AsType(l, typeOr(types, scope.TextType)); err != nil {
+		if l, err = b.CoerceUntyped(l, typeOr(types, scope.TextType)); err != nil {
 			return scope.Scalar{}, err
 		}
 	}
@@ -185,11 +187,11 @@ func (b *Binder) in(e *ast.A_Expr, c *Place) (scope.Scalar, error) {
 	if scope.LastPart(e.Name) == "<>" {
 		op, join = "<>", scope.AllOf
 	}
-	l, bind := b.Shared(l)
+	l, bind := b.Share(l)
 	conds := make([]expr.Expr, len(items))
 	for i, s := range items {
 		if i > 0 {
-			if err := b.Repeat(l); err != nil {
+			if err := b.CountRepeat(l); err != nil {
 				return scope.Scalar{}, err
 			}
 		}
@@ -202,8 +204,9 @@ func (b *Binder) in(e *ast.A_Expr, c *Place) (scope.Scalar, error) {
 	return scope.Scalar{Expr: bind(join(conds)), At: e.Location()}, nil
 }
 
-// listOfReals reads several constants beside a real as reals, since PostgreSQL makes them an array
-// of the common type of all: 1.1::real IN (1.1, 2) holds, while 1.1::real = 1.1 does not.
+// listOfReals coerces the constants in an IN list to real if the left operand is a real and there
+// are at least two. PostgreSQL turns them into an array of the common type, so 1.1::real IN (1.1,
+// 2) is true although 1.1::real = 1.1 is not.
 func (b *Binder) listOfReals(l scope.Scalar, items []scope.Scalar) ([]scope.Scalar, error) {
 	var consts []int
 	types := []value.Type{l.Type()}
@@ -217,10 +220,10 @@ func (b *Binder) listOfReals(l scope.Scalar, items []scope.Scalar) ([]scope.Scal
 	}
 	common, err := library.CommonType(types)
 	if err != nil || common.Kind != value.Float4 {
-		return items, nil //nolint:nilerr // the comparison says what is wrong
+		return items, nil //nolint:nilerr // the comparison reports the error
 	}
 	for _, i := range consts {
-		e, err := b.Implicit(items[i], common)
+		e, err := b.CoerceImplicit(items[i], common)
 		if err != nil {
 			return nil, err
 		}
@@ -230,7 +233,7 @@ func (b *Binder) listOfReals(l scope.Scalar, items []scope.Scalar) ([]scope.Scal
 }
 
 // between binds x BETWEEN a AND b as x >= a AND x <= b.
-func (b *Binder) between(e *ast.A_Expr, c *Place) (scope.Scalar, error) {
+func (b *Binder) between(e *ast.A_Expr, c *Context) (scope.Scalar, error) {
 	l, err := b.Expr(e.Lexpr, c)
 	if err != nil {
 		return scope.Scalar{}, err
@@ -245,14 +248,14 @@ func (b *Binder) between(e *ast.A_Expr, c *Place) (scope.Scalar, error) {
 	}
 	if l.Untyped() {
 		t := typeOr(typeOr(ends[0].Type(), ends[1].Type()), scope.TextType)
-		if l, err = b.AsType(l, t); err != nil {
+		if l, err = b.CoerceUntyped(l, t); err != nil {
 			return scope.Scalar{}, err
 		}
 	}
 	first := true
 	return b.betweenEnds(e, func(op string, low bool) (expr.Expr, error) {
 		if !first {
-			if err := b.Repeat(l); err != nil {
+			if err := b.CountRepeat(l); err != nil {
 				return nil, err
 			}
 		}

@@ -10,8 +10,8 @@ import (
 	"weir/stream/value"
 )
 
-// rowValue binds ROW(a, b) and (a, b) as a value: a record whose fields are f1, f2, ...
-func (b *Binder) rowValue(row *ast.RowExpr, c *Place) (scope.Scalar, error) {
+// rowValue binds the row constructors ROW(a, b) and (a, b) as a record with the fields f1, f2, ...
+func (b *Binder) rowValue(row *ast.RowExpr, c *Context) (scope.Scalar, error) {
 	fields, err := b.RowFields(row, c)
 	if err != nil {
 		return scope.Scalar{}, err
@@ -23,11 +23,11 @@ func (b *Binder) rowValue(row *ast.RowExpr, c *Place) (scope.Scalar, error) {
 	return b.Record(fields, names, row.Location())
 }
 
-// RowFields binds the fields of a row, where t.* and (r).* stand for several.
-func (b *Binder) RowFields(row *ast.RowExpr, c *Place) ([]scope.Scalar, error) {
+// RowFields binds the fields of a row constructor, and expands t.* and (r).*.
+func (b *Binder) RowFields(row *ast.RowExpr, c *Context) ([]scope.Scalar, error) {
 	var out []scope.Scalar
 	for _, n := range scope.Items(row.Args) {
-		list, _, ok, err := b.Expanded(n, c)
+		list, _, ok, err := b.ExpandStar(n, c)
 		if err != nil {
 			return nil, err
 		}
@@ -44,11 +44,11 @@ func (b *Binder) RowFields(row *ast.RowExpr, c *Place) ([]scope.Scalar, error) {
 	return out, nil
 }
 
-// Expanded binds t.* and (r).* as a list of values with their names; ok: n is one of them.
-func (b *Binder) Expanded(n ast.Node, c *Place) (
+// ExpandStar expands t.* or (r).* to a list of values and their names. ok is false if n is neither.
+func (b *Binder) ExpandStar(n ast.Node, c *Context) (
 	list []scope.Scalar, names []string, ok bool, err error,
 ) {
-	switch e := scope.Unwrapped(n).(type) {
+	switch e := scope.StripParens(n).(type) {
 	case *ast.ColumnRef:
 		parts, star := scope.NameParts(e.Fields)
 		if !star || c.Match != nil {
@@ -74,10 +74,10 @@ func (b *Binder) noExpansion(at int) error {
 	return b.Unsupported(at, `row expansion via "*" here is`, "")
 }
 
-// starOf binds (r).*: a field each.
-func (b *Binder) starOf(e *ast.A_Indirection, c *Place) ([]scope.Scalar, []string, error) {
-	at := placeOf(e)
-	s, err := b.indirected(e.Arg, e.Indirection.Items[:len(e.Indirection.Items)-1], at, c)
+// starOf expands (r).* to the fields of the record.
+func (b *Binder) starOf(e *ast.A_Indirection, c *Context) ([]scope.Scalar, []string, error) {
+	at := startOf(e)
+	s, err := b.applyIndirection(e.Arg, e.Indirection.Items[:len(e.Indirection.Items)-1], at, c)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -87,7 +87,7 @@ func (b *Binder) starOf(e *ast.A_Indirection, c *Place) ([]scope.Scalar, []strin
 	var list []scope.Scalar
 	var names []string
 	for i, f := range s.Type().RecordFields() {
-		if err := b.Repeat(s); err != nil {
+		if err := b.CountRepeat(s); err != nil {
 			return nil, nil, err
 		}
 		list = append(list, scope.FieldAt(s, i, at))
@@ -111,7 +111,8 @@ func (b *Binder) field(s scope.Scalar, name string, at int) (scope.Scalar, error
 		"could not identify column %q in record data type", name)
 }
 
-// recordTest binds r IS NULL (every field is, or r itself) and r IS NOT NULL (no field is).
+// recordTest binds r IS NULL, which is true if r or all its fields are NULL, and r IS NOT NULL,
+// which is true if no field is NULL.
 func (b *Binder) recordTest(s scope.Scalar, name string, at int) (scope.Scalar, error) {
 	if s.Fields != nil {
 		return b.fieldsTest(s.Fields, name, at)
@@ -119,12 +120,12 @@ func (b *Binder) recordTest(s scope.Scalar, name string, at int) (scope.Scalar, 
 	return b.Apply(at, "row_"+name, s)
 }
 
-// exprSubquery is the subquery in parentheses that n is, nil if it is none.
+// exprSubquery returns n as a scalar subquery, or nil if it is not one.
 func exprSubquery(n ast.Node) *ast.SubLink {
 	if parse.IsNil(n) {
 		return nil
 	}
-	sub, ok := scope.Unwrapped(n).(*ast.SubLink)
+	sub, ok := scope.StripParens(n).(*ast.SubLink)
 	if !ok || sub.SubLinkType != ast.EXPR_SUBLINK {
 		return nil
 	}

@@ -10,15 +10,15 @@ import (
 	"weir/stream/value"
 )
 
-// RowOf is the row constructor that n is, nil if it is none.
+// RowOf returns n as a row constructor, or nil if it is not one.
 func RowOf(n ast.Node) *ast.RowExpr {
-	row, _ := scope.Unwrapped(n).(*ast.RowExpr)
+	row, _ := scope.StripParens(n).(*ast.RowExpr)
 	return row
 }
 
-// hasRow reports whether an operator is between rows that are spelled out, which compares their
-// fields: a NULL among them makes it unknown. Other records are compared as values, in which NULL
-// equals NULL.
+// hasRow reports whether e compares row constructors. These are compared field by field, so a NULL
+// field can make the result unknown. Other records are compared as values, in which NULL equals
+// NULL.
 func hasRow(e *ast.A_Expr) bool {
 	if e.Kind == ast.AEXPR_NULLIF || e.Lexpr == nil || e.Rexpr == nil || RowOf(e.Lexpr) == nil {
 		return false
@@ -30,8 +30,8 @@ func hasRow(e *ast.A_Expr) bool {
 	return !slices.ContainsFunc(list.Items, func(n ast.Node) bool { return RowOf(n) == nil })
 }
 
-// rowOperator binds an operator between rows.
-func (b *Binder) rowOperator(e *ast.A_Expr, c *Place) (scope.Scalar, error) {
+// rowOperator binds an operator whose operands are row constructors.
+func (b *Binder) rowOperator(e *ast.A_Expr, c *Context) (scope.Scalar, error) {
 	switch e.Kind {
 	case ast.AEXPR_IN:
 		return b.rowIn(e, c)
@@ -57,11 +57,11 @@ func (b *Binder) rowOperator(e *ast.A_Expr, c *Place) (scope.Scalar, error) {
 	return scope.Scalar{}, b.Unsupported(e.Location(), "this operator between rows is", "")
 }
 
-// rowPair binds the fields of two rows.
-func (b *Binder) rowPair(l, r ast.Node, at int, c *Place) (x, y []scope.Scalar, err error) {
+// rowPair binds the fields of two row constructors.
+func (b *Binder) rowPair(l, r ast.Node, at int, c *Context) (x, y []scope.Scalar, err error) {
 	lr, rr := RowOf(l), RowOf(r)
 	if lr == nil || rr == nil {
-		return nil, nil, b.Unsupported(at, "comparison of a row with what is no row is",
+		return nil, nil, b.Unsupported(at, "comparison of a row with a non-row value is",
 			"Write both sides as rows of columns: (a, b) = (c, d).")
 	}
 	if x, err = b.RowFields(lr, c); err != nil {
@@ -73,6 +73,7 @@ func (b *Binder) rowPair(l, r ast.Node, at int, c *Place) (x, y []scope.Scalar, 
 	return x, y, b.SameWidth(x, y, at)
 }
 
+// SameWidth checks that two rows have the same non-zero number of fields.
 func (b *Binder) SameWidth(x, y []scope.Scalar, at int) error {
 	switch {
 	case len(x) != len(y):
@@ -83,8 +84,8 @@ func (b *Binder) SameWidth(x, y []scope.Scalar, at int) error {
 	return nil
 }
 
-// RowCompare compares row by row: = and <> field by field, < and its relatives by the first
-// fields that differ, unknown if a NULL comes before those.
+// RowCompare binds a row comparison. = and <> compare all fields. The ordering operators are
+// decided by the first pair of fields that differ, and are unknown if a NULL precedes that pair.
 func (b *Binder) RowCompare(op string, l, r []scope.Scalar, at int) (scope.Scalar, error) {
 	switch op {
 	case "=":
@@ -101,10 +102,10 @@ func (b *Binder) RowCompare(op string, l, r []scope.Scalar, at int) (scope.Scala
 		return scope.Scalar{}, err
 	}
 	for i := last - 1; i >= 0; i-- { // l < r OR l = r AND rest
-		if err := b.Repeat(l[i]); err != nil {
+		if err := b.CountRepeat(l[i]); err != nil {
 			return scope.Scalar{}, err
 		}
-		if err := b.Repeat(r[i]); err != nil {
+		if err := b.CountRepeat(r[i]); err != nil {
 			return scope.Scalar{}, err
 		}
 		differs, err := b.Apply(at, op[:1], l[i], r[i])
@@ -121,7 +122,7 @@ func (b *Binder) RowCompare(op string, l, r []scope.Scalar, at int) (scope.Scala
 	return scope.Scalar{Expr: out.Expr, At: at}, nil
 }
 
-// noRowComparison says why an operator does not compare rows.
+// noRowComparison returns the error for an operator that cannot compare rows.
 func (b *Binder) noRowComparison(op string, l, r scope.Scalar, at int) error {
 	s, err := b.Apply(at, op, l, r)
 	switch {
@@ -137,7 +138,7 @@ func (b *Binder) noRowComparison(op string, l, r scope.Scalar, at int) error {
 	return e
 }
 
-// rowPairwise applies an operator to each pair of fields and joins the results.
+// rowPairwise applies an operator to each pair of fields and combines the results with join.
 func (b *Binder) rowPairwise(
 	op string, join func([]expr.Expr) expr.Expr, l, r []scope.Scalar, at int,
 ) (scope.Scalar, error) {
@@ -153,7 +154,7 @@ func (b *Binder) rowPairwise(
 }
 
 // rowIn binds (a, b) IN ((1, 2), (3, 4)).
-func (b *Binder) rowIn(e *ast.A_Expr, c *Place) (scope.Scalar, error) {
+func (b *Binder) rowIn(e *ast.A_Expr, c *Context) (scope.Scalar, error) {
 	list, ok := e.Rexpr.(*ast.NodeList)
 	if !ok {
 		return scope.Scalar{}, b.Errorf(e.Location(), scope.StateSyntax, "malformed IN")
@@ -172,7 +173,7 @@ func (b *Binder) rowIn(e *ast.A_Expr, c *Place) (scope.Scalar, error) {
 			if i == 0 {
 				break
 			}
-			if err := b.Repeat(s); err != nil {
+			if err := b.CountRepeat(s); err != nil {
 				return scope.Scalar{}, err
 			}
 		}
@@ -186,7 +187,7 @@ func (b *Binder) rowIn(e *ast.A_Expr, c *Place) (scope.Scalar, error) {
 }
 
 // rowBetween binds r BETWEEN s AND t.
-func (b *Binder) rowBetween(e *ast.A_Expr, c *Place) (scope.Scalar, error) {
+func (b *Binder) rowBetween(e *ast.A_Expr, c *Context) (scope.Scalar, error) {
 	list, ok := e.Rexpr.(*ast.NodeList)
 	if !ok || len(list.Items) != 2 {
 		return scope.Scalar{}, b.Errorf(e.Location(), scope.StateSyntax, "malformed BETWEEN")
@@ -205,7 +206,7 @@ func (b *Binder) rowBetween(e *ast.A_Expr, c *Place) (scope.Scalar, error) {
 			end = lo
 		}
 		for _, s := range l {
-			if err := b.Repeat(s); err != nil {
+			if err := b.CountRepeat(s); err != nil {
 				return nil, err
 			}
 		}
@@ -214,8 +215,8 @@ func (b *Binder) rowBetween(e *ast.A_Expr, c *Place) (scope.Scalar, error) {
 	})
 }
 
-// betweenEnds makes a BETWEEN out of comparisons with its ends: x >= lo AND x <= hi, either way
-// round if it is symmetric.
+// betweenEnds expands BETWEEN to x >= lo AND x <= hi, using compare to build each comparison.
+// BETWEEN SYMMETRIC also accepts the bounds in reverse order.
 func (b *Binder) betweenEnds(
 	e *ast.A_Expr, compare func(op string, low bool) (expr.Expr, error),
 ) (scope.Scalar, error) {
@@ -245,8 +246,9 @@ func (b *Binder) betweenEnds(
 	return scope.Scalar{Expr: out, At: e.Location()}, nil
 }
 
-// rowTest binds r IS NULL (every field is) and r IS NOT NULL (no field is).
-func (b *Binder) rowTest(row *ast.RowExpr, name string, at int, c *Place) (scope.Scalar, error) {
+// rowTest binds IS NULL (all fields are NULL) and IS NOT NULL (no field is NULL) on a row
+// constructor.
+func (b *Binder) rowTest(row *ast.RowExpr, name string, at int, c *Context) (scope.Scalar, error) {
 	fields, err := b.RowFields(row, c)
 	if err != nil {
 		return scope.Scalar{}, err
@@ -260,7 +262,7 @@ func (b *Binder) fieldsTest(fields []scope.Scalar, name string, at int) (scope.S
 	}
 	conds := make([]expr.Expr, len(fields))
 	for i, s := range fields {
-		s, err := b.Settled(s)
+		s, err := b.DefaultToText(s)
 		if err != nil {
 			return scope.Scalar{}, err
 		}

@@ -11,12 +11,12 @@ import (
 	"weir/stream/value"
 )
 
-// Queries of a session may be bound over a catalog that has relations and functions of the system
-// (catalog.WithSystem). Types that only such a catalog has, oid, name, regclass and their like,
-// are functions in it, and their values are numbers and texts.
+// A session's queries may be bound against a catalog that includes system relations and functions
+// (catalog.WithSystem). The types that only such a catalog has, such as oid, name and regclass, are
+// implemented as functions of the same name, and their values are integers or text.
 
-// systemCast binds x::regclass and its like. ok is false for casts to other types.
-func (b *Binder) systemCast(e *ast.TypeCast, c *Place) (s scope.Scalar, ok bool, err error) {
+// systemCast binds a cast to a system type such as regclass. ok is false for casts to other types.
+func (b *Binder) systemCast(e *ast.TypeCast, c *Context) (s scope.Scalar, ok bool, err error) {
 	name := scope.LastPart(e.TypeName.Names)
 	if _, plain := scope.TypeKinds[name]; plain || scope.HasItems(e.TypeName.ArrayBounds) ||
 		len(b.Catalog.SystemFunctions(name)) == 0 {
@@ -27,18 +27,18 @@ func (b *Binder) systemCast(e *ast.TypeCast, c *Place) (s scope.Scalar, ok bool,
 		return s, true, err
 	}
 	if mods, _ := b.Typmods(e.TypeName); name == "bpchar" && !slices.Equal(mods, []int64{1}) {
-		return scope.Scalar{}, false, nil // only CHAR, which is one character
+		return scope.Scalar{}, false, nil // only CHAR, which has length 1, is a system type
 	}
 	if s, err = b.Expr(e.Arg, c); err != nil {
 		return scope.Scalar{}, true, err
 	}
 	if k, isConst := s.Expr.(expr.Const); name == "regclass" && isConst && s.Untyped() &&
-		strings.Trim(k.D.S, "0123456789") != "" { // NULL, and ids, are the function's
-		r := b.RelationIn(k.D.S)
+		strings.Trim(k.D.S, "0123456789") != "" { // the function handles NULL and numeric IDs
+		r := b.RelationFromText(k.D.S)
 		if r == nil {
 			return s, true, b.Errorf(e.Location(), scope.StateNoTable, "relation %q does not exist", k.D.S)
 		}
-		if !r.Beside() { // such a one has an id of PostgreSQL's, which the function knows
+		if !r.Beside() { // the function maps system relations to PostgreSQL's OIDs
 			return scope.Scalar{
 				Expr: expr.Const{D: value.NewInt8(int64(r.ID)), T: scope.Int8Type}, At: e.Location(),
 			}, true, nil
@@ -48,8 +48,9 @@ func (b *Binder) systemCast(e *ast.TypeCast, c *Place) (s scope.Scalar, ok bool,
 	return s, true, err
 }
 
-// withoutNames takes arrays of names for arrays of texts, and arrays of ids for arrays of numbers.
-func (b *Binder) withoutNames(t *ast.TypeName) *ast.TypeName {
+// systemArrayType replaces an array of a system type with bigint[] for OID types, and with text[]
+// otherwise.
+func (b *Binder) systemArrayType(t *ast.TypeName) *ast.TypeName {
 	name := scope.LastPart(t.Names)
 	if !scope.HasItems(t.ArrayBounds) || len(b.Catalog.SystemFunctions(name)) == 0 {
 		return t

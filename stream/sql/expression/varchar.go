@@ -8,10 +8,12 @@ import (
 	"weir/stream/value"
 )
 
-// For version 1 of the rules varchar(n) is text: a column of it has a check of its length, and a
-// cast to it cuts. So is one that is longer than types can say.
+// In protocol version 1, varchar(n) is text: a column of that type has a CHECK constraint on its
+// length, and a cast to it truncates. Later versions do the same if n is too large for a type
+// modifier.
 
-// Varchar returns the length of varchar(n) and the type without it; 0 and t for other types.
+// Varchar returns n and the type name without its modifier if t is a varchar(n) that is implemented
+// as text. For other types it returns 0 and t.
 func (b *Binder) Varchar(t *ast.TypeName) (length int, plain *ast.TypeName) {
 	if scope.LastPart(t.Names) != "varchar" || scope.HasItems(t.ArrayBounds) {
 		return 0, t
@@ -26,7 +28,8 @@ func (b *Binder) Varchar(t *ast.TypeName) (length int, plain *ast.TypeName) {
 	return int(mods[0]), &out
 }
 
-// ColumnType resolves the type of a column. Unlike a cast, a column remembers that it is a varchar.
+// ColumnType resolves the type of a column. Unlike a cast, a column keeps an unbounded varchar
+// distinct from text.
 func (b *Binder) ColumnType(name *ast.TypeName) (value.Type, error) {
 	t, err := b.TypeName(name)
 	if b.Options.ExactValues && t == scope.TextType && scope.LastPart(name.Names) == "varchar" {
@@ -35,8 +38,8 @@ func (b *Binder) ColumnType(name *ast.TypeName) (value.Type, error) {
 	return t, err
 }
 
-// AtMost is CHECK (length(c) <= n).
-func AtMost(c *ast.ColumnDef, length int) *ast.Constraint {
+// LengthCheck returns the constraint CHECK (length(c) <= length).
+func LengthCheck(c *ast.ColumnDef, length int) *ast.Constraint {
 	at := c.Location()
 	call := ast.NewFuncCall(ast.NewNodeList(ast.NewString("length")),
 		ast.NewNodeList(ast.NewColumnRef(ast.NewString(c.Colname))), at)
@@ -46,8 +49,8 @@ func AtMost(c *ast.ColumnDef, length int) *ast.Constraint {
 	return out
 }
 
-// cutTo binds a cast to varchar(n), which takes the first characters.
-func (b *Binder) cutTo(length int, text *ast.TypeCast, c *Place) (scope.Scalar, error) {
+// truncatingCast binds a cast to varchar(length), which keeps the leading characters.
+func (b *Binder) truncatingCast(length int, text *ast.TypeCast, c *Context) (scope.Scalar, error) {
 	s, err := b.typeCast(text, c)
 	if err != nil {
 		return scope.Scalar{}, err

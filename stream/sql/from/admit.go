@@ -10,49 +10,51 @@ import (
 	"weir/stream/value"
 )
 
-// closing says how a column of a node decides when rows are emitted: only bucket of its watermark
-// counts. The zero value means that no column decides.
-type closing struct {
+// closeKey identifies the column of a node whose watermark determines when a view emits rows. Only
+// the value of bucket, applied to that watermark, matters. The zero value means that there is no
+// such column.
+type closeKey struct {
 	col    int
-	bucket expr.Expr // non-decreasing in its one column, which stands for col
+	bucket expr.Expr // a non-decreasing function of one column, which represents col
 }
 
-// closesBy is a column whose watermark counts as it is.
-func closesBy(n plan.Node, col int) closing {
-	return closing{col, scope.ColumnAt(0, n.Schema()[col].Type)}
+// closesBy returns the closeKey for a column whose watermark applies unchanged.
+func closesBy(n plan.Node, col int) closeKey {
+	return closeKey{col, scope.ColumnAt(0, n.Schema()[col].Type)}
 }
 
-// through follows the column down to input column col, of which it is the function f.
-func (c closing) through(col int, f expr.Expr) closing {
-	return closing{col, expr.Substitute(c.bucket, []expr.Expr{f})}
+// through traces the key down to input column col, given that the key's column is the function f of
+// col.
+func (c closeKey) through(col int, f expr.Expr) closeKey {
+	return closeKey{col, expr.Substitute(c.bucket, []expr.Expr{f})}
 }
 
-// AdmitLateRows makes the rewritten plan of a view take the late rows whose windows are still open,
-// and count the others. It follows the column that EMIT ON WINDOW CLOSE goes by down to each
-// stream, composes the functions on the way, and puts a plan.Admit over the scan. Rewriting rules
-// never see that node: a view that has one is not inlined into another.
+// AdmitLateRows changes the rewritten plan of a view so that it accepts late rows whose windows are
+// still open, and counts the others. It traces the column that EMIT ON WINDOW CLOSE uses down to
+// each stream, composes the functions along the way, and puts a plan.Admit node over the scan. The
+// rewrite rules never see that node, because a view that contains one is not inlined into another.
 func (b *Binder) AdmitLateRows(n plan.Node) (plan.Node, error) {
-	if !b.Options.EventTime || !b.leavesLateOut() {
+	if !b.Options.EventTime || !b.excludesLateRows() {
 		return n, nil
 	}
 	a := &admission{Binder: b}
-	if n = a.visit(n, closing{}); a.err != nil {
+	if n = a.visit(n, closeKey{}); a.err != nil {
 		return nil, a.err
 	}
 	logical := b.Logical
-	err := b.Checked(n)
+	err := b.CheckPlan(n)
 	b.Logical = logical
 	b.PayCompile(n)
 	return n, err
 }
 
-// admission is one pass of AdmitLateRows, with its first error.
+// admission holds the state of one AdmitLateRows pass, including its error.
 type admission struct {
 	*Binder
 	err error
 }
 
-func (a *admission) visit(n plan.Node, by closing) plan.Node {
+func (a *admission) visit(n plan.Node, by closeKey) plan.Node {
 	if by.bucket != nil {
 		a.PayExpr(by.bucket)
 	}
@@ -69,10 +71,10 @@ func (a *admission) visit(n plan.Node, by closing) plan.Node {
 	return n.With(kids)
 }
 
-// inputs returns, for each input of a node, the column whose watermark makes that of by.
-func (a *admission) inputs(n plan.Node, by closing) []closing {
+// inputs returns, for each input of n, the column from which the watermark of by is derived.
+func (a *admission) inputs(n plan.Node, by closeKey) []closeKey {
 	kids := n.Children()
-	out := make([]closing, len(kids))
+	out := make([]closeKey, len(kids))
 	if e, ok := n.(*plan.EmitOnClose); ok {
 		out[0] = closesBy(e.Input, e.WindowEnd)
 		return out
@@ -93,7 +95,7 @@ func (a *admission) inputs(n plan.Node, by closing) []closing {
 		}
 	case *plan.Aggregate:
 		if by.col < len(n.GroupBy) {
-			out[0] = closing{n.GroupBy[by.col], by.bucket}
+			out[0] = closeKey{n.GroupBy[by.col], by.bucket}
 		}
 	case *plan.Window:
 		if width := plan.Width(n.Input); by.col < width {
@@ -101,7 +103,7 @@ func (a *admission) inputs(n plan.Node, by closing) []closing {
 		} else {
 			out[0] = by.through(n.TimeCol, a.firstWindow(n, by.col > width))
 		}
-	case *plan.Session: // its bounds depend on other rows, so only the watermark itself is known
+	case *plan.Session: // session bounds depend on other rows, so only the watermark is known
 		out[0] = closesBy(n.Input, n.TimeCol)
 	case *plan.Asof:
 		if by.col == n.LeftTime {
@@ -113,8 +115,9 @@ func (a *admission) inputs(n plan.Node, by closing) []closing {
 	return out
 }
 
-// joinInputs follows a column into both sides of a join: by a key, or by the bounds in time.
-func (a *admission) joinInputs(n *plan.Join, by closing) (left, right closing) {
+// joinInputs traces a column into both sides of a join, through an equality key or the time bounds
+// of a band join.
+func (a *admission) joinInputs(n *plan.Join, by closeKey) (left, right closeKey) {
 	band := n.Band
 	if width := plan.Width(n.Left); by.col >= width {
 		by.col -= width
@@ -135,8 +138,9 @@ func (a *admission) joinInputs(n *plan.Join, by closing) (left, right closing) {
 	return by, right
 }
 
-// partner is a column of the other side of a join whose watermark, shifted, bounds that of by.
-func (a *admission) partner(by closing, side plan.Node, col int, shift int64) closing {
+// partner returns the closeKey for a column on the other side of a join whose watermark, plus
+// shift, bounds that of by.
+func (a *admission) partner(by closeKey, side plan.Node, col int, shift int64) closeKey {
 	var want value.Type
 	expr.Walk(by.bucket, func(e expr.Expr) bool {
 		if c, ok := e.(expr.Column); ok {
@@ -144,27 +148,28 @@ func (a *admission) partner(by closing, side plan.Node, col int, shift int64) cl
 		}
 		return true
 	})
-	own := closesBy(side, col)
-	if own.bucket.Type().Kind != want.Kind {
-		return own
+	key := closesBy(side, col)
+	if key.bucket.Type().Kind != want.Kind {
+		return key
 	}
-	return by.through(col, a.plus(own.bucket, shift))
+	return by.through(col, a.plus(key.bucket, shift))
 }
 
-// firstWindow is the start or the end of the first window that contains a time, as a function of
-// it.
+// firstWindow returns the start or end of the first window that contains a time, as a function of
+// that time.
 func (a *admission) firstWindow(w *plan.Window, end bool) expr.Expr {
 	switch {
 	case end:
-		return a.plus(a.binned(w, w.SlideMicros), w.SlideMicros)
+		return a.plus(a.roundDown(w, w.SlideMicros), w.SlideMicros)
 	case w.Kind == plan.Cumulate:
-		return a.binned(w, w.SizeMicros)
+		return a.roundDown(w, w.SizeMicros)
 	}
-	return a.plus(a.binned(w, w.SlideMicros), w.SlideMicros-w.SizeMicros)
+	return a.plus(a.roundDown(w, w.SlideMicros), w.SlideMicros-w.SizeMicros)
 }
 
-// binned rounds a time down to a multiple of step from the offset of a window.
-func (a *admission) binned(w *plan.Window, step int64) expr.Expr {
+// roundDown returns a function that rounds a time down to a multiple of step, counted from the
+// offset of w.
+func (a *admission) roundDown(w *plan.Window, step int64) expr.Expr {
 	t := w.Input.Schema()[w.TimeCol].Type
 	origin := expr.Const{D: value.NewInt(t.Kind, w.OffsetMicros), T: t}
 	return a.call("date_bin", span(step), scope.ColumnAt(0, t), origin)
@@ -182,7 +187,8 @@ func span(micros int64) expr.Expr {
 	return expr.Const{D: d, T: value.Of(value.Interval)}
 }
 
-// call applies a function or an operator. After an error it returns some expression.
+// call applies a function or operator. On failure it records the error and returns an arbitrary
+// expression.
 func (a *admission) call(name string, args ...expr.Expr) expr.Expr {
 	scalars := make([]scope.Scalar, len(args))
 	for i, e := range args {
@@ -196,9 +202,9 @@ func (a *admission) call(name string, args ...expr.Expr) expr.Expr {
 	return s.Expr
 }
 
-// source returns the Admit that takes the place of a node which reads the on-time rows of a stream,
-// nil for any other node. Filters stay directly over their scans, where the engine routes by them.
-func (a *admission) source(n plan.Node, by closing) *plan.Admit {
+// source returns the Admit node that replaces n if n reads the on-time rows of a stream, and nil
+// otherwise. Filters stay directly above their scans, where the engine uses them to route rows.
+func (a *admission) source(n plan.Node, by closeKey) *plan.Admit {
 	out := &plan.Admit{OnTime: n, TimeCol: -1}
 	if l, ok := n.(*plan.Lateness); ok {
 		out.OnTime, out.TimeCol, out.Micros = l.OnTime, l.TimeCol, l.Micros
@@ -217,23 +223,24 @@ func (a *admission) source(n plan.Node, by closing) *plan.Admit {
 	return out
 }
 
-// failsApart reports whether a node can fail for rows that may be retracted. A row and its
-// retraction must then reach the same operator with the same columns, for their errors to cancel.
-func failsApart(n plan.Node) bool {
+// failsOnRetractable reports whether n can fail on rows that may be retracted. A row and its
+// retraction must then reach the same operator with the same columns, so that their errors cancel.
+func failsOnRetractable(n plan.Node) bool {
 	return slices.ContainsFunc(n.Scalars(), expr.CanFail) && plan.ReadsRetractable(n)
 }
 
 func filtersScan(n plan.Node) bool {
 	if f, ok := n.(*plan.Filter); ok {
-		return !failsApart(f) && filtersScan(f.Input)
+		return !failsOnRetractable(f) && filtersScan(f.Input)
 	}
 	_, ok := n.(*plan.Scan)
 	return ok
 }
 
-// lateRows computes of a stream's late rows what n computes of those that were on time, followed by
-// the two columns that plan.Admit needs. A scan that names the on-time rows itself gets no late
-// ones, unless the view allows lateness.
+// lateRows returns a plan that applies to a stream's late rows the same computation that n applies
+// to its on-time rows, and appends the two columns that plan.Admit needs. If the query names the
+// on-time relation explicitly, it gets no late rows unless the view has allowed_lateness, and the
+// result is nil.
 func (a *admission) lateRows(n plan.Node, col int, allowed bool) plan.Node {
 	switch n := n.(type) {
 	case *plan.Scan:
@@ -247,14 +254,15 @@ func (a *admission) lateRows(n plan.Node, col int, allowed bool) plan.Node {
 	case *plan.Project:
 		if c, ok := n.Exprs[col].(expr.Column); ok {
 			if in := a.lateRows(n.Input, c.Index, allowed); in != nil {
-				return passingTwo(n, in)
+				return withLateColumns(n, in)
 			}
 		}
 	}
 	return nil
 }
 
-// lateScanOf reads the columns of a scan from the late relation, in the same schema version.
+// lateScanOf returns a scan of the late relation with the same columns and schema version as s,
+// followed by the watermark and offset columns.
 func lateScanOf(s *plan.Scan, stream, late *catalog.Relation, col int) plan.Node {
 	width := 0
 	for _, c := range stream.Columns {
@@ -279,8 +287,9 @@ func lateScanOf(s *plan.Scan, stream, late *catalog.Relation, col int) plan.Node
 	return &out
 }
 
-// passingTwo is a projection over another input, whose last two columns it passes on too.
-func passingTwo(p *plan.Project, in plan.Node) *plan.Project {
+// withLateColumns returns a copy of p over the input in, which also passes through the last two
+// columns of in.
+func withLateColumns(p *plan.Project, in plan.Node) *plan.Project {
 	out := &plan.Project{
 		Input: in, Exprs: slices.Clone(p.Exprs), Names: slices.Clone(p.Names), Hide: slices.Clone(p.Hide),
 	}

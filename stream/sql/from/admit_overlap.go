@@ -8,16 +8,18 @@ import (
 	"weir/stream/sql/scope"
 )
 
-// A row of HOP or CUMULATE can be late for some of its windows and in time for others. Such a row
-// is assigned by its effective time, the watermark at its arrival, which gives exactly the windows
-// that were open then. Of those it stays in the ones that began at or before its own time.
+// With HOP or CUMULATE, a row can be late for some of its windows and on time for others. Such a
+// row is assigned to windows by its effective time, which is the watermark at its arrival. That
+// yields exactly the windows that were open then. Of these, the row is kept in those that start at
+// or before its event time.
 //
-// This needs the effective time to reach the window, so it works over filters, projections, unions
-// and shared panes. Over anything else a late row is admitted only if all of its windows are open.
+// The effective time must reach the window operator, so this works through filters, projections,
+// unions and shared panes. Through any other operator, a late row is admitted only if all its
+// windows are open.
 
-// overlapping rebuilds an overlapping window that decides when rows are emitted, or the aggregate
-// that merges its panes. It returns nil for any other node.
-func (a *admission) overlapping(n plan.Node, by closing) plan.Node {
+// overlapping rebuilds an overlapping window that determines when rows are emitted, or the
+// aggregate that merges its panes. It returns nil for any other node.
+func (a *admission) overlapping(n plan.Node, by closeKey) plan.Node {
 	merge, _ := n.(*plan.Aggregate)
 	if merge != nil {
 		n, by = merge.Input, a.inputs(merge, by)[0]
@@ -26,13 +28,14 @@ func (a *admission) overlapping(n plan.Node, by closing) plan.Node {
 	if !ok || w.SlideMicros == w.SizeMicros || by.bucket == nil || by.col < plan.Width(w.Input) {
 		return nil
 	}
-	bucket := closing{w.TimeCol, a.binned(w, w.SlideMicros)}
-	earliest := closing{w.TimeCol, a.firstWindow(w, false)}
+	bucket := closeKey{w.TimeCol, a.roundDown(w, w.SlideMicros)}
+	earliest := closeKey{w.TimeCol, a.firstWindow(w, false)}
 	var out plan.Node
-	if in := a.delayed(w.Input, bucket, earliest); in != nil {
+	if in := a.withEffectiveTime(w.Input, bucket, earliest); in != nil {
 		width := plan.Width(w.Input)
 		out = a.openWindows(w, in, width, width+1, func(col int) int { return col })
-	} else if panes, ok := w.Input.(*plan.Aggregate); ok && merge != nil && merges(merge, w, panes) {
+	} else if panes, ok := w.Input.(*plan.Aggregate); ok && merge != nil &&
+		mergesPanes(merge, w, panes) {
 		out = a.overPanes(w, panes, bucket, earliest)
 	}
 	if out == nil || merge == nil {
@@ -41,10 +44,10 @@ func (a *admission) overlapping(n plan.Node, by closing) plan.Node {
 	return merge.With([]plan.Node{out})
 }
 
-// delayed returns n with the late rows that some window takes, and two more columns: the effective
-// time and the bucket of a late row's own time. It returns nil if n is not made of single rows of
-// streams.
-func (a *admission) delayed(n plan.Node, bucket, earliest closing) plan.Node {
+// withEffectiveTime extends n with the late rows that at least one window accepts, and with two
+// more columns: the effective time, and the bucket of a late row's event time. It returns nil
+// unless each row of n derives from a single row of a stream.
+func (a *admission) withEffectiveTime(n plan.Node, bucket, earliest closeKey) plan.Node {
 	a.PayExpr(bucket.bucket, earliest.bucket)
 	if admit := a.source(n, bucket); admit != nil {
 		if admit.TimeCol != bucket.col {
@@ -58,7 +61,7 @@ func (a *admission) delayed(n plan.Node, bucket, earliest closing) plan.Node {
 	default:
 		return nil
 	}
-	if failsApart(n) {
+	if failsOnRetractable(n) {
 		return nil
 	}
 	kids, first := slices.Clone(n.Children()), a.inputs(n, earliest)
@@ -66,7 +69,7 @@ func (a *admission) delayed(n plan.Node, bucket, earliest closing) plan.Node {
 		if below.bucket == nil {
 			return nil
 		}
-		if kids[i] = a.delayed(kids[i], below, first[i]); kids[i] == nil {
+		if kids[i] = a.withEffectiveTime(kids[i], below, first[i]); kids[i] == nil {
 			return nil
 		}
 	}
@@ -74,22 +77,23 @@ func (a *admission) delayed(n plan.Node, bucket, earliest closing) plan.Node {
 	if !ok {
 		return n.With(kids)
 	}
-	out := passingTwo(p, kids[0])
+	out := withLateColumns(p, kids[0])
 	out.Exprs[len(p.Exprs)] = expr.Remap(p.Exprs[bucket.col],
 		func(int) int { return plan.Width(p.Input) })
 	return out
 }
 
-// openWindows assigns the rows of in to the windows of their effective time, and keeps those that
-// contain their own time too. The result has the columns of w; at finds those of its input in in.
+// openWindows assigns the rows of in to the windows of their effective time, and keeps the windows
+// that also contain their event time. The result has the columns of w. at maps the input columns of
+// w to columns of in.
 func (a *admission) openWindows(
-	w *plan.Window, in plan.Node, effective, own int, at func(col int) int,
+	w *plan.Window, in plan.Node, effective, eventTime int, at func(col int) int,
 ) plan.Node {
 	assigned := *w
 	assigned.Input, assigned.TimeCol = in, effective
 	fields, width := assigned.Schema(), plan.Width(in)
 	column := func(i int) expr.Expr { return scope.ColumnAt(i, fields[i].Type) }
-	since := &expr.Coalesce{Args: []expr.Expr{column(own), column(width)}, T: fields[width].Type}
+	since := &expr.Coalesce{Args: []expr.Expr{column(eventTime), column(width)}, T: fields[width].Type}
 	begun := &plan.Filter{Input: &assigned, Pred: a.call("<=", column(width), since)}
 	out := &plan.Project{Input: begun}
 	old := w.Schema()
@@ -104,9 +108,9 @@ func (a *admission) openWindows(
 	return out
 }
 
-// merges reports whether an aggregate only adds up the partial results of panes, so that splitting
-// a pane into several rows changes nothing.
-func merges(merge *plan.Aggregate, w *plan.Window, panes *plan.Aggregate) bool {
+// mergesPanes reports whether the aggregate merge only combines the partial results of panes, so
+// that splitting a pane into several rows does not change its result.
+func mergesPanes(merge *plan.Aggregate, w *plan.Window, panes *plan.Aggregate) bool {
 	groups := len(panes.GroupBy)
 	for _, g := range merge.GroupBy {
 		if g == w.TimeCol || g >= groups && g < plan.Width(panes) {
@@ -127,9 +131,9 @@ func merges(merge *plan.Aggregate, w *plan.Window, panes *plan.Aggregate) bool {
 	return w.TimeCol < groups
 }
 
-// overPanes puts late rows into the pane of their effective time, in a group for each bucket of
-// their own times. It returns nil if the panes are not tumbling windows of one step.
-func (a *admission) overPanes(w *plan.Window, panes *plan.Aggregate, bucket, earliest closing,
+// overPanes assigns late rows to the pane of their effective time, with a separate group for each
+// bucket of event time. It returns nil unless the panes are tumbling windows of one slide.
+func (a *admission) overPanes(w *plan.Window, panes *plan.Aggregate, bucket, earliest closeKey,
 ) plan.Node {
 	pre, ok := panes.Input.(*plan.Project)
 	if !ok {
@@ -159,7 +163,7 @@ func (a *admission) overPanes(w *plan.Window, panes *plan.Aggregate, bucket, ear
 		reads(g)
 	}
 	bucket.col, earliest.col = tumble.TimeCol, tumble.TimeCol
-	in := a.delayed(tumble.Input, bucket, earliest)
+	in := a.withEffectiveTime(tumble.Input, bucket, earliest)
 	if in == nil || readsPane {
 		return nil
 	}
@@ -176,7 +180,7 @@ func (a *admission) overPanes(w *plan.Window, panes *plan.Aggregate, bucket, ear
 	return a.openWindows(w, &split, w.TimeCol, groups, insertedAt(groups, 1))
 }
 
-// insertedAt maps columns to their places after n columns were inserted at an index.
+// insertedAt returns the mapping of column indexes that results from inserting n columns at index.
 func insertedAt(index, n int) func(col int) int {
 	return func(col int) int {
 		if col >= index {

@@ -37,7 +37,7 @@ func (b *Binder) asofJoin(
 		return nil, err
 	}
 	lf, rf := &unnest.FromList{Space: f.Space}, &unnest.FromList{Space: f.Space}
-	leave := b.Recursion.Inside(scope.OuterSide)
+	leave := b.Recursion.Enter(scope.OuterSide)
 	s, err := b.sides(lf, rf, j, left)
 	leave()
 	if err != nil {
@@ -55,7 +55,7 @@ func (b *Binder) asofJoin(
 	if err != nil {
 		return nil, err
 	}
-	if len(b.ReadsOf(f.Space, r.Node)) > 0 {
+	if len(b.OuterColumns(f.Space, r.Node)) > 0 {
 		return nil, b.Unsupported(clause.At, "LATERAL in an as-of join is", "")
 	}
 	m := &asofMatch{b: b, clause: clause}
@@ -199,7 +199,7 @@ func (m *asofMatch) versions(s *joinSides, right plan.Node, table *versioned) er
 	if table != nil {
 		return m.versionTimes(table, t)
 	}
-	col := versionTime(m.b.timed(right))
+	col := versionTime(m.b.markEventTime(right))
 	if col < 0 {
 		e := m.b.Errorf(m.clause.At, scope.StateUnsupported,
 			"FOR SYSTEM_TIME AS OF is not supported over rows without a time of their own")

@@ -2,7 +2,7 @@ package from
 
 import "weir/stream/sql/call"
 
-// Binder binds FROM and WHERE. Queries that stand there are bound above.
+// Binder binds FROM and WHERE. It delegates subqueries to Sources.
 type Binder struct {
 	*call.Binder
 	Sources Sources

@@ -1,8 +1,8 @@
-// Package from binds where rows come from: relations, joins, functions, windows and patterns in
-// FROM, with the conditions of WHERE and what time does to them.
+// Package from binds the FROM and WHERE clauses: relations, joins, table functions, time windows
+// and row patterns. It also plans temporal filters and the admission of late rows.
 //
 //	Scan/Window/Session/Flatten/Match ... ─> Join ─> Filter ─> TemporalFilter
 //
-// In goes the FROM clause, out come one plan and the scope.Scope that the rest of the query sees.
-// Queries that stand in FROM are bound by the room above, through the interface Sources.
+// The result is one plan and the scope.Scope that the rest of the query sees. Subqueries in FROM
+// are bound by package query, which this package reaches through the interface Sources.
 package from

@@ -28,7 +28,7 @@ func (b *Binder) fromSet(
 		return nil, err
 	}
 	// Arguments see the items to the left as a LATERAL query does: from within.
-	c := &expression.Place{Scope: &scope.Scope{Outer: left}, Clause: call.InFrom}
+	c := &expression.Context{Scope: &scope.Scope{Outer: left}, Clause: call.InFrom}
 	node := &plan.Flatten{Input: scope.OneRow(), Ordinality: n.Ordinality}
 	table := scope.LastPart(calls[0].Funcname)
 	for _, call := range calls {
@@ -68,7 +68,7 @@ func (b *Binder) setCallsOf(n *ast.RangeFunction) ([]*ast.FuncCall, error) {
 				return nil, b.Unsupported(n.Location(), "a column definition list is", "")
 			}
 		}
-		if err := b.PlainCall(call); err != nil {
+		if err := b.CheckPlainCall(call); err != nil {
 			return nil, err
 		}
 		name := scope.CalledName(call)
@@ -114,7 +114,7 @@ func (b *Binder) setNames(
 	if width == 1 && n.Alias != nil {
 		names[0] = table
 	}
-	sc, err := b.aliased(f, node, table, names, n.Alias, n.Location())
+	sc, err := b.addAliased(f, node, table, names, n.Alias, n.Location())
 	if err == nil && width == 1 && !node.Ordinality {
 		sc.Cols[0].Sole = true
 	}

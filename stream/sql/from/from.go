@@ -13,11 +13,11 @@ import (
 	"weir/stream/sql/unnest"
 )
 
-// Sources binds the queries that stand in FROM.
+// Sources binds the subqueries and CTE references in FROM. Package query implements it.
 type Sources interface {
-	// Rows binds a query in parentheses and names its columns.
+	// Rows binds a subquery and returns its plan and column names.
 	Rows(q *ast.SelectStmt) (plan.Node, []string, error)
-	// ReadWith is a WITH query where it is named.
+	// ReadWith binds a reference to a CTE.
 	ReadWith(c *scope.WithQuery, at int) (plan.Node, []string, error)
 }
 
@@ -30,12 +30,12 @@ func (b *Binder) FromWhere(q *ast.SelectStmt) (plan.Node, *scope.Scope, error) {
 		if err != nil {
 			return nil, nil, err
 		}
-		if sc, err = b.Beside(sc, next, n.Location()); err != nil {
+		if sc, err = b.ConcatScopes(sc, next, n.Location()); err != nil {
 			return nil, nil, err
 		}
 	}
 	if !parse.IsNil(q.WhereClause) {
-		cond, err := b.Condition(q.WhereClause, &expression.Place{Scope: sc, Clause: "WHERE"})
+		cond, err := b.Condition(q.WhereClause, &expression.Context{Scope: sc, Clause: "WHERE"})
 		if err != nil {
 			return nil, nil, err
 		}
@@ -54,8 +54,8 @@ func (b *Binder) FromWhere(q *ast.SelectStmt) (plan.Node, *scope.Scope, error) {
 	return it.Node, sc.Remapped(func(i int) int { return pos[i] }), nil
 }
 
-// Beside puts two scopes side by side; their tables have different names.
-func (b *Binder) Beside(l, r *scope.Scope, at int) (*scope.Scope, error) {
+// ConcatScopes concatenates two scopes, and checks that their table names are distinct.
+func (b *Binder) ConcatScopes(l, r *scope.Scope, at int) (*scope.Scope, error) {
 	for _, t := range r.Tables {
 		if t != "" && l.Has(t) {
 			return nil, b.Errorf(at, scope.StateDuplicateAlias,
@@ -66,7 +66,8 @@ func (b *Binder) Beside(l, r *scope.Scope, at int) (*scope.Scope, error) {
 	return scope.Concat(l, r), nil
 }
 
-// FromNode binds one element of FROM; left is what a LATERAL one sees.
+// FromNode binds one FROM item and adds it to f. left is the scope that is visible to a LATERAL
+// item.
 func (b *Binder) FromNode(f *unnest.FromList, n ast.Node, left *scope.Scope) (*scope.Scope, error) {
 	switch n := n.(type) {
 	case *ast.ParenExpr:
@@ -87,12 +88,13 @@ func (b *Binder) FromNode(f *unnest.FromList, n ast.Node, left *scope.Scope) (*s
 	}
 }
 
-// isWindowFunction reports whether a function in FROM is one over the rows of a relation.
+// isWindowFunction reports whether name is a table function that assigns the rows of a relation to
+// time windows.
 func isWindowFunction(name string) bool {
 	return name == "tumble" || name == "hop" || name == "cumulate" || name == "session"
 }
 
-// table is a named relation or WITH query.
+// table binds a reference to a relation or CTE.
 func (b *Binder) table(n *ast.RangeVar) (node plan.Node, names []string, err error) {
 	if n.SchemaName == "" {
 		if c := b.FindWith(n.RelName); c != nil {
@@ -129,21 +131,21 @@ func (b *Binder) table(n *ast.RangeVar) (node plan.Node, names []string, err err
 	s := scope.ScanOf(r)
 	for i, field := range s.Fields {
 		if names = append(names, field.Name); i < len(r.Columns) && r.Columns[i].Dropped() {
-			names[i] = "" // nobody can write this
+			names[i] = "" // no identifier can match the empty name
 		}
 	}
-	if b.leavesLateOut() {
+	if b.excludesLateRows() {
 		return b.onTime(s), names, nil
 	}
 	return s, names, nil
 }
 
-// Relation looks a name up.
+// Relation looks up a relation by name.
 func (b *Binder) Relation(n *ast.RangeVar) (*catalog.Relation, error) {
 	if r := b.RecordedRelation(n.SchemaName, n.RelName); r != nil {
 		return r, nil
 	}
-	in, name, err := b.Place(n)
+	in, name, err := b.ResolveName(n)
 	if err != nil {
 		return nil, err
 	}
@@ -165,7 +167,7 @@ func (b *Binder) fromTable(f *unnest.FromList, n *ast.RangeVar) (*scope.Scope, e
 	if err != nil {
 		return nil, err
 	}
-	sc, err := b.aliased(f, node, n.RelName, names, n.Alias, n.Location())
+	sc, err := b.addAliased(f, node, n.RelName, names, n.Alias, n.Location())
 	if s, ok := node.(*plan.Scan); (ok || b.isPlainView(n)) && err == nil && n.Alias == nil {
 		for i := range sc.Cols {
 			sc.Cols[i].Schema = b.schemaOf(n, s)
@@ -174,7 +176,7 @@ func (b *Binder) fromTable(f *unnest.FromList, n *ast.RangeVar) (*scope.Scope, e
 	return sc, err
 }
 
-// schemaOf is the schema by which the columns of a relation can be named.
+// schemaOf returns the schema name that may qualify the columns of the relation n.
 func (b *Binder) schemaOf(n *ast.RangeVar, s *plan.Scan) string {
 	if n.SchemaName != "" {
 		return n.SchemaName
@@ -189,8 +191,9 @@ func (b *Binder) schemaOf(n *ast.RangeVar, s *plan.Scan) string {
 	return b.SchemaOf(b.Catalog.ByID(s.Relation))
 }
 
-// aliased adds a relation under its name or alias.
-func (b *Binder) aliased(
+// addAliased adds a relation to f under its name or alias, and applies its MATCH_RECOGNIZE clause
+// if it has one.
+func (b *Binder) addAliased(
 	f *unnest.FromList, n plan.Node, table string, names []string, a *ast.Alias, at int,
 ) (*scope.Scope, error) {
 	b.PayPlan(n)
@@ -209,7 +212,7 @@ func (b *Binder) aliased(
 		}
 	}
 	if a != nil && b.Options.StrictStatements && a.Location() != at {
-		if m := b.matchAt(a.Location()); m != nil { // the clause stands behind the alias
+		if m := b.matchAt(a.Location()); m != nil { // the clause follows the alias
 			var err error
 			if n, names, err = b.matchRecognize(m, n, table, names); err != nil {
 				return nil, err
@@ -217,12 +220,12 @@ func (b *Binder) aliased(
 		}
 	}
 	if slices.Contains(b.Markers, table) {
-		n, names = scope.Marked(n, names)
+		n, names = scope.AddMarker(n, names)
 	}
 	return f.AddItem(n, table, names, at), nil
 }
 
-// fromSubquery binds a query in FROM. With LATERAL it sees the items to its left.
+// fromSubquery binds a subquery in FROM. With LATERAL, it can refer to the items to its left.
 func (b *Binder) fromSubquery(
 	f *unnest.FromList, n *ast.RangeSubselect, left *scope.Scope,
 ) (*scope.Scope, error) {
@@ -233,14 +236,14 @@ func (b *Binder) fromSubquery(
 	if err := b.CountFrom(1, n.Location()); err != nil {
 		return nil, err
 	}
-	around := b.Outer
+	outer := b.Outer
 	if n.Lateral {
 		b.Outer = left
 	}
 	node, names, err := b.Sources.Rows(q)
-	b.Outer = around
+	b.Outer = outer
 	if err != nil {
 		return nil, err
 	}
-	return b.aliased(f, node, "", names, n.Alias, n.Location())
+	return b.addAliased(f, node, "", names, n.Alias, n.Location())
 }

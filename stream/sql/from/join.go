@@ -15,7 +15,7 @@ import (
 	"weir/stream/value"
 )
 
-// fromJoin binds l JOIN r ON | USING, and NATURAL JOIN.
+// fromJoin binds a JOIN with ON or USING, or a NATURAL JOIN.
 func (b *Binder) fromJoin(
 	f *unnest.FromList, j *ast.JoinExpr, left *scope.Scope,
 ) (*scope.Scope, error) {
@@ -36,11 +36,11 @@ func (b *Binder) fromJoin(
 	if err != nil || j.Alias == nil {
 		return sc, err
 	}
-	return b.renamed(sc, j)
+	return b.aliasJoin(sc, j)
 }
 
-// usingAlias names the columns of USING as those of a table of their own; the tables of the join
-// keep their names. The columns are those that * shows first.
+// usingAlias binds USING (...) AS alias. It exposes the join columns, which come first in *, under
+// the alias. The joined tables keep their names.
 func (b *Binder) usingAlias(sc *scope.Scope, j *ast.JoinExpr) error {
 	name := j.JoinUsingAlias.AliasName
 	if sc.Has(name) {
@@ -56,8 +56,8 @@ func (b *Binder) usingAlias(sc *scope.Scope, j *ast.JoinExpr) error {
 	return nil
 }
 
-// renamed gives the result of a join the name of its alias.
-func (b *Binder) renamed(sc *scope.Scope, j *ast.JoinExpr) (*scope.Scope, error) {
+// aliasJoin returns the scope of a join that has an alias.
+func (b *Binder) aliasJoin(sc *scope.Scope, j *ast.JoinExpr) (*scope.Scope, error) {
 	out := &scope.Scope{Tables: []string{j.Alias.AliasName}, Outer: sc.Outer, Space: sc.Space}
 	var names []string
 	for i, k := range sc.Star {
@@ -68,7 +68,7 @@ func (b *Binder) renamed(sc *scope.Scope, j *ast.JoinExpr) (*scope.Scope, error)
 		names = append(names, c.Name)
 	}
 	names, err := b.ColumnAliases(j.Alias.AliasName, names, j.Alias.ColNames, j.Location())
-	if err != nil && b.Options.StrictStatements { // earlier versions answer with an internal error
+	if err != nil && b.Options.StrictStatements { // earlier versions return an internal error
 		return nil, err
 	}
 	for i := range out.Cols {
@@ -77,7 +77,7 @@ func (b *Binder) renamed(sc *scope.Scope, j *ast.JoinExpr) (*scope.Scope, error)
 	return out, err
 }
 
-// innerJoin adds both sides to the list.
+// innerJoin adds both sides and the join conditions to f.
 func (b *Binder) innerJoin(
 	f *unnest.FromList, j *ast.JoinExpr, left *scope.Scope,
 ) (*scope.Scope, error) {
@@ -90,19 +90,19 @@ func (b *Binder) innerJoin(
 	return sides.scope, err
 }
 
-// joinSides are the names of both sides of a join; those of the left side come first.
+// joinSides holds the combined scope of a join, in which the columns of the left side come first.
 type joinSides struct {
 	scope *scope.Scope
-	left  int // columns of scope that are the left side's
+	left  int // number of columns in scope that belong to the left side
 	kind  ast.JoinType
-	both  []mergedPair // columns of USING in a FULL join
+	both  []mergedPair // the USING columns of a FULL JOIN
 }
 
-// mergedPair are columns of scope, one of each side, that FULL JOIN USING makes one.
+// mergedPair holds the scope indexes of the left and right column that FULL JOIN USING merges.
 type mergedPair struct{ l, r int }
 
-// sides binds both sides of a join into lists. Only INNER and LEFT let the right side see the
-// left one.
+// sides binds the two sides of a join into the lists lf and rf. The right side can refer laterally
+// to the left side only in INNER and LEFT joins.
 func (b *Binder) sides(
 	lf, rf *unnest.FromList, j *ast.JoinExpr, left *scope.Scope,
 ) (*joinSides, error) {
@@ -119,16 +119,16 @@ func (b *Binder) sides(
 	if err != nil {
 		return nil, err
 	}
-	sc, err := b.Beside(l, r, j.Location())
+	sc, err := b.ConcatScopes(l, r, j.Location())
 	if err != nil {
 		return nil, err
 	}
 	sc.Outer = left.Outer
 	if j.Jointype == ast.JOIN_RIGHT || j.Jointype == ast.JOIN_FULL {
-		scope.Optional(sc.Cols[:len(l.Cols)])
+		scope.MarkNullable(sc.Cols[:len(l.Cols)])
 	}
 	if j.Jointype == ast.JOIN_LEFT || j.Jointype == ast.JOIN_FULL {
-		scope.Optional(sc.Cols[len(l.Cols):])
+		scope.MarkNullable(sc.Cols[len(l.Cols):])
 	}
 	return &joinSides{scope: sc, left: len(l.Cols), kind: j.Jointype}, nil
 }
@@ -141,16 +141,17 @@ func (b *Binder) joinConds(s *joinSides, j *ast.JoinExpr) ([]expr.Expr, error) {
 	if parse.IsNil(j.Quals) {
 		return nil, nil
 	}
-	cond, err := b.Condition(j.Quals, &expression.Place{Scope: s.scope, Clause: "JOIN/ON"})
+	cond, err := b.Condition(j.Quals, &expression.Context{Scope: s.scope, Clause: "JOIN/ON"})
 	if err != nil {
 		return nil, err
 	}
 	return scope.Conjuncts(cond), nil
 }
 
-// using equates columns by name. Both sides' columns are one from here on: * shows them once and
-// first, and the bare name means the one that is not NULL: the left one, of a RIGHT join the
-// right one, of a FULL join either.
+// using binds USING and NATURAL as equalities, and merges each pair of columns. The merged column
+// appears once in *, before all others. Its unqualified name refers to the side that is not
+// null-extended: the left column, the right column in a RIGHT JOIN, or the COALESCE of both in a
+// FULL JOIN.
 func (b *Binder) using(s *joinSides, j *ast.JoinExpr) ([]expr.Expr, error) {
 	sc := s.scope
 	var first []int
@@ -191,7 +192,8 @@ type usingName struct {
 	at   int
 }
 
-// usingNames are those of USING, or for NATURAL all that both sides show.
+// usingNames returns the names in USING or, for a NATURAL JOIN, all visible column names that the
+// two sides share.
 func (b *Binder) usingNames(j *ast.JoinExpr, sc *scope.Scope, left int) []usingName {
 	var out []usingName
 	for _, n := range scope.Items(j.UsingClause) {
@@ -214,7 +216,7 @@ func (b *Binder) usingNames(j *ast.JoinExpr, sc *scope.Scope, left int) []usingN
 	return out
 }
 
-// usingColumn finds a column of USING among cols[lo:hi].
+// usingColumn finds a USING column in sc.Cols[lo:hi].
 func (b *Binder) usingColumn(sc *scope.Scope, u usingName, lo, hi int, side string) (int, error) {
 	b.PaySearch(4 * len(sc.Cols))
 	found := -1
@@ -235,14 +237,15 @@ func (b *Binder) usingColumn(sc *scope.Scope, u usingName, lo, hi int, side stri
 	return found, nil
 }
 
-// outerJoin binds LEFT, RIGHT and FULL JOIN: one item of the list. Its condition stays its own.
+// outerJoin binds a LEFT, RIGHT or FULL JOIN as a single item of f. Its condition is not merged
+// with those of the list.
 func (b *Binder) outerJoin(
 	f *unnest.FromList, j *ast.JoinExpr, left *scope.Scope,
 ) (*scope.Scope, error) {
 	lf, rf := &unnest.FromList{Space: f.Space}, &unnest.FromList{Space: f.Space}
 	leave := func() {}
 	if j.Jointype != ast.JOIN_LEFT {
-		leave = b.Recursion.Inside(scope.OuterSide)
+		leave = b.Recursion.Enter(scope.OuterSide)
 	}
 	s, err := b.outerSides(lf, rf, j, left)
 	leave()
@@ -286,7 +289,8 @@ func (b *Binder) outerJoin(
 	return s.scope, nil
 }
 
-// outerSides binds the sides of an outer join, of which the right one may be all NULL.
+// outerSides binds the sides of an outer join. In a LEFT JOIN, only the right side is nullable and
+// forbids recursive references.
 func (b *Binder) outerSides(
 	lf, rf *unnest.FromList, j *ast.JoinExpr, left *scope.Scope,
 ) (*joinSides, error) {
@@ -297,22 +301,23 @@ func (b *Binder) outerSides(
 	if err != nil {
 		return nil, err
 	}
-	leave := b.Recursion.Inside(scope.OuterSide)
+	leave := b.Recursion.Enter(scope.OuterSide)
 	r, err := b.FromNode(rf, j.Rarg, scope.Concat(left, l))
 	leave()
 	if err != nil {
 		return nil, err
 	}
-	sc, err := b.Beside(l, r, j.Location())
+	sc, err := b.ConcatScopes(l, r, j.Location())
 	if err != nil {
 		return nil, err
 	}
 	sc.Outer = left.Outer
-	scope.Optional(sc.Cols[len(l.Cols):])
+	scope.MarkNullable(sc.Cols[len(l.Cols):])
 	return &joinSides{scope: sc, left: len(l.Cols), kind: j.Jointype}, nil
 }
 
-// mergeBoth computes the columns of FULL JOIN USING, which are those of either side.
+// mergeBoth adds the merged columns of FULL JOIN USING, each of which is the COALESCE of its two
+// sides.
 func (b *Binder) mergeBoth(f *unnest.FromList, s *joinSides, it *unnest.FromItem) {
 	if len(s.both) == 0 {
 		return
@@ -325,7 +330,7 @@ func (b *Binder) mergeBoth(f *unnest.FromList, s *joinSides, it *unnest.FromItem
 	for _, m := range s.both {
 		l, r := sc.Cols[m.l], sc.Cols[m.r]
 		first = append(first, len(sc.Cols))
-		e := b.coalesced(l, r, pos)
+		e := b.coalesceColumns(l, r, pos)
 		sc.Cols = append(sc.Cols, scope.Column{Name: l.Name, Type: e.Type(), Index: f.Space.Width})
 		extra, names = append(extra, e), append(names, l.Name)
 		it.Cols = append(it.Cols, f.Space.Width)
@@ -335,8 +340,8 @@ func (b *Binder) mergeBoth(f *unnest.FromList, s *joinSides, it *unnest.FromItem
 	it.Node = unnest.Extended(it.Node, extra, names, false)
 }
 
-// coalesced is the first of two columns that is not NULL, in their common type.
-func (b *Binder) coalesced(l, r scope.Column, pos []int) expr.Expr {
+// coalesceColumns returns COALESCE(l, r) in the common type of the two columns.
+func (b *Binder) coalesceColumns(l, r scope.Column, pos []int) expr.Expr {
 	le, re := scope.ColumnAt(pos[l.Index], l.Type), scope.ColumnAt(pos[r.Index], r.Type)
 	t, err := library.CommonType([]value.Type{l.Type, r.Type})
 	if err != nil {
@@ -350,7 +355,7 @@ func (b *Binder) coalesced(l, r scope.Column, pos []int) expr.Expr {
 		if err != nil || fn == "" {
 			return e
 		}
-		return b.Localized(&expr.Call{Fn: fn, Args: []expr.Expr{e}, T: t})
+		return b.Localize(&expr.Call{Fn: fn, Args: []expr.Expr{e}, T: t})
 	}
 	return &expr.Coalesce{Args: []expr.Expr{cast(le), cast(re)}, T: t}
 }

@@ -20,9 +20,9 @@ var lockWaits = map[ast.LockWaitPolicy]statement.LockWait{
 	ast.LockWaitSkip: statement.SkipLocked, ast.LockWaitError: statement.NoWait,
 }
 
-// Lock notes the tables of a query whose rows FOR UPDATE or its like names. A subquery of a
-// statement that changes rows may have it too: such a statement runs alone, so nobody else holds
-// them.
+// Lock records the tables that the locking clauses of a query, such as FOR UPDATE, apply to. A
+// subquery of a data-modifying statement may have such a clause too. That statement runs in
+// isolation, so no other session can hold its rows.
 func (b *Binder) Lock(q *ast.SelectStmt) error {
 	for _, n := range scope.Items(q.LockingClause) {
 		c, ok := n.(*ast.LockingClause)
@@ -35,7 +35,7 @@ func (b *Binder) Lock(q *ast.SelectStmt) error {
 				l.Strength, why)
 		}
 		in := map[string][]uint32{}
-		if err := b.lockable(q.FromClause, in, ""); err != nil {
+		if err := b.collectLockable(q.FromClause, in, ""); err != nil {
 			return err
 		}
 		if !scope.HasItems(c.LockedRels) {
@@ -60,7 +60,8 @@ func (b *Binder) Lock(q *ast.SelectStmt) error {
 	return nil
 }
 
-// notLockable is what makes rows that are no table's, "" if nothing does.
+// notLockable returns the name of the construct that prevents the result rows of q from being
+// locked, or "" if there is none.
 func notLockable(q *ast.SelectStmt) string {
 	switch {
 	case q.Op != ast.SETOP_NONE:
@@ -75,17 +76,17 @@ func notLockable(q *ast.SelectStmt) string {
 	return ""
 }
 
-// lockable notes the tables in FROM by the names under which they stand there; those of a subquery
-// under its own.
-func (b *Binder) lockable(list *ast.NodeList, in map[string][]uint32, under string) error {
+// collectLockable adds the IDs of the tables in a FROM list to in, keyed by their name or alias.
+// Tables in a subquery are added under the alias of the subquery.
+func (b *Binder) collectLockable(list *ast.NodeList, in map[string][]uint32, under string) error {
 	for _, n := range scope.Items(list) {
 		switch n := n.(type) {
 		case *ast.ParenExpr:
-			if err := b.lockable(ast.NewNodeList(n.Expr), in, under); err != nil {
+			if err := b.collectLockable(ast.NewNodeList(n.Expr), in, under); err != nil {
 				return err
 			}
 		case *ast.JoinExpr:
-			if err := b.lockable(ast.NewNodeList(n.Larg, n.Rarg), in, under); err != nil {
+			if err := b.collectLockable(ast.NewNodeList(n.Larg, n.Rarg), in, under); err != nil {
 				return err
 			}
 		case *ast.RangeSubselect:
@@ -94,7 +95,7 @@ func (b *Binder) lockable(list *ast.NodeList, in map[string][]uint32, under stri
 				name = n.Alias.AliasName
 			}
 			if q, ok := n.Subquery.(*ast.SelectStmt); ok {
-				if err := b.lockable(q.FromClause, in, name); err != nil {
+				if err := b.collectLockable(q.FromClause, in, name); err != nil {
 					return err
 				}
 			}
@@ -114,7 +115,7 @@ func (b *Binder) lockable(list *ast.NodeList, in map[string][]uint32, under stri
 				name = under
 			}
 			if in[name] = append(in[name], r.ID); r.Kind != catalog.Table {
-				in[name] = in[name][:len(in[name])-1] // whose rows nobody changes
+				in[name] = in[name][:len(in[name])-1] // only table rows can be updated, and so locked
 			}
 		}
 	}

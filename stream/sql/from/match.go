@@ -167,7 +167,7 @@ func (mb *matchBinder) subset(n *plan.Match, list []parse.Subset) error {
 // order binds PARTITION BY and ORDER BY, which name columns.
 func (mb *matchBinder) order(n *plan.Match, m *parse.Match) error {
 	column := func(e ast.Node, what string) (int, error) {
-		s, err := mb.b.Expr(e, &expression.Place{Scope: mb.scope, Clause: "MATCH_RECOGNIZE"})
+		s, err := mb.b.Expr(e, &expression.Context{Scope: mb.scope, Clause: "MATCH_RECOGNIZE"})
 		if err != nil {
 			return 0, err
 		}
@@ -209,8 +209,8 @@ func (mb *matchBinder) order(n *plan.Match, m *parse.Match) error {
 	return nil
 }
 
-func (mb *matchBinder) ctx(clause string) *expression.Place {
-	return &expression.Place{Scope: mb.scope, Clause: clause, Match: mb, NoTime: true}
+func (mb *matchBinder) ctx(clause string) *expression.Context {
+	return &expression.Context{Scope: mb.scope, Clause: clause, Match: mb, NoTime: true}
 }
 
 func (mb *matchBinder) defines(n *plan.Match, list []parse.NamedExpr) error {
@@ -247,7 +247,7 @@ func (mb *matchBinder) measures(n *plan.Match, list []parse.NamedExpr) error {
 			return mb.b.Errorf(mb.final[0], scope.StateSyntax,
 				"FINAL stands before FIRST, LAST, PREV, NEXT, an aggregate or a column")
 		}
-		if s, err = mb.b.Settled(s); err != nil {
+		if s, err = mb.b.DefaultToText(s); err != nil {
 			return err
 		}
 		n.Measures = append(n.Measures, s.Expr)
@@ -397,7 +397,7 @@ func (mb *matchBinder) navigation(f *ast.FuncCall, name string) (plan.Nav, error
 
 // count is a constant number of rows.
 func (mb *matchBinder) count(n ast.Node) (int, error) {
-	s, err := mb.b.Expr(n, &expression.Place{Scope: &scope.Scope{}, Clause: "a number of rows"})
+	s, err := mb.b.Expr(n, &expression.Context{Scope: &scope.Scope{}, Clause: "a number of rows"})
 	if err != nil {
 		return 0, err
 	}

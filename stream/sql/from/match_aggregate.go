@@ -33,13 +33,13 @@ func (mb *matchBinder) aggregate(
 	return mb.nav(v, f.Location()), true, nil
 }
 
-// AggregateForm judges the shape of a call.
+// aggregateForm checks the syntax of an aggregate call in MATCH_RECOGNIZE.
 func (mb *matchBinder) aggregateForm(f *ast.FuncCall, name string) error {
 	if !slices.Contains(matchFuncs, name) {
 		return mb.b.Unsupported(f.Location(), name+" in MATCH_RECOGNIZE is",
 			"It has count, sum, avg, min and max.")
 	}
-	if err := mb.b.AggregateForm(f, name); err != nil {
+	if err := mb.b.CheckAggregateSyntax(f, name); err != nil {
 		return err
 	}
 	if !parse.IsNil(f.AggFilter) {
@@ -79,7 +79,7 @@ func (mb *matchBinder) fold(f *ast.FuncCall, name string) (v plan.Nav, err error
 	}
 	sig, fault := library.ResolveAggregate(name, []value.Type{mb.in[v.Col].Type})
 	if fault != nil {
-		return v, mb.b.NoAggregate(f, fault)
+		return v, mb.b.OverloadError(f, fault)
 	}
 	if sig.Casts[0] != mb.in[v.Col].Type {
 		return v, mb.b.Unsupported(f.Location(), name+" of a column that needs a cast is",

@@ -8,14 +8,14 @@ import (
 	"weir/stream/sql/scope"
 )
 
-// leavesLateOut reports whether the view that is bound leaves late rows out: it lets rows out once
-// and for all, or says how late they may be. Only such a view goes by watermarks; all others take
-// every row, and correct themselves.
-func (b *Binder) leavesLateOut() bool { return b.Raw.Clauses.EmitOnClose || b.Lateness > 0 }
+// excludesLateRows reports whether the view being bound excludes late rows, which it does if it has
+// EMIT ON WINDOW CLOSE or allowed_lateness. Only such views depend on watermarks. All others accept
+// every row and update their results.
+func (b *Binder) excludesLateRows() bool { return b.Raw.Clauses.EmitOnClose || b.Lateness > 0 }
 
-// onTime returns a plan over the rows that were on time: it reads <stream>_on_time in the place of
-// a stream that shows late rows, and in the place of a view over such a stream the view's query.
-// A plan that reads neither comes back as it is.
+// onTime rewrites a plan to read only on-time rows. A scan of a stream that includes late rows
+// becomes a scan of <stream>_on_time, and a scan of a view over such a stream is replaced by the
+// view's query. Any other plan is returned unchanged.
 func (b *Binder) onTime(n plan.Node) plan.Node {
 	if s, ok := n.(*plan.Scan); ok {
 		return b.onTimeScan(s)
@@ -41,13 +41,13 @@ func (b *Binder) onTimeScan(s *plan.Scan) plan.Node {
 		out := scanOnTime(s, b.derivedOf(r.ID, catalog.OnTime), r.Watermarks)
 		out.Implied = true
 		return out
-	case r.Kind != catalog.View || b.Punctual[r.ID]:
+	case r.Kind != catalog.View || b.NoLateRows[r.ID]:
 		return s
 	}
-	query := scope.Unsubtracted(b.Decode(r.Plan))
+	query := scope.UndoCorrections(b.Decode(r.Plan))
 	over := b.onTime(query)
 	if over == query {
-		b.Punctual[r.ID] = true
+		b.NoLateRows[r.ID] = true
 		return s
 	}
 	p := &plan.Project{Input: over}
@@ -58,7 +58,8 @@ func (b *Binder) onTimeScan(s *plan.Scan) plan.Node {
 	return p
 }
 
-// scanOnTime reads the same columns of the rows that were on time, under the stream's watermarks.
+// scanOnTime returns a scan of the same columns from r, in which the columns that have one of the
+// given watermarks are marked as frozen.
 func scanOnTime(s *plan.Scan, r *catalog.Relation, marks []catalog.Watermark) *plan.Scan {
 	out := *s
 	out.Relation, out.Name, out.Frozen = r.ID, r.Name, nil
@@ -70,10 +71,11 @@ func scanOnTime(s *plan.Scan, r *catalog.Relation, marks []catalog.Watermark) *p
 	return &out
 }
 
-// timed returns a plan in which scans have those columns marked that say of which time a row is:
-// those with a watermark, also where late rows are shown. A view that has none for that reason has
-// its only column of a time: a verifier, which binds a query again, does not know the view's query.
-func (b *Binder) timed(n plan.Node) plan.Node {
+// markEventTime returns a plan whose scans have their event-time columns marked. These are the
+// columns with a watermark, even in a stream that includes late rows. A view that has no watermark
+// for that reason has its only time column marked instead. The view's query cannot be used to
+// decide, because a verifier that binds the query again does not know it.
+func (b *Binder) markEventTime(n plan.Node) plan.Node {
 	if s, ok := n.(*plan.Scan); ok {
 		r := b.Catalog.ByID(s.Relation)
 		switch {
@@ -82,19 +84,19 @@ func (b *Binder) timed(n plan.Node) plan.Node {
 		case r.ShowsLate:
 			return scanOnTime(s, r, r.Watermarks)
 		case r.Kind == catalog.View && r.Storage != 0:
-			return onlyTime(s)
+			return markOnlyTime(s)
 		}
 		return s
 	}
 	kids := slices.Clone(n.Children())
 	for i, c := range kids {
-		kids[i] = b.timed(c)
+		kids[i] = b.markEventTime(c)
 	}
 	return n.With(kids)
 }
 
-// onlyTime marks the time column of a scan that has one.
-func onlyTime(s *plan.Scan) *plan.Scan {
+// markOnlyTime marks the time column of a scan that has exactly one.
+func markOnlyTime(s *plan.Scan) *plan.Scan {
 	out := *s
 	for i, f := range s.Fields {
 		if scope.IsTime(f.Type) && !f.Hidden {
@@ -107,7 +109,7 @@ func onlyTime(s *plan.Scan) *plan.Scan {
 	return &out
 }
 
-// derivedOf is the relation of a kind that belongs to another, nil if there is none.
+// derivedOf returns the derived relation of the given kind that belongs to relation id, or nil.
 func (b *Binder) derivedOf(id uint32, kind catalog.Kind) *catalog.Relation {
 	for _, r := range b.Catalog.Derived(id) {
 		if r.Kind == kind {

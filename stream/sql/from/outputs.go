@@ -8,7 +8,8 @@ import (
 	"weir/stream/sql/scope"
 )
 
-// Ordinal reads an integer literal as the number of an output.
+// Ordinal interprets an integer literal as a position in the select list, and returns the 0-based
+// index. The boolean result is false if n is not a literal.
 func (b *Binder) Ordinal(n ast.Node, outs int, clause string) (int, bool, error) {
 	k, ok := n.(*ast.A_Const)
 	if !ok {
@@ -25,7 +26,8 @@ func (b *Binder) Ordinal(n ast.Node, outs int, clause string) (int, bool, error)
 	return int(v.IVal) - 1, true, nil
 }
 
-// OutputNamed finds an output by name, -1 if there is none. Equal outputs of one name are one.
+// OutputNamed returns the index of the output column with the given name, or -1. Several matches
+// are ambiguous unless their expressions are equal.
 func (b *Binder) OutputNamed(
 	outs []scope.Scalar, names []string, name string, at int, clause string,
 ) (int, error) {

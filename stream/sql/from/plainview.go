@@ -12,29 +12,29 @@ import (
 	"weir/stream/sql/scope"
 )
 
-// plainView puts the query of a plain view in the place of its name. In the query of another one
-// the name stays, so that it can be replaced.
+// plainView expands a reference to a plain view. In the definition of another plain view it remains
+// a scan, so that the referenced view can be replaced later.
 func (b *Binder) plainView(r *catalog.Relation, at int) (n plan.Node, names []string, err error) {
 	for _, c := range r.Columns {
 		names = append(names, c.Name)
 	}
-	if b.InPlain {
+	if b.InPlainView {
 		return scanPlain(r), names, nil
 	}
-	if n, err = b.viewed(r, nil, at); err != nil {
+	if n, err = b.expandView(r, nil, at); err != nil {
 		return nil, nil, err
 	}
 	if slices.ContainsFunc(r.Columns, func(c catalog.Column) bool { return c.Hidden }) {
-		n = hiding(n, r) // see RecordedRelation
+		n = hideColumns(n, r) // see RecordedRelation
 	}
-	if b.leavesLateOut() {
+	if b.excludesLateRows() {
 		n = b.onTime(n)
 	}
 	return n, names, nil
 }
 
-// hiding hides the columns of a plain view's query that are hidden in its definition.
-func hiding(n plan.Node, r *catalog.Relation) plan.Node {
+// hideColumns hides the columns of a plain view's query that are hidden in its definition.
+func hideColumns(n plan.Node, r *catalog.Relation) plan.Node {
 	p := &plan.Project{Input: n}
 	for i, c := range r.Columns {
 		p.Exprs = append(p.Exprs, scope.ColumnAt(i, c.Type))
@@ -43,7 +43,7 @@ func hiding(n plan.Node, r *catalog.Relation) plan.Node {
 	return p
 }
 
-// isPlainView reports whether a name in FROM means a plain view, and no query of WITH.
+// isPlainView reports whether a name in FROM refers to a plain view and is not shadowed by a CTE.
 func (b *Binder) isPlainView(n *ast.RangeVar) bool {
 	if n.SchemaName == "" && b.FindWith(n.RelName) != nil {
 		return false
@@ -52,36 +52,38 @@ func (b *Binder) isPlainView(n *ast.RangeVar) bool {
 	return err == nil && r.Kind == catalog.PlainView
 }
 
-// scanPlain stands for a plain view in the query of another one.
+// scanPlain returns the scan that represents a plain view in the query of another plain view.
 func scanPlain(r *catalog.Relation) *plan.Scan {
 	s := scope.ScanOf(r)
-	s.Stored = true // rows of it can repeat, and go
+	s.Stored = true // its rows can be duplicated and retracted
 	return s
 }
 
-// viewed is the query of a plain view over definitions as they are now.
-func (b *Binder) viewed(
+// expandView returns the plan of a plain view, adapted to the current catalog. through lists the
+// plain views that are already being expanded.
+func (b *Binder) expandView(
 	r *catalog.Relation, through []plan.PlainView, at int,
 ) (plan.Node, error) {
 	b.Views = append(b.Views, r.ID)
-	n, err := b.refreshed(b.Decode(r.Plan), map[int]int{}, at)
+	n, err := b.instantiate(b.Decode(r.Plan), map[int]int{}, at)
 	if err != nil {
 		return nil, err
 	}
-	n = b.AdoptedPlan(n, r.SQL)
-	return b.placed(n, append(slices.Clip(through), plan.PlainView{ID: r.ID, Owner: r.Owner}), at)
+	n = b.ApplySettingsToPlan(n, r.SQL)
+	return b.resolveScans(n, append(slices.Clip(through), plan.PlainView{ID: r.ID, Owner: r.Owner}),
+		at)
 }
 
-// refreshed prepares the stored plan of a plain view for one use: enums get their present labels,
-// and volatile subqueries get numbers of their own, which onces records.
-func (b *Binder) refreshed(n plan.Node, onces map[int]int, at int) (plan.Node, error) {
+// instantiate prepares the stored plan of a plain view for one use. It fills in the current labels
+// of enums, and gives plan.Once nodes fresh numbers. onces maps the stored numbers to the new ones.
+func (b *Binder) instantiate(n plan.Node, onces map[int]int, at int) (plan.Node, error) {
 	if !b.Options.RowOrder && !b.Options.EnumOrder {
 		return n, nil
 	}
 	kids, es := slices.Clone(n.Children()), slices.Clone(n.Scalars())
 	var err error
 	for i, c := range kids {
-		if kids[i], err = b.refreshed(c, onces, at); err != nil {
+		if kids[i], err = b.instantiate(c, onces, at); err != nil {
 			return nil, err
 		}
 	}
@@ -93,8 +95,8 @@ func (b *Binder) refreshed(n plan.Node, onces map[int]int, at int) (plan.Node, e
 		return nil, b.Unsupported(at, "a view with volatile functions in a materialized view is",
 			"Every validator must get the same value.")
 	}
-	b.Draws = b.Draws || volatile
-	b.Sets = b.Sets || slices.ContainsFunc(es, setsSequence)
+	b.HasVolatile = b.HasVolatile || volatile
+	b.CallsSetval = b.CallsSetval || slices.ContainsFunc(es, setsSequence)
 	if once == nil {
 		return n.With(kids).WithScalars(es), nil
 	}
@@ -111,21 +113,22 @@ func setsSequence(e expr.Expr) bool {
 	})
 }
 
-// placed puts relations in the place of what the query of a plain view scans.
-func (b *Binder) placed(n plan.Node, through []plan.PlainView, at int) (plan.Node, error) {
+// resolveScans rebinds the scans in the plan of a plain view to the current definitions, and
+// expands those of other plain views.
+func (b *Binder) resolveScans(n plan.Node, through []plan.PlainView, at int) (plan.Node, error) {
 	n, err := b.withCurrentBounds(n, at)
 	if err != nil {
 		return nil, err
 	}
 	for _, e := range n.Scalars() {
-		b.Now = b.Now || scope.ReadsNow(e)
+		b.UsesNow = b.UsesNow || scope.ReadsNow(e)
 	}
 	s, ok := n.(*plan.Scan)
 	if !ok {
 		kids := slices.Clone(n.Children())
 		for i, c := range kids {
 			var err error
-			if kids[i], err = b.placed(c, through, at); err != nil {
+			if kids[i], err = b.resolveScans(c, through, at); err != nil {
 				return nil, err
 			}
 		}
@@ -135,13 +138,13 @@ func (b *Binder) placed(n plan.Node, through []plan.PlainView, at int) (plan.Nod
 		return nil, err
 	}
 	r := b.Catalog.ByID(s.Relation)
-	if r == nil { // evidence has only what the answer needs
+	if r == nil { // a proof contains only the definitions that its query needs
 		return nil, b.Errorf(at, scope.StateNoTable, "relation %d does not exist", s.Relation)
 	}
 	if r.Kind != catalog.PlainView {
-		return scope.Renewed(s, r, through), nil
+		return scope.RebindScan(s, r, through), nil
 	}
-	in, err := b.viewed(r, through, at)
+	in, err := b.expandView(r, through, at)
 	if err != nil {
 		return nil, err
 	}

@@ -9,9 +9,9 @@ import (
 	"weir/stream/value"
 )
 
-// sequence is a sequence in FROM: the one row that says where it stands.
+// sequence binds a sequence in FROM as a single row with its current state.
 func (b *Binder) sequence(r *catalog.Relation) (plan.Node, []string) {
-	b.Draws = true
+	b.HasVolatile = true
 	id := []expr.Expr{expr.Const{D: value.NewInt8(int64(r.ID)), T: scope.Int8Type}}
 	p := &plan.Project{
 		Input: scope.OneRow(), Names: []string{"last_value", "log_cnt", "is_called"},

@@ -8,16 +8,17 @@ import (
 	"weir/stream/sql/scope"
 )
 
-// MaxStateEntries is the greatest state_entries of a view, and the greatest view_entries.
+// MaxStateEntries is the maximum of the view option state_entries and of the parameter
+// view_entries.
 const MaxStateEntries = 1 << 50
 
-// StateEntries reads WITH (state_entries = 1000000).
+// StateEntries parses the option WITH (state_entries = 1000000).
 func (b *Binder) StateEntries(d *ast.DefElem) (uint64, error) {
 	text := ""
 	switch v := d.Arg.(type) {
 	case *ast.Integer:
 		text = strconv.Itoa(v.IVal)
-	case *ast.Float: // also an integer of more than 32 bits
+	case *ast.Float: // also used for integers of more than 32 bits
 		text = v.FVal
 	case *ast.String:
 		text = v.SVal

@@ -17,7 +17,7 @@ import (
 
 var timeType = value.Of(value.TimestampTZ)
 
-// systemTime returns FOR SYSTEM_TIME AS OF expression of a name in FROM, nil if it has none.
+// systemTime returns the FOR SYSTEM_TIME AS OF clause of a relation in FROM, or nil.
 func (b *Binder) systemTime(n *ast.RangeVar) *parse.SystemTime {
 	times := b.Raw.Clauses.SystemTimes
 	b.Pay(len(times))
@@ -25,25 +25,26 @@ func (b *Binder) systemTime(n *ast.RangeVar) *parse.SystemTime {
 	if i < 0 {
 		return nil
 	}
-	b.TimesRead = append(b.TimesRead, i)
+	b.BoundTimes = append(b.BoundTimes, i)
 	return &times[i]
 }
 
-// UnreadTimes refuses a statement with FOR SYSTEM_TIME AS OF where no table is read.
-func (b *Binder) UnreadTimes() error {
+// CheckSystemTimes rejects a statement with a FOR SYSTEM_TIME AS OF clause that does not follow a
+// table that it reads.
+func (b *Binder) CheckSystemTimes() error {
 	if len(b.Notices) > 0 && b.Notices[0].SQLState == scope.StateDuplicateTable {
-		return nil // IF NOT EXISTS has skipped the query
+		return nil // IF NOT EXISTS skipped the query
 	}
 	for i, t := range b.Raw.Clauses.SystemTimes {
-		if b.Pay(len(b.TimesRead)); !slices.Contains(b.TimesRead, i) {
+		if b.Pay(len(b.BoundTimes)); !slices.Contains(b.BoundTimes, i) {
 			return b.Errorf(t.At, scope.StateSyntax,
-				"FOR SYSTEM_TIME AS OF belongs to a table that the statement reads")
+				"FOR SYSTEM_TIME AS OF must follow a table that the statement reads")
 		}
 	}
 	return nil
 }
 
-// historyOf returns the history through which a clause at a byte offset reads a table.
+// historyOf returns the history relation of table r, for the clause at byte offset at.
 func (b *Binder) historyOf(r *catalog.Relation, at int) (*catalog.Relation, error) {
 	h := b.Catalog.HistoryOf(r)
 	switch {
@@ -54,7 +55,7 @@ func (b *Binder) historyOf(r *catalog.Relation, at int) (*catalog.Relation, erro
 			"table %q, which keeps no history", r.Name)
 		e.Hint = "Create the table WITH (history = true), or WITH SYSTEM VERSIONING."
 		if b.Options.Histories {
-			e.Hint = "ALTER TABLE ... ADD SYSTEM VERSIONING keeps one from now on."
+			e.Hint = "Use ALTER TABLE ... ADD SYSTEM VERSIONING to start recording its history."
 		}
 		return nil, e
 	case r.Seeding():
@@ -66,7 +67,8 @@ func (b *Binder) historyOf(r *catalog.Relation, at int) (*catalog.Relation, erro
 	return h, nil
 }
 
-// tableAsOf reads a table at a time: the last version of each key up to then, if it is no deletion.
+// tableAsOf plans a read of a table as of a time: the latest version of each key up to that time,
+// unless that version is a deletion.
 func (b *Binder) tableAsOf(n *ast.RangeVar, clause *parse.SystemTime) (plan.Node, []string, error) {
 	r, err := b.Relation(n)
 	if err != nil {
@@ -92,9 +94,11 @@ func (b *Binder) tableAsOf(n *ast.RangeVar, clause *parse.SystemTime) (plan.Node
 		last.Keys = append(last.Keys, plan.SortKey{Col: width + c, Desc: true})
 	}
 	deleted := scope.ColumnAt(width+catalog.HistDeleted, scope.BoolType)
-	// The time is checked beside the rows, so that it fails even if there are none.
+	// The time is checked in a separate join input, so that the check fails even if the table has no
+	// rows.
 	checks := []expr.Expr{
-		&expr.Call{Fn: library.HistoryReached, Args: []expr.Expr{t}, T: scope.BoolType}, covers(r, t),
+		&expr.Call{Fn: library.HistoryReached, Args: []expr.Expr{t}, T: scope.BoolType},
+		historyCovers(r, t),
 	}
 	return &plan.Join{
 		Kind: plan.SemiJoin, Right: scope.Filtered(scope.OneRow(), checks),
@@ -102,22 +106,23 @@ func (b *Binder) tableAsOf(n *ast.RangeVar, clause *parse.SystemTime) (plan.Node
 	}, names, nil
 }
 
-// pointInTime binds the time of a clause, and refuses a constant one before the history of a table.
+// pointInTime binds the time of an AS OF clause. It rejects a constant time that precedes the start
+// of the table's history.
 func (b *Binder) pointInTime(r *catalog.Relation, clause *parse.SystemTime) (expr.Expr, error) {
-	if b.InView && !b.InPlain {
+	if b.InView && !b.InPlainView {
 		return nil, b.timeInView(clause.At)
 	}
-	draws := b.Draws
-	b.Draws = false
-	s, err := b.Expr(clause.Time, &expression.Place{Scope: &scope.Scope{}, Clause: "AS OF"})
+	hadVolatile := b.HasVolatile
+	b.HasVolatile = false
+	s, err := b.Expr(clause.Time, &expression.Context{Scope: &scope.Scope{}, Clause: "AS OF"})
 	if err != nil {
 		return nil, err
 	}
-	if b.Draws {
+	if b.HasVolatile {
 		return nil, b.Unsupported(s.At, "a volatile function in AS OF is", "")
 	}
-	b.Draws = draws
-	t, err := b.Implicit(s, timeType)
+	b.HasVolatile = hadVolatile
+	t, err := b.CoerceImplicit(s, timeType)
 	if err != nil {
 		return nil, b.At(s.At, err)
 	}
@@ -132,7 +137,8 @@ func (b *Binder) pointInTime(r *catalog.Relation, clause *parse.SystemTime) (exp
 	if constant && !d.IsNull() {
 		return expr.Const{D: d, T: timeType}, nil
 	}
-	never := expr.Const{D: value.NewTimestampTZ(value.MaxTimestamp), T: timeType} // NULL is no time
+	// replaces a NULL time
+	never := expr.Const{D: value.NewTimestampTZ(value.MaxTimestamp), T: timeType}
 	return &expr.Coalesce{Args: []expr.Expr{t, never}, T: timeType}, nil
 }
 
@@ -141,8 +147,9 @@ func (b *Binder) timeInView(at int) error {
 		"Use CREATE VIEW or CREATE TABLE AS, or join the table as of a time of each row.")
 }
 
-// covers is true, or fails for a time before the history of a table.
-func covers(table *catalog.Relation, t expr.Expr) expr.Expr {
+// historyCovers returns an expression that is true if the history of a table covers time t, and
+// fails otherwise.
+func historyCovers(table *catalog.Relation, t expr.Expr) expr.Expr {
 	since, ok := table.HistorySince()
 	if !ok {
 		since = value.MinTimestamp
@@ -154,8 +161,8 @@ func covers(table *catalog.Relation, t expr.Expr) expr.Expr {
 	}}
 }
 
-// withCurrentBounds updates what a node of a stored plain view has left open: the role, and since
-// when histories are complete.
+// withCurrentBounds updates the values in a node of a stored plain view that are determined at each
+// use: the current role, and the time from which each history is complete.
 func (b *Binder) withCurrentBounds(n plan.Node, at int) (_ plan.Node, err error) {
 	list, changed := slices.Clone(n.Scalars()), false
 	for i, e := range list {
@@ -176,7 +183,7 @@ func (b *Binder) withCurrentBounds(n plan.Node, at int) (_ plan.Node, err error)
 			}
 			id, _ := call.Args[2].(expr.Const)
 			table := b.Catalog.ByID(uint32(id.D.I))
-			if table == nil { // a proof must not leave it out
+			if table == nil { // a proof must include its definition
 				err = b.Errorf(at, scope.StateNoTable, "relation %d does not exist", id.D.I)
 				return e
 			}
@@ -184,7 +191,7 @@ func (b *Binder) withCurrentBounds(n plan.Node, at int) (_ plan.Node, err error)
 			if table.Options.Get(catalog.OptionGap) == "" {
 				return e
 			}
-			return covers(table, call.Args[0])
+			return historyCovers(table, call.Args[0])
 		})
 		if err != nil {
 			return nil, err

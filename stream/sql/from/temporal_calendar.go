@@ -10,16 +10,16 @@ import (
 	"weir/stream/value"
 )
 
-// unitHours is, for each unit of date_trunc from a day on, a span that leads from the start of one
-// into the next, however long the unit is there.
+// unitHours maps each date_trunc unit of a day or longer to a number of hours that, added to the
+// start of one unit, always lands within the next, whatever their actual lengths.
 var unitHours = map[string]int64{
 	"day": 36, "week": 10 * 24, "month": 45 * 24, "quarter": 135 * 24, "year": 548 * 24,
 }
 
-// unitMicros are the shorter units.
+// unitMicros maps the shorter units to their lengths.
 var unitMicros = map[string]int64{"second": 1e6, "minute": 60e6, "hour": 3600e6}
 
-// namedCall returns a call with the name of its function; "" for any other expression.
+// namedCall returns e as a call, with its function name. The name is "" if e is not a call.
 func namedCall(e expr.Expr) (*expr.Call, string) {
 	call, ok := e.(*expr.Call)
 	if !ok {
@@ -29,7 +29,8 @@ func namedCall(e expr.Expr) (*expr.Call, string) {
 	return call, name
 }
 
-// byCalendar reports whether the side of now() takes a step that unwindCalendar undoes.
+// byCalendar reports whether e, the side of a comparison that contains now(), has an operation that
+// requires unwindCalendar.
 func byCalendar(e expr.Expr) (found bool) {
 	expr.Walk(e, func(e expr.Expr) bool {
 		_, name := namedCall(e)
@@ -39,18 +40,19 @@ func byCalendar(e expr.Expr) (found bool) {
 	return found
 }
 
-// unwindCalendar is unwindTime for date_trunc and casts, and for months and zones around a
-// truncated time. ok is false for any other step.
+// unwindCalendar is like unwindTime: it inverts the outermost operation on the now() side of a
+// comparison. It handles date_trunc and casts, and month arithmetic and time zone conversions on a
+// truncated time. ok is false for any other operation.
 func (b *Binder) unwindCalendar(c comparison, at int) (_ comparison, ok bool, err error) {
 	call, name := namedCall(c.left)
 	switch {
 	case name == "date_trunc":
-		if c, ok, err = b.wholeUnits(c, call, at); ok {
+		if c, ok, err = b.unwindTrunc(c, call, at); ok {
 			c.left = call.Args[1]
 		}
 		return c, ok, err
 	case name == "timezone" && !scope.ReadsNow(call.Args[0]):
-		// Local time goes backwards once a year, but it passes each midnight once.
+		// Local time goes backwards once a year, but it passes each midnight only once.
 		if _, midnight := plan.WholeDays(call.Args[1]); !midnight && !c.midnight {
 			return c, false, nil
 		}
@@ -61,18 +63,19 @@ func (b *Binder) unwindCalendar(c comparison, at int) (_ comparison, ok bool, er
 		c.left, c.right = call.Args[1], s.Expr
 		return c, err == nil, err
 	case name == "cast" && call.T.Kind == value.Date:
-		return b.dayOf(c, call, at)
+		return b.unwindDateCast(c, call, at)
 	case name == "cast" && call.T.Kind == value.TimestampTZ && c.right.Type() == call.T:
 		c.left = call.Args[0]
 		c.right, err = b.castLike(call, c.right, value.Timestamp, at)
 		return c, err == nil, err
 	case name == "add" || name == "sub":
-		return b.wholeMonths(c, call, name, at)
+		return b.unwindMonths(c, call, name, at)
 	}
 	return c, false, nil
 }
 
-// castLike converts between the timestamp types in the zone of another cast: the session's, or UTC.
+// castLike converts e between the timestamp types, in the same time zone as cast: the session's or
+// UTC.
 func (b *Binder) castLike(cast *expr.Call, e expr.Expr, to value.Kind, at int) (expr.Expr, error) {
 	if cast == cast.WithoutSettings() {
 		return b.InUTC(scope.Scalar{Expr: e, At: at}, to)
@@ -80,22 +83,22 @@ func (b *Binder) castLike(cast *expr.Call, e expr.Expr, to value.Kind, at int) (
 	return b.CastTo(scope.Scalar{Expr: e, At: at}, value.Of(to), true)
 }
 
-// dayOf undoes a cast to date, which is date_trunc of the local time.
-func (b *Binder) dayOf(c comparison, cast *expr.Call, at int) (comparison, bool, error) {
+// unwindDateCast inverts a cast to date, which is equivalent to truncating the local time to a day.
+func (b *Binder) unwindDateCast(c comparison, cast *expr.Call, at int) (comparison, bool, error) {
 	day := &expr.Call{
 		Fn: "date_trunc(text,timestamp)", T: value.Of(value.Timestamp),
 		Args: []expr.Expr{expr.Const{D: value.NewText("day"), T: scope.TextType}, nil},
 	}
-	c, ok, err := b.wholeUnits(c, day, at)
+	c, ok, err := b.unwindTrunc(c, day, at)
 	if c.left = cast.Args[0]; ok && c.left.Type().Kind == value.TimestampTZ {
 		c.right, err = b.castLike(cast, c.right, value.TimestampTZ, at)
 	}
 	return c, ok && err == nil, err
 }
 
-// wholeUnits moves the right side to the grid of a date_trunc: a truncated time is at most e as
-// long as it is before the first start of a unit after e.
-func (b *Binder) wholeUnits(c comparison, trunc *expr.Call, at int) (comparison, bool, error) {
+// unwindTrunc inverts date_trunc by rounding the right side to a unit boundary: trunc(t) <= e holds
+// as long as t is before the first boundary after e.
+func (b *Binder) unwindTrunc(c comparison, trunc *expr.Call, at int) (comparison, bool, error) {
 	unit, ok := trunc.Args[0].(expr.Const)
 	word := strings.TrimSuffix(strings.ToLower(unit.D.S), "s")
 	step := max(unitHours[word]*unitMicros["hour"], unitMicros[word])
@@ -121,8 +124,8 @@ func (b *Binder) wholeUnits(c comparison, trunc *expr.Call, at int) (comparison,
 	return c, true, nil
 }
 
-// wholeMonths undoes the addition of months to the start of a month, which keeps the order.
-func (b *Binder) wholeMonths(c comparison, shift *expr.Call, op string, at int) (
+// unwindMonths inverts the addition of months to the start of a month, which preserves order.
+func (b *Binder) unwindMonths(c comparison, shift *expr.Call, op string, at int) (
 	comparison, bool, error,
 ) {
 	span, _ := shift.Args[1].(expr.Const)
@@ -138,7 +141,7 @@ func (b *Binder) wholeMonths(c comparison, shift *expr.Call, op string, at int) 
 	months := *trunc
 	months.Args = slices.Clone(trunc.Args)
 	months.Args[0] = expr.Const{D: value.NewText("month"), T: scope.TextType}
-	c, ok, err := b.wholeUnits(c, &months, at)
+	c, ok, err := b.unwindTrunc(c, &months, at)
 	if !ok {
 		return c, false, err
 	}

@@ -85,7 +85,7 @@ func (m *asofMatch) versionJoin(n *plan.Asof, v *versioned, conds []expr.Expr) (
 	var out plan.Node = n
 	if v.table.PerTransaction() {
 		// Of versions of one time the join takes the least by the visible columns. The last one is meant.
-		right := scope.Picked(n.Right, len(fields)-m.width)
+		right := scope.ProjectFirst(n.Right, len(fields)-m.width)
 		for i := range right.Hide {
 			right.Hide[i] = true
 		}
@@ -98,7 +98,7 @@ func (m *asofMatch) versionJoin(n *plan.Asof, v *versioned, conds []expr.Expr) (
 			right.Names = append(right.Names, scope.UnusedName("newest_first", right.Names))
 		}
 		n.Right = right
-		p := scope.Picked(n, len(fields))
+		p := scope.ProjectFirst(n, len(fields))
 		for i, f := range fields {
 			p.Hide[i] = f.Hidden
 		}
@@ -111,7 +111,7 @@ func (m *asofMatch) versionJoin(n *plan.Asof, v *versioned, conds []expr.Expr) (
 // may have had rows then.
 func (m *asofMatch) coveredRows(n *plan.Asof, table *catalog.Relation) (plan.Node, error) {
 	if table.Options.Get(catalog.OptionGap) == "" {
-		if !m.b.InPlain || !m.b.Options.Histories {
+		if !m.b.InPlainView || !m.b.Options.Histories {
 			return n.Left, nil
 		}
 		table = &catalog.Relation{ID: table.ID} // unbounded until withCurrentBounds sees a gap
@@ -124,11 +124,11 @@ func (m *asofMatch) coveredRows(n *plan.Asof, table *catalog.Relation) (plan.Nod
 	}
 	// Conditions of WHERE move below the projection, so rows that they leave out do not fail.
 	width := plan.Width(n.Left)
-	p := scope.Picked(n.Left, width)
+	p := scope.ProjectFirst(n.Left, width)
 	p.Exprs, p.Hide = append(p.Exprs, scope.IsNull(t)), append(p.Hide, true)
 	p.Names = append(p.Names, scope.UnusedName("no_time", p.Names))
-	known := scope.AnyOf([]expr.Expr{scope.ColumnAt(width, scope.BoolType), covers(table, t)})
-	return scope.Picked(&plan.Filter{Input: p, Pred: known}, width), nil
+	known := scope.AnyOf([]expr.Expr{scope.ColumnAt(width, scope.BoolType), historyCovers(table, t)})
+	return scope.ProjectFirst(&plan.Filter{Input: p, Pred: known}, width), nil
 }
 
 // versionKeys takes the equalities with the primary key of a versioned table, all of whose columns
@@ -215,7 +215,7 @@ func (m *asofMatch) valid(n plan.Node, outer bool, v *versioned, conds []expr.Ex
 	if !outer {
 		return scope.Filtered(n, judged)
 	}
-	p := scope.Picked(n, len(fields))
+	p := scope.ProjectFirst(n, len(fields))
 	for i := width; i < len(fields); i++ {
 		p.Exprs[i] = &expr.Case{
 			Whens: []expr.Expr{scope.AllOf(judged)}, Thens: []expr.Expr{p.Exprs[i]}, T: fields[i].Type,

@@ -74,7 +74,7 @@ func (b *Binder) fromFunction(f *unnest.FromList, n *ast.RangeFunction) (*scope.
 		return nil, err
 	}
 	names := append(slices.Clone(in.names), plan.WindowStartName, plan.WindowEndName)
-	return b.aliased(f, out, in.table, names, n.Alias, at)
+	return b.addAliased(f, out, in.table, names, n.Alias, at)
 }
 
 // windowInput is what a window table function reads.
@@ -87,7 +87,7 @@ type windowInput struct {
 // windowInput reads the first argument: a relation or WITH query by name, or a query in
 // parentheses.
 func (b *Binder) windowInput(n ast.Node, fn string) (in windowInput, err error) {
-	if sub, ok := scope.Unwrapped(n).(*ast.SubLink); ok && sub.SubLinkType == ast.EXPR_SUBLINK {
+	if sub, ok := scope.StripParens(n).(*ast.SubLink); ok && sub.SubLinkType == ast.EXPR_SUBLINK {
 		if q, ok := sub.Subselect.(*ast.SelectStmt); ok {
 			if err := b.CountFrom(1, n.Location()); err != nil {
 				return in, err
@@ -251,11 +251,11 @@ func (b *Binder) constantInterval(n ast.Node, what string) (v value.IntervalValu
 	if _, named := n.(*ast.NamedArgExpr); named {
 		return v, b.Unsupported(n.Location(), "named arguments are", "")
 	}
-	s, err := b.Expr(n, &expression.Place{Scope: &scope.Scope{}, Clause: "this place"})
+	s, err := b.Expr(n, &expression.Context{Scope: &scope.Scope{}, Clause: "this place"})
 	if err != nil {
 		return v, err
 	}
-	if s, err = b.AsType(s, value.Of(value.Interval)); err != nil {
+	if s, err = b.CoerceUntyped(s, value.Of(value.Interval)); err != nil {
 		return v, err
 	}
 	d, ok := b.ConstantOf(s.Expr)

@@ -12,8 +12,8 @@ import (
 	"weir/stream/value"
 )
 
-// calendarWindow binds TUMBLE(t, ts, size [, offset] [, zone]) as a projection if its windows
-// differ in length. It returns nil for windows of a fixed length, which are a plan.Window.
+// calendarWindow binds TUMBLE(t, ts, size [, offset] [, zone]) as a projection if its windows vary
+// in length. It returns nil for windows of a fixed length, which use a plan.Window.
 func (b *Binder) calendarWindow(in plan.Node, col int, args []ast.Node) (plan.Node, error) {
 	fields, at := in.Schema(), args[0].Location()
 	shape, err := b.tumbleShape(args)
@@ -21,7 +21,7 @@ func (b *Binder) calendarWindow(in plan.Node, col int, args []ast.Node) (plan.No
 		return nil, err
 	}
 	ts := scope.ColumnAt(col, fields[col].Type)
-	present, err := b.Apply(at, "isfinite", scope.Scalar{Expr: ts}) // NULL is in no window either
+	present, err := b.Apply(at, "isfinite", scope.Scalar{Expr: ts}) // also removes NULL
 	if err != nil {
 		return nil, err
 	}
@@ -43,11 +43,11 @@ func (b *Binder) calendarWindow(in plan.Node, col int, args []ast.Node) (plan.No
 	return out, nil
 }
 
-// tumbleShape reads the arguments of TUMBLE behind the time. The last is a zone if it is a text
-// that is no interval.
+// tumbleShape binds the arguments of TUMBLE that follow the time column. The last one is a time
+// zone if it is a text that is not an interval.
 func (b *Binder) tumbleShape(args []ast.Node) (t call.Tumble, err error) {
 	if last := len(args) - 1; last > 0 {
-		s, err := b.Expr(args[last], &expression.Place{Scope: &scope.Scope{}, Clause: "this place"})
+		s, err := b.Expr(args[last], &expression.Context{Scope: &scope.Scope{}, Clause: "this place"})
 		if err != nil {
 			return t, err
 		}

@@ -2,5 +2,5 @@ package govern
 
 import "weir/stream/sql/alter"
 
-// Binder binds statements about who may do what.
+// Binder adds the statements for roles, privileges and schemas to alter.Binder.
 type Binder struct{ *alter.Binder }

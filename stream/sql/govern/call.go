@@ -14,13 +14,14 @@ import (
 	"weir/stream/value"
 )
 
-// stateNoFunction is that of a function or procedure that does not exist, as it is called.
+// stateNoFunction is the SQLSTATE undefined_function, which also covers a call with the wrong
+// arguments.
 const stateNoFunction = "42883"
 
-// procedure is what CALL runs. Parameters that may be left out come last.
+// procedure is the signature of a procedure for CALL. Optional parameters come last.
 type procedure struct {
 	parameters []parameter
-	optional   int // how many may be left out: they are NULL then
+	optional   int // number of optional parameters, which default to NULL
 }
 
 type parameter struct {
@@ -28,7 +29,7 @@ type parameter struct {
 	kind value.Kind
 }
 
-// procedures are all that CALL knows, with the meaning that app/members gives them.
+// procedures lists all procedures by name. Package app/members implements them.
 var procedures = map[string]procedure{
 	"add_key": {optional: 2, parameters: []parameter{
 		{"role", value.Text}, {"key", value.Text}, {"writers", value.Text}, {"admin", value.Bool},
@@ -79,11 +80,11 @@ func (b *Binder) Call(s *ast.CallStmt) (statement.Statement, error) {
 		if at < 0 || at >= len(p.parameters) || out.Args[at] != nil {
 			return nil, b.Errorf(f.Location(), stateNoFunction, "CALL %s", p.usage(name))
 		}
-		s, err := b.Expr(n, &expression.Place{Scope: &scope.Scope{}, Clause: "CALL"})
+		s, err := b.Expr(n, &expression.Context{Scope: &scope.Scope{}, Clause: "CALL"})
 		if err != nil {
 			return nil, err
 		}
-		if out.Args[at], err = b.Assign(s, value.Of(p.parameters[at].kind)); err != nil {
+		if out.Args[at], err = b.CoerceAssign(s, value.Of(p.parameters[at].kind)); err != nil {
 			return nil, err
 		}
 		if err := b.CheckExpr(out.Args[at], nil); err != nil {
@@ -102,7 +103,7 @@ func (b *Binder) Call(s *ast.CallStmt) (statement.Statement, error) {
 	return out, nil
 }
 
-// usage says how a procedure is called.
+// usage describes the signature of a procedure for error messages.
 func (p procedure) usage(name string) string {
 	var list []string
 	for i, q := range p.parameters {

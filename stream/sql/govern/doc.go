@@ -1,5 +1,6 @@
-// Package govern binds statements about roles, rights, schemas and the members of a network: CREATE
-// ROLE, GRANT, CREATE SCHEMA, CALL and their like.
+// Package govern binds the statements for roles, privileges, schemas and network membership, such
+// as CREATE ROLE, GRANT, CREATE SCHEMA and CALL.
 //
-// It must not judge whether the signer may: that is for who runs them.
+// It must never check whether the signer is authorised. That is done when the statement is
+// executed.
 package govern

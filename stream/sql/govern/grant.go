@@ -14,7 +14,8 @@ import (
 // Grant binds GRANT ... ON relation, ... TO role, ... [WRITERS (...)], and REVOKE ... FROM.
 func (b *Binder) Grant(s *ast.GrantStmt) (statement.Statement, error) {
 	if s.Grantor != nil && b.Options.StrictStatements {
-		return nil, b.Unsupported(b.Raw.Offset, "GRANTED BY is", "The signing role grants.")
+		return nil, b.Unsupported(b.Raw.Offset, "GRANTED BY is",
+			"The grantor is always the role that signs the statement.")
 	}
 	if s.Objtype == ast.OBJECT_SCHEMA && b.Options.Schemas {
 		return b.grantSchema(s)
@@ -26,21 +27,21 @@ func (b *Binder) Grant(s *ast.GrantStmt) (statement.Statement, error) {
 	if err != nil {
 		return nil, err
 	}
-	relations, err := b.granted(s)
+	relations, err := b.grantTargets(s)
 	if err != nil {
 		return nil, err
 	}
 	if n := len(relations) * len(s.Grantees.Items); n > b.maxGrants() {
-		return nil, b.Errorf(b.Raw.Offset, scope.StateProgramLimit,
+		return nil, b.Limitf(b.Raw.Offset, scope.StateProgramLimit,
 			"a statement can change at most %d grants", b.maxGrants())
 	} else if n == 0 {
 		return &statement.Grant{Revoke: !s.IsGrant}, nil
 	}
 	var all []*statement.Grant
 	for _, r := range relations {
-		given := privileges
+		granted := privileges
 		if b.Options.Programs {
-			if given, err = b.fitting(s, r, privileges); err != nil {
+			if granted, err = b.applicablePrivileges(s, r, privileges); err != nil {
 				return nil, err
 			}
 		}
@@ -50,7 +51,7 @@ func (b *Binder) Grant(s *ast.GrantStmt) (statement.Statement, error) {
 				return nil, err
 			}
 			st := &statement.Grant{
-				Relation: r.ID, Name: r.Name, Role: role, Privileges: given, Revoke: !s.IsGrant,
+				Relation: r.ID, Name: r.Name, Role: role, Privileges: granted, Revoke: !s.IsGrant,
 			}
 			if err := b.writers(st, r); err != nil {
 				return nil, err
@@ -69,7 +70,7 @@ func (b *Binder) maxGrants() int {
 	return statement.MaxFormerGrants
 }
 
-// checkGrant refuses forms that are not supported.
+// checkGrant rejects the forms of GRANT and REVOKE that are not supported.
 func (b *Binder) checkGrant(s *ast.GrantStmt) error {
 	at := b.Raw.Offset
 	several := len(scope.Items(s.Objects)) != 1 || len(scope.Items(s.Grantees)) != 1
@@ -78,7 +79,7 @@ func (b *Binder) checkGrant(s *ast.GrantStmt) error {
 		return b.Unsupported(at, "REVOKE is", "")
 	case s.GrantOption:
 		return b.Unsupported(at, "WITH GRANT OPTION is", "")
-	case !b.targets(s) || !scope.HasItems(s.Objects) || !scope.HasItems(s.Grantees):
+	case !b.supportedTarget(s) || !scope.HasItems(s.Objects) || !scope.HasItems(s.Grantees):
 		return b.Unsupported(at, "this kind of GRANT is", "")
 	case several && !b.Options.Members:
 		return b.Unsupported(at, "GRANT on several relations or to several roles is",
@@ -90,8 +91,8 @@ func (b *Binder) checkGrant(s *ast.GrantStmt) error {
 	return nil
 }
 
-// targets reports whether a GRANT is about what has rights.
-func (b *Binder) targets(s *ast.GrantStmt) bool {
+// supportedTarget reports whether a GRANT is on a kind of object that has privileges.
+func (b *Binder) supportedTarget(s *ast.GrantStmt) bool {
 	if !b.Options.Programs {
 		return s.Targtype == ast.ACL_TARGET_OBJECT && s.Objtype == ast.OBJECT_TABLE
 	}
@@ -99,7 +100,7 @@ func (b *Binder) targets(s *ast.GrantStmt) bool {
 		s.Targtype != ast.ACL_TARGET_DEFAULTS
 }
 
-// grantee is the role that a GRANT names, "" for PUBLIC.
+// grantee returns the role that a GRANT names, or "" for PUBLIC.
 func (b *Binder) grantee(n ast.Node) (string, error) {
 	role, ok := n.(*ast.RoleSpec)
 	switch {
@@ -121,14 +122,15 @@ var privilegeNames = map[string]statement.Privilege{
 	"delete": statement.PrivDelete,
 }
 
-// programPrivileges are those that programs for PostgreSQL name.
+// programPrivileges maps the names of the privileges that exist with Options.Programs.
 var programPrivileges = map[string]statement.Privilege{
 	"insert": statement.PrivInsert, "select": statement.PrivSelect, "update": statement.PrivUpdate,
 	"delete": statement.PrivDelete, "references": statement.PrivReferences,
 	"usage": statement.PrivUsage,
 }
 
-// privileges reads the list; ALL is every privilege, or nil where that depends on the relation.
+// privileges binds a privilege list. ALL yields every privilege, or nil if the set depends on the
+// relation.
 func (b *Binder) privileges(list *ast.NodeList) ([]statement.Privilege, error) {
 	names, hint := privilegeNames, "The privileges are INSERT, SELECT, UPDATE and DELETE."
 	if b.Options.Programs {
@@ -160,7 +162,7 @@ func (b *Binder) privileges(list *ast.NodeList) ([]statement.Privilege, error) {
 	return slices.Compact(out), nil
 }
 
-// writers reads WRITERS (...), which opens the lanes of producers on a stream.
+// writers binds WRITERS (...), which opens the lanes of the named producers on a stream.
 func (b *Binder) writers(st *statement.Grant, r *catalog.Relation) error {
 	for _, w := range b.Raw.Clauses.Writers {
 		if r.Kind != catalog.Stream || !slices.Contains(st.Privileges, statement.PrivInsert) {

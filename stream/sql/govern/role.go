@@ -33,7 +33,8 @@ func (b *Binder) CreateRole(s *ast.CreateRoleStmt) (statement.Statement, error) 
 	return out, nil
 }
 
-// roleNames are the names in a list of roles.
+// roleNames returns the names in a list of roles. ok is false if the list is empty or contains a
+// keyword such as CURRENT_USER.
 func roleNames(list *ast.NodeList) (out []string, ok bool) {
 	for _, n := range scope.Items(list) {
 		r, named := n.(*ast.RoleSpec)
@@ -66,7 +67,7 @@ func (b *Binder) AlterSystem(s *ast.AlterSystemStmt) (statement.Statement, error
 	return &statement.AlterSystem{Name: name, Value: value}, nil
 }
 
-// setting reads SET name = value; RESET gives no value.
+// setting binds SET name = value. For RESET, the value is empty.
 func (b *Binder) setting(s *ast.VariableSetStmt) (name, value string, err error) {
 	switch {
 	case s.Kind == ast.VAR_RESET || s.Kind == ast.VAR_SET_DEFAULT:

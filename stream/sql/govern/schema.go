@@ -17,8 +17,8 @@ import (
 func (b *Binder) CreateSchema(s *ast.CreateSchemaStmt) (statement.Statement, error) {
 	at := b.Raw.Offset
 	if scope.HasItems(s.SchemaElts) {
-		return nil, b.Unsupported(at, "CREATE SCHEMA with what it is to contain is",
-			"Create it first, and then what belongs into it.")
+		return nil, b.Unsupported(at, "CREATE SCHEMA with schema elements is",
+			"Create the schema first, and then its objects.")
 	}
 	st := &statement.CreateSchema{Name: s.Schemaname}
 	if s.Authrole != nil {
@@ -62,7 +62,7 @@ func (b *Binder) DropSchema(s *ast.DropStmt) (statement.Statement, error) {
 	return st, b.dropContents(st, s.Behavior == ast.DropCascade)
 }
 
-// objectName is a name in the list of a DROP or GRANT.
+// objectName returns a name from the object list of a DROP or GRANT.
 func objectName(n ast.Node) string {
 	switch n := n.(type) {
 	case *ast.String:
@@ -73,38 +73,40 @@ func objectName(n ast.Node) string {
 	return ""
 }
 
-// dropContents adds what the schemas have and what depends on that, or refuses.
+// dropContents adds to st the contents of its schemas and their dependents. Without cascade, a
+// schema that is not empty is an error.
 func (b *Binder) dropContents(st *statement.DropSchema, cascade bool) error {
 	drop := map[uint32]bool{}
-	var told []string
+	var cascaded []string
 	for _, id := range st.Schemas {
 		relations, functions := b.Catalog.InSchema(id)
 		for _, r := range relations {
 			if s := r.Sequence; s != nil && b.Catalog.ByID(s.Table) != nil &&
 				b.Catalog.ByID(s.Table).Schema == id {
-				continue // it goes with its column
+				continue // dropped with the column that owns it
 			}
 			for _, d := range append(b.Catalog.Users(r.ID), r) {
 				if !drop[d.ID] {
 					drop[d.ID] = true
-					told = append(told, ddl.KindWord(d.Kind)+" "+scope.Written(b.Catalog, d))
+					cascaded = append(cascaded, ddl.KindWord(d.Kind)+" "+scope.QualifiedName(b.Catalog, d))
 				}
 			}
 		}
 		for _, f := range functions {
 			st.Functions = append(st.Functions, f.ID)
-			told = append(told, "function "+parse.QuoteIdent(b.Catalog.SchemaName(id))+"."+f.Signature())
+			cascaded = append(cascaded,
+				"function "+parse.QuoteIdent(b.Catalog.SchemaName(id))+"."+f.Signature())
 		}
-		if len(told) > 0 && !cascade {
+		if len(cascaded) > 0 && !cascade {
 			name := b.Catalog.SchemaName(id)
 			e := b.Errorf(b.Raw.Offset, scope.StateDependents,
 				"cannot drop schema %s because other objects depend on it", name)
-			e.Detail = strings.Join(told, " depends on schema "+name+"\n") + " depends on schema " + name
+			e.Detail = strings.Join(cascaded, " depends on schema "+name+"\n") + " depends on schema " + name
 			e.Hint = "Use DROP ... CASCADE to drop the dependent objects too."
 			return e
 		}
 	}
-	b.CascadeNotice(told)
+	b.CascadeNotice(cascaded)
 	all, _ := b.Catalog.InOrder()
 	for _, r := range slices.Backward(all) {
 		if drop[r.ID] {
@@ -152,7 +154,7 @@ func (b *Binder) grantSchema(s *ast.GrantStmt) (statement.Statement, error) {
 		case ok && role.Roletype == ast.ROLESPEC_CSTRING:
 			st.Roles = append(st.Roles, role.Rolename)
 		case ok && role.Roletype == ast.ROLESPEC_PUBLIC && !st.Revoke &&
-			!slices.Contains(st.Privileges, statement.PrivCreate): // everybody has USAGE
+			!slices.Contains(st.Privileges, statement.PrivCreate): // every role already has USAGE
 		default:
 			return nil, b.Unsupported(at, st.Tag()+" for PUBLIC or CURRENT_USER is", "Name the role.")
 		}

@@ -9,16 +9,16 @@ import (
 	"weir/stream/value"
 )
 
-// Enums converts between the values of enums and the positions of their labels.
+// Enums converts between enum values and their ranks, which are the positions of their labels.
 type Enums interface {
-	// Rank returns an expression that sorts as e does by its labels.
+	// Rank returns an expression whose order is the label order of e.
 	Rank(e expr.Expr) expr.Expr
 	// Unrank is the inverse of Rank for an enum type.
 	Unrank(rank expr.Expr, t value.Type) expr.Expr
 }
 
-// RankEnums makes sorts, windows and aggregates order enums by their labels, and other values that
-// are stored as text by their sort keys: see plan.HasRank.
+// RankEnums makes sorts, windows and aggregates order enums by label position, and other
+// text-backed values by their sort keys (see plan.HasRank).
 func RankEnums(n plan.Node, m *cost.Meter, enums Enums) plan.Node {
 	done := map[plan.Node]plan.Node{}
 	var visit func(plan.Node) plan.Node
@@ -33,11 +33,11 @@ func RankEnums(n plan.Node, m *cost.Meter, enums Enums) plan.Node {
 	return visit(n)
 }
 
-// ranker collects the ranks that one node needs as hidden columns after those of its input.
+// ranker collects the ranks that one node needs, as hidden columns that follow those of its input.
 type ranker struct {
 	Enums
 	fields []plan.Field
-	input  *plan.Project // nil: no rank is needed
+	input  *plan.Project // nil if no rank is needed
 	source plan.Node
 	ranks  map[int]int
 }
@@ -57,23 +57,23 @@ func rankNode(n plan.Node, m *cost.Meter, enums Enums, root bool) plan.Node {
 	}
 	out = out.With([]plan.Node{r.input})
 	if _, isSort := n.(*plan.Sort); isSort && root {
-		return out // a result may have hidden columns
+		return out // the root of a plan may have hidden columns
 	}
 	fields := n.Schema()
-	own := span(0, len(fields))
+	cols := span(0, len(fields))
 	if _, grouped := n.(*plan.Aggregate); !grouped {
-		for i := len(r.fields); i < len(own); i++ {
-			own[i] += len(r.ranks)
+		for i := len(r.fields); i < len(cols); i++ {
+			cols[i] += len(r.ranks)
 		}
 	}
-	p := picked(out, own)
+	p := projectColumns(out, cols)
 	for _, i := range results {
 		p.Exprs[i] = r.Unrank(p.Exprs[i], fields[i].Type)
 	}
 	return p
 }
 
-// rank returns the node over ranks, and its outputs that have become ranks.
+// rank returns a copy of n that orders by ranks, and the indexes of its outputs that are now ranks.
 func (r *ranker) rank(n plan.Node) (out plan.Node, results []int) {
 	switch n := n.(type) {
 	case *plan.Sort:
@@ -110,7 +110,7 @@ func (r *ranker) column(col int) int {
 		return col
 	}
 	if r.input == nil {
-		r.input = picked(r.source, span(0, len(r.fields)))
+		r.input = projectColumns(r.source, span(0, len(r.fields)))
 	}
 	if _, ok := r.ranks[col]; !ok {
 		r.ranks[col] = appendHidden(r.input, r.Rank(column(col, r.fields)), "rank")
@@ -126,7 +126,7 @@ func (r *ranker) keys(keys []plan.SortKey) []plan.SortKey {
 	return out
 }
 
-// call ranks what an aggregate orders by, and reports whether its result is now a rank.
+// call makes an aggregate call order by ranks, and reports whether its result is now a rank.
 func (r *ranker) call(c *plan.AggCall) bool {
 	f := c.Func.Def()
 	ofEnum := c.Arg >= 0 && plan.HasRank(r.fields[c.Arg].Type)

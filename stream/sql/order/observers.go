@@ -8,11 +8,12 @@ import (
 	"weir/stream/plan"
 )
 
-// This file has the nodes whose rows depend on the order of their input.
+// This file handles the nodes whose output depends on the order of their input.
 
-// numbers reports whether a projection below the root takes numbers from a sequence, and its input
-// has an order in which to take them. Those of the root are taken after its Sort.
-func (r *resolver) numbers(n *plan.Project) bool {
+// advancesSequence reports whether n is a projection below the root that takes values from a
+// sequence, and whose input has an order in which to take them. The projection at the root is
+// evaluated after its Sort.
+func (r *resolver) advancesSequence(n *plan.Project) bool {
 	if plan.Node(n) == r.top {
 		return false
 	}
@@ -24,8 +25,8 @@ func (r *resolver) numbers(n *plan.Project) bool {
 	return plan.Closed(n) && len(r.ordered(n.Input).keys) > 0
 }
 
-// cutsByOrder reports whether the order of its input decides which rows a TopN keeps.
-func (r *resolver) cutsByOrder(n *plan.TopN) bool {
+// limitsByOrder reports whether the order of its input determines which rows a TopN keeps.
+func (r *resolver) limitsByOrder(n *plan.TopN) bool {
 	if n.Kind != plan.RowNumber {
 		return false
 	}
@@ -39,35 +40,36 @@ func (r *resolver) cutsByOrder(n *plan.TopN) bool {
 	return len(in.keys) > 0 && in.strength >= least
 }
 
-func (r *resolver) topN(n *plan.TopN) rows {
+func (r *resolver) topN(n *plan.TopN) orderedNode {
 	in := r.ordered(n.Input)
 	t := *n
-	if t.Input = in.node; r.cutsByOrder(n) {
-		t.Keys = then(n.Keys, in.keys)
+	if t.Input = in.node; r.limitsByOrder(n) {
+		t.Keys = breakTies(n.Keys, in.keys)
 	}
-	own := span(0, plan.Width(n.Input))
+	cols := span(0, plan.Width(n.Input))
 	if n.Numbered {
-		own = append(own, plan.Width(in.node))
+		cols = append(cols, plan.Width(in.node))
 	}
-	out := rows{node: &t, keys: ascending(n.PartitionBy), strength: incidental, unique: true}
+	out := orderedNode{node: &t, keys: ascending(n.PartitionBy), strength: incidental, unique: true}
 	if n.Kind != plan.RowNumber || n.Limit != 1 { // a partition can have several rows
-		out.keys, out.unique = joined(out.keys, keysOf(n.Keys), in.keys), in.unique
+		out.keys, out.unique = concatKeys(out.keys, keysOf(n.Keys), in.keys), in.unique
 		if out.strength = in.strength; len(n.Keys) > 0 {
 			out.strength = stated
 		}
 	}
-	return out.arranged(own)
+	return out.arrange(cols)
 }
 
-// isList reports whether a call lists its rows, as array_agg does. With DISTINCT it sorts them.
+// isList reports whether a call collects its rows in input order, as array_agg does. With DISTINCT
+// it sorts them instead.
 func isList(c plan.AggCall) bool {
 	f := c.Func.Def()
 	return f.Family == aggregates.Ordered && f.SeesOrder && !c.Distinct
 }
 
-// orderLists gives list aggregates the order of their input, and reports whether that changed one.
-// Several of them get the same total order, so that their elements stay aligned.
-func (r *resolver) orderLists(lists []*plan.AggCall, in rows) (changed bool) {
+// orderLists adds the order of the input to list aggregates, and reports whether any call changed.
+// Several list aggregates get the same total order, so that their elements stay aligned.
+func (r *resolver) orderLists(lists []*plan.AggCall, in orderedNode) (changed bool) {
 	r.PaySearch(16 * len(lists) * (len(in.keys) + 2*len(lists)))
 	ties := in.keys
 	if len(lists) > 1 && !in.unique {
@@ -78,7 +80,7 @@ func (r *resolver) orderLists(lists []*plan.AggCall, in rows) (changed bool) {
 	}
 	for _, c := range lists {
 		if len(ties) > 0 && (len(c.OrderBy) == 0 || len(lists) > 1 || in.strength == stated) {
-			c.OrderBy, changed = then(c.OrderBy, ties), true
+			c.OrderBy, changed = breakTies(c.OrderBy, ties), true
 		}
 	}
 	return changed
@@ -100,9 +102,9 @@ func (r *resolver) aggregate(n *plan.Aggregate) plan.Node {
 	return &a
 }
 
-// sequential reports whether a call steps through the rows one by one, so that more sort keys only
-// settle its ties. Other calls treat peers alike, and more keys would change who is a peer. It may
-// restate the frame in ROWS.
+// sequential reports whether a window call processes rows one by one, so that additional sort keys
+// only break its ties. Other calls treat all peers alike, and additional keys would change which
+// rows are peers. It may convert the call's frame to an equivalent ROWS frame.
 func sequential(c *plan.OverCall, allPeers bool) bool {
 	f := &c.Frame
 	switch def := c.Func.Def(); {
@@ -124,9 +126,9 @@ func sequential(c *plan.OverCall, allPeers bool) bool {
 	}
 }
 
-// windowCalls returns the calls of a window for an ordered input, which of them need the order as
-// further sort keys, and whether the order affects any call.
-func (r *resolver) windowCalls(n *plan.Over, in rows) (
+// windowCalls returns the calls of n adapted to an ordered input, which of them need the input
+// order as additional sort keys, and whether the order affects any call.
+func (r *resolver) windowCalls(n *plan.Over, in orderedNode) (
 	calls []plan.OverCall, byRow []bool, affected bool,
 ) {
 	calls, byRow = slices.Clone(n.Calls), make([]bool, len(n.Calls))
@@ -147,21 +149,22 @@ func (r *resolver) windowsSeeOrder(n *plan.Over) bool {
 	return affected
 }
 
-// over splits a window in two if only some of its calls take the order of the input as sort keys.
-func (r *resolver) over(n *plan.Over) rows {
+// over resolves a window node. It splits the node in two if only some of its calls use the input
+// order as sort keys.
+func (r *resolver) over(n *plan.Over) orderedNode {
 	out := r.ordered(n.Input)
 	calls, byRow, _ := r.windowCalls(n, out)
 	width, next := plan.Width(n.Input), plan.Width(out.node)
-	own := span(0, width+len(calls))
+	cols := span(0, width+len(calls))
 	for _, withTies := range []bool{false, true} {
 		o := &plan.Over{Input: out.node, PartitionBy: n.PartitionBy, Keys: n.Keys}
 		if withTies {
-			o.Keys = then(n.Keys, out.keys)
+			o.Keys = breakTies(n.Keys, out.keys)
 		}
 		for i, c := range calls {
 			if byRow[i] == withTies {
 				o.Calls, o.Names = append(o.Calls, c), append(o.Names, n.Names[i])
-				own[width+i] = next
+				cols[width+i] = next
 				next++
 			}
 		}
@@ -169,16 +172,17 @@ func (r *resolver) over(n *plan.Over) rows {
 			out.node = o
 		}
 	}
-	if sorts(n) && !sorts(n.Input) { // of several windows, PostgreSQL sorts by the first one last
-		out.keys = joined(ascending(n.PartitionBy), keysOf(n.Keys), out.keys)
+	if sorts(n) && !sorts(n.Input) { // with several windows, PostgreSQL sorts by the first one last
+		out.keys = concatKeys(ascending(n.PartitionBy), keysOf(n.Keys), out.keys)
 	}
-	if sorts(n) || slices.Contains(byRow, true) { // row_number() OVER () counts along the result
+	if sorts(n) || slices.Contains(byRow, true) { // row_number() OVER () must follow the result order
 		out.strength = max(out.strength, incidental)
 	}
-	return out.arranged(own)
+	return out.arrange(cols)
 }
 
-// sorts reports whether a node is a window with PARTITION BY or ORDER BY, or one right above such.
+// sorts reports whether n is a window node with PARTITION BY or ORDER BY, or is stacked directly on
+// such a node.
 func sorts(n plan.Node) bool {
 	o, ok := n.(*plan.Over)
 	return ok && (len(o.PartitionBy)+len(o.Keys) > 0 || sorts(o.Input))

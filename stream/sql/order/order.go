@@ -9,64 +9,65 @@ import (
 	"weir/stream/value"
 )
 
-// Use says what happens to the rows of a plan.
+// Use specifies how the rows of a plan are consumed.
 type Use uint8
 
 const (
-	// Unordered rows are used as a set, as those of a materialized view are.
+	// Unordered rows are used as a multiset, like those of a materialized view.
 	Unordered Use = iota
-	// Result rows go to a client. They are not sorted by a key that the query does not mention.
+	// Result rows are sent to a client. They are not sorted by a key that the query does not mention.
 	Result
-	// Inserted rows take numbers of sequences and offsets in their order.
+	// Inserted rows are assigned sequence values and stream offsets in their order.
 	Inserted
 )
 
-// strength says how much a program may rely on an order, and so where it is worth its cost.
+// strength specifies how much an application may rely on an order, and therefore where the order is
+// worth its cost.
 type strength uint8
 
 const (
-	// byKey is the order of a key, which stands in for PostgreSQL's order of insertion. It is used
-	// only where some order has to be chosen.
+	// byKey is the order of a key, which substitutes for PostgreSQL's insertion order. It is used only
+	// where some order has to be chosen.
 	byKey strength = iota
-	// incidental is an order that PostgreSQL has as a side effect. The result has it too.
+	// incidental is an order that PostgreSQL produces as a side effect. It also applies to the result.
 	incidental
-	// stated is an order that the query spells out. It also breaks the ties of an ORDER BY.
+	// stated is an order that the query specifies explicitly. It also breaks the ties of an ORDER BY.
 	stated
 )
 
-// maxTieColumns is how many columns stand in for the key of rows that have none.
+// maxTieColumns is the maximum number of columns used to break ties among rows that have no key.
 const maxTieColumns = 16
 
 // key is one column of an order.
 type key struct {
 	plan.SortKey
-	round bool // it counts the rounds of the enclosing recursion
+	round bool // the column counts the iterations of the enclosing recursion
 }
 
-// rows is a node with its order. The columns of the original node keep their places; hidden columns
-// that only the keys read follow them.
-type rows struct {
+// orderedNode is a node together with its order. The columns of the original node keep their
+// indexes, and are followed by hidden columns that only the keys read.
+type orderedNode struct {
 	node     plan.Node
 	keys     []key
 	strength strength
-	unique   bool // no two rows are equal in the keys; without keys there is at most one row
+	unique   bool // no two rows have equal keys; without keys there is at most one row
 }
 
 // resolver rewrites one plan. Its results are memoized, so subtrees that were shared stay shared.
 type resolver struct {
 	*cost.Meter
 	keyed  func(*plan.Scan) *plan.Scan
-	top    plan.Node // below the Sort of the root
+	top    plan.Node // the input of the root's Sort
 	plains map[plan.Node]plan.Node
-	orders map[plan.Node]rows
+	orders map[plan.Node]orderedNode
 }
 
-// Resolve rewrites a plan that has passed plan.Check. keyed appends the key columns to a scan that
-// lacks them, if it can.
+// Resolve makes the row order explicit in a plan that has passed plan.Check. keyed must append the
+// key columns to a scan that lacks them, if it can.
 func Resolve(n plan.Node, use Use, m *cost.Meter, keyed func(*plan.Scan) *plan.Scan) plan.Node {
 	r := &resolver{
 		Meter: m, keyed: keyed,
-		plains: map[plan.Node]plan.Node{}, orders: map[plan.Node]rows{},
+		plains: map[plan.Node]plan.Node{}, orders: map[plan.Node]orderedNode{},
 	}
 	root := plan.Sort{Input: n, Limit: -1, Implied: true}
 	if s, ok := n.(*plan.Sort); ok {
@@ -82,7 +83,7 @@ func Resolve(n plan.Node, use Use, m *cost.Meter, keyed func(*plan.Scan) *plan.S
 		least = byKey
 	}
 	if in := r.ordered(r.top); !root.Ties && in.strength >= least && len(in.keys) > 0 {
-		root.Input, root.Keys = in.node, then(root.Keys, in.keys)
+		root.Input, root.Keys = in.node, breakTies(root.Keys, in.keys)
 		return &root
 	}
 	if root.Input = r.plain(r.top); root.Implied {
@@ -94,7 +95,7 @@ func Resolve(n plan.Node, use Use, m *cost.Meter, keyed func(*plan.Scan) *plan.S
 	return &root
 }
 
-// plain rewrites a node whose own order nothing observes. It keeps its schema.
+// plain rewrites a node whose own output order is not observed. The schema is unchanged.
 func (r *resolver) plain(n plan.Node) plan.Node {
 	out, ok := r.plains[n]
 	if !ok {
@@ -115,20 +116,20 @@ func (r *resolver) withoutOrder(n plan.Node) plan.Node {
 	case *plan.Once: // all copies share their rows, so they need the same columns
 		observes = true
 	case *plan.Project:
-		observes = r.numbers(n)
+		observes = r.advancesSequence(n)
 	case *plan.TopN:
-		observes = r.cutsByOrder(n)
+		observes = r.limitsByOrder(n)
 	case *plan.Over:
 		observes = r.windowsSeeOrder(n)
 	}
 	if observes {
-		return trimmed(r.ordered(n).node, plan.Width(n))
+		return trimColumns(r.ordered(n).node, plan.Width(n))
 	}
 	return withInputs(n, r.plain)
 }
 
 // ordered rewrites a node and derives its order.
-func (r *resolver) ordered(n plan.Node) rows {
+func (r *resolver) ordered(n plan.Node) orderedNode {
 	out, ok := r.orders[n]
 	if !ok {
 		out = r.withOrder(n)
@@ -139,7 +140,7 @@ func (r *resolver) ordered(n plan.Node) rows {
 	return out
 }
 
-func (r *resolver) withOrder(n plan.Node) rows {
+func (r *resolver) withOrder(n plan.Node) orderedNode {
 	switch n := n.(type) {
 	case *plan.Scan:
 		return r.scan(n)
@@ -170,16 +171,16 @@ func (r *resolver) withOrder(n plan.Node) rows {
 	case *plan.Over:
 		return r.over(n)
 	case *plan.Aggregate:
-		return rows{node: r.plain(n), keys: ascending(span(0, len(n.GroupBy))), unique: true}
+		return orderedNode{node: r.plain(n), keys: ascending(span(0, len(n.GroupBy))), unique: true}
 	}
 	return r.byOwnKey(n)
 }
 
-// byOwnKey orders the rows of an operator that does not pass an order on.
-func (r *resolver) byOwnKey(n plan.Node) rows {
+// byOwnKey orders the output of an operator that does not preserve input order by its derived key.
+func (r *resolver) byOwnKey(n plan.Node) orderedNode {
 	r.PayDerive(n)
 	cols := plan.Derive(n).Key
-	return rows{node: r.plain(n), keys: ascending(cols), unique: cols != nil}
+	return orderedNode{node: r.plain(n), keys: ascending(cols), unique: cols != nil}
 }
 
 // withInputs rewrites the inputs of a node, and returns the node itself if none changes.
@@ -195,26 +196,27 @@ func withInputs(n plan.Node, rewrite func(plan.Node) plan.Node) plan.Node {
 	return n.With(inputs)
 }
 
-// total adds columns to the keys of rows that are not unique, so that whatever one row turns into
-// stays together.
-func (in rows) total() rows {
+// total extends non-unique keys with the visible columns, so that all rows derived from one input
+// row stay adjacent.
+func (in orderedNode) total() orderedNode {
 	if !in.unique {
 		cols := plan.Visible(in.node.Schema())
-		in.keys = joined(in.keys, ascending(cols[:min(len(cols), maxTieColumns)]))
+		in.keys = concatKeys(in.keys, ascending(cols[:min(len(cols), maxTieColumns)]))
 	}
 	return in
 }
 
-// arranged puts the columns own first, followed by the other columns that the keys read.
-func (in rows) arranged(own []int) rows {
-	if slices.Equal(own, span(0, len(own))) {
+// arrange projects the columns first, followed by any other columns that the keys read.
+func (in orderedNode) arrange(first []int) orderedNode {
+	if slices.Equal(first, span(0, len(first))) {
 		return in
 	}
-	return in.through(picked(in.node, own))
+	return in.through(projectColumns(in.node, first))
 }
 
-// through passes the order on through a projection over in.node, which it extends.
-func (in rows) through(p *plan.Project) rows {
+// through propagates the order through p, a projection over in.node. It adds hidden columns to p
+// for keys that p drops.
+func (in orderedNode) through(p *plan.Project) orderedNode {
 	fields := in.node.Schema()
 	keys := slices.Clone(in.keys)
 	for i, k := range keys {
@@ -227,8 +229,8 @@ func (in rows) through(p *plan.Project) rows {
 	return in
 }
 
-// picked projects some columns of a node.
-func picked(n plan.Node, cols []int) *plan.Project {
+// projectColumns returns a projection of the given columns of n.
+func projectColumns(n plan.Node, cols []int) *plan.Project {
 	fields := n.Schema()
 	p := &plan.Project{Input: n}
 	for _, c := range cols {
@@ -238,12 +240,12 @@ func picked(n plan.Node, cols []int) *plan.Project {
 	return p
 }
 
-// trimmed drops the columns from width on.
-func trimmed(n plan.Node, width int) plan.Node {
+// trimColumns drops the columns from index width on.
+func trimColumns(n plan.Node, width int) plan.Node {
 	if plan.Width(n) == width {
 		return n
 	}
-	return picked(n, span(0, width))
+	return projectColumns(n, span(0, width))
 }
 
 // appendHidden adds a hidden column to a projection, which must own its slices.
@@ -260,7 +262,7 @@ func column(i int, fields []plan.Field) expr.Expr {
 	return expr.Column{Index: i, T: fields[i].Type}
 }
 
-// counter is a hidden column that numbers rows, branches or rounds.
+// counter returns a hidden column that numbers rows, branches or iterations.
 func counter(name string) plan.Field {
 	return plan.Field{Name: name, Type: value.Of(value.Int8), Hidden: true}
 }
@@ -269,7 +271,7 @@ func number(i int) expr.Expr {
 	return expr.Const{D: value.NewInt8(int64(i)), T: value.Of(value.Int8)}
 }
 
-// span lists count columns from first on.
+// span returns count consecutive column indexes, starting at first.
 func span(first, count int) []int {
 	out := make([]int, count)
 	for i := range out {
@@ -294,8 +296,8 @@ func keysOf(list []plan.SortKey) []key {
 	return out
 }
 
-// joined concatenates orders. A column that has been sorted by already is left out.
-func joined(lists ...[]key) (out []key) {
+// concatKeys concatenates lists of sort keys, and omits repeated columns.
+func concatKeys(lists ...[]key) (out []key) {
 	seen := map[int]bool{}
 	for _, k := range slices.Concat(lists...) {
 		if !seen[k.Col] {
@@ -305,9 +307,9 @@ func joined(lists ...[]key) (out []key) {
 	return out
 }
 
-// then breaks the ties of the keys of a node by an order.
-func then(first []plan.SortKey, ties []key) (out []plan.SortKey) {
-	for _, k := range joined(keysOf(first), ties) {
+// breakTies appends the keys ties to the sort keys first.
+func breakTies(first []plan.SortKey, ties []key) (out []plan.SortKey) {
+	for _, k := range concatKeys(keysOf(first), ties) {
 		out = append(out, k.SortKey)
 	}
 	return out

@@ -11,64 +11,67 @@ import (
 	"weir/stream/value"
 )
 
-// This file has the nodes that create an order or pass one on.
+// This file handles the nodes that create or propagate an order.
 
-func (r *resolver) scan(n *plan.Scan) rows {
+func (r *resolver) scan(n *plan.Scan) orderedNode {
 	n = r.keyed(n)
-	out := rows{node: n, keys: ascending(n.Key), unique: len(n.Key) > 0}
+	out := orderedNode{node: n, keys: ascending(n.Key), unique: len(n.Key) > 0}
 	if len(n.Key) == 1 && n.Fields[n.Key[0]].Name == catalog.RowNumberColumn {
-		out.strength = incidental // the order of insertion itself
+		out.strength = incidental // row numbers are the actual insertion order
 	}
 	return out
 }
 
-// numbered is a node whose last column counts its rows.
-func numbered(n plan.Node) rows {
-	return rows{node: n, keys: ascending([]int{plan.Width(n) - 1}), strength: stated, unique: true}
+// byLastColumn orders a node by its last column, which numbers its rows.
+func byLastColumn(n plan.Node) orderedNode {
+	return orderedNode{
+		node: n, keys: ascending([]int{plan.Width(n) - 1}), strength: stated,
+		unique: true,
+	}
 }
 
-func (r *resolver) values(n *plan.Values) rows {
+func (r *resolver) values(n *plan.Values) orderedNode {
 	if len(n.Rows) <= 1 {
-		return rows{node: n, unique: true}
+		return orderedNode{node: n, unique: true}
 	}
 	r.Pay(len(n.Rows) * (1 + len(n.Fields)))
 	out := &plan.Values{Fields: append(slices.Clip(n.Fields), counter("position"))}
 	for i, row := range n.Rows {
 		out.Rows = append(out.Rows, append(slices.Clip(row), value.NewInt8(int64(i))))
 	}
-	return numbered(out)
+	return byLastColumn(out)
 }
 
-func given(n *plan.Given) rows {
+func given(n *plan.Given) orderedNode {
 	if n.Key != nil {
-		return rows{node: n, keys: ascending(n.Key), unique: true}
+		return orderedNode{node: n, keys: ascending(n.Key), unique: true}
 	}
 	out := *n
 	out.Fields, out.Numbered = append(slices.Clip(n.Fields), counter("position")), true
-	return numbered(&out)
+	return byLastColumn(&out)
 }
 
-func (r *resolver) project(n *plan.Project) rows {
+func (r *resolver) project(n *plan.Project) orderedNode {
 	in := r.ordered(n.Input)
 	p := *n
 	p.Exprs, p.Names, p.Hide = slices.Clip(n.Exprs), slices.Clip(n.Names), slices.Clip(n.Hide)
-	if p.Input = in.node; r.numbers(n) {
-		p.Input = &plan.Sort{Input: in.node, Keys: then(nil, in.keys), Limit: -1}
+	if p.Input = in.node; r.advancesSequence(n) {
+		p.Input = &plan.Sort{Input: in.node, Keys: breakTies(nil, in.keys), Limit: -1}
 	}
 	return in.through(&p)
 }
 
-// sort takes the order of a subquery's ORDER BY. A Sort without keys discards the order.
-func (r *resolver) sort(n *plan.Sort) rows {
+// sort derives the order of a subquery's ORDER BY. A Sort without keys discards the order.
+func (r *resolver) sort(n *plan.Sort) orderedNode {
 	if len(n.Keys) == 0 {
-		return rows{node: r.plain(n.Input)}
+		return orderedNode{node: r.plain(n.Input)}
 	}
 	in := r.ordered(n.Input)
-	in.keys, in.strength = joined(keysOf(n.Keys), in.keys), stated
+	in.keys, in.strength = concatKeys(keysOf(n.Keys), in.keys), stated
 	return in
 }
 
-func (r *resolver) flatten(n *plan.Flatten) rows {
+func (r *resolver) flatten(n *plan.Flatten) orderedNode {
 	in := r.ordered(n.Input).total()
 	first := plan.Width(in.node)
 	f := *n
@@ -76,21 +79,21 @@ func (r *resolver) flatten(n *plan.Flatten) rows {
 		f.Fields, f.Ordinality = append(slices.Clip(n.Fields), counter("ordinality")), true
 	}
 	in.node, in.strength = &f, stated
-	in.keys = joined(in.keys, ascending([]int{first + len(f.Fields) - 1}))
-	return in.arranged(append(span(0, plan.Width(n.Input)), span(first, len(n.Fields))...))
+	in.keys = concatKeys(in.keys, ascending([]int{first + len(f.Fields) - 1}))
+	return in.arrange(append(span(0, plan.Width(n.Input)), span(first, len(n.Fields))...))
 }
 
-// slot is a column of a union that holds a key of one or more of its branches.
+// slot is a column of a union that holds a sort key of one or more of its branches.
 type slot struct {
 	typ              value.Type
 	desc, nullsFirst bool
 }
 
-// union orders by the number of the branch, then by the keys of that branch. Branches share a
-// column for their keys where type and direction agree; a branch is NULL in the other columns.
-func (r *resolver) union(n *plan.UnionAll) rows {
+// union orders by the index of the branch, then by the keys of that branch. Branches share a key
+// column if type and direction agree, and a branch is NULL in the columns that it does not use.
+func (r *resolver) union(n *plan.UnionAll) orderedNode {
 	width := plan.Width(n)
-	out := rows{strength: stated, unique: true, keys: ascending([]int{width})}
+	out := orderedNode{strength: stated, unique: true, keys: ascending([]int{width})}
 	var slots []slot
 	filled := make([]map[int]expr.Expr, len(n.Inputs))
 	for i, branch := range n.Inputs {
@@ -113,7 +116,7 @@ func (r *resolver) union(n *plan.UnionAll) rows {
 	r.Pay(len(n.Inputs) * (width + len(slots)*(1+(width+len(slots))/16)))
 	u := &plan.UnionAll{}
 	for i, branch := range n.Inputs {
-		p := picked(r.ordered(branch).node, span(0, width))
+		p := projectColumns(r.ordered(branch).node, span(0, width))
 		appendHidden(p, number(i), "branch")
 		for j, s := range slots {
 			e, ok := filled[i][j]
@@ -132,12 +135,12 @@ func (r *resolver) union(n *plan.UnionAll) rows {
 	return out
 }
 
-// join has the order of a nested loop. A right side with at most one match, such as a scalar
-// subquery, does not affect it.
-func (r *resolver) join(n *plan.Join) rows {
-	out, right := r.ordered(n.Left), rows{node: r.plain(n.Right), unique: true}
+// join derives the order of a nested loop join. A right side with at most one match, such as a
+// scalar subquery, does not affect the order.
+func (r *resolver) join(n *plan.Join) orderedNode {
+	out, right := r.ordered(n.Left), orderedNode{node: r.plain(n.Right), unique: true}
 	if !n.Kind.Half() {
-		if in := r.ordered(n.Right); n.Kind == plan.FullJoin || !in.fixedBy(n.RightKeys) {
+		if in := r.ordered(n.Right); n.Kind == plan.FullJoin || !in.uniqueOn(n.RightKeys) {
 			right = in
 			out = out.outerOf(right)
 		}
@@ -157,19 +160,19 @@ func (r *resolver) join(n *plan.Join) rows {
 	for i := range inner {
 		inner[i].Col += first
 	}
-	out.node, out.keys, out.unique = &j, joined(out.keys, inner), out.unique && right.unique
-	return out.arranged(append(span(0, width), span(first, plan.Width(n)-width)...))
+	out.node, out.keys, out.unique = &j, concatKeys(out.keys, inner), out.unique && right.unique
+	return out.arrange(append(span(0, width), span(first, plan.Width(n)-width)...))
 }
 
-// fixedBy reports whether at most one row has given values in some columns.
-func (in rows) fixedBy(cols []int) bool {
+// uniqueOn reports whether the given columns are known to identify at most one row.
+func (in orderedNode) uniqueOn(cols []int) bool {
 	return in.unique &&
 		!slices.ContainsFunc(in.keys, func(k key) bool { return !slices.Contains(cols, k.Col) })
 }
 
-// outerOf prepares rows to be the outer loop over others. PostgreSQL picks among join methods, so
-// an incidental order does not survive.
-func (in rows) outerOf(inner rows) rows {
+// outerOf adjusts the order of in for use as the outer loop over inner. PostgreSQL chooses among
+// join methods, so an incidental order is not preserved.
+func (in orderedNode) outerOf(inner orderedNode) orderedNode {
 	switch {
 	case inner.strength == stated:
 		in = in.total()
@@ -180,16 +183,16 @@ func (in rows) outerOf(inner rows) rows {
 	return in
 }
 
-func self(n *plan.Self) rows {
-	return rows{
+func self(n *plan.Self) orderedNode {
+	return orderedNode{
 		node: &plan.Self{Fields: append(slices.Clip(n.Fields), counter("round"))},
 		keys: []key{{plan.SortKey{Col: len(n.Fields)}, true}},
 	}
 }
 
-// recursive orders UNION ALL breadth-first. UNION cannot count rounds, since the count would keep
-// equal rows apart.
-func (r *resolver) recursive(n *plan.Recursive) rows {
+// recursive orders a recursive UNION ALL breadth-first. UNION cannot count iterations, since the
+// counter would make duplicate rows distinct.
+func (r *resolver) recursive(n *plan.Recursive) orderedNode {
 	if n.Distinct {
 		return r.byOwnKey(n)
 	}
@@ -202,11 +205,11 @@ func (r *resolver) recursive(n *plan.Recursive) rows {
 	add, _, _, err := library.Resolve("+", []value.Type{int8, int8})
 	invariant.Check(err == nil, "bigints cannot be added: %v", err)
 	round := expr.Column{Index: step.keys[at].Col, T: int8}
-	own := span(0, plan.Width(n))
-	first, next := picked(r.plain(n.Init), own), picked(step.node, own)
+	cols := span(0, plan.Width(n))
+	first, next := projectColumns(r.plain(n.Init), cols), projectColumns(step.node, cols)
 	appendHidden(first, number(0), "round")
 	appendHidden(next, &expr.Call{Fn: add, Args: []expr.Expr{round, number(1)}, T: int8}, "round")
-	out := numbered(&plan.Recursive{Init: first, Step: next})
+	out := byLastColumn(&plan.Recursive{Init: first, Step: next})
 	out.unique = false
 	return out
 }

@@ -2,7 +2,8 @@ package parse
 
 import "github.com/multigres/multigres/go/common/parser"
 
-// cutAdmins takes ADMIN 'KEY', ... off the end of a CREATE ROLE: a key is longer than a name.
+// cutAdmins removes ADMIN 'KEY', ... from the end of CREATE ROLE. The grammar expects role names
+// there, and a key is too long for a name.
 func (c *cutter) cutAdmins() error {
 	for i, t := range c.toks {
 		if !t.is("admin") || !c.words(0, "create", "role") {

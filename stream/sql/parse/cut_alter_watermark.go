@@ -6,18 +6,18 @@ import "github.com/multigres/multigres/go/common/parser/ast"
 // Clauses.Watermarks, or ALTER STREAM s ADVANCE WATERMARK [FOR c] TO expr.
 type AlterWatermark struct {
 	Stream Name
-	Column Name     // of ADVANCE; empty: all watermarks
-	To     ast.Node // of ADVANCE; nil for SET
+	Column Name     // for ADVANCE; empty means all watermarks
+	To     ast.Node // for ADVANCE; nil for SET
 }
 
-// cutAlterWatermark reads these statements, which PostgreSQL's grammar does not have.
+// cutAlterWatermark parses an AlterWatermark statement, which PostgreSQL's grammar does not have.
 func (c *cutter) cutAlterWatermark() error {
 	if !c.words(0, "alter", "stream") && !c.words(0, "alter", "source") {
 		return nil
 	}
 	stream, at, err := c.relation(2)
 	if err != nil {
-		return nil // the grammar says what is wrong with it
+		return nil // the grammar reports the error
 	}
 	a := &AlterWatermark{Stream: stream}
 	if c.words(at, "set", "watermark", "for") {

@@ -9,28 +9,28 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 )
 
-// Database is the name of the one database that there is, as names of three parts have it.
+// Database is the name of the only database, as used in three-part names.
 const Database = "weir"
 
-// longName is a dotted name in tokens [first, end) of which the grammar would keep only the first
-// part, if it names a relation.
+// longName is a dotted name in tokens [first, end). If it names a relation, the grammar would keep
+// only its first part.
 type longName struct {
-	first, end int
-	parts      []string
-	more       bool   // a star or a subscript follows
-	standIn    string // a name that stands nowhere else in the statement
+	first, end  int
+	parts       []string
+	more        bool   // a star or a subscript follows
+	placeholder string // a placeholder name that occurs nowhere else in the statement
 }
 
-// named parses one statement, and sees to it that database.schema.relation means that
-// relation: the grammar would take the database for its name. The database is cut off, and every
-// other one is refused. Which names are those of relations only the grammar knows, so it is asked
-// with a plain name in the place of each.
-func (r *reading) named(toks []token) (Raw, error) {
+// parseQualified parses one statement so that database.schema.relation refers to that relation. The
+// grammar would take the database for the relation's name, so the prefix Database is removed, and
+// any other database is rejected. Only the grammar knows which names are those of relations, so the
+// statement is first parsed with a placeholder for each long name.
+func (r *reading) parseQualified(toks []token) (Raw, error) {
 	source, names := r.source, longNames(toks)
 	if len(names) == 0 {
 		return r.statement(toks)
 	}
-	r.meter.PaySearch(len(names) * len(toks) / 4) // each is cut out of the tokens
+	r.meter.PaySearch(len(names) * len(toks) / 4) // each name is deleted from the tokens
 	if err := checkNesting(source, toks); err != nil {
 		return Raw{}, err
 	}
@@ -43,17 +43,17 @@ func (r *reading) named(toks []token) (Raw, error) {
 	}
 	text, kept := []byte(source), slices.Clone(toks)
 	for _, n := range slices.Backward(names) {
-		whole := len(n.parts) == 3 && !n.more
-		if !relations[n.standIn] { // of a column, or a function: the binder sees all of its parts
-			whole = len(n.parts) == 4 || len(n.parts) == 3 && n.more
-		} else if !whole {
+		hasDatabase := len(n.parts) == 3 && !n.more
+		if !relations[n.placeholder] { // a column or function, of which the binder sees all parts
+			hasDatabase = len(n.parts) == 4 || len(n.parts) == 3 && n.more
+		} else if !hasDatabase {
 			return Raw{}, syntaxAt(source, toks[n.first], "improper qualified name")
 		}
 		switch {
-		case whole && n.parts[0] == Database:
+		case hasDatabase && n.parts[0] == Database:
 			blank(text[toks[n.first].start:toks[n.first+1].end])
 			kept = slices.Delete(kept, n.first, n.first+2)
-		case relations[n.standIn]:
+		case relations[n.placeholder]:
 			return Raw{}, &Error{
 				SQLState: stateUnsupported,
 				Message: fmt.Sprintf("cross-database references are not implemented: %q",
@@ -65,7 +65,8 @@ func (r *reading) named(toks []token) (Raw, error) {
 	return r.over(text).statement(kept)
 }
 
-// longNames finds the dotted names that have three parts or more, a star or subscript counted.
+// longNames finds the dotted names with at least three parts, counting a trailing star or subscript
+// as a part.
 func longNames(toks []token) []longName {
 	var out []longName
 	for i := 0; i < len(toks); i++ {
@@ -88,21 +89,21 @@ func longNames(toks []token) []longName {
 	return out
 }
 
-// relationsAmong returns the stand-ins of those names that the grammar takes for relations; ok is
-// false if it cannot read the statement.
+// relationsAmong returns the placeholders of those names that the grammar parses as relations. ok
+// is false if the statement does not parse.
 func (r *reading) relationsAmong(toks []token, names []longName) (_ map[string]bool, ok bool) {
 	next := unusedNames(toks)
 	text, plain := []byte(r.source), slices.Clone(toks)
 	for i := len(names) - 1; i >= 0; i-- {
 		n := &names[i]
-		if n.standIn = next(); n.standIn == "" {
+		if n.placeholder = next(); n.placeholder == "" {
 			return nil, false
 		}
 		t := &plain[n.first]
 		blank(text[t.start:toks[n.end-1].end])
-		copy(text[t.start:], n.standIn)
+		copy(text[t.start:], n.placeholder)
 		*t = token{
-			kind: parser.IDENT, start: t.start, end: t.start + len(n.standIn), str: n.standIn,
+			kind: parser.IDENT, start: t.start, end: t.start + len(n.placeholder), str: n.placeholder,
 		}
 		plain = slices.Delete(plain, n.first+1, n.end)
 	}
@@ -111,9 +112,9 @@ func (r *reading) relationsAmong(toks []token, names []longName) (_ map[string]b
 		return nil, false
 	}
 	found := map[string]bool{}
-	if toks[0].is("drop") { // has lists of names instead of relations
+	if toks[0].is("drop") { // DROP has lists of names instead of RangeVars
 		for _, n := range names {
-			found[n.standIn] = true
+			found[n.placeholder] = true
 		}
 		return found, true
 	}
@@ -128,8 +129,8 @@ func (r *reading) relationsAmong(toks []token, names []longName) (_ map[string]b
 	return found, true
 }
 
-// unusedNames gives names of one character for private use, three bytes, that no token has; "" when
-// there are no more.
+// unusedNames returns a generator of names that occur in no token. Each is a single private-use
+// character of three bytes. The generator returns "" when they are exhausted.
 func unusedNames(toks []token) func() string {
 	used := map[rune]bool{}
 	for _, t := range toks {

@@ -8,8 +8,8 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 )
 
-// TestThreePartsNameOneRelation: a name of three parts reaches the relation that it names, and
-// never one that is called like its first part.
+// TestThreePartsNameOneRelation checks that a three-part name refers to the relation in its last
+// part, and never to one named like its first part.
 func TestThreePartsNameOneRelation(t *testing.T) {
 	for _, c := range []struct{ text, plain string }{
 		{`DELETE FROM weir.public.n2 WHERE id = 1`, `DELETE FROM public.n2 WHERE id = 1`},
@@ -61,7 +61,7 @@ func TestThreePartsNameOneRelation(t *testing.T) {
 	}
 }
 
-// TestEscapedV: \v in a string is the letter v, as in PostgreSQL 15.
+// TestEscapedV checks that \v in an escape string is the letter v, as in PostgreSQL 15.
 func TestEscapedV(t *testing.T) {
 	for text, want := range map[string]string{
 		`SELECT E'a\vb'`:              `SELECT 'avb'`,
@@ -75,7 +75,8 @@ func TestEscapedV(t *testing.T) {
 	}
 }
 
-// TestVersion1ReadsAsTheGrammar: validators of version 1 take a statement as they always did.
+// TestVersion1ReadsAsTheGrammar checks that protocol version 1 still parses statements exactly as
+// the unmodified grammar does.
 func TestVersion1ReadsAsTheGrammar(t *testing.T) {
 	raws, err := ParseAs(`DELETE FROM n1.public.n2 WHERE a = E'\v'`, Former, nil)
 	if err != nil {

@@ -2,9 +2,9 @@ package parse
 
 import "github.com/multigres/multigres/go/common/parser/ast"
 
-// cutExcept takes EXCEPT (a, t.b) out of * EXCEPT (a, t.b), which RisingWave's users write for all
-// columns but some. Behind EXCEPT of a set operation stands a query, which never begins with a
-// name.
+// cutExcept removes EXCEPT (a, t.b) from * EXCEPT (a, t.b), RisingWave's syntax for all columns but
+// some. The set operation EXCEPT is distinguishable because a query follows it, which never begins
+// with a name.
 func (c *cutter) cutExcept() error {
 	if c.former {
 		return nil
@@ -33,7 +33,8 @@ func (c *cutter) cutExcept() error {
 	return nil
 }
 
-// columns reads names of columns up to a parenthesis, and returns where it ends.
+// columns parses a list of column names, and returns the index of the token after its closing
+// parenthesis.
 func (c *cutter) columns(i int) (out []Name, end int, err error) {
 	for {
 		n, err := c.name(i)
@@ -59,7 +60,7 @@ func (c *cutter) columns(i int) (out []Name, end int, err error) {
 	}
 }
 
-// Column is the column that a name means, the name of a table being its schema.
+// Column returns the name as a column reference, in which Schema is the table name.
 func (n Name) Column() *ast.ColumnRef {
 	fields := []ast.Node{ast.NewString(n.Name)}
 	if n.Schema != "" {

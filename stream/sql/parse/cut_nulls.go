@@ -1,7 +1,7 @@
 package parse
 
-// cutNulls takes IGNORE NULLS and RESPECT NULLS out of calls: behind them, as the standard has it,
-// or at the end of their arguments, as RisingWave does.
+// cutNulls removes IGNORE NULLS and RESPECT NULLS from calls. They may follow the call, as in the
+// SQL standard, or end its argument list, as in RisingWave.
 func (c *cutter) cutNulls() error {
 	if c.former {
 		return nil
@@ -14,10 +14,10 @@ func (c *cutter) cutNulls() error {
 		open := -1
 		switch {
 		case c.punct(i-1, ')') && (c.words(i+2, "over") || c.words(i+2, "filter")):
-			open = c.around(i - 1)
+			open = c.enclosingParen(i - 1)
 		case c.punct(i+2, ')') || c.words(i+2, "order", "by"):
-			if open = c.around(i); c.punct(i-1, '(') || c.punct(i-1, ',') {
-				continue // names, which the grammar judges
+			if open = c.enclosingParen(i); c.punct(i-1, '(') || c.punct(i-1, ',') {
+				continue // the words are names here, which the grammar handles
 			}
 		}
 		if open < 1 || !c.toks[open-1].word() {
@@ -35,8 +35,8 @@ func (c *cutter) cutNulls() error {
 	return nil
 }
 
-// around returns the index of the open parenthesis around token i, -1 if there is none.
-func (c *cutter) around(i int) int {
+// enclosingParen returns the index of the opening parenthesis that encloses token i, or -1.
+func (c *cutter) enclosingParen(i int) int {
 	depth := 0
 	defer func(from int) { c.meter.PaySearch(from - i) }(i)
 	for i--; i >= 0; i-- {
@@ -52,7 +52,8 @@ func (c *cutter) around(i int) int {
 	return -1
 }
 
-// cutFlush reads FLUSH, with which programs for RisingWave wait until what they wrote is visible.
+// cutFlush recognises FLUSH, with which RisingWave applications wait for their writes to become
+// visible.
 func (c *cutter) cutFlush() error {
 	if !c.former && len(c.toks) == 1 && c.words(0, "flush") {
 		c.clauses.Flush = true

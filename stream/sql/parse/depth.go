@@ -7,13 +7,15 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 )
 
-// MaxTreeDepth bounds the depth of a syntax tree, in nodes from the statement to a leaf; else
-// 54001. Operands of AND and OR are on one level. checkNesting refuses nearly all deeper statements
-// before the grammar runs, but it goes by tokens, and a keyword can also be a name.
+// MaxTreeDepth is the maximum depth of a syntax tree, in nodes from the statement to a leaf.
+// Exceeding it is SQLSTATE 54001. A chain of AND or OR counts as one level. checkNesting rejects
+// nearly all deeper statements before the grammar runs, but it sees only tokens, and a keyword can
+// also be a name.
 const MaxTreeDepth = 1000
 
 // tooDeep flattens the chains of AND and of OR in a tree, which the grammar nests to the left, and
-// reports whether the tree is then deeper than MaxTreeDepth. It does not recurse.
+// reports whether the tree is then deeper than MaxTreeDepth. It is iterative, so it is safe on
+// trees of any depth.
 func tooDeep(tree ast.Node) bool {
 	level, next := []ast.Node{tree}, []ast.Node(nil)
 	for depth := 1; len(level) > 0; depth++ {
@@ -31,7 +33,7 @@ func tooDeep(tree ast.Node) bool {
 	return false
 }
 
-// Operands returns the operands of a chain of one of AND and OR, left to right.
+// Operands returns the operands of a chain of ANDs or of ORs, from left to right.
 func Operands(e *ast.BoolExpr) (out []ast.Node) {
 	for stack := []ast.Node{e}; len(stack) > 0; {
 		n := stack[len(stack)-1]
@@ -46,7 +48,8 @@ func Operands(e *ast.BoolExpr) (out []ast.Node) {
 	return out
 }
 
-// checkDepth holds where planning is metered. Elsewhere MaxTokens alone bounds the depth.
+// checkDepth enforces MaxTreeDepth if planning is metered. Otherwise only MaxTokens limits the
+// depth.
 func (c *cutter) checkDepth(tree ast.Node, toks []token) error {
 	if !c.meter.On() || len(toks) < shallowTokens || !tooDeep(tree) {
 		return nil
@@ -57,5 +60,5 @@ func (c *cutter) checkDepth(tree ast.Node, toks []token) error {
 	}
 }
 
-// shallowTokens is a number of tokens that cannot make a tree of MaxTreeDepth.
+// shallowTokens is a token count below which a tree cannot reach MaxTreeDepth.
 const shallowTokens = MaxTreeDepth / 8

@@ -8,8 +8,8 @@ import (
 	"weir/stream/cost"
 )
 
-// plainEscapes writes \v in strings with escapes as the letter v, which it is in PostgreSQL 15; the
-// grammar's tokens have a vertical tab. A space behind the string keeps the length of the text.
+// plainEscapes replaces \v in escape strings with the letter v, which is its meaning in PostgreSQL
+// 15. The lexer would produce a vertical tab. Spaces after the string preserve all byte offsets.
 func plainEscapes(text string, toks []token, meter *cost.Meter) (string, []token, error) {
 	var out []byte
 	for _, t := range toks {

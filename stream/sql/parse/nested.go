@@ -6,17 +6,17 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 )
 
-// In (SELECT ... ORDER BY x) LIMIT 2, PostgreSQL merges the clauses inside and outside of the
-// parentheses. The grammar here overwrites the inner ones instead. Protocol versions 1 and 2 depend
+// In (SELECT ... ORDER BY x) LIMIT 2, PostgreSQL merges the clauses inside and outside the
+// parentheses. Weir's grammar overwrites the inner ones instead. Protocol versions 1 and 2 depend
 // on that, so such a statement is parsed a second time, without these parentheses.
 
-// merged is the second tree of a statement, or why there is none.
+// merged holds the result of the second parse.
 type merged struct {
 	tree ast.Stmt
 	err  error
 }
 
-// LosesClauses reports whether Tree lacks clauses of a query in parentheses.
+// LosesClauses reports whether Tree lacks clauses of a parenthesised query.
 func (r *Raw) LosesClauses() bool { return r.merged != nil }
 
 // Merged returns the statement with a tree that has all its clauses.
@@ -29,7 +29,8 @@ func (r *Raw) Merged() (*Raw, error) {
 	return &out, r.merged.err
 }
 
-// merge parses the text from an offset on again; it returns nil if the first tree is complete.
+// merge parses the text from offset again, without redundant parentheses. It returns nil if the
+// first tree is complete.
 func (c *cutter) merge(offset int) *merged {
 	parens := c.redundantParens()
 	if len(parens) == 0 {
@@ -53,14 +54,15 @@ func (c *cutter) merge(offset int) *merged {
 	return &merged{tree, err}
 }
 
-// group is a pair of parentheses that is still open.
+// group is a pair of parentheses that has not been closed yet.
 type group struct {
-	open        int
-	inner       []int // the pairs directly inside, if they enclose all that it does
-	sorts, cuts bool  // it has ORDER BY; LIMIT, OFFSET or FETCH
+	open          int
+	inner         []int // token indexes of directly nested pairs that enclose the same text
+	sorts, limits bool  // it contains ORDER BY; it contains LIMIT, OFFSET or FETCH
 }
 
-// redundantParens returns the tokens that enclose a query with clauses, where more clauses follow.
+// redundantParens returns the token indexes of parentheses that enclose a query with clauses and
+// are followed by more clauses.
 func (c *cutter) redundantParens() (out []int) {
 	stack := []group{{open: -1}}
 	for i, t := range c.toks {
@@ -73,34 +75,34 @@ func (c *cutter) redundantParens() (out []int) {
 			stack = stack[:len(stack)-1]
 			pairs := append(g.inner, g.open, i)
 			if outer := &stack[len(stack)-1]; outer.open == g.open-1 && c.punct(i+1, ')') {
-				outer.inner, outer.sorts, outer.cuts = pairs, g.sorts, g.cuts
+				outer.inner, outer.sorts, outer.limits = pairs, g.sorts, g.limits
 			} else if c.overridden(g, i+1) {
 				out = append(out, pairs...)
 			}
 		case c.words(i, "order", "by"):
 			top.sorts = true
-		case c.cutsRows(i):
-			top.cuts = true
+		case c.startsLimit(i):
+			top.limits = true
 		}
 	}
 	return out
 }
 
-// cutsRows reports whether LIMIT, OFFSET or FETCH begins at token i.
-func (c *cutter) cutsRows(i int) bool {
+// startsLimit reports whether a LIMIT, OFFSET or FETCH clause begins at token i.
+func (c *cutter) startsLimit(i int) bool {
 	return (c.words(i, "limit") || c.words(i, "offset") || c.words(i, "fetch")) &&
 		!c.punct(i-1, '.') && !c.words(i-1, "as")
 }
 
-// overridden reports whether a group is a whole query, rather than an operand or a FROM item, and
-// the clause at token next would replace one of its own.
+// overridden reports whether a group is a complete query, rather than an operand or a FROM item,
+// and the clause at token next would overwrite one of its clauses.
 func (c *cutter) overridden(g group, next int) bool {
 	if c.words(next, "order", "by") {
 		return g.sorts && g.open == 0
 	}
 	locks := slices.ContainsFunc([]string{"update", "share", "no", "key", "read"},
 		func(word string) bool { return c.words(next, "for", word) })
-	if !(g.sorts || g.cuts) || !(locks || c.cutsRows(next)) {
+	if !(g.sorts || g.limits) || !(locks || c.startsLimit(next)) {
 		return false
 	}
 	first := g.open

@@ -103,13 +103,13 @@ func (r *reading) in(d Dialect, toks []token) (Raw, error) {
 	case Former:
 		return r.statement(toks)
 	case NoSettings:
-		return r.named(toks)
+		return r.parseQualified(toks)
 	}
 	settings, toks, err := cutSettings(r.source, toks)
 	if err != nil {
 		return Raw{}, err
 	}
-	raw, err := r.named(toks)
+	raw, err := r.parseQualified(toks)
 	raw.Settings = settings
 	return raw, err
 }

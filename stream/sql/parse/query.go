@@ -8,14 +8,14 @@ import (
 	"weir/stream/cost"
 )
 
-// What a text can be beside one query.
+// Errors for a text that is not a single query.
 var (
 	errNotOne   = errors.New("it is not exactly one statement")
 	errNotQuery = errors.New("it is not a query")
 )
 
-// Query parses a text that is one query. The grammar sees no other statement: browsers have one of
-// queries alone.
+// Query parses a text that consists of one query. It passes no other kind of statement to the
+// grammar, because the browser build has a grammar that is reduced to queries.
 func Query(text string, meter *cost.Meter) (Raw, error) {
 	toks, err := lex(text)
 	if err != nil {

@@ -2,15 +2,15 @@ package parse
 
 import "github.com/multigres/multigres/go/common/parser/ast"
 
-// Range is the name as the grammar has that of a relation.
+// Range returns the name as the grammar's node for a relation.
 func (n Name) Range() *ast.RangeVar {
 	r := &ast.RangeVar{SchemaName: n.Schema, RelName: n.Name}
 	r.SetLocation(n.At)
 	return r
 }
 
-// relation reads the name of a relation at token i, which may stand behind its schema and the
-// database. next is the token behind it.
+// relation parses a relation name at token i, which may be qualified by a schema and the database.
+// next is the index of the following token.
 func (c *cutter) relation(i int) (n Name, next int, err error) {
 	at := i
 	if n, err = c.name(i); err != nil {

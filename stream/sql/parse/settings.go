@@ -8,24 +8,25 @@ import (
 	"weir/stream/value"
 )
 
-// SET STATEMENT name = 'value' [, ...] FOR statement binds one statement under some of the settings
-// of value.SettingNames, and under the defaults of the others. It carries a session's settings to
-// validators and verifiers. The syntax is MariaDB's.
+// SET STATEMENT name = 'value' [, ...] FOR statement binds one statement under the given settings
+// (see value.SettingNames), and under the defaults for all others. It conveys a session's settings
+// to validators and verifiers. The syntax is MariaDB's.
 
-// WithSettings puts settings in front of a statement; the defaults need nothing.
+// WithSettings prefixes a statement with SET STATEMENT for the settings that differ from their
+// defaults, if there are any.
 func WithSettings(text string, s value.Settings) string {
 	list := s.Changed()
 	if list == nil {
 		return text
 	}
 	for i, name := range list {
-		list[i] = name + " = '" + s.Get(name) + "'" // no value has quotes
+		list[i] = name + " = '" + s.Get(name) + "'" // values never contain quotes
 	}
 	return "SET STATEMENT " + strings.Join(list, ", ") + " FOR " + text
 }
 
-// cutSettings reads SET STATEMENT ... FOR and returns the tokens of the statement behind it. The
-// settings are nil if there is no such clause.
+// cutSettings parses a SET STATEMENT ... FOR prefix, and returns the settings and the remaining
+// tokens. The settings are nil if there is no such prefix.
 func cutSettings(source string, toks []token) (s *value.Settings, rest []token, err error) {
 	if len(toks) < 4 || !toks[0].is("set") || !toks[1].is("statement") || !toks[3].punct('=') {
 		return nil, toks, nil
@@ -47,7 +48,7 @@ func cutSettings(source string, toks []token) (s *value.Settings, rest []token, 
 	}
 }
 
-// SettingsOf returns the settings that the first statement of a text names for itself.
+// SettingsOf returns the settings in the SET STATEMENT prefix of the first statement in a text.
 func SettingsOf(text string) value.Settings {
 	toks, _ := lex(text)
 	if s, _, _ := cutSettings(text, toks); s != nil {

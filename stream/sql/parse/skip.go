@@ -2,10 +2,10 @@ package parse
 
 import "strings"
 
-// Skipping finds the first subquery with SKIP LOCKED: text[lo:hi], within its parentheses.
+// Skipping finds the first subquery with SKIP LOCKED. It is text[lo:hi], without its parentheses.
 func Skipping(text string) (lo, hi int, ok bool) {
 	if !strings.Contains(text, "LOCKED") && !strings.Contains(text, "locked") {
-		return 0, 0, false // most texts are spared the look at their tokens
+		return 0, 0, false // fast path that avoids lexing
 	}
 	toks, err := lex(text)
 	if err != nil {
@@ -22,7 +22,7 @@ func Skipping(text string) (lo, hi int, ok bool) {
 			}
 		case !ok && t.is("locked") && i > 0 && toks[i-1].is("skip") && len(open) > 0:
 			if at := open[len(open)-1] + 1; toks[at].is("select") {
-				lo, hi, ok = toks[at].start, len(open), true // hi: how deep it is, until it ends
+				lo, hi, ok = toks[at].start, len(open), true // hi holds the depth for now
 			}
 		}
 	}

@@ -1,6 +1,6 @@
 package parse
 
-// InsertSource finds the query of a text that is INSERT ... SELECT: text[lo:hi].
+// InsertSource finds the query of an INSERT ... SELECT statement, which is text[lo:hi].
 func InsertSource(text string) (lo, hi int, ok bool) {
 	toks, err := lex(text)
 	if err != nil || len(toks) == 0 || !toks[0].is("insert") {

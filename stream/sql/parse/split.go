@@ -6,9 +6,10 @@ import (
 	"github.com/multigres/multigres/go/common/parser"
 )
 
-// Split cuts a text of any length at the semicolons that end statements, by the tokens that Parse
-// sees, for whoever sends statements one by one. rest is what follows the last of them; it is empty
-// if there is nothing to run in it. open: a quote or comment in rest has no end yet.
+// Split splits a text of any length at the semicolons that end statements, for callers that send
+// statements one at a time. It uses the same lexer as Parse. rest is the text after the last such
+// semicolon, or empty if that contains no tokens. open reports whether rest has an unterminated
+// quote or comment.
 func Split(text string) (statements []string, rest string, open bool) {
 	lx := parser.NewLexer(text)
 	start, content := 0, false
@@ -21,7 +22,7 @@ func Split(text string) (statements []string, rest string, open bool) {
 			}
 			return statements, strings.TrimSpace(text[start:]), open
 		case t.Type != parser.SCONST && strings.HasPrefix(text[t.Position:], "$$"):
-			return statements, strings.TrimSpace(text[start:]), true // no second one follows
+			return statements, strings.TrimSpace(text[start:]), true // no closing $$ follows
 		case t.Type == parser.EOF && !content:
 			return statements, "", false
 		case t.Type == parser.EOF:

@@ -6,7 +6,8 @@ import (
 	"testing"
 )
 
-// TestSplitByTheParsersTokens: a semicolon in a string, a name or a comment ends nothing.
+// TestSplitByTheParsersTokens checks that a semicolon in a string, quoted name or comment does not
+// end a statement.
 func TestSplitByTheParsersTokens(t *testing.T) {
 	for _, c := range []struct {
 		text, rest string

@@ -2,27 +2,28 @@ package parse
 
 import "github.com/multigres/multigres/go/common/parser"
 
-// Token is a token of a text, for who has a small grammar of his own beside SQL's.
+// Token is a lexical token, for callers that parse a small grammar of their own with SQL's lexical
+// rules.
 type Token struct {
 	Start, End int    // byte offsets
-	Text       string // a name as it is looked up, a string as it is meant, else as written
+	Text       string // a case-folded name, an unescaped string, or else the source text
 	Kind       TokenKind
-	Reserved   bool // a word that can name nothing
+	Reserved   bool // a reserved word, which cannot be a name
 }
 
-// TokenKind says what a token is.
+// TokenKind classifies a token.
 type TokenKind uint8
 
 // The kinds of tokens.
 const (
 	Sign   TokenKind = iota // an operator or a single character
-	Word                    // a name or keyword without quotes, in lower case
-	Quoted                  // a name in quotes
+	Word                    // an unquoted name or keyword, in lower case
+	Quoted                  // a quoted name
 	String
 	Number
 )
 
-// Tokens cuts a text as Parse does, within the same limits.
+// Tokens splits a text into tokens as Parse does, with the same limits.
 func Tokens(text string) ([]Token, error) {
 	toks, err := lex(text)
 	if err != nil {
@@ -45,8 +46,8 @@ func Tokens(text string) ([]Token, error) {
 	return out, nil
 }
 
-// SyntaxError is the error of a token that no grammar has a place for; that of the end of the text
-// comes after the last one.
+// SyntaxError returns the error for the unexpected token toks[at]. If at is past the last token, it
+// returns the error for an unexpected end of input.
 func SyntaxError(text string, toks []Token, at int) *Error {
 	if at < len(toks) {
 		t := toks[at]

@@ -6,19 +6,20 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 )
 
-// Visit calls see for n and each node below it, in the order of their fields, and goes no deeper
-// where see returns false. The grammar's own Rewrite does this too, in a megabyte of code: a
-// function for each kind of node.
-func Visit(n ast.Node, see func(ast.Node) bool) {
-	if IsNil(n) || !see(n) {
+// Visit calls visit for n and each node below it, in pre-order and in the order of their fields. It
+// skips the children of a node for which visit returns false. It uses reflection because the
+// grammar's Rewrite, which could do the same, has a function for each node type and adds a megabyte
+// of code.
+func Visit(n ast.Node, visit func(ast.Node) bool) {
+	if IsNil(n) || !visit(n) {
 		return
 	}
 	for _, c := range appendChildren(nil, n) {
-		Visit(c, see)
+		Visit(c, visit)
 	}
 }
 
-// appendChildren appends the nodes that the fields of n hold.
+// appendChildren appends the child nodes of n to out.
 func appendChildren(out []ast.Node, n ast.Node) []ast.Node {
 	v := reflect.ValueOf(n).Elem()
 	for i := range v.NumField() {

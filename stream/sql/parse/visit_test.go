@@ -10,7 +10,7 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 )
 
-// TestVisit: Visit sees the nodes that the grammar's own Rewrite sees, in its order.
+// TestVisit checks that Visit visits the same nodes as the grammar's Rewrite, in the same order.
 func TestVisit(t *testing.T) {
 	names, err := filepath.Glob("../testdata/*/*")
 	if err != nil {

@@ -1,7 +1,7 @@
 package parse
 
-// With puts common table expressions in front of those that a statement has, so that they hide the
-// relations of their names. ok is false for a text that has no place for them.
+// With inserts common table expressions before any that a statement already has, so that they
+// shadow relations with the same names. ok is false if the statement cannot have a WITH clause.
 func With(text, ctes string) (out string, ok bool) {
 	toks, err := lex(text)
 	if err == nil {
@@ -11,7 +11,7 @@ func With(text, ctes string) (out string, ok bool) {
 		return "", false
 	}
 	at := 0
-	if toks[0].is("create") || toks[0].is("explain") { // the query comes behind AS
+	if toks[0].is("create") || toks[0].is("explain") { // the query follows AS
 		for at < len(toks) && !toks[at].is("as") {
 			at++
 		}

@@ -2,7 +2,8 @@ package parse
 
 import "testing"
 
-// TestWith: expressions come first in the WITH that there is, or in one of their own.
+// TestWith checks that the expressions are inserted at the start of an existing WITH clause, or
+// into a new one.
 func TestWith(t *testing.T) {
 	for _, c := range [][2]string{
 		{"INSERT INTO a SELECT * FROM t", "WITH t AS (VALUES (1)) INSERT INTO a SELECT * FROM t"},

@@ -7,12 +7,12 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 )
 
-// CheckWriteJoins refuses an UPDATE or DELETE whose FROM or USING list has an inner join with a
+// CheckWriteJoins rejects an UPDATE or DELETE whose FROM or USING list has an inner join with a
 // condition. Protocol versions 1 and 2 ignore that condition and change the wrong rows. They
-// execute joins correctly inside a subquery or an outer join, so those pass.
+// execute joins correctly inside a subquery or an outer join, so those are accepted.
 func CheckWriteJoins(raw *Raw) error {
 	if !strings.Contains(raw.Canonical, "JOIN") && !strings.Contains(raw.Canonical, "join") {
-		return nil // spares most statements the walk
+		return nil // fast path that avoids walking the tree
 	}
 	var found *ast.JoinExpr
 	var verb, clause string

@@ -13,18 +13,18 @@ import (
 	"weir/stream/value"
 )
 
-// Binder binds queries.
+// Binder adds queries to from.Binder.
 type Binder struct{ *from.Binder }
 
-// New puts the rooms together that bind one statement: what one of them asks of those above is
-// answered by the Binder itself.
+// New assembles the layers of the binder for one statement. The result implements the interfaces
+// through which lower layers call higher ones. rewriter optimises finished plans and may be nil.
 func New(
-	raw *parse.Raw, cat *catalog.Catalog, opts statement.Options, tidy func(plan.Node) plan.Node,
+	raw *parse.Raw, cat *catalog.Catalog, opts statement.Options, rewriter func(plan.Node) plan.Node,
 ) *Binder {
 	state := &scope.Binder{
-		Meter: opts.Meter, Raw: raw, Catalog: cat, Options: opts, Tidy: tidy,
-		Punctual: map[uint32]bool{},
-		Params:   append([]value.Type(nil), opts.ParamTypes...),
+		Meter: opts.Meter, Raw: raw, Catalog: cat, Options: opts, Rewriter: rewriter,
+		NoLateRows: map[uint32]bool{},
+		Params:     append([]value.Type(nil), opts.ParamTypes...),
 	}
 	e := &expression.Binder{Binder: &unnest.Binder{Binder: state}}
 	b := &Binder{Binder: &from.Binder{Binder: &call.Binder{Binder: e}}}

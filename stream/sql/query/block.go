@@ -10,29 +10,30 @@ import (
 	"weir/stream/sql/scope"
 )
 
-// Block is one SELECT ... FROM ... GROUP BY ... HAVING. Its expressions are over the rows of in
-// until grouped moves them over the groups; aggregate calls stand as columns from AggBase on,
-// window functions from OverBase and set-returning functions from SetBase on.
+// Block is one query block: SELECT ... FROM ... GROUP BY ... HAVING. Its expressions refer to the
+// columns of in, until Binder.grouped rewrites them to refer to the output of the aggregation.
+// Aggregate, window and set-returning calls are placeholder columns that start at scope.AggBase,
+// scope.OverBase and scope.SetBase.
 type Block struct {
-	in       plan.Node
-	Scope    *scope.Scope
-	aggs     expression.Aggregates
-	overs    expression.WindowCalls
-	calls    expression.SetCalls
-	group    scope.ExprSet
-	groupAt  bool    // GROUP BY is written
-	sets     [][]int // grouping sets over group; nil: one set of all
-	having   expr.Expr
-	Outs     []scope.Scalar
-	Names    []string
-	visible  int // outputs of the select list; others follow, to order by
-	distinct bool
-	on       *distinctOn // DISTINCT ON; nil: none
-	emit     bool        // EMIT ON WINDOW CLOSE
-	Seen     map[int]int // column of in -> where an output names it
+	in         plan.Node
+	Scope      *scope.Scope
+	aggs       expression.Aggregates
+	overs      expression.WindowCalls
+	calls      expression.SetCalls
+	group      scope.ExprSet
+	hasGroupBy bool    // the block has a GROUP BY clause
+	sets       [][]int // grouping sets as indexes into group; nil for a plain GROUP BY
+	having     expr.Expr
+	Outs       []scope.Scalar
+	Names      []string
+	visible    int // length of the select list; any further outputs are sort keys
+	distinct   bool
+	on         *distinctOn // DISTINCT ON, or nil
+	emit       bool        // EMIT ON WINDOW CLOSE
+	Seen       map[int]int // byte offset of the first reference to each input column
 }
 
-// block binds a SELECT up to its HAVING.
+// block binds a SELECT without its ORDER BY and LIMIT.
 func (b *Binder) block(q *ast.SelectStmt) (*Block, error) {
 	if err := b.unsupportedClauses(q); err != nil {
 		return nil, err
@@ -73,19 +74,19 @@ func (b *Binder) block(q *ast.SelectStmt) (*Block, error) {
 	return blk, b.checkGroupings(blk)
 }
 
-// ctx is where outputs of the block are bound: aggregates are allowed, and except in HAVING window
-// functions and set-returning ones.
-func (blk *Block) ctx(clause string) *expression.Place {
-	c := &expression.Place{Scope: blk.Scope, Clause: clause, Aggregates: &blk.aggs, Seen: blk.Seen}
+// ctx returns the context for binding a clause over the block's groups. It allows aggregates and,
+// except in HAVING, window and set-returning functions.
+func (blk *Block) ctx(clause string) *expression.Context {
+	c := &expression.Context{Scope: blk.Scope, Clause: clause, Aggregates: &blk.aggs, Seen: blk.Seen}
 	if clause != "HAVING" {
 		c.Windows, c.Sets = &blk.overs, &blk.calls
 	}
 	return c
 }
 
-// isGrouped reports whether the block has groups, be it one for all rows.
+// isGrouped reports whether the block aggregates, even if into a single group.
 func (blk *Block) isGrouped() bool {
-	return blk.groupAt || blk.having != nil || len(blk.aggs.Calls) > 0 ||
+	return blk.hasGroupBy || blk.having != nil || len(blk.aggs.Calls) > 0 ||
 		len(blk.aggs.Groupings) > 0
 }
 
@@ -96,7 +97,7 @@ func (b *Binder) unsupportedClauses(q *ast.SelectStmt) error {
 		return b.Unsupported(at, "SELECT INTO is", "Use CREATE MATERIALIZED VIEW ... AS.")
 	case scope.HasItems(q.LockingClause) && (!b.Options.Programs || b.InView):
 		return b.Unsupported(at, "FOR UPDATE is",
-			"Reads take no locks: a transaction is judged against the state that it finds.")
+			"Reads take no locks. A transaction is validated against the current state when it commits.")
 	}
 	return b.Lock(q)
 }
@@ -109,7 +110,7 @@ func (b *Binder) targets(blk *Block, list *ast.NodeList) error {
 		if !ok {
 			return b.Errorf(n.Location(), scope.StateSyntax, "malformed select list")
 		}
-		if ref, ok := scope.Unwrapped(t.Val).(*ast.ColumnRef); ok {
+		if ref, ok := scope.StripParens(t.Val).(*ast.ColumnRef); ok {
 			if parts, star := scope.NameParts(ref.Fields); star {
 				if err := b.Star(blk, ref, parts); err != nil {
 					return err
@@ -123,7 +124,7 @@ func (b *Binder) targets(blk *Block, list *ast.NodeList) error {
 			}
 			continue
 		}
-		if fields, names, ok, err := b.Expanded(t.Val, c); ok {
+		if fields, names, ok, err := b.ExpandStar(t.Val, c); ok {
 			if err != nil {
 				return err
 			}
@@ -156,34 +157,35 @@ func (blk *Block) note(col, at int) {
 	}
 }
 
-// groupItem binds one grouping expression.
+// groupItem binds one GROUP BY item, which is an output position, an output name or an expression.
 func (b *Binder) groupItem(blk *Block, n ast.Node) (scope.Scalar, error) {
 	if i, ok, err := b.Ordinal(n, len(blk.Outs), "GROUP BY"); ok || err != nil {
 		if err != nil {
 			return scope.Scalar{}, err
 		}
-		return b.settleOutput(blk, i)
+		return b.fixOutputType(blk, i)
 	}
 	if ref, ok := n.(*ast.ColumnRef); ok {
 		b.PaySearch(len(blk.Scope.Cols))
 		parts, star := scope.NameParts(ref.Fields)
-		if len(parts) == 1 && !star && !blk.Scope.Shows(parts[0]) {
+		if len(parts) == 1 && !star && !blk.Scope.HasColumn(parts[0]) {
 			i, err := b.OutputNamed(blk.Outs, blk.Names, parts[0], n.Location(), "GROUP BY")
 			if err != nil {
 				return scope.Scalar{}, err
 			}
 			if i >= 0 {
-				return b.settleOutput(blk, i)
+				return b.fixOutputType(blk, i)
 			}
 		}
 	}
-	return b.Expr(n, &expression.Place{Scope: blk.Scope, Clause: "GROUP BY", Sets: &blk.calls})
+	return b.Expr(n, &expression.Context{Scope: blk.Scope, Clause: "GROUP BY", Sets: &blk.calls})
 }
 
-// settleOutput types an output for good, since it is now used twice.
-func (b *Binder) settleOutput(blk *Block, i int) (scope.Scalar, error) {
+// fixOutputType coerces output i to text if it is still untyped. GROUP BY now uses it too, so its
+// type cannot change later.
+func (b *Binder) fixOutputType(blk *Block, i int) (scope.Scalar, error) {
 	b.Times(3, func() { b.PayExpr(blk.Outs[i].Expr) })
-	s, err := b.Settled(blk.Outs[i])
+	s, err := b.DefaultToText(blk.Outs[i])
 	blk.Outs[i] = s
 	return s, err
 }

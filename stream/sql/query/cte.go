@@ -7,7 +7,7 @@ import (
 	"weir/stream/sql/scope"
 )
 
-// WithClause puts the queries of a WITH clause in scope. leave takes them out again.
+// WithClause binds the CTEs of a WITH clause and adds them to the scope until leave is called.
 func (b *Binder) WithClause(w *ast.WithClause) (leave func(), err error) {
 	before := b.With
 	leave = func() { b.With = before }
@@ -27,7 +27,7 @@ func (b *Binder) WithClause(w *ast.WithClause) (leave func(), err error) {
 				"WITH query name %q specified more than once", c.Ctename)
 		}
 		seen[c.Ctename] = true
-		s := &scope.WithQuery{Outer: b.With, Name: c.Ctename, Pending: c, Around: b.Outer}
+		s := &scope.WithQuery{Outer: b.With, Name: c.Ctename, Pending: c, Enclosing: b.Outer}
 		if !w.Recursive {
 			if err := b.bindCTE(s); err != nil {
 				leave()
@@ -52,32 +52,32 @@ func (b *Binder) WithClause(w *ast.WithClause) (leave func(), err error) {
 	return leave, nil
 }
 
-// bindCTE binds a WITH query, unless that is done.
+// bindCTE binds a CTE unless it is already bound.
 func (b *Binder) bindCTE(s *scope.WithQuery) error {
 	c := s.Pending
 	if s.Node != nil || c == nil {
 		return nil
 	}
 	q, ok := c.Ctequery.(*ast.SelectStmt)
-	if !ok && b.Change == nil {
+	if !ok && b.BindDMLInWith == nil {
 		return b.Unsupported(c.Location(), "statements that change data in WITH are", "")
 	} else if !ok {
-		return b.Change(c, s)
+		return b.BindDMLInWith(c, s)
 	}
-	before := b.Reads
+	before := b.NumRelations
 	var err error
 	if s.Scope != nil {
 		err = b.recursiveCTE(c, q, s)
 	} else {
 		err = b.plainCTE(c, q, s)
 	}
-	if s.From, s.Pending = b.Reads-before, nil; err == nil {
-		s.Node = b.Stable(s.Node)
+	if s.NumRelations, s.Pending = b.NumRelations-before, nil; err == nil {
+		s.Node = b.OnceIfVolatile(s.Node)
 	}
 	return err
 }
 
-// ReadWith is a WITH query where it is named.
+// ReadWith binds a reference to a CTE.
 func (b *Binder) ReadWith(c *scope.WithQuery, at int) (plan.Node, []string, error) {
 	switch {
 	case c.Binding != nil && c.Binding == b.Recursion:
@@ -92,19 +92,19 @@ func (b *Binder) ReadWith(c *scope.WithQuery, at int) (plan.Node, []string, erro
 	if err := b.bindCTE(c); err != nil {
 		return nil, nil, err
 	}
-	if c.Mute {
+	if c.NoReturning {
 		return nil, nil, b.Errorf(at, scope.StateUnsupported,
 			"WITH query %q does not have a RETURNING clause", c.Name)
 	}
-	if c.Read && b.Volatile(c.Node) {
+	if c.Referenced && b.Volatile(c.Node) {
 		return nil, nil, b.Unsupported(at,
-			"reading a WITH query twice that has volatile functions and reads the row around it is",
-			"Move the volatile functions to a WITH query of the statement itself.")
+			"more than one reference to a correlated WITH query with volatile functions is",
+			"Move the volatile functions to a top-level WITH query.")
 	}
 	b.PayPlan(c.Node)
-	b.Rereads = b.Rereads || c.Read && b.Draws && plan.Draws(c.Node)
-	c.Read = true
-	return c.Node, c.Cols, b.CountFrom(c.From, at)
+	b.Rereads = b.Rereads || c.Referenced && b.HasVolatile && plan.Draws(c.Node)
+	c.Referenced = true
+	return c.Node, c.Cols, b.CountFrom(c.NumRelations, at)
 }
 
 func isSelect(c *ast.CommonTableExpr) bool {

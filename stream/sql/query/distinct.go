@@ -74,7 +74,7 @@ func (b *Binder) distinctOnOrder(at int) error {
 // outputOf returns the output that an expression of DISTINCT ON or ORDER BY is: by number, by
 // name, or a new one behind the select list.
 func (b *Binder) outputOf(blk *Block, n ast.Node, clause string) (int, error) {
-	n = scope.Unwrapped(n)
+	n = scope.StripParens(n)
 	if i, ok, err := b.Ordinal(n, blk.visible, clause); ok || err != nil {
 		return i, err
 	}
@@ -91,7 +91,7 @@ func (b *Binder) outputOf(blk *Block, n ast.Node, clause string) (int, error) {
 	if err != nil {
 		return 0, err
 	}
-	if s, err = b.Settled(s); err != nil {
+	if s, err = b.DefaultToText(s); err != nil {
 		return 0, err
 	}
 	for i, o := range blk.Outs {

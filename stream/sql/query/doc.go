@@ -1,15 +1,19 @@
-// Package query binds queries to plans.
+// Package query binds queries to logical plans. A plan has the following shape, with only the nodes
+// that the query needs:
 //
 //	FROM, WHERE ─> Project ─> Aggregate ─> EmitOnClose ─> Filter ─> Project ─> Over ─> Project
 //	     ─> TopN ─> EmitOnClose ─> Project ─> Sort
 //
-// with only the nodes that a query needs. Plans are correct but not tidy: package rewrite tidies
-// them.
+// These plans are correct but not optimised. Package rewrite applies predicate pushdown, column
+// pruning and other rules afterwards.
 //
-// A subquery is bound to a plan of its own, in which values of the queries around it stand as
-// expr.Outer; so does its answer in the expression that has it. Once the query around it has its
-// rows, package unnest joins the subquery to them and puts columns in the place of both. A join
-// without an equality, and a subquery that no equality ties to the rows around it, are nested
-// loops:
-// the budget of the step bounds them.
+// # Subqueries
+//
+// A subquery is bound to a separate plan, in which outer references are expr.Outer nodes. Its
+// result is also an expr.Outer in the expression that contains it. Once the input of the enclosing
+// query is planned, package unnest decorrelates the subquery: it joins the subquery to that input
+// and replaces both kinds of expr.Outer with columns.
+//
+// A join without an equality, and a correlated subquery without one, run as nested loops. The
+// budget of the step limits their work.
 package query

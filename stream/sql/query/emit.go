@@ -131,9 +131,9 @@ func (blk *Block) emitsGroups() bool { return len(blk.overs.Calls) == 0 && blk.o
 func (b *Binder) emitGroups(blk *Block, n plan.Node) (plan.Node, error) {
 	n = b.localDays(n)
 	frozen := plan.Derive(n).Frozen
-	if !slices.Contains(frozen, true) && b.Tidy != nil {
+	if !slices.Contains(frozen, true) && b.Rewriter != nil {
 		// Rewriting finds the bounds in time of joins, which pass watermarks on.
-		n = b.localDays(b.Tidy(n))
+		n = b.localDays(b.Rewriter(n))
 		frozen = plan.Derive(n).Frozen
 	}
 	if i, _ := blk.groupWindow(windowEnd); i >= 0 {
@@ -199,8 +199,8 @@ func (b *Binder) emitNeedsGroups() error {
 func (b *Binder) emitRows(r *Rows) (*Rows, error) {
 	in := b.localDays(r.In)
 	best := b.emitColumn(r, in)
-	if best < 0 && b.Tidy != nil {
-		in = b.localDays(b.Tidy(in)) // as in emitGroups
+	if best < 0 && b.Rewriter != nil {
+		in = b.localDays(b.Rewriter(in)) // as in emitGroups
 		best = b.emitColumn(r, in)
 	}
 	if best < 0 {

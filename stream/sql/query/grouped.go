@@ -94,18 +94,18 @@ func (b *Binder) groupNode(blk *Block) (plan.Node, error) {
 	outNames := blk.outputNames()
 	all := &plan.Aggregate{Input: pre.Node}
 	for _, g := range blk.group.List {
-		i := pre.Column(blk.calls.Placed(g, blk.calls.Below), outNames(g))
+		i := pre.Column(blk.calls.Remap(g, blk.calls.Below), outNames(g))
 		all.GroupBy = append(all.GroupBy, i)
 		all.Names = append(all.Names, pre.Node.Names[i])
 	}
 	for _, c := range blk.aggs.Calls {
-		all.Calls = append(all.Calls, c.Placed(pre.Column))
+		all.Calls = append(all.Calls, c.ToPlan(pre.Column))
 		all.Names = append(all.Names, c.Name)
 	}
 	if blk.sets == nil {
-		return b.Preserved(all), nil
+		return b.PreserveGroups(all), nil
 	}
-	all.Input = b.Stable(all.Input) // each set reads it
+	all.Input = b.OnceIfVolatile(all.Input) // each set reads it
 	return b.groupingSets(blk, all)
 }
 
@@ -258,7 +258,7 @@ func (b *Binder) depends(blk *Block, col int) bool {
 func (b *Binder) scanOfColumn(n plan.Node, col int) (*plan.Scan, int, string) {
 	path := ""
 	for {
-		b.Pay(2 + b.Reads/4)
+		b.Pay(2 + b.NumRelations/4)
 		switch at := n.(type) {
 		case *plan.Scan:
 			return at, col, path

@@ -20,7 +20,7 @@ func (b *Binder) groupBy(blk *Block, list *ast.NodeList, unique bool) error {
 	sets := [][]int{nil}
 	written := false
 	for _, n := range scope.Items(list) {
-		blk.groupAt = true
+		blk.hasGroupBy = true
 		if _, ok := n.(*ast.GroupingSet); ok {
 			written = true
 		}
@@ -148,11 +148,11 @@ func (b *Binder) groupTuple(blk *Block, n ast.Node) ([]int, error) {
 	}
 	var out []int
 	for _, n := range list {
-		s, err := b.groupItem(blk, scope.Unwrapped(n))
+		s, err := b.groupItem(blk, scope.StripParens(n))
 		if err != nil {
 			return nil, err
 		}
-		if s, err = b.Settled(s); err != nil {
+		if s, err = b.DefaultToText(s); err != nil {
 			return nil, err
 		}
 		if col, ok := b.readsCall(blk, s.Expr); ok {
@@ -246,7 +246,7 @@ func (b *Binder) groupingSets(blk *Block, all *plan.Aggregate) (plan.Node, error
 			p.Exprs = append(p.Exprs, expr.Const{D: value.NewInt4(bits), T: scope.Int4Type})
 			p.Names = append(p.Names, "grouping")
 		}
-		p.Input = b.Preserved(a)
+		p.Input = b.PreserveGroups(a)
 		out.Inputs = append(out.Inputs, p)
 	}
 	return out, nil

@@ -10,13 +10,15 @@ import (
 	"weir/stream/value"
 )
 
-// Set operations and recursion whose results have values of their input: see scope.Preserves.
+// This file plans set operations and recursive queries so that their results preserve the
+// representation of input values (see scope.Binder.Preserves).
 
-// preservedSetOp returns n, or if equal values can differ in form, a grouping of both sides that
-// counts the rows of each and takes values from the left one.
+// preservedSetOp returns n unless a column can have several representations of equal values. In
+// that case it returns an equivalent aggregation over both sides, which counts the rows of each
+// side and takes the values from the left one.
 func (b *Binder) preservedSetOp(n *plan.SetOp, at int) (plan.Node, error) {
 	fields := n.Schema()
-	appending := !n.Except && b.KeepsAppending(n)
+	appending := !n.Except && b.NeedsAppendOnly(n)
 	preserves := func(f plan.Field) bool { return b.Preserves(f.Type, appending) }
 	if !slices.ContainsFunc(fields, preserves) {
 		return n, nil
@@ -24,12 +26,12 @@ func (b *Binder) preservedSetOp(n *plan.SetOp, at int) (plan.Node, error) {
 	width := len(fields)
 	sides := &plan.UnionAll{}
 	for i, side := range n.Children() {
-		p := scope.Picked(side, width)
+		p := scope.ProjectFirst(side, width)
 		p.Exprs = append(p.Exprs, scope.Bool(i == 0), scope.Bool(i == 1))
 		p.Names, p.Hide = append(p.Names, "left", "right"), nil
 		sides.Inputs = append(sides.Inputs, p)
 	}
-	groups, out := &plan.Aggregate{Input: sides}, scope.Picked(n, width)
+	groups, out := &plan.Aggregate{Input: sides}, scope.ProjectFirst(n, width)
 	groups.Names, out.Hide = slices.Clone(out.Names), nil
 	add := func(call plan.AggCall, side int, name string) expr.Expr {
 		call.Filter = width + side
@@ -55,15 +57,15 @@ func (b *Binder) preservedSetOp(n *plan.SetOp, at int) (plan.Node, error) {
 		return out, nil
 	}
 	var err error
-	out.Input, err = b.repeated(out.Input, copies, at)
+	out.Input, err = b.repeatRows(out.Input, copies, at)
 	return out, err
 }
 
 func bigint(n int64) expr.Expr { return expr.Const{D: value.NewInt8(n), T: scope.Int8Type} }
 
-// repeated has each row of n as often as an expression says. It takes two series, since one has at
-// most MaxSetRows rows.
-func (b *Binder) repeated(n plan.Node, times expr.Expr, at int) (plan.Node, error) {
+// repeatRows repeats each row of n the number of times that an expression specifies. It nests two
+// series, since each returns at most expr.MaxSetRows rows.
+func (b *Binder) repeatRows(n plan.Node, times expr.Expr, at int) (plan.Node, error) {
 	first := scope.ColumnAt(plan.Width(n), scope.Int8Type)
 	last := scope.Compare("least", scope.Compare("+", first, bigint(expr.MaxSetRows-1)), times)
 	for _, bounds := range [][]expr.Expr{{bigint(1), times, bigint(expr.MaxSetRows)}, {first, last}} {
@@ -83,27 +85,28 @@ func (b *Binder) repeated(n plan.Node, times expr.Expr, at int) (plan.Node, erro
 	return n, nil
 }
 
-// preservedRecursion returns r, or for UNION over values that can differ in form, a recursion over
-// their packed forms whose equal rows are merged at the end.
+// preservedRecursion returns r unless it is a UNION over values that can have several
+// representations. In that case it returns a recursion over the packed values, followed by
+// duplicate removal.
 func (b *Binder) preservedRecursion(r *plan.Recursive) plan.Node {
-	fields, appending := r.Schema(), b.InView || b.InPlain
+	fields, appending := r.Schema(), b.InView || b.InPlainView
 	packs := func(f plan.Field) bool { return b.Preserves(f.Type, appending) }
 	if !r.Distinct || !slices.ContainsFunc(fields, packs) {
 		return r
 	}
 	pack := func(n plan.Node) plan.Node {
-		p := scope.Picked(n, len(fields))
+		p := scope.ProjectFirst(n, len(fields))
 		for i, f := range fields {
 			if packs(f) {
-				p.Exprs[i] = b.Packed(p.Exprs[i])
+				p.Exprs[i] = b.Pack(p.Exprs[i])
 			}
 		}
 		return p
 	}
 	unpack := func(n plan.Node) plan.Node {
-		p := scope.Picked(n, len(fields))
+		p := scope.ProjectFirst(n, len(fields))
 		for i, f := range fields {
-			p.Exprs[i] = scope.Unpacked(p.Exprs[i], f.Type)
+			p.Exprs[i] = scope.Unpack(p.Exprs[i], f.Type)
 		}
 		return p
 	}
@@ -113,12 +116,12 @@ func (b *Binder) preservedRecursion(r *plan.Recursive) plan.Node {
 	return b.DistinctRows(unpack(&plan.Recursive{Init: init, Step: step, Distinct: true}))
 }
 
-// withSelf replaces what a recursive term reads of its own recursion.
+// withSelf replaces the recursive reference in the recursive term n with self.
 func withSelf(n, self plan.Node) plan.Node {
 	switch n.(type) {
 	case *plan.Self:
 		return self
-	case *plan.Recursive: // has a Self of its own
+	case *plan.Recursive: // a nested recursion has its own Self
 		return n
 	}
 	children := slices.Clone(n.Children())

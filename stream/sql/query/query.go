@@ -9,19 +9,20 @@ import (
 	"weir/stream/sql/statement"
 )
 
-// Rows is a bound query before its last projection, so that whoever uses it can still give types
-// to literals: INSERT those of its target, UNION those of the other branches.
+// Rows is a bound query whose final projection is not built yet. Its consumer can therefore still
+// coerce untyped literals: INSERT to the types of the target columns, and UNION to those of the
+// other branches.
 type Rows struct {
 	In    plan.Node
-	Outs  []scope.Scalar // over the columns of in
+	Outs  []scope.Scalar // expressions over the columns of In
 	names []string
 }
 
-// project makes the projection of a query. What is left untyped becomes text.
+// project builds the final projection of a query. Outputs that are still untyped become text.
 func (b *Binder) project(r *Rows) (plan.Node, error) {
 	p := &plan.Project{Input: r.In, Names: r.names}
 	for _, s := range r.Outs {
-		s, err := b.Settled(s)
+		s, err := b.DefaultToText(s)
 		if err != nil {
 			return nil, err
 		}
@@ -30,7 +31,7 @@ func (b *Binder) project(r *Rows) (plan.Node, error) {
 	return p, nil
 }
 
-// relOf is a finished node as a query.
+// relOf wraps a complete plan as Rows.
 func relOf(n plan.Node) *Rows {
 	r := &Rows{In: n}
 	for i, f := range n.Schema() {
@@ -40,8 +41,8 @@ func relOf(n plan.Node) *Rows {
 	return r
 }
 
-// Subquery binds a query below the root. Without the feature RowOrder, its ORDER BY only decides
-// what LIMIT leaves.
+// Subquery binds a query below the root. Without the feature RowOrder, its ORDER BY only determines
+// which rows LIMIT keeps.
 func (b *Binder) Subquery(q *ast.SelectStmt) (*Rows, error) {
 	leave, err := b.WithClause(q.WithClause)
 	if err != nil {
@@ -52,30 +53,31 @@ func (b *Binder) Subquery(q *ast.SelectStmt) (*Rows, error) {
 	if err != nil {
 		return nil, err
 	}
-	return b.limited(o)
+	return b.applyLimit(o)
 }
 
-// Rows binds a query in FROM and names its columns.
+// Rows binds a subquery in FROM and returns its plan and column names.
 func (b *Binder) Rows(q *ast.SelectStmt) (plan.Node, []string, error) {
 	r, err := b.Subquery(q)
 	if err != nil {
 		return nil, nil, err
 	}
 	n, err := b.project(r)
-	// Unnesting may copy what stands in a subquery, and pruning would drop unread calls of nextval.
-	// Elsewhere it is read once anyway, and conditions should still move into it.
+	// Decorrelation may duplicate the plans inside a subquery, and column pruning would drop unused
+	// calls of nextval, so both cases need a plan.Once. Otherwise the plan is evaluated once anyway,
+	// and a plan.Once would block predicate pushdown.
 	if err == nil && (b.Outer != nil || b.ChangesSequence(n)) {
-		n = b.Stable(n)
+		n = b.OnceIfVolatile(n)
 	}
 	return n, r.names, err
 }
 
-// limited cuts a query below the root.
-func (b *Binder) limited(o *Ordering) (*Rows, error) {
-	if b.Options.RowOrder && len(o.Sort.Keys) > 0 && (!o.Cuts() || o.changesSequence()) {
-		return b.sortedFirst(o)
+// applyLimit applies ORDER BY, LIMIT and OFFSET to a query below the root.
+func (b *Binder) applyLimit(o *Ordering) (*Rows, error) {
+	if b.Options.RowOrder && len(o.Sort.Keys) > 0 && (!o.HasLimit() || o.changesSequence()) {
+		return b.sortBeforeProject(o)
 	}
-	if !o.Cuts() {
+	if !o.HasLimit() {
 		return &Rows{In: o.In, Outs: o.Outs[:o.visible], names: o.names[:o.visible]}, nil
 	}
 	n, err := o.node(b)
@@ -85,7 +87,7 @@ func (b *Binder) limited(o *Ordering) (*Rows, error) {
 	return relOf(scope.VisibleOnly(o.Top(n))), nil
 }
 
-// arrayInput binds the query of ARRAY(...): its rows, and what orders them.
+// arrayInput binds the query of ARRAY(...), and returns its plan and sort keys.
 func (b *Binder) arrayInput(q *ast.SelectStmt) (plan.Node, []plan.SortKey, error) {
 	leave, err := b.WithClause(q.WithClause)
 	if err != nil {
@@ -97,13 +99,13 @@ func (b *Binder) arrayInput(q *ast.SelectStmt) (plan.Node, []plan.SortKey, error
 		return nil, nil, err
 	}
 	n, err := o.node(b)
-	if err == nil && o.Cuts() {
+	if err == nil && o.HasLimit() {
 		n = o.Top(n)
 	}
 	return n, o.Sort.Keys, err
 }
 
-// body binds a query without its WITH, ORDER BY and LIMIT.
+// body binds a query without its WITH, ORDER BY and LIMIT clauses.
 func (b *Binder) body(q *ast.SelectStmt) (*Rows, error) {
 	switch {
 	case q.Op != ast.SETOP_NONE:
@@ -122,17 +124,17 @@ func (b *Binder) body(q *ast.SelectStmt) (*Rows, error) {
 	return r.shown(blk), nil
 }
 
-// finish turns a block into a query: its grouping, window and set-returning functions, then
-// DISTINCT, then EMIT ON WINDOW CLOSE.
+// finish builds the plan of a block: aggregation, subqueries, window functions, set-returning
+// functions, DISTINCT and EMIT ON WINDOW CLOSE, in that order.
 func (b *Binder) finish(blk *Block) (*Rows, error) {
-	for i := range blk.Outs { // what is over groups now is not what stood in the row
+	for i := range blk.Outs { // Fields refer to input columns, which grouping replaces
 		blk.Outs[i].Fields = nil
 	}
 	r, err := b.grouped(blk)
 	if err != nil {
 		return nil, err
 	}
-	if r, err = b.linked(blk, r); err != nil {
+	if r, err = b.joinSubqueries(blk, r); err != nil {
 		return nil, err
 	}
 	r = b.windows(blk, r)
@@ -155,13 +157,13 @@ func (b *Binder) finish(blk *Block) (*Rows, error) {
 	return b.emitRows(r)
 }
 
-// SelectStatement binds a query as a statement.
+// SelectStatement binds a top-level query.
 func (b *Binder) SelectStatement(q *ast.SelectStmt) (statement.Statement, error) {
 	n, err := b.RootQuery(q)
 	if err != nil {
 		return nil, err
 	}
-	if n, err = b.FinishedFor(n, order.Result); err != nil {
+	if n, err = b.FinishPlanFor(n, order.Result); err != nil {
 		return nil, err
 	}
 	st := &statement.Select{Plan: n, AsOf: b.Raw.Clauses.AsOf, Lock: b.Locks}
@@ -170,5 +172,5 @@ func (b *Binder) SelectStatement(q *ast.SelectStmt) (statement.Statement, error)
 			st.Columns = append(st.Columns, f)
 		}
 	}
-	return st, b.held(q, st)
+	return st, b.planLockedKeys(q, st)
 }

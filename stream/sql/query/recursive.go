@@ -8,40 +8,40 @@ import (
 	"weir/stream/sql/scope"
 )
 
-// readSelf is a recursive query's reference to itself.
+// readSelf binds the reference of a recursive query to itself.
 func (b *Binder) readSelf(c *scope.WithQuery, at int) (plan.Node, []string, error) {
 	r := c.Binding
-	refuse := func(format string, args ...any) error {
+	reject := func(format string, args ...any) error {
 		return b.Errorf(at, scope.StateBadRecursion, format, args...)
 	}
 	switch {
-	case r.Place != scope.Anywhere:
-		return nil, nil, refuse("recursive reference to query %q must not appear within %s", c.Name,
-			string(r.Place))
+	case r.Context != scope.Anywhere:
+		return nil, nil, reject("recursive reference to query %q must not appear within %s", c.Name,
+			string(r.Context))
 	case r.Self == nil:
-		return nil, nil, refuse("recursive query %q does not have the form non-recursive-term "+
+		return nil, nil, reject("recursive query %q does not have the form non-recursive-term "+
 			"UNION [ALL] recursive-term", c.Name)
 	case r.Reads > 0:
-		return nil, nil, refuse("recursive reference to query %q must not appear more than once",
+		return nil, nil, reject("recursive reference to query %q must not appear more than once",
 			c.Name)
 	}
 	r.Reads++
 	return r.Self, c.Cols, nil
 }
 
-// recursiveCTE binds a query of WITH RECURSIVE, which may read itself.
+// recursiveCTE binds a CTE of WITH RECURSIVE, which may refer to itself.
 func (b *Binder) recursiveCTE(
 	c *ast.CommonTableExpr, q *ast.SelectStmt, entry *scope.WithQuery,
 ) error {
 	if c.CycleClause != nil || c.SearchClause != nil {
 		return b.Unsupported(c.Location(), "SEARCH and CYCLE in WITH RECURSIVE are",
-			"UNION without ALL ends at a cycle by itself.")
+			"Use UNION without ALL, which terminates on cycles.")
 	}
 	r := &scope.Recursion{Name: c.Ctename, Outer: b.Recursion}
-	ctes, around := b.With, b.Outer
-	entry.Binding, b.Recursion, b.With, b.Outer = r, r, entry.Scope, entry.Around
+	ctes, outer := b.With, b.Outer
+	entry.Binding, b.Recursion, b.With, b.Outer = r, r, entry.Scope, entry.Enclosing
 	defer func() {
-		entry.Binding, b.Recursion, b.With, b.Outer = nil, r.Outer, ctes, around
+		entry.Binding, b.Recursion, b.With, b.Outer = nil, r.Outer, ctes, outer
 	}()
 	if q.Op != ast.SETOP_UNION {
 		return b.plainCTE(c, q, entry)
@@ -54,7 +54,7 @@ func (b *Binder) recursiveCTE(
 	return b.recursiveUnion(c, q, entry)
 }
 
-// plainCTE binds the query of a WITH entry that is no recursion.
+// plainCTE binds the query of a non-recursive CTE.
 func (b *Binder) plainCTE(c *ast.CommonTableExpr, q *ast.SelectStmt, entry *scope.WithQuery) error {
 	r, err := b.Subquery(q)
 	if err != nil {
@@ -67,12 +67,13 @@ func (b *Binder) plainCTE(c *ast.CommonTableExpr, q *ast.SelectStmt, entry *scop
 	return err
 }
 
-// recursiveUnion binds both terms; if the second reads nothing of itself, they are just a union.
+// recursiveUnion binds the non-recursive and the recursive term. If the latter has no recursive
+// reference, the result is an ordinary union.
 func (b *Binder) recursiveUnion(
 	c *ast.CommonTableExpr, q *ast.SelectStmt, entry *scope.WithQuery,
 ) error {
 	r := entry.Binding
-	leave := r.Inside(scope.InInit)
+	leave := r.Enter(scope.InInit)
 	left, err := b.Subquery(q.Larg)
 	leave()
 	if err != nil {
@@ -109,7 +110,7 @@ func (b *Binder) recursiveUnion(
 	return nil
 }
 
-// plainUnion is a union in WITH RECURSIVE that does not read itself.
+// plainUnion binds a union in WITH RECURSIVE that has no recursive reference.
 func (b *Binder) plainUnion(q *ast.SelectStmt, left, right *Rows, entry *scope.WithQuery) error {
 	n, err := b.union([]*Rows{left, right}, q.Location())
 	if err != nil {
@@ -125,7 +126,7 @@ func (b *Binder) plainUnion(q *ast.SelectStmt, left, right *Rows, entry *scope.W
 	if err := b.limits(q, &o.Sort); err != nil {
 		return err
 	}
-	out, err := b.limited(o)
+	out, err := b.applyLimit(o)
 	if err != nil {
 		return err
 	}
@@ -133,7 +134,7 @@ func (b *Binder) plainUnion(q *ast.SelectStmt, left, right *Rows, entry *scope.W
 	return err
 }
 
-// recursiveClauses refuses clauses over a recursive union, as PostgreSQL does.
+// recursiveClauses rejects ORDER BY, LIMIT and OFFSET on a recursive union, as PostgreSQL does.
 func (b *Binder) recursiveClauses(q *ast.SelectStmt) error {
 	at := q.Location()
 	switch {
@@ -147,7 +148,8 @@ func (b *Binder) recursiveClauses(q *ast.SelectStmt) error {
 	return nil
 }
 
-// stepTerm gives the recursive term the columns of the other one, and judges its form.
+// stepTerm coerces the recursive term to the column types of the non-recursive term, and checks
+// that it is linear.
 func (b *Binder) stepTerm(
 	name string, init plan.Node, right *Rows, q *ast.SelectStmt,
 ) (plan.Node, error) {
@@ -171,12 +173,13 @@ func (b *Binder) stepTerm(
 		}
 		p.Exprs, p.Names = append(p.Exprs, es[1]), append(p.Names, fields[i].Name)
 	}
-	return p, b.linear(p, q.All, q.Rarg.Location())
+	return p, b.checkLinear(p, q.All, q.Rarg.Location())
 }
 
-// linear judges that more rows of the recursion only add rows to its step, one by one: on the way
-// down to what the step reads of itself there are no groups, cuts or set operations.
-func (b *Binder) linear(n plan.Node, all bool, at int) error {
+// checkLinear checks that the recursive term is linear and monotonic, so that each new row of the
+// recursion can only add rows to it, independently of the others. The path down to the recursive
+// reference must not contain aggregation, limits or set operations.
+func (b *Binder) checkLinear(n plan.Node, all bool, at int) error {
 	selves := 0
 	plan.Walk(n, func(n plan.Node) {
 		if _, ok := n.(*plan.Self); ok {
@@ -201,7 +204,7 @@ func (b *Binder) linear(n plan.Node, all bool, at int) error {
 				i = k
 			}
 		}
-		what := ""
+		construct := ""
 		switch n := n.(type) {
 		case *plan.Filter, *plan.Project, *plan.Flatten, *plan.Window, *plan.Sort:
 		case *plan.UnionAll:
@@ -210,27 +213,27 @@ func (b *Binder) linear(n plan.Node, all bool, at int) error {
 					"With UNION ALL its rows would be added in every round. Move it to the non-recursive term.")
 			}
 		case *plan.TemporalFilter:
-			what = "a condition on now()"
+			construct = "a condition on now()"
 		case *plan.Join:
 			if n.Kind != plan.InnerJoin && i > 0 || n.Kind == plan.FullJoin {
-				what = "an outer join"
+				construct = "an outer join"
 			}
 		case *plan.Aggregate:
-			if what = "DISTINCT"; len(n.Calls) > 0 {
+			if construct = "DISTINCT"; len(n.Calls) > 0 {
 				return b.Errorf(at, scope.StateBadRecursion,
 					"aggregate functions are not allowed in a recursive query's recursive term")
 			}
 		case *plan.Over:
-			what = "a window function"
+			construct = "a window function"
 		case *plan.TopN:
-			what = "LIMIT"
+			construct = "LIMIT"
 		case *plan.SetOp:
-			what = "INTERSECT or EXCEPT"
+			construct = "INTERSECT or EXCEPT"
 		default:
-			what = "this operation"
+			construct = "this operation"
 		}
-		if what != "" {
-			return b.Unsupported(at, what+" in a recursive term is",
+		if construct != "" {
+			return b.Unsupported(at, construct+" in a recursive term is",
 				"Apply it to the result of the recursion.")
 		}
 		n = n.Children()[i]

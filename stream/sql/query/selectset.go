@@ -10,7 +10,7 @@ import (
 	"weir/stream/sql/scope"
 )
 
-// setStar expands (f(x)).*; ok: it is one.
+// setStar expands (f(x)).* for a set-returning function f. ok is false for other expressions.
 func (b *Binder) setStar(blk *Block, n ast.Node) (ok bool, err error) {
 	e, isInd := n.(*ast.A_Indirection)
 	if !isInd || len(e.Indirection.Items) != 1 {
@@ -20,7 +20,7 @@ func (b *Binder) setStar(blk *Block, n ast.Node) (ok bool, err error) {
 	if _, isStar := e.Indirection.Items[0].(*ast.A_Star); !isStar || f == nil {
 		return false, nil
 	}
-	call, err := b.SelectSet(f, blk.ctx("SELECT"))
+	call, err := b.CollectSet(f, blk.ctx("SELECT"))
 	if err != nil {
 		return true, err
 	}
@@ -35,7 +35,7 @@ func (b *Binder) setStar(blk *Block, n ast.Node) (ok bool, err error) {
 	return true, nil
 }
 
-// groupSets calls the functions of GROUP BY below the groups.
+// groupSets evaluates the set-returning functions in GROUP BY below the aggregation.
 func (b *Binder) groupSets(blk *Block) error {
 	s := &blk.calls
 	b.paySets(blk)
@@ -61,17 +61,18 @@ func (b *Binder) groupSets(blk *Block) error {
 			}
 		}
 	}
-	blk.in, s.Below = below.Flattened(l.Node)
+	blk.in, s.Below = below.Flatten(l.Node)
 	for i := range s.Calls {
 		s.Calls[i].Used = false
 	}
 	return nil
 }
 
-// overGroupSets moves the arguments of the calls that are left above the groups.
+// overGroupSets rewrites the arguments of the remaining set-returning calls to refer to the output
+// of the aggregation.
 func (b *Binder) overGroupSets(blk *Block, outs []scope.Scalar) error {
 	s := &blk.calls
-	for i := len(s.Calls) - 1; i >= 0; i-- { // calls in arguments have lower numbers
+	for i := len(s.Calls) - 1; i >= 0; i-- { // nested calls have lower indexes
 		c := &s.Calls[i]
 		reads := func(e expr.Expr) bool { return s.Reads(e, i) }
 		needed := slices.ContainsFunc(outs, func(o scope.Scalar) bool { return reads(o.Expr) }) ||
@@ -91,17 +92,17 @@ func (b *Binder) overGroupSets(blk *Block, outs []scope.Scalar) error {
 	return nil
 }
 
-// setRows makes the rows of the set-returning functions that are left; their arguments stand
-// behind the outputs of the block.
+// setRows adds the Flatten nodes for the remaining set-returning calls. Their arguments follow the
+// block's outputs in r.Outs.
 func (b *Binder) setRows(blk *Block, r *Rows) *Rows {
 	s := &blk.calls
 	if len(s.Calls) == 0 {
 		return r
 	}
 	width := len(blk.Outs)
-	behind := r.Outs[width:]
+	rest := r.Outs[width:]
 	s.Each(func(e *expr.Expr) {
-		*e, behind = behind[0].Expr, behind[1:]
+		*e, rest = rest[0].Expr, rest[1:]
 	})
 	out := &Rows{names: r.names}
 	for i := range s.Calls {
@@ -110,17 +111,17 @@ func (b *Binder) setRows(blk *Block, r *Rows) *Rows {
 	for _, o := range r.Outs[:width] {
 		s.Use(o.Expr)
 	}
-	in, place := s.Flattened(r.In)
+	in, positions := s.Flatten(r.In)
 	out.In = in
 	for _, o := range r.Outs[:width] {
-		o.Expr = s.Placed(o.Expr, place)
+		o.Expr = s.Remap(o.Expr, positions)
 		out.Outs = append(out.Outs, o)
 	}
 	return out
 }
 
-// readsCall reports whether an expression has an aggregate or window function, be it in the
-// arguments of a set-returning one; col is it.
+// readsCall returns the placeholder column of an aggregate or window call in e, if there is one. It
+// also searches the arguments of set-returning calls.
 func (b *Binder) readsCall(blk *Block, e expr.Expr) (col int, ok bool) {
 	b.PayExpr(e)
 	for _, c := range expr.Columns(e) {
@@ -138,7 +139,8 @@ func (b *Binder) readsCall(blk *Block, e expr.Expr) (col int, ok bool) {
 	return 0, false
 }
 
-// paySets pays for placing the set-returning functions of a block, which compares each with all.
+// paySets charges for planning the set-returning calls of a block, which is quadratic in their
+// number.
 func (b *Binder) paySets(blk *Block) {
 	if n := len(blk.calls.Calls); n > 0 {
 		b.Times(n, func() {

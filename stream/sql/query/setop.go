@@ -60,7 +60,7 @@ func (b *Binder) setDifference(q *ast.SelectStmt) (*Rows, error) {
 			place = scope.InExcept
 		}
 	}
-	leave := b.Recursion.Inside(place)
+	leave := b.Recursion.Enter(place)
 	l, err := b.Subquery(q.Larg)
 	leave()
 	if err != nil {
@@ -69,7 +69,7 @@ func (b *Binder) setDifference(q *ast.SelectStmt) (*Rows, error) {
 	if except {
 		place = scope.InExcept
 	}
-	leave = b.Recursion.Inside(place)
+	leave = b.Recursion.Enter(place)
 	r, err := b.Subquery(q.Rarg)
 	leave()
 	if err != nil {

@@ -13,18 +13,18 @@ import (
 	"weir/stream/value"
 )
 
-// Ordering is a bound query with its ORDER BY and LIMIT. The first visible of its outputs are the
-// query's; those behind are only ordered by.
+// Ordering is a bound query with its ORDER BY and LIMIT. The first visible outputs are its select
+// list, and the remaining ones are only sort keys.
 type Ordering struct {
 	*Rows
 	visible int
-	Sort    plan.Sort // without an input
+	Sort    plan.Sort // Sort.Input is not set
 }
 
-// Cuts reports whether there is a LIMIT or OFFSET.
-func (o *Ordering) Cuts() bool { return o.Sort.Limit >= 0 || o.Sort.Offset > 0 }
+// HasLimit reports whether the query has a LIMIT or OFFSET.
+func (o *Ordering) HasLimit() bool { return o.Sort.Limit >= 0 || o.Sort.Offset > 0 }
 
-// node is the projection of the query; what is only ordered by is hidden.
+// node builds the projection of the query. Outputs that are only sort keys are hidden.
 func (o *Ordering) node(b *Binder) (plan.Node, error) {
 	n, err := b.project(o.Rows)
 	if p, ok := n.(*plan.Project); ok && len(p.Exprs) > o.visible {
@@ -36,7 +36,8 @@ func (o *Ordering) node(b *Binder) (plan.Node, error) {
 	return n, err
 }
 
-// Top is the rows that LIMIT and OFFSET leave, as a node that can stand anywhere.
+// Top applies LIMIT and OFFSET to n with a TopN node, which is not restricted to the root of a
+// plan.
 func (o *Ordering) Top(n plan.Node) plan.Node {
 	t := &plan.TopN{Input: n, Keys: o.Sort.Keys, Limit: o.Sort.Limit, Offset: o.Sort.Offset}
 	if o.Sort.Ties {
@@ -45,7 +46,7 @@ func (o *Ordering) Top(n plan.Node) plan.Node {
 	return t
 }
 
-// RootQuery binds a query with its ORDER BY and LIMIT.
+// RootQuery binds a top-level query with its ORDER BY and LIMIT.
 func (b *Binder) RootQuery(q *ast.SelectStmt) (plan.Node, error) {
 	leave, err := b.WithClause(q.WithClause)
 	if err != nil {
@@ -57,7 +58,7 @@ func (b *Binder) RootQuery(q *ast.SelectStmt) (plan.Node, error) {
 		return nil, err
 	}
 	n, err := o.node(b)
-	if err != nil || len(o.Sort.Keys) == 0 && !o.Cuts() {
+	if err != nil || len(o.Sort.Keys) == 0 && !o.HasLimit() {
 		return n, err
 	}
 	s := o.Sort
@@ -65,14 +66,14 @@ func (b *Binder) RootQuery(q *ast.SelectStmt) (plan.Node, error) {
 	return &s, nil
 }
 
-// Ordered binds a query with its ORDER BY and LIMIT, for who needs its rows in that order. leave
-// forgets its WITH.
+// Ordered binds a query with its ORDER BY and LIMIT, for a caller that needs the rows in that
+// order. leave removes its CTEs from the scope.
 func (b *Binder) Ordered(q *ast.SelectStmt) (o *Ordering, leave func(), err error) {
 	if leave, err = b.WithClause(q.WithClause); err != nil {
 		return nil, nil, err
 	}
 	if o, err = b.ordered(q, false); err == nil && b.Options.RowOrder && o.volatileKey() {
-		_, err = b.keyColumns(o) // the caller uses a key both as a key and as an output
+		_, err = b.keyColumns(o) // the caller uses a key both for sorting and as an output
 	}
 	if err != nil {
 		leave()
@@ -80,10 +81,10 @@ func (b *Binder) Ordered(q *ast.SelectStmt) (o *Ordering, leave func(), err erro
 	return o, leave, err
 }
 
-// Shown are the outputs of the query itself.
-func (o *Ordering) Shown() []scope.Scalar { return o.Outs[:o.visible] }
+// SelectList returns the outputs without the extra sort keys.
+func (o *Ordering) SelectList() []scope.Scalar { return o.Outs[:o.visible] }
 
-// ordered binds a query without its WITH.
+// ordered binds a query without its WITH clause.
 func (b *Binder) ordered(q *ast.SelectStmt, emit bool) (*Ordering, error) {
 	o := &Ordering{Sort: plan.Sort{Limit: -1}}
 	var err error
@@ -109,7 +110,8 @@ func (b *Binder) ordered(q *ast.SelectStmt, emit bool) (*Ordering, error) {
 	return o, b.limits(q, &o.Sort)
 }
 
-// sortNames orders VALUES and UNION, whose outputs alone can be named.
+// sortNames binds the ORDER BY of VALUES or a set operation, which can refer only to output
+// columns.
 func (b *Binder) sortNames(q *ast.SelectStmt, o *Ordering) error {
 	for _, n := range scope.Items(q.SortClause) {
 		by, ok := n.(*ast.SortBy)
@@ -131,7 +133,8 @@ func (b *Binder) sortNames(q *ast.SelectStmt, o *Ordering) error {
 	return nil
 }
 
-// sortOutput reads a sort key as the number or name of an output.
+// sortOutput interprets a sort key as the position or name of an output column. The boolean result
+// is false if it is neither.
 func (b *Binder) sortOutput(n ast.Node, outs []scope.Scalar, names []string) (int, bool, error) {
 	if i, ok, err := b.Ordinal(n, len(outs), "ORDER BY"); ok || err != nil {
 		return i, ok, err
@@ -145,8 +148,8 @@ func (b *Binder) sortOutput(n ast.Node, outs []scope.Scalar, names []string) (in
 	return -1, false, nil
 }
 
-// sortBlock orders a SELECT: by its outputs, or by expressions over its input, which become
-// outputs behind its own.
+// sortBlock binds a SELECT and its ORDER BY. Sort expressions that are not in the select list are
+// appended as extra outputs.
 func (b *Binder) sortBlock(q *ast.SelectStmt, o *Ordering, emit bool) error {
 	blk, err := b.block(q)
 	if err != nil {
@@ -174,7 +177,8 @@ func (b *Binder) sortBlock(q *ast.SelectStmt, o *Ordering, emit bool) error {
 	return err
 }
 
-// sortColumn returns the output that a sort key is; a new one if it has to be.
+// sortColumn returns the index of the output that a sort key refers to, and adds an output if
+// necessary.
 func (b *Binder) sortColumn(blk *Block, by *ast.SortBy, visible int) (int, error) {
 	i, ok, err := b.sortOutput(by.Node, blk.Outs[:visible], blk.Names[:visible])
 	if ok || err != nil {
@@ -184,7 +188,7 @@ func (b *Binder) sortColumn(blk *Block, by *ast.SortBy, visible int) (int, error
 	if err != nil {
 		return 0, err
 	}
-	if e, err = b.Settled(e); err != nil {
+	if e, err = b.DefaultToText(e); err != nil {
 		return 0, err
 	}
 	for i, o := range blk.Outs {
@@ -201,16 +205,16 @@ func (b *Binder) sortColumn(blk *Block, by *ast.SortBy, visible int) (int, error
 	return len(blk.Outs) - 1, nil
 }
 
-// sortRank returns the output by which values of an output are ordered: those of an enum by the
-// places of their labels.
+// sortRank returns the output to sort by in place of col. For an enum, that is a new output with
+// the position of its label.
 func (b *Binder) sortRank(blk *Block, col int) (int, error) {
 	s := blk.Outs[col]
 	if blk.distinct || s.Untyped() || s.Type().EnumNumber() == 0 ||
-		b.Options.EnumOrder && expr.Draws(s.Expr) { // order.RankEnums ranks the rest
+		b.Options.EnumOrder && expr.Draws(s.Expr) { // left to order.RankEnums
 		return col, nil
 	}
 	b.PayExpr(s.Expr)
-	s, err := b.Ranked(s)
+	s, err := b.EnumPosition(s)
 	if err != nil {
 		return 0, err
 	}
@@ -218,7 +222,7 @@ func (b *Binder) sortRank(blk *Block, col int) (int, error) {
 	return len(blk.Outs) - 1, nil
 }
 
-// limits binds LIMIT and OFFSET, which are constants.
+// limits binds LIMIT and OFFSET, which must be constants.
 func (b *Binder) limits(q *ast.SelectStmt, s *plan.Sort) error {
 	if q.LimitOption == ast.LIMIT_OPTION_WITH_TIES {
 		if s.Ties = true; len(s.Keys) == 0 {
@@ -237,17 +241,18 @@ func (b *Binder) limits(q *ast.SelectStmt, s *plan.Sort) error {
 	return err
 }
 
-// rowCount evaluates LIMIT or OFFSET; NULL and ALL mean none.
+// rowCount evaluates LIMIT or OFFSET. The boolean result is false if the clause is absent, NULL or
+// ALL.
 func (b *Binder) rowCount(n ast.Node, clause, state string) (int64, bool, error) {
 	if parse.IsNil(n) {
 		return 0, false, nil
 	}
 	at := n.Location()
-	e, err := b.Expr(n, &expression.Place{Scope: &scope.Scope{}, Clause: clause})
+	e, err := b.Expr(n, &expression.Context{Scope: &scope.Scope{}, Clause: clause})
 	if err != nil {
 		return 0, false, err
 	}
-	cast, err := b.Assign(e, scope.Int8Type)
+	cast, err := b.CoerceAssign(e, scope.Int8Type)
 	if err != nil {
 		return 0, false, err
 	}

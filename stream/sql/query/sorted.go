@@ -9,30 +9,30 @@ import (
 	"weir/stream/sql/unnest"
 )
 
-// sortedFirst orders and cuts the input of a subquery's select list, so that its literals stay
-// untyped and its volatile functions run in that order.
-func (b *Binder) sortedFirst(o *Ordering) (*Rows, error) {
+// sortBeforeProject sorts and limits a subquery below its select list, so that its literals stay
+// untyped and its volatile functions run in sort order.
+func (b *Binder) sortBeforeProject(o *Ordering) (*Rows, error) {
 	keys, err := b.keyColumns(o)
 	if err != nil {
 		return nil, err
 	}
 	in := plan.Node(&plan.Sort{Input: o.In, Keys: keys, Limit: -1})
-	if o.Cuts() {
-		cut := *o
-		cut.Sort.Keys = keys
-		in = cut.Top(o.In)
+	if o.HasLimit() {
+		limited := *o
+		limited.Sort.Keys = keys
+		in = limited.Top(o.In)
 	}
 	return &Rows{In: in, Outs: o.Outs[:o.visible], names: o.names[:o.visible]}, nil
 }
 
-// keyColumns computes the sort keys of a query as columns of o.In, and returns them as such. The
-// outputs that are keys then read these columns.
+// keyColumns computes the sort keys as columns of o.In, and returns keys that refer to these
+// columns. Outputs that are sort keys are changed to read them too.
 func (b *Binder) keyColumns(o *Ordering) ([]plan.SortKey, error) {
 	keys, width := slices.Clone(o.Sort.Keys), plan.Width(o.In)
 	o.Outs = slices.Clone(o.Outs)
 	var extra []expr.Expr
 	for i, k := range keys {
-		s, err := b.Settled(o.Outs[k.Col])
+		s, err := b.DefaultToText(o.Outs[k.Col])
 		if err != nil {
 			return nil, err
 		}

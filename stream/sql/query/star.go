@@ -38,7 +38,8 @@ func (b *Binder) Star(blk *Block, ref *ast.ColumnRef, parts []string) error {
 	return b.except(blk, first, at)
 }
 
-// except takes out of the outputs of a star, from first on, what its EXCEPT names.
+// except applies * EXCEPT (...). It removes the named columns from the outputs of the star, which
+// start at index first.
 func (b *Binder) except(blk *Block, first, at int) error {
 	b.Pay(2 * scope.ColumnTicks * (len(blk.Outs) - first))
 	for _, name := range b.Raw.Clauses.Except[at] {
@@ -47,10 +48,10 @@ func (b *Binder) except(blk *Block, first, at int) error {
 		if err != nil {
 			return err
 		}
-		shown := blk.Outs[first:]
-		i := slices.IndexFunc(shown, func(o scope.Scalar) bool { return b.Equal(o.Expr, s.Expr) })
+		expanded := blk.Outs[first:]
+		i := slices.IndexFunc(expanded, func(o scope.Scalar) bool { return b.Equal(o.Expr, s.Expr) })
 		if i < 0 {
-			return b.Errorf(name.At, scope.StateNoColumn, "column %q is not among those of the star",
+			return b.Errorf(name.At, scope.StateNoColumn, "column %q in EXCEPT is not selected by *",
 				name.Name)
 		}
 		blk.Outs = slices.Delete(blk.Outs, first+i, first+i+1)

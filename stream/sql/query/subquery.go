@@ -11,10 +11,10 @@ import (
 	"weir/stream/value"
 )
 
-// SubLink binds a subquery in an expression: its answer stands as an expr.Outer until the query
-// around it has its rows, which the subquery is joined to then (see linker).
-func (b *Binder) SubLink(e *ast.SubLink, c *expression.Place) (scope.Scalar, error) {
-	defer b.Within(c)()
+// SubLink binds a subquery in an expression. Its result is an expr.Outer until the input of the
+// enclosing query is planned and unnest.Linker joins the subquery to it.
+func (b *Binder) SubLink(e *ast.SubLink, c *expression.Context) (scope.Scalar, error) {
+	defer b.EnterSubquery(c)()
 	at := e.Location()
 	if e.SubLinkType == ast.ARRAY_SUBLINK {
 		q, err := b.subqueryIn(e, c)
@@ -29,14 +29,14 @@ func (b *Binder) SubLink(e *ast.SubLink, c *expression.Place) (scope.Scalar, err
 	}
 	switch e.SubLinkType {
 	case ast.EXISTS_SUBLINK:
-		return scope.Scalar{Expr: b.existence(n, at), At: at}, nil
+		return scope.Scalar{Expr: b.exists(n, at), At: at}, nil
 	case ast.EXPR_SUBLINK:
-		if err := b.oneColumn(n, 1, at); err != nil {
+		if err := b.checkWidth(n, 1, at); err != nil {
 			return scope.Scalar{}, err
 		}
 		t := n.Schema()[0].Type
 		return scope.Scalar{
-			Expr: b.Around(scope.Outer{At: at, Sub: &scope.Subquery{Node: n, Type: t}}, t), At: at,
+			Expr: b.NewOuterRef(scope.OuterRef{At: at, Sub: &scope.Subquery{Node: n, Type: t}}, t), At: at,
 		}, nil
 	case ast.ANY_SUBLINK, ast.ALL_SUBLINK:
 		return b.quantified(e, n, c)
@@ -44,8 +44,8 @@ func (b *Binder) SubLink(e *ast.SubLink, c *expression.Place) (scope.Scalar, err
 	return scope.Scalar{}, b.Unsupported(at, "this kind of subquery is", "")
 }
 
-// subqueryIn is the query of a subquery, which may stand where it does.
-func (b *Binder) subqueryIn(e *ast.SubLink, c *expression.Place) (*ast.SelectStmt, error) {
+// subqueryIn checks that the context allows a subquery, and returns the subquery's syntax tree.
+func (b *Binder) subqueryIn(e *ast.SubLink, c *expression.Context) (*ast.SelectStmt, error) {
 	at := e.Location()
 	if c.Scope.Space == nil {
 		return nil, b.Errorf(at, scope.StateUnsupported, "cannot use subquery in %s", c.Clause)
@@ -61,8 +61,8 @@ func (b *Binder) subqueryIn(e *ast.SubLink, c *expression.Place) (*ast.SelectStm
 	return q, nil
 }
 
-// subqueryNode binds the query of a subquery.
-func (b *Binder) subqueryNode(e *ast.SubLink, c *expression.Place) (plan.Node, error) {
+// subqueryNode binds a subquery to a plan.
+func (b *Binder) subqueryNode(e *ast.SubLink, c *expression.Context) (plan.Node, error) {
 	q, err := b.subqueryIn(e, c)
 	if err != nil {
 		return nil, err
@@ -70,12 +70,12 @@ func (b *Binder) subqueryNode(e *ast.SubLink, c *expression.Place) (plan.Node, e
 	return b.Inner(q, c.Scope)
 }
 
-// Inner binds the query of a subquery; sc is what it sees around it.
+// Inner binds a subquery whose enclosing scope is sc.
 func (b *Binder) Inner(q *ast.SelectStmt, sc *scope.Scope) (plan.Node, error) {
-	defer b.Recursion.Inside(scope.InSubquery)()
-	around := b.Outer
+	defer b.Recursion.Enter(scope.InSubquery)()
+	outer := b.Outer
 	b.Outer = sc
-	defer func() { b.Outer = around }()
+	defer func() { b.Outer = outer }()
 	r, err := b.Subquery(q)
 	if err != nil {
 		return nil, err
@@ -84,10 +84,11 @@ func (b *Binder) Inner(q *ast.SelectStmt, sc *scope.Scope) (plan.Node, error) {
 	if err != nil {
 		return nil, err
 	}
-	return b.Stable(n), nil
+	return b.OnceIfVolatile(n), nil
 }
 
-func (b *Binder) oneColumn(n plan.Node, want, at int) error {
+// checkWidth checks that a subquery returns want columns.
+func (b *Binder) checkWidth(n plan.Node, want, at int) error {
 	have := len(n.Schema())
 	switch {
 	case have == want:
@@ -100,26 +101,28 @@ func (b *Binder) oneColumn(n plan.Node, want, at int) error {
 	return b.Errorf(at, scope.StateSyntax, "subquery has too many columns")
 }
 
-// existence is EXISTS.
-func (b *Binder) existence(n plan.Node, at int) expr.Expr {
-	return b.Around(scope.Outer{
+// exists returns the expression EXISTS (n).
+func (b *Binder) exists(n plan.Node, at int) expr.Expr {
+	return b.NewOuterRef(scope.OuterRef{
 		At: at, Sub: &scope.Subquery{Exists: true, Node: n, Type: scope.BoolType},
 	}, scope.BoolType)
 }
 
-// arrayQuery binds ARRAY(SELECT ...): its values in the order of the query, an empty array if
-// there are none.
-func (b *Binder) arrayQuery(q *ast.SelectStmt, at int, c *expression.Place) (scope.Scalar, error) {
-	around := b.Outer
+// arrayQuery binds ARRAY(SELECT ...), which collects the values in the order of the query. The
+// array is empty if there are no rows.
+func (b *Binder) arrayQuery(
+	q *ast.SelectStmt, at int, c *expression.Context,
+) (scope.Scalar, error) {
+	outer := b.Outer
 	b.Outer = c.Scope
-	leave := b.Recursion.Inside(scope.InSubquery)
+	leave := b.Recursion.Enter(scope.InSubquery)
 	n, keys, err := b.arrayInput(q)
 	leave()
-	b.Outer = around
+	b.Outer = outer
 	if err != nil {
 		return scope.Scalar{}, err
 	}
-	if err := b.oneColumn(scope.VisibleOnly(n), 1, at); err != nil {
+	if err := b.checkWidth(scope.VisibleOnly(n), 1, at); err != nil {
 		return scope.Scalar{}, err
 	}
 	t := n.Schema()[0].Type
@@ -130,7 +133,7 @@ func (b *Binder) arrayQuery(q *ast.SelectStmt, at int, c *expression.Place) (sco
 		return scope.Scalar{}, b.Unsupported(at, "an array of rows is", "Use jsonb_agg.")
 	}
 	out := value.ArrayOf(t)
-	if t.Kind == value.Array { // of one dimension more
+	if t.Kind == value.Array { // the result has one more dimension
 		out, t = t, t.ElemType()
 	}
 	empty := expr.Const{D: value.NewArray(t, nil), T: out}
@@ -142,42 +145,45 @@ func (b *Binder) arrayQuery(q *ast.SelectStmt, at int, c *expression.Place) (sco
 		Exprs: []expr.Expr{&expr.Coalesce{Args: []expr.Expr{scope.ColumnAt(0, out), empty}, T: out}},
 	}
 	return scope.Scalar{
-		Expr: b.Around(scope.Outer{At: at, Sub: &scope.Subquery{Node: node, Type: out}}, out), At: at,
+		Expr: b.NewOuterRef(scope.OuterRef{At: at, Sub: &scope.Subquery{Node: node, Type: out}}, out),
+		At:   at,
 	}, nil
 }
 
-// quantified binds x IN (SELECT ...), x op ANY and x op ALL, of rows too.
+// quantified binds x IN (SELECT ...), x op ANY (SELECT ...) and x op ALL (SELECT ...), where x may
+// be a row.
 func (b *Binder) quantified(
-	e *ast.SubLink, n plan.Node, c *expression.Place,
+	e *ast.SubLink, n plan.Node, c *expression.Context,
 ) (scope.Scalar, error) {
 	at := e.Location()
 	op := "="
 	if e.OperName != nil {
 		op = scope.LastPart(e.OperName)
 	}
-	tests, err := b.tests(e.Testexpr, c)
+	operands, err := b.leftOperands(e.Testexpr, c)
 	if err != nil {
 		return scope.Scalar{}, err
 	}
-	if err := b.oneColumn(n, len(tests), at); err != nil {
+	if err := b.checkWidth(n, len(operands), at); err != nil {
 		return scope.Scalar{}, err
 	}
-	for range 2 { // what decides and what is unknown are asked apart
-		if err := b.Copy(n); err != nil {
+	for range 2 { // the decisive and the unknown case are separate subqueries
+		if err := b.CountCopy(n); err != nil {
 			return scope.Scalar{}, b.At(at, err)
 		}
 	}
 	all := e.SubLinkType == ast.ALL_SUBLINK
-	// NOT (x op ALL q) is x (not op) ANY q; only <> ALL, which is NOT IN, is worth it.
+	// NOT (x op ALL q) is equivalent to x (not op) ANY q. The rewrite pays off only for <> ALL, which
+	// is NOT IN.
 	negate := all && op == "<>"
 	if negate {
 		op, all = "=", false
 	}
-	conds, values, err := b.compared(op, tests, n, c, at)
+	conds, values, err := b.comparison(op, operands, n, c, at)
 	if err != nil {
 		return scope.Scalar{}, err
 	}
-	out := b.anyOf(n, conds, values, len(tests) == 1 && op == "=", at)
+	out := b.anyOf(n, conds, values, len(operands) == 1 && op == "=", at)
 	if all {
 		out = b.allOf(n, conds, at)
 	}
@@ -187,10 +193,11 @@ func (b *Binder) quantified(
 	return scope.Scalar{Expr: out, At: at}, nil
 }
 
-// tests binds the left side of a comparison with a set.
-func (b *Binder) tests(n ast.Node, c *expression.Place) ([]scope.Scalar, error) {
+// leftOperands binds the left side of a quantified comparison, which is a single value or the
+// fields of a row.
+func (b *Binder) leftOperands(n ast.Node, c *expression.Context) ([]scope.Scalar, error) {
 	if p, ok := n.(*ast.ParenExpr); ok {
-		return b.tests(p.Expr, c)
+		return b.leftOperands(p.Expr, c)
 	}
 	if r, ok := n.(*ast.RowExpr); ok {
 		return b.RowFields(r, c)
@@ -199,35 +206,36 @@ func (b *Binder) tests(n ast.Node, c *expression.Place) ([]scope.Scalar, error) 
 	return []scope.Scalar{s}, err
 }
 
-// compared are the conditions between the tests and the columns of a subquery; the tests are
-// values from around it.
-func (b *Binder) compared(
-	op string, tests []scope.Scalar, n plan.Node, c *expression.Place, at int,
+// comparison builds the condition that compares the left operands with the columns of subquery n.
+// The condition is evaluated inside the subquery, so the operands become outer references, which
+// are returned as values.
+func (b *Binder) comparison(
+	op string, operands []scope.Scalar, n plan.Node, c *expression.Context, at int,
 ) (cond expr.Expr, values []expr.Expr, err error) {
-	cols := make([]scope.Scalar, len(tests))
-	around := make([]scope.Scalar, len(tests))
+	cols := make([]scope.Scalar, len(operands))
+	outer := make([]scope.Scalar, len(operands))
 	fields := n.Schema()
-	for i, t := range tests {
+	for i, t := range operands {
 		if !b.Options.Former {
-			if t, err = b.AsType(t, fields[i].Type); err != nil {
+			if t, err = b.CoerceUntyped(t, fields[i].Type); err != nil {
 				return nil, nil, err
 			}
 		}
 		cols[i] = scope.Scalar{Expr: scope.ColumnAt(i, fields[i].Type), At: at}
 		if !t.Untyped() && !expr.IsConst(t.Expr) {
 			e := t.Expr
-			if _, known := e.(expr.Outer); !known || b.Outers[e.(expr.Outer).ID].Sub != nil {
-				e = b.Around(scope.Outer{Space: c.Scope.Space, Expr: t.Expr, At: t.At}, t.Type())
+			if _, known := e.(expr.Outer); !known || b.OuterRefs[e.(expr.Outer).ID].Sub != nil {
+				e = b.NewOuterRef(scope.OuterRef{Space: c.Scope.Space, Expr: t.Expr, At: t.At}, t.Type())
 			}
 			t = scope.Scalar{Expr: e, At: t.At}
 		}
-		values, around[i] = append(values, t.Expr), t
+		values, outer[i] = append(values, t.Expr), t
 	}
 	var s scope.Scalar
-	if len(tests) == 1 {
-		s, err = b.Apply(at, op, around[0], cols[0])
-	} else if err = b.SameWidth(around, cols, at); err == nil {
-		s, err = b.RowCompare(op, around, cols, at)
+	if len(operands) == 1 {
+		s, err = b.Apply(at, op, outer[0], cols[0])
+	} else if err = b.SameWidth(outer, cols, at); err == nil {
+		s, err = b.RowCompare(op, outer, cols, at)
 	}
 	if err != nil {
 		return nil, nil, err
@@ -238,41 +246,43 @@ func (b *Binder) compared(
 	return s.Expr, values, nil
 }
 
-// AnyOf is true if cond is for a row of n, unknown if it is unknown for one, otherwise false.
+// anyOf returns an expression that is true if cond is true for some row of n, otherwise unknown if
+// cond is unknown for some row, and otherwise false.
 func (b *Binder) anyOf(
 	n plan.Node, cond expr.Expr, values []expr.Expr, single bool, at int,
 ) expr.Expr {
-	hit := b.existence(scope.Filtered(n, scope.Conjuncts(cond)), at)
+	hit := b.exists(scope.Filtered(n, scope.Conjuncts(cond)), at)
 	var unknown expr.Expr
-	if single { // unknown where either side is NULL: no pairs of rows have to be judged
+	if single { // unknown only if either side is NULL, so no pairs of rows are compared
 		t := n.Schema()[0].Type
-		nulls := b.existence(scope.Filtered(n, []expr.Expr{scope.IsNull(scope.ColumnAt(0, t))}), at)
+		nulls := b.exists(scope.Filtered(n, []expr.Expr{scope.IsNull(scope.ColumnAt(0, t))}), at)
 		x := values[0]
 		unknown = scope.AnyOf([]expr.Expr{
-			nulls, scope.AllOf([]expr.Expr{scope.IsNull(x), b.existence(n, at)}),
+			nulls, scope.AllOf([]expr.Expr{scope.IsNull(x), b.exists(n, at)}),
 		})
 		if d, ok := b.ConstantOf(x); ok && !d.IsNull() {
 			unknown = nulls
 		}
 	} else {
-		unknown = b.existence(scope.Filtered(n, []expr.Expr{scope.Test("is_unknown", cond)}), at)
+		unknown = b.exists(scope.Filtered(n, []expr.Expr{scope.Test("is_unknown", cond)}), at)
 	}
-	full := verdict(hit, true, unknown)
+	full := threeValued(hit, true, unknown)
 	id := hit.(expr.Outer).ID
-	sub := *b.Outers[id].Sub
+	sub := *b.OuterRefs[id].Sub
 	sub.Full = full
-	return b.Around(scope.Outer{At: at, Sub: &sub}, scope.BoolType)
+	return b.NewOuterRef(scope.OuterRef{At: at, Sub: &sub}, scope.BoolType)
 }
 
-// AllOf is false if cond is for a row of n, unknown if it is unknown for one, otherwise true.
+// allOf returns an expression that is false if cond is false for some row of n, otherwise unknown
+// if cond is unknown for some row, and otherwise true.
 func (b *Binder) allOf(n plan.Node, cond expr.Expr, at int) expr.Expr {
-	miss := b.existence(scope.Filtered(n, []expr.Expr{scope.Test("is_false", cond)}), at)
-	unknown := b.existence(scope.Filtered(n, []expr.Expr{scope.Test("is_unknown", cond)}), at)
-	return verdict(miss, false, unknown)
+	miss := b.exists(scope.Filtered(n, []expr.Expr{scope.Test("is_false", cond)}), at)
+	unknown := b.exists(scope.Filtered(n, []expr.Expr{scope.Test("is_unknown", cond)}), at)
+	return threeValued(miss, false, unknown)
 }
 
-// verdict is CASE WHEN decided THEN value WHEN unknown THEN NULL ELSE NOT value END.
-func verdict(decided expr.Expr, value bool, unknown expr.Expr) expr.Expr {
+// threeValued returns CASE WHEN decided THEN value WHEN unknown THEN NULL ELSE NOT value END.
+func threeValued(decided expr.Expr, value bool, unknown expr.Expr) expr.Expr {
 	return &expr.Case{
 		Whens: []expr.Expr{decided, unknown},
 		Thens: []expr.Expr{scope.Bool(value), expr.Const{T: scope.BoolType}},
@@ -280,13 +290,13 @@ func verdict(decided expr.Expr, value bool, unknown expr.Expr) expr.Expr {
 	}
 }
 
-// linked joins the subqueries of a block to its rows: those that stand below its groups (in GROUP
-// BY and in arguments of aggregates) where they stand, the others above.
-func (b *Binder) linked(blk *Block, r *Rows) (*Rows, error) {
+// joinSubqueries decorrelates the subqueries of a block and joins them into its plan. Those in
+// GROUP BY and in aggregate arguments are joined below the aggregation, and all others above it.
+func (b *Binder) joinSubqueries(blk *Block, r *Rows) (*Rows, error) {
 	if blk.Scope.Space == nil || blk.Scope.Space.Subqueries == 0 {
 		return r, nil
 	}
-	n, grouped, err := b.linkedNode(blk, r.In)
+	n, grouped, err := b.joinSubqueriesIn(blk, r.In)
 	if err != nil {
 		return nil, err
 	}
@@ -303,8 +313,8 @@ func (b *Binder) linked(blk *Block, r *Rows) (*Rows, error) {
 	return out, nil
 }
 
-// blockLinker joins subqueries to a node of a block; above its groups, what they read of the
-// block must be grouped.
+// blockLinker returns a Linker that joins subqueries to node n of a block. If n is above the
+// aggregation (grouped), their outer references must be grouping expressions or aggregates.
 func (b *Binder) blockLinker(blk *Block, n plan.Node, grouped bool) *unnest.Linker {
 	return b.Linker(n, blk.Scope.Space, func(e expr.Expr) (expr.Expr, error) {
 		if !grouped {
@@ -314,17 +324,19 @@ func (b *Binder) blockLinker(blk *Block, n plan.Node, grouped bool) *unnest.Link
 	})
 }
 
-// linkedNode joins the subqueries that stand in nodes of a block; grouped: the node is above the
-// block's groups.
-func (b *Binder) linkedNode(blk *Block, n plan.Node) (out plan.Node, grouped bool, err error) {
+// joinSubqueriesIn joins the subqueries in n and in the nodes of the block below it. grouped
+// reports whether the result includes the block's aggregation.
+func (b *Binder) joinSubqueriesIn(
+	blk *Block, n plan.Node,
+) (out plan.Node, grouped bool, err error) {
 	if u, ok := n.(*plan.UnionAll); ok && blk.sets != nil && n != blk.in {
-		out, err = b.linkedSets(blk, u)
+		out, err = b.joinSubqueriesInSets(blk, u)
 		return out, true, err
 	}
 	if n == blk.in || len(n.Children()) != 1 {
 		return n, false, nil
 	}
-	in, grouped, err := b.linkedNode(blk, n.Children()[0])
+	in, grouped, err := b.joinSubqueriesIn(blk, n.Children()[0])
 	if err != nil {
 		return nil, false, err
 	}
@@ -343,7 +355,7 @@ func (b *Binder) linkedNode(blk *Block, n plan.Node) (out plan.Node, grouped boo
 	switch n := n.(type) {
 	case *plan.Filter:
 		err = l.Filter(scope.Conjuncts(n.Pred))
-		return scope.Picked(l.Node, len(n.Schema())), grouped, err
+		return scope.ProjectFirst(l.Node, len(n.Schema())), grouped, err
 	default:
 		es := make([]expr.Expr, len(n.Scalars()))
 		for i, e := range n.Scalars() {
@@ -355,14 +367,14 @@ func (b *Binder) linkedNode(blk *Block, n plan.Node) (out plan.Node, grouped boo
 	}
 }
 
-// linkedSets joins the subqueries that stand below grouping sets: in the projection that all of
-// the aggregates read.
-func (b *Binder) linkedSets(blk *Block, n *plan.UnionAll) (plan.Node, error) {
+// joinSubqueriesInSets joins the subqueries below grouping sets. They are in the projection that
+// all the aggregations read.
+func (b *Binder) joinSubqueriesInSets(blk *Block, n *plan.UnionAll) (plan.Node, error) {
 	out := &plan.UnionAll{}
 	for _, p := range n.Inputs {
 		b.PayPlan(p)
 		a := p.Children()[0]
-		in, _, err := b.linkedNode(blk, a.Children()[0])
+		in, _, err := b.joinSubqueriesIn(blk, a.Children()[0])
 		if err != nil {
 			return nil, err
 		}
@@ -371,9 +383,12 @@ func (b *Binder) linkedSets(blk *Block, n *plan.UnionAll) (plan.Node, error) {
 	return out, nil
 }
 
-// linkedRow joins the subqueries of a row of VALUES to a row of no columns.
-func (b *Binder) linkedRow(row []expr.Expr, s *scope.Space) (plan.Node, []expr.Expr, error) {
-	if !b.Options.StrictStatements { // a subquery on the left of IN or ANY cannot be planned then
+// joinSubqueriesInRow joins the subqueries in a row of VALUES to a single row without columns.
+func (b *Binder) joinSubqueriesInRow(
+	row []expr.Expr, s *scope.Space,
+) (plan.Node, []expr.Expr, error) {
+	if !b.Options.StrictStatements {
+		// earlier versions cannot plan a subquery on the left of IN or ANY
 		s = &scope.Space{}
 	}
 	l := b.Linker(scope.OneRow(), s, func(e expr.Expr) (expr.Expr, error) { return e, nil })

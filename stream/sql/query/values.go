@@ -48,7 +48,7 @@ func (b *Binder) values(q *ast.SelectStmt) (*Rows, error) {
 
 // ValueRows binds the rows of VALUES, all of one length.
 func (b *Binder) ValueRows(q *ast.SelectStmt, s *scope.Space) ([][]scope.Scalar, error) {
-	c := &expression.Place{Scope: &scope.Scope{Outer: b.Outer, Space: s}, Clause: "VALUES"}
+	c := &expression.Context{Scope: &scope.Scope{Outer: b.Outer, Space: s}, Clause: "VALUES"}
 	var out [][]scope.Scalar
 	for _, n := range q.ValuesLists.Items {
 		list, ok := n.(*ast.NodeList)
@@ -93,7 +93,7 @@ func (b *Binder) linkedValues(
 			continue
 		}
 		flush()
-		n, es, err := b.linkedRow(row, s)
+		n, es, err := b.joinSubqueriesInRow(row, s)
 		if err != nil {
 			return nil, err
 		}
@@ -124,7 +124,7 @@ func (b *Binder) OrderedValues(
 	if err != nil {
 		return nil, err
 	}
-	p := scope.Picked(n, width+1)
+	p := scope.ProjectFirst(n, width+1)
 	p.Hide[width] = true
 	return &plan.Sort{Input: p, Keys: []plan.SortKey{{Col: width}}, Limit: -1}, nil
 }

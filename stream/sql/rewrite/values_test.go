@@ -8,7 +8,8 @@ import (
 	"weir/stream/value"
 )
 
-// TestNoRuleChangesRows: rows alone need no rewriting, so that an INSERT of thousands skips it.
+// TestNoRuleChangesRows checks that no rule changes a plan of only VALUES, which allows an INSERT
+// of thousands of rows to skip rewriting.
 func TestNoRuleChangesRows(t *testing.T) {
 	for _, rows := range [][][]value.Datum{
 		nil, {{value.NewInt8(1)}}, {{value.NewInt8(2)}, {value.NullDatum}, {value.NewInt8(2)}},

@@ -16,17 +16,18 @@ import (
 	"weir/stream/value"
 )
 
-// Limits of one statement beyond those of its text.
+// Complexity limits of one statement, in addition to the parser's limits on its text. Exceeding
+// MaxParams is SQLSTATE 54000, and exceeding any other is 54001.
 const (
-	MaxFromItems  = 64      // relations read, with those inside CTEs counted per use; else 54001
-	MaxParams     = 65535   // parameters; else 54000
-	MaxSubqueries = 64      // subqueries in expressions; else 54001
-	MaxCopied     = 4096    // nodes of plans that subqueries use again; else 54001
-	MaxFieldBytes = 1 << 20 // types of records, for each part of an expression; else 54001
-	MaxRepeated   = 65536   // expression nodes that rewriting BETWEEN, IN, CASE x repeats; else 54001
+	MaxFromItems  = 64      // relations read; those in a CTE count once per use
+	MaxParams     = 65535   // parameters
+	MaxSubqueries = 64      // subqueries in expressions
+	MaxCopied     = 4096    // plan nodes duplicated by subqueries
+	MaxFieldBytes = 1 << 20 // size of record types, summed over all expression nodes
+	MaxRepeated   = 65536   // expression nodes duplicated by expanding BETWEEN, IN and CASE x
 )
 
-// SQLSTATEs that binding gives, with PostgreSQL's names.
+// SQLSTATEs that the binder returns, with PostgreSQL's condition names.
 const (
 	StateUnsupported     = "0A000" // feature_not_supported
 	StateInternal        = "XX000" // internal_error
@@ -57,9 +58,9 @@ const (
 	StateBadFrame        = "22013" // invalid_preceding_or_following_size
 )
 
-// Binder is the state of binding one statement.
+// Binder holds the state of binding one statement.
 type Binder struct {
-	*cost.Meter // of Options
+	*cost.Meter // the planning meter from Options
 
 	Raw       *parse.Raw
 	Catalog   *catalog.Catalog
@@ -67,77 +68,79 @@ type Binder struct {
 	Params    []value.Type
 	Notices   []statement.Notice
 	RoundsKey bool // see statement.Info
-	// Consumed has the offsets of the streaming clauses of Raw that have been bound.
+	// Consumed contains the byte offsets of the streaming clauses of Raw that have been bound.
 	Consumed map[int]bool
 
-	Tidy     func(plan.Node) plan.Node // rewrites finished plans; nil: leaves them
-	InView   bool                      // the query is a view's
-	InInsert bool                      // VALUES may have DEFAULT
-	Now      bool                      // block time was read
-	Draws    bool                      // something is drawn: see fn.Draws
-	Sets     bool                      // a sequence is set
-	Recalls  bool                      // what the session has drawn before is asked
-	Numbered []*statement.Numbered     // columns that get sequences of their own
-	AtCommit statement.AtCommit        // see statement.Info
-	ViewNows []int                     // where the query of a view reads it
-	Lateness int64                     // allowed_lateness of the view in microseconds; 0: none
-	Logical  plan.Node                 // the last finished plan, before it was rewritten
-	Called   bool                      // a function of the catalog was called
-	Callable []catalog.Name            // see Overloads
-	Views    []uint32                  // plain views whose queries were put in place
-	enums    map[int]*catalog.Relation // that the statement has met, by number
-	InPlain  bool                      // the query is a plain view's: those that it names stay names
-	Function *catalog.Function         // whose body is bound; nil: none
-	Depth    int                       // of the expression that is being bound
-	Reads    int                       // relations read so far
-	repeated int                       // expression nodes repeated so far
-	With     *WithQuery
+	Rewriter     func(plan.Node) plan.Node // optimises finished plans; may be nil
+	InView       bool                      // binding the query of a materialized view
+	InInsert     bool                      // binding INSERT's VALUES, which allow DEFAULT
+	UsesNow      bool                      // the statement reads block time
+	HasVolatile  bool                      // it calls a volatile function
+	CallsSetval  bool                      // it calls setval
+	CallsCurrval bool                      // it calls currval or lastval
+	NewSequences []*statement.Numbered     // columns that get a new sequence
+	AtCommit     statement.AtCommit        // see statement.Info
+	ViewNows     []int                     // byte offsets of now() in a view's query
+	Lateness     int64                     // the view's allowed_lateness in µs, or 0
+	Logical      plan.Node                 // the last validated plan, before rewriting
+	CallsUDF     bool                      // a user-defined function was called
+	Callable     []catalog.Name            // see Overloads
+	Views        []uint32                  // IDs of the plain views and enums used
+	enums        map[int]*catalog.Relation // enums used so far, by type number
+	InPlainView  bool                      // binding a plain view; others are not expanded
+	Function     *catalog.Function         // the function whose body is being bound, or nil
+	Depth        int                       // nesting depth of the current expression
+	NumRelations int                       // relations read so far
+	repeated     int                       // expression nodes duplicated so far
+	With         *WithQuery
 
-	// Top is the WITH clause of the statement itself, whose queries may change data. Change binds one
-	// that does.
-	Top    *ast.WithClause
-	Change func(*ast.CommonTableExpr, *WithQuery) error
-	Parts  []*statement.Part // those so far
-	givens int
-	onces  int   // numbers given to plan.Once nodes
-	lets   int64 // ids given to expr.NewLet
-	// volatileArgs are the volatile arguments of aggregates and window functions so far.
+	// TopWith is the top-level WITH clause of the statement, the only one that may contain
+	// data-modifying statements. BindDMLInWith binds such a statement.
+	TopWith       *ast.WithClause
+	BindDMLInWith func(*ast.CommonTableExpr, *WithQuery) error
+	Parts         []*statement.Part // data-modifying statements bound so far
+	givens        int
+	onces         int   // last number assigned to a plan.Once node
+	lets          int64 // last ID passed to expr.NewLet
+	// volatileArgs contains the volatile arguments of the aggregate and window calls bound so far.
 	volatileArgs ExprSet
 
-	Outer      *Scope     // what a query bound next sees around it
-	Outers     []Outer    // what an expr.Outer stands for, by its ID
-	copied     int        // nodes of plans used again so far
-	subqueries int        // in expressions, so far
-	Recursion  *Recursion // the recursive term that is being bound; nil: none
+	Outer      *Scope     // enclosing scope of the next query to be bound
+	OuterRefs  []OuterRef // indexed by the ID of an expr.Outer
+	copied     int        // plan nodes duplicated so far
+	subqueries int        // subqueries in expressions so far
+	Recursion  *Recursion // the recursive query being bound, or nil
 
-	Markers  []string // names of FROM items that get a marker (see marked)
-	Unmarked []string // those that lack one
+	Markers        []string // FROM items that get a marker column (see AddMarker)
+	MissingMarkers []string // FROM items that need a marker column and have none
 
 	Rereads, RanksEnums bool // see statement.Info
 
-	collations []string // of languages, in the order of their numbers
-	sorting    bool     // order.RankEnums is at work
-	unordered  error    // the refusal of a sort by values that have no sort key
+	collations []string // names of linguistic collations, in order of their numbers
+	sorting    bool     // order.RankEnums is running
+	sortErr    error    // set if a sort is over values that have no sort key
 
-	Locks []statement.Locking // what FOR UPDATE and its like name, so far
+	Locks []statement.Locking // locking clauses bound so far
 
-	InDefault   bool                   // the expression is the default of a column
+	InDefault   bool                   // binding a column default
 	SettingUses []statement.SettingUse // see statement.Info
-	syntax      map[written]ast.Node   // see Wrote
+	syntax      map[syntaxKey]ast.Node // see RecordSyntax
 
-	Punctual map[uint32]bool // views that were found to read no late rows
+	NoLateRows map[uint32]bool // views already found to read no late rows
 
-	Bindings     []catalog.Binding // what the names of the statement have meant so far
+	Bindings     []catalog.Binding // the objects that names have resolved to so far
 	Placeholders *[]Placeholder    // nil unless a template is being bound
-	Templates    []Template        // of the defaults and checks that the statement has bound
+	Templates    []Template        // for the defaults and checks bound so far
 
-	Histories map[*ast.RangeVar]*catalog.Relation // tables of temporal joins, read by versions
-	Bases     []uint32                            // see statement.Info
-	TimesRead []int                               // of Clauses.SystemTimes, those that were bound
-	Role      bool                                // current_user was read
+	// tables that temporal joins read through their history
+	Histories  map[*ast.RangeVar]*catalog.Relation
+	Bases      []uint32 // see statement.Info
+	BoundTimes []int    // indexes of the bound Clauses.SystemTimes
+	UsesRole   bool     // the statement reads current_user
 }
 
-// Errorf is a refusal at a byte offset of the text (0: nowhere).
+// Errorf returns an error with the given SQLSTATE at a byte offset of the statement text. Offset 0
+// means that the error has no position.
 func (b *Binder) Errorf(at int, state, format string, args ...any) *parse.Error {
 	e := &parse.Error{SQLState: state, Message: fmt.Sprintf(format, args...)}
 	if at > 0 {
@@ -146,17 +149,26 @@ func (b *Binder) Errorf(at int, state, format string, args ...any) *parse.Error 
 	return e
 }
 
-// Unsupported is the refusal of something that SQL has and Weir does not.
-func (b *Binder) Unsupported(at int, what, hint string) error {
-	e := b.Errorf(at, StateUnsupported, "%s not supported", what)
+// Limitf is like Errorf for exceeding a fixed limit. Its hint says that the limit cannot be raised.
+func (b *Binder) Limitf(at int, state, format string, args ...any) *parse.Error {
+	e := b.Errorf(at, state, format, args...)
+	e.Hint = "This limit is fixed and cannot be configured."
+	return e
+}
+
+// Unsupported returns a 0A000 error for an SQL feature that Weir lacks. The subject includes its
+// verb, as in "MATCH PARTIAL is".
+func (b *Binder) Unsupported(at int, subject, hint string) error {
+	e := b.Errorf(at, StateUnsupported, "%s not supported", subject)
 	e.Hint = hint
 	return e
 }
 
-// At places the error of a lower package at a byte offset.
+// At attaches a byte offset to an error from a lower-level package. A *parse.Error is returned
+// unchanged.
 func (b *Binder) At(offset int, err error) error {
-	var place *parse.Error
-	if errors.As(err, &place) {
+	var positioned *parse.Error
+	if errors.As(err, &positioned) {
 		return err
 	}
 	e := b.AsError(err)
@@ -166,14 +178,14 @@ func (b *Binder) At(offset int, err error) error {
 	return e
 }
 
-// AsError gives any refusal the form of the front end.
+// AsError converts any error to a *parse.Error. Errors without an SQLSTATE become 54001.
 func (b *Binder) AsError(err error) *parse.Error {
-	var own *parse.Error
+	var parseErr *parse.Error
 	var val *value.Error
 	var cat *catalog.Error
 	switch {
-	case errors.As(err, &own):
-		return own
+	case errors.As(err, &parseErr):
+		return parseErr
 	case errors.As(err, &val):
 		return &parse.Error{SQLState: val.SQLState, Message: val.Msg}
 	case errors.As(err, &cat):
@@ -183,16 +195,17 @@ func (b *Binder) AsError(err error) *parse.Error {
 	}
 }
 
+// Notice records a notice for the client.
 func (b *Binder) Notice(state, message, hint string) {
 	b.Pay(2 * cost.Unit)
 	b.Notices = append(b.Notices, statement.Notice{SQLState: state, Message: message, Hint: hint})
 }
 
-// Checked checks a plan: only limits can fail.
-func (b *Binder) Checked(n plan.Node) error {
+// CheckPlan validates a plan. A plan that the binder has built can fail only by exceeding a limit.
+func (b *Binder) CheckPlan(n plan.Node) error {
 	b.PayCheck(n)
 	if err := plan.Check(n); errors.Is(err, plan.ErrColumns) {
-		return b.Errorf(0, "54011", "a query can have at most %d columns", plan.MaxColumns)
+		return b.Limitf(0, "54011", "a query can have at most %d columns", plan.MaxColumns)
 	} else if err != nil {
 		return b.Errorf(0, StateTooComplex, "the statement cannot be planned: %v", err)
 	}
@@ -200,35 +213,35 @@ func (b *Binder) Checked(n plan.Node) error {
 		return err
 	}
 	b.Logical = n
-	return b.fieldTypes(n)
+	return b.checkRecordTypes(n)
 }
 
-// Finished checks a plan and rewrites it: only limits can fail.
-func (b *Binder) Finished(n plan.Node) (plan.Node, error) {
-	return b.FinishedFor(n, order.Unordered)
+// FinishPlan validates and rewrites a plan whose row order does not matter.
+func (b *Binder) FinishPlan(n plan.Node) (plan.Node, error) {
+	return b.FinishPlanFor(n, order.Unordered)
 }
 
-// FinishedFor is Finished for rows whose order may matter.
-func (b *Binder) FinishedFor(n plan.Node, use order.Use) (plan.Node, error) {
-	n, err := b.withOrder(n, use)
-	if err == nil && !b.InView && !b.InPlain {
+// FinishPlanFor is like FinishPlan, but first makes the row order explicit as far as use requires.
+func (b *Binder) FinishPlanFor(n plan.Node, use order.Use) (plan.Node, error) {
+	n, err := b.resolveOrder(n, use)
+	if err == nil && !b.InView && !b.InPlainView {
 		n, err = b.withoutRetracted(n)
 	}
 	if err != nil {
 		return nil, err
 	}
-	if b.Tidy == nil {
+	if b.Rewriter == nil {
 		return n, nil
 	}
-	var rights []plan.Reading
+	var readings []plan.Reading
 	if len(b.Views) > 0 {
-		rights = plan.Readings(n)
+		readings = plan.Readings(n)
 	}
-	if n = b.narrowCorrections(b.Tidy(n)); rights != nil {
-		plan.KeepReadings(rights, n)
+	if n = b.narrowCorrections(b.Rewriter(n)); readings != nil {
+		plan.KeepReadings(readings, n)
 	}
 	b.PayCompile(n)
-	if err := b.fieldTypes(n); err != nil {
+	if err := b.checkRecordTypes(n); err != nil {
 		return nil, err
 	}
 	err = plan.Check(n)
@@ -236,7 +249,7 @@ func (b *Binder) FinishedFor(n plan.Node, use order.Use) (plan.Node, error) {
 	return n, nil
 }
 
-// Consume records that the streaming clause at an offset has been bound.
+// Consume records that the streaming clause at a byte offset has been bound.
 func (b *Binder) Consume(at int) {
 	if b.Consumed == nil {
 		b.Consumed = map[int]bool{}

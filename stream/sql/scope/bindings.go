@@ -7,11 +7,13 @@ import (
 	"weir/stream/expr"
 )
 
-// A definition records what the names in its text mean, and is bound under that record when its
-// text is needed again: after a function that it calls was replaced, and to write the text with
-// today's names.
+// A stored definition records the object that each name in its text resolved to. When the text is
+// needed again, it is bound with these recorded bindings instead of the current names. That happens
+// after a function that the definition calls has been replaced, and when the text is deparsed with
+// the objects' current names.
 
-// NoteBinding records what a name means.
+// NoteBinding records the object that a name resolved to. It returns the new binding, or nil if
+// nothing was added.
 func (b *Binder) NoteBinding(class catalog.Class, schema, name string, id uint32) *catalog.Binding {
 	if !b.Options.CompleteViews {
 		return nil
@@ -26,9 +28,10 @@ func (b *Binder) NoteBinding(class catalog.Class, schema, name string, id uint32
 	return &b.Bindings[len(b.Bindings)-1]
 }
 
-// NoteRelation records what the name of a relation means in the query of a view.
+// NoteRelation records the relation that a name in a view's query resolved to, with its current
+// column names.
 func (b *Binder) NoteRelation(schema, name string, r *catalog.Relation) {
-	if !b.InView && !b.InPlain {
+	if !b.InView && !b.InPlainView {
 		return
 	}
 	if noted := b.NoteBinding(catalog.ClassRelation, schema, name, r.ID); noted != nil {
@@ -42,7 +45,7 @@ func (b *Binder) NoteRelation(schema, name string, r *catalog.Relation) {
 	}
 }
 
-// recorded returns the Options.Bindings of a name.
+// recorded returns the entries of Options.Bindings for a name.
 func (b *Binder) recorded(class catalog.Class, schema, name string) (out []catalog.Binding) {
 	if b.Options.Bindings == nil {
 		return nil
@@ -56,8 +59,9 @@ func (b *Binder) recorded(class catalog.Class, schema, name string) (out []catal
 	return out
 }
 
-// RecordedRelation returns the relation that Options.Bindings give a name, nil if they give none.
-// Its columns have the names that they had then, and those that came later have none.
+// RecordedRelation returns the relation that Options.Bindings records for a name, or nil. Its
+// columns have the names that they had when the binding was recorded, and columns added since then
+// appear as dropped.
 func (b *Binder) RecordedRelation(schema, name string) *catalog.Relation {
 	found := b.recorded(catalog.ClassRelation, schema, name)
 	if len(found) == 0 || b.Catalog.ByID(found[0].ID) == nil {
@@ -77,7 +81,7 @@ func (b *Binder) RecordedRelation(schema, name string) *catalog.Relation {
 	return &then
 }
 
-// recordedType is RecordedRelation for an enum.
+// recordedType is like RecordedRelation for an enum type.
 func (b *Binder) recordedType(schema, name string) *catalog.Relation {
 	for _, o := range b.recorded(catalog.ClassType, schema, name) {
 		return b.Catalog.ByID(o.ID)
@@ -85,8 +89,8 @@ func (b *Binder) recordedType(schema, name string) *catalog.Relation {
 	return nil
 }
 
-// Candidates returns the functions that a call can mean: those that Options.Bindings give its name,
-// else its Overloads in a catalog.
+// Candidates returns the functions that a call may refer to: those that Options.Bindings records
+// for the name or, if there are none, the overloads in cat.
 func (b *Binder) Candidates(cat *catalog.Catalog, schema, name string) (out []*catalog.Function) {
 	for _, o := range b.recorded(catalog.ClassFunction, schema, name) {
 		if f := b.Catalog.FunctionByID(o.ID); f != nil {
@@ -99,20 +103,21 @@ func (b *Binder) Candidates(cat *catalog.Catalog, schema, name string) (out []*c
 	return out
 }
 
-// FirstPlaceholder is the number of the column that stands for the first call in a template.
+// FirstPlaceholder is the column index that represents the first call in a Template.
 const FirstPlaceholder = 1 << 12
 
-// Placeholder is a call of a function of the catalog that was not inlined. Its arguments may have
+// Placeholder is a call of a user-defined function that was not inlined. Its arguments may refer to
 // the columns of earlier placeholders.
 type Placeholder struct {
 	Function uint32
 	Args     []expr.Expr
 }
 
-// Template is a default, a generation expression or a check with placeholders for its calls.
+// Template is a default, generation expression or CHECK condition in which calls of user-defined
+// functions are placeholders. It can be expanded again when one of the functions is replaced.
 type Template struct {
 	Check bool
-	Name  string // of the column or the constraint
+	Name  string // the column or constraint name
 	Calls []Placeholder
 	Root  expr.Expr
 }

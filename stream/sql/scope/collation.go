@@ -12,10 +12,12 @@ import (
 	"weir/stream/value"
 )
 
-// With the feature Unicode, COLLATE gives a text a type of its own (value.Collated), which
-// functions and subqueries pass on. Comparisons and sorts then use sort keys: see sortkey.go.
+// With the feature Unicode, COLLATE gives a text value a distinct type (value.Collated), which
+// propagates through functions and subqueries. Comparisons and sorts of such values use sort keys
+// (see sortkey.go).
 
-// collationNamed returns the number of a collation, 0 for the default.
+// collationNamed returns the number of a collation, or 0 for the default. Linguistic collations are
+// numbered per statement.
 func (b *Binder) collationNamed(c *ast.CollateClause) (int, error) {
 	name, at := LastPart(c.Collname), c.Location()
 	if parts, _ := NameParts(c.Collname); len(parts) > 1 && parts[0] != "pg_catalog" {
@@ -37,7 +39,7 @@ func (b *Binder) collationNamed(c *ast.CollateClause) (int, error) {
 		return 0, b.Unsupported(at, `collation "`+name+`" is`,
 			`Use one such as "und-x-icu", "de-x-icu" or "zh-x-icu"; docs/sql/text.md lists them.`)
 	case len(b.collations) == value.MaxCollations-value.CollationC:
-		return 0, b.Errorf(at, StateTooComplex, "a statement has at most %d collations of languages",
+		return 0, b.Limitf(at, StateTooComplex, "a statement can use at most %d linguistic collations",
 			len(b.collations))
 	default:
 		i, b.collations = len(b.collations), append(b.collations, name)
@@ -45,10 +47,10 @@ func (b *Binder) collationNamed(c *ast.CollateClause) (int, error) {
 	return value.CollationC + 1 + i, nil
 }
 
-// Collates reports whether the statement has the collation of a language.
+// Collates reports whether the statement uses a linguistic collation.
 func (b *Binder) Collates() bool { return len(b.collations) > 0 }
 
-// language returns the name of the collation of a type if it is that of a language.
+// language returns the name of the collation of t as a constant, if it is a linguistic collation.
 func (b *Binder) language(t value.Type) (name expr.Expr, ok bool) {
 	i := t.Collation() - value.CollationC - 1
 	if i < 0 || i >= len(b.collations) {
@@ -57,13 +59,14 @@ func (b *Binder) language(t value.Type) (name expr.Expr, ok bool) {
 	return expr.Const{D: value.NewText(b.collations[i]), T: TextType}, true
 }
 
-// collatable reports whether t is text, varchar or char, or an array of those.
+// collatable reports whether t is text, varchar or char, or an array of one of these.
 func collatable(t value.Type) bool {
 	t = elementOf(t)
 	return t.Kind == value.Text && !t.Read() && t.EnumNumber() == 0
 }
 
-// CollatedType returns a type with a collation in place of its own. Others stay as they are.
+// CollatedType returns t with the given collation. Types that are not collatable are returned
+// unchanged.
 func CollatedType(t value.Type, collation int) value.Type {
 	if !collatable(t) || t.Collation() == collation {
 		return t
@@ -78,7 +81,8 @@ func CollatedType(t value.Type, collation int) value.Type {
 	return to
 }
 
-// WithCollation gives a text a collation. Other values stay as they are.
+// WithCollation returns s with the given collation. Values that are not collatable are returned
+// unchanged.
 func WithCollation(s Scalar, collation int) Scalar {
 	t := CollatedType(s.Type(), collation)
 	switch c, constant := s.Expr.(expr.Const); {
@@ -95,7 +99,7 @@ func WithCollation(s Scalar, collation int) Scalar {
 func (b *Binder) Collate(s Scalar, c *ast.CollateClause) (Scalar, error) {
 	n, err := b.collationNamed(c)
 	if err == nil {
-		s, err = b.Settled(s)
+		s, err = b.DefaultToText(s)
 	}
 	if err == nil && !collatable(s.Type()) {
 		err = b.notCollatable(s.Type(), c)
@@ -111,9 +115,10 @@ func (b *Binder) notCollatable(t value.Type, c *ast.CollateClause) error {
 		b.TypeText(t))
 }
 
-// ColumnCollation returns the type of a column that is declared with COLLATE; c may be nil. A type
-// has room for a length or for a collation, so the length of a varchar is returned for a CHECK, as
-// is one that the column has already.
+// ColumnCollation returns the type of a column declared with the COLLATE clause c, which may be
+// nil. A type can store either a length or a collation, so the length of a collated varchar is
+// returned separately, to be enforced by a CHECK constraint. The argument length is one that the
+// column already enforces in that way.
 func (b *Binder) ColumnCollation(
 	t value.Type, length int, c *ast.CollateClause,
 ) (value.Type, int, error) {
@@ -128,14 +133,15 @@ func (b *Binder) ColumnCollation(
 		err = b.notCollatable(t, c)
 	case n > 0 && own > 0 && (padded || t.Kind == value.Array):
 		err = b.Unsupported(c.Location(), "COLLATE on a column of type "+t.String()+" is",
-			`Leave it out: the column sorts as under "C" then too, and letters beyond ASCII have a case.`)
+			`Omit COLLATE. The column still sorts as under "C", and case mapping covers non-ASCII letters.`)
 	case n > 0:
 		t, length = CollatedType(t, n), max(length, own)
 	}
 	return t, length, err
 }
 
-// CommonCollation returns the one collation among types, 0 if all have the default.
+// CommonCollation returns the only non-default collation among types, or 0 if there is none.
+// Different collations are an error.
 func (b *Binder) CommonCollation(types []value.Type, at int) (collation int, err error) {
 	for _, t := range types {
 		n := t.Collation()
@@ -149,8 +155,8 @@ func (b *Binder) CommonCollation(types []value.Type, at int) (collation int, err
 	return collation, nil
 }
 
-// sameCollation gives all texts among the branches of CASE, COALESCE or UNION the collation of one.
-func (b *Binder) sameCollation(list []Scalar, at int) ([]Scalar, error) {
+// unifyCollations applies the common collation to all text branches of a CASE, COALESCE or UNION.
+func (b *Binder) unifyCollations(list []Scalar, at int) ([]Scalar, error) {
 	i := slices.IndexFunc(list, func(s Scalar) bool { return s.Type().Collation() > 0 })
 	if i < 0 {
 		return list, nil
@@ -158,16 +164,16 @@ func (b *Binder) sameCollation(list []Scalar, at int) ([]Scalar, error) {
 	n, err := b.CommonCollation(TypesOf(list), at)
 	out := slices.Clone(list)
 	for k := 0; k < len(out) && err == nil; k++ {
-		if out[k], err = b.AsType(out[k], CollatedType(list[i].Type(), 0)); err == nil {
+		if out[k], err = b.CoerceUntyped(out[k], CollatedType(list[i].Type(), 0)); err == nil {
 			out[k] = WithCollation(out[k], n)
 		}
 	}
 	return out, err
 }
 
-// collatedCall gives a call the collation of its arguments: a text that it returns keeps it, and
-// case is mapped by the rules of its language.
-func (b *Binder) collatedCall(c *expr.Call, args []Scalar, at int) error {
+// collateCall propagates the collation of the arguments to a call. A text result inherits the
+// collation, and case mapping follows the rules of its language.
+func (b *Binder) collateCall(c *expr.Call, args []Scalar, at int) error {
 	if !slices.ContainsFunc(args, func(s Scalar) bool { return s.Type().Collation() > 0 }) {
 		return nil
 	}
@@ -192,8 +198,8 @@ func (b *Binder) collatedCall(c *expr.Call, args []Scalar, at int) error {
 	return err
 }
 
-// NoLanguage refuses arguments with the collation of a language, where it would be lost.
-func (b *Binder) NoLanguage(what string, args []Scalar) error {
+// RejectCollation rejects arguments with a linguistic collation in a context that would lose it.
+func (b *Binder) RejectCollation(what string, args []Scalar) error {
 	for _, s := range args {
 		if _, ok := b.language(s.Type()); ok {
 			return b.Unsupported(s.At, "COLLATE in an argument of "+what+" is", "Apply it to the result.")
@@ -202,8 +208,8 @@ func (b *Binder) NoLanguage(what string, args []Scalar) error {
 	return nil
 }
 
-// checkPatterns refuses the collation of a language in the input of MATCH_RECOGNIZE, which orders
-// its rows and its aggregates itself.
+// checkPatterns rejects linguistic collations in the input of MATCH_RECOGNIZE, which sorts its rows
+// and evaluates its aggregates without sort keys.
 func (b *Binder) checkPatterns(n plan.Node) (err error) {
 	if !b.Collates() {
 		return nil

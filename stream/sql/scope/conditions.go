@@ -7,7 +7,7 @@ import (
 	"weir/stream/value"
 )
 
-// Compare applies an operator that is known to take its operands as they are.
+// Compare applies an operator whose operands are known to need no coercion.
 func Compare(op string, args ...expr.Expr) expr.Expr {
 	types := make([]value.Type, len(args))
 	for i, a := range args {
@@ -22,7 +22,7 @@ func Compare(op string, args ...expr.Expr) expr.Expr {
 
 func IsNull(e expr.Expr) expr.Expr { return Test("is_null", e) }
 
-// UnlessNull is e where a marker is not NULL, else NULL.
+// UnlessNull returns an expression that is e if marker is not NULL, and NULL otherwise.
 func UnlessNull(marker, e expr.Expr) expr.Expr {
 	return &expr.Case{
 		Whens: []expr.Expr{Test("is_not_null", marker)}, Thens: []expr.Expr{e}, T: e.Type(),
@@ -31,12 +31,14 @@ func UnlessNull(marker, e expr.Expr) expr.Expr {
 
 func Bool(v bool) expr.Expr { return expr.Const{D: value.NewBool(v), T: BoolType} }
 
-// Test applies a test or NOT.
+// Test applies a unary boolean function such as is_null, is_false or not.
 func Test(name string, e expr.Expr) expr.Expr { return Compare(name, e) }
 
-const TemporalHint = "In a view, now() stands in WHERE as a bound on a time: " +
+// TemporalHint is the hint for a use of now() in a materialized view that is not a temporal filter.
+const TemporalHint = "In a view, use now() only in WHERE, as a bound on a time: " +
 	"ts > now() - INTERVAL '1 hour'."
 
+// ReadsNow reports whether e calls now().
 func ReadsNow(e expr.Expr) bool {
 	found := false
 	expr.Walk(e, func(e expr.Expr) bool {

@@ -8,10 +8,12 @@ import (
 	"weir/stream/plan"
 )
 
-// A stream with corrections is bound as a scan that is not append-only: see plan.Scan.Retractable.
-// In the end each such scan becomes one of the log as it is, less the corrections.
+// A stream with corrections is first bound as a scan that is not append-only (see
+// plan.Scan.Retractable). When the plan is finished, each such scan is replaced by a scan of the
+// stream's log minus its corrections.
 
-// correctionsOf returns the stream whose log a scan reads, and its corrections.
+// correctionsOf returns the stream whose log s reads and the stream's corrections relation. Both
+// are nil if the stream does not allow corrections.
 func (b *Binder) correctionsOf(s *plan.Scan) (stream, corrections *catalog.Relation) {
 	stream = b.Catalog.ByID(s.Relation)
 	if stream != nil && stream.Of != 0 {
@@ -24,7 +26,7 @@ func (b *Binder) correctionsOf(s *plan.Scan) (stream, corrections *catalog.Relat
 	return stream, b.Catalog.CorrectionsOf(stream)
 }
 
-// correctionScan reads some columns of the corrections of the stream that s scans.
+// correctionScan returns a scan of the given columns of the corrections to the stream that s scans.
 func correctionScan(s *plan.Scan, corrections *catalog.Relation, columns []int) *plan.Scan {
 	out := &plan.Scan{
 		Relation: corrections.ID, Name: corrections.Name, Version: s.Version, Columns: columns,
@@ -37,7 +39,7 @@ func correctionScan(s *plan.Scan, corrections *catalog.Relation, columns []int) 
 	return out
 }
 
-// withoutRetracted takes the retracted rows out of the streams that a query reads, by anti joins.
+// withoutRetracted adds anti joins that remove retracted rows from the streams that a query reads.
 func (b *Binder) withoutRetracted(n plan.Node) (_ plan.Node, err error) {
 	out := plan.Transform(n, func(n plan.Node) plan.Node {
 		s, ok := n.(*plan.Scan)
@@ -48,7 +50,7 @@ func (b *Binder) withoutRetracted(n plan.Node) (_ plan.Node, err error) {
 		if stream == nil {
 			return n
 		}
-		if corrections == nil { // a proof must not leave them out
+		if corrections == nil { // a proof must include the corrections
 			err = b.Errorf(0, StateNoTable, "the corrections of %q are missing", stream.Name)
 			return n
 		}
@@ -63,7 +65,7 @@ func (b *Binder) withoutRetracted(n plan.Node) (_ plan.Node, err error) {
 			Right: correctionScan(s, corrections, []int{catalog.HiddenOffset}), RightKeys: []int{0},
 		}
 		if len(log.Columns) > len(s.Columns) {
-			return Picked(join, len(s.Columns))
+			return ProjectFirst(join, len(s.Columns))
 		}
 		return join
 	})
@@ -71,13 +73,14 @@ func (b *Binder) withoutRetracted(n plan.Node) (_ plan.Node, err error) {
 		return n, err
 	}
 	logical := b.Logical
-	err = b.Checked(out)
+	err = b.CheckPlan(out)
 	b.Logical = logical
 	return out, err
 }
 
-// narrowCorrections repeats for the corrections the conditions that a rewritten query has on the
-// offsets of their stream, so that it reads, and a proof shows, only those that matter.
+// narrowCorrections copies the predicates that a rewritten query has on a stream's offsets to the
+// scan of its corrections. The query then reads only the relevant corrections, and a proof includes
+// only those.
 func (b *Binder) narrowCorrections(n plan.Node) plan.Node {
 	return plan.Transform(n, func(n plan.Node) plan.Node {
 		j, ok := n.(*plan.Join)
@@ -106,10 +109,10 @@ func (b *Binder) narrowCorrections(n plan.Node) plan.Node {
 	})
 }
 
-// SubtractCorrections makes the finished plan of a materialized view follow corrections. Where it
-// reads the rows that were on time and the late ones apart, a correction goes with the former if
-// its row is not below a watermark, else with the latter: there the view decides by the watermark
-// that it missed, as for a late row.
+// SubtractCorrections rewrites the finished plan of a materialized view so that it applies
+// corrections. If the view reads on-time and late rows separately, a correction is subtracted from
+// the on-time rows if its row is not below a watermark, and from the late rows otherwise. In the
+// latter case the view treats it like a late row, and decides by the watermark that it missed.
 func (b *Binder) SubtractCorrections(n plan.Node) (plan.Node, error) {
 	out := plan.Transform(n, func(n plan.Node) plan.Node {
 		s, ok := n.(*plan.Scan)
@@ -120,7 +123,7 @@ func (b *Binder) SubtractCorrections(n plan.Node) (plan.Node, error) {
 		if corrections == nil {
 			return n
 		}
-		place := stream.RetractedColumns(s.Version)
+		positions := stream.RetractedColumns(s.Version)
 		var columns []int
 		column := func(c int) expr.Expr {
 			if !slices.Contains(columns, c) {
@@ -130,7 +133,7 @@ func (b *Binder) SubtractCorrections(n plan.Node) (plan.Node, error) {
 		}
 		rows := &plan.Project{}
 		for i, c := range s.Columns {
-			rows.Exprs = append(rows.Exprs, column(place[c]))
+			rows.Exprs = append(rows.Exprs, column(positions[c]))
 			rows.Names = append(rows.Names, s.Fields[i].Name)
 		}
 		conds := []expr.Expr{Test("is_false", column(catalog.CorrectedErased))}
@@ -152,14 +155,14 @@ func (b *Binder) SubtractCorrections(n plan.Node) (plan.Node, error) {
 		return n, nil
 	}
 	logical := b.Logical
-	err := b.Checked(out)
+	err := b.CheckPlan(out)
 	b.Logical = logical
 	b.PayCompile(out)
 	return out, err
 }
 
-// Unsubtracted undoes SubtractCorrections, for a plan that becomes a part of another.
-func Unsubtracted(n plan.Node) plan.Node {
+// UndoCorrections reverses SubtractCorrections, for a plan that is inlined into another.
+func UndoCorrections(n plan.Node) plan.Node {
 	return plan.Transform(n, func(n plan.Node) plan.Node {
 		r, ok := n.(*plan.Retract)
 		if !ok {

@@ -1,10 +1,13 @@
-// Package scope says what a name in a statement means, and which type a value gets.
+// Package scope implements name resolution, type inference and coercion for the binder.
 //
-// Binder is the state of binding one statement; each room above embeds the one below and adds what
-// it binds. A Scope has the columns and tables that an expression sees, a Scalar is a bound
-// expression that may still lack a type. Names follow PostgreSQL's rules, and so do overloads,
-// casts, untyped literals and the SQLSTATEs of refusals.
+// Binder holds the state of binding one statement. It is the bottom layer of the binder: each of
+// the packages above it (unnest, expression, call, from, query, ddl, dml, alter, govern and bind)
+// embeds the Binder of the layer below and adds the constructs that it binds.
 //
-// In go syntax trees and a catalog, out come expressions and refusals. This package binds no query
-// and no clause, and changes nothing but the Binder.
+// A Scope lists the columns and FROM items that are visible to an expression. A Scalar is a bound
+// expression, which may be an untyped literal or parameter until its context coerces it to a type.
+// An OuterRef describes an outer reference of a correlated subquery, or the result of a subquery.
+// Name lookup, overload resolution, casts and SQLSTATEs follow PostgreSQL.
+//
+// This package binds neither queries nor clauses, and must never modify anything but the Binder.
 package scope

@@ -11,7 +11,7 @@ import (
 	"weir/stream/value"
 )
 
-// enumNamed is the enum that the name of a type means, nil if it means none.
+// enumNamed returns the enum that a type name refers to, or nil.
 func (b *Binder) enumNamed(t *ast.TypeName) *catalog.Relation {
 	parts, _ := NameParts(t.Names)
 	in, written := b.Catalog, ""
@@ -38,8 +38,8 @@ func (b *Binder) enumNamed(t *ast.TypeName) *catalog.Relation {
 	return r
 }
 
-// enumOf is the enum that a type names, nil for other types. What is bound with it is proven with
-// it.
+// enumOf returns the definition of an enum type, or nil for other types. It records the enum as a
+// dependency, so that a proof of the statement includes the definition.
 func (b *Binder) enumOf(t value.Type) *catalog.Relation {
 	n := t.EnumNumber()
 	if n == 0 {
@@ -59,7 +59,7 @@ func (b *Binder) enumOf(t value.Type) *catalog.Relation {
 	return r
 }
 
-// TypeText is the name of a type in messages.
+// TypeText returns the name of a type for use in messages.
 func (b *Binder) TypeText(t value.Type) string {
 	if r := b.enumOf(t); r != nil {
 		return r.Name
@@ -67,8 +67,9 @@ func (b *Binder) TypeText(t value.Type) string {
 	return t.String()
 }
 
-// labeled makes a text a value of an enum: 22P02 if it is none of its labels.
-func (b *Binder) labeled(e expr.Expr, r *catalog.Relation, at int) (expr.Expr, error) {
+// castToEnum converts text to an enum value. Text that is not one of the labels is an error
+// (22P02).
+func (b *Binder) castToEnum(e expr.Expr, r *catalog.Relation, at int) (expr.Expr, error) {
 	if c, ok := e.(expr.Const); ok {
 		b.Pay(len(r.Columns))
 		if !c.D.IsNull() && !slices.Contains(r.Labels(), c.D.S) {
@@ -84,26 +85,27 @@ func (b *Binder) labeled(e expr.Expr, r *catalog.Relation, at int) (expr.Expr, e
 	return &expr.Call{Fn: texts.EnumLabel, Args: []expr.Expr{e, list, name}, T: r.Type()}, nil
 }
 
-// labels are those of an enum as an array. A view would keep them when the enum has got more, so
-// protocol versions 1 and 2 refuse them there.
+// labels returns the labels of an enum as an array. A view would keep a stale copy when labels are
+// added, so protocol versions 1 and 2 reject this in views.
 func (b *Binder) labels(r *catalog.Relation, at int) (expr.Expr, error) {
-	if (b.InView || b.InPlain) && !b.Options.EnumOrder {
+	if (b.InView || b.InPlainView) && !b.Options.EnumOrder {
 		return nil, b.Unsupported(at, "the order of an enum, or a cast to it, in a view is",
 			"Use it in the query over the view.")
 	}
 	return b.labelList(r), nil
 }
 
-// labelList is Labels, or in a plain view a placeholder for them: see WithLabels.
+// labelList returns Labels(r) or, in a plain view, a placeholder that WithLabels replaces.
 func (b *Binder) labelList(r *catalog.Relation) expr.Expr {
-	if !b.InPlain {
+	if !b.InPlainView {
 		return b.Labels(r)
 	}
 	number := expr.Const{D: value.NewInt4(int32(r.Number)), T: Int4Type}
 	return &expr.Call{Fn: texts.EnumLabels, Args: []expr.Expr{number}, T: value.ArrayOf(TextType)}
 }
 
-// WithLabels replaces the placeholders in an expression of a plain view.
+// WithLabels replaces the label placeholders in an expression of a plain view with the current
+// labels.
 func (b *Binder) WithLabels(e expr.Expr) expr.Expr {
 	return expr.Rewrite(e, func(e expr.Expr) expr.Expr {
 		if c, ok := e.(*expr.Call); ok && c.Fn == texts.EnumLabels {
@@ -116,7 +118,7 @@ func (b *Binder) WithLabels(e expr.Expr) expr.Expr {
 	})
 }
 
-// Labels are the present labels of an enum as a constant array.
+// Labels returns the current labels of an enum as a constant array.
 func (b *Binder) Labels(r *catalog.Relation) expr.Const {
 	b.Pay(8 * len(r.Columns))
 	var list []value.Datum
@@ -126,8 +128,9 @@ func (b *Binder) Labels(r *catalog.Relation) expr.Const {
 	return expr.Const{D: value.NewArray(TextType, list), T: value.ArrayOf(TextType)}
 }
 
-// Ranked is the place of an enum's value among its labels; other scalars come back as they are.
-func (b *Binder) Ranked(s Scalar) (Scalar, error) {
+// EnumPosition returns the position of an enum value among its labels. Other scalars are returned
+// unchanged.
+func (b *Binder) EnumPosition(s Scalar) (Scalar, error) {
 	r := b.enumOf(s.Type())
 	if r == nil {
 		return s, nil
@@ -139,8 +142,8 @@ func (b *Binder) Ranked(s Scalar) (Scalar, error) {
 	return b.Apply(s.At, "array_position", Scalar{Expr: list, At: s.At}, s)
 }
 
-// ranked compares values of enums by the places of their labels.
-func (b *Binder) ranked(name string, args []Scalar) ([]Scalar, error) {
+// rankOperands rewrites the operands of a comparison so that enum values compare by label position.
+func (b *Binder) rankOperands(name string, args []Scalar) ([]Scalar, error) {
 	if b.Options.EnumOrder {
 		return b.enumOperands(name, args)
 	}
@@ -157,14 +160,14 @@ func (b *Binder) ranked(name string, args []Scalar) ([]Scalar, error) {
 	out := slices.Clone(args)
 	for i, s := range out {
 		if s.Untyped() {
-			e, err := b.Assign(s, r.Type())
+			e, err := b.CoerceAssign(s, r.Type())
 			if err != nil {
 				return nil, err
 			}
 			s = Scalar{Expr: e, At: s.At}
 		}
 		var err error
-		if out[i], err = b.Ranked(s); err != nil {
+		if out[i], err = b.EnumPosition(s); err != nil {
 			return nil, err
 		}
 	}

@@ -12,8 +12,9 @@ import (
 	"weir/stream/value"
 )
 
-// Values of enums are stored as text. With the feature EnumOrder, expressions keep the type of an
-// enum, and compare the positions of its labels. Package order does the same for sorts.
+// Enum values are stored as text. With the feature EnumOrder, expressions keep their enum type, and
+// comparisons use the rank of a value, which is the position of its label. Package order does the
+// same for sorts.
 
 // Rank implements order.Enums.
 func (b *Binder) Rank(e expr.Expr) expr.Expr {
@@ -37,7 +38,7 @@ func (b *Binder) Rank(e expr.Expr) expr.Expr {
 	return libraryCall("array_position", Int4Type, b.labelList(r), e)
 }
 
-// recordRank is a record with the ranks of the fields of e, or NULL where e is.
+// recordRank returns a record of the ranks of the fields of e, which is NULL if e is.
 func (b *Binder) recordRank(e expr.Expr) expr.Expr {
 	fields := e.Type().RecordFields()
 	row := &expr.Row{}
@@ -67,7 +68,7 @@ func (b *Binder) Unrank(rank expr.Expr, t value.Type) expr.Expr {
 	return libraryCall("[]", t, b.labelList(r), rank)
 }
 
-// libraryCall calls a function that is known to take its arguments as they are.
+// libraryCall calls a built-in function whose arguments are known to need no coercion.
 func libraryCall(name string, result value.Type, args ...expr.Expr) expr.Expr {
 	types := make([]value.Type, len(args))
 	for i, a := range args {
@@ -78,7 +79,7 @@ func libraryCall(name string, result value.Type, args ...expr.Expr) expr.Expr {
 	return &expr.Call{Fn: fn, Args: args, T: result}
 }
 
-// elementOf is the type of the elements of an array, and any other type itself.
+// elementOf returns the element type if t is an array, and t otherwise.
 func elementOf(t value.Type) value.Type {
 	if t.Kind == value.Array {
 		return t.ElemType()
@@ -86,7 +87,7 @@ func elementOf(t value.Type) value.Type {
 	return t
 }
 
-// enumAmong returns the first type that is an enum or an array of one.
+// enumAmong returns the first type in list that is an enum or an array of enums.
 func (b *Binder) enumAmong(list []Scalar) (value.Type, bool) {
 	for _, s := range list {
 		if b.Options.EnumOrder && b.enumOf(elementOf(s.Type())) != nil {
@@ -96,7 +97,7 @@ func (b *Binder) enumAmong(list []Scalar) (value.Type, bool) {
 	return value.Type{}, false
 }
 
-// checkLabels refuses a constant of an enum, or of an array of one, that is not among its labels.
+// checkLabels rejects a constant enum value, or array of them, that is not a label of its type.
 func (b *Binder) checkLabels(d value.Datum, t value.Type, at int) error {
 	if !b.Options.EnumOrder || d.IsNull() {
 		return nil
@@ -109,17 +110,18 @@ func (b *Binder) checkLabels(d value.Datum, t value.Type, at int) error {
 		elems = value.ArrayElems(d)
 	}
 	for _, e := range elems {
-		if _, err := b.labeled(expr.Const{D: e, T: TextType}, r, at); err != nil {
+		if _, err := b.castToEnum(expr.Const{D: e, T: TextType}, r, at); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// asEnum gives a literal or a parameter the type t, an enum or an array of one. Drivers are told
-// that such a parameter is a text, so constants of type text count too. Others stay as they are.
+// asEnum coerces a literal or parameter to t, which is an enum or an array of enums. Such
+// parameters are described to drivers as text, so constants of type text are coerced too. Other
+// scalars are returned unchanged.
 func (b *Binder) asEnum(s Scalar, t value.Type) (Scalar, error) {
-	s, err := b.AsType(s, value.Type{Kind: t.Kind, Elem: t.Elem})
+	s, err := b.CoerceUntyped(s, value.Type{Kind: t.Kind, Elem: t.Elem})
 	c, constant := s.Expr.(expr.Const)
 	if err != nil || !constant || !holdsText(c.T, t) {
 		return s, err
@@ -127,24 +129,26 @@ func (b *Binder) asEnum(s Scalar, t value.Type) (Scalar, error) {
 	return Scalar{Expr: expr.Const{D: c.D, T: t}, At: s.At}, b.checkLabels(c.D, t, s.At)
 }
 
-// labeledArray casts a text[] to an array of an enum: 22P02 if an element is none of its labels.
-func (b *Binder) labeledArray(s Scalar, t value.Type) (expr.Expr, error) {
+// castToEnumArray casts a text[] to an array of enums. An element that is not a label is an error
+// (22P02).
+func (b *Binder) castToEnumArray(s Scalar, t value.Type) (expr.Expr, error) {
 	s, err := b.asEnum(s, t)
 	if err != nil || s.Type() == t {
 		return s.Expr, err
 	}
-	s, bind := b.Shared(s)
+	s, bind := b.Share(s)
 	typed := &expr.Coalesce{Args: []expr.Expr{s.Expr}, T: t}
-	return bind(UnlessNull(b.Rank(typed), typed)), b.Repeat(s)
+	return bind(UnlessNull(b.Rank(typed), typed)), b.CountRepeat(s)
 }
 
-// holdsText reports whether values of a type can be read as those of t, an enum or an array of one.
+// holdsText reports whether values of type have can be reinterpreted as t, which is an enum or an
+// array of enums.
 func holdsText(have, t value.Type) bool {
 	return have == t || have.Kind == t.Kind && have.Elem == t.Elem && !plan.HasEnum(have)
 }
 
-// sameEnum gives the literals among scalars the enum type of the others, if all others have it.
-func (b *Binder) sameEnum(list []Scalar) ([]Scalar, error) {
+// unifyEnums coerces the constants in list to an enum type, if all other scalars have that type.
+func (b *Binder) unifyEnums(list []Scalar) ([]Scalar, error) {
 	t, ok := b.enumAmong(list)
 	if !ok || slices.ContainsFunc(list, func(s Scalar) bool {
 		_, constant := s.Expr.(expr.Const)
@@ -168,7 +172,7 @@ func isEquality(op string) bool {
 	return op == "=" || op == "<>" || op == "is_distinct" || op == "is_not_distinct"
 }
 
-// enumOperands prepares the operands of a comparison.
+// enumOperands prepares the operands of a comparison that involves enums.
 func (b *Binder) enumOperands(op string, args []Scalar) ([]Scalar, error) {
 	if len(args) != 2 || !isOrdering(op) && !isEquality(op) {
 		return args, nil
@@ -200,8 +204,8 @@ func (b *Binder) enumOperands(op string, args []Scalar) ([]Scalar, error) {
 	return out, nil
 }
 
-// enumOperand prepares one side of a comparison in type t. An equality still compares texts, so
-// that keys and indexes serve it.
+// enumOperand prepares one operand of a comparison in type t. Equality still compares the text
+// values, so that it can use keys and indexes.
 func (b *Binder) enumOperand(op string, s Scalar, t value.Type) (Scalar, error) {
 	typed, err := b.asEnum(s, t)
 	if err != nil {
@@ -218,14 +222,14 @@ func (b *Binder) enumOperand(op string, s Scalar, t value.Type) (Scalar, error) 
 		return s, b.Errorf(s.At, "42883", "operator does not exist: %s[] %s %s",
 			b.TypeText(t.ElemType()), op, have)
 	default:
-		if typed.Expr, err = b.labeled(s.Expr, b.enumOf(t), s.At); err != nil {
+		if typed.Expr, err = b.castToEnum(s.Expr, b.enumOf(t), s.At); err != nil {
 			return s, err
 		}
 	}
 	return Scalar{Expr: b.Rank(typed.Expr), At: s.At}, nil
 }
 
-// EnumQuantified prepares the operands of x op ANY (array) and x op ALL (array).
+// EnumQuantified prepares the operands of x op ANY (array) and x op ALL (array) if they are enums.
 func (b *Binder) EnumQuantified(op string, x, array Scalar) (_, _ Scalar, err error) {
 	t, ok := b.enumAmong([]Scalar{x, array})
 	if !ok || !isOrdering(op) && !isEquality(op) {
@@ -237,7 +241,8 @@ func (b *Binder) EnumQuantified(op string, x, array Scalar) (_, _ Scalar, err er
 	return x, array, err
 }
 
-// enumFunction binds the functions whose result has the enum type of an argument; ok: it is one.
+// enumFunction binds the functions whose result has the enum type of an argument. ok is false for
+// other calls.
 func (b *Binder) enumFunction(at int, name string, args []Scalar) (s Scalar, ok bool, err error) {
 	if !b.Options.EnumOrder ||
 		!slices.ContainsFunc(args, func(s Scalar) bool { return plan.HasEnum(s.Type()) }) {
@@ -256,7 +261,7 @@ func (b *Binder) enumFunction(at int, name string, args []Scalar) (s Scalar, ok 
 		return b.enumRange(at, name, args, t)
 	case ok && (strings.HasPrefix(name, "array_") ||
 		slices.Contains([]string{"ARRAY[]", "[:]", "||", "trim_array"}, name)):
-		s, err = b.resolved(at, name, args)
+		s, err = b.applyBuiltin(at, name, args)
 		if c, isCall := s.Expr.(*expr.Call); isCall && c.T.Kind == value.Array && c.T.Elem == value.Text {
 			s.Expr = &expr.Call{Fn: c.Fn, Args: c.Args, T: value.ArrayOf(elementOf(t))}
 		}
@@ -265,7 +270,7 @@ func (b *Binder) enumFunction(at int, name string, args []Scalar) (s Scalar, ok 
 	return s, false, nil
 }
 
-// extremeLabel binds greatest and least.
+// extremeLabel binds greatest and least over enums.
 func (b *Binder) extremeLabel(at int, name string, args []Scalar, t value.Type) (Scalar, error) {
 	b.RanksEnums = true
 	ranks := make([]Scalar, len(args))
@@ -275,14 +280,15 @@ func (b *Binder) extremeLabel(at int, name string, args []Scalar, t value.Type) 
 			return Scalar{}, err
 		}
 	}
-	s, err := b.resolved(at, name, ranks)
+	s, err := b.applyBuiltin(at, name, ranks)
 	if err == nil {
 		s.Expr = b.Unrank(s.Expr, t)
 	}
 	return s, err
 }
 
-// enumRange binds enum_first, enum_last and enum_range; ok: it is one.
+// enumRange binds enum_first, enum_last and enum_range. The boolean result is false for other
+// calls.
 func (b *Binder) enumRange(at int, name string, args []Scalar, t value.Type) (Scalar, bool, error) {
 	labels, list := b.labelList(b.enumOf(t)), value.ArrayOf(t)
 	ends := []expr.Expr{

@@ -2,14 +2,14 @@ package scope
 
 import "weir/stream/expr"
 
-// ExprSet numbers expressions; equal ones have one number. It compares encodings, so that many
-// expressions cost no more than their size.
+// ExprSet assigns consecutive indexes to distinct expressions. It is keyed by their encodings, so
+// its cost is linear in their total size.
 type ExprSet struct {
 	List []expr.Expr
 	at   map[string]int
 }
 
-// Find returns the number of an expression, -1 if it has none.
+// Find returns the index of e, or -1 if e is not in the set.
 func (s *ExprSet) Find(e expr.Expr) int {
 	if len(s.at) == 0 {
 		return -1
@@ -20,7 +20,7 @@ func (s *ExprSet) Find(e expr.Expr) int {
 	return -1
 }
 
-// Add returns the number of an expression, and whether it is new.
+// Add adds e if necessary, and returns its index and whether it is new.
 func (s *ExprSet) Add(e expr.Expr) (int, bool) {
 	key := string(expr.AppendExpr(nil, e))
 	if i, ok := s.at[key]; ok {

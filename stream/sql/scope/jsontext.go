@@ -7,24 +7,24 @@ import (
 	"weir/stream/value"
 )
 
-// ofJSON gives a function of jsonb the documents of arguments that are json. Any other function
-// sees their text.
-func (b *Binder) ofJSON(name string, args []Scalar) ([]Scalar, error) {
+// coerceJSONArgs casts the json arguments of a jsonb function or operator to jsonb. All other
+// functions receive them as text.
+func (b *Binder) coerceJSONArgs(name string, args []Scalar) ([]Scalar, error) {
 	if !slices.ContainsFunc(args, func(s Scalar) bool { return s.Type().IsJSON() }) {
 		return args, nil
 	}
 	switch name {
 	case "->", "->>", "#>", "#>>":
 	default:
-		if !strings.Contains(name, "jsonb") && !b.takesDocuments(name, args) {
+		if !strings.Contains(name, "jsonb") && !b.coercesToJSONB(name, args) {
 			return args, nil
 		}
 	}
-	return b.AsDocuments(args)
+	return b.JSONToJSONB(args)
 }
 
-// AsDocuments turns json among scalars into jsonb.
-func (b *Binder) AsDocuments(args []Scalar) ([]Scalar, error) {
+// JSONToJSONB casts each json scalar in args to jsonb.
+func (b *Binder) JSONToJSONB(args []Scalar) ([]Scalar, error) {
 	out := slices.Clone(args)
 	for i, s := range out {
 		if !s.Type().IsJSON() {
@@ -39,9 +39,9 @@ func (b *Binder) AsDocuments(args []Scalar) ([]Scalar, error) {
 	return out, nil
 }
 
-// besideChar compares a char(n) with a literal, a parameter or a varchar, which PostgreSQL reads
-// as a char too: blanks at its end do not count.
-func (b *Binder) besideChar(name string, args []Scalar) ([]Scalar, error) {
+// trimCharOperand prepares the comparison of a char(n) with a literal, parameter or varchar.
+// PostgreSQL coerces that operand to char too, so its trailing blanks are ignored.
+func (b *Binder) trimCharOperand(name string, args []Scalar) ([]Scalar, error) {
 	if len(args) != 2 || !slices.Contains([]string{"=", "<>", "!=", "<", "<=", ">", ">="}, name) {
 		return args, nil
 	}
@@ -50,7 +50,7 @@ func (b *Binder) besideChar(name string, args []Scalar) ([]Scalar, error) {
 		if _, padded := s.Type().Length(); !padded || !args[1-i].Untyped() && !varchar {
 			continue
 		}
-		other, err := b.AsType(args[1-i], TextType)
+		other, err := b.CoerceUntyped(args[1-i], TextType)
 		if err != nil {
 			return nil, err
 		}

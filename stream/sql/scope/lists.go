@@ -8,6 +8,7 @@ import (
 	"weir/stream/sql/parse"
 )
 
+// LastPart returns the last part of a dotted name.
 func LastPart(names *ast.NodeList) string {
 	parts, _ := NameParts(names)
 	if len(parts) == 0 {
@@ -18,6 +19,7 @@ func LastPart(names *ast.NodeList) string {
 
 func HasItems(l *ast.NodeList) bool { return l != nil && len(l.Items) > 0 }
 
+// Items returns the items of a list, which may be nil.
 func Items(l *ast.NodeList) []ast.Node {
 	if l == nil {
 		return nil
@@ -25,8 +27,8 @@ func Items(l *ast.NodeList) []ast.Node {
 	return l.Items
 }
 
-// Unwrapped takes the parentheses off.
-func Unwrapped(n ast.Node) ast.Node {
+// StripParens removes the parentheses around an expression.
+func StripParens(n ast.Node) ast.Node {
 	for {
 		p, ok := n.(*ast.ParenExpr)
 		if !ok {
@@ -55,7 +57,7 @@ func NameParts(fields *ast.NodeList) (parts []string, star bool) {
 	return parts, star
 }
 
-// SettingText is the text of a literal.
+// SettingText returns the text of a literal that is the value of a setting or option.
 func SettingText(n ast.Node) (string, bool) {
 	if parse.IsNil(n) {
 		return "", false
@@ -77,7 +79,8 @@ func SettingText(n ast.Node) (string, bool) {
 	return "", false
 }
 
-// ExprString lets EXTRACT's field, which the grammar gives as a bare string, bind as a literal.
+// ExprString wraps a bare string node in a constant. The grammar represents the field of EXTRACT
+// that way.
 func ExprString(n ast.Node) ast.Node {
 	if s, ok := n.(*ast.String); ok {
 		return ast.NewA_Const(ast.NewString(s.SVal), s.Location())

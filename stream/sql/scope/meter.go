@@ -8,15 +8,15 @@ import (
 	"weir/stream/value"
 )
 
-// What binding charges beyond the sizes of trees, in ticks: see package cost.
+// Planning charges in ticks, in addition to those for the sizes of trees (see package cost).
 const (
-	ExprTicks    = 2 * cost.Unit // a node of the syntax tree is bound
-	resolveTicks = 4 * cost.Unit // an operator or function is resolved
-	ColumnTicks  = cost.Unit     // a column comes into a scope or a select list
-	decodePasses = 8             // decoding and checking a tree is worth so many passes over it
+	ExprTicks    = 2 * cost.Unit // binding a node of the syntax tree
+	resolveTicks = 4 * cost.Unit // resolving an operator or function
+	ColumnTicks  = cost.Unit     // adding a column to a scope or select list
+	decodePasses = 8             // passes charged for decoding and validating a tree
 )
 
-// Equal is expr.Equal, paid for.
+// Equal is expr.Equal, charged to the meter.
 func (b *Binder) Equal(x, y expr.Expr) bool {
 	if x == y {
 		return true
@@ -29,14 +29,14 @@ func (b *Binder) Equal(x, y expr.Expr) bool {
 	return expr.Equal(x, y)
 }
 
-// Substitute is expr.Substitute, paid for by the size of its result.
+// Substitute is expr.Substitute, charged by the sizes of its input and result.
 func (b *Binder) Substitute(e expr.Expr, with []expr.Expr) expr.Expr {
 	out := expr.Substitute(e, with)
 	b.PayExpr(e, out)
 	return out
 }
 
-// StoredExpr decodes an expression of the catalog.
+// StoredExpr decodes an expression stored in the catalog.
 func (b *Binder) StoredExpr(code []byte) expr.Expr {
 	b.Pay(len(code) / 4)
 	e, rest, err := expr.DecodeExpr(code)
@@ -46,14 +46,14 @@ func (b *Binder) StoredExpr(code []byte) expr.Expr {
 	return e
 }
 
-// Position is Raw.Position, which counts the characters before an offset. Some errors are made only
-// to be dropped, so each is paid for.
+// Position converts a byte offset to a character position, which takes linear time. It is charged
+// to the meter because the binder creates some errors only to discard them.
 func (b *Binder) Position(offset int) int {
 	b.Pay(2*cost.Unit + max(offset, 0)/64)
 	return b.Raw.Position(offset)
 }
 
-// PayDefinition pays for a pass over the definition of a relation.
+// PayDefinition charges for one pass over the definition of a relation.
 func (b *Binder) PayDefinition(r *catalog.Relation) {
 	if !b.On() {
 		return
@@ -68,12 +68,12 @@ func (b *Binder) PayDefinition(r *catalog.Relation) {
 	}
 }
 
-// PayName pays for trying a name for a constraint of a relation.
+// PayName charges for testing whether a constraint name is free in a relation.
 func (b *Binder) PayName(r *catalog.Relation) {
 	b.Pay(cost.Unit/2 + (len(r.Checks)+len(r.Uniques)+len(r.References))/2)
 }
 
-// CheckExpr is expr.Check for an expression that is no part of a plan. It also pays for printing,
+// CheckExpr validates an expression that is not part of a plan. It also charges for printing,
 // encoding and compiling the expression.
 func (b *Binder) CheckExpr(e expr.Expr, input []value.Type) error {
 	if _, plain := e.(expr.Column); !plain {
@@ -82,9 +82,10 @@ func (b *Binder) CheckExpr(e expr.Expr, input []value.Type) error {
 	return expr.Check(e, input)
 }
 
-// Encoded encodes an expression for the catalog. Where planning is metered it refuses one that is
-// too deep to be decoded again; blocks of versions 1 and 2 store it.
-func (b *Binder) Encoded(e expr.Expr) ([]byte, error) {
+// EncodeExpr encodes an expression for the catalog. If planning is metered, it rejects an
+// expression that is too deep to be decoded again. Blocks of protocol versions 1 and 2 store it
+// regardless.
+func (b *Binder) EncodeExpr(e expr.Expr) ([]byte, error) {
 	if b.On() {
 		if err := b.CheckExpr(e, nil); err != nil {
 			return nil, err

@@ -9,7 +9,8 @@ import (
 	"weir/stream/value"
 )
 
-// NetworkText prepares a value for its cast to type t: as a text an inet always shows its prefix.
+// NetworkText prepares s for a cast to t. An inet that is cast to text always includes its prefix
+// length.
 func (b *Binder) NetworkText(s Scalar, t value.Type) Scalar {
 	if b.Options.ExactValues && s.Type().Spelling() == texttype.Inet && t.Kind == value.Text &&
 		!t.Read() {
@@ -22,7 +23,7 @@ func isNetwork(t value.Type) bool {
 	return t.Spelling() == texttype.Inet || t.Spelling() == texttype.CIDR
 }
 
-// networkFunction binds host; ok: it is that function.
+// networkFunction binds the function host. ok is false for other calls.
 func (b *Binder) networkFunction(at int, name string, args []Scalar) (_ Scalar, ok bool, _ error) {
 	if name != "host" || len(args) != 1 || !isNetwork(args[0].Type()) || !b.Options.ExactValues {
 		return Scalar{}, false, nil
@@ -32,9 +33,9 @@ func (b *Binder) networkFunction(at int, name string, args []Scalar) (_ Scalar, 
 	return s, true, err
 }
 
-// spelledOperands prepares operands of types that are kept as text, so that equal values have equal
-// texts and || writes what a cast does.
-func (b *Binder) spelledOperands(op string, args []Scalar) (out []Scalar, err error) {
+// textBackedOperands prepares operands of text-backed types, so that equal values have equal text
+// and || produces the same text as a cast.
+func (b *Binder) textBackedOperands(op string, args []Scalar) (out []Scalar, err error) {
 	i := slices.IndexFunc(args, func(s Scalar) bool { return s.Type().Spelling() > 0 })
 	if i < 0 || len(args) != 2 || !b.Options.ExactValues {
 		return args, nil
@@ -49,7 +50,7 @@ func (b *Binder) spelledOperands(op string, args []Scalar) (out []Scalar, err er
 		case isNetwork(t) && isNetwork(other) && t != other:
 			out[k].Expr, err = b.CastTo(out[k], value.Spelled(texttype.Inet), true)
 		default:
-			out[k], err = b.AsType(out[k], t)
+			out[k], err = b.CoerceUntyped(out[k], t)
 		}
 	}
 	return out, err

@@ -12,7 +12,7 @@ import (
 	"weir/stream/value"
 )
 
-// VisibleOnly drops hidden columns.
+// VisibleOnly projects away the hidden columns of n.
 func VisibleOnly(n plan.Node) plan.Node {
 	p := &plan.Project{Input: n}
 	for i, f := range n.Schema() {
@@ -27,7 +27,7 @@ func VisibleOnly(n plan.Node) plan.Node {
 	return p
 }
 
-// Filtered puts conditions over a node.
+// Filtered returns n filtered by the conjunction of conds, or n itself if there are none.
 func Filtered(n plan.Node, conds []expr.Expr) plan.Node {
 	if len(conds) == 0 {
 		return n
@@ -35,7 +35,7 @@ func Filtered(n plan.Node, conds []expr.Expr) plan.Node {
 	return &plan.Filter{Input: n, Pred: AllOf(conds)}
 }
 
-// Conjuncts splits a condition at its ANDs.
+// Conjuncts splits a condition into the operands of its top-level ANDs.
 func Conjuncts(e expr.Expr) []expr.Expr {
 	a, ok := e.(*expr.And)
 	if !ok {
@@ -48,7 +48,7 @@ func Conjuncts(e expr.Expr) []expr.Expr {
 	return out
 }
 
-// ScanOf reads all columns of a relation's row space.
+// ScanOf returns a scan of all columns of a relation, including its hidden system columns.
 func ScanOf(r *catalog.Relation) *plan.Scan {
 	s := &plan.Scan{
 		Relation: r.ID, Name: r.Name, Version: r.Version, AppendOnly: r.AppendOnly && !r.Corrected(),
@@ -72,7 +72,8 @@ func ScanOf(r *catalog.Relation) *plan.Scan {
 	return s
 }
 
-// PreProject is a projection under construction, each expression once.
+// PreProject builds the projection that computes the inputs of another node. Each distinct
+// expression becomes one column.
 type PreProject struct {
 	Node   *plan.Project
 	have   ExprSet
@@ -83,7 +84,8 @@ func NewPreProject(in plan.Node) *PreProject {
 	return &PreProject{Node: &plan.Project{Input: in}, Fields: in.Schema()}
 }
 
-// Column returns the place of an expression; columns keep their names.
+// Column adds e to the projection if necessary and returns its index. A column reference keeps its
+// own name.
 func (p *PreProject) Column(e expr.Expr, name string) int {
 	i, isNew := p.have.Add(e)
 	if !isNew {
@@ -96,7 +98,7 @@ func (p *PreProject) Column(e expr.Expr, name string) int {
 	return i
 }
 
-// UnusedName numbers a name that is taken.
+// UnusedName returns name, with a numeric suffix if it is already taken.
 func UnusedName(name string, taken []string) string {
 	if !slices.Contains(taken, name) {
 		return name
@@ -116,8 +118,8 @@ func UnusedName(name string, taken []string) string {
 
 func ColumnAt(i int, t value.Type) expr.Expr { return expr.Column{Index: i, T: t} }
 
-// Picked keeps the first columns of a node.
-func Picked(n plan.Node, width int) *plan.Project {
+// ProjectFirst returns a projection of the first width columns of n.
+func ProjectFirst(n plan.Node, width int) *plan.Project {
 	p := &plan.Project{Input: n}
 	for i, f := range n.Schema()[:width] {
 		p.Exprs = append(p.Exprs, ColumnAt(i, f.Type))
@@ -127,7 +129,7 @@ func Picked(n plan.Node, width int) *plan.Project {
 	return p
 }
 
-// Distinct groups by every column and computes nothing.
+// Distinct removes duplicate rows from n by grouping on all columns.
 func Distinct(n plan.Node) plan.Node {
 	fields := n.Schema()
 	out := &plan.Aggregate{Input: n, GroupBy: make([]int, len(fields))}
@@ -138,13 +140,13 @@ func Distinct(n plan.Node) plan.Node {
 	return out
 }
 
-// OneRow is the input of a query without FROM: a row of no columns.
+// OneRow returns a single row without columns, which is the input of a query without FROM.
 func OneRow() plan.Node { return &plan.Values{Rows: [][]value.Datum{{}}} }
 
-// Env is where expressions are evaluated while a statement is bound.
+// Env returns the environment for evaluating expressions at bind time.
 func (b *Binder) Env() fn.Env { return fn.Env{Meter: b.Options.Calls} }
 
-// ConstantOf returns the one value of an expression that has one.
+// ConstantOf evaluates e. It reports false if e is not constant or its evaluation fails.
 func (b *Binder) ConstantOf(e expr.Expr) (value.Datum, bool) {
 	if c, ok := e.(expr.Const); ok {
 		return c.D, true
@@ -160,7 +162,7 @@ func (b *Binder) ConstantOf(e expr.Expr) (value.Datum, bool) {
 	return d, err == nil
 }
 
-// FrozenTime is the first time column of a relation that carries a watermark, -1 if none does.
+// FrozenTime returns the index of the first time column of a scan that has a watermark, or -1.
 func FrozenTime(s *plan.Scan) int {
 	for i, frozen := range plan.Derive(s).Frozen {
 		if frozen && IsTime(s.Fields[i].Type) {

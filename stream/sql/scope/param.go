@@ -7,7 +7,7 @@ import (
 	"weir/stream/value"
 )
 
-// Param binds $n.
+// Param binds $n, which is a parameter of the statement or, in a function body, an argument.
 func (b *Binder) Param(p *ast.ParamRef) (Scalar, error) {
 	at := p.Location()
 	if f := b.Function; f != nil && p.Number >= 1 && p.Number <= len(f.Args) {
@@ -17,7 +17,7 @@ func (b *Binder) Param(p *ast.ParamRef) (Scalar, error) {
 		return Scalar{}, b.Errorf(at, StateNoParameter, "there is no parameter $%d", p.Number)
 	}
 	if p.Number > MaxParams {
-		return Scalar{}, b.Errorf(at, StateProgramLimit, "a statement has at most %d parameters",
+		return Scalar{}, b.Limitf(at, StateProgramLimit, "a statement can have at most %d parameters",
 			MaxParams)
 	}
 	for len(b.Params) < p.Number {

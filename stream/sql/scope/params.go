@@ -5,7 +5,8 @@ import (
 	"weir/stream/value"
 )
 
-// typedParam is parameter n as a constant of its type, which is t unless it was known before.
+// typedParam returns parameter n as a constant of type t. If the parameter's type is still unknown,
+// it is inferred from t. Otherwise the parameter is cast to t.
 func (b *Binder) typedParam(n int, t value.Type, at int) (expr.Expr, error) {
 	if known := b.Params[n-1]; known.Kind != value.Null {
 		c, err := b.paramConst(n, known, at)
@@ -17,19 +18,21 @@ func (b *Binder) typedParam(n int, t value.Type, at int) (expr.Expr, error) {
 	if t.Kind == value.Record {
 		return nil, b.Unsupported(at, "a parameter of type record is", "Give it a type: $1::text.")
 	}
-	own := t
-	if !t.Read() && t.ElemType().Spelling() == 0 { // a parameter has no modifier
-		own = value.Type{Kind: t.Kind, Elem: t.Elem}
+	paramType := t
+	if !t.Read() && t.ElemType().Spelling() == 0 { // a parameter has no type modifier
+		paramType = value.Type{Kind: t.Kind, Elem: t.Elem}
 	}
-	b.Params[n-1] = own
-	c, err := b.paramConst(n, own, at)
+	b.Params[n-1] = paramType
+	c, err := b.paramConst(n, paramType, at)
 	if err != nil || !b.Options.StrictStatements ||
 		t.Kind != value.Numeric && t.Elem != value.Numeric {
 		return c, err
 	}
-	return b.CastTo(Scalar{Expr: c, At: at}, t, true) // as when the statement is executed
+	return b.CastTo(Scalar{Expr: c, At: at}, t, true) // the same cast as at execution
 }
 
+// paramConst returns the value of parameter n as a constant of type t. It is NULL if the statement
+// is only being described.
 func (b *Binder) paramConst(n int, t value.Type, at int) (expr.Expr, error) {
 	c := expr.Const{T: t}
 	if b.Options.Args == nil {
@@ -45,7 +48,7 @@ func (b *Binder) paramConst(n int, t value.Type, at int) (expr.Expr, error) {
 		return nil, b.Errorf(at, StateMismatch, "parameter $%d is of type %s but was given %s", n, t,
 			value.Type{Kind: c.D.Kind})
 	}
-	if err := b.finite(c.D); err != nil {
+	if err := b.checkFinite(c.D); err != nil {
 		return nil, b.At(at, err)
 	}
 	return c, nil

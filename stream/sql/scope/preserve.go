@@ -10,30 +10,32 @@ import (
 	"weir/stream/value"
 )
 
-// Operators that group rows return the canonical one of equal values: 12.5 for 12.50, and 1 month
-// 15 days for 45 days. With the feature ExactValues the binder makes plans that return a value of
-// the input instead.
+// Operators that group rows return a canonical representation of equal values: 12.5 for 12.50, and
+// 1 month 15 days for 45 days. With the feature ExactValues, the binder builds plans that return a
+// representation that occurs in the input instead.
 
-// Preserves reports whether a column of a type needs that. A float has two forms only for zero,
-// which is no reason to give up an input that only appends, as keepsAppending asks.
-func (b *Binder) Preserves(t value.Type, keepsAppending bool) bool {
+// Preserves reports whether the representation of values of type t must be preserved. Floats have
+// two representations only for zero, which is not worth losing the append-only property for, so
+// they are exempt if appendOnly is set.
+func (b *Binder) Preserves(t value.Type, appendOnly bool) bool {
 	float := t.Kind.Class() == value.ClassFloat || t.Elem.Class() == value.ClassFloat
-	return b.Options.ExactValues && t.Variable() && !(float && keepsAppending)
+	return b.Options.ExactValues && t.Variable() && !(float && appendOnly)
 }
 
-// KeepsAppending reports whether what reads the distinct rows of n may rely on none being
+// NeedsAppendOnly reports whether consumers of the distinct rows of n may rely on no row being
 // retracted.
-func (b *Binder) KeepsAppending(n plan.Node) bool {
+func (b *Binder) NeedsAppendOnly(n plan.Node) bool {
 	if !b.Options.ExactValues || !plan.Closed(n) {
 		return b.Options.ExactValues
 	}
 	b.PayPlan(n)
 	p := plan.Derive(n)
-	return p.AppendOnly && (b.InView || b.InPlain || slices.Contains(p.Frozen, true))
+	return p.AppendOnly && (b.InView || b.InPlainView || slices.Contains(p.Frozen, true))
 }
 
-// Preserved returns an aggregation whose grouping columns have values of its input.
-func (b *Binder) Preserved(a *plan.Aggregate) plan.Node {
+// PreserveGroups rewrites an aggregation so that its grouping columns return representations that
+// occur in its input.
+func (b *Binder) PreserveGroups(a *plan.Aggregate) plan.Node {
 	if !b.Options.ExactValues {
 		return a
 	}
@@ -43,9 +45,9 @@ func (b *Binder) Preserved(a *plan.Aggregate) plan.Node {
 	}) {
 		return a
 	}
-	appending := len(a.Calls) == 0 && b.KeepsAppending(a.Input)
+	appending := len(a.Calls) == 0 && b.NeedsAppendOnly(a.Input)
 	with := *a
-	p := Picked(a, len(fields))
+	p := ProjectFirst(a, len(fields))
 	p.Input, p.Hide = &with, nil
 	for i, col := range a.GroupBy {
 		if t := fields[i].Type; b.Preserves(t, appending) {
@@ -60,18 +62,19 @@ func (b *Binder) Preserved(a *plan.Aggregate) plan.Node {
 	return p
 }
 
-// DistinctRows is Distinct for rows that a query returns.
+// DistinctRows is like Distinct, but preserves representations, for rows that a query returns.
 func (b *Binder) DistinctRows(n plan.Node) plan.Node {
-	return b.Preserved(Distinct(n).(*plan.Aggregate))
+	return b.PreserveGroups(Distinct(n).(*plan.Aggregate))
 }
 
-// packedType is the record in which a value of type t is packed; ok is false if t nests too deep.
+// packedType returns the record type in which a value of type t is packed. ok is false if t is
+// nested too deeply.
 func packedType(t value.Type) (record value.Type, ok bool) {
 	record, err := value.RecordOf([]value.Field{{Name: "value", Type: t}})
 	return record, err == nil
 }
 
-// Packs reports whether Packed changes values of a type.
+// Packs reports whether Pack changes values of type t.
 func (b *Binder) Packs(t value.Type) bool {
 	if !b.Preserves(t, false) {
 		return false
@@ -80,8 +83,9 @@ func (b *Binder) Packs(t value.Type) bool {
 	return ok
 }
 
-// Packed is a value as a bytea in which equal values of different forms differ, if it has such.
-func (b *Binder) Packed(e expr.Expr) expr.Expr {
+// Pack encodes e as a bytea, so that different representations of equal values compare as
+// different. It returns e itself if its type has only one representation per value.
+func (b *Binder) Pack(e expr.Expr) expr.Expr {
 	if !b.Packs(e.Type()) {
 		return e
 	}
@@ -90,8 +94,8 @@ func (b *Binder) Packed(e expr.Expr) expr.Expr {
 	return &expr.Call{Fn: nested.Pack, Args: []expr.Expr{row}, T: value.Of(value.Bytea)}
 }
 
-// Unpacked is the inverse of Packed for a value of type t.
-func Unpacked(e expr.Expr, t value.Type) expr.Expr {
+// Unpack is the inverse of Pack for a value of type t.
+func Unpack(e expr.Expr, t value.Type) expr.Expr {
 	if e.Type().Kind == t.Kind {
 		return e
 	}

@@ -8,13 +8,14 @@ import (
 	"weir/stream/value"
 )
 
-// Record makes a row of fields. They are kept, so that those without a type can still take one.
+// Record builds a row value. The result retains the scalars of its fields, so that untyped ones can
+// still be coerced.
 func (b *Binder) Record(fields []Scalar, names []string, at int) (Scalar, error) {
 	b.Pay(ColumnTicks * len(fields))
 	row := &expr.Row{Args: make([]expr.Expr, len(fields))}
 	types := make([]value.Field, len(fields))
 	for i, s := range fields {
-		s, err := b.Settled(s)
+		s, err := b.DefaultToText(s)
 		if err != nil {
 			return Scalar{}, err
 		}
@@ -29,9 +30,9 @@ func (b *Binder) Record(fields []Scalar, names []string, at int) (Scalar, error)
 	return Scalar{Expr: row, At: at, Fields: fields}, nil
 }
 
-// aligned gives the fields of rows that are spelled out and have no type the types of the fields
-// of the other records.
-func (b *Binder) aligned(list []Scalar) ([]Scalar, error) {
+// unifyRecords coerces the untyped fields of the row constructors in list to the types of the
+// corresponding fields of the other records.
+func (b *Binder) unifyRecords(list []Scalar) ([]Scalar, error) {
 	known := map[int]value.Type{}
 	rows, open := 0, false
 	for _, s := range list {
@@ -64,7 +65,7 @@ func (b *Binder) aligned(list []Scalar) ([]Scalar, error) {
 				continue
 			}
 			var err error
-			if fields[i], err = b.AsType(fields[i], t); err != nil {
+			if fields[i], err = b.CoerceUntyped(fields[i], t); err != nil {
 				return nil, err
 			}
 		}
@@ -76,7 +77,8 @@ func (b *Binder) aligned(list []Scalar) ([]Scalar, error) {
 	return out, nil
 }
 
-// FieldAt is a field of a record: of a row that is spelled out, what stands there.
+// FieldAt returns field i of a record. For a row constructor, it returns the field's own
+// expression.
 func FieldAt(s Scalar, i, at int) Scalar {
 	if s.Fields != nil {
 		f := s.Fields[i]
@@ -86,28 +88,28 @@ func FieldAt(s Scalar, i, at int) Scalar {
 	return Scalar{Expr: expr.NewField(s.Expr, i), At: at}
 }
 
-// castRecord casts a record field by field to a type of as many fields.
+// castRecord casts a record field by field to a record type with the same number of fields.
 func (b *Binder) castRecord(s Scalar, t value.Type) (expr.Expr, error) {
 	row := &expr.Row{T: t}
 	for i, f := range t.RecordFields() {
-		if err := b.Repeat(s); err != nil {
+		if err := b.CountRepeat(s); err != nil {
 			return nil, err
 		}
-		e, err := b.Implicit(FieldAt(s, i, s.At), f.Type)
+		e, err := b.CoerceImplicit(FieldAt(s, i, s.At), f.Type)
 		if err != nil {
 			return nil, err
 		}
 		row.Args = append(row.Args, e)
 	}
-	if _, spelled := s.Expr.(*expr.Row); spelled {
+	if _, isConstructor := s.Expr.(*expr.Row); isConstructor {
 		return row, nil
 	}
 	return UnlessNull(s.Expr, row), nil
 }
 
-// AsJSON makes jsonb of those arguments of a function that it would not make such of itself:
-// records lack the names of their fields, arrays are texts to aggregates, and floats would lose
-// value. A float that is a key stays one.
+// AsJSON applies to_jsonb to the arguments that the named function would convert incorrectly:
+// record values lack their field names, aggregates would treat arrays as text, and floats would
+// lose precision. A float that is an object key is not converted.
 func (b *Binder) AsJSON(name string, args []Scalar) ([]Scalar, error) {
 	out := append([]Scalar(nil), args...)
 	for i, s := range out {
@@ -126,8 +128,9 @@ func (b *Binder) AsJSON(name string, args []Scalar) ([]Scalar, error) {
 	return out, nil
 }
 
-// losesValue reports whether a type has values that functions for jsonb change unless they get a
-// jsonb: floats are rounded, numerics lose trailing zeros, char(n) its blanks, and json is quoted.
+// losesValue reports whether the jsonb functions alter values of type t unless they are converted
+// to jsonb first: floats are rounded, numerics lose trailing zeros, char(n) loses its padding, and
+// json is quoted.
 func (b *Binder) losesValue(t value.Type) bool {
 	if t.Kind == value.Array {
 		t = t.ElemType()
@@ -138,9 +141,9 @@ func (b *Binder) losesValue(t value.Type) bool {
 	return !b.Options.Former && t.Kind.Class() == value.ClassFloat
 }
 
-// fieldTypes bounds the types of records in a plan, which says them with each part of an
-// expression.
-func (b *Binder) fieldTypes(n plan.Node) error {
+// checkRecordTypes limits the total size of the record types in a plan, whose encoding repeats the
+// type with each expression node.
+func (b *Binder) checkRecordTypes(n plan.Node) error {
 	bytes := 0
 	plan.Walk(n, func(n plan.Node) {
 		for _, e := range n.Scalars() {
@@ -151,8 +154,8 @@ func (b *Binder) fieldTypes(n plan.Node) error {
 		}
 	})
 	if bytes > MaxFieldBytes {
-		return b.Errorf(0, StateTooComplex,
-			"the types of rows in the statement take more than %d bytes", MaxFieldBytes)
+		return b.Limitf(0, StateTooComplex,
+			"the record types in the statement take more than %d bytes", MaxFieldBytes)
 	}
 	return nil
 }

@@ -11,27 +11,27 @@ import (
 	"weir/stream/value"
 )
 
-// Scalar is a bound expression. Untyped ones ('...', NULL, a parameter whose type is not known
-// yet) have a Const of kind Null's type and take a type from where they stand.
+// Scalar is a bound expression. A string literal, NULL, or a parameter whose type is not yet known
+// is untyped: its Expr is a Const with a type of kind Null, and its context coerces it to a type.
 type Scalar struct {
 	Expr  expr.Expr
-	Param int // 1-based number of an untyped parameter; 0: none
-	At    int // byte offset
+	Param int // 1-based number of an untyped parameter, or 0
+	At    int // byte offset in the statement text
 
-	// Literal is how a number was written that is no integer: a float has more digits of it than a
-	// numeric can hold.
+	// Literal is the source text of a non-integer number. A cast to a float uses it, because a float
+	// can represent digits that the numeric has lost.
 	Literal string
 
-	IsDefault bool // the word DEFAULT in a VALUES list of INSERT
+	IsDefault bool // the keyword DEFAULT in a VALUES list of INSERT
 
-	// Varchar marks a text that stands for a varchar: a cast to it, or a parameter, which drivers
-	// declare so or leave to the context.
+	// Varchar marks a text value that PostgreSQL would type as varchar: a cast to varchar, or a
+	// parameter, which drivers declare as varchar or leave to be inferred.
 	Varchar bool
 	// WithBlanks is set for a CASE or COALESCE that PostgreSQL types as char without a length. It is
 	// Expr with the padding of its char(n) branches.
 	WithBlanks expr.Expr
 
-	// Fields are those of a record that is spelled out where it stands: ROW(a, b), a row of FROM.
+	// Fields holds the fields of a row constructor or a whole-row reference to a FROM item.
 	Fields []Scalar
 }
 
@@ -46,18 +46,18 @@ var (
 	NoType   = value.Type{}
 )
 
-// AsType gives an untyped scalar a type: a literal is read by the type's input function, NULL and
-// parameters are typed in place. Typed scalars stay as they are.
-func (b *Binder) AsType(s Scalar, t value.Type) (Scalar, error) {
+// CoerceUntyped coerces an untyped scalar to t. A literal is parsed by the type's input function,
+// and NULL and parameters simply take the type. Typed scalars are returned unchanged.
+func (b *Binder) CoerceUntyped(s Scalar, t value.Type) (Scalar, error) {
 	if !s.Untyped() {
 		return s, nil
 	}
 	if t.Declared() && !(s.Param > 0 && t.Read()) {
-		return b.fitted(s, t, true)
+		return b.coerceDeclared(s, t, true)
 	}
 	if s.Param > 0 {
 		e, err := b.typedParam(s.Param, t, s.At)
-		if err == nil && b.Options.EnumOrder && plan.HasEnum(t) { // the parameter is a text[]
+		if err == nil && b.Options.EnumOrder && plan.HasEnum(t) { // the parameter itself is a text[]
 			return b.asEnum(Scalar{Expr: e, At: s.At}, t)
 		}
 		return Scalar{Expr: e, At: s.At}, err
@@ -76,7 +76,8 @@ func (b *Binder) AsType(s Scalar, t value.Type) (Scalar, error) {
 	return Scalar{Expr: expr.Const{D: d, T: t}, At: s.At}, b.checkLabels(d, t, s.At)
 }
 
-// literal reads a literal: a jsonb keeps the numbers that no numeric has room for.
+// literal parses a literal of type t. A jsonb literal may contain numbers that do not fit a
+// numeric.
 func (b *Binder) literal(text string, t value.Type, at int) (value.Datum, error) {
 	if b.readsLocally(t) {
 		return b.localLiteral(text, t, at)
@@ -90,14 +91,14 @@ func (b *Binder) literal(text string, t value.Type, at int) (value.Datum, error)
 		parse = value.ParseExact
 	}
 	d, err := parse(text, t)
-	b.Pay(len(d.S)) // numbers of jsonb are written out
+	b.Pay(len(d.S)) // jsonb expands numbers with exponents
 	if err != nil {
 		return value.Datum{}, err
 	}
 	return d, nil
 }
 
-// ParseDatum reads a literal with the input function of a type.
+// ParseDatum parses a literal with the input function of t.
 func ParseDatum(text string, t value.Type) (value.Datum, error) {
 	d, err := value.Parse(text, t)
 	if err != nil {
@@ -106,40 +107,41 @@ func ParseDatum(text string, t value.Type) (value.Datum, error) {
 	return d, nil
 }
 
-// Implicit converts a scalar to the type that an overload or a common type asks for.
-func (b *Binder) Implicit(s Scalar, t value.Type) (expr.Expr, error) {
+// CoerceImplicit coerces s to the type that overload resolution or a common type requires.
+func (b *Binder) CoerceImplicit(s Scalar, t value.Type) (expr.Expr, error) {
 	if s.Untyped() {
-		s, err := b.AsType(s, t)
+		s, err := b.CoerceUntyped(s, t)
 		return s.Expr, err
 	}
 	return b.CastTo(s, t, true)
 }
 
-// Assign converts a scalar to the type of the column that it is stored in.
-func (b *Binder) Assign(s Scalar, t value.Type) (expr.Expr, error) {
+// CoerceAssign coerces s to the type of the column that it is stored in, by an assignment cast.
+func (b *Binder) CoerceAssign(s Scalar, t value.Type) (expr.Expr, error) {
 	if c, ok := s.Expr.(expr.Const); ok && c.T == TextType && b.enumOf(t) != nil {
-		// Drivers know no enums, so they are told that such a parameter is a text.
-		return b.labeled(c, b.enumOf(t), s.At)
+		// Enum parameters are described to drivers as text, so they arrive as text constants.
+		return b.castToEnum(c, b.enumOf(t), s.At)
 	}
 	if s.Untyped() && t.Declared() && !(s.Param > 0 && t.Read()) {
-		s, err := b.fitted(s, t, false)
+		s, err := b.coerceDeclared(s, t, false)
 		return s.Expr, err
 	}
 	if s.Untyped() {
-		s, err := b.AsType(s, t)
+		s, err := b.CoerceUntyped(s, t)
 		return s.Expr, err
 	}
 	return b.CastTo(b.NetworkText(s, t), t, false)
 }
 
-// fitted types an untyped scalar and makes it fit a declared type.
-func (b *Binder) fitted(s Scalar, t value.Type, explicit bool) (Scalar, error) {
-	plain, err := b.AsType(s, value.Of(t.Kind))
+// coerceDeclared coerces an untyped scalar to a declared type: one with a type modifier, an enum or
+// a text-backed type.
+func (b *Binder) coerceDeclared(s Scalar, t value.Type, explicit bool) (Scalar, error) {
+	plain, err := b.CoerceUntyped(s, value.Of(t.Kind))
 	if err != nil {
 		return Scalar{}, err
 	}
 	if r := b.enumOf(t); r != nil {
-		e, err := b.labeled(plain.Expr, r, s.At)
+		e, err := b.castToEnum(plain.Expr, r, s.At)
 		return Scalar{Expr: e, At: s.At}, err
 	}
 	if c, ok := plain.Expr.(expr.Const); ok && c.D.IsNull() {
@@ -157,21 +159,22 @@ func (b *Binder) fitted(s Scalar, t value.Type, explicit bool) (Scalar, error) {
 		}
 		return Scalar{Expr: expr.Const{D: d, T: t}, At: s.At}, nil
 	}
-	return Scalar{Expr: b.fit(plain.Expr, t, explicit), At: s.At}, nil
+	return Scalar{Expr: b.applyTypmod(plain.Expr, t, explicit), At: s.At}, nil
 }
 
-// fit makes a value of the kind fit a declared type.
-func (b *Binder) fit(e expr.Expr, t value.Type, explicit bool) expr.Expr {
+// applyTypmod converts e, which already has the kind of t, to the declared type t.
+func (b *Binder) applyTypmod(e expr.Expr, t value.Type, explicit bool) expr.Expr {
 	fn := library.CastID(t.Kind)
 	if n, _ := t.Length(); n > 0 && explicit {
 		fn = library.CutID
 	}
-	return b.Localized(&expr.Call{Fn: fn, Args: []expr.Expr{e}, T: t})
+	return b.Localize(&expr.Call{Fn: fn, Args: []expr.Expr{e}, T: t})
 }
 
 // castDeclared casts a typed scalar to a declared type.
 func (b *Binder) castDeclared(s Scalar, t value.Type, explicit bool) (expr.Expr, error) {
-	same := t.Spelling() > 0 && s.Type().Spelling() == t.Spelling() // but for its length
+	// the types differ at most in length
+	same := t.Spelling() > 0 && s.Type().Spelling() == t.Spelling()
 	if from := s.Type(); t.Read() && from.Kind == value.Text && !explicit && !same {
 		return nil, b.Errorf(s.At, StateMismatch, "a value of type %s cannot be assigned to %s", from, t)
 	}
@@ -180,7 +183,7 @@ func (b *Binder) castDeclared(s Scalar, t value.Type, explicit bool) (expr.Expr,
 			return nil, b.Errorf(s.At, StateMismatch, "a value of type %s cannot be assigned to %s",
 				b.TypeText(s.Type()), r.Name)
 		}
-		return b.labeled(s.Expr, r, s.At)
+		return b.castToEnum(s.Expr, r, s.At)
 	}
 	if t == value.TimeTZ() && s.Type().Kind != value.Text {
 		return b.castTimeTZ(s)
@@ -192,10 +195,10 @@ func (b *Binder) castDeclared(s Scalar, t value.Type, explicit bool) (expr.Expr,
 			return nil, err
 		}
 	}
-	return b.fit(e, t, explicit), nil
+	return b.applyTypmod(e, t, explicit), nil
 }
 
-// CastTo casts a typed scalar, explicitly or by the rules of assignment.
+// CastTo casts a typed scalar to t. Unless explicit is set, only assignment casts are allowed.
 func (b *Binder) CastTo(s Scalar, t value.Type, explicit bool) (expr.Expr, error) {
 	if s.Type() == t {
 		return s.Expr, nil
@@ -208,13 +211,13 @@ func (b *Binder) CastTo(s Scalar, t value.Type, explicit bool) (expr.Expr, error
 		return expr.Const{D: d, T: t}, nil
 	}
 	if isWide(s) && t.Kind == value.Text && b.Options.ExactValues {
-		return nil, b.refuseWide(s)
+		return nil, b.wideLiteralError(s)
 	}
 	if t.Declared() {
 		return b.castDeclared(s, t, explicit)
 	}
 	if b.Options.EnumOrder && t.Kind == value.Array && plan.HasEnum(t) && holdsText(s.Type(), t) {
-		return b.labeledArray(s, t)
+		return b.castToEnumArray(s, t)
 	}
 	if s.Type().IsJSON() && t.Kind == value.JSONB {
 		explicit = true
@@ -231,30 +234,31 @@ func (b *Binder) CastTo(s Scalar, t value.Type, explicit bool) (expr.Expr, error
 		if c, ok := s.Expr.(expr.Const); ok {
 			return expr.Const{D: c.D, T: t}, nil
 		}
-		// Values of the type with a modifier are values of the type without it; a node that
-		// changes nothing says so.
+		// The cast changes no value, as when it drops a type modifier. A COALESCE of one argument
+		// relabels the type.
 		return &expr.Coalesce{Args: []expr.Expr{s.Expr}, T: t}, nil
 	}
-	return b.Localized(&expr.Call{Fn: b.Variant(fn), Args: []expr.Expr{s.Expr}, T: t}, s), nil
+	return b.Localize(&expr.Call{Fn: b.Variant(fn), Args: []expr.Expr{s.Expr}, T: t}, s), nil
 }
 
-// Settled gives an untyped scalar the type text, as PostgreSQL does with what is left untyped.
-func (b *Binder) Settled(s Scalar) (Scalar, error) { return b.AsType(s, TextType) }
+// DefaultToText coerces a scalar that is still untyped to text, as PostgreSQL does.
+func (b *Binder) DefaultToText(s Scalar) (Scalar, error) { return b.CoerceUntyped(s, TextType) }
 
-// Apply applies an operator or function.
+// Apply resolves and applies a built-in operator or function.
 func (b *Binder) Apply(at int, name string, args ...Scalar) (Scalar, error) {
 	b.Pay(resolveTicks + len(args))
 	if s, ok, err := b.enumFunction(at, name, args); ok {
 		return s, err
 	}
-	if s, ok, err := b.keyedFunction(at, name, args); ok {
+	if s, ok, err := b.applyToSortKeys(at, name, args); ok {
 		return s, err
 	}
-	return b.resolved(at, name, withoutCollationC(name, args))
+	return b.applyBuiltin(at, name, withoutCollationC(name, args))
 }
 
-// resolved applies an operator or function of the library.
-func (b *Binder) resolved(at int, name string, args []Scalar) (Scalar, error) {
+// applyBuiltin coerces the arguments of a built-in operator or function, resolves the overload and
+// builds the call.
+func (b *Binder) applyBuiltin(at int, name string, args []Scalar) (Scalar, error) {
 	if s, ok, err := b.jsonOperator(at, name, args); ok {
 		return s, err
 	}
@@ -266,24 +270,24 @@ func (b *Binder) resolved(at int, name string, args []Scalar) (Scalar, error) {
 		t, _, _ := strings.Cut(b.TypeText(args[0].Type()), "(")
 		return Scalar{Expr: expr.Const{D: value.NewText(t), T: TextType}, At: at}, nil
 	}
-	args, err := b.ofJSON(name, args)
+	args, err := b.coerceJSONArgs(name, args)
 	if err == nil {
-		args, err = b.Padded(name, args)
+		args, err = b.PadChars(name, args)
 	}
 	if err == nil {
 		err = b.checkWide(name, args)
 	}
 	if err == nil {
-		args, err = b.spelledOperands(name, args)
+		args, err = b.textBackedOperands(name, args)
 	}
 	if err == nil {
-		args, err = b.besideChar(name, args)
+		args, err = b.trimCharOperand(name, args)
 	}
 	if err == nil {
-		args, err = b.beside(name, args)
+		args, err = b.coerceTextBacked(name, args)
 	}
 	if err == nil {
-		args, err = b.ranked(name, args)
+		args, err = b.rankOperands(name, args)
 	}
 	if err != nil {
 		return Scalar{}, err
@@ -302,21 +306,22 @@ func (b *Binder) resolved(at int, name string, args []Scalar) (Scalar, error) {
 			err = library.NoFunction(name, types)
 		}
 	}
-	return b.applied(at, args, fn, casts, result, err)
+	return b.makeCall(at, args, fn, casts, result, err)
 }
 
-// ApplyVariadic applies a function to arguments of which the last is an array of more.
+// ApplyVariadic applies a function whose last argument is a VARIADIC array.
 func (b *Binder) ApplyVariadic(at int, name string, args []Scalar) (Scalar, error) {
 	types := make([]value.Type, len(args))
 	for i, a := range args {
 		types[i] = a.Type()
 	}
 	fn, casts, result, err := library.ResolveVariadic(name, types)
-	return b.applied(at, args, fn, casts, result, err)
+	return b.makeCall(at, args, fn, casts, result, err)
 }
 
-// applied is the call of a function that has been resolved.
-func (b *Binder) applied(
+// makeCall builds a call from the results of overload resolution. If resolution failed, it returns
+// err with a position and a hint.
+func (b *Binder) makeCall(
 	at int, args []Scalar, fn expr.Func, casts []value.Type, result value.Type, err error,
 ) (Scalar, error) {
 	if err != nil {
@@ -330,16 +335,16 @@ func (b *Binder) applied(
 	}
 	out := make([]expr.Expr, len(args))
 	for i, a := range args {
-		if out[i], err = b.Implicit(a, casts[i]); err != nil {
+		if out[i], err = b.CoerceImplicit(a, casts[i]); err != nil {
 			return Scalar{}, err
 		}
 	}
 	call := &expr.Call{Fn: b.Variant(fn, casts...), Args: out, T: result}
-	err = b.collatedCall(call, args, at)
-	return Scalar{Expr: b.Localized(call, args...), At: at}, err
+	err = b.collateCall(call, args, at)
+	return Scalar{Expr: b.Localize(call, args...), At: at}, err
 }
 
-// rowArgs prepares records for a function that takes them.
+// rowArgs prepares record arguments for the named function.
 func (b *Binder) rowArgs(name string, args []Scalar) ([]Scalar, error) {
 	builds := name == "jsonb_build_array" || name == "jsonb_build_object"
 	if !slices.ContainsFunc(args, func(s Scalar) bool {
@@ -350,12 +355,12 @@ func (b *Binder) rowArgs(name string, args []Scalar) ([]Scalar, error) {
 	if builds {
 		return b.AsJSON(name, args)
 	}
-	return b.aligned(args)
+	return b.unifyRecords(args)
 }
 
-// Boolean converts a scalar to a condition.
-func (b *Binder) Boolean(s Scalar, clause string) (expr.Expr, error) {
-	s, err := b.AsType(s, BoolType)
+// CoerceBool coerces s to boolean for use as the condition of the named clause.
+func (b *Binder) CoerceBool(s Scalar, clause string) (expr.Expr, error) {
+	s, err := b.CoerceUntyped(s, BoolType)
 	if err != nil {
 		return nil, err
 	}
@@ -369,17 +374,17 @@ func (b *Binder) Boolean(s Scalar, clause string) (expr.Expr, error) {
 	return s.Expr, nil
 }
 
-// Unify gives scalars their common type, as CASE, COALESCE, UNION and VALUES do.
+// Unify coerces scalars to their common type, as CASE, COALESCE, UNION and VALUES do.
 func (b *Binder) Unify(list []Scalar, at int) ([]expr.Expr, value.Type, error) {
-	list, err := b.aligned(list)
+	list, err := b.unifyRecords(list)
 	if err == nil {
-		list, err = b.sameEnum(list)
+		list, err = b.unifyEnums(list)
 	}
 	if err == nil {
-		list, err = b.sameSpelling(list)
+		list, err = b.unifyTextBacked(list)
 	}
 	if err == nil {
-		list, err = b.sameCollation(list, at)
+		list, err = b.unifyCollations(list, at)
 	}
 	if err != nil {
 		return nil, value.Type{}, err
@@ -394,35 +399,35 @@ func (b *Binder) Unify(list []Scalar, at int) ([]expr.Expr, value.Type, error) {
 	}
 	if b.Options.ExactValues && (t.Kind == value.Numeric || t.Elem == value.Numeric) &&
 		slices.ContainsFunc(list, isUntypedValue) {
-		t.Precision, t.Scale = 0, 0 // a literal may have more digits
+		t.Precision, t.Scale = 0, 0 // a literal may have more digits than the modifier allows
 	}
 	out := make([]expr.Expr, len(list))
 	for i, s := range list {
-		if out[i], err = b.Implicit(s, t); err != nil {
+		if out[i], err = b.CoerceImplicit(s, t); err != nil {
 			return nil, t, err
 		}
 	}
 	return out, t, nil
 }
 
-// isUntypedValue reports whether s is a parameter or a literal without a type, other than NULL.
+// isUntypedValue reports whether s is an untyped parameter or an untyped literal other than NULL.
 func isUntypedValue(s Scalar) bool {
 	c, ok := s.Expr.(expr.Const)
 	return s.Untyped() && (s.Param > 0 || ok && !c.D.IsNull())
 }
 
-// Repeat accounts for an operand that a rewriting uses again.
-func (b *Binder) Repeat(s Scalar) error {
+// CountRepeat counts a further use of an operand against MaxRepeated.
+func (b *Binder) CountRepeat(s Scalar) error {
 	b.PayExpr(s.Expr)
 	n := SizeOf(s.Expr, MaxRepeated)
 	if b.repeated += n; b.repeated > MaxRepeated {
-		return b.Errorf(s.At, StateTooComplex,
-			"the statement repeats more than %d parts of expressions", MaxRepeated)
+		return b.Limitf(s.At, StateTooComplex,
+			"the statement duplicates more than %d expression nodes", MaxRepeated)
 	}
 	return b.CountParts(n, s.At)
 }
 
-// SizeOf counts the nodes of an expression, up to a limit.
+// SizeOf counts the nodes of an expression, and stops once the count exceeds limit.
 func SizeOf(e expr.Expr, limit int) int {
 	n := 0
 	WalkWhile(e, func(expr.Expr) bool {
@@ -432,7 +437,8 @@ func SizeOf(e expr.Expr, limit int) int {
 	return n
 }
 
-// WalkWhile visits an expression, parents first, while visit says so.
+// WalkWhile visits an expression in pre-order until visit returns false. It reports whether it
+// visited all nodes.
 func WalkWhile(e expr.Expr, visit func(expr.Expr) bool) bool {
 	if !visit(e) {
 		return false
@@ -445,7 +451,7 @@ func WalkWhile(e expr.Expr, visit func(expr.Expr) bool) bool {
 	return true
 }
 
-// children are the operands of an expression.
+// children returns the operands of an expression.
 func children(e expr.Expr) []expr.Expr {
 	switch e := e.(type) {
 	case *expr.Call:
@@ -472,11 +478,12 @@ func children(e expr.Expr) []expr.Expr {
 	}
 }
 
-// AllOf and AnyOf join conditions; more than one node may hold are nested, which evaluates alike.
+// AllOf returns the conjunction of list. A list longer than fn.MaxArgs becomes nested nodes.
 func AllOf(list []expr.Expr) expr.Expr {
 	return chunked(list, func(args []expr.Expr) expr.Expr { return &expr.And{Args: args} })
 }
 
+// AnyOf returns the disjunction of list, nested as in AllOf.
 func AnyOf(list []expr.Expr) expr.Expr {
 	return chunked(list, func(args []expr.Expr) expr.Expr { return &expr.Or{Args: args} })
 }

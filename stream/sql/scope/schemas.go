@@ -7,13 +7,14 @@ import (
 	"weir/stream/sql/parse"
 )
 
-// StateNoSchema is the SQLSTATE of a schema that does not exist, or that nobody has chosen.
+// StateNoSchema is the SQLSTATE for a schema that does not exist, or for a search path without a
+// schema to create objects in.
 const StateNoSchema = "3F000" // invalid_schema_name
 
-// Place returns the catalog in which the name of a relation is looked up, and the name that it has
-// there: along the search path, or in the schema that it is written with. That can be one of the
-// system, whose relations a query of a session may see.
-func (b *Binder) Place(n *ast.RangeVar) (in *catalog.Catalog, name string, err error) {
+// ResolveName returns the view of the catalog in which to look up a relation name, and the name to
+// look up. An unqualified name uses the search path, and a qualified one its schema. That may be a
+// system schema, whose relations are visible to a session's queries.
+func (b *Binder) ResolveName(n *ast.RangeVar) (in *catalog.Catalog, name string, err error) {
 	full := n.SchemaName + "." + n.RelName
 	switch {
 	case n.CatalogName != "":
@@ -36,8 +37,9 @@ func (b *Binder) Place(n *ast.RangeVar) (in *catalog.Catalog, name string, err e
 	return nil, "", b.Errorf(n.Location(), StateNoTable, "relation %q does not exist", full)
 }
 
-// RelationIn returns the relation that a text names as SQL does, nil if there is none.
-func (b *Binder) RelationIn(text string) *catalog.Relation {
+// RelationFromText looks up a relation by a possibly qualified name in SQL syntax. It returns nil
+// if there is none.
+func (b *Binder) RelationFromText(text string) *catalog.Relation {
 	parts := catalog.Dotted(text)
 	if len(parts) != 1 && len(parts) != 2 {
 		return nil
@@ -49,7 +51,7 @@ func (b *Binder) RelationIn(text string) *catalog.Relation {
 	if r := b.RecordedRelation(n.SchemaName, n.RelName); r != nil {
 		return r
 	}
-	in, name, err := b.Place(n)
+	in, name, err := b.ResolveName(n)
 	if err != nil {
 		return nil
 	}
@@ -60,7 +62,7 @@ func (b *Binder) RelationIn(text string) *catalog.Relation {
 	return r
 }
 
-// NoRelation says that a name means no relation.
+// NoRelation returns the error for a relation that does not exist.
 func (b *Binder) NoRelation(n *ast.RangeVar) error {
 	name := n.RelName
 	if n.SchemaName != "" && n.SchemaName != catalog.PublicName {
@@ -69,24 +71,24 @@ func (b *Binder) NoRelation(n *ast.RangeVar) error {
 	return b.Errorf(n.Location(), StateNoTable, "relation %q does not exist", name)
 }
 
-// NewName returns the schema in which a name is created, and the name that it gets there.
-func (b *Binder) NewName(n *ast.RangeVar) (schema uint32, name string, err error) {
+// ResolveNewName returns the schema and name of a relation that is being created.
+func (b *Binder) ResolveNewName(n *ast.RangeVar) (schema uint32, name string, err error) {
 	if !b.Options.Schemas {
-		_, name, err := b.Place(n)
+		_, name, err := b.ResolveName(n)
 		return catalog.Public, name, err
 	}
 	if n.CatalogName != "" {
-		_, _, err := b.Place(n)
+		_, _, err := b.ResolveName(n)
 		return 0, "", err
 	}
 	if n.RelPersistence == 't' || n.SchemaName == catalog.TemporaryName {
 		return b.newTemporary(n)
 	}
-	schema, err = b.SchemaFor(n.SchemaName, n.Location())
+	schema, err = b.CreationSchema(n.SchemaName, n.Location())
 	return schema, n.RelName, err
 }
 
-// newTemporary is NewName for a temporary relation.
+// newTemporary implements ResolveNewName for a temporary relation.
 func (b *Binder) newTemporary(n *ast.RangeVar) (schema uint32, name string, err error) {
 	switch {
 	case !b.Options.Temporary:
@@ -98,8 +100,9 @@ func (b *Binder) newTemporary(n *ast.RangeVar) (schema uint32, name string, err 
 	return catalog.Temporary, n.RelName, nil
 }
 
-// SchemaFor returns the schema of a name for something new; "" is the first of the search path.
-func (b *Binder) SchemaFor(name string, at int) (uint32, error) {
+// CreationSchema returns the ID of the named schema, in which an object is to be created. An empty
+// name means the first schema of the search path.
+func (b *Binder) CreationSchema(name string, at int) (uint32, error) {
 	if name == "" {
 		if home, ok := b.Catalog.Home(); ok {
 			return home, nil
@@ -112,7 +115,7 @@ func (b *Binder) SchemaFor(name string, at int) (uint32, error) {
 	return b.Schema(name, at)
 }
 
-// Schema looks the name of a schema up.
+// Schema returns the ID of the named schema.
 func (b *Binder) Schema(name string, at int) (uint32, error) {
 	if id, ok := b.Catalog.SchemaNamed(name); ok {
 		return id, nil
@@ -120,7 +123,7 @@ func (b *Binder) Schema(name string, at int) (uint32, error) {
 	return 0, b.Errorf(at, StateNoSchema, "schema %q does not exist", name)
 }
 
-// SchemaOf is the name of the schema of a relation, by which its columns can be named too.
+// SchemaOf returns the name of a relation's schema, which may qualify references to its columns.
 func (b *Binder) SchemaOf(r *catalog.Relation) string {
 	if r != nil && r.ID < catalog.FirstUserID {
 		return "pg_catalog"
@@ -131,8 +134,8 @@ func (b *Binder) SchemaOf(r *catalog.Relation) string {
 	return b.Catalog.SchemaName(r.Schema)
 }
 
-// Written is the name of a relation in a statement that any session understands.
-func Written(cat *catalog.Catalog, r *catalog.Relation) string {
+// QualifiedName returns a quoted name that refers to r in any session, whatever its search path.
+func QualifiedName(cat *catalog.Catalog, r *catalog.Relation) string {
 	if r.Schema == catalog.Public && !cat.HasSchemas() && cat.Visible(r) {
 		return parse.QuoteIdent(r.Name)
 	}

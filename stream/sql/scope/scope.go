@@ -8,38 +8,39 @@ import (
 	"weir/stream/value"
 )
 
-// Column is a column that expressions can name.
+// Column is a column that expressions can refer to.
 type Column struct {
 	Table, Name string
-	Schema      string // of the relation that an item without an alias is, "" for others
+	Schema      string // the relation's schema, if the FROM item has no alias
 	Type        value.Type
-	Index       int  // in the rows of the plan
-	Hidden      bool // named explicitly only
-	Merged      bool // the right side of a USING column: found only with its table's name
+	Index       int  // index in the rows of the plan
+	Hidden      bool // not included in *
+	Merged      bool // merged by USING; found only by a qualified name
 
-	optional bool // on the nullable side of an outer join
-	Marker   bool // true in each row of the item (see marked); it has no name
-	Joined   bool // of a join with an alias, whose row is never NULL
-	Sole     bool // of a function of one value, which is its row
+	nullable bool // on the nullable side of an outer join
+	Marker   bool // the item's unnamed marker column (see AddMarker)
+	Joined   bool // belongs to a join with an alias, whose row is never NULL
+	Sole     bool // the result of a scalar function in FROM, which is also its whole row
 }
 
-// Scope is what the names of an expression can mean.
+// Scope lists the names that are visible to an expression.
 type Scope struct {
 	Cols   []Column
 	Tables []string // names of FROM items, in order
-	Star   []int    // indexes of cols that * shows, in its order
-	Outer  *Scope   // of the query around, whose names are seen too; nil: none
-	Space  *Space   // the rows that the columns are of; nil: subqueries cannot stand here
+	Star   []int    // indexes into Cols of the columns that * expands to, in order
+	Outer  *Scope   // scope of the enclosing query, or nil
+	Space  *Space   // numbering of the columns; nil if subqueries are not allowed here
 }
 
-// Space is what columns are numbered in: the items of a FROM clause side by side, or the rows
-// that came of them. Columns of an enclosing query are known by their space.
+// Space identifies a numbering of columns: that of the concatenated items of a FROM clause, or of
+// the rows that result from joining them. An outer reference identifies its enclosing query by a
+// pointer to the Space.
 type Space struct {
-	Width      int // columns of a FROM clause so far
-	Subqueries int // that stand in expressions over it
+	Width      int // columns of the FROM clause so far
+	Subqueries int // subqueries in expressions over these columns
 }
 
-// Find resolves a column reference: in its own query, else in the queries around it.
+// Find resolves a column reference in sc or, failing that, in the enclosing scopes.
 func (b *Binder) Find(sc *Scope, ref *ast.ColumnRef) (Scalar, error) {
 	at := ref.Location()
 	parts, star := NameParts(ref.Fields)
@@ -82,7 +83,7 @@ func (b *Binder) Find(sc *Scope, ref *ast.ColumnRef) (Scalar, error) {
 	return Scalar{}, b.noColumn(sc, at, table, name)
 }
 
-// findIn returns the number of a column among those of one query, -1 if there is none.
+// findIn returns the index in sc.Cols of the named column, or -1. It ignores enclosing scopes.
 func (b *Binder) findIn(sc *Scope, at int, table, name string) (int, error) {
 	b.PaySearch(len(sc.Cols))
 	found := -1
@@ -90,7 +91,7 @@ func (b *Binder) findIn(sc *Scope, at int, table, name string) (int, error) {
 		if c.Name != name || table != "" && c.Table != table || table == "" && c.Merged {
 			continue
 		}
-		// Hidden columns of several streams are ambiguous as any others are.
+		// Hidden columns of several streams are ambiguous like any others.
 		if found >= 0 {
 			return 0, b.Errorf(at, StateAmbiguousColumn, "column reference %q is ambiguous", name)
 		}
@@ -99,6 +100,7 @@ func (b *Binder) findIn(sc *Scope, at int, table, name string) (int, error) {
 	return found, nil
 }
 
+// Has reports whether the scope contains a FROM item with the given name.
 func (sc *Scope) Has(table string) bool {
 	for _, t := range sc.Tables {
 		if t == table {
@@ -108,7 +110,7 @@ func (sc *Scope) Has(table string) bool {
 	return false
 }
 
-// WithoutSchema takes the schema off a dotted name of more than n parts.
+// WithoutSchema splits the schema off a dotted name that has more than n parts.
 func (b *Binder) WithoutSchema(parts []string, n, at int) (string, []string, error) {
 	switch len(parts) - n {
 	case 1:
@@ -120,7 +122,7 @@ func (b *Binder) WithoutSchema(parts []string, n, at int) (string, []string, err
 	return "", parts, nil
 }
 
-// HasIn reports whether an item is a relation of a schema, under its own name.
+// HasIn reports whether the scope contains the relation schema.table without an alias.
 func (sc *Scope) HasIn(schema, table string) bool {
 	for _, c := range sc.Cols {
 		if c.Table == table && c.Schema == schema {
@@ -130,7 +132,7 @@ func (sc *Scope) HasIn(schema, table string) bool {
 	return false
 }
 
-// noColumn says that a column does not exist, with the nearest name as a hint.
+// noColumn returns the error for an undefined column, with the most similar name as a hint.
 func (b *Binder) noColumn(sc *Scope, at int, table, name string) error {
 	full := name
 	if table != "" {
@@ -156,7 +158,7 @@ func (b *Binder) noColumn(sc *Scope, at int, table, name string) error {
 	return e
 }
 
-// distance is the Levenshtein distance of two names.
+// distance returns the Levenshtein distance between two names.
 func distance(a, b string) int {
 	if len(a) > 63 || len(b) > 63 {
 		return 64
@@ -180,7 +182,7 @@ func distance(a, b string) int {
 	return row[len(b)]
 }
 
-// Remapped returns a scope whose columns lie elsewhere, in rows of their own.
+// Remapped returns a copy of the scope in a new Space, with its column indexes mapped by pos.
 func (sc *Scope) Remapped(pos func(int) int) *Scope {
 	out := &Scope{
 		Tables: sc.Tables, Star: sc.Star, Outer: sc.Outer, Space: &Space{},
@@ -193,7 +195,7 @@ func (sc *Scope) Remapped(pos func(int) int) *Scope {
 	return out
 }
 
-// Concat puts the columns of two scopes side by side.
+// Concat returns a scope with the columns of l followed by those of r.
 func Concat(l, r *Scope) *Scope {
 	out := &Scope{
 		Tables: append(append([]string(nil), l.Tables...), r.Tables...),
@@ -207,8 +209,8 @@ func Concat(l, r *Scope) *Scope {
 	return out
 }
 
-// Shows reports whether a bare name means a column.
-func (sc *Scope) Shows(name string) bool {
+// HasColumn reports whether the scope contains a column with the given name.
+func (sc *Scope) HasColumn(name string) bool {
 	for _, c := range sc.Cols {
 		if c.Name == name {
 			return true

@@ -14,39 +14,43 @@ import (
 	"weir/stream/value"
 )
 
-// Session settings reach a plan as a constant argument of the calls that depend on them (see
-// library.LocalOf), so a plan means the same wherever it runs. Defaults, functions and plain views
-// follow the session that uses them instead: they store library.SettingsFunc in that place.
+// Session settings such as the time zone enter a plan as a constant last argument of the calls that
+// depend on them, so the plan has the same meaning wherever it runs. Such a call is the "local
+// form" of the function (see library.LocalOf). Defaults, functions and plain views instead follow
+// the settings of the session that uses them, so they store a call of library.SettingsFunc as that
+// argument.
 
-// followsSession reports whether the expression that is being bound is stored for other sessions.
-func (b *Binder) followsSession() bool { return b.InPlain || b.InDefault || b.Function != nil }
+// followsSession reports whether the expression being bound will be stored and evaluated under the
+// settings of other sessions.
+func (b *Binder) followsSession() bool { return b.InPlainView || b.InDefault || b.Function != nil }
 
-// MayBeZoned reports whether what is being bound can run in another time zone than UTC.
+// MayBeZoned reports whether the expression being bound can run in a time zone other than UTC.
 func (b *Binder) MayBeZoned() bool {
 	return b.Options.SessionZones && (b.followsSession() || b.Options.Settings.Zone() != nil)
 }
 
-// tracing reports whether the statement's uses of the settings are recorded.
+// tracing reports whether uses of the settings are recorded, which is the case if any setting
+// differs from its default.
 func (b *Binder) tracing() bool { return b.Options.Settings != value.Settings{} }
 
-// written identifies a scalar that stands in the text.
-type written struct {
+// syntaxKey identifies a bound scalar by its byte offset and expression.
+type syntaxKey struct {
 	at int
 	e  expr.Expr
 }
 
-// Wrote remembers the syntax of a scalar, for statement.SettingUse.
-func (b *Binder) Wrote(n ast.Node, s Scalar) {
+// RecordSyntax records the syntax tree of a scalar, for statement.SettingUse.
+func (b *Binder) RecordSyntax(n ast.Node, s Scalar) {
 	if !b.Options.Syntax {
 		return
 	}
 	if b.syntax == nil {
-		b.syntax = map[written]ast.Node{}
+		b.syntax = map[syntaxKey]ast.Node{}
 	}
-	b.syntax[written{s.At, s.Expr}] = n
+	b.syntax[syntaxKey{s.At, s.Expr}] = n
 }
 
-// localLiteral reads a literal whose type has input that depends on the settings.
+// localLiteral parses a literal of a type whose input format depends on the settings.
 func (b *Binder) localLiteral(text string, t value.Type, at int) (value.Datum, error) {
 	b.Pay(ExprTicks + len(text))
 	d, err := b.Options.Settings.Parse(text, t)
@@ -59,25 +63,25 @@ func (b *Binder) localLiteral(text string, t value.Type, at int) (value.Datum, e
 				statement.SettingUse{At: at, Literal: text, Value: value.Format(d)})
 		}
 	}
-	return d, b.finite(d)
+	return d, b.checkFinite(d)
 }
 
-// readsLocally reports whether localLiteral reads the literals of a type.
+// readsLocally reports whether literals of type t must be parsed by localLiteral.
 func (b *Binder) readsLocally(t value.Type) bool {
 	return t.InputAspects() != 0 && (b.Options.SessionZones || b.tracing())
 }
 
-// finite refuses an infinite date or timestamp where the rules have none.
-func (b *Binder) finite(d value.Datum) error {
+// checkFinite rejects an infinite date or timestamp unless the feature SessionZones is on.
+func (b *Binder) checkFinite(d value.Datum) error {
 	if b.Options.SessionZones || !d.HasInfinite() {
 		return nil
 	}
 	return value.ErrInfinite
 }
 
-// Localized returns a call as the settings make it. args are the scalars that it was made of, if
-// they are known.
-func (b *Binder) Localized(call *expr.Call, args ...Scalar) expr.Expr {
+// Localize returns the local form of a call if it depends on the settings, and the call itself
+// otherwise. args are the scalars of its arguments, if known.
+func (b *Binder) Localize(call *expr.Call, args ...Scalar) expr.Expr {
 	if !b.Options.SessionZones && (!b.tracing() || b.followsSession()) {
 		return call
 	}
@@ -86,7 +90,7 @@ func (b *Binder) Localized(call *expr.Call, args ...Scalar) expr.Expr {
 		types[i] = a.Type()
 	}
 	d := library.DependenceOf(call.Fn, types, call.T)
-	if d == (library.Dependence{}) || b.independent(call) {
+	if d == (library.Dependence{}) || b.ignoresSettings(call) {
 		return call
 	}
 	settings, ok := b.settingsArg(d.Aspects, call, args)
@@ -98,7 +102,8 @@ func (b *Binder) Localized(call *expr.Call, args ...Scalar) expr.Expr {
 	}
 }
 
-// settingsArg is the last argument of a local form; ok is false if it has only defaults.
+// settingsArg returns the last argument of a local form. ok is false if all relevant settings have
+// their defaults.
 func (b *Binder) settingsArg(
 	aspects value.Aspects, call *expr.Call, args []Scalar,
 ) (_ expr.Expr, ok bool) {
@@ -109,16 +114,17 @@ func (b *Binder) settingsArg(
 	if ok = text != "" && !b.followsSession(); ok {
 		use := statement.SettingUse{Call: call}
 		for _, a := range args {
-			use.Args = append(use.Args, b.syntax[written{a.At, a.Expr}])
+			use.Args = append(use.Args, b.syntax[syntaxKey{a.At, a.Expr}])
 		}
 		b.SettingUses = append(b.SettingUses, use)
 	}
 	return expr.Const{D: value.NewText(text), T: TextType}, ok
 }
 
-// independent reports whether its constant arguments free a call of the settings. Such calls keep
-// their ordinary form, which watermarks, band joins and kernels know.
-func (b *Binder) independent(call *expr.Call) bool {
+// ignoresSettings reports whether the constant arguments of a call make it independent of the
+// settings. Such a call keeps its ordinary form, which watermark propagation, band joins and
+// vectorized kernels recognise.
+func (b *Binder) ignoresSettings(call *expr.Call) bool {
 	name, _, _ := strings.Cut(string(call.Fn), "(")
 	switch name {
 	case "add", "sub":
@@ -141,8 +147,8 @@ func (b *Binder) independent(call *expr.Call) bool {
 	return false
 }
 
-// LocalizedSet is Localized for a set-returning function.
-func (b *Binder) LocalizedSet(call plan.SetCall) plan.SetCall {
+// LocalizeSet is like Localize for a set-returning function.
+func (b *Binder) LocalizeSet(call plan.SetCall) plan.SetCall {
 	if !library.HasLocalSet(call.Fn) {
 		return call
 	}
@@ -155,8 +161,9 @@ func (b *Binder) LocalizedSet(call plan.SetCall) plan.SetCall {
 	return call
 }
 
-// LocalJSON gives the JSON aggregates the texts of values that they would write with the default
-// settings. Arrays, records and floats go through to_jsonb anyway.
+// LocalJSON converts to text those arguments of a JSON aggregate that the aggregate would otherwise
+// format with the default settings. Arrays, records and floats need no conversion here, since they
+// go through to_jsonb anyway.
 func (b *Binder) LocalJSON(args []Scalar) (out []Scalar, err error) {
 	out = slices.Clone(args)
 	for i, s := range args {
@@ -177,8 +184,8 @@ func (b *Binder) LocalJSON(args []Scalar) (out []Scalar, err error) {
 	return out, nil
 }
 
-// castTimeTZ casts a time, a timestamptz or a text to timetz through their text, which must have
-// the session's offset.
+// castTimeTZ casts a time, timestamptz or text to timetz by way of its text form, which must have
+// the session's UTC offset.
 func (b *Binder) castTimeTZ(s Scalar) (expr.Expr, error) {
 	settings := b.Options.Settings
 	defer func() { b.Options.Settings = settings }()
@@ -187,19 +194,21 @@ func (b *Binder) castTimeTZ(s Scalar) (expr.Expr, error) {
 	if err != nil {
 		return nil, err
 	}
-	if s.Type().Kind == value.TimestampTZ { // the text has its offset
+	if s.Type().Kind == value.TimestampTZ { // the text already includes the offset
 		return &expr.Call{Fn: library.CastID(value.Text), Args: []expr.Expr{text}, T: value.TimeTZ()}, nil
 	}
-	return b.fit(text, value.TimeTZ(), true), nil
+	return b.applyTypmod(text, value.TimeTZ(), true), nil
 }
 
-// Adopted gives a stored expression the settings of this statement. definition is the SQL that has
-// stored it.
+// ApplySettings adapts a stored expression to the settings of this statement. definition is the SQL
+// text of the object that stores the expression.
 //
-// Versions 1 and 2 stored ordinary calls, and AT TIME ZONE 'UTC' as a cast. Where a definition has
-// that clause its casts between the timestamp types therefore stay in UTC.
-func (b *Binder) Adopted(e expr.Expr, definition string) expr.Expr {
-	if !b.Options.SessionZones && !b.tracing() || definition == "" { // the node's own functions
+// Protocol versions 1 and 2 stored calls in their ordinary form, and stored AT TIME ZONE 'UTC' as a
+// cast. If a definition contains that clause, its casts between the timestamp types therefore stay
+// in UTC.
+func (b *Binder) ApplySettings(e expr.Expr, definition string) expr.Expr {
+	if !b.Options.SessionZones && !b.tracing() || definition == "" {
+		// the node's system functions have no SQL text
 		return e
 	}
 	return expr.Rewrite(e, func(e expr.Expr) expr.Expr {
@@ -208,29 +217,29 @@ func (b *Binder) Adopted(e expr.Expr, definition string) expr.Expr {
 		case !ok || len(call.Args) == 0:
 			return e
 		case followsSession(call.Args):
-			return b.Localized(call.WithoutSettings())
+			return b.Localize(call.WithoutSettings())
 		case !b.tracing() || castsTimestamp(call) && convertsToUTC(definition):
 			return e
 		}
-		return b.Localized(call)
+		return b.Localize(call)
 	})
 }
 
-// AdoptedPlan is Adopted for the plan of a plain view.
-func (b *Binder) AdoptedPlan(n plan.Node, definition string) plan.Node {
+// ApplySettingsToPlan is like ApplySettings for the plan of a plain view.
+func (b *Binder) ApplySettingsToPlan(n plan.Node, definition string) plan.Node {
 	if !b.Options.SessionZones && !b.tracing() {
 		return n
 	}
 	kids := slices.Clone(n.Children())
 	for i, c := range kids {
-		kids[i] = b.AdoptedPlan(c, definition)
+		kids[i] = b.ApplySettingsToPlan(c, definition)
 	}
 	if len(kids) > 0 {
 		n = n.With(kids)
 	}
 	if es := slices.Clone(n.Scalars()); len(es) > 0 {
 		for i, e := range es {
-			es[i] = b.Adopted(e, definition)
+			es[i] = b.ApplySettings(e, definition)
 		}
 		n = n.WithScalars(es)
 	}
@@ -245,12 +254,12 @@ func (b *Binder) AdoptedPlan(n plan.Node, definition string) plan.Node {
 			c.Fn, _ = library.BaseOf(c.Fn)
 			c.Args = c.Args[:len(c.Args)-1]
 		}
-		out.Calls[i] = b.LocalizedSet(c)
+		out.Calls[i] = b.LocalizeSet(c)
 	}
 	return &out
 }
 
-// followsSession reports whether the last of some arguments stands for the session's settings.
+// followsSession reports whether the last argument is the placeholder for the session's settings.
 func followsSession(args []expr.Expr) bool {
 	if len(args) == 0 {
 		return false
@@ -263,8 +272,8 @@ func castsTimestamp(call *expr.Call) bool {
 	return call.Fn == "cast(timestamp):timestamptz" || call.Fn == "cast(timestamptz):timestamp"
 }
 
-// convertsToUTC reports whether a canonical text has AT TIME ZONE 'UTC' in any spelling, or a
-// temporal join, which takes a timestamp as UTC.
+// convertsToUTC reports whether the canonical text of a definition contains any form of AT TIME
+// ZONE 'UTC', or a temporal join, which interprets a timestamp as UTC.
 func convertsToUTC(definition string) bool {
 	text := strings.ReplaceAll(strings.ToLower(definition), " ", "")
 	if strings.Contains(text, "system_time") {
@@ -283,13 +292,13 @@ func (b *Binder) InUTC(s Scalar, to value.Kind) (expr.Expr, error) {
 		return e, err
 	}
 	if !b.followsSession() {
-		b.SettingUses = b.SettingUses[:len(b.SettingUses)-1] // the cast has added it
+		b.SettingUses = b.SettingUses[:len(b.SettingUses)-1] // undo the use that the cast recorded
 	}
 	return call.WithoutSettings(), nil
 }
 
-// checkFrames refuses RANGE frames over timestamptz whose offsets count days or months that the
-// session's zone makes differ from those of UTC, in which frames are computed.
+// checkFrames rejects RANGE frames over timestamptz with offsets in days or months, if these differ
+// between the session's time zone and UTC. Frames are computed in UTC.
 func (b *Binder) checkFrames(n plan.Node) (err error) {
 	z := b.Options.Settings.Only(value.ZoneOffset).Zone()
 	if z == nil || b.followsSession() {

@@ -10,16 +10,17 @@ import (
 	"weir/stream/value"
 )
 
-// Some values are stored as text and ordered otherwise: see plan.HasSortKey. Comparisons, and sorts
-// through Rank, use their sort keys.
+// Some values are stored as text but are not ordered like their text (see plan.HasSortKey).
+// Comparisons use sort keys for them, and so do sorts, through Rank.
 
 var byteaType = value.Of(value.Bytea)
 
-// sortKey returns what orders as a value does. If nothing does, it notes the refusal for withOrder.
+// sortKey returns an expression whose order is that of e. If there is none, it records the error
+// for resolveOrder to return.
 func (b *Binder) sortKey(e expr.Expr) expr.Expr {
 	key, err := b.sortKeyOf(e, 0)
 	if err != nil {
-		b.unordered = err
+		b.sortErr = err
 		return e
 	}
 	return key
@@ -29,7 +30,7 @@ func (b *Binder) sortKeyOf(e expr.Expr, at int) (expr.Expr, error) {
 	t := e.Type()
 	switch s := t.Spelling(); {
 	case t.Kind != value.Text:
-	case t.IsJSON(): // PostgreSQL has no order for json; functions that give it once gave jsonb
+	case t.IsJSON(): // unordered in PostgreSQL, but earlier releases returned jsonb here
 		return b.CastTo(Scalar{Expr: e}, value.Of(value.JSONB), true)
 	case s == texttype.Inet || s == texttype.CIDR || s == texttype.TimeTZ:
 		return &expr.Call{Fn: texts.SortKey, Args: []expr.Expr{e}, T: byteaType}, nil
@@ -56,20 +57,23 @@ func (b *Binder) fromSortKey(key expr.Expr, t value.Type) expr.Expr {
 	}
 	e, err := b.CastTo(Scalar{Expr: key}, t, true)
 	if err != nil {
-		b.unordered = err
+		b.sortErr = err
 		return key
 	}
 	return e
 }
 
-// byArea reports whether PostgreSQL calls values of a type equal if their sizes are.
+// byArea reports whether PostgreSQL considers values of type t equal if their sizes are equal.
 func byArea(t value.Type) bool {
 	s := t.Spelling()
 	return s == texttype.Box || s == texttype.Circle || s == texttype.Path
 }
 
-// keyedFunction binds a comparison, greatest or least over sort keys; ok: it needs them.
-func (b *Binder) keyedFunction(at int, name string, args []Scalar) (s Scalar, ok bool, err error) {
+// applyToSortKeys binds a comparison, greatest or least over sort keys. ok is false if the call
+// does not need sort keys.
+func (b *Binder) applyToSortKeys(
+	at int, name string, args []Scalar,
+) (s Scalar, ok bool, err error) {
 	i := slices.IndexFunc(args, func(s Scalar) bool { return plan.HasSortKey(s.Type()) })
 	if i < 0 || !b.Options.ExactValues || args[i].Type().IsJSON() {
 		return s, false, nil
@@ -82,15 +86,15 @@ func (b *Binder) keyedFunction(at int, name string, args []Scalar) (s Scalar, ok
 	case !extreme && !isOrdering(name):
 		return s, false, nil
 	}
-	keys, err := b.sameCollation(args, at)
+	keys, err := b.unifyCollations(args, at)
 	keys = slices.Clone(keys)
 	for k := 0; k < len(keys) && err == nil; k++ {
-		if keys[k], err = b.AsType(keys[k], t); err == nil {
+		if keys[k], err = b.CoerceUntyped(keys[k], t); err == nil {
 			keys[k].Expr, err = b.operandKey(keys[k], t, at)
 		}
 	}
 	if err == nil {
-		s, err = b.resolved(at, name, keys)
+		s, err = b.applyBuiltin(at, name, keys)
 	}
 	if err == nil && extreme {
 		s.Expr = b.fromSortKey(s.Expr, t)
@@ -98,14 +102,14 @@ func (b *Binder) keyedFunction(at int, name string, args []Scalar) (s Scalar, ok
 	return s, true, err
 }
 
-// operandKey is the sort key of a value that is compared with one of type t.
+// operandKey returns the sort key of a value that is compared with one of type t.
 func (b *Binder) operandKey(s Scalar, t value.Type, at int) (e expr.Expr, err error) {
 	switch have := s.Type(); {
 	case t.Kind == value.Record && have.Kind == value.Record:
 		if e, err = b.CastTo(s, t, true); err != nil {
 			return nil, err
 		}
-		return b.Rank(e), b.unordered
+		return b.Rank(e), b.sortErr
 	case have.Kind != t.Kind && (t.Spelling() != texttype.TimeTZ || have.Kind != value.Time):
 		return nil, b.Errorf(at, "42883", "operator does not exist for %s and %s", t, have)
 	case t.Spelling() == texttype.CIDR:
@@ -117,7 +121,7 @@ func (b *Binder) operandKey(s Scalar, t value.Type, at int) (e expr.Expr, err er
 	return b.sortKeyOf(e, at)
 }
 
-// Quantified prepares the operands of x op ANY (array) and x op ALL (array).
+// Quantified prepares text-backed and char(n) operands of x op ANY (array) and x op ALL (array).
 func (b *Binder) Quantified(op string, x, array Scalar) (_, _ Scalar, err error) {
 	for _, s := range []Scalar{x, array} {
 		_, language := b.language(s.Type())
@@ -130,20 +134,20 @@ func (b *Binder) Quantified(op string, x, array Scalar) (_, _ Scalar, err error)
 	t := x.Type()
 	_, blanks := t.Length()
 	if b.Options.ExactValues && isEquality(op) && t.Spelling() > 0 && t.Bits() == 0 {
-		array, err = b.AsType(array, value.ArrayOf(t))
+		array, err = b.CoerceUntyped(array, value.ArrayOf(t))
 	}
 	if err != nil || !blanks {
 		return x, array, err
 	}
-	padded, err := b.Padded(op, []Scalar{x})
+	padded, err := b.PadChars(op, []Scalar{x})
 	if err != nil {
 		return x, array, err
 	}
 	return padded[0], array, nil
 }
 
-// withoutCollationC drops COLLATE "C" from the operands of a comparison. It changes nothing there,
-// and would hide a column from its indexes.
+// withoutCollationC removes COLLATE "C" from the operands of a comparison. It has no effect there,
+// and would prevent the use of indexes on the column.
 func withoutCollationC(name string, args []Scalar) []Scalar {
 	for i, s := range args {
 		c, ok := s.Expr.(*expr.Coalesce)

@@ -6,58 +6,60 @@ import (
 	"weir/stream/value"
 )
 
-// Outer is what an expr.Outer stands for: a value of an enclosing query, as an expression over
-// the rows of its space, or the answer of a subquery of the query in which it stands.
-type Outer struct {
+// OuterRef describes the value that an expr.Outer represents. It is either an outer reference,
+// given as an expression over the columns in the Space of an enclosing query, or, if Sub is set,
+// the result of a subquery of the query that contains the expr.Outer.
+type OuterRef struct {
 	Space *Space
 	Expr  expr.Expr
-	Name  string // of a column, for errors
+	Name  string // column name, for error messages
 	At    int
 	Sub   *Subquery
 }
 
-// Subquery is a query in an expression. Its plan may read values of the queries around it.
+// Subquery is a query in an expression. If it is correlated, its plan contains outer references.
 type Subquery struct {
-	Exists bool // whether node has a row; otherwise node's one column of its one row
+	Exists bool // EXISTS; otherwise a scalar subquery, whose Node has one column
 	Node   plan.Node
 	Type   value.Type
-	// Full is the value of a comparison with a set by SQL's three-valued logic, over other
-	// subqueries; where only truth counts, exists tells as much.
+	// Full is the three-valued result of an IN or ANY comparison, expressed with further subqueries.
+	// Where NULL and false are equivalent, as in WHERE, the EXISTS test suffices.
 	Full expr.Expr
 }
 
-// outerColumn is a column of a query around the one that is bound.
+// outerColumn returns an outer reference to column c of the enclosing scope sc.
 func (b *Binder) outerColumn(sc *Scope, c Column, at int) (Scalar, error) {
 	if sc.Space == nil {
-		return Scalar{}, b.Unsupported(at, "a subquery here that reads the row around it is", "")
+		return Scalar{}, b.Unsupported(at, "a correlated subquery in this context is", "")
 	}
 	name := c.Name
 	if c.Table != "" {
 		name = c.Table + "." + c.Name
 	}
-	b.PaySearch(len(b.Outers))
-	for id, o := range b.Outers {
+	b.PaySearch(len(b.OuterRefs))
+	for id, o := range b.OuterRefs {
 		if o.Space == sc.Space && o.Sub == nil {
 			if have, ok := o.Expr.(expr.Column); ok && have.Index == c.Index {
 				return Scalar{Expr: expr.Outer{ID: id, T: c.Type}, At: at}, nil
 			}
 		}
 	}
-	e := b.Around(Outer{Space: sc.Space, Expr: ColumnAt(c.Index, c.Type), Name: name, At: at}, c.Type)
+	e := b.NewOuterRef(OuterRef{Space: sc.Space, Expr: ColumnAt(c.Index, c.Type), Name: name, At: at},
+		c.Type)
 	return Scalar{Expr: e, At: at}, nil
 }
 
-// Around gives a value from around a query its number.
-func (b *Binder) Around(o Outer, t value.Type) expr.Expr {
-	b.Outers = append(b.Outers, o)
-	return expr.Outer{ID: len(b.Outers) - 1, T: t}
+// NewOuterRef registers o and returns the expr.Outer that represents it.
+func (b *Binder) NewOuterRef(o OuterRef, t value.Type) expr.Expr {
+	b.OuterRefs = append(b.OuterRefs, o)
+	return expr.Outer{ID: len(b.OuterRefs) - 1, T: t}
 }
 
-// HasSubquery reports whether an expression has a subquery that is not joined yet.
+// HasSubquery reports whether e contains a subquery that has not been turned into a join yet.
 func (b *Binder) HasSubquery(e expr.Expr) bool {
 	found := false
 	expr.Walk(e, func(e expr.Expr) bool {
-		if o, ok := e.(expr.Outer); ok && b.Outers[o.ID].Sub != nil {
+		if o, ok := e.(expr.Outer); ok && b.OuterRefs[o.ID].Sub != nil {
 			found = true
 		}
 		return !found
@@ -65,12 +67,13 @@ func (b *Binder) HasSubquery(e expr.Expr) bool {
 	return found
 }
 
-// ReadsOf returns the columns of a space that a plan reads from around it, in order, each once.
-func (b *Binder) ReadsOf(s *Space, n plan.Node) []int {
+// OuterColumns returns the distinct columns of s that a plan reads through outer references, in
+// order of first use.
+func (b *Binder) OuterColumns(s *Space, n plan.Node) []int {
 	var out []int
 	seen := map[int]bool{}
 	b.EachOuter(n, func(id int) {
-		if o := b.Outers[id]; o.Sub == nil && o.Space == s {
+		if o := b.OuterRefs[id]; o.Sub == nil && o.Space == s {
 			b.PayExpr(o.Expr)
 			for _, c := range expr.Columns(o.Expr) {
 				if !seen[c] {
@@ -83,9 +86,9 @@ func (b *Binder) ReadsOf(s *Space, n plan.Node) []int {
 	return out
 }
 
-// EachOuter visits what a plan reads from around it.
+// EachOuter calls visit with the ID of each expr.Outer in a plan.
 func (b *Binder) EachOuter(n plan.Node, visit func(id int)) {
-	if len(b.Outers) == 0 {
+	if len(b.OuterRefs) == 0 {
 		return
 	}
 	b.PayPlan(n)

@@ -10,7 +10,7 @@ import (
 	"weir/stream/value"
 )
 
-// TypeKinds maps PostgreSQL's type names, as the grammar gives them, to kinds.
+// TypeKinds maps PostgreSQL's type names, as the grammar produces them, to kinds.
 var TypeKinds = map[string]value.Kind{
 	"bool": value.Bool, "boolean": value.Bool,
 	"int2": value.Int2, "smallint": value.Int2,
@@ -24,10 +24,10 @@ var TypeKinds = map[string]value.Kind{
 	"jsonb": value.JSONB,
 }
 
-// otherNames are what RisingWave's users call types beside PostgreSQL's names.
-var otherNames = map[string]value.Kind{"string": value.Text, "double": value.Float8}
+// typeAliases are RisingWave's additional names for types.
+var typeAliases = map[string]value.Kind{"string": value.Text, "double": value.Float8}
 
-// TypeName resolves the name of a type with its modifier.
+// TypeName resolves a type name and its type modifier.
 func (b *Binder) TypeName(t *ast.TypeName) (value.Type, error) {
 	at := t.Location()
 	parts, _ := NameParts(t.Names)
@@ -48,7 +48,7 @@ func (b *Binder) TypeName(t *ast.TypeName) (value.Type, error) {
 	if t.ArrayBounds != nil && len(t.ArrayBounds.Items) > 0 {
 		return b.arrayType(t)
 	}
-	if out, ok, err := b.declared(name, t); ok {
+	if out, ok, err := b.declaredType(name, t); ok {
 		return out, err
 	}
 	switch name {
@@ -64,17 +64,17 @@ func (b *Binder) TypeName(t *ast.TypeName) (value.Type, error) {
 	}
 	k, ok := TypeKinds[name]
 	if !ok && !b.Options.Former {
-		k, ok = otherNames[name]
+		k, ok = typeAliases[name]
 	}
 	if !ok {
 		return value.Type{}, b.Errorf(at, StateNoObject, "type %q does not exist", name)
 	}
-	return b.modified(value.Type{Kind: k}, name, t)
+	return b.withTypmod(value.Type{Kind: k}, name, t)
 }
 
-// declared resolves the types that version 1 of the rules does not know: json, and those with a
-// length or a number of digits. ok: it is one.
-func (b *Binder) declared(name string, t *ast.TypeName) (out value.Type, ok bool, err error) {
+// declaredType resolves the types that protocol version 1 lacks: json, the text-backed types, and
+// types with a length or precision. ok is false for other types.
+func (b *Binder) declaredType(name string, t *ast.TypeName) (out value.Type, ok bool, err error) {
 	if b.Options.Former {
 		return out, false, nil
 	}
@@ -101,7 +101,7 @@ func (b *Binder) declared(name string, t *ast.TypeName) (out value.Type, ok bool
 	case name == "json":
 		return value.JSONText(), true, nil
 	case name == "char", name == "bpchar" && len(mods) == 0:
-		return value.Of(value.Text), true, nil // "char", and what has no length
+		return value.Of(value.Text), true, nil // "char", and bpchar without a length
 	case (name == "bpchar" || name == "varchar") && len(mods) == 1:
 		if mods[0] < 1 {
 			return out, true, b.Errorf(at, StateBadParameter, "length for type %s must be at least 1", name)
@@ -133,19 +133,19 @@ func (b *Binder) declared(name string, t *ast.TypeName) (out value.Type, ok bool
 	return out, false, nil
 }
 
-// IsRecordName reports whether the name of a type is record.
+// IsRecordName reports whether t names the type record.
 func IsRecordName(t *ast.TypeName) bool {
 	parts, _ := NameParts(t.Names)
 	return len(parts) < 3 && parts[len(parts)-1] == "record" && !HasItems(t.ArrayBounds)
 }
 
-// PseudoType refuses a record as the column of a relation.
-func (b *Binder) PseudoType(column string, at int) error {
+// PseudoTypeError returns the error for a column of type record in a relation.
+func (b *Binder) PseudoTypeError(column string, at int) error {
 	return b.Errorf(at, StateBadTable, "column %q has pseudo-type record", column)
 }
 
-// arrayType resolves type[]. As in PostgreSQL the bounds of a declaration have no effect, and
-// neither has how many there are.
+// arrayType resolves type[]. As in PostgreSQL, the declared bounds and the number of dimensions are
+// ignored.
 func (b *Binder) arrayType(t *ast.TypeName) (value.Type, error) {
 	if len(t.ArrayBounds.Items) > 1 && b.Options.Former {
 		return value.Type{}, b.Unsupported(t.Location(),
@@ -160,8 +160,8 @@ func (b *Binder) arrayType(t *ast.TypeName) (value.Type, error) {
 	return value.ArrayOf(out), nil
 }
 
-// modified applies the modifier in parentheses.
-func (b *Binder) modified(out value.Type, name string, t *ast.TypeName) (value.Type, error) {
+// withTypmod applies the type modifier of t to the type out.
+func (b *Binder) withTypmod(out value.Type, name string, t *ast.TypeName) (value.Type, error) {
 	mods, err := b.Typmods(t)
 	if err != nil || len(mods) == 0 {
 		return out, err
@@ -193,12 +193,12 @@ func (b *Binder) modified(out value.Type, name string, t *ast.TypeName) (value.T
 		return out, b.Unsupported(at, name+" with a length is",
 			"Use text with CHECK (length(c) <= n).")
 	case value.Interval:
-		return out, nil // fields are read beside the literal
+		return out, nil // the field list is applied when the literal is parsed
 	}
 	return out, b.Errorf(at, StateSyntax, "type modifier is not allowed for type %q", name)
 }
 
-// Typmods reads the integers of a modifier.
+// Typmods returns the integers of a type modifier.
 func (b *Binder) Typmods(t *ast.TypeName) ([]int64, error) {
 	if t.Typmods == nil {
 		return nil, nil
@@ -221,16 +221,17 @@ func (b *Binder) Typmods(t *ast.TypeName) ([]int64, error) {
 	return out, nil
 }
 
-// cutsFields reports whether the field list of an interval type changes values in PostgreSQL: it
-// does if it ends above seconds, and MINUTE TO SECOND reads 1:30 as 90 seconds.
+// cutsFields reports whether the field list of an interval type changes values in PostgreSQL. It
+// does if it omits seconds, which truncates values, and for MINUTE TO SECOND, which parses 1:30 as
+// 90 seconds.
 func cutsFields(mods []int64) bool {
 	return len(mods) > 0 && mods[0] != ast.INTERVAL_FULL_RANGE &&
 		(int(mods[0])&ast.INTERVAL_MASK_SECOND == 0 ||
 			int(mods[0]) == ast.INTERVAL_MASK_MINUTE|ast.INTERVAL_MASK_SECOND)
 }
 
-// IntervalField returns the unit of INTERVAL '5' MINUTE and its like, "" if the literal has its
-// units itself, and whether the field list is one that is understood.
+// IntervalField returns the unit of a literal such as INTERVAL '5' MINUTE, or "" if there is no
+// field list. ok is false if the field list is not supported.
 func IntervalField(mods []int64) (unit string, ok bool) {
 	if len(mods) == 0 || mods[0] == ast.INTERVAL_FULL_RANGE {
 		return "", true

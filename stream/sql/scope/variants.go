@@ -9,8 +9,8 @@ import (
 	"weir/stream/value"
 )
 
-// Variant returns the function that computes id under the features of the statement, for arguments
-// of some types.
+// Variant returns the implementation of function id that the statement's features select for the
+// given argument types.
 func (b *Binder) Variant(id expr.Func, args ...value.Type) expr.Func {
 	if !b.Options.Former {
 		id = library.Exact(id)
@@ -24,7 +24,7 @@ func (b *Binder) Variant(id expr.Func, args ...value.Type) expr.Func {
 	return id
 }
 
-// SetVariant is Variant for set-returning functions.
+// SetVariant is like Variant for set-returning functions.
 func (b *Binder) SetVariant(id fn.SetFunc, args ...value.Type) fn.SetFunc {
 	if b.Options.ExactValues {
 		id = library.SetVariant(fn.ExactVariant, id)
@@ -35,14 +35,15 @@ func (b *Binder) SetVariant(id fn.SetFunc, args ...value.Type) fn.SetFunc {
 	return id
 }
 
-// unicodeFor reports whether letters beyond ASCII count as such. Under COLLATE "C" they do not.
+// unicodeFor reports whether functions treat non-ASCII letters as letters for these argument types.
+// Under COLLATE "C" they do not.
 func (b *Binder) unicodeFor(args []value.Type) bool {
 	return b.Options.Unicode && !slices.ContainsFunc(args, func(t value.Type) bool {
 		return t.Collation() == value.CollationC
 	})
 }
 
-// TypesOf returns the types of scalars.
+// TypesOf returns the type of each scalar.
 func TypesOf(list []Scalar) []value.Type {
 	types := make([]value.Type, len(list))
 	for i, s := range list {
@@ -51,9 +52,10 @@ func TypesOf(list []Scalar) []value.Type {
 	return types
 }
 
-// Padded gives a function the trailing blanks of a char(n) where PostgreSQL does: values are stored
-// without them, and a cast to text drops them there too.
-func (b *Binder) Padded(name string, args []Scalar) ([]Scalar, error) {
+// PadChars restores the trailing blanks of char(n) arguments for the functions that see them in
+// PostgreSQL. Weir stores such values without padding, which PostgreSQL also drops in a cast to
+// text.
+func (b *Binder) PadChars(name string, args []Scalar) ([]Scalar, error) {
 	from, to := 0, 0
 	switch name {
 	case "~~", "!~~", "~~*", "!~~*", "like", "not_like", "ilike", "not_ilike", "~", "!~", "~*", "!~*",
@@ -82,7 +84,7 @@ func (s Scalar) isChar() bool {
 	return padded || s.WithBlanks != nil
 }
 
-// withBlanks returns a char as text that includes its padding.
+// withBlanks returns a char value as text that includes its padding.
 func (b *Binder) withBlanks(s Scalar) (expr.Expr, error) {
 	if s.WithBlanks != nil {
 		return s.WithBlanks, nil
@@ -120,11 +122,12 @@ func (b *Binder) PaddedBranches(
 	return out, nil
 }
 
-// isWide reports whether s is a number that PostgreSQL reads as numeric, and that is double
-// precision here because no numeric can hold it.
+// isWide reports whether s is a numeric literal that Weir binds as double precision because it does
+// not fit a numeric. PostgreSQL would read it as numeric.
 func isWide(s Scalar) bool { return s.Literal != "" && s.Type().Kind == value.Float8 }
 
-// checkWide refuses arithmetic with such a number unless PostgreSQL would use floats too.
+// checkWide rejects arithmetic on a wide literal (see isWide), unless PostgreSQL would use floats
+// too.
 func (b *Binder) checkWide(op string, args []Scalar) error {
 	i := slices.IndexFunc(args, isWide)
 	if i < 0 || len(args) != 2 || !b.Options.ExactValues ||
@@ -132,11 +135,11 @@ func (b *Binder) checkWide(op string, args []Scalar) error {
 		!isWide(args[1-i]) && args[1-i].Type().Kind.Class() == value.ClassFloat {
 		return nil
 	}
-	return b.refuseWide(args[i])
+	return b.wideLiteralError(args[i])
 }
 
-// refuseWide is the refusal of a wide number whose exact digits would matter.
-func (b *Binder) refuseWide(s Scalar) error {
+// wideLiteralError returns the error for a wide literal whose exact digits would matter.
+func (b *Binder) wideLiteralError(s Scalar) error {
 	e := b.Errorf(s.At, "22003", "%s needs more than the %d digits of a numeric", s.Literal,
 		value.MaxPrecision)
 	e.Hint = "Cast it to double precision."

@@ -7,20 +7,23 @@ import (
 	"weir/stream/plan"
 )
 
-// Plans and expressions are trees, so whatever is used twice is evaluated twice. This file protects
-// volatile functions, such as random and nextval, from that.
+// Plans and expressions are trees, so a subtree that is used twice is evaluated twice. This file
+// prevents that for volatile functions such as random and nextval.
 
 // Volatile reports whether two evaluations of a plan may differ.
-func (b *Binder) Volatile(n plan.Node) bool { return b.calls(n, expr.Draws) }
+func (b *Binder) Volatile(n plan.Node) bool { return b.anyUncovered(n, expr.Draws) }
 
 // ChangesSequence reports whether each evaluation of a plan calls nextval or setval.
-func (b *Binder) ChangesSequence(n plan.Node) bool { return b.calls(n, expr.ChangesSequence) }
+func (b *Binder) ChangesSequence(n plan.Node) bool {
+	return b.anyUncovered(n, expr.ChangesSequence)
+}
 
-// mayBeVolatile saves the search in most statements. A function of the catalog may be volatile.
-func (b *Binder) mayBeVolatile() bool { return b.Options.RowOrder && (b.Draws || b.Called) }
+// mayBeVolatile is a fast path that avoids the search for volatile calls in most statements. Any
+// user-defined function may be volatile.
+func (b *Binder) mayBeVolatile() bool { return b.Options.RowOrder && (b.HasVolatile || b.CallsUDF) }
 
-// calls looks for a volatile expression that no plan.Once covers.
-func (b *Binder) calls(n plan.Node, test func(expr.Expr) bool) bool {
+// anyUncovered reports whether test holds for an expression in n that is not below a plan.Once.
+func (b *Binder) anyUncovered(n plan.Node, test func(expr.Expr) bool) bool {
 	if !b.mayBeVolatile() {
 		return false
 	}
@@ -34,16 +37,16 @@ func (b *Binder) calls(n plan.Node, test func(expr.Expr) bool) bool {
 	return visit(n)
 }
 
-// Stable makes all uses of a plan give the same rows, if it is volatile and can stand alone.
-func (b *Binder) Stable(n plan.Node) plan.Node {
+// OnceIfVolatile applies Once to a volatile plan, so that all its uses return the same rows.
+func (b *Binder) OnceIfVolatile(n plan.Node) plan.Node {
 	if !b.Volatile(n) {
 		return n
 	}
 	return b.Once(n)
 }
 
-// Once has a plan evaluated once for the statement. A plan that reads the query around it, or a
-// recursion, is returned as it is.
+// Once wraps a plan so that it is evaluated once per statement. A plan that is correlated, or that
+// reads an enclosing recursion, is returned unchanged.
 func (b *Binder) Once(n plan.Node) plan.Node {
 	alone := plan.Closed(n)
 	b.EachOuter(n, func(int) { alone = false })
@@ -53,15 +56,16 @@ func (b *Binder) Once(n plan.Node) plan.Node {
 	return &plan.Once{Input: n, Number: b.NextOnce()}
 }
 
-// NextOnce returns a number that no plan.Once of the statement has.
+// NextOnce returns an unused number for a plan.Once node.
 func (b *Binder) NextOnce() int {
 	b.onces++
 	return b.onces
 }
 
-// Shared prepares an operand that an expression reads several times, as CASE x WHEN does. The
-// expression is built over ref, and then passed through bind.
-func (b *Binder) Shared(s Scalar) (ref Scalar, bind func(expr.Expr) expr.Expr) {
+// Share prepares an operand that an expression reads several times, as CASE x WHEN does, so that a
+// volatile operand is evaluated once. The caller builds the expression from ref and then passes it
+// through bind, which wraps it in a let expression.
+func (b *Binder) Share(s Scalar) (ref Scalar, bind func(expr.Expr) expr.Expr) {
 	if !b.mayBeVolatile() || !expr.Draws(s.Expr) {
 		return s, func(e expr.Expr) expr.Expr { return e }
 	}
@@ -71,9 +75,10 @@ func (b *Binder) Shared(s Scalar) (ref Scalar, bind func(expr.Expr) expr.Expr) {
 		func(e expr.Expr) expr.Expr { return expr.NewLet(id, s.Expr, e) }
 }
 
-// Separate keeps volatile arguments of aggregates and window functions from being merged with equal
-// ones, as in corr(random(), random()). A call in ORDER BY is meant to be that of the select list.
-func (b *Binder) Separate(clause string, args ...*expr.Expr) {
+// KeepDistinct prevents equal volatile arguments of aggregates and window functions from being
+// merged, as in corr(random(), random()). Calls in ORDER BY and DISTINCT ON are exempt, because
+// they are meant to match those in the select list.
+func (b *Binder) KeepDistinct(clause string, args ...*expr.Expr) {
 	if !b.mayBeVolatile() || clause == "ORDER BY" || clause == "DISTINCT ON" {
 		return
 	}
@@ -83,11 +88,11 @@ func (b *Binder) Separate(clause string, args ...*expr.Expr) {
 		}
 		b.PayExpr(*e)
 		if _, isNew := b.volatileArgs.Add(*e); !isNew {
-			ref, bind := b.Shared(Scalar{Expr: *e})
+			ref, bind := b.Share(Scalar{Expr: *e})
 			*e = bind(ref.Expr)
 		}
 	}
 }
 
-// AvoidLets keeps Shared from using the ids of a stored expression.
+// AvoidLets prevents Share from reusing the let IDs in a stored expression.
 func (b *Binder) AvoidLets(e expr.Expr) { b.lets = max(b.lets, expr.MaxLetID(e)) }

@@ -6,16 +6,17 @@ import (
 	"weir/stream/value"
 )
 
-// A row of a FROM item is a value as well: SELECT t FROM t. Where the item is on the nullable side
-// of an outer join and has no match, that value is NULL, which its columns alone do not tell from
-// a row of NULLs. So such items have a marker, a hidden column that is true in each of their rows.
-// Few statements ask for rows: a marker is added to the items that the statement turned out to ask
-// for when it was bound before (see Bind).
+// A whole-row reference uses the row of a FROM item as a value, as in SELECT t FROM t. If the item
+// is on the nullable side of an outer join and has no match, the value is NULL, which the columns
+// alone cannot distinguish from a row of NULLs. Such an item therefore gets a marker: a hidden
+// column that is true in each of its rows. Few statements need markers, so the binder first binds
+// without them, records the items that need one, and then binds the statement again (see package
+// bind).
 
-// Marked adds a marker to an item of FROM.
-func Marked(n plan.Node, names []string) (plan.Node, []string) {
+// AddMarker appends a marker column to the plan and column names of a FROM item.
+func AddMarker(n plan.Node, names []string) (plan.Node, []string) {
 	fields := n.Schema()
-	p := Picked(n, len(fields))
+	p := ProjectFirst(n, len(fields))
 	p.Names = nil
 	p.Hide = make([]bool, len(fields), len(fields)+1)
 	for i, f := range fields {
@@ -26,14 +27,15 @@ func Marked(n plan.Node, names []string) (plan.Node, []string) {
 	return p, append(append([]string(nil), names...), "")
 }
 
-// Optional marks the columns of the nullable side of an outer join.
-func Optional(cols []Column) {
+// MarkNullable marks columns as being on the nullable side of an outer join.
+func MarkNullable(cols []Column) {
 	for i := range cols {
-		cols[i].optional = true
+		cols[i].nullable = true
 	}
 }
 
-// WholeRow binds the name of a FROM item as the value of its row; ok: there is one.
+// WholeRow binds a whole-row reference to the named FROM item. ok is false if there is no such
+// item.
 func (b *Binder) WholeRow(sc *Scope, table string, at int) (s Scalar, ok bool, err error) {
 	for level := sc; level != nil; level = level.Outer {
 		if table == "" || !level.Has(table) {
@@ -51,7 +53,7 @@ func (b *Binder) rowOfTable(sc, level *Scope, table string, at int) (Scalar, err
 		return Scalar{}, err
 	}
 	s, err := b.Record(fields, names, at)
-	optional, marker := false, -1
+	nullable, marker := false, -1
 	for i, c := range level.Cols {
 		switch {
 		case c.Table != table:
@@ -60,14 +62,14 @@ func (b *Binder) rowOfTable(sc, level *Scope, table string, at int) (Scalar, err
 		case c.Marker:
 			marker = i
 		default:
-			optional = optional || c.optional && !c.Joined
+			nullable = nullable || c.nullable && !c.Joined
 		}
 	}
 	switch {
-	case err != nil || !optional:
+	case err != nil || !nullable:
 		return s, err
 	case marker < 0:
-		b.Unmarked = append(b.Unmarked, table)
+		b.MissingMarkers = append(b.MissingMarkers, table)
 		return s, nil
 	}
 	m, err := b.columnOf(sc, level, level.Cols[marker], at)
@@ -75,7 +77,8 @@ func (b *Binder) rowOfTable(sc, level *Scope, table string, at int) (Scalar, err
 	return s, err
 }
 
-// FieldsOf are the columns of a FROM item that t.* shows, as they are seen from a scope.
+// FieldsOf returns the columns that table.* expands to, as seen from sc. level is the scope that
+// contains the table, which is sc or an enclosing scope.
 func (b *Binder) FieldsOf(sc, level *Scope, table string, at int) (
 	fields []Scalar, names []string, err error,
 ) {
@@ -94,7 +97,8 @@ func (b *Binder) FieldsOf(sc, level *Scope, table string, at int) (
 	return fields, names, nil
 }
 
-// columnOf is a column of a scope, or of one around it.
+// columnOf returns a reference from sc to column c of level, which is an outer reference unless
+// level is sc.
 func (b *Binder) columnOf(sc, level *Scope, c Column, at int) (Scalar, error) {
 	if level == sc {
 		return c.Scalar(at), nil
@@ -102,8 +106,8 @@ func (b *Binder) columnOf(sc, level *Scope, c Column, at int) (Scalar, error) {
 	return b.outerColumn(level, c, at)
 }
 
-// RowsOf makes the columns of a query one record.
-func (b *Binder) RowsOf(n plan.Node, at int) (plan.Node, value.Type, error) {
+// AsRecord projects the columns of a query into a single record column.
+func (b *Binder) AsRecord(n plan.Node, at int) (plan.Node, value.Type, error) {
 	var fields []Scalar
 	var names []string
 	for i, f := range n.Schema() {

@@ -6,23 +6,24 @@ import (
 	"weir/stream/plan"
 )
 
-// WithQuery is a WITH query in scope, innermost first. Its plan stands wherever it is named.
+// WithQuery is a common table expression (CTE) in scope. CTEs form a linked list, innermost first.
+// The plan of a CTE is inlined at each reference.
 type WithQuery struct {
-	Outer *WithQuery
-	Name  string
-	Node  plan.Node // nil: not bound yet
-	Cols  []string
-	Mute  bool // it changes data, and has no RETURNING
-	Read  bool // it has been named before
-	From  int  // relations that it reads
+	Outer        *WithQuery
+	Name         string
+	Node         plan.Node // nil until it is bound
+	Cols         []string
+	NoReturning  bool // a data-modifying statement without RETURNING
+	Referenced   bool // it has been referenced before
+	NumRelations int  // number of relations that it reads
 
-	Pending *ast.CommonTableExpr // of WITH RECURSIVE, until it is bound
-	Scope   *WithQuery           // what it sees then
-	Around  *Scope
-	Binding *Recursion // while it is bound
+	Pending   *ast.CommonTableExpr // its syntax tree, until it is bound
+	Scope     *WithQuery           // the CTEs visible to it, in WITH RECURSIVE
+	Enclosing *Scope
+	Binding   *Recursion // set while it is being bound
 }
 
-// FindWith returns the WITH query of a name, nil if there is none.
+// FindWith returns the innermost CTE with the given name, or nil.
 func (b *Binder) FindWith(name string) *WithQuery {
 	for c := b.With; c != nil; c = c.Outer {
 		b.Pay(1)
@@ -33,58 +34,60 @@ func (b *Binder) FindWith(name string) *WithQuery {
 	return nil
 }
 
-// Recursion is the query of WITH RECURSIVE that is being bound: where in it the binder is, and
-// what it has read of itself.
+// Recursion tracks the query of WITH RECURSIVE that is being bound: the construct that the binder
+// is currently in, and the number of recursive references so far.
 type Recursion struct {
-	Name  string
-	Place selfPlace
-	Self  *plan.Self // nil: not in the recursive term
-	Reads int
-	Outer *Recursion
+	Name    string
+	Context selfContext
+	Self    *plan.Self // nil outside the recursive term
+	Reads   int
+	Outer   *Recursion
 }
 
-// selfPlace is a place where a query may not read itself.
-type selfPlace string
+// selfContext names a construct in which a recursive reference is not allowed, for error messages.
+// Anywhere means that it is allowed.
+type selfContext string
 
 const (
-	Anywhere    selfPlace = ""
-	InSubquery  selfPlace = "a subquery"
-	OuterSide   selfPlace = "an outer join"
-	InIntersect selfPlace = "INTERSECT"
-	InExcept    selfPlace = "EXCEPT"
-	InInit      selfPlace = "its non-recursive term"
+	Anywhere    selfContext = ""
+	InSubquery  selfContext = "a subquery"
+	OuterSide   selfContext = "an outer join"
+	InIntersect selfContext = "INTERSECT"
+	InExcept    selfContext = "EXCEPT"
+	InInit      selfContext = "its non-recursive term"
 )
 
-// Inside enters a place; the function that it returns leaves it.
-func (r *Recursion) Inside(p selfPlace) (leave func()) {
-	var before []selfPlace
+// Enter records that the binder is inside construct p, for this recursion and all enclosing ones,
+// until leave is called.
+func (r *Recursion) Enter(p selfContext) (leave func()) {
+	var before []selfContext
 	for q := r; q != nil; q = q.Outer {
-		before = append(before, q.Place)
-		if q.Place == Anywhere {
-			q.Place = p
+		before = append(before, q.Context)
+		if q.Context == Anywhere {
+			q.Context = p
 		}
 	}
 	return func() {
 		i := 0
 		for q := r; q != nil; q = q.Outer {
-			q.Place = before[i]
+			q.Context = before[i]
 			i++
 		}
 	}
 }
 
-// ColumnAliases replaces the first names by those of an alias list.
+// ColumnAliases replaces the leading column names with those of an alias list.
 func (b *Binder) ColumnAliases(
 	table string, names []string, list *ast.NodeList, at int,
 ) ([]string, error) {
-	given := Items(list)
-	if len(given) > len(names) {
+	aliases := Items(list)
+	if len(aliases) > len(names) {
 		return nil, b.Errorf(at, StateBadReference,
 			"table %q has %d columns available but %d columns specified", table, len(names),
-			len(given))
+			len(aliases))
 	}
 	out := append([]string(nil), names...)
-	for i, n := range given {
+	for i, n := range aliases {
 		if s, ok := n.(*ast.String); ok {
 			out[i] = s.SVal
 		}

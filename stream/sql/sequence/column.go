@@ -12,13 +12,13 @@ import (
 	"weir/stream/value"
 )
 
-// serials are the names of types that are a number and a sequence.
+// serials maps the serial pseudo-types to their integer types.
 var serials = map[string]string{
 	"serial": "int4", "serial4": "int4", "bigserial": "int8", "serial8": "int8",
 	"smallserial": "int2", "serial2": "int2",
 }
 
-// Serial gives the type of the numbers of SERIAL and its relatives; ok is false for any other type.
+// Serial returns the integer type of a serial pseudo-type. ok is false for any other type.
 func Serial(t *ast.TypeName) (plain *ast.TypeName, ok bool) {
 	name, ok := serials[scope.LastPart(t.Names)]
 	if !ok || len(t.Names.Items) != 1 || scope.HasItems(t.ArrayBounds) {
@@ -29,10 +29,11 @@ func Serial(t *ast.TypeName) (plain *ast.TypeName, ok bool) {
 	return &out, true
 }
 
-// Free refuses a default for a column that draws from a sequence of its own.
-func (b Binder) Free(r *catalog.Relation, column, at int) error {
+// CheckNoSequence rejects a default for a column that already gets a new sequence in this
+// statement.
+func (b Binder) CheckNoSequence(r *catalog.Relation, column, at int) error {
 	c := r.Columns[column]
-	for _, n := range b.Numbered {
+	for _, n := range b.NewSequences {
 		switch {
 		case n.Of != r || n.Column != column:
 		case c.Identity != catalog.NoIdentity:
@@ -46,14 +47,14 @@ func (b Binder) Free(r *catalog.Relation, column, at int) error {
 	return nil
 }
 
-// Number gives a column of a table that is being defined a sequence of its own.
-func (b Binder) Number(r *catalog.Relation, column int, options *ast.NodeList) error {
+// AddSequence gives a column of the table definition r a new sequence.
+func (b Binder) AddSequence(r *catalog.Relation, column int, options *ast.NodeList) error {
 	c := &r.Columns[column]
 	if k := c.Type.Kind; k != value.Int2 && k != value.Int4 && k != value.Int8 {
 		return b.Errorf(0, scope.StateBadParameter,
 			"identity column type must be smallint, integer, or bigint")
 	}
-	if err := b.Free(r, column, 0); err != nil {
+	if err := b.CheckNoSequence(r, column, 0); err != nil {
 		return err
 	}
 	seq := &catalog.Relation{
@@ -65,7 +66,7 @@ func (b Binder) Number(r *catalog.Relation, column int, options *ast.NodeList) e
 		return err
 	}
 	if given.name != nil {
-		if seq.Schema, seq.Name, err = b.NewName(given.name); err != nil {
+		if seq.Schema, seq.Name, err = b.ResolveNewName(given.name); err != nil {
 			return err
 		}
 		if err := b.Catalog.CheckNew(seq); err != nil {
@@ -75,12 +76,12 @@ func (b Binder) Number(r *catalog.Relation, column int, options *ast.NodeList) e
 		seq.Name = b.freeName(r, c.Name)
 	}
 	c.NotNull = true
-	b.Numbered = append(b.Numbered, &statement.Numbered{Of: r, Column: column, Sequence: seq})
+	b.NewSequences = append(b.NewSequences, &statement.Numbered{Of: r, Column: column, Sequence: seq})
 	return nil
 }
 
-// Identify binds GENERATED AS IDENTITY.
-func (b Binder) Identify(r *catalog.Relation, column int, n *ast.Constraint) error {
+// AddIdentity binds GENERATED AS IDENTITY.
+func (b Binder) AddIdentity(r *catalog.Relation, column int, n *ast.Constraint) error {
 	c := &r.Columns[column]
 	if c.Identity != catalog.NoIdentity {
 		return b.Errorf(n.Location(), scope.StateSyntax,
@@ -89,11 +90,11 @@ func (b Binder) Identify(r *catalog.Relation, column int, n *ast.Constraint) err
 	if c.Identity = catalog.IdentityByDefault; n.GeneratedWhen == ast.ATTRIBUTE_IDENTITY_ALWAYS {
 		c.Identity = catalog.IdentityAlways
 	}
-	return b.Number(r, column, n.Options)
+	return b.AddSequence(r, column, n.Options)
 }
 
-// freeName is table_column_seq, with a number if the name is taken. What is too long is cut, the
-// longer name first.
+// freeName generates the name table_column_seq, with a number appended if it is taken. If it is too
+// long, the longer of the two names is truncated first.
 func (b Binder) freeName(r *catalog.Relation, column string) string {
 	in := b.Catalog.Within(r.Schema)
 	for i := 0; ; i++ {
@@ -111,7 +112,7 @@ func (b Binder) freeName(r *catalog.Relation, column string) string {
 		}
 		name := table + "_" + col + label
 		if in.Lookup(name) == nil && in.LookupIndex(name) == nil &&
-			!slices.ContainsFunc(b.Numbered, func(n *statement.Numbered) bool {
+			!slices.ContainsFunc(b.NewSequences, func(n *statement.Numbered) bool {
 				return n.Sequence.Name == name
 			}) {
 			return name

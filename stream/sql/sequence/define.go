@@ -17,10 +17,10 @@ import (
 func (b Binder) Create(s *ast.CreateSeqStmt) (statement.Statement, error) {
 	at := s.Sequence.Location()
 	named := *s.Sequence
-	if (b.Options.Temporary || b.Options.StrictStatements) && saysTemporary(b.Raw.Canonical) {
+	if (b.Options.Temporary || b.Options.StrictStatements) && hasTempKeyword(b.Raw.Canonical) {
 		named.RelPersistence = 't'
 	}
-	schema, name, err := b.NewName(&named)
+	schema, name, err := b.ResolveNewName(&named)
 	if err != nil {
 		return nil, err
 	}
@@ -41,15 +41,16 @@ func (b Binder) Create(s *ast.CreateSeqStmt) (statement.Statement, error) {
 	return &statement.CreateSequence{Relation: r}, nil
 }
 
-// saysTemporary reports whether CREATE SEQUENCE has the word TEMP, which the grammar drops.
-func saysTemporary(canonical string) bool {
+// hasTempKeyword reports whether a CREATE SEQUENCE statement has the keyword TEMP or TEMPORARY,
+// which the grammar discards.
+func hasTempKeyword(canonical string) bool {
 	before, _, _ := strings.Cut(strings.ToLower(canonical), " sequence")
 	return strings.Contains(before, " temp")
 }
 
 // Alter binds ALTER SEQUENCE.
 func (b Binder) Alter(s *ast.AlterSeqStmt) (statement.Statement, error) {
-	in, name, err := b.Place(s.Sequence)
+	in, name, err := b.ResolveName(s.Sequence)
 	if err != nil {
 		return nil, err
 	}
@@ -79,14 +80,15 @@ func (b Binder) Alter(s *ast.AlterSeqStmt) (statement.Statement, error) {
 	return &statement.AlterSequence{Relation: &next, Restart: given.restart}, nil
 }
 
-// Unused refuses to drop a sequence that a default draws from, other than in tables that go too.
-func (b Binder) Unused(seq *catalog.Relation, gone map[uint32]*catalog.Relation) error {
+// CheckUnused rejects dropping a sequence that a column default uses, unless its table is among
+// those being dropped.
+func (b Binder) CheckUnused(seq *catalog.Relation, dropped map[uint32]*catalog.Relation) error {
 	for _, r := range b.Catalog.All() {
-		if gone != nil {
+		if dropped != nil {
 			b.Pay(len(r.Columns))
 		}
 		for _, c := range r.Columns {
-			if gone[r.ID] != nil || !DrawsFrom(c, seq.ID) {
+			if dropped[r.ID] != nil || !UsedByDefault(c, seq.ID) {
 				continue
 			}
 			if c.Identity != catalog.NoIdentity {
@@ -106,8 +108,8 @@ func (b Binder) Unused(seq *catalog.Relation, gone map[uint32]*catalog.Relation)
 	return nil
 }
 
-// DrawsFrom reports whether the default of a column draws from a sequence.
-func DrawsFrom(c catalog.Column, id uint32) bool {
+// UsedByDefault reports whether the default of a column calls nextval on the sequence id.
+func UsedByDefault(c catalog.Column, id uint32) bool {
 	if len(c.Default) == 0 {
 		return false
 	}
@@ -125,7 +127,8 @@ func DrawsFrom(c catalog.Column, id uint32) bool {
 	return found
 }
 
-// Default is the default of a column that draws from a sequence.
+// Default returns the default expression for a column of type t that takes its values from the
+// sequence id.
 func Default(id uint32, t value.Type) expr.Expr {
 	int8 := value.Of(value.Int8)
 	next := &expr.Call{

@@ -1,6 +1,6 @@
-// Package sequence binds what makes and changes sequences: CREATE and ALTER SEQUENCE, and the
-// columns that own one, which are SERIAL or GENERATED AS IDENTITY.
+// Package sequence binds CREATE SEQUENCE, ALTER SEQUENCE, and the columns that own a sequence:
+// SERIAL and GENERATED AS IDENTITY.
 //
-// The sequence of a column is made with it, before its table has the default that draws from it:
-// see statement.Numbered.
+// The sequence of such a column is created by the same statement, before the column gets the
+// default that calls nextval on it (see statement.Numbered).
 package sequence

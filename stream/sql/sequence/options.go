@@ -11,28 +11,25 @@ import (
 	"weir/stream/value"
 )
 
-// Binder binds sequences.
+// Binder binds sequence definitions.
 type Binder struct{ *query.Binder }
 
-// said is what options say beside the definition.
-type said struct {
-	restart *int64 // the next number; nil: it goes on
+// extraOptions holds the options that are not part of a catalog.Sequence.
+type extraOptions struct {
+	restart *int64 // the value to restart at, or nil
 	name    *ast.RangeVar
-	owned   bool // OWNED BY stands there
+	owned   bool // OWNED BY was specified
 }
 
-// options reads options into s, of a sequence that is made or changed.
-func (b Binder) options(list *ast.NodeList, s *catalog.Sequence, made bool) (out said, err error) {
-	given := map[string]*ast.DefElem{}
-	for _, n := range scope.Items(list) {
-		if d, ok := n.(*ast.DefElem); ok {
-			if given[d.Defname] != nil {
-				return out, b.Errorf(d.Location(), scope.StateSyntax, "conflicting or redundant options")
-			}
-			given[d.Defname] = d
-		}
+// options applies a list of options to s. If isNew is set, omitted options get their defaults.
+func (b Binder) options(
+	list *ast.NodeList, s *catalog.Sequence, isNew bool,
+) (out extraOptions, err error) {
+	given, err := b.optionsByName(list)
+	if err != nil {
+		return out, err
 	}
-	if err := b.typed(given["as"], s); err != nil {
+	if err := b.setType(given["as"], s); err != nil {
 		return out, err
 	}
 	number := func(name string) (n int64, ok bool) {
@@ -41,7 +38,7 @@ func (b Binder) options(list *ast.NodeList, s *catalog.Sequence, made bool) (out
 			return 0, false
 		}
 		if n, ok = numberOf(d.Arg); !ok {
-			err = b.Errorf(d.Location(), "22003", "a number of a sequence is out of range for type bigint")
+			err = b.Errorf(d.Location(), "22003", "sequence option is out of range for type bigint")
 		}
 		return n, ok
 	}
@@ -60,17 +57,17 @@ func (b Binder) options(list *ast.NodeList, s *catalog.Sequence, made bool) (out
 	}
 	if n, ok := number("minvalue"); ok {
 		s.Min = n
-	} else if made || given["minvalue"] != nil {
+	} else if isNew || given["minvalue"] != nil {
 		s.Min = least
 	}
 	if n, ok := number("maxvalue"); ok {
 		s.Max = n
-	} else if made || given["maxvalue"] != nil {
+	} else if isNew || given["maxvalue"] != nil {
 		s.Max = greatest
 	}
 	if n, ok := number("start"); ok {
 		s.Start = n
-	} else if made {
+	} else if isNew {
 		s.Start = s.First()
 	}
 	if d := given["restart"]; d != nil {
@@ -87,13 +84,28 @@ func (b Binder) options(list *ast.NodeList, s *catalog.Sequence, made bool) (out
 		out.owned, err = true, b.ownedBy(d, s)
 	}
 	if err == nil {
-		err = b.judge(s, out.restart)
+		err = b.checkBounds(s, out.restart)
 	}
 	return out, err
 }
 
-// typed reads AS. A bound that was that of the type before becomes that of the new one.
-func (b Binder) typed(d *ast.DefElem, s *catalog.Sequence) error {
+// optionsByName indexes a list of options by name, and rejects duplicates.
+func (b Binder) optionsByName(list *ast.NodeList) (map[string]*ast.DefElem, error) {
+	given := map[string]*ast.DefElem{}
+	for _, n := range scope.Items(list) {
+		if d, ok := n.(*ast.DefElem); ok {
+			if given[d.Defname] != nil {
+				return nil, b.Errorf(d.Location(), scope.StateSyntax, "conflicting or redundant options")
+			}
+			given[d.Defname] = d
+		}
+	}
+	return given, nil
+}
+
+// setType binds AS type. A bound that was the limit of the old type becomes the limit of the new
+// one.
+func (b Binder) setType(d *ast.DefElem, s *catalog.Sequence) error {
 	if d == nil {
 		return nil
 	}
@@ -120,8 +132,8 @@ func (b Binder) typed(d *ast.DefElem, s *catalog.Sequence) error {
 	return nil
 }
 
-// judge refuses bounds that do not fit together.
-func (b Binder) judge(s *catalog.Sequence, restart *int64) error {
+// checkBounds rejects inconsistent MINVALUE, MAXVALUE, START and RESTART values.
+func (b Binder) checkBounds(s *catalog.Sequence, restart *int64) error {
 	text := func(n int64) string { return strconv.FormatInt(n, 10) }
 	greatest := catalog.GreatestOf(s.Type)
 	last := s.Start
@@ -154,7 +166,7 @@ func (b Binder) judge(s *catalog.Sequence, restart *int64) error {
 	return b.Errorf(0, scope.StateBadParameter, "%s", message)
 }
 
-// ownedBy reads OWNED BY table.column, or NONE.
+// ownedBy binds OWNED BY table.column or OWNED BY NONE.
 func (b Binder) ownedBy(d *ast.DefElem, s *catalog.Sequence) error {
 	list, _ := d.Arg.(*ast.NodeList)
 	parts, _ := scope.NameParts(list)
@@ -186,7 +198,7 @@ func (b Binder) ownedBy(d *ast.DefElem, s *catalog.Sequence) error {
 		r.Name)
 }
 
-// numberOf reads a number as the grammar has it.
+// numberOf returns the value of an integer literal. The grammar represents large ones as floats.
 func numberOf(n ast.Node) (int64, bool) {
 	switch n := n.(type) {
 	case *ast.Integer:

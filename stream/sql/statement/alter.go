@@ -6,42 +6,43 @@ import (
 	"weir/stream/plan"
 )
 
-// Alter gives a relation another definition.
+// Alter replaces the definition of a relation.
 type Alter struct {
 	Info
-	What string // its tag
-	// Relation is the next definition, with its id; nil: there is nothing to do.
+	What string // the command tag
+	// Relation is the new definition, with its ID, or nil if there is nothing to do.
 	Relation *catalog.Relation
-	// Drops are relations that go before, dependents first, and Indexes those that go with a column.
+	// Drops lists the relations to drop first, dependents before their dependencies. Indexes lists the
+	// indexes that are dropped with a column.
 	Drops, Indexes []uint32
-	// Set makes the row of the next definition out of each row that there is: an expression per
-	// column over the old ones. nil: rows stay as they are stored.
+	// Set rewrites the existing rows. It holds one expression over the old columns for each column of
+	// the new definition, and is nil if the stored rows stay unchanged.
 	Set []expr.Expr
-	// Judged: the rows that there are must pass the constraints of the next definition.
+	// Judged is set if existing rows must be validated against the constraints of the new definition.
 	Judged bool
-	// Sequences are the next definitions of the sequences of identity columns that get another type.
+	// Sequences holds the new definitions of the sequences of identity columns whose type changes.
 	Sequences []*catalog.Relation
 }
 
-// Truncate takes all rows of tables.
+// Truncate deletes all rows of some tables.
 type Truncate struct {
 	Info
 	Tables  []uint32
-	Restart bool // RESTART IDENTITY: their sequences begin again
+	Restart bool // RESTART IDENTITY: also restart their sequences
 }
 
-// CreateTableAs makes a table out of the answer of a query.
+// CreateTableAs creates a table from the result of a query.
 type CreateTableAs struct {
 	Info
 	Relation *catalog.Relation // as in CreateStream
-	Source   plan.Node         // its visible columns are those of the table; nil: WITH NO DATA
-	Exists   bool              // IF NOT EXISTS and the name is taken: nothing to do
+	Source   plan.Node         // its visible columns become the table's; nil for WITH NO DATA
+	Exists   bool              // IF NOT EXISTS found the name taken; nothing to do
 }
 
-// RenameIndex gives an index another name.
+// RenameIndex renames an index.
 type RenameIndex struct {
 	Info
-	Index uint32 // 0: there is nothing to do
+	Index uint32 // 0 if there is nothing to do
 	Name  string
 }
 
@@ -67,5 +68,5 @@ func (*RenameIndex) isStatement()   {}
 func (*Truncate) isStatement()      {}
 func (*CreateTableAs) isStatement() {}
 
-// RefreshTag is the tag of the Release that REFRESH MATERIALIZED VIEW is.
+// RefreshTag is the command tag of REFRESH MATERIALIZED VIEW, which is bound as a Release.
 const RefreshTag = "REFRESH MATERIALIZED VIEW"

@@ -1,9 +1,9 @@
 package statement
 
-// SetConstraints says when deferrable constraints are judged, until the transaction ends.
+// SetConstraints sets when deferrable constraints are checked, for the rest of the transaction.
 type SetConstraints struct {
 	Info
-	Constraints []uint32 // their ids; nil: ALL
+	Constraints []uint32 // constraint IDs; nil for ALL
 	Deferred    bool
 }
 

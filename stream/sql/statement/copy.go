@@ -2,19 +2,19 @@ package statement
 
 import "weir/stream/value"
 
-// Copy moves rows as text between a client and a table or stream, or from a query to a client.
+// Copy transfers rows from a client to a table or stream, or from a query to a client.
 type Copy struct {
 	Info
-	Query    *Select  // of COPY ... TO STDOUT; nil: FROM STDIN
-	Name     string   // of the relation that takes rows
-	Table    uint32   // the same
-	Into     string   // the same as a statement has it, with its schema if the network has several
-	Columns  []string // that the rows have, in their order
+	Query    *Select  // the query of COPY ... TO STDOUT; nil for FROM STDIN
+	Name     string   // name of the target relation
+	Table    uint32   // ID of the target relation
+	Into     string   // its quoted name, qualified if the network has several schemas
+	Columns  []string // the columns of the input rows, in order
 	Types    []value.Type
-	Identity bool // one takes a value only where INSERT says OVERRIDING SYSTEM VALUE
-	// The format. Null stands for NULL, Delimiter between values.
+	Identity bool // the target has a column that requires OVERRIDING SYSTEM VALUE
+	// The data format. Null is the text that represents NULL, and Delimiter separates values.
 	CSV, Header bool
-	Match       bool // FROM STDIN only: the header must name the columns in their order
+	Match       bool // FROM STDIN only: the header must list the columns in order
 	Binary      bool // FROM STDIN only
 	Encoding    string
 	Delimiter   byte
@@ -26,10 +26,11 @@ func (*Copy) Tag() string { return "COPY" }
 
 func (*Copy) isStatement() {}
 
-// LoadPrefix opens the name of a load in COPY ... FROM 'load:...'.
+// LoadPrefix is the prefix of the file name in COPY ... FROM 'load:...'.
 const LoadPrefix = "load:"
 
-// Attach gives a table the rows of a load, which has brought them to the validators in parts.
+// Attach inserts into a table the rows of a load, which were uploaded to the validators in parts
+// beforehand.
 type Attach struct {
 	Info
 	Table uint32

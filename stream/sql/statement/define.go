@@ -5,10 +5,10 @@ import "weir/stream/catalog"
 // CreatePlainView defines a plain view.
 type CreatePlainView struct {
 	Info
-	Relation *catalog.Relation // as in CreateStream; with an ID if it replaces the view that has it
+	Relation *catalog.Relation // as in CreateStream; has an ID if it replaces that view
 }
 
-// CreateEnum defines an enum.
+// CreateEnum defines an enum type.
 type CreateEnum struct {
 	Info
 	Relation *catalog.Relation // as in CreateStream; its columns are the labels

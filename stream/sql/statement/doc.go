@@ -1,5 +1,6 @@
-// Package statement has what binding a statement gives: one type for each kind, with names resolved
-// and types checked.
+// Package statement defines bound statements, the output of the binder. There is one type for each
+// kind of statement, with all names resolved and all types checked.
 //
-// In goes nothing but these values: this package binds and runs nothing, and knows no syntax tree.
+// The package contains only data. It neither binds nor executes statements, and must not depend on
+// syntax trees.
 package statement

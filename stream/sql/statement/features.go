@@ -1,6 +1,6 @@
 package statement
 
-// Features are the parts of protocol version 3 that change what a statement means. Package
+// Features are the parts of protocol version 3 that change the meaning of a statement. Package
 // app/protocol describes each under the same name. The zero value binds as versions 1 and 2 do.
 type Features struct {
 	RowOrder         bool
@@ -16,7 +16,8 @@ type Features struct {
 	StrictStatements bool
 }
 
-// AllFeatures is for queries that no validator replays: they get the right answer on every network.
+// AllFeatures returns all features enabled. It is for queries that no validator replays, which can
+// therefore use the newest semantics on every network.
 func AllFeatures() Features {
 	return Features{
 		RowOrder: true, EnumOrder: true, SessionZones: true, Unicode: true, ExactValues: true,

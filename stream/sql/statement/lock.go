@@ -1,23 +1,23 @@
 package statement
 
-// Locking is FOR UPDATE, or one of its like, over rows of tables that a query gives.
+// Locking is a row-locking clause of a query, such as FOR UPDATE.
 type Locking struct {
-	// Relations are the ids of the tables, as they stand in FROM.
+	// Relations lists the IDs of the tables in FROM that the clause applies to.
 	Relations []uint32
 	Strength  LockStrength
 	Wait      LockWait
 }
 
-// Held is a table of which FOR UPDATE names rows, by as many columns of its key as that has.
+// Held is a table whose rows a locking clause locks. Columns is the number of columns in its key.
 type Held struct {
 	Relation uint32
 	Columns  int
 }
 
-// LockStrength says what others may still do with the rows; each allows less than the one before.
+// LockStrength is a row lock mode.
 type LockStrength uint8
 
-// The strengths.
+// The row lock modes, from weakest to strongest.
 const (
 	ForKeyShare LockStrength = iota
 	ForShare
@@ -25,17 +25,17 @@ const (
 	ForUpdate
 )
 
-// String is the clause.
+// String returns the SQL clause.
 func (s LockStrength) String() string {
 	return [...]string{"FOR KEY SHARE", "FOR SHARE", "FOR NO KEY UPDATE", "FOR UPDATE"}[s]
 }
 
-// LockWait says what happens to rows that others hold.
+// LockWait specifies how a query treats rows that other sessions have locked.
 type LockWait uint8
 
-// The ways.
+// The lock wait policies.
 const (
-	LockWaits  LockWait = iota // the query waits for them
-	SkipLocked                 // it leaves them out
-	NoWait                     // it fails with 55P03
+	LockWaits  LockWait = iota // wait for the lock
+	SkipLocked                 // skip the row
+	NoWait                     // fail with 55P03
 )

@@ -2,19 +2,20 @@ package statement
 
 import "weir/stream/expr"
 
-// CreateRole makes a role: an organisation, if the network itself does it, else a part of one.
+// CreateRole creates a role: an organisation if the network itself runs the statement, and a
+// sub-role otherwise.
 type CreateRole struct {
 	Info
 	Name   string
-	In     string   // IN ROLE: the organisation; "": that of whoever runs the statement
-	Admins []string // ADMIN 'KEY', ...: admin keys of an organisation, hexadecimal
+	In     string   // the organisation from IN ROLE; "" for that of the executing role
+	Admins []string // the organisation's admin keys from ADMIN 'KEY', in hexadecimal
 }
 
 // AlterRole changes a setting of a role.
 type AlterRole struct {
 	Info
 	Name, Setting string
-	Value         string // "": RESET
+	Value         string // "" for RESET
 }
 
 // DropRole removes roles.
@@ -30,11 +31,12 @@ type AlterSystem struct {
 	Name, Value string
 }
 
-// Call runs a procedure: see define.Procedures.
+// Call runs one of the procedures that package govern lists.
 type Call struct {
 	Info
 	Name string
-	// Args are an expression for each parameter, over no columns, of its type.
+	// Args holds an expression for each parameter, of the parameter's type and without column
+	// references.
 	Args []expr.Expr
 }
 

@@ -7,55 +7,58 @@ import (
 	"weir/stream/value"
 )
 
-// Options say how a statement is bound.
+// Options control how a statement is bound.
 type Options struct {
 	Features
-	// ParamTypes are the declared types of $1, $2, ...; kind Null, or missing: to be inferred.
+	// ParamTypes holds the declared types of $1, $2, ... Types that are missing or of kind Null are
+	// inferred.
 	ParamTypes []value.Type
-	// Args are the values of the parameters, of the types that an earlier Bind of the same
-	// statement gave as Info.Params. nil: bind for description only.
+	// Args holds the parameter values, whose types must be those that an earlier Bind of the same
+	// statement returned in Info.Params. If it is nil, the statement is bound only to be described.
 	Args []value.Datum
-	// Settings are those of the session: its time zone, DateStyle and so on. SET STATEMENT in the
-	// text replaces them.
+	// Settings are the session's settings, such as its time zone and DateStyle. A SET STATEMENT prefix
+	// in the text replaces them.
 	Settings value.Settings
-	// Syntax: Info.SettingUses have the syntax of their arguments.
+	// Syntax makes the binder record the syntax trees of arguments in Info.SettingUses.
 	Syntax bool
-	// Role owns what the statement creates.
+	// Role is the role that runs the statement and owns the objects that it creates.
 	Role string
-	// LateRows: a stream that the statement creates shows its late rows.
+	// LateRows makes a stream that the statement creates include its late rows in query results.
 	LateRows bool
-	// PlanCodec is the version of the plan codec for what the statement defines; 0: the first.
+	// PlanCodec is the plan codec version for the definitions that the statement creates. Zero means
+	// the first version.
 	PlanCodec uint32
-	// Former: the statement means what version 1 of the rules makes of it, known faults included.
+	// Former selects the semantics of protocol version 1, including its known bugs.
 	Former bool
-	// IgnoreJoinConditions: UPDATE ... FROM and DELETE ... USING ignore the conditions of inner
-	// joins, as protocol versions 1 and 2 do. It is for replaying their blocks; see
-	// parse.CheckWriteJoins.
+	// IgnoreJoinConditions makes UPDATE ... FROM and DELETE ... USING ignore the conditions of inner
+	// joins, as protocol versions 1 and 2 do. It is needed to replay their blocks (see
+	// parse.CheckWriteJoins).
 	IgnoreJoinConditions bool
-	// Members: the statement may be one about members of the network.
+	// Members enables the statements that govern the members of the network.
 	Members bool
-	// Schemas: relations have schemas, and the statement may make some.
+	// Schemas enables schemas other than public, and the statements that manage them.
 	Schemas bool
-	// Programs: the statement may be any that programs for PostgreSQL send; else what version 1 of
-	// the rules does not know is refused as there.
+	// Programs enables the statements that PostgreSQL applications send and protocol version 1 lacks,
+	// such as those for sequences, foreign keys and plain views. Without it they are rejected as in
+	// version 1.
 	Programs bool
-	// Collations: the statement is a query that nobody replays or proves, so it may have the
-	// collations of languages.
+	// Collations enables linguistic collations. It is only for queries that are neither replayed nor
+	// proven.
 	Collations bool
-	// Temporary: it is a session that binds, which may have temporary relations.
+	// Temporary enables temporary relations. It is set when a session binds the statement.
 	Temporary bool
-	// Path are the schemas in which names are looked up that are written without one; nil: public.
+	// Path is the search path for unqualified names. If it is nil, they are looked up in public.
 	Path []string
-	// Bindings, if the text is that of a stored definition, say what its names meant then. They come
-	// before the catalog.
+	// Bindings records what the names in the text referred to originally, if the text is a stored
+	// definition. They take precedence over the catalog.
 	Bindings []catalog.Binding
-	// Meter is the budget for planning the statement; nil: cost.MaxWork.
+	// Meter is the budget for planning the statement. If it is nil, the budget is cost.MaxWork.
 	Meter *cost.Meter
-	// Parts, if set, is how many parts of expressions may still be bound. Binding takes away from it,
-	// and stops where it comes below 0.
+	// Parts, if set, is the number of expression nodes that may still be bound. The binder decrements
+	// it, and fails if it becomes negative.
 	Parts *int
-	// Calls counts the calls that binding makes itself, where arguments are constants. Once it is
-	// out, what is constant stays to be computed. If it is nil they may take cost.MaxWork, or any
-	// work where Meter is off.
+	// Calls meters the function calls that the binder evaluates for constant folding. Once it is
+	// exhausted, constant expressions are left to be evaluated at run time. If it is nil, the budget
+	// is cost.MaxWork, or unlimited if Meter is off.
 	Calls *expr.Meter
 }

@@ -2,20 +2,21 @@ package statement
 
 import "weir/stream/plan"
 
-// Part is a statement in WITH that changes data.
+// Part is a data-modifying statement in WITH.
 type Part struct {
 	Statement Statement // Insert, Update or Delete
-	Number    int       // by which plans read the rows that it returns: see plan.Given
+	Number    int       // number of the plan.Given through which plans read its RETURNING rows
 }
 
-// Asked is a query over rows that a statement has at hand, for subqueries in its expressions.
+// Asked is a query that evaluates expressions with subqueries over rows that a statement supplies
+// at run time, as in RETURNING and ON CONFLICT DO UPDATE.
 type Asked struct {
-	Number int // of these rows in Plan: see plan.Given. Their places, from 0, stand behind them
-	// Plan answers one row for each, in their order.
+	Number int // number of the plan.Given for these rows, whose last column is their 0-based index
+	// Plan returns one row for each supplied row, in the same order.
 	Plan plan.Node
 }
 
-// Returns is what a statement gives back, nil if nothing.
+// Returns returns the RETURNING clause of a statement, or nil.
 func Returns(stmt Statement) *Returning {
 	switch st := stmt.(type) {
 	case *Insert:

@@ -1,22 +1,23 @@
 package statement
 
-// CreateSchema makes a schema. Exists: there is one, and nothing is to be done.
+// CreateSchema creates a schema. If Exists is set, IF NOT EXISTS found the schema and there is
+// nothing to do.
 type CreateSchema struct {
 	Info
 	Name   string
-	Owner  string // AUTHORIZATION role; "": whoever runs the statement
+	Owner  string // the role from AUTHORIZATION; "" for the executing role
 	Exists bool
 }
 
-// DropSchema removes schemas, with what they have if that is asked for.
+// DropSchema drops schemas and, with CASCADE, their contents.
 type DropSchema struct {
 	Info
 	Schemas   []uint32
-	Relations []uint32 // of them, and what depends on those; dependents first
+	Relations []uint32 // their relations and the dependents of those, dependents first
 	Functions []uint32
 }
 
-// GrantSchema gives roles privileges on schemas, or takes them back.
+// GrantSchema grants or revokes privileges on schemas.
 type GrantSchema struct {
 	Info
 	Revoke     bool

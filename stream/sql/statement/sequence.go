@@ -2,13 +2,14 @@ package statement
 
 import "weir/stream/catalog"
 
-// Numbered is a column that gets a sequence of its own with the statement: its default draws from
-// it, which has no id before.
+// Numbered is a serial or identity column whose sequence the statement creates. The column's
+// default can be set only when the statement runs, because the sequence has no ID before that.
 type Numbered struct {
-	Of       *catalog.Relation // the definition that has the column
+	Of       *catalog.Relation // the definition that contains the column
 	Column   int
-	Sequence *catalog.Relation // without an id
-	// Later: the column became an identity by a later subcommand, so existing rows get no numbers.
+	Sequence *catalog.Relation // has no ID yet
+	// Later is set if a later subcommand made the column an identity column, so that existing rows are
+	// not assigned values from the sequence.
 	Later bool
 }
 
@@ -16,14 +17,14 @@ type Numbered struct {
 type CreateSequence struct {
 	Info
 	Relation *catalog.Relation // as in CreateStream
-	Exists   bool              // IF NOT EXISTS and the name is taken: nothing to do
+	Exists   bool              // IF NOT EXISTS found the name taken; nothing to do
 }
 
-// AlterSequence gives a sequence another definition, or another number.
+// AlterSequence changes the definition of a sequence or restarts it.
 type AlterSequence struct {
 	Info
-	Relation *catalog.Relation // the next definition, with its id; nil: there is nothing to do
-	Restart  *int64            // its next number; nil: it goes on
+	Relation *catalog.Relation // the new definition, with its ID; nil if there is nothing to do
+	Restart  *int64            // the value to restart at, or nil
 }
 
 // Tag implements Statement.

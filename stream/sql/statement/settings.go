@@ -2,18 +2,19 @@ package statement
 
 import "weir/stream/expr"
 
-// SettingUse is a place where a statement means something else than under the default settings: a
-// literal, or else a call.
+// SettingUse is a literal or a call whose meaning under the session's settings differs from its
+// meaning under the defaults.
 type SettingUse struct {
-	// Literal is the text of a string at byte offset At. Value means the same under all settings.
+	// Literal is the text of the string literal at byte offset At. Value is an equivalent text that
+	// does not depend on the settings.
 	At             int
 	Literal, Value string
 
-	// Call is the ordinary form of the call, nil for a set-returning function. Args are the syntax
-	// trees of its arguments, where Options.Syntax asks for them and they are known.
+	// Call is the call without its settings argument, or nil for a set-returning function. Args holds
+	// the syntax trees of its arguments, if Options.Syntax is set and they are known.
 	Call *expr.Call
 	Args []any
-	// Column is the column whose default has the call, and Default that expression.
+	// If the call is in a column default, Column names the column and Default is that expression.
 	Column  string
 	Default expr.Expr
 }

@@ -6,31 +6,32 @@ import (
 	"weir/stream/catalog"
 )
 
-// AtCommit is what becomes of a temporary table at the end of each transaction.
+// AtCommit specifies what happens to a temporary table at the end of each transaction.
 type AtCommit uint8
 
-// What ON COMMIT says.
+// The ON COMMIT actions.
 const (
 	KeepRows AtCommit = iota
 	DeleteRows
 	DropTable
 )
 
-// Temporary reports whether all that a statement changes are temporary relations; some: whether
-// there is one among them.
+// Temporary reports whether a statement changes only temporary relations (all), and whether it
+// changes at least one (some).
 func Temporary(cat *catalog.Catalog, stmt Statement) (all, some bool) {
-	ids := changed(cat, stmt)
+	ids := affectedIDs(cat, stmt)
 	for _, p := range stmt.Common().Parts {
-		ids = append(ids, changed(cat, p.Statement)...)
+		ids = append(ids, affectedIDs(cat, p.Statement)...)
 	}
 	some = slices.ContainsFunc(ids, catalog.IsTemporary)
 	return some && !slices.ContainsFunc(ids, func(id uint32) bool { return !catalog.IsTemporary(id) }),
 		some
 }
 
-// changed returns the relations that a statement changes, and the schemas in which it makes one.
-func changed(cat *catalog.Catalog, stmt Statement) []uint32 {
-	made := func(r *catalog.Relation) []uint32 {
+// affectedIDs returns the IDs of the relations that a statement changes. For a relation that it
+// creates or redefines, it returns the ID of the schema instead.
+func affectedIDs(cat *catalog.Catalog, stmt Statement) []uint32 {
+	schemaOf := func(r *catalog.Relation) []uint32 {
 		if r == nil {
 			return nil
 		}
@@ -52,19 +53,19 @@ func changed(cat *catalog.Catalog, stmt Statement) []uint32 {
 	case *Delete:
 		return []uint32{s.Target}
 	case *CreateTable:
-		return made(s.Relation)
+		return schemaOf(s.Relation)
 	case *CreateTableAs:
-		return made(s.Relation)
+		return schemaOf(s.Relation)
 	case *CreatePlainView:
-		return made(s.Relation)
+		return schemaOf(s.Relation)
 	case *CreateSequence:
-		return made(s.Relation)
+		return schemaOf(s.Relation)
 	case *AlterSequence:
-		return made(s.Relation)
+		return schemaOf(s.Relation)
 	case *Alter:
-		return made(s.Relation)
+		return schemaOf(s.Relation)
 	case *AlterTable:
-		return made(s.Relation)
+		return schemaOf(s.Relation)
 	case *Truncate:
 		return s.Tables
 	case *Drop:

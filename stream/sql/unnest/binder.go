@@ -2,5 +2,5 @@ package unnest
 
 import "weir/stream/sql/scope"
 
-// Binder joins subqueries to the rows around them.
+// Binder adds subquery decorrelation and join planning to scope.Binder.
 type Binder struct{ *scope.Binder }

@@ -1,6 +1,9 @@
-// Package unnest turns subqueries into joins, whatever they refer to (Neumann and Kemper, Unnesting
-// Arbitrary Queries, 2015), and puts the items of a FROM clause into one tree of joins.
+// Package unnest implements subquery decorrelation and builds the join tree of a FROM clause.
 //
-// In go plans in which values of the rows around stand as expr.Outer, out come plans without. A
-// LATERAL item goes the same way as a subquery in an expression. This package binds no syntax.
+// Subqueries are turned into joins by the method of Neumann and Kemper, "Unnesting Arbitrary
+// Queries" (2015), which handles outer references at any position. The input is a plan in which
+// outer references and subquery results are expr.Outer nodes, and the output is a plan without
+// them. A LATERAL item is decorrelated in the same way as a correlated subquery in an expression.
+//
+// This package works on plans only and binds no syntax.
 package unnest

@@ -27,10 +27,10 @@ func (l *Linker) domain(n plan.Node) (*flat, error) {
 		if cols := expr.Columns(v); len(cols) > 0 && cols[len(cols)-1] >= plan.Width(p.Input) {
 			p.Input = l.Node
 		}
-		p.Exprs, types = append(p.Exprs, l.b.Packed(v)), append(types, v.Type())
+		p.Exprs, types = append(p.Exprs, l.b.Pack(v)), append(types, v.Type())
 		p.Names = append(p.Names, fmt.Sprintf("domain%d", i+1))
 	}
-	if err := l.b.Copy(p.Input); err != nil {
+	if err := l.b.CountCopy(p.Input); err != nil {
 		return nil, err
 	}
 	d := &domain{unnester: u, values: scope.Distinct(p), width: len(u.vars)}
@@ -44,7 +44,7 @@ func (l *Linker) domain(n plan.Node) (*flat, error) {
 	l.b.PayPlan(node)
 	f := &flat{node: node, flag: -1}
 	for i, id := range u.vars {
-		v, col := l.b.Packed(expr.Outer{ID: id, T: types[i]}), scope.ColumnAt(i, p.Exprs[i].Type())
+		v, col := l.b.Pack(expr.Outer{ID: id, T: types[i]}), scope.ColumnAt(i, p.Exprs[i].Type())
 		f.preds = append(f.preds, scope.Compare("is_not_distinct", v, col))
 	}
 	for i, field := range n.Schema() {
@@ -148,7 +148,7 @@ func (d *domain) keys(list []plan.SortKey) []plan.SortKey {
 func (d *domain) unary(n, in plan.Node) (plan.Node, error) {
 	switch n := n.(type) {
 	case *plan.Project:
-		p := scope.Picked(in, d.width)
+		p := scope.ProjectFirst(in, d.width)
 		for i, e := range n.Exprs {
 			p.Exprs, p.Names = append(p.Exprs, d.over(e)), append(p.Names, n.Names[i])
 			p.Hide = append(p.Hide, n.Hide != nil && n.Hide[i])
@@ -221,7 +221,7 @@ func (d *domain) inOrder(n plan.Node, fields []plan.Field, base int) plan.Node {
 	if base == d.width && plan.Width(n) == d.width+len(fields) {
 		return n
 	}
-	p := scope.Picked(n, d.width)
+	p := scope.ProjectFirst(n, d.width)
 	AppendColumns(p, fields, base)
 	return p
 }
@@ -253,7 +253,7 @@ func (d *domain) aggregate(n *plan.Aggregate) (plan.Node, error) {
 		return a, nil
 	}
 	j, base := pair(plan.LeftJoin, d.values, a, d.same(d.width))
-	p := scope.Picked(j, d.width)
+	p := scope.ProjectFirst(j, d.width)
 	for i, c := range n.Calls {
 		p.Exprs = append(p.Exprs, ofNothing(c, scope.ColumnAt(base+d.width+i, c.Type)))
 		p.Names, p.Hide = append(p.Names, n.Names[i]), append(p.Hide, false)
@@ -338,7 +338,7 @@ func (d *domain) readAt(e expr.Expr, base int, at func(int) int) expr.Expr {
 		if o, ok := e.(expr.Outer); ok {
 			if i, ok := d.at[o.ID]; ok {
 				if d.l.b.Packs(o.T) {
-					return scope.Unpacked(scope.ColumnAt(base+i, value.Of(value.Bytea)), o.T)
+					return scope.Unpack(scope.ColumnAt(base+i, value.Of(value.Bytea)), o.T)
 				}
 				return scope.ColumnAt(base+i, o.T)
 			}

@@ -8,19 +8,20 @@ import (
 	"weir/stream/sql/scope"
 )
 
-// FromList is the part of a FROM clause that inner joins and commas make: relations side by side,
-// as if their rows were concatenated, and the conditions on them. There, ON and WHERE mean the
-// same. An outer join is one item of the list in which it stands, and has a list for each side.
+// FromList is the part of a FROM clause that is combined by inner joins and commas: a list of
+// relations, whose columns are numbered as if their rows were concatenated, and the conditions on
+// them. ON and WHERE conditions are equivalent here. An outer join is a single item of its list,
+// and has a separate list for each side.
 type FromList struct {
-	Space *scope.Space // shared by all lists of the clause: every column has one number in it
+	Space *scope.Space // shared by all lists of the clause, so column numbers are unique
 	Items []FromItem
 	Conds []expr.Expr // over the columns of the clause
 }
 
-// FromItem is one relation of FROM.
+// FromItem is one relation in a FROM clause.
 type FromItem struct {
 	Node plan.Node
-	Cols []int // its columns' numbers in the clause; -1: none
+	Cols []int // the number in the clause of each column, or -1
 	At   int
 }
 
@@ -46,7 +47,8 @@ func (f *FromList) AddItem(n plan.Node, table string, names []string, at int) *s
 	return sc
 }
 
-// Positions says where the columns of a clause are in an item; -1: not there.
+// Positions maps the column numbers of the clause to column indexes in the item, or to -1 for
+// columns of other items.
 func (it FromItem) Positions(width int) []int {
 	pos := make([]int, width)
 	for i := range pos {
@@ -60,7 +62,8 @@ func (it FromItem) Positions(width int) []int {
 	return pos
 }
 
-// nextReady returns the first of rest that reads nothing of the list but what is placed.
+// nextReady returns the index of the first item in rest whose lateral references are all to items
+// that have been joined already.
 func (f *FromList) nextReady(b *Binder, placed []int, rest []FromItem) int {
 	for i := range rest {
 		if f.ready(b, placed, rest, i) {
@@ -70,9 +73,9 @@ func (f *FromList) nextReady(b *Binder, placed []int, rest []FromItem) int {
 	return 0
 }
 
-// ready reports whether item i of rest reads no column of the others in rest.
+// ready reports whether rest[i] has no lateral reference to another item in rest.
 func (f *FromList) ready(b *Binder, placed []int, rest []FromItem, i int) bool {
-	for _, c := range b.ReadsOf(f.Space, rest[i].Node) {
+	for _, c := range b.OuterColumns(f.Space, rest[i].Node) {
 		if c < len(placed) && placed[c] >= 0 {
 			continue
 		}

@@ -84,7 +84,7 @@ func (t *joining) next(
 		if !f.ready(t.b, t.pos, rest, i) {
 			continue
 		}
-		if len(t.b.ReadsOf(t.space, it.Node)) > 0 { // LATERAL: it belongs beside what it reads
+		if len(t.b.OuterColumns(t.space, it.Node)) > 0 { // LATERAL: it belongs beside what it reads
 			return i, nil, conds
 		}
 		t.b.Times(3+len(it.Cols)/64, func() { t.b.PayExpr(conds...) })
@@ -142,7 +142,7 @@ func (t *joining) add(it FromItem, keys []keyPair, conds []expr.Expr) ([]expr.Ex
 	if f, ok := it.Node.(*plan.Flatten); ok && len(keys) == 0 && isOneRow(f.Input) {
 		return conds, t.addLateral(it)
 	}
-	if len(t.b.ReadsOf(t.space, it.Node)) > 0 {
+	if len(t.b.OuterColumns(t.space, it.Node)) > 0 {
 		return conds, t.addLateral(it)
 	}
 	t.b.Times(2, func() { t.b.PayExpr(conds...) })
@@ -215,7 +215,7 @@ func (b *Binder) JoinItems(
 	t := &joining{b: b, space: s}
 	t.set(l)
 	f, isSet := r.Node.(*plan.Flatten)
-	if kind == plan.LeftJoin && (len(b.ReadsOf(s, r.Node)) > 0 || isSet && isOneRow(f.Input)) {
+	if kind == plan.LeftJoin && (len(b.OuterColumns(s, r.Node)) > 0 || isSet && isOneRow(f.Input)) {
 		return t.lateral(r, true, moved)
 	}
 	return beside(l, r, kind, moved), nil
@@ -252,7 +252,7 @@ func (s *KeySide) Done() plan.Node {
 
 // Extended computes expressions behind the columns of a node.
 func Extended(n plan.Node, extra []expr.Expr, names []string, hide bool) plan.Node {
-	p := scope.Picked(n, plan.Width(n))
+	p := scope.ProjectFirst(n, plan.Width(n))
 	for i, e := range extra {
 		p.Exprs = append(p.Exprs, e)
 		p.Names = append(p.Names, names[i])

@@ -48,7 +48,7 @@ func (t *joining) lateral(it FromItem, keep bool, on []expr.Expr) (FromItem, err
 	if err != nil {
 		return out, t.b.At(it.At, err)
 	}
-	p := scope.Picked(l.Node, width)
+	p := scope.ProjectFirst(l.Node, width)
 	for i, field := range it.Node.Schema() {
 		p.Exprs, p.Names = append(p.Exprs, outs[i]), append(p.Names, field.Name)
 		p.Hide = append(p.Hide, field.Hidden)

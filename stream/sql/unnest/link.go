@@ -34,7 +34,7 @@ func (b *Binder) Linker(
 // rows are node's rows without the answers of subqueries: what subqueries read is mostly there.
 func (l *Linker) rows() plan.Node {
 	if l.base == nil {
-		l.Node = l.b.Stable(l.Node) // a domain reads them a second time
+		l.Node = l.b.OnceIfVolatile(l.Node) // a domain reads them a second time
 		l.base = l.Node
 	}
 	return l.base
@@ -43,7 +43,7 @@ func (l *Linker) rows() plan.Node {
 // value is a value from around a subquery as an expression over node, nil if it is not of node's
 // rows but from further out.
 func (l *Linker) value(id int) (expr.Expr, error) {
-	o := l.b.Outers[id]
+	o := l.b.OuterRefs[id]
 	if o.Sub != nil || o.Space != l.space {
 		return nil, nil
 	}
@@ -84,7 +84,7 @@ func (l *Linker) Expr(e expr.Expr) (expr.Expr, error) {
 			return e
 		}
 		var a expr.Expr
-		if l.b.Outers[o.ID].Sub != nil {
+		if l.b.OuterRefs[o.ID].Sub != nil {
 			a, fault = l.answer(o.ID)
 		} else {
 			a, fault = l.own(o.ID)
@@ -117,7 +117,7 @@ func (l *Linker) answer(id int) (expr.Expr, error) {
 		return e, nil
 	}
 	l.rows()
-	sub := l.b.Outers[id].Sub
+	sub := l.b.OuterRefs[id].Sub
 	var e expr.Expr
 	var err error
 	switch {
@@ -129,7 +129,7 @@ func (l *Linker) answer(id int) (expr.Expr, error) {
 		e, err = l.scalar(l.perRow(sub.Node))
 	}
 	if err != nil {
-		return nil, l.b.At(l.b.Outers[id].At, err)
+		return nil, l.b.At(l.b.OuterRefs[id].At, err)
 	}
 	l.b.PayPlan(l.Node)
 	l.b.PayExpr(e)
@@ -154,8 +154,8 @@ func (l *Linker) Filter(conds []expr.Expr) error {
 			later = append(later, c)
 			continue
 		}
-		if err := l.half(l.b.Outers[id].Sub.Node, kind); err != nil {
-			return l.b.At(l.b.Outers[id].At, err)
+		if err := l.half(l.b.OuterRefs[id].Sub.Node, kind); err != nil {
+			return l.b.At(l.b.OuterRefs[id].At, err)
 		}
 	}
 	for _, c := range later {
@@ -178,7 +178,7 @@ func (l *Linker) halfJoin(c expr.Expr) (id int, kind plan.JoinKind, ok bool) {
 	if !ok {
 		return 0, kind, false
 	}
-	sub := l.b.Outers[o.ID].Sub
+	sub := l.b.OuterRefs[o.ID].Sub
 	// Where a comparison with a set is unknown, NOT of it is not true either.
 	if sub == nil || !sub.Exists || sub.Full != nil && kind == plan.AntiJoin {
 		return 0, kind, false

@@ -8,7 +8,8 @@ import (
 	"weir/stream/sql/scope"
 )
 
-// pullSort orders the rows for all values at once, which orders those of each value too.
+// pullSort decorrelates a Sort. Sorting the rows for all outer values together also sorts the rows
+// for each value.
 func (u *unnester) pullSort(n *plan.Sort) (*flat, bool) {
 	ignored := u.set
 	f, ok := u.pull(n.Input)
@@ -26,9 +27,9 @@ func (u *unnester) pullSort(n *plan.Sort) (*flat, bool) {
 	return f, true
 }
 
-// perRow prepares a correlated subquery with volatile functions to be evaluated for each row,
-// rather than for each distinct value that it reads. It numbers the rows, in a new last column of
-// l.Node, and makes the subquery read that number.
+// perRow makes a correlated subquery with volatile functions run once per outer row, rather than
+// once per distinct outer value. It appends a row number to l.Node and adds an outer reference to
+// that number to the subquery.
 func (l *Linker) perRow(n plan.Node) plan.Node {
 	if !l.b.Volatile(n) || !l.reads(n) {
 		return n
@@ -42,7 +43,8 @@ func (l *Linker) perRow(n plan.Node) plan.Node {
 		}},
 	})
 	l.base = l.Node
-	row := l.b.Around(scope.Outer{Space: l.space, Expr: expr.Const{T: scope.Int8Type}}, scope.Int8Type)
+	row := l.b.NewOuterRef(scope.OuterRef{Space: l.space, Expr: expr.Const{T: scope.Int8Type}},
+		scope.Int8Type)
 	l.remember(row.(expr.Outer).ID, number)
 	return scope.Filtered(n, []expr.Expr{scope.Test("is_not_null", row)})
 }

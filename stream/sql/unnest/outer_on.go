@@ -55,7 +55,7 @@ func (o *outerOn) run() error {
 		switch {
 		case in(lp):
 			o.Conds[i], err = o.beside(&o.Left, c)
-		case len(o.b.ReadsOf(o.space, o.Right.Node)) > 0 || isCallOf(o.Right.Node):
+		case len(o.b.OuterColumns(o.space, o.Right.Node)) > 0 || isCallOf(o.Right.Node):
 			return o.refuse("a LATERAL item")
 		case in(rp):
 			o.Conds[i], err = o.beside(&o.Right, c)
@@ -87,7 +87,7 @@ func (o *outerOn) reads(c expr.Expr) []int {
 	var out []int
 	var within func(e expr.Expr, whole bool)
 	value := func(id int) {
-		v := o.b.Outers[id]
+		v := o.b.OuterRefs[id]
 		if v.Sub == nil && v.Space == o.space {
 			within(v.Expr, true)
 		}
@@ -98,10 +98,10 @@ func (o *outerOn) reads(c expr.Expr) []int {
 			out = append(out, expr.Columns(e)...)
 		}
 		for _, id := range expr.Outers(e) {
-			if value(id); o.b.Outers[id].Sub == nil {
+			if value(id); o.b.OuterRefs[id].Sub == nil {
 				continue
 			}
-			if sub := o.b.Outers[id].Sub; sub.Full != nil {
+			if sub := o.b.OuterRefs[id].Sub; sub.Full != nil {
 				within(sub.Full, true)
 			} else {
 				o.b.EachOuter(sub.Node, value)
@@ -143,7 +143,7 @@ func (o *outerOn) answers(n plan.Node, pos []int, c expr.Expr) (plan.Node, []int
 	var extra []expr.Expr
 	var names []string
 	for _, id := range expr.Outers(c) {
-		if o.b.Outers[id].Sub == nil {
+		if o.b.OuterRefs[id].Sub == nil {
 			continue
 		}
 		e, err := l.answer(id)
@@ -180,7 +180,7 @@ func (o *outerOn) pairs(c expr.Expr, reads []int, plain []expr.Expr) (expr.Expr,
 	if err != nil {
 		return nil, err
 	}
-	if err := o.b.Copy(met.Node); err != nil {
+	if err := o.b.CountCopy(met.Node); err != nil {
 		return nil, err
 	}
 	at := met.Positions(o.space.Width)

@@ -11,11 +11,11 @@ import (
 	"weir/stream/value"
 )
 
-// AddedColumn reads a column that comes to the next definition of a table, with its constraints.
-// fill is what the rows that there are get, nil if a constant stands for it in the definition;
-// judged tells whether these rows must be looked at.
-func (b *Binder) AddedColumn(r *catalog.Relation, n *ast.ColumnDef) (
-	fill expr.Expr, judged bool, err error,
+// AddColumn binds a new column and its constraints, and appends it to the table definition r. fill
+// is the column's value in existing rows. It is nil if the definition records a constant instead,
+// so that no row has to be rewritten. validate reports whether the existing rows must be scanned.
+func (b *Binder) AddColumn(r *catalog.Relation, n *ast.ColumnDef) (
+	fill expr.Expr, validate bool, err error,
 ) {
 	sh := &tableShape{scope: RowScope(r)}
 	checks := len(r.Checks)
@@ -25,25 +25,25 @@ func (b *Binder) AddedColumn(r *catalog.Relation, n *ast.ColumnDef) (
 	if sh.key != nil {
 		c := ast.NewConstraint(ast.CONSTR_PRIMARY)
 		c.Conname = sh.keyName
-		sh.declared = append(sh.declared, declared{c, sh.key[0]})
+		sh.constraints = append(sh.constraints, constraintDecl{c, sh.key[0]})
 	}
 	i := len(r.Columns) - 1
 	c := &r.Columns[i]
 	c.Since = r.Version
-	if err := b.checks(r, sh); err != nil {
+	if err := b.bindExprs(r, sh); err != nil {
 		return nil, false, err
 	}
-	if err := b.constrain(r, sh.declared); err != nil {
+	if err := b.bindConstraints(r, sh.constraints); err != nil {
 		return nil, false, err
 	}
 	if c.Computed {
-		return expr.Const{T: c.Type}, true, nil // the writer of rows computes it
+		return expr.Const{T: c.Type}, true, nil // computed when the rows are rewritten
 	}
-	last := len(b.Numbered) - 1
-	if c.NotNull && len(c.Default) == 0 && last >= 0 && b.Numbered[last].Column == i {
-		return expr.Const{T: c.Type}, true, nil // numbers, once there is the sequence
+	last := len(b.NewSequences) - 1
+	if c.NotNull && len(c.Default) == 0 && last >= 0 && b.NewSequences[last].Column == i {
+		return expr.Const{T: c.Type}, true, nil // assigned once the sequence exists
 	}
-	given := value.Datum{}
+	fillValue := value.Datum{}
 	if len(c.Default) > 0 {
 		e := b.DefaultOf(r, *c)
 		d, ok := b.ConstantOf(e)
@@ -54,13 +54,13 @@ func (b *Binder) AddedColumn(r *catalog.Relation, n *ast.ColumnDef) (
 			c.Fill = nil
 			return e, true, nil
 		}
-		given = d
+		fillValue = d
 	}
-	if c.NotNull && given.IsNull() {
+	if c.NotNull && fillValue.IsNull() {
 		return nil, true, nil
 	}
 	vals := make([]value.Datum, len(r.Columns))
-	vals[i] = given
+	vals[i] = fillValue
 	for _, check := range r.Checks[checks:] {
 		e, _, err := expr.DecodeExpr(check.Expr)
 		if err != nil {
@@ -76,7 +76,7 @@ func (b *Binder) AddedColumn(r *catalog.Relation, n *ast.ColumnDef) (
 	return nil, false, nil
 }
 
-// RowScope has the columns of a table in their places.
+// RowScope returns a scope with the columns of a table, at their indexes in its rows.
 func RowScope(r *catalog.Relation) *scope.Scope {
 	sc := &scope.Scope{Tables: []string{r.Name}}
 	for i, c := range r.Columns {
@@ -89,30 +89,20 @@ func RowScope(r *catalog.Relation) *scope.Scope {
 	return sc
 }
 
-// DefaultExpr binds the DEFAULT of a column that is there.
+// DefaultExpr binds the DEFAULT of an existing column.
 func (b *Binder) DefaultExpr(n ast.Node, c catalog.Column) ([]byte, error) {
 	out, err := b.defaultExpr(n, c, false)
-	b.Now, b.Draws = false, false // INSERT evaluates it
+	b.UsesNow, b.HasVolatile = false, false // evaluated by INSERT, not by this statement
 	return out, err
 }
 
-// Defined judges the next definition of a relation.
-func (b *Binder) Defined(r *catalog.Relation, at int) error { return b.defined(r, at) }
-
-// Definition starts the relation that a CREATE statement defines. exists: IF NOT EXISTS and the
-// name is taken.
-func (b *Binder) Definition(n *ast.RangeVar, kind catalog.Kind, ifNotExists bool) (
-	r *catalog.Relation, exists bool, err error,
-) {
-	return b.definition(n, kind, ifNotExists)
-}
-
-// CheckColumn binds CHECK constraints that a type brings with it: the length of varchar(n).
-func (b *Binder) CheckColumn(r *catalog.Relation, i, length int) error {
+// AddLengthCheck adds the CHECK constraint that enforces the length of a varchar(n) on column i. It
+// does nothing if length is 0.
+func (b *Binder) AddLengthCheck(r *catalog.Relation, i, length int) error {
 	if length == 0 {
 		return nil
 	}
 	n := ast.NewColumnDef(r.Columns[i].Name, nil, 0)
-	sh := &tableShape{scope: RowScope(r), checks: []check{{expression.AtMost(n, length), i}}}
-	return b.checks(r, sh)
+	sh := &tableShape{scope: RowScope(r), checks: []check{{expression.LengthCheck(n, length), i}}}
+	return b.bindExprs(r, sh)
 }

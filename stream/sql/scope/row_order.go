@@ -9,13 +9,13 @@ import (
 	"weir/stream/sql/order"
 )
 
-// withOrder makes the order of rows and of enums explicit, and checks the plan. The plan of a plain
-// view is resolved with each query that reads it.
-func (b *Binder) withOrder(n plan.Node, use order.Use) (plan.Node, error) {
+// resolveOrder validates a plan and makes the order of its rows and enum values explicit. The plan
+// of a plain view is only validated: its order is resolved with each query that reads it.
+func (b *Binder) resolveOrder(n plan.Node, use order.Use) (plan.Node, error) {
 	if !b.Options.RowOrder && use != order.Unordered {
-		n = arrived(n)
+		n = withInsertionOrder(n)
 	}
-	if err := b.Checked(n); err != nil || b.InPlain {
+	if err := b.CheckPlan(n); err != nil || b.InPlainView {
 		return n, err
 	}
 	out := n
@@ -23,21 +23,22 @@ func (b *Binder) withOrder(n plan.Node, use order.Use) (plan.Node, error) {
 		b.sorting = true
 		out = order.RankEnums(out, b.Meter, b)
 		b.sorting = false
-		if err := cmp.Or(b.unordered, b.checkPatterns(n)); err != nil {
+		if err := cmp.Or(b.sortErr, b.checkPatterns(n)); err != nil {
 			return nil, err
 		}
 	}
 	if b.Options.RowOrder {
-		out = order.Resolve(out, use, b.Meter, b.keyed)
+		out = order.Resolve(out, use, b.Meter, b.addKeyColumns)
 	}
 	if out == n {
 		return n, nil
 	}
-	return out, b.Checked(out)
+	return out, b.CheckPlan(out)
 }
 
-// keyed appends the columns of the key to the scan of a plain view that does not read them.
-func (b *Binder) keyed(s *plan.Scan) *plan.Scan {
+// addKeyColumns appends the key columns to a scan that comes from a plain view and does not read
+// them.
+func (b *Binder) addKeyColumns(s *plan.Scan) *plan.Scan {
 	r := b.Catalog.ByID(s.Relation)
 	if s.Key != nil || len(s.Through) == 0 || r == nil {
 		return s
@@ -56,14 +57,14 @@ func (b *Binder) keyed(s *plan.Scan) *plan.Scan {
 	return &out
 }
 
-// arrived is the only implied order of protocol versions 1 and 2. It puts the rows of a query over
-// one table without a key into the order in which they came, unless the query orders them.
-func arrived(n plan.Node) plan.Node {
+// withInsertionOrder implements the only implicit order of protocol versions 1 and 2: a query
+// without ORDER BY over a single table without a primary key returns rows in insertion order.
+func withInsertionOrder(n plan.Node) plan.Node {
 	out := plan.Sort{Input: n, Limit: -1}
 	if s, ok := n.(*plan.Sort); ok {
 		out = *s
 	}
-	in, number := numbered(out.Input)
+	in, number := withRowNumber(out.Input)
 	if len(out.Keys) > 0 || number < 0 {
 		return n
 	}
@@ -71,19 +72,19 @@ func arrived(n plan.Node) plan.Node {
 	return &out
 }
 
-// numbered makes a query give the numbers of the rows too, in the column that it returns; -1: it
-// has none.
-func numbered(n plan.Node) (plan.Node, int) {
+// withRowNumber extends a plan to output the hidden row number of the table that it scans. It
+// returns the index of that column, or -1 if there is none.
+func withRowNumber(n plan.Node) (plan.Node, int) {
 	switch n := n.(type) {
 	case *plan.Scan:
 		if len(n.Key) == 1 && n.Fields[n.Key[0]].Name == catalog.RowNumberColumn {
 			return n, n.Key[0]
 		}
 	case *plan.Filter:
-		in, at := numbered(n.Input)
+		in, at := withRowNumber(n.Input)
 		return n.With([]plan.Node{in}), at
 	case *plan.Project:
-		in, at := numbered(n.Input)
+		in, at := withRowNumber(n.Input)
 		if at < 0 {
 			return n, -1
 		}

@@ -6,34 +6,34 @@ import (
 	"weir/stream/value"
 )
 
-// Aggregates collects the aggregate calls of a block, each once, and its calls of GROUPING.
+// Aggregates collects the distinct aggregate calls and the GROUPING calls of a query block.
 type Aggregates struct {
 	Calls     []AggCall
-	at        map[string]int // AggCall.id -> index
+	at        map[string]int // maps AggCall.id to an index in Calls
 	Groupings []GroupingCall
 }
 
-// AggCall is an aggregate over expressions.
+// AggCall is an aggregate call whose arguments are still expressions rather than input columns.
 type AggCall struct {
 	Func     plan.AggFunc
 	Name     string
-	Arg      expr.Expr // nil: count(*)
-	Extra    expr.Expr // second argument; nil: none
-	Filter   expr.Expr // nil: none
+	Arg      expr.Expr // nil for count(*)
+	Extra    expr.Expr // the second argument, or nil
+	Filter   expr.Expr // may be nil
 	Order    []OrderExpr
 	Distinct bool
-	Direct   bool // extra is a direct argument of WITHIN GROUP: the same in a whole group
+	Direct   bool // Extra is a direct argument of WITHIN GROUP, constant within a group
 	Type     value.Type
 	At       int
 }
 
-// OrderExpr is one element of an ORDER BY over expressions.
+// OrderExpr is one ORDER BY item, as an expression.
 type OrderExpr struct {
 	Expr             expr.Expr
 	Desc, NullsFirst bool
 }
 
-// id is the same for equal calls.
+// id returns a key that is equal for equal calls.
 func (a *AggCall) id() string {
 	b := []byte{byte(a.Func), 0}
 	if a.Distinct {
@@ -47,7 +47,7 @@ func (a *AggCall) id() string {
 	return string(appendOrder(b, a.Order))
 }
 
-// appendOrder writes an order so that equal ones are equal bytes.
+// appendOrder appends a canonical encoding of an ORDER BY list to b.
 func appendOrder(b []byte, order []OrderExpr) []byte {
 	for _, o := range order {
 		flags := byte(0)
@@ -62,7 +62,7 @@ func appendOrder(b []byte, order []OrderExpr) []byte {
 	return append(b, 0)
 }
 
-// Each visits the expressions of a call, to read or to replace them.
+// Each calls visit with a pointer to each expression of the call, which visit may replace.
 func (a *AggCall) Each(visit func(*expr.Expr)) {
 	for _, e := range []*expr.Expr{&a.Arg, &a.Extra, &a.Filter} {
 		if *e != nil {
@@ -74,7 +74,7 @@ func (a *AggCall) Each(visit func(*expr.Expr)) {
 	}
 }
 
-// Add returns the index of a call.
+// Add adds a call unless an equal one exists, and returns its index.
 func (a *Aggregates) Add(call AggCall) int {
 	id := call.id()
 	if i, ok := a.at[id]; ok {
@@ -88,8 +88,9 @@ func (a *Aggregates) Add(call AggCall) int {
 	return len(a.Calls) - 1
 }
 
-// Guard keeps rows that are filtered out from failing. Direct arguments are of the group, not of
-// its rows.
+// Guard wraps arguments that can fail in a CASE on the FILTER condition, so that rows that are
+// filtered out cause no errors. Direct arguments are exempt, because they belong to the group
+// rather than to its rows.
 func (a *AggCall) Guard() {
 	if a.Filter == nil {
 		return
@@ -104,28 +105,30 @@ func (a *AggCall) Guard() {
 	})
 }
 
-// Placed turns a call over expressions into one over columns, which place makes.
-func (a *AggCall) Placed(place func(e expr.Expr, name string) int) plan.AggCall {
+// ToPlan converts the call to a plan.AggCall. addColumn must add an expression to the input and
+// return its column index.
+func (a *AggCall) ToPlan(addColumn func(e expr.Expr, name string) int) plan.AggCall {
 	call := plan.Call(a.Func, -1, a.Type)
 	call.Distinct = a.Distinct
 	if a.Arg != nil {
-		call.Arg = place(a.Arg, "arg")
+		call.Arg = addColumn(a.Arg, "arg")
 	}
 	if a.Extra != nil {
-		call.Extra = place(a.Extra, "extra")
+		call.Extra = addColumn(a.Extra, "extra")
 	}
 	if a.Filter != nil {
-		call.Filter = place(a.Filter, "filter")
+		call.Filter = addColumn(a.Filter, "filter")
 	}
 	for _, o := range a.Order {
 		call.OrderBy = append(call.OrderBy, plan.SortKey{
-			Col: place(o.Expr, "order"), Desc: o.Desc, NullsFirst: o.NullsFirst,
+			Col: addColumn(o.Expr, "order"), Desc: o.Desc, NullsFirst: o.NullsFirst,
 		})
 	}
 	return call
 }
 
-// GroupingCall is GROUPING(a, b): which of its arguments a group does not go by.
+// GroupingCall is a call GROUPING(a, b, ...), which returns a bit mask of the arguments that are
+// not in the current grouping set.
 type GroupingCall struct {
 	Args []expr.Expr
 	At   int
@@ -133,6 +136,6 @@ type GroupingCall struct {
 
 // Limits of GROUP BY.
 const (
-	MaxGroupingSets = 64 // after ROLLUP and CUBE are written out; else 54001
-	MaxGroupingArgs = 31 // arguments of GROUPING, one bit each; else 54023
+	MaxGroupingSets = 64 // after expanding ROLLUP and CUBE; exceeding it is 54001
+	MaxGroupingArgs = 31 // arguments of GROUPING, one bit each; exceeding it is 54023
 )

@@ -9,35 +9,36 @@ import (
 	"weir/stream/sql/scope"
 )
 
-// windows adds the window functions of a block to its rows, with the expressions that stand behind
-// its outputs.
+// windows adds the Over nodes for the window functions of a block. The expressions that they read
+// are the last entries of r.Outs.
 func (b *Binder) windows(blk *Block, r *Rows) *Rows {
 	if len(blk.overs.Calls) == 0 {
 		return r
 	}
 	width := len(blk.Outs)
 	blk.calls.Each(func(*expr.Expr) { width++ })
-	behind := r.Outs[width:]
+	rest := r.Outs[width:]
 	blk.overs.Each(func(e *expr.Expr) {
-		*e, behind = behind[0].Expr, behind[1:]
+		*e, rest = rest[0].Expr, rest[1:]
 	})
 	out := &Rows{In: r.In, Outs: r.Outs[:width], names: r.names}
 	out.overNodes(blk.overs.Specs, blk.overs.Calls)
 	return out
 }
 
-// overNodes puts one Over for each window above a projection of what windows and outputs read.
+// overNodes adds one Over node for each window, above a projection of the expressions that the
+// windows and outputs read.
 func (r *Rows) overNodes(specs []expression.WindowSpec, calls []expression.WindowCall) {
 	pre := scope.NewPreProject(r.In)
 	nodes := make([]*plan.Over, len(specs))
 	for i, s := range specs {
 		nodes[i] = s.Node(pre)
 	}
-	slot := make([]int, len(calls)) // of a call in its node
+	slot := make([]int, len(calls)) // index of each call within its node
 	for i, c := range calls {
 		n := nodes[c.Spec]
 		slot[i] = len(n.Calls)
-		n.Calls, n.Names = append(n.Calls, c.Placed(pre)), append(n.Names, c.Name)
+		n.Calls, n.Names = append(n.Calls, c.ToPlan(pre)), append(n.Names, c.Name)
 	}
 	for _, s := range r.Outs {
 		for _, col := range expr.Columns(s.Expr) {
@@ -46,12 +47,12 @@ func (r *Rows) overNodes(specs []expression.WindowSpec, calls []expression.Windo
 			}
 		}
 	}
-	first := make([]int, len(specs)) // column of a node's first call
+	first := make([]int, len(specs)) // output column of each node's first call
 	width := len(pre.Node.Exprs)
 	var in plan.Node = pre.Node
 	for i, n := range nodes {
 		if n.Input = in; len(n.Calls) == 0 {
-			continue // a window that nobody uses
+			continue // the window is unused
 		}
 		in, first[i] = n, width
 		width += len(n.Calls)
@@ -72,7 +73,7 @@ func (r *Rows) overNodes(specs []expression.WindowSpec, calls []expression.Windo
 	r.In, r.Outs = in, outs
 }
 
-// windowClause binds WINDOW w AS (...), ...; each may build on those before it.
+// windowClause binds WINDOW w AS (...), ... Each window may extend an earlier one.
 func (b *Binder) windowClause(blk *Block, list *ast.NodeList) error {
 	c := blk.ctx("window definitions")
 	c.Windows, c.Sets, c.InOver = nil, nil, true

@@ -13,8 +13,8 @@ import (
 	"weir/stream/sql/statement"
 )
 
-// createFunction binds CREATE FUNCTION. If that gives a function another body, it binds again the
-// definitions that have inlined the old one.
+// createFunction binds CREATE FUNCTION. If it replaces the body of an existing function, it also
+// rebinds all definitions that have inlined the old body.
 func (b *Binder) createFunction(s *ast.CreateFunctionStmt) (statement.Statement, error) {
 	bound, err := b.CreateFunction(s)
 	if err != nil {
@@ -36,9 +36,9 @@ func (b *Binder) createFunction(s *ast.CreateFunctionStmt) (statement.Statement,
 	next := b.Catalog.Clone()
 	next.CreateFunction(&f)
 	for _, id := range changed[1:] {
-		caller, err := b.followFunction(next, next.FunctionByID(id))
+		caller, err := b.rebindFunction(next, next.FunctionByID(id))
 		if err != nil {
-			return nil, b.inUser(err, "function "+next.FunctionByID(id).Signature())
+			return nil, b.callerError(err, "function "+next.FunctionByID(id).Signature())
 		}
 		next.MoveFunction(caller)
 		st.Callers = append(st.Callers, caller)
@@ -47,23 +47,24 @@ func (b *Binder) createFunction(s *ast.CreateFunctionStmt) (statement.Statement,
 		if r.Kind == catalog.Successor {
 			r = b.Catalog.ByID(r.Of)
 		}
-		follower, err := b.followRelation(next, r, changed)
+		follower, err := b.rebindRelation(next, r, changed)
 		if err != nil {
-			return nil, b.inUser(err, ddl.KindWord(r.Kind)+" "+parse.QuoteIdent(r.Name))
+			return nil, b.callerError(err, ddl.KindWord(r.Kind)+" "+parse.QuoteIdent(r.Name))
 		}
 		st.Followers = append(st.Followers, follower)
 	}
 	return st, nil
 }
 
-// inUser is an error about a definition that calls the replaced function.
-func (b *Binder) inUser(err error, user string) error {
+// callerError adapts an error in a definition that calls the replaced function.
+func (b *Binder) callerError(err error, user string) error {
 	e := *b.AsError(err)
 	e.Position, e.Detail = 0, "The function is called by "+user+"."
 	return &e
 }
 
-func (b *Binder) followFunction(cat *catalog.Catalog, old *catalog.Function) (
+// rebindFunction returns a copy of a function whose body is bound again against cat.
+func (b *Binder) rebindFunction(cat *catalog.Catalog, old *catalog.Function) (
 	*catalog.Function, error,
 ) {
 	st, err := b.rebind(cat, old.SQL, old.Options, func(sub *Binder) (statement.Statement, error) {
@@ -80,7 +81,9 @@ func (b *Binder) followFunction(cat *catalog.Catalog, old *catalog.Function) (
 	return &f, nil
 }
 
-func (b *Binder) followRelation(cat *catalog.Catalog, old *catalog.Relation, functions []uint32) (
+// rebindRelation returns a new definition of a relation that inlines the current bodies of the
+// given functions.
+func (b *Binder) rebindRelation(cat *catalog.Catalog, old *catalog.Relation, functions []uint32) (
 	*catalog.Relation, error,
 ) {
 	switch old.Kind {
@@ -89,7 +92,7 @@ func (b *Binder) followRelation(cat *catalog.Catalog, old *catalog.Relation, fun
 			"Its rows were computed by the old body. Create the function under another name, and use "+
 				"that in CREATE OR REPLACE MATERIALIZED VIEW.")
 	case catalog.Table, catalog.Stream:
-		return newBinder(b.Raw, cat, b.Options, b.Tidy).Expanded(old, functions)
+		return newBinder(b.Raw, cat, b.Options, b.Rewriter).ExpandTemplates(old, functions)
 	}
 	st, err := b.rebind(cat, old.SQL, old.Options, func(sub *Binder) (statement.Statement, error) {
 		s := sub.Raw.Tree.(*ast.ViewStmt)
@@ -108,7 +111,8 @@ func (b *Binder) followRelation(cat *catalog.Catalog, old *catalog.Relation, fun
 	return &r, nil
 }
 
-// rebind binds the text of a stored definition by a method, with the meanings that its names had.
+// rebind binds the text of a stored definition with the function by, under its recorded settings
+// and name bindings.
 func (b *Binder) rebind(
 	cat *catalog.Catalog, text string, stored catalog.Options,
 	by func(*Binder) (statement.Statement, error),
@@ -124,5 +128,5 @@ func (b *Binder) rebind(
 	opts.ParamTypes, opts.Args, opts.Path = nil, nil, nil
 	opts.Settings = ddl.RecordedSettings(stored)
 	opts.Bindings, _ = stored.Bindings()
-	return bindBy(by, &raws[0], cat, opts, b.Tidy)
+	return bindBy(by, &raws[0], cat, opts, b.Rewriter)
 }

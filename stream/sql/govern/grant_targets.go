@@ -11,8 +11,8 @@ import (
 	"weir/stream/sql/statement"
 )
 
-// granted are the relations that a GRANT names, one by one or by their schemas.
-func (b *Binder) granted(s *ast.GrantStmt) (out []*catalog.Relation, err error) {
+// grantTargets returns the relations that a GRANT names, individually or by schema.
+func (b *Binder) grantTargets(s *ast.GrantStmt) (out []*catalog.Relation, err error) {
 	for _, object := range s.Objects.Items {
 		if s.Targtype == ast.ACL_TARGET_ALL_IN_SCHEMA {
 			id, err := b.Schema(objectName(object), b.Raw.Offset)
@@ -42,24 +42,25 @@ func (b *Binder) granted(s *ast.GrantStmt) (out []*catalog.Relation, err error) 
 	return out, nil
 }
 
-// What can be granted on relations, and on sequences.
+// The privileges that can be granted on relations and on sequences.
 var (
-	ofRelations = []statement.Privilege{
+	relationPrivileges = []statement.Privilege{
 		statement.PrivInsert, statement.PrivSelect, statement.PrivUpdate, statement.PrivDelete,
 		statement.PrivReferences,
 	}
-	ofSequences = []statement.Privilege{
+	sequencePrivileges = []statement.Privilege{
 		statement.PrivSelect, statement.PrivUpdate, statement.PrivUsage,
 	}
 )
 
-// fitting are the privileges that a relation knows among those that a GRANT names; none are all.
-func (b *Binder) fitting(
+// applicablePrivileges returns those of the named privileges that apply to r. An empty list means
+// all that apply.
+func (b *Binder) applicablePrivileges(
 	s *ast.GrantStmt, r *catalog.Relation, named []statement.Privilege,
 ) ([]statement.Privilege, error) {
-	known, kind := ofRelations, "table"
+	known, kind := relationPrivileges, "table"
 	if r.Kind == catalog.Numbers {
-		known, kind = ofSequences, "sequence"
+		known, kind = sequencePrivileges, "sequence"
 	}
 	if len(named) == 0 {
 		return known, nil

@@ -8,7 +8,7 @@ import (
 	"weir/stream/sql/scope"
 )
 
-// dropExpression makes a computed column one like any other: rows keep what they have.
+// dropExpression turns a generated column into an ordinary one. Existing rows keep their values.
 func (c *change) dropExpression(cmd *ast.AlterTableCmd) error {
 	i, err := c.column(cmd.Name)
 	if err != nil {
@@ -28,8 +28,8 @@ func (c *change) dropExpression(cmd *ast.AlterTableCmd) error {
 	return nil
 }
 
-// freeOfExpression refuses a DEFAULT, or none, for a column that is computed.
-func (c *change) freeOfExpression(i int, drop bool) error {
+// checkNotGenerated rejects SET DEFAULT and DROP DEFAULT on a generated column.
+func (c *change) checkNotGenerated(i int, drop bool) error {
 	col := c.next.Columns[i]
 	if !col.Computed {
 		return nil
@@ -42,11 +42,11 @@ func (c *change) freeOfExpression(i int, drop bool) error {
 	return e
 }
 
-// retypable refuses another type for a column from which others are computed, and USING for one
-// that is computed.
-func (c *change) retypable(i int, using ast.Node) error {
+// checkRetype rejects changing the type of a column that a generated column depends on, and USING
+// on a generated column.
+func (c *change) checkRetype(i int, using ast.Node) error {
 	col := c.next.Columns[i]
-	if by := ddl.ComputedBy(c.next, i); len(by) > 0 {
+	if by := ddl.GeneratedFrom(c.next, i); len(by) > 0 {
 		e := c.Errorf(c.at, scope.StateUnsupported,
 			"cannot alter type of a column used by a generated column")
 		e.Detail = "Column \"" + col.Name + "\" is used by generated column \"" +
@@ -61,9 +61,10 @@ func (c *change) retypable(i int, using ast.Node) error {
 	return nil
 }
 
-// dropComputed refuses to drop a column from which others are computed, or drops those too.
-func (c *change) dropComputed(i int, cascade bool) error {
-	by := ddl.ComputedBy(c.next, i)
+// dropGenerated drops the generated columns that depend on column i. Without cascade, any such
+// column is an error.
+func (c *change) dropGenerated(i int, cascade bool) error {
+	by := ddl.GeneratedFrom(c.next, i)
 	if len(by) == 0 {
 		return nil
 	}

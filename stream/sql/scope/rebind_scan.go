@@ -7,11 +7,11 @@ import (
 	"weir/stream/plan"
 )
 
-// Renewed is a scan that was bound over an earlier definition of r as one over that of today, with
-// the same columns.
-func Renewed(s *plan.Scan, r *catalog.Relation, through []plan.PlainView) *plan.Scan {
+// RebindScan converts a scan that was bound against an earlier definition of r to a scan of the
+// same columns in the current definition.
+func RebindScan(s *plan.Scan, r *catalog.Relation, through []plan.PlainView) *plan.Scan {
 	space := r.RowSpace()
-	known := make([]int, 0, len(space)) // what the scan knows of today's columns
+	known := make([]int, 0, len(space)) // current indexes of the columns that existed then
 	for i, c := range space {
 		if c.Since <= s.Version {
 			known = append(known, i)

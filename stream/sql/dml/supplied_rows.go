@@ -8,8 +8,10 @@ import (
 	"weir/stream/value"
 )
 
-// asking gives expressions over rows that a statement will have at hand a place for subqueries.
-func (b *Binder) asking(sc *scope.Scope, width int) *scope.Scope {
+// withSubqueries returns a copy of sc that allows subqueries, if the protocol version supports them
+// there. It is for expressions over rows of the given width that the statement supplies at run
+// time.
+func (b *Binder) withSubqueries(sc *scope.Scope, width int) *scope.Scope {
 	out := *sc
 	if out.Space = nil; b.Options.Programs {
 		out.Space = &scope.Space{Width: width}
@@ -17,8 +19,9 @@ func (b *Binder) asking(sc *scope.Scope, width int) *scope.Scope {
 	return &out
 }
 
-// asked makes expressions with subqueries, over rows of some types, a query over these rows.
-func (b *Binder) asked(
+// planOverRows plans expressions that contain subqueries as a query over supplied rows of the given
+// types.
+func (b *Binder) planOverRows(
 	types []value.Type, s *scope.Space, es []expr.Expr,
 ) (*statement.Asked, error) {
 	width := len(types)
@@ -41,6 +44,6 @@ func (b *Binder) asked(
 	p.Input = l.Node
 	p.Exprs = append(p.Exprs, scope.ColumnAt(width, scope.Int8Type))
 	p.Names, p.Hide = append(p.Names, "place"), append(p.Hide, true)
-	n, err := b.Finished(&plan.Sort{Input: p, Keys: []plan.SortKey{{Col: len(es)}}, Limit: -1})
+	n, err := b.FinishPlan(&plan.Sort{Input: p, Keys: []plan.SortKey{{Col: len(es)}}, Limit: -1})
 	return &statement.Asked{Number: given.Number, Plan: n}, err
 }

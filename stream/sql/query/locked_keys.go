@@ -11,9 +11,10 @@ import (
 	"weir/stream/sql/statement"
 )
 
-// held says which rows of tables a query with FOR UPDATE gives: the same query, with the keys of
-// the tables behind what it selects. Tables in subqueries of FROM are left out.
-func (b *Binder) held(q *ast.SelectStmt, st *statement.Select) error {
+// planLockedKeys plans the query that identifies the rows that a locking clause locks. It is q with
+// the primary keys of the locked tables appended to the select list. Tables inside subqueries in
+// FROM are not included.
+func (b *Binder) planLockedKeys(q *ast.SelectStmt, st *statement.Select) error {
 	if !scope.HasItems(q.LockingClause) {
 		return nil
 	}
@@ -51,14 +52,14 @@ func (b *Binder) held(q *ast.SelectStmt, st *statement.Select) error {
 	if err != nil {
 		return err
 	}
-	if st.Keys, err = b.FinishedFor(n, order.Result); err != nil {
+	if st.Keys, err = b.FinishPlanFor(n, order.Result); err != nil {
 		return err
 	}
 	st.Held = tables
 	return nil
 }
 
-// rangeVars are the relations of FROM that are no subqueries.
+// rangeVars returns the named relations in a FROM list, without descending into subqueries.
 func rangeVars(list *ast.NodeList) (out []*ast.RangeVar) {
 	for _, n := range scope.Items(list) {
 		switch n := n.(type) {

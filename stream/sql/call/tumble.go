@@ -10,19 +10,22 @@ import (
 	"weir/stream/value"
 )
 
-// tumbled binds TUMBLE(ts, size) as an expression, the older way to group by windows:
+// tumbleExpr binds TUMBLE(ts, size) as an expression, which is the older syntax for grouping by
+// windows:
 //
 //	SELECT TUMBLE_START(ts, INTERVAL '1' MINUTE), count(*) FROM s
 //	GROUP BY TUMBLE(ts, INTERVAL '1' MINUTE)
 //
-// A window is known by its start, which is that of the window function in FROM.
-func (b *Binder) tumbled(f *ast.FuncCall, name string, c *expression.Place) (scope.Scalar, error) {
+// A window is identified by its start, which equals window_start of the table function TUMBLE.
+func (b *Binder) tumbleExpr(
+	f *ast.FuncCall, name string, c *expression.Context,
+) (scope.Scalar, error) {
 	args, err := b.Exprs(f.Args, c)
 	if err != nil {
 		return scope.Scalar{}, err
 	}
 	at, size, time := f.Location(), args[1], args[0]
-	if time, err = b.AsType(time, value.Of(value.TimestampTZ)); err != nil {
+	if time, err = b.CoerceUntyped(time, value.Of(value.TimestampTZ)); err != nil {
 		return scope.Scalar{}, err
 	}
 	origin := value.NewTimestamp(0)
@@ -35,13 +38,13 @@ func (b *Binder) tumbled(f *ast.FuncCall, name string, c *expression.Place) (sco
 			name, time.Type(), size.Type())
 	}
 	if b.Options.EventTime {
-		if size, err = b.AsType(size, value.Of(value.Interval)); err != nil {
+		if size, err = b.CoerceUntyped(size, value.Of(value.Interval)); err != nil {
 			return scope.Scalar{}, err
 		}
 		d, ok := b.ConstantOf(size.Expr)
 		if shape := (Tumble{Size: d.V}); ok && b.ByCalendar(shape, origin.Kind) {
 			e, err := b.CalendarBound(times.WindowStart, shape, time.Expr, at)
-			if err == nil && name == "tumble_end" { // of the start, by which the query groups
+			if err == nil && name == "tumble_end" { // computed from the start, which is the grouping key
 				e, err = b.CalendarBound(times.WindowEnd, shape, e, at)
 			}
 			return scope.Scalar{Expr: e, At: at}, err

@@ -9,7 +9,7 @@ import (
 	"weir/stream/fn/library"
 )
 
-// IsSet reports whether a call is one of a set-returning function.
+// IsSet reports whether f calls a set-returning function.
 func (b *Binder) IsSet(f *ast.FuncCall) bool {
 	if b.Options.Former {
 		return library.FormerSet(CalledName(f))
@@ -17,13 +17,14 @@ func (b *Binder) IsSet(f *ast.FuncCall) bool {
 	return library.IsSet(CalledName(f))
 }
 
-// IsAggregate reports whether a name is that of an aggregate function.
+// IsAggregate reports whether name is an aggregate function.
 func (b *Binder) IsAggregate(name string) bool {
 	f := library.AggregateNamed(name)
 	return f != nil && !(f.Later && b.Options.Former)
 }
 
-// Overloads returns the functions of a catalog that a name can mean, and notes where it has looked.
+// Overloads returns the functions in cat with the given name, and records the schemas searched in
+// Callable.
 func (b *Binder) Overloads(cat *catalog.Catalog, name string) []*catalog.Function {
 	for _, schema := range cat.Path() {
 		b.Callable = append(b.Callable, catalog.Name{Schema: schema, Name: name})
@@ -31,8 +32,8 @@ func (b *Binder) Overloads(cat *catalog.Catalog, name string) []*catalog.Functio
 	return cat.Functions(name)
 }
 
-// CalledName is the name of the function that a call means. For one of json it is that of its
-// counterpart for jsonb, which stands in for it without ExactValues: see JSONName.
+// CalledName returns the name of the function that f calls. A json function is mapped to its jsonb
+// counterpart, which implements it unless the feature ExactValues is on (see JSONName).
 func CalledName(f *ast.FuncCall) string {
 	name := LastPart(f.Funcname)
 	switch name {

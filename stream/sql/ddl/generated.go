@@ -13,32 +13,32 @@ import (
 	"weir/stream/sql/scope"
 )
 
-// StateInvalid is the SQLSTATE of definitions that contradict themselves.
+// StateInvalid is the SQLSTATE invalid_object_definition.
 const StateInvalid = "42P17"
 
-// computed binds GENERATED ALWAYS AS ... STORED: an expression over the other columns, which gives
-// the same for the same row at all times. All that are computed are marked so.
-func (b *Binder) computed(n ast.Node, r *catalog.Relation, col int, sc *scope.Scope) error {
+// generatedColumn binds GENERATED ALWAYS AS ... STORED, an immutable expression over the other
+// columns. All generated columns of r must already be marked as Computed.
+func (b *Binder) generatedColumn(n ast.Node, r *catalog.Relation, col int, sc *scope.Scope) error {
 	c, at := &r.Columns[col], n.Location()
 	if len(c.Default) > 0 {
 		return b.Errorf(at, scope.StateSyntax,
 			"both default and generation expression specified for column %q of table %q", c.Name, r.Name)
 	}
-	if b.Sequences().Free(r, col, at) != nil {
+	if b.Sequences().CheckNoSequence(r, col, at) != nil {
 		return b.Errorf(at, scope.StateSyntax,
 			"both identity and generation expression specified for column %q of table %q", c.Name, r.Name)
 	}
-	now, draws := b.Now, b.Draws
-	b.Now, b.Draws = false, false
-	s, err := b.Expr(n, &expression.Place{Scope: sc, Clause: "column generation expressions"})
+	now, hadVolatile := b.UsesNow, b.HasVolatile
+	b.UsesNow, b.HasVolatile = false, false
+	s, err := b.Expr(n, &expression.Context{Scope: sc, Clause: "column generation expressions"})
 	if err != nil {
 		return err
 	}
-	if b.Now || b.Draws {
+	if b.UsesNow || b.HasVolatile {
 		return b.Errorf(at, StateInvalid, "generation expression is not immutable")
 	}
-	b.Now, b.Draws = now, draws
-	e, err := b.Assign(s, c.Type)
+	b.UsesNow, b.HasVolatile = now, hadVolatile
+	e, err := b.CoerceAssign(s, c.Type)
 	if err != nil {
 		perr := b.AsError(err)
 		if perr.SQLState == scope.StateMismatch && !s.Untyped() {
@@ -64,26 +64,26 @@ func (b *Binder) computed(n ast.Node, r *catalog.Relation, col int, sc *scope.Sc
 		return b.At(at, err)
 	}
 	b.noteTemplate(scope.Template{Name: c.Name}, n, c.Type,
-		&expression.Place{Scope: sc, Clause: "column generation expressions"})
+		&expression.Context{Scope: sc, Clause: "column generation expressions"})
 	c.Default = expr.AppendExpr(nil, e)
 	return nil
 }
 
-// ComputedBy are the columns that are computed from column i.
-func ComputedBy(r *catalog.Relation, i int) (out []int) {
+// GeneratedFrom returns the indexes of the generated columns that depend on column i.
+func GeneratedFrom(r *catalog.Relation, i int) (out []int) {
 	for at, c := range r.Columns {
 		if !c.Computed {
 			continue
 		}
-		if slices.Contains(expr.Columns(ExpressionOf(c)), i) {
+		if slices.Contains(expr.Columns(GenerationExpr(c)), i) {
 			out = append(out, at)
 		}
 	}
 	return out
 }
 
-// ExpressionOf is what a column is computed by.
-func ExpressionOf(c catalog.Column) expr.Expr {
+// GenerationExpr returns the expression of a generated column.
+func GenerationExpr(c catalog.Column) expr.Expr {
 	e, _, err := expr.DecodeExpr(c.Default)
 	invariant.Check(err == nil, "the expression of column %q does not decode: %v", c.Name, err)
 	return e

@@ -8,12 +8,12 @@ import (
 	"weir/stream/expr"
 )
 
-// conditions reports whether the condition of an index reads a column.
-func (c *change) conditions(x *catalog.Index, column int) bool {
+// predicateReads reports whether the predicate of a partial index reads a column.
+func (c *change) predicateReads(x *catalog.Index, column int) bool {
 	return reads(c.old.Condition(x), column)
 }
 
-// reads reports whether an encoded condition reads a column; nil reads none.
+// reads reports whether an encoded predicate, which may be nil, reads a column.
 func reads(where []byte, column int) bool {
 	if where == nil {
 		return false

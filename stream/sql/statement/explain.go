@@ -6,7 +6,7 @@ import (
 	"weir/stream/plan"
 )
 
-// Print writes the plans that are asked for, "" for a circuit.
+// Print formats the requested plans. It returns "" if a circuit was requested.
 func (e *Explain) Print() string {
 	switch e.What {
 	case ExplainLogical:

@@ -9,8 +9,8 @@ import (
 	"weir/stream/sql/scope"
 )
 
-// schemeCall calls a function of the catalog that is written with its schema.
-func (b *Binder) schemeCall(f *ast.FuncCall, parts []string, c *expression.Place) (
+// qualifiedCall binds a schema-qualified call of a user-defined function.
+func (b *Binder) qualifiedCall(f *ast.FuncCall, parts []string, c *expression.Context) (
 	scope.Scalar, error,
 ) {
 	at := f.Location()
@@ -47,5 +47,5 @@ func (b *Binder) schemeCall(f *ast.FuncCall, parts []string, c *expression.Place
 			"You might need to add explicit type casts."
 		return scope.Scalar{}, e
 	}
-	return b.callOf(at, parts[0], parts[1], fn, args, c)
+	return b.callUDF(at, parts[0], parts[1], fn, args, c)
 }

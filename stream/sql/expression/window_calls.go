@@ -10,21 +10,23 @@ import (
 	"weir/stream/value"
 )
 
-// WindowCalls collects the window functions of a block, each once.
+// WindowCalls collects the distinct window function calls and window specifications of a query
+// block.
 type WindowCalls struct {
 	Calls  []WindowCall
-	at     map[string]int // WindowCall.id -> index
+	at     map[string]int // maps WindowCall.id to an index in Calls
 	Specs  []WindowSpec
-	specAt map[string]int // windows that are equal -> index
+	specAt map[string]int // maps an encoded WindowSpec to an index in Specs
 	Named  []NamedWindow  // the WINDOW clause
 }
 
-// WindowCall is a window function over expressions.
+// WindowCall is a window function call whose arguments are still expressions rather than input
+// columns.
 type WindowCall struct {
 	Func  plan.OverFunc
 	Name  string
 	Args  []expr.Expr
-	Agg   AggCall // of OverAggregate
+	Agg   AggCall // set if Func is plan.OverAggregate
 	Spec  int
 	Frame plan.Frame
 	Type  value.Type
@@ -32,13 +34,13 @@ type WindowCall struct {
 	IgnoreNulls bool
 }
 
-// WindowSpec is PARTITION BY and ORDER BY of a window.
+// WindowSpec holds the PARTITION BY and ORDER BY of a window.
 type WindowSpec struct {
 	Partition []expr.Expr
 	Order     []OrderExpr
 }
 
-// id is the same for equal calls.
+// id returns a key that is equal for equal calls.
 func (o *WindowCall) id() string {
 	var b strings.Builder
 	b.WriteString(string([]byte{
@@ -60,7 +62,8 @@ func (o *WindowCall) id() string {
 	return b.String()
 }
 
-// Each visits the expressions of all calls and windows, to read or to replace them.
+// Each calls visit with a pointer to each expression of all calls and windows, which visit may
+// replace.
 func (o *WindowCalls) Each(visit func(*expr.Expr)) {
 	for i := range o.Calls {
 		o.Calls[i].each(visit)
@@ -88,7 +91,7 @@ func (s *WindowSpec) each(visit func(*expr.Expr)) {
 	}
 }
 
-// Spec returns the number of a window.
+// Spec adds a window specification unless an equal one exists, and returns its index.
 func (o *WindowCalls) Spec(s WindowSpec) int {
 	var b []byte
 	for _, e := range s.Partition {
@@ -106,7 +109,7 @@ func (o *WindowCalls) Spec(s WindowSpec) int {
 	return len(o.Specs) - 1
 }
 
-// Add returns the number of a call.
+// Add adds a call unless an equal one exists, and returns its index.
 func (o *WindowCalls) Add(c WindowCall) int {
 	id := c.id()
 	if i, ok := o.at[id]; ok {
@@ -120,6 +123,8 @@ func (o *WindowCalls) Add(c WindowCall) int {
 	return len(o.Calls) - 1
 }
 
+// Node returns an Over node for the window, without an input or calls. It adds the partition and
+// sort expressions to pre.
 func (s *WindowSpec) Node(pre *scope.PreProject) *plan.Over {
 	n := &plan.Over{}
 	for _, e := range s.Partition {
@@ -133,12 +138,13 @@ func (s *WindowSpec) Node(pre *scope.PreProject) *plan.Over {
 	return n
 }
 
-func (o *WindowCall) Placed(pre *scope.PreProject) plan.OverCall {
+// ToPlan converts the call to a plan.OverCall, and adds its arguments to pre.
+func (o *WindowCall) ToPlan(pre *scope.PreProject) plan.OverCall {
 	out := plan.OverCall{
 		Func: o.Func, Frame: o.Frame, Type: o.Type, IgnoreNulls: o.IgnoreNulls,
 	}
 	if o.Func == plan.OverAggregate {
-		out.Call = o.Agg.Placed(pre.Column)
+		out.Call = o.Agg.ToPlan(pre.Column)
 		return out
 	}
 	for _, e := range o.Args {
@@ -147,11 +153,11 @@ func (o *WindowCall) Placed(pre *scope.PreProject) plan.OverCall {
 	return out
 }
 
-// BoundWindow is a window: its rows, their order, and the frame of functions over it.
+// BoundWindow is a window specification together with its frame.
 type BoundWindow struct {
 	WindowSpec
 	Frame  plan.Frame
-	Framed bool // the frame is written
+	Framed bool // the window has an explicit frame clause
 }
 
 // NamedWindow is an element of the WINDOW clause.
@@ -160,6 +166,7 @@ type NamedWindow struct {
 	BoundWindow
 }
 
+// Find returns the window that the WINDOW clause defines under a name, or nil.
 func (o *WindowCalls) Find(name string) *BoundWindow {
 	for i := range o.Named {
 		if o.Named[i].Name == name {

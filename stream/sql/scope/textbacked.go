@@ -2,9 +2,9 @@ package scope
 
 import "slices"
 
-// beside reads a literal that is compared with a value of a type that is kept as text as one of
-// that type: texts mean the same in several ways.
-func (b *Binder) beside(name string, args []Scalar) ([]Scalar, error) {
+// coerceTextBacked coerces a literal that is compared with a value of a text-backed type to that
+// type. This normalises the literal, since one value can be written in several ways.
+func (b *Binder) coerceTextBacked(name string, args []Scalar) ([]Scalar, error) {
 	if len(args) != 2 || !slices.Contains([]string{"=", "<>", "<", "<=", ">", ">="}, name) {
 		return args, nil
 	}
@@ -13,7 +13,7 @@ func (b *Binder) beside(name string, args []Scalar) ([]Scalar, error) {
 		if t.Spelling() == 0 || !s.Untyped() {
 			continue
 		}
-		read, err := b.AsType(s, t)
+		read, err := b.CoerceUntyped(s, t)
 		if err != nil {
 			return nil, err
 		}
