@@ -8,9 +8,11 @@ import (
 	"weir/internal/invariant"
 	"weir/stream/catalog"
 	"weir/stream/expr"
+	"weir/stream/fn"
 	"weir/stream/sql/ddl"
 	"weir/stream/sql/expression"
 	"weir/stream/sql/parse"
+	"weir/stream/value"
 )
 
 // checkOf decodes the condition of a CHECK constraint.
@@ -47,6 +49,9 @@ func (c *change) rebind(names []string, col int) error {
 		if !slices.Contains(names, k.Name) {
 			continue
 		}
+		if c.Options.StrictStatements {
+			k.SQL = c.checkText(withoutWidening(checkOf(*k), col))
+		}
 		raw, err := parse.Query("SELECT "+k.SQL, c.Meter)
 		if err != nil {
 			return err
@@ -70,10 +75,31 @@ func (c *change) rebind(names []string, col int) error {
 }
 
 // reprint regenerates the SQL text of a CHECK constraint with the current column names.
-func (c *change) reprint(k *catalog.Check) {
+func (c *change) reprint(k *catalog.Check) { k.SQL = c.checkText(checkOf(*k)) }
+
+func (c *change) checkText(e expr.Expr) string {
 	names := make([]string, len(c.next.Columns))
 	for i, col := range c.next.Columns {
 		names[i] = col.Name
 	}
-	k.SQL = expr.Print(checkOf(*k), names)
+	return expr.Print(e, names)
+}
+
+// withoutWidening removes the casts of an integer column to a wider integer type. PostgreSQL has
+// operators for mixed integer types and stores no such cast, which would round the values of the
+// column's new type.
+func withoutWidening(e expr.Expr, col int) expr.Expr {
+	return expr.Rewrite(e, func(e expr.Expr) expr.Expr {
+		call, ok := e.(*expr.Call)
+		if !ok || len(call.Args) != 1 {
+			return e
+		}
+		arg, ok := call.Args[0].(expr.Column)
+		from, to := arg.T.Kind, call.T.Kind
+		if ok && arg.Index == col && value.Int2 <= from && from < to && to <= value.Int8 &&
+			call.Fn == fn.CastID(from, to) {
+			return expr.Column{Index: col, T: call.T}
+		}
+		return e
+	})
 }
