@@ -8,13 +8,13 @@ import (
 	"weir/stream/sql"
 )
 
-// admit refuses a transaction with a statement that the network's frozen protocol version executes
-// wrongly, or plans without a bound. It returns the work of planning that such a version does not
-// count. The error is a *tx.Reject.
+// admit refuses a transaction with a statement that the network's frozen protocol version would
+// execute incorrectly or plan without bound. It returns the planning work that such a version does
+// not meter. The error is a *tx.Reject.
 //
-// This is the policy of one node, for CheckTx and PrepareProposal. ProcessProposal and
-// FinalizeBlock must never call it: existing chains and proposers of earlier releases have such
-// transactions in valid blocks.
+// This is a node-local admission policy for CheckTx and PrepareProposal. ProcessProposal and
+// FinalizeBlock must never call it, because existing chains and proposers running earlier releases
+// include such transactions in valid blocks.
 func (a *App) admit(s *Snapshot, t *tx.Tx) (planning int64, err error) {
 	if planning, err = a.planned.work(s, t); err != nil {
 		return 0, err
@@ -32,7 +32,8 @@ func (a *App) admit(s *Snapshot, t *tx.Tx) (planning int64, err error) {
 	return planning, admitRights(s, t)
 }
 
-// admitStatement passes a text that does not parse: its block rejects it.
+// admitStatement refuses an UPDATE or DELETE whose joins the protocol version would execute
+// incorrectly. A statement that does not parse is admitted; block execution rejects it.
 func admitStatement(s *Snapshot, text string) error {
 	r := s.Rules()
 	if r.JoinsInWrites || !strings.Contains(strings.ToLower(text), "join") {

@@ -16,48 +16,49 @@ import (
 	"weir/stream/sql/parse"
 )
 
-// maxPlanned is how many transactions planned remembers.
-const maxPlanned = 1 << 15
+// maxCachedPlanning is the capacity of planningCache, in transactions.
+const maxCachedPlanning = 1 << 15
 
 const stateTooComplex = "54001"
 
-// spareIDs is more than the ids that one relation takes with those derived from it.
+// spareIDs exceeds the number of ids that one relation and its derived relations need.
 const spareIDs = 8
 
-// planned remembers what planning the statements of transactions takes over one catalog, so that a
-// node plans each once for its pool and its proposals.
-type planned struct {
+// planningCache caches the planning work of transactions under one catalog, so that a node plans
+// each transaction only once for its mempool and its block proposals.
+type planningCache struct {
 	mu      sync.Mutex
 	catalog *catalog.Catalog
-	of      map[[tx.HashSize]byte]planning
+	byHash  map[[tx.HashSize]byte]planningResult
 }
 
-// planning is the work of planning a transaction; err is its refusal if that is too much.
-type planning struct {
+// planningResult is the work of planning a transaction. If that exceeds the limit, err is the
+// rejection.
+type planningResult struct {
 	work int64
 	err  error
 }
 
-// work is what planning a transaction takes on a network that does not meter it. Beyond
-// cost.MaxWork the error is a *tx.Reject.
-func (p *planned) work(s *Snapshot, t *tx.Tx) (int64, error) {
+// work returns the work of planning t on a network that does not meter planning. If it exceeds
+// cost.MaxWork, the error is a *tx.Reject.
+func (p *planningCache) work(s *Snapshot, t *tx.Tx) (int64, error) {
 	if s.Rules().MeteredPlanning || !hasStatement(t) {
 		return 0, nil
 	}
 	p.mu.Lock()
-	known, ok := p.of[t.Hash]
+	known, ok := p.byHash[t.Hash]
 	ok = ok && p.catalog == s.Catalog
 	p.mu.Unlock()
 	if ok {
 		return known.work, known.err
 	}
-	known = planAhead(s, t)
+	known = measurePlanning(s, t)
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.catalog != s.Catalog || len(p.of) >= maxPlanned {
-		p.catalog, p.of = s.Catalog, map[[tx.HashSize]byte]planning{}
+	if p.catalog != s.Catalog || len(p.byHash) >= maxCachedPlanning {
+		p.catalog, p.byHash = s.Catalog, map[[tx.HashSize]byte]planningResult{}
 	}
-	p.of[t.Hash] = known
+	p.byHash[t.Hash] = known
 	return known.work, known.err
 }
 
@@ -70,13 +71,14 @@ func hasStatement(t *tx.Tx) bool {
 	return false
 }
 
-// planAhead binds the statements of a transaction within one budget, each over what those before it
-// create. It refuses what is too complex, and leaves any other refusal to the block.
-func planAhead(s *Snapshot, t *tx.Tx) planning {
+// measurePlanning binds the statements of t within one budget, each against the objects that the
+// earlier ones create. It rejects statements that are too complex, and leaves all other errors to
+// block execution.
+func measurePlanning(s *Snapshot, t *tx.Tx) planningResult {
 	role, ops := t.Header.GetRole(), t.Header.GetOperations()
 	cat, o := s.Catalog, statement.BindOptions(s.Rules(), role)
 	o.Meter, o.Calls = cost.New(cost.MaxWork), expr.NewMeter(math.MaxInt64, cost.MaxWork)
-	own := func() *catalog.Catalog { // the catalog, copied before its first change
+	mutable := func() *catalog.Catalog { // copy-on-write
 		if cat == s.Catalog {
 			cat = cat.Clone()
 		}
@@ -97,24 +99,25 @@ func planAhead(s *Snapshot, t *tx.Tx) planning {
 			bound, err = sql.Bind(raws[0], cat, o)
 		}
 		if e, ok := errors.AsType[*sql.Error](err); ok && e.SQLState == stateTooComplex {
-			return planning{err: statement.Refused(err)} // the block may not have this limit
+			return planningResult{err: statement.Refused(err)} // block execution may not enforce this limit
 		}
 		if err == nil && i+1 < len(ops) {
-			create(own, bound)
+			create(mutable, bound)
 		}
 		if o.Meter.Gone() || o.Meter.Used()+o.Calls.Units > cost.MaxWork {
-			return planning{err: statement.Refused(parse.TooMuchWork(cost.Exhausted{Units: cost.MaxWork}))}
+			return planningResult{err: statement.Refused(
+				parse.TooMuchWork(cost.Exhausted{Units: cost.MaxWork}))}
 		}
 	}
-	return planning{work: o.Meter.Used() + o.Calls.Units}
+	return planningResult{work: o.Meter.Used() + o.Calls.Units}
 }
 
-// create adds the relation or function that a statement creates to a catalog.
-func create(own func() *catalog.Catalog, stmt sql.Statement) {
+// create adds the relation or function that stmt creates to the catalog that mutable returns.
+func create(mutable func() *catalog.Catalog, stmt sql.Statement) {
 	var r *catalog.Relation
 	switch st := stmt.(type) {
 	case *sql.CreateFunction:
-		own().CreateFunction(st.Function)
+		mutable().CreateFunction(st.Function)
 	case *sql.CreateTable:
 		r = st.Relation
 	case *sql.CreateTableAs:
@@ -126,7 +129,7 @@ func create(own func() *catalog.Catalog, stmt sql.Statement) {
 	case *sql.CreatePlainView:
 		r = st.Relation
 	}
-	if r != nil && r.ID == 0 && own().IDsLeft() > spareIDs {
-		_, _ = own().Create(r) // if it cannot, the block says why
+	if r != nil && r.ID == 0 && mutable().IDsLeft() > spareIDs {
+		_, _ = mutable().Create(r) // block execution reports any error
 	}
 }

@@ -17,12 +17,13 @@ import (
 	"weir/stream/sql"
 )
 
-// admitParts is how many parts of expressions admitRights binds of one transaction.
+// admitParts limits the expression nodes that admitRights binds for one transaction.
 const admitParts = 100_000
 
-// admitRights refuses statements by which protocol version 2 lets a role read what it may not, or
-// restart a view that a vote has suspended. It binds them over committed state, so it passes what
-// depends on an earlier statement of the same transaction; only version 3 closes that.
+// admitRights refuses statements through which protocol version 2 would let a role read data
+// without the privilege, or restart a view that a vote has suspended. It binds against committed
+// state, so it misses cases that depend on an earlier statement of the same transaction. Only
+// version 3 closes that gap.
 func admitRights(s *Snapshot, t *tx.Tx) (err error) {
 	defer Recover(&err)
 	if r := s.Rules(); !r.ReadRights || r.ViewRights && r.VotedSuspensions {
@@ -43,12 +44,12 @@ func admitRights(s *Snapshot, t *tx.Tx) (err error) {
 		o.Path, o.Parts, o.Meter = path, &parts, meter
 		stmt, rej := statement.Bind(text, s.Catalog, o)
 		if rej != nil {
-			continue // its block decides
+			continue // block execution reports the error
 		}
 		if err := admitReadings(s, role, stmt); err != nil {
 			return err
 		}
-		for _, v := range restarted(s, stmt, len(ops) > 1) {
+		for _, v := range restartedViews(s, stmt, len(ops) > 1) {
 			if st, _ := s.Status(v.ID); st.Reason == replicated.ReasonVoted {
 				return members.SuspendedByVote(v)
 			}
@@ -57,8 +58,8 @@ func admitRights(s *Snapshot, t *tx.Tx) (err error) {
 	return nil
 }
 
-// mayReadOrRebuild is false for the most frequent statements, which need not be bound: INSERT ...
-// VALUES, and UPDATE and DELETE over one table.
+// mayReadOrRebuild is a cheap textual filter. It returns false for the most frequent statements,
+// which need not be bound: INSERT ... VALUES, and single-table UPDATE and DELETE.
 func mayReadOrRebuild(text string) bool {
 	text = strings.ToLower(text)
 	has := func(word string) bool { return strings.Contains(text, word) }
@@ -66,7 +67,8 @@ func mayReadOrRebuild(text string) bool {
 		has("update") && has("from")
 }
 
-// admitReadings refuses a query that only the checks of version 2 would let pass.
+// admitReadings refuses a query that passes the privilege checks of version 2 but fails those of
+// version 3.
 func admitReadings(s *Snapshot, role string, stmt sql.Statement) error {
 	grants := s.Reader(units.KindAuth)
 	frozen := &entries.Readers{Catalog: s.Catalog, Grants: grants, OpenErrors: true}
@@ -82,7 +84,7 @@ func admitReadings(s *Snapshot, role string, stmt sql.Statement) error {
 	return nil
 }
 
-// queriesOf returns the plans whose rows a statement can store or return. Some may be nil.
+// queriesOf returns the plans whose rows stmt can store or return. Some may be nil.
 func queriesOf(stmt sql.Statement) (out []plan.Node) {
 	all := []sql.Statement{stmt}
 	for _, p := range stmt.Common().Parts {
@@ -112,9 +114,10 @@ func queriesOf(stmt sql.Statement) (out []plan.Node) {
 	return out
 }
 
-// restarted returns the views that a statement would fill anew, suspended or not. TRUNCATE does so
-// for a large table; with mayGrow, other operations of the transaction can make it one.
-func restarted(s *Snapshot, stmt sql.Statement, mayGrow bool) (out []*catalog.Relation) {
+// restartedViews returns the views that stmt would rebuild even if they are suspended. TRUNCATE
+// rebuilds the views over a large table. mayGrow means that other operations of the transaction
+// could make the table large.
+func restartedViews(s *Snapshot, stmt sql.Statement, mayGrow bool) (out []*catalog.Relation) {
 	switch st := stmt.(type) {
 	case *sql.CreateView:
 		if st.Replaces {
@@ -126,7 +129,7 @@ func restarted(s *Snapshot, stmt sql.Statement, mayGrow bool) (out []*catalog.Re
 				status, _ := s.Status(v.ID)
 				return status.Reason != replicated.ReasonVoted
 			})
-			if len(voted) > 0 && (mayGrow || large(s, s.Catalog.ByID(id))) {
+			if len(voted) > 0 && (mayGrow || isLarge(s, s.Catalog.ByID(id))) {
 				out = append(out, voted...)
 			}
 		}
@@ -134,8 +137,8 @@ func restarted(s *Snapshot, stmt sql.Statement, mayGrow bool) (out []*catalog.Re
 	return out
 }
 
-// large reports whether a table has more rows than TRUNCATE passes on to its views as deletions.
-func large(s *Snapshot, def *catalog.Relation) bool {
+// isLarge reports whether a table has more rows than TRUNCATE passes to its views as deletions.
+func isLarge(s *Snapshot, def *catalog.Relation) bool {
 	n := 0
 	s.Version.Reader(units.RowsOf(def)).Scan([]byte{units.Tag}, []byte{units.Tag + 1},
 		func(_, _ []byte) bool {

@@ -12,12 +12,12 @@ import (
 	"weir/stream/sql"
 )
 
-// callParts bounds the binding of a CALL during admission, in parts of expressions and in units of
-// function calls. The arguments of real proposals and votes are literals.
+// callParts limits the binding of a CALL during admission, both in expression nodes and in function
+// call units. The arguments of real proposals and votes are literals.
 const callParts = 10_000
 
-// admitVote refuses a proposal of a parameter value that could lock out the vote to undo it, and a
-// vote for such a proposal.
+// admitVote refuses to propose, or to vote for, a parameter value that could prevent the network
+// from voting to undo it.
 func admitVote(s *Snapshot, t *tx.Tx, st *weirv1.Statement) error {
 	r, text := s.Rules(), st.GetSql()
 	if r.SafeParameters || !r.Members || !strings.Contains(strings.ToLower(text), "call") {
@@ -33,7 +33,7 @@ func admitVote(s *Snapshot, t *tx.Tx, st *weirv1.Statement) error {
 	}
 	if o.Path = st.GetPath(); len(o.Path) == 0 {
 		if o.Path, err = PathOf(s, o.Role); err != nil {
-			return nil // the block says what is wrong with the role
+			return nil // block execution reports the error
 		}
 	}
 	parts := callParts

@@ -84,16 +84,16 @@ type App struct {
 
 	columns  *replicated.Cache // of the queries over published snapshots
 	erasures replicated.ErasureLog
-	planned  planned // what admission knows of waiting transactions
+	planned  planningCache // what admission knows of waiting transactions
 
 	// rehearsed is the transaction that passed its rehearsal last: Offer and CheckTx both ask.
 	rehearsed atomic.Pointer[[32]byte]
 
 	genesis   *auth.Genesis                 // between InitChain and the first Commit
 	state     *replicated.State             // in memory; owned by FinalizeBlock
-	resident  *states                       // of state's operators; under running
+	resident  *residency                    // of state's operators; under running
 	unsettled struct{ blocks, work uint64 } // since settle ran; under running
-	usage     atomic.Pointer[usage]
+	usage     atomic.Pointer[residencyUsage]
 	pending   *execute.Block // executed, not yet committed
 	published atomic.Pointer[replicated.Snapshot]
 	running   sync.Mutex // held while FinalizeBlock or InitChain changes state
@@ -124,7 +124,7 @@ func New(cfg Config) (a *App, err error) {
 	if cfg.Executing == nil {
 		cfg.Executing = func([]byte) {}
 	}
-	a = &App{cfg: cfg, columns: replicated.NewColumn(replicated.Bytes)}
+	a = &App{cfg: cfg, columns: replicated.NewCache(replicated.CacheBytes)}
 	a.erasures.Clock = cfg.Now
 	if err := a.open(); err != nil {
 		return a, err
@@ -145,13 +145,13 @@ func (a *App) open() error {
 	}
 	a.stands.Store(led)
 	a.state, a.resident = x, r
-	a.settle()
+	a.evict()
 	return nil
 }
 
 // openState opens the ledger at the newest checkpoint from which the agreed state in memory can
 // be restored; without any there is no such state.
-func (a *App) openState() (led *ledger.Ledger, x *replicated.State, r *states, err error) {
+func (a *App) openState() (led *ledger.Ledger, x *replicated.State, r *residency, err error) {
 	cfg := a.cfg
 	opts := ledger.Options{
 		CrashPoint: cfg.CrashPoint, Versions: cfg.Versions, Window: cfg.Window, Shorter: a.shorter,
@@ -207,7 +207,7 @@ func (a *App) Ledger() *ledger.Ledger { return a.ledger() }
 func (a *App) Snapshot() *replicated.Snapshot { return a.published.Load() }
 
 func (a *App) publish(s *replicated.Snapshot) {
-	s.Cached(a.columns)
+	s.UseCache(a.columns)
 	s.Observe(&a.erasures)
 	a.erasures.Commit(s)
 	a.published.Store(s)

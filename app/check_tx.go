@@ -36,7 +36,7 @@ func (a *App) CheckTx(_ context.Context, r *abci.RequestCheckTx) (*abci.Response
 		_, err = a.admit(s, t)
 	}
 	if err == nil {
-		err = a.admitByRehearsal(s, t)
+		err = a.admitByDryRun(s, t)
 	}
 	var o lane.Outcome
 	if err == nil {
@@ -119,7 +119,7 @@ func (a *App) Offer(raw []byte) (Offered, error) {
 	if _, err := a.admit(s, t); err != nil {
 		return Offered{}, err
 	}
-	if err := a.admitByRehearsal(s, t); err != nil {
+	if err := a.admitByDryRun(s, t); err != nil {
 		return Offered{}, err
 	}
 	out := Offered{Hash: t.Hash, Until: t.Header.GetValidUntil()}

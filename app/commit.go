@@ -15,7 +15,7 @@ func (a *App) Commit(context.Context, *abci.RequestCommit) (*abci.ResponseCommit
 	b := a.pending
 	invariant.Check(b != nil, "Commit without a block")
 	a.pending = nil
-	did := b.Did()
+	did := b.Summary()
 	if err := a.saveDroppedErasures(did.Height); err != nil {
 		return nil, fmt.Errorf("committing block %d: %w", did.Height, err)
 	}
@@ -33,8 +33,8 @@ func (a *App) Commit(context.Context, *abci.RequestCommit) (*abci.ResponseCommit
 		a.cfg.OnCommit(did)
 	}
 	a.running.Lock()
-	if !a.skipsSettling(did) {
-		a.settle()
+	if !a.postponeEviction(did) {
+		a.evict()
 	}
 	a.running.Unlock()
 	low, err := a.retainHeight()

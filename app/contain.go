@@ -9,14 +9,15 @@ import (
 	"weir/internal/invariant"
 )
 
-// A panic while a transaction is validated, or in a view, is contained where it occurs. One that
-// comes later, while an accepted transaction is applied or the block is finished, leaves the state
-// half changed. The block is then rolled back and executed again without the transaction that
-// causes it. The search for that one is deterministic, so all validators reject the same.
-// docs/design/failures.md describes the boundary.
+// This file contains panics during block execution. A panic during the validation of a transaction,
+// or in a view, is recovered where it occurs. A later one, while an accepted transaction is applied
+// or the block is finished, leaves the state half modified. The block is then rolled back and
+// executed again without the offending transaction. The search for that transaction is
+// deterministic, so all validators reject the same one. See docs/design/failures.md.
 
-// maxCulprits is how many such transactions are searched for in one block. If there are more, all
-// transactions after the last one found are rejected too, which bounds the time of the block.
+// maxCulprits limits how many panicking transactions are searched for in one block, which bounds
+// its execution time. If there are more, all transactions after the last one found are rejected as
+// well.
 const maxCulprits = 4
 
 // attempt is one execution of a block, up to but not including Seal.
@@ -24,13 +25,13 @@ type attempt struct {
 	block    *execute.Block
 	updates  []members.Update
 	panicked *invariant.Panic
-	begun    int // transactions that had begun when it panicked
+	begun    int // number of transactions started before the panic
 }
 
 // culprits are the transactions of a block that are rejected without being executed.
 type culprits struct {
-	found map[int]*invariant.Panic // by index
-	from  int                      // and all from this index on
+	found map[int]*invariant.Panic // by index in the block
+	from  int                      // all transactions from this index on are rejected too
 }
 
 // executeContained executes a block, rejecting the transactions that make it panic.
@@ -46,7 +47,7 @@ func (a *App) executeContained(r *abci.RequestFinalizeBlock) (attempt, error) {
 		}
 	}
 	for good := 0; err == nil && res.panicked != nil; {
-		if c.from == 0 || res.begun == 0 { // no transaction is the cause
+		if c.from == 0 || res.begun == 0 { // no transaction caused the panic
 			panic(res.panicked)
 		}
 		if res.begun <= good {
@@ -59,8 +60,8 @@ func (a *App) executeContained(r *abci.RequestFinalizeBlock) (attempt, error) {
 			}
 			continue
 		}
-		// Bisect: the first good transactions are known to pass, the first bad ones to panic. The last
-		// one that began is the most likely cause.
+		// Bisect. The prefix of length good is known to succeed, and the prefix of length bad to panic.
+		// The first probe tests the last transaction started, which is the most likely cause.
 		bad, cause := res.begun, res.panicked
 		for probe := bad - 1; err == nil && bad-good > 1; probe = (good + bad) / 2 {
 			if retry(probe); res.panicked != nil {
@@ -88,12 +89,13 @@ func (a *App) attempt(r *abci.RequestFinalizeBlock, c culprits) (res attempt, er
 		res.begun = i + 1
 		a.deliver(b, raw, c.rejection(i))
 	}
-	res.updates = b.Agree()
+	res.updates = b.RunGovernance()
 	b.Finish()
 	return res, nil
 }
 
-// rejection says why the transaction with an index is not executed; nil if it is.
+// rejection returns the reason why the transaction at index is excluded from execution, or nil if
+// it is to be executed.
 func (c culprits) rejection(index int) *execute.Exclusion {
 	if p := c.found[index]; p != nil {
 		return &execute.Exclusion{Reject: execute.InternalError(), Panic: p}
@@ -107,10 +109,10 @@ func (c culprits) rejection(index int) *execute.Exclusion {
 	return &execute.Exclusion{Reject: rej}
 }
 
-// logPanics tells the operator of the panics that a block has contained.
-func (a *App) logPanics(did *tx.Committed) {
-	for _, p := range did.Panics {
-		a.cfg.Log.Error("contained an internal error; please report it", "height", did.Height,
+// logPanics logs the panics that were recovered during a block.
+func (a *App) logPanics(committed *tx.Committed) {
+	for _, p := range committed.Panics {
+		a.cfg.Log.Error("contained an internal error; please report it", "height", committed.Height,
 			"in", p.In, "name", p.Name, "err", p.Message, "stack", p.Stack)
 	}
 }

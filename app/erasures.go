@@ -12,12 +12,12 @@ import (
 	"weir/ledger"
 )
 
-// A stream's erasures leave the replicated state when it is dropped, while its rows stay readable
-// at earlier heights. The node therefore keeps them as tombstones in its store, for as long as it
-// keeps a height at which the stream existed.
+// When a stream is dropped, its erasure records leave the replicated state, but its rows remain
+// readable at earlier heights. The node therefore stores the records locally as tombstones, for as
+// long as it retains a height at which the stream existed.
 
-// saveDroppedErasures stores the erasures of the streams that a block has dropped. It runs before
-// the block's checkpoint is written: if a crash loses them, the block is executed again.
+// saveDroppedErasures stores the erasure records of the streams that a block dropped. It runs
+// before the block's checkpoint is written, so if a crash loses them, the block is replayed.
 func (a *App) saveDroppedErasures(height int64) error {
 	dropped := a.state.DroppedErasures
 	a.state.DroppedErasures = nil
@@ -34,7 +34,7 @@ func (a *App) saveDroppedErasures(height int64) error {
 	return a.ledger().SaveTombstones(list)
 }
 
-// loadDroppedErasures reads what saveDroppedErasures has stored.
+// loadDroppedErasures loads the records that saveDroppedErasures stored.
 func (a *App) loadDroppedErasures() error {
 	list, err := a.ledger().Tombstones()
 	if err != nil {

@@ -40,7 +40,7 @@ func (a *App) FinalizeBlock(_ context.Context, r *abci.RequestFinalizeBlock) (
 	b, changes := done.block, done.updates
 	b.Seal()
 	a.pending = b
-	did := b.Did()
+	did := b.Summary()
 	a.logPanics(did)
 	res = &abci.ResponseFinalizeBlock{TxResults: abciResults(did.Txs, r.Txs), AppHash: did.AppHash[:]}
 	for _, u := range changes {
@@ -52,7 +52,7 @@ func (a *App) FinalizeBlock(_ context.Context, r *abci.RequestFinalizeBlock) (
 		next = a.state.Rules.Version
 	}
 	a.next = uint64(next)
-	if moves || b.MovesEvidence() {
+	if moves || b.EvidenceAgeChanged() {
 		res.ConsensusParamUpdates = consensusParams(next, &a.state.Params)
 	}
 	return res, nil
@@ -61,16 +61,16 @@ func (a *App) FinalizeBlock(_ context.Context, r *abci.RequestFinalizeBlock) (
 // begin does what comes before the first transaction of a block.
 func (a *App) begin(b *execute.Block) error {
 	if a.ledger().Height() == 0 {
-		if err := b.Found(a.cfg.Domain, a.genesis); err != nil {
+		if err := b.InstallGenesis(a.cfg.Domain, a.genesis); err != nil {
 			return err
 		}
 		b.MakeSystemTables()
-		b.Seat(a.genesis)
+		b.SeatFounders(a.genesis)
 	}
 	if err := b.Upgrade(); err != nil {
 		return err
 	}
-	b.Attend()
+	b.RecordAttendance()
 	b.Tick()
 	b.Retain()
 	return nil

@@ -31,7 +31,7 @@ func (a *App) InitChain(_ context.Context, r *abci.RequestInitChain) (
 	a.state, a.genesis = replicated.NewState(g.ProtocolVersion, g.Parameters), g
 	a.state.Founders, a.resident = a.cfg.Founders, a.newResident(a.state, a.ledger())
 	b := execute.Begin(a.state, a.ledger(), members.Head{Now: r.Time.UnixMicro()}, nil)
-	if err := b.Found(a.cfg.Domain, g); err != nil {
+	if err := b.InstallGenesis(a.cfg.Domain, g); err != nil {
 		return nil, err
 	}
 	hash := b.Discard() // the first block writes the same again, before its transactions

@@ -175,7 +175,7 @@ func (a *App) endJoin(j *joining) error {
 	a.stands.Store(led)
 	a.state, a.genesis, a.pending, a.next = x, nil, nil, 0
 	a.resident = r
-	a.settle()
+	a.evict()
 	a.pool.Store(nil)
 	s := x.Snapshot(led.Latest())
 	a.publish(s)

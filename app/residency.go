@@ -14,59 +14,61 @@ import (
 	"weir/stream/state"
 )
 
-// FORMER PACKAGE resident decides which part of the state of views is in memory, and brings the
-// rest from the pages that checkpoints have written anyway.
+// This file connects the buffer pool for operator state to the ledger. Evicted chunks are reloaded
+// from the pages that checkpoints write anyway, so eviction needs no writes of its own.
 //
-//	start ── Open ──► small states are read, large ones stay where they are
-//	block ── a step misses chunks ──► newest packed pages of that operator
-//	      └─ Settle, after Commit ──► chunks leave until the budget holds
+//	start ── Open ──► small states are loaded, large ones stay on disk
+//	block ── a step misses chunks ──► they are read from the operator's newest packed pages
+//	      └─ Evict, after Commit ──► chunks are evicted until the memory limit holds
 //
-// All of it is one node's own affair. What it must never do: change an entry; let anything agreed
-// depend on what is in memory; answer from a page that does not match its id.
+// Residency is local to a node. It must never change an entry, let replicated state depend on which
+// chunks are in memory, or use a page that does not match its id.
 
-// states are the states of the operators of one engine over one ledger. They belong to whoever
-// executes blocks.
-type states struct {
+// residency manages which operator state of an engine is in memory. Only the goroutine that
+// executes blocks may use it.
+type residency struct {
 	x     *replicated.State
 	led   *ledger.Ledger
 	limit int
 	now   func() int64
 
-	pot        state.Pot
-	checkpoint uint64 // the last that the states were told of
+	bufferPool state.Pot
+	checkpoint uint64 // height of the last checkpoint reported to the states
 
-	// Views run side by side.
+	// These counters are atomic because views run concurrently.
 	reads  atomic.Uint64
 	waited atomic.Int64
 }
 
-// usage is where the state of all views is, in bytes as it takes them in memory.
-type usage struct {
-	Memory int // with the directories of all of it
-	Held   int // of Memory: written since the last checkpoint, and so unable to leave
-	Disk   int // in the store alone
-	Limit  int // of Memory; 0: none
-	// Reads counts the chunks that steps have read from the store, and WaitedMicros how long that
-	// took, all views added up.
+// residencyUsage reports where the operator state of all views is held. Sizes are in-memory sizes,
+// in bytes.
+type residencyUsage struct {
+	Memory int // resident state, plus the directories of all state
+	Held   int // part of Memory that is dirty since the last checkpoint and cannot be evicted
+	Disk   int // evicted state
+	Limit  int // limit on Memory; 0 means unlimited
+	// Reads counts the chunks that steps have read from the store. WaitedMicros is the time that those
+	// reads took, summed over all views.
 	Reads        uint64
 	WaitedMicros int64
-	// NearLimit names the views that keep four fifths of their limit or more. Beyond it they are
-	// suspended, which throws their state away.
+	// NearLimit names the views whose state has reached 80% of their entry limit. A view that exceeds
+	// the limit is suspended, which discards its state.
 	NearLimit []string
 }
 
-// newResidency returns them under a limit in bytes: with 0 all leaves memory that can, math.MaxInt
-// is none. now, if set, is a clock in microseconds, for Usage alone.
-func newResidency(x *replicated.State, led *ledger.Ledger, limit int, now func() int64) *states {
+// newResidency returns a residency with a memory limit in bytes. A limit of 0 evicts as much as
+// possible, and math.MaxInt means unlimited. The optional clock now, in microseconds, is used only
+// for statistics.
+func newResidency(x *replicated.State, led *ledger.Ledger, limit int, now func() int64) *residency {
 	if now == nil {
 		now = func() int64 { return 0 }
 	}
-	return &states{x: x, led: led, limit: limit, now: now}
+	return &residency{x: x, led: led, limit: limit, now: now}
 }
 
-// Settle lets chunks leave until the limit holds, as far as they can. It comes after every Commit,
-// and after Open.
-func (s *states) Settle() usage {
+// Evict evicts chunks until the memory limit holds or nothing more can be evicted. It is called
+// after Open and after every Commit.
+func (s *residency) Settle() residencyUsage {
 	var all []state.Kept
 	checkpoint, inner, entries := s.led.Checkpointed(), 0, map[uint32]uint64{}
 	s.x.Engine.Operators(func(id engine.StreamID, r *state.Runs) {
@@ -78,21 +80,21 @@ func (s *states) Settle() usage {
 		inner += innerBytes(r, int(n))
 		entries[id.Relation] += n
 	})
-	// A limit of 1 differs from one of 0, under which not even what every block needs stays.
-	s.checkpoint, s.pot.Limit = checkpoint, max(min(1, s.limit), s.limit-inner)
+	// Keep a positive limit positive: a limit of 0 evicts even the chunks that every block needs.
+	s.checkpoint, s.bufferPool.Limit = checkpoint, max(min(1, s.limit), s.limit-inner)
 	p := s.led.Packed()
-	u := s.pot.Settle(all, p == nil || p.Height != checkpoint)
+	u := s.bufferPool.Settle(all, p == nil || p.Height != checkpoint)
 	if u.Away > 0 {
 		s.x.Engine.SavedAll()
 	}
-	return usage{
+	return residencyUsage{
 		Memory: u.Memory + inner, Held: u.Held, Disk: u.Away, Limit: s.limit % math.MaxInt,
 		Reads: s.reads.Load(), WaitedMicros: s.waited.Load(), NearLimit: s.nearLimit(entries),
 	}
 }
 
-// nearLimit is Usage.NearLimit by the entries of views.
-func (s *states) nearLimit(entries map[uint32]uint64) (names []string) {
+// nearLimit computes residencyUsage.NearLimit from the entry count of each view.
+func (s *residency) nearLimit(entries map[uint32]uint64) (names []string) {
 	//weir:unordered what comes out is sorted
 	for id, n := range entries {
 		if s.x.Rules.BoundedState && 5*n >= 4*replicated.StateLimit(s.x.Relations[id].Def, s.x.Params) {
@@ -103,34 +105,34 @@ func (s *states) nearLimit(entries map[uint32]uint64) (names []string) {
 	return slices.Compact(names)
 }
 
-// A reference of the ledger's inner pages leads to leafEntries, as state.Entries counts them, and
-// takes refBytes of memory beside its key.
+// Each reference in the ledger's inner pages covers about leafEntries entries, as counted by
+// state.Entries, and takes refBytes of memory in addition to its key.
 const leafEntries, refBytes = 192, 184
 
-// innerBytes is about what the ledger's inner pages take in memory for a state that counts as n
-// entries. Of a short entry most may be key, as in a join; of a long one most is value.
+// innerBytes estimates the memory that the ledger's inner pages take for a state with an entry
+// count of n. A short entry may be mostly key, as in a join, whereas a long one is mostly value.
 func innerBytes(r *state.Runs, n int) int {
 	entries, bytes := r.Size()
 	return n / leafEntries * (refBytes + min(state.EntryCost, bytes/max(1, entries)))
 }
 
-func (s *states) unit(id engine.StreamID) ledger.Unit {
+func (s *residency) unit(id engine.StreamID) ledger.Unit {
 	return units.Operator(s.x.StorageOf(id.Relation), id.Stream)
 }
 
-// residencyStore is the pages of one operator. Its unit goes by the storage id, which a state never
-// changes.
+// residencyStore reads the stored pages of one operator. Its unit is derived from the storage id,
+// which is fixed for the lifetime of a state.
 type residencyStore struct {
-	of   *states
-	unit ledger.Unit
+	owner *residency
+	unit  ledger.Unit
 }
 
 // Read implements state.Store.
 func (s *residencyStore) Read(wants []state.Want, visit func(want int, key, value []byte)) {
-	began := s.of.now()
-	if err := s.of.led.Packed().Read(s.unit, wants, visit); err != nil {
+	began := s.owner.now()
+	if err := s.owner.led.Packed().Read(s.unit, wants, visit); err != nil {
 		invariant.Raise(err)
 	}
-	s.of.reads.Add(uint64(len(wants)))
-	s.of.waited.Add(max(0, s.of.now()-began))
+	s.owner.reads.Add(uint64(len(wants)))
+	s.owner.waited.Add(max(0, s.owner.now()-began))
 }

@@ -12,7 +12,7 @@ import (
 	"weir/stream/state"
 )
 
-// packedStore is the one state of a Packed.
+// packedStore reads the only state in a Packed.
 type packedStore struct {
 	tb testing.TB
 	layout.Packed
@@ -24,27 +24,28 @@ func (s *packedStore) Read(wants []state.Want, visit func(want int, key, value [
 	}
 }
 
-// joined returns n entries like those of a join, of which nearly all is key.
-func joined(n int) []state.Change {
+// joinEntries returns n entries that are mostly key, like those of a join.
+func joinEntries(n int) []state.Change {
 	all, rng := make([]state.Change, n), rand.NewChaCha8([32]byte{})
 	for i := range all {
 		all[i] = state.Change{Key: make([]byte, 107), Value: []byte{2}}
-		_, _ = rng.Read(all[i].Key) // it never fails
+		_, _ = rng.Read(all[i].Key) // never fails
 		binary.BigEndian.PutUint64(all[i].Key, uint64(i))
 	}
 	return all
 }
 
-// BenchmarkColdChunks seeks 25 random keys at a time in a state that is on disk, in the cache of
-// the system but not in the store's. Chunks are those of writes, of which half lie in two pages.
+// BenchmarkColdChunks seeks 25 random keys at a time in an evicted state whose pages are in the
+// operating system's cache but not in the store's. The chunks were formed by writes, so half of
+// them span two pages.
 func BenchmarkColdChunks(b *testing.B) {
 	db, err := kv.OpenPebbleWith("state", b.TempDir(), kv.Options{CacheSize: 1 << 20})
 	if err != nil {
 		b.Fatal(err)
 	}
 	defer func() { _ = db.Close() }()
-	all, w := joined(400_000), layout.NewPageWriter(db, 1)
-	const gone = 50 // so that chunks do not begin where pages do
+	all, w := joinEntries(400_000), layout.NewPageWriter(db, 1)
+	const gone = 50 // misaligns chunks and pages
 	var kept []pages.Change
 	var first []state.Change
 	for i, c := range all {
@@ -80,9 +81,10 @@ func BenchmarkColdChunks(b *testing.B) {
 	b.ReportMetric(float64((cputime.Now()-used).Microseconds())/float64(r.Usage().Reads), "us/chunk")
 }
 
-// TestInnerBytes: the guess has a key for each leaf, and does not take long values for keys.
+// TestInnerBytes checks that the estimate counts one key per leaf, and does not mistake long values
+// for keys.
 func TestInnerBytes(t *testing.T) {
-	long := joined(leafEntries)
+	long := joinEntries(leafEntries)
 	for i := range long {
 		long[i].Value = make([]byte, 100*state.EntryCost)
 	}
@@ -91,7 +93,7 @@ func TestInnerBytes(t *testing.T) {
 		want    int
 	}{
 		{nil, 0},
-		{joined(10 * leafEntries), 10 * (refBytes + 108)},
+		{joinEntries(10 * leafEntries), 10 * (refBytes + 108)},
 		{long, 100 * (refBytes + state.EntryCost)},
 	} {
 		r := &state.Runs{}

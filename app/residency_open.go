@@ -14,20 +14,22 @@ import (
 	"weir/stream/state"
 )
 
-// readAtStart is what the states that a start reads may cost together, in bytes, unless the limit
-// is less. Reading verifies: a start that finds damage can still go back to the checkpoint before.
-// All other states are opened by their inner pages, a hundredth of them.
+// readAtStart limits the total cost, in bytes, of the states that are loaded at startup, unless the
+// memory limit is lower. Loading verifies the pages, and corruption found at startup can still be
+// repaired by falling back to the previous checkpoint. Of the other states only the inner pages are
+// read, which are about 1% of their size.
 const readAtStart = 64 << 20
 
-// sampleLeaves is how many leaves of a state that is not read tell how long its entries are.
+// sampleLeaves is the number of leaves sampled to estimate the entry size of a state that is not
+// loaded.
 const sampleLeaves = 8
 
-// Open gives the operators of an engine that has just been defined their states as of the last
-// checkpoint. It waits until the journal of that is packed. each, when set, runs f for 0 to n-1 on
-// several processors.
+// Open restores the operator state of a newly defined engine from the last checkpoint. It waits
+// until that checkpoint's journal has been packed. If each is not nil, it must call f for 0 to n-1,
+// and may do so in parallel.
 //
-// Errors: ledger.ErrCorrupt, engine.ErrState, those of the store.
-func (s *states) Open(each func(n int, f func(i int))) error {
+// Open returns ledger.ErrCorrupt, engine.ErrState or an error of the store.
+func (s *residency) Open(each func(n int, f func(i int))) error {
 	if err := s.led.Pack(); err != nil {
 		return err
 	}
@@ -47,15 +49,15 @@ func (s *states) Open(each func(n int, f func(i int))) error {
 			Stream:   int(binary.BigEndian.Uint32(u[9:])),
 		}
 		switch r, cost := operators[u], costOf(p.States[u]); {
-		case r == nil: // marks and cursors, which share a map of the engine
-			if err := s.read(p, u, id); err != nil {
+		case r == nil: // watermarks and cursors, which share one map in the engine
+			if err := s.load(p, u, id); err != nil {
 				return err
 			}
 		case cost <= left:
 			left -= cost
-			jobs = append(jobs, func() error { return s.read(p, u, id) })
+			jobs = append(jobs, func() error { return s.load(p, u, id) })
 		default:
-			jobs = append(jobs, func() error { return s.leave(p, u, r) })
+			jobs = append(jobs, func() error { return s.openLazily(p, u, r) })
 		}
 	}
 	errs := make([]error, len(jobs))
@@ -78,9 +80,9 @@ func costOf(s *pages.State) (cost int) {
 	return cost
 }
 
-// read brings a whole state into memory.
-func (s *states) read(p *layout.Packed, u ledger.Unit, id engine.StreamID) error {
-	var b saved
+// load reads an entire state into memory.
+func (s *residency) load(p *layout.Packed, u ledger.Unit, id engine.StreamID) error {
+	var b entryBuffer
 	if err := p.Scan(u, b.add); err != nil {
 		return err
 	}
@@ -90,9 +92,9 @@ func (s *states) read(p *layout.Packed, u ledger.Unit, id engine.StreamID) error
 	return nil
 }
 
-// leave opens a state with each leaf as a chunk that is not in memory. The cost of a leaf says
-// nothing of its bytes if its entries are short, so a few are read for a guess.
-func (s *states) leave(p *layout.Packed, u ledger.Unit, r *state.Runs) error {
+// openLazily opens a state with each leaf as an evicted chunk. The cost of a leaf does not reveal
+// its size if its entries are short, so a few leaves are sampled for an estimate.
+func (s *residency) openLazily(p *layout.Packed, u ledger.Unit, r *state.Runs) error {
 	stored := p.States[u]
 	var wants []pages.Want
 	entries, step := 0, int(stored.Entries())/sampleLeaves+1
@@ -120,14 +122,14 @@ func (s *states) leave(p *layout.Packed, u ledger.Unit, r *state.Runs) error {
 	return nil
 }
 
-// saved holds the entries of one operator on their way into the engine.
-type saved struct {
+// entryBuffer holds the entries of one operator while they are loaded into the engine.
+type entryBuffer struct {
 	data []byte
-	ends []int // of each key and each value
+	ends []int // end offsets in data of each key and each value
 	at   int
 }
 
-func (s *saved) add(key, value []byte) bool {
+func (s *entryBuffer) add(key, value []byte) bool {
 	s.data = append(s.data, key...)
 	s.ends = append(s.ends, len(s.data))
 	s.data = append(s.data, value...)
@@ -135,7 +137,7 @@ func (s *saved) add(key, value []byte) bool {
 	return true
 }
 
-func (s *saved) next() (key, value []byte, ok bool) {
+func (s *entryBuffer) next() (key, value []byte, ok bool) {
 	if s.at == len(s.ends) {
 		return nil, nil, false
 	}

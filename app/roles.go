@@ -7,16 +7,16 @@ import (
 )
 
 type (
-	// Role is a role as readers see it.
+	// Role describes a role to readers.
 	Role = entries.Role
-	// Grant is what a role may change in a relation, as SQL names it.
+	// Grant lists a role's privileges on a relation, by their SQL names.
 	Grant = entries.Grant
 )
 
-// Roles lists the roles of a state, by name.
+// Roles returns the roles in s, sorted by name.
 func Roles(s *replicated.Snapshot) []Role { return entries.Roles(s.Reader(units.KindAuth)) }
 
-// Grants lists the grants of a state, by relation and role.
+// Grants returns the grants in s, sorted by relation and role.
 func Grants(s *replicated.Snapshot) []Grant {
 	return entries.Grants(s.Reader(units.KindAuth), s.Catalog, s.Rules().ReadRights)
 }

@@ -1,13 +1,14 @@
 package auth
 
-// Lister is agreed state whose keys can be listed.
+// Lister is replicated state whose keys can be listed.
 type Lister interface {
 	Reader
-	// Keys lists the keys with a prefix, in order.
+	// Keys returns the keys that start with prefix, in ascending order.
 	Keys(prefix []byte) [][]byte
 }
 
-// Roles lists all roles with their rights and gateways, by name. Their keys are left out.
+// Roles returns all roles with their privileges and gateways, sorted by name. Signing keys are
+// omitted.
 func Roles(r Lister) (out []Role) {
 	for _, k := range r.Keys([]byte{kindRole}) {
 		e, _, err := load(r, k)
@@ -25,7 +26,7 @@ func Roles(r Lister) (out []Role) {
 	return out
 }
 
-// Gateways lists the keys of gateways with their nodes, by key.
+// Gateways returns the gateway keys with their nodes, sorted by key.
 func Gateways(r Lister) (out []Gateway) {
 	for _, k := range r.Keys([]byte{kindGateway}) {
 		node, _, err := r.Probe(k)
@@ -36,7 +37,7 @@ func Gateways(r Lister) (out []Gateway) {
 	return out
 }
 
-// SetRole writes a role with its rights and gateways.
+// SetRole stores a role with its privileges and gateways.
 func SetRole(st State, r Role) {
 	rights, err := parseRights(r.Rights)
 	if err == nil {
@@ -44,7 +45,7 @@ func SetRole(st State, r Role) {
 	}
 }
 
-// MakeAdmin makes a key an admin key of a role. What else it may do stays as it is.
+// MakeAdmin makes key an admin key of role. Its other permissions are unchanged.
 func MakeAdmin(st State, role string, key Key) {
 	e, _, err := load(st, memberKey(role, key))
 	if err == nil {

@@ -7,32 +7,35 @@ import (
 	"weir/app/tx"
 )
 
-// Membership is what version 2 of the rules adds to a role.
+// Membership holds the attributes that protocol version 2 adds to a role.
 type Membership struct {
-	// Org is the organisation that the role is a part of; an organisation has its own name. Empty: the
-	// role belongs to the network itself.
+	// Org is the organisation that the role belongs to. For an organisation it is its own name, and
+	// for a role of the network itself it is empty.
 	Org string
-	// RowsPerMinute bounds what the role may write, 0: nothing does.
+	// RowsPerMinute is the role's write quota; 0 means unlimited.
 	RowsPerMinute uint64
-	// StampBits is how many leading zero bits the signing digest of its transactions must have.
+	// StampBits is the number of leading zero bits required in the signing digest of the role's
+	// transactions.
 	StampBits uint8
-	// Shares is how many parts an organisation has of what all share equally, 0: one.
+	// Shares is an organisation's weight when network-wide limits are divided; 0 means 1.
 	Shares uint8
 }
 
-// The greatest values of settings of roles.
+// Maximum values of role attributes.
 const (
 	MaxRowsPerMinute = 1 << 36
-	MaxStampBits     = 40 // a day of a hundred cores
+	MaxStampBits     = 40 // about a day on a hundred cores
 	MaxShares        = 100
 )
 
-// IsOrganisation reports whether the role of a name is one, not a part of one.
+// IsOrganisation reports whether role, to which m belongs, is an organisation rather than a
+// sub-role.
 func (m Membership) IsOrganisation(role string) bool { return m.Org == role }
 
 func membershipKey(role string) []byte { return append([]byte{kindMembership}, role...) }
 
-// LoadMembership returns that of a role, the zero value where the rules have none.
+// LoadMembership returns the membership of a role, or the zero value if the protocol version has
+// none.
 func LoadMembership(r Reader, role string) (m Membership, err error) {
 	v, found, err := r.Probe(membershipKey(role))
 	if err != nil || !found {
@@ -50,14 +53,14 @@ func decodeMembership(v []byte) (m Membership, err error) {
 	}, nil
 }
 
-// SetMembership writes that of a role.
+// SetMembership stores the membership of a role.
 func SetMembership(st State, role string, m Membership) {
 	v := binary.BigEndian.AppendUint64(nil, m.RowsPerMinute)
 	st.Set(membershipKey(role), append(append(v, m.StampBits, m.Shares), m.Org...))
 }
 
-// Organise gives each role of a genesis state its organisation: the one that it names, or itself if
-// it may govern. Others are parts of the only organisation; where there are several, of none.
+// Organise assigns each genesis role to an organisation: the one that it names, or itself if it may
+// govern. The remaining roles belong to the only organisation, or to none if there are several.
 func Organise(st State, g *Genesis) {
 	only, several := "", false
 	for i := range g.Roles {
@@ -80,8 +83,8 @@ func Organise(st State, g *Genesis) {
 	}
 }
 
-// CheckAdmin refuses a member whose key may not act for the organisation itself: it has to be one
-// of its admin keys, never the key of a gateway.
+// CheckAdmin returns a rejection unless the member signed with an admin key of its organisation. A
+// gateway key never qualifies.
 func (m Member) CheckAdmin() error {
 	if m.Admin {
 		return nil

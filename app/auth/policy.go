@@ -9,20 +9,20 @@ import (
 	"weir/app/tx"
 )
 
-// The policies that have names: who validates, and whose vote weighs what.
+// The built-in policies, which determine the validators and the weight of votes.
 const (
-	// Authority: each organisation has one vote, and its validators share one weight.
+	// Authority gives each organisation one vote, and one weight that its validators share.
 	Authority = "authority"
-	// Stake: organisations validate with the units that they have bonded themselves.
+	// Stake weights validators by the stake that their own organisation has bonded.
 	Stake = "stake"
-	// Delegated: everybody bonds units for validators, and the greatest ones have the seats.
+	// Delegated lets anybody bond stake to validators, and seats those with the most.
 	Delegated = "delegated"
 )
 
-// SetPolicy writes the name of a policy, or the text of a query of the network's own.
+// SetPolicy stores the policy, which is a built-in name or the text of a custom query.
 func SetPolicy(st State, policy string) { st.Set([]byte{kindPolicy}, []byte(policy)) }
 
-// LoadPolicy returns it.
+// LoadPolicy returns the stored policy, or Authority if there is none.
 func LoadPolicy(r Reader) (string, error) {
 	v, found, err := r.Probe([]byte{kindPolicy})
 	if err == nil && !found {
@@ -31,11 +31,11 @@ func LoadPolicy(r Reader) (string, error) {
 	return string(v), err
 }
 
-// LeastVotedAhead is the least valid_until_ahead that a vote can set. With less, the next vote of a
-// client would be refused like all that it signs.
+// MinVotedAhead is the lowest valid_until_ahead that a vote can set. With a lower value, every
+// transaction that clients sign would be refused, including the next vote.
 const LeastVotedAhead = 1000
 
-// Set returns the parameters with another value for one, judged all together.
+// Set returns a copy of p with one parameter changed, after validating the parameters together.
 func (p Parameters) Set(name, value string) (Parameters, *tx.Reject) {
 	n, err := strconv.ParseUint(value, 10, 64)
 	if err != nil {
@@ -68,12 +68,12 @@ func (p Parameters) Set(name, value string) (Parameters, *tx.Reject) {
 	return p, nil
 }
 
-// SetParameters writes the parameters in the form of a version.
+// SetParameters stores the parameters in the format of the given protocol version.
 func SetParameters(st State, version uint32, p Parameters) {
 	st.Set([]byte{kindParameters}, p.encode(protocol.For(version)))
 }
 
-// LoadProposals returns the number of the next proposal, and those that are open.
+// LoadProposals returns the id of the next proposal and the ids of the open ones.
 func LoadProposals(r Reader) (next int64, open []int64) {
 	v, _, _ := r.Probe([]byte{kindProposals})
 	for i := 0; i+8 <= len(v); i += 8 {
@@ -85,7 +85,7 @@ func LoadProposals(r Reader) (next int64, open []int64) {
 	return open[0], open[1:]
 }
 
-// SetProposals writes them.
+// SetProposals stores the id of the next proposal and the ids of the open ones.
 func SetProposals(st State, next int64, open []int64) {
 	v := binary.BigEndian.AppendUint64(nil, uint64(next))
 	for _, id := range open {

@@ -7,19 +7,20 @@ import (
 	"weir/app/tx"
 )
 
-// minute is in microseconds, as block time is.
+// minute is one minute of block time, in microseconds.
 const minute = 60_000_000
 
-// bucket has the rows that a role may still write. It fills up with block time, which is counted
-// when it is read: a role that writes nothing changes no state.
+// bucket is a token bucket of the rows that a role may still write. It refills with block time. The
+// refill is computed on read, so an idle role changes no state.
 type bucket struct {
 	left uint64
-	at   int64 // block time of left, microseconds since 1970 UTC
+	at   int64 // block time at which left was valid, in Unix microseconds
 }
 
 func bucketKey(role string) []byte { return append([]byte{kindBucket}, role...) }
 
-// loadBucket is that of a role at a time; one that has written nothing yet is full.
+// loadBucket returns a role's bucket as of now. The bucket of a role that has not written yet is
+// full.
 func loadBucket(r Reader, role string, perMinute uint64, now int64) (bucket, error) {
 	full := bucket{perMinute, now}
 	v, found, err := r.Probe(bucketKey(role))
@@ -34,20 +35,20 @@ func loadBucket(r Reader, role string, perMinute uint64, now int64) (bucket, err
 	if passed >= minute {
 		return full, nil
 	}
-	came := passed * perMinute / minute
-	if b.left+came >= perMinute {
+	refill := passed * perMinute / minute
+	if b.left+refill >= perMinute {
 		return full, nil
 	}
-	// Only the time of whole rows is used up, so that reading often loses nothing.
-	return bucket{b.left + came, b.at + int64((came*minute+perMinute-1)/perMinute)}, nil
+	// Advance the time only for complete rows, so that frequent reads lose no fractions.
+	return bucket{b.left + refill, b.at + int64((refill*minute+perMinute-1)/perMinute)}, nil
 }
 
 func (b bucket) encode() []byte {
 	return binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(nil, b.left), uint64(b.at))
 }
 
-// quotas are the roles whose buckets a member's rows come out of, with what fills them: its own and
-// its organisation's.
+// quotas returns the roles whose buckets the member's rows are charged to, with their rates. These
+// are the member's role and its organisation.
 func (m Member) quotas(r Reader) (names []string, perMinute []uint64, err error) {
 	for _, role := range []string{m.Role, m.Org} {
 		if role == "" || len(names) > 0 && names[0] == role || m.Network {
@@ -64,7 +65,7 @@ func (m Member) quotas(r Reader) (names []string, perMinute []uint64, err error)
 	return names, perMinute, nil
 }
 
-// CheckRows returns QUOTA unless the member may write so many rows at a time.
+// CheckRows returns a QUOTA rejection unless the member may write this many rows at time now.
 func (m Member) CheckRows(r Reader, rows uint64, now int64) error {
 	names, perMinute, err := m.quotas(r)
 	for i, role := range names {
@@ -79,7 +80,7 @@ func (m Member) CheckRows(r Reader, rows uint64, now int64) error {
 	return err
 }
 
-// TakeRows takes what the member writes out of its quota, or returns QUOTA.
+// TakeRows charges rows to the member's quotas, or returns a QUOTA rejection.
 func (m Member) TakeRows(st State, rows uint64, now int64) error {
 	if rows == 0 {
 		return nil
@@ -102,7 +103,7 @@ func (m Member) TakeRows(st State, rows uint64, now int64) error {
 	return nil
 }
 
-// refuse says when there will be room for the rows.
+// refuse returns a QUOTA rejection that states when the rows will fit.
 func (b bucket) refuse(role string, perMinute, rows uint64, now int64) *tx.Reject {
 	if rows > perMinute {
 		rej := tx.Rejectf(tx.CodeQuota,

@@ -2,27 +2,26 @@ package auth
 
 import "weir/app/tx"
 
-// chosen is the role whose grant says that not everybody reads a relation any more. No role can
-// have this name.
-const chosen = "\x01"
+// restrictedMarker is a pseudo-role whose grant marks a relation as no longer readable by
+// everybody. No real role can have this name.
+const restrictedMarker = "\x01"
 
-// inherited is the role whose grant says that a view is read by the roles that read its inputs,
-// until its readers are chosen. No role can have this name.
-const inherited = "\x02"
+// inheritedMarker is a pseudo-role whose grant marks a view as readable by the roles that can read
+// its inputs, until its readers are set explicitly. No real role can have this name.
+const inheritedMarker = "\x02"
 
-// Reading is who reads a relation, as a statement has changed it.
-type Reading uint8
+// ReadAccess describes how a GRANT or REVOKE affected public read access to a relation.
+type ReadAccess uint8
 
-// What became of the readers of a relation.
+// The effects on public read access.
 const (
-	Same   Reading = iota
-	Closed         // everybody read it; now only the owner and those with the right do
-	Open           // nothing was taken away: everybody reads it
+	Same   ReadAccess = iota
+	Closed            // was public; now only the owner and grantees can read
+	Open              // the REVOKE had no effect, because the relation is public
 )
 
-// GrantRead gives a role the right to read a relation. The first such grant ends that everybody
-// reads it.
-func GrantRead(st State, relation uint32, role string, lim tx.Limits) (Reading, error) {
+// GrantRead grants SELECT on a relation to a role. The first such grant ends public read access.
+func GrantRead(st State, relation uint32, role string, lim tx.Limits) (ReadAccess, error) {
 	open, err := MayRead(st, relation, "", "")
 	if err != nil {
 		return Same, err
@@ -30,7 +29,7 @@ func GrantRead(st State, relation uint32, role string, lim tx.Limits) (Reading, 
 	if _, err := AddGrant(st, relation, role, Select, nil, lim); err != nil {
 		return Same, err
 	}
-	choose(st, relation)
+	restrict(st, relation)
 	still, err := MayRead(st, relation, "", "")
 	if err != nil || still || !open {
 		return Same, err
@@ -38,9 +37,9 @@ func GrantRead(st State, relation uint32, role string, lim tx.Limits) (Reading, 
 	return Closed, nil
 }
 
-// RevokeRead takes the right to read from a role. Taking it from everybody leaves the owner and
-// those with a grant, whether or not everybody had been given it.
-func RevokeRead(st State, relation uint32, role string) (Reading, error) {
+// RevokeRead revokes SELECT from a role. Revoking it from Everybody leaves only the owner and the
+// grantees, whether or not Everybody had an explicit grant.
+func RevokeRead(st State, relation uint32, role string) (ReadAccess, error) {
 	open, err := MayRead(st, relation, "", "")
 	if err != nil {
 		return Same, err
@@ -51,34 +50,36 @@ func RevokeRead(st State, relation uint32, role string) (Reading, error) {
 	if role != Everybody {
 		return Open, nil
 	}
-	choose(st, relation)
+	restrict(st, relation)
 	return Closed, nil
 }
 
-// choose notes that grants say who reads a relation.
-func choose(st State, relation uint32) {
-	st.Set(grantKey(relation, chosen), entry{rights: Select}.encode())
+// restrict records that grants determine who can read a relation.
+func restrict(st State, relation uint32) {
+	st.Set(grantKey(relation, restrictedMarker), entry{rights: Select}.encode())
 }
 
-// InheritReaders makes a new view readable only by its owner and the roles that read its inputs.
+// InheritReaders makes a new view readable only by its owner and the roles that can read its
+// inputs.
 func InheritReaders(st State, view uint32) {
-	st.Set(grantKey(view, inherited), entry{rights: Select}.encode())
+	st.Set(grantKey(view, inheritedMarker), entry{rights: Select}.encode())
 }
 
-// InheritsReaders reports whether the readers of a view are those of its inputs.
+// InheritsReaders reports whether a view inherits its readers from its inputs.
 func InheritsReaders(r Reader, view uint32) (bool, error) {
-	_, inherits, err := r.Probe(grantKey(view, inherited))
+	_, inherits, err := r.Probe(grantKey(view, inheritedMarker))
 	if err != nil || !inherits {
 		return false, err
 	}
-	_, explicit, err := r.Probe(grantKey(view, chosen))
+	_, explicit, err := r.Probe(grantKey(view, restrictedMarker))
 	return !explicit, err
 }
 
-// MayRead reports whether the grants on a relation let a role read it; "" is nobody, who reads what
-// everybody does. It does not follow InheritsReaders: entries.Readers does.
+// MayRead reports whether the grants on a relation let role read it. The empty role is anonymous
+// and can read only public relations. MayRead ignores InheritsReaders; entries.Readers handles
+// that.
 func MayRead(r Reader, relation uint32, owner, role string) (bool, error) {
-	_, found, err := r.Probe(grantKey(relation, chosen))
+	_, found, err := r.Probe(grantKey(relation, restrictedMarker))
 	if err != nil || !found {
 		return err == nil, err
 	}
@@ -91,8 +92,8 @@ func MayRead(r Reader, relation uint32, owner, role string) (bool, error) {
 	return ReadsAsOwner(r, owner, role)
 }
 
-// ReadsAsOwner reports whether a role reads all that an owner has: it is the owner, or the
-// organisation that the owner is a part of.
+// ReadsAsOwner reports whether role can read everything that owner owns, because it is the owner or
+// the owner's organisation.
 func ReadsAsOwner(r Reader, owner, role string) (bool, error) {
 	if role == "" {
 		return false, nil

@@ -85,7 +85,7 @@ func EachGrant(r Scanner, visit func(relation uint32, role string, g Grant)) {
 	r.Scan([]byte{kindGrant}, []byte{kindGrant + 1}, func(key, value []byte) bool {
 		e, err := decodeEntry(value)
 		role := string(key[1+4:])
-		if err == nil && role != ownRows && role != chosen && role != inherited {
+		if err == nil && role != ownRows && role != restrictedMarker && role != inheritedMarker {
 			visit(binary.BigEndian.Uint32(key[1:]), role, Grant{e.rights, e.names})
 		}
 		return true

@@ -6,21 +6,21 @@ import (
 	"weir/app/tx"
 )
 
-// Directory is agreed state that can be listed and written.
+// Directory is replicated state that can be listed and written.
 type Directory interface {
 	Lister
 	State
 }
 
-// Info is what state has about a role.
+// Info is the stored description of a role.
 type Info struct {
 	Name     string
 	Rights   Rights
-	Gateways []string // nodes, ascending; AnyWriter alone for all
+	Gateways []string // node names, sorted; only AnyWriter means all nodes
 	Membership
 }
 
-// List returns all roles, by name.
+// List returns all roles, sorted by name.
 func List(r Lister) ([]Info, error) {
 	var out []Info
 	for _, k := range r.Keys([]byte{kindRole}) {
@@ -33,7 +33,7 @@ func List(r Lister) ([]Info, error) {
 	return out, nil
 }
 
-// LoadInfo returns what state has about a role, or UNKNOWN_ROLE.
+// LoadInfo returns the description of a role, or an UNKNOWN_ROLE rejection.
 func LoadInfo(r Reader, role string) (Info, error) {
 	e, err := loadRole(r, role)
 	if err != nil {
@@ -43,12 +43,13 @@ func LoadInfo(r Reader, role string) (Info, error) {
 	return Info{Name: role, Rights: e.rights, Gateways: e.names, Membership: m}, err
 }
 
-// Organisation reports whether the role is one, not a part of one nor the network's own.
+// Organisation reports whether the role is an organisation, rather than a sub-role or a role of the
+// network.
 func (i *Info) Organisation() bool { return i.Org != "" && i.IsOrganisation(i.Name) }
 
-// Named reports whether a name is a role's, or was: it is never given again, since lanes, logs and
-// receipts name it.
-func Named(r Reader, name string) (bool, error) {
+// NameTaken reports whether a role has or once had the name. Role names are never reused, because
+// lanes, logs and receipts refer to them.
+func NameTaken(r Reader, name string) (bool, error) {
 	exists, err := RoleExists(r, name)
 	if exists || err != nil {
 		return exists, err
@@ -57,16 +58,16 @@ func Named(r Reader, name string) (bool, error) {
 	return was, err
 }
 
-// SaveInfo writes a role. Its name is judged by CheckRoleName.
+// SaveInfo stores a role. The caller must have validated its name with CheckRoleName.
 func SaveInfo(st State, i Info) {
 	st.Set(roleKey(i.Name), entry{i.Rights, sorted(i.Gateways)}.encode())
 	SetMembership(st, i.Name, i.Membership)
 }
 
-// CheckRoleName returns a *tx.Reject unless a role may have the name.
+// CheckRoleName returns a *tx.Reject unless name is a valid role name.
 func CheckRoleName(name string, lim tx.Limits) error { return tx.CheckName("role", name, lim) }
 
-// RemoveRole forgets a role with its keys, grants and bucket. That it was stays known.
+// RemoveRole deletes a role with its keys, grants and quota bucket. Its name stays taken.
 func RemoveRole(st Directory, role string) {
 	for _, k := range st.Keys(memberPrefix(role)) {
 		st.Delete(k)
@@ -81,18 +82,18 @@ func RemoveRole(st Directory, role string) {
 	st.Delete(roleKey(role))
 }
 
-// memberPrefix starts the state keys of all keys of a role.
+// memberPrefix returns the common prefix of the state entries for a role's signing keys.
 func memberPrefix(role string) []byte {
 	return append([]byte{kindKey, byte(len(role))}, role...)
 }
 
-// LoadKey returns a key of a role; found is false if the role does not have it.
+// LoadKey returns a signing key of a role. found is false if the role does not have that key.
 func LoadKey(r Reader, role string, key Key) (k RoleKey, found bool, err error) {
 	e, found, err := load(r, memberKey(role, key))
 	return RoleKey{Key: key, Writers: e.names, Admin: e.rights.Has(Admin)}, found, err
 }
 
-// KeysOf lists the keys of a role.
+// KeysOf returns the signing keys of a role.
 func KeysOf(st Directory, role string) (out []RoleKey, err error) {
 	prefix := memberPrefix(role)
 	for _, k := range st.Keys(prefix) {
@@ -105,14 +106,14 @@ func KeysOf(st Directory, role string) (out []RoleKey, err error) {
 	return out, nil
 }
 
-// GatewayOf is the node whose gateway has a key, "" if none has.
+// GatewayOf returns the node with the given gateway key, or "" if there is none.
 func GatewayOf(r Reader, key Key) (string, error) {
 	node, _, err := r.Probe(gatewayKey(key))
 	return string(node), err
 }
 
-// SetGateway gives a node the key with which its gateway signs, in the name of an organisation and
-// its parts.
+// SetGateway registers a node's gateway key, with which it signs for an organisation and its
+// sub-roles.
 func SetGateway(st State, org, node string, key Key) error {
 	e, err := loadRole(st, org)
 	if err != nil {
@@ -126,7 +127,7 @@ func SetGateway(st State, org, node string, key Key) error {
 	return nil
 }
 
-// RemoveGateway takes it back.
+// RemoveGateway unregisters a node's gateway key and removes the node from all roles.
 func RemoveGateway(st Directory, node string, key Key) error {
 	st.Delete(gatewayKey(key))
 	roles, err := List(st)
@@ -142,9 +143,9 @@ func RemoveGateway(st Directory, node string, key Key) error {
 	return nil
 }
 
-// NameGateways writes out which nodes AnyWriter stands for in the gateways of roles: as soon as
-// there is a second organisation, its nodes must not act for the first one.
-func NameGateways(st Directory, nodesOf func(org string) []string) error {
+// ExpandGateways replaces AnyWriter in the gateways of each role with the nodes of the role's
+// organisation. Otherwise the nodes of a second organisation could act for the first.
+func ExpandGateways(st Directory, nodesOf func(org string) []string) error {
 	roles, err := List(st)
 	if err != nil {
 		return err

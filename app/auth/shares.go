@@ -1,19 +1,19 @@
 package auth
 
-// Scanner is agreed state that can be read in order.
+// Scanner is replicated state that can be scanned in key order.
 type Scanner interface {
 	Scan(lo, hi []byte, visit func(key, value []byte) bool)
 }
 
-// Shares divide what the network has one of among its organisations: places for views, their work,
-// the pool, the turns in a block. All have the same part, and a vote gives one more.
+// Shares divides network-wide resources among organisations: the number of views, view work, the
+// mempool and turns in a block. Each organisation has one share unless a vote gives it more.
 type Shares struct {
-	parts map[string]int    // of organisations
+	parts map[string]int    // by organisation
 	org   map[string]string // by role
 	total int
 }
 
-// LoadShares reads the organisations of a state; under version 1 of the rules there are none.
+// LoadShares reads the organisations and their shares. Protocol version 1 has none.
 func LoadShares(r Scanner) Shares {
 	s := Shares{parts: map[string]int{}, org: map[string]string{}}
 	r.Scan([]byte{kindMembership}, []byte{kindMembership + 1}, func(key, value []byte) bool {
@@ -31,13 +31,13 @@ func LoadShares(r Scanner) Shares {
 	return s
 }
 
-// parts is how many an organisation has.
+// parts returns the organisation's number of shares.
 func (m Membership) parts() int { return max(1, int(m.Shares)) }
 
-// Org is the organisation of a role, "" if it has none.
+// Org returns the organisation of a role, or "" if it has none.
 func (s Shares) Org(role string) string { return s.org[role] }
 
-// Roles is how many an organisation has, itself included.
+// Roles returns the number of roles in an organisation, including its own.
 func (s Shares) Roles(org string) (n int) {
 	//weir:unordered a count does not depend on order
 	for _, of := range s.org {
@@ -48,13 +48,13 @@ func (s Shares) Roles(org string) (n int) {
 	return n
 }
 
-// Several reports whether there is more than one organisation: else nothing is divided.
+// Several reports whether there is more than one organisation. If not, nothing is divided.
 func (s Shares) Several() bool { return len(s.parts) > 1 }
 
-// Parts is how many an organisation has. What belongs to the network itself has one.
+// Parts returns an organisation's number of shares. The network itself has one.
 func (s Shares) Parts(org string) int { return max(1, s.parts[org]) }
 
-// Of is the part of an organisation in a limit, at least 1.
+// Of returns an organisation's portion of limit, which is at least 1.
 func (s Shares) Of(org string, limit uint64) uint64 {
 	if !s.Several() {
 		return limit

@@ -16,8 +16,8 @@ import (
 	"weir/stream/value"
 )
 
-// alter gives a relation another definition, and rows that fit it.
-func (d *Body) alter(s *sql.Alter) *tx.Reject {
+// alter changes the definition of a relation and brings its rows in line with it.
+func (d *Runner) alter(s *sql.Alter) *tx.Reject {
 	if s.Relation == nil {
 		return nil
 	}
@@ -28,16 +28,16 @@ func (d *Body) alter(s *sql.Alter) *tx.Reject {
 	return d.alteredHistory(old, s.Relation)
 }
 
-// redefine is alter without the background work on a history.
-func (d *Body) redefine(old *catalog.Relation, s *sql.Alter) *tx.Reject {
+// redefine does the work of alter, except for scheduling history maintenance.
+func (d *Runner) redefine(old *catalog.Relation, s *sql.Alter) *tx.Reject {
 	if rej := d.mayAlter(old, s.Relation); rej != nil {
 		return rej
 	}
-	if rej := d.unreplaced(old); rej != nil {
+	if rej := d.checkNoSuccessor(old); rej != nil {
 		return rej
 	}
 	if old.Kind == catalog.Table {
-		if rej := dml.Unchecked(d.s, old); rej != nil {
+		if rej := dml.RequireValidated(d.s, old); rej != nil {
 			return rej
 		}
 	}
@@ -52,18 +52,18 @@ func (d *Body) redefine(old *catalog.Relation, s *sql.Alter) *tx.Reject {
 			return rej
 		}
 	}
-	if rej := d.unread(old, s); rej != nil {
+	if rej := d.checkOldReaders(old, s); rej != nil {
 		return rej
 	}
 	var rows [][]value.Datum
-	var anew []*catalog.Index
+	var indexes []*catalog.Index
 	if s.Set != nil {
 		var rej *tx.Reject
 		if rows, rej = dml.Writer(d.s, d.s.Relation(old.ID), d.s.Budget).All(); rej != nil {
 			return rej
 		}
 		s.Relation.Storage = d.s.NextStorage(old.Schema)
-		anew = d.takeIndexes(old.ID)
+		indexes = d.takeIndexes(old.ID)
 	}
 	if rej := d.change(s.Relation); rej != nil {
 		return rej
@@ -73,46 +73,46 @@ func (d *Body) redefine(old *catalog.Relation, s *sql.Alter) *tx.Reject {
 			return rej
 		}
 	}
-	if rej := d.unowned(s.Relation); rej != nil {
+	if rej := d.dropOrphanedSequences(s.Relation); rej != nil {
 		return rej
 	}
-	if later, rej := d.later(old, s); later || rej != nil {
+	if later, rej := d.deferValidation(old, s); later || rej != nil {
 		return rej
 	}
-	return d.alterRows(old, s, rows, anew)
+	return d.alterRows(old, s, rows, indexes)
 }
 
 // alterRows rewrites or validates the rows of a table under its new definition.
-func (d *Body) alterRows(
-	old *catalog.Relation, s *sql.Alter, rows [][]value.Datum, anew []*catalog.Index,
+func (d *Runner) alterRows(
+	old *catalog.Relation, s *sql.Alter, rows [][]value.Datum, indexes []*catalog.Index,
 ) *tx.Reject {
 	w := func() *tx.Reject { return nil }
 	switch now := d.s.Relation(old.ID); {
 	case s.Set != nil:
 		writer := dml.Writer(d.s, now, d.s.Budget)
 		w = func() *tx.Reject { return writer.Rewrite(rows, s.Set) }
-		d.then(func(b Block) { writer.Deltas(b.Stage) })
+		d.addStep(func(b Block) { writer.Deltas(b.Stage) })
 	case s.Judged:
-		w = dml.Writer(d.s, now, d.s.Budget).Judge
+		w = dml.Writer(d.s, now, d.s.Budget).ValidateAll
 	}
 	if rej := w(); rej != nil {
 		return rej
 	}
-	if rej := d.makeIndexes(anew); rej != nil {
+	if rej := d.makeIndexes(indexes); rej != nil {
 		return rej
 	}
 	rej := dml.Fill(d.s, old, d.s.Relation(old.ID))
 	if rej != nil || s.Set == nil || !d.s.X.Rules.StrictStatements {
 		return rej
 	}
-	return dml.Children(d.s, old.ID, func(c int) bool {
+	return dml.CheckChildren(d.s, old.ID, func(c int) bool {
 		from, kept := s.Set[c].(expr.Column)
 		return !kept || from.Index != c
 	})
 }
 
-// change stages another definition of a relation and of what belongs to it.
-func (d *Body) change(def *catalog.Relation) *tx.Reject {
+// change stages a new definition of a relation and of its derived relations.
+func (d *Runner) change(def *catalog.Relation) *tx.Reject {
 	old := d.s.Catalog().ByID(def.ID)
 	if rej := d.dropHistory(old, def); rej != nil {
 		return rej
@@ -129,7 +129,7 @@ func (d *Body) change(def *catalog.Relation) *tx.Reject {
 	for _, r := range changed {
 		d.s.Defined(r)
 	}
-	d.then(func(b Block) {
+	d.addStep(func(b Block) {
 		for _, r := range changed {
 			b.Redefine(r)
 		}
@@ -141,8 +141,8 @@ func (d *Body) change(def *catalog.Relation) *tx.Reject {
 	return nil
 }
 
-// mayAlter judges who gives a relation another definition, another schema and another owner.
-func (d *Body) mayAlter(old, now *catalog.Relation) *tx.Reject {
+// mayAlter checks the privileges needed to change a relation's definition, schema and owner.
+func (d *Runner) mayAlter(old, now *catalog.Relation) *tx.Reject {
 	if rej := d.s.MayOwn(old); rej != nil {
 		return rej
 	}
@@ -155,11 +155,11 @@ func (d *Body) mayAlter(old, now *catalog.Relation) *tx.Reject {
 		return nil
 	}
 	roles := d.s.System(units.KindAuth)
-	there, err := auth.RoleExists(roles, now.Owner)
+	exists, err := auth.RoleExists(roles, now.Owner)
 	if rej := writeset.Refusal(err); rej != nil {
 		return rej
 	}
-	if !there {
+	if !exists {
 		return tx.RejectSQL("42704", "role "+strconv.Quote(now.Owner)+" does not exist")
 	}
 	owns, err := d.s.Member.Owns(roles, now.Owner)
@@ -174,12 +174,12 @@ func (d *Body) mayAlter(old, now *catalog.Relation) *tx.Reject {
 		return rej
 	}
 	d.Regranted = append(d.Regranted, old.ID)
-	return d.s.Own(now)
+	return d.s.GrantOwner(now)
 }
 
-// takeIndexes removes the indexes of a table whose rows are written anew. makeIndexes brings them
-// back, to be filled.
-func (d *Body) takeIndexes(table uint32) (out []*catalog.Index) {
+// takeIndexes removes and returns the indexes of a table that is being rewritten. makeIndexes
+// recreates them, to be backfilled.
+func (d *Runner) takeIndexes(table uint32) (out []*catalog.Index) {
 	for _, x := range d.s.Catalog().Indexes(table) {
 		again := *x
 		out = append(out, &again)
@@ -188,10 +188,10 @@ func (d *Body) takeIndexes(table uint32) (out []*catalog.Index) {
 	return out
 }
 
-func (d *Body) makeIndexes(list []*catalog.Index) *tx.Reject {
+func (d *Runner) makeIndexes(list []*catalog.Index) *tx.Reject {
 	for _, x := range list {
 		def := d.s.Catalog().ByID(x.Of)
-		def.Uniques = slices.Clone(def.Uniques) // the definition before has the old ones
+		def.Uniques = slices.Clone(def.Uniques) // shared with the previous definition
 		unique := def.UniqueBy(x.ID)
 		if err := d.s.Define().CreateIndex(x); err != nil {
 			return statement.Refused(err)
@@ -199,18 +199,18 @@ func (d *Body) makeIndexes(list []*catalog.Index) *tx.Reject {
 		if unique != nil {
 			unique.ID = x.ID
 		}
-		d.then(func(b Block) { b.DefineIndex(x) })
+		d.addStep(func(b Block) { b.DefineIndex(x) })
 	}
 	return nil
 }
 
-func (d *Body) removeIndex(x *catalog.Index) {
+func (d *Runner) removeIndex(x *catalog.Index) {
 	d.s.Define().DropIndex(x.ID)
-	d.then(func(b Block) { b.ForgetIndex(x) })
+	d.addStep(func(b Block) { b.ForgetIndex(x) })
 }
 
-// renameIndex gives an index another name.
-func (d *Body) renameIndex(s *sql.RenameIndex) *tx.Reject {
+// renameIndex renames an index, and the unique constraint that it implements, if any.
+func (d *Runner) renameIndex(s *sql.RenameIndex) *tx.Reject {
 	x := d.s.Catalog().IndexByID(s.Index)
 	if x == nil {
 		return nil
@@ -219,7 +219,7 @@ func (d *Body) renameIndex(s *sql.RenameIndex) *tx.Reject {
 	if rej := d.s.MayOwn(of); rej != nil {
 		return rej
 	}
-	if rej := d.unreplaced(of); rej != nil {
+	if rej := d.checkNoSuccessor(of); rej != nil {
 		return rej
 	}
 	if i := slices.IndexFunc(of.Uniques, func(u catalog.Unique) bool { return u.ID == x.ID }); i >= 0 {
@@ -231,6 +231,6 @@ func (d *Body) renameIndex(s *sql.RenameIndex) *tx.Reject {
 	if err := d.s.Define().RenameIndex(x.ID, s.Name); err != nil {
 		return statement.Refused(err)
 	}
-	d.then(func(b Block) { b.Redefine(of) })
+	d.addStep(func(b Block) { b.Redefine(of) })
 	return nil
 }

@@ -15,33 +15,33 @@ import (
 	"weir/stream/value"
 )
 
-// attach gives a table the rows of a load. It is a statement, and no operation of its own, because
-// it has its place among those of a transaction: behind the CREATE TABLE or TRUNCATE that comes
-// before COPY, and before what reads the rows.
+// attach adds the rows of a load to a table. It is a statement rather than a separate kind of
+// operation because it must be ordered among the transaction's statements: after a CREATE TABLE or
+// TRUNCATE that precedes the COPY, and before statements that read the rows.
 //
-// An empty table takes the load's storage for its own, whatever its size. Up to table.StatementRows
-// rows are inserted like any others beside other rows, and where a view, a history or a foreign key
-// follows them.
-func (d *Body) attach(s *sql.Attach) *tx.Reject {
+// An empty table adopts the load's storage, whatever its size. A load of up to table.StatementRows
+// rows is instead inserted row by row if the table is not empty, or if a view, a history or a
+// foreign key depends on the rows.
+func (d *Runner) attach(s *sql.Attach) *tx.Reject {
 	rel, rej := d.s.Target(s.Table, sql.PrivInsert)
 	if rej != nil {
 		return rej
 	}
-	l, rej := dml.Find(d.s, s.Load)
+	l, rej := dml.FindLoad(d.s, s.Load)
 	if rej != nil {
 		return rej
 	}
 	def := rel.Def
 	uniques, ok := dml.Fits(l.Def, def)
 	if !ok || l.Def.ID != 0 && l.Def.ID != def.ID {
-		return dml.Changed(def.Name)
+		return dml.DefinitionChanged(def.Name)
 	}
 	d.Rows = int64(l.Rows)
 	few, empty := l.Few(), isEmpty(d.s, def)
 	followed := len(def.References) > 0 || len(d.readers(def.ID)) > 0
 	switch {
 	case empty && !def.Versioned && l.Refers(def) && !(followed && few):
-		return d.exchange(l, def, uniques)
+		return d.adoptLoad(l, def, uniques)
 	case few:
 		return d.insertLoad(l, rel)
 	}
@@ -57,19 +57,19 @@ func isEmpty(s *writeset.State, def *catalog.Relation) bool {
 	return empty
 }
 
-// exchange makes the storage of a load that of its table, whose indexes are filled anew, and so are
-// views that read it.
-func (d *Body) exchange(
-	l *dml.LoadBulk, def *catalog.Relation, uniques []catalog.Unique,
+// adoptLoad makes a load's storage the storage of its table. The table's indexes and the views that
+// read it are rebuilt.
+func (d *Runner) adoptLoad(
+	l *dml.Load, def *catalog.Relation, uniques []catalog.Unique,
 ) *tx.Reject {
 	d.s.Budget.Take(1 + int64(d.s.Catalog().Len()/copiedPerUnit))
 	if rej := idsLeft(d.s.Catalog()); rej != nil {
 		return rej
 	}
-	if rej := d.lossyRefill(def, HintCopy); rej != nil {
+	if rej := d.checkLossyRebuild(def, HintCopy); rej != nil {
 		return rej
 	}
-	if rej := d.refill(def); rej != nil {
+	if rej := d.rebuildReaders(def); rej != nil {
 		return rej
 	}
 	l.Forget(d.s)
@@ -79,25 +79,25 @@ func (d *Body) exchange(
 	if rej := d.change(&next); rej != nil {
 		return rej
 	}
-	d.s.Rows(def.ID) // parts of this very block wait there
+	d.s.Rows(def.ID) // the overlay holds parts staged in this block
 	if c := def.RowNumber(); c >= 0 {
 		meta, key := d.s.System(units.KindMeta), units.RowNumberKey(def.ID)
 		if v := meta.Get(key); v == nil || binary.BigEndian.Uint64(v) < l.Next {
 			meta.Set(key, binary.BigEndian.AppendUint64(nil, l.Next))
 		}
 	}
-	if rej := dml.Parents(d.s, d.s.Relation(def.ID)); rej != nil {
+	if rej := dml.CheckParents(d.s, d.s.Relation(def.ID)); rej != nil {
 		return rej
 	}
 	return d.makeIndexes(anew)
 }
 
-// insertLoad inserts the rows of a load, and drops it.
-func (d *Body) insertLoad(l *dml.LoadBulk, rel *replicated.Relation) *tx.Reject {
+// insertLoad inserts the rows of a load individually, and drops the load.
+func (d *Runner) insertLoad(l *dml.Load, rel *replicated.Relation) *tx.Reject {
 	from, err := replicated.NewRelation(l.Def)
 	invariant.Check(err == nil, "the definition of load %d does not load: %v", l.ID, err)
 	if !d.s.Budget.Take(int64(l.Rows)) {
-		return table.Overworked()
+		return table.BudgetExceeded()
 	}
 	c := dml.Open(d.s, rel, d.s.Budget, false)
 	var rej *tx.Reject
@@ -114,7 +114,7 @@ func (d *Body) insertLoad(l *dml.LoadBulk, rel *replicated.Relation) *tx.Reject 
 		return rej
 	}
 	l.Forget(d.s)
-	d.then(func(b Block) {
+	d.addStep(func(b Block) {
 		c.Deltas(b.Stage)
 		b.DropLoad(l.Def)
 	})

@@ -10,9 +10,9 @@ import (
 	"weir/stream/catalog"
 )
 
-// constrain gives the new constraints of a table their ids, drops the indexes of those that are
-// gone, and judges who may refer to parents.
-func (d *Body) constrain(cat *catalog.Catalog, old, def *catalog.Relation) (
+// constrain assigns ids to a table's new constraints, drops the indexes of removed ones, and checks
+// the REFERENCES privilege on parent tables. It returns the new indexes.
+func (d *Runner) constrain(cat *catalog.Catalog, old, def *catalog.Relation) (
 	[]*catalog.Index, *tx.Reject,
 ) {
 	if def.Kind != catalog.Table {
@@ -30,7 +30,7 @@ func (d *Body) constrain(cat *catalog.Catalog, old, def *catalog.Relation) (
 		if rej := d.s.MayRefer(cat.ByID(f.Parent)); rej != nil {
 			return nil, rej
 		}
-		if rej := dml.Unchecked(d.s, cat.ByID(f.Parent)); rej != nil {
+		if rej := dml.RequireValidated(d.s, cat.ByID(f.Parent)); rej != nil {
 			return nil, rej
 		}
 	}
@@ -38,7 +38,7 @@ func (d *Body) constrain(cat *catalog.Catalog, old, def *catalog.Relation) (
 		for _, u := range old.Uniques {
 			if x := cat.IndexByID(u.ID); x != nil && def.UniqueBy(u.ID) == nil {
 				cat.DropIndex(u.ID)
-				d.then(func(b Block) { b.ForgetIndex(x) })
+				d.addStep(func(b Block) { b.ForgetIndex(x) })
 			}
 		}
 	}
@@ -57,15 +57,15 @@ func (d *Body) constrain(cat *catalog.Catalog, old, def *catalog.Relation) (
 	return made, nil
 }
 
-// startIndexes lets new indexes be filled.
-func (d *Body) startIndexes(made []*catalog.Index) {
+// startIndexes schedules the backfill of new indexes.
+func (d *Runner) startIndexes(made []*catalog.Index) {
 	for _, x := range made {
-		d.then(func(b Block) { b.DefineIndex(x) })
+		d.addStep(func(b Block) { b.DefineIndex(x) })
 	}
 }
 
-// unrefer takes the foreign keys to a table away that is to be dropped.
-func (d *Body) unrefer(id uint32) *tx.Reject {
+// dropReferences removes the foreign keys that reference a table which is about to be dropped.
+func (d *Runner) dropReferences(id uint32) *tx.Reject {
 	for _, child := range d.s.Catalog().ReferredBy(id) {
 		if child.ID == id {
 			continue
@@ -80,8 +80,8 @@ func (d *Body) unrefer(id uint32) *tx.Reject {
 	return nil
 }
 
-// dropUnique takes the constraint away that an index serves.
-func (d *Body) dropUnique(x *catalog.Index) (dropped bool, rej *tx.Reject) {
+// dropUnique drops the unique constraint that index x implements, if there is one.
+func (d *Runner) dropUnique(x *catalog.Index) (dropped bool, rej *tx.Reject) {
 	def := d.s.Catalog().ByID(x.Of)
 	if def.UniqueBy(x.ID) == nil {
 		return false, nil

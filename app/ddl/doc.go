@@ -1,11 +1,12 @@
-// Package ddl runs the statements that define: relations, functions, indexes, schemas, rights,
-// and what views do.
+// Package ddl executes DDL statements: those that define relations, functions, indexes, schemas and
+// privileges, or control views.
 //
-//	bound statement, staged.State ─> judged, in the staged catalog ─> steps ─> Block, once accepted
+// Execution has two phases. A [Runner] validates each bound statement and applies it to the catalog
+// of the transaction's write set, so that later statements see it. It also returns a list of
+// [Step]s, which the caller applies in order to the [Block] once the entire transaction has been
+// accepted. Views that the steps start are backfilled after the transaction's rows have been
+// applied, so that they read those rows exactly once.
 //
-// Statements see the definitions before them in their body. Steps run in their order too; views
-// that they begin are filled after the rows of the body, so that they read them once.
-//
-// Invariants: a refused statement changes nothing but staged state; steps cannot fail, and those of
-// a session's transaction block never run.
+// A rejected statement must never change anything but the write set. Steps cannot fail. The steps
+// of a transaction that a session executes on a snapshot are never run.
 package ddl

@@ -6,8 +6,8 @@ import (
 	"weir/stream/catalog"
 )
 
-// createEnum defines an enum.
-func (d *Body) createEnum(def *catalog.Relation) *tx.Reject {
+// createEnum defines an enum type.
+func (d *Runner) createEnum(def *catalog.Relation) *tx.Reject {
 	if err := d.s.Catalog().NumberType(def); err != nil {
 		return statement.Refused(err)
 	}

@@ -11,11 +11,11 @@ import (
 	"weir/stream/sql"
 )
 
-// MaxErasures is how many erasures of a stream are remembered.
+// MaxErasures is the maximum number of erasures recorded for one stream.
 const MaxErasures = 256
 
-// erase judges an erasure and stages it.
-func (d *Body) erase(s *sql.Erase) *tx.Reject {
+// erase validates and stages an ERASE statement.
+func (d *Runner) erase(s *sql.Erase) *tx.Reject {
 	if s.Row != nil {
 		return d.eraseKey(s.Row)
 	}
@@ -56,6 +56,6 @@ func (d *Body) erase(s *sql.Erase) *tx.Reject {
 		Hint: "SHOW ERASURES tells when nodes have erased their copies; operators have to " +
 			"erase blocks and backups.",
 	})
-	d.then(func(b Block) { b.Erase(def, *e) })
+	d.addStep(func(b Block) { b.Erase(def, *e) })
 	return nil
 }

@@ -10,8 +10,8 @@ import (
 	"weir/stream/sql"
 )
 
-// createFunction defines a function, in the place of one that it replaces.
-func (d *Body) createFunction(s *sql.CreateFunction) *tx.Reject {
+// createFunction defines or replaces a function.
+func (d *Runner) createFunction(s *sql.CreateFunction) *tx.Reject {
 	f, old := s.Function, d.s.Catalog().FunctionByID(s.Replaces)
 	if old != nil {
 		if rej := d.mayOwnFunction(old); rej != nil {
@@ -36,20 +36,20 @@ func (d *Body) createFunction(s *sql.CreateFunction) *tx.Reject {
 	if old != nil && (s.Moves || !bytes.Equal(old.Body, f.Body) || old.Strict != f.Strict) {
 		d.warnOfCopies(append([]*catalog.Function{old}, s.Callers...))
 	}
-	return d.follow(s)
+	return d.updateCallers(s)
 }
 
-func (d *Body) putFunction(f *catalog.Function) {
-	d.then(func(Block) {
+func (d *Runner) putFunction(f *catalog.Function) {
+	d.addStep(func(Block) {
 		d.s.System(units.KindCatalog).Set(units.CatalogKey(f.ID, catalog.LeafFunction),
 			catalog.AppendFunction(nil, f))
 		d.s.Names().Add(units.FunctionNames, f.Named(), f.ID)
 	})
 }
 
-// follow gives the definitions that call a replaced function its new body. As in PostgreSQL, that
-// needs no right on them: their owners chose to call it.
-func (d *Body) follow(s *sql.CreateFunction) *tx.Reject {
+// updateCallers installs the new body of a replaced function in the definitions that call it. As in
+// PostgreSQL, this needs no privilege on them, because their owners chose to call it.
+func (d *Runner) updateCallers(s *sql.CreateFunction) *tx.Reject {
 	for _, f := range s.Callers {
 		d.s.Define().MoveFunction(f)
 		d.putFunction(f)
@@ -59,10 +59,10 @@ func (d *Body) follow(s *sql.CreateFunction) *tx.Reject {
 		if r.Kind == catalog.PlainView {
 			d.s.Define().Replace(r)
 			d.s.Defined(r)
-			d.then(func(b Block) { b.Redefine(r) })
+			d.addStep(func(b Block) { b.Redefine(r) })
 			continue
 		}
-		if rej := dml.Unchecked(d.s, r); rej != nil {
+		if rej := dml.RequireValidated(d.s, r); rej != nil {
 			return rej
 		}
 		if rej := d.change(r); rej != nil {
@@ -72,11 +72,12 @@ func (d *Body) follow(s *sql.CreateFunction) *tx.Reject {
 	return nil
 }
 
-// MaxFunctions is how many functions a network can have; more are refused with 53400.
+// MaxFunctions is the maximum number of user-defined functions in a network. Creating more fails
+// with 53400.
 const MaxFunctions = 1024
 
-// dropFunctions removes functions, and the views that go with them.
-func (d *Body) dropFunctions(s *sql.DropFunction) *tx.Reject {
+// dropFunctions drops functions and the views that depend on them.
+func (d *Runner) dropFunctions(s *sql.DropFunction) *tx.Reject {
 	if rej := d.drop(&sql.Drop{Relations: s.Relations}); rej != nil {
 		return rej
 	}
@@ -84,7 +85,7 @@ func (d *Body) dropFunctions(s *sql.DropFunction) *tx.Reject {
 	for _, id := range s.Functions {
 		f := d.s.Catalog().FunctionByID(id)
 		if f == nil {
-			continue // named twice
+			continue // listed twice
 		}
 		if rej := d.mayOwnFunction(f); rej != nil {
 			return rej
@@ -96,14 +97,14 @@ func (d *Body) dropFunctions(s *sql.DropFunction) *tx.Reject {
 	return nil
 }
 
-func (d *Body) removeFunction(f *catalog.Function) {
+func (d *Runner) removeFunction(f *catalog.Function) {
 	d.s.Define().DropFunction(f.ID)
-	d.then(func(Block) {
+	d.addStep(func(Block) {
 		d.s.System(units.KindCatalog).Set(units.CatalogKey(f.ID, catalog.LeafFunction), nil)
 		d.s.Names().Remove(units.FunctionNames, f.Named(), f.ID)
 	})
 }
 
-func (d *Body) mayOwnFunction(f *catalog.Function) *tx.Reject {
+func (d *Runner) mayOwnFunction(f *catalog.Function) *tx.Reject {
 	return d.s.MayOwn(&catalog.Relation{Name: "function " + f.Name, Owner: f.Owner})
 }

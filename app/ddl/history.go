@@ -14,76 +14,77 @@ import (
 	"weir/stream/sql"
 )
 
-// Limits of the work of one statement on a history.
+// Limits on the work that one statement does on a history.
 const (
-	// SeedRows is how many rows get their first version with the statement that adds a history. The
-	// blocks that follow do the rest.
+	// SeedRows is the number of rows that get their first version in the statement that adds a
+	// history. The following blocks seed the rest.
 	SeedRows = 10_000
-	// EraseVersions is how many versions one ERASE removes.
+	// EraseVersions is the maximum number of versions that one ERASE removes.
 	EraseVersions = 50_000
-	// HistoryBytes bounds the bytes of both.
+	// HistoryBytes limits the bytes that either kind of statement processes.
 	HistoryBytes = 16 << 20
 )
 
-// beginHistory completes the definition of a new table: its history is complete from the start.
-func (d *Body) beginHistory(def *catalog.Relation) {
+// beginHistory marks the history of a new table as complete from its creation.
+func (d *Runner) beginHistory(def *catalog.Relation) {
 	if def.Seeding() {
 		def.SetHistorySince(d.s.Now)
 	}
 }
 
-// scheduleUpkeep notes whether the history of a table has background work. A pass for another
-// retention starts over.
-func (d *Body) scheduleUpkeep(def *catalog.Relation) {
+// scheduleMaintenance records whether a table's history needs background maintenance. A change of
+// retention restarts the pruning pass.
+func (d *Runner) scheduleMaintenance(def *catalog.Relation) {
 	if def.Kind != catalog.Table || def.Schema == catalog.Temporary || !d.s.X.Rules.Histories {
 		return
 	}
-	meta, key := d.s.System(units.KindMeta), units.UpkeepKey(def.ID)
+	meta, key := d.s.System(units.KindMeta), units.MaintenanceKey(def.ID)
 	switch had := meta.Get(key) != nil; {
 	case def.Seeding() && had:
 	case def.Seeding() || def.Retention.Micros > 0:
-		meta.Set(key, (&table.Upkeep{Due: d.s.Now}).Encode())
+		meta.Set(key, (&table.Maintenance{Due: d.s.Now}).Encode())
 	case had:
 		meta.Set(key, nil)
 	}
 }
 
-// dropHistory removes the history of a table whose next definition has none.
-func (d *Body) dropHistory(old, next *catalog.Relation) *tx.Reject {
+// dropHistory drops the history of a table whose next definition is not versioned.
+func (d *Runner) dropHistory(old, next *catalog.Relation) *tx.Reject {
 	h := d.s.Catalog().HistoryOf(old)
 	if h == nil || next.Versioned {
 		return nil
 	}
-	if users := d.s.Catalog().Users(h.ID); len(users) > 0 { // the binder saw their next definitions
-		return d.unreplaced(users[0])
+	if users := d.s.Catalog().Users(h.ID); len(users) > 0 { // the binder saw only their successors
+		return d.checkNoSuccessor(users[0])
 	}
 	d.s.Define().DropHistory(h)
 	d.s.Dropped(h.ID)
-	d.then(func(b Block) { b.Forget(h) })
+	d.addStep(func(b Block) { b.Forget(h) })
 	return nil
 }
 
-// addHistory makes the history of a table whose definition has just got one.
-func (d *Body) addHistory(def *catalog.Relation) *tx.Reject {
+// addHistory creates the history relation of a table that has just become versioned.
+func (d *Runner) addHistory(def *catalog.Relation) *tx.Reject {
 	h, err := d.s.Define().AddHistory(def)
 	if err != nil {
 		return statement.Refused(err)
 	}
 	h.Storage = d.s.NextStorage(def.Schema)
 	d.s.Defined(h)
-	d.then(func(b Block) { b.Define(h) })
+	d.addStep(func(b Block) { b.Define(h) })
 	return nil
 }
 
-// alteredHistory starts the background work that an ALTER TABLE asks for.
-func (d *Body) alteredHistory(old, now *catalog.Relation) *tx.Reject {
+// alteredHistory starts the history maintenance that an ALTER TABLE requires.
+func (d *Runner) alteredHistory(old, now *catalog.Relation) *tx.Reject {
 	if old.Versioned != now.Versioned || old.Retention != now.Retention {
-		d.scheduleUpkeep(now)
+		d.scheduleMaintenance(now)
 	}
 	if old.Versioned || !now.Versioned {
 		return nil
 	}
-	if _, rej := d.Upkeep(now.ID, &table.Quota{Rows: SeedRows, Bytes: HistoryBytes}); rej != nil {
+	if _, rej := d.MaintainHistory(now.ID,
+		&table.Quota{Rows: SeedRows, Bytes: HistoryBytes}); rej != nil {
 		return rej
 	}
 	if d.s.Catalog().ByID(now.ID).Seeding() {
@@ -96,11 +97,12 @@ func (d *Body) alteredHistory(old, now *catalog.Relation) *tx.Reject {
 	return nil
 }
 
-// Upkeep does a piece of the background work on the history of a table, and returns the steps of
-// the body so far. The definition of the table follows: it says since when the history is complete.
-func (d *Body) Upkeep(id uint32, q *table.Quota) ([]Step, *tx.Reject) {
-	meta, key := d.s.System(units.KindMeta), units.UpkeepKey(id)
-	u, next := table.DecodeUpkeep(meta.Get(key)), *d.s.Catalog().ByID(id)
+// MaintainHistory seeds or prunes one chunk of a table's history, and returns the steps queued so
+// far. It updates the table's definition, which records the time since which the history is
+// complete.
+func (d *Runner) MaintainHistory(id uint32, q *table.Quota) ([]Step, *tx.Reject) {
+	meta, key := d.s.System(units.KindMeta), units.MaintenanceKey(id)
+	u, next := table.DecodeMaintenance(meta.Get(key)), *d.s.Catalog().ByID(id)
 	w := dml.Writer(d.s, d.s.Relation(id), d.s.Budget)
 	if !next.Seeding() {
 		pruned := w.Prune(u, q)
@@ -118,20 +120,20 @@ func (d *Body) Upkeep(id uint32, q *table.Quota) ([]Step, *tx.Reject) {
 		return d.steps, rej
 	}
 	done := w.Seed(u, q)
-	d.then(func(b Block) { w.Deltas(b.Stage) })
+	d.addStep(func(b Block) { w.Deltas(b.Stage) })
 	if u.Due = d.s.Now; !done {
 		meta.Set(key, u.Encode())
 		return d.steps, nil
 	}
 	next.SetHistorySince(d.s.Now)
 	next.Options = next.Options.With(catalog.OptionGap, catalog.GapAdded)
-	d.scheduleUpkeep(&next)
+	d.scheduleMaintenance(&next)
 	rej := d.change(&next)
 	return d.steps, rej
 }
 
-// eraseKey deletes the row of a key, as DELETE does, and then removes its versions.
-func (d *Body) eraseKey(s *sql.Delete) *tx.Reject {
+// eraseKey deletes the row with a given key, as DELETE does, and then removes its versions.
+func (d *Runner) eraseKey(s *sql.Delete) *tx.Reject {
 	def := d.s.Catalog().ByID(s.Target)
 	if rej := d.s.MayOwn(def); rej != nil {
 		return rej
@@ -140,7 +142,7 @@ func (d *Body) eraseKey(s *sql.Delete) *tx.Reject {
 	if rej != nil {
 		return rej
 	}
-	d.then(func(b Block) { c.Deltas(b.Stage) })
+	d.addStep(func(b Block) { c.Deltas(b.Stage) })
 	quota := &table.Quota{Rows: EraseVersions, Bytes: HistoryBytes}
 	n, more, rej := dml.Writer(d.s, d.s.Relation(def.ID), d.s.Budget).Erase(s.Key, s.Where, quota)
 	if rej != nil {
@@ -155,8 +157,8 @@ func (d *Body) eraseKey(s *sql.Delete) *tx.Reject {
 	return d.change(&next)
 }
 
-// erasedNotice says what an ERASE has done, and which views may still have the versions.
-func (d *Body) erasedNotice(def *catalog.Relation, n int, more bool) tx.Notice {
+// erasedNotice reports the result of an ERASE, and which views may still hold the versions.
+func (d *Runner) erasedNotice(def *catalog.Relation, n int, more bool) tx.Notice {
 	out := tx.Notice{
 		SQLState: "00000", Message: fmt.Sprintf("versions erased from %q: %d", def.Name, n),
 	}
@@ -172,7 +174,7 @@ func (d *Body) erasedNotice(def *catalog.Relation, n int, more bool) tx.Notice {
 		views = append(views, strconv.Quote(v.Name))
 	}
 	if n > 0 && len(views) > 0 {
-		out.Hint = "These views keep what they made of the versions until they are rebuilt: " +
+		out.Hint = "These views keep rows derived from the erased versions until they are rebuilt: " +
 			strings.Join(views, ", ") + "."
 	}
 	return out

@@ -7,7 +7,7 @@ import (
 	"weir/stream/catalog"
 )
 
-// TestIDsRunOut: the last ids of relations are not given out, rather than the first ones again.
+// TestIDsRunOut checks that DDL is rejected before relation ids can wrap around.
 func TestIDsRunOut(t *testing.T) {
 	for next, want := range map[uint32]string{
 		catalog.FirstUserID: "", math.MaxUint32 - spareIDs: "", math.MaxUint32 - spareIDs + 1: "54000",

@@ -6,8 +6,8 @@ import (
 	"weir/stream/sql"
 )
 
-// createIndex defines an index, which is filled at the end of the block.
-func (d *Body) createIndex(s *sql.CreateIndex) *tx.Reject {
+// createIndex defines an index. Its backfill starts at the end of the block.
+func (d *Runner) createIndex(s *sql.CreateIndex) *tx.Reject {
 	if s.Exists {
 		return nil
 	}
@@ -17,16 +17,15 @@ func (d *Body) createIndex(s *sql.CreateIndex) *tx.Reject {
 	if err := d.s.Define().CreateIndex(s.Index); err != nil {
 		return statement.Refused(err)
 	}
-	d.then(func(b Block) { b.DefineIndex(s.Index) })
+	d.addStep(func(b Block) { b.DefineIndex(s.Index) })
 	return nil
 }
 
-// dropIndexes removes indexes.
-func (d *Body) dropIndexes(s *sql.DropIndex) *tx.Reject {
+func (d *Runner) dropIndexes(s *sql.DropIndex) *tx.Reject {
 	for _, id := range s.Indexes {
 		x := d.s.Catalog().IndexByID(id)
 		if x == nil {
-			continue // named twice
+			continue // listed twice
 		}
 		if rej := d.s.MayOwn(d.s.Catalog().ByID(x.Of)); rej != nil {
 			return rej
@@ -38,7 +37,7 @@ func (d *Body) dropIndexes(s *sql.DropIndex) *tx.Reject {
 		}
 		for _, x := range d.s.Catalog().Within(x.Named().Schema).IndexesCalled(x.Name) {
 			d.s.Define().DropIndex(x.ID)
-			d.then(func(b Block) { b.ForgetIndex(x) })
+			d.addStep(func(b Block) { b.ForgetIndex(x) })
 		}
 	}
 	return nil

@@ -11,8 +11,8 @@ import (
 	"weir/stream/sql"
 )
 
-// create defines a relation with all that derives from it.
-func (d *Body) create(def *catalog.Relation, p plan.Node, exists bool) *tx.Reject {
+// create defines a relation and its derived relations. For a materialized view, p is its plan.
+func (d *Runner) create(def *catalog.Relation, p plan.Node, exists bool) *tx.Reject {
 	if exists {
 		return nil
 	}
@@ -40,12 +40,12 @@ func (d *Body) create(def *catalog.Relation, p plan.Node, exists bool) *tx.Rejec
 	if rej != nil {
 		return rej
 	}
-	if rej := d.s.Own(def); rej != nil {
+	if rej := d.s.GrantOwner(def); rej != nil {
 		return rej
 	}
 	d.s.InheritReaders(def)
 	waits := cat.ReadsNext(def)
-	d.then(func(b Block) {
+	d.addStep(func(b Block) {
 		for _, r := range made {
 			b.Define(r)
 		}
@@ -55,14 +55,14 @@ func (d *Body) create(def *catalog.Relation, p plan.Node, exists bool) *tx.Rejec
 	}
 	d.startIndexes(indexes)
 	if def.Retention.Micros > 0 {
-		d.scheduleUpkeep(def)
+		d.scheduleMaintenance(def)
 	}
 	switch {
 	case waits:
-		d.then(func(b Block) { b.AwaitView(def, p) })
+		d.addStep(func(b Block) { b.AwaitView(def, p) })
 		d.succeed(def)
 	case p != nil:
-		d.then(func(b Block) { b.StartView(def, p) })
+		d.addStep(func(b Block) { b.StartView(def, p) })
 	}
 	if p != nil {
 		d.Created = append(d.Created, def.ID)
@@ -73,18 +73,18 @@ func (d *Body) create(def *catalog.Relation, p plan.Node, exists bool) *tx.Rejec
 	return nil
 }
 
-// mayRun judges the query of a new view.
-func (d *Body) mayRun(def *catalog.Relation, p plan.Node) *tx.Reject {
+// mayRun checks that a new view's query is permitted, within the limits and executable.
+func (d *Runner) mayRun(def *catalog.Relation, p plan.Node) *tx.Reject {
 	if rej := d.s.MayRead(p); rej != nil {
 		return rej
 	}
-	if rej := d.s.Viewed.Place(d.s.Catalog(), d.s.Member.Org); rej != nil {
+	if rej := d.s.ViewWork.CheckViewCount(d.s.Catalog(), d.s.Member.Org); rej != nil {
 		return rej
 	}
-	if rej := d.s.Viewed.Admit(d.s.Catalog(), d.s.Member.Org, 1, d.resumed); rej != nil {
+	if rej := d.s.ViewWork.CheckRunningViews(d.s.Catalog(), d.s.Member.Org, 1, d.resumed); rej != nil {
 		return rej
 	}
-	if rej := d.s.X.InputsLive(def); rej != nil {
+	if rej := d.s.X.CheckInputsLive(def); rej != nil {
 		return rej
 	}
 	if err := engine.CanRun(p); err != nil {
@@ -93,8 +93,8 @@ func (d *Body) mayRun(def *catalog.Relation, p plan.Node) *tx.Reject {
 	return nil
 }
 
-// drop removes relations, dependents first.
-func (d *Body) drop(s *sql.Drop) *tx.Reject {
+// drop drops relations, dependents first.
+func (d *Runner) drop(s *sql.Drop) *tx.Reject {
 	for _, id := range s.Relations {
 		def := d.s.Catalog().ByID(id)
 		if def == nil {
@@ -110,9 +110,9 @@ func (d *Body) drop(s *sql.Drop) *tx.Reject {
 	return nil
 }
 
-// remove takes a relation away with all that belongs to it.
-func (d *Body) remove(id uint32) *tx.Reject {
-	if rej := d.unrefer(id); rej != nil {
+// remove drops a relation together with its derived relations and the foreign keys to it.
+func (d *Runner) remove(id uint32) *tx.Reject {
+	if rej := d.dropReferences(id); rej != nil {
 		return rej
 	}
 	gone, err := d.s.Define().Drop(id)
@@ -122,7 +122,7 @@ func (d *Body) remove(id uint32) *tx.Reject {
 	for _, r := range gone {
 		d.s.Dropped(r.ID)
 	}
-	d.then(func(b Block) {
+	d.addStep(func(b Block) {
 		for _, r := range slices.Backward(gone) {
 			b.Forget(r)
 		}
@@ -130,8 +130,8 @@ func (d *Body) remove(id uint32) *tx.Reject {
 	return nil
 }
 
-// alterTable gives a stream or a table more columns.
-func (d *Body) alterTable(s *sql.AlterTable) *tx.Reject {
+// alterTable adds columns to a stream or a table, and advances watermarks.
+func (d *Runner) alterTable(s *sql.AlterTable) *tx.Reject {
 	for _, a := range s.Advances {
 		if rej := d.advance(a); rej != nil {
 			return rej
@@ -147,7 +147,7 @@ func (d *Body) alterTable(s *sql.AlterTable) *tx.Reject {
 	for _, r := range changed {
 		d.s.Defined(r)
 	}
-	d.then(func(b Block) {
+	d.addStep(func(b Block) {
 		for _, r := range changed {
 			b.Redefine(r)
 		}
@@ -155,8 +155,8 @@ func (d *Body) alterTable(s *sql.AlterTable) *tx.Reject {
 	return nil
 }
 
-// grant gives roles rights on relations, or takes them back, and opens the writers that it names.
-func (d *Body) grant(all *sql.Grant) *tx.Reject {
+// grant grants or revokes privileges on relations, and opens the producers that it names.
+func (d *Runner) grant(all *sql.Grant) *tx.Reject {
 	if all.Relation == 0 {
 		return nil
 	}
@@ -179,7 +179,7 @@ func (d *Body) grant(all *sql.Grant) *tx.Reject {
 		if notice != nil {
 			d.Notices = append(d.Notices, *notice)
 		}
-		d.then(func(b Block) {
+		d.addStep(func(b Block) {
 			b.Granted(def.ID, s.Role, opened)
 			if s.Revoke && slices.Contains(s.Privileges, sql.PrivInsert) {
 				b.Revoked(def.ID, s.Role)

@@ -12,9 +12,10 @@ import (
 	"weir/stream/plan"
 )
 
-// noteNamed puts what the query of a materialized view names into its Uses, if it names a plain
-// view. Inputs alone cannot tell whose rights an input is read with: see entries.Readers.
-func (d *Body) noteNamed(def *catalog.Relation, p plan.Node) {
+// noteNamed records in Uses the relations that a materialized view's query names directly, if it
+// reads through a plain view. Inputs alone does not show whose privileges an input is read with;
+// see entries.Readers.
+func (d *Runner) noteNamed(def *catalog.Relation, p plan.Node) {
 	if !d.s.X.Rules.ViewRights || len(def.Uses) == 0 {
 		return
 	}
@@ -39,10 +40,10 @@ func (d *Body) noteNamed(def *catalog.Relation, p plan.Node) {
 	def.Uses = slices.Compact(named)
 }
 
-// Unauthorized returns the materialized views that have to stop after the rights, owners or queries
-// of some relations have changed: those below them whose owners may not read their inputs. The
-// inputs come first. It reads the state as the whole body has left it, so that a REVOKE and a GRANT
-// in one transaction stop nothing.
+// Unauthorized returns the materialized views that must be suspended after the privileges, owners
+// or queries of the changed relations were modified. These are the downstream views whose owners
+// may no longer read their inputs, in dependency order. It reads the state as of the end of the
+// transaction, so a REVOKE followed by a GRANT suspends nothing.
 func Unauthorized(s *writeset.State, changed []uint32) (out []uint32) {
 	if !s.X.Rules.ViewRights || len(changed) == 0 {
 		return nil
@@ -50,8 +51,8 @@ func Unauthorized(s *writeset.State, changed []uint32) (out []uint32) {
 	now, next := s.Catalog(), s.Catalog().Next()
 	for _, cat := range slices.Compact([]*catalog.Catalog{now, next}) {
 		readers := s.Readers(cat)
-		for _, v := range viewsBelow(cat, changed) {
-			// The old query of a view that is being replaced runs only while the view answers.
+		for _, v := range downstreamViews(cat, changed) {
+			// The old query of a view that is being replaced runs only while the view is live.
 			st := s.X.Status[v.ID]
 			if cat != next && now.ByID(catalog.SuccessorOf(v.ID)) != nil &&
 				(st == nil || st.State != catalog.Live) {
@@ -65,9 +66,9 @@ func Unauthorized(s *writeset.State, changed []uint32) (out []uint32) {
 	return out
 }
 
-// viewsBelow returns the materialized views that are among some relations or read them, directly or
-// not, inputs first.
-func viewsBelow(cat *catalog.Catalog, ids []uint32) (out []*catalog.Relation) {
+// downstreamViews returns the materialized views that are among ids or read one of them, directly
+// or indirectly, in dependency order.
+func downstreamViews(cat *catalog.Catalog, ids []uint32) (out []*catalog.Relation) {
 	below := map[uint32]bool{}
 	for _, id := range ids {
 		below[id] = true
@@ -85,8 +86,9 @@ func viewsBelow(cat *catalog.Catalog, ids []uint32) (out []*catalog.Relation) {
 	return out
 }
 
-// AffectedViews tells the role that has changed the rights of some relations which views are
-// affected: stopped are the results of Unauthorized that were not stopped for that reason before.
+// AffectedViews returns a notice for each view that is affected by privilege changes on the changed
+// relations. stopped lists the results of Unauthorized that were not already suspended for that
+// reason.
 func AffectedViews(s *writeset.State, changed, stopped []uint32) (out []tx.Notice) {
 	if !s.X.Rules.ViewRights || len(changed) == 0 {
 		return nil
@@ -98,7 +100,7 @@ func AffectedViews(s *writeset.State, changed, stopped []uint32) (out []tx.Notic
 	for _, id := range stopped {
 		affected[id] = true
 	}
-	tell := func(r *catalog.Relation, kind, state string) {
+	notify := func(r *catalog.Relation, kind, state string) {
 		affected[r.ID] = true
 		out = append(out, tx.Notice{
 			SQLState: "00000",
@@ -113,20 +115,20 @@ func AffectedViews(s *writeset.State, changed, stopped []uint32) (out []tx.Notic
 	for _, r := range all {
 		switch {
 		case r.Kind == catalog.View && affected[r.ID]:
-			tell(r, "materialized view", "is suspended: "+replicated.ReasonRevoked)
+			notify(r, "materialized view", "is suspended: "+replicated.ReasonRevoked)
 		case r.Kind == catalog.View && slices.ContainsFunc(r.Inputs, isAffected):
-			tell(r, "materialized view", "is suspended with its input")
+			notify(r, "materialized view", "is suspended with its input")
 		case r.Kind != catalog.PlainView:
 			affected[r.ID], below[r.ID] = affected[r.Of], below[r.ID] || below[r.Of]
 		case slices.ContainsFunc(r.Uses, isAffected), unreadable(readers, r, below):
-			tell(r, "view", "cannot be read any more")
+			notify(r, "view", "cannot be read any more")
 		}
 	}
 	return out
 }
 
-// unreadable reports whether the owner of a plain view may not read one of the changed relations
-// that it names.
+// unreadable reports whether the owner of a plain view lacks SELECT on one of the changed relations
+// that the view names.
 func unreadable(readers *entries.Readers, view *catalog.Relation, changed map[uint32]bool) bool {
 	return slices.ContainsFunc(view.Uses, func(id uint32) bool {
 		return changed[id] && readers.Check(view.Owner, []plan.Reading{{Relation: id}}) != nil

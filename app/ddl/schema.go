@@ -6,9 +6,9 @@ import (
 	"weir/stream/sql"
 )
 
-// schema stages a statement about schemas. What a schema has that is dropped goes with it, whoever
-// made it; what depends on that elsewhere must be the signer's.
-func (d *Body) schema(stmt sql.Statement) *tx.Reject {
+// schema stages a statement about schemas. Dropping a schema drops its contents regardless of their
+// owners, but dependent objects in other schemas must belong to the signer.
+func (d *Runner) schema(stmt sql.Statement) *tx.Reject {
 	n := d.s.Schemas()
 	if s, ok := stmt.(*sql.DropSchema); ok {
 		if rej := n.MayDrop(d.s.Catalog(), s.Schemas); rej != nil {
@@ -16,7 +16,7 @@ func (d *Body) schema(stmt sql.Statement) *tx.Reject {
 		}
 		for _, id := range s.Relations {
 			def := d.s.Catalog().ByID(id)
-			if def == nil { // it has gone with what it belongs to
+			if def == nil { // already dropped with its parent relation
 				continue
 			}
 			if n.MayDrop(d.s.Catalog(), []uint32{def.Schema}) != nil {
@@ -34,7 +34,7 @@ func (d *Body) schema(stmt sql.Statement) *tx.Reject {
 			d.removeFunction(gone[len(gone)-1])
 		}
 		d.warnOfCopies(gone)
-		d.then(func(b Block) {
+		d.addStep(func(b Block) {
 			for _, id := range s.Schemas {
 				b.DropGrants(id)
 			}
@@ -42,7 +42,7 @@ func (d *Body) schema(stmt sql.Statement) *tx.Reject {
 	}
 	write, rej := n.Change(d.s.Define(), stmt, d.s.X.TxLimits())
 	if rej == nil {
-		d.then(func(Block) { write(d.s.Names()) })
+		d.addStep(func(Block) { write(d.s.Names()) })
 	}
 	return rej
 }

@@ -8,9 +8,10 @@ import (
 	"weir/stream/sql"
 )
 
-// number makes the sequences of columns, which then have defaults that draw from them. They come
-// before their table; own gives them to it.
-func (d *Body) number(stmt sql.Statement) *tx.Reject {
+// createColumnSequences creates the sequences of serial and identity columns, and sets the column
+// defaults to use them. They are created before their table; linkColumnSequences attaches them to
+// it afterwards.
+func (d *Runner) createColumnSequences(stmt sql.Statement) *tx.Reject {
 	for _, n := range stmt.Common().Numbered {
 		if rej := d.create(n.Sequence, nil, false); rej != nil {
 			return rej
@@ -20,22 +21,22 @@ func (d *Body) number(stmt sql.Statement) *tx.Reject {
 		c.Default = expr.AppendExpr(nil, e)
 		if st, ok := stmt.(*sql.Alter); ok && !n.Later &&
 			n.Column >= len(d.s.Catalog().ByID(n.Of.ID).Columns) {
-			st.Set[n.Column] = e // for the rows that there are
+			st.Set[n.Column] = e // for the existing rows
 		}
 	}
 	return nil
 }
 
-// own gives the sequences that number has made to their columns.
-func (d *Body) own(stmt sql.Statement) {
+// linkColumnSequences makes each sequence from createColumnSequences owned by its column.
+func (d *Runner) linkColumnSequences(stmt sql.Statement) {
 	for _, n := range stmt.Common().Numbered {
 		n.Sequence.Sequence.Table, n.Sequence.Sequence.Column = n.Of.ID, n.Column
 	}
 }
 
-// alterSequence gives a sequence another definition, or its next number. What was leased before is
-// no good then.
-func (d *Body) alterSequence(s *sql.AlterSequence) *tx.Reject {
+// alterSequence changes the definition or the next value of a sequence. This invalidates all
+// outstanding leases.
+func (d *Runner) alterSequence(s *sql.AlterSequence) *tx.Reject {
 	if s.Relation == nil {
 		return nil
 	}
@@ -63,12 +64,12 @@ func (d *Body) alterSequence(s *sql.AlterSequence) *tx.Reject {
 	d.s.SetCounter(old, c)
 	d.s.Define().Replace(s.Relation)
 	d.s.Defined(s.Relation)
-	d.then(func(b Block) { b.Redefine(s.Relation) })
+	d.addStep(func(b Block) { b.Redefine(s.Relation) })
 	return nil
 }
 
-// restart makes the sequences of tables begin again.
-func (d *Body) restart(tables []uint32) {
+// restartSequences resets the sequences owned by the given tables to their start values.
+func (d *Runner) restartSequences(tables []uint32) {
 	for _, id := range tables {
 		for _, seq := range d.s.Catalog().Owned(id) {
 			d.s.SetCounter(seq, d.s.Counter(seq).Set(seq.Sequence.Start, false))
@@ -76,8 +77,8 @@ func (d *Body) restart(tables []uint32) {
 	}
 }
 
-// unowned removes the sequences of columns that are gone.
-func (d *Body) unowned(table *catalog.Relation) *tx.Reject {
+// dropOrphanedSequences drops the sequences owned by dropped columns.
+func (d *Runner) dropOrphanedSequences(table *catalog.Relation) *tx.Reject {
 	for _, seq := range d.s.Catalog().Owned(table.ID) {
 		invariant.Check(seq.Sequence.Column < len(table.Columns), "sequence %d has no column", seq.ID)
 		if !table.Columns[seq.Sequence.Column].Dropped() {
@@ -90,8 +91,8 @@ func (d *Body) unowned(table *catalog.Relation) *tx.Reject {
 	return nil
 }
 
-// createSequence defines a sequence that stands alone, or that a column of another statement owns.
-func (d *Body) createSequence(s *sql.CreateSequence) *tx.Reject {
+// createSequence executes CREATE SEQUENCE, with or without OWNED BY.
+func (d *Runner) createSequence(s *sql.CreateSequence) *tx.Reject {
 	if s.Exists {
 		return nil
 	}

@@ -8,34 +8,34 @@ import (
 	"weir/stream/catalog"
 )
 
-// Limits of the leaves of the catalog. Calls of SQL functions take their bodies over, so a short
-// text can make a long definition.
+// Size limits of catalog leaves. Calls of SQL functions are inlined, so a short statement can
+// produce a long definition.
 const (
-	// MaxLeafBytes bounds a definition, a plan, a function and an index. The room that it leaves in a
-	// value of the ledger is for what blocks add to a definition by themselves.
+	// MaxLeafBytes limits the encoding of a definition, a plan, a function or an index. It is below
+	// the ledger's maximum value size to leave space for what block execution later adds to a
+	// definition.
 	MaxLeafBytes = 1_000_000
-	// firstLeafBytes is the bound of version 1: a value of the ledger.
+	// firstLeafBytes is the limit in protocol version 1, which is the ledger's maximum value size.
 	firstLeafBytes = 1 << 20
 )
 
-// fits refuses a statement that has put something into the catalog that is too long for a leaf.
-func (d *Body) fits(before *catalog.Catalog) *tx.Reject {
-	most := MaxLeafBytes
+// checkLeafSize rejects a statement that has added a catalog entry too large for a leaf.
+func (d *Runner) checkLeafSize(before *catalog.Catalog) *tx.Reject {
+	limit := MaxLeafBytes
 	if !d.s.X.Rules.Storage {
-		most = firstLeafBytes
+		limit = firstLeafBytes
 	}
 	name, size := longest(d.s.Catalog(), before)
-	if size <= most {
+	if size <= limit {
 		return nil
 	}
 	rej := tx.RejectSQL("54000", fmt.Sprintf("the definition of %q has %d bytes, more than %d",
-		name, size, most))
+		name, size, limit))
 	rej.Hint = "Each call of an SQL function repeats its body: use fewer calls, or shorter constants."
 	return rej
 }
 
-// longest returns the name and the bytes of the longest leaf that a catalog has and an earlier one
-// does not.
+// longest returns the name and size of the largest leaf that is in now but not in before.
 func longest(now, before *catalog.Catalog) (name string, size int) {
 	note := func(of string, n int) {
 		if n > size {

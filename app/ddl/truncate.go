@@ -16,13 +16,16 @@ import (
 	"weir/stream/value"
 )
 
-// truncate takes all rows of tables: each gets new storage, which is empty, so that the work does
-// not grow with the rows. Views and histories take up to table.StatementRows as deletions; beyond
-// that views are filled again, and a history, which takes no version of an earlier time, refuses.
-// A view that would lose rows by that takes up to MaxTruncatedRows as deletions.
-func (d *Body) truncate(s *sql.Truncate) *tx.Reject {
+// truncate empties tables by giving each new storage, so that the work does not grow with the
+// number of rows.
+//
+// Views and histories receive up to table.StatementRows rows as deletions. Beyond that, views are
+// rebuilt, and a table with a history is rejected, because a history cannot take backdated
+// versions. If a rebuild would lose rows, the view instead receives up to MaxTruncatedRows
+// deletions.
+func (d *Runner) truncate(s *sql.Truncate) *tx.Reject {
 	if s.Restart {
-		d.restart(s.Tables)
+		d.restartSequences(s.Tables)
 	}
 	for _, id := range s.Tables {
 		def := d.s.Catalog().ByID(id)
@@ -32,27 +35,27 @@ func (d *Body) truncate(s *sql.Truncate) *tx.Reject {
 		if rej := d.s.MayOwn(def); rej != nil {
 			return rej
 		}
-		if rej := d.tell(def); rej != nil {
+		if rej := d.propagateTruncate(def); rej != nil {
 			return rej
 		}
 		next := *def
 		next.Storage = d.s.NextStorage(def.Schema)
-		anew := d.takeIndexes(id)
+		indexes := d.takeIndexes(id)
 		if rej := d.change(&next); rej != nil {
 			return rej
 		}
-		if rej := d.makeIndexes(anew); rej != nil {
+		if rej := d.makeIndexes(indexes); rej != nil {
 			return rej
 		}
-		if dml.Unchecked(d.s, def) != nil { // nothing is left to check
-			d.s.System(units.KindMeta).Set(units.CheckingKey(id), nil)
+		if dml.RequireValidated(d.s, def) != nil { // no rows are left to validate
+			d.s.System(units.KindMeta).Set(units.ValidationKey(id), nil)
 		}
 	}
 	return nil
 }
 
-// tell tells views and the history of a table that its rows go.
-func (d *Body) tell(def *catalog.Relation) *tx.Reject {
+// propagateTruncate passes the removal of all rows of a table on to its views and its history.
+func (d *Runner) propagateTruncate(def *catalog.Relation) *tx.Reject {
 	if len(d.readers(def.ID)) == 0 && !def.Versioned {
 		return nil
 	}
@@ -60,7 +63,7 @@ func (d *Body) tell(def *catalog.Relation) *tx.Reject {
 	few, rej := w.Clear(limit)
 	var lossy *tx.Reject
 	if !few && rej == nil && !def.Versioned {
-		if lossy = d.lossyRefill(def, HintTruncate); lossy != nil && d.s.X.Rules.CompleteViews {
+		if lossy = d.checkLossyRebuild(def, HintTruncate); lossy != nil && d.s.X.Rules.CompleteViews {
 			limit = MaxTruncatedRows
 			few, rej = w.Clear(limit)
 		}
@@ -69,7 +72,7 @@ func (d *Body) tell(def *catalog.Relation) *tx.Reject {
 	case rej != nil:
 		return rej
 	case few:
-		d.then(func(b Block) { w.Deltas(b.Stage) })
+		d.addStep(func(b Block) { w.Deltas(b.Stage) })
 		return nil
 	case def.Versioned:
 		rej := tx.RejectSQL("54000", "cannot truncate "+strconv.Quote(def.Name)+
@@ -81,11 +84,11 @@ func (d *Body) tell(def *catalog.Relation) *tx.Reject {
 			strconv.Itoa(limit) + " rows: " + lossy.Message
 		return lossy
 	}
-	return d.refill(def)
+	return d.rebuildReaders(def)
 }
 
-// readers are the views that read a table, now or by their next definitions.
-func (d *Body) readers(table uint32) []*catalog.Relation {
+// readers returns the views and the successors of views that read a table.
+func (d *Runner) readers(table uint32) []*catalog.Relation {
 	cat := d.s.Catalog()
 	out := cat.Readers(table)
 	for _, s := range cat.Successors() {
@@ -96,8 +99,8 @@ func (d *Body) readers(table uint32) []*catalog.Relation {
 	return out
 }
 
-// refill lets the views be filled again that read a table, because its rows change at once.
-func (d *Body) refill(def *catalog.Relation) *tx.Reject {
+// rebuildReaders rebuilds the views that read a table whose rows are all replaced at once.
+func (d *Runner) rebuildReaders(def *catalog.Relation) *tx.Reject {
 	for _, r := range d.readers(def.ID) {
 		if d.staysSuspended(r) {
 			continue
@@ -105,7 +108,7 @@ func (d *Body) refill(def *catalog.Relation) *tx.Reject {
 		cat := d.s.Catalog()
 		below := cat.Dependents(r.ID)
 		for _, v := range slices.Concat([]*catalog.Relation{r}, below, cat.Next().Dependents(r.ID)) {
-			if rej := d.unreplaced(v); rej != nil {
+			if rej := d.checkNoSuccessor(v); rej != nil {
 				return rej
 			}
 		}
@@ -123,13 +126,13 @@ func (d *Body) refill(def *catalog.Relation) *tx.Reject {
 		}
 		p, err := plan.Decode(r.Plan)
 		invariant.Check(err == nil, "the plan of view %d does not decode: %v", r.ID, err)
-		d.then(func(b Block) { b.ReplaceView(r, p) })
+		d.addStep(func(b Block) { b.ReplaceView(r, p) })
 	}
 	return nil
 }
 
-// createAs makes a table out of the answer of a query.
-func (d *Body) createAs(s *sql.CreateTableAs) *tx.Reject {
+// createAs executes CREATE TABLE AS.
+func (d *Runner) createAs(s *sql.CreateTableAs) *tx.Reject {
 	if rej := d.create(s.Relation, nil, s.Exists); rej != nil || s.Exists || s.Source == nil {
 		return rej
 	}
@@ -138,7 +141,7 @@ func (d *Body) createAs(s *sql.CreateTableAs) *tx.Reject {
 		return rej
 	}
 	rows := answer.Rows
-	for i, r := range rows { // its number comes with INSERT
+	for i, r := range rows { // add the hidden row number, which the insert sets
 		rows[i] = append(r[:len(r):len(r)], value.Datum{})
 	}
 	w := dml.Writer(d.s, d.s.Relation(s.Relation.ID), d.s.Budget)
@@ -146,12 +149,12 @@ func (d *Body) createAs(s *sql.CreateTableAs) *tx.Reject {
 		return rej
 	}
 	d.Rows = w.Rows()
-	d.then(func(b Block) { w.Deltas(b.Stage) })
+	d.addStep(func(b Block) { w.Deltas(b.Stage) })
 	return nil
 }
 
-// indexLike makes the indexes of a table that is like another one.
-func (d *Body) indexLike(s *sql.CreateTable) *tx.Reject {
+// indexLike creates the indexes that CREATE TABLE ... LIKE copies.
+func (d *Runner) indexLike(s *sql.CreateTable) *tx.Reject {
 	if s.Exists {
 		return nil
 	}
@@ -160,7 +163,7 @@ func (d *Body) indexLike(s *sql.CreateTable) *tx.Reject {
 		if err := d.s.Define().CreateIndex(x); err != nil {
 			return statement.Refused(err)
 		}
-		d.then(func(b Block) { b.DefineIndex(x) })
+		d.addStep(func(b Block) { b.DefineIndex(x) })
 	}
 	return nil
 }

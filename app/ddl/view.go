@@ -15,26 +15,27 @@ import (
 	"weir/stream/sql"
 )
 
-// What a statement must say to fill a view from what is left of its inputs.
+// Hints on how to backfill a view from the rows that its inputs still retain.
 const (
 	HintCreate = "CREATE MATERIALIZED VIEW ... FROM RETAINED AS fills it from the rows that are kept."
 	HintResume = "RESUME ... FROM RETAINED fills it from the rows that are kept."
 )
 
-// createView defines a view.
-func (d *Body) createView(s *sql.CreateView) *tx.Reject {
+// createView defines a materialized view.
+func (d *Runner) createView(s *sql.CreateView) *tx.Reject {
 	if s.Exists {
 		return nil
 	}
-	if rej := d.s.X.Retained(s.Relation, s.Retained, HintCreate); rej != nil {
+	if rej := d.s.X.CheckRetained(s.Relation, s.Retained, HintCreate); rej != nil {
 		return rej
 	}
 	return d.create(s.Relation, s.Plan, false)
 }
 
-// replace gives a view another query. It and all that reads it are rebuilt.
-func (d *Body) replace(s *sql.CreateView) *tx.Reject {
-	if rej := d.acyclic(s.Relation); rej != nil {
+// replace changes the query of a materialized view. The view and all views that read it are
+// rebuilt.
+func (d *Runner) replace(s *sql.CreateView) *tx.Reject {
+	if rej := d.checkAcyclic(s.Relation); rej != nil {
 		return rej
 	}
 	cat := d.s.Catalog()
@@ -44,7 +45,7 @@ func (d *Body) replace(s *sql.CreateView) *tx.Reject {
 	if rej := d.s.MayRead(s.Plan); rej != nil {
 		return rej
 	}
-	if rej := d.s.X.InputsLive(s.Relation); rej != nil {
+	if rej := d.s.X.CheckInputsLive(s.Relation); rej != nil {
 		return rej
 	}
 	if err := engine.CanRun(s.Plan); err != nil {
@@ -55,7 +56,7 @@ func (d *Body) replace(s *sql.CreateView) *tx.Reject {
 		return rej
 	}
 	for _, def := range rebuilt {
-		if rej := d.s.X.Retained(def, s.Retained, HintCreate); rej != nil {
+		if rej := d.s.X.CheckRetained(def, s.Retained, HintCreate); rej != nil {
 			return rej
 		}
 	}
@@ -67,34 +68,34 @@ func (d *Body) replace(s *sql.CreateView) *tx.Reject {
 	}
 	d.s.Define().Replace(s.Relation)
 	d.s.Defined(s.Relation)
-	d.then(func(b Block) { b.ReplaceView(s.Relation, s.Plan) })
+	d.addStep(func(b Block) { b.ReplaceView(s.Relation, s.Plan) })
 	return nil
 }
 
-// succeed gives a view its next definition, and stages that it is filled beside the view with all
-// that read it: see catalog.Succeed.
-func (d *Body) succeed(def *catalog.Relation) {
+// succeed stages the next definition of a view. It is backfilled as a successor, together with the
+// views that read it, while the old ones keep running; see catalog.Succeed.
+func (d *Runner) succeed(def *catalog.Relation) {
 	made := d.s.Define().Succeed(def)
 	for _, s := range made {
 		s.Storage = d.s.NextStorage(s.Schema)
 	}
-	d.then(func(b Block) { b.Succeed(made) })
+	d.addStep(func(b Block) { b.Succeed(made) })
 }
 
-// unreplaced refuses a view that has a successor, and a successor. Statements are bound over the
-// next definition, which the rows and states of the view do not fit.
-func (d *Body) unreplaced(def *catalog.Relation) *tx.Reject {
+// checkNoSuccessor rejects a view that has a successor or is one. Statements are bound against the
+// next definition, which does not match the view's current rows and state.
+func (d *Runner) checkNoSuccessor(def *catalog.Relation) *tx.Reject {
 	if d.s.Catalog().ByID(catalog.SuccessorOf(def.ID)) == nil {
 		return nil
 	}
 	rej := tx.RejectSQL("55000", "materialized view "+strconv.Quote(def.Name)+" is being replaced")
-	rej.Hint = "Try again when it answers by its new query."
+	rej.Hint = "Try again when its new query has been backfilled."
 	return rej
 }
 
-// unread refuses to drop a column of a table, or to give it another type or other values, while the
-// old query of a view reads it. The statement was bound over the next ones.
-func (d *Body) unread(old *catalog.Relation, s *sql.Alter) *tx.Reject {
+// checkOldReaders refuses to drop a table column, or to change its type or values, while the old
+// query of a view that is being replaced still reads it. The binder checked only the new queries.
+func (d *Runner) checkOldReaders(old *catalog.Relation, s *sql.Alter) *tx.Reject {
 	if old.Kind != catalog.Table {
 		return nil
 	}
@@ -114,7 +115,7 @@ func (d *Body) unread(old *catalog.Relation, s *sql.Alter) *tx.Reject {
 	}
 	if s.Set != nil && (old.RowNumber() >= 0 || !slices.Equal(old.Key, s.Relation.Key) ||
 		slices.ContainsFunc(old.Key, changes)) {
-		if rej := d.unfilling(old); rej != nil {
+		if rej := d.checkNoBackfill(old); rej != nil {
 			return rej
 		}
 	}
@@ -137,15 +138,15 @@ func (d *Body) unread(old *catalog.Relation, s *sql.Alter) *tx.Reject {
 			}
 		})
 		if reads {
-			return d.unreplaced(view)
+			return d.checkNoSuccessor(view)
 		}
 	}
 	return nil
 }
 
-// unfilling refuses to give the rows of a table other keys while a view is filled from it: it knows
-// by a key which of them it has read.
-func (d *Body) unfilling(table *catalog.Relation) *tx.Reject {
+// checkNoBackfill refuses to change the keys of a table's rows while a view is being backfilled
+// from it, because the backfill cursor is a key.
+func (d *Runner) checkNoBackfill(table *catalog.Relation) *tx.Reject {
 	for _, r := range d.readers(table.ID) {
 		if st := d.s.X.Status[r.ID]; st != nil && st.State == catalog.Backfilling {
 			rej := tx.RejectSQL("55000", "materialized view "+strconv.Quote(r.Name)+" is being filled")
@@ -157,7 +158,7 @@ func (d *Body) unfilling(table *catalog.Relation) *tx.Reject {
 }
 
 // alterView suspends or resumes a view.
-func (d *Body) alterView(s *sql.AlterView) *tx.Reject {
+func (d *Runner) alterView(s *sql.AlterView) *tx.Reject {
 	cat := d.s.Catalog()
 	def := cat.ByID(s.View)
 	if def == nil || def.Kind != catalog.View {
@@ -171,7 +172,7 @@ func (d *Body) alterView(s *sql.AlterView) *tx.Reject {
 	}
 	if reason := members.StopReason(d.s.Member); !s.Resume {
 		d.noteHalted(true, append(cat.Next().Dependents(def.ID), def)...)
-		d.then(func(b Block) { b.Halt(def.ID, reason) })
+		d.addStep(func(b Block) { b.Halt(def.ID, reason) })
 		return nil
 	}
 	if d.resumed == nil {
@@ -183,7 +184,7 @@ func (d *Body) alterView(s *sql.AlterView) *tx.Reject {
 		resumes := st != nil && st.State == catalog.Suspended && !d.resumed[v.ID]
 		if x.Rules.CompleteViews {
 			resumes = d.suspended(v)
-		} else if !resumes && d.s.Rehearsing() && d.suspended(v) {
+		} else if !resumes && d.s.InSession() && d.suspended(v) {
 			rej := tx.RejectSQL("55000", "cannot resume "+strconv.Quote(v.Name)+
 				" in the transaction that suspends it")
 			rej.Hint = HintResumeLater
@@ -200,7 +201,7 @@ func (d *Body) alterView(s *sql.AlterView) *tx.Reject {
 		if rej := d.s.MayStop(v, true); rej != nil {
 			return rej
 		}
-		if rej := x.Retained(v, s.Retained, HintResume); rej != nil {
+		if rej := x.CheckRetained(v, s.Retained, HintResume); rej != nil {
 			return rej
 		}
 		if rej := d.s.PayRestart(v); rej != nil {
@@ -211,8 +212,8 @@ func (d *Body) alterView(s *sql.AlterView) *tx.Reject {
 		}
 		d.resumed[v.ID] = true
 		d.noteHalted(false, v)
-		d.then(func(b Block) { b.Restart(v.ID) })
+		d.addStep(func(b Block) { b.Restart(v.ID) })
 		d.Created = append(d.Created, v.ID)
 	}
-	return d.s.Viewed.Admit(cat, d.s.Member.Org, 0, d.resumed)
+	return d.s.ViewWork.CheckRunningViews(cat, d.s.Member.Org, 0, d.resumed)
 }

@@ -11,7 +11,7 @@ import (
 )
 
 // advance validates ALTER STREAM ... ADVANCE WATERMARK for one watermark and stages it.
-func (d *Body) advance(a sql.Advance) *tx.Reject {
+func (d *Runner) advance(a sql.Advance) *tx.Reject {
 	if rej := d.s.MayOwn(d.s.Catalog().ByID(a.Stream)); rej != nil {
 		return rej
 	}
@@ -27,7 +27,7 @@ func (d *Body) advance(a sql.Advance) *tx.Reject {
 		rej.Hint = "A window can be closed once it has ended."
 		return rej
 	case to.I >= value.MinTimestamp:
-		d.then(func(b Block) { b.AdvanceWatermark(a.Stream, a.Watermark, to.I) })
+		d.addStep(func(b Block) { b.AdvanceWatermark(a.Stream, a.Watermark, to.I) })
 	}
 	return nil
 }

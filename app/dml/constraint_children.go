@@ -10,10 +10,11 @@ import (
 	"weir/stream/value"
 )
 
-// Children validates the foreign keys that refer to rewritten columns of a parent, at once even if
-// they are deferred. The work grows with the distinct values that the children refer to.
-func Children(s *writeset.State, parent uint32, rewritten func(column int) bool) *tx.Reject {
-	j := newConstraint(s, false, nil)
+// CheckChildren validates the foreign keys that reference rewritten columns of a parent table,
+// immediately even if they are deferred. The work is proportional to the number of distinct
+// referenced values.
+func CheckChildren(s *writeset.State, parent uint32, rewritten func(column int) bool) *tx.Reject {
+	j := newChecker(s, false, nil)
 	for _, child := range s.Catalog().ReferredBy(parent) {
 		for _, f := range child.References {
 			if f.Parent != parent || !slices.ContainsFunc(f.To, rewritten) {
@@ -28,9 +29,11 @@ func Children(s *writeset.State, parent uint32, rewritten func(column int) bool)
 	return j.End()
 }
 
-// fit gives the new key of a parent the type modifier of a child's column. A key that the modifier
-// changes would leave the child without a parent.
-func (j *Judge) fit(def *catalog.Relation, f *catalog.Reference, c int, d *value.Datum) *tx.Reject {
+// fit applies the type modifier of a child column to a parent's new key value. It rejects a value
+// that the modifier would change, because the child would then have no parent.
+func (j *Checker) fit(
+	def *catalog.Relation, f *catalog.Reference, c int, d *value.Datum,
+) *tx.Reject {
 	t, fitted := def.Columns[c].Type, *d
 	var err *value.Error
 	switch {

@@ -11,13 +11,14 @@ import (
 	"weir/stream/value"
 )
 
-// maxEntryBytes is the length of the columns in the key of an entry. Longer ones are hashed.
+// maxEntryBytes is the maximum encoded length of the columns in an entry's key. Longer ones are
+// hashed.
 const maxEntryBytes = 1 << 10
 
-// hashTag opens, behind row.KeyTag, keys of hashed columns: no value begins with it.
+// hashTag follows row.KeyTag in the keys of hashed columns. No encoded value starts with it.
 const hashTag = 0x01
 
-// entryKey is the key of an entry for values.
+// entryKey returns the key of the constraint entry for vals.
 func entryKey(vals []value.Datum) []byte {
 	key := row.AppendKeyDatums(nil, vals)
 	if len(key) <= maxEntryBytes {
@@ -27,7 +28,7 @@ func entryKey(vals []value.Datum) []byte {
 	return append([]byte{row.KeyTag, hashTag}, sum[:]...)
 }
 
-// pick returns some columns of a row, and how many of them are NULL.
+// pick returns the given columns of a row, and how many of them are NULL.
 func pick(vals []value.Datum, columns []int) (out []value.Datum, nulls int) {
 	out = make([]value.Datum, len(columns))
 	for i, c := range columns {
@@ -38,7 +39,7 @@ func pick(vals []value.Datum, columns []int) (out []value.Datum, nulls int) {
 	return out, nulls
 }
 
-// holders reads the keys of rows in an entry of UNIQUE.
+// holders decodes the row keys in a UNIQUE entry.
 func holders(entry []byte) (keys [][]byte) {
 	for len(entry) > 0 {
 		n, size := binary.Uvarint(entry)
@@ -49,18 +50,18 @@ func holders(entry []byte) (keys [][]byte) {
 	return keys
 }
 
-// entryWork is what it costs to write an entry of UNIQUE anew. Until a deferred constraint is
-// judged the entry lists all rows that are equal, and each of its versions stays in memory.
+// entryWork returns the work of rewriting a UNIQUE entry. Until a deferred constraint is checked,
+// the entry lists all duplicate rows, and every version of it stays in memory.
 func entryWork(entry []byte) int64 { return 1 + int64(len(entry)>>10) }
 
-// withHolder adds the key of a row.
+// withHolder returns a UNIQUE entry with a row key added.
 func withHolder(entry, key []byte) []byte {
 	out := make([]byte, 0, len(entry)+len(key)+2)
 	out = binary.AppendUvarint(append(out, entry...), uint64(len(key)))
 	return append(out, key...)
 }
 
-// withoutHolder takes the key of a row away; nil: it was the last one.
+// withoutHolder returns a UNIQUE entry with a row key removed, or nil if none is left.
 func withoutHolder(entry, key []byte) []byte {
 	var out []byte
 	for _, k := range holders(entry) {
@@ -71,9 +72,9 @@ func withoutHolder(entry, key []byte) []byte {
 	return out
 }
 
-// as gives values the kinds of other columns, so that equal numbers are equal keys. ok is false if
-// one of them does not fit, and so equals nothing there.
-func as(vals []value.Datum, types []value.Type) (out []value.Datum, ok bool) {
+// coerceInts converts integers to the kinds of the given types, so that equal numbers encode to
+// equal keys. ok is false if a value is out of range and thus cannot match any row.
+func coerceInts(vals []value.Datum, types []value.Type) (out []value.Datum, ok bool) {
 	out = slices.Clone(vals)
 	for i, t := range types {
 		d := &out[i]

@@ -13,8 +13,8 @@ import (
 	"weir/stream/value"
 )
 
-// Fill makes the entries of constraints that old, the definition before, has not, and judges the
-// rows that there are: at most table.StatementRows.
+// Fill builds the entries of the constraints that were added since the definition old, and
+// validates the existing rows, of which there may be at most table.StatementRows.
 func Fill(s *writeset.State, old *catalog.Relation, rel *replicated.Relation) *tx.Reject {
 	f := Filler{s: s, def: rel.Def}
 	moved := old.Storage != rel.Def.Storage
@@ -45,7 +45,7 @@ func Fill(s *writeset.State, old *catalog.Relation, rel *replicated.Relation) *t
 	return rej
 }
 
-// Filler judges rows of a table by some of its constraints, and makes their entries.
+// Filler validates existing rows against some of a table's constraints, and builds their entries.
 type Filler struct {
 	s          *writeset.State
 	def        *catalog.Relation
@@ -54,15 +54,15 @@ type Filler struct {
 	where      conditions
 }
 
-// Row judges a row, which may have its entries already.
+// Row validates one row, whose entries may already exist.
 func (f *Filler) Row(key []byte, vals []value.Datum) *tx.Reject {
 	f.s.Budget.Take(1 + int64(len(f.uniques)+len(f.references)))
 	for _, u := range f.uniques {
-		at := f.where.place(u, vals)
+		at := f.where.uniqueKey(u, vals)
 		if at == nil {
 			continue
 		}
-		entries := f.s.Judged(f.def, u.ID)
+		entries := f.s.ConstraintEntries(f.def, u.ID)
 		has := holders(entries.Get(at))
 		if len(has) == 1 && bytes.Equal(has[0], key) {
 			continue
@@ -81,10 +81,10 @@ func (f *Filler) Row(key []byte, vals []value.Datum) *tx.Reject {
 			continue
 		}
 		if nulls > 0 {
-			return mixed(f.s, f.def, r, picked)
+			return partialNull(f.s, f.def, r, picked)
 		}
-		f.s.Judged(f.def, r.ID).Set(append(entryKey(picked), key...), []byte{1})
-		if rej := judge(f.s, check{f.def.ID, r.ID, picked, false}); rej != nil {
+		f.s.ConstraintEntries(f.def, r.ID).Set(append(entryKey(picked), key...), []byte{1})
+		if rej := runCheck(f.s, check{f.def.ID, r.ID, picked, false}); rej != nil {
 			return rej
 		}
 	}

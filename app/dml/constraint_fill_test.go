@@ -16,21 +16,21 @@ import (
 	"weir/stream/value"
 )
 
-// nothing is a state without rows.
-type nothing struct{}
+// emptyBase is a state without rows.
+type emptyBase struct{}
 
-func (nothing) Reader(ledger.Unit) ledger.Reader                 { return nothing{} }
-func (nothing) Log(ledger.Unit) *eventlog.Log                    { return nil }
-func (nothing) Watermarks() map[uint32][]int64                   { return nil }
-func (nothing) Scan(_, _ []byte, _ func(key, value []byte) bool) {}
-func (nothing) ProbeSorted(keys [][]byte, visit func(i int, value []byte)) {
+func (emptyBase) Reader(ledger.Unit) ledger.Reader                 { return emptyBase{} }
+func (emptyBase) Log(ledger.Unit) *eventlog.Log                    { return nil }
+func (emptyBase) Watermarks() map[uint32][]int64                   { return nil }
+func (emptyBase) Scan(_, _ []byte, _ func(key, value []byte) bool) {}
+func (emptyBase) ProbeSorted(keys [][]byte, visit func(i int, value []byte)) {
 	for i := range keys {
 		visit(i, nil)
 	}
 }
 
-// filled is a state with a table (n int4) without a key, which has n rows, and its next definition
-// with UNIQUE (n).
+// filled returns a write set with a keyless table (n int4) of n rows, and the table's next
+// definition, which adds UNIQUE (n).
 func filled(
 	t *testing.T, n int,
 ) (s *writeset.State, old *catalog.Relation, rel *replicated.Relation) {
@@ -50,7 +50,7 @@ func filled(
 		t.Fatal(err)
 	}
 	rel = x.Relations[old.ID]
-	s = writeset.New(x, nothing{}, 1, 0)
+	s = writeset.New(x, emptyBase{}, 1, 0)
 	for i := range n {
 		vals := []value.Datum{{Kind: value.Int4, I: int64(i)}, value.NewInt8(int64(i))}
 		s.Rows(old.ID).Set(row.AppendKeyDatums(nil, vals[1:]),
@@ -59,7 +59,7 @@ func filled(
 	return s, old, rel
 }
 
-// TestFillLimit: a constraint that is added judges at most table.StatementRows rows.
+// TestFillLimit checks that adding a constraint validates at most table.StatementRows rows.
 func TestFillLimit(t *testing.T) {
 	for n, want := range map[int]string{table.StatementRows: "", table.StatementRows + 1: "54000"} {
 		t.Run(fmt.Sprint(n), func(t *testing.T) {
@@ -74,16 +74,17 @@ func TestFillLimit(t *testing.T) {
 	}
 }
 
-// open writes to tables of a state.
-func open(s *writeset.State) func(rel *replicated.Relation, j *Judge) *table.Writer {
-	return func(rel *replicated.Relation, j *Judge) *table.Writer {
+// open returns a function that creates table writers for s.
+func open(s *writeset.State) func(rel *replicated.Relation, ck *Checker) *table.Writer {
+	return func(rel *replicated.Relation, ck *Checker) *table.Writer {
 		w := table.NewWriter(rel, s.Rows(rel.Def.ID), 0)
-		w.Number, w.Watch = func() int64 { return s.NumberRow(rel.Def.ID) }, j.Watch(rel)
+		w.Number, w.Watch = func() int64 { return s.NumberRow(rel.Def.ID) }, ck.Watch(rel)
 		return w
 	}
 }
 
-// TestActionLimit: foreign keys change at most table.StatementRows rows of children in a statement.
+// TestActionLimit checks that referential actions change at most table.StatementRows child rows per
+// statement.
 func TestActionLimit(t *testing.T) {
 	for n, want := range map[int]string{table.StatementRows: "", table.StatementRows + 1: "54000"} {
 		t.Run(fmt.Sprint(n), func(t *testing.T) {
@@ -93,17 +94,17 @@ func TestActionLimit(t *testing.T) {
 				ID: 8, Name: "t_n_fkey", Columns: []int{0}, Parent: rel.Def.ID, To: []int{0},
 				OnDelete: catalog.Cascade, OnUpdate: catalog.NoAction,
 			}}
-			j := newConstraint(s, false, open(s))
-			w := open(s)(rel, newConstraint(s, true, open(s)))
+			ck := newChecker(s, false, open(s))
+			w := open(s)(rel, newChecker(s, true, open(s)))
 			one := []value.Datum{{Kind: value.Int4, I: 1}}
 			for range n {
 				if rej := w.Insert(append(one[:1:1], value.NullDatum), false); rej != nil {
 					t.Fatal(rej)
 				}
 			}
-			j.left = []left{{child: rel.Def.ID, id: 8, old: one}}
+			ck.parentChanges = []parentChange{{child: rel.Def.ID, id: 8, old: one}}
 			got := ""
-			if rej := j.End(); rej != nil {
+			if rej := ck.End(); rej != nil {
 				got = rej.SQLState
 			}
 			if got != want {
@@ -113,10 +114,11 @@ func TestActionLimit(t *testing.T) {
 	}
 }
 
-// TestLateKey: typed changes find rows by a primary key that came after the table.
+// TestLateKey checks that typed changes find rows by a primary key that was added after the table
+// was created.
 func TestLateKey(t *testing.T) {
 	s, _, rel := filled(t, 0)
-	w := open(s)(rel, newConstraint(s, true, open(s)))
+	w := open(s)(rel, newChecker(s, true, open(s)))
 	vals := []value.Datum{{Kind: value.Int4, I: 5}, value.NullDatum}
 	if rej := w.Insert(vals, true); rej == nil || rej.SQLState != "55000" {
 		t.Fatalf("without a primary key: %v", rej)

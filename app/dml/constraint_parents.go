@@ -15,29 +15,31 @@ import (
 	"weir/stream/value"
 )
 
-// MaxParents is to how many different rows the rows of a load can refer by one foreign key.
+// MaxParents is the maximum number of distinct parent rows that a load can reference through one
+// foreign key.
 const MaxParents = table.StatementRows
 
-// ParentWork is the work of judging one parent of a load.
+// ParentWork is the work of checking one parent row of a load.
 const ParentWork = 4
 
-// Parents judges the foreign keys of a table that has got its rows, and their entries, all at once.
-// Parents may come and go until then, so none was judged before. Entries are in the order of their
-// parents: the work grows with the parents, not with the rows.
-func Parents(s *writeset.State, rel *replicated.Relation) *tx.Reject {
-	j := newConstraint(s, false, nil)
+// CheckParents validates the foreign keys of a table that has adopted a load's rows and entries.
+// They could not be checked earlier, because parent rows can change until then. The entries are
+// sorted by parent, so a skip scan makes the work proportional to the number of parents rather than
+// rows.
+func CheckParents(s *writeset.State, rel *replicated.Relation) *tx.Reject {
+	ck := newChecker(s, false, nil)
 	for i := range rel.Def.References {
-		if rej := j.parents(rel, &rel.Def.References[i]); rej != nil {
+		if rej := ck.parents(rel, &rel.Def.References[i]); rej != nil {
 			return rej
 		}
 	}
-	return j.End()
+	return ck.End()
 }
 
-func (j *Judge) parents(rel *replicated.Relation, f *catalog.Reference) *tx.Reject {
-	entries, types := j.s.Judged(rel.Def, f.ID), typesOf(rel.Def, f.Columns)
+func (ck *Checker) parents(rel *replicated.Relation, f *catalog.Reference) *tx.Reject {
+	entries, types := ck.s.ConstraintEntries(rel.Def, f.ID), typesOf(rel.Def, f.Columns)
 	from := []byte{row.KeyTag}
-	for n := 1; j.s.Budget.Take(ParentWork - 1); n++ { // judging takes the last unit
+	for n := 1; ck.s.Budget.Take(ParentWork - 1); n++ { // runCheck charges the last unit
 		var key []byte
 		entries.Scan(from, nil, func(k, _ []byte) bool {
 			key = bytes.Clone(k)
@@ -53,15 +55,16 @@ func (j *Judge) parents(rel *replicated.Relation, f *catalog.Reference) *tx.Reje
 			return rej
 		}
 		cut := entryKeyLength(types, key)
-		_, vals, err := rel.Shape.DecodeEntry(j.s.Row(rel.Def.ID, key[cut:]))
+		_, vals, err := rel.Shape.DecodeEntry(ck.s.Row(rel.Def.ID, key[cut:]))
 		invariant.Check(err == nil, "a row of table %d is broken: %v", rel.Def.ID, err)
-		j.note(check{of: rel.Def.ID, id: f.ID, vals: must(pick(vals, f.Columns))}, f.Timing)
-		from = after(key[:cut])
+		ck.enqueue(check{of: rel.Def.ID, id: f.ID, vals: must(pick(vals, f.Columns))}, f.Timing)
+		from = prefixEnd(key[:cut])
 	}
 	return nil
 }
 
-// entryKeyLength is how many bytes at the start of a key are an entryKey of values of some types.
+// entryKeyLength returns the length of the entryKey, for values of the given types, at the start of
+// key.
 func entryKeyLength(types []value.Type, key []byte) int {
 	if key[1] == hashTag {
 		return 2 + sha256.Size

@@ -9,28 +9,28 @@ import (
 	"weir/stream/value"
 )
 
-// referredKey is a key of a table with the foreign keys that refer to it. Thousands may refer to
-// one key, so a row whose key is NULL or stays the same must not look at each of them.
+// referredKey is a key of a table, with the foreign keys that reference it. There may be thousands,
+// so they are grouped to let a row whose key is NULL or unchanged skip them all.
 type referredKey struct {
-	columns []int // ascending
+	columns []int // sorted
 	by      []referrer
 }
 
 // referrer is a foreign key of a child table.
 type referrer struct {
-	place int // among all that refer to the table, which is the order in which they act
-	child uint32
-	key   *catalog.Reference
+	position int // position among all foreign keys to the table; actions run in this order
+	child    uint32
+	key      *catalog.Reference
 }
 
-// referredKeys groups the foreign keys that refer to the table.
-func (w *watch) referredKeys() []referredKey {
+// referredKeys groups the foreign keys to the table by the columns that they reference.
+func (w *watcher) referredKeys() []referredKey {
 	if w.referred != nil {
 		return w.referred
 	}
-	at, place := map[string]int{}, 0
+	at, position := map[string]int{}, 0
 	for _, child := range w.children {
-		w.j.s.Budget.Charge(int64(len(child.References)), 0)
+		w.checker.s.Budget.Charge(int64(len(child.References)), 0)
 		for i := range child.References {
 			f := &child.References[i]
 			if f.Parent != w.def.ID {
@@ -42,7 +42,7 @@ func (w *watch) referredKeys() []referredKey {
 				at[name], w.referred = len(w.referred), append(w.referred, referredKey{columns: columns})
 			}
 			k := &w.referred[at[name]]
-			k.by, place = append(k.by, referrer{place, child.ID, f}), place+1
+			k.by, position = append(k.by, referrer{position, child.ID, f}), position+1
 		}
 	}
 	return w.referred
@@ -56,10 +56,9 @@ func nameOf(columns []int) string {
 	return string(name)
 }
 
-// orphan notes the foreign keys whose children may have lost their parent, since a row has left or
-// has become next.
-func (w *watch) orphan(vals, next []value.Datum) {
-	if w.j.s.Budget.Gone() { // the transaction is rejected
+// queueActions queues the referential actions for a row that was deleted, or updated to next.
+func (w *watcher) queueActions(vals, next []value.Datum) {
+	if w.checker.s.Budget.Gone() { // the transaction will be rejected
 		return
 	}
 	var affected []referrer
@@ -72,16 +71,16 @@ func (w *watch) orphan(vals, next []value.Datum) {
 			affected = append(affected, k.by...)
 		}
 	}
-	slices.SortFunc(affected, func(a, b referrer) int { return cmp.Compare(a.place, b.place) })
+	slices.SortFunc(affected, func(a, b referrer) int { return cmp.Compare(a.position, b.position) })
 	for _, r := range affected {
-		if !w.j.s.Budget.Take(1) {
+		if !w.checker.s.Budget.Take(1) {
 			return
 		}
-		w.j.s.Budget.Charge(0, 2*engine.DatumBytes*int64(len(r.key.To)))
-		l := left{child: r.child, id: r.key.ID, old: must(pick(vals, r.key.To))}
+		w.checker.s.Budget.Charge(0, 2*engine.DatumBytes*int64(len(r.key.To)))
+		l := parentChange{child: r.child, id: r.key.ID, old: must(pick(vals, r.key.To))}
 		if next != nil {
 			l.next = must(pick(next, r.key.To))
 		}
-		w.j.left = append(w.j.left, l)
+		w.checker.parentChanges = append(w.checker.parentChanges, l)
 	}
 }

@@ -15,49 +15,50 @@ import (
 	"weir/stream/value"
 )
 
-// watch keeps the entries of a table's constraints while a statement changes its rows, and notes
-// what is to be judged at the end of that.
-type watch struct {
-	j        *Judge
-	def      *catalog.Relation
-	children []*catalog.Relation // tables that refer to it
-	referred []referredKey       // made from children when the first row leaves
-	indexes  []*catalog.Index    // that follow its rows at once, so that statements can read them
-	known    *tx.Reject          // why constraints do not know all rows
-	where    conditions
-	orphans  bool // rows need no parents yet
+// watcher maintains the constraint and index entries of a table while a statement changes its rows,
+// and queues the resulting checks.
+type watcher struct {
+	checker     *Checker
+	def         *catalog.Relation
+	children    []*catalog.Relation // tables that reference this one
+	referred    []referredKey       // built from children on first use
+	indexes     []*catalog.Index    // updated immediately, so that statements can use them
+	unvalidated *tx.Reject          // set while constraints are being validated
+	where       conditions
+	skipParents bool // do not check for parent rows yet
 }
 
-// Watch returns what judges the constraints of a table beside its key; nil: it has none, and no
-// table refers to it.
-func (j *Judge) Watch(rel *replicated.Relation) table.Watcher {
+// Watch returns the watcher that enforces a table's constraints other than its primary key. It
+// returns nil if the table has no such constraints, no indexes and no children.
+func (ck *Checker) Watch(rel *replicated.Relation) table.Watcher {
 	id := rel.Def.ID
-	w := &watch{
-		j: j, def: rel.Def, children: j.s.Catalog().ReferredBy(id), indexes: j.s.Indexes(id),
+	w := &watcher{
+		checker: ck, def: rel.Def, children: ck.s.Catalog().ReferredBy(id), indexes: ck.s.Indexes(id),
 	}
 	if len(w.def.Uniques)+len(w.def.References)+len(w.children)+len(w.indexes) == 0 {
 		return nil
 	}
-	j.s.Budget.Charge(int64(len(w.children)), 0)
+	ck.s.Budget.Charge(int64(len(w.children)), 0)
 	if len(w.def.Uniques) > 0 {
-		w.known = Unchecked(j.s, rel.Def)
+		w.unvalidated = RequireValidated(ck.s, rel.Def)
 	}
 	return w
 }
 
-// alone returns what judges the unique constraints of a table that has no indexes and no children
-// yet, and makes the entries of its foreign keys, for Parents; nil: it has none of both.
-func alone(s *writeset.State, def *catalog.Relation) table.Watcher {
+// loadWatcher returns the watcher for a load, which has no indexes or children. It enforces unique
+// constraints and writes foreign key entries for CheckParents. It returns nil if def has neither
+// kind of constraint.
+func loadWatcher(s *writeset.State, def *catalog.Relation) table.Watcher {
 	if len(def.Uniques)+len(def.References) == 0 {
 		return nil
 	}
-	return &watch{j: newConstraint(s, false, nil), def: def, orphans: true}
+	return &watcher{checker: newChecker(s, false, nil), def: def, skipParents: true}
 }
 
-// conditions are those of partial unique indexes, decoded, by their bytes.
+// conditions caches the decoded predicates of partial unique indexes by their encoding.
 type conditions map[string]expr.Expr
 
-// holds reports whether a unique constraint concerns a row.
+// holds reports whether a row satisfies the predicate of a unique constraint.
 func (c *conditions) holds(u *catalog.Unique, vals []value.Datum) bool {
 	if u.Where == nil {
 		return true
@@ -74,14 +75,14 @@ func (c *conditions) holds(u *catalog.Unique, vals []value.Datum) bool {
 	}
 	d, fault := expr.EvalRow(e, vals, expr.Env{})
 	if fault != nil && slices.ContainsFunc(vals, value.Datum.HasInfinite) {
-		return false // a difference of infinite times, the one way in which a condition can fail
+		return false // subtracting infinite times is the only way a predicate can fail
 	}
 	invariant.Check(fault == nil, "the condition of index %q fails: %v", u.Name, fault)
 	return !d.IsNull() && d.Bool()
 }
 
-// place is the key of the entry that a row has in a unique constraint; nil: none.
-func (c *conditions) place(u *catalog.Unique, vals []value.Datum) []byte {
+// uniqueKey returns the key of a row's entry in a unique constraint, or nil if it has none.
+func (c *conditions) uniqueKey(u *catalog.Unique, vals []value.Datum) []byte {
 	if !c.holds(u, vals) {
 		return nil
 	}
@@ -92,31 +93,31 @@ func (c *conditions) place(u *catalog.Unique, vals []value.Datum) []byte {
 	return entryKey(picked)
 }
 
-// Came implements table.Watcher.
-func (w *watch) Came(key, entry []byte, vals, old []value.Datum) *tx.Reject {
+// Added implements table.Watcher.
+func (w *watcher) Added(key, entry []byte, vals, old []value.Datum) *tx.Reject {
 	for _, x := range w.indexes {
-		w.j.s.Entries(x.ID).Queue(index.AppendKeyDatums(nil, x, vals, key), entry)
+		w.checker.s.Entries(x.ID).Queue(index.AppendKeyDatums(nil, x, vals, key), entry)
 	}
 	for i := range w.def.Uniques {
 		u := &w.def.Uniques[i]
 		if u.Where == nil && w.keepsEntry(u.Columns, old, vals) {
 			continue
 		}
-		at := w.where.place(u, vals)
+		at := w.where.uniqueKey(u, vals)
 		if at == nil {
 			continue
 		}
-		entries := w.j.s.Judged(w.def, u.ID)
+		entries := w.checker.s.ConstraintEntries(w.def, u.ID)
 		old := entries.Get(at)
-		if old != nil && u.Timing == catalog.Immediate && !w.j.atEnd {
-			return w.j.s.Conceal(w.def, replicated.DuplicateRefused(w.def, u.Name, u.Columns, vals))
+		if old != nil && u.Timing == catalog.Immediate && !w.checker.atEnd {
+			return w.checker.s.Conceal(w.def, replicated.UniqueViolation(w.def, u.Name, u.Columns, vals))
 		}
-		if !w.j.s.Budget.Take(entryWork(old)) && old != nil {
-			return table.Overworked()
+		if !w.checker.s.Budget.Take(entryWork(old)) && old != nil {
+			return table.BudgetExceeded()
 		}
 		entries.Set(at, withHolder(old, key))
 		if old != nil {
-			w.j.note(check{of: w.def.ID, id: u.ID, vals: must(pick(vals, u.Columns))}, u.Timing)
+			w.checker.enqueue(check{of: w.def.ID, id: u.ID, vals: must(pick(vals, u.Columns))}, u.Timing)
 		}
 	}
 	for i := range w.def.References {
@@ -124,36 +125,37 @@ func (w *watch) Came(key, entry []byte, vals, old []value.Datum) *tx.Reject {
 		picked, nulls := pick(vals, f.Columns)
 		if nulls > 0 {
 			if f.Full && nulls < len(picked) {
-				return mixed(w.j.s, w.def, f, picked)
+				return partialNull(w.checker.s, w.def, f, picked)
 			}
 			continue
 		}
 		if w.keepsEntry(f.Columns, old, vals) {
 			continue
 		}
-		w.j.s.Judged(w.def, f.ID).Set(append(entryKey(picked), key...), []byte{1})
-		w.j.s.Budget.Take(1)
-		if w.orphans {
+		w.checker.s.ConstraintEntries(w.def, f.ID).Set(append(entryKey(picked), key...), []byte{1})
+		w.checker.s.Budget.Take(1)
+		if w.skipParents {
 			continue
 		}
 		if old != nil {
 			if was, _ := pick(old, f.Columns); slices.EqualFunc(was, picked, same) {
-				continue // its parent was judged when the row got it
+				continue // unchanged, so it was checked earlier
 			}
 		}
-		w.j.note(check{of: w.def.ID, id: f.ID, vals: picked}, f.Timing)
+		w.checker.enqueue(check{of: w.def.ID, id: f.ID, vals: picked}, f.Timing)
 	}
 	return nil
 }
 
 func must(vals []value.Datum, _ int) []value.Datum { return vals }
 
-// Gone implements table.Watcher.
-func (w *watch) Gone(key []byte, vals, next []value.Datum) {
+// Removed implements table.Watcher.
+func (w *watcher) Removed(key []byte, vals, next []value.Datum) {
 	for _, x := range w.indexes {
 		moves := func(c catalog.IndexColumn) bool { return !same(vals[c.Column], next[c.Column]) }
-		if !w.keepsEntry(nil, vals, next) || slices.ContainsFunc(x.Columns, moves) { // else overwritten
-			w.j.s.Entries(x.ID).Queue(index.AppendKeyDatums(nil, x, vals, key), nil)
+		if !w.keepsEntry(nil, vals, next) || slices.ContainsFunc(x.Columns, moves) {
+			// otherwise it is overwritten
+			w.checker.s.Entries(x.ID).Queue(index.AppendKeyDatums(nil, x, vals, key), nil)
 		}
 	}
 	for i := range w.def.Uniques {
@@ -161,28 +163,28 @@ func (w *watch) Gone(key []byte, vals, next []value.Datum) {
 		if u.Where == nil && w.keepsEntry(u.Columns, vals, next) {
 			continue
 		}
-		if at := w.where.place(u, vals); at != nil {
-			entries := w.j.s.Judged(w.def, u.ID)
+		if at := w.where.uniqueKey(u, vals); at != nil {
+			entries := w.checker.s.ConstraintEntries(w.def, u.ID)
 			old := entries.Get(at)
 			entries.Set(at, withoutHolder(old, key))
-			w.j.s.Budget.Take(entryWork(old))
+			w.checker.s.Budget.Take(entryWork(old))
 		}
 	}
 	for i := range w.def.References {
 		f := &w.def.References[i]
 		if picked, nulls := pick(vals, f.Columns); nulls == 0 && !w.keepsEntry(f.Columns, vals, next) {
-			w.j.s.Judged(w.def, f.ID).Set(append(entryKey(picked), key...), nil)
-			w.j.s.Budget.Take(1)
+			w.checker.s.ConstraintEntries(w.def, f.ID).Set(append(entryKey(picked), key...), nil)
+			w.checker.s.Budget.Take(1)
 		}
 	}
-	w.orphan(vals, next)
+	w.queueActions(vals, next)
 }
 
-// keepsEntry reports whether a row that becomes another keeps its key and some columns, so that its
-// entry for them need not be removed and added again. Before metered execution it always is, since
-// that counts as work.
-func (w *watch) keepsEntry(columns []int, old, next []value.Datum) bool {
-	if old == nil || next == nil || !w.j.s.X.Rules.MeteredExecution {
+// keepsEntry reports whether an update leaves the row's key and the given columns unchanged, so
+// that its entry need not be rewritten. Without metered execution it returns false, because earlier
+// protocol versions charge for the rewrite.
+func (w *watcher) keepsEntry(columns []int, old, next []value.Datum) bool {
+	if old == nil || next == nil || !w.checker.s.X.Rules.MeteredExecution {
 		return false
 	}
 	changed := func(c int) bool { return !same(old[c], next[c]) }
@@ -194,17 +196,17 @@ func same(a, b value.Datum) bool {
 }
 
 // Holder implements table.Watcher.
-func (w *watch) Holder(constraint uint32, vals []value.Datum) []byte {
-	if w.known != nil {
-		w.j.unknown = w.known
+func (w *watcher) Holder(constraint uint32, vals []value.Datum) []byte {
+	if w.unvalidated != nil {
+		w.checker.unvalidated = w.unvalidated
 	}
 	for i := range w.def.Uniques {
 		u := &w.def.Uniques[i]
 		if constraint == 0 && u.Timing != catalog.Immediate || constraint != 0 && constraint != u.ID {
 			continue
 		}
-		if at := w.where.place(u, vals); at != nil {
-			if entry := w.j.s.Judged(w.def, u.ID).Get(at); entry != nil {
+		if at := w.where.uniqueKey(u, vals); at != nil {
+			if entry := w.checker.s.ConstraintEntries(w.def, u.ID).Get(at); entry != nil {
 				return holders(entry)[0]
 			}
 		}
@@ -212,44 +214,46 @@ func (w *watch) Holder(constraint uint32, vals []value.Datum) []byte {
 	return nil
 }
 
-// missing refuses a row whose parent is not there.
-func missing(s *writeset.State, def *catalog.Relation, f *catalog.Reference,
+// missingParent returns the rejection for a row whose parent does not exist.
+func missingParent(s *writeset.State, def *catalog.Relation, f *catalog.Reference,
 	vals []value.Datum,
 ) *tx.Reject {
 	rej := tx.RejectSQL("23503", "insert or update on table "+strconv.Quote(def.Name)+
 		" violates foreign key constraint "+strconv.Quote(f.Name))
-	rej.Detail = named(s, def, f.Columns, vals) + " is not present in table " +
+	rej.Detail = keyDetail(s, def, f.Columns, vals) + " is not present in table " +
 		strconv.Quote(s.Catalog().ByID(f.Parent).Name) + "."
 	rej.Object = object(s, def, f.Name)
 	return rej
 }
 
-// mixed refuses a row that names a part of a parent.
-func mixed(s *writeset.State, def *catalog.Relation, f *catalog.Reference,
+// partialNull returns the rejection for a partly NULL key under MATCH FULL.
+func partialNull(s *writeset.State, def *catalog.Relation, f *catalog.Reference,
 	vals []value.Datum,
 ) *tx.Reject {
-	rej := missing(s, def, f, vals)
+	rej := missingParent(s, def, f, vals)
 	rej.Detail = "MATCH FULL does not allow mixing of null and nonnull key values."
 	return rej
 }
 
-// referred refuses to take a row away that has children.
-func referred(s *writeset.State, def *catalog.Relation, f *catalog.Reference,
+// stillReferenced returns the rejection for removing a row that has children.
+func stillReferenced(s *writeset.State, def *catalog.Relation, f *catalog.Reference,
 	vals []value.Datum,
 ) *tx.Reject {
 	parent := s.Catalog().ByID(f.Parent)
 	rej := tx.RejectSQL("23503", "update or delete on table "+strconv.Quote(parent.Name)+
 		" violates foreign key constraint "+strconv.Quote(f.Name)+" on table "+
 		strconv.Quote(def.Name))
-	rej.Detail = named(s, parent, f.To, vals) + " is still referenced from table " +
+	rej.Detail = keyDetail(s, parent, f.To, vals) + " is still referenced from table " +
 		strconv.Quote(def.Name) + "."
 	rej.Object = object(s, def, f.Name)
 	return rej
 }
 
-// named is agreed.KeyText for values that were picked already. A role that may not read the table
-// is not shown them.
-func named(s *writeset.State, def *catalog.Relation, columns []int, picked []value.Datum) string {
+// keyDetail is replicated.KeyText for values already picked from a row. It hides them from a role
+// that may not read the table.
+func keyDetail(
+	s *writeset.State, def *catalog.Relation, columns []int, picked []value.Datum,
+) string {
 	if !s.Reads(def) {
 		return "Key"
 	}

@@ -14,54 +14,54 @@ import (
 	"weir/stream/value"
 )
 
-// Change is what a statement has done to a table.
+// Change is the effect of one statement on a table.
 type Change struct {
 	w        *table.Writer
-	judge    *Judge
+	checker  *Checker
 	returned *table.Returned
-	parts    []*Change // of statements in its WITH
+	parts    []*Change // of the data-modifying statements in its WITH
 
-	// read are the rows of a query with such statements.
+	// read holds the result of a SELECT that has such statements.
 	read [][]value.Datum
 	rows int64
 }
 
-// Open begins to change a table as the body has it so far. A budget pays for its rows, that of the
-// body for what foreign keys do. With atEnd constraints are judged at the end of the transaction.
-// Whoever writes ends it with Done.
+// Open starts a change to a table in the write set. Its rows are charged to budget, and referential
+// actions to the transaction's budget. With atEnd, all constraints are checked at the end of the
+// transaction. The caller must finish with Done.
 func Open(s *writeset.State, rel *replicated.Relation, budget *batch.Budget, atEnd bool) *Change {
-	j := newConstraint(s, atEnd, func(child *replicated.Relation, j *Judge) *table.Writer {
-		w := writer(s, child, s.Budget, j)
-		w.Shown = nil // nobody has seen the rows of children
+	ck := newChecker(s, atEnd, func(child *replicated.Relation, ck *Checker) *table.Writer {
+		w := writer(s, child, s.Budget, ck)
+		w.Digest = nil // child rows are not part of the result
 		return w
 	})
-	return &Change{w: writer(s, rel, budget, j), judge: j}
+	return &Change{w: writer(s, rel, budget, ck), checker: ck}
 }
 
-// Writer writes the rows.
+// Writer returns the writer for the table's rows.
 func (c *Change) Writer() *table.Writer { return c.w }
 
-// Done judges the constraints that the change touches, after what foreign keys do.
+// Done runs the referential actions and the immediate constraint checks of the change.
 func (c *Change) Done() *tx.Reject {
-	if c.judge == nil { // a query
+	if c.checker == nil { // a SELECT
 		return nil
 	}
-	return c.judge.End()
+	return c.checker.End()
 }
 
-// Settle judges the constraints that wait for the end of the transaction. It comes behind the last
-// operation of a body, and when a session commits.
-func Settle(s *writeset.State) *tx.Reject { return constraintSettle(s, nil) }
+// CheckDeferred runs the deferred constraint checks. It is called after the last operation of a
+// transaction, and when a session commits.
+func CheckDeferred(s *writeset.State) *tx.Reject { return runDeferred(s, nil) }
 
-// Rows is how many rows were inserted, changed or deleted.
+// Rows returns the number of rows inserted, updated or deleted.
 func (c *Change) Rows() int64 {
-	if c.w == nil { // a query, or a statement about constraints
+	if c.w == nil { // a SELECT or SET CONSTRAINTS
 		return c.rows
 	}
 	return c.w.Rows()
 }
 
-// Returned are the rows of RETURNING, if they were to be kept.
+// Returned returns the RETURNING rows, if Run was asked to keep them.
 func (c *Change) Returned() [][]value.Datum {
 	if c.read != nil {
 		return c.read
@@ -69,7 +69,7 @@ func (c *Change) Returned() [][]value.Datum {
 	return c.returned.Take()
 }
 
-// Deltas hands over which rows left and came, in all tables that the change has touched.
+// Deltas passes the delta of every table that the change touched to stage.
 func (c *Change) Deltas(stage func(relation uint32, delta *batch.Batch)) {
 	for _, p := range c.parts {
 		p.Deltas(stage)
@@ -78,11 +78,11 @@ func (c *Change) Deltas(stage func(relation uint32, delta *batch.Batch)) {
 		return
 	}
 	c.w.Deltas(stage)
-	c.judge.Deltas(stage)
+	c.checker.Deltas(stage)
 }
 
-// Run runs a statement, with those in its WITH that change data; with keep the rows of RETURNING
-// are kept. ok is false for one that is none of these.
+// Run executes INSERT, UPDATE, DELETE, SET CONSTRAINTS, or a SELECT with data-modifying statements
+// in its WITH. With keep, it retains the RETURNING rows. For any other statement, ok is false.
 func Run(s *writeset.State, stmt sql.Statement, keep bool) (c *Change, ok bool, rej *tx.Reject) {
 	switch st := stmt.(type) {
 	case *sql.Insert, *sql.Update, *sql.Delete:
@@ -102,7 +102,7 @@ func Run(s *writeset.State, stmt sql.Statement, keep bool) (c *Change, ok bool, 
 	return c, true, rej
 }
 
-// schemaOf is the schema of the table that a statement changes.
+// schemaOf returns the schema name of the table that stmt modifies.
 func schemaOf(s *writeset.State, stmt sql.Statement) string {
 	id := uint32(0)
 	switch st := stmt.(type) {
@@ -119,43 +119,44 @@ func schemaOf(s *writeset.State, stmt sql.Statement) string {
 	return ""
 }
 
-// setConstraints changes when constraints are judged. Those that are judged at once from now on are
-// judged for what has waited.
+// setConstraints executes SET CONSTRAINTS. Constraints that become immediate have their deferred
+// checks run now.
 func setConstraints(s *writeset.State, st *sql.SetConstraints) (*Change, *tx.Reject) {
 	s.Timings = s.Timings.With(st.Constraints, st.Deferred)
-	c := &Change{judge: newConstraint(s, false, nil)}
+	c := &Change{checker: newChecker(s, false, nil)}
 	if st.Deferred {
 		return c, nil
 	}
-	return c, constraintSettle(s, st.Constraints)
+	return c, runDeferred(s, st.Constraints)
 }
 
-// Read runs a query, and sums up what it shows.
+// Read executes a query and adds its rows to the result digest.
 func Read(s *writeset.State, q *sql.Select) ([][]value.Datum, *tx.Reject) {
 	res, rej := s.Answer(q.Plan)
 	if rej != nil {
 		return nil, rej
 	}
 	for _, r := range res.Rows {
-		s.Shown.Row(r)
+		s.Digest.Row(r)
 	}
 	return res.Rows, nil
 }
 
-// Writer writes to a table without judging its unique constraints and foreign keys: for rows that
-// are written anew. constraint.Fill comes after it.
+// Writer returns a writer that does not enforce unique constraints or foreign keys, for rewriting a
+// table. The caller must call Fill afterwards.
 func Writer(s *writeset.State, rel *replicated.Relation, budget *batch.Budget) *table.Writer {
 	return writer(s, rel, budget, nil)
 }
 
-// writer writes to a table of a statement.
+// writer returns a writer for a table in the write set. If ck is not nil, it enforces the
+// constraints.
 func writer(
-	s *writeset.State, rel *replicated.Relation, budget *batch.Budget, j *Judge,
+	s *writeset.State, rel *replicated.Relation, budget *batch.Budget, ck *Checker,
 ) *table.Writer {
 	s.Budget.Charge(rel.OpenWork, 0)
 	w := table.NewWriter(rel, s.Rows(rel.Def.ID), s.Now)
 	w.LateIndexes = s.FillingIndexes(rel.Def.ID)
-	w.Lenient, w.Budget, w.Wide, w.Shown = !s.X.Rules.Exact, budget, s.Budget, s.Shown
+	w.Lenient, w.Budget, w.Wide, w.Digest = !s.X.Rules.Exact, budget, s.Budget, s.Digest
 	w.Conceal = func(rej *tx.Reject) *tx.Reject { return s.Conceal(rel.Def, rej) }
 	w.Number = func() int64 { return s.NumberRow(rel.Def.ID) }
 	if def := s.Catalog().HistoryOf(rel.Def); def != nil {
@@ -164,33 +165,33 @@ func writer(
 		w.KeepHistory(history, s.Rows(def.ID), s.Stamp())
 	}
 	w.Evaluate(s.Env())
-	if j != nil && s.X.Rules.Programs {
-		w.Watch = j.Watch(rel)
+	if ck != nil && s.X.Rules.Programs {
+		w.Watch = ck.Watch(rel)
 	}
 	return w
 }
 
-// open begins what a statement does.
-func (r *run) open(rel *replicated.Relation, ret *sql.Returning, keep, shown bool) *Change {
+// open starts the Change of one statement.
+func (r *run) open(rel *replicated.Relation, ret *sql.Returning, keep, visible bool) *Change {
 	s := r.s
 	c := Open(s, rel, s.Budget, false)
 	if len(r.parts) > 0 {
 		c.w.Touched = func(key []byte) bool { return s.Touched(rel.Def.ID, key) }
 	}
 	c.w.Ask = func(q *sql.Asked, rows [][]value.Datum) ([][]value.Datum, *tx.Reject) {
-		return ask(s, q, rows)
+		return queryOver(s, q, rows)
 	}
 	if ret != nil {
-		if c.returned = table.Returning(ret, keep); shown {
-			c.returned.Show(s.Shown)
+		if c.returned = table.Returning(ret, keep); visible {
+			c.returned.SetDigest(s.Digest)
 		}
 	}
 	return c
 }
 
-// found lists the rows that a statement names, in key order: those that its query finds, or those
-// of a key or a condition.
-func (r *run) found(
+// findRows returns the rows that a statement targets, in key order. They come from its source
+// query, or else from its key or predicate.
+func (r *run) findRows(
 	w *table.Writer, stmt sql.Statement, def *catalog.Relation, key []expr.Expr, where expr.Expr,
 	source plan.Node,
 ) ([]table.Row, *tx.Reject) {
@@ -199,7 +200,7 @@ func (r *run) found(
 		(key != nil || where == nil || len(s.Indexes(def.ID)) == 0 || !s.X.Rules.Programs) {
 		return w.Matching(key, where)
 	}
-	if source == nil { // an index may know the rows, or another part has changed them
+	if source == nil { // an index may help, or another part may have changed the rows
 		source = sql.Changed(def, stmt)
 	}
 	rows, rej := s.AnswerAll(source)
@@ -209,16 +210,16 @@ func (r *run) found(
 	return w.Found(rows.Rows)
 }
 
-// update changes rows.
-func (r *run) update(st *sql.Update, keep, shown bool) (*Change, *tx.Reject) {
+// update executes UPDATE.
+func (r *run) update(st *sql.Update, keep, visible bool) (*Change, *tx.Reject) {
 	s := r.s
 	rel, rej := s.Target(st.Target, sql.PrivUpdate)
 	if rej != nil {
 		return nil, rej
 	}
-	c := r.open(rel, st.Returning, keep, shown)
+	c := r.open(rel, st.Returning, keep, visible)
 	w, out := c.w, c.returned
-	old, rej := r.found(w, st, rel.Def, st.Key, st.Where, st.Source)
+	old, rej := r.findRows(w, st, rel.Def, st.Key, st.Where, st.Source)
 	if rej != nil {
 		return nil, rej
 	}
@@ -228,19 +229,19 @@ func (r *run) update(st *sql.Update, keep, shown bool) (*Change, *tx.Reject) {
 	return c, nil
 }
 
-// deleteRows removes rows.
-func (r *run) deleteRows(st *sql.Delete, keep, shown bool) (*Change, *tx.Reject) {
+// deleteRows executes DELETE.
+func (r *run) deleteRows(st *sql.Delete, keep, visible bool) (*Change, *tx.Reject) {
 	s := r.s
 	if rel := s.Relation(st.Target); rel != nil && rel.Def.Corrected() {
-		return r.retract(rel, st, keep, shown)
+		return r.retract(rel, st, keep, visible)
 	}
 	rel, rej := s.Target(st.Target, sql.PrivDelete)
 	if rej != nil {
 		return nil, rej
 	}
-	c := r.open(rel, st.Returning, keep, shown)
+	c := r.open(rel, st.Returning, keep, visible)
 	w, out := c.w, c.returned
-	old, rej := r.found(w, st, rel.Def, st.Key, st.Where, st.Source)
+	old, rej := r.findRows(w, st, rel.Def, st.Key, st.Where, st.Source)
 	if rej != nil {
 		return nil, rej
 	}
@@ -250,8 +251,8 @@ func (r *run) deleteRows(st *sql.Delete, keep, shown bool) (*Change, *tx.Reject)
 	return c, nil
 }
 
-// insert runs INSERT into a table.
-func (r *run) insert(st *sql.Insert, keep, shown bool) (*Change, *tx.Reject) {
+// insert executes INSERT on a table.
+func (r *run) insert(st *sql.Insert, keep, visible bool) (*Change, *tx.Reject) {
 	s := r.s
 	rel, rej := s.Target(st.Target, sql.PrivInsert)
 	if rej != nil {
@@ -275,7 +276,7 @@ func (r *run) insert(st *sql.Insert, keep, shown bool) (*Change, *tx.Reject) {
 	if rej != nil {
 		return nil, rej
 	}
-	c := r.open(rel, st.Returning, keep, shown)
+	c := r.open(rel, st.Returning, keep, visible)
 	w, out := c.w, c.returned
 	if rej := w.InsertRows(rows, st.Conflict, out); rej != nil {
 		return nil, rej
@@ -283,8 +284,8 @@ func (r *run) insert(st *sql.Insert, keep, shown bool) (*Change, *tx.Reject) {
 	return c, nil
 }
 
-// insertedRows evaluates what an INSERT gives: VALUES in written order, a query in the order of its
-// answer.
+// insertedRows evaluates the rows of an INSERT, in the order of its VALUES or of its query's
+// result.
 func insertedRows(s *writeset.State, st *sql.Insert) ([][]value.Datum, *tx.Reject) {
 	if st.Rows == nil {
 		rows, rej := s.Answer(st.Source)

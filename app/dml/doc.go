@@ -1,9 +1,12 @@
-// Package dml runs INSERT, UPDATE and DELETE over tables.
+// Package dml executes INSERT, UPDATE and DELETE on tables, enforces UNIQUE and FOREIGN KEY
+// constraints, and stages bulk loads.
 //
-//	bound statement, staged.State ─> rows found, judged and written ─> Change: counts, rows, deltas
+// [Run] takes a bound statement and a write set. It finds, validates and writes the rows, and
+// returns a [Change] with the row count, the RETURNING rows and the deltas. During block execution,
+// the deltas of an accepted transaction are passed to the views. When a session runs a transaction
+// on a snapshot, they are discarded. This package does not know which of the two it serves.
 //
-// In a block the deltas of an accepted body go on to the views; in a transaction block of a session
-// they go nowhere. Nothing here knows which of both it serves.
+// Constraints are described at [Checker], and bulk loads at [Load].
 //
-// Invariant: a refused statement may leave writes in overlays, which the caller takes back.
+// A rejected statement may leave writes in the write set, which the caller must roll back.
 package dml

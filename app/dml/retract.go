@@ -6,8 +6,8 @@ import (
 	"weir/stream/sql"
 )
 
-// retract runs DELETE over a stream with corrections, for its owner.
-func (r *run) retract(stream *replicated.Relation, st *sql.Delete, keep, shown bool) (
+// retract executes DELETE on a stream with corrections. Only the stream's owner may do so.
+func (r *run) retract(stream *replicated.Relation, st *sql.Delete, keep, visible bool) (
 	*Change, *tx.Reject,
 ) {
 	s := r.s
@@ -18,9 +18,9 @@ func (r *run) retract(stream *replicated.Relation, st *sql.Delete, keep, shown b
 	if rej != nil {
 		return nil, rej
 	}
-	c := r.open(s.Relation(s.Catalog().CorrectionsOf(stream.Def).ID), st.Returning, keep, shown)
+	c := r.open(s.Relation(s.Catalog().CorrectionsOf(stream.Def).ID), st.Returning, keep, visible)
 	var marks []int64
-	if committed := s.X.Relations[st.Target]; committed != nil { // else it has no rows yet
+	if committed := s.X.Relations[st.Target]; committed != nil { // a new stream has no rows yet
 		marks = s.Base.Watermarks()[committed.Marked]
 	}
 	return c, c.w.Retract(stream.Def, found.Rows, s.Stamp(), marks, c.returned)

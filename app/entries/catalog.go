@@ -8,23 +8,23 @@ import (
 	"weir/stream/catalog"
 )
 
-// Scanner visits entries with lo <= key < hi in order until visit returns false.
+// Scanner visits the entries with lo <= key < hi, in key order, until visit returns false.
 type Scanner interface {
 	Scan(lo, hi []byte, visit func(key, value []byte) bool)
 }
 
-// Catalog is what the catalog unit says.
+// Catalog is the decoded content of the catalog unit.
 type Catalog struct {
 	Schemas   []*catalog.Schema
 	Relations []*catalog.Relation
 	Functions []*catalog.Function
 	Indexes   []*catalog.Index
 	Statuses  map[uint32]*catalog.Status
-	Plans     map[uint32][]byte // by relation
-	Fills     map[uint32][]byte // by index that is being filled: the greatest key that was read
+	Plans     map[uint32][]byte // by relation id
+	Fills     map[uint32][]byte // backfill cursors by index id: the last key read
 }
 
-// ReadCatalog reads the catalog unit.
+// ReadCatalog decodes the catalog unit.
 func ReadCatalog(r Scanner) (*Catalog, error) {
 	c := &Catalog{
 		Statuses: map[uint32]*catalog.Status{}, Plans: map[uint32][]byte{}, Fills: map[uint32][]byte{},
@@ -44,7 +44,7 @@ func ReadCatalog(r Scanner) (*Catalog, error) {
 	return c, nil
 }
 
-// Set makes the catalog, whose next relation gets an id.
+// Build returns the catalog, with next as the id of the next relation.
 func (c *Catalog) Set(next uint32) (*catalog.Catalog, error) {
 	return catalog.LoadSchemas(c.Schemas, c.Relations, c.Functions, c.Indexes, next)
 }

@@ -1,10 +1,9 @@
-// Package entries reads what the network's own units say: definitions and statuses of relations,
-// and what streams keep of their rows.
+// Package entries decodes the system units of the replicated state: definitions and statuses of
+// relations, roles and grants, watermarks, log segments and erasures. It also decides from them
+// whether a query may read a relation.
 //
-//	entries of a unit ──> definitions, statuses, segments, erasures ──> may a query read them?
+// The application passes in entries from its ledger, and a light node passes in copies that it has
+// verified. Both therefore reject the same queries with the same messages.
 //
-// The application reads them from its ledger, a light node from copies that it has verified. Both
-// get the same, and refuse the same queries with the same words.
-//
-// What it must never do: read a unit by itself, or write one.
+// The package must never fetch a unit itself, or write to one.
 package entries

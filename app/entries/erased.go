@@ -5,28 +5,30 @@ import (
 	"slices"
 )
 
-// Erased is a run of whole batches of a stream whose rows were erased. From the block of its
-// request on no one reads them. The payloads leave the ledger one checkpoint later: a node that
-// goes back to the checkpoint before must never meet a payload that is gone and was not erased yet.
+// Erased is a range of complete batches of a stream that ERASE has removed. They are unreadable
+// from the block of the request on. The payloads are deleted from the ledger one checkpoint later
+// than necessary, so that a node that falls back to the previous checkpoint never finds a payload
+// missing without a record of its erasure.
 //
-//	requested ──▶ agreed: a checkpoint has it ──▶ erased: with the next checkpoint
+//	requested ──▶ checkpointed ──▶ done, at the following checkpoint
 type Erased struct {
-	First, End   uint64 // leaves
-	Offset, Last uint64 // of the first row, and behind the last one
+	First, End   uint64 // range of log leaves
+	Offset, Last uint64 // range of offsets; Last is exclusive
 	Height       int64  // of the request
 	At, Deadline int64  // block times
 	State        byte
-	Done         int64 // height of the checkpoint that erased the payloads
+	Done         int64 // height of the checkpoint that deleted the payloads
 }
 
 // The states of an erasure.
 const (
-	EraseRequested = 0
-	EraseAgreed    = 1
-	EraseDone      = 2
+	EraseRequested    = 0
+	EraseCheckpointed = 1
+	EraseDone         = 2
 )
 
-// Encode writes end, offset, last u64, height, times, done i64, state.
+// Encode returns End, Offset, Last, Height, At, Deadline and Done as big-endian 64-bit integers,
+// followed by State.
 func (e *Erased) Encode() []byte {
 	var b []byte
 	for _, n := range []uint64{
@@ -39,7 +41,7 @@ func (e *Erased) Encode() []byte {
 
 const erasureSize = 7*8 + 1
 
-// DecodeErasure reads what Encode wrote for the erasure that begins at a leaf.
+// DecodeErasure decodes the result of Encode for the erasure that starts at leaf first.
 func DecodeErasure(first uint64, b []byte) (e Erased, ok bool) {
 	if len(b) != erasureSize {
 		return e, false
@@ -52,20 +54,20 @@ func DecodeErasure(first uint64, b []byte) (e Erased, ok bool) {
 	return e, e.End > e.First && e.Last > e.Offset && e.State <= EraseDone
 }
 
-// Due reports whether an erasure needs a checkpoint now: the first one when half of its time has
-// passed, the second one at its deadline. Both are timers.
+// Due reports whether the erasure requires a checkpoint at block time now. The first is due halfway
+// to the deadline, and the second at the deadline.
 func (e *Erased) Due(now int64) bool {
 	return e.State == EraseRequested && e.At+(e.Deadline-e.At)/2 <= now ||
-		e.State == EraseAgreed && e.Deadline <= now
+		e.State == EraseCheckpointed && e.Deadline <= now
 }
 
-// Expired reports whether the rows are unreadable also at the heights before the request.
+// Expired reports whether the rows are unreadable even at heights before the request.
 func (e *Erased) Expired(now int64) bool { return e.State == EraseDone || e.Deadline <= now }
 
-// Waits reports whether the payloads are still there.
-func (e Erased) Waits() bool { return e.State != EraseDone }
+// Pending reports whether the payloads have yet to be deleted.
+func (e Erased) Pending() bool { return e.State != EraseDone }
 
-// ErasedAt returns the erasure that covers a leaf, nil if none does.
+// ErasedAt returns the erasure that covers a leaf, or nil.
 func ErasedAt(list []Erased, leaf uint64) *Erased {
 	i, _ := slices.BinarySearchFunc(list, leaf, func(e Erased, leaf uint64) int {
 		if e.End <= leaf {

@@ -8,7 +8,8 @@ import (
 // StatusFunc returns the status of a relation, and false if it has none.
 type StatusFunc = func(id uint32) (catalog.Status, bool)
 
-// Failures lists the views that have left out failed rows, among some relations and below them.
+// Failures returns the views, among the relations in read and their inputs, that have omitted rows
+// because of errors.
 func Failures(read []uint32, cat *catalog.Catalog, status StatusFunc) []catalog.Failure {
 	return catalog.Failures(read, func(id uint32) (*catalog.Relation, uint64) {
 		def := cat.ByID(id)
@@ -25,7 +26,7 @@ func FailedRows(read []uint32, cat *catalog.Catalog, status StatusFunc) []tx.Not
 	return Warnings(Failures(read, cat, status), cat)
 }
 
-// Warnings returns the warnings that the reader of incomplete views gets.
+// Warnings returns the warnings for a client that reads views with omitted rows.
 func Warnings(list []catalog.Failure, cat *catalog.Catalog) (out []tx.Notice) {
 	for _, f := range list {
 		out = append(out, tx.Notice{
@@ -36,7 +37,7 @@ func Warnings(list []catalog.Failure, cat *catalog.Catalog) (out []tx.Notice) {
 	return out
 }
 
-// Incomplete refuses to read through a view with on_error = 'fail' from which rows are missing.
+// Incomplete rejects a read through a view that has on_error = 'fail' and has omitted rows.
 func Incomplete(list []catalog.Failure, cat *catalog.Catalog) *tx.Reject {
 	for _, f := range list {
 		if f.Strict != nil {

@@ -6,7 +6,7 @@ import (
 	"weir/stream/plan"
 )
 
-// NotLive refuses a query over a relation that is not live (55000), or that is Incomplete.
+// CheckLive rejects a query that reads a relation which is not live (55000) or is Incomplete.
 func NotLive(p plan.Node, cat *catalog.Catalog, status StatusFunc) *tx.Reject {
 	read := plan.Inputs(p)
 	for _, id := range read {
@@ -15,13 +15,13 @@ func NotLive(p plan.Node, cat *catalog.Catalog, status StatusFunc) *tx.Reject {
 			return tx.Rejectf(tx.CodeUnknownRelation, "relation %d does not exist", id)
 		}
 		if def.Kind == catalog.Errors {
-			continue // why a view is suspended may be what is asked for
+			continue // the errors may explain why the view is suspended
 		}
 		if st, _ := status(id); st.State != catalog.Live {
 			if st.State == catalog.Backfilling {
 				rej := tx.Rejectf(tx.CodeSuspended,
 					"materialized view %q is still being filled", def.Name)
-				rej.Hint = "Try again later: it answers once it has read the rows of its inputs."
+				rej.Hint = "Try again when the backfill has read the rows of its inputs."
 				return rej
 			}
 			return suspended(def, st.Reason)
@@ -30,17 +30,17 @@ func NotLive(p plan.Node, cat *catalog.Catalog, status StatusFunc) *tx.Reject {
 	return Incomplete(Failures(read, cat, status), cat)
 }
 
-// Why a view is suspended, beside the reasons of the engine.
+// Reasons for suspending a view, in addition to those of the engine.
 const (
-	ReasonState    = "STATE"    // it keeps more state than the parameter view_entries allows
-	ReasonEntry    = "ENTRY"    // an entry of its state is longer than a checkpoint holds
-	ReasonBudget   = "BUDGET"   // it has done more than its budget for too long
-	ReasonGoverned = "GOVERNED" // its owner or the network's governance stopped it
-	ReasonVoted    = "VOTED"    // the organisations have suspended it by a vote
-	ReasonRevoked  = "REVOKED"  // its owner may no longer read one of its inputs
+	ReasonState    = "STATE"    // its state exceeds the parameter view_entries
+	ReasonEntry    = "ENTRY"    // a state entry is too long for a checkpoint
+	ReasonBudget   = "BUDGET"   // it exceeded its work budget for too long
+	ReasonGoverned = "GOVERNED" // its owner or the network's governance suspended it
+	ReasonVoted    = "VOTED"    // the organisations voted to suspend it
+	ReasonRevoked  = "REVOKED"  // its owner lost SELECT on one of its inputs
 )
 
-// suspended says why a view does not answer, and what helps.
+// suspended returns the rejection for reading a suspended view, with a hint on how to recover.
 func suspended(def *catalog.Relation, reason string) *tx.Reject {
 	if reason == ReasonState {
 		limit := "view_entries"

@@ -7,8 +7,8 @@ import (
 	"weir/stream/catalog"
 )
 
-// Forgotten says that a stream no longer has rows below an offset. from describes the first row
-// that it keeps.
+// ExpiredNotice warns that a stream's rows below offset kept have expired. from describes the first
+// retained row.
 func Forgotten(def *catalog.Relation, kept uint64, from string) tx.Notice {
 	return tx.Notice{
 		SQLState: "01000",
@@ -17,7 +17,7 @@ func Forgotten(def *catalog.Relation, kept uint64, from string) tx.Notice {
 	}
 }
 
-// Missing says that rows of a stream were erased.
+// ErasedNotice warns that rows of a stream were erased.
 func Missing(def *catalog.Relation, erased []Erased) tx.Notice {
 	rows := uint64(0)
 	for _, e := range erased {

@@ -10,27 +10,28 @@ import (
 	"weir/stream/plan"
 )
 
-// Readers decides which roles may read which relations, in one state. It caches its answers, so it
-// must not outlive a change of rights, and is not safe for concurrent use.
+// Readers checks SELECT privileges in one state. It caches its results, so it must not be used
+// after privileges change. It is not safe for concurrent use.
 type Readers struct {
 	Catalog *catalog.Catalog
 	Grants  auth.Reader
-	// Past is the older state whose rows are read, nil if there is none. It supplies the rights of
-	// relations that were dropped since, and the inputs that a replaced view had then.
+	// Past is the older state whose rows are being read, or nil. It supplies the privileges of
+	// relations that have since been dropped, and the former inputs of replaced views.
 	Past *Readers
-	// OpenErrors lets every reader of a view read its error relation, as blocks of protocol version 2
-	// do.
+	// OpenErrors lets every reader of a view read its error relation, as protocol version 2 does.
 	OpenErrors bool
-	// ImpliedLate: views read <stream>_late beside <stream>_on_time, from protocol version 3 on.
+	// ImpliedLate is set from protocol version 3 on, where views read <stream>_late in addition to
+	// <stream>_on_time.
 	ImpliedLate bool
-	// Visited counts the relations whose rights were looked up.
+	// Visited counts the relations whose privileges were looked up.
 	Visited int64
 
 	allowed map[plan.Reading]bool
 }
 
-// Check returns the rejection 42501 unless a role may read all of some relations; "" is nobody, who
-// reads what everybody does. What stands in the query of a plain view is read by the view's owner.
+// Check returns a 42501 rejection unless role may read all the relations. The empty role is
+// anonymous and can read only public relations. Relations in the query of a plain view are read
+// with the privileges of the view's owner.
 func (r *Readers) Check(role string, relations []plan.Reading) error {
 	for _, read := range relations {
 		if read.By == "" {
@@ -47,8 +48,8 @@ func (r *Readers) Check(role string, relations []plan.Reading) error {
 	return nil
 }
 
-// CheckOwner returns the rejection 42501 unless the owner of a materialized view may read its
-// inputs, and the owner of each plain view in its query the inputs of that one.
+// CheckOwner returns a 42501 rejection unless the owner of a materialized view may read its inputs,
+// and likewise the owner of each plain view that its query uses.
 func (r *Readers) CheckOwner(view *catalog.Relation) error {
 	var needed []plan.Reading
 	seen := map[uint32]bool{}
@@ -63,11 +64,11 @@ func (r *Readers) CheckOwner(view *catalog.Relation) error {
 	return r.Check("", needed)
 }
 
-// denied returns the relation on which a role lacks SELECT for a reading, nil if it lacks none.
+// denied returns a relation on which the reading role lacks a required SELECT privilege, or nil.
 func (r *Readers) denied(read plan.Reading) (*catalog.Relation, error) {
 	r.Visited++
 	denied, left, err := r.needs(read.Relation, read.By)
-	if len(left) == 0 { // as for every table and stream
+	if len(left) == 0 { // always the case for tables and streams
 		return denied, err
 	}
 	var visited []plan.Reading
@@ -93,8 +94,8 @@ func (r *Readers) denied(read plan.Reading) (*catalog.Relation, error) {
 	return nil, nil
 }
 
-// needs returns a relation if its own grants exclude a role, and otherwise the other relations that
-// the role must read to read this one.
+// needs returns the relation as denied if its own grants exclude role. Otherwise it returns the
+// other relations that role must be able to read in order to read this one.
 func (r *Readers) needs(id uint32, role string) (
 	denied *catalog.Relation, also []uint32, err error,
 ) {
@@ -103,10 +104,11 @@ func (r *Readers) needs(id uint32, role string) (
 	case def == nil && r.Past != nil:
 		return r.Past.needs(id, role)
 	case def == nil:
-		return nil, nil, nil // the query finds that it does not exist
+		return nil, nil, nil // the query reports that it does not exist
 	case def.Kind == catalog.Errors && !r.OpenErrors:
-		// Its rows quote the input rows that failed, including values that the view does not show.
-		inputs := r.nowAndThen(def.Of, func(_ *Readers, v *catalog.Relation) []uint32 { return v.Inputs })
+		// Its rows quote the failed input rows, including values that the view does not expose.
+		inputs := r.currentAndPast(def.Of,
+			func(_ *Readers, v *catalog.Relation) []uint32 { return v.Inputs })
 		return nil, append([]uint32{def.Of}, inputs...), nil
 	case def.Of != 0:
 		return nil, []uint32{def.Of}, nil
@@ -123,11 +125,12 @@ func (r *Readers) needs(id uint32, role string) (
 	if owns, err := auth.ReadsAsOwner(r.Grants, def.Owner, role); err != nil || owns {
 		return nil, nil, err
 	}
-	return nil, r.nowAndThen(id, (*Readers).named), nil
+	return nil, r.currentAndPast(id, (*Readers).named), nil
 }
 
-// nowAndThen joins what inputs returns for a view's definitions in this state and in Past.
-func (r *Readers) nowAndThen(
+// currentAndPast concatenates the results of inputs for a view's definitions in this state and in
+// Past.
+func (r *Readers) currentAndPast(
 	view uint32, inputs func(*Readers, *catalog.Relation) []uint32,
 ) (out []uint32) {
 	for state := r; state != nil; state = state.Past {
@@ -138,8 +141,8 @@ func (r *Readers) nowAndThen(
 	return out
 }
 
-// named returns the relations that the query of a view names. The Inputs of a materialized view
-// include what its plain views read; such an input counts only if Uses has it too.
+// named returns the relations that a view's query names directly. The Inputs of a materialized view
+// include relations read through plain views; those count only if they are also in Uses.
 func (r *Readers) named(view *catalog.Relation) []uint32 {
 	indirect := map[uint32]bool{}
 	for left := slices.Clone(view.Uses); len(left) > 0 && len(view.Inputs) > 0; left = left[1:] {
@@ -155,18 +158,18 @@ func (r *Readers) named(view *catalog.Relation) []uint32 {
 	}
 	out := slices.Clone(view.Uses)
 	for _, id := range view.Inputs {
-		// A view that leaves late rows out reads <stream>_on_time and <stream>_late where its query
-		// names the stream.
+		// A view that excludes late rows reads <stream>_on_time and <stream>_late where its query names
+		// the stream.
 		in := r.Catalog.ByID(id)
-		if !indirect[id] && (in == nil || !indirect[in.Of] || !r.standsIn(view, in)) {
+		if !indirect[id] && (in == nil || !indirect[in.Of] || !r.isSubstitute(view, in)) {
 			out = append(out, id)
 		}
 	}
 	return out
 }
 
-// standsIn reports whether a view reads a relation in the place of the stream that it belongs to.
-func (r *Readers) standsIn(view, in *catalog.Relation) bool {
+// isSubstitute reports whether view reads the derived relation in as a substitute for its stream.
+func (r *Readers) isSubstitute(view, in *catalog.Relation) bool {
 	if in.Kind != catalog.Late || !r.ImpliedLate {
 		return in.Kind == catalog.OnTime || in.Kind == catalog.Corrections
 	}
@@ -176,7 +179,7 @@ func (r *Readers) standsIn(view, in *catalog.Relation) bool {
 	})
 }
 
-// rejection explains why a relation cannot be read without SELECT on denied.
+// rejection returns the error for reading relation id without SELECT on denied.
 func (r *Readers) rejection(id uint32, denied *catalog.Relation) *tx.Reject {
 	def := r.Catalog.ByID(id)
 	if def == nil || def.ID == denied.ID || def.Of == denied.ID {

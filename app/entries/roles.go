@@ -10,15 +10,15 @@ import (
 	"weir/stream/plan"
 )
 
-// Role is a role as readers see it.
+// Role describes a role to readers.
 type Role struct {
 	Name     string
-	Org      string // whose part it is; an organisation has its own name, "": it has none
+	Org      string // its organisation: its own name if it is one, "" if it has none
 	Creates  bool
-	Settings []string // of ALTER ROLE, as name=value
+	Settings []string // set by ALTER ROLE, as name=value
 }
 
-// Roles lists the roles that the unit of roles has, by name.
+// Roles returns the roles in the auth unit, sorted by name.
 func Roles(r auth.Lister) (out []Role) {
 	all, err := auth.List(r)
 	if err != nil {
@@ -43,22 +43,23 @@ func Roles(r auth.Lister) (out []Role) {
 	return out
 }
 
-// Grant is what a role may do with a relation, as SQL names it.
+// Grant lists a role's privileges on a relation, by their SQL names.
 type Grant struct {
 	Relation uint32
-	Role     string // "": PUBLIC
+	Role     string // "" means PUBLIC
 	Rights   []string
 }
 
-// Roled is the unit of roles.
-type Roled interface {
+// AuthUnit reads the unit that stores roles and grants.
+type AuthUnit interface {
 	auth.Reader
 	auth.Scanner
 }
 
-// Grants lists who may do what in a state, by relation and role. Who reads a relation without a
-// grant is among them: everybody, or its owner. reading says whether the rules know rights to read.
-func Grants(r Roled, cat *catalog.Catalog, reading bool) (out []Grant) {
+// Grants returns all privileges, sorted by relation and role. It includes implicit SELECT
+// privileges, such as those of PUBLIC or the owner. reading specifies whether the protocol version
+// has SELECT privileges.
+func Grants(r AuthUnit, cat *catalog.Catalog, reading bool) (out []Grant) {
 	given, named := map[uint32]map[string]auth.Rights{}, map[string]bool{}
 	auth.EachGrant(r, func(relation uint32, role string, g auth.Grant) {
 		named[role] = true
@@ -74,14 +75,14 @@ func Grants(r Roled, cat *catalog.Catalog, reading bool) (out []Grant) {
 			all = map[string]auth.Rights{}
 		}
 		main := def
-		if of := cat.ByID(def.Of); of != nil { // which has the same readers
+		if of := cat.ByID(def.Of); of != nil { // a derived relation has its parent's readers
 			main = of
 			//weir:unordered each role gets its own rights
 			for role, has := range given[of.ID] {
 				all[role] |= has & auth.Select
 			}
 		}
-		if main != def && def.Kind == catalog.Errors { // which also needs the view's inputs
+		if main != def && def.Kind == catalog.Errors { // also needs SELECT on the view's inputs
 			clear(all)
 		}
 		for _, role := range implicitReaders(readers, def, main, roles, reading) {
@@ -94,8 +95,8 @@ func Grants(r Roled, cat *catalog.Catalog, reading bool) (out []Grant) {
 	return out
 }
 
-// implicitReaders returns who reads a relation without a grant on it. main is the relation that it
-// belongs to, or itself; roles are all that have a grant on anything.
+// implicitReaders returns the roles that can read def without a grant on it. main is the relation
+// that def derives from, or def itself. roles lists every role that has any grant.
 func implicitReaders(
 	r *Readers, def, main *catalog.Relation, roles []string, reading bool,
 ) []string {
@@ -112,13 +113,13 @@ func implicitReaders(
 	return slices.DeleteFunc(slices.Clone(roles), func(role string) bool { return !reads(role) })
 }
 
-// right is a right and its name in SQL.
+// right is a privilege with its SQL name.
 type right struct {
 	right auth.Rights
 	name  string
 }
 
-// The rights of relations, and of sequences.
+// The privileges on relations and on sequences.
 var (
 	rights = []right{
 		{auth.Insert, "INSERT"},
@@ -127,7 +128,7 @@ var (
 		{auth.Delete, "DELETE"},
 		{auth.References, "REFERENCES"},
 	}
-	ofSequences = []right{
+	sequenceRights = []right{
 		{auth.Select, "SELECT"},
 		{auth.Update, "UPDATE"},
 		{auth.Insert, "USAGE"},
@@ -141,7 +142,7 @@ func grantOf(def *catalog.Relation, role string, has auth.Rights) Grant {
 	}
 	list := rights
 	if def.Kind == catalog.Numbers {
-		list = ofSequences
+		list = sequenceRights
 	}
 	for _, r := range list {
 		if has.Has(r.right) {
@@ -151,8 +152,8 @@ func grantOf(def *catalog.Relation, role string, has auth.Rights) Grant {
 	return one
 }
 
-// Path is the search path of a statement: what it names, else that of its role, which begins with
-// the schema of its organisation. nil stands for public alone.
+// Path returns the search path of a statement: named if that is not empty, and otherwise the role's
+// default, which starts with its organisation's schema. A nil path means only the schema public.
 func Path(cat *catalog.Catalog, roles auth.Reader, role string, named []string) ([]string, error) {
 	if len(named) > 0 {
 		return named, nil

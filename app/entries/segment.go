@@ -7,20 +7,20 @@ import (
 	"weir/app/units"
 )
 
-// Segment is a run of leaves of a log, which is forgotten as a whole. The last one of a log is
-// open: it grows until it has segment_leaves leaves or segment_bytes bytes, or a leaf comes
-// segment_ms after its first one.
+// Segment is a log segment: a range of leaves that retention expires together. The last segment of
+// a log is open. It grows until it has segment_leaves leaves or segment_bytes bytes, or until a
+// leaf arrives segment_ms after its first.
 //
-//	log:  ── forgotten ──┤ segment │ segment │ segment, open │
-//	                   kept from
+//	log:  ─── expired ───┤ segment │ segment │ open segment │
+//	               retained from
 type Segment struct {
-	First, End  uint64 // leaves
+	First, End  uint64 // range of log leaves
 	Offset      uint64 // of its first row
-	Bytes       uint64 // of payloads
-	Began, Last int64  // block times of its first and its last leaf
+	Bytes       uint64 // total payload size
+	Began, Last int64  // block times of its first and last leaf
 }
 
-// Encode writes end, offset, bytes u64, times i64.
+// Encode returns End, Offset, Bytes, Began and Last as big-endian 64-bit integers.
 func (s *Segment) Encode() []byte {
 	b := binary.BigEndian.AppendUint64(nil, s.End)
 	b = binary.BigEndian.AppendUint64(b, s.Offset)
@@ -42,7 +42,8 @@ func decodeSegment(first uint64, b []byte) (s Segment, ok bool) {
 	return s, s.End > s.First
 }
 
-// ReadKept reads the unit of what streams keep: each segment, and each erasure, by stream.
+// ReadRetention decodes the retention unit. It calls visit for each log segment and each erasure,
+// in stream order, with the other argument nil.
 func ReadKept(r Scanner, visit func(stream uint32, s *Segment, e *Erased) error) (err error) {
 	r.Scan([]byte{units.Tag}, []byte{units.Tag + 1}, func(key, value []byte) bool {
 		if len(key) != 1+4+1+8 || key[5] > 1 {

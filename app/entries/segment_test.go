@@ -7,7 +7,7 @@ import (
 	"weir/app/units"
 )
 
-// unit has entries in the order of their keys.
+// unit is a list of entries in key order.
 type unit [][2][]byte
 
 func (u unit) Scan(_, _ []byte, visit func(key, value []byte) bool) {
@@ -18,13 +18,13 @@ func (u unit) Scan(_, _ []byte, visit func(key, value []byte) bool) {
 	}
 }
 
-// TestReadKept: segments and erasures are read as they were written, and what is damaged is not
-// handed out.
-func TestReadKept(t *testing.T) {
+// TestReadRetention checks that segments and erasures round-trip, and that corrupt entries are not
+// passed to the visitor.
+func TestReadRetention(t *testing.T) {
 	segment := Segment{First: 2, End: 5, Offset: 20, Bytes: 300, Began: -1, Last: 9}
 	erased := Erased{
 		First: 3, End: 4, Offset: 21, Last: 25, Height: 7, At: 8, Deadline: 9, Done: 1,
-		State: EraseAgreed,
+		State: EraseCheckpointed,
 	}
 	key := func(kind, first byte) []byte {
 		return append(units.RelationPrefix(6), kind, 0, 0, 0, 0, 0, 0, 0, first)

@@ -10,12 +10,11 @@ import (
 	"weir/stream/engine"
 )
 
-// fillChunk is how many rows of history one piece of a backfill reads at most.
+// fillChunk is the maximum number of rows in one backfill chunk.
 const fillChunk = 8192
 
-// backfill lets every view that is being filled read on, inputs before those that read them,
-// until the block's share (the parameter backfill_rows) is used up. It comes after the block's
-// last segment.
+// backfill advances the backfills of all views, in dependency order, until the block's budget (the
+// parameter backfill_rows) is used up. It runs after the block's last segment.
 func (b *Block) backfill() {
 	if b.fillLeft <= 0 || !b.x.Engine.AnyFilling() {
 		return
@@ -27,35 +26,36 @@ func (b *Block) backfill() {
 	}
 }
 
-// beginFill fills a view that a statement has begun anew: see applyAll. In version 1 a body with
-// definitions has no rows, and the view is filled at once.
+// beginFill starts the backfill of a view that a statement has created or rebuilt. The backfill
+// waits for the end of the transaction (see applyAll), except in protocol version 1, where a
+// transaction with DDL has no rows.
 func (b *Block) beginFill(id uint32) {
 	if b.x.Engine.CountsLate(id) {
 		b.recountLeftOut(id)
 	}
 	if b.x.Rules.Programs {
-		b.begun = append(b.begun, id)
+		b.started = append(b.started, id)
 	} else {
 		b.fill(id)
 	}
 }
 
-// fillBegun fills the views that a body has begun, but for those that it has stopped since.
-func (b *Block) fillBegun() {
-	if len(b.begun) > 0 && len(b.segment) > 0 {
+// fillStarted backfills the views that a transaction has started and not suspended again.
+func (b *Block) fillStarted() {
+	if len(b.started) > 0 && len(b.segment) > 0 {
 		b.flush()
 	}
-	for _, id := range b.begun {
+	for _, id := range b.started {
 		if b.x.Engine.Filling(id) {
 			b.fill(id)
 		}
 	}
-	b.begun = nil
+	b.started = nil
 }
 
-// fill lets one view read on, unless it waits for an input that is being filled itself. A piece
-// that does not end the backfill counts in full: it may have looked at rows that the view does
-// not show.
+// fill advances the backfill of one view, unless one of its inputs is still being backfilled. Every
+// chunk but the last is charged in full, because it may have scanned rows that the view does not
+// receive.
 func (b *Block) fill(id uint32) {
 	def := b.relation(id)
 	for _, in := range def.Inputs {
@@ -65,21 +65,21 @@ func (b *Block) fill(id uint32) {
 	}
 	defer func(of *batch.Budget) { b.s.Budget = of }(b.s.Budget)
 	for {
-		work, left := b.viewed.Fills(id, b.fillLeft)
+		work, left := b.viewWork.BackfillLimits(id, b.fillLeft)
 		if left <= 0 {
 			return
 		}
 		env := b.fillEnv(id, work)
-		piece := min(fillChunk, left)
-		res, err := b.x.Engine.Fill(id, env, int(piece))
+		chunk := min(fillChunk, left)
+		res, err := b.x.Engine.Fill(id, env, int(chunk))
 		b.s.Budget = nil
 		if stopped, ok := errors.AsType[*engine.FillError](err); ok {
 			if stopped.Panic != nil {
 				b.viewsPanicked(map[uint32]*invariant.Panic{id: stopped.Panic})
 			}
-			b.viewed.Filled(id, env.Work, 0)
+			b.viewWork.SpentOnBackfill(id, env.Work, 0)
 			b.x.SetState(id, catalog.Suspended, stopped.Reason)
-			b.suspend(id, stopped.Reason) // what reads it
+			b.suspend(id, stopped.Reason) // also suspends its dependents
 			return
 		}
 		invariant.Check(err == nil, "view %d cannot be filled: %v", id, err)
@@ -91,19 +91,19 @@ func (b *Block) fill(id uint32) {
 		b.x.Engine.Accept()
 		b.changed = true
 		if res.Done {
-			piece = int64(res.RowsRead)
+			chunk = int64(res.RowsRead)
 			b.x.SetState(id, catalog.Live, "")
 		}
-		piece += res.Meter.Large
-		b.viewed.Filled(id, cost, piece)
-		if b.fillLeft -= piece; res.Done {
+		chunk += res.Meter.Large
+		b.viewWork.SpentOnBackfill(id, cost, chunk)
+		if b.fillLeft -= chunk; res.Done {
 			return
 		}
 	}
 }
 
-// fillEnv is what a piece of a backfill reads, and may do. Under metered execution its input is
-// paid from a budget that takes the place of the transaction's.
+// fillEnv returns the environment and limits for one backfill chunk. Under metered execution,
+// reading the input is charged to a budget that temporarily replaces the transaction's.
 func (b *Block) fillEnv(view uint32, work int64) engine.Env {
 	b.s.Budget = nil
 	if b.x.Rules.MeteredExecution {

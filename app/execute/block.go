@@ -20,53 +20,53 @@ import (
 	"weir/stream/catalog"
 )
 
-// Block is the working state of FinalizeBlock: the ledger's next version, an overlay per system
-// unit and table, and the segment of deltas that the engine has not seen yet.
+// Block is the working state of FinalizeBlock: the ledger's next version, an overlay for each
+// system unit and table, and the segment of deltas that the engine has not processed yet.
 //
-// Invariant: between transactions every overlay holds exactly what the transactions so far did;
-// in a transaction's check they may hold more, and are taken back if it is refused.
+// Between transactions, the overlays hold exactly the effects of the transactions so far. While a
+// transaction is being checked they also hold its writes, which are rolled back if it is rejected.
 type Block struct {
-	// Failpoint, if set, is called in each phase of a transaction, so that tests can panic there.
+	// Failpoint, if set, is called in each phase of a transaction, so that tests can inject panics.
 	Failpoint func(phase string, hash [32]byte)
 
 	x        *replicated.State
-	s        *writeset.State // what its transactions see and write
+	s        *writeset.State // the write set of the block's transactions
 	height   int64
-	now      int64 // block time, microseconds since 1970 UTC
+	now      int64 // block time, in Unix microseconds
 	head     members.Head
-	evidence uint64 // the parameter as the block began
+	evidence uint64 // evidence_ms at the start of the block
 	ledger   *ledger.Block
 
-	meta, auth, lanes, catalogLeaves, producers, kept *replicated.Overlay
+	meta, auth, lanes, catalogLeaves, producers, retentionUnit *replicated.Overlay
 
 	segment  map[uint32][]*batch.Batch // deltas of base relations since the last step
-	payload  int                       // bytes of payload that applied, unpacked
-	rows     uint64                    // work beside it: see agreed.Work
-	changed  bool                      // something under the app hash was written
-	upgraded bool                      // the block is the first of a version of the rules
-	applying bool                      // a body is being applied, under rules with EventTime
-	loading  bool                      // parts of loads have come
-	metered  map[uint32]uint64         // rows of the steps of each view
-	costs    map[uint32]uint64         // the same as view_work counts them
-	changes  map[uint32]int            // net rows of each view, for who counts them
-	begun    []uint32                  // views that the body which applies has begun to fill
-	fillLeft int64                     // rows of history that views may still read in this block
-	fillRows int64                     // as the block began
-	txWork   uint64                    // that transactions have used
-	viewed   *replicated.SharedWork    // what the views did together
-	freeing  int64                     // entries that views may still forget in this block
-	drawn    int64                     // work that bodies without SQL have done beyond their own
+	payload  int                       // uncompressed bytes of applied payloads
+	rows     uint64                    // rows towards a checkpoint; see replicated.Work
+	changed  bool                      // replicated state was written
+	upgraded bool                      // first block of a protocol version
+	applying bool                      // a transaction is being applied (EventTime only)
+	loading  bool                      // the block contains load parts
+	metered  map[uint32]uint64         // work towards each view's debt
+	costs    map[uint32]uint64         // work of each view towards view_work
+	changes  map[uint32]int            // net row changes per view, for statistics
+	started  []uint32                  // views started by the current transaction
+	fillLeft int64                     // remaining backfill budget, in rows
+	fillRows int64                     // initial value of fillLeft
+	txWork   uint64                    // work used by transactions
+	viewWork *replicated.SharedWork    // work budget that the views share
+	freeing  int64                     // state entries that views may still free
+	poolUsed int64                     // work taken from the block's shared pool
 
-	frames zstd.Decoder // unpacks one payload after the other
+	frames zstd.Decoder // reused for all payloads
 
-	wants   func(hash [32]byte) bool // whose RETURNING rows to keep; nil: nobody's
+	wants   func(hash [32]byte) bool // whose RETURNING rows to keep; may be nil
 	results []tx.Result
 	panics  []tx.Panic
 	appHash [32]byte
 }
 
-// Begin begins a block over the agreed state at its time. Wants, if set, tells whether a client of
-// this node waits for a transaction: then the rows of its RETURNING are kept.
+// Begin starts a block on top of the replicated state x. If wants is not nil, it reports whether a
+// client of this node is waiting for a transaction, in which case its RETURNING rows are kept.
 func Begin(
 	x *replicated.State, led *ledger.Ledger, head members.Head, wants func(hash [32]byte) bool,
 ) *Block {
@@ -79,7 +79,7 @@ func Begin(
 	}
 	b.fillRows = b.fillLeft
 	b.s = writeset.New(x, inBlock{b}, head.Height, head.Now)
-	b.s.Inherit, b.viewed = b.inherit, b.s.Viewed
+	b.s.Inherit, b.viewWork = b.inherit, b.s.ViewWork
 	//weir:unordered each overlay is made on its own
 	for kind, o := range b.system() {
 		*o = b.s.System(kind)
@@ -87,8 +87,8 @@ func Begin(
 	return b
 }
 
-// Found writes the state of the genesis file.
-func (b *Block) Found(domain tx.Domain, g *auth.Genesis) error {
+// InstallGenesis writes the initial state from the genesis file.
+func (b *Block) InstallGenesis(domain tx.Domain, g *auth.Genesis) error {
 	if err := auth.Install(b.auth, g); err != nil {
 		return fmt.Errorf("app_state of the genesis file: %w", err)
 	}
@@ -98,23 +98,23 @@ func (b *Block) Found(domain tx.Domain, g *auth.Genesis) error {
 	return nil
 }
 
-// Finish does what follows the last transaction: the last segment is stepped, and every overlay
-// goes to the ledger. Seal or Abort comes next.
+// Finish runs the phases that follow the last transaction. It steps the final segment, backfills,
+// and writes the overlays to the ledger. The caller must then call Seal or Abort.
 func (b *Block) Finish() {
 	b.flush()
-	b.settle()
+	b.updateDebts()
 	b.backfill()
 	b.boundStates()
-	b.boundEntries() // such a successor must not take the place of its view
+	b.boundEntries() // such a successor must not be promoted
 	b.promote()
 	b.boundEntries()
-	b.checkRows()
-	b.seatSchemas()
+	b.validateConstraints()
+	b.syncOrgSchemas()
 	if len(b.results) > 0 {
 		_, err := lane.Sweep(b.lanes, uint64(b.height), lane.SweepEntries)
 		invariant.Check(err == nil, "expired records cannot be forgotten: %v", err)
 		if b.x.Rules.Programs {
-			sweep(b.lanes, b.now)
+			sweepLocks(b.lanes, b.now)
 		}
 	}
 	b.applyLoads()
@@ -125,10 +125,10 @@ func (b *Block) Finish() {
 			b.applyRows(id, net)
 		}
 	}
-	b.applyJudged()
+	b.applyConstraintEntries()
 	b.fillIndexes()
 	b.x.SaveProducers(b.producers)
-	b.keep().Save()
+	b.retention().Save()
 	b.saveStatuses()
 	if next := b.x.Catalog.NextID(); next != catalog.FirstUserID {
 		b.meta.Set(units.MetaNextID, binary.BigEndian.AppendUint32(nil, next))
@@ -141,11 +141,11 @@ func (b *Block) Finish() {
 	}
 }
 
-// Abort drops a block that was not sealed. The state in memory must be rewound.
+// Abort discards an unsealed block. The caller must rewind the in-memory state.
 func (b *Block) Abort() { b.ledger.Discard() }
 
-// Seal ends the block: a checkpoint is put under the app hash if one is due, and the dirty pages
-// are hashed once. It cannot be undone.
+// Seal ends the block. It takes a checkpoint if one is due and computes the app hash, hashing each
+// dirty page once. It cannot be undone.
 func (b *Block) Seal() {
 	b.x.Work.Payload += uint64(b.payload)
 	b.x.Work.Rows += b.rows
@@ -157,11 +157,12 @@ func (b *Block) Seal() {
 	}
 	b.x.JournalStates(b.ledger)
 	b.x.Work.Journal = uint64(b.ledger.JournalBytes())
-	checkpoint := b.x.Work.Due(b.x.Params) || b.keep().Overdue() || b.upgraded || b.idled()
+	checkpoint := b.x.Work.Due(b.x.Params) || b.retention().Overdue() || b.upgraded ||
+		b.idleCheckpointDue()
 	if checkpoint {
-		b.keep().MoveErasures()
+		b.retention().AdvanceErasures()
 	}
-	b.apply(units.System(units.KindKept), b.kept.Net())
+	b.apply(units.System(units.KindKept), b.retentionUnit.Net())
 	if checkpoint {
 		b.saveCounts()
 		b.ledger.Checkpoint(uint64(b.height))
@@ -173,14 +174,14 @@ func (b *Block) Seal() {
 	}
 }
 
-// idled reports whether so many blocks have passed since the last checkpoint that another one is
-// due, whatever they did: an idle network would keep and execute again all of them.
-func (b *Block) idled() bool {
+// idleCheckpointDue reports whether idle_blocks blocks have passed since the last checkpoint.
+// Without this rule, an idle network would have to retain and replay all of its blocks.
+func (b *Block) idleCheckpointDue() bool {
 	return b.x.Rules.IdleCheckpoints && b.x.Work.Height >= b.x.Params.IdleBlocks
 }
 
-// writeSystem hands the system units to the ledger, but for that of segments, which a checkpoint
-// changes.
+// writeSystem writes the system units to the ledger, except for the retention unit, which a
+// checkpoint may still change.
 func (b *Block) writeSystem() {
 	overlays := b.system()
 	for _, kind := range systemKinds {
@@ -190,24 +191,22 @@ func (b *Block) writeSystem() {
 	}
 }
 
-// Did tells what the block did.
-func (b *Block) Did() *tx.Committed {
+// Summary returns the results and statistics of the block.
+func (b *Block) Summary() *tx.Committed {
 	return &tx.Committed{
-		Height: b.height, TimeMicros: b.now, AppHash: b.appHash, Txs: b.results, Work: b.viewed.Done,
+		Height: b.height, TimeMicros: b.now, AppHash: b.appHash, Txs: b.results, Work: b.viewWork.Done,
 		Changes: b.changes, Panics: b.panics,
 		TxWork: b.txWork, FillRows: uint64(b.fillRows - b.fillLeft),
 	}
 }
 
-// Commit publishes the block as a version of the ledger.
-//
-// Errors: those of ledger.Block.Commit.
+// Commit publishes the block as a ledger version. It returns the errors of ledger.Block.Commit.
 func (b *Block) Commit() (*ledger.Version, error) {
 	b.ledger.SetTime(b.now)
 	return b.ledger.Commit(uint64(b.height))
 }
 
-// Discard ends a block without transactions and returns the app hash that it would have had.
+// Discard drops a block without transactions, and returns the app hash that it would have had.
 func (b *Block) Discard() [32]byte {
 	b.writeSystem()
 	hash := b.ledger.Root()
@@ -215,21 +214,22 @@ func (b *Block) Discard() [32]byte {
 	return hash
 }
 
-// system lists the overlays of the system units by kind.
+// system returns the overlay fields of the system units, by kind.
 func (b *Block) system() map[byte]**replicated.Overlay {
 	return map[byte]**replicated.Overlay{
 		units.KindMeta: &b.meta, units.KindAuth: &b.auth, units.KindLanes: &b.lanes,
-		units.KindCatalog: &b.catalogLeaves, units.KindProducers: &b.producers, units.KindKept: &b.kept,
+		units.KindCatalog: &b.catalogLeaves, units.KindProducers: &b.producers,
+		units.KindKept: &b.retentionUnit,
 	}
 }
 
-// systemKinds are the units that a block in progress keeps in overlays, in order.
+// systemKinds lists, in order, the system units for which a block keeps overlays.
 var systemKinds = [...]byte{
 	units.KindMeta, units.KindAuth, units.KindLanes, units.KindCatalog, units.KindProducers,
 	units.KindKept,
 }
 
-// relation returns the definition of a relation that is known to exist.
+// relation returns the definition of a relation that must exist.
 func (b *Block) relation(id uint32) *catalog.Relation {
 	r := b.x.Catalog.ByID(id)
 	invariant.Check(r != nil, "relation %d has left the catalog", id)

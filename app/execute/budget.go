@@ -9,8 +9,8 @@ import (
 	"weir/stream/engine"
 )
 
-// charge counts the metered rows of a view's step towards its budget of this block, and the entries
-// of its indexes that changed.
+// charge adds the work of a view's step, and of its changed index entries, to the view's totals for
+// this block.
 func (b *Block) charge(v *engine.ViewResult, indexed int) {
 	if b.metered == nil {
 		b.metered, b.costs = map[uint32]uint64{}, map[uint32]uint64{}
@@ -18,17 +18,18 @@ func (b *Block) charge(v *engine.ViewResult, indexed int) {
 	index := b.indexWork(indexed)
 	b.metered[v.ID] += uint64(v.Meter.Rows + index)
 	b.rows += uint64(v.Meter.Rows + index)
-	if b.x.Rules.MeteredExecution { // the engine has charged for the indexes
+	if b.x.Rules.MeteredExecution { // the engine has already charged for the indexes
 		index = 0
 	} else if b.x.Rules.CallWork {
-		b.viewed.Spent(v.ID, uint64(index))
+		b.viewWork.Spent(v.ID, uint64(index))
 	}
 	b.costs[v.ID] += uint64(v.Meter.Cost + index)
 }
 
-// stopSpenders suspends the views of a step that owe more than step_debt already, so that the
-// block's next statements do not make them do more.
-func (b *Block) stopSpenders(res *engine.Result) {
+// suspendOverBudget suspends the views of a step whose debt already exceeds step_debt, so that
+// later transactions in the block cause no more work for them. If the views together have exceeded
+// view_work, it also suspends the most expensive one.
+func (b *Block) suspendOverBudget(res *engine.Result) {
 	if !b.x.Rules.JudgedSteps {
 		return
 	}
@@ -44,22 +45,22 @@ func (b *Block) stopSpenders(res *engine.Result) {
 			stopped = true
 		}
 	}
-	if !b.x.Rules.CallWork || !b.viewed.Over() {
+	if !b.x.Rules.CallWork || !b.viewWork.Over() {
 		return
 	}
 	live := slices.DeleteFunc(slices.Sorted(maps.Keys(b.metered)), func(id uint32) bool {
 		st := b.x.Status[id]
 		return st == nil || st.State != catalog.Live
 	})
-	if id := b.viewed.Greatest(live, b.costs, stopped); id != 0 {
+	if id := b.viewWork.Busiest(live, b.costs, stopped); id != 0 {
 		b.suspend(id, replicated.ReasonBudget)
 	}
 }
 
-// settle closes the books of the block: what a view did beyond its budget (the parameter
-// step_rows) becomes its debt, what it left of it pays debt off, and a view that owes more than
-// step_debt is suspended with the reason BUDGET, what reads it with it.
-func (b *Block) settle() {
+// updateDebts updates the debt of each view at the end of the block. Work beyond the parameter
+// step_rows adds to the debt, and unused work pays it off. A view whose debt exceeds step_debt is
+// suspended with the reason BUDGET, together with its dependents.
+func (b *Block) updateDebts() {
 	ids := slices.Sorted(maps.Keys(b.metered))
 	if !b.x.DebtFree {
 		ids = slices.Sorted(maps.Keys(b.x.Status))

@@ -10,10 +10,10 @@ import (
 	"weir/testnet/abcisim"
 )
 
-// TestASpentViewStopsWithTheStatement: a block may hold thousands of statements that each make a
-// view work. One that has spent its budget stops in the midst of the one that is too much, which
-// applies all the same.
-func TestASpentViewStopsWithTheStatement(t *testing.T) {
+// TestOverBudgetViewStopsMidStatement covers a block with thousands of statements that each cause
+// work for a view. The view is suspended during the statement that exceeds its budget, and that
+// statement is still applied.
+func TestOverBudgetViewStopsMidStatement(t *testing.T) {
 	x := abcisim.NewScript(t,
 		"version=2 step_rows=8192 step_debt=799 view_work=24577 backfill_rows=1")
 	x.Exec("CREATE TABLE t (k int PRIMARY KEY);"+

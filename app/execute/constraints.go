@@ -9,31 +9,31 @@ import (
 	"weir/stream/catalog"
 )
 
-// judgedUnits are the units with the entries of a table's constraints; nil has none.
-func judgedUnits(def *catalog.Relation) map[ledger.Unit]bool {
+// constraintUnits returns the units that hold the entries of a table's constraints. def may be nil.
+func constraintUnits(def *catalog.Relation) map[ledger.Unit]bool {
 	out := map[ledger.Unit]bool{}
 	if def != nil {
 		for _, u := range def.Uniques {
-			out[units.Judged(def, u.ID)] = true
+			out[units.Constraint(def, u.ID)] = true
 		}
 		for _, f := range def.References {
-			out[units.Judged(def, f.ID)] = true
+			out[units.Constraint(def, f.ID)] = true
 		}
 	}
 	return out
 }
 
-// moveJudged makes the units of a definition that takes the place of another, and drops those that
-// it has no more.
-func (b *Block) moveJudged(old, now *catalog.Relation) {
-	was, is := judgedUnits(old), judgedUnits(now)
-	for _, u := range sortedUnits(is) {
-		if !was[u] {
+// updateConstraintUnits creates and drops constraint units when the definition old is replaced by
+// now.
+func (b *Block) updateConstraintUnits(old, now *catalog.Relation) {
+	before, after := constraintUnits(old), constraintUnits(now)
+	for _, u := range sortedUnits(after) {
+		if !before[u] {
 			b.ledger.Create(u)
 		}
 	}
-	for _, u := range sortedUnits(was) {
-		if !is[u] {
+	for _, u := range sortedUnits(before) {
+		if !after[u] {
 			b.s.Overlay(u).Undo(0)
 			b.ledger.Drop(u)
 		}
@@ -46,9 +46,9 @@ func sortedUnits(of map[ledger.Unit]bool) []ledger.Unit {
 	})
 }
 
-// applyJudged hands the entries of constraints to the ledger.
-func (b *Block) applyJudged() {
-	for _, u := range b.s.AllJudged() {
+// applyConstraintEntries writes the changed constraint entries to the ledger.
+func (b *Block) applyConstraintEntries() {
+	for _, u := range b.s.ConstraintUnits() {
 		b.apply(u, b.s.Overlay(u).Net())
 	}
 }

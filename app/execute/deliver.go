@@ -15,28 +15,30 @@ import (
 	"weir/stream/value"
 )
 
-// effect is an operation that has been checked: applying it cannot fail.
+// effect is a validated operation. Applying it cannot fail.
 type effect interface {
 	apply(b *Block, txIndex int) tx.OpResult
 }
 
-// Refuse notes a transaction that has no author: there is nothing to judge.
+// Refuse records the rejection of a transaction that could not be decoded or authenticated. It
+// changes no state.
 func (b *Block) Refuse(hash [32]byte, rej *tx.Reject) {
 	b.results = append(b.results, tx.Result{Hash: hash, Rejected: rej})
 }
 
-// Deliver validates the next transaction and applies it whole, or rejects it and changes nothing
-// but the memory of rejected bodies, and sequences. skip is nil unless the block is executed again.
+// Deliver validates the next transaction and applies it atomically. A rejected transaction changes
+// only the rejection records and sequences. skip is nil unless the block is being executed again
+// after a panic.
 func (b *Block) Deliver(t *tx.Tx, skip *Exclusion) {
 	b.results = append(b.results, b.run(t, len(b.results), skip))
 }
 
-// run does it for the transaction with an index in the block.
+// run implements Deliver for the transaction at the given index in the block.
 func (b *Block) run(t *tx.Tx, index int, skip *Exclusion) tx.Result {
 	res := tx.Result{Hash: t.Hash}
 	b.txWork += tx.BaseWork + t.Rows()
 	if hasStatement(t) {
-		b.flush() // a segment ends before a statement, so that it sees every row before it
+		b.flush() // end the segment, so that the statement sees all earlier rows
 	}
 	m := b.s.Mark()
 	defer b.s.Begin()
@@ -50,11 +52,11 @@ func (b *Block) run(t *tx.Tx, index int, skip *Exclusion) tx.Result {
 	case rej != nil:
 		var moved map[uint32]writeset.Counter
 		if b.leavesSequences(rej) {
-			moved = b.s.Moved()
+			moved = b.s.AdvancedSequences()
 		}
 		b.s.Undo(m)
-		b.s.Leave(moved)
-		b.remember(t, rej)
+		b.s.RestoreSequences(moved)
+		b.recordRejection(t, rej)
 		res.Rejected = rej
 		return res
 	case before != nil:
@@ -72,7 +74,7 @@ func (b *Block) run(t *tx.Tx, index int, skip *Exclusion) tx.Result {
 	return res
 }
 
-// Resent answers a body that applied before with its original receipts.
+// Resent returns the original receipts of a transaction that was already applied.
 func Resent(t *tx.Tx, o *lane.Outcome) []tx.OpResult {
 	out := make([]tx.OpResult, len(t.Payloads))
 	for i := range out {
@@ -88,9 +90,9 @@ func Resent(t *tx.Tx, o *lane.Outcome) []tx.OpResult {
 	return out
 }
 
-// remember keeps the hash of a refused body until it expires, so that what was refused cannot
-// apply later. Bodies that cannot come back, and those of signers without a role, are left out.
-func (b *Block) remember(t *tx.Tx, rej *tx.Reject) {
+// recordRejection records the hash of a rejected body until it expires, so that it cannot be
+// applied later. It skips bodies that can never be replayed, and those of unauthorised signers.
+func (b *Block) recordRejection(t *tx.Tx, rej *tx.Reject) {
 	switch rej.Code {
 	case tx.CodeAlreadyRejected, tx.CodeExpired, tx.CodeValidUntilTooFar, tx.CodeNonceUsed,
 		tx.CodeTooManyNonces, tx.CodeUnknownRole, tx.CodeKeyNotInRole, tx.CodeStamp:
@@ -100,14 +102,14 @@ func (b *Block) remember(t *tx.Tx, rej *tx.Reject) {
 	invariant.Check(err == nil, "a refused body cannot be remembered: %v", err)
 }
 
-// leavesSequences reports whether sequences stay where a rejected body has moved them. A body that
-// declared too little work is signed anew, and one that panicked leaves no trace.
+// leavesSequences reports whether a rejected transaction keeps its sequence advances. It does not
+// if it declared too little work, because it will be signed and sent again, or if it panicked.
 func (b *Block) leavesSequences(rej *tx.Reject) bool {
 	return rej.Code != tx.CodeBlockWork && (rej.Code != tx.CodeInternal || !b.x.Rules.MeteredExecution)
 }
 
-// check judges everything that a transaction asks for. It may write to overlays, which the
-// caller takes back if it is refused. before is set for a body that applied already.
+// check validates an entire transaction. It may write to the write set, which the caller rolls back
+// on rejection. before is set if the transaction was already applied.
 func (b *Block) check(t *tx.Tx, skip *Exclusion) (
 	effects []effect, before *lane.Outcome, rej *tx.Reject,
 ) {
@@ -126,51 +128,51 @@ func (b *Block) check(t *tx.Tx, skip *Exclusion) (
 	}
 	if skip != nil {
 		if skip.Panic != nil {
-			panic(skip.Panic) // to be contained and reported like any other
+			panic(skip.Panic) // recovered and logged like any other panic
 		}
 		return nil, nil, skip.Reject
 	}
-	if rej := b.begin(t); rej != nil {
+	if rej := b.setStartTime(t); rej != nil {
 		return nil, nil, rej
 	}
-	b.s.Budget = b.declared(t)
+	b.s.Budget = b.newBudget(t)
 	b.s.Seed = func() ([]byte, *value.Error) {
 		return writeset.SeedOf(t.Signer(), t.Header.GetNonce()), nil
 	}
 	b.s.Calls = b.meter(t)
-	may := b.allow(t)
-	defer b.drawOn(may)
+	allowed := b.limitToPool(t)
+	defer b.chargePool(allowed)
 	rej = b.withinBudget(func() (rej *tx.Reject) {
 		effects, rej = b.checkOps(t)
 		return rej
 	})
-	if over := b.overdone(t, may); over != nil {
+	if over := b.checkOverrun(t, allowed); over != nil {
 		return nil, nil, over
 	}
 	b.failpoint(PhaseValidate, t.Hash)
 	if rej == nil && b.x.Rules.Members {
-		rej = writeset.Refusal(m.TakeRows(b.auth, written(t, effects), b.now))
+		rej = writeset.Refusal(m.TakeRows(b.auth, rowsWritten(t, effects), b.now))
 	}
 	return effects, nil, rej
 }
 
-// written is how many rows a body writes, by what its lanes and its statements say.
-func written(t *tx.Tx, effects []effect) uint64 {
+// rowsWritten returns the number of rows that a transaction's batches and statements write.
+func rowsWritten(t *tx.Tx, effects []effect) uint64 {
 	n := t.Rows()
 	for _, e := range effects {
-		if c, ok := e.(changeOf); ok {
+		if c, ok := e.(dmlEffect); ok {
 			n += uint64(c.Rows())
 		}
 	}
 	return n
 }
 
-// hasStatement reports whether a body may change the catalog or read views: it holds statements or
-// governance. It is a guess, made before anything is judged: it only decides where a segment
-// ends, which changes no row.
+// hasStatement reports whether a transaction may change the catalog or read views, because it
+// contains an operation without a lane. This is a conservative guess made before validation. It
+// only decides where a segment ends, which does not affect any row.
 func hasStatement(t *tx.Tx) bool { return t.Laneless && t.Stage == nil }
 
-// checkOps judges the operations one by one, in order.
+// checkOps validates the operations in order, and then the deferred constraints.
 func (b *Block) checkOps(t *tx.Tx) ([]effect, *tx.Reject) {
 	effects := make([]effect, 0, len(t.Header.GetOperations()))
 	defs, definitions := ddl.New(b.s), 0
@@ -187,7 +189,7 @@ func (b *Block) checkOps(t *tx.Tx) ([]effect, *tx.Reject) {
 			e, rej = b.checkChange(t, &lanes[0])
 			lanes = lanes[1:]
 		case *weirv1.Operation_Statement:
-			e, rej = b.operation(t, k.Statement, defs, effects)
+			e, rej = b.checkWithSavepoints(t, k.Statement, defs, effects)
 		case *weirv1.Operation_Stage:
 			e, rej = b.checkStage(t)
 		case *weirv1.Operation_Lease:
@@ -218,19 +220,19 @@ func (b *Block) checkOps(t *tx.Tx) ([]effect, *tx.Reject) {
 	if len(defs.Regranted) > 0 {
 		b.s.ChargeCatalog(regrantPasses)
 	}
-	if rej := dml.Settle(b.s); rej != nil {
+	if rej := dml.CheckDeferred(b.s); rej != nil {
 		return nil, rej
 	}
 	if definitions > 0 && definitions != len(effects) && !b.x.Rules.Programs {
 		return nil, tx.Rejectf(tx.CodeDDLNotAlone,
 			"a transaction with DDL can contain only DDL statements")
 	}
-	return effects, b.fitLogs(effects)
+	return effects, b.checkLogLimits(effects)
 }
 
-// fitLogs refuses a body with a batch that no log can hold. It is judged last, so that a body which
-// is refused for another reason has that code under every version of the rules.
-func (b *Block) fitLogs(effects []effect) *tx.Reject {
+// checkLogLimits rejects a transaction with a batch that is too large for a log. It runs last, so
+// that a transaction that also fails another check gets the same code in every protocol version.
+func (b *Block) checkLogLimits(effects []effect) *tx.Reject {
 	for _, e := range effects {
 		if a, ok := e.(interface{ fits(b *Block) *tx.Reject }); ok {
 			if rej := a.fits(b); rej != nil {

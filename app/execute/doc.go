@@ -1,20 +1,23 @@
-// Package execute runs a block: it judges one transaction after the other, applies each whole or
-// not at all, and gives the app hash.
+// Package execute executes a block. It validates the transactions in order, applies each one
+// atomically, maintains the views and computes the app hash.
 //
-//	body -> rights, lanes -> check every operation -> apply them all, or none
-//	                                                    |
-//	             segment of deltas --> engine.Step --> one net batch per relation --> ledger
+//	transaction ─> privileges, lanes ─> check each operation ─> apply all, or none
+//	                                                                  │
+//	        ledger <── net changes per relation <── engine.Step <── segment of deltas
 //
-// There is a file for each kind of operation (op_append, op_change, op_statement, op_govern), one
-// for the statements that change rows (dml.go), and those of definitions start in ddl.go.
+// The inputs are the replicated state (package replicated) and transactions whose signatures have
+// been verified. The outputs are the next version of the ledger and the result of each transaction.
+// docs/spec/blocks.md specifies the phases of a [Block].
 //
-// In go the agreed state (app/replicated) and verified transactions; out come the next version of
-// the ledger and what became of each transaction.
+// Each kind of operation has a file op_*.go. Its check function writes only to the write set and
+// returns an effect, which is applied once the entire transaction has been accepted. Packages dml
+// and ddl execute SQL statements. Conflict detection for optimistic transactions is in
+// op_statement.go.
 //
-// What it must never do: know CometBFT; read a clock, or anything else that is one node's own, but
-// to keep rows for a client that waits.
+// A rejected transaction changes nothing except its rejection record and the sequences that it
+// advanced. Applying an accepted transaction cannot fail. A panic there is a broken invariant,
+// after which the caller must abort the block and rewind the state.
 //
-// Invariants: a rejection changes nothing but the memory of the refused body; applying what was
-// accepted cannot fail, so what goes wrong there is a broken invariant, after which the caller must
-// abort the block and rewind the state.
+// The package must never depend on CometBFT, or read a clock or any other node-local input, except
+// to decide whether to keep result rows for a waiting client.
 package execute

@@ -13,10 +13,10 @@ import (
 	"weir/stream/state"
 )
 
-// DefineIndex implements define.Block. The index is filled at the end of the block.
+// DefineIndex implements ddl.Block. The backfill starts at the end of the block.
 func (b *Block) DefineIndex(x *catalog.Index) { b.defineIndex(x, true) }
 
-// defineIndex adds an index, which is to be filled if its relation has rows.
+// defineIndex adds an index. fill specifies whether it needs a backfill.
 func (b *Block) defineIndex(x *catalog.Index, fill bool) {
 	k := &replicated.Index{Def: x, Filling: fill}
 	b.x.Indexes[x.Of] = append(b.x.Indexes[x.Of], k)
@@ -24,7 +24,7 @@ func (b *Block) defineIndex(x *catalog.Index, fill bool) {
 	b.putIndex(k)
 }
 
-// putIndex writes the leaves of an index.
+// putIndex writes the catalog leaves of an index.
 func (b *Block) putIndex(k *replicated.Index) {
 	b.catalogLeaves.Set(units.CatalogKey(k.Def.ID, catalog.LeafIndex),
 		catalog.AppendIndex(nil, k.Def))
@@ -34,7 +34,7 @@ func (b *Block) putIndex(k *replicated.Index) {
 	b.saveIndex(k)
 }
 
-// ForgetIndex implements define.Block. It removes an index with its entries and its leaves.
+// ForgetIndex implements ddl.Block. It removes an index with its entries and catalog leaves.
 func (b *Block) ForgetIndex(x *catalog.Index) {
 	b.x.Indexes[x.Of] = slices.DeleteFunc(b.x.Indexes[x.Of], func(k *replicated.Index) bool {
 		return k.Def.ID == x.ID
@@ -48,14 +48,14 @@ func (b *Block) ForgetIndex(x *catalog.Index) {
 	b.ledger.Drop(units.Index(x.ID))
 }
 
-// forgetIndexes removes the indexes of a relation that is dropped.
+// forgetIndexes removes the indexes of a dropped relation.
 func (b *Block) forgetIndexes(relation uint32) {
 	for _, k := range slices.Clone(b.x.Indexes[relation]) {
 		b.ForgetIndex(k.Def)
 	}
 }
 
-// saveIndex writes how far an index has been filled.
+// saveIndex writes the backfill cursor of an index.
 func (b *Block) saveIndex(k *replicated.Index) {
 	var leaf []byte
 	if k.Filling {
@@ -64,8 +64,8 @@ func (b *Block) saveIndex(k *replicated.Index) {
 	b.catalogLeaves.Set(units.CatalogKey(k.Def.ID, catalog.LeafIndexFill), leaf)
 }
 
-// applyRows hands net writes of a stored relation to the ledger, and what follows from them to its
-// indexes. It returns how many entries of indexes changed.
+// applyRows writes the net changes of a stored relation to the ledger and updates its indexes. It
+// returns the number of index entries changed.
 func (b *Block) applyRows(id uint32, net []state.Change) (changed int) {
 	u := b.x.RowsOf(id)
 	list := b.x.Indexes[id]
@@ -83,9 +83,9 @@ func (b *Block) applyRows(id uint32, net []state.Change) (changed int) {
 	return changed
 }
 
-// fillIndexes lets the indexes that are being filled read on, in the order of their ids, with what
-// the views have left of the block's share of backfills. It comes after the last write to rows of
-// the block. A piece that does not end a backfill counts in full.
+// fillIndexes advances the backfills of indexes in id order, using the backfill budget that views
+// have left. It runs after the block's last write to rows. Every chunk but the last is charged in
+// full.
 func (b *Block) fillIndexes() {
 	var list []*replicated.Index
 	for _, id := range slices.Sorted(maps.Keys(b.x.Indexes)) {
@@ -103,7 +103,7 @@ func (b *Block) fillIndexes() {
 	}
 }
 
-// fillIndex reads up to limit rows into an index.
+// fillIndex backfills up to limit rows into an index.
 func (b *Block) fillIndex(k *replicated.Index, limit int) {
 	var rows []state.Change
 	size, padding := int64(0), engine.FillBytes(b.x.Relations[k.Def.Of].Def, 0)

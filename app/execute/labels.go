@@ -9,9 +9,9 @@ import (
 	"weir/stream/value"
 )
 
-// mislabeled refuses typed rows with a text in a column of an enum that is none of its labels.
-// Statements are judged where they are bound.
-func (b *Block) mislabeled(def *catalog.Relation, cols []*value.Vec) *tx.Reject {
+// checkEnumLabels rejects typed rows in which an enum column has a value that is not a label. For
+// SQL statements the binder checks this.
+func (b *Block) checkEnumLabels(def *catalog.Relation, cols []*value.Vec) *tx.Reject {
 	for i, v := range cols {
 		n := def.Columns[i].Type.EnumNumber()
 		if n == 0 || v == nil {

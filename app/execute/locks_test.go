@@ -16,9 +16,9 @@ func empty() *replicated.Overlay { return replicated.NewOverlay(state.Version{})
 
 func owner(session uint32) Owner { return Owner{Session: session} }
 
-// TestNobodyElseHasIt takes, shares, renews, loses and gives back locks at random: no session has
-// one against another, and what is forgotten leaves nothing behind.
-func TestNobodyElseHasIt(t *testing.T) {
+// TestLocksAreExclusive takes, shares, renews, expires and releases locks at random. It checks that
+// no two sessions hold conflicting locks, and that deleted locks leave no entries.
+func TestLocksAreExclusive(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		st, now := empty(), int64(1)
 		for range rapid.IntRange(1, 60).Draw(t, "steps") {
@@ -28,7 +28,7 @@ func TestNobodyElseHasIt(t *testing.T) {
 				Pair: rapid.Bool().Draw(t, "pair"), Shared: rapid.Bool().Draw(t, "shared"),
 			}
 			o := owner(rapid.Uint32Range(1, 3).Draw(t, "session"))
-			had := has(st, org, l, o)
+			had := holdsLock(st, org, l, o)
 			_, taken := Holder(st, org, l, o, now)
 			switch rapid.IntRange(0, 4).Draw(t, "do") {
 			case 0, 1:
@@ -40,16 +40,16 @@ func TestNobodyElseHasIt(t *testing.T) {
 					t.Fatal("renewed what it had not")
 				}
 			case 3:
-				if Release(st, org, l, o) != had || has(st, org, l, o) {
+				if Release(st, org, l, o) != had || holdsLock(st, org, l, o) {
 					t.Fatal("gave back what it had not")
 				}
 			case 4:
-				now += rapid.Int64Range(0, 2*micros).Draw(t, "later")
-				sweep(st, now)
+				now += rapid.Int64Range(0, 2*lockLeaseMicros).Draw(t, "later")
+				sweepLocks(st, now)
 			}
 			check(t, st, now)
 		}
-		sweep(st, now+micros)
+		sweepLocks(st, now+lockLeaseMicros)
 		st.Scan(nil, nil, func(key, _ []byte) bool {
 			t.Fatalf("left behind: %x", key)
 			return false
@@ -57,11 +57,11 @@ func TestNobodyElseHasIt(t *testing.T) {
 	})
 }
 
-// check finds two sessions that have a lock against each other.
-func check(t *rapid.T, st Reader, now int64) {
+// check fails if two sessions hold conflicting locks.
+func check(t *rapid.T, st LockReader, now int64) {
 	for _, org := range []string{"a", "ab"} {
 		all := List(st, org)
-		if n := count(st, org); int(n) != len(all) {
+		if n := lockCount(st, org); int(n) != len(all) {
 			t.Fatalf("%d locks are counted as %d", len(all), n)
 		}
 		for _, x := range all {
@@ -75,37 +75,37 @@ func check(t *rapid.T, st Reader, now int64) {
 	}
 }
 
-// TestLapse: a lock is its owner's to the microsecond, and then anybody's.
-func TestLapse(t *testing.T) {
+// TestLockExpiry checks that a lock is held until the exact microsecond of its expiry.
+func TestLockExpiry(t *testing.T) {
 	st, l := empty(), tx.Lock{Key: 7}
 	if rej := Take(st, "o", l, owner(1), 10); rej != nil {
 		t.Fatal(rej)
 	}
-	if rej := Take(st, "o", l, owner(2), 10+micros-1); rej == nil || rej.SQLState != "55P03" {
+	if rej := Take(st, "o", l, owner(2), 10+lockLeaseMicros-1); rej == nil || rej.SQLState != "55P03" {
 		t.Errorf("taken too early: %v", rej)
 	}
 	if rej := Take(st, "other", l, owner(2), 10); rej != nil {
 		t.Errorf("the lock of another organisation: %v", rej)
 	}
-	if rej := Take(st, "o", l, owner(2), 10+micros); rej != nil {
+	if rej := Take(st, "o", l, owner(2), 10+lockLeaseMicros); rej != nil {
 		t.Errorf("it has not lapsed: %v", rej)
 	}
-	if has(st, "o", l, owner(1)) {
+	if holdsLock(st, "o", l, owner(1)) {
 		t.Error("two have it")
 	}
 }
 
-// TestMax: an organisation has so many locks, and not one more.
-func TestMax(t *testing.T) {
+// TestMaxLocks checks the boundary of the limit on an organisation's locks.
+func TestMaxLocks(t *testing.T) {
 	st := empty()
-	st.Set(countKey("o"), binary.BigEndian.AppendUint32(nil, Max-1))
+	st.Set(countKey("o"), binary.BigEndian.AppendUint32(nil, MaxLocks-1))
 	for i, want := range []string{"<nil>", "53200"} {
 		got := "<nil>"
 		if rej := Take(st, "o", tx.Lock{Key: int64(i)}, owner(1), 1); rej != nil {
 			got = rej.SQLState
 		}
 		if got != want {
-			t.Error(fmt.Sprint(Max+i), "locks:", got)
+			t.Error(fmt.Sprint(MaxLocks+i), "locks:", got)
 		}
 	}
 }

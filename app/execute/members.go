@@ -13,7 +13,7 @@ import (
 	"weir/stream/catalog"
 )
 
-// inherit gives what roles own to the network itself.
+// inherit transfers the objects of dropped roles to the network's own role.
 func (b *Block) inherit(gone []string) {
 	cat := b.x.Catalog.Clone()
 	relations, functions := cat.Inherit(gone, b.s.Network())
@@ -31,18 +31,18 @@ func (b *Block) inherit(gone []string) {
 	b.stopUnauthorized(ids)
 }
 
-// Seat writes who founds a network that begins with rules that know members.
-func (b *Block) Seat(g *auth.Genesis) {
+// SeatFounders records the founding members of a network whose first protocol version has members.
+func (b *Block) SeatFounders(g *auth.Genesis) {
 	if b.x.Rules.Members {
 		s := b.s.Members()
-		members.Found(s, g, b.x.Founders)
+		members.InstallGenesis(s, g, b.x.Founders)
 		s.Deltas(b.stage)
-		b.seatSchemas()
+		b.syncOrgSchemas()
 	}
 }
 
-// Attend takes in what consensus says of the block before.
-func (b *Block) Attend() {
+// RecordAttendance records the votes and the misbehaviour that consensus reports with this block.
+func (b *Block) RecordAttendance() {
 	if b.x.Rules.Members {
 		s := b.s.Members()
 		s.Attend(&b.head)
@@ -50,37 +50,38 @@ func (b *Block) Attend() {
 	}
 }
 
-// Agree does what the votes of the block have decided, and returns how the validators change. It
-// comes after the last transaction.
-func (b *Block) Agree() []members.Update {
+// RunGovernance executes the proposals that passed in this block, holds an election if one is due,
+// and returns the validator updates. It runs after the last transaction.
+func (b *Block) RunGovernance() []members.Update {
 	if !b.x.Rules.Members {
 		return nil
 	}
 	for _, id := range b.s.Agenda.Passed {
-		rej := b.act(b.s.Members().Statement(id))
+		rej := b.runProposal(b.s.Members().Statement(id))
 		s := b.s.Members()
-		s.Closed(id, rej)
+		s.RecordOutcome(id, rej)
 		s.Deltas(b.stage)
 	}
 	s := b.s.Members()
 	updates := s.Elect()
-	s.Prepare()
+	s.PrepareUpgrade()
 	s.Deltas(b.stage)
 	return updates
 }
 
-// MovesEvidence reports whether the block changes how long misbehaviour can be punished.
-func (b *Block) MovesEvidence() bool { return b.evidence != b.x.Params.EvidenceMS }
+// EvidenceAgeChanged reports whether the block changed evidence_ms, the time for which misbehaviour
+// can be punished.
+func (b *Block) EvidenceAgeChanged() bool { return b.evidence != b.x.Params.EvidenceMS }
 
-// act runs the statement of a proposal that has passed in the name of the network, behind the guard
-// that transactions have.
-func (b *Block) act(text string) *tx.Reject {
+// runProposal executes the statement of a passed proposal on behalf of the network. Panics are
+// contained as for a transaction.
+func (b *Block) runProposal(text string) *tx.Reject {
 	b.flush()
 	t := &tx.Tx{Header: &weirv1.Header{Role: b.s.Network()}, Laneless: true}
 	m := b.s.Mark()
 	var e effect
 	rej := b.contain(func() string { return "a proposal" }, func() (rej *tx.Reject) {
-		e, rej = b.checkAct(t, text)
+		e, rej = b.checkProposal(t, text)
 		return rej
 	})
 	if rej != nil {
@@ -92,15 +93,15 @@ func (b *Block) act(text string) *tx.Reject {
 	return nil
 }
 
-// checkAct validates the statement of a proposal. Under metered execution the proposals that pass
-// in a block share what is left of its pool.
-func (b *Block) checkAct(t *tx.Tx, text string) (e effect, rej *tx.Reject) {
+// checkProposal validates the statement of a proposal. Under metered execution, the proposals that
+// pass in a block share the remainder of its work pool.
+func (b *Block) checkProposal(t *tx.Tx, text string) (e effect, rej *tx.Reject) {
 	b.s.Begin()
 	b.s.Member = auth.Member{Role: b.s.Network(), Rights: auth.Create | auth.Govern, Network: true}
 	if b.x.Rules.MeteredExecution {
-		left := max(ProposalWork, b.pool()-b.drawn)
+		left := max(ProposalWork, b.pool()-b.poolUsed)
 		b.s.Budget = &batch.Budget{Left: left}
-		defer func(budget *batch.Budget) { b.drawn += left - budget.Left }(b.s.Budget)
+		defer func(budget *batch.Budget) { b.poolUsed += left - budget.Left }(b.s.Budget)
 	}
 	b.s.Calls = b.meter(t)
 	rej = b.withinBudget(func() (rej *tx.Reject) {
@@ -111,24 +112,25 @@ func (b *Block) checkAct(t *tx.Tx, text string) (e effect, rej *tx.Reject) {
 		return rej
 	})
 	if b.s.Budget.Gone() {
-		return nil, table.Overworked()
+		return nil, table.BudgetExceeded()
 	}
 	return e, rej
 }
 
-// ProposalWork is the work that the statement of a proposal may do however busy its block is.
+// ProposalWork is the work available to the statement of a proposal, however busy its block is.
 const ProposalWork = 100_000
 
-// memberEffect is a checked statement about members: its rows are in the overlays.
-type memberEffect struct{ of *members.State }
+// memberEffect is a validated membership statement, whose rows are in the write set.
+type memberEffect struct{ state *members.State }
 
 func (e memberEffect) apply(b *Block, _ int) tx.OpResult {
-	e.of.Deltas(b.stage)
-	return tx.OpResult{Height: b.height, Notices: e.of.Notices}
+	e.state.Deltas(b.stage)
+	return tx.OpResult{Height: b.height, Notices: e.state.Notices}
 }
 
-// saveCounts writes what lives in memory between checkpoints: every block moves it, and under the
-// app hash block by block it would make an idle network write one block after the other.
+// saveCounts writes the header tree and the attendance counts at a checkpoint. They change with
+// every block and are otherwise kept in memory, because changing the app hash in every block would
+// make an idle network produce blocks continuously.
 func (b *Block) saveCounts() {
 	meta := replicated.NewOverlay(b.ledger.Reader(units.System(units.KindMeta)))
 	if b.x.Rules.OldHeaders {

@@ -22,15 +22,15 @@ func stateOf(x *abcisim.Script, view string) string {
 	return st.Reason
 }
 
-// cost is the work that a transaction uses.
+// cost returns the work that a transaction uses.
 func cost(x *abcisim.Script, text string) uint64 {
 	x.T().Helper()
 	x.ExpectResults("ok", x.SignSQL(text))
 	return x.LastBlock.TxWork
 }
 
-// TestDeclaredWorkHoldsToTheUnit: for work and for bytes alike, a transaction passes with what it
-// uses, and is rejected with one unit less.
+// TestDeclaredWorkHoldsToTheUnit checks, for both work and bytes, that a transaction succeeds if it
+// declares exactly what it uses and is rejected with one unit less.
 func TestDeclaredWorkHoldsToTheUnit(t *testing.T) {
 	for _, rows := range []string{"g, '' FROM generate_series(1, 500) g", "1, repeat('x', 60000)"} {
 		insert := "INSERT INTO t SELECT " + rows
@@ -40,7 +40,7 @@ func TestDeclaredWorkHoldsToTheUnit(t *testing.T) {
 			return x
 		}
 		x := fresh()
-		lo, hi := 1, int(cost(x, insert))+1 // it is rejected with lo, and passes with hi
+		lo, hi := 1, int(cost(x, insert))+1 // lo is rejected, hi succeeds
 		for hi-lo > 1 {
 			x = fresh()
 			x.DeclaredWork = (lo + hi) / 2
@@ -56,8 +56,8 @@ func TestDeclaredWorkHoldsToTheUnit(t *testing.T) {
 	}
 }
 
-// TestIndexEntriesAreWork: 16 indexes stored each wide row 16 more times for nothing, 4 GB for one
-// statement.
+// TestIndexEntriesAreWork is a regression test: 16 indexes stored each wide row 16 more times
+// without charge, 4 GB for one statement.
 func TestIndexEntriesAreWork(t *testing.T) {
 	const insert = "INSERT INTO t SELECT g, g, repeat('x', 60000) FROM generate_series(%d, %d) g"
 	for _, version := range []uint32{protocol.Stable, protocol.Newest} {
@@ -76,8 +76,8 @@ func TestIndexEntriesAreWork(t *testing.T) {
 	}
 }
 
-// TestRowsAdmittedByTimeAreWork: rows that a temporal filter let in cost nothing, so one block
-// could take minutes.
+// TestRowsAdmittedByTimeAreWork is a regression test: rows that entered through a temporal filter
+// were free, so one block could take minutes.
 func TestRowsAdmittedByTimeAreWork(t *testing.T) {
 	x := abcisim.Restarting(t, protocol.Newest)
 	x.MustExec(`CREATE TABLE jobs (id int PRIMARY KEY, due timestamptz);
@@ -96,8 +96,8 @@ func TestRowsAdmittedByTimeAreWork(t *testing.T) {
 	}
 }
 
-// TestIdleViewsCostNothing: the 40th view was refused, and with five organisations the eighth of
-// one.
+// TestIdleViewsCostNothing is a regression test: the 40th view was rejected, or an organisation's
+// eighth view in a network of five.
 func TestIdleViewsCostNothing(t *testing.T) {
 	orgs := []string{"a", "b", "c", "d", "e"}
 	x := abcisim.NewScript(t, "orgs=("+strings.Join(orgs, ", ")+")", "backfill_rows=100000")
@@ -128,7 +128,7 @@ func TestIdleViewsCostNothing(t *testing.T) {
 	}
 }
 
-// TestViewsHoldToTheirNumber: n and n+1 of the parameter views.
+// TestViewsHoldToTheirNumber checks the boundary of the parameter views.
 func TestViewsHoldToTheirNumber(t *testing.T) {
 	x := abcisim.Restarting(t, protocol.Newest, "views=50")
 	x.MustExec("CREATE TABLE t (id int)")
@@ -137,8 +137,8 @@ func TestViewsHoldToTheirNumber(t *testing.T) {
 	x.ExecAndRestart("CREATE MATERIALIZED VIEW more AS TABLE t", "The parameter views is 50")
 }
 
-// TestRoutedViewsGetTheirRows: views that select by a constant get only rows that have it, and must
-// show what the oracle makes of all rows, failed ones included.
+// TestRoutedViewsGetTheirRows checks that views which filter on a constant, and so receive only
+// matching rows, agree with the oracle over all rows, including errors.
 func TestRoutedViewsGetTheirRows(t *testing.T) {
 	x := abcisim.Restarting(t, protocol.Newest)
 	x.MustExec(
@@ -163,8 +163,8 @@ func TestRoutedViewsGetTheirRows(t *testing.T) {
 	}
 }
 
-// TestBusyViewsStarveNobody: runaway views of one organisation stop, while its small view and the
-// large one of another organisation go on.
+// TestBusyViewsStarveNobody checks that an organisation's runaway views are suspended, while its
+// small view and another organisation's large view keep running.
 func TestBusyViewsStarveNobody(t *testing.T) {
 	x := abcisim.NewScript(t, "view_work=1000000 backfill_rows=100000 orgs=(a, b)")
 	x.SkipChecks = true
@@ -186,7 +186,8 @@ func TestBusyViewsStarveNobody(t *testing.T) {
 	}
 }
 
-// TestRebuildingALargeViewIsCheap: RESUME and TRUNCATE deleted every row of a view in one block.
+// TestRebuildingALargeViewIsCheap is a regression test: RESUME and TRUNCATE deleted every row of a
+// view in one block.
 func TestRebuildingALargeViewIsCheap(t *testing.T) {
 	x := abcisim.Restarting(t, protocol.Newest, "backfill_rows=100000")
 	x.MustExec(`CREATE TABLE t (id int PRIMARY KEY);
@@ -212,7 +213,8 @@ func TestRebuildingALargeViewIsCheap(t *testing.T) {
 	x.ExecAndRestart("DELETE FROM t WHERE id > 10", "ok 3990")
 }
 
-// TestOffsetSkipsEqualRowsAtOnce: OFFSET counted down one copy of a row at a time, for no work.
+// TestOffsetSkipsEqualRowsAtOnce is a regression test: OFFSET skipped duplicates of a row one at a
+// time, without charge.
 func TestOffsetSkipsEqualRowsAtOnce(t *testing.T) {
 	x := abcisim.SingleNode(t, "backfill_rows=100000")
 	x.MustExec("CREATE TABLE t (id int PRIMARY KEY, a int); CREATE TABLE u (a int);" +

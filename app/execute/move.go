@@ -5,8 +5,8 @@ import (
 	"weir/stream/catalog"
 )
 
-// move takes a relation from its old name and storage to those of its next definition, and its
-// indexes to theirs. What stands in new storage has been written to its overlay.
+// move updates the name and storage of a relation, and the names of its indexes, to match its next
+// definition. The rows for new storage are already in its overlay.
 func (b *Block) move(old, now *catalog.Relation) {
 	if old.Named() != now.Named() {
 		b.s.Names().Remove(units.RelationNames, old.Named(), old.ID)
@@ -21,7 +21,7 @@ func (b *Block) move(old, now *catalog.Relation) {
 	for _, k := range b.x.Indexes[now.ID] {
 		x := b.x.Catalog.IndexByID(k.Def.ID)
 		if x == nil || x.Named() == k.Def.Named() {
-			continue // it goes, or stays as it is
+			continue // dropped or unchanged
 		}
 		b.s.Names().Remove(units.RelationNames, k.Def.Named(), x.ID)
 		k.Def = x

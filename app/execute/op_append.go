@@ -17,23 +17,24 @@ import (
 	"weir/stream/window"
 )
 
-// appendEffect is a checked Append: its rows are decoded and judged, its lane accepts it.
+// appendEffect is a validated Append, with its rows decoded and classified.
 type appendEffect struct {
-	rel     *replicated.Relation
-	t       *tx.Tx
-	batch   *tx.Batch
-	payload []byte // as it was sent, and as the log keeps it
-	cols    []*value.Vec
-	judged  window.Verdict
-	out     value.Bitmap // rejected rows, for whatever reason
+	rel      *replicated.Relation
+	t        *tx.Tx
+	batch    *tx.Batch
+	payload  []byte // as transmitted, and as stored in the log
+	cols     []*value.Vec
+	verdict  window.Verdict
+	rejected value.Bitmap // rows rejected for any reason
 }
 
-// checkAppend judges an Append against the state before its transaction. Faults of single rows
-// set reject bits, or reject the body if the Append is whole, as faults of the batch do.
+// checkAppend validates an Append against the state before its transaction. An invalid row is
+// marked as rejected, unless the Append is atomic (whole). In that case it rejects the transaction,
+// as an invalid batch always does.
 func (b *Block) checkAppend(t *tx.Tx, in *tx.Batch) (effect, *tx.Reject) {
 	rel, rej := b.target(in, catalog.Stream)
 	if rej == nil {
-		rej = b.payFills(rel.Def, in)
+		rej = b.chargePadding(rel.Def, in)
 	}
 	if rej != nil {
 		return nil, rej
@@ -42,14 +43,14 @@ func (b *Block) checkAppend(t *tx.Tx, in *tx.Batch) (effect, *tx.Reject) {
 	if e.cols, rej = b.decodeRows(rel, t, in); rej != nil {
 		return nil, rej
 	}
-	e.judge(b)
-	if rej = e.refuse(b); rej != nil {
+	e.classify(b)
+	if rej = e.checkAtomic(b); rej != nil {
 		return nil, rej
 	}
-	return e.behind(b), nil
+	return e.withLateHint(b), nil
 }
 
-// decodeRows decodes the columns of a batch.
+// decodeRows decompresses and decodes the columns of a batch.
 func (b *Block) decodeRows(rel *replicated.Relation, t *tx.Tx, in *tx.Batch) (
 	[]*value.Vec, *tx.Reject,
 ) {
@@ -58,7 +59,7 @@ func (b *Block) decodeRows(rel *replicated.Relation, t *tx.Tx, in *tx.Batch) (
 		return nil, rej
 	}
 	cols, n, err := rel.Log.DecodeUnpacked(in.SchemaVersion, raw, int(in.Rows), nil)
-	if err != nil || b.strange(raw, cols) {
+	if err != nil || b.unsupportedPayload(raw, cols) {
 		return nil, tx.Rejectf(tx.CodeBadPayload, "the payload cannot be decoded as rows of %q",
 			rel.Def.Name)
 	}
@@ -69,24 +70,25 @@ func (b *Block) decodeRows(rel *replicated.Relation, t *tx.Tx, in *tx.Batch) (
 	return cols, nil
 }
 
-// judge finds the rows that are late or rejected.
-func (e *appendEffect) judge(b *Block) {
+// classify marks the rows that are late or rejected.
+func (e *appendEffect) classify(b *Block) {
 	n := int(e.batch.Rows)
 	if b.x.Rules.EventTime {
-		e.judged = e.rel.Producers.Classify(e.times(), b.now, b.aheadMicros())
+		e.verdict = e.rel.Producers.Classify(e.times(), b.now, b.aheadMicros())
 	} else {
-		e.judged = e.rel.Producers.Judge(e.producer(), e.times(), b.now, b.aheadMicros())
+		e.verdict = e.rel.Producers.Judge(e.producer(), e.times(), b.now, b.aheadMicros())
 	}
-	e.out = append(value.Bitmap(nil), e.judged.Rejected...)
+	e.rejected = append(value.Bitmap(nil), e.verdict.Rejected...)
 	env := b.s.Env()
-	if b.s.Calls != nil { // a row is not rejected for a costly call, since nobody could tell why later
+	if b.s.Calls != nil {
+		// an expensive call must not reject a row, because the reason could not be reconstructed later
 		env.Meter = b.s.NewCalls(math.MaxInt64, b.s.Calls.Left)
 		defer func() { b.s.Calls.Spend(env.Meter.Units) }()
 	}
-	e.rel.Reject(&e.out, e.cols, n, e.batch.SchemaVersion, env)
+	e.rel.Reject(&e.rejected, e.cols, n, e.batch.SchemaVersion, env)
 }
 
-// times are the columns of the stream's watermarks.
+// times returns the event-time column for each watermark of the stream.
 func (e *appendEffect) times() []*value.Vec {
 	out := make([]*value.Vec, len(e.rel.Def.Watermarks))
 	for i, wm := range e.rel.Def.Watermarks {
@@ -99,7 +101,7 @@ func (e *appendEffect) producer() string {
 	return logrows.Producer(e.batch.Lane.Role, e.batch.Lane.Writer)
 }
 
-// leaf is what the log is to say of the batch.
+// leaf returns the log leaf for the batch.
 func (e *appendEffect) leaf(b *Block, txIndex int) leaf.Leaf {
 	id, n := e.rel.Def.ID, int(e.batch.Rows)
 	lf := leaf.Leaf{
@@ -110,23 +112,26 @@ func (e *appendEffect) leaf(b *Block, txIndex int) leaf.Leaf {
 		StreamMark: leaf.NoWatermark, ProducerMark: leaf.NoWatermark,
 		HeaderHash: e.t.Body, PayloadHash: e.batch.PayloadHash,
 	}
-	if e.judged.Late.Any() {
-		lf.Late = leaf.NewBitmap(n, func(i int) bool { return e.judged.Late.Get(i) && !e.out.Get(i) })
+	if e.verdict.Late.Any() {
+		lf.Late = leaf.NewBitmap(n, func(i int) bool {
+			return e.verdict.Late.Get(i) &&
+				!e.rejected.Get(i)
+		})
 	}
-	if e.out.Any() {
-		lf.Rejected = leaf.NewBitmap(n, e.out.Get)
+	if e.rejected.Any() {
+		lf.Rejected = leaf.NewBitmap(n, e.rejected.Get)
 	}
-	for i, m := range e.judged.StreamBefore {
-		lf.SetMark(i, leaf.Marks{Stream: m, Producer: e.judged.ProducerBefore[i]})
+	for i, m := range e.verdict.StreamBefore {
+		lf.SetMark(i, leaf.Marks{Stream: m, Producer: e.verdict.ProducerBefore[i]})
 	}
 	copy(lf.Signature[:], e.t.Signature())
 	return lf
 }
 
-// fewRows is up to how many rows a leaf is short enough, whichever of them are late or rejected.
+// fewRows is the number of rows up to which a leaf fits, whichever rows are late or rejected.
 const fewRows = 2 * eventlog.LeafMax
 
-// fits refuses a batch that no log can hold, though tx_bytes and batch_rows allow it.
+// fits rejects a batch that is too large for a log, although tx_bytes and batch_rows allow it.
 func (e *appendEffect) fits(b *Block) *tx.Reject {
 	if len(e.payload) > eventlog.PayloadMax {
 		return tx.Rejectf(tx.CodePayloadTooLarge, "the payload has %d bytes, but a stream keeps only %d",
@@ -140,21 +145,21 @@ func (e *appendEffect) fits(b *Block) *tx.Reject {
 	}
 	rej := tx.Rejectf(tx.CodeBatchRows, "a batch with late or rejected rows cannot have %d rows",
 		e.batch.Rows)
-	rej.Hint = fmt.Sprintf("Send at most %d in one.", fewRows)
+	rej.Hint = fmt.Sprintf("Send at most %d rows in one batch.", fewRows)
 	return rej
 }
 
-// apply adds the batch to the log, its rows to the segment, and moves lane and watermark.
+// apply appends the batch to the log, adds its rows to the segment and advances the watermarks.
 func (e *appendEffect) apply(b *Block, txIndex int) tx.OpResult {
 	id, n, lf := e.rel.Def.ID, int(e.batch.Rows), e.leaf(b, txIndex)
 	index, _, err := b.ledger.Append(units.Log(id), lf.Append(nil), e.batch.Rows, e.payload)
 	invariant.Check(err == nil, "the log of stream %d refused an append: %v", id, err)
-	b.keep().Grow(id, index, lf.FirstOffset, len(e.payload))
-	b.payload += int(e.batch.RawLength) // a restart has to unpack and decode all of it
+	b.retention().Grow(id, index, lf.FirstOffset, len(e.payload))
+	b.payload += int(e.batch.RawLength) // a replay must decompress and decode all of it
 	b.rows += uint64(n)
 	b.changed = true
-	e.show(b, &lf)
-	e.leaveOut(b, &lf)
+	e.stageRows(b, &lf)
+	e.countExcluded(b, &lf)
 	e.advance(b)
 	return tx.OpResult{
 		Rows: int64(n), Relation: id, FirstOffset: lf.FirstOffset, Height: b.height,
@@ -162,8 +167,9 @@ func (e *appendEffect) apply(b *Block, txIndex int) tx.OpResult {
 	}
 }
 
-// show adds the rows to the segment, for each relation of the stream those that it shows.
-func (e *appendEffect) show(b *Block, lf *leaf.Leaf) {
+// stageRows adds the batch's rows to the segment, for the stream and for each relation derived from
+// it.
+func (e *appendEffect) stageRows(b *Block, lf *leaf.Leaf) {
 	def := e.rel.Def
 	if lf.Late.Count()+lf.Rejected.Count() < int(lf.Rows) && !hasStatement(e.t) && !b.isRead(def.ID) {
 		b.stageUnread(def.ID)
@@ -178,11 +184,11 @@ func (e *appendEffect) show(b *Block, lf *leaf.Leaf) {
 			}
 		}
 	} else if e.rel.Marked != def.ID {
-		b.stage(e.rel.Marked, rows) // all are on time
+		b.stage(e.rel.Marked, rows) // all rows are on time
 	}
 }
 
-// rows are those of the batch that a kind of relation shows.
+// rows returns the rows of the batch that belong to a relation of the given kind.
 func (e *appendEffect) rows(lf *leaf.Leaf, kind catalog.Kind) *batch.Batch {
 	sel := logrows.Select(lf, kind, -1, int(lf.Rows))
 	if len(sel) == 0 {
@@ -191,15 +197,15 @@ func (e *appendEffect) rows(lf *leaf.Leaf, kind catalog.Kind) *batch.Batch {
 	return e.rel.Log.Rows(e.cols, lf, kind, sel)
 }
 
-// advance moves the producer's and the stream's watermarks.
+// advance advances the watermarks of the producer and the stream.
 func (e *appendEffect) advance(b *Block) {
 	idle := b.x.IdleMicros(e.batch.Lane.Writer)
 	if b.x.Rules.EventTime {
 		e.rel.Producers.Accept(window.Append{
-			Producer: e.producer(), Times: e.times(), Rejected: e.out, BlockTime: b.now,
+			Producer: e.producer(), Times: e.times(), Rejected: e.rejected, BlockTime: b.now,
 			IdleMicros: idle, Hold: e.batch.Hold, Closes: e.batch.Close,
 		})
 		return
 	}
-	e.rel.Producers.Advance(e.producer(), e.times(), e.out, b.now, idle, e.batch.Close)
+	e.rel.Producers.Advance(e.producer(), e.times(), e.rejected, b.now, idle, e.batch.Close)
 }

@@ -10,8 +10,8 @@ import (
 	"weir/stream/value"
 )
 
-// TestVersion1RefusesWideNumbers: rows with numbers that no numeric has room for are no rows to
-// version 1, as they were when it was made.
+// TestVersion1RefusesWideNumbers checks that protocol version 1 still rejects payloads with numbers
+// too wide for a numeric.
 func TestVersion1RefusesWideNumbers(t *testing.T) {
 	json := value.Of(value.JSONB)
 	for text, wide := range map[string]bool{
@@ -25,7 +25,7 @@ func TestVersion1RefusesWideNumbers(t *testing.T) {
 		for version := protocol.First; version <= protocol.Newest; version++ {
 			b := &Block{x: replicated.NewState(version, auth.Parameters{})}
 			for _, v := range []*value.Vec{plain, array} {
-				if got := b.strange(nil, []*value.Vec{v}); got != (wide && version == 1) {
+				if got := b.unsupportedPayload(nil, []*value.Vec{v}); got != (wide && version == 1) {
 					t.Errorf("version %d, %s %s: %v", version, v.Type, text, got)
 				}
 			}

@@ -11,14 +11,15 @@ import (
 	"weir/stream/value"
 )
 
-// changeEffect is a checked Change: its rows have been applied to the table's overlay.
+// changeEffect is a validated Change, whose rows are in the write set.
 type changeEffect struct{ *dml.Change }
 
-// checkChange applies typed inserts, upserts and deletes to a keyed table, in row order.
+// checkChange applies typed inserts, upserts and deletes to a keyed table in the write set, in row
+// order.
 func (b *Block) checkChange(t *tx.Tx, in *tx.Batch) (effect, *tx.Reject) {
 	rel, rej := b.target(in, catalog.Table)
 	if rej == nil {
-		rej = b.payFills(rel.Def, in)
+		rej = b.chargePadding(rel.Def, in)
 	}
 	if rej != nil {
 		return nil, rej
@@ -28,7 +29,7 @@ func (b *Block) checkChange(t *tx.Tx, in *tx.Batch) (effect, *tx.Reject) {
 		return nil, rej
 	}
 	ops, cols, n, err := table.DecodeChanges(rel, in.SchemaVersion, raw, int(in.Rows))
-	if err != nil || b.strange(raw, cols) {
+	if err != nil || b.unsupportedPayload(raw, cols) {
 		return nil, tx.Rejectf(tx.CodeBadPayload, "the payload cannot be decoded as changes of %q",
 			rel.Def.Name)
 	}
@@ -36,7 +37,7 @@ func (b *Block) checkChange(t *tx.Tx, in *tx.Batch) (effect, *tx.Reject) {
 		return nil, tx.Rejectf(tx.CodeRowCount, "the payload has %d rows, but the header says %d",
 			n, in.Rows)
 	}
-	if rej := b.mislabeled(rel.Def, cols); rej != nil {
+	if rej := b.checkEnumLabels(rel.Def, cols); rej != nil {
 		return nil, rej
 	}
 	cols = rel.Shape.Pad(cols, n)
@@ -66,7 +67,7 @@ func (b *Block) checkChange(t *tx.Tx, in *tx.Batch) (effect, *tx.Reject) {
 			rej = w.Delete(vals)
 		}
 		if b.s.Budget.Gone() {
-			rej = table.Overworked()
+			rej = table.BudgetExceeded()
 		}
 		if rej != nil {
 			return nil, rej
@@ -75,13 +76,14 @@ func (b *Block) checkChange(t *tx.Tx, in *tx.Batch) (effect, *tx.Reject) {
 	return &changeEffect{c}, c.Done()
 }
 
-// neededFor are the rights for what a change does to a row.
+// neededFor maps each row operation to the privileges that it requires.
 var neededFor = map[row.Op]auth.Rights{
 	row.OpInsert: auth.Insert, row.OpUpsert: auth.Insert | auth.Update, row.OpDelete: auth.Delete,
 }
 
-// changeRights are those of a lane's role on a table. Version 1 of the rules asks for INSERT alone,
-// which was judged before; whose rows of a system table are changed is judged row by row.
+// changeRights returns the privileges of a lane's role on a table. It returns all privileges in
+// protocol version 1, which requires only the INSERT privilege checked earlier, and for system
+// tables, which are checked row by row.
 func (b *Block) changeRights(in *tx.Batch, def *catalog.Relation) (auth.Rights, *tx.Reject) {
 	if !b.x.Rules.Members || def.System() {
 		return auth.Owner, nil

@@ -10,8 +10,9 @@ import (
 	"weir/testnet/abcisim"
 )
 
-// TestTypedRowsUnderConstraints: a body without SQL declares no work, so every change of a table
-// with a unique constraint or a foreign key was refused. Its limit holds to the row.
+// TestTypedRowsUnderConstraints checks the exact work limit of a transaction without SQL. Such a
+// transaction declares no work, which once caused every change to a table with a unique constraint
+// or a foreign key to be rejected.
 func TestTypedRowsUnderConstraints(t *testing.T) {
 	x := abcisim.Restarting(t, protocol.Stable)
 	x.ExecAndRestart(`CREATE TABLE t (id int PRIMARY KEY, n int UNIQUE);
@@ -22,7 +23,7 @@ func TestTypedRowsUnderConstraints(t *testing.T) {
 			t.Fatal(got)
 		}
 	}
-	// Each foreign key of a row takes two units: for its entry, and to find the parent.
+	// Each foreign key of a row costs two units: one for its entry and one for the parent lookup.
 	const keys = 64
 	x.ExecAndRestart("CREATE TABLE many (id int PRIMARY KEY, n int, "+
 		numberedList(keys, "CONSTRAINT k%d FOREIGN KEY (n) REFERENCES t")+")", "ok")

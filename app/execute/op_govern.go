@@ -9,7 +9,7 @@ import (
 	"weir/stream/catalog"
 )
 
-// governEffect is a checked governance operation.
+// governEffect is a validated governance operation.
 type governEffect struct{ step func(b *Block) }
 
 func (e governEffect) apply(b *Block, _ int) tx.OpResult {
@@ -17,8 +17,8 @@ func (e governEffect) apply(b *Block, _ int) tx.OpResult {
 	return tx.OpResult{Height: b.height}
 }
 
-// checkGovern judges an operation on a view: under version 1 of the rules it needs the right to
-// govern, later the view has to be the signer's.
+// checkGovern validates an operation that suspends or resumes a view. Protocol version 1 requires
+// the GOVERN privilege, and later versions require ownership of the view.
 func (b *Block) checkGovern(g *weirv1.Govern) (effect, *tx.Reject) {
 	if !b.x.Rules.Members {
 		if rej := writeset.Refusal(b.s.Member.CheckGovern()); rej != nil {
@@ -32,7 +32,7 @@ func (b *Block) checkGovern(g *weirv1.Govern) (effect, *tx.Reject) {
 	case *weirv1.Govern_ResumeView:
 		id := k.ResumeView.GetRelation()
 		if def := b.x.Catalog.ByID(id); def != nil && def.Kind == catalog.View {
-			if rej := b.x.Retained(def, false, ddl.HintResume); rej != nil {
+			if rej := b.x.CheckRetained(def, false, ddl.HintResume); rej != nil {
 				return nil, rej
 			}
 		}
@@ -49,7 +49,7 @@ func (b *Block) governView(
 	if def == nil || def.Kind != catalog.View {
 		return nil, tx.Rejectf(tx.CodeUnknownRelation, "relation %d is not a view", id)
 	}
-	if rej := b.redefined(def); rej != nil {
+	if rej := b.checkNotRedefined(def); rej != nil {
 		return nil, rej
 	}
 	if b.x.Rules.Members {

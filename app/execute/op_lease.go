@@ -9,22 +9,22 @@ import (
 	"weir/stream/value"
 )
 
-// leased is an operation that has taken numbers from a sequence.
-type leased struct {
+// leaseEffect is a range of values leased from a sequence.
+type leaseEffect struct {
 	first int64
 	count uint32
 	epoch uint32
 }
 
-// apply tells the node whose session waits: first, count, epoch.
-func (e leased) apply(b *Block, _ int) tx.OpResult {
+// apply returns the lease to the requesting node as one row: first, count, epoch.
+func (e leaseEffect) apply(b *Block, _ int) tx.OpResult {
 	return tx.OpResult{Height: b.height, Returned: [][]value.Datum{{
 		value.NewInt8(e.first), value.NewInt8(int64(e.count)), value.NewInt8(int64(e.epoch)),
 	}}}
 }
 
-// checkLease takes numbers from a sequence, for statements of transaction blocks: a program is
-// shown them before its body comes.
+// checkLease reserves a range of sequence values for optimistic transactions, whose clients see
+// those values before the transaction is submitted.
 func (b *Block) checkLease(op *weirv1.Lease) (effect, *tx.Reject) {
 	def, err := b.s.Sequence(op.GetSequence(), auth.Insert)
 	if err != nil {
@@ -37,30 +37,30 @@ func (b *Block) checkLease(op *weirv1.Lease) (effect, *tx.Reject) {
 		return nil, tx.RejectSQL(err.SQLState, err.Msg)
 	}
 	b.s.SetCounter(def, c)
-	return leased{first, count, c.Epoch}, nil
+	return leaseEffect{first, count, c.Epoch}, nil
 }
 
-// given are the numbers that a statement brings with it.
-type given struct {
-	list []tx.Numbers
-	at   map[uint32]*place // of each sequence that was asked
+// leasedNumbers supplies the leased sequence values that a statement carries.
+type leasedNumbers struct {
+	list    []tx.Numbers
+	cursors map[uint32]*leaseCursor // by sequence id, created on first use
 }
 
-// place is how far the numbers of a sequence are used up.
-type place struct {
-	next int    // its next range
-	used uint32 // of that
+// leaseCursor is a position in the leased ranges of one sequence.
+type leaseCursor struct {
+	next int    // index of the current range; -1 if there are none
+	used uint32 // values used from that range
 }
 
-// Take implements staged.Leases. A sequence of which the statement brings none gives its own: the
-// body has made it, or set it.
-func (g *given) Take(id uint32, def *catalog.Sequence, at writeset.Counter) (
+// Take implements writeset.Leases. A sequence for which the statement carries no values generates
+// them itself, which happens if the transaction has created or set it.
+func (g *leasedNumbers) Take(id uint32, def *catalog.Sequence, at writeset.Counter) (
 	int64, bool, *value.Error,
 ) {
-	p := g.at[id]
+	p := g.cursors[id]
 	if p == nil {
-		p = &place{}
-		g.at[id] = p
+		p = &leaseCursor{}
+		g.cursors[id] = p
 		if p.find(g.list, id); p.next == len(g.list) {
 			p.next = -1
 		}
@@ -68,13 +68,13 @@ func (g *given) Take(id uint32, def *catalog.Sequence, at writeset.Counter) (
 	if p.next < 0 {
 		return 0, false, nil
 	}
-	if p.next == len(g.list) { // the statement makes more rows than its program was shown
-		return 0, true, differs()
+	if p.next == len(g.list) { // the statement needs more values than on the snapshot
+		return 0, true, conflictError()
 	}
 	r := g.list[p.next]
 	n := r.First + int64(p.used)*def.Increment
-	if r.Epoch != at.Epoch || !at.Gave(def, n) {
-		return 0, true, differs()
+	if r.Epoch != at.Epoch || !at.Issued(def, n) {
+		return 0, true, conflictError()
 	}
 	if p.used++; p.used == r.Count {
 		p.next, p.used = p.next+1, 0
@@ -83,14 +83,14 @@ func (g *given) Take(id uint32, def *catalog.Sequence, at writeset.Counter) (
 	return n, true, nil
 }
 
-// find goes on to the next range of a sequence.
-func (p *place) find(list []tx.Numbers, id uint32) {
+// find advances to the next non-empty range of sequence id.
+func (p *leaseCursor) find(list []tx.Numbers, id uint32) {
 	for p.next < len(list) && (list[p.next].Sequence != id || list[p.next].Count == 0) {
 		p.next++
 	}
 }
 
-func differs() *value.Error {
+func conflictError() *value.Error {
 	rej := tx.ShownDiffers()
 	return value.Errorf(rej.SQLState, "%s", rej.Message)
 }

@@ -8,20 +8,21 @@ import (
 	weirv1 "weir/proto/weir/v1"
 )
 
-// locked is what became of a lock: its row counts if the session has it, or had it until now.
-type locked struct{ has bool }
+// lockEffect is the result of a lock operation. It reports one row if the session holds the lock,
+// or held it until this release.
+type lockEffect struct{ held bool }
 
-func (e locked) apply(b *Block, _ int) tx.OpResult {
+func (e lockEffect) apply(b *Block, _ int) tx.OpResult {
 	r := tx.OpResult{Height: b.height}
-	if e.has {
+	if e.held {
 		r.Rows = 1
 	}
 	return r
 }
 
-// checkLock does what a session wants with an advisory lock of its organisation.
+// checkLock takes, renews, releases or asserts an advisory lock for a session.
 func (b *Block) checkLock(t *tx.Tx, op *weirv1.Lock) (effect, *tx.Reject) {
-	if rej := b.known("take advisory locks"); rej != nil {
+	if rej := b.requireRegistered("take advisory locks"); rej != nil {
 		return nil, rej
 	}
 	org := cmp.Or(b.s.Member.Org, b.s.Member.Role)
@@ -29,14 +30,14 @@ func (b *Block) checkLock(t *tx.Tx, op *weirv1.Lock) (effect, *tx.Reject) {
 	o := Owner{Signer: t.Signer(), Session: op.GetSession()}
 	switch op.GetAction() {
 	case weirv1.LockAction_LOCK_ACTION_TAKE:
-		return locked{true}, Take(b.lanes, org, l, o, b.now)
+		return lockEffect{true}, Take(b.lanes, org, l, o, b.now)
 	case weirv1.LockAction_LOCK_ACTION_RENEW:
-		return locked{Renew(b.lanes, org, l, o, b.now)}, nil
+		return lockEffect{Renew(b.lanes, org, l, o, b.now)}, nil
 	case weirv1.LockAction_LOCK_ACTION_RELEASE:
-		return locked{Release(b.lanes, org, l, o)}, nil
+		return lockEffect{Release(b.lanes, org, l, o)}, nil
 	case weirv1.LockAction_LOCK_ACTION_HOLD:
-		if has(b.lanes, org, l, o) {
-			return locked{true}, nil
+		if holdsLock(b.lanes, org, l, o) {
+			return lockEffect{true}, nil
 		}
 		return nil, tx.LockLapsed()
 	}

@@ -5,25 +5,26 @@ import (
 	weirv1 "weir/proto/weir/v1"
 )
 
-// said is a message, which leaves no state: each node tells those who listen there.
-type said struct{ *tx.Said }
+// notifyEffect is a NOTIFY message. It changes no state; each node delivers it to its own
+// listeners.
+type notifyEffect struct{ *tx.Said }
 
-func (e said) apply(b *Block, _ int) tx.OpResult {
+func (e notifyEffect) apply(b *Block, _ int) tx.OpResult {
 	return tx.OpResult{Height: b.height, Said: e.Said}
 }
 
-// checkNotify takes a message of a member of the network. Visitors wake nobody.
+// checkNotify accepts a NOTIFY message from a registered key.
 func (b *Block) checkNotify(t *tx.Tx, n *weirv1.Notify) (effect, *tx.Reject) {
-	if rej := b.known("send messages"); rej != nil {
+	if rej := b.requireRegistered("send messages"); rej != nil {
 		return nil, rej
 	}
-	return said{&tx.Said{Signer: t.Signer(), Message: tx.Message{
+	return notifyEffect{&tx.Said{Signer: t.Signer(), Message: tx.Message{
 		Channel: n.GetChannel(), Payload: n.GetPayload(), Session: n.GetSession(),
 	}}}, nil
 }
 
-// known refuses visitors.
-func (b *Block) known(what string) *tx.Reject {
+// requireRegistered rejects an unregistered key that signs for an open role with a stamp.
+func (b *Block) requireRegistered(what string) *tx.Reject {
 	if b.s.Member.Stamp == 0 {
 		return nil
 	}

@@ -14,15 +14,15 @@ import (
 	"weir/stream/value"
 )
 
-// changeOf is a checked INSERT, UPDATE or DELETE over a table: its overlay has the new rows.
-type changeOf struct {
+// dmlEffect is a validated INSERT, UPDATE or DELETE, whose rows are in the write set.
+type dmlEffect struct {
 	*dml.Change
 	drawn    []tx.Drawn
 	warnings []tx.Notice
 	columns  []tx.Column // of RETURNING
 }
 
-func (e changeOf) apply(b *Block, _ int) tx.OpResult {
+func (e dmlEffect) apply(b *Block, _ int) tx.OpResult {
 	e.Deltas(b.stage)
 	return tx.OpResult{
 		Rows: e.Rows(), Height: b.height, Returned: e.Returned(), Drawn: e.drawn, Notices: e.warnings,
@@ -30,21 +30,22 @@ func (e changeOf) apply(b *Block, _ int) tx.OpResult {
 	}
 }
 
-// checkStatement parses, binds and judges one SQL statement of a body, and stages what it does.
-func (b *Block) checkStatement(t *tx.Tx, op *weirv1.Statement, defs *ddl.Body) (
+// checkStatement parses, binds and executes one SQL statement in the write set. If the statement
+// carries a result digest, it also performs conflict detection.
+func (b *Block) checkStatement(t *tx.Tx, op *weirv1.Statement, defs *ddl.Runner) (
 	effect, *tx.Reject,
 ) {
 	stmt, rej := b.s.Bind(op.GetSql(), op.GetPath())
 	if rej != nil {
 		return nil, rej
 	}
-	if b.s.Shown = nil; len(op.GetShown()) > 0 {
-		b.s.Shown = table.NewShown(t.Header.GetRepeatable())
+	if b.s.Digest = nil; len(op.GetShown()) > 0 {
+		b.s.Digest = table.NewResultDigest(t.Header.GetRepeatable())
 	}
 	if b.s.Leases = nil; len(op.GetNumbers()) > 0 {
 		list := tx.NumbersOf(op)
 		b.s.Remember(list)
-		b.s.Leases = &given{list, map[uint32]*place{}}
+		b.s.Leases = &leasedNumbers{list, map[uint32]*leaseCursor{}}
 	}
 	b.s.Warnings = nil
 	keep := b.wants != nil && b.wants(t.Hash)
@@ -52,21 +53,21 @@ func (b *Block) checkStatement(t *tx.Tx, op *weirv1.Statement, defs *ddl.Body) (
 		if rej != nil {
 			return nil, rej
 		}
-		out := changeOf{Change: c, warnings: b.warnings()}
+		out := dmlEffect{Change: c, warnings: b.warnings()}
 		if keep {
-			out.drawn, out.columns = b.s.Drew(), returnedColumns(stmt)
+			out.drawn, out.columns = b.s.LastValues(), returnedColumns(stmt)
 		}
-		return out, b.sameShown(op, c.Rows())
+		return out, b.detectConflict(op, c.Rows())
 	}
-	if q, ok := stmt.(*sql.Select); ok && (b.s.Shown != nil || q.Draws) {
+	if q, ok := stmt.(*sql.Select); ok && (b.s.Digest != nil || q.Draws) {
 		rows, rej := dml.Read(b.s, q)
 		if rej == nil {
-			rej = b.sameShown(op, int64(len(rows)))
+			rej = b.detectConflict(op, int64(len(rows)))
 		}
 		if !keep {
-			return read{rows: int64(len(rows))}, rej
+			return queryEffect{rows: int64(len(rows))}, rej
 		}
-		return read{int64(len(rows)), rows, b.s.Drew(), b.warnings()}, rej
+		return queryEffect{int64(len(rows)), rows, b.s.LastValues(), b.warnings()}, rej
 	}
 	if st, ok := stmt.(*sql.Savepoint); ok && b.x.Rules.Programs {
 		return savepoint{st: st}, nil
@@ -77,20 +78,21 @@ func (b *Block) checkStatement(t *tx.Tx, op *weirv1.Statement, defs *ddl.Body) (
 	}
 	steps, rej := defs.Run(stmt)
 	if rej == nil {
-		rej = b.sameShown(op, defs.Rows)
+		rej = b.detectConflict(op, defs.Rows)
 	}
-	return &defineEffect{defs, steps, defs.Rows, b.warnings(), defs.Checking}, rej
+	return &defineEffect{defs, steps, defs.Rows, b.warnings(), defs.Validating}, rej
 }
 
-// warnings are those of the last statement, unless its session has run it and warned already.
+// warnings returns the warnings of the last statement, unless its session has already run it on a
+// snapshot and reported them.
 func (b *Block) warnings() []tx.Notice {
-	if b.s.Shown != nil {
+	if b.s.Digest != nil {
 		return nil
 	}
 	return b.s.Warnings
 }
 
-// returnedColumns describes the rows that a write gives back.
+// returnedColumns describes the rows that a statement returns.
 func returnedColumns(stmt sql.Statement) (out []tx.Column) {
 	var fields []plan.Field
 	if q, ok := stmt.(*sql.Select); ok {
@@ -104,39 +106,42 @@ func returnedColumns(stmt sql.Statement) (out []tx.Column) {
 	return out
 }
 
-// read is the effect of a query, which has none left: that its answer is the same has been checked,
-// and sequences that it has set stand in their unit.
-type read struct {
+// queryEffect is the effect of a query. Nothing remains to be applied: its result digest has been
+// checked, and its changes to sequences are in the write set.
+type queryEffect struct {
 	rows     int64
 	returned [][]value.Datum
 	drawn    []tx.Drawn
 	warnings []tx.Notice
 }
 
-func (e read) apply(b *Block, _ int) tx.OpResult {
+func (e queryEffect) apply(b *Block, _ int) tx.OpResult {
 	return tx.OpResult{
 		Height: b.height, Rows: e.rows, Returned: e.returned, Drawn: e.drawn, Notices: e.warnings,
 	}
 }
 
-// sameShown refuses a body whose program was shown something else.
-func (b *Block) sameShown(op *weirv1.Statement, rows int64) *tx.Reject {
-	if b.s.Shown == nil || bytes.Equal(b.s.Shown.Sum(rows), op.GetShown()) {
+// detectConflict performs conflict detection for optimistic concurrency control. It rejects the
+// transaction if the statement's result digest differs from the digest of the result that the
+// client saw.
+func (b *Block) detectConflict(op *weirv1.Statement, rows int64) *tx.Reject {
+	if b.s.Digest == nil || bytes.Equal(b.s.Digest.Sum(rows), op.GetShown()) {
 		return nil
 	}
 	return tx.ShownDiffers()
 }
 
-// oldest is by how much what now() gives may be older than the block, in microseconds.
-const oldest = 3600 * 1_000_000
+// maxTxAgeMicros limits how far a transaction's now() may precede block time.
+const maxTxAgeMicros = 3600 * 1_000_000
 
-// begin refuses a body that began too long ago, or later than the block.
-func (b *Block) begin(t *tx.Tx) *tx.Reject {
+// setStartTime sets the transaction's now(). It rejects a transaction that started too long ago or
+// after block time.
+func (b *Block) setStartTime(t *tx.Tx) *tx.Reject {
 	began := int64(t.Header.GetBegan())
 	if began == 0 {
 		return nil
 	}
-	if began > b.now || began < b.now-oldest {
+	if began > b.now || began < b.now-maxTxAgeMicros {
 		return tx.ShownDiffers()
 	}
 	b.s.Began = began

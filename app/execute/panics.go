@@ -9,14 +9,15 @@ import (
 	"weir/internal/invariant"
 )
 
-// Exclusion rejects a transaction without executing it, because an earlier execution of its block
-// panicked. A transaction that is invalid anyway, or that applied before, has its usual result.
+// Exclusion rejects a transaction without executing it, because an earlier attempt to execute its
+// block panicked. A transaction that is invalid anyway, or was already applied, gets its usual
+// result.
 type Exclusion struct {
 	Reject *tx.Reject
-	Panic  *invariant.Panic // that the transaction causes; nil if it is excluded for others
+	Panic  *invariant.Panic // caused by the transaction; nil if others caused the exclusion
 }
 
-// InternalError is the rejection of a transaction that panics.
+// InternalError returns the rejection for a transaction that panics.
 func InternalError() *tx.Reject {
 	rej := tx.Rejectf(tx.CodeInternal, "internal error in the transaction")
 	rej.Hint = "Nothing was changed. The log of each node has the details; please report them."
@@ -25,9 +26,9 @@ func InternalError() *tx.Reject {
 
 // Phases at which Block.Failpoint is called.
 const (
-	PhaseValidate = "validate" // the operations of a transaction have been staged
-	PhaseApply    = "apply"    // they have been applied
-	PhaseFinish   = "finish"   // the block has been finished; called for each accepted transaction
+	PhaseValidate = "validate" // the transaction's operations are in the write set
+	PhaseApply    = "apply"    // the operations have been applied
+	PhaseFinish   = "finish"   // the block is finished; called for each accepted transaction
 )
 
 func (b *Block) failpoint(phase string, hash [32]byte) {
@@ -36,15 +37,16 @@ func (b *Block) failpoint(phase string, hash [32]byte) {
 	}
 }
 
-// contain runs the validation of a transaction, which writes only what Undo takes back, and turns
-// a panic into a rejection.
+// contain runs validate and converts a panic into a rejection. validate must write only state that
+// Undo can roll back.
 func (b *Block) contain(name func() string, validate func() *tx.Reject) (rej *tx.Reject) {
 	defer func() {
 		if p := invariant.Contain(recover()); p != nil {
 			rej = InternalError()
 			b.notePanic(tx.InTransaction, name(), p)
 		} else if rej != nil && rej.SQLState == "XX000" {
-			caught := &invariant.Panic{Value: rej.Message + " " + rej.Detail} // by a query or the binder
+			// already recovered by a query or the binder
+			caught := &invariant.Panic{Value: rej.Message + " " + rej.Detail}
 			b.notePanic(tx.InTransaction, name(), caught)
 		}
 	}()

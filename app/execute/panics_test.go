@@ -17,7 +17,7 @@ import (
 
 var phases = []string{execute.PhaseValidate, execute.PhaseApply, execute.PhaseFinish}
 
-// panicsAt makes some transactions panic in a phase, on every node and in every replay.
+// panicsAt makes the given transactions panic in a phase, on every node and in every replay.
 func panicsAt(x *abcisim.Script, phase string, do func(), txs ...[]byte) {
 	x.Failpoint = func(at string, hash [32]byte) {
 		for _, raw := range txs {
@@ -30,9 +30,9 @@ func panicsAt(x *abcisim.Script, phase string, do func(), txs ...[]byte) {
 
 func broken() { invariant.Fail("planted") }
 
-// TestPanicRejectsItsTransactionAlone: a broken invariant in a transaction ended all validators,
-// and again at each start. Wherever it strikes, the block must now end in the state that it has if
-// that transaction fails in the ordinary way.
+// TestPanicRejectsItsTransactionAlone checks that, whichever phase panics, the block ends in the
+// same state as if the transaction had been rejected normally. Such a panic once crashed all
+// validators, again at every restart.
 func TestPanicRejectsItsTransactionAlone(t *testing.T) {
 	const culprit = `INSERT INTO t SELECT g, nextval('q') FROM generate_series(10, 20) g;
 		DROP MATERIALIZED VIEW joined; ALTER TABLE t ADD COLUMN c int DEFAULT 1; CREATE INDEX ON t (n);
@@ -54,12 +54,12 @@ func TestPanicRejectsItsTransactionAlone(t *testing.T) {
 				!strings.Contains(p[0].Message, "planted") || !strings.Contains(p[0].Stack, "broken") {
 				t.Errorf("%s: reported %+v", phase, p)
 			}
-			x.ExecAndRestart("INSERT INTO t VALUES (5, 2)", "ok 1") // which also restarts a node
+			x.ExecAndRestart("INSERT INTO t VALUES (5, 2)", "ok 1") // also restarts a node
 			got := x.Query("SELECT (SELECT s FROM total), (SELECT count(*) FROM joined), count(*) FROM t")
 			if !strings.Contains(got, "7") || !strings.Contains(got, "13") {
 				t.Errorf("version %d, %s: %s", version, phase, got)
 			}
-			// Version 2 leaves sequences where a transaction that panics in validation has moved them.
+			// Version 2 does not roll back sequences after a panic during validation.
 			hash := fmt.Sprintf("%x", x.Snapshot().AppHash())
 			if version == protocol.Stable && phase == execute.PhaseValidate {
 				continue
@@ -72,8 +72,8 @@ func TestPanicRejectsItsTransactionAlone(t *testing.T) {
 	}
 }
 
-// TestManyPanicsInABlock: the search for culprits has an end, after which the rest can be sent
-// again.
+// TestManyPanicsInABlock checks that the search for culprits is bounded, and that the remaining
+// transactions can be sent again.
 func TestManyPanicsInABlock(t *testing.T) {
 	for _, phase := range phases[1:] {
 		for culprits, want := range map[int]string{
@@ -96,7 +96,8 @@ func TestManyPanicsInABlock(t *testing.T) {
 	}
 }
 
-// TestStorageFaultsEndTheNode: as a rejection, what may be one node's own would fork it.
+// TestStorageFaultsEndTheNode checks that a storage fault is not converted into a rejection, which
+// would make the node diverge.
 func TestStorageFaultsEndTheNode(t *testing.T) {
 	disk := errors.New("the disk is gone")
 	for _, phase := range phases {
@@ -115,8 +116,9 @@ func TestStorageFaultsEndTheNode(t *testing.T) {
 	}
 }
 
-// TestUndecodableIndexCondition: on version 2 a unique index whose condition is too deep to decode
-// panics in the real code, in a transaction or, for a large table, while its rows are validated.
+// TestUndecodableIndexCondition uses a real panic: in version 2, the predicate of a unique index
+// can be too deep to decode. It occurs in a transaction, or during background validation of a large
+// table.
 func TestUndecodableIndexCondition(t *testing.T) {
 	for _, rows := range []int{1, table.StatementRows} {
 		x := abcisim.SingleNode(t, "version=2", "backfill_rows=100000")

@@ -1,15 +1,15 @@
 package execute
 
-// keep keeps the logs of streams.
-func (b *Block) keep() *keeper {
-	return &keeper{
-		State: b.x, Ledger: b.ledger, Leaves: b.kept, Height: b.height, Now: b.now, Changed: &b.changed,
+// retention returns the logRetention for this block.
+func (b *Block) retention() *logRetention {
+	return &logRetention{
+		State: b.x, Ledger: b.ledger, Leaves: b.retentionUnit, Height: b.height, Now: b.now,
+		Changed: &b.changed,
 	}
 }
 
-// Retain forgets what streams and histories do not have to keep any more. It is a timer: it
-// comes before the block's first transaction.
+// Retain expires old rows of streams and histories. It runs before the block's first transaction.
 func (b *Block) Retain() {
-	b.keep().Retain()
-	b.keepHistories()
+	b.retention().Retain()
+	b.maintainHistories()
 }

@@ -10,16 +10,9 @@ import (
 	"weir/stream/catalog"
 )
 
-// FORMER PACKAGE keep has what streams keep of their logs: segments, what retention forgets of
-// them, and erasures on their way through checkpoints.
-//
-//	appended leaves, block time, erasures ─> what goes from the logs, and the unit that says so
-//
-// All of it is agreed: it follows from the blocks alone.
-
-// Erase makes the rows of an erasure unreadable. Views that are being filled and would have
-// read them are complete only from behind it.
-func (k *keeper) Erase(def *catalog.Relation, e replicated.Erased) {
+// Erase makes the rows of an erasure unreadable. A view whose backfill had yet to read them is
+// marked as complete only from the end of the erased range.
+func (k *logRetention) Erase(def *catalog.Relation, e replicated.Erased) {
 	s := k.State.Segments[def.ID]
 	i, _ := slices.BinarySearchFunc(s.Erased, e.First, func(o replicated.Erased, first uint64) int {
 		if o.First < first {
@@ -30,7 +23,7 @@ func (k *keeper) Erase(def *catalog.Relation, e replicated.Erased) {
 	s.Erased = slices.Insert(slices.Clone(s.Erased), i, e)
 	k.Leaves.Set(units.ErasureKey(def.ID, e.First), e.Encode())
 	*k.Changed = true
-	k.State.Complete(def.ID, e.Last)
+	k.State.RaiseCompleteFrom(def.ID, e.Last)
 	of := append(k.State.Catalog.Derived(def.ID), def)
 	for _, v := range k.State.InOrder() {
 		if !k.State.Engine.Filling(v.ID) {
@@ -39,16 +32,17 @@ func (k *keeper) Erase(def *catalog.Relation, e replicated.Erased) {
 		for i, in := range v.Inputs {
 			reads := slices.ContainsFunc(of, func(r *catalog.Relation) bool { return r.ID == in })
 			if at, ok := k.State.Engine.UnreadBy(v.ID, in); reads && ok && uint64(at) < e.Last {
-				k.State.Raise(v, i, e.Last)
+				k.State.RaiseInputCompleteFrom(v, i, e.Last)
 			} else if r := k.State.Catalog.ByID(in); !reads && r.Kind != catalog.Table {
-				k.State.Raise(v, i, slices.Max(append(k.State.Status[k.State.InputOf(v, in)].CompleteFrom, 0)))
+				k.State.RaiseInputCompleteFrom(v, i,
+					slices.Max(append(k.State.Status[k.State.InputOf(v, in)].CompleteFrom, 0)))
 			}
 		}
 	}
 }
 
-// Overdue reports whether an erasure needs a checkpoint now.
-func (k *keeper) Overdue() bool {
+// Overdue reports whether an erasure requires a checkpoint now.
+func (k *logRetention) Overdue() bool {
 	//weir:unordered a disjunction does not depend on order
 	for _, s := range k.State.Segments {
 		if slices.ContainsFunc(s.Erased, func(e replicated.Erased) bool { return e.Due(k.Now) }) {
@@ -58,11 +52,11 @@ func (k *keeper) Overdue() bool {
 	return false
 }
 
-// MoveErasures takes every erasure one checkpoint further. It comes with a checkpoint.
-func (k *keeper) MoveErasures() {
+// AdvanceErasures moves every pending erasure to its next state. It is called at each checkpoint.
+func (k *logRetention) AdvanceErasures() {
 	for _, id := range slices.Sorted(maps.Keys(k.State.Segments)) {
 		s := k.State.Segments[id]
-		if !slices.ContainsFunc(s.Erased, replicated.Erased.Waits) {
+		if !slices.ContainsFunc(s.Erased, replicated.Erased.Pending) {
 			continue
 		}
 		s.Erased = slices.Clone(s.Erased)
@@ -70,8 +64,8 @@ func (k *keeper) MoveErasures() {
 			e := &s.Erased[i]
 			switch e.State {
 			case replicated.EraseRequested:
-				e.State = replicated.EraseAgreed
-			case replicated.EraseAgreed:
+				e.State = replicated.EraseCheckpointed
+			case replicated.EraseCheckpointed:
 				e.State, e.Done = replicated.EraseDone, k.Height
 				for at := e.First; at < e.End; at++ {
 					err := k.Ledger.Erase(units.Log(id), at)
@@ -85,8 +79,8 @@ func (k *keeper) MoveErasures() {
 	}
 }
 
-// dropErased forgets the erasures of leaves that retention has taken whole.
-func (k *keeper) dropErased(id uint32, from uint64) {
+// dropErased deletes the records of erasures whose leaves have all expired.
+func (k *logRetention) dropErased(id uint32, from uint64) {
 	s := k.State.Segments[id]
 	n := 0
 	for n < len(s.Erased) && s.Erased[n].End <= from {

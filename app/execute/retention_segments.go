@@ -9,8 +9,9 @@ import (
 	"weir/internal/invariant"
 )
 
-// Grow counts a leaf that was appended to a log.
-func (k *keeper) Grow(id uint32, index, offset uint64, payload int) {
+// Grow adds a newly appended leaf to the open segment of a log, starting a new segment if that is
+// full.
+func (k *logRetention) Grow(id uint32, index, offset uint64, payload int) {
 	s := k.State.Segments[id]
 	if s == nil {
 		s = &replicated.Segments{}
@@ -23,8 +24,8 @@ func (k *keeper) Grow(id uint32, index, offset uint64, payload int) {
 	s.Grow(index, payload, k.Now)
 }
 
-// save writes the open segment of a log.
-func (k *keeper) save(id uint32) {
+// save writes the open segment of a log if it has changed.
+func (k *logRetention) save(id uint32) {
 	s := k.State.Segments[id]
 	if !s.Dirty {
 		return
@@ -35,14 +36,14 @@ func (k *keeper) save(id uint32) {
 }
 
 // Save writes the segments that the block has changed.
-func (k *keeper) Save() {
+func (k *logRetention) Save() {
 	for _, id := range slices.Sorted(maps.Keys(k.State.Segments)) {
 		k.save(id)
 	}
 }
 
-// Drop forgets the segments of a stream that is dropped.
-func (k *keeper) Drop(id uint32) {
+// Drop deletes the segments and erasures of a dropped stream.
+func (k *logRetention) Drop(id uint32) {
 	if erased := k.State.Erased(id); len(erased) > 0 {
 		if k.State.DroppedErasures == nil {
 			k.State.DroppedErasures = map[uint32][]replicated.Erased{}
@@ -55,8 +56,8 @@ func (k *keeper) Drop(id uint32) {
 	}
 }
 
-// cut forgets the first segments of a log, n of them.
-func (k *keeper) cut(id uint32, n int) {
+// expire deletes the first n segments of a log.
+func (k *logRetention) expire(id uint32, n int) {
 	s := k.State.Segments[id]
 	for i := range s.List[:n] {
 		k.Leaves.Set(units.SegmentKey(id, s.List[i].First), nil)
@@ -68,7 +69,7 @@ func (k *keeper) cut(id uint32, n int) {
 	kept := s.KeptOf(log)
 	replicated.OrFault(k.Ledger.Forget(units.Log(id), kept.From))
 	invariant.Check(k.Ledger.Log(units.Log(id)).Kept() == kept, "segments of stream %d", id)
-	k.State.Complete(id, kept.Offset)
+	k.State.RaiseCompleteFrom(id, kept.Offset)
 	k.dropErased(id, kept.From)
 	*k.Changed = true
 }

@@ -6,15 +6,15 @@ import (
 	"weir/stream/catalog"
 )
 
-// regrantPasses is as how many passes over the catalog the checks after a change of rights count.
+// regrantPasses is the number of catalog passes charged for the checks after a privilege change.
 const regrantPasses = 8
 
-// stopUnauthorized suspends the views below some relations whose owners may no longer read their
-// inputs, and returns those that were not suspended for that reason already.
+// stopUnauthorized suspends the views downstream of the changed relations whose owners may no
+// longer read their inputs. It returns those that were not already suspended for that reason.
 func (b *Block) stopUnauthorized(changed []uint32) (stopped []uint32) {
 	for _, id := range ddl.Unauthorized(b.s, changed) {
 		st := b.x.Status[b.x.Upcoming(id)]
-		if st != nil && !b.imposed(st.Reason) { // nil: the body has yet to define it
+		if st != nil && !b.imposed(st.Reason) { // nil if the transaction has yet to create it
 			b.Halt(id, replicated.ReasonRevoked)
 			stopped = append(stopped, id)
 		}
@@ -22,15 +22,15 @@ func (b *Block) stopUnauthorized(changed []uint32) (stopped []uint32) {
 	return stopped
 }
 
-// imposed reports whether a view is suspended for a reason that its owner cannot lift alone. Such a
-// reason replaces any other one, and survives a rebuild of the view.
+// imposed reports whether the owner of a view cannot lift a suspension with this reason alone. Such
+// a reason overrides all others and survives a rebuild.
 func (b *Block) imposed(reason string) bool {
 	return reason == replicated.ReasonRevoked ||
 		reason == replicated.ReasonVoted && b.x.Rules.VotedSuspensions
 }
 
-// impose records such a reason for a view that the engine has stopped, perhaps earlier and for
-// another one. VOTED outranks REVOKED, since RESUME checks the rights in any case.
+// impose records an imposed reason for a view that the engine has suspended, possibly earlier and
+// for another reason. VOTED overrides REVOKED, since RESUME checks privileges in any case.
 func (b *Block) impose(id uint32, reason string) {
 	if b.imposed(reason) && b.x.Status[id].Reason != replicated.ReasonVoted {
 		b.x.SetState(id, catalog.Suspended, reason)

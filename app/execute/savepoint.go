@@ -10,20 +10,21 @@ import (
 	"weir/stream/sql"
 )
 
-// A program at SERIALIZABLE has seen answers of statements that ROLLBACK TO took back, and errors
-// that a savepoint caught. They decide what it does next, so its body has them too: they run for
-// what they show, and are taken back again.
+// A client at SERIALIZABLE has seen the results of statements that ROLLBACK TO later undid, and
+// errors that a savepoint caught. These may have influenced its later statements, so the
+// transaction includes them. They are executed for conflict detection and then rolled back again.
 
-// savepoint is SAVEPOINT, RELEASE or ROLLBACK TO in a body.
+// savepoint is a SAVEPOINT, RELEASE or ROLLBACK TO statement in a transaction.
 type savepoint struct {
-	read
+	queryEffect
 	st   *sql.Savepoint
-	defs ddl.Body // as they were
+	defs ddl.Runner // copy taken at the savepoint
 }
 
-// operation judges a statement of a body behind those with effects.
-func (b *Block) operation(
-	t *tx.Tx, op *weirv1.Statement, defs *ddl.Body, effects []effect,
+// checkWithSavepoints validates a statement that follows the given effects. It accepts an error
+// that the client saw and caught, and cancels the effects that a ROLLBACK TO undoes.
+func (b *Block) checkWithSavepoints(
+	t *tx.Tx, op *weirv1.Statement, defs *ddl.Runner, effects []effect,
 ) (effect, *tx.Reject) {
 	var before writeset.Mark
 	catches := t.Header.GetRepeatable() && len(op.GetShown()) > 0
@@ -33,7 +34,7 @@ func (b *Block) operation(
 	e, rej := b.checkStatement(t, op, defs)
 	if rej != nil && catches && bytes.Equal(op.GetShown(), tx.ShownError(rej)) {
 		b.s.Undo(before)
-		return read{}, nil
+		return queryEffect{}, nil
 	}
 	p, ok := e.(savepoint)
 	if !ok {
@@ -46,10 +47,10 @@ func (b *Block) operation(
 	}
 	for i := range effects[from+1:] {
 		switch effects[from+1+i].(type) {
-		case changeOf, read, savepoint, memberEffect, *defineEffect:
-			effects[from+1+i] = read{}
+		case dmlEffect, queryEffect, savepoint, memberEffect, *defineEffect:
+			effects[from+1+i] = queryEffect{}
 		default:
-			return nil, tx.RejectSQL("0A000", "a savepoint takes back nothing but statements")
+			return nil, tx.RejectSQL("0A000", "ROLLBACK TO SAVEPOINT can undo only SQL statements")
 		}
 	}
 	was := effects[from].(savepoint).defs

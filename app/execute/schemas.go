@@ -2,14 +2,14 @@ package execute
 
 import "weir/app/members"
 
-// seatSchemas gives organisations their schemas at the end of a block that may have changed who is
-// one.
-func (b *Block) seatSchemas() {
+// syncOrgSchemas updates the schemas of organisations at the end of a block that has written to
+// weir_orgs.
+func (b *Block) syncOrgSchemas() {
 	def := b.x.Catalog.Lookup(members.Orgs.Name)
 	if !b.x.Rules.Schemas || def == nil || !b.s.Written(def.ID) {
 		return
 	}
 	cat := b.x.Catalog.Clone()
-	b.s.Schemas().Seat(cat, b.s.Names())
+	b.s.Schemas().SyncOrgSchemas(cat, b.s.Names())
 	b.x.Catalog = cat
 }

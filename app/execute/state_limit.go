@@ -9,9 +9,9 @@ import (
 	"weir/stream/catalog"
 )
 
-// boundStates suspends every view that keeps more entries than its limit after the block, also
-// one that is being filled, and what reads it. What counts is the content of the state: nodes that
-// have started again or joined have the same.
+// boundStates suspends every view, live or backfilling, whose operator state exceeds its entry
+// limit at the end of the block, together with its dependents. The count depends only on the
+// content of the state, so it is the same on nodes that have restarted or newly joined.
 func (b *Block) boundStates() {
 	if !b.x.Rules.BoundedState {
 		return
@@ -29,8 +29,8 @@ func (b *Block) boundStates() {
 	}
 }
 
-// boundEntries suspends every view that keeps an entry which no checkpoint holds. It must come
-// after the last step of a block, under all rules.
+// boundEntries suspends every view with a state entry that is too long for a checkpoint. It must
+// run after the last step of a block, in every protocol version.
 func (b *Block) boundEntries() {
 	for _, id := range b.x.Engine.TooLong() {
 		if b.x.Status[id].State != catalog.Suspended {

@@ -15,12 +15,12 @@ import (
 	"weir/stream/window"
 )
 
-// flush ends a segment: the engine steps over its deltas, and every view's net writes go to the
-// ledger. Nothing happens if there are no deltas, no watermark has moved and no row of a view is
-// due by the clock.
+// flush ends the current segment. The engine runs one step over its deltas, and the net changes of
+// each view are written to the ledger. It does nothing if there are no deltas, no watermark has
+// advanced and no row of a temporal filter is due.
 func (b *Block) flush() {
 	used := b.watermarks()
-	if b.applying { // the rest of the body was classified against the watermarks before it
+	if b.applying { // the rest of the transaction was classified against the earlier watermarks
 		used = nil
 	}
 	if len(b.segment) == 0 && maps.EqualFunc(used, b.x.Used, slices.Equal) && !b.x.Engine.Due(b.now) {
@@ -45,36 +45,38 @@ func (b *Block) flush() {
 		}
 	}
 	b.x.Engine.Accept()
-	for _, s := range res.Suspensions { // the engine has stopped them, dependents and all
+	for _, s := range res.Suspensions { // the engine has already stopped them and their dependents
 		b.x.SetState(s.ID, catalog.Suspended, s.Reason)
 	}
 	b.viewsPanicked(res.Panics)
-	b.stopSpenders(res)
+	b.suspendOverBudget(res)
 	b.x.Used = used
 	b.segment = map[uint32][]*batch.Batch{}
 }
 
-// stage adds to the segment which rows of a relation left and came.
+// stage adds a relation's delta to the segment.
 func (b *Block) stage(relation uint32, delta *batch.Batch) {
 	if delta.Len > 0 {
 		b.segment[relation] = append(b.segment[relation], delta)
 	}
 }
 
-// stageUnread notes that rows came to a stream that no view reads. The engine steps as if it had
-// them, so that leaving them out changes nothing that is agreed.
+// stageUnread records that a stream which no view reads has received rows. The engine still runs a
+// step, so that omitting the rows does not affect replicated state.
 func (b *Block) stageUnread(stream uint32) {
 	if _, ok := b.segment[stream]; !ok {
 		b.segment[stream] = nil
 	}
 }
 
-// isRead reports whether a view or a successor, in whatever state, reads a stream or a relation
-// beside it. The answer holds to the end of the segment, but not in a body with statements.
+// isRead reports whether any view or successor, in any state, reads a stream or a relation derived
+// from it. The result is valid until the end of the segment, except in a transaction with
+// statements.
 func (b *Block) isRead(stream uint32) bool { return b.x.Engine.Reads(stream) }
 
-// watermarks are those of all streams as they are used now: capped by block time. An idle stream
-// follows block time only if a view reads it, since only the steps of views are paid for.
+// watermarks returns the effective watermarks of all streams, capped at block time. An idle
+// stream's watermark follows block time only if a view reads the stream, because only the steps of
+// views are metered.
 func (b *Block) watermarks() map[uint32][]int64 {
 	out := map[uint32][]int64{}
 	b.x.Marked(func(r *replicated.Relation) {
@@ -87,13 +89,13 @@ func (b *Block) watermarks() map[uint32][]int64 {
 	return out
 }
 
-// Tick fires the timers that are due at this block's time, before its first transaction, so that
-// what a transaction meets does not depend on how transactions were cut into blocks.
+// Tick fires the idle timeouts that are due at this block's time. It runs before the first
+// transaction, so that results do not depend on how transactions were divided into blocks.
 func (b *Block) Tick() {
 	b.x.Marked(func(r *replicated.Relation) { r.Producers.Tick(b.now) })
 }
 
-// apply hands net writes to the ledger.
+// apply writes the net changes of a unit to the ledger.
 func (b *Block) apply(u ledger.Unit, net []state.Change) {
 	if len(net) == 0 {
 		return
@@ -101,24 +103,24 @@ func (b *Block) apply(u ledger.Unit, net []state.Change) {
 	err := b.ledger.Apply(u, replicated.TreeChanges(net))
 	invariant.Check(err == nil, "unit %x refused its changes: %v", u[:], err)
 	b.changed = true
-	if b.x.Rules.MeteredExecution { // wide entries wait in memory for the checkpoint, like payloads
+	if b.x.Rules.MeteredExecution { // large entries stay in memory until the checkpoint, like payloads
 		for i := range net {
 			b.payload += max(0, len(net[i].Key)+len(net[i].Value)-rowBytes)
 		}
 	}
 }
 
-// rowBytes is how many bytes of an entry its work pays for towards a checkpoint.
+// rowBytes is the size up to which an entry counts only as a row towards checkpoint_work.
 const rowBytes = 256
 
-// inBlock is what transactions of a block find: the ledger's block in progress.
+// inBlock is the base of a block's write set: the ledger block in progress.
 type inBlock struct{ b *Block }
 
-// Reader implements staged.Base.
+// Reader implements writeset.Base.
 func (i inBlock) Reader(u ledger.Unit) ledger.Reader { return i.b.ledger.Reader(u) }
 
-// Log implements staged.Base.
+// Log implements writeset.Base.
 func (i inBlock) Log(u ledger.Unit) *eventlog.Log { return i.b.ledger.Log(u) }
 
-// Watermarks implements staged.Base.
+// Watermarks implements writeset.Base.
 func (i inBlock) Watermarks() map[uint32][]int64 { return i.b.watermarks() }

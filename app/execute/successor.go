@@ -10,18 +10,18 @@ import (
 	"weir/stream/plan"
 )
 
-// Succeed implements define.Block. It starts to fill successors, inputs first. Views that answer
-// go on to do so if the network has room for both, and stand still otherwise.
+// Succeed implements ddl.Block. It starts the backfill of successors in dependency order. Live
+// views keep running if the network's view limit allows both versions, and are paused otherwise.
 func (b *Block) Succeed(made []*catalog.Relation) {
 	for _, s := range slices.Backward(made) {
-		if r := b.x.Relations[s.ID]; r != nil { // an earlier one, which this one replaces
+		if r := b.x.Relations[s.ID]; r != nil { // an earlier successor, which this one replaces
 			b.Forget(r.Def)
 		}
 	}
 	views := slices.DeleteFunc(slices.Clone(made), func(s *catalog.Relation) bool {
 		return s.Kind != catalog.Successor
 	})
-	stay := b.x.RoomFor(len(views))
+	stay := b.x.CanRunMore(len(views))
 	for _, s := range slices.Backward(views) {
 		st := b.x.Status[s.Of]
 		own := st.State == catalog.Suspended && st.Reason != engine.ReasonInput && s != views[0]
@@ -48,7 +48,7 @@ func (b *Block) Succeed(made []*catalog.Relation) {
 	}
 }
 
-// promote puts successors in the places of their views where it is time for that.
+// promote replaces views with their successors wherever those are ready.
 func (b *Block) promote() {
 	for _, group := range b.x.Catalog.Replacements() {
 		if b.x.Ready(group) {
@@ -57,8 +57,8 @@ func (b *Block) promote() {
 	}
 }
 
-// takeOver puts successors in the places of their views. Rows, states and indexes stay where they
-// are: the definitions name them.
+// takeOver replaces a group of views with their successors. Rows, states and indexes are not moved,
+// because the definitions refer to their storage.
 func (b *Block) takeOver(group []*catalog.Relation) {
 	cat := b.x.Catalog.Clone()
 	var now []*catalog.Relation
@@ -89,7 +89,7 @@ func (b *Block) takeOver(group []*catalog.Relation) {
 	b.x.Catalog = cat
 }
 
-// Halt implements define.Block. It suspends a view, and what is to succeed it.
+// Halt implements ddl.Block. It suspends a view and its successor, if any.
 func (b *Block) Halt(id uint32, reason string) {
 	b.suspend(id, reason)
 	if s := b.x.Upcoming(id); s != id {
@@ -97,8 +97,8 @@ func (b *Block) Halt(id uint32, reason string) {
 	}
 }
 
-// Restart implements define.Block. It starts to rebuild a view that is suspended, or what is to
-// succeed it.
+// Restart implements ddl.Block. It starts to rebuild a suspended view, or its successor if it has
+// one.
 func (b *Block) Restart(id uint32) {
 	s := b.x.Upcoming(id)
 	if s != id && b.x.Status[id].State == catalog.Suspended {

@@ -7,8 +7,8 @@ import (
 	"weir/testnet/abcisim"
 )
 
-// TestAlteringAViewThatIsReplaced: the view got the plan of its successor beside its own rows and
-// states, and a node that restarted ran another query than the others.
+// TestAlteringAViewThatIsReplaced is a regression test: the view got its successor's plan but kept
+// its own rows and state, so a restarted node ran a different query from the others.
 func TestAlteringAViewThatIsReplaced(t *testing.T) {
 	for _, text := range []string{
 		"ALTER MATERIALIZED VIEW w OWNER TO fleet",
@@ -30,7 +30,8 @@ func TestAlteringAViewThatIsReplaced(t *testing.T) {
 	}
 }
 
-// TestTruncateUnderAnOldQuery: a view whose next query reads another table kept the rows.
+// TestTruncateUnderAnOldQuery is a regression test: a view whose next query reads a different table
+// kept the truncated rows.
 func TestTruncateUnderAnOldQuery(t *testing.T) {
 	x := abcisim.WithViews(t, "backfill_rows=1")
 	x.ExecAndRestart("CREATE TABLE k (id int PRIMARY KEY, n int); INSERT INTO k SELECT * FROM t", "ok")
@@ -39,8 +40,8 @@ func TestTruncateUnderAnOldQuery(t *testing.T) {
 	x.RequireViewsLive()
 }
 
-// TestInputOfAnOldQueryIsReplaced: a view that still answered by its old query kept rows that its
-// input had lost.
+// TestInputOfAnOldQueryIsReplaced is a regression test: a view still running its old query kept
+// rows that its input had lost.
 func TestInputOfAnOldQueryIsReplaced(t *testing.T) {
 	x := abcisim.WithViews(t, "backfill_rows=1")
 	x.ExecAndRestart("CREATE TABLE k (id int PRIMARY KEY, n int); INSERT INTO t VALUES (4, 4), (5, 5)",
@@ -52,8 +53,8 @@ func TestInputOfAnOldQueryIsReplaced(t *testing.T) {
 	x.RequireViewsLive()
 }
 
-// TestColumnThatOnlyTheOldQueryReads: it could be dropped or get another type while the view still
-// ran that query.
+// TestColumnThatOnlyTheOldQueryReads is a regression test: such a column could be dropped or
+// retyped while the view still ran that query.
 func TestColumnThatOnlyTheOldQueryReads(t *testing.T) {
 	for _, text := range []string{
 		"ALTER TABLE t ALTER n TYPE text",
@@ -77,8 +78,8 @@ func TestColumnThatOnlyTheOldQueryReads(t *testing.T) {
 	}
 }
 
-// TestNewKeysUnderAViewThatIsFilled: the view read on behind a key of the old kind, and got some
-// rows twice and others never.
+// TestNewKeysUnderAViewThatIsFilled is a regression test: the backfill resumed from a key in the
+// old format, so it read some rows twice and missed others.
 func TestNewKeysUnderAViewThatIsFilled(t *testing.T) {
 	x := abcisim.WithViews(t, "backfill_rows=1")
 	x.ExecAndRestart("DROP MATERIALIZED VIEW v CASCADE; INSERT INTO t VALUES (4, 4), (5, 5), (6, 6)",

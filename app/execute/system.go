@@ -14,11 +14,12 @@ import (
 	"weir/stream/value"
 )
 
-// SystemRole owns the system tables; where a role has this name already, the next free one does.
+// SystemRole is the name of the role that owns the system tables. If it is taken, the next free
+// name is used.
 const SystemRole = "network"
 
-// MakeSystemTables makes those that the rules have and the network has not, and reports whether
-// there were any. It comes first in the first block of a version.
+// MakeSystemTables creates the system tables of the protocol version that do not exist yet, and
+// reports whether there were any. It runs at the start of a version's first block.
 func (b *Block) MakeSystemTables() bool {
 	owner := ""
 	if !b.x.Rules.Members {
@@ -46,7 +47,8 @@ func (b *Block) MakeSystemTables() bool {
 	return owner != ""
 }
 
-// definition binds the declaration under a name that is not reserved.
+// definition returns the definition of a system table. It binds the declaration without the name's
+// reserved prefix.
 func definition(s *members.Table, o sql.Options) *catalog.Relation {
 	text := "(" + s.Columns + ")"
 	plain := strings.TrimPrefix(s.Name, catalog.SystemPrefix)
@@ -57,7 +59,7 @@ func definition(s *members.Table, o sql.Options) *catalog.Relation {
 	return def
 }
 
-// mayChange judges a change to a row of a system table; other tables go by grants.
+// mayChange authorises a change to a row of a system table. Other tables are governed by grants.
 func (b *Block) mayChange(
 	t *tx.Tx, in *tx.Batch, def *catalog.Relation, op row.Op, vals []value.Datum,
 ) *tx.Reject {

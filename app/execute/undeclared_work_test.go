@@ -16,8 +16,8 @@ import (
 	"weir/testnet/abcisim"
 )
 
-// leastWork is the least block_work, and own what a body of one operation and one row may do
-// beside it.
+// leastWork is the minimum block_work, and own is the allowance of a transaction with one operation
+// and one row.
 const leastWork, own = 8192, 2 * 16
 
 func narrow(t *testing.T) *abcisim.Script {
@@ -25,7 +25,8 @@ func narrow(t *testing.T) *abcisim.Script {
 		"batch_rows=512")
 }
 
-// deletes is a body without SQL that deletes a row of a table of one integer, in a lane of its own.
+// deletes returns a transaction without SQL, in a new lane, that deletes a row from a table with
+// one integer column.
 func deletes(x *abcisim.Script, table string, id int32) []byte {
 	cols := batch.FromRows([]value.Type{value.Of(value.Int4)},
 		[][]value.Datum{{value.NewInt4(id)}}, nil).Cols
@@ -50,12 +51,13 @@ const cascading = `CREATE TABLE parent (id int PRIMARY KEY);
 	INSERT INTO parent VALUES (1), (2), (3), (4);
 	CREATE TABLE child (id int PRIMARY KEY, p int REFERENCES parent ON DELETE CASCADE, t text)`
 
-// TestCascadesOfABlockHaveAnEnd: each body without SQL could take a million units that its block
-// did not count, and went on beyond them.
-func TestCascadesOfABlockHaveAnEnd(t *testing.T) {
+// TestCascadesOfABlockAreBounded is a regression test: each transaction without SQL could use a
+// million units that its block did not count, and kept running beyond them.
+func TestCascadesOfABlockAreBounded(t *testing.T) {
 	x := narrow(t)
 	x.ExecAndRestart(cascading, "ok")
-	// A parent takes one unit for the foreign key; a child one to go, and one for its entry.
+	// A parent costs one unit for the foreign key. A child costs one for its deletion and one for its
+	// entry.
 	const most = (leastWork + own - 1) / 2
 	children(x, 1, most+1, "''")
 	children(x, 2, own/2+1, "''")
@@ -67,7 +69,8 @@ func TestCascadesOfABlockHaveAnEnd(t *testing.T) {
 	x.ExpectResults("ok", deletes(x, "parent", 2))
 }
 
-// TestCascadeCountsWideRows: a cascade read rows of any length for one unit each.
+// TestCascadeCountsWideRows is a regression test: a cascade read rows of any size for one unit
+// each.
 func TestCascadeCountsWideRows(t *testing.T) {
 	x := narrow(t)
 	x.ExecAndRestart(cascading, "ok")
@@ -78,8 +81,8 @@ func TestCascadeCountsWideRows(t *testing.T) {
 	x.ExecAndRestart("DELETE FROM parent WHERE id = 1", "ok 1")
 }
 
-// TestParentsCountTheirForeignKeys: each row that left was noted for each foreign key to its table,
-// for nothing.
+// TestParentsCountTheirForeignKeys is a regression test: each deleted row was queued for every
+// foreign key to its table without charge.
 func TestParentsCountTheirForeignKeys(t *testing.T) {
 	x := narrow(t)
 	x.ExecAndRestart(`CREATE TABLE parent (id int PRIMARY KEY);
@@ -92,8 +95,9 @@ func TestParentsCountTheirForeignKeys(t *testing.T) {
 	x.ExecAndRestart("DELETE FROM parent", "ok 100")
 }
 
-// TestChecksOfABlockHaveAnEnd: the same for calls of functions in the constraints of a stream.
-func TestChecksOfABlockHaveAnEnd(t *testing.T) {
+// TestChecksOfABlockAreBounded checks that a block also limits the function calls in the
+// constraints of a stream.
+func TestChecksOfABlockAreBounded(t *testing.T) {
 	x := narrow(t)
 	x.ExecAndRestart("CREATE STREAM s (n int CHECK (length(md5(repeat('x', n))) > 0))", "ok")
 	var txs [][]byte
@@ -110,12 +114,13 @@ func TestChecksOfABlockHaveAnEnd(t *testing.T) {
 	}
 }
 
-// TestLongDefaultsAreWork: a part of a few bytes could fill gigabytes with defaults.
+// TestLongDefaultsAreWork is a regression test: a load part of a few bytes could fill gigabytes
+// with defaults.
 func TestLongDefaultsAreWork(t *testing.T) {
 	x := narrow(t)
 	x.ExecAndRestart("CREATE TABLE t (id int PRIMARY KEY, d text DEFAULT '"+
 		strings.Repeat("x", 10<<10)+"')", "ok")
-	// A row takes 160 units, of which 16 are its own, as are those of the operation.
+	// A row costs 160 units and brings an allowance of 16, as does the operation.
 	const most = (leastWork + 16) / (160 - 16)
 	for i, want := range []string{"54000", "ok"} {
 		got := x.Command("stage load=1 of=t",
@@ -126,7 +131,8 @@ func TestLongDefaultsAreWork(t *testing.T) {
 	}
 }
 
-// TestLaterColumnsAreWork: so could a batch of an old schema version.
+// TestLaterColumnsAreWork is a regression test: a batch with an old schema version could fill
+// gigabytes with the defaults of newer columns.
 func TestLaterColumnsAreWork(t *testing.T) {
 	x := narrow(t)
 	x.ExecAndRestart("CREATE STREAM s (n int)", "ok")
@@ -134,7 +140,7 @@ func TestLaterColumnsAreWork(t *testing.T) {
 		x.Exec(fmt.Sprintf("ALTER STREAM s ADD COLUMN c%d text DEFAULT '%s'", i,
 			strings.Repeat("x", 200)), false)
 	}
-	// With 2 KiB a row takes 32 units, of which 16 are its own: 512 rows take block_work.
+	// A row of 2 KiB costs 32 units and brings an allowance of 16, so 512 rows use up block_work.
 	x.SchemaVersion = 1
 	insert := "INSERT INTO s (n) SELECT 1 FROM generate_series(1, 512)"
 	x.ExecAndRestart(insert, "ok 512")
@@ -143,8 +149,8 @@ func TestLaterColumnsAreWork(t *testing.T) {
 	x.ExecAndRestart(insert, "54000")
 }
 
-// TestProceduresPayForTheirArguments: arguments, and the policies that proposals try, were
-// computed for nothing.
+// TestProceduresPayForTheirArguments is a regression test: CALL arguments, and the test runs of
+// proposed policies, were not charged.
 func TestProceduresPayForTheirArguments(t *testing.T) {
 	x := abcisim.Restarting(t, protocol.Newest, "orgs=alpha")
 	x.SignAs("alpha")
@@ -162,8 +168,8 @@ func TestProceduresPayForTheirArguments(t *testing.T) {
 	}
 }
 
-// TestLateChecksPayForTheirCalls: a block checked backfill_rows rows of a large table, whatever
-// their calls took.
+// TestLateChecksPayForTheirCalls is a regression test: a block validated backfill_rows rows of a
+// large table regardless of the cost of their function calls.
 func TestLateChecksPayForTheirCalls(t *testing.T) {
 	x := abcisim.Restarting(t, protocol.Newest, "backfill_rows=1000")
 	x.KeepOneNode()
@@ -182,8 +188,8 @@ func TestLateChecksPayForTheirCalls(t *testing.T) {
 	t.Error("no block comes to row 900")
 }
 
-// TestEqualRowsCountAsWork: the rows that are equal under a deferred constraint took memory by the
-// square of their number, 40 GB for 100,000, and counted once each.
+// TestEqualRowsCountAsWork is a regression test: duplicates under a deferred constraint took
+// quadratic memory, 40 GB for 100,000 rows, but were charged once each.
 func TestEqualRowsCountAsWork(t *testing.T) {
 	x := abcisim.Restarting(t, protocol.Stable)
 	x.ExecAndRestart("CREATE TABLE t (id int PRIMARY KEY, n int UNIQUE DEFERRABLE)", "ok")

@@ -9,28 +9,29 @@ import (
 	"weir/stream/value"
 )
 
-// packs reports whether payloads may be packed, and of format 2. The first block of a version was
-// proposed under the previous one, which must have bounded what it unpacks to.
-func (b *Block) packs() bool {
+// allowsCompression reports whether payloads may be compressed or use format 2. The first block of
+// a version was proposed under the previous version, which must therefore have limited its
+// uncompressed size.
+func (b *Block) allowsCompression() bool {
 	if b.upgraded {
 		return protocol.For(b.x.Rules.Version - 1).PackedBodies
 	}
 	return b.x.Rules.PackedBodies
 }
 
-// unpack returns the bytes of a batch's rows. They are good until the next payload is unpacked.
+// unpack returns the uncompressed payload of a batch. The result is valid until the next call.
 func (b *Block) unpack(t *tx.Tx, in *tx.Batch) ([]byte, *tx.Reject) {
-	if in.Compression != 0 && !b.packs() {
+	if in.Compression != 0 && !b.allowsCompression() {
 		return nil, tx.Rejectf(tx.CodeUnknownCompression,
-			"compressed payloads need version 2 of the rules")
+			"compressed payloads need protocol version 2")
 	}
 	return in.Unpack(t, &b.frames)
 }
 
-// strange reports whether a payload with these rows has what the rules do not know: another format,
-// numbers in a jsonb that are wide or have trailing zeros, or infinite times.
-func (b *Block) strange(raw []byte, cols []*value.Vec) bool {
-	return !b.packs() && row.FormatOf(raw) != row.Format1 ||
+// unsupportedPayload reports whether a payload uses something that the protocol version lacks: a
+// newer format, jsonb numbers that are wide or have trailing zeros, or infinite times.
+func (b *Block) unsupportedPayload(raw []byte, cols []*value.Vec) bool {
+	return !b.allowsCompression() && row.FormatOf(raw) != row.Format1 ||
 		!b.x.Rules.Exact && slices.ContainsFunc(cols, (*value.Vec).HasWideJSON) ||
 		tx.RefusesNumbers(b.x.Rules, cols) ||
 		!b.x.Rules.SessionZones && slices.ContainsFunc(cols, (*value.Vec).HasInfinite)

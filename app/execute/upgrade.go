@@ -10,30 +10,32 @@ import (
 	"weir/ledger"
 )
 
-// Next is the version of the rules for the block that follows, and whether it is another one.
+// Next returns the protocol version after the current one, and whether it begins with the next
+// block.
 //
-// It is asked after Finish. Headers are checked against the state of the block before, so consensus
-// must know with block H-1.
-func (b *Block) Next() (version uint32, moves bool) {
+// It is called after Finish. Headers are checked against the state of the previous block, so
+// consensus must learn of an upgrade at height H with block H-1.
+func (b *Block) Next() (version uint32, upgrades bool) {
 	next := b.x.Rules.Version + 1
 	return next, b.beginsAt(next) == b.height+1
 }
 
-// NextVersion is the version of the rules for the block that follows the last committed one.
+// NextVersion returns the protocol version of the block after the last committed one.
 func NextVersion(x *replicated.State, led *ledger.Ledger, height int64) uint32 {
 	b := Begin(x, led, members.Head{Height: height}, nil)
 	defer b.ledger.Discard()
-	if next, moves := b.Next(); moves {
+	if next, upgrades := b.Next(); upgrades {
 		return next
 	}
 	return x.Rules.Version
 }
 
-// Upgrade makes the block the first of the next version if that begins here. It stores the
-// parameters in the new form and adds what the previous version lacked. A checkpoint follows, so
-// that an older state is never opened with newer rules.
+// Upgrade switches to the next protocol version if that begins with this block. It stores the
+// parameters in the new format and creates what the previous version lacked. The block ends with a
+// checkpoint, so that an older state is never opened under newer rules.
 //
-// The error is this node's: it lacks the version or its draft, and must not execute the block.
+// An error is local to this node: it does not support the version or its draft, and must not
+// execute the block.
 func (b *Block) Upgrade() error {
 	next := b.x.Rules.Version + 1
 	if b.beginsAt(next) != b.height {
@@ -55,15 +57,15 @@ func (b *Block) Upgrade() error {
 		s := b.s.Members()
 		s.Migrate()
 		s.Deltas(b.stage)
-		b.seatSchemas()
+		b.syncOrgSchemas()
 	}
 	return nil
 }
 
-// beginsAt is the height at which a version of the rules begins, 0 if no row says it.
+// beginsAt returns the height at which a protocol version is scheduled to begin, or 0.
 func (b *Block) beginsAt(version uint32) int64 {
 	if b.x.Rules.Members {
 		return b.s.Members().Planned(version)
 	}
-	return b.s.Members().Moves(version)
+	return b.s.Members().LegacyUpgradeHeight(version)
 }

@@ -14,19 +14,19 @@ import (
 	"weir/testnet/abcisim"
 )
 
-// long is what somebody sends to make a block long: views, rows for them, and statements that all
-// stand in one block.
-type long struct {
+// slowBlock is an attempt to make a block slow: views, rows for them, and statements that all go
+// into one block.
+type slowBlock struct {
 	name, views, rows string
 	block             []string
 }
 
-// TestNobodyMakesBlocksLong: whatever one member sends, the views of a block do no more work than
-// twice view_work, and what would do more is stopped in the midst of it. The statements apply. The
-// network has a tenth of the usual limits, so that the test is quick.
+// TestNobodyMakesBlocksLong checks that, whatever one member sends, the views of a block do at most
+// twice view_work. A view that would do more is suspended mid-step, and the statements are still
+// applied. The limits are a tenth of the defaults, to keep the test fast.
 func TestNobodyMakesBlocksLong(t *testing.T) {
 	thousand := many(5, "INSERT INTO a SELECT n, 1, 'a' FROM generate_series(%d000, %[1]d999) AS n")
-	for _, l := range []long{
+	for _, l := range []slowBlock{
 		{
 			name: "join", block: many(60, "INSERT INTO a VALUES (%d, 1, 'a')"),
 			views: "CREATE MATERIALIZED VIEW v AS SELECT a.k, b.k AS other FROM a JOIN b USING (g)",
@@ -77,10 +77,10 @@ func TestNobodyMakesBlocksLong(t *testing.T) {
 	}
 }
 
-// TestRowsThatAreReadAgainStopAView: a small change of a large group or partition makes a view read
-// all of it, though hardly a row comes of that.
+// TestRowsThatAreReadAgainStopAView checks that rereading is metered. A small change to a large
+// group or partition makes a view reread all of it, although it emits few rows.
 func TestRowsThatAreReadAgainStopAView(t *testing.T) {
-	for _, l := range []long{
+	for _, l := range []slowBlock{
 		{
 			name: "ordered aggregate", block: many(240, "INSERT INTO b VALUES (%d, 1, 'a')"),
 			views: "CREATE MATERIALIZED VIEW v AS SELECT g, " +
@@ -110,13 +110,13 @@ func many(n int, format string) (out []string) {
 	return out
 }
 
-// series inserts rows with the keys from from to to.
+// series returns an INSERT of the rows with keys from through to.
 func series(from, to int, table, s string) string {
 	return fmt.Sprintf("INSERT INTO %s SELECT n, 1, %s FROM generate_series(%d, %d) AS n", table, s,
 		from, to)
 }
 
-func (l *long) send(t *testing.T) {
+func (l *slowBlock) send(t *testing.T) {
 	p := auth.ParametersOf(protocol.Newest)
 	p.StepRows, p.ViewWork = p.StepRows/10, p.ViewWork/10
 	x := abcisim.NewScript(t, fmt.Sprintf("step_rows=%d view_work=%d", p.StepRows, p.ViewWork))

@@ -13,8 +13,7 @@ import (
 	"weir/stream/plan"
 )
 
-// Define implements define.Block. It adds a relation to the state in memory and to the catalog
-// unit.
+// Define implements ddl.Block. It adds a relation to the in-memory state and to the catalog unit.
 func (b *Block) Define(def *catalog.Relation) {
 	err := b.x.AddRelation(def)
 	invariant.Check(err == nil, "an accepted definition does not load: %v", err)
@@ -22,7 +21,7 @@ func (b *Block) Define(def *catalog.Relation) {
 	b.x.Status[def.ID] = &catalog.Status{State: catalog.Live}
 	b.putDefinition(def)
 	b.x.Touched[def.ID] = true
-	// Views and what belongs to them come with StartView.
+	// StartView registers views and their error relations with the engine.
 	if k := def.Kind; k != catalog.View && k != catalog.Successor && k != catalog.Errors &&
 		!def.Static() {
 		err := b.x.Engine.Define(def, nil)
@@ -34,17 +33,17 @@ func (b *Block) Define(def *catalog.Relation) {
 	case def.Stored():
 		b.ledger.Create(units.RowsOf(def))
 	}
-	b.moveJudged(nil, def)
+	b.updateConstraintUnits(nil, def)
 }
 
-// Redefine implements define.Block. It gives a stream or table, or what belongs to it, its next
-// schema version. What is stored stays as it is: readers fill the new columns.
+// Redefine implements ddl.Block. It installs the next schema version of a relation. Stored rows are
+// not rewritten; readers supply the new columns.
 func (b *Block) Redefine(def *catalog.Relation) {
-	if len(b.segment[def.ID]) > 0 { // rows of the version before
+	if len(b.segment[def.ID]) > 0 { // rows of the previous version
 		b.flush()
 	}
 	old := b.x.Relations[def.ID]
-	b.moveJudged(old.Def, def)
+	b.updateConstraintUnits(old.Def, def)
 	err := b.x.AddRelation(def)
 	invariant.Check(err == nil, "an accepted definition does not load: %v", err)
 	b.x.Relations[def.ID].Producers = old.Producers
@@ -52,17 +51,17 @@ func (b *Block) Redefine(def *catalog.Relation) {
 	b.move(old.Def, def)
 	b.putDefinition(def)
 	if def.Static() {
-		return // it runs nowhere
+		return // unknown to the engine
 	}
 	err = b.x.Engine.Redefine(def)
 	invariant.Check(err == nil, "the engine refused relation %d: %v", def.ID, err)
 }
 
-// Forget implements define.Block. It removes a relation with its rows and its leaves. Its id is
-// never used again.
+// Forget implements ddl.Block. It removes a relation with its rows and catalog leaves. Its id is
+// never reused.
 func (b *Block) Forget(def *catalog.Relation) {
 	if b.x.Relations[def.ID] == nil {
-		return // of a body that has made it, too
+		return // created by the same transaction
 	}
 	b.x.DropStates(def)
 	err := b.x.Engine.Drop(def.ID)
@@ -75,14 +74,14 @@ func (b *Block) Forget(def *catalog.Relation) {
 	b.meta.Set(units.RowNumberKey(def.ID), nil)
 	b.meta.Set(units.SequenceKey(def.ID), nil)
 	if b.x.Rules.Histories {
-		b.meta.Set(units.UpkeepKey(def.ID), nil)
+		b.meta.Set(units.MaintenanceKey(def.ID), nil)
 		b.x.DropErasure(def)
 	}
 	writeset.ClearPrefix(b.producers, units.RelationPrefix(def.ID))
 	b.DropGrants(def.ID)
-	b.keep().Drop(def.ID)
+	b.retention().Drop(def.ID)
 	b.forgetIndexes(def.ID)
-	b.moveJudged(def, nil)
+	b.updateConstraintUnits(def, nil)
 	switch {
 	case def.Kind == catalog.Stream:
 		b.ledger.Drop(units.Log(def.ID))
@@ -91,7 +90,7 @@ func (b *Block) Forget(def *catalog.Relation) {
 	}
 }
 
-// forgetDefinition removes what is known of a relation beside its rows.
+// forgetDefinition removes the definition, status and plan of a relation.
 func (b *Block) forgetDefinition(id uint32) {
 	delete(b.x.Relations, id)
 	delete(b.x.Status, id)
@@ -103,12 +102,12 @@ func (b *Block) forgetDefinition(id uint32) {
 	}
 }
 
-// StartView implements define.Block. It makes a view's circuit and starts to fill it from the
-// history of its inputs. It is live at once if the block's share of backfills is enough for that.
+// StartView implements ddl.Block. It builds a view's circuit and starts its backfill. The view
+// becomes live in this block if the backfill budget suffices.
 func (b *Block) StartView(def *catalog.Relation, p plan.Node) {
 	b.defineView(def, p)
 	if reason := b.x.Engine.Suspended(def.ID); reason != "" {
-		b.x.SetState(def.ID, catalog.Suspended, reason) // an earlier statement stopped an input
+		b.x.SetState(def.ID, catalog.Suspended, reason) // an earlier statement suspended an input
 		return
 	}
 	err := b.x.Engine.Refill(def.ID)
@@ -118,7 +117,7 @@ func (b *Block) StartView(def *catalog.Relation, p plan.Node) {
 	b.beginFill(def.ID)
 }
 
-// defineView makes the circuit of a view.
+// defineView builds the circuit of a view.
 func (b *Block) defineView(def *catalog.Relation, p plan.Node) {
 	err := b.x.Engine.Define(def, p)
 	invariant.Check(err == nil, "the engine refused view %d: %v", def.ID, err)
@@ -128,13 +127,12 @@ func (b *Block) defineView(def *catalog.Relation, p plan.Node) {
 	}
 }
 
-// ReplaceView implements define.Block. It puts a new definition in the place of a view's, and
-// rebuilds the view and all that reads it. Views below that were suspended for a reason of their
-// own stay so.
+// ReplaceView implements ddl.Block. It replaces a view's definition, and rebuilds the view and its
+// dependents. Dependents that were suspended for a reason other than their input stay suspended.
 func (b *Block) ReplaceView(def *catalog.Relation, p plan.Node) {
-	var below []*catalog.Relation
+	var dependents []*catalog.Relation
 	for _, r := range b.x.Catalog.Dependents(def.ID) {
-		below = append(below, r)
+		dependents = append(dependents, r)
 		b.unload(r)
 	}
 	b.unload(b.x.Catalog.ByID(def.ID))
@@ -146,7 +144,7 @@ func (b *Block) ReplaceView(def *catalog.Relation, p plan.Node) {
 	if b.StartView(def, p); b.imposed(reason) {
 		b.suspend(def.ID, reason)
 	}
-	for _, r := range slices.Backward(below) {
+	for _, r := range slices.Backward(dependents) {
 		was := *b.x.Status[r.ID]
 		p, err := plan.Decode(r.Plan)
 		invariant.Check(err == nil, "the plan of view %d does not decode: %v", r.ID, err)
@@ -158,7 +156,7 @@ func (b *Block) ReplaceView(def *catalog.Relation, p plan.Node) {
 	}
 }
 
-// unload takes a view out of the engine and empties it; its definition stays.
+// unload removes a view from the engine and deletes its rows, but keeps its definition.
 func (b *Block) unload(def *catalog.Relation) {
 	for _, r := range append(b.x.Catalog.Derived(def.ID), def) {
 		err := b.x.Engine.Drop(r.ID)
@@ -168,7 +166,7 @@ func (b *Block) unload(def *catalog.Relation) {
 	b.x.Touched[def.ID] = true
 }
 
-// putDefinition writes the leaves that only DDL changes.
+// putDefinition writes the catalog leaves that only DDL changes.
 func (b *Block) putDefinition(def *catalog.Relation) {
 	if b.x.Catalog.Named(def.Named()).ID == def.ID { // successors have no names
 		b.s.Names().Add(units.RelationNames, def.Named(), def.ID)
@@ -180,8 +178,8 @@ func (b *Block) putDefinition(def *catalog.Relation) {
 	}
 }
 
-// applyView hands one view's net writes to the ledger, and returns how many entries of its indexes
-// followed.
+// applyView writes the net changes of one view to the ledger, and returns the number of index
+// entries changed.
 func (b *Block) applyView(v *engine.ViewResult) (indexed int) {
 	indexed = b.applyRows(v.ID, v.Changes)
 	if len(v.Changes) > 0 {
@@ -199,7 +197,7 @@ func (b *Block) applyView(v *engine.ViewResult) (indexed int) {
 	return indexed
 }
 
-// suspend stops a view and every view that reads it. Their rows stay as they are.
+// suspend suspends a view and its dependents. Their rows are kept.
 func (b *Block) suspend(id uint32, reason string) {
 	all, err := b.x.Engine.Suspend(id, reason)
 	invariant.Check(err == nil, "the engine cannot suspend view %d: %v", id, err)
@@ -209,14 +207,13 @@ func (b *Block) suspend(id uint32, reason string) {
 	b.impose(id, reason)
 }
 
-// resume starts to rebuild a suspended view from the history of its inputs, none of which is
-// suspended.
+// resume starts to rebuild a suspended view, provided that none of its inputs is suspended.
 func (b *Block) resume(id uint32) {
 	if b.x.Status[id].State != catalog.Suspended {
 		return
 	}
 	if err := b.x.Engine.Resume(id); err != nil {
-		return // an input is still suspended: nothing changes
+		return // an input is still suspended
 	}
 	b.clear(id)
 	for _, r := range b.x.Catalog.Derived(id) {

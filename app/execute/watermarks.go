@@ -5,7 +5,7 @@ import (
 	"weir/stream/catalog"
 )
 
-// AdvanceWatermark implements define.Block. Views see the watermark in the next step.
+// AdvanceWatermark implements ddl.Block. Views see the new watermark in the next step.
 func (b *Block) AdvanceWatermark(stream uint32, k int, to int64) {
 	b.x.Relations[stream].Producers[k].Raise(to)
 }

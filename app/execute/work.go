@@ -13,51 +13,51 @@ import (
 	"weir/stream/expr"
 )
 
-// What a body with SQL may do is declared, so that a proposal knows the work of a block before it
-// runs: see tx.Tx.Declared. State and the order of rows alone decide what counts, so all validators
-// reject the same bodies. docs/spec/header.md lists it for version 2, docs/spec/metering.md for
-// version 3.
+// A transaction with SQL declares its maximum work, like a gas limit, so that the work of a block
+// proposal is known before it runs; see tx.Tx.Declared. Charges depend only on the state and the
+// order of rows, so all validators reject the same transactions. docs/spec/header.md lists the
+// charges of protocol version 2, and docs/spec/metering.md those of version 3.
 
-// ChangeWork is how many units of work unique constraints and foreign keys may take in a body
-// without SQL, which cannot declare any.
+// ChangeWork limits the work of unique constraints and foreign keys in a transaction without SQL,
+// which cannot declare work.
 const ChangeWork = 1_000_000
 
-// declared is what the SQL of a body may do; nil if no rule bounds it.
-func (b *Block) declared(t *tx.Tx) *batch.Budget {
+// newBudget returns the work budget of a transaction, or nil if the protocol version has none.
+func (b *Block) newBudget(t *tx.Tx) *batch.Budget {
 	if !b.x.Rules.DeclaredWork {
 		return nil
 	}
 	left := int64(min(t.Declared, math.MaxInt64))
 	switch {
-	case !b.x.Rules.MeteredExecution && left == 0: // it has no SQL
+	case !b.x.Rules.MeteredExecution && left == 0: // no SQL
 		left = ChangeWork
 	case left == 0:
 		left = b.bodyLimit(t)
 	case b.x.Rules.MeteredExecution:
-		left += b.own(t) // rows beside the SQL pay for themselves
+		left += b.ownAllowance(t) // batches add their own allowance
 	}
 	return &batch.Budget{Left: left}
 }
 
-// withinBudget runs the operations of a body. Under metered execution the first charge that its
-// budget cannot pay ends them, wherever that is.
+// withinBudget runs the operations of a transaction. Under metered execution, the first charge that
+// exceeds the budget aborts them, wherever it occurs.
 func (b *Block) withinBudget(run func() *tx.Reject) (rej *tx.Reject) {
 	budget := b.s.Budget
 	if budget == nil || !b.x.Rules.MeteredExecution {
 		return run()
 	}
-	had := budget.Left
+	initial := budget.Left
 	budget.Meter().Abort = true
 	if b.s.Calls != nil {
 		b.s.Calls.Left = min(b.s.Calls.Left, b.s.CallsLeft())
 	}
 	defer func() {
-		budget.Left, budget.Metered = budget.Remaining(), false // applying cannot stop half-way
-		b.txWork += uint64(had - budget.Left)
+		budget.Left, budget.Metered = budget.Remaining(), false // applying must not be aborted
+		b.txWork += uint64(initial - budget.Left)
 		switch p := recover().(type) {
 		case nil:
 		case batch.Exhausted:
-			budget.Spent, rej = true, table.Overworked()
+			budget.Spent, rej = true, table.BudgetExceeded()
 		default:
 			panic(p)
 		}
@@ -65,11 +65,12 @@ func (b *Block) withinBudget(run func() *tx.Reject) (rej *tx.Reject) {
 	return run()
 }
 
-// bodyLimit is the most that a metered body without SQL may do: what it has as the first of a
-// block.
-func (b *Block) bodyLimit(t *tx.Tx) int64 { return b.own(t) + b.pool() }
+// bodyLimit returns the most work that a metered transaction without SQL can get, which it does as
+// the first in its block.
+func (b *Block) bodyLimit(t *tx.Tx) int64 { return b.ownAllowance(t) + b.pool() }
 
-// pool is what all bodies without SQL of a block may do together beyond their own.
+// pool returns the work that all transactions without SQL in a block share, beyond their own
+// allowances.
 func (b *Block) pool() int64 {
 	if b.x.Rules.MeteredExecution {
 		return int64(b.x.Params.BlockWork / poolShare)
@@ -77,16 +78,16 @@ func (b *Block) pool() int64 {
 	return int64(b.x.Params.BlockWork)
 }
 
-// own is what the rows of a body may do without drawing on what the block has left.
-func (b *Block) own(t *tx.Tx) int64 {
+// ownAllowance returns the work that a transaction's rows may use without drawing on the pool.
+func (b *Block) ownAllowance(t *tx.Tx) int64 {
 	if b.x.Rules.MeteredExecution {
 		return int64(t.Work()-t.Declared)/ownShare + table.KiBWork*int64(t.Unpacked>>10)
 	}
 	return OwnWork*int64(t.Work()) + table.KiBWork*int64(t.Unpacked>>10)
 }
 
-// meter counts the calls of functions that a body makes. Those of SQL are a part of what it has
-// declared.
+// meter returns the meter for a transaction's function calls. Calls in SQL count towards the
+// declared work.
 func (b *Block) meter(t *tx.Tx) *expr.Meter {
 	all := int64(replicated.BodyCalls)
 	if b.s.Budget != nil && hasStatement(t) {
@@ -95,84 +96,86 @@ func (b *Block) meter(t *tx.Tx) *expr.Meter {
 	return b.s.NewCalls(replicated.CallWork(b.x.Rules, &b.x.Params), all)
 }
 
-// OwnWork is how many units a body without SQL may take for each one that it counts in its block.
-// For more, all such bodies of a block have block_work together, also those that are refused: a
-// body of one row must not cost what a whole block may.
+// OwnWork is the work that a transaction without SQL may use for each unit that it counts towards
+// its block. Beyond that, all such transactions in a block, including rejected ones, share
+// block_work. Otherwise a single-row transaction could cost as much as an entire block.
 const OwnWork = 16
 
-// ownShare replaces OwnWork under metered execution, where a row of a table counts tx.TableRowWork
-// in its block: a body owns what it counts, divided by this. poolShare divides block_work likewise.
+// ownShare replaces OwnWork under metered execution, where a table row counts tx.TableRowWork
+// towards its block. A transaction's own allowance is what it counts, divided by ownShare. The pool
+// is block_work divided by poolShare.
 const ownShare, poolShare = 2, 2
 
-// allowance is what a body without SQL may do: so much for its constraints, and for their calls.
+// allowance holds the limits of a transaction without SQL, on its constraints and on their function
+// calls.
 type allowance struct {
-	own, most   int64 // most is 0 for other bodies
-	rows, calls int64 // what Budget and Calls began with
+	own, limit  int64 // limit is 0 for other transactions
+	rows, calls int64 // initial values of Budget and Calls
 }
 
-// allow bounds a body without SQL by what its block has left.
-func (b *Block) allow(t *tx.Tx) (a allowance) {
+// limitToPool limits a transaction without SQL to its own allowance plus the remainder of the pool.
+func (b *Block) limitToPool(t *tx.Tx) (a allowance) {
 	if !b.x.Rules.DeclaredWork || t.Declared != 0 {
 		return a
 	}
-	a.own = b.own(t)
-	a.most = a.own + max(0, b.pool()-b.drawn)
-	a.rows, a.calls = min(b.s.Budget.Left, a.most), min(b.s.Calls.Left, a.most)
+	a.own = b.ownAllowance(t)
+	a.limit = a.own + max(0, b.pool()-b.poolUsed)
+	a.rows, a.calls = min(b.s.Budget.Left, a.limit), min(b.s.Calls.Left, a.limit)
 	b.s.Budget.Left, b.s.Calls.Left = a.rows, a.calls
 	return a
 }
 
-// drawOn counts for the block what a body has taken beyond its own.
-func (b *Block) drawOn(a allowance) {
-	if a.most == 0 {
+// chargePool charges the pool for the work that a transaction used beyond its own allowance.
+func (b *Block) chargePool(a allowance) {
+	if a.limit == 0 {
 		return
 	}
 	took := a.rows - b.s.Budget.Left
-	if !b.x.Rules.MeteredExecution { // under which calls have been paid from the budget
+	if !b.x.Rules.MeteredExecution { // which charges calls to the budget
 		took += a.calls - b.s.Calls.Left
 	}
-	b.drawn += max(0, took-a.own)
+	b.poolUsed += max(0, took-a.own)
 }
 
-// payFills pays for the columns that a batch of an older schema version is to get, before they take
-// the memory.
-func (b *Block) payFills(def *catalog.Relation, in *tx.Batch) *tx.Reject {
+// chargePadding charges for the columns that are added to a batch with an older schema version,
+// before their memory is allocated.
+func (b *Block) chargePadding(def *catalog.Relation, in *tx.Batch) *tx.Reject {
 	size, rows := engine.FillBytes(def, in.SchemaVersion), int64(in.Rows)
-	if b.s.Budget.Meters() { // a NULL takes a bit of the payload, but a whole value once decoded
+	if b.s.Budget.Meters() { // a NULL takes one bit in the payload, but a full value once decoded
 		types := b.s.Relation(def.ID).Types
 		b.s.Budget.Charge(int64(len(types)/4), rows*(size+batch.FixedBytes(types)))
 		return nil
 	}
 	if size >= 1<<10 && !b.s.Budget.Take(table.KiBWork*(size>>10)*rows) {
-		return table.Overworked()
+		return table.BudgetExceeded()
 	}
 	return nil
 }
 
-// overdone refuses a body that needs more work than it has declared or may do, whatever it met
-// where it stopped; nil: it does not.
-func (b *Block) overdone(t *tx.Tx, a allowance) *tx.Reject {
-	gone, had := b.s.Budget.Gone(), a.rows
-	most := min(ChangeWork, a.own+b.pool())
+// checkOverrun returns a rejection if the transaction exceeded its declared or allowed work. That
+// takes precedence over any other error at the point where it stopped.
+func (b *Block) checkOverrun(t *tx.Tx, a allowance) *tx.Reject {
+	exhausted, initial := b.s.Budget.Gone(), a.rows
+	limit := min(ChangeWork, a.own+b.pool())
 	if b.x.Rules.MeteredExecution {
-		most = b.bodyLimit(t)
-	} else if !gone && a.most != 0 && a.calls < replicated.BodyCalls {
-		gone, had = b.s.Calls.Out(), a.calls
+		limit = b.bodyLimit(t)
+	} else if !exhausted && a.limit != 0 && a.calls < replicated.BodyCalls {
+		exhausted, initial = b.s.Calls.Out(), a.calls
 	}
 	switch {
-	case !gone:
+	case !exhausted:
 		return nil
 	case t.Declared != 0:
 		return tx.Rejectf(tx.CodeBlockWork,
 			"the transaction needs more than the %d units of work that it declares", t.Declared)
-	case had < most:
+	case initial < limit:
 		rej := tx.RejectSQL(tx.StateCrowded,
 			"the rows and their constraints need more work than the block has left")
 		rej.Hint = "Send the rows again."
 		return rej
 	}
 	rej := tx.RejectSQL("54000", fmt.Sprintf(
-		"the rows and their constraints need more than %d units of work, the limit", had))
+		"the rows and their constraints need more than %d units of work, the limit", initial))
 	if b.x.Rules.MeteredExecution {
 		rej.Hint = "Send fewer rows in each batch, or raise block_work by a vote."
 	}

@@ -1,10 +1,9 @@
-// Package headertree is the tree over the hashes of all headers of a network.
+// Package headertree implements a Merkle mountain range over the hashes of all block headers, with
+// which a recent header can prove any older one.
 //
-//	hash of each block's header -> Tree -> peaks, which checkpoints put under the app hash
-//	peaks, a header's hash, path -> Contains
+// A [Tree] is append-only and stores only its peaks, the roots of at most 64 complete subtrees.
+// Checkpoints put the peaks under the app hash. [Tree.Contains] verifies a header hash and its
+// Merkle path against them. docs/spec/headertree.md specifies the format.
 //
-// It is a Merkle mountain range: hashes are only added, and what is kept of n of them are the roots
-// of at most 64 complete subtrees. docs/spec/headertree.md has the format.
-//
-// What it must never do: keep the hashes themselves, or read anything.
+// The package must never store the header hashes themselves, or do any I/O.
 package headertree

@@ -12,26 +12,26 @@ import (
 // Hash is a SHA-256 hash.
 type Hash = proof.Hash
 
-// MaxPath is the most hashes that a path has.
+// MaxPath is the maximum number of hashes in a path.
 const MaxPath = 63
 
-// Tree is a tree over the headers of the heights from First on. The zero value is empty.
+// Tree is a Merkle mountain range over the headers from height First on. The zero value is empty.
 type Tree struct {
 	First uint64 // height of the first header
 	Size  uint64 // number of headers
-	Peaks []Hash // roots of the complete subtrees, the greatest and oldest first
+	Peaks []Hash // roots of the complete subtrees, largest and oldest first
 }
 
 var errForm = errors.New("the peaks over the hashes of headers have the wrong form")
 
-// Add adds the header of a height, which follows the last one.
+// Add appends the header at height, which must follow the last one.
 func (t *Tree) Add(height uint64, header Hash) {
 	if t.Size == 0 {
 		t.First = height
 	}
 	invariant.Check(height == t.First+t.Size, "header %d does not follow the last one", height)
 	h := proof.LogLeafHash(header[:])
-	for n := t.Size; n&1 == 1; n >>= 1 { // two subtrees of one size become one
+	for n := t.Size; n&1 == 1; n >>= 1 { // merge subtrees of equal size
 		last := len(t.Peaks) - 1
 		h = proof.InnerHash(&t.Peaks[last], &h)
 		t.Peaks = t.Peaks[:last]
@@ -40,10 +40,10 @@ func (t *Tree) Add(height uint64, header Hash) {
 	t.Size++
 }
 
-// Has reports whether the tree has the header of a height.
+// Has reports whether the tree covers the given height.
 func (t *Tree) Has(height uint64) bool { return height >= t.First && height-t.First < t.Size }
 
-// Append appends the encoding: the first height, the number of headers, the peaks.
+// Append appends the encoding of t to dst: First, Size and the peaks.
 func (t *Tree) Append(dst []byte) []byte {
 	dst = binary.BigEndian.AppendUint64(dst, t.First)
 	dst = binary.BigEndian.AppendUint64(dst, t.Size)
@@ -53,7 +53,7 @@ func (t *Tree) Append(dst []byte) []byte {
 	return dst
 }
 
-// Decode reads what Append wrote.
+// Decode decodes the result of Append.
 func Decode(b []byte) (*Tree, error) {
 	if len(b) < 16 {
 		return nil, errForm
@@ -70,8 +70,8 @@ func Decode(b []byte) (*Tree, error) {
 	return t, nil
 }
 
-// peak finds the subtree of a header: its number among the peaks, its level, which is the length of
-// a path, and the number of the header in the tree.
+// peak locates the header at height. It returns the index of its subtree in Peaks, the subtree's
+// level, which is the path length, and the header's index in the tree.
 func (t *Tree) peak(height uint64) (peak, level int, at uint64) {
 	at = height - t.First
 	var begin uint64
@@ -85,7 +85,7 @@ func (t *Tree) peak(height uint64) (peak, level int, at uint64) {
 	}
 }
 
-// Contains reports whether a path shows that the tree has this header at a height.
+// Contains reports whether path proves that the tree contains header at height.
 func (t *Tree) Contains(height uint64, header Hash, path []Hash) bool {
 	if !t.Has(height) {
 		return false
@@ -105,8 +105,9 @@ func (t *Tree) Contains(height uint64, header Hash, path []Hash) bool {
 	return h == t.Peaks[peak]
 }
 
-// Path makes the path of a header that the tree has. Node returns the root of a complete subtree:
-// of the 2^level headers from number index * 2^level on, where the first of the tree has number 0.
+// Path returns the Merkle path of a header in the tree. node must return the root of the complete
+// subtree over the 2^level headers that start at index * 2^level, counting the tree's first header
+// as 0.
 func (t *Tree) Path(height uint64, node func(level int, index uint64) (Hash, error)) (
 	[]Hash, error,
 ) {
@@ -121,8 +122,8 @@ func (t *Tree) Path(height uint64, node func(level int, index uint64) (Hash, err
 	return path, nil
 }
 
-// Leaf is the root of a subtree of one header.
+// Leaf returns the root of a subtree with one header.
 func Leaf(header Hash) Hash { return proof.LogLeafHash(header[:]) }
 
-// Join is the root over two subtrees of one size.
+// Join returns the root over two subtrees of equal size.
 func Join(left, right Hash) Hash { return proof.InnerHash(&left, &right) }

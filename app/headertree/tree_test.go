@@ -19,7 +19,7 @@ const vectorsFile = "../../docs/spec/vectors/headertree.json"
 
 func header(height uint64) headertree.Hash { return sha256.Sum256([]byte{byte(height), 'h'}) }
 
-// node computes a subtree from all headers.
+// node returns a function that computes subtree roots from the headers.
 func node(first uint64) func(int, uint64) (headertree.Hash, error) {
 	var root func(level int, index uint64) (headertree.Hash, error)
 	root = func(level int, index uint64) (headertree.Hash, error) {
@@ -41,8 +41,8 @@ func grown(first, size uint64) *headertree.Tree {
 	return t
 }
 
-// Every header of trees of every size is proven, and nothing else is: no other header, height,
-// length of the path or hash in it.
+// TestPaths checks that every header in trees of every size can be proven, and that a wrong header,
+// height, path length or path hash is rejected.
 func TestPaths(t *testing.T) {
 	const first = 7
 	for size := uint64(1); size <= 40; size++ {
@@ -106,7 +106,7 @@ func FuzzDecode(f *testing.F) {
 	})
 }
 
-// vector is a tree, and the path of one of its headers.
+// vector is a test vector: a tree and the path of one of its headers.
 type vector struct {
 	First   uint64   `json:"first"`
 	Headers []string `json:"headers"`

@@ -6,32 +6,32 @@ import (
 	"weir/app/tx"
 )
 
-// Applied is what an entry of state says of a body that has applied.
+// Applied is what a state entry records about an applied transaction.
 type Applied struct {
-	Height   uint64 // of the block
-	Relation uint32 // to which a lane wrote; 0: the entry is the record of a nonce
+	Height   uint64 // of its block
+	Relation uint32 // the lane's relation; 0 for a nonce record
 }
 
-// AppliedKeys returns the bounds of the keys under which every body that applies leaves an entry: a
-// receipt for each of its lanes, and the record of its nonce if some operation has no lane.
+// AppliedKeys returns the key range in which every applied transaction leaves entries: a receipt
+// for each of its lanes, and a nonce record if it has an operation without a lane.
 func AppliedKeys() (lo, hi []byte) { return []byte{kindReceipt}, []byte{kindNonce + 1} }
 
-// ReadApplied reads an entry between these bounds.
+// ReadApplied decodes an entry in the range of AppliedKeys.
 func ReadApplied(key, value []byte) (Applied, error) {
 	if len(key) > 0 && key[0] == kindNonce {
 		r, err := decodeRecord(value)
 		return Applied{Height: r.height}, err
 	}
-	const behind = 4 + 8 + 1 // a relation, the first sequence, whether there are rows
-	if len(key) < behind {
+	const suffix = 4 + 8 + 1 // relation, first sequence number, has-rows flag
+	if len(key) < suffix {
 		return Applied{}, errCodec
 	}
 	r, err := DecodeReceipt(0, value)
-	return Applied{r.Height, binary.BigEndian.Uint32(key[len(key)-behind:])}, err
+	return Applied{r.Height, binary.BigEndian.Uint32(key[len(key)-suffix:])}, err
 }
 
-// RejectedAt returns the height of the block that has rejected the body of t, 0 if none has that is
-// still remembered.
+// RejectedAt returns the height of the block that rejected the body of t, or 0 if there is no
+// rejection record.
 func RejectedAt(r Reader, t *tx.Tx) (uint64, error) {
 	v, found, err := r.Probe(rejectedKey(t.Body))
 	if err != nil || !found {

@@ -8,8 +8,8 @@ import (
 	"weir/stream/value"
 )
 
-// Why a row was rejected. The words are stable; the leaf keeps one bit per row, and the word is
-// found again from the row.
+// Reasons for rejecting a row. These strings are stable. A log leaf stores only one bit per row,
+// and the reason is recomputed from the row.
 const (
 	NullTime  = "NULL_TIME"
 	NotNull   = "NOT_NULL"
@@ -18,15 +18,15 @@ const (
 	TimeAhead = "TIME_AHEAD"
 )
 
-// Fault is what is wrong with a rejected row.
+// Fault describes why a row was rejected.
 type Fault struct {
-	Reason string       // one of the words above
-	Column int          // of NULL_TIME and NOT_NULL: the first that must not be NULL and is
-	Check  int          // of CHECK: the first that does not hold, by its place in the definition
-	Err    *value.Error // of CHECK: set if it cannot be evaluated
+	Reason string       // one of the constants above
+	Column int          // for NULL_TIME and NOT_NULL: the first offending column
+	Check  int          // for CHECK: index of the first failing constraint
+	Err    *value.Error // for CHECK: set if its evaluation failed
 }
 
-// SignedBy returns the stream with a role in the place of current_user in its CHECKs.
+// SignedBy returns the stream with current_user replaced by role in its CHECK constraints.
 func (s *Stream) SignedBy(role string) *Stream {
 	if !slices.ContainsFunc(s.Checks, expr.ReadsRole) {
 		return s
@@ -39,8 +39,8 @@ func (s *Stream) SignedBy(role string) *Stream {
 	return &out
 }
 
-// Fault finds what is wrong with row i, which is rejected, of a batch of some schema version that
-// came at a block time.
+// Fault determines why row i of a batch was rejected. version is the batch's schema version, and
+// now the block time at which it arrived.
 func (s *Stream) Fault(cols []*value.Vec, i int, version uint32, now int64) Fault {
 	f := Fault{Reason: TimeAhead}
 	for _, wm := range s.Def.Watermarks {
@@ -70,7 +70,7 @@ func (s *Stream) Fault(cols []*value.Vec, i int, version uint32, now int64) Faul
 	return f
 }
 
-// needs reports whether a row must have a value in a column.
+// needs reports whether column c must not be NULL.
 func (s *Stream) needs(c int) bool {
 	for _, wm := range s.Def.Watermarks {
 		if wm.Column == c {
@@ -80,7 +80,7 @@ func (s *Stream) needs(c int) bool {
 	return s.Def.Columns[c].NotNull
 }
 
-// Values are the values of row i.
+// Values returns the values of row i.
 func Values(cols []*value.Vec, i int) []value.Datum {
 	vals := make([]value.Datum, len(cols))
 	for c, v := range cols {

@@ -9,9 +9,9 @@ import (
 	"weir/stream/value"
 )
 
-// RefuseUnsafe refuses a call that proposes a parameter value outside its safe range, or votes for
-// one. It is for the admission of nodes on protocol versions whose blocks accept such values. What
-// is wrong with the call in any other way is left to its block.
+// RefuseUnsafe rejects a call that proposes, or votes for, a parameter value outside its safe
+// range. Nodes use it for mempool admission under protocol versions whose blocks accept such
+// values. Other errors in the call are left to block execution.
 func RefuseUnsafe(
 	s *replicated.Snapshot, c *sql.Call, bind func(text string) (sql.Statement, *tx.Reject),
 ) *tx.Reject {
@@ -25,7 +25,7 @@ func RefuseUnsafe(
 	args := make([]value.Datum, len(c.Args))
 	for i, e := range c.Args {
 		d, fault := expr.EvalRow(e, nil, env)
-		if fault != nil { // the block has a larger budget, and must not get what was not checked
+		if fault != nil { // the block has a larger budget, and must not run an unchecked call
 			return tx.RejectSQL(fault.SQLState, fault.Msg)
 		}
 		if d.IsNull() {

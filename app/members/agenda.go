@@ -2,9 +2,9 @@ package members
 
 import "weir/app/auth"
 
-// Agenda is what the end of a block has to do about members.
+// Agenda collects the governance work for the end of a block.
 type Agenda struct {
-	Passed []int64          // proposals whose last vote came in this block, in that order
-	Ousted bool             // a validator has to go at once
-	Params *auth.Parameters // from the next block on; nil: as they are
+	Passed []int64          // proposals that passed in this block, in order
+	Ousted bool             // a validator must be removed immediately
+	Params *auth.Parameters // for the next block; nil if unchanged
 }

@@ -1,12 +1,14 @@
-// Package members has what organisations decide together: who they are, who validates, and what a
-// vote changes.
+// Package members implements governance: organisations with their roles, keys and nodes, validator
+// elections, stake, proposals and votes, and protocol upgrades.
 //
-//	CALL, CREATE ROLE, ... --Call--> rows of the system tables, keys and rights
-//	end of a block --> votes that pass, the next set of validators
+// [Run] executes the membership statements, such as CALL and CREATE ROLE. At the end of a block,
+// [State] closes the proposals that passed, and [State.Elect] computes the next validator set.
+// docs/spec/validators.md specifies the rules.
 //
-// All of it stands in system tables (tables.go), which anybody can query and prove. Only this
-// package writes to them. It sees agreed state through State, and does not know CometBFT.
+// The data is kept in system tables, declared in tables.go, which anybody can query and prove. Only
+// this package writes to them. It accesses the replicated state through State, and must never
+// depend on CometBFT.
 //
-// Invariants: a refusal changes nothing; nothing here depends on the order of a map, and an epoch
-// in which nothing changes writes nothing.
+// A rejected statement changes nothing, no result depends on map iteration order, and an epoch
+// without changes writes nothing.
 package members

@@ -11,7 +11,8 @@ import (
 	"weir/stream/window"
 )
 
-// dropRole runs DROP ROLE: an organisation drops its parts, the network an organisation.
+// dropRole executes DROP ROLE. An organisation can drop its sub-roles, and the network can drop an
+// organisation.
 func dropRole(s *State, who auth.Member, d *sql.DropRole) *tx.Reject {
 	if !who.Network {
 		if rej := rejection(who.CheckAdmin()); rej != nil {
@@ -26,14 +27,14 @@ func dropRole(s *State, who auth.Member, d *sql.DropRole) *tx.Reject {
 		case rej != nil:
 			return rej
 		case who.Network && !i.Organisation(), !who.Network && i.Org != who.Org:
-			return foreign(i)
+			return foreignRole(i)
 		case who.Network:
 			rej = s.expel(name)
 		case i.Organisation():
 			rej = tx.RejectSQL("42501", "only the network can remove an organisation")
 			rej.Hint = "Propose it: CALL propose('DROP ROLE ...')."
 		default:
-			rej = s.dropPart(name)
+			rej = s.dropSubRole(name)
 		}
 		if rej != nil {
 			return rej
@@ -42,8 +43,8 @@ func dropRole(s *State, who auth.Member, d *sql.DropRole) *tx.Reject {
 	return nil
 }
 
-// dropPart removes a part of an organisation that owns nothing and sends nothing.
-func (s *State) dropPart(name string) *tx.Reject {
+// dropSubRole drops a sub-role that owns no objects and has no open producers.
+func (s *State) dropSubRole(name string) *tx.Reject {
 	s.pay(s.Defined.Len())
 	owned := ""
 	for _, r := range s.Defined.All() {
@@ -83,12 +84,12 @@ func (s *State) dropPart(name string) *tx.Reject {
 	if open != nil {
 		return open
 	}
-	s.forget(name)
+	s.deleteRole(name)
 	return nil
 }
 
-// forget removes a role with its keys. Those that were stolen stay in sight.
-func (s *State) forget(name string) {
+// deleteRole deletes a role and its keys. Keys marked as stolen stay listed in weir_keys.
+func (s *State) deleteRole(name string) {
 	for _, row := range s.Rows(&Keys, text(name)) {
 		if row[keyStolen].IsNull() {
 			s.Delete(&Keys, row[:2]...)
@@ -97,8 +98,9 @@ func (s *State) forget(name string) {
 	auth.RemoveRole(s.Auth, name)
 }
 
-// expel removes an organisation with its parts, keys and nodes. What they own goes to the network,
-// so that nobody else loses what he reads, and their producers hold no watermark back any more.
+// expel removes an organisation with its sub-roles, keys and nodes. The network inherits their
+// objects, so that other members can keep reading them. Their producers are closed, so that they do
+// not hold back watermarks.
 func (s *State) expel(org string) *tx.Reject {
 	all, err := auth.List(s.Auth)
 	if rej := rejection(err); rej != nil {
@@ -111,7 +113,7 @@ func (s *State) expel(org string) *tx.Reject {
 	for _, i := range all {
 		if i.Org == org {
 			gone = append(gone, i.Name)
-			s.forget(i.Name)
+			s.deleteRole(i.Name)
 		}
 	}
 	for _, row := range s.Rows(&Nodes) {
@@ -126,7 +128,7 @@ func (s *State) expel(org string) *tx.Reject {
 		}
 	}
 	s.Put(&Orgs, text(org), text(Gone), number(s.Height))
-	s.then = append(s.then, func() {
+	s.deferred = append(s.deferred, func() {
 		for _, role := range gone {
 			s.CloseProducers(role, 0)
 		}

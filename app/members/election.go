@@ -14,13 +14,14 @@ import (
 )
 
 const (
-	// settled is how many blocks pass until CometBFT goes by another set of validators.
-	settled = 2
-	// MaxCandidates is how many validators a policy can name.
+	// updateDelay is the number of blocks after which CometBFT uses a new validator set.
+	updateDelay = 2
+	// MaxCandidates is the maximum number of validators that a policy can return.
 	MaxCandidates = 10_000
 )
 
-// policies are the queries behind the names of app/auth: who is to validate, with which weight.
+// policies holds the queries of the built-in policies in package auth. Each returns validators and
+// their weights.
 var policies = map[string]string{
 	auth.Authority: "SELECT validator, 1000000 / count(*) OVER (PARTITION BY org) AS weight " +
 		"FROM weir_validators WHERE state = 'ready'",
@@ -32,12 +33,12 @@ var policies = map[string]string{
 		"WHERE v.state = 'ready' GROUP BY b.validator ORDER BY weight DESC, b.validator LIMIT 100",
 }
 
-// Elect returns how the validators change with this block: at the end of an epoch one step towards
-// what the policy wants, else only those who have to go at once.
+// Elect returns the validator updates of this block. At the end of an epoch, it takes one step
+// towards the policy's result. Otherwise it only removes ousted validators.
 func (s *State) Elect() []Update {
 	a := &s.Attendance
 	epoch := s.epochOf(s.Now)
-	due := epoch > s.epochOf(a.Begun) && a.Blocks >= leastBlocks && s.Height > a.Changed+settled
+	due := epoch > s.epochOf(a.Begun) && a.Blocks >= minEpochBlocks && s.Height > a.Changed+updateDelay
 	if !due && !s.Agenda.Ousted {
 		return nil
 	}
@@ -45,37 +46,37 @@ func (s *State) Elect() []Update {
 	reason, fault := "misbehaviour", ""
 	if due {
 		s.expire()
-		s.judge()
+		s.reviewAttendance()
 		policy, err := auth.LoadPolicy(s.Auth)
 		invariant.Check(err == nil, "the policy cannot be read: %v", err)
 		if wanted, fault = s.Candidates(policy); fault == "" {
 			reason = "end of an epoch"
 		}
-		s.countAnew()
+		s.restartCount()
 	}
 	o := ElectionOptions{Unit: int64(s.Params.PowerUnit), Seats: int(s.Params.Seats)}
-	updates := next(s.present(), wanted, o)
-	s.enact(updates)
+	updates := electionStep(s.present(), wanted, o)
+	s.recordUpdates(updates)
 	if due {
-		s.unbind(wanted, o)
+		s.advanceUnbonding(wanted, o)
 	}
-	var said []string
+	var reasons []string
 	if len(updates) > 0 {
-		a.Changed, said = s.Height, append(said, reason)
+		a.Changed, reasons = s.Height, append(reasons, reason)
 	}
 	if due {
 		if fault != "" && fault != a.Reason {
-			said = append(said, fault)
+			reasons = append(reasons, fault)
 		}
 		a.Reason = fault
 	}
-	if len(said) > 0 {
-		s.Put(&Elections, number(s.Height), number(epoch), text(strings.Join(said, "; ")))
+	if len(reasons) > 0 {
+		s.Put(&Elections, number(s.Height), number(epoch), text(strings.Join(reasons, "; ")))
 	}
 	return updates
 }
 
-// present are the validators as CometBFT was told last.
+// present returns the validator set as last reported to CometBFT.
 func (s *State) present() (out []Validator) {
 	for _, v := range s.Rows(&Validators) {
 		if v[validatorPower].I > 0 {
@@ -95,8 +96,8 @@ func keyOf(v []value.Datum) (key Key) {
 	return key
 }
 
-// enact writes the powers that CometBFT is told.
-func (s *State) enact(updates []Update) {
+// recordUpdates writes the powers reported to CometBFT to weir_validators.
+func (s *State) recordUpdates(updates []Update) {
 	for _, u := range updates {
 		v := slices.Clone(s.Row(&Validators, text(AddressOf(u.Key))))
 		v[validatorPower] = number(u.Power)
@@ -110,8 +111,9 @@ func (s *State) enact(updates []Update) {
 	}
 }
 
-// Candidates runs a policy. Whatever is wrong with what it says, a reason comes back and nobody:
-// the present validators go on.
+// Candidates evaluates a policy. If the result is invalid, it returns no candidates and a reason,
+// and the current validators stay. The reasons are stored in weir_elections, so their texts are
+// part of the protocol.
 func (s *State) Candidates(policy string) (out []Candidate, fault string) {
 	p, rej := s.plan(policy)
 	var rows [][]value.Datum
@@ -143,7 +145,8 @@ func (s *State) Candidates(policy string) (out []Candidate, fault string) {
 	return out, ""
 }
 
-// plan binds the query of a policy: of validators and weights, over system tables alone.
+// plan binds the query of a policy. It must return validators and weights, and read only system
+// tables.
 func (s *State) plan(policy string) (plan.Node, *tx.Reject) {
 	if known := policies[policy]; known != "" {
 		policy = known
@@ -152,7 +155,7 @@ func (s *State) plan(policy string) (plan.Node, *tx.Reject) {
 	if rej != nil {
 		return nil, rej
 	}
-	if rej := unowned(stmt); rej != nil {
+	if rej := checkNoUserFunctions(stmt); rej != nil {
 		return nil, rej
 	}
 	q, ok := stmt.(*sql.Select)

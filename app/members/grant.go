@@ -10,11 +10,11 @@ import (
 	"weir/stream/sql"
 )
 
-// RightOf is the right of app/auth that stands for a SQL privilege to change rows. The one to
-// read them goes a way of its own: see auth.GrantRead.
+// RightOf returns the auth.Rights bit for an SQL privilege other than SELECT, which auth.GrantRead
+// handles.
 func RightOf(p sql.Privilege) auth.Rights {
 	switch p {
-	case sql.PrivInsert, sql.PrivUsage: // of a sequence: take its numbers
+	case sql.PrivInsert, sql.PrivUsage: // USAGE on a sequence
 		return auth.Insert
 	case sql.PrivUpdate:
 		return auth.Update
@@ -27,16 +27,16 @@ func RightOf(p sql.Privilege) auth.Rights {
 	}
 }
 
-// Grant gives a role rights on a relation, or takes them back. It returns the writers that it
-// opens, and a notice where others read the relation than its author may think. Whose relation it
-// is has been judged.
+// Grant grants or revokes privileges on a relation. It returns the writers that the grant opens,
+// and a notice if the effect on read access may be unexpected. The caller must have checked
+// ownership of the relation.
 func (s *State) Grant(g *sql.Grant, def *catalog.Relation) ([]string, *tx.Notice, *tx.Reject) {
 	var rights auth.Rights
 	for _, p := range g.Privileges {
 		rights |= RightOf(p)
 	}
 	reads := s.Rules.ReadRights && slices.Contains(g.Privileges, sql.PrivSelect)
-	if reads && def.Kind == catalog.Numbers { // everybody sees where it stands
+	if reads && def.Kind == catalog.Numbers { // the state of a sequence is public
 		rights, reads = rights|auth.Select, false
 	}
 	role := g.Role
@@ -57,16 +57,16 @@ func (s *State) Grant(g *sql.Grant, def *catalog.Relation) ([]string, *tx.Notice
 	return opened, notice, rej
 }
 
-// grantRead is Grant for the right to read.
+// grantRead handles the SELECT privilege for Grant.
 func (s *State) grantRead(g *sql.Grant, def *catalog.Relation, role string) (
 	*tx.Notice, *tx.Reject,
 ) {
 	if def.Of != 0 {
 		rej := tx.RejectSQL("42809", strconv.Quote(def.Name)+" has no readers of its own")
-		rej.Hint = "Whoever reads the relation that it belongs to reads it, too: name that one."
+		rej.Hint = "It has the readers of the relation that it belongs to; name that relation."
 		return nil, rej
 	}
-	var now auth.Reading
+	var now auth.ReadAccess
 	var err error
 	if g.Revoke {
 		now, err = auth.RevokeRead(s.Auth, g.Relation, role)

@@ -7,31 +7,31 @@ import (
 	"weir/app/replicated"
 )
 
-// Head is what consensus says of a block beside its transactions.
+// Head is the information that consensus supplies with a block, apart from its transactions.
 type Head struct {
 	Height int64
-	Now    int64  // block time, microseconds since 1970 UTC
+	Now    int64  // block time, in Unix microseconds
 	Hash   []byte // of the header
-	Votes  []Vote // for the block before
+	Votes  []Vote // for the previous block
 	Faults []Fault
-	// Proposer is the address of who proposed the block.
+	// Proposer is the address of the validator that proposed the block.
 	Proposer string
 }
 
-// Vote is what the last commit says of a validator who was to sign.
+// Vote is one validator's entry in the previous block's commit.
 type Vote struct {
 	Validator string // address, as in Validators
-	Present   bool   // it voted, for the block or for none
+	Present   bool   // it voted, either for the block or for nil
 }
 
-// Fault is proven misbehaviour.
+// Fault is evidence of a validator's misbehaviour.
 type Fault struct {
 	Validator string
-	Time      int64 // at which it happened, microseconds since 1970 UTC
+	Time      int64 // of the offence, in Unix microseconds
 }
 
-// Founder is a validator of the genesis file.
+// Founder is a validator in the genesis file.
 type Founder = replicated.Founder
 
-// AddressText writes the address of a validator as the tables do.
+// AddressText formats a validator address as the system tables store it.
 func AddressText(address []byte) string { return strings.ToUpper(hex.EncodeToString(address)) }

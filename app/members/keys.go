@@ -11,14 +11,14 @@ import (
 	"weir/stream/value"
 )
 
-// addKey runs add_key(role, key, [writers], [admin]): writers are names parted by commas, * is any.
-// A key that the role has gets other writers.
+// addKey executes add_key(role, key, [writers], [admin]). writers is a comma-separated list of
+// names, or * for any. If the role already has the key, its writers are replaced.
 func addKey(s *State, who auth.Member, args []value.Datum) *tx.Reject {
-	of, rej := s.own(who, args[0])
+	of, rej := s.ownRole(who, args[0])
 	if rej != nil {
 		return rej
 	}
-	k := auth.RoleKey{Writers: listed(args[2]), Admin: !args[3].IsNull() && args[3].Bool()}
+	k := auth.RoleKey{Writers: splitNames(args[2]), Admin: !args[3].IsNull() && args[3].Bool()}
 	if k.Key, rej = readKey(args[1]); rej != nil {
 		return rej
 	}
@@ -29,9 +29,9 @@ func addKey(s *State, who auth.Member, args []value.Datum) *tx.Reject {
 	return s.giveKey(of, k)
 }
 
-// giveKey adds a key to a role, or changes one.
+// giveKey adds a key to a role, or updates an existing one.
 func (s *State) giveKey(of *auth.Info, k auth.RoleKey) *tx.Reject {
-	if rej := s.freeKey(k.Key); rej != nil {
+	if rej := s.checkKeyFree(k.Key); rej != nil {
 		return rej
 	}
 	old := s.Row(&Keys, text(of.Name), text(hex.EncodeToString(k.Key[:])))
@@ -40,7 +40,7 @@ func (s *State) giveKey(of *auth.Info, k auth.RoleKey) *tx.Reject {
 		return tx.RejectSQL("22023", "the key was dropped as stolen from role "+
 			strconv.Quote(of.Name)+" and cannot come back")
 	case old != nil && old[keyAdmin].Bool() && !k.Admin:
-		if rej := s.anotherAdmin(of, k.Key); rej != nil {
+		if rej := s.requireOtherAdmin(of, k.Key); rej != nil {
 			return rej
 		}
 	case old == nil && s.CountOf(&Keys, text(of.Name)) >= auth.MaxKeysPerRole:
@@ -54,9 +54,9 @@ func (s *State) giveKey(of *auth.Info, k auth.RoleKey) *tx.Reject {
 	return nil
 }
 
-// freeKey refuses a key that signs for something else: a gateway, or a validator. Whoever had it
-// would have two rights at once, and could not lose one alone.
-func (s *State) freeKey(key auth.Key) *tx.Reject {
+// checkKeyFree rejects a key that already belongs to a gateway or a validator. Its holder would
+// have two authorities that could not be revoked separately.
+func (s *State) checkKeyFree(key auth.Key) *tx.Reject {
 	node, err := auth.GatewayOf(s.Auth, key)
 	if rej := rejection(err); rej != nil {
 		return rej
@@ -70,10 +70,10 @@ func (s *State) freeKey(key auth.Key) *tx.Reject {
 	return nil
 }
 
-// dropKey runs drop_key(role, key, [since]). With since, the height at which the key was stolen,
-// the row stays for whoever reads what was signed with it.
+// dropKey executes drop_key(role, key, [since]). since is the height at which the key was stolen.
+// If it is given, the key's row is kept, so that readers can assess what it signed.
 func dropKey(s *State, who auth.Member, args []value.Datum) *tx.Reject {
-	of, rej := s.own(who, args[0])
+	of, rej := s.ownRole(who, args[0])
 	if rej != nil {
 		return rej
 	}
@@ -86,7 +86,7 @@ func dropKey(s *State, who auth.Member, args []value.Datum) *tx.Reject {
 		return rej
 	}
 	if row[keyAdmin].Bool() {
-		if rej := s.anotherAdmin(of, key); rej != nil {
+		if rej := s.requireOtherAdmin(of, key); rej != nil {
 			return rej
 		}
 	}
@@ -106,9 +106,10 @@ func dropKey(s *State, who auth.Member, args []value.Datum) *tx.Reject {
 	return nil
 }
 
-// replaceKey runs replace_key(role, old, new): the new key may do what the old one may, which ends.
+// replaceKey executes replace_key(role, old, new). The new key takes over the permissions of the
+// old one, which is removed.
 func replaceKey(s *State, who auth.Member, args []value.Datum) *tx.Reject {
-	of, rej := s.own(who, args[0])
+	of, rej := s.ownRole(who, args[0])
 	if rej != nil {
 		return rej
 	}
@@ -137,7 +138,7 @@ func replaceKey(s *State, who auth.Member, args []value.Datum) *tx.Reject {
 	return s.giveKey(of, old)
 }
 
-// heldKey is the row of a key that a role has.
+// heldKey returns the weir_keys row of a key that the role currently has.
 func (s *State) heldKey(role string, key auth.Key) ([]value.Datum, *tx.Reject) {
 	row := s.Row(&Keys, text(role), text(hex.EncodeToString(key[:])))
 	if row == nil || !row[keyStolen].IsNull() {
@@ -148,14 +149,15 @@ func (s *State) heldKey(role string, key auth.Key) ([]value.Datum, *tx.Reject) {
 	return row, nil
 }
 
-// anotherAdmin refuses to take the last admin key from an organisation: nobody could give it one.
-func (s *State) anotherAdmin(of *auth.Info, but auth.Key) *tx.Reject {
+// requireOtherAdmin refuses to remove an organisation's last admin key, because nobody could add a
+// new one.
+func (s *State) requireOtherAdmin(of *auth.Info, except auth.Key) *tx.Reject {
 	all, err := auth.KeysOf(s.Auth, of.Name)
 	if rej := rejection(err); rej != nil {
 		return rej
 	}
 	s.pay(len(all))
-	if slices.ContainsFunc(all, func(k auth.RoleKey) bool { return k.Admin && k.Key != but }) {
+	if slices.ContainsFunc(all, func(k auth.RoleKey) bool { return k.Admin && k.Key != except }) {
 		return nil
 	}
 	rej := tx.RejectSQL("55000", "organisation "+strconv.Quote(of.Name)+" must keep one admin key")
@@ -163,7 +165,7 @@ func (s *State) anotherAdmin(of *auth.Info, but auth.Key) *tx.Reject {
 	return rej
 }
 
-// The columns of Keys that are read.
+// The columns of Keys that this package reads.
 const (
 	keyAdmin  = 2
 	keyStolen = 5
@@ -175,7 +177,7 @@ func (s *State) putKey(role string, k auth.RoleKey) {
 		value.Datum{})
 }
 
-// readKey reads a public key.
+// readKey parses a hexadecimal public key.
 func readKey(d value.Datum) (key auth.Key, rej *tx.Reject) {
 	if d.IsNull() || key.UnmarshalText([]byte(strings.ToLower(d.S))) != nil {
 		return key, tx.Rejectf(tx.CodeBadKey, "a key must have %d hexadecimal digits", 2*tx.KeySize)
@@ -183,8 +185,8 @@ func readKey(d value.Datum) (key auth.Key, rej *tx.Reject) {
 	return key, rejection(tx.CheckKey(key[:]))
 }
 
-// listed are the names of a text that parts them by commas.
-func listed(d value.Datum) (out []string) {
+// splitNames splits a comma-separated list of names.
+func splitNames(d value.Datum) (out []string) {
 	if d.IsNull() {
 		return nil
 	}

@@ -12,8 +12,8 @@ import (
 	"weir/testnet/abcisim"
 )
 
-// TestLimitsOfMembers fills what organisations have to the last one, and asks for one more. Of what
-// the network shares each of the two has half.
+// TestLimitsOfMembers reaches each limit of an organisation and then exceeds it by one. Each of the
+// two organisations has half of the shared limits.
 func TestLimitsOfMembers(t *testing.T) {
 	x := abcisim.NewScript(t, "members")
 	x.Block(nil)
@@ -36,7 +36,7 @@ func TestLimitsOfMembers(t *testing.T) {
 		}
 	}
 	role := func(i int) string { return fmt.Sprintf("CREATE ROLE r%d", i) }
-	all(3, auth.MaxRoles/2, role) // alpha and its part are there
+	all(3, auth.MaxRoles/2, role) // alpha and its sub-role already exist
 	refused("53400", role(0))
 
 	add := func(i int) string { return "CALL add_key('alpha_part', '" + key("k", i) + "')" }
@@ -72,5 +72,5 @@ func TestLimitsOfMembers(t *testing.T) {
 		return "GRANT INSERT ON " + names(tables, "t", 1) + " TO " + names(roles, "r", 3)
 	}
 	all(0, 0, func(int) string { return grant(16, sql.MaxGrants/16) })
-	refused("54000", grant(17, (sql.MaxGrants+1)/17)) // 4097 is 17 times 241
+	refused("54000", grant(17, (sql.MaxGrants+1)/17)) // 4097 = 17 * 241
 }

@@ -15,24 +15,24 @@ import (
 	"weir/stream/value"
 )
 
-// OwnersTable is the table in which a network of version 1 of the rules says, before it moves,
-// which organisation each of its validators belongs to, and with which key that organisation votes:
+// OwnersTable is the table in which a network on protocol version 1 declares, before upgrading,
+// which organisation each validator belongs to and which key that organisation votes with:
 //
 //	CREATE TABLE protocol_owners (validator text PRIMARY KEY, organisation text, admin_key text)
 //
-// A validator is named by its address. Without a row for each of them the network does not move:
-// one key that may govern would own all of it.
+// Validators are identified by address. The network does not upgrade unless each one has a row,
+// because a single key with GOVERN would otherwise control all of it.
 const OwnersTable = "protocol_owners"
 
 var ownersColumns = []string{"validator", "organisation", "admin_key"}
 
-// owner is what a row says of a validator.
+// owner is the organisation and admin key of a validator.
 type owner struct {
 	org   string
 	admin auth.Key
 }
 
-// owners reads the table, by address. ok is false if a validator has no valid row.
+// owners reads OwnersTable into a map by address. ok is false if a validator has no valid row.
 func (s *State) owners() (out map[string]owner, ok bool) {
 	out = map[string]owner{}
 	def := s.Catalog.Lookup(OwnersTable)
@@ -57,7 +57,8 @@ func (s *State) owners() (out map[string]owner, ok bool) {
 	return out, true
 }
 
-// governs reports whether the owner of a table may govern. Whoever may create can take its name.
+// governs reports whether a table's owner has the GOVERN privilege. The name alone proves nothing,
+// since any role with CREATE can take it.
 func (s *State) governs(def *catalog.Relation) bool {
 	may, err := auth.Governs(s.Auth, def.Owner)
 	invariant.Check(err == nil, "the role of an owner cannot be read: %v", err)
@@ -77,7 +78,7 @@ func isOwners(def *catalog.Relation) bool {
 	return true
 }
 
-// find is the row of an ordinary table with a key, nil if there is none.
+// find returns the row of an ordinary table with the given key, or nil.
 func (s *State) find(def *catalog.Relation, key value.Datum) []value.Datum {
 	entry := s.Overlay(def.ID).Get(row.AppendKeyDatums(nil, []value.Datum{key}))
 	if entry == nil {
@@ -88,11 +89,11 @@ func (s *State) find(def *catalog.Relation, key value.Datum) []value.Datum {
 	return vals
 }
 
-// Moves is the height at which a network of version 1 moves to version 2, 0 if its tables do not
-// say that.
-func (s *State) Moves(version uint32) int64 {
+// LegacyUpgradeHeight returns the height at which a network on protocol version 1 upgrades to
+// version, or 0 if its tables do not schedule that.
+func (s *State) LegacyUpgradeHeight(version uint32) int64 {
 	def := s.Catalog.Lookup(replicated.UpgradeTable)
-	if def == nil || !replicated.Upgrades(def) || !s.governs(def) {
+	if def == nil || !replicated.IsUpgradeTable(def) || !s.governs(def) {
 		return 0
 	}
 	vals := s.find(def, value.NewInt4(int32(version)))
@@ -105,13 +106,13 @@ func (s *State) Moves(version uint32) int64 {
 	return vals[1].I
 }
 
-// Migrate makes organisations of what a network of version 1 had: those that its table of owners
-// names, or, without validators, its roles that may govern. Other roles become parts of the only
-// organisation; where there are several they belong to the network.
+// Migrate creates the organisations of a network that upgrades from protocol version 1. They are
+// those in OwnersTable or, if there are no validators, the roles with GOVERN. Other roles become
+// sub-roles of the only organisation, or belong to the network if there are several.
 func (s *State) Migrate() {
 	owners, _ := s.owners()
 	g := &auth.Genesis{Gateways: auth.Gateways(s.Auth), Roles: auth.Roles(s.Auth)}
-	nodes := map[string][]string{} // of organisations
+	nodes := map[string][]string{} // by organisation
 	for _, f := range s.Founders {
 		if o := owners[AddressOf(f.Key)]; f.Node != "" {
 			nodes[o.org] = append(nodes[o.org], f.Node)
@@ -120,10 +121,10 @@ func (s *State) Migrate() {
 	if len(owners) > 0 {
 		s.reorganise(g, owners, nodes)
 	}
-	Found(s, g, s.Founders)
+	InstallGenesis(s, g, s.Founders)
 }
 
-// reorganise gives the named organisations the right to govern, and takes it from others.
+// reorganise grants GOVERN to the organisations in owners, and revokes it from all other roles.
 func (s *State) reorganise(g *auth.Genesis, owners map[string]owner, nodes map[string][]string) {
 	admins := map[string][]auth.Key{}
 	for _, v := range slices.Sorted(maps.Keys(owners)) {

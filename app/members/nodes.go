@@ -19,8 +19,9 @@ const (
 	NodeNumber
 )
 
-// addNode runs add_node(node, key, [address]): the gateway of the node may act for the signer's
-// organisation and its parts. A node of the organisation gets another key or address.
+// addNode executes add_node(node, key, [address]), which lets the node's gateway key act for the
+// signer's organisation and its sub-roles. For an existing node of the organisation, it changes the
+// key and address.
 func addNode(s *State, who auth.Member, args []value.Datum) *tx.Reject {
 	if rej := rejection(who.CheckAdmin()); rej != nil {
 		return rej
@@ -41,11 +42,11 @@ func addNode(s *State, who auth.Member, args []value.Datum) *tx.Reject {
 		return tx.RejectSQL("42501", "permission denied: node "+strconv.Quote(name)+
 			" belongs to organisation "+strconv.Quote(old[nodeOrg].S))
 	}
-	if rej := s.unusedKey(key, name); rej != nil {
+	if rej := s.checkGatewayKey(key, name); rej != nil {
 		return rej
 	}
 	if old == nil {
-		if rej := s.roomForNode(who.Org); rej != nil {
+		if rej := s.checkNodeLimit(who.Org); rej != nil {
 			return rej
 		}
 	} else {
@@ -59,7 +60,7 @@ func addNode(s *State, who auth.Member, args []value.Datum) *tx.Reject {
 		s.nodeNumber(old))
 }
 
-// nodeNumber is the number that a node has, or the least that is free.
+// nodeNumber returns the number of an existing node, or else the lowest free number.
 func (s *State) nodeNumber(old []value.Datum) value.Datum {
 	if old != nil {
 		return old[NodeNumber]
@@ -75,10 +76,10 @@ func (s *State) nodeNumber(old []value.Datum) value.Datum {
 	return value.NewInt4(n)
 }
 
-// unusedKey refuses the key of another node, of a validator or of a role.
-func (s *State) unusedKey(key auth.Key, node string) *tx.Reject {
+// checkGatewayKey rejects a key that belongs to another node, a validator or a role.
+func (s *State) checkGatewayKey(key auth.Key, node string) *tx.Reject {
 	if of, err := auth.GatewayOf(s.Auth, key); err != nil || of != node {
-		if rej := s.freeKey(key); rej != nil {
+		if rej := s.checkKeyFree(key); rej != nil {
 			return rej
 		}
 	}
@@ -95,8 +96,8 @@ func (s *State) unusedKey(key auth.Key, node string) *tx.Reject {
 	return nil
 }
 
-// roomForNode refuses a node beyond the share of its organisation.
-func (s *State) roomForNode(org string) *tx.Reject {
+// checkNodeLimit rejects a node that would exceed its organisation's share of the limit on nodes.
+func (s *State) checkNodeLimit(org string) *tx.Reject {
 	own, rows := 0, s.Rows(&Nodes)
 	for _, row := range rows {
 		if row[nodeOrg].S == org {
@@ -111,7 +112,7 @@ func (s *State) roomForNode(org string) *tx.Reject {
 		" nodes, its share of those that the network can have")
 }
 
-// dropNode runs drop_node(node).
+// dropNode executes drop_node(node).
 func dropNode(s *State, who auth.Member, args []value.Datum) *tx.Reject {
 	if rej := rejection(who.CheckAdmin()); rej != nil {
 		return rej
@@ -128,7 +129,7 @@ func dropNode(s *State, who auth.Member, args []value.Datum) *tx.Reject {
 	return nil
 }
 
-// removeNode takes a node and its gateway away.
+// removeNode removes a node and its gateway key.
 func (s *State) removeNode(row []value.Datum) {
 	key, rej := readKey(row[NodeKey])
 	invariant.Check(rej == nil, "the key of node %s is broken: %v", row[nodeName].S, rej)
@@ -137,7 +138,7 @@ func (s *State) removeNode(row []value.Datum) {
 	s.Delete(&Nodes, row[nodeName])
 }
 
-// nodesOf lists the nodes of an organisation.
+// nodesOf returns the names of an organisation's nodes.
 func (s *State) nodesOf(org string) (out []string) {
 	for _, row := range s.Rows(&Nodes) {
 		if row[nodeOrg].S == org {

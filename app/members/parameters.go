@@ -8,15 +8,15 @@ import (
 	"weir/stream/sql"
 )
 
-// alterSystem changes the policy or a parameter, as a vote has decided. Parameters hold from the
-// next block on.
+// alterSystem executes an ALTER SYSTEM that a vote has approved, changing the policy or a
+// parameter. Parameters take effect with the next block.
 func (s *State) alterSystem(who auth.Member, st *sql.AlterSystem) *tx.Reject {
 	if !who.Network {
 		rej := tx.RejectSQL("42501", "permission denied: a change of the network needs a vote")
 		rej.Hint = "CALL propose($$ALTER SYSTEM SET ...$$)."
 		return rej
 	}
-	if rej := s.tryAlter(st); rej != nil {
+	if rej := s.checkAlterSystem(st); rej != nil {
 		return rej
 	}
 	if st.Name == "policy" {
@@ -24,7 +24,7 @@ func (s *State) alterSystem(who auth.Member, st *sql.AlterSystem) *tx.Reject {
 		return nil
 	}
 	p := s.Params
-	if s.Agenda.Params != nil { // an earlier proposal of the same block
+	if s.Agenda.Params != nil { // set by an earlier proposal in this block
 		p = *s.Agenda.Params
 	}
 	next, rej := p.Set(st.Name, st.Value)
@@ -36,8 +36,8 @@ func (s *State) alterSystem(who auth.Member, st *sql.AlterSystem) *tx.Reject {
 	return nil
 }
 
-// tryAlter refuses a change that could not be made now. A policy is tried whole.
-func (s *State) tryAlter(st *sql.AlterSystem) *tx.Reject {
+// checkAlterSystem rejects a change that could not be applied now. It tests a policy by running it.
+func (s *State) checkAlterSystem(st *sql.AlterSystem) *tx.Reject {
 	if st.Name != "policy" {
 		if s.Rules.SafeParameters {
 			if rej := auth.CheckSafeValue(s.Rules, st.Name, st.Value); rej != nil {

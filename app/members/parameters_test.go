@@ -19,14 +19,14 @@ import (
 )
 
 // assembly is a network of three organisations whose transactions go through CheckTx,
-// PrepareProposal and ProcessProposal, while gamma floods the pool.
+// PrepareProposal and ProcessProposal, while gamma floods the mempool.
 type assembly struct {
 	*abcisim.Script
 	waiting  [][]byte
-	proposal int // the number of the last one
+	proposal int // id of the latest proposal
 }
 
-// patience is how many blocks a vote may wait for its turn.
+// patience is the number of blocks that a vote may wait to be included.
 const patience = 12
 
 func newAssembly(t *testing.T, version uint32) *assembly {
@@ -41,7 +41,7 @@ func newAssembly(t *testing.T, version uint32) *assembly {
 	return &assembly{Script: x}
 }
 
-// signed is a statement as a client sends it: valid for as long as clients make it.
+// signed returns a signed statement with the validity period that clients use.
 func (a *assembly) signed(org, text string, work uint64) []byte {
 	raw, err := tx.Sign(abcisim.OrgKey(org), a.Domain(), &weirv1.Header{
 		Role: org, ValidUntil: uint64(a.Height() + 800), Nonce: a.NextNonce(), Quota: work,
@@ -53,7 +53,8 @@ func (a *assembly) signed(org, text string, work uint64) []byte {
 	return raw
 }
 
-// flood keeps transactions of gamma waiting that each take all the work of a block.
+// flood keeps the mempool supplied with transactions from gamma that each declare a full block of
+// work.
 func (a *assembly) flood() {
 	for len(a.waiting) < 3 {
 		work := a.Snapshot().TxLimits().Work - 1
@@ -65,7 +66,8 @@ func (a *assembly) flood() {
 	}
 }
 
-// submit sends a statement and makes blocks until one has it. It returns the SQLSTATE of a refusal.
+// submit sends a statement and produces blocks until one includes it. It returns the SQLSTATE of a
+// rejection.
 func (a *assembly) submit(org, text string) string {
 	a.T().Helper()
 	a.flood()
@@ -89,7 +91,7 @@ func (a *assembly) submit(org, text string) string {
 		if ok, err := a.ProcessProposal(r.Txs); !ok {
 			a.T().Fatalf("the proposal is refused: %v", err)
 		}
-		a.Advance(time.Minute) // so that elections take place
+		a.Advance(time.Minute) // trigger elections
 		a.Block(r.Txs)
 		in := func(raw []byte) int {
 			return slices.IndexFunc(r.Txs, func(o []byte) bool { return string(o) == string(raw) })
@@ -116,7 +118,7 @@ func proposalOf(name string, n uint64) string {
 	return fmt.Sprintf("CALL propose($$ALTER SYSTEM SET %s = %d$$)", name, n)
 }
 
-// decide gives a parameter a value by a vote.
+// decide sets a parameter by vote.
 func (a *assembly) decide(name string, n uint64) {
 	a.T().Helper()
 	if a.parameter(name).Value == n {
@@ -139,7 +141,8 @@ func (a *assembly) decide(name string, n uint64) {
 	}
 }
 
-// furthest is the value nearest to an end of its range that a parameter can have beside the others.
+// furthest returns the value closest to an end of its range that a parameter can have, given the
+// others.
 func (a *assembly) furthest(name string, end uint64) uint64 {
 	p := a.Snapshot().Params()
 	valid := func(n uint64) bool {
@@ -171,8 +174,8 @@ func eachVotingVersion(t *testing.T, test func(t *testing.T, a *assembly, all []
 	}
 }
 
-// A vote for signer_records = 1 locked out the vote that would undo it. This tries every parameter
-// at both ends of its range, and one beyond.
+// TestEveryParameterCanBeVotedBack tries every parameter at both ends of its range, and one beyond.
+// A vote for signer_records = 1 once prevented the vote that would undo it.
 func TestEveryParameterCanBeVotedBack(t *testing.T) {
 	eachVotingVersion(t, func(t *testing.T, a *assembly, all []auth.Range) {
 		for _, r := range all {
@@ -189,12 +192,13 @@ func TestEveryParameterCanBeVotedBack(t *testing.T) {
 	})
 }
 
-// All parameters go to their least values, to their greatest, and to a mix of both, and back.
+// TestExtremeParametersTogetherCanBeVotedBack sets all parameters to their minimum, their maximum
+// and a mix of both, and restores them.
 func TestExtremeParametersTogetherCanBeVotedBack(t *testing.T) {
 	eachVotingVersion(t, func(_ *testing.T, a *assembly, all []auth.Range) {
 		for mix := range 4 {
 			var undo []auth.Range
-			for range 2 { // some make room for others
+			for range 2 { // some changes enable others
 				for i, r := range all {
 					end := r.Min
 					if mix == 1 || mix > 1 && (i+mix)%2 == 0 {
@@ -211,7 +215,8 @@ func TestExtremeParametersTogetherCanBeVotedBack(t *testing.T) {
 	})
 }
 
-// Blocks of version 2 accept an unsafe value as they always have; nodes keep it out of them.
+// TestVersion2KeepsUnsafeValuesOutOfBlocks checks that blocks of version 2 still accept an unsafe
+// value, but that mempool admission refuses it.
 func TestVersion2KeepsUnsafeValuesOutOfBlocks(t *testing.T) {
 	a := newAssembly(t, 2)
 	for _, text := range []string{

@@ -11,22 +11,23 @@ import (
 	"weir/stream/value"
 )
 
-// Positions say how far producers have read what they load: a file, a queue, a line. The row comes
-// in the same body as the rows that it stands for, so that both are in or neither is.
+// Positions records how far producers have read their sources, such as files, queues and serial
+// ports. A position is written in the same transaction as the rows that it covers, so both are
+// committed atomically.
 //
-//	seq      number of the lane's last row behind this body
-//	storage  where the rows of the relation are kept; another after they were truncated
-//	next     where reading goes on in the source
-//	rows     how many rows of the source are in
-//	mark     by what the source is known again
+//	seq      sequence number of the lane's last row after this transaction
+//	storage  storage id of the relation, which changes when it is truncated
+//	next     position in the source at which reading resumes
+//	rows     number of rows loaded from the source
+//	mark     fingerprint that identifies the source
 var Positions = Table{
 	Name: "weir_positions",
 	Columns: "role text, writer text, relation bigint, source text, storage bigint, seq bigint, " +
 		"next bigint, rows bigint, mark bytea, PRIMARY KEY (role, writer, relation, source)",
-	may: mayPlace,
+	authorise: checkPosition,
 }
 
-// The columns of positions that are judged.
+// The columns of Positions that are validated.
 const (
 	positionRole = iota
 	positionWriter
@@ -36,10 +37,11 @@ const (
 	positionSeq
 )
 
-// mayPlace refuses a position of another role, writer or relation than those of the lane, one in a
-// relation that the role may not write to, and one that does not say where the lane stands behind
-// the body: a reader that trusted it would lose rows or load them twice.
-func mayPlace(s *State, t *tx.Tx, in *tx.Batch, op row.Op, vals []value.Datum) *tx.Reject {
+// checkPosition validates a change to Positions. The row must match the lane's role, writer and
+// relation, the role must be allowed to insert into the relation, and the row must state the lane's
+// sequence number after this transaction. A producer that resumed from a wrong position would lose
+// or duplicate rows.
+func checkPosition(s *State, t *tx.Tx, in *tx.Batch, op row.Op, vals []value.Datum) *tx.Reject {
 	writer, relation, ok := tx.CutLane(in.Lane.Writer)
 	if !ok || vals[positionRole].S != in.Lane.Role || vals[positionWriter].S != writer ||
 		vals[positionRelation].I != int64(relation) {

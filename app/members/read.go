@@ -10,7 +10,7 @@ import (
 	"weir/stream/value"
 )
 
-// Read returns the rows of a system table in committed state whose key begins with some values.
+// Read returns the committed rows of a system table whose key starts with prefix.
 func Read(s *replicated.Snapshot, t *Table, prefix ...value.Datum) (out [][]value.Datum) {
 	def := s.Catalog.Lookup(t.Name)
 	if def == nil {
@@ -32,8 +32,8 @@ func Read(s *replicated.Snapshot, t *Table, prefix ...value.Datum) (out [][]valu
 	return out
 }
 
-// CheckUpgrade returns an error if this release cannot execute the version, or the draft of it,
-// that a vote has planned next. The height is 0 if no upgrade is pending.
+// CheckUpgrade returns the height of the pending protocol upgrade, or 0 if there is none. It
+// returns an error if this release cannot execute that version or its draft.
 func CheckUpgrade(s *replicated.Snapshot) (height int64, err error) {
 	next := s.Rules().Version + 1
 	plan := Read(s, &Upgrades, value.NewInt4(int32(next)))
@@ -43,9 +43,9 @@ func CheckUpgrade(s *replicated.Snapshot) (height int64, err error) {
 	return plan[0][upgradeHeight].I, protocol.Known(next, protocol.DraftIn(plan[0][upgradeName].S))
 }
 
-// Supports returns the version that the gateway of a node should announce in the name of its
-// organisation. It is 0 if no upgrade is pending, or the network has that version on record. A
-// release with another draft than the planned one supports only the current version.
+// Supports returns the protocol version that a node's gateway should announce on behalf of its
+// organisation. It is 0 if no upgrade is pending or the announcement is already on record. A
+// release with a different draft from the planned one supports only the current version.
 func Supports(s *replicated.Snapshot, node string) (org string, version uint32) {
 	height, err := CheckUpgrade(s)
 	if height == 0 {

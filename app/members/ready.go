@@ -14,12 +14,12 @@ import (
 )
 
 const (
-	// MaxValidators is how many keys an organisation can ever bring to validate.
+	// MaxValidators is the maximum number of validator keys that an organisation can ever register.
 	MaxValidators = 1_000
-	// jailTime is how long a validator who was silent cannot come back.
+	// jailTime is how long a jailed validator must wait before it can return.
 	jailTime = 10 * time.Minute
-	// ReadyChain is behind the id of the chain in the vote by which a validator says that it is
-	// ready, so that the vote counts for nothing else.
+	// ReadyChain is appended to the chain id in a validator's readiness vote, so that the vote is
+	// valid for no other purpose.
 	ReadyChain = "/ready"
 )
 
@@ -28,14 +28,15 @@ func init() {
 	procedures["leave"] = leave
 }
 
-// ReadyHash is the block that the vote names: it binds the key to one organisation of one network,
-// or another member could hand in the vote first, and the key would be his for ever.
+// ReadyHash returns the block hash in a readiness vote. It binds the key to one organisation of one
+// network. Otherwise another member could submit the vote first and claim the key permanently.
 func ReadyHash(d tx.Domain, org string) [32]byte {
 	return sha256.Sum256(append(append([]byte("weir ready"), d.GenesisHash[:]...), org...))
 }
 
-// readyBytes are what a validator signs: a precommit of CometBFT (tendermint.types.CanonicalVote)
-// for round 0, of a block with one part, at 1970-01-01. Any remote signer can make it.
+// readyBytes returns the message that a validator signs to show readiness. It is a CometBFT
+// precommit (tendermint.types.CanonicalVote) for round 0, for a block with one part, dated
+// 1970-01-01, so any remote signer can produce the signature.
 func readyBytes(d tx.Domain, org string, height int64) []byte {
 	hash := ReadyHash(d, org)
 	parts := append([]byte{0x08, 1, 0x12, 32}, hash[:]...)
@@ -52,10 +53,10 @@ func readyBytes(d tx.Domain, org string, height int64) []byte {
 	return append(binary.AppendUvarint(nil, uint64(len(m))), m...)
 }
 
-// ready brings a validator: it shows that the key works, and that the organisation has it. One who
-// was jailed comes back by it.
+// ready executes ready(key, node, height, signature), which registers a validator or brings back a
+// jailed one. The signature proves that the organisation controls the key.
 func ready(s *State, who auth.Member, args []value.Datum) *tx.Reject {
-	if rej := s.member(who); rej != nil {
+	if rej := s.checkVoter(who); rej != nil {
 		return rej
 	}
 	key, err := hex.DecodeString(args[0].S)
@@ -74,11 +75,11 @@ func ready(s *State, who auth.Member, args []value.Datum) *tx.Reject {
 		return tx.RejectSQL("22023", "organisation "+strconv.Quote(who.Org)+" has no node "+
 			strconv.Quote(args[1].S))
 	}
-	return s.seat(who.Org, [32]byte(key), args[1])
+	return s.markReady(who.Org, [32]byte(key), args[1])
 }
 
-// seat gives the key of an organisation's validator the state Ready.
-func (s *State) seat(org string, key [32]byte, node value.Datum) *tx.Reject {
+// markReady puts an organisation's validator into the state Ready.
+func (s *State) markReady(org string, key [32]byte, node value.Datum) *tx.Reject {
 	address := text(AddressOf(key))
 	v := s.Row(&Validators, address)
 	if v == nil {
@@ -89,7 +90,7 @@ func (s *State) seat(org string, key [32]byte, node value.Datum) *tx.Reject {
 			}
 		}
 		if own >= MaxValidators {
-			return tx.RejectSQL("53400", fmt.Sprintf("an organisation can bring at most %d validators",
+			return tx.RejectSQL("53400", fmt.Sprintf("an organisation can register at most %d validators",
 				MaxValidators))
 		}
 		s.Put(&Validators, address, text(org), node, text(hex.EncodeToString(key[:])), text(Ready),
@@ -102,7 +103,7 @@ func (s *State) seat(org string, key [32]byte, node value.Datum) *tx.Reject {
 	case state == Ready:
 		return nil
 	case state != Jailed:
-		return tx.RejectSQL("55000", "the validator is "+state+": bring one with a new key")
+		return tx.RejectSQL("55000", "the validator is "+state+": register one with a new key")
 	case s.Now < s.Attendance.Jailed[address.S]+jailTime.Microseconds():
 		return tx.RejectSQL("55000", "a validator that was silent can come back after 10 minutes")
 	}
@@ -110,9 +111,9 @@ func (s *State) seat(org string, key [32]byte, node value.Datum) *tx.Reject {
 	return nil
 }
 
-// leave takes a validator out, with the next election.
+// leave executes leave(validator), which removes the validator at the next election.
 func leave(s *State, who auth.Member, args []value.Datum) *tx.Reject {
-	if rej := s.member(who); rej != nil {
+	if rej := s.checkVoter(who); rej != nil {
 		return rej
 	}
 	v := s.Row(&Validators, args[0])

@@ -13,7 +13,8 @@ import (
 	"weir/stream/value"
 )
 
-// rejection returns the rejection in err. Agreed state is read from memory, which cannot fail.
+// rejection returns err as a *tx.Reject. No other error is possible, because the state is read from
+// memory.
 func rejection(err error) *tx.Reject {
 	if err == nil {
 		return nil
@@ -23,7 +24,7 @@ func rejection(err error) *tx.Reject {
 	return rej
 }
 
-// info is what state has about a role, or a refusal as PostgreSQL words it.
+// info returns the description of a role, or PostgreSQL's error for an unknown role.
 func (s *State) info(name string) (*auth.Info, *tx.Reject) {
 	i, err := auth.LoadInfo(s.Auth, name)
 	if rej := rejection(err); rej != nil {
@@ -32,21 +33,21 @@ func (s *State) info(name string) (*auth.Info, *tx.Reject) {
 	return &i, nil
 }
 
-// own is the role that a statement names, if the signer's organisation may change it: itself, or a
-// part of it.
-func (s *State) own(who auth.Member, name value.Datum) (*auth.Info, *tx.Reject) {
+// ownRole returns the named role if the signer is an admin of the organisation that the role is or
+// belongs to.
+func (s *State) ownRole(who auth.Member, name value.Datum) (*auth.Info, *tx.Reject) {
 	if rej := rejection(who.CheckAdmin()); rej != nil {
 		return nil, rej
 	}
 	i, rej := s.info(name.S)
 	if rej == nil && i.Org != who.Org {
-		rej = foreign(i)
+		rej = foreignRole(i)
 	}
 	return i, rej
 }
 
-// foreign refuses to change a role of somebody else.
-func foreign(i *auth.Info) *tx.Reject {
+// foreignRole returns the rejection for changing a role that the signer does not control.
+func foreignRole(i *auth.Info) *tx.Reject {
 	of := "the network"
 	if i.Org != "" {
 		of = "organisation " + strconv.Quote(i.Org)
@@ -54,7 +55,8 @@ func foreign(i *auth.Info) *tx.Reject {
 	return tx.RejectSQL("42501", "permission denied: role "+strconv.Quote(i.Name)+" belongs to "+of)
 }
 
-// createRole runs CREATE ROLE: the network makes organisations, these make their parts.
+// createRole executes CREATE ROLE. The network creates organisations, and an organisation creates
+// its sub-roles.
 func createRole(s *State, who auth.Member, c *sql.CreateRole) *tx.Reject {
 	if !who.Network {
 		if rej := rejection(who.CheckAdmin()); rej != nil {
@@ -62,7 +64,7 @@ func createRole(s *State, who auth.Member, c *sql.CreateRole) *tx.Reject {
 		}
 		if c.In != "" && c.In != who.Org {
 			return tx.RejectSQL("42501", "permission denied: only organisation "+strconv.Quote(c.In)+
-				" can create a part of it")
+				" can create its sub-roles")
 		}
 		if len(c.Admins) > 0 {
 			rej := tx.RejectSQL("42501", "only the network can create an organisation, which has admin keys")
@@ -74,7 +76,7 @@ func createRole(s *State, who auth.Member, c *sql.CreateRole) *tx.Reject {
 		rej.Hint = "Write CREATE ROLE name ADMIN 'KEY'."
 		return rej
 	}
-	if rej := s.freeName(c.Name); rej != nil {
+	if rej := s.checkNameFree(c.Name); rej != nil {
 		return rej
 	}
 	all, err := auth.List(s.Auth)
@@ -86,7 +88,7 @@ func createRole(s *State, who auth.Member, c *sql.CreateRole) *tx.Reject {
 		if rej := schema.CheckOrganisation(s.Catalog, c.Name); rej != nil {
 			return rej
 		}
-		return s.admit(c, all)
+		return s.createOrganisation(c, all)
 	}
 	shares := auth.LoadShares(s.Auth)
 	own := shares.Roles(who.Org)
@@ -98,8 +100,8 @@ func createRole(s *State, who auth.Member, c *sql.CreateRole) *tx.Reject {
 	return nil
 }
 
-// freeName refuses a name that a role cannot have, has or had.
-func (s *State) freeName(name string) *tx.Reject {
+// checkNameFree rejects a role name that is invalid, reserved, in use or formerly used.
+func (s *State) checkNameFree(name string) *tx.Reject {
 	if rej := rejection(auth.CheckRoleName(name, s.TxLimits())); rej != nil {
 		return rej
 	}
@@ -117,21 +119,21 @@ func (s *State) freeName(name string) *tx.Reject {
 	if exists {
 		return tx.RejectSQL("42710", "role "+strconv.Quote(name)+" already exists")
 	}
-	was, err := auth.Named(s.Auth, name)
+	was, err := auth.NameTaken(s.Auth, name)
 	if rej := rejection(err); rej != nil || !was {
 		return rej
 	}
 	rej := tx.RejectSQL("42710", "role "+strconv.Quote(name)+" existed before")
-	rej.Hint = "Choose another name: what the former role wrote still has this one."
+	rej.Hint = "Choose another name: rows written by the former role still carry this one."
 	return rej
 }
 
-// admit makes an organisation.
-func (s *State) admit(c *sql.CreateRole, all []auth.Info) *tx.Reject {
+// createOrganisation creates an organisation with its admin keys.
+func (s *State) createOrganisation(c *sql.CreateRole, all []auth.Info) *tx.Reject {
 	if len(all) >= auth.MaxRoles {
 		return tx.RejectSQL("53400", "the network has "+strconv.Itoa(auth.MaxRoles)+" roles, the limit")
 	}
-	err := auth.NameGateways(s.Auth, s.nodesOf)
+	err := auth.ExpandGateways(s.Auth, s.nodesOf)
 	invariant.Check(err == nil, "the gateways of roles cannot be named: %v", err)
 	org := &auth.Info{
 		Name: c.Name, Rights: auth.Create | auth.Govern, Membership: auth.Membership{Org: c.Name},
@@ -150,8 +152,8 @@ func (s *State) admit(c *sql.CreateRole, all []auth.Info) *tx.Reject {
 	return nil
 }
 
-// alterRole runs ALTER ROLE ... SET. An organisation sets what its parts may do, the network what
-// an organisation may.
+// alterRole executes ALTER ROLE ... SET. An organisation configures its sub-roles, and the network
+// configures organisations.
 func alterRole(s *State, who auth.Member, a *sql.AlterRole) *tx.Reject {
 	i, rej := s.info(a.Name)
 	if rej != nil {
@@ -159,9 +161,9 @@ func alterRole(s *State, who auth.Member, a *sql.AlterRole) *tx.Reject {
 	}
 	switch {
 	case who.Network && !i.Organisation():
-		return foreign(i)
+		return foreignRole(i)
 	case !who.Network:
-		if i, rej = s.own(who, text(a.Name)); rej != nil {
+		if i, rej = s.ownRole(who, text(a.Name)); rej != nil {
 			return rej
 		}
 		if i.Organisation() {
@@ -174,7 +176,7 @@ func alterRole(s *State, who auth.Member, a *sql.AlterRole) *tx.Reject {
 	if !known || set.network != who.Network && !set.both {
 		rej := tx.RejectSQL("42704", "role "+strconv.Quote(a.Name)+" has no setting "+
 			strconv.Quote(a.Setting))
-		rej.Hint = "A part has rows_per_minute, stamp_bits and may_create, an organisation " +
+		rej.Hint = "A sub-role has rows_per_minute, stamp_bits and may_create, an organisation " +
 			"rows_per_minute and shares."
 		return rej
 	}
@@ -191,36 +193,36 @@ func alterRole(s *State, who auth.Member, a *sql.AlterRole) *tx.Reject {
 	return nil
 }
 
-// setting is one of roles. Its value is a number, 0 if it was reset.
+// setting is an attribute of a role. Its value is a number, and 0 after RESET.
 type setting struct {
-	network bool // of organisations, set by the network; else of parts
+	network bool // set by the network on organisations, rather than on sub-roles
 	both    bool
-	most    uint64
+	limit   uint64
 	write   func(i *auth.Info, n uint64)
 }
 
 var settings = map[string]setting{
 	"rows_per_minute": {
-		both: true, most: auth.MaxRowsPerMinute,
+		both: true, limit: auth.MaxRowsPerMinute,
 		write: func(i *auth.Info, n uint64) { i.RowsPerMinute = n },
 	},
 	"stamp_bits": {
-		most: auth.MaxStampBits, write: func(i *auth.Info, n uint64) { i.StampBits = uint8(n) },
+		limit: auth.MaxStampBits, write: func(i *auth.Info, n uint64) { i.StampBits = uint8(n) },
 	},
 	"shares": {
-		network: true, most: auth.MaxShares, write: func(i *auth.Info, n uint64) { i.Shares = uint8(n) },
+		network: true, limit: auth.MaxShares, write: func(i *auth.Info, n uint64) { i.Shares = uint8(n) },
 	},
 	"may_create": {
-		most: 1, write: func(i *auth.Info, n uint64) { i.Rights = auth.Rights(n) * auth.Create },
+		limit: 1, write: func(i *auth.Info, n uint64) { i.Rights = auth.Rights(n) * auth.Create },
 	},
 }
 
-// read reads the value of a setting: a number, or on and off where only 1 and 0 are.
+// read parses the value of a setting: on or off if its maximum is 1, and otherwise a number.
 func (set *setting) read(a *sql.AlterRole) (uint64, *tx.Reject) {
 	if a.Value == "" {
 		return 0, nil
 	}
-	if set.most == 1 {
+	if set.limit == 1 {
 		switch strings.ToLower(a.Value) {
 		case "on", "true":
 			return 1, nil
@@ -230,9 +232,9 @@ func (set *setting) read(a *sql.AlterRole) (uint64, *tx.Reject) {
 		return 0, tx.RejectSQL("22023", a.Setting+" must be on or off")
 	}
 	n, err := strconv.ParseUint(a.Value, 10, 64)
-	if err != nil || n < 1 || n > set.most {
+	if err != nil || n < 1 || n > set.limit {
 		rej := tx.RejectSQL("22023", a.Setting+" must be a number from 1 to "+
-			strconv.FormatUint(set.most, 10))
+			strconv.FormatUint(set.limit, 10))
 		rej.Hint = "ALTER ROLE ... RESET " + a.Setting + " takes it away."
 		return 0, rej
 	}

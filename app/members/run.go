@@ -8,7 +8,7 @@ import (
 	"weir/stream/value"
 )
 
-// Handles reports whether a statement is about members of the network.
+// Handles reports whether stmt is a membership or governance statement, which Run executes.
 func Handles(stmt sql.Statement) bool {
 	switch stmt.(type) {
 	case *sql.Call, *sql.CreateRole, *sql.AlterRole, *sql.DropRole, *sql.AlterSystem:
@@ -17,10 +17,10 @@ func Handles(stmt sql.Statement) bool {
 	return false
 }
 
-// procedure runs CALL. A parameter that was left out is NULL.
+// procedure implements a procedure for CALL. Omitted arguments are NULL.
 type procedure func(s *State, who auth.Member, args []value.Datum) *tx.Reject
 
-// procedures are those of define.procedures.
+// procedures maps names to implementations. The binder declares their parameters.
 var procedures = map[string]procedure{
 	"add_key":     addKey,
 	"drop_key":    dropKey,
@@ -29,7 +29,7 @@ var procedures = map[string]procedure{
 	"drop_node":   dropNode,
 }
 
-// Run runs a statement about members that a key has signed.
+// Run executes a membership or governance statement on behalf of who.
 func Run(s *State, who auth.Member, stmt sql.Statement) *tx.Reject {
 	switch c := stmt.(type) {
 	case *sql.CreateRole:

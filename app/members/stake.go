@@ -11,10 +11,10 @@ import (
 )
 
 const (
-	// MaxBonds is for how many validators a role can have bonds and returning units.
+	// MaxBonds is the maximum number of bonds, and separately of unbondings, that a role can have.
 	MaxBonds = 64
-	// slashed is the part of bonds that misbehaviour costs: one in so many.
-	slashed = 20
+	// slashDivisor determines the penalty for misbehaviour, which is 1/slashDivisor of the stake.
+	slashDivisor = 20
 )
 
 // The columns of Bonds and Unbonding.
@@ -33,8 +33,9 @@ func init() {
 	procedures["transfer"] = transfer
 }
 
-// holds refuses the key of a gateway, and a number of units that makes no sense.
-func holds(who auth.Member, args []value.Datum) *tx.Reject {
+// checkStakeCall rejects a stake operation that is signed by a gateway key or has no positive
+// amount.
+func checkStakeCall(who auth.Member, args []value.Datum) *tx.Reject {
 	switch {
 	case who.Gateway != "":
 		return tx.RejectSQL("42501", "permission denied: a gateway cannot move units of its organisation")
@@ -44,26 +45,26 @@ func holds(who auth.Member, args []value.Datum) *tx.Reject {
 	return nil
 }
 
-// move adds units to what a role has free, or takes them away.
-func (s *State) move(holder string, units int64) *tx.Reject {
-	has := int64(0)
+// addFreeStake adds units, which may be negative, to a role's free stake.
+func (s *State) addFreeStake(holder string, units int64) *tx.Reject {
+	balance := int64(0)
 	if r := s.Row(&Units, text(holder)); r != nil {
-		has = r[1].I
+		balance = r[1].I
 	}
-	switch has += units; {
-	case has < 0:
-		return tx.RejectSQL("22003", fmt.Sprintf("role %q has only %d free units", holder, has-units))
-	case has == 0:
+	switch balance += units; {
+	case balance < 0:
+		return tx.RejectSQL("22003", fmt.Sprintf("role %q has only %d free units", holder, balance-units))
+	case balance == 0:
 		s.Delete(&Units, text(holder))
 	default:
-		s.Put(&Units, text(holder), number(has))
+		s.Put(&Units, text(holder), number(balance))
 	}
 	return nil
 }
 
-// bond puts free units behind a validator.
+// bond bonds free stake to a validator.
 func bond(s *State, who auth.Member, args []value.Datum) *tx.Reject {
-	if rej := holds(who, args); rej != nil {
+	if rej := checkStakeCall(who, args); rej != nil {
 		return rej
 	}
 	v := s.Row(&Validators, args[0])
@@ -77,17 +78,17 @@ func bond(s *State, who auth.Member, args []value.Datum) *tx.Reject {
 		return tx.RejectSQL("53400", fmt.Sprintf("a role can have bonds for at most %d validators",
 			MaxBonds))
 	}
-	if rej := s.move(who.Role, -args[1].I); rej != nil {
+	if rej := s.addFreeStake(who.Role, -args[1].I); rej != nil {
 		return rej
 	}
 	s.Put(&Bonds, text(who.Role), args[0], number(units))
 	return nil
 }
 
-// unbond begins to take units back. They vote until a set of validators is without them, and can be
-// slashed until misbehaviour of that time cannot be punished any more.
+// unbond starts to withdraw bonded stake. The stake keeps its voting power until a validator set
+// excludes it, and can be slashed until evidence from that period has expired.
 func unbond(s *State, who auth.Member, args []value.Datum) *tx.Reject {
-	if rej := holds(who, args); rej != nil {
+	if rej := checkStakeCall(who, args); rej != nil {
 		return rej
 	}
 	old := s.Row(&Bonds, text(who.Role), args[0])
@@ -112,23 +113,23 @@ func unbond(s *State, who auth.Member, args []value.Datum) *tx.Reject {
 	return nil
 }
 
-// transfer gives free units to another role.
+// transfer moves free stake to another role.
 func transfer(s *State, who auth.Member, args []value.Datum) *tx.Reject {
-	if rej := holds(who, args); rej != nil {
+	if rej := checkStakeCall(who, args); rej != nil {
 		return rej
 	}
 	if ok, err := auth.RoleExists(s.Auth, args[0].S); err != nil || !ok {
 		return tx.RejectSQL("42704", "role "+strconv.Quote(args[0].S)+" does not exist")
 	}
-	if rej := s.move(who.Role, -args[1].I); rej != nil {
+	if rej := s.addFreeStake(who.Role, -args[1].I); rej != nil {
 		return rej
 	}
-	return s.move(args[0].S, args[1].I)
+	return s.addFreeStake(args[0].S, args[1].I)
 }
 
-// unbind frees what has been on its way back long enough, and starts the time of those units that
-// no set of validators has any more.
-func (s *State) unbind(wanted []Candidate, o ElectionOptions) {
+// advanceUnbonding frees the stake whose unbonding period has ended, and starts that period for
+// stake that the validator set no longer includes.
+func (s *State) advanceUnbonding(wanted []Candidate, o ElectionOptions) {
 	var arrived func(Key) bool
 	for _, r := range s.Rows(&Unbonding) {
 		switch free := r[unbondingFree]; {
@@ -144,32 +145,32 @@ func (s *State) unbind(wanted []Candidate, o ElectionOptions) {
 			s.Put(&Unbonding, r...)
 		case free.I <= s.Now:
 			s.Delete(&Unbonding, r[:unbondingUnits]...)
-			rej := s.move(r[bondHolder].S, r[unbondingUnits].I)
-			s.sure(rej)
+			rej := s.addFreeStake(r[bondHolder].S, r[unbondingUnits].I)
+			s.mustSucceed(rej)
 		}
 	}
 }
 
-// voted reports whether returning units still stood for their validator at a time.
-func (s *State) voted(r []value.Datum, at int64) bool {
+// wasBonded reports whether unbonding stake still backed its validator at the given time.
+func (s *State) wasBonded(r []value.Datum, at int64) bool {
 	free := r[unbondingFree]
 	return free.IsNull() || free.I-int64(s.Params.EvidenceMS)*1000 >= at
 }
 
-// slash takes a part of what stood for a validator when he misbehaved. It belongs to the network
-// then, so that no unit is ever lost.
+// slash confiscates a fraction of the stake that backed a validator when it misbehaved. The stake
+// goes to the network, so the total never changes.
 func (s *State) slash(f Fault) {
 	taken := int64(0)
 	for _, r := range s.Rows(&Bonds) {
 		if r[bondValidator].S == f.Validator {
-			part := r[bondUnits].I / slashed
+			part := r[bondUnits].I / slashDivisor
 			taken += part
 			s.Put(&Bonds, r[bondHolder], r[bondValidator], number(r[bondUnits].I-part))
 		}
 	}
 	for _, r := range s.Rows(&Unbonding) {
-		if r[bondValidator].S == f.Validator && s.voted(r, f.Time) {
-			part := r[unbondingUnits].I / slashed
+		if r[bondValidator].S == f.Validator && s.wasBonded(r, f.Time) {
+			part := r[unbondingUnits].I / slashDivisor
 			taken += part
 			r = slices.Clone(r)
 			r[unbondingUnits] = number(r[unbondingUnits].I - part)
@@ -177,6 +178,6 @@ func (s *State) slash(f Fault) {
 		}
 	}
 	if taken > 0 {
-		s.sure(s.move(s.Catalog.Lookup(Units.Name).Owner, taken))
+		s.mustSucceed(s.addFreeStake(s.Catalog.Lookup(Units.Name).Owner, taken))
 	}
 }

@@ -17,71 +17,73 @@ import (
 	"weir/stream/value"
 )
 
-// State is agreed state as the block has it so far. What is written through it is in the overlays
-// at once, and taken back with them if a transaction is refused; views see it with Deltas.
+// State is this package's view of the replicated state during a block. Writes go to the overlays
+// immediately, and are rolled back with them if the transaction is rejected. Views see the writes
+// only after Deltas.
 type State struct {
 	*replicated.State
-	Auth  *replicated.Overlay // roles, keys and rights
+	Auth  *replicated.Overlay // roles, keys and privileges
 	Lanes lane.Reader         // of producers
-	// Defined is the catalog with the definitions of the body so far, which Catalog gets only later.
+	// Defined is the catalog including the transaction's DDL so far, which Catalog gets only on
+	// acceptance.
 	Defined *catalog.Catalog
-	// Domain is what signatures are bound to.
+	// Domain returns the signature domain of the network.
 	Domain func() tx.Domain
 	Height int64
-	Now    int64 // block time, microseconds since 1970 UTC
-	// Overlay has the rows of a relation.
+	Now    int64 // block time, in Unix microseconds
+	// Overlay returns the rows of a relation.
 	Overlay func(relation uint32) *replicated.Overlay
-	// Bind binds one statement in the name of the network.
+	// Bind binds one statement on behalf of the network.
 	Bind func(text string) (sql.Statement, *tx.Reject)
-	// Query answers a query over the state so far.
+	// Query evaluates a query over the current state.
 	Query func(p plan.Node) ([][]value.Datum, *tx.Reject)
-	// Agenda collects what the end of the block has to do.
+	// Agenda collects work for the end of the block.
 	Agenda *Agenda
-	// Notices are for whoever runs the statement.
+	// Notices are returned to the client that ran the statement.
 	Notices []tx.Notice
-	// Inherit gives the relations and functions of roles that are gone to the network itself.
+	// Inherit transfers the relations and functions of dropped roles to the network.
 	Inherit func(gone []string)
-	// Budget pays for what is read; nil: it has no end.
+	// Budget is charged for reads; nil means unlimited.
 	Budget *batch.Budget
-	// Calls counts those of functions in arguments; nil: nobody does.
+	// Calls meters the function calls in arguments; nil means unmetered.
 	Calls *expr.Meter
 
-	writers []*table.Writer
-	of      map[*Table]*table.Writer
-	then    []func() // what follows once nothing can be refused any more
+	writers  []*table.Writer
+	writerOf map[*Table]*table.Writer
+	deferred []func() // run once the transaction is accepted
 }
 
-// sure checks that a change of the system's own was not refused.
-func (s *State) sure(rej *tx.Reject) {
+// mustSucceed asserts that a change made by the system itself was not rejected.
+func (s *State) mustSucceed(rej *tx.Reject) {
 	invariant.Check(rej == nil, "a change of the system tables is refused: %v", rej)
 }
 
-// Deltas hands over which rows of the system tables left and came, and does what follows from what
-// was written. So it comes when nothing is refused any more.
+// Deltas runs the deferred actions and passes the deltas of the system tables to stage. It must be
+// called only once the changes can no longer be rejected.
 func (s *State) Deltas(stage func(relation uint32, delta *batch.Batch)) {
-	for _, f := range s.then {
+	for _, f := range s.deferred {
 		f()
 	}
-	s.then = nil
+	s.deferred = nil
 	for _, w := range s.writers {
 		w.Deltas(stage)
 	}
-	s.writers, s.of = nil, nil
+	s.writers, s.writerOf = nil, nil
 }
 
 func (s *State) writer(t *Table) *table.Writer {
-	w := s.of[t]
+	w := s.writerOf[t]
 	if w == nil {
 		w = table.NewWriter(s.relation(t), s.overlay(t), s.Now)
-		if s.of == nil {
-			s.of = map[*Table]*table.Writer{}
+		if s.writerOf == nil {
+			s.writerOf = map[*Table]*table.Writer{}
 		}
-		s.of[t], s.writers = w, append(s.writers, w)
+		s.writerOf[t], s.writers = w, append(s.writers, w)
 	}
 	return w
 }
 
-// Row is the row with a key, nil if there is none.
+// Row returns the row with the given key, or nil.
 func (s *State) Row(t *Table, key ...value.Datum) []value.Datum {
 	entry := s.overlay(t).Get(row.AppendKeyDatums(nil, key))
 	if entry == nil {
@@ -90,7 +92,7 @@ func (s *State) Row(t *Table, key ...value.Datum) []value.Datum {
 	return s.decode(t, entry)
 }
 
-// Rows are those whose key begins with some values, in the order of the key.
+// Rows returns the rows whose key starts with prefix, in key order.
 func (s *State) Rows(t *Table, prefix ...value.Datum) (out [][]value.Datum) {
 	from := row.AppendKeyDatums(nil, prefix)
 	s.overlay(t).Scan(from, nil, func(key, entry []byte) bool {
@@ -117,31 +119,32 @@ func (s *State) relation(t *Table) *replicated.Relation {
 	return s.Relations[def.ID]
 }
 
-// CountOf is how many rows begin with parts of the key.
+// CountOf returns the number of rows whose key starts with the given values.
 func (s *State) CountOf(t *Table, key ...value.Datum) int {
 	n := len(s.overlay(t).Keys(row.AppendKeyDatums(nil, key)))
 	s.pay(n)
 	return n
 }
 
-// pay pays for what was read.
+// pay charges the budget for reading entries.
 func (s *State) pay(entries int) { s.Budget.Take(1 + int64(entries/entriesPerUnit)) }
 
-// entriesPerUnit is how many entries of agreed state cost a unit of work to read.
+// entriesPerUnit is the number of entries that can be read for one unit of work.
 const entriesPerUnit = 10
 
-// tryPut is Put for a row with texts of any length, which a statement has given.
+// tryPut is like Put, but returns a rejection. It is for rows with user-supplied texts, which may
+// be too long.
 func (s *State) tryPut(t *Table, row ...value.Datum) *tx.Reject {
 	return s.writer(t).Insert(row, true)
 }
 
-// Put writes a row, in the place of one with its key.
+// Put inserts or replaces a row.
 func (s *State) Put(t *Table, row ...value.Datum) {
 	rej := s.tryPut(t, row...)
 	invariant.Check(rej == nil, "a row of %s is refused: %v", t.Name, rej)
 }
 
-// Delete removes the row with a key, if there is one.
+// Delete deletes the row with the given key, if it exists.
 func (s *State) Delete(t *Table, key ...value.Datum) {
 	if old := s.Row(t, key...); old != nil {
 		rej := s.writer(t).Delete(old)

@@ -10,8 +10,8 @@ import (
 	"weir/testnet/abcisim"
 )
 
-// TestLongRowOfASystemTable: the address of a node, or the name of an upgrade, that no row could
-// hold stopped all validators.
+// TestLongRowOfASystemTable is a regression test: a node address or an upgrade name that was too
+// long for a row crashed all validators.
 func TestLongRowOfASystemTable(t *testing.T) {
 	x := abcisim.Restarting(t, protocol.Stable, "orgs=alpha")
 	x.Block(nil)
@@ -27,8 +27,8 @@ func TestLongRowOfASystemTable(t *testing.T) {
 	}
 }
 
-// TestOwnerWithALongName: an organisation whose name no role can have stopped all validators in the
-// first block of version 2.
+// TestOwnerWithALongName is a regression test: an organisation with an invalid role name crashed
+// all validators in the first block of version 2.
 func TestOwnerWithALongName(t *testing.T) {
 	for _, n := range []int{64, 65, 2000} {
 		x := abcisim.Restarting(t, protocol.First)
@@ -45,7 +45,8 @@ func TestOwnerWithALongName(t *testing.T) {
 	}
 }
 
-// TestOwnersOfAnybody: a role that may only create could name who gets the network.
+// TestOwnersOfAnybody is a regression test: a role with only CREATE could choose who controls the
+// network.
 func TestOwnersOfAnybody(t *testing.T) {
 	x := abcisim.Restarting(t, protocol.First)
 	x.AsFleet = true

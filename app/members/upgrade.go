@@ -12,15 +12,16 @@ import (
 )
 
 const (
-	// moveOn is by how many blocks an upgrade waits for validators that do not support it.
-	moveOn = 600
-	// patience is how long an upgrade waits for ready_power from its first height on; more than two
-	// thirds are enough then. After twice as long the plan lapses.
-	patience = 7 * 24 * time.Hour
+	// postponeBlocks is the number of blocks by which an upgrade is postponed if too few validators
+	// support it.
+	postponeBlocks = 600
+	// upgradeGrace is how long after its original height an upgrade requires the support of
+	// ready_power. After that, more than two thirds is enough. After twice as long, the plan lapses.
+	upgradeGrace = 7 * 24 * time.Hour
 )
 
-// MaxUpgradeBytes bounds the name and the binaries of an upgrade together. Its row has to have room
-// for what Prepare adds.
+// MaxUpgradeBytes limits the combined size of an upgrade's name and binaries. Its row must have
+// space for the values that PrepareUpgrade adds.
 const MaxUpgradeBytes = 16 << 10
 
 // The columns of Upgrades.
@@ -38,7 +39,7 @@ func init() {
 	procedures["supports"] = supports
 }
 
-// upgrade plans a version of the rules: the network does it, by a vote.
+// upgrade schedules the next protocol version. Only the network can call it, by vote.
 func upgrade(s *State, who auth.Member, args []value.Datum) *tx.Reject {
 	if !who.Network {
 		rej := tx.RejectSQL("42501", "permission denied: an upgrade needs a vote")
@@ -60,7 +61,8 @@ func upgrade(s *State, who auth.Member, args []value.Datum) *tx.Reject {
 	return nil
 }
 
-// supports notes the newest version of the rules that a node knows. Its gateway says it.
+// supports records the newest protocol version that a node supports. It must be signed with the
+// node's gateway key.
 func supports(s *State, who auth.Member, args []value.Datum) *tx.Reject {
 	if who.Gateway == "" || args[0].IsNull() {
 		return tx.RejectSQL("42501", "permission denied: only a node says which versions it supports")
@@ -75,7 +77,7 @@ func supports(s *State, who auth.Member, args []value.Datum) *tx.Reject {
 	return nil
 }
 
-// Planned is the height at which a version begins, 0 if no vote has planned it.
+// Planned returns the height at which a protocol version begins, or 0 if no vote has scheduled it.
 func (s *State) Planned(version uint32) int64 {
 	if r := s.Row(&Upgrades, value.NewInt4(int32(version))); r != nil {
 		return r[upgradeHeight].I
@@ -83,7 +85,7 @@ func (s *State) Planned(version uint32) int64 {
 	return 0
 }
 
-// PlannedDraft is the draft of a version that the vote named, 0 for the frozen version.
+// PlannedDraft returns the draft of a version that the vote named, or 0 for the frozen version.
 func (s *State) PlannedDraft(version uint32) uint32 {
 	if r := s.Row(&Upgrades, value.NewInt4(int32(version))); r != nil {
 		return protocol.DraftIn(r[upgradeName].S)
@@ -91,9 +93,9 @@ func (s *State) PlannedDraft(version uint32) uint32 {
 	return 0
 }
 
-// Prepare decides at the end of the block before an upgrade whether enough validators support it.
-// Else it moves on, and lapses in the end.
-func (s *State) Prepare() {
+// PrepareUpgrade checks, at the end of the block before an upgrade, that enough validators support
+// it. If not, it postpones the upgrade, and eventually cancels it.
+func (s *State) PrepareUpgrade() {
 	next := s.Rules.Version + 1
 	if s.Planned(next) != s.Height+1 {
 		return
@@ -104,22 +106,22 @@ func (s *State) Prepare() {
 	}
 	waited := s.Now - r[upgradeDue].I
 	sixths := int64(s.Params.ReadyPower)
-	if waited >= patience.Microseconds() {
+	if waited >= upgradeGrace.Microseconds() {
 		sixths = 4
 	}
-	ready, all := s.ready(next)
+	ready, all := s.supportingPower(next)
 	if ready*6 > all*4 && ready*6 >= all*sixths {
 		return
 	}
-	r[upgradeHeight] = number(s.Height + 1 + moveOn)
-	if waited >= 2*patience.Microseconds() {
+	r[upgradeHeight] = number(s.Height + 1 + postponeBlocks)
+	if waited >= 2*upgradeGrace.Microseconds() {
 		r[upgradeHeight] = number(0)
 	}
 	s.Put(&Upgrades, r...)
 }
 
-// ready is the power of the validators that support a version, and of all.
-func (s *State) ready(version uint32) (ready, all int64) {
+// supportingPower returns the power of the validators that support a version, and the total power.
+func (s *State) supportingPower(version uint32) (ready, all int64) {
 	for _, v := range s.Rows(&Validators) {
 		all += v[validatorPower].I
 		if !v[validatorVersion].IsNull() && v[validatorVersion].I >= int64(version) {

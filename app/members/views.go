@@ -9,8 +9,8 @@ import (
 	"weir/stream/catalog"
 )
 
-// MayStop judges who suspends a view or resumes it, beside its owner: the network may, by a vote,
-// and what a vote has suspended only a vote resumes.
+// MayStop checks, in addition to ownership, that who may suspend or resume a view. The network
+// always may, and only a vote can resume a view that a vote has suspended.
 func (s *State) MayStop(who auth.Member, def *catalog.Relation, resume bool) *tx.Reject {
 	st := s.Status[s.Upcoming(def.ID)]
 	if who.Network || !resume || st == nil || st.Reason != replicated.ReasonVoted {
@@ -19,14 +19,15 @@ func (s *State) MayStop(who auth.Member, def *catalog.Relation, resume bool) *tx
 	return SuspendedByVote(def)
 }
 
-// SuspendedByVote rejects a statement that would restart a view which a vote has suspended.
+// SuspendedByVote returns the rejection for a statement that would restart a view suspended by
+// vote.
 func SuspendedByVote(def *catalog.Relation) *tx.Reject {
 	rej := tx.RejectSQL("42501", "the network has suspended "+strconv.Quote(def.Name)+" by a vote")
 	rej.Hint = "Propose to resume it: CALL propose('ALTER MATERIALIZED VIEW ... RESUME')."
 	return rej
 }
 
-// StopReason is why a view is suspended that somebody has stopped.
+// StopReason returns the reason to record when who suspends a view.
 func StopReason(who auth.Member) string {
 	if who.Network {
 		return replicated.ReasonVoted

@@ -13,11 +13,11 @@ import (
 )
 
 const (
-	// MaxOpen is how many open proposals an organisation can have.
+	// MaxOpen is the maximum number of open proposals of one organisation.
 	MaxOpen = 4
-	// VoteDays is how long a proposal is open.
+	// VoteDays is the number of days for which a proposal stays open.
 	VoteDays = 14
-	// MaxProposal is how many bytes the statement of a proposal can have.
+	// MaxProposal is the maximum length of a proposal's statement, in bytes.
 	MaxProposal = 16 << 10
 )
 
@@ -26,7 +26,7 @@ const (
 	Open     = "open"
 	Passed   = "passed"
 	Rejected = "rejected"
-	Failed   = "failed" // it passed, but its statement was refused
+	Failed   = "failed" // passed, but its statement was rejected
 	Expired  = "expired"
 )
 
@@ -48,8 +48,8 @@ func init() {
 	procedures["vote"] = vote
 }
 
-// member refuses a key that may not vote for its organisation.
-func (s *State) member(who auth.Member) *tx.Reject {
+// checkVoter rejects a signer that is not an admin of a member organisation.
+func (s *State) checkVoter(who auth.Member) *tx.Reject {
 	if rej := tx.AsReject(who.CheckAdmin()); rej != nil {
 		return rej
 	}
@@ -59,9 +59,9 @@ func (s *State) member(who auth.Member) *tx.Reject {
 	return nil
 }
 
-// propose opens a proposal, for which its organisation votes at once.
+// propose opens a proposal and casts its organisation's vote in favour.
 func propose(s *State, who auth.Member, args []value.Datum) *tx.Reject {
-	if rej := s.member(who); rej != nil {
+	if rej := s.checkVoter(who); rej != nil {
 		return rej
 	}
 	statement := args[0].S
@@ -73,7 +73,7 @@ func propose(s *State, who auth.Member, args []value.Datum) *tx.Reject {
 	if rej != nil {
 		return rej
 	}
-	if rej := s.try(about.stmt); rej != nil {
+	if rej := s.checkFeasible(about.stmt); rej != nil {
 		return rej
 	}
 	next, open := auth.LoadProposals(s.Auth)
@@ -95,12 +95,12 @@ func propose(s *State, who auth.Member, args []value.Datum) *tx.Reject {
 		SQLState: "00000", Message: fmt.Sprintf("this is proposal %d", next),
 		Hint: fmt.Sprintf("Others agree with CALL vote(%d, true).", next),
 	})
-	return s.count(next, who.Org, true)
+	return s.castVote(next, who.Org, true)
 }
 
-// vote says yes or no to a proposal. The last word of an organisation counts.
+// vote casts a vote on a proposal, replacing the organisation's earlier vote.
 func vote(s *State, who auth.Member, args []value.Datum) *tx.Reject {
-	if rej := s.member(who); rej != nil {
+	if rej := s.checkVoter(who); rej != nil {
 		return rej
 	}
 	if args[0].IsNull() || args[1].IsNull() {
@@ -115,13 +115,13 @@ func vote(s *State, who auth.Member, args []value.Datum) *tx.Reject {
 	case p[proposalEnds].I <= s.Now:
 		return tx.RejectSQL("55000", fmt.Sprintf("proposal %d has expired", args[0].I))
 	}
-	return s.count(args[0].I, who.Org, args[1].Bool())
+	return s.castVote(args[0].I, who.Org, args[1].Bool())
 }
 
-// count takes a vote, and puts the proposal on the agenda if that decides it. A statement that
-// does not bind any more has failed: if it waited for the end of the block it might bind there
-// again, and run without the votes that it needs.
-func (s *State) count(id int64, org string, yes bool) *tx.Reject {
+// castVote records a vote, and puts the proposal on the agenda if it now passes. A proposal whose
+// statement no longer binds fails immediately. Otherwise it might bind again at the end of the
+// block, and run without the required majority.
+func (s *State) castVote(id int64, org string, yes bool) *tx.Reject {
 	p := s.Row(&Proposals, number(id))
 	what, rej := s.subject(p[proposalStatement].S)
 	if rej != nil {
@@ -147,20 +147,21 @@ func (s *State) count(id int64, org string, yes bool) *tx.Reject {
 	return nil
 }
 
-// subject is what a proposal is about.
+// subject describes the statement of a proposal.
 type subject struct {
 	stmt    sql.Statement
-	against string // the organisation that is to go
-	great   bool   // it is about members or the rules of voting
+	against string // the organisation to be removed, if any
+	great   bool   // changes membership or voting rules, so great_pass applies
 }
 
-// subject judges what can be proposed.
+// subject binds the statement of a proposal, and rejects kinds of statement that cannot be
+// proposed.
 func (s *State) subject(statement string) (subject, *tx.Reject) {
 	stmt, rej := s.Bind(statement)
 	if rej != nil {
 		return subject{}, rej
 	}
-	if rej := unowned(stmt); rej != nil {
+	if rej := checkNoUserFunctions(stmt); rej != nil {
 		return subject{}, rej
 	}
 	switch st := stmt.(type) {
@@ -186,43 +187,46 @@ func (s *State) subject(statement string) (subject, *tx.Reject) {
 	return subject{}, rej
 }
 
-// unowned refuses what calls a function of the catalog: its owner could give it another body, and
-// so change without a vote what the others have agreed to.
-func unowned(stmt sql.Statement) *tx.Reject {
+// checkNoUserFunctions rejects a statement that calls a user-defined function. Its owner could
+// replace the body, and so change without a vote what the members had agreed on.
+func checkNoUserFunctions(stmt sql.Statement) *tx.Reject {
 	if !stmt.Common().Functions {
 		return nil
 	}
-	return tx.RejectSQL("42501", "what the network agrees on cannot call functions that have an owner")
+	return tx.RejectSQL("42501", "a proposal or a policy cannot call user-defined functions")
 }
 
-// try refuses to open a proposal that could not be carried out now.
-func (s *State) try(stmt sql.Statement) *tx.Reject {
+// checkFeasible rejects a proposal that could not be executed now.
+func (s *State) checkFeasible(stmt sql.Statement) *tx.Reject {
 	if st, ok := stmt.(*sql.AlterSystem); ok {
-		return s.tryAlter(st)
+		return s.checkAlterSystem(st)
 	}
 	return nil
 }
 
-// greatParameters need the votes that members need, since they decide who has them.
+// greatParameters need the same majority as membership changes, because they determine who can
+// vote.
 var greatParameters = map[string]bool{
 	"policy": true, "epoch_ms": true, "evidence_ms": true, "power_unit": true, "seats": true,
 	"pass": true, "great_pass": true, "ready_power": true,
 }
 
-// tally is how the votes stand. All votes there are count, not those that were cast.
+// tally is the vote count of a proposal. The majority is relative to all eligible votes, not just
+// those cast.
 type tally struct {
 	yes, no, all int64
-	without      int64 // of the organisation that is to go
-	sixths       int64 // of all that yes must exceed
+	without      int64 // votes of the organisation to be removed
+	sixths       int64 // sixths of all that yes must exceed
 }
 
-// passes reports whether enough have agreed. Where one of three is to go, the other two decide.
+// passes reports whether the proposal has enough votes. If one of three organisations is to be
+// removed, the other two decide.
 func (t tally) passes() bool {
 	others := t.without > 0 && t.yes == t.all-t.without && t.yes*3 >= t.all*2
 	return t.yes*6 > t.all*t.sixths || others
 }
 
-// needed is the least number of votes with which it passes.
+// needed returns the minimum number of votes with which the proposal passes.
 func (t tally) needed() int64 {
 	least := t.all*t.sixths/6 + 1
 	if others := t.all - t.without; t.without > 0 && others < least && others*3 >= t.all*2 {
@@ -231,13 +235,13 @@ func (t tally) needed() int64 {
 	return least
 }
 
-// open reports whether it can still pass.
+// open reports whether the proposal can still pass.
 func (t tally) open() bool {
 	t.yes = t.all - t.without - t.no
 	return t.passes()
 }
 
-// tally counts the votes anew, by what each organisation weighs now.
+// tally recounts the votes with the current weight of each organisation.
 func (s *State) tally(id int64, about subject) (t tally) {
 	weights := s.weights()
 	t.sixths = int64(s.Params.Pass)
@@ -262,7 +266,8 @@ func (s *State) tally(id int64, about subject) (t tally) {
 	return t
 }
 
-// weights are what the votes of organisations weigh: each the same, or the power of its validators.
+// weights returns the voting weight of each member: 1 under the policy authority, and otherwise the
+// power of its validators.
 func (s *State) weights() map[string]int64 {
 	out := map[string]int64{}
 	policy, err := auth.LoadPolicy(s.Auth)
@@ -286,13 +291,13 @@ func (s *State) weights() map[string]int64 {
 	return out
 }
 
-// Statement is that of a proposal.
+// Statement returns the statement of a proposal.
 func (s *State) Statement(id int64) string {
 	return s.Row(&Proposals, number(id))[proposalStatement].S
 }
 
-// Closed notes what became of a proposal that has passed.
-func (s *State) Closed(id int64, rej *tx.Reject) {
+// RecordOutcome closes a passed proposal with the result of executing its statement.
+func (s *State) RecordOutcome(id int64, rej *tx.Reject) {
 	if rej != nil {
 		s.close(id, Failed, rej.SQLState)
 		return
@@ -311,7 +316,7 @@ func (s *State) close(id int64, state, code string) {
 	auth.SetProposals(s.Auth, next, slices.DeleteFunc(open, func(o int64) bool { return o == id }))
 }
 
-// expire closes proposals that nobody has decided in time.
+// expire closes the proposals whose voting period has ended.
 func (s *State) expire() {
 	_, open := auth.LoadProposals(s.Auth)
 	for _, id := range slices.Clone(open) {

@@ -2,11 +2,11 @@ package optimistic
 
 import "weir/app/dml"
 
-// Bring lets the block use a load that has come after the state on which the block stands.
+// ImportLoad lets the transaction use a load that was committed after its snapshot.
 func (t *Trial) Bring(from Ground, load uint64) {
-	t.brought++
-	dml.Bring(t.s, from.Base, load, t.brought)
+	t.imported++
+	dml.ImportLoad(t.s, from.Base, load, t.imported)
 }
 
-// Loading reports whether there is a load in agreed state.
-func (g Ground) Loading(load uint64) bool { return dml.Is(g.Base, load) }
+// HasLoad reports whether the snapshot contains a load.
+func (g Ground) Loading(load uint64) bool { return dml.LoadExists(g.Base, load) }

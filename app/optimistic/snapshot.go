@@ -9,37 +9,38 @@ import (
 	"weir/ledger/eventlog"
 )
 
-// snapshot is what a transaction block finds. It notes what is read of it.
-type snapshot struct {
+// trackedSnapshot is the base of a transaction's write set. It records which units are read.
+type trackedSnapshot struct {
 	*replicated.Snapshot
 	units map[ledger.Unit]bool
 	marks bool
 }
 
-func newSnapshot(s *replicated.Snapshot) *snapshot {
-	return &snapshot{Snapshot: s, units: map[ledger.Unit]bool{}}
+func newTrackedSnapshot(s *replicated.Snapshot) *trackedSnapshot {
+	return &trackedSnapshot{Snapshot: s, units: map[ledger.Unit]bool{}}
 }
 
-// Reader implements staged.Base.
-func (s *snapshot) Reader(u ledger.Unit) ledger.Reader {
+// Reader implements writeset.Base.
+func (s *trackedSnapshot) Reader(u ledger.Unit) ledger.Reader {
 	s.units[u] = true
 	return s.Version.Reader(u)
 }
 
-// Log implements staged.Base.
-func (s *snapshot) Log(u ledger.Unit) *eventlog.Log {
+// Log implements writeset.Base.
+func (s *trackedSnapshot) Log(u ledger.Unit) *eventlog.Log {
 	s.units[u] = true
 	return s.Snapshot.Log(u)
 }
 
-// Watermarks implements staged.Base.
-func (s *snapshot) Watermarks() map[uint32][]int64 {
+// Watermarks implements writeset.Base.
+func (s *trackedSnapshot) Watermarks() map[uint32][]int64 {
 	s.marks = true
 	return s.Marks()
 }
 
-// same reports whether all that was read is the same in a later snapshot.
-func (s *snapshot) same(now *replicated.Snapshot) bool {
+// unchangedIn reports whether everything that was read is unchanged in a later snapshot. It
+// compares the Merkle roots of entire units.
+func (s *trackedSnapshot) unchangedIn(now *replicated.Snapshot) bool {
 	if !s.Alike(now) || s.marks && !maps.EqualFunc(s.Marks(), now.Marks(), slices.Equal) {
 		return false
 	}
@@ -53,9 +54,9 @@ func (s *snapshot) same(now *replicated.Snapshot) bool {
 	return true
 }
 
-// Stands reports whether a later state has all that the block has read as it was then. Its
-// statements would do the same there.
+// StillValid reports whether everything that the transaction has read is unchanged in a later
+// snapshot, so that its statements would have the same results there.
 func (t *Trial) Stands(now *replicated.Snapshot) bool {
-	s, ok := t.on.Base.(*snapshot)
-	return ok && s.same(now)
+	s, ok := t.on.Base.(*trackedSnapshot)
+	return ok && s.unchangedIn(now)
 }

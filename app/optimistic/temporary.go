@@ -13,14 +13,14 @@ import (
 	"weir/stream/value"
 )
 
-// Temporary relations are those of a session: validators have none of them. Statements that change
-// nothing else run here alone. Others are sent with the rows of those that they read, as common
-// table expressions of their names.
+// Temporary relations belong to one session, and validators never see them. A statement that
+// changes only temporary relations runs only on this node. Any other statement that reads one is
+// sent with its rows, as a common table expression of the same name.
 
-// Temporaries are the temporary relations of a session.
+// Temporaries holds the temporary relations of a session.
 type Temporaries = writeset.Temporaries
 
-// names are the relations that a statement names.
+// names collects the relations that a statement refers to.
 type names struct{ temporary, network []*catalog.Relation }
 
 func (n *names) note(r *catalog.Relation) {
@@ -33,8 +33,8 @@ func (n *names) note(r *catalog.Relation) {
 	}
 }
 
-// private reports whether a statement concerns the temporary relations of the session alone.
-func (n *names) private(cat *catalog.Catalog, stmt sql.Statement) (bool, *tx.Reject) {
+// isLocal reports whether a statement affects only the session's temporary relations.
+func (n *names) isLocal(cat *catalog.Catalog, stmt sql.Statement) (bool, *tx.Reject) {
 	if _, query := stmt.(*sql.Select); query && len(stmt.Common().Parts) == 0 {
 		return len(n.temporary) > 0 && len(n.network) == 0, nil
 	}
@@ -46,14 +46,15 @@ func (n *names) private(cat *catalog.Catalog, stmt sql.Statement) (bool, *tx.Rej
 	return all, nil
 }
 
-// aside lets a statement work that no validator has to run; the result ends that.
-func (t *Trial) aside(before batch.Budget) func() {
+// withoutCharge switches to a separate budget, for work that validators will not repeat. The
+// returned function restores the transaction's budget to before.
+func (t *Trial) withoutCharge(before batch.Budget) func() {
 	of := t.s.Budget
 	t.s.Budget = t.budget()
 	return func() { *of, t.s.Budget = before, of }
 }
 
-// atCommit notes what a statement says of its temporary table.
+// atCommit records the ON COMMIT action of a new temporary table.
 func (t *Trial) atCommit(stmt sql.Statement) {
 	do := stmt.Common().AtCommit
 	if do == sql.KeepRows {
@@ -67,15 +68,17 @@ func (t *Trial) atCommit(stmt sql.Statement) {
 	}
 }
 
-// Left returns the temporary relations of the session as the block leaves them when it commits.
-func (t *Trial) Left() *writeset.Temporaries { return t.s.Left() }
+// TemporariesAtCommit returns the session's temporary relations as they will be after the
+// transaction commits.
+func (t *Trial) Left() *writeset.Temporaries { return t.s.TemporariesAtCommit() }
 
-// given is a statement with the rows of the temporary relations that it reads.
-func (t *Trial) given(text string, read []*catalog.Relation) (string, *tx.Reject) {
+// inlineTemporaries rewrites a statement to include the rows of the temporary relations that it
+// reads.
+func (t *Trial) inlineTemporaries(text string, read []*catalog.Relation) (string, *tx.Reject) {
 	if len(read) == 0 {
 		return text, nil
 	}
-	defer t.aside(*t.s.Budget)()
+	defer t.withoutCharge(*t.s.Budget)()
 	ctes := make([]string, len(read))
 	for i, r := range read {
 		q, rej := t.s.Bind("SELECT * FROM "+sql.Written(t.s.Catalog(), r), nil)
@@ -101,8 +104,8 @@ func (t *Trial) given(text string, read []*catalog.Relation) (string, *tx.Reject
 	return out, nil
 }
 
-// rowsAsText is the rest of a common table expression that has some rows. Arrays keep the number of
-// tokens small, whatever there are of them.
+// rowsAsText formats rows as a common table expression, without its name. It uses one array literal
+// per column, so that the number of tokens does not grow with the rows.
 func rowsAsText(q *sql.Select, rows [][]value.Datum) string {
 	var cols, casts, arrays []string
 	for i, f := range q.Columns {

@@ -150,7 +150,7 @@ func Select(open Open, b *Block, candidates [][]byte, maxCost int64,
 	cost func(n int) int64,
 ) ([][]byte, error) {
 	if b.limits.Tx.Rules.DeclaredWork {
-		candidates = inTurns(candidates, b.height, b.members)
+		candidates = fairOrder(candidates, b.height, b.members)
 	}
 	var chosen [][]byte
 	var used int64

@@ -74,7 +74,7 @@ func (p *Pool) Check(t *tx.Tx) (lane.Outcome, error) {
 	if err != nil || o.Resend {
 		return o, err
 	}
-	if err := p.full(t); err != nil {
+	if err := p.checkCapacity(t); err != nil {
 		return o, err
 	}
 	if err := p.pending.Add(t); err != nil {

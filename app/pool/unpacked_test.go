@@ -10,7 +10,7 @@ import (
 	weirv1 "weir/proto/weir/v1"
 )
 
-// TestBlockUnpacked: a block holds so many bytes, unpacked, and not one more.
+// TestBlockUnpacked checks the boundary of a block's limit on uncompressed bytes.
 func TestBlockUnpacked(t *testing.T) {
 	declaring := func(writer int, bytes uint32) *tx.Tx {
 		s := tx.Spec{
@@ -31,7 +31,8 @@ func TestBlockUnpacked(t *testing.T) {
 	}
 }
 
-// TestPackedTextsFillThePool: a small body keeps its texts in memory as they are unpacked.
+// TestPackedTextsFillThePool checks that compressed statement texts count against the mempool at
+// their uncompressed size.
 func TestPackedTextsFillThePool(t *testing.T) {
 	lim, text := DefaultLimits(), "SELECT '"+strings.Repeat("x", 400_000)+"'"
 	lim.Bytes = 1_000_000

@@ -1,8 +1,8 @@
-// Package protocol says by which rules a block is executed: what each protocol version changes, as
-// features with names.
+// Package protocol defines the protocol versions, and the named features that each one enables.
 //
-// In goes the version that stands in agreed state, out come the Rules. Whoever executes, judges,
-// reads or verifies asks for a feature; only this package compares versions. A network of version 1
-// keeps its rules for ever, its wrong values too: whatever changes an answer, a verdict or a
-// checkpoint is a feature here.
+// [For] maps the version stored in the replicated state to its [Rules]. Code that executes, reads
+// or verifies must test for a feature; only this package compares version numbers. A released
+// version never changes, even where its results are wrong. Any change to a query result, to the
+// acceptance of a transaction or to a checkpoint therefore needs a new feature.
+// docs/spec/versions.md lists them.
 package protocol

@@ -1,11 +1,11 @@
 package protocol
 
-// further says something in programs for tests of upgrades. Those are linked with
-// -ldflags "-X weir/app/protocol.further=yes", from the same packages as any other.
+// further is non-empty only in binaries for upgrade tests, which are built from the normal sources
+// with -ldflags "-X weir/app/protocol.further=yes".
 var further string
 
-// Newest is the newest version that this code executes; with further, one version more than any
-// release has, with the same rules. Nothing changes it while a program runs.
+// Newest is the newest protocol version that this binary executes. If further is set, it is one
+// higher than in any release, with the same rules. It must not be modified.
 var Newest = newest()
 
 func newest() uint32 {

@@ -2,71 +2,73 @@ package protocol
 
 import "fmt"
 
-// The protocol versions that this code executes are First to Newest. Those up to Stable are frozen.
-// While Drafted is a draft, its rules change from one release to the next: a network that has begun
-// with another draft cannot go on.
+// This release executes the protocol versions First to Newest. Those up to Stable are frozen. While
+// Drafted is a draft, its rules change between releases, and a release cannot open a network that
+// uses another draft.
 const (
 	First   uint32 = 1
 	Stable  uint32 = 2
 	Drafted uint32 = 3
-	Draft   uint32 = 2 // of Drafted; 0 once it is frozen
+	Draft   uint32 = 2 // draft number of Drafted; 0 once it is frozen
 )
 
-// Rules are the features of a version.
+// Rules lists the features of a protocol version.
 type Rules struct {
 	Version uint32
-	// PackedBodies: a payload may be a Zstandard frame, and have its rows in format 2. What a body and
-	// a block unpack to is bounded.
+	// PackedBodies: a payload may be compressed as a Zstandard frame, and may use row format 2. The
+	// uncompressed sizes of a transaction and of a block are limited.
 	PackedBodies bool
-	// CountedParameters: in state, the parameters have their number before them, so that there can
-	// be more.
+	// CountedParameters: the stored parameters are preceded by their count, so that more can be added.
 	CountedParameters bool
-	// Storage: definitions have storage ids, which name what holds the rows.
+	// Storage: definitions have storage ids, which identify the units that hold their rows.
 	Storage bool
-	// LateRows: streams show their late rows.
+	// LateRows: streams include their late rows.
 	LateRows bool
-	// Names: the catalog unit has names as keys beside the definitions.
+	// Names: the catalog unit has keys that map names to ids, in addition to the definitions.
 	Names bool
-	// PlanCodec is the version of the codec for the plans of views, and of evidence.
+	// PlanCodec is the version of the encoding of plans in views and proof files.
 	PlanCodec uint32
-	// BoundedState: a view is suspended that keeps more state than the parameter view_entries.
+	// BoundedState: a view whose state exceeds the parameter view_entries is suspended.
 	BoundedState bool
-	// LargeStates: a row that enters an operator with more than ten million entries counts as eight.
+	// LargeStates: a row that enters an operator with more than ten million entries counts as eight
+	// rows.
 	LargeStates bool
-	// WholeAppends: headers have Append.whole, by which one bad row refuses the body.
+	// WholeAppends: an Append can be marked as whole, so that one invalid row rejects the transaction.
 	WholeAppends bool
-	// IdleCheckpoints: a checkpoint comes at the latest idle_blocks blocks after the last.
+	// IdleCheckpoints: a checkpoint is taken at most idle_blocks blocks after the previous one.
 	IdleCheckpoints bool
-	// WideRows: a row counts as one more row of work for each full KiB that it has.
+	// WideRows: a row costs one more unit of work for each full KiB of its size.
 	WideRows bool
-	// JudgedSteps: a view that has spent its budget stops with the statement, not with the block.
+	// JudgedSteps: a view that exceeds its budget is suspended after that step, not at the end of the
+	// block.
 	JudgedSteps bool
-	// CallWork: calls of functions are work, and a step of a view stops in the midst of it once the
-	// view has done too much, or all of the block have.
+	// CallWork: function calls are metered, and a view's step is aborted as soon as the view, or all
+	// views in the block together, exceed their budget.
 	CallWork bool
-	// Exact: statements mean what PostgreSQL 15 makes of them where version 1 has a known fault: in
-	// names of three parts, literals of floats, and whatever else sql.Options.Former keeps.
+	// Exact: statements behave as in PostgreSQL 15 where version 1 has a known bug, such as three-part
+	// names and float literals. sql.Options.Former preserves the old behaviour.
 	Exact bool
-	// LargeBodies: a body may have 1,024 operations, and a longer header.
+	// LargeBodies: a transaction may have 16,384 operations, and a longer header.
 	LargeBodies bool
-	// DeclaredWork: a body with SQL declares the work that it may do, blocks add that up, and
-	// proposals take the roles in turn.
+	// DeclaredWork: a transaction with SQL declares its maximum work, which counts towards its block's
+	// limit. Block proposals take transactions from the roles in turn.
 	DeclaredWork bool
-	// Successors: a view that gets another query answers by the old one until the new one is
-	// filled.
+	// Successors: a view whose query is replaced keeps running the old query until the new one has
+	// been backfilled.
 	Successors bool
-	// Members: the network has system tables. Organisations, their keys and validators change by
-	// SQL, and by votes; nobody but its owner drops, alters or suspends a relation.
+	// Members: the network has system tables. Organisations, keys and validators are changed by SQL
+	// and by votes. Only its owner can drop, alter or suspend a relation.
 	Members bool
-	// Schemas: relations have schemas, and statements are bound along a search path.
+	// Schemas: relations belong to schemas, and statements are bound with a search path.
 	Schemas bool
-	// OldHeaders: a checkpoint has the peaks of a tree over the hashes of all headers.
+	// OldHeaders: a checkpoint contains the peaks of a Merkle mountain range over all header hashes.
 	OldHeaders bool
-	// ReadRights: GRANT SELECT is kept, and judged for what statements read.
+	// ReadRights: GRANT SELECT is stored, and enforced for the relations that statements read.
 	ReadRights bool
-	// Programs: statements and transactions are as programs for PostgreSQL know them. A body says what
-	// its sessions were shown, definitions and rows go together, and there are tables without a key,
-	// constraints, sequences and whatever else sql.Options.Programs allows.
+	// Programs: statements and transactions work as PostgreSQL clients expect. A transaction carries
+	// result digests for conflict detection, and can mix DDL with data changes. There are tables
+	// without a primary key, constraints, sequences and everything else that sql.Options.Programs
+	// enables.
 	Programs bool
 
 	// The features below belong to version 3.
@@ -78,38 +80,38 @@ type Rules struct {
 	// MeteredPatterns: every step of a MATCH_RECOGNIZE search counts as work, and its aggregates are
 	// incremental.
 	MeteredPatterns bool
-	// MeteredExecution: constraint checks, index entries, skipped rows and rows admitted by time count
-	// as work, and a block has a budget of bytes.
+	// MeteredExecution: constraint checks, index entries, skipped rows and rows that enter through
+	// temporal filters count as work, and a block has a byte budget.
 	MeteredExecution bool
-	// StagedReads: a statement reads streams and histories by the definitions that earlier statements
-	// of its transaction gave them.
+	// StagedReads: a statement reads streams and histories under the definitions that earlier
+	// statements of its transaction gave them.
 	StagedReads bool
-	// BudgetsByUse: idle views take no part of the budget, so only the parameter views limits their
-	// number.
+	// BudgetsByUse: idle views reserve no work, so only the parameter views limits their number.
 	BudgetsByUse bool
-	// ViewRights: a view is no more readable than its inputs, keeps its rights when it is replaced,
-	// and stops when its owner loses SELECT on an input.
+	// ViewRights: a view is readable only by those who can read its inputs, keeps its grants when it
+	// is replaced, and is suspended when its owner loses SELECT on an input.
 	ViewRights bool
-	// VotedSuspensions: only a vote restarts a view that a vote has suspended.
+	// VotedSuspensions: only a vote can restart a view that a vote has suspended.
 	VotedSuspensions bool
-	// SafeParameters: no accepted parameter value can lock out the vote that would undo it.
+	// SafeParameters: no accepted parameter value can prevent the vote that would undo it.
 	SafeParameters bool
 	// RowOrder: rows keep the order of VALUES, set-returning functions and ordered subqueries, and
 	// a WITH query with volatile functions is evaluated once.
 	RowOrder bool
-	// EnumOrder: enums order by their labels everywhere.
+	// EnumOrder: enums sort in the order of their labels everywhere.
 	EnumOrder bool
 	// SessionZones: a statement carries its session's time zone and date style, and times can be
 	// infinite.
 	SessionZones bool
 	// Unicode: case mapping and character classes follow the pinned Unicode tables.
 	Unicode bool
-	// ExactValues: grouping and keys preserve values, json its text and jsonb its trailing zeros.
+	// ExactValues: grouping and keys preserve values, json preserves its text, and jsonb its trailing
+	// zeros.
 	ExactValues bool
 	// LongKeys: a row of a view may have a key of any length.
 	LongKeys bool
-	// CompleteViews: views report the rows they left out, are not rebuilt from forgotten rows, and
-	// follow renames and replaced functions.
+	// CompleteViews: views report the rows that they omit, are not rebuilt from inputs whose rows have
+	// expired, and follow renames and replaced functions.
 	CompleteViews bool
 	// Histories: a history has one version for each transaction, with its signer, and writes can
 	// read current_user.
@@ -176,7 +178,7 @@ func For(version uint32) Rules {
 	return r
 }
 
-// DraftOf is the draft of a version that this code executes, 0 if the version is frozen.
+// DraftOf returns the draft of version that this release executes, or 0 if the version is frozen.
 func DraftOf(version uint32) uint32 {
 	if version == Drafted {
 		return Draft
@@ -184,18 +186,17 @@ func DraftOf(version uint32) uint32 {
 	return 0
 }
 
-// Unsupported is the error of rules that this code does not execute. Starting it again is of no
-// use.
+// Unsupported is the error for a protocol version that this release cannot execute. Restarting the
+// process does not help.
 type Unsupported string
 
 // Error implements error.
 func (e Unsupported) Error() string { return string(e) }
 
-// ExitCode is the exit status of a process that ends with it.
+// ExitCode returns the exit status of a process that fails with this error.
 func (e Unsupported) ExitCode() int { return 3 }
 
-// Known refuses a version, or a draft of one, that this code does not execute: the error is
-// Unsupported.
+// Known returns an Unsupported error unless this release executes the given version and draft.
 func Known(version, draft uint32) error {
 	switch {
 	case version < First || version > Newest:

@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// TestKnownVersions: every version from the first to the newest is known by its own draft alone,
-// and a refusal says what to do.
+// TestKnownVersions checks that each version is accepted only with its own draft, and that the
+// error says what to do.
 func TestKnownVersions(t *testing.T) {
 	for v := First; v <= Newest; v++ {
 		if err := Known(v, DraftOf(v)); err != nil {

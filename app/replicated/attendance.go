@@ -7,30 +7,30 @@ import (
 	"slices"
 )
 
-// Attendance counts who signs the blocks of an epoch. Every block moves it, so it is in memory and
-// written with checkpoints alone; a node that starts from one executes the blocks behind it again
-// and counts the same.
+// Attendance counts the blocks that each validator signs in an epoch. It changes with every block,
+// so it is kept in memory and written only at checkpoints. A node that starts from a checkpoint
+// replays the later blocks and arrives at the same counts.
 type Attendance struct {
-	Begun   int64             // block time at which the count began
-	Last    int64             // block time of the last block, microseconds
-	Blocks  uint64            // that were counted
-	Present map[string]uint64 // in how many of them a validator took part, by address
-	Changed int64             // height of the last block that changed the validators
-	Jailed  map[string]int64  // block time at which a validator was jailed who cannot come back yet
-	Reason  string            // why the last election failed; "": it did not
+	Begun   int64             // block time at which the count started
+	Last    int64             // block time of the last block, in microseconds
+	Blocks  uint64            // blocks counted
+	Present map[string]uint64 // blocks signed, by validator address
+	Changed int64             // height of the last change to the validator set
+	Jailed  map[string]int64  // block time of jailing, for validators that cannot return yet
+	Reason  string            // why the last election failed, or ""
 }
 
-// Founder is a validator of the genesis file.
+// Founder is a validator in the genesis file.
 type Founder struct {
 	Key   [32]byte
 	Power int64
-	Node  string // the name of its node; "": not known
+	Node  string // name of its node; "" if unknown
 }
 
 var errAttendance = errors.New("the count of votes is not in its canonical form")
 
-// Encode returns i64 each for begun, last, blocks and changed, the reason behind its length, then
-// of each validator, ascending, the address, the count, and when it was jailed.
+// Encode returns Begun, Last, Blocks and Changed as 64-bit integers, and the length-prefixed
+// Reason. The address, count and jail time of each validator follow, in ascending order of address.
 func (a *Attendance) Encode() []byte {
 	b := binary.BigEndian.AppendUint64(nil, uint64(a.Begun))
 	b = binary.BigEndian.AppendUint64(b, uint64(a.Last))
@@ -53,13 +53,13 @@ func appendText(b []byte, s string) []byte {
 	return append(binary.BigEndian.AppendUint16(b, uint16(len(s))), s...)
 }
 
-// DecodeAttendance is the inverse of Encode. Nothing is an empty count.
+// DecodeAttendance is the inverse of Encode. Empty input decodes to an empty count.
 func DecodeAttendance(b []byte) (a Attendance, err error) {
 	a.Present, a.Jailed = map[string]uint64{}, map[string]int64{}
 	if len(b) == 0 {
 		return a, nil
 	}
-	whole := b
+	input := b
 	u64 := func() (n uint64) {
 		if len(b) < 8 {
 			err, b = errAttendance, nil
@@ -88,7 +88,7 @@ func DecodeAttendance(b []byte) (a Attendance, err error) {
 			a.Jailed[v] = at
 		}
 	}
-	if err == nil && string(a.Encode()) != string(whole) {
+	if err == nil && string(a.Encode()) != string(input) {
 		err = errAttendance
 	}
 	return a, err

@@ -10,26 +10,26 @@ import (
 	"weir/stream/value"
 )
 
-// NullRefused refuses a row with NULL in a column that must have a value, as PostgreSQL does.
-func NullRefused(def *catalog.Relation, column int, vals []value.Datum) *tx.Reject {
+// NotNullViolation returns PostgreSQL's error for NULL in a NOT NULL column.
+func NotNullViolation(def *catalog.Relation, column int, vals []value.Datum) *tx.Reject {
 	rej := tx.RejectSQL("23502", "null value in column "+strconv.Quote(def.Columns[column].Name)+
 		" of relation "+strconv.Quote(def.Name)+" violates not-null constraint")
-	rej.Detail = failing(def, vals)
+	rej.Detail = failingRow(def, vals)
 	rej.Object = tx.Object{Table: def.Name, Column: def.Columns[column].Name}
 	return rej
 }
 
-// CheckRefused refuses a row for which a CHECK is false.
-func CheckRefused(def *catalog.Relation, check int, vals []value.Datum) *tx.Reject {
+// CheckViolation returns the error for a row that violates a CHECK constraint.
+func CheckViolation(def *catalog.Relation, check int, vals []value.Datum) *tx.Reject {
 	rej := tx.RejectSQL("23514", "new row for relation "+strconv.Quote(def.Name)+
 		" violates check constraint "+strconv.Quote(def.Checks[check].Name))
-	rej.Detail = failing(def, vals)
+	rej.Detail = failingRow(def, vals)
 	rej.Object = tx.Object{Table: def.Name, Constraint: def.Checks[check].Name}
 	return rej
 }
 
-// DuplicateRefused refuses a row that is equal to another one in unique columns.
-func DuplicateRefused(
+// UniqueViolation returns the error for a row that violates a unique constraint.
+func UniqueViolation(
 	def *catalog.Relation, constraint string, columns []int, vals []value.Datum,
 ) *tx.Reject {
 	rej := tx.RejectSQL("23505", "duplicate key value violates unique constraint "+
@@ -39,7 +39,7 @@ func DuplicateRefused(
 	return rej
 }
 
-// KeyText names some columns of a row with their values, as details of refusals do.
+// KeyText formats columns of a row and their values for the DETAIL of an error.
 func KeyText(def *catalog.Relation, columns []int, vals []value.Datum) string {
 	names, parts := make([]string, len(columns)), make([]string, len(columns))
 	for i, c := range columns {
@@ -48,12 +48,12 @@ func KeyText(def *catalog.Relation, columns []int, vals []value.Datum) string {
 	return "Key (" + strings.Join(names, ", ") + ")=(" + strings.Join(parts, ", ") + ")"
 }
 
-// SizeRefused refuses a row that is too large.
-func SizeRefused() *tx.Reject {
+// RowTooLarge returns the error for a row that exceeds the size limit.
+func RowTooLarge() *tx.Reject {
 	return tx.RejectSQL(row.ErrRowTooLarge.SQLState, row.ErrRowTooLarge.Msg)
 }
 
-// ValueText writes a value for people.
+// ValueText formats a value for a message.
 func ValueText(d value.Datum) string {
 	if d.IsNull() {
 		return "null"
@@ -61,16 +61,16 @@ func ValueText(d value.Datum) string {
 	return string(value.AppendText(nil, d))
 }
 
-// shownValue is how many bytes of a value a refusal shows, as in PostgreSQL.
-const shownValue = 64
+// maxValueText is the number of bytes of a value that an error shows, as in PostgreSQL.
+const maxValueText = 64
 
-// failing is the detail of a row that breaks a constraint.
-func failing(def *catalog.Relation, vals []value.Datum) string {
+// failingRow returns the DETAIL for a row that violates a constraint.
+func failingRow(def *catalog.Relation, vals []value.Datum) string {
 	var parts []string
 	for _, c := range def.ShownColumns() {
 		text := ValueText(vals[c])
-		if len(text) > shownValue {
-			text = strings.ToValidUTF8(text[:shownValue], "") + "..."
+		if len(text) > maxValueText {
+			text = strings.ToValidUTF8(text[:maxValueText], "") + "..."
 		}
 		parts = append(parts, text)
 	}

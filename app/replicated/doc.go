@@ -1,15 +1,15 @@
-// Package replicated is the state on which all nodes agree, as blocks and readers see it: the
-// ledger's trees and logs, and beside them, in memory, what follows from them (catalog, circuits of
-// views, watermarks, segments of logs).
+// Package replicated holds the replicated state, as block execution and readers see it. It consists
+// of the ledger's trees and logs, and the in-memory structures derived from them: the catalog, the
+// circuits of views, watermarks and log segments.
 //
-//	ledger's checkpoint ── Restore ──> State ── changed by app/execute, block by block
-//	                                     └ Snapshot: what readers get after each
+//	checkpoint ── Restore ──> State ── modified by package execute, block by block
+//	                            └──> Snapshot, published to readers after each block
 //
-// An Overlay is one keyspace while a block changes it. Blocks take back with it what a refused
-// transaction wrote.
+// An [Overlay] buffers a block's writes to one unit, and can roll back those of a rejected
+// transaction. The package also has the read path of queries, including the column [Cache], and
+// integrity checks.
 //
-// What it must never do: decide what a transaction may do, or whether it applies; change a Snapshot
-// that was given out.
-//
-// Invariant: State follows from the ledger alone, so that a node that restarts has the same one.
+// [State] is derived from the ledger alone, so a node that restarts rebuilds an identical one. The
+// package must never decide whether a transaction is permitted or applied, or modify a [Snapshot]
+// that has been published.
 package replicated

@@ -9,11 +9,11 @@ import (
 	"weir/stream/sql"
 )
 
-// MaxEraseLeaves is how many batches one erasure covers.
+// MaxEraseLeaves is the maximum number of batches that one erasure covers.
 const MaxEraseLeaves = 256
 
-// FindErased finds the batches of a log that hold exactly the offsets of an erasure. The block of a
-// height and time asks for it.
+// FindErased returns the erasure for an ERASE statement executed at the given height and block
+// time. The statement's offsets must cover complete batches.
 func FindErased(log *eventlog.Log, s *sql.Erase, height, now int64) (*Erased, *tx.Reject) {
 	if kept := log.Kept().Offset; s.First < kept || s.Last >= log.Next() {
 		rej := tx.RejectSQL("22023", fmt.Sprintf("stream %q does not have all these offsets", s.Name))
@@ -52,10 +52,11 @@ func FindErased(log *eventlog.Log, s *sql.Erase, height, now int64) (*Erased, *t
 	return e, nil
 }
 
-// maxWithin is the longest time of an erasure: a year.
+// maxWithin is the longest deadline of an erasure, one year.
 const maxWithin = 366 * 24 * 3600 * 1_000_000
 
-// OrFault raises what a store cannot give: it is this node's, and no fault of the statement.
+// OrFault raises a storage fault if err is not nil. Such an error is local to this node, and must
+// not become a rejection.
 func OrFault(err error) {
 	if err != nil {
 		invariant.Raise(fmt.Errorf("reading a log: %w", err))

@@ -2,18 +2,18 @@ package replicated
 
 import "weir/app/entries"
 
-// Erased is a run of whole batches of a stream whose rows were erased.
+// Erased is a range of complete batches of a stream that ERASE has removed.
 type Erased = entries.Erased
 
-// The states of an erasure: see entries.
+// The states of an erasure; see entries.Erased.
 const (
-	EraseRequested = entries.EraseRequested
-	EraseAgreed    = entries.EraseAgreed
-	EraseDone      = entries.EraseDone
+	EraseRequested    = entries.EraseRequested
+	EraseCheckpointed = entries.EraseCheckpointed
+	EraseDone         = entries.EraseDone
 )
 
-// Pending is the first offset of a stream whose erasure is not done: retention waits for it, so
-// that the deadline holds.
+// Pending returns the first offset of a stream whose erasure is not finished. Retention waits for
+// that erasure, so that its deadline is met.
 func (s *Segments) Pending() (uint64, bool) {
 	for i := range s.Erased {
 		if e := &s.Erased[i]; e.State != EraseDone {
@@ -23,7 +23,7 @@ func (s *Segments) Pending() (uint64, bool) {
 	return 0, false
 }
 
-// Erased lists the erasures of a stream.
+// Erased returns the erasures of a stream.
 func (x *State) Erased(id uint32) []Erased {
 	if s := x.Segments[id]; s != nil {
 		return s.Erased

@@ -10,10 +10,10 @@ import (
 	"weir/stream/catalog"
 )
 
-// An ERASE from a table leaves no record of its key, only its height in the table's definition.
-// Readers therefore lose the whole table and its history at all earlier heights.
+// An ERASE from a table does not record the erased key, only its height in the table's definition.
+// The entire table and its history therefore become unreadable at all earlier heights.
 
-// keyErasure is the last ERASE from a table, as an ErasureLog lists it.
+// keyErasure returns the last ERASE from a table in the form that an ErasureLog stores.
 func keyErasure(def *catalog.Relation) []Erased {
 	height := def.ErasedHeight()
 	if height == 0 {
@@ -23,7 +23,7 @@ func keyErasure(def *catalog.Relation) []Erased {
 	return []Erased{{First: at, End: at + 1, Last: 1, Height: height, State: EraseDone, Done: height}}
 }
 
-// DropErasure keeps the last ERASE from a table that is dropped: see DroppedErasures.
+// DropErasure preserves the last ERASE from a table that is being dropped; see DroppedErasures.
 func (x *State) DropErasure(def *catalog.Relation) {
 	if list := keyErasure(def); list != nil {
 		if x.DroppedErasures == nil {
@@ -33,7 +33,7 @@ func (x *State) DropErasure(def *catalog.Relation) {
 	}
 }
 
-// commitTables records the erasures from tables that a catalog knows of.
+// commitTables records the table erasures in a catalog.
 func (l *ErasureLog) commitTables(cat *catalog.Catalog) {
 	l.mu.Lock()
 	known := l.catalog == cat
@@ -49,8 +49,8 @@ func (l *ErasureLog) commitTables(cat *catalog.Catalog) {
 	}
 }
 
-// KeyErasedAfter returns 55000 for a table or history from which a key was erased above a height,
-// and for the corrections of a stream from which rows were.
+// KeyErasedAfter returns a 55000 error if, after height, a key was erased from the table or history
+// def, or rows were erased from the stream whose corrections def holds.
 func (s *Snapshot) KeyErasedAfter(def *catalog.Relation, height int64) error {
 	if !def.Grows() {
 		return nil
@@ -64,7 +64,7 @@ func (s *Snapshot) KeyErasedAfter(def *catalog.Relation, height int64) error {
 	return nil
 }
 
-// KeyErased is the error for reading a table or its history at a height below an ERASE.
+// KeyErased returns the error for reading a table or its history at a height before an ERASE.
 func KeyErased(name string, height, erased int64) *tx.Reject {
 	rej := tx.RejectSQL("55000", fmt.Sprintf(
 		"%q cannot be read at height %d: rows were erased at height %d", name, height, erased))

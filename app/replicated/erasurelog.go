@@ -17,10 +17,10 @@ import (
 	"weir/stream/plan"
 )
 
-// ErasureLog lists every erasure that a node has committed, also after the replicated state has
-// forgotten it with its stream or its rows. A snapshot of an earlier height does not know of later
-// erasures and may hold their payloads in memory, so its readers consult this log. Block execution
-// never does. It is safe for concurrent use; a nil log is empty.
+// ErasureLog lists every erasure that a node has committed, even after the record has left the
+// replicated state with its stream or its rows. A snapshot does not know about later erasures and
+// may still hold their payloads in memory, so its readers consult this log. Block execution never
+// does. It is safe for concurrent use, and a nil log is empty.
 type ErasureLog struct {
 	// Clock, if set, returns the node's time in microseconds, so that a deadline passes even while
 	// no block is committed.
@@ -28,11 +28,11 @@ type ErasureLog struct {
 
 	mu        sync.RWMutex
 	blockTime int64
-	catalog   *catalog.Catalog         // whose tables have been recorded
-	streams   map[ledger.Unit][]Erased // ascending by leaf; never changed in place
+	catalog   *catalog.Catalog         // the last catalog whose tables were recorded
+	streams   map[ledger.Unit][]Erased // sorted by leaf; copy-on-write
 }
 
-// Add records erasures of a stream, or a later state of them.
+// Add records erasures of a stream, or updates their states.
 func (l *ErasureLog) Add(stream uint32, erasures []Erased) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -86,7 +86,7 @@ func (l *ErasureLog) of(unit ledger.Unit) (list []Erased, now int64) {
 	return list, now
 }
 
-// expired returns the erasure that covers a leaf, if it is in force at every height.
+// expired returns the erasure that covers a leaf, if it now applies at every height.
 func (l *ErasureLog) expired(unit ledger.Unit, leaf uint64) *Erased {
 	list, now := l.of(unit)
 	if e := entries.ErasedAt(list, leaf); e != nil && e.Expired(now) {
@@ -95,12 +95,12 @@ func (l *ErasureLog) expired(unit ledger.Unit, leaf uint64) *Erased {
 	return nil
 }
 
-// Observe makes the readers of a snapshot honor the erasures of later blocks. It must be called
+// Observe makes the readers of a snapshot honour the erasures of later blocks. It must be called
 // before the snapshot is shared.
 func (s *Snapshot) Observe(l *ErasureLog) { s.later = l }
 
-// Log returns a log of the snapshot without the payloads that have been erased since; nil if there
-// is no such log. Readers of rows use it in place of Version.Log.
+// Log returns a log of the snapshot with subsequently erased payloads hidden, or nil if there is no
+// such log. Code that reads rows must use it instead of Version.Log.
 func (s *Snapshot) Log(unit ledger.Unit) *eventlog.Log {
 	log := s.Version.Log(unit)
 	if list, _ := s.later.of(unit); log == nil || len(list) == 0 {
@@ -130,7 +130,7 @@ func (s *Snapshot) CheckErased(p plan.Node) error {
 			if e.Height <= s.Height() || !e.Expired(now) {
 				continue
 			}
-			log, err := s.storedLog(unit) // an error: it was dropped, and may have had these rows
+			log, err := s.storedLog(unit) // fails if the stream was dropped; assume it had these rows
 			if (err != nil || log != nil && e.First < log.Size()) &&
 				ReadsOffsets(p, id, e.Offset, e.Last) {
 				return ErasedSince(stream.Name, e.Offset, e.Last)
@@ -145,9 +145,9 @@ func (s *Snapshot) storedLog(unit ledger.Unit) (log *eventlog.Log, err error) {
 	return s.Version.Log(unit), nil
 }
 
-// logKept refuses a query over a dropped stream at a height for which the ledger cannot rebuild its
-// log: with 55000 if the rows are erased, else with 22023.
-func (s *Snapshot) logKept(p plan.Node, def *catalog.Relation) error {
+// checkLogRetained rejects a query over a dropped stream at a height for which the ledger cannot
+// rebuild its log. The SQLSTATE is 55000 if the rows were erased, and otherwise 22023.
+func (s *Snapshot) checkLogRetained(p plan.Node, def *catalog.Relation) error {
 	_, err := s.storedLog(units.Log(cmp.Or(def.Of, def.ID)))
 	if !errors.Is(err, ledger.ErrOutside) {
 		return err
@@ -166,8 +166,8 @@ func ReadsOffsets(p plan.Node, relation uint32, first, end uint64) bool {
 	})
 }
 
-// ErasedSince is the error for reading rows of a stream, first <= offset < end, at a height before
-// their erasure. It wraps a *tx.Reject with 55000, and eventlog.ErrErased.
+// ErasedSince returns the error for reading the erased rows first <= offset < end of a stream at a
+// height before their erasure. It wraps a *tx.Reject with 55000, and eventlog.ErrErased.
 func ErasedSince(stream string, first, end uint64) error {
 	return erasedSince{tx.RejectSQL("55000", fmt.Sprintf(
 		"rows of %q with weir_offset BETWEEN %d AND %d were erased since", stream, first, end-1))}

@@ -17,14 +17,14 @@ import (
 	"weir/stream/value"
 )
 
-// History reads the rows of logs in the row space of the relation that shows them
-// (catalog.Relation.Shown).
+// History reads rows from logs, in the row space of a stream or of a relation derived from it (see
+// catalog.Relation.Shown).
 type History struct {
 	Log      func(ledger.Unit) *eventlog.Log
 	Relation func(id uint32) *Relation
-	// Erased lists the erasures of a stream, ascending.
+	// Erased returns the erasures of a stream in ascending order.
 	Erased func(id uint32) []Erased
-	// Budget, if it is metered, pays for each batch that is read, and limits the size of a result.
+	// Budget, if metered, is charged for each batch read, and limits the size of a result.
 	Budget *batch.Budget
 }
 
@@ -45,7 +45,7 @@ func (h History) Rows(id uint32, after int64, limit int) (
 	if log == nil {
 		return batch.Concat(types), after, false, nil
 	}
-	after = max(after, int64(log.Kept().Offset)-1) // rows below are forgotten
+	after = max(after, int64(log.Kept().Offset)-1) // earlier rows have expired
 	at, ok, err := log.Find(uint64(after + 1))
 	if err != nil {
 		return nil, after, false, fmt.Errorf("stream %d: %w", stream.Def.ID, err)
@@ -54,11 +54,11 @@ func (h History) Rows(id uint32, after int64, limit int) (
 		return batch.Concat(types), after, false, nil
 	}
 	var parts []*batch.Batch
-	scanned, most, size := 0, limit, int64(0)
-	gone := h.Erased(stream.Def.ID)
-	for next = after; at < log.Size() && limit > 0 && scanned < most &&
+	scanned, maxScanned, size := 0, limit, int64(0)
+	erased := h.Erased(stream.Def.ID)
+	for next = after; at < log.Size() && limit > 0 && scanned < maxScanned &&
 		size < engine.PieceBytes; at++ {
-		if e := entries.ErasedAt(gone, at); e != nil {
+		if e := entries.ErasedAt(erased, at); e != nil {
 			at, next = e.End-1, int64(e.Last)-1
 			continue
 		}
@@ -70,7 +70,7 @@ func (h History) Rows(id uint32, after int64, limit int) (
 		scanned += int(lf.Rows) + 1
 		sel := logrows.Select(lf, rel.Def.Shown(), next, limit)
 		next = int64(lf.FirstOffset) + int64(lf.Rows) - 1
-		if len(sel) == limit && limit > 0 { // there may be more of them in this Append
+		if len(sel) == limit && limit > 0 { // this Append may have more matching rows
 			next = int64(lf.FirstOffset) + int64(sel[len(sel)-1])
 		}
 		limit -= len(sel)
@@ -81,7 +81,7 @@ func (h History) Rows(id uint32, after int64, limit int) (
 	return batch.Concat(types, parts...), next, next+1 < int64(log.Next()), nil
 }
 
-// rowTypes are the column types of a relation's row space.
+// rowTypes returns the column types of a relation's row space.
 func rowTypes(def *catalog.Relation) []value.Type {
 	var out []value.Type
 	for _, c := range def.RowSpace() {
@@ -90,8 +90,8 @@ func rowTypes(def *catalog.Relation) []value.Type {
 	return out
 }
 
-// readAppend reads one Append of a log for a kind of relation. size is what a metered budget has
-// paid in bytes.
+// readAppend reads one Append from a log, for a relation of the given kind. size is the number of
+// bytes charged to a metered budget.
 func (h History) readAppend(log *eventlog.Log, at uint64, stream *Relation, kind catalog.Kind) (
 	lf *leaf.Leaf, cols []*value.Vec, size int64, err error,
 ) {
@@ -102,10 +102,10 @@ func (h History) readAppend(log *eventlog.Log, at uint64, stream *Relation, kind
 		cols, err = readPayload(log, at, stream, lf, nil)
 		return lf, cols, 0, err
 	}
-	// Columns that the batch lacks get their defaults, which may be far more than its payload.
+	// Columns missing from the batch get their defaults, which may be far larger than its payload.
 	size = int64(lf.Rows) * (batch.FixedBytes(stream.Types) + engine.FillBytes(stream.Def, lf.Schema))
 	work := LeafWork + int64(len(stream.Types)) + int64(lf.Rows/LeafRows)
-	if kind == catalog.Rejected { // the reason for each row is found again
+	if kind == catalog.Rejected { // the reason for each row is recomputed
 		work += int64(lf.Rejected.Count()) * stream.RowWork
 	}
 	if !h.Budget.Charge(work, size) {
@@ -119,7 +119,7 @@ func (h History) readAppend(log *eventlog.Log, at uint64, stream *Relation, kind
 	return lf, cols, size + texts, nil
 }
 
-// readLeaf reads what the log says of an Append.
+// readLeaf reads the log leaf of an Append.
 func readLeaf(log *eventlog.Log, at uint64, stream *Relation) (*leaf.Leaf, error) {
 	raw, err := log.Leaf(at)
 	if err != nil {
@@ -130,12 +130,13 @@ func readLeaf(log *eventlog.Log, at uint64, stream *Relation) (*leaf.Leaf, error
 	return lf, nil
 }
 
-// readPayload reads the rows of an Append, at least the columns that are needed; nil: all.
+// readPayload decodes the rows of an Append. It decodes at least the columns in need, or all if
+// need is nil.
 func readPayload(log *eventlog.Log, at uint64, stream *Relation, lf *leaf.Leaf, need []bool) (
 	[]*value.Vec, error,
 ) {
 	payload, err := log.Payload(at)
-	if errors.Is(err, eventlog.ErrErased) { // after the height that is read
+	if errors.Is(err, eventlog.ErrErased) { // erased after the height being read
 		return nil, ErasedSince(stream.Def.Name, lf.FirstOffset, lf.FirstOffset+uint64(lf.Rows))
 	}
 	if err != nil {

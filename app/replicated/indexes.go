@@ -8,17 +8,17 @@ import (
 	"weir/stream/state"
 )
 
-// Index is an index of the catalog with how far it has been filled.
+// Index is an index definition with the progress of its backfill.
 //
-// Invariant: between batches of its relation it has exactly the rows whose key is at most Read; of
-// one that is not filling, every row.
+// Between changes to its relation, a backfilling index contains exactly the rows whose key is at
+// most Read. Any other index contains every row.
 type Index struct {
 	Def     *catalog.Index
 	Filling bool
 	Read    []byte // empty before the first row
 }
 
-// Limit is what index.Moves.Of asks for.
+// Limit returns the backfill cursor for index.Moves.Of, or nil if the index is complete.
 func (k *Index) Limit() []byte {
 	if !k.Filling {
 		return nil
@@ -26,14 +26,14 @@ func (k *Index) Limit() []byte {
 	return append([]byte{}, k.Read...)
 }
 
-// Decoder reads the entries of a relation as it is defined now.
+// Decoder returns a decoder for the stored rows of a relation under its current definition.
 func (x *State) Decoder(id uint32) index.Decode {
 	d, err := index.Decoder(x.Relations[id].Def)
 	invariant.Check(err == nil, "the columns of relation %d: %v", id, err)
 	return d
 }
 
-// loadIndexes restores the indexes of the catalog.
+// loadIndexes restores the indexes from the catalog and their backfill cursors.
 func (x *State) loadIndexes(fills map[uint32][]byte) {
 	all := x.Catalog.Indexes(0)
 	for _, s := range x.Catalog.Successors() {
@@ -46,7 +46,7 @@ func (x *State) loadIndexes(fills map[uint32][]byte) {
 	}
 }
 
-// liveIndexes lists the indexes by relation that have every row.
+// liveIndexes returns the fully backfilled indexes, by relation.
 func (x *State) liveIndexes() map[uint32][]*catalog.Index {
 	out := make(map[uint32][]*catalog.Index, len(x.Indexes))
 	//weir:unordered copies one map into another
@@ -60,12 +60,12 @@ func (x *State) liveIndexes() map[uint32][]*catalog.Index {
 	return out
 }
 
-// Indexes are the indexes of a relation that have every row of it, in the order of their ids.
+// Indexes returns the fully backfilled indexes of a relation, in id order.
 func (s *Snapshot) Indexes(relation uint32) []*catalog.Index { return s.indexes[relation] }
 
-// Key returns the columns of a relation's key by which readers narrow what they read. In a network
-// of version 1 there are none: programs of its release verify evidence that rests on whole keys
-// alone.
+// Key returns the key columns with which readers may narrow a scan of the relation. In protocol
+// version 1 it returns none, because verifiers of that release accept only proofs based on complete
+// keys.
 func (s *Snapshot) Key(relation uint32) []int {
 	if !s.rules.Members {
 		return nil
@@ -73,5 +73,5 @@ func (s *Snapshot) Key(relation uint32) []int {
 	return s.Catalog.ByID(relation).Key
 }
 
-// Index reads the entries of an index.
+// Index returns a reader for the entries of an index.
 func (s *Snapshot) Index(id uint32) state.Reader { return s.Version.Reader(units.Index(id)) }

@@ -8,7 +8,7 @@ import (
 	"weir/stream/catalog"
 )
 
-// Source is the stream or view that a relation belongs to, or the relation itself.
+// Source returns the stream or view from which a relation derives, or else the relation itself.
 func (x *State) Source(id uint32) uint32 {
 	if r := x.Catalog.ByID(id); r != nil && r.Of != 0 {
 		return r.Of
@@ -16,7 +16,8 @@ func (x *State) Source(id uint32) uint32 {
 	return id
 }
 
-// Upcoming is what definitions read that are bound now: the successor of a view, if it has one.
+// Upcoming returns the relation that newly bound definitions read for id: its successor if it has
+// one, and otherwise id.
 func (x *State) Upcoming(id uint32) uint32 {
 	if s := catalog.SuccessorOf(id); x.Status[s] != nil {
 		return s
@@ -24,7 +25,7 @@ func (x *State) Upcoming(id uint32) uint32 {
 	return id
 }
 
-// InputOf is the stream or view that a view reads under the id of an input.
+// InputOf returns the stream or view that the view def actually reads for its input in.
 func (x *State) InputOf(def *catalog.Relation, in uint32) uint32 {
 	if def.Kind == catalog.Successor {
 		return x.Upcoming(x.Source(in))
@@ -32,33 +33,33 @@ func (x *State) InputOf(def *catalog.Relation, in uint32) uint32 {
 	return x.Source(in)
 }
 
-// InOrder lists the relations and successors, each after those that it reads.
+// InOrder returns the relations and successors in dependency order.
 func (x *State) InOrder() []*catalog.Relation {
 	all, _ := x.Catalog.InOrder()
 	return append(all, x.Catalog.Successors()...)
 }
 
-// CompleteFrom is from where on the inputs of a view are complete now: see
-// catalog.Status.CompleteFrom.
+// CompleteFrom returns, for each input of a view, the offset from which it is currently complete;
+// see catalog.Status.CompleteFrom.
 func (x *State) CompleteFrom(def *catalog.Relation) []uint64 {
 	out := make([]uint64, len(def.Inputs))
-	whole := true
+	complete := true
 	for i, in := range def.Inputs {
 		for _, at := range x.Status[x.InputOf(def, in)].CompleteFrom {
 			out[i] = max(out[i], at)
 		}
-		whole = whole && out[i] == 0
+		complete = complete && out[i] == 0
 	}
-	if whole {
+	if complete {
 		return nil
 	}
 	return out
 }
 
-// Retained refuses to fill a view from a stream that has forgotten rows, unless the statement says
-// so.
-func (x *State) Retained(def *catalog.Relation, said bool, hint string) *tx.Reject {
-	if said {
+// CheckRetained refuses to backfill a view from a stream or history whose rows have expired, unless
+// the statement specifies FROM RETAINED.
+func (x *State) CheckRetained(def *catalog.Relation, fromRetained bool, hint string) *tx.Reject {
+	if fromRetained {
 		return nil
 	}
 	for _, in := range def.Inputs {
@@ -82,8 +83,9 @@ func (x *State) Retained(def *catalog.Relation, said bool, hint string) *tx.Reje
 	return nil
 }
 
-// InputsLive refuses a view over suspended ones. It waits for one that is being filled.
-func (x *State) InputsLive(def *catalog.Relation) *tx.Reject {
+// CheckInputsLive rejects a view with a suspended input. An input that is being backfilled is
+// allowed; the view waits for it.
+func (x *State) CheckInputsLive(def *catalog.Relation) *tx.Reject {
 	for _, in := range def.Inputs {
 		if st := x.Status[x.Upcoming(x.Source(in))]; st != nil && st.State == catalog.Suspended {
 			rej := tx.Rejectf(tx.CodeSuspended, "an input of the view is suspended")
@@ -94,8 +96,8 @@ func (x *State) InputsLive(def *catalog.Relation) *tx.Reject {
 	return nil
 }
 
-// Raise moves the offset from which an input of a view was complete.
-func (x *State) Raise(v *catalog.Relation, input int, from uint64) {
+// RaiseInputCompleteFrom raises the offset from which a view has seen all rows of an input.
+func (x *State) RaiseInputCompleteFrom(v *catalog.Relation, input int, from uint64) {
 	st := x.Status[v.ID]
 	if from == 0 || len(st.CompleteFrom) > 0 && st.CompleteFrom[input] >= from {
 		return
@@ -107,8 +109,8 @@ func (x *State) Raise(v *catalog.Relation, input int, from uint64) {
 	x.Touched[v.ID] = true
 }
 
-// Complete moves the offset from which a stream is complete.
-func (x *State) Complete(id uint32, from uint64) {
+// RaiseCompleteFrom raises the offset from which a stream is complete.
+func (x *State) RaiseCompleteFrom(id uint32, from uint64) {
 	st := x.Status[id]
 	if from > 0 && (len(st.CompleteFrom) == 0 || st.CompleteFrom[0] < from) {
 		st.CompleteFrom = []uint64{from}
@@ -116,7 +118,7 @@ func (x *State) Complete(id uint32, from uint64) {
 	}
 }
 
-// Unread is the smallest offset of a stream that some backfill has still to read.
+// Unread returns the smallest offset of a stream that a backfill has yet to read.
 func (x *State) Unread(def *catalog.Relation) uint64 {
 	least := uint64(math.MaxUint64)
 	for _, r := range append(x.Catalog.Derived(def.ID), def) {

@@ -9,7 +9,8 @@ import (
 	"weir/stream/state"
 )
 
-// TestLongestEntryFitsTheJournal exactly: no view is suspended that a checkpoint could hold.
+// TestLongestEntryFitsTheJournal checks that the limit on state entries matches the journal's
+// exactly, so that no view is suspended needlessly.
 func TestLongestEntryFitsTheJournal(t *testing.T) {
 	longest := pages.Change{Key: make([]byte, state.MaxLongKey), Value: make([]byte, state.MaxValue)}
 	c := layout.NewJournalPart(0, []layout.OpChanges{

@@ -10,43 +10,43 @@ import (
 	"weir/stream/state"
 )
 
-// Overlay is one keyspace while a block is applied: the version of the last block, and the net
-// writes since. Writes can be taken back to a mark, so that a transaction that fails half-way
-// leaves nothing behind.
+// Overlay is a write buffer over one unit during block execution. It combines the unit's version
+// after the last block with the net writes since. An undo log can roll writes back to a mark, so
+// that a transaction that fails midway leaves no trace.
 //
-// Invariant: cur holds exactly the keys written since base, nil meaning deleted; undoing to mark
-// 0 empties it.
+// cur holds exactly the keys written since base, with nil for a deletion. Undoing to mark 0 empties
+// it.
 type Overlay struct {
 	base    state.Reader
 	cur     map[string][]byte
 	journal []write
-	queued  []queuedWrite // come after those of the journal: see Queue
+	queued  []queuedWrite // ordered after those in journal; see Queue
 	size    int64         // see Size
-	absent  []byte        // base has no key from this one on; nil: not known
+	absent  []byte        // base has no key >= absent; nil if unknown
 
-	keys    *btree.BTreeG[string] // those of cur that journal[:indexed] wrote; nil before a scan
+	keys    *btree.BTreeG[string] // keys of cur written by journal[:indexed]; nil until a scan
 	indexed int
-	gaps    *btree.BTreeG[gap] // disjoint; nil: none
+	gaps    *btree.BTreeG[gap] // disjoint; may be nil
 
 	budget **batch.Budget // see ChargeTo
 }
 
-// write remembers what a key was before it was written.
+// write is an undo log record, with the previous value of a key.
 type write struct {
 	key     string
 	before  []byte
 	present bool // the key was in cur
 }
 
-// queuedWrite is a write that is not in cur yet.
+// queuedWrite is a write that has not been applied to cur yet.
 type queuedWrite struct{ key, value []byte }
 
-// NewOverlay is one without writes.
+// NewOverlay returns an empty overlay on base.
 func NewOverlay(base state.Reader) *Overlay {
 	return &Overlay{base: base, cur: map[string][]byte{}}
 }
 
-// ChargeTo makes reads and writes draw on the budget that a variable has at the time, if that is
+// ChargeTo charges each read and write to the budget that *budget points to at that time, if it is
 // metered.
 func (o *Overlay) ChargeTo(budget **batch.Budget) { o.budget = budget }
 
@@ -58,7 +58,7 @@ func (o *Overlay) charge(work, bytes int64) {
 	}
 }
 
-// Get returns the value of key, nil if it is absent. The result must not be changed.
+// Get returns the value of key, or nil if it is absent. The caller must not modify the result.
 func (o *Overlay) Get(key []byte) []byte {
 	o.dequeue()
 	if v, ok := o.cur[string(key)]; ok {
@@ -74,9 +74,9 @@ func (o *Overlay) Get(key []byte) []byte {
 	return out
 }
 
-// Appends says that keys from this one on are about to be written. If base has none of them, Get
-// need not ask it for each.
-func (o *Overlay) Appends(from []byte) {
+// HintAppend announces that keys >= from are about to be written. If base has no such key, Get can
+// skip its lookups there.
+func (o *Overlay) HintAppend(from []byte) {
 	none := true
 	o.base.Scan(from, nil, func(_, _ []byte) bool {
 		none = false
@@ -87,7 +87,7 @@ func (o *Overlay) Appends(from []byte) {
 	}
 }
 
-// Set writes key; a nil value deletes it. The overlay keeps value.
+// Set writes key, or deletes it if value is nil. The overlay retains value.
 func (o *Overlay) Set(key, value []byte) {
 	o.dequeue()
 	if o.metered() {
@@ -101,8 +101,8 @@ func (o *Overlay) Set(key, value []byte) {
 	o.set(string(key), value)
 }
 
-// Queue is Set for entries that are seldom read in their block, such as those of an index. They are
-// put in place only if they are. The overlay keeps key too.
+// Queue is like Set, for entries that are rarely read in the same block, such as index entries. The
+// write is applied lazily, on the next access. The overlay retains both key and value.
 func (o *Overlay) Queue(key, value []byte) {
 	o.charge(IndexWork, batch.KeptWeight*int64(len(key)+len(value)))
 	o.size += cost(len(key), value)
@@ -128,17 +128,17 @@ func (o *Overlay) set(key string, value []byte) {
 	o.cur[key] = value
 }
 
-// cost is how much memory a write takes, about.
+// cost returns the approximate memory use of a write.
 func cost(keyLength int, value []byte) int64 { return int64(keyLength+len(value)) + 128 }
 
-// Size is how much memory all writes take, about: also those that later ones have replaced.
+// Size returns the approximate memory use of all writes, including overwritten ones.
 func (o *Overlay) Size() int64 { return o.size }
 
-// Mark is a point to which Undo can return.
+// Mark returns a position in the undo log, for Undo.
 func (o *Overlay) Mark() int { return len(o.journal) + len(o.queued) }
 
-// Since visits the keys that were written since the mark, some more than once: none if what came
-// before it has been taken back, too.
+// Since visits the keys written since mark, possibly more than once each. It visits none if the
+// overlay has been rolled back past mark.
 func (o *Overlay) Since(mark int, visit func(key string)) {
 	o.dequeue()
 	for _, w := range o.journal[min(mark, len(o.journal)):] {
@@ -146,13 +146,13 @@ func (o *Overlay) Since(mark int, visit func(key string)) {
 	}
 }
 
-// InBase reports whether a key was there before all writes.
+// InBase reports whether key existed before all writes.
 func (o *Overlay) InBase(key string) (found bool) {
 	o.base.ProbeSorted([][]byte{[]byte(key)}, func(_ int, v []byte) { found = v != nil })
 	return found
 }
 
-// Undo takes back every write since the mark.
+// Undo rolls back every write since mark.
 func (o *Overlay) Undo(mark int) {
 	keep := max(0, mark-len(o.journal))
 	for _, w := range o.queued[keep:] {
@@ -177,12 +177,12 @@ func (o *Overlay) Undo(mark int) {
 	o.journal, o.indexed = o.journal[:mark], min(o.indexed, mark)
 }
 
-// Net returns the writes as one sorted batch. Deletions of keys that base does not hold, and
-// writes of what base holds already, are left out, so that equal state gives an equal batch.
+// Net returns the net changes as one sorted batch. It omits writes and deletions that leave base
+// unchanged, so that equal states produce equal batches.
 func (o *Overlay) Net() []state.Change {
 	o.dequeue()
 	keys, size := make([]string, 0, len(o.cur)), 0
-	for _, w := range o.journal { // rows often come in the order of their keys, which sorts at once
+	for _, w := range o.journal { // rows often arrive in key order, which makes the sort cheap
 		if !w.present {
 			keys, size = append(keys, w.key), size+len(w.key)
 		}
@@ -204,16 +204,16 @@ func (o *Overlay) Net() []state.Change {
 	return out
 }
 
-// Probe implements the state interfaces of app/auth and app/lane. It cannot fail.
+// Probe implements the state interfaces of packages auth and lane. It cannot fail.
 func (o *Overlay) Probe(key []byte) (value []byte, found bool, err error) {
 	v := o.Get(key)
 	return v, v != nil, nil
 }
 
-// Delete implements the state interfaces of app/auth and app/lane.
+// Delete implements the state interfaces of packages auth and lane.
 func (o *Overlay) Delete(key []byte) { o.Set(key, nil) }
 
-// Keys lists the keys with a prefix, in order.
+// Keys returns the keys that start with prefix, in ascending order.
 func (o *Overlay) Keys(prefix []byte) [][]byte {
 	var out [][]byte
 	o.Scan(prefix, nil, func(key, _ []byte) bool {
@@ -240,8 +240,9 @@ func (o *Overlay) Wrote(key []byte) bool {
 	return ok
 }
 
-// Restore writes to past, which stands on o, what the keys that o has written since a mark were
-// before. It returns the mark for the next time: past is how things stood at the first one.
+// Restore writes to past, an overlay on o, the previous values of the keys that o has written since
+// mark. It returns the mark for the next call. Across calls, past thus keeps showing the state as
+// of the first mark.
 func (o *Overlay) Restore(past *Overlay, mark int) int {
 	o.dequeue()
 	for _, w := range o.journal[mark:] {

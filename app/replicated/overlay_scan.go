@@ -4,21 +4,21 @@ import (
 	"github.com/google/btree"
 )
 
-// A scan merges the base with the written keys. Deleted keys make no row and so count no work;
-// passing over them again and again would let a short transaction take minutes. Scans therefore
-// record long runs of them as gaps, like range tombstones, and jump over these from then on.
+// A scan merges the base with the written keys. Deleted keys yield no row and are therefore not
+// charged, so skipping them repeatedly would let a short transaction take minutes. Scans therefore
+// record long runs of deleted keys as gaps, like range tombstones, and jump over them from then on.
 
-// gapKeys is the number of consecutive deleted keys that makes a gap.
+// gapKeys is the number of consecutive deleted keys that forms a gap.
 const gapKeys = 16
 
-// degree is that of the B-trees of an overlay.
+// degree is the degree of an overlay's B-trees.
 const degree = 32
 
 // gap is a range of keys, lo <= key < hi, without a live entry.
 type gap struct{ lo, hi string }
 
-// Scan visits the entries with lo <= key < hi in order, as they stand with all writes so far;
-// a nil hi means to the end. visit must not write.
+// Scan visits the entries with lo <= key < hi in key order, including all writes so far. A nil hi
+// means no upper bound. visit must not write.
 func (o *Overlay) Scan(lo, hi []byte, visit func(key, value []byte) bool) {
 	if o.metered() {
 		o.charge(ScanWork, 0)
@@ -44,11 +44,11 @@ func (o *Overlay) Scan(lo, hi []byte, visit func(key, value []byte) bool) {
 	}
 }
 
-// merge is Scan up to the first gapKeys consecutive deleted keys, whose range it returns. It
-// returns nil at the end of the scan.
+// merge scans until it meets gapKeys consecutive deleted keys, and returns their range. It returns
+// nil at the end of the scan.
 func (o *Overlay) merge(lo, hi []byte, visit func(key, value []byte) bool) (run *gap) {
 	written := keyCursor{keys: o.keys, from: string(lo), hi: hi}
-	first, deleted, stopped := string(lo), 0, false // a run at the start joins the gap before it
+	first, deleted, stopped := string(lo), 0, false // a leading run joins the previous gap
 	emit := func(k string) bool {
 		if v := o.cur[k]; v != nil {
 			first, deleted = "", -1
@@ -79,7 +79,8 @@ func (o *Overlay) merge(lo, hi []byte, visit func(key, value []byte) bool) (run 
 	return run
 }
 
-// indexKeys brings the ordered keys up to date. Most overlays are never scanned, and have none.
+// indexKeys updates the ordered index of written keys. It is built lazily, because most overlays
+// are never scanned.
 func (o *Overlay) indexKeys() {
 	if o.keys == nil {
 		o.keys = btree.NewOrderedG[string](degree)
@@ -92,7 +93,7 @@ func (o *Overlay) indexKeys() {
 	o.indexed = len(o.journal)
 }
 
-// addGap records a gap, joined with those that it touches, and returns the result.
+// addGap records a gap, merges it with adjacent or overlapping ones, and returns the result.
 func (o *Overlay) addGap(g gap) gap {
 	if o.gaps == nil {
 		o.gaps = btree.NewG(degree, func(a, b gap) bool { return a.lo < b.lo })
@@ -117,7 +118,7 @@ func (o *Overlay) gapBefore(key string) (g gap, ok bool) {
 	return g, ok
 }
 
-// splitGap takes a key out of the gap that has it, if any: the key may be live from now on.
+// splitGap removes key from the gap that contains it, if any, because the key may now be live.
 func (o *Overlay) splitGap(key string) {
 	if o.gaps == nil {
 		return
@@ -134,10 +135,10 @@ func (o *Overlay) splitGap(key string) {
 	}
 }
 
-// keyCursor reads ordered keys in growing chunks, so that a short scan reads few.
+// keyCursor iterates over ordered keys in growing chunks, so that a short scan reads few of them.
 type keyCursor struct {
 	keys  *btree.BTreeG[string]
-	from  string // the next chunk begins here
+	from  string // start of the next chunk
 	hi    []byte
 	chunk []string
 	at    int

@@ -12,7 +12,7 @@ import (
 	"weir/stream/state"
 )
 
-// sortedMap is the base of an overlay in tests: a plain sorted list.
+// sortedMap is a sorted list that serves as the base of an overlay.
 type sortedMap []state.Change
 
 func (m sortedMap) ProbeSorted(keys [][]byte, visit func(int, []byte)) {
@@ -45,7 +45,7 @@ func fromMap(m map[string]string) (out sortedMap) {
 	return out
 }
 
-// TestOverlayAgainstMap drives an overlay and a plain map with the same writes and undos.
+// TestOverlayAgainstMap applies the same writes and undos to an overlay and to a plain map.
 func TestOverlayAgainstMap(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		key := rapid.SampledFrom([]string{"a", "b", "c", "d", "e", "f"})
@@ -105,7 +105,7 @@ func checkOverlay(t *rapid.T, o *Overlay, base, want map[string]string) {
 	}
 }
 
-// countingMap counts the entries that scans of it visit.
+// countingMap counts the entries that its scans visit.
 type countingMap struct {
 	sortedMap
 	visited *int
@@ -120,8 +120,8 @@ func (m countingMap) Scan(lo, hi []byte, visit func(k, v []byte) bool) {
 
 func numberedKey(i int) string { return fmt.Sprintf("%04d", i) }
 
-// TestScansSkipDeletedRanges: each scan walked over all rows that the block had deleted, for no
-// work.
+// TestScansSkipDeletedRanges is a regression test: each scan iterated over all rows that the block
+// had deleted, without charge.
 func TestScansSkipDeletedRanges(t *testing.T) {
 	const rows, scans = 5000, 100
 	base, visited := map[string]string{}, 0
@@ -145,7 +145,7 @@ func TestScansSkipDeletedRanges(t *testing.T) {
 	}
 }
 
-// TestGapsAgainstMap mixes deletions of ranges, writes, undos and scans.
+// TestGapsAgainstMap mixes range deletions, writes, undos and scans.
 func TestGapsAgainstMap(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		const keys = 150

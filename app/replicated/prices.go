@@ -2,32 +2,32 @@ package replicated
 
 import "weir/stream/catalog"
 
-// What access to replicated state costs a transaction with a metered budget. Overlays and History
-// charge it themselves, so no caller can read or write for free. Stored bytes count
-// batch.KeptWeight times.
+// The prices of accessing replicated state in a transaction with a metered budget. Overlay and
+// History charge them, so no caller can read or write for free. Stored bytes count batch.KeptWeight
+// times.
 const (
 	// WriteWork is the work of writing or deleting a key.
 	WriteWork = 2
-	// RewriteWork replaces it for a key that the block has written before.
+	// RewriteWork replaces WriteWork for a key that the block has already written.
 	RewriteWork = 1
-	// IndexWork replaces it for an entry of an index.
+	// IndexWork replaces WriteWork for an index entry.
 	IndexWork = 2
 	// ProbeWork is the work of looking up a key that the block has not written.
 	ProbeWork = 1
 	// ScanWork is the work of beginning a scan.
 	ScanWork = 4
-	// ScanEntryBytes is what a scanned entry counts beside its key and its value.
+	// ScanEntryBytes is charged for each scanned entry, in addition to its key and value.
 	ScanEntryBytes = 192
-	// LeafWork is the work of reading one batch of a stream, beside one unit for each LeafRows rows.
+	// LeafWork is the work of reading one batch of a stream, plus one unit per LeafRows rows.
 	LeafWork = 32
 	LeafRows = 8
 )
 
-// FillRowBytes is how many bytes count as one more of backfill_rows when an index is filled or a
-// new constraint is validated under metered execution.
+// FillRowBytes is the number of bytes that count as one more row towards backfill_rows, when an
+// index is backfilled or a new constraint is validated under metered execution.
 const FillRowBytes = 256
 
-// CallWeight is how many units of a metered transaction one unit of function calls counts as.
+// CallWeight is the work that a metered transaction is charged for one unit of function calls.
 const CallWeight = 2
 
 // Sizes of a definition that count as one unit of work.
@@ -37,7 +37,7 @@ const (
 	unitOpenBytes = 16  // bytes of encoded expressions that are decoded for a statement
 )
 
-// constraintColumns is as how many columns a column of a unique constraint or a foreign key counts.
+// constraintColumns is the weight, in columns, of a column in a unique constraint or a foreign key.
 const constraintColumns = 4
 
 // validationWork returns Relation.RowWork and Relation.OpenWork.

@@ -6,8 +6,8 @@ import (
 	"weir/stream/window"
 )
 
-// OpenProducers visits the producers of a role for which streams wait, in order. visit may close
-// them.
+// OpenProducers visits, in order, a role's open producers, which hold back their streams'
+// watermarks. visit may close them.
 func (x *State) OpenProducers(
 	role string, visit func(stream uint32, p *window.Producers, producer string),
 ) {
@@ -23,7 +23,7 @@ func (x *State) OpenProducers(
 	}
 }
 
-// CloseProducers lets streams no longer wait for the producers of a role: one stream, or all for 0.
+// CloseProducers closes a role's producers on one stream, or on all streams if stream is 0.
 func (x *State) CloseProducers(role string, stream uint32) {
 	x.OpenProducers(role, func(of uint32, p *window.Producers, producer string) {
 		if stream == 0 || of == stream {
@@ -32,14 +32,15 @@ func (x *State) CloseProducers(role string, stream uint32) {
 	})
 }
 
-// OpenWriters opens the producers that a grant names, so that the stream waits for them.
+// OpenWriters opens the producers that a grant names, so that the stream's watermark waits for
+// them.
 func (x *State) OpenWriters(stream uint32, role string, writers []string, now int64) {
 	for _, w := range writers {
 		x.Relations[stream].Producers.Grant(logrows.Producer(role, w), now, x.IdleMicros(w))
 	}
 }
 
-// SaveProducers writes the event-time state that a block has changed.
+// SaveProducers writes the watermark state that the block has changed.
 func (x *State) SaveProducers(to *Overlay) {
 	x.Marked(func(r *Relation) {
 		id := r.Def.ID

@@ -6,9 +6,10 @@ import (
 	"weir/stream/plan"
 )
 
-// MayRead refuses a role that may not read what a plan over this state reads; "" is nobody, who
-// reads what everybody does. The newest state has the rights, since one that was taken back opens
-// no past; of a relation that is gone they are those of this state.
+// MayRead returns an error unless role may read all relations that p reads in s. The empty role is
+// anonymous and can read only public relations. Privileges are taken from newest, so that a revoked
+// privilege does not give access to past states. For a relation that has been dropped, they are
+// taken from s.
 func (s *Snapshot) MayRead(newest *Snapshot, role string, p plan.Node) error {
 	if !newest.rules.ReadRights {
 		return nil

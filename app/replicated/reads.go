@@ -13,18 +13,18 @@ import (
 	"weir/stream/plan"
 )
 
-// Lane is where a lane stands.
+// Lane returns the head of a lane.
 func (s *Snapshot) Lane(l tx.Lane) (lane.Head, error) {
 	return lane.Load(s.Reader(units.KindLanes), l)
 }
 
-// Query evaluates a plan once over this snapshot. A scalar error of any row is the query's.
+// Query evaluates a plan once over this snapshot. A scalar error in any row fails the query.
 func (s *Snapshot) Query(p plan.Node) (rows *engine.Rows, err error) {
 	defer Recover(&err)
-	return Whole(s.queries.Query(p, s.Env()))
+	return FailOnFault(s.queries.Query(p, s.Env()))
 }
 
-// Answer is Query in columns, followed by watch: see engine.Env.
+// Answer is like Query, but returns columns. watch is called as described for engine.Env.
 func (s *Snapshot) Answer(p plan.Node, watch func(held int64) error) (a *engine.Answer, err error) {
 	defer Recover(&err)
 	env := s.Env()
@@ -46,7 +46,7 @@ func (s *Snapshot) Find(p plan.Node) (a *engine.Answer, err error) {
 	}
 	def := s.Catalog.ByID(q.Scan.Relation)
 	if !def.Stored() {
-		return engine.LookupStream(q, pieces{Snapshot: s, cached: true}, QueryRows), nil
+		return engine.LookupStream(q, pieces{Snapshot: s, cachedOnly: true}, QueryRows), nil
 	}
 	return s.queries.LookupStored(q, s.Version.Reader(units.RowsOf(def))), nil
 }
@@ -58,7 +58,7 @@ func (s *Snapshot) Executors(p plan.Node) []engine.Executor {
 	return s.queries.Executors(p, env)
 }
 
-// faultOf makes a query fail with the first scalar error of its rows.
+// faultOf returns err, or else the first scalar error in a.
 func faultOf(a *engine.Answer, err error) error {
 	if err == nil && a.Fault != nil {
 		return a.Fault
@@ -66,24 +66,24 @@ func faultOf(a *engine.Answer, err error) error {
 	return err
 }
 
-// Whole makes a query fail with the first scalar error of its rows.
-func Whole(rows *engine.Rows, err error) (*engine.Rows, error) {
+// FailOnFault converts the first scalar error in rows into an error of the query.
+func FailOnFault(rows *engine.Rows, err error) (*engine.Rows, error) {
 	if err == nil && rows.Fault != nil {
 		return nil, rows.Fault
 	}
 	return rows, err
 }
 
-// Readable refuses a query over a relation that does not answer: 55000 for one that is not live,
-// ErrNotKept for one whose rows of this height are gone.
+// Readable returns an error if p reads a relation that is unavailable: 55000 if it is not live, or
+// ErrNotKept if its rows at this height have been pruned.
 func (s *Snapshot) Readable(p plan.Node) error {
 	if rej := entries.NotLive(p, s.Catalog, s.Status); rej != nil {
 		return rej
 	}
-	return s.kept(p)
+	return s.checkRetained(p)
 }
 
-// Why a view is suspended: see entries.
+// Reasons for suspending a view; see package entries.
 const (
 	ReasonState    = entries.ReasonState
 	ReasonBudget   = entries.ReasonBudget
@@ -92,21 +92,21 @@ const (
 	ReasonRevoked  = entries.ReasonRevoked
 )
 
-// HasRole reports whether there is such a role.
+// HasRole reports whether the role exists.
 func (s *Snapshot) HasRole(role string) (bool, error) {
 	return auth.RoleExists(s.Reader(units.KindAuth), role)
 }
 
-// Analyze evaluates a plan as Query does, and counts the rows and the time of each operator.
+// Analyze is like Query, and also measures the rows and the time of each operator.
 func (s *Snapshot) Analyze(p plan.Node, clock func() int64) (
 	*engine.Rows, *engine.Drawing, error,
 ) {
 	rows, d, err := s.queries.Analyze(p, s.Env(), clock)
-	rows, err = Whole(rows, err)
+	rows, err = FailOnFault(rows, err)
 	return rows, d, err
 }
 
-// Profile is Answer with the counts of Analyze.
+// Profile is like Answer, with the measurements of Analyze.
 func (s *Snapshot) Profile(p plan.Node, clock func() int64, watch func(held int64) error) (
 	a *engine.Answer, d *engine.Drawing, err error,
 ) {
@@ -117,15 +117,16 @@ func (s *Snapshot) Profile(p plan.Node, clock func() int64, watch func(held int6
 	return a, d, faultOf(a, err)
 }
 
-// kept refuses a query over relations of which this node does not keep so old rows: 22023.
-func (s *Snapshot) kept(p plan.Node) error {
+// checkRetained rejects a query over a relation whose rows at this height have been pruned (22023)
+// or erased.
+func (s *Snapshot) checkRetained(p plan.Node) error {
 	for _, id := range plan.Inputs(p) {
 		if def := s.Catalog.ByID(id); !s.Version.Keeps(units.RowsOf(def)) {
 			return ErrNotKept{Relation: def.Name, Height: s.Height()}
 		} else if err := s.KeyErasedAfter(def, s.Height()); err != nil {
 			return err
 		} else if def.Log() {
-			if err := s.logKept(p, def); err != nil {
+			if err := s.checkLogRetained(p, def); err != nil {
 				return err
 			}
 		}
@@ -133,8 +134,8 @@ func (s *Snapshot) kept(p plan.Node) error {
 	return nil
 }
 
-// ErrNotKept is a question about a height at which this node keeps others, but not this relation:
-// 22023.
+// ErrNotKept reports that this node retains the requested height, but not for this relation. Its
+// SQLSTATE is 22023.
 type ErrNotKept struct {
 	Relation string
 	Height   int64
@@ -145,11 +146,11 @@ func (e ErrNotKept) Error() string {
 		"relation is shorter than that of others", e.Relation, e.Height)
 }
 
-// Recover turns the panic of a damaged or failing store into an error of whoever reads. It is
-// deferred; other panics go on.
+// Recover converts a panic raised by a corrupt or failing store into an error in *err. It must be
+// deferred. Other panics propagate.
 func Recover(err *error) { Recovered(recover(), err) }
 
-// Recovered does it for a deferred function, which alone can recover.
+// Recovered is Recover for a deferred function that has already called recover.
 func Recovered(panicked any, err *error) {
 	switch p := panicked.(type) {
 	case nil:

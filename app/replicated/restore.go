@@ -15,17 +15,17 @@ import (
 	"weir/stream/plan"
 )
 
-// Restore rebuilds the agreed state in memory from the last checkpoint of a network's ledger, but
-// for the state of operators: see app.
+// Restore rebuilds the in-memory state from the ledger's last checkpoint. Package app loads the
+// operator state separately.
 func Restore(domain tx.Domain, led *ledger.Ledger) (*State, error) {
 	x, err := Load(domain, led.Latest())
 	if err != nil {
 		return nil, err
 	}
-	return x, x.checkKept(led.Latest())
+	return x, x.checkLogRetention(led.Latest())
 }
 
-// Load rebuilds what a version says about its relations, without the state of operators.
+// Load rebuilds the in-memory state of a ledger version, without operator state.
 func Load(domain tx.Domain, v *ledger.Version) (*State, error) {
 	meta := NewOverlay(v.Reader(units.System(units.KindMeta)))
 	if err := checkDomain(domain, meta); err != nil {
@@ -79,7 +79,7 @@ func Load(domain tx.Domain, v *ledger.Version) (*State, error) {
 	return x, nil
 }
 
-// checkDomain refuses a store that belongs to another chain or another genesis file.
+// checkDomain rejects a store that belongs to another chain or another genesis file.
 func checkDomain(domain tx.Domain, meta *Overlay) error {
 	if got := string(meta.Get(units.MetaChain)); got != domain.ChainID {
 		return fmt.Errorf("the data are from chain %q, but the genesis file is from %q", got,
@@ -92,8 +92,7 @@ func checkDomain(domain tx.Domain, meta *Overlay) error {
 	return nil
 }
 
-// CatalogAt reads the catalog of a version, and of the indexes that are being filled the greatest
-// key that was read.
+// CatalogAt loads the catalog of a ledger version, and the backfill cursors of its indexes.
 func CatalogAt(v *ledger.Version) (cat *catalog.Catalog, filling map[uint32][]byte, err error) {
 	defer Recover(&err)
 	l, err := entries.ReadCatalog(v.Reader(units.System(units.KindCatalog)))
@@ -111,7 +110,8 @@ func CatalogAt(v *ledger.Version) (cat *catalog.Catalog, filling map[uint32][]by
 	return cat, l.Fills, err
 }
 
-// restoreRelation makes the in-memory side of a relation: its checks, watermarks and circuit.
+// restoreRelation rebuilds the in-memory state of a relation: its CHECK constraints, watermarks and
+// circuit.
 func (x *State) restoreRelation(def *catalog.Relation, code []byte, v *ledger.Version) error {
 	def.Plan = code
 	if err := x.AddRelation(def); err != nil {
@@ -127,7 +127,7 @@ func (x *State) restoreRelation(def *catalog.Relation, code []byte, v *ledger.Ve
 		return fmt.Errorf("relation %d has no status", def.ID)
 	}
 	if def.Static() {
-		return nil // it runs nowhere
+		return nil // unknown to the engine
 	}
 	var p plan.Node
 	if def.Kind == catalog.View || def.Kind == catalog.Successor {
@@ -151,7 +151,8 @@ func (x *State) restoreRelation(def *catalog.Relation, code []byte, v *ledger.Ve
 	return nil
 }
 
-// Replaced reports whether a view waits for its successor and does not answer meanwhile.
+// Replaced reports whether a view is paused, and unreadable, until its successor has been
+// backfilled.
 func (x *State) Replaced(id uint32) bool {
 	next := catalog.SuccessorOf(id)
 	return next != id && x.Status[id].State == catalog.Backfilling && x.Catalog.ByID(next) != nil

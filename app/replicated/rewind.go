@@ -8,14 +8,14 @@ import (
 	"weir/ledger"
 )
 
-// Savepoint is the part of the state at the beginning of a block that the block may change and
-// that cannot be rebuilt from the ledger.
+// Savepoint holds the state at the start of a block that the block may change and that cannot be
+// rebuilt from the ledger.
 type Savepoint struct {
 	attendance Attendance
 	used       map[uint32][]int64
 }
 
-// Savepoint is taken before a block, for Rewind.
+// Savepoint returns a savepoint for Rewind. It must be taken between blocks.
 func (x *State) Savepoint() Savepoint { return Savepoint{x.Attendance.clone(), x.Used} }
 
 func (a Attendance) clone() Attendance {
@@ -23,9 +23,9 @@ func (a Attendance) clone() Attendance {
 	return a
 }
 
-// Rewind undoes whatever a block has done to the state before JournalStates, even if it stopped
-// half-way. Like a restart it loads the definitions from the last version of the ledger. The states
-// of operators are persistent data structures, of which the engine still has that block's versions.
+// Rewind undoes all changes that a block has made to x before JournalStates, even if the block
+// stopped midway. Like a restart, it loads the definitions from the last ledger version. Operator
+// states are persistent data structures, so the engine still has their previous versions.
 func (x *State) Rewind(to Savepoint, domain tx.Domain, last *ledger.Version) error {
 	fresh, err := Load(domain, last)
 	if err != nil {

@@ -13,19 +13,19 @@ import (
 	"weir/stream/catalog"
 )
 
-// Segment is a run of leaves of a log, which is forgotten as a whole.
+// Segment is a log segment: a range of leaves that retention expires together.
 type Segment = entries.Segment
 
-// Segments are what is kept of one log, ascending.
+// Segments lists the retained segments of one log in ascending order, and its erasures.
 type Segments struct {
 	List  []Segment
-	Bytes uint64 // of all of them
-	Dirty bool   // the open one was not written since it grew
+	Bytes uint64 // total over List
+	Dirty bool   // the open segment has unsaved changes
 
-	Erased []Erased // ascending; a slice that is never changed in place
+	Erased []Erased // ascending; copy-on-write
 }
 
-// Full reports whether the next leaf begins a segment.
+// Full reports whether the next leaf starts a new segment.
 func (s *Segments) Full(p *auth.Parameters, now int64) bool {
 	if len(s.List) == 0 {
 		return true
@@ -44,7 +44,7 @@ func (s *Segments) Grow(index uint64, payload int, now int64) {
 	s.Dirty = true
 }
 
-// loadSegments restores what is kept of the logs, and what was erased.
+// loadSegments restores the segments and erasures of all logs.
 func (x *State) loadSegments(r ledger.Reader) error {
 	return entries.ReadKept(r, func(id uint32, one *Segment, e *Erased) error {
 		s := x.Segments[id]
@@ -65,7 +65,7 @@ func (x *State) loadSegments(r ledger.Reader) error {
 	})
 }
 
-// KeptOf is what a log must keep by the segments that are left of it.
+// KeptOf returns the start of the range that log must retain according to its remaining segments.
 func (s *Segments) KeptOf(log *eventlog.Log) eventlog.Kept {
 	if s == nil || len(s.List) == 0 {
 		return eventlog.Kept{From: log.Size(), Offset: log.Next()}
@@ -73,8 +73,9 @@ func (s *Segments) KeptOf(log *eventlog.Log) eventlog.Kept {
 	return eventlog.Kept{From: s.List[0].First, Offset: s.List[0].Offset}
 }
 
-// checkKept refuses a ledger whose logs keep something else than was agreed.
-func (x *State) checkKept(v *ledger.Version) error {
+// checkLogRetention verifies that each log in the ledger retains exactly the range that the
+// replicated state specifies.
+func (x *State) checkLogRetention(v *ledger.Version) error {
 	for _, id := range slices.Sorted(maps.Keys(x.Relations)) {
 		log := v.Log(units.Log(id))
 		if log == nil {
@@ -89,9 +90,9 @@ func (x *State) checkKept(v *ledger.Version) error {
 	return nil
 }
 
-// Due is how many of the first segments may go: those whose last row is older than retention, and
-// those without which retention_bytes are still kept; none with a row that is unread. next is the
-// offset behind the log.
+// Due returns how many leading segments can expire. A segment can if its last row is older than the
+// retention period, or if retention_bytes remain without it, unless it has a row at or after the
+// offset unread. next is the log's next offset.
 func (s *Segments) Due(r catalog.Retention, now int64, unread, next uint64) int {
 	bytes := s.Bytes
 	for n := range s.List {

@@ -15,8 +15,7 @@ import (
 	"weir/stream/window"
 )
 
-// Snapshot is committed state, for readers: it never changes, and any number of goroutines may
-// use it.
+// Snapshot is an immutable view of committed state. It is safe for concurrent use.
 type Snapshot struct {
 	Version    *ledger.Version
 	Catalog    *catalog.Catalog
@@ -24,26 +23,26 @@ type Snapshot struct {
 
 	rules    protocol.Rules
 	params   auth.Parameters
-	queries  *engine.Engine // evaluates queries; it holds no view
+	queries  *engine.Engine // evaluates ad hoc queries; has no views
 	rels     map[uint32]*Relation
 	statuses map[uint32]catalog.Status
 	marks    map[uint32][]window.Progress // by stream
-	entries  map[uint32]uint64            // of the state of views
+	entries  map[uint32]uint64            // state entries, by view
 	erased   map[uint32][]Erased
-	indexes  map[uint32][]*catalog.Index // by relation: those that have every row
-	columns  *Cache                      // nil: none
-	later    *ErasureLog                 // nil: later erasures are not known
-	still    stillState
+	indexes  map[uint32][]*catalog.Index // fully backfilled indexes, by relation
+	columns  *Cache                      // may be nil
+	later    *ErasureLog                 // erasures of later blocks; may be nil
+	readOnly readOnlyState
 }
 
-// shared is what snapshots have in common until a definition or a status changes.
+// shared holds the data that successive snapshots share until a definition or a status changes.
 type shared struct {
 	catalog  *catalog.Catalog
 	rels     map[uint32]*Relation
-	statuses map[uint32]catalog.Status // nil: one has changed
+	statuses map[uint32]catalog.Status // nil after a change
 }
 
-// Snapshot copies what readers need of the state after a version.
+// Snapshot returns a snapshot of x, which must be the state after the ledger version v.
 func (x *State) Snapshot(v *ledger.Version) *Snapshot {
 	if x.shared == nil || x.shared.catalog != x.Catalog {
 		x.shared = &shared{catalog: x.Catalog, rels: maps.Clone(x.Relations)}
@@ -71,17 +70,16 @@ func (x *State) Snapshot(v *ledger.Version) *Snapshot {
 	return s
 }
 
-// Height is the height of the last committed block.
+// Height returns the height of the snapshot's block.
 func (s *Snapshot) Height() int64 { return int64(s.Version.Height()) }
 
-// AppHash is the hash after that block.
+// AppHash returns the app hash after the snapshot's block.
 func (s *Snapshot) AppHash() [32]byte { return s.Version.AppHash() }
 
-// Rules are those by which the last committed block was executed.
+// Rules returns the rules under which the snapshot's block was executed.
 func (s *Snapshot) Rules() protocol.Rules { return s.rules }
 
-// Alike reports whether another snapshot has the same definitions, of which the same are live, and
-// the same rules and parameters.
+// Alike reports whether other has the same catalog, relation states, rules and parameters.
 func (s *Snapshot) Alike(other *Snapshot) bool {
 	return s.Catalog == other.Catalog && s.rules == other.rules && s.params == other.params &&
 		maps.EqualFunc(s.statuses, other.statuses, func(a, b catalog.Status) bool {
@@ -89,7 +87,7 @@ func (s *Snapshot) Alike(other *Snapshot) bool {
 		})
 }
 
-// Fault is Relation.Fault of a table.
+// Fault returns the Relation.Fault of a table.
 func (s *Snapshot) Fault(table uint32) *tx.Reject {
 	if r := s.rels[table]; r != nil {
 		return r.Fault
@@ -97,29 +95,30 @@ func (s *Snapshot) Fault(table uint32) *tx.Reject {
 	return nil
 }
 
-// Params are the agreed parameters.
+// Params returns the network's parameters.
 func (s *Snapshot) Params() auth.Parameters { return s.params }
 
-// Voted returns the settings that votes change, by name.
+// Voted returns the parameters and the policy by name.
 func (s *Snapshot) Voted() (_ map[string]string, err error) {
 	defer Recover(&err)
 	return auth.Voted(s.Reader(units.KindAuth), s.params, s.rules)
 }
 
-// TxLimits are the limits of transactions that may come next.
+// TxLimits returns the limits on transactions in the next block.
 func (s *Snapshot) TxLimits() tx.Limits { return s.params.TxLimits(s.rules) }
 
-// Status is the status of a relation.
+// Status returns the status of a relation.
 func (s *Snapshot) Status(id uint32) (catalog.Status, bool) {
 	st, ok := s.statuses[id]
 	return st, ok
 }
 
-// StateEntries is how many entries of state a view keeps; 0 for a height of the past.
+// StateEntries returns the entry count of a view's operator state. It is 0 in a snapshot of a past
+// height.
 func (s *Snapshot) StateEntries(view uint32) uint64 { return s.entries[view] }
 
-// Watermarks are those of a stream as they are used, in the order of its definition, also for the
-// relation of its rows that were on time; window.None for one that has not begun.
+// Watermarks returns the effective watermarks of a stream, or of its relation of on-time rows, in
+// the order of its definition. A watermark that has no value yet is window.None.
 func (s *Snapshot) Watermarks(id uint32) []int64 {
 	if r := s.Catalog.ByID(id); r != nil && r.Kind == catalog.OnTime {
 		id = r.Of
@@ -131,10 +130,10 @@ func (s *Snapshot) Watermarks(id uint32) []int64 {
 	return out
 }
 
-// Progress says of each watermark of a stream where it stands, and what it waits for.
+// Progress returns the value of each watermark of a stream, and what holds it back.
 func (s *Snapshot) Progress(stream uint32) []window.Progress { return s.marks[stream] }
 
-// Env is what a one-shot query over this snapshot sees.
+// Env returns the environment for an ad hoc query over this snapshot.
 func (s *Snapshot) Env() engine.Env {
 	return engine.Env{
 		BlockTime: s.TimeMicros, Wide: s.rules.WideRows, Watermarks: s.Marks(),
@@ -151,7 +150,7 @@ func (s *Snapshot) history() History {
 	}
 }
 
-// CallWork is how many units of work one call of a function may take; 0 where nobody counts.
+// CallWork returns the work limit of one function call, or 0 if calls are not metered.
 func CallWork(r protocol.Rules, p *auth.Parameters) int64 {
 	if !r.CallWork {
 		return 0
@@ -159,7 +158,7 @@ func CallWork(r protocol.Rules, p *auth.Parameters) int64 {
 	return int64(p.CallWork)
 }
 
-// QueryRows is how many rows a query may read or make.
+// QueryRows is the maximum number of rows that a query may read or produce.
 const QueryRows = 5_000_000
 
 type snapshotRows struct{ s *Snapshot }
@@ -169,7 +168,7 @@ func (r snapshotRows) Relation(id uint32) state.Reader {
 	return r.s.Version.Reader(units.RowsOf(r.s.Catalog.ByID(id)))
 }
 
-// Reader reads a system unit key by key.
+// Reader returns a reader for a system unit.
 func (s *Snapshot) Reader(kind byte) *Overlay {
 	return NewOverlay(s.Version.Reader(units.System(kind)))
 }

@@ -21,61 +21,61 @@ import (
 	"weir/stream/window"
 )
 
-// State is the agreed state that lives in memory beside the ledger's trees: the catalog, the
-// engine with its operators, and the watermarks. All of it can be rebuilt from a checkpoint.
+// State is the part of the replicated state that is held in memory: the catalog, the engine with
+// its operators, and the watermarks. All of it can be rebuilt from a checkpoint.
 type State struct {
-	Rules     protocol.Rules // by which the last block was executed, or the one under way is
+	Rules     protocol.Rules // of the current block, or else of the last one
 	Params    auth.Parameters
 	Catalog   *catalog.Catalog
 	Engine    *engine.Engine
 	Relations map[uint32]*Relation
 	Status    map[uint32]*catalog.Status
-	// Segments are what is kept of the logs of streams, by relation.
+	// Segments holds the retained log segments of each stream.
 	Segments map[uint32]*Segments
-	Indexes  map[uint32][]*Index // by relation, ascending by id
+	Indexes  map[uint32][]*Index // by relation, in id order
 	Work     Work
-	Headers  headertree.Tree // over the headers of all blocks; under the app hash since a checkpoint
-	// Attendance counts who signs blocks, under rules that know members.
+	Headers  headertree.Tree // over all block headers; hashed only at checkpoints
+	// Attendance counts the validators' signatures, in protocol versions with members.
 	Attendance Attendance
-	// Founders are the validators of the genesis file.
+	// Founders are the validators in the genesis file.
 	Founders []Founder
-	// DroppedErasures are the erasures of the streams that the block has dropped, for the node's
-	// ErasureLog. Commit takes them; they are not replicated state.
+	// DroppedErasures holds the erasures of the streams that the block has dropped, for the node's
+	// ErasureLog. Commit consumes them. They are not replicated state.
 	DroppedErasures map[uint32][]Erased
 
-	// These spare a block from looking at relations that it has not touched. Their zero values mean
-	// that it has to, so they cannot make a node that has restarted differ.
-	CheckedEntries uint64   // the view_entries that all views are known to keep
-	DebtFree       bool     // no view has a debt
+	// These caches let a block skip relations that it has not touched. Their zero values force the
+	// full computation, so a restarted node cannot diverge.
+	CheckedEntries uint64   // the view_entries that all views are known to satisfy
+	DebtFree       bool     // no view has debt
 	marked         []uint32 // see Marked
-	shared         *shared  // what the next snapshot may share with the last
+	shared         *shared  // data that the next snapshot can share with the last
 
-	gone    []ledger.Unit      // states of operators that the block has dropped
-	Touched map[uint32]bool    // statuses that the block has changed
-	Used    map[uint32][]int64 // watermarks of the last step
+	droppedStates []ledger.Unit      // operator states that the block has dropped
+	Touched       map[uint32]bool    // statuses that the block has changed
+	Used          map[uint32][]int64 // watermarks of the last step
 }
 
-// Relation is a relation of the catalog with what its rows need on the way in.
+// Relation is a catalog relation, with the structures needed to validate and encode its rows.
 type Relation struct {
 	Def       *catalog.Relation
 	Types     []value.Type      // of its visible columns
-	Shape     *row.Shape        // of a stream, table or history: the same, and how they have grown
+	Shape     *row.Shape        // Types with their schema versions; stream, table or history only
 	Exprs     []expr.Expr       // CHECK constraints
-	Checks    []*expr.Program   // the same, compiled
-	Log       *logrows.Stream   // of a stream: reads its batches
+	Checks    []*expr.Program   // Exprs, compiled
+	Log       *logrows.Stream   // decodes the batches of a stream
 	Producers window.Watermarks // one per watermark of a stream
-	// Fault says which row has taken the constraints of a table away that came later, if this process
-	// has seen it. It is no agreed state.
+	// Fault describes the row that failed the background validation of a table's new constraints, if
+	// this process ran that validation. It is not replicated state.
 	Fault *tx.Reject
-	// Marked is the relation that shows a stream's rows under its watermarks: the stream itself, or
+	// Marked is the relation that carries a stream's watermarks: the stream itself, or
 	// <stream>_on_time.
 	Marked uint32
-	// RowWork is what a metered budget pays for validating one row, beside calls of functions: it
-	// grows with the columns and the constraints. OpenWork is what it pays for preparing to write.
+	// RowWork is the metered work of validating one row, excluding function calls. It grows with the
+	// columns and constraints. OpenWork is the work of preparing a statement to write.
 	RowWork, OpenWork int64
 }
 
-// NewState is that of a network without relations.
+// NewState returns the state of a network without relations.
 func NewState(version uint32, params auth.Parameters) *State {
 	return &State{
 		Rules: protocol.For(version), Params: params, Catalog: catalog.New(),
@@ -86,7 +86,7 @@ func NewState(version uint32, params auth.Parameters) *State {
 	}
 }
 
-// NewRelation makes the in-memory side of a definition.
+// NewRelation builds the Relation for a definition.
 func NewRelation(def *catalog.Relation) (*Relation, error) {
 	r := &Relation{Def: def, Marked: def.ID}
 	r.Types, _, _ = def.Growth()
@@ -117,7 +117,7 @@ func NewRelation(def *catalog.Relation) (*Relation, error) {
 	return r, nil
 }
 
-// AddRelation adds the in-memory side of a definition.
+// AddRelation builds the Relation for a definition and adds it to x, replacing any earlier version.
 func (x *State) AddRelation(def *catalog.Relation) error {
 	r, err := NewRelation(def)
 	if err != nil {
@@ -130,7 +130,7 @@ func (x *State) AddRelation(def *catalog.Relation) error {
 	return nil
 }
 
-// Marked visits the streams with watermarks, by id.
+// Marked visits the streams that have watermarks, in id order.
 func (x *State) Marked(visit func(r *Relation)) {
 	if x.marked == nil {
 		x.marked = []uint32{}
@@ -149,7 +149,7 @@ func (x *State) Marked(visit func(r *Relation)) {
 	}
 }
 
-// StatusesSaved ends a block's changes of statuses.
+// StatusesSaved resets the tracking of changed statuses at the end of a block.
 func (x *State) StatusesSaved() {
 	if len(x.Touched) > 0 && x.shared != nil {
 		x.shared.statuses = nil
@@ -157,34 +157,34 @@ func (x *State) StatusesSaved() {
 	clear(x.Touched)
 }
 
-// TxLimits are the limits of transactions.
+// TxLimits returns the limits on transactions.
 func (x *State) TxLimits() tx.Limits { return x.Params.TxLimits(x.Rules) }
 
-// Work counts towards the next checkpoint. It starts from zero at each one, so a node
-// that restarts from a checkpoint counts like one that did not.
+// Work counts towards the next checkpoint. It is reset at each checkpoint, so a node that restarts
+// from one has the same counts as the others.
 type Work struct {
 	Payload uint64 // bytes
-	Rows    uint64 // of streams and tables, and those that views were charged for
-	Blocks  uint64 // that changed something
-	Journal uint64 // bytes of the journal of operators' states, which is in memory
-	Height  uint64 // blocks, changed or not
+	Rows    uint64 // stream and table rows, plus the work of views
+	Blocks  uint64 // blocks that changed state
+	Journal uint64 // bytes in the in-memory journal of operator state
+	Height  uint64 // all blocks
 }
 
-// journalShare is how many times the work of a checkpoint the journal of operators' states may take
-// before it makes one.
+// journalShare is the journal size, as a multiple of checkpoint_work, that triggers a checkpoint.
 const journalShare = 4
 
-// rowWork is how many bytes of payload take as long to execute again as one row takes beside its
-// payload: measured, 0.4 us on a machine on which the default of checkpoint_work takes a second.
+// rowWork is the replay cost of one row, expressed in payload bytes. It was measured as 0.4 µs on a
+// machine that replays the default checkpoint_work in one second.
 const rowWork = 24
 
-// Due tells whether a checkpoint is due.
+// Due reports whether a checkpoint is due.
 func (w Work) Due(p auth.Parameters) bool {
 	return w.Payload+rowWork*w.Rows >= p.CheckpointWork || w.Blocks >= p.CheckpointBlocks ||
 		w.Journal/journalShare >= p.CheckpointWork
 }
 
-// IdleMicros is how long a producer may be silent before its stream goes on without it.
+// IdleMicros returns how long a producer may be silent before it stops holding back its stream's
+// watermark.
 func (x *State) IdleMicros(writer string) int64 {
 	if strings.HasPrefix(writer, auth.GatewayPrefix) {
 		return int64(x.Params.GatewayIdleMS) * 1000
@@ -192,7 +192,7 @@ func (x *State) IdleMicros(writer string) int64 {
 	return int64(x.Params.IdleTimeoutMS) * 1000
 }
 
-// SetState moves a relation's status.
+// SetState sets the state and reason in a relation's status.
 func (x *State) SetState(id uint32, to catalog.State, reason string) {
 	st := x.Status[id]
 	invariant.Check(st != nil, "relation %d has no status", id)

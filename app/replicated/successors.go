@@ -7,13 +7,14 @@ import (
 	"weir/stream/catalog"
 )
 
-// RunningViews is how many views can run: their budgets and the share of backfills fit view_work.
+// RunningViews returns the maximum number of running views, such that their budgets and the
+// backfill budget fit into view_work.
 func (x *State) RunningViews() uint64 {
 	return (x.Params.ViewWork - x.Params.BackfillRows) / x.Params.StepRows
 }
 
-// RoomFor reports whether n more views can run beside all that do.
-func (x *State) RoomFor(n int) bool {
+// CanRunMore reports whether n more views can run in addition to the running ones.
+func (x *State) CanRunMore(n int) bool {
 	if x.Rules.BudgetsByUse {
 		return true
 	}
@@ -26,31 +27,32 @@ func (x *State) RoomFor(n int) bool {
 	return uint64(n) <= x.RunningViews()
 }
 
-// Ready reports whether successors that belong together take the places of their views: once all of
-// them are filled, or if none of those views answers anyway. One that was suspended while it was
-// filled keeps its view as it is.
+// Ready reports whether a group of successors can replace their views. That is the case once all
+// are backfilled, or if none of the views is live anyway. A successor that was suspended during its
+// backfill does not replace a live view.
 func (x *State) Ready(group []*catalog.Relation) bool {
-	answer, wait := false, false
+	live, wait := false, false
 	for _, s := range group {
 		st, was := x.Status[s.ID], x.Status[s.Of]
-		answer = answer || was.State == catalog.Live
+		live = live || was.State == catalog.Live
 		wait = wait || st.State == catalog.Backfilling ||
 			st.State == catalog.Suspended && was.State == catalog.Live
 	}
-	return !answer || !wait
+	return !live || !wait
 }
 
-// Unfilled tells of which views, or next definitions of views, not all inputs have been read yet.
-func (x *State) Unfilled(views []uint32) (out []tx.Notice) {
+// BackfillNotices returns a notice for each of the views that is still being backfilled, or whose
+// successor is.
+func (x *State) BackfillNotices(views []uint32) (out []tx.Notice) {
 	for _, id := range views {
-		if n := x.unfilled(id); n != nil {
+		if n := x.backfillNotice(id); n != nil {
 			out = append(out, *n)
 		}
 	}
 	return out
 }
 
-func (x *State) unfilled(id uint32) *tx.Notice {
+func (x *State) backfillNotice(id uint32) *tx.Notice {
 	st := x.Status[id]
 	if st == nil {
 		return nil
@@ -61,13 +63,13 @@ func (x *State) unfilled(id uint32) *tx.Notice {
 		return &tx.Notice{
 			SQLState: "00000",
 			Message:  "materialized view " + name + " is being filled from the rows of its inputs",
-			Hint:     "It answers once it has read them all, " + pace + " rows a block.",
+			Hint:     "It can be queried once it has read them all, " + pace + " rows a block.",
 		}
 	case x.Upcoming(id) != id:
 		return &tx.Notice{
 			SQLState: "00000",
 			Message: "materialized view " + name +
-				" answers by its old query while the new one reads the rows of its inputs",
+				" keeps using its old query while the new one reads the rows of its inputs",
 			Hint: "It changes once the new one has read them all, " + pace + " rows a block.",
 		}
 	}

@@ -1,9 +1,9 @@
-// Package schema has the schemas of a network: whose they are, who may create in them, and where
-// the names of a role's statements are looked up.
+// Package schema manages SQL schemas: their owners, the privilege to create objects in them, and
+// the search paths of roles. It also maintains the name keys in the catalog unit.
 //
-//	catalog, roles, organisations ─> may this role do that? ─> leaves and names of the catalog unit
+// In a network with several organisations, each owns a schema with its name, which is where its
+// roles create objects by default. With a single organisation there is no such schema, and objects
+// go to public.
 //
-// Invariant: an organisation of several owns the schema of its name, and what its roles create
-// without naming a schema goes there. In a network of one organisation there is no such schema:
-// all of it goes to public. Nothing here reads rows: who the organisations are is told.
+// The package must never read rows. The caller supplies the list of organisations in [Network].
 package schema

@@ -6,25 +6,26 @@ import (
 	"weir/stream/catalog"
 )
 
-// Names writes to the catalog unit what has which name, so that one who reads by proofs finds what
-// has a name, or proves that nothing has. Networks of version 1 have no names there: Leaves is nil.
+// Names maintains the name keys in the catalog unit, with which a light client can prove what a
+// name refers to, or that it is unused. Protocol version 1 has no name keys, and Leaves is nil.
 type Names struct{ Leaves *replicated.Overlay }
 
-// Add notes that a name belongs to an id.
+// Add records that a name refers to id.
 func (n Names) Add(class units.NameClass, name catalog.Name, id uint32) {
 	if n.Leaves != nil {
 		n.Leaves.Set(units.NameKey(class, name, id), []byte{1})
 	}
 }
 
-// Remove takes it back.
+// Remove deletes the key that Add wrote.
 func (n Names) Remove(class units.NameClass, name catalog.Name, id uint32) {
 	if n.Leaves != nil {
 		n.Leaves.Set(units.NameKey(class, name, id), nil)
 	}
 }
 
-// AddAll notes the names of what there is when the rules begin to ask for them.
+// AddAll records the names of all existing objects, on upgrade to a protocol version with name
+// keys.
 func (n Names) AddAll(cat *catalog.Catalog) {
 	for _, r := range append(cat.All(), cat.Types()...) {
 		n.Add(units.RelationNames, r.Named(), r.ID)
@@ -37,13 +38,13 @@ func (n Names) AddAll(cat *catalog.Catalog) {
 	}
 }
 
-// put writes a schema.
+// put writes the leaf and the name key of a schema.
 func (n Names) put(s *catalog.Schema) {
 	n.Leaves.Set(units.CatalogKey(s.ID, catalog.LeafSchema), catalog.AppendSchema(nil, s))
 	n.Add(units.SchemaNames, catalog.Name{Name: s.Name}, s.ID)
 }
 
-// forget removes a schema.
+// forget deletes the leaf and the name key of a schema.
 func (n Names) forget(s *catalog.Schema) {
 	n.Leaves.Set(units.CatalogKey(s.ID, catalog.LeafSchema), nil)
 	n.Remove(units.SchemaNames, catalog.Name{Name: s.Name}, s.ID)

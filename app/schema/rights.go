@@ -11,25 +11,27 @@ import (
 	"weir/stream/catalog"
 )
 
-// Rights of a role on a schema. Everybody reads everything, so Usage is kept and changes nothing.
+// Privileges on a schema. Usage is stored but has no effect, because schemas do not restrict
+// reading.
 const (
 	Create auth.Rights = 1 << iota
 	Usage
 )
 
-// Network is whose schemas they are: its organisations, and who signs a statement.
+// Network is the context for privilege checks on schemas: the organisations, and the signer of the
+// statement.
 type Network struct {
 	Roles  auth.State
-	Orgs   []string // names of its organisations
-	Left   []string // of those that were one
-	System string   // the role of the network itself
+	Orgs   []string // current organisations
+	Left   []string // former organisations
+	System string   // the network's own role
 	Member auth.Member
 }
 
-// several reports whether the network belongs to several organisations, each of which has a schema.
+// several reports whether the network has several organisations, each with its own schema.
 func (n *Network) several() bool { return len(n.Orgs) > 1 }
 
-// granted reports whether the signer's role or its organisation has been granted a right.
+// granted reports whether the signer's role or its organisation has a privilege on a schema.
 func (n *Network) granted(schema uint32, right auth.Rights) bool {
 	for _, role := range []string{n.Member.Role, n.Member.Org} {
 		g, err := auth.LoadGrant(n.Roles, schema, role)
@@ -41,8 +43,9 @@ func (n *Network) granted(schema uint32, right auth.Rights) bool {
 	return false
 }
 
-// owns reports whether a schema is the signer's: his own, or that of a part of his organisation, if
-// he signs for that. Public belongs to the network, or to who governs it alone.
+// owns reports whether the signer owns a schema, directly or as the organisation of the owning
+// sub-role. The schema public belongs to the network, or to the roles with GOVERN if there is only
+// one organisation.
 func (n *Network) owns(cat *catalog.Catalog, schema uint32) bool {
 	s := cat.SchemaByID(schema)
 	switch {
@@ -59,15 +62,14 @@ func (n *Network) owns(cat *catalog.Catalog, schema uint32) bool {
 	return of.Org != "" && of.Org == n.Member.Role
 }
 
-// shares reports whether a schema is that of the signer's organisation, in which its parts may
-// create that have the right.
-func (n *Network) shares(cat *catalog.Catalog, schema uint32) bool {
+// inOwnOrg reports whether a schema belongs to the signer's organisation and the signer has CREATE.
+func (n *Network) inOwnOrg(cat *catalog.Catalog, schema uint32) bool {
 	s := cat.SchemaByID(schema)
 	return s != nil && s.Owner == n.Member.Org && n.Member.Rights.Has(auth.Create)
 }
 
-// MayDefine refuses DDL by a role that may create nowhere: it has neither the right CREATE nor a
-// grant on a schema.
+// MayDefine rejects DDL from a role that has neither the CREATE privilege nor a CREATE grant on any
+// schema.
 func (n *Network) MayDefine(cat *catalog.Catalog) error {
 	err := n.Member.CheckCreate()
 	if err == nil || n.granted(catalog.Public, Create) ||
@@ -79,10 +81,10 @@ func (n *Network) MayDefine(cat *catalog.Catalog) error {
 	return err
 }
 
-// MayCreate refuses to create something in a schema: 42501.
+// MayCreate returns 42501 unless the signer may create objects in a schema.
 func (n *Network) MayCreate(cat *catalog.Catalog, schema uint32) *tx.Reject {
 	free := schema == catalog.Public && !n.several() && n.Member.Rights.Has(auth.Create)
-	if free || n.owns(cat, schema) || n.shares(cat, schema) || n.granted(schema, Create) {
+	if free || n.owns(cat, schema) || n.inOwnOrg(cat, schema) || n.granted(schema, Create) {
 		return nil
 	}
 	rej := tx.RejectSQL("42501", "permission denied for schema "+cat.SchemaName(schema))
@@ -92,7 +94,7 @@ func (n *Network) MayCreate(cat *catalog.Catalog, schema uint32) *tx.Reject {
 	return rej
 }
 
-// mayOwn refuses who does not own a schema: 42501.
+// mayOwn returns 42501 unless the signer owns a schema.
 func (n *Network) mayOwn(cat *catalog.Catalog, schema uint32) *tx.Reject {
 	if n.owns(cat, schema) {
 		return nil
@@ -100,8 +102,8 @@ func (n *Network) mayOwn(cat *catalog.Catalog, schema uint32) *tx.Reject {
 	return tx.RejectSQL("42501", "must be owner of schema "+cat.SchemaName(schema))
 }
 
-// CheckOrganisation refuses the name of a new organisation, which begins its search path, if a
-// schema has it already, or none can have it.
+// CheckOrganisation rejects a name for a new organisation that is taken by a schema or is not a
+// valid schema name, because the name heads the organisation's search path.
 func CheckOrganisation(cat *catalog.Catalog, name string) *tx.Reject {
 	if id, taken := cat.SchemaNamed(name); taken && id != catalog.Public {
 		rej := tx.RejectSQL("42710", "organisation "+strconv.Quote(name)+

@@ -12,13 +12,13 @@ import (
 	"weir/stream/sql"
 )
 
-// Path is the search path of a statement: what it names, else that of its role, which begins with
-// the schema of its organisation. nil stands for public alone.
+// Path returns the search path of a statement: named if that is not empty, and otherwise the role's
+// default, which starts with its organisation's schema. A nil path means only the schema public.
 func Path(cat *catalog.Catalog, roles auth.Reader, role string, named []string) ([]string, error) {
 	return entries.Path(cat, roles, role, named)
 }
 
-// PathOfGateway is the search path of the organisation for which the gateway of a node acts.
+// PathOfGateway returns the search path of the organisation for which a gateway key acts.
 func PathOfGateway(cat *catalog.Catalog, roles auth.Reader, key auth.Key) ([]string, error) {
 	for _, s := range cat.Schemas() {
 		if s.Name != s.Owner {
@@ -35,9 +35,10 @@ func PathOfGateway(cat *catalog.Catalog, roles auth.Reader, key auth.Key) ([]str
 	return nil, nil
 }
 
-// Seat gives every organisation of several that has none the schema of its name, and the network
-// those of organisations that have left. It is for the end of a block, and changes cat.
-func (n *Network) Seat(cat *catalog.Catalog, names Names) {
+// SyncOrgSchemas creates the missing schemas of organisations, if there are several, and transfers
+// the schemas of former organisations to the network. It runs at the end of a block, and modifies
+// cat.
+func (n *Network) SyncOrgSchemas(cat *catalog.Catalog, names Names) {
 	for _, org := range n.Left {
 		id, _ := cat.SchemaNamed(org)
 		if s := cat.SchemaByID(id); s != nil && s.Owner == org {
@@ -59,8 +60,9 @@ func (n *Network) Seat(cat *catalog.Catalog, names Names) {
 	}
 }
 
-// Change checks CREATE SCHEMA, DROP SCHEMA, GRANT and REVOKE, and changes cat and the grants. write
-// does the rest, once the whole body is accepted. Schemas that are dropped are empty already.
+// Change validates CREATE SCHEMA, DROP SCHEMA, GRANT or REVOKE, and applies it to cat and the
+// grants. The caller must call write, which updates the catalog unit, once the transaction is
+// accepted. Dropped schemas must already be empty.
 func (n *Network) Change(cat *catalog.Catalog, stmt sql.Statement, lim tx.Limits) (
 	write func(Names), rej *tx.Reject,
 ) {
@@ -91,7 +93,7 @@ func (n *Network) Change(cat *catalog.Catalog, stmt sql.Statement, lim tx.Limits
 	return write, nil
 }
 
-// create makes a schema for the signer, or for another role of his organisation.
+// create creates a schema owned by the signer or by another role of its organisation.
 func (n *Network) create(cat *catalog.Catalog, s *sql.CreateSchema) (func(Names), *tx.Reject) {
 	def := &catalog.Schema{Name: s.Name, Owner: n.Member.Role}
 	if s.Owner != "" && s.Owner != n.Member.Role {
@@ -115,7 +117,8 @@ func (n *Network) create(cat *catalog.Catalog, s *sql.CreateSchema) (func(Names)
 	return func(names Names) { names.put(def) }, nil
 }
 
-// MayDrop refuses to drop schemas that are not the signer's, or that an organisation needs.
+// MayDrop refuses to drop a schema that the signer does not own, or that belongs to a current
+// organisation.
 func (n *Network) MayDrop(cat *catalog.Catalog, schemas []uint32) *tx.Reject {
 	for _, id := range schemas {
 		if rej := n.mayOwn(cat, id); rej != nil {

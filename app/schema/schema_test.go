@@ -34,9 +34,9 @@ func owners(cat *catalog.Catalog) string {
 	return strings.Join(out, ", ")
 }
 
-// TestSeat: the organisation of a network that is alone has no schema. With the second one both get
-// theirs, and that of one that leaves belongs to the network.
-func TestSeat(t *testing.T) {
+// TestSyncOrgSchemas checks that a sole organisation has no schema, that both get one when a second
+// joins, and that the network inherits the schema of one that leaves.
+func TestSyncOrgSchemas(t *testing.T) {
 	cat, leaves := catalog.New(), replicated.NewOverlay(empty{})
 	for _, c := range []struct {
 		orgs, left []string
@@ -48,7 +48,7 @@ func TestSeat(t *testing.T) {
 		{[]string{"alpha"}, []string{"beta"}, "alpha of alpha, beta of network"},
 	} {
 		n := &Network{Orgs: c.orgs, Left: c.left, System: "network"}
-		n.Seat(cat, Names{Leaves: leaves})
+		n.SyncOrgSchemas(cat, Names{Leaves: leaves})
 		if got := owners(cat); got != c.want {
 			t.Errorf("organisations %v, left %v: %s, want %s", c.orgs, c.left, got, c.want)
 		}
@@ -70,8 +70,8 @@ func TestCheckOrganisation(t *testing.T) {
 	}
 }
 
-// TestMayCreate says who may create where, for a role of alpha, in networks of one organisation and
-// of two.
+// TestMayCreate checks where a role of alpha may create objects, in networks with one and with two
+// organisations.
 func TestMayCreate(t *testing.T) {
 	cat, roles := catalog.New(), replicated.NewOverlay(empty{})
 	g := &auth.Genesis{ProtocolVersion: 2, Parameters: auth.ParametersOf(2)}
@@ -81,7 +81,7 @@ func TestMayCreate(t *testing.T) {
 	if err := auth.Install(roles, g); err != nil {
 		t.Fatal(err)
 	}
-	(&Network{Orgs: []string{"alpha", "beta"}}).Seat(cat,
+	(&Network{Orgs: []string{"alpha", "beta"}}).SyncOrgSchemas(cat,
 		Names{Leaves: replicated.NewOverlay(empty{})})
 	alpha, _ := cat.SchemaNamed("alpha")
 	beta, _ := cat.SchemaNamed("beta")

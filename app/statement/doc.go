@@ -1,3 +1,3 @@
-// Package statement binds the statements of transactions, and makes rejections of what the SQL
-// front end and the engine refuse.
+// Package statement binds the SQL statements of transactions under a protocol version, and converts
+// the errors of the SQL front end and the engine into rejections.
 package statement

@@ -5,7 +5,7 @@ import (
 	"weir/stream/sql"
 )
 
-// BindOptions says how the statements in a role's transactions are bound under some rules.
+// BindOptions returns the options for binding a role's statements under the given rules.
 func BindOptions(r protocol.Rules, role string) sql.Options {
 	return sql.Options{
 		Role: role, LateRows: r.LateRows, PlanCodec: r.PlanCodec, Former: !r.Exact,
@@ -14,7 +14,7 @@ func BindOptions(r protocol.Rules, role string) sql.Options {
 	}
 }
 
-// Features are the rules that the binder asks for.
+// Features returns the protocol features that affect the binder.
 func Features(r protocol.Rules) sql.Features {
 	return sql.Features{
 		RowOrder:         r.RowOrder,

@@ -12,8 +12,8 @@ import (
 	"weir/stream/value"
 )
 
-// Bind parses and binds a text that must hold exactly one statement. Without a meter in the options
-// it does so as blocks without MeteredPlanning do: with no bound.
+// Bind parses and binds a text that must contain exactly one statement. If o has no meter, the work
+// is unlimited, as in blocks without MeteredPlanning.
 func Bind(text string, cat *catalog.Catalog, o sql.Options) (sql.Statement, *tx.Reject) {
 	if o.Meter == nil {
 		o.Meter = cost.Off
@@ -35,10 +35,10 @@ func Bind(text string, cat *catalog.Catalog, o sql.Options) (sql.Statement, *tx.
 	return stmt, nil
 }
 
-// stateInternal is the SQLSTATE of what broke. It has a code of its own among refusals.
+// stateInternal is the SQLSTATE of internal errors, which have their own rejection code.
 const stateInternal = "XX000"
 
-// Refused turns a refusal of the SQL front end into that of its transaction.
+// Refused converts an error of the SQL front end into a rejection.
 func Refused(err error) *tx.Reject {
 	if e, ok := errors.AsType[*sql.Error](err); ok {
 		if e.SQLState == stateInternal {
@@ -56,7 +56,7 @@ func Refused(err error) *tx.Reject {
 	return tx.Rejectf(tx.CodeInternal, "internal error in the statement")
 }
 
-// QueryRefused turns a failure of a one-shot query into that of its transaction.
+// QueryRefused converts the error of an ad hoc query into a rejection.
 func QueryRefused(err error) *tx.Reject {
 	if e, ok := errors.AsType[*value.Error](err); ok {
 		if e.SQLState == stateInternal {

@@ -12,8 +12,8 @@ import (
 	"weir/stream/value"
 )
 
-// Retract records rows of a stream as retracted, each at most once. The writer is that of the
-// stream's corrections. Rows are in the stream's row space, with what RETURNING needs behind it.
+// Retract records rows of a stream as retracted, each at most once. w must write to the stream's
+// corrections. The rows are in the stream's row space, followed by the values that RETURNING needs.
 func (w *Writer) Retract(
 	stream *catalog.Relation, rows [][]value.Datum, by catalog.Stamp, marks []int64, out *Returned,
 ) *tx.Reject {
@@ -23,11 +23,11 @@ func (w *Writer) Retract(
 	})
 	for _, r := range rows {
 		key := row.AppendKeyDatums(nil, r[offset:offset+1])
-		if w.overlay.Get(key) != nil { // by another part of the statement
+		if w.overlay.Get(key) != nil { // retracted by another part of the statement
 			continue
 		}
 		w.Wide.Charge(versionWork, 2*engine.DatumBytes*int64(len(w.rel.Types)))
-		w.Shown.took(r[:offset+1])
+		w.Digest.foundRow(r[:offset+1])
 		if rej := cmp.Or(w.put(key, stream.CorrectionOf(r, by, marks), nil), w.spent()); rej != nil {
 			return rej
 		}
@@ -38,8 +38,8 @@ func (w *Writer) Retract(
 	return nil
 }
 
-// Blank takes the values out of the corrections of rows with first <= offset < end, which have been
-// erased. The records stay. Views are not told.
+// Blank clears the values in the corrections of the erased rows first <= offset < end. The records
+// remain, and views receive no delta.
 func (w *Writer) Blank(stream *catalog.Relation, first, end uint64) *tx.Reject {
 	keyOf := func(offset uint64) []byte {
 		return row.AppendKeyDatums(nil, []value.Datum{value.NewInt8(int64(offset))})

@@ -1,10 +1,11 @@
-// Package table changes the rows of tables: it judges each new row against the columns, the key and
-// the constraints, keeps the history of tables that have one, and collects what views and the
-// client are to see.
+// Package table writes the rows of one table. A [Writer] validates each new row against the
+// columns, the primary key and the CHECK constraints, writes it to the table's overlay, and
+// maintains the table's history if it has one. It collects the delta for views ([Writer.Deltas])
+// and the RETURNING rows for the client.
 //
-// In go a table, the overlay of its rows, the block's time, and rows or expressions over them; out
-// come the overlay's writes, the rows that left and came (Writer.Deltas), or a refusal.
+// [ResultDigest] hashes the result of a statement for conflict detection; package optimistic
+// explains the scheme.
 //
-// What it must never do: know who may write; read another table; see the block. A statement that is
-// refused half-way leaves its writes in the overlay: whoever owns that takes them back.
+// The package must never check privileges, read another table or access the block. A statement that
+// is rejected midway leaves its writes in the overlay, and the overlay's owner must roll them back.
 package table

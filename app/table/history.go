@@ -13,9 +13,9 @@ import (
 	"weir/stream/value"
 )
 
-// history keeps the history of a table beside its rows: each change of a row is a version under
-// the row's key and the stamp of its transaction, and replaces one with the same key. A change that
-// undoes another one still leaves a version.
+// history maintains the history of a table. Each change to a row writes a version, keyed by the
+// row's key and the stamp of its transaction, replacing any version with the same key. A change
+// that undoes another still leaves a version.
 type history struct {
 	rel     *replicated.Relation
 	by      catalog.Stamp
@@ -24,18 +24,18 @@ type history struct {
 	budget  *batch.Budget
 }
 
-// versionWork is what a metered budget pays for a version beside reading and writing it.
+// versionWork is the metered work of a version, in addition to reading and writing it.
 const versionWork = 6
 
-// KeepHistory makes the writer keep the history of its table too.
+// KeepHistory makes the writer also maintain its table's history.
 func (w *Writer) KeepHistory(rel *replicated.Relation, rows *replicated.Overlay, by catalog.Stamp) {
 	w.history = &history{
 		budget: w.Wide, rel: rel, by: by, overlay: rows, delta: batch.NewBuilder(rel.Types, 0),
 	}
 }
 
-// add writes what a row of the table has become. It refuses a version that was erased under the
-// same key: views still have that one, and could not be told to replace it.
+// add writes a new version of a row. It rejects a version whose key has just been erased, because
+// views still hold the erased version and cannot be sent its retraction.
 func (h *history) add(table *catalog.Relation, vals []value.Datum, deleted bool) *tx.Reject {
 	if h == nil {
 		return nil
@@ -55,14 +55,14 @@ func (h *history) add(table *catalog.Relation, vals []value.Datum, deleted bool)
 	return nil
 }
 
-// decode reads a stored version.
+// decode decodes a stored version.
 func (h *history) decode(entry []byte) []value.Datum {
 	weight, version, err := h.rel.Shape.DecodeEntry(entry)
 	invariant.Check(err == nil && weight == 1, "a row of history %d is broken: %v", h.rel.Def.ID, err)
 	return version
 }
 
-// keyAt encodes some columns of a row as a key.
+// keyAt encodes the given columns of a row as a key.
 func keyAt(vals []value.Datum, columns []int) []byte {
 	parts := make([]value.Datum, len(columns))
 	for i, c := range columns {

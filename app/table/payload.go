@@ -8,27 +8,26 @@ import (
 	"weir/stream/value"
 )
 
-// DecodeChanges reads the payload of a Change under a schema version: what is done, and the columns
-// of the rows as the table has them now. Clients send the columns that they see; hidden ones are
-// NULL.
+// DecodeChanges decodes the payload of a Change with the given schema version into row operations
+// and columns. Clients send only the visible columns, so hidden ones are filled with NULL.
 func DecodeChanges(rel *replicated.Relation, version uint32, payload []byte, rows int) (
 	ops []row.Op, cols []*value.Vec, n int, err error,
 ) {
 	width := rel.Shape.Width(version)
-	shown := slices.DeleteFunc(rel.Def.ShownColumns(), func(c int) bool { return c >= width })
-	types := make([]value.Type, len(shown))
-	for i, c := range shown {
+	visible := slices.DeleteFunc(rel.Def.ShownColumns(), func(c int) bool { return c >= width })
+	types := make([]value.Type, len(visible))
+	for i, c := range visible {
 		types[i] = rel.Types[c]
 	}
 	ops, sent, n, err := row.DecodeChanges(types, payload, rows)
 	if err != nil {
 		return nil, nil, 0, err
 	}
-	if len(shown) == width {
+	if len(visible) == width {
 		return ops, sent, n, nil
 	}
 	cols = make([]*value.Vec, width, len(rel.Types))
-	for i, c := range shown {
+	for i, c := range visible {
 		cols[c] = sent[i]
 	}
 	for c, v := range cols {

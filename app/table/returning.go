@@ -8,37 +8,37 @@ import (
 	"weir/stream/value"
 )
 
-// ReturningBytes is how many bytes of encoded rows the RETURNING of one statement may give; more
-// is refused with 54000.
+// ReturningBytes is the maximum encoded size of the RETURNING rows of one statement. Exceeding it
+// fails with 54000.
 const ReturningBytes = 4 << 20
 
-// Returned collects the rows of RETURNING. Every node evaluates them, since an error in one
-// refuses the statement; only the node whose client waits keeps them, outside agreed state. A nil
-// collector, of a statement without RETURNING, takes nothing.
+// Returned collects the rows of RETURNING. Every node evaluates them, because an error in one
+// rejects the statement. Only the node with the waiting client keeps them, outside the replicated
+// state. A nil *Returned, for a statement without RETURNING, ignores all rows.
 type Returned struct {
-	exprs []expr.Expr
-	keep  bool
-	size  int
-	rows  [][]value.Datum
-	shown *Shown
-	asked bool            // a query answers them, over raw
-	raw   [][]value.Datum // rows that the statement has changed, with what its query has behind them
+	exprs         []expr.Expr
+	keep          bool
+	size          int
+	rows          [][]value.Datum
+	digest        *ResultDigest
+	hasSubqueries bool            // RETURNING has subqueries, and is evaluated as a query over raw
+	raw           [][]value.Datum // changed rows, followed by the extra columns of the source query
 }
 
-// Returning collects what r gives; with keep, for a client that waits.
+// Returning returns a collector for the clause r. With keep, it retains the rows for a client.
 func Returning(r *sql.Returning, keep bool) *Returned {
-	return &Returned{exprs: r.Exprs, keep: keep, asked: r.Asked != nil}
+	return &Returned{exprs: r.Exprs, keep: keep, hasSubqueries: r.Asked != nil}
 }
 
-// Show sums up the rows too.
-func (r *Returned) Show(s *Shown) { r.shown = s }
+// SetDigest makes the collector add its rows to a result digest.
+func (r *Returned) SetDigest(s *ResultDigest) { r.digest = s }
 
-// add evaluates RETURNING over one row.
+// add evaluates RETURNING for one row.
 func (r *Returned) add(vals []value.Datum, env expr.Env) *tx.Reject {
 	if r == nil {
 		return nil
 	}
-	if r.asked {
+	if r.hasSubqueries {
 		r.raw = append(r.raw, vals)
 		return nil
 	}
@@ -46,30 +46,31 @@ func (r *Returned) add(vals []value.Datum, env expr.Env) *tx.Reject {
 	if rej != nil {
 		return rej
 	}
-	return r.take(out)
+	return r.emit(out)
 }
 
-// Answer puts what a query over the changed rows gives in their place, if RETURNING asks for one.
+// Answer evaluates a RETURNING clause with subqueries, by calling ask with the changed rows. For
+// any other clause it does nothing.
 func (r *Returned) Answer(ask func(rows [][]value.Datum) ([][]value.Datum, *tx.Reject)) *tx.Reject {
-	if r == nil || !r.asked {
+	if r == nil || !r.hasSubqueries {
 		return nil
 	}
 	rows, rej := ask(r.raw)
 	r.raw = nil
 	for _, one := range rows {
-		if rej = r.take(one); rej != nil {
+		if rej = r.emit(one); rej != nil {
 			return rej
 		}
 	}
 	return rej
 }
 
-// take counts a row that is given.
-func (r *Returned) take(out []value.Datum) *tx.Reject {
+// emit accounts for one result row, adds it to the digest, and keeps it if requested.
+func (r *Returned) emit(out []value.Datum) *tx.Reject {
 	if r.size += len(row.AppendRowDatums(nil, out)); r.size > ReturningBytes {
 		return tx.RejectSQL("54000", "the result of RETURNING exceeds the size limit")
 	}
-	r.shown.Row(out)
+	r.digest.Row(out)
 	if r.keep {
 		r.rows = append(r.rows, out)
 	}

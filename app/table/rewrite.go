@@ -9,7 +9,7 @@ import (
 	"weir/stream/value"
 )
 
-// All are the rows of the table.
+// All returns all rows of the table.
 func (w *Writer) All() ([][]value.Datum, *tx.Reject) {
 	rows, rej := w.Matching(nil, nil)
 	out := make([][]value.Datum, len(rows))
@@ -19,11 +19,11 @@ func (w *Writer) All() ([][]value.Datum, *tx.Reject) {
 	return out, rej
 }
 
-// Rewrite fills the table, which is empty, with what becomes of the rows that it had under another
-// definition. They change in no column that a view reads, so the table has no delta. Only a history
-// with a version for each transaction gets versions.
+// Rewrite fills the empty table by applying set to the rows that it had under its previous
+// definition. No column that a view reads changes, so there is no delta. Versions are written only
+// to a history that has one per transaction.
 func (w *Writer) Rewrite(old [][]value.Datum, set []expr.Expr) *tx.Reject {
-	if w.Unfollowed = true; !w.rel.Def.PerTransaction() {
+	if w.NoDeltas = true; !w.rel.Def.PerTransaction() {
 		w.history = nil
 	}
 	for _, r := range old {
@@ -35,7 +35,7 @@ func (w *Writer) Rewrite(old [][]value.Datum, set []expr.Expr) *tx.Reject {
 			w.number(vals)
 		}
 		if rej := w.validate(vals); rej != nil {
-			return w.broken(rej, vals)
+			return w.existingRowError(rej, vals)
 		}
 		key, rej := w.key(vals)
 		if rej != nil {
@@ -52,27 +52,27 @@ func (w *Writer) Rewrite(old [][]value.Datum, set []expr.Expr) *tx.Reject {
 	return nil
 }
 
-// Judge refuses a definition that a row of the table breaks.
-func (w *Writer) Judge() *tx.Reject {
+// ValidateAll checks all existing rows against the table's new definition.
+func (w *Writer) ValidateAll() *tx.Reject {
 	rows, rej := w.All()
 	for _, vals := range rows {
-		if rej := w.JudgeRow(vals); rej != nil {
+		if rej := w.ValidateExisting(vals); rej != nil {
 			return rej
 		}
 	}
 	return rej
 }
 
-// JudgeRow refuses a definition that a row breaks.
-func (w *Writer) JudgeRow(vals []value.Datum) *tx.Reject {
+// ValidateExisting checks one existing row against the table's new definition.
+func (w *Writer) ValidateExisting(vals []value.Datum) *tx.Reject {
 	if rej := w.validate(vals); rej != nil {
-		return w.broken(rej, vals)
+		return w.existingRowError(rej, vals)
 	}
 	return nil
 }
 
-// broken says of a row that was there what validate says of a new one.
-func (w *Writer) broken(rej *tx.Reject, vals []value.Datum) *tx.Reject {
+// existingRowError rewords an error from validate as PostgreSQL does for an existing row.
+func (w *Writer) existingRowError(rej *tx.Reject, vals []value.Datum) *tx.Reject {
 	out, def := *rej, w.rel.Def
 	out.Detail = ""
 	switch rej.SQLState {
@@ -99,8 +99,8 @@ func (w *Writer) broken(rej *tx.Reject, vals []value.Datum) *tx.Reject {
 	return &out
 }
 
-// Clear deletes all rows of the table, for who must hear of each. few is false, and nothing is
-// done, if there are more than limit.
+// Clear deletes all rows individually, so that views and the history see each deletion. If there
+// are more than limit, it does nothing and few is false.
 func (w *Writer) Clear(limit int) (few bool, rej *tx.Reject) {
 	n := 0
 	w.overlay.Scan(nil, nil, func([]byte, []byte) bool {

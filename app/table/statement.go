@@ -26,11 +26,11 @@ func EvalAll(list []expr.Expr, row []value.Datum, env expr.Env) ([]value.Datum, 
 	return out, nil
 }
 
-// InsertRows runs an INSERT of rows; on says what becomes of one whose key is taken, nil: it fails.
+// InsertRows inserts rows. on is the ON CONFLICT clause; if it is nil, a duplicate key is an error.
 func (w *Writer) InsertRows(rows [][]value.Datum, on *sql.Conflict, out *Returned) *tx.Reject {
 	i := &inserter{w: w, on: on, out: out}
 	if on != nil && on.Asked != nil {
-		if rej := i.ask(rows); rej != nil {
+		if rej := i.evalSubqueries(rows); rej != nil {
 			return rej
 		}
 	}
@@ -45,18 +45,18 @@ func (w *Writer) InsertRows(rows [][]value.Datum, on *sql.Conflict, out *Returne
 	return nil
 }
 
-// inserter runs one INSERT.
+// inserter executes one INSERT.
 type inserter struct {
 	w       *Writer
 	on      *sql.Conflict
 	out     *Returned
-	written map[string]bool // keys of rows that the statement has put, for DO UPDATE
-	answers [][]value.Datum // of on.Asked, by the places of the rows; nil: it was not in conflict
+	written map[string]bool // keys that the statement has written, for DO UPDATE
+	answers [][]value.Datum // results of on.Asked by row index; nil if no conflict
 }
 
-// ask asks for the rows that are in conflict with what the table has now. One that is in conflict
-// with a row of the statement itself is refused.
-func (i *inserter) ask(rows [][]value.Datum) *tx.Reject {
+// evalSubqueries evaluates the subqueries of DO UPDATE for the rows that conflict with existing
+// ones. A row that conflicts with another row of the statement is rejected later.
+func (i *inserter) evalSubqueries(rows [][]value.Datum) *tx.Reject {
 	i.answers = make([][]value.Datum, len(rows))
 	var both [][]value.Datum
 	var at []int
@@ -69,7 +69,7 @@ func (i *inserter) ask(rows [][]value.Datum) *tx.Reject {
 		if rej != nil {
 			return rej
 		}
-		key, taken := i.holder(key, i.w.overlay.Get(key) != nil, vals)
+		key, taken := i.conflictingRow(key, i.w.overlay.Get(key) != nil, vals)
 		if taken {
 			both = append(both, append(i.w.decode(i.w.overlay.Get(key)), vals...))
 			at = append(at, n)
@@ -85,7 +85,7 @@ func (i *inserter) ask(rows [][]value.Datum) *tx.Reject {
 	return rej
 }
 
-// row inserts one row, or does what ON CONFLICT says.
+// row inserts one row, or applies the ON CONFLICT action.
 func (i *inserter) row(at int, vals []value.Datum) *tx.Reject {
 	w := i.w
 	w.number(vals)
@@ -98,7 +98,7 @@ func (i *inserter) row(at int, vals []value.Datum) *tx.Reject {
 	}
 	taken := w.overlay.Get(key) != nil
 	if i.on != nil {
-		key, taken = i.holder(key, taken, vals)
+		key, taken = i.conflictingRow(key, taken, vals)
 	}
 	switch {
 	case !taken:
@@ -114,7 +114,7 @@ func (i *inserter) row(at int, vals []value.Datum) *tx.Reject {
 		return w.duplicate(key)
 	case i.on.Set == nil:
 		return nil
-	case i.written[string(key)], w.Touched != nil && w.Touched(key), i.unasked(at):
+	case i.written[string(key)], w.Touched != nil && w.Touched(key), i.newConflict(at):
 		rej := tx.RejectSQL("21000",
 			"ON CONFLICT DO UPDATE command cannot affect row a second time")
 		rej.Hint = "Ensure that no rows proposed for insertion within the same command have " +
@@ -144,9 +144,9 @@ func (i *inserter) row(at int, vals []value.Datum) *tx.Reject {
 	return i.out.add(next, w.env)
 }
 
-// holder is the row with which a new one is in conflict by what ON CONFLICT names, if there is one:
-// taken says whether its own key is.
-func (i *inserter) holder(key []byte, taken bool, vals []value.Datum) ([]byte, bool) {
+// conflictingRow returns the key of the row that conflicts with a new row under the ON CONFLICT
+// target, and whether there is one. taken specifies whether the new row's primary key exists.
+func (i *inserter) conflictingRow(key []byte, taken bool, vals []value.Datum) ([]byte, bool) {
 	if taken && i.on.Constraint == 0 || i.w.Watch == nil || i.on.Constraint == 0 && !i.on.Any {
 		return key, taken
 	}
@@ -156,9 +156,9 @@ func (i *inserter) holder(key []byte, taken bool, vals []value.Datum) ([]byte, b
 	return key, taken && i.on.Constraint == 0
 }
 
-// unasked reports whether a row was in no conflict when DO UPDATE asked, but is in one now: with a
-// row of the statement itself.
-func (i *inserter) unasked(at int) bool { return i.answers != nil && i.answers[at] == nil }
+// newConflict reports whether a row that now conflicts did not when evalSubqueries ran, so that it
+// must conflict with a row of the same statement.
+func (i *inserter) newConflict(at int) bool { return i.answers != nil && i.answers[at] == nil }
 
 func (i *inserter) wrote(key []byte) {
 	if i.on == nil || i.on.Set == nil {
@@ -170,7 +170,7 @@ func (i *inserter) wrote(key []byte) {
 	i.written[string(key)] = true
 }
 
-// holds evaluates a predicate: NULL is not true.
+// holds evaluates a predicate, treating NULL as false.
 func holds(e expr.Expr, row []value.Datum, env expr.Env) (bool, *tx.Reject) {
 	d, fault := expr.EvalRow(e, row, env)
 	if fault != nil {
@@ -179,9 +179,9 @@ func holds(e expr.Expr, row []value.Datum, env expr.Env) (bool, *tx.Reject) {
 	return !d.IsNull() && d.Bool(), nil
 }
 
-// UpdateRows runs an UPDATE of rows: set gives the new one of each, or, without it, the query that
-// found them has. All of them leave before the first comes back changed, so that keys can move
-// among them.
+// UpdateRows updates rows by applying set, or, if set is nil, to the new values that their source
+// query computed. All old rows are removed before any new one is written, so that they can swap
+// keys.
 func (w *Writer) UpdateRows(old []Row, set []expr.Expr, out *Returned) (rej *tx.Reject) {
 	width := len(w.rel.Def.Columns)
 	next := make([][]value.Datum, len(old))
@@ -220,7 +220,7 @@ func (w *Writer) UpdateRows(old []Row, set []expr.Expr, out *Returned) (rej *tx.
 	return nil
 }
 
-// DeleteRows runs a DELETE of rows.
+// DeleteRows deletes rows.
 func (w *Writer) DeleteRows(old []Row, out *Returned) *tx.Reject {
 	for _, r := range old {
 		w.remove(r.key, r.vals, nil)
@@ -239,13 +239,13 @@ func (w *Writer) DeleteRows(old []Row, out *Returned) *tx.Reject {
 type Row struct {
 	key  []byte
 	vals []value.Datum
-	// found is what the query of a statement has behind the row: its new row, columns of FROM.
+	// found holds the source query's extra columns: the new row, and columns of FROM.
 	found []value.Datum
 }
 
-// Found lists the rows of the table that a query has found, in key order, but for those that
-// another part of the statement has changed. The query gives all visible columns of each, and what
-// a statement needs behind them.
+// Found returns the table rows that a source query selected, in key order, except those that
+// another part of the statement has changed. Each result row has the table's visible columns,
+// followed by the extra columns that the statement needs.
 func (w *Writer) Found(rows [][]value.Datum) ([]Row, *tx.Reject) {
 	width := len(w.rel.Def.Columns)
 	out := make([]Row, 0, len(rows))
@@ -266,9 +266,9 @@ func (w *Writer) Found(rows [][]value.Datum) ([]Row, *tx.Reject) {
 	return out, nil
 }
 
-// Under lists the rows of some keys that there are. With next they are to be replaced: it gives the
-// new row of each.
-func (w *Writer) Under(keys [][]byte, next func(old []value.Datum) []value.Datum) []Row {
+// Lookup returns the existing rows with the given keys. For an update, next computes the new values
+// of each.
+func (w *Writer) Lookup(keys [][]byte, next func(old []value.Datum) []value.Datum) []Row {
 	var out []Row
 	for _, key := range keys {
 		entry := w.overlay.Get(key)
@@ -279,15 +279,15 @@ func (w *Writer) Under(keys [][]byte, next func(old []value.Datum) []value.Datum
 		if next != nil {
 			r.found = next(r.vals)
 		}
-		if out = append(out, r); w.Wide.Gone() { // the body is refused
+		if out = append(out, r); w.Wide.Gone() { // the transaction will be rejected
 			break
 		}
 	}
 	return out
 }
 
-// Matching lists the rows that a statement names, in key order: the one of a key, or, without
-// one, every row for which where is true. It looks through at most StatementRows rows.
+// Matching returns, in key order, the rows that satisfy where. It looks up one row if keyExprs is
+// set, and otherwise scans at most StatementRows rows.
 func (w *Writer) Matching(keyExprs []expr.Expr, where expr.Expr) ([]Row, *tx.Reject) {
 	return w.matching(keyExprs, where, StatementRows)
 }
@@ -339,10 +339,11 @@ func (w *Writer) matching(keyExprs []expr.Expr, where expr.Expr, limit int) (
 	return out, fault
 }
 
-// StatementRows is how many rows one INSERT ... SELECT, UPDATE or DELETE may read or make.
+// StatementRows is the maximum number of rows that one INSERT ... SELECT, UPDATE or DELETE may read
+// or produce.
 const StatementRows = 100_000
 
-// TooManyRows refuses a statement beyond StatementRows.
+// TooManyRows returns the rejection for a statement that exceeds StatementRows.
 func TooManyRows() *tx.Reject {
 	return tx.RejectSQL("54000", "the statement reads or writes more than "+
 		strconv.Itoa(StatementRows)+" rows")

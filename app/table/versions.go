@@ -15,45 +15,49 @@ import (
 	"weir/stream/value"
 )
 
-// Quota bounds a piece of work on a history by the entries that it reads and their decoded bytes.
+// Quota limits one chunk of history maintenance, in entries read and in decoded bytes.
 type Quota struct{ Rows, Bytes int64 }
 
 // Left reports whether another entry may be read.
 func (q *Quota) Left() bool { return q.Rows > 0 && q.Bytes > 0 }
 
-// Upkeep is how far the background work on the history of a table has come: first Seed, if the
-// table is older than its history, then passes of Prune, if the history has a retention.
-type Upkeep struct {
-	Due     int64  // block time from which there is something to do
-	Horizon int64  // of the pass under way: versions that were replaced by then are removed
-	Next    int64  // the least horizon at which the pass has found more to remove
-	Cursor  []byte // the key to go on from; empty: at the start
+// Maintenance is the progress of background work on a table's history. Seed runs first if the table
+// is older than its history. Passes of Prune follow if the history has a retention period.
+type Maintenance struct {
+	Due     int64  // block time at which work is next due
+	Horizon int64  // the current pass removes versions superseded by this time
+	Next    int64  // lowest horizon at which this pass saw more to remove
+	Cursor  []byte // key at which to resume; empty at the start
 }
 
-// Encode writes due, horizon and next as i64, then the cursor.
-func (u *Upkeep) Encode() (b []byte) {
+// Encode returns Due, Horizon and Next as big-endian 64-bit integers, followed by Cursor.
+func (u *Maintenance) Encode() (b []byte) {
 	for _, n := range []int64{u.Due, u.Horizon, u.Next} {
 		b = binary.BigEndian.AppendUint64(b, uint64(n))
 	}
 	return append(b, u.Cursor...)
 }
 
-// DecodeUpkeep reads what Encode wrote.
-func DecodeUpkeep(b []byte) *Upkeep {
+// DecodeMaintenance decodes the result of Encode.
+func DecodeMaintenance(b []byte) *Maintenance {
 	invariant.Check(len(b) >= 24, "the upkeep of a history has %d bytes", len(b))
 	at := func(i int) int64 { return int64(binary.BigEndian.Uint64(b[8*i:])) }
-	return &Upkeep{Due: at(0), Horizon: at(1), Next: at(2), Cursor: append([]byte(nil), b[24:]...)}
+	return &Maintenance{
+		Due: at(0), Horizon: at(1), Next: at(2),
+		Cursor: append([]byte(nil), b[24:]...),
+	}
 }
 
-// spend takes an entry of the table or its history from a quota.
+// spend charges a quota for an entry of the table or its history.
 func (w *Writer) spend(q *Quota, key, entry []byte) {
 	q.Rows--
 	q.Bytes -= int64(len(key)+len(entry)) + w.fill + engine.DatumBytes*int64(len(w.rel.Types))
 }
 
-// Seed gives the rows from the cursor on that have no version their first one, which names no
-// transaction. Rows that change meanwhile get theirs as usual. It reports whether the table ended.
-func (w *Writer) Seed(u *Upkeep, q *Quota) (done bool) {
+// Seed writes an initial version, attributed to no transaction, for the rows from the cursor on
+// that have none. Rows that change in the meantime get versions as usual. It reports whether it
+// reached the end of the table.
+func (w *Writer) Seed(u *Maintenance, q *Quota) (done bool) {
 	h, from := w.history, u.Cursor
 	h.by = catalog.Stamp{Time: h.by.Time, Height: h.by.Height, Tx: catalog.NoTx}
 	var rows [][]value.Datum
@@ -81,24 +85,25 @@ func (w *Writer) Seed(u *Upkeep, q *Quota) (done bool) {
 	return u.Cursor == nil
 }
 
-// passesPerRetention bounds how often a history is read for its retention.
+// passesPerRetention limits how often a history is scanned during one retention period.
 const passesPerRetention = 16
 
-// Prune goes on with a pass that removes the versions which no time from the horizon on needs:
-// those replaced by then, and deletions up to then. The horizon is fixed for a pass, so that a key
-// always loses its oldest versions first. Views are not told. It reports whether any version went.
-func (w *Writer) Prune(u *Upkeep, q *Quota) (pruned bool) {
+// Prune continues a pass that removes the versions not needed at or after the horizon: those
+// superseded by then, and deletions up to then. The horizon is fixed during a pass, so that each
+// key loses its oldest versions first. Views receive no delta. It reports whether it removed any
+// version.
+func (w *Writer) Prune(u *Maintenance, q *Quota) (pruned bool) {
 	h, def := w.history, w.rel.Def
 	now, retention := h.by.Time, def.Retention.Micros
 	if u.Cursor == nil {
 		u.Horizon, u.Next = now-retention, now
 	}
-	var gone [][]byte
-	var last, prefix []byte // the key of the version before, if it stays, and that of its row
+	var removed [][]byte
+	var last, prefix []byte // keys of the previous version, if it is kept, and of its row
 	from, seen := u.Cursor, 0
 	u.Cursor, u.Due = nil, now
 	h.overlay.Scan(from, nil, func(key, entry []byte) bool {
-		if seen++; !q.Left() && seen > 2 { // the first one may have been read before
+		if seen++; !q.Left() && seen > 2 { // the first may have been read by the last chunk
 			if u.Cursor = last; last == nil {
 				u.Cursor = bytes.Clone(key)
 			}
@@ -112,15 +117,15 @@ func (w *Writer) Prune(u *Upkeep, q *Quota) (pruned bool) {
 			u.Next = min(u.Next, at)
 		}
 		if at <= u.Horizon && replaces {
-			gone = append(gone, last)
+			removed = append(removed, last)
 		}
 		last, prefix = bytes.Clone(key), keyAt(version, h.rel.Def.Key[:len(def.Key)])
 		if at <= u.Horizon && deleted {
-			gone, last = append(gone, last), nil
+			removed, last = append(removed, last), nil
 		}
 		return true
 	})
-	for _, key := range gone {
+	for _, key := range removed {
 		h.overlay.Set(key, nil)
 	}
 	if u.Cursor == nil {
@@ -129,11 +134,12 @@ func (w *Writer) Prune(u *Upkeep, q *Quota) (pruned bool) {
 			u.Due = next + retention
 		}
 	}
-	return len(gone) > 0
+	return len(removed) > 0
 }
 
-// Erase removes the versions of one key, the oldest first. where, if not nil, is a further
-// condition on the key. Views are not told. more is true if the quota has left some.
+// Erase removes the versions of one key, oldest first. where, if not nil, is an additional
+// condition on the key. Views receive no delta. more is true if the quota ran out before the last
+// version.
 func (w *Writer) Erase(key []expr.Expr, where expr.Expr, q *Quota) (
 	erased int, more bool, rej *tx.Reject,
 ) {
@@ -150,7 +156,7 @@ func (w *Writer) Erase(key []expr.Expr, where expr.Expr, q *Quota) (
 			return 0, false, rej
 		}
 	}
-	var gone [][]byte
+	var removed [][]byte
 	prefix := row.AppendKeyDatums(nil, parts)
 	w.history.overlay.Scan(prefix, nil, func(key, entry []byte) bool {
 		if !bytes.HasPrefix(key, prefix) {
@@ -159,12 +165,12 @@ func (w *Writer) Erase(key []expr.Expr, where expr.Expr, q *Quota) (
 		if more = !q.Left(); !more {
 			q.Rows, q.Bytes = q.Rows-1, q.Bytes-int64(len(key)+len(entry))
 			w.pay(entry)
-			gone = append(gone, bytes.Clone(key))
+			removed = append(removed, bytes.Clone(key))
 		}
 		return !more
 	})
-	for _, key := range gone {
+	for _, key := range removed {
 		w.history.overlay.Set(key, nil)
 	}
-	return len(gone), more, w.spent()
+	return len(removed), more, w.spent()
 }

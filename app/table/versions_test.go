@@ -9,7 +9,7 @@ import (
 	"weir/stream/value"
 )
 
-// noRows is a keyspace without entries.
+// noRows is an empty unit.
 type noRows struct{}
 
 func (noRows) Scan(_, _ []byte, _ func(key, value []byte) bool) {}
@@ -20,7 +20,8 @@ func (noRows) ProbeSorted(keys [][]byte, visit func(i int, value []byte)) {
 	}
 }
 
-// An ERASE that its quota ends says so, and one that fits exactly does not.
+// TestEraseReportsVersionsBeyondItsQuota checks that Erase reports more only if the quota stopped
+// it, not if the versions fit exactly.
 func TestEraseReportsVersionsBeyondItsQuota(t *testing.T) {
 	id := value.Of(value.Int4)
 	def := &catalog.Relation{

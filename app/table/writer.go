@@ -16,62 +16,64 @@ import (
 	"weir/stream/value"
 )
 
-// Writer applies changes to a table's overlay, one row at a time and in order, and collects the
-// rows that left and came as the delta that views see.
+// Writer applies changes to a table's overlay, one row at a time and in order. It collects the
+// removed and added rows as the delta for views.
 type Writer struct {
 	rel     *replicated.Relation
-	rows    int64 // rows inserted, changed or deleted
+	rows    int64 // rows inserted, updated or deleted
 	overlay *replicated.Overlay
 	delta   *batch.Builder
-	history *history // nil: the table keeps none
+	history *history // nil if the table has none
 	env     expr.Env
-	scratch []byte // in which rows are encoded
-	fill    int64  // the most that a stored row gets from columns that were added later
-	// computed are the expressions of columns that are GENERATED ALWAYS AS ... STORED, by their
-	// places; nil: there are none.
+	scratch []byte // buffer for encoding rows
+	fill    int64  // maximum bytes that later columns add to a stored row
+	// computed holds the expressions of GENERATED ALWAYS AS ... STORED columns, by column index.
 	computed map[int]expr.Expr
 
-	// Watch judges the constraints of the table beside its key, and of those that refer to it; nil:
+	// Watch enforces the table's unique constraints and the foreign keys from and to it. It is nil if
 	// there are none.
 	Watch Watcher
-	// Number gives a row of a table without a key of its own its number.
+	// Number returns the next hidden row number, for a table created without a primary key.
 	Number func() int64
-	// Lenient: beside a whole key, a condition that fails counts as one that does not hold.
+	// Lenient makes a lookup by full key treat a predicate that fails with an error as false.
 	Lenient bool
-	// Budget pays for the entries that statements read, put and remove. When it is gone, a
-	// statement ends with a refusal.
+	// Budget is charged for the entries that statements read, write and remove. A statement is
+	// rejected when it is exhausted.
 	Budget *batch.Budget
-	// Wide pays for each full KiB of a row that a typed change or a foreign key replaces or removes,
-	// and, without a Budget, of one that is put.
+	// Wide is charged for each full KiB of a row that a typed change or a referential action replaces
+	// or removes. If Budget is nil, it is also charged for rows that are written.
 	Wide *batch.Budget
-	// LateIndexes is how many indexes store the table's rows again without Watch knowing of them.
+	// LateIndexes is the number of indexes that store the table's rows but are not maintained by
+	// Watch.
 	LateIndexes int
-	// Touched reports whether another part of the statement has changed a row, which then stays as it
-	// is; nil: there is none.
+	// Touched, if set, reports whether another part of the statement has changed a row. Such a row is
+	// not changed again.
 	Touched func(key []byte) bool
-	// Ask answers what DO UPDATE asks with subqueries, for rows in conflict.
+	// Ask evaluates the subqueries of DO UPDATE for the conflicting rows.
 	Ask func(q *sql.Asked, rows [][]value.Datum) ([][]value.Datum, *tx.Reject)
-	// Shown sums up what the statement shows; nil: nobody asks.
-	Shown *Shown
-	// Conceal removes from the rejection of a row the values that its author may not read; nil: none.
+	// Digest, if set, accumulates the statement's result digest.
+	Digest *ResultDigest
+	// Conceal, if set, removes from a rejection the values that the signer may not read.
 	Conceal func(*tx.Reject) *tx.Reject
-	// Unfollowed: rows are only inserted, and nobody takes Deltas.
-	Unfollowed bool
+	// NoDeltas disables the collection of deltas. Rows may then only be inserted.
+	NoDeltas bool
 }
 
-// Watcher is told of each row that leaves a table or comes.
+// Watcher observes each row that is removed from or added to a table.
 type Watcher interface {
-	// Gone: the row under a key has left; next is the one that comes in its place, nil: none.
-	Gone(key []byte, vals, next []value.Datum)
-	// Came: a row has come, stored as entry, in the place of old, nil: of none. It is refused if
-	// another row has its place in a unique constraint that is judged at once.
-	Came(key, entry []byte, vals, old []value.Datum) *tx.Reject
-	// Holder is the key of the row that has the place of another in a unique constraint, or, for 0,
-	// in any that can decide a conflict; nil: none.
+	// Removed is called after the row with key is removed. next is the row that will replace it, or
+	// nil.
+	Removed(key []byte, vals, next []value.Datum)
+	// Added is called after a row is stored as entry. old is the row that it replaces, or nil. Added
+	// rejects a row that violates an immediate unique constraint.
+	Added(key, entry []byte, vals, old []value.Datum) *tx.Reject
+	// Holder returns the key of the row that conflicts with vals in a unique constraint, or nil. If
+	// constraint is 0, it checks all constraints that can arbitrate ON CONFLICT.
 	Holder(constraint uint32, vals []value.Datum) []byte
 }
 
-// NewWriter writes to a table through the overlay of its rows, at the time of a block.
+// NewWriter returns a Writer for a table, whose rows are in the given overlay. now is the block
+// time.
 func NewWriter(rel *replicated.Relation, rows *replicated.Overlay, now int64) *Writer {
 	return &Writer{
 		rel: rel, overlay: rows, delta: batch.NewBuilder(rel.Types, 0), env: expr.Env{Now: now},
@@ -79,13 +81,13 @@ func NewWriter(rel *replicated.Relation, rows *replicated.Overlay, now int64) *W
 	}
 }
 
-// Evaluate says what expressions see: now() may be another time than that of the block.
+// SetEnv sets the environment of expressions, in which now() may differ from block time.
 func (w *Writer) Evaluate(env expr.Env) { w.env = env }
 
-// Rows is how many rows were inserted, changed or deleted.
+// Rows returns the number of rows inserted, updated or deleted.
 func (w *Writer) Rows() int64 { return w.rows }
 
-// Deltas hands over which rows of the table, and of its history, left and came.
+// Deltas passes the deltas of the table and of its history to stage.
 func (w *Writer) Deltas(stage func(relation uint32, delta *batch.Batch)) {
 	stage(w.rel.Def.ID, w.delta.Batch())
 	if w.history != nil {
@@ -93,10 +95,10 @@ func (w *Writer) Deltas(stage func(relation uint32, delta *batch.Batch)) {
 	}
 }
 
-// Insert adds a row of all visible columns; upsert puts it in the place of one with its key.
+// Insert adds a row with all visible columns. With upsert, it replaces a row with the same key.
 func (w *Writer) Insert(vals []value.Datum, upsert bool) *tx.Reject {
 	if c := w.rel.Def.RowNumber(); upsert && c >= 0 {
-		key, rej := w.named(vals)
+		key, rej := w.findByPrimaryKey(vals)
 		if rej != nil {
 			return rej
 		}
@@ -121,30 +123,31 @@ func (w *Writer) Insert(vals []value.Datum, upsert bool) *tx.Reject {
 		was = w.take(old)
 		w.delta.Add(was, -1)
 		if w.Watch != nil {
-			w.Watch.Gone(key, was, vals)
+			w.Watch.Removed(key, was, vals)
 		}
 	}
 	return w.put(key, vals, was)
 }
 
-// Appends says that rows with keys behind that of one row are likely to follow it.
-func (w *Writer) Appends(vals []value.Datum) {
+// HintAppend announces that rows with keys from that of vals on are likely to follow.
+func (w *Writer) HintAppend(vals []value.Datum) {
 	if key, rej := w.key(vals); rej == nil {
-		w.overlay.Appends(key)
+		w.overlay.HintAppend(key)
 	}
 }
 
-// took notes a row that the statement has found, without its number: nobody has seen that.
-func (w *Writer) took(vals []value.Datum) {
-	if c := w.rel.Def.RowNumber(); c >= 0 && w.Shown != nil {
+// digestFound adds a row that the statement found to the result digest, without its hidden row
+// number.
+func (w *Writer) digestFound(vals []value.Datum) {
+	if c := w.rel.Def.RowNumber(); c >= 0 && w.Digest != nil {
 		vals = slices.Concat(vals[:c], vals[c+1:])
 	}
-	w.Shown.took(vals)
+	w.Digest.foundRow(vals)
 }
 
-// named is the key of the row that has the primary key of vals, in a table that is kept by the
-// numbers of its rows; nil: there is none.
-func (w *Writer) named(vals []value.Datum) ([]byte, *tx.Reject) {
+// findByPrimaryKey returns the storage key of the row with the primary key in vals, or nil. It is
+// for tables that are stored by row number.
+func (w *Writer) findByPrimaryKey(vals []value.Datum) ([]byte, *tx.Reject) {
 	for _, u := range w.rel.Def.Uniques {
 		if u.Primary && w.Watch != nil {
 			return w.Watch.Holder(u.ID, vals), nil
@@ -153,7 +156,7 @@ func (w *Writer) named(vals []value.Datum) ([]byte, *tx.Reject) {
 	return nil, w.keyless()
 }
 
-// keyless refuses a change of a row that no key names.
+// keyless returns the rejection for a change by key to a table without a primary key.
 func (w *Writer) keyless() *tx.Reject {
 	rej := tx.RejectSQL("55000", "rows of "+strconv.Quote(w.rel.Def.Name)+
 		" cannot be replaced or deleted by key: the table has no primary key")
@@ -161,19 +164,19 @@ func (w *Writer) keyless() *tx.Reject {
 	return rej
 }
 
-// number gives a new row its number, if its table has no key of its own.
+// number assigns the hidden row number of a new row, if the table has one.
 func (w *Writer) number(vals []value.Datum) {
 	if c := w.rel.Def.RowNumber(); c >= 0 {
 		vals[c] = value.NewInt8(w.Number())
 	}
 }
 
-// Delete removes the row with the key of vals, if it is there; other columns are not looked at.
+// Delete removes the row with the key in vals, if it exists. Other columns are ignored.
 func (w *Writer) Delete(vals []value.Datum) *tx.Reject {
 	var key []byte
 	var rej *tx.Reject
 	if w.rel.Def.RowNumber() >= 0 {
-		key, rej = w.named(vals)
+		key, rej = w.findByPrimaryKey(vals)
 	} else {
 		key, rej = w.key(vals)
 	}
@@ -187,7 +190,7 @@ func (w *Writer) Delete(vals []value.Datum) *tx.Reject {
 	return nil
 }
 
-// replace changes the row under oldKey, which exists, to vals; the key may move.
+// replace updates the existing row with oldKey to vals. The key may change.
 func (w *Writer) replace(oldKey []byte, vals []value.Datum) *tx.Reject {
 	if rej := w.validate(vals); rej != nil {
 		return rej
@@ -204,11 +207,11 @@ func (w *Writer) replace(oldKey []byte, vals []value.Datum) *tx.Reject {
 	return w.put(key, vals, old)
 }
 
-// duplicate refuses a row whose key is taken.
+// duplicate returns the rejection for a duplicate primary key.
 func (w *Writer) duplicate(key []byte) *tx.Reject {
 	def := w.rel.Def
 	vals := w.decode(w.overlay.Get(key))
-	return w.conceal(replicated.DuplicateRefused(def, catalog.KeyName(def), def.Key, vals))
+	return w.conceal(replicated.UniqueViolation(def, catalog.KeyName(def), def.Key, vals))
 }
 
 func (w *Writer) conceal(rej *tx.Reject) *tx.Reject {
@@ -218,14 +221,14 @@ func (w *Writer) conceal(rej *tx.Reject) *tx.Reject {
 	return w.Conceal(rej)
 }
 
-// put writes a row under key, which is free, in the place of old; nil: of none.
+// put writes a row under key, which must be free. old is the row that it replaces, or nil.
 func (w *Writer) put(key []byte, vals, old []value.Datum) *tx.Reject {
 	w.scratch = w.rel.Shape.AppendEntryDatums(w.scratch[:0], w.rel.Def.Version, 1, vals)
 	entry := slices.Clone(w.scratch)
 	w.pay(entry)
 	w.chargeCopies(entry)
 	w.overlay.Set(key, entry)
-	if !w.Unfollowed {
+	if !w.NoDeltas {
 		w.delta.Add(vals, 1)
 	}
 	if rej := w.history.add(w.rel.Def, vals, false); rej != nil {
@@ -233,14 +236,14 @@ func (w *Writer) put(key []byte, vals, old []value.Datum) *tx.Reject {
 	}
 	w.rows++
 	if w.Watch != nil {
-		return w.Watch.Came(key, entry, vals, old)
+		return w.Watch.Added(key, entry, vals, old)
 	}
 	return nil
 }
 
-// remove takes the row under key, which exists, away; next comes in its place, nil: none does.
+// remove deletes the existing row with key. next is the row that will replace it, or nil.
 func (w *Writer) remove(key []byte, vals, next []value.Datum) {
-	w.took(vals)
+	w.digestFound(vals)
 	w.pay(nil)
 	w.Wide.Charge(w.rel.RowWork, 0)
 	w.chargeCopies(nil)
@@ -248,11 +251,11 @@ func (w *Writer) remove(key []byte, vals, next []value.Datum) {
 	w.overlay.Set(key, nil)
 	w.history.add(w.rel.Def, vals, true)
 	if w.Watch != nil {
-		w.Watch.Gone(key, vals, next)
+		w.Watch.Removed(key, vals, next)
 	}
 }
 
-// pay pays for an entry: 1, and 1 more for each full KiB.
+// pay charges one unit for an entry, plus one for each full KiB.
 func (w *Writer) pay(entry []byte) {
 	if w.Budget == nil {
 		w.Wide.Take(KiBWork * int64(len(entry)>>10))
@@ -260,37 +263,38 @@ func (w *Writer) pay(entry []byte) {
 	w.Budget.Take(1 + int64(len(entry)>>10))
 }
 
-// chargeCopies charges a metered budget for the copies of an entry that the overlays do not see.
+// chargeCopies charges a metered budget for the copies of an entry that are made outside the
+// overlays.
 func (w *Writer) chargeCopies(entry []byte) {
 	late := int64(w.LateIndexes)
 	w.Wide.Charge(late*replicated.IndexWork, (1+late*batch.KeptWeight)*int64(len(entry)))
 }
 
-// KiBWork is what a full KiB costs of a row that a payload brings: defaults make rows far longer
-// than what was sent. It is as much as a body without SQL has for a row, so such bodies fill about
-// as much memory in a block as statements can.
+// KiBWork is the work for each full KiB of a row from a payload, which defaults can make far larger
+// than what was sent. It equals the allowance per row of a transaction without SQL, so such
+// transactions can fill about as much memory in a block as statements can.
 const KiBWork = 16
 
-// spent refuses to go on when the budget is gone.
+// spent returns a rejection if a budget is exhausted.
 func (w *Writer) spent() *tx.Reject {
 	if !w.Budget.Gone() && !w.Wide.Gone() {
 		return nil
 	}
-	return Overworked()
+	return BudgetExceeded()
 }
 
-// Overworked refuses a statement whose budget is gone.
-func Overworked() *tx.Reject {
+// BudgetExceeded returns the rejection for a statement that has exhausted its budget.
+func BudgetExceeded() *tx.Reject {
 	return tx.RejectSQL("54000", "the statement exceeds its limit of work")
 }
 
-// take reads an entry that was found by its key, and pays for its length.
+// take decodes an entry that was looked up by key, and charges for its size.
 func (w *Writer) take(entry []byte) []value.Datum {
 	w.Wide.Take(int64(len(entry) >> 10))
 	return w.decode(entry)
 }
 
-// decode reads a stored entry of the table.
+// decode decodes a stored entry of the table.
 func (w *Writer) decode(entry []byte) []value.Datum {
 	w.Wide.Charge(0, engine.DatumBytes*int64(len(w.rel.Types))+w.fill)
 	weight, vals, err := w.rel.Shape.DecodeEntry(entry)
@@ -299,23 +303,23 @@ func (w *Writer) decode(entry []byte) []value.Datum {
 	return vals
 }
 
-// validate gives a row the values that are computed from it, and judges NOT NULL, CHECK and its
-// size.
+// validate computes a row's generated columns, and checks NOT NULL, its size and the CHECK
+// constraints.
 func (w *Writer) validate(vals []value.Datum) *tx.Reject {
 	if rej := w.compute(vals); rej != nil {
 		return w.conceal(rej)
 	}
 	for c, def := range w.rel.Def.Columns {
 		if vals[c].IsNull() && (def.NotNull || w.isKey(c)) {
-			return w.conceal(replicated.NullRefused(w.rel.Def, c, vals))
+			return w.conceal(replicated.NotNullViolation(w.rel.Def, c, vals))
 		}
 	}
 	size := w.size(vals)
 	if size > row.MaxRowBytes {
-		return replicated.SizeRefused()
+		return replicated.RowTooLarge()
 	}
 	if !w.Wide.Charge(w.rel.RowWork, int64(size)) {
-		return Overworked()
+		return BudgetExceeded()
 	}
 	for i := range w.rel.Def.Checks {
 		ok, err := checkRow(w.rel.Exprs[i], vals, w.env)
@@ -323,17 +327,17 @@ func (w *Writer) validate(vals []value.Datum) *tx.Reject {
 			return w.conceal(tx.RejectSQL(err.SQLState, err.Msg))
 		}
 		if !ok {
-			return w.conceal(replicated.CheckRefused(w.rel.Def, i, vals))
+			return w.conceal(replicated.CheckViolation(w.rel.Def, i, vals))
 		}
 	}
 	return nil
 }
 
-// limitsVersions reports whether the limits of rows and keys apply to their versions. A history
-// that can be added to a table must take every row of it.
+// limitsVersions reports whether the size limits of rows and keys apply to their history versions.
+// They do not for a history that can be added to an existing table, which must accept every row.
 func (w *Writer) limitsVersions() bool { return w.history != nil && !w.rel.Def.PerTransaction() }
 
-// size is the length of a row as its limit counts it.
+// size returns the size of a row as counted against the limit.
 func (w *Writer) size(vals []value.Datum) int {
 	if w.limitsVersions() {
 		vals = w.rel.Def.VersionOf(vals, w.history.by.Time, false)
@@ -358,7 +362,7 @@ func (w *Writer) key(vals []value.Datum) ([]byte, *tx.Reject) {
 		w.scratch = row.AppendKeyDatum(w.scratch, vals[k])
 	}
 	n := len(w.scratch)
-	if w.limitsVersions() { // whose keys have the time too
+	if w.limitsVersions() { // history keys also include the time
 		w.scratch = row.AppendKeyDatum(w.scratch, value.NewTimestampTZ(w.history.by.Time))
 	}
 	return slices.Clone(w.scratch[:n]), checkKey(w.scratch)
@@ -371,7 +375,7 @@ func checkKey(key []byte) *tx.Reject {
 	return nil
 }
 
-// checkRow judges a CHECK constraint over a row: NULL passes, as in PostgreSQL.
+// checkRow evaluates a CHECK constraint for a row. NULL passes, as in PostgreSQL.
 func checkRow(check expr.Expr, vals []value.Datum, env expr.Env) (bool, *value.Error) {
 	d, fault := expr.EvalRow(check, vals, env)
 	return fault == nil && (d.IsNull() || d.Bool()), fault

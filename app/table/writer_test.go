@@ -18,7 +18,7 @@ import (
 	"weir/stream/value"
 )
 
-// newTable is a table (k bigint PRIMARY KEY, v bigint) with rows k = v = 1 to n.
+// newTable returns a writer for a table (k bigint PRIMARY KEY, v bigint) with rows k = v = 1 to n.
 func newTable(t *testing.T, n int64) *Writer {
 	t.Helper()
 	int8 := value.Type{Kind: value.Int8}
@@ -47,7 +47,7 @@ func ints(list ...int64) (out []value.Datum) {
 	return out
 }
 
-// column is k or v; plus adds a number to it.
+// column returns the expression for k or v.
 func column(i int) expr.Expr { return expr.Column{Index: i, T: value.Type{Kind: value.Int8}} }
 
 func plus(e expr.Expr, n int64) expr.Expr {
@@ -56,7 +56,7 @@ func plus(e expr.Expr, n int64) expr.Expr {
 	return &expr.Call{Fn: "add(int8,int8)", Args: []expr.Expr{e, c}, T: int8}
 }
 
-// refusal is rej as an error, nil if there is none.
+// refusal converts rej to an error, preserving nil.
 func refusal(rej *tx.Reject) error {
 	if rej == nil {
 		return nil
@@ -64,7 +64,7 @@ func refusal(rej *tx.Reject) error {
 	return rej
 }
 
-// rows writes the table, and what the writer gives to views, as text.
+// rows formats the table and the writer's delta.
 func rows(t *testing.T, w *Writer) (table, delta string) {
 	t.Helper()
 	all, rej := w.Matching(nil, nil)
@@ -85,7 +85,7 @@ func rows(t *testing.T, w *Writer) (table, delta string) {
 	return strings.Join(kept, " "), strings.Join(changed, " ")
 }
 
-// TestStatements runs statements over rows 1:1 2:2 3:3.
+// TestStatements runs statements on the rows 1:1 2:2 3:3.
 func TestStatements(t *testing.T) {
 	all := func(w *Writer) []Row {
 		list, rej := w.Matching(nil, nil)
@@ -97,7 +97,7 @@ func TestStatements(t *testing.T) {
 	for name, c := range map[string]struct {
 		run          func(w *Writer) error
 		table, delta string
-		state        string // SQLSTATE of the refusal
+		state        string // expected SQLSTATE
 	}{
 		"keys move among rows": {
 			run: func(w *Writer) error {

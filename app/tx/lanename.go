@@ -5,17 +5,17 @@ import (
 	"strings"
 )
 
-// MaxPlacedWriter is the longest name, in bytes, of a writer that keeps rows about its relations in
-// a system table: behind it stand an @ and a relation id within the limit of a name.
+// MaxPlacedWriter is the maximum length, in bytes, of the name of a writer that records positions
+// in a system table. It leaves space for "@" and a relation id within the limit on names.
 const MaxPlacedWriter = 53
 
-// LaneFor names the lane in which a writer changes what a system table has about it and a relation.
-// Each relation has its own, so that a writer may load several at once.
+// LaneFor returns the writer name of the lane in which writer changes its system table rows about a
+// relation. Each relation has a separate lane, so that a writer can load several concurrently.
 func LaneFor(writer string, relation uint32) string {
 	return writer + "@" + strconv.FormatUint(uint64(relation), 10)
 }
 
-// CutLane is the inverse of LaneFor. A name of another form has no writer.
+// CutLane is the inverse of LaneFor. ok is false for a name of any other form.
 func CutLane(name string) (writer string, relation uint32, ok bool) {
 	at := strings.LastIndexByte(name, '@')
 	if at < 0 {

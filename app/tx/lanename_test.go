@@ -6,8 +6,8 @@ import (
 	"testing"
 )
 
-// TestNamesOfSystemLanes: what LaneFor makes fits the limit of a name up to MaxPlacedWriter, and
-// CutLane takes it apart and nothing else.
+// TestNamesOfSystemLanes checks that LaneFor stays within the limit on names for writers up to
+// MaxPlacedWriter, and that CutLane accepts exactly its results.
 func TestNamesOfSystemLanes(t *testing.T) {
 	for n, fits := range map[int]bool{MaxPlacedWriter: true, MaxPlacedWriter + 1: false} {
 		writer := strings.Repeat("w", n)

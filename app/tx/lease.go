@@ -3,21 +3,22 @@ package tx
 import weirv1 "weir/proto/weir/v1"
 
 const (
-	// MaxLease is how many numbers of a sequence one lease takes; of more it gives these.
+	// MaxLease is the maximum number of sequence values in one lease. A request for more gets this
+	// many.
 	MaxLease = 8192
-	// MaxRanges is how many ranges of such numbers a statement may bring.
+	// MaxRanges is the maximum number of leased ranges that a statement may carry.
 	MaxRanges = 1024
 )
 
-// Numbers are some of a sequence, the increment apart, that a lease has taken under an epoch.
-// Without a count First is what the session has drawn last, for currval.
+// Numbers is a range of Count sequence values from First on, in steps of the increment, that were
+// leased in the given epoch. If Count is 0, First is the session's last value, for currval.
 type Numbers struct {
 	Sequence, Epoch uint32
 	First           int64
 	Count           uint32
 }
 
-// NumbersOf are those that a statement brings.
+// NumbersOf returns the ranges that a statement carries.
 func NumbersOf(s *weirv1.Statement) []Numbers {
 	out := make([]Numbers, len(s.GetNumbers()))
 	for i, n := range s.GetNumbers() {
@@ -26,7 +27,7 @@ func NumbersOf(s *weirv1.Statement) []Numbers {
 	return out
 }
 
-// Bring makes a statement bring numbers.
+// Bring adds ranges to a statement.
 func Bring(s *weirv1.Statement, list []Numbers) {
 	for _, n := range list {
 		s.Numbers = append(s.Numbers, &weirv1.Numbers{
@@ -35,7 +36,7 @@ func Bring(s *weirv1.Statement, list []Numbers) {
 	}
 }
 
-// LeaseOp makes the operation that takes numbers from a sequence.
+// LeaseOp returns the operation that leases count values from a sequence.
 func LeaseOp(sequence, count uint32) *weirv1.Operation {
 	return &weirv1.Operation{Kind: &weirv1.Operation_Lease{
 		Lease: &weirv1.Lease{Sequence: sequence, Count: count},

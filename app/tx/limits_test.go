@@ -8,7 +8,7 @@ import (
 	weirv1 "weir/proto/weir/v1"
 )
 
-// batches are n operations of one kind, each with rows in a lane of its own.
+// batches returns n operations of one kind, each with rows in a separate lane.
 func batches(op func(Spec) *weirv1.Operation, n int, rows uint32) (
 	ops []*weirv1.Operation, payloads [][]byte,
 ) {
@@ -19,7 +19,7 @@ func batches(op func(Spec) *weirv1.Operation, n int, rows uint32) (
 	return ops, payloads
 }
 
-// TestLimitsOfVersions takes what a body may hold to n and n+1, under the rules of each version.
+// TestLimitsOfVersions checks the boundary of each transaction limit in each protocol version.
 func TestLimitsOfVersions(t *testing.T) {
 	statement := func(Spec) *weirv1.Operation { return StatementOp("SELECT") }
 	for _, c := range []struct {
@@ -55,12 +55,12 @@ func TestLimitsOfVersions(t *testing.T) {
 	}
 }
 
-// TestLongHeaders has the longest header of each version, and one that is a byte longer.
+// TestLongHeaders checks the longest header of each version, and one that is a byte longer.
 func TestLongHeaders(t *testing.T) {
 	for version, most := range map[uint32]int{1: 128 << 10, 2: 512 << 10} {
 		lim := LimitsOf(protocol.For(version))
 		lim.TxBytes = 1 << 20
-		// The longest is read, and found to hold nothing but zeros.
+		// The longest header passes the size check, and is malformed because it is all zeros.
 		for more, code := range []uint32{CodeMalformed, CodeHeaderTooLarge} {
 			_, err := Decode(signLoose(make([]byte, most+more), nil), lim)
 			wantCode(t, err, code)
@@ -68,7 +68,7 @@ func TestLongHeaders(t *testing.T) {
 	}
 }
 
-// TestVerifierKnowsItsRules opens one transaction under both versions of the rules.
+// TestVerifierKnowsItsRules verifies one transaction under two protocol versions.
 func TestVerifierKnowsItsRules(t *testing.T) {
 	raw := mustSign(t, testHeader(repeated(ResumeOp(1), 17)...))
 	first := NewVerifier(testDomain(), LimitsOf(protocol.For(1)), DefaultCacheLimits())

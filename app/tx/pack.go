@@ -13,23 +13,24 @@ import (
 	"weir/stream/value"
 )
 
-// packedFrom is how many bytes are worth a frame.
+// packedFrom is the minimum size that is worth compressing.
 const packedFrom = 1 << 10
 
-// packer makes frames as app/zstd takes them. What it makes may change with the library: only
-// unpacking is agreed on. The next level saves 2 % and takes up to twice as long. It starts no
-// goroutine, and takes 1 MiB for each processor that packs.
+// packer produces frames that package app/zstd accepts. Its output may change with the library
+// version, because only decompression is part of the protocol. The next compression level saves 2%
+// and takes up to twice as long. It starts no goroutines, and uses 1 MiB for each processor that
+// compresses.
 var packer = sync.OnceValue(func() *zstd.Encoder {
 	e, err := zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedFastest),
 		zstd.WithEncoderCRC(false), zstd.WithSingleSegment(true),
-		zstd.WithAllLitEntropyCompression(true), // random text repeats nothing, but has few letters
+		zstd.WithAllLitEntropyCompression(true), // random text has no repeats, but a small alphabet
 		zstd.WithWindowSize(512<<10), zstd.WithLowerEncoderMem(true))
 	invariant.Check(err == nil, "the options of packing: %v", err)
 	return e
 })
 
-// pack returns the frame of some bytes, or nil unless it saves an eighth: less does not pay for
-// what every validator and reader spends on unpacking.
+// pack compresses raw into a frame. It returns nil unless that saves an eighth, because less does
+// not justify decompression on every validator and reader.
 func pack(raw []byte) []byte {
 	if len(raw) < packedFrom {
 		return nil
@@ -41,23 +42,23 @@ func pack(raw []byte) []byte {
 	return frame
 }
 
-// RowFormat is the best format of payloads that a network takes.
-func RowFormat(by protocol.Rules) row.Format {
-	if by.PackedBodies {
+// RowFormat returns the best payload format that the protocol version accepts.
+func RowFormat(rules protocol.Rules) row.Format {
+	if rules.PackedBodies {
 		return row.Format2
 	}
 	return row.Format1
 }
 
-// RefusesNumbers reports whether rows have a jsonb with trailing zeros and the network takes none:
-// to versions 1 and 2 such a payload is malformed.
-func RefusesNumbers(by protocol.Rules, cols []*value.Vec) bool {
-	return !by.ExactValues && slices.ContainsFunc(cols, (*value.Vec).HasScaledJSON)
+// RefusesNumbers reports whether cols has a jsonb number with trailing zeros and the protocol
+// version rejects those. Versions 1 and 2 treat such a payload as malformed.
+func RefusesNumbers(rules protocol.Rules, cols []*value.Vec) bool {
+	return !rules.ExactValues && slices.ContainsFunc(cols, (*value.Vec).HasScaledJSON)
 }
 
-// AcceptedNumbers returns rows without the trailing zeros that a network refuses.
-func AcceptedNumbers(by protocol.Rules, cols []*value.Vec) []*value.Vec {
-	if !RefusesNumbers(by, cols) {
+// AcceptedNumbers returns cols without any trailing zeros that the protocol version rejects.
+func AcceptedNumbers(rules protocol.Rules, cols []*value.Vec) []*value.Vec {
+	if !RefusesNumbers(rules, cols) {
 		return cols
 	}
 	out := make([]*value.Vec, len(cols))
@@ -67,23 +68,24 @@ func AcceptedNumbers(by protocol.Rules, cols []*value.Vec) []*value.Vec {
 	return out
 }
 
-// SetRows makes the payload of an Append, packed, for who has measured its rows in format 1: it is
-// at most 1/256 longer than that. Format 2 is longer for a few rows, and for times out of order.
-func (s *Spec) SetRows(by protocol.Rules, cols []*value.Vec, n int) {
-	cols = AcceptedNumbers(by, cols)
+// SetRows encodes and compresses the payload of an Append. The result is at most 1/256 longer than
+// format 1, in which the caller may have measured its rows. Format 2 is used only within that
+// bound; it is longer for few rows and for unordered times.
+func (s *Spec) SetRows(rules protocol.Rules, cols []*value.Vec, n int) {
+	cols = AcceptedNumbers(rules, cols)
 	s.Payload = row.EncodePayload(cols, n)
-	if by.PackedBodies {
+	if rules.PackedBodies {
 		if b := row.Format2.Payload(cols, n); len(b) <= len(s.Payload)+len(s.Payload)/256 {
 			s.Payload = b
 		}
 	}
-	s.Pack(by)
+	s.Pack(rules)
 }
 
-// Pack compresses the payload where the rules allow it and it pays. The lane goes on from the hash
-// of what it leaves there.
-func (s *Spec) Pack(by protocol.Rules) {
-	if !by.PackedBodies {
+// Pack compresses the payload if the rules allow it and it saves enough. The lane's next batch
+// refers to the hash of the resulting payload.
+func (s *Spec) Pack(rules protocol.Rules) {
+	if !rules.PackedBodies {
 		return
 	}
 	if frame := pack(s.Payload); frame != nil {
@@ -92,7 +94,7 @@ func (s *Spec) Pack(by protocol.Rules) {
 	}
 }
 
-// Pack compresses the payload where it pays.
+// Pack compresses the payload if that saves enough.
 func (p *Part) Pack() {
 	if frame := pack(p.Payload); frame != nil {
 		p.Payload, p.Raw = frame, uint32(len(p.Payload))

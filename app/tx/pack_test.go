@@ -14,7 +14,7 @@ import (
 	"weir/stream/value"
 )
 
-// TestPackWherePays: a payload is packed under version 2, if it is long enough and gets shorter.
+// TestPackWherePays checks that version 2 compresses a payload if it is long enough and shrinks.
 func TestPackWherePays(t *testing.T) {
 	var noise []byte
 	for i := range 100 {
@@ -53,7 +53,8 @@ func TestPackWherePays(t *testing.T) {
 	}
 }
 
-// TestSetRows: format 2 is taken unless it is longer than what the sender has made room for.
+// TestSetRows checks that format 2 is used unless it exceeds the size that the sender has allowed
+// for.
 func TestSetRows(t *testing.T) {
 	times := func(n int, at func(i int64) int64) []*value.Vec {
 		v := value.NewVec(value.Of(value.Timestamp), n)
@@ -80,7 +81,7 @@ func TestSetRows(t *testing.T) {
 	}
 }
 
-// TestBodyUnpacked: the payloads of a body count together, by what they declare.
+// TestBodyUnpacked checks that the declared sizes of a transaction's payloads are limited in total.
 func TestBodyUnpacked(t *testing.T) {
 	body := func(bytes uint64) []byte {
 		var ops []*weirv1.Operation
@@ -105,7 +106,8 @@ func TestBodyUnpacked(t *testing.T) {
 	}
 }
 
-// TestAllUnpacked: texts and parts of loads count for their block as payloads do.
+// TestAllUnpacked checks that statement texts and load parts count towards a block's uncompressed
+// size, as payloads do.
 func TestAllUnpacked(t *testing.T) {
 	text := "SELECT 1" + strings.Repeat(" ", 5000)
 	h := testHeader(StatementOp(text))
@@ -120,7 +122,7 @@ func TestAllUnpacked(t *testing.T) {
 	}
 }
 
-// TestTextsRemembered: a verifier counts texts as it holds them, unpacked.
+// TestTextsRemembered checks that a verifier accounts for texts at their uncompressed size.
 func TestTextsRemembered(t *testing.T) {
 	h := testHeader(StatementOp("SELECT 1" + strings.Repeat(" ", 4992)))
 	Pack(h, DefaultLimits())

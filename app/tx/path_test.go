@@ -10,8 +10,8 @@ import (
 	"weir/app/protocol"
 )
 
-// TestPath: a statement has up to MaxPath schemas in its search path, each a name; under version 1
-// of the rules there is no such field.
+// TestPath checks that a search path has at most MaxPath valid names, and that protocol version 1
+// has no such field.
 func TestPath(t *testing.T) {
 	sign := func(path ...string) []byte {
 		h := testHeader(StatementAlong("TABLE t", path))

@@ -6,17 +6,17 @@ import (
 	"weir/stream/value"
 )
 
-// Committed tells what a block did. It is this node's view for its own clients: results beyond
-// the code are not agreed bytes.
+// Committed describes the effects of a committed block to this node's clients. Of a transaction's
+// result, only the code is part of consensus.
 type Committed struct {
 	Height     int64
 	TimeMicros int64
 	AppHash    [32]byte
 	Txs        []Result
-	Changes    map[uint32]int // rows that came, changed or went, by view
-	Work       uint64         // of views: rows that left their operators, and calls; 0 under version 1
-	// TxWork is what transactions have used of their work, and FillRows what backfills have used of
-	// backfill_rows.
+	Changes    map[uint32]int // rows added, changed or removed, by view
+	Work       uint64         // of views: emitted rows and calls; 0 in version 1
+	// TxWork is the work that transactions used, and FillRows is the part of backfill_rows that
+	// backfills used.
 	TxWork, FillRows uint64
 	Panics           []Panic
 }
@@ -24,7 +24,7 @@ type Committed struct {
 // Panic is an internal error that failed one transaction or one view instead of the node.
 type Panic struct {
 	In      string // InTransaction or InView
-	Name    string // the hash of a transaction in hexadecimal, the name of a view, or a description
+	Name    string // a transaction hash in hexadecimal, a view name, or a description
 	Message string
 	Stack   string // may be empty
 }
@@ -35,53 +35,55 @@ const (
 	InView        = "view"
 )
 
-// Result is the fate of one transaction of a block.
+// Result is the outcome of one transaction in a block.
 type Result struct {
 	Hash     [32]byte   // SHA-256 of the transaction's bytes
-	Rejected *Reject    // nil: it applied
-	Ops      []OpResult // one per operation, if it applied
+	Rejected *Reject    // nil if it was applied
+	Ops      []OpResult // one per operation, if it was applied
 }
 
-// OpResult is what one operation did.
+// OpResult is the outcome of one operation.
 type OpResult struct {
-	Rows        int64  // rows inserted, changed or deleted
+	Rows        int64  // rows inserted, updated or deleted
 	Relation    uint32 // the stream that rows were appended to
-	Late        int64  // of Rows
-	Rejected    int64  // of Rows, and not late
+	Late        int64  // late rows among Rows
+	Rejected    int64  // rejected rows among Rows; disjoint from Late
 	FirstOffset uint64
-	Height      int64 // of the block that applied it: an earlier one for a resend
+	Height      int64 // of the block that applied it; earlier for a resend
 	Resend      bool
-	Part        bool // of a load
-	// OnTimeFrom is set where rows are late because their producer is new, or back, and others are
-	// further on: rows from this time on, in microseconds since 1970 UTC, would have been on time.
+	Part        bool // the operation is a part of a load
+	// OnTimeFrom is set if rows are late because their producer is new or returning, and other
+	// producers are ahead. It is the earliest event time, in Unix microseconds, that would have been
+	// on time.
 	OnTimeFrom *int64
-	// Checking is a table whose rows are still judged by constraints that the operation has added: it
-	// is done when that is.
+	// Checking is the id of a table whose existing rows are still being validated against constraints
+	// that the operation added. The operation is complete only when that finishes.
 	Checking uint32
-	Notices  []Notice // what the client should know; the same on every node
-	// Returned are the rows of RETURNING, if a client of this node waits for them.
+	Notices  []Notice // for the client; the same on every node
+	// Returned holds the RETURNING rows, if a client of this node is waiting for them.
 	Returned [][]value.Datum
 	Columns  []Column // of Returned
-	// Drawn are the last numbers that the body had drawn from sequences by then, for that client too:
-	// what currval gives. The latest one is the last.
+	// Drawn holds, for the same client, the last value that the transaction had taken from each
+	// sequence, most recent last. It supports currval.
 	Drawn []Drawn
-	// Said is the message of a NOTIFY, for those who listen at this node.
+	// Said is the message of a NOTIFY, for this node's listeners.
 	Said *Said
 }
 
-// Drawn is a number that was drawn from a sequence.
+// Drawn is the last value taken from a sequence.
 type Drawn struct {
 	Sequence uint32
 	Last     int64
 }
 
-// Notice is a message that does not stop a statement.
+// Notice is a message that does not abort its statement.
 type Notice struct{ SQLState, Message, Hint string }
 
-// StateBodyKept is the warning that stored definitions keep the old body of a function.
+// StateBodyKept is the SQLSTATE of the warning that stored definitions keep the old body of a
+// function.
 const StateBodyKept = "01F02"
 
-// Severity is WARNING for a notice about a result that may be wrong, and NOTICE otherwise.
+// Severity returns WARNING for a notice about a result that may be wrong, and NOTICE otherwise.
 func (n Notice) Severity() string {
 	if strings.HasPrefix(n.SQLState, "01F") { // Weir's own subclass of warnings
 		return "WARNING"

@@ -6,21 +6,21 @@ import (
 	weirv1 "weir/proto/weir/v1"
 )
 
-// Part describes a part of a load to be sent: rows of a table that is there, or of one that its
-// CREATE TABLE describes.
+// Part describes a part of a load to be sent. Its rows are for an existing table, or for one
+// described by a CREATE TABLE statement.
 type Part struct {
 	Load          uint64 // chosen by the signer
 	Relation      uint32
 	SchemaVersion uint32
-	Table         string // instead of both
-	Columns       []byte // bit i: the payload has column i; empty: all that the table shows
-	First         uint64 // number of the first row in the load, from 1 on
-	Rows          uint32 // 0: the load is dropped
+	Table         string // CREATE TABLE text, instead of Relation and SchemaVersion
+	Columns       []byte // bit i is set if the payload has column i; empty means all visible
+	First         uint64 // number of the first row in the load, from 1
+	Rows          uint32 // 0 drops the load
 	Payload       []byte
-	Raw           uint32 // bytes of it before Pack; 0: it is not packed
+	Raw           uint32 // uncompressed size; 0 if not compressed
 }
 
-// StageOp makes the operation that brings a part of a load, or drops one.
+// StageOp returns the operation that stages a part of a load, or drops the load.
 func StageOp(p *Part) *weirv1.Operation {
 	s := &weirv1.Stage{Load: p.Load, Rows: p.Rows}
 	if p.Rows > 0 {
@@ -32,8 +32,8 @@ func StageOp(p *Part) *weirv1.Operation {
 	return &weirv1.Operation{Kind: &weirv1.Operation_Stage{Stage: s}}
 }
 
-// readStage checks a part by itself. It is alone in its body: what it may cost is known by its
-// rows, and nothing else applies or fails with it.
+// readStage performs the stateless checks of a load part. A part must be the only operation of its
+// transaction, so that its cost follows from its rows and nothing else succeeds or fails with it.
 func (t *Tx) readStage(s *weirv1.Stage, lim Limits) *Reject {
 	t.Laneless, t.Stage = true, s
 	known, made := s.GetRelation() != 0 && s.GetSchemaVersion() != 0, s.GetTable() != ""

@@ -11,10 +11,11 @@ import (
 	weirv1 "weir/proto/weir/v1"
 )
 
-// A stamp is how many leading bits of the signing digest are zero. Everybody computes that digest
-// anyway; who signs has to try nonces until there are enough.
+// A stamp is a Hashcash-style proof of work: the number of leading zero bits in the signing digest.
+// It is free to verify, because every node computes that digest anyway. The signer has to try
+// nonces until there are enough zeros.
 
-// stampOf is the stamp of a digest.
+// stampOf returns the number of leading zero bits in digest.
 func stampOf(digest [HashSize]byte) (n int) {
 	for _, b := range digest {
 		n += bits.LeadingZeros8(b)
@@ -25,7 +26,8 @@ func stampOf(digest [HashSize]byte) (n int) {
 	return n
 }
 
-// StampOf is that of the bytes of a transaction, 0 if they have no header. It takes no signature.
+// StampOf returns the stamp of an encoded transaction, or 0 if it has no header. It does not verify
+// the signature.
 func StampOf(raw []byte, d Domain, lim Limits) int {
 	header, _, rej := split(raw, lim)
 	if rej != nil {
@@ -34,11 +36,11 @@ func StampOf(raw []byte, d Domain, lim Limits) int {
 	return stampOf(d.Digest(header))
 }
 
-// Stamp looks for a nonce by which the header gets a stamp of some bits, and sets it. Signer and
-// all else must be in the header already. It gives up when stopped says so, which it asks now and
-// then.
+// Stamp searches for a nonce that gives the header a stamp of want bits, and sets it. All other
+// fields, including the signer, must already be set. It polls stopped periodically, and returns
+// false if that reports true.
 func Stamp(header *weirv1.Header, d Domain, want int, stopped func() bool) bool {
-	const first = 1 << 63 // so that every nonce takes as many bytes
+	const first = 1 << 63 // gives all nonces the same encoded length
 	header.Nonce = first | header.GetNonce()
 	//weir:encoding the same bytes are made when the header is signed
 	b, err := proto.MarshalOptions{Deterministic: true}.Marshal(header)
@@ -61,7 +63,7 @@ func Stamp(header *weirv1.Header, d Domain, want int, stopped func() bool) bool 
 	}
 }
 
-// nonceAt is where the value of the nonce begins in a header.
+// nonceAt returns the offset of the nonce's value in an encoded header.
 func nonceAt(header []byte) int {
 	for at := 0; ; {
 		field, kind, n := protowire.ConsumeTag(header[at:])
@@ -72,6 +74,6 @@ func nonceAt(header []byte) int {
 	}
 }
 
-// VisitorWriter is the only producer as whom a key may append that acts for a role by a stamp
-// alone: others would get into its lane.
+// VisitorWriter returns the only writer name available to an unregistered key that signs with a
+// stamp. With any other name, keys could interfere with each other's lanes.
 func VisitorWriter(key []byte) string { return hex.EncodeToString(key[:min(8, len(key))]) }

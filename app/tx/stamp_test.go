@@ -7,8 +7,8 @@ import (
 	weirv1 "weir/proto/weir/v1"
 )
 
-// TestStamp: a nonce is found for a stamp, which the bytes, the verified transaction and the header
-// agree about; who does not want to wait gets none.
+// TestStamp checks that Stamp finds a nonce, that the bytes, the verified transaction and the
+// header agree on the stamp, and that the search can be stopped.
 func TestStamp(t *testing.T) {
 	for _, want := range []int{0, 1, 8, 13} {
 		h := testHeader(StatementOp("abc"))
@@ -36,7 +36,7 @@ func TestStamp(t *testing.T) {
 	}
 }
 
-// BenchmarkStamp tells how many nonces one core tries in a second.
+// BenchmarkStamp measures how many nonces one core tries per second.
 func BenchmarkStamp(b *testing.B) {
 	tried, begun := 0, time.Now()
 	for b.Loop() {
@@ -44,7 +44,7 @@ func BenchmarkStamp(b *testing.B) {
 			Signer: make([]byte, KeySize), Role: "visitors", ValidUntil: 1 << 20,
 			Operations: []*weirv1.Operation{StatementOp("INSERT INTO notes VALUES (1, 'hello')")},
 		}
-		asked := 0 // for the first time at once
+		asked := 0 // the first poll comes immediately
 		Stamp(h, Domain{ChainID: "network-0123456789abcdef"}, 255, func() bool {
 			asked++
 			return asked > 16

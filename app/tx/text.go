@@ -7,8 +7,8 @@ import (
 	weirv1 "weir/proto/weir/v1"
 )
 
-// Pack compresses the texts of a header's statements where that makes it shorter, and the rules
-// know it. Those of a driver's batch are almost the same.
+// Pack compresses the statement texts of a header together, if the rules allow it and it saves
+// enough. The statements of a driver's batch are nearly identical.
 func Pack(h *weirv1.Header, lim Limits) {
 	var all []byte
 	for _, op := range h.GetOperations() {
@@ -18,7 +18,7 @@ func Pack(h *weirv1.Header, lim Limits) {
 		return
 	}
 	frame := pack(all)
-	if frame == nil || len(frame) > len(all)/2 { // each length takes some bytes, too
+	if frame == nil || len(frame) > len(all)/2 { // the length fields add bytes too
 		return
 	}
 	h.Texts = frame
@@ -29,8 +29,8 @@ func Pack(h *weirv1.Header, lim Limits) {
 	}
 }
 
-// unpackTexts puts the texts that come compressed where the others are. What they declare is judged
-// before any memory is taken for them.
+// unpackTexts decompresses the statement texts into the header. It checks their declared size
+// before allocating memory.
 func (t *Tx) unpackTexts(lim Limits) *Reject {
 	h, sum := t.Header, int64(0)
 	for _, op := range h.GetOperations() {

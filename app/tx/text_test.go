@@ -9,7 +9,7 @@ import (
 	weirv1 "weir/proto/weir/v1"
 )
 
-// TestTexts: the texts of a driver's batch take little room, and come out as they went in.
+// TestTexts checks that the texts of a driver's batch compress well and round-trip.
 func TestTexts(t *testing.T) {
 	lim := DefaultLimits()
 	long := "INSERT INTO t VALUES ('" + strings.Repeat("x", lim.SQLBytes-25) + "')"

@@ -6,24 +6,24 @@ import (
 
 import weirv1 "weir/proto/weir/v1"
 
-// UndeclaredWork is how many units of work a body with SQL may do that declares none.
+// UndeclaredWork is the work limit of a transaction with SQL that declares none.
 const UndeclaredWork = 1000
 
-// BaseWork is about what verifying and recording any transaction takes, in units. It is not
-// charged: block_transactions bounds it.
+// BaseWork is the approximate work of verifying and recording any transaction. It is not charged,
+// because block_transactions limits it.
 const BaseWork = 250
 
-// Work is what the transaction counts against the work of its block: one for each operation and
-// row, and the units that it declares for its SQL.
+// Work returns what the transaction counts towards its block's work limit: one unit for each
+// operation and row, plus the work that it declares for its SQL.
 func (t *Tx) Work() uint64 {
 	return uint64(len(t.Header.GetOperations())) + t.Rows() + t.tableWork + t.Declared
 }
 
-// TableRowWork is what a row for a table counts in its block under metered execution: it is written
-// to a tree, not appended to a log.
+// TableRowWork is what a table row counts towards its block under metered execution. Writing to a
+// tree costs more than appending to a log.
 const TableRowWork = 16
 
-// tableRows is how many of Rows are for tables.
+// tableRows returns how many of the transaction's rows are for tables.
 func (t *Tx) tableRows() (n uint64) {
 	if t.Stage != nil {
 		return t.Rows()
@@ -36,7 +36,7 @@ func (t *Tx) tableRows() (n uint64) {
 	return n
 }
 
-// Rows is how many rows the transaction's batches have, or its part of a load.
+// Rows returns the number of rows in the transaction's batches or load part.
 func (t *Tx) Rows() (n uint64) {
 	if t.Stage != nil {
 		return uint64(t.Stage.GetRows())
@@ -47,7 +47,8 @@ func (t *Tx) Rows() (n uint64) {
 	return n
 }
 
-// readWork reads how much work the SQL of the body may do. What no block can hold is refused.
+// readWork reads the work that the transaction declares, and rejects one that could not fit into
+// any block.
 func (t *Tx) readWork(lim Limits) *Reject {
 	if !lim.Rules.DeclaredWork {
 		return nil
@@ -63,7 +64,7 @@ func (t *Tx) readWork(lim Limits) *Reject {
 		return Rejectf(CodeBlockWork,
 			"the transaction declares more than %d units of work, the limit of a block", lim.Work)
 	}
-	if lim.Rules.MeteredExecution { // a body that is valid fits an empty block
+	if lim.Rules.MeteredExecution { // a valid transaction must fit into an empty block
 		t.tableWork = min((TableRowWork-1)*t.tableRows(), lim.Work-t.Work())
 	}
 	return nil
@@ -78,17 +79,17 @@ func hasSQL(h *weirv1.Header) bool {
 	return false
 }
 
-// DeclareMore raises what a body declares, after one was refused that declared too little, and
-// reports whether it could: most is what a block can do for it. It takes 16 times as much, so what
-// refused bodies have done is little beside what the last one may do.
-func DeclareMore(work *uint64, most uint64) bool {
+// DeclareMore raises the declared work after a transaction was rejected for declaring too little,
+// up to limit, the most that a block allows. It reports whether it could. The work grows by a
+// factor of 16, so that the rejected attempts cost little compared with the last one.
+func DeclareMore(work *uint64, limit uint64) bool {
 	declared := max(*work, UndeclaredWork)
-	*work = min(16*declared, most)
-	return declared < most
+	*work = min(16*declared, limit)
+	return declared < limit
 }
 
-// FirstWork estimates the work of statements that have not run yet. It is enough for most that have
-// their rows in the text; others may need more.
+// FirstWork estimates the work of statements that have not run yet. It suffices for most statements
+// whose rows are literals; others may need more.
 func FirstWork(r protocol.Rules, statements []string) (work uint64) {
 	for _, text := range statements {
 		if r.MeteredPlanning {
@@ -100,9 +101,9 @@ func FirstWork(r protocol.Rules, statements []string) (work uint64) {
 	return work
 }
 
-// StateCrowded is the SQLSTATE of a body that is rejected because of the others in its block. It
-// can be signed and sent again.
+// StateCrowded is the SQLSTATE of a transaction that is rejected because of the others in its
+// block. It can be signed and sent again.
 const StateCrowded = "53000"
 
-// Crowded reports whether a rejection has StateCrowded from a block.
+// Crowded reports whether a block rejected the transaction with StateCrowded.
 func (r *Reject) Crowded() bool { return r.Code == CodeSQL && r.SQLState == StateCrowded }

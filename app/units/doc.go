@@ -1,8 +1,10 @@
-// Package units has the names of everything that the application keeps under the app hash: its
-// units, and the keys of those whose entries are not those of a relation.
+// Package units defines the key space of the replicated state: the names of the application's
+// units, and the keys within its system units. A unit is one Merkle tree, log or operator state
+// under the app hash.
 //
-// In go ids of relations, indexes and operators; out come names and keys. Nodes, which write what
-// is there, and client/verify, which finds it in proofs, both take them from here.
+// Nodes, which write the state, and verifiers, which look it up in proofs, both use these
+// definitions.
 //
-// What it must never do: change a name or a key that a network may have; read or write state.
+// The package must never change a name or a key that an existing network may contain, or read or
+// write state.
 package units

@@ -18,17 +18,18 @@ import (
 	"weir/stream/value"
 )
 
-// PartsPerUnit is how many parts of expressions a unit of work binds without MeteredPlanning.
+// PartsPerUnit is the number of expression nodes bound per unit of work, without MeteredPlanning.
 const PartsPerUnit = 10
 
-// Bind binds a statement of the signer as far as the budget of the body reaches, along a search
-// path; nil: that of the role.
-func (s *State) Bind(text string, along []string) (sql.Statement, *tx.Reject) {
-	return s.BindTelling(text, along, nil)
+// Bind binds a statement for the signer, within the transaction's budget. If searchPath is nil, the
+// role's default applies.
+func (s *State) Bind(text string, searchPath []string) (sql.Statement, *tx.Reject) {
+	return s.BindObserving(text, searchPath, nil)
 }
 
-// BindTelling is Bind, and tells found, if it is set, each relation that a name means.
-func (s *State) BindTelling(text string, along []string, found func(*catalog.Relation)) (
+// BindObserving is like Bind, and also calls found, if it is not nil, for each relation that a name
+// resolves to.
+func (s *State) BindObserving(text string, searchPath []string, found func(*catalog.Relation)) (
 	sql.Statement, *tx.Reject,
 ) {
 	s.ChargeStatement()
@@ -36,16 +37,16 @@ func (s *State) BindTelling(text string, along []string, found func(*catalog.Rel
 	if found != nil {
 		cat = cat.Telling(found)
 	}
-	path, err := schema.Path(cat, s.System(units.KindAuth), s.Member.Role, along)
+	path, err := schema.Path(cat, s.System(units.KindAuth), s.Member.Role, searchPath)
 	if rej := Refusal(err); rej != nil {
 		return nil, rej
 	}
 	o.Path = path
-	return s.bindPaying(text, cat, o)
+	return s.bindCharged(text, cat, o)
 }
 
-// bindPaying binds a statement out of the budget of the body, if there is one.
-func (s *State) bindPaying(text string, cat *catalog.Catalog, o sql.Options) (
+// bindCharged binds a statement and charges the transaction's budget, if it has one.
+func (s *State) bindCharged(text string, cat *catalog.Catalog, o sql.Options) (
 	sql.Statement, *tx.Reject,
 ) {
 	if s.X.Rules.MeteredPlanning {
@@ -57,14 +58,14 @@ func (s *State) bindPaying(text string, cat *catalog.Catalog, o sql.Options) (
 	if s.Budget == nil {
 		return statement.Bind(text, cat, o)
 	}
-	may := int(min(s.Budget.Left, math.MaxInt32)) * PartsPerUnit
-	left := may
+	allowed := int(min(s.Budget.Left, math.MaxInt32)) * PartsPerUnit
+	left := allowed
 	o.Parts, o.Calls = &left, expr.NewMeter(math.MaxInt64, s.Budget.Left)
 	stmt, rej := statement.Bind(text, cat, o)
 	if left < 0 || o.Calls.Out() {
 		s.Budget.Spent = true
 	}
-	s.Budget.Take(int64((may-left)/PartsPerUnit) + o.Calls.Units)
+	s.Budget.Take(int64((allowed-left)/PartsPerUnit) + o.Calls.Units)
 	return stmt, rej
 }
 
@@ -74,28 +75,29 @@ func (s *State) bindMetered(text string, cat *catalog.Catalog, o sql.Options) (
 	left := s.Budget.Within(cost.MaxWork)
 	o.Meter, o.Calls = cost.New(left), expr.NewMeter(math.MaxInt64, left)
 	stmt, rej := statement.Bind(text, cat, o)
-	s.paid(o.Meter)
+	s.chargeMeter(o.Meter)
 	if s.Budget.Take(o.Calls.Units); o.Calls.Out() && rej == nil {
 		return nil, tx.RejectSQL("54001", cost.Exhausted{Units: left}.Error())
 	}
 	return stmt, rej
 }
 
-// paid takes what a meter has charged out of the budget. A meter that is gone below cost.MaxWork
-// had all that was left; one that is gone at cost.MaxWork would be so with any budget.
-func (s *State) paid(m *cost.Meter) {
+// chargeMeter charges the budget for the work on a meter. A meter that ran out below cost.MaxWork
+// had the entire remaining budget, which is then exhausted too. One that ran out at cost.MaxWork
+// would have done so with any budget.
+func (s *State) chargeMeter(m *cost.Meter) {
 	if s.Budget.Take(m.Used()); m.Gone() && m.Used() < cost.MaxWork {
 		s.Budget.Take(1)
 	}
 }
 
-// Planning runs planning that follows the binding of a statement, and refuses the statement if that
-// takes more work than there is.
+// Planning runs planning work that follows the binding of a statement, and rejects the statement if
+// that exceeds the budget.
 func (s *State) Planning(do func(m *cost.Meter)) (rej *tx.Reject) {
 	m := cost.Off
 	if s.X.Rules.MeteredPlanning {
 		m = cost.New(s.Budget.Within(cost.MaxWork))
-		defer s.paid(m)
+		defer s.chargeMeter(m)
 	} else if s.session {
 		m = cost.New(cost.MaxWork)
 	}
@@ -105,11 +107,11 @@ func (s *State) Planning(do func(m *cost.Meter)) (rej *tx.Reject) {
 	return nil
 }
 
-// restartScans is how often the catalog is searched for each view that starts again.
+// restartScans is the number of catalog scans charged for each view that restarts.
 const restartScans = 2
 
-// PayRestart pays for decoding and compiling the views among some relations, because a statement
-// stops them or lets them start again.
+// PayRestart charges for decoding and compiling the views among relations, which a statement
+// suspends or restarts.
 func (s *State) PayRestart(relations ...*catalog.Relation) *tx.Reject {
 	if !s.X.Rules.MeteredPlanning {
 		return nil
@@ -124,7 +126,7 @@ func (s *State) PayRestart(relations ...*catalog.Relation) *tx.Reject {
 	})
 }
 
-// PayCalls takes the calls of functions since the last time out of what the body may do.
+// PayCalls charges the budget for the function calls since it was last called.
 func (s *State) PayCalls() {
 	if s.Budget == nil || s.Calls == nil {
 		return
@@ -135,19 +137,19 @@ func (s *State) PayCalls() {
 	s.Calls.Units, s.Calls.Left = 0, min(s.Calls.Left, s.CallsLeft())
 }
 
-// Members is how app/members sees the state.
+// Members returns the view of the state that package members uses.
 func (s *State) Members() *members.State {
 	return &members.State{
 		State: s.X, Auth: s.System(units.KindAuth), Lanes: s.System(units.KindLanes), Height: s.Height,
 		Now: s.Now, Overlay: s.Rows, Inherit: s.Inherit, Budget: s.Budget, Agenda: s.Agenda,
 		Domain: s.domain, Defined: s.Catalog(), Calls: s.Calls,
 		Bind: func(text string) (sql.Statement, *tx.Reject) {
-			return s.bindPaying(text, s.X.Catalog, s.Binding(s.Network()))
+			return s.bindCharged(text, s.X.Catalog, s.Binding(s.Network()))
 		},
 		Query: func(p plan.Node) ([][]value.Datum, *tx.Reject) {
 			env := s.QueryEnv(p)
 			env.MaxRows, env.Calls, env.Budget = table.StatementRows, s.Calls, s.Budget
-			rows, err := replicated.Whole(s.X.Engine.Query(p, env))
+			rows, err := replicated.FailOnFault(s.X.Engine.Query(p, env))
 			if err != nil {
 				return nil, statement.QueryRefused(err)
 			}
@@ -156,10 +158,10 @@ func (s *State) Members() *members.State {
 	}
 }
 
-// Network is the role of the network itself.
+// Network returns the name of the network's own role.
 func (s *State) Network() string { return s.X.Catalog.Lookup(members.Orgs.Name).Owner }
 
-// domain is what signatures are bound to.
+// domain returns the signature domain of the network.
 func (s *State) domain() tx.Domain {
 	meta := s.System(units.KindMeta)
 	return tx.Domain{

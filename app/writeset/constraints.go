@@ -11,23 +11,24 @@ import (
 	"weir/stream/value"
 )
 
-// Unjudged is a constraint to be judged at the end of the transaction, in front of those before it.
-type Unjudged struct {
-	Before *Unjudged
-	Table  uint32 // that has the constraint
+// DeferredCheck is a constraint check that is due at the end of the transaction. The checks form an
+// immutable linked list, newest first.
+type DeferredCheck struct {
+	Prev   *DeferredCheck
+	Table  uint32 // owns the constraint
 	ID     uint32
 	Values []value.Datum // of its columns
-	Parent bool          // a row of the parent has left
+	Parent bool          // caused by the removal of a parent row
 }
 
-// Timings is what SET CONSTRAINTS has said. It never changes.
+// Timings holds the effect of SET CONSTRAINTS. It is immutable.
 type Timings struct {
-	All  bool // of all others
-	Said bool // something of all
-	By   map[uint32]bool
+	All    bool // whether constraints not in By are deferred
+	HasAll bool // SET CONSTRAINTS ALL was used, so All is valid
+	By     map[uint32]bool
 }
 
-// Deferred reports whether a constraint is judged at the end of the transaction.
+// Deferred reports whether a constraint is checked at the end of the transaction.
 func (t *Timings) Deferred(id uint32, timing catalog.Timing) bool {
 	if timing == catalog.Immediate {
 		return false
@@ -36,21 +37,22 @@ func (t *Timings) Deferred(id uint32, timing catalog.Timing) bool {
 		if d, ok := t.By[id]; ok {
 			return d
 		}
-		if t.Said {
+		if t.HasAll {
 			return t.All
 		}
 	}
 	return timing == catalog.InitiallyDelayed
 }
 
-// With is t after SET CONSTRAINTS for some constraints, nil: for all.
+// With returns the timings after SET CONSTRAINTS for the given constraints, or for all if ids is
+// nil.
 func (t *Timings) With(ids []uint32, deferred bool) *Timings {
 	if ids == nil {
-		return &Timings{All: deferred, Said: true}
+		return &Timings{All: deferred, HasAll: true}
 	}
 	next := Timings{By: map[uint32]bool{}}
 	if t != nil {
-		next.All, next.Said = t.All, t.Said
+		next.All, next.HasAll = t.All, t.HasAll
 		maps.Copy(next.By, t.By)
 	}
 	for _, id := range ids {
@@ -59,13 +61,13 @@ func (t *Timings) With(ids []uint32, deferred bool) *Timings {
 	return &next
 }
 
-// Judged has the entries of a constraint of a table.
-func (s *State) Judged(table *catalog.Relation, constraint uint32) *replicated.Overlay {
-	return s.Overlay(units.Judged(table, constraint))
+// ConstraintEntries returns the overlay with the entries of a table's constraint.
+func (s *State) ConstraintEntries(table *catalog.Relation, constraint uint32) *replicated.Overlay {
+	return s.Overlay(units.Constraint(table, constraint))
 }
 
-// AllJudged are the units of constraints whose entries may have changed, in order.
-func (s *State) AllJudged() []ledger.Unit {
+// ConstraintUnits returns the units of the constraints whose entries may have changed, in order.
+func (s *State) ConstraintUnits() []ledger.Unit {
 	var out []ledger.Unit
 	//weir:unordered the units are sorted below
 	for u := range s.overlays {
@@ -77,7 +79,7 @@ func (s *State) AllJudged() []ledger.Unit {
 	return out
 }
 
-// Row returns the entry of a row of a stored relation, nil if there is none.
+// Row returns the stored entry for a row of a relation, or nil.
 func (s *State) Row(relation uint32, key []byte) (entry []byte) {
 	if s.written[relation] {
 		return s.Rows(relation).Get(key)

@@ -12,7 +12,8 @@ import (
 	"weir/stream/plan"
 )
 
-// Catalog is the catalog as the body has it so far. It must not be changed: see Define.
+// Catalog returns the catalog, including the transaction's DDL so far. The caller must not modify
+// it; see Define.
 func (s *State) Catalog() *catalog.Catalog {
 	if s.catalog != nil {
 		return s.catalog
@@ -20,29 +21,29 @@ func (s *State) Catalog() *catalog.Catalog {
 	return s.X.Catalog
 }
 
-// Define returns a catalog that the next definition may change. The one before stays as it is, so
-// that a mark can go back to it.
+// Define returns a new copy of the catalog for a DDL statement to modify. The previous copy is left
+// intact, so that Undo can restore it.
 func (s *State) Define() *catalog.Catalog {
 	s.ChargeCatalog(1)
 	s.catalog = s.Catalog().Clone()
 	return s.catalog
 }
 
-// Defined makes a relation known that the body has defined or changed in the catalog.
+// Defined registers a relation that the transaction has created or altered in the catalog.
 func (s *State) Defined(def *catalog.Relation) {
 	r, err := replicated.NewRelation(def)
 	invariant.Check(err == nil, "an accepted definition does not load: %v", err)
-	s.keep(def.ID, r)
+	s.setRelation(def.ID, r)
 	if s.Budget.Meters() {
 		s.ChargeDefinition(len(catalog.AppendDefinition(nil, def)) + len(def.Plan))
 	}
 }
 
-// Dropped makes a relation unknown that the body has dropped.
-func (s *State) Dropped(id uint32) { s.keep(id, nil) }
+// Dropped records that the transaction has dropped a relation.
+func (s *State) Dropped(id uint32) { s.setRelation(id, nil) }
 
-// keep never changes the map that a mark may have.
-func (s *State) keep(id uint32, r *replicated.Relation) {
+// setRelation updates s.relations by copy-on-write, because a Mark may share the map.
+func (s *State) setRelation(id uint32, r *replicated.Relation) {
 	s.Budget.Charge(int64(len(s.relations)/statementTrees), 0)
 	next := make(map[uint32]*replicated.Relation, len(s.relations)+1)
 	//weir:unordered copies one map into another
@@ -53,7 +54,7 @@ func (s *State) keep(id uint32, r *replicated.Relation) {
 	s.relations, s.engine = next, nil
 }
 
-// Relation returns a relation, nil if there is none.
+// Relation returns a relation as the transaction sees it, or nil.
 func (s *State) Relation(id uint32) *replicated.Relation {
 	if r, changed := s.relations[id]; changed {
 		return r
@@ -61,7 +62,7 @@ func (s *State) Relation(id uint32) *replicated.Relation {
 	return s.X.Relations[id]
 }
 
-// Engine answers queries over the relations as the body has them.
+// Engine returns an engine that evaluates queries under the transaction's definitions.
 func (s *State) Engine() *engine.Engine {
 	if len(s.relations) == 0 {
 		return s.X.Engine
@@ -83,7 +84,8 @@ func (s *State) Engine() *engine.Engine {
 	return s.engine
 }
 
-// readsStaged reports whether queries read a relation by the definition that the body gave it.
+// readsStaged reports whether queries read a relation under the definition that the transaction
+// gave it.
 func (s *State) readsStaged(def *catalog.Relation) bool {
 	if s.X.Rules.StagedReads && (def.Log() || def.Grows()) {
 		return true
@@ -91,8 +93,9 @@ func (s *State) readsStaged(def *catalog.Relation) bool {
 	return def.Kind == catalog.Table || def.Kind == catalog.Stream
 }
 
-// logRelation is the definition by which the batches of a log are decoded. Before StagedReads that
-// is the one from before the body, whatever the query was bound over: see refuseStale.
+// logRelation returns the definition with which the batches of a log are decoded. Without
+// StagedReads this is the definition from before the transaction, whichever one the query was bound
+// against; see refuseStale.
 func (s *State) logRelation(id uint32) *replicated.Relation {
 	if s.X.Rules.StagedReads {
 		return s.Relation(id)
@@ -100,12 +103,13 @@ func (s *State) logRelation(id uint32) *replicated.Relation {
 	return s.X.Relations[id]
 }
 
-// HintStale is the hint of a refusal by refuseStale.
+// HintStale is the hint in the rejections of refuseStale.
 const HintStale = "Commit the definition first."
 
-// refuseStale refuses a query over a relation that the body has defined or altered, if it cannot be
-// read that way before the body has applied. Before StagedReads only sessions refuse: validators
-// must give such a query the result that it always had, even a wrong one.
+// refuseStale rejects a query over a relation that the transaction has created or altered, if the
+// relation cannot be read under that definition before the transaction is applied. Without
+// StagedReads only sessions reject it, because validators must reproduce the original result, even
+// if it is wrong.
 func (s *State) refuseStale(p plan.Node) (rej *tx.Reject) {
 	if len(s.relations) == 0 || !s.session && !s.X.Rules.StagedReads {
 		return nil
@@ -131,7 +135,7 @@ func (s *State) stale(scan *plan.Scan) bool {
 	case old == nil:
 		return def.Kind != catalog.Stream
 	}
-	kept := len(old.Def.Columns) // those of a log that follow the added ones have moved
+	kept := len(old.Def.Columns) // the hidden columns of a log follow the added ones, and have moved
 	if def.Kind == catalog.Late || def.Kind == catalog.Rejected {
 		kept = len(s.X.Relations[def.Of].Def.Columns)
 	}

@@ -8,9 +8,9 @@ import (
 	"weir/testnet/abcisim"
 )
 
-// TestDefinitionsBesideRows: these bodies stopped all validators, lost an index or a view, or gave
-// a view rows twice.
-func TestDefinitionsBesideRows(t *testing.T) {
+// TestDDLMixedWithRows is a regression test: these transactions crashed all validators, lost an
+// index or a view, or gave a view the same rows twice.
+func TestDDLMixedWithRows(t *testing.T) {
 	const insert = "; INSERT INTO t VALUES (7, 7)"
 	for _, c := range []struct{ body, makes string }{
 		{"CREATE OR REPLACE MATERIALIZED VIEW v AS SELECT id, n + 1 AS n FROM t" + insert, ""},
@@ -37,8 +37,8 @@ func TestDefinitionsBesideRows(t *testing.T) {
 	}
 }
 
-// TestMigrationReadsItsNewColumn: a transaction that added a column to a stream and read it ended
-// all validators, or with bigint stored weir_offset in its place.
+// TestMigrationReadsItsNewColumn is a regression test: a transaction that added a column to a
+// stream and read it crashed all validators or, for a bigint, stored weir_offset instead.
 func TestMigrationReadsItsNewColumn(t *testing.T) {
 	const (
 		text   = "ALTER STREAM s ADD COLUMN c text DEFAULT 'x'; INSERT INTO t (a) SELECT c FROM s"
@@ -63,7 +63,8 @@ func TestMigrationReadsItsNewColumn(t *testing.T) {
 		t.Error(got)
 	}
 
-	// Version 2 is frozen: nodes refuse both, but blocks that have them keep their results.
+	// Version 2 is frozen: nodes refuse both transactions, but blocks that contain them keep their
+	// results.
 	x = start(protocol.Stable)
 	for _, statements := range []string{text, number} {
 		if code := x.Submit(x.SignSQL(statements)); code == 0 {
@@ -79,7 +80,8 @@ func TestMigrationReadsItsNewColumn(t *testing.T) {
 	}
 }
 
-// TestViewWithTheIdOfATableThatWasUndone: those that read it in the same block found it empty.
+// TestViewWithTheIdOfATableThatWasUndone is a regression test: such a view appeared empty to
+// readers in the same block.
 func TestViewWithTheIdOfATableThatWasUndone(t *testing.T) {
 	x := abcisim.WithViews(t)
 	got := x.Exec(`SAVEPOINT a; CREATE TABLE k AS SELECT * FROM t; ROLLBACK TO a;

@@ -1,13 +1,16 @@
-// Package writeset is agreed state as the operations of a transaction have it so far.
+// Package writeset holds the changes that transactions have made so far, on top of the replicated
+// state.
 //
-//	Base (a block in progress, or a version that sessions read)
-//	  └─ overlays of units, definitions ── operations see and change them ──> applied, or undone
+// A [State] layers an overlay for each unit, and a staged catalog, over a read-only [Base].
+// Operations read their own writes through it. It also provides what statements need: binding,
+// queries, privilege checks, sequences, savepoints and work budgets.
 //
-// Blocks run the operations of signed bodies over it; sessions run the statements of a transaction
-// block over it before they are signed. Both go through app/dml and app/ddl, so a program is
-// shown what validators will find, unless somebody else comes first.
+// Block execution uses a State whose Base is the block in progress. A session uses one whose Base
+// is a read snapshot, to run a transaction before it is signed. Both execute statements with
+// packages dml and ddl, so the client sees the results that validators will compute, unless a
+// concurrent transaction interferes. That is the basis of optimistic concurrency control; package
+// optimistic explains it, and conflict detection.
 //
-// What it must never do: change what it stands on. Only whoever applies a transaction does.
-//
-// Invariant: State.Undo to a mark leaves every overlay and every definition as it was there.
+// [State.Undo] restores every overlay and every definition exactly to a [Mark]. The package must
+// never modify its Base; only the code that applies a transaction does.
 package writeset

@@ -8,8 +8,8 @@ import (
 	"weir/stream/state"
 )
 
-// indexes are what queries read beside the rows: each has what was written so far. Those that the
-// body has made are not filled yet.
+// indexes gives queries access to indexes, including the writes so far. Indexes that the
+// transaction has created are excluded, because they are not backfilled yet.
 type indexes struct{ s *State }
 
 var _ interface {
@@ -28,7 +28,7 @@ func (x indexes) Index(id uint32) state.Reader {
 // Key implements engine.Keys.
 func (x indexes) Key(relation uint32) []int { return x.s.Catalog().ByID(relation).Key }
 
-// Indexes are those of a relation that have every row of it.
+// Indexes returns the fully backfilled indexes of a relation.
 func (s *State) Indexes(relation uint32) []*catalog.Index {
 	var out []*catalog.Index
 	for _, k := range s.X.Indexes[relation] {
@@ -39,8 +39,8 @@ func (s *State) Indexes(relation uint32) []*catalog.Index {
 	return out
 }
 
-// FillingIndexes is how many indexes of a relation are still being filled. They follow its rows
-// only at the end of the block.
+// FillingIndexes returns the number of a relation's indexes that are still being backfilled. Those
+// are updated only at the end of the block.
 func (s *State) FillingIndexes(relation uint32) (n int) {
 	for _, k := range s.X.Indexes[relation] {
 		if k.Filling {
@@ -50,5 +50,6 @@ func (s *State) FillingIndexes(relation uint32) (n int) {
 	return n
 }
 
-// Entries has the entries of an index of a table, which follow its rows at once.
+// Entries returns the overlay with the entries of a table's index, which is updated together with
+// its rows.
 func (s *State) Entries(index uint32) *replicated.Overlay { return s.Overlay(units.Index(index)) }

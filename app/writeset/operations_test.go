@@ -10,9 +10,9 @@ import (
 	"weir/testnet/abcisim"
 )
 
-// TestOperationBehindADefinition: an append, a change or a suspension went by a definition that the
-// same body had taken away, and stopped all validators.
-func TestOperationBehindADefinition(t *testing.T) {
+// TestOperationAfterDDL is a regression test: an append, a change or a suspension used a definition
+// that the same transaction had removed, and crashed all validators.
+func TestOperationAfterDDL(t *testing.T) {
 	x := abcisim.WithViews(t)
 	x.ExecAndRestart(`CREATE STREAM s (n int); CREATE TABLE k (id int PRIMARY KEY, n int UNIQUE);
 		CREATE MATERIALIZED VIEW y AS SELECT n FROM s`, "ok")

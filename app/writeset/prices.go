@@ -7,24 +7,25 @@ import (
 	"weir/stream/expr"
 )
 
-// What a metered budget pays for steps whose time grows with the network, not with the statement.
+// The prices, under a metered budget, of steps whose time depends on the size of the network's
+// state rather than on the statement.
 const (
-	// statementWork is the fixed cost of a statement beside its planning.
+	// statementWork is the fixed cost of a statement, excluding planning.
 	statementWork = 10
-	// Each statement pays one unit more for so many relations, and for so many trees that the block
-	// has touched.
+	// A statement costs one more unit per statementRelations relations, and per statementTrees trees
+	// that the block has touched.
 	statementRelations = 64
 	statementTrees     = 16
-	// entryWork is the work of copying and searching one entry of the catalog for a definition.
+	// entryWork is the work of copying or searching one catalog entry for a DDL statement.
 	entryWork = 1
-	// definitionWork is the work of defining a relation, beside one unit for each definitionBytes.
+	// definitionWork is the work of defining a relation, plus one unit per definitionBytes.
 	definitionWork  = 50
 	definitionBytes = 4
-	// savepointBytes is what it costs to look at a savepoint, or to take back an operation.
+	// savepointBytes is charged for examining a savepoint or rolling back an operation.
 	savepointBytes = 8
 )
 
-// ChargeStatement charges what any statement costs before it is bound.
+// ChargeStatement charges the cost that every statement has before binding.
 func (s *State) ChargeStatement() {
 	if s.Budget.Meters() {
 		size := s.Catalog().Len()/statementRelations + len(s.order)/statementTrees
@@ -32,30 +33,30 @@ func (s *State) ChargeStatement() {
 	}
 }
 
-// NewCalls returns the meter for so many units of function calls.
-func (s *State) NewCalls(most, all int64) *expr.Meter {
-	m := expr.NewMeter(most, all).WithPatterns(s.X.Rules.MeteredPatterns)
+// NewCalls returns a meter for function calls, with limits per call and in total.
+func (s *State) NewCalls(perCall, total int64) *expr.Meter {
+	m := expr.NewMeter(perCall, total).WithPatterns(s.X.Rules.MeteredPatterns)
 	if m != nil {
 		m.Detailed = s.X.Rules.MeteredExecution
 	}
 	return m
 }
 
-// ChargeDefinition charges for encoding, decoding, compiling and storing a definition of some size.
+// ChargeDefinition charges for encoding, decoding, compiling and storing a definition of the given
+// size.
 func (s *State) ChargeDefinition(size int) {
 	s.Budget.Charge(definitionWork+int64(size/definitionBytes), batch.KeptWeight*int64(size))
 }
 
-// ChargeCatalog charges for looking through the catalog some times.
+// ChargeCatalog charges for the given number of passes over the catalog.
 func (s *State) ChargeCatalog(times int64) {
 	if s.Budget.Meters() {
 		s.Budget.Charge(times*entryWork*int64(s.Catalog().Entries()), 0)
 	}
 }
 
-// ChargeRebuild charges for deleting the rows of a view, with their index
-// entries and its failed rows. It stops and returns false if there are more than limit; -1: no
-// limit.
+// ChargeRebuild charges for deleting a view's rows, index entries and error rows. It stops and
+// returns false if there are more than limit rows. A limit of -1 means unlimited.
 func (s *State) ChargeRebuild(view *catalog.Relation, limit int) bool {
 	if !s.Budget.Meters() || s.X.Relations[view.ID] == nil {
 		return true
@@ -71,7 +72,7 @@ func (s *State) ChargeRebuild(view *catalog.Relation, limit int) bool {
 	return limit < 0 || rows <= limit
 }
 
-// CallsLeft is how many units of function calls the budget of the body can still pay for.
+// CallsLeft returns the units of function calls that the budget can still cover.
 func (s *State) CallsLeft() int64 { return s.Budget.Left / s.callWeight() }
 
 func (s *State) callWeight() int64 {

@@ -17,12 +17,12 @@ import (
 	"weir/stream/value"
 )
 
-// Env is what expressions see.
+// Env returns the environment for expressions.
 func (s *State) Env() expr.Env {
 	return expr.Env{Now: s.Began, Role: s.Member.Role, Meter: s.Calls, Draws: draws{s}}
 }
 
-// QueryEnv is what a query sees: all rows up to now.
+// QueryEnv returns the environment for a query, which includes all writes so far.
 func (s *State) QueryEnv(p plan.Node) engine.Env {
 	env := engine.Env{
 		BlockTime: s.Began, Wide: s.X.Rules.WideRows, Watermarks: s.Base.Watermarks(),
@@ -41,8 +41,8 @@ func (s *State) QueryEnv(p plan.Node) engine.Env {
 	return env
 }
 
-// history is what a body reads of logs. What cannot be read is this node's own trouble: it is
-// raised, and neither a verdict on the statement that asked nor a broken invariant.
+// history reads logs for a transaction. A read error is local to this node, so it is raised as a
+// storage fault rather than treated as a rejection or a broken invariant.
 type history struct{ replicated.History }
 
 // Rows implements engine.History.
@@ -52,20 +52,20 @@ func (h history) Rows(id uint32, after int64, limit int) (*batch.Batch, int64, b
 	return rows, next, more, nil
 }
 
-// rows reads tables with what was written so far, and everything else from the base.
+// rows reads tables through their overlays, and everything else from the base.
 type rows struct{ s *State }
 
 // Relation implements state.Relations.
 func (r rows) Relation(id uint32) state.Reader {
-	// A view may have the ids of a table that was written to and then taken back.
+	// A view may reuse the ids of a table that was written to and then rolled back.
 	if r.s.written[id] && r.s.Relation(id) != nil && r.s.Relation(id).Def.Grows() {
 		return r.s.seen(r.s.RowsOf(id))
 	}
 	return r.s.reader(r.s.RowsOf(id))
 }
 
-// Answer answers the query of a statement, whose rows count against the body. Hidden columns are
-// behind the others and go.
+// Answer evaluates the query of a statement, charging the transaction's budget. It strips the
+// hidden columns.
 func (s *State) Answer(source plan.Node) (*engine.Rows, *tx.Reject) {
 	rows, rej := s.AnswerAll(source)
 	if rej != nil {
@@ -77,7 +77,7 @@ func (s *State) Answer(source plan.Node) (*engine.Rows, *tx.Reject) {
 	return rows, nil
 }
 
-// AnswerAll is Answer with the hidden columns.
+// AnswerAll is like Answer, but keeps the hidden columns.
 func (s *State) AnswerAll(source plan.Node) (*engine.Rows, *tx.Reject) {
 	source = s.filled(source)
 	if rej := s.MayRead(source); rej != nil {
@@ -95,17 +95,18 @@ func (s *State) AnswerAll(source plan.Node) (*engine.Rows, *tx.Reject) {
 	return rows, nil
 }
 
-// Eval evaluates expressions over no columns.
+// Eval evaluates expressions that reference no columns.
 func (s *State) Eval(list []expr.Expr) ([]value.Datum, *tx.Reject) {
 	return table.EvalAll(list, nil, s.Env())
 }
 
-// Readable returns a query that can run here, or refuses one over a view that is not live.
+// Readable returns p with the transaction's new views expanded, or a rejection if it reads a
+// relation that is not live.
 func (s *State) Readable(p plan.Node) (plan.Node, *tx.Reject) {
 	if rej := s.Planning(func(m *cost.Meter) {
-		if whole := s.unfilled(m, p); whole != p {
-			m.PayCompile(whole)
-			p = whole
+		if expanded := s.expandNewViews(m, p); expanded != p {
+			m.PayCompile(expanded)
+			p = expanded
 		}
 	}); rej != nil {
 		return nil, rej
@@ -124,10 +125,10 @@ func (s *State) Readable(p plan.Node) (plan.Node, *tx.Reject) {
 	return p, rej
 }
 
-// statusesPerUnit is how many views below a query one unit of work checks for failed rows.
+// statusesPerUnit is the number of views that can be checked for failed rows per unit of work.
 const statusesPerUnit = 4
 
-// status is that of a relation as a query of the body finds it.
+// status returns the status of a relation as the transaction's queries see it.
 func (s *State) status(id uint32) (catalog.Status, bool) {
 	if r := s.relations[id]; r != nil && r.Def.Kind != catalog.View {
 		return catalog.Status{State: catalog.Live}, true
@@ -139,7 +140,7 @@ func (s *State) status(id uint32) (catalog.Status, bool) {
 	return *st, true
 }
 
-// warnOfFailedRows adds to Warnings the views below a plan that have left out rows.
+// warnOfFailedRows adds a warning for each view under p that has omitted rows because of errors.
 func (s *State) warnOfFailedRows(p plan.Node) {
 	for _, n := range entries.FailedRows(plan.Inputs(p), s.Catalog(), s.status) {
 		if !slices.Contains(s.Warnings, n) {

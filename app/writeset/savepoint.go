@@ -7,7 +7,7 @@ import (
 	"weir/stream/sql"
 )
 
-// savepoint is a place in a body to which it can go back.
+// savepoint is a named savepoint. The savepoints of a transaction form a linked list, newest first.
 type savepoint struct {
 	name   string
 	mark   Mark
@@ -15,8 +15,8 @@ type savepoint struct {
 	before *savepoint
 }
 
-// Savepoint runs SAVEPOINT, RELEASE and ROLLBACK TO, the operation at a place in the body; back is
-// the first one that is taken back, -1 if none is.
+// Savepoint executes SAVEPOINT, RELEASE or ROLLBACK TO as operation at of the transaction. For
+// ROLLBACK TO, back is the index of the operation that set the savepoint. Otherwise it is -1.
 func (s *State) Savepoint(st *sql.Savepoint, at int) (back int, rej *tx.Reject) {
 	if st.Do == sql.SavepointSet {
 		s.saved = &savepoint{st.Name, s.Mark(), at, s.saved}

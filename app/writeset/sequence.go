@@ -7,39 +7,35 @@ import (
 	"weir/stream/catalog"
 )
 
-// FORMER PACKAGE counter says where a sequence stands, and gives its next numbers.
-//
-// Its bytes are the leaf 10 05 of the meta unit: the last number i64, whether it was given (else it
-// is the next one), the epoch u32. The epoch grows with all that sets a sequence: numbers that were
-// leased before are no good then.
-
-// Counter is where a sequence stands.
+// Counter is the state of a sequence. It is stored in the meta unit under the key 10 05 as Last
+// i64, Called and Epoch u32. Epoch is incremented whenever the sequence is set or altered, which
+// invalidates earlier leases.
 type Counter struct {
 	Last   int64
-	Called bool // Last was given; else it is the next number
+	Called bool // Last has been returned; otherwise it is the next value
 	Epoch  uint32
 }
 
-// size is that of a leaf.
-const size = 8 + 1 + 4
+// counterSize is the encoded size of a Counter.
+const counterSize = 8 + 1 + 4
 
-// begin is where a new sequence stands.
-func begin(s *catalog.Sequence) Counter { return Counter{Last: s.Start, Epoch: 1} }
+// newCounter returns the state of a new sequence.
+func newCounter(s *catalog.Sequence) Counter { return Counter{Last: s.Start, Epoch: 1} }
 
-// Decode reads a leaf, nil: the sequence is as Begin has it.
+// DecodeCounter decodes a stored counter. If b is nil, it returns the initial state of s.
 func Decode(b []byte, s *catalog.Sequence) Counter {
 	if b == nil {
-		return begin(s)
+		return newCounter(s)
 	}
-	invariant.Check(len(b) == size, "a counter of %d bytes", len(b))
+	invariant.Check(len(b) == counterSize, "a counter of %d bytes", len(b))
 	return Counter{
 		Last: int64(binary.BigEndian.Uint64(b)), Called: b[8] == 1, Epoch: binary.BigEndian.Uint32(b[9:]),
 	}
 }
 
-// Encode is the leaf.
+// Encode returns the stored form of c.
 func (c Counter) Encode() []byte {
-	b := binary.BigEndian.AppendUint64(make([]byte, 0, size), uint64(c.Last))
+	b := binary.BigEndian.AppendUint64(make([]byte, 0, counterSize), uint64(c.Last))
 	called := byte(0)
 	if c.Called {
 		called = 1
@@ -47,12 +43,13 @@ func (c Counter) Encode() []byte {
 	return binary.BigEndian.AppendUint32(append(b, called), c.Epoch)
 }
 
-// Set is where a sequence stands that was set.
+// Set returns the state after the sequence is set to last, in the next epoch.
 func (c Counter) Set(last int64, called bool) Counter {
 	return Counter{Last: last, Called: called, Epoch: c.Epoch + 1}
 }
 
-// Take gives up to so many numbers, the increment apart; 0: the sequence has come to its end.
+// Take takes up to want values, in steps of the increment. A count of 0 means that the sequence is
+// exhausted.
 func (c *Counter) Take(s *catalog.Sequence, want uint32) (first int64, count uint32) {
 	first = c.Last
 	if c.Called {
@@ -63,18 +60,18 @@ func (c *Counter) Take(s *catalog.Sequence, want uint32) (first int64, count uin
 			first = s.First()
 		}
 	}
-	room, step := uint64(s.Max)-uint64(first), uint64(s.Increment)
+	remaining, step := uint64(s.Max)-uint64(first), uint64(s.Increment)
 	if s.Increment < 0 {
-		room, step = uint64(first)-uint64(s.Min), -step
+		remaining, step = uint64(first)-uint64(s.Min), -step
 	}
-	more := min(uint64(want-1), room/step)
+	more := min(uint64(want-1), remaining/step)
 	c.Last, c.Called = first+int64(more)*s.Increment, true
 	return first, uint32(more) + 1
 }
 
-// Gave reports whether a number was given already, so that no other statement gets it. Of a
-// sequence that begins again nobody can tell.
-func (c Counter) Gave(s *catalog.Sequence, n int64) bool {
+// Issued reports whether n has already been taken, so that no other statement can get it. For a
+// cycling sequence this cannot be determined, and any value in range counts as issued.
+func (c Counter) Issued(s *catalog.Sequence, n int64) bool {
 	switch {
 	case n < s.Min || n > s.Max:
 		return false

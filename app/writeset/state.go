@@ -23,99 +23,102 @@ import (
 	"weir/stream/value"
 )
 
-// Base is what a transaction finds.
+// Base is the read-only state under a write set.
 type Base interface {
 	Reader(u ledger.Unit) ledger.Reader
 	Log(u ledger.Unit) *eventlog.Log
-	// Watermarks are those of all streams as they are used now.
+	// Watermarks returns the current effective watermarks of all streams.
 	Watermarks() map[uint32][]int64
 }
 
-// Remote is a Base without the rows of streams at hand. It gets those that a query needs.
+// Remote is a Base that does not have the rows of streams locally, and fetches those that a query
+// needs.
 type Remote interface {
 	History(p plan.Node) engine.History
 }
 
-// State is agreed state as the operations so far have it.
+// State is a write set: the replicated state together with the changes of the operations so far.
 type State struct {
-	// X has what the transactions before have left. It is only read.
+	// X is the in-memory state after the earlier transactions. It is only read.
 	X      *replicated.State
 	Base   Base
 	Height int64
-	Now    int64 // block time, microseconds since 1970 UTC
-	// Viewed shares out what views may do.
-	Viewed *replicated.SharedWork
-	// Agenda, Inherit and Domain are for statements about members: see members.State.
+	Now    int64 // block time, in Unix microseconds
+	// ViewWork is the work budget that views share.
+	ViewWork *replicated.SharedWork
+	// Agenda and Inherit are for membership statements; see members.State.
 	Agenda  *members.Agenda
 	Inherit func(gone []string)
 
 	overlays map[ledger.Unit]*replicated.Overlay
-	order    []*replicated.Overlay // the same, as they were made
-	units    []ledger.Unit         // of those
+	order    []*replicated.Overlay // the overlays, in order of creation
+	units    []ledger.Unit         // their units, in the same order
 	written  map[uint32]bool       // relations whose rows have an overlay
-	held     *held                 // what queries see; nil: all that was written
+	pinned   *statementSnapshot    // what queries see; nil means all writes
 
-	session bool         // it is the state of a session, which may have temporary relations
-	own     *Temporaries // that the transaction has found
+	session     bool         // belongs to a session, and may have temporary relations
+	temporaries *Temporaries // as of the start of the transaction
 
-	Body
+	TxState
 }
 
-// Body is what belongs to the transaction whose operations run.
-type Body struct {
-	Member auth.Member // who has signed it
-	// Tx is its position in the block, and Signer the public key that has signed it.
+// TxState is the part of a State that belongs to the current transaction.
+type TxState struct {
+	Member auth.Member // the signer's role
+	// Tx is the transaction's index in the block, and Signer is the public key that signed it.
 	Tx     int32
 	Signer auth.Key
-	// Began is what now() gives.
+	// Began is the value of now().
 	Began int64
-	// Budget is what its SQL may still do; nil: whatever the limits of statements allow.
+	// Budget is the remaining work. If it is nil, only the limits on statements apply.
 	Budget *batch.Budget
-	Calls  *expr.Meter // of functions; nil: nobody counts
-	// Shown sums up what the statement shows that runs; nil: nobody asks.
-	Shown *table.Shown
-	// Warnings are those of the queries of the running statement. They are no part of the state.
+	Calls  *expr.Meter // meters function calls; may be nil
+	// Digest, if set, accumulates the result digest of the current statement for conflict detection.
+	Digest *table.ResultDigest
+	// Warnings holds the warnings from the current statement's queries. They are not replicated state.
 	Warnings []tx.Notice
-	// Halted is true for the views that the body has suspended, and false for those that it has
-	// restarted. Savepoints share the map, so it is replaced, never changed.
+	// Halted is true for the views that the transaction has suspended, and false for those that it has
+	// restarted. Savepoints share the map, so it is copy-on-write.
 	Halted map[uint32]bool
-	// Unjudged are the constraints to judge at the end, the last one first. Timings is what SET
-	// CONSTRAINTS has said.
-	Unjudged *Unjudged
-	Timings  *Timings
+	// DeferredChecks lists the constraint checks for the end of the transaction, newest first. Timings
+	// holds the effect of SET CONSTRAINTS.
+	DeferredChecks *DeferredCheck
+	Timings        *Timings
 
-	// Leases has the numbers of sequences that the statement takes; nil: all come from the counters.
+	// Leases supplies the current statement's sequence values. If it is nil, they all come from the
+	// counters.
 	Leases Leases
-	// Seed is what random values follow from, nil: there are none; Randoms is how many there were.
+	// Seed returns the seed for random values, which are unavailable if it is nil. Randoms counts the
+	// values generated.
 	Seed        func() ([]byte, *value.Error)
 	Randoms     uint64
-	Drawn       *Drawn // nil: nothing yet
-	Definitions int    // so far
+	Sequences   *SequenceUse // nil until a sequence is used
+	Definitions int          // DDL statements so far
 
-	atCommit  map[uint32]sql.AtCommit         // of temporary tables
-	saved     *savepoint                      // the last one
-	needed    []string                        // names of rows that have to stay for it
-	catalog   *catalog.Catalog                // nil: that of X
-	relations map[uint32]*replicated.Relation // that the body defines or changes; nil: gone
-	engine    *engine.Engine                  // answers queries over them; nil: that of X
+	atCommit  map[uint32]sql.AtCommit         // ON COMMIT actions of temporary tables
+	saved     *savepoint                      // the newest savepoint
+	needed    []string                        // names of rows that must continue to exist
+	catalog   *catalog.Catalog                // nil means X.Catalog
+	relations map[uint32]*replicated.Relation // created or altered; nil if dropped
+	engine    *engine.Engine                  // over those relations; built lazily
 }
 
-// New stands on what a block, or a session, finds at a time.
+// New returns an empty write set on top of x and base, for the given height and block time.
 func New(x *replicated.State, base Base, height, now int64) *State {
 	s := &State{
 		X: x, Base: base, Height: height, Now: now, Agenda: &members.Agenda{},
 		overlays: map[ledger.Unit]*replicated.Overlay{}, written: map[uint32]bool{},
 	}
 	s.Began = now
-	s.Viewed = replicated.NewSharedWork(x, s.System(units.KindAuth))
+	s.ViewWork = replicated.NewSharedWork(x, s.System(units.KindAuth))
 	return s
 }
 
-// Rehearsing reports whether a node runs the statements on its own, outside of a block. It may then
-// refuse what a frozen protocol version would execute wrongly.
-func (s *State) Rehearsing() bool { return s.session }
+// InSession reports whether the statements run on one node, outside a block. The node may then
+// refuse what a frozen protocol version would execute incorrectly.
+func (s *State) InSession() bool { return s.session }
 
-// Overlay has the entries of a unit.
+// Overlay returns the overlay of a unit, creating it if necessary.
 func (s *State) Overlay(u ledger.Unit) *replicated.Overlay {
 	o := s.overlays[u]
 	if o == nil {
@@ -126,16 +129,17 @@ func (s *State) Overlay(u ledger.Unit) *replicated.Overlay {
 	return o
 }
 
-// System has the entries of the unit of a kind that has only one.
+// System returns the overlay of a system unit.
 func (s *State) System(kind byte) *replicated.Overlay { return s.Overlay(units.System(kind)) }
 
-// Rows has the rows of a table or a history.
+// Rows returns the overlay with the rows of a table or a history, and marks the relation as
+// written.
 func (s *State) Rows(relation uint32) *replicated.Overlay {
 	s.written[relation] = true
 	return s.Overlay(s.RowsOf(relation))
 }
 
-// RowsOf is the unit of the rows of a stored relation.
+// RowsOf returns the unit that holds the rows of a stored relation.
 func (s *State) RowsOf(relation uint32) ledger.Unit {
 	if r := s.relations[relation]; r != nil {
 		return units.RowsOf(r.Def)
@@ -146,26 +150,26 @@ func (s *State) RowsOf(relation uint32) ledger.Unit {
 // Written reports whether the rows of a relation may have changed.
 func (s *State) Written(relation uint32) bool { return s.written[relation] }
 
-// AllWritten are the relations whose rows may have changed.
+// AllWritten returns the relations whose rows may have changed.
 func (s *State) AllWritten() map[uint32]bool { return s.written }
 
-// Mark is a point to which operations can be taken back.
+// Mark is a point to which a State can be rolled back.
 type Mark struct {
 	overlays []int
 	agenda   members.Agenda
-	body     Body
+	txState  TxState
 }
 
-// Mark notes how things stand.
+// Mark returns the current point, for Undo.
 func (s *State) Mark() Mark {
-	m := Mark{overlays: make([]int, len(s.order)), agenda: *s.Agenda, body: s.Body}
+	m := Mark{overlays: make([]int, len(s.order)), agenda: *s.Agenda, txState: s.TxState}
 	for i, o := range s.order {
 		m.overlays[i] = o.Mark()
 	}
 	return m
 }
 
-// Undo takes everything back that came after the mark.
+// Undo rolls back all changes since m.
 func (s *State) Undo(m Mark) {
 	for i, o := range s.order {
 		if i < len(m.overlays) {
@@ -174,13 +178,14 @@ func (s *State) Undo(m Mark) {
 			o.Undo(0)
 		}
 	}
-	*s.Agenda, s.Body = m.agenda, m.body
+	*s.Agenda, s.TxState = m.agenda, m.txState
 }
 
-// Begin forgets what the body before has defined, and begins the next one.
-func (s *State) Begin() { s.Body = Body{Began: s.Now} }
+// Begin resets the TxState for the next transaction. The overlays are kept.
+func (s *State) Begin() { s.TxState = TxState{Began: s.Now} }
 
-// Stamp says when the transaction applies, and who has signed it. The network signs nothing.
+// Stamp returns the time, position and signer of the transaction. Statements of the network itself
+// have no key.
 func (s *State) Stamp() catalog.Stamp {
 	by := catalog.Stamp{Time: s.Now, Height: s.Height, Tx: s.Tx, Role: s.Member.Role}
 	if s.Signer != (auth.Key{}) && !s.Member.Network {
@@ -189,16 +194,16 @@ func (s *State) Stamp() catalog.Stamp {
 	return by
 }
 
-// Size is how much memory the writes of all operations take, about, with temporary relations.
+// Size returns the approximate memory use of all writes and temporary relations.
 func (s *State) Size() (n int64) {
-	n = s.own.Size()
+	n = s.temporaries.Size()
 	for _, o := range s.order {
 		n += o.Size()
 	}
 	return n
 }
 
-// NextStorage takes the next storage id for a relation of a schema.
+// NextStorage allocates a storage id for a relation in the given schema.
 func (s *State) NextStorage(schema uint32) uint64 {
 	meta, next := s.meta(schema), uint64(units.FirstStorage)
 	if s.session && schema == catalog.Temporary {
@@ -211,7 +216,7 @@ func (s *State) NextStorage(schema uint32) uint64 {
 	return next
 }
 
-// NumberRow takes the number of the next row of a table without a key of its own.
+// NumberRow allocates the next hidden row number of a table without a primary key.
 func (s *State) NumberRow(table uint32) int64 {
 	meta, key, next := s.meta(table), units.RowNumberKey(table), uint64(1)
 	if v := meta.Get(key); v != nil {
@@ -221,14 +226,14 @@ func (s *State) NumberRow(table uint32) int64 {
 	return int64(next)
 }
 
-// ClearPrefix deletes every key of an overlay with a prefix.
+// ClearPrefix deletes all keys with the given prefix from an overlay.
 func ClearPrefix(o *replicated.Overlay, prefix []byte) {
 	for _, k := range o.Keys(prefix) {
 		o.Set(k, nil)
 	}
 }
 
-// Names are those of the catalog unit.
+// Names returns the writer for the name keys of the catalog unit.
 func (s *State) Names() schema.Names {
 	if !s.X.Rules.Names {
 		return schema.Names{}
@@ -236,7 +241,7 @@ func (s *State) Names() schema.Names {
 	return schema.Names{Leaves: s.System(units.KindCatalog)}
 }
 
-// Binding says how statements of a role are bound.
+// Binding returns the options for binding a role's statements.
 func (s *State) Binding(role string) sql.Options {
 	o := statement.BindOptions(s.X.Rules, role)
 	o.Temporary = s.session && s.X.Rules.Programs

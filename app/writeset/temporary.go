@@ -14,9 +14,9 @@ import (
 	"weir/stream/sql"
 )
 
-// Temporaries are the temporary relations of a session with their rows. They are no agreed state:
-// no transaction carries them. Each transaction leaves the next ones, and those before stay as they
-// are. nil: there are none.
+// Temporaries holds a session's temporary relations and their rows. They are not replicated, and no
+// transaction carries them. A value is immutable: each commit produces a new one. A nil
+// *Temporaries is empty.
 type Temporaries struct {
 	defs      catalog.Temporaries
 	relations map[uint32]*replicated.Relation
@@ -24,7 +24,7 @@ type Temporaries struct {
 	units     map[ledger.Unit]*tree
 }
 
-// tree has the entries of a unit.
+// tree holds the entries of one unit in a copy-on-write B-tree.
 type tree struct {
 	*btree.BTreeG[leaf]
 	size int64
@@ -38,15 +38,15 @@ type leaf struct {
 func (l leaf) size() int64 { return int64(len(l.key)+len(l.value)) + leafBytes }
 
 const (
-	leafBytes = 64 // that an entry takes beside its key and value, about
-	degree    = 32 // of the trees: most entries of a node lie in one or two pages of memory
+	leafBytes = 64 // approximate overhead of an entry
+	degree    = 32 // keeps most of a B-tree node within one or two memory pages
 )
 
 func newTree() *tree {
 	return &tree{BTreeG: btree.NewG(degree, func(a, b leaf) bool { return a.key < b.key })}
 }
 
-// next returns a copy to write to.
+// next returns a writable copy.
 func (t *tree) next() *tree { return &tree{t.Clone(), t.size} }
 
 func (t *tree) put(key string, v []byte) {
@@ -63,7 +63,7 @@ func (t *tree) remove(key string) {
 	}
 }
 
-// Size is how much memory they take, about.
+// Size returns the approximate memory use of the temporary relations.
 func (t *Temporaries) Size() (sum int64) {
 	if t == nil {
 		return 0
@@ -75,27 +75,29 @@ func (t *Temporaries) Size() (sum int64) {
 	return sum
 }
 
-// Adopt gives a new state the temporary relations of a session, which may then make others.
+// Adopt marks a new State as belonging to a session, which may create temporary relations, and
+// gives it the existing ones.
 func (s *State) Adopt(t *Temporaries) {
 	s.session = true
 	if t == nil || len(t.relations) == 0 {
 		return
 	}
-	s.own, s.atCommit = t, t.atCommit
+	s.temporaries, s.atCommit = t, t.atCommit
 	s.Define().Adopt(t.defs)
 	s.relations = maps.Clone(t.relations)
 }
 
-// AtCommit notes what becomes of a temporary table at the end of each transaction.
+// AtCommit records the ON COMMIT action of a temporary table.
 func (s *State) AtCommit(table uint32, do sql.AtCommit) {
 	next := map[uint32]sql.AtCommit{table: do}
 	maps.Copy(next, s.atCommit)
 	next[table] = do
-	s.atCommit = next // a mark may have the old one
+	s.atCommit = next // a Mark may share the old map
 }
 
-// Left returns the temporary relations as the transaction leaves them when it commits.
-func (s *State) Left() *Temporaries {
+// TemporariesAtCommit returns the temporary relations as they will be after the transaction
+// commits.
+func (s *State) TemporariesAtCommit() *Temporaries {
 	if !s.Catalog().HasTemporaries() {
 		return nil
 	}
@@ -116,9 +118,9 @@ func (s *State) Left() *Temporaries {
 		out.relations[r.ID] = s.Relation(r.ID)
 		live[r.Storage] = s.atCommit[r.ID] != sql.DeleteRows
 	}
-	if s.own != nil {
+	if s.temporaries != nil {
 		//weir:unordered copies one map into another
-		for u, tree := range s.own.units {
+		for u, tree := range s.temporaries.units {
 			if live[storageOf(u)] {
 				out.units[u] = tree.next()
 			}
@@ -149,7 +151,7 @@ func (t *Temporaries) apply(u ledger.Unit, o *replicated.Overlay) {
 	}
 }
 
-// dropTemporary removes a temporary relation with what reads it.
+// dropTemporary drops a temporary relation and its dependents.
 func (s *State) dropTemporary(id uint32) {
 	for _, r := range s.Catalog().Users(id) {
 		s.dropTemporary(r.ID)
@@ -164,20 +166,20 @@ func (s *State) dropTemporary(id uint32) {
 	}
 }
 
-// reader reads a unit as the transaction found it.
+// reader returns a reader for a unit without the write set's changes.
 func (s *State) reader(u ledger.Unit) ledger.Reader {
 	if !s.session || !units.IsTemporary(u) {
 		return s.Base.Reader(u)
 	}
-	if s.own != nil {
-		if tree := s.own.units[u]; tree != nil {
+	if s.temporaries != nil {
+		if tree := s.temporaries.units[u]; tree != nil {
 			return rowsOf{tree}
 		}
 	}
 	return rowsOf{newTree()}
 }
 
-// meta has the counters of a relation.
+// meta returns the overlay that holds the counters of a relation.
 func (s *State) meta(relation uint32) *replicated.Overlay {
 	if s.session && catalog.IsTemporary(relation) {
 		return s.Overlay(units.TemporaryMeta())

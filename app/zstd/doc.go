@@ -1,20 +1,27 @@
-// Package zstd unpacks the Zstandard frames that transactions carry, and so decides which of
-// them are valid.
+// Package zstd decompresses the Zstandard frames in transactions, and thereby defines which frames
+// are valid.
 //
-//	frame --Size--> what it declares, judged before any memory is taken
-//	frame --Decoder.Unpack--> exactly so many bytes, or the one rule that it breaks
+// [Size] returns the size that a frame declares, so that it can be checked before any memory is
+// allocated. [Decoder.Unpack] returns exactly that many bytes, or an error that names the violated
+// rule.
 //
-// Why this is no library: whether a frame is valid is agreed on. Decoders agree on what encoders
-// write, but not on odd frames: bits that are left over, an offset of 0, a table with one symbol.
-// They change their minds from release to release, and take other paths on other processors. A
-// check of the frame's header would leave all that to them, and one odd frame would part the
-// validators. So validity is what docs/spec/frames.md says, a strict part of RFC 8878, and this is
-// its one decoder: plain Go, the same on each machine and in the browser. Packing decides nothing,
-// and is left to a library (app/tx).
+// # Why not a library
 //
-// Invariants: memory is the declared size and one block of literals; time is in proportion to the
-// lengths of the frame and of its content, since the number of blocks, and so of tables to build,
-// is bounded by the content. What a Decoder has read before changes no result.
+// The validity of a frame is part of consensus. Decoders agree on what encoders produce, but not on
+// unusual frames, such as those with leftover bits, an offset of 0, or a table with a single
+// symbol. Their behaviour also differs between releases and between processors. Checking only the
+// frame header would leave those cases to the library, and a single unusual frame could then fork
+// the network.
 //
-// What it must never do: panic, or take or refuse another frame than it does today.
+// Validity is therefore defined by docs/spec/frames.md, a strict subset of RFC 8878, and this
+// package is its only decoder. It is plain Go and behaves identically on every machine and in the
+// browser. Compression does not affect consensus, so package tx uses a library for it.
+//
+// # Invariants
+//
+// Memory use is the declared size plus one block of literals. Time is linear in the lengths of the
+// frame and its content, because the content size bounds the number of blocks, and so of tables to
+// build. The result does not depend on what a Decoder has decoded before.
+//
+// The package must never panic, or change the set of frames that it accepts.
 package zstd

@@ -2,23 +2,24 @@ package zstd
 
 import "encoding/binary"
 
-// MaxSize is the most that a frame may unpack to in any network, and its greatest window.
+// MaxSize is the maximum content size, and the maximum window size, of a frame in any network.
 const MaxSize = 64 << 20
 
-// BytesPerBlock is how many bytes of content allow a frame one more block than two.
+// BytesPerBlock limits the blocks in a frame to two, plus one per BytesPerBlock bytes of content.
 const BytesPerBlock = 1 << 10
 
 const (
 	magic    = "\x28\xb5\x2f\xfd"
 	maxBlock = 128 << 10
-	// slack is room behind the content and the literals: short runs are copied 32 bytes at a time.
+	// slack is the padding after the content and the literals, so that short runs can be copied 32
+	// bytes at a time.
 	slack = 32
-	// lead is how many bytes of the frame stand before a block in the slice that its readers get.
-	// Streams are read backwards, 8 bytes at a time, and the headers before a block have at least 9.
+	// lead is the number of frame bytes that precede a block in the slice passed to its readers.
+	// Bitstreams are read backwards 8 bytes at a time, and the headers before a block have at least 9.
 	lead = 8
 )
 
-// Error is the rule that a frame breaks.
+// Error names the rule that a frame violates.
 type Error string
 
 // Error implements error.
@@ -44,10 +45,10 @@ const (
 	errOffset    Error = "a match begins outside the window"
 )
 
-// Is reports whether b begins like a frame. No payload of rows does.
+// Is reports whether b starts with the magic number of a frame. No row payload does.
 func Is(b []byte) bool { return len(b) >= len(magic) && string(b[:len(magic)]) == magic }
 
-// Length is how many bytes a payload has once it is unpacked, if it is a frame, by what it says.
+// Length returns the declared content size of payload if it is a frame, and otherwise its length.
 func Length(payload []byte) int {
 	if size, err := Size(payload); err == nil {
 		return size
@@ -55,13 +56,13 @@ func Length(payload []byte) int {
 	return len(payload)
 }
 
-// header is what a frame says of itself.
+// header is a decoded frame header.
 type header struct {
 	size, window int
-	length       int // of the header
+	length       int // of the header, in bytes
 }
 
-// Size is how many bytes a frame says that it unpacks to, 1 to MaxSize. Errors are of type Error.
+// Size returns the content size that a frame declares, from 1 to MaxSize. Errors are of type Error.
 func Size(frame []byte) (int, error) {
 	h, err := readHeader(frame)
 	return h.size, err
@@ -105,7 +106,7 @@ func readHeader(b []byte) (header, error) {
 	return header{size: int(size), window: int(window), length: at + width}, nil
 }
 
-// little reads a number of up to 8 bytes, the least first.
+// little decodes a little-endian integer of up to 8 bytes.
 func little(b []byte) (v uint64) {
 	for i, c := range b {
 		v |= uint64(c) << (8 * i)
@@ -113,29 +114,29 @@ func little(b []byte) (v uint64) {
 	return v
 }
 
-// Decoder unpacks frames, one after the other, into memory that it keeps. The zero value is ready.
+// Decoder decompresses frames one at a time into a reused buffer. The zero value is ready to use.
 type Decoder struct {
 	buf      []byte
-	out      []byte // the content and slack
-	literals []byte // those of a block and slack
-	at       int    // how much of the content is there
+	out      []byte // the content, plus slack
+	literals []byte // literals of the current block, plus slack
+	at       int    // content bytes produced so far
 	window   int
-	recent   [3]int // offsets, the latest first
+	recent   [3]int // repeat offsets, most recent first
 
 	code    literalCode
 	hasCode bool
-	tables  [3]table // of lengths of literals, offsets, lengths of matches
+	tables  [3]table // literal lengths, offsets, match lengths
 	has     [3]bool
 }
 
-// Unpack returns the content of a frame that declares at most so many bytes. It is good until the
-// next call. Errors are of type Error.
-func (d *Decoder) Unpack(frame []byte, most int) ([]byte, error) {
+// Unpack returns the content of a frame that declares at most limit bytes. The result is valid
+// until the next call. Errors are of type Error.
+func (d *Decoder) Unpack(frame []byte, limit int) ([]byte, error) {
 	h, err := readHeader(frame)
 	if err != nil {
 		return nil, err
 	}
-	if h.size > most {
+	if h.size > limit {
 		return nil, errTooLarge
 	}
 	d.begin(h)
@@ -174,7 +175,7 @@ func (d *Decoder) Unpack(frame []byte, most int) ([]byte, error) {
 	return d.out[:h.size:h.size], nil
 }
 
-// Exactly is Unpack for a frame that must have n bytes.
+// Exactly is like Unpack, for a frame whose content must be exactly n bytes.
 func (d *Decoder) Exactly(frame []byte, n int) ([]byte, error) {
 	if size, err := Size(frame); err == nil && size != n {
 		return nil, errOtherSize
@@ -182,7 +183,7 @@ func (d *Decoder) Exactly(frame []byte, n int) ([]byte, error) {
 	return d.Unpack(frame, n)
 }
 
-// begin forgets the last frame, and makes room for the next.
+// begin resets the decoder and sizes its buffer for the next frame.
 func (d *Decoder) begin(h header) {
 	out, literals := h.size+slack, min(h.size, maxBlock)+slack
 	if len(d.buf) < out+literals {
@@ -193,15 +194,16 @@ func (d *Decoder) begin(h header) {
 	d.hasCode, d.has = false, [3]bool{}
 }
 
-// The types of blocks, and of their literals.
+// The types of blocks and of literals sections.
 const (
 	blockRaw        = 0
 	blockRun        = 1
 	blockCompressed = 2
-	literalsRepeat  = 3 // compressed by the code of an earlier block
+	literalsRepeat  = 3 // treeless: uses an earlier block's Huffman table
 )
 
-// block adds a block to the content, which may then reach up to end. src has the lead before it.
+// block decodes one block, which may extend the content up to end. src starts with lead bytes
+// before the block.
 func (d *Decoder) block(kind, n int, src []byte, end int) error {
 	if kind == blockCompressed {
 		count, at, err := d.readLiterals(src, end-d.at)
@@ -232,17 +234,18 @@ func fill(b []byte, c byte) {
 	}
 }
 
-// A place in a stream that is read backwards is the number of bits of src before it. Bits from
-// before the stream's beginning may be looked at; who takes one ends at the wrong place.
+// A position in a backward bitstream is the number of bits of src that precede it. A reader may
+// peek at bits before the start of the stream. If it consumes one, it ends at the wrong position,
+// which is detected.
 
-// top returns the bits before a place, the nearest as the highest: 57 or more. The place lies at
-// least 8 bytes into src.
-func top(src []byte, place int) uint64 {
-	end := (place + 7) >> 3
-	return binary.LittleEndian.Uint64(src[end-8:end]) << (uint(-place) & 7)
+// top returns at least 57 bits that precede pos, with the nearest as the most significant. pos must
+// be at least 8 bytes into src.
+func top(src []byte, pos int) uint64 {
+	end := (pos + 7) >> 3
+	return binary.LittleEndian.Uint64(src[end-8:end]) << (uint(-pos) & 7)
 }
 
-// take splits off the highest n bits, fewer than 32.
+// take splits off the n most significant bits of w, where n < 32.
 func take(w uint64, n uint8) (v int, rest uint64) {
 	return int(w >> 1 >> (^n & 63)), w << (n & 63)
 }

@@ -5,16 +5,16 @@ import (
 	"math/bits"
 )
 
-// codeBits is the length of the longest code of a literal.
+// codeBits is the maximum length of a Huffman code.
 const codeBits = 11
 
-// literalCode has, for the next codeBits bits of a stream, the literal that they begin with in the
-// high byte, and the length of its code in the low one.
+// literalCode is a Huffman decoding table, indexed by the next codeBits bits of a stream. Each
+// entry has the literal in its high byte and the code length in its low byte.
 type literalCode [1 << codeBits]uint16
 
-// readLiterals puts the literals of a block, at most so many, into d.literals. It returns their
-// number, and where in src the sequences begin.
-func (d *Decoder) readLiterals(src []byte, most int) (count, next int, err error) {
+// readLiterals decodes the literals section of a block, with at most limit literals, into
+// d.literals. It returns their number and the offset in src of the sequences section.
+func (d *Decoder) readLiterals(src []byte, limit int) (count, next int, err error) {
 	if len(src) == lead {
 		return 0, 0, errLiterals
 	}
@@ -39,7 +39,7 @@ func (d *Decoder) readLiterals(src []byte, most int) (count, next int, err error
 	if kind == blockRaw {
 		stored = count
 	}
-	if count > most {
+	if count > limit {
 		return 0, 0, errSize
 	}
 	if next = at + stored; next > len(src) {
@@ -56,8 +56,8 @@ func (d *Decoder) readLiterals(src []byte, most int) (count, next int, err error
 	return count, next, err
 }
 
-// decodeLiterals fills dst from src[at:], which is a code unless the last one is repeated, then one
-// stream or four.
+// decodeLiterals fills dst from src[at:], which holds a Huffman tree description, unless repeat is
+// set, and then one or four streams.
 func (d *Decoder) decodeLiterals(dst, src []byte, at int, repeat, four bool) (err error) {
 	switch {
 	case len(dst) == 0 || four && len(dst) < 6:
@@ -73,23 +73,23 @@ func (d *Decoder) decodeLiterals(dst, src []byte, at int, repeat, four bool) (er
 	if four {
 		return d.code.decodeFour(dst, src, at)
 	}
-	place, ok := lastBit(src, at, len(src))
-	if !ok || !d.code.decode(dst, src, 8*at, place) {
+	pos, ok := lastBit(src, at, len(src))
+	if !ok || !d.code.decode(dst, src, 8*at, pos) {
 		return errStream
 	}
 	return nil
 }
 
-// lastBit finds the place where the stream src[from:to] is read from: its highest bit that is set,
-// which must be in its last byte.
-func lastBit(src []byte, from, to int) (place int, ok bool) {
+// lastBit returns the position at which reading of the stream src[from:to] starts. That is its
+// highest set bit, which must be in its last byte.
+func lastBit(src []byte, from, to int) (pos int, ok bool) {
 	if from >= to || to > len(src) || src[to-1] == 0 {
 		return 0, false
 	}
 	return 8*(to-1) + bits.Len8(src[to-1]) - 1, true
 }
 
-// read makes the code from the weights at src[at:], and returns where they end.
+// read builds the table from the Huffman weights at src[at:], and returns the offset after them.
 func (c *literalCode) read(src []byte, at int) (next int, err error) {
 	if at >= len(src) {
 		return 0, errWeights
@@ -114,36 +114,37 @@ func (c *literalCode) read(src []byte, at int) (next int, err error) {
 	return next, c.build(weights[:n+1])
 }
 
-// decodeWeights reads weights that two states of one table give in turn, and returns their number.
+// decodeWeights decodes FSE-compressed weights, which use two interleaved states, and returns their
+// number.
 func decodeWeights(weights *[256]uint8, src []byte, at int) (n int, err error) {
 	var t table
 	if at, err = t.read(src, at, &weightSymbols); err != nil {
 		return 0, err
 	}
-	place, ok := lastBit(src, at, len(src))
-	if !ok || place-2*int(t.log) < 8*at {
+	pos, ok := lastBit(src, at, len(src))
+	if !ok || pos-2*int(t.log) < 8*at {
 		return 0, errStream
 	}
-	this, w := take(top(src, place), t.log)
+	this, w := take(top(src, pos), t.log)
 	other, _ := take(w, t.log)
-	for place -= 2 * int(t.log); n < 254; n++ {
+	for pos -= 2 * int(t.log); n < 254; n++ {
 		s := t.states[this]
 		weights[n] = uint8(s.base)
-		if place-int(s.bits) < 8*at {
-			if place != 8*at {
+		if pos-int(s.bits) < 8*at {
+			if pos != 8*at {
 				return 0, errStream
 			}
 			weights[n+1] = uint8(t.states[other].base)
 			return n + 2, nil
 		}
-		v, _ := take(top(src, place), s.bits)
-		this, other, place = other, int(s.next)+v, place-int(s.bits)
+		v, _ := take(top(src, pos), s.bits)
+		this, other, pos = other, int(s.next)+v, pos-int(s.bits)
 	}
 	return 0, errWeights
 }
 
-// build makes the code of literals with these weights. The last one is not given: it is what fills
-// the sum of all to a power of two.
+// build builds the table from the weights. The last weight is implied: it completes their sum to a
+// power of two.
 func (c *literalCode) build(weights []uint8) error {
 	var count [16]int
 	sum := 0
@@ -161,7 +162,7 @@ func (c *literalCode) build(weights []uint8) error {
 	if count[last]++; count[1] == 0 {
 		return errWeights
 	}
-	var from [codeBits + 2]int // where the codes of each weight begin
+	var from [codeBits + 2]int // first table index for each weight
 	for w := 1; w <= longest; w++ {
 		from[w+1] = from[w] + count[w]<<(w-1+codeBits-longest)
 	}
@@ -179,55 +180,57 @@ func (c *literalCode) build(weights []uint8) error {
 	return nil
 }
 
-// decode fills dst from the bits between two places, and reports whether it took exactly those.
-func (c *literalCode) decode(dst, src []byte, first, place int) bool {
+// decode fills dst from the bits between first and pos, and reports whether it consumed exactly
+// those.
+func (c *literalCode) decode(dst, src []byte, first, pos int) bool {
 	for i := range dst {
-		if place <= first {
+		if pos <= first {
 			return false
 		}
-		e := c[top(src, place)>>(64-codeBits)]
-		dst[i], place = byte(e>>8), place-int(e&63)
+		e := c[top(src, pos)>>(64-codeBits)]
+		dst[i], pos = byte(e>>8), pos-int(e&63)
 	}
-	return place == first
+	return pos == first
 }
 
-// decodeFour fills the quarters of dst from the four streams behind the three lengths at src[at:].
+// decodeFour fills the quarters of dst from four streams, which follow a jump table of three
+// lengths at src[at:].
 func (c *literalCode) decodeFour(dst, src []byte, at int) error {
 	if len(src)-at < 6 {
 		return errLiterals
 	}
-	var first, place [4]int
+	var first, pos [4]int
 	from := at + 6
-	for i := range place {
+	for i := range pos {
 		to, ok := len(src), false
 		if i < 3 {
 			to = from + int(binary.LittleEndian.Uint16(src[at+2*i:]))
 		}
-		if place[i], ok = lastBit(src, from, to); !ok {
+		if pos[i], ok = lastBit(src, from, to); !ok {
 			return errStream
 		}
 		first[i], from = 8*from, to
 	}
 	quarter := (len(dst) + 3) / 4
-	done := c.sideBySide(dst, src, quarter, &place)
-	for i := range place {
-		if !c.decode(dst[i*quarter+done:min((i+1)*quarter, len(dst))], src, first[i], place[i]) {
+	done := c.decodeInterleaved(dst, src, quarter, &pos)
+	for i := range pos {
+		if !c.decode(dst[i*quarter+done:min((i+1)*quarter, len(dst))], src, first[i], pos[i]) {
 			return errStream
 		}
 	}
 	return nil
 }
 
-// sideBySide decodes five literals of each stream at a time, so that the processor need not wait
-// for one lookup to begin the next, and returns how many of each it has done. A stream may run
-// into the one before it: then it ends at the wrong place.
-func (c *literalCode) sideBySide(dst, src []byte, quarter int, place *[4]int) (done int) {
+// decodeInterleaved decodes five literals from each stream per iteration, so that the table lookups
+// can overlap in the processor. It returns the number decoded per stream. A stream may overrun into
+// the previous one, in which case it ends at the wrong position.
+func (c *literalCode) decodeInterleaved(dst, src []byte, quarter int, pos *[4]int) (done int) {
 	for ; 3*quarter+done+5 <= len(dst); done += 5 {
-		if min(place[0], place[1], place[2], place[3]) < 8*lead {
+		if min(pos[0], pos[1], pos[2], pos[3]) < 8*lead {
 			break
 		}
-		w0, w1 := marked(src, place[0]), marked(src, place[1])
-		w2, w3 := marked(src, place[2]), marked(src, place[3])
+		w0, w1 := marked(src, pos[0]), marked(src, pos[1])
+		w2, w3 := marked(src, pos[2]), marked(src, pos[3])
 		o0, o1 := (*[5]byte)(dst[done:]), (*[5]byte)(dst[quarter+done:])
 		o2, o3 := (*[5]byte)(dst[2*quarter+done:]), (*[5]byte)(dst[3*quarter+done:])
 		w0, w1, w2, w3 = c.one(w0, &o0[0]), c.one(w1, &o1[0]), c.one(w2, &o2[0]), c.one(w3, &o3[0])
@@ -235,19 +238,19 @@ func (c *literalCode) sideBySide(dst, src []byte, quarter int, place *[4]int) (d
 		w0, w1, w2, w3 = c.one(w0, &o0[2]), c.one(w1, &o1[2]), c.one(w2, &o2[2]), c.one(w3, &o3[2])
 		w0, w1, w2, w3 = c.one(w0, &o0[3]), c.one(w1, &o1[3]), c.one(w2, &o2[3]), c.one(w3, &o3[3])
 		w0, w1, w2, w3 = c.one(w0, &o0[4]), c.one(w1, &o1[4]), c.one(w2, &o2[4]), c.one(w3, &o3[4])
-		place[0] -= bits.TrailingZeros64(w0)
-		place[1] -= bits.TrailingZeros64(w1)
-		place[2] -= bits.TrailingZeros64(w2)
-		place[3] -= bits.TrailingZeros64(w3)
+		pos[0] -= bits.TrailingZeros64(w0)
+		pos[1] -= bits.TrailingZeros64(w1)
+		pos[2] -= bits.TrailingZeros64(w2)
+		pos[3] -= bits.TrailingZeros64(w3)
 	}
 	return done
 }
 
-// marked is top with the lowest bit set, which five codes do not reach: how far it has moved up
-// says how many bits they took.
-func marked(src []byte, place int) uint64 { return top(src, place) | 1 }
+// marked is top with a sentinel in the lowest bit, which five codes cannot reach. The distance that
+// the sentinel has been shifted is the number of bits consumed.
+func marked(src []byte, pos int) uint64 { return top(src, pos) | 1 }
 
-// one decodes the literal that w begins with, and returns the bits behind it.
+// one decodes the literal at the start of w, and returns the remaining bits.
 func (c *literalCode) one(w uint64, to *byte) uint64 {
 	e := c[w>>(64-codeBits)]
 	*to = byte(e >> 8)

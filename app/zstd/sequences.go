@@ -1,14 +1,14 @@
 package zstd
 
-// How a block gives each of its three tables.
+// The compression modes of a block's three FSE tables.
 const (
 	tablePredefined = 0
-	tableOnly       = 1
+	tableRLE        = 1
 	tableDescribed  = 2
 )
 
-// readSequences makes the content of a block, up to end at most, of its literals and of the
-// sequences at src[at:].
+// readSequences builds the content of a block, up to end, from its literals and the sequences
+// section at src[at:].
 func (d *Decoder) readSequences(src []byte, at, literals, end int) error {
 	if at == len(src) {
 		return errSequences
@@ -18,7 +18,7 @@ func (d *Decoder) readSequences(src []byte, at, literals, end int) error {
 		return errSequences
 	}
 	if n > 0 {
-		if len(src)-at < 3 { // the number, the modes and the stream
+		if len(src)-at < 3 { // count, modes and bitstream
 			return errSequences
 		}
 		switch {
@@ -42,7 +42,8 @@ func (d *Decoder) readSequences(src []byte, at, literals, end int) error {
 	return nil
 }
 
-// readTables reads the modes at src[at] and the tables behind them, and returns where they end.
+// readTables reads the modes byte at src[at] and the FSE tables that follow, and returns the offset
+// after them.
 func (d *Decoder) readTables(src []byte, at int) (next int, err error) {
 	if at >= len(src) || src[at]&3 != 0 {
 		return 0, errSequences
@@ -53,7 +54,7 @@ func (d *Decoder) readTables(src []byte, at int) (next int, err error) {
 		switch t, of := &d.tables[i], &kinds[i]; modes >> (6 - 2*i) & 3 {
 		case tablePredefined:
 			t.predefine(of)
-		case tableOnly:
+		case tableRLE:
 			if at >= len(src) || int(src[at]) >= len(of.extra) {
 				return 0, errTable
 			}
@@ -73,27 +74,28 @@ func (d *Decoder) readTables(src []byte, at int) (next int, err error) {
 	return at, nil
 }
 
-// sequence says: so many literals, then a match of so many bytes from so far back.
+// sequence copies some literals, and then match bytes from offset bytes back.
 type sequence struct{ literals, match, offset int32 }
 
-// cursor is where the stream of sequences stands.
+// cursor is the decoding state of the sequences bitstream.
 type cursor struct {
-	first, place            int
-	literals, offset, match int // states
+	first, pos              int
+	literals, offset, match int // FSE states
 }
 
-// run decodes and executes the n sequences of the stream src[at:], and returns how many literals
-// they took. It does some of each in turn: a loop that does both has too few registers.
+// run decodes and executes the n sequences in src[at:], and returns the number of literals
+// consumed. It alternates between batches of decoding and executing, because a single loop would
+// run out of registers.
 func (d *Decoder) run(src []byte, at, n, literals, end int) (used int, err error) {
-	place, ok := lastBit(src, at, len(src))
+	pos, ok := lastBit(src, at, len(src))
 	if !ok || n == 0 {
 		return 0, errSequences
 	}
-	c, w := cursor{first: 8 * at}, top(src, place)
+	c, w := cursor{first: 8 * at}, top(src, pos)
 	c.literals, w = take(w, d.tables[0].log)
 	c.offset, w = take(w, d.tables[1].log)
 	c.match, _ = take(w, d.tables[2].log)
-	c.place = place - int(d.tables[0].log+d.tables[1].log+d.tables[2].log)
+	c.pos = pos - int(d.tables[0].log+d.tables[1].log+d.tables[2].log)
 	var some [256]sequence
 	for ; n > 0; n -= len(some) {
 		next := some[:min(n, len(some))]
@@ -107,28 +109,28 @@ func (d *Decoder) run(src []byte, at, n, literals, end int) (used int, err error
 	return used, nil
 }
 
-// decode reads the next sequences, with offsets as the stream has them. It reports whether there
-// were bits for them, and for the last ones of a block exactly so many.
+// decode decodes the next sequences, leaving their offsets in encoded form. It reports whether
+// there were enough bits and, for a block's last sequences, none left over.
 func (d *Decoder) decode(dst []sequence, src []byte, c *cursor, last bool) bool {
 	const mask = 1<<maxLog - 1
-	place, l, o, m := c.place, c.literals, c.offset, c.match
-	moved := 0 // bits that led to the states
+	pos, l, o, m := c.pos, c.literals, c.offset, c.match
+	moved := 0 // bits consumed by the last state update
 	for i := range dst {
-		if place < c.first {
+		if pos < c.first {
 			return false
 		}
 		ls, os := &d.tables[0].states[l&mask], &d.tables[1].states[o&mask]
 		ms := &d.tables[2].states[m&mask]
-		v, w := take(top(src, place), os.extra)
+		v, w := take(top(src, pos), os.extra)
 		dst[i].offset = int32(os.base) + int32(v)
 		v, w = take(w, ms.extra)
 		dst[i].match = int32(ms.base) + int32(v)
-		place -= int(os.extra + ms.extra)
-		if os.extra+ms.extra+ls.extra > 57-26 { // the states may take 26 bits
-			if place < c.first {
+		pos -= int(os.extra + ms.extra)
+		if os.extra+ms.extra+ls.extra > 57-26 { // the state updates may need 26 bits
+			if pos < c.first {
 				return false
 			}
-			w = top(src, place)
+			w = top(src, pos)
 		}
 		v, w = take(w, ls.extra)
 		dst[i].literals = int32(ls.base) + int32(v)
@@ -137,13 +139,14 @@ func (d *Decoder) decode(dst []sequence, src []byte, c *cursor, last bool) bool 
 		o, _ = take(w, os.bits)
 		l, m, o = l+int(ls.next), m+int(ms.next), o+int(os.next)
 		moved = int(ls.bits + ms.bits + os.bits)
-		place -= int(ls.extra) + moved
+		pos -= int(ls.extra) + moved
 	}
-	c.place, c.literals, c.offset, c.match = place, l, o, m
-	return !last || place+moved == c.first // no states follow the last sequence
+	c.pos, c.literals, c.offset, c.match = pos, l, o, m
+	return !last || pos+moved == c.first // the last sequence has no state update
 }
 
-// execute adds what sequences say to the content. So many of the block's literals are used.
+// execute appends the output of seqs to the content. used is the number of the block's literals
+// consumed so far, and its new value is returned.
 func (d *Decoder) execute(seqs []sequence, used, literals, end int) (int, error) {
 	out, at := d.out, d.at
 	for _, s := range seqs {
@@ -167,14 +170,14 @@ func (d *Decoder) execute(seqs []sequence, used, literals, end int) (int, error)
 		}
 		at, used = at+n, used+n
 		from := at - offset
-		if match <= 32 && offset >= match { // what is copied beyond the match is overwritten later
+		if match <= 32 && offset >= match { // bytes copied past the match are overwritten later
 			to, run := (*[32]byte)(out[at:at+32]), (*[32]byte)(out[from:from+32])
 			low, high := [16]byte(run[:16]), [16]byte(run[16:])
 			*(*[16]byte)(to[:16]), *(*[16]byte)(to[16:]) = low, high
 			at += match
 			continue
 		}
-		for to := at + match; at < to; { // a match may reach into itself
+		for to := at + match; at < to; { // a match may overlap its own output
 			at += copy(out[at:to], out[from:at])
 		}
 	}
@@ -182,10 +185,10 @@ func (d *Decoder) execute(seqs []sequence, used, literals, end int) (int, error)
 	return used, nil
 }
 
-// repeat returns recent offset i, and makes it the latest. Right behind a match the first is of no
-// use: then the next one is meant, and behind the third comes the first less one.
-func (d *Decoder) repeat(i int, behindMatch bool) int {
-	if behindMatch {
+// repeat returns repeat offset i and moves it to the front. If the sequence has no literals, the
+// index is shifted by one, and the index after the third means the first offset minus one.
+func (d *Decoder) repeat(i int, noLiterals bool) int {
+	if noLiterals {
 		i++
 	}
 	r := &d.recent

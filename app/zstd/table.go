@@ -7,32 +7,31 @@ const (
 	maxSymbols = 53
 )
 
-// state is one of a table of finite state entropy: the number that it gives, and how the next state
-// is found.
+// state is an entry in a finite state entropy (FSE) decoding table.
 type state struct {
-	base  uint32 // the number is this plus extra bits of the stream
-	next  uint16 // the next state is this plus bits of the stream
+	base  uint32 // the value is base plus the next extra bits
+	next  uint16 // the next state is next plus the following bits
 	extra uint8
 	bits  uint8
 }
 
-// table has 1<<log states.
+// table is an FSE decoding table with 1<<log states.
 type table struct {
 	states [1 << maxLog]state
 	log    uint8
 }
 
-// symbols are what the tables of one kind can give.
+// symbols describes the alphabet of one kind of table.
 type symbols struct {
 	maxLog uint8
-	least  uint32 // the base of symbol 0; each other follows the numbers of the one before
-	extra  string // bits, for each symbol
-	// The predefined table: its probabilities, each with 1 added.
+	least  uint32 // baseline of symbol 0; later ranges are contiguous
+	extra  string // number of extra bits, by symbol
+	// The predefined distribution: its accuracy log, and each probability plus 1 as a digit.
 	log        uint8
 	predefined string
 }
 
-// The symbols of RFC 8878, section 3.1.1.3.2, but for offsets that no window reaches.
+// The symbols of RFC 8878, section 3.1.1.3.2, except for offsets beyond the largest window.
 var (
 	weightSymbols = symbols{maxLog: 6, extra: "\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00"}
 	kinds         = [3]symbols{{
@@ -54,7 +53,7 @@ var (
 	}}
 )
 
-// predefine makes the table that blocks need not describe.
+// predefine builds the table for the predefined distribution.
 func (t *table) predefine(of *symbols) {
 	var shares [maxSymbols]int16
 	for i, digit := range []byte(of.predefined) {
@@ -63,22 +62,22 @@ func (t *table) predefine(of *symbols) {
 	t.build(shares[:len(of.predefined)], of.log, of)
 }
 
-// only makes the table that gives one symbol and takes no bits.
+// only builds the table for RLE mode, which yields one symbol and consumes no bits.
 func (t *table) only(symbol int, of *symbols) {
 	var shares [maxSymbols]int16
 	shares[symbol] = 1
 	t.build(shares[:symbol+1], 0, of)
 }
 
-// read makes the table from its description at src[at:], and returns where that ends.
+// read builds the table from its description at src[at:], and returns the offset after it.
 func (t *table) read(src []byte, at int, of *symbols) (next int, err error) {
-	place := 8 * at
-	peek := func() int { // at least 17 bits; zeros behind the end
-		from := min(place>>3, len(src))
-		return int(little(src[from:min(from+3, len(src))])) >> (place & 7)
+	pos := 8 * at
+	peek := func() int { // at least 17 bits, padded with zeros
+		from := min(pos>>3, len(src))
+		return int(little(src[from:min(from+3, len(src))])) >> (pos & 7)
 	}
 	log := uint8(peek()&15) + 5
-	if place += 4; log > of.maxLog {
+	if pos += 4; log > of.maxLog {
 		return 0, errTable
 	}
 	var shares [maxSymbols]int16
@@ -87,7 +86,7 @@ func (t *table) read(src []byte, at int, of *symbols) (next int, err error) {
 		if n >= len(of.extra) {
 			return 0, errTable
 		}
-		// The value is 0 to left+1. The least ones take a bit less.
+		// The value is between 0 and left+1. Small values use one bit less.
 		width := bits.Len(uint(left + 1))
 		half, short := 1<<(width-1), 1<<width-left-2
 		v := peek() & (2*half - 1)
@@ -98,25 +97,25 @@ func (t *table) read(src []byte, at int, of *symbols) (next int, err error) {
 			v -= short
 		}
 		shares[n] = int16(v - 1)
-		n, place = n+1, place+width
+		n, pos = n+1, pos+width
 		if v != 1 {
 			left, present = left-max(v-1, 1), present+1
 			continue
 		}
-		for zeros := 3; zeros == 3 && n < len(of.extra); place += 2 {
+		for zeros := 3; zeros == 3 && n < len(of.extra); pos += 2 {
 			zeros = peek() & 3
 			n += zeros
 		}
 	}
-	if next = (place + 7) >> 3; next > len(src) || present < 2 {
+	if next = (pos + 7) >> 3; next > len(src) || present < 2 {
 		return 0, errTable
 	}
 	t.build(shares[:n], log, of)
 	return next, nil
 }
 
-// build spreads symbols over the states by their shares, which add up to 1<<log. A share of -1
-// is one state, at the end.
+// build spreads the symbols over the states according to their probabilities, which sum to 1<<log.
+// A probability of -1 gets one state at the end of the table.
 func (t *table) build(shares []int16, log uint8, of *symbols) {
 	var symbolAt [1 << maxLog]uint8
 	var seen [maxSymbols]uint16
@@ -130,7 +129,7 @@ func (t *table) build(shares []int16, log uint8, of *symbols) {
 			symbolAt[free], seen[s] = uint8(s), 1
 		}
 	}
-	at, step := 0, size>>1+size>>3+3 // odd, so it comes to every state
+	at, step := 0, size>>1+size>>3+3 // odd, so it visits every state
 	for s, share := range shares {
 		for range share {
 			symbolAt[at] = uint8(s)

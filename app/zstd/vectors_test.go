@@ -8,8 +8,8 @@ import (
 	"testing"
 )
 
-// vector is a frame with the hash of its content, or with why it is refused. No code writes their
-// file: a verdict never changes, and odd frames that turn up are added.
+// vector is a frame with the hash of its content or the reason why it is invalid. The vector file
+// is maintained by hand: results never change, and unusual frames are added as they are found.
 type vector struct {
 	Name    string `json:"name"`
 	Frame   string `json:"frame"`
@@ -51,7 +51,7 @@ func TestVectors(t *testing.T) {
 		if sum := sha256.Sum256(content); hex.EncodeToString(sum[:]) != v.SHA256 {
 			t.Errorf("%s: %d bytes with another hash, and no refusal", v.Name, len(content))
 		}
-		if _, theirs := judge(t, &d, frame); theirs != nil {
+		if _, theirs := compareDecoders(t, &d, frame); theirs != nil {
 			t.Errorf("%s: the library says: %v", v.Name, theirs)
 		}
 		for n := range len(frame) {

@@ -1,0 +1,100 @@
+package ddl
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"weir/app/tx"
+	"weir/stream/catalog"
+	"weir/stream/sql"
+)
+
+// Limits on the warning about stale inlined function bodies.
+const (
+	copiesNamed = 8
+	// copiesSearched limits the bytes of definitions that are searched, because protocol versions 1
+	// and 2 do not meter the search.
+	copiesSearched = 4 << 20
+)
+
+// warnOfCopies adds a notice that names the definitions which still contain an inlined copy of a
+// function that was just replaced, renamed or dropped. These are temporary definitions, index
+// predicates, and definitions from before protocol version 3, which record no calls and are found
+// by a text search.
+func (d *Runner) warnOfCopies(functions []*catalog.Function) {
+	cat, left := d.s.Catalog(), copiesSearched
+	var names []string
+	for _, f := range functions {
+		note := func(kind, name, text string) {
+			if left -= len(text) + 16; left > 0 && mentions(text, f.Name) {
+				if name = fmt.Sprintf("%s %q", kind, name); !slices.Contains(names, name) {
+					names = append(names, name)
+				}
+			}
+		}
+		dropped := cat.FunctionByID(f.ID) == nil
+		for _, r := range cat.All() {
+			left -= searchCost(r.Options)
+			_, recorded := r.Options.Bindings()
+			calls := sql.Calls(r, f.ID)
+			if r.Of == 0 && (!recorded && !calls || calls && (dropped || catalog.IsTemporary(r.ID))) {
+				note("relation", r.Name, r.SQL)
+			}
+		}
+		for _, x := range cat.Indexes(0) {
+			note("index", x.Name, x.SQL)
+		}
+		for _, o := range cat.Functions("") {
+			left -= searchCost(o.Options)
+			_, recorded := o.Options.Bindings()
+			if o.Name != f.Name && (!recorded || dropped && o.Options.Calls(f.ID)) {
+				note("function", o.Name, strings.ToLower(o.SQL))
+			}
+		}
+		if left <= 0 || len(names) > copiesNamed {
+			break
+		}
+	}
+	if d.s.X.Rules.CompleteViews {
+		d.s.Budget.Take(int64(copiesSearched-left) >> 10)
+	}
+	if len(names) > copiesNamed || left <= 0 {
+		names = append(names[:min(len(names), copiesNamed)], "perhaps others")
+	}
+	if len(names) > 0 {
+		d.Notices = append(d.Notices, tx.Notice{
+			SQLState: tx.StateBodyKept,
+			Message: fmt.Sprintf("these keep the former definition of function %s: %s",
+				functions[0].Signature(), strings.Join(names, ", ")),
+			Hint: "Define them again, for example with CREATE OR REPLACE. Until then a dump " +
+				"may restore them with other results.",
+		})
+	}
+}
+
+func searchCost(options catalog.Options) (n int) {
+	for _, o := range options {
+		n += len(o.Value)
+	}
+	return n
+}
+
+// mentions reports whether text appears to call a function with the given name.
+func mentions(text, name string) bool {
+	for at := 0; ; at++ {
+		i := strings.Index(text[at:], name)
+		if i < 0 {
+			return false
+		}
+		at += i
+		rest := strings.TrimLeft(text[at+len(name):], "\" \t\n")
+		if strings.HasPrefix(rest, "(") && (at == 0 || !inName(text[at-1])) {
+			return true
+		}
+	}
+}
+
+func inName(c byte) bool {
+	return c == '_' || c >= '0' && c <= '9' || c|0x20 >= 'a' && c|0x20 <= 'z' || c >= 0x80
+}

@@ -1,0 +1,210 @@
+package ddl
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"weir/app/replicated"
+	"weir/app/tx"
+	"weir/app/writeset"
+	"weir/stream/batch"
+	"weir/stream/catalog"
+	"weir/stream/plan"
+	"weir/stream/sql"
+)
+
+// Block is the block in progress, with its running views, to which accepted DDL is applied.
+type Block interface {
+	// Define adds a relation, Redefine installs its next version, and Forget removes it together with
+	// its rows.
+	Define(def *catalog.Relation)
+	Redefine(def *catalog.Relation)
+	Forget(def *catalog.Relation)
+	// StartView starts the backfill of a defined view. AwaitView postpones it until the view's inputs
+	// have been replaced.
+	StartView(def *catalog.Relation, p plan.Node)
+	AwaitView(def *catalog.Relation, p plan.Node)
+	// ReplaceView replaces a view's query immediately. Succeed instead backfills a successor while the
+	// old query keeps running; see catalog.Succeed.
+	ReplaceView(def *catalog.Relation, p plan.Node)
+	Succeed(made []*catalog.Relation)
+	DefineIndex(x *catalog.Index)
+	ForgetIndex(x *catalog.Index)
+	// Halt suspends a view, and Restart rebuilds it.
+	Halt(view uint32, reason string)
+	Restart(view uint32)
+	// Granted opens the producers that a grant names, and Revoked closes those of a role.
+	Granted(relation uint32, role string, writers []string)
+	Revoked(relation uint32, role string)
+	// AdvanceWatermark raises watermark k of a stream to at least the given time.
+	AdvanceWatermark(stream uint32, k int, to int64)
+	// DropGrants deletes all grants on a relation or a schema.
+	DropGrants(id uint32)
+	// Stage adds a table's delta to the current segment.
+	Stage(relation uint32, delta *batch.Batch)
+	Erase(def *catalog.Relation, e replicated.Erased)
+	// DropLoad deletes the rows of the load with the given definition.
+	DropLoad(def *catalog.Relation)
+}
+
+// Runner validates and stages the DDL statements of one transaction.
+type Runner struct {
+	// Created lists the views that the transaction creates, replaces or resumes.
+	Created []uint32
+	// Regranted lists the relations whose readers, owner or query the transaction may have changed.
+	Regranted []uint32
+	Notices   []tx.Notice
+	// Alone is set if the transaction has only one operation.
+	Alone bool
+	// Validating is the table to which the last statement added constraints that still have to be
+	// validated in the background, or 0.
+	Validating uint32
+	// Rows is the number of rows that the last statement wrote.
+	Rows int64
+
+	s       *writeset.State
+	begun   bool                           // the signer's right to run DDL is checked
+	resumed map[uint32]bool                // views that the transaction resumes
+	erased  map[uint32][]replicated.Erased // the transaction's erasures, by stream
+	steps   []Step                         // of the current statement
+}
+
+// Step is one deferred action of a statement, to be run when its transaction is applied.
+type Step struct {
+	// Catalog is the staged catalog at the time when the step was added.
+	Catalog *catalog.Catalog
+	Do      func(b Block)
+}
+
+// New returns a Runner for the transaction with write set s.
+func New(s *writeset.State) *Runner { return &Runner{s: s} }
+
+// Copy returns a copy of the Runner for a savepoint.
+func (d *Runner) Copy() Runner {
+	out := *d
+	out.resumed, out.erased = maps.Clone(d.resumed), maps.Clone(d.erased)
+	out.Created, out.Notices = slices.Clip(d.Created), slices.Clip(d.Notices)
+	out.Regranted = slices.Clip(d.Regranted)
+	return out
+}
+
+// copiedPerUnit is the number of catalog relations that can be copied for one unit of work.
+const copiedPerUnit = 10
+
+// MaxDefinitions is the maximum number of DDL statements in a transaction. Each one copies the
+// catalog.
+const MaxDefinitions = 1024
+
+// Run validates a statement, stages it in the write set, and returns the steps that apply it.
+func (d *Runner) Run(stmt sql.Statement) (steps []Step, rej *tx.Reject) {
+	d.steps, d.Rows, d.Validating = nil, 0, 0
+	if s, ok := stmt.(*sql.Attach); ok { // not DDL, so it skips the checks below
+		rej = d.attach(s)
+		return d.steps, rej
+	}
+	temporary, _ := sql.Temporary(d.s.Catalog(), stmt)
+	if !d.begun && !temporary {
+		if rej := d.s.MayDefine(); rej != nil {
+			return nil, rej
+		}
+		d.begun = true
+	}
+	if d.s.Definitions++; d.s.Definitions > MaxDefinitions && !temporary {
+		rej := tx.RejectSQL("54000", fmt.Sprintf("a transaction can have at most %d definitions",
+			MaxDefinitions))
+		rej.Hint = "Use several transactions."
+		return nil, rej
+	}
+	d.s.Budget.Take(1 + int64(d.s.Catalog().Len()/copiedPerUnit))
+	d.s.ChargeCatalog(1) // applying it makes the engine revisit all relations
+	if rej := idsLeft(d.s.Catalog()); rej != nil {
+		return nil, rej
+	}
+	if rej := d.createColumnSequences(stmt); rej != nil {
+		return nil, rej
+	}
+	defer d.linkColumnSequences(stmt)
+	before := d.s.Catalog()
+	if rej = d.define(stmt); rej == nil {
+		rej = d.checkLeafSize(before)
+	}
+	return d.steps, rej
+}
+
+func (d *Runner) define(stmt sql.Statement) (rej *tx.Reject) {
+	switch s := stmt.(type) {
+	case *sql.CreateStream:
+		rej = d.create(s.Relation, nil, s.Exists)
+	case *sql.CreateTable:
+		if rej = d.create(s.Relation, nil, s.Exists); rej == nil {
+			rej = d.indexLike(s)
+		}
+	case *sql.CreateView:
+		if s.Replaces {
+			rej = d.replace(s)
+		} else {
+			rej = d.createView(s)
+		}
+	case *sql.CreatePlainView:
+		rej = d.createPlain(s.Relation)
+	case *sql.CreateSequence:
+		rej = d.createSequence(s)
+	case *sql.AlterSequence:
+		rej = d.alterSequence(s)
+	case *sql.CreateEnum:
+		rej = d.createEnum(s.Relation)
+	case *sql.CreateFunction:
+		rej = d.createFunction(s)
+	case *sql.DropFunction:
+		rej = d.dropFunctions(s)
+	case *sql.CreateIndex:
+		rej = d.createIndex(s)
+	case *sql.DropIndex:
+		rej = d.dropIndexes(s)
+	case *sql.AlterTable:
+		rej = d.alterTable(s)
+	case *sql.Alter:
+		rej = d.alter(s)
+	case *sql.RenameIndex:
+		rej = d.renameIndex(s)
+	case *sql.Truncate:
+		rej = d.truncate(s)
+	case *sql.CreateTableAs:
+		rej = d.createAs(s)
+	case *sql.Drop:
+		rej = d.drop(s)
+	case *sql.Grant:
+		rej = d.grant(s)
+	case *sql.AlterView:
+		rej = d.alterView(s)
+	case *sql.Erase:
+		rej = d.erase(s)
+	case *sql.CreateSchema, *sql.DropSchema, *sql.GrantSchema:
+		rej = d.schema(stmt)
+	default:
+		rej = tx.RejectSQL("0A000", stmt.Tag()+" cannot be part of a transaction")
+	}
+	return rej
+}
+
+// spareIDs is the maximum number of ids that one statement allocates.
+const spareIDs = 8
+
+// idsLeft rejects DDL when relation ids are about to run out. Ids are never reused.
+func idsLeft(cat *catalog.Catalog) *tx.Reject {
+	if cat.IDsLeft() >= spareIDs {
+		return nil
+	}
+	return tx.RejectSQL("54000", "the network has run out of ids for relations")
+}
+
+// addStep queues an action to run when the statement is applied.
+func (d *Runner) addStep(do func(b Block)) {
+	d.steps = append(d.steps, Step{Catalog: d.s.Catalog(), Do: do})
+}
+
+// unknown returns the rejection for a relation that an earlier statement has dropped.
+func unknown(id uint32) *tx.Reject {
+	return tx.Rejectf(tx.CodeUnknownRelation, "relation %d does not exist", id)
+}

@@ -1,0 +1,355 @@
+package dml
+
+import (
+	"bytes"
+	"slices"
+
+	"weir/app/replicated"
+	"weir/app/table"
+	"weir/app/tx"
+	"weir/app/units"
+	"weir/app/writeset"
+	"weir/stream/batch"
+	"weir/stream/catalog"
+	"weir/stream/expr"
+	"weir/stream/value"
+)
+
+// Checker enforces the UNIQUE and FOREIGN KEY constraints that one statement touches.
+//
+// Each constraint has its own unit of entries, so that one lookup finds a conflicting row or the
+// children of a parent:
+//
+//	constraint  key                            value
+//	UNIQUE      the columns                    row keys, each prefixed with its length
+//	REFERENCES  the columns, then the row key  01
+//
+// Columns longer than maxEntryBytes are hashed. A row with NULL in the columns has no entry, except
+// under NULLS NOT DISTINCT. Between transactions, a UNIQUE entry lists exactly one row.
+//
+// A table.Watcher updates the entries as rows change. At the end of the statement, the Checker runs
+// the referential actions and then the immediate checks. Deferred checks are queued in the write
+// set until the end of the transaction. A Checker must never recheck the work of earlier
+// statements, or scan an entire table except to validate a new constraint.
+type Checker struct {
+	s     *writeset.State
+	atEnd bool // defer all checks to the end of the transaction
+	open  func(rel *replicated.Relation, ck *Checker) *table.Writer
+
+	parentChanges []parentChange // changes that await their referential actions, in order
+	checks        []check        // due at the end of the statement, in order
+	unvalidated   *tx.Reject     // set if a lookup used a constraint that is still being validated
+	acted         int            // child rows changed by referential actions
+	writers       []*table.Writer
+	writerOf      map[uint32]*table.Writer
+}
+
+// check is a pending check of constraint id of table of, for the given values.
+type check struct {
+	of, id uint32
+	vals   []value.Datum
+	parent bool // caused by the removal of a parent row
+}
+
+// parentChange is a deleted or updated parent row, together with a foreign key that may reference
+// it. next is nil for a deletion.
+type parentChange struct {
+	child, id uint32
+	old, next []value.Datum
+}
+
+// newChecker returns the Checker for a statement. open creates writers for child tables. With
+// atEnd, all checks are deferred to the end of the transaction, for rows whose order the client did
+// not choose.
+func newChecker(
+	s *writeset.State, atEnd bool, open func(*replicated.Relation, *Checker) *table.Writer,
+) *Checker {
+	return &Checker{s: s, atEnd: atEnd, open: open, writerOf: map[uint32]*table.Writer{}}
+}
+
+// Deltas passes the deltas that referential actions made in child tables to stage.
+func (ck *Checker) Deltas(stage func(relation uint32, delta *batch.Batch)) {
+	for _, w := range ck.writers {
+		w.Deltas(stage)
+	}
+}
+
+// enqueue queues a check for the end of the statement or of the transaction.
+func (ck *Checker) enqueue(c check, timing catalog.Timing) {
+	if ck.atEnd || ck.s.Timings.Deferred(c.id, timing) {
+		ck.s.DeferredChecks = &writeset.DeferredCheck{
+			Prev: ck.s.DeferredChecks, Table: c.of, ID: c.id, Values: c.vals, Parent: c.parent,
+		}
+		return
+	}
+	if n := len(ck.checks); n > 0 && ck.checks[n-1].id == c.id && ck.checks[n-1].parent == c.parent &&
+		slices.EqualFunc(ck.checks[n-1].vals, c.vals, same) {
+		return // consecutive rows often share a parent
+	}
+	ck.checks = append(ck.checks, c)
+}
+
+// End finishes the statement. It runs the referential actions, and then the immediate checks.
+func (ck *Checker) End() *tx.Reject {
+	if ck.unvalidated != nil {
+		return ck.unvalidated
+	}
+	for i := 0; i < len(ck.parentChanges); i++ {
+		if ck.s.Budget.Gone() {
+			return table.BudgetExceeded()
+		}
+		if rej := ck.runAction(&ck.parentChanges[i]); rej != nil {
+			return rej
+		}
+	}
+	for _, c := range ck.checks {
+		if rej := runCheck(ck.s, c); rej != nil {
+			return rej
+		}
+	}
+	return nil
+}
+
+// runDeferred runs the deferred checks of the constraints in ids, or all of them if ids is nil.
+func runDeferred(s *writeset.State, ids []uint32) *tx.Reject {
+	var due []*writeset.DeferredCheck
+	var rest *writeset.DeferredCheck
+	var keep []*writeset.DeferredCheck
+	for u := s.DeferredChecks; u != nil; u = u.Prev {
+		if ids == nil || slices.Contains(ids, u.ID) {
+			due = append(due, u)
+		} else {
+			keep = append(keep, u)
+		}
+	}
+	s.Budget.Charge(int64(len(keep)*(1+len(ids)/64)), 0)
+	for _, u := range slices.Backward(keep) {
+		next := *u
+		next.Prev = rest
+		rest = &next
+	}
+	for _, u := range slices.Backward(due) {
+		if rej := runCheck(s, check{u.Table, u.ID, u.Values, u.Parent}); rej != nil {
+			return rej
+		}
+	}
+	s.DeferredChecks = rest
+	return nil
+}
+
+// runCheck runs one check against the current write set. It passes if the constraint has been
+// dropped.
+func runCheck(s *writeset.State, c check) *tx.Reject {
+	rel := s.Relation(c.of)
+	if rel == nil {
+		return nil
+	}
+	if !s.Budget.Take(1) {
+		return table.BudgetExceeded()
+	}
+	if u := rel.Def.UniqueBy(c.id); u != nil {
+		if len(holders(s.ConstraintEntries(rel.Def, u.ID).Get(entryKey(c.vals)))) > 1 {
+			rej := replicated.UniqueViolation(rel.Def, u.Name, u.Columns,
+				spread(rel.Def, u.Columns, c.vals))
+			rej.Schema = s.Catalog().SchemaName(rel.Def.Schema)
+			return s.Conceal(rel.Def, rej)
+		}
+		return nil
+	}
+	f := rel.Def.Reference(c.id)
+	if f == nil {
+		return nil
+	}
+	parent, child := c.vals, c.vals
+	mine, theirs := typesOf(rel.Def, f.Columns), typesOf(s.Relation(f.Parent).Def, f.To)
+	fits := true
+	if c.parent {
+		child, fits = coerceInts(c.vals, mine)
+	} else if parent, fits = coerceInts(c.vals, theirs); !fits {
+		parent, fits = nil, true
+	}
+	if !fits || parent != nil && hasParent(s, f, parent) ||
+		len(childrenOf(s, rel.Def, f, child, 1)) == 0 {
+		return nil
+	}
+	if c.parent {
+		return stillReferenced(s, rel.Def, f, c.vals)
+	}
+	return missingParent(s, rel.Def, f, c.vals)
+}
+
+func typesOf(def *catalog.Relation, columns []int) []value.Type {
+	out := make([]value.Type, len(columns))
+	for i, c := range columns {
+		out[i] = def.Columns[c].Type
+	}
+	return out
+}
+
+func spread(def *catalog.Relation, columns []int, picked []value.Datum) []value.Datum {
+	vals := make([]value.Datum, len(def.Columns))
+	for i, c := range columns {
+		vals[c] = picked[i]
+	}
+	return vals
+}
+
+// hasParent reports whether a parent row has vals in the columns that f references.
+func hasParent(s *writeset.State, f *catalog.Reference, vals []value.Datum) bool {
+	def := s.Relation(f.Parent).Def
+	order := func(columns []int) []value.Datum {
+		out := make([]value.Datum, len(columns))
+		for i, c := range columns {
+			at := slices.Index(f.To, c)
+			if at < 0 {
+				return nil
+			}
+			out[i] = vals[at]
+		}
+		return out
+	}
+	if len(def.Key) == len(f.To) {
+		if key := order(def.Key); key != nil {
+			s.Need(units.RowsOf(def), entryKey(key))
+			return s.Row(def.ID, entryKey(key)) != nil
+		}
+	}
+	for i := range def.Uniques {
+		u := &def.Uniques[i]
+		if len(u.Columns) != len(f.To) || u.Where != nil {
+			continue
+		}
+		if vals := order(u.Columns); vals != nil {
+			s.Need(units.Constraint(def, u.ID), entryKey(vals))
+			return s.ConstraintEntries(def, u.ID).Get(entryKey(vals)) != nil
+		}
+	}
+	return false
+}
+
+// childrenOf returns the keys of up to limit rows that reference vals.
+func childrenOf(
+	s *writeset.State, def *catalog.Relation, f *catalog.Reference, vals []value.Datum, limit int,
+) (keys [][]byte) {
+	prefix := entryKey(vals)
+	s.ConstraintEntries(def, f.ID).Scan(prefix, prefixEnd(prefix), func(key, _ []byte) bool {
+		keys = append(keys, bytes.Clone(key[len(prefix):]))
+		return len(keys) < limit
+	})
+	return keys
+}
+
+// prefixEnd returns the smallest key greater than all keys with the given prefix. It cannot
+// overflow, because prefixes start with row.KeyTag.
+func prefixEnd(prefix []byte) []byte {
+	out := bytes.Clone(prefix)
+	for i := len(out) - 1; ; i-- {
+		if out[i]++; out[i] != 0 {
+			return out[:i+1]
+		}
+	}
+}
+
+// runAction runs the ON DELETE or ON UPDATE action of a foreign key for one parent row.
+func (ck *Checker) runAction(l *parentChange) *tx.Reject {
+	rel := ck.s.Relation(l.child)
+	f := rel.Def.Reference(l.id)
+	action := f.OnUpdate
+	if l.next == nil {
+		action = f.OnDelete
+	}
+	if action == catalog.NoAction {
+		ck.enqueue(check{l.child, l.id, l.old, true}, f.Timing)
+		return nil
+	}
+	vals, fits := coerceInts(l.old, typesOf(rel.Def, f.Columns))
+	if !fits {
+		return nil
+	}
+	// each row costs at least two units
+	limit := ck.s.Budget.Within(int64(table.StatementRows-ck.acted) + 1)
+	if action == catalog.Restrict {
+		limit = 1
+	}
+	keys := childrenOf(ck.s, rel.Def, f, vals, int(limit))
+	if len(keys) == 0 {
+		return nil
+	}
+	if action == catalog.Restrict {
+		return stillReferenced(ck.s, rel.Def, f, l.old)
+	}
+	if ck.acted += len(keys); ck.acted > table.StatementRows {
+		return table.TooManyRows()
+	}
+	w := ck.writerOf[l.child]
+	if w == nil {
+		w = ck.open(rel, ck)
+		ck.writerOf[l.child], ck.writers = w, append(ck.writers, w)
+	}
+	if action == catalog.Cascade && l.next == nil {
+		return w.DeleteRows(w.Lookup(keys, nil), nil)
+	}
+	next, rej := ck.newChildValues(rel.Def, f, l, action)
+	if rej != nil {
+		return rej
+	}
+	rej = w.UpdateRows(w.Lookup(keys, func(old []value.Datum) []value.Datum {
+		out := slices.Clone(old)
+		for c, d := range next {
+			if d != nil {
+				out[c] = *d
+			}
+		}
+		return out
+	}), nil, nil)
+	if rej == nil && action == catalog.SetDefault {
+		// Children whose default equals their old value did not change, so no check was queued for them.
+		return runCheck(ck.s, check{l.child, l.id, l.old, true})
+	}
+	return rej
+}
+
+// newChildValues returns the values that an action assigns to child rows, by column. A nil element
+// leaves the column unchanged.
+func (ck *Checker) newChildValues(
+	def *catalog.Relation, f *catalog.Reference, l *parentChange, action catalog.Action,
+) ([]*value.Datum, *tx.Reject) {
+	out := make([]*value.Datum, len(def.Columns))
+	if action == catalog.Cascade {
+		vals, fits := coerceInts(l.next, typesOf(def, f.Columns))
+		if !fits {
+			return nil, tx.RejectSQL("22003", "integer out of range")
+		}
+		for i, c := range f.Columns {
+			if ck.s.X.Rules.StrictStatements {
+				if rej := ck.fit(def, f, c, &vals[i]); rej != nil {
+					return nil, rej
+				}
+			}
+			out[c] = &vals[i]
+		}
+		return out, nil
+	}
+	columns := f.Columns
+	if l.next == nil && len(f.Set) > 0 {
+		columns = f.Set
+	}
+	for _, c := range columns {
+		out[c] = &value.Datum{}
+		*out[c] = value.NullDatum
+		if action != catalog.SetDefault || len(def.Columns[c].Default) == 0 {
+			continue
+		}
+		e, _, err := expr.DecodeExpr(def.Columns[c].Default)
+		if err != nil {
+			return nil, tx.Rejectf(tx.CodeInternal, "the default of column %q does not decode",
+				def.Columns[c].Name)
+		}
+		vals, rej := ck.s.Eval([]expr.Expr{e})
+		if rej != nil {
+			return nil, rej
+		}
+		out[c] = &vals[0]
+	}
+	return out, nil
+}

@@ -1,0 +1,194 @@
+package dml
+
+import (
+	"bytes"
+	"slices"
+	"strconv"
+
+	"weir/app/replicated"
+	"weir/app/table"
+	"weir/app/tx"
+	"weir/app/units"
+	"weir/app/writeset"
+	"weir/internal/canon"
+	"weir/internal/invariant"
+	"weir/stream/catalog"
+)
+
+// A load is dropped when it has received no part for idleBlocks, or is older than oldestBlocks.
+const (
+	idleBlocks   = 1000
+	oldestBlocks = 10_000
+)
+
+// MaxDefinitionBytes limits the size of a load's definition, which is stored in its leaf. It equals
+// the limit for a table.
+const MaxDefinitionBytes = 1_000_000
+
+// Load is a bulk load in progress: rows that arrive in parts, over many blocks, before they are
+// attached to a table. Its leaf is stored in the meta unit.
+//
+// A load has its own definition, copied from its table or from a table yet to be created, with new
+// storage that no relation refers to. Rows are validated against it as they arrive (types, NOT
+// NULL, CHECK, keys and UNIQUE). The statement COPY t FROM 'load:...' in package ddl then makes
+// that storage the table's, or inserts the rows. It only needs to check with LoadFits that the
+// table still matches, so a table created in the same transaction needs no special case. Foreign
+// key entries are written with the rows but checked only on attachment, because parent rows can
+// change until then.
+//
+// Rows are numbered by their position in the load, so the order in which parts arrive does not
+// matter and a duplicate part is rejected. A load must never change a relation or be readable.
+type Load struct {
+	ID   uint64
+	Role string // the owner
+	Org  string
+	// Def is the definition under which the rows are validated and stored. ID and Version are those of
+	// the table. If the table does not exist yet, ID is 0 and SQL describes it.
+	Def   *catalog.Relation
+	Rows  uint64
+	Bytes uint64 // payload bytes
+	Next  uint64 // one past the highest row number
+	Begun uint64 // height of the first part
+	Seen  uint64 // height of the latest part
+}
+
+// append appends the encoded leaf: role, organisation, rows, bytes, next, begun, seen, definition.
+func (l *Load) append(b []byte) []byte {
+	b = canon.AppendString(canon.AppendString(b, l.Role), l.Org)
+	for _, n := range []uint64{l.Rows, l.Bytes, l.Next, l.Begun, l.Seen} {
+		b = canon.AppendUvarint(b, n)
+	}
+	return catalog.AppendDefinition(b, l.Def)
+}
+
+func decodeLoad(id uint64, leaf []byte) *Load {
+	rd := canon.NewReader(leaf)
+	l := &Load{ID: id, Role: rd.String(), Org: rd.String()}
+	for _, n := range []*uint64{&l.Rows, &l.Bytes, &l.Next, &l.Begun, &l.Seen} {
+		*n = rd.Uvarint()
+	}
+	def, err := catalog.DecodeDefinition(rd.Take(rd.Len()))
+	invariant.Check(rd.Err() == nil && err == nil, "the leaf of load %d is broken: %v", id, err)
+	l.Def = def
+	return l
+}
+
+// lookupLoad returns the load with the given id, or nil.
+func lookupLoad(s *writeset.State, id uint64) *Load {
+	leaf := s.System(units.KindMeta).Get(units.LoadKey(id))
+	if leaf == nil {
+		return nil
+	}
+	s.ChargeDefinition(len(leaf))
+	return decodeLoad(id, leaf)
+}
+
+// FindLoad returns the load with the given id, which must belong to the signer.
+func FindLoad(s *writeset.State, id uint64) (*Load, *tx.Reject) {
+	l := lookupLoad(s, id)
+	if l == nil {
+		rej := tx.RejectSQL("55000", "load "+strconv.FormatUint(id, 10)+" does not exist")
+		rej.Hint = "Loads that are not used in time are dropped: copy the rows again."
+		return nil, rej
+	}
+	return l, l.checkOwner(s)
+}
+
+func (l *Load) checkOwner(s *writeset.State) *tx.Reject {
+	if l.Role == s.Member.Role {
+		return nil
+	}
+	return tx.RejectSQL("42501", "load "+strconv.FormatUint(l.ID, 10)+" belongs to another role")
+}
+
+// Loads returns all loads in the meta unit, ordered by id.
+func All(meta *replicated.Overlay) []*Load {
+	var out []*Load
+	for _, key := range meta.Keys(units.LoadKeys) {
+		out = append(out, decodeLoad(units.LoadOf(key), meta.Get(key)))
+	}
+	return out
+}
+
+func (l *Load) save(s *writeset.State) {
+	s.System(units.KindMeta).Set(units.LoadKey(l.ID), l.append(nil))
+}
+
+// Forget deletes the load's leaf. The caller is responsible for its rows.
+func (l *Load) Forget(s *writeset.State) {
+	s.System(units.KindMeta).Set(units.LoadKey(l.ID), nil)
+}
+
+// Expired reports whether the load is to be dropped at the given height.
+func (l *Load) Expired(height uint64) bool {
+	return height > l.Seen+idleBlocks || height > l.Begun+oldestBlocks
+}
+
+// Few reports whether the load is small enough for one statement to insert row by row.
+func (l *Load) Few() bool { return l.Rows <= table.StatementRows }
+
+// loadDefinition derives a load's definition from that of its table. All unique constraints become
+// immediate: rows are never removed from a load, so a duplicate would remain one.
+func loadDefinition(def *catalog.Relation, storage uint64) *catalog.Relation {
+	out := *def
+	out.Storage, out.Comments = storage, nil
+	out.Uniques = slices.Clone(def.Uniques)
+	for i := range out.Uniques {
+		u := &out.Uniques[i]
+		u.ID, u.Entries, u.Timing = uint32(i+1), 0, catalog.Immediate
+	}
+	return &out
+}
+
+// shape encodes only the parts of a definition that affect how rows are validated and stored.
+func shape(def *catalog.Relation) []byte {
+	out := *loadDefinition(def, 1)
+	out.ID, out.Schema, out.Name, out.Owner, out.SQL = 0, 0, "", "", ""
+	out.Version, out.Oldest = 1, 0 // each column records the version that added it
+	out.KeyName, out.Uses, out.Versioned, out.Uniques = "", nil, false, nil
+	out.References = nil                // checked when the load is attached
+	out.PlanCodec, out.Functions = 0, 0 // their effects are in the expressions
+	out.Columns = slices.Clone(def.Columns)
+	for i := range out.Columns {
+		c := &out.Columns[i]
+		c.Name, c.Default, c.Identity = "", nil, catalog.NoIdentity
+	}
+	out.Checks = slices.Clone(def.Checks)
+	for i := range out.Checks {
+		out.Checks[i].Name, out.Checks[i].SQL = "", ""
+	}
+	slices.SortFunc(out.Checks, func(x, y catalog.Check) int { return bytes.Compare(x.Expr, y.Expr) })
+	return catalog.AppendDefinition(nil, &out)
+}
+
+// Refers reports whether the load has entries for exactly the foreign keys of table.
+func (l *Load) Refers(table *catalog.Relation) bool {
+	return slices.EqualFunc(l.Def.References, table.References, func(a, b catalog.Reference) bool {
+		return a.ID == b.ID
+	})
+}
+
+// LoadFits reports whether rows validated under the definition loaded are also valid for table. It
+// returns the table's unique constraints, updated to refer to the load's entries.
+func Fits(loaded, table *catalog.Relation) (uniques []catalog.Unique, ok bool) {
+	if len(loaded.Uniques) != len(table.Uniques) || !bytes.Equal(shape(loaded), shape(table)) {
+		return nil, false
+	}
+	uniques, taken := slices.Clone(table.Uniques), make([]bool, len(loaded.Uniques))
+	for i := range uniques {
+		u := &uniques[i]
+		at := 0
+		for ; at < len(taken); at++ {
+			j := &loaded.Uniques[at]
+			if !taken[at] && slices.Equal(j.Columns, u.Columns) &&
+				j.NullsNotDistinct == u.NullsNotDistinct && bytes.Equal(j.Where, u.Where) {
+				break
+			}
+		}
+		if at == len(taken) {
+			return nil, false
+		}
+		u.Entries, taken[at] = uint32(at+1), true // as numbered by loadDefinition
+	}
+	return uniques, true
+}

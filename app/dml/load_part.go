@@ -1,0 +1,252 @@
+package dml
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+
+	"weir/app/replicated"
+	"weir/app/table"
+	"weir/app/tx"
+	"weir/app/units"
+	"weir/app/writeset"
+	"weir/internal/invariant"
+	weirv1 "weir/proto/weir/v1"
+	"weir/stream/catalog"
+	"weir/stream/expr"
+	"weir/stream/row"
+	"weir/stream/sql"
+	"weir/stream/value"
+)
+
+// Part is one part of a load, with its payload decoded.
+type Part struct {
+	// Cols holds a vector for each table column, or nil if the column takes its default.
+	Cols []*value.Vec
+
+	load  *Load
+	op    *weirv1.Stage
+	bytes uint64 // payload bytes
+}
+
+// OpenPart decodes a part, and creates its load if this is the first part to arrive.
+func OpenPart(s *writeset.State, op *weirv1.Stage, payload []byte) (*Part, *tx.Reject) {
+	l := lookupLoad(s, op.GetLoad())
+	if l == nil {
+		def, rej := targetTable(s, op)
+		if rej != nil {
+			return nil, rej
+		}
+		l = &Load{
+			ID: op.GetLoad(), Role: s.Member.Role, Org: loadOrg(s), Begun: uint64(s.Height),
+			Next: 1,
+		}
+		if rej := checkLoadLimits(s, l.Org, 1, 0); rej != nil {
+			return nil, rej
+		}
+		l.Def = loadDefinition(def, s.NextStorage(catalog.Public))
+		if size := len(catalog.AppendDefinition(nil, l.Def)); size > MaxDefinitionBytes {
+			return nil, tx.RejectSQL("54000", fmt.Sprintf(
+				"the definition of %q has %d bytes, more than %d", def.Name, size, MaxDefinitionBytes))
+		}
+	}
+	if rej := l.checkOwner(s); rej != nil {
+		return nil, rej
+	}
+	if rej := checkLoadLimits(s, l.Org, 0, uint64(len(payload))); rej != nil {
+		return nil, rej
+	}
+	if l.Def.ID != op.GetRelation() || l.Def.ID == 0 && l.Def.SQL != op.GetTable() {
+		return nil, tx.RejectSQL("55000", "the parts of a load must be for one table")
+	}
+	if l.Def.ID != 0 {
+		if l.Def.Version != op.GetSchemaVersion() {
+			return nil, DefinitionChanged(l.Def.Name)
+		}
+		if _, rej := s.Target(l.Def.ID, sql.PrivInsert); rej != nil {
+			return nil, rej
+		}
+	}
+	p := &Part{load: l, op: op, bytes: uint64(len(payload))}
+	return p, p.decode(s, payload)
+}
+
+// DefinitionChanged returns the rejection for rows that were validated under an outdated definition
+// of their table.
+func DefinitionChanged(table string) *tx.Reject {
+	rej := tx.RejectSQL("55000", "the definition of "+strconv.Quote(table)+
+		" has changed since the first rows were copied")
+	rej.Hint = "Copy the rows again."
+	return rej
+}
+
+// loadOrg returns the organisation, or failing that the role, whose limits a load counts against.
+func loadOrg(s *writeset.State) string {
+	if s.Member.Org != "" {
+		return s.Member.Org
+	}
+	return s.Member.Role
+}
+
+// checkLoadLimits rejects additional loads or bytes that would exceed an organisation's limits.
+func checkLoadLimits(s *writeset.State, org string, loads, size uint64) *tx.Reject {
+	for _, l := range All(s.System(units.KindMeta)) {
+		if l.Org == org {
+			loads, size = loads+1, size+l.Bytes
+		}
+	}
+	p, hint := &s.X.Params, "Wait until others have ended."
+	if loads > p.OpenLoads {
+		rej := tx.RejectSQL("53400", fmt.Sprintf("%q has %d loads under way, the limit of open_loads",
+			org, p.OpenLoads))
+		rej.Hint = hint
+		return rej
+	}
+	if size > p.LoadBytes {
+		rej := tx.RejectSQL("53400",
+			fmt.Sprintf("the loads of %q have more than %d bytes, the limit of load_bytes",
+				org, p.LoadBytes))
+		rej.Hint = hint + " Copy larger files in parts."
+		return rej
+	}
+	return nil
+}
+
+// targetTable returns the definition of the table that a new load is for.
+func targetTable(s *writeset.State, op *weirv1.Stage) (*catalog.Relation, *tx.Reject) {
+	if op.GetRelation() != 0 {
+		rel, rej := s.Target(op.GetRelation(), sql.PrivInsert)
+		if rej != nil {
+			return nil, rej
+		}
+		switch def := rel.Def; {
+		case def.Kind != catalog.Table || def.System():
+			return nil, tx.RejectSQL("42809", "cannot load rows into "+strconv.Quote(def.Name))
+		case def.Version != op.GetSchemaVersion():
+			return nil, DefinitionChanged(def.Name)
+		default:
+			return def, nil
+		}
+	}
+	stmt, rej := s.Bind(op.GetTable(), nil)
+	if rej != nil {
+		return nil, rej
+	}
+	st, ok := stmt.(*sql.CreateTable)
+	if !ok || st.Exists || len(st.Common().Numbered) > 0 {
+		return nil, tx.RejectSQL("0A000", "the table of a load must be new and without sequences")
+	}
+	def := *st.Relation
+	def.ID, def.Version, def.SQL, def.References = 0, max(def.Version, 1), op.GetTable(), nil
+	return &def, nil
+}
+
+// decode decodes the columns in the payload.
+func (p *Part) decode(s *writeset.State, payload []byte) *tx.Reject {
+	def, given := p.load.Def, p.payloadColumns()
+	types := make([]value.Type, len(given))
+	for i, c := range given {
+		types[i] = def.Columns[c].Type
+	}
+	cols, n, err := row.DecodePayload(types, payload, int(p.op.GetRows()))
+	if err != nil || tx.RefusesNumbers(s.X.Rules, cols) ||
+		!s.X.Rules.SessionZones && slices.ContainsFunc(cols, (*value.Vec).HasInfinite) {
+		return tx.Rejectf(tx.CodeBadPayload, "the payload cannot be decoded as rows of %q", def.Name)
+	}
+	if n != int(p.op.GetRows()) {
+		return tx.Rejectf(tx.CodeRowCount, "the payload has %d rows, but the header says %d", n,
+			p.op.GetRows())
+	}
+	p.Cols = make([]*value.Vec, len(def.Columns))
+	for i, c := range given {
+		p.Cols[c] = cols[i]
+	}
+	return nil
+}
+
+// payloadColumns returns the indexes of the columns in the payload.
+func (p *Part) payloadColumns() []int {
+	shown, bits := p.load.Def.ShownColumns(), p.op.GetColumns()
+	if len(bits) == 0 {
+		return shown // if one is generated, the payload will not decode
+	}
+	return slices.DeleteFunc(shown, func(c int) bool {
+		return c/8 >= len(bits) || bits[c/8]>>(c%8)&1 == 0
+	})
+}
+
+// defaults returns the indexes and default expressions of the columns missing from the payload.
+func (p *Part) defaults() (at []int, list []expr.Expr) {
+	for c, v := range p.Cols {
+		if v != nil || p.load.Def.Columns[c].Computed { // the table writer computes generated columns
+			continue
+		}
+		var e expr.Expr = expr.Const{T: p.load.Def.Columns[c].Type}
+		if b := p.load.Def.Columns[c].Default; len(b) > 0 {
+			var err error
+			e, _, err = expr.DecodeExpr(b)
+			invariant.Check(err == nil, "the default of column %d does not decode: %v", c, err)
+		}
+		at, list = append(at, c), append(list, e)
+	}
+	return at, list
+}
+
+// Write validates the rows and adds them to the load. A rejection identifies the offending row.
+func (p *Part) Write(s *writeset.State) *tx.Reject {
+	l := p.load
+	rel, err := replicated.NewRelation(l.Def)
+	invariant.Check(err == nil, "the definition of load %d does not load: %v", l.ID, err)
+	w := table.NewWriter(rel, s.Overlay(units.RowsOf(l.Def)), s.Now)
+	w.Evaluate(s.Env())
+	next := int64(p.op.GetFirst())
+	w.Number = func() int64 { return next }
+	w.Watch, w.NoDeltas, w.Wide = loadWatcher(s, l.Def), true, s.Budget
+	at, list := p.defaults()
+	vals := make([]value.Datum, len(p.Cols))
+	one := [][]value.Datum{vals}
+	for i := range int(p.op.GetRows()) {
+		for c, v := range p.Cols {
+			if v != nil {
+				vals[c] = v.Datum(i)
+			}
+		}
+		given, rej := s.Eval(list)
+		for i, d := range given {
+			vals[at[i]] = d
+		}
+		if rej == nil {
+			rej = w.InsertRows(one, nil, nil)
+		}
+		if rej != nil {
+			rej.Row = uint32(i + 1)
+			return rej
+		}
+		if i == 0 {
+			w.HintAppend(vals)
+		}
+		next++
+	}
+	l.Rows, l.Bytes = l.Rows+uint64(p.op.GetRows()), l.Bytes+p.bytes
+	l.Next, l.Seen = max(l.Next, uint64(next)), uint64(s.Height)
+	l.save(s)
+	return nil
+}
+
+// Def returns the definition under which the rows are validated.
+func (p *Part) Def() *catalog.Relation { return p.load.Def }
+
+// LoadTooLarge returns the rejection for a load that is too large to insert row by row and whose
+// storage the table cannot adopt.
+func TooMany(def *catalog.Relation, empty bool) *tx.Reject {
+	limit := strconv.Itoa(table.StatementRows)
+	rej := tx.RejectSQL("54000", "cannot copy more than "+limit+" rows into "+
+		strconv.Quote(def.Name)+" at once: it has rows already")
+	rej.Hint = "Copy them into a new table and rename that, or copy them in parts."
+	if empty {
+		rej = tx.RejectSQL("0A000", "cannot copy more than "+limit+" rows into "+
+			strconv.Quote(def.Name)+" at once: it has a history, or foreign keys that are new")
+		rej.Hint = "Copy them in parts, or commit the foreign keys first."
+	}
+	return rej
+}

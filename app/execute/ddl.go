@@ -1,0 +1,92 @@
+package execute
+
+import (
+	"slices"
+
+	"weir/app/auth"
+	"weir/app/ddl"
+	"weir/app/replicated"
+	"weir/app/tx"
+	"weir/app/writeset"
+	"weir/stream/batch"
+	"weir/stream/catalog"
+	"weir/stream/plan"
+)
+
+var _ ddl.Block = (*Block)(nil)
+
+// defineEffect is a validated DDL statement. All DDL statements of a transaction share one runner.
+type defineEffect struct {
+	runner *ddl.Runner
+	steps  []ddl.Step
+	rows   int64 // rows written
+
+	warnings   []tx.Notice
+	validating uint32 // see ddl.Runner.Validating
+}
+
+func (e *defineEffect) apply(b *Block, _ int) tx.OpResult {
+	for _, s := range e.steps {
+		b.x.Catalog = s.Catalog
+		s.Do(b)
+	}
+	return tx.OpResult{Height: b.height, Rows: e.rows, Checking: e.validating, Notices: e.warnings}
+}
+
+// applyAll applies the operations of an accepted transaction in order. Views that it starts are
+// backfilled after all of them. Tables already contain all rows of the transaction, so a view that
+// read them earlier would receive them a second time as deltas.
+func (b *Block) applyAll(effects []effect, index int) []tx.OpResult {
+	res := make([]tx.OpResult, len(effects))
+	first := slices.IndexFunc(effects, func(e effect) bool {
+		_, ok := e.(*defineEffect)
+		return ok
+	})
+	var regranted []uint32
+	if first >= 0 {
+		regranted = effects[first].(*defineEffect).runner.Regranted
+	}
+	// Check privileges before the effects, so that no row of the transaction reaches an unauthorized
+	// view, and again afterwards for the views that it creates or restarts.
+	stopped := b.stopUnauthorized(regranted)
+	b.applying = b.x.Rules.EventTime
+	for i, e := range effects {
+		res[i] = e.apply(b, index)
+	}
+	b.applying = false
+	stopped = append(stopped, b.stopUnauthorized(regranted)...)
+	b.fillStarted()
+	if first < 0 {
+		return res
+	}
+	b.promote()
+	runner := effects[first].(*defineEffect).runner
+	res[first].Notices = slices.Concat(res[first].Notices, runner.Notices,
+		b.x.BackfillNotices(runner.Created),
+		b.leftOutNotices(runner.Created), b.x.FailedRows(runner.Created),
+		ddl.AffectedViews(b.s, regranted, stopped))
+	return res
+}
+
+// AwaitView implements ddl.Block. The view is backfilled once its inputs have been replaced.
+func (b *Block) AwaitView(def *catalog.Relation, p plan.Node) {
+	b.defineView(def, p)
+	b.x.SetState(def.ID, catalog.Backfilling, "")
+}
+
+// Granted implements ddl.Block.
+func (b *Block) Granted(relation uint32, role string, writers []string) {
+	b.x.OpenWriters(relation, role, writers, b.now)
+}
+
+// Revoked implements ddl.Block.
+func (b *Block) Revoked(relation uint32, role string) { b.x.CloseProducers(role, relation) }
+
+// Stage implements ddl.Block.
+func (b *Block) Stage(relation uint32, delta *batch.Batch) { b.stage(relation, delta) }
+
+// DropGrants implements ddl.Block.
+func (b *Block) DropGrants(id uint32) { writeset.ClearPrefix(b.auth, auth.GrantPrefix(id)) }
+
+// Erase implements ddl.Block.
+func (b *Block) Erase(def *catalog.Relation, e replicated.Erased) { b.retention().Erase(def, e) }

@@ -1,0 +1,88 @@
+package execute
+
+import (
+	"encoding/binary"
+	"fmt"
+
+	"weir/app/leaf"
+	"weir/app/replicated"
+	"weir/app/tx"
+	"weir/app/units"
+	"weir/stream/catalog"
+)
+
+// countExcluded counts, for each view that reads only on-time rows, the late rows of a batch that
+// its allowed_lateness does not admit. Views created under protocol version 3 do their own
+// counting.
+func (e *appendEffect) countExcluded(b *Block, lf *leaf.Leaf) {
+	if e.rel.Marked == e.rel.Def.ID || len(lf.Late) == 0 {
+		return
+	}
+	for _, r := range b.x.Catalog.Readers(e.rel.Marked) {
+		if r.Kind != catalog.View || b.x.Engine.CountsLate(r.ID) {
+			continue
+		}
+		n, allowed := uint64(0), b.x.Engine.Lateness(r.ID)
+		for i := range int(lf.Rows) {
+			if lf.Late.Get(i) && !e.within(lf, i, allowed) {
+				n++
+			}
+		}
+		b.countLeftOut(r.ID, n)
+	}
+}
+
+func (b *Block) countLeftOut(view uint32, n uint64) {
+	if n > 0 {
+		sum := replicated.LeftOut(b.meta, view) + n
+		b.meta.Set(units.LeftOutKey(view), binary.BigEndian.AppendUint64(nil, sum))
+	}
+}
+
+// recountLeftOut resets the count of excluded late rows for a view that is about to be backfilled.
+func (b *Block) recountLeftOut(view uint32) {
+	if b.x.Rules.EventTime {
+		b.meta.Set(units.LeftOutKey(view), nil)
+	}
+}
+
+// inheritLeftOut moves the count of excluded late rows from a promoted successor to its view.
+func (b *Block) inheritLeftOut(view, successor uint32) {
+	b.recountLeftOut(view)
+	b.countLeftOut(view, replicated.LeftOut(b.meta, successor))
+	b.recountLeftOut(successor)
+}
+
+// leftOutNotices reports how many late rows the views created by a transaction exclude.
+func (b *Block) leftOutNotices(views []uint32) (out []tx.Notice) {
+	for _, id := range views {
+		filled := b.x.Upcoming(id)
+		n := replicated.LeftOut(b.meta, filled)
+		if n == 0 || !b.x.Engine.CountsLate(filled) {
+			continue
+		}
+		rows := "1 late row"
+		if n > 1 {
+			rows = fmt.Sprintf("%d late rows", n)
+		}
+		if b.x.Engine.Filling(filled) {
+			rows += " so far"
+		}
+		out = append(out, tx.Notice{
+			SQLState: "01000",
+			Message:  fmt.Sprintf("materialized view %q leaves out %s", b.relation(id).Name, rows),
+			Hint: "They arrived after their windows had closed, and are counted in weir_views.late. " +
+				"Use allowed_lateness, or a view without EMIT ON WINDOW CLOSE, to include them.",
+		})
+	}
+	return out
+}
+
+// within reports whether the lateness of row i is at most allowed.
+func (e *appendEffect) within(lf *leaf.Leaf, i int, allowed int64) bool {
+	if allowed == 0 {
+		return false
+	}
+	at := e.rel.Def.Watermarks[0].Column // allowed_lateness requires streams with a single watermark
+	return e.cols[at].Ints[i] >= lf.Mark(0).Producer-allowed
+}

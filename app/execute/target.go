@@ -1,0 +1,41 @@
+package execute
+
+import (
+	"weir/app/replicated"
+	"weir/app/tx"
+	"weir/stream/catalog"
+)
+
+// target returns the relation that a batch writes to, after checking its kind and schema version.
+func (b *Block) target(in *tx.Batch, kind catalog.Kind) (*replicated.Relation, *tx.Reject) {
+	rel := b.x.Relations[in.Lane.Relation]
+	if rel == nil {
+		return nil, tx.Rejectf(tx.CodeUnknownRelation, "relation %d does not exist",
+			in.Lane.Relation)
+	}
+	if rel.Def.Kind != kind {
+		return nil, tx.Rejectf(tx.CodeWrongRelationKind,
+			"the operation cannot write to %q", rel.Def.Name)
+	}
+	if in.SchemaVersion < max(rel.Def.Oldest, 1) || in.SchemaVersion > rel.Def.Version {
+		return nil, tx.Rejectf(tx.CodeSchemaVersion, "%q has no schema version %d",
+			rel.Def.Name, in.SchemaVersion)
+	}
+	if rej := b.checkNotRedefined(rel.Def); rej != nil {
+		return nil, rej
+	}
+	return rel, nil
+}
+
+// checkNotRedefined rejects a non-SQL operation whose relation was dropped or altered by an earlier
+// statement of the transaction, because it was encoded for the previous definition. Protocol
+// version 1 rejects such a transaction anyway, with a different code.
+func (b *Block) checkNotRedefined(def *catalog.Relation) *tx.Reject {
+	switch now := b.s.Catalog().ByID(def.ID); {
+	case !b.x.Rules.Programs || b.s.Relation(def.ID) == b.x.Relations[def.ID]:
+		return nil
+	case now == nil:
+		return tx.Rejectf(tx.CodeUnknownRelation, "relation %d does not exist", def.ID)
+	}
+	return tx.Rejectf(tx.CodeSchemaVersion, "%q was altered by the same transaction", def.Name)
+}

@@ -1,0 +1,311 @@
+package members
+
+import (
+	"bytes"
+	"cmp"
+	"math"
+	"math/bits"
+	"slices"
+)
+
+// This file computes one election step, which moves the current validator set towards the set that
+// the policy asks for. It is a pure function over integers. Whatever the policy returns, it
+// guarantees that:
+//
+//   - CometBFT accepts the updates.
+//   - The chain stays live while the proven validators run, even if no newcomer does. Otherwise a
+//     second validator with the power of the first could halt it permanently by never starting.
+//   - At most a third of the proven validators' power is reassigned in one step, apart from that of
+//     ousted validators, so that light clients that trust the old set can follow.
+//   - The last proven validator stays.
+//
+// The caller tracks which validators are proven or ousted, and takes the next step only after this
+// one has taken effect, two blocks later.
+
+const (
+	// maxTotal limits the total power of all validators. CometBFT accepts up to 1.15e18.
+	maxTotal int64 = 1e15
+	// minMeanPower is the minimum mean power of a validator. Less would leave no resolution for
+	// partial steps.
+	minMeanPower int64 = 100
+)
+
+// Key is an Ed25519 public key.
+type Key [32]byte
+
+// Validator is a member of the current validator set.
+type Validator struct {
+	Key    Key
+	Power  int64
+	Proven bool // signed half of an epoch, and has not missed an entire one since
+	Ousted bool // to be removed immediately
+}
+
+// Candidate is a validator that the policy selects, with its weight.
+type Candidate struct {
+	Key    Key
+	Weight int64
+}
+
+// ElectionOptions holds the network parameters that affect elections.
+type ElectionOptions struct {
+	Unit  int64 // weight per unit of power, at least 1
+	Seats int   // maximum number of validators; 0 means unlimited
+}
+
+// Update sets the power of a validator. A power of 0 removes it.
+type Update struct {
+	Key   Key
+	Power int64
+}
+
+// seat tracks one key during an election step.
+type seat struct {
+	key     Key
+	current int64 // power in the current set; 0 for a newcomer
+	scaled  int64 // current, rescaled to the total of the goals
+	goal    int64 // power that the policy asks for
+	next    int64 // power after this step
+	proven  bool
+}
+
+// electionStep returns the updates of one step, sorted by key. There are none if the powers already
+// match the policy up to a common factor. Keys must be unique within present and within wanted.
+func electionStep(present []Validator, wanted []Candidate, o ElectionOptions) []Update {
+	seats, gone := removeOusted(present)
+	if !slices.ContainsFunc(seats, func(s seat) bool { return s.proven }) {
+		return nil // no validator is known to be running, so no step is safe
+	}
+	goals := targetPowers(wanted, gone, o)
+	if len(goals) == 0 { // the policy selects nobody, so the current set stays
+		return updates(seats, gone)
+	}
+	seats = assignGoals(seats, goals)
+	if atGoal(seats) {
+		return updates(seats, gone)
+	}
+	moveProven(seats)
+	admitNewcomers(seats)
+	return updates(seats, gone)
+}
+
+// removeOusted separates the validators that stay for now from the ousted ones. If no proven
+// validator would stay, the chain would depend on newcomers that may not be running, so the largest
+// proven one stays even if it is ousted.
+func removeOusted(present []Validator) (seats []seat, gone []Validator) {
+	stays := -1
+	for i, v := range present {
+		if !v.Proven {
+			continue
+		}
+		if !v.Ousted {
+			stays = -1
+			break
+		}
+		if stays < 0 || v.Power > present[stays].Power ||
+			v.Power == present[stays].Power && bytes.Compare(v.Key[:], present[stays].Key[:]) < 0 {
+			stays = i
+		}
+	}
+	for i, v := range present {
+		if v.Ousted && i != stays {
+			gone = append(gone, v)
+			continue
+		}
+		seats = append(seats, seat{key: v.Key, current: v.Power, next: v.Power, proven: v.Proven})
+	}
+	return seats, gone
+}
+
+// targetPowers converts the policy's weights into powers, sorted in descending order.
+func targetPowers(wanted []Candidate, gone []Validator, o ElectionOptions) []Candidate {
+	goals := slices.DeleteFunc(slices.Clone(wanted), func(c Candidate) bool {
+		return c.Weight < 1 ||
+			slices.ContainsFunc(gone, func(v Validator) bool { return v.Key == c.Key })
+	})
+	slices.SortFunc(goals, func(a, b Candidate) int {
+		return cmp.Or(cmp.Compare(b.Weight, a.Weight), bytes.Compare(a.Key[:], b.Key[:]))
+	})
+	if o.Seats > 0 && len(goals) > o.Seats {
+		goals = goals[:o.Seats]
+	}
+	if len(goals) == 0 {
+		return nil
+	}
+	for i := range goals {
+		goals[i].Weight = max(goals[i].Weight/max(o.Unit, 1), 1)
+	}
+	scaleDown(goals, math.MaxInt64/4) // so that their sum cannot overflow
+	capPowers(goals)
+	scaleDown(goals, maxTotal)
+	for total(goals) < minMeanPower*int64(len(goals)) {
+		for i := range goals {
+			goals[i].Weight *= 10
+		}
+	}
+	return goals
+}
+
+// scaleDown scales descending weights proportionally, so that their sum is at most limit.
+func scaleDown(goals []Candidate, bound int64) {
+	bound /= int64(len(goals))
+	top := goals[0].Weight
+	if top <= bound {
+		return
+	}
+	for i := range goals {
+		goals[i].Weight = max(mulDiv(goals[i].Weight, bound, top), 1)
+	}
+}
+
+func total(goals []Candidate) (sum int64) {
+	for _, c := range goals {
+		sum += c.Weight
+	}
+	return sum
+}
+
+// capPowers caps descending weights at three tenths of their sum, so that no single validator can
+// halt the chain. Fewer than four validators all get the same weight.
+func capPowers(goals []Candidate) {
+	if len(goals) < 4 {
+		for i := range goals {
+			goals[i].Weight = goals[len(goals)-1].Weight
+		}
+		return
+	}
+	rest := total(goals)
+	for k := range int64(4) { // with k capped, the cap is 3/10 of (k*cap + rest)
+		bound := max(3*rest/(10-3*k), 1)
+		if goals[k].Weight <= bound {
+			for i := range goals[:k] {
+				goals[i].Weight = min(goals[i].Weight, bound)
+			}
+			return
+		}
+		rest -= goals[k].Weight
+	}
+}
+
+// assignGoals sets the goal of each seat, and adds seats for newcomers.
+func assignGoals(seats []seat, goals []Candidate) []seat {
+	for _, c := range goals {
+		i := slices.IndexFunc(seats, func(s seat) bool { return s.key == c.Key })
+		if i < 0 {
+			i = len(seats)
+			seats = append(seats, seat{key: c.Key})
+		}
+		seats[i].goal = c.Weight
+	}
+	return seats
+}
+
+// sums returns the total current power and the total goal of the seats.
+func sums(seats []seat) (current, goal int64) {
+	for _, s := range seats {
+		current += s.current
+		goal += s.goal
+	}
+	return current, goal
+}
+
+// atGoal reports whether every seat already has its intended fraction of the power.
+func atGoal(seats []seat) bool {
+	current, goal := sums(seats)
+	return !slices.ContainsFunc(seats, func(s seat) bool {
+		hi1, lo1 := bits.Mul64(uint64(s.current), uint64(goal))
+		hi2, lo2 := bits.Mul64(uint64(s.goal), uint64(current))
+		return hi1 != hi2 || lo1 != lo2
+	})
+}
+
+// moveProven moves the proven validators towards their goals, on the scale of the goals. At most a
+// third of their power is reassigned, so some of them remain.
+func moveProven(seats []seat) {
+	current, goal := sums(seats)
+	var proven, leaving int64
+	for i := range seats {
+		if s := &seats[i]; s.proven {
+			s.scaled = max(mulDiv(s.current, goal, current), 1)
+			proven += s.scaled
+			leaving += max(s.scaled-s.goal, 0)
+		}
+	}
+	budget := proven / 3
+	for i := range seats {
+		s := &seats[i]
+		switch {
+		case !s.proven:
+		case leaving <= budget:
+			s.next = s.goal
+		case s.goal < s.scaled:
+			s.next = s.scaled - mulDiv(s.scaled-s.goal, budget, leaving)
+		default:
+			s.next = s.scaled + mulDiv(s.goal-s.scaled, budget, leaving)
+		}
+	}
+}
+
+// admitNewcomers gives unproven validators as much of their goals as leaves the proven ones more
+// than two thirds of all power. If possible, that holds even without the largest proven validator.
+func admitNewcomers(seats []seat) {
+	var proven, greatest, asked int64
+	for _, s := range seats {
+		if s.proven {
+			proven += s.next
+			greatest = max(greatest, s.next)
+		} else {
+			asked += s.goal
+		}
+	}
+	available := (proven - 3*greatest - 1) / 2
+	if available < 1 {
+		available = (proven - 1) / 2
+	}
+	for i := range seats {
+		if s := &seats[i]; !s.proven {
+			if s.next = s.goal; asked > available {
+				s.next = mulDiv(s.goal, available, asked)
+			}
+		}
+	}
+}
+
+// mulDiv returns n * part / total without intermediate overflow. Either n or part must be at most
+// total.
+func mulDiv(n, part, divisor int64) int64 {
+	hi, lo := bits.Mul64(uint64(n), uint64(part))
+	q, _ := bits.Div64(hi, lo, uint64(divisor))
+	return int64(q)
+}
+
+// updates returns the changes of power, sorted by key.
+func updates(seats []seat, gone []Validator) (all []Update) {
+	for _, s := range seats {
+		if s.next != s.current {
+			all = append(all, Update{s.key, s.next})
+		}
+	}
+	for _, v := range gone {
+		all = append(all, Update{v.Key, 0})
+	}
+	slices.SortFunc(all, func(a, b Update) int { return bytes.Compare(a.Key[:], b.Key[:]) })
+	return all
+}
+
+// Arrived returns a function that reports whether a validator's fraction of the power is at most
+// the fraction that the policy asks for.
+func Arrived(present []Validator, wanted []Candidate, o ElectionOptions) func(Key) bool {
+	seats, gone := removeOusted(present)
+	seats = assignGoals(seats, targetPowers(wanted, gone, o))
+	current, goal := sums(seats)
+	return func(k Key) bool {
+		i := slices.IndexFunc(seats, func(s seat) bool { return s.key == k })
+		if i < 0 {
+			return true
+		}
+		hi1, lo1 := bits.Mul64(uint64(seats[i].current), uint64(goal))
+		hi2, lo2 := bits.Mul64(uint64(seats[i].goal), uint64(current))
+		return hi1 < hi2 || hi1 == hi2 && lo1 <= lo2
+	}
+}

@@ -1,0 +1,278 @@
+package optimistic
+
+import (
+	"math"
+	"slices"
+
+	"weir/app/auth"
+	"weir/app/ddl"
+	"weir/app/dml"
+	"weir/app/members"
+	"weir/app/replicated"
+	"weir/app/table"
+	"weir/app/tx"
+	"weir/app/units"
+	"weir/app/writeset"
+	"weir/internal/invariant"
+	"weir/stream/batch"
+	"weir/stream/catalog"
+	"weir/stream/engine"
+	"weir/stream/plan"
+	"weir/stream/sql"
+	"weir/stream/value"
+)
+
+// ReadSnapshot is the immutable replicated state, as of some block, on which a transaction runs.
+type Ground struct {
+	X      *replicated.State
+	Base   writeset.Base
+	Height int64
+	Now    int64 // block time, in Unix microseconds
+}
+
+// FromSnapshot returns a ReadSnapshot for a snapshot of this node's state.
+func On(snap *replicated.Snapshot) Ground {
+	return Ground{snap.State(), newTrackedSnapshot(snap), snap.Height(), snap.TimeMicros}
+}
+
+// Txn is an optimistic transaction in progress: a read snapshot plus the write set of its
+// statements so far.
+type Trial struct {
+	on         Ground
+	s          *writeset.State
+	repeatable bool // result digests also cover the rows that UPDATE and DELETE find
+	began      int64
+	key        auth.Key
+
+	epochs   map[uint32]uint32 // cache for epoch
+	imported uint64            // number of imported loads
+}
+
+// Begin starts a transaction for role, to be signed with key. began is the value of now(), or 0 for
+// the snapshot's block time. With repeatable, conflict detection also covers the rows that UPDATE
+// and DELETE find. temp holds the session's temporary relations, and may be nil.
+func Begin(
+	on Ground, key auth.Key, role string, began int64, repeatable bool, temp *writeset.Temporaries,
+) (*Trial, error) {
+	if began == 0 {
+		began = on.Now
+	}
+	t := &Trial{on: on, repeatable: repeatable, began: began, key: key, epochs: map[uint32]uint32{}}
+	t.s = writeset.New(on.X, on.Base, on.Height+1, on.Now)
+	m, err := auth.CheckMember(t.s.System(units.KindAuth), key, role)
+	if err != nil {
+		return nil, err
+	}
+	t.s.Member, t.s.Signer, t.s.Began = m, key, began
+	t.s.Adopt(temp)
+	t.s.Budget = t.budget()
+	return t, nil
+}
+
+// budget returns the work budget for all statements of a transaction.
+func (t *Trial) budget() *batch.Budget {
+	b := &batch.Budget{Left: int64(min(t.on.X.TxLimits().Work, math.MaxInt64))}
+	if t.on.X.Rules.MeteredExecution {
+		b.Meter()
+	}
+	return b
+}
+
+// Result is the result of one statement.
+type Result struct {
+	Rows     int64           // row count of the command tag
+	Returned [][]value.Datum // rows of a query or of RETURNING
+	Notices  []tx.Notice
+	Shown    []byte   // the result digest; empty for most DDL
+	Wrote    []string // names of the rows that it wrote
+	Needs    []string // names of the rows that must continue to exist
+	// Text is the statement to send to validators, or "" if they need not run it.
+	Text string
+	// Unvalidated is set if the statement read replicated relations but is not sent to validators, so
+	// that conflict detection does not cover it.
+	Untold bool
+	// Drawn holds the last value taken from each sequence, most recent last.
+	Drawn []tx.Drawn
+}
+
+// Run executes a statement. If from is not nil, it supplies volatile values. A rejected statement
+// changes nothing.
+func (t *Trial) Run(text string, path []string, from Draws) (res *Result, rej *tx.Reject) {
+	m := t.s.Mark()
+	var names names
+	defer func() {
+		if invariant.Contain(recover()) != nil {
+			res, rej = nil, tx.Rejectf(tx.CodeInternal, "internal error in the statement")
+		}
+		if rej != nil {
+			t.s.Undo(m)
+			of := *rej
+			of.Private, rej = len(names.temporary) > 0, &of
+		} else {
+			res.Wrote, res.Needs = t.s.WrittenSince(m), t.s.NeededSince(m)
+		}
+	}()
+	before := *t.s.Budget
+	stmt, rej := t.s.BindObserving(text, path, names.note)
+	if rej != nil {
+		return nil, rej
+	}
+	local, rej := names.isLocal(t.s.Catalog(), stmt)
+	if rej != nil {
+		return nil, rej
+	}
+	if local {
+		defer t.withoutCharge(before)()
+	}
+	if res, rej = t.run(stmt, from); rej != nil {
+		if tx.ShownError(rej) == nil { // it will not be sent, so it costs validators nothing
+			*t.s.Budget = before
+		}
+		return nil, rej
+	}
+	if local {
+		res.Shown, res.Untold = nil, len(names.network) > 0
+		return res, nil
+	}
+	res.Text, rej = t.inlineTemporaries(text, names.temporary)
+	return res, rej
+}
+
+// run executes a bound statement.
+func (t *Trial) run(stmt sql.Statement, from Draws) (res *Result, rej *tx.Reject) {
+	t.s.Digest = table.NewResultDigest(t.repeatable)
+	t.s.Calls = t.s.NewCalls(replicated.CallWork(t.s.X.Rules, &t.s.X.Params), t.s.CallsLeft())
+	t.setVolatile(from)
+	t.s.Warnings = nil
+	defer func() {
+		if res != nil {
+			res.Drawn, res.Notices = t.s.LastValues(), append(res.Notices, t.s.Warnings...)
+		}
+		if t.s.PayCalls(); rej == nil && t.s.Budget.Gone() {
+			res, rej = nil, tx.RejectSQL("54000", "the transaction exceeds its limit of work")
+		}
+	}()
+	c, ok, rej := dml.Run(t.s, stmt, true)
+	switch {
+	case rej != nil:
+		return nil, rej
+	case ok:
+		return &Result{Rows: c.Rows(), Returned: c.Returned(), Shown: t.s.Digest.Sum(c.Rows())}, nil
+	case members.Handles(stmt):
+		of := t.s.Members()
+		rej = members.Run(of, t.s.Member, stmt)
+		return &Result{Notices: of.Notices}, rej
+	}
+	if st, ok := stmt.(*sql.Savepoint); ok { // only when a transaction is replayed
+		_, rej = t.s.Savepoint(st, 0)
+		return &Result{}, rej
+	}
+	if q, ok := stmt.(*sql.Select); ok {
+		return t.read(q)
+	}
+	defs := ddl.New(t.s)
+	if _, rej = defs.Run(stmt); rej != nil {
+		return nil, rej
+	}
+	t.atCommit(stmt)
+	res = &Result{Rows: defs.Rows, Notices: defs.Notices}
+	if _, ok := stmt.(*sql.CreateTableAs); ok { // other DDL has no row count
+		res.Shown = t.s.Digest.Sum(defs.Rows)
+	}
+	return res, nil
+}
+
+// read executes a query as validators will, and computes its result digest.
+func (t *Trial) read(q *sql.Select) (*Result, *tx.Reject) {
+	rows, rej := t.s.Answer(q.Plan)
+	if rej != nil {
+		return nil, rej
+	}
+	for _, r := range rows.Rows {
+		t.s.Digest.Row(r)
+	}
+	n := int64(len(rows.Rows))
+	return &Result{Rows: n, Returned: rows.Rows, Shown: t.s.Digest.Sum(n)}, nil
+}
+
+// MayRead returns an error unless the role may read all relations in p.
+func (t *Trial) MayRead(p plan.Node) error {
+	if rej := t.s.MayRead(p); rej != nil {
+		return rej
+	}
+	return nil
+}
+
+// Answer evaluates a query over the snapshot and the write set, without a result digest. watch is
+// called as described for engine.Env.
+func (t *Trial) Answer(p plan.Node, watch func(held int64) error) (a *engine.Answer, err error) {
+	defer replicated.Recover(&err)
+	defer t.unmetered()()
+	p, rej := t.s.Readable(p)
+	if rej != nil {
+		return nil, rej
+	}
+	env := t.s.QueryEnv(p)
+	env.MaxRows, env.Watch = replicated.QueryRows, watch
+	a, err = t.s.Engine().Answer(p, env)
+	if err == nil && a.Fault != nil {
+		return nil, a.Fault
+	}
+	return a, err
+}
+
+// Executors returns the executors that Answer tries for a plan. A transaction supports neither
+// point lookups nor column batches.
+func (t *Trial) Executors(p plan.Node) []engine.Executor {
+	return t.s.Engine().Executors(p, engine.Env{})
+}
+
+// unmetered stops charging the budget until restore is called. It is for reads that validators will
+// not repeat.
+func (t *Trial) unmetered() (restore func()) {
+	budget := t.s.Budget
+	t.s.Budget = nil
+	return func() { t.s.Budget = budget }
+}
+
+// Mark returns a savepoint for Undo.
+func (t *Trial) Mark() writeset.Mark { return t.s.Mark() }
+
+// Undo rolls back to a savepoint.
+func (t *Trial) Undo(m writeset.Mark) { t.s.Undo(m) }
+
+// Catalog returns the catalog, including the transaction's DDL.
+func (t *Trial) Catalog() *catalog.Catalog { return t.s.Catalog() }
+
+// Changed reports whether the transaction has written to or redefined a relation that p reads.
+func (t *Trial) Changed(p plan.Node) bool {
+	return slices.ContainsFunc(plan.Inputs(p), func(id uint32) bool {
+		return t.s.Written(id) || t.s.Catalog().ByID(id) != t.on.X.Catalog.ByID(id)
+	})
+}
+
+// Began returns the value of now() in the transaction.
+func (t *Trial) Began() int64 { return t.began }
+
+// Work returns the work of the statements so far, which the transaction must declare.
+func (t *Trial) Work() uint64 {
+	return t.on.X.TxLimits().Work - uint64(max(t.s.Budget.Remaining(), 0))
+}
+
+// Hide makes the named rows invisible, as if they did not exist. Undo to an earlier mark restores
+// them.
+func (t *Trial) Hide(rows []string) { t.s.Hide(rows) }
+
+// CheckDeferred runs the deferred constraint checks.
+func (t *Trial) Settle() error {
+	if rej := dml.CheckDeferred(t.s); rej != nil {
+		return rej
+	}
+	return nil
+}
+
+// RowName returns the name, for locking, of the table row with the given key.
+func (t *Trial) RowName(table uint32, key []value.Datum) string { return t.s.RowName(table, key) }
+
+// Size returns the approximate memory use of the transaction, in bytes.
+func (t *Trial) Size() int64 { return t.s.Size() }

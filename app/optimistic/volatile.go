@@ -1,0 +1,76 @@
+package optimistic
+
+import (
+	"weir/app/tx"
+	"weir/app/units"
+	"weir/app/writeset"
+	"weir/stream/catalog"
+	"weir/stream/value"
+)
+
+// VolatileSource supplies the values of volatile functions such as nextval and random, in a form
+// that validators can reproduce.
+type Draws interface {
+	// Next returns the next value that the node has leased from a sequence in the given epoch. ok is
+	// false if there is none.
+	Next(sequence, epoch uint32, step int64) (n int64, ok bool)
+	// Seed returns the seed for random values, by calling of with the nonce that the transaction will
+	// have.
+	Seed(of func(nonce uint64) []byte) []byte
+	// Known returns the last sequence values that the session obtained earlier.
+	Known() []tx.Numbers
+}
+
+// setVolatile sets the source of volatile values for the next statement.
+func (t *Trial) setVolatile(from Draws) {
+	if from == nil { // no client sees the results
+		t.s.Leases, t.s.Seed = nil, func() ([]byte, *value.Error) {
+			return writeset.SeedOf(t.key, 0),
+				nil
+		}
+		return
+	}
+	t.s.Remember(from.Known())
+	t.s.Leases = leases{t, from}
+	t.s.Seed = func() ([]byte, *value.Error) {
+		return from.Seed(func(nonce uint64) []byte { return writeset.SeedOf(t.key, nonce) }), nil
+	}
+}
+
+// leases implements writeset.Leases.
+type leases struct {
+	t    *Trial
+	from Draws
+}
+
+// Take implements writeset.Leases. A sequence that the transaction has created or set generates its
+// own values, because no lease on it can exist.
+func (l leases) Take(id uint32, def *catalog.Sequence, at writeset.Counter) (
+	int64, bool, *value.Error,
+) {
+	if l.t.epoch(id) != at.Epoch {
+		return 0, false, nil
+	}
+	n, ok := l.from.Next(id, at.Epoch, def.Increment)
+	if !ok {
+		return 0, true, value.Errorf("55000", "this node has no numbers of sequence %d", id)
+	}
+	return n, true, nil
+}
+
+// epoch returns the epoch of a sequence in the snapshot, or 0 if it does not exist there.
+func (t *Trial) epoch(id uint32) uint32 {
+	if e, ok := t.epochs[id]; ok {
+		return e
+	}
+	e := uint32(0)
+	if def := t.on.X.Catalog.ByID(id); def != nil && def.Sequence != nil {
+		e = 1
+		t.on.Base.Reader(units.System(units.KindMeta)).ProbeSorted(
+			[][]byte{units.SequenceKey(id)}, func(_ int, leaf []byte) {
+				e = writeset.Decode(leaf, def.Sequence).Epoch
+			})
+	}
+	t.epochs[id] = e
+	return e
+}

@@ -1,0 +1,120 @@
+package replicated
+
+import (
+	"slices"
+
+	"weir/app/units"
+	"weir/ledger"
+	"weir/ledger/tree"
+	"weir/stream/catalog"
+	"weir/stream/engine"
+	"weir/stream/state"
+)
+
+// This file stores the engine's output in the ledger: a stored relation as a tree, and the state of
+// an operator as a unit of pages. Block execution uses it, and so do benchmarks that run the engine
+// on the ledger without consensus.
+
+// ApplyRows applies the net changes that one step made to a stored relation to a ledger block. It
+// can fail with tree.ErrBatch, which leaves the block unchanged.
+func ApplyRows(b *ledger.Block, relation uint32, net []state.Change) error {
+	return b.Apply(units.Rows(relation), TreeChanges(net))
+}
+
+// TreeChanges converts net changes to the type that trees accept.
+func TreeChanges(net []state.Change) []tree.Change {
+	changes := make([]tree.Change, len(net))
+	for i, c := range net {
+		changes[i] = tree.Change{Key: c.Key, Value: c.Value}
+	}
+	return changes
+}
+
+// RowsOf returns the unit that holds the rows of a stored relation, even one that has just been
+// dropped.
+func (x *State) RowsOf(id uint32) ledger.Unit {
+	if r := x.Relations[id]; r != nil {
+		return units.RowsOf(r.Def)
+	}
+	return units.Rows(id)
+}
+
+// BlockRows returns a reader of stored relations that includes the changes made so far in b.
+func (x *State) BlockRows(b *ledger.Block) state.Relations { return blockRows{x, b} }
+
+type blockRows struct {
+	x *State
+	l *ledger.Block
+}
+
+// Relation implements state.Relations.
+func (r blockRows) Relation(id uint32) state.Reader { return r.l.Reader(r.x.RowsOf(id)) }
+
+// BlockRows is like State.BlockRows, for relations without storage ids.
+func BlockRows(b *ledger.Block) state.Relations { return ledgerRows{b} }
+
+type ledgerRows struct{ l *ledger.Block }
+
+// Relation implements state.Relations.
+func (r ledgerRows) Relation(id uint32) state.Reader { return r.l.Reader(units.Rows(id)) }
+
+// JournalStates records in b the changes to the engine's operator state since the previous call, in
+// one unit per operator. It resets the engine's change tracking, so b must be committed.
+func JournalStates(b *ledger.Block, e *engine.Engine) {
+	journalStates(b, e, nil, func(relation uint32) uint64 { return uint64(relation) })
+}
+
+// JournalStates is like the function of that name, but identifies operators by the storage ids of
+// their relations, which change when a view is replaced.
+func (x *State) JournalStates(b *ledger.Block) {
+	if x.Rules.LargeStates {
+		x.Engine.WeighChanged()
+	}
+	journalStates(b, x.Engine, x.droppedStates, x.StorageOf)
+	x.droppedStates = nil
+}
+
+// StorageOf returns the storage id of a relation.
+func (x *State) StorageOf(relation uint32) uint64 { return x.Relations[relation].Def.StorageID() }
+
+// Weigh determines, between two blocks, which operators count as large in the next one.
+func (x *State) Weigh() {
+	if x.Rules.LargeStates {
+		x.Engine.Weigh()
+	}
+}
+
+// DropStates schedules the stored state of a relation's operators for deletion.
+func (x *State) DropStates(def *catalog.Relation) {
+	for _, s := range x.Engine.Unsave(def.ID) {
+		x.droppedStates = append(x.droppedStates, units.Operator(def.StorageID(), s.Stream))
+	}
+}
+
+func journalStates(
+	b *ledger.Block, e *engine.Engine, gone []ledger.Unit, storage func(relation uint32) uint64,
+) {
+	var ops []ledger.OpChanges
+	last := engine.StreamID{} // matches no relation
+	e.SaveChanges(func(relation uint32, stream int, key, value []byte) {
+		if s := (engine.StreamID{Relation: relation, Stream: stream}); s != last {
+			ops = append(ops, ledger.OpChanges{Unit: units.Operator(storage(relation), stream)})
+			last = s
+		}
+		op := &ops[len(ops)-1]
+		if len(op.Changes) == cap(op.Changes) { // append would grow it by only a quarter
+			op.Changes = slices.Grow(op.Changes, 8+2*len(op.Changes))
+		}
+		op.Changes = op.Changes[:len(op.Changes)+1]
+		op.Changes[len(op.Changes)-1].Key, op.Changes[len(op.Changes)-1].Value = key, value
+	})
+	for _, s := range e.Gone() {
+		gone = append(gone, units.Operator(storage(s.Relation), s.Stream))
+	}
+	for _, u := range gone {
+		ops = append(ops, ledger.OpChanges{Unit: u, Gone: true})
+	}
+	slices.SortFunc(ops, func(a, b ledger.OpChanges) int { return a.Unit.Compare(b.Unit) })
+	e.Saved()
+	b.Journal(ops)
+}

@@ -1,0 +1,48 @@
+package writeset
+
+import (
+	"errors"
+
+	"weir/app/statement"
+	"weir/app/table"
+	"weir/app/tx"
+	"weir/stream/engine"
+	"weir/stream/plan"
+	"weir/stream/value"
+)
+
+// run evaluates a plan and returns all its rows, with the hidden columns last.
+func (s *State) run(p plan.Node) (*engine.Rows, *tx.Reject) {
+	env := s.QueryEnv(p)
+	env.MaxRows, env.Calls, env.Budget = table.StatementRows, s.Calls, s.Budget
+	a, err := s.Engine().Answer(p, env)
+	if err == nil && a.Fault != nil {
+		err = a.Fault
+	}
+	if err != nil {
+		return nil, statement.QueryRefused(err)
+	}
+	if s.Budget.Meters() && !s.Budget.Charge(0, a.RowsBytes()) {
+		return nil, table.BudgetExceeded()
+	}
+	return a.Rows(), nil
+}
+
+// answer evaluates a plan that may call volatile functions.
+func (s *State) answer(p plan.Node) (*engine.Rows, *tx.Reject) {
+	h := engine.Host{Env: s.Env(), Run: func(p plan.Node) (*engine.Rows, error) {
+		rows, rej := s.run(p)
+		if rej != nil {
+			return nil, rej
+		}
+		return rows, nil
+	}}
+	if s.pinned != nil {
+		h.Once = s.pinned.once
+	}
+	rows, err := h.Answer(p)
+	if e, ok := errors.AsType[*value.Error](err); ok {
+		return nil, tx.RejectSQL(e.SQLState, e.Msg)
+	}
+	return rows, Refusal(err)
+}

@@ -1,0 +1,233 @@
+package writeset
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"weir/app/auth"
+	"weir/app/entries"
+	"weir/app/members"
+	"weir/app/replicated"
+	"weir/app/schema"
+	"weir/app/tx"
+	"weir/app/units"
+	"weir/internal/invariant"
+	"weir/stream/catalog"
+	"weir/stream/plan"
+	"weir/stream/sql"
+)
+
+// Refusal returns err as a *tx.Reject. Reading replicated state from memory cannot fail, so any
+// other error is a broken invariant.
+func Refusal(err error) *tx.Reject {
+	if err == nil {
+		return nil
+	}
+	rej := tx.AsReject(err)
+	invariant.Check(rej != nil, "agreed state cannot be read: %v", err)
+	return rej
+}
+
+// Target returns the table that a statement writes to, after checking the role's privilege p.
+func (s *State) Target(id uint32, p sql.Privilege) (*replicated.Relation, *tx.Reject) {
+	rel := s.Relation(id)
+	if rel == nil {
+		return nil, tx.Rejectf(tx.CodeUnknownRelation, "relation %d does not exist", id)
+	}
+	if s.session && catalog.IsTemporary(id) {
+		return rel, nil
+	}
+	may, err := auth.May(s.System(units.KindAuth), id, s.Member.Role, members.RightOf(p))
+	if rej := Refusal(err); rej != nil {
+		return nil, rej
+	}
+	if !may {
+		return nil, tx.RejectSQL("42501", "permission denied for "+rel.Def.Name)
+	}
+	if p != sql.PrivInsert { // the row count reveals which rows match
+		return rel, s.MayReadAll(id)
+	}
+	return rel, nil
+}
+
+// MayRead rejects a query over relations that the role may not read.
+func (s *State) MayRead(p plan.Node) *tx.Reject {
+	if s.frozenRights() {
+		return s.mayRead(plan.UnmergedReadings(p))
+	}
+	return s.mayRead(plan.Readings(p))
+}
+
+// frozenRights reports whether privileges are checked as in blocks of protocol version 2. Sessions
+// apply the newest checks in every version.
+func (s *State) frozenRights() bool { return !s.X.Rules.ViewRights && !s.session }
+
+// Readers returns a checker of SELECT privileges over cat, with the transaction's grants.
+func (s *State) Readers(cat *catalog.Catalog) *entries.Readers {
+	return &entries.Readers{
+		Catalog: cat, Grants: s.System(units.KindAuth), OpenErrors: s.frozenRights(),
+		ImpliedLate: s.X.Rules.EventTime,
+	}
+}
+
+// rightsPerUnit is the number of relations whose privileges can be looked up per unit of work.
+const rightsPerUnit = 10
+
+// payRights charges the transaction for the privilege lookups of r.
+func (s *State) payRights(r *entries.Readers) {
+	if s.X.Rules.ViewRights {
+		s.Budget.Take(r.Visited / rightsPerUnit)
+	}
+}
+
+// Conceal removes a table's values from the rejection of one of its rows unless the role may read
+// the table, as PostgreSQL does. Messages are not hashed, so this applies in all versions and is
+// not charged.
+func (s *State) Conceal(def *catalog.Relation, rej *tx.Reject) *tx.Reject {
+	if rej == nil || s.Reads(def) {
+		return rej
+	}
+	out := *rej
+	if out.Detail = ""; strings.HasPrefix(rej.SQLState, "22") { // data errors can quote operands
+		out.Message = "an expression fails for a row of relation " + strconv.Quote(def.Name)
+		out.Hint = "Roles with SELECT on the relation see the full message."
+	}
+	return &out
+}
+
+// Reads reports whether the role may read a table.
+func (s *State) Reads(def *catalog.Relation) bool {
+	if !s.X.Rules.ReadRights || s.Member.Network || s.session && catalog.IsTemporary(def.ID) {
+		return true
+	}
+	may, err := auth.MayRead(s.System(units.KindAuth), def.ID, def.Owner, s.Member.Role)
+	return may && err == nil
+}
+
+// MayReadAll returns a rejection unless the role may read all the relations.
+func (s *State) MayReadAll(relations ...uint32) *tx.Reject {
+	list := make([]plan.Reading, len(relations))
+	for i, id := range relations {
+		list[i].Relation = id
+	}
+	return s.mayRead(list)
+}
+
+func (s *State) mayRead(relations []plan.Reading) *tx.Reject {
+	if !s.X.Rules.ReadRights || s.Member.Network {
+		return nil
+	}
+	if s.session {
+		relations = slices.DeleteFunc(relations, func(r plan.Reading) bool {
+			return catalog.IsTemporary(r.Relation)
+		})
+	}
+	r := s.Readers(s.Catalog())
+	defer s.payRights(r)
+	return Refusal(r.Check(s.Member.Role, relations))
+}
+
+// MayOwn returns a rejection unless the signer owns the relation.
+func (s *State) MayOwn(def *catalog.Relation) *tx.Reject {
+	if def.System() {
+		return tx.RejectSQL("42501", "permission denied: "+strconv.Quote(def.Name)+
+			" is a system table")
+	}
+	owns, err := s.Member.Owns(s.System(units.KindAuth), def.Owner)
+	if rej := Refusal(err); rej != nil || owns {
+		return rej
+	}
+	return tx.RejectSQL("42501", "must be owner of "+def.Name)
+}
+
+// MayRefer rejects a foreign key to a table unless the signer owns it or has REFERENCES. The
+// privilege is needed because a foreign key prevents deletions.
+func (s *State) MayRefer(def *catalog.Relation) *tx.Reject {
+	own := s.MayOwn(def)
+	if own == nil {
+		return nil
+	}
+	may, err := auth.May(s.System(units.KindAuth), def.ID, s.Member.Role, auth.References)
+	if rej := Refusal(err); rej != nil || may && !def.System() {
+		return rej
+	}
+	rej := tx.RejectSQL("42501", "permission denied for table "+def.Name)
+	rej.Hint = "Its owner can GRANT REFERENCES on it."
+	return rej
+}
+
+// MayStop checks that the role may suspend or resume a view. Not even a vote can resume a view
+// whose owner may not read its inputs.
+func (s *State) MayStop(def *catalog.Relation, resume bool) *tx.Reject {
+	rej := s.Members().MayStop(s.Member, def, resume)
+	if rej == nil && !s.Member.Network {
+		rej = s.MayOwn(def)
+	}
+	networks := s.Member.Network && def.Owner == s.Member.Role // the network can read everything
+	if rej != nil || !resume || !s.X.Rules.ViewRights || networks {
+		return rej
+	}
+	r := s.Readers(s.Catalog().Next())
+	defer s.payRights(r)
+	return Refusal(r.CheckOwner(r.Catalog.ByID(def.ID)))
+}
+
+// MayReplace checks that the role may replace a view's query, which would restart the view.
+func (s *State) MayReplace(def *catalog.Relation) *tx.Reject {
+	if rej := s.MayOwn(def); rej != nil || !s.X.Rules.VotedSuspensions && !s.session {
+		return rej
+	}
+	return s.Members().MayStop(s.Member, def, true)
+}
+
+// MayDefine rejects DDL from a role that may not create objects in any schema.
+func (s *State) MayDefine() *tx.Reject {
+	rej := Refusal(s.Member.CheckCreate())
+	if rej != nil && s.X.Rules.Schemas {
+		return Refusal(s.Schemas().MayDefine(s.Catalog()))
+	}
+	return rej
+}
+
+// MayCreate checks that the role may create objects in a schema.
+func (s *State) MayCreate(id uint32) *tx.Reject {
+	if !s.X.Rules.Schemas || s.session && id == catalog.Temporary {
+		return nil
+	}
+	return s.Schemas().MayCreate(s.Catalog(), id)
+}
+
+// InheritReaders makes a new view readable only by the roles that can read its inputs.
+func (s *State) InheritReaders(def *catalog.Relation) {
+	view := def.Kind == catalog.View || def.Kind == catalog.PlainView
+	if view && s.X.Rules.ViewRights && def.Schema != catalog.Temporary {
+		auth.InheritReaders(s.System(units.KindAuth), def.ID)
+	}
+}
+
+// GrantOwner grants the owner of a relation all privileges on it.
+func (s *State) GrantOwner(def *catalog.Relation) *tx.Reject {
+	if s.session && def.Schema == catalog.Temporary {
+		return nil
+	}
+	roles := s.System(units.KindAuth)
+	_, err := auth.AddGrant(roles, def.ID, def.Owner, auth.Owner, nil, s.X.TxLimits())
+	return Refusal(err)
+}
+
+// Schemas returns the view of the state that package schema uses.
+func (s *State) Schemas() *schema.Network {
+	n := &schema.Network{Roles: s.System(units.KindAuth), Member: s.Member}
+	if def := s.X.Catalog.Lookup(members.Orgs.Name); def != nil {
+		n.System = def.Owner
+		for _, org := range s.Members().Rows(&members.Orgs) {
+			if org[1].S == members.Member {
+				n.Orgs = append(n.Orgs, org[0].S)
+			} else {
+				n.Left = append(n.Left, org[0].S)
+			}
+		}
+	}
+	return n
+}

@@ -1,0 +1,248 @@
+package writeset
+
+import (
+	"crypto/sha256"
+	"encoding/binary"
+	"maps"
+	"slices"
+	"strconv"
+
+	"weir/app/auth"
+	"weir/app/tx"
+	"weir/app/units"
+	"weir/stream/catalog"
+	"weir/stream/value"
+)
+
+// Leases supplies the sequence values that a node leased in advance, for statements whose client
+// has already seen them.
+type Leases interface {
+	// Take returns the next leased value of a sequence. ok is false if the sequence's counter should
+	// supply it instead.
+	Take(sequence uint32, def *catalog.Sequence, at Counter) (
+		n int64, ok bool, err *value.Error,
+	)
+}
+
+// SequenceUse tracks a transaction's use of sequences, for currval and lastval. It is not
+// replicated state.
+type SequenceUse struct {
+	Last    map[uint32]int64 // last value, by sequence
+	Latest  uint32           // the sequence used most recently
+	own     bool             // the transaction itself has called nextval
+	allowed map[uint32]bool
+}
+
+// draws implements the volatile functions for a statement's expressions.
+type draws struct{ s *State }
+
+// Sequence returns a sequence on which the signer has one of the privileges in want, or UPDATE.
+func (s *State) Sequence(id uint32, want auth.Rights) (*catalog.Relation, *value.Error) {
+	def := s.Catalog().ByID(id)
+	if def == nil || def.Sequence == nil {
+		return nil, value.Errorf("42P01", "sequence %d does not exist", id)
+	}
+	if s.Sequences == nil {
+		s.Sequences = &SequenceUse{Last: map[uint32]int64{}, allowed: map[uint32]bool{}}
+	}
+	if want == auth.Insert && s.Sequences.allowed[id] || s.session && catalog.IsTemporary(id) {
+		return def, nil
+	}
+	roles := s.System(units.KindAuth)
+	rights, err := auth.RightsOn(roles, id, s.Member.Role)
+	if err == nil && rights&(want|auth.Update) == 0 && def.Sequence.Table != 0 {
+		rights, err = auth.RightsOn(roles, def.Sequence.Table, s.Member.Role)
+	}
+	if rej := Refusal(err); rej != nil {
+		return nil, value.Errorf(rej.SQLState, "%s", rej.Message)
+	}
+	if rights&(want|auth.Update) == 0 && !s.Member.Network {
+		return nil, value.Errorf("42501", "permission denied for sequence %s", def.Name)
+	}
+	if want == auth.Insert {
+		s.Sequences.allowed[id] = true
+	}
+	return def, nil
+}
+
+// Counter returns the current state of a sequence.
+func (s *State) Counter(def *catalog.Relation) Counter {
+	return Decode(s.meta(def.ID).Get(units.SequenceKey(def.ID)), def.Sequence)
+}
+
+// SetCounter stores the state of a sequence.
+func (s *State) SetCounter(def *catalog.Relation, c Counter) {
+	s.meta(def.ID).Set(units.SequenceKey(def.ID), c.Encode())
+}
+
+// Next implements nextval.
+func (d draws) Next(id uint32) (int64, *value.Error) {
+	def, err := d.s.Sequence(id, auth.Insert)
+	if err != nil {
+		return 0, err
+	}
+	c := d.s.Counter(def)
+	if d.s.Leases != nil {
+		n, ok, err := d.s.Leases.Take(id, def.Sequence, c)
+		if ok && err == nil && !c.Issued(def.Sequence, n) {
+			// The lease is newer than the snapshot of the session's transaction. Advance the counter, or the
+			// value would be repeated after an ALTER SEQUENCE in the same transaction.
+			d.s.SetCounter(def, Counter{Last: n, Called: true, Epoch: c.Epoch})
+		}
+		if ok || err != nil {
+			return d.s.recordValue(id, n), err
+		}
+	}
+	n, count := c.Take(def.Sequence, 1)
+	if count == 0 {
+		return 0, d.s.AtEnd(def)
+	}
+	d.s.SetCounter(def, c)
+	return d.s.recordValue(id, n), nil
+}
+
+// AtEnd returns the error for an exhausted sequence.
+func (s *State) AtEnd(def *catalog.Relation) *value.Error {
+	what, end := "maximum", def.Sequence.Max
+	if def.Sequence.Increment < 0 {
+		what, end = "minimum", def.Sequence.Min
+	}
+	return value.Errorf("2200H", "nextval: reached %s value of sequence %s (%d)", what,
+		strconv.Quote(def.Name), end)
+}
+
+// LastValues returns the last value that the transaction has taken from each sequence, most recent
+// last.
+func (s *State) LastValues() (out []tx.Drawn) {
+	if s.Sequences == nil {
+		return nil
+	}
+	for _, id := range slices.Sorted(maps.Keys(s.Sequences.Last)) {
+		if id != s.Sequences.Latest {
+			out = append(out, tx.Drawn{Sequence: id, Last: s.Sequences.Last[id]})
+		}
+	}
+	if id := s.Sequences.Latest; id != 0 {
+		out = append(out, tx.Drawn{Sequence: id, Last: s.Sequences.Last[id]})
+	}
+	return out
+}
+
+func (s *State) recordValue(id uint32, n int64) int64 {
+	s.Sequences.Last[id], s.Sequences.Latest, s.Sequences.own = n, id, true
+	return n
+}
+
+// Last implements currval, or lastval if id is 0.
+func (d draws) Last(id uint32) (int64, *value.Error) {
+	if id == 0 {
+		if d.s.Sequences == nil || d.s.Sequences.Latest == 0 {
+			return 0, value.Errorf("55000", "lastval is not yet defined in this session")
+		}
+		return d.s.Sequences.Last[d.s.Sequences.Latest], nil
+	}
+	def, err := d.s.Sequence(id, auth.Insert|auth.Select)
+	if err != nil {
+		return 0, err
+	}
+	n, ok := d.s.Sequences.Last[id]
+	if !ok {
+		return 0, value.Errorf("55000", "currval of sequence %s is not yet defined in this session",
+			strconv.Quote(def.Name))
+	}
+	return n, nil
+}
+
+// Set implements setval.
+func (d draws) Set(id uint32, n int64, called bool) *value.Error {
+	def, err := d.s.Sequence(id, auth.Update)
+	if err != nil {
+		return err
+	}
+	if q := def.Sequence; n < q.Min || n > q.Max {
+		return value.Errorf("22003", "setval: value %d is out of bounds for sequence %s (%d..%d)", n,
+			strconv.Quote(def.Name), q.Min, q.Max)
+	}
+	d.s.SetCounter(def, d.s.Counter(def).Set(n, called))
+	if called {
+		d.s.Sequences.Last[id] = n
+	}
+	return nil
+}
+
+// Counter returns the state of a sequence, for queries that read it.
+func (d draws) Counter(id uint32) (last int64, called bool, err *value.Error) {
+	def := d.s.Catalog().ByID(id)
+	if def == nil || def.Sequence == nil {
+		return 0, false, value.Errorf("42P01", "sequence %d does not exist", id)
+	}
+	c := d.s.Counter(def)
+	return c.Last, c.Called, nil
+}
+
+// Random returns the transaction's next pseudo-random bytes. They are the same on every node that
+// executes it, and unpredictable to anyone but its signer.
+func (d draws) Random() (out [16]byte, err *value.Error) {
+	s := d.s
+	if s.Seed == nil {
+		return out, value.Errorf("0A000", "random values are not supported here")
+	}
+	seed, err := s.Seed()
+	if err != nil {
+		return out, err
+	}
+	s.Randoms++
+	sum := sha256.Sum256(binary.BigEndian.AppendUint64(seed[:len(seed):len(seed)], s.Randoms))
+	return [16]byte(sum[:16]), nil
+}
+
+// SeedOf returns the seed of a transaction's random values. The signer chooses the nonce, and can
+// therefore choose among outcomes.
+func SeedOf(signer [32]byte, nonce uint64) []byte {
+	return binary.BigEndian.AppendUint64(append([]byte("weir random "), signer[:]...), nonce)
+}
+
+// AdvancedSequences returns the counters of the sequences that the transaction has advanced or set.
+func (s *State) AdvancedSequences() map[uint32]Counter {
+	if s.Sequences == nil {
+		return nil
+	}
+	out := map[uint32]Counter{}
+	//weir:unordered each sequence goes to its own id
+	for id := range s.Sequences.Last {
+		if def := s.Catalog().ByID(id); def != nil && def.Sequence != nil {
+			out[id] = s.Counter(def)
+		}
+	}
+	return out
+}
+
+// RestoreSequences reapplies the sequence advances of a rejected transaction after its rollback. As
+// in PostgreSQL, a retry then gets past a value that is already taken.
+func (s *State) RestoreSequences(moved map[uint32]Counter) {
+	for _, id := range slices.Sorted(maps.Keys(moved)) {
+		if def := s.X.Catalog.ByID(id); def != nil && def.Sequence != nil && moved[id] != s.Counter(def) {
+			s.SetCounter(def, moved[id])
+		}
+	}
+}
+
+// Remember records the session's sequence values from before the transaction, for currval. These
+// are the elements of list with a Count of 0. Values that the transaction has taken itself have
+// precedence.
+func (s *State) Remember(list []tx.Numbers) {
+	for _, n := range list {
+		if n.Count != 0 {
+			continue
+		}
+		if s.Sequences == nil {
+			s.Sequences = &SequenceUse{Last: map[uint32]int64{}, allowed: map[uint32]bool{}}
+		}
+		if _, newer := s.Sequences.Last[n.Sequence]; newer {
+			continue
+		}
+		if s.Sequences.Last[n.Sequence] = n.First; !s.Sequences.own {
+			s.Sequences.Latest = n.Sequence
+		}
+	}
+}
