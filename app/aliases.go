@@ -27,7 +27,7 @@ type (
 	Notice = tx.Notice
 	// Snapshot is an immutable view of committed state.
 	Snapshot = replicated.Snapshot
-	// Judged lists the late and the rejected rows of an Append.
+	// Judged counts the late and the rejected rows of an Append.
 	Judged = replicated.RowCounts
 	// Erasure describes an erasure of stream rows as of a snapshot.
 	Erasure = replicated.Erasure

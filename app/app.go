@@ -86,13 +86,13 @@ type App struct {
 	erasures replicated.ErasureLog
 	planned  planningCache // what admission knows of waiting transactions
 
-	// rehearsed is the transaction that passed its rehearsal last: Offer and CheckTx both ask.
+	// rehearsed is the transaction that passed its dry run last: Offer and CheckTx both ask.
 	rehearsed atomic.Pointer[[32]byte]
 
 	genesis   *auth.Genesis                 // between InitChain and the first Commit
 	state     *replicated.State             // in memory; owned by FinalizeBlock
 	resident  *residency                    // of state's operators; under running
-	unsettled struct{ blocks, work uint64 } // since settle ran; under running
+	unsettled struct{ blocks, work uint64 } // since evict ran; under running
 	usage     atomic.Pointer[residencyUsage]
 	pending   *execute.Block // executed, not yet committed
 	published atomic.Pointer[replicated.Snapshot]

@@ -16,5 +16,5 @@
 //     nothing agreed depends on them.
 //   - Commit publishes and acknowledges without syncing anything (docs/design/storage.md).
 //
-// names.go has what programs use as this package's and other rooms have.
+// aliases.go re-exports the names from subpackages that callers need.
 package app

@@ -49,7 +49,7 @@ func (a *App) evict() {
 	if a.resident == nil {
 		return
 	}
-	u, known := a.resident.Settle(), a.StateUsage().NearLimit
+	u, known := a.resident.Evict(), a.StateUsage().NearLimit
 	a.usage.Store(&u)
 	for _, view := range u.NearLimit {
 		if !slices.Contains(known, view) {

@@ -68,7 +68,7 @@ func newResidency(x *replicated.State, led *ledger.Ledger, limit int, now func()
 
 // Evict evicts chunks until the memory limit holds or nothing more can be evicted. It is called
 // after Open and after every Commit.
-func (s *residency) Settle() residencyUsage {
+func (s *residency) Evict() residencyUsage {
 	var all []state.Kept
 	checkpoint, inner, entries := s.led.Checkpointed(), 0, map[uint32]uint64{}
 	s.x.Engine.Operators(func(id engine.StreamID, r *state.Runs) {
@@ -95,7 +95,7 @@ func (s *residency) Settle() residencyUsage {
 
 // nearLimit computes residencyUsage.NearLimit from the entry count of each view.
 func (s *residency) nearLimit(entries map[uint32]uint64) (names []string) {
-	//weir:unordered what comes out is sorted
+	//weir:unordered the result is sorted
 	for id, n := range entries {
 		if s.x.Rules.BoundedState && 5*n >= 4*replicated.StateLimit(s.x.Relations[id].Def, s.x.Params) {
 			names = append(names, s.x.Relations[catalog.Succeeds(id)].Def.Name)

@@ -7,7 +7,7 @@ import (
 	"weir/app/units"
 )
 
-// ValidationStatus reports whether the background validation of a table's newly added constraints
+// Checked reports whether the background validation of a table's newly added constraints
 // has finished. If validation failed and the constraints were removed, fault is the reason.
 func Checked(s *Snapshot, table uint32) (done bool, fault *tx.Reject) {
 	c := dml.ReadValidation(replicated.NewOverlay(s.Reader(units.KindMeta)), table)

@@ -15,7 +15,7 @@ import (
 )
 
 // ProtocolVersion is the version with which local and test networks begin; it may be a draft.
-// Networks that are meant to last begin with rules.Stable.
+// Networks that are meant to last begin with protocol.Stable.
 var ProtocolVersion = protocol.Newest
 
 // Limits on the lists of the genesis state, each tested at n and n+1.

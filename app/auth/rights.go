@@ -25,8 +25,8 @@ const (
 	Insert Rights = 1 << iota
 	Update
 	Delete
-	Select     // only where rules.ReadRights has it
-	References // let foreign keys refer to it; only where rules.Programs has it
+	Select     // only where Rules.ReadRights has it
+	References // let foreign keys refer to it; only where Rules.Programs has it
 )
 
 // Owner is what the creator of a relation has.

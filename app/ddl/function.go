@@ -2,6 +2,7 @@ package ddl
 
 import (
 	"bytes"
+	"strconv"
 
 	"weir/app/dml"
 	"weir/app/tx"
@@ -19,7 +20,8 @@ func (d *Runner) createFunction(s *sql.CreateFunction) *tx.Reject {
 		}
 		f.Owner = old.Owner
 	} else if len(d.s.Catalog().Functions("")) >= MaxFunctions {
-		return tx.RejectSQL("53400", "the network has reached its maximum number of functions")
+		return tx.RejectSQL("53400",
+			"the network has reached the fixed limit of "+strconv.Itoa(MaxFunctions)+" functions")
 	}
 	if old == nil || old.Schema != f.Schema {
 		if rej := d.s.MayCreate(f.Schema); rej != nil {

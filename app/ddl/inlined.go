@@ -65,7 +65,7 @@ func (d *Runner) warnOfCopies(functions []*catalog.Function) {
 	if len(names) > 0 {
 		d.Notices = append(d.Notices, tx.Notice{
 			SQLState: tx.StateBodyKept,
-			Message: fmt.Sprintf("these keep the former definition of function %s: %s",
+			Message: fmt.Sprintf("these objects keep the old body of function %s: %s",
 				functions[0].Signature(), strings.Join(names, ", ")),
 			Hint: "Define them again, for example with CREATE OR REPLACE. Until then a dump " +
 				"may restore them with other results.",

@@ -111,7 +111,7 @@ func (d *Runner) Run(stmt sql.Statement) (steps []Step, rej *tx.Reject) {
 		d.begun = true
 	}
 	if d.s.Definitions++; d.s.Definitions > MaxDefinitions && !temporary {
-		rej := tx.RejectSQL("54000", fmt.Sprintf("a transaction can have at most %d definitions",
+		rej := tx.RejectSQL("54000", fmt.Sprintf("a transaction can have at most %d DDL statements",
 			MaxDefinitions))
 		rej.Hint = "Use several transactions."
 		return nil, rej

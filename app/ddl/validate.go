@@ -34,7 +34,7 @@ func (d *Runner) deferValidation(old *catalog.Relation, s *sql.Alter) (bool, *tx
 		rej.Hint = "Add constraints to a large table in a statement that does nothing else."
 		return false, rej
 	case !d.Alone:
-		rej.Hint = "Add the constraints of a large table outside of a transaction block."
+		rej.Hint = "Add constraints to a large table outside a transaction block."
 		return false, rej
 	}
 	c.Save(d.s.System(units.KindMeta), old.ID)

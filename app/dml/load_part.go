@@ -95,16 +95,18 @@ func checkLoadLimits(s *writeset.State, org string, loads, size uint64) *tx.Reje
 			loads, size = loads+1, size+l.Bytes
 		}
 	}
-	p, hint := &s.X.Params, "Wait until others have ended."
+	p, hint := &s.X.Params, "Wait for other loads to end, or raise the limit by a vote."
 	if loads > p.OpenLoads {
-		rej := tx.RejectSQL("53400", fmt.Sprintf("%q has %d loads under way, the limit of open_loads",
+		rej := tx.RejectSQL("53400", fmt.Sprintf(
+			"%q has %d loads in progress, the limit of open_loads",
 			org, p.OpenLoads))
 		rej.Hint = hint
 		return rej
 	}
 	if size > p.LoadBytes {
 		rej := tx.RejectSQL("53400",
-			fmt.Sprintf("the loads of %q have more than %d bytes, the limit of load_bytes",
+			fmt.Sprintf(
+				"the loads of %q exceed %d bytes, the limit of load_bytes",
 				org, p.LoadBytes))
 		rej.Hint = hint + " Copy larger files in parts."
 		return rej

@@ -44,7 +44,7 @@ func ReadCatalog(r Scanner) (*Catalog, error) {
 	return c, nil
 }
 
-// Build returns the catalog, with next as the id of the next relation.
+// Set returns the catalog, with next as the id of the next relation.
 func (c *Catalog) Set(next uint32) (*catalog.Catalog, error) {
 	return catalog.LoadSchemas(c.Schemas, c.Relations, c.Functions, c.Indexes, next)
 }

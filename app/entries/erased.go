@@ -6,9 +6,9 @@ import (
 )
 
 // Erased is a range of complete batches of a stream that ERASE has removed. They are unreadable
-// from the block of the request on. The payloads are deleted from the ledger one checkpoint later
-// than necessary, so that a node that falls back to the previous checkpoint never finds a payload
-// missing without a record of its erasure.
+// from the block of the request on. The payloads are deleted from the ledger only at the second
+// checkpoint after that, so that a node that falls back to the previous checkpoint never finds a
+// payload missing without a record of its erasure.
 //
 //	requested ──▶ checkpointed ──▶ done, at the following checkpoint
 type Erased struct {

@@ -50,7 +50,7 @@ func suspended(def *catalog.Relation, reason string) *tx.Reject {
 		rej := tx.Rejectf(tx.CodeSuspended,
 			"materialized view %q is suspended: its state has more entries than %s allows",
 			def.Name, limit)
-		rej.Hint = "CREATE OR REPLACE it WITH (allowed_lateness = '...'), so that it can forget " +
+		rej.Hint = "CREATE OR REPLACE it WITH (allowed_lateness = '...'), so that it can discard " +
 			"older rows."
 		return rej
 	}

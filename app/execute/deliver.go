@@ -210,7 +210,7 @@ func (b *Block) checkOps(t *tx.Tx) ([]effect, *tx.Reject) {
 		invariant.Check(e != nil, "operation %d of an accepted body has no effect", i)
 		if b.s.Calls.Out() {
 			return nil, tx.RejectSQL("54000", fmt.Sprintf(
-				"function calls need more than %d units of work, the limit", replicated.BodyCalls))
+				"function calls exceed the fixed limit of %d units of work", replicated.BodyCalls))
 		}
 		if _, ok := e.(*defineEffect); ok {
 			definitions++

@@ -62,7 +62,7 @@ func (b *Block) maintainHistory(id uint32, quota *table.Quota) {
 	b.s.Begin()
 	defer b.s.Begin()
 	steps, rej := ddl.New(b.s).MaintainHistory(id, quota)
-	invariant.Check(rej == nil, "the upkeep of the history of table %d was refused: %v", id, rej)
+	invariant.Check(rej == nil, "history maintenance of table %d was rejected: %v", id, rej)
 	for _, s := range steps {
 		b.x.Catalog = s.Catalog
 		s.Do(b)

@@ -3,6 +3,7 @@ package execute
 import (
 	"bytes"
 	"encoding/binary"
+	"strconv"
 
 	"weir/app/tx"
 	"weir/internal/invariant"
@@ -132,7 +133,8 @@ func Take(st LockStore, org string, l tx.Lock, o Owner, now int64) *tx.Reject {
 	}
 	n := lockCount(st, org)
 	if n >= MaxLocks {
-		rej := tx.RejectSQL("53200", "the organisation has too many advisory locks")
+		rej := tx.RejectSQL("53200",
+			"the organisation has reached the fixed limit of "+strconv.Itoa(MaxLocks)+" advisory locks")
 		rej.Hint = "Release some of them."
 		return rej
 	}

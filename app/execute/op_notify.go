@@ -28,5 +28,5 @@ func (b *Block) requireRegistered(what string) *tx.Reject {
 	if b.s.Member.Stamp == 0 {
 		return nil
 	}
-	return tx.RejectSQL("42501", "permission denied: visitors cannot "+what)
+	return tx.RejectSQL("42501", "permission denied: unregistered keys cannot "+what)
 }

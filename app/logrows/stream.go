@@ -45,7 +45,7 @@ func Checks(def *catalog.Relation) ([]expr.Expr, error) {
 // rows rows, and fills the columns that came later. A batch without rows, which only closes its
 // producer, has no payload; its columns are empty.
 //
-// Errors: packed.Error, and those of row.DecodePayload.
+// Errors: zstd.Error, and those of row.DecodePayload.
 func (s *Stream) Decode(version uint32, payload []byte, rows int) ([]*value.Vec, int, error) {
 	return s.DecodeSome(version, payload, rows, nil)
 }

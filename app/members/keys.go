@@ -23,7 +23,7 @@ func addKey(s *State, who auth.Member, args []value.Datum) *tx.Reject {
 		return rej
 	}
 	if k.Admin && !of.Organisation() {
-		return tx.RejectSQL("22023", "role "+strconv.Quote(of.Name)+" is a part of "+
+		return tx.RejectSQL("22023", "role "+strconv.Quote(of.Name)+" is a sub-role of "+
 			strconv.Quote(of.Org)+": only organisations have admin keys")
 	}
 	return s.giveKey(of, k)
@@ -44,7 +44,7 @@ func (s *State) giveKey(of *auth.Info, k auth.RoleKey) *tx.Reject {
 			return rej
 		}
 	case old == nil && s.CountOf(&Keys, text(of.Name)) >= auth.MaxKeysPerRole:
-		return tx.Rejectf(tx.CodeTooManyKeys, "role %q has %d keys, the limit", of.Name,
+		return tx.Rejectf(tx.CodeTooManyKeys, "role %q has the fixed maximum of %d keys", of.Name,
 			auth.MaxKeysPerRole)
 	}
 	if rej := rejection(auth.SetKey(s.Auth, of.Name, k, s.TxLimits())); rej != nil {

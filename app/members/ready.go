@@ -105,7 +105,7 @@ func (s *State) markReady(org string, key [32]byte, node value.Datum) *tx.Reject
 	case state != Jailed:
 		return tx.RejectSQL("55000", "the validator is "+state+": register one with a new key")
 	case s.Now < s.Attendance.Jailed[address.S]+jailTime.Microseconds():
-		return tx.RejectSQL("55000", "a validator that was silent can come back after 10 minutes")
+		return tx.RejectSQL("55000", "a jailed validator can return after 10 minutes")
 	}
 	s.setState(v, Ready)
 	return nil

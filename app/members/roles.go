@@ -20,7 +20,7 @@ func rejection(err error) *tx.Reject {
 		return nil
 	}
 	rej := tx.AsReject(err)
-	invariant.Check(rej != nil, "agreed state cannot be read: %v", err)
+	invariant.Check(rej != nil, "replicated state cannot be read: %v", err)
 	return rej
 }
 
@@ -131,7 +131,8 @@ func (s *State) checkNameFree(name string) *tx.Reject {
 // createOrganisation creates an organisation with its admin keys.
 func (s *State) createOrganisation(c *sql.CreateRole, all []auth.Info) *tx.Reject {
 	if len(all) >= auth.MaxRoles {
-		return tx.RejectSQL("53400", "the network has "+strconv.Itoa(auth.MaxRoles)+" roles, the limit")
+		return tx.RejectSQL("53400",
+			"the network has reached the fixed limit of "+strconv.Itoa(auth.MaxRoles)+" roles")
 	}
 	err := auth.ExpandGateways(s.Auth, s.nodesOf)
 	invariant.Check(err == nil, "the gateways of roles cannot be named: %v", err)
@@ -235,7 +236,7 @@ func (set *setting) read(a *sql.AlterRole) (uint64, *tx.Reject) {
 	if err != nil || n < 1 || n > set.limit {
 		rej := tx.RejectSQL("22023", a.Setting+" must be a number from 1 to "+
 			strconv.FormatUint(set.limit, 10))
-		rej.Hint = "ALTER ROLE ... RESET " + a.Setting + " takes it away."
+		rej.Hint = "ALTER ROLE ... RESET " + a.Setting + " restores the default."
 		return 0, rej
 	}
 	return n, nil

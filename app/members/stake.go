@@ -97,7 +97,7 @@ func unbond(s *State, who auth.Member, args []value.Datum) *tx.Reject {
 			args[0].S))
 	}
 	if len(s.Rows(&Unbonding, text(who.Role))) >= MaxBonds {
-		return tx.RejectSQL("53400", fmt.Sprintf("a role can take back units at most %d times at once",
+		return tx.RejectSQL("53400", fmt.Sprintf("a role can have at most %d unbondings in progress",
 			MaxBonds))
 	}
 	if left := old[bondUnits].I - args[1].I; left > 0 {

@@ -50,7 +50,7 @@ func upgrade(s *State, who auth.Member, args []value.Datum) *tx.Reject {
 	case args[0].IsNull() || args[0].I != int64(s.Rules.Version)+1:
 		return tx.RejectSQL("22023", "the network can move only to the next version of the protocol")
 	case args[1].IsNull() || args[1].I <= s.Height+1:
-		return tx.RejectSQL("22023", "the height of an upgrade must be a later one")
+		return tx.RejectSQL("22023", "the height of an upgrade must be after the next block")
 	}
 	if len(args[upgradeName].S)+len(args[upgradeBinaries].S) > MaxUpgradeBytes {
 		return tx.RejectSQL("54000", "the name and the binaries of an upgrade can have at most "+
@@ -65,7 +65,7 @@ func upgrade(s *State, who auth.Member, args []value.Datum) *tx.Reject {
 // node's gateway key.
 func supports(s *State, who auth.Member, args []value.Datum) *tx.Reject {
 	if who.Gateway == "" || args[0].IsNull() {
-		return tx.RejectSQL("42501", "permission denied: only a node says which versions it supports")
+		return tx.RejectSQL("42501", "permission denied: only a node can announce its protocol version")
 	}
 	for _, v := range s.Rows(&Validators) {
 		if v[validatorNode].S == who.Gateway && v[validatorPower].I > 0 &&

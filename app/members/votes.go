@@ -84,7 +84,8 @@ func propose(s *State, who auth.Member, args []value.Datum) *tx.Reject {
 		}
 	}
 	if own >= MaxOpen {
-		return tx.RejectSQL("53400", fmt.Sprintf("organisation %q has %d open proposals, the limit",
+		return tx.RejectSQL("53400", fmt.Sprintf(
+			"organisation %q has %d open proposals, which is the fixed limit",
 			who.Org, MaxOpen))
 	}
 	ends := s.Now + VoteDays*24*time.Hour.Microseconds()

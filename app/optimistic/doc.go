@@ -1,4 +1,4 @@
-// Package optimistic implements the client side of Weir's optimistic concurrency control (OCC).
+// Package optimistic implements the session's side of Weir's optimistic concurrency control (OCC).
 //
 // A PostgreSQL client expects each statement of a transaction to return its rows and errors at
 // once, but validators execute only complete, signed transactions, in the order that consensus

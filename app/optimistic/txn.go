@@ -149,7 +149,8 @@ func (t *Trial) run(stmt sql.Statement, from Draws) (res *Result, rej *tx.Reject
 			res.Drawn, res.Notices = t.s.LastValues(), append(res.Notices, t.s.Warnings...)
 		}
 		if t.s.PayCalls(); rej == nil && t.s.Budget.Gone() {
-			res, rej = nil, tx.RejectSQL("54000", "the transaction exceeds its limit of work")
+			res, rej = nil, tx.RejectSQL("54000",
+				"the transaction needs more work than the parameter block_work allows")
 		}
 	}()
 	c, ok, rej := dml.Run(t.s, stmt, true)

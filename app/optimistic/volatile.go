@@ -53,7 +53,7 @@ func (l leases) Take(id uint32, def *catalog.Sequence, at writeset.Counter) (
 	}
 	n, ok := l.from.Next(id, at.Epoch, def.Increment)
 	if !ok {
-		return 0, true, value.Errorf("55000", "this node has no numbers of sequence %d", id)
+		return 0, true, value.Errorf("55000", "this node has no leased values of sequence %d", id)
 	}
 	return n, true, nil
 }

@@ -1,6 +1,8 @@
 package table
 
 import (
+	"strconv"
+
 	"weir/app/tx"
 	"weir/stream/expr"
 	"weir/stream/row"
@@ -68,7 +70,8 @@ func (r *Returned) Answer(ask func(rows [][]value.Datum) ([][]value.Datum, *tx.R
 // emit accounts for one result row, adds it to the digest, and keeps it if requested.
 func (r *Returned) emit(out []value.Datum) *tx.Reject {
 	if r.size += len(row.AppendRowDatums(nil, out)); r.size > ReturningBytes {
-		return tx.RejectSQL("54000", "the result of RETURNING exceeds the size limit")
+		return tx.RejectSQL("54000", "the result of RETURNING exceeds the fixed limit of "+
+			strconv.Itoa(ReturningBytes>>20)+" MiB")
 	}
 	r.digest.Row(out)
 	if r.keep {

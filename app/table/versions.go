@@ -40,7 +40,7 @@ func (u *Maintenance) Encode() (b []byte) {
 
 // DecodeMaintenance decodes the result of Encode.
 func DecodeMaintenance(b []byte) *Maintenance {
-	invariant.Check(len(b) >= 24, "the upkeep of a history has %d bytes", len(b))
+	invariant.Check(len(b) >= 24, "a history maintenance record has %d bytes", len(b))
 	at := func(i int) int64 { return int64(binary.BigEndian.Uint64(b[8*i:])) }
 	return &Maintenance{
 		Due: at(0), Horizon: at(1), Next: at(2),

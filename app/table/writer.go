@@ -285,7 +285,7 @@ func (w *Writer) spent() *tx.Reject {
 
 // BudgetExceeded returns the rejection for a statement that has exhausted its budget.
 func BudgetExceeded() *tx.Reject {
-	return tx.RejectSQL("54000", "the statement exceeds its limit of work")
+	return tx.RejectSQL("54000", "the statement exceeds its work budget")
 }
 
 // take decodes an entry that was looked up by key, and charges for its size.
@@ -370,7 +370,8 @@ func (w *Writer) key(vals []value.Datum) ([]byte, *tx.Reject) {
 
 func checkKey(key []byte) *tx.Reject {
 	if len(key) > row.MaxKeyBytes {
-		return tx.RejectSQL("54000", "a key exceeds the length limit")
+		return tx.RejectSQL("54000",
+			"a key exceeds the fixed limit of "+strconv.Itoa(row.MaxKeyBytes)+" bytes")
 	}
 	return nil
 }

@@ -57,7 +57,7 @@ func checkNumbers(list []*weirv1.Numbers) *Reject {
 	}
 	for _, n := range list {
 		if n.GetSequence() == 0 || (n.GetEpoch() == 0) != (n.GetCount() == 0) {
-			return Rejectf(CodeMalformed, "numbers of a lease have a sequence, an epoch and a count")
+			return Rejectf(CodeMalformed, "a leased range needs a sequence, an epoch and a count")
 		}
 	}
 	return nil

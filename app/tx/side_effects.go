@@ -35,8 +35,8 @@ type LockStep struct {
 	Session uint32
 }
 
-// Beside holds the side effects of a transaction: its notifications and advisory lock actions of a transaction. Their operations
-// follow its rows and statements.
+// Beside holds the side effects of a transaction: its notifications and advisory lock actions.
+// Their operations follow its rows and statements.
 type Beside struct {
 	Messages []Message
 	Locks    []LockStep

@@ -59,7 +59,7 @@ func (t *Tx) readStage(s *weirv1.Stage, lim Limits) *Reject {
 		return Rejectf(CodeStatementTooLong, "the SQL text has %d bytes, but must have 1 to %d",
 			len(s.GetTable()), lim.SQLBytes)
 	case s.GetFirst() == 0 || s.GetFirst() > MaxSequence-uint64(s.GetRows()):
-		return Rejectf(CodeMalformed, "the rows of the part have no numbers")
+		return Rejectf(CodeMalformed, "the first row number of the part is out of range")
 	case !readHash(&hash, s.GetPayloadHash()) || s.GetPayloadLength() == 0:
 		return Rejectf(CodeMalformed, "the part has no payload")
 	case s.GetRawLength() > lim.RawPayload:

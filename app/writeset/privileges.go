@@ -25,7 +25,7 @@ func Refusal(err error) *tx.Reject {
 		return nil
 	}
 	rej := tx.AsReject(err)
-	invariant.Check(rej != nil, "agreed state cannot be read: %v", err)
+	invariant.Check(rej != nil, "replicated state cannot be read: %v", err)
 	return rej
 }
 
