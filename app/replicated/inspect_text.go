@@ -13,13 +13,8 @@ import (
 	"weir/stream/value"
 )
 
-// FORMER PACKAGE inspect tells people, and tools that check or compare stores, what lies under the
-// app hash: what a unit is called, which values an entry has, whether indexes and payloads fit what
-// they belong to.
-//
-// In go units, entries and versions of a ledger; out come words, and what is wrong.
-//
-// What it must never do: change state; decide anything that blocks depend on.
+// This file describes units and their entries for people, and for tools that check or compare
+// stores. It must never change state or affect block execution.
 
 // CheckPayload tells whether a payload is the one that a leaf of a stream's log binds.
 func CheckPayload(_ ledger.Unit, raw, payload []byte) error {
