@@ -10,8 +10,8 @@ import (
 	"weir/stream/value"
 )
 
-// Put is what a row does to a table that is not said to do anything else: it is new, or replaces
-// the one with its key. Without a key each row is new.
+// Put returns the default operation for a table row: an upsert if the writer is configured to
+// replace rows and the table has a primary key, and otherwise an insert.
 func (w *Writer) Put() row.Op {
 	if w.config.Replace && len(w.schema.Relation.Key) > 0 {
 		return row.OpUpsert
@@ -19,8 +19,8 @@ func (w *Writer) Put() row.Op {
 	return row.OpInsert
 }
 
-// ChangeAt is WriteAt for a table, in which ops[i] says what row i does. A row that is deleted
-// needs values in the columns of the key alone.
+// ChangeAt is WriteAt for a table: ops[i] is the operation for row i. A deleted row needs values
+// only in its primary key columns.
 func (w *Writer) ChangeAt(
 	ops []row.Op, cols []*value.Vec, at func(rows int) (Position, error),
 ) error {
@@ -30,7 +30,7 @@ func (w *Writer) ChangeAt(
 	return w.write(ops, cols, 0, at)
 }
 
-// encode makes the payload of a batch.
+// encode returns the payload of a batch.
 func (w *Writer) encode(ops []row.Op, cols []*value.Vec, rows int) []byte {
 	format, cols := tx.RowFormat(w.signer.rules), tx.AcceptedNumbers(w.signer.rules, cols)
 	if !w.schema.IsTable() {
@@ -46,16 +46,16 @@ func (w *Writer) encode(ops []row.Op, cols []*value.Vec, rows int) []byte {
 	return format.Changes(ops, cols, rows)
 }
 
-// Refused reports whether the network has refused a batch because of one of its rows: a value, a
-// key that is taken, a condition of the table that fails, or because all together are too much
-// work. Other rows may be good.
+// IsRowError reports whether the network rejected a batch because of its rows: an invalid value, a
+// duplicate key, a violated constraint, or too much work for one transaction. Some rows of the
+// batch may still be valid.
 func Refused(err error) bool {
 	var e *api.Error
 	return errors.As(err, &e) && e.Code == tx.CodeSQL && (strings.HasPrefix(e.SQLState, "22") ||
 		strings.HasPrefix(e.SQLState, "23") || e.SQLState == "54000")
 }
 
-// Together is what a body that changes several tables has for one of them.
+// TableChange is the part of a multi-table transaction that changes one table.
 type Together struct {
 	Writer *Writer
 	Ops    []row.Op
@@ -63,7 +63,7 @@ type Together struct {
 	At     Position
 }
 
-// Reason is why the network has refused something, without its SQLSTATE.
+// Reason returns the message of a rejection without its SQLSTATE.
 func Reason(err error) string {
 	if e := (*api.Error)(nil); errors.As(err, &e) {
 		return e.Message
@@ -71,12 +71,13 @@ func Reason(err error) string {
 	return err.Error()
 }
 
-// ErrTooLong is a body that is longer than the network takes.
-var ErrTooLong = errors.New("the body is longer than a transaction may be")
+// ErrTooLong reports that a transaction body exceeds the maximum size.
+var ErrTooLong = errors.New("the changes exceed the maximum size of a transaction")
 
-// ChangeTogether applies changes of several tables in one body: all or none. It returns when they
-// are in, so that the next body follows them whichever tables it has. The writers must have read
-// their positions and have nothing under way, and their errors are final as those of Write.
+// ChangeTogether applies changes to several tables atomically, in one transaction. It waits for the
+// commit, so that the next transaction is ordered after this one whichever tables it changes. The
+// writers must have read their positions and have no batches in flight. As with Write, an error
+// leaves them unusable.
 func ChangeTogether(parts []Together) (*api.Receipt, error) {
 	payloads, size := make([][]byte, len(parts)), 0
 	for i, p := range parts {
@@ -97,7 +98,7 @@ func ChangeTogether(parts []Together) (*api.Receipt, error) {
 		if len(p.Ops) > 0 {
 			p.Writer.add(&b, payloads[i], uint32(len(p.Ops)), false)
 		}
-		p.Writer.place(&b, &p.At)
+		p.Writer.addPosition(&b, &p.At)
 		p.Writer.taken++
 	}
 	first := parts[0].Writer
@@ -107,5 +108,6 @@ func ChangeTogether(parts []Together) (*api.Receipt, error) {
 	return receipt, err
 }
 
-// Height is the highest block that the writer has heard of: what it has written is in by then.
+// Height returns the highest block that the writer has seen. All of its acknowledged writes were
+// committed at or below that height.
 func (w *Writer) Height() int64 { return w.signer.height.Load() }

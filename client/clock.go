@@ -9,8 +9,8 @@ import (
 	"weir/client/api"
 )
 
-// Clock asks the present node what time it is, to the second. Half of the way there and back is
-// counted in.
+// Clock returns the time of the current node, with a resolution of one second. It adds half of the
+// round-trip time.
 func (c *Client) Clock(ctx context.Context) (time.Time, error) {
 	ctx, cancel := context.WithTimeout(ctx, requestWait)
 	defer cancel()
@@ -27,10 +27,10 @@ func (c *Client) Clock(ctx context.Context) (time.Time, error) {
 	if err != nil {
 		return time.Time{}, fmt.Errorf("no answer from %s: %w", node, err)
 	}
-	_ = res.Body.Close() // only its header counts
+	_ = res.Body.Close() // only the Date header is needed
 	at, err := http.ParseTime(res.Header.Get("Date"))
 	if err != nil {
-		return time.Time{}, fmt.Errorf("%s does not say what time it is", node)
+		return time.Time{}, fmt.Errorf("%s did not send a valid Date header", node)
 	}
 	return at.Add(time.Since(asked) / 2), nil
 }

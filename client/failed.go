@@ -1,5 +1,6 @@
 package client
 
-// Failed is closed when a batch has failed for good, or the writer is closed: Flush says why. Who
-// waits for more rows hears of it before there are any.
+// Failed returns a channel that is closed when a batch has failed permanently or the writer is
+// closed; Flush then returns the cause. It lets a caller that is waiting for input notice a failure
+// before its next write.
 func (w *Writer) Failed() <-chan struct{} { return w.ctx.Done() }

@@ -8,8 +8,8 @@ import (
 	"weir/stream/value"
 )
 
-// TestSmallNumbersInDocuments: a document that is loaded keeps its numbers, as one that is inserted
-// does. Relations of version 1 have no room for them.
+// TestSmallNumbersInDocuments checks that a loaded JSON document keeps its numbers exactly, like an
+// inserted one. Relations of protocol version 1 cannot represent such numbers.
 func TestSmallNumbersInDocuments(t *testing.T) {
 	for storage, want := range map[uint64]string{1 << 32: "1e-40", 0: "0"} {
 		schema, err := NewSchema(&api.Relation{

@@ -20,35 +20,38 @@ import (
 	"weir/stream/value"
 )
 
-// PositionsTable is the table in which producers say how far they have read their sources.
+// PositionsTable is the system table in which producers record how far they have read their
+// sources.
 const PositionsTable = "weir_positions"
 
-// ErrNoPositions says that a network keeps no positions: it runs by version 1 of the rules.
+// ErrNoPositions reports that the network does not track positions, because it runs protocol
+// version 1.
 var ErrNoPositions = errors.New("the network does not track positions")
 
-// settling is how long a lane may be in motion while its positions are read.
-const settling = 30 * time.Second
+// laneIdleTimeout is how long Positions waits for a lane to stop changing.
+const laneIdleTimeout = 30 * time.Second
 
-// Position says how far a source has been read. It goes into the network in the same transaction as
-// the rows that it stands for, so that both are in or neither is.
+// Position records how far a source has been read. It is written in the same transaction as the
+// rows that it covers, so that both are committed or neither is.
 type Position struct {
-	Source string // names the source within the lane
-	Next   int64  // where reading goes on
-	Rows   int64  // of the source that are in
-	Mark   []byte // by what the source is known again
-	// Seq is the lane's last row behind it. Writers set it themselves.
+	Source string // identifies the source within the lane
+	Next   int64  // where reading resumes
+	Rows   int64  // number of rows of the source that are committed
+	Mark   []byte // fingerprint by which the source is recognised
+	// Seq is the sequence number of the last row of the lane that the position covers. The Writer sets
+	// it.
 	Seq uint64
 }
 
-// Unplaced is a lane whose last rows came without a position: from a program, or from a release
-// that went by their number.
+// UntrackedLane describes a lane whose last rows were written without a position, either by a
+// client that does not use positions or by a release that resumed by row count.
 type Unplaced struct {
-	Rows uint64            // of the lane
+	Rows uint64            // number of rows in the lane
 	Last [tx.HashSize]byte // payload hash of its last batch
 }
 
-// EndsWith reports whether the lane's last batch was one of these rows of a stream, as a Writer
-// sends them under some version of the rules.
+// EndsWith reports whether the lane's last batch consisted of exactly these stream rows, as a
+// Writer would encode them under any protocol version.
 func (u *Unplaced) EndsWith(cols []*value.Vec) bool {
 	for version := protocol.First; version <= protocol.Newest; version++ {
 		by := protocol.For(version)
@@ -60,24 +63,24 @@ func (u *Unplaced) EndsWith(cols []*value.Vec) bool {
 	return false
 }
 
-// placed is the lane in which a writer's positions change.
-type placed struct {
+// positionLane is the state of the lane through which a writer updates PositionsTable.
+type positionLane struct {
 	table *Schema
 	seq   uint64
 	last  [tx.HashSize]byte
 }
 
-// Positions returns how far the sources of the lane have been read, the one that was written last
-// at the end, and lets the writer go on from there with WriteAt. Call it before the first Write.
-// unplaced is nil if the lane's last rows have one. A network without such a table is
-// ErrNoPositions.
-func (w *Writer) Positions() (list []Position, unplaced *Unplaced, err error) {
+// Positions returns the positions of the lane's sources, with the most recently written one last,
+// and prepares the writer to resume with WriteAt. Call it before the first Write. untracked is nil
+// if a position covers the lane's last rows. Positions returns ErrNoPositions if the network has no
+// PositionsTable.
+func (w *Writer) Positions() (list []Position, untracked *Unplaced, err error) {
 	if w.taken > 0 {
 		return nil, nil, errors.New("positions must be read before the first row is written")
 	}
 	if n := len(w.config.Writer); n > tx.MaxPlacedWriter {
-		return nil, nil, fmt.Errorf("the name of a writer with positions may have %d bytes, "+
-			"not %d", tx.MaxPlacedWriter, n)
+		return nil, nil, fmt.Errorf("the name of a writer with positions is limited to %d bytes, "+
+			"but has %d", tx.MaxPlacedWriter, n)
 	}
 	c := w.signer.client
 	rel, err := c.Relation(w.ctx, PositionsTable)
@@ -87,13 +90,13 @@ func (w *Writer) Positions() (list []Position, unplaced *Unplaced, err error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	w.placed = &placed{}
+	w.placed = &positionLane{}
 	if w.placed.table, err = NewSchema(rel); err != nil {
 		return nil, nil, err
 	}
-	wait, end := backoff.New(), time.Now().Add(settling)
+	wait, end := backoff.New(), time.Now().Add(laneIdleTimeout)
 	for {
-		list, greatest, err := w.look()
+		list, greatest, err := w.readPositions()
 		switch {
 		case err == nil && greatest == w.seq:
 			return list, nil, nil
@@ -103,7 +106,7 @@ func (w *Writer) Positions() (list []Position, unplaced *Unplaced, err error) {
 			return nil, nil, err
 		case time.Now().After(end):
 			return nil, nil, fmt.Errorf("writer %s was busy for %v: "+
-				"another program is sending rows as this writer", w.config.Writer, settling)
+				"another program is sending rows as this writer", w.config.Writer, laneIdleTimeout)
 		}
 		if err := wait.Wait(w.ctx); err != nil {
 			return nil, nil, err
@@ -111,13 +114,13 @@ func (w *Writer) Positions() (list []Position, unplaced *Unplaced, err error) {
 	}
 }
 
-// errBehind is the answer of a node that has not come as far as the one that was asked before.
+// errBehind reports that a node answered at a lower height than the node that was asked before it.
 var errBehind = errors.New("the node is behind")
 
-// look reads the heads of both lanes and then the positions: the other way round, what applies in
-// between would be taken for missing, and sent twice. greatest is the last row that a position
-// stands for.
-func (w *Writer) look() (list []Position, greatest uint64, err error) {
+// readPositions reads the heads of both lanes and then the positions. In the opposite order, a
+// batch that commits between the two reads would appear to be missing and be sent twice. greatest
+// is the highest sequence number that a position covers.
+func (w *Writer) readPositions() (list []Position, greatest uint64, err error) {
 	c, cfg, id := w.signer.client, w.config, w.schema.Relation.ID
 	rows, err := c.Lane(w.ctx, api.LaneID{
 		Role: cfg.Role, Writer: cfg.Writer, Relation: cfg.Relation,
@@ -125,19 +128,19 @@ func (w *Writer) look() (list []Position, greatest uint64, err error) {
 	if err != nil {
 		return nil, 0, err
 	}
-	places, err := c.Lane(w.ctx, api.LaneID{
+	positions, err := c.Lane(w.ctx, api.LaneID{
 		Role: cfg.Role, Writer: tx.LaneFor(cfg.Writer, id), Relation: PositionsTable,
 	})
 	if err != nil {
 		return nil, 0, err
 	}
-	if places.Height < rows.Height {
+	if positions.Height < rows.Height {
 		return nil, 0, errBehind
 	}
 	w.seq, w.last = rows.LastSeq, hashOf(rows)
-	w.placed.seq, w.placed.last = places.LastSeq, hashOf(places)
+	w.placed.seq, w.placed.last = positions.LastSeq, hashOf(positions)
 	for last, more := "", true; more; {
-		page, err := w.page(last, places.Height)
+		page, err := w.page(last, positions.Height)
 		if err != nil {
 			return nil, 0, err
 		}
@@ -153,17 +156,19 @@ func (w *Writer) look() (list []Position, greatest uint64, err error) {
 	return list, greatest, nil
 }
 
-// positionsPage is how many positions are read at once. Pages may be of different blocks: what
-// changes meanwhile has a greater number than the lane had.
+// positionsPage is the number of positions that one query reads. Pages may come from different
+// heights. That is detectable, because a position that changes in the meantime has a higher
+// sequence number than the lane head that was read first.
 const positionsPage = 20_000
 
-// storedPosition is a position, and where the relation had its rows then.
+// storedPosition is a position together with the storage ID that the relation had when the position
+// was written.
 type storedPosition struct {
 	Position
 	storage int64
 }
 
-// page reads the positions behind a source, of a height or a later one.
+// page reads the positions of the sources that sort after the given one, at height or later.
 func (w *Writer) page(after string, height int64) ([]storedPosition, error) {
 	text := fmt.Sprintf("SELECT source, next, rows, mark, seq, storage FROM %s WHERE role = %s AND "+
 		"writer = %s AND relation = %d AND source > %s ORDER BY source LIMIT %d", PositionsTable,
@@ -205,12 +210,12 @@ func readPosition(r []*string) (p storedPosition, err error) {
 	return p, err
 }
 
-// quote writes a text as SQL has it.
+// quote returns text as an SQL string literal.
 func quote(text string) string { return "'" + strings.ReplaceAll(text, "'", "''") + "'" }
 
-// WriteAt is Write for rows of a source that can be read again. Rows that do not fit one
-// transaction are sent as several, and each has the position behind its last row: at returns it for
-// the first rows of the batch, and is called for more of them each time.
+// WriteAt is Write for rows from a replayable source. Rows that do not fit into one transaction are
+// split over several, each of which carries the position after its last row. at(n) must return the
+// position after the first n rows; it is called with increasing n.
 func (w *Writer) WriteAt(cols []*value.Vec, at func(rows int) (Position, error)) error {
 	if w.placed == nil {
 		return errors.New("the writer's positions have not been read")
@@ -218,7 +223,7 @@ func (w *Writer) WriteAt(cols []*value.Vec, at func(rows int) (Position, error))
 	return w.write(nil, cols, 0, at)
 }
 
-// WritePosition says that a source has been read on without a row for the network.
+// WritePosition records that a source has advanced without producing rows.
 func (w *Writer) WritePosition(p Position) error {
 	if w.placed == nil {
 		return errors.New("the writer's positions have not been read")
@@ -226,8 +231,8 @@ func (w *Writer) WritePosition(p Position) error {
 	return w.take(nil, 0, false, &p)
 }
 
-// place adds the change of a position to a body, behind the rows that it stands for.
-func (w *Writer) place(b *body, p *Position) {
+// addPosition appends a position update to a body, after the rows that the position covers.
+func (w *Writer) addPosition(b *body, p *Position) {
 	id := int64(w.schema.Relation.ID)
 	vals := []value.Datum{
 		value.NewText(w.config.Role), value.NewText(w.config.Writer), value.NewInt8(id),
@@ -249,8 +254,9 @@ func (w *Writer) place(b *body, p *Position) {
 	w.placed.last = sha256.Sum256(payload)
 }
 
-// Moved reports whether an error of a writer says that somebody else has written to its lane, or
-// bodies of an earlier writer have come in: another writer can go on behind them.
+// IsLaneConflict reports whether a writer failed because its lane has advanced: another client
+// wrote to it, or transactions of an earlier writer were committed late. A new writer can resume
+// after those rows.
 func Moved(err error) bool {
 	switch codeOf(err) {
 	case tx.CodeSeqConflict, tx.CodeSeqOverlap, tx.CodeSeqTooOld, tx.CodePreviousMismatch,

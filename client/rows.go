@@ -9,27 +9,27 @@ import (
 )
 
 type (
-	// Schema is a relation with its column types understood.
+	// Schema is a relation with its column types parsed.
 	Schema = rows.Schema
-	// Source reads rows from somewhere into columns.
+	// Source reads rows from an input into columns.
 	Source = rows.Source
-	// InputError is a line of input that cannot be a row.
+	// InputError describes a line of input that cannot be converted to a row.
 	InputError = rows.InputError
 )
 
-// NewSchema reads the types of a relation's columns.
+// NewSchema parses the column types of a relation.
 func NewSchema(rel *api.Relation) (*Schema, error) { return rows.NewSchema(rel) }
 
-// ParseType reads a type as PostgreSQL prints it: "bigint", "numeric(10,2)", "text[]".
+// ParseType parses a type name as PostgreSQL prints it: "bigint", "numeric(10,2)", "text[]".
 func ParseType(text string) (value.Type, error) { return rows.ParseType(text) }
 
-// NewCSV returns a source over a CSV file whose first line names the columns, in any order. A
-// column that the file lacks is NULL. An empty field is NULL too, except in a text column where
-// it is quoted or where the column is NOT NULL: there it is the empty text.
+// NewCSV returns a Source for a CSV file whose first line names the columns, in any order. A column
+// that is missing from the file is NULL. An empty field is NULL too, except in a text column, where
+// it is the empty string if it is quoted or the column is NOT NULL.
 func NewCSV(in io.Reader, schema *Schema) (Source, error) { return rows.NewCSV(in, schema) }
 
-// NewNDJSON returns a source over lines of JSON, each an object whose members are named as the
-// columns. A member that is missing or null is NULL; numbers keep every digit; strings are read
-// as SQL reads them, but in a jsonb column a string stays a string. Arrays fill columns of arrays;
-// objects and arrays go to jsonb columns as they stand. Empty lines are passed over.
+// NewNDJSON returns a Source for newline-delimited JSON objects whose member names match the
+// columns. A missing or null member is NULL, and numbers keep every digit. Strings are parsed like
+// SQL literals, except that a string stays a JSON string in a jsonb column. Arrays fill array
+// columns; objects and arrays are stored unchanged in jsonb columns. Empty lines are skipped.
 func NewNDJSON(in io.Reader, schema *Schema) Source { return rows.NewNDJSON(in, schema) }

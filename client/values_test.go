@@ -11,7 +11,7 @@ import (
 	"weir/stream/value"
 )
 
-// schemaOf is a schema of columns such as "id bigint, name text".
+// schemaOf returns the schema for a column list such as "id bigint, name text".
 func schemaOf(t *testing.T, columns string) *client.Schema {
 	t.Helper()
 	rel := api.Relation{Name: "r"}
@@ -27,7 +27,7 @@ func schemaOf(t *testing.T, columns string) *client.Schema {
 	return s
 }
 
-// rows reads a source to its end: values between |, rows end with ;.
+// rows reads a source to its end, and formats it with | between values and ; after each row.
 func rows(s *client.Schema, src client.Source) (string, error) {
 	var b strings.Builder
 	for {
@@ -52,7 +52,7 @@ func rows(s *client.Schema, src client.Source) (string, error) {
 	}
 }
 
-// What is written in a file is what the relation has.
+// Values must reach the relation exactly as they are written in the file.
 func TestValuesStayWhatTheyWere(t *testing.T) {
 	for _, c := range []struct{ name, format, columns, in, want string }{
 		{

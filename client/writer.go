@@ -62,7 +62,7 @@ type Writer struct {
 	schema *Schema
 	seq    uint64            // of the last row that was taken
 	last   [tx.HashSize]byte // payload hash of the last batch that was taken
-	placed *placed           // lane of the positions; nil until Positions
+	placed *positionLane     // lane of the positions; nil until Positions
 	hold   int64             // see Hold
 	taken  uint64            // batches so far; numbers them from 1
 	full   int               // rows like the last ones that make a full payload; 0 before the first
@@ -241,7 +241,7 @@ func (w *Writer) take(payload []byte, rows uint32, end bool, at *Position) error
 		w.add(&b, payload, rows, end)
 	}
 	if at != nil {
-		w.place(&b, at)
+		w.addPosition(&b, at)
 	}
 	w.taken++
 	number := w.taken

@@ -1,27 +1,31 @@
 package api
 
-// PathChanges follows a relation. It takes ?relation= or ?query=, and ?after=, ?snapshot=1, ?upto=.
+// PathChanges is the changefeed endpoint. It takes ?relation= or ?query=, and optionally ?after=,
+// ?snapshot=1 and ?upto=.
 const PathChanges = "/v1/changes"
 
-// Changes is one event of a change feed: a part of what a block changed, or all of it. Changes of a
-// height come in one or several events, the last of which is Whole.
+// Changes is one event of a changefeed, with some or all of the changes of one block. The changes
+// of a height arrive in one or more events, the last of which has Whole set.
 type Changes struct {
 	Height int64 `json:"height"`
-	// Columns are in the first event alone, which has no changes. The feed has everything above its
-	// Height, or begins with all rows as of it.
+	// Columns is set only in the first event, which has no changes. The feed delivers every change
+	// above that event's Height, preceded by all rows as of that height if a snapshot was requested.
 	Columns []Column `json:"columns,omitempty"`
-	// Snapshot: the rows are those that were there at Height, not what its block has changed.
+	// Snapshot is set if the rows are the contents of the relation at Height rather than the changes
+	// of that block.
 	Snapshot bool        `json:"snapshot,omitempty"`
 	Changes  []RowChange `json:"changes,omitempty"`
-	// Warnings say which views have left out failed rows as of Height. They are an event of their
-	// own, before the changes of that height, and come again when a count changes.
+	// Warnings name the views that omit failed rows as of Height. They are sent in a separate event
+	// before the changes of that height, and again whenever a count changes.
 	Warnings []string `json:"warnings,omitempty"`
-	// Whole says that nothing more of this height will come, nor of any below. It may stand alone.
+	// Whole marks the end of a height: no more changes follow for this height or a lower one. An event
+	// may consist of this marker alone.
 	Whole bool   `json:"whole,omitempty"`
-	Error *Error `json:"error,omitempty"` // ends the feed; of application/x-ndjson alone
+	Error *Error `json:"error,omitempty"` // ends the feed; only in application/x-ndjson
 }
 
-// RowChange is a row that has come (Diff 1) or gone (-1). An update takes the old row away first.
+// RowChange is an inserted (Diff 1) or retracted (Diff -1) row. An update retracts the old row
+// first.
 type RowChange struct {
 	Diff int64     `json:"diff"`
 	Row  []*string `json:"row"` // as in Result

@@ -2,40 +2,41 @@ package api
 
 import "time"
 
-// PathNetwork tells who validates, and whether blocks come.
+// PathNetwork is the endpoint that reports the validators and whether blocks are being committed.
 const PathNetwork = "/v1/network"
 
-// Network is how a node sees its network.
+// Network is the state of the network as one node sees it.
 type Network struct {
 	ChainID   string    `json:"chain_id"`
 	Height    int64     `json:"height"`
-	BlockTime time.Time `json:"block_time"` // of that block
-	// Now is the node's own clock, so that a reader with another clock can tell how old a block is.
+	BlockTime time.Time `json:"block_time"` // of the block at Height
+	// Now is the node's current time. It lets a client compute the age of a block regardless of clock
+	// skew.
 	Now time.Time `json:"now"`
-	// Problem is one sentence about what is wrong, empty if blocks come and all validators sign them:
-	// "No block for 40 s: 2 of 4 validators are silent."
+	// Problem describes in one sentence what is wrong, for example "No block for 40 s: 2 of 4
+	// validators are silent." It is empty if blocks are being committed and all validators sign them.
 	Problem string `json:"problem,omitempty"`
-	// SaidBy is the URL of the node whose word all but the addresses and the powers of validators are,
-	// from a light node, which has verified those.
+	// SaidBy is set by a light node, which verifies only the addresses and voting powers of the
+	// validators. It is the URL of the node that reported the other, unverified fields.
 	SaidBy     string      `json:"said_by,omitempty"`
 	Validators []Validator `json:"validators"`
 }
 
-// Validator is one of those who sign blocks now.
+// Validator is a member of the current validator set.
 type Validator struct {
 	Name         string `json:"name"` // empty if the node does not know it
 	Organisation string `json:"organisation,omitempty"`
 	Address      Hex    `json:"address"`
 	Power        int64  `json:"power"`
-	// Signed is the last height whose block this node has seen signed by it; 0: none.
+	// Signed is the last height for which this node has seen the validator's signature, or 0.
 	Signed   int64      `json:"signed"`
-	LastSeen *time.Time `json:"last_seen,omitempty"` // of that signature
-	Silent   bool       `json:"silent,omitempty"`    // it has missed the last blocks, or the round now
+	LastSeen *time.Time `json:"last_seen,omitempty"` // time of that signature
+	Silent   bool       `json:"silent,omitempty"`    // missed the latest blocks or the current round
 }
 
-// Peer is a node that another one is connected to.
+// Peer is a node to which the reporting node is connected.
 type Peer struct {
 	ID      string `json:"id"`
 	Name    string `json:"name"`
-	Inbound bool   `json:"inbound"` // it has dialled the other node, and so can reach it
+	Inbound bool   `json:"inbound"` // the peer dialled this node, so it can reach it
 }

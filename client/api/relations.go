@@ -2,59 +2,59 @@ package api
 
 import "time"
 
-// PathRelations lists what the network keeps. It takes ?brief=1 to leave out definitions.
+// PathRelations is the endpoint that lists the relations. With ?brief=1 it omits their definitions.
 const PathRelations = "/v1/relations"
 
-// PathGenesis is the exact genesis file of the network, for readers who compare its hash with what
-// others tell them.
+// PathGenesis is the endpoint that serves the genesis file byte for byte, so that a client can
+// compare its hash with one from an independent source.
 const PathGenesis = "/v1/genesis"
 
-// Relations are all relations that queries can read, by name, as of Height.
+// Relations lists all queryable relations as of Height, sorted by name.
 type Relations struct {
 	Height    int64     `json:"height"`
 	BlockTime time.Time `json:"block_time"`
-	// SaidBy is the URL of the node whose word the numbers of rows and the watermarks are: a light
-	// node has verified all else.
+	// SaidBy is set by a light node. It is the URL of the node that reported the row counts and
+	// watermarks, which are the only unverified fields.
 	SaidBy    string   `json:"said_by,omitempty"`
 	Relations []Listed `json:"relations"`
 }
 
-// Listed is a relation with how it stands.
+// RelationInfo is a relation with its current state and statistics.
 type Listed struct {
 	Relation
-	Schema string `json:"schema,omitempty"` // empty: public
-	// Text is the name as SQL has it from anywhere: quoted where it must be.
+	Schema string `json:"schema,omitempty"` // empty for public
+	// Text is the name to use in SQL regardless of the search path, quoted where necessary.
 	Text  string `json:"text"`
 	Owner string `json:"owner,omitempty"`
-	// System is set for the tables in which a network keeps its members, votes and validators.
+	// System is set for system tables, such as those of members, votes and validators.
 	System bool   `json:"system,omitempty"`
-	SQL    string `json:"sql,omitempty"` // the statement that made it
-	// Of is the id of the relation that this one belongs to, and Part what it has of it: "late",
+	SQL    string `json:"sql,omitempty"` // the statement that created it
+	// Of is the ID of the parent of a companion relation, and Part is the kind of companion: "late",
 	// "rejected", "errors", "history" or "on_time".
 	Of   uint32 `json:"of,omitempty"`
 	Part string `json:"part,omitempty"`
-	// Rows is missing while the node still counts.
+	// Rows is nil while the node is still counting.
 	Rows *uint64 `json:"rows,omitempty"`
-	// Next is the offset that the next row of a stream will take.
+	// Next is the offset of the next row of a stream.
 	Next uint64 `json:"next,omitempty"`
-	// Late are the late rows of a stream; those that a view has left out.
+	// Late counts the late rows of a stream, or those that a view has dropped.
 	Late     uint64 `json:"late,omitempty"`
-	Rejected uint64 `json:"rejected,omitempty"` // rows of a stream
-	// Errors are the rows that a view could not work out.
+	Rejected uint64 `json:"rejected,omitempty"` // rejected rows of a stream
+	// Errors counts the rows for which a view raised an error.
 	Errors uint64 `json:"errors,omitempty"`
-	// State is "live", "backfilling" or "suspended", for Reason.
+	// State is "live", "backfilling" or "suspended". Reason explains it.
 	State      string      `json:"state,omitempty"`
 	Reason     string      `json:"reason,omitempty"`
 	Watermarks []Watermark `json:"watermarks,omitempty"`
-	// WaitingFor says in words what must come before a view closes its next window.
+	// WaitingFor describes what must happen before a view closes its next window.
 	WaitingFor string `json:"waiting_for,omitempty"`
 }
 
-// Watermark says up to when a relation is complete by one of its columns.
+// Watermark is the event time up to which a relation is complete in one of its columns.
 type Watermark struct {
 	Column string `json:"column"`
-	// Upto is missing before the first row. How far the watermark is behind is BlockTime less it.
+	// Upto is nil before the first row. The lag of the watermark is BlockTime minus Upto.
 	Upto *time.Time `json:"upto,omitempty"`
-	// Waits is for how many seconds a stream waits for late senders.
+	// Waits is the stream's allowed lateness, in seconds.
 	Waits float64 `json:"waits,omitempty"`
 }

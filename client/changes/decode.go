@@ -9,34 +9,35 @@ import (
 	"weir/client/api"
 )
 
-// decode reads an event. Those with rows are many and long, and written in one way by all nodes, so
-// they are read by hand. Whatever is written in another way goes to encoding/json.
+// decode parses an event. Events with rows are frequent and large, and all nodes format them
+// identically, so they take a hand-written fast path. Any other input falls back to encoding/json.
 func decode(line []byte, e *api.Changes) error {
-	if r := (reader{text: string(line)}); utf8.Valid(line) && r.event(e) {
+	if r := (eventParser{text: string(line)}); utf8.Valid(line) && r.event(e) {
 		return nil
 	}
 	*e = api.Changes{}
 	return json.Unmarshal(line, e)
 }
 
-// reader reads {"height":9,"snapshot":true,"changes":[{"diff":1,"row":["1",null]}],"whole":true}.
-// Values without escapes are parts of its text.
-type reader struct {
+// eventParser parses exactly the form
+// {"height":9,"snapshot":true,"changes":[{"diff":1,"row":["1",null]}],"whole":true}. Values without
+// escapes are substrings of text.
+type eventParser struct {
 	text  string
 	at    int
 	texts []string
 	row   []*string
 }
 
-// blockTexts is how many values get their memory at once.
-const blockTexts = 512
+// valuesPerAlloc is the number of string headers that are allocated at once.
+const valuesPerAlloc = 512
 
-func (r *reader) event(e *api.Changes) bool {
-	if !r.take(`{"height":`) || !r.number(&e.Height) {
+func (r *eventParser) event(e *api.Changes) bool {
+	if !r.consume(`{"height":`) || !r.number(&e.Height) {
 		return false
 	}
-	e.Snapshot = r.take(`,"snapshot":true`)
-	if !r.take(`,"changes":[`) {
+	e.Snapshot = r.consume(`,"snapshot":true`)
+	if !r.consume(`,"changes":[`) {
 		return false
 	}
 	e.Changes = make([]api.RowChange, 0, 1+strings.Count(r.text, `},{`))
@@ -46,18 +47,18 @@ func (r *reader) event(e *api.Changes) bool {
 			return false
 		}
 		e.Changes = append(e.Changes, c)
-		if r.take(`]`) {
+		if r.consume(`]`) {
 			break
 		}
-		if !r.take(`,`) {
+		if !r.consume(`,`) {
 			return false
 		}
 	}
-	e.Whole = r.take(`,"whole":true`)
-	return r.take(`}`) && r.at == len(r.text)
+	e.Whole = r.consume(`,"whole":true`)
+	return r.consume(`}`) && r.at == len(r.text)
 }
 
-func (r *reader) take(word string) bool {
+func (r *eventParser) consume(word string) bool {
 	if !strings.HasPrefix(r.text[r.at:], word) {
 		return false
 	}
@@ -65,9 +66,9 @@ func (r *reader) take(word string) bool {
 	return true
 }
 
-// number reads an integer of at most 18 digits.
-func (r *reader) number(n *int64) bool {
-	minus := r.take(`-`)
+// number parses an integer of at most 18 digits.
+func (r *eventParser) number(n *int64) bool {
+	minus := r.consume(`-`)
 	from := r.at
 	for ; r.at < len(r.text) && r.text[r.at]-'0' <= 9; r.at++ {
 		*n = *n*10 + int64(r.text[r.at]-'0')
@@ -79,8 +80,8 @@ func (r *reader) number(n *int64) bool {
 	return digits > 0 && digits <= 18 && (r.text[from] != '0' || digits == 1)
 }
 
-func (r *reader) change(c *api.RowChange) bool {
-	if !r.take(`{"diff":`) || !r.number(&c.Diff) || !r.take(`,"row":[`) {
+func (r *eventParser) change(c *api.RowChange) bool {
+	if !r.consume(`{"diff":`) || !r.number(&c.Diff) || !r.consume(`,"row":[`) {
 		return false
 	}
 	r.row = r.row[:0]
@@ -90,10 +91,10 @@ func (r *reader) change(c *api.RowChange) bool {
 			return false
 		}
 		r.row = append(r.row, v)
-		if r.take(`]}`) {
+		if r.consume(`]}`) {
 			break
 		}
-		if !r.take(`,`) {
+		if !r.consume(`,`) {
 			return false
 		}
 	}
@@ -101,15 +102,15 @@ func (r *reader) change(c *api.RowChange) bool {
 	return true
 }
 
-func (r *reader) value() (*string, bool) {
-	if r.take(`null`) {
+func (r *eventParser) value() (*string, bool) {
+	if r.consume(`null`) {
 		return nil, true
 	}
-	if !r.take(`"`) {
+	if !r.consume(`"`) {
 		return nil, false
 	}
 	if len(r.texts) == cap(r.texts) {
-		r.texts = make([]string, 0, blockTexts)
+		r.texts = make([]string, 0, valuesPerAlloc)
 	}
 	from, escaped := r.at, false
 	for ; r.at < len(r.text) && r.text[r.at] != '"'; r.at++ {

@@ -8,7 +8,7 @@ import (
 	"weir/client/api"
 )
 
-// FuzzDecode: an event means what it means to encoding/json, however it is written.
+// FuzzDecode checks that decode agrees with encoding/json on any input.
 func FuzzDecode(f *testing.F) {
 	for _, line := range []string{
 		`{"height":9,"snapshot":true,"changes":[{"diff":1,"row":["1",null,""]}],"whole":true}`,

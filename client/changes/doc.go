@@ -1,11 +1,12 @@
-// Package changes follows the changes of a relation, over GET /v1/changes of any node.
+// Package changes is a changefeed client. It reads the changes of a relation from GET /v1/changes,
+// and fails over between nodes.
 //
 //	Follow ─> one node ─> events ─> deliver
-//	             └─ it ends, falls silent or cannot answer: the next one, at the same place
+//	             └─ disconnect, timeout or error: resume at the next node
 //
-// Each change is delivered once and none is left out, whichever nodes end meanwhile: all of them
-// have the same changes in the same order, so a height and a number of rows are the same place at
-// each.
+// Each change is delivered exactly once, whichever nodes fail. All nodes produce the same changes
+// in the same order, so a height and a row count identify the same position on every node.
 //
-// Nothing is verified here: a node's word is taken.
+// The package verifies nothing: it trusts its nodes. Package weir/light/changefeed verifies every
+// change.
 package changes

@@ -18,43 +18,45 @@ import (
 )
 
 const (
-	// Silence is how long a node may say nothing; it says something every 10 s.
+	// Silence is the idle timeout of a connection. A node sends a heartbeat every 10 s.
 	Silence = 40 * time.Second
-	// maxEvent is the longest event that is read.
+	// maxEvent is the maximum size of an event in bytes.
 	maxEvent = 64 << 20
 )
 
-// Feed says what to follow: a relation by its name, or a query that filters and projects one.
+// Feed specifies what to follow: a relation, or a query that filters and projects one.
 type Feed struct {
 	Relation, Query string
 	From            Place
-	UpTo            int64 // the last height; 0: it goes on
-	// Network is the hash of the genesis file of the one that is followed; empty: whichever answers.
-	// A node that comes back may have been set up anew, with other blocks of the same heights.
+	UpTo            int64 // the last height to deliver; 0 for no end
+	// Network is the genesis hash of the network to follow; if it is empty, any network is accepted.
+	// It guards against a node that was reinitialised and has different blocks at the same heights.
 	Network api.Hex
 }
 
-// Place is up to where changes have come. The zero Place is the newest height.
+// Position records how far a changefeed has been delivered. The zero Position means the latest
+// height.
 type Place struct {
-	Height   int64 // all up to it has come
-	Snapshot bool  // nothing has yet: the rows as of Height come first
-	Rows     int64 // of what comes next that have come already
+	Height   int64 // all changes up to this height have been delivered
+	Snapshot bool  // the rows as of Height are still to be delivered first
+	Rows     int64 // rows already delivered of the next block or the snapshot
 }
 
-// Follow delivers changes, in order, until ctx ends, deliver fails, or UpTo is reached, which is no
-// error. The first event has the columns and no changes. An *api.Error is the word of a node: 55000
-// if the place is no longer kept, or a relation does not answer any more.
+// Follow delivers changes in order until ctx is done, deliver fails, or UpTo is reached, in which
+// case it returns nil. The first event has the columns and no changes. An *api.Error comes from a
+// node; its SQLSTATE is 55000 if the position is no longer retained or the relation can no longer
+// be read.
 func Follow(ctx context.Context, c *client.Client, f Feed, deliver func(*api.Changes) error) error {
 	w := &follower{client: c, feed: f, deliver: deliver, at: f.From, known: f.From.Height > 0}
 	wait, refused := backoff.New(), map[string]bool{}
 	for {
-		came, err := w.once(ctx)
-		if came {
+		progressed, err := w.once(ctx)
+		if progressed {
 			wait.Reset()
 			clear(refused)
 		}
-		var stop *stopped
-		var no *api.Error
+		var stop *permanentError
+		var apiErr *api.Error
 		switch {
 		case ctx.Err() != nil:
 			return ctx.Err()
@@ -62,8 +64,8 @@ func Follow(ctx context.Context, c *client.Client, f Feed, deliver func(*api.Cha
 			return nil
 		case errors.As(err, &stop):
 			return stop.error
-		case errors.As(err, &no) && no.Status == http.StatusGone:
-			// Another node may keep more of the past.
+		case errors.As(err, &apiErr) && apiErr.Status == http.StatusGone:
+			// Another node may retain more history.
 			if refused[c.Node()] {
 				return err
 			}
@@ -73,7 +75,7 @@ func Follow(ctx context.Context, c *client.Client, f Feed, deliver func(*api.Cha
 				return err
 			}
 			continue
-		case errors.As(err, &no) && no.Status < http.StatusInternalServerError:
+		case errors.As(err, &apiErr) && apiErr.Status < http.StatusInternalServerError:
 			return err
 		}
 		if err := wait.Wait(ctx); err != nil {
@@ -82,30 +84,30 @@ func Follow(ctx context.Context, c *client.Client, f Feed, deliver func(*api.Cha
 	}
 }
 
-// ErrNetwork says that the nodes are of another network than the feed.
+// ErrNetwork reports that the nodes belong to a different network than Feed.Network.
 var ErrNetwork = errors.New("the nodes belong to another network now")
 
-// ErrColumns says that a relation has other columns than where the feed began.
-var ErrColumns = errors.New("the columns have changed: begin anew")
+// ErrColumns reports that the columns of the relation have changed since the feed started.
+var ErrColumns = errors.New("the columns have changed: start a new changefeed")
 
-// stopped is an error of the caller's.
-type stopped struct{ error }
+// permanentError wraps an error that must not be retried, such as one from the deliver callback.
+type permanentError struct{ error }
 
-// follower is a place that moves on.
+// follower is the state of one call of Follow, which persists across connections.
 type follower struct {
 	client  *client.Client
 	feed    Feed
 	deliver func(*api.Changes) error
 
 	at      Place
-	known   bool // at has a height
+	known   bool // at.Height is valid
 	columns []api.Column
 
-	node  string // that was asked last
+	node  string // the node of the latest request
 	leave func()
 }
 
-// path is what to ask a node for.
+// path returns the request path that resumes at the current position.
 func (w *follower) path() string {
 	q := url.Values{}
 	if w.feed.Relation != "" {
@@ -125,8 +127,8 @@ func (w *follower) path() string {
 	return api.PathChanges + "?" + q.Encode()
 }
 
-// once follows over one connection. It returns nil when the feed has reached its end.
-func (w *follower) once(ctx context.Context) (came bool, err error) {
+// once follows the feed over a single connection. It returns nil when the feed has reached UpTo.
+func (w *follower) once(ctx context.Context) (progressed bool, err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	silent := time.AfterFunc(Silence, cancel)
@@ -137,7 +139,7 @@ func (w *follower) once(ctx context.Context) (came bool, err error) {
 			return false, err
 		}
 		if !bytes.Equal(now.GenesisHash, w.feed.Network) {
-			return false, &stopped{ErrNetwork}
+			return false, &permanentError{ErrNetwork}
 		}
 	}
 	w.node = w.client.Node()
@@ -155,39 +157,41 @@ func (w *follower) once(ctx context.Context) (came bool, err error) {
 		e := new(api.Changes)
 		if err := decode(lines.Bytes(), e); err != nil {
 			leave()
-			return came, fmt.Errorf("read an event: %w", err)
+			return progressed, fmt.Errorf("read an event: %w", err)
 		}
 		if e.Error != nil {
-			return came, w.ended(e.Error)
+			return progressed, w.feedError(e.Error)
 		}
-		if err := w.take(e, &skip); err != nil {
-			return came, &stopped{err}
+		if err := w.handleEvent(e, &skip); err != nil {
+			return progressed, &permanentError{err}
 		}
-		came = came || e.Columns == nil
+		progressed = progressed || e.Columns == nil
 		if w.feed.UpTo > 0 && !w.at.Snapshot && w.at.Height >= w.feed.UpTo {
-			return came, nil
+			return progressed, nil
 		}
 	}
-	if errors.Is(lines.Err(), bufio.ErrTooLong) { // at every node
-		return came, &stopped{fmt.Errorf("changes of one row or a few have more than %d MiB: follow "+
-			"fewer columns", maxEvent>>20)}
+	if errors.Is(lines.Err(), bufio.ErrTooLong) { // every node would send the same event
+		return progressed,
+			&permanentError{fmt.Errorf("a changefeed event exceeds the fixed limit of %d MiB: follow "+
+				"fewer columns", maxEvent>>20)}
 	}
 	leave()
-	return came, errors.Join(io.ErrUnexpectedEOF, lines.Err())
+	return progressed, errors.Join(io.ErrUnexpectedEOF, lines.Err())
 }
 
-// ended is the error with which a node has ended a feed.
-func (w *follower) ended(e *api.Error) error {
+// feedError handles an error event with which a node ended the feed.
+func (w *follower) feedError(e *api.Error) error {
 	switch e.SQLState {
-	case "58000", "57P01": // its own trouble
+	case "58000", "57P01": // local to that node: try another
 		w.leave()
 		e.Status = http.StatusInternalServerError
 	}
 	return e
 }
 
-// take delivers what is new of an event, and moves on.
-func (w *follower) take(e *api.Changes, skip *int64) error {
+// handleEvent delivers the part of an event that has not been delivered yet, and advances the
+// position.
+func (w *follower) handleEvent(e *api.Changes, skip *int64) error {
 	if e.Columns != nil {
 		if w.columns != nil {
 			if !slices.Equal(w.columns, e.Columns) {
@@ -202,15 +206,16 @@ func (w *follower) take(e *api.Changes, skip *int64) error {
 		return w.deliver(e)
 	}
 	if *skip > 0 && len(e.Changes) == 0 && !w.at.Snapshot {
-		// This node speaks of blocks below the one of which some has come: that is still to go on.
+		// This node is reporting heights below the partly delivered block, so the rows to skip are still
+		// to come.
 		if e.Whole {
 			w.at.Height = e.Height
 		}
 		return nil
 	}
-	passed := min(*skip, int64(len(e.Changes)))
-	*skip -= passed
-	e.Changes = e.Changes[passed:]
+	skipped := min(*skip, int64(len(e.Changes)))
+	*skip -= skipped
+	e.Changes = e.Changes[skipped:]
 	if len(e.Changes) > 0 || e.Whole {
 		if err := w.deliver(e); err != nil {
 			return err

@@ -22,26 +22,26 @@ import (
 	"weir/stream/value"
 )
 
-// shaky is a node that ends each answer after some bytes.
-type shaky struct {
+// flakyNode is a node that truncates each response after a number of bytes.
+type flakyNode struct {
 	http.Handler
 	r    *rand.Rand
 	most int
 }
 
-func (s *shaky) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	s.Handler.ServeHTTP(&cut{w, 50 + s.r.IntN(s.most)}, r)
+func (s *flakyNode) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	s.Handler.ServeHTTP(&truncatedWriter{w, 50 + s.r.IntN(s.most)}, r)
 }
 
-// cut is an answer that breaks off.
-type cut struct {
+// truncatedWriter is a response that ends prematurely.
+type truncatedWriter struct {
 	http.ResponseWriter
 	left int
 }
 
-func (c *cut) Unwrap() http.ResponseWriter { return c.ResponseWriter }
+func (c *truncatedWriter) Unwrap() http.ResponseWriter { return c.ResponseWriter }
 
-func (c *cut) Write(b []byte) (int, error) {
+func (c *truncatedWriter) Write(b []byte) (int, error) {
 	if c.left -= len(b); c.left < 0 {
 		_, _ = c.ResponseWriter.Write(b[:len(b)+max(c.left, -len(b))])
 		_ = http.NewResponseController(c.ResponseWriter).Flush()
@@ -50,19 +50,23 @@ func (c *cut) Write(b []byte) (int, error) {
 	return c.ResponseWriter.Write(b)
 }
 
-func door(t *testing.T, n *feedtest.Network) http.Handler {
+func feedHandler(t *testing.T, n *feedtest.Network) http.Handler {
 	t.Helper()
 	d := subscribe.Door{Sessions: &session.Sessions{Node: n}, Source: n}
 	return httpapi.New(nil, httpapi.Options{Routes: []httpapi.Route{d.Route()}})
 }
 
-// TestFollow: whatever breaks, each change comes once, and the sum of all is the relation.
+// TestFollow checks that each change is delivered exactly once despite failures, and that the
+// changes add up to the relation.
 func TestFollow(t *testing.T) {
 	n := feedtest.New(t, "CREATE TABLE t (id bigint PRIMARY KEY, v text)")
 	r := rand.New(rand.NewPCG(1, 2))
 	var urls []string
 	for range 3 {
-		srv := httptest.NewServer(&shaky{door(t, n), rand.New(rand.NewPCG(3, uint64(len(urls)))), 2000})
+		srv := httptest.NewServer(&flakyNode{
+			feedHandler(t, n),
+			rand.New(rand.NewPCG(3, uint64(len(urls)))), 2000,
+		})
 		defer srv.Close()
 		urls = append(urls, srv.URL)
 	}
@@ -124,7 +128,7 @@ func TestFollow(t *testing.T) {
 	}
 }
 
-// TestRefusals: what no node can do ends it; what one cannot, another does.
+// TestRefusals checks that Follow fails over when one node refuses, and fails when all of them do.
 func TestRefusals(t *testing.T) {
 	const ddl = "CREATE TABLE t (id bigint PRIMARY KEY)"
 	young, old := feedtest.New(t, ddl), feedtest.New(t, ddl)
@@ -133,7 +137,7 @@ func TestRefusals(t *testing.T) {
 		old.Block(t, "")
 	}
 	young.Forget(5)
-	a, b := httptest.NewServer(door(t, young)), httptest.NewServer(door(t, old))
+	a, b := httptest.NewServer(feedHandler(t, young)), httptest.NewServer(feedHandler(t, old))
 	defer a.Close()
 	defer b.Close()
 	nobody := httptest.NewServer(http.NotFoundHandler())
@@ -170,8 +174,8 @@ func TestRefusals(t *testing.T) {
 	}
 }
 
-// TestPartOfBlock: a node cuts a reader off in the middle of a block. The next one has not seen it
-// yet and first tells of those below it, which is no reason to give rows twice.
+// TestPartOfBlock disconnects a client in the middle of a block. The next node lags and first
+// reports lower heights, which must not cause rows to be delivered twice.
 func TestPartOfBlock(t *testing.T) {
 	const columns = `{"height":5,"columns":[{"name":"id","type":"bigint"}]}` + "\n"
 	answers := []string{
@@ -212,7 +216,8 @@ func TestPartOfBlock(t *testing.T) {
 	}
 }
 
-// TestLongEvent: what no reader takes ends the feed with a sentence, as each node would send it.
+// TestLongEvent checks that an oversized event ends the feed with a clear error, since every node
+// would send the same event.
 func TestLongEvent(t *testing.T) {
 	piece := strings.Repeat(" ", 1<<20)
 	srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {

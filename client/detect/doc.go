@@ -1,13 +1,15 @@
-// Package detect finds out how a file of rows is written, for a relation that is known: its
-// encoding, the separator, the line that names the columns, the order of dates, the decimal mark.
+// Package detect infers the format of a text file that is to be loaded into a known relation: its
+// encoding, separator, header line, date order and decimal mark.
 //
 //	bytes            --> FindText   --> Text: characters
 //	characters       --> FindLayout --> Layout: separator, header  --> Records: fields
-//	fields and types --> Reading    --> values
-//	                       each '-----> *Refusal: both readings, and the flag that settles it
+//	fields and types --> Parser     --> values
+//	                  each step may return a *Refusal, which names the flag to set
 //
-// The dialect is the one under which the header names the columns and the fields parse as their
-// types. What the file proves is used and told in one line; what it leaves open is refused.
+// The chosen CSV dialect is the one under which the header names the columns and the fields parse
+// as their types. A property that the data determines is used and reported in a one-line note. An
+// ambiguous file is refused rather than guessed at.
 //
-// It reads what it is given and nothing else: no files, no network, no clock.
+// The package reads only the input that it is given. It must never access files, the network or the
+// clock.
 package detect

@@ -14,14 +14,14 @@ import (
 	"golang.org/x/text/transform"
 )
 
-// Text is how the bytes of a file become characters.
+// Text is the character encoding of a file.
 type Text struct {
 	// Name is empty for UTF-8.
-	Name  string
-	coded encoding.Encoding
+	Name     string
+	encoding encoding.Encoding
 }
 
-func named(name string) (*Text, error) {
+func encodingByName(name string) (*Text, error) {
 	coded, err := htmlindex.Get(name)
 	if err != nil {
 		return nil, refuse("--encoding: unknown encoding %q; use a name such as windows-1252, "+
@@ -33,10 +33,10 @@ func named(name string) (*Text, error) {
 	return &Text{name, coded}, nil
 }
 
-// FindText finds the encoding by the first size bytes of a file.
+// FindText detects the encoding from the first size bytes of a file.
 func FindText(in io.Reader, size int64, opt Options) (*Text, error) {
 	if opt.Encoding != "" {
-		return named(opt.Encoding)
+		return encodingByName(opt.Encoding)
 	}
 	in = io.LimitReader(in, size)
 	buf := make([]byte, 256<<10)
@@ -54,10 +54,10 @@ func FindText(in io.Reader, size int64, opt Options) (*Text, error) {
 		}
 		first = false
 		if !utf8.Valid(text) {
-			at := invalid(text)
+			at := firstInvalid(text)
 			if last || at+utf8.UTFMax <= len(text) {
 				if last && size > 0 && !utf8.FullRune(text[at:]) && in.(*io.LimitedReader).N == 0 {
-					return &Text{}, nil // the character goes on behind the bytes that were looked at
+					return &Text{}, nil // the last character is cut off by the end of the sample
 				}
 				return nil, notUTF8(text, at, line)
 			}
@@ -72,7 +72,7 @@ func FindText(in io.Reader, size int64, opt Options) (*Text, error) {
 	}
 }
 
-// utf16 knows UTF-16 by its byte-order mark, or by a NUL in every second byte.
+// utf16 recognises UTF-16 by its byte-order mark, or by a NUL in every second byte.
 func utf16(text []byte) *Text {
 	little := &Text{"utf-16le", unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM)}
 	big := &Text{"utf-16be", unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM)}
@@ -100,8 +100,8 @@ func utf16(text []byte) *Text {
 	return nil
 }
 
-// invalid returns where text stops to be UTF-8.
-func invalid(text []byte) int {
+// firstInvalid returns the offset of the first invalid UTF-8 sequence, or len(text).
+func firstInvalid(text []byte) int {
 	for at := 0; at < len(text); {
 		r, n := utf8.DecodeRune(text[at:])
 		if r == utf8.RuneError && n == 1 {
@@ -112,7 +112,8 @@ func invalid(text []byte) int {
 	return len(text)
 }
 
-// notUTF8 shows the word around a byte as Windows-1252 would have it.
+// notUTF8 returns the error for an invalid byte. Where plausible, it shows the surrounding word
+// decoded as Windows-1252.
 func notUTF8(text []byte, at, line int) error {
 	line += bytes.Count(text[:at], []byte("\n"))
 	if mostlyUTF8(text) {
@@ -135,7 +136,7 @@ func notUTF8(text []byte, at, line int) error {
 		orLikely(func(o *Options) { o.Encoding = "windows-1252" })
 }
 
-// mostlyUTF8 reports whether more letters beyond ASCII are UTF-8 than not.
+// mostlyUTF8 reports whether text has more valid multi-byte characters than invalid bytes.
 func mostlyUTF8(text []byte) bool {
 	good, bad := 0, 0
 	for at := 0; at < len(text); {
@@ -150,24 +151,25 @@ func mostlyUTF8(text []byte) bool {
 	return good > bad
 }
 
-// Reader gives the text in UTF-8, without a byte-order mark. What is no character comes as U+FFFD.
+// Reader returns a reader that converts in to UTF-8 and strips a byte-order mark. The conversion
+// replaces invalid sequences with U+FFFD.
 func (t *Text) Reader(in io.Reader) io.Reader {
-	if t.coded != nil {
-		in = transform.NewReader(in, t.coded.NewDecoder())
+	if t.encoding != nil {
+		in = transform.NewReader(in, t.encoding.NewDecoder())
 	}
-	return Unmarked(in)
+	return SkipBOM(in)
 }
 
-// Unmarked passes over a byte-order mark of UTF-8.
-func Unmarked(in io.Reader) io.Reader { return &unmarked{in: in} }
+// SkipBOM returns a reader that skips a leading UTF-8 byte-order mark.
+func SkipBOM(in io.Reader) io.Reader { return &bomSkipper{in: in} }
 
-type unmarked struct {
+type bomSkipper struct {
 	in   io.Reader
 	head []byte
 	seen bool
 }
 
-func (u *unmarked) Read(p []byte) (int, error) {
+func (u *bomSkipper) Read(p []byte) (int, error) {
 	if !u.seen {
 		u.seen = true
 		head := make([]byte, 3)

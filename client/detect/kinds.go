@@ -9,10 +9,11 @@ import (
 	"weir/stream/value"
 )
 
-// Kinds are the types as which a field can be read. Fields of a column have what all of them share.
+// Kinds is the set of types as which a field can be parsed. The set of a column is the intersection
+// over its fields.
 type Kinds uint8
 
-// The types, the narrowest first.
+// The types, narrowest first.
 const (
 	IsBool Kinds = 1 << iota
 	IsInt
@@ -20,11 +21,11 @@ const (
 	IsDate
 	IsTimestamp
 	IsTimestampTZ
-	// AnyKind is what a column without values can be.
+	// AnyKind is the set of a column that has no values.
 	AnyKind = IsBool | IsInt | IsNumber | IsDate | IsTimestamp | IsTimestampTZ
 )
 
-// Type is the narrowest type that holds all values.
+// Type returns the narrowest type that can hold all values.
 func (k Kinds) Type() value.Type {
 	if k == AnyKind { // no value
 		return value.Of(value.Text)
@@ -47,8 +48,8 @@ func (k Kinds) Type() value.Type {
 	return value.Of(value.Text)
 }
 
-// KindsOf returns as what a field can be read. Digits with zeros in front are text: a postcode or
-// an article is no number.
+// KindsOf returns the types as which a field can be parsed. Digits with leading zeros count as
+// text, because they are typically postcodes or article numbers.
 func KindsOf(text string) Kinds {
 	text = strings.TrimSpace(text)
 	switch strings.ToLower(text) {
@@ -77,10 +78,10 @@ func numberKinds(text string) Kinds {
 			continue
 		}
 		digits := strings.TrimLeft(plain, "+-")
-		whole, fraction, _ := strings.Cut(digits, ".")
-		if whole == "" || whole[0] == '0' && whole != "0" ||
-			len(whole)+len(fraction) > value.MaxPrecision ||
-			strings.Trim(whole+fraction, "0123456789") != "" {
+		integer, fraction, _ := strings.Cut(digits, ".")
+		if integer == "" || integer[0] == '0' && integer != "0" ||
+			len(integer)+len(fraction) > value.MaxPrecision ||
+			strings.Trim(integer+fraction, "0123456789") != "" {
 			return 0
 		}
 		if _, ok := plainInt(text); ok {
@@ -99,12 +100,12 @@ func dateKinds(text string) Kinds {
 			return 0
 		}
 		if hasZone(text) {
-			if _, reason := r.dated(text, value.Of(value.TimestampTZ)); reason == "" {
+			if _, reason := r.parseDate(text, value.Of(value.TimestampTZ)); reason == "" {
 				return IsTimestampTZ
 			}
 			continue
 		}
-		if _, reason := r.dated(text, value.Of(value.Timestamp)); reason == "" {
+		if _, reason := r.parseDate(text, value.Of(value.Timestamp)); reason == "" {
 			if strings.ContainsAny(text, ":") {
 				return IsTimestamp
 			}
@@ -114,14 +115,15 @@ func dateKinds(text string) Kinds {
 	return 0
 }
 
-// FreeLayout finds the separator and the header of a file for which there is no relation yet: the
-// first line whose fields are all names, and with which most lines below agree.
-func FreeLayout(head []byte, opt Options) (*Layout, []string, error) {
+// InferLayout finds the separator and the header of a file for which no relation exists yet. The
+// header is the first line that consists of names and whose field count matches most of the lines
+// below it.
+func InferLayout(head []byte, opt Options) (*Layout, []string, error) {
 	var best *header
 	var names []string
 	bestFit := 0
 	for _, separator := range separators(head, opt) {
-		h, found, fit := freeHeader(head, separator, opt)
+		h, found, fit := inferHeader(head, separator, opt)
 		if h != nil && (best == nil || h.Width > best.Width && fit*2 >= bestFit) {
 			best, names, bestFit = h, found, fit
 		}
@@ -132,8 +134,9 @@ func FreeLayout(head []byte, opt Options) (*Layout, []string, error) {
 	return &best.Layout, names, nil
 }
 
-// freeHeader finds the header for a separator, and how many records have as many fields.
-func freeHeader(head []byte, separator byte, opt Options) (*header, []string, int) {
+// inferHeader finds the header for one separator. It also returns the column names and the number
+// of records whose field count matches.
+func inferHeader(head []byte, separator byte, opt Options) (*header, []string, int) {
 	var records [][]Field
 	var lines []int
 	var raws []string
@@ -151,7 +154,7 @@ func freeHeader(head []byte, separator byte, opt Options) (*header, []string, in
 		lines, raws = append(lines, r.Line()), append(raws, r.Raw())
 	}
 	if len(records) > 1 && len(head) >= 1<<16 {
-		records = records[:len(records)-1] // it may be cut
+		records = records[:len(records)-1] // the last record may be truncated
 	}
 	for i, record := range records[:min(len(records), MaxAbove+1)] {
 		names := namesOf(record)
@@ -167,7 +170,7 @@ func freeHeader(head []byte, separator byte, opt Options) (*header, []string, in
 		h := readHeader(record, cols, opt.Ignore)
 		fit := 0
 		for _, below := range records[i+1:] {
-			if len(below) > 1 == (len(record) > 1) && h.Fits(below) == "" {
+			if len(below) > 1 == (len(record) > 1) && h.CheckWidth(below) == "" {
 				fit++
 			}
 		}
@@ -186,7 +189,7 @@ func freeHeader(head []byte, separator byte, opt Options) (*header, []string, in
 	return nil, nil, 0
 }
 
-// namesOf returns the names that a record gives, nil if one is no name.
+// namesOf returns the fields of a record as column names, or nil if they cannot be a header.
 func namesOf(record []Field) []string {
 	names := make([]string, len(record))
 	seen := map[string]bool{}

@@ -9,32 +9,32 @@ import (
 	"strings"
 )
 
-// MaxAbove is how many records may stand above the line that names the columns.
+// MaxAbove is the maximum number of records that may precede the header.
 const MaxAbove = 50
 
-// Layout is how the records of a CSV file are written.
+// Layout describes the dialect and the header of a CSV file.
 type Layout struct {
 	Separator byte
 	SkipSpace bool   // a space follows each separator
-	Line      int    // of the header
-	Header    string // as it stands in the file
-	Fields    []int  // per column its field, -1 if the file lacks it
-	Width     int    // how many fields the header has
-	Ignored   []int  // fields that are passed over, with or without a name
-	unnamed   []int  // of them those without a name
+	Line      int    // line number of the header
+	Header    string // the header line, verbatim
+	Fields    []int  // field index of each column, or -1 if the file lacks it
+	Width     int    // number of fields in the header
+	Ignored   []int  // indexes of the skipped fields, named or not
+	unnamed   []int  // the subset of Ignored that has no name
 }
 
-// Passed reports whether a list of columns to pass over has a name.
+// IsIgnored reports whether name is in the list of columns to ignore.
 func Passed(ignore []string, name string) bool {
 	return slices.ContainsFunc(ignore, func(l string) bool { return Fold(l) == Fold(name) })
 }
 
-// header is a record that may name the columns.
+// header is a record that is a candidate for the header.
 type header struct {
 	Layout
-	named   int
-	unknown []string
-	twice   string
+	named     int
+	unknown   []string
+	duplicate string
 }
 
 func readHeader(record []Field, cols []Column, ignore []string) *header {
@@ -42,10 +42,10 @@ func readHeader(record []Field, cols []Column, ignore []string) *header {
 	for i := range h.Fields {
 		h.Fields[i] = -1
 	}
-	var others []int // fields that are not named like a column
+	var others []int // fields that match no column name
 	for f, field := range record {
 		name := strings.TrimSpace(field.Text)
-		c := alike(cols, name, Fold)
+		c := matchColumn(cols, name, Fold)
 		switch {
 		case name == "":
 			h.Ignored, h.unnamed = append(h.Ignored, f), append(h.unnamed, f)
@@ -54,7 +54,7 @@ func readHeader(record []Field, cols []Column, ignore []string) *header {
 		case c < 0:
 			others = append(others, f)
 		case h.Fields[c] >= 0:
-			h.twice = name
+			h.duplicate = name
 		default:
 			h.Fields[c] = f
 			h.named++
@@ -62,7 +62,7 @@ func readHeader(record []Field, cols []Column, ignore []string) *header {
 	}
 	for _, f := range others {
 		name := strings.TrimSpace(record[f].Text)
-		if c := alike(cols, name, letters); c >= 0 && h.Fields[c] < 0 {
+		if c := matchColumn(cols, name, letters); c >= 0 && h.Fields[c] < 0 {
 			h.Fields[c] = f
 			h.named++
 		} else {
@@ -72,21 +72,21 @@ func readHeader(record []Field, cols []Column, ignore []string) *header {
 	return h
 }
 
-// separators are those that a file may have.
+// separators returns the candidate separators of a file.
 func separators(head []byte, opt Options) []byte {
 	switch {
 	case opt.Separator == "tab":
 		return []byte("\t")
 	case opt.Separator != "":
 		return []byte(opt.Separator)
-	case bytes.HasPrefix(head, []byte("sep=")) && len(head) > 4: // a line for Excel
+	case bytes.HasPrefix(head, []byte("sep=")) && len(head) > 4: // Excel's separator declaration
 		return head[4:5]
 	}
 	return []byte(",;\t|")
 }
 
-// FindLayout finds the separator and the header in the beginning of a file: the first line that
-// names the most columns.
+// FindLayout finds the separator and the header in the beginning of a file. The header is the first
+// of the lines that name the most columns.
 func FindLayout(head []byte, relation string, cols []Column, opt Options) (*Layout, error) {
 	best := &header{}
 	for _, separator := range separators(head, opt) {
@@ -111,10 +111,10 @@ func FindLayout(head []byte, relation string, cols []Column, opt Options) (*Layo
 			}
 		}
 	}
-	return best.judge(relation, cols)
+	return best.validate(relation, cols)
 }
 
-// spaced reports whether a space follows each separator of the last record and of the next.
+// spaced reports whether a space follows each separator in the current record and in the next one.
 func spaced(r *Records, separator byte) bool {
 	each := func() bool {
 		n := strings.Count(r.Raw(), string(separator))
@@ -132,7 +132,7 @@ func spaced(r *Records, separator byte) bool {
 	return each() || strings.Contains(r.Raw(), string(separator)+" \"")
 }
 
-func (h *header) judge(relation string, cols []Column) (*Layout, error) {
+func (h *header) validate(relation string, cols []Column) (*Layout, error) {
 	names := make([]string, len(cols))
 	for i, c := range cols {
 		names[i] = c.Name
@@ -142,8 +142,8 @@ func (h *header) judge(relation string, cols []Column) (*Layout, error) {
 	switch {
 	case h.named == 0:
 		return nil, refuse("the file has no header with names of columns; %s", has)
-	case h.twice != "":
-		return nil, refuse("%scolumn %s appears twice in the header", line, h.twice)
+	case h.duplicate != "":
+		return nil, refuse("%scolumn %s appears twice in the header", line, h.duplicate)
 	case len(h.unknown) > 0:
 		return nil, refuse(
 			"%s%s has no column %s; %s. To skip unknown columns, use --ignore %q", line, relation,
@@ -159,9 +159,9 @@ func (h *header) judge(relation string, cols []Column) (*Layout, error) {
 	return &h.Layout, nil
 }
 
-// Fits says what is wrong with the number of fields of a record, "" if nothing. Empty fields
-// behind the last, which spreadsheets write, count for nothing.
-func (l *Layout) Fits(record []Field) string {
+// CheckWidth returns a description of the problem if a record has the wrong number of fields, and
+// "" otherwise. It ignores trailing empty fields, which spreadsheets write.
+func (l *Layout) CheckWidth(record []Field) string {
 	if len(record) == l.Width && l.unnamed == nil {
 		return ""
 	}
@@ -185,7 +185,7 @@ func (l *Layout) Fits(record []Field) string {
 	return ""
 }
 
-// Notes say what was found out beyond a plain CSV file.
+// Notes describes how the detected layout differs from plain CSV.
 func (l *Layout) Notes(typed bool) (notes []string) {
 	if name := map[byte]string{';': "semicolons", '\t': "tabs", ',': ""}[l.Separator]; name != "" {
 		notes = append(notes, name+" between fields")

@@ -7,9 +7,10 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// ColumnNames returns names for the columns of a new stream that can be typed without quotes: in
-// small letters, with a _ for all that is no letter or digit. "Betrag (€)" becomes betrag. Named
-// finds them by the names of the file. One that is not the only one of its kind stays as it is.
+// ColumnNames derives column names for a new stream that need no quoting: lower case, with _ for
+// each run of characters that are not letters or digits. For example, "Betrag (€)" becomes betrag.
+// FindColumn matches the results to the original names. Names that would collide are left
+// unchanged.
 func ColumnNames(names []string) []string {
 	out, seen := make([]string, len(names)), map[string]int{}
 	for _, name := range names {
@@ -17,14 +18,14 @@ func ColumnNames(names []string) []string {
 	}
 	for i, name := range names {
 		out[i] = name
-		if typed := typeable(name); typed != "" && seen[letters(name)] == 1 {
+		if typed := identifierFor(name); typed != "" && seen[letters(name)] == 1 {
 			out[i] = typed
 		}
 	}
 	return out
 }
 
-func typeable(name string) string {
+func identifierFor(name string) string {
 	words := strings.FieldsFunc(strings.ToLower(norm.NFKC.String(name)), func(r rune) bool {
 		return !unicode.In(r, unicode.Letter, unicode.Mark, unicode.Digit)
 	})
@@ -35,15 +36,15 @@ func typeable(name string) string {
 	return typed
 }
 
-// letters are the letters and digits of a name, or all of it if it has none.
+// letters returns only the letters and digits of a name, or the name itself if it has none.
 func letters(name string) string {
-	if typed := strings.ReplaceAll(typeable(name), "_", ""); typed != "" {
+	if typed := strings.ReplaceAll(identifierFor(name), "_", ""); typed != "" {
 		return typed
 	}
 	return name
 }
 
-// Fold is how names are compared: without case, spaces, - and _.
+// Fold normalises a name for comparison: it ignores case, spaces, - and _.
 func Fold(name string) string {
 	return strings.Map(func(r rune) rune {
 		if r == '-' || r == '_' || r == '\u00a0' || r == '\ufeff' || r == ' ' || r == '\t' {
@@ -53,16 +54,18 @@ func Fold(name string) string {
 	}, strings.ToLower(name))
 }
 
-// Named returns the column that a name means, -1 if none or several.
+// FindColumn returns the index of the column that a name refers to, or -1 if there is none or the
+// name is ambiguous.
 func Named(cols []Column, name string) int {
-	if c := alike(cols, name, Fold); c >= 0 {
+	if c := matchColumn(cols, name, Fold); c >= 0 {
 		return c
 	}
-	return alike(cols, name, letters)
+	return matchColumn(cols, name, letters)
 }
 
-// alike returns the column that has a name, or else the only one whose name folds to the same.
-func alike(cols []Column, name string, fold func(string) string) int {
+// matchColumn returns the index of the column with exactly this name, or else of the only column
+// whose name is equal after folding, or else -1.
+func matchColumn(cols []Column, name string, fold func(string) string) int {
 	for i, c := range cols {
 		if c.Name == name {
 			return i

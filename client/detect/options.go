@@ -8,35 +8,36 @@ import (
 	"weir/stream/zone"
 )
 
-// Options say what the user knows of a file. What is left empty is found out.
+// Options holds the format properties that the user has specified. Empty fields are detected.
 type Options struct {
-	Encoding  string   // as the web names it: windows-1252, utf-16le, gbk
+	Encoding  string   // a WHATWG label: windows-1252, utf-16le, gbk
 	Separator string   // one character, or tab
 	Decimal   string   // . or ,
 	Dates     string   // dmy, mdy or ymd
-	Zone      string   // Europe/Berlin: of times that go to timestamptz and name none
-	Ignore    []string // columns of the file to pass over
-	Null      []string // texts that stand for NULL where they are not quoted
-	Unit      []string // texts beside numbers that are dropped: €, kWh, %
-	EmptyRows string   // skip or null: what a row of separators alone is
+	Zone      string   // assumed for timestamptz values without a zone: Europe/Berlin
+	Ignore    []string // columns of the file to skip
+	Null      []string // strings that mean NULL when unquoted
+	Unit      []string // units to strip from numbers: €, kWh, %
+	EmptyRows string   // skip or null: how to treat a row of only separators
 }
 
-// Column is a column of the relation that the rows are for.
+// Column is a column of the target relation.
 type Column struct {
 	Name    string
 	Type    value.Type
 	NotNull bool
 }
 
-// Refusal is a question that the file leaves open. Its text names the flag that settles it.
+// Refusal reports that the format of a file is ambiguous or unsupported. Its message names the flag
+// that resolves the problem, if there is one.
 type Refusal struct {
 	Reason string
-	// likely gives the first answer that the text names, if it names one.
+	// likely applies the first option that the message suggests. It is nil if there is no suggestion.
 	likely func(*Options)
 }
 
-// Assume gives the answer that is the likeliest, to find out what else the file leaves open, and
-// reports whether there is one. Nothing may be loaded by it.
+// Assume applies the most likely resolution of e and reports whether there is one. It serves only
+// to discover further ambiguities; rows must never be loaded with assumed options.
 func (o *Options) Assume(e *Refusal) bool {
 	if e.likely != nil {
 		e.likely(o)
@@ -55,7 +56,7 @@ func refuse(format string, args ...any) *Refusal {
 	return &Refusal{Reason: fmt.Sprintf(format, args...)}
 }
 
-// Check refuses options that do not exist.
+// Check validates the options.
 func (o *Options) Check() error {
 	for _, c := range []struct{ flag, given, known string }{
 		{"decimal", o.Decimal, ". ,"},
@@ -75,7 +76,7 @@ func (o *Options) Check() error {
 		return refuse("--zone: unknown time zone %q; use a name such as Europe/Berlin", o.Zone)
 	}
 	if o.Encoding != "" {
-		_, err := named(o.Encoding)
+		_, err := encodingByName(o.Encoding)
 		return err
 	}
 	return nil

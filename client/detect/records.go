@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// MaxRecord is the longest record of a CSV file in bytes, with its quotes.
+// MaxRecord is the maximum size of a CSV record in bytes, including quotes.
 const MaxRecord = 1 << 20
 
 // Field is one field of a record.
@@ -16,7 +16,7 @@ type Field struct {
 	Quoted bool
 }
 
-// RecordError is a record that is not CSV. The next one can be read.
+// RecordError describes a malformed CSV record. Reading can continue with the next record.
 type RecordError struct {
 	Line   int
 	Reason string
@@ -24,48 +24,48 @@ type RecordError struct {
 
 func (e *RecordError) Error() string { return fmt.Sprintf("line %d: %s", e.Line, e.Reason) }
 
-// Records reads the records of a CSV file. Lines end with LF, CR LF or CR; inside of quotes all
-// stays as it is. An empty line is a record of one empty field.
+// Records reads the records of a CSV file. Lines end with LF, CR LF or CR; line endings inside
+// quotes are preserved. An empty line is a record with one empty field.
 type Records struct {
-	// Separator stands between fields.
+	// Separator is the field delimiter.
 	Separator byte
 	// SkipSpace drops the spaces that follow a separator.
 	SkipSpace bool
-	// Counted says that each record is a line, however many its fields have.
+	// Counted makes each record count as one line, even if its fields contain line breaks.
 	Counted bool
 
 	window
-	behind     int64 // where the last record ends, without its line end
-	line, next int   // lines on which the record and the one behind it begin
+	endOffset  int64 // offset of the end of the last record, excluding its line ending
+	line, next int   // first lines of the current and the next record
 	raw        string
 	fields     []Field
 }
 
 // NewRecords returns a reader of records.
 func NewRecords(in io.Reader, separator byte) *Records {
-	return &Records{Separator: separator, window: window{in: in, most: MaxRecord}, next: 1}
+	return &Records{Separator: separator, window: window{in: in, maxSize: MaxRecord}, next: 1}
 }
 
 // Line returns the line, counted from 1, on which the last record begins.
 func (r *Records) Line() int { return r.line }
 
-// Raw returns the last record as it stands in the file, without its line end.
+// Raw returns the last record verbatim, without its line ending.
 func (r *Records) Raw() string { return r.raw }
 
-// End returns how many bytes there are up to the end of the last record, without its line end.
-func (r *Records) End() int64 { return r.behind }
+// End returns the byte offset of the end of the last record, excluding its line ending.
+func (r *Records) End() int64 { return r.endOffset }
 
-var errMore = errors.New("the record goes on")
+var errMore = errors.New("incomplete record")
 
-// Next returns the next record, whose fields are valid until the next call but for their texts,
-// which stay; io.EOF at the end.
+// Next returns the next record, or io.EOF at the end. The slice is valid only until the next call;
+// the strings in it remain valid.
 func (r *Records) Next() ([]Field, error) {
 	for {
 		if r.text != "" {
-			size, err := r.cut(r.text)
+			size, err := r.split(r.text)
 			if !errors.Is(err, errMore) {
-				r.behind = r.before + int64(len(r.raw))
-				r.pass(size)
+				r.endOffset = r.before + int64(len(r.raw))
+				r.consume(size)
 				return r.fields, err
 			}
 			if len(r.text) >= MaxRecord {
@@ -79,14 +79,14 @@ func (r *Records) Next() ([]Field, error) {
 		if r.paused {
 			return nil, io.EOF
 		}
-		if err := r.more(); err != nil {
+		if err := r.fill(); err != nil {
 			return nil, err
 		}
 	}
 }
 
-// cut reads the record at the beginning of data and returns its size with its line end.
-func (r *Records) cut(data string) (size int, err error) {
+// split parses the record at the beginning of data and returns its size, including the line ending.
+func (r *Records) split(data string) (size int, err error) {
 	r.fields = r.fields[:0]
 	from, end := 0, len(data)
 scan:
@@ -103,12 +103,12 @@ scan:
 			break scan
 		case '\r':
 			if i+1 == len(data) || data[i+1] != '\n' {
-				return r.cutQuoted(data)
+				return r.splitQuoted(data)
 			}
 			end, size = i, i+2
 			break scan
 		case '"':
-			return r.cutQuoted(data)
+			return r.splitQuoted(data)
 		}
 	}
 	if size == 0 {
@@ -122,8 +122,8 @@ scan:
 	return size, nil
 }
 
-// cutQuoted is cut for a record with quotes, or whose line ends with a CR alone.
-func (r *Records) cutQuoted(data string) (size int, err error) {
+// splitQuoted is the slow path of split, for a record that contains quotes or ends with a lone CR.
+func (r *Records) splitQuoted(data string) (size int, err error) {
 	r.fields = r.fields[:0]
 	lines, at := 0, 0
 	for {
@@ -149,7 +149,7 @@ func (r *Records) cutQuoted(data string) (size int, err error) {
 		if reason != "" && (r.eof || at < len(data)) {
 			return r.malformed(data, reason)
 		}
-		if !r.eof && (at == len(data) || at == len(data)-1 && data[at] == '\r') { // its LF may follow
+		if !r.eof && (at == len(data) || at == len(data)-1 && data[at] == '\r') { // an LF may follow
 			return 0, errMore
 		}
 		r.fields = append(r.fields, f)
@@ -168,7 +168,8 @@ func (r *Records) cutQuoted(data string) (size int, err error) {
 
 func (r *Records) ends(c byte) bool { return c == r.Separator || c == '\n' || c == '\r' }
 
-// quoted reads a field behind its first quote up to behind its last.
+// quoted parses a quoted field. at is the offset after the opening quote, and end the offset after
+// the closing one.
 func quoted(data string, at, lines int) (text string, end, seen int, reason string) {
 	for from := at; ; {
 		n := strings.IndexByte(data[at:], '"')
@@ -191,7 +192,7 @@ func quoted(data string, at, lines int) (text string, end, seen int, reason stri
 	}
 }
 
-// malformed passes over the line on which a record begins.
+// malformed skips the first line of a malformed record and returns its error.
 func (r *Records) malformed(data, reason string) (size int, err error) {
 	end := strings.IndexAny(data, "\r\n")
 	if !r.eof && (end < 0 || end == len(data)-1 && data[end] == '\r') {
@@ -205,7 +206,7 @@ func (r *Records) malformed(data, reason string) (size int, err error) {
 	return end + lineEnd(data[end:]), &RecordError{r.line, reason}
 }
 
-// lineEnd returns the size of the line end that data begin with.
+// lineEnd returns the size of the line ending at the start of data.
 func lineEnd(data string) int {
 	switch {
 	case strings.HasPrefix(data, "\r\n"):

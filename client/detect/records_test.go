@@ -9,7 +9,7 @@ import (
 	"testing/iotest"
 )
 
-// read prints all records of a text that comes from in: quoted fields in <>, with the line of each.
+// read formats all records of in, each with its line number and with quoted fields in <>.
 func read(all string, in io.Reader, separator byte) string {
 	var b strings.Builder
 	r := NewRecords(in, separator)
@@ -72,7 +72,7 @@ func TestMaxRecord(t *testing.T) {
 	}
 }
 
-// FuzzRecords reads the same however the bytes are cut.
+// FuzzRecords checks that the result does not depend on how the input is split into reads.
 func FuzzRecords(f *testing.F) {
 	f.Add("a,b\r\n1,\"x\"\"\r\ny\"\n\r,\n")
 	f.Fuzz(func(t *testing.T, in string) {

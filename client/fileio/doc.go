@@ -1,15 +1,17 @@
-// Package fileio reads files that go on growing, and those that take their place.
+// Package fileio reads compressed files, and tails log files across rotations.
 //
-//	app.log, app.log.1, app.log.2.gz --> Lines   --> finished lines, in order, from any place
-//	folders and files                --> Watcher --> something has changed
-//	data/2026-*.csv                  --> Expand  --> names
+//	app.log, app.log.1, app.log.2.gz --> Lines      --> complete lines, in order, from any position
+//	directories and files            --> Watcher    --> change notifications
+//	data/2026-*.csv                  --> Expand     --> file names
+//	gzip, zstd, bzip2 or zip         --> Decompress --> uncompressed bytes
 //
-// A line is given once it has ended. When a program turns to a new file (rename), or a copy is made
-// and the file emptied (copytruncate), the old lines come first, then the new ones; also those that
-// were written while nobody read. Compressed old files count too.
+// Lines returns a line only once it is terminated. When a log is rotated, by rename or by
+// copytruncate, it returns the rest of the old file before the lines of the new one. That includes
+// lines that were written while no reader was running, and rotated files that have been compressed.
 //
-// A file is known again by how it begins, never by its name: names move on with each turn.
+// Files and compression formats are recognised by their first bytes, never by name, because each
+// rotation changes the names.
 //
-// Lines has the methods of a source that can be read again from any place, so that a gateway needs
-// little more than to name its records. It knows nothing of networks, rows or formats.
+// Lines has the methods of a replayable gateway source. The package must never depend on networks,
+// rows or row formats.
 package fileio

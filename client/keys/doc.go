@@ -1,6 +1,4 @@
-// Package keys keeps Ed25519 keys in a folder, one file each, which only their owner can read.
+// Package keys stores Ed25519 keys in a directory, one per file, readable only by their owner.
 //
-//	name --> Keys.Load --> Key: signs
-//
-// It never sends or logs a private key, and never replaces a file.
+// It must never send or log a private key, and never overwrites a key file.
 package keys

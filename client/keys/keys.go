@@ -15,10 +15,10 @@ import (
 	"weir/client/api"
 )
 
-// maxKeyName is the longest name of a key, in bytes.
+// maxKeyName is the maximum length of a key name in bytes.
 const maxKeyName = 64
 
-// keyType is the only type of key so far.
+// keyType is the only supported key type.
 const keyType = "ed25519"
 
 // Key is a named Ed25519 key pair.
@@ -27,35 +27,35 @@ type Key struct {
 	Private ed25519.PrivateKey
 }
 
-// Public returns the public half, 32 bytes.
+// Public returns the 32-byte public key.
 func (k *Key) Public() api.Hex { return api.Hex(k.Private.Public().(ed25519.PublicKey)) }
 
-// GenerateKey makes a new key in memory.
+// GenerateKey generates a key without storing it.
 func GenerateKey(name string) (*Key, error) {
 	_, private, err := ed25519.GenerateKey(rand.Reader)
 	if err != nil {
-		return nil, fmt.Errorf("make a key: %w", err)
+		return nil, fmt.Errorf("generate a key: %w", err)
 	}
 	return &Key{Name: name, Private: private}, nil
 }
 
-// Keys is a folder of keys, one file NAME.json each with mode 0600.
+// Keys is a directory of keys. Each is stored in a file NAME.json with mode 0600.
 type Keys struct{ dir string }
 
-// HomeKeys returns the keys of a home directory. The folder need not exist yet.
+// HomeKeys returns the keys of a home directory. The key directory need not exist yet.
 func HomeKeys(home string) Keys { return Keys{filepath.Join(home, "keys")} }
 
-// KeysIn are the keys of a directory.
+// KeysIn returns the keys in dir.
 func KeysIn(dir string) Keys { return Keys{dir} }
 
-// keyFile is a key's form on disk.
+// keyFile is the on-disk format of a key.
 type keyFile struct {
 	Type    string  `json:"type"`
 	Public  api.Hex `json:"public"`
-	Private api.Hex `json:"private"` // the 32 bytes of the seed
+	Private api.Hex `json:"private"` // the 32-byte seed
 }
 
-// Create makes a new key and stores it. It never replaces one.
+// Create generates and stores a key. It fails if the name is taken.
 func (ks Keys) Create(name string) (*Key, error) {
 	k, err := GenerateKey(name)
 	if err != nil {
@@ -64,7 +64,7 @@ func (ks Keys) Create(name string) (*Key, error) {
 	return k, ks.Save(k)
 }
 
-// Save stores a key under its name. It never replaces one.
+// Save stores a key under its name. It fails if the name is taken.
 func (ks Keys) Save(k *Key) error {
 	path, err := ks.path(k.Name)
 	if err != nil {
@@ -77,7 +77,7 @@ func (ks Keys) Save(k *Key) error {
 		return fmt.Errorf("encode key %s: %w", k.Name, err)
 	}
 	if err := os.MkdirAll(ks.dir, 0o700); err != nil {
-		return fmt.Errorf("make the folder of keys: %w", err)
+		return fmt.Errorf("create the key directory: %w", err)
 	}
 	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 	switch {
@@ -93,7 +93,7 @@ func (ks Keys) Save(k *Key) error {
 	return nil
 }
 
-// Load reads the key of that name.
+// Load reads the named key.
 func (ks Keys) Load(name string) (*Key, error) {
 	path, err := ks.path(name)
 	if err != nil {
@@ -109,7 +109,7 @@ func (ks Keys) Load(name string) (*Key, error) {
 	}
 	var f keyFile
 	if err := json.Unmarshal(text, &f); err != nil {
-		// The text of a JSON error may quote the file, so it is left out.
+		// A JSON error may quote the private key, so it is not included.
 		return nil, fmt.Errorf("the file of key %s is damaged", name)
 	}
 	if f.Type != keyType || len(f.Private) != ed25519.SeedSize {
@@ -138,7 +138,7 @@ func (ks Keys) List() ([]string, error) {
 	return names, nil
 }
 
-// path returns the file of a key, after checking that its name is one.
+// path validates a key name and returns the path of its file.
 func (ks Keys) path(name string) (string, error) {
 	ok := name != "" && len(name) <= maxKeyName && name[0] != '.'
 	for _, c := range []byte(name) {

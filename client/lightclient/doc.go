@@ -1,15 +1,16 @@
-// Package lightclient keeps the newest header of a network that is proven from a trust root, and
-// knows which nodes have lied.
+// Package lightclient is a light client: it tracks the latest header of a network, verified from a
+// trust root, and records which nodes have sent invalid data.
 //
-//	genesis.json or HEIGHT:HASH ──► header ──► header ──► newest      GET /v1/way, any node
+//	genesis.json or HEIGHT:HASH ──► header ──► header ──► latest      GET /v1/way, any node
 //	                                                        │
 //	                         the same hash at two other nodes: witnesses
 //
-// A node answers only once there is a newer header, so nobody polls. Each header is signed by more
-// than 2/3 of the validators that the one before leads to (client/verify/comet). Of two headers of
-// one height that both hold, nobody can know which to trust: the Follower writes them down and
-// ends.
+// Requests are long polls, which a node answers once it has a newer header. Each header must be
+// signed by more than 2/3 of the voting power of the validator set established by its predecessor
+// (see client/verify/comet). If two valid headers have the same height, it is impossible to tell
+// which to trust, so the Follower saves both and stops.
 //
-// Times are judged here, by the clock of this machine: a header that is old or from the future, a
-// trust root whose keys may have leaked since. What a header proves is not looked at.
+// This package makes the checks that need the local clock: it detects stale headers, headers from
+// the future, and trust roots so old that their validators' keys may have leaked. It never
+// interprets the state that a header commits to.
 package lightclient

@@ -16,64 +16,64 @@ import (
 
 // Defaults and limits.
 const (
-	MaxLag      = time.Minute         // age of the newest header up to which answers rest on it
-	TrustPeriod = 14 * 24 * time.Hour // for which the keys of former validators are relied on
-	Witnesses   = 2                   // nodes that are asked for the same header
-	spacing     = time.Second         // between two headers, unless somebody waits for one
-	headsKept   = 256
+	MaxLag         = time.Minute         // maximum age of the latest header for serving queries
+	TrustPeriod    = 14 * 24 * time.Hour // how long the keys of former validators are trusted
+	Witnesses      = 2                   // number of other nodes asked to confirm a header
+	headerInterval = time.Second         // minimum interval between headers unless a caller is waiting
+	maxCachedHeads = 256
 )
 
-// Options say whom a Follower trusts and asks.
+// Options configures the trust root and the nodes of a Follower.
 type Options struct {
 	Root  comet.Root
 	Nodes *Nodes
-	// Witnesses is how many of the nodes must have the same header before an answer rests on it; 0:
-	// two are asked, and answers come also if none is there.
+	// Witnesses is the number of other nodes that must confirm a header before it is used. With 0, two
+	// are asked, but a header is accepted even if none responds.
 	Witnesses int
-	Dir       string // the newest header is kept here, and what proves a fork
+	Dir       string // directory for the latest header and for proofs of forks
 	Log       *slog.Logger
-	// Again is the command with which the user goes on from another trust root.
+	// Again returns the command line with which the user can restart from the given trust root.
 	Again func(root string) string
 }
 
-// Follower keeps the newest verified header.
+// Follower tracks the latest verified header of a network.
 type Follower struct {
 	Options
-	kept    *comet.Root // the header that was kept by an earlier run; nil: none
-	trusted time.Time   // of the newest header that was trusted
+	savedRoot *comet.Root // the header saved by an earlier run, or nil
+	trusted   time.Time   // time of the latest trusted header
 
-	mu    sync.Mutex
-	heads []*Head       // ascending; the last is the newest
-	moved chan struct{} // closed and replaced with every new one
-	hurry chan struct{} // somebody waits
-	saved time.Time
-	ended error
+	mu       sync.Mutex
+	heads    []*Head       // in ascending order of height
+	advanced chan struct{} // closed and replaced on each new header
+	hurry    chan struct{} // signals that a caller is waiting for a header
+	saved    time.Time
+	fatalErr error
 }
 
-// New returns a follower, which goes on from the header that it had kept.
+// New returns a Follower. It resumes from the header saved in Dir, if there is one.
 func New(o Options) (*Follower, error) {
-	f := &Follower{Options: o, moved: make(chan struct{}), hurry: make(chan struct{}, 1)}
+	f := &Follower{Options: o, advanced: make(chan struct{}), hurry: make(chan struct{}, 1)}
 	if g := o.Root.Genesis; g != nil {
-		f.trusted = moment(g.Time)
+		f.trusted = toTime(g.Time)
 	}
 	return f, f.restore()
 }
 
-// Run follows the network until ctx ends, and returns nil then. Its error is a *Fork, which At may
-// have met too, or says that the trust root is too old.
+// Run follows the network until ctx is done, and then returns nil. It fails with a *Fork, which may
+// also have been detected by At, or with an *Expired if the trust root is too old.
 func (f *Follower) Run(ctx context.Context) error {
 	wait := backoff.New()
-	var told time.Time // when it was last said that nothing comes
+	var lastWarning time.Time // when the lack of new headers was last logged
 	for ctx.Err() == nil {
 		began := time.Now()
 		err := f.step(ctx)
-		if why := f.end(err); why != nil {
+		if why := f.failIfFatal(err); why != nil {
 			return why
 		}
 		if err != nil {
-			if ctx.Err() == nil && time.Since(told) > time.Minute {
+			if ctx.Err() == nil && time.Since(lastWarning) > time.Minute {
 				f.Log.Warn("no newer header", "why", Plain(err.Error()))
-				told = time.Now()
+				lastWarning = time.Now()
 			}
 			_ = wait.Wait(ctx)
 			continue
@@ -82,15 +82,15 @@ func (f *Follower) Run(ctx context.Context) error {
 		select {
 		case <-ctx.Done():
 		case <-f.hurry:
-		case <-time.After(spacing - time.Since(began)):
+		case <-time.After(headerInterval - time.Since(began)):
 		}
 	}
 	f.save(true)
-	return f.end(nil)
+	return f.failIfFatal(nil)
 }
 
-// ends reports whether a follower cannot go on.
-func ends(err error) bool {
+// isFatal reports whether err prevents the follower from continuing.
+func isFatal(err error) bool {
 	if _, ok := errors.AsType[*Fork](err); ok {
 		return true
 	}
@@ -98,30 +98,31 @@ func ends(err error) bool {
 	return ok
 }
 
-// end ends the follower if it cannot go on after an error. It returns why it has ended, nil if it
-// has not.
-func (f *Follower) end(err error) error {
+// failIfFatal stops the follower if err is fatal. It returns the error that has stopped the
+// follower, or nil if it is still running.
+func (f *Follower) failIfFatal(err error) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if f.ended == nil && ends(err) {
-		f.ended = err
-		close(f.moved)
-		f.moved = make(chan struct{})
+	if f.fatalErr == nil && isFatal(err) {
+		f.fatalErr = err
+		close(f.advanced)
+		f.advanced = make(chan struct{})
 	}
-	return f.ended
+	return f.fatalErr
 }
 
-// over is what callers see of a follower that has ended.
-func over(why error) error { return &api.Error{SQLState: "58000", Message: why.Error()} }
+// stoppedError returns the error that callers receive once the follower has stopped.
+func stoppedError(why error) error { return &api.Error{SQLState: "58000", Message: why.Error()} }
 
-// step waits for a newer header, has it witnessed, and takes it.
+// step waits for a newer header, checks it against the witnesses and records it.
 func (f *Follower) step(ctx context.Context) error {
 	root := f.root()
 	var head *Head
 	var from *Node
 	err := f.Nodes.Ask(ctx, func(ctx context.Context, n *Node) (err error) {
 		head, err = fetch(ctx, n, root, 0)
-		if refusedWith(err, "55000") && root.Height != f.Root.Height { // it has forgotten our header
+		if refusedWith(err, "55000") && root.Height != f.Root.Height {
+			// the node has pruned our latest header
 			head, err = fetch(ctx, n, f.Root, 0)
 		}
 		from = n
@@ -133,7 +134,7 @@ func (f *Follower) step(ctx context.Context) error {
 	if err := f.witness(ctx, root, head, from); err != nil {
 		return err
 	}
-	if err := f.fresh(head); err != nil {
+	if err := f.checkTrustPeriod(head); err != nil {
 		return err
 	}
 	f.mu.Lock()
@@ -141,37 +142,37 @@ func (f *Follower) step(ctx context.Context) error {
 	if n := len(f.heads); n > 0 && head.Header.Height <= f.heads[n-1].Header.Height {
 		return fmt.Errorf("header %d is not newer than the last", head.Header.Height)
 	}
-	if f.heads = append(f.heads, head); len(f.heads) > headsKept {
+	if f.heads = append(f.heads, head); len(f.heads) > maxCachedHeads {
 		f.heads = slices.Clone(f.heads[1:])
 	}
-	close(f.moved)
-	f.moved = make(chan struct{})
+	close(f.advanced)
+	f.advanced = make(chan struct{})
 	f.saveLocked(false)
 	return nil
 }
 
-// root is what the next header is verified from.
+// root returns the trust root from which the next header is verified.
 func (f *Follower) root() comet.Root {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if n := len(f.heads); n > 0 {
 		return f.heads[n-1].Root()
 	}
-	if f.kept != nil {
-		return *f.kept
+	if f.savedRoot != nil {
+		return *f.savedRoot
 	}
 	return f.Root
 }
 
-// Newest returns the newest header whose state is that of a height or a later one, and waits for
-// it. It refuses one that is older than lag.
+// Newest waits until the latest header commits to the state of the given height or a later one, and
+// returns that header. It fails if the header is older than lag.
 func (f *Follower) Newest(ctx context.Context, state int64, lag time.Duration) (*Head, error) {
 	if lag == 0 {
 		lag = MaxLag
 	}
 	for {
 		f.mu.Lock()
-		moved, ended := f.moved, f.ended
+		moved, ended := f.advanced, f.fatalErr
 		var h *Head
 		if n := len(f.heads); n > 0 {
 			h = f.heads[n-1]
@@ -179,7 +180,7 @@ func (f *Follower) Newest(ctx context.Context, state int64, lag time.Duration) (
 		f.mu.Unlock()
 		switch {
 		case ended != nil:
-			return nil, over(ended)
+			return nil, stoppedError(ended)
 		case h != nil && h.State() >= state:
 			if age := time.Since(h.Time()); age > lag {
 				return nil, &api.Error{
@@ -203,7 +204,8 @@ func (f *Follower) Newest(ctx context.Context, state int64, lag time.Duration) (
 	}
 }
 
-// Next returns the first header that is known here whose state is above a height, and waits for it.
+// Next returns the first known header whose state is above the given height, waiting for one if
+// necessary.
 func (f *Follower) Next(ctx context.Context, after int64) (*Head, error) {
 	if _, err := f.Newest(ctx, after+1, MaxLag); err != nil {
 		return nil, err
@@ -214,7 +216,7 @@ func (f *Follower) Next(ctx context.Context, after int64) (*Head, error) {
 	return f.heads[i], nil
 }
 
-// At returns the header that signs the state of a height of the past.
+// At returns the header that commits to the state of a past height.
 func (f *Follower) At(ctx context.Context, state int64) (*Head, error) {
 	newest, err := f.Newest(ctx, 0, MaxLag)
 	if err != nil {
@@ -223,7 +225,7 @@ func (f *Follower) At(ctx context.Context, state int64) (*Head, error) {
 	root, height := f.Root, state+1
 	if state < 1 || height > newest.Header.Height || height < root.Height {
 		return nil, &api.Error{SQLState: "22023", Message: fmt.Sprintf(
-			"height %d is not proven from here: the headers of heights %d to %d are", state,
+			"height %d cannot be verified from this trust root: only heights %d to %d can", state,
 			max(root.Height-1, 1), newest.State())}
 	}
 	f.mu.Lock()
@@ -247,8 +249,8 @@ func (f *Follower) At(ctx context.Context, state int64) (*Head, error) {
 	if err == nil {
 		err = f.witness(ctx, root, head, from)
 	}
-	if why := f.end(err); why != nil {
-		return nil, over(why)
+	if why := f.failIfFatal(err); why != nil {
+		return nil, stoppedError(why)
 	}
 	if err != nil {
 		return nil, err

@@ -13,43 +13,44 @@ import (
 	"weir/client/verify/refusal"
 )
 
-// ahead is by how much the clock of a network may be ahead of this machine's.
-const ahead = time.Minute
+// maxClockDrift is how far the network's clock may be ahead of the local clock.
+const maxClockDrift = time.Minute
 
-// Head is a verified header and the state that it signs: that after the block before it.
+// Head is a verified header. Its app hash commits to the state after the preceding block.
 type Head struct {
 	comet.Signed
-	Now       time.Time // of the state's block
+	Now       time.Time // block time of that state
 	Proposer  comet.Address
-	Witnesses int // other nodes that have the same header
+	Witnesses int // number of other nodes that confirmed the header
 }
 
-// State is the height of the state.
+// State returns the height of the state that the header commits to.
 func (h *Head) State() int64 { return h.Header.Height - 1 }
 
-// Time is that of the header.
-func (h *Head) Time() time.Time { return moment(h.Header.Time) }
+// Time returns the timestamp of the header.
+func (h *Head) Time() time.Time { return toTime(h.Header.Time) }
 
-// Root names the header.
+// Root returns the header as a trust root.
 func (h *Head) Root() comet.Root {
 	return comet.Root{Height: h.Header.Height, Hash: h.Header.Hash()}
 }
 
-func moment(t comet.Time) time.Time { return time.Unix(t.Seconds, int64(t.Nanos)).UTC() }
+func toTime(t comet.Time) time.Time { return time.Unix(t.Seconds, int64(t.Nanos)).UTC() }
 
-// fetch asks a node for the way from a root to a header, 0: the newest, and judges it.
+// fetch requests the chain of headers from root to the given height, or to the latest if height is
+// 0, and verifies it.
 func fetch(ctx context.Context, n *Node, root comet.Root, height int64) (*Head, error) {
 	path := fmt.Sprintf("%s?height=%d&trust=%d", api.PathWay, height, root.Height)
 	b, err := n.Client.Ask(ctx, http.MethodGet, path, nil)
 	if err != nil {
 		return nil, err
 	}
-	h, err := judge(b, root, height)
+	h, err := verifyChain(b, root, height)
 	return h, Judge(err, "headers", max(height, root.Height), b)
 }
 
-// judge verifies an answer that leads from a root to a header.
-func judge(b []byte, root comet.Root, height int64) (*Head, error) {
+// verifyChain verifies an encoded chain of headers that leads from root to the given height.
+func verifyChain(b []byte, root comet.Root, height int64) (*Head, error) {
 	w, err := ranges.DecodeWay(b)
 	if err != nil {
 		return nil, err
@@ -61,7 +62,7 @@ func judge(b []byte, root comet.Root, height int64) (*Head, error) {
 	h := &Head{}
 	if len(all) > 0 {
 		h.Signed = all[len(all)-1]
-	} else { // the root itself, whoever signed it
+	} else { // the root itself, which is trusted regardless of signatures
 		h.SignedHeader = w.Chain.Final
 	}
 	top, before := &h.Header, &w.Before
@@ -74,10 +75,10 @@ func judge(b []byte, root comet.Root, height int64) (*Head, error) {
 			before.Height)
 	case len(top.AppHash) != comet.HashSize:
 		return nil, refusal.New(refusal.Height, "header %d signs no state", top.Height)
-	case time.Until(h.Time()) > ahead: // no lie: it is this clock that may be wrong
+	case time.Until(h.Time()) > maxClockDrift: // not the node's fault: the local clock may be wrong
 		return nil, fmt.Errorf("header %d is %s ahead of the clock of this machine: set the clock",
 			top.Height, time.Until(h.Time()).Round(time.Second))
 	}
-	h.Now, h.Proposer = moment(before.Time), before.Proposer
+	h.Now, h.Proposer = toTime(before.Time), before.Proposer
 	return h, nil
 }

@@ -19,39 +19,40 @@ import (
 	"weir/client/verify/refusal"
 )
 
-// Limits of what a node can cost.
+// Limits on the delay that a faulty node can cause.
 const (
-	AnswerWait = 10 * time.Second // for one answer of one node, by default
-	LeftOut    = time.Hour        // for which a node that has lied is not asked
+	AnswerWait = 10 * time.Second // default timeout of a request to one node
+	LeftOut    = time.Hour        // how long a node is banned after an invalid response
 )
 
-// Node is one node, which may lie.
+// Node is an untrusted node.
 type Node struct {
 	URL string
 	*client.Client
-	until atomic.Int64 // unix nanoseconds up to which it is not asked
+	bannedUntil atomic.Int64 // end of its ban, in Unix nanoseconds
 }
 
-// Present reports whether the node is asked.
-func (n *Node) Present() bool { return time.Now().UnixNano() >= n.until.Load() }
+// Present reports whether the node may be asked, that is, whether it is not banned.
+func (n *Node) Present() bool { return time.Now().UnixNano() >= n.bannedUntil.Load() }
 
-// Nodes are those that are asked.
+// Nodes is the set of nodes that a light client queries.
 type Nodes struct {
 	All  []*Node
-	Dir  string        // where lies are kept
-	Log  *slog.Logger  // warns of them
-	Wait time.Duration // for one answer of one node
+	Dir  string        // directory in which invalid responses are saved
+	Log  *slog.Logger  // receives warnings about invalid responses
+	Wait time.Duration // timeout of a request to one node
 	next atomic.Uint32
 }
 
-// Dial returns the nodes at some URLs. It connects to none yet; dial makes the client of one.
+// Dial returns the nodes at the given URLs, without connecting to them. dial creates the client for
+// one URL.
 func Dial(
 	urls []string, dial func(...string) (*client.Client, error), dir string, log *slog.Logger,
 ) (*Nodes, error) {
 	out := &Nodes{Dir: dir, Log: log, Wait: AnswerWait}
 	for i, u := range urls {
 		same := func(o string) bool { return strings.TrimRight(o, "/") == strings.TrimRight(u, "/") }
-		if slices.ContainsFunc(urls[:i], same) { // it cannot be a witness of itself
+		if slices.ContainsFunc(urls[:i], same) { // a node must not be its own witness
 			continue
 		}
 		c, err := dial(u)
@@ -62,27 +63,28 @@ func Dial(
 		out.All = append(out.All, &Node{URL: u, Client: c})
 	}
 	if len(out.All) == 0 {
-		return nil, errors.New("no node is named: add --node URL")
+		return nil, errors.New("no node is specified: add --node URL")
 	}
 	return out, nil
 }
 
-// Lie is an answer that does not prove what it says.
+// Lie is the error for a response whose proof fails verification.
 type Lie struct {
-	About  string // "rows of usage"
+	About  string // what was requested, such as "rows of usage"
 	Height int64
-	File   []byte // the answer
+	File   []byte // the raw response
 	Why    error
 }
 
 // Error implements error.
 func (l *Lie) Error() string { return fmt.Sprintf("%s do not prove: %v", l.About, l.Why) }
 
-// ErrNobody is that no node has given a provable answer. What the last one said comes with it.
+// ErrNobody reports that no node returned a verifiable response. It is wrapped together with the
+// error of the last node.
 var ErrNobody = errors.New("no node gave a provable answer")
 
-// Ask lets each node answer in turn until one does. A node that lies is left out for LeftOut, one
-// that fails is asked last the next time.
+// Ask calls ask for each node in turn until it succeeds. A node that sends an invalid proof is
+// banned for LeftOut. The next call starts with the node that succeeded.
 func (n *Nodes) Ask(ctx context.Context, ask func(ctx context.Context, from *Node) error) error {
 	var last error
 	start := int(n.next.Load())
@@ -111,7 +113,7 @@ func (n *Nodes) Ask(ctx context.Context, ask func(ctx context.Context, from *Nod
 	return fmt.Errorf("%w: %w", ErrNobody, last)
 }
 
-// Try lets one node answer.
+// Try calls ask for one node, with a timeout, and bans the node if its proof is invalid.
 func (n *Nodes) Try(
 	ctx context.Context, node *Node, ask func(ctx context.Context, from *Node) error,
 ) error {
@@ -119,19 +121,19 @@ func (n *Nodes) Try(
 	defer cancel()
 	err := ask(one, node)
 	if lie, ok := errors.AsType[*Lie](err); ok {
-		kept := n.leaveOut(node, lie)
-		if hear, ok := ctx.Value(earKey{}).(func(*Caught)); ok {
-			hear(&Caught{node.URL, lie, kept})
+		savedAs := n.ban(node, lie)
+		if handler, ok := ctx.Value(lieHandlerKey{}).(func(*Caught)); ok {
+			handler(&Caught{node.URL, lie, savedAs})
 		}
 	}
 	return err
 }
 
-// Caught is a node with its lie.
+// Caught identifies a node together with its invalid response.
 type Caught struct {
 	URL string
 	*Lie
-	Kept string // where the answer is kept
+	Kept string // the file in which the response is saved
 }
 
 // Error implements error.
@@ -139,22 +141,22 @@ func (c *Caught) Error() string {
 	return fmt.Sprintf("%s sent %s that do not prove", c.URL, c.About)
 }
 
-type earKey struct{}
+type lieHandlerKey struct{}
 
-// Hearing lets whoever asks nodes within ctx hear of the lies that he is told.
-func Hearing(ctx context.Context, hear func(*Caught)) context.Context {
-	return context.WithValue(ctx, earKey{}, hear)
+// WithLieHandler returns a context that makes requests report each invalid response to handler.
+func Hearing(ctx context.Context, handler func(*Caught)) context.Context {
+	return context.WithValue(ctx, lieHandlerKey{}, handler)
 }
 
-// leaveOut asks a node no more for a while, and keeps what it said in a file that it names.
-func (n *Nodes) leaveOut(node *Node, lie *Lie) (kept string) {
-	node.until.Store(time.Now().Add(LeftOut).UnixNano())
+// ban excludes a node for LeftOut, saves its invalid response, and returns the name of the file.
+func (n *Nodes) ban(node *Node, lie *Lie) (savedAs string) {
+	node.bannedUntil.Store(time.Now().Add(LeftOut).UnixNano())
 	host := node.URL
 	if u, err := url.Parse(node.URL); err == nil {
 		host = u.Host
 	}
 	name := filepath.Join(n.Dir, "lies", fmt.Sprintf("%d-%s.weir", lie.Height,
-		strings.Map(plain, host)))
+		strings.Map(fileNameRune, host)))
 	err := os.MkdirAll(filepath.Dir(name), 0o700)
 	if err == nil {
 		err = os.WriteFile(name, lie.File, 0o600)
@@ -167,8 +169,8 @@ func (n *Nodes) leaveOut(node *Node, lie *Lie) (kept string) {
 	return name
 }
 
-// plain keeps what is safe in the name of a file.
-func plain(c rune) rune {
+// fileNameRune replaces characters that are unsafe in a file name.
+func fileNameRune(c rune) rune {
 	switch {
 	case c >= '0' && c <= '9', c >= 'a' && c <= 'z', c >= 'A' && c <= 'Z', c == '.', c == '-':
 		return c
@@ -176,11 +178,11 @@ func plain(c rune) rune {
 	return '_'
 }
 
-// plainRunes is how long a text of a node is told at most.
+// plainRunes is the length at which Plain truncates a text.
 const plainRunes = 300
 
-// Plain is a text of a node with nothing in it that steers a terminal or imitates other text, and
-// not longer than a line.
+// Plain sanitises untrusted text from a node for display. It replaces non-printable characters,
+// which could control a terminal or spoof other output, and truncates the text.
 func Plain(text string) string {
 	text = strings.Map(func(c rune) rune {
 		if unicode.IsPrint(c) {
@@ -194,7 +196,7 @@ func Plain(text string) string {
 	return text
 }
 
-// Judge turns the refusal of an answer into a lie; other errors stay.
+// AsLie wraps a verification failure in a *Lie, and returns other errors unchanged.
 func Judge(err error, about string, height int64, file []byte) error {
 	if _, ok := errors.AsType[*refusal.Error](err); ok {
 		return &Lie{About: about, Height: height, File: file, Why: err}
@@ -202,7 +204,7 @@ func Judge(err error, about string, height int64, file []byte) error {
 	return err
 }
 
-// refusedWith reports whether a node has refused with a SQLSTATE.
+// refusedWith reports whether err is a node's error with the given SQLSTATE.
 func refusedWith(err error, state string) bool {
 	e, ok := errors.AsType[*api.Error](err)
 	return ok && e.SQLState == state

@@ -7,7 +7,7 @@ import (
 	"weir/client"
 )
 
-// TestDial: a node that is named twice is one, which is no witness of itself.
+// TestDial checks that a node that is listed twice counts once, so it cannot be its own witness.
 func TestDial(t *testing.T) {
 	urls := []string{
 		"http://127.0.0.1:1", "http://127.0.0.1:2/", "http://127.0.0.1:1/", "http://127.0.0.1:2",
@@ -18,7 +18,8 @@ func TestDial(t *testing.T) {
 	}
 }
 
-// TestPlain: a text of a node cannot steer a terminal, turn the direction of text or fill a log.
+// TestPlain checks that text from a node cannot control a terminal, change the text direction or
+// flood a log.
 func TestPlain(t *testing.T) {
 	long := strings.Repeat("ü", plainRunes)
 	for text, want := range map[string]string{

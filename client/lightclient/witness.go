@@ -13,27 +13,28 @@ import (
 	"weir/client/verify/comet"
 )
 
-// witnessWait is how long a witness may take.
+// witnessWait is the timeout for a witness to respond.
 const witnessWait = 2 * time.Second
 
-// Fork is that a network has two headers of one height. More than a third of its voting power has
-// signed both.
+// Fork reports two valid headers for the same height, which implies that more than a third of the
+// voting power signed both.
 type Fork struct {
 	Height int64
-	File   string // has both: weir report hands it in
+	File   string // contains both headers, for weir report to submit
 }
 
 // Error implements error.
 func (e *Fork) Error() string {
 	return fmt.Sprintf("the network has two headers of height %d: more than a third of the voting "+
-		"power signed both. Hand %s in with weir report, and ask the organisations which one holds",
+		"power signed both. Submit %s with weir report, and ask the organisations which one is valid",
 		e.Height, e.File)
 }
 
-// ExitCode is the exit status of a process that ends with it.
+// ExitCode returns the exit status of a process that fails with this error.
 func (e *Fork) ExitCode() int { return 3 }
 
-// witness asks other nodes for the header of the same height. No answer counts as no witness.
+// witness asks other nodes for the header of the same height and counts those that confirm it. A
+// node that does not respond is not counted.
 func (f *Follower) witness(ctx context.Context, root comet.Root, h *Head, from *Node) error {
 	ctx, cancel := context.WithTimeout(ctx, witnessWait)
 	defer cancel()
@@ -68,8 +69,8 @@ func (f *Follower) witness(ctx context.Context, root comet.Root, h *Head, from *
 	return nil
 }
 
-// compare asks a node for its header of a height, which must be the same one. Another one is a fork
-// if it holds too, from where ours does or from the root of all trust, else a lie.
+// compare checks that a node has the same header as h. A different header is a fork if it verifies
+// too, either from root or from the original trust root; otherwise it is a Lie.
 func (f *Follower) compare(ctx context.Context, n *Node, root comet.Root, h *Head) error {
 	other, err := fetch(ctx, n, root, h.Header.Height)
 	if _, lies := errors.AsType[*Lie](err); lies && root.Height != f.Root.Height {
@@ -83,7 +84,7 @@ func (f *Follower) compare(ctx context.Context, n *Node, root comet.Root, h *Hea
 	return f.fork(h, other)
 }
 
-// fork writes down two headers of one height.
+// fork saves two conflicting headers to a file and returns a *Fork.
 func (f *Follower) fork(a, b *Head) error {
 	attack := verify.Attack{a.Signed, b.Signed}
 	name := filepath.Join(f.Dir, fmt.Sprintf("fork-%d.weir", a.Header.Height))

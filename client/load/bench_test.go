@@ -10,11 +10,11 @@ import (
 	"weir/internal/cputime"
 )
 
-// BenchmarkLoad loads the million rows of docs/reference/performance.md into one validator in this
-// process.
+// BenchmarkLoad loads the million rows of docs/reference/performance.md into one in-process
+// validator.
 func BenchmarkLoad(b *testing.B) {
 	const rows = 1_000_000
-	p := newPlant(b)
+	p := newFixture(b)
 	var text bytes.Buffer
 	text.WriteString("at,meter,kwh\n")
 	start := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)

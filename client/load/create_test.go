@@ -26,7 +26,7 @@ func TestStatement(t *testing.T) {
 			t.Errorf("%q: %v", text, err)
 			continue
 		}
-		sql, notes := statement("s", cols)
+		sql, notes := streamStatement("s", cols)
 		got := strings.Join(strings.Fields(sql), " ")
 		got = strings.TrimSuffix(strings.TrimPrefix(got, "CREATE STREAM s ( "), " )")
 		if len(notes) > 0 {

@@ -1,18 +1,32 @@
-// Package load takes files into a stream, as people have them: compressed or not, loaded before or
-// in part, with bad rows, or still growing.
+// Package load loads CSV, NDJSON, Excel and Parquet files into a stream or table, each row exactly
+// once. A file may be compressed, partly loaded already, contain bad rows, or still be growing.
 //
-//	file --> files.Open --> files.Loader --> network       Job.Run: a file, once
-//	  ^            '-- bad rows --> FILE.bad.csv  |        Job.Follow: and what comes to it
-//	  '-- again, where another writer came between'        Job.Statement: a stream for it
+//	file --> OpenFile --> loader --> client.Writer     Job.Run: load a file once
+//	  ^         '-- bad rows --> FILE.bad.csv  |       Job.Follow: also load what is appended
+//	  '-- reopened after a lane conflict ------'       Job.Statement: infer a CREATE statement
 //
-// In go the names of files and a Job; out come a Result and what there is to say on the way. It
-// must never send a row that is in already, or drop one: what is bad goes aside, or refuses the
-// file. Columns to seal are encrypted behind files.Open, once readers can find their keys.
+// A Job takes file names and returns a Result. It must never send a row that is already committed,
+// and never drop one: a bad row is either written to a file of bad rows or causes the file to be
+// refused. Columns to be sealed are encrypted after parsing, once their readers can obtain the
+// keys.
 //
-// How far a file has been read stands in the network, in the body that has its rows, so that both
-// are in or neither is. A note beside the file or at the client could differ from what is in, and
-// another machine would not have it. The number of rows in a lane does not say where in a file they
-// end.
+// # Formats
 //
-// Programs that want the lines of a log, and no rows, use package tail.
+// Workbooks and Parquet files are converted to typed CSV text, in which strings are quoted and all
+// other values are not. Header detection, bad rows and resumption therefore work in the same way
+// for every format. The conversion is repeated to compute fingerprints, which costs time but no
+// memory or disk space.
+//
+// Package detect infers the format from the data. Where the data is ambiguous, the load is refused
+// with the flag that resolves it; nothing is guessed.
+//
+// # Resuming
+//
+// The position up to which a file has been read is stored in the network, in the same transaction
+// as the rows, so that both are committed or neither is. A checkpoint file on the client could
+// diverge from what is committed, and would not be available on another machine. A lane's row count
+// is not enough either, since it does not identify an offset in a file. A file is recognised by
+// hashes of its text, never by its name or modification time.
+//
+// To read the lines of a log without parsing rows, use package fileio.
 package load

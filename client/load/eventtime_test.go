@@ -6,10 +6,11 @@ import (
 	"testing"
 )
 
-// The rows of a file never make each other late, whatever their order, also behind the part that is
-// checked first and by a time that the loader generates. A sorted file closes windows as it loads.
+// The rows of a file must never make each other late, whatever their order. That includes rows
+// after the part that is validated first, and event times in a generated column. A sorted file
+// closes windows as it loads.
 func TestRowsOfOneFileAreNeverLate(t *testing.T) {
-	p := newPlant(t)
+	p := newFixture(t)
 	const rows, first = 20_000, 1_704_067_200_000
 	for i, c := range []struct {
 		checked int64

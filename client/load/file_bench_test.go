@@ -8,7 +8,8 @@ import (
 	"weir/client/load"
 )
 
-// BenchmarkOpen reads a clean file as weir load does: found out, checked and given.
+// BenchmarkOpen reads a valid file as weir load does: it detects the format, validates the rows and
+// returns them.
 func BenchmarkOpen(b *testing.B) {
 	s := schemaOf(b, readings)
 	const rows = 100_000

@@ -17,17 +17,18 @@ import (
 )
 
 const (
-	// gathered is how long rows wait for others that go with them.
-	gathered = 500 * time.Millisecond
-	// ending is how long rows that are under way may take once the load is ended.
-	ending = 10 * time.Second
-	// toldEach is how often a line says how many rows came.
-	toldEach = 10 * time.Second
+	// linger is how long to wait after a change, so that more rows go into one batch.
+	linger = 500 * time.Millisecond
+	// drainTimeout is how long batches in flight may take after the load is cancelled.
+	drainTimeout = 10 * time.Second
+	// reportInterval is the minimum interval between progress messages.
+	reportInterval = 10 * time.Second
 )
 
-// Follow loads files and whatever is written to them, and new files that fit a pattern, until ctx
-// ends: then what is under way comes in, and the next load goes on behind it. A line counts once it
-// has ended. Where a program turns to a new file, the old one comes first; see package tail.
+// Follow loads files, rows that are appended to them, and new files that match a pattern, until ctx
+// is done. It then waits for the batches in flight, so that the next load resumes after them. A
+// line is loaded once it is terminated. After a log rotation the old file is finished first; see
+// package fileio.
 func (j Job) Follow(ctx context.Context, patterns []string) (*Result, error) {
 	f := &follower{run: run{Job: j}, patterns: patterns, watch: fileio.NewWatcher(), start: time.Now()}
 	f.res = Result{Relation: j.Writer.Relation, Writer: j.Writer.Writer}
@@ -40,7 +41,7 @@ func (j Job) Follow(ctx context.Context, patterns []string) (*Result, error) {
 		case !client.Moved(err):
 			return &f.res, err
 		case left == 0:
-			return &f.res, taken(j.Writer.Writer, err)
+			return &f.res, writerInUseError(j.Writer.Writer, err)
 		case f.res.Rows > before:
 			left = Attempts
 		}
@@ -50,26 +51,26 @@ func (j Job) Follow(ctx context.Context, patterns []string) (*Result, error) {
 // follower loads several files through one writer.
 type follower struct {
 	run
-	patterns []string
-	watch    *fileio.Watcher
-	start    time.Time
-	told     time.Time // when a line said how many rows came
-	rows     uint64    // of which it spoke
+	patterns     []string
+	watch        *fileio.Watcher
+	start        time.Time
+	reportedAt   time.Time // time of the last progress message
+	reportedRows uint64    // row count in that message
 
-	w      *client.Writer
-	config FileConfig
-	aside  *badFile
-	open   []*followed
+	w       *client.Writer
+	config  FileConfig
+	badRows *badFile
+	open    []*followedFile
 }
 
-// followed is a file that has been read to its end, for now.
-type followed struct {
+// followedFile is a file that has been read to its current end.
+type followedFile struct {
 	in     *input
-	info   os.FileInfo // as it was when it was read
-	src    *File       // nil: not yet, or it is no text that grows
+	info   os.FileInfo // as of the last read
+	src    *File       // nil if not opened yet, or if the format cannot grow
 	loader *loader
-	ended  bool // its last line counts without a line end
-	again  bool // it could not be read while it was written
+	ended  bool // an unterminated last line counts as complete
+	retry  bool // opening failed while it was being written; retry later
 }
 
 func (f *follower) attempt(ctx context.Context) (err error) {
@@ -86,70 +87,70 @@ func (f *follower) attempt(ctx context.Context) (err error) {
 	}
 	defer f.w.Close()
 	defer f.close()
-	f.aside = &badFile{name: unpacked(f.patterns[0])}
-	defer f.aside.close()
+	f.badRows = &badFile{name: trimCompressedExt(f.patterns[0])}
+	defer f.badRows.close()
 	counted := false
-	if f.config, counted, err = f.run.config(f.w, f.aside.add); err != nil {
+	if f.config, counted, err = f.run.config(f.w, f.badRows.add); err != nil {
 		return err
 	}
 	if counted {
 		return errors.New("the network runs protocol version 1: --follow requires version 2")
 	}
 	for {
-		err := f.round(ctx)
+		err := f.loadAll(ctx)
 		if client.Moved(err) {
-			return errors.Join(err, f.aside.discard())
+			return errors.Join(err, f.badRows.discard())
 		}
 		if err != nil && ctx.Err() == nil {
 			return err
 		}
 		if ctx.Err() != nil {
-			defer time.AfterFunc(ending, stop).Stop()
-			f.res.Aside, f.res.BadFile = f.aside.rows, f.aside.path
+			defer time.AfterFunc(drainTimeout, stop).Stop()
+			f.res.Aside, f.res.BadFile = f.badRows.rows, f.badRows.path
 			return f.w.Flush()
 		}
 		if err := f.w.Flush(); err != nil {
 			return err
 		}
-		f.tell()
+		f.reportProgress()
 		f.wait(ctx)
 	}
 }
 
-// wait returns when there may be more to read.
+// wait blocks until there may be more to read.
 func (f *follower) wait(ctx context.Context) {
-	for _, o := range f.open { // a last line without a line end counts after a while
-		if o.src != nil && !o.ended || o.again {
+	for _, o := range f.open { // an unterminated last line is loaded after a timeout
+		if o.src != nil && !o.ended || o.retry {
 			var stop context.CancelFunc
-			ctx, stop = context.WithDeadline(ctx, o.info.ModTime().Add(writtenFor+time.Second))
+			ctx, stop = context.WithDeadline(ctx, o.info.ModTime().Add(quietPeriod+time.Second))
 			defer stop()
 		}
 	}
 	if f.watch.Wait(ctx) == nil {
 		select {
-		case <-time.After(gathered):
+		case <-time.After(linger):
 		case <-ctx.Done():
 		}
 	}
 }
 
-// tell says now and then how many rows came.
-func (f *follower) tell() {
-	if now := time.Now(); f.res.Rows > f.rows && now.Sub(f.told) >= toldEach {
+// reportProgress periodically prints the number of committed rows.
+func (f *follower) reportProgress() {
+	if now := time.Now(); f.res.Rows > f.reportedRows && now.Sub(f.reportedAt) >= reportInterval {
 		fmt.Fprintf(f.Out, "rows committed by block %d: %d\n", f.res.Height, f.res.Rows)
-		f.told, f.rows = now, f.res.Rows
+		f.reportedAt, f.reportedRows = now, f.res.Rows
 	}
 }
 
 func (f *follower) close() {
 	for _, o := range f.open {
-		_ = o.in.Close() // it was only read
+		_ = o.in.Close() // read-only
 	}
 	f.open = nil
 }
 
-// round loads what files have that they had not before, the oldest file first.
-func (f *follower) round(ctx context.Context) error {
+// loadAll loads the new rows of all files, oldest file first.
+func (f *follower) loadAll(ctx context.Context) error {
 	for _, pattern := range f.patterns {
 		list, err := f.list(pattern)
 		if err != nil {
@@ -162,12 +163,12 @@ func (f *follower) round(ctx context.Context) error {
 			}
 		}
 	}
-	f.config.New = true // what comes from here on is no changed file, but another one
+	f.config.New = true // from now on, a file that differs is a new file, not a modified one
 	return nil
 }
 
-// list returns the files of a pattern, the oldest first, or a file with those that it was before,
-// as far as one of them is in.
+// list returns the files that match a pattern, oldest first. For a plain file name, it returns the
+// file preceded by its rotated predecessors, back to the newest one that has committed rows.
 func (f *follower) list(pattern string) ([]fileio.File, error) {
 	names, err := fileio.Expand(pattern)
 	if err != nil {
@@ -175,18 +176,18 @@ func (f *follower) list(pattern string) ([]fileio.File, error) {
 	}
 	f.watch.Add(fileio.Folder(pattern))
 	if len(names) == 1 && names[0] == pattern {
-		if f.Format == "" { // endings such as .1 say nothing
+		if f.Format == "" { // rotation suffixes such as .1 hide the format
 			f.Format = strings.TrimPrefix(filepath.Ext(pattern), ".")
 		}
-		all := fileio.Turns(pattern)
+		all := fileio.Rotations(pattern)
 		log := all[len(all)-1]
-		if log.Info == nil && f.told.IsZero() && len(f.open) == 0 {
+		if log.Info == nil && f.reportedAt.IsZero() && len(f.open) == 0 {
 			_, err := os.Stat(pattern)
 			return nil, err
 		}
 		from := len(all) - 1
 		for i := from - 1; i >= 0; i-- {
-			if !fileio.Copied(all[i], log) && f.known(all[i]) {
+			if !fileio.Copied(all[i], log) && f.wasLoaded(all[i]) {
 				from = i
 				break
 			}
@@ -197,7 +198,7 @@ func (f *follower) list(pattern string) ([]fileio.File, error) {
 	}
 	var list []fileio.File
 	for _, name := range names {
-		if aside.MatchString(name) {
+		if badFileName.MatchString(name) {
 			continue
 		}
 		if info, err := os.Stat(name); err == nil && info.Mode().IsRegular() {
@@ -210,9 +211,10 @@ func (f *follower) list(pattern string) ([]fileio.File, error) {
 	return list, nil
 }
 
-// known reports whether rows of a file are in.
-func (f *follower) known(file fileio.File) bool {
-	if slices.ContainsFunc(f.open, func(o *followed) bool { return os.SameFile(o.info, file.Info) }) {
+// wasLoaded reports whether some rows of a file have been loaded.
+func (f *follower) wasLoaded(file fileio.File) bool {
+	if slices.ContainsFunc(f.open,
+		func(o *followedFile) bool { return os.SameFile(o.info, file.Info) }) {
 		return true
 	}
 	in, err := os.Open(file.Name)
@@ -228,18 +230,19 @@ func (f *follower) known(file fileio.File) bool {
 	if f.seal != nil {
 		_, schema, err = f.newSealer(schema)
 	}
-	return err == nil && known(in, schema, config)
+	return err == nil && wasLoaded(in, schema, config)
 }
 
-// load loads what a file has that it had not before. Nothing follows the last one yet.
+// load loads the new rows of a file. last is set if no newer file has any data.
 func (f *follower) load(ctx context.Context, file fileio.File, last bool) error {
-	at := slices.IndexFunc(f.open, func(o *followed) bool { return os.SameFile(o.info, file.Info) })
+	at := slices.IndexFunc(f.open,
+		func(o *followedFile) bool { return os.SameFile(o.info, file.Info) })
 	if at >= 0 {
 		o := f.open[at]
-		ended := !last || time.Since(file.Info.ModTime()) > writtenFor
+		ended := !last || time.Since(file.Info.ModTime()) > quietPeriod
 		same := o.info.Size() == file.Info.Size() && o.info.ModTime().Equal(file.Info.ModTime())
 		switch {
-		case same && (o.ended || !ended || o.src == nil && !o.again):
+		case same && (o.ended || !ended || o.src == nil && !o.retry):
 			return nil
 		case o.src != nil && file.Info.Size() >= o.info.Size():
 			o.info, o.ended = file.Info, ended
@@ -247,26 +250,26 @@ func (f *follower) load(ctx context.Context, file fileio.File, last bool) error 
 				return err
 			}
 		}
-		_ = o.in.Close() // emptied, or written anew: it is known by its text from here on
+		_ = o.in.Close() // truncated or rewritten: reopen it and match it by its text
 		f.open = slices.Delete(f.open, at, at+1)
 	}
 	in, err := open(ctx, file.Name, nil)
 	if errors.Is(err, os.ErrNotExist) {
-		return nil // gone meanwhile
+		return nil // removed in the meantime
 	}
 	if err != nil {
 		return err
 	}
 	f.watch.Add(file.Name)
-	o := &followed{in: in, info: file.Info}
-	f.name, f.run.told = file.Name, false
+	o := &followedFile{in: in, info: file.Info}
+	f.name, f.run.notesPrinted = file.Name, false
 	config := f.config
-	config.Follow = grows(in)
+	config.Follow = canGrow(in)
 	f.open = append(f.open, o)
 	src, err := f.run.open(f.w, in, config)
-	switch fresh := time.Since(file.Info.ModTime()) < writtenFor; {
+	switch fresh := time.Since(file.Info.ModTime()) < quietPeriod; {
 	case errors.Is(err, errEmpty) || err != nil && !config.Follow && fresh:
-		o.again = !errors.Is(err, errEmpty)
+		o.retry = !errors.Is(err, errEmpty)
 		return nil // it is still being written
 	case err != nil:
 		return err
@@ -280,21 +283,21 @@ func (f *follower) load(ctx context.Context, file fileio.File, last bool) error 
 	return f.send(ctx, o)
 }
 
-// more loads the rows behind those that were there.
-func (f *follower) more(ctx context.Context, o *followed) error {
+// more loads the rows that have been appended since the last read.
+func (f *follower) more(ctx context.Context, o *followedFile) error {
 	o.src.More(o.ended)
 	return f.send(ctx, o)
 }
 
-// send loads the rows up to the present end, and keeps the place behind them for files that are
-// opened later.
-func (f *follower) send(ctx context.Context, o *followed) error {
+// send loads the rows up to the current end of the file, and records the resulting position for
+// files that are opened later.
+func (f *follower) send(ctx context.Context, o *followedFile) error {
 	n, err := o.loader.Run(ctx)
 	if p := o.loader.Position(); n > 0 {
-		f.config.Places = append(slices.DeleteFunc(f.config.Places, func(q client.Position) bool {
+		f.config.Positions = append(slices.DeleteFunc(f.config.Positions, func(q client.Position) bool {
 			return q.Source == p.Source
 		}), p)
-		f.config.Unplaced = nil
+		f.config.Untracked = nil
 	}
 	return err
 }

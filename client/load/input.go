@@ -14,14 +14,14 @@ import (
 	"weir/client/fileio"
 )
 
-// Stdin is the name that stands for standard input, which is CSV unless the format says otherwise.
+// Stdin is the file name for standard input, whose format defaults to CSV.
 const Stdin = "-"
 
-// aside are the names that Job gives to files with bad rows.
-var aside = regexp.MustCompile(`\.bad[0-9]*\.[^.]+$`)
+// badFileName matches the names of the files to which a Job writes bad rows.
+var badFileName = regexp.MustCompile(`\.bad[0-9]*\.[^.]+$`)
 
-// Expand returns the files that patterns name, for shells that do not: in order, and each once. Bad
-// rows that were put aside are no files to load unless they are named.
+// Expand expands glob patterns, for shells that do not. It returns the names in order and without
+// duplicates. Files of bad rows are included only if they are named explicitly.
 func Expand(patterns []string) (names []string, err error) {
 	for _, pattern := range patterns {
 		if pattern == Stdin {
@@ -33,10 +33,10 @@ func Expand(patterns []string) (names []string, err error) {
 			return nil, fmt.Errorf("%s: %w", pattern, err)
 		}
 		if len(list) != 1 || list[0] != pattern {
-			list = slices.DeleteFunc(list, func(name string) bool { return aside.MatchString(name) })
+			list = slices.DeleteFunc(list, func(name string) bool { return badFileName.MatchString(name) })
 		}
 		if len(list) == 0 {
-			return nil, fmt.Errorf("no file has a name such as %s", pattern)
+			return nil, fmt.Errorf("no file matches %s", pattern)
 		}
 		for _, name := range list {
 			if !slices.Contains(names, name) {
@@ -47,20 +47,21 @@ func Expand(patterns []string) (names []string, err error) {
 	return names, nil
 }
 
-// input is what a file has, read as often as it takes.
+// input is an input file that can be read repeatedly.
 type input struct {
 	*os.File
 	copied bool
 }
 
-// open opens a file. What can be read only once, such as a pipe, is copied to its end first.
+// open opens a file. Input that can be read only once, such as a pipe, is first copied to a
+// temporary file.
 func open(ctx context.Context, name string, stdin io.Reader) (*input, error) {
 	if name == Stdin {
-		return copied(ctx, stdin)
+		return copyToTemp(ctx, stdin)
 	}
 	f, err := os.Open(name)
 	if bad, ok := errors.AsType[*fs.PathError](err); ok {
-		return nil, bad.Err // the caller names the file
+		return nil, bad.Err // the caller adds the file name
 	}
 	if err != nil {
 		return nil, err
@@ -73,13 +74,13 @@ func open(ctx context.Context, name string, stdin io.Reader) (*input, error) {
 	case info.IsDir():
 		err = errors.New("is a directory")
 	default:
-		in, err := copied(ctx, f)
+		in, err := copyToTemp(ctx, f)
 		return in, errors.Join(err, f.Close())
 	}
 	return nil, errors.Join(err, f.Close())
 }
 
-func copied(ctx context.Context, from io.Reader) (*input, error) {
+func copyToTemp(ctx context.Context, from io.Reader) (*input, error) {
 	f, err := os.CreateTemp("", "weir-load-")
 	if err != nil {
 		return nil, err
@@ -92,7 +93,7 @@ func copied(ctx context.Context, from io.Reader) (*input, error) {
 	}()
 	select {
 	case err = <-done:
-	case <-ctx.Done(): // a reader that waits for input does not know it
+	case <-ctx.Done(): // a blocked read does not observe ctx
 		err = context.Cause(ctx)
 	}
 	if err != nil {
@@ -101,20 +102,20 @@ func copied(ctx context.Context, from io.Reader) (*input, error) {
 	return in, nil
 }
 
-// writtenFor is how long a file may rest while somebody still writes to it. Programs that keep a
-// log write it in pieces, which end anywhere.
-const writtenFor = time.Minute
+// quietPeriod is how long a file must be unmodified before it is considered complete. Programs
+// write logs in buffers that may end in the middle of a line.
+const quietPeriod = time.Minute
 
-// growing reports whether somebody may still write to the file.
+// growing reports whether the file may still be being written.
 func (in *input) growing() (bool, error) {
 	if in.copied {
 		return false, nil
 	}
 	info, err := in.Stat()
-	return err == nil && time.Since(info.ModTime()) < writtenFor, err
+	return err == nil && time.Since(info.ModTime()) < quietPeriod, err
 }
 
-// size is how many bytes there are, 0 if nobody can say.
+// size returns the size of the file in bytes, or 0 if it is unknown.
 func (in *input) size() int64 {
 	info, err := in.Stat()
 	if err != nil {
@@ -123,7 +124,7 @@ func (in *input) size() int64 {
 	return info.Size()
 }
 
-// Close closes the file, and removes a copy.
+// Close closes the file, and removes it if it is a temporary copy.
 func (in *input) Close() error {
 	err := in.File.Close()
 	if in.copied {

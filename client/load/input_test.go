@@ -11,8 +11,8 @@ import (
 	"time"
 )
 
-// TestAPipeIsReadToItsEnd: what can be read once is copied, so that it can be read again, and the
-// copy goes away. Ctrl-C ends a load that waits for input.
+// TestAPipeIsReadToItsEnd checks that a pipe is copied to a temporary file, which is removed
+// afterwards, and that Ctrl-C interrupts a load that is waiting for input.
 func TestAPipeIsReadToItsEnd(t *testing.T) {
 	dir := t.TempDir()
 	t.Setenv("TMPDIR", dir)

@@ -15,58 +15,57 @@ import (
 	"weir/stream/value"
 )
 
-// Attempts is how often in a row a load begins anew without a row of its own getting in, because
-// somebody else writes to its lane.
+// Attempts is the number of consecutive retries without progress after which a load gives up
+// because another client is writing to its lane.
 const Attempts = 20
 
-// Job says how files are loaded.
+// Job specifies how files are loaded.
 type Job struct {
 	Client *client.Client
 	Writer client.WriterConfig
-	Batch  int  // rows of a batch at most; 0 means client.DefaultBatchRows
-	Close  bool // the producer sends no more behind the file
-	// Complete says that a last line without a line end is whole, also in a file that has just been
-	// written.
+	Batch  int  // maximum rows per batch; 0 means client.DefaultBatchRows
+	Close  bool // close the producer after the file
+	// Complete treats an unterminated last line as complete, even in a recently modified file.
 	Complete bool
 	File     FileConfig
-	Format   string    // csv or ndjson, for what is text; empty: by the file's name
-	Aside    bool      // bad rows go into FILE.bad.csv
+	Format   string    // csv or ndjson, for text files; empty to use the extension
+	SkipBad  bool      // write bad rows to FILE.bad.csv
 	In       io.Reader // standard input
-	Progress *Progress // of all files; nil: each file has its own
+	Progress *Progress // shared by all files; nil for one per file
 	Out      io.Writer
 	Seal     []Seal   // columns to seal
-	Key      []string // columns for the primary key of a table that Statement makes; none: a stream
-	Home     string   // keeps the keys that seal
+	Key      []string // primary key for Statement; empty to create a stream
+	Home     string   // home directory with the sealing keys
 }
 
-// Result is what became of a file.
+// Result summarises the load of a file.
 type Result struct {
 	Relation   string  `json:"relation"`
 	Writer     string  `json:"writer"`
-	Skipped    uint64  `json:"skipped"` // rows that were in already
+	Skipped    uint64  `json:"skipped"` // rows that were already committed
 	Rows       uint64  `json:"rows"`    // rows sent and committed
-	api.Judged         // of Rows
+	api.Judged         // the late and rejected rows among Rows
 	Height     int64   `json:"height"` // block of the last acknowledged batch
 	Seconds    float64 `json:"seconds"`
 	Aside      int     `json:"aside"`              // bad rows that were not sent
-	Waits      int     `json:"waits,omitempty"`    // number of a last line that may be half written
-	BadFile    string  `json:"bad_file,omitempty"` // where they are
+	Waits      int     `json:"waits,omitempty"`    // number of a last line held back as incomplete
+	BadFile    string  `json:"bad_file,omitempty"` // the file with the bad rows
 }
 
-// run is the load of one file.
+// run is the state of the load of one file.
 type run struct {
 	Job
-	name string
-	told bool // what was found out about the file
-	seal *sealer
-	res  Result
+	name         string
+	notesPrinted bool // the notes about the format have been printed
+	seal         *sealer
+	res          Result
 
-	limit   int    // of rows in a batch, while a row is looked for that the table refuses
-	refused string // why it has refused the next row
+	limit     int    // batch size while searching for a rejected row
+	rejection string // why the table rejected the next row
 }
 
-// Run loads a file. What an earlier load had under way may still come in when this one has begun:
-// then it goes on behind that.
+// Run loads a file. Batches that an earlier load left in flight may still commit after this one has
+// started, in which case it resumes after them.
 func (j Job) Run(ctx context.Context, name string) (*Result, error) {
 	r := &run{Job: j, name: name}
 	r.res = Result{Relation: j.Writer.Relation, Writer: j.Writer.Writer}
@@ -80,12 +79,12 @@ func (j Job) Run(ctx context.Context, name string) (*Result, error) {
 		defer r.Progress.Finish()
 	}
 	start := time.Now()
-	aside := r.badRows()
-	defer aside.close()
-	once := aside.once()
+	badRows := r.badRows()
+	defer badRows.close()
+	once := badRows.once()
 	for left := Attempts; ; left-- {
 		before := r.res.Rows
-		err := r.attempt(ctx, in, aside, once)
+		err := r.attempt(ctx, in, badRows, once)
 		r.res.Seconds = time.Since(start).Seconds()
 		if r.narrow(err) {
 			left++
@@ -95,7 +94,7 @@ func (j Job) Run(ctx context.Context, name string) (*Result, error) {
 			return &r.res, err
 		}
 		if left == 0 {
-			return &r.res, taken(r.Writer.Writer, err)
+			return &r.res, writerInUseError(r.Writer.Writer, err)
 		}
 		if r.res.Rows > before {
 			left = Attempts
@@ -103,32 +102,33 @@ func (j Job) Run(ctx context.Context, name string) (*Result, error) {
 	}
 }
 
-// narrower is how many times smaller the next batches are while a row is looked for.
-const narrower = 16
+// narrowFactor is the factor by which batches shrink while searching for a rejected row.
+const narrowFactor = 16
 
-// narrow finds the row that a table refuses. It refuses a batch whole, and says nothing of the row:
-// so smaller ones are sent, until the row is alone. Then it is a bad row as others.
+// narrow searches for the row that a table has rejected, and reports whether to retry. A table
+// rejects an entire batch without identifying the row, so the load retries with smaller batches
+// until the row is alone, and then treats it like any other bad row.
 func (r *run) narrow(err error) bool {
 	if !client.Refused(err) {
 		return false
 	}
 	size := cmp.Or(r.limit, r.Batch, client.DefaultBatchRows)
-	if r.limit = size / narrower; size == 1 {
-		r.refused = client.Reason(err)
+	if r.limit = size / narrowFactor; size == 1 {
+		r.rejection = client.Reason(err)
 		return true
 	}
 	r.limit = max(1, r.limit)
 	return true
 }
 
-// taken is the error of a producer as which somebody else sends rows all the time.
-func taken(writer string, err error) error {
+// writerInUseError returns the error for a producer whose lane another client keeps writing to.
+func writerInUseError(writer string, err error) error {
 	return fmt.Errorf("another program is sending rows as producer %s: run this command again when "+
 		"it has ended, or choose another --writer (%w)", writer, err)
 }
 
 func (r *run) attempt(
-	ctx context.Context, in *input, aside *badFile, once func(BadRow) error,
+	ctx context.Context, in *input, badRows *badFile, once func(BadRow) error,
 ) error {
 	cfg := r.Writer
 	cfg.Acknowledged = func(a *api.Receipt, rows int) {
@@ -148,10 +148,10 @@ func (r *run) attempt(
 		return err
 	}
 	src, err := r.open(w, in, config)
-	if bad := (*BadRows)(nil); r.refused != "" && errors.As(err, &bad) {
+	if bad := (*BadRows)(nil); r.rejection != "" && errors.As(err, &bad) {
 		return fmt.Errorf("%w; the rows before it are loaded", bad.Listed[0])
 	}
-	r.refused = ""
+	r.rejection = ""
 	if err != nil {
 		return err
 	}
@@ -161,20 +161,20 @@ func (r *run) attempt(
 	if counted {
 		err = r.byCount(ctx, w, src, skipped)
 	} else {
-		skipped(src.In())
+		skipped(src.CommittedRows())
 		err = r.write(ctx, w, src)
 	}
 	if err != nil {
 		return err
 	}
 	r.Progress.done(in)
-	r.res.Aside, r.res.BadFile, r.res.Waits = aside.rows, aside.path, src.Waits()
-	return aside.close()
+	r.res.Aside, r.res.BadFile, r.res.Waits = badRows.rows, badRows.path, src.PendingLine()
+	return badRows.close()
 }
 
-// badRows is where the bad rows of the file go.
+// badRows returns the destination for the bad rows of the file.
 func (r *run) badRows() *badFile {
-	name := unpacked(r.name)
+	name := trimCompressedExt(r.name)
 	if r.name == Stdin {
 		name = "stdin.csv"
 	}
@@ -210,8 +210,8 @@ func (r *run) sealer(
 	}
 }
 
-// byCount takes as many rows of the file for in as the producer has sent: the network keeps no
-// positions.
+// byCount loads a file into a network that does not track positions. It skips as many rows as the
+// producer has already sent.
 func (r *run) byCount(
 	ctx context.Context, w *client.Writer, f *File, skipped func(uint64),
 ) error {
@@ -226,16 +226,17 @@ func (r *run) byCount(
 	return err
 }
 
-// config says how the file is read, and whether the network keeps no positions.
+// config returns the configuration for reading the file. counted is set if the network does not
+// track positions.
 func (r *run) config(
-	w *client.Writer, aside func(BadRow) error,
+	w *client.Writer, badRows func(BadRow) error,
 ) (c FileConfig, counted bool, err error) {
 	c = r.File
-	c.Refused = r.refused
-	if r.Aside {
-		c.Aside = aside
+	c.Rejection = r.rejection
+	if r.SkipBad {
+		c.OnBadRow = badRows
 	}
-	c.Places, c.Unplaced, err = w.Positions()
+	c.Positions, c.Untracked, err = w.Positions()
 	if !errors.Is(err, client.ErrNoPositions) {
 		return c, false, err
 	}
@@ -249,7 +250,7 @@ func (r *run) config(
 	return c, true, nil
 }
 
-// open finds out how the file is written and where it goes on.
+// open detects the format of the file and the position at which to resume.
 func (r *run) open(w *client.Writer, in *input, config FileConfig) (*File, error) {
 	growing, err := in.growing()
 	if err != nil {
@@ -263,7 +264,7 @@ func (r *run) open(w *client.Writer, in *input, config FileConfig) (*File, error
 	if r.seal, schema, err = r.newSealer(w.Schema()); err != nil {
 		return nil, err
 	}
-	if err := r.seal.marks(&config.Resume); err != nil {
+	if err := r.seal.keyMarks(&config.Resume); err != nil {
 		return nil, err
 	}
 	src, err := OpenFile(in, schema, config)
@@ -271,18 +272,18 @@ func (r *run) open(w *client.Writer, in *input, config FileConfig) (*File, error
 		return nil, err
 	}
 	notes := src.Notes()
-	if config.Unplaced != nil && src.In() == 0 {
+	if config.Untracked != nil && src.CommittedRows() == 0 {
 		notes = append(notes, fmt.Sprintf("producer %s has also sent rows that came from no file",
 			r.Writer.Writer))
 	}
-	if len(notes) > 0 && !r.told {
+	if len(notes) > 0 && !r.notesPrinted {
 		fmt.Fprintf(r.Out, "%s: %s\n", r.name, strings.Join(notes, ", "))
 	}
-	r.told = true
+	r.notesPrinted = true
 	return src, nil
 }
 
-// isJSON finds out whether a file has lines of JSON. What is no text says so itself.
+// isJSON reports whether a file is NDJSON. Binary formats are recognised by their contents.
 func isJSON(in io.ReaderAt, format, name string) (bool, error) {
 	kind, err := kindOf(in)
 	switch {
@@ -293,7 +294,7 @@ func isJSON(in io.ReaderAt, format, name string) (bool, error) {
 	case kind == fileText:
 		return Format(format, name)
 	case format != "" && format != string(kind):
-		return false, fmt.Errorf("--format %s does not fit: the file is %s", format, kind)
+		return false, fmt.Errorf("--format %s does not match: the file is %s", format, kind)
 	}
 	return false, nil
 }

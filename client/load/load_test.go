@@ -20,15 +20,15 @@ import (
 	"weir/node/nodetest"
 )
 
-// plant is a validator, and a folder with files for it.
-type plant struct {
+// fixture is a validator and a directory of files to load into it.
+type fixture struct {
 	testing.TB
 	conn *pgx.Conn
 	job  load.Job
 	out  bytes.Buffer
 }
 
-func newPlant(t testing.TB) *plant {
+func newFixture(t testing.TB) *fixture {
 	t.Helper()
 	if testing.Short() {
 		t.Skip("runs a validator")
@@ -38,7 +38,7 @@ func newPlant(t testing.TB) *plant {
 		t.Fatal(err)
 	}
 	n := nodetest.Start(t, nodetest.Signs(key.Private))
-	p := &plant{TB: t}
+	p := &fixture{TB: t}
 	if p.conn, err = pgx.Connect(t.Context(), n.DSN("weir")); err != nil {
 		t.Fatal(err)
 	}
@@ -56,14 +56,14 @@ func newPlant(t testing.TB) *plant {
 	return p
 }
 
-func (p *plant) write(name, text string) {
+func (p *fixture) write(name, text string) {
 	p.Helper()
 	if err := os.WriteFile(name, []byte(text), 0o600); err != nil {
 		p.Fatal(err)
 	}
 }
 
-func (p *plant) add(name, text string) {
+func (p *fixture) add(name, text string) {
 	p.Helper()
 	f, err := os.OpenFile(name, os.O_APPEND|os.O_WRONLY, 0o600)
 	if err == nil {
@@ -75,15 +75,15 @@ func (p *plant) add(name, text string) {
 }
 
 // exec runs a statement.
-func (p *plant) exec(sql string) {
+func (p *fixture) exec(sql string) {
 	p.Helper()
 	if _, err := p.conn.Exec(context.Background(), sql); err != nil {
 		p.Fatal(err)
 	}
 }
 
-// rows waits until a query gives a text, and says so if it does not.
-func (p *plant) rows(sql, want string) {
+// rows waits until a query returns want, and fails the test otherwise.
+func (p *fixture) rows(sql, want string) {
 	p.Helper()
 	got := ""
 	for end := time.Now().Add(2 * time.Minute); time.Now().Before(end); {
@@ -98,10 +98,10 @@ func (p *plant) rows(sql, want string) {
 	p.Errorf("%s gives %s, not %s", sql, got, want)
 }
 
-// TestLoadKindsOfFiles makes streams for files and loads them; a second load adds nothing, and one
-// of a file that was saved again with more rows adds those.
+// TestLoadKindsOfFiles creates streams for files and loads them. A second load adds nothing, and
+// loading a file that was saved again with more rows adds only those.
 func TestLoadKindsOfFiles(t *testing.T) {
-	p := newPlant(t)
+	p := newFixture(t)
 	samples := os.DirFS(filepath.Join(sourceFolder, "..", "files", "testdata"))
 	if err := os.CopyFS("samples", samples); err != nil {
 		t.Fatal(err)
@@ -149,8 +149,8 @@ func TestLoadKindsOfFiles(t *testing.T) {
 	}
 }
 
-// saveWithRow writes a workbook again with a row more.
-func (p *plant) saveWithRow(from, to string) {
+// saveWithRow copies a workbook and appends a row to it.
+func (p *fixture) saveWithRow(from, to string) {
 	r, err := zip.OpenReader(from)
 	if err != nil {
 		p.Fatal(err)
@@ -179,10 +179,10 @@ func (p *plant) saveWithRow(from, to string) {
 	p.write(to, b.String())
 }
 
-// TestFollow: whatever a program does to its log, each row comes in once, also those that were
-// written while nobody followed.
+// TestFollow checks that each row of a log is loaded exactly once across rotations, including rows
+// written while no load was running.
 func TestFollow(t *testing.T) {
-	p := newPlant(t)
+	p := newFixture(t)
 	p.exec("CREATE STREAM log (n bigint, t text)")
 	p.job.Writer.Relation = "log"
 	const sums = "SELECT count(*) || ' ' || coalesce(sum(n), 0) FROM log"
@@ -226,7 +226,7 @@ func TestFollow(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	p.write("log.csv.0", string(text)) // copied, emptied, and soon longer than before
+	p.write("log.csv.0", string(text)) // copytruncate; the log soon exceeds its old size
 	p.write("log.csv", "n,t\n8,h\n9,i\n")
 	p.rows(sums, "9 45")
 	stop()
@@ -260,7 +260,7 @@ func TestExpand(t *testing.T) {
 	}
 }
 
-// sourceFolder is that of this package.
+// sourceFolder is the directory of this package.
 var sourceFolder = func() string {
 	dir, err := os.Getwd()
 	if err != nil {
@@ -269,9 +269,10 @@ var sourceFolder = func() string {
 	return dir
 }()
 
-// TestLoadTable: rows go into tables once. A taken key is a bad row, or the row is replaced.
+// TestLoadTable checks that rows are loaded into a table exactly once, and that a duplicate key is
+// either a bad row or replaces the existing row.
 func TestLoadTable(t *testing.T) {
-	p := newPlant(t)
+	p := newFixture(t)
 	p.write("c.csv", "id,name,city\n1,Ada,Bonn\n2,Bo,Rom\n3,Cy,Ulm\n")
 	p.job.Writer.Relation, p.job.Key = "customers", []string{"ID"}
 	sql, notes, err := p.job.Statement(t.Context(), "c.csv")
@@ -281,7 +282,7 @@ func TestLoadTable(t *testing.T) {
 	}
 	p.exec(sql)
 	load := func(file string) (*load.Result, error) { return p.job.Run(t.Context(), file) }
-	for _, rows := range []uint64{3, 0} { // a second time there is nothing to load
+	for _, rows := range []uint64{3, 0} { // the second load has nothing to do
 		if res, err := load("c.csv"); err != nil || res.Rows != rows {
 			t.Fatalf("%+v %v", res, err)
 		}
@@ -296,7 +297,7 @@ func TestLoadTable(t *testing.T) {
 		t.Error(err)
 	}
 	p.rows(all, "1AdaBonn 2BoRom 3CyUlm 4DiUlm 5EdUlm")
-	p.job.Aside = true
+	p.job.SkipBad = true
 	if res, err := load("d.csv"); err != nil || res.Rows != 1 || res.Aside != 1 || res.Skipped != 2 {
 		t.Errorf("%+v %v", res, err)
 	}

@@ -10,24 +10,25 @@ import (
 	"github.com/parquet-go/parquet-go/format"
 )
 
-type writer = func(dst []byte, v parquet.Value) []byte
+// valueFormatter appends the text of a Parquet value to dst.
+type valueFormatter = func(dst []byte, v parquet.Value) []byte
 
-// writerOf returns how values of a type are written, nil if the text has no form for them.
-func writerOf(t parquet.Type) (w writer, quoted bool) {
+// formatterOf returns the formatter for a Parquet type, or nil if the type has no text form.
+func formatterOf(t parquet.Type) (w valueFormatter, quoted bool) {
 	if logical := t.LogicalType(); logical != nil {
 		switch l := logical.Value.(type) {
 		case *format.StringType, *format.EnumType, *format.JsonType:
 			return appendBytes, true
 		case *format.DecimalType:
-			return decimalOf(t.Kind(), int(l.Scale)), false
+			return decimalFormatter(t.Kind(), int(l.Scale)), false
 		case *format.DateType:
 			return func(dst []byte, v parquet.Value) []byte {
 				return time.Unix(int64(v.Int32())*86_400, 0).UTC().AppendFormat(dst, time.DateOnly)
 			}, false
 		case *format.TimestampType:
-			return momentOf(l.Unit, l.IsAdjustedToUTC), false
+			return timestampFormatter(l.Unit, l.IsAdjustedToUTC), false
 		case *format.TimeType:
-			return clockOf(t.Kind(), l.Unit), false
+			return timeFormatter(t.Kind(), l.Unit), false
 		case *format.IntType:
 			if !l.IsSigned {
 				return func(dst []byte, v parquet.Value) []byte {
@@ -48,11 +49,11 @@ func writerOf(t parquet.Type) (w writer, quoted bool) {
 			return nil, false
 		}
 	}
-	return physicalOf(t.Kind()), false
+	return physicalFormatter(t.Kind()), false
 }
 
-// physicalOf is how values are written that have no other type than that of their bytes.
-func physicalOf(k parquet.Kind) writer {
+// physicalFormatter returns the formatter for values that have no logical type.
+func physicalFormatter(k parquet.Kind) valueFormatter {
 	switch k {
 	case parquet.Boolean:
 		return func(dst []byte, v parquet.Value) []byte { return strconv.AppendBool(dst, v.Boolean()) }
@@ -62,11 +63,11 @@ func physicalOf(k parquet.Kind) writer {
 		}
 	case parquet.Int64:
 		return func(dst []byte, v parquet.Value) []byte { return strconv.AppendInt(dst, v.Int64(), 10) }
-	case parquet.Int96: // as Impala and Spark wrote times: nanoseconds of a Julian day
+	case parquet.Int96: // legacy timestamps of Impala and Spark: Julian day and nanoseconds
 		return func(dst []byte, v parquet.Value) []byte {
 			n := v.Int96()
 			nanos := int64(n[1])<<32 | int64(n[0])
-			return appendMoment(dst, time.Unix((int64(n[2])-2_440_588)*86_400, nanos), true)
+			return appendTimestamp(dst, time.Unix((int64(n[2])-2_440_588)*86_400, nanos), true)
 		}
 	case parquet.Float:
 		return func(dst []byte, v parquet.Value) []byte {
@@ -86,7 +87,7 @@ func physicalOf(k parquet.Kind) writer {
 
 func appendBytes(dst []byte, v parquet.Value) []byte { return append(dst, v.ByteArray()...) }
 
-func decimalOf(k parquet.Kind, scale int) writer {
+func decimalFormatter(k parquet.Kind, scale int) valueFormatter {
 	return func(dst []byte, v parquet.Value) []byte {
 		n := new(big.Int)
 		switch k {
@@ -94,7 +95,7 @@ func decimalOf(k parquet.Kind, scale int) writer {
 			n.SetInt64(int64(v.Int32()))
 		case parquet.Int64:
 			n.SetInt64(v.Int64())
-		default: // two's complement, the highest byte first
+		default: // big-endian two's complement
 			b := v.ByteArray()
 			n.SetBytes(b)
 			if len(b) > 0 && b[0] >= 0x80 {
@@ -116,16 +117,16 @@ func decimalOf(k parquet.Kind, scale int) writer {
 	}
 }
 
-func momentOf(unit format.TimeUnit, utc bool) writer {
+func timestampFormatter(unit format.TimeUnit, utc bool) valueFormatter {
 	one := unit.Value.Duration()
 	return func(dst []byte, v parquet.Value) []byte {
 		per := int64(time.Second / one)
-		whole, part := v.Int64()/per, v.Int64()%per
-		return appendMoment(dst, time.Unix(whole, part*int64(one)), utc)
+		seconds, part := v.Int64()/per, v.Int64()%per
+		return appendTimestamp(dst, time.Unix(seconds, part*int64(one)), utc)
 	}
 }
 
-func appendMoment(dst []byte, t time.Time, utc bool) []byte {
+func appendTimestamp(dst []byte, t time.Time, utc bool) []byte {
 	dst = t.UTC().AppendFormat(dst, "2006-01-02 15:04:05.999999999")
 	if utc {
 		dst = append(dst, "+00"...)
@@ -133,7 +134,7 @@ func appendMoment(dst []byte, t time.Time, utc bool) []byte {
 	return dst
 }
 
-func clockOf(k parquet.Kind, unit format.TimeUnit) writer {
+func timeFormatter(k parquet.Kind, unit format.TimeUnit) valueFormatter {
 	one := int64(unit.Value.Duration())
 	return func(dst []byte, v parquet.Value) []byte {
 		n := v.Int64()

@@ -12,21 +12,21 @@ import (
 )
 
 const (
-	barWidth   = 20
-	redrawEach = 100 * time.Millisecond // on a terminal
-	lineEach   = 5 * time.Second        // elsewhere: whole lines, fewer of them
+	barWidth       = 20
+	redrawInterval = 100 * time.Millisecond // on a terminal
+	lineInterval   = 5 * time.Second        // elsewhere, where each update is a new line
 )
 
-// Progress shows how much of some files is in: a line that is drawn again on a terminal, else a
-// line now and then.
+// Progress displays how much of a set of files is committed. On a terminal it redraws one line;
+// elsewhere it prints a line periodically.
 type Progress struct {
 	mu       sync.Mutex
 	out      io.Writer
 	terminal bool
-	total    int64 // bytes of all files, 0 if the one that is open counts alone
-	size     int64 // of the one that is open
-	past     int64 // of those before it
-	at       int64 // of the one that is open
+	total    int64 // size of all files, or 0 to count only the current one
+	size     int64 // size of the current file
+	past     int64 // size of the finished files
+	at       int64 // committed bytes of the current file
 	file     *File
 	rows     uint64
 	start    time.Time
@@ -34,13 +34,13 @@ type Progress struct {
 	shown    bool
 }
 
-// NewProgress begins with files of so many bytes in all.
+// NewProgress returns a Progress for files with the given total size in bytes.
 func NewProgress(out io.Writer, total int64) *Progress {
 	now := time.Now()
 	return &Progress{out: out, terminal: term.IsTerminal(out), total: total, start: now, drawn: now}
 }
 
-// SizeOf adds up the files that have a size.
+// SizeOf returns the total size of those names that are regular files.
 func SizeOf(names []string) (total int64) {
 	for _, name := range names {
 		if info, err := os.Stat(name); err == nil && info.Mode().IsRegular() {
@@ -50,7 +50,7 @@ func SizeOf(names []string) (total int64) {
 	return total
 }
 
-// open goes on to a file.
+// open starts the next file.
 func (p *Progress) open(in *input, f *File) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -60,7 +60,7 @@ func (p *Progress) open(in *input, f *File) {
 	}
 }
 
-// done says that all of a file is in.
+// done records that a file is fully committed.
 func (p *Progress) done(in *input) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -68,14 +68,14 @@ func (p *Progress) done(in *input) {
 	p.past += in.size()
 }
 
-// add counts rows that are in.
+// add counts committed rows.
 func (p *Progress) add(rows int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.rows += uint64(rows)
 }
 
-// reached says up to which byte of its text the open file is in.
+// reached records the text offset up to which the current file is committed.
 func (p *Progress) reached(text int64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -83,16 +83,16 @@ func (p *Progress) reached(text int64) {
 		return
 	}
 	p.at = min(p.size, p.file.Bytes(text))
-	every := lineEach
+	every := lineInterval
 	if p.terminal {
-		every = redrawEach
+		every = redrawInterval
 	}
 	if now := time.Now(); now.Sub(p.drawn) >= every {
 		p.draw(now)
 	}
 }
 
-// Finish ends the line on a terminal.
+// Finish clears the progress line on a terminal.
 func (p *Progress) Finish() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -101,7 +101,7 @@ func (p *Progress) Finish() {
 	}
 }
 
-// draw writes the line; the caller holds the lock.
+// draw writes the progress line. The caller must hold mu.
 func (p *Progress) draw(now time.Time) {
 	p.drawn, p.shown = now, true
 	line := p.line(now)

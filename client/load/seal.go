@@ -16,14 +16,15 @@ import (
 	"weir/stream/value"
 )
 
-// Seal is a bytea column whose values only some readers can open. The file has them in clear text.
+// Seal specifies a bytea column whose values are encrypted for named readers. The file contains the
+// values in clear text.
 type Seal struct {
 	Column string
-	Type   value.Type // as which the values are read from the file, and sealed
+	Type   value.Type // the type as which the values are parsed and sealed
 	To     []age.Recipient
 }
 
-// ParseSeals reads columns as a stream declares them, with their readers behind them:
+// ParseSeals parses the arguments of --seal. Each is a column definition followed by its readers:
 //
 //	price numeric(12,2)=age1...,readers.txt
 func ParseSeals(texts []string) (list []Seal, err error) {
@@ -46,7 +47,7 @@ func parseSeal(text string) (s Seal, err error) {
 			"'price numeric(12,2)=age1...'", text)
 	case !typed:
 		return s, fmt.Errorf("%q does not say what type the values of %s are: use '%s text=...' or "+
-			"another type in its place", text, column, column)
+			"another type", text, column, column)
 	}
 	s.Column = column
 	if s.Type, err = ParseType(typeName); err != nil {
@@ -56,15 +57,15 @@ func parseSeal(text string) (s Seal, err error) {
 	return s, err
 }
 
-// ParseType reads the name of a type as people write it in SQL: int as well as integer.
+// ParseType parses an SQL type name, including aliases such as int for integer.
 func ParseType(text string) (value.Type, error) {
-	return client.ParseType(printedType(strings.ToLower(strings.TrimSpace(text))))
+	return client.ParseType(canonicalType(strings.ToLower(strings.TrimSpace(text))))
 }
 
-// printedType is the name that a network prints for a type.
-func printedType(text string) string {
+// canonicalType returns the canonical name of a type, as a node prints it.
+func canonicalType(text string) string {
 	if elem, ok := strings.CutSuffix(text, "[]"); ok {
-		return printedType(elem) + "[]"
+		return canonicalType(elem) + "[]"
 	}
 	name, modifier, modified := strings.Cut(text, "(")
 	switch name = strings.TrimSpace(name); name {
@@ -84,21 +85,22 @@ func printedType(text string) string {
 	return name
 }
 
-// sealer seals columns of a load.
+// sealer encrypts the sealed columns of a load.
 type sealer struct {
 	job     *Job
 	columns []sealedColumn
 	place   sealed.Place
-	ready   bool // readers can find the keys
+	ready   bool // the keys have been published
 }
 
 type sealedColumn struct {
 	Seal
-	at  int // in the relation
+	at  int // column index in the relation
 	key *sealed.Key
 }
 
-// newSealer finds the columns, and returns the schema that the file has.
+// newSealer resolves the columns to seal. It also returns the schema of the file, in which those
+// columns have their clear-text types.
 func (j *Job) newSealer(schema *client.Schema) (*sealer, *client.Schema, error) {
 	rel := *schema.Relation
 	rel.Columns = slices.Clone(rel.Columns)
@@ -112,8 +114,8 @@ func (j *Job) newSealer(schema *client.Schema) (*sealer, *client.Schema, error) 
 			return nil, nil, fmt.Errorf("sealed values need a column of type bytea, and %s of %s is %s",
 				c.Column, rel.Name, schema.Types[at])
 		case slices.ContainsFunc(s.columns, func(o sealedColumn) bool { return o.at == at }):
-			return nil, nil, fmt.Errorf("column %s is to be sealed twice: name all its readers at once, "+
-				"with commas between them", c.Column)
+			return nil, nil, fmt.Errorf("column %s is to be sealed twice: list all its readers in one "+
+				"--seal, separated by commas", c.Column)
 		}
 		rel.Columns[at].Type = c.Type.String()
 		s.columns = append(s.columns, sealedColumn{Seal: c, at: at})
@@ -122,16 +124,17 @@ func (j *Job) newSealer(schema *client.Schema) (*sealer, *client.Schema, error) 
 	return s, clear, err
 }
 
-// marks keys what the network keeps of the file's text. It refuses the first file under another
-// signing key, because it cannot be told whether that one is in already, and clear text from a
-// producer who has sealed before, because nobody can take it back.
-func (s *sealer) marks(of *Resume) error {
+// keyMarks sets the secret for the file fingerprints that the network stores. It refuses a
+// producer's first file under a different signing key, because it cannot tell whether that file is
+// already loaded. It also refuses clear text from a producer that has sealed values before, because
+// publishing it cannot be undone.
+func (s *sealer) keyMarks(resume *Resume) error {
 	if len(s.columns) > 0 {
-		of.Secret, of.Label = sealed.MarkSecret(s.job.Writer.Key.Private.Seed())
+		resume.Secret, resume.Label = sealed.MarkSecret(s.job.Writer.Key.Private.Seed())
 	}
 	before := false
-	for _, p := range of.Places {
-		if of.Label != "" && strings.HasSuffix(p.Source, of.Label) {
+	for _, p := range resume.Positions {
+		if resume.Label != "" && strings.HasSuffix(p.Source, resume.Label) {
 			return nil
 		}
 		before = before || strings.HasPrefix(p.Source, "file:") && strings.Contains(p.Source, "/")
@@ -143,15 +146,15 @@ func (s *sealer) marks(of *Resume) error {
 	case len(s.columns) == 0:
 		return fmt.Errorf("producer %s has sealed values of this stream before: use --seal again, or "+
 			"another --writer to send all in clear text", writer)
-	case of.New || of.Again || of.FromLine > 0:
+	case resume.New || resume.Again || resume.FromLine > 0:
 		return nil
 	}
 	return fmt.Errorf("producer %s has loaded sealed files with another signing key, so it is "+
-		"unknown whether this file is in already: use --new to load all of it, or --from-line N to "+
+		"unknown whether this file is already loaded: use --new to load all of it, or --from-line N to "+
 		"start at line N", writer)
 }
 
-// seal makes the relation's columns of those of the file.
+// seal returns the file's columns with the sealed ones encrypted.
 func (s *sealer) seal(ctx context.Context, rel *api.Relation, cols []*value.Vec) (
 	[]*value.Vec, error,
 ) {
@@ -176,8 +179,8 @@ func (s *sealer) seal(ctx context.Context, rel *api.Relation, cols []*value.Vec)
 	return cols, nil
 }
 
-// publish takes the keys of the month, and puts the envelopes of new ones into the table before any
-// cell needs them.
+// publish obtains the current month's keys, and stores the envelopes of new keys in the key table
+// before any value is sealed with them.
 func (s *sealer) publish(ctx context.Context) error {
 	w := s.job.Writer
 	signer, err := s.job.Client.NewSigner(ctx, w.Key, w.Role)
@@ -192,7 +195,7 @@ func (s *sealer) publish(ctx context.Context) error {
 	t := keyTable{s.job.Client, signer, w.Role, sealed.TableOf(w.Relation)}
 	for i := range s.columns {
 		c := &s.columns[i]
-		key, err := sealed.HomeKeep(s.job.Home).Key(sealed.Use{
+		key, err := sealed.HomeKeyring(s.job.Home).Key(sealed.Use{
 			Genesis: s.place.Genesis, Role: w.Role, Writer: w.Writer, To: c.To,
 		}, time.Now())
 		if err != nil {
@@ -206,34 +209,35 @@ func (s *sealer) publish(ctx context.Context) error {
 	return nil
 }
 
-// keyTable is the table of envelopes.
+// keyTable is the table of key envelopes.
 type keyTable struct {
 	client *client.Client
 	signer *client.Signer
 	role   string
-	name   string // as SQL has it
+	name   string // quoted for SQL
 }
 
-// maxPublished is how often a key is looked for in the table: a node may be behind the one that has
-// taken it.
-const maxPublished = 5
+// maxPublishAttempts limits how often a key is looked up in the table. The node that is queried may
+// lag behind the one that accepted the insert.
+const maxPublishAttempts = 5
 
-// publish puts a key into the table, if it is not there, and sees to it that readers find the right
-// envelope: with another one under its name nobody could ever open what the key seals.
+// publish inserts a key's envelope unless it exists, and checks that the stored envelope is the
+// right one. With a different envelope under its ID, values sealed with the key could never be
+// opened.
 func (t keyTable) publish(ctx context.Context, key sealed.Published) error {
 	id, envelope := key.ID(), fmt.Sprintf(`\x%x`, key.Envelope)
-	for range maxPublished {
-		there, err := t.client.Query(ctx, fmt.Sprintf(`SELECT envelope FROM %s WHERE key_id = '\x%s'`,
+	for range maxPublishAttempts {
+		stored, err := t.client.Query(ctx, fmt.Sprintf(`SELECT envelope FROM %s WHERE key_id = '\x%s'`,
 			t.name, id))
-		var no *api.Error
+		var apiErr *api.Error
 		switch {
-		case errors.As(err, &no) && no.SQLState == "42P01":
+		case errors.As(err, &apiErr) && apiErr.SQLState == "42P01":
 			err = t.run(ctx, "CREATE TABLE IF NOT EXISTS "+t.name+" ("+sealed.Columns+")")
-		case err == nil && len(there.Rows) > 0:
-			if found := there.Rows[0][0]; found != nil && *found == envelope {
+		case err == nil && len(stored.Rows) > 0:
+			if found := stored.Rows[0][0]; found != nil && *found == envelope {
 				return nil
 			}
-			return fmt.Errorf("somebody has put something else in its place into %s: remove %s, and run "+
+			return fmt.Errorf("%s has a different envelope for this key: remove %s, and run "+
 				"this command again with a new key", t.name, key.File)
 		}
 		if err != nil {
@@ -245,15 +249,15 @@ func (t keyTable) publish(ctx context.Context, key sealed.Published) error {
 			return err
 		}
 	}
-	return fmt.Errorf("%s does not show it: run this command again", t.name)
+	return fmt.Errorf("the key is not visible in %s yet: run this command again", t.name)
 }
 
-// run runs a statement, and says who can help if the role may not.
+// run executes a statement. If the role lacks a privilege, the error explains how to obtain it.
 func (t keyTable) run(ctx context.Context, statement string) error {
 	_, err := t.signer.Exec(ctx, statement)
-	if no := (*api.Error)(nil); errors.As(err, &no) && no.SQLState == "42501" {
-		return fmt.Errorf("role %s may not write to the table of keys: let somebody who may create "+
-			"tables run CREATE TABLE IF NOT EXISTS %s (%s), and its owner GRANT INSERT ON %s TO %s (%w)",
+	if apiErr := (*api.Error)(nil); errors.As(err, &apiErr) && apiErr.SQLState == "42501" {
+		return fmt.Errorf("role %s may not write to the table of keys: ask a role that can create "+
+			"tables to run CREATE TABLE IF NOT EXISTS %s (%s), then GRANT INSERT ON %s TO %s (%w)",
 			t.role, t.name, sealed.Columns, t.name, t.role, err)
 	}
 	return err

@@ -8,25 +8,25 @@ import (
 	"time"
 )
 
-// style is what the format of a cell makes of its number.
+// style describes how a cell's number format interprets its value.
 type style struct {
 	kind  styleKind
-	width int // digits, with zeros in front
+	width int // minimum number of digits, padded with leading zeros
 }
 
 type styleKind byte
 
 const (
-	number styleKind = iota
-	moment           // a day, a time or both
-	span             // hours beyond 24
+	styleNumber   styleKind = iota
+	styleDateTime           // a date, a time or both
+	styleDuration           // elapsed time, which may exceed 24 hours
 )
 
-// readStyles reads the formats of numbers that cells refer to.
-func (b *book) readStyles(name string) error {
+// readStyles reads the number formats that cells refer to.
+func (b *workbook) readStyles(name string) error {
 	codes := map[int]string{}
 	inCells := false
-	return b.each(name, func(e xml.StartElement, _ *parser) error {
+	return b.each(name, func(e xml.StartElement, _ *xmlParser) error {
 		switch e.Name.Local {
 		case "numFmt":
 			if id, err := strconv.Atoi(attr(e, "numFmtId")); err == nil {
@@ -38,7 +38,7 @@ func (b *book) readStyles(name string) error {
 			inCells = false
 		case "xf":
 			if inCells {
-				id, _ := strconv.Atoi(attr(e, "numFmtId")) // 0 is no format
+				id, _ := strconv.Atoi(attr(e, "numFmtId")) // 0 is the General format
 				b.styles = append(b.styles, styleOf(id, codes[id]))
 			}
 		}
@@ -46,14 +46,14 @@ func (b *book) readStyles(name string) error {
 	})
 }
 
-// styleOf judges a format by its code, or by its number if it is one that all workbooks have.
+// styleOf classifies a number format by its format code, or by its ID if it is built in.
 func styleOf(id int, code string) style {
 	switch {
 	case code == "" && (id >= 14 && id <= 22 || id >= 27 && id <= 36 || id == 45 || id == 47 ||
 		id >= 50 && id <= 58):
-		return style{kind: moment}
+		return style{kind: styleDateTime}
 	case code == "" && id == 46:
-		return style{kind: span}
+		return style{kind: styleDuration}
 	}
 	if len(code) > 1 && strings.Trim(code, "0") == "" {
 		return style{width: len(code)}
@@ -61,7 +61,7 @@ func styleOf(id int, code string) style {
 	var plain strings.Builder
 	for i := 0; i < len(code) && code[i] != ';'; i++ {
 		switch code[i] {
-		case '\\', '_', '*': // the next one stands for itself
+		case '\\', '_', '*': // the next character is a literal
 			i++
 		case '"':
 			i += 1 + strings.IndexByte(code[i+1:]+`"`, '"')
@@ -69,7 +69,7 @@ func styleOf(id int, code string) style {
 			end := strings.IndexByte(code[i:]+"]", ']')
 			if in := strings.ToLower(code[i+1 : min(i+end, len(code))]); in != "" &&
 				(strings.Trim(in, "h") == "" || strings.Trim(in, "m") == "" || strings.Trim(in, "s") == "") {
-				return style{kind: span}
+				return style{kind: styleDuration}
 			}
 			i += end
 		default:
@@ -78,20 +78,20 @@ func styleOf(id int, code string) style {
 	}
 	text := strings.ToLower(plain.String())
 	if text != "general" && strings.ContainsAny(text, "ymdhs") {
-		return style{kind: moment}
+		return style{kind: styleDateTime}
 	}
 	return style{}
 }
 
-// format writes the number of a cell as SQL has it, "" if it is none.
-func (b *book) format(text string, id int) string {
+// format returns the numeric value of a cell as an SQL literal, or "" if it is invalid.
+func (b *workbook) format(text string, id int) string {
 	var s style
 	if id >= 0 && id < len(b.styles) {
 		s = b.styles[id]
 	}
 	text = strings.TrimSpace(text)
-	if s.kind == number {
-		if text = decimal(text); strings.Trim(text, "0123456789") == "" && len(text) < s.width {
+	if s.kind == styleNumber {
+		if text = formatDecimal(text); strings.Trim(text, "0123456789") == "" && len(text) < s.width {
 			text = strings.Repeat("0", s.width-len(text)) + text
 		}
 		return text
@@ -101,29 +101,30 @@ func (b *book) format(text string, id int) string {
 		return ""
 	}
 	millis := int64(math.Round(days * 86_400_000))
-	if s.kind == span {
-		return clock(millis, millis/3_600_000)
+	if s.kind == styleDuration {
+		return formatClock(millis, millis/3_600_000)
 	}
 	const day = 86_400_000
-	if millis < 0 || b.epoch == -25569 && millis >= 60*day && millis < 61*day { // 29 February 1900
+	if millis < 0 || b.epoch == -25569 && millis >= 60*day && millis < 61*day {
+		// Excel's fictitious 29 February 1900
 		return ""
 	}
 	date, rest := millis/day, millis%day
 	if date == 0 {
-		return clock(rest, rest/3_600_000)
+		return formatClock(rest, rest/3_600_000)
 	}
 	if b.epoch == -25569 && date < 60 {
 		date++
 	}
 	out := time.Unix((date+b.epoch)*86_400, 0).UTC().Format(time.DateOnly)
 	if rest > 0 {
-		out += " " + clock(rest, rest/3_600_000)
+		out += " " + formatClock(rest, rest/3_600_000)
 	}
 	return out
 }
 
-// clock writes a time with its milliseconds, if it has any.
-func clock(millis, hours int64) string {
+// formatClock formats a time of day or a duration, with milliseconds unless they are zero.
+func formatClock(millis, hours int64) string {
 	sign := ""
 	if millis < 0 {
 		sign, millis, hours = "-", -millis, -hours
@@ -141,22 +142,23 @@ func clock(millis, hours int64) string {
 	return out
 }
 
-// shown is how many digits Excel shows: behind them stands what binary fractions leave.
-const shown = 15
+// excelDigits is the number of significant digits that Excel displays. Further digits are binary
+// rounding error.
+const excelDigits = 15
 
-// decimal writes a number without an exponent, "" if it is none.
-func decimal(text string) string {
+// formatDecimal formats a number without an exponent, or returns "" if it is invalid.
+func formatDecimal(text string) string {
 	digits := strings.TrimPrefix(text, "-")
-	whole, fraction, _ := strings.Cut(digits, ".")
-	if strings.Trim(whole+fraction, "0123456789") == "" && whole != "" &&
-		(fraction == "" || len(strings.TrimLeft(whole+fraction, "0")) <= shown) {
+	integer, fraction, _ := strings.Cut(digits, ".")
+	if strings.Trim(integer+fraction, "0123456789") == "" && integer != "" &&
+		(fraction == "" || len(strings.TrimLeft(integer+fraction, "0")) <= excelDigits) {
 		return text
 	}
 	f, err := strconv.ParseFloat(text, 64)
 	if err != nil || math.IsNaN(f) || math.IsInf(f, 0) {
 		return ""
 	}
-	if f, err = strconv.ParseFloat(strconv.FormatFloat(f, 'e', shown-1, 64), 64); err != nil {
+	if f, err = strconv.ParseFloat(strconv.FormatFloat(f, 'e', excelDigits-1, 64), 64); err != nil {
 		return ""
 	}
 	return strconv.FormatFloat(f, 'f', -1, 64)

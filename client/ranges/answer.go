@@ -7,35 +7,38 @@ import (
 	"weir/client/verify/wire"
 )
 
-// Answer has proofs for the first questions of a request. The others are to be asked again.
+// Answer holds the proofs for a prefix of a request's questions. The client must ask the remaining
+// ones again.
 type Answer struct {
-	Units []byte // proof.Units under the app hash: the units of the questions that exist
-	Parts []Part // in the order of the questions, trees before logs
-	// Further are answers for the next heights, as many as the node has ready. Each has all parts,
-	// none of them of kind Rows or Gone.
+	Units []byte // proof.Units for the requested units that exist
+	Parts []Part // in request order, trees before logs
+	// Further holds the answers for the following heights, as many as the node has available. Each of
+	// them has all parts, and none is of kind Rows or Gone.
 	Further []Answer
 }
 
-// Kind says what a part is.
+// Kind is the type of a Part.
 type Kind byte
 
 // The kinds of parts.
 const (
-	Unchanged Kind = 1 // the unit has the root that the asker knows
-	Absent    Kind = 2 // there is no such unit: Proof is a range of the top tree without it
-	Rows      Kind = 3 // Proof is a range proof of the keys from Lo to before End
-	Batches   Kind = 4 // Proof has the leaves and Payloads the batches of offsets up to Last
-	Gone      Kind = 5 // the node no longer has the rows; it proves nothing
-	Changes   Kind = 6 // Proof is a difference from the state that the asker knows
+	Unchanged Kind = 1 // the unit has the root that the client already knows
+	Absent    Kind = 2 // no such unit: Proof is a non-membership proof in the top tree
+	Rows      Kind = 3 // Proof is a range proof for Lo <= key < End
+	Batches   Kind = 4 // Proof has the log leaves and Payloads the batches up to Last
+	Gone      Kind = 5 // the node has pruned the rows; this proves nothing
+	Changes   Kind = 6 // Proof is the difference from the state that the client knows
 )
 
 // Part answers one question.
 type Part struct {
 	Kind  Kind
 	Proof []byte
-	// End is where the proven range ends, the question's Hi if nothing is left to ask.
+	// End is the exclusive end of the proven range. It equals the question's Hi if the answer is
+	// complete.
 	End []byte
-	// Last is the offset up to which the question is answered, its own bound if nothing is left.
+	// Last is the last offset that the answer covers. It equals the question's upper bound if the
+	// answer is complete.
 	Last     int64
 	Payloads [][]byte
 }
@@ -86,7 +89,7 @@ func (p *Part) appendBatches(b []byte) []byte {
 	return b
 }
 
-// DecodeAnswer reads what Answer.Append wrote. Errors are *refusal.Error.
+// DecodeAnswer decodes the output of Answer.Append. Errors are of type *refusal.Error.
 func DecodeAnswer(b []byte) (*Answer, error) {
 	r := wire.NewReader(b)
 	a := decodeHeight(r)
@@ -106,8 +109,8 @@ func DecodeAnswer(b []byte) (*Answer, error) {
 	return a, nil
 }
 
-// Check lets somebody verify an encoded answer. What a node sends must not end this process: if it
-// breaks the verifier, it is refused.
+// Check decodes an answer and calls verify on it. Untrusted input must not crash the process, so a
+// panic in the verifier is returned as a refusal.
 func Check(b []byte, verify func(*Answer) error) (err error) {
 	defer func() {
 		if p := recover(); p != nil {

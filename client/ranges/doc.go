@@ -1,12 +1,13 @@
-// Package ranges is what a light node and a node say to each other: which parts of the state after
-// one block are asked for, and the proofs of them (docs/spec/ranges.md).
+// Package ranges defines the messages between a light node and a node: requests for parts of the
+// state at one height, and their proofs (docs/spec/ranges.md).
 //
-//	light node ── Request: height, keys from lo to hi of units, offsets of streams ──► node
+//	light node ── Request: height, key ranges of units, offset ranges of streams ──► node
 //	           ◄─ Answer: roots of the units under the app hash, one Part per question ──
 //
-// An answer has at most MaxPiece bytes, about. What does not fit is asked for again, from where the
-// last part ended. The node sees keys, never a statement.
+// Each range in a request is called a question. An answer has roughly MaxPiece bytes at most; the
+// client requests the remainder starting where the last part ended. The node sees only keys, never
+// an SQL statement.
 //
-// Here are the bytes alone. Nothing that comes out of Decode is proven: whoever asked checks it
-// against a header that he has verified, and takes the bounds from his own question.
+// This package only encodes and decodes. A decoded answer must never be trusted as it is: the
+// client verifies it against a verified header, using the bounds from its own request.
 package ranges

@@ -35,7 +35,8 @@ func answers() []*Answer {
 	}
 }
 
-// TestRoundTrip: what is decoded is what was encoded, and not a byte may be missing or follow.
+// TestRoundTrip checks that decoding inverts encoding, and that missing or trailing bytes are
+// refused.
 func TestRoundTrip(t *testing.T) {
 	for _, q := range requests() {
 		b := q.Append(nil)
@@ -69,7 +70,7 @@ func cut(t *testing.T, b []byte, decode func([]byte) error) {
 	}
 }
 
-// TestFurther: more heights stand behind what there was without them.
+// TestFurther checks that further heights are encoded as a suffix of the original format.
 func TestFurther(t *testing.T) {
 	for _, q := range requests() {
 		b := q.Append(nil)
@@ -96,7 +97,7 @@ func TestFurther(t *testing.T) {
 	}
 }
 
-// TestLimits: a request has at most MaxQuestions questions, and at least one.
+// TestLimits checks that a request has between one and MaxQuestions questions.
 func TestLimits(t *testing.T) {
 	for n, ok := range map[int]bool{0: false, 1: true, MaxQuestions: true, MaxQuestions + 1: false} {
 		q := &Request{Height: 1, Logs: make([]Log, n/2), Trees: make([]Tree, n-n/2)}
@@ -106,7 +107,7 @@ func TestLimits(t *testing.T) {
 	}
 }
 
-// FuzzDecode: whatever comes, a decoder refuses it or gives what encodes to the same bytes.
+// FuzzDecode checks that each input is either refused or re-encodes to the same bytes.
 func FuzzDecode(f *testing.F) {
 	for _, q := range requests() {
 		f.Add(q.Append(nil))

@@ -10,20 +10,20 @@ import (
 
 // Limits of a request and of an answer.
 const (
-	MaxQuestions = 256     // in one request
+	MaxQuestions = 256     // per request
 	MaxRequest   = 1 << 20 // bytes of a request
-	MaxPiece     = 4 << 20 // bytes of rows and payloads in one answer; a single row may be more
-	MaxAnswer    = 8 << 20 // bytes of an answer with its proofs
-	maxKey       = 4 << 10 // bytes of a bound, as of a key of a tree
+	MaxPiece     = 4 << 20 // bytes of rows and payloads per answer; a single row may exceed it
+	MaxAnswer    = 8 << 20 // bytes of an answer, including proofs
+	maxKey       = 4 << 10 // bytes of a range bound, the same as for a tree key
 )
 
-// Request asks for parts of the state after the block of a height.
+// Request asks for parts of the state at a height.
 type Request struct {
 	Height int64
 	Trees  []Tree
 	Logs   []Log
-	// Further asks the same of so many heights that follow, each for what has changed since the one
-	// before. Nodes of earlier releases refuse it.
+	// Further requests the same ranges for this many following heights, each as the difference from
+	// the previous one. Nodes of earlier releases refuse it.
 	Further uint8
 }
 
@@ -31,22 +31,22 @@ type Request struct {
 type Tree struct {
 	Unit   proof.Unit
 	Lo, Hi []byte
-	Most   uint32 // entries that are wanted for now; 0: all
-	Known  *Known // nil: the asker has none of them
+	Most   uint32 // maximum number of entries to return; 0 for all
+	Known  *Known // nil if the client has no earlier version
 }
 
-// Known is the state of which an asker has what he asks for.
+// Known identifies the version of the requested range that the client already has.
 type Known struct {
-	Height int64      // one at which the unit had this root
+	Height int64      // a height at which the unit had this root
 	Root   proof.Hash // of the unit
 }
 
-// Log asks for the rows of a stream within bounds of offset, height and time. The bounds, and which
-// rows a kind of relation shows, are those of logproof.Question.
+// Log asks for the rows of a stream within bounds on offset, height and time. Bounds and Kind have
+// the same meaning as in logproof.Question.
 type Log struct {
 	Stream uint32
 	Kind   byte
-	Bounds [6]int64 // offset, height, time: from and to, both included
+	Bounds [6]int64 // inclusive lower and upper bounds of offset, height and time
 	Known  *Known
 }
 
@@ -87,7 +87,7 @@ func appendKnown(b []byte, k *Known) []byte {
 	return append(binary.BigEndian.AppendUint64(append(b, 1), uint64(k.Height)), k.Root[:]...)
 }
 
-// DecodeRequest reads what Request.Append wrote. Errors are *refusal.Error.
+// DecodeRequest decodes the output of Request.Append. Errors are of type *refusal.Error.
 func DecodeRequest(b []byte) (*Request, error) {
 	r := wire.NewReader(b)
 	q := &Request{Height: r.I64()}

@@ -14,23 +14,24 @@ import (
 // CSV reads comma-separated values with a header line.
 type CSV struct {
 	*detect.Records
-	Schema  *Schema
-	Layout  *detect.Layout
-	Reading *detect.Reading // nil: all is written as in SQL
-	Options *detect.Options // what is NULL, and a row of separators alone
-	Coded   bool            // U+FFFD stands for bytes that are no characters
-	// Typed says that fields without quotes have a type in the file: see package table.
+	Schema     *Schema
+	Layout     *detect.Layout
+	Parser     *detect.Reading // nil if all values are in SQL syntax
+	Options    *detect.Options // how to treat NULL markers and blank rows
+	Transcoded bool            // converted from another encoding, so U+FFFD marks invalid bytes
+	// Typed is set for text that was converted from a workbook or Parquet file, in which unquoted
+	// fields are typed values. See package load.
 	Typed bool
 
 	plain *detect.Reading
 }
 
-// NewCSV returns a source over a CSV file whose first line names the columns, in any order. A
-// column that the file lacks is NULL. An empty field is NULL too, except in a text column where
-// it is quoted or where the column is NOT NULL: there it is the empty text.
+// NewCSV returns a Source for a CSV file whose first line names the columns, in any order. A column
+// that is missing from the file is NULL. An empty field is NULL too, except in a text column, where
+// it is the empty string if it is quoted or the column is NOT NULL.
 func NewCSV(in io.Reader, schema *Schema) (Source, error) {
 	s := &CSV{
-		Records: detect.NewRecords(detect.Unmarked(in), ','), Schema: schema,
+		Records: detect.NewRecords(detect.SkipBOM(in), ','), Schema: schema,
 		Options: &detect.Options{EmptyRows: "null"},
 	}
 	header, err := s.Records.Next()
@@ -46,7 +47,7 @@ func NewCSV(in io.Reader, schema *Schema) (Source, error) {
 	return source{s}, nil
 }
 
-// readHeader finds out which field belongs to which column.
+// readHeader maps the fields of the header to columns.
 func (s *CSV) readHeader(header []detect.Field) error {
 	s.Layout = &detect.Layout{Fields: make([]int, len(s.Schema.Types)), Width: len(header)}
 	field := s.Layout.Fields
@@ -77,7 +78,8 @@ func (s *CSV) readHeader(header []detect.Field) error {
 	return nil
 }
 
-// record returns the next record that is a row. An empty line is one if the file has one column.
+// record returns the next record that represents a row. An empty line counts as a row only if the
+// file has a single column.
 func (s *CSV) record() ([]detect.Field, error) {
 	for {
 		record, err := s.Records.Next()
@@ -91,14 +93,14 @@ func (s *CSV) record() ([]detect.Field, error) {
 		for s.Typed && len(record) < s.Layout.Width { // empty cells at the end of a row
 			record = append(record, detect.Field{})
 		}
-		if reason := s.Layout.Fits(record); reason != "" {
-			return nil, s.wrong("", reason)
+		if reason := s.Layout.CheckWidth(record); reason != "" {
+			return nil, s.inputError("", reason)
 		}
 		if s.Options.EmptyRows == "null" || s.Layout.Width == 1 || !empty(record) {
 			return record, nil
 		}
 		if s.Options.EmptyRows == "" && !s.Schema.HasNotNull() && !s.Typed {
-			bad := s.wrong("", "the line has only separators: use "+
+			bad := s.inputError("", "the line has only separators: use "+
 				"--empty-rows skip, or --empty-rows null to load a row of NULLs")
 			bad.Blank = true
 			return nil, bad
@@ -115,8 +117,8 @@ func empty(record []detect.Field) bool {
 	return true
 }
 
-// Pass implements Reader.
-func (s *CSV) Pass() error {
+// SkipRow implements Reader.
+func (s *CSV) SkipRow() error {
 	_, err := s.record()
 	return err
 }
@@ -128,7 +130,7 @@ func (s *CSV) Next(cols []*value.Vec) error {
 		return err
 	}
 	if s.plain == nil {
-		if s.plain = s.Reading; s.plain == nil {
+		if s.plain = s.Parser; s.plain == nil {
 			s.plain = detect.NewReading(detect.Options{})
 		}
 	}
@@ -138,7 +140,8 @@ func (s *CSV) Next(cols []*value.Vec) error {
 		if f >= 0 {
 			field = record[f]
 		}
-		if field.Text != "" && !s.Coded && s.Options.Null == nil && !(s.Typed && field.Text[0] == '#') &&
+		if field.Text != "" && !s.Transcoded && s.Options.Null == nil &&
+			!(s.Typed && field.Text[0] == '#') &&
 			s.plain.Append(cols[i], field.Text) {
 			continue
 		}
@@ -152,12 +155,12 @@ func (s *CSV) Next(cols []*value.Vec) error {
 	return nil
 }
 
-// datum reads the i-th column's field.
+// datum parses the field of column i.
 func (s *CSV) datum(i int, field detect.Field) (value.Datum, error) {
 	t, def := s.Schema.Types[i], s.Schema.Relation.Columns[i]
 	if field.Text == "" && !(t.Kind == value.Text && (def.NotNull || field.Quoted)) {
 		if def.NotNull {
-			return value.NullDatum, s.wrong(def.Name,
+			return value.NullDatum, s.inputError(def.Name,
 				"an empty field means NULL, but the column is NOT NULL")
 		}
 		return value.NullDatum, nil
@@ -166,37 +169,38 @@ func (s *CSV) datum(i int, field detect.Field) (value.Datum, error) {
 	if !isText && !def.NotNull && slices.Contains(s.Options.Null, field.Text) {
 		return value.NullDatum, nil
 	}
-	if s.Coded && strings.Contains(field.Text, "\ufffd") {
-		return value.NullDatum, s.wrong(def.Name, "the value has bytes that its encoding does not allow")
+	if s.Transcoded && strings.Contains(field.Text, "\ufffd") {
+		return value.NullDatum, s.inputError(def.Name,
+			"the value has bytes that its encoding does not allow")
 	}
 	if s.Typed && !field.Quoted && field.Text[0] == '#' {
-		return value.NullDatum, s.wrong(def.Name, fault(field.Text))
+		return value.NullDatum, s.inputError(def.Name, cellError(field.Text))
 	}
-	if s.Reading == nil || t.Kind == value.JSONB || t.Elem == value.JSONB {
+	if s.Parser == nil || t.Kind == value.JSONB || t.Elem == value.JSONB {
 		d, err := detect.Parse(s.Schema.Relation.Storage, field.Text, t)
 		if err != nil {
-			return d, s.wrong(def.Name, err.Msg)
+			return d, s.inputError(def.Name, err.Msg)
 		}
 		return d, nil
 	}
-	s.Reading.Line = s.Line()
-	read := s.Reading.Datum
+	s.Parser.Line = s.Line()
+	read := s.Parser.Datum
 	if s.Typed && !field.Quoted {
-		read = s.Reading.Typed
+		read = s.Parser.Typed
 	}
 	d, reason := read(field.Text, t)
 	word := strings.ToLower(strings.TrimSpace(field.Text))
-	if reason != "" && (nothing[word] || strings.HasPrefix(word, "#")) {
+	if reason != "" && (nullWords[word] || strings.HasPrefix(word, "#")) {
 		reason += fmt.Sprintf("; if that means no value, use --null %q", field.Text)
 	}
 	if reason != "" {
-		return d, s.wrong(def.Name, reason)
+		return d, s.inputError(def.Name, reason)
 	}
 	return d, nil
 }
 
-// faults are what stands in typed text for cells whose value nobody can tell.
-var faults = map[string]string{
+// placeholderErrors explains the placeholders that typed text has for cells whose value is unknown.
+var placeholderErrors = map[string]string{
 	"#FORMULA": "the formula has no stored value: open the file in Excel or LibreOffice, save it, " +
 		"and load it again",
 	"#MERGED": "the cell is merged with the one above, whose number may stand for both: write a " +
@@ -204,30 +208,32 @@ var faults = map[string]string{
 	"#NESTED": "the column has structures in lists: leave it out with --ignore",
 }
 
-// fault says what is wrong with a cell that has no value.
-func fault(cell string) string {
-	if why := faults[cell]; why != "" {
+// cellError returns the message for a cell that has an error or a placeholder instead of a value.
+func cellError(cell string) string {
+	if why := placeholderErrors[cell]; why != "" {
 		return why
 	}
 	return fmt.Sprintf("the cell has the error %s: correct it, or load it as NULL with --null %q",
 		cell, cell)
 }
 
-// nothing is what people write where there is no value.
-var nothing = map[string]bool{
+// nullWords lists the strings that people commonly write for a missing value.
+var nullWords = map[string]bool{
 	"n/a": true, "na": true, "nan": true, "null": true, "none": true, "nil": true, "-": true,
 	"--": true, "?": true, ".": true, "k.a.": true, "unknown": true, "missing": true,
 }
 
-// Place implements Reader.
-func (s *CSV) Place() (line int, end int64) { return s.Line(), s.End() }
+// Position implements Reader.
+func (s *CSV) Position() (line int, end int64) { return s.Line(), s.End() }
 
-// wrong points at a column of the record that was read last, or at all of it.
-func (s *CSV) wrong(column, reason string) *InputError {
+// inputError returns an error for a column of the current record, or for the entire record if
+// column is empty.
+func (s *CSV) inputError(column, reason string) *InputError {
 	return &InputError{Line: s.Line(), Column: column, Reason: reason, Row: s.Typed}
 }
 
-// recordError names the line of a malformed record; other errors are the file's own.
+// recordError converts the error for a malformed record to an *InputError, and returns I/O errors
+// unchanged.
 func (s *CSV) recordError(err error) error {
 	var bad *detect.RecordError
 	if errors.As(err, &bad) {

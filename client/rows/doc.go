@@ -1,10 +1,11 @@
-// Package rows reads the rows of a text into columns of a relation.
+// Package rows parses CSV and NDJSON text into the columns of a relation.
 //
-//	text --> CSV or JSON --> Next: a row into columns
-//	              '--------> *InputError: which line is no row, and why
+//	text --> CSV or JSON --> Next: appends a row to the columns
+//	              '--------> *InputError: which line is invalid, and why
 //
-// What is written plainly goes from the text into its column at once; all else takes the way
-// through package detect, which gives the same. A row is in all columns or in none.
+// Values in common formats take a fast path directly into their column. All others go through the
+// general parser of package detect, which produces the same results. A row is appended to all
+// columns or to none.
 //
-// It sends nothing and opens no files.
+// The package must never send data or open files.
 package rows

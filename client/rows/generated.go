@@ -41,8 +41,8 @@ func (s *Schema) readGenerated() error {
 	return nil
 }
 
-// Generate returns the columns with the generated ones computed, whatever they held. Where an
-// expression fails the value is NULL, and validators reject the row.
+// Generate returns cols with the generated columns computed, replacing their contents. Where an
+// expression fails, the value is NULL, and validators will reject the row.
 func (s *Schema) Generate(cols []*value.Vec) []*value.Vec {
 	if len(s.generated) == 0 {
 		return cols

@@ -21,44 +21,44 @@ import (
 type JSON struct {
 	lines  *detect.Lines
 	schema *Schema
-	object string         // the last one, as it stands
-	fields []detect.Field // of a plain object, in the order of the columns
+	object string         // the last object, verbatim
+	fields []detect.Field // scratch space of the fast path, in column order
 
-	reading *detect.Reading
-	names   []detect.Column // set with reading: names may differ in case
-	ignore  []string
-	coded   bool // U+FFFD stands for bytes that are no characters
+	parser     *detect.Reading
+	names      []detect.Column // set together with parser, to match names loosely
+	ignore     []string
+	transcoded bool // converted from another encoding, so U+FFFD marks invalid bytes
 }
 
-// NewNDJSON returns a source over lines of JSON, each an object whose members are named as the
-// columns. A member that is missing or null is NULL; numbers keep every digit; strings are read
-// as SQL reads them, but in a jsonb column a string stays a string. Arrays fill columns of arrays;
-// objects and arrays go to jsonb columns as they stand. Empty lines are passed over.
+// NewNDJSON returns a Source for newline-delimited JSON objects whose member names match the
+// columns. A missing or null member is NULL, and numbers keep every digit. Strings are parsed like
+// SQL literals, except that a string stays a JSON string in a jsonb column. Arrays fill array
+// columns; objects and arrays are stored unchanged in jsonb columns. Empty lines are skipped.
 func NewNDJSON(in io.Reader, schema *Schema) Source {
-	return source{&JSON{lines: detect.NewLines(detect.Unmarked(in)), schema: schema}}
+	return source{&JSON{lines: detect.NewLines(detect.SkipBOM(in)), schema: schema}}
 }
 
-// NewJSON returns a reader of lines whose members people have named and written. coded says that
-// U+FFFD stands for bytes that are no characters.
+// NewJSON returns a lenient NDJSON reader, which matches member names loosely and parses strings
+// with parser. transcoded specifies that U+FFFD marks invalid bytes.
 func NewJSON(
-	in io.Reader, schema *Schema, reading *detect.Reading, ignore []string, coded bool,
+	in io.Reader, schema *Schema, parser *detect.Reading, ignore []string, transcoded bool,
 ) *JSON {
 	return &JSON{
-		lines: detect.NewLines(in), schema: schema, reading: reading, names: schema.Columns(),
-		ignore: ignore, coded: coded,
+		lines: detect.NewLines(in), schema: schema, parser: parser, names: schema.Columns(),
+		ignore: ignore, transcoded: transcoded,
 	}
 }
 
 // Raw implements Reader.
 func (s *JSON) Raw() string { return s.object }
 
-// Place implements Reader.
-func (s *JSON) Place() (line int, end int64) { return s.lines.Line(), s.lines.End() }
+// Position implements Reader.
+func (s *JSON) Position() (line int, end int64) { return s.lines.Line(), s.lines.End() }
 
 // More implements Reader.
 func (s *JSON) More(live bool) { s.lines.More(live) }
 
-// text returns the next line that is not empty, io.EOF at the end.
+// text returns the next non-empty line, or io.EOF at the end.
 func (s *JSON) text() (string, error) {
 	for {
 		line, err := s.lines.Next()
@@ -74,13 +74,13 @@ func (s *JSON) text() (string, error) {
 	}
 }
 
-// Pass implements Reader.
-func (s *JSON) Pass() error {
+// SkipRow implements Reader.
+func (s *JSON) SkipRow() error {
 	_, err := s.text()
 	return err
 }
 
-func (s *JSON) wrong(column, reason string) *InputError {
+func (s *JSON) inputError(column, reason string) *InputError {
 	return &InputError{Line: s.lines.Line(), Column: column, Reason: reason}
 }
 
@@ -91,7 +91,7 @@ func (s *JSON) Next(cols []*value.Vec) error {
 		return err
 	}
 	s.object = text
-	if !s.coded && s.plainObject(cols, text) {
+	if !s.transcoded && s.plainObject(cols, text) {
 		return nil
 	}
 	before := cols[0].Len()
@@ -102,20 +102,20 @@ func (s *JSON) Next(cols []*value.Vec) error {
 	return nil
 }
 
-// members reads any object.
+// members is the general path, which parses any object with encoding/json.
 func (s *JSON) members(cols []*value.Vec, line []byte) error {
-	if s.coded && bytes.Contains(line, []byte("\ufffd")) {
-		return s.wrong("", "the line has bytes that its encoding does not allow")
+	if s.transcoded && bytes.Contains(line, []byte("\ufffd")) {
+		return s.inputError("", "the line has bytes that its encoding does not allow")
 	}
-	if reason := notText(line); reason != "" {
-		return s.wrong("", reason)
+	if reason := invalidUnicode(line); reason != "" {
+		return s.inputError("", reason)
 	}
 	var members map[string]json.RawMessage
 	if err := json.Unmarshal(line, &members); err != nil || members == nil {
 		if line[0] == '[' {
-			return s.wrong("", "the line is an array, not a JSON object: write each object on a line")
+			return s.inputError("", "the line is an array, not a JSON object: write each object on a line")
 		}
-		return s.wrong("", "the line is not a JSON object")
+		return s.inputError("", "the line is not a JSON object")
 	}
 	s.rename(members)
 	for i, t := range s.schema.Types {
@@ -123,27 +123,27 @@ func (s *JSON) members(cols []*value.Vec, line []byte) error {
 		d, err := s.datum(members[def.Name], t)
 		delete(members, def.Name)
 		if err != nil {
-			return s.wrong(def.Name, err.Msg)
+			return s.inputError(def.Name, err.Msg)
 		}
 		if d.IsNull() && def.NotNull {
-			return s.wrong(def.Name, "null, but the column is NOT NULL")
+			return s.inputError(def.Name, "null, but the column is NOT NULL")
 		}
 		cols[i].AppendDatum(d)
 	}
 	if len(members) > 0 {
 		name := slices.Min(slices.Collect(maps.Keys(members)))
 		reason := fmt.Sprintf("%s has no such column", s.schema.Relation.Name)
-		if s.reading != nil {
+		if s.parser != nil {
 			reason += fmt.Sprintf("; to skip the column, use --ignore %q", name)
 		}
-		return s.wrong(name, reason)
+		return s.inputError(name, reason)
 	}
 	return nil
 }
 
-// rename gives members the names of the columns that they mean, and drops those to pass over.
+// rename renames members to the columns that they match, and removes the ignored ones.
 func (s *JSON) rename(members map[string]json.RawMessage) {
-	if s.reading == nil {
+	if s.parser == nil {
 		return
 	}
 	if len(s.ignore) > 0 {
@@ -163,7 +163,7 @@ func (s *JSON) rename(members map[string]json.RawMessage) {
 	}
 }
 
-// datum reads a member's value as a value of type t.
+// datum parses the value of a member as type t.
 func (s *JSON) datum(raw json.RawMessage, t value.Type) (value.Datum, *value.Error) {
 	text := string(raw)
 	switch {
@@ -176,11 +176,11 @@ func (s *JSON) datum(raw json.RawMessage, t value.Type) (value.Datum, *value.Err
 		if err := json.Unmarshal(raw, &text); err != nil {
 			return value.NullDatum, value.Errorf(value.StateBadText, "%v", err)
 		}
-		if s.reading == nil {
+		if s.parser == nil {
 			break
 		}
-		s.reading.Line = s.lines.Line()
-		d, reason := s.reading.Datum(text, t)
+		s.parser.Line = s.lines.Line()
+		d, reason := s.parser.Datum(text, t)
 		if reason != "" {
 			return d, &value.Error{SQLState: value.StateBadText, Msg: reason}
 		}
@@ -189,7 +189,7 @@ func (s *JSON) datum(raw json.RawMessage, t value.Type) (value.Datum, *value.Err
 	return detect.Parse(s.schema.Relation.Storage, text, t)
 }
 
-// array reads an array of JSON.
+// array parses a JSON array.
 func (s *JSON) array(raw json.RawMessage, elem value.Type) (value.Datum, *value.Error) {
 	var members []json.RawMessage
 	if err := json.Unmarshal(raw, &members); err != nil {
@@ -205,13 +205,14 @@ func (s *JSON) array(raw json.RawMessage, elem value.Type) (value.Datum, *value.
 	return value.NewArray(elem, elems), nil
 }
 
-// notText says what in a line of JSON is no text: encoding/json would replace it by U+FFFD.
-func notText(line []byte) string {
+// invalidUnicode describes the first invalid UTF-8 sequence or unpaired surrogate in a line, or
+// returns "". encoding/json would silently replace those with U+FFFD.
+func invalidUnicode(line []byte) string {
 	if !utf8.Valid(line) {
 		for at := 0; ; {
 			r, n := utf8.DecodeRune(line[at:])
 			if r == utf8.RuneError && n == 1 {
-				return fmt.Sprintf("byte 0x%02x behind %q is not UTF-8", line[at],
+				return fmt.Sprintf("byte 0x%02x after %q is not UTF-8", line[at],
 					line[max(0, at-20):at])
 			}
 			at += n
@@ -223,7 +224,7 @@ func notText(line []byte) string {
 		}
 		high := escaped(line[at:])
 		if !utf16.IsSurrogate(high) {
-			at++ // what is escaped may be a backslash
+			at++ // skip the escaped character, which may be a backslash
 			continue
 		}
 		if utf16.DecodeRune(high, escaped(line[at+6:])) == utf8.RuneError {
@@ -235,7 +236,7 @@ func notText(line []byte) string {
 	return ""
 }
 
-// escaped returns the UTF-16 unit of an escape such as \u00fc, 0 for other text.
+// escaped returns the UTF-16 code unit of a leading escape such as \u00fc, or 0 if there is none.
 func escaped(text []byte) rune {
 	if len(text) < 6 || text[0] != '\\' || text[1] != 'u' {
 		return 0

@@ -7,18 +7,19 @@ import (
 	"weir/stream/value"
 )
 
-// plain reads the fields as they stand.
-var plain = detect.NewReading(detect.Options{})
+// defaultParser is a parser with no options.
+var defaultParser = detect.NewReading(detect.Options{})
 
-// plainObject appends an object as programs write most: names that are those of columns, and values
-// that need no second look. It reports whether it is one; if not, nothing is appended.
+// plainObject is the fast path for typical machine-written objects, whose names equal the column
+// names and whose values are simple. It appends the row and returns true, or appends nothing and
+// returns false.
 func (s *JSON) plainObject(cols []*value.Vec, text string) bool {
 	if !s.scan(text) {
 		return false
 	}
-	reading := s.reading
-	if reading == nil {
-		reading = plain
+	parser := s.parser
+	if parser == nil {
+		parser = defaultParser
 	}
 	before := cols[0].Len()
 	for i, f := range s.fields {
@@ -28,7 +29,7 @@ func (s *JSON) plainObject(cols []*value.Vec, text string) bool {
 				cols[i].AppendNull()
 				continue
 			}
-		case reading.Append(cols[i], f.Text):
+		case parser.Append(cols[i], f.Text):
 			continue
 		}
 		truncate(cols, before)
@@ -37,8 +38,8 @@ func (s *JSON) plainObject(cols []*value.Vec, text string) bool {
 	return true
 }
 
-// scan cuts an object into a field for each column. It takes no escapes, no nested values and no
-// names that are not exactly those of the columns.
+// scan splits an object into one field per column. It fails on escapes, nested values and names
+// that are not exactly column names.
 func (s *JSON) scan(text string) bool {
 	if s.fields == nil {
 		s.fields = make([]detect.Field, len(s.schema.Types))
@@ -49,19 +50,19 @@ func (s *JSON) scan(text string) bool {
 	}
 	text = text[1:]
 	for at := 0; ; at++ {
-		name, rest, ok := plainString(space(text))
-		if rest = space(rest); !ok || rest == "" || rest[0] != ':' {
+		name, rest, ok := plainString(skipSpace(text))
+		if rest = skipSpace(rest); !ok || rest == "" || rest[0] != ':' {
 			return false
 		}
 		i := s.column(name, at)
 		if i < 0 || s.fields[i] != (detect.Field{}) {
 			return false
 		}
-		rest = space(rest[1:])
+		rest = skipSpace(rest[1:])
 		if s.fields[i], text, ok = plainValue(rest); !ok {
 			return false
 		}
-		text = space(text)
+		text = skipSpace(text)
 		if text == "}" {
 			return true
 		}
@@ -72,7 +73,8 @@ func (s *JSON) scan(text string) bool {
 	}
 }
 
-// column finds a column, which often stands where it does in the relation.
+// column returns the index of a column. It tries index at first, since members are usually in
+// column order.
 func (s *JSON) column(name string, at int) int {
 	if at < len(s.fields) && s.schema.Relation.Columns[at].Name == name {
 		return at
@@ -80,14 +82,14 @@ func (s *JSON) column(name string, at int) int {
 	return s.schema.Column(name)
 }
 
-func space(text string) string {
+func skipSpace(text string) string {
 	for text != "" && (text[0] == ' ' || text[0] == '\t') {
 		text = text[1:]
 	}
 	return text
 }
 
-// plainString cuts a string without escapes off.
+// plainString splits a leading JSON string without escapes from text.
 func plainString(text string) (s, rest string, ok bool) {
 	if text == "" || text[0] != '"' {
 		return "", "", false
@@ -103,7 +105,7 @@ func plainString(text string) (s, rest string, ok bool) {
 	return "", "", false
 }
 
-// plainValue cuts a string, a number without an exponent, true, false or null off.
+// plainValue splits a leading string, null, or number without an exponent from text.
 func plainValue(text string) (f detect.Field, rest string, ok bool) {
 	if text != "" && text[0] == '"' {
 		f.Quoted = true
@@ -119,9 +121,9 @@ func plainValue(text string) (f detect.Field, rest string, ok bool) {
 		end++
 	}
 	digits := strings.TrimPrefix(text[:end], "-")
-	whole, fraction, point := strings.Cut(digits, ".")
-	if whole == "" || whole[0] == '0' && whole != "0" || point && fraction == "" ||
-		strings.ContainsAny(whole, "-") || strings.ContainsAny(fraction, "-.") {
+	integer, fraction, point := strings.Cut(digits, ".")
+	if integer == "" || integer[0] == '0' && integer != "0" || point && fraction == "" ||
+		strings.ContainsAny(integer, "-") || strings.ContainsAny(fraction, "-.") {
 		return f, "", false
 	}
 	return detect.Field{Text: text[:end]}, text[end:], true

@@ -9,7 +9,7 @@ import (
 	"weir/stream/value"
 )
 
-// FuzzPlainObject: an object that is read without encoding/json has the same values as with it.
+// FuzzPlainObject checks that the fast path produces the same values as encoding/json.
 func FuzzPlainObject(f *testing.F) {
 	f.Add(`{"id":1,"name":"a","price":2.50}`)
 	f.Add(`{ "price" : null , "id":-0, "name":1.2.3}`)

@@ -8,22 +8,22 @@ import (
 	"weir/stream/value"
 )
 
-// Source reads rows from somewhere into columns.
+// Source reads rows from an input into columns.
 type Source interface {
-	// Fill appends up to max rows to cols, which are of the schema that the source was opened
-	// with, and returns how many. 0 rows mean the end. A *InputError says which line is wrong.
+	// Fill appends up to max rows to cols, which must have the source's schema, and returns their
+	// number. It returns 0 at the end of the input, and an *InputError for an invalid line.
 	Fill(cols []*value.Vec, max int) (rows int, err error)
-	// Skip passes over rows without reading their values and returns how many there were.
+	// Skip skips up to max rows without parsing their values, and returns their number.
 	Skip(max uint64) (rows uint64, err error)
 }
 
-// InputError is a line of input that cannot be a row.
+// InputError describes a line of input that cannot be converted to a row.
 type InputError struct {
 	Line   int    // counted from 1
-	Column string // empty if the whole line is meant
+	Column string // empty if the error concerns the entire line
 	Reason string
-	Row    bool // Line counts the rows of a table, not lines
-	Blank  bool // nothing but separators: below a table that is no row
+	Row    bool // Line counts table rows rather than lines
+	Blank  bool // only separators; harmless at the end of a file
 }
 
 func (e *InputError) Error() string {
@@ -37,21 +37,23 @@ func (e *InputError) Error() string {
 	return fmt.Sprintf("%s %d, column %s: %s", line, e.Line, e.Column, e.Reason)
 }
 
-// Reader reads a kind of text row by row. Behind a *InputError the next row can be read.
+// Reader reads a text format row by row. Reading can continue after an *InputError.
 type Reader interface {
-	// Next appends a row to the columns, io.EOF at the end. With an error nothing is appended.
+	// Next appends a row to the columns, or returns io.EOF at the end. It appends nothing if it
+	// returns an error.
 	Next(cols []*value.Vec) error
-	// Pass passes over a row without reading its values.
-	Pass() error
-	// Raw is the last row as it stands in the text.
+	// SkipRow skips a row without parsing its values.
+	SkipRow() error
+	// Raw returns the last row verbatim.
 	Raw() string
-	// Place is where the last row begins, and how many bytes there are up to its end.
-	Place() (line int, end int64)
-	// More lets Next go on behind io.EOF. While a text is live, what it ends with may be half a row.
+	// Position returns the line on which the last row begins, and the byte offset of its end.
+	Position() (line int, end int64)
+	// More lets Next continue after io.EOF. If live is set, the input may still grow, so trailing data
+	// is treated as an incomplete row.
 	More(live bool)
 }
 
-// source is a Source over rows.
+// source adapts a Reader to Source.
 type source struct{ Reader }
 
 func (s source) Fill(cols []*value.Vec, max int) (rows int, err error) {
@@ -69,7 +71,7 @@ func (s source) Fill(cols []*value.Vec, max int) (rows int, err error) {
 
 func (s source) Skip(max uint64) (rows uint64, err error) {
 	for ; rows < max; rows++ {
-		err := s.Pass()
+		err := s.SkipRow()
 		if errors.Is(err, io.EOF) {
 			return rows, nil
 		}
@@ -80,7 +82,7 @@ func (s source) Skip(max uint64) (rows uint64, err error) {
 	return rows, nil
 }
 
-// truncate takes the values of a row back that was not whole.
+// truncate removes the values of a partly appended row.
 func truncate(cols []*value.Vec, rows int) {
 	for _, c := range cols {
 		if c.Len() > rows {

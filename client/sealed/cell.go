@@ -11,17 +11,17 @@ import (
 	"weir/stream/value"
 )
 
-// A cell has a first byte, which stands for this format, the id of its key, a nonce, and what is
-// encrypted, with a tag.
+// A cell consists of a format byte, the ID of its key, a nonce, and the ciphertext with its
+// authentication tag.
 const (
 	format    = 0xe1
 	nonceSize = chacha20poly1305.NonceSizeX
 	headSize  = 1 + len(KeyID{}) + nonceSize
-	// Overhead is how many bytes a cell has beside the padded value.
+	// Overhead is the size of a cell in bytes, excluding the padded value.
 	Overhead = headSize + chacha20poly1305.Overhead
 )
 
-// MaxCell is the longest cell, in bytes: a row has room for no more.
+// MaxCell is the maximum size of a cell in bytes, which is the maximum size of a row.
 const MaxCell = row.MaxRowBytes
 
 var (
@@ -29,36 +29,36 @@ var (
 	errAltered = errors.New("it was altered, or sealed for another column")
 )
 
-// SealColumn seals every value of a column, NULLs too: nobody sees which values are missing. The
-// error names a value that is too long.
-func (k *Key) SealColumn(place Place, col *value.Vec) (*value.Vec, error) {
+// SealColumn seals every value of a column. It seals NULLs too, to hide which values are missing.
+// It fails if a value is too long.
+func (k *Key) SealColumn(loc Place, col *value.Vec) (*value.Vec, error) {
 	rows := col.Len()
 	nonces := make([]byte, nonceSize*rows)
-	rand.Read(nonces) // never fails: it ends the program instead
-	return k.seal(place, col, nonces)
+	rand.Read(nonces) // never returns an error; it crashes the program instead
+	return k.seal(loc, col, nonces)
 }
 
-func (k *Key) seal(place Place, col *value.Vec, nonces []byte) (*value.Vec, error) {
+func (k *Key) seal(loc Place, col *value.Vec, nonces []byte) (*value.Vec, error) {
 	out := value.NewVec(value.Of(value.Bytea), col.Len())
-	bound, cols := place.bytes(), []*value.Vec{col}
+	additionalData, cols := loc.bytes(), []*value.Vec{col}
 	var plain []byte
 	for i := range col.Len() {
 		plain = appendPlain(plain[:0], cols, i)
 		if n := Overhead + len(plain); n > MaxCell {
-			return nil, fmt.Errorf("a value is too long: sealed it has %d bytes, and %d is the most",
+			return nil, fmt.Errorf("a value is too long: sealed it has %d bytes, and the fixed limit is %d",
 				n, MaxCell)
 		}
 		nonce := nonces[i*nonceSize : (i+1)*nonceSize]
 		out.Bytes = append(out.Bytes, format)
 		out.Bytes = append(out.Bytes, k.id[:]...)
 		out.Bytes = append(out.Bytes, nonce...)
-		out.Bytes = k.aead.Seal(out.Bytes, nonce, plain, bound)
+		out.Bytes = k.aead.Seal(out.Bytes, nonce, plain, additionalData)
 		out.EndBytes()
 	}
 	return out, nil
 }
 
-// keyIn returns the id of the key of a cell.
+// keyIn returns the ID of the key that sealed a cell.
 func keyIn(cell []byte) (id KeyID, err error) {
 	if len(cell) < Overhead+padTo || len(cell) > MaxCell || cell[0] != format {
 		return id, errNoCell
@@ -66,24 +66,24 @@ func keyIn(cell []byte) (id KeyID, err error) {
 	return KeyID(cell[1:]), nil
 }
 
-// reader opens the cells of one column.
+// reader decrypts the cells of one column.
 type reader struct {
-	bound []byte
-	plain []byte
-	one   []*value.Vec // the value that was opened last
+	additionalData []byte
+	plain          []byte
+	one            []*value.Vec // the value that was opened last
 }
 
-// open decrypts a cell that names this key, and leaves its value in r.one.
+// open decrypts a cell with its key, and leaves the value in r.one.
 func (r *reader) open(k *Key, cell []byte) (err error) {
 	nonce := cell[headSize-nonceSize : headSize]
-	r.plain, err = k.aead.Open(r.plain[:0], nonce, cell[headSize:], r.bound)
+	r.plain, err = k.aead.Open(r.plain[:0], nonce, cell[headSize:], r.additionalData)
 	if err != nil {
 		return errAltered
 	}
 	return r.read()
 }
 
-// read decodes the plain text.
+// read decodes the plaintext.
 func (r *reader) read() error {
 	t, b, err := readPlain(r.plain)
 	if err != nil {
@@ -100,7 +100,7 @@ func (r *reader) read() error {
 	return nil
 }
 
-// appendTo appends the value to a column, if its type is that of the column or fits it as it is.
+// appendTo appends the value to a column, provided that it fits the column's type without loss.
 func (r *reader) appendTo(to *value.Vec) error {
 	from := r.one[0]
 	switch {
@@ -122,5 +122,5 @@ func (r *reader) appendTo(to *value.Vec) error {
 	return fmt.Errorf("it was sealed as %s, not as %s", from.Type, to.Type)
 }
 
-// plainType is a type without its modifier.
+// plainType returns a type without its modifier.
 func plainType(t value.Type) value.Type { return value.Type{Kind: t.Kind, Elem: t.Elem} }

@@ -15,19 +15,20 @@ import (
 
 var here = Place{Genesis: sha256.Sum256([]byte("genesis")), Relation: 1024, Column: 2}
 
-// openOne opens a cell at a place.
+// openOne opens a single cell at a location.
 func openOne(k *Key, p Place, cell []byte) (*value.Vec, error) {
 	if id, err := keyIn(cell); err != nil || id != k.id {
 		return nil, errNoCell
 	}
-	r := reader{bound: p.bytes()}
+	r := reader{additionalData: p.bytes()}
 	if err := r.open(k, cell); err != nil {
 		return nil, err
 	}
 	return r.one[0], nil
 }
 
-// TestCellsGiveTheirValuesBack: of any type, with the type, NULL too.
+// TestCellsGiveTheirValuesBack checks that values of every type, including NULL, round-trip
+// together with their type.
 func TestCellsGiveTheirValuesBack(t *testing.T) {
 	key := NewKey()
 	rapid.Check(t, func(t *rapid.T) {
@@ -70,7 +71,8 @@ func sealText(t *testing.T, k *Key, text string) []byte {
 	return cells.Text(0)
 }
 
-// TestNoOtherCellOpens: with one byte changed, cut, longer, in another place or for another key.
+// TestNoOtherCellOpens checks that a cell does not open if it is altered, truncated or extended, or
+// with another location or key.
 func TestNoOtherCellOpens(t *testing.T) {
 	key := NewKey()
 	cell := sealText(t, key, "a secret that takes two blocks")
@@ -119,7 +121,7 @@ func TestNoOtherCellOpens(t *testing.T) {
 	}
 }
 
-// TestLongestValue: a text of longest bytes fits the longest cell.
+// TestLongestValue checks that the longest possible text fits into MaxCell bytes.
 func TestLongestValue(t *testing.T) {
 	const longest = (MaxCell-Overhead)/padTo*padTo - 1 - 3 - 1 - 3 // padding, type, NULL bits, length
 	key := NewKey()
@@ -137,7 +139,7 @@ func TestLongestValue(t *testing.T) {
 	}
 }
 
-// TestValuesFitTheDeclaredType: nothing is rounded or converted.
+// TestValuesFitTheDeclaredType checks that opening never rounds or converts a value.
 func TestValuesFitTheDeclaredType(t *testing.T) {
 	numeric := func(p, s uint8) value.Type {
 		return value.Type{Kind: value.Numeric, Precision: p, Scale: s}
@@ -145,7 +147,7 @@ func TestValuesFitTheDeclaredType(t *testing.T) {
 	for _, c := range []struct {
 		text     string
 		from, to value.Type
-		want     string // "": refused
+		want     string // empty if refused
 	}{
 		{"12.50", numeric(12, 2), numeric(12, 2), "12.50"},
 		{"12.50", numeric(12, 2), value.Of(value.Numeric), "12.50"},
@@ -197,7 +199,7 @@ func BenchmarkCells(b *testing.B) {
 	})
 	b.Run("open", func(b *testing.B) {
 		o := NewOpener(nil)
-		o.keys[key.id] = found{key: key}
+		o.keys[key.id] = keyResult{key: key}
 		for range b.N {
 			if _, closed, err := o.Open(b.Context(), here, col.Type, cells); closed.Count > 0 || err != nil {
 				b.Fatal(closed, err)
@@ -207,8 +209,8 @@ func BenchmarkCells(b *testing.B) {
 	})
 }
 
-// FuzzPlain: whoever has a key can seal any bytes. They are refused, or are what a
-// value is sealed as.
+// FuzzPlain checks that arbitrary plaintext, which any key holder can seal, is either refused or is
+// the canonical encoding of a value.
 func FuzzPlain(f *testing.F) {
 	text := value.Of(value.Text)
 	for _, v := range []*value.Vec{

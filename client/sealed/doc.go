@@ -1,22 +1,24 @@
-// Package sealed encrypts values that only named readers can open, and opens them.
+// Package sealed encrypts values for named readers, and decrypts them.
 //
 //	writer   column --> Key.SealColumn --> cells: a bytea column
 //	                    Key.Wrap --------> envelope: the table sealed_keys
 //	reader   cells, envelopes, an identity --> Opener.Open --> column
 //
-// In go values of any SQL type, out come cells (docs/spec/sealed.md), and the other way round. To a
-// network both cells and envelopes are bytes like others: validators know nothing of them, so no
-// rule of the network depends on this package.
+// It uses envelope encryption (docs/spec/sealed.md). A value of any SQL type is encrypted with
+// XChaCha20-Poly1305 into a cell, and the key is encrypted to its readers with age. To the network,
+// cells and envelopes are ordinary bytes, so no consensus rule depends on this package.
 //
-// A cell opens only where it was sealed for: Place names the network, the relation and the column.
-// Whoever opens cells for others takes the place from where the rows were read, never from what
-// somebody asks for; else a cell that was copied into another relation would open there.
+// A cell is bound to its Location, which consists of the network, the relation and the column. Code
+// that opens cells on behalf of others must take the location from where the rows were actually
+// read, never from the request. Otherwise a cell that was copied into another relation would open
+// there.
 //
-// Keys and nonces are random. No key is derived from the one that signs: whoever steals that would
-// open all that it has ever sealed. So equal rows have other bytes each time they are sealed. A
-// load is known again by the text of its file, not by the bytes that are sent. What the network
-// keeps of that text is keyed (MarkSecret), because a bare hash would confirm a guess of it.
+// Keys and nonces are random. No encryption key is derived from the signing key, because its theft
+// would then expose everything that it ever sealed. As a result, equal rows are sealed to different
+// bytes each time, and a loaded file is recognised by its text rather than by the bytes that are
+// sent. The fingerprint that the network stores of that text is keyed (MarkSecret), because a plain
+// hash would confirm a guess.
 //
-// The package never writes a secret anywhere but into the files that Keep and NewIdentity name, and
-// no error has one, or a part of a value, in its text.
+// The package must never write a secret anywhere except to the files of Keyring and NewIdentity,
+// and no error message may contain a secret or part of a value.
 package sealed

@@ -10,10 +10,10 @@ import (
 )
 
 const (
-	// MaxRecipients is how many readers a key may have.
+	// MaxRecipients is the maximum number of readers of a key.
 	MaxRecipients = 32
-	// MaxEnvelope is the longest envelope, in bytes. 32 recipients that resist quantum computers
-	// need less.
+	// MaxEnvelope is the maximum size of an envelope in bytes. It is enough for 32 post-quantum
+	// recipients.
 	MaxEnvelope = 60 << 10
 )
 
@@ -22,10 +22,11 @@ var (
 	errEnvelope  = errors.New("the envelope of its key is damaged")
 )
 
-// Wrap puts the key into an envelope that each of the recipients can open: an age file.
+// Wrap encrypts the key into an envelope, which is an age file that each of the recipients can
+// decrypt.
 func (k *Key) Wrap(to []age.Recipient) ([]byte, error) {
 	if len(to) == 0 || len(to) > MaxRecipients {
-		return nil, fmt.Errorf("%d recipients, but it must be 1 to %d", len(to), MaxRecipients)
+		return nil, fmt.Errorf("%d recipients, but there must be 1 to %d", len(to), MaxRecipients)
 	}
 	var out bytes.Buffer
 	w, err := age.Encrypt(&out, to...)
@@ -39,7 +40,7 @@ func (k *Key) Wrap(to []age.Recipient) ([]byte, error) {
 	return out.Bytes(), nil
 }
 
-// unwrap takes the key of that id out of an envelope.
+// unwrap decrypts an envelope and checks that it contains the key with the given ID.
 func unwrap(id KeyID, envelope []byte, identities []age.Identity) (*Key, error) {
 	if len(envelope) > MaxEnvelope {
 		return nil, errEnvelope

@@ -11,17 +11,17 @@ import (
 	"filippo.io/age"
 )
 
-// NewIdentity makes a reader's key, writes it to a new file as age-keygen does, and returns the
-// recipient, which anybody may know.
+// NewIdentity generates a reader's private key and writes it to a new file in the format of
+// age-keygen. It returns the recipient, which is the public key.
 func NewIdentity(file string, now time.Time) (recipient string, err error) {
 	id, err := age.GenerateX25519Identity()
 	if err != nil {
-		return "", fmt.Errorf("make an identity: %w", err)
+		return "", fmt.Errorf("generate an identity: %w", err)
 	}
 	recipient = id.Recipient().String()
 	f, err := os.OpenFile(file, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 	if errors.Is(err, fs.ErrExist) {
-		return "", fmt.Errorf("%s exists already: choose another name, because what is sealed for "+
+		return "", fmt.Errorf("%s exists already: choose another name, because values sealed for "+
 			"a lost identity cannot be read again", file)
 	}
 	if err != nil {
@@ -35,7 +35,7 @@ func NewIdentity(file string, now time.Time) (recipient string, err error) {
 	return recipient, nil
 }
 
-// ReadIdentities reads a file of identities, one on a line.
+// ReadIdentities reads a file with one identity per line.
 func ReadIdentities(file string) ([]age.Identity, error) {
 	f, err := os.Open(file)
 	if err != nil {
@@ -44,13 +44,13 @@ func ReadIdentities(file string) ([]age.Identity, error) {
 	defer f.Close()
 	ids, err := age.ParseIdentities(f)
 	if err != nil {
-		return nil, fmt.Errorf("%s has no identity of age: %w", file, err)
+		return nil, fmt.Errorf("%s contains no age identity: %w", file, err)
 	}
 	return ids, nil
 }
 
-// ReadRecipients reads recipients with commas between them. What does not begin with age1 is a file
-// that has one on each line.
+// ReadRecipients parses a comma-separated list of recipients. An element that does not begin with
+// age1 names a file with one recipient per line.
 func ReadRecipients(list string) (to []age.Recipient, err error) {
 	for one := range strings.SplitSeq(list, ",") {
 		one = strings.TrimSpace(one)
@@ -65,12 +65,12 @@ func ReadRecipients(list string) (to []age.Recipient, err error) {
 		}
 		some, err := age.ParseRecipients(strings.NewReader(text))
 		if err != nil {
-			return nil, fmt.Errorf("%s has no recipient of age: %w", from, err)
+			return nil, fmt.Errorf("%s contains no age recipient: %w", from, err)
 		}
 		to = append(to, some...)
 	}
 	if len(to) > MaxRecipients {
-		return nil, fmt.Errorf("%d recipients, but %d is the most", len(to), MaxRecipients)
+		return nil, fmt.Errorf("%d recipients exceed the fixed limit of %d", len(to), MaxRecipients)
 	}
 	return to, nil
 }

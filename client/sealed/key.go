@@ -12,33 +12,33 @@ import (
 	"weir/internal/invariant"
 )
 
-// domain begins what is hashed or authenticated, so that it has no meaning elsewhere.
+// domain is the domain separator for everything that is hashed or authenticated.
 const domain = "weir/sealed/1"
 
-// KeySize is the length of a key.
+// KeySize is the size of a key in bytes.
 const KeySize = chacha20poly1305.KeySize
 
-// KeyID names a key in cells and in the table of envelopes.
+// KeyID identifies a key in cells and in the table of envelopes.
 type KeyID [8]byte
 
 func (id KeyID) String() string { return hex.EncodeToString(id[:]) }
 
-// Key seals and opens cells. It may be used by several goroutines at once.
+// Key seals and opens cells. It is safe for concurrent use.
 type Key struct {
 	id     KeyID
 	secret [KeySize]byte
 	aead   cipher.AEAD
 }
 
-// NewKey makes a random key.
+// NewKey generates a random key.
 func NewKey() *Key {
 	var secret [KeySize]byte
-	rand.Read(secret[:]) // never fails: it ends the program instead
+	rand.Read(secret[:]) // never returns an error; it crashes the program instead
 	return keyOf(secret)
 }
 
-// keyOf is the key of some bytes. Its id is their hash, so that an envelope with another key than
-// its row names is recognised.
+// keyOf returns the key for a secret. The ID is a hash of the secret, so an envelope that is stored
+// under the wrong ID is detected.
 func keyOf(secret [KeySize]byte) *Key {
 	aead, err := chacha20poly1305.NewX(secret[:])
 	invariant.Check(err == nil, "a key of %d bytes: %v", KeySize, err)
@@ -46,17 +46,17 @@ func keyOf(secret [KeySize]byte) *Key {
 	return &Key{id: KeyID(sum[:8]), secret: secret, aead: aead}
 }
 
-// ID returns the key's name.
+// ID returns the key's ID.
 func (k *Key) ID() KeyID { return k.id }
 
-// Place is where a cell belongs.
+// Location identifies the column to which a cell is bound.
 type Place struct {
 	Genesis  [sha256.Size]byte // hash of the network's genesis file
-	Relation uint32            // id
-	Column   uint16            // among the relation's columns, from 0
+	Relation uint32            // relation ID
+	Column   uint16            // zero-based index in the relation
 }
 
-// bytes are what a cell is bound to.
+// bytes returns the additional authenticated data for a cell at this location.
 func (p Place) bytes() []byte {
 	b := append([]byte(domain), p.Genesis[:]...)
 	b = binary.BigEndian.AppendUint32(b, p.Relation)

@@ -6,9 +6,9 @@ import (
 	"encoding/hex"
 )
 
-// MarkSecret returns what keys the marks by which a network knows a file again, and a label that
-// tells which secret it is. It comes from the seed of the key that signs, so that the file is
-// recognised on every machine that has this key.
+// MarkSecret derives the HMAC key for the fingerprints by which a loaded file is recognised, and a
+// label that identifies that key. It is derived from the seed of the signing key, so that the file
+// is recognised on every machine that has the signing key.
 func MarkSecret(seed []byte) (secret []byte, label string) {
 	mac := hmac.New(sha256.New, seed)
 	mac.Write([]byte(domain + " marks"))

@@ -11,38 +11,38 @@ import (
 	"weir/stream/value"
 )
 
-// Envelopes finds the envelopes of keys in the table sealed_keys. Those that it does not have are
-// missing in the answer. An error ends the statement that wants them.
+// Envelopes looks up the envelopes of keys in the table sealed_keys, and omits the ones that are
+// not found. An error fails the statement that needs them.
 type Envelopes func(ctx context.Context, ids []KeyID) (map[KeyID][]byte, error)
 
-// Opener opens cells for whoever has the identities. It remembers the keys that it has found, and
-// may be used by several goroutines at once.
+// Opener decrypts cells with a set of identities. It caches the keys that it has unwrapped, and is
+// safe for concurrent use.
 type Opener struct {
 	identities []age.Identity
 	envelopes  Envelopes
 
 	mu   sync.Mutex
-	keys map[KeyID]found
+	keys map[KeyID]keyResult
 }
 
-// found is a key, or why there is none.
-type found struct {
+// keyResult is a key, or the reason why it is unavailable.
+type keyResult struct {
 	key *Key
 	err error
 }
 
-// NewOpener returns an opener that finds its keys with envelopes.
+// NewOpener returns an Opener that looks up its keys with envelopes.
 func NewOpener(envelopes Envelopes, identities ...age.Identity) *Opener {
-	return &Opener{identities: identities, envelopes: envelopes, keys: map[KeyID]found{}}
+	return &Opener{identities: identities, envelopes: envelopes, keys: map[KeyID]keyResult{}}
 }
 
-// Closed says which cells could not be opened: they are NULL.
+// Failures counts the cells that could not be opened and are returned as NULL.
 type Closed struct {
 	Count int
-	Why   error // of the first
+	Why   error // the error of the first one
 }
 
-// Notice says it in a sentence, "" if all were opened.
+// Notice returns a message for the user, or "" if all cells were opened.
 func (c Closed) Notice(column string) string {
 	switch c.Count {
 	case 0:
@@ -50,39 +50,40 @@ func (c Closed) Notice(column string) string {
 	case 1:
 		return fmt.Sprintf("a value of %s is shown as NULL: %v", column, c.Why)
 	}
-	return fmt.Sprintf("%d values of %s are shown as NULL; of the first: %v", c.Count, column, c.Why)
+	return fmt.Sprintf("%d values of %s are shown as NULL; the first because %v", c.Count, column,
+		c.Why)
 }
 
-// Open opens a column of cells, which were read from a place, as values of a type. A cell that does
-// not open is NULL, and so is NULL itself.
+// Open decrypts a column of cells that was read from loc, as values of the given type. A cell that
+// is NULL or cannot be opened yields NULL.
 func (o *Opener) Open(
-	ctx context.Context, place Place, as value.Type, cells *value.Vec,
+	ctx context.Context, loc Place, as value.Type, cells *value.Vec,
 ) (*value.Vec, Closed, error) {
-	out, closed := value.NewVec(as, cells.Len()), Closed{}
-	err := o.each(ctx, place, cells, func(r *reader, err error) bool {
+	out, failures := value.NewVec(as, cells.Len()), Closed{}
+	err := o.each(ctx, loc, cells, func(r *reader, err error) bool {
 		if err == nil && r != nil {
 			err = r.appendTo(out)
 		}
-		if err != nil && closed.Count == 0 {
-			closed.Why = err
+		if err != nil && failures.Count == 0 {
+			failures.Why = err
 		}
 		if err != nil {
-			closed.Count++
+			failures.Count++
 		}
 		if err != nil || r == nil {
 			out.AppendNull()
 		}
 		return true
 	})
-	return out, closed, err
+	return out, failures, err
 }
 
-// TypeOf returns the type, without a modifier, of the first cell that opens; ok is false if none
-// does.
-func (o *Opener) TypeOf(ctx context.Context, place Place, cells *value.Vec) (
+// TypeOf returns the type, without its modifier, of the first cell that can be opened. ok is false
+// if there is none.
+func (o *Opener) TypeOf(ctx context.Context, loc Place, cells *value.Vec) (
 	as value.Type, ok bool, err error,
 ) {
-	err = o.each(ctx, place, cells, func(r *reader, err error) bool {
+	err = o.each(ctx, loc, cells, func(r *reader, err error) bool {
 		if err != nil || r == nil {
 			return true
 		}
@@ -92,16 +93,16 @@ func (o *Opener) TypeOf(ctx context.Context, place Place, cells *value.Vec) (
 	return as, ok, err
 }
 
-// each decrypts cells until to returns false. It is given the reader that has the value, nil for
-// NULL, or why a cell does not open.
+// each decrypts cells and calls to for each, until it returns false. to receives the reader that
+// holds the value, nil for NULL, or the reason why the cell cannot be opened.
 func (o *Opener) each(
-	ctx context.Context, place Place, cells *value.Vec, to func(r *reader, err error) bool,
+	ctx context.Context, loc Place, cells *value.Vec, to func(r *reader, err error) bool,
 ) error {
 	keys, err := o.find(ctx, cells)
 	if err != nil {
 		return err
 	}
-	r := &reader{bound: place.bytes()}
+	r := &reader{additionalData: loc.bytes()}
 	for i := range cells.Len() {
 		if cells.IsNull(i) {
 			if !to(nil, nil) {
@@ -125,8 +126,8 @@ func (o *Opener) each(
 }
 
 // find returns the keys of all cells.
-func (o *Opener) find(ctx context.Context, cells *value.Vec) (map[KeyID]found, error) {
-	keys := map[KeyID]found{}
+func (o *Opener) find(ctx context.Context, cells *value.Vec) (map[KeyID]keyResult, error) {
+	keys := map[KeyID]keyResult{}
 	var missing []KeyID
 	o.mu.Lock()
 	for i := range cells.Len() {
@@ -160,8 +161,9 @@ func (o *Opener) find(ctx context.Context, cells *value.Vec) (map[KeyID]found, e
 	return keys, nil
 }
 
-// unwrap remembers what an envelope says, also that it is for others.
-func (o *Opener) unwrap(id KeyID, envelope []byte) (f found) {
+// unwrap decrypts an envelope and caches the result, including the result that it is for other
+// readers.
+func (o *Opener) unwrap(id KeyID, envelope []byte) (f keyResult) {
 	f.key, f.err = unwrap(id, envelope, o.identities)
 	if f.err == nil || errors.Is(f.err, errForOthers) {
 		o.mu.Lock()

@@ -34,7 +34,7 @@ func wrap(t *testing.T, k *Key, to ...age.Recipient) []byte {
 	return b
 }
 
-// TestEachReaderOpensTheEnvelope, and nobody else does.
+// TestEachReaderOpensTheEnvelope checks that all recipients, and only they, can open an envelope.
 func TestEachReaderOpensTheEnvelope(t *testing.T) {
 	key, alice, bob, eve := NewKey(), identity(t), identity(t), identity(t)
 	envelope := wrap(t, key, alice.Recipient(), bob.Recipient())
@@ -59,7 +59,7 @@ func TestEachReaderOpensTheEnvelope(t *testing.T) {
 	}
 }
 
-// TestRecipientsHaveALimit, also those that resist quantum computers.
+// TestRecipientsHaveALimit checks MaxRecipients, also with post-quantum recipients.
 func TestRecipientsHaveALimit(t *testing.T) {
 	id, err := age.GenerateHybridIdentity()
 	if err != nil {
@@ -92,7 +92,8 @@ func TestRecipientsHaveALimit(t *testing.T) {
 	}
 }
 
-// TestEnvelopeLength: an envelope of MaxEnvelope bytes is looked at, one of a byte more is not.
+// TestEnvelopeLength checks that an envelope of MaxEnvelope bytes is parsed and a longer one is
+// not.
 func TestEnvelopeLength(t *testing.T) {
 	id := identity(t)
 	for n, want := range map[int]error{MaxEnvelope: errForOthers, MaxEnvelope + 1: errEnvelope} {
@@ -108,8 +109,8 @@ func TestEnvelopeLength(t *testing.T) {
 	}
 }
 
-// TestOpener opens a column as a reader finds it: for him, for others, without a key, altered, of
-// another type, and no cell at all.
+// TestOpener opens a column with a mix of cells: for this reader, for others, without a key,
+// altered, of another type, and not sealed at all.
 func TestOpener(t *testing.T) {
 	alice, bob := identity(t), identity(t)
 	mine, others, lost := NewKey(), NewKey(), NewKey()
@@ -136,7 +137,7 @@ func TestOpener(t *testing.T) {
 	} {
 		cells.AppendBytes(cell)
 	}
-	for _, want := range []int{3, 1} { // what has an envelope is remembered
+	for _, want := range []int{3, 1} { // keys that have an envelope are cached
 		asked = 0
 		got, closed, err := o.Open(t.Context(), here, value.Of(value.Text), cells)
 		if err != nil || got.Len() != cells.Len() {
@@ -177,7 +178,7 @@ func TestOpener(t *testing.T) {
 	}
 }
 
-// TestANodeThatDoesNotAnswer is not taken for an empty table.
+// TestANodeThatDoesNotAnswer checks that a failed lookup is not mistaken for an empty table.
 func TestANodeThatDoesNotAnswer(t *testing.T) {
 	o := NewOpener(func(context.Context, []KeyID) (map[KeyID][]byte, error) {
 		return nil, errors.New("no answer")
@@ -189,10 +190,10 @@ func TestANodeThatDoesNotAnswer(t *testing.T) {
 	}
 }
 
-// TestKeysLastAMonth, for one use each.
+// TestKeysLastAMonth checks that there is one key per use and month.
 func TestKeysLastAMonth(t *testing.T) {
 	home, alice, bob := t.TempDir(), identity(t).Recipient(), identity(t).Recipient()
-	keep := HomeKeep(home)
+	keep := HomeKeyring(home)
 	use := Use{Genesis: here.Genesis, Role: "r", Writer: "w", To: []age.Recipient{alice, bob}}
 	key := func(u Use, day string) KeyID {
 		t.Helper()
@@ -239,7 +240,8 @@ func TestKeysLastAMonth(t *testing.T) {
 	}
 }
 
-// TestIdentityFiles: they are made once, their owner's alone, and no recipients.
+// TestIdentityFiles checks that identity files are never overwritten, are private to their owner,
+// and are not accepted as recipients.
 func TestIdentityFiles(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "alice.txt")
 	recipient, err := NewIdentity(file, time.Unix(0, 0))

@@ -2,14 +2,15 @@ package sealed
 
 import "strings"
 
-// Table has the envelopes, in the schema of the streams whose values are sealed.
+// Table is the name of the table of envelopes. It is in the same schema as the streams with sealed
+// values.
 const Table = "sealed_keys"
 
-// Columns are those of the table.
+// Columns is the column list of Table.
 const Columns = "key_id bytea PRIMARY KEY, envelope bytea NOT NULL"
 
-// TableOf returns, as SQL names it, the table for a relation that is named as SQL does, with its
-// schema or without.
+// TableOf returns the SQL name of the table of envelopes for a relation, given the relation's SQL
+// name with or without a schema.
 func TableOf(relation string) string {
 	dot := "."
 	if strings.HasSuffix(relation, `"`) {

@@ -18,17 +18,17 @@ var rewriteVectors = flag.Bool("vectors", false, "write docs/spec/vectors/sealed
 
 const vectorsFile = "../../docs/spec/vectors/sealed.json"
 
-// vectors are docs/spec/vectors/sealed.json. Bytes are hexadecimal.
+// vectors is the format of docs/spec/vectors/sealed.json. Bytes are hexadecimal.
 type vectors struct {
 	Genesis  string  `json:"genesis"`
 	Key      string  `json:"key"`
 	KeyID    string  `json:"key_id"`
 	Identity string  `json:"identity"`
-	Envelope string  `json:"envelope"` // for the identity; another one is made each time
+	Envelope string  `json:"envelope"` // for the identity; randomised, so it differs on each run
 	Cells    []entry `json:"cells"`
 }
 
-// entry is a cell. Values are PostgreSQL's text output, null is NULL.
+// entry is a cell. Values are in PostgreSQL's text format, with null for NULL.
 type entry struct {
 	Relation uint32  `json:"relation"`
 	Column   uint16  `json:"column"`
@@ -39,8 +39,9 @@ type entry struct {
 	Cell     string  `json:"cell"`
 }
 
-// TestVectors compares with the golden file. To accept a change of the format:
-// go test ./client/sealed -run Vectors -vectors
+// TestVectors compares the encoding with the golden file. To accept a format change, run
+//
+//	go test ./client/sealed -run Vectors -vectors
 func TestVectors(t *testing.T) {
 	old, err := os.ReadFile(vectorsFile)
 	if err != nil && !*rewriteVectors {

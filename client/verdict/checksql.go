@@ -12,13 +12,14 @@ import (
 	"weir/stream/sql"
 )
 
-// checkSQL binds the text of an evidence file against the definitions that it proves, and
-// returns an error unless that gives exactly the plan that was evaluated, and the text asks for no
-// other height than the one that is proven. No relation that the text could mean instead may stand
-// earlier in the search path, and no function that a call could mean may be left out.
+// checkSQL binds the SQL text of a proof file against the proven definitions. It returns an error
+// unless the result is exactly the plan that was evaluated, and any AS OF HEIGHT equals the proven
+// height. The file must also prove that no relation earlier in the search path shadows a name, and
+// must include every function that a call could resolve to.
 //
-// Earlier releases bound the text without the features of version 3, and their proofs stay valid.
-// No such release serves a network of version 3, so there the old meaning of a text is a wrong one.
+// Earlier releases bound the text without the features of protocol version 3, and their proofs
+// remain valid. No such release can serve a network of version 3, so the old interpretation is not
+// accepted there.
 func checkSQL(rep *verify.Report, want []byte) error {
 	err := checkSQLWith(rep, want, sql.AllFeatures())
 	if err != nil && rep.Protocol <= lastLegacyProtocol &&
@@ -45,15 +46,15 @@ func checkSQLWith(rep *verify.Report, want []byte, features sql.Features) error 
 		}
 	}
 	if q.Functions && !slices.Equal(q.Callable, rep.Callable) || !q.Functions && rep.Callable != nil {
-		return errors.New("the file does not have exactly the functions that its calls can mean")
+		return errors.New("the file does not have exactly the functions that its calls can resolve to")
 	}
 	if !bytes.Equal(plan.EncodeAs(uint32(want[0]), q.Plan), want) {
-		return errors.New("it gives another plan")
+		return errors.New("it yields a different plan")
 	}
 	return nil
 }
 
-// bindText binds a query over definitions.
+// bindText binds the query of a report against its definitions.
 func bindText(rep *verify.Report, features sql.Features) (*sql.Select, error) {
 	next := uint32(catalog.FirstUserID)
 	for _, s := range rep.Schemas {
@@ -61,7 +62,7 @@ func bindText(rep *verify.Report, features sql.Features) (*sql.Select, error) {
 	}
 	var known []*catalog.Relation
 	for _, d := range append(slices.Clip(rep.Relations), rep.Views...) {
-		alone := *d // what it reads and belongs to is not in the file, and not needed
+		alone := *d // its inputs and parent are not in the file, and not needed
 		alone.Inputs, alone.Uses, alone.Of = nil, nil, 0
 		known = append(known, &alone)
 		next = max(next, d.ID+1)

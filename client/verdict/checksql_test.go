@@ -9,7 +9,7 @@ import (
 	"weir/stream/sql"
 )
 
-// The text of a file may ask for the height that is proven, and for no other.
+// The SQL text of a file may specify only the height that is proven.
 func TestCheckSQLHeight(t *testing.T) {
 	vectors := golden(t)
 	v := vectors.Evidence[0]

@@ -1,12 +1,13 @@
-// Package verdict judges an evidence file whole: client/verify checks what the file proves, and the
-// SQL text that stands in it is bound again over the definitions that it proves.
+// Package verdict verifies a proof file completely, including its SQL text. Package client/verify
+// checks the proofs and evaluates the plan; this package also binds the file's SQL text against the
+// proven definitions, and checks that it yields the same plan.
 //
-//	file, trust root -> client/verify -> the answer, and sentences about what it rests on
+//	file, trust root -> client/verify -> the answer, and the assumptions behind it
 //	                         |
 //	   SQL text -> stream/sql over the proven definitions -> the same plan, or a refusal
 //
-// In goes a file and what the caller trusts; out comes a Verdict whose values are text, ready to be
-// printed or sent. It asks no node and reads no file.
+// [Verify] takes a file and a trust root, and returns a [Verdict] whose values are formatted as
+// text. The package must never contact a node or read a file.
 //
-// Browsers have it too: client/verify/wasm builds it with a grammar of queries alone.
+// Package client/verify/wasm builds it for browsers, with a parser for queries only.
 package verdict

@@ -7,9 +7,9 @@ import (
 	"weir/client/verify/comet"
 )
 
-// Renew puts an evidence file under another root: a newer header, or genesis again. Fetch asks a
-// node for the way from that root to the header of the file (client.Above). What the file proves
-// stays.
+// Renew re-anchors a proof file to another trust root: the given header, or genesis if header is
+// empty. fetch must obtain from a node the proof that links that root to the file's header (see
+// client.Above). The proven answer does not change.
 func Renew(
 	file []byte, header string, fetch func(height, trust int64) ([]byte, error),
 ) ([]byte, error) {
@@ -40,8 +40,9 @@ func Renew(
 	return file, nil
 }
 
-// Against compares two files that both hold under the same root. Attack is nil if both can be true,
-// else it is a file that proves who signed two histories.
+// Compare checks whether two proof files, both valid under the same trust root, contradict each
+// other. attack is nil if they are consistent. Otherwise it is a file that proves which validators
+// signed two histories.
 func Against(a, b []byte, o Options) (attack []byte, heights [2]int64, err error) {
 	root, err := verify.ParseTrust(o.Header, o.Genesis)
 	if err != nil {

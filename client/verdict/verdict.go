@@ -10,40 +10,42 @@ import (
 	"weir/stream/sql"
 )
 
-// Options say what a verifier takes for granted.
+// Options specifies what the verifier trusts.
 type Options struct {
-	Genesis []byte        // the exact bytes of the trusted genesis.json, or nil and
-	Header  string        // the trusted header, HEIGHT:HASH
-	MaxAge  time.Duration // 0: any age
+	Genesis []byte        // the exact bytes of the trusted genesis.json, or nil
+	Header  string        // the trusted header as HEIGHT:HASH, instead of Genesis
+	MaxAge  time.Duration // 0 accepts any age
 	Now     time.Time
 }
 
-// Verdict is what evidence proves.
+// Verdict describes what a proof file proves.
 type Verdict struct {
 	SQL    string     `json:"sql"`
 	Answer api.Result `json:"answer"`
-	// ReliedOn are sentences: the trust root, the header, the validator sets, what must hold.
+	// ReliedOn lists the assumptions as sentences: the trust root, the header, the validator sets, and
+	// the conditions that must hold.
 	ReliedOn []string `json:"relied_on"`
-	// Errors is how many rows the answer's views set aside as erroneous.
+	// Errors is the number of rows that the views in the answer omit because of errors.
 	Errors uint64 `json:"errors"`
-	// Warnings name those views, and the relations that have the rows.
+	// Warnings names those views, and the relations that hold the failed rows.
 	Warnings []string `json:"warnings,omitempty"`
-	// CompleteFrom are sentences about views that were made from what streams had kept, and about
-	// streams that have forgotten rows; none: all that the answer is made of was there from the
-	// start.
+	// CompleteFrom describes streams whose retention has removed rows, and views that were created
+	// from such streams. If it is empty, the answer is based on the complete history.
 	CompleteFrom []string `json:"complete_from,omitempty"`
-	// Through are the indexes that rows were read through, each with the statement that made it.
+	// Through lists the indexes through which rows were read, each with its defining statement.
 	Through []string `json:"through,omitempty"`
 	// Header is the newest header that the file proves.
 	Header Header `json:"header"`
-	// Signers are the validators whose signatures of it the file has, out of Validators.
+	// Signers lists the validators whose signatures on that header are in the file. Validators is the
+	// size of the validator set.
 	Signers    []Signer `json:"signers,omitempty"`
 	Validators int      `json:"validators,omitempty"`
-	// Consistency are sentences about a stream, instead of SQL and an answer.
+	// Consistency is set instead of SQL and Answer for a consistency proof. It describes what is
+	// proven about the stream.
 	Consistency []string `json:"consistency,omitempty"`
 }
 
-// Header names a header of a network: chain id and hash of the genesis file.
+// Header identifies a block header and its network.
 type Header struct {
 	ChainID string    `json:"chain_id"`
 	Genesis api.Hex   `json:"genesis"`
@@ -52,7 +54,7 @@ type Header struct {
 	Time    time.Time `json:"time"`
 }
 
-// Signer is a validator by its address, and by the name that the trusted genesis file gives it.
+// Signer identifies a validator by its address, and by its name in the trusted genesis file.
 type Signer struct {
 	Address api.Hex `json:"address"`
 	Name    string  `json:"name,omitempty"`
@@ -63,7 +65,8 @@ func newest(rep *verify.Report) Header {
 	return Header{rep.ChainID, rep.Genesis[:], height, hash[:], at}
 }
 
-// Judge checks an evidence file and says what it proves. An error says why it proves nothing.
+// Verify verifies a proof file and returns what it proves. If it returns an error, the file proves
+// nothing.
 func Judge(file []byte, o Options) (*Verdict, error) {
 	root, err := verify.ParseTrust(o.Header, o.Genesis)
 	if err != nil {
@@ -72,7 +75,7 @@ func Judge(file []byte, o Options) (*Verdict, error) {
 	return Under(file, root, verify.Options{Now: o.Now, MaxAge: o.MaxAge})
 }
 
-// Under is Judge under a trust root that has been read already.
+// VerifyWithRoot is like Verify, but takes a trust root that has already been parsed.
 func Under(file []byte, root comet.Root, o verify.Options) (*Verdict, error) {
 	o.CheckText = checkSQL
 	if verify.IsConsistency(file) {
@@ -89,7 +92,7 @@ func Under(file []byte, root comet.Root, o verify.Options) (*Verdict, error) {
 	return render(rep), nil
 }
 
-// renderConsistency writes what a consistency file shows as text.
+// renderConsistency formats the report of a consistency proof.
 func renderConsistency(rep *verify.ConsistencyReport) *Verdict {
 	return &Verdict{
 		Answer:      api.Result{Height: rep.New.Height, Rows: [][]*string{}},
@@ -99,7 +102,7 @@ func renderConsistency(rep *verify.ConsistencyReport) *Verdict {
 	}
 }
 
-// render writes a report's values as text.
+// render formats a report's values as text.
 func render(rep *verify.Report) *Verdict {
 	v := &Verdict{SQL: rep.SQL, Errors: rep.ErrorCount, Warnings: rep.Warnings()}
 	signers, of := rep.Signers()
@@ -111,7 +114,8 @@ func render(rep *verify.Report) *Verdict {
 		v.CompleteFrom = append(v.CompleteFrom, p.String())
 	}
 	for _, x := range rep.Indexes {
-		v.Through = append(v.Through, strings.TrimSuffix(x.Name+": "+x.SQL, ": ")) // of a constraint
+		// an index of a constraint has no SQL
+		v.Through = append(v.Through, strings.TrimSuffix(x.Name+": "+x.SQL, ": "))
 	}
 	v.ReliedOn, v.Header = rep.ReliedOn(), newest(rep)
 	if rep.Path != nil {
@@ -139,7 +143,7 @@ func render(rep *verify.Report) *Verdict {
 	return v
 }
 
-// sentences are the lines of a text.
+// sentences splits a text into lines.
 func sentences(text string) (out []string) {
 	for s := range strings.Lines(text) {
 		out = append(out, strings.TrimSpace(s))

@@ -14,7 +14,7 @@ import (
 	"weir/client/verify/wire"
 )
 
-// vectors are the golden files of the specification.
+// vectors is the format of the specification's golden files.
 type vectors struct {
 	Header      struct{ Set string }
 	Evidence    []struct{ File, Root string }
@@ -33,7 +33,7 @@ func golden(t *testing.T) (v vectors) {
 	return v
 }
 
-// root is the trust root that a golden file names.
+// root returns the trust root that a golden file names.
 func (v *vectors) root(t *testing.T, text string) comet.Root {
 	t.Helper()
 	return comet.Root{Genesis: &comet.Genesis{
@@ -43,8 +43,8 @@ func (v *vectors) root(t *testing.T, text string) comet.Root {
 	}}
 }
 
-// The golden evidence is rendered; that of the plan that its text has is judged whole, under no
-// other root than its own.
+// All golden proof files can be rendered. Those whose SQL text matches their plan verify
+// completely, and only under their own trust root.
 func TestGoldenEvidence(t *testing.T) {
 	v := golden(t)
 	judged, through := 0, 0
@@ -74,7 +74,8 @@ func TestGoldenEvidence(t *testing.T) {
 			if !slices.EqualFunc(whole.Answer.Rows, got.Answer.Rows, sameRow) {
 				t.Errorf("judged as %+v, rendered as %+v", whole, got)
 			}
-		} else if refusal.CodeOf(err) != refusal.SQL { // the text of most is not what they prove
+		} else if refusal.CodeOf(err) != refusal.SQL {
+			// most vectors have a text that differs from their plan
 			t.Error(err)
 		}
 	}

@@ -232,9 +232,9 @@ func (sh loadShell) load(
 func (sh loadShell) loadJob(
 	cmd *cobra.Command, f loadFlags, relation string,
 ) (job jobs.Job, err error) {
-	var maxBad jobs.Share
+	var maxBad jobs.Tolerance
 	if f.maxBad != "" {
-		if maxBad, err = jobs.ParseShare(f.maxBad); err != nil {
+		if maxBad, err = jobs.ParseTolerance(f.maxBad); err != nil {
 			return job, cli.Usagef("--max-bad: %v", err)
 		}
 	}
@@ -258,7 +258,7 @@ func (sh loadShell) loadJob(
 		f.writer = c.Producer(cmd.Context(), key, f.role, f.key)
 	}
 	return jobs.Job{
-		Client: c, Batch: f.batch, Format: f.format, Aside: f.bad == "aside", In: sh.In,
+		Client: c, Batch: f.batch, Format: f.format, SkipBad: f.bad == "aside", In: sh.In,
 		Complete: f.complete, Out: sh.Err, Seal: seals, Home: home,
 		Key: f.primaryKey,
 		Writer: client.WriterConfig{

@@ -1,0 +1,102 @@
+package lightclient
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"weir/client/verify/comet"
+)
+
+// headerFile stores the latest header as HEIGHT:HASH, followed by its time.
+const headerFile = "header"
+
+// saveEvery is the minimum interval between writes of headerFile.
+const saveEvery = 10 * time.Second
+
+// Expired reports that the latest trusted header is older than TrustPeriod. The keys of its
+// validators may have been compromised since, which would allow a long-range attack.
+type Expired struct {
+	Since time.Time
+	Head  *Head
+	Again string // the command with which to restart from Head
+}
+
+// Error implements error.
+func (e *Expired) Error() string {
+	return fmt.Sprintf("the last header that this machine trusts is from %s, more than %d days ago. "+
+		"Compare header %d:%s with an organisation that you know, then run: %s",
+		e.Since.Format("2 January 2006"), int(TrustPeriod/(24*time.Hour)), e.Head.Header.Height,
+		e.Head.Header.Hash(), e.Again)
+}
+
+// checkTrustPeriod rejects the first header after a gap longer than TrustPeriod, unless at least
+// two witnesses have confirmed it.
+func (f *Follower) checkTrustPeriod(h *Head) error {
+	f.mu.Lock()
+	since := f.trusted
+	f.mu.Unlock()
+	if since.IsZero() || time.Since(since) <= TrustPeriod || h.Witnesses >= Witnesses {
+		f.mu.Lock()
+		f.trusted = h.Time()
+		f.mu.Unlock()
+		return nil
+	}
+	root := fmt.Sprintf("%d:%s", h.Header.Height, h.Header.Hash())
+	again := "weir light --trust " + root
+	if f.Again != nil {
+		again = f.Again(root)
+	}
+	return &Expired{Since: since, Head: h, Again: again}
+}
+
+// restore resumes from the saved header if it is newer than the trust root.
+func (f *Follower) restore() error {
+	b, err := os.ReadFile(filepath.Join(f.Dir, headerFile))
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	if err != nil {
+		return fmt.Errorf("read the saved header: %w", err)
+	}
+	text, at, _ := strings.Cut(strings.TrimSpace(string(b)), " ")
+	root, err := comet.ParseRoot(text)
+	when, err2 := time.Parse(time.RFC3339, at)
+	if err != nil || err2 != nil {
+		return fmt.Errorf("%s is damaged: remove it", filepath.Join(f.Dir, headerFile))
+	}
+	if root.Height > f.Root.Height {
+		f.savedRoot, f.trusted = &root, when
+	}
+	return nil
+}
+
+func (f *Follower) save(now bool) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.saveLocked(now)
+}
+
+// saveLocked saves the latest header. Unless now is set, it does so at most once per saveEvery.
+func (f *Follower) saveLocked(now bool) {
+	n := len(f.heads)
+	if n == 0 || !now && time.Since(f.saved) < saveEvery {
+		return
+	}
+	f.saved = time.Now()
+	h := f.heads[n-1]
+	text := fmt.Sprintf("%d:%s %s\n", h.Header.Height, h.Header.Hash(), h.Time().Format(time.RFC3339))
+	name := filepath.Join(f.Dir, headerFile)
+	tmp := fmt.Sprintf("%s-%d.new", name, os.Getpid()) // other processes may share the directory
+	err := os.WriteFile(tmp, []byte(text), 0o600)
+	if err == nil {
+		err = os.Rename(tmp, name)
+	}
+	if err != nil {
+		f.Log.Warn("cannot save the newest header", "err", err)
+	}
+}
