@@ -1,11 +1,12 @@
-// Package web holds the console: static pages that a node, or a light node on a person's own
-// machine, serves in the browser. There is no build step: what is here is what the browser gets.
+// Package web contains the web console: static pages that a node or a light node serves. There is
+// no build step; the browser receives these files as they are.
 //
-//	lib/live.js     one stream of blocks per browser, and the questions to the node ──► world
-//	lib/*.js        pieces: the tally, the tape, tables, circuits, the walk through a proof
-//	pages/*.js      one file per page: world in, elements out
-//	packages/       preact, htm and dagre, unchanged, with their licences
+//	lib/live.js     one block stream per browser and the requests to the node ──► shared state
+//	lib/*.js        components: counters, the block ticker, tables, circuits, the proof viewer
+//	pages/*.js      one file per page, which renders the shared state
+//	packages/       preact, htm and dagre, unmodified, with their licences
 //
-// Text of users stays text: pages make text nodes and attributes, never markup, and show control
-// characters as codes. Nothing is fetched from another host. Both are tested.
+// To prevent cross-site scripting, pages put user data only into text nodes and attributes, never
+// into markup, and display control characters as escapes. Nothing is fetched from another host.
+// Tests enforce both rules.
 package web

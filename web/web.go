@@ -2,7 +2,7 @@ package web
 
 import "embed"
 
-// Files are the pages with all that they need.
+// Files contains the pages and their assets.
 //
 //go:embed index.html app.js style.css icon.svg lib pages packages
 var Files embed.FS

@@ -10,7 +10,7 @@ import (
 	"testing"
 )
 
-// each visits our own files: libraries in packages/ are as their authors made them.
+// each visits the console's own files, skipping the third-party libraries in packages/.
 func each(t *testing.T, visit func(name, text string)) {
 	t.Helper()
 	err := fs.WalkDir(Files, ".", func(name string, d fs.DirEntry, err error) error {
@@ -26,7 +26,7 @@ func each(t *testing.T, visit func(name, text string)) {
 	}
 }
 
-// Text of users can become markup or a program only through one of these.
+// dangerous matches the constructs through which user data could become markup or code.
 var dangerous = regexp.MustCompile(`innerHTML|outerHTML|dangerouslySet|insertAdjacent|style=|` +
 	`document\.write|\beval\b|new Function|srcdoc|javascript:|setHTML|createContextualFragment`)
 
@@ -52,7 +52,7 @@ func TestNoOtherHost(t *testing.T) {
 	})
 }
 
-// The page names each of its modules, so that the browser asks for all at once.
+// The page preloads each of its modules, so that the browser requests them in parallel.
 func TestPreload(t *testing.T) {
 	page, err := fs.ReadFile(Files, "index.html")
 	if err != nil {
@@ -80,10 +80,10 @@ func TestScripts(t *testing.T) {
 		t.Skip("node is not installed")
 	}
 	for script, want := range map[string]string{
-		// A tab that opens while another one tells of new blocks has those before too, and one that
+		// A tab that opens while another holds the block stream also gets the earlier blocks. A tab that
 		// the node refuses draws nothing.
 		"second_tab": "refused with 401\ndrawn 0 times\n5 blocks, drawn 1 times\n",
-		// A page that stays open does not grow.
+		// The memory of a page that stays open is bounded.
 		"busy_stream": "1000 rows are marked\n",
 	} {
 		out, err := exec.CommandContext(t.Context(), node, "testdata/"+script+".mjs").Output()

@@ -8,15 +8,15 @@ import (
 	"weir/client/verify/wire"
 )
 
-// attackMagic opens every attack file.
+// attackMagic is the magic number of an attack file.
 const attackMagic = "WEIRATTK"
 
-// Attack is two signed headers of which a network can have only one. At least a third of the voting
-// power has signed both histories.
+// Attack is a pair of conflicting signed headers. It shows that at least a third of the voting
+// power has signed two different histories.
 type Attack [2]comet.Signed
 
-// Contradiction compares two files that both hold under one root. It returns nil if what they say
-// can be true together: then they have no header of one height, or the same ones.
+// Contradiction compares the headers of two proof files that are both valid under root. It returns
+// a conflicting pair, or nil if there is none.
 func Contradiction(a, b []byte, root comet.Root) (*Attack, error) {
 	var headers [2][]comet.Signed
 	for i, file := range [][]byte{a, b} {
@@ -42,7 +42,7 @@ func Contradiction(a, b []byte, root comet.Root) (*Attack, error) {
 	return nil, nil
 }
 
-// chainsOf returns the chains of trust of a file of any kind.
+// chainsOf returns the header chains of a proof file or a consistency file.
 func chainsOf(file []byte) ([]comet.Chain, error) {
 	if IsConsistency(file) {
 		c, err := DecodeConsistency(file)
@@ -58,8 +58,8 @@ func chainsOf(file []byte) ([]comet.Chain, error) {
 	return []comet.Chain{e.Chain}, nil
 }
 
-// contradict reports whether no network has both headers: they differ at one height, or one comes
-// right after the other and names another one before it.
+// contradict reports whether two headers cannot belong to the same chain: they differ at the same
+// height, or their heights are consecutive and the later one names a different predecessor.
 func contradict(x, y *comet.Header) bool {
 	if x.Height > y.Height {
 		x, y = y, x
@@ -83,8 +83,9 @@ func (a *Attack) Append(b []byte) []byte {
 	return b
 }
 
-// DecodeAttack reads what Attack.Append wrote, and refuses headers that are not signed by their own
-// sets, or that can be true together. Whether the sets are those of a network, its nodes know.
+// DecodeAttack decodes the output of Attack.Append. It refuses headers that are not signed by their
+// own validator sets, or that do not conflict. Whether those sets belong to a given network is left
+// to that network's nodes to check.
 func DecodeAttack(b []byte) (*Attack, error) {
 	r := wire.NewReader(b)
 	if string(r.Take(len(attackMagic))) != attackMagic || r.U8() != 0 {

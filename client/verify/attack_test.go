@@ -9,10 +9,10 @@ import (
 	"weir/client/verify/refusal"
 )
 
-// fork is evidence of another history, of which header 101 is signed by the liars 0 and 1, and by
-// one honest validator who was told that it is the only one.
+// fork returns a proof file from a conflicting history. Its header is signed by the Byzantine
+// validators 0 and 1, and by one honest validator that has not seen the other history.
 func fork(t testing.TB, height int64, deceived int) []byte {
-	w := newWorld(t, 30) // other rows than those of newWorld(t, 20)
+	w := newWorld(t, 30) // different rows from newWorld(t, 20)
 	e := w.evidence(t, 1024, 5)
 	e.Chain.Final = w.header(height, 4)
 	for i := 2; i < 4; i++ {
@@ -23,8 +23,8 @@ func fork(t testing.TB, height int64, deceived int) []byte {
 	return build(t, e)
 }
 
-// TestFork is the negative control of trust: if two of four validators lie, both histories hold
-// under genesis. Then the fork must be found.
+// TestFork shows the limit of the trust model: if two of four validators are Byzantine, both
+// histories verify under genesis. Comparing the files must then detect the fork.
 func TestFork(t *testing.T) {
 	w := newWorld(t, 20)
 	honest := w.evidence(t, 1024, 5)
@@ -52,12 +52,12 @@ func TestFork(t *testing.T) {
 	}
 }
 
-// The next header names the one before it, so it contradicts another one there.
+// A header names its predecessor, so it conflicts with a different header at the preceding height.
 func TestForkOfNeighbours(t *testing.T) {
 	w := newWorld(t, 20)
 	first := w.evidence(t, 1024, 5)
 	second := w.evidence(t, 1024, 5)
-	second.Height, second.Chain.Final = 101, w.header(102, 4) // names no header before it
+	second.Height, second.Chain.Final = 101, w.header(102, 4) // names no predecessor
 	a, b := build(t, first), build(t, second)
 	for _, order := range [][2][]byte{{a, b}, {b, a}} {
 		if found, err := verify.Contradiction(order[0], order[1], w.root); err != nil || found == nil {

@@ -7,7 +7,7 @@ import (
 	"weir/stream/catalog"
 )
 
-// MaxBelow is how many views below those that a query reads a file can have.
+// MaxBelow is the maximum number of views in a proof file that the query depends on indirectly.
 const MaxBelow = 1<<16 - 1
 
 // provenView is a materialized view with its proven error count.
@@ -16,9 +16,9 @@ type provenView struct {
 	errors uint64
 }
 
-// failures proves how many failed rows are missing from the views that the plan reads, and from the
-// views below them. A definition of version 3 lists its inputs that are views, so a file cannot
-// hide one.
+// failures verifies how many failed rows are missing from the views that the plan reads, and from
+// the views that those depend on. From protocol version 3, a definition lists its input views, so a
+// file cannot omit one.
 func (e *Evidence) failures(l *ledger, rep *Report) error {
 	for i := range e.Below {
 		def, status, err := e.Below[i].leaves(l.catalog)
@@ -64,7 +64,7 @@ func (e *Evidence) failures(l *ledger, rep *Report) error {
 	return nil
 }
 
-// Warnings are sentences about the Failures.
+// Warnings returns one message for each of the Failures.
 func (r *Report) Warnings() (out []string) {
 	for _, f := range r.Failures {
 		schema := ""

@@ -9,26 +9,27 @@ import (
 	"weir/stream/catalog"
 )
 
-// Limits of what a file says about functions of the catalog.
+// Limits on the user-defined functions in a proof file.
 const (
-	MaxFunctionNames = 1024 // names of functions, each in a schema
-	MaxOverloads     = 256  // functions of one name in a schema
+	MaxFunctionNames = 1024 // schema-qualified function names
+	MaxOverloads     = 256  // functions with the same qualified name
 )
 
-// Overloads prove all functions that have a name in a schema, which may be none. A call is resolved
-// among all of them, so a node that left one out could choose what the call means.
+// Overloads proves the complete, possibly empty, set of functions with a given name in a schema.
+// Overload resolution considers all of them, so a node that could omit one could change the meaning
+// of a call.
 type Overloads struct {
 	catalog.Name
 	Proof  []byte   // range proof over OverloadRange
-	Leaves [][]byte // of each function in that range: a range proof over FunctionRange
+	Leaves [][]byte // for each function in that range, a range proof over FunctionRange
 }
 
-// OverloadRange returns the keys between which evidence proves which functions have a name.
+// OverloadRange returns the catalog key range that lists the functions with a name.
 func OverloadRange(name catalog.Name) (lo, hi []byte) {
 	return names.NameRange(names.FunctionNames, name)
 }
 
-// FunctionRange returns the keys between which evidence proves a function.
+// FunctionRange returns the catalog key range that holds a function's definition.
 func FunctionRange(id uint32) (lo, hi []byte) {
 	return names.CatalogKey(id, catalog.LeafFunction), names.CatalogKey(id, catalog.LeafFunction+1)
 }
@@ -69,7 +70,7 @@ func decodeOverloads(r *wire.Reader) []Overloads {
 	return out
 }
 
-// overloads proves the functions that the calls of the text can mean.
+// overloads verifies the functions to which the calls in the SQL text can resolve.
 func (e *Evidence) overloads(l *ledger, rep *Report) error {
 	for _, o := range e.Overloads {
 		lo, hi := OverloadRange(o.Name)

@@ -15,9 +15,9 @@ import (
 	"weir/stream/value"
 )
 
-// TestPartOfKey proves SELECT k FROM pairs WHERE k = 7, where the key of pairs is (k, v): by the
-// range of k = 7, and, as older releases do, by all rows. The format says which, and no other range
-// passes.
+// TestPartOfKey proves SELECT k FROM pairs WHERE k = 7, where the key of pairs is (k, v). The proof
+// covers either the range of k = 7 or, as in older releases, all rows. The format specifies which,
+// and no other range verifies.
 func TestPartOfKey(t *testing.T) {
 	w := newWorld(t, 1)
 	def := relation(1024, "pairs")
@@ -76,7 +76,7 @@ func TestPartOfKey(t *testing.T) {
 		t.Errorf("%d bytes by a part of the key, %d without", size[true], size[false])
 	}
 
-	e := w.evidence(t, 1024, -1) // reads all
+	e := w.evidence(t, 1024, -1) // reads all rows
 	e.Keys = true
 	_, err := verify.Verify(build(t, e), w.root, opts)
 	wantCode(t, err, refusal.Malformed)

@@ -6,7 +6,7 @@ import (
 	"weir/stream/catalog"
 )
 
-// Kinds of units that evidence is about.
+// The kinds of units that a proof file refers to.
 const (
 	CatalogKind  = names.KindCatalog
 	RelationKind = names.KindRows
@@ -14,12 +14,12 @@ const (
 	LogKind      = names.KindLog
 )
 
-// Leaves of the catalog that evidence proves, as numbers: those of stream/catalog.
+// The catalog leaves that a proof file refers to. The numbers equal those in stream/catalog.
 const (
 	LeafDefinition = 1
 	LeafStatus     = 2
 	LeafIndex      = 5 // an index's definition
-	LeafIndexFill  = 6 // how far it has been filled; there is none if it has every row
+	LeafIndexFill  = 6 // backfill progress; absent once the index is complete
 )
 
 // CatalogUnit returns the name of the catalog's unit.
@@ -34,13 +34,12 @@ func IndexUnit(id uint32) proof.Unit { return names.Index(id) }
 // LogUnit returns the name of the unit that holds a stream's log.
 func LogUnit(id uint32) proof.Unit { return names.Log(id) }
 
-// CatalogKey returns the key of a relation's leaf.
+// CatalogKey returns the key of one of a relation's catalog leaves.
 func CatalogKey(id uint32, leaf byte) []byte { return names.CatalogKey(id, catalog.LeafKind(leaf)) }
 
-// CatalogRange returns the keys between which evidence proves a relation's definition and
-// status: exactly those two lie there.
+// CatalogRange returns the catalog key range that holds exactly a relation's definition and status.
 func CatalogRange(id uint32) (lo, hi []byte) { return names.CatalogRange(id) }
 
-// IndexRange returns the keys between which evidence proves that an index has a definition, and
-// that it has every row: nothing but the definition lies there.
+// IndexRange returns the catalog key range that proves that an index exists and is complete. For a
+// complete index, the range holds only the definition.
 func IndexRange(id uint32) (lo, hi []byte) { return names.IndexRange(id) }

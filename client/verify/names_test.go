@@ -7,7 +7,7 @@ import (
 	"weir/stream/catalog"
 )
 
-// TestLeaves compares the numbers of leaves with those that a ledger's catalog has.
+// TestLeaves checks that the leaf numbers equal those of the catalog.
 func TestLeaves(t *testing.T) {
 	for n, want := range map[byte]catalog.LeafKind{
 		verify.LeafDefinition: catalog.LeafDefinition,

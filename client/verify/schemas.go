@@ -10,43 +10,44 @@ import (
 	"weir/stream/catalog"
 )
 
-// Limits of what a file says about names.
+// Limits on the name resolution data in a proof file.
 const (
-	MaxPath    = 16   // schemas of a search path
-	MaxSchemas = 256  // schemas that the path or a relation names
-	MaxMissing = 1024 // names that schemas do not have
+	MaxPath    = 16   // schemas in a search path
+	MaxSchemas = 256  // schemas named by the path or by relations
+	MaxMissing = 1024 // names proven absent from a schema
 )
 
-// Names prove what the names of relations in the text mean, where the network has schemas.
+// Names proves how the relation names in the SQL text resolve, in a network that has schemas.
 type Names struct {
-	Path    []string  // the search path: schemas, in their order
-	Schemas []Schema  // those of the path and of the relations but public, ascending by name
-	Missing []Missing // names that earlier schemas of the path do not have, ascending
+	Path    []string  // the search path, in order
+	Schemas []Schema  // schemas of the path and the relations except public, by name
+	Missing []Missing // names absent from earlier schemas of the path, sorted
 }
 
-// Schema proves which id a schema has, or that there is none of its name.
+// Schema proves the ID of a schema, or that no schema has the name.
 type Schema struct {
 	Name  string
 	Proof []byte // range proof over SchemaRange
 }
 
-// Missing proves that a schema has no relation and no index of a name.
+// Missing proves that a schema has no relation or index with a given name.
 type Missing struct {
 	catalog.Name
 	Proof []byte // range proof over RelationRange
 }
 
-// SchemaRange returns the keys between which evidence proves what has the name of a schema.
+// SchemaRange returns the catalog key range that maps a schema name to its ID.
 func SchemaRange(name string) (lo, hi []byte) {
 	return names.NameRange(names.SchemaNames, catalog.Name{Name: name})
 }
 
-// RelationRange returns the keys between which evidence proves what has a name in a schema.
+// RelationRange returns the catalog key range that maps a qualified name to a relation or index.
 func RelationRange(name catalog.Name) (lo, hi []byte) {
 	return names.NameRange(names.RelationNames, name)
 }
 
-// NeedsProof reports whether a file must prove a schema that it names: every network has some.
+// NeedsProof reports whether a file must prove a schema that it names. The built-in schemas exist
+// in every network and need no proof.
 func NeedsProof(schema string) bool {
 	return schema != catalog.PublicName && schema != "pg_catalog" && schema != "information_schema"
 }
@@ -72,7 +73,7 @@ func (n *Names) append(b []byte) []byte {
 }
 
 func decodeNames(r *wire.Reader) *Names {
-	const least = 1 // byte of a name, and of what follows
+	const least = 1 // minimum encoded size of an element
 	n := &Names{Path: make([]string, r.Count(MaxPath, least, "schemas in the search path"))}
 	if len(n.Path) == 0 {
 		r.Fail(refusal.Malformed, "the search path is empty")
@@ -101,7 +102,7 @@ func decodeNames(r *wire.Reader) *Names {
 	return n
 }
 
-// names proves what the file says about names, and that it names the schema of every relation.
+// names verifies the name resolution data, and that it covers the schema of every relation.
 func (e *Evidence) names(l *ledger, rep *Report) error {
 	ids := map[uint32]bool{catalog.Public: true}
 	if e.Names != nil {
@@ -138,14 +139,15 @@ func (e *Evidence) names(l *ledger, rep *Report) error {
 	return nil
 }
 
-// uses reports whether a relation or a function of the file is in a schema.
+// uses reports whether any relation or function of the file is in the given schema.
 func (r *Report) uses(schema uint32) bool {
 	has := func(def *catalog.Relation) bool { return def.Schema == schema }
 	return slices.ContainsFunc(r.named(), has) ||
 		slices.ContainsFunc(r.Callable, func(n catalog.Name) bool { return n.Schema == schema })
 }
 
-// schemas proves the schemas of the file, and that none of the path is left out or of no use.
+// schemas verifies the schemas of the file. Every schema of the search path must be present, and
+// every other one must be used.
 func (e *Evidence) schemas(l *ledger, rep *Report, ids map[uint32]bool) error {
 	var path []string
 	for _, name := range e.Names.Path {

@@ -10,7 +10,7 @@ import (
 	"weir/stream/catalog"
 )
 
-// TestNamesFormat: what a file says about names has one encoding and is bounded.
+// TestNamesFormat checks that the name resolution data has a canonical encoding and a bounded size.
 func TestNamesFormat(t *testing.T) {
 	schemas := func(n int) (out []verify.Schema) {
 		for i := range n {
@@ -32,7 +32,7 @@ func TestNamesFormat(t *testing.T) {
 	slices.Reverse(turned)
 	for about, c := range map[string]struct {
 		names verify.Names
-		code  refusal.Code // 0: it can be encoded
+		code  refusal.Code // 0 if it can be encoded
 	}{
 		"all at their limits": {
 			verify.Names{

@@ -99,7 +99,7 @@ func (e *Evidence) header(root *comet.Root, opts *Options, rep *Report) (h proof
 	if e.Old != nil && root.Names(own) { // what is above it does not matter
 		rep.signed = nil
 	} else if rep.Relied, err = e.Chain.Verify(root); err == nil && e.Old != nil {
-		err = e.Old.below(top)
+		err = e.Old.verifyAncestor(top)
 	}
 	if err != nil {
 		return h, err

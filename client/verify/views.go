@@ -9,8 +9,8 @@ import (
 	"weir/stream/catalog"
 )
 
-// ViewRange returns the keys between which evidence proves a plain view: its definition, its status
-// and its query.
+// ViewRange returns the catalog key range that holds the definition, status and query of a plain
+// view.
 func ViewRange(id uint32) (lo, hi []byte) {
 	return names.CatalogKey(id, catalog.LeafDefinition), names.CatalogKey(id, catalog.LeafPlan+1)
 }
@@ -40,7 +40,7 @@ func decodeViews(r *wire.Reader, limit int) []Relation {
 	return out
 }
 
-// views proves the queries of plain views.
+// views verifies the definitions of plain views and enum types.
 func (e *Evidence) views(l *ledger, rep *Report) error {
 	for _, v := range e.Views {
 		lo, hi := ViewRange(v.ID)
@@ -64,7 +64,7 @@ func (e *Evidence) views(l *ledger, rep *Report) error {
 	return nil
 }
 
-// named are the relations and the plain views that the text can name.
+// named returns the relations and plain views that the SQL text can refer to.
 func (r *Report) named() []*catalog.Relation {
 	return append(r.Relations[:len(r.Relations):len(r.Relations)], r.Views...)
 }

@@ -45,7 +45,8 @@ func (sh *shell) consensusCommand() *cobra.Command {
 	return cmd
 }
 
-// simulate is one run. Each has a seed of its own: with the same one, times would show no spread.
+// simulate performs one run. Each run has its own seed, since identical seeds would give identical
+// times.
 func simulate(o consensussim.Options, run int) (results []consensussim.Result) {
 	o.Seed += uint64(run)
 	o.Verify = verifyTime()
@@ -55,14 +56,14 @@ func simulate(o consensussim.Options, run int) (results []consensussim.Result) {
 	return results
 }
 
-// familyLine is a family in JSON.
+// familyLine is the JSON output for one family of consensus protocols.
 type familyLine struct {
 	consensussim.Result
 	overRuns[consensussim.Result]
 	Machine string `json:"machine"`
 }
 
-// printFamilies prints what runs have given, and draws the medians if a file is named.
+// printFamilies prints the results of the runs, and plots the medians if file is not empty.
 func (sh *shell) printFamilies(runs [][]consensussim.Result, file string) error {
 	lines := linesOf(runs, func(r *consensussim.Result) []*float64 {
 		return []*float64{&r.Median, &r.P99, &r.CPU}
@@ -92,12 +93,12 @@ func familyCells(r consensussim.Result) []string {
 	}
 }
 
-// verifyTime measures what checking a signature costs here.
+// verifyTime measures the time to verify a signature on this machine.
 func verifyTime() time.Duration {
 	const n = 2000
 	public, private, err := ed25519.GenerateKey(nil)
 	if err != nil {
-		panic(err) // the system's randomness does not fail
+		panic(err) // the system's random source does not fail
 	}
 	text := make([]byte, 128)
 	signature := ed25519.Sign(private, text)

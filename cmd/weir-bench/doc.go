@@ -1,5 +1,5 @@
-// Command weir-bench measures the engine, the ledger and whole networks. "weir bench" runs it.
+// Command weir-bench benchmarks the engine, the ledger and entire networks. "weir bench" runs it.
 //
-// It is a program of its own because validators need none of it: it draws plots and holds the
-// Nexmark benchmark.
+// It is a separate binary because validators need none of its dependencies, such as the plotting
+// library and the Nexmark benchmark.
 package main

@@ -17,7 +17,7 @@ func (sh *shell) engineCommand() *cobra.Command {
 		Example: "  weir bench engine --events 1000000 --output json",
 		Args:    cobra.NoArgs,
 	}
-	sh.measures(cmd, func(context.Context) ([]bench.Figure, error) {
+	sh.setBenchmark(cmd, func(context.Context) ([]bench.Figure, error) {
 		if events < 1 {
 			return nil, cli.Usagef("--events must be at least 1")
 		}

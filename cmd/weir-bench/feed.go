@@ -20,7 +20,7 @@ func (sh *shell) feedCommand() *cobra.Command {
 		Example: "  weir bench feed\n  weir bench feed --keys 1000000 --batch 5000",
 		Args:    cobra.NoArgs,
 	}
-	sh.measures(cmd, func(ctx context.Context) ([]bench.Figure, error) {
+	sh.setBenchmark(cmd, func(ctx context.Context) ([]bench.Figure, error) {
 		if err := cfg.Check(); err != nil {
 			return nil, cli.Usage(err)
 		}

@@ -11,8 +11,9 @@ import (
 	"weir/testnet/bench"
 )
 
-// measures makes a command print the figures of measure and the machine, and gives it --repeat.
-func (sh *shell) measures(
+// setBenchmark makes a command run measure and print its figures, followed by a description of the
+// machine. It also adds --repeat.
+func (sh *shell) setBenchmark(
 	cmd *cobra.Command, measure func(context.Context) ([]bench.Figure, error),
 ) {
 	repeat := repeatFlag(cmd)
@@ -46,7 +47,7 @@ func (sh *shell) writeMedians(figures []bench.Median, spread bool) {
 	term.Table(sh.Out, header, rows, right)
 }
 
-// number has two decimals where one would hide a tenth of it.
+// number formats x with two decimals if it is below 10, and with one otherwise.
 func number(x float64) string {
 	if x < 10 {
 		return fmt.Sprintf("%.2f", x)

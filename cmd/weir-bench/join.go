@@ -9,7 +9,7 @@ import (
 	"weir/testnet/bench"
 )
 
-// maxBenchMiB bounds what weir bench join loads.
+// maxBenchMiB is the maximum of weir bench join --mib.
 const maxBenchMiB = 1 << 20
 
 func (sh *shell) joinCommand() *cobra.Command {
@@ -24,11 +24,11 @@ func (sh *shell) joinCommand() *cobra.Command {
 		Example: "  weir bench join --mib 512\n  weir bench join --output json",
 		Args:    cobra.NoArgs,
 	}
-	sh.measures(cmd, func(ctx context.Context) ([]bench.Figure, error) {
+	sh.setBenchmark(cmd, func(ctx context.Context) ([]bench.Figure, error) {
 		if mib < 1 || mib > maxBenchMiB {
 			return nil, cli.Usagef("--mib is %d, but must be 1 to %d", mib, maxBenchMiB)
 		}
-		weir, err := sh.validator()
+		weir, err := sh.weirBinary()
 		if err != nil {
 			return nil, err
 		}

@@ -24,7 +24,7 @@ func (sh *shell) largeCommand() *cobra.Command {
 			"  weir bench large-state --state-mib 1024 --times 30 --start --uncached --dir /mnt/fast",
 		Args: cobra.NoArgs,
 	}
-	sh.measures(cmd, func(ctx context.Context) ([]bench.Figure, error) {
+	sh.setBenchmark(cmd, func(ctx context.Context) ([]bench.Figure, error) {
 		if err := cfg.Check(); err != nil {
 			return nil, cli.Usage(err)
 		}

@@ -28,7 +28,7 @@ func (sh *shell) lightCommand() *cobra.Command {
 			return cli.Usage(err)
 		}
 		runs, err := repeated(cmd.Context(), *repeat, func(int) (_ []bench.Spread, err error) {
-			if cfg.Weir, err = sh.validator(); err != nil {
+			if cfg.Weir, err = sh.weirBinary(); err != nil {
 				return nil, err
 			}
 			return bench.Light(cmd.Context(), cfg)
@@ -44,7 +44,7 @@ func (sh *shell) lightCommand() *cobra.Command {
 	return cmd
 }
 
-// spreadLine is a measure of light nodes in JSON. Its samples are those of one run.
+// spreadLine is the JSON output for one light node metric. Its sample count is per run.
 type spreadLine struct {
 	bench.Spread
 	overRuns[bench.Spread]

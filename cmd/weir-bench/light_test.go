@@ -11,7 +11,7 @@ import (
 	"weir/testnet/bench"
 )
 
-// TestLight measures a light node once, and leaves nothing behind.
+// TestLight runs the light node benchmark once, and checks that it cleans up.
 func TestLight(t *testing.T) {
 	longtest.Require(t, "runs a validator and light nodes as processes")
 	program := weir(t)

@@ -21,7 +21,7 @@ func (sh *shell) lineCommand() *cobra.Command {
 		Example: "  weir bench line\n  weir bench line --messages 10000 --lines 64 --seconds 30",
 		Args:    cobra.NoArgs,
 	}
-	sh.measures(cmd, func(ctx context.Context) ([]bench.Figure, error) {
+	sh.setBenchmark(cmd, func(ctx context.Context) ([]bench.Figure, error) {
 		if err := cfg.Check(); err != nil {
 			return nil, cli.Usage(err)
 		}

@@ -16,14 +16,14 @@ import (
 )
 
 func main() {
-	config.Relax() // as a node does
+	config.Relax() // use the same settings as a node
 	os.Exit(run(cli.Context(), os.Args[1:], os.Stdout, os.Stderr))
 }
 
-// shell is what every command has at hand.
+// shell holds the state that all commands share.
 type shell struct {
 	cli.Shell
-	weir string // the program of the validators
+	weir string // path of the weir binary that validators run
 }
 
 // run executes one command line and returns its exit status.
@@ -49,7 +49,7 @@ func (sh *shell) root() *cobra.Command {
 	root.PersistentFlags().StringVar(&sh.weir, "weir", "",
 		"weir program for the validators (default: beside this program, or on the PATH)")
 	root.PersistentFlags().String("home", "", "")
-	_ = root.PersistentFlags().MarkHidden("home") // weir takes it before and after any command
+	_ = root.PersistentFlags().MarkHidden("home") // accepted anywhere, as weir does
 	root.AddCommand(sh.largeCommand())
 	root.AddCommand(sh.engineCommand(), sh.nexmarkCommand(), sh.stateCommand(), sh.feedCommand(),
 		sh.networkCommand(), sh.joinCommand(), sh.lightCommand(), sh.membersCommand(), sh.lineCommand(),
@@ -57,15 +57,15 @@ func (sh *shell) root() *cobra.Command {
 	return root
 }
 
-// validator finds the program that validators run.
-func (sh *shell) validator() (string, error) {
+// weirBinary returns the path of the weir binary that validators run.
+func (sh *shell) weirBinary() (string, error) {
 	if sh.weir != "" {
 		return sh.weir, nil
 	}
 	if self, err := os.Executable(); err == nil {
-		beside := filepath.Join(filepath.Dir(self), "weir"+filepath.Ext(self))
-		if _, err := os.Stat(beside); err == nil {
-			return beside, nil
+		sibling := filepath.Join(filepath.Dir(self), "weir"+filepath.Ext(self))
+		if _, err := os.Stat(sibling); err == nil {
+			return sibling, nil
 		}
 	}
 	found, err := exec.LookPath("weir")

@@ -16,7 +16,7 @@ import (
 	"weir/testnet/consensussim"
 )
 
-// programs has what the tests build.
+// programs caches the binaries that the tests build.
 var programs struct {
 	dir  string
 	once sync.Once
@@ -28,7 +28,7 @@ func TestMain(m *testing.M) {
 	os.Exit(status)
 }
 
-// weir builds the program that networks run, once for all tests.
+// weir builds the weir binary once for all tests.
 func weir(t *testing.T) string {
 	t.Helper()
 	programs.once.Do(func() {
@@ -44,7 +44,7 @@ func weir(t *testing.T) string {
 	return filepath.Join(programs.dir, "weir")
 }
 
-// TestHelp shows the help of every command.
+// TestHelp compares the help of every command with the golden file.
 func TestHelp(t *testing.T) {
 	datadriven.RunTest(t, "testdata/help.txt", func(t *testing.T, _ *datadriven.TestData) string {
 		var b strings.Builder
@@ -69,7 +69,7 @@ func TestHelp(t *testing.T) {
 	})
 }
 
-// TestRefuses checks flags that no measurement takes.
+// TestRefuses checks invalid flags.
 func TestRefuses(t *testing.T) {
 	for want, args := range map[string][]string{
 		"65 writers, but there must be 1 to 64":  {"network", "--writers", "65"},
@@ -90,7 +90,7 @@ func TestRefuses(t *testing.T) {
 	}
 }
 
-// TestConsensus prints a line for each family, and draws them.
+// TestConsensus checks that there is a line for each protocol family, and a plot.
 func TestConsensus(t *testing.T) {
 	var out, errOut bytes.Buffer
 	file := filepath.Join(t.TempDir(), "c.svg")

@@ -28,7 +28,7 @@ func (sh *shell) membersCommand() *cobra.Command {
 			return cli.Usage(err)
 		}
 		runs, err := repeated(cmd.Context(), *repeat, func(int) (_ *bench.ChurnResult, err error) {
-			if cfg.Weir, err = sh.validator(); err != nil {
+			if cfg.Weir, err = sh.weirBinary(); err != nil {
 				return nil, err
 			}
 			return bench.RunChurn(cmd.Context(), cfg)
@@ -47,13 +47,13 @@ func (sh *shell) membersCommand() *cobra.Command {
 	return cmd
 }
 
-// phaseLine is a phase in JSON.
+// phaseLine is the JSON output for one phase.
 type phaseLine struct {
 	bench.Phase
 	overRuns[bench.Phase]
 }
 
-// churnReport is what all runs have given. Arrivals, rows and blocks are those of all together.
+// churnReport summarises all runs. Arrivals, Rows and Blocks are totals over the runs.
 type churnReport struct {
 	Phases   []phaseLine     `json:"phases"`
 	Arrivals []bench.Arrival `json:"arrivals"`
@@ -66,7 +66,7 @@ func (sh *shell) printChurn(runs []*bench.ChurnResult) error {
 	all, phases := churnReport{Machine: bench.Machine()}, make([][]bench.Phase, len(runs))
 	for i, res := range runs {
 		phases[i], all.Rows, all.Blocks = res.Phases, all.Rows+res.Rows, all.Blocks+res.Blocks
-		for k, a := range res.Arrivals { // each run has the same kinds in the same order
+		for k, a := range res.Arrivals { // every run has the same kinds in the same order
 			if i == 0 {
 				all.Arrivals = append(all.Arrivals, bench.Arrival{Name: a.Name})
 			}
@@ -100,7 +100,7 @@ func phaseCells(p bench.Phase) []string {
 	}
 }
 
-// times gives the median and the spread of how long something took.
+// times formats the median and the range of some durations.
 func times(seconds []float64) string {
 	if len(seconds) == 1 {
 		return fmt.Sprintf("%.1f s (once)", seconds[0])

@@ -10,7 +10,7 @@ import (
 	"weir/testnet/bench"
 )
 
-// TestMembers lets validators come and go, each change once.
+// TestMembers runs each kind of validator change once.
 func TestMembers(t *testing.T) {
 	longtest.Require(t, "runs a network of processes")
 	var out, errOut bytes.Buffer

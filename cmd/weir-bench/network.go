@@ -24,7 +24,7 @@ func (sh *shell) networkCommand() *cobra.Command {
 	nodes := loadFlags(cmd, &cfg)
 	cmd.Flags().DurationVar(&cfg.Phase, "duration", 5*time.Second,
 		"duration of each of the four phases")
-	sh.measures(cmd, func(ctx context.Context) ([]bench.Figure, error) {
+	sh.setBenchmark(cmd, func(ctx context.Context) ([]bench.Figure, error) {
 		weir, err := sh.validatorFor(cfg)
 		if err != nil {
 			return nil, err
@@ -34,7 +34,7 @@ func (sh *shell) networkCommand() *cobra.Command {
 	return cmd
 }
 
-// loadFlags are the flags of a network and of what is sent to it.
+// loadFlags adds the flags that configure the network and its workload.
 func loadFlags(cmd *cobra.Command, cfg *bench.Config) (nodes *int) {
 	f := cmd.Flags()
 	f.IntVar(&cfg.Writers, "writers", 4, "concurrent writers at full load, 1 to 64")
@@ -45,10 +45,10 @@ func loadFlags(cmd *cobra.Command, cfg *bench.Config) (nodes *int) {
 	return f.IntP("nodes", "n", 4, "validators, 1 to 32")
 }
 
-// validatorFor finds the program that validators run, if cfg can be measured.
+// validatorFor validates cfg and returns the path of the weir binary.
 func (sh *shell) validatorFor(cfg bench.Config) (string, error) {
 	if err := cfg.Check(); err != nil {
 		return "", cli.Usage(err)
 	}
-	return sh.validator()
+	return sh.weirBinary()
 }

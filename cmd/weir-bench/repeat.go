@@ -12,12 +12,12 @@ import (
 	"weir/testnet/bench"
 )
 
-// repeatFlag gives a command --repeat.
+// repeatFlag adds --repeat to a command.
 func repeatFlag(cmd *cobra.Command) *int {
 	return cmd.Flags().Int("repeat", 1, "runs; their median is reported, the least and the most")
 }
 
-// repeated measures as often as --repeat says.
+// repeated calls measure repeat times and returns the results.
 func repeated[T any](ctx context.Context, repeat int, measure func(run int) (T, error)) (
 	[]T, error,
 ) {
@@ -38,8 +38,9 @@ func repeated[T any](ctx context.Context, repeat int, measure func(run int) (T, 
 	return runs, nil
 }
 
-// overRuns is a line of a table that several runs have given. Each figure is summed up on its own,
-// so those of one T may come from different runs. JSON has the medians beside these fields.
+// overRuns summarises one table line over several runs. Each figure is aggregated separately, so
+// the fields of one T may come from different runs. In JSON, the medians are siblings of these
+// fields.
 type overRuns[T any] struct {
 	median T
 	Runs   int `json:"runs"`
@@ -47,8 +48,8 @@ type overRuns[T any] struct {
 	Most   T   `json:"most_of_runs"`
 }
 
-// linesOf sums up runs that have the same lines in the same order. figures names what is measured
-// in a line; the rest of it is taken from the first run.
+// linesOf aggregates runs that have the same lines in the same order. figures returns the measured
+// fields of a line; the other fields are taken from the first run.
 func linesOf[T any](runs [][]T, figures func(*T) []*float64) []overRuns[T] {
 	lines := make([]overRuns[T], len(runs[0]))
 	for i, first := range runs[0] {
@@ -68,8 +69,8 @@ func linesOf[T any](runs [][]T, figures func(*T) []*float64) []overRuns[T] {
 	return lines
 }
 
-// writeLines prints a table whose first cell names each line. Of several runs, the least and the
-// most stand below each median: beside it they would not fit a terminal.
+// writeLines prints a table whose first column names each line. With several runs, the minimum and
+// maximum are printed below each median, because extra columns would not fit a terminal.
 func writeLines[T any](
 	sh *shell, header []string, right []bool, lines []overRuns[T], cells func(T) []string,
 ) {
@@ -92,7 +93,7 @@ func writeLines[T any](
 	term.Table(sh.Out, header, rows, right)
 }
 
-// machine says in words on what figures were measured.
+// machine describes the machine on which the benchmark runs.
 func machine() string {
 	m := bench.Machine()
 	return fmt.Sprintf("%.0f %s", m.Value, m.Unit)

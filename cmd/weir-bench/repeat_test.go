@@ -17,9 +17,9 @@ import (
 	"weir/testnet/consensussim"
 )
 
-// invented makes up a run of one line for each factor. Its k-th figure is k times the factor, so a
-// figure that is not summed up shows as that of the first run.
-func invented[T any](line T, factors []float64) (runs [][]T) {
+// fakeRuns returns a one-line run for each factor. Its k-th figure is k times the factor, so a
+// figure that is not aggregated shows the value of the first run.
+func fakeRuns[T any](line T, factors []float64) (runs [][]T) {
 	for _, factor := range factors {
 		k := 0.0
 		for _, field := range reflect.ValueOf(&line).Elem().Fields() {
@@ -33,19 +33,19 @@ func invented[T any](line T, factors []float64) (runs [][]T) {
 	return runs
 }
 
-// printInvented prints invented runs as a command does.
-func printInvented(sh *shell, command string, factors []float64) error {
+// printFakeRuns prints fake runs as the given command would.
+func printFakeRuns(sh *shell, command string, factors []float64) error {
 	switch command {
 	case "light":
-		return sh.printSpreads(invented(bench.Spread{Name: "a row", Unit: "ms", Samples: 7}, factors))
+		return sh.printSpreads(fakeRuns(bench.Spread{Name: "a row", Unit: "ms", Samples: 7}, factors))
 	case "steady":
-		return sh.printParts(invented(bench.Part{}, factors))
+		return sh.printParts(fakeRuns(bench.Part{}, factors))
 	case "consensus":
-		return sh.printFamilies(invented(consensussim.Result{Family: "f", Members: 4, Stop: 2}, factors),
+		return sh.printFamilies(fakeRuns(consensussim.Result{Family: "f", Members: 4, Stop: 2}, factors),
 			"")
 	}
 	var runs []*bench.ChurnResult
-	for i, phases := range invented(bench.Phase{Name: "one joins"}, factors) {
+	for i, phases := range fakeRuns(bench.Phase{Name: "one joins"}, factors) {
 		runs = append(runs, &bench.ChurnResult{
 			Phases: phases, Rows: 100, Blocks: 10,
 			Arrivals: []bench.Arrival{{Name: "a new one", Seconds: factors[i : i+1]}},
@@ -54,7 +54,7 @@ func printInvented(sh *shell, command string, factors []float64) error {
 	return sh.printChurn(runs)
 }
 
-// TestRepeatPrints shows the tables of one run and of several, in text and JSON.
+// TestRepeatPrints checks the tables for one run and for several, in text and JSON.
 func TestRepeatPrints(t *testing.T) {
 	datadriven.RunTest(t, "testdata/repeat.txt", func(t *testing.T, d *datadriven.TestData) string {
 		var out bytes.Buffer
@@ -62,7 +62,7 @@ func TestRepeatPrints(t *testing.T) {
 		sh := &shell{Shell: cli.Shell{Out: &out, Err: &out}}
 		d.ScanArgs(t, "runs", &runs)
 		d.ScanArgs(t, "output", &sh.Output)
-		if err := printInvented(sh, d.Cmd, []float64{90, 1, 20}[:runs]); err != nil {
+		if err := printFakeRuns(sh, d.Cmd, []float64{90, 1, 20}[:runs]); err != nil {
 			t.Fatal(err)
 		}
 		text := out.String()
@@ -79,7 +79,7 @@ func TestRepeatPrints(t *testing.T) {
 	})
 }
 
-// TestRepeatRefused: no command measures without a run.
+// TestRepeatRefused checks that every command requires at least one run.
 func TestRepeatRefused(t *testing.T) {
 	for _, c := range new(shell).root().Commands() {
 		var out, errOut bytes.Buffer
@@ -90,7 +90,7 @@ func TestRepeatRefused(t *testing.T) {
 	}
 }
 
-// TestRepeatStops: no run follows one that has failed, or an interrupt.
+// TestRepeatStops checks that a failure or an interrupt stops the runs.
 func TestRepeatStops(t *testing.T) {
 	for _, want := range []error{errors.New("failed"), context.Canceled} {
 		ctx, cancel := context.WithCancel(t.Context())
@@ -108,7 +108,7 @@ func TestRepeatStops(t *testing.T) {
 	}
 }
 
-// TestRepeatTakesNextSeed: two runs of the simulation give the times of two seeds.
+// TestRepeatTakesNextSeed checks that two runs of the simulation use consecutive seeds.
 func TestRepeatTakesNextSeed(t *testing.T) {
 	var out, errOut bytes.Buffer
 	args := strings.Fields("consensus --blocks 100 --seed 5 --repeat 2 --output json")
@@ -129,7 +129,7 @@ func TestRepeatTakesNextSeed(t *testing.T) {
 	}
 }
 
-// TestSteady keeps a load up twice, on a new network each time.
+// TestSteady runs a sustained load twice, each time on a new network.
 func TestSteady(t *testing.T) {
 	longtest.Require(t, "runs validators as processes")
 	var out, errOut bytes.Buffer

@@ -26,7 +26,7 @@ func (sh *shell) stateCommand() *cobra.Command {
 			"  weir bench state --operator-entries 10000000 --dir /mnt/fast --output json",
 		Args: cobra.NoArgs,
 	}
-	sh.measures(cmd, func(ctx context.Context) ([]bench.Figure, error) {
+	sh.setBenchmark(cmd, func(ctx context.Context) ([]bench.Figure, error) {
 		if err := cfg.Check(); err != nil {
 			return nil, cli.Usage(err)
 		}

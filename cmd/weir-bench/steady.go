@@ -49,13 +49,13 @@ func (sh *shell) steadyCommand() *cobra.Command {
 	return cmd
 }
 
-// partLine is a tenth of the time in JSON.
+// partLine is the JSON output for one tenth of the duration.
 type partLine struct {
 	bench.Part
 	overRuns[bench.Part]
 }
 
-// steadyReport is what all runs have given.
+// steadyReport summarises all runs.
 type steadyReport struct {
 	Parts   []partLine   `json:"parts"`
 	Machine bench.Figure `json:"machine"`
@@ -78,7 +78,7 @@ func (sh *shell) printParts(runs [][]bench.Part) error {
 
 func partCells(p bench.Part) []string {
 	until := fmt.Sprintf("%.0f", p.Seconds)
-	if p.Seconds < 10 { // whole seconds would give the tenths of a short run one name
+	if p.Seconds < 10 { // whole seconds would not distinguish the tenths of a short run
 		until = fmt.Sprintf("%.1f", p.Seconds)
 	}
 	return []string{

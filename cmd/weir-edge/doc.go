@@ -1,4 +1,4 @@
-// Command weir-edge is weir edge as a program of its own for the small machines that stand beside
-// lines and meters. It needs no node, and leaves to weir what they rarely do and what takes much
-// room: message queues, and bringing changes out.
+// Command weir-edge is weir edge as a standalone binary, for small machines next to serial lines
+// and meters. It contains no node, and omits the features that such machines rarely need and that
+// require large libraries: message queue sources and all sinks.
 package main

@@ -19,7 +19,7 @@ func main() {
 	os.Exit(run(os.Args[1:], os.Stdin, os.Stdout, os.Stderr))
 }
 
-// program is what the commands have at hand.
+// program holds the state that all commands share.
 type program struct {
 	cli.Shell
 	home      string
@@ -45,7 +45,7 @@ func run(args []string, in io.Reader, out, errOut io.Writer) int {
 	return p.Run(cli.Context(), root, args)
 }
 
-// rename makes the texts speak of this program.
+// rename replaces "weir edge" with "weir-edge" in the examples of a command tree.
 func rename(cmd *cobra.Command) {
 	cmd.Example = strings.ReplaceAll(cmd.Example, "weir edge", "weir-edge")
 	for _, c := range cmd.Commands() {

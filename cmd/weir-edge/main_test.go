@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// TestSmall: the program is built without the large libraries that only weir needs.
+// TestSmall checks that the binary does not link the large libraries that only weir needs.
 func TestSmall(t *testing.T) {
 	out, err := exec.CommandContext(t.Context(), "go", "list", "-deps", ".").CombinedOutput()
 	if err != nil {
@@ -21,7 +21,8 @@ func TestSmall(t *testing.T) {
 	}
 }
 
-// TestLeftToWeir: who names a kind that this program has not is told which one has it.
+// TestLeftToWeir checks that the error for an unsupported source type names the binary that
+// supports it.
 func TestLeftToWeir(t *testing.T) {
 	var told bytes.Buffer
 	file := t.TempDir() + "/edge.toml"

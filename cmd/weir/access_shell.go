@@ -23,8 +23,9 @@ func (sh *Shell) Commands() []*cobra.Command {
 	return []*cobra.Command{sh.passwdCommand(), sh.tokenCommand(), sh.clientsCommand()}
 }
 
-// node is the home whose doors a command changes. It says so if they stand open all the same.
-func (sh *Shell) node() (string, error) {
+// accessHome returns the home whose credentials a command manages. It warns if the node does not
+// require authentication.
+func (sh *Shell) accessHome() (string, error) {
 	home, err := sh.HomeDir()
 	if err != nil {
 		return "", err

@@ -108,8 +108,8 @@ func (sh *shell) runDev(cmd *cobra.Command, f devFlags, home string) error {
 	defer cancel(nil)
 	go func() {
 		if node := "http://" + loopback(ports.HTTP); f.protocol == 0 {
-			sh.moveOn(ctx, node, home)
-		} else if err := sh.moveTo(ctx, node, home, f.protocol); err != nil {
+			sh.upgradeFromV1(ctx, node, home)
+		} else if err := sh.upgradeTo(ctx, node, home, f.protocol); err != nil {
 			cancel(err)
 		}
 	}()

@@ -10,12 +10,12 @@ import (
 	"weir/testnet"
 )
 
-// TestASecondDevNetworkTakesFreePorts: weir dev runs beside another network, and finds its ports
-// again the next time; a command with its home asks its node.
+// TestASecondDevNetworkTakesFreePorts checks that weir dev can run next to another network, that it
+// reuses its ports after a restart, and that commands with its home find its node.
 func TestASecondDevNetworkTakesFreePorts(t *testing.T) {
 	sh := &shell{parts: assemble(), home: t.TempDir()}
 	usual := testnet.DefaultPorts().HTTP
-	if l, err := net.Listen("tcp", loopback(usual)); err == nil { // else somebody else has it
+	if l, err := net.Listen("tcp", loopback(usual)); err == nil { // otherwise it is already in use
 		defer l.Close()
 	}
 	o := testnet.Options{Dir: filepath.Join(sh.home, "dev"), ChainID: "t", Homes: sh.parts.homes}

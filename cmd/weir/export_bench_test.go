@@ -14,11 +14,11 @@ import (
 	"weir/node/nodetest"
 )
 
-// benchRows is how many rows BenchmarkExport writes each time.
+// benchRows is the number of rows per iteration of BenchmarkExport.
 const benchRows = 1_000_000
 
-// numbers are CSV of so many readings.
-func numbers() string {
+// benchCSV returns benchRows readings as CSV.
+func benchCSV() string {
 	var b strings.Builder
 	b.WriteString("n,meter,at,kwh\n")
 	for i := range benchRows {
@@ -28,8 +28,8 @@ func numbers() string {
 	return b.String()
 }
 
-// BenchmarkExport writes a stream of a million rows to CSV and Parquet. Beside it psql copies the
-// stream from the same node, and DuckDB writes the same rows from a file of the other format.
+// BenchmarkExport writes a stream of a million rows to CSV and Parquet. For comparison, psql copies
+// the stream from the same node, and DuckDB converts the same rows from the other format.
 func BenchmarkExport(b *testing.B) {
 	key, err := client.GenerateKey("bench")
 	if err != nil {
@@ -56,7 +56,7 @@ func BenchmarkExport(b *testing.B) {
 	if err != nil {
 		b.Fatal(err)
 	}
-	src, err := client.NewCSV(strings.NewReader(numbers()), w.Schema())
+	src, err := client.NewCSV(strings.NewReader(benchCSV()), w.Schema())
 	if err != nil {
 		b.Fatal(err)
 	}
@@ -83,7 +83,8 @@ func BenchmarkExport(b *testing.B) {
 		b.Run(one.name, func(b *testing.B) {
 			for b.Loop() {
 				if strings.HasPrefix(one.name, "weir") {
-					if status := exportRun(b.Context(), n.URL(), os.Stdout, os.Stderr, one.args...); status != 0 {
+					if status := runExportCommand(b.Context(), n.URL(), os.Stdout, os.Stderr,
+						one.args...); status != 0 {
 						b.Fatal(status)
 					}
 					continue

@@ -12,13 +12,6 @@ import (
 	"weir/internal/cli"
 )
 
-// FORMER PACKAGE export is weir export: rows and changes go to files, databases and queues.
-//
-//	--to ─> a target of edge/sink ─> sink.Run ─> what was written, in a sentence
-//
-// Without --follow it writes the state of one height and ends. What the targets promise is in
-// their packages.
-
 // exportShell is what the command needs of the program.
 type exportShell struct {
 	Out, Err io.Writer
@@ -29,8 +22,8 @@ type exportShell struct {
 	Sinks    map[string]sink.Open // by what their addresses begin with
 }
 
-// flags are those of weir export.
-type flags struct {
+// exportFlags holds the flags and the argument of weir export.
+type exportFlags struct {
 	nodes     []string
 	to, name  string
 	follow    bool
@@ -41,13 +34,15 @@ type flags struct {
 	decimal   string
 	csv       format.Options
 
-	place sink.Place // of after
-	what  string
+	position sink.Place // the parsed value of after
+	source   string
 }
 
-// Command is weir export.
+// exportCommand returns weir export, which writes rows and changes to a target of edge/sink.
+// Without --follow, it writes the state at one height and exits. The packages of the targets
+// document their delivery guarantees.
 func (sh *exportShell) Command() *cobra.Command {
-	var f flags
+	var f exportFlags
 	cmd := &cobra.Command{
 		Use:   "export RELATION|QUERY",
 		Short: "Write rows to files, databases and queues",
@@ -64,11 +59,11 @@ func (sh *exportShell) Command() *cobra.Command {
 			"  weir export bills --to \"postgres://weir@db/reports?table=bills\" --follow",
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			f.what = args[0]
+			f.source = args[0]
 			if err := f.check(cmd.Flags().Changed); err != nil {
 				return err
 			}
-			return sh.run(cmd.Context(), &f)
+			return sh.runExport(cmd.Context(), &f)
 		},
 	}
 	sh.NodeFlag(cmd, &f.nodes)
@@ -91,9 +86,9 @@ func (sh *exportShell) Command() *cobra.Command {
 	return cmd
 }
 
-// check refuses flags that contradict one another.
-func (f *flags) check(changed func(string) bool) (err error) {
-	if strings.TrimSpace(f.what) == "" {
+// check validates the flags and derives the parsed fields.
+func (f *exportFlags) check(changed func(string) bool) (err error) {
+	if strings.TrimSpace(f.source) == "" {
 		return cli.Usagef("name a relation, or give a query")
 	}
 	if f.separator == "tab" {
@@ -110,7 +105,7 @@ func (f *flags) check(changed func(string) bool) (err error) {
 	if f.after == "" {
 		return nil
 	}
-	if f.place, err = sink.ParsePlace(f.after); err != nil {
+	if f.position, err = sink.ParsePlace(f.after); err != nil {
 		return cli.Usagef("--after: %v", err)
 	}
 	if f.to != "-" {
@@ -122,7 +117,7 @@ func (f *flags) check(changed func(string) bool) (err error) {
 	return nil
 }
 
-// isQuery tells a query from the name of a relation.
+// isQuery distinguishes a query from the name of a relation.
 func isQuery(what string) bool {
 	words := strings.Fields(what)
 	if len(words) < 2 {
@@ -135,16 +130,16 @@ func isQuery(what string) bool {
 	return false
 }
 
-// changes tells whether lines on standard output say what has changed.
-func (f *flags) changes() bool { return f.follow || f.after != "" }
+// changes reports whether the export writes changes rather than a single state.
+func (f *exportFlags) changes() bool { return f.follow || f.after != "" }
 
-// targetName is by what a target knows the export again.
-func (f *flags) targetName() (string, error) {
+// targetName returns the name under which the target stores the export's position.
+func (f *exportFlags) targetName() (string, error) {
 	switch {
 	case f.name != "":
 		return f.name, nil
-	case isQuery(f.what):
+	case isQuery(f.source):
 		return "", cli.Usagef("give the export of a query a --name, by which its target knows it again")
 	}
-	return f.what, nil
+	return f.source, nil
 }

@@ -13,23 +13,23 @@ import (
 	"weir/node/subscribe/feedtest"
 )
 
-// TestKafka: the command brings a table to a broker, goes on there the next time, and says what is
-// wrong with an address.
-func TestKafka(t *testing.T) {
+// TestExportToKafka checks that an export to a broker works and resumes, and that invalid addresses
+// are explained.
+func TestExportToKafka(t *testing.T) {
 	k := queuetest.StartKafka(t)
 	n := feedtest.New(t, ddl)
-	n.Block(t, "", row(1, 1, "a"), row(1, 2, "b"))
+	n.Block(t, "", feedChange(1, 1, "a"), feedChange(1, 2, "b"))
 	node, to := sinktest.Serve(t, n), "kafka:"+k.Address+"/t"
 	export := func(args ...string) string {
 		var out, errOut bytes.Buffer
-		exportRun(t.Context(), node, &out, &errOut, args...)
+		runExportCommand(t.Context(), node, &out, &errOut, args...)
 		return out.String() + errOut.String()
 	}
 	const first = "2 rows written to kafka, as of block 2\n"
 	if got := export("t", "--to", to); !strings.HasPrefix(got, first) {
 		t.Error(got)
 	}
-	n.Block(t, "", row(-1, 2, "b"))
+	n.Block(t, "", feedChange(-1, 2, "b"))
 	if got := export("t", "--to", to); got != "1 row written to kafka, as of block 3\n" {
 		t.Error(got)
 	}

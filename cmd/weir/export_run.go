@@ -17,36 +17,36 @@ import (
 	"weir/internal/term"
 )
 
-// exportResult is what an export has done, for --output json.
+// exportResult is the summary of an export, for --output json.
 type exportResult struct {
 	To      string  `json:"to"`
 	Height  int64   `json:"height"`
-	Rows    int64   `json:"rows"` // or changes
+	Rows    int64   `json:"rows"` // rows or changes
 	Seconds float64 `json:"seconds"`
 }
 
-func (sh *exportShell) run(ctx context.Context, f *flags) error {
-	to, what, err := sh.target(ctx, f)
+func (sh *exportShell) runExport(ctx context.Context, f *exportFlags) error {
+	to, what, err := sh.openExportTarget(ctx, f)
 	if err != nil {
 		return err
 	}
-	defer func() { _ = to.Close() }() // what counts is committed
+	defer func() { _ = to.Close() }() // everything that matters is already committed
 	c, err := sh.Connect(f.nodes...)
 	if err != nil {
 		return cli.Usage(err)
 	}
 	defer c.Close()
-	feed := changes.Feed{Relation: f.what}
-	if isQuery(f.what) {
-		feed.Relation, feed.Query = "", f.what
+	feed := changes.Feed{Relation: f.source}
+	if isQuery(f.source) {
+		feed.Relation, feed.Query = "", f.source
 	}
-	st, err := c.Status(ctx) // now a wrong address is told, later it is waited for
+	st, err := c.Status(ctx) // fail fast on a wrong address; later errors are retried
 	if err != nil {
 		return err
 	}
 	newest := f.asOf
 	if newest == 0 {
-		newest = max(st.Height, f.place.Height)
+		newest = max(st.Height, f.position.Height)
 	}
 	feed.From = changes.Place{Height: newest, Snapshot: true}
 	if !f.follow {
@@ -54,31 +54,33 @@ func (sh *exportShell) run(ctx context.Context, f *flags) error {
 	}
 	start, res := time.Now(), exportResult{To: what}
 	o := sink.Options{
-		Patient: f.follow, Log: sh.tell,
+		Patient: f.follow, Log: sh.logf,
 		Committed: func(at sink.Place, rows int64) { res.Height, res.Rows = at.Height, res.Rows+rows },
 	}
-	bar := progress{to: sh.Err}
+	bar := exportProgress{to: sh.Err}
 	if what != "" && !f.follow {
-		bar.total = func() uint64 { return rows(ctx, c, feed.Relation) }
+		bar.total = func() uint64 { return estimateRows(ctx, c, feed.Relation) }
 		o.Written = bar.add
 	}
 	err = sink.Run(ctx, c, feed, to, o)
-	if no, ok := errors.AsType[*api.Error](err); ok && no.SQLState == "0A000" && !f.changes() {
+	if apiErr, ok := errors.AsType[*api.Error](err); ok && apiErr.SQLState == "0A000" && !f.changes() {
 		feed.UpTo = newest
 		err = sink.Put(ctx, c, feed, to, o)
 	}
 	bar.finish()
 	res.Seconds = time.Since(start).Seconds()
-	return sh.ended(ctx, err, f, &res)
+	return sh.finishExport(ctx, err, f, &res)
 }
 
-// ended says what was done. Ctrl-C is how one ends an export that follows.
-func (sh *exportShell) ended(ctx context.Context, err error, f *flags, res *exportResult) error {
+// finishExport prints the summary. Ctrl-C is the normal way to stop --follow, so it is no error.
+func (sh *exportShell) finishExport(
+	ctx context.Context, err error, f *exportFlags, res *exportResult,
+) error {
 	if stopped := ctx.Err() != nil && f.follow; err != nil && !stopped {
 		return err
 	} else if stopped && res.To == "" {
 		if res.Height > 0 {
-			sh.tell("stopped after block %d; --after %d goes on there", res.Height, res.Height)
+			sh.logf("stopped after block %d; --after %d goes on there", res.Height, res.Height)
 		}
 		return nil
 	}
@@ -97,14 +99,14 @@ func (sh *exportShell) ended(ctx context.Context, err error, f *flags, res *expo
 	})
 }
 
-// progress shows how much of the rows that were there is written. Changes have no end to show.
-type progress struct {
+// exportProgress displays the progress of the initial snapshot. Changes have no known total.
+type exportProgress struct {
 	to    io.Writer
 	total func() uint64
 	bar   *term.Progress
 }
 
-func (p *progress) add(part *sink.Part) {
+func (p *exportProgress) add(part *sink.Part) {
 	if !part.Snapshot {
 		return
 	}
@@ -114,14 +116,14 @@ func (p *progress) add(part *sink.Part) {
 	p.bar.Add(uint64(len(part.Changes.Changes)))
 }
 
-func (p *progress) finish() {
+func (p *exportProgress) finish() {
 	if p.bar != nil {
 		p.bar.Finish()
 	}
 }
 
-// rows is about how many rows a relation has, 0 if the node does not say.
-func rows(ctx context.Context, c *client.Client, relation string) uint64 {
+// estimateRows returns the approximate number of rows in a relation, or 0 if it is unknown.
+func estimateRows(ctx context.Context, c *client.Client, relation string) uint64 {
 	if relation == "" {
 		return 0
 	}

@@ -11,9 +11,9 @@ import (
 	"weir/node/nodetest"
 )
 
-// TestTables: hidden columns are in no export, and tables without a key have their changes as
-// others.
-func TestTables(t *testing.T) {
+// TestExportTables checks that hidden columns are never exported, and that tables without a key
+// export their changes like other tables.
+func TestExportTables(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs a validator")
 	}
@@ -36,7 +36,7 @@ func TestTables(t *testing.T) {
 		t.Helper()
 		var out, errOut bytes.Buffer
 		list := strings.Fields(strings.ReplaceAll(args, "DIR", dir))
-		if code := exportRun(t.Context(), n.URL(), &out, &errOut, list...); code != 0 {
+		if code := runExportCommand(t.Context(), n.URL(), &out, &errOut, list...); code != 0 {
 			t.Fatalf("%s: %s", args, errOut.String())
 		}
 		if got := out.String(); !strings.HasPrefix(got, want) || want == "" && got != "" {

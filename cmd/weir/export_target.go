@@ -17,19 +17,19 @@ import (
 	"weir/internal/term"
 )
 
-// address is what names a kind. One letter is a drive.
-var address = regexp.MustCompile(`^[a-z][a-z0-9]+:`)
+// schemePrefix matches the scheme of a sink address. A single letter is a Windows drive instead.
+var schemePrefix = regexp.MustCompile(`^[a-z][a-z0-9]+:`)
 
-// target opens what --to names, and says what that is for people.
-func (sh *exportShell) target(
-	ctx context.Context, f *flags,
+// openExportTarget opens the target named by --to, and returns a description of it for messages.
+func (sh *exportShell) openExportTarget(
+	ctx context.Context, f *exportFlags,
 ) (to sink.Target, what string, err error) {
 	switch {
 	case f.to == "-":
-		to, err = sh.lines(f)
+		to, err = sh.stdoutTarget(f)
 		return to, "", err
-	case address.MatchString(f.to):
-		return sh.kind(ctx, f)
+	case schemePrefix.MatchString(f.to):
+		return sh.openSink(ctx, f)
 	}
 	if info, err := os.Stat(f.to); strings.HasSuffix(f.to, "/") || err == nil && info.IsDir() {
 		name, err := f.targetName()
@@ -40,7 +40,7 @@ func (sh *exportShell) target(
 		if f.format == "" {
 			into.Format = "parquet"
 		}
-		return into, f.to, usage(into.Check())
+		return into, f.to, asUsageError(into.Check())
 	}
 	if f.follow {
 		return nil, "", cli.Usagef("a file that grows would be read half: name a folder, as in --to "+
@@ -59,8 +59,8 @@ func (sh *exportShell) target(
 	return &files.File{Name: f.to, Format: f.format, Options: f.csv}, f.to, nil
 }
 
-// lines is standard output.
-func (sh *exportShell) lines(f *flags) (sink.Target, error) {
+// stdoutTarget returns the target that writes to standard output.
+func (sh *exportShell) stdoutTarget(f *exportFlags) (sink.Target, error) {
 	if f.format == "" {
 		f.format = "csv"
 		if sh.JSON() {
@@ -75,7 +75,7 @@ func (sh *exportShell) lines(f *flags) (sink.Target, error) {
 		if f.format == "parquet" {
 			return nil, cli.Usagef("Parquet is not for people: name a file with --to usage.parquet")
 		}
-		out = terminal{out}
+		out = sanitisingWriter{out}
 	}
 	if !f.changes() {
 		return &files.File{Out: out, Format: f.format, Options: f.csv}, nil
@@ -84,12 +84,12 @@ func (sh *exportShell) lines(f *flags) (sink.Target, error) {
 		return nil, cli.Usagef("Parquet has no lines that could go on: use --format ndjson, or name a " +
 			"folder with --to")
 	}
-	return &files.Lines{Out: out, Format: f.format, Options: f.csv, At: f.place}, nil
+	return &files.Lines{Out: out, Format: f.format, Options: f.csv, At: f.position}, nil
 }
 
-// kind opens an address.
-func (sh *exportShell) kind(
-	ctx context.Context, f *flags,
+// openSink opens the sink for an address such as postgres://... or kafka:....
+func (sh *exportShell) openSink(
+	ctx context.Context, f *exportFlags,
 ) (to sink.Target, what string, err error) {
 	at, err := settings.Parse(f.to)
 	if err != nil {
@@ -111,18 +111,18 @@ func (sh *exportShell) kind(
 	if err != nil {
 		return nil, "", err
 	}
-	to, err = open(ctx, name, at, sink.Env{Log: sh.tell})
-	return to, at.Kind, usage(err)
+	to, err = open(ctx, name, at, sink.Env{Log: sh.logf})
+	return to, at.Kind, asUsageError(err)
 }
 
-// usage makes an error of the command line itself, if there is one.
-func usage(err error) error {
+// asUsageError marks a non-nil error as a usage error.
+func asUsageError(err error) error {
 	if err == nil {
 		return nil
 	}
 	return cli.Usage(err)
 }
 
-func (sh *exportShell) tell(format string, args ...any) {
+func (sh *exportShell) logf(format string, args ...any) {
 	fmt.Fprintf(sh.Err, format+"\n", args...)
 }

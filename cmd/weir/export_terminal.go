@@ -7,10 +7,11 @@ import (
 	"weir/internal/term"
 )
 
-// terminal keeps text of others from steering a terminal. Lines and tabs stay.
-type terminal struct{ to io.Writer }
+// sanitisingWriter keeps control characters in untrusted text from reaching a terminal. It
+// preserves newlines and tabs.
+type sanitisingWriter struct{ to io.Writer }
 
-func (t terminal) Write(b []byte) (int, error) {
+func (t sanitisingWriter) Write(b []byte) (int, error) {
 	lines := strings.Split(string(b), "\n")
 	for i, l := range lines {
 		fields := strings.Split(l, "\t")

@@ -25,8 +25,8 @@ import (
 	"weir/stream/value"
 )
 
-// exportRun runs a command line.
-func exportRun(ctx context.Context, node string, out, errOut io.Writer, args ...string) int {
+// runExportCommand runs weir export with the given arguments.
+func runExportCommand(ctx context.Context, node string, out, errOut io.Writer, args ...string) int {
 	program := &cli.Shell{Out: out, Err: errOut, Output: cli.Text}
 	sh := exportShell{
 		Out: out, Err: errOut, Connect: client.New, Print: program.Print,
@@ -42,7 +42,7 @@ func exportRun(ctx context.Context, node string, out, errOut io.Writer, args ...
 	return program.Run(ctx, cmd, args)
 }
 
-func row(weight, id int64, v string) feedtest.Change {
+func feedChange(weight, id int64, v string) feedtest.Change {
 	return feedtest.Change{
 		Table: "t", Weight: weight, Row: []value.Datum{value.NewInt8(id), value.NewText(v)},
 	}
@@ -50,11 +50,11 @@ func row(weight, id int64, v string) feedtest.Change {
 
 const ddl = "CREATE TABLE t (id bigint PRIMARY KEY, v text)"
 
-// TestOutput: what people and programs read.
-func TestOutput(t *testing.T) {
+// TestExportOutput checks the output formats.
+func TestExportOutput(t *testing.T) {
 	n := feedtest.New(t, ddl)
-	n.Block(t, "", row(1, 1, "=1+1"), row(1, 2, `say "x", y`), row(1, 3, ""))
-	n.Block(t, "", row(-1, 3, ""), row(1, 4, "a\nb"))
+	n.Block(t, "", feedChange(1, 1, "=1+1"), feedChange(1, 2, `say "x", y`), feedChange(1, 3, ""))
+	n.Block(t, "", feedChange(-1, 3, ""), feedChange(1, 4, "a\nb"))
 	node, dir := sinktest.Serve(t, n), t.TempDir()
 	for _, c := range []struct{ args, want string }{
 		{"t", "id,v\n1,\"=1+1\"\n2,\"say \"\"x\"\", y\"\n4,\"a\nb\"\n"},
@@ -83,7 +83,7 @@ func TestOutput(t *testing.T) {
 		var out, errOut bytes.Buffer
 		words := strings.Fields(strings.ReplaceAll(c.args, "DIR", dir))
 		words[0] = strings.ReplaceAll(words[0], "+", " ")
-		status := exportRun(t.Context(), node, &out, &errOut, words...)
+		status := runExportCommand(t.Context(), node, &out, &errOut, words...)
 		if got := strings.ReplaceAll(out.String(), dir, "DIR"); status != 0 || got != c.want {
 			t.Errorf("%s: status %d, %s\n%q\nwant\n%q", c.args, status, errOut.String(), got, c.want)
 		}
@@ -94,8 +94,8 @@ func TestOutput(t *testing.T) {
 	}
 }
 
-// TestRefusals: each wrong command line has its sentence.
-func TestRefusals(t *testing.T) {
+// TestExportUsageErrors checks the message for each invalid command line.
+func TestExportUsageErrors(t *testing.T) {
 	n := feedtest.New(t, ddl)
 	node := sinktest.Serve(t, n)
 	for args, want := range map[string]string{
@@ -120,19 +120,20 @@ func TestRefusals(t *testing.T) {
 		var out, errOut bytes.Buffer
 		words := strings.Fields(args)
 		words[0] = strings.ReplaceAll(words[0], "+", " ")
-		status := exportRun(t.Context(), node, &out, &errOut, words...)
+		status := runExportCommand(t.Context(), node, &out, &errOut, words...)
 		if got := fmt.Sprint(status, " ", errOut.String()); !strings.HasPrefix(got, want) {
 			t.Errorf("%s: %s, want %s", args, got, want)
 		}
 	}
 }
 
-type writer func([]byte) (int, error)
+type writerFunc func([]byte) (int, error)
 
-func (w writer) Write(b []byte) (int, error) { return w(b) }
+func (w writerFunc) Write(b []byte) (int, error) { return w(b) }
 
-// TestFollow: lines that were kept say from where to go on, wherever the command ended.
-func TestFollow(t *testing.T) {
+// TestExportFollow checks that an export can resume from its last output line, wherever it was
+// interrupted.
+func TestExportFollow(t *testing.T) {
 	n, rows, r := feedtest.New(t, ddl), sinktest.NewRows(), rand.New(rand.NewPCG(1, 2))
 	node := sinktest.Serve(t, n)
 	var all, errOut bytes.Buffer
@@ -145,18 +146,18 @@ func TestFollow(t *testing.T) {
 		}
 		ctx, stop := context.WithCancel(t.Context())
 		lines := 1 + r.IntN(len(now))
-		out := writer(func(b []byte) (int, error) {
+		out := writerFunc(func(b []byte) (int, error) {
 			if lines -= bytes.Count(b, []byte("\n")); lines <= 0 {
 				stop()
 			}
 			return all.Write(b)
 		})
-		if status := exportRun(ctx, node, out, &errOut, args...); status != 0 {
+		if status := runExportCommand(ctx, node, out, &errOut, args...); status != 0 {
 			t.Fatal(status, errOut.String())
 		}
-		args = append(args[:4], "--after", lastPlace(t, all.String()))
+		args = append(args[:4], "--after", lastPosition(t, all.String()))
 	}
-	if status := exportRun(t.Context(), node, &all, &errOut,
+	if status := runExportCommand(t.Context(), node, &all, &errOut,
 		append(args[:3], args[4:]...)...); status != 0 {
 		t.Fatal(status, errOut.String())
 	}
@@ -183,7 +184,7 @@ func TestFollow(t *testing.T) {
 	}
 }
 
-func lastPlace(t *testing.T, text string) string {
+func lastPosition(t *testing.T, text string) string {
 	t.Helper()
 	lines := strings.Split(strings.TrimSpace(text), "\n")
 	var height, index int64

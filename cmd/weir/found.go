@@ -11,17 +11,17 @@ import (
 	"weir/node/setup"
 )
 
-// FORMER PACKAGE found has the commands with which organisations found a network, and nodes join
-// one: weir org new makes the keys of an organisation, weir found computes the genesis file of all,
-// and weir join makes the home of one more node. node/setup and node/setup do the work.
+// This file and org.go and join.go implement the commands that found a network and join one. weir
+// org new generates an organisation's keys, weir found computes the common genesis file, and weir
+// join creates the home of an additional node. Package node/setup does the work.
 
-// foundResult is what weir found prints.
+// foundResult is the output of weir found.
 type foundResult struct {
 	ChainID       string       `json:"chain_id"`
 	GenesisTime   time.Time    `json:"genesis_time"`
 	Policy        string       `json:"policy"`
 	Organisations []foundedOrg `json:"organisations"`
-	Stoppers      int          `json:"stoppers"` // how few together can stop the network
+	Stoppers      int          `json:"stoppers"` // fewest organisations that can halt the network
 	Warnings      []string     `json:"warnings"`
 	Fingerprint   string       `json:"fingerprint"`
 	Home          string       `json:"home,omitempty"` // where it was installed
@@ -60,7 +60,7 @@ func (sh *foundShell) foundCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			res := founded(n)
+			res := newFoundResult(n)
 			res.Warnings = append(res.Warnings, n.Unresolved(cmd.Context())...)
 			if cmd.Flags().Changed("home") && !check {
 				home, err := sh.HomeDir()
@@ -73,7 +73,7 @@ func (sh *foundShell) foundCommand() *cobra.Command {
 				}
 				res.Home, res.Organisation = home, own.Name
 			}
-			return sh.Print(res, func() { sh.printFounded(res) })
+			return sh.Print(res, func() { sh.printFoundResult(res) })
 		},
 	}
 	cmd.Flags().BoolVar(&check, "check", false, "only check and print, and change no home")
@@ -81,7 +81,7 @@ func (sh *foundShell) foundCommand() *cobra.Command {
 	return cmd
 }
 
-// readNetwork reads all files of a network.
+// readNetwork reads network.toml and the files of all organisations, and computes the network.
 func readNetwork(plan string, files []string) (*setup.Network, error) {
 	p, err := setup.ReadPlan(plan)
 	if err != nil {
@@ -98,7 +98,7 @@ func readNetwork(plan string, files []string) (*setup.Network, error) {
 	return setup.FoundingFound(p, all)
 }
 
-func founded(n *setup.Network) *foundResult {
+func newFoundResult(n *setup.Network) *foundResult {
 	res := &foundResult{
 		ChainID: n.ChainID, GenesisTime: n.Plan.GenesisTime, Policy: n.Plan.Policy,
 		Stoppers: n.Stoppers(), Warnings: slices.Concat([]string{}, n.Warnings()),
@@ -110,8 +110,8 @@ func founded(n *setup.Network) *foundResult {
 	return res
 }
 
-// printFounded writes for people what was founded.
-func (sh *foundShell) printFounded(res *foundResult) {
+// printFoundResult prints the result as text.
+func (sh *foundShell) printFoundResult(res *foundResult) {
 	fmt.Fprintf(sh.Out, "chain        %s\nbegins       %s\npolicy       %s\n", res.ChainID,
 		res.GenesisTime.Format(time.RFC3339), res.Policy)
 	for _, o := range res.Organisations {

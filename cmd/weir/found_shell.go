@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// TrustedHeader is how a header is named: HEIGHT:HASH.
+// trustedHeader matches a header reference of the form HEIGHT:HASH.
 var TrustedHeader = regexp.MustCompile(`^[0-9]+:[0-9a-fA-F]{64}$`)
 
 // foundShell is what the commands need of the program.

@@ -11,17 +11,17 @@ import (
 	"weir/internal/longtest"
 )
 
-// notAllowed is how scripts/found-network ends where a machine gives no network namespaces.
+// notAllowed is the exit status of scripts/found-network if network namespaces are unavailable.
 const notAllowed = 75
 
-// TestFoundNetwork runs the script in which four organisations found a network, each in a network
-// namespace of its own.
+// TestFoundNetwork runs the script in which four organisations found a network, each in its own
+// network namespace.
 func TestFoundNetwork(t *testing.T) {
 	longtest.Require(t, "runs five nodes for a minute")
 	if runtime.GOOS != "linux" {
 		t.Skip("network namespaces are those of Linux")
 	}
-	t.Parallel() // it waits most of the time
+	t.Parallel() // it mostly waits
 	weir := filepath.Join(t.TempDir(), "weir")
 	if out, err := exec.Command("go", "build", "-o", weir, ".").CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
@@ -34,7 +34,7 @@ func TestFoundNetwork(t *testing.T) {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	for _, line := range []string{
-		"delta is at block 1", // each behind the address that it shares with gamma
+		"delta is at block 1", // delta shares an address with gamma
 		"  1 | hello",         // over TLS
 		"none of those that you trust",
 		"reader is at block ",

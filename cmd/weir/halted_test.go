@@ -19,8 +19,8 @@ import (
 	"weir/testnet"
 )
 
-// faultEnv makes a node of this test binary a faulty release: a transaction that contains the value
-// overflows its stack.
+// faultEnv makes a node in this test binary simulate a faulty release: a transaction that contains
+// the variable's value overflows the stack.
 const faultEnv = "WEIR_TEST_OVERFLOW"
 
 // startAsNode runs the command line of a process that a test network has started.
@@ -47,34 +47,34 @@ func overflow(depth int) int {
 	return overflow(depth+1) + 1
 }
 
-// halted is a network of four whose operators follow docs/operations/halted.md.
-type halted struct {
+// haltedNetwork is a network of four validators whose operators follow docs/operations/halted.md.
+type haltedNetwork struct {
 	*testnet.Network
 	t     *testing.T
 	own   int        // the node whose operator the test plays
-	steps [][]string // the command lines of the document that are still to come
+	steps [][]string // the document's remaining command lines
 }
 
-func (h *halted) must(err error) {
+func (h *haltedNetwork) must(err error) {
 	h.t.Helper()
 	if err != nil {
 		h.t.Fatal(err)
 	}
 }
 
-func (h *halted) weir(ctx context.Context, args ...string) (string, bool) {
+func (h *haltedNetwork) weir(ctx context.Context, args ...string) (string, bool) {
 	var out bytes.Buffer
 	status := run(ctx, args, strings.NewReader(""), &out, &out, assemble())
 	return out.String(), status == exitDone
 }
 
-func (h *halted) sql(ctx context.Context, node int, text string) (string, bool) {
+func (h *haltedNetwork) sql(ctx context.Context, node int, text string) (string, bool) {
 	return h.weir(ctx, "sql", "--home", h.Dir, "--node",
 		fmt.Sprintf("postgres://weir@127.0.0.1:%d/weir", h.Nodes[node].Ports.PG), "-c", text)
 }
 
-// next returns the next command line of the document, which must be one of a command.
-func (h *halted) next(command string, height int64) []string {
+// next returns the document's next command line, which must invoke the given command.
+func (h *haltedNetwork) next(command string, height int64) []string {
 	h.t.Helper()
 	if len(h.steps) == 0 || h.steps[0][0] != command {
 		h.t.Fatalf("the document goes on with %v, not with weir %s", h.steps, command)
@@ -89,8 +89,8 @@ func (h *halted) next(command string, height int64) []string {
 	return args
 }
 
-// step runs that command line and looks for texts in its output.
-func (h *halted) step(command string, height int64, want ...string) {
+// step runs the next command line and checks that its output contains the given strings.
+func (h *haltedNetwork) step(command string, height int64, want ...string) {
 	h.t.Helper()
 	out, ok := h.weir(h.t.Context(), h.next(command, height)...)
 	for _, text := range want {
@@ -101,7 +101,7 @@ func (h *halted) step(command string, height int64, want ...string) {
 	}
 }
 
-func (h *halted) until(what string, done func() bool) {
+func (h *haltedNetwork) until(what string, done func() bool) {
 	h.t.Helper()
 	for end := time.Now().Add(2 * time.Minute); !done(); time.Sleep(20 * time.Millisecond) {
 		if time.Now().After(end) {
@@ -110,8 +110,8 @@ func (h *halted) until(what string, done func() bool) {
 	}
 }
 
-func newHalted(t *testing.T) *halted {
-	h := &halted{t: t}
+func newHaltedNetwork(t *testing.T) *haltedNetwork {
+	h := &haltedNetwork{t: t}
 	doc, err := os.ReadFile("../../docs/operations/halted.md")
 	h.must(err)
 	for line := range strings.Lines(string(doc)) {
@@ -138,9 +138,10 @@ func newHalted(t *testing.T) *halted {
 	return h
 }
 
-// crash sends a statement that ends the validators, and returns a node that has its block. A node
-// that had not stored the block when its peers ended keeps running; its operator stops it.
-func (h *halted) crash(statement string) (node int) {
+// crash sends a statement that crashes the validators, and returns a node that has stored its
+// block. A node that had not stored the block when its peers crashed keeps running, so its operator
+// stops it.
+func (h *haltedNetwork) crash(statement string) (node int) {
 	ctx, cancel := context.WithCancel(h.t.Context())
 	answered := make(chan bool)
 	go func() {
@@ -170,7 +171,7 @@ func TestHaltedDocument(t *testing.T) {
 	}
 	const statement = "INSERT INTO t VALUES ('poison')"
 	t.Setenv(faultEnv, "poison")
-	h := newHalted(t)
+	h := newHaltedNetwork(t)
 	for _, text := range []string{"CREATE TABLE t (note text)", "INSERT INTO t VALUES ('before')"} {
 		if out, ok := h.sql(t.Context(), 0, text); !ok {
 			t.Fatal(out)
@@ -200,7 +201,7 @@ func TestHaltedDocument(t *testing.T) {
 
 	t.Setenv(faultEnv, "") // the fixed release
 	h.step("audit", 0, "all hashes agree")
-	h.next("start", 0) // which is what Start runs
+	h.next("start", 0) // Start runs the same command
 	for i := range 3 {
 		h.must(h.Start((h.own+i)%4, true))
 	}

@@ -20,8 +20,6 @@ import (
 	"weir/light"
 )
 
-// FORMER PACKAGE lightnode is the command that runs a light node: weir light.
-
 // lightShell is what the command has at hand.
 type lightShell struct {
 	Out, Err io.Writer
@@ -38,13 +36,13 @@ type lightFlags struct {
 	witnesses int
 	pg, http  string
 	lag       time.Duration
-	open      Flags
-	write     writing
+	open      unsealFlags
+	write     lightWriteFlags
 	keep      []string
 	keepMiB   int64
 }
 
-// Command is weir light.
+// lightCommand returns weir light, which runs a light node.
 func (sh lightShell) Command() *cobra.Command {
 	var f lightFlags
 	cmd := &cobra.Command{
@@ -59,7 +57,7 @@ func (sh lightShell) Command() *cobra.Command {
 			"  weir light --trust genesis.json --node http://a.example:9348 --node http://b.example:9348\n" +
 			"  weir light --trust genesis.json --key alice",
 		Args: cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error { return sh.run(cmd, &f) },
+		RunE: func(cmd *cobra.Command, _ []string) error { return sh.runLight(cmd, &f) },
 	}
 	cmd.Flags().StringVar(&f.trust, "trust", "",
 		"genesis.json that you trust, or HEIGHT:HASH of a header")
@@ -73,19 +71,19 @@ func (sh lightShell) Command() *cobra.Command {
 	cmd.Flags().StringArrayVar(&f.keep, "keep", nil,
 		"table or view of which all rows are kept at hand; repeat it for each")
 	cmd.Flags().Int64Var(&f.keepMiB, "keep-memory", light.KeepBytes>>20, "MiB that these may take")
-	f.open.Add(cmd)
+	f.open.add(cmd)
 	f.write.add(cmd)
 	return cmd
 }
 
-func (sh lightShell) run(cmd *cobra.Command, f *lightFlags) error {
+func (sh lightShell) runLight(cmd *cobra.Command, f *lightFlags) error {
 	if f.keepMiB <= 0 {
 		return cli.Usagef("--keep-memory must be at least 1 MiB")
 	}
 	if f.trust == "" {
 		return cli.Usagef("--trust is required: the genesis file or the HEIGHT:HASH that you trust")
 	}
-	root, genesis, dir, err := trust(f.trust, sh.HomeDir)
+	root, genesis, dir, err := openTrustRoot(f.trust, sh.HomeDir)
 	if err != nil {
 		return err
 	}
@@ -98,7 +96,7 @@ func (sh lightShell) run(cmd *cobra.Command, f *lightFlags) error {
 		return cli.Usagef("--witnesses %d needs %d nodes, and --node names %d", f.witnesses,
 			f.witnesses+1, n)
 	}
-	columns, identities, err := f.open.Light()
+	columns, identities, err := f.open.forLightNode()
 	if err != nil {
 		return err
 	}
@@ -120,10 +118,10 @@ func (sh lightShell) run(cmd *cobra.Command, f *lightFlags) error {
 	if signs != nil {
 		o.Sender = signs.Sender
 	}
-	if o.PG, err = listen(f.pg); err != nil {
+	if o.PG, err = listenLight(f.pg); err != nil {
 		return err
 	}
-	if o.HTTP, err = listen(f.http); err != nil {
+	if o.HTTP, err = listenLight(f.http); err != nil {
 		return err
 	}
 	if o.PG != nil {
@@ -135,7 +133,7 @@ func (sh lightShell) run(cmd *cobra.Command, f *lightFlags) error {
 	return light.Run(cmd.Context(), o)
 }
 
-func listen(address string) (net.Listener, error) {
+func listenLight(address string) (net.Listener, error) {
 	if address == "" {
 		return nil, nil
 	}
@@ -146,9 +144,9 @@ func listen(address string) (net.Listener, error) {
 	return ln, nil
 }
 
-// trust reads what --trust says, with the genesis file if it names one, and makes the folder in the
-// home that keeps what was verified from there.
-func trust(trust string, homeDir func() (string, error)) (
+// openTrustRoot parses --trust, and creates the directory in the home that stores what has been
+// verified from that root. It also returns the genesis file if the flag names one.
+func openTrustRoot(trust string, homeDir func() (string, error)) (
 	root comet.Root, genesis []byte, dir string, err error,
 ) {
 	if root, genesis, err = readRoot(trust); err != nil {
@@ -158,15 +156,15 @@ func trust(trust string, homeDir func() (string, error)) (
 	if err != nil {
 		return root, nil, "", err
 	}
-	of := root.Hash
+	rootHash := root.Hash
 	if root.Genesis != nil {
-		of = root.Genesis.Hash
+		rootHash = root.Genesis.Hash
 	}
-	dir = filepath.Join(home, "light", hex.EncodeToString(of[:8]))
+	dir = filepath.Join(home, "light", hex.EncodeToString(rootHash[:8]))
 	return root, genesis, dir, os.MkdirAll(dir, 0o700)
 }
 
-// readRoot reads a genesis file, which it returns too, or HEIGHT:HASH.
+// readRoot parses HEIGHT:HASH or reads a genesis file, whose bytes it also returns.
 func readRoot(trust string) (root comet.Root, genesis []byte, err error) {
 	if root, err = comet.ParseRoot(trust); err == nil {
 		return root, nil, nil

@@ -11,11 +11,12 @@ import (
 	"weir/client"
 )
 
-// TestWitnesses: a light node needs a node more than witnesses, or it would wait for ever.
-func TestWitnesses(t *testing.T) {
+// TestLightWitnesses checks that a light node requires one more node than witnesses, since it would
+// otherwise wait forever.
+func TestLightWitnesses(t *testing.T) {
 	home := t.TempDir()
 	ended, cancel := context.WithCancel(t.Context())
-	cancel() // nobody is asked
+	cancel() // no node is contacted
 	for witnesses, ok := range map[string]bool{"0": true, "1": true, "2": false} {
 		cmd := lightShell{
 			Out: io.Discard, Err: io.Discard, Connect: client.New,

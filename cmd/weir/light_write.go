@@ -12,26 +12,28 @@ import (
 	"weir/node/config"
 )
 
-// writing are the flags by which sessions write.
-type writing struct{ key, role string }
+// lightWriteFlags holds the flags that let the sessions of a light node write.
+type lightWriteFlags struct{ key, role string }
 
-func (w *writing) add(cmd *cobra.Command) {
+func (w *lightWriteFlags) add(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&w.key, "key", "",
 		"sign what sessions write with this key: its name in the home, or its file")
 	cmd.Flags().StringVar(&w.role, "role", "",
 		"let only sessions of this role write (default: each role that the key belongs to)")
 }
 
-// options say who signs for sessions; nil without --key. Whoever connects writes in the name of the
-// user, so the doors must be on this machine.
-func (w *writing) options(sh lightShell, dir string, doors ...string) (*write.Options, error) {
+// options returns the signing configuration for sessions, or nil without --key. Any client that
+// connects can write in the user's name, so the listeners must be bound to loopback addresses.
+func (w *lightWriteFlags) options(
+	sh lightShell, dir string, listenAddrs ...string,
+) (*write.Options, error) {
 	if w.key == "" {
 		if w.role != "" {
 			return nil, cli.Usagef("--role needs --key")
 		}
 		return nil, nil
 	}
-	for _, at := range doors {
+	for _, at := range listenAddrs {
 		if at != "" && !config.IsLocal(at) {
 			return nil, cli.Usagef("with --key, whoever connects to %s could write in your name: "+
 				"listen on 127.0.0.1", at)
@@ -39,7 +41,7 @@ func (w *writing) options(sh lightShell, dir string, doors ...string) (*write.Op
 	}
 	load := sh.LoadKey
 	name := w.key
-	if strings.HasSuffix(name, ".json") { // kept away from the home
+	if strings.HasSuffix(name, ".json") { // a key file outside the home
 		load = client.KeysIn(filepath.Dir(name)).Load
 		name = strings.TrimSuffix(filepath.Base(name), ".json")
 	}

@@ -7,8 +7,9 @@ import (
 	"testing"
 )
 
-// TestLoadCountsLateAndRejectedRows: a file sorted by meter has late rows, and one row breaks a
-// CHECK. weir load says how many and where they are, and fails for the rejected one.
+// TestLoadCountsLateAndRejectedRows loads a file that is sorted by meter, and so has late rows, and
+// in which one row violates a CHECK. weir load must report the counts and where to find the rows,
+// and fail because of the rejected one.
 func TestLoadCountsLateAndRejectedRows(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs a validator")

@@ -5,9 +5,9 @@ import (
 	"testing"
 )
 
-// TestMain keeps what weir verify notes out of the home of whoever runs the tests.
+// TestMain keeps the state file of weir verify out of the developer's home directory.
 func TestMain(m *testing.M) {
-	if len(os.Args) > 1 && os.Args[1] == "start" { // a test network runs its copy of this program
+	if len(os.Args) > 1 && os.Args[1] == "start" { // a test network is running this binary as a node
 		os.Exit(startAsNode())
 	}
 	subscribeChild()

@@ -14,10 +14,10 @@ import (
 	"weir/testnet"
 )
 
-// trustVariable names a file of certificates where --tls-ca does not.
+// trustVariable is the environment variable that supplies the default for --tls-ca.
 const trustVariable = "WEIR_TLS_CA"
 
-// nodeFlag adds --node and --tls-ca.
+// nodeFlag adds --node, --tls-ca and --token to a command.
 func (sh *shell) nodeFlag(cmd *cobra.Command, to *[]string) {
 	cmd.Flags().StringSliceVar(to, "node", []string{defaultNode},
 		"URL of a node; if repeated, the nodes are tried in turn")
@@ -27,8 +27,8 @@ func (sh *shell) nodeFlag(cmd *cobra.Command, to *[]string) {
 	sh.tokens.add(cmd)
 }
 
-// connect returns a client of nodes. At https:// URLs it trusts the certificates that the user
-// names, else those of the members that the home knows, else whom the machine trusts.
+// connect returns a client for the given nodes. For https:// URLs it trusts the certificates that
+// the user specifies, or else the members' certificates in the home, or else the system roots.
 func (sh *shell) connect(nodes ...string) (*client.Client, error) {
 	c, err := client.New(nodes...)
 	if err != nil {
@@ -49,7 +49,7 @@ func (sh *shell) connect(nodes ...string) (*client.Client, error) {
 	return c, authn.Introduce(c, home, file)
 }
 
-// findRole makes a command without --role or --key act for the organisation whose home it is.
+// findRole sets the defaults of --role and --key to the organisation that owns the home.
 func (sh *shell) findRole(cmd *cobra.Command) error {
 	if cmd.Flags().Lookup("role") == nil || cmd.Flags().Lookup("key") == nil {
 		return nil
@@ -70,7 +70,7 @@ func (sh *shell) findRole(cmd *cobra.Command) error {
 	return nil
 }
 
-// findNode makes a command without --node ask the network of the home, if that answers.
+// findNode sets the default of --node to the home's own node, if that uses TLS or is running.
 func (sh *shell) findNode(cmd *cobra.Command) error {
 	flag := cmd.Flags().Lookup("node")
 	if flag == nil || flag.Changed || flag.DefValue != "["+defaultNode+"]" {

@@ -19,12 +19,12 @@ import (
 	"weir/node/setup"
 )
 
-// upgradeAhead is how many blocks a local network makes between the row that moves it to another
-// version and the first block of that version.
+// upgradeAhead is the number of blocks between the row that schedules the upgrade of a local
+// network and the first block of the new version.
 const upgradeAhead = 5
 
-// voteAhead is the same for an upgrade by a vote, which leaves the nodes time to announce their
-// support. voteAttempts is how often the vote is repeated if they were too slow.
+// voteAhead is the same for an upgrade by vote, which must leave the nodes time to announce their
+// support. voteAttempts limits how often the vote is repeated if they are too slow.
 const (
 	voteAhead    = 20
 	voteAttempts = 3
@@ -39,7 +39,7 @@ func protocolFlag(cmd *cobra.Command, version *uint32) {
 		"protocol version to start with or upgrade to (0: a new network has the newest)")
 }
 
-// checkProtocol refuses a version that this release does not know.
+// checkProtocol refuses a version that this release does not support.
 func checkProtocol(version uint32) error {
 	if version == 0 || version >= protocol.First && version <= protocol.Newest {
 		return nil
@@ -48,8 +48,8 @@ func checkProtocol(version uint32) error {
 		protocol.First, protocol.Newest, version)
 }
 
-// beganWithFirst reports whether a local network was made with version 1 of the rules.
-func beganWithFirst(dir string) bool {
+// createdWithV1 reports whether a local network was created with protocol version 1.
+func createdWithV1(dir string) bool {
 	var begun struct {
 		Version uint32 `json:"protocol_version"`
 	}
@@ -57,19 +57,19 @@ func beganWithFirst(dir string) bool {
 	return err == nil && json.Unmarshal(gen.AppState, &begun) == nil && begun.Version == protocol.First
 }
 
-// moveOn moves a local network that still runs by version 1, where no flag says what it is to run
-// by. One that cannot be moved goes on as it is.
-func (sh *shell) moveOn(ctx context.Context, node, dir string) {
-	if !beganWithFirst(dir) {
+// upgradeFromV1 upgrades a local network of protocol version 1 to version 2. It is used when
+// --protocol is not given. If the upgrade fails, the network keeps running unchanged.
+func (sh *shell) upgradeFromV1(ctx context.Context, node, dir string) {
+	if !createdWithV1(dir) {
 		return
 	}
-	err := sh.moveTo(ctx, node, dir, protocol.First+1)
+	err := sh.upgradeTo(ctx, node, dir, protocol.First+1)
 	if err != nil && !errors.Is(err, errDowngrade) && ctx.Err() == nil {
 		fmt.Fprintf(sh.err, "protocol: the network was not upgraded: %v\n", err)
 	}
 }
 
-// localGenesis reads the genesis of a home, or of several homes in a directory.
+// localGenesis reads the genesis file of a home, or of a directory of several homes.
 func localGenesis(dir string) (*home.Genesis, error) {
 	gen, err := home.ReadGenesis(dir)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -78,10 +78,10 @@ func localGenesis(dir string) (*home.Genesis, error) {
 	return gen, err
 }
 
-// moveTo moves the network of a node to a version of the rules, and returns once it runs by that.
-// It signs with the key that dir has of the network's owner. An idle network gets there too: each
-// statement makes a block.
-func (sh *shell) moveTo(ctx context.Context, node, dir string, version uint32) error {
+// upgradeTo upgrades a node's network to a protocol version, and returns once that is in effect. It
+// signs with the network owner's key in dir. This also works on an idle network, because each
+// statement produces a block.
+func (sh *shell) upgradeTo(ctx context.Context, node, dir string, version uint32) error {
 	key, err := client.HomeKeys(dir).Load("weir")
 	if err != nil {
 		return err
@@ -129,7 +129,7 @@ func (sh *shell) warnOfDraft(version uint32) {
 	}
 }
 
-// upgradeByRow upgrades a network of version 1, and returns the first block of the next version.
+// upgradeByRow upgrades a network of version 1, and returns the first height of the next version.
 func upgradeByRow(ctx context.Context, c *client.Client, signer *client.Signer, next uint32) (
 	at int64, err error,
 ) {
@@ -149,8 +149,8 @@ func upgradeByRow(ctx context.Context, c *client.Client, signer *client.Signer, 
 	}
 }
 
-// upgradeByVote upgrades a network in which the signer's vote decides, and returns the first block
-// of the next version.
+// upgradeByVote upgrades a network in which the signer's vote is decisive, and returns the first
+// height of the next version.
 func upgradeByVote(ctx context.Context, c *client.Client, signer *client.Signer, next uint32) (
 	at int64, err error,
 ) {
@@ -159,7 +159,7 @@ func upgradeByVote(ctx context.Context, c *client.Client, signer *client.Signer,
 		if err != nil || st.ProtocolVersion >= int64(next) {
 			return at, err
 		}
-		statement := "CREATE SCHEMA IF NOT EXISTS public" // makes a block and changes nothing
+		statement := "CREATE SCHEMA IF NOT EXISTS public" // a no-op that produces a block
 		if at <= st.Height {
 			if attempts++; attempts > voteAttempts {
 				return 0, fmt.Errorf("the network did not move to version %d: the vote needs other "+
@@ -175,8 +175,9 @@ func upgradeByVote(ctx context.Context, c *client.Client, signer *client.Signer,
 	}
 }
 
-// upgradeTables makes the tables whose rows move a network, if they are not there: one says when,
-// the other who owns the validators. Here they all belong to the one organisation that there is.
+// upgradeTables creates the tables that control the upgrade of a version 1 network, unless they
+// exist. One schedules the upgrade, and the other assigns validators to organisations. In a local
+// network, all of them belong to its only organisation.
 func upgradeTables(ctx context.Context, signer *client.Signer, dir string, key *client.Key) error {
 	gen, err := localGenesis(dir)
 	if err != nil {
@@ -203,7 +204,7 @@ func upgradeTables(ctx context.Context, signer *client.Signer, dir string, key *
 	return nil
 }
 
-// awaitNode waits until a node answers.
+// awaitNode waits until a node responds and has caught up.
 func awaitNode(ctx context.Context, c *client.Client) (*api.Status, error) {
 	for {
 		st, err := c.Status(ctx)

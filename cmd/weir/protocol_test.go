@@ -14,8 +14,9 @@ import (
 	"weir/testnet"
 )
 
-// TestDevMovesToVersion2 runs weir dev on a network of version 1, then without a flag: idle as it
-// is, it runs by version 2 soon after, and refuses to go back. It moves to version 3 when asked.
+// TestDevMovesToVersion2 creates a network of version 1 with weir dev and restarts it without
+// --protocol. Although it is idle, it soon upgrades to version 2, and then refuses to downgrade. It
+// upgrades to version 3 on request.
 func TestDevMovesToVersion2(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs a validator")
@@ -24,7 +25,7 @@ func TestDevMovesToVersion2(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	dev := &developed{
+	dev := &devNetwork{
 		t: t, node: "http://" + loopback(ports.HTTP),
 		args: []string{
 			"dev", "--home", filepath.Join(t.TempDir(), "weir"),
@@ -55,19 +56,19 @@ func TestDevMovesToVersion2(t *testing.T) {
 	}
 }
 
-// developed is a network of weir dev.
-type developed struct {
+// devNetwork is a network run by weir dev.
+type devNetwork struct {
 	t    *testing.T
 	node string
 	args []string
 }
 
-// until runs the command until its node answers and it has printed a text, or it ends by itself.
-func (d *developed) until(text string, flags ...string) (status int, out string) {
+// until runs the command until its node responds and it has printed text, or until it exits.
+func (d *devNetwork) until(text string, flags ...string) (status int, out string) {
 	d.t.Helper()
 	ctx, stop := context.WithTimeout(d.t.Context(), time.Minute)
 	defer stop()
-	var printed shared
+	var printed syncBuffer
 	done := make(chan int, 1)
 	go func() { done <- run(ctx, append(d.args, flags...), nil, &printed, &printed, assemble()) }()
 	for {
@@ -84,19 +85,19 @@ func (d *developed) until(text string, flags ...string) (status int, out string)
 	}
 }
 
-// shared is a buffer that one reads while others write.
-type shared struct {
+// syncBuffer is a buffer that is safe for concurrent use.
+type syncBuffer struct {
 	mu   sync.Mutex
 	text bytes.Buffer
 }
 
-func (s *shared) Write(p []byte) (int, error) {
+func (s *syncBuffer) Write(p []byte) (int, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.text.Write(p)
 }
 
-func (s *shared) String() string {
+func (s *syncBuffer) String() string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.text.String()

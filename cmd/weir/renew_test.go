@@ -10,7 +10,7 @@ import (
 	"weir/client/verdict"
 )
 
-// must runs a command line that has to succeed, and returns what it printed.
+// must runs a command line that must succeed, and returns its output.
 func (o *operated) must(args ...string) string {
 	o.t.Helper()
 	status, out := o.weir(args...)
@@ -20,8 +20,9 @@ func (o *operated) must(args ...string) string {
 	return out
 }
 
-// TestRenew puts old evidence under other roots on a real network of one: a header of today, an
-// older header, and genesis again. A file holds under every header that it has, and under no other.
+// TestRenew re-anchors an old proof file on a single-validator network: to a current header, to an
+// older one, and to genesis again. A file verifies under each header that it contains, and under no
+// other.
 func TestRenew(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs a validator")
@@ -46,7 +47,7 @@ func TestRenew(t *testing.T) {
 			"CREATE TABLE old (id int PRIMARY KEY); INSERT INTO old VALUES (1)")
 		ask("old.weir", "SELECT id FROM old")
 		old := trust("old.weir")
-		for i := range 30 { // until a checkpoint has the header of the file
+		for i := range 30 { // until a checkpoint covers the file's header
 			must("sql", "--home", o.home, "--node", o.node, "-c",
 				fmt.Sprint("INSERT INTO old VALUES (", i+2, ")"))
 		}

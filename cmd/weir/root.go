@@ -111,7 +111,7 @@ func (sh *shell) addRooms(root *cobra.Command) {
 	}
 	root.AddCommand(govern.Commands()...)
 	found := foundShell{
-		Out: sh.out, Print: sh.print, HomeDir: sh.homeDir, Register: govern.RegisterCommand(),
+		Out: sh.out, Print: sh.print, HomeDir: sh.homeDir, Register: govern.orgRegisterCommand(),
 	}
 	root.AddCommand(found.Commands()...)
 	access := Shell{
@@ -135,7 +135,7 @@ func (sh *shell) intake() []*cobra.Command {
 		edge.Shell{
 			In: sh.in, Out: sh.out, Err: sh.err, Print: sh.print, JSON: sh.json,
 			HomeDir: sh.homeDir, NodeFlag: sh.nodeFlag, Connect: sh.connect, LoadKey: sh.loadKey,
-			Queues: queues, Sinks: sinks,
+			ExtraSources: extraSources, Sinks: sinks,
 		}.Command(),
 	}
 }

@@ -15,8 +15,8 @@ import (
 	"weir/app/protocol"
 )
 
-// write makes a file of the test.
-func write(t *testing.T, name, text string) string {
+// writeTestFile creates a file for the test.
+func writeTestFile(t *testing.T, name, text string) string {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), name)
 	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
@@ -25,8 +25,8 @@ func write(t *testing.T, name, text string) string {
 	return file
 }
 
-// TestSealedColumns: what weir load seals, weir sql opens for the reader, and the network has no
-// trace of it, also not where it keeps how far the file was loaded.
+// TestSealedColumns checks that weir sql opens the values that weir load seals, and that the
+// network stores no trace of the clear text, not even in the file's position.
 func TestSealedColumns(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs a validator")
@@ -35,7 +35,7 @@ func TestSealedColumns(t *testing.T) {
 	o.found("protocol_version", int(protocol.Newest))
 	dir := t.TempDir()
 	alice, bob := filepath.Join(dir, "alice.txt"), filepath.Join(dir, "bob.txt")
-	bills := write(t, "bills.csv", "meter;price;note\nm1;12,50;hello\nm2;;\nm3;8,25;later\n")
+	bills := writeTestFile(t, "bills.csv", "meter;price;note\nm1;12,50;hello\nm2;;\nm3;8,25;later\n")
 	o.during(func() {
 		weir := func(want string, args ...string) string {
 			t.Helper()
@@ -92,12 +92,14 @@ func TestSealedColumns(t *testing.T) {
 		if !strings.Contains(marks, "file:1/") || strings.Contains(marks, fmt.Sprintf("%x", first)) {
 			t.Errorf("a guess of the first row can be checked: %s", marks)
 		}
-		o.part(t, weir, both)
+		o.sealWithoutCreate(t, weir, both)
 	})
 }
 
-// part is a role that may not create tables: it learns who can help.
-func (o *operated) part(t *testing.T, weir func(string, ...string) string, load []string) {
+// sealWithoutCreate checks that a role that may not create tables is told how to get the key table.
+func (o *operated) sealWithoutCreate(
+	t *testing.T, weir func(string, ...string) string, load []string,
+) {
 	t.Helper()
 	_, public, _ := strings.Cut(strings.TrimSpace(weir("m7 ", "keys", "add", "m7")), " ")
 	for _, s := range []string{
@@ -124,8 +126,8 @@ func (o *operated) part(t *testing.T, weir func(string, ...string) string, load 
 	weir("all 3 rows are in already", load...)
 }
 
-// TestASealedLoadThatIsCutShortGoesOnExactly: each load has other bytes for the same rows, and
-// follows at once while batches of the one before are still on their way.
+// TestASealedLoadThatIsCutShortGoesOnExactly restarts a sealed load while batches of the previous
+// run are in flight. Each run encrypts the same rows to different bytes.
 func TestASealedLoadThatIsCutShortGoesOnExactly(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs a validator")
@@ -137,7 +139,7 @@ func TestASealedLoadThatIsCutShortGoesOnExactly(t *testing.T) {
 	for i := range rows {
 		fmt.Fprintf(&text, "%d,%d\n", i, i)
 	}
-	file := write(t, "numbers.csv", text.String())
+	file := writeTestFile(t, "numbers.csv", text.String())
 	reader := filepath.Join(t.TempDir(), "reader.txt")
 	o := newOperated(t)
 	o.found("protocol_version", int(protocol.Newest))

@@ -21,7 +21,7 @@ type sqlFlags struct {
 	nodes     []string
 	command   string
 	key, role string
-	open      Flags
+	open      unsealFlags
 }
 
 func (sh *shell) sqlCommand() *cobra.Command {
@@ -46,7 +46,7 @@ func (sh *shell) sqlCommand() *cobra.Command {
 			defer r.close()
 			text := f.command
 			if !cmd.Flags().Changed("command") {
-				if in, ok := sh.in.(*os.File); ok && Terminal(sh.in, sh.out) && f.key == "" {
+				if in, ok := sh.in.(*os.File); ok && isInteractive(sh.in, sh.out) && f.key == "" {
 					return r.prompt(cmd.Context(), in)
 				}
 				b, err := io.ReadAll(sh.in)
@@ -55,7 +55,7 @@ func (sh *shell) sqlCommand() *cobra.Command {
 				}
 				text = string(b)
 			}
-			statements := statements(text)
+			statements := splitStatements(text)
 			if len(statements) == 0 {
 				return usagef("no statement to run: give one with -c or on standard input")
 			}
@@ -74,7 +74,7 @@ func (sh *shell) sqlCommand() *cobra.Command {
 	key.Usage = "sign with this key from the home, instead of letting the node sign"
 	cmd.Flags().Lookup("role").Usage = "role to run the statements as"
 	cmd.Flags().StringVarP(&f.command, "command", "c", "", "the statements to run")
-	f.open.Add(cmd)
+	f.open.add(cmd)
 	return cmd
 }
 
@@ -87,8 +87,8 @@ type runner struct {
 	f       sqlFlags
 	client  *client.Client
 	signer  *client.Signer
-	session *Session
-	sealed  *reader
+	session *sqlSession
+	sealed  *unsealer
 }
 
 func (r *runner) close() {
@@ -110,13 +110,13 @@ func (r *runner) begin(ctx context.Context) (err error) {
 			return cli.Usage(err)
 		}
 	}
-	r.sealed, err = r.f.open.Reader(ctx, r.client)
+	r.sealed, err = r.f.open.newUnsealer(ctx, r.client)
 	return err
 }
 
 // ask runs a statement in the session.
 func (r *runner) ask(ctx context.Context, statement string, in io.Reader, out io.Writer) (
-	*Answer, error,
+	*sqlResult, error,
 ) {
 	a, err := r.session.Run(ctx, statement, in, out)
 	if err != nil {
@@ -134,7 +134,7 @@ func (r *runner) run(ctx context.Context, statement string) error {
 	if err := r.begin(ctx); err != nil {
 		return err
 	}
-	verb := verb(statement)
+	verb := firstKeyword(statement)
 	switch verb {
 	case "SELECT", "WITH", "VALUES", "TABLE":
 		if r.session != nil || r.client == nil {
@@ -182,7 +182,7 @@ const notAQuery = "25006"
 // connect opens the session, with the first node that has one.
 func (r *runner) connect(ctx context.Context) (err error) {
 	if r.session == nil {
-		r.session, err = openShell(ctx, r.f.nodes, r.f.role, r.sh.connect)
+		r.session, err = openSession(ctx, r.f.nodes, r.f.role, r.sh.connect)
 	}
 	return err
 }
@@ -217,11 +217,11 @@ func (r *runner) prompt(ctx context.Context, in *os.File) error {
 	}
 	screen, _ := r.sh.out.(*os.File)
 	return r.session.Prompt(ctx, in, screen, func(ctx context.Context, s string, out io.Writer) {
-		again, err := r.session.Again(ctx)
+		again, err := r.session.Reconnect(ctx)
 		if again && err == nil {
 			fmt.Fprintln(out, "The connection was lost; this is a new session.")
 		}
-		var a *Answer
+		var a *sqlResult
 		if err == nil {
 			a, err = r.ask(ctx, s, strings.NewReader(""), out)
 		}
@@ -234,7 +234,7 @@ func (r *runner) prompt(ctx context.Context, in *os.File) error {
 }
 
 // printAnswer writes what a session answered as psql does.
-func printAnswer(out io.Writer, a *Answer) {
+func printAnswer(out io.Writer, a *sqlResult) {
 	for _, n := range a.Notices {
 		fmt.Fprintln(out, n)
 	}

@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// TestSQLTakesWhatPsqlSends: weir sql runs what changes streams, what belongs to a session and what
-// gives rows back, and cuts texts where the parser does.
+// TestSQLTakesWhatPsqlSends checks that weir sql runs writes to streams, session commands and
+// statements that return rows, and that it splits scripts as the parser does.
 func TestSQLTakesWhatPsqlSends(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs a validator")

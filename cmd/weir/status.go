@@ -53,7 +53,7 @@ func (sh *statusShell) Command() *cobra.Command {
 				return cli.Usage(err)
 			}
 			if watch {
-				return sh.watch(cmd.Context(), c)
+				return sh.watchStatus(cmd.Context(), c)
 			}
 			st, err := c.Status(cmd.Context())
 			if err != nil {

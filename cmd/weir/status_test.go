@@ -9,7 +9,7 @@ import (
 	"weir/client/api"
 )
 
-// TestAdvice says what to do by how much power is left.
+// TestAdvice checks that the advice depends on how much voting power remains.
 func TestAdvice(t *testing.T) {
 	now := time.Unix(1_800_000_000, 0)
 	for _, c := range []struct {
@@ -32,11 +32,12 @@ func TestAdvice(t *testing.T) {
 	}
 }
 
-// TestNamesStayText lets a member's name try to move the cursor, and a chain id turn the text.
+// TestNamesStayText checks that escape sequences in a member's name and bidirectional overrides in
+// a chain ID are neutralised.
 func TestNamesStayText(t *testing.T) {
 	const evil = "\x1b[2J\r\nnode\u202e"
 	now := time.Now()
-	v := &view{node: "http://127.0.0.1:9348", net: &api.Network{
+	v := &watchView{node: "http://127.0.0.1:9348", net: &api.Network{
 		ChainID: evil, Height: 1, BlockTime: now, Now: now, Problem: evil,
 		Validators: []api.Validator{{Name: evil, Organisation: evil, Signed: 1, LastSeen: &now}},
 	}}
@@ -47,7 +48,7 @@ func TestNamesStayText(t *testing.T) {
 	}
 }
 
-// TestStatusStaysText lets a node's name and network try the same on weir status.
+// TestStatusStaysText checks the same for the node and network names in weir status.
 func TestStatusStaysText(t *testing.T) {
 	const evil = "\x1b[2J\r\u202e"
 	var out bytes.Buffer
@@ -62,11 +63,11 @@ func TestStatusStaysText(t *testing.T) {
 	}
 }
 
-// TestRedrawn draws a view twice: the second begins where the first did, and leaves nothing of it.
+// TestRedrawn checks that a second draw completely overwrites the first.
 func TestRedrawn(t *testing.T) {
 	var out bytes.Buffer
 	now := time.Now()
-	v := &view{out: &out, net: &api.Network{Now: now, BlockTime: now, Problem: "x"}}
+	v := &watchView{out: &out, net: &api.Network{Now: now, BlockTime: now, Problem: "x"}}
 	v.draw(now)
 	first := strings.Count(out.String(), "\n")
 	v.net.Problem = ""
@@ -78,25 +79,26 @@ func TestRedrawn(t *testing.T) {
 	}
 }
 
-// TestToldOnce writes a problem when it begins, changes and ends, not each second.
-func TestToldOnce(t *testing.T) {
+// TestProblemIsReportedOnce checks that a problem is printed when it begins, changes and ends,
+// rather than every second.
+func TestProblemIsReportedOnce(t *testing.T) {
 	var out bytes.Buffer
 	now := time.Now()
-	v := &view{out: &out, net: &api.Network{Now: now, BlockTime: now}}
-	v.tell(now)
+	v := &watchView{out: &out, net: &api.Network{Now: now, BlockTime: now}}
+	v.reportProblem(now)
 	v.net.Validators = []api.Validator{
 		{Address: api.Hex{1}, Power: 1}, {Address: api.Hex{2}, Power: 1},
 	}
 	for _, problem := range []string{"No block for 10 s", "No block for 11 s"} {
 		v.net.Problem, v.net.BlockTime = problem, now.Add(-time.Minute)
 		v.net.Validators[0].Silent = true
-		v.tell(now)
+		v.reportProblem(now)
 	}
 	v.net.Validators[1].Silent = true
-	v.tell(now)
+	v.reportProblem(now)
 	v.net.Problem = ""
-	v.tell(now)
-	v.tell(now)
+	v.reportProblem(now)
+	v.reportProblem(now)
 	got := strings.Count(out.String(), "\n")
 	if got != 3 || strings.Contains(out.String(), "11 s\n") ||
 		!strings.HasSuffix(out.String(), "All is well.\n") {

@@ -17,37 +17,37 @@ import (
 	"weir/internal/term"
 )
 
-// redraw is how often the view changes while no block comes.
-const redraw = time.Second
+// watchInterval is how often weir status --watch polls the node and redraws.
+const watchInterval = time.Second
 
-// view is what --watch shows. Blocks and the clock change it.
-type view struct {
+// watchView is the display of weir status --watch. It is updated by new blocks and by a timer.
+type watchView struct {
 	out  io.Writer
 	node string
 
-	mu     sync.Mutex
-	blocks []seen // of the last rateOver
-	net    *api.Network
-	err    error  // why the node did not answer last
-	drawn  int    // lines on the screen
-	told   string // the kind of what was wrong, where there is none
+	mu          sync.Mutex
+	blocks      []receivedBlock // received within the last rateWindow
+	net         *api.Network
+	err         error  // error of the last poll
+	drawn       int    // lines currently on the screen
+	lastProblem string // the last problem printed, if out is not a terminal
 }
 
-type seen struct {
+type receivedBlock struct {
 	api.Block
 	at time.Time
 }
 
-// rateOver is the time over which rates are taken.
-const rateOver = 10 * time.Second
+// rateWindow is the period over which rates are averaged.
+const rateWindow = 10 * time.Second
 
-// watch follows the blocks of a node until ctx ends.
-func (sh *statusShell) watch(ctx context.Context, c *client.Client) error {
-	v := &view{out: sh.Out, node: c.Node()}
-	if _, err := c.Status(ctx); err != nil { // else a wrong URL would look like a network at rest
+// watchStatus follows the blocks of a node until ctx is done.
+func (sh *statusShell) watchStatus(ctx context.Context, c *client.Client) error {
+	v := &watchView{out: sh.Out, node: c.Node()}
+	if _, err := c.Status(ctx); err != nil { // otherwise a wrong URL would look like an idle network
 		return err
 	}
-	looks, stop := context.WithCancel(ctx)
+	pollCtx, stop := context.WithCancel(ctx)
 	defer stop()
 	each := v.line
 	switch {
@@ -56,26 +56,26 @@ func (sh *statusShell) watch(ctx context.Context, c *client.Client) error {
 		each = func(b api.Block) error { return enc.Encode(b) }
 	case term.IsTerminal(sh.Out):
 		each = v.add
-		go v.look(looks, c, v.draw)
+		go v.poll(pollCtx, c, v.draw)
 	default:
-		go v.look(looks, c, v.tell)
+		go v.poll(pollCtx, c, v.reportProblem)
 	}
 	err := c.Follow(ctx, -1, each)
 	stop()
-	v.mu.Lock() // a drawing that has begun ends first, so that the next prompt has its own line
+	v.mu.Lock() // wait for a redraw in progress, so that the shell prompt starts on a new line
 	defer v.mu.Unlock()
 	if ctx.Err() != nil {
-		return nil // somebody has seen enough
+		return nil // interrupted by the user
 	}
 	return err
 }
 
-// look asks the node each second how its network is: while no block comes, the node knows why.
-func (v *view) look(ctx context.Context, c *client.Client, show func(now time.Time)) {
-	tick := time.NewTicker(redraw)
+// poll fetches the state of the network every second. If no blocks arrive, that state explains why.
+func (v *watchView) poll(ctx context.Context, c *client.Client, show func(now time.Time)) {
+	tick := time.NewTicker(watchInterval)
 	defer tick.Stop()
 	for {
-		ask, cancel := context.WithTimeout(ctx, 5*redraw)
+		ask, cancel := context.WithTimeout(ctx, 5*watchInterval)
 		n, err := c.Network(ask)
 		cancel()
 		v.mu.Lock()
@@ -94,20 +94,20 @@ func (v *view) look(ctx context.Context, c *client.Client, show func(now time.Ti
 	}
 }
 
-// add takes a block into the rates.
-func (v *view) add(b api.Block) error {
+// add records a block for the rates.
+func (v *watchView) add(b api.Block) error {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	now := time.Now()
-	v.blocks = append(v.blocks, seen{b, now})
-	for now.Sub(v.blocks[0].at) > rateOver {
+	v.blocks = append(v.blocks, receivedBlock{b, now})
+	for now.Sub(v.blocks[0].at) > rateWindow {
 		v.blocks = v.blocks[1:]
 	}
 	return nil
 }
 
-// draw writes the view over the one before. The caller holds the lock.
-func (v *view) draw(now time.Time) {
+// draw redraws the view in place. The caller must hold mu.
+func (v *watchView) draw(now time.Time) {
 	lines := v.lines(now)
 	if f, ok := v.out.(*os.File); ok {
 		if _, height, err := xterm.GetSize(int(f.Fd())); err == nil && height > 1 {
@@ -115,7 +115,7 @@ func (v *view) draw(now time.Time) {
 		}
 	}
 	var b strings.Builder
-	b.WriteString("\x1b[?7l") // a line that is too long ends at the margin
+	b.WriteString("\x1b[?7l") // disable line wrapping
 	if v.drawn > 0 {
 		fmt.Fprintf(&b, "\x1b[%dA", v.drawn)
 	}
@@ -127,8 +127,8 @@ func (v *view) draw(now time.Time) {
 	_, _ = io.WriteString(v.out, b.String())
 }
 
-// lines are the view as text.
-func (v *view) lines(now time.Time) []string {
+// lines renders the view.
+func (v *watchView) lines(now time.Time) []string {
 	if v.net == nil {
 		return []string{"Waiting for " + v.node + ": " + term.Printable(fmt.Sprint(v.err))}
 	}
@@ -144,7 +144,7 @@ func (v *view) lines(now time.Time) []string {
 	var b strings.Builder
 	cells := make([][]string, len(n.Validators))
 	for i, one := range n.Validators {
-		cells[i] = validator(&one, n.Now)
+		cells[i] = validatorCells(&one, n.Now)
 	}
 	term.Table(&b, []string{"validator", "organisation", "power", "signed", "last seen", ""}, cells,
 		[]bool{false, false, true, true, false, false})
@@ -159,7 +159,7 @@ func (v *view) lines(now time.Time) []string {
 	return append(out, term.Printable(n.Problem), advice(n))
 }
 
-func validator(v *api.Validator, now time.Time) []string {
+func validatorCells(v *api.Validator, now time.Time) []string {
 	name, seen, state := v.Name, "never", ""
 	if name == "" {
 		name = v.Address.String()
@@ -176,15 +176,15 @@ func validator(v *api.Validator, now time.Time) []string {
 	}
 }
 
-// rates are blocks, transactions and rows a second.
-func (v *view) rates(now time.Time) (blocks, txs, rows float64) {
+// rates returns the blocks, transactions and rows per second.
+func (v *watchView) rates(now time.Time) (blocks, txs, rows float64) {
 	n := 0
 	var first time.Time
 	for _, b := range v.blocks {
-		if now.Sub(b.at) > rateOver {
+		if now.Sub(b.at) > rateWindow {
 			continue
 		}
-		if first.IsZero() { // the time before it is not known
+		if first.IsZero() { // the first block only marks the start of the interval
 			first = b.at
 			continue
 		}
@@ -197,8 +197,8 @@ func (v *view) rates(now time.Time) (blocks, txs, rows float64) {
 	return float64(n) / over, txs / over, rows / over
 }
 
-// line writes one block, where output is no terminal.
-func (v *view) line(b api.Block) error {
+// line prints one block, for output that is not a terminal.
+func (v *watchView) line(b api.Block) error {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	_, err := fmt.Fprintf(v.out, "%s  height %d  %d transactions  %d rows  %d signatures\n",
@@ -206,8 +206,8 @@ func (v *view) line(b api.Block) error {
 	return err
 }
 
-// tell writes what is wrong when that has changed. The caller holds the lock.
-func (v *view) tell(now time.Time) {
+// reportProblem prints the current problem if it has changed. The caller must hold mu.
+func (v *watchView) reportProblem(now time.Time) {
 	text, kind := "All is well.", ""
 	switch {
 	case v.err != nil:
@@ -223,16 +223,16 @@ func (v *view) tell(now time.Time) {
 			}
 		}
 	}
-	if kind != v.told {
+	if kind != v.lastProblem {
 		fmt.Fprintf(v.out, "%s  %s\n", now.UTC().Format(time.RFC3339), text)
 	}
-	v.told = kind
+	v.lastProblem = kind
 }
 
-// ago writes how long ago something was.
+// ago formats the age of an event.
 func ago(d time.Duration) string {
 	switch {
-	case d < 3*time.Second: // an idle network makes a block each second
+	case d < 3*time.Second: // an idle network produces a block every second
 		return "now"
 	case d < 2*time.Minute:
 		return fmt.Sprintf("%d s ago", int(d.Seconds()))

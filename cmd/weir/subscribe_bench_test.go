@@ -10,11 +10,11 @@ import (
 	"weir/internal/cputime"
 )
 
-// BenchmarkCatchUp follows a table of 50,000 rows, with proofs, over blocks that have left memory.
-// Each changes one row. The processor time is that of node and command together.
+// BenchmarkCatchUp follows a table of 50,000 rows with proofs, over blocks that are no longer in
+// memory. Each block changes one row. The CPU time includes both the node and the command.
 func BenchmarkCatchUp(b *testing.B) {
 	const blocks = 300
-	w := newWorld(b)
+	w := newSingleNode(b)
 	first := w.run(b, "CREATE TABLE big (id bigint PRIMARY KEY, v text)",
 		"INSERT INTO big SELECT g, 'a row of some length ' || g FROM generate_series(1, 50000) g")
 	for i := range blocks + 70 {
@@ -23,7 +23,8 @@ func BenchmarkCatchUp(b *testing.B) {
 	var took, worked time.Duration
 	for b.Loop() {
 		start, cpu := time.Now(), cputime.Now()
-		status := subscribeRun(b.Context(), w.url, io.Discard, os.Stderr, "big", "--prove", "--trust",
+		status := runSubscribeCommand(b.Context(), w.url, io.Discard, os.Stderr, "big", "--prove",
+			"--trust",
 			w.genesis,
 			"--from", fmt.Sprint(first), "--to", fmt.Sprint(first+blocks))
 		if status != 0 {

@@ -12,22 +12,22 @@ import (
 	"weir/internal/term"
 )
 
-// subscribeFormat writes lines. Each line depends on its change alone. To a terminal no character
-// goes that steers it.
+// subscribeFormat formats changes as lines. Each line depends only on its own change. Control
+// characters are never written to a terminal.
 type subscribeFormat struct {
 	head func(b *bytes.Buffer, names []string, terminal bool)
 	row  func(b *bytes.Buffer, names []string, height int64, c *api.RowChange, terminal bool)
-	// proof adds to the line that was written last what proves it; nil: there is no place for it.
+	// proof adds the proof reference to the last line. It is nil if the format has no field for that.
 	proof func(b *bytes.Buffer, text string)
 }
 
-var formats = map[string]subscribeFormat{
+var subscribeFormats = map[string]subscribeFormat{
 	cli.Text: {func(*bytes.Buffer, []string, bool) {}, textRow, nil},
 	cli.JSON: {func(*bytes.Buffer, []string, bool) {}, jsonRow, jsonProof},
 	"csv":    {csvHead, csvRow, nil},
 }
 
-// textRow writes block 12 + meter=m1 total=3.
+// textRow writes a line such as "block 12 + meter=m1 total=3".
 func textRow(b *bytes.Buffer, names []string, height int64, c *api.RowChange, _ bool) {
 	sign := "+"
 	if c.Diff < 0 {
@@ -44,7 +44,7 @@ func textRow(b *bytes.Buffer, names []string, height int64, c *api.RowChange, _ 
 	b.WriteByte('\n')
 }
 
-// jsonRow writes an object: the height, the change, and the row by the names of its columns.
+// jsonRow writes an object with the height, the diff, and the row keyed by column name.
 func jsonRow(b *bytes.Buffer, names []string, height int64, c *api.RowChange, _ bool) {
 	fmt.Fprintf(b, `{"height":%d,"diff":%d,"row":{`, height, c.Diff)
 	for i, v := range c.Row {
@@ -58,17 +58,17 @@ func jsonRow(b *bytes.Buffer, names []string, height int64, c *api.RowChange, _ 
 	b.WriteString("}}\n")
 }
 
-// jsonProof adds a member to the object that was written last.
+// jsonProof adds the member "proof" to the last object.
 func jsonProof(b *bytes.Buffer, text string) {
 	b.Truncate(b.Len() - len("}\n"))
 	b.WriteString(`,"proof":` + text + "}\n")
 }
 
-// jsonText writes a text with codes for what is not to be seen, which mean the same to a program.
+// jsonText writes a JSON string or null, with control and bidirectional characters escaped.
 func jsonText(b *bytes.Buffer, text *string) {
 	out, err := json.Marshal(text)
 	if err != nil {
-		panic(err) // a text always encodes
+		panic(err) // encoding a string cannot fail
 	}
 	for _, r := range string(out) {
 		if r > 0x7e && (unicode.IsControl(r) || unicode.Is(unicode.Bidi_Control, r)) {
@@ -95,7 +95,7 @@ func csvRow(b *bytes.Buffer, _ []string, height int64, c *api.RowChange, termina
 	b.WriteByte('\n')
 }
 
-// csvText writes a further value as COPY does: NULL is empty, and an empty text has quotes.
+// csvText appends a field as COPY does: NULL is empty, and an empty string is quoted.
 func csvText(b *bytes.Buffer, v *string, terminal bool) {
 	b.WriteByte(',')
 	if v == nil {

@@ -15,8 +15,8 @@ import (
 	"weir/light/changefeed"
 )
 
-// steps is how many blocks a step of a feed with proofs has, 0 for one without.
-func (f *subscribeFlags) steps() int64 {
+// blocksPerProof returns the number of blocks that each proof covers, or 0 without --prove.
+func (f *subscribeFlags) blocksPerProof() int64 {
 	if !f.prove {
 		return 0
 	}
@@ -25,7 +25,7 @@ func (f *subscribeFlags) steps() int64 {
 
 func (f *subscribeFlags) checkProof(what string) error {
 	switch {
-	case subscribeIsQuery(what):
+	case isSubscribeQuery(what):
 		return cli.Usagef("--prove follows a relation by its name: make the query a materialized view")
 	case f.trust == "":
 		return cli.Usagef("--prove needs --trust: the genesis file or the HEIGHT:HASH that you trust")
@@ -35,24 +35,25 @@ func (f *subscribeFlags) checkProof(what string) error {
 	return nil
 }
 
-// proof is what a line of JSON says of its proof. Only what is the same at every start may be here.
-type proof struct {
+// proofInfo is the member "proof" of a JSON line. It may contain only values that are the same
+// after a restart, so that the output stays deterministic.
+type proofInfo struct {
 	Since    int64  `json:"since"`
 	Header   string `json:"header"`
 	ReliedOn string `json:"relied_on"`
 }
 
-// prove follows a relation, and prints nothing that is not proven.
-func (sh *subscribeShell) prove(
-	ctx context.Context, what string, f *subscribeFlags, place changes.Place, out *subscribeSink,
+// subscribeWithProofs follows a relation, and prints only verified changes.
+func (sh *subscribeShell) subscribeWithProofs(
+	ctx context.Context, what string, f *subscribeFlags, position changes.Place, out *subscribeSink,
 ) error {
-	root, _, dir, err := trust(f.trust, sh.HomeDir)
+	root, _, dir, err := openTrustRoot(f.trust, sh.HomeDir)
 	if err != nil {
 		return err
 	}
-	relied := trusted(root)
+	relied := describeRoot(root)
 	feed := changefeed.Feed{
-		Relation: what, From: place.Height, Snapshot: place.Snapshot, Every: f.every, UpTo: f.to,
+		Relation: what, From: position.Height, Snapshot: position.Snapshot, Every: f.every, UpTo: f.to,
 	}
 	if s := out.state; s != nil {
 		if out.skip > 0 && s.Trust != relied && f.output == cli.JSON {
@@ -79,15 +80,15 @@ func (sh *subscribeShell) prove(
 	running, stop := context.WithCancel(ctx)
 	ended := make(chan error, 1)
 	go func() { ended <- follower.Run(running) }()
-	err = sh.follow(ctx, follower, feed, f.once, relied, out)
+	err = sh.followVerified(ctx, follower, feed, f.once, relied, out)
 	stop()
-	if why := <-ended; why != nil { // a fork, or a root that is too old
+	if why := <-ended; why != nil { // a fork or an expired trust root
 		return why
 	}
 	return err
 }
 
-func (sh *subscribeShell) follow(
+func (sh *subscribeShell) followVerified(
 	ctx context.Context, f *lightclient.Follower, feed changefeed.Feed, once bool, relied string,
 	out *subscribeSink,
 ) error {
@@ -102,7 +103,7 @@ func (sh *subscribeShell) follow(
 		feed.UpTo = max(newest.State(), feed.From)
 	}
 	return changefeed.Follow(ctx, f, feed, func(e *api.Changes, p *changefeed.Proof) error {
-		text, err := json.Marshal(proof{Since: p.Since, Header: p.Header, ReliedOn: relied})
+		text, err := json.Marshal(proofInfo{Since: p.Since, Header: p.Header, ReliedOn: relied})
 		if err != nil {
 			return err
 		}
@@ -110,12 +111,12 @@ func (sh *subscribeShell) follow(
 		if out.state != nil && (e.Whole || e.Columns != nil) {
 			out.state.Header = p.Header
 		}
-		return out.take(e)
+		return out.handle(e)
 	})
 }
 
-// trusted names a root of trust.
-func trusted(root comet.Root) string {
+// describeRoot returns a description of a trust root.
+func describeRoot(root comet.Root) string {
 	if root.Genesis != nil {
 		return fmt.Sprintf("genesis %s", root.Genesis.Hash)
 	}

@@ -23,9 +23,9 @@ import (
 	"weir/client/ranges"
 )
 
-// TestProve: with proofs, the command prints what it prints without them.
-func TestProve(t *testing.T) {
-	w := newWorld(t)
+// TestSubscribeProve checks that the output is the same with and without proofs.
+func TestSubscribeProve(t *testing.T) {
+	w := newSingleNode(t)
 	first := w.run(t, "CREATE TABLE t (id bigint PRIMARY KEY, v text)",
 		"CREATE TABLE never (id bigint PRIMARY KEY)",
 		"CREATE STREAM s (at timestamptz NOT NULL, k int, WATERMARK FOR at AS at - INTERVAL '1 s')",
@@ -52,30 +52,30 @@ func TestProve(t *testing.T) {
 		})
 	}
 	t.Run("sum", func(t *testing.T) { testSum(t, w, grown, last) })
-	t.Run("lies", func(t *testing.T) { testLies(t, w) })
+	t.Run("lies", func(t *testing.T) { testTampering(t, w) })
 	t.Run("kills", func(t *testing.T) { testProvenKills(t, w) })
 	t.Run("ends", func(t *testing.T) { testEnds(t, w) })
 	t.Run("earlier", func(t *testing.T) { testEarlier(t, w, first, last) })
 	t.Run("far", func(t *testing.T) { testFar(t, w, first, last) })
 }
 
-// printed is what a command writes.
-func (w *world) printed(t *testing.T, args ...string) string {
+// printed runs the command and returns its output.
+func (w *singleNode) printed(t *testing.T, args ...string) string {
 	t.Helper()
 	var out, errOut bytes.Buffer
-	if status := subscribeRun(t.Context(), w.url, &out, &errOut, args...); status != 0 {
+	if status := runSubscribeCommand(t.Context(), w.url, &out, &errOut, args...); status != 0 {
 		t.Fatalf("%v: status %d\n%s", args, status, errOut.String())
 	}
 	return out.String()
 }
 
-// testSum: whatever the steps, the rows at the begin and all changes add up to the rows at the end.
-func testSum(t *testing.T, w *world, first, last int64) {
+// testSum checks that the initial rows plus all changes equal the final rows, for any step size.
+func testSum(t *testing.T, w *singleNode, first, last int64) {
 	for _, relation := range []string{"t", "several", "counts"} {
 		sum := map[string]int{}
 		add := func(lines string, sign int) {
 			for line := range strings.Lines(lines) {
-				_, line, _ := strings.Cut(line, ",") // the height
+				_, line, _ := strings.Cut(line, ",") // drop the height
 				diff, row, _ := strings.Cut(line, ",")
 				switch diff {
 				case "1":
@@ -104,14 +104,14 @@ func testSum(t *testing.T, w *world, first, last int64) {
 	}
 }
 
-// lie changes an answer about a table or a stream.
-type lie struct {
+// tampering alters a node's answer about a table or a stream.
+type tampering struct {
 	name, relation string
-	tell           func(w *world, q *ranges.Request, p *ranges.Answer)
+	tell           func(w *singleNode, q *ranges.Request, p *ranges.Answer)
 }
 
-func subscribeReplace(old, by string) func(*world, *ranges.Request, *ranges.Answer) {
-	return func(_ *world, _ *ranges.Request, a *ranges.Answer) {
+func replaceInAnswer(old, by string) func(*singleNode, *ranges.Request, *ranges.Answer) {
+	return func(_ *singleNode, _ *ranges.Request, a *ranges.Answer) {
 		p := &a.Parts[0]
 		p.Proof = bytes.ReplaceAll(p.Proof, []byte(old), []byte(by))
 		for i := range p.Payloads {
@@ -120,9 +120,11 @@ func subscribeReplace(old, by string) func(*world, *ranges.Request, *ranges.Answ
 	}
 }
 
-// other answers with the true proof of another question.
-func other(change func(w *world, q *ranges.Request)) func(*world, *ranges.Request, *ranges.Answer) {
-	return func(w *world, q *ranges.Request, a *ranges.Answer) {
+// answerOtherQuestion substitutes the valid proof for a different question.
+func answerOtherQuestion(
+	change func(w *singleNode, q *ranges.Request),
+) func(*singleNode, *ranges.Request, *ranges.Answer) {
+	return func(w *singleNode, q *ranges.Request, a *ranges.Answer) {
 		change(w, q)
 		units := a.Units
 		if got := w.ask(q); got != nil {
@@ -132,33 +134,36 @@ func other(change func(w *world, q *ranges.Request)) func(*world, *ranges.Reques
 	}
 }
 
-func lies() []lie {
-	return []lie{
-		{"a row is altered", "u", subscribeReplace("row 500", "row 5OO")},
-		{"unchanged", "u", func(_ *world, _ *ranges.Request, a *ranges.Answer) {
+func tamperings() []tampering {
+	return []tampering{
+		{"a row is altered", "u", replaceInAnswer("row 500", "row 5OO")},
+		{"unchanged", "u", func(_ *singleNode, _ *ranges.Request, a *ranges.Answer) {
 			if a.Parts[0].Kind == ranges.Changes {
 				a.Parts[0] = ranges.Part{Kind: ranges.Unchanged}
 			}
 		}},
-		{"changes are left out", "u", other(func(w *world, q *ranges.Request) {
-			if t := &q.Trees[0]; t.Known != nil { // the changes lie behind the first 300 rows
+		{"changes are left out", "u", answerOtherQuestion(func(w *singleNode, q *ranges.Request) {
+			if t := &q.Trees[0]; t.Known != nil { // the changes come after the first 300 rows
 				t.Hi = w.ask(&ranges.Request{Height: q.Height, Trees: []ranges.Tree{
 					{Unit: t.Unit, Lo: t.Lo, Hi: t.Hi, Most: 300},
 				}}).Parts[0].End
 			}
 		})},
-		{"a change of before is added", "u", other(func(_ *world, q *ranges.Request) {
+		{"a change of before is added", "u", answerOtherQuestion(func(_ *singleNode, q *ranges.Request) {
 			if len(q.Trees) == 1 && q.Trees[0].Known != nil {
 				q.Height--
 			}
 		})},
-		{"a row of a stream is altered", "e", subscribeReplace("event 2", "event 9")},
-		{"rows of a stream are left out", "e", other(func(_ *world, q *ranges.Request) {
-			if len(q.Logs) == 1 {
-				q.Logs[0].Bounds[1] = 0
-			}
-		})},
-		{"a stream without rows", "e", func(_ *world, q *ranges.Request, a *ranges.Answer) {
+		{"a row of a stream is altered", "e", replaceInAnswer("event 2", "event 9")},
+		{
+			"rows of a stream are left out", "e",
+			answerOtherQuestion(func(_ *singleNode, q *ranges.Request) {
+				if len(q.Logs) == 1 {
+					q.Logs[0].Bounds[1] = 0
+				}
+			}),
+		},
+		{"a stream without rows", "e", func(_ *singleNode, q *ranges.Request, a *ranges.Answer) {
 			if len(q.Logs) == 1 {
 				a.Parts[0].Payloads = nil
 			}
@@ -166,8 +171,8 @@ func lies() []lie {
 	}
 }
 
-// ask gets the node's own answer.
-func (w *world) ask(q *ranges.Request) *ranges.Answer {
+// ask returns the honest node's answer.
+func (w *singleNode) ask(q *ranges.Request) *ranges.Answer {
 	res, err := http.Post(w.url+api.PathRanges, "", bytes.NewReader(q.Append(nil)))
 	if err != nil {
 		return nil
@@ -184,14 +189,14 @@ func (w *world) ask(q *ranges.Request) *ranges.Answer {
 	return a
 }
 
-// proxy is a node that lies: it stands before the honest one.
-func (l *lie) proxy(t *testing.T, w *world, told *atomic.Int32) string {
+// proxy starts a malicious node in front of the honest one.
+func (l *tampering) proxy(t *testing.T, w *singleNode, told *atomic.Int32) string {
 	to, err := url.Parse(w.url)
 	if err != nil {
 		t.Fatal(err)
 	}
 	pass := httputil.NewSingleHostReverseProxy(to)
-	pass.ErrorLog = log.New(io.Discard, "", 0) // commands that have ended
+	pass.ErrorLog = log.New(io.Discard, "", 0) // silence errors from commands that have exited
 	srv := httptest.NewServer(http.HandlerFunc(func(rw http.ResponseWriter, r *http.Request) {
 		if r.URL.Path != api.PathRanges {
 			pass.ServeHTTP(rw, r)
@@ -212,7 +217,7 @@ func (l *lie) proxy(t *testing.T, w *world, told *atomic.Int32) string {
 		if len(q.Trees)+len(q.Logs) == 1 {
 			l.tell(w, q, a)
 		} else if q.Further > 0 {
-			l.tellAll(w, q, a)
+			l.applyToAll(w, q, a)
 		}
 		if !bytes.Equal(before, a.Append(nil)) {
 			told.Add(1)
@@ -223,9 +228,9 @@ func (l *lie) proxy(t *testing.T, w *world, told *atomic.Int32) string {
 	return srv.URL
 }
 
-// tellAll tells the lie at each height of an answer for several, about the rows: they are asked for
-// behind the catalog.
-func (l *lie) tellAll(w *world, q *ranges.Request, a *ranges.Answer) {
+// applyToAll tampers with each height of a multi-height answer. It alters the rows, which are
+// requested after the catalog.
+func (l *tampering) applyToAll(w *singleNode, q *ranges.Request, a *ranges.Answer) {
 	one := &ranges.Request{
 		Height: q.Height, Logs: slices.Clone(q.Logs), Trees: slices.Clone(q.Trees[1:]),
 	}
@@ -245,7 +250,7 @@ func (l *lie) tellAll(w *world, q *ranges.Request, a *ranges.Answer) {
 		if len(one.Logs) == 1 {
 			one.Logs[0].Bounds[2], one.Logs[0].Bounds[3] = one.Height, one.Height
 		} else if u := one.Trees[0].Unit; bytes.Contains(a.Units, u[:]) {
-			_, root, _ := bytes.Cut(a.Units, u[:]) // a name stands before its root
+			_, root, _ := bytes.Cut(a.Units, u[:]) // a unit's name precedes its root
 			one.Trees[0].Known = &ranges.Known{Height: asked.Height}
 			copy(one.Trees[0].Known.Root[:], root)
 		}
@@ -254,15 +259,16 @@ func (l *lie) tellAll(w *world, q *ranges.Request, a *ranges.Answer) {
 	}
 }
 
-// testLies: a node that leaves out, adds or alters changes is named, and nothing false is printed.
-func testLies(t *testing.T, w *world) {
+// testTampering checks that a node that omits, adds or alters changes is identified, and that
+// nothing false is printed.
+func testTampering(t *testing.T, w *singleNode) {
 	first := w.run(t, "CREATE TABLE u (id bigint PRIMARY KEY, v text)", "CREATE STREAM e (v text)",
 		"INSERT INTO u SELECT g, 'r ' || g FROM generate_series(1, 2000) g",
 		"INSERT INTO e VALUES ('event 1')")
 	last := w.run(t, "UPDATE u SET v = 'row 400' WHERE id = 400",
 		"UPDATE u SET v = 'row 500' WHERE id = 500",
 		"INSERT INTO e VALUES ('event 2')", "INSERT INTO e VALUES ('event 3')")
-	for _, l := range lies() {
+	for _, l := range tamperings() {
 		t.Run(l.name, func(t *testing.T) {
 			args := []string{l.relation, "--from", fmt.Sprint(first), "--to", fmt.Sprint(last)}
 			want := w.printed(t, args...)
@@ -270,7 +276,7 @@ func testLies(t *testing.T, w *world) {
 			bad := l.proxy(t, w, &told)
 			args = append(args, "--prove", "--trust", w.genesis)
 			var out, errOut bytes.Buffer
-			status := subscribeRun(t.Context(), bad, &out, &errOut, args...)
+			status := runSubscribeCommand(t.Context(), bad, &out, &errOut, args...)
 			if told.Load() == 0 {
 				t.Fatal("the lie was not told")
 			}
@@ -281,7 +287,7 @@ func testLies(t *testing.T, w *world) {
 				t.Errorf("the node is not named: %s", said)
 			}
 			out.Reset()
-			status = subscribeRun(t.Context(), "", &out, &errOut,
+			status = runSubscribeCommand(t.Context(), "", &out, &errOut,
 				append(args, "--node", bad, "--node", w.url)...)
 			if status != 0 || out.String() != want {
 				t.Errorf("beside an honest node: status %d, %q\n%s", status, out.String(), errOut.String())
@@ -290,9 +296,9 @@ func testLies(t *testing.T, w *world) {
 	}
 }
 
-// testProvenKills: a command that is killed again and again, and appends to a file, has written
-// each change once.
-func testProvenKills(t *testing.T, w *world) {
+// testProvenKills checks that a command that appends to a file and is killed repeatedly writes each
+// change once.
+func testProvenKills(t *testing.T, w *singleNode) {
 	first := w.run(t, "CREATE TABLE k (id bigint PRIMARY KEY, v int)")
 	dir := t.TempDir()
 	name, state := filepath.Join(dir, "out.json"), filepath.Join(dir, "state")
@@ -327,13 +333,13 @@ func testProvenKills(t *testing.T, w *world) {
 		time.Sleep(time.Duration(i*17%90) * time.Millisecond)
 		_ = cmd.Process.Kill()
 		_ = cmd.Wait()
-		if before != nil && i%3 == 0 { // as if it had died between its output and its state
+		if before != nil && i%3 == 0 { // simulate a crash between writing output and saving state
 			if err := os.WriteFile(state, before, 0o600); err != nil {
 				t.Fatal(err)
 			}
 		}
 	}
-	for i := range 80 { // more than stay in memory
+	for i := range 80 { // more blocks than stay in memory
 		last = w.run(t, fmt.Sprintf("UPDATE k SET v = v + 1 WHERE id = %d", i))
 	}
 	for i := range 6 { // while it catches up
@@ -360,8 +366,9 @@ func testProvenKills(t *testing.T, w *world) {
 	}
 }
 
-// testFar: whoever is behind by more blocks than stay in memory gets the same as without proofs.
-func testFar(t *testing.T, w *world, first, last int64) {
+// testFar checks that a subscriber that lags by more blocks than stay in memory gets the same
+// output as without proofs.
+func testFar(t *testing.T, w *singleNode, first, last int64) {
 	for _, relation := range []string{"t", "s", "counts", "never"} {
 		span := []string{
 			relation, "--from", fmt.Sprint(first), "--to", fmt.Sprint(last), "--output", "csv",
@@ -373,8 +380,9 @@ func testFar(t *testing.T, w *world, first, last int64) {
 	}
 }
 
-// testEarlier: a node of an earlier release, which proves one block at a time, is as good.
-func testEarlier(t *testing.T, w *world, first, last int64) {
+// testEarlier checks compatibility with a node of an earlier release, which proves one block at a
+// time.
+func testEarlier(t *testing.T, w *singleNode, first, last int64) {
 	to, err := url.Parse(w.url)
 	if err != nil {
 		t.Fatal(err)
@@ -400,9 +408,9 @@ func testEarlier(t *testing.T, w *world, first, last int64) {
 	}
 }
 
-// testEnds: a relation that cannot be followed further ends the command with one sentence, though
-// its old rows still prove that they are unchanged.
-func testEnds(t *testing.T, w *world) {
+// testEnds checks that the command fails with a clear message if a relation can no longer be
+// followed, even though its old rows still prove to be unchanged.
+func testEnds(t *testing.T, w *singleNode) {
 	for i, c := range []struct{ change, want string }{
 		{"DROP TABLE %s", "was dropped "},
 		{"DROP TABLE %[1]s; CREATE TABLE %[1]s (id bigint PRIMARY KEY)", "was dropped and made anew "},
@@ -421,7 +429,7 @@ func testEnds(t *testing.T, w *world) {
 			first = w.run(t, fmt.Sprintf("CREATE MATERIALIZED VIEW %s AS SELECT id FROM %s", relation, name))
 		}
 		changes := strings.Split(fmt.Sprintf(c.change, name), "; ")
-		if len(changes) > 1 { // both before the command looks
+		if len(changes) > 1 { // both before the command polls
 			w.run(t, append(changes, fmt.Sprintf("INSERT INTO %s VALUES (1)", name))...)
 			changes = nil
 		}
@@ -430,7 +438,8 @@ func testEnds(t *testing.T, w *world) {
 		var out, errOut bytes.Buffer
 		ended := make(chan int, 1)
 		go func() {
-			ended <- subscribeRun(ctx, w.url, &out, &errOut, relation, "--prove", "--trust", w.genesis,
+			ended <- runSubscribeCommand(ctx, w.url, &out, &errOut, relation, "--prove", "--trust",
+				w.genesis,
 				"--from", fmt.Sprint(first))
 		}()
 		w.run(t, changes...)

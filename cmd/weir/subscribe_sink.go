@@ -10,29 +10,29 @@ import (
 	"weir/internal/term"
 )
 
-// heldBytes is how much of a height is collected before it is written, so that most heights are
-// written whole.
-const heldBytes = 1 << 20
+// maxBufferedBytes is how much output of a height is buffered, so that most heights are written
+// with a single write.
+const maxBufferedBytes = 1 << 20
 
-// subscribeSink writes changes as lines, and keeps the place in a state.
+// subscribeSink writes changes as lines, and records its position in the state file.
 type subscribeSink struct {
-	to       io.Writer
-	format   subscribeFormat
-	terminal bool
-	warnings io.Writer
-	names    []string
-	buf      bytes.Buffer
-	proof    string // of the changes that come next, as JSON; "": none
-	whole    int64  // the last height of which everything is written
+	to         io.Writer
+	format     subscribeFormat
+	terminal   bool
+	warnings   io.Writer
+	names      []string
+	buf        bytes.Buffer
+	proof      string // proofInfo of the next changes as JSON, or empty
+	lastHeight int64  // the last height that is completely written
 
-	state    *state // nil: none
-	snapshot bool   // a new state begins with one
-	size     int64  // of the output, if it is a file
-	skip     int64  // bytes of the next lines that are there already
+	state    *subscribeState // nil without --state
+	snapshot bool            // a new feed starts with a snapshot
+	size     int64           // size of the output, if it is a file
+	skip     int64           // bytes of upcoming output that the file already contains
 }
 
-// resume goes on with a state.
-func (s *subscribeSink) resume(st *state) error {
+// resume continues from a saved state.
+func (s *subscribeSink) resume(st *subscribeState) error {
 	s.state = st
 	file, ok := s.to.(*os.File)
 	if !ok {
@@ -42,7 +42,7 @@ func (s *subscribeSink) resume(st *state) error {
 	if err != nil {
 		return err
 	}
-	id := identity(info)
+	id := fileID(info)
 	if !info.Mode().IsRegular() || id == "" {
 		return nil
 	}
@@ -50,14 +50,14 @@ func (s *subscribeSink) resume(st *state) error {
 	if st.Output == id && s.size >= st.Bytes {
 		s.skip, s.size = s.size-st.Bytes, st.Bytes
 	} else {
-		st.Headed = false // another file, or one that was emptied
+		st.Headed = false // a different or truncated file
 	}
 	st.Output, st.Bytes = id, s.size
 	return nil
 }
 
-// take writes an event.
-func (s *subscribeSink) take(e *api.Changes) error {
+// handle writes an event.
+func (s *subscribeSink) handle(e *api.Changes) error {
 	for _, w := range e.Warnings {
 		fmt.Fprintln(s.warnings, "WARNING:", term.Printable(w))
 	}
@@ -79,26 +79,26 @@ func (s *subscribeSink) take(e *api.Changes) error {
 			s.format.proof(&s.buf, s.proof)
 		}
 	}
-	if !e.Whole && s.buf.Len() < heldBytes {
+	if !e.Whole && s.buf.Len() < maxBufferedBytes {
 		return nil
 	}
 	if err := s.flush(); err != nil || !e.Whole {
 		return err
 	}
-	s.whole = e.Height
+	s.lastHeight = e.Height
 	if s.state == nil {
 		return nil
 	}
-	return s.state.reach(e.Height, s.size)
+	return s.state.advance(e.Height, s.size)
 }
 
-// flush writes the lines, but for what is there already.
+// flush writes the buffered lines, skipping bytes that the file already contains.
 func (s *subscribeSink) flush() error {
 	b := s.buf.Bytes()
 	s.size += int64(len(b))
-	there := min(s.skip, int64(len(b)))
-	s.skip -= there
-	_, err := s.to.Write(b[there:])
+	skipped := min(s.skip, int64(len(b)))
+	s.skip -= skipped
+	_, err := s.to.Write(b[skipped:])
 	s.buf.Reset()
 	return err
 }

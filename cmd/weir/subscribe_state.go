@@ -9,20 +9,21 @@ import (
 	"path/filepath"
 )
 
-// state is what a state file has.
-type state struct {
+// subscribeState is the content of the state file of weir subscribe.
+type subscribeState struct {
 	Feed   string `json:"feed"`   // relation or query
 	Format string `json:"format"` // of the output
-	Height int64  `json:"height"` // 0: nothing has begun
-	// Snapshot: the rows as of Height have yet to come.
+	Height int64  `json:"height"` // 0 if the feed has not started
+	// Snapshot is set if the rows as of Height are still to be written.
 	Snapshot bool `json:"snapshot,omitempty"`
-	Headed   bool `json:"headed,omitempty"` // the output begins with its header
-	// Output is the file that the lines go to, and Bytes its size at Height; "" if it is none.
+	Headed   bool `json:"headed,omitempty"` // the header line has been written
+	// Output is the fileID of the output, or empty if that is not a file. Bytes is its size at Height.
 	Output string `json:"output,omitempty"`
 	Bytes  int64  `json:"bytes,omitempty"`
 
-	// Of a feed with proofs: the blocks in a step, the verified header that signs the state of Height
-	// and with it the root of the rows, and what that was verified from.
+	// These fields are set only with --prove. Every is the number of blocks per proof. Header is the
+	// verified header that commits to the state at Height, and thus to the rows. Trust is the root
+	// from which it was verified.
 	Every  int64  `json:"every,omitempty"`
 	Header string `json:"header,omitempty"`
 	Trust  string `json:"trust,omitempty"`
@@ -30,9 +31,10 @@ type state struct {
 	path string
 }
 
-// open reads a state file, or begins one. every is 0 for a feed without proofs.
-func open(path, feed, format string, every int64) (*state, error) {
-	s := &state{Feed: feed, Format: format, Every: every, path: path}
+// loadSubscribeState reads a state file, or returns a new state if there is none. every is 0
+// without --prove.
+func loadSubscribeState(path, feed, format string, every int64) (*subscribeState, error) {
+	s := &subscribeState{Feed: feed, Format: format, Every: every, path: path}
 	b, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return s, nil
@@ -40,36 +42,36 @@ func open(path, feed, format string, every int64) (*state, error) {
 	if err != nil {
 		return nil, err
 	}
-	was := &state{path: path}
-	if err := json.Unmarshal(b, was); err != nil || was.Height < 1 {
+	saved := &subscribeState{path: path}
+	if err := json.Unmarshal(b, saved); err != nil || saved.Height < 1 {
 		return nil, fmt.Errorf("%s is no state file of weir subscribe", path)
 	}
-	if was.Feed != feed || was.Format != format {
-		return nil, fmt.Errorf("%s is the state of %q as %s: name another file", path, was.Feed,
-			was.Format)
+	if saved.Feed != feed || saved.Format != format {
+		return nil, fmt.Errorf("%s is the state of %q as %s: name another file", path, saved.Feed,
+			saved.Format)
 	}
 	switch {
-	case was.Every == every:
-	case was.Every == 0 || every == 0:
+	case saved.Every == every:
+	case saved.Every == 0 || every == 0:
 		return nil, fmt.Errorf("%s is the state of a feed with --prove, or of one without: name "+
 			"another file", path)
 	default:
 		return nil, fmt.Errorf("%s is the state of a feed with --every %d: go on with that, or name "+
-			"another file", path, was.Every)
+			"another file", path, saved.Every)
 	}
-	return was, nil
+	return saved, nil
 }
 
-// begin notes where the lines go, and the height with which a new feed begins.
-func (s *state) begin(height int64, snapshot bool) error {
+// begin saves the output file and, for a new feed, the starting height.
+func (s *subscribeState) begin(height int64, snapshot bool) error {
 	if s.Height == 0 {
 		s.Height, s.Snapshot = height, snapshot
 	}
 	return s.write()
 }
 
-// reach notes that everything up to a height is written.
-func (s *state) reach(height, bytes int64) error {
+// advance records that all changes up to a height have been written.
+func (s *subscribeState) advance(height, bytes int64) error {
 	s.Height, s.Snapshot, s.Headed = height, false, true
 	if s.Output != "" {
 		s.Bytes = bytes
@@ -77,8 +79,8 @@ func (s *state) reach(height, bytes int64) error {
 	return s.write()
 }
 
-// write replaces the file, so that it is whole whenever it is read.
-func (s *state) write() error {
+// write replaces the state file atomically.
+func (s *subscribeState) write() error {
 	b, err := json.Marshal(s)
 	if err != nil {
 		return err

@@ -44,7 +44,7 @@ func (sh *shell) testnetUpCommand(f *testnetFlags) *cobra.Command {
 			defer cancel()
 			// A node that runs may be of a release that does not know the newest rules.
 			moves := protocolVersion > protocol.First+1 ||
-				protocolVersion != protocol.First && beganWithFirst(net.Dir)
+				protocolVersion != protocol.First && createdWithV1(net.Dir)
 			for i := range net.Nodes {
 				moves = moves && !net.Running(i)
 			}
@@ -57,11 +57,11 @@ func (sh *shell) testnetUpCommand(f *testnetFlags) *cobra.Command {
 				return errors.Join(err, net.Down())
 			}
 			if protocolVersion != 0 {
-				if err := sh.moveTo(ctx, net.Nodes[0].HTTP(), net.Dir, protocolVersion); err != nil {
+				if err := sh.upgradeTo(ctx, net.Nodes[0].HTTP(), net.Dir, protocolVersion); err != nil {
 					return err
 				}
 			} else if moves {
-				sh.moveOn(ctx, net.Nodes[0].HTTP(), net.Dir)
+				sh.upgradeFromV1(ctx, net.Nodes[0].HTTP(), net.Dir)
 			}
 			return sh.print(net, func() { sh.printConnect(net) })
 		},

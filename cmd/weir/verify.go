@@ -71,7 +71,7 @@ func (sh *shell) verifyCommand() *cobra.Command {
 				return sh.compare(args[0], f.against, o)
 			}
 			if f.remember && v.Header.Height > 0 {
-				err := recall(v.Header, func(err error) { fmt.Fprintln(sh.err, "note:", err) })
+				err := checkSeenHeader(v.Header, func(err error) { fmt.Fprintln(sh.err, "note:", err) })
 				if err != nil {
 					return fmt.Errorf("%s: %w", args[0], err)
 				}

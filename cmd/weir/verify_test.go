@@ -8,7 +8,7 @@ import (
 	"weir/client/verdict"
 )
 
-// Everything that a verdict says is printed for people, and nothing else.
+// The text output contains every field of a verdict, and nothing else.
 func TestPrintVerdict(t *testing.T) {
 	one := "1"
 	for want, v := range map[string]*verdict.Verdict{

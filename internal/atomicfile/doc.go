@@ -1,6 +1,7 @@
-// Package atomicfile puts files in the place of others: whoever reads one finds the old text or the
-// new one, never a part, and after a crash too.
+// Package atomicfile replaces files atomically, by writing a temporary file and renaming it. A
+// reader sees either the old or the new contents, never a mixture, even after a crash.
 //
-// The files are for their owner alone, since those who write here keep secrets. A command of root
-// gives them to the owner of the folder: a service that runs as another user must read them.
+// The files have mode 0600, because callers store secrets in them. When running as root, the
+// package assigns them to the owner of the directory, so that a service running as that user can
+// read them.
 package atomicfile

@@ -7,14 +7,14 @@ import (
 	"path/filepath"
 )
 
-// File gives a file another text, or leaves it as it was.
+// Write replaces the contents of a file atomically. If it fails, the file is unchanged.
 func File(path string, text []byte) error {
 	next, err := os.CreateTemp(filepath.Dir(path), filepath.Base(path)+".*.tmp") // mode 0600
 	if err != nil {
 		return fmt.Errorf("write %s: %w", path, err)
 	}
 	_, err = next.Write(text)
-	err = errors.Join(err, give(next, filepath.Dir(path)), next.Sync(), next.Close())
+	err = errors.Join(err, chownToDirOwner(next, filepath.Dir(path)), next.Sync(), next.Close())
 	if err == nil {
 		err = os.Rename(next.Name(), path)
 	}

@@ -9,7 +9,8 @@ import (
 	"testing"
 )
 
-// A file is replaced whole, is its owner's alone, and leaves nothing beside it, even if it fails.
+// A file is replaced atomically and is private to its owner. No temporary file remains, even after
+// a failure.
 func TestFile(t *testing.T) {
 	dir := t.TempDir()
 	path := filepath.Join(dir, "one")
@@ -33,7 +34,7 @@ func TestFile(t *testing.T) {
 	}
 }
 
-// What root writes into the home of a service, the service can read: sudo weir passwd.
+// A service can read the files that root writes into its home, as with sudo weir passwd.
 func TestOwner(t *testing.T) {
 	if os.Geteuid() != 0 {
 		t.Skip("only root gives files away")

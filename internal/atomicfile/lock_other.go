@@ -2,5 +2,5 @@
 
 package atomicfile
 
-// Lock does nothing where folders cannot be locked.
+// Lock does nothing on systems that cannot lock directories.
 func Lock(string) (unlock func(), err error) { return func() {}, nil }

@@ -8,8 +8,8 @@ import (
 	"syscall"
 )
 
-// Lock waits until no other process changes files of a folder by what it has read there. It holds
-// until unlock, or the end of this process.
+// Lock takes an exclusive advisory lock on a directory, to serialise read-modify-write updates of
+// its files between processes. The lock is held until unlock is called or the process exits.
 func Lock(folder string) (unlock func(), err error) {
 	f, err := os.Open(folder)
 	if err != nil {

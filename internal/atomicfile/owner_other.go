@@ -4,4 +4,4 @@ package atomicfile
 
 import "os"
 
-func give(*os.File, string) error { return nil }
+func chownToDirOwner(*os.File, string) error { return nil }

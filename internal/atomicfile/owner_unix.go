@@ -7,8 +7,8 @@ import (
 	"syscall"
 )
 
-// give gives a file of root to the owner of its folder.
-func give(f *os.File, folder string) error {
+// chownToDirOwner assigns a file to the owner of its directory, if the process runs as root.
+func chownToDirOwner(f *os.File, folder string) error {
 	if os.Geteuid() != 0 {
 		return nil
 	}

@@ -1,5 +1,5 @@
-// Package backoff paces repeated attempts: each pause is twice as long as the one before.
+// Package backoff implements exponential backoff: each delay is twice the previous one, up to a
+// maximum.
 //
-// In goes a context that ends the waiting, out comes its error or nil. It never gives up by itself:
-// how often to try is for the caller to say.
+// It never gives up by itself; the caller decides how often to retry.
 package backoff

@@ -1,4 +1,4 @@
-// Package browser opens pages in a real Chromium, for tests that use them as a person does. It
-// drives it over a pipe by the DevTools protocol, so no port is open. Where no Chromium is
-// installed, the test is skipped.
+// Package browser drives a headless Chromium for end-to-end tests of web pages. It speaks the
+// DevTools protocol over a pipe, so no port is opened. Tests are skipped if Chromium is not
+// installed.
 package browser

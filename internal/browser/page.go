@@ -16,20 +16,20 @@ import (
 	"weir/internal/longtest"
 )
 
-// Page is a page of Chromium.
+// Page is a browser tab.
 type Page struct {
 	T       *testing.T
-	Home    string // the only origin that the page may talk to; empty: any
+	Home    string // the only origin that the page may contact; empty for any
 	out     io.Writer
 	session string
 
-	mu     sync.Mutex
-	last   int
-	answer map[int]chan json.RawMessage
-	faults []string
+	mu      sync.Mutex
+	last    int
+	pending map[int]chan json.RawMessage
+	faults  []string
 }
 
-// message is what Chromium sends: the answer to a command, or an event.
+// message is a DevTools message from Chromium: the response to a command, or an event.
 type message struct {
 	ID     int
 	Method string
@@ -48,8 +48,8 @@ type message struct {
 	}
 }
 
-// Open starts Chromium with an empty page, or skips the test where there is none. The page may
-// talk to home alone: see Faults.
+// Open starts Chromium with an empty page, or skips the test if it is not installed. Requests to
+// origins other than home are recorded in Faults.
 func Open(t *testing.T, home string) *Page {
 	t.Helper()
 	var path string
@@ -80,12 +80,12 @@ func Open(t *testing.T, home string) *Page {
 	}
 	in.Close()
 	events2.Close()
-	b := &Page{T: t, Home: home, out: out, answer: map[int]chan json.RawMessage{}}
+	b := &Page{T: t, Home: home, out: out, pending: map[int]chan json.RawMessage{}}
 	go b.read(events)
 	t.Cleanup(func() {
 		b.session = ""
 		b.send("Browser.close", nil)
-		_ = cmd.Wait() // it may say that it was closed
+		_ = cmd.Wait() // may report an error because it was closed
 	})
 	var targets struct {
 		TargetInfos []struct{ TargetID, Type string }
@@ -106,13 +106,13 @@ func Open(t *testing.T, home string) *Page {
 	return b
 }
 
-// send sends a command and returns where its answer comes.
+// send sends a command and returns the channel for its response.
 func (b *Page) send(method string, params any) chan json.RawMessage {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.last++
-	come := make(chan json.RawMessage, 1)
-	b.answer[b.last] = come
+	response := make(chan json.RawMessage, 1)
+	b.pending[b.last] = response
 	if params == nil {
 		params = struct{}{}
 	}
@@ -127,10 +127,10 @@ func (b *Page) send(method string, params any) chan json.RawMessage {
 	if err != nil && method != "Browser.close" {
 		b.T.Errorf("%s: %v", method, err)
 	}
-	return come
+	return response
 }
 
-// Ask sends a command of the protocol, and waits for its answer.
+// Ask sends a DevTools command, waits for the response and decodes it.
 func (b *Page) Ask(method string, params, into any) {
 	b.T.Helper()
 	select {
@@ -145,7 +145,7 @@ func (b *Page) Ask(method string, params, into any) {
 	}
 }
 
-// read takes answers and events until Chromium ends.
+// read dispatches responses and events until Chromium exits.
 func (b *Page) read(from io.Reader) {
 	var buf []byte
 	for chunk := make([]byte, 64<<10); ; {
@@ -161,14 +161,14 @@ func (b *Page) read(from io.Reader) {
 			}
 			var m message
 			if json.Unmarshal(buf[:end], &m) == nil {
-				b.take(&m)
+				b.dispatch(&m)
 			}
 			buf = buf[end+1:]
 		}
 	}
 }
 
-func (b *Page) take(m *message) {
+func (b *Page) dispatch(m *message) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	p := &m.Params
@@ -177,8 +177,8 @@ func (b *Page) take(m *message) {
 	}
 	switch m.Method {
 	case "":
-		b.answer[m.ID] <- m.Result
-		delete(b.answer, m.ID)
+		b.pending[m.ID] <- m.Result
+		delete(b.pending, m.ID)
 	case "Runtime.exceptionThrown":
 		fault("exception: %s %s", p.ExceptionDetails.Text, p.ExceptionDetails.Exception.Description)
 	case "Runtime.consoleAPICalled":
@@ -186,7 +186,7 @@ func (b *Page) take(m *message) {
 			fault("console: %v", p.Args)
 		}
 	case "Log.entryAdded":
-		// A refused statement is an answer with a status of its own, which Chromium notes.
+		// Chromium logs HTTP error statuses, which are expected for rejected statements.
 		if p.Entry.Source != "network" {
 			fault("%s: %s %s", p.Entry.Level, p.Entry.Text, p.Entry.URL)
 		}
@@ -216,7 +216,7 @@ func (b *Page) Run(expression string) any {
 	return got.Result.Value
 }
 
-// Until waits for an expression to be true.
+// Until waits until an expression is true.
 func (b *Page) Until(expression string) {
 	b.T.Helper()
 	for end := time.Now().Add(30 * time.Second); b.Run(expression) != true; {
@@ -227,7 +227,7 @@ func (b *Page) Until(expression string) {
 	}
 }
 
-// Shows waits for texts on the page.
+// Shows waits until the page contains the given texts.
 func (b *Page) Shows(texts ...string) {
 	b.T.Helper()
 	for _, text := range texts {
@@ -236,7 +236,7 @@ func (b *Page) Shows(texts ...string) {
 	}
 }
 
-// Choose gives a file to an input.
+// Choose selects a file in a file input.
 func (b *Page) Choose(selector, file string) {
 	b.T.Helper()
 	b.Until("!!document.querySelector(" + fmt.Sprintf("%q", selector) + ")")
@@ -251,8 +251,8 @@ func (b *Page) Choose(selector, file string) {
 	}, nil)
 }
 
-// Faults are the errors that the page has raised, the dialogs that it has opened, and what it has
-// asked others than Home.
+// Faults returns the errors that the page has raised, the dialogs that it has opened, and its
+// requests to origins other than Home.
 func (b *Page) Faults() []string {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -21,7 +21,7 @@ import (
 const (
 	Done   = 0
 	Failed = 1
-	Misuse = 2 // the command line asks for nothing that can be done
+	Misuse = 2 // invalid command line
 )
 
 // The values of --output.
@@ -32,39 +32,40 @@ const (
 
 type usageError struct{ error }
 
-// Usage makes err one of the command line itself.
+// Usage marks err as a usage error, which is printed with the usage line and exits with Misuse.
 func Usage(err error) error { return usageError{err} }
 
-// NeedSubcommand is what a command does that only has others below it.
+// NeedSubcommand is the RunE function of a command that only groups subcommands.
 func NeedSubcommand(cmd *cobra.Command, _ []string) error {
 	return Usagef("%s requires a command", cmd.CommandPath())
 }
 
-// Usagef makes an error of the command line itself.
+// Usagef formats a usage error.
 func Usagef(format string, args ...any) error { return usageError{fmt.Errorf(format, args...)} }
 
 type silent struct{ error }
 
 func (s silent) Unwrap() error { return s.error }
 
-// Silent marks a failure that the command has told already.
+// Silent marks an error that the command has already reported, so that Run does not print it.
 func Silent(err error) error { return silent{err} }
 
-// Context ends with the first signal that asks for an orderly end. The second one ends the process.
+// Context returns a context that is cancelled by the first SIGINT or SIGTERM. A second signal
+// terminates the process.
 func Context() context.Context {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	context.AfterFunc(ctx, stop)
 	return ctx
 }
 
-// Shell is how a program answers.
+// Shell runs a command tree and prints its results and errors.
 type Shell struct {
 	Out, Err io.Writer
 	Output   string // Text or JSON
-	began    bool   // the command line was understood and the command has begun
+	began    bool   // the command line was parsed and the command has started
 }
 
-// Begin is called before each command.
+// Begin validates --output. It must be called before each command runs.
 func (s *Shell) Begin() error {
 	if s.Output != Text && s.Output != JSON {
 		return Usagef("--output must be %s or %s, not %q", Text, JSON, s.Output)
@@ -84,22 +85,22 @@ func (s *Shell) Run(ctx context.Context, root *cobra.Command, args []string) int
 		return Done
 	}
 	if errors.As(err, &usageError{}) || !s.began {
-		fmt.Fprintf(s.Err, "weir: %v%s\n\nUsage: %s\nSee %s --help\n", err, nearest(cmd, err),
+		fmt.Fprintf(s.Err, "weir: %v%s\n\nUsage: %s\nSee %s --help\n", err, suggestion(cmd, err),
 			cmd.UseLine(), cmd.CommandPath())
 		return Misuse
 	}
 	if !errors.As(err, &silent{}) {
-		s.tell(err)
+		s.printError(err)
 	}
-	var other interface{ ExitCode() int } // of a program that ran as the command
+	var other interface{ ExitCode() int } // for example, of a subprocess
 	if errors.As(err, &other) && other.ExitCode() > 0 {
 		return other.ExitCode()
 	}
 	return Failed
 }
 
-// nearest names the commands that an unknown word may stand for.
-func nearest(cmd *cobra.Command, err error) string {
+// suggestion returns a "did you mean" hint for an unknown command, or "".
+func suggestion(cmd *cobra.Command, err error) string {
 	var word string
 	if _, e := fmt.Sscanf(err.Error(), "unknown command %q", &word); e != nil {
 		return ""
@@ -115,7 +116,7 @@ func nearest(cmd *cobra.Command, err error) string {
 	return "; did you mean " + strings.Join(names, " or ") + "?"
 }
 
-// Print writes v as JSON, or runs text.
+// Print writes v as JSON with --output json, and otherwise calls text.
 func (s *Shell) Print(v any, text func()) error {
 	if s.Output != JSON {
 		text()
@@ -127,13 +128,13 @@ func (s *Shell) Print(v any, text func()) error {
 	return enc.Encode(v)
 }
 
-// tell says why a command failed.
-func (s *Shell) tell(err error) {
+// printError prints the error of a failed command.
+func (s *Shell) printError(err error) {
 	if s.Output != JSON {
 		fmt.Fprintf(s.Err, "weir: %v\n", err)
 		return
 	}
 	e := &api.Error{SQLState: "58000", Message: err.Error()}
 	errors.As(err, &e)
-	_ = json.NewEncoder(s.Err).Encode(e) // there is nobody else to tell
+	_ = json.NewEncoder(s.Err).Encode(e) // there is nowhere else to report an error
 }

@@ -1,3 +1,4 @@
-// Package cli is what the command line programs share: exit statuses, errors of usage, and results
-// as text or JSON. What the commands do is not its business.
+// Package cli contains what the command-line programs have in common: exit statuses, usage errors,
+// text and JSON output, and the generator of the command reference. It must not contain the logic
+// of any command.
 package cli

@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// Panic is a recovered panic that follows from replicated state and input alone, so that every
-// validator meets it at the same place.
+// Panic is a recovered panic that depends only on replicated state and input, so every validator
+// encounters it at the same point.
 type Panic struct {
 	Value any
 	Stack string // for the log
@@ -15,14 +15,15 @@ type Panic struct {
 
 func (p *Panic) Error() string { return fmt.Sprint(p.Value) }
 
-// maxFrames is how many frames of a panicking stack Contain looks at.
+// maxFrames is the number of stack frames that Contain inspects.
 const maxFrames = 64
 
 // Contain classifies the result of recover, and must be called by the deferred function that
 // recovered it. It returns nil if there was no panic.
 //
-// A Fault, and any panic raised by the storage layer, may be this node's alone. Treating it as the
-// outcome of a transaction or a view would fork the node, so Contain panics again, with a Fault.
+// A Fault, and any panic raised by the storage layer, may be local to this node. Treating it as the
+// outcome of a transaction or a view would make the node diverge, so Contain panics again with a
+// Fault.
 func Contain(recovered any) *Panic {
 	switch p := recovered.(type) {
 	case nil:
@@ -39,8 +40,8 @@ func Contain(recovered any) *Panic {
 	return &Panic{recovered, stack}
 }
 
-// origin returns the stack of the first panic of this goroutine, and whether the innermost frame
-// of this module on it belongs to the ledger. Callbacks of the ledger's scans do not.
+// origin returns the stack of this goroutine's first panic, and whether its innermost frame in this
+// module belongs to the ledger. A callback invoked by a ledger scan does not count as the ledger.
 func origin() (stack string, inStorage bool) {
 	pcs := make([]uintptr, maxFrames)
 	frames := runtime.CallersFrames(pcs[:runtime.Callers(1, pcs)])

@@ -13,9 +13,9 @@ import (
 	"unicode"
 )
 
-// TestAnchors: a link into a page names a heading that the page has.
+// TestAnchors checks that every link fragment names an existing heading.
 func TestAnchors(t *testing.T) {
-	faults, err := lost(os.DirFS(repoRoot))
+	faults, err := brokenAnchors(os.DirFS(repoRoot))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -24,9 +24,9 @@ func TestAnchors(t *testing.T) {
 	}
 }
 
-// TestPlantedAnchors has links that lead somewhere, and two that do not.
+// TestPlantedAnchors checks the rule on valid links and two broken ones.
 func TestPlantedAnchors(t *testing.T) {
-	faults, err := lost(fstest.MapFS{
+	faults, err := brokenAnchors(fstest.MapFS{
 		"a.md": {Data: []byte("# What is `x`, y?\n" +
 			"[a](#what-is-x-y) [b](d/b.md#b_c) [c](#gone) [d](e.go#L5)")},
 		"d/b.md": {Data: []byte("## B_c\n[a](../a.md#what) [b](https://a.test/x.md#b)")},
@@ -40,12 +40,12 @@ func TestPlantedAnchors(t *testing.T) {
 }
 
 var (
-	anchorLink = regexp.MustCompile(`\]\(([^)#: ]*)#([^) ]+)\)`) // not of hosts
+	anchorLink = regexp.MustCompile(`\]\(([^)#: ]*)#([^) ]+)\)`) // excludes absolute URLs
 	heading    = regexp.MustCompile(`(?m)^#+ +(.+)$`)
 )
 
-// lost returns the links to headings that are not there.
-func lost(root fs.FS) (faults []string, err error) {
+// brokenAnchors returns the links to headings that do not exist.
+func brokenAnchors(root fs.FS) (faults []string, err error) {
 	headings := map[string][]string{}
 	err = fs.WalkDir(root, ".", func(page string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() || path.Ext(page) != ".md" {
@@ -73,9 +73,9 @@ func lost(root fs.FS) (faults []string, err error) {
 	return faults, err
 }
 
-// anchors are the names by which browsers find the headings of a page.
+// anchors returns the fragment identifiers of a page's headings.
 func anchors(root fs.FS, page string) (names []string) {
-	text, _ := fs.ReadFile(root, page) // a page that is not there has none
+	text, _ := fs.ReadFile(root, page) // a missing page has no anchors
 	for _, m := range heading.FindAllStringSubmatch(string(text), -1) {
 		names = append(names, strings.Map(func(r rune) rune {
 			switch {

@@ -10,8 +10,8 @@ import (
 	"golang.org/x/tools/go/packages"
 )
 
-// unreadFields are the fields of syntax nodes that the binder does not read, by the reason why that
-// is safe.
+// unreadFields lists the syntax node fields that the binder does not read, keyed by the reason why
+// that is safe.
 var unreadFields = map[string]string{
 	"the grammar leaves it to later phases of PostgreSQL": `
 		AlterSeqStmt.ForIdentity AlterTableCmd.Recurse ArrayExpr.* CaseExpr.* CoalesceExpr.*
@@ -41,8 +41,8 @@ var unreadFields = map[string]string{
 		Constraint.IsNoInherit GrantStmt.Behavior RangeVar.Inh RenameStmt.Behavior`,
 }
 
-// TestBinderReadsEveryClause: where the binder handles a kind of syntax node, it reads all of its
-// fields. One that it does not read is a clause that would be ignored without an error.
+// TestBinderReadsEveryClause checks that the binder reads all fields of each syntax node type that
+// it handles. An unread field is a clause that would be silently ignored.
 func TestBinderReadsEveryClause(t *testing.T) {
 	loaded, err := packages.Load(&packages.Config{
 		Mode: packages.NeedName | packages.NeedTypes | packages.NeedTypesInfo | packages.NeedSyntax,

@@ -13,15 +13,15 @@ import (
 	"testing/fstest"
 )
 
-// reservedPage has a table of registries, each with numbers that are reserved or free.
+// reservedPage contains a table of registries, each with reserved and free numbers.
 const reservedPage = "docs/spec/version3.md"
 
-// registry says where the code gives out the numbers of one row of that table.
+// registry specifies where the code assigns the numbers of one row of that table.
 type registry struct {
-	files  string // a pattern of names
-	within string // the part of a file that has them; "": all
-	item   string // one of them; its group is the number
-	// number makes the number of the nth item, from 0, where the group is not it.
+	files  string // a glob pattern
+	within string // the part of a file to search; empty for all of it
+	item   string // matches one item; its group captures the number
+	// number computes the number of the n-th item, counting from 0, if that is not the captured value.
 	number func(n int, group uint64) uint64
 }
 
@@ -63,7 +63,7 @@ var registries = map[string]registry{
 	},
 }
 
-// TestReserved: the code has no number that the page reserves or calls free.
+// TestReserved checks that the code uses no number that the page lists as reserved or free.
 func TestReserved(t *testing.T) {
 	faults, err := misused(os.DirFS(repoRoot), registries)
 	if err != nil {
@@ -74,7 +74,8 @@ func TestReserved(t *testing.T) {
 	}
 }
 
-// TestPlantedReserved takes numbers of the page, and has registries of which nothing is found.
+// TestPlantedReserved checks the rule on code that uses listed numbers, and on registries that
+// match nothing.
 func TestPlantedReserved(t *testing.T) {
 	faults, err := misused(fstest.MapFS{
 		reservedPage: {Data: []byte("| registry | reserved | next free |\n|---|---|---|\n" +
@@ -95,10 +96,11 @@ func TestPlantedReserved(t *testing.T) {
 
 var (
 	registryRow = regexp.MustCompile(`(?m)^\| (.+?) \|(.*)\|(.*)\|$`)
-	listed      = regexp.MustCompile("(?:^|,) (?:`([0-9a-f]{2})`|([0-9]+))") // it begins an item
+	// at the start of a list item
+	listed = regexp.MustCompile("(?:^|,) (?:`([0-9a-f]{2})`|([0-9]+))")
 )
 
-// misused returns the numbers of the page that the code has.
+// misused returns the numbers listed on the page that the code uses.
 func misused(root fs.FS, all map[string]registry) (faults []string, err error) {
 	page, err := fs.ReadFile(root, reservedPage)
 	if err != nil {
@@ -108,7 +110,7 @@ func misused(root fs.FS, all map[string]registry) (faults []string, err error) {
 	for _, row := range registryRow.FindAllStringSubmatch(string(page), -1)[1:] {
 		name := row[1]
 		delete(left, name)
-		taken, err := all[name].taken(root)
+		taken, err := all[name].assigned(root)
 		if err != nil {
 			return nil, err
 		}
@@ -131,8 +133,8 @@ func misused(root fs.FS, all map[string]registry) (faults []string, err error) {
 	return faults, nil
 }
 
-// taken returns the numbers that the code has given out.
-func (r registry) taken(root fs.FS) (map[uint64]bool, error) {
+// assigned returns the numbers that the code has assigned.
+func (r registry) assigned(root fs.FS) (map[uint64]bool, error) {
 	files, err := fs.Glob(root, r.files)
 	if err != nil {
 		return nil, err

@@ -8,7 +8,7 @@ import (
 // Enabled reports whether WEIR_LONG_TESTS is 1. Only then may a test assert an upper bound on time.
 func Enabled() bool { return os.Getenv("WEIR_LONG_TESTS") == "1" }
 
-// Require skips the test unless long tests are enabled. why says what makes it long.
+// Require skips the test unless long tests are enabled. why explains what makes it long.
 func Require(t testing.TB, why string) {
 	t.Helper()
 	if _, benchmark := t.(*testing.B); !benchmark && !Enabled() {

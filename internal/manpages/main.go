@@ -39,19 +39,19 @@ func main() {
 	}
 }
 
-// help is what a command says with --help.
+// help is the parsed --help output of a command.
 type help struct {
-	about    string            // the paragraph on top
-	sections map[string]string // by their titles
-	subs     []string          // names of commands below it
+	about    string            // the description at the top
+	sections map[string]string // by title
+	subs     []string          // names of the subcommands
 }
 
-// title begins a section, which ends with an empty line.
+// title matches the first line of a section.
 var title = regexp.MustCompile(`^([A-Z][A-Za-z ]+):$`)
 
-func read(text string) help {
+func parseHelp(text string) help {
 	h := help{sections: map[string]string{}}
-	in := "" // the section
+	in := "" // the current section
 	for l := range strings.Lines(text) {
 		l = strings.TrimRight(l, " \n")
 		if m := title.FindStringSubmatch(l); m != nil {
@@ -62,7 +62,7 @@ func read(text string) help {
 		case in == "":
 			h.about += l + "\n"
 		case l != "" && !strings.HasPrefix(l, " "):
-			in = "more" // the last line says how to see more help
+			in = "more" // the closing line about how to get more help
 		case l != "":
 			h.sections[in] += strings.TrimPrefix(l, "  ") + "\n"
 		}
@@ -76,14 +76,14 @@ func read(text string) help {
 	return h
 }
 
-// page writes the page of a program. run runs it.
+// page returns the manual page of a program. run executes the program with the given arguments.
 func page(name, date, source string, run func(args ...string) (string, error)) (string, error) {
 	text, err := run("--help")
 	if err != nil {
 		return "", err
 	}
-	top := read(text)
-	// "Weir keeps views": what it does is the rest of its first sentence.
+	top := parseHelp(text)
+	// The summary is the first sentence without the program's name.
 	does, _, _ := strings.Cut(strings.ReplaceAll(top.about, "\n", " "), ". ")
 	if first, rest, _ := strings.Cut(does, " "); strings.EqualFold(first, name) {
 		does = rest
@@ -108,13 +108,13 @@ func page(name, date, source string, run func(args ...string) (string, error)) (
 	return b.String(), nil
 }
 
-// command writes about a command and those below it.
+// command writes the subsections for a command and its subcommands.
 func command(b *strings.Builder, path []string, run func(args ...string) (string, error)) error {
 	text, err := run(append(path[:len(path):len(path)], "--help")...)
 	if err != nil {
 		return err
 	}
-	h := read(text)
+	h := parseHelp(text)
 	usage, _, _ := strings.Cut(h.sections["Usage"], "\n")
 	fmt.Fprintf(b, ".SS %s\n%s\n", escape(usage), escape(h.about))
 	b.WriteString(options(h.sections["Flags"]))
@@ -129,7 +129,7 @@ func command(b *strings.Builder, path []string, run func(args ...string) (string
 	return nil
 }
 
-// option is a flag with what it takes, and what it does.
+// option matches a flag with its argument, and its description.
 var option = regexp.MustCompile(`^ *(-\S.*?)  +(\S.*)$`)
 
 func options(text string) string {
@@ -137,7 +137,7 @@ func options(text string) string {
 	for l := range strings.Lines(text) {
 		l = strings.TrimSuffix(l, "\n")
 		if m := option.FindStringSubmatch(l); m == nil {
-			b.WriteString(escape(strings.TrimSpace(l)) + "\n") // the line above goes on
+			b.WriteString(escape(strings.TrimSpace(l)) + "\n") // continuation line
 		} else if !strings.HasPrefix(m[1], "-h, ") {
 			fmt.Fprintf(&b, ".TP\n.B %s\n%s\n", escape(m[1]), escape(m[2]))
 		}
@@ -149,7 +149,7 @@ func verbatim(text string) string {
 	return ".PP\n.nf\n" + escape(strings.TrimSuffix(text, "\n")) + "\n.fi\n"
 }
 
-// escape writes text so that man shows it as it is.
+// escape escapes text for roff.
 func escape(text string) string {
 	text = strings.NewReplacer(`\`, `\e`, "-", `\-`, "~", `\(ti`, "^", `\(ha`).Replace(text)
 	lines := strings.Split(text, "\n")

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// TestPage writes the page of a program with one command.
+// TestPage generates the page of a program with one subcommand.
 func TestPage(t *testing.T) {
 	says := map[string]string{
 		"--help": "Pump moves water. It needs some.\n\nUsage:\n  pump [command]\n\n" +

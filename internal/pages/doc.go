@@ -1,7 +1,7 @@
-// Package pages has no code but its tests, which do what the pages for users say: they type every
-// command of README.md and docs/ as it is printed, in order, and compare what is shown after it.
+// Package pages tests the documentation. Its tests run every command of README.md and docs/
+// verbatim and in order, and compare the output with what the page shows. It has no other code.
 //
-// Each reader has a home, a folder and a network of their own: the usual ports are free there, /srv
-// and /mnt are empty, and all processes end with the test. That takes Linux with user namespaces;
-// elsewhere the commands are not run.
+// Each simulated reader runs in a sandbox with its own home, working directory and network
+// namespace. The default ports are free there, /srv and /mnt are empty, and all processes exit with
+// the test. This requires Linux with user namespaces; elsewhere the commands are not run.
 package pages

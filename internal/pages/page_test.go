@@ -8,30 +8,30 @@ import (
 	"testing"
 )
 
-// step is something that a page has its reader do: a command, or a file to save.
+// step is an instruction on a page: a command to run, or a file to save.
 type step struct {
 	page string
 	line int
 	text string   // the command, or the file's text
-	file string   // name of the file; "": it is a command
-	in   string   // what is typed into the command
-	out  []string // what the page shows after it
+	file string   // name of the file; empty for a command
+	in   string   // standard input of the command
+	out  []string // the output that the page shows
 }
 
 var (
 	fence = regexp.MustCompile("^```([a-z]*)$")
-	// indented is a command in a block without fences.
+	// indented matches a command in an indented code block.
 	indented = regexp.MustCompile("^    (weir|go) [a-z]")
-	// saved is the end of the paragraph before a file.
+	// saved matches the end of a paragraph that introduces a file.
 	saved = regexp.MustCompile("\\b(?:as|in) `([^` ]+)`:$")
-	// prompt is that of psql.
+	// prompt matches the prompt of psql.
 	prompt = regexp.MustCompile(`^weir[-=(]> ?`)
 )
 
 // psql runs the statements of a page about SQL.
 const psql = "psql -v ON_ERROR_STOP=1 -h 127.0.0.1 -p 9347 -U weir weir"
 
-// read returns the steps of a page, named from the top of the repository.
+// read returns the steps of a page, whose path is relative to the repository root.
 func read(t *testing.T, page string) []step {
 	text, err := os.ReadFile(path.Join("../..", page))
 	if err != nil {
@@ -74,8 +74,8 @@ func steps(page string, lines []string) (all []step) {
 	return all
 }
 
-// commands reads a block of commands. One goes on while a quotation is open or a line ends in a
-// backslash.
+// commands parses a block of commands. A command continues while a quote is open or a line ends
+// with a backslash.
 func commands(page string, at int, block []string) (all []step) {
 	more := false
 	for i, l := range block {
@@ -91,8 +91,8 @@ func commands(page string, at int, block []string) (all []step) {
 	return all
 }
 
-// quoted reports whether a quotation is open at the end of a command. Quotes in comments do not
-// count.
+// quoted reports whether a quote is still open at the end of a command, ignoring quotes in
+// comments.
 func quoted(command string) bool {
 	var open, before rune
 	comment := false
@@ -114,8 +114,8 @@ func quoted(command string) bool {
 	return open != 0
 }
 
-// session reads a block as a terminal shows it: commands behind "$ ", what is typed into psql
-// behind its prompt, and output.
+// session parses a terminal transcript: commands after "$ ", psql input after its prompt, and
+// output.
 func session(page string, at int, block []string) (all []step) {
 	for i, l := range block {
 		if text, ok := strings.CutPrefix(l, "$ "); ok {
@@ -135,7 +135,7 @@ func session(page string, at int, block []string) (all []step) {
 	return all
 }
 
-// TestSteps shows what is read from a page.
+// TestSteps checks the parsing of a page.
 func TestSteps(t *testing.T) {
 	page := "    weir bench\n\nSave it as `a/b.csv`:\n\n```\nx\n1\n```\n\n```sql\nSELECT 1\n```\n" +
 		"```sh\n# so\nls -l \\\n  a\nweir sql -c \"SELECT\n  '1\"   # it's one\ntrue\n```\n" +

@@ -19,12 +19,12 @@ import (
 	"weir/internal/longtest"
 )
 
-// readers follow pages one after the other, each reader at home.
+// readers lists the simulated readers. Each follows its pages in order, in its own sandbox.
 var readers = []struct {
 	name  string
-	first []string // what they have done of README.md, by the commands' beginnings
+	first []string // prefixes of the README.md commands to run first
 	pages []string
-	needs []string // programs beside Go and sh
+	needs []string // required programs other than Go and sh
 }{
 	{
 		"newcomer", nil,
@@ -137,8 +137,8 @@ var readers = []struct {
 	},
 }
 
-// skipped are commands that are not run, by their beginnings. They have to parse all the same:
-// they are run with --help, or as something else that is said here.
+// skipped lists the prefixes of commands that are not run as written. They must still parse, so
+// they are run with --help or replaced by the given command.
 var skipped = []struct{ command, instead, why string }{
 	{"go test ./...", "go list ./...", "this test is one of them"},
 	{"scripts/test-long", "true", "this test is one of them"},
@@ -158,10 +158,10 @@ var skipped = []struct{ command, instead, why string }{
 	{"GRANT ", "true", "its roles are those of a real network; docs/operations/running.md grants"},
 }
 
-// running are commands that run until the reader stops them.
+// running lists the commands that run until the reader stops them.
 var running = []string{"weir dev", "weir start"}
 
-// alone are commands before which the page has its reader stop what runs.
+// alone lists the commands before which the reader must stop the running ones.
 var alone = []string{
 	"weir dev", "weir start", "weir testnet up", "weir prune", "weir restore",
 	"weir doctor --home /srv/weir --mend",
@@ -172,15 +172,15 @@ func begins(command string, with []string) bool {
 	return slices.ContainsFunc(with, func(w string) bool { return strings.HasPrefix(command, w) })
 }
 
-// TestPages does what the pages say.
+// TestPages runs the commands on the pages.
 func TestPages(t *testing.T) {
 	longtest.Require(t, "builds the binary and runs networks")
 	watchSources(t)
-	// There is no network where the pages are followed: what the build needs has to be here.
+	// The sandbox has no network access, so all modules must be downloaded first.
 	if out, err := exec.Command("go", "list", "-deps", "weir/cmd/weir").CombinedOutput(); err != nil {
 		t.Skipf("the modules that Weir needs are not here: %s", out)
 	}
-	gopath := t.TempDir() // of all readers, so that the binary is linked once
+	gopath := t.TempDir() // shared by all readers, so that the binary is linked once
 	for _, r := range readers {
 		t.Run(r.name, func(t *testing.T) {
 			for _, program := range append(r.needs, "sh") {
@@ -199,7 +199,7 @@ func TestPages(t *testing.T) {
 	}
 }
 
-// watchSources looks at every source file, so that go test does not take an old result when the
+// watchSources stats every source file, so that go test does not reuse a cached result after the
 // binary has changed.
 func watchSources(t *testing.T) {
 	err := filepath.WalkDir("../..", func(path string, d fs.DirEntry, err error) error {
@@ -216,7 +216,7 @@ func watchSources(t *testing.T) {
 	}
 }
 
-// TestEveryPageIsRead finds pages with commands that no reader follows.
+// TestEveryPageIsRead fails for pages with commands that no reader runs.
 func TestEveryPageIsRead(t *testing.T) {
 	known := []string{"docs/operations/halted.md"} // needs a faulty release: see TestHaltedDocument
 	for _, r := range readers {
@@ -237,7 +237,7 @@ func TestEveryPageIsRead(t *testing.T) {
 	}
 }
 
-// follow takes the steps in a fresh folder and compares what comes of them.
+// follow runs the steps in a new directory and checks their results.
 func follow(t *testing.T, gopath string, all []step) {
 	dir := t.TempDir()
 	if err := os.WriteFile(filepath.Join(dir, "script"), script(dir, all), 0o600); err != nil {
@@ -248,33 +248,33 @@ func follow(t *testing.T, gopath string, all []step) {
 			t.Fatal(err)
 		}
 	}
-	cmd := room(dir)
+	cmd := sandbox(dir)
 	if cmd == nil {
 		t.Skip("there are no namespaces on " + runtime.GOOS)
 	}
 	cmd.Env = append(cmd.Env, environment(t, dir, gopath)...)
 	var out, errOut bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &out, &errOut
-	runtime.LockOSThread() // the room ends with the thread that opened it
+	runtime.LockOSThread() // the sandbox dies with the thread that started it
 	defer runtime.UnlockOSThread()
 	if err := cmd.Start(); err != nil {
 		t.Skipf("this machine gives no namespaces: %v", err)
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Minute)
 	defer cancel()
-	defer context.AfterFunc(ctx, func() { _ = cmd.Process.Kill() })() // it may have ended
+	defer context.AfterFunc(ctx, func() { _ = cmd.Process.Kill() })() // it may have exited
 	err := cmd.Wait()
-	if cmd.ProcessState.ExitCode() == noRoom {
+	if cmd.ProcessState.ExitCode() == noSandbox {
 		t.Skipf("this machine gives no room: %s", errOut.String())
 	}
 	if errOut.Len() > 0 || err != nil {
 		t.Errorf("the shell says: %v\n%s", err, errOut.String())
 	}
-	judge(t, dir, all, out.String())
+	checkSteps(t, dir, all, out.String())
 }
 
-// environment is that of a reader who has built Weir before: with Go's caches, and a home that is
-// as good as new.
+// environment returns the environment of a reader who has built Weir before: warm Go caches, but an
+// otherwise empty home.
 func environment(t *testing.T, dir, gopath string) []string {
 	caches, err := exec.Command("go", "env", "GOCACHE", "GOMODCACHE").Output()
 	if err != nil {
@@ -284,7 +284,7 @@ func environment(t *testing.T, dir, gopath string) []string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	// A reader's own module reads go.mod files that no build of Weir has fetched.
+	// A reader's own module needs go.mod files that building Weir does not fetch.
 	if out, err := exec.Command("go", "mod", "graph").CombinedOutput(); err != nil {
 		t.Logf("go mod graph: %v\n%s", err, out)
 	}
@@ -296,13 +296,14 @@ func environment(t *testing.T, dir, gopath string) []string {
 	}
 }
 
-// noRoom is the exit status of a room that cannot be furnished.
-const noRoom = 75
+// noSandbox is the exit status of a sandbox that cannot be set up.
+const noSandbox = 75
 
-// The shell marks where the output of a step begins, and how it ended.
+// The shell prints mark before the output of each step and before its exit status.
 const mark = "\x1e"
 
-// preamble lets the folder stand for the checkout, where go is run; so no page writes there.
+// preamble substitutes the reader's directory for the checkout, in which only go is run, so that no
+// page writes into the checkout.
 const preamble = `cd "$DIR/folder"
 go() {
 	if [ "$PWD" = "$DIR/folder" ]; then (cd "$CHECKOUT" && command go "$@"); else command go "$@"; fi
@@ -319,7 +320,7 @@ answers() {
 } >/dev/null 2>&1
 `
 
-// script writes the steps for a shell.
+// script returns a shell script that runs the steps.
 func script(dir string, all []step) []byte {
 	var b bytes.Buffer
 	fmt.Fprintf(&b, "DIR='%s'\n%s", dir, preamble)
@@ -345,13 +346,13 @@ func script(dir string, all []step) []byte {
 	return b.Bytes()
 }
 
-// uncomment takes the comment from the end of a command.
+// uncomment removes a trailing comment from a command.
 func uncomment(command string) string {
 	command, _, _ = strings.Cut(command, " # ")
 	return strings.TrimSpace(command)
 }
 
-// instead is the command that is run for one that a page shows.
+// instead returns the command that is actually run for a step.
 func instead(s step) string {
 	for _, skip := range skipped {
 		if !strings.HasPrefix(s.text, skip.command) && !strings.HasPrefix(s.in, skip.command) {
@@ -365,8 +366,8 @@ func instead(s step) string {
 	return s.text
 }
 
-// judge compares how the steps ended, and what they printed, with the pages.
-func judge(t *testing.T, dir string, all []step, out string) {
+// checkSteps compares the exit status and output of each step with the page.
+func checkSteps(t *testing.T, dir string, all []step, out string) {
 	parts := strings.Split(out, mark)
 	if len(parts) != 2*len(all)+1 {
 		t.Errorf("%d steps of %d were taken", len(parts)/2, len(all))
@@ -387,8 +388,8 @@ func judge(t *testing.T, dir string, all []step, out string) {
 	}
 }
 
-// passing is what differs from run to run.
-var passing = []struct {
+// volatileOutput lists the parts of the output that differ between runs.
+var volatileOutput = []struct {
 	is *regexp.Regexp
 	as string
 }{
@@ -400,13 +401,13 @@ var passing = []struct {
 	{regexp.MustCompile(`\s+`), " "},
 }
 
-// fits reports whether the lines that a page shows are those that were printed. "..." stands for
-// any lines, and empty ones do not count.
+// fits reports whether the printed lines match those on the page. "..." matches any lines, and
+// empty lines are ignored.
 func fits(shown, printed []string) bool {
 	plain := func(lines []string) string {
 		var b strings.Builder
 		for _, l := range lines {
-			for _, p := range passing {
+			for _, p := range volatileOutput {
 				l = p.is.ReplaceAllString(l, p.as)
 			}
 			if l = strings.TrimSpace(l); l != "" {

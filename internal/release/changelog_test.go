@@ -9,7 +9,8 @@ import (
 	"weir/node"
 )
 
-// TestChangelogBeginsWithThisVersion: whoever raises the version says what it brings.
+// TestChangelogBeginsWithThisVersion checks that the changelog has an entry for the current
+// version.
 func TestChangelogBeginsWithThisVersion(t *testing.T) {
 	b, err := os.ReadFile("../../CHANGELOG.md")
 	if err != nil {
@@ -21,7 +22,8 @@ func TestChangelogBeginsWithThisVersion(t *testing.T) {
 	}
 }
 
-// TestInstallingNamesThisVersion: its commands name files of the release.
+// TestInstallingNamesThisVersion checks that the installation commands name the files of the
+// current release.
 func TestInstallingNamesThisVersion(t *testing.T) {
 	b, err := os.ReadFile("../../docs/start/installing.md")
 	if err != nil {

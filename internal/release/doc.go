@@ -1,3 +1,4 @@
-// Package release tries what scripts/release writes, as somebody who has nothing but its files. It
-// is no part of any program.
+// Package release tests what is shipped to users: the files that scripts/release builds, the module
+// that scripts/publish-as publishes, the changelog and the third-party licences. It contains only
+// tests.
 package release

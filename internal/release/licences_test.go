@@ -16,22 +16,21 @@ import (
 	"testing"
 )
 
-// FORMER PACKAGE licences keeps LICENSES-THIRD-PARTY: the licences of all modules that Weir's
-// programs are built from, and of the libraries of the console, which go with every copy of them.
-// Its test fails when a dependency has come or changed, and writes the file again with -rewrite. It
-// is no part of any program.
+// This file maintains LICENSES-THIRD-PARTY, which is shipped with every binary. It contains the
+// licences of all modules that the binaries link and of the console's libraries. The test fails
+// when a dependency is added or changed; run it with -rewrite to regenerate the file.
 
 var rewrite = flag.Bool("rewrite", false, "write LICENSES-THIRD-PARTY anew")
 
 const file = "../../LICENSES-THIRD-PARTY"
 
-// module is a module with the licences that its folder holds.
+// module is a dependency with the licence files in its directory.
 type module struct {
 	Path, Version, Dir string
 	texts              []string
 }
 
-// names of licences by words that only they have, the longest texts first.
+// names identifies each licence by a distinctive phrase, with the longest licences first.
 var names = []struct{ name, words string }{
 	{"FTL", "choice of exactly one of the following two licenses: * the freetype license"},
 	{"Apache-2.0", "apache license version 2.0"},
@@ -49,7 +48,7 @@ var names = []struct{ name, words string }{
 	{"Unlicense", "free and unencumbered software released into the public domain"},
 }
 
-// TestLicences: the file has every module of the programs, in its version, with its licence.
+// TestLicences checks that the file lists every linked module with its version and licence.
 func TestLicences(t *testing.T) {
 	mods, err := modules("weir/cmd/weir", "weir/cmd/weir-bench", "weir/cmd/weir-edge")
 	if err != nil {
@@ -72,10 +71,11 @@ func TestLicences(t *testing.T) {
 	}
 }
 
-// modules lists what programs are built from, in order, but for Weir itself.
+// modules returns the sorted dependencies of the given programs, excluding Weir itself.
 func modules(programs ...string) ([]*module, error) {
 	cmd := exec.Command("go", append([]string{"list", "-deps", "-json=Module"}, programs...)...)
-	cmd.Env = append(os.Environ(), "GOOS=linux", "GOARCH=amd64", "CGO_ENABLED=1") // the same anywhere
+	// independent of the host
+	cmd.Env = append(os.Environ(), "GOOS=linux", "GOARCH=amd64", "CGO_ENABLED=1")
 	out, err := cmd.Output()
 	if err != nil {
 		return nil, fmt.Errorf("go list: %w", err)
@@ -100,7 +100,7 @@ func modules(programs ...string) ([]*module, error) {
 	}), nil
 }
 
-// scripts lists the libraries of the console, one in each folder NAME-VERSION.
+// scripts returns the libraries of the console, each of which is in a directory NAME-VERSION.
 func scripts(dir string) (out []*module, err error) {
 	all, err := os.ReadDir(dir)
 	if err != nil {
@@ -117,8 +117,8 @@ func scripts(dir string) (out []*module, err error) {
 	return out, nil
 }
 
-// read reads the licences of a module, some of which are in a folder of their own. Those of Eclipse
-// may be taken under its Distribution License, which is BSD-3-Clause and has a file beside them.
+// read reads the licence files of a module, which may be in a subdirectory. Eclipse modules may be
+// used under the Eclipse Distribution License, which is BSD-3-Clause and has its own file.
 func (m *module) read() error {
 	var files []string
 	for _, words := range []string{"[Ll][Ii][Cc][Ee][Nn]*", "COPYING*", "NOTICE*", "edl-v*"} {
@@ -128,7 +128,7 @@ func (m *module) read() error {
 		}
 		files = append(files, at...)
 	}
-	// Modules of Eclipse come under two licences to choose from. Weir takes the one that is BSD's.
+	// Eclipse modules are dual-licensed. Weir chooses the BSD licence.
 	if chosen := filepath.Join(m.Dir, "edl-v10"); exists(chosen) {
 		files = []string{chosen}
 	}
@@ -158,7 +158,7 @@ func exists(file string) bool {
 	return err == nil
 }
 
-// nameOf names the licence of a module.
+// nameOf returns the name of a module's licence.
 func (m *module) nameOf() string {
 	words := strings.ToLower(strings.Join(strings.Fields(strings.Join(m.texts, "\n")), " "))
 	words = strings.ReplaceAll(words, "license, version", "license version")
@@ -170,7 +170,8 @@ func (m *module) nameOf() string {
 	return ""
 }
 
-// write lists the modules, then each text once with those that it is of.
+// write lists the modules, followed by each distinct licence text and the modules that it applies
+// to.
 func write(t *testing.T, mods []*module) string {
 	var b strings.Builder
 	b.WriteString("Weir's programs contain these modules. The texts of their licences follow.\n\n")

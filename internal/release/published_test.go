@@ -15,13 +15,14 @@ import (
 	"weir/internal/longtest"
 )
 
-// FORMER PACKAGE published tries what scripts/publish-as writes, as somebody who has never seen
-// this checkout: go get, go install and a program of one's own.
+// This file tests the output of scripts/publish-as from the viewpoint of a user without this
+// checkout: go get, go install, and a program that imports the module.
 
-// path is one that go fetches with git alone. git reads it from a folder, and nothing else.
+// path is a module path that go fetches with plain git, which the test redirects to a local
+// directory.
 const path = "github.com/them/weir"
 
-// program verifies an answer, or rather tells what is wrong with one.
+// program is a user's program that calls the verifier and prints why a proof is invalid.
 const program = `package main
 
 import (
@@ -36,8 +37,8 @@ func main() {
 }
 `
 
-// TestPublished publishes the repository under a path of its own in a git repository, and uses it
-// from outside.
+// TestPublished publishes the module under another path in a git repository, and uses it from
+// outside.
 func TestPublished(t *testing.T) {
 	longtest.Require(t, "compiles a second copy of the repository")
 	for _, tool := range []string{"git", "perl", "tar"} {
@@ -46,19 +47,19 @@ func TestPublished(t *testing.T) {
 		}
 	}
 	origin, home := t.TempDir(), t.TempDir()
-	version := fmt.Sprintf("v0.0.%d", time.Now().Unix()) // of which nothing is in the module cache
-	publishedDo(t, "", nil, "../../scripts/publish-as", path, origin)
-	publishedDo(t, origin, nil, "git", "init", "-q")
-	publishedDo(t, origin, nil, "git", "add", "-A")
-	publishedDo(t, origin, nil, "git", "-c", "user.name=them", "-c", "user.email=them@example.org",
+	version := fmt.Sprintf("v0.0.%d", time.Now().Unix()) // not yet in the module cache
+	runIn(t, "", nil, "../../scripts/publish-as", path, origin)
+	runIn(t, origin, nil, "git", "init", "-q")
+	runIn(t, origin, nil, "git", "add", "-A")
+	runIn(t, origin, nil, "git", "-c", "user.name=them", "-c", "user.email=them@example.org",
 		"commit", "-qm", "Weir")
-	publishedDo(t, origin, nil, "git", "tag", version)
+	runIn(t, origin, nil, "git", "tag", version)
 
-	// What Weir depends on is in the module cache, since this test was built with it. Another module
-	// also reads go.mod files that no build needs.
-	publishedDo(t, "", nil, "go", "mod", "graph")
-	cache := strings.TrimSpace(publishedDo(t, "", nil, "go", "env", "GOMODCACHE"))
-	t.Cleanup(func() { forget(t, cache) })
+	// Weir's dependencies are in the module cache, since this test was built with them. An importing
+	// module also reads go.mod files that no build needs.
+	runIn(t, "", nil, "go", "mod", "graph")
+	cache := strings.TrimSpace(runIn(t, "", nil, "go", "env", "GOMODCACHE"))
+	t.Cleanup(func() { removeFromCache(t, cache) })
 	env := []string{
 		"GOPROXY=file://" + filepath.ToSlash(cache) + "/cache/download", "GOPRIVATE=" + path,
 		"GOSUMDB=off", "GOBIN=" + filepath.Join(home, "bin"), "GOWORK=off", "GIT_ALLOW_PROTOCOL=file",
@@ -72,15 +73,15 @@ func TestPublished(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(own, "main.go"), []byte(program), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	publishedDo(t, own, env, "go", "mod", "init", "example.org/own")
-	publishedDo(t, own, env, "go", "get", path+"/client/verdict@"+version)
-	if out := publishedDo(t, own, env, "go", "run", "."); !strings.HasPrefix(out, "refused") {
+	runIn(t, own, env, "go", "mod", "init", "example.org/own")
+	runIn(t, own, env, "go", "get", path+"/client/verdict@"+version)
+	if out := runIn(t, own, env, "go", "run", "."); !strings.HasPrefix(out, "refused") {
 		t.Errorf("the program says %q", out)
 	}
 	// links faster
-	publishedDo(t, home, env, "go", "install", "-ldflags=-s", path+"/cmd/weir@"+version)
+	runIn(t, home, env, "go", "install", "-ldflags=-s", path+"/cmd/weir@"+version)
 
-	// go has made a zip of the module, in the layout of a proxy: from there it comes without git.
+	// go has zipped the module in the layout of a proxy, from which it can be fetched without git.
 	proxy := filepath.Join(home, "proxy")
 	module := filepath.FromSlash(path)
 	err := os.CopyFS(filepath.Join(proxy, module), os.DirFS(filepath.Join(cache, "cache", "download",
@@ -88,18 +89,18 @@ func TestPublished(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	forget(t, cache)
+	removeFromCache(t, cache)
 	env = append(env, "GOPRIVATE=", "GIT_ALLOW_PROTOCOL=none", "GOBIN="+filepath.Join(home, "zip"),
 		"GOPROXY=file://"+filepath.ToSlash(proxy)+",file://"+filepath.ToSlash(cache)+"/cache/download")
-	publishedDo(t, home, env, "go", "install", "-ldflags=-s", path+"/cmd/weir@"+version)
-	out := publishedDo(t, home, []string{"HOME=" + home}, filepath.Join(home, "zip", "weir"), "demo")
+	runIn(t, home, env, "go", "install", "-ldflags=-s", path+"/cmd/weir@"+version)
+	out := runIn(t, home, []string{"HOME=" + home}, filepath.Join(home, "zip", "weir"), "demo")
 	if !strings.Contains(out, "flipped: refused") {
 		t.Errorf("weir demo says %s", out)
 	}
 }
 
-// forget takes what was published out of the module cache.
-func forget(t *testing.T, cache string) {
+// removeFromCache removes the published module from the module cache.
+func removeFromCache(t *testing.T, cache string) {
 	t.Helper()
 	them := filepath.Dir(filepath.FromSlash(path))
 	gone := []string{filepath.Join(cache, them), filepath.Join(cache, "cache", "download", them)}
@@ -107,7 +108,7 @@ func forget(t *testing.T, cache string) {
 	if err != nil {
 		t.Error(err)
 	}
-	for _, f := range infos { // it names the repository beside it
+	for _, f := range infos { // it names the cached repository next to it
 		if b, err := os.ReadFile(f); err == nil && bytes.Contains(b, []byte(path)) {
 			gone = append(gone, f, strings.TrimSuffix(f, ".info"), strings.TrimSuffix(f, "info")+"lock")
 		}
@@ -117,7 +118,7 @@ func forget(t *testing.T, cache string) {
 			if err != nil || !d.IsDir() {
 				return err
 			}
-			return os.Chmod(at, 0o700) // modules are kept without the right to write
+			return os.Chmod(at, 0o700) // the module cache is read-only
 		})
 		if err = errors.Join(err, os.RemoveAll(f)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			t.Error(err)
@@ -125,8 +126,8 @@ func forget(t *testing.T, cache string) {
 	}
 }
 
-// publishedDo runs a command and returns what it prints.
-func publishedDo(t *testing.T, dir string, env []string, name string, args ...string) string {
+// runIn runs a command in dir with extra environment variables, and returns its output.
+func runIn(t *testing.T, dir string, env []string, name string, args ...string) string {
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), name, args...)
 	cmd.Dir, cmd.Env = dir, append(os.Environ(), env...)

@@ -1,6 +1,7 @@
-// Package suites shows that programs written for PostgreSQL run unchanged. It has tests alone:
+// Package suites tests that applications written for PostgreSQL run unchanged. It contains only
+// tests:
 //
-//	isolation_test.go     sessions side by side: each order of their steps gives what it gives on
-//	                      PostgreSQL, or 40001 (testdata/isolation)
+//	isolation_test.go     concurrent sessions: each interleaving has the same outcome as on
+//	                      PostgreSQL, or fails with 40001 (testdata/isolation)
 //	public/               runs public test suites on PostgreSQL and on Weir: scripts/suites
 package suites

@@ -18,11 +18,11 @@ import (
 	"weir/stream/streamtest/postgres"
 )
 
-// levels are the isolation levels, the weakest first.
+// levels lists the isolation levels, weakest first.
 var levels = []string{"READ COMMITTED", "REPEATABLE READ", "SERIALIZABLE"}
 
-// TestIsolationOnPostgres checks that the scenarios say what PostgreSQL does. With -rewrite it
-// writes that down.
+// TestIsolationOnPostgres checks that the recorded outcomes match PostgreSQL. With -rewrite, it
+// records them.
 func TestIsolationOnPostgres(t *testing.T) {
 	rewrite := flag.Lookup("rewrite").Value.String() == "true"
 	c := postgres.Start(t)
@@ -30,7 +30,7 @@ func TestIsolationOnPostgres(t *testing.T) {
 	dsn := fmt.Sprintf("host=%s port=%s user=weir dbname=postgres",
 		filepath.Dir(c.Conn().RemoteAddr().String()), port)
 	datadriven.Walk(t, "testdata/isolation", func(t *testing.T, path string) {
-		w := newWorld(t, dsn)
+		w := newRunner(t, dsn)
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
 			if d.Cmd == "tables" {
 				w.must(t, d.Input)
@@ -43,7 +43,7 @@ func TestIsolationOnPostgres(t *testing.T) {
 				for _, order := range s.recorded() {
 					got := w.run(t, s, level, order)
 					text := got.String()
-					// Of a deadlock either session may be the victim.
+					// Either session may be the victim of a deadlock.
 					victim := strings.Contains(text, "40P01")
 					if !rewrite && victim && known.allow(levels[i:], order, got) {
 						text = known[level][order]
@@ -66,8 +66,8 @@ func TestIsolation(t *testing.T) {
 	for _, path := range files {
 		t.Run(filepath.Base(path), func(t *testing.T) {
 			t.Parallel()
-			w := newWorld(t, n.DSN("weir"))
-			var wrong []string // datadriven ends a file at its first failure
+			w := newRunner(t, n.DSN("weir"))
+			var wrong []string // datadriven would stop at the first failure
 			datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
 				if d.Cmd == "tables" {
 					w.must(t, d.Input)
@@ -93,7 +93,7 @@ func TestIsolation(t *testing.T) {
 	}
 }
 
-// outcome is what each session was shown, and what is in the tables afterwards.
+// outcome is the results that each session saw, and the final contents of the tables.
 type outcome struct {
 	sessions map[byte]string
 	end      string
@@ -107,7 +107,7 @@ func (o outcome) String() string {
 	return strings.Join(append(parts, "end "+o.end), "; ")
 }
 
-// recorded is what PostgreSQL does: level -> order -> outcome.
+// recorded maps isolation level and interleaving to the outcome on PostgreSQL.
 type recorded map[string]map[string]string
 
 func parseRecorded(text string) recorded {
@@ -124,13 +124,13 @@ func parseRecorded(text string) recorded {
 	return known
 }
 
-// atCommit is a row that was shown and then refused by COMMIT, where PostgreSQL waits and
-// refuses at once.
+// atCommit matches an insert that succeeds and then fails at COMMIT, where PostgreSQL would block
+// and fail the insert itself.
 var atCommit = regexp.MustCompile(`INSERT 0 1, (error 23)`)
 
-// allow says whether an outcome is one of PostgreSQL's for the same order, at this level or at a
-// stricter one, or for the sessions one after the other. Sessions that ended with 40001 or 40P01
-// may be taken out of the order: it is then as if they had never been.
+// allow reports whether an outcome is one that PostgreSQL produces for the same interleaving, at
+// this or a stricter level, or for a serial execution. Sessions that failed with 40001 or 40P01 may
+// be removed from the interleaving, as if they had never run.
 func (known recorded) allow(levels []string, order string, got outcome) bool {
 	left, rest := order, outcome{sessions: map[byte]string{}, end: got.end}
 	for name, shown := range got.sessions {
@@ -150,8 +150,8 @@ func (known recorded) allow(levels []string, order string, got outcome) bool {
 	return false
 }
 
-// serial returns the orders in which sessions come one after the other, but for those in which one
-// comes before another that had ended when it began.
+// serial returns the serial orders of the sessions that respect real-time order: no session
+// precedes one that had finished before it began.
 func serial(order string) []string {
 	if order == "" {
 		return []string{""}
@@ -182,8 +182,8 @@ func sortedKeys[V any](m map[byte]V) []byte {
 	return keys
 }
 
-// must runs statements that prepare a scenario.
-func (w *world) must(t *testing.T, text string) {
+// must runs the setup statements of a scenario.
+func (w *runner) must(t *testing.T, text string) {
 	t.Helper()
 	if _, err := w.control.Exec(context.Background(), text).ReadAll(); err != nil {
 		t.Fatalf("%s: %v", text, err)

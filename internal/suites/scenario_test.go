@@ -13,13 +13,13 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 )
 
-// scenario is a command "orders" of a file: sessions of one transaction each, whose steps are taken
-// in several orders.
+// scenario is an "orders" command of a test file. It defines sessions of one transaction each, and
+// the interleavings in which their steps run.
 //
-//	reset DELETE FROM t; INSERT INTO t VALUES (1)      before each order
+//	reset DELETE FROM t; INSERT INTO t VALUES (1)      before each interleaving
 //	a SELECT n FROM t                                  a step of session a; COMMIT is its last
 //	b UPDATE t SET n = 2
-//	end SELECT * FROM t                                what is compared afterwards
+//	end SELECT * FROM t                                the final state to compare
 //	in abab ba                                         the next step of a, of b, ...; then the rest
 type scenario struct {
 	reset, end string
@@ -61,7 +61,7 @@ func parseScenario(t *testing.T, d *datadriven.TestData) *scenario {
 	return s
 }
 
-// recorded are the orders, and what is left of each without some of its sessions.
+// recorded returns the interleavings, and their variants with some sessions removed.
 func (s *scenario) recorded() []string {
 	var all []string
 	names := sortedKeys(s.steps)
@@ -81,26 +81,26 @@ func (s *scenario) recorded() []string {
 	return all
 }
 
-// world runs scenarios on a server.
-type world struct {
+// runner runs scenarios on a server.
+type runner struct {
 	control  *pgconn.PgConn
-	sessions map[byte]*player
+	sessions map[byte]*session
 	dsn      string
-	blind    bool // the server cannot say who waits
+	blind    bool // the server cannot report which sessions are blocked
 }
 
-// player is a session.
-type player struct {
+// session is one session of a scenario.
+type session struct {
 	conn    *pgconn.PgConn
 	steps   []string
 	next    int
 	shown   []string
 	failed  bool
-	running chan string // the result of a step that is under way
+	running chan string // receives the result of the step in progress
 }
 
-func newWorld(t *testing.T, dsn string) *world {
-	return &world{control: connect(t, dsn), sessions: map[byte]*player{}, dsn: dsn}
+func newRunner(t *testing.T, dsn string) *runner {
+	return &runner{control: connect(t, dsn), sessions: map[byte]*session{}, dsn: dsn}
 }
 
 func connect(t *testing.T, dsn string) *pgconn.PgConn {
@@ -113,74 +113,75 @@ func connect(t *testing.T, dsn string) *pgconn.PgConn {
 	return c
 }
 
-// run takes the steps in this order. A session that waits for another takes its next steps when it
-// can.
-func (w *world) run(t *testing.T, s *scenario, level, order string) outcome {
+// run executes the steps in the given order. A blocked session runs its next steps once it is
+// unblocked.
+func (w *runner) run(t *testing.T, s *scenario, level, order string) outcome {
 	t.Helper()
 	w.must(t, s.reset)
-	players := map[byte]*player{}
+	sessions := map[byte]*session{}
 	for _, name := range sortedKeys(s.steps) {
 		if !strings.Contains(order, string(name)) {
 			continue
 		}
 		if w.sessions[name] == nil {
 			c := connect(t, w.dsn)
-			// Who closes a circle is told soon, and not the one that has waited for longer.
+			// Detect deadlocks quickly, so that the victim is the session that closes the cycle rather than
+			// the one that has waited longest.
 			exec(c, "SET deadlock_timeout = '100ms'")
-			w.sessions[name] = &player{conn: c}
+			w.sessions[name] = &session{conn: c}
 		}
 		p := w.sessions[name]
 		p.steps, p.next, p.shown, p.failed, p.running = s.steps[name], 0, nil, false, nil
-		players[name] = p
+		sessions[name] = p
 		if got := exec(p.conn, "BEGIN ISOLATION LEVEL "+level); got != "BEGIN" {
 			t.Fatalf("BEGIN: %s", got)
 		}
 	}
 	todo := order
 	for todo != "" {
-		// The first step whose session does not wait.
+		// Pick the first step whose session is not blocked.
 		at := strings.IndexFunc(todo, func(name rune) bool {
-			return players[byte(name)].running == nil
+			return sessions[byte(name)].running == nil
 		})
 		if at < 0 {
-			w.settle(t, players)
+			w.settle(t, sessions)
 			continue
 		}
-		p := players[todo[at]]
+		p := sessions[todo[at]]
 		todo = todo[:at] + todo[at+1:]
 		if !p.failed {
 			p.begin(p.steps[p.next])
 			p.next++
 		}
-		w.settle(t, players)
+		w.settle(t, sessions)
 	}
-	busy := func(name byte) bool { return players[name].running != nil }
-	for slices.ContainsFunc(sortedKeys(players), busy) {
-		w.settle(t, players)
+	busy := func(name byte) bool { return sessions[name].running != nil }
+	for slices.ContainsFunc(sortedKeys(sessions), busy) {
+		w.settle(t, sessions)
 	}
 	got := outcome{sessions: map[byte]string{}, end: exec(w.control, s.end)}
-	for name, p := range players {
+	for name, p := range sessions {
 		got.sessions[name] = strings.Join(p.shown, ", ")
 	}
 	return got
 }
 
-func (p *player) begin(text string) {
+func (p *session) begin(text string) {
 	running := make(chan string, 1)
 	p.running = running
 	go func() { running <- exec(p.conn, text) }()
 }
 
 // catches reports whether a savepoint catches the error of the last step.
-func (p *player) catches() bool {
+func (p *session) catches() bool {
 	return p.next < len(p.steps) && strings.HasPrefix(p.steps[p.next], "ROLLBACK TO")
 }
 
-// settle returns when each session is at rest or waits for another one.
-func (w *world) settle(t *testing.T, players map[byte]*player) {
+// settle waits until every session is idle or blocked.
+func (w *runner) settle(t *testing.T, sessions map[byte]*session) {
 	t.Helper()
-	for _, name := range sortedKeys(players) {
-		p := players[name]
+	for _, name := range sortedKeys(sessions) {
+		p := sessions[name]
 		for began := time.Now(); p.running != nil; {
 			select {
 			case got := <-p.running:
@@ -190,23 +191,23 @@ func (w *world) settle(t *testing.T, players map[byte]*player) {
 					p.failed = true
 					exec(p.conn, "ROLLBACK")
 				}
-				// Others may have waited for this one.
-				w.settle(t, players)
+				// Finishing this step may have unblocked other sessions.
+				w.settle(t, sessions)
 				return
 			case <-time.After(5 * time.Millisecond):
 			}
 			if time.Since(began) > time.Minute {
 				t.Fatalf("session %c does not end", name)
 			}
-			if w.waits(p, time.Since(began)) {
+			if w.isBlocked(p, time.Since(began)) {
 				break
 			}
 		}
 	}
 }
 
-// waits says whether a session waits for another one.
-func (w *world) waits(p *player, since time.Duration) bool {
+// isBlocked reports whether a session is waiting for another one.
+func (w *runner) isBlocked(p *session, since time.Duration) bool {
 	if !w.blind {
 		params := [][]byte{[]byte(strconv.Itoa(int(p.conn.PID())))}
 		r := w.control.ExecParams(context.Background(),
@@ -240,7 +241,7 @@ func exec(c *pgconn.PgConn, text string) string {
 	return "[" + strings.Join(rows, ", ") + "]"
 }
 
-// joined has a space between the values of a row.
+// joined inserts a space between the values of a row.
 func joined(row [][]byte) [][]byte {
 	var out [][]byte
 	for i, value := range row {

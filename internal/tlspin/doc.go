@@ -1,8 +1,7 @@
-// Package tlspin makes the TLS settings of a client that trusts certificates one by one, so that
-// organisations need no authority in common.
+// Package tlspin implements certificate pinning for TLS clients, so that organisations need no
+// common certificate authority. It also attaches API tokens to requests.
 //
-//	a PEM file -> Config -> *tls.Config
-//
-// A server is trusted if it shows one of the certificates itself, whatever name it has, or one that
-// they have signed for its name. Nobody else is, not even whom the machine trusts.
+// A server is trusted if it presents one of the pinned certificates, regardless of host name, or a
+// certificate for its host name that chains to one of them. The system's root certificates are
+// never trusted.
 package tlspin

@@ -7,10 +7,11 @@ import (
 	"strings"
 )
 
-// Tokens are what nodes are shown, by their URLs; that of "" is for those that have none.
+// Tokens maps node URLs to API tokens. The entry for "" applies to nodes without their own.
 type Tokens map[string]string
 
-// Add reads what weir token create prints, for some nodes or for all.
+// Add adds a token, as printed by weir token create, for the given nodes or, if there are none, for
+// all.
 func (t *Tokens) Add(text string, nodes []string) error {
 	text = strings.TrimSpace(text)
 	if !strings.HasPrefix(text, "weir_") || strings.ContainsAny(text, " \r\n") {
@@ -28,8 +29,8 @@ func (t *Tokens) Add(text string, nodes []string) error {
 	return nil
 }
 
-// Authorize adds its token to a request to a node, if there is one, and refuses to send it in the
-// clear to another machine.
+// Authorize adds the node's token, if any, to a request. It refuses to send a token unencrypted to
+// another machine.
 func (t Tokens) Authorize(r *http.Request, node string) error {
 	token, ok := t[node]
 	if !ok {

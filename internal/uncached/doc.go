@@ -1,4 +1,4 @@
-// Package uncached reads files past the cache of the operating system, to measure a disk and what
-// depends on it. It works on Linux; elsewhere its functions return errors.ErrUnsupported. It never
-// changes a file.
+// Package uncached reads files with direct I/O, bypassing the page cache of the operating system,
+// to benchmark disks. It works only on Linux; elsewhere its functions return errors.ErrUnsupported.
+// It must never modify a file.
 package uncached

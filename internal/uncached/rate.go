@@ -11,22 +11,23 @@ import (
 	"unsafe"
 )
 
-// ReadBytes is the length of a read of Rate: that of the fullest page of state.
+// ReadBytes is the size of each read by Rate, which is the maximum size of a state page.
 const ReadBytes = 32 << 10
 
-// alignment is what such reads ask of their memory.
+// alignment is the buffer alignment that direct I/O requires.
 const alignment = 4096
 
-// ErrEmpty says that no file is as long as a read.
+// ErrEmpty reports that no file has at least ReadBytes bytes.
 var ErrEmpty = errors.New("there is nothing to read")
 
-// Rate reads at random places of files for a time, so many reads at once, and returns how many it
-// made in a second. Files that are gone are passed over: a running store deletes some.
+// Rate reads at random offsets of the files for the given duration, with the given number of
+// concurrent readers, and returns the reads per second. It skips files that no longer exist, since
+// a running store deletes some.
 //
-// Errors: ErrEmpty, errors.ErrUnsupported, those of the disk.
+// It returns ErrEmpty, errors.ErrUnsupported or an I/O error.
 func Rate(paths []string, readers int, during time.Duration) (perSecond int, err error) {
 	var files []*os.File
-	var places []int64 // of each file
+	var blocks []int64 // number of aligned blocks in each file
 	defer func() {
 		for _, f := range files {
 			err = errors.Join(err, f.Close())
@@ -42,7 +43,7 @@ func Rate(paths []string, readers int, during time.Duration) (perSecond int, err
 			return 0, err
 		}
 		if f != nil {
-			files, places = append(files, f), append(places, info.Size()/ReadBytes)
+			files, blocks = append(files, f), append(blocks, info.Size()/ReadBytes)
 		}
 	}
 	if len(files) == 0 {
@@ -57,7 +58,7 @@ func Rate(paths []string, readers int, during time.Duration) (perSecond int, err
 			b = b[-uintptr(unsafe.Pointer(&b[0]))%alignment:][:ReadBytes]
 			for more := true; more; more = errs[i] == nil && time.Since(begin) < during {
 				f := rand.N(len(files))
-				_, errs[i] = files[f].ReadAt(b, ReadBytes*rand.N(places[f]))
+				_, errs[i] = files[f].ReadAt(b, ReadBytes*rand.N(blocks[f]))
 				reads.Add(1)
 			}
 		})

@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// TestRate: a file is read if it has the length of a read, and one that is gone does no harm.
+// TestRate checks that a file of ReadBytes bytes is read, and that a missing file is ignored.
 func TestRate(t *testing.T) {
 	for size, want := range map[int]error{ReadBytes - 1: ErrEmpty, ReadBytes: nil} {
 		path := filepath.Join(t.TempDir(), "table")

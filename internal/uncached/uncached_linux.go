@@ -7,16 +7,16 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// open opens a file for reads that neither use the cache nor disturb it.
+// open opens a file for direct I/O.
 func open(path string) (*os.File, error) {
 	f, err := os.OpenFile(path, os.O_RDONLY|unix.O_DIRECT, 0)
-	if errors.Is(err, unix.EINVAL) { // the file system has no such reads
+	if errors.Is(err, unix.EINVAL) { // the file system does not support O_DIRECT
 		err = errors.ErrUnsupported
 	}
 	return f, err
 }
 
-// Forget takes a file out of the cache, as far as it is on the disk.
+// Forget drops the clean pages of a file from the page cache.
 func Forget(path string) error {
 	f, err := os.Open(path)
 	if err != nil {

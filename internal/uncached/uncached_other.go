@@ -9,5 +9,5 @@ import (
 
 func open(string) (*os.File, error) { return nil, errors.ErrUnsupported }
 
-// Forget cannot take a file out of the cache here.
+// Forget is not supported on this system.
 func Forget(string) error { return errors.ErrUnsupported }

@@ -15,7 +15,7 @@ import (
 
 var shots = flag.String("shots", "", "write pictures of the page into this directory")
 
-// TestPage opens the page from the disk in a real browser and gives it files, as a person does.
+// TestPage opens the page from disk in a real browser and selects files in it, as a user would.
 func TestPage(t *testing.T) {
 	b := browser.Open(t, "")
 	dir := t.TempDir()
@@ -56,7 +56,7 @@ func TestPage(t *testing.T) {
 			"foreign", put("other.json", foreign), put("bills.weir", bills),
 			"This proof is from another network.",
 		},
-		{"question", genesis, put("rome.weir", worded(bills, other)), "it gives another plan"},
+		{"question", genesis, put("rome.weir", withSQLText(bills, other)), "it gives another plan"},
 		{"nonsense", genesis, put(hostile, []byte("<b>")), "This is not a proof."},
 		{"again", genesis, put("bills.weir", bills), "1 of 1 validator signed it."},
 	} {
@@ -90,14 +90,14 @@ func eval(b *browser.Page, expression string) string {
 	return fmt.Sprint(b.Run(expression))
 }
 
-// until waits for an expression to have a text in it.
+// until waits until the value of an expression contains want.
 func until(b *browser.Page, expression, want string) {
 	b.T.Helper()
 	quoted, _ := json.Marshal(want)
 	b.Until("String(" + expression + ").includes(" + string(quoted) + ")")
 }
 
-// screenshot writes a picture of the whole page, on a screen of a width, light or dark.
+// screenshot saves an image of the entire page at a given width and colour scheme.
 func screenshot(b *browser.Page, file string, width int, scheme string) {
 	b.T.Helper()
 	b.Ask("Emulation.setDeviceMetricsOverride", map[string]any{

@@ -9,7 +9,8 @@ import (
 
 //go:generate ../../client/verify/wasm/build .
 
-// Files are what a page needs to check evidence: verify-worker.js, wasm_exec.js, verify.wasm.gz.
+// Files contains what a page needs to verify proofs: verify-worker.js, wasm_exec.js and
+// verify.wasm.gz.
 //
 //go:embed verify-worker.js wasm_exec.js verify.wasm.gz
 var Files embed.FS
@@ -17,8 +18,8 @@ var Files embed.FS
 //go:embed page/page.html page/page.css page/page.js
 var parts embed.FS
 
-// Page is the page that checks evidence without a server: one file of HTML. Version names the
-// release that it is from.
+// Page returns a self-contained HTML page that verifies proof files without a server. version is
+// the release that it displays.
 func Page(version string) []byte {
 	style, script := read(parts, "page/page.css"), read(parts, "page/page.js")
 	policy := "default-src 'none'; style-src " + hashOf(style) + "; script-src " + hashOf(script) +
@@ -31,7 +32,8 @@ func Page(version string) []byte {
 	return []byte(fill.Replace(read(parts, "page/page.html")))
 }
 
-// hashOf names an embedded script or style in a policy, which allows no others.
+// hashOf returns the Content Security Policy source expression that allows an inline script or
+// style.
 func hashOf(text string) string {
 	sum := sha256.Sum256([]byte(text))
 	return "'sha256-" + base64.StdEncoding.EncodeToString(sum[:]) + "'"
@@ -40,7 +42,7 @@ func hashOf(text string) string {
 func read(from embed.FS, name string) string {
 	b, err := from.ReadFile(name)
 	if err != nil {
-		panic(err) // it is embedded
+		panic(err) // embedded files always exist
 	}
 	return string(b)
 }

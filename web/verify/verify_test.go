@@ -17,7 +17,7 @@ import (
 	"weir/client/verify/refusal"
 )
 
-// The greatest sizes of the program in bytes, as it is and as it is sent.
+// The maximum sizes of the module in bytes, uncompressed and compressed.
 const (
 	maxProgram = 16_000_000
 	maxPacked  = 3_600_000
@@ -38,15 +38,15 @@ func TestSize(t *testing.T) {
 
 const genesisFile = "testdata/genesis.json"
 
-// worded gives the evidence about bills in Oslo another text, which must be as long: no signature
-// covers it.
-func worded(bills []byte, text string) []byte {
+// withSQLText replaces the SQL text in the proof file about bills in Oslo with another of the same
+// length. No signature covers the text.
+func withSQLText(bills []byte, text string) []byte {
 	return bytes.Replace(bills, []byte("SELECT * FROM bills WHERE city = 'Oslo'"), []byte(text), 1)
 }
 
-// evidence is the recorded evidence of the first release, spoiled in some places, and that of the
-// specification, which is of another network.
-func evidence(t *testing.T) (files [][]byte) {
+// proofFiles returns the recorded proof files of the first release, corrupted variants of them, and
+// the specification's vectors, which belong to another network.
+func proofFiles(t *testing.T) (files [][]byte) {
 	t.Helper()
 	bills, err := os.ReadFile("../../node/testdata/v1/bills.weir")
 	if err != nil {
@@ -60,7 +60,7 @@ func evidence(t *testing.T) (files [][]byte) {
 		"SELECT 1 FROM bills; DROP TABLE bills;;", "DELETE FROM bills WHERE city = 'Oslo'; ",
 		"WITH b AS (TABLE bills) DELETE FROM b; ", "                                       ",
 	} {
-		files = append(files, worded(bills, text))
+		files = append(files, withSQLText(bills, text))
 	}
 	for at := 40; at < len(bills); at += 150 {
 		spoiled := bytes.Clone(bills)
@@ -82,7 +82,7 @@ func evidence(t *testing.T) (files [][]byte) {
 	return files
 }
 
-// answer is what the program says.
+// answer is the JSON response of the module.
 type answer struct {
 	Verdict *verdict.Verdict
 	Error   *struct{ Kind, Message string }
@@ -100,7 +100,7 @@ func TestProgram(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	files, dir := evidence(t), t.TempDir()
+	files, dir := proofFiles(t), t.TempDir()
 	for _, name := range []string{"verify.wasm.gz", "wasm_exec.js"} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(read(Files, name)), 0o600); err != nil {
 			t.Fatal(err)

@@ -11,7 +11,8 @@ import (
 	"weir/internal/browser"
 )
 
-// TestWorker runs the worker as a console does: over HTTP, under its strict policy.
+// TestWorker runs the worker as the console does: over HTTP, under its strict Content Security
+// Policy.
 func TestWorker(t *testing.T) {
 	b := browser.Open(t, "")
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

@@ -216,7 +216,7 @@ func (w *walk) link(l *Link) error {
 	}
 	from := h.Height + 1
 	if l.Long() {
-		if err := w.vouched(l); err != nil {
+		if err := w.verifyLongLink(l); err != nil {
 			return err
 		}
 		from = h.Height

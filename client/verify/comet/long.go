@@ -6,8 +6,9 @@ import (
 	"weir/client/verify/refusal"
 )
 
-// Long reports whether the link skips changes of the validator set: its header names its own set as
-// the next one too. That set has signed it, and so has the old one, which was in charge before.
+// Long reports whether the link skips changes of the validator set, which is the case if its header
+// names its own set as the next one too. Such a header must be signed both by that set and by the
+// previously trusted one.
 func (l *Link) Long() bool {
 	return bytes.Equal(l.Header.ValidatorsHash, l.Header.NextValidatorsHash)
 }
@@ -22,13 +23,15 @@ func (c *Chain) Long() bool {
 	return false
 }
 
-// vouched verifies a long link: its header is signed by more than 2/3 of its own set, and by more
-// than 2/3 of the power of the set in charge, which counts with the power that it had there.
+// verifyLongLink verifies that the header of a long link is signed by more than 2/3 of its own
+// validator set, and by more than 2/3 of the currently trusted set, weighted by the voting power in
+// the trusted set.
 //
-// So whoever does not hold 2/3 of the old keys needs an honest old validator. That one signs only a
-// header whose set is the real one, and then 2/3 of the real set have signed it. The third of an
-// old set that CometBFT's light client takes is never enough.
-func (w *walk) vouched(l *Link) error {
+// An attacker with less than 2/3 of the old keys therefore needs the signature of an honest old
+// validator. That validator signs only a header with the real validator set, which then implies
+// that 2/3 of the real set have signed. The 1/3 of an old set that CometBFT's light client accepts
+// for skipping is never sufficient.
+func (w *walk) verifyLongLink(l *Link) error {
 	if err := w.comesNext(&l.Header); err != nil {
 		return err
 	}
@@ -45,8 +48,8 @@ func (w *walk) vouched(l *Link) error {
 	return nil
 }
 
-// PowerIn adds up the power that the validators who signed for the block have in another set. The
-// commit is one of the first set, in which each key stands once.
+// PowerIn returns the total voting power, in the set other, of the validators that signed for the
+// block. The commit must belong to the set signers, whose keys are unique.
 func (c *Commit) PowerIn(signers, other Set) (power int64) {
 	powers := make(map[[KeySize]byte]int64, len(other))
 	for i := range other {
@@ -60,7 +63,7 @@ func (c *Commit) PowerIn(signers, other Set) (power int64) {
 	return power
 }
 
-// enough reports whether more than 2/3 have signed.
+// enough reports whether signed is more than 2/3 of total.
 func enough(signed, total int64) bool {
 	return signed*3 > total*2 // no overflow: total <= MaxTotalPower
 }

@@ -13,9 +13,9 @@ import (
 	"weir/client/verify/wire"
 )
 
-// drift is a chain of sets in which one of seven validators is replaced at a time.
+// drift is a sequence of validator sets, each of which replaces one of seven validators.
 type drift struct {
-	keys signers // of everybody
+	keys signers // of all validators
 	sets []*types.ValidatorSet
 	root comet.Root
 }
@@ -36,7 +36,7 @@ func newDrift(changes int) *drift {
 	return d
 }
 
-// long is a long link to set i, signed by everybody in it whose key is among keys.
+// long returns a long link to set i, signed by each of its members whose key is in keys.
 func (d *drift) long(height int64, i int, keys signers) comet.Link {
 	set := d.sets[i]
 	return comet.Link{
@@ -48,7 +48,7 @@ func (d *drift) final(height int64, i int) comet.SignedHeader {
 	return signed(makeHeader(height, d.sets[i], d.sets[i]), d.sets[i], d.keys)
 }
 
-// without leaves out the keys of some validators.
+// without returns all keys except those of the given validators.
 func (d *drift) without(vals ...*types.Validator) signers {
 	keys := maps.Clone(d.keys)
 	for _, v := range vals {
@@ -57,8 +57,8 @@ func (d *drift) without(vals ...*types.Validator) signers {
 	return keys
 }
 
-// A long link skips as many changes as leave more than 2/3 of the old power: two of seven, not
-// three.
+// A long link may skip changes as long as more than 2/3 of the old power remains: two of seven, but
+// not three.
 func TestLongLink(t *testing.T) {
 	d := newDrift(4)
 	chain := comet.Chain{
@@ -72,13 +72,13 @@ func TestLongLink(t *testing.T) {
 	if !chain.Long() || (&comet.Chain{Final: chain.Final}).Long() {
 		t.Error("the chain does not know whether it has long links")
 	}
-	chain.Links = []comet.Link{d.long(30, 3, d.keys)} // 4 of 7 are left
+	chain.Links = []comet.Link{d.long(30, 3, d.keys)} // 4 of 7 remain
 	chain.Final = d.final(50, 3)
 	_, err = chain.Verify(&d.root)
 	wantCode(t, err, refusal.Power)
 }
 
-// longForgeries are what somebody may try who has keys, but not 2/3 of those of a set.
+// longForgeries lists attacks by a holder of some keys, but not of 2/3 of any set.
 var longForgeries = map[string]struct {
 	forge func(d *drift, c *comet.Chain)
 	want  refusal.Code
@@ -90,7 +90,7 @@ var longForgeries = map[string]struct {
 		c.Final = signed(makeHeader(30, thieves, thieves), thieves, keys)
 	}, refusal.Power},
 	"2/3 of the old set, not of the new one": {func(d *drift, c *comet.Chain) {
-		// Five old keys of seven, in a set where a great stranger keeps silent.
+		// Five of seven old keys, in a set whose dominant new validator does not sign.
 		mixed := append([]*types.Validator(nil), d.sets[0].Copy().Validators[:5]...)
 		great, _ := makeSet("great", 100)
 		set := types.NewValidatorSet(append(mixed, great.Validators...))
@@ -177,7 +177,8 @@ func TestLongLinkForged(t *testing.T) {
 	}
 }
 
-// Who left the set cannot vouch for it: with one old validator silent, two changes are too many.
+// Validators that have left cannot sign for the new set. If one remaining validator does not sign,
+// two changes are too many.
 func TestLongLinkOldKeysSilent(t *testing.T) {
 	d := newDrift(2)
 	both := d.sets[2].Validators[0]
@@ -192,7 +193,7 @@ func TestLongLinkOldKeysSilent(t *testing.T) {
 	wantCode(t, err, refusal.Power)
 }
 
-// TestLongLinkBytes flips bytes of a chain with a long link: none may pass.
+// TestLongLinkBytes flips bytes of a chain with a long link, and checks that no mutation verifies.
 func TestLongLinkBytes(t *testing.T) {
 	d := newDrift(2)
 	chain := comet.Chain{Links: []comet.Link{d.long(20, 2, d.keys)}, Final: d.final(30, 2)}
@@ -212,7 +213,8 @@ func TestLongLinkBytes(t *testing.T) {
 	}
 }
 
-// FuzzChainVerify changes a chain with a long link and looks for another final header.
+// FuzzChainVerify mutates a chain with a long link, and checks that no different final header
+// verifies.
 func FuzzChainVerify(f *testing.F) {
 	d := newDrift(2)
 	chain := comet.Chain{Links: []comet.Link{d.long(20, 2, d.keys)}, Final: d.final(30, 2)}

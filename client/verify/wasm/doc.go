@@ -1,11 +1,11 @@
-// Command wasm is the verifier for a browser: it judges an evidence file under a trust root, as
-// weir verify does.
+// Command wasm is the verifier for browsers. It verifies a proof file against a trust root, as weir
+// verify does.
 //
 //	web/verify/verify-worker.js ──► weirVerify(file, genesis, header) ──► client/verdict ──► JSON
 //
-// Built for js/wasm it registers that one function and waits; built for anything else it judges
-// files that are named on the command line, so that both can be compared. `go generate
-// ./web/verify` puts it where the console and weir verify --page have it from.
+// Built for js/wasm, it registers that function and waits. Built for any other platform, it
+// verifies the file named on the command line, so that tests can compare the two. `go generate
+// ./web/verify` builds the module that the console and weir verify --page embed.
 //
-// What it must never do: ask a node, or take the trust root from the file.
+// It must never contact a node, or take the trust root from the proof file.
 package main

@@ -19,7 +19,7 @@ func (sh Shell) checkCommand() *cobra.Command {
 		Example: "  weir edge check edge.toml",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			g, err := sh.gateway(args[0], &line{})
+			g, err := sh.gateway(args[0], &sourceFlags{})
 			if err != nil {
 				return err
 			}

@@ -1,3 +1,4 @@
-// Package edge has the commands of weir edge, which the small program weir-edge has too: the kinds
-// of sources that both know, flags in, text out. What a gateway does is in edge/gateway.
+// Package edge implements the commands of weir edge, which are shared by weir and the standalone
+// weir-edge binary. It parses flags, prints results, and registers the source types that both
+// binaries support. The gateway itself is in edge/gateway.
 package edge

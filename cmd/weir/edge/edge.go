@@ -17,25 +17,26 @@ import (
 	"weir/internal/term"
 )
 
-// Shell is what the commands need of the program.
+// Shell holds the dependencies that the enclosing binary provides to the commands.
 type Shell struct {
 	In       io.Reader
 	Out, Err io.Writer
 	Print    func(v any, text func()) error
-	JSON     func() bool // whether Print writes JSON
+	JSON     func() bool // reports whether Print writes JSON
 	HomeDir  func() (string, error)
 	NodeFlag func(cmd *cobra.Command, to *[]string)
-	// Connect returns a client of a network that the command line names.
+	// Connect returns a client for nodes named on the command line.
 	Connect func(nodes ...string) (*client.Client, error)
-	// LoadKey finds a key that the command line names.
+	// LoadKey loads a key named on the command line.
 	LoadKey func(name string) (*client.Key, error)
-	// Queues and Sinks are kinds that not every program has, by what their addresses begin with.
-	Queues map[string]source.Open
-	Sinks  map[string]sink.Open
-	Larger string // the program that has more kinds than this one
+	// ExtraSources and Sinks hold the connectors that only some binaries include, keyed by address
+	// scheme.
+	ExtraSources map[string]source.Open
+	Sinks        map[string]sink.Open
+	Larger       string // name of the binary that supports more connectors, if any
 }
 
-// Command is weir edge.
+// Command returns weir edge.
 func (sh Shell) Command() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "edge",
@@ -55,14 +56,14 @@ func (sh Shell) Command() *cobra.Command {
 	return cmd
 }
 
-// line are the flags of a gateway with one source.
-type line struct {
+// sourceFlags holds the flags that configure a single-source gateway without a file.
+type sourceFlags struct {
 	nodes     []string
 	role, key string
 	source    settings.Source
 }
 
-func (sh Shell) lineFlags(cmd *cobra.Command, l *line) {
+func (sh Shell) addSourceFlags(cmd *cobra.Command, l *sourceFlags) {
 	sh.NodeFlag(cmd, &l.nodes)
 	flags := cmd.Flags()
 	flags.StringVar(&l.key, "key", "weir", "name of the key in the home to sign with")
@@ -81,15 +82,18 @@ func (sh Shell) lineFlags(cmd *cobra.Command, l *line) {
 	flags.StringVar(&l.source.Gaps, "gaps", "", "relation that gets a row for each gap")
 }
 
-// read reads a file, or makes settings of an address and its flags.
-func (sh Shell) read(what string, l *line) (s *settings.Settings, file bool, err error) {
-	at, err := settings.Parse(what)
-	if _, found := os.Stat(what); found == nil || err != nil || filepath.Ext(what) == ".toml" {
-		s, err := settings.Read(what)
+// loadSettings reads a configuration file, or builds the settings from an address and flags.
+func (sh Shell) loadSettings(
+	fileOrAddress string, l *sourceFlags,
+) (s *settings.Settings, file bool, err error) {
+	at, err := settings.Parse(fileOrAddress)
+	if _, found := os.Stat(fileOrAddress); found == nil || err != nil ||
+		filepath.Ext(fileOrAddress) == ".toml" {
+		s, err := settings.Read(fileOrAddress)
 		return s, true, err
 	}
 	in := l.source
-	in.From, in.Key = what, l.key
+	in.From, in.Key = fileOrAddress, l.key
 	if in.Name == "" {
 		in.Name = at.Kind
 	}
@@ -97,9 +101,9 @@ func (sh Shell) read(what string, l *line) (s *settings.Settings, file bool, err
 	return s, false, err
 }
 
-// gateway makes one of what the command line names.
-func (sh Shell) gateway(what string, l *line) (*gateway.Gateway, error) {
-	s, file, err := sh.read(what, l)
+// gateway creates a gateway from a file name or an address.
+func (sh Shell) gateway(fileOrAddress string, l *sourceFlags) (*gateway.Gateway, error) {
+	s, file, err := sh.loadSettings(fileOrAddress, l)
 	if err != nil {
 		return nil, cli.Usage(err)
 	}
@@ -118,7 +122,8 @@ func (sh Shell) gateway(what string, l *line) (*gateway.Gateway, error) {
 	return g, nil
 }
 
-// connect returns a client of a network: one of a file brings its own certificates and token.
+// connect returns a client for a network. A configuration file may specify its own certificates and
+// token.
 func (sh Shell) connect(n settings.Network, file bool) (*client.Client, error) {
 	if !file || n.TLSCA == "" && n.TokenFile == "" {
 		return sh.Connect(n.Nodes...)
@@ -126,7 +131,7 @@ func (sh Shell) connect(n settings.Network, file bool) (*client.Client, error) {
 	return Connect(n)
 }
 
-// Connect returns a client of a network as settings describe it.
+// Connect returns a client for a network as configured by n.
 func Connect(n settings.Network) (*client.Client, error) {
 	c, err := client.New(n.Nodes...)
 	if err == nil && n.TLSCA != "" {
@@ -141,7 +146,7 @@ func Connect(n settings.Network) (*client.Client, error) {
 	return c, err
 }
 
-// log tells the operator a sentence on a line of its own.
+// log prints a one-line message for the operator.
 func (sh Shell) log(format string, args ...any) {
 	fmt.Fprintf(sh.Err, "weir edge: %s\n", term.Printable(fmt.Sprintf(format, args...)))
 }

@@ -20,14 +20,14 @@ import (
 	"weir/node/nodetest"
 )
 
-// desk runs commands with a home and a network.
-type desk struct {
+// fixture runs commands with a home and a network.
+type fixture struct {
 	t    *testing.T
 	home string
 	node string
 }
 
-func (d *desk) run(ctx context.Context, in io.Reader, args ...string) (out string, status int) {
+func (d *fixture) run(ctx context.Context, in io.Reader, args ...string) (out string, status int) {
 	var stdout, stderr bytes.Buffer
 	sh := &cli.Shell{Out: &stdout, Err: &stderr}
 	root := Shell{
@@ -62,7 +62,7 @@ to = ["plant.weights"]
 gaps = "plant.gaps"
 `
 
-// owner runs the statements of who owns the network.
+// owner starts a network, and returns a function that runs statements as its owner.
 func owner(t *testing.T) (n *nodetest.Network, exec func(sql string)) {
 	t.Helper()
 	if testing.Short() {
@@ -92,10 +92,10 @@ func owner(t *testing.T) (n *nodetest.Network, exec func(sql string)) {
 	}
 }
 
-// TestEdge does what a user does with a scale: check, try, enrol, run.
+// TestEdge follows the steps of a user who connects a scale: check, try, enrol and run.
 func TestEdge(t *testing.T) {
 	n, exec := owner(t)
-	d := &desk{t, t.TempDir(), n.URL()}
+	d := &fixture{t, t.TempDir(), n.URL()}
 	exec("CREATE ROLE scales")
 	exec("CREATE STREAM weights (kg numeric(8,2), item text, received timestamptz)")
 	file := filepath.Join(d.home, "edge.toml")
@@ -133,13 +133,13 @@ func TestEdge(t *testing.T) {
 		t.Error(sum, err)
 	}
 	out, status = d.run(t.Context(), nil, "spool", "check", filepath.Join(d.home, "spool", "scale-1"))
-	if status != 0 || !strings.HasPrefix(out, "0 records") { // all are in
+	if status != 0 || !strings.HasPrefix(out, "0 records") { // all records are committed
 		t.Error(status, out)
 	}
 }
 
-// weigh runs the gateway, weighs two things, and looks at the status meanwhile.
-func (d *desk) weigh(file string) {
+// weigh runs the gateway, sends two weighings, and checks the status while it runs.
+func (d *fixture) weigh(file string) {
 	t := d.t
 	in, scale := io.Pipe()
 	ended := make(chan string)
@@ -182,11 +182,11 @@ func (d *desk) weigh(file string) {
 	}
 }
 
-// TestOneLine: what a command was refused waits for the same command alone, and it says so. The
-// next one for another relation brings its own rows.
+// TestOneLine checks that rejected input stays spooled for the same command line, and that the
+// command reports this. A later command for another relation sends only its own rows.
 func TestOneLine(t *testing.T) {
 	n, exec := owner(t)
-	d := &desk{t, t.TempDir(), n.URL()}
+	d := &fixture{t, t.TempDir(), n.URL()}
 	key, err := client.HomeKeys(d.home).Create("scale")
 	if err != nil {
 		t.Fatal(err)

@@ -15,7 +15,7 @@ func (sh Shell) enrolCommand() *cobra.Command {
 		Example: "  weir edge enrol edge.toml",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			g, err := sh.gateway(args[0], &line{})
+			g, err := sh.gateway(args[0], &sourceFlags{})
 			if err != nil {
 				return err
 			}

@@ -3,7 +3,7 @@ package edge
 import "github.com/spf13/cobra"
 
 func (sh Shell) runCommand() *cobra.Command {
-	var l line
+	var l sourceFlags
 	cmd := &cobra.Command{
 		Use:   "run FILE|ADDRESS",
 		Short: "Run the gateway that a file describes, or one source",
@@ -21,6 +21,6 @@ func (sh Shell) runCommand() *cobra.Command {
 			return g.Run(cmd.Context())
 		},
 	}
-	sh.lineFlags(cmd, &l)
+	sh.addSourceFlags(cmd, &l)
 	return cmd
 }

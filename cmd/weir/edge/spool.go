@@ -18,7 +18,7 @@ func (sh Shell) spoolCommand() *cobra.Command {
 		Args:    cobra.NoArgs,
 		RunE:    cli.NeedSubcommand,
 	}
-	var mend bool
+	var repair bool
 	check := &cobra.Command{
 		Use:   "check DIR",
 		Short: "Read the spool of a source and say what is damaged",
@@ -29,30 +29,30 @@ func (sh Shell) spoolCommand() *cobra.Command {
 			"  weir edge spool check ~/.weir/spool/scale1 --mend",
 		Args: cobra.ExactArgs(1),
 		RunE: func(_ *cobra.Command, args []string) error {
-			r, err := spool.Check(args[0], mend)
+			r, err := spool.Check(args[0], repair)
 			if err != nil {
 				return err
 			}
-			err = sh.Print(r, func() { sh.printReport(r, mend) })
-			if err == nil && len(r.Damaged) > 0 && !mend {
+			err = sh.Print(r, func() { sh.printReport(r, repair) })
+			if err == nil && len(r.Damaged) > 0 && !repair {
 				err = cli.Silent(spool.ErrDamaged)
 			}
 			return err
 		},
 	}
-	check.Flags().BoolVar(&mend, "mend", false, "put a gap in the place of what is damaged")
+	check.Flags().BoolVar(&repair, "mend", false, "put a gap in the place of what is damaged")
 	cmd.AddCommand(check)
 	return cmd
 }
 
-func (sh Shell) printReport(r *spool.Report, mended bool) {
+func (sh Shell) printReport(r *spool.Report, repaired bool) {
 	fmt.Fprintf(sh.Out, "%d records in %d files can be read\n", r.Records, r.Files)
 	for _, d := range r.Damaged {
 		fmt.Fprintf(sh.Out, "records %d to %d cannot: %s is damaged\n", d.First, d.Last,
 			term.Printable(d.File))
 	}
 	switch {
-	case len(r.Damaged) > 0 && mended:
+	case len(r.Damaged) > 0 && repaired:
 		fmt.Fprintln(sh.Out, "a gap takes their place: the gateway can run again")
 	case len(r.Damaged) > 0:
 		fmt.Fprintln(sh.Out, "if there is no backup of the files, --mend puts a gap in their place")

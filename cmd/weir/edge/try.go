@@ -14,8 +14,8 @@ import (
 )
 
 func (sh Shell) tryCommand() *cobra.Command {
-	var l line
-	var most int
+	var l sourceFlags
+	var maxRows int
 	cmd := &cobra.Command{
 		Use:   "try FILE|ADDRESS",
 		Short: "Print the rows that sources would give, and send none",
@@ -25,7 +25,7 @@ func (sh Shell) tryCommand() *cobra.Command {
 			"  weir edge try edge.toml --rows 20",
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if most < 0 {
+			if maxRows < 0 {
 				return cli.Usagef("--rows must not be negative")
 			}
 			g, err := sh.gateway(args[0], &l)
@@ -36,25 +36,25 @@ func (sh Shell) tryCommand() *cobra.Command {
 			defer cancel()
 			shown := 0
 			return g.Try(ctx, func(t gateway.Tried) {
-				if most > 0 && shown == most {
+				if maxRows > 0 && shown == maxRows {
 					return
 				}
-				if shown++; shown == most {
+				if shown++; shown == maxRows {
 					defer cancel()
 				}
 				sh.printTried(&t)
 			})
 		},
 	}
-	sh.lineFlags(cmd, &l)
-	cmd.Flags().IntVar(&most, "rows", 0, "end after so many rows (default: never)")
+	sh.addSourceFlags(cmd, &l)
+	cmd.Flags().IntVar(&maxRows, "rows", 0, "end after so many rows (default: never)")
 	return cmd
 }
 
-// printTried prints a line: an object, or the columns with their values.
+// printTried prints one record, as a JSON object or as column=value pairs.
 func (sh Shell) printTried(t *gateway.Tried) {
 	if sh.JSON() {
-		_ = json.NewEncoder(sh.Out).Encode(t) // as fmt.Fprintf
+		_ = json.NewEncoder(sh.Out).Encode(t) // write errors are ignored, as with fmt.Fprintf
 		return
 	}
 	if t.Cause != "" {

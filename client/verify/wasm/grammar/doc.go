@@ -1,17 +1,18 @@
-// Command grammar makes the SQL parser fit for WebAssembly, where Go's compiler refuses a function
-// of more than 65,536 blocks, and goyacc has written the actions of all 3,400 rules into one.
+// Command grammar rewrites the SQL parser so that it compiles to WebAssembly. Go's WebAssembly
+// backend refuses a function with more than 65,536 blocks, and goyacc puts the actions of all 3,400
+// rules into one function.
 //
 //	module multigres ──► postgres.go in parts ──► DIR/go.mod, DIR/overlay.json ──► go build
 //
-// It writes beside the sources, never into them: a build with -modfile and -overlay sees the module
-// as it is, but for these files:
+// The command never modifies the module's sources. It writes an overlay, so that a build with
+// -modfile and -overlay sees these changes:
 //
-//	postgres.go   actions stand in functions of a hundred; tables have numbers as short as they fit
-//	ast/*.go      nodes do not describe themselves, which nobody asks for and which keeps 2 MB alive
+//	postgres.go   actions are split into functions of 100; tables use the smallest integer type
+//	ast/*.go      String methods are stubbed out; they are unused, but keep 2 MB of code alive
 //
-// Only the rules that a query can need keep their actions. A text with another statement ends in a
-// panic, which stream/sql/parse makes a refusal.
+// Only the rules that are reachable from a query keep their actions. Any other statement causes a
+// panic, which stream/sql/parse converts to an error.
 //
-// What it must never do: change what a query means. Its test parses the texts of all tests by the
-// original and by what it writes, and compares the trees.
+// The rewrite must never change the meaning of a query. Its test parses the SQL of all other tests
+// with both parsers and compares the syntax trees.
 package main

@@ -23,7 +23,7 @@ var (
 	inData     = regexp.MustCompile(`(?s)\n\n[^\n]+\n([^\n].*?)\n----\n`)
 )
 
-// textsOfTests are the SQL texts in the tests of all of Weir.
+// textsOfTests returns the SQL texts found in all tests of the repository.
 func textsOfTests(t *testing.T) (texts []string) {
 	t.Helper()
 	seen := map[string]bool{}
@@ -68,7 +68,8 @@ func textsOfTests(t *testing.T) (texts []string) {
 	return texts
 }
 
-// TestTrees: the grammar of browsers makes of each text what that of weir makes of it.
+// TestTrees checks that the browser's parser and the original produce the same syntax tree for each
+// text.
 func TestTrees(t *testing.T) {
 	longtest.Require(t, "compiles the SQL grammar a second time")
 	texts := textsOfTests(t)

@@ -9,13 +9,14 @@ import (
 	"strings"
 )
 
-// module is the one whose parser is made fit; its packages are those below.
+// module is the module whose parser is rewritten.
 const module = "github.com/multigres/multigres"
 
-// left are files that only tests of the module need.
-var left = map[string]bool{"test_helpers.go": true, "generate.go": true}
+// skippedFiles lists the files that only the module's own tests and generators need.
+var skippedFiles = map[string]bool{"test_helpers.go": true, "generate.go": true}
 
-// main writes into the directory $1: go build -modfile=$1/go.mod -overlay=$1/overlay.json.
+// main writes the overlay to directory $1, for go build -modfile=$1/go.mod
+// -overlay=$1/overlay.json.
 func main() {
 	if len(os.Args) != 2 {
 		fmt.Fprintln(os.Stderr, "usage: grammar DIR")
@@ -28,19 +29,19 @@ func main() {
 }
 
 func write(into string) error {
-	source, err := ask("list", "-m", "-f", "{{.Dir}}", module)
+	source, err := runGo("list", "-m", "-f", "{{.Dir}}", module)
 	if err != nil {
 		return err
 	}
-	root, err := ask("list", "-m", "-f", "{{.Dir}}")
+	root, err := runGo("list", "-m", "-f", "{{.Dir}}")
 	if err != nil {
 		return err
 	}
-	// Files of the module cache cannot be overlaid. So the module is said to lie in a directory that
-	// there is only in the overlay; its name does not get into the program.
-	const place = "client/verify/wasm/grammar/module"
+	// Files in the module cache cannot be overlaid, so the module is replaced by a directory that
+	// exists only in the overlay. The directory's name does not end up in the binary.
+	const virtualDir = "client/verify/wasm/grammar/module"
 	replace := map[string]string{
-		filepath.Join(root, place, "go.mod"): filepath.Join(source, "go.mod"),
+		filepath.Join(root, virtualDir, "go.mod"): filepath.Join(source, "go.mod"),
 	}
 	for _, dir := range []string{"go/common/parser", "go/common/parser/ast"} {
 		names, err := filepath.Glob(filepath.Join(source, dir, "*.go"))
@@ -49,14 +50,14 @@ func write(into string) error {
 		}
 		for _, name := range names {
 			base := filepath.Base(name)
-			if strings.HasSuffix(base, "_test.go") || left[base] {
+			if strings.HasSuffix(base, "_test.go") || skippedFiles[base] {
 				continue
 			}
 			to := filepath.Join(into, strings.ReplaceAll(dir, "/", "-")+"-"+base)
 			if err := rewrite(name, to); err != nil {
 				return err
 			}
-			replace[filepath.Join(root, place, dir, base)] = to
+			replace[filepath.Join(root, virtualDir, dir, base)] = to
 		}
 	}
 	overlay, err := json.Marshal(map[string]any{"Replace": replace})
@@ -75,11 +76,11 @@ func write(into string) error {
 			return err
 		}
 	}
-	_, err = ask("mod", "edit", "-replace", module+"=./"+place, filepath.Join(into, "go.mod"))
+	_, err = runGo("mod", "edit", "-replace", module+"=./"+virtualDir, filepath.Join(into, "go.mod"))
 	return err
 }
 
-// rewrite writes one file of the module as the build shall see it.
+// rewrite writes the overlay version of one file of the module.
 func rewrite(from, to string) error {
 	b, err := os.ReadFile(from)
 	if err != nil {
@@ -102,14 +103,14 @@ func rewrite(from, to string) error {
 		if text, err = split(narrow(text), needed); err != nil {
 			return err
 		}
-	} else if text, err = silent(text); err != nil {
+	} else if text, err = stubStringMethods(text); err != nil {
 		return err
 	}
 	return os.WriteFile(to, []byte(text), 0o600)
 }
 
-// ask runs the go command.
-func ask(args ...string) (string, error) {
+// runGo runs the go command and returns its output.
+func runGo(args ...string) (string, error) {
 	cmd := exec.Command("go", args...)
 	cmd.Stderr = os.Stderr
 	out, err := cmd.Output()

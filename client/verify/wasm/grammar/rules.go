@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-// A grammar has its rules in the order in which goyacc numbers them, from 1 on.
+// A grammar lists its rules in the order in which goyacc numbers them, starting at 1.
 type grammar []rule
 
 type rule struct {
@@ -22,7 +22,7 @@ var (
 	symbols  = regexp.MustCompile(`'[^']+'|\w+\s*:|%prec\s+\S+|\w+|[|;{]`)
 )
 
-// rulesOf reads the rules of a yacc file.
+// rulesOf parses the rules of a yacc file.
 func rulesOf(text string) (g grammar) {
 	text = comments.ReplaceAllString(strings.Split(text, "\n%%\n")[1], "")
 	var now rule
@@ -54,10 +54,11 @@ func rulesOf(text string) (g grammar) {
 	return g
 }
 
-// inAction finds braces, and what may have some that count for nothing.
+// inAction matches braces, and the literals and comments in which braces do not count.
 var inAction = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)+'|//.*|[{}]` + "|`[^`]*`")
 
-// endOfAction is where the Go code ends whose opening brace stands before text.
+// endOfAction returns the offset after the brace that closes an action. text starts after the
+// opening brace.
 func endOfAction(text string) int {
 	at := 0
 	for depth := 1; depth > 0; {
@@ -78,12 +79,11 @@ func endOfAction(text string) int {
 
 var lengths = regexp.MustCompile(`(?s)var yyR2 = \[\.\.\.\]int\{\s*\d+,(.*?),\s*\}`)
 
-// check compares the rules with the parser that goyacc made of them: how many there are, and how
-// long each is.
+// check compares the number of rules and their lengths with the tables of the generated parser.
 func (g grammar) check(parser string) error {
 	table := lengths.FindStringSubmatch(parser)
 	if table == nil {
-		return errors.New("goyacc writes another parser than this knows")
+		return errors.New("the output of goyacc has an unexpected form")
 	}
 	want := strings.Split(table[1], ",")
 	for i, r := range g {
@@ -97,7 +97,8 @@ func (g grammar) check(parser string) error {
 	return nil
 }
 
-// needed are the numbers of the rules that a text can need if only names a statement.
+// needed returns the numbers of the reachable rules, given that the nonterminal statement may
+// expand only to the nonterminal only.
 func (g grammar) needed(statement, only string) (map[string]bool, error) {
 	byName := map[string][]int{}
 	for i, r := range g {

@@ -7,10 +7,11 @@ import (
 	"strings"
 )
 
-// actionsAtOnce is how many actions one function has: the compiler takes some thousands.
-const actionsAtOnce = 100
+// actionsPerFunc is the number of actions per generated function. The compiler accepts a few
+// thousand.
+const actionsPerFunc = 100
 
-// The switch over all actions, as goyacc writes it.
+// The start and end of the switch over all actions, as goyacc writes it.
 const (
 	switchBegins = "\tswitch yynt {\n"
 	switchEnds   = "\t}\n\tgoto yystack /* stack new state and value */\n}\n"
@@ -21,24 +22,24 @@ var (
 	caseOfRule  = regexp.MustCompile(`(?m)^\tcase (\d+):\n`)
 )
 
-// An action is what happens when one of some rules is reduced.
+// An action is the code that runs when one of its rules is reduced.
 type action struct {
 	body  string
 	rules []string
 }
 
-// split puts the actions of the rules that are needed into functions of their own. They read and
-// write the variables that goyacc gives them by the same names. Equal actions become one.
+// split moves the actions of the needed rules into separate functions, which receive goyacc's
+// variables under their original names. Identical actions are merged.
 func split(source string, needed map[string]bool) (string, error) {
 	before, rest, ok := strings.Cut(source, switchBegins)
 	body, after, closed := strings.Cut(rest, switchEnds)
 	if !ok || !closed {
-		return "", errors.New("goyacc writes another parser than this knows")
+		return "", errors.New("the output of goyacc has an unexpected form")
 	}
 	kept, others := actionsOf(lineComment.ReplaceAllString(body, ""), needed)
 	var calls, functions strings.Builder
 	for n := 0; len(kept) > 0; n++ {
-		part := kept[:min(actionsAtOnce, len(kept))]
+		part := kept[:min(actionsPerFunc, len(kept))]
 		kept = kept[len(part):]
 		var rules []string
 		fmt.Fprintf(&functions, "\nfunc yyAction%d(yynt, yypt int, yyS []yySymType, yyVAL *yySymType, "+
@@ -57,7 +58,8 @@ func split(source string, needed map[string]bool) (string, error) {
 		"\t}\n\tif yyend >= 0 {\n\t\treturn yyend\n" + switchEnds + after + functions.String(), nil
 }
 
-// actionsOf are the actions in the body of the switch, and the rules whose actions are not needed.
+// actionsOf returns the needed actions in the body of the switch, and the numbers of the other
+// rules.
 func actionsOf(body string, needed map[string]bool) (kept []*action, others []string) {
 	found := caseOfRule.FindAllStringSubmatchIndex(body, -1)
 	same := map[string]*action{}
@@ -86,13 +88,13 @@ var (
 	longer    = regexp.MustCompile(`\d{5,}`)
 )
 
-// narrow gives the tables of the parser numbers of 16 bits where they fit, else of 32: Go's int has
-// 64 on WebAssembly, which makes a megabyte.
+// narrow changes the element type of the parser tables to int16 where possible, and to int32
+// otherwise. Go's int has 64 bits on WebAssembly, which would cost a megabyte.
 func narrow(source string) string {
-	is := map[string]bool{}
+	isTable := map[string]bool{}
 	source = tables.ReplaceAllStringFunc(source, func(table string) string {
 		m := tables.FindStringSubmatch(table)
-		is[m[1]] = true
+		isTable[m[1]] = true
 		kind := "]int16{"
 		if longer.MatchString(m[2]) {
 			kind = "]int32{"
@@ -102,12 +104,12 @@ func narrow(source string) string {
 	at := strings.Index(source, "func yyErrorMessage(")
 	var out strings.Builder
 	out.WriteString(source[:at])
-	wrap(&out, source[at:], is)
+	wrap(&out, source[at:], isTable)
 	return out.String()
 }
 
-// wrap converts what is read from a table to int: yyAct[n] becomes int(yyAct[n]).
-func wrap(out *strings.Builder, code string, is map[string]bool) {
+// wrap converts table reads to int: yyAct[n] becomes int(yyAct[n]).
+func wrap(out *strings.Builder, code string, isTable map[string]bool) {
 	for {
 		m := intoTable.FindStringSubmatchIndex(code)
 		if m == nil {
@@ -115,7 +117,7 @@ func wrap(out *strings.Builder, code string, is map[string]bool) {
 			return
 		}
 		out.WriteString(code[:m[0]])
-		if !is[code[m[2]:m[3]]] {
+		if !isTable[code[m[2]:m[3]]] {
 			out.WriteString(code[m[0]:m[1]])
 			code = code[m[1]:]
 			continue
@@ -130,7 +132,7 @@ func wrap(out *strings.Builder, code string, is map[string]bool) {
 			}
 		}
 		out.WriteString("int(" + code[m[0]:m[1]])
-		wrap(out, code[m[1]:end], is)
+		wrap(out, code[m[1]:end], isTable)
 		out.WriteString(")")
 		code = code[end:]
 	}

@@ -1,0 +1,59 @@
+package main
+
+import (
+	"encoding/json"
+	"errors"
+	"time"
+
+	"weir/app/protocol"
+	"weir/client/verdict"
+	"weir/client/verify"
+	"weir/client/verify/refusal"
+)
+
+// response is the JSON result. Exactly one field is set.
+type response struct {
+	Verdict *verdict.Verdict `json:"verdict,omitempty"`
+	Error   *failure         `json:"error,omitempty"`
+}
+
+type failure struct {
+	Kind    string `json:"kind"` // the name of the refusal code
+	Message string `json:"message"`
+}
+
+// verifyToJSON verifies a proof file and returns the result as JSON. If genesis is nil, header is
+// the trust root.
+func verifyToJSON(file, genesis []byte, header string) []byte {
+	v, err := verdict.Judge(file, verdict.Options{Genesis: genesis, Header: header, Now: time.Now()})
+	err = blameAge(err, file, protocol.Newest)
+	out := response{Verdict: v}
+	if err != nil {
+		out = response{Error: &failure{refusal.Trust.String(), err.Error()}}
+		var r *refusal.Error
+		if errors.As(err, &r) {
+			out.Error = &failure{r.Code.String(), r.Reason}
+		}
+	}
+	b, err := json.Marshal(out)
+	if err != nil { // a header's time may be outside the range of RFC 3339
+		b, _ = json.Marshal(response{Error: &failure{refusal.Malformed.String(), err.Error()}})
+	}
+	return b
+}
+
+// blameAge replaces a refusal of a proof's content with refusal.Version if the proof comes from a
+// protocol version above newest. Such a proof may use SQL or encodings that this build lacks, so
+// the refusal is no sign of tampering. Refusals of the header or its signatures are kept, since
+// the header's protocol version cannot be trusted then.
+func blameAge(err error, file []byte, newest uint32) error {
+	if refusal.CodeOf(err) < refusal.Proof {
+		return err
+	}
+	e, decodeErr := verify.Decode(file)
+	if decodeErr != nil || e.Chain.Final.Header.VersionApp <= uint64(newest) {
+		return err
+	}
+	return refusal.New(refusal.Version, "the proof is from protocol version %d, but this verifier "+
+		"supports only versions up to %d: use a newer release", e.Chain.Final.Header.VersionApp, newest)
+}

@@ -1,0 +1,106 @@
+package main
+
+import (
+	"encoding/hex"
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"weir/internal/cli"
+	"weir/internal/term"
+	"weir/node/authn"
+)
+
+func (sh *Shell) clientsCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "clients",
+		Short: "Let clients in by their certificates",
+		Long: "A client that shows a certificate with a known public key needs no password and no\n" +
+			"token. The key counts, not the name in the certificate or who has signed it.",
+		Example: "  weir clients add alice alice.pem\n  weir clients list",
+		Args:    cobra.NoArgs,
+		RunE:    cli.NeedSubcommand,
+	}
+	cmd.AddCommand(sh.clientsAddCommand(), sh.clientsListCommand(), sh.clientsDropCommand())
+	return cmd
+}
+
+type clientInfo struct {
+	Key  string `json:"key"`
+	Role string `json:"role"`
+}
+
+func (sh *Shell) clientsAddCommand() *cobra.Command {
+	return &cobra.Command{
+		Use:   "add ROLE CERTIFICATE",
+		Short: "Let the owner of a certificate in as a role",
+		Long: "Stores the SHA-256 of the public key of a certificate in PEM form. A renewed\n" +
+			"certificate with the same key goes on to be known.",
+		Example: "  weir clients add alice alice.pem",
+		Args:    cobra.ExactArgs(2),
+		RunE: func(_ *cobra.Command, args []string) error {
+			home, err := sh.accessHome()
+			if err != nil {
+				return err
+			}
+			c, err := authn.AddClient(home, args[0], args[1])
+			if err != nil {
+				return err
+			}
+			made := clientInfo{hex.EncodeToString(c.Key[:]), c.Role}
+			return sh.Print(made, func() {
+				fmt.Fprintf(sh.Out, "%s comes in as %s\n", made.Key, term.Printable(made.Role))
+			})
+		},
+	}
+}
+
+func (sh *Shell) clientsListCommand() *cobra.Command {
+	return &cobra.Command{
+		Use:     "list",
+		Short:   "List the public keys that a node knows",
+		Long:    "Lists the SHA-256 of each public key, and the role that it stands for.",
+		Example: "  weir clients list\n  weir clients list --output json",
+		Args:    cobra.NoArgs,
+		RunE: func(*cobra.Command, []string) error {
+			home, err := sh.accessHome()
+			if err != nil {
+				return err
+			}
+			all, err := authn.Clients(home)
+			if err != nil {
+				return err
+			}
+			list, cells := []clientInfo{}, [][]string{}
+			for _, c := range all {
+				key := hex.EncodeToString(c.Key[:])
+				list = append(list, clientInfo{key, c.Role})
+				cells = append(cells, []string{key, term.Printable(c.Role)})
+			}
+			return sh.Print(list, func() { term.Table(sh.Out, []string{"key", "role"}, cells, nil) })
+		},
+	}
+}
+
+func (sh *Shell) clientsDropCommand() *cobra.Command {
+	return &cobra.Command{
+		Use:   "drop KEY",
+		Short: "Forget a public key",
+		Long: "Forgets a key by the first 8 digits of its SHA-256 or more, which weir clients list\n" +
+			"shows.",
+		Example: "  weir clients drop 9c3e11f0",
+		Args:    cobra.ExactArgs(1),
+		RunE: func(_ *cobra.Command, args []string) error {
+			home, err := sh.accessHome()
+			if err != nil {
+				return err
+			}
+			if err := authn.DropClient(home, args[0]); err != nil {
+				return err
+			}
+			return sh.Print(map[string]string{"dropped": args[0]}, func() {
+				fmt.Fprintf(sh.Out, "key %s dropped\n", args[0])
+			})
+		},
+	}
+}

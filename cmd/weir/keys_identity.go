@@ -1,0 +1,34 @@
+package main
+
+import (
+	"fmt"
+	"io"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"weir/client/sealed"
+)
+
+// identityCommand returns weir keys identity.
+func identityCommand(out io.Writer, print func(value any, text func()) error) *cobra.Command {
+	return &cobra.Command{
+		Use:   "identity FILE",
+		Short: "Make an identity that opens sealed values",
+		Long: "Makes an identity, writes it to a new file that only you can read, and prints its\n" +
+			"recipient, which begins with age1. Give the recipient to those who seal values for you.\n" +
+			"Keep the file: without it nobody can open them for you. The program age has the same\n" +
+			"format.",
+		Example: "  weir keys identity alice.txt",
+		Args:    cobra.ExactArgs(1),
+		RunE: func(_ *cobra.Command, args []string) error {
+			recipient, err := sealed.NewIdentity(args[0], time.Now())
+			if err != nil {
+				return err
+			}
+			return print(map[string]string{"file": args[0], "recipient": recipient}, func() {
+				fmt.Fprintln(out, recipient)
+			})
+		},
+	}
+}

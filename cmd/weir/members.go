@@ -1,0 +1,92 @@
+package main
+
+import (
+	"fmt"
+	"strconv"
+
+	"github.com/spf13/cobra"
+
+	"weir/internal/term"
+)
+
+// memberRow is one validator in the output of weir members.
+type memberRow struct {
+	Organisation string `json:"organisation"`
+	Node         string `json:"node"`
+	Validator    string `json:"validator"`
+	State        string `json:"state"`
+	Power        int64  `json:"power"`
+	Percent      string `json:"percent"`
+}
+
+func (sh *governShell) membersCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "members",
+		Short: "List the organisations of the network and their validators",
+		Long: "Lists who validates, with what part of the voting power, and who may stop the network:\n" +
+			"blocks need more than two thirds.",
+		Example: "  weir members\n  weir members --output json",
+		Args:    cobra.NoArgs,
+	}
+	v := sh.newOrgAdmin(cmd)
+	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+		if err := v.connect(); err != nil {
+			return err
+		}
+		defer v.client.Close()
+		rows, err := v.queryStrings(cmd.Context(), "SELECT o.org, v.node, v.validator, "+
+			"coalesce(v.state, 'no validator'), coalesce(v.power, 0), coalesce(round("+
+			"100.0 * v.power / nullif((SELECT sum(power) FROM weir_validators), 0), 1), 0) "+
+			"FROM weir_orgs o LEFT JOIN weir_validators v "+
+			"ON v.org = o.org AND (v.state <> 'gone' OR v.power > 0) "+
+			"WHERE o.state = 'member' OR v.power > 0 ORDER BY 1, 2, 3")
+		if err != nil {
+			return err
+		}
+		members := make([]memberRow, len(rows))
+		for i, r := range rows {
+			power, _ := strconv.ParseInt(r[4], 10, 64)
+			members[i] = memberRow{r[0], r[1], r[2], r[3], power, r[5]}
+		}
+		return sh.Print(members, func() { sh.printMembers(members) })
+	}
+	return cmd
+}
+
+func (sh *governShell) printMembers(members []memberRow) {
+	cells := make([][]string, len(members))
+	for i, s := range members {
+		cells[i] = []string{
+			term.Printable(s.Organisation), term.Printable(s.Node), s.Validator, s.State,
+			strconv.FormatInt(s.Power, 10), s.Percent + " %",
+		}
+	}
+	term.Table(sh.Out, []string{"organisation", "node", "validator", "state", "power", "part"}, cells,
+		[]bool{false, false, false, false, true, true})
+	if who := minHaltingOrgs(members); who > 0 {
+		fmt.Fprintf(sh.Out, "%s could stop the network.\n",
+			plural(int64(who), "organisation", "organisations together"))
+	}
+}
+
+// minHaltingOrgs returns the smallest number of organisations that together have at least a third
+// of the voting power, and can therefore halt the network.
+func minHaltingOrgs(members []memberRow) int {
+	of, all := map[string]int64{}, int64(0)
+	for _, s := range members {
+		of[s.Organisation] += s.Power
+		all += s.Power
+	}
+	n := 0
+	for have := int64(0); all > 0 && have*3 < all; n++ {
+		most := ""
+		for org, p := range of {
+			if most == "" || p > of[most] {
+				most = org
+			}
+		}
+		have += of[most]
+		delete(of, most)
+	}
+	return n
+}

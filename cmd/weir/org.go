@@ -1,0 +1,112 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"github.com/spf13/cobra"
+
+	"weir/internal/cli"
+	"weir/internal/tlspin"
+	"weir/node/authn"
+	"weir/node/setup"
+)
+
+// orgResult is the output of weir org new.
+type orgResult struct {
+	Home        string `json:"home"`
+	File        string `json:"file"`
+	AdminKey    string `json:"admin_key"` // path of the key file
+	Peer        string `json:"peer"`
+	Certificate string `json:"certificate_sha256"`
+}
+
+func (sh *foundShell) orgCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:     "org",
+		Short:   "Make the keys of an organisation, to found a network with others or to join one",
+		Example: "  weir org new --org alpha --address alpha.example:26656 --home /srv/weir",
+		Args:    cobra.NoArgs,
+		RunE:    cli.NeedSubcommand,
+	}
+	cmd.AddCommand(sh.orgNewCommand(), sh.Register, sh.orgTrustCommand())
+	return cmd
+}
+
+func (sh *foundShell) orgNewCommand() *cobra.Command {
+	var name, node, address, file string
+	cmd := &cobra.Command{
+		Use:   "new",
+		Short: "Make an organisation's home with all its keys, and the file for the others",
+		Long: "Makes --home with a node's configuration and all keys of the organisation, and writes\n" +
+			"NAME.org.json with what the others have to know. The file has no secrets: send it to\n" +
+			"the organisations with which you found the network. weir found puts all files together.",
+		Example: "  weir org new --org alpha --address alpha.example:26656 --home /srv/weir",
+		Args:    cobra.NoArgs,
+		RunE: func(*cobra.Command, []string) error {
+			if name == "" || address == "" {
+				return cli.Usagef("--org and --address are required: the organisation's name, and the " +
+					"HOST:PORT at which the others reach its node")
+			}
+			if node == "" {
+				node = name
+			}
+			if file == "" {
+				file = name + ".org.json"
+			}
+			home, err := sh.HomeDir()
+			if err != nil {
+				return err
+			}
+			res, err := newOrganisation(home, name, node, address, file)
+			if err != nil {
+				return err
+			}
+			return sh.Print(res, func() {
+				fmt.Fprintf(sh.Out, "made %s with all keys of %s\n"+
+					"wrote %s: send it to the other organisations\n"+
+					"certificate %s\n"+
+					"The admin key votes and changes keys. The node runs without it: move\n"+
+					"%s to a place that is offline.\n"+
+					"next: weir found network.toml *.org.json --home %[1]s\n",
+					home, name, file, res.Certificate, res.AdminKey)
+			})
+		},
+	}
+	flags := cmd.Flags()
+	flags.StringVar(&name, "org", "", "name of the organisation")
+	flags.StringVar(&address, "address", "", "HOST:PORT at which other nodes reach this one")
+	flags.StringVar(&node, "node-name", "", "name of the node (default: that of the organisation)")
+	flags.StringVarP(&file, "file", "o", "", "file to write (default: NAME.org.json)")
+	return cmd
+}
+
+// newOrganisation creates the home and writes the organisation's public file. It leaves nothing
+// behind if it fails.
+func newOrganisation(home, name, node, address, file string) (*orgResult, error) {
+	if _, err := os.Stat(file); !errors.Is(err, fs.ErrNotExist) {
+		return nil, fmt.Errorf("%s is there already: move it away, or name another file with -o", file)
+	}
+	o, err := setup.NewOrganisation(home, name, node, address)
+	if err != nil {
+		return nil, err
+	}
+	text, err := o.Text()
+	if err == nil {
+		err = os.WriteFile(file, text, 0o644)
+	}
+	if err != nil {
+		return nil, errors.Join(fmt.Errorf("write %s: %w", file, err), os.RemoveAll(home))
+	}
+	certs, err := tlspin.Parse([]byte(o.Certificate))
+	if err != nil {
+		return nil, err
+	}
+	return &orgResult{
+		Home: home, File: file, Peer: o.Peer(), Certificate: authn.Fingerprint(certs[0]),
+		AdminKey: filepath.Join(home, "keys", setup.AdminKey+".json"),
+	}, nil
+}

@@ -1,0 +1,148 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"weir/client"
+	"weir/client/api"
+	"weir/internal/cli"
+	"weir/node/config"
+	"weir/node/setup"
+)
+
+// orgAdmin runs statements on behalf of an organisation, signed with its admin key. The commands
+// for members, votes and validators use it.
+type orgAdmin struct {
+	sh       *governShell
+	nodes    []string
+	key, org string
+	client   *client.Client
+}
+
+// adminKey is the name of the admin key that weir org new generates. Local networks use the owner's
+// key instead.
+const adminKey = "admin"
+
+// newOrgAdmin adds --node, --key and --org to a command, and returns the orgAdmin that they
+// configure.
+func (sh *governShell) newOrgAdmin(cmd *cobra.Command) *orgAdmin {
+	v := &orgAdmin{sh: sh}
+	sh.NodeFlag(cmd, &v.nodes)
+	cmd.Flags().StringVar(&v.key, "key", "",
+		"admin key: its name in the home, or its file (default: admin, else weir)")
+	cmd.Flags().StringVar(&v.org, "org", "", "organisation to act for (default: that of the home)")
+	return v
+}
+
+// connect creates the client.
+func (v *orgAdmin) connect() error {
+	c, err := v.sh.Connect(v.nodes...)
+	if err != nil {
+		return cli.Usage(err)
+	}
+	v.client = c
+	return nil
+}
+
+// organisation returns the organisation given by --org, or else the one that owns the home's node.
+func (v *orgAdmin) organisation(ctx context.Context) (string, error) {
+	if v.org != "" {
+		return v.org, nil
+	}
+	home, err := v.sh.HomeDir()
+	if err != nil {
+		return "", err
+	}
+	name := setup.NodeName(0) // the node of weir dev, if the home has no weir.toml
+	if c, err := config.Load(home); err == nil {
+		name = c.Name
+	}
+	res, err := v.client.Query(ctx, "SELECT org FROM weir_nodes WHERE node = "+quoteLiteral(name))
+	if err != nil {
+		return "", err
+	}
+	if len(res.Rows) == 0 {
+		return "", cli.Usagef("no node of the network has the name of this home, %q: "+
+			"name your organisation with --org", name)
+	}
+	v.org = *res.Rows[0][0]
+	return v.org, nil
+}
+
+// run signs a statement on behalf of the organisation and executes it.
+func (v *orgAdmin) run(ctx context.Context, statement string) (*api.Receipt, error) {
+	org, err := v.organisation(ctx)
+	if err != nil {
+		return nil, err
+	}
+	names := []string{v.key}
+	if v.key == "" {
+		names = []string{adminKey, setup.OwnerKey}
+	}
+	var key *client.Key
+	for _, n := range names {
+		if strings.HasSuffix(n, ".json") { // a key file outside the home
+			key, err = client.KeysIn(filepath.Dir(n)).Load(strings.TrimSuffix(filepath.Base(n), ".json"))
+		} else {
+			key, err = v.sh.LoadKey(n)
+		}
+		if err == nil {
+			break
+		}
+	}
+	if err != nil {
+		return nil, err
+	}
+	signer, err := v.client.NewSigner(ctx, key, org)
+	if err != nil {
+		return nil, err
+	}
+	return signer.Exec(ctx, statement)
+}
+
+// quoteLiteral returns s as an SQL string literal.
+func quoteLiteral(s string) string { return "'" + strings.ReplaceAll(s, "'", "''") + "'" }
+
+// quoteIdent returns s as a quoted SQL identifier.
+func quoteIdent(s string) string { return `"` + strings.ReplaceAll(s, `"`, `""`) + `"` }
+
+// queryStrings runs a query and returns its rows as strings, with "" for NULL.
+func (v *orgAdmin) queryStrings(ctx context.Context, query string) (out [][]string, err error) {
+	res, err := v.client.Query(ctx, query)
+	if err != nil {
+		return nil, err
+	}
+	for _, r := range res.Rows {
+		line := make([]string, len(r))
+		for i, t := range r {
+			if t != nil {
+				line[i] = *t
+			}
+		}
+		out = append(out, line)
+	}
+	return out, nil
+}
+
+// joinNames sorts names and joins them with commas.
+func joinNames(names []string) string {
+	if len(names) == 0 {
+		return "nobody"
+	}
+	slices.Sort(names)
+	return strings.Join(names, ", ")
+}
+
+// plural formats a count with the singular or plural noun.
+func plural(n int64, one, many string) string {
+	if n == 1 {
+		return "1 " + one
+	}
+	return fmt.Sprintf("%d %s", n, many)
+}

@@ -1,0 +1,56 @@
+package main
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"weir/node/setup"
+)
+
+// orgRegisterCommand returns weir org register.
+func (sh *governShell) orgRegisterCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "register FILE",
+		Short: "Bring the node and the keys of an organisation that was admitted",
+		Long: "Tells the network the keys and the node in the file that weir org new has made, signed\n" +
+			"with the admin key. Do it once the network has admitted the organisation; --node names\n" +
+			"a node of another member. Then members let the node connect.",
+		Example: "  weir org register epsilon.org.json --home /srv/weir " +
+			"--node https://alpha.example:9348",
+		Args: cobra.ExactArgs(1),
+	}
+	v := sh.newOrgAdmin(cmd)
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		o, err := setup.ReadOrganisation(args[0])
+		if err != nil {
+			return err
+		}
+		if err := v.connect(); err != nil {
+			return err
+		}
+		defer v.client.Close()
+		v.org = o.Name
+		return v.register(cmd.Context(), o)
+	}
+	return cmd
+}
+
+// register adds the signing key and the node of a newly admitted organisation. Founding
+// organisations have these from genesis.
+func (v *orgAdmin) register(ctx context.Context, o *setup.Organisation) error {
+	for _, s := range []string{
+		fmt.Sprintf("CALL add_key(%s, '%x', '*')", quoteLiteral(o.Name), o.Role),
+		fmt.Sprintf("CALL add_node(%s, '%x', %s)", quoteLiteral(o.Node), o.Gateway,
+			quoteLiteral(o.Peer())),
+	} {
+		if _, err := v.run(ctx, s); err != nil {
+			return err
+		}
+	}
+	return v.sh.Print(map[string]string{"organisation": o.Name, "node": o.Node}, func() {
+		fmt.Fprintf(v.sh.Out, "registered node %s of %s\n"+
+			"next: weir join --home HOME --genesis genesis.json, then weir start\n", o.Node, o.Name)
+	})
+}

@@ -1,0 +1,185 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"weir/client"
+	"weir/client/api"
+	"weir/client/changes"
+	"weir/internal/cli"
+	"weir/internal/term"
+)
+
+// weir subscribe prints the changes of a relation as they are committed.
+//
+//	client/changes ─────────────> one line of text, CSV or JSON per row ─> standard output
+//	light/changefeed (--prove) ─'       └─ after each height: the state file
+//
+// The output for a height is deterministic. If the command is killed between writing output and
+// updating the state file, it can therefore tell from the size of the output file how many of the
+// following bytes it has already written.
+
+// subscribeShell is what the command needs of the program.
+type subscribeShell struct {
+	Out, Err io.Writer
+	NodeFlag func(cmd *cobra.Command, to *[]string)
+	Connect  func(nodes ...string) (*client.Client, error)
+	HomeDir  func() (string, error)
+}
+
+// subscribeFlags holds the flags of weir subscribe.
+type subscribeFlags struct {
+	nodes        []string
+	from, to     int64
+	snapshot     bool
+	once         bool
+	output, file string
+	prove        bool
+	trust        string
+	every        int64
+}
+
+// subscribeCommand returns weir subscribe.
+func (sh *subscribeShell) Command() *cobra.Command {
+	var f subscribeFlags
+	cmd := &cobra.Command{
+		Use:   "subscribe RELATION|QUERY",
+		Short: "Print the changes of a relation as they come",
+		Long: "Prints every row that comes (+) or goes (-) with its block, until Ctrl-C. An update is\n" +
+			"both. A query filters and projects the rows of one relation. With --state, a command\n" +
+			"that is started again goes on where it was; append its output to a file, and no change\n" +
+			"is missing or there twice, even after a kill.\n" +
+			"With --prove no node is trusted: this machine verifies that the changes are all there are.",
+		Example: "  weir subscribe usage\n" +
+			"  weir subscribe \"SELECT meter, total FROM usage WHERE total > 100\" --snapshot\n" +
+			"  weir subscribe usage --snapshot --output csv --state usage.state >> usage.csv\n" +
+			"  weir subscribe usage --prove --trust genesis.json",
+		Args: cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			changed := cmd.Flags().Changed
+			if !f.prove && (changed("trust") || changed("every")) {
+				return cli.Usagef("--trust and --every belong to --prove")
+			}
+			return sh.runSubscribe(cmd.Context(), args[0], &f, changed("from"))
+		},
+	}
+	sh.NodeFlag(cmd, &f.nodes)
+	cmd.Flags().Int64Var(&f.from, "from", 0,
+		"print the changes above this block (default: the newest)")
+	cmd.Flags().Int64Var(&f.to, "to", 0, "end with this block (default: never)")
+	cmd.Flags().BoolVar(&f.once, "once", false,
+		"end with the newest block instead of waiting for more")
+	cmd.Flags().BoolVar(&f.snapshot, "snapshot", false, "begin with all rows that are there")
+	cmd.Flags().StringVar(&f.output, "output", cli.Text, "output format: text, csv or json")
+	cmd.Flags().StringVar(&f.file, "state", "", "file that keeps the place, to go on from there")
+	cmd.Flags().BoolVar(&f.prove, "prove", false,
+		"verify on this machine that no change is missing or false")
+	cmd.Flags().StringVar(&f.trust, "trust", "",
+		"with --prove: genesis.json that you trust, or HEIGHT:HASH of a header")
+	cmd.Flags().Int64Var(&f.every, "every", 1,
+		"with --prove: prove the net change of so many blocks at a time")
+	return cmd
+}
+
+func (sh *subscribeShell) runSubscribe(
+	ctx context.Context, what string, f *subscribeFlags, from bool,
+) error {
+	print, known := subscribeFormats[f.output]
+	switch {
+	case !known:
+		return cli.Usagef("--output must be text, csv or json, not %q", f.output)
+	case strings.TrimSpace(what) == "":
+		return cli.Usagef("name a relation, or give a query")
+	case from && f.from < 1 || f.to < 0:
+		return cli.Usagef("--from and --to are heights of blocks, 1 or more")
+	case f.to > 0 && f.to < f.from:
+		return cli.Usagef("--to is below --from")
+	case f.to > 0 && f.once:
+		return cli.Usagef("--to and --once exclude each other")
+	case f.prove:
+		if err := f.checkProof(what); err != nil {
+			return err
+		}
+	}
+	feed := changes.Feed{Relation: what, UpTo: f.to}
+	if isSubscribeQuery(what) {
+		feed.Relation, feed.Query = "", what
+	}
+	out := &subscribeSink{
+		to: sh.Out, format: print, terminal: term.IsTerminal(sh.Out), snapshot: f.snapshot,
+		warnings: sh.Err,
+	}
+	position := changes.Place{Height: f.from, Snapshot: f.snapshot}
+	if f.file != "" {
+		s, err := loadSubscribeState(f.file, what, f.output, f.blocksPerProof())
+		if err != nil {
+			return err
+		}
+		if s.Height > 0 {
+			position = changes.Place{Height: s.Height, Snapshot: s.Snapshot}
+		}
+		if err := out.resume(s); err != nil {
+			return err
+		}
+	}
+	if f.prove {
+		return sh.finishSubscribe(ctx, sh.subscribeWithProofs(ctx, what, f, position, out), f, out)
+	}
+	feed.From = position
+	c, err := sh.Connect(f.nodes...)
+	if err != nil {
+		return cli.Usage(err)
+	}
+	defer c.Close()
+	if f.once {
+		st, err := c.Status(ctx)
+		if err != nil {
+			return err
+		}
+		feed.UpTo = max(st.Height, position.Height)
+	}
+	return sh.finishSubscribe(ctx, changes.Follow(ctx, c, feed, out.handle), f, out)
+}
+
+// finishSubscribe treats Ctrl-C as success, and prints how to resume.
+func (sh *subscribeShell) finishSubscribe(
+	ctx context.Context, err error, f *subscribeFlags, out *subscribeSink,
+) error {
+	if ctx.Err() == nil || !errors.Is(err, ctx.Err()) {
+		return err
+	}
+	if f.file == "" && out.lastHeight > 0 {
+		fmt.Fprintf(sh.Err, "stopped after block %d; --from %d goes on there\n", out.lastHeight,
+			out.lastHeight)
+	}
+	return nil
+}
+
+// isSubscribeQuery distinguishes a query from the name of a relation. Unlike isQuery, it does not
+// accept VALUES.
+func isSubscribeQuery(what string) bool {
+	words := strings.Fields(what)
+	if len(words) < 2 {
+		return false
+	}
+	switch strings.ToUpper(strings.TrimLeft(words[0], "(")) {
+	case "SELECT", "WITH", "TABLE":
+		return true
+	}
+	return false
+}
+
+// columnsOf returns the column names of a changefeed.
+func columnsOf(e *api.Changes) []string {
+	out := make([]string, len(e.Columns))
+	for i, c := range e.Columns {
+		out[i] = c.Name
+	}
+	return out
+}

@@ -1,0 +1,145 @@
+package main
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"weir/internal/cli"
+	"weir/internal/term"
+	"weir/node/authn"
+)
+
+func (sh *Shell) tokenCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "token",
+		Short: "Make, list and revoke tokens for the HTTP API of a node",
+		Long: "A token lets a program ask the HTTP API of this home's node in the name of a role. The\n" +
+			"home keeps only its SHA-256.",
+		Example: "  weir token create --role alice\n  weir token list",
+		Args:    cobra.NoArgs,
+		RunE:    cli.NeedSubcommand,
+	}
+	cmd.AddCommand(sh.tokenCreateCommand(), sh.tokenListCommand(), sh.tokenRevokeCommand())
+	return cmd
+}
+
+func (sh *Shell) tokenCreateCommand() *cobra.Command {
+	var t authn.Token
+	var valid time.Duration
+	cmd := &cobra.Command{
+		Use:   "create --role ROLE",
+		Short: "Make a token and print it, once",
+		Long: "Prints a new token, which nobody can show again. With --relation it is good for\n" +
+			"queries, changes and proofs over these relations alone, as far as the role reads them.",
+		Example: "  weir token create --role alice\n" +
+			"  weir token create --role alice --relation prices --valid 720h > token",
+		Args: cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if t.Role == "" {
+				return cli.Usagef("--role is missing")
+			}
+			if cmd.Flags().Changed("relation") && (len(t.Relations) == 0 ||
+				slices.Contains(t.Relations, "")) {
+				return cli.Usagef("--relation is empty") // must not be taken to mean all relations
+			}
+			if valid < 0 {
+				return cli.Usagef("--valid must not be negative")
+			}
+			if valid > 0 {
+				t.Expires = time.Now().Add(valid).UTC().Truncate(time.Second)
+			}
+			home, err := sh.accessHome()
+			if err != nil {
+				return err
+			}
+			secret, made, err := authn.CreateToken(home, t)
+			if err != nil {
+				return err
+			}
+			out := struct {
+				Token string `json:"token"`
+				tokenInfo
+			}{secret, describeToken(made)}
+			return sh.Print(out, func() { fmt.Fprintln(sh.Out, secret) })
+		},
+	}
+	cmd.Flags().StringVar(&t.Role, "role", "", "role in whose name the program asks")
+	cmd.Flags().StringSliceVar(&t.Relations, "relation", nil,
+		"relation that it may read; can be repeated (default: all that the role reads)")
+	cmd.Flags().DurationVar(&valid, "valid", 0,
+		"how long it is valid, such as 720h (default: until revoked)")
+	return cmd
+}
+
+// tokenInfo is the description of a token that commands print.
+type tokenInfo struct {
+	ID        string   `json:"id"`
+	Role      string   `json:"role"`
+	Relations []string `json:"relations,omitempty"`
+	Expires   string   `json:"expires,omitempty"`
+}
+
+func describeToken(t authn.Token) tokenInfo {
+	s := tokenInfo{ID: t.ID(), Role: t.Role, Relations: t.Relations}
+	if !t.Expires.IsZero() {
+		s.Expires = t.Expires.UTC().Format(time.RFC3339)
+	}
+	return s
+}
+
+func (sh *Shell) tokenListCommand() *cobra.Command {
+	return &cobra.Command{
+		Use:     "list",
+		Short:   "List the tokens of a node",
+		Long:    "Lists the tokens of the home: their ids, roles, relations and when they expire.",
+		Example: "  weir token list\n  weir token list --output json",
+		Args:    cobra.NoArgs,
+		RunE: func(*cobra.Command, []string) error {
+			home, err := sh.accessHome()
+			if err != nil {
+				return err
+			}
+			all, err := authn.Tokens(home)
+			if err != nil {
+				return err
+			}
+			list, cells := []tokenInfo{}, [][]string{}
+			for _, t := range all {
+				s := describeToken(t)
+				list = append(list, s)
+				cells = append(cells, []string{
+					s.ID, term.Printable(s.Role), term.Printable(strings.Join(s.Relations, ", ")), s.Expires,
+				})
+			}
+			return sh.Print(list, func() {
+				term.Table(sh.Out, []string{"id", "role", "relations", "expires"}, cells, nil)
+			})
+		},
+	}
+}
+
+func (sh *Shell) tokenRevokeCommand() *cobra.Command {
+	return &cobra.Command{
+		Use:     "revoke ID",
+		Short:   "End a token",
+		Long:    "Ends a token by its id, which weir token list shows. The node refuses it at once.",
+		Example: "  weir token revoke 5f0c1a2b",
+		Args:    cobra.ExactArgs(1),
+		RunE: func(_ *cobra.Command, args []string) error {
+			home, err := sh.accessHome()
+			if err != nil {
+				return err
+			}
+			if err := authn.RevokeToken(home, args[0]); err != nil {
+				return err
+			}
+			return sh.Print(map[string]string{"revoked": args[0]}, func() {
+				fmt.Fprintf(sh.Out, "token %s revoked\n", args[0])
+			})
+		},
+	}
+}

@@ -1,0 +1,145 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"path/filepath"
+
+	"github.com/spf13/cobra"
+
+	"weir/app/members"
+	"weir/consensus"
+	"weir/node/config"
+	"weir/node/home"
+	"weir/node/setup"
+
+	"weir/internal/cli"
+)
+
+func (sh *governShell) validatorCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "validator",
+		Short: "Let your node validate, or take it out",
+		Long: "Who validates follows from the policy of the network, at the end of each epoch. These\n" +
+			"commands say what your organisation wants; weir members shows what has become of it.",
+		Example: "  weir validator ready --home /srv/weir\n  weir validator leave --home /srv/weir",
+		Args:    cobra.NoArgs,
+		RunE:    cli.NeedSubcommand,
+	}
+	cmd.AddCommand(sh.validatorReadyCommand(), sh.validatorLeaveCommand())
+	return cmd
+}
+
+func (sh *governShell) validatorReadyCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "ready",
+		Short: "Say that the node of a home is ready to validate",
+		Long: "Signs with the validator key of --home that it works, and hands that in with the admin\n" +
+			"key of the organisation. Do it when weir status says that the node is synced. The node\n" +
+			"gets little power first, and the rest once it has signed the blocks of an epoch. A\n" +
+			"validator that was silent for an epoch comes back by it, too.",
+		Example: "  weir validator ready --home /srv/weir",
+		Args:    cobra.NoArgs,
+	}
+	v := sh.newOrgAdmin(cmd)
+	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+		if err := v.connect(); err != nil {
+			return err
+		}
+		defer v.client.Close()
+		return v.ready(cmd.Context())
+	}
+	return cmd
+}
+
+// nodeHome returns the home of the node, which is either --home itself or the directory that weir
+// dev creates in it.
+func (sh *governShell) nodeHome() (dir string, g *home.Genesis, err error) {
+	top, err := sh.HomeDir()
+	if err != nil {
+		return "", nil, err
+	}
+	for _, dir = range []string{top, filepath.Join(top, "dev")} {
+		if g, err = home.ReadGenesis(dir); !errors.Is(err, fs.ErrNotExist) {
+			return dir, g, err
+		}
+	}
+	return "", nil, fmt.Errorf("%s is not the home of a node: name it with --home", top)
+}
+
+func (v *orgAdmin) ready(ctx context.Context) error {
+	dir, gen, err := v.sh.nodeHome()
+	if err != nil {
+		return err
+	}
+	org, err := v.organisation(ctx)
+	if err != nil {
+		return err
+	}
+	st, err := v.client.Status(ctx)
+	if err != nil {
+		return err
+	}
+	key, vote, err := consensus.SignReady(dir, gen.Domain.ChainID+members.ReadyChain, st.Height,
+		members.ReadyHash(gen.Domain, org))
+	if err != nil {
+		return err
+	}
+	c, err := config.Load(dir)
+	if err != nil {
+		return err
+	}
+	_, err = v.run(ctx, fmt.Sprintf("CALL ready('%x', %s, %d, '%x')", key,
+		quoteLiteral(cmp.Or(c.Name, setup.NodeName(0))), st.Height, vote))
+	if err != nil {
+		return err
+	}
+	address := members.AddressOf([32]byte(key))
+	return v.sh.Print(map[string]string{"validator": address, "state": members.Ready}, func() {
+		fmt.Fprintf(v.sh.Out, "validator %s of %s is ready: the end of the epoch decides what it gets\n"+
+			"next: weir members\n", address, org)
+	})
+}
+
+func (sh *governShell) validatorLeaveCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "leave [VALIDATOR]",
+		Short: "Take a validator out with the next election",
+		Long: "Takes the validator of --home out, or another one of your organisation by its address.\n" +
+			"Let its node run until weir members does not list it any more. The key cannot come back.",
+		Example: "  weir validator leave --home /srv/weir",
+		Args:    cobra.MaximumNArgs(1),
+	}
+	v := sh.newOrgAdmin(cmd)
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		if err := v.connect(); err != nil {
+			return err
+		}
+		defer v.client.Close()
+		var address string
+		if len(args) == 1 {
+			address = args[0]
+		} else {
+			dir, _, err := sh.nodeHome()
+			if err != nil {
+				return err
+			}
+			key, _, err := consensus.SignReady(dir, "", 0, [32]byte{})
+			if err != nil {
+				return err
+			}
+			address = members.AddressOf([32]byte(key))
+		}
+		if _, err := v.run(cmd.Context(), "CALL leave("+quoteLiteral(address)+")"); err != nil {
+			return err
+		}
+		return sh.Print(map[string]string{"validator": address, "state": members.Leaving}, func() {
+			fmt.Fprintf(sh.Out, "validator %s leaves: keep its node running until weir members does not "+
+				"list it\n", address)
+		})
+	}
+	return cmd
+}

@@ -1,0 +1,58 @@
+package main
+
+import (
+	"fmt"
+	"strconv"
+
+	"github.com/spf13/cobra"
+
+	"weir/internal/cli"
+)
+
+func (sh *governShell) voteCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "vote",
+		Short: "Propose changes of the network, and vote on them",
+		Long: "What no organisation may decide alone needs a vote: who is a member, the parameters of\n" +
+			"the network, the next version of its rules. Votes are signed with the admin key of your\n" +
+			"organisation.",
+		Example: "  weir vote list\n  weir vote yes 7\n  weir vote admit epsilon.org.json",
+		Args:    cobra.NoArgs,
+		RunE:    cli.NeedSubcommand,
+	}
+	cmd.AddCommand(sh.voteListCommand(), sh.voteOnCommand(true), sh.voteOnCommand(false),
+		sh.voteProposeCommand(), sh.voteAdmitCommand(), sh.voteRemoveCommand(),
+		sh.voteUpgradeCommand(), sh.voteCheckCommand())
+	return cmd
+}
+
+// voteOnCommand returns weir vote yes or weir vote no.
+func (sh *governShell) voteOnCommand(yes bool) *cobra.Command {
+	word, short := "yes", "Agree to a proposal"
+	if !yes {
+		word, short = "no", "Vote against a proposal"
+	}
+	cmd := &cobra.Command{
+		Use:     word + " PROPOSAL",
+		Short:   short,
+		Long:    short + ". You can change your vote until the proposal is decided.",
+		Example: "  weir vote " + word + " 7",
+		Args:    cobra.ExactArgs(1),
+	}
+	v := sh.newOrgAdmin(cmd)
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		id, err := strconv.ParseInt(args[0], 10, 64)
+		if err != nil {
+			return cli.Usagef("%q is not the number of a proposal: see weir vote list", args[0])
+		}
+		if err := v.connect(); err != nil {
+			return err
+		}
+		defer v.client.Close()
+		if _, err := v.run(cmd.Context(), fmt.Sprintf("CALL vote(%d, %t)", id, yes)); err != nil {
+			return err
+		}
+		return v.show(cmd.Context(), fmt.Sprintf("id = %d", id))
+	}
+	return cmd
+}

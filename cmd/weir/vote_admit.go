@@ -1,0 +1,31 @@
+package main
+
+import (
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"weir/node/setup"
+)
+
+func (sh *governShell) voteAdmitCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "admit FILE",
+		Short: "Propose to admit an organisation, by the file that it has made",
+		Long: "Proposes to admit the organisation that has made FILE with weir org new. Compare its\n" +
+			"admin key with it first: it stands in the proposal. Once it is admitted, it brings its\n" +
+			"node and its validator with weir org register.",
+		Example: "  weir vote admit epsilon.org.json",
+		Args:    cobra.ExactArgs(1),
+	}
+	v := sh.newOrgAdmin(cmd)
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		o, err := setup.ReadOrganisation(args[0])
+		if err != nil {
+			return err
+		}
+		return v.propose(cmd.Context(), fmt.Sprintf("CREATE ROLE %s ADMIN %s", quoteIdent(o.Name),
+			quoteLiteral(fmt.Sprintf("%x", o.Admin))))
+	}
+	return cmd
+}

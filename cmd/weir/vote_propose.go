@@ -1,0 +1,101 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"strconv"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"weir/app/protocol"
+	"weir/internal/cli"
+)
+
+func (sh *governShell) voteProposeCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "propose STATEMENT",
+		Short: "Propose a statement that the network runs if enough organisations agree",
+		Long: "Proposes a statement, and votes for it. The network runs it at the end of the block\n" +
+			"with the deciding vote. More than half of all votes change a parameter or suspend a\n" +
+			"view, more than two thirds decide about members and the rules of voting.",
+		Example: "  weir vote propose \"ALTER SYSTEM SET block_bytes = 2097152\"\n" +
+			"  weir vote propose \"ALTER MATERIALIZED VIEW heavy SUSPEND\"",
+		Args: cobra.ExactArgs(1),
+	}
+	v := sh.newOrgAdmin(cmd)
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		return v.propose(cmd.Context(), args[0])
+	}
+	return cmd
+}
+
+// propose submits a proposal and prints it.
+func (v *orgAdmin) propose(ctx context.Context, statement string) error {
+	if err := v.connect(); err != nil {
+		return err
+	}
+	defer v.client.Close()
+	if _, err := v.run(ctx, "CALL propose("+quoteLiteral(statement)+")"); err != nil {
+		return err
+	}
+	rows, err := v.queryStrings(ctx,
+		"SELECT max(id) FROM weir_proposals WHERE org = "+quoteLiteral(v.org))
+	if err != nil {
+		return err
+	}
+	return v.show(ctx, "id = "+rows[0][0])
+}
+
+func (sh *governShell) voteRemoveCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "remove ORGANISATION",
+		Short: "Propose to remove an organisation",
+		Long: "Proposes to remove an organisation with its roles and validators. What it owned\n" +
+			"belongs to the network then. It has no vote on that, but counts in the whole.",
+		Example: "  weir vote remove epsilon",
+		Args:    cobra.ExactArgs(1),
+	}
+	v := sh.newOrgAdmin(cmd)
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		return v.propose(cmd.Context(), "DROP ROLE "+quoteIdent(args[0]))
+	}
+	return cmd
+}
+
+func (sh *governShell) voteUpgradeCommand() *cobra.Command {
+	var height int64
+	var name string
+	var binaries []string
+	cmd := &cobra.Command{
+		Use:   "upgrade VERSION",
+		Short: "Propose to move the network to the next version of its rules",
+		Long: "Proposes that the rules of a later release hold from a block on. Install that release\n" +
+			"on your nodes on any day before. If too few validators support it when the block comes,\n" +
+			"the network goes on as before and tries again later.",
+		Example: "  weir vote upgrade 3 --height 250000 --binary linux/amd64=9c41...",
+		Args:    cobra.ExactArgs(1),
+	}
+	v := sh.newOrgAdmin(cmd)
+	cmd.Flags().Int64Var(&height, "height", 0, "first block of the version")
+	cmd.Flags().StringVar(&name, "name", "", "a name for the upgrade")
+	cmd.Flags().StringArrayVar(&binaries, "binary", nil,
+		"platform=SHA-256 of the release's program; once for each platform")
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		if height == 0 {
+			return cli.Usagef("--height is required: the first block of the version")
+		}
+		version, err := strconv.ParseUint(args[0], 10, 31)
+		if err != nil {
+			return cli.Usagef("the version must be a number, not %q", args[0])
+		}
+		if draft := protocol.DraftOf(uint32(version)); draft != 0 {
+			fmt.Fprintf(cmd.ErrOrStderr(), "warning: this release has draft %d of version %d: "+
+				"a later release may refuse a network that runs it\n", draft, version)
+		}
+		return v.propose(cmd.Context(), fmt.Sprintf("CALL upgrade(%d, %d, %s, %s)", version, height,
+			quoteLiteral(protocol.UpgradeName(name, uint32(version))),
+			quoteLiteral(strings.Join(binaries, "\n"))))
+	}
+	return cmd
+}

@@ -1,0 +1,34 @@
+package backoff
+
+import (
+	"context"
+	"time"
+)
+
+// The initial and the maximum delay.
+const (
+	initialDelay = 20 * time.Millisecond
+	maxDelay     = time.Second
+)
+
+// Backoff holds the delay for one sequence of retries.
+type Pause struct{ next time.Duration }
+
+// New returns a Backoff with the initial delay.
+func New() *Pause { return &Pause{next: initialDelay} }
+
+// Reset restores the initial delay.
+func (p *Pause) Reset() { p.next = initialDelay }
+
+// Wait sleeps for the current delay and doubles it. It returns ctx.Err() if ctx is done first.
+func (p *Pause) Wait(ctx context.Context) error {
+	t := time.NewTimer(p.next)
+	defer t.Stop()
+	p.next = min(2*p.next, maxDelay)
+	select {
+	case <-t.C:
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
