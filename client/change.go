@@ -49,14 +49,14 @@ func (w *Writer) encode(ops []row.Op, cols []*value.Vec, rows int) []byte {
 // IsRowError reports whether the network rejected a batch because of its rows: an invalid value, a
 // duplicate key, a violated constraint, or too much work for one transaction. Some rows of the
 // batch may still be valid.
-func Refused(err error) bool {
+func IsRowError(err error) bool {
 	var e *api.Error
 	return errors.As(err, &e) && e.Code == tx.CodeSQL && (strings.HasPrefix(e.SQLState, "22") ||
 		strings.HasPrefix(e.SQLState, "23") || e.SQLState == "54000")
 }
 
 // TableChange is the part of a multi-table transaction that changes one table.
-type Together struct {
+type TableChange struct {
 	Writer *Writer
 	Ops    []row.Op
 	Cols   []*value.Vec
@@ -78,7 +78,7 @@ var ErrTooLong = errors.New("the changes exceed the maximum size of a transactio
 // commit, so that the next transaction is ordered after this one whichever tables it changes. The
 // writers must have read their positions and have no batches in flight. As with Write, an error
 // leaves them unusable.
-func ChangeTogether(parts []Together) (*api.Receipt, error) {
+func ChangeTogether(parts []TableChange) (*api.Receipt, error) {
 	payloads, size := make([][]byte, len(parts)), 0
 	for i, p := range parts {
 		if p.Writer.placed == nil {

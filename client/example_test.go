@@ -47,7 +47,7 @@ func Example() {
 	must(err)
 	genesis, err := os.ReadFile(node.GenesisFile())
 	must(err)
-	proven, err := verdict.Judge(proof, verdict.Options{Genesis: genesis, Now: time.Now()})
+	proven, err := verdict.Verify(proof, verdict.Options{Genesis: genesis, Now: time.Now()})
 	must(err)
 	fmt.Println("proven:", *proven.Answer.Rows[0][0])
 	// Output:

@@ -45,14 +45,14 @@ type Position struct {
 
 // UntrackedLane describes a lane whose last rows were written without a position, either by a
 // client that does not use positions or by a release that resumed by row count.
-type Unplaced struct {
+type UntrackedLane struct {
 	Rows uint64            // number of rows in the lane
 	Last [tx.HashSize]byte // payload hash of its last batch
 }
 
 // EndsWith reports whether the lane's last batch consisted of exactly these stream rows, as a
 // Writer would encode them under any protocol version.
-func (u *Unplaced) EndsWith(cols []*value.Vec) bool {
+func (u *UntrackedLane) EndsWith(cols []*value.Vec) bool {
 	for version := protocol.First; version <= protocol.Newest; version++ {
 		by := protocol.For(version)
 		spec := tx.Spec{Payload: tx.RowFormat(by).Payload(tx.AcceptedNumbers(by, cols), cols[0].Len())}
@@ -74,7 +74,7 @@ type positionLane struct {
 // and prepares the writer to resume with WriteAt. Call it before the first Write. untracked is nil
 // if a position covers the lane's last rows. Positions returns ErrNoPositions if the network has no
 // PositionsTable.
-func (w *Writer) Positions() (list []Position, untracked *Unplaced, err error) {
+func (w *Writer) Positions() (list []Position, untracked *UntrackedLane, err error) {
 	if w.taken > 0 {
 		return nil, nil, errors.New("positions must be read before the first row is written")
 	}
@@ -101,7 +101,7 @@ func (w *Writer) Positions() (list []Position, untracked *Unplaced, err error) {
 		case err == nil && greatest == w.seq:
 			return list, nil, nil
 		case err == nil && greatest < w.seq:
-			return list, &Unplaced{w.seq, w.last}, nil
+			return list, &UntrackedLane{w.seq, w.last}, nil
 		case err != nil && !errors.Is(err, errBehind):
 			return nil, nil, err
 		case time.Now().After(end):
@@ -257,7 +257,7 @@ func (w *Writer) addPosition(b *body, p *Position) {
 // IsLaneConflict reports whether a writer failed because its lane has advanced: another client
 // wrote to it, or transactions of an earlier writer were committed late. A new writer can resume
 // after those rows.
-func Moved(err error) bool {
+func IsLaneConflict(err error) bool {
 	switch codeOf(err) {
 	case tx.CodeSeqConflict, tx.CodeSeqOverlap, tx.CodeSeqTooOld, tx.CodePreviousMismatch,
 		tx.CodeMixedResend:

@@ -105,7 +105,8 @@ func TestWriterPacks(t *testing.T) {
 			t.Fatal(err)
 		}
 		// A load finds where such a lane ends in its file, whichever version has got the rows.
-		end, rows := client.Unplaced{Last: [32]byte(lane.LastPayloadHash)}, n.LaneOf("ops", "p0").Rows
+		end, rows := client.UntrackedLane{Last: [32]byte(lane.LastPayloadHash)},
+			n.LaneOf("ops", "p0").Rows
 		for from, want := range map[int]bool{2000: true, 2001: false} {
 			if end.EndsWith(valuetest.Columns(w.Schema().Types, rows[from:])) != want {
 				t.Errorf("version %d, rows from %d on: the last batch is found: %v", version, from, !want)

@@ -15,7 +15,7 @@ func ExampleResult() {
 	must(err)
 	genesis, err := os.ReadFile("../verify/testdata/genesis.json")
 	must(err)
-	v, err := verdict.Judge(proof, verdict.Options{Genesis: genesis})
+	v, err := verdict.Verify(proof, verdict.Options{Genesis: genesis})
 	must(err)
 
 	printRow := func(result *api.Result, row int) {

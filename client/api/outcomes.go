@@ -11,7 +11,7 @@ import (
 
 // RowOutcomes accumulates the late and rejected rows of a stream over any number of receipts. Its
 // fields have the same meaning as in Receipt.
-type Judged struct {
+type RowOutcomes struct {
 	Late       uint64            `json:"late"`
 	Rejected   uint64            `json:"rejected"`
 	Reasons    map[string]uint64 `json:"reasons,omitempty"`
@@ -19,7 +19,7 @@ type Judged struct {
 }
 
 // Add adds the counts of a receipt.
-func (j *Judged) Add(r *Receipt) {
+func (j *RowOutcomes) Add(r *Receipt) {
 	j.Late, j.Rejected = j.Late+r.Late, j.Rejected+r.Rejected
 	for why, n := range r.Reasons {
 		if j.Reasons == nil {
@@ -34,7 +34,7 @@ func (j *Judged) Add(r *Receipt) {
 
 // LateRows returns messages that explain how the late rows are treated and, if the producer lags
 // behind others, from which time its rows are on time. It returns nil if no row was late.
-func (j *Judged) LateRows(stream string) []string {
+func (j *RowOutcomes) LateRows(stream string) []string {
 	if j.Late == 0 {
 		return nil
 	}
@@ -52,7 +52,7 @@ func (j *Judged) LateRows(stream string) []string {
 
 // RejectedRows summarises the rejected rows by reason, most frequent first. It returns "" if no row
 // was rejected.
-func (j *Judged) RejectedRows(stream string) string {
+func (j *RowOutcomes) RejectedRows(stream string) string {
 	if j.Rejected == 0 {
 		return ""
 	}

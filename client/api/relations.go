@@ -15,12 +15,12 @@ type Relations struct {
 	BlockTime time.Time `json:"block_time"`
 	// SaidBy is set by a light node. It is the URL of the node that reported the row counts and
 	// watermarks, which are the only unverified fields.
-	SaidBy    string   `json:"said_by,omitempty"`
-	Relations []Listed `json:"relations"`
+	SaidBy    string         `json:"said_by,omitempty"`
+	Relations []RelationInfo `json:"relations"`
 }
 
 // RelationInfo is a relation with its current state and statistics.
-type Listed struct {
+type RelationInfo struct {
 	Relation
 	Schema string `json:"schema,omitempty"` // empty for public
 	// Text is the name to use in SQL regardless of the search path, quoted where necessary.

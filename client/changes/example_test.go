@@ -32,7 +32,7 @@ func ExampleFollow() {
 	exec("INSERT INTO stock VALUES ('bolt', 10)")
 	updated := exec("UPDATE stock SET n = 7")
 
-	feed := changes.Feed{Relation: "stock", From: changes.Place{Height: created}, UpTo: updated}
+	feed := changes.Feed{Relation: "stock", From: changes.Position{Height: created}, UpTo: updated}
 	err = changes.Follow(ctx, c, feed, func(event *api.Changes) error {
 		for _, change := range event.Changes {
 			fmt.Printf("%+d %s %s\n", change.Diff, *change.Row[0], *change.Row[1])

@@ -27,7 +27,7 @@ const (
 // Feed specifies what to follow: a relation, or a query that filters and projects one.
 type Feed struct {
 	Relation, Query string
-	From            Place
+	From            Position
 	UpTo            int64 // the last height to deliver; 0 for no end
 	// Network is the genesis hash of the network to follow; if it is empty, any network is accepted.
 	// It guards against a node that was reinitialised and has different blocks at the same heights.
@@ -36,7 +36,7 @@ type Feed struct {
 
 // Position records how far a changefeed has been delivered. The zero Position means the latest
 // height.
-type Place struct {
+type Position struct {
 	Height   int64 // all changes up to this height have been delivered
 	Snapshot bool  // the rows as of Height are still to be delivered first
 	Rows     int64 // rows already delivered of the next block or the snapshot
@@ -99,7 +99,7 @@ type follower struct {
 	feed    Feed
 	deliver func(*api.Changes) error
 
-	at      Place
+	at      Position
 	known   bool // at.Height is valid
 	columns []api.Column
 
@@ -223,7 +223,7 @@ func (w *follower) handleEvent(e *api.Changes, skip *int64) error {
 	}
 	w.at.Rows += int64(len(e.Changes))
 	if e.Whole {
-		w.at, *skip = Place{Height: e.Height}, 0
+		w.at, *skip = Position{Height: e.Height}, 0
 	}
 	return nil
 }

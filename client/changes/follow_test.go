@@ -93,7 +93,7 @@ func TestFollow(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer c.Close()
-	for _, from := range []changes.Place{{Height: 1}, {Height: 9, Snapshot: true}} {
+	for _, from := range []changes.Position{{Height: 1}, {Height: 9, Snapshot: true}} {
 		sum, height := map[string]int64{}, int64(0)
 		feed := changes.Feed{Relation: "t", From: from, UpTo: last}
 		ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
@@ -156,7 +156,7 @@ func TestRefusals(t *testing.T) {
 		}
 		return fmt.Sprint(err)
 	}
-	past := changes.Feed{Relation: "t", From: changes.Place{Height: 2}, UpTo: 6}
+	past := changes.Feed{Relation: "t", From: changes.Position{Height: 2}, UpTo: 6}
 	for _, c := range []struct {
 		feed  changes.Feed
 		nodes []string
@@ -198,7 +198,7 @@ func TestPartOfBlock(t *testing.T) {
 	defer c.Close()
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
-	got, feed := "", changes.Feed{Relation: "t", From: changes.Place{Height: 5}, UpTo: 9}
+	got, feed := "", changes.Feed{Relation: "t", From: changes.Position{Height: 5}, UpTo: 9}
 	err = changes.Follow(ctx, c, feed, func(e *api.Changes) error {
 		for _, one := range e.Changes {
 			got += *one.Row[0] + " "

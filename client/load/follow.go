@@ -38,7 +38,7 @@ func (j Job) Follow(ctx context.Context, patterns []string) (*Result, error) {
 		err := f.attempt(ctx)
 		f.res.Seconds = time.Since(f.start).Seconds()
 		switch {
-		case !client.Moved(err):
+		case !client.IsLaneConflict(err):
 			return &f.res, err
 		case left == 0:
 			return &f.res, writerInUseError(j.Writer.Writer, err)
@@ -98,7 +98,7 @@ func (f *follower) attempt(ctx context.Context) (err error) {
 	}
 	for {
 		err := f.loadAll(ctx)
-		if client.Moved(err) {
+		if client.IsLaneConflict(err) {
 			return errors.Join(err, f.badRows.discard())
 		}
 		if err != nil && ctx.Err() == nil {

@@ -40,16 +40,17 @@ type Job struct {
 
 // Result summarises the load of a file.
 type Result struct {
-	Relation   string  `json:"relation"`
-	Writer     string  `json:"writer"`
-	Skipped    uint64  `json:"skipped"` // rows that were already committed
-	Rows       uint64  `json:"rows"`    // rows sent and committed
-	api.Judged         // the late and rejected rows among Rows
-	Height     int64   `json:"height"` // block of the last acknowledged batch
-	Seconds    float64 `json:"seconds"`
-	Aside      int     `json:"aside"`              // bad rows that were not sent
-	Waits      int     `json:"waits,omitempty"`    // number of a last line held back as incomplete
-	BadFile    string  `json:"bad_file,omitempty"` // the file with the bad rows
+	Relation        string  `json:"relation"`
+	Writer          string  `json:"writer"`
+	Skipped         uint64  `json:"skipped"` // rows that were already committed
+	Rows            uint64  `json:"rows"`    // rows sent and committed
+	api.RowOutcomes         // the late and rejected rows among Rows
+	Height          int64   `json:"height"` // block of the last acknowledged batch
+	Seconds         float64 `json:"seconds"`
+	Aside           int     `json:"aside"` // bad rows that were not sent
+	// number of a last line held back as incomplete
+	Waits   int    `json:"waits,omitempty"`
+	BadFile string `json:"bad_file,omitempty"` // the file with the bad rows
 }
 
 // run is the state of the load of one file.
@@ -90,7 +91,7 @@ func (j Job) Run(ctx context.Context, name string) (*Result, error) {
 			left++
 			continue
 		}
-		if !client.Moved(err) {
+		if !client.IsLaneConflict(err) {
 			return &r.res, err
 		}
 		if left == 0 {
@@ -109,7 +110,7 @@ const narrowFactor = 16
 // rejects an entire batch without identifying the row, so the load retries with smaller batches
 // until the row is alone, and then treats it like any other bad row.
 func (r *run) narrow(err error) bool {
-	if !client.Refused(err) {
+	if !client.IsRowError(err) {
 		return false
 	}
 	size := cmp.Or(r.limit, r.Batch, client.DefaultBatchRows)

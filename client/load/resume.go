@@ -25,7 +25,7 @@ type Resume struct {
 	Positions []client.Position
 	// Untracked describes the lane if no position covers its last rows. If the lane's last batch
 	// matches the file, its rows are taken to be the first rows of the file.
-	Untracked *client.Unplaced
+	Untracked *client.UntrackedLane
 	// Again reloads a file that has been loaded completely.
 	Again bool
 	// New loads all of a file that begins like a loaded file but differs from it later.

@@ -8,13 +8,13 @@ import (
 )
 
 // Verify a proof file, including that its rows answer its SQL text. No node is contacted.
-func ExampleJudge() {
+func ExampleVerify() {
 	proof, err := os.ReadFile("../verify/testdata/bills.weir")
 	must(err)
 	genesis, err := os.ReadFile("../verify/testdata/genesis.json")
 	must(err)
 
-	v, err := verdict.Judge(proof, verdict.Options{Genesis: genesis})
+	v, err := verdict.Verify(proof, verdict.Options{Genesis: genesis})
 	must(err)
 	fmt.Printf("%s, at height %d\n", v.SQL, v.Answer.Height)
 	for _, row := range v.Answer.Rows {

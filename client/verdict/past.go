@@ -43,7 +43,7 @@ func Renew(
 // Compare checks whether two proof files, both valid under the same trust root, contradict each
 // other. attack is nil if they are consistent. Otherwise it is a file that proves which validators
 // signed two histories.
-func Against(a, b []byte, o Options) (attack []byte, heights [2]int64, err error) {
+func Compare(a, b []byte, o Options) (attack []byte, heights [2]int64, err error) {
 	root, err := verify.ParseTrust(o.Header, o.Genesis)
 	if err != nil {
 		return nil, heights, err

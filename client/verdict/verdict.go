@@ -67,16 +67,16 @@ func newest(rep *verify.Report) Header {
 
 // Verify verifies a proof file and returns what it proves. If it returns an error, the file proves
 // nothing.
-func Judge(file []byte, o Options) (*Verdict, error) {
+func Verify(file []byte, o Options) (*Verdict, error) {
 	root, err := verify.ParseTrust(o.Header, o.Genesis)
 	if err != nil {
 		return nil, err
 	}
-	return Under(file, root, verify.Options{Now: o.Now, MaxAge: o.MaxAge})
+	return VerifyWithRoot(file, root, verify.Options{Now: o.Now, MaxAge: o.MaxAge})
 }
 
 // VerifyWithRoot is like Verify, but takes a trust root that has already been parsed.
-func Under(file []byte, root comet.Root, o verify.Options) (*Verdict, error) {
+func VerifyWithRoot(file []byte, root comet.Root, o verify.Options) (*Verdict, error) {
 	o.CheckText = checkSQL
 	if verify.IsConsistency(file) {
 		rep, err := verify.VerifyConsistency(file, root, o)

@@ -68,7 +68,7 @@ func TestGoldenEvidence(t *testing.T) {
 			t.Errorf("%d of %d validators signed", n, got.Validators)
 		}
 		through += len(rep.Indexes)
-		whole, err := Under(file, root, verify.Options{})
+		whole, err := VerifyWithRoot(file, root, verify.Options{})
 		if err == nil {
 			judged++
 			if !slices.EqualFunc(whole.Answer.Rows, got.Answer.Rows, sameRow) {
@@ -84,7 +84,7 @@ func TestGoldenEvidence(t *testing.T) {
 	}
 	header := strings.Repeat("ab", comet.HashSize)
 	for _, o := range []Options{{}, {Header: "7:" + header}, {Genesis: []byte("{}")}} {
-		if got, err := Judge(unhex(t, v.Evidence[0].File), o); err == nil {
+		if got, err := Verify(unhex(t, v.Evidence[0].File), o); err == nil {
 			t.Errorf("under %+v: %+v", o, got)
 		}
 	}
@@ -100,7 +100,7 @@ func sameRow(a, b []*string) bool {
 func TestGoldenConsistency(t *testing.T) {
 	v := golden(t)
 	c := v.Consistency
-	got, err := Under(unhex(t, c.File), v.root(t, c.Root), verify.Options{})
+	got, err := VerifyWithRoot(unhex(t, c.File), v.root(t, c.Root), verify.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}

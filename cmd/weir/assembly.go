@@ -25,7 +25,7 @@ func assemble() assembly {
 	return assembly{
 		homes:     testnet.MakeHomes,
 		run:       runNode,
-		verify:    verdict.Judge,
+		verify:    verdict.Verify,
 		findBench: findBench,
 	}
 }

@@ -11,7 +11,7 @@ import (
 	"weir/node/authn"
 )
 
-func (sh *Shell) clientsCommand() *cobra.Command {
+func (sh *shell) clientsCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "clients",
 		Short: "Let clients in by their certificates",
@@ -30,7 +30,7 @@ type clientInfo struct {
 	Role string `json:"role"`
 }
 
-func (sh *Shell) clientsAddCommand() *cobra.Command {
+func (sh *shell) clientsAddCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "add ROLE CERTIFICATE",
 		Short: "Let the owner of a certificate in as a role",
@@ -48,14 +48,14 @@ func (sh *Shell) clientsAddCommand() *cobra.Command {
 				return err
 			}
 			made := clientInfo{hex.EncodeToString(c.Key[:]), c.Role}
-			return sh.Print(made, func() {
-				fmt.Fprintf(sh.Out, "%s comes in as %s\n", made.Key, term.Printable(made.Role))
+			return sh.print(made, func() {
+				fmt.Fprintf(sh.out, "%s comes in as %s\n", made.Key, term.Printable(made.Role))
 			})
 		},
 	}
 }
 
-func (sh *Shell) clientsListCommand() *cobra.Command {
+func (sh *shell) clientsListCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:     "list",
 		Short:   "List the public keys that a node knows",
@@ -77,12 +77,12 @@ func (sh *Shell) clientsListCommand() *cobra.Command {
 				list = append(list, clientInfo{key, c.Role})
 				cells = append(cells, []string{key, term.Printable(c.Role)})
 			}
-			return sh.Print(list, func() { term.Table(sh.Out, []string{"key", "role"}, cells, nil) })
+			return sh.print(list, func() { term.Table(sh.out, []string{"key", "role"}, cells, nil) })
 		},
 	}
 }
 
-func (sh *Shell) clientsDropCommand() *cobra.Command {
+func (sh *shell) clientsDropCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "drop KEY",
 		Short: "Forget a public key",
@@ -98,8 +98,8 @@ func (sh *Shell) clientsDropCommand() *cobra.Command {
 			if err := authn.DropClient(home, args[0]); err != nil {
 				return err
 			}
-			return sh.Print(map[string]string{"dropped": args[0]}, func() {
-				fmt.Fprintf(sh.Out, "key %s dropped\n", args[0])
+			return sh.print(map[string]string{"dropped": args[0]}, func() {
+				fmt.Fprintf(sh.out, "key %s dropped\n", args[0])
 			})
 		},
 	}

@@ -25,13 +25,13 @@ type exportResult struct {
 	Seconds float64 `json:"seconds"`
 }
 
-func (sh *exportShell) runExport(ctx context.Context, f *exportFlags) error {
+func (sh *shell) runExport(ctx context.Context, f *exportFlags) error {
 	to, what, err := sh.openExportTarget(ctx, f)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = to.Close() }() // everything that matters is already committed
-	c, err := sh.Connect(f.nodes...)
+	c, err := sh.connect(f.nodes...)
 	if err != nil {
 		return cli.Usage(err)
 	}
@@ -48,7 +48,7 @@ func (sh *exportShell) runExport(ctx context.Context, f *exportFlags) error {
 	if newest == 0 {
 		newest = max(st.Height, f.position.Height)
 	}
-	feed.From = changes.Place{Height: newest, Snapshot: true}
+	feed.From = changes.Position{Height: newest, Snapshot: true}
 	if !f.follow {
 		feed.UpTo = newest
 	}
@@ -57,7 +57,7 @@ func (sh *exportShell) runExport(ctx context.Context, f *exportFlags) error {
 		Patient: f.follow, Log: sh.logf,
 		Committed: func(at sink.Place, rows int64) { res.Height, res.Rows = at.Height, res.Rows+rows },
 	}
-	bar := exportProgress{to: sh.Err}
+	bar := exportProgress{to: sh.err}
 	if what != "" && !f.follow {
 		bar.total = func() uint64 { return estimateRows(ctx, c, feed.Relation) }
 		o.Written = bar.add
@@ -73,7 +73,7 @@ func (sh *exportShell) runExport(ctx context.Context, f *exportFlags) error {
 }
 
 // finishExport prints the summary. Ctrl-C is the normal way to stop --follow, so it is no error.
-func (sh *exportShell) finishExport(
+func (sh *shell) finishExport(
 	ctx context.Context, err error, f *exportFlags, res *exportResult,
 ) error {
 	if stopped := ctx.Err() != nil && f.follow; err != nil && !stopped {
@@ -87,14 +87,14 @@ func (sh *exportShell) finishExport(
 	if res.To == "" {
 		return nil
 	}
-	return sh.Print(res, func() {
+	return sh.print(res, func() {
 		switch {
 		case res.Rows == 0:
-			fmt.Fprintf(sh.Out, "no new rows for %s\n", res.To)
+			fmt.Fprintf(sh.out, "no new rows for %s\n", res.To)
 		case res.Rows == 1:
-			fmt.Fprintf(sh.Out, "1 row written to %s, as of block %d\n", res.To, res.Height)
+			fmt.Fprintf(sh.out, "1 row written to %s, as of block %d\n", res.To, res.Height)
 		default:
-			fmt.Fprintf(sh.Out, "%d rows written to %s, as of block %d\n", res.Rows, res.To, res.Height)
+			fmt.Fprintf(sh.out, "%d rows written to %s, as of block %d\n", res.Rows, res.To, res.Height)
 		}
 	})
 }

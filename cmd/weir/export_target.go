@@ -21,7 +21,7 @@ import (
 var schemePrefix = regexp.MustCompile(`^[a-z][a-z0-9]+:`)
 
 // openExportTarget opens the target named by --to, and returns a description of it for messages.
-func (sh *exportShell) openExportTarget(
+func (sh *shell) openExportTarget(
 	ctx context.Context, f *exportFlags,
 ) (to sink.Target, what string, err error) {
 	switch {
@@ -60,17 +60,17 @@ func (sh *exportShell) openExportTarget(
 }
 
 // stdoutTarget returns the target that writes to standard output.
-func (sh *exportShell) stdoutTarget(f *exportFlags) (sink.Target, error) {
+func (sh *shell) stdoutTarget(f *exportFlags) (sink.Target, error) {
 	if f.format == "" {
 		f.format = "csv"
-		if sh.JSON() {
+		if sh.json() {
 			f.format = "ndjson"
 		}
 	}
 	if err := f.csv.Check(f.format); err != nil {
 		return nil, cli.Usage(err)
 	}
-	out := sh.Out
+	out := sh.out
 	if term.IsTerminal(out) {
 		if f.format == "parquet" {
 			return nil, cli.Usagef("Parquet is not for people: name a file with --to usage.parquet")
@@ -88,7 +88,7 @@ func (sh *exportShell) stdoutTarget(f *exportFlags) (sink.Target, error) {
 }
 
 // openSink opens the sink for an address such as postgres://... or kafka:....
-func (sh *exportShell) openSink(
+func (sh *shell) openSink(
 	ctx context.Context, f *exportFlags,
 ) (to sink.Target, what string, err error) {
 	at, err := settings.Parse(f.to)
@@ -99,10 +99,10 @@ func (sh *exportShell) openSink(
 		return nil, "", cli.Usagef("only a gateway posts to webhooks: write a [[sink]] with this " +
 			"address into its file, such as edge.toml, and start it with weir edge run edge.toml")
 	}
-	open := sh.Sinks[at.Kind]
+	open := sinks[at.Kind]
 	if open == nil {
 		return nil, "", cli.Usagef("%q is no kind of target: there are %s", at.Kind,
-			strings.Join(slices.Sorted(maps.Keys(sh.Sinks)), ", "))
+			strings.Join(slices.Sorted(maps.Keys(sinks)), ", "))
 	}
 	if f.format != "" {
 		return nil, "", cli.Usagef("--format belongs to files, folders and standard output")
@@ -123,6 +123,6 @@ func asUsageError(err error) error {
 	return cli.Usage(err)
 }
 
-func (sh *exportShell) logf(format string, args ...any) {
-	fmt.Fprintf(sh.Err, format+"\n", args...)
+func (sh *shell) logf(format string, args ...any) {
+	fmt.Fprintf(sh.err, format+"\n", args...)
 }

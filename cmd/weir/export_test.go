@@ -13,12 +13,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/spf13/cobra"
-
-	"weir/client"
-	"weir/edge/kafka"
-	"weir/edge/sink"
-	"weir/edge/sink/files"
 	"weir/edge/sink/sinktest"
 	"weir/internal/cli"
 	"weir/node/subscribe/feedtest"
@@ -27,19 +21,10 @@ import (
 
 // runExportCommand runs weir export with the given arguments.
 func runExportCommand(ctx context.Context, node string, out, errOut io.Writer, args ...string) int {
-	program := &cli.Shell{Out: out, Err: errOut, Output: cli.Text}
-	sh := exportShell{
-		Out: out, Err: errOut, Connect: client.New, Print: program.Print,
-		JSON:  func() bool { return program.Output == cli.JSON },
-		Sinks: map[string]sink.Open{"files": files.Open, "kafka": kafka.OpenSink},
-		NodeFlag: func(cmd *cobra.Command, to *[]string) {
-			cmd.Flags().StringSliceVar(to, "node", []string{node}, "")
-		},
-	}
-	cmd := sh.Command()
-	cmd.Flags().StringVar(&program.Output, "output", cli.Text, "")
-	cmd.PreRunE = func(*cobra.Command, []string) error { return program.Begin() }
-	return program.Run(ctx, cmd, args)
+	sh := newTestShell(os.TempDir(), out, errOut)
+	cmd := sh.exportCommand()
+	cmd.Flags().StringVar(&sh.Output, "output", cli.Text, "")
+	return runSubcommand(ctx, sh, cmd, node, args)
 }
 
 func feedChange(weight, id int64, v string) feedtest.Change {

@@ -34,7 +34,7 @@ type foundedOrg struct {
 	Peer string `json:"peer"`
 }
 
-func (sh *foundShell) foundCommand() *cobra.Command {
+func (sh *shell) foundCommand() *cobra.Command {
 	var check, example bool
 	cmd := &cobra.Command{
 		Use:   "found network.toml FILE.org.json...",
@@ -49,7 +49,7 @@ func (sh *foundShell) foundCommand() *cobra.Command {
 		Args: cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if example {
-				_, err := fmt.Fprint(sh.Out, setup.Example)
+				_, err := fmt.Fprint(sh.out, setup.Example)
 				return err
 			}
 			if len(args) < 2 {
@@ -63,7 +63,7 @@ func (sh *foundShell) foundCommand() *cobra.Command {
 			res := newFoundResult(n)
 			res.Warnings = append(res.Warnings, n.Unresolved(cmd.Context())...)
 			if cmd.Flags().Changed("home") && !check {
-				home, err := sh.HomeDir()
+				home, err := sh.homeDir()
 				if err != nil {
 					return err
 				}
@@ -73,7 +73,7 @@ func (sh *foundShell) foundCommand() *cobra.Command {
 				}
 				res.Home, res.Organisation = home, own.Name
 			}
-			return sh.Print(res, func() { sh.printFoundResult(res) })
+			return sh.print(res, func() { sh.printFoundResult(res) })
 		},
 	}
 	cmd.Flags().BoolVar(&check, "check", false, "only check and print, and change no home")
@@ -111,26 +111,26 @@ func newFoundResult(n *setup.Network) *foundResult {
 }
 
 // printFoundResult prints the result as text.
-func (sh *foundShell) printFoundResult(res *foundResult) {
-	fmt.Fprintf(sh.Out, "chain        %s\nbegins       %s\npolicy       %s\n", res.ChainID,
+func (sh *shell) printFoundResult(res *foundResult) {
+	fmt.Fprintf(sh.out, "chain        %s\nbegins       %s\npolicy       %s\n", res.ChainID,
 		res.GenesisTime.Format(time.RFC3339), res.Policy)
 	for _, o := range res.Organisations {
-		fmt.Fprintf(sh.Out, "organisation %s, node %s\n", o.Name, o.Peer)
+		fmt.Fprintf(sh.out, "organisation %s, node %s\n", o.Name, o.Peer)
 	}
 	switch n := len(res.Organisations); {
 	case res.Stoppers == 1:
-		fmt.Fprintln(sh.Out, "can stop it  each organisation")
+		fmt.Fprintln(sh.out, "can stop it  each organisation")
 	default:
-		fmt.Fprintf(sh.Out, "can stop it  %d of the %d organisations together\n", res.Stoppers, n)
+		fmt.Fprintf(sh.out, "can stop it  %d of the %d organisations together\n", res.Stoppers, n)
 	}
 	for _, w := range res.Warnings {
-		fmt.Fprintf(sh.Out, "warning      %s\n", w)
+		fmt.Fprintf(sh.out, "warning      %s\n", w)
 	}
-	fmt.Fprintf(sh.Out, "fingerprint  %s\n", res.Fingerprint)
+	fmt.Fprintf(sh.out, "fingerprint  %s\n", res.Fingerprint)
 	if res.Home == "" {
 		return
 	}
-	fmt.Fprintf(sh.Out, "installed in %s, the home of %s\n"+
+	fmt.Fprintf(sh.out, "installed in %s, the home of %s\n"+
 		"Compare the fingerprint by voice with all organisations. If it is the same everywhere, run:\n"+
 		"weir start --home %[1]s\n", res.Home, res.Organisation)
 }

@@ -33,7 +33,7 @@ type joinResult struct {
 	Height int64  `json:"trusted_height"`
 }
 
-func (sh *foundShell) joinCommand() *cobra.Command {
+func (sh *shell) joinCommand() *cobra.Command {
 	var f joinFlags
 	cmd := &cobra.Command{
 		Use:   "join",
@@ -52,7 +52,7 @@ func (sh *foundShell) joinCommand() *cobra.Command {
 			"  weir join --home /srv/weir --rpc https://10.0.0.7:9348",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			home, err := sh.HomeDir()
+			home, err := sh.homeDir()
 			if err != nil {
 				return err
 			}
@@ -60,17 +60,17 @@ func (sh *foundShell) joinCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return sh.Print(res, func() {
+			return sh.print(res, func() {
 				did := "made " + home
 				if res.Peer == "" {
 					did = fmt.Sprintf("%s will join again and trusts header %d", home, res.Height)
 				}
-				fmt.Fprintln(sh.Out, did)
+				fmt.Fprintln(sh.out, did)
 				if res.Peer != "" && !strings.Contains(res.Peer, "@") {
-					fmt.Fprintf(sh.Out, "its node is %s: members let it connect that have the id in "+
+					fmt.Fprintf(sh.out, "its node is %s: members let it connect that have the id in "+
 						"[peers] of weir.toml\n", res.Peer)
 				}
-				fmt.Fprintf(sh.Out, "run it with: weir start --home %s\n", home)
+				fmt.Fprintf(sh.out, "run it with: weir start --home %s\n", home)
 			})
 		},
 	}
@@ -166,7 +166,7 @@ func (f *joinFlags) defaultPeers(genesis []byte, m *setup.Members) error {
 
 // trusted parses --trust.
 func (f *joinFlags) trusted() (height int64, hash []byte, err error) {
-	if !TrustedHeader.MatchString(f.trust) {
+	if !trustedHeader.MatchString(f.trust) {
 		return 0, nil, cli.Usagef("--trust must be HEIGHT:HASH of a header, not %q", f.trust)
 	}
 	number, text, _ := strings.Cut(f.trust, ":")

@@ -3,7 +3,6 @@ package main
 import (
 	"encoding/hex"
 	"fmt"
-	"io"
 	"log/slog"
 	"net"
 	"os"
@@ -13,22 +12,12 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"weir/client"
 	"weir/client/lightclient"
 	"weir/client/verify/comet"
 	"weir/internal/cli"
 	"weir/light"
+	"weir/node"
 )
-
-// lightShell is what the command has at hand.
-type lightShell struct {
-	Out, Err io.Writer
-	HomeDir  func() (string, error)
-	NodeFlag func(cmd *cobra.Command, to *[]string)
-	Connect  func(nodes ...string) (*client.Client, error)
-	LoadKey  func(name string) (*client.Key, error)
-	Version  string
-}
 
 type lightFlags struct {
 	trust     string
@@ -43,7 +32,7 @@ type lightFlags struct {
 }
 
 // lightCommand returns weir light, which runs a light node.
-func (sh lightShell) Command() *cobra.Command {
+func (sh *shell) lightCommand() *cobra.Command {
 	var f lightFlags
 	cmd := &cobra.Command{
 		Use:   "light",
@@ -61,7 +50,7 @@ func (sh lightShell) Command() *cobra.Command {
 	}
 	cmd.Flags().StringVar(&f.trust, "trust", "",
 		"genesis.json that you trust, or HEIGHT:HASH of a header")
-	sh.NodeFlag(cmd, &f.nodes)
+	sh.nodeFlag(cmd, &f.nodes)
 	cmd.Flags().IntVar(&f.witnesses, "witnesses", 0,
 		"other nodes that must have the same header before an answer rests on it")
 	cmd.Flags().StringVar(&f.pg, "pg", "127.0.0.1:9347", "address for PostgreSQL clients; empty: none")
@@ -76,19 +65,19 @@ func (sh lightShell) Command() *cobra.Command {
 	return cmd
 }
 
-func (sh lightShell) runLight(cmd *cobra.Command, f *lightFlags) error {
+func (sh *shell) runLight(cmd *cobra.Command, f *lightFlags) error {
 	if f.keepMiB <= 0 {
 		return cli.Usagef("--keep-memory must be at least 1 MiB")
 	}
 	if f.trust == "" {
 		return cli.Usagef("--trust is required: the genesis file or the HEIGHT:HASH that you trust")
 	}
-	root, genesis, dir, err := openTrustRoot(f.trust, sh.HomeDir)
+	root, genesis, dir, err := openTrustRoot(f.trust, sh.homeDir)
 	if err != nil {
 		return err
 	}
-	log := slog.New(slog.NewTextHandler(sh.Err, nil))
-	nodes, err := lightclient.Dial(f.nodes, sh.Connect, dir, log)
+	log := slog.New(slog.NewTextHandler(sh.err, nil))
+	nodes, err := lightclient.Dial(f.nodes, sh.connect, dir, log)
 	if err != nil {
 		return err
 	}
@@ -103,7 +92,7 @@ func (sh lightShell) runLight(cmd *cobra.Command, f *lightFlags) error {
 	o := light.Options{
 		Sealed: columns, Identities: identities,
 		Keep: f.keep, KeepBytes: f.keepMiB << 20,
-		MaxLag: f.lag, Version: sh.Version, Log: log, Genesis: genesis,
+		MaxLag: f.lag, Version: node.Version, Log: log, Genesis: genesis,
 		Follow: lightclient.Options{
 			Root: root, Nodes: nodes, Witnesses: f.witnesses, Dir: dir, Log: log,
 			Again: func(root string) string {
@@ -125,10 +114,10 @@ func (sh lightShell) runLight(cmd *cobra.Command, f *lightFlags) error {
 		return err
 	}
 	if o.PG != nil {
-		fmt.Fprintf(sh.Out, "psql postgres://weir@%s/weir\n", o.PG.Addr())
+		fmt.Fprintf(sh.out, "psql postgres://weir@%s/weir\n", o.PG.Addr())
 	}
 	if o.HTTP != nil {
-		fmt.Fprintf(sh.Out, "http://%s\n", o.HTTP.Addr())
+		fmt.Fprintf(sh.out, "http://%s\n", o.HTTP.Addr())
 	}
 	return light.Run(cmd.Context(), o)
 }

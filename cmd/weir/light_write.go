@@ -25,7 +25,7 @@ func (w *lightWriteFlags) add(cmd *cobra.Command) {
 // options returns the signing configuration for sessions, or nil without --key. Any client that
 // connects can write in the user's name, so the listeners must be bound to loopback addresses.
 func (w *lightWriteFlags) options(
-	sh lightShell, dir string, listenAddrs ...string,
+	sh *shell, dir string, listenAddrs ...string,
 ) (*write.Options, error) {
 	if w.key == "" {
 		if w.role != "" {
@@ -39,7 +39,7 @@ func (w *lightWriteFlags) options(
 				"listen on 127.0.0.1", at)
 		}
 	}
-	load := sh.LoadKey
+	load := sh.loadKey
 	name := w.key
 	if strings.HasSuffix(name, ".json") { // a key file outside the home
 		load = client.KeysIn(filepath.Dir(name)).Load

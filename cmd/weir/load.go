@@ -4,7 +4,6 @@ import (
 	"bufio"
 	"errors"
 	"fmt"
-	"io"
 	"slices"
 	"strings"
 
@@ -12,26 +11,11 @@ import (
 
 	"weir/client"
 	"weir/client/detect"
-	jobs "weir/client/load"
+	"weir/client/load"
 	"weir/internal/cli"
 )
 
-// FORMER PACKAGE load is the command weir load: it turns flags into a job of client/load, and
-// results into text. It reads no files itself.
-
-// loadShell is what the command needs of the program.
-type loadShell struct {
-	In       io.Reader
-	Out, Err io.Writer
-	Print    func(v any, text func()) error
-	JSON     func() bool
-	NodeFlag func(cmd *cobra.Command, to *[]string)
-	Connect  func(nodes ...string) (*client.Client, error)
-	HomeDir  func() (string, error)
-	LoadKey  func(name string) (*client.Key, error)
-}
-
-// loadFlags are the flags of weir load.
+// loadFlags holds the flags of weir load.
 type loadFlags struct {
 	nodes             []string
 	key, role, writer string
@@ -42,7 +26,7 @@ type loadFlags struct {
 	file              detect.Options
 	skipLast          int
 	complete          bool
-	resume            jobs.Resume
+	resume            load.Resume
 	seal              []string
 	sheet             string
 	follow            bool
@@ -51,8 +35,9 @@ type loadFlags struct {
 	onConflict        string
 }
 
-// Command is weir load.
-func (sh loadShell) Command() *cobra.Command {
+// loadCommand returns weir load. It converts its flags to a load.Job, which reads the files, and
+// prints the results.
+func (sh *shell) loadCommand() *cobra.Command {
 	var f loadFlags
 	cmd := &cobra.Command{
 		Use:   "load RELATION FILE...",
@@ -83,10 +68,10 @@ func (sh loadShell) Command() *cobra.Command {
 			"  weir load bills bills.csv --seal \"price numeric(12,2)=recipients.txt\"",
 		Args: cobra.MinimumNArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return sh.load(cmd, f, args[0], args[1:])
+			return sh.runLoad(cmd, f, args[0], args[1:])
 		},
 	}
-	sh.NodeFlag(cmd, &f.nodes)
+	sh.nodeFlag(cmd, &f.nodes)
 	set := cmd.Flags()
 	set.StringVar(&f.key, "key", "weir", "name of the key in the home to sign with")
 	set.StringVar(&f.role, "role", "weir", "role to sign as")
@@ -120,7 +105,7 @@ func (sh loadShell) Command() *cobra.Command {
 	return cmd
 }
 
-// dialectFlags settle what a file leaves open.
+// dialectFlags adds the flags that specify the format of a file and the handling of bad rows.
 func dialectFlags(cmd *cobra.Command, f *loadFlags) {
 	set := cmd.Flags()
 	set.StringVar(&f.bad, "bad", "refuse", "what to do with bad rows: refuse the file, or "+
@@ -143,7 +128,7 @@ func dialectFlags(cmd *cobra.Command, f *loadFlags) {
 		"what to do with lines of separators alone: skip, or null to load rows of NULLs")
 }
 
-// check refuses flags that contradict each other or the files.
+// check validates the flags against each other and against the file arguments.
 func (f *loadFlags) check(files []string) error {
 	if f.bad != "refuse" && f.bad != "aside" {
 		return cli.Usagef("--bad must be refuse or aside, not %q", f.bad)
@@ -154,7 +139,7 @@ func (f *loadFlags) check(files []string) error {
 	if f.skipLast < -1 || f.resume.FromLine < 0 {
 		return cli.Usagef("--skip-last and --from-line must not be negative")
 	}
-	if f.follow && (f.end || f.skipLast > 0 || slices.Contains(files, jobs.Stdin)) {
+	if f.follow && (f.end || f.skipLast > 0 || slices.Contains(files, load.Stdin)) {
 		return cli.Usagef("--follow cannot be used with --close, --skip-last or standard input")
 	}
 	if f.yes && !f.create {
@@ -178,14 +163,14 @@ func (f *loadFlags) check(files []string) error {
 	return nil
 }
 
-func (sh loadShell) load(
+func (sh *shell) runLoad(
 	cmd *cobra.Command, f loadFlags, relation string, patterns []string,
 ) error {
 	if err := f.check(patterns); err != nil {
 		return err
 	}
-	names, err := jobs.Expand(patterns)
-	if err != nil && (!f.follow || f.create) { // files may still come
+	names, err := load.Expand(patterns)
+	if err != nil && (!f.follow || f.create) { // with --follow, files may appear later
 		return err
 	}
 	job, err := sh.loadJob(cmd, f, relation)
@@ -194,7 +179,7 @@ func (sh loadShell) load(
 	}
 	defer job.Client.Close()
 	if f.create {
-		if err := sh.createStream(cmd, job, names[0], f.yes); err != nil {
+		if err := sh.createRelation(cmd, job, names[0], f.yes); err != nil {
 			return fmt.Errorf("%s: %w", names[0], err)
 		}
 	}
@@ -203,10 +188,10 @@ func (sh loadShell) load(
 		if err != nil {
 			return err
 		}
-		return sh.loaded(res, "")
+		return sh.reportLoad(res, "")
 	}
 	if len(names) > 1 {
-		job.Progress = jobs.NewProgress(sh.Err, jobs.SizeOf(names))
+		job.Progress = load.NewProgress(sh.err, load.SizeOf(names))
 		defer job.Progress.Finish()
 	}
 	var rejected error
@@ -223,76 +208,76 @@ func (sh loadShell) load(
 		if len(names) > 1 {
 			name = file
 		}
-		rejected = errors.Join(rejected, sh.loaded(res, name))
+		rejected = errors.Join(rejected, sh.reportLoad(res, name))
 	}
 	return rejected
 }
 
-// loadJob says what the flags mean.
-func (sh loadShell) loadJob(
+// loadJob converts the flags to a job.
+func (sh *shell) loadJob(
 	cmd *cobra.Command, f loadFlags, relation string,
-) (job jobs.Job, err error) {
-	var maxBad jobs.Tolerance
+) (job load.Job, err error) {
+	var maxBad load.Tolerance
 	if f.maxBad != "" {
-		if maxBad, err = jobs.ParseTolerance(f.maxBad); err != nil {
+		if maxBad, err = load.ParseTolerance(f.maxBad); err != nil {
 			return job, cli.Usagef("--max-bad: %v", err)
 		}
 	}
-	seals, err := jobs.ParseSeals(f.seal)
+	seals, err := load.ParseSeals(f.seal)
 	if err != nil {
 		return job, cli.Usage(err)
 	}
-	home, err := sh.HomeDir()
+	home, err := sh.homeDir()
 	if err != nil {
 		return job, err
 	}
-	key, err := sh.LoadKey(f.key)
+	key, err := sh.loadKey(f.key)
 	if err != nil {
 		return job, err
 	}
-	c, err := sh.Connect(f.nodes...)
+	c, err := sh.connect(f.nodes...)
 	if err != nil {
 		return job, cli.Usage(err)
 	}
 	if f.writer == "" {
 		f.writer = c.Producer(cmd.Context(), key, f.role, f.key)
 	}
-	return jobs.Job{
-		Client: c, Batch: f.batch, Format: f.format, SkipBad: f.bad == "aside", In: sh.In,
-		Complete: f.complete, Out: sh.Err, Seal: seals, Home: home,
+	return load.Job{
+		Client: c, Batch: f.batch, Format: f.format, SkipBad: f.bad == "aside", In: sh.in,
+		Complete: f.complete, Out: sh.err, Seal: seals, Home: home,
 		Key: f.primaryKey,
 		Writer: client.WriterConfig{
 			Key: key, Role: f.role, Writer: f.writer, Relation: relation, InFlight: f.inFlight,
 			Replace: f.onConflict == "replace",
 		},
-		File: jobs.FileConfig{
+		File: load.FileConfig{
 			Options: f.file, SkipLast: f.skipLast, MaxBad: maxBad, Resume: f.resume, Sheet: f.sheet,
 		},
 	}, nil
 }
 
-// createStream makes the stream or the table for a file, if there is none, and asks before.
-func (sh loadShell) createStream(cmd *cobra.Command, job jobs.Job, file string, yes bool) error {
-	if file == jobs.Stdin {
+// createRelation creates a stream or table for a file unless it exists, after confirmation.
+func (sh *shell) createRelation(cmd *cobra.Command, job load.Job, file string, yes bool) error {
+	if file == load.Stdin {
 		return cli.Usagef("--create cannot read standard input: save it as a file first")
 	}
 	sql, notes, err := job.Statement(cmd.Context(), file)
 	if sql == "" || err != nil {
 		return err
 	}
-	fmt.Fprintln(sh.Err, sql+";")
+	fmt.Fprintln(sh.err, sql+";")
 	for _, n := range notes {
-		fmt.Fprintln(sh.Err, "--", n)
+		fmt.Fprintln(sh.err, "--", n)
 	}
 	if !yes {
 		kind := "stream"
 		if len(job.Key) > 0 {
 			kind = "table"
 		}
-		fmt.Fprintf(sh.Err, "Create this %s? [y/N] ", kind)
-		answer, err := bufio.NewReader(sh.In).ReadString('\n')
+		fmt.Fprintf(sh.err, "Create this %s? [y/N] ", kind)
+		answer, err := bufio.NewReader(sh.in).ReadString('\n')
 		if err != nil && answer == "" {
-			fmt.Fprintln(sh.Err)
+			fmt.Fprintln(sh.err)
 			return errors.New("nobody answered: use --yes in scripts")
 		}
 		if answer = strings.ToLower(strings.TrimSpace(answer)); answer != "y" && answer != "yes" {
@@ -308,59 +293,52 @@ func (sh loadShell) createStream(cmd *cobra.Command, job jobs.Job, file string, 
 	return err
 }
 
-// loaded prints what became of a file, which is named if there are several, and fails if rows were
-// rejected.
-func (sh loadShell) loaded(res *jobs.Result, file string) error {
-	if file != "" && !sh.JSON() {
-		fmt.Fprintf(sh.Out, "%s: ", file)
+// reportLoad prints the result of loading a file, prefixed by its name unless that is empty. It
+// returns an error if rows were rejected.
+func (sh *shell) reportLoad(res *load.Result, file string) error {
+	if file != "" && !sh.json() {
+		fmt.Fprintf(sh.out, "%s: ", file)
 	}
-	if err := sh.Print(res, func() { sh.printLoaded(res) }); err != nil {
+	if err := sh.print(res, func() { sh.printLoadResult(res) }); err != nil {
 		return err
 	}
 	if res.Rejected > 0 {
-		return cli.Silent(fmt.Errorf("%s were rejected", loadCount(int(res.Rejected), "row")))
+		return cli.Silent(fmt.Errorf("%s were rejected", count(int(res.Rejected), "row")))
 	}
 	return nil
 }
 
-func (sh loadShell) printLoaded(res *jobs.Result) {
+func (sh *shell) printLoadResult(res *load.Result) {
 	switch {
 	case res.Rows > 0:
-		fmt.Fprintf(sh.Out, "%s committed by block %d in %.1f s",
-			loadCount(int(res.Rows-res.Rejected), "row"), res.Height, res.Seconds)
+		fmt.Fprintf(sh.out, "%s committed by block %d in %.1f s",
+			count(int(res.Rows-res.Rejected), "row"), res.Height, res.Seconds)
 	case res.Skipped == 1:
-		fmt.Fprint(sh.Out, "its only row is in already")
+		fmt.Fprint(sh.out, "its only row is in already")
 	case res.Skipped > 0:
-		fmt.Fprintf(sh.Out, "all %d rows are in already", res.Skipped)
+		fmt.Fprintf(sh.out, "all %d rows are in already", res.Skipped)
 	default:
-		fmt.Fprint(sh.Out, "no rows to load")
+		fmt.Fprint(sh.out, "no rows to load")
 	}
 	if rejected := res.RejectedRows(res.Relation); rejected != "" {
-		fmt.Fprint(sh.Out, "; ", rejected)
+		fmt.Fprint(sh.out, "; ", rejected)
 	}
 	if res.Rows > 0 && res.Skipped > 0 {
 		were := "were"
 		if res.Skipped == 1 {
 			were = "was"
 		}
-		fmt.Fprintf(sh.Out, "; %d %s in already", res.Skipped, were)
+		fmt.Fprintf(sh.out, "; %d %s in already", res.Skipped, were)
 	}
 	if res.Aside > 0 {
-		fmt.Fprintf(sh.Out, "; %s put into %s", loadCount(res.Aside, "bad row"), res.BadFile)
+		fmt.Fprintf(sh.out, "; %s put into %s", count(res.Aside, "bad row"), res.BadFile)
 	}
-	fmt.Fprintln(sh.Out)
+	fmt.Fprintln(sh.out)
 	if res.Waits > 0 {
-		fmt.Fprintf(sh.Out, "line %d was not loaded: it has no line end and may be incomplete; load "+
+		fmt.Fprintf(sh.out, "line %d was not loaded: it has no line end and may be incomplete; load "+
 			"the file again later, or use --complete\n", res.Waits)
 	}
 	for _, line := range res.LateRows(res.Relation) {
-		fmt.Fprintln(sh.Out, line)
+		fmt.Fprintln(sh.out, line)
 	}
-}
-
-func loadCount(n int, thing string) string {
-	if n == 1 {
-		return "1 " + thing
-	}
-	return fmt.Sprintf("%d %ss", n, thing)
 }

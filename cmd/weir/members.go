@@ -19,7 +19,7 @@ type memberRow struct {
 	Percent      string `json:"percent"`
 }
 
-func (sh *governShell) membersCommand() *cobra.Command {
+func (sh *shell) membersCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "members",
 		Short: "List the organisations of the network and their validators",
@@ -48,12 +48,12 @@ func (sh *governShell) membersCommand() *cobra.Command {
 			power, _ := strconv.ParseInt(r[4], 10, 64)
 			members[i] = memberRow{r[0], r[1], r[2], r[3], power, r[5]}
 		}
-		return sh.Print(members, func() { sh.printMembers(members) })
+		return sh.print(members, func() { sh.printMembers(members) })
 	}
 	return cmd
 }
 
-func (sh *governShell) printMembers(members []memberRow) {
+func (sh *shell) printMembers(members []memberRow) {
 	cells := make([][]string, len(members))
 	for i, s := range members {
 		cells[i] = []string{
@@ -61,10 +61,10 @@ func (sh *governShell) printMembers(members []memberRow) {
 			strconv.FormatInt(s.Power, 10), s.Percent + " %",
 		}
 	}
-	term.Table(sh.Out, []string{"organisation", "node", "validator", "state", "power", "part"}, cells,
+	term.Table(sh.out, []string{"organisation", "node", "validator", "state", "power", "part"}, cells,
 		[]bool{false, false, false, false, true, true})
 	if who := minHaltingOrgs(members); who > 0 {
-		fmt.Fprintf(sh.Out, "%s could stop the network.\n",
+		fmt.Fprintf(sh.out, "%s could stop the network.\n",
 			plural(int64(who), "organisation", "organisations together"))
 	}
 }

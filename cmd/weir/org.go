@@ -24,7 +24,7 @@ type orgResult struct {
 	Certificate string `json:"certificate_sha256"`
 }
 
-func (sh *foundShell) orgCommand() *cobra.Command {
+func (sh *shell) orgCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "org",
 		Short:   "Make the keys of an organisation, to found a network with others or to join one",
@@ -32,11 +32,11 @@ func (sh *foundShell) orgCommand() *cobra.Command {
 		Args:    cobra.NoArgs,
 		RunE:    cli.NeedSubcommand,
 	}
-	cmd.AddCommand(sh.orgNewCommand(), sh.Register, sh.orgTrustCommand())
+	cmd.AddCommand(sh.orgNewCommand(), sh.orgRegisterCommand(), sh.orgTrustCommand())
 	return cmd
 }
 
-func (sh *foundShell) orgNewCommand() *cobra.Command {
+func (sh *shell) orgNewCommand() *cobra.Command {
 	var name, node, address, file string
 	cmd := &cobra.Command{
 		Use:   "new",
@@ -57,7 +57,7 @@ func (sh *foundShell) orgNewCommand() *cobra.Command {
 			if file == "" {
 				file = name + ".org.json"
 			}
-			home, err := sh.HomeDir()
+			home, err := sh.homeDir()
 			if err != nil {
 				return err
 			}
@@ -65,8 +65,8 @@ func (sh *foundShell) orgNewCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return sh.Print(res, func() {
-				fmt.Fprintf(sh.Out, "made %s with all keys of %s\n"+
+			return sh.print(res, func() {
+				fmt.Fprintf(sh.out, "made %s with all keys of %s\n"+
 					"wrote %s: send it to the other organisations\n"+
 					"certificate %s\n"+
 					"The admin key votes and changes keys. The node runs without it: move\n"+

@@ -19,7 +19,7 @@ import (
 // orgAdmin runs statements on behalf of an organisation, signed with its admin key. The commands
 // for members, votes and validators use it.
 type orgAdmin struct {
-	sh       *governShell
+	sh       *shell
 	nodes    []string
 	key, org string
 	client   *client.Client
@@ -31,9 +31,9 @@ const adminKey = "admin"
 
 // newOrgAdmin adds --node, --key and --org to a command, and returns the orgAdmin that they
 // configure.
-func (sh *governShell) newOrgAdmin(cmd *cobra.Command) *orgAdmin {
+func (sh *shell) newOrgAdmin(cmd *cobra.Command) *orgAdmin {
 	v := &orgAdmin{sh: sh}
-	sh.NodeFlag(cmd, &v.nodes)
+	sh.nodeFlag(cmd, &v.nodes)
 	cmd.Flags().StringVar(&v.key, "key", "",
 		"admin key: its name in the home, or its file (default: admin, else weir)")
 	cmd.Flags().StringVar(&v.org, "org", "", "organisation to act for (default: that of the home)")
@@ -42,7 +42,7 @@ func (sh *governShell) newOrgAdmin(cmd *cobra.Command) *orgAdmin {
 
 // connect creates the client.
 func (v *orgAdmin) connect() error {
-	c, err := v.sh.Connect(v.nodes...)
+	c, err := v.sh.connect(v.nodes...)
 	if err != nil {
 		return cli.Usage(err)
 	}
@@ -55,7 +55,7 @@ func (v *orgAdmin) organisation(ctx context.Context) (string, error) {
 	if v.org != "" {
 		return v.org, nil
 	}
-	home, err := v.sh.HomeDir()
+	home, err := v.sh.homeDir()
 	if err != nil {
 		return "", err
 	}
@@ -90,7 +90,7 @@ func (v *orgAdmin) run(ctx context.Context, statement string) (*api.Receipt, err
 		if strings.HasSuffix(n, ".json") { // a key file outside the home
 			key, err = client.KeysIn(filepath.Dir(n)).Load(strings.TrimSuffix(filepath.Base(n), ".json"))
 		} else {
-			key, err = v.sh.LoadKey(n)
+			key, err = v.sh.loadKey(n)
 		}
 		if err == nil {
 			break

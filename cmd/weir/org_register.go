@@ -10,7 +10,7 @@ import (
 )
 
 // orgRegisterCommand returns weir org register.
-func (sh *governShell) orgRegisterCommand() *cobra.Command {
+func (sh *shell) orgRegisterCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "register FILE",
 		Short: "Bring the node and the keys of an organisation that was admitted",
@@ -49,8 +49,8 @@ func (v *orgAdmin) register(ctx context.Context, o *setup.Organisation) error {
 			return err
 		}
 	}
-	return v.sh.Print(map[string]string{"organisation": o.Name, "node": o.Node}, func() {
-		fmt.Fprintf(v.sh.Out, "registered node %s of %s\n"+
+	return v.sh.print(map[string]string{"organisation": o.Name, "node": o.Node}, func() {
+		fmt.Fprintf(v.sh.out, "registered node %s of %s\n"+
 			"next: weir join --home HOME --genesis genesis.json, then weir start\n", o.Node, o.Name)
 	})
 }

@@ -9,7 +9,7 @@ import (
 	"weir/node/setup"
 )
 
-func (sh *foundShell) orgTrustCommand() *cobra.Command {
+func (sh *shell) orgTrustCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "trust FILE",
 		Short: "Trust the node of an organisation that has joined",
@@ -23,15 +23,15 @@ func (sh *foundShell) orgTrustCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			home, err := sh.HomeDir()
+			home, err := sh.homeDir()
 			if err != nil {
 				return err
 			}
 			if err := authn.Trust(home, []byte(o.Certificate)); err != nil {
 				return err
 			}
-			return sh.Print(map[string]string{"organisation": o.Name, "node": o.Node}, func() {
-				fmt.Fprintf(sh.Out, "%s trusts node %s of %s\n", home, o.Node, o.Name)
+			return sh.print(map[string]string{"organisation": o.Name, "node": o.Node}, func() {
+				fmt.Fprintf(sh.out, "%s trusts node %s of %s\n", home, o.Node, o.Name)
 			})
 		},
 	}

@@ -15,7 +15,7 @@ import (
 	"weir/node/authn"
 )
 
-func (sh *Shell) passwdCommand() *cobra.Command {
+func (sh *shell) passwdCommand() *cobra.Command {
 	var drop bool
 	cmd := &cobra.Command{
 		Use:   "passwd ROLE",
@@ -48,8 +48,8 @@ func (sh *Shell) passwdCommand() *cobra.Command {
 					return err
 				}
 			}
-			return sh.Print(map[string]string{"role": args[0], "password": done}, func() {
-				fmt.Fprintf(sh.Out, "password of %s %s\n", term.Printable(args[0]), done)
+			return sh.print(map[string]string{"role": args[0], "password": done}, func() {
+				fmt.Fprintf(sh.out, "password of %s %s\n", term.Printable(args[0]), done)
 			})
 		},
 	}
@@ -58,10 +58,10 @@ func (sh *Shell) passwdCommand() *cobra.Command {
 }
 
 // readPassword prompts twice on a terminal, and otherwise reads one line of standard input.
-func (sh *Shell) readPassword() (string, error) {
-	f, ok := sh.In.(*os.File)
+func (sh *shell) readPassword() (string, error) {
+	f, ok := sh.in.(*os.File)
 	if !ok || !xterm.IsTerminal(int(f.Fd())) {
-		line, err := bufio.NewReader(sh.In).ReadString('\n')
+		line, err := bufio.NewReader(sh.in).ReadString('\n')
 		if err != nil && !errors.Is(err, io.EOF) {
 			return "", fmt.Errorf("read the password: %w", err)
 		}
@@ -69,9 +69,9 @@ func (sh *Shell) readPassword() (string, error) {
 	}
 	var typed [2]string
 	for i, ask := range []string{"New password: ", "Again: "} {
-		fmt.Fprint(sh.Err, ask)
+		fmt.Fprint(sh.err, ask)
 		b, err := xterm.ReadPassword(int(f.Fd()))
-		fmt.Fprintln(sh.Err)
+		fmt.Fprintln(sh.err)
 		if err != nil {
 			return "", fmt.Errorf("read the password: %w", err)
 		}

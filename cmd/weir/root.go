@@ -13,7 +13,6 @@ import (
 	"weir/client"
 	"weir/cmd/weir/edge"
 	"weir/internal/cli"
-	"weir/node"
 )
 
 // The exit statuses.
@@ -83,61 +82,29 @@ func (sh *shell) root() *cobra.Command {
 	flags := root.PersistentFlags()
 	flags.StringVar(&sh.Output, "output", cli.Text, "output format: text or json")
 	flags.StringVar(&sh.home, "home", defaultHome(), "directory of configuration, keys and data")
-	status := statusShell{
-		Out: sh.out, Print: sh.print, JSON: sh.json, NodeFlag: sh.nodeFlag, Connect: sh.connect,
-	}
 	root.AddCommand(
 		sh.demoCommand(), sh.devCommand(), sh.initCommand(), sh.startCommand(),
-		status.Command(), sh.testnetCommand(), sh.keysCommand(), sh.sqlCommand(),
+		sh.statusCommand(), sh.testnetCommand(), sh.keysCommand(), sh.sqlCommand(),
 		sh.exportCommand(), sh.proveCommand(), sh.verifyCommand(), sh.reportCommand(),
 		sh.benchCommand(),
 		sh.backupCommand(), sh.restoreCommand(), sh.versionCommand(), sh.fsckCommand(),
 		sh.diffStateCommand(), sh.rollbackCommand(), sh.blockCommand(),
 		sh.auditCommand(), sh.pruneCommand(), sh.doctorCommand(), sh.completionCommand(),
+		sh.lightCommand(), sh.loadCommand(), sh.subscribeCommand(), sh.edgeCommand(),
+		sh.membersCommand(), sh.voteCommand(), sh.validatorCommand(),
+		sh.orgCommand(), sh.foundCommand(), sh.joinCommand(),
+		sh.passwdCommand(), sh.tokenCommand(), sh.clientsCommand(),
 	)
-	sh.addRooms(root)
 	return root
 }
 
-// addRooms adds the commands that have a package each.
-func (sh *shell) addRooms(root *cobra.Command) {
-	root.AddCommand(lightShell{
-		Out: sh.out, Err: sh.err, HomeDir: sh.homeDir, NodeFlag: sh.nodeFlag, Connect: sh.connect,
-		LoadKey: sh.loadKey, Version: node.Version,
-	}.Command())
-	govern := governShell{
-		Out: sh.out, Print: sh.print, HomeDir: sh.homeDir, LoadKey: sh.loadKey, NodeFlag: sh.nodeFlag,
-		Connect: sh.connect,
-	}
-	root.AddCommand(govern.Commands()...)
-	found := foundShell{
-		Out: sh.out, Print: sh.print, HomeDir: sh.homeDir, Register: govern.orgRegisterCommand(),
-	}
-	root.AddCommand(found.Commands()...)
-	access := Shell{
-		In: sh.in, Out: sh.out, Err: sh.err, Print: sh.print, HomeDir: sh.homeDir,
-	}
-	root.AddCommand(access.Commands()...)
-	follow := subscribeShell{
-		Out: sh.out, Err: sh.err, NodeFlag: sh.nodeFlag, Connect: sh.connect, HomeDir: sh.homeDir,
-	}
-	root.AddCommand(follow.Command())
-	root.AddCommand(sh.intake()...)
-}
-
-// intake are the commands that bring rows in from elsewhere.
-func (sh *shell) intake() []*cobra.Command {
-	return []*cobra.Command{
-		loadShell{
-			In: sh.in, Out: sh.out, Err: sh.err, Print: sh.print, JSON: sh.json, NodeFlag: sh.nodeFlag,
-			Connect: sh.connect, HomeDir: sh.homeDir, LoadKey: sh.loadKey,
-		}.Command(),
-		edge.Shell{
-			In: sh.in, Out: sh.out, Err: sh.err, Print: sh.print, JSON: sh.json,
-			HomeDir: sh.homeDir, NodeFlag: sh.nodeFlag, Connect: sh.connect, LoadKey: sh.loadKey,
-			ExtraSources: extraSources, Sinks: sinks,
-		}.Command(),
-	}
+// edgeCommand returns weir edge, with all sources and sinks.
+func (sh *shell) edgeCommand() *cobra.Command {
+	return edge.Shell{
+		In: sh.in, Out: sh.out, Err: sh.err, Print: sh.print, JSON: sh.json,
+		HomeDir: sh.homeDir, NodeFlag: sh.nodeFlag, Connect: sh.connect, LoadKey: sh.loadKey,
+		ExtraSources: extraSources, Sinks: sinks,
+	}.Command()
 }
 
 // defaultHome is ~/.weir, shown as such in help so that help is the same for everyone.

@@ -2,40 +2,25 @@ package main
 
 import (
 	"fmt"
-	"io"
 	"math"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
-	"weir/client"
 	"weir/client/api"
 	"weir/internal/cli"
 	"weir/internal/term"
 )
 
-// FORMER PACKAGE status has weir status: how a node and its network are, once or live.
+// statusCommand returns weir status, which shows the state of a node and its network.
 //
-//	GET /v1/status, /v1/network -> the state now
-//	GET /v1/events ------------.
-//	GET /v1/network -----------+-> --watch: redrawn in a terminal, else a line or an object a block
+//	GET /v1/status, /v1/network -> the current state
+//	GET /v1/events, /v1/network -> --watch: a live display on a terminal, else one line per block
 //
-// It judges nothing itself: what is wrong, the node says. Names are text of users: they are written
-// so that they cannot steer the terminal.
-
-// statusShell is what the command needs of the program.
-type statusShell struct {
-	Out io.Writer
-	// Print writes a value as JSON, or runs text; JSON says which.
-	Print    func(value any, text func()) error
-	JSON     func() bool
-	NodeFlag func(cmd *cobra.Command, to *[]string)
-	Connect  func(nodes ...string) (*client.Client, error)
-}
-
-// Command is weir status.
-func (sh *statusShell) Command() *cobra.Command {
+// The command displays the problems that the node reports, and diagnoses none itself. Names are
+// user input, so they are sanitised before they reach the terminal.
+func (sh *shell) statusCommand() *cobra.Command {
 	var nodes []string
 	var watch bool
 	cmd := &cobra.Command{
@@ -48,7 +33,7 @@ func (sh *statusShell) Command() *cobra.Command {
 			"  weir status --node http://127.0.0.1:9358 --output json",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			c, err := sh.Connect(nodes...)
+			c, err := sh.connect(nodes...)
 			if err != nil {
 				return cli.Usage(err)
 			}
@@ -59,26 +44,26 @@ func (sh *statusShell) Command() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			all := answer{Status: st}
-			if n, err := c.Network(cmd.Context()); err == nil { // older releases do not say
+			all := statusResult{Status: st}
+			if n, err := c.Network(cmd.Context()); err == nil { // older releases lack this endpoint
 				all.Problem = n.Problem
 			}
-			return sh.Print(all, func() { sh.print(&all) })
+			return sh.print(all, func() { sh.printStatus(&all) })
 		},
 	}
-	sh.NodeFlag(cmd, &nodes)
+	sh.nodeFlag(cmd, &nodes)
 	cmd.Flags().BoolVar(&watch, "watch", false, "keep showing the state until you stop it")
 	return cmd
 }
 
-// answer is what the command says as JSON.
-type answer struct {
+// statusResult is the JSON output of weir status.
+type statusResult struct {
 	*api.Status
 	Problem string `json:"problem,omitempty"`
 }
 
-// print writes a status for people.
-func (sh *statusShell) print(st *answer) {
+// printStatus prints a status as text.
+func (sh *shell) printStatus(st *statusResult) {
 	state := "synced"
 	if st.CatchingUp {
 		state = "catching up"
@@ -117,21 +102,21 @@ func (sh *statusShell) print(st *answer) {
 		{"view state", viewState(st.ViewState)},
 		{"warning", nearLimit(st.ViewState)},
 	} {
-		if l.value != "" { // nothing is wrong, or an older release does not say
-			fmt.Fprintf(sh.Out, "%-13s %s\n", l.name, term.Printable(fmt.Sprint(l.value)))
+		if l.value != "" { // empty if there is no problem, or the node is too old to report it
+			fmt.Fprintf(sh.out, "%-13s %s\n", l.name, term.Printable(fmt.Sprint(l.value)))
 		}
 	}
 	total := uint64(0)
 	for _, d := range st.Disk {
 		total += d.Bytes
 	}
-	fmt.Fprintf(sh.Out, "%-13s %s\n", "disk", size(total))
+	fmt.Fprintf(sh.out, "%-13s %s\n", "disk", size(total))
 	for _, d := range st.Disk {
-		fmt.Fprintf(sh.Out, "  %-19s %s\n", term.Printable(d.Part), size(d.Bytes))
+		fmt.Fprintf(sh.out, "  %-19s %s\n", term.Printable(d.Part), size(d.Bytes))
 	}
 }
 
-// viewState says where the state of views is; nothing for a release that does not tell.
+// viewState describes the memory and disk use of operator state, or returns "" if it is unknown.
 func viewState(u *api.ViewState) string {
 	if u == nil {
 		return ""
@@ -149,7 +134,7 @@ func viewState(u *api.ViewState) string {
 	return text
 }
 
-// nearLimit warns of views that will soon be suspended for the size of their state.
+// nearLimit returns a warning about views that are close to suspension for the size of their state.
 func nearLimit(u *api.ViewState) string {
 	if u == nil || len(u.NearLimit) == 0 {
 		return ""
@@ -157,7 +142,7 @@ func nearLimit(u *api.ViewState) string {
 	return "at 80 % of the limit of state or more: " + strings.Join(u.NearLimit, ", ")
 }
 
-// size writes a number of bytes for people.
+// size formats a number of bytes with a binary unit.
 func size(n uint64) string {
 	units := []string{"B", "KiB", "MiB", "GiB", "TiB"}
 	x, i := float64(n), 0
@@ -171,26 +156,26 @@ func size(n uint64) string {
 	return fmt.Sprintf("%.1f %s", x, units[i])
 }
 
-// standing is after how long without a block a network counts as standing still: an idle one makes
-// one each second.
-const standing = 10 * time.Second
+// stallThreshold is the time without a block after which a network is considered stalled. Even an
+// idle network produces a block every second.
+const stallThreshold = 10 * time.Second
 
-// blockTime says when the last block was.
+// blockTime formats the time of the last block, with its age if the network is stalled.
 func blockTime(st *api.Status, now time.Time) string {
 	text := st.BlockTime.UTC().Format(time.RFC3339Nano)
-	if d := now.Sub(st.BlockTime); d > standing && !st.BlockTime.IsZero() {
+	if d := now.Sub(st.BlockTime); d > stallThreshold && !st.BlockTime.IsZero() {
 		text += ", " + ago(d)
 	}
 	return text
 }
 
-// stands reports whether no block comes.
-func stands(n *api.Network) bool { return n.Now.Sub(n.BlockTime) > standing }
+// stalled reports whether the network has stopped producing blocks.
+func stalled(n *api.Network) bool { return n.Now.Sub(n.BlockTime) > stallThreshold }
 
-// advice says what to do about a problem.
+// advice returns the remedy for the network's current problem.
 func advice(n *api.Network) string {
 	silent, power, signing := 0, int64(0), int64(0)
-	least := int64(math.MaxInt64) // power of one who signs
+	least := int64(math.MaxInt64) // smallest power of a signing validator
 	for _, v := range n.Validators {
 		if power += v.Power; v.Silent {
 			silent++
@@ -201,7 +186,7 @@ func advice(n *api.Network) string {
 	switch {
 	case silent == 0:
 		return "Run weir doctor at this node, and read its log."
-	case stands(n), 3*signing <= 2*power:
+	case stalled(n), 3*signing <= 2*power:
 		return "Start silent validators again, or call whoever runs them: blocks need more than two " +
 			"thirds of the power."
 	case 3*(signing-least) <= 2*power:

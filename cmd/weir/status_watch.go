@@ -42,8 +42,8 @@ type receivedBlock struct {
 const rateWindow = 10 * time.Second
 
 // watchStatus follows the blocks of a node until ctx is done.
-func (sh *statusShell) watchStatus(ctx context.Context, c *client.Client) error {
-	v := &watchView{out: sh.Out, node: c.Node()}
+func (sh *shell) watchStatus(ctx context.Context, c *client.Client) error {
+	v := &watchView{out: sh.out, node: c.Node()}
 	if _, err := c.Status(ctx); err != nil { // otherwise a wrong URL would look like an idle network
 		return err
 	}
@@ -51,10 +51,10 @@ func (sh *statusShell) watchStatus(ctx context.Context, c *client.Client) error 
 	defer stop()
 	each := v.line
 	switch {
-	case sh.JSON():
-		enc := json.NewEncoder(sh.Out)
+	case sh.json():
+		enc := json.NewEncoder(sh.out)
 		each = func(b api.Block) error { return enc.Encode(b) }
-	case term.IsTerminal(sh.Out):
+	case term.IsTerminal(sh.out):
 		each = v.add
 		go v.poll(pollCtx, c, v.draw)
 	default:
@@ -214,8 +214,8 @@ func (v *watchView) reportProblem(now time.Time) {
 		text, kind = "The node does not answer: "+term.Printable(v.err.Error()), "away"
 	case v.net.Problem != "":
 		text, kind = term.Printable(v.net.Problem)+" "+advice(v.net), "wrong"
-		if stands(v.net) {
-			kind = "stands"
+		if stalled(v.net) {
+			kind = "stalled"
 		}
 		for _, one := range v.net.Validators {
 			if one.Silent {

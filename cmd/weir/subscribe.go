@@ -4,12 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"strings"
 
 	"github.com/spf13/cobra"
 
-	"weir/client"
 	"weir/client/api"
 	"weir/client/changes"
 	"weir/internal/cli"
@@ -25,14 +23,6 @@ import (
 // updating the state file, it can therefore tell from the size of the output file how many of the
 // following bytes it has already written.
 
-// subscribeShell is what the command needs of the program.
-type subscribeShell struct {
-	Out, Err io.Writer
-	NodeFlag func(cmd *cobra.Command, to *[]string)
-	Connect  func(nodes ...string) (*client.Client, error)
-	HomeDir  func() (string, error)
-}
-
 // subscribeFlags holds the flags of weir subscribe.
 type subscribeFlags struct {
 	nodes        []string
@@ -46,7 +36,7 @@ type subscribeFlags struct {
 }
 
 // subscribeCommand returns weir subscribe.
-func (sh *subscribeShell) Command() *cobra.Command {
+func (sh *shell) subscribeCommand() *cobra.Command {
 	var f subscribeFlags
 	cmd := &cobra.Command{
 		Use:   "subscribe RELATION|QUERY",
@@ -69,7 +59,7 @@ func (sh *subscribeShell) Command() *cobra.Command {
 			return sh.runSubscribe(cmd.Context(), args[0], &f, changed("from"))
 		},
 	}
-	sh.NodeFlag(cmd, &f.nodes)
+	sh.nodeFlag(cmd, &f.nodes)
 	cmd.Flags().Int64Var(&f.from, "from", 0,
 		"print the changes above this block (default: the newest)")
 	cmd.Flags().Int64Var(&f.to, "to", 0, "end with this block (default: never)")
@@ -87,7 +77,7 @@ func (sh *subscribeShell) Command() *cobra.Command {
 	return cmd
 }
 
-func (sh *subscribeShell) runSubscribe(
+func (sh *shell) runSubscribe(
 	ctx context.Context, what string, f *subscribeFlags, from bool,
 ) error {
 	print, known := subscribeFormats[f.output]
@@ -112,17 +102,17 @@ func (sh *subscribeShell) runSubscribe(
 		feed.Relation, feed.Query = "", what
 	}
 	out := &subscribeSink{
-		to: sh.Out, format: print, terminal: term.IsTerminal(sh.Out), snapshot: f.snapshot,
-		warnings: sh.Err,
+		to: sh.out, format: print, terminal: term.IsTerminal(sh.out), snapshot: f.snapshot,
+		warnings: sh.err,
 	}
-	position := changes.Place{Height: f.from, Snapshot: f.snapshot}
+	position := changes.Position{Height: f.from, Snapshot: f.snapshot}
 	if f.file != "" {
 		s, err := loadSubscribeState(f.file, what, f.output, f.blocksPerProof())
 		if err != nil {
 			return err
 		}
 		if s.Height > 0 {
-			position = changes.Place{Height: s.Height, Snapshot: s.Snapshot}
+			position = changes.Position{Height: s.Height, Snapshot: s.Snapshot}
 		}
 		if err := out.resume(s); err != nil {
 			return err
@@ -132,7 +122,7 @@ func (sh *subscribeShell) runSubscribe(
 		return sh.finishSubscribe(ctx, sh.subscribeWithProofs(ctx, what, f, position, out), f, out)
 	}
 	feed.From = position
-	c, err := sh.Connect(f.nodes...)
+	c, err := sh.connect(f.nodes...)
 	if err != nil {
 		return cli.Usage(err)
 	}
@@ -148,14 +138,14 @@ func (sh *subscribeShell) runSubscribe(
 }
 
 // finishSubscribe treats Ctrl-C as success, and prints how to resume.
-func (sh *subscribeShell) finishSubscribe(
+func (sh *shell) finishSubscribe(
 	ctx context.Context, err error, f *subscribeFlags, out *subscribeSink,
 ) error {
 	if ctx.Err() == nil || !errors.Is(err, ctx.Err()) {
 		return err
 	}
 	if f.file == "" && out.lastHeight > 0 {
-		fmt.Fprintf(sh.Err, "stopped after block %d; --from %d goes on there\n", out.lastHeight,
+		fmt.Fprintf(sh.err, "stopped after block %d; --from %d goes on there\n", out.lastHeight,
 			out.lastHeight)
 	}
 	return nil

@@ -44,10 +44,10 @@ type proofInfo struct {
 }
 
 // subscribeWithProofs follows a relation, and prints only verified changes.
-func (sh *subscribeShell) subscribeWithProofs(
-	ctx context.Context, what string, f *subscribeFlags, position changes.Place, out *subscribeSink,
+func (sh *shell) subscribeWithProofs(
+	ctx context.Context, what string, f *subscribeFlags, position changes.Position, out *subscribeSink,
 ) error {
-	root, _, dir, err := openTrustRoot(f.trust, sh.HomeDir)
+	root, _, dir, err := openTrustRoot(f.trust, sh.homeDir)
 	if err != nil {
 		return err
 	}
@@ -62,8 +62,8 @@ func (sh *subscribeShell) subscribeWithProofs(
 		}
 		feed.Header, s.Trust = s.Header, relied
 	}
-	log := slog.New(slog.NewTextHandler(sh.Err, nil))
-	nodes, err := lightclient.Dial(f.nodes, sh.Connect, dir, log)
+	log := slog.New(slog.NewTextHandler(sh.err, nil))
+	nodes, err := lightclient.Dial(f.nodes, sh.connect, dir, log)
 	if err != nil {
 		return cli.Usage(err)
 	}
@@ -88,7 +88,7 @@ func (sh *subscribeShell) subscribeWithProofs(
 	return err
 }
 
-func (sh *subscribeShell) followVerified(
+func (sh *shell) followVerified(
 	ctx context.Context, f *lightclient.Follower, feed changefeed.Feed, once bool, relied string,
 	out *subscribeSink,
 ) error {

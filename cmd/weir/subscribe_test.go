@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -14,11 +15,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/spf13/cobra"
-
-	"weir/client"
 	"weir/client/api"
-	"weir/internal/cli"
 	"weir/light/changefeed"
 	"weir/node/httpapi"
 	"weir/node/session"
@@ -45,17 +42,8 @@ func subscribeChild() {
 func runSubscribeCommand(
 	ctx context.Context, node string, out, errOut io.Writer, args ...string,
 ) int {
-	sh := subscribeShell{
-		Out: out, Err: errOut, Connect: client.New,
-		HomeDir: func() (string, error) { return os.MkdirTemp(os.Getenv(homeVariable), "") },
-		NodeFlag: func(cmd *cobra.Command, to *[]string) {
-			cmd.Flags().StringSliceVar(to, "node", []string{node}, "")
-		},
-	}
-	program := &cli.Shell{Out: out, Err: errOut, Output: cli.Text}
-	cmd := sh.Command()
-	cmd.PreRunE = func(*cobra.Command, []string) error { return program.Begin() }
-	return program.Run(ctx, cmd, args)
+	sh := newTestShell(cmp.Or(os.Getenv(homeVariable), os.TempDir()), out, errOut)
+	return runSubcommand(ctx, sh, sh.subscribeCommand(), node, args)
 }
 
 // subscribeNode is a fake node that reports its height.
@@ -160,7 +148,7 @@ type subscribeWriter func([]byte) (int, error)
 
 func (w subscribeWriter) Write(b []byte) (int, error) { return w(b) }
 
-// randomChanges returns random changes, and applies them to rows.
+// randomChanges returns random changes, and applies them to the given rows.
 func randomChanges(r *rand.Rand, there map[int64]string) (all []feedtest.Change) {
 	for range 1 + r.IntN(12) {
 		id, v := r.Int64N(40), fmt.Sprint(r.IntN(1000))

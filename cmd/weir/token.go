@@ -11,9 +11,10 @@ import (
 	"weir/internal/cli"
 	"weir/internal/term"
 	"weir/node/authn"
+	"weir/node/config"
 )
 
-func (sh *Shell) tokenCommand() *cobra.Command {
+func (sh *shell) tokenCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "token",
 		Short: "Make, list and revoke tokens for the HTTP API of a node",
@@ -27,7 +28,7 @@ func (sh *Shell) tokenCommand() *cobra.Command {
 	return cmd
 }
 
-func (sh *Shell) tokenCreateCommand() *cobra.Command {
+func (sh *shell) tokenCreateCommand() *cobra.Command {
 	var t authn.Token
 	var valid time.Duration
 	cmd := &cobra.Command{
@@ -64,7 +65,7 @@ func (sh *Shell) tokenCreateCommand() *cobra.Command {
 				Token string `json:"token"`
 				tokenInfo
 			}{secret, describeToken(made)}
-			return sh.Print(out, func() { fmt.Fprintln(sh.Out, secret) })
+			return sh.print(out, func() { fmt.Fprintln(sh.out, secret) })
 		},
 	}
 	cmd.Flags().StringVar(&t.Role, "role", "", "role in whose name the program asks")
@@ -91,7 +92,7 @@ func describeToken(t authn.Token) tokenInfo {
 	return s
 }
 
-func (sh *Shell) tokenListCommand() *cobra.Command {
+func (sh *shell) tokenListCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:     "list",
 		Short:   "List the tokens of a node",
@@ -115,14 +116,14 @@ func (sh *Shell) tokenListCommand() *cobra.Command {
 					s.ID, term.Printable(s.Role), term.Printable(strings.Join(s.Relations, ", ")), s.Expires,
 				})
 			}
-			return sh.Print(list, func() {
-				term.Table(sh.Out, []string{"id", "role", "relations", "expires"}, cells, nil)
+			return sh.print(list, func() {
+				term.Table(sh.out, []string{"id", "role", "relations", "expires"}, cells, nil)
 			})
 		},
 	}
 }
 
-func (sh *Shell) tokenRevokeCommand() *cobra.Command {
+func (sh *shell) tokenRevokeCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:     "revoke ID",
 		Short:   "End a token",
@@ -137,9 +138,24 @@ func (sh *Shell) tokenRevokeCommand() *cobra.Command {
 			if err := authn.RevokeToken(home, args[0]); err != nil {
 				return err
 			}
-			return sh.Print(map[string]string{"revoked": args[0]}, func() {
-				fmt.Fprintf(sh.Out, "token %s revoked\n", args[0])
+			return sh.print(map[string]string{"revoked": args[0]}, func() {
+				fmt.Fprintf(sh.out, "token %s revoked\n", args[0])
 			})
 		},
 	}
+}
+
+// accessHome returns the home whose credentials a command manages. It warns if the node does not
+// require authentication.
+func (sh *shell) accessHome() (string, error) {
+	home, err := sh.homeDir()
+	if err != nil {
+		return "", err
+	}
+	c, err := config.Load(home)
+	if err == nil && c.Access == nil {
+		fmt.Fprintln(sh.err,
+			"weir: the node lets everybody in until its weir.toml has the section [access]")
+	}
+	return home, err
 }

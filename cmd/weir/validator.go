@@ -19,7 +19,7 @@ import (
 	"weir/internal/cli"
 )
 
-func (sh *governShell) validatorCommand() *cobra.Command {
+func (sh *shell) validatorCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "validator",
 		Short: "Let your node validate, or take it out",
@@ -33,7 +33,7 @@ func (sh *governShell) validatorCommand() *cobra.Command {
 	return cmd
 }
 
-func (sh *governShell) validatorReadyCommand() *cobra.Command {
+func (sh *shell) validatorReadyCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "ready",
 		Short: "Say that the node of a home is ready to validate",
@@ -57,8 +57,8 @@ func (sh *governShell) validatorReadyCommand() *cobra.Command {
 
 // nodeHome returns the home of the node, which is either --home itself or the directory that weir
 // dev creates in it.
-func (sh *governShell) nodeHome() (dir string, g *home.Genesis, err error) {
-	top, err := sh.HomeDir()
+func (sh *shell) nodeHome() (dir string, g *home.Genesis, err error) {
+	top, err := sh.homeDir()
 	if err != nil {
 		return "", nil, err
 	}
@@ -98,13 +98,13 @@ func (v *orgAdmin) ready(ctx context.Context) error {
 		return err
 	}
 	address := members.AddressOf([32]byte(key))
-	return v.sh.Print(map[string]string{"validator": address, "state": members.Ready}, func() {
-		fmt.Fprintf(v.sh.Out, "validator %s of %s is ready: the end of the epoch decides what it gets\n"+
+	return v.sh.print(map[string]string{"validator": address, "state": members.Ready}, func() {
+		fmt.Fprintf(v.sh.out, "validator %s of %s is ready: the end of the epoch decides what it gets\n"+
 			"next: weir members\n", address, org)
 	})
 }
 
-func (sh *governShell) validatorLeaveCommand() *cobra.Command {
+func (sh *shell) validatorLeaveCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "leave [VALIDATOR]",
 		Short: "Take a validator out with the next election",
@@ -136,8 +136,8 @@ func (sh *governShell) validatorLeaveCommand() *cobra.Command {
 		if _, err := v.run(cmd.Context(), "CALL leave("+quoteLiteral(address)+")"); err != nil {
 			return err
 		}
-		return sh.Print(map[string]string{"validator": address, "state": members.Leaving}, func() {
-			fmt.Fprintf(sh.Out, "validator %s leaves: keep its node running until weir members does not "+
+		return sh.print(map[string]string{"validator": address, "state": members.Leaving}, func() {
+			fmt.Fprintf(sh.out, "validator %s leaves: keep its node running until weir members does not "+
 				"list it\n", address)
 		})
 	}

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"regexp"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -15,7 +16,7 @@ import (
 )
 
 // trustedHeader is the form of --trust that names a header.
-var trustedHeader = TrustedHeader
+var trustedHeader = regexp.MustCompile(`^[0-9]+:[0-9a-fA-F]{64}$`)
 
 // attackFile is where weir verify --against writes two headers that contradict each other.
 const attackFile = "attack.weir"
@@ -136,7 +137,7 @@ func (sh *shell) compare(a, b string, o verdict.Options) error {
 			return err
 		}
 	}
-	attack, heights, err := verdict.Against(files[0], files[1], o)
+	attack, heights, err := verdict.Compare(files[0], files[1], o)
 	if err != nil {
 		return err
 	}

@@ -9,7 +9,7 @@ import (
 	"weir/internal/cli"
 )
 
-func (sh *governShell) voteCommand() *cobra.Command {
+func (sh *shell) voteCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "vote",
 		Short: "Propose changes of the network, and vote on them",
@@ -27,7 +27,7 @@ func (sh *governShell) voteCommand() *cobra.Command {
 }
 
 // voteOnCommand returns weir vote yes or weir vote no.
-func (sh *governShell) voteOnCommand(yes bool) *cobra.Command {
+func (sh *shell) voteOnCommand(yes bool) *cobra.Command {
 	word, short := "yes", "Agree to a proposal"
 	if !yes {
 		word, short = "no", "Vote against a proposal"

@@ -8,7 +8,7 @@ import (
 	"weir/node/setup"
 )
 
-func (sh *governShell) voteAdmitCommand() *cobra.Command {
+func (sh *shell) voteAdmitCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "admit FILE",
 		Short: "Propose to admit an organisation, by the file that it has made",

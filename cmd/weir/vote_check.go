@@ -21,7 +21,7 @@ type binaryCheck struct {
 	Height   string `json:"height"`
 }
 
-func (sh *governShell) voteCheckCommand() *cobra.Command {
+func (sh *shell) voteCheckCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "check [FILE]",
 		Short: "Check that a program is the one that an upgrade was voted for",
@@ -58,8 +58,8 @@ func (sh *governShell) voteCheckCommand() *cobra.Command {
 		if err := c.compare(plans[0][2]); err != nil {
 			return err
 		}
-		return sh.Print(c, func() {
-			fmt.Fprintf(sh.Out, "%s is the program for version %s of the rules, from block %s on\n",
+		return sh.print(c, func() {
+			fmt.Fprintf(sh.out, "%s is the program for version %s of the rules, from block %s on\n",
 				c.File, c.Version, c.Height)
 		})
 	}

@@ -27,7 +27,7 @@ type proposal struct {
 	NotVoted  []string `json:"not_voted"`
 }
 
-func (sh *governShell) voteListCommand() *cobra.Command {
+func (sh *shell) voteListCommand() *cobra.Command {
 	var all bool
 	cmd := &cobra.Command{
 		Use:   "list",
@@ -63,9 +63,9 @@ func (v *orgAdmin) show(ctx context.Context, condition string) error {
 	if err != nil {
 		return err
 	}
-	return v.sh.Print(found, func() {
+	return v.sh.print(found, func() {
 		if len(found) == 0 {
-			fmt.Fprintln(v.sh.Out, "no open proposals")
+			fmt.Fprintln(v.sh.out, "no open proposals")
 		}
 		for i := range found {
 			v.print(&found[i])
@@ -73,7 +73,7 @@ func (v *orgAdmin) show(ctx context.Context, condition string) error {
 		if st, err := v.client.Status(ctx); err == nil && len(plans) > 0 {
 			at, _ := strconv.ParseInt(plans[0][1], 10, 64)
 			if at > st.Height {
-				fmt.Fprintf(v.sh.Out, "The network moves to version %s of the rules with block %d; "+
+				fmt.Fprintf(v.sh.out, "The network moves to version %s of the rules with block %d; "+
 					"the last one is %d.\n", plans[0][0], at, st.Height)
 			}
 		}
@@ -133,13 +133,13 @@ func (v *orgAdmin) print(p *proposal) {
 	case p.Code != "":
 		state += ": its statement was refused with " + p.Code
 	}
-	fmt.Fprintf(v.sh.Out, "proposal %d by %s, %s\n  %s\n", p.ID, term.Printable(p.By), state,
+	fmt.Fprintf(v.sh.out, "proposal %d by %s, %s\n  %s\n", p.ID, term.Printable(p.By), state,
 		strings.ReplaceAll(term.Printable(p.Statement), "\n", "\n  "))
-	fmt.Fprintf(v.sh.Out, "  for: %s; against: %s", printableList(p.For), printableList(p.Against))
+	fmt.Fprintf(v.sh.out, "  for: %s; against: %s", printableList(p.For), printableList(p.Against))
 	if p.State == "open" {
-		fmt.Fprintf(v.sh.Out, "; not voted: %s", printableList(p.NotVoted))
+		fmt.Fprintf(v.sh.out, "; not voted: %s", printableList(p.NotVoted))
 	}
-	fmt.Fprintln(v.sh.Out)
+	fmt.Fprintln(v.sh.out)
 }
 
 func printableList(names []string) string { return term.Printable(joinNames(names)) }

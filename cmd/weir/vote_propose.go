@@ -12,7 +12,7 @@ import (
 	"weir/internal/cli"
 )
 
-func (sh *governShell) voteProposeCommand() *cobra.Command {
+func (sh *shell) voteProposeCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "propose STATEMENT",
 		Short: "Propose a statement that the network runs if enough organisations agree",
@@ -47,7 +47,7 @@ func (v *orgAdmin) propose(ctx context.Context, statement string) error {
 	return v.show(ctx, "id = "+rows[0][0])
 }
 
-func (sh *governShell) voteRemoveCommand() *cobra.Command {
+func (sh *shell) voteRemoveCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "remove ORGANISATION",
 		Short: "Propose to remove an organisation",
@@ -63,7 +63,7 @@ func (sh *governShell) voteRemoveCommand() *cobra.Command {
 	return cmd
 }
 
-func (sh *governShell) voteUpgradeCommand() *cobra.Command {
+func (sh *shell) voteUpgradeCommand() *cobra.Command {
 	var height int64
 	var name string
 	var binaries []string

@@ -1,5 +1,7 @@
 // Code generated from the exported names of format version 2. DO NOT EDIT.
 
+//lint:file-ignore SA1019 deprecated names must keep compiling
+
 package outside_test
 
 import (
@@ -15,9 +17,10 @@ const (
 )
 
 var (
-	_ error                                                                               = changes.ErrColumns
-	_ error                                                                               = changes.ErrNetwork
-	_ func(context.Context, *client.Client, changes.Feed, func(*api.Changes) error) error = changes.Follow
+	_ error = changes.ErrColumns
+	_ error = changes.ErrNetwork
+	_ func(context.Context, *client.Client, changes.Feed,
+		func(*api.Changes) error) error = changes.Follow
 )
 
 func _(x *changes.Feed) {

@@ -1,5 +1,7 @@
 // Code generated from the exported names of format version 2. DO NOT EDIT.
 
+//lint:file-ignore SA1019 deprecated names must keep compiling
+
 package outside_test
 
 import (

@@ -32,7 +32,7 @@ import (
 )
 
 func main() {
-	_, err := verdict.Judge([]byte("no evidence"), verdict.Options{})
+	_, err := verdict.Verify([]byte("no evidence"), verdict.Options{})
 	fmt.Println(err)
 }
 `

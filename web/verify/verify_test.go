@@ -129,7 +129,7 @@ func TestProgram(t *testing.T) {
 		if err := json.Unmarshal(line, &got); err != nil {
 			t.Fatal(err)
 		}
-		want, err := verdict.Judge(files[i], verdict.Options{Genesis: genesis, Now: time.Now()})
+		want, err := verdict.Verify(files[i], verdict.Options{Genesis: genesis, Now: time.Now()})
 		if err != nil {
 			if got.Error == nil || got.Error.Kind != refusal.CodeOf(err).String() {
 				t.Errorf("file %d: the program says %s; the sources %v", i, line, err)

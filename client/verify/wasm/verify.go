@@ -25,7 +25,7 @@ type failure struct {
 // verifyToJSON verifies a proof file and returns the result as JSON. If genesis is nil, header is
 // the trust root.
 func verifyToJSON(file, genesis []byte, header string) []byte {
-	v, err := verdict.Judge(file, verdict.Options{Genesis: genesis, Header: header, Now: time.Now()})
+	v, err := verdict.Verify(file, verdict.Options{Genesis: genesis, Header: header, Now: time.Now()})
 	err = blameAge(err, file, protocol.Newest)
 	out := response{Verdict: v}
 	if err != nil {

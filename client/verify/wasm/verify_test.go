@@ -34,7 +34,7 @@ func TestOutdatedVerifier(t *testing.T) {
 		{"valid proof, old verifier", proof, genesis, 0, 0},
 		{"other network, old verifier", proof, append(bytes.Clone(genesis), ' '), 0, refusal.Chain},
 	} {
-		_, err := verdict.Judge(c.file, verdict.Options{Genesis: c.genesis, Now: time.Now()})
+		_, err := verdict.Verify(c.file, verdict.Options{Genesis: c.genesis, Now: time.Now()})
 		if err = blameAge(err, c.file, c.newest); refusal.CodeOf(err) != c.want {
 			t.Errorf("%s: %v, want %v", c.name, err, c.want)
 		}

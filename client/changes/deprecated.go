@@ -1,0 +1,6 @@
+package changes
+
+// Place is the former name of [Position].
+//
+// Deprecated: Use Position.
+type Place = Position
