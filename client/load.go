@@ -26,7 +26,8 @@ func (cfg *LoadConfig) check() error {
 		cfg.BatchRows = DefaultBatchRows
 	}
 	if cfg.BatchRows < 1 || cfg.BatchRows > MaxBatchRows {
-		return fmt.Errorf("a batch of %d rows, but it must be 1 to %d", cfg.BatchRows, MaxBatchRows)
+		return fmt.Errorf("the batch size is %d rows, but it must be 1 to %d", cfg.BatchRows,
+			MaxBatchRows)
 	}
 	return nil
 }

@@ -68,7 +68,7 @@ func Dial(
 	return out, nil
 }
 
-// Lie is the error for a response whose proof fails verification.
+// InvalidResponse is the error for a response whose proof fails verification.
 type Lie struct {
 	About  string // what was requested, such as "rows of usage"
 	Height int64
@@ -77,7 +77,7 @@ type Lie struct {
 }
 
 // Error implements error.
-func (l *Lie) Error() string { return fmt.Sprintf("%s do not prove: %v", l.About, l.Why) }
+func (l *Lie) Error() string { return fmt.Sprintf("%s fail verification: %v", l.About, l.Why) }
 
 // ErrNobody reports that no node returned a verifiable response. It is wrapped together with the
 // error of the last node.
@@ -108,7 +108,7 @@ func (n *Nodes) Ask(ctx context.Context, ask func(ctx context.Context, from *Nod
 		last = err
 	}
 	if last == nil {
-		return fmt.Errorf("%w: each of them has lied within the last hour", ErrNobody)
+		return fmt.Errorf("%w: each of them has sent an invalid proof within the last hour", ErrNobody)
 	}
 	return fmt.Errorf("%w: %w", ErrNobody, last)
 }
@@ -120,16 +120,16 @@ func (n *Nodes) Try(
 	one, cancel := context.WithTimeout(ctx, n.Wait)
 	defer cancel()
 	err := ask(one, node)
-	if lie, ok := errors.AsType[*Lie](err); ok {
-		savedAs := n.ban(node, lie)
-		if handler, ok := ctx.Value(lieHandlerKey{}).(func(*Caught)); ok {
-			handler(&Caught{node.URL, lie, savedAs})
+	if invalid, ok := errors.AsType[*Lie](err); ok {
+		savedAs := n.ban(node, invalid)
+		if handler, ok := ctx.Value(handlerKey{}).(func(*Caught)); ok {
+			handler(&Caught{node.URL, invalid, savedAs})
 		}
 	}
 	return err
 }
 
-// Caught identifies a node together with its invalid response.
+// FaultyNode identifies a node together with its invalid response.
 type Caught struct {
 	URL string
 	*Lie
@@ -138,34 +138,34 @@ type Caught struct {
 
 // Error implements error.
 func (c *Caught) Error() string {
-	return fmt.Sprintf("%s sent %s that do not prove", c.URL, c.About)
+	return fmt.Sprintf("%s sent %s that fail verification", c.URL, c.About)
 }
 
-type lieHandlerKey struct{}
+type handlerKey struct{}
 
-// WithLieHandler returns a context that makes requests report each invalid response to handler.
+// OnInvalidResponse returns a context that makes requests report each invalid response to handler.
 func Hearing(ctx context.Context, handler func(*Caught)) context.Context {
-	return context.WithValue(ctx, lieHandlerKey{}, handler)
+	return context.WithValue(ctx, handlerKey{}, handler)
 }
 
 // ban excludes a node for LeftOut, saves its invalid response, and returns the name of the file.
-func (n *Nodes) ban(node *Node, lie *Lie) (savedAs string) {
+func (n *Nodes) ban(node *Node, invalid *Lie) (savedAs string) {
 	node.bannedUntil.Store(time.Now().Add(LeftOut).UnixNano())
 	host := node.URL
 	if u, err := url.Parse(node.URL); err == nil {
 		host = u.Host
 	}
-	name := filepath.Join(n.Dir, "lies", fmt.Sprintf("%d-%s.weir", lie.Height,
+	name := filepath.Join(n.Dir, "lies", fmt.Sprintf("%d-%s.weir", invalid.Height,
 		strings.Map(fileNameRune, host)))
 	err := os.MkdirAll(filepath.Dir(name), 0o700)
 	if err == nil {
-		err = os.WriteFile(name, lie.File, 0o600)
+		err = os.WriteFile(name, invalid.File, 0o600)
 	}
 	if err != nil {
 		name = "nowhere: " + err.Error()
 	}
-	n.Log.Warn((&Caught{URL: node.URL, Lie: lie}).Error(),
-		"why", Plain(lie.Why.Error()), "kept in", name, "left out for", LeftOut)
+	n.Log.Warn((&Caught{URL: node.URL, Lie: invalid}).Error(),
+		"why", Plain(invalid.Why.Error()), "kept in", name, "left out for", LeftOut)
 	return name
 }
 
@@ -196,7 +196,8 @@ func Plain(text string) string {
 	return text
 }
 
-// AsLie wraps a verification failure in a *Lie, and returns other errors unchanged.
+// AsInvalidResponse wraps a verification failure in an *InvalidResponse, and returns other errors
+// unchanged.
 func Judge(err error, about string, height int64, file []byte) error {
 	if _, ok := errors.AsType[*refusal.Error](err); ok {
 		return &Lie{About: about, Height: height, File: file, Why: err}

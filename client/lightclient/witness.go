@@ -70,10 +70,10 @@ func (f *Follower) witness(ctx context.Context, root comet.Root, h *Head, from *
 }
 
 // compare checks that a node has the same header as h. A different header is a fork if it verifies
-// too, either from root or from the original trust root; otherwise it is a Lie.
+// too, either from root or from the original trust root; otherwise it is an InvalidResponse.
 func (f *Follower) compare(ctx context.Context, n *Node, root comet.Root, h *Head) error {
 	other, err := fetch(ctx, n, root, h.Header.Height)
-	if _, lies := errors.AsType[*Lie](err); lies && root.Height != f.Root.Height {
+	if _, invalid := errors.AsType[*Lie](err); invalid && root.Height != f.Root.Height {
 		if again, err2 := fetch(ctx, n, f.Root, h.Header.Height); err2 == nil {
 			other, err = again, nil
 		}

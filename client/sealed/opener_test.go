@@ -152,8 +152,8 @@ func TestOpener(t *testing.T) {
 		if strings.Join(texts, " ") != "mine again" || got.IsNull(3) || got.IsNull(7) {
 			t.Errorf("opened %q", texts)
 		}
-		if notice := closed.Notice("price"); notice != "5 values of price are shown as NULL; of the "+
-			"first: it is not a sealed value" {
+		if notice := closed.Notice("price"); notice != "5 values of price are shown as NULL; the "+
+			"first because it is not a sealed value" {
 			t.Error(notice)
 		}
 		if asked != want {

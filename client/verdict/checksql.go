@@ -49,7 +49,7 @@ func checkSQLWith(rep *verify.Report, want []byte, features sql.Features) error 
 		return errors.New("the file does not have exactly the functions that its calls can resolve to")
 	}
 	if !bytes.Equal(plan.EncodeAs(uint32(want[0]), q.Plan), want) {
-		return errors.New("it yields a different plan")
+		return errors.New("it gives another plan")
 	}
 	return nil
 }

@@ -47,7 +47,7 @@ func (v *vectors) root(t *testing.T, text string) comet.Root {
 // completely, and only under their own trust root.
 func TestGoldenEvidence(t *testing.T) {
 	v := golden(t)
-	judged, through := 0, 0
+	verified, through := 0, 0
 	for _, e := range v.Evidence {
 		file, root := unhex(t, e.File), v.root(t, e.Root)
 		rep, err := verify.Verify(file, root, verify.Options{})
@@ -68,19 +68,19 @@ func TestGoldenEvidence(t *testing.T) {
 			t.Errorf("%d of %d validators signed", n, got.Validators)
 		}
 		through += len(rep.Indexes)
-		whole, err := VerifyWithRoot(file, root, verify.Options{})
+		full, err := VerifyWithRoot(file, root, verify.Options{})
 		if err == nil {
-			judged++
-			if !slices.EqualFunc(whole.Answer.Rows, got.Answer.Rows, sameRow) {
-				t.Errorf("judged as %+v, rendered as %+v", whole, got)
+			verified++
+			if !slices.EqualFunc(full.Answer.Rows, got.Answer.Rows, sameRow) {
+				t.Errorf("verified as %+v, rendered as %+v", full, got)
 			}
 		} else if refusal.CodeOf(err) != refusal.SQL {
 			// most vectors have a text that differs from their plan
 			t.Error(err)
 		}
 	}
-	if through == 0 || judged == 0 {
-		t.Errorf("%d indexes are read through, %d files have the plan of their text", through, judged)
+	if through == 0 || verified == 0 {
+		t.Errorf("%d indexes are read through, %d files have the plan of their text", through, verified)
 	}
 	header := strings.Repeat("ab", comet.HashSize)
 	for _, o := range []Options{{}, {Header: "7:" + header}, {Genesis: []byte("{}")}} {
@@ -96,7 +96,7 @@ func sameRow(a, b []*string) bool {
 	})
 }
 
-// The golden consistency file says what it claims, and has no answer.
+// The golden consistency file is rendered as statements about the stream, without an answer.
 func TestGoldenConsistency(t *testing.T) {
 	v := golden(t)
 	c := v.Consistency

@@ -22,15 +22,15 @@ func (r *Report) ReliedOn() []string {
 		out = append(out, r.changesText(), r.signedText())
 	}
 	if top := r.top(); top != nil && top.Height != r.Height+1 {
-		out = append(out, fmt.Sprintf("header %d of %s: header %d has it in its tree of older "+
-			"headers, so the keys that signed it do not matter", r.Height+1, formatTime(r.HeaderTime),
+		out = append(out, fmt.Sprintf("header %d of %s: it is in the header tree of header %d, so the "+
+			"keys that signed it do not matter", r.Height+1, formatTime(r.HeaderTime),
 			top.Height))
 	}
 	if len(r.Relied) > 0 {
 		h := &r.signed.Header
 		out = append(out,
-			"less than 1/3 of the voting power of each set of validators lied while it was in office",
-			fmt.Sprintf("whoever holds more than 2/3 of the keys of %s could have forged this: compare "+
+			"less than 1/3 of the voting power of each validator set was dishonest during its term",
+			fmt.Sprintf("anyone who holds more than 2/3 of the keys of %s could have forged this: compare "+
 				"%d:%s with an organisation that you know, or give a newer header with --trust",
 				r.ago(r.Relied[0].Last), h.Height, h.Hash()))
 	}

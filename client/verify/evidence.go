@@ -179,7 +179,7 @@ func Decode(b []byte) (*Evidence, error) {
 	}
 	r := wire.NewReader(b)
 	if string(r.Take(len(magic))) != magic {
-		return nil, refusal.New(refusal.Malformed, "this is not an evidence file")
+		return nil, refusal.New(refusal.Malformed, "this is not a proof file")
 	}
 	format := decodeFormat(r)
 	if r.Err() == nil && format&^formats != 0 {

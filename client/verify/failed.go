@@ -26,7 +26,8 @@ func (e *Evidence) failures(l *ledger, rep *Report) error {
 			return err
 		}
 		if _, twice := l.views[def.ID]; twice || def.Kind != catalog.View {
-			return refusal.New(refusal.Catalog, "relation %d is no view below the query", def.ID)
+			return refusal.New(refusal.Catalog,
+				"relation %d is not a view that the query depends on", def.ID)
 		}
 		l.views[def.ID] = provenView{def, status.ErrorCount}
 	}
@@ -45,7 +46,7 @@ func (e *Evidence) failures(l *ledger, rep *Report) error {
 			continue
 		}
 		if !reached[r.ID] {
-			return refusal.New(refusal.Catalog, "relation %d is no view below the query", r.ID)
+			return refusal.New(refusal.Catalog, "relation %d is not a view that the query depends on", r.ID)
 		}
 		for _, in := range v.def.InputViews() {
 			if _, ok := l.views[in]; !ok {

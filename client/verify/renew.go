@@ -88,7 +88,7 @@ func Renew(file []byte, a *Above) ([]byte, error) {
 	e.Old, e.Chain = &Old{*e.StateHeader(), a.Tree}, a.Chain
 	if top := &a.Chain.Final.Header; len(a.Units) == 0 {
 		if own := &e.Old.Header; top.Height != own.Height || top.Hash() != own.Hash() {
-			return nil, refusal.New(refusal.Root, "the node has another header %d than the file: %s, not %s",
+			return nil, refusal.New(refusal.Root, "the node's header %d differs from the file's: %s, not %s",
 				own.Height, top.Hash(), own.Hash())
 		}
 		e.Old = nil

@@ -92,7 +92,7 @@ func TestOldHeader(t *testing.T) {
 		}
 		text := rep.Trust()
 		if (len(rep.Relied) > 0) != (name == "genesis") ||
-			strings.Contains(text, "tree of older headers") != (name != "its own") {
+			strings.Contains(text, "header tree of") != (name != "its own") {
 			t.Errorf("%s: %s", name, text)
 		}
 	}

@@ -59,7 +59,8 @@ func Verify(file []byte, root comet.Root, opts Options) (rep *Report, err error)
 	}
 	all := access.Of(node)
 	if e.Keys && !access.Keyed(all, func(id uint32) []int { return byID(rep.Relations, id).Key }) {
-		return nil, refusal.New(refusal.Malformed, "the format names parts of keys that narrow nothing")
+		return nil, refusal.New(refusal.Malformed,
+			"the format specifies key prefixes, but no range uses one")
 	}
 	rows, err := e.rows(l, all, rep)
 	if err != nil {

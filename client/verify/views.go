@@ -35,7 +35,7 @@ func decodeViews(r *wire.Reader, limit int) []Relation {
 		}
 	}
 	if len(out) == 0 {
-		r.Fail(refusal.Malformed, "the file has no views, but says so")
+		r.Fail(refusal.Malformed, "the file has no views, but its format says it has")
 	}
 	return out
 }
@@ -54,7 +54,7 @@ func (e *Evidence) views(l *ledger, rep *Report) error {
 		def, err := catalog.DecodeDefinition(rows[0].Value)
 		if err != nil || def.ID != v.ID || !(def.Kind == catalog.PlainView && len(rows) == 3) &&
 			!(def.Kind == catalog.Enum && len(rows) == 2) {
-			return refusal.New(refusal.Catalog, "relation %d is no view and no type", v.ID)
+			return refusal.New(refusal.Catalog, "relation %d is neither a view nor a type", v.ID)
 		}
 		if def.Kind == catalog.PlainView {
 			def.Plan = rows[2].Value

@@ -18,11 +18,11 @@ func (sh *shell) consensusCommand() *cobra.Command {
 	)
 	cmd := &cobra.Command{
 		Use:   "consensus",
-		Short: "Simulate validators who vote, chosen in several ways, beside proof of work",
-		Long: "Simulates families of consensus on the same machines in three regions, with the same\n" +
-			"users: how long it takes until a write is final, how much all machines compute for a\n" +
-			"block, and how many members together can stop the network. Nothing is sent. Each\n" +
-			"run of --repeat takes the next seed.",
+		Short: "Simulate voting-based consensus protocols and compare them with proof of work",
+		Long: "Simulates families of consensus protocols on the same machines in three regions, with\n" +
+			"the same workload. It reports the time until a write is final, the total CPU time per\n" +
+			"block, and how many members together can halt the network. No network traffic is sent.\n" +
+			"Each run of --repeat uses the next seed.",
 		Example: "  weir bench consensus\n  weir bench consensus --repeat 3 --plot consensus.svg",
 		Args:    cobra.NoArgs,
 	}
@@ -39,9 +39,9 @@ func (sh *shell) consensusCommand() *cobra.Command {
 		}
 		return sh.printFamilies(runs, file)
 	}
-	cmd.Flags().Uint64Var(&o.Seed, "seed", 1, "of the simulation: the same seed gives the same times")
-	cmd.Flags().IntVar(&o.Blocks, "blocks", 10_000, "blocks of each family")
-	cmd.Flags().StringVar(&file, "plot", "", "draw the results into this file (.svg, .png)")
+	cmd.Flags().Uint64Var(&o.Seed, "seed", 1, "random seed; the same seed gives the same times")
+	cmd.Flags().IntVar(&o.Blocks, "blocks", 10_000, "blocks to simulate per family")
+	cmd.Flags().StringVar(&file, "plot", "", "plot the results to this file (.svg, .png)")
 	return cmd
 }
 
@@ -80,7 +80,7 @@ func (sh *shell) printFamilies(runs [][]consensussim.Result, file string) error 
 	}
 	return sh.Print(all, func() {
 		writeLines(sh, []string{
-			"family", "final after, p50", "p99", "processor time a block", "can stop it",
+			"family", "final after, p50", "p99", "processor time / block", "can stop it",
 		}, []bool{false, true, true, true, true}, lines, familyCells)
 		fmt.Fprintf(sh.Out, "\n%s\n", on)
 	})

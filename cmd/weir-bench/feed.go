@@ -14,9 +14,10 @@ func (sh *shell) feedCommand() *cobra.Command {
 	cfg := bench.FeedConfig{}
 	cmd := &cobra.Command{
 		Use:   "feed",
-		Short: "Measure change feeds: speed, memory of readers, effect on blocks",
-		Long: "Follows a view of --keys rows, of which each block changes --batch, without consensus\n" +
-			"and connections. The store is temporary. Changes a second are those of one processor.",
+		Short: "Measure changefeeds: throughput, memory per subscriber, effect on blocks",
+		Long: "Follows a view with --keys rows, of which each block changes --batch, without\n" +
+			"consensus or network connections. The store is temporary. Changes per second are for one\n" +
+			"core.",
 		Example: "  weir bench feed\n  weir bench feed --keys 1000000 --batch 5000",
 		Args:    cobra.NoArgs,
 	}
@@ -30,7 +31,8 @@ func (sh *shell) feedCommand() *cobra.Command {
 		bar.Finish()
 		return figures, err
 	})
-	cmd.Flags().StringVar(&cfg.Dir, "dir", "", "folder of the temporary store (default: the system's)")
+	cmd.Flags().StringVar(&cfg.Dir, "dir", "",
+		"directory of the temporary store (default: the system's)")
 	cmd.Flags().IntVar(&cfg.Keys, "keys", 100_000, "rows of the view")
 	cmd.Flags().IntVar(&cfg.Batch, "batch", 1000, "rows that each block changes")
 	return cmd

@@ -16,11 +16,11 @@ func (sh *shell) joinCommand() *cobra.Command {
 	var mib uint64
 	cmd := &cobra.Command{
 		Use:   "join",
-		Short: "Measure state sync and restart of a node with much data",
-		Long: "Starts a validator as a process on this machine, loads --mib of payload into a stream\n" +
-			"with two views, and stops, kills and starts it again. Then a second process joins by\n" +
-			"state sync. Figures are from the start of a process until it answers at the tip, with\n" +
-			"an app hash that the other has too. All is removed at the end.",
+		Short: "Measure state sync and restart of a node with a large state",
+		Long: "Starts a validator process on this machine, loads --mib of payload into a stream with\n" +
+			"two views, and then stops, kills and restarts it. A second process then joins by state\n" +
+			"sync. Times run from the start of a process until it serves the latest block with a\n" +
+			"matching app hash. Everything is removed at the end.",
 		Example: "  weir bench join --mib 512\n  weir bench join --output json",
 		Args:    cobra.NoArgs,
 	}

@@ -13,12 +13,12 @@ func (sh *shell) lightCommand() *cobra.Command {
 	cfg := bench.LightConfig{Out: sh.Err}
 	cmd := &cobra.Command{
 		Use:   "light",
-		Short: "Measure light nodes: first answer, rows by key, panels, copies",
-		Long: "Starts a validator with a table of --rows and, --runs times, weir light beside it, as\n" +
-			"processes on this machine, and asks the light node as programs ask PostgreSQL. Panels are\n" +
-			"queries for 100 rows, repeated each second after one of the 100 has changed: the figure is\n" +
-			"what the light node fetches for all of them. All is removed at the end. Each run of\n" +
-			"--repeat does all this again, with a new validator.",
+		Short: "Measure light nodes: first answer, key lookups, dashboard panels, replicas",
+		Long: "Starts a validator process with a table of --rows rows and, --runs times, a weir light\n" +
+			"process, which it queries over the PostgreSQL protocol. A panel is a query for 100 rows\n" +
+			"that is repeated every second, after one of those rows has changed; the figure is the\n" +
+			"amount of data that the light node fetches for all panels. Everything is removed at the\n" +
+			"end. Each run of --repeat starts again with a new validator.",
 		Example: "  weir bench light --panels 10\n  weir bench light --runs 3 --repeat 3 --output json",
 		Args:    cobra.NoArgs,
 	}
@@ -40,7 +40,7 @@ func (sh *shell) lightCommand() *cobra.Command {
 	}
 	cmd.Flags().IntVar(&cfg.Rows, "rows", 100_000, "rows of the table")
 	cmd.Flags().IntVar(&cfg.Panels, "panels", 10, "panels, 1 to 100")
-	cmd.Flags().IntVar(&cfg.Runs, "runs", 10, "light nodes that are measured one after the other")
+	cmd.Flags().IntVar(&cfg.Runs, "runs", 10, "number of light nodes to measure in sequence")
 	return cmd
 }
 

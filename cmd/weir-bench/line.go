@@ -15,9 +15,9 @@ func (sh *shell) lineCommand() *cobra.Command {
 	cfg := bench.SerialConfig{}
 	cmd := &cobra.Command{
 		Use:   "line",
-		Short: "Measure serial lines: delay beside ser2net and socat, cost of recording",
-		Long: "Devices are virtual ports, which have no pace: all delay is that of the server.\n" +
-			"ser2net and socat are measured if they are installed. Recorded lines never pause.",
+		Short: "Measure serial lines: latency compared with ser2net and socat, cost of recording",
+		Long: "The devices are virtual ports with no baud rate, so all latency is the server's.\n" +
+			"ser2net and socat are measured if they are installed. Recorded lines send continuously.",
 		Example: "  weir bench line\n  weir bench line --messages 10000 --lines 64 --seconds 30",
 		Args:    cobra.NoArgs,
 	}
@@ -42,9 +42,9 @@ func (sh *shell) lineCommand() *cobra.Command {
 		}
 		return append(figures, records...), nil
 	})
-	cmd.Flags().IntVar(&cfg.Messages, "messages", 2000, "messages of 32 bytes by each server")
-	cmd.Flags().IntVar(&cfg.Lines, "lines", 64, "lines that are recorded")
-	cmd.Flags().IntVar(&cfg.Seconds, "seconds", 10, "time for which they are recorded")
+	cmd.Flags().IntVar(&cfg.Messages, "messages", 2000, "number of 32-byte messages per server")
+	cmd.Flags().IntVar(&cfg.Lines, "lines", 64, "number of lines to record")
+	cmd.Flags().IntVar(&cfg.Seconds, "seconds", 10, "duration of the recording")
 	cmd.AddCommand(&cobra.Command{
 		Use: "child", Hidden: true,
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -36,7 +36,7 @@ func (sh *shell) root() *cobra.Command {
 	root := &cobra.Command{
 		Use:         "weir-bench",
 		Annotations: map[string]string{cobra.CommandDisplayNameAnnotation: "weir bench"},
-		Short:       "Measure the engine, the ledger, or a whole network",
+		Short:       "Benchmark the engine, the ledger or a network",
 		Example: "  weir bench engine\n  weir bench state --keys 1000000\n" +
 			"  weir bench network -n 4",
 		Version:           node.Version,
@@ -47,7 +47,7 @@ func (sh *shell) root() *cobra.Command {
 	root.CompletionOptions.DisableDefaultCmd = true
 	root.PersistentFlags().StringVar(&sh.Output, "output", cli.Text, "output format: text or json")
 	root.PersistentFlags().StringVar(&sh.weir, "weir", "",
-		"weir program for the validators (default: beside this program, or on the PATH)")
+		"weir binary for the validators (default: next to this program, or on the PATH)")
 	root.PersistentFlags().String("home", "", "")
 	_ = root.PersistentFlags().MarkHidden("home") // accepted anywhere, as weir does
 	root.AddCommand(sh.largeCommand())

@@ -15,10 +15,11 @@ func (sh *shell) membersCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "members",
 		Short: "Measure a network whose validators change while rows are written",
-		Long: "Starts validators as processes on this machine and writes rows all the time.\n" +
-			"Epoch after epoch one joins, one leaves and one replaces its key; one is silent, jailed,\n" +
-			"and comes back, which takes ten minutes. It fails if nodes disagree, an acknowledged\n" +
-			"row is lost, or no block comes for a minute. All is removed at the end.",
+		Long: "Starts validator processes on this machine and writes rows continuously. In successive\n" +
+			"epochs one validator joins, one leaves and one replaces its key; another falls silent,\n" +
+			"is jailed and returns, which takes ten minutes. The benchmark fails if nodes disagree,\n" +
+			"an acknowledged row is lost, or no block is committed for a minute. Everything is\n" +
+			"removed at the end.",
 		Example: "  weir bench members\n  weir bench members --short --repeat 3 --output json",
 		Args:    cobra.NoArgs,
 	}
@@ -39,11 +40,11 @@ func (sh *shell) membersCommand() *cobra.Command {
 		return sh.printChurn(runs)
 	}
 	cmd.Flags().IntVar(&cfg.Validators, "validators", bench.MaxValidators,
-		fmt.Sprintf("validators at the beginning, at least %d", bench.MinValidators))
+		fmt.Sprintf("initial number of validators, at least %d", bench.MinValidators))
 	cmd.Flags().DurationVar(&cfg.Epoch, "epoch", 10*time.Second, "time between two elections")
-	cmd.Flags().Float64Var(&cfg.Rate, "rate", 2, "MB of rows to write a second")
+	cmd.Flags().Float64Var(&cfg.Rate, "rate", 2, "MB of rows to write per second")
 	cmd.Flags().BoolVar(&cfg.Short, "short", false,
-		"one change of each kind, without the way back of the jailed one")
+		"one change of each kind, without the return of the jailed validator")
 	return cmd
 }
 

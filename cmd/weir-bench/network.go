@@ -39,8 +39,9 @@ func loadFlags(cmd *cobra.Command, cfg *bench.Config) (nodes *int) {
 	f := cmd.Flags()
 	f.IntVar(&cfg.Writers, "writers", 4, "concurrent writers at full load, 1 to 64")
 	f.IntVar(&cfg.Batch, "batch", 1000, "rows in a batch at full load, 1 to 8192")
-	f.StringVar(&cfg.Rows, "rows", "small", "what is sent: small rows, or bids of nexmark")
-	f.IntVar(&cfg.Rate, "rate", 0, "rows a second of all writers (0: as many as the network takes)")
+	f.StringVar(&cfg.Rows, "rows", "small",
+		"workload: small for small rows, or nexmark for Nexmark bids")
+	f.IntVar(&cfg.Rate, "rate", 0, "total rows per second (0: as many as the network accepts)")
 	f.Uint64Var(&cfg.BlockBytes, "block-bytes", 0, "the network's block_bytes (0: its default)")
 	return f.IntP("nodes", "n", 4, "validators, 1 to 32")
 }

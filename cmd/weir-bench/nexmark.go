@@ -34,15 +34,16 @@ func (sh *shell) nexmarkCommand() *cobra.Command {
 	var f nexmarkFlags
 	cmd := &cobra.Command{
 		Use:   "nexmark",
-		Short: "Keep the views of the Nexmark benchmark up to date on one core",
-		Long: "Generates persons, auctions and bids and steps each query of Nexmark (q0 to q22)\n" +
-			"through them, one at a time, on one goroutine, without consensus. Events are generated\n" +
-			"step by step, which is not measured, and not kept. Rows and state are in memory, unless\n" +
-			"--authenticated and --checkpointed put a ledger on disk under them.\n\n" +
-			"Processor time per event is the steadier figure: events/s also counts what other\n" +
-			"processes take. \"since\" is processor time per event since the number of events before,\n" +
-			"\"x gen\" the same in units of what generating an event cost meanwhile, which other\n" +
-			"processes slow down alike.",
+		Short: "Run the Nexmark benchmark on one core",
+		Long: "Generates persons, auctions and bids, and runs each Nexmark query (q0 to q22) over\n" +
+			"them in turn, on one goroutine and without consensus. Events are generated step by step,\n" +
+			"outside the measured time, and are not stored. Rows and state are in memory, unless\n" +
+			"--authenticated and --checkpointed store them in a ledger on disk.\n" +
+			"\n" +
+			"CPU time per event is the more stable figure, because events/s is affected by other\n" +
+			"processes. \"since\" is the CPU time per event since the previous event count. \"x gen\"\n" +
+			"is the same time relative to the cost of generating an event, which other processes slow\n" +
+			"down equally.",
 		Example: "  weir bench nexmark --engine\n" +
 			"  weir bench nexmark --query q4,q5 --authenticated --checkpointed --output json\n" +
 			"  weir bench nexmark --events 1000000,3000000,10000000 --repeat 3 --plot nexmark.svg\n" +

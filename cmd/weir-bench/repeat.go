@@ -14,7 +14,7 @@ import (
 
 // repeatFlag adds --repeat to a command.
 func repeatFlag(cmd *cobra.Command) *int {
-	return cmd.Flags().Int("repeat", 1, "runs; their median is reported, the least and the most")
+	return cmd.Flags().Int("repeat", 1, "number of runs; the median, minimum and maximum are reported")
 }
 
 // repeated calls measure repeat times and returns the results.

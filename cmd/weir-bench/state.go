@@ -17,10 +17,10 @@ func (sh *shell) stateCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "state",
 		Short: "Measure the ledger: changes, checkpoints, proofs, restart",
-		Long: "Loads a relation of --keys entries into a ledger on disk and changes it in blocks of\n" +
-			"sorted net changes, half of them to keys that are there, with a checkpoint every so many\n" +
-			"blocks and operator state beside it. Then it makes and verifies proofs, and opens the\n" +
-			"store again. The store is temporary.",
+		Long: "Loads a relation of --keys entries into a ledger on disk, and applies blocks of sorted\n" +
+			"net changes, half of them to existing keys, with periodic checkpoints that include\n" +
+			"operator state. It then creates and verifies proofs, and reopens the store. The store is\n" +
+			"temporary.",
 		Example: "  weir bench state\n" +
 			"  weir bench state --keys 10000000 --blocks 200\n" +
 			"  weir bench state --operator-entries 10000000 --dir /mnt/fast --output json",
@@ -36,7 +36,8 @@ func (sh *shell) stateCommand() *cobra.Command {
 		bar.Finish()
 		return figures, err
 	})
-	cmd.Flags().StringVar(&cfg.Dir, "dir", "", "folder of the temporary store (default: the system's)")
+	cmd.Flags().StringVar(&cfg.Dir, "dir", "",
+		"directory of the temporary store (default: the system's)")
 	cmd.Flags().IntVar(&cfg.Keys, "keys", 1_000_000, "entries of the relation")
 	cmd.Flags().IntVar(&cfg.Batch, "batch", 10_000, "changes in each block")
 	cmd.Flags().IntVar(&cfg.Blocks, "blocks", 100, "blocks to measure")

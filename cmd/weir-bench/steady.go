@@ -16,17 +16,17 @@ func (sh *shell) steadyCommand() *cobra.Command {
 	var views bool
 	cmd := &cobra.Command{
 		Use:   "steady",
-		Short: "Measure whether a network keeps its speed while its ledger grows",
+		Short: "Measure whether a network sustains its throughput as its ledger grows",
 		Long: "Starts a network of processes on this machine, sends rows for --duration, and reports\n" +
-			"each tenth of that time. The network is removed at the end; until then it may take\n" +
-			"much of the disk of temporary files.",
+			"each tenth of that time. The network is removed at the end; until then it may use a lot\n" +
+			"of space in the temporary directory.",
 		Example: "  weir bench steady --duration 1m --repeat 3\n" +
 			"  weir bench steady -n 1 --rows nexmark --rate 100000 --duration 1h --output json",
 		Args: cobra.NoArgs,
 	}
 	nodes := loadFlags(cmd, &cfg)
 	cmd.Flags().DurationVar(&cfg.Phase, "duration", 10*time.Minute, "how long rows are sent, up to 1h")
-	cmd.Flags().BoolVar(&views, "views", false, "keep three views of the rows")
+	cmd.Flags().BoolVar(&views, "views", false, "maintain three views over the rows")
 	repeat := repeatFlag(cmd)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		runs, err := repeated(cmd.Context(), *repeat, func(int) ([]bench.Part, error) {

@@ -34,13 +34,13 @@ func run(args []string, in io.Reader, out, errOut io.Writer) int {
 		JSON: func() bool { return p.Output == cli.JSON }, Connect: p.connect, LoadKey: p.loadKey,
 		Larger: "weir",
 	}.Command()
-	root.Use, root.Short = "weir-edge", "Bring in what comes from lines, ports and files"
+	root.Use, root.Short = "weir-edge", "Ingest data from serial lines, ports and files"
 	rename(root)
 	root.CompletionOptions.DisableDefaultCmd = true
 	root.PersistentPreRunE = func(*cobra.Command, []string) error { return p.Begin() }
 	flags := root.PersistentFlags()
 	flags.StringVar(&p.Output, "output", cli.Text, "output format: text or json")
-	flags.StringVar(&p.home, "home", "~/.weir", "directory of keys and of what waits for a network")
+	flags.StringVar(&p.home, "home", "~/.weir", "directory of keys and spools")
 	root.SetIn(in)
 	return p.Run(cli.Context(), root, args)
 }
@@ -59,7 +59,7 @@ func (p *program) nodeFlag(cmd *cobra.Command, to *[]string) {
 		"URL of a node; if repeated, the nodes are tried in turn")
 	flags.StringVar(&p.trust, "tls-ca", "",
 		"PEM file of the certificates to trust at https:// URLs (default: those of the system)")
-	flags.StringVar(&p.tokenFile, "token-file", "", "file with a token of weir token create")
+	flags.StringVar(&p.tokenFile, "token-file", "", "file with a token from weir token create")
 }
 
 func (p *program) connect(nodes ...string) (*client.Client, error) {
@@ -73,7 +73,7 @@ func (p *program) homeDir() (string, error) {
 	}
 	user, err := os.UserHomeDir()
 	if err != nil {
-		return "", errors.New("this user has no home: name a folder with --home")
+		return "", errors.New("this user has no home directory: specify one with --home")
 	}
 	return filepath.Join(user, rest), nil
 }

@@ -16,18 +16,18 @@ func (sh *shell) auditCommand() *cobra.Command {
 	var o maintenance.AuditOptions
 	cmd := &cobra.Command{
 		Use:   "audit",
-		Short: "Execute a node's blocks again and compare every app hash",
-		Long: "Executes the blocks stored in --home again, from the newest checkpoint at or below\n" +
-			"--from, and changes nothing. It compares the hashes of each block with the header that\n" +
-			"follows, and each checkpoint with the result. Exit status 0 means that all agree. It\n" +
-			"also works on a home that was restored from a backup. Blocks that read rows which were\n" +
-			"erased later cannot be executed again: it names them, and goes on from the next\n" +
-			"checkpoint.\n" + besideHelp,
+		Short: "Re-execute a node's blocks and compare every app hash",
+		Long: "Re-executes the blocks stored in --home, starting at the newest checkpoint at or below\n" +
+			"--from, without changing anything. It compares the hashes of each block with the next\n" +
+			"header, and each checkpoint with the recomputed state. Exit status 0 means that all of\n" +
+			"them match. It also works on a home that was restored from a backup. Blocks that read\n" +
+			"rows which were later erased cannot be re-executed: it lists them and continues from the\n" +
+			"next checkpoint.\n" + besideHelp,
 		Example: "  weir audit --home /srv/weir\n  weir audit --home /srv/weir --from 1200 --to 5000",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if o.From < 0 || o.To < 0 || o.To > 0 && o.To < o.From {
-				return usagef("--to must not be lower than --from, and neither negative")
+				return usagef("--from and --to must not be negative, and --to must not be lower than --from")
 			}
 			dir, err := sh.homeDir()
 			if err != nil {
@@ -38,8 +38,8 @@ func (sh *shell) auditCommand() *cobra.Command {
 			})
 		},
 	}
-	cmd.Flags().Int64Var(&o.From, "from", 0, "first height (0: that of the oldest kept checkpoint)")
-	cmd.Flags().Int64Var(&o.To, "to", 0, "last height (0: that of the last block)")
+	cmd.Flags().Int64Var(&o.From, "from", 0, "first height (0: the oldest retained checkpoint)")
+	cmd.Flags().Int64Var(&o.To, "to", 0, "last height (0: the last block)")
 	return cmd
 }
 

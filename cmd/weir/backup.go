@@ -15,14 +15,15 @@ func (sh *shell) backupCommand() *cobra.Command {
 	var to string
 	cmd := &cobra.Command{
 		Use:   "backup",
-		Short: "Write the last checkpoint of a node to a folder",
-		Long: "Writes the last checkpoint of the node of --home, and the blocks since, to a folder.\n" +
-			"The folder keeps earlier backups; only what has changed is written.\n" + besideHelp,
+		Short: "Back up the last checkpoint of a node to a directory",
+		Long: "Writes the last checkpoint of the node in --home, and the blocks after it, to a\n" +
+			"directory. Backups are incremental: earlier ones are kept, and only changed data is\n" +
+			"written.\n" + besideHelp,
 		Example: "  weir backup --home /srv/weir --to /backups/weir",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if to == "" {
-				return usagef("--to is required: the folder of the backup")
+				return usagef("--to is required: the backup directory")
 			}
 			home, err := sh.homeDir()
 			if err != nil {
@@ -33,7 +34,7 @@ func (sh *shell) backupCommand() *cobra.Command {
 			})
 		},
 	}
-	cmd.Flags().StringVar(&to, "to", "", "folder of the backup, created if it does not exist")
+	cmd.Flags().StringVar(&to, "to", "", "backup directory, created if it does not exist")
 	return cmd
 }
 

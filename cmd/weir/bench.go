@@ -18,9 +18,9 @@ import (
 func (sh *shell) benchCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "bench [command] [flags]",
-		Short: "Measure the engine, the ledger, or a whole network",
-		Long: "Runs the program weir-bench, which is installed beside weir.\n" +
-			"\"weir bench\" alone lists what it measures.",
+		Short: "Benchmark the engine, the ledger or a network",
+		Long: "Runs the program weir-bench, which is installed next to weir.\n" +
+			"\"weir bench\" without arguments lists the benchmarks.",
 		Example: "  weir bench engine\n  weir bench state --keys 1000000\n" +
 			"  weir bench network -n 4",
 		DisableFlagParsing: true,
@@ -58,8 +58,8 @@ func findBench(weir string) (string, error) {
 	}
 	found, err := exec.LookPath("weir-bench")
 	if err != nil {
-		return "", errors.New("the program weir-bench is not installed: take it from Weir's " +
-			"archive, or run in its source: go install ./cmd/weir-bench")
+		return "", errors.New("the program weir-bench is not installed: copy it from the release " +
+			"archive, or run in the source tree: go install ./cmd/weir-bench")
 	}
 	return found, nil
 }

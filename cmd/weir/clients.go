@@ -14,9 +14,9 @@ import (
 func (sh *shell) clientsCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "clients",
-		Short: "Let clients in by their certificates",
-		Long: "A client that shows a certificate with a known public key needs no password and no\n" +
-			"token. The key counts, not the name in the certificate or who has signed it.",
+		Short: "Manage client certificates for authentication",
+		Long: "A client that presents a certificate with a registered public key needs no password or\n" +
+			"token. Only the key is checked, not the certificate's name or issuer.",
 		Example: "  weir clients add alice alice.pem\n  weir clients list",
 		Args:    cobra.NoArgs,
 		RunE:    cli.NeedSubcommand,
@@ -33,9 +33,9 @@ type clientInfo struct {
 func (sh *shell) clientsAddCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "add ROLE CERTIFICATE",
-		Short: "Let the owner of a certificate in as a role",
-		Long: "Stores the SHA-256 of the public key of a certificate in PEM form. A renewed\n" +
-			"certificate with the same key goes on to be known.",
+		Short: "Register a client certificate for a role",
+		Long: "Stores the SHA-256 of the public key of a PEM certificate. A renewed certificate with\n" +
+			"the same key remains valid.",
 		Example: "  weir clients add alice alice.pem",
 		Args:    cobra.ExactArgs(2),
 		RunE: func(_ *cobra.Command, args []string) error {
@@ -49,7 +49,7 @@ func (sh *shell) clientsAddCommand() *cobra.Command {
 			}
 			made := clientInfo{hex.EncodeToString(c.Key[:]), c.Role}
 			return sh.print(made, func() {
-				fmt.Fprintf(sh.out, "%s comes in as %s\n", made.Key, term.Printable(made.Role))
+				fmt.Fprintf(sh.out, "%s authenticates as %s\n", made.Key, term.Printable(made.Role))
 			})
 		},
 	}
@@ -58,8 +58,8 @@ func (sh *shell) clientsAddCommand() *cobra.Command {
 func (sh *shell) clientsListCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:     "list",
-		Short:   "List the public keys that a node knows",
-		Long:    "Lists the SHA-256 of each public key, and the role that it stands for.",
+		Short:   "List the registered client keys",
+		Long:    "Lists the SHA-256 of each registered public key, with its role.",
 		Example: "  weir clients list\n  weir clients list --output json",
 		Args:    cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
@@ -85,9 +85,9 @@ func (sh *shell) clientsListCommand() *cobra.Command {
 func (sh *shell) clientsDropCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "drop KEY",
-		Short: "Forget a public key",
-		Long: "Forgets a key by the first 8 digits of its SHA-256 or more, which weir clients list\n" +
-			"shows.",
+		Short: "Remove a registered client key",
+		Long: "Removes a key, identified by at least the first 8 digits of its SHA-256 as shown by\n" +
+			"weir clients list.",
 		Example: "  weir clients drop 9c3e11f0",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(_ *cobra.Command, args []string) error {

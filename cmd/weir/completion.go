@@ -6,7 +6,7 @@ func (sh *shell) completionCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "completion bash|zsh|fish|powershell",
 		Short: "Print a completion script for a shell",
-		Long:  "Prints a script that makes a shell complete the commands and flags of weir.",
+		Long:  "Prints a script that enables shell completion of weir's commands and flags.",
 		Example: "  weir completion bash > /etc/bash_completion.d/weir\n" +
 			"  weir completion fish > ~/.config/fish/completions/weir.fish",
 		Args:      cobra.MatchAll(cobra.ExactArgs(1), cobra.OnlyValidArgs),

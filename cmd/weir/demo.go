@@ -30,7 +30,7 @@ func (sh *shell) demoCommand() *cobra.Command {
 	}
 	cmd := &cobra.Command{
 		Use:   "demo",
-		Short: "Run a network on this machine and show what Weir does, in a minute",
+		Short: "Run a one-minute demonstration on a local network",
 		Long: "Runs four validators as processes, loads 20,000 real flight records signed by five\n" +
 			"producers, kills a validator during the load and lets it catch up, compares the app\n" +
 			"hashes, reads three views, and proves an answer that is then checked offline.\n" +
@@ -42,11 +42,11 @@ func (sh *shell) demoCommand() *cobra.Command {
 	charging := &cobra.Command{
 		Use:   "charging",
 		Short: "Bill charging sessions between three organisations, from signed meter records",
-		Long: "Runs a validator each for an operator of charging points, a roaming provider and an\n" +
-			"energy supplier. Records that meters have signed, some of them real, become bills in a\n" +
-			"view. The provider checks every record behind its bill, finds one that was altered, and\n" +
-			"disputes it. The bill is then proven and verified offline. Everything is removed at the\n" +
-			"end, unless --keep leaves it up.",
+		Long: "Runs one validator each for a charge point operator, a roaming provider and an energy\n" +
+			"supplier. A view turns records signed by meters, some of them real, into bills. The\n" +
+			"provider checks every record on its bill, finds one that was altered, and disputes it.\n" +
+			"The bill is then proven and verified offline. Everything is removed at the end, unless\n" +
+			"--keep is given.",
 		Example: "  weir demo charging\n  weir demo charging --keep",
 		Args:    cobra.NoArgs,
 		RunE:    run(demo.Charging),

@@ -28,9 +28,10 @@ func (sh *shell) devCommand() *cobra.Command {
 	var f devFlags
 	cmd := &cobra.Command{
 		Use:   "dev",
-		Short: "Run a network of one validator for development",
-		Long: "Runs a one-validator network in this terminal until Ctrl-C. Its data stay in the home\n" +
-			"for the next time. User weir, database weir, without a password, on loopback.\n" +
+		Short: "Run a single-validator network for development",
+		Long: "Runs a single-validator network in this terminal until Ctrl-C. Its data is kept in the\n" +
+			"home for the next run. Connect on the loopback interface as user weir to database weir,\n" +
+			"without a password.\n" +
 			"With --memory the network is new each time, and nothing is kept when it stops.",
 		Example: "  weir dev\n  weir dev --memory\n" +
 			"  weir dev --home /tmp/try --fresh --pg 127.0.0.1:5433",
@@ -149,7 +150,7 @@ func loopback(port int) string { return net.JoinHostPort("127.0.0.1", strconv.It
 func portOf(addr string) (int, error) {
 	host, port, err := net.SplitHostPort(addr)
 	if err != nil || host != "127.0.0.1" && host != "localhost" {
-		return 0, usagef("%q is not an address on loopback, such as 127.0.0.1:9347", addr)
+		return 0, usagef("%q is not a loopback address, such as 127.0.0.1:9347", addr)
 	}
 	n, err := strconv.Atoi(port)
 	if err != nil || n < 1 || n > 65535 {

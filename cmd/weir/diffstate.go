@@ -58,7 +58,7 @@ func (sh *shell) diffStateCommand() *cobra.Command {
 		},
 	}
 	cmd.Flags().StringVar(&heights, "height", "", "height to compare at, or one for each side")
-	cmd.Flags().IntVar(&most, "most", most, "differing rows to print of each table, view and stream")
+	cmd.Flags().IntVar(&most, "most", most, "maximum number of differing rows to print per relation")
 	return cmd
 }
 

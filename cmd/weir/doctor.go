@@ -17,10 +17,10 @@ func (sh *shell) doctorCommand() *cobra.Command {
 		Use:   "doctor",
 		Short: "Check the configuration, keys and data of a node",
 		Long: "Checks the configuration, keys, genesis file, disk and stores of --home. It changes\n" +
-			"nothing, and the node may be running. In a network of several organisations it also asks\n" +
-			"the other nodes. Exit status 0 means that nothing is wrong.\n" +
-			"With --mend it first checks all data of a stopped node, and repairs what can be\n" +
-			"repaired without other nodes. Damaged files are moved to data/damaged.",
+			"nothing, and the node may be running. In a network of several organisations it also\n" +
+			"queries the other nodes. Exit status 0 means that all checks passed.\n" +
+			"With --mend it first checks all data of a stopped node, and repairs the damage that can\n" +
+			"be repaired without other nodes. Damaged files are moved to data/damaged.",
 		Example: "  weir doctor --home /srv/weir\n  weir doctor --home /srv/weir --mend",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {

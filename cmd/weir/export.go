@@ -33,13 +33,14 @@ func (sh *shell) exportCommand() *cobra.Command {
 	var f exportFlags
 	cmd := &cobra.Command{
 		Use:   "export RELATION|QUERY",
-		Short: "Write rows to files, databases and queues",
-		Long: "Writes all rows of a relation, as of one block: as CSV, NDJSON or Parquet, which weir\n" +
-			"load reads again, or into PostgreSQL or Kafka.\n" +
+		Short: "Export rows to files, databases and queues",
+		Long: "Exports all rows of a relation as of one block, either to CSV, NDJSON or Parquet,\n" +
+			"which weir load can read, or to PostgreSQL or Kafka.\n" +
 			"\n" +
-			"With --follow it goes on with every change. Run the same command again after a stop or a\n" +
-			"crash: folders, PostgreSQL and Kafka have each change exactly once. On standard output\n" +
-			"each line has its block and index; --after 120,4 goes on behind them.",
+			"With --follow it then exports every change. To resume after a stop or a crash, run the\n" +
+			"same command again: directories, PostgreSQL and Kafka receive each change exactly once.\n" +
+			"On standard output each line includes its block and index; --after 120,4 resumes after\n" +
+			"that line.",
 		Example: "  weir export usage --to usage.parquet\n" +
 			"  weir export usage --to usage.csv --bom --separator \";\" --decimal ,\n" +
 			"  weir export \"SELECT meter, total FROM bills WHERE total > 100\" --as-of 120\n" +
@@ -56,39 +57,39 @@ func (sh *shell) exportCommand() *cobra.Command {
 	}
 	sh.nodeFlag(cmd, &f.nodes)
 	flags := cmd.Flags()
-	flags.StringVar(&f.to, "to", "-", "file, folder/, postgres://... or kafka:...; - is standard "+
-		"output")
-	flags.BoolVar(&f.follow, "follow", false, "go on with the changes of new blocks")
+	flags.StringVar(&f.to, "to", "-",
+		"file, directory/, postgres://... or kafka:...; - is standard output")
+	flags.BoolVar(&f.follow, "follow", false, "keep exporting the changes of new blocks")
 	flags.Int64Var(&f.asOf, "as-of", 0, "write the rows as of this block (default: the newest)")
 	flags.StringVar(&f.after, "after", "",
-		"on standard output: only the changes behind this block, or block and index")
+		"for standard output: resume after this BLOCK or BLOCK,INDEX")
 	flags.StringVar(&f.name, "name", "",
-		"name of the export at its target, by which it goes on (default: the relation's)")
+		"name under which the target stores the export's position (default: the relation's name)")
 	flags.StringVar(&f.format, "format", "",
-		"csv, ndjson or parquet (default: by the file's name; csv on standard output)")
+		"csv, ndjson or parquet (default: from the file extension; csv on standard output)")
 	flags.BoolVar(&f.csv.BOM, "bom", false, "begin CSV with a byte-order mark, for Excel")
-	flags.StringVar(&f.separator, "separator", ",", "character between the fields of CSV, or tab")
+	flags.StringVar(&f.separator, "separator", ",", "CSV field separator: one character, or tab")
 	flags.StringVar(&f.decimal, "decimal", ".", "decimal mark in CSV: . or ,")
 	flags.BoolVar(&f.csv.ExcelSafe, "excel-safe", false,
-		"put an apostrophe before texts that a spreadsheet would take for a formula")
+		"prefix an apostrophe to text that a spreadsheet would treat as a formula")
 	return cmd
 }
 
 // check validates the flags and derives the parsed fields.
 func (f *exportFlags) check(changed func(string) bool) (err error) {
 	if strings.TrimSpace(f.source) == "" {
-		return cli.Usagef("name a relation, or give a query")
+		return cli.Usagef("a relation or a query is required")
 	}
 	if f.separator == "tab" {
 		f.separator = "\t"
 	}
 	separator, decimal := []rune(f.separator), []rune(f.decimal)
 	if len(separator) != 1 || len(decimal) != 1 {
-		return cli.Usagef("--separator and --decimal are one character each")
+		return cli.Usagef("--separator and --decimal must be one character each")
 	}
 	f.csv.Separator, f.csv.Decimal = separator[0], decimal[0]
 	if changed("as-of") && f.asOf < 1 {
-		return cli.Usagef("--as-of is the height of a block, 1 or more")
+		return cli.Usagef("--as-of must be a block height of at least 1")
 	}
 	if f.after == "" {
 		return nil
@@ -97,10 +98,11 @@ func (f *exportFlags) check(changed func(string) bool) (err error) {
 		return cli.Usagef("--after: %v", err)
 	}
 	if f.to != "-" {
-		return cli.Usagef("--after belongs to standard output: other targets know where they are")
+		return cli.Usagef("--after applies only to standard output: other targets store their own " +
+			"position")
 	}
 	if f.asOf > 0 {
-		return cli.Usagef("--after and --as-of exclude each other")
+		return cli.Usagef("--after and --as-of cannot be used together")
 	}
 	return nil
 }
@@ -127,7 +129,8 @@ func (f *exportFlags) targetName() (string, error) {
 	case f.name != "":
 		return f.name, nil
 	case isQuery(f.source):
-		return "", cli.Usagef("give the export of a query a --name, by which its target knows it again")
+		return "", cli.Usagef("exporting a query requires --name, under which the target stores its " +
+			"position")
 	}
 	return f.source, nil
 }

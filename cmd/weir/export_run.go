@@ -80,7 +80,7 @@ func (sh *shell) finishExport(
 		return err
 	} else if stopped && res.To == "" {
 		if res.Height > 0 {
-			sh.logf("stopped after block %d; --after %d goes on there", res.Height, res.Height)
+			sh.logf("stopped after block %d; resume with --after %d", res.Height, res.Height)
 		}
 		return nil
 	}

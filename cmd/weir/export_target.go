@@ -43,15 +43,15 @@ func (sh *shell) openExportTarget(
 		return into, f.to, asUsageError(into.Check())
 	}
 	if f.follow {
-		return nil, "", cli.Usagef("a file that grows would be read half: name a folder, as in --to "+
-			"%s/, or leave out --to and append standard output to the file", f.to)
+		return nil, "", cli.Usagef("--follow cannot write to a single file: use a directory, as in "+
+			"--to %s/, or omit --to and append standard output to the file", f.to)
 	}
 	if f.format == "" {
 		f.format = format.Of(f.to)
 	}
 	if f.format == "" {
-		return nil, "", cli.Usagef("the name %q does not say which format to write: give it the end "+
-			".csv, .ndjson or .parquet, or use --format", f.to)
+		return nil, "", cli.Usagef("cannot tell the format from the name %q: use the extension .csv, "+
+			".ndjson or .parquet, or --format", f.to)
 	}
 	if err := f.csv.Check(f.format); err != nil {
 		return nil, "", cli.Usage(err)
@@ -73,7 +73,8 @@ func (sh *shell) stdoutTarget(f *exportFlags) (sink.Target, error) {
 	out := sh.out
 	if term.IsTerminal(out) {
 		if f.format == "parquet" {
-			return nil, cli.Usagef("Parquet is not for people: name a file with --to usage.parquet")
+			return nil, cli.Usagef("Parquet cannot be written to a terminal: name a file, as in --to " +
+				"usage.parquet")
 		}
 		out = sanitisingWriter{out}
 	}
@@ -81,8 +82,8 @@ func (sh *shell) stdoutTarget(f *exportFlags) (sink.Target, error) {
 		return &files.File{Out: out, Format: f.format, Options: f.csv}, nil
 	}
 	if f.format == "parquet" {
-		return nil, cli.Usagef("Parquet has no lines that could go on: use --format ndjson, or name a " +
-			"folder with --to")
+		return nil, cli.Usagef("changes cannot be written to standard output as Parquet: use --format " +
+			"ndjson, or name a directory with --to")
 	}
 	return &files.Lines{Out: out, Format: f.format, Options: f.csv, At: f.position}, nil
 }
@@ -96,16 +97,16 @@ func (sh *shell) openSink(
 		return nil, "", cli.Usage(err)
 	}
 	if at.Kind == "webhook" {
-		return nil, "", cli.Usagef("only a gateway posts to webhooks: write a [[sink]] with this " +
-			"address into its file, such as edge.toml, and start it with weir edge run edge.toml")
+		return nil, "", cli.Usagef("only a gateway posts to webhooks: add a [[sink]] with this address " +
+			"to its configuration, such as edge.toml, and start it with weir edge run edge.toml")
 	}
 	open := sinks[at.Kind]
 	if open == nil {
-		return nil, "", cli.Usagef("%q is no kind of target: there are %s", at.Kind,
+		return nil, "", cli.Usagef("unknown target type %q: the supported types are %s", at.Kind,
 			strings.Join(slices.Sorted(maps.Keys(sinks)), ", "))
 	}
 	if f.format != "" {
-		return nil, "", cli.Usagef("--format belongs to files, folders and standard output")
+		return nil, "", cli.Usagef("--format applies only to files, directories and standard output")
 	}
 	name, err := f.targetName()
 	if err != nil {

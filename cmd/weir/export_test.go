@@ -84,20 +84,20 @@ func TestExportUsageErrors(t *testing.T) {
 	n := feedtest.New(t, ddl)
 	node := sinktest.Serve(t, n)
 	for args, want := range map[string]string{
-		"t --to x.csv --follow":            "2 weir: a file that grows would be read half: name a folder",
-		"t --to x":                         `2 weir: the name "x" does not say which format to write`,
+		"t --to x.csv --follow":            "2 weir: --follow cannot write to a single file",
+		"t --to x":                         `2 weir: cannot tell the format from the name "x"`,
 		"t --to x.csv --format xml":        `2 weir: "xml" is no format`,
 		"t --to x.parquet --bom":           "2 weir: a byte-order mark, a separator, a decimal mark",
 		"t --decimal ,":                    "2 weir: a decimal comma needs another separator",
-		"t --separator ;;":                 "2 weir: --separator and --decimal are one character each",
-		"t --follow --format parquet":      "2 weir: Parquet has no lines that could go on",
+		"t --separator ;;":                 "2 weir: --separator and --decimal must be one character",
+		"t --follow --format parquet":      "2 weir: changes cannot be written to standard output",
 		"t --after x":                      `2 weir: --after: "x" is no place`,
-		"t --after 2 --to x/":              "2 weir: --after belongs to standard output",
-		"t --after 2 --as-of 2":            "2 weir: --after and --as-of exclude each other",
-		"t --as-of 0":                      "2 weir: --as-of is the height of a block",
-		"t --to ftp:x":                     `2 weir: "ftp" is no kind of target`,
-		"t --to webhook:https://x":         "2 weir: only a gateway posts to webhooks: write a [[sink]]",
-		"SELECT+1+FROM+t --to x/":          "2 weir: give the export of a query a --name",
+		"t --after 2 --to x/":              "2 weir: --after applies only to standard output",
+		"t --after 2 --as-of 2":            "2 weir: --after and --as-of cannot be used together",
+		"t --as-of 0":                      "2 weir: --as-of must be a block height",
+		"t --to ftp:x":                     `2 weir: unknown target type "ftp"`,
+		"t --to webhook:https://x":         "2 weir: only a gateway posts to webhooks: add a [[sink]]",
+		"SELECT+1+FROM+t --to x/":          "2 weir: exporting a query requires --name",
 		"t --to files:x?compression=brief": "2 weir: compression=brief: a folder has no such option",
 		"nothing":                          `1 weir: relation "nothing" did not exist at height 1`,
 		"t --to /no/such/folder/t.csv":     "1 weir: open /no/such/folder/t.csv.",
@@ -164,7 +164,7 @@ func TestExportFollow(t *testing.T) {
 	if !maps.Equal(count, rows.Count()) {
 		t.Errorf("%v\nwant\n%v", count, rows.Count())
 	}
-	if !strings.Contains(errOut.String(), "goes on there\n") {
+	if !strings.Contains(errOut.String(), "; resume with --after ") {
 		t.Errorf("%q", errOut.String())
 	}
 }

@@ -39,11 +39,11 @@ func (sh *shell) foundCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "found network.toml FILE.org.json...",
 		Short: "Found a network of several organisations from their files",
-		Long: "Computes the genesis file of a network from network.toml and the files that all its\n" +
-			"organisations made with weir org new. The same files give the same bytes everywhere, in\n" +
-			"whatever order they come. With --home it installs the genesis file and the peers in the\n" +
-			"home of your organisation; without, or with --check, it only checks and prints. Compare\n" +
-			"the fingerprint with all organisations by voice before anybody starts a node.",
+		Long: "Computes the genesis file of a network from network.toml and the files that its\n" +
+			"organisations created with weir org new. The result is identical everywhere, regardless\n" +
+			"of the order of the files. With --home it installs the genesis file and the peers in\n" +
+			"your organisation's home; without it, or with --check, it only validates and prints.\n" +
+			"Compare the fingerprint with all organisations by voice before anyone starts a node.",
 		Example: "  weir found --example > network.toml\n" +
 			"  weir found network.toml *.org.json --home /srv/weir",
 		Args: cobra.ArbitraryArgs,
@@ -76,7 +76,7 @@ func (sh *shell) foundCommand() *cobra.Command {
 			return sh.print(res, func() { sh.printFoundResult(res) })
 		},
 	}
-	cmd.Flags().BoolVar(&check, "check", false, "only check and print, and change no home")
+	cmd.Flags().BoolVar(&check, "check", false, "only validate and print; do not change the home")
 	cmd.Flags().BoolVar(&example, "example", false, "print a network.toml with comments")
 	return cmd
 }

@@ -16,7 +16,7 @@ func (sh *shell) fsckCommand() *cobra.Command {
 	problems := 20
 	cmd := &cobra.Command{
 		Use:   "fsck",
-		Short: "Check every byte of a node's data",
+		Short: "Check the integrity of all of a node's data",
 		Long: "Reads every byte of the ledger in --home and compares it with its hashes, compares\n" +
 			"indexes with their relations, and reads all stored blocks. It writes nothing. Exit\n" +
 			"status 0 means that nothing is damaged.\n" + besideHelp,
@@ -35,7 +35,7 @@ func (sh *shell) fsckCommand() *cobra.Command {
 			})
 		},
 	}
-	cmd.Flags().IntVar(&problems, "problems", problems, "how many problems to print")
+	cmd.Flags().IntVar(&problems, "problems", problems, "maximum number of problems to print")
 	return cmd
 }
 

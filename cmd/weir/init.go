@@ -30,12 +30,12 @@ func (sh *shell) initCommand() *cobra.Command {
 	var storage config.Storage
 	cmd := &cobra.Command{
 		Use:   "init",
-		Short: "Make the home of a new network's first validator",
-		Long: "Makes --home with its configuration, a validator key, a genesis file that names this\n" +
-			"validator alone, and the key \"weir\" of the role weir, which may do everything.\n" +
-			"With --if-not-exists, a home of this network that is there stays as it is. With --tls the\n" +
-			"node serves by a certificate of its own. A home that is there gets one too, if it has none,\n" +
-			"but its weir.toml stays as it is.",
+		Short: "Create the home of a new network's first validator",
+		Long: "Creates --home with a configuration, a validator key, a genesis file that lists only\n" +
+			"this validator, and the key \"weir\" for the role weir, which has all privileges.\n" +
+			"With --if-not-exists, an existing home of this network is left unchanged. With --tls the\n" +
+			"node uses a self-generated certificate. An existing home also gets a certificate if it\n" +
+			"has none, but its weir.toml is not changed.",
 		Example: "  weir init --home /srv/weir --chain-id readings-1",
 		Args:    cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
@@ -78,10 +78,10 @@ func (sh *shell) initCommand() *cobra.Command {
 	}
 	cmd.Flags().StringVar(&chainID, "chain-id", "weir-local", "name of the new network")
 	cmd.Flags().Uint32Var(&protocolVersion, "protocol", 0,
-		"protocol version to begin with (0: the newest that is frozen)")
-	cmd.Flags().BoolVar(&unlessThere, "if-not-exists", false, "leave a home that is there as it is")
+		"initial protocol version (0: the newest frozen version)")
+	cmd.Flags().BoolVar(&unlessThere, "if-not-exists", false, "leave an existing home unchanged")
 	cmd.Flags().StringVar(&host, "tls", "",
-		"make a certificate for this name of the machine, and for localhost")
+		"generate a certificate for this host name and for localhost")
 	cmd.Flags().StringVar(&storage.Backend, "storage", config.BackendPebble,
 		"storage backend: pebble or goleveldb")
 	return cmd

@@ -37,14 +37,14 @@ func (sh *shell) joinCommand() *cobra.Command {
 	var f joinFlags
 	cmd := &cobra.Command{
 		Use:   "join",
-		Short: "Make the home of a node that joins a running network, or let a node rejoin",
-		Long: "Makes --home with the network's genesis file and keys of its own. When started, the\n" +
-			"node fetches a snapshot from its peers, checks it against the header that --trust\n" +
-			"names, and executes only the blocks since. Get the header from someone whom you trust.\n" +
-			"--rpc names the nodes to ask for headers: the HTTP API of members at https://HOST:PORT,\n" +
-			"whose certificates --tls-ca has, or CometBFT's RPC at HOST:PORT.\n" +
-			"Without --genesis, the stopped node of --home joins again: it keeps its keys, fetches\n" +
-			"its data when started, and trusts the last header that it has, unless --trust is given.",
+		Short: "Create the home of a node that joins a running network, or rejoin a node",
+		Long: "Creates --home with the network's genesis file and new keys. When started, the node\n" +
+			"fetches a snapshot from its peers, verifies it against the header given by --trust, and\n" +
+			"executes only the later blocks. Obtain that header from a source that you trust.\n" +
+			"--rpc lists the nodes to ask for headers: either the HTTP API of members at\n" +
+			"https://HOST:PORT, with their certificates in --tls-ca, or CometBFT's RPC at HOST:PORT.\n" +
+			"Without --genesis, the stopped node in --home rejoins: it keeps its keys, fetches its\n" +
+			"data when started, and trusts its own last header unless --trust is given.",
 		Example: "  weir join --genesis genesis.json --peer 3f..a1@10.0.0.7:26656 " +
 			"--rpc https://10.0.0.7:9348 --rpc https://10.0.0.8:9348 --trust 120000:9C..7F\n" +
 			"  weir join --genesis genesis.json --rpc https://alpha.example:9348 " +
@@ -67,8 +67,8 @@ func (sh *shell) joinCommand() *cobra.Command {
 				}
 				fmt.Fprintln(sh.out, did)
 				if res.Peer != "" && !strings.Contains(res.Peer, "@") {
-					fmt.Fprintf(sh.out, "its node is %s: members let it connect that have the id in "+
-						"[peers] of weir.toml\n", res.Peer)
+					fmt.Fprintf(sh.out,
+						"its node is %s: members must add this id to [peers] in weir.toml\n", res.Peer)
 				}
 				fmt.Fprintf(sh.out, "run it with: weir start --home %s\n", home)
 			})
@@ -78,8 +78,8 @@ func (sh *shell) joinCommand() *cobra.Command {
 	flags.StringVar(&f.genesis, "genesis", "", "the network's genesis.json")
 	flags.StringVar(&f.trust, "trust", "", "HEIGHT:HASH of a header that you trust")
 	flags.StringSliceVar(&f.peers, "peer", nil,
-		"id@host:port of a node; can be repeated (default: the nodes that genesis.json names)")
-	flags.StringSliceVar(&f.rpc, "rpc", nil, "node to ask for headers; repeat it to name several")
+		"id@host:port of a node; can be repeated (default: the nodes listed in genesis.json)")
+	flags.StringSliceVar(&f.rpc, "rpc", nil, "node to ask for headers; can be repeated")
 	flags.StringVar(&f.certificates, "tls-ca", "",
 		"PEM file with the certificates of the nodes at https:// URLs")
 	flags.StringVar(&f.name, "name", "joined", "name of the node")
@@ -92,7 +92,7 @@ func (sh *shell) joinCommand() *cobra.Command {
 func (f *joinFlags) makeHome(ctx context.Context, home string) (*joinResult, error) {
 	rejoin := f.genesis == "" && maintenance.IsHome(home)
 	if len(f.rpc) == 0 || !rejoin && f.genesis == "" {
-		return nil, cli.Usagef("--genesis, --peer, --rpc and --trust are all required to make a home")
+		return nil, cli.Usagef("--genesis, --peer, --rpc and --trust are all required to create a home")
 	}
 	m, err := f.members()
 	if err != nil {
@@ -159,7 +159,7 @@ func (f *joinFlags) defaultPeers(genesis []byte, m *setup.Members) error {
 		f.peers = known
 	}
 	if len(f.peers) == 0 {
-		return cli.Usagef("--peer is required: genesis.json does not say where the nodes are")
+		return cli.Usagef("--peer is required: genesis.json lists no node addresses")
 	}
 	return nil
 }

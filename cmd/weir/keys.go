@@ -19,7 +19,7 @@ type keyInfo struct {
 func (sh *shell) keysCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "keys",
-		Short:   "Make and list the keys that sign for you, or open sealed values",
+		Short:   "Manage signing keys and identities for sealed values",
 		Example: "  weir keys add alice\n  weir keys list",
 		Args:    cobra.NoArgs,
 		RunE:    cli.NeedSubcommand,
@@ -33,10 +33,10 @@ func (sh *shell) keysCommand() *cobra.Command {
 func (sh *shell) keysAddCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "add NAME",
-		Short: "Make a new Ed25519 key and print its public half",
-		Long: "Makes a new Ed25519 key in the home's keys/NAME.json, readable by you alone, and\n" +
-			"prints its public half, which a network has to admit to a role. There is no copy:\n" +
-			"keep the file.",
+		Short: "Generate an Ed25519 key and print its public key",
+		Long: "Generates an Ed25519 key, stores it in keys/NAME.json in the home, readable only by\n" +
+			"you, and prints the public key, which must then be added to a role in the network. The\n" +
+			"file is the only copy, so keep it safe.",
 		Example: "  weir keys add alice",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(_ *cobra.Command, args []string) error {
@@ -58,7 +58,7 @@ func (sh *shell) keysAddCommand() *cobra.Command {
 func (sh *shell) keysListCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:     "list",
-		Short:   "List the keys of the home with their public halves",
+		Short:   "List the keys in the home, with their public keys",
 		Example: "  weir keys list --output json",
 		Args:    cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {

@@ -14,11 +14,11 @@ import (
 func identityCommand(out io.Writer, print func(value any, text func()) error) *cobra.Command {
 	return &cobra.Command{
 		Use:   "identity FILE",
-		Short: "Make an identity that opens sealed values",
-		Long: "Makes an identity, writes it to a new file that only you can read, and prints its\n" +
-			"recipient, which begins with age1. Give the recipient to those who seal values for you.\n" +
-			"Keep the file: without it nobody can open them for you. The program age has the same\n" +
-			"format.",
+		Short: "Generate an identity that opens sealed values",
+		Long: "Generates an identity, writes it to a new file that only you can read, and prints its\n" +
+			"recipient, which begins with age1. Give the recipient to anyone who seals values for\n" +
+			"you. Keep the file safe: you cannot open those values without it. The format is that of\n" +
+			"the program age.",
 		Example: "  weir keys identity alice.txt",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(_ *cobra.Command, args []string) error {

@@ -36,12 +36,12 @@ func (sh *shell) lightCommand() *cobra.Command {
 	var f lightFlags
 	cmd := &cobra.Command{
 		Use:   "light",
-		Short: "Answer psql and programs with rows verified on this machine",
-		Long: "Follows a network from the genesis file or the header that you trust, and answers SQL\n" +
-			"on this machine. The nodes send rows with their proofs: none of them is trusted, and\n" +
-			"none sees a query. A node that lies is left out for an hour.\n" +
+		Short: "Run a light node, which answers SQL from rows that it verifies locally",
+		Long: "Follows a network from a trusted genesis file or header, and evaluates SQL on this\n" +
+			"machine. Nodes send rows with proofs, so no node is trusted, and none sees your queries.\n" +
+			"A node that sends an invalid proof is banned for an hour.\n" +
 			"\n" +
-			"With --key, psql and programs can write too, signed with your own key.",
+			"With --key, clients can also write, and their transactions are signed with your key.",
 		Example: "  weir light --trust genesis.json\n" +
 			"  weir light --trust genesis.json --node http://a.example:9348 --node http://b.example:9348\n" +
 			"  weir light --trust genesis.json --key alice",
@@ -52,14 +52,17 @@ func (sh *shell) lightCommand() *cobra.Command {
 		"genesis.json that you trust, or HEIGHT:HASH of a header")
 	sh.nodeFlag(cmd, &f.nodes)
 	cmd.Flags().IntVar(&f.witnesses, "witnesses", 0,
-		"other nodes that must have the same header before an answer rests on it")
-	cmd.Flags().StringVar(&f.pg, "pg", "127.0.0.1:9347", "address for PostgreSQL clients; empty: none")
-	cmd.Flags().StringVar(&f.http, "http", "127.0.0.1:9348", "address of the HTTP API; empty: none")
+		"number of other nodes that must confirm a header before it is used")
+	cmd.Flags().StringVar(&f.pg, "pg", "127.0.0.1:9347",
+		"address for PostgreSQL clients; empty to disable")
+	cmd.Flags().StringVar(&f.http, "http", "127.0.0.1:9348",
+		"address of the HTTP API; empty to disable")
 	cmd.Flags().DurationVar(&f.lag, "max-lag", lightclient.MaxLag,
-		"age of the newest block up to which queries are answered")
+		"refuse queries if the newest verified block is older than this")
 	cmd.Flags().StringArrayVar(&f.keep, "keep", nil,
-		"table or view of which all rows are kept at hand; repeat it for each")
-	cmd.Flags().Int64Var(&f.keepMiB, "keep-memory", light.KeepBytes>>20, "MiB that these may take")
+		"table or view to replicate locally; can be repeated")
+	cmd.Flags().Int64Var(&f.keepMiB, "keep-memory", light.KeepBytes>>20,
+		"memory limit for the relations of --keep, in MiB")
 	f.open.add(cmd)
 	f.write.add(cmd)
 	return cmd

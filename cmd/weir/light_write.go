@@ -17,9 +17,9 @@ type lightWriteFlags struct{ key, role string }
 
 func (w *lightWriteFlags) add(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&w.key, "key", "",
-		"sign what sessions write with this key: its name in the home, or its file")
+		"key with which to sign the writes of sessions: its name in the home, or its file")
 	cmd.Flags().StringVar(&w.role, "role", "",
-		"let only sessions of this role write (default: each role that the key belongs to)")
+		"allow only sessions of this role to write (default: every role that has the key)")
 }
 
 // options returns the signing configuration for sessions, or nil without --key. Any client that
@@ -35,7 +35,7 @@ func (w *lightWriteFlags) options(
 	}
 	for _, at := range listenAddrs {
 		if at != "" && !config.IsLocal(at) {
-			return nil, cli.Usagef("with --key, whoever connects to %s could write in your name: "+
+			return nil, cli.Usagef("with --key, anyone who connects to %s could write in your name: "+
 				"listen on 127.0.0.1", at)
 		}
 	}

@@ -43,18 +43,18 @@ func (sh *shell) loadCommand() *cobra.Command {
 		Use:   "load RELATION FILE...",
 		Short: "Sign the rows of files and load them into a stream or a table",
 		Long: "Loads CSV, NDJSON, Excel workbooks (.xlsx) and Parquet files in signed batches. A\n" +
-			"header names the columns. Each row is loaded exactly once: if a load was cut short, or\n" +
-			"the file has grown, run the same command again, and it loads the rest. It recognises a\n" +
-			"file by its text, not by its name. Compressed files (gzip, zstd, bzip2, zip) are\n" +
-			"unpacked. - is standard input, which is read to its end first.\n" +
+			"header must name the columns. Each row is loaded exactly once: if a load was interrupted\n" +
+			"or the file has grown, run the same command again to load the rest. A file is recognised\n" +
+			"by its contents, not by its name. Compressed files (gzip, zstd, bzip2, zip) are\n" +
+			"decompressed. - is standard input, which is read to its end first.\n" +
 			"\n" +
-			"It detects the encoding, separator, header, dates and decimal marks. If a file can be\n" +
-			"read in two ways, it is refused, and the message names the flag that decides. Files up\n" +
-			"to 64 MiB are checked completely before anything is sent.\n" +
+			"The encoding, separator, header, date order and decimal mark are detected. An ambiguous\n" +
+			"file is refused, and the message names the flag to set. Files up to 64 MiB are validated\n" +
+			"completely before anything is sent.\n" +
 			"\n" +
-			"--create makes the stream for the first file, if there is none yet: it shows the statement\n" +
-			"and asks. With --primary-key it makes a table. --follow goes on with what is written to\n" +
-			"the files until you press Ctrl-C.\n" +
+			"--create creates the stream for the first file if it does not exist, after showing the\n" +
+			"statement and asking for confirmation. With --primary-key it creates a table.\n" +
+			"--follow keeps loading rows as they are appended to the files, until Ctrl-C.\n" +
 			"--seal encrypts a column before it is sent. Only its recipients can open it.",
 		Example: "  weir load flights flights.csv --writer p0 --close\n" +
 			"  weir load usage meters.xlsx --create\n" +
@@ -77,29 +77,31 @@ func (sh *shell) loadCommand() *cobra.Command {
 	set.StringVar(&f.role, "role", "weir", "role to sign as")
 	set.StringVar(&f.writer, "writer", "",
 		"name of the producer within the role (default: the key's name)")
-	set.IntVar(&f.batch, "batch", client.DefaultBatchRows, "most rows in a batch, 1 to 8192")
+	set.IntVar(&f.batch, "batch", client.DefaultBatchRows, "maximum rows per batch, 1 to 8192")
 	set.IntVar(&f.inFlight, "in-flight", client.DefaultInFlight,
 		"batches sent without waiting for an answer, 1 to 16")
 	set.BoolVar(&f.end, "close", false,
 		"declare at the end that this producer will send no more rows")
-	set.StringVar(&f.format, "format", "", "csv or ndjson, for files of text (default: by the "+
-		"file's name)")
-	set.BoolVar(&f.create, "create", false, "create the stream for the first file, if there is none")
+	set.StringVar(&f.format, "format", "",
+		"format of text files: csv or ndjson (default: from the file extension)")
+	set.BoolVar(&f.create, "create", false,
+		"create the stream for the first file if it does not exist")
 	set.StringSliceVar(&f.primaryKey, "primary-key", nil,
 		"with --create: create a table with these columns as its key")
 	set.StringVar(&f.onConflict, "on-conflict", "refuse",
-		"what to do with a row whose key the table has: refuse it as a bad row, or replace the old one")
+		"action for a duplicate key: refuse the row as a bad row, or replace the existing one")
 	set.BoolVar(&f.yes, "yes", false, "with --create: do not ask")
-	set.BoolVar(&f.follow, "follow", false, "go on with what is written to the files, until Ctrl-C")
+	set.BoolVar(&f.follow, "follow", false,
+		"keep loading rows that are appended to the files, until Ctrl-C")
 	dialectFlags(cmd, &f)
 	set.BoolVar(&f.complete, "complete", false,
-		"load the last line even if it has no line end and the file has just changed")
+		"load an unterminated last line even if the file was just modified")
 	set.BoolVar(&f.resume.Again, "again", false, "load the file a second time")
 	set.BoolVar(&f.resume.New, "new", false,
 		"load the whole file even if it begins like one that was loaded before")
 	set.IntVar(&f.resume.FromLine, "from-line", 0, "like --new, but start at this line")
-	set.IntVar(&f.skipLast, "skip-last", -1, "lines at the end of the file to leave out, such as "+
-		"a total (default: none, but ask if there seems to be one)")
+	set.IntVar(&f.skipLast, "skip-last", -1, "number of lines to skip at the end of the file, such "+
+		"as a total (default: none, but refuse a file that seems to end with a total)")
 	set.StringArrayVar(&f.seal, "seal", nil, "column to seal, with the type of its values and "+
 		"its recipients: \"price numeric(12,2)=age1...,FILE\"")
 	return cmd
@@ -108,24 +110,24 @@ func (sh *shell) loadCommand() *cobra.Command {
 // dialectFlags adds the flags that specify the format of a file and the handling of bad rows.
 func dialectFlags(cmd *cobra.Command, f *loadFlags) {
 	set := cmd.Flags()
-	set.StringVar(&f.bad, "bad", "refuse", "what to do with bad rows: refuse the file, or "+
-		"put them aside into FILE.bad.csv and load the others")
+	set.StringVar(&f.bad, "bad", "refuse",
+		"action for bad rows: refuse the file, or set them aside in FILE.bad.csv and load the others")
 	set.StringVar(&f.maxBad, "max-bad", "", "with --bad aside: refuse the file if there are "+
 		"more bad rows than this, such as 100 or 1%")
 	set.StringVar(&f.file.Encoding, "encoding", "",
 		"encoding of the file, such as windows-1252 (default: UTF-8, or UTF-16 if detected)")
-	set.StringVar(&f.file.Separator, "separator", "", "character between fields, or tab")
+	set.StringVar(&f.file.Separator, "separator", "", "field separator: one character, or tab")
 	set.StringVar(&f.file.Decimal, "decimal", "", "decimal mark of numbers: . or ,")
 	set.StringVar(&f.file.Dates, "dates", "", "order of dates such as 03/04/2026: dmy, mdy or ymd")
 	set.StringVar(&f.file.Zone, "zone", "",
-		"time zone of timestamptz values that name none, such as Europe/Berlin")
-	set.StringSliceVar(&f.file.Ignore, "ignore", nil, "columns of the file to leave out")
-	set.StringSliceVar(&f.file.Null, "null", nil, "texts that stand for NULL, such as NA,-")
-	set.StringSliceVar(&f.file.Unit, "unit", nil, "texts beside numbers to leave out, such as € or "+
-		"kWh")
-	set.StringVar(&f.sheet, "sheet", "", "sheet of a workbook (default: the first whose header fits)")
+		"time zone for timestamptz values without one, such as Europe/Berlin")
+	set.StringSliceVar(&f.file.Ignore, "ignore", nil, "columns of the file to skip")
+	set.StringSliceVar(&f.file.Null, "null", nil, "strings that mean NULL, such as NA,-")
+	set.StringSliceVar(&f.file.Unit, "unit", nil, "units to strip from numbers, such as € or kWh")
+	set.StringVar(&f.sheet, "sheet", "",
+		"sheet of a workbook (default: the first with a matching header)")
 	set.StringVar(&f.file.EmptyRows, "empty-rows", "",
-		"what to do with lines of separators alone: skip, or null to load rows of NULLs")
+		"action for lines with only separators: skip, or null to load rows of NULLs")
 }
 
 // check validates the flags against each other and against the file arguments.
@@ -278,11 +280,11 @@ func (sh *shell) createRelation(cmd *cobra.Command, job load.Job, file string, y
 		answer, err := bufio.NewReader(sh.in).ReadString('\n')
 		if err != nil && answer == "" {
 			fmt.Fprintln(sh.err)
-			return errors.New("nobody answered: use --yes in scripts")
+			return errors.New("no confirmation was given: use --yes in scripts")
 		}
 		if answer = strings.ToLower(strings.TrimSpace(answer)); answer != "y" && answer != "yes" {
-			return fmt.Errorf("the %s was not created: run the statement with the changes that you want, "+
-				"and load the file then", kind)
+			return fmt.Errorf("the %s was not created: run the statement with your changes, then load the "+
+				"file", kind)
 		}
 	}
 	signer, err := job.Client.NewSigner(cmd.Context(), job.Writer.Key, job.Writer.Role)
@@ -314,9 +316,9 @@ func (sh *shell) printLoadResult(res *load.Result) {
 		fmt.Fprintf(sh.out, "%s committed by block %d in %.1f s",
 			count(int(res.Rows-res.Rejected), "row"), res.Height, res.Seconds)
 	case res.Skipped == 1:
-		fmt.Fprint(sh.out, "its only row is in already")
+		fmt.Fprint(sh.out, "its only row is already loaded")
 	case res.Skipped > 0:
-		fmt.Fprintf(sh.out, "all %d rows are in already", res.Skipped)
+		fmt.Fprintf(sh.out, "all %d rows are already loaded", res.Skipped)
 	default:
 		fmt.Fprint(sh.out, "no rows to load")
 	}
@@ -328,7 +330,7 @@ func (sh *shell) printLoadResult(res *load.Result) {
 		if res.Skipped == 1 {
 			were = "was"
 		}
-		fmt.Fprintf(sh.out, "; %d %s in already", res.Skipped, were)
+		fmt.Fprintf(sh.out, "; %d %s already loaded", res.Skipped, were)
 	}
 	if res.Aside > 0 {
 		fmt.Fprintf(sh.out, "; %s put into %s", count(res.Aside, "bad row"), res.BadFile)

@@ -33,9 +33,9 @@ var loadCases = []struct {
 }{
 	{"the same file again adds nothing", []loadStep{
 		{day1, "", "2 rows committed", "1 2"},
-		{day1, "", "all 2 rows are in already", "1 2"},
+		{day1, "", "all 2 rows are already loaded", "1 2"},
 		{day1, "--again", "2 rows committed", "1 1 2 2"},
-		{day1, "", "all 2 rows are in already", "1 1 2 2"},
+		{day1, "", "all 2 rows are already loaded", "1 1 2 2"},
 	}},
 	{"a second file of the same kind loads whole", []loadStep{
 		{day1, "", "2 rows committed", "1 2"},
@@ -44,7 +44,7 @@ var loadCases = []struct {
 			"at,n\n2026-01-03 00:00,5\n2026-01-03 01:00,6\n2026-01-03 02:00,7\n", "",
 			"3 rows committed", "1 1 2 2 5 6 7",
 		},
-		{day1, "", "all 2 rows are in already", "1 1 2 2 5 6 7"},
+		{day1, "", "all 2 rows are already loaded", "1 1 2 2 5 6 7"},
 	}},
 	{"a file that has grown goes on", []loadStep{
 		{day1, "", "2 rows committed", "1 2"},
@@ -86,7 +86,10 @@ var loadCases = []struct {
 	}},
 	{"bad rows go aside once", []loadStep{
 		{day1 + "x,3\n2026-01-01 03:00,4\ny,5\n", "--bad aside", "2 bad rows put into", "1 2 4"},
-		{day1 + "x,3\n2026-01-01 03:00,4\ny,5\n", "--bad aside", "all 3 rows are in already\n", "1 2 4"},
+		{
+			day1 + "x,3\n2026-01-01 03:00,4\ny,5\n", "--bad aside", "all 3 rows are already loaded\n",
+			"1 2 4",
+		},
 		{day1 + "x,3\n2026-01-01 03:00,4\ny,5\n2026-01-01 04:00,6\n", "", "1 row committed", "1 2 4 6"},
 	}},
 	{"line ends of Windows and of old Macs", []loadStep{
@@ -244,15 +247,15 @@ func TestAFileThatWasLoadedByCountGoesOn(t *testing.T) {
 			batch       int
 			want        []string
 		}{
-			{"part", 0, 1050, 100, []string{"184 rows committed", "; 1050 were in already"}},
-			{"whole", 0, 1234, 100, []string{"all 1234 rows are in already"}},
-			{"longest", 0, 1000, 1000, []string{"234 rows committed", "; 1000 were in already"}},
+			{"part", 0, 1050, 100, []string{"184 rows committed", "; 1050 were already loaded"}},
+			{"whole", 0, 1234, 100, []string{"all 1234 rows are already loaded"}},
+			{"longest", 0, 1000, 1000, []string{"234 rows committed", "; 1000 were already loaded"}},
 			{"longer", 0, 1001, 1001, []string{"1234 rows committed", "came from no file"}},
 			{"other", 5000, 5100, 100, []string{"1234 rows committed", "came from no file"}},
 		} {
 			o.sql(t, "CREATE STREAM "+c.name+" (n int)")
 			o.loadByCount(t, c.name, c.first, c.last, c.batch)
-			for i, want := range [][]string{c.want, {"all 1234 rows are in already"}} {
+			for i, want := range [][]string{c.want, {"all 1234 rows are already loaded"}} {
 				status, out := o.weir("load", c.name, file, "--node", o.node, "--home", o.home)
 				for _, w := range want {
 					if status != exitDone || !strings.Contains(out, w) {

@@ -40,7 +40,7 @@ func TestLoadCountsLateAndRejectedRows(t *testing.T) {
 			t.Errorf("exit status %d: %s", status, out)
 		}
 		if status, out = o.weir(load...); status != exitDone ||
-			!strings.Contains(out, "all 6 rows are in already") {
+			!strings.Contains(out, "all 6 rows are already loaded") {
 			t.Errorf("the same file again: exit status %d: %s", status, out)
 		}
 		newcomer := append(load, "--writer", "newcomer")

@@ -23,8 +23,8 @@ func (sh *shell) membersCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "members",
 		Short: "List the organisations of the network and their validators",
-		Long: "Lists who validates, with what part of the voting power, and who may stop the network:\n" +
-			"blocks need more than two thirds.",
+		Long: "Lists the validators with their shares of the voting power, and shows how many\n" +
+			"organisations could halt the network. A block needs more than two thirds of the power.",
 		Example: "  weir members\n  weir members --output json",
 		Args:    cobra.NoArgs,
 	}

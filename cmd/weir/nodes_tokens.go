@@ -23,8 +23,8 @@ type tokens struct {
 }
 
 func (t *tokens) add(cmd *cobra.Command) {
-	cmd.Flags().StringArrayVar(&t.flags, "token", nil, "file with the token that the first node "+
-		"wants (default: token in the home, if it is there); URL=FILE for another node")
+	cmd.Flags().StringArrayVar(&t.flags, "token", nil, "file with the API token for the first node "+
+		"(default: the file token in the home, if it exists); URL=FILE for another node")
 }
 
 // cut splits URL=FILE. A value without a URL applies to the first node.
@@ -54,11 +54,11 @@ func (t *tokens) check(cmd *cobra.Command) error {
 		node, file := t.cut(flag)
 		switch {
 		case strings.HasPrefix(file, "weir_"):
-			return usagef("--token names a file that has the token")
+			return usagef("--token takes the name of a file, not the token itself")
 		case file == "":
 			return usagef("--token %s has no file: write URL=FILE", flag)
 		case !slices.Contains(nodes, node):
-			return usagef("--token is for %s, which no --node names", node)
+			return usagef("--token is for %s, which is not given as --node", node)
 		case seen[node]:
 			return usagef("--token names two files for %s: write URL=FILE for another node", node)
 		}

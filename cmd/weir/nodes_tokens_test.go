@@ -39,9 +39,9 @@ func TestTokens(t *testing.T) {
 		{[]string{urls[1] + "=" + file("b")}, [2]string{"token", "b"}, ""},
 		{[]string{file("a"), urls[1] + "/=" + file("b")}, [2]string{"a", "b"}, ""},
 		{[]string{file("a"), file("b")}, [2]string{}, "names two files"},
-		{[]string{"http://other.example=" + file("b")}, [2]string{}, "which no --node names"},
+		{[]string{"http://other.example=" + file("b")}, [2]string{}, "not given as --node"},
 		{[]string{urls[0]}, [2]string{}, "write URL=FILE"},
-		{[]string{"weir_abc"}, [2]string{}, "names a file"},
+		{[]string{"weir_abc"}, [2]string{}, "takes the name of a file"},
 		{[]string{file("none")}, [2]string{}, "no such file"},
 	} {
 		shown = [2]string{}

@@ -27,7 +27,7 @@ type orgResult struct {
 func (sh *shell) orgCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "org",
-		Short:   "Make the keys of an organisation, to found a network with others or to join one",
+		Short:   "Set up an organisation to found or join a network",
 		Example: "  weir org new --org alpha --address alpha.example:26656 --home /srv/weir",
 		Args:    cobra.NoArgs,
 		RunE:    cli.NeedSubcommand,
@@ -40,16 +40,16 @@ func (sh *shell) orgNewCommand() *cobra.Command {
 	var name, node, address, file string
 	cmd := &cobra.Command{
 		Use:   "new",
-		Short: "Make an organisation's home with all its keys, and the file for the others",
-		Long: "Makes --home with a node's configuration and all keys of the organisation, and writes\n" +
-			"NAME.org.json with what the others have to know. The file has no secrets: send it to\n" +
-			"the organisations with which you found the network. weir found puts all files together.",
+		Short: "Create an organisation's home, keys and public file",
+		Long: "Creates --home with a node configuration and all keys of the organisation, and writes\n" +
+			"the public information to NAME.org.json. That file contains no secrets: send it to the\n" +
+			"organisations with which you are founding the network. weir found combines the files.",
 		Example: "  weir org new --org alpha --address alpha.example:26656 --home /srv/weir",
 		Args:    cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
 			if name == "" || address == "" {
 				return cli.Usagef("--org and --address are required: the organisation's name, and the " +
-					"HOST:PORT at which the others reach its node")
+					"HOST:PORT at which other nodes reach its node")
 			}
 			if node == "" {
 				node = name
@@ -70,7 +70,7 @@ func (sh *shell) orgNewCommand() *cobra.Command {
 					"wrote %s: send it to the other organisations\n"+
 					"certificate %s\n"+
 					"The admin key votes and changes keys. The node runs without it: move\n"+
-					"%s to a place that is offline.\n"+
+					"%s to offline storage.\n"+
 					"next: weir found network.toml *.org.json --home %[1]s\n",
 					home, name, file, res.Certificate, res.AdminKey)
 			})
@@ -79,7 +79,7 @@ func (sh *shell) orgNewCommand() *cobra.Command {
 	flags := cmd.Flags()
 	flags.StringVar(&name, "org", "", "name of the organisation")
 	flags.StringVar(&address, "address", "", "HOST:PORT at which other nodes reach this one")
-	flags.StringVar(&node, "node-name", "", "name of the node (default: that of the organisation)")
+	flags.StringVar(&node, "node-name", "", "name of the node (default: the organisation's name)")
 	flags.StringVarP(&file, "file", "o", "", "file to write (default: NAME.org.json)")
 	return cmd
 }
@@ -88,7 +88,7 @@ func (sh *shell) orgNewCommand() *cobra.Command {
 // behind if it fails.
 func newOrganisation(home, name, node, address, file string) (*orgResult, error) {
 	if _, err := os.Stat(file); !errors.Is(err, fs.ErrNotExist) {
-		return nil, fmt.Errorf("%s is there already: move it away, or name another file with -o", file)
+		return nil, fmt.Errorf("%s already exists: move it, or name another file with -o", file)
 	}
 	o, err := setup.NewOrganisation(home, name, node, address)
 	if err != nil {

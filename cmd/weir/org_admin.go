@@ -36,7 +36,8 @@ func (sh *shell) newOrgAdmin(cmd *cobra.Command) *orgAdmin {
 	sh.nodeFlag(cmd, &v.nodes)
 	cmd.Flags().StringVar(&v.key, "key", "",
 		"admin key: its name in the home, or its file (default: admin, else weir)")
-	cmd.Flags().StringVar(&v.org, "org", "", "organisation to act for (default: that of the home)")
+	cmd.Flags().StringVar(&v.org, "org", "",
+		"organisation to act for (default: the owner of the home's node)")
 	return v
 }
 

@@ -13,10 +13,10 @@ import (
 func (sh *shell) orgRegisterCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "register FILE",
-		Short: "Bring the node and the keys of an organisation that was admitted",
-		Long: "Tells the network the keys and the node in the file that weir org new has made, signed\n" +
-			"with the admin key. Do it once the network has admitted the organisation; --node names\n" +
-			"a node of another member. Then members let the node connect.",
+		Short: "Register the node and keys of an admitted organisation",
+		Long: "Registers the keys and the node listed in the file that weir org new created, signed\n" +
+			"with the admin key. Run it after the network has admitted the organisation, with --node\n" +
+			"set to another member's node. Members then accept connections from the new node.",
 		Example: "  weir org register epsilon.org.json --home /srv/weir " +
 			"--node https://alpha.example:9348",
 		Args: cobra.ExactArgs(1),

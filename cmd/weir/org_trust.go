@@ -13,9 +13,9 @@ func (sh *shell) orgTrustCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "trust FILE",
 		Short: "Trust the node of an organisation that has joined",
-		Long: "Adds the certificate in the file of an organisation to those that --home trusts, so\n" +
-			"that commands and the node of the home can ask its HTTP API. The founders trust one\n" +
-			"another from the beginning.",
+		Long: "Adds the certificate in an organisation's file to those that --home trusts, so that\n" +
+			"commands and the home's node can use that organisation's HTTP API. Founding\n" +
+			"organisations already trust each other.",
 		Example: "  weir org trust epsilon.org.json --home /srv/weir",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(_ *cobra.Command, args []string) error {

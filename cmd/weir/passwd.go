@@ -19,10 +19,10 @@ func (sh *shell) passwdCommand() *cobra.Command {
 	var drop bool
 	cmd := &cobra.Command{
 		Use:   "passwd ROLE",
-		Short: "Give a role a password for PostgreSQL clients",
-		Long: "Asks for a password, or reads the first line of standard input, and stores its\n" +
-			"SCRAM-SHA-256 verifier in config/passwords of the home. The node takes it at once. Other\n" +
-			"nodes do not know it.",
+		Short: "Set the password of a role for PostgreSQL clients",
+		Long: "Prompts for a password, or reads the first line of standard input, and stores its\n" +
+			"SCRAM-SHA-256 verifier in config/passwords in the home. It takes effect immediately, and\n" +
+			"only on this node.",
 		Example: "  weir passwd alice\n  weir passwd alice < password.txt\n  weir passwd alice --drop",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(_ *cobra.Command, args []string) error {
@@ -53,7 +53,7 @@ func (sh *shell) passwdCommand() *cobra.Command {
 			})
 		},
 	}
-	cmd.Flags().BoolVar(&drop, "drop", false, "take the password away")
+	cmd.Flags().BoolVar(&drop, "drop", false, "remove the password")
 	return cmd
 }
 

@@ -23,13 +23,13 @@ func (sh *shell) proveCommand() *cobra.Command {
 	var f proveFlags
 	cmd := &cobra.Command{
 		Use:   "prove [QUERY]",
-		Short: "Fetch the evidence of a query's answer, or of a stream's consistency",
-		Long: "Asks a node for a file that proves the answer of a query as of one block: complete,\n" +
-			"and correct to the row. With --consistency the file proves that a stream has only\n" +
-			"grown since an earlier height. You need not trust the node: weir verify checks the\n" +
+		Short: "Fetch a proof of a query's answer or of a stream's consistency",
+		Long: "Fetches a proof file from a node. It proves that the answer to a query is correct and\n" +
+			"complete as of one block. With --consistency it proves that a stream has only been\n" +
+			"appended to since an earlier height. You need not trust the node: weir verify checks the\n" +
 			"file offline.\n" +
-			"With --renew an older file gets a new way to its header, from genesis or from the header\n" +
-			"that --trust names. What the file proves stays the same.",
+			"With --renew, an older proof file is re-anchored to genesis or to the header given by\n" +
+			"--trust. The proven answer does not change.",
 		Example: "  weir prove \"SELECT * FROM routes WHERE origin = 'ATL'\" -o atl.weir\n" +
 			"  weir prove \"SELECT * FROM flights WHERE weir_offset BETWEEN 1200 AND 1260\" -o f.weir\n" +
 			"  weir prove --consistency flights --from 1200 -o flights.weir\n" +
@@ -48,14 +48,14 @@ func (sh *shell) proveCommand() *cobra.Command {
 				return err
 			}
 			if err := os.WriteFile(f.file, evidence, 0o644); err != nil {
-				return fmt.Errorf("write the evidence: %w", err)
+				return fmt.Errorf("write the proof: %w", err)
 			}
 			res := struct {
 				File  string `json:"file"`
 				Bytes int    `json:"bytes"`
 			}{f.file, len(evidence)}
 			return sh.print(res, func() {
-				fmt.Fprintf(sh.out, "%s: %d bytes of evidence\n", f.file, len(evidence))
+				fmt.Fprintf(sh.out, "%s: %d bytes of proof\n", f.file, len(evidence))
 			})
 		},
 	}
@@ -63,10 +63,10 @@ func (sh *shell) proveCommand() *cobra.Command {
 	cmd.Flags().StringVar(&f.stream, "consistency", "",
 		"prove that this stream has only grown since --from")
 	cmd.Flags().Int64Var(&f.from, "from", 0, "earlier height, for --consistency")
-	cmd.Flags().StringVar(&f.renew, "renew", "", "evidence file to put under another root")
+	cmd.Flags().StringVar(&f.renew, "renew", "", "proof file to re-anchor to another trust root")
 	cmd.Flags().StringVar(&f.trust, "trust", "",
 		"HEIGHT:HASH of the header under which the file is to be verified (default genesis)")
-	cmd.Flags().StringVarP(&f.file, "out", "o", "", "file to write the evidence to")
+	cmd.Flags().StringVarP(&f.file, "out", "o", "", "file to write the proof to")
 	return cmd
 }
 
@@ -84,9 +84,9 @@ func (f *proveFlags) check(query bool) error {
 		return usagef("give either a query, or both --consistency STREAM and --from HEIGHT, or " +
 			"--renew FILE")
 	case f.stream != "" && f.trust != "":
-		return usagef("--trust is for answers of queries: leave it out")
+		return usagef("--trust applies only to proofs of queries: omit it")
 	case f.trust != "" && !trustedHeader.MatchString(f.trust):
-		return usagef("--trust must be the HEIGHT:HASH of a header; leave it out for genesis.json")
+		return usagef("--trust must be the HEIGHT:HASH of a header; omit it for genesis.json")
 	}
 	return nil
 }

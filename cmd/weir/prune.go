@@ -15,9 +15,9 @@ func (sh *shell) pruneCommand() *cobra.Command {
 		Use:   "prune",
 		Short: "Remove old heights from a stopped node's home",
 		Long: "Removes all heights from --home that are more than --keep below the newest checkpoint,\n" +
-			"and compacts its stores. A running node does this by itself, as history_blocks in\n" +
-			"weir.toml says. The last two checkpoints are always kept, and the blocks that evidence\n" +
-			"of misbehaviour may still refer to.",
+			"and compacts its stores. A running node does this automatically, according to\n" +
+			"history_blocks in weir.toml. The last two checkpoints are always kept, as are the blocks\n" +
+			"that evidence of misbehaviour may still refer to.",
 		Example: "  weir prune --home /srv/weir\n  weir prune --home /srv/weir --keep 1000",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {

@@ -80,7 +80,7 @@ func TestRenew(t *testing.T) {
 		}
 		for file, more := range map[string]string{"old.weir": "again.weir", "new.weir": "old.weir"} {
 			if out := must("verify", named(file), "--against", named(more), "--trust",
-				genesis); !strings.Contains(out, "no header of one contradicts") {
+				genesis); !strings.Contains(out, "their headers do not contradict") {
 				t.Error(out)
 			}
 		}

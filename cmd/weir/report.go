@@ -13,11 +13,11 @@ func (sh *shell) reportCommand() *cobra.Command {
 	var nodes []string
 	cmd := &cobra.Command{
 		Use:   "report FILE",
-		Short: "Hand in two contradicting headers, which weir verify --against has found",
-		Long: "Gives a node the file that weir verify --against wrote. The node compares its\n" +
-			"headers with those of its network, and hands in evidence against the validators who\n" +
-			"signed the wrong one. The evidence comes into a block, and every validator judges it\n" +
-			"by the same rules.",
+		Short: "Report conflicting headers that weir verify --against has found",
+		Long: "Sends a node the file that weir verify --against wrote. The node compares the two\n" +
+			"headers with its own chain, and submits evidence of misbehaviour against the validators\n" +
+			"that signed the wrong one. The evidence is included in a block, where every validator\n" +
+			"verifies it by the same rules.",
 		Example: "  weir verify a.weir --against b.weir --trust genesis.json\n" +
 			"  weir report attack.weir --node http://10.0.0.7:9348",
 		Args: cobra.ExactArgs(1),
@@ -35,7 +35,7 @@ func (sh *shell) reportCommand() *cobra.Command {
 				return err
 			}
 			return sh.print(res, func() {
-				fmt.Fprintln(sh.out, "handed in evidence against the validators")
+				fmt.Fprintln(sh.out, "submitted evidence against the validators")
 				for _, address := range res.Guilty {
 					fmt.Fprintf(sh.out, "  %X\n", []byte(address))
 				}

@@ -13,13 +13,13 @@ func (sh *shell) rollbackCommand() *cobra.Command {
 	var hard bool
 	cmd := &cobra.Command{
 		Use:   "rollback",
-		Short: "Move a stopped node back to an earlier checkpoint",
-		Long: "Moves the ledger in --home back to its newest checkpoint at or below --to, or to the\n" +
-			"one before the newest. The next start executes the stored blocks above it again. Use it\n" +
-			"if only this node has a wrong app hash, after you have replaced the faulty binary or\n" +
-			"disk. With --hard the blocks above --to are removed as well, and fetched from peers\n" +
-			"again: use it if a stored block is damaged. Never use --hard on more than a third of\n" +
-			"the validators at once, nor on a network of one.",
+		Short: "Roll a stopped node back to an earlier checkpoint",
+		Long: "Rolls the ledger in --home back to the newest checkpoint at or below --to, or by\n" +
+			"default to the second newest. The next start re-executes the stored blocks above it. Use\n" +
+			"it if only this node has a wrong app hash, after replacing the faulty binary or disk.\n" +
+			"With --hard, the blocks above --to are also removed and fetched from peers again; use\n" +
+			"that if a stored block is damaged. Never use --hard on more than a third of the\n" +
+			"validators at once, or on a single-validator network.",
 		Example: "  weir rollback --home /srv/weir\n  weir rollback --home /srv/weir --to 1200\n" +
 			"  weir rollback --home /srv/weir --to 1200 --hard",
 		Args: cobra.NoArgs,

@@ -55,8 +55,8 @@ func (sh *shell) root() *cobra.Command {
 	root := &cobra.Command{
 		Use:   "weir",
 		Short: "streaming SQL whose answers carry their own proof",
-		Long: "Weir keeps SQL views over signed events up to date on several validators at once.\n" +
-			"Every answer can be proven, and the proof checked offline by anyone.",
+		Long: "Weir maintains SQL views over signed events on several validators at once.\n" +
+			"Every answer can be proven, and anyone can verify the proof offline.",
 		Example: "  weir demo\n  weir dev\n  weir verify answer.weir --trust genesis.json",
 		Version: buildVersion().String(),
 		Args:    cobra.NoArgs,

@@ -61,14 +61,14 @@ func TestSealedColumns(t *testing.T) {
 			"cost text=" + pub:             "bills has no column cost to seal",
 			"plain text=" + pub:            "and plain of bills is text",
 			"price numeric(12,2)=nobody":   `"nobody" is neither a recipient`,
-			"price numeric(12,2)=" + alice: "has no recipient of age",
+			"price numeric(12,2)=" + alice: "contains no age recipient",
 		} {
 			weir("refused: "+want, append(load, seal)...)
 		}
 		both := append(load, "price numeric(12,2)="+pub, "--seal", "note text="+pub)
 		weir("refused: sealed twice", append(both, "--seal", "note text="+pub)...)
 		weir("3 rows committed", both...)
-		weir("all 3 rows are in already", both...)
+		weir("all 3 rows are already loaded", both...)
 		weir("refused: use --seal again", "load", "bills", bills)
 		query := "SELECT b.*, 'x' AS x FROM bills b ORDER BY meter"
 		read := func(want string, more ...string) {
@@ -77,12 +77,12 @@ func TestSealedColumns(t *testing.T) {
 		}
 		read("m1    | 12.50 | \\xe1", "--open", "bills.price", "--identity", alice)
 		read("8.25 | later", "--open", "bills.price", "--open", "bills.note=text", "--identity", alice)
-		read("3 values of price are shown as NULL; of the first: it is sealed for other readers",
+		read("3 values of price are shown as NULL; the first because it is sealed for other readers",
 			"--open", "bills.price", "--identity", bob)
 		read("it was sealed as numeric(12,2), not as integer", "--open", "bills.price=int",
 			"--identity", alice)
 		read("refused: use --identity FILE", "--open", "bills.price")
-		read("refused: without --open", "--identity", alice)
+		read("refused: --identity requires --open", "--identity", alice)
 		read("refused: bills has no column cost", "--open", "bills.cost", "--identity", alice)
 		read("refused: column plain of bills is text", "--open", "bills.plain", "--identity", alice)
 		weir("m1    | 12.50", "sql", "-c", "SHOW search_path; "+query, "--open", "bills.price",
@@ -115,7 +115,7 @@ func (o *operated) sealWithoutCreate(
 	o.sql(t, "GRANT INSERT ON sealed_keys TO meters")
 	weir("3 rows committed", load...)
 	o.sql(t, "UPDATE sealed_keys SET envelope = 'x'")
-	weir("refused: somebody has put something else in its place", append(load, "--again")...)
+	weir("refused: has a different envelope for this key", append(load, "--again")...)
 	o.sql(t, "DELETE FROM sealed_keys")
 	weir("m8 ", "keys", "add", "m8")
 	_, public, _ = strings.Cut(strings.TrimSpace(weir("m8 ", "keys", "list")), "m8 ")
@@ -123,7 +123,7 @@ func (o *operated) sealWithoutCreate(
 	load[len(load)-5] = "m8"
 	weir("refused: has loaded sealed files with another signing key", load...)
 	weir("3 rows committed", append(load, "--new")...)
-	weir("all 3 rows are in already", load...)
+	weir("all 3 rows are already loaded", load...)
 }
 
 // TestASealedLoadThatIsCutShortGoesOnExactly restarts a sealed load while batches of the previous

@@ -29,13 +29,13 @@ func (sh *shell) sqlCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "sql",
 		Short: "Run SQL, from a prompt or a script",
-		Long: "Runs the statements of -c, those that you type at a prompt, or those of standard\n" +
-			"input. They run in a session of the node, as with psql, and the node signs what they\n" +
-			"change. With --key you sign it yourself, and each statement is a transaction of its\n" +
-			"own. --node postgres://host:port uses the node's port for psql alone.\n" +
+		Long: "Runs the statements given by -c, typed at a prompt, or read from standard input. As\n" +
+			"with psql, they run in a session on the node, which signs their changes. With --key you\n" +
+			"sign them yourself, and each statement is a separate transaction. --node\n" +
+			"postgres://host:port uses only the node's PostgreSQL port.\n" +
 			"\n" +
-			"--open bills.price shows that column in clear text, if its values are sealed for the\n" +
-			"identity of --identity. --open bills.price=text also says as what type.",
+			"--open bills.price decrypts that column, if its values are sealed for the identity in\n" +
+			"--identity. --open bills.price=text also specifies the type.",
 		Example: "  weir sql\n" +
 			"  weir sql -c \"SELECT * FROM routes ORDER BY flights DESC LIMIT 5\"\n" +
 			"  weir sql --key alice --role ops < schema.sql\n" +

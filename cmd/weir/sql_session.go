@@ -43,7 +43,7 @@ type sqlResult struct {
 func pgAddress(node string) (string, error) {
 	u, err := url.Parse(node)
 	if err != nil {
-		return "", fmt.Errorf("the address of the node: %w", err)
+		return "", fmt.Errorf("invalid node address: %w", err)
 	}
 	if u.Scheme == "postgres" || u.Scheme == "postgresql" {
 		return u.Host, nil
@@ -62,7 +62,7 @@ func dialSession(ctx context.Context, address, role string) (*sqlSession, error)
 	to.RawQuery = "sslmode=disable&application_name=weir+sql"
 	c, err := pgconn.ParseConfig(to.String())
 	if err != nil {
-		return nil, fmt.Errorf("the address of a session: %w", err)
+		return nil, fmt.Errorf("invalid session address: %w", err)
 	}
 	s := &sqlSession{config: c}
 	c.OnNotice = func(_ *pgconn.PgConn, n *pgconn.Notice) {

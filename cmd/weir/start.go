@@ -16,8 +16,8 @@ func (sh *shell) startCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "start",
 		Short: "Run the node of a home until it is stopped",
-		Long: "Runs the node whose configuration, keys and data lie in --home. It shuts down cleanly\n" +
-			"on SIGINT or SIGTERM. If it is killed, it recovers at the next start.",
+		Long: "Runs the node whose configuration, keys and data are in --home. It shuts down\n" +
+			"cleanly on SIGINT or SIGTERM. If it is killed, it recovers at the next start.",
 		Example: "  weir start --home /srv/weir",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {

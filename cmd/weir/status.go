@@ -26,9 +26,9 @@ func (sh *shell) statusCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "status",
 		Short: "Show the state of a node and its network",
-		Long: "Shows how far a node has come and what is wrong, if anything is. " +
-			"With --watch it stays and\n" +
-			"shows blocks, rows and who signs, until Ctrl-C; where output is no terminal, a line a block.",
+		Long: "Shows a node's height and any problem that it has detected. With --watch it shows a\n" +
+			"live view of blocks, rows and validator signatures until Ctrl-C, or one line per block\n" +
+			"if the output is not a terminal.",
 		Example: "  weir status\n  weir status --watch\n" +
 			"  weir status --node http://127.0.0.1:9358 --output json",
 		Args: cobra.NoArgs,
@@ -139,7 +139,7 @@ func nearLimit(u *api.ViewState) string {
 	if u == nil || len(u.NearLimit) == 0 {
 		return ""
 	}
-	return "at 80 % of the limit of state or more: " + strings.Join(u.NearLimit, ", ")
+	return "at or above 80 % of the state size limit: " + strings.Join(u.NearLimit, ", ")
 }
 
 // size formats a number of bytes with a binary unit.
@@ -185,13 +185,13 @@ func advice(n *api.Network) string {
 	}
 	switch {
 	case silent == 0:
-		return "Run weir doctor at this node, and read its log."
+		return "Run weir doctor on this node, and check its log."
 	case stalled(n), 3*signing <= 2*power:
-		return "Start silent validators again, or call whoever runs them: blocks need more than two " +
+		return "Restart the silent validators, or contact their operators: blocks need more than two " +
 			"thirds of the power."
 	case 3*(signing-least) <= 2*power:
-		return "Start silent validators again soon, or call whoever runs them: if one more stops, no " +
-			"block comes."
+		return "Restart the silent validators soon, or contact their operators: if one more stops, the " +
+			"network halts."
 	}
-	return "Start silent validators again, or call whoever runs them. Blocks go on without them."
+	return "Restart the silent validators, or contact their operators. Blocks continue without them."
 }

@@ -20,7 +20,7 @@ func TestAdvice(t *testing.T) {
 		{0, 4, time.Minute, "weir doctor"},
 		{2, 4, time.Minute, "more than two thirds"},
 		{1, 4, time.Second, "if one more stops"},
-		{1, 7, time.Second, "Blocks go on"},
+		{1, 7, time.Second, "Blocks continue"},
 	} {
 		n := &api.Network{Now: now, BlockTime: now.Add(-c.old)}
 		for i := range c.of {

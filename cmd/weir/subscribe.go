@@ -40,12 +40,13 @@ func (sh *shell) subscribeCommand() *cobra.Command {
 	var f subscribeFlags
 	cmd := &cobra.Command{
 		Use:   "subscribe RELATION|QUERY",
-		Short: "Print the changes of a relation as they come",
-		Long: "Prints every row that comes (+) or goes (-) with its block, until Ctrl-C. An update is\n" +
-			"both. A query filters and projects the rows of one relation. With --state, a command\n" +
-			"that is started again goes on where it was; append its output to a file, and no change\n" +
-			"is missing or there twice, even after a kill.\n" +
-			"With --prove no node is trusted: this machine verifies that the changes are all there are.",
+		Short: "Print the changes of a relation as they are committed",
+		Long: "Prints every inserted (+) and retracted (-) row with its block, until Ctrl-C. An\n" +
+			"update appears as both. A query may filter and project the rows of one relation. With\n" +
+			"--state, a restarted command resumes where it stopped; if you append its output to a\n" +
+			"file, each change is written exactly once, even after a kill.\n" +
+			"With --prove no node is trusted: the changes are verified locally to be correct and\n" +
+			"complete.",
 		Example: "  weir subscribe usage\n" +
 			"  weir subscribe \"SELECT meter, total FROM usage WHERE total > 100\" --snapshot\n" +
 			"  weir subscribe usage --snapshot --output csv --state usage.state >> usage.csv\n" +
@@ -54,26 +55,26 @@ func (sh *shell) subscribeCommand() *cobra.Command {
 		RunE: func(cmd *cobra.Command, args []string) error {
 			changed := cmd.Flags().Changed
 			if !f.prove && (changed("trust") || changed("every")) {
-				return cli.Usagef("--trust and --every belong to --prove")
+				return cli.Usagef("--trust and --every can only be used with --prove")
 			}
 			return sh.runSubscribe(cmd.Context(), args[0], &f, changed("from"))
 		},
 	}
 	sh.nodeFlag(cmd, &f.nodes)
 	cmd.Flags().Int64Var(&f.from, "from", 0,
-		"print the changes above this block (default: the newest)")
-	cmd.Flags().Int64Var(&f.to, "to", 0, "end with this block (default: never)")
+		"print the changes after this block (default: the newest)")
+	cmd.Flags().Int64Var(&f.to, "to", 0, "stop after this block (default: never)")
 	cmd.Flags().BoolVar(&f.once, "once", false,
-		"end with the newest block instead of waiting for more")
-	cmd.Flags().BoolVar(&f.snapshot, "snapshot", false, "begin with all rows that are there")
+		"stop after the newest block instead of waiting for more")
+	cmd.Flags().BoolVar(&f.snapshot, "snapshot", false, "print the existing rows first")
 	cmd.Flags().StringVar(&f.output, "output", cli.Text, "output format: text, csv or json")
-	cmd.Flags().StringVar(&f.file, "state", "", "file that keeps the place, to go on from there")
+	cmd.Flags().StringVar(&f.file, "state", "", "file that stores the position from which to resume")
 	cmd.Flags().BoolVar(&f.prove, "prove", false,
-		"verify on this machine that no change is missing or false")
+		"verify locally that the changes are correct and complete")
 	cmd.Flags().StringVar(&f.trust, "trust", "",
 		"with --prove: genesis.json that you trust, or HEIGHT:HASH of a header")
 	cmd.Flags().Int64Var(&f.every, "every", 1,
-		"with --prove: prove the net change of so many blocks at a time")
+		"with --prove: prove the net change of this many blocks at a time")
 	return cmd
 }
 
@@ -85,13 +86,13 @@ func (sh *shell) runSubscribe(
 	case !known:
 		return cli.Usagef("--output must be text, csv or json, not %q", f.output)
 	case strings.TrimSpace(what) == "":
-		return cli.Usagef("name a relation, or give a query")
+		return cli.Usagef("a relation or a query is required")
 	case from && f.from < 1 || f.to < 0:
-		return cli.Usagef("--from and --to are heights of blocks, 1 or more")
+		return cli.Usagef("--from and --to must be block heights of at least 1")
 	case f.to > 0 && f.to < f.from:
 		return cli.Usagef("--to is below --from")
 	case f.to > 0 && f.once:
-		return cli.Usagef("--to and --once exclude each other")
+		return cli.Usagef("--to and --once cannot be used together")
 	case f.prove:
 		if err := f.checkProof(what); err != nil {
 			return err
@@ -145,7 +146,7 @@ func (sh *shell) finishSubscribe(
 		return err
 	}
 	if f.file == "" && out.lastHeight > 0 {
-		fmt.Fprintf(sh.err, "stopped after block %d; --from %d goes on there\n", out.lastHeight,
+		fmt.Fprintf(sh.err, "stopped after block %d; resume with --from %d\n", out.lastHeight,
 			out.lastHeight)
 	}
 	return nil

@@ -26,7 +26,8 @@ func (f *subscribeFlags) blocksPerProof() int64 {
 func (f *subscribeFlags) checkProof(what string) error {
 	switch {
 	case isSubscribeQuery(what):
-		return cli.Usagef("--prove follows a relation by its name: make the query a materialized view")
+		return cli.Usagef("--prove requires a relation, not a query: create a materialized view for " +
+			"the query")
 	case f.trust == "":
 		return cli.Usagef("--prove needs --trust: the genesis file or the HEIGHT:HASH that you trust")
 	case f.every < 1 || f.every > changefeed.EveryMax:
@@ -57,8 +58,8 @@ func (sh *shell) subscribeWithProofs(
 	}
 	if s := out.state; s != nil {
 		if out.skip > 0 && s.Trust != relied && f.output == cli.JSON {
-			return fmt.Errorf("the output ends within a block that was verified from %s: go on from "+
-				"there once, with --once", s.Trust)
+			return fmt.Errorf("the output ends within a block that was verified from %s: first resume "+
+				"with that trust root and --once", s.Trust)
 		}
 		feed.Header, s.Trust = s.Header, relied
 	}

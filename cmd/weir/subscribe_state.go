@@ -44,7 +44,7 @@ func loadSubscribeState(path, feed, format string, every int64) (*subscribeState
 	}
 	saved := &subscribeState{path: path}
 	if err := json.Unmarshal(b, saved); err != nil || saved.Height < 1 {
-		return nil, fmt.Errorf("%s is no state file of weir subscribe", path)
+		return nil, fmt.Errorf("%s is not a state file of weir subscribe", path)
 	}
 	if saved.Feed != feed || saved.Format != format {
 		return nil, fmt.Errorf("%s is the state of %q as %s: name another file", path, saved.Feed,
@@ -53,11 +53,11 @@ func loadSubscribeState(path, feed, format string, every int64) (*subscribeState
 	switch {
 	case saved.Every == every:
 	case saved.Every == 0 || every == 0:
-		return nil, fmt.Errorf("%s is the state of a feed with --prove, or of one without: name "+
-			"another file", path)
+		return nil, fmt.Errorf("%s was written with a different setting of --prove: name another "+
+			"file", path)
 	default:
-		return nil, fmt.Errorf("%s is the state of a feed with --every %d: go on with that, or name "+
-			"another file", path, saved.Every)
+		return nil, fmt.Errorf("%s was written with --every %d: use that value, or name another "+
+			"file", path, saved.Every)
 	}
 	return saved, nil
 }

@@ -106,9 +106,9 @@ func TestSubscribeFormats(t *testing.T) {
 	}
 	for args, want := range map[string]string{
 		"t --output xml":        `2 weir: --output must be text, csv or json, not "xml"`,
-		"t --from 0":            "2 weir: --from and --to are heights of blocks, 1 or more",
+		"t --from 0":            "2 weir: --from and --to must be block heights of at least 1",
 		"t --from 5 --to 4":     "2 weir: --to is below --from",
-		"t --to 4 --once":       "2 weir: --to and --once exclude each other",
+		"t --to 4 --once":       "2 weir: --to and --once cannot be used together",
 		"x --to 3":              `1 weir: relation "x" does not exist (SQLSTATE 42P01)`,
 		"t --node x":            `2 weir: "x" is not the URL of a node, such as http://127.0.0.1:9348`,
 		"t --state /no/such/it": "1 weir: open /no/such/",
@@ -139,7 +139,7 @@ func TestSubscribeStop(t *testing.T) {
 		"--snapshot"); status != 0 {
 		t.Errorf("status %d", status)
 	}
-	if got := errOut.String(); got != "stopped after block 2; --from 2 goes on there\n" {
+	if got := errOut.String(); got != "stopped after block 2; resume with --from 2\n" {
 		t.Error(got)
 	}
 }

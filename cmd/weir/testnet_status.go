@@ -25,7 +25,7 @@ type nodeStatus struct {
 func (sh *shell) testnetStatusCommand(f *testnetFlags) *cobra.Command {
 	return &cobra.Command{
 		Use:     "status",
-		Short:   "Show for each node whether it runs, and its last block",
+		Short:   "Show whether each node is running, and its last block",
 		Example: "  weir testnet status --output json",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {

@@ -23,9 +23,10 @@ func (sh *shell) testnetUpCommand(f *testnetFlags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "up",
 		Short: "Create a network of -n validators, or start the existing one",
-		Long: "Starts a process for each validator and returns once all answer. They run until\n" +
-			"weir testnet down. Node i has every port 10*i above those of node 0.\n" +
-			"A stopped network of protocol version 1 gets this program, and moves to version 2.",
+		Long: "Starts a process for each validator, and returns once all of them respond. They run\n" +
+			"until weir testnet down. The ports of node i are 10*i above those of node 0.\n" +
+			"A stopped network of protocol version 1 is restarted with this binary and upgraded to\n" +
+			"version 2.",
 		Example: "  weir testnet up -n 4\n  weir testnet up -n 7 --dir /tmp/seven --base-port 30000",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -68,7 +69,7 @@ func (sh *shell) testnetUpCommand(f *testnetFlags) *cobra.Command {
 	}
 	cmd.Flags().IntVarP(&nodes, "nodes", "n", 4, "number of validators of a new network, 1 to 32")
 	cmd.Flags().IntVar(&basePort, "base-port", 0,
-		"first port of node 0 (default: the usual ports if they are free, else free ones)")
+		"first port of node 0 (default: the standard ports, or others if those are in use)")
 	protocolFlag(cmd, &protocolVersion)
 	return cmd
 }

@@ -17,9 +17,9 @@ import (
 func (sh *shell) tokenCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "token",
-		Short: "Make, list and revoke tokens for the HTTP API of a node",
-		Long: "A token lets a program ask the HTTP API of this home's node in the name of a role. The\n" +
-			"home keeps only its SHA-256.",
+		Short: "Create, list and revoke tokens for the HTTP API of a node",
+		Long: "A token authenticates a client as a role to the HTTP API of this home's node. The home\n" +
+			"stores only its SHA-256.",
 		Example: "  weir token create --role alice\n  weir token list",
 		Args:    cobra.NoArgs,
 		RunE:    cli.NeedSubcommand,
@@ -33,9 +33,10 @@ func (sh *shell) tokenCreateCommand() *cobra.Command {
 	var valid time.Duration
 	cmd := &cobra.Command{
 		Use:   "create --role ROLE",
-		Short: "Make a token and print it, once",
-		Long: "Prints a new token, which nobody can show again. With --relation it is good for\n" +
-			"queries, changes and proofs over these relations alone, as far as the role reads them.",
+		Short: "Create a token and print it once",
+		Long: "Prints a new token, which cannot be displayed again. With --relation it is valid only\n" +
+			"for queries, changefeeds and proofs over those relations, subject to the role's\n" +
+			"privileges.",
 		Example: "  weir token create --role alice\n" +
 			"  weir token create --role alice --relation prices --valid 720h > token",
 		Args: cobra.NoArgs,
@@ -68,9 +69,9 @@ func (sh *shell) tokenCreateCommand() *cobra.Command {
 			return sh.print(out, func() { fmt.Fprintln(sh.out, secret) })
 		},
 	}
-	cmd.Flags().StringVar(&t.Role, "role", "", "role in whose name the program asks")
+	cmd.Flags().StringVar(&t.Role, "role", "", "role as which the token authenticates")
 	cmd.Flags().StringSliceVar(&t.Relations, "relation", nil,
-		"relation that it may read; can be repeated (default: all that the role reads)")
+		"relation that the token may read; can be repeated (default: all that the role may read)")
 	cmd.Flags().DurationVar(&valid, "valid", 0,
 		"how long it is valid, such as 720h (default: until revoked)")
 	return cmd
@@ -96,7 +97,7 @@ func (sh *shell) tokenListCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:     "list",
 		Short:   "List the tokens of a node",
-		Long:    "Lists the tokens of the home: their ids, roles, relations and when they expire.",
+		Long:    "Lists the tokens in the home with their IDs, roles, relations and expiry times.",
 		Example: "  weir token list\n  weir token list --output json",
 		Args:    cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
@@ -126,8 +127,8 @@ func (sh *shell) tokenListCommand() *cobra.Command {
 func (sh *shell) tokenRevokeCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:     "revoke ID",
-		Short:   "End a token",
-		Long:    "Ends a token by its id, which weir token list shows. The node refuses it at once.",
+		Short:   "Revoke a token",
+		Long:    "Revokes a token by its ID, as shown by weir token list. It takes effect immediately.",
 		Example: "  weir token revoke 5f0c1a2b",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(_ *cobra.Command, args []string) error {
@@ -155,7 +156,7 @@ func (sh *shell) accessHome() (string, error) {
 	c, err := config.Load(home)
 	if err == nil && c.Access == nil {
 		fmt.Fprintln(sh.err,
-			"weir: the node lets everybody in until its weir.toml has the section [access]")
+			"weir: the node requires no authentication until its weir.toml has the section [access]")
 	}
 	return home, err
 }

@@ -53,7 +53,7 @@ func (f *unsealFlags) newUnsealer(ctx context.Context, c *client.Client) (*unsea
 	case len(f.columns) == 0 && f.identity == "":
 		return &unsealer{}, nil
 	case len(f.columns) == 0:
-		return nil, cli.Usagef("--identity opens nothing without --open, such as --open bills.price")
+		return nil, cli.Usagef("--identity requires --open, such as --open bills.price")
 	case f.identity == "":
 		return nil, cli.Usagef("--open needs the file of an identity: use --identity FILE")
 	case c == nil:
@@ -109,8 +109,8 @@ func (f *unsealFlags) forLightNode() (
 	columns []light.Sealed, identities []age.Identity, err error,
 ) {
 	if (len(f.columns) == 0) != (f.identity == "") {
-		return nil, nil, cli.Usagef("--open and --identity belong together, as in " +
-			"--open bills.price --identity alice.txt")
+		return nil, nil, cli.Usagef("--open and --identity must be used together, as in --open " +
+			"bills.price --identity alice.txt")
 	}
 	for _, text := range f.columns {
 		relation, name, as, err := parseOpenFlag(text)
@@ -150,7 +150,7 @@ func (col *sealedColumn) resolve(
 		return "", fmt.Errorf("column %s of %s is %s: sealed values are bytea", name, relation,
 			schema.Types[at])
 	case rel.Kind == "view":
-		return "", fmt.Errorf("%s is a view: name the stream that it has %s from, as in --open "+
+		return "", fmt.Errorf("%s is a view: name the stream from which it reads %s, as in --open "+
 			"STREAM.%s", relation, name, name)
 	}
 	col.name, col.location.Relation, col.location.Column = name, rel.ID, uint16(at)

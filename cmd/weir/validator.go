@@ -22,9 +22,9 @@ import (
 func (sh *shell) validatorCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "validator",
-		Short: "Let your node validate, or take it out",
-		Long: "Who validates follows from the policy of the network, at the end of each epoch. These\n" +
-			"commands say what your organisation wants; weir members shows what has become of it.",
+		Short: "Add your node to the validator set, or remove it",
+		Long: "The network's policy elects the validators at the end of each epoch. These commands\n" +
+			"submit your organisation's request; weir members shows the result.",
 		Example: "  weir validator ready --home /srv/weir\n  weir validator leave --home /srv/weir",
 		Args:    cobra.NoArgs,
 		RunE:    cli.NeedSubcommand,
@@ -36,11 +36,11 @@ func (sh *shell) validatorCommand() *cobra.Command {
 func (sh *shell) validatorReadyCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "ready",
-		Short: "Say that the node of a home is ready to validate",
-		Long: "Signs with the validator key of --home that it works, and hands that in with the admin\n" +
-			"key of the organisation. Do it when weir status says that the node is synced. The node\n" +
-			"gets little power first, and the rest once it has signed the blocks of an epoch. A\n" +
-			"validator that was silent for an epoch comes back by it, too.",
+		Short: "Declare that the node of a home is ready to validate",
+		Long: "Signs a readiness statement with the validator key of --home, and submits it with the\n" +
+			"organisation's admin key. Run it when weir status shows that the node is synced. The\n" +
+			"validator gets little voting power at first, and the rest once it has signed the blocks\n" +
+			"of an epoch. This command also reinstates a validator that was silent for an epoch.",
 		Example: "  weir validator ready --home /srv/weir",
 		Args:    cobra.NoArgs,
 	}
@@ -99,7 +99,8 @@ func (v *orgAdmin) ready(ctx context.Context) error {
 	}
 	address := members.AddressOf([32]byte(key))
 	return v.sh.print(map[string]string{"validator": address, "state": members.Ready}, func() {
-		fmt.Fprintf(v.sh.out, "validator %s of %s is ready: the end of the epoch decides what it gets\n"+
+		fmt.Fprintf(v.sh.out, "validator %s of %s is ready: its voting power is decided at the end of "+
+			"the epoch\n"+
 			"next: weir members\n", address, org)
 	})
 }
@@ -107,9 +108,10 @@ func (v *orgAdmin) ready(ctx context.Context) error {
 func (sh *shell) validatorLeaveCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "leave [VALIDATOR]",
-		Short: "Take a validator out with the next election",
-		Long: "Takes the validator of --home out, or another one of your organisation by its address.\n" +
-			"Let its node run until weir members does not list it any more. The key cannot come back.",
+		Short: "Remove a validator at the next election",
+		Long: "Removes the validator of --home, or another of your organisation's validators given by\n" +
+			"its address. Keep its node running until weir members no longer lists it. The key cannot\n" +
+			"be used as a validator again.",
 		Example: "  weir validator leave --home /srv/weir",
 		Args:    cobra.MaximumNArgs(1),
 	}

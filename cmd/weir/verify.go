@@ -36,15 +36,15 @@ func (sh *shell) verifyCommand() *cobra.Command {
 	var f verifyFlags
 	cmd := &cobra.Command{
 		Use:   "verify FILE",
-		Short: "Check an evidence file offline and print the answer that it proves",
-		Long: "Checks the evidence with nothing but the genesis file or the header that you trust: no\n" +
-			"node, no network. Exit status 0 means that the printed answer is proven, complete, and\n" +
-			"correct to the row. Exit status 1 means that the file proves nothing.\n" +
-			"It notes the newest header that it has seen of each network, and refuses a file that\n" +
-			"contradicts it. With --against it compares two files, and writes " + attackFile + " if they\n" +
-			"cannot both be true.\n" +
-			"With --page it prints a web page that does the same in any browser, without a server:\n" +
-			"for people who have no weir.",
+		Short: "Verify a proof file offline and print the answer that it proves",
+		Long: "Verifies a proof file using only the genesis file or header that you trust, without\n" +
+			"contacting any node. Exit status 0 means that the printed answer is proven to be correct\n" +
+			"and complete. Exit status 1 means that the file proves nothing.\n" +
+			"It records the newest header that it has seen of each network, and refuses a file that\n" +
+			"conflicts with it.\n" +
+			"With --against it compares two files, and writes " + attackFile + " if they conflict.\n" +
+			"With --page it prints a web page that verifies proof files in any browser, without a\n" +
+			"server or an installation of weir.",
 		Example: "  weir verify atl.weir --trust genesis.json\n" +
 			"  weir verify atl.weir --trust genesis.json --max-age 1h --output json\n" +
 			"  weir verify atl.weir --trust genesis.json --against other.weir\n" +
@@ -84,11 +84,11 @@ func (sh *shell) verifyCommand() *cobra.Command {
 		"genesis.json that you trust, or HEIGHT:HASH of a header")
 	cmd.Flags().DurationVar(&f.maxAge, "max-age", 0, "refuse answers older than this (0: any age)")
 	cmd.Flags().StringVar(&f.against, "against", "",
-		"another evidence file: find out whether both can be true")
+		"another proof file to check for conflicts with this one")
 	cmd.Flags().BoolVar(&f.remember, "remember", true,
-		"note the newest header of each network, and refuse what contradicts it")
+		"record the newest header of each network, and refuse files that conflict with it")
 	cmd.Flags().BoolVar(&f.page, "page", false,
-		"print a web page that checks evidence files, instead of checking one")
+		"print a web page that verifies proof files, instead of verifying one")
 	return cmd
 }
 
@@ -143,16 +143,17 @@ func (sh *shell) compare(a, b string, o verdict.Options) error {
 	}
 	if attack == nil {
 		return sh.print(compared{}, func() {
-			fmt.Fprintln(sh.out, "Both files are proven, and no header of one contradicts one of the other.")
+			fmt.Fprintln(sh.out, "Both files are proven, and their headers do not contradict each other.")
 		})
 	}
 	if err := os.WriteFile(attackFile, attack, 0o644); err != nil {
 		return fmt.Errorf("write the contradicting headers: %w", err)
 	}
 	err = sh.print(compared{true, heights, attackFile}, func() {
-		fmt.Fprintf(sh.out, "Both files hold under what you trust, but their headers %d and %d "+
-			"contradict each other.\nMore than a third of the voting power has signed two histories.\n"+
-			"%s has both headers. Hand it in with: weir report %s\n", heights[0], heights[1], attackFile,
+		fmt.Fprintf(sh.out, "Both files verify under your trust root, but their headers %d and %d "+
+			"contradict each other.\n"+
+			"More than a third of the voting power has signed two histories.\n"+
+			"%s contains both headers. Submit it with: weir report %s\n", heights[0], heights[1], attackFile,
 			attackFile)
 	})
 	return errors.Join(err, errors.New("the files contradict each other"))

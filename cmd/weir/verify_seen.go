@@ -57,9 +57,9 @@ func checkSeenHeader(now verdict.Header, warn func(error)) error {
 	}
 	if at >= 0 {
 		if old := &seen[at]; contradicts(old, &now) {
-			return fmt.Errorf("it contradicts header %d:%X, which you have verified before: one of the two "+
-				"histories is forged. Compare this header with an organisation that you know. If it is "+
-				"the older one that is wrong, remove it from %s", old.Height, []byte(old.Hash), path)
+			return fmt.Errorf("it contradicts header %d:%X, which you have verified before: one of the "+
+				"two histories is forged. Compare this header with an organisation that you know. If the "+
+				"earlier header is the wrong one, remove it from %s", old.Height, []byte(old.Hash), path)
 		} else if now.Height <= old.Height {
 			return nil
 		}

@@ -12,10 +12,9 @@ import (
 func (sh *shell) voteCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "vote",
-		Short: "Propose changes of the network, and vote on them",
-		Long: "What no organisation may decide alone needs a vote: who is a member, the parameters of\n" +
-			"the network, the next version of its rules. Votes are signed with the admin key of your\n" +
-			"organisation.",
+		Short: "Propose changes to the network, and vote on them",
+		Long: "Changes to the membership, the network's parameters and its protocol version require a\n" +
+			"vote. Votes are signed with your organisation's admin key.",
 		Example: "  weir vote list\n  weir vote yes 7\n  weir vote admit epsilon.org.json",
 		Args:    cobra.NoArgs,
 		RunE:    cli.NeedSubcommand,
@@ -28,7 +27,7 @@ func (sh *shell) voteCommand() *cobra.Command {
 
 // voteOnCommand returns weir vote yes or weir vote no.
 func (sh *shell) voteOnCommand(yes bool) *cobra.Command {
-	word, short := "yes", "Agree to a proposal"
+	word, short := "yes", "Vote for a proposal"
 	if !yes {
 		word, short = "no", "Vote against a proposal"
 	}

@@ -11,10 +11,10 @@ import (
 func (sh *shell) voteAdmitCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "admit FILE",
-		Short: "Propose to admit an organisation, by the file that it has made",
-		Long: "Proposes to admit the organisation that has made FILE with weir org new. Compare its\n" +
-			"admin key with it first: it stands in the proposal. Once it is admitted, it brings its\n" +
-			"node and its validator with weir org register.",
+		Short: "Propose to admit an organisation, given its public file",
+		Long: "Proposes to admit the organisation that created FILE with weir org new. The proposal\n" +
+			"contains its admin key, so confirm that key with the organisation first. Once admitted,\n" +
+			"it registers its node and its validator with weir org register.",
 		Example: "  weir vote admit epsilon.org.json",
 		Args:    cobra.ExactArgs(1),
 	}

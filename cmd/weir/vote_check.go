@@ -24,9 +24,9 @@ type binaryCheck struct {
 func (sh *shell) voteCheckCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "check [FILE]",
-		Short: "Check that a program is the one that an upgrade was voted for",
-		Long: "Compares the SHA-256 of FILE, or of this program, with those that the vote on the next\n" +
-			"version of the rules has named for this platform.",
+		Short: "Check that a binary is the one that an upgrade vote approved",
+		Long: "Compares the SHA-256 of FILE, or of this binary, with the hash that the vote on the\n" +
+			"next protocol version lists for this platform.",
 		Example: "  weir vote check\n  weir vote check weir-0.3.0/weir",
 		Args:    cobra.MaximumNArgs(1),
 	}
@@ -59,7 +59,7 @@ func (sh *shell) voteCheckCommand() *cobra.Command {
 			return err
 		}
 		return sh.print(c, func() {
-			fmt.Fprintf(sh.out, "%s is the program for version %s of the rules, from block %s on\n",
+			fmt.Fprintf(sh.out, "%s is the binary for protocol version %s, which starts at block %s\n",
 				c.File, c.Version, c.Height)
 		})
 	}
@@ -86,10 +86,10 @@ func (c *binaryCheck) compare(binaries string) error {
 		case strings.EqualFold(want, c.SHA256):
 			return nil
 		default:
-			return fmt.Errorf("%s has SHA-256 %s, but the vote was for %s: get the release anew",
+			return fmt.Errorf("%s has SHA-256 %s, but the vote was for %s: download the release again",
 				c.File, c.SHA256, want)
 		}
 	}
-	return fmt.Errorf("the vote named no program for %s: compare SHA-256 %s with the release's",
+	return fmt.Errorf("the vote named no binary for %s: compare SHA-256 %s with the release's",
 		c.Platform, c.SHA256)
 }

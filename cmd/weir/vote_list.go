@@ -31,14 +31,14 @@ func (sh *shell) voteListCommand() *cobra.Command {
 	var all bool
 	cmd := &cobra.Command{
 		Use:   "list",
-		Short: "List proposals: who has voted, and what is missing",
-		Long: "Lists the open proposals with the votes that they have and need, and what the network\n" +
-			"is going to do because of earlier ones.",
+		Short: "List proposals and their votes",
+		Long: "Lists the open proposals with the votes that they have and need, and any upgrade\n" +
+			"that an earlier proposal has scheduled.",
 		Example: "  weir vote list\n  weir vote list --all --output json",
 		Args:    cobra.NoArgs,
 	}
 	v := sh.newOrgAdmin(cmd)
-	cmd.Flags().BoolVar(&all, "all", false, "also those that are decided")
+	cmd.Flags().BoolVar(&all, "all", false, "include decided proposals")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if err := v.connect(); err != nil {
 			return err
@@ -73,8 +73,8 @@ func (v *orgAdmin) show(ctx context.Context, condition string) error {
 		if st, err := v.client.Status(ctx); err == nil && len(plans) > 0 {
 			at, _ := strconv.ParseInt(plans[0][1], 10, 64)
 			if at > st.Height {
-				fmt.Fprintf(v.sh.out, "The network moves to version %s of the rules with block %d; "+
-					"the last one is %d.\n", plans[0][0], at, st.Height)
+				fmt.Fprintf(v.sh.out, "The network upgrades to protocol version %s at block %d; the latest "+
+					"block is %d.\n", plans[0][0], at, st.Height)
 			}
 		}
 	})
@@ -129,7 +129,7 @@ func (v *orgAdmin) print(p *proposal) {
 	switch {
 	case p.State == "open":
 		state = fmt.Sprintf("open until %s, %d of %s", p.Ends, p.Yes,
-			plural(p.Needed, "vote that it needs", "votes that it needs"))
+			plural(p.Needed, "required vote", "required votes"))
 	case p.Code != "":
 		state += ": its statement was refused with " + p.Code
 	}

@@ -17,8 +17,9 @@ func (sh *shell) voteProposeCommand() *cobra.Command {
 		Use:   "propose STATEMENT",
 		Short: "Propose a statement that the network runs if enough organisations agree",
 		Long: "Proposes a statement, and votes for it. The network runs it at the end of the block\n" +
-			"with the deciding vote. More than half of all votes change a parameter or suspend a\n" +
-			"view, more than two thirds decide about members and the rules of voting.",
+			"that contains the deciding vote. Changing a parameter or suspending a view needs more\n" +
+			"than half of all votes. Changing the membership or the voting rules needs more than two\n" +
+			"thirds.",
 		Example: "  weir vote propose \"ALTER SYSTEM SET block_bytes = 2097152\"\n" +
 			"  weir vote propose \"ALTER MATERIALIZED VIEW heavy SUSPEND\"",
 		Args: cobra.ExactArgs(1),
@@ -51,8 +52,9 @@ func (sh *shell) voteRemoveCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "remove ORGANISATION",
 		Short: "Propose to remove an organisation",
-		Long: "Proposes to remove an organisation with its roles and validators. What it owned\n" +
-			"belongs to the network then. It has no vote on that, but counts in the whole.",
+		Long: "Proposes to remove an organisation with its roles and validators. Its objects then\n" +
+			"belong to the network. The organisation cannot vote on its own removal, but counts\n" +
+			"towards the total number of votes.",
 		Example: "  weir vote remove epsilon",
 		Args:    cobra.ExactArgs(1),
 	}
@@ -69,10 +71,10 @@ func (sh *shell) voteUpgradeCommand() *cobra.Command {
 	var binaries []string
 	cmd := &cobra.Command{
 		Use:   "upgrade VERSION",
-		Short: "Propose to move the network to the next version of its rules",
-		Long: "Proposes that the rules of a later release hold from a block on. Install that release\n" +
-			"on your nodes on any day before. If too few validators support it when the block comes,\n" +
-			"the network goes on as before and tries again later.",
+		Short: "Propose to upgrade the network to the next protocol version",
+		Long: "Proposes that a later protocol version takes effect at a given block. Install a\n" +
+			"release that supports it on your nodes at any time before. If too few validators support\n" +
+			"it at that block, the network continues with the current version and retries later.",
 		Example: "  weir vote upgrade 3 --height 250000 --binary linux/amd64=9c41...",
 		Args:    cobra.ExactArgs(1),
 	}
@@ -80,7 +82,7 @@ func (sh *shell) voteUpgradeCommand() *cobra.Command {
 	cmd.Flags().Int64Var(&height, "height", 0, "first block of the version")
 	cmd.Flags().StringVar(&name, "name", "", "a name for the upgrade")
 	cmd.Flags().StringArrayVar(&binaries, "binary", nil,
-		"platform=SHA-256 of the release's program; once for each platform")
+		"platform=SHA-256 of the release's binary; once for each platform")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if height == 0 {
 			return cli.Usagef("--height is required: the first block of the version")

@@ -170,8 +170,8 @@ func (c *Chain) start(root *Root) (*walk, []Link, error) {
 		return w, c.Links, err
 	}
 	return nil, nil, refusal.New(refusal.Root,
-		"the file does not lead from header %d:%s to its answer: "+
-			"trust genesis.json, or fetch evidence under this header with weir prove --trust",
+		"the file does not lead from header %d:%s to its answer: trust genesis.json, or fetch a proof "+
+			"under this header with weir prove --trust",
 		root.Height, root.Hash)
 }
 

@@ -55,7 +55,7 @@ func VerifySigned(sh *SignedHeader, chainID string, set Set) error {
 	}
 	if sum := set.Hash(); !bytes.Equal(h.ValidatorsHash, sum[:]) {
 		return refusal.New(refusal.Set,
-			"header %d names another validator set than the one in charge", h.Height)
+			"header %d names a different validator set than the current one", h.Height)
 	}
 	if c.Height != h.Height {
 		return refusal.New(refusal.Signature, "the commit is for height %d, the header is %d",

@@ -40,7 +40,7 @@ func (w *walk) verifyLongLink(l *Link) error {
 	}
 	if old := l.Commit.PowerIn(l.Next, w.set); !enough(old, w.total) {
 		return refusal.New(refusal.Power,
-			"%d of %d voting power of the validators before signed at height %d, but more than 2/3 must",
+			"%d of %d voting power of the previous validators signed at height %d, but more than 2/3 must",
 			old, w.total, l.Header.Height)
 	}
 	w.relied[len(w.relied)-1].Last = l.Header.Time

@@ -13,9 +13,9 @@ import (
 func (sh Shell) checkCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "check FILE",
-		Short: "Check a file and print what would run",
-		Long: "Checks all that can be known without a device, a port or a network, and prints what\n" +
-			"would run and what each source can promise.",
+		Short: "Validate a configuration file and print what would run",
+		Long: "Validates everything that can be checked without a device, a port or a network, and\n" +
+			"prints what would run and the delivery guarantee of each source.",
 		Example: "  weir edge check edge.toml",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -40,11 +40,11 @@ type Shell struct {
 func (sh Shell) Command() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "edge",
-		Short: "Bring in what comes from lines, ports, queues and files, and changes out",
-		Long: "Runs a gateway: it signs what comes in, keeps it on disk until the network has it,\n" +
-			"and goes on where it was after a power cut. An edge.toml says what comes from where; one\n" +
-			"source also fits the command line. docs/guides/edge.md has the kinds of sources and\n" +
-			"what each can promise.",
+		Short: "Ingest data from serial lines, ports, queues and files, and export changes",
+		Long: "Runs a gateway, which signs incoming data, spools it to disk until it is committed,\n" +
+			"and resumes after a crash or power failure. An edge.toml configures the sources; a\n" +
+			"single source can also be given on the command line. docs/guides/edge.md describes the\n" +
+			"source types and their delivery guarantees.",
 		Example: "  weir edge run stdin: --to notes\n  weir edge run edge.toml\n  weir edge status",
 		Args:    cobra.NoArgs,
 		RunE:    cli.NeedSubcommand,
@@ -68,18 +68,19 @@ func (sh Shell) addSourceFlags(cmd *cobra.Command, l *sourceFlags) {
 	flags := cmd.Flags()
 	flags.StringVar(&l.key, "key", "weir", "name of the key in the home to sign with")
 	flags.StringVar(&l.role, "role", settings.DefaultRole, "role to sign as")
-	flags.StringSliceVar(&l.source.To, "to", nil, "relation that gets the rows; may be repeated")
-	flags.StringVar(&l.source.Name, "name", "", "name of the source and of its producer "+
-		"(default: its kind)")
-	flags.StringVar(&l.source.Frame, "frame", "", "where a record ends and what its fields are, "+
-		"such as line, fixed=24, json or csv (default: line)")
-	flags.StringVar(&l.source.Match, "match", "", "expression whose named groups are columns")
-	flags.StringVar(&l.source.Time, "time", "", "column that says when, or received")
+	flags.StringSliceVar(&l.source.To, "to", nil, "relation that receives the rows; can be repeated")
+	flags.StringVar(&l.source.Name, "name", "",
+		"name of the source and of its producer (default: its type)")
+	flags.StringVar(&l.source.Frame, "frame", "",
+		"how input is split into records and fields, such as line, fixed=24, json or csv (default: line)")
+	flags.StringVar(&l.source.Match, "match", "", "regular expression whose named groups are columns")
+	flags.StringVar(&l.source.Time, "time", "",
+		"column with the event time, or received for the time of arrival")
 	flags.BoolVar(&l.source.Create, "create", false,
-		"for a database: create the tables that the network lacks")
+		"for a database source: create missing tables in the network")
 	flags.StringVar(&l.source.OnConflict, "on-conflict", settings.OnConflictReplace,
-		"what to do with a row whose key the table has: replace the old row, or refuse the new one")
-	flags.StringVar(&l.source.Gaps, "gaps", "", "relation that gets a row for each gap")
+		"action for a duplicate key: replace the existing row, or refuse the new one")
+	flags.StringVar(&l.source.Gaps, "gaps", "", "relation that receives a row for each gap")
 }
 
 // loadSettings reads a configuration file, or builds the settings from an address and flags.

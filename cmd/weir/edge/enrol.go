@@ -9,9 +9,9 @@ import (
 func (sh Shell) enrolCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "enrol FILE",
-		Short: "Make the keys of a gateway, and print the SQL that admits them",
-		Long: "Makes a key for each source that has none, and prints what the owner of the\n" +
-			"relations has to run. The keys stay on this machine.",
+		Short: "Generate the keys of a gateway, and print the SQL that authorises them",
+		Long: "Generates a key for each source that has none, and prints the statements that the\n" +
+			"owner of the relations must run. The private keys stay on this machine.",
 		Example: "  weir edge enrol edge.toml",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -25,9 +25,9 @@ func (sh Shell) enrolCommand() *cobra.Command {
 			}
 			return sh.Print(all, func() {
 				for _, e := range all {
-					made := "is there already"
+					made := "already exists"
 					if e.New {
-						made = "was made"
+						made = "was generated"
 					}
 					fmt.Fprintf(sh.Out, "-- the key %s %s; for the network %q:\n", e.Key, made, e.Network)
 					for _, s := range e.SQL {

@@ -6,9 +6,10 @@ func (sh Shell) runCommand() *cobra.Command {
 	var l sourceFlags
 	cmd := &cobra.Command{
 		Use:   "run FILE|ADDRESS",
-		Short: "Run the gateway that a file describes, or one source",
-		Long: "Runs until Ctrl-C, or until the input has ended and the network has all of it. With\n" +
-			"a file it goes on trying when the network refuses something: its owner may mend that.",
+		Short: "Run a gateway from a configuration file, or for a single source",
+		Long: "Runs until Ctrl-C, or until the input has ended and all of it is committed. With a\n" +
+			"configuration file it keeps retrying when the network rejects data, because the owner of\n" +
+			"the relation may fix the cause.",
 		Example: "  weir edge run edge.toml\n" +
 			"  weir edge run serial:/dev/ttyUSB0?9600,8n1 --frame line --to readings\n" +
 			"  weir edge run tcp:127.0.0.1:4001 --frame json --to readings",

@@ -13,7 +13,7 @@ import (
 func (sh Shell) spoolCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "spool",
-		Short:   "Look after what waits on disk for a network",
+		Short:   "Maintain the on-disk queue of uncommitted input",
 		Example: "  weir edge spool check ~/.weir/spool/scale1",
 		Args:    cobra.NoArgs,
 		RunE:    cli.NeedSubcommand,
@@ -21,10 +21,10 @@ func (sh Shell) spoolCommand() *cobra.Command {
 	var repair bool
 	check := &cobra.Command{
 		Use:   "check DIR",
-		Short: "Read the spool of a source and say what is damaged",
-		Long: "Reads all records of a source's spool while no gateway uses it. With --mend a gap\n" +
-			"takes the place of what cannot be read, and the gateway goes on behind it. The damaged\n" +
-			"file is kept.",
+		Short: "Check the spool of a source for damage",
+		Long: "Reads all records in a source's spool, which must not be in use by a gateway. With\n" +
+			"--mend, unreadable records are replaced by a gap, after which the gateway continues. The\n" +
+			"damaged file is kept.",
 		Example: "  weir edge spool check ~/.weir/spool/scale1\n" +
 			"  weir edge spool check ~/.weir/spool/scale1 --mend",
 		Args: cobra.ExactArgs(1),
@@ -40,7 +40,7 @@ func (sh Shell) spoolCommand() *cobra.Command {
 			return err
 		},
 	}
-	check.Flags().BoolVar(&repair, "mend", false, "put a gap in the place of what is damaged")
+	check.Flags().BoolVar(&repair, "mend", false, "replace damaged records with a gap")
 	cmd.AddCommand(check)
 	return cmd
 }
@@ -48,13 +48,13 @@ func (sh Shell) spoolCommand() *cobra.Command {
 func (sh Shell) printReport(r *spool.Report, repaired bool) {
 	fmt.Fprintf(sh.Out, "%d records in %d files can be read\n", r.Records, r.Files)
 	for _, d := range r.Damaged {
-		fmt.Fprintf(sh.Out, "records %d to %d cannot: %s is damaged\n", d.First, d.Last,
+		fmt.Fprintf(sh.Out, "records %d to %d cannot be read: %s is damaged\n", d.First, d.Last,
 			term.Printable(d.File))
 	}
 	switch {
 	case len(r.Damaged) > 0 && repaired:
-		fmt.Fprintln(sh.Out, "a gap takes their place: the gateway can run again")
+		fmt.Fprintln(sh.Out, "they were replaced by a gap: the gateway can run again")
 	case len(r.Damaged) > 0:
-		fmt.Fprintln(sh.Out, "if there is no backup of the files, --mend puts a gap in their place")
+		fmt.Fprintln(sh.Out, "if there is no backup of the files, --mend replaces the records with a gap")
 	}
 }

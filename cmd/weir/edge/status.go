@@ -17,9 +17,9 @@ import (
 func (sh Shell) statusCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "status",
-		Short: "Show how the gateways of this home do",
-		Long: "Shows what each running gateway has brought in since it began, what waits in its\n" +
-			"spool, what was put aside and what is missing.",
+		Short: "Show the status of the gateways that use this home",
+		Long: "Shows, for each running gateway, the rows ingested since it started, the backlog in\n" +
+			"its spool, its dead letters and its gaps.",
 		Example: "  weir edge status\n  weir edge status --output json",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -33,7 +33,7 @@ func (sh Shell) statusCommand() *cobra.Command {
 			}
 			return sh.Print(all, func() {
 				if len(all) == 0 {
-					fmt.Fprintf(sh.Out, "no gateway runs with the home %s\n", term.Printable(home))
+					fmt.Fprintf(sh.Out, "no gateway is running with the home %s\n", term.Printable(home))
 				}
 				for i := range all {
 					sh.printStatus(&all[i])

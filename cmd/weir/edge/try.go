@@ -18,9 +18,9 @@ func (sh Shell) tryCommand() *cobra.Command {
 	var maxRows int
 	cmd := &cobra.Command{
 		Use:   "try FILE|ADDRESS",
-		Short: "Print the rows that sources would give, and send none",
-		Long: "Reads the sources and prints each record as a row of its relation, or why it is\n" +
-			"none. Nothing is signed, sent or kept, and senders get no receipts.",
+		Short: "Print the rows that sources would produce, without sending them",
+		Long: "Reads the sources and prints each record as a row of its relation, or the reason why\n" +
+			"it is invalid. Nothing is signed, sent or stored, and senders get no acknowledgements.",
 		Example: "  weir edge try serial:/dev/ttyUSB0?9600,8n1 --to readings\n" +
 			"  weir edge try edge.toml --rows 20",
 		Args: cobra.ExactArgs(1),
@@ -47,7 +47,7 @@ func (sh Shell) tryCommand() *cobra.Command {
 		},
 	}
 	sh.addSourceFlags(cmd, &l)
-	cmd.Flags().IntVar(&maxRows, "rows", 0, "end after so many rows (default: never)")
+	cmd.Flags().IntVar(&maxRows, "rows", 0, "stop after this many rows (default: never)")
 	return cmd
 }
 
