@@ -8,32 +8,33 @@ import (
 	"weir/stream/value"
 )
 
-// separated is a record of CSV. Its fields are in the order of rule.Columns, or of the relation: a
-// header is read once in the life of a source, so what it says must stand in the settings.
-type separated struct {
-	separator byte
-	names     []string
-	columns   []int // per field, -1 for one that is passed over
-	text      []byte
-	cut       string // the separator
+// csvFormat decodes CSV records. The fields are in the order of rule.Columns, or else in the
+// relation's column order. A header line cannot define the order, because a source reads it only
+// once and would not see it again after a restart.
+type csvFormat struct {
+	separator     byte
+	names         []string
+	columns       []int // column of each field, or -1 if the field is ignored
+	text          []byte
+	separatorText string // separator as a string
 }
 
-func newSeparated(s *Shape) (fields, error) {
-	f := &separated{separator: s.rule.Separator, names: s.rule.Columns}
+func newCSVFormat(s *Decoder) (format, error) {
+	f := &csvFormat{separator: s.rule.Separator, names: s.rule.Columns}
 	if f.separator == 0 {
 		f.separator = ','
 	}
-	f.cut = string([]byte{f.separator})
+	f.separatorText = string([]byte{f.separator})
 	if f.names == nil {
 		for i, c := range s.cols {
-			if !s.given(i) {
+			if !s.isMetadata(i) {
 				f.names = append(f.names, c.Name)
 			}
 		}
 	}
 	seen := map[int]bool{-1: false}
 	for _, name := range f.names {
-		c, err := s.named(name)
+		c, err := s.columnForField(name)
 		if err != nil {
 			return nil, fmt.Errorf("frame %q: %w", s.rule, err)
 		}
@@ -46,13 +47,13 @@ func newSeparated(s *Shape) (fields, error) {
 	return f, nil
 }
 
-func (f *separated) fill(s *Shape, text string, row []value.Datum) error {
+func (f *csvFormat) fill(s *Decoder, text string, row []value.Datum) error {
 	rest, n := text, 0
 	for more := true; more; n++ {
 		var field string
 		var quoted bool
 		var err error
-		if field, quoted, rest, more, err = f.next(rest); err != nil {
+		if field, quoted, rest, more, err = f.nextField(rest); err != nil {
 			return err
 		}
 		if n >= len(f.columns) {
@@ -67,7 +68,7 @@ func (f *separated) fill(s *Shape, text string, row []value.Datum) error {
 			continue
 		}
 		if err := s.set(c, field, row); err != nil {
-			if f.header(text) {
+			if f.isHeader(text) {
 				return record.ErrHeader
 			}
 			return err
@@ -76,21 +77,21 @@ func (f *separated) fill(s *Shape, text string, row []value.Datum) error {
 	switch {
 	case n < len(f.columns):
 		return &record.Bad{Reason: fmt.Sprintf("%d fields, not %d", n, len(f.columns))}
-	case f.header(text):
+	case f.isHeader(text):
 		return record.ErrHeader
 	}
 	return nil
 }
 
-// header reports whether a record has the names of the columns as its fields.
-func (f *separated) header(text string) bool {
+// isHeader reports whether the fields of a record are exactly the column names.
+func (f *csvFormat) isHeader(text string) bool {
 	text = strings.TrimPrefix(text, "\ufeff")
 	if n := len(f.names[0]); !strings.HasPrefix(text, `"`) &&
 		(len(text) < n || !strings.EqualFold(text[:n], f.names[0])) {
 		return false
 	}
 	for i, name := range f.names {
-		field, _, rest, more, err := f.next(text)
+		field, _, rest, more, err := f.nextField(text)
 		if err != nil || more != (i < len(f.names)-1) || !strings.EqualFold(field, name) {
 			return false
 		}
@@ -99,12 +100,12 @@ func (f *separated) header(text string) bool {
 	return true
 }
 
-// next cuts the next field off.
-func (f *separated) next(text string) (field string, quoted bool, rest string, more bool,
+// nextField splits the first field off text.
+func (f *csvFormat) nextField(text string) (field string, quoted bool, rest string, more bool,
 	err error,
 ) {
 	if !strings.HasPrefix(text, `"`) {
-		field, rest, more = strings.Cut(text, f.cut)
+		field, rest, more = strings.Cut(text, f.separatorText)
 		if strings.Contains(field, `"`) {
 			err = &record.Bad{
 				Reason: "a quote in an unquoted field: put the field in quotes and double the quote",
@@ -114,7 +115,7 @@ func (f *separated) next(text string) (field string, quoted bool, rest string, m
 	}
 	text = text[1:]
 	end := strings.IndexByte(text, '"')
-	if end >= 0 && !strings.HasPrefix(text[end+1:], `"`) { // the usual case keeps its bytes
+	if end >= 0 && !strings.HasPrefix(text[end+1:], `"`) { // no doubled quotes, so no copy
 		field, rest = text[:end], text[end+1:]
 	} else {
 		f.text = f.text[:0]

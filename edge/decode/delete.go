@@ -10,23 +10,26 @@ import (
 	"weir/stream/value"
 )
 
-// deleted fills the key of the row that a record without a value deletes: with the message's key,
-// which is the text of the column, or an object of JSON that names several.
-func (s *Shape) deleted(r *record.Record, row []value.Datum) error {
+// decodeTombstone fills in the primary key of the row that a record with a null value deletes. It
+// takes the values from the message key, which is either the text of the key column or a JSON
+// object that names the key columns.
+func (s *Decoder) decodeTombstone(r *record.Record, row []value.Datum) error {
 	key := s.schema.Relation.Key
 	switch {
 	case !s.schema.IsTable():
-		return &record.Bad{Reason: "a null value stands for a deletion, which a stream does not take"}
+		return &record.Bad{
+			Reason: "a null value means a deletion, but rows cannot be deleted from a stream",
+		}
 	case len(key) == 0:
-		return &record.Bad{Reason: "a null value stands for a deletion, but the table has no primary key"}
+		return &record.Bad{Reason: "a null value means a deletion, but the table has no primary key"}
 	case r.Key == nil:
 		return &record.Bad{Reason: "a null value without a key deletes nothing"}
 	}
-	s.body, s.clean = r.Key, value.ValidText(r.Key)
-	if err := s.keyed(bytes.TrimSpace(r.Key), key, row); err != nil {
+	s.body, s.validText = r.Key, value.ValidText(r.Key)
+	if err := s.decodeKey(bytes.TrimSpace(r.Key), key, row); err != nil {
 		return err
 	}
-	if err := s.beside(r, row); err != nil {
+	if err := s.fillMetadata(r, row); err != nil {
 		return err
 	}
 	for _, k := range key {
@@ -38,26 +41,26 @@ func (s *Shape) deleted(r *record.Record, row []value.Datum) error {
 	return nil
 }
 
-// keyed reads the key of a message.
-func (s *Shape) keyed(text []byte, key []int, row []value.Datum) error {
+// decodeKey parses a message key into the primary key columns of row.
+func (s *Decoder) decodeKey(text []byte, key []int, row []value.Datum) error {
 	if len(text) > 0 && text[0] == '{' {
-		return newMembers(s).fill(s, string(text), row)
+		return newJSONFormat(s).fill(s, string(text), row)
 	}
-	var open []int // columns that nothing beside the text fills
+	var unfilled []int // key columns that are not filled from metadata
 	for _, k := range key {
-		if !s.given(k) {
-			open = append(open, k)
+		if !s.isMetadata(k) {
+			unfilled = append(unfilled, k)
 		}
 	}
 	switch {
-	case len(open) == 0:
+	case len(unfilled) == 0:
 		return nil
-	case len(open) > 1:
+	case len(unfilled) > 1:
 		return &record.Bad{Reason: fmt.Sprintf("the primary key has %d columns: the key of a message "+
 			"that deletes a row must be a JSON object that names them", len(key))}
 	}
 	if inner := ""; s.rule.Fields == frame.JSON && json.Unmarshal(text, &inner) == nil {
-		return s.set(open[0], inner, row)
+		return s.set(unfilled[0], inner, row)
 	}
-	return s.set(open[0], string(s.body), row)
+	return s.set(unfilled[0], string(s.body), row)
 }

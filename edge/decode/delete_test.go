@@ -9,8 +9,8 @@ import (
 	"weir/edge/settings"
 )
 
-// A null value deletes the row that the key of its message names.
-func TestDeleted(t *testing.T) {
+// A record with a null value deletes the row that its message key identifies.
+func TestTombstone(t *testing.T) {
 	const one, two = "id bigint, name text not null", "shop text, id bigint, pieces integer"
 	for _, c := range []struct {
 		rule, columns string

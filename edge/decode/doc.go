@@ -1,9 +1,21 @@
-// Package decode makes rows of records: it finds the fields of a record and reads each as the type
-// of its column, as package client reads files.
+// Package decode turns records into rows. A Decoder splits a record into fields (text, regular
+// expression, JSON, CSV or OCMF) and parses each field as the type of its column, by the same rules
+// that apply to loading files. It implements ingest.Decoder.
 //
-//	frame.Rule, settings.Source, client.Schema --> New --> Shape: implements pump.Shape
-//	record --> Shape.Row --> row, or a *record.Bad that names the column
+// New validates the source's frame rule against the relation. After that, no record may stop the
+// source: one that cannot be decoded yields a *record.DecodeError that names the column. The
+// decoder never guesses. An ambiguous value is an error, whose message names the option that
+// resolves the ambiguity.
 //
-// What a rule says is checked against the relation at once; a record never makes it stop. Nothing
-// is guessed: a value with two readings is bad, and names the setting that settles it.
+// # OCMF
+//
+// The meters of charging points sign records in the Open Charge Metering Format:
+//
+//	OCMF|{payload}|{"SD": "3045..."}
+//
+// ParseOCMF parses such a record, and its Verify method checks the signature against the meter's
+// public key. The signature covers the exact bytes between the two bars, so a record is stored as
+// received and never re-encoded. An extra space, or 1.50 in place of 1.5, would invalidate it.
+//
+// The format is described at https://github.com/SAFE-eV/OCMF-Open-Charge-Metering-Format.
 package decode

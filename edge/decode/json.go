@@ -10,34 +10,35 @@ import (
 	"weir/stream/value"
 )
 
-// maxNames is how many names of members are remembered: a sender may make up new ones for ever.
+// maxNames limits the number of cached member names, because a sender can invent new ones
+// indefinitely.
 const maxNames = 1024
 
-// members is a record that is a JSON object.
-type members struct {
-	columns map[string]int // by the name of a member, -1 for one that is passed over
-	usual   []usual        // the members of the last records, by their place: most are alike
+// jsonFormat decodes records that are JSON objects.
+type jsonFormat struct {
+	columns map[string]int // column by member name, or -1 if the member is ignored
+	byIndex []cachedMember // members of earlier records by index; most records are alike
 }
 
-type usual struct {
+type cachedMember struct {
 	name   string
 	column int
 }
 
-func newMembers(*Shape) fields { return &members{columns: map[string]int{}} }
+func newJSONFormat(*Decoder) format { return &jsonFormat{columns: map[string]int{}} }
 
-func (f *members) fill(s *Shape, text string, row []value.Datum) error {
-	if !s.clean {
+func (f *jsonFormat) fill(s *Decoder, text string, row []value.Datum) error {
+	if !s.validText {
 		return &record.Bad{Reason: value.CheckText(text).Msg}
 	}
-	at := space(text, 0)
+	at := skipSpace(text, 0)
 	if at == len(text) || text[at] != '{' {
 		return errNoObject
 	}
-	at = space(text, at+1)
+	at = skipSpace(text, at+1)
 	for n := 0; at == len(text) || text[at] != '}' || n > 0; n++ {
 		end := scanString(text, at)
-		from := colon(text, at)
+		from := skipName(text, at)
 		if from < 0 {
 			return errNoObject
 		}
@@ -51,15 +52,15 @@ func (f *members) fill(s *Shape, text string, row []value.Datum) error {
 		if end = scan(text, from, 1); end < 0 {
 			return errNoObject
 		}
-		if err := f.member(s, n, name, text[from:end], row); err != nil {
+		if err := f.setMember(s, n, name, text[from:end], row); err != nil {
 			return err
 		}
-		if at = space(text, end); at == len(text) || text[at] != ',' {
+		if at = skipSpace(text, end); at == len(text) || text[at] != ',' {
 			break
 		}
-		at = space(text, at+1)
+		at = skipSpace(text, at+1)
 	}
-	if at == len(text) || text[at] != '}' || space(text, at+1) != len(text) {
+	if at == len(text) || text[at] != '}' || skipSpace(text, at+1) != len(text) {
 		return errNoObject
 	}
 	return nil
@@ -67,15 +68,15 @@ func (f *members) fill(s *Shape, text string, row []value.Datum) error {
 
 var errNoObject = &record.Bad{Reason: "the text is not a JSON object"}
 
-// column returns the column for the n-th member, -1 to pass it over.
-func (f *members) column(s *Shape, n int, name string) (int, error) {
-	if n < len(f.usual) && f.usual[n].name == name {
-		return f.usual[n].column, nil
+// column returns the column for the n-th member, or -1 if the member is ignored.
+func (f *jsonFormat) column(s *Decoder, n int, name string) (int, error) {
+	if n < len(f.byIndex) && f.byIndex[n].name == name {
+		return f.byIndex[n].column, nil
 	}
 	c, known := f.columns[name]
 	if !known {
 		var err error
-		if c, err = s.named(name); err != nil {
+		if c, err = s.columnForField(name); err != nil {
 			return -1, err
 		}
 		name = strings.Clone(name)
@@ -83,20 +84,20 @@ func (f *members) column(s *Shape, n int, name string) (int, error) {
 			f.columns[name] = c
 		}
 	}
-	if n == len(f.usual) && n < maxNames {
-		f.usual = append(f.usual, usual{strings.Clone(name), c})
+	if n == len(f.byIndex) && n < maxNames {
+		f.byIndex = append(f.byIndex, cachedMember{strings.Clone(name), c})
 	}
 	return c, nil
 }
 
-// member puts the n-th member into its column.
-func (f *members) member(s *Shape, n int, name, raw string, row []value.Datum) error {
+// setMember stores the value of the n-th member in its column.
+func (f *jsonFormat) setMember(s *Decoder, n int, name, raw string, row []value.Datum) error {
 	c, err := f.column(s, n, name)
 	if err != nil || c < 0 {
 		return err
 	}
 	if s.filled[c] {
-		return s.bad(c, "two members for one column")
+		return s.columnError(c, "two members for one column")
 	}
 	t := s.schema.Types[c]
 	switch {
@@ -112,30 +113,30 @@ func (f *members) member(s *Shape, n int, name, raw string, row []value.Datum) e
 			if text, err = unquote(raw); err != nil {
 				return err
 			}
-			s.clean = value.CheckText(text) == nil // an escape may stand for NUL
+			s.validText = value.CheckText(text) == nil // an escape may encode NUL
 		}
 		return s.set(c, text, row)
-	case moment(t):
+	case isTimestamp(t):
 		return s.set(c, raw, row)
 	case t.Kind == value.Array && raw[0] == '[':
 		s.filled[c] = true
-		d, err := array(s, raw, t.ElemType())
+		d, err := parseArray(s, raw, t.ElemType())
 		if err != nil {
-			return s.bad(c, err.Msg)
+			return s.columnError(c, err.Msg)
 		}
 		row[c] = d
 		return nil
 	}
 	s.filled[c] = true
-	if d, ok := quick(raw, t); ok {
+	if d, ok := parseFast(raw, t); ok {
 		row[c] = d
 		return nil
 	}
 	return s.parse(c, raw, row)
 }
 
-// array reads an array of JSON.
-func array(s *Shape, raw string, elem value.Type) (value.Datum, *value.Error) {
+// parseArray converts a JSON array to an SQL array.
+func parseArray(s *Decoder, raw string, elem value.Type) (value.Datum, *value.Error) {
 	var parts []json.RawMessage
 	if err := json.Unmarshal([]byte(raw), &parts); err != nil {
 		return value.NullDatum, value.Errorf(value.StateBadText, "%v", err)
@@ -161,12 +162,12 @@ func array(s *Shape, raw string, elem value.Type) (value.Datum, *value.Error) {
 	return value.NewArray(elem, elems), nil
 }
 
-// unquote reads a string with escapes.
+// unquote decodes a JSON string that contains escapes.
 func unquote(raw string) (text string, err error) {
 	if err := json.Unmarshal([]byte(raw), &text); err != nil {
 		return "", &record.Bad{Reason: fmt.Sprintf("%.40s: %v", raw, err)}
 	}
-	// Half of a surrogate pair becomes U+FFFD.
+	// encoding/json silently replaces an unpaired surrogate with U+FFFD.
 	if strings.Contains(text, "\ufffd") && strings.Contains(strings.ToLower(raw), `\ud`) {
 		return "", &record.Bad{
 			Reason: fmt.Sprintf("%.40s has half of a surrogate pair, not a character", raw),

@@ -15,9 +15,9 @@ import (
 	"weir/stream/value"
 )
 
-// charged says what columns a signed record of a charging point fills, by their names. The text
-// itself is in column record.
-var charged = map[string]func(r *Record) (string, error){
+// ocmfColumns maps the name of each column that an OCMF record can fill to a function that extracts
+// its value. The column "record" receives the signed text itself.
+var ocmfColumns = map[string]func(r *Record) (string, error){
 	"record":    func(r *Record) (string, error) { return r.Text, nil },
 	"meter":     func(r *Record) (string, error) { return r.Payload.Meter(), nil },
 	"page":      func(r *Record) (string, error) { return r.Payload.Page, nil },
@@ -25,13 +25,13 @@ var charged = map[string]func(r *Record) (string, error){
 	"point":     func(r *Record) (string, error) { return r.Payload.Point, nil },
 	"card":      func(r *Record) (string, error) { return r.Payload.ID, nil },
 	"tariff":    func(r *Record) (string, error) { return r.Payload.Tariff, nil },
-	"began":     func(r *Record) (string, error) { return moments(r, (*Reading).Begins) },
-	"ended":     func(r *Record) (string, error) { return moments(r, (*Reading).Ends) },
+	"began":     func(r *Record) (string, error) { return readingTime(r, (*Reading).Begins) },
+	"ended":     func(r *Record) (string, error) { return readingTime(r, (*Reading).Ends) },
 	"began_kwh": func(r *Record) (string, error) { return kwh(r, (*Reading).Begins) },
 	"ended_kwh": func(r *Record) (string, error) { return kwh(r, (*Reading).Ends) },
 }
 
-func reading(r *Record, is func(*Reading) bool) *Reading {
+func firstReading(r *Record, is func(*Reading) bool) *Reading {
 	for i := range r.Payload.Readings {
 		if is(&r.Payload.Readings[i]) {
 			return &r.Payload.Readings[i]
@@ -40,9 +40,9 @@ func reading(r *Record, is func(*Reading) bool) *Reading {
 	return nil
 }
 
-// moments returns when the first reading of a kind was taken.
-func moments(r *Record, is func(*Reading) bool) (string, error) {
-	one := reading(r, is)
+// readingTime returns the time of the first reading that satisfies is, or "" if there is none.
+func readingTime(r *Record, is func(*Reading) bool) (string, error) {
+	one := firstReading(r, is)
 	if one == nil {
 		return "", nil
 	}
@@ -50,9 +50,9 @@ func moments(r *Record, is func(*Reading) bool) (string, error) {
 	return at.Format(time.RFC3339Nano), err
 }
 
-// kwh returns what the meter showed, with all its digits.
+// kwh returns the value of the first reading that satisfies is, in kWh and without rounding.
 func kwh(r *Record, is func(*Reading) bool) (string, error) {
-	one := reading(r, is)
+	one := firstReading(r, is)
 	if one == nil {
 		return "", nil
 	}
@@ -65,18 +65,19 @@ func kwh(r *Record, is func(*Reading) bool) (string, error) {
 	return "", fmt.Errorf("the unit is %q, not Wh or kWh", one.Unit)
 }
 
-// signed is a record of the Open Charge Metering Format.
-type signed struct {
-	keys    map[string]*Key // by the meter's serial number; nil: signatures are not checked
+// ocmfFormat decodes records in the Open Charge Metering Format.
+type ocmfFormat struct {
+	keys    map[string]*Key // by meter serial number; nil disables signature checks
 	columns []func(r *Record) (string, error)
 }
 
-func newSigned(s *Shape) (fields, error) {
-	f := &signed{columns: make([]func(r *Record) (string, error), len(s.cols))}
+func newOCMFFormat(s *Decoder) (format, error) {
+	f := &ocmfFormat{columns: make([]func(r *Record) (string, error), len(s.cols))}
 	for i, c := range s.cols {
-		if f.columns[i] = charged[c.Name]; f.columns[i] == nil && !s.given(i) && i != s.time {
-			return nil, fmt.Errorf("frame %q fills no column %s of %s: it has %s", s.rule, c.Name,
-				s.schema.Relation.Name, strings.Join(slices.Sorted(maps.Keys(charged)), ", "))
+		if f.columns[i] = ocmfColumns[c.Name]; f.columns[i] == nil && !s.isMetadata(i) && i != s.time {
+			return nil, fmt.Errorf("frame %q cannot fill column %s of %s: the supported columns are %s",
+				s.rule, c.Name,
+				s.schema.Relation.Name, strings.Join(slices.Sorted(maps.Keys(ocmfColumns)), ", "))
 		}
 	}
 	if s.schema.Column("record") < 0 {
@@ -91,7 +92,7 @@ func newSigned(s *Shape) (fields, error) {
 	return f, err
 }
 
-// readKeys reads a file with a meter's serial number and its public key on each line.
+// readKeys reads a file in which each line holds a meter's serial number and its public key.
 func readKeys(path string) (map[string]*Key, error) {
 	data, err := os.ReadFile(path)
 	if err != nil {
@@ -112,7 +113,7 @@ func readKeys(path string) (map[string]*Key, error) {
 	return keys, nil
 }
 
-func (f *signed) fill(s *Shape, text string, row []value.Datum) error {
+func (f *ocmfFormat) fill(s *Decoder, text string, row []value.Datum) error {
 	r, err := ParseOCMF(text)
 	if err != nil {
 		return &record.Bad{Reason: err.Error()}
@@ -123,12 +124,12 @@ func (f *signed) fill(s *Shape, text string, row []value.Datum) error {
 		}
 	}
 	for i, get := range f.columns {
-		if get == nil || s.given(i) {
+		if get == nil || s.isMetadata(i) {
 			continue
 		}
 		text, err := get(r)
 		if err != nil {
-			return s.bad(i, err.Error())
+			return s.columnError(i, err.Error())
 		}
 		if text == "" && !s.cols[i].NotNull {
 			continue
@@ -140,7 +141,7 @@ func (f *signed) fill(s *Shape, text string, row []value.Datum) error {
 	return nil
 }
 
-func (f *signed) check(r *Record) error {
+func (f *ocmfFormat) check(r *Record) error {
 	serial := r.Payload.Meter()
 	key := f.keys[serial]
 	if key == nil {

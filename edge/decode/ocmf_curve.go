@@ -2,26 +2,16 @@ package decode
 
 import "math/big"
 
-// FORMER PACKAGE ocmf reads records of the Open Charge Metering Format, which the meters of
-// charging points sign, and checks their signatures.
-//
-//	OCMF|{...}|{"SD": "3045..."} --> Parse --> Record: the text as it came, and its fields
-//	Record, public key of the meter --> Verify
-//
-// The signature covers the bytes between the two bars. So a record is kept as it came and never
-// written again: another space or 1.50 for 1.5 would make it void.
-//
-// The format is described at https://github.com/SAFE-eV/OCMF-Open-Charge-Metering-Format.
-
-// curve is y² = x³ + ax + b over the numbers below p, with a point g of order n. Meters use curves
-// that the standard library lacks. Signatures are checked only, so nothing here is secret, and time
-// may depend on it.
+// curve is the elliptic curve y² = x³ + ax + b modulo p, with a generator g of order n. It exists
+// because meters use curves that the standard library lacks. The arithmetic is not constant-time,
+// which is safe because it only verifies signatures and handles no secrets.
 type curve struct {
 	name               string
 	p, a, b, n, gx, gy *big.Int
 }
 
-// curves are by the object identifier in a public key. Their numbers are those of OpenSSL 3.
+// curves maps the object identifier in a public key to its curve. The parameters are taken from
+// OpenSSL 3.
 var curves = map[string]*curve{
 	"1.3.132.0.31": newCurve("secp192k1",
 		"fffffffffffffffffffffffffffffffffffffffeffffee37",
@@ -93,11 +83,11 @@ func newCurve(name string, numbers ...string) *curve {
 	return &curve{name: name, p: n[0], a: n[1], b: n[2], n: n[3], gx: n[4], gy: n[5]}
 }
 
-// point is one of a curve; x is nil at infinity.
+// point is a curve point in affine coordinates. x is nil for the point at infinity.
 type point struct{ x, y *big.Int }
 
-// has reports whether a point lies on the curve.
-func (c *curve) has(q point) bool {
+// contains reports whether q is on the curve.
+func (c *curve) contains(q point) bool {
 	if q.x.Cmp(c.p) >= 0 || q.y.Cmp(c.p) >= 0 {
 		return false
 	}
@@ -108,7 +98,7 @@ func (c *curve) has(q point) bool {
 	return left.Mod(left, c.p).Cmp(right) == 0
 }
 
-// add adds two points.
+// add returns the sum of two points.
 func (c *curve) add(q, r point) point {
 	if q.x == nil {
 		return r
@@ -116,18 +106,18 @@ func (c *curve) add(q, r point) point {
 	if r.x == nil {
 		return q
 	}
-	over, under := new(big.Int), new(big.Int)
+	numerator, denominator := new(big.Int), new(big.Int)
 	if q.x.Cmp(r.x) == 0 {
-		if under.Add(q.y, r.y).Mod(under, c.p).Sign() == 0 {
+		if denominator.Add(q.y, r.y).Mod(denominator, c.p).Sign() == 0 {
 			return point{}
 		}
-		over.Mul(q.x, q.x)
-		over.Add(over.Mul(over, big.NewInt(3)), c.a)
+		numerator.Mul(q.x, q.x)
+		numerator.Add(numerator.Mul(numerator, big.NewInt(3)), c.a)
 	} else {
-		over.Sub(r.y, q.y)
-		under.Sub(r.x, q.x).Mod(under, c.p)
+		numerator.Sub(r.y, q.y)
+		denominator.Sub(r.x, q.x).Mod(denominator, c.p)
 	}
-	slope := over.Mul(over, under.ModInverse(under, c.p))
+	slope := numerator.Mul(numerator, denominator.ModInverse(denominator, c.p))
 	slope.Mod(slope, c.p)
 	x := new(big.Int).Mul(slope, slope)
 	x.Mod(x.Sub(x.Sub(x, q.x), r.x), c.p)
@@ -136,7 +126,7 @@ func (c *curve) add(q, r point) point {
 	return point{x, y}
 }
 
-// verify checks a signature of ECDSA (FIPS 186-5, 6.4.2).
+// verify checks an ECDSA signature (FIPS 186-5, 6.4.2).
 func (c *curve) verify(q point, hash []byte, r, s *big.Int) bool {
 	if r.Sign() <= 0 || s.Sign() <= 0 || r.Cmp(c.n) >= 0 || s.Cmp(c.n) >= 0 {
 		return false

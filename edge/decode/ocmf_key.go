@@ -19,15 +19,15 @@ import (
 
 // Key is the public key of a meter.
 type Key struct {
-	standard *ecdsa.PublicKey // set for the curves of the standard library
+	standard *ecdsa.PublicKey // set if the standard library supports the curve
 	curve    *curve
 	point    point
 }
 
-// ParseKey reads a public key as meters and registers show it: DER, in hexadecimal digits with or
-// without spaces, or in base64.
+// ParseKey parses a public key in the form in which meters and key registries display it: DER,
+// encoded in base64 or in hexadecimal with optional spaces.
 func ParseKey(text string) (*Key, error) {
-	der, err := binary(text)
+	der, err := decodeHexOrBase64(text)
 	if err != nil {
 		return nil, fmt.Errorf("the public key is neither hexadecimal nor base64: %.40q", text)
 	}
@@ -53,14 +53,14 @@ func ParseKey(text string) (*Key, error) {
 		return nil, errors.New("the public key is not an uncompressed point")
 	}
 	q := point{new(big.Int).SetBytes(raw[1 : 1+size]), new(big.Int).SetBytes(raw[1+size:])}
-	if !c.has(q) {
+	if !c.contains(q) {
 		return nil, fmt.Errorf("the public key is not a point of the curve %s", c.name)
 	}
 	return &Key{curve: c, point: q}, nil
 }
 
-// binary reads hexadecimal digits or base64.
-func binary(text string) ([]byte, error) {
+// decodeHexOrBase64 decodes hexadecimal or base64 text, ignoring white space.
+func decodeHexOrBase64(text string) ([]byte, error) {
 	text = strings.Join(strings.Fields(text), "")
 	if b, err := hex.DecodeString(text); err == nil {
 		return b, nil
@@ -68,11 +68,11 @@ func binary(text string) ([]byte, error) {
 	return base64.StdEncoding.DecodeString(text)
 }
 
-// errSignature is the error of a record that a key has not signed as it is.
+// errSignature reports that a record's signature is not valid for the key.
 var errSignature = errors.New("the signature does not match: the record was altered, or another " +
 	"meter signed it")
 
-// Verify checks that a key has signed a record.
+// Verify checks the record's signature against k.
 func (r *Record) Verify(k *Key) error {
 	hash := crypto.SHA256
 	switch {
@@ -101,13 +101,13 @@ func (r *Record) Verify(k *Key) error {
 	return nil
 }
 
-// numbers reads the two numbers of a signature. Some meters leave out the zero that DER wants in
-// front of a number whose first bit is set, so both are read without a sign.
+// numbers parses the two integers of an ECDSA signature. Both are read as unsigned, because some
+// meters omit the leading zero that DER requires when the high bit is set.
 func (s *Signature) numbers() (r, t *big.Int, err error) {
 	if s.Type != "" && s.Type != "application/x-der" {
 		return nil, nil, fmt.Errorf("the signature has the unknown type %q", s.Type)
 	}
-	der, err := binary(s.Data)
+	der, err := decodeHexOrBase64(s.Data)
 	if s.Encoding == "base64" {
 		der, err = base64.StdEncoding.DecodeString(s.Data)
 	}
@@ -121,10 +121,10 @@ func (s *Signature) numbers() (r, t *big.Int, err error) {
 	return new(big.Int).SetBytes(pair.R.Bytes), new(big.Int).SetBytes(pair.S.Bytes), nil
 }
 
-// Sign makes a record of a payload, as a meter does.
+// Sign signs a payload as a meter would, and returns the complete record.
 func Sign(payload string, key *ecdsa.PrivateKey) (string, error) {
 	if strings.Contains(payload, "|") || key.Curve != elliptic.P256() {
-		return "", errors.New("a payload has no bars, and the key is on P-256")
+		return "", errors.New("the payload must not contain |, and the key must be on the curve P-256")
 	}
 	h := crypto.SHA256.New()
 	h.Write([]byte(payload))

@@ -8,22 +8,24 @@ import (
 	"time"
 )
 
-// maxRecord is the longest record in bytes. Those of meters have about 1,000.
+// maxRecord is the maximum size of an OCMF record in bytes. Real records are about 1,000 bytes
+// long.
 const maxRecord = 64 << 10
 
-// Record is a signed record. Fields that it lacks are empty.
+// Record is a parsed OCMF record. Absent fields are empty.
 type Record struct {
-	Text    string // as it came
-	signed  string // of it what the signature covers
+	Text    string // the record as received
+	signed  string // the part of Text that the signature covers
 	Payload Payload
 	Sig     Signature
 }
 
-// Payload is what a meter says, as far as it is asked for. Its fields are named as in the format.
+// Payload holds the fields of the signed payload that the decoder uses. The JSON names are defined
+// by OCMF.
 type Payload struct {
 	Gateway       string    `json:"GI"`
 	GatewaySerial string    `json:"GS"`
-	Page          string    `json:"PG"` // T12: the twelfth record of a transaction
+	Page          string    `json:"PG"` // pagination; T12 is the twelfth transaction record
 	MeterSerial   string    `json:"MS"`
 	ID            string    `json:"ID"`
 	Point         string    `json:"CI"`
@@ -31,15 +33,16 @@ type Payload struct {
 	Readings      []Reading `json:"RD"`
 }
 
-// Reading is one of a register. What a record leaves out is that of the reading before.
+// Reading is one reading of a meter register. An omitted time, reason or unit is inherited from the
+// previous reading.
 type Reading struct {
 	Time   string      `json:"TM"` // 2018-07-24T13:22:04,000+0200 S
-	Reason string      `json:"TX"` // B for the beginning of a transaction, E, L, R, A, P for its end
+	Reason string      `json:"TX"` // B begins a transaction; E, L, R, A and P end it
 	Value  json.Number `json:"RV"`
 	Unit   string      `json:"RU"`
 }
 
-// Signature is how a record is signed.
+// Signature is the signature section of an OCMF record.
 type Signature struct {
 	Algorithm string `json:"SA"`
 	Encoding  string `json:"SE"`
@@ -47,20 +50,20 @@ type Signature struct {
 	Data      string `json:"SD"`
 }
 
-// ParseOCMF reads a record.
+// ParseOCMF parses an OCMF record without verifying its signature.
 func ParseOCMF(text string) (*Record, error) {
 	if len(text) > maxRecord {
 		return nil, fmt.Errorf("the record has more than %d bytes", maxRecord)
 	}
 	parts := strings.Split(strings.TrimSpace(text), "|")
 	if len(parts) != 3 || parts[0] != "OCMF" {
-		return nil, fmt.Errorf("no record of the form OCMF|{...}|{...}: %.40q", text)
+		return nil, fmt.Errorf("not a record of the form OCMF|{...}|{...}: %.40q", text)
 	}
 	r := &Record{Text: text, signed: parts[1]}
 	if err := json.Unmarshal([]byte(parts[1]), &r.Payload); err != nil {
 		return nil, fmt.Errorf("the payload: %w", err)
 	}
-	if err := oneMeter(parts[1]); err != nil {
+	if err := checkMeterKeys(parts[1]); err != nil {
 		return nil, err
 	}
 	if err := json.Unmarshal([]byte(parts[2]), &r.Sig); err != nil {
@@ -73,9 +76,10 @@ func ParseOCMF(text string) (*Record, error) {
 	return r, nil
 }
 
-// oneMeter refuses a payload that names its meter in other letters too. They are the same to
-// encoding/json but not to SQL: one meter could sign what another has to answer for.
-func oneMeter(payload string) error {
+// checkMeterKeys rejects a payload that spells the member MS or GS in a different case.
+// encoding/json matches names case-insensitively and SQL does not, so one meter could otherwise
+// sign a record that is attributed to another.
+func checkMeterKeys(payload string) error {
 	var members map[string]json.RawMessage
 	if err := json.Unmarshal([]byte(payload), &members); err != nil {
 		return fmt.Errorf("the payload: %w", err)
@@ -102,21 +106,21 @@ func (r *Reading) inherit(before *Reading) {
 	}
 }
 
-// At is when a reading was taken.
+// At returns the time at which the reading was taken.
 func (r *Reading) At() (time.Time, error) {
-	text, _, _ := strings.Cut(r.Time, " ") // behind it how well the clock is set
+	text, _, _ := strings.Cut(r.Time, " ") // drop the clock's synchronisation status
 	return time.Parse("2006-01-02T15:04:05,000-0700", text)
 }
 
-// Begins reports whether a transaction begins with a reading, Ends whether it ends.
+// Begins reports whether the reading is the first of a charging transaction.
 func (r *Reading) Begins() bool { return r.Reason == "B" }
 
-// Ends is explained at Begins.
+// Ends reports whether the reading is the last of a charging transaction.
 func (r *Reading) Ends() bool {
 	return slices.Contains([]string{"E", "L", "R", "A", "P"}, r.Reason)
 }
 
-// Meter is the serial number by which the public key is known.
+// Meter returns the serial number that identifies the record's public key.
 func (p *Payload) Meter() string {
 	if p.MeterSerial != "" {
 		return p.MeterSerial

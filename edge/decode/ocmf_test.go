@@ -10,7 +10,7 @@ import (
 	"weir/edge/settings"
 )
 
-// Records of real meters become rows, and not with another value.
+// Records from real meters decode to rows, unless a value has been altered.
 func TestSignedRecords(t *testing.T) {
 	data, err := os.ReadFile("../../testnet/demo/meters.txt")
 	if err != nil {

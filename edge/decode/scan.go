@@ -2,11 +2,11 @@ package decode
 
 import "strings"
 
-// maxDepth is how deep values of JSON may be nested, as in encoding/json.
+// maxDepth is the maximum nesting depth of JSON values, the same as in encoding/json.
 const maxDepth = 10_000
 
-// space returns where the next text behind white space begins.
-func space(text string, at int) int {
+// skipSpace returns the index of the first byte at or after at that is not white space.
+func skipSpace(text string, at int) int {
 	for ; at < len(text); at++ {
 		if c := text[at]; c != ' ' && c != '\n' && c != '\t' && c != '\r' {
 			break
@@ -15,7 +15,7 @@ func space(text string, at int) int {
 	return at
 }
 
-// scan returns where the value of JSON ends that begins at a place, -1 if there is none.
+// scan returns the end of the JSON value that starts at index at, or -1 if it is not valid.
 func scan(text string, at, depth int) int {
 	if at >= len(text) || depth > maxDepth {
 		return -1
@@ -26,16 +26,16 @@ func scan(text string, at, depth int) int {
 	case '{', '[':
 		return scanNested(text, at, depth, c == '{')
 	case 't':
-		return word(text, at, "true")
+		return scanLiteral(text, at, "true")
 	case 'f':
-		return word(text, at, "false")
+		return scanLiteral(text, at, "false")
 	case 'n':
-		return word(text, at, "null")
+		return scanLiteral(text, at, "null")
 	}
 	return scanNumber(text, at)
 }
 
-func word(text string, at int, w string) int {
+func scanLiteral(text string, at int, w string) int {
 	if strings.HasPrefix(text[at:], w) {
 		return at + len(w)
 	}
@@ -68,39 +68,40 @@ func scanString(text string, at int) int {
 }
 
 func scanNested(text string, at, depth int, object bool) int {
-	end := text[at] + 2 // ] follows [ by two, and } follows {
-	if at = space(text, at+1); at < len(text) && text[at] == end {
+	end := text[at] + 2 // in ASCII, '['+2 is ']' and '{'+2 is '}'
+	if at = skipSpace(text, at+1); at < len(text) && text[at] == end {
 		return at + 1
 	}
 	for {
 		if object {
-			if at = colon(text, at); at < 0 {
+			if at = skipName(text, at); at < 0 {
 				return -1
 			}
 		}
 		if at = scan(text, at, depth+1); at < 0 {
 			return -1
 		}
-		at = space(text, at)
+		at = skipSpace(text, at)
 		switch {
 		case at == len(text) || text[at] != ',' && text[at] != end:
 			return -1
 		case text[at] == end:
 			return at + 1
 		}
-		at = space(text, at+1)
+		at = skipSpace(text, at+1)
 	}
 }
 
-// colon passes over the name of a member and its colon.
-func colon(text string, at int) int {
+// skipName skips a member's name and the colon after it. It returns the index of the value, or -1
+// on a syntax error.
+func skipName(text string, at int) int {
 	if at = scanString(text, at); at < 0 {
 		return -1
 	}
-	if at = space(text, at); at == len(text) || text[at] != ':' {
+	if at = skipSpace(text, at); at == len(text) || text[at] != ':' {
 		return -1
 	}
-	return space(text, at+1)
+	return skipSpace(text, at+1)
 }
 
 func scanNumber(text string, at int) int {

@@ -10,14 +10,14 @@ import (
 	"weir/stream/value"
 )
 
-// text is a record in one column, as it is.
-type text struct{ column int }
+// textFormat stores the entire record in one column.
+type textFormat struct{ column int }
 
-func newText(s *Shape) (fields, error) {
+func newTextFormat(s *Decoder) (format, error) {
 	var free []string
-	f := text{}
+	f := textFormat{}
 	for i, c := range s.cols {
-		if !s.given(i) && i != s.time {
+		if !s.isMetadata(i) && i != s.time {
 			f.column, free = i, append(free, c.Name)
 		}
 	}
@@ -29,7 +29,7 @@ func newText(s *Shape) (fields, error) {
 		len(free), strings.Join(free, ", "))
 }
 
-func (f text) fill(s *Shape, text string, row []value.Datum) error {
+func (f textFormat) fill(s *Decoder, text string, row []value.Datum) error {
 	if s.schema.Types[f.column].Kind != value.Bytea {
 		return s.set(f.column, text, row)
 	}
@@ -38,18 +38,18 @@ func (f text) fill(s *Shape, text string, row []value.Datum) error {
 	return nil
 }
 
-// pattern finds the columns by the groups of a regular expression.
-type pattern struct {
+// patternFormat fills columns from the named groups of a regular expression.
+type patternFormat struct {
 	re      *regexp.Regexp
-	columns []int // per group, -1 for none
+	columns []int // column of each group, or -1 for none
 }
 
-func newPattern(s *Shape, match string) (fields, error) {
+func newPatternFormat(s *Decoder, match string) (format, error) {
 	re, err := regexp.Compile(match)
 	if err != nil {
 		return nil, fmt.Errorf("match: %w", err)
 	}
-	f := &pattern{re: re, columns: make([]int, re.NumSubexp()+1)}
+	f := &patternFormat{re: re, columns: make([]int, re.NumSubexp()+1)}
 	named := false
 	for i, name := range re.SubexpNames() {
 		f.columns[i] = -1
@@ -57,7 +57,7 @@ func newPattern(s *Shape, match string) (fields, error) {
 			continue
 		}
 		named = true
-		if f.columns[i], err = s.named(name); err != nil {
+		if f.columns[i], err = s.columnForField(name); err != nil {
 			return nil, errors.New("match: group " + err.Error())
 		}
 	}
@@ -67,16 +67,16 @@ func newPattern(s *Shape, match string) (fields, error) {
 	return f, nil
 }
 
-func (f *pattern) fill(s *Shape, text string, row []value.Datum) error {
+func (f *patternFormat) fill(s *Decoder, text string, row []value.Datum) error {
 	at := f.re.FindStringSubmatchIndex(text)
 	if at == nil {
-		return &record.Bad{Reason: "the text is not what match describes"}
+		return &record.Bad{Reason: "the text does not match the regular expression in match"}
 	}
 	for i, c := range f.columns {
 		if c < 0 {
 			continue
 		}
-		if at[2*i] < 0 { // a group that took no part is NULL
+		if at[2*i] < 0 { // an unmatched optional group yields NULL
 			s.filled[c] = true
 			continue
 		}

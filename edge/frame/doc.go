@@ -1,10 +1,14 @@
-// Package frame cuts bytes into records, and says how the fields of a record are written.
+// Package frame splits a byte stream into records (frames), and parses the frame setting of a
+// source.
 //
-//	"fixed=24", "csv separator=;" --> Parse --> Rule --> Cutter
-//	bytes, and quiet between them --> Cutter --> frames, and what is torn
+// Parse turns a setting such as "fixed=24" or "csv separator=;" into a Rule, which specifies both
+// the framing and the record format. A Splitter applies the framing. It consumes bytes and
+// notifications of silence, and emits frames.
 //
-// The frames are the same however the bytes arrive in pieces. All bytes are given, but for those
-// that end a frame: what is not a whole frame is torn, and says why.
+// The frames do not depend on how the input is divided into chunks. Every byte except the
+// delimiters is emitted; bytes that do not form a complete frame are emitted as an incomplete
+// frame, with the cause.
 //
-// It opens nothing, keeps no clock and starts no goroutine: who reads a line says when it is quiet.
+// The package must never open anything, read a clock or start a goroutine. The caller detects
+// silence and reports it by calling Splitter.Idle.
 package frame

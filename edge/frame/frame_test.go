@@ -8,20 +8,20 @@ import (
 	"time"
 )
 
-// frames cuts data in pieces of at most size bytes, with quiet where there is a |, and the stream's
-// end behind them.
+// frames feeds data to a Splitter in chunks of at most size bytes and then ends the stream. A | in
+// data represents a silence.
 func frames(t testing.TB, rule, data string, size int) string {
 	r, err := Parse(rule)
 	if err != nil {
 		t.Fatal(err)
 	}
 	var b strings.Builder
-	c := r.Cutter(time.Millisecond, func(f Frame) {
+	c := r.NewSplitter(time.Millisecond, func(f Frame) {
 		if len(f.Body) > 100 {
 			f.Body = fmt.Appendf(nil, "%d bytes", len(f.Body))
 		}
 		fmt.Fprintf(&b, "%s", f.Body)
-		if f.Torn != "" {
+		if f.Incomplete != "" {
 			b.WriteString("!")
 		}
 		b.WriteString(";")
@@ -67,15 +67,15 @@ func TestFrames(t *testing.T) {
 
 func TestBrokenStream(t *testing.T) {
 	var got []Frame
-	c := Rule{}.Cutter(0, func(f Frame) { got = append(got, f) })
+	c := Rule{}.NewSplitter(0, func(f Frame) { got = append(got, f) })
 	c.Add([]byte("12.5 k"))
 	c.End(true)
-	if len(got) != 1 || got[0].Torn == "" || got[0].Record(time.Now()).Gap == nil {
+	if len(got) != 1 || got[0].Incomplete == "" || got[0].Record(time.Now()).Gap == nil {
 		t.Errorf("half a line of a broken connection became %q", got)
 	}
 }
 
-func TestQuiet(t *testing.T) {
+func TestIdleTimeout(t *testing.T) {
 	for _, c := range []struct {
 		rule       string
 		char, want time.Duration
@@ -88,7 +88,7 @@ func TestQuiet(t *testing.T) {
 		{"fixed=2", 0, time.Second},
 	} {
 		r, err := Parse(c.rule)
-		if got := r.Cutter(c.char, nil).Quiet(); err != nil || got != c.want {
+		if got := r.NewSplitter(c.char, nil).IdleTimeout(); err != nil || got != c.want {
 			t.Errorf("%s, characters of %v: quiet is %v, want %v: %v", c.rule, c.char, got, c.want, err)
 		}
 	}
@@ -120,8 +120,9 @@ func TestRules(t *testing.T) {
 	}
 }
 
-// FuzzCutter checks that frames do not depend on how the bytes arrive, and that no byte is lost.
-func FuzzCutter(f *testing.F) {
+// FuzzSplitter checks that frames do not depend on how the input is chunked, and that no byte is
+// lost.
+func FuzzSplitter(f *testing.F) {
 	for i, in := range []string{"a\r\nb\n", "ab##c#d###", "abcdefgh", "\x00\x01a\x00\xff", "x|y"} {
 		f.Add(uint8(i), []byte(in), uint8(2))
 	}
@@ -132,8 +133,8 @@ func FuzzCutter(f *testing.F) {
 			t.Fatal(err)
 		}
 		run := func(size int) (all []byte, bodies int) {
-			c := r.Cutter(time.Millisecond, func(f Frame) {
-				all = append(append(append(all, f.Body...), 0xff), f.Torn...)
+			c := r.NewSplitter(time.Millisecond, func(f Frame) {
+				all = append(append(append(all, f.Body...), 0xff), f.Incomplete...)
 				bodies += len(f.Body)
 			})
 			for n, part := range bytes.Split(data, []byte("|")) {
@@ -153,7 +154,7 @@ func FuzzCutter(f *testing.F) {
 			t.Errorf("%s: %q in pieces of %d: %q, else %q", r, data, int(size)+1, parts, whole)
 		}
 		ends := 0
-		switch r.Cut {
+		switch r.Framing {
 		case Line:
 			ends = bytes.Count(data, []byte("\n")) + bytes.Count(data, []byte("\r"))
 		case Delim:

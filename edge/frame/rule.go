@@ -7,82 +7,83 @@ import (
 	"time"
 )
 
-// MaxFrame is the longest frame in bytes.
+// MaxFrame is the maximum size of a frame in bytes.
 const MaxFrame = 64 << 10
 
-// Cut is how a stream of bytes becomes frames.
-type Cut string
+// Framing specifies how a byte stream is split into frames.
+type Framing string
 
-// The cuts. Messages of queues and datagrams are frames already, and need none.
+// The framings. Queue messages and datagrams are already separate records and need none.
 const (
-	Line   Cut = "line"   // ends with LF, CR or both; empty ones are passed over
-	Delim  Cut = "delim"  // ends with Rule.Delim
-	Fixed  Cut = "fixed"  // has Rule.Size bytes
-	Length Cut = "length" // says its length, see Rule.Length
-	Idle   Cut = "idle"   // ends when nothing comes for a while
-	None   Cut = "none"   // each piece is a frame, as it comes
+	Line   Framing = "line"   // ends at LF, CR or CRLF; empty lines are skipped
+	Delim  Framing = "delim"  // ends at Rule.Delim
+	Fixed  Framing = "fixed"  // is Rule.Size bytes long
+	Length Framing = "length" // contains a length field; see Rule.Length
+	Idle   Framing = "idle"   // ends after a silence
+	None   Framing = "none"   // each chunk of input is a frame
 )
 
-// Fields is how the fields of a frame are written.
-type Fields string
+// Format specifies how the fields of a record are encoded.
+type Format string
 
-// The ways. Without one a frame is text, or what Source.Match finds in it.
+// The formats. The default is text, which settings.Source.Match may split into fields.
 const (
-	Text Fields = "text" // one column has it all
-	JSON Fields = "json" // an object with columns as members
-	CSV  Fields = "csv"
-	OCMF Fields = "ocmf" // a signed record of a charging point
+	Text Format = "text" // the entire record goes into one column
+	JSON Format = "json" // an object with one member per column
+	CSV  Format = "csv"
+	OCMF Format = "ocmf" // a signed record from a charging point
 )
 
-// LengthAt is where a frame says how long it is.
-type LengthAt struct {
-	At, Size int    // bytes before the length, and of it: 1, 2 or 4
-	Order    string // big or little: which byte is first
-	Add      int    // bytes that the length does not count
+// LengthField describes the field of a frame that holds its length.
+type LengthField struct {
+	At, Size int    // offset and width (1, 2 or 4) of the field in bytes
+	Order    string // byte order: big or little
+	Add      int    // added to the field's value to get the frame size
 }
 
-// Rule is a setting such as "line", "fixed=24" or "json ignore=note time=ts". The zero Rule cuts
-// lines.
+// Rule is a parsed frame setting, such as "line", "fixed=24" or "json ignore=note". The zero Rule
+// splits lines.
 type Rule struct {
-	Cut    Cut
-	Delim  string
-	Size   int
-	Length LengthAt
-	// Chars and Quiet are how long nothing comes between frames, in characters or as a time.
+	Framing Framing
+	Delim   string
+	Size    int
+	Length  LengthField
+	// Chars and Quiet specify the silence between frames, in character times or as a duration.
 	Chars float64
 	Quiet time.Duration
 
-	Fields    Fields
-	Separator byte     // of CSV
-	Columns   []string // of CSV, in the order of the fields
-	Ignore    []string // members and fields that are passed over; * for all that no column has
-	Null      []string // texts that stand for NULL
-	Decimal   string   // . or ,
-	Dates     string   // dmy, mdy or ymd
-	Zone      string   // of times that name none
-	Epoch     string   // s, ms or us: times are numbers of these since 1970
-	Keys      string   // of OCMF: a file with the public keys of meters; empty: none is checked
-	// Key, Partition and Offset are the columns for what a queue says of a message.
+	Fields    Format
+	Separator byte     // CSV field separator
+	Columns   []string // CSV column names, in field order
+	Ignore    []string // fields to ignore; * ignores all without a matching column
+	Null      []string // strings that represent NULL
+	Decimal   string   // decimal mark: . or ,
+	Dates     string   // date order: dmy, mdy or ymd
+	Zone      string   // time zone of timestamps that specify none
+	Epoch     string   // s, ms or us: timestamps are Unix times in this unit
+	Keys      string   // OCMF: file of meter public keys; empty disables verification
+	// Key, Partition and Offset name the columns that receive the metadata of a queue message.
 	Key, Partition, Offset string
 
 	text string
 }
 
-// Parse reads a rule: words between spaces. In values \n, \r, \t, \\ and \x03 stand for characters.
+// Parse parses a rule, which consists of space-separated words. Values may contain the escapes \n,
+// \r, \t and \\, and hexadecimal escapes such as \x03.
 func Parse(text string) (r Rule, err error) {
 	r.text = text
 	for _, word := range strings.Split(text, " ") {
 		if word == "" {
 			continue
 		}
-		name, v, given := strings.Cut(word, "=")
+		name, v, hasValue := strings.Cut(word, "=")
 		if strings.ContainsRune(v, '\\') {
 			if v, err = strconv.Unquote(`"` + strings.ReplaceAll(v, `"`, `\"`) + `"`); err != nil {
 				return r, fmt.Errorf("frame %q: %s has an unknown escape: use \\n, \\r, \\t, \\\\ or "+
 					"\\x03", text, name)
 			}
 		}
-		if err := r.set(name, v, given); err != nil {
+		if err := r.set(name, v, hasValue); err != nil {
 			return r, fmt.Errorf("frame %q: %w", text, err)
 		}
 	}
@@ -101,12 +102,12 @@ func (r *Rule) UnmarshalText(text []byte) (err error) {
 // MarshalText implements encoding.TextMarshaler.
 func (r Rule) MarshalText() ([]byte, error) { return []byte(r.text), nil }
 
-// String is the rule as it was written.
+// String returns the text from which the rule was parsed.
 func (r Rule) String() string { return r.text }
 
-// set takes one word.
-func (r *Rule) set(name, v string, given bool) (err error) {
-	if plain := Fields(name); !given {
+// set applies one word of a rule. hasValue is true if the word contains "=".
+func (r *Rule) set(name, v string, hasValue bool) (err error) {
+	if plain := Format(name); !hasValue {
 		switch plain {
 		case Text, JSON, CSV, OCMF:
 			if r.Fields != "" {
@@ -116,12 +117,12 @@ func (r *Rule) set(name, v string, given bool) (err error) {
 			return nil
 		}
 	}
-	switch cut := Cut(name); cut {
+	switch cut := Framing(name); cut {
 	case Line, None, Length:
-		if given {
+		if hasValue {
 			return fmt.Errorf("%s takes no value", name)
 		}
-		return r.cut(cut)
+		return r.setFraming(cut)
 	case Delim, Fixed:
 		if v == "" {
 			return fmt.Errorf("%s needs a value, such as delim=\\x03 or fixed=24", name)
@@ -133,23 +134,23 @@ func (r *Rule) set(name, v string, given bool) (err error) {
 		if err != nil {
 			return err
 		}
-		return r.cut(cut)
+		return r.setFraming(cut)
 	case Idle:
-		return r.idle(v)
+		return r.parseIdle(v)
 	}
 	return r.option(name, v)
 }
 
-func (r *Rule) cut(c Cut) error {
-	if r.Cut != "" && r.Cut != c {
-		return fmt.Errorf("%s and %s exclude each other", r.Cut, c)
+func (r *Rule) setFraming(c Framing) error {
+	if r.Framing != "" && r.Framing != c {
+		return fmt.Errorf("%s and %s exclude each other", r.Framing, c)
 	}
-	r.Cut = c
+	r.Framing = c
 	return nil
 }
 
-// idle reads 3.5c or 50ms.
-func (r *Rule) idle(v string) (err error) {
+// parseIdle parses a silence such as 3.5c or 50ms.
+func (r *Rule) parseIdle(v string) (err error) {
 	if chars, ok := strings.CutSuffix(v, "c"); ok {
 		r.Chars, err = strconv.ParseFloat(chars, 64)
 		if err == nil && r.Chars >= 1 && r.Chars <= 1000 {
@@ -163,7 +164,7 @@ func (r *Rule) idle(v string) (err error) {
 		"from 1ms to 1h such as 50ms, not %q", v)
 }
 
-// option takes a word that has a value.
+// option applies a word of the form name=value.
 func (r *Rule) option(name, v string) (err error) {
 	texts := map[string]*string{
 		"order": &r.Length.Order, "decimal": &r.Decimal, "dates": &r.Dates, "zone": &r.Zone,
@@ -206,16 +207,16 @@ func number(name, v string, least, most int) (int, error) {
 	return n, nil
 }
 
-// check completes a rule and refuses what does not go together.
+// check fills in defaults and rejects incompatible options.
 func (r *Rule) check() error {
 	l := &r.Length
 	switch {
-	case r.Cut == "" && (r.Chars > 0 || r.Quiet > 0):
-		r.Cut = Idle
-	case r.Cut == "":
-		r.Cut = Line
+	case r.Framing == "" && (r.Chars > 0 || r.Quiet > 0):
+		r.Framing = Idle
+	case r.Framing == "":
+		r.Framing = Line
 	}
-	if r.Cut == Length {
+	if r.Framing == Length {
 		if l.Size == 0 {
 			l.Size = 2
 		}
@@ -224,13 +225,14 @@ func (r *Rule) check() error {
 		}
 	}
 	switch {
-	case (r.Chars > 0 || r.Quiet > 0) && r.Cut != Idle && r.Cut != Fixed && r.Cut != Length:
-		return fmt.Errorf("idle stands alone, or with fixed or length, not with %s", r.Cut)
-	case r.Cut != Length && *l != LengthAt{}:
+	case (r.Chars > 0 || r.Quiet > 0) && r.Framing != Idle && r.Framing != Fixed &&
+		r.Framing != Length:
+		return fmt.Errorf("idle can be used alone or with fixed or length, not with %s", r.Framing)
+	case r.Framing != Length && *l != LengthField{}:
 		return fmt.Errorf("at, size, order and add belong to length")
-	case r.Cut == Length && l.Size == 3:
+	case r.Framing == Length && l.Size == 3:
 		return fmt.Errorf("size must be 1, 2 or 4")
-	case r.Cut == Length && l.Order != "big" && l.Order != "little":
+	case r.Framing == Length && l.Order != "big" && l.Order != "little":
 		return fmt.Errorf("order must be big or little, not %q", l.Order)
 	case r.Epoch != "" && r.Epoch != "s" && r.Epoch != "ms" && r.Epoch != "us":
 		return fmt.Errorf("epoch must be s, ms or us, not %q", r.Epoch)

@@ -15,59 +15,63 @@ import (
 	"weir/edge/record"
 )
 
-// FORMER PACKAGE aside keeps the records that are no rows, with their bytes and the cause, so that
-// somebody can look at them, mend the settings and send them again.
-//
-// A record that was read twice, because the gateway was killed, stands there once. A file is
-// bounded: when it is full it replaces the older one beside it.
+// maxDeadLetterFile is the maximum size of a dead-letter file in bytes. Each source has up to two
+// files.
+const maxDeadLetterFile = 32 << 20
 
-// maxFile is how long a file may become. There are two for each source.
-const maxFile = 32 << 20
-
-// entry is a line of the file.
-type entry struct {
-	To     string    `json:"to"`     // the relation
-	Source string    `json:"source"` // what was read, as positions name it
-	Next   int64     `json:"next"`   // the place behind the record there
+// deadLetter is one line of a dead-letter file.
+type deadLetter struct {
+	To     string    `json:"to"`     // target relation
+	Source string    `json:"source"` // source ID, as used in positions
+	Next   int64     `json:"next"`   // source position after the record
 	At     time.Time `json:"at"`
 	Cause  string    `json:"cause"`
 	Text   string    `json:"text,omitempty"`
-	Bytes  []byte    `json:"base64,omitempty"` // instead of Text if that is none
+	Bytes  []byte    `json:"base64,omitempty"` // replaces Text if the body is not UTF-8
 	Key    []byte    `json:"key_base64,omitempty"`
 }
 
-// place is a relation and what is read for it.
-type place struct{ to, source string }
+// deadLetterKey identifies a source and the relation that it is written to.
+type deadLetterKey struct{ to, source string }
 
-// file keeps the bad records of a source. Several goroutines may use it.
-type file struct {
+// deadLetterFile stores the records of a source that could not become rows, with their bytes and
+// the cause, so that an operator can inspect them, correct the settings and resend them. It is safe
+// for concurrent use.
+//
+// A record that is read again after a crash is stored only once. When the file reaches its maximum
+// size, it is rotated and replaces the previous file.
+type deadLetterFile struct {
 	path string
 	max  int64
 
 	mu   sync.Mutex
 	file *os.File
 	size int64
-	last map[place]int64 // Next of the last record of each
+	last map[deadLetterKey]int64 // Next of the latest dead letter for each key
 }
 
-// openDeadLetter opens the file NAME.ndjson of a folder. There is none before the first bad record.
-func openDeadLetter(dir, name string) (*file, error) {
-	f := &file{path: filepath.Join(dir, name+".ndjson"), max: maxFile, last: map[place]int64{}}
-	for _, path := range []string{f.older(), f.path} {
+// openDeadLetterFile opens the file NAME.ndjson in dir. The file is not created until the first
+// dead letter is added.
+func openDeadLetterFile(dir, name string) (*deadLetterFile, error) {
+	f := &deadLetterFile{
+		path: filepath.Join(dir, name+".ndjson"), max: maxDeadLetterFile,
+		last: map[deadLetterKey]int64{},
+	}
+	for _, path := range []string{f.rotatedPath(), f.path} {
 		if _, err := f.read(path); err != nil {
-			return nil, fmt.Errorf("read the bad records of %s: %w", name, err)
+			return nil, fmt.Errorf("read the dead letters of %s: %w", name, err)
 		}
 	}
 	return f, nil
 }
 
-// Path is where the records stand.
-func (f *file) Path() string { return f.path }
+// Path returns the path of the current file.
+func (f *deadLetterFile) Path() string { return f.path }
 
-func (f *file) older() string { return f.path + ".old" }
+func (f *deadLetterFile) rotatedPath() string { return f.path + ".old" }
 
-// read finds the last records of a file, and returns where its last whole line ends.
-func (f *file) read(path string) (end int64, err error) {
+// read scans a file to update f.last, and returns the offset after its last complete line.
+func (f *deadLetterFile) read(path string) (end int64, err error) {
 	in, err := os.Open(path)
 	if errors.Is(err, os.ErrNotExist) {
 		return 0, nil
@@ -80,27 +84,27 @@ func (f *file) read(path string) (end int64, err error) {
 	for {
 		line, err := lines.ReadBytes('\n')
 		if errors.Is(err, io.EOF) {
-			return end, nil // a line without its end was cut off by a power cut
+			return end, nil // a power failure may have truncated the last line
 		}
 		if err != nil {
 			return end, err
 		}
 		end += int64(len(line))
-		var e entry
+		var e deadLetter
 		if json.Unmarshal(line, &e) == nil {
-			f.last[place{e.To, e.Source}] = e.Next
+			f.last[deadLetterKey{e.To, e.Source}] = e.Next
 		}
 	}
 }
 
-// Add keeps a record that is no row of a relation.
-func (f *file) Add(to, source string, r *record.Record, cause error) error {
+// Add appends a dead letter for relation to, unless the record has already been stored.
+func (f *deadLetterFile) Add(to, source string, r *record.Record, cause error) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if last, ok := f.last[place{to, source}]; ok && r.Next <= last {
+	if last, ok := f.last[deadLetterKey{to, source}]; ok && r.Next <= last {
 		return nil
 	}
-	e := entry{
+	e := deadLetter{
 		To: to, Source: source, Next: r.Next, At: r.At, Cause: cause.Error(), Key: r.Key,
 	}
 	if utf8.Valid(r.Body) {
@@ -113,19 +117,19 @@ func (f *file) Add(to, source string, r *record.Record, cause error) error {
 		err = f.write(append(line, '\n'))
 	}
 	if err != nil {
-		return fmt.Errorf("put a bad record aside: %w", err)
+		return fmt.Errorf("write a dead letter: %w", err)
 	}
-	f.last[place{to, source}] = r.Next
+	f.last[deadLetterKey{to, source}] = r.Next
 	return nil
 }
 
-func (f *file) write(line []byte) error {
+func (f *deadLetterFile) write(line []byte) error {
 	if f.file != nil && f.size+int64(len(line)) > f.max {
 		if err := errors.Join(f.file.Sync(), f.file.Close()); err != nil {
 			return err
 		}
 		f.file = nil
-		if err := os.Rename(f.path, f.older()); err != nil {
+		if err := os.Rename(f.path, f.rotatedPath()); err != nil {
 			return err
 		}
 	}
@@ -141,8 +145,8 @@ func (f *file) write(line []byte) error {
 	return err
 }
 
-// open goes on behind the last whole line.
-func (f *file) open() error {
+// open opens the file for appending, and truncates an incomplete last line.
+func (f *deadLetterFile) open() error {
 	if err := os.MkdirAll(filepath.Dir(f.path), 0o700); err != nil {
 		return err
 	}
@@ -161,8 +165,8 @@ func (f *file) open() error {
 	return nil
 }
 
-// Sync returns when all that was added is on disk.
-func (f *file) Sync() error {
+// Sync makes all added dead letters durable.
+func (f *deadLetterFile) Sync() error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.file == nil {
@@ -171,8 +175,8 @@ func (f *file) Sync() error {
 	return f.file.Sync()
 }
 
-// Close closes the file.
-func (f *file) Close() error {
+// Close syncs and closes the file.
+func (f *deadLetterFile) Close() error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.file == nil {

@@ -1,11 +1,16 @@
-// Package gateway runs what an edge.toml says: sources into relations, and changes out.
+// Package gateway runs the sources and sinks that an edge.toml file configures.
 //
-//	source --> spool ----> reader --> pump --> relation     one flow for each relation
-//	     '--> its parts ------'        |  '--> gaps: a row for what is missing
-//	                                   '--> aside: what is no row
+//	source --> spool --> reader --> ingest --> relation
+//	   |                   ^          |-----> gaps stream
+//	   '--- partitions ----'          '-----> dead-letter file
 //
-// Each source, flow and sink fails alone. What waiting may mend is tried again, and told once. What
-// is left of a gateway that was killed goes on with the next one: see packages pump and spool.
+// An input is a configured source, and an output is a configured sink. An input has one flow for
+// each target relation and partition. A flow reads from the spool, or directly from the source if
+// the source can be replayed.
 //
-// It knows no kind of source or sink itself: the program that runs it names them.
+// Sources, flows and sinks fail independently. Transient errors are retried with backoff and logged
+// once. A gateway that was killed resumes where it stopped; packages ingest and spool describe how.
+//
+// The package must never depend on a particular kind of source or sink. The program that runs the
+// gateway supplies them in Config.
 package gateway

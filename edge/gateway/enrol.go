@@ -12,21 +12,21 @@ import (
 	"weir/client"
 )
 
-// Enrolled is a key for a source, and the SQL with which a network admits it.
+// Enrolled describes a source's key and the SQL that authorises it in one network.
 type Enrolled struct {
 	Network string   `json:"network"`
 	Key     string   `json:"key"`
 	Public  string   `json:"public"`
-	New     bool     `json:"new"` // it was made now
+	New     bool     `json:"new"` // the key has just been created
 	SQL     []string `json:"sql"`
 }
 
-// Enrol makes the keys that the sources lack, and says what the owners of the relations have to
-// run.
+// Enrol creates the keys that the sources lack, and returns the SQL that the owners of the
+// relations must run to authorise them.
 func (g *Gateway) Enrol(ctx context.Context) ([]Enrolled, error) {
 	out, made := []Enrolled{}, map[string]bool{}
 	for _, in := range g.inputs {
-		o, err := in.ready(ctx)
+		o, err := in.openDryRun(ctx)
 		if err != nil {
 			return nil, fmt.Errorf("source %q: %w", in.settings.Name, err)
 		}
@@ -35,7 +35,7 @@ func (g *Gateway) Enrol(ctx context.Context) ([]Enrolled, error) {
 			parts, err = o.Find(ctx)
 		}
 		if o.Close != nil {
-			in.report(o.Close())
+			in.logError(o.Close())
 		}
 		if err != nil {
 			return nil, fmt.Errorf("source %q: %w", in.settings.Name, err)
@@ -91,41 +91,41 @@ func (g *Gateway) enrol(
 		return nil, err
 	}
 	e.Public = key.Public().String()
-	e.SQL = append(e.SQL, addKey(n.Role, key, producers))
+	e.SQL = append(e.SQL, addKeySQL(n.Role, key, producers))
 	if in.settings.Gaps != "" {
 		if at, relation := g.Settings.Relation(in.settings.Gaps); at == network {
-			e.SQL = append(e.SQL, fmt.Sprintf(gapsStream, name(relation)))
+			e.SQL = append(e.SQL, fmt.Sprintf(gapsStream, quoteRelation(relation)))
 		}
 	}
 	if in.settings.Record != "" {
 		if at, relation := g.Settings.Relation(in.settings.Record); at == network {
-			e.SQL = append(e.SQL, fmt.Sprintf(recordStream, name(relation)))
+			e.SQL = append(e.SQL, fmt.Sprintf(recordStream, quoteRelation(relation)))
 		}
 	}
-	if in.follows {
-		if !slices.Contains(relations, "*") { // else it makes them, and owns them
-			e.SQL = append(e.SQL, grantTable(n.Role, relations...))
+	if in.replicates {
+		if !slices.Contains(relations, "*") { // with "*", the source creates and owns the tables
+			e.SQL = append(e.SQL, grantTableSQL(n.Role, relations...))
 		}
 		return e, nil
 	}
 	for _, r := range relations {
 		if g.isTable(ctx, network, r) {
-			e.SQL = append(e.SQL, grantTable(n.Role, r))
+			e.SQL = append(e.SQL, grantTableSQL(n.Role, r))
 			continue
 		}
-		e.SQL = append(e.SQL, grant(n.Role, r, producers))
+		e.SQL = append(e.SQL, grantStreamSQL(n.Role, r, producers))
 	}
 	return e, nil
 }
 
-// addKey lets a key write as producers of a role.
-func addKey(role string, key *client.Key, producers []string) string {
-	return fmt.Sprintf("CALL add_key(%s, '%s', %s);", literal(role), key.Public(),
-		literal(strings.Join(producers, ",")))
+// addKeySQL returns the statement that allows a key to write as the given producers of a role.
+func addKeySQL(role string, key *client.Key, producers []string) string {
+	return fmt.Sprintf("CALL add_key(%s, '%s', %s);", quoteLiteral(role), key.Public(),
+		quoteLiteral(strings.Join(producers, ",")))
 }
 
-// isTable asks the network for the kind of a relation. What does not answer, or is not there yet,
-// is taken for a stream.
+// isTable asks the network whether a relation is a table. If the network does not respond or the
+// relation does not exist yet, it is assumed to be a stream.
 func (g *Gateway) isTable(ctx context.Context, network, relation string) bool {
 	c, err := g.client(network)
 	if err != nil {
@@ -137,28 +137,29 @@ func (g *Gateway) isTable(ctx context.Context, network, relation string) bool {
 	return err == nil && rel.Kind == "table"
 }
 
-// grantTable lets a role change tables. Nothing waits for the producers of one, so they have no
-// names.
-func grantTable(role string, tables ...string) string {
+// grantTableSQL returns the statement that allows a role to modify tables. It names no producers,
+// because tables have no watermark that would wait for them.
+func grantTableSQL(role string, tables ...string) string {
 	names := make([]string, len(tables))
 	for i, t := range tables {
-		names[i] = name(t)
+		names[i] = quoteRelation(t)
 	}
 	return fmt.Sprintf("GRANT INSERT, UPDATE, DELETE ON %s TO %s;", strings.Join(names, ", "),
-		ident(role))
+		quoteIdent(role))
 }
 
-// grant lets producers of a role write to a stream.
-func grant(role, relation string, producers []string) string {
+// grantStreamSQL returns the statement that allows producers of a role to write to a stream.
+func grantStreamSQL(role, relation string, producers []string) string {
 	names := make([]string, len(producers))
 	for i, p := range producers {
-		names[i] = ident(p)
+		names[i] = quoteIdent(p)
 	}
-	return fmt.Sprintf("GRANT INSERT ON %s TO %s WRITERS (%s);", name(relation), ident(role),
+	return fmt.Sprintf("GRANT INSERT ON %s TO %s WRITERS (%s);", quoteRelation(relation),
+		quoteIdent(role),
 		strings.Join(names, ", "))
 }
 
-// The streams that a gateway describes itself.
+// Definitions of the streams whose columns the gateway determines.
 const (
 	gapsStream = "CREATE STREAM IF NOT EXISTS %s (source text, since timestamptz, " +
 		"until timestamptz, missing bigint, cause text);"
@@ -168,23 +169,23 @@ const (
 
 var plainIdent = regexp.MustCompile(`^[a-z_][a-z0-9_]*$`)
 
-// ident writes a name as SQL has it.
-func ident(s string) string {
+// quoteIdent quotes an SQL identifier if necessary.
+func quoteIdent(s string) string {
 	if plainIdent.MatchString(s) {
 		return s
 	}
 	return `"` + strings.ReplaceAll(s, `"`, `""`) + `"`
 }
 
-// name is a relation with its schema, if it has one.
-func name(relation string) string {
+// quoteRelation quotes a relation name, which may be qualified by a schema.
+func quoteRelation(relation string) string {
 	parts := strings.Split(relation, ".")
 	for i := range parts {
-		parts[i] = ident(parts[i])
+		parts[i] = quoteIdent(parts[i])
 	}
 	return strings.Join(parts, ".")
 }
 
-func literal(s string) string { return "'" + strings.ReplaceAll(s, "'", "''") + "'" }
+func quoteLiteral(s string) string { return "'" + strings.ReplaceAll(s, "'", "''") + "'" }
 
-var errNoRelation = errors.New("it names no relation whose columns it could show")
+var errNoRelation = errors.New("the source has no target relation, so there are no rows to show")

@@ -17,51 +17,54 @@ import (
 	"weir/edge/spool"
 )
 
-// againFirst and againLast bound the pauses after a flow has failed.
+// minBackoff and maxBackoff bound the delay before a failed flow or source is retried.
 const (
-	againFirst = time.Second
-	againLast  = time.Minute
+	minBackoff = time.Second
+	maxBackoff = time.Minute
 )
 
-// shaper makes the shape of a relation's rows.
-type shaper func(*client.Schema) (ingest.Shape, error)
+// decoderFactory creates a decoder for a relation's schema.
+type decoderFactory func(*client.Schema) (ingest.Shape, error)
 
-// flow brings the records of a source, or of its part, into a relation.
+// flow ingests the records of a source, or of one of its partitions, into one relation.
 type flow struct {
-	in       *input
-	to       string // as the settings name it
-	network  string
-	relation string
-	producer string
-	reader   ingest.Reader
-	spooled  *spool.Reader // reader, if it is that of a spool
-	shape    shaper
-	key      *client.Key
+	in         *input
+	to         string // target as written in the settings
+	network    string
+	relation   string
+	producer   string
+	reader     ingest.Reader
+	spooled    *spool.Reader // same as reader if that reads a spool, else nil
+	newDecoder decoderFactory
+	key        *client.Key
 
 	rows, late, rejected, bad, gaps atomic.Int64
-	tell                            int64 // how many records are put aside when that is told next
+	nextLogCount                    int64 // dead-letter count at which to log next
 
-	toldGap time.Time // when a gap was last logged
-	untold  int       // gaps since then
+	gapLoggedAt  time.Time // when a gap was last logged
+	unloggedGaps int       // gaps not logged since then
 
 	mu    sync.Mutex
-	state string // why it waits or has ended, empty while it runs
+	state string // why the flow is waiting or has stopped; empty while it runs
 }
 
-// add adds a flow from a spool.
-func (in *input) add(to, part string, from *spool.Spool, shape shaper) error {
+// addSpoolFlow adds a flow that reads from a spool.
+func (in *input) addSpoolFlow(to, part string, from *spool.Spool, newDecoder decoderFactory) error {
 	network, _ := in.g.Settings.Relation(to)
-	f, err := in.newFlow(to, part, from.NewReader(*in.g.Settings.Network[network].Required), shape)
+	f, err := in.newFlow(to, part, from.NewReader(*in.g.Settings.Network[network].Required),
+		newDecoder)
 	if err == nil {
 		in.flows = append(in.flows, f)
 	}
 	return err
 }
 
-func (in *input) newFlow(to, part string, from ingest.Reader, shape shaper) (*flow, error) {
+func (in *input) newFlow(
+	to, part string, from ingest.Reader, newDecoder decoderFactory,
+) (*flow, error) {
 	f := &flow{
-		in: in, to: to, producer: producer(in.settings.Name, part), reader: from, shape: shape,
-		tell: 1,
+		in: in, to: to, producer: producer(in.settings.Name, part), reader: from, newDecoder: newDecoder,
+		nextLogCount: 1,
 	}
 	f.spooled, _ = from.(*spool.Reader)
 	f.network, f.relation = in.g.Settings.Relation(to)
@@ -71,80 +74,82 @@ func (in *input) newFlow(to, part string, from ingest.Reader, shape shaper) (*fl
 	}
 	var err error
 	if f.key, err = load(in.settings.Key); err != nil && in.g.Patient {
-		err = fmt.Errorf("%w. For a file, weir edge enrol makes the keys and prints the SQL that "+
-			"admits them", err)
+		err = fmt.Errorf("%w. With a configuration file, weir edge enrol creates the keys and prints "+
+			"the SQL that authorises them", err)
 	}
 	return f, err
 }
 
-// run runs the flow until its source ends or waiting does not mend what has failed.
+// run runs the flow until its source ends or a permanent error occurs. It retries transient errors
+// with exponential backoff.
 func (f *flow) run(ctx context.Context) error {
 	if f.spooled != nil {
 		select {
-		case <-f.in.g.ready:
+		case <-f.in.g.clockReady:
 		case <-ctx.Done():
 			return nil
 		}
 	}
-	told, wait := "", againFirst
+	logged, wait := "", minBackoff
 	for {
 		began := time.Now()
 		err := f.attempt(ctx)
 		if err == nil || ctx.Err() != nil {
 			return nil
 		}
-		f.set(err.Error())
-		err = f.admission(ctx, err)
+		f.setState(err.Error())
+		err = f.withGrantHint(ctx, err)
 		var refused *api.Error
-		if final(err) || !f.in.g.Patient && errors.As(err, &refused) && refused.Status < 500 {
+		if isPermanent(err) || !f.in.g.Patient && errors.As(err, &refused) && refused.Status < 500 {
 			err = fmt.Errorf("source %q, relation %s: %w", f.in.settings.Name, f.to, err)
-			f.in.g.tell(err)
+			f.in.g.logFailure(err)
 			return err
 		}
-		if text := err.Error(); text != told { // once, however long it lasts
+		if text := err.Error(); text != logged { // log a recurring error only once
 			f.in.log("%s: %s; trying again", f.to, strings.TrimSuffix(text, ";"))
-			told = text
+			logged = text
 		}
-		if time.Since(began) > againLast {
-			wait = againFirst
+		if time.Since(began) > maxBackoff {
+			wait = minBackoff
 		}
 		select {
 		case <-ctx.Done():
 			return nil
 		case <-time.After(wait):
 		}
-		wait = min(2*wait, againLast)
+		wait = min(2*wait, maxBackoff)
 	}
 }
 
-// admission adds to a refusal for want of rights the SQL that mends it.
-func (f *flow) admission(ctx context.Context, err error) error {
+// withGrantHint appends to an authorisation error the SQL that would fix it. It returns other
+// errors unchanged.
+func (f *flow) withGrantHint(ctx context.Context, err error) error {
 	var refused *api.Error
 	if !errors.As(err, &refused) {
 		return err
 	}
 	role, producers := f.in.g.Settings.Network[f.network].Role, []string{f.producer}
-	sql := grant(role, f.relation, producers)
+	sql := grantStreamSQL(role, f.relation, producers)
 	switch {
 	case f.in.source.Follow != nil:
-		sql = grantTable(role, f.in.tables()...)
+		sql = grantTableSQL(role, f.in.tables()...)
 	case f.in.g.isTable(ctx, f.network, f.relation):
-		sql = grantTable(role, f.relation)
+		sql = grantTableSQL(role, f.relation)
 	}
 	switch refused.SQLState {
 	case "28000":
-		sql = addKey(role, f.key, producers) + " " + sql
+		sql = addKeySQL(role, f.key, producers) + " " + sql
 	case "42501":
 	default:
 		return err
 	}
-	return fmt.Errorf("%w. The owner of %s admits this source with: %s", err, f.to, sql)
+	return fmt.Errorf("%w. The owner of %s can authorise this source with: %s", err, f.to, sql)
 }
 
-// check asks the network for the relation, and whether records could be its rows.
+// check verifies that the relation exists and that the decoder settings match its columns.
 func (f *flow) check(ctx context.Context) error {
 	if f.in.source.Follow != nil {
-		return nil // it may make its tables itself
+		return nil // the source may create its tables
 	}
 	rel, err := f.in.g.clients[f.network].Relation(ctx, f.relation)
 	if err != nil {
@@ -152,18 +157,18 @@ func (f *flow) check(ctx context.Context) error {
 	}
 	schema, err := client.NewSchema(rel)
 	if err == nil {
-		_, err = f.shape(schema)
+		_, err = f.newDecoder(schema)
 	}
 	return err
 }
 
-// final reports whether waiting does not mend an error.
-func final(err error) bool {
+// isPermanent reports whether retrying after err is pointless.
+func isPermanent(err error) bool {
 	return errors.Is(err, ingest.ErrOther) || errors.Is(err, spool.ErrDamaged) ||
 		errors.Is(err, spool.ErrForeign)
 }
 
-func (f *flow) set(state string) {
+func (f *flow) setState(state string) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.state = state
@@ -176,7 +181,7 @@ func (f *flow) attempt(ctx context.Context) error {
 		Writer:  c.Producer(ctx, f.key, role, f.producer),
 		Replace: f.in.settings.OnConflict == settings.OnConflictReplace,
 		Acknowledged: func(r *api.Receipt, rows int) {
-			f.set("")
+			f.setState("")
 			if !r.Resend {
 				f.rows.Add(int64(rows) - int64(r.Late) - int64(r.Rejected))
 				f.late.Add(int64(r.Late))
@@ -185,40 +190,40 @@ func (f *flow) attempt(ctx context.Context) error {
 		},
 	}
 	if f.in.source.Follow != nil {
-		return f.follow(ctx, writer)
+		return f.replicate(ctx, writer)
 	}
 	return ingest.Run(ctx, f.reader, ingest.Config{
 		Client: c, Writer: writer,
 		Wait: f.in.wait(),
 		Shape: func(s *client.Schema) (ingest.Shape, error) {
-			shape, err := f.shape(s)
+			decoder, err := f.newDecoder(s)
 			if err != nil {
 				return nil, err
 			}
-			return ahead(shape, s, f.in.settings), nil
+			return guardFuture(decoder, s, f.in.settings), nil
 		},
-		Aside: f.aside,
-		Kept:  f.in.aside.Sync,
+		Aside: f.addDeadLetter,
+		Kept:  f.in.deadLetters.Sync,
 		Gap: func(ctx context.Context, r *record.Record) error {
 			f.gaps.Add(1)
-			return f.gap(ctx, r, writer)
+			return f.recordGap(ctx, r, writer)
 		},
 	})
 }
 
-// aside keeps a record that is no row. The first one is told, then the tenth, the hundredth and so
-// on: with a wrong setting none is a row.
-func (f *flow) aside(r *record.Record, cause error) error {
+// addDeadLetter stores a record that could not become a row. It logs only the 1st, 10th, 100th and
+// so on, because a wrong setting turns every record into a dead letter.
+func (f *flow) addDeadLetter(r *record.Record, cause error) error {
 	n := f.bad.Add(1)
-	if n == f.tell {
+	if n == f.nextLogCount {
 		f.in.log("%s: %s not fit and went to %s. The last one: %v", f.to,
-			records(n, "does", "do"), f.in.aside.Path(), cause)
-		f.tell *= 10
+			records(n, "does", "do"), f.in.deadLetters.Path(), cause)
+		f.nextLogCount *= 10
 	}
-	return f.in.aside.Add(f.to, f.reader.Source(), r, cause)
+	return f.in.deadLetters.Add(f.to, f.reader.Source(), r, cause)
 }
 
-// records says how many do something.
+// records formats a count of records, followed by the singular or plural form of a verb.
 func records(n int64, one, many string) string {
 	if n == 1 {
 		return "1 record " + one

@@ -12,41 +12,43 @@ import (
 	"weir/stream/value"
 )
 
-// gapsKey names a lane of gaps: relations of one network share what their source lacks.
+// gapsKey identifies a lane in a gaps stream. The flows of one producer into the same network share
+// it.
 type gapsKey struct{ network, producer string }
 
-// gaps writes each gap once. How far a source's gaps are in is a position too, of the lane that the
-// producer has in the relation of gaps.
-type gaps struct {
-	mu sync.Mutex
-	w  *client.Writer
-	in map[string]client.Position // by the source that the gaps are of
+// gapWriter writes each gap exactly once. Like any other writer, it stores its source position in
+// the producer's lane, here the lane of the gaps stream.
+type gapWriter struct {
+	mu        sync.Mutex
+	w         *client.Writer
+	positions map[string]client.Position // position of the last written gap, by source ID
 }
 
-// settling is how long gaps that an ended gateway had under way may still come in.
-const settling = 30 * time.Second
+// inFlightTimeout is how long gaps submitted by a previous gateway process may still be committed.
+const inFlightTimeout = 30 * time.Second
 
-// gapsEvery is how often a gap is logged at most: a noisy line has thousands.
-const gapsEvery = time.Minute
+// gapLogInterval is the minimum interval between log messages about gaps. A noisy serial line can
+// produce thousands.
+const gapLogInterval = time.Minute
 
-// tellGap logs a gap, or counts it for the next message.
-func (f *flow) tellGap(g *record.Gap) {
-	if time.Since(f.toldGap) < gapsEvery {
-		f.untold++
+// logGap logs a gap, or only counts it if another one was logged recently.
+func (f *flow) logGap(g *record.Gap) {
+	if time.Since(f.gapLoggedAt) < gapLogInterval {
+		f.unloggedGaps++
 		return
 	}
 	more := ""
-	if f.untold > 0 {
-		more = fmt.Sprintf(" (%d more since the last message)", f.untold)
+	if f.unloggedGaps > 0 {
+		more = fmt.Sprintf(" (%d more since the last message)", f.unloggedGaps)
 	}
-	f.toldGap, f.untold = time.Now(), 0
+	f.gapLoggedAt, f.unloggedGaps = time.Now(), 0
 	f.in.log("%s: missing from %s to %s: %s%s", f.to, g.Since.UTC().Format(time.RFC3339),
 		g.Until.UTC().Format(time.RFC3339), g.Cause, more)
 }
 
-// gap writes down that something is missing.
-func (f *flow) gap(ctx context.Context, r *record.Record, writer client.WriterConfig) error {
-	f.tellGap(r.Gap)
+// recordGap logs a gap, and writes it to the gaps stream if the flow's network has one.
+func (f *flow) recordGap(ctx context.Context, r *record.Record, writer client.WriterConfig) error {
+	f.logGap(r.Gap)
 	network, relation := f.in.g.Settings.Relation(f.in.settings.Gaps)
 	if relation == "" || network != f.network {
 		return nil
@@ -55,14 +57,14 @@ func (f *flow) gap(ctx context.Context, r *record.Record, writer client.WriterCo
 	f.in.mu.Lock()
 	to := f.in.gaps[key]
 	if to == nil {
-		to = new(gaps)
+		to = new(gapWriter)
 		f.in.gaps[key] = to
 	}
 	f.in.mu.Unlock()
 	writer.Relation, writer.Acknowledged, writer.Committed = relation, nil, nil
 	to.mu.Lock()
 	defer to.mu.Unlock()
-	wait, end := backoff.New(), time.Now().Add(settling)
+	wait, end := backoff.New(), time.Now().Add(inFlightTimeout)
 	for {
 		err := to.write(ctx, f.in.g.clients[f.network], writer, f.reader.Source(), r)
 		if err == nil {
@@ -78,33 +80,34 @@ func (f *flow) gap(ctx context.Context, r *record.Record, writer client.WriterCo
 	}
 }
 
-// write writes a gap unless it is in. Its flow goes no further before that.
-func (g *gaps) write(
+// write writes a gap unless it has already been committed. It waits for the commit, so that the
+// flow cannot advance past an unrecorded gap.
+func (g *gapWriter) write(
 	ctx context.Context, c *client.Client, cfg client.WriterConfig, source string, r *record.Record,
 ) (err error) {
 	if g.w == nil {
 		if g.w, err = c.NewWriter(ctx, cfg); err != nil {
 			return err
 		}
-		places, _, err := g.w.Positions()
+		positions, _, err := g.w.Positions()
 		if err != nil {
 			return err
 		}
-		g.in = map[string]client.Position{}
-		for _, p := range places {
-			g.in[p.Source] = p
+		g.positions = map[string]client.Position{}
+		for _, p := range positions {
+			g.positions[p.Source] = p
 		}
 	}
-	at := g.in[source]
+	at := g.positions[source]
 	if r.Next <= at.Next {
 		return nil
 	}
-	shape, err := gapShape(cfg.Writer, g.w.Schema())
+	decoder, err := gapDecoder(cfg.Writer, g.w.Schema())
 	if err != nil {
 		return err
 	}
-	row, cols := make([]value.Datum, len(shape)), g.w.Schema().NewColumns(1)
-	_ = shape.Row(r, row) // takes every gap
+	row, cols := make([]value.Datum, len(decoder)), g.w.Schema().NewColumns(1)
+	_ = decoder.Row(r, row) // cannot fail
 	for i, v := range cols {
 		v.AppendDatum(row[i])
 	}
@@ -115,6 +118,6 @@ func (g *gaps) write(
 	if err := g.w.Flush(); err != nil {
 		return err
 	}
-	g.in[source] = at
+	g.positions[source] = at
 	return nil
 }

@@ -17,19 +17,20 @@ import (
 	"weir/edge/spool"
 )
 
-// Config is what a gateway runs, and with what.
+// Config holds the settings and dependencies of a Gateway.
 type Config struct {
 	Settings *settings.Settings
-	Home     string // has the folders keys, spool and aside
+	Home     string // contains the directories keys, spool and aside
 	Sources  map[string]source.Open
 	Sinks    map[string]sink.Open
 	Connect  func(settings.Network) (*client.Client, error)
-	// Larger names a program that has more kinds, empty if none has.
+	// FullBinary names a program that supports more kinds of sources and sinks, for use in error
+	// messages. It is empty if there is none.
 	Larger string
-	// LoadKey finds the keys of networks that name no folder for them.
+	// LoadKey loads a key for a network that does not specify a key directory.
 	LoadKey func(name string) (*client.Key, error)
-	// Patient goes on after the network has refused something, since its owner may mend that. Else
-	// the first refusal ends the gateway.
+	// Retry makes the gateway retry after the network rejects a request, since an administrator may
+	// fix the cause. If it is false, the first rejection stops the gateway.
 	Patient bool
 	Log     func(format string, args ...any)
 }
@@ -37,33 +38,35 @@ type Config struct {
 // Gateway runs sources and sinks.
 type Gateway struct {
 	Config
-	clock   *spool.Clock
-	ready   chan struct{} // closed when rows need not wait for the clock any longer
-	room    *spool.Room
-	clients map[string]*client.Client
-	inputs  []*input
-	outputs []*output
-	began   time.Time
-	opened  chan struct{} // closed when the sources are open, or why not is known
+	clock      *spool.Clock
+	clockReady chan struct{} // closed once rows no longer have to wait for a correct clock
+	capacity   *spool.Room
+	clients    map[string]*client.Client
+	inputs     []*input
+	outputs    []*output
+	began      time.Time
+	opened     chan struct{} // closed once each source is open or marked as broken
 }
 
-// segments is how many files each spool should have room for: one can only be deleted whole.
-const segments = 8
+// segmentsPerSpool is the number of segment files that each spool should have space for. Space can
+// be freed only a segment at a time.
+const segmentsPerSpool = 8
 
-// leastSegment is how small a file of a spool may be.
-const leastSegment = 256 << 10
+// minSegmentSize is the lower bound for the size limit of a spool segment.
+const minSegmentSize = 256 << 10
 
-// New checks what is to be run, as far as that can be done without opening anything.
+// New validates the configuration as far as possible without opening anything, and returns a
+// Gateway for it.
 func New(cfg Config) (*Gateway, error) {
 	g := &Gateway{
-		Config: cfg, ready: make(chan struct{}), opened: make(chan struct{}),
-		clients: map[string]*client.Client{},
-		room:    &spool.Room{Max: int64(cfg.Settings.Spool.Max), Segment: spool.DefaultSegment},
+		Config: cfg, clockReady: make(chan struct{}), opened: make(chan struct{}),
+		clients:  map[string]*client.Client{},
+		capacity: &spool.Room{Max: int64(cfg.Settings.Spool.Max), Segment: spool.DefaultSegment},
 	}
-	each := g.room.Max / int64(segments*max(1, len(cfg.Settings.Source)))
-	g.room.Segment = max(leastSegment, min(spool.DefaultSegment, each))
-	if least := 2 * leastSegment * int64(len(cfg.Settings.Source)); g.room.Max < least {
-		return nil, fmt.Errorf("spool max = %q is too little for %d sources: they need %s",
+	each := g.capacity.Max / int64(segmentsPerSpool*max(1, len(cfg.Settings.Source)))
+	g.capacity.Segment = max(minSegmentSize, min(spool.DefaultSegment, each))
+	if least := 2 * minSegmentSize * int64(len(cfg.Settings.Source)); g.capacity.Max < least {
+		return nil, fmt.Errorf("spool max = %q is too small for %d sources: they need %s",
 			cfg.Settings.Spool.Max, len(cfg.Settings.Source), settings.Size(least))
 	}
 	for i := range cfg.Settings.Source {
@@ -83,9 +86,9 @@ func New(cfg Config) (*Gateway, error) {
 	return g, nil
 }
 
-// kind finds what opens an address.
-func kind[T any](
-	kinds map[string]T, larger, text string,
+// lookupKind parses an address, and returns the function that opens addresses of its kind.
+func lookupKind[T any](
+	kinds map[string]T, fullBinary, text string,
 ) (open T, at settings.Address, err error) {
 	at, err = settings.Parse(text)
 	if err != nil {
@@ -95,17 +98,17 @@ func kind[T any](
 	if ok {
 		return open, at, nil
 	}
-	there := "there are none"
+	available := "none is available"
 	if len(kinds) > 0 {
-		there = "there are " + strings.Join(slices.Sorted(maps.Keys(kinds)), ", ")
+		available = "the available kinds are " + strings.Join(slices.Sorted(maps.Keys(kinds)), ", ")
 	}
-	if larger != "" {
-		there += "; the program " + larger + " has more"
+	if fullBinary != "" {
+		available += "; the program " + fullBinary + " supports more"
 	}
-	return open, at, fmt.Errorf("%q is no kind of address here: %s", at.Kind, there)
+	return open, at, fmt.Errorf("unknown kind of address %q: %s", at.Kind, available)
 }
 
-// client returns that of a network.
+// client returns the client for a network, creating it on first use.
 func (g *Gateway) client(network string) (*client.Client, error) {
 	if c := g.clients[network]; c != nil {
 		return c, nil
@@ -118,8 +121,8 @@ func (g *Gateway) client(network string) (*client.Client, error) {
 	return c, nil
 }
 
-// Run runs until all sources have ended and all that they gave is in the networks, or ctx ends. Its
-// error is that of what had to stop.
+// Run runs until all sources have ended and all their records are committed, or until ctx is done.
+// It returns the errors of the sources, flows and sinks that had to stop.
 func (g *Gateway) Run(ctx context.Context) (err error) {
 	g.began = time.Now()
 	ctx, cancel := context.WithCancel(ctx)
@@ -140,23 +143,23 @@ func (g *Gateway) Run(ctx context.Context) (err error) {
 	for _, in := range g.inputs {
 		defer in.close()
 		err := in.open(ctx)
-		if err != nil && (!g.Patient || !final(err)) {
+		if err != nil && (!g.Patient || !isPermanent(err)) {
 			return fmt.Errorf("source %q: %w", in.settings.Name, err)
 		}
-		in.broken = err // others go on
+		in.broken = err // the other sources still run
 	}
 	close(g.opened)
 	if err := g.check(ctx); err != nil {
 		return err
 	}
-	told, err := g.serveStatus()
+	stopStatus, err := g.serveStatus()
 	if err != nil {
 		return err
 	}
-	defer told()
+	defer stopStatus()
 	var clocks, running sync.WaitGroup
 	clocks.Go(func() { g.keepTime(ctx) })
-	var failed failures
+	var failed errorList
 	for _, in := range g.inputs {
 		running.Go(func() {
 			err := in.run(ctx)
@@ -174,17 +177,17 @@ func (g *Gateway) Run(ctx context.Context) (err error) {
 	clocks.Wait()
 	if failed.err != nil && !g.Patient {
 		for _, in := range g.inputs {
-			if waits := in.waits(); waits != "" {
-				return fmt.Errorf("%w. %s", failed.err, waits)
+			if hint := in.backlogHint(); hint != "" {
+				return fmt.Errorf("%w. %s", failed.err, hint)
 			}
 		}
 	}
 	return failed.err
 }
 
-// check looks for the relations before anything is received, unless somebody may still make them.
-// Else a pipe would stand in the spool for a relation with a typing error, and be sent to the right
-// one together with its repetition.
+// check verifies the target relations before any input is received. Otherwise piped input would be
+// spooled for a misspelt relation, and could later be submitted along with the repeated input. The
+// check is skipped with Retry, because the relations may still be created.
 func (g *Gateway) check(ctx context.Context) error {
 	if g.Patient {
 		return nil
@@ -199,9 +202,9 @@ func (g *Gateway) check(ctx context.Context) error {
 	return nil
 }
 
-// tell logs why something has ended while others go on. The error of an impatient gateway is that
-// of Run.
-func (g *Gateway) tell(err error) {
+// logFailure logs the error that stopped one component while the others continue. Without Retry it
+// does nothing, because Run returns the error.
+func (g *Gateway) logFailure(err error) {
 	if g.Patient {
 		g.Log("%v", err)
 	}

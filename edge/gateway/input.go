@@ -20,40 +20,41 @@ import (
 	"weir/edge/spool"
 )
 
-// input is a source with all its flows.
+// input is a configured source with its spools and flows.
 type input struct {
-	g        *Gateway
-	settings *settings.Source
-	rule     frame.Rule
-	number   func(body []byte) []byte // of a message, nil if they have none
-	source   *source.Opened
-	reads    []reading    // of a source that can be read again
-	spool    *spool.Spool // nil for those
-	record   *spool.Spool // of all bytes of a line, nil unless asked for
-	aside    *file
-	broken   error // why the source cannot run
-	follows  bool  // the source writes itself; known once it was looked at
+	g           *Gateway
+	settings    *settings.Source
+	rule        frame.Rule
+	extractID   func(body []byte) []byte // nil if the source has no id setting
+	source      *source.Opened
+	replays     []replay     // only for replayable sources
+	spool       *spool.Spool // nil for replayable sources
+	record      *spool.Spool // traffic of a serial line; nil unless it is recorded
+	deadLetters *deadLetterFile
+	broken      error // why the source cannot run
+	replicates  bool  // the source replicates tables; set by openDryRun
 
 	mu    sync.Mutex
 	flows []*flow
-	gaps  map[gapsKey]*gaps
+	gaps  map[gapsKey]*gapWriter
 }
 
-// reading is a source that can be read again: each relation reads for itself.
-type reading struct {
+// replay is an instance of a replayable source. Each target relation has its own, so that they
+// advance independently.
+type replay struct {
 	to     string
 	source *source.Opened
 }
 
-// newInput checks a source.
+// newInput validates the settings of a source.
 func (g *Gateway) newInput(s *settings.Source) (*input, error) {
-	in := &input{g: g, settings: s, gaps: map[gapsKey]*gaps{}}
-	if _, _, err := kind(g.Sources, g.Larger, s.From); err != nil {
+	in := &input{g: g, settings: s, gaps: map[gapsKey]*gapWriter{}}
+	if _, _, err := lookupKind(g.Sources, g.Larger, s.From); err != nil {
 		return nil, err
 	}
 	var err error
 	if in.rule, err = frame.Parse(s.Frame); err == nil && s.ID != "" {
-		in.number, err = finder(s, in.rule)
+		in.extractID, err = idExtractor(s, in.rule)
 	}
 	return in, err
 }
@@ -62,9 +63,9 @@ func (in *input) log(format string, args ...any) {
 	in.g.Log("%s: %s", in.settings.Name, fmt.Sprintf(format, args...))
 }
 
-// folder is that of a spool. A source of a command line may go elsewhere with the next command,
-// which must not find there what was meant for other relations.
-func (in *input) folder(name string) string {
+// spoolDir returns the directory of a spool. For a source given on the command line, the name
+// includes the targets, so that a later command with other targets does not pick up its records.
+func (in *input) spoolDir(name string) string {
 	dir := in.g.Settings.Spool.Dir
 	if dir == "" {
 		dir = filepath.Join(in.g.Home, settings.DefaultSpool)
@@ -75,9 +76,9 @@ func (in *input) folder(name string) string {
 	return filepath.Join(dir, name)
 }
 
-// waits says what a command leaves in the spool that the network has refused: who does not know it
-// would send it twice. It is empty if nothing waits.
-func (in *input) waits() string {
+// backlogHint describes the records that a failed command leaves in the spool. A user who is
+// unaware of them would send the input twice. It returns "" if there are none.
+func (in *input) backlogHint() string {
 	if in.spool == nil {
 		return ""
 	}
@@ -88,51 +89,55 @@ func (in *input) waits() string {
 	if most == 0 {
 		return ""
 	}
-	return fmt.Sprintf("%s in %s: when this is mended, the same command sends what waits there "+
-		"before anything else, so do not give it the same input again. To drop it, delete the folder",
-		records(most, "waits", "wait"), in.folder(in.settings.Name))
+	return fmt.Sprintf("%s in %s: once the cause is fixed, the same command submits the spooled "+
+		"records first, so do not give it the same input again. To discard them, delete the directory",
+		records(most, "waits", "wait"), in.spoolDir(in.settings.Name))
 }
 
-// wait is how long a row waits for others. Where 0 means a usual time, the least one stands for it.
+// wait returns how long rows are collected into a batch. It returns 1 ns for a setting of zero,
+// because its callers pass it to code that treats zero as the default.
 func (in *input) wait() time.Duration { return max(1, time.Duration(*in.settings.Wait)) }
 
-// newSpool opens a spool for what comes once. off says that it has to note the time in which the
-// gateway was off.
-func (in *input) newSpool(name string, repeats, off bool) (*spool.Spool, error) {
+// newSpool opens a spool for input that cannot be replayed. If recordDowntime is set, the spool
+// records a gap for the time during which the gateway was not running.
+func (in *input) newSpool(name string, redelivers, recordDowntime bool) (*spool.Spool, error) {
 	return spool.Open(spool.Options{
-		Dir: in.folder(name), Clock: in.g.clock, Room: in.g.room, Repeats: repeats, Off: off,
+		Dir: in.spoolDir(name), Clock: in.g.clock, Room: in.g.capacity, Repeats: redelivers,
+		Off:      recordDowntime,
 		Remember: in.settings.ID != "", Log: in.log, Wait: in.wait(),
 	})
 }
 
-// open opens the source, its spools and the way to each relation.
+// open opens the source, its dead-letter file and its spools, and prepares the flows to its
+// relations.
 func (in *input) open(ctx context.Context) (err error) {
 	s := in.settings
-	if in.aside, err = openDeadLetter(filepath.Join(in.g.Home, "aside"), s.Name); err != nil {
+	if in.deadLetters, err = openDeadLetterFile(filepath.Join(in.g.Home, "aside"),
+		s.Name); err != nil {
 		return err
 	}
-	env := source.Env{Log: in.log, Dir: in.folder(s.Name + ".kept")}
+	env := source.Env{Log: in.log, Dir: in.spoolDir(s.Name + ".kept")}
 	if s.Record != "" {
 		if in.record, err = in.newSpool(s.Name+".record", false, len(s.To) == 0); err != nil {
 			return err
 		}
 		env.Record = in.record
-		if err := in.add(s.Record, "", in.record, trafficShape(s.Name)); err != nil {
+		if err := in.addSpoolFlow(s.Record, "", in.record, trafficDecoder(s.Name)); err != nil {
 			return err
 		}
 	}
-	open, at, err := kind(in.g.Sources, in.g.Larger, s.From)
+	open, at, err := lookupKind(in.g.Sources, in.g.Larger, s.From)
 	if err != nil {
 		return err
 	}
 	if in.source, err = open(ctx, s, at, env); err != nil {
 		return err
 	}
-	if err := checkFollower(s, in.source.Follow != nil); err != nil {
+	if err := checkReplicationSettings(s, in.source.Follow != nil); err != nil {
 		return err
 	}
 	if in.source.Follow != nil {
-		return in.addFollower()
+		return in.addReplicationFlow()
 	}
 	if in.source.Receive != nil && len(s.To) > 0 {
 		if in.spool, err = in.newSpool(s.Name, in.source.Repeats, !in.source.Repeats); err != nil {
@@ -141,24 +146,24 @@ func (in *input) open(ctx context.Context) (err error) {
 	}
 	for i, to := range s.To {
 		if in.spool != nil {
-			if err := in.add(to, "", in.spool, in.rows("")); err != nil {
+			if err := in.addSpoolFlow(to, "", in.spool, in.decoderFor("")); err != nil {
 				return err
 			}
 			continue
 		}
-		r := reading{to, in.source}
+		r := replay{to, in.source}
 		if i > 0 {
 			if r.source, err = open(ctx, s, at, env); err != nil {
 				return err
 			}
 		}
-		in.reads = append(in.reads, r)
+		in.replays = append(in.replays, r)
 	}
 	return nil
 }
 
-// find adds the flows of a source that can be read again.
-func (in *input) find(ctx context.Context, r reading) (flows []*flow, err error) {
+// find discovers the partitions of a replayable source, and adds a flow for each.
+func (in *input) find(ctx context.Context, r replay) (flows []*flow, err error) {
 	parts := r.source.Parts
 	if r.source.Find != nil {
 		if parts, err = r.source.Find(ctx); err != nil {
@@ -166,7 +171,7 @@ func (in *input) find(ctx context.Context, r reading) (flows []*flow, err error)
 		}
 	}
 	for _, p := range parts {
-		f, err := in.newFlow(r.to, p.Name, p.Reader, in.rows(p.Name))
+		f, err := in.newFlow(r.to, p.Name, p.Reader, in.decoderFor(p.Name))
 		if err != nil {
 			return nil, err
 		}
@@ -178,24 +183,24 @@ func (in *input) find(ctx context.Context, r reading) (flows []*flow, err error)
 	return flows, nil
 }
 
-// rows makes rows of the records of a part.
-func (in *input) rows(part string) shaper {
+// decoderFor returns the decoder factory for the records of a partition.
+func (in *input) decoderFor(part string) decoderFactory {
 	return func(schema *client.Schema) (ingest.Shape, error) {
 		return decode.New(in.rule, in.settings, part, schema)
 	}
 }
 
-// run receives, and brings what was received to the relations, until both have come to an end.
+// run runs the source's receiver and flows until all of them have ended.
 func (in *input) run(ctx context.Context) error {
 	if in.broken != nil {
 		return in.fail(in.broken)
 	}
 	var running sync.WaitGroup
-	var failed failures
+	var failed errorList
 	for _, f := range in.flows {
 		running.Go(func() { failed.add(f.run(ctx)) })
 	}
-	for _, r := range in.reads {
+	for _, r := range in.replays {
 		running.Go(func() {
 			flows, err := in.find(ctx, r)
 			if err != nil && ctx.Err() == nil {
@@ -213,22 +218,22 @@ func (in *input) run(ctx context.Context) error {
 	return failed.err
 }
 
-// failures joins the errors of several goroutines.
-type failures struct {
+// errorList joins the errors of several goroutines.
+type errorList struct {
 	mu  sync.Mutex
 	err error
 }
 
-func (f *failures) add(err error) {
+func (f *errorList) add(err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.err = errors.Join(f.err, err)
 }
 
-// fail tells why a source has ended.
+// fail adds the source's name to the error that stopped it, logs the result and returns it.
 func (in *input) fail(err error) error {
 	err = fmt.Errorf("source %q: %w", in.settings.Name, err)
-	in.g.tell(err)
+	in.g.logFailure(err)
 	return err
 }
 
@@ -237,11 +242,11 @@ func (in *input) receive(ctx context.Context) error {
 	var to source.Receiver = discard{}
 	if in.spool != nil {
 		to = in.spool
-		if in.number != nil {
-			to = numbered{in.spool, in.number}
+		if in.extractID != nil {
+			to = idReceiver{in.spool, in.extractID}
 		}
 	}
-	err := in.receiveAgain(ctx, to)
+	err := in.receiveWithRetry(ctx, to)
 	for _, s := range []*spool.Spool{in.spool, in.record} {
 		if s != nil {
 			err = errors.Join(err, s.End())
@@ -253,18 +258,18 @@ func (in *input) receive(ctx context.Context) error {
 	return in.fail(err)
 }
 
-// receiveAgain begins again after a failure, such as a port that another program still has. Where
-// somebody waits for the outcome, the first failure is one.
-func (in *input) receiveAgain(ctx context.Context, to source.Receiver) error {
-	told := ""
-	for wait := againFirst; ; wait = min(2*wait, againLast) {
+// receiveWithRetry runs the source's receiver, and restarts it with backoff after a failure such as
+// a port that is still in use. Without Config.Retry, it returns the first error.
+func (in *input) receiveWithRetry(ctx context.Context, to source.Receiver) error {
+	logged := ""
+	for wait := minBackoff; ; wait = min(2*wait, maxBackoff) {
 		err := in.source.Receive(ctx, to)
 		if err == nil || ctx.Err() != nil || !in.g.Patient {
 			return err
 		}
-		if text := err.Error(); text != told {
+		if text := err.Error(); text != logged {
 			in.log("%s; trying again", text)
-			told = text
+			logged = text
 		}
 		select {
 		case <-time.After(wait):
@@ -274,34 +279,35 @@ func (in *input) receiveAgain(ctx context.Context, to source.Receiver) error {
 	}
 }
 
-// discard takes the records of a line that others use, if no relation gets them.
+// discard is a receiver that drops all records. It is used when no relation receives them, as for a
+// serial line that is only shared.
 type discard struct{}
 
 func (discard) Add(record.Record) error { return nil }
 func (discard) Sync() error             { return nil }
 
-// close closes what was opened.
+// close releases everything that open acquired.
 func (in *input) close() {
 	opened := []*source.Opened{in.source}
-	for i := 1; i < len(in.reads); i++ {
-		opened = append(opened, in.reads[i].source)
+	for i := 1; i < len(in.replays); i++ {
+		opened = append(opened, in.replays[i].source)
 	}
 	for _, o := range opened {
 		if o != nil && o.Close != nil {
-			in.report(o.Close())
+			in.logError(o.Close())
 		}
 	}
 	for _, s := range []*spool.Spool{in.spool, in.record} {
 		if s != nil {
-			in.report(s.Close())
+			in.logError(s.Close())
 		}
 	}
-	if in.aside != nil {
-		in.report(in.aside.Close())
+	if in.deadLetters != nil {
+		in.logError(in.deadLetters.Close())
 	}
 }
 
-func (in *input) report(err error) {
+func (in *input) logError(err error) {
 	if err != nil {
 		in.log("%v", err)
 	}

@@ -12,16 +12,16 @@ import (
 	"weir/edge/sink"
 )
 
-// SinkStatus is how a sink does.
+// SinkStatus reports the progress of a sink.
 type SinkStatus struct {
 	Name    string `json:"name"`
 	From    string `json:"from"`
-	Height  int64  `json:"height"`  // up to where the target has all changes
-	Changes int64  `json:"changes"` // that it got since the gateway began
+	Height  int64  `json:"height"`  // height of the target's position
+	Changes int64  `json:"changes"` // changes delivered since the gateway started
 	State   string `json:"state,omitempty"`
 }
 
-// output brings the changes of a relation to a target.
+// output is a configured sink. It delivers the changefeed of a relation to a target.
 type output struct {
 	g        *Gateway
 	settings *settings.Sink
@@ -33,7 +33,7 @@ type output struct {
 }
 
 func (g *Gateway) newOutput(s *settings.Sink) (*output, error) {
-	open, at, err := kind(g.Sinks, g.Larger, s.To)
+	open, at, err := lookupKind(g.Sinks, g.Larger, s.To)
 	return &output{
 		g: g, settings: s, open: open, address: at, at: SinkStatus{Name: s.Name, From: s.From},
 	}, err
@@ -53,7 +53,7 @@ func (o *output) log(format string, args ...any) {
 	o.g.Log("%s: %s", o.settings.Name, text)
 }
 
-// run runs the sink until something fails that waiting does not mend.
+// run runs the sink until ctx is done or a permanent error occurs.
 func (o *output) run(ctx context.Context) error {
 	network, relation := o.g.Settings.Relation(o.settings.From)
 	to, err := o.open(ctx, o.settings.Name, o.address, sink.Env{

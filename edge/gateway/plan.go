@@ -8,48 +8,49 @@ import (
 	"weir/edge/source"
 )
 
-// Plan is what would run.
+// Plan describes the sources and sinks that a gateway would run.
 type Plan struct {
 	Sources []PlannedSource `json:"sources"`
 	Sinks   []PlannedSink   `json:"sinks,omitempty"`
 }
 
-// PlannedSource is a source as it would run.
+// PlannedSource describes one source of a Plan.
 type PlannedSource struct {
 	Name  string `json:"name"`
 	From  string `json:"from"`
 	Frame string `json:"frame,omitempty"`
-	// Promise is what the kind of source holds.
+	// Promise is the delivery guarantee of this kind of source.
 	Promise string   `json:"promise"`
 	To      []string `json:"to"`
 	Gaps    string   `json:"gaps,omitempty"`
 	Record  string   `json:"record,omitempty"`
 	Serve   []string `json:"serve,omitempty"`
-	// Producers are the names under which it writes; one ends with -N if each part has its own.
+	// Producers lists the producer names under which the source writes. A name that ends in -N
+	// represents one producer per partition.
 	Producers []string `json:"producers"`
 }
 
-// PlannedSink is a sink as it would run.
+// PlannedSink describes one sink of a Plan.
 type PlannedSink struct {
 	Name string `json:"name"`
 	From string `json:"from"`
 	To   string `json:"to"`
 }
 
-// What sources hold, by how they are kept.
+// The delivery guarantees of the different kinds of sources.
 const (
-	promiseAgain   = "each record once, as long as the source keeps it"
-	promiseTables  = "the same rows as the database, in whole transactions"
-	promiseRepeats = "each record once from the spool on; senders keep what is refused"
-	promiseOnce    = "each record once from the spool on; what the gateway misses is lost"
+	promiseReplayable  = "each record once, as long as the source keeps it"
+	promiseTables      = "the same rows as the database, in whole transactions"
+	promiseRedelivered = "each record once from the spool on; senders keep what is refused"
+	promiseOnce        = "each record once from the spool on; what the gateway misses is lost"
 )
 
-// Plan says what would run. It opens no device, port or connection.
+// Plan describes what Run would run. It opens no device, port or connection.
 func (g *Gateway) Plan(ctx context.Context) (*Plan, error) {
 	p := &Plan{}
 	for _, in := range g.inputs {
 		s := in.settings
-		o, err := in.ready(ctx)
+		o, err := in.openDryRun(ctx)
 		if err != nil {
 			return nil, fmt.Errorf("source %q: %w", s.Name, err)
 		}
@@ -64,13 +65,13 @@ func (g *Gateway) Plan(ctx context.Context) (*Plan, error) {
 		case o.Follow != nil:
 			of.Promise = promiseTables
 		case o.Receive == nil:
-			of.Promise = promiseAgain
+			of.Promise = promiseReplayable
 		case o.Repeats:
-			of.Promise = promiseRepeats
+			of.Promise = promiseRedelivered
 		}
 		p.Sources = append(p.Sources, of)
 		if o.Close != nil {
-			in.report(o.Close())
+			in.logError(o.Close())
 		}
 	}
 	for _, s := range g.Settings.Sink {
@@ -79,29 +80,31 @@ func (g *Gateway) Plan(ctx context.Context) (*Plan, error) {
 	return p, nil
 }
 
-// ready makes the source ready without its spools.
-func (in *input) ready(ctx context.Context) (*source.Opened, error) {
-	open, at, err := kind(in.g.Sources, in.g.Larger, in.settings.From)
+// openDryRun opens the source in dry-run mode, without spools.
+func (in *input) openDryRun(ctx context.Context) (*source.Opened, error) {
+	open, at, err := lookupKind(in.g.Sources, in.g.Larger, in.settings.From)
 	if err != nil {
 		return nil, err
 	}
-	o, err := open(ctx, in.settings, at, source.Env{Log: in.log, Record: in.discard(), Trial: true})
+	o, err := open(ctx, in.settings, at,
+		source.Env{Log: in.log, Record: in.dryRunRecorder(), Trial: true})
 	if err != nil {
 		return nil, err
 	}
-	in.follows = o.Follow != nil
-	return o, checkFollower(in.settings, in.follows)
+	in.replicates = o.Follow != nil
+	return o, checkReplicationSettings(in.settings, in.replicates)
 }
 
-// discard is what a recorded line gets that is only looked at.
-func (in *input) discard() source.Receiver {
+// dryRunRecorder returns a receiver that discards recorded traffic, or nil if the source records
+// none.
+func (in *input) dryRunRecorder() source.Receiver {
 	if in.settings.Record == "" {
 		return nil
 	}
 	return discard{}
 }
 
-// producers are the names under which a source writes.
+// producers returns the sorted producer names under which the source writes.
 func (in *input) producers(parts []source.Part) (names []string) {
 	for _, p := range parts {
 		names = append(names, producer(in.settings.Name, p.Name))
@@ -113,7 +116,7 @@ func (in *input) producers(parts []source.Part) (names []string) {
 	return names
 }
 
-// producer is the name of a part's producer.
+// producer returns the producer name for a partition of a source.
 func producer(source, part string) string {
 	if part == "" {
 		return source

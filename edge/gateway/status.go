@@ -51,7 +51,7 @@ type FlowStatus struct {
 
 // Status returns how the gateway does. It has no sources before they are open.
 func (g *Gateway) Status() Status {
-	s := Status{Process: os.Getpid(), SpoolUsed: g.room.Used(), SpoolMax: g.room.Max}
+	s := Status{Process: os.Getpid(), SpoolUsed: g.capacity.Used(), SpoolMax: g.capacity.Max}
 	for _, out := range g.outputs {
 		s.Sinks = append(s.Sinks, out.status())
 	}

@@ -37,7 +37,7 @@ func (g *Gateway) keepTime(ctx context.Context) {
 				g.Log("%v", err)
 			}
 			if open {
-				close(g.ready)
+				close(g.clockReady)
 				open = false
 			}
 		}
@@ -49,7 +49,7 @@ func (g *Gateway) keepTime(ctx context.Context) {
 			if open {
 				g.Log("the clock is not known to be right after %v: rows go on with clock_ok = false",
 					time.Duration(g.Settings.ClockWait))
-				close(g.ready)
+				close(g.clockReady)
 				open = false
 			}
 		}

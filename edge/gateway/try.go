@@ -81,7 +81,7 @@ func (t *trial) open(ctx context.Context) (err error) {
 	if len(t.in.settings.To) == 0 {
 		return errNoRelation
 	}
-	if t.opened, err = t.in.ready(ctx); err != nil {
+	if t.opened, err = t.in.openDryRun(ctx); err != nil {
 		return err
 	}
 	if t.opened.Follow != nil {
@@ -101,10 +101,10 @@ func (t *trial) open(ctx context.Context) (err error) {
 		if at.schema, err = client.NewSchema(rel); err != nil {
 			return err
 		}
-		if at.shape, err = t.in.rows("")(at.schema); err != nil {
+		if at.shape, err = t.in.decoderFor("")(at.schema); err != nil {
 			return err
 		}
-		at.shape = ahead(at.shape, at.schema, t.in.settings)
+		at.shape = guardFuture(at.shape, at.schema, t.in.settings)
 		at.row = make([]value.Datum, len(at.schema.Types))
 		t.to = append(t.to, at)
 	}
@@ -134,7 +134,7 @@ func (t *trial) readAll(ctx context.Context) (err error) {
 		}
 	}
 	var running sync.WaitGroup
-	var failed failures
+	var failed errorList
 	for _, p := range parts {
 		running.Go(func() { failed.add(t.read(ctx, p.Reader)) })
 	}

@@ -34,7 +34,7 @@ func OpenFile(
 	if err != nil {
 		return nil, err
 	}
-	if rule.Cut != frame.Line {
+	if rule.Framing != frame.Line {
 		return nil, errors.New("the records of a file are lines: leave out how to cut them")
 	}
 	path, err := filepath.Abs(at.Target)

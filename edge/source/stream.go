@@ -42,7 +42,7 @@ type quieter interface{ SetReadDeadline(t time.Time) error }
 // pass adds the records of a stream until it ends. That is nil; what else ends it is an error.
 func pass(ctx context.Context, in io.Reader, to Receiver, cfg streamConfig) error {
 	records, failed, broken := 0, error(nil), false
-	cut := cfg.Rule.Cutter(cfg.Char, func(f frame.Frame) {
+	cut := cfg.Rule.NewSplitter(cfg.Char, func(f frame.Frame) {
 		if failed != nil || broken && cfg.Taken != nil {
 			return
 		}
@@ -74,8 +74,8 @@ func pass(ctx context.Context, in io.Reader, to Receiver, cfg streamConfig) erro
 	line, _ := in.(quieter)
 	piece := make([]byte, pieceSize)
 	for {
-		if line != nil && cut.Quiet() > 0 {
-			if line.SetReadDeadline(time.Now().Add(cut.Quiet())) != nil {
+		if line != nil && cut.IdleTimeout() > 0 {
+			if line.SetReadDeadline(time.Now().Add(cut.IdleTimeout())) != nil {
 				line = nil // a file, which is never quiet
 			}
 		}
@@ -83,12 +83,12 @@ func pass(ctx context.Context, in io.Reader, to Receiver, cfg streamConfig) erro
 		cut.Add(piece[:n])
 		switch {
 		case err == nil:
-		case errors.Is(err, os.ErrDeadlineExceeded) && cut.Quiet() > 0:
+		case errors.Is(err, os.ErrDeadlineExceeded) && cut.IdleTimeout() > 0:
 			cut.Idle()
 			err = nil
 		default:
 			ended := errors.Is(err, io.EOF)
-			broken = cfg.Breaks && (!ended || cfg.Rule.Cut != frame.Idle)
+			broken = cfg.Breaks && (!ended || cfg.Rule.Framing != frame.Idle)
 			cut.End(broken)
 			if ended {
 				err = nil

@@ -21,26 +21,29 @@ type Messages struct {
 // NewMessages reads the frame of settings.
 func NewMessages(text string) (m Messages, err error) {
 	m.rule, err = frame.Parse(text)
-	m.whole = m.rule.Cut == frame.None ||
-		m.rule.Cut == frame.Line && !slices.Contains(strings.Fields(text), string(frame.Line))
+	m.whole = m.rule.Framing == frame.None ||
+		m.rule.Framing == frame.Line && !slices.Contains(strings.Fields(text), string(frame.Line))
 	return m, err
 }
 
 // Each gives the records of a message. What ends a line at the end of a text is no part of it.
 func (m Messages) Each(data []byte, give func(frame.Frame)) {
 	if !m.whole {
-		cut := m.rule.Cutter(0, give)
+		cut := m.rule.NewSplitter(0, give)
 		cut.Add(data)
 		cut.End(false)
 		return
 	}
-	if m.rule.Cut != frame.None {
+	if m.rule.Framing != frame.None {
 		data = bytes.TrimRight(data, "\r\n")
 	}
 	switch {
 	case len(data) > maxMessage:
-		give(frame.Frame{Body: data, Torn: fmt.Sprintf("a message has %d bytes, more than %d", len(data),
-			maxMessage)})
+		give(frame.Frame{
+			Body: data,
+			Incomplete: fmt.Sprintf("a message has %d bytes, more than %d", len(data),
+				maxMessage),
+		})
 	case len(data) > 0:
 		give(frame.Frame{Body: data})
 	}

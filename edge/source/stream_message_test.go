@@ -14,8 +14,8 @@ func TestLongMessage(t *testing.T) {
 	}
 	for n, torn := range map[int]bool{maxMessage: false, maxMessage + 1: true} {
 		m.Each(make([]byte, n), func(f frame.Frame) {
-			if (f.Torn != "") != torn {
-				t.Errorf("%d bytes: %q", n, f.Torn)
+			if (f.Incomplete != "") != torn {
+				t.Errorf("%d bytes: %q", n, f.Incomplete)
 			}
 		})
 	}

@@ -33,8 +33,8 @@ type frames struct {
 // it would miss what comes first.
 func (p *port) join(l *serialport.Line, to source.Receiver) (cut func(context.Context) error) {
 	f := &frames{rule: p.rule, line: l, to: to, asks: len(p.line.OnOpen) > 0}
-	cutter := p.rule.Cutter(l.Mode().Char(), f.take)
-	quiet := cutter.Quiet()
+	cutter := p.rule.NewSplitter(l.Mode().Char(), f.take)
+	quiet := cutter.IdleTimeout()
 	if quiet == 0 {
 		quiet = serialport.AtOnce
 	}
@@ -46,7 +46,7 @@ func (p *port) join(l *serialport.Line, to source.Receiver) (cut func(context.Co
 }
 
 // run makes records until ctx ends.
-func (f *frames) run(ctx context.Context, c *serialport.Client, cutter *frame.Cutter) error {
+func (f *frames) run(ctx context.Context, c *serialport.Client, cutter *frame.Splitter) error {
 	for f.failed == nil {
 		packet, err := c.Next(ctx)
 		if err != nil {
@@ -58,7 +58,7 @@ func (f *frames) run(ctx context.Context, c *serialport.Client, cutter *frame.Cu
 	return fmt.Errorf("keep what came: %w", f.failed)
 }
 
-func (f *frames) packet(cutter *frame.Cutter, p serialport.Packet) {
+func (f *frames) packet(cutter *frame.Splitter, p serialport.Packet) {
 	f.at = p.At
 	opened := f.line.Opened()
 	if len(p.Data) > 0 && opened != f.opened && !p.At.Before(opened) {
@@ -81,11 +81,11 @@ func (f *frames) packet(cutter *frame.Cutter, p serialport.Packet) {
 
 // take adds a frame, or notes that it has no beginning.
 func (f *frames) take(one frame.Frame) {
-	if f.unsure && one.Torn == "" && f.rule.Cut != frame.None {
-		one.Torn = "the line was opened in the middle of a frame"
+	if f.unsure && one.Incomplete == "" && f.rule.Framing != frame.None {
+		one.Incomplete = "the line was opened in the middle of a frame"
 	}
 	// Others go on being unsure until it is quiet: where they begin depends on the one before.
-	if f.rule.Cut == frame.Line || f.rule.Cut == frame.Delim || f.rule.Cut == "" {
+	if f.rule.Framing == frame.Line || f.rule.Framing == frame.Delim || f.rule.Framing == "" {
 		f.unsure = false
 	}
 	f.add(one.Record(f.at))

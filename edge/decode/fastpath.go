@@ -5,26 +5,28 @@ import (
 	"weir/stream/value"
 )
 
-// quick reads what most numbers and times look like, without the detours of detect.Reading. What it
-// takes, both read alike; the rest it leaves.
-func quick(text string, t value.Type) (d value.Datum, ok bool) {
+// parseFast is a fast path for the most common forms of numbers and timestamps. If it accepts a
+// text, the result equals that of the general parser in package detect. Otherwise ok is false, and
+// the caller must use the general parser.
+func parseFast(text string, t value.Type) (d value.Datum, ok bool) {
 	switch t.Kind {
 	case value.Int2, value.Int4, value.Int8:
-		n, scale, ok := digits(text)
+		n, scale, ok := parseDigits(text)
 		if least, most := t.Kind.IntRange(); !ok || scale >= 0 || n < least || n > most {
 			return d, false
 		}
 		return value.NewInt(t.Kind, n), true
 	case value.Numeric:
-		return quickNumeric(text, t)
+		return parseNumericFast(text, t)
 	case value.Timestamp, value.TimestampTZ:
-		return quickTime(text, t.Kind)
+		return parseTimeFast(text, t.Kind)
 	}
 	return d, false
 }
 
-// digits reads up to 18 of them with their sign. scale is how many follow a point, -1 without one.
-func digits(text string) (n int64, scale int, ok bool) {
+// parseDigits parses a signed decimal number of up to 18 characters. scale is the number of digits
+// after the decimal point, or -1 if there is no point.
+func parseDigits(text string) (n int64, scale int, ok bool) {
 	negative := len(text) > 0 && text[0] == '-'
 	if negative {
 		text = text[1:]
@@ -49,8 +51,8 @@ func digits(text string) (n int64, scale int, ok bool) {
 	return n, scale, true
 }
 
-func quickNumeric(text string, t value.Type) (d value.Datum, ok bool) {
-	n, scale, ok := digits(text)
+func parseNumericFast(text string, t value.Type) (d value.Datum, ok bool) {
+	n, scale, ok := parseDigits(text)
 	scale = max(scale, 0)
 	if !ok || t.Precision > 0 && (scale > int(t.Scale) || t.Precision > 18) {
 		return d, false
@@ -75,17 +77,18 @@ func quickNumeric(text string, t value.Type) (d value.Datum, ok bool) {
 	}), true
 }
 
-// quickTime reads 2026-01-31 10:00:00.123, for timestamptz with Z or an offset behind it.
-func quickTime(text string, k value.Kind) (d value.Datum, ok bool) {
-	const whole = len("2026-01-31 10:00:00")
-	if len(text) < whole {
+// parseTimeFast parses the form 2026-01-31 10:00:00.123. For timestamptz, Z or a UTC offset must
+// follow.
+func parseTimeFast(text string, k value.Kind) (d value.Datum, ok bool) {
+	const secondsEnd = len("2026-01-31 10:00:00")
+	if len(text) < secondsEnd {
 		return d, false
 	}
-	at, ok := detect.PlainTime(text[:whole])
+	at, ok := detect.PlainTime(text[:secondsEnd])
 	if !ok {
 		return d, false
 	}
-	micros, rest := fraction(text[whole:])
+	micros, rest := cutFraction(text[secondsEnd:])
 	offset, ok := zoneOffset(rest)
 	if !ok || (rest == "") != (k == value.Timestamp) {
 		return d, false
@@ -93,8 +96,8 @@ func quickTime(text string, k value.Kind) (d value.Datum, ok bool) {
 	return value.NewInt(k, at-offset*value.MicrosPerSecond+micros), true
 }
 
-// fraction cuts off up to 6 digits of a second.
-func fraction(text string) (micros int64, rest string) {
+// cutFraction parses up to 6 digits of fractional seconds at the start of text.
+func cutFraction(text string) (micros int64, rest string) {
 	if len(text) < 2 || text[0] != '.' {
 		return 0, text
 	}
@@ -111,7 +114,7 @@ func fraction(text string) (micros int64, rest string) {
 	return micros, text[i:]
 }
 
-// zoneOffset reads Z, +02 and +02:00 as seconds, and nothing as 0.
+// zoneOffset converts Z, +02 or +02:00 to seconds. An empty text yields 0.
 func zoneOffset(text string) (seconds int64, ok bool) {
 	if text == "" || text == "Z" {
 		return 0, true

@@ -15,38 +15,39 @@ import (
 	"weir/stream/value"
 )
 
-// received is what settings.Source.Time says for the time of receipt.
+// received is the value of settings.Source.Time that selects the time of receipt.
 const received = "received"
 
-// fields finds the columns of a record in its text.
-type fields interface {
-	// fill gives s.set the columns that a text has.
-	fill(s *Shape, text string, row []value.Datum) error
+// format splits the text of a record into fields and assigns them to columns.
+type format interface {
+	// fill stores each field of text in its column of row, usually through s.set.
+	fill(s *Decoder, text string, row []value.Datum) error
 }
 
-// Shape makes rows for one relation. It belongs to one goroutine.
-type Shape struct {
+// Decoder turns records into rows of one relation. It is not safe for concurrent use.
+type Decoder struct {
 	rule    frame.Rule
 	schema  *client.Schema
 	cols    []detect.Column
 	opt     detect.Options
 	reading *detect.Reading
-	fields  fields
+	format  format
 
-	// The columns of what is known beside the text; -1 for none.
+	// The columns that receive record metadata, or -1 if there is no such column.
 	time, key, partition, offset, clockOK int
-	always                                bool // a record's own time counts for nothing
+	alwaysReceiptTime                     bool // always use the time of receipt
 	part                                  string
-	body                                  []byte // of the record at hand
-	clean                                 bool   // the whole record is text
-	filled                                []bool // which columns the record at hand has
+	body                                  []byte // body of the current record
+	validText                             bool   // the current record is valid text
+	filled                                []bool // columns that the current record has set
 }
 
-// New returns the shape for the records of a source, or of its part, in a relation.
+// New returns a Decoder that turns the records of source s into rows of schema. part is the name of
+// the source's partition, if it has any.
 func New(rule frame.Rule, s *settings.Source, part string, schema *client.Schema) (
-	*Shape, error,
+	*Decoder, error,
 ) {
-	z := &Shape{
+	z := &Decoder{
 		rule: rule, schema: schema, part: part,
 		opt:    detect.Options{Decimal: rule.Decimal, Dates: rule.Dates, Zone: rule.Zone},
 		filled: make([]bool, len(schema.Types)),
@@ -59,23 +60,23 @@ func New(rule frame.Rule, s *settings.Source, part string, schema *client.Schema
 	for i, c := range schema.Relation.Columns {
 		z.cols = append(z.cols, detect.Column{Name: c.Name, Type: schema.Types[i], NotNull: c.NotNull})
 	}
-	if err := z.besides(s); err != nil {
+	if err := z.findMetadataColumns(s); err != nil {
 		return nil, fmt.Errorf("source %s: %w", s.Name, err)
 	}
 	var err error
 	switch {
 	case s.Match != "" && rule.Fields != "" && rule.Fields != frame.Text:
-		err = fmt.Errorf("match is for frames of text, not for %s", rule.Fields)
+		err = fmt.Errorf("match applies only to text frames, not to %s", rule.Fields)
 	case s.Match != "":
-		z.fields, err = newPattern(z, s.Match)
+		z.format, err = newPatternFormat(z, s.Match)
 	case rule.Fields == frame.JSON || s.Registers != nil:
-		z.fields = newMembers(z)
+		z.format = newJSONFormat(z)
 	case rule.Fields == frame.CSV:
-		z.fields, err = newSeparated(z)
+		z.format, err = newCSVFormat(z)
 	case rule.Fields == frame.OCMF:
-		z.fields, err = newSigned(z)
+		z.format, err = newOCMFFormat(z)
 	default:
-		z.fields, err = newText(z)
+		z.format, err = newTextFormat(z)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("source %s: %w", s.Name, err)
@@ -83,10 +84,11 @@ func New(rule frame.Rule, s *settings.Source, part string, schema *client.Schema
 	return z, nil
 }
 
-var _ ingest.Shape = (*Shape)(nil)
+var _ ingest.Shape = (*Decoder)(nil)
 
-// besides finds the columns for what is known beside the text of a record.
-func (s *Shape) besides(from *settings.Source) (err error) {
+// findMetadataColumns finds the columns that receive a record's key, partition, offset, time of
+// receipt and clock status.
+func (s *Decoder) findMetadataColumns(from *settings.Source) (err error) {
 	for _, c := range []struct {
 		column *int
 		name   string
@@ -108,16 +110,17 @@ func (s *Shape) besides(from *settings.Source) (err error) {
 		s.time, err = s.column(from.Time, []value.Kind{value.TimestampTZ, value.Timestamp})
 		return err
 	}
-	s.time, s.always = -1, from.Time == received
+	s.time, s.alwaysReceiptTime = -1, from.Time == received
 	var names []string
 	for i, t := range s.schema.Types {
-		if moment(t) {
+		if isTimestamp(t) {
 			s.time, names = i, append(names, s.cols[i].Name)
 		}
 	}
 	if from.Time == "" {
-		// Of text it is known beforehand whether it has a time; a member may be missing by mistake.
-		// What was asked for is as old as the answer.
+		// Default to the time of receipt only for text, where the settings determine whether a record has
+		// a timestamp. In other formats a field may be missing by mistake. Polled readings also take the
+		// time of receipt, since they are as old as the response.
 		if len(names) != 1 || s.rule.Fields != "" && s.rule.Fields != frame.Text {
 			s.time = -1
 		}
@@ -133,12 +136,13 @@ func (s *Shape) besides(from *settings.Source) (err error) {
 		return fmt.Errorf("%s has no column of type timestamptz for the time of receipt",
 			s.schema.Relation.Name)
 	}
-	return fmt.Errorf("%s has several columns for a time: use time = %q for the one that gets the "+
+	return fmt.Errorf("%s has several timestamp columns: use time = %q to choose the one for the "+
 		"time of receipt (%s)", s.schema.Relation.Name, names[0], strings.Join(names, ", "))
 }
 
-// column finds one that a setting names; none is -1.
-func (s *Shape) column(name string, kinds []value.Kind) (int, error) {
+// column returns the index of the column that a setting names, and checks its type. It returns -1
+// if name is empty.
+func (s *Decoder) column(name string, kinds []value.Kind) (int, error) {
 	if name == "" {
 		return -1, nil
 	}
@@ -153,26 +157,26 @@ func (s *Shape) column(name string, kinds []value.Kind) (int, error) {
 	return i, nil
 }
 
-// given reports whether a column is filled from beside the text of each record.
-func (s *Shape) given(i int) bool {
+// isMetadata reports whether column i is always filled from record metadata.
+func (s *Decoder) isMetadata(i int) bool {
 	return i == s.key || i == s.partition || i == s.offset || i == s.clockOK ||
-		i == s.time && s.always
+		i == s.time && s.alwaysReceiptTime
 }
 
-// Row makes a row of a record.
-func (s *Shape) Row(r *record.Record, row []value.Datum) error {
+// Decode implements ingest.Decoder.
+func (s *Decoder) Row(r *record.Record, row []value.Datum) error {
 	clear(s.filled)
 	for i := range row {
 		row[i] = value.NullDatum
 	}
 	if r.Body == nil {
-		return s.deleted(r, row)
+		return s.decodeTombstone(r, row)
 	}
-	s.body, s.clean = r.Body, value.ValidText(r.Body)
-	if err := s.fields.fill(s, string(r.Body), row); err != nil {
+	s.body, s.validText = r.Body, value.ValidText(r.Body)
+	if err := s.format.fill(s, string(r.Body), row); err != nil {
 		return err
 	}
-	if err := s.beside(r, row); err != nil {
+	if err := s.fillMetadata(r, row); err != nil {
 		return err
 	}
 	for i := range row {
@@ -183,8 +187,8 @@ func (s *Shape) Row(r *record.Record, row []value.Datum) error {
 	return nil
 }
 
-// beside fills the columns for what is known beside the text.
-func (s *Shape) beside(r *record.Record, row []value.Datum) error {
+// fillMetadata fills the columns that receive record metadata.
+func (s *Decoder) fillMetadata(r *record.Record, row []value.Datum) error {
 	if i := s.time; i >= 0 && !s.filled[i] && !r.At.IsZero() {
 		row[i] = value.NewInt(s.schema.Types[i].Kind, r.At.UnixMicro())
 	}
@@ -210,8 +214,8 @@ func (s *Shape) beside(r *record.Record, row []value.Datum) error {
 	return nil
 }
 
-// set reads the text of a column.
-func (s *Shape) set(i int, text string, row []value.Datum) error {
+// set parses text as the value of column i.
+func (s *Decoder) set(i int, text string, row []value.Datum) error {
 	s.filled[i] = true
 	if s.rule.Null != nil && slices.Contains(s.rule.Null, text) {
 		return nil
@@ -220,18 +224,18 @@ func (s *Shape) set(i int, text string, row []value.Datum) error {
 	if t.Kind == value.JSONB || t.Elem == value.JSONB {
 		return s.parse(i, text, row)
 	}
-	if moment(t) && s.rule.Epoch != "" {
-		if micros, ok := epoch(text, s.rule.Epoch); ok {
+	if isTimestamp(t) && s.rule.Epoch != "" {
+		if micros, ok := parseEpoch(text, s.rule.Epoch); ok {
 			row[i] = value.NewInt(t.Kind, micros)
 			return nil
 		}
 	}
-	if t.Kind == value.Text && s.clean {
+	if t.Kind == value.Text && s.validText {
 		row[i] = value.NewText(text)
 		return nil
 	}
 	if s.rule.Decimal != "," {
-		if d, ok := quick(text, t); ok {
+		if d, ok := parseFast(text, t); ok {
 			row[i] = d
 			return nil
 		}
@@ -239,64 +243,67 @@ func (s *Shape) set(i int, text string, row []value.Datum) error {
 	d, reason := s.reading.Datum(text, t)
 	if s.reading.Open() {
 		s.reading = detect.NewReading(s.opt)
-		reason = fmt.Sprintf("%q has two readings: add %s to the frame", text, settles(t, reason))
+		reason = fmt.Sprintf("%q is ambiguous: add %s to the frame", text,
+			disambiguatingOption(t, reason))
 	}
 	if reason != "" {
-		return s.bad(i, reason)
+		return s.columnError(i, reason)
 	}
 	row[i] = d
 	return nil
 }
 
-// settles names the option that gives a value one reading.
-func settles(t value.Type, reason string) string {
+// disambiguatingOption returns the option that would make a value of type t unambiguous.
+func disambiguatingOption(t value.Type, reason string) string {
 	switch {
 	case reason != "":
 		return "zone=, such as zone=Europe/Berlin or zone=UTC"
-	case t.Kind == value.Date || moment(t):
+	case t.Kind == value.Date || isTimestamp(t):
 		return "dates=dmy, dates=mdy or dates=ymd"
 	}
 	return "decimal=. or decimal=,"
 }
 
-func moment(t value.Type) bool { return t.Kind == value.TimestampTZ || t.Kind == value.Timestamp }
+func isTimestamp(t value.Type) bool {
+	return t.Kind == value.TimestampTZ || t.Kind == value.Timestamp
+}
 
-// epoch reads a time that is a number of seconds, or of parts of them, since 1970.
-func epoch(text, unit string) (micros int64, ok bool) {
-	whole, fraction, _ := strings.Cut(text, ".")
+// parseEpoch parses a Unix time in seconds, milliseconds or microseconds, as unit specifies.
+func parseEpoch(text, unit string) (micros int64, ok bool) {
+	integer, fraction, _ := strings.Cut(text, ".")
 	shift := map[string]int{"s": 6, "ms": 3, "us": 0}[unit]
 	if strings.Trim(fraction, "0123456789") != "" {
 		return 0, false
 	}
 	fraction += "000000"
-	micros, err := strconv.ParseInt(whole+fraction[:shift], 10, 64)
-	// Beyond the year 9999 nothing has a text that can be read again.
+	micros, err := strconv.ParseInt(integer+fraction[:shift], 10, 64)
+	// Timestamps outside the years 1 to 9999 have no text form that can be parsed again.
 	return micros, err == nil && micros > -62_135_596_800_000_000 && micros < 253_402_300_800_000_000
 }
 
-// parse reads a value as SQL does.
-func (s *Shape) parse(i int, text string, row []value.Datum) error {
+// parse parses text as the value of column i, using the SQL input syntax.
+func (s *Decoder) parse(i int, text string, row []value.Datum) error {
 	d, err := detect.Parse(s.schema.Relation.Storage, text, s.schema.Types[i])
 	if err != nil {
-		return s.bad(i, err.Msg)
+		return s.columnError(i, err.Msg)
 	}
 	row[i] = d
 	return nil
 }
 
-func (s *Shape) bad(i int, reason string) error {
+func (s *Decoder) columnError(i int, reason string) error {
 	return &record.Bad{Column: s.cols[i].Name, Reason: reason}
 }
 
-// ignored reports whether a field that no column has may be passed over.
-func (s *Shape) ignored(name string) bool {
+// ignored reports whether the rule allows a field without a matching column to be ignored.
+func (s *Decoder) ignored(name string) bool {
 	return slices.Contains(s.rule.Ignore, "*") || detect.Passed(s.rule.Ignore, name)
 }
 
-// named returns the column for a field of a name, -1 if it is passed over.
-func (s *Shape) named(name string) (int, error) {
+// columnForField returns the column for the named field, or -1 if the field is ignored.
+func (s *Decoder) columnForField(name string) (int, error) {
 	i := detect.Named(s.cols, name)
-	if i >= 0 && !s.given(i) {
+	if i >= 0 && !s.isMetadata(i) {
 		return i, nil
 	}
 	if s.ignored(name) {
@@ -304,10 +311,10 @@ func (s *Shape) named(name string) (int, error) {
 	}
 	why := "no such column"
 	if i >= 0 {
-		why = "the column has what is known beside the text"
+		why = "the column is filled from the record's metadata"
 	}
 	return -1, &record.Bad{
-		Column: name, Reason: fmt.Sprintf("%s: %s; to pass it over, add ignore=%s to the frame",
+		Column: name, Reason: fmt.Sprintf("%s: %s; to ignore the field, add ignore=%s to the frame",
 			s.schema.Relation.Name, why, name),
 	}
 }

@@ -8,8 +8,8 @@ import (
 	"weir/stream/value"
 )
 
-// FuzzQuick checks that the short way reads a value as the long one does.
-func FuzzQuick(f *testing.F) {
+// FuzzParseFast checks that the fast path agrees with the general parser.
+func FuzzParseFast(f *testing.F) {
 	for _, in := range []string{
 		"0", "-0", "-12", "007", "1.50", "-0.5", ".5", "5.", "99999999.99", "32768", "1e3", "1,5",
 		"2026-03-04 05:06:07", "2026-03-04T05:06:07.123Z", "2026-02-29 05:06:07+02:30",
@@ -26,7 +26,7 @@ func FuzzQuick(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, text string) {
 		for _, typ := range types {
-			got, ok := quick(text, typ)
+			got, ok := parseFast(text, typ)
 			if !ok {
 				continue
 			}
@@ -39,7 +39,7 @@ func FuzzQuick(f *testing.F) {
 	})
 }
 
-// FuzzScan checks that what is JSON for scan is JSON for encoding/json.
+// FuzzScan checks that scan and encoding/json agree on which texts are valid JSON.
 func FuzzScan(f *testing.F) {
 	for _, in := range []string{
 		`{"a" : [1, -0.5e+3,true,null,{}], "b":"\u00fc\n" }`, `[]`, `[1,]`, `01`, `"\x"`, `-`, `1.`,
@@ -49,9 +49,9 @@ func FuzzScan(f *testing.F) {
 		f.Add(in)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
-		at := space(text, 0)
+		at := skipSpace(text, 0)
 		end := scan(text, at, 0)
-		if got := end >= 0 && space(text, end) == len(text); got != json.Valid([]byte(text)) {
+		if got := end >= 0 && skipSpace(text, end) == len(text); got != json.Valid([]byte(text)) {
 			t.Errorf("%q: scan says %v", text, got)
 		}
 	})

@@ -16,27 +16,28 @@ import (
 	"weir/edge/source"
 )
 
-// numbered finds the number of a message in its column, so that the spool passes over a repeated
-// one. That has to be known before there is a network to ask for its columns.
-type numbered struct {
+// idReceiver extracts each message's ID into the record's key, so that the spool can discard
+// duplicates. It cannot use a decoder, because it must work before the relation's columns can be
+// fetched from the network.
+type idReceiver struct {
 	source.Receiver
 	find func(body []byte) []byte
 }
 
-func (n numbered) Add(r record.Record) error {
-	n.number(&r)
+func (n idReceiver) Add(r record.Record) error {
+	n.setID(&r)
 	return n.Receiver.Add(r)
 }
 
-// AddAll is that of source.AddAll.
-func (n numbered) AddAll(records []record.Record) error {
+// AddAll supports source.AddAll.
+func (n idReceiver) AddAll(records []record.Record) error {
 	for i := range records {
-		n.number(&records[i])
+		n.setID(&records[i])
 	}
 	return source.AddAll(n.Receiver, records)
 }
 
-func (n numbered) number(r *record.Record) {
+func (n idReceiver) setID(r *record.Record) {
 	if r.Gap != nil {
 		return
 	}
@@ -46,8 +47,9 @@ func (n numbered) number(r *record.Record) {
 	}
 }
 
-// finder returns what finds the column in a record, nil where a record has none.
-func finder(s *settings.Source, rule frame.Rule) (func(body []byte) []byte, error) {
+// idExtractor returns a function that extracts the ID field from a record body. That function
+// returns nil if the record has no ID.
+func idExtractor(s *settings.Source, rule frame.Rule) (func(body []byte) []byte, error) {
 	switch {
 	case s.Match != "":
 		pattern, err := regexp.Compile(s.Match)
@@ -68,14 +70,14 @@ func finder(s *settings.Source, rule frame.Rule) (func(body []byte) []byte, erro
 		return func(body []byte) []byte {
 			var members map[string]json.RawMessage
 			if json.Unmarshal(body, &members) != nil {
-				return nil // it goes aside
+				return nil // the record will become a dead letter
 			}
 			return members[s.ID]
 		}, nil
 	case rule.Fields == frame.CSV:
 		field := slices.Index(rule.Columns, s.ID)
 		if field < 0 {
-			return nil, fmt.Errorf("id names %q, which is none of the frame's columns=", s.ID)
+			return nil, fmt.Errorf("id names %q, which is not in the frame's columns=", s.ID)
 		}
 		separator := rule.Separator
 		if separator == 0 {

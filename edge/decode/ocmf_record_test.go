@@ -11,8 +11,8 @@ import (
 	"testing"
 )
 
-// meters calls do with each record of real meters and its key.
-func meters(t testing.TB, do func(key *Key, text string)) {
+// forEachMeterRecord calls do with each sample record from a real meter, and the meter's key.
+func forEachMeterRecord(t testing.TB, do func(key *Key, text string)) {
 	t.Helper()
 	var data []byte
 	for _, name := range []string{"../../testnet/demo/meters.txt", "testdata/more.txt"} {
@@ -36,10 +36,10 @@ func meters(t testing.TB, do func(key *Key, text string)) {
 	}
 }
 
-// Records of real meters are what their meters have signed, and are not with one digit changed.
+// Records from real meters verify, and fail to verify once a digit is changed.
 func TestRecordsOfRealMeters(t *testing.T) {
 	n := 0
-	meters(t, func(key *Key, text string) {
+	forEachMeterRecord(t, func(key *Key, text string) {
 		n++
 		r, err := ParseOCMF(text)
 		if err != nil {
@@ -77,7 +77,8 @@ func TestReadingsInherit(t *testing.T) {
 	}
 }
 
-// TestMeterNamedTwice refuses a record that is of meter A to SQL, and of meter B to encoding/json.
+// TestMeterNamedTwice checks the rejection of a record that SQL would attribute to meter A and
+// encoding/json to meter B.
 func TestMeterNamedTwice(t *testing.T) {
 	for _, name := range []string{"ms", "M\u017f", "gS"} {
 		if r, err := ParseOCMF(`OCMF|{"MS":"A","` + name + `":"B"}|{}`); err == nil {
@@ -115,7 +116,7 @@ func TestSign(t *testing.T) {
 	}
 }
 
-// TestCurves checks that each generator lies on its curve and has its order.
+// TestCurves checks that each generator is on its curve and has the stated order.
 func TestCurves(t *testing.T) {
 	for _, c := range curves {
 		g, sum := point{c.gx, c.gy}, point{}
@@ -124,17 +125,17 @@ func TestCurves(t *testing.T) {
 				sum = c.add(sum, g)
 			}
 		}
-		if !c.has(g) || sum.x != nil || c.has(point{c.gx, big.NewInt(1)}) {
+		if !c.contains(g) || sum.x != nil || c.contains(point{c.gx, big.NewInt(1)}) {
 			t.Errorf("%s is not what it should be", c.name)
 		}
 	}
 }
 
-// TestOwnCurveIsECDSA compares our arithmetic with that of the standard library.
+// TestOwnCurveIsECDSA compares this package's curve arithmetic with the standard library's.
 func TestOwnCurveIsECDSA(t *testing.T) {
 	p := elliptic.P256().Params()
 	c := &curve{"P-256", p.P, new(big.Int).Sub(p.P, big.NewInt(3)), p.B, p.N, p.Gx, p.Gy}
-	meters(t, func(key *Key, text string) {
+	forEachMeterRecord(t, func(key *Key, text string) {
 		if key.standard == nil || key.standard.Curve != elliptic.P256() {
 			return
 		}
@@ -155,12 +156,12 @@ func TestOwnCurveIsECDSA(t *testing.T) {
 	})
 }
 
-// FuzzVerify checks that no record and no key does harm.
+// FuzzVerify checks that no record or key causes a panic.
 func FuzzVerify(f *testing.F) {
 	f.Add("3049301306072a8648ce3d020106082a8648ce3d03010103320004", "OCMF|{}|{}")
 	f.Add("3006", `OCMF|{"RD":[{}]}|{"SD":"3000","SA":"SHA512"}`)
 	var keys []*Key
-	meters(f, func(key *Key, text string) {
+	forEachMeterRecord(f, func(key *Key, text string) {
 		keys = append(keys, key)
 		f.Add("", text)
 	})

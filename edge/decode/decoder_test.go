@@ -15,7 +15,7 @@ import (
 	"weir/stream/value"
 )
 
-// schema is of columns such as "id bigint, name text not null".
+// schema builds a schema from a column list such as "id bigint, name text not null".
 func schema(t testing.TB, columns string) *client.Schema {
 	t.Helper()
 	rel := api.Relation{Name: "r", Storage: 1}
@@ -34,7 +34,7 @@ func schema(t testing.TB, columns string) *client.Schema {
 	return s
 }
 
-func build(t testing.TB, rule string, s settings.Source, columns string) (*decode.Shape, error) {
+func build(t testing.TB, rule string, s settings.Source, columns string) (*decode.Decoder, error) {
 	t.Helper()
 	r, err := frame.Parse(rule)
 	if err != nil {
@@ -44,8 +44,8 @@ func build(t testing.TB, rule string, s settings.Source, columns string) (*decod
 	return decode.New(r, &s, "3", schema(t, columns))
 }
 
-// row is the row of a record: values between |, or why there is none.
-func row(t testing.TB, s *decode.Shape, r record.Record, columns int) string {
+// row decodes a record, and returns either its values separated by | or the error text.
+func row(t testing.TB, s *decode.Decoder, r record.Record, columns int) string {
 	t.Helper()
 	values := make([]value.Datum, columns)
 	if err := s.Row(&r, values); err != nil {
@@ -65,7 +65,7 @@ func row(t testing.TB, s *decode.Shape, r record.Record, columns int) string {
 
 const meter = "at timestamptz, kwh numeric(10,2), item text"
 
-// Each record gives a row, or says why not.
+// rows lists records with the row or the error that each must produce.
 var rows = []struct{ rule, match, time, columns, in, want string }{
 	{"text", "", "", "line text", "12 kg", "12 kg"},
 	{"text", "", "", "at timestamptz, line text", "12 kg", "2026-01-31 10:00:00+00|12 kg"},
@@ -165,7 +165,7 @@ func TestRows(t *testing.T) {
 			Next: 42, At: time.Date(2026, 1, 31, 10, 0, 0, 0, time.UTC), Key: []byte("key"),
 			Body: []byte(c.in),
 		}
-		for range 2 { // a bad record leaves nothing behind
+		for range 2 { // an invalid record must leave no state in the decoder
 			if got := row(t, s, r, strings.Count(c.columns, ", ")+1); got != c.want {
 				t.Errorf("%s, %q:\n got %s\nwant %s", c.rule, c.in, got, c.want)
 			}
@@ -195,7 +195,7 @@ func TestSettingsThatDoNotFit(t *testing.T) {
 	}
 }
 
-// FuzzRow checks that no record stops a source.
+// FuzzRow checks that no record can stop a source.
 func FuzzRow(f *testing.F) {
 	for i, in := range []string{
 		`{"at":"2026-03-04","kwh":"1,5","item":"\u00fc","j":[{"a":1}]}`, `a,"b""c",1.5,{}`, `a 1.5 kWh`,
@@ -203,7 +203,7 @@ func FuzzRow(f *testing.F) {
 		f.Add(uint8(i), []byte(in))
 	}
 	const columns = "at timestamptz, kwh numeric(10,2), item text, j jsonb"
-	var shapes []*decode.Shape
+	var shapes []*decode.Decoder
 	for _, c := range [][2]string{
 		{"json epoch=s ignore=*", ""}, {"csv", ""}, {"text", `(?P<item>\w+) (?P<kwh>[0-9.]+)`},
 	} {
