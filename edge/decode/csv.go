@@ -57,7 +57,7 @@ func (f *csvFormat) fill(s *Decoder, text string, row []value.Datum) error {
 			return err
 		}
 		if n >= len(f.columns) {
-			return &record.Bad{Reason: fmt.Sprintf("more than %d fields", len(f.columns))}
+			return &record.DecodeError{Reason: fmt.Sprintf("more than %d fields", len(f.columns))}
 		}
 		c := f.columns[n]
 		if c < 0 {
@@ -76,7 +76,7 @@ func (f *csvFormat) fill(s *Decoder, text string, row []value.Datum) error {
 	}
 	switch {
 	case n < len(f.columns):
-		return &record.Bad{Reason: fmt.Sprintf("%d fields, not %d", n, len(f.columns))}
+		return &record.DecodeError{Reason: fmt.Sprintf("%d fields, not %d", n, len(f.columns))}
 	case f.isHeader(text):
 		return record.ErrHeader
 	}
@@ -107,7 +107,7 @@ func (f *csvFormat) nextField(text string) (field string, quoted bool, rest stri
 	if !strings.HasPrefix(text, `"`) {
 		field, rest, more = strings.Cut(text, f.separatorText)
 		if strings.Contains(field, `"`) {
-			err = &record.Bad{
+			err = &record.DecodeError{
 				Reason: "a quote in an unquoted field: put the field in quotes and double the quote",
 			}
 		}
@@ -121,7 +121,7 @@ func (f *csvFormat) nextField(text string) (field string, quoted bool, rest stri
 		f.text = f.text[:0]
 		for {
 			if end < 0 {
-				return "", true, "", false, &record.Bad{Reason: "a closing quote is missing"}
+				return "", true, "", false, &record.DecodeError{Reason: "a closing quote is missing"}
 			}
 			f.text, text = append(f.text, text[:end]...), text[end+1:]
 			if !strings.HasPrefix(text, `"`) {
@@ -136,7 +136,7 @@ func (f *csvFormat) nextField(text string) (field string, quoted bool, rest stri
 		return field, true, "", false, nil
 	}
 	if rest[0] != f.separator {
-		return "", true, "", false, &record.Bad{
+		return "", true, "", false, &record.DecodeError{
 			Reason: "text after the closing quote of a field; double a quote inside a field",
 		}
 	}

@@ -164,7 +164,7 @@ func (s *Decoder) isMetadata(i int) bool {
 }
 
 // Decode implements ingest.Decoder.
-func (s *Decoder) Row(r *record.Record, row []value.Datum) error {
+func (s *Decoder) Decode(r *record.Record, row []value.Datum) error {
 	clear(s.filled)
 	for i := range row {
 		row[i] = value.NullDatum
@@ -181,7 +181,10 @@ func (s *Decoder) Row(r *record.Record, row []value.Datum) error {
 	}
 	for i := range row {
 		if s.cols[i].NotNull && row[i].IsNull() {
-			return &record.Bad{Column: s.cols[i].Name, Reason: "no value, but the column is NOT NULL"}
+			return &record.DecodeError{
+				Column: s.cols[i].Name,
+				Reason: "no value, but the column is NOT NULL",
+			}
 		}
 	}
 	return nil
@@ -193,7 +196,7 @@ func (s *Decoder) fillMetadata(r *record.Record, row []value.Datum) error {
 		row[i] = value.NewInt(s.schema.Types[i].Kind, r.At.UnixMicro())
 	}
 	if s.clockOK >= 0 {
-		row[s.clockOK] = value.NewBool(!r.Unsure)
+		row[s.clockOK] = value.NewBool(!r.ClockUnverified)
 	}
 	if s.offset >= 0 {
 		row[s.offset] = value.NewInt8(r.Next - 1)
@@ -201,13 +204,13 @@ func (s *Decoder) fillMetadata(r *record.Record, row []value.Datum) error {
 	if i := s.partition; i >= 0 {
 		d, err := value.Parse(s.part, s.schema.Types[i])
 		if err != nil {
-			return &record.Bad{Column: s.cols[i].Name, Reason: err.Msg}
+			return &record.DecodeError{Column: s.cols[i].Name, Reason: err.Msg}
 		}
 		row[i] = d
 	}
 	if i := s.key; i >= 0 && r.Key != nil {
 		if s.schema.Types[i].Kind == value.Text && !value.ValidText(r.Key) {
-			return &record.Bad{Column: s.cols[i].Name, Reason: "the key is not text: use type bytea"}
+			return &record.DecodeError{Column: s.cols[i].Name, Reason: "the key is not text: use type bytea"}
 		}
 		row[i] = value.NewBytes(s.schema.Types[i].Kind, r.Key)
 	}
@@ -292,7 +295,7 @@ func (s *Decoder) parse(i int, text string, row []value.Datum) error {
 }
 
 func (s *Decoder) columnError(i int, reason string) error {
-	return &record.Bad{Column: s.cols[i].Name, Reason: reason}
+	return &record.DecodeError{Column: s.cols[i].Name, Reason: reason}
 }
 
 // ignored reports whether the rule allows a field without a matching column to be ignored.
@@ -313,7 +316,7 @@ func (s *Decoder) columnForField(name string) (int, error) {
 	if i >= 0 {
 		why = "the column is filled from the record's metadata"
 	}
-	return -1, &record.Bad{
+	return -1, &record.DecodeError{
 		Column: name, Reason: fmt.Sprintf("%s: %s; to ignore the field, add ignore=%s to the frame",
 			s.schema.Relation.Name, why, name),
 	}

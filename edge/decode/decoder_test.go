@@ -48,8 +48,8 @@ func build(t testing.TB, rule string, s settings.Source, columns string) (*decod
 func row(t testing.TB, s *decode.Decoder, r record.Record, columns int) string {
 	t.Helper()
 	values := make([]value.Datum, columns)
-	if err := s.Row(&r, values); err != nil {
-		if bad := (*record.Bad)(nil); !errors.As(err, &bad) && !errors.Is(err, record.ErrHeader) {
+	if err := s.Decode(&r, values); err != nil {
+		if bad := (*record.DecodeError)(nil); !errors.As(err, &bad) && !errors.Is(err, record.ErrHeader) {
 			t.Fatalf("%q stopped the source: %v", r.Body, err)
 		}
 		return "! " + err.Error()
@@ -217,7 +217,7 @@ func FuzzRow(f *testing.F) {
 	f.Fuzz(func(t *testing.T, which uint8, data []byte) {
 		s, values := shapes[int(which)%len(shapes)], make([]value.Datum, 4)
 		r := record.Record{Body: append([]byte{}, data...)}
-		if row(t, s, r, 4); s.Row(&r, values) != nil {
+		if row(t, s, r, 4); s.Decode(&r, values) != nil {
 			return
 		}
 		for i, v := range vecs {
@@ -238,7 +238,7 @@ func benchmark(b *testing.B, rule, body string) {
 	vecs := schema(b, columns).NewColumns(8192)
 	b.ReportAllocs()
 	for i := 0; b.Loop(); i++ {
-		if err := s.Row(&r, values); err != nil {
+		if err := s.Decode(&r, values); err != nil {
 			b.Fatal(err)
 		}
 		for c, v := range vecs {

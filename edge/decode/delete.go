@@ -17,13 +17,15 @@ func (s *Decoder) decodeTombstone(r *record.Record, row []value.Datum) error {
 	key := s.schema.Relation.Key
 	switch {
 	case !s.schema.IsTable():
-		return &record.Bad{
+		return &record.DecodeError{
 			Reason: "a null value means a deletion, but rows cannot be deleted from a stream",
 		}
 	case len(key) == 0:
-		return &record.Bad{Reason: "a null value means a deletion, but the table has no primary key"}
+		return &record.DecodeError{
+			Reason: "a null value means a deletion, but the table has no primary key",
+		}
 	case r.Key == nil:
-		return &record.Bad{Reason: "a null value without a key deletes nothing"}
+		return &record.DecodeError{Reason: "a null value without a key deletes nothing"}
 	}
 	s.body, s.validText = r.Key, value.ValidText(r.Key)
 	if err := s.decodeKey(bytes.TrimSpace(r.Key), key, row); err != nil {
@@ -34,8 +36,11 @@ func (s *Decoder) decodeTombstone(r *record.Record, row []value.Datum) error {
 	}
 	for _, k := range key {
 		if row[k].IsNull() {
-			return &record.Bad{Column: s.cols[k].Name, Reason: fmt.Sprintf("the key %.60q has no value "+
-				"for this column of the primary key", r.Key)}
+			return &record.DecodeError{
+				Column: s.cols[k].Name,
+				Reason: fmt.Sprintf("the key %.60q has no value "+
+					"for this column of the primary key", r.Key),
+			}
 		}
 	}
 	return nil
@@ -56,8 +61,9 @@ func (s *Decoder) decodeKey(text []byte, key []int, row []value.Datum) error {
 	case len(unfilled) == 0:
 		return nil
 	case len(unfilled) > 1:
-		return &record.Bad{Reason: fmt.Sprintf("the primary key has %d columns: the key of a message "+
-			"that deletes a row must be a JSON object that names them", len(key))}
+		return &record.DecodeError{Reason: fmt.Sprintf(
+			"the primary key has %d columns: the key of a message "+
+				"that deletes a row must be a JSON object that names them", len(key))}
 	}
 	if inner := ""; s.rule.Fields == frame.JSON && json.Unmarshal(text, &inner) == nil {
 		return s.set(unfilled[0], inner, row)

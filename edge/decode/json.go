@@ -29,7 +29,7 @@ func newJSONFormat(*Decoder) format { return &jsonFormat{columns: map[string]int
 
 func (f *jsonFormat) fill(s *Decoder, text string, row []value.Datum) error {
 	if !s.validText {
-		return &record.Bad{Reason: value.CheckText(text).Msg}
+		return &record.DecodeError{Reason: value.CheckText(text).Msg}
 	}
 	at := skipSpace(text, 0)
 	if at == len(text) || text[at] != '{' {
@@ -66,7 +66,7 @@ func (f *jsonFormat) fill(s *Decoder, text string, row []value.Datum) error {
 	return nil
 }
 
-var errNoObject = &record.Bad{Reason: "the text is not a JSON object"}
+var errNoObject = &record.DecodeError{Reason: "the text is not a JSON object"}
 
 // column returns the column for the n-th member, or -1 if the member is ignored.
 func (f *jsonFormat) column(s *Decoder, n int, name string) (int, error) {
@@ -165,11 +165,11 @@ func parseArray(s *Decoder, raw string, elem value.Type) (value.Datum, *value.Er
 // unquote decodes a JSON string that contains escapes.
 func unquote(raw string) (text string, err error) {
 	if err := json.Unmarshal([]byte(raw), &text); err != nil {
-		return "", &record.Bad{Reason: fmt.Sprintf("%.40s: %v", raw, err)}
+		return "", &record.DecodeError{Reason: fmt.Sprintf("%.40s: %v", raw, err)}
 	}
 	// encoding/json silently replaces an unpaired surrogate with U+FFFD.
 	if strings.Contains(text, "\ufffd") && strings.Contains(strings.ToLower(raw), `\ud`) {
-		return "", &record.Bad{
+		return "", &record.DecodeError{
 			Reason: fmt.Sprintf("%.40s has half of a surrogate pair, not a character", raw),
 		}
 	}

@@ -116,11 +116,11 @@ func readKeys(path string) (map[string]*Key, error) {
 func (f *ocmfFormat) fill(s *Decoder, text string, row []value.Datum) error {
 	r, err := ParseOCMF(text)
 	if err != nil {
-		return &record.Bad{Reason: err.Error()}
+		return &record.DecodeError{Reason: err.Error()}
 	}
 	if f.keys != nil {
 		if err := f.check(r); err != nil {
-			return &record.Bad{Reason: err.Error()}
+			return &record.DecodeError{Reason: err.Error()}
 		}
 	}
 	for i, get := range f.columns {

@@ -70,7 +70,7 @@ func newPatternFormat(s *Decoder, match string) (format, error) {
 func (f *patternFormat) fill(s *Decoder, text string, row []value.Datum) error {
 	at := f.re.FindStringSubmatchIndex(text)
 	if at == nil {
-		return &record.Bad{Reason: "the text does not match the regular expression in match"}
+		return &record.DecodeError{Reason: "the text does not match the regular expression in match"}
 	}
 	for i, c := range f.columns {
 		if c < 0 {

@@ -12,9 +12,9 @@ import (
 	"weir/edge/source"
 )
 
-// scale is a gateway with one source, which in feeds.
+// scale returns a gateway with one source that reads from in.
 func scale(b *testing.B, in io.Reader, wait string) *gateway.Gateway {
-	w := newWorld(b, "CREATE STREAM weights (id bigint, kg numeric(8,2), received timestamptz)")
+	w := newTestNetwork(b, "CREATE STREAM weights (id bigint, kg numeric(8,2), received timestamptz)")
 	g, err := gateway.New(w.config(b, b.TempDir(), `
 [network.plant]
 nodes = ["NODE"]
@@ -32,7 +32,7 @@ wait = "`+wait+`"
 	return g
 }
 
-// BenchmarkRows brings lines through the spool into a relation of one validator.
+// BenchmarkRows measures the throughput of lines through the spool into a network of one validator.
 func BenchmarkRows(b *testing.B) {
 	var text strings.Builder
 	for i := range b.N {
@@ -46,7 +46,7 @@ func BenchmarkRows(b *testing.B) {
 	b.ReportMetric(float64(b.N)/b.Elapsed().Seconds(), "rows/s")
 }
 
-// BenchmarkDelay measures how long a line takes until its row has been agreed on.
+// BenchmarkDelay measures the latency from receiving a line to committing its row.
 func BenchmarkDelay(b *testing.B) {
 	in, device := io.Pipe()
 	g := scale(b, in, "0s")
@@ -63,10 +63,10 @@ func BenchmarkDelay(b *testing.B) {
 			time.Sleep(time.Millisecond)
 		}
 	}
-	weigh(1) // connects
+	weigh(1) // establishes the connection
 	took := make([]time.Duration, b.N)
 	for i := range took {
-		time.Sleep(time.Duration(i*7%50) * time.Millisecond) // at other times than blocks come
+		time.Sleep(time.Duration(i*7%50) * time.Millisecond) // vary the phase relative to blocks
 		took[i] = weigh(i + 2)
 	}
 	_ = device.Close() // never fails

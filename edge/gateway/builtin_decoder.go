@@ -47,7 +47,7 @@ func newBuiltinDecoder(s *client.Schema, known map[string]column) (builtinDecode
 }
 
 // Decode implements ingest.Decoder.
-func (n builtinDecoder) Row(r *record.Record, row []value.Datum) error {
+func (n builtinDecoder) Decode(r *record.Record, row []value.Datum) error {
 	for i, v := range n {
 		row[i] = value.NullDatum
 		if v != nil {
@@ -79,7 +79,7 @@ func trafficDecoder(name string) decoderFactory {
 		return newBuiltinDecoder(s, map[string]column{
 			"source":    textColumn(func(*record.Record) string { return name }),
 			"received":  timeColumn(func(r *record.Record) time.Time { return r.At }),
-			"clock_ok":  boolColumn(func(r *record.Record) bool { return !r.Unsure }),
+			"clock_ok":  boolColumn(func(r *record.Record) bool { return !r.ClockUnverified }),
 			"to_device": boolColumn(func(r *record.Record) bool { return r.ToDevice }),
 			"client":    textColumn(func(r *record.Record) string { return r.Client }),
 			"bytes": {value.Bytea, func(r *record.Record) value.Datum {

@@ -13,7 +13,7 @@ import (
 	"weir/edge/spool"
 )
 
-// damage makes a spool whose first record is broken, though it was on disk.
+// damage creates a spool whose first record is corrupt although it had been synced.
 func damage(t *testing.T, dir string) {
 	t.Helper()
 	c, err := spool.OpenClock("")
@@ -49,9 +49,10 @@ func damage(t *testing.T, dir string) {
 	}
 }
 
-// TestDamagedSpool: a source whose spool is damaged says so, and the others run.
+// TestDamagedSpool checks that a source with a damaged spool reports it, and that the other sources
+// still run.
 func TestDamagedSpool(t *testing.T) {
-	w := newWorld(t, "CREATE STREAM got (n bigint)")
+	w := newTestNetwork(t, "CREATE STREAM got (n bigint)")
 	home := t.TempDir()
 	damage(t, filepath.Join(home, "spool", "hurt"))
 	cfg := w.config(t, home, `

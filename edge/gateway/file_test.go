@@ -9,9 +9,9 @@ import (
 	"weir/edge/source"
 )
 
-// TestLog follows a log that grows, turns to a new file, and is written to while no gateway runs.
+// TestLog tails a log file that grows, is rotated, and is written to while the gateway is stopped.
 func TestLog(t *testing.T) {
-	w := newWorld(t, "CREATE STREAM got (n bigint)")
+	w := newTestNetwork(t, "CREATE STREAM got (n bigint)")
 	home := t.TempDir()
 	path := filepath.Join(home, "scale.log")
 	next := 0

@@ -38,8 +38,8 @@ type flow struct {
 	newDecoder decoderFactory
 	key        *client.Key
 
-	rows, late, rejected, bad, gaps atomic.Int64
-	nextLogCount                    int64 // dead-letter count at which to log next
+	rows, late, rejected, deadLetters, gaps atomic.Int64
+	nextLogCount                            int64 // dead-letter count at which to log next
 
 	gapLoggedAt  time.Time // when a gap was last logged
 	unloggedGaps int       // gaps not logged since then
@@ -164,7 +164,7 @@ func (f *flow) check(ctx context.Context) error {
 
 // isPermanent reports whether retrying after err is pointless.
 func isPermanent(err error) bool {
-	return errors.Is(err, ingest.ErrOther) || errors.Is(err, spool.ErrDamaged) ||
+	return errors.Is(err, ingest.ErrProducerInUse) || errors.Is(err, spool.ErrDamaged) ||
 		errors.Is(err, spool.ErrForeign)
 }
 
@@ -202,8 +202,8 @@ func (f *flow) attempt(ctx context.Context) error {
 			}
 			return guardFuture(decoder, s, f.in.settings), nil
 		},
-		Aside: f.addDeadLetter,
-		Kept:  f.in.deadLetters.Sync,
+		Aside:           f.addDeadLetter,
+		SyncDeadLetters: f.in.deadLetters.Sync,
 		Gap: func(ctx context.Context, r *record.Record) error {
 			f.gaps.Add(1)
 			return f.recordGap(ctx, r, writer)
@@ -214,7 +214,7 @@ func (f *flow) attempt(ctx context.Context) error {
 // addDeadLetter stores a record that could not become a row. It logs only the 1st, 10th, 100th and
 // so on, because a wrong setting turns every record into a dead letter.
 func (f *flow) addDeadLetter(r *record.Record, cause error) error {
-	n := f.bad.Add(1)
+	n := f.deadLetters.Add(1)
 	if n == f.nextLogCount {
 		f.in.log("%s: %s not fit and went to %s. The last one: %v", f.to,
 			records(n, "does", "do"), f.in.deadLetters.Path(), cause)

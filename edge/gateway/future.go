@@ -44,13 +44,13 @@ func guardFuture(decoder ingest.Shape, schema *client.Schema, s *settings.Source
 	return &futureGuard{decoder, column, schema.Relation.Columns[column].Name, time.Now}
 }
 
-func (p *futureGuard) Row(r *record.Record, row []value.Datum) error {
-	if err := p.Shape.Row(r, row); err != nil {
+func (p *futureGuard) Decode(r *record.Record, row []value.Datum) error {
+	if err := p.Shape.Decode(r, row); err != nil {
 		return err
 	}
 	at, now := row[p.column], p.now()
 	if !at.IsNull() && at.I > now.Add(maxAhead).UnixMicro() {
-		return &record.Bad{Column: p.name, Reason: fmt.Sprintf("%s is more than %v ahead of the "+
+		return &record.DecodeError{Column: p.name, Reason: fmt.Sprintf("%s is more than %v ahead of the "+
 			"clock, which reads %s", time.UnixMicro(at.I).UTC().Format(time.RFC3339), maxAhead,
 			now.UTC().Format(time.RFC3339))}
 	}

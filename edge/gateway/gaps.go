@@ -107,7 +107,7 @@ func (g *gapWriter) write(
 		return err
 	}
 	row, cols := make([]value.Datum, len(decoder)), g.w.Schema().NewColumns(1)
-	_ = decoder.Row(r, row) // cannot fail
+	_ = decoder.Decode(r, row) // cannot fail
 	for i, v := range cols {
 		v.AppendDatum(row[i])
 	}

@@ -158,7 +158,7 @@ func (g *Gateway) Run(ctx context.Context) (err error) {
 	}
 	defer stopStatus()
 	var clocks, running sync.WaitGroup
-	clocks.Go(func() { g.keepTime(ctx) })
+	clocks.Go(func() { g.watchClock(ctx) })
 	var failed errorList
 	for _, in := range g.inputs {
 		running.Go(func() {

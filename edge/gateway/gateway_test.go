@@ -19,14 +19,14 @@ import (
 	"weir/node/nodetest"
 )
 
-// world is a network with a key that may write as any producer.
-type world struct {
+// testNetwork is a network with a key that may write as any producer.
+type testNetwork struct {
 	*nodetest.Network
 	conn *pgx.Conn
 	key  *client.Key
 }
 
-func newWorld(t testing.TB, sql ...string) *world {
+func newTestNetwork(t testing.TB, sql ...string) *testNetwork {
 	t.Helper()
 	if testing.Short() {
 		t.Skip("runs a validator")
@@ -35,7 +35,7 @@ func newWorld(t testing.TB, sql ...string) *world {
 	if err != nil {
 		t.Fatal(err)
 	}
-	w := &world{Network: nodetest.Start(t, nodetest.Signs(key.Private)), key: key}
+	w := &testNetwork{Network: nodetest.Start(t, nodetest.Signs(key.Private)), key: key}
 	if w.conn, err = pgx.Connect(t.Context(), w.DSN("weir")); err != nil {
 		t.Fatal(err)
 	}
@@ -48,8 +48,8 @@ func newWorld(t testing.TB, sql ...string) *world {
 	return w
 }
 
-// config is a gateway of the network, with settings as a file has them.
-func (w *world) config(
+// config returns a gateway configuration for the network, from settings in the syntax of edge.toml.
+func (w *testNetwork) config(
 	t testing.TB, home, text string, kinds map[string]source.Open,
 ) gateway.Config {
 	t.Helper()
@@ -72,7 +72,7 @@ func configOf(
 	}
 }
 
-func (w *world) int(t *testing.T, sql string) (n int) {
+func (w *testNetwork) int(t *testing.T, sql string) (n int) {
 	t.Helper()
 	if err := w.conn.QueryRow(t.Context(), sql).Scan(&n); err != nil {
 		t.Fatal(err)
@@ -80,9 +80,9 @@ func (w *world) int(t *testing.T, sql string) (n int) {
 	return n
 }
 
-// TestOut brings rows in at one end and out at the other.
-func TestOut(t *testing.T) {
-	w := newWorld(t, "CREATE STREAM got (n bigint)")
+// TestSourceToSink ingests rows from a source and exports them to a sink.
+func TestSourceToSink(t *testing.T) {
+	w := newTestNetwork(t, "CREATE STREAM got (n bigint)")
 	home := t.TempDir()
 	cfg := w.config(t, home, `
 [network.plant]
@@ -118,9 +118,9 @@ to = "files:`+filepath.Join(home, "out")+`?format=csv&every=1s"
 	}
 }
 
-// TestPipe brings a pipe into a relation, and what is no row aside.
+// TestPipe ingests a pipe into a relation, and checks that invalid records become dead letters.
 func TestPipe(t *testing.T) {
-	w := newWorld(t, "CREATE STREAM got (n bigint, received timestamptz)")
+	w := newTestNetwork(t, "CREATE STREAM got (n bigint, received timestamptz)")
 	home := t.TempDir()
 	g, err := gateway.New(w.config(t, home, `
 [network.plant]
@@ -146,8 +146,8 @@ to = ["plant.got"]
 	}
 }
 
-// TestLeastSpool: a spool has to have room for each source.
-func TestLeastSpool(t *testing.T) {
+// TestMinSpoolSize checks that the spool limit must leave space for every source.
+func TestMinSpoolSize(t *testing.T) {
 	const text = `spool = {max = "%dKiB"}
 [[source]]
 name = "a"

@@ -18,7 +18,7 @@ import (
 	"weir/edge/source"
 )
 
-// childHome says that this process is a gateway that is to be killed.
+// childHome is the environment variable that makes the test binary run as a gateway to be killed.
 const childHome = "WEIR_TEST_GATEWAY"
 
 const killedSettings = `
@@ -35,7 +35,7 @@ wait = "50ms"
 to = ["plant.got"]
 `
 
-// TestGatewayProcess is the process that TestKilled kills.
+// TestGatewayProcess is the child process that TestKilled kills.
 func TestGatewayProcess(t *testing.T) {
 	home := os.Getenv(childHome)
 	if home == "" {
@@ -56,7 +56,7 @@ func TestGatewayProcess(t *testing.T) {
 	}
 }
 
-// gatewayProcess is a gateway that is killed now and then.
+// gatewayProcess is a gateway in a child process that the test kills repeatedly.
 type gatewayProcess struct {
 	t    *testing.T
 	home string
@@ -74,12 +74,12 @@ func (p *gatewayProcess) start() {
 }
 
 func (p *gatewayProcess) kill() {
-	_ = p.cmd.Process.Kill() // it may have ended, which the test notices
+	_ = p.cmd.Process.Kill() // the test notices if it has already exited
 	_ = p.cmd.Wait()
 }
 
-// send sends lines from a number on until all have their receipts, or the connection breaks. It
-// returns how many have.
+// send sends numbered lines, starting at from, until all are acknowledged or the connection breaks.
+// It returns the number of acknowledged lines.
 func send(address string, from, count int) int {
 	conn, err := net.Dial("tcp", address)
 	if err != nil {
@@ -93,7 +93,7 @@ func send(address string, from, count int) int {
 				return
 			}
 		}
-		_ = out.Flush() // the receipts tell
+		_ = out.Flush() // a failure shows as missing acknowledgements
 	}()
 	receipts := make([]byte, 1024)
 	for from < count {
@@ -106,10 +106,11 @@ func send(address string, from, count int) int {
 	return from
 }
 
-// TestKilled kills a gateway again and again while a device sends numbered lines: each is in once.
+// TestKilled repeatedly kills a gateway while a device sends numbered lines, and checks that each
+// line is committed exactly once.
 func TestKilled(t *testing.T) {
 	const kills = 12
-	w := newWorld(t, "CREATE STREAM got (n bigint)")
+	w := newTestNetwork(t, "CREATE STREAM got (n bigint)")
 	home := t.TempDir()
 	if err := client.HomeKeys(home).Save(w.key); err != nil {
 		t.Fatal(err)
@@ -133,7 +134,7 @@ func TestKilled(t *testing.T) {
 	go func() {
 		defer close(done)
 		for to := 0; !enough.Load() || count < to; {
-			// A few at a time, so that the gateway is killed in all stages.
+			// Send a few lines at a time, so that the kills hit the gateway at every stage.
 			if count == to {
 				to += 400
 			}

@@ -18,8 +18,8 @@ import (
 	"weir/edge/spool"
 )
 
-// free is an address of this machine at which nobody listens.
-func free(t *testing.T, network string) string {
+// freeAddress returns a local address on which nothing is listening.
+func freeAddress(t *testing.T, network string) string {
 	t.Helper()
 	if network == "udp" {
 		c, err := net.ListenPacket("udp", "127.0.0.1:0")
@@ -37,7 +37,7 @@ func free(t *testing.T, network string) string {
 	return l.Addr().String()
 }
 
-// start runs a gateway until the test ends or it is stopped.
+// start runs a gateway until stop is called or the test ends.
 func start(t *testing.T, cfg gateway.Config) (g *gateway.Gateway, stop func() error) {
 	t.Helper()
 	g, err := gateway.New(cfg)
@@ -55,8 +55,8 @@ func start(t *testing.T, cfg gateway.Config) (g *gateway.Gateway, stop func() er
 	return g, stop
 }
 
-// eventually waits for a count.
-func (w *world) eventually(t *testing.T, want int, sql string) {
+// eventually waits until a query returns the wanted count.
+func (w *testNetwork) eventually(t *testing.T, want int, sql string) {
 	t.Helper()
 	got := 0
 	for end := time.Now().Add(2 * time.Minute); time.Now().Before(end); {
@@ -68,7 +68,7 @@ func (w *world) eventually(t *testing.T, want int, sql string) {
 	t.Errorf("%s: %d, not %d", sql, got, want)
 }
 
-// post sends a message and returns the status, when somebody listens.
+// post posts a message, waiting for the listener if necessary, and returns the HTTP status.
 func post(t *testing.T, address, token string, body io.Reader) int {
 	t.Helper()
 	for end := time.Now().Add(2 * time.Minute); ; time.Sleep(20 * time.Millisecond) {
@@ -88,7 +88,7 @@ func post(t *testing.T, address, token string, body io.Reader) int {
 	}
 }
 
-// postAll posts messages that are taken and others that are not.
+// postAll posts both valid and invalid messages.
 func postAll(t *testing.T, web string) {
 	t.Helper()
 	for _, c := range []struct {
@@ -97,7 +97,7 @@ func postAll(t *testing.T, web string) {
 	}{
 		{"wrong", `{"id":"a","v":1}`, 401},
 		{"0123456789abcdef", `{"id":"a","v":1}`, 204},
-		{"0123456789abcdef", `{"v":1, "id":"a"}`, 204}, // its answer was lost
+		{"0123456789abcdef", `{"v":1, "id":"a"}`, 204}, // a retry after a lost response
 		{"0123456789abcdef", "{\n  \"id\": \"b\",\n  \"v\": 2\n}\n", 204},
 		{"0123456789abcdef", strings.Repeat("x", source.MaxBody+1), 413},
 	} {
@@ -107,12 +107,13 @@ func postAll(t *testing.T, web string) {
 	}
 }
 
-// TestPorts has messages posted, datagrams sent, and a device whose connection breaks in a line.
+// TestPorts exercises HTTP and UDP sources, and a TCP device whose connection breaks in the middle
+// of a line.
 func TestPorts(t *testing.T) {
-	w := newWorld(t, "CREATE STREAM posted (id text, v bigint)", "CREATE STREAM sent (v text)",
+	w := newTestNetwork(t, "CREATE STREAM posted (id text, v bigint)", "CREATE STREAM sent (v text)",
 		"CREATE STREAM read (v bigint)", "CREATE STREAM gaps (source text, since timestamptz, "+
 			"until timestamptz, missing bigint, cause text)")
-	home, web, datagrams := t.TempDir(), free(t, "tcp"), free(t, "udp")
+	home, web, datagrams := t.TempDir(), freeAddress(t, "tcp"), freeAddress(t, "udp")
 	token := filepath.Join(home, "token")
 	if err := os.WriteFile(token, []byte("0123456789abcdef\n"), 0o600); err != nil {
 		t.Fatal(err)
@@ -128,7 +129,7 @@ func TestPorts(t *testing.T) {
 			if err != nil {
 				return
 			}
-			_, _ = io.WriteString(conn, text) // the rows tell
+			_, _ = io.WriteString(conn, text) // a failure shows as missing rows
 			_ = conn.Close()
 		}
 	}()
@@ -176,9 +177,10 @@ wait = "10ms"
 	}
 }
 
-// TestDeadNetwork: a network that takes connections and never answers does not hold up the others.
+// TestDeadNetwork checks that a network that accepts connections but never responds does not block
+// the others.
 func TestDeadNetwork(t *testing.T) {
-	w := newWorld(t, "CREATE STREAM got (n bigint)")
+	w := newTestNetwork(t, "CREATE STREAM got (n bigint)")
 	dead, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -198,7 +200,7 @@ from = "stdin:"
 wait = "10ms"
 to = ["test.got", "plant.got"]
 `, map[string]source.Open{"stdin": source.From(from)})
-	cfg.Patient = true // as with a file
+	cfg.Patient = true // as with a configuration file
 	g, _ := start(t, cfg)
 	if _, err := io.WriteString(to, "1\n2\n"); err != nil {
 		t.Fatal(err)
@@ -211,9 +213,10 @@ to = ["test.got", "plant.got"]
 	}
 }
 
-// TestCopied runs a copy of a gateway beside it: one of the two stops and says why.
+// TestCopied runs a gateway alongside its clone, and checks that one of them stops with an
+// explanation.
 func TestCopied(t *testing.T) {
-	w := newWorld(t, "CREATE STREAM got (n bigint)")
+	w := newTestNetwork(t, "CREATE STREAM got (n bigint)")
 	const text = `
 [network.plant]
 nodes = ["NODE"]

@@ -17,7 +17,7 @@ import (
 	"weir/internal/atomicfile"
 )
 
-// Status is what a running gateway says of itself.
+// Status is the state of a running gateway, as weir edge status reports it.
 type Status struct {
 	Process   int            `json:"process"`
 	Since     time.Time      `json:"since"`
@@ -27,29 +27,29 @@ type Status struct {
 	Sinks     []SinkStatus   `json:"sinks,omitempty"`
 }
 
-// SourceStatus is how a source does.
+// SourceStatus is the state of one source.
 type SourceStatus struct {
 	Name string `json:"name"`
 	From string `json:"from"`
-	// Notes are what its kind says, such as the errors of a line.
+	// Notes holds counters specific to the kind of source, such as the errors of a serial line.
 	Notes map[string]int64 `json:"notes,omitempty"`
 	Flows []FlowStatus     `json:"flows"`
 }
 
-// FlowStatus is how a source gets into a relation. Its counts are those since the gateway began.
+// FlowStatus is the progress of a source into one relation. The counts start when the gateway does.
 type FlowStatus struct {
 	To       string  `json:"to"`
 	Rows     int64   `json:"rows"`
 	PerSec   float64 `json:"rows_per_second"`
-	Backlog  int64   `json:"backlog"` // records in the spool that are not in the relation
+	Backlog  int64   `json:"backlog"` // spooled records that are not committed yet
 	Late     int64   `json:"late"`
 	Rejected int64   `json:"rejected"`
 	Aside    int64   `json:"aside"`
 	Gaps     int64   `json:"gaps"`
-	State    string  `json:"state,omitempty"` // why it waits or has ended
+	State    string  `json:"state,omitempty"` // why the flow is waiting or has stopped
 }
 
-// Status returns how the gateway does. It has no sources before they are open.
+// Status returns the gateway's current state. It lists no sources until they have been opened.
 func (g *Gateway) Status() Status {
 	s := Status{Process: os.Getpid(), SpoolUsed: g.capacity.Used(), SpoolMax: g.capacity.Max}
 	for _, out := range g.outputs {
@@ -76,7 +76,7 @@ func (g *Gateway) Status() Status {
 			f.mu.Unlock()
 			at := FlowStatus{
 				To: f.to, Rows: f.rows.Load(), PerSec: float64(f.rows.Load()) / seconds,
-				Late: f.late.Load(), Rejected: f.rejected.Load(), Aside: f.bad.Load(),
+				Late: f.late.Load(), Rejected: f.rejected.Load(), Aside: f.deadLetters.Load(),
 				Gaps: f.gaps.Load(), State: state,
 			}
 			if f.spooled != nil {
@@ -92,22 +92,24 @@ func (g *Gateway) Status() Status {
 	return s
 }
 
-// running is the folder of a home that has a file for each gateway that runs.
-const running = "running"
+// runningDir is the directory in the home that contains one file per running gateway.
+const runningDir = "running"
 
-// door is that file: where the status is to be had, and what has to be said for it.
-type door struct {
+// statusEndpoint is the content of a file in runningDir: the address that serves the gateway's
+// status, and the secret that a request must present.
+type statusEndpoint struct {
 	Address string `json:"address"`
 	Secret  string `json:"secret"`
 }
 
-// serveStatus answers this machine's questions, of who may read the home.
+// serveStatus serves the status over HTTP on a loopback port, until end is called. Only users who
+// can read the home learn the secret.
 func (g *Gateway) serveStatus() (end func(), err error) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		return nil, fmt.Errorf("serve the status: %w", err)
 	}
-	d := door{l.Addr().String(), rand.Text()}
+	d := statusEndpoint{l.Addr().String(), rand.Text()}
 	server := &http.Server{
 		ReadTimeout: 5 * time.Second, WriteTimeout: 5 * time.Second,
 		Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -115,10 +117,10 @@ func (g *Gateway) serveStatus() (end func(), err error) {
 				w.WriteHeader(http.StatusForbidden)
 				return
 			}
-			_ = json.NewEncoder(w).Encode(g.Status()) // whoever asks may have gone
+			_ = json.NewEncoder(w).Encode(g.Status()) // the client may have disconnected
 		}),
 	}
-	dir := filepath.Join(g.Home, running)
+	dir := filepath.Join(g.Home, runningDir)
 	path := filepath.Join(dir, fmt.Sprintf("edge-%d.json", os.Getpid()))
 	text, err := json.Marshal(d)
 	if err == nil {
@@ -130,16 +132,16 @@ func (g *Gateway) serveStatus() (end func(), err error) {
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("serve the status: %w", err), l.Close())
 	}
-	go func() { _ = server.Serve(l) }() // until it is closed
+	go func() { _ = server.Serve(l) }() // returns when the server is closed
 	return func() {
-		_ = os.Remove(path) // the next question finds that nobody answers
+		_ = os.Remove(path) // QueryStatus removes a stale file later
 		_ = server.Close()
 	}, nil
 }
 
-// Ask returns the status of all gateways that run with a home.
+// QueryStatus returns the status of every gateway that is running with the given home.
 func Ask(ctx context.Context, home string) ([]Status, error) {
-	files, err := filepath.Glob(filepath.Join(home, running, "edge-*.json"))
+	files, err := filepath.Glob(filepath.Join(home, runningDir, "edge-*.json"))
 	if err != nil {
 		return nil, err
 	}
@@ -155,16 +157,16 @@ func Ask(ctx context.Context, home string) ([]Status, error) {
 		if err != nil {
 			return nil, err
 		}
-		var d door
+		var d statusEndpoint
 		if json.Unmarshal(text, &d) != nil {
 			continue
 		}
-		s, err := d.ask(ctx)
+		s, err := d.query(ctx)
 		if errors.Is(err, context.DeadlineExceeded) || ctx.Err() != nil {
 			return nil, fmt.Errorf("the gateway of %s does not answer: %w", file, err)
 		}
 		if err != nil {
-			_ = os.Remove(file) // of a gateway that was killed
+			_ = os.Remove(file) // left by a gateway that was killed
 			continue
 		}
 		out = append(out, *s)
@@ -172,7 +174,7 @@ func Ask(ctx context.Context, home string) ([]Status, error) {
 	return out, nil
 }
 
-func (d *door) ask(ctx context.Context) (*Status, error) {
+func (d *statusEndpoint) query(ctx context.Context) (*Status, error) {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
 	r, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+d.Address, nil)

@@ -16,32 +16,32 @@ import (
 	"weir/stream/value"
 )
 
-// Tried is a record as a relation would get it.
+// TryResult is the outcome of decoding one record for one relation in a dry run.
 type Tried struct {
-	Source string      `json:"source"`
-	To     string      `json:"to"`
-	Row    []TriedCell `json:"row,omitempty"`
-	// Cause says why there is no row, and Text what there was instead.
+	Source string    `json:"source"`
+	To     string    `json:"to"`
+	Row    []TryCell `json:"row,omitempty"`
+	// Cause explains why the record yields no row, and Text is then the record's body.
 	Cause string `json:"cause,omitempty"`
 	Text  string `json:"text,omitempty"`
 }
 
-// TriedCell is a column with its value, nil for NULL.
-type TriedCell struct {
+// TryCell is one column of a decoded row. Value is nil for NULL.
+type TryCell struct {
 	Column string  `json:"column"`
 	Value  *string `json:"value"`
 }
 
-// Try reads the sources and shows the rows that they would give, until they end or ctx does. It
-// signs and keeps nothing, and receives without a spool: senders are told nothing false, since it
-// never answers a receipt.
+// Try is a dry run. It reads the sources and passes the rows that they would produce to show, until
+// the sources end or ctx is done. It signs and stores nothing. Because there is no spool, it never
+// acknowledges a message to its sender.
 func (g *Gateway) Try(ctx context.Context, show func(Tried)) (err error) {
 	var running sync.WaitGroup
 	var mu sync.Mutex
 
-	told := make(chan error, len(g.inputs))
+	errs := make(chan error, len(g.inputs))
 	for _, in := range g.inputs {
-		t := &trial{in: in, show: func(t Tried) {
+		t := &dryRun{in: in, show: func(t Tried) {
 			mu.Lock()
 			defer mu.Unlock()
 			show(t)
@@ -49,34 +49,34 @@ func (g *Gateway) Try(ctx context.Context, show func(Tried)) (err error) {
 		if err := t.open(ctx); err != nil {
 			return fmt.Errorf("source %q: %w", in.settings.Name, err)
 		}
-		running.Go(func() { told <- t.run(ctx) })
+		running.Go(func() { errs <- t.run(ctx) })
 	}
 	running.Wait()
-	close(told)
-	for e := range told {
+	close(errs)
+	for e := range errs {
 		err = errors.Join(err, e)
 	}
 	return err
 }
 
-// trial shows the rows of one source.
-type trial struct {
+// dryRun decodes and shows the records of one source.
+type dryRun struct {
 	in     *input
 	show   func(Tried)
 	opened *source.Opened
-	to     []*target
+	to     []*dryRunTarget
 	mu     sync.Mutex
 }
 
-// target is a relation that would get rows.
-type target struct {
-	name   string
-	schema *client.Schema
-	shape  ingest.Shape
-	row    []value.Datum
+// dryRunTarget is a relation that would receive the rows.
+type dryRunTarget struct {
+	name    string
+	schema  *client.Schema
+	decoder ingest.Shape
+	row     []value.Datum
 }
 
-func (t *trial) open(ctx context.Context) (err error) {
+func (t *dryRun) open(ctx context.Context) (err error) {
 	g := t.in.g
 	if len(t.in.settings.To) == 0 {
 		return errNoRelation
@@ -97,21 +97,21 @@ func (t *trial) open(ctx context.Context) (err error) {
 		if rel, err = c.Relation(ctx, relation); err != nil {
 			return err
 		}
-		at := &target{name: to}
+		at := &dryRunTarget{name: to}
 		if at.schema, err = client.NewSchema(rel); err != nil {
 			return err
 		}
-		if at.shape, err = t.in.decoderFor("")(at.schema); err != nil {
+		if at.decoder, err = t.in.decoderFor("")(at.schema); err != nil {
 			return err
 		}
-		at.shape = guardFuture(at.shape, at.schema, t.in.settings)
+		at.decoder = guardFuture(at.decoder, at.schema, t.in.settings)
 		at.row = make([]value.Datum, len(at.schema.Types))
 		t.to = append(t.to, at)
 	}
 	return nil
 }
 
-func (t *trial) run(ctx context.Context) (err error) {
+func (t *dryRun) run(ctx context.Context) (err error) {
 	if t.opened.Receive != nil {
 		err = t.opened.Receive(ctx, t)
 	} else {
@@ -126,7 +126,7 @@ func (t *trial) run(ctx context.Context) (err error) {
 	return err
 }
 
-func (t *trial) readAll(ctx context.Context) (err error) {
+func (t *dryRun) readAll(ctx context.Context) (err error) {
 	parts := t.opened.Parts
 	if t.opened.Find != nil {
 		if parts, err = t.opened.Find(ctx); err != nil {
@@ -142,15 +142,15 @@ func (t *trial) readAll(ctx context.Context) (err error) {
 	return failed.err
 }
 
-// read shows a part from its beginning.
-func (t *trial) read(ctx context.Context, r ingest.Reader) error {
+// read shows the records of a partition from its beginning.
+func (t *dryRun) read(ctx context.Context, r ingest.Reader) error {
 	if err := r.Seek(ctx, 0, nil); err != nil {
 		return err
 	}
 	for {
 		records, err := r.Read(ctx, client.DefaultBatchRows)
 		for i := range records {
-			_ = t.Add(records[i]) // shows it, and never fails
+			_ = t.Add(records[i]) // never fails
 		}
 		if errors.Is(err, io.EOF) {
 			return nil
@@ -162,7 +162,7 @@ func (t *trial) read(ctx context.Context, r ingest.Reader) error {
 }
 
 // Add implements source.Receiver.
-func (t *trial) Add(r record.Record) error {
+func (t *dryRun) Add(r record.Record) error {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if r.At.IsZero() {
@@ -172,11 +172,11 @@ func (t *trial) Add(r record.Record) error {
 		out := Tried{Source: t.in.settings.Name, To: to.name}
 		if r.Gap != nil {
 			out.Cause = "a gap: " + r.Gap.Cause
-		} else if err := to.shape.Row(&r, to.row); err != nil {
+		} else if err := to.decoder.Decode(&r, to.row); err != nil {
 			out.Cause, out.Text = err.Error(), string(r.Body)
 		} else {
 			for i, d := range to.row {
-				cell := TriedCell{Column: to.schema.Relation.Columns[i].Name}
+				cell := TryCell{Column: to.schema.Relation.Columns[i].Name}
 				if !d.IsNull() {
 					text := string(value.AppendText(nil, d))
 					cell.Value = &text
@@ -189,8 +189,9 @@ func (t *trial) Add(r record.Record) error {
 	return nil
 }
 
-// errTrial ends a sender's wait for a receipt: nothing is kept.
-var errTrial = errors.New("this only shows rows: nothing is kept")
+// errDryRun is returned by Sync, so that no sender is acknowledged for a record that was not
+// stored.
+var errDryRun = errors.New("this is a dry run: nothing is stored")
 
 // Sync implements source.Receiver.
-func (t *trial) Sync() error { return errTrial }
+func (t *dryRun) Sync() error { return errDryRun }

@@ -1,13 +1,14 @@
-// Package ingest brings records into a relation, each once.
+// Package ingest writes the records of a source to a relation exactly once.
 //
-//	Reader --> records --> Shape --> rows --> client.Writer --> network
-//	   ^                     '-- bad ones --> Config.Aside         |
-//	   '------------- weir_positions: goes on here <---------------'
+//	Reader --> records --> Decoder --> rows --> client.Writer --> network
+//	   ^                      '--> Config.DeadLetter                 |
+//	   '---------------- resume from weir_positions <----------------'
 //
-// How far a source has been read is a row of the network, in the body that has the rows that it
-// stands for. So nothing on this machine has to be kept, and whatever is killed, nothing is lost or
-// there twice.
+// The source position is stored in the network, in the same transaction as the rows that it covers.
+// No local state is needed to resume, and a crash at any point neither loses nor duplicates a
+// record.
 //
-// A producer's lane belongs to one pump. Where another program writes to it, such as the copy of a
-// gateway, the pump ends and says so: were both to go on, they would take turns.
+// Each producer's lane must have a single writer. If another process writes to it, such as a cloned
+// gateway, Run fails with ErrProducerInUse. If both continued, they would keep displacing each
+// other.
 package ingest

@@ -5,44 +5,45 @@ import (
 	"weir/edge/record"
 )
 
-// search finds the record whose row the network refuses. A table refuses a batch whole, and says
-// nothing of the row: so the batch is sent again in smaller ones, until the row is alone. Then its
-// record goes aside, as others that are no rows.
-type search struct {
-	limit  int   // of rows in a batch; 0: as many as there may be
-	reason error // why the row of the next record was refused, when it was alone
+// rejectionSearch finds the row that makes the network reject a batch. A table rejects a batch as a
+// whole without identifying the row, so the rows are resent in ever smaller batches until the
+// offending one is alone. Its record then becomes a dead letter.
+type rejectionSearch struct {
+	limit  int   // maximum rows per batch; 0 if no search is in progress
+	reason error // why the next record's row was rejected on its own
 }
 
-// narrower is how many times smaller the next batches are.
-const narrower = 16
+// shrinkFactor is the factor by which the batch size shrinks after each rejection.
+const shrinkFactor = 16
 
-// narrow reports whether smaller batches find out what has failed.
-func (s *search) narrow(err error, most int) bool {
+// narrow shrinks the batch size if err is a rejection, and reports whether the caller should retry.
+func (s *rejectionSearch) narrow(err error, maxRows int) bool {
 	if !client.Refused(err) {
 		return false
 	}
 	if s.limit == 1 {
 		s.reason = err
 	}
-	s.limit = max(1, s.most(most)/narrower)
+	s.limit = max(1, s.batchLimit(maxRows)/shrinkFactor)
 	return true
 }
 
-// most is how many rows a batch may have.
-func (s *search) most(most int) int {
-	if s.limit == 0 || s.limit >= most {
+// batchLimit returns the current maximum number of rows per batch. The search ends once the limit
+// has grown back to maxRows.
+func (s *rejectionSearch) batchLimit(maxRows int) int {
+	if s.limit == 0 || s.limit >= maxRows {
 		s.limit = 0
-		return most
+		return maxRows
 	}
 	return s.limit
 }
 
-// found returns why the row at hand goes aside, if it is the one that was refused.
-func (s *search) found() error {
+// takeRejection returns the error for the current row if it is the rejected one, and nil otherwise.
+func (s *rejectionSearch) takeRejection() error {
 	if s.reason == nil {
 		return nil
 	}
 	reason := client.Reason(s.reason)
 	s.reason = nil
-	return &record.Bad{Reason: reason}
+	return &record.DecodeError{Reason: reason}
 }

@@ -21,14 +21,13 @@ import (
 	"weir/node/nodetest"
 )
 
-
-// What the process of a sink is told.
+// Environment variables that configure the sink's child process.
 const (
 	nodeVariable = "WEIR_KAFKA_TEST_NODE"
 	toVariable   = "WEIR_KAFKA_TEST_TO"
 )
 
-// sinkChild runs a sink and exits, if a test started this process for that.
+// sinkChild runs a sink and exits, if a test started this process as a sink.
 func sinkChild() {
 	if node := os.Getenv(nodeVariable); node != "" {
 		fmt.Fprintln(os.Stderr, serve(node, os.Getenv(toVariable)))
@@ -36,7 +35,7 @@ func sinkChild() {
 	}
 }
 
-// serve brings the relation t to a topic, for ever.
+// serve exports the relation t to a topic until the process is killed.
 func serve(node, address string) error {
 	c, err := client.New(node)
 	if err != nil {
@@ -50,7 +49,7 @@ func serve(node, address string) error {
 	return sink.Run(context.Background(), c, f, to, sink.Options{Patient: true})
 }
 
-// process is that of a sink.
+// process is a sink in a child process.
 type process struct {
 	node, to string
 	cmd      *exec.Cmd
@@ -71,9 +70,8 @@ func (p *process) Kill() {
 	_ = p.cmd.Wait()
 }
 
-// sinkOpen reports whether a transaction is under way in a topic: it has records that are not yet
-// committed.
-func sinkOpen(t *testing.T, admin *kadm.Client, topic string) bool {
+// hasOpenTransaction reports whether a topic contains uncommitted records.
+func hasOpenTransaction(t *testing.T, admin *kadm.Client, topic string) bool {
 	t.Helper()
 	committed, err := admin.ListCommittedOffsets(t.Context(), topic)
 	if err != nil {
@@ -88,8 +86,8 @@ func sinkOpen(t *testing.T, admin *kadm.Client, topic string) bool {
 	return first.Err == nil && last.Err == nil && first.Offset < last.Offset
 }
 
-// TestSinkKill kills whatever has a part in it while numbered rows come; a consumer of committed
-// records has each once.
+// TestSinkKill kills each participant while numbered rows arrive, and checks that a consumer of
+// committed records sees each row exactly once.
 func TestSinkKill(t *testing.T) {
 	k := queuetest.StartKafka(t)
 	n := nodetest.Spawn(t)
@@ -109,7 +107,7 @@ func TestSinkKill(t *testing.T) {
 	c := k.Client(t, kgo.ConsumeTopics("killed"), kgo.FetchIsolationLevel(kgo.ReadCommitted()))
 	admin := kadm.NewClient(k.Client(t))
 	rows, distinct := 0, map[string]bool{}
-	test := queuetest.Kills{
+	test := queuetest.KillTest{
 		Count: *kills, Want: min(10_000**kills, 100_000), Others: []queuetest.Killable{n, k},
 		Gateway: &process{node: n.URL(), to: "kafka:" + k.Address + "/killed"},
 		Fill: func(from, to int) {
@@ -117,7 +115,7 @@ func TestSinkKill(t *testing.T) {
 				run("INSERT INTO t SELECT generate_series($1::bigint, $2)", from, min(from+5000, to)-1)
 			}
 		},
-		Look: func() (int, int) {
+		CountRows: func() (int, int) {
 			ctx, cancel := context.WithTimeout(t.Context(), time.Millisecond)
 			defer cancel()
 			for _, r := range c.PollFetches(ctx).Records() {
@@ -126,7 +124,7 @@ func TestSinkKill(t *testing.T) {
 			}
 			return rows, len(distinct)
 		},
-		Busy: func() bool { return sinkOpen(t, admin, "killed") },
+		Busy: func() bool { return hasOpenTransaction(t, admin, "killed") },
 	}
 	test.Run(t)
 }

@@ -20,8 +20,9 @@ func OpenSink(
 	if err := address.Done(); err != nil {
 		return nil, err
 	}
-	if address.Topic == positions {
-		return nil, fmt.Errorf("topic %s has the places of sinks: name another one", positions)
+	if address.Topic == positionsTopic {
+		return nil, fmt.Errorf("topic %s is reserved for the positions of sinks: choose another one",
+			positionsTopic)
 	}
 	return &target{Address: address, name: name, log: env.Log, id: rand.Text()}, nil
 }

@@ -18,52 +18,36 @@ import (
 	"weir/edge/sink/format"
 )
 
-// FORMER PACKAGE kafka writes the changes of a relation to a topic of Kafka, exactly once for
-// consumers that read committed records.
-//
-//	changes --> one transaction: a record for each, and the place in weir-positions
-//	   ^                                                        |
-//	   '--------------- Place: fence, then read <---------------'
-//
-// A record's key is the relation's key as JSON, its value the row. What is deleted is a record
-// without a value, as compaction knows it; an update is one record. The headers weir-height and
-// weir-index say which change it is. A relation without a key has records without one, and the
-// header weir-diff.
-//
-// First the older program is fenced, then the place is read: the other way round, it could commit
-// in between, and its changes would come twice. Between the two stands a record of this run, behind
-// which nothing older can be: a transaction of another sink, still open, hides what is behind it.
-
-// target writes to a topic.
+// target is a sink.Target that writes to a Kafka topic.
 type target struct {
 	*Address
 	name string
 	log  func(format string, args ...any)
 
-	id      string // of this program: see Place
-	runs    int
-	begun   bool // Place has returned one
-	client  *kgo.Client
-	open    context.Context // of the transaction, as long as that may take; nil if there is none
-	close   context.CancelFunc
-	columns []int
-	keys    lines
-	rows    lines
-	held    *kgo.Record // a deletion, until it is known that the row does not come back
+	id        string // random ID of this process; see runKey
+	runs      int
+	begun     bool // Position has succeeded at least once
+	client    *kgo.Client
+	txnCtx    context.Context // expires with the open transaction; nil if there is none
+	txnCancel context.CancelFunc
+	columns   []int
+	keys      jsonEncoder
+	rows      jsonEncoder
+	held      *kgo.Record // a deletion, held back in case it is half of an update
 
-	most   atomic.Int32 // bytes of a record
-	mu     sync.Mutex
-	failed error // of a record
+	maxMessageBytes atomic.Int32 // the topic's max.message.bytes
+	mu              sync.Mutex
+	failed          error // first error in producing a record
 }
 
 var _ sink.Target = (*target)(nil)
 
-// Group ends a transaction soon, long before the broker would: within a height if that is large.
+// CommitPolicy commits long before the transaction timeout, splitting large blocks if necessary.
 func (t *target) Group() sink.Group {
-	return sink.Group{Rows: 50_000, Wait: transaction / 20, Parts: true}
+	return sink.Group{Rows: 50_000, Wait: transactionTimeout / 20, Parts: true}
 }
 
-// Begin makes the topic if there is none, compacted if the relation has a key.
+// Begin creates the topic if it does not exist, with compaction if the relation has a key.
 func (t *target) Begin(ctx context.Context, rel *api.Relation) error {
 	t.columns = rel.Key
 	settings := map[string]*string{}
@@ -71,10 +55,10 @@ func (t *target) Begin(ctx context.Context, rel *api.Relation) error {
 		clean := "compact"
 		settings["cleanup.policy"] = &clean
 	}
-	if err := t.create(ctx, t.Topic, -1, settings); err != nil {
-		return t.judge(err)
+	if err := t.ensureTopic(ctx, t.Topic, -1, settings); err != nil {
+		return t.classify(err)
 	}
-	t.measure(ctx)
+	t.loadMaxMessageBytes(ctx)
 	key := make([]api.RelationColumn, len(rel.Key))
 	for i, c := range rel.Key {
 		key[i] = rel.Columns[c]
@@ -82,17 +66,17 @@ func (t *target) Begin(ctx context.Context, rel *api.Relation) error {
 	return errors.Join(t.keys.begin(key), t.rows.begin(rel.Columns))
 }
 
-// lines makes the JSON of rows.
-type lines struct {
+// jsonEncoder encodes rows as JSON objects.
+type jsonEncoder struct {
 	format.Writer
 	buf bytes.Buffer
 	row format.Row
 }
 
-// piece is how much memory is taken at once for the texts of records.
-const piece = 64 << 10
+// bufferChunk is the number of encoded bytes after which a new buffer is allocated.
+const bufferChunk = 64 << 10
 
-func (l *lines) begin(columns []api.RelationColumn) (err error) {
+func (l *jsonEncoder) begin(columns []api.RelationColumn) (err error) {
 	l.row.Values = make([]*string, len(columns))
 	l.Writer, err = format.New("ndjson", &l.buf, columns, format.Options{})
 	if err != nil {
@@ -101,10 +85,11 @@ func (l *lines) begin(columns []api.RelationColumn) (err error) {
 	return nil
 }
 
-// text returns the JSON of l.row. Records keep it until Kafka has them.
-func (l *lines) text() ([]byte, error) {
-	if l.buf.Len() >= piece {
-		l.buf = *bytes.NewBuffer(make([]byte, 0, 2*piece))
+// encode returns the JSON of l.row. The bytes are never overwritten, because a record refers to
+// them until it has been sent.
+func (l *jsonEncoder) encode() ([]byte, error) {
+	if l.buf.Len() >= bufferChunk {
+		l.buf = *bytes.NewBuffer(make([]byte, 0, 2*bufferChunk))
 	}
 	from := l.buf.Len()
 	if err := errors.Join(l.Write(&l.row), l.Flush()); err != nil {
@@ -114,7 +99,7 @@ func (l *lines) text() ([]byte, error) {
 	return all[from : len(all)-1 : len(all)-1], nil
 }
 
-// Write gives changes to the client, which sends them on. It waits while too many are under way.
+// Write produces changes asynchronously. It blocks while too many records are in flight.
 func (t *target) Write(ctx context.Context, p *sink.Part) error {
 	for i := range p.Changes.Changes {
 		r, err := t.record(p, i)
@@ -140,7 +125,7 @@ func (t *target) Write(ctx context.Context, p *sink.Part) error {
 	return nil
 }
 
-// record makes that of a change.
+// record builds the Kafka record for change i.
 func (t *target) record(p *sink.Part, i int) (r *kgo.Record, err error) {
 	c := &p.Changes.Changes[i]
 	number := func(n int64) []byte { return strconv.AppendInt(nil, n, 10) }
@@ -153,27 +138,27 @@ func (t *target) record(p *sink.Part, i int) (r *kgo.Record, err error) {
 		for i, column := range t.columns {
 			t.keys.row.Values[i] = c.Row[column]
 		}
-		if r.Key, err = t.keys.text(); err != nil || c.Diff < 0 {
+		if r.Key, err = t.keys.encode(); err != nil || c.Diff < 0 {
 			return r, err
 		}
 	}
 	t.rows.row.Values = c.Row
-	r.Value, err = t.rows.text()
+	r.Value, err = t.rows.encode()
 	return r, err
 }
 
-// write sends a record, in a transaction that it begins if there is none.
+// write produces a record, beginning a transaction if none is open.
 func (t *target) write(ctx context.Context, r *kgo.Record) error {
-	if t.open == nil {
+	if t.txnCtx == nil {
 		if err := t.client.BeginTransaction(); err != nil {
-			return t.judge(err)
+			return t.classify(err)
 		}
-		t.open, t.close = context.WithTimeoutCause(ctx, transaction, errSilent)
+		t.txnCtx, t.txnCancel = context.WithTimeoutCause(ctx, transactionTimeout, errNoResponse)
 	}
-	t.client.Produce(t.open, r, t.sent) // what becomes of it is known at the end
+	t.client.Produce(t.txnCtx, r, t.sent) // the outcome is checked at commit
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return t.judge(t.failed)
+	return t.classify(t.failed)
 }
 
 func (t *target) sent(r *kgo.Record, err error) {
@@ -183,7 +168,7 @@ func (t *target) sent(r *kgo.Record, err error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if errors.Is(err, kerr.MessageTooLarge) {
-		err = sink.Refuse("the row %.200s has %d bytes, more than topic %q takes: raise its setting "+
+		err = sink.Refuse("the row %.200s has %d bytes, more than topic %q accepts: raise its setting "+
 			"max.message.bytes", r.Key, len(r.Value), r.Topic)
 	}
 	if t.failed == nil {
@@ -191,7 +176,7 @@ func (t *target) sent(r *kgo.Record, err error) {
 	}
 }
 
-// Commit ends the transaction, with the place in it.
+// Commit writes the position and commits the transaction.
 func (t *target) Commit(ctx context.Context, at sink.Place) error {
 	if t.held != nil {
 		if err := t.write(ctx, t.held); err != nil {
@@ -199,21 +184,22 @@ func (t *target) Commit(ctx context.Context, at sink.Place) error {
 		}
 		t.held = nil
 	}
-	value, err := json.Marshal(place(at))
+	value, err := json.Marshal(storedPosition(at))
 	if err != nil {
 		return err
 	}
-	here := &kgo.Record{Topic: positions, Key: []byte(t.key()), Value: value}
+	here := &kgo.Record{Topic: positionsTopic, Key: []byte(t.positionKey()), Value: value}
 	if err := t.write(ctx, here); err != nil {
 		return err
 	}
-	return t.judge(t.end(ctx))
+	return t.classify(t.commitTransaction(ctx))
 }
 
-// end commits the transaction. After an error nobody knows whether it is in: Place finds out.
-func (t *target) end(ctx context.Context) error {
-	if err := t.client.Flush(t.open); err != nil {
-		return context.Cause(t.open)
+// commitTransaction flushes and commits the open transaction. After an error the outcome is
+// unknown, and the next call to Position determines it.
+func (t *target) commitTransaction(ctx context.Context) error {
+	if err := t.client.Flush(t.txnCtx); err != nil {
+		return context.Cause(t.txnCtx)
 	}
 	t.mu.Lock()
 	err := t.failed
@@ -221,9 +207,9 @@ func (t *target) end(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	t.close()
-	t.open = nil
-	ctx, cancel := context.WithTimeoutCause(ctx, patience, errSilent)
+	t.txnCancel()
+	t.txnCtx = nil
+	ctx, cancel := context.WithTimeoutCause(ctx, brokerTimeout, errNoResponse)
 	defer cancel()
 	err = t.client.EndTransaction(ctx, kgo.TryCommit)
 	if err != nil && ctx.Err() != nil {
@@ -232,45 +218,47 @@ func (t *target) end(ctx context.Context) error {
 	return err
 }
 
-// judge tells what waiting does not mend.
-func (t *target) judge(err error) error {
-	for _, no := range []error{
+// classify marks the errors that a retry cannot fix as permanent.
+func (t *target) classify(err error) error {
+	for _, permanent := range []error{
 		kerr.TopicAuthorizationFailed, kerr.ClusterAuthorizationFailed, kerr.SaslAuthenticationFailed,
 		kerr.TransactionalIDAuthorizationFailed, kerr.UnsupportedSaslMechanism, kerr.IllegalSaslState,
 		kerr.InvalidTransactionTimeout,
 	} {
-		if errors.Is(err, no) {
-			return sink.Refuse("Kafka refuses topic %q to this user: %w; it needs WRITE and CREATE for "+
-				"the topic and %s, READ for the latter, and WRITE for the transactional id %q", t.Topic,
-				err, positions, "weir-"+t.key())
+		if errors.Is(err, permanent) {
+			return sink.Refuse(
+				"Kafka denies this user access to topic %q: %w; it needs WRITE and CREATE for "+
+					"the topic and %s, READ for the latter, and WRITE for the transactional id %q", t.Topic,
+				err, positionsTopic, "weir-"+t.positionKey())
 		}
 	}
 	return err
 }
 
-// leave forgets what was not committed: the next program with the name, or this one, aborts it.
-func (t *target) leave() {
+// disconnect closes the client and abandons uncommitted records. The next producer with the same
+// transactional ID aborts them.
+func (t *target) disconnect() {
 	if t.client != nil {
 		t.client.Close()
 	}
-	if t.open != nil {
-		t.close()
+	if t.txnCtx != nil {
+		t.txnCancel()
 	}
-	t.client, t.open, t.held = nil, nil, nil
+	t.client, t.txnCtx, t.held = nil, nil, nil
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.failed = nil
 }
 
-// Close aborts what was not committed, so that consumers need not wait for the broker to do so.
+// Close aborts the open transaction, so that consumers need not wait for it to time out.
 func (t *target) Close() error {
-	if t.open != nil {
+	if t.txnCtx != nil {
 		ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 		defer cancel()
 		if t.client.AbortBufferedRecords(ctx) == nil {
 			_ = t.client.EndTransaction(ctx, kgo.TryAbort)
 		}
 	}
-	t.leave()
+	t.disconnect()
 	return nil
 }

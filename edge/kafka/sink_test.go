@@ -21,10 +21,11 @@ import (
 	"weir/node/subscribe/feedtest"
 )
 
-// consume returns the committed records of a topic, each as key, value and headers.
+// consume returns the committed records of a topic.
 func consume(t *testing.T, k *queuetest.Kafka, topic string) (all []*kgo.Record) {
 	t.Helper()
-	// A transaction is seen a moment after its end: consumers wait for that.
+	// A transaction becomes visible shortly after it commits, so the consumer must wait for the end
+	// offsets.
 	ends, err := kadm.NewClient(k.Client(t)).ListEndOffsets(t.Context(), topic)
 	if err != nil || ends.Error() != nil {
 		t.Fatal(err, ends.Error())
@@ -46,7 +47,7 @@ func consume(t *testing.T, k *queuetest.Kafka, topic string) (all []*kgo.Record)
 	return all
 }
 
-func shown(r *kgo.Record) string {
+func formatRecord(r *kgo.Record) string {
 	text := string(r.Key) + " " + string(r.Value)
 	for _, h := range r.Headers {
 		text += " " + strings.TrimPrefix(h.Key, "weir-") + "=" + string(h.Value)
@@ -54,11 +55,11 @@ func shown(r *kgo.Record) string {
 	return text
 }
 
-// TestSinkTable: a table that changes is what a consumer has who keeps the last record of each key.
+// TestSinkTable checks that the last record of each key reproduces a changing table.
 func TestSinkTable(t *testing.T) {
 	k := queuetest.StartKafka(t)
 	n, rows := feedtest.New(t, "CREATE TABLE t (id bigint PRIMARY KEY, v text)"), sinktest.NewRows()
-	c, to, r := sinktest.Client(t, n), opened(t, k, "t"), rand.New(rand.NewPCG(5, 6))
+	c, to, r := sinktest.Client(t, n), openSink(t, k, "t"), rand.New(rand.NewPCG(5, 6))
 	for range 5 {
 		last := int64(0)
 		for range 5 {
@@ -90,8 +91,8 @@ func TestSinkTable(t *testing.T) {
 	}
 }
 
-// opened opens the sink t for a topic.
-func opened(t *testing.T, k *queuetest.Kafka, topic string) sink.Target {
+// openSink opens a sink named t for a topic.
+func openSink(t *testing.T, k *queuetest.Kafka, topic string) sink.Target {
 	t.Helper()
 	to, err := sinktest.Open(t.Context(), kafka.OpenSink, "kafka:"+k.Address+"/"+topic, "")
 	if err != nil {
@@ -108,7 +109,7 @@ func texts(row ...string) (out []*string) {
 	return out
 }
 
-// TestRecords: what becomes of each kind of change, with and without a key.
+// TestRecords checks the record for each kind of change, with and without a key.
 func TestRecords(t *testing.T) {
 	k := queuetest.StartKafka(t)
 	rel := &api.Relation{Name: "r", Key: []int{0}, Columns: []api.RelationColumn{
@@ -132,7 +133,7 @@ func TestRecords(t *testing.T) {
  {"id":3,"v":"gone"} height=7 index=4 diff=-1
  {"id":4,"v":"last"} height=7 index=5 diff=-1`,
 	} {
-		to := opened(t, k, topic)
+		to := openSink(t, k, topic)
 		if at, err := to.Place(t.Context()); err != nil || at != (sink.Place{}) {
 			t.Fatal(at, err)
 		}
@@ -147,7 +148,7 @@ func TestRecords(t *testing.T) {
 		}
 		var got []string
 		for _, r := range consume(t, k, topic) {
-			got = append(got, shown(r))
+			got = append(got, formatRecord(r))
 		}
 		if strings.Join(got, "\n") != want {
 			t.Errorf("%s\nwant\n%s", strings.Join(got, "\n"), want)
@@ -158,7 +159,8 @@ func TestRecords(t *testing.T) {
 	}
 }
 
-// TestLargeRow: a row is as long as the topic lets it be, or named.
+// TestLargeRow checks that rows up to the topic's size limit are written, and that the error
+// identifies a larger one.
 func TestLargeRow(t *testing.T) {
 	k := queuetest.StartKafka(t)
 	k.Topic(t, "small", 1, nil)
@@ -167,8 +169,8 @@ func TestLargeRow(t *testing.T) {
 		{Name: "id", Type: "bigint"}, {Name: "v", Type: "text"},
 	}}
 	write := func(topic string, size int) error {
-		to := opened(t, k, topic)
-		defer func() { _ = to.Close() }() // what is left open would keep the next one waiting
+		to := openSink(t, k, topic)
+		defer func() { _ = to.Close() }() // an open transaction would block the next test
 		row := &sink.Part{Changes: &api.Changes{
 			Height: 2, Whole: true, Changes: []api.RowChange{
 				{Diff: 1, Row: texts("1", strings.Repeat("v", size))},
@@ -193,17 +195,17 @@ func TestLargeRow(t *testing.T) {
 	}
 }
 
-// TestForeign: a topic is of one relation.
+// TestForeign checks that a topic accepts changes from only one relation.
 func TestForeign(t *testing.T) {
 	k := queuetest.StartKafka(t)
 	sinktest.Foreign(t, kafka.OpenSink, "kafka:"+k.Address+"/foreign", "")
 }
 
-// TestTwoPrograms: the older of two with one name is fenced, and stops.
+// TestTwoPrograms checks that the older of two sinks with the same name is fenced and stops.
 func TestTwoPrograms(t *testing.T) {
 	k := queuetest.StartKafka(t)
 	rel := &api.Relation{Name: "r", Columns: []api.RelationColumn{{Name: "id", Type: "bigint"}}}
-	old := opened(t, k, "two")
+	old := openSink(t, k, "two")
 	if _, err := old.Place(t.Context()); err != nil {
 		t.Fatal(err)
 	}
@@ -213,7 +215,7 @@ func TestTwoPrograms(t *testing.T) {
 	if err := errors.Join(old.Begin(t.Context(), rel), old.Write(t.Context(), row)); err != nil {
 		t.Fatal(err)
 	}
-	young := opened(t, k, "two")
+	young := openSink(t, k, "two")
 	if at, err := young.Place(t.Context()); err != nil || at.Height != 0 {
 		t.Fatal(at, err)
 	}

@@ -21,14 +21,14 @@ import (
 	"weir/node/nodetest"
 )
 
-// formats are rows of four columns as queues have them.
+// formats holds a typical four-column message in each format.
 var formats = map[string]string{
 	"json": `{"id": %d, "item": "nail %d", "pieces": %d, "at": "2026-03-01T08:00:%02dZ"}`,
 	"csv":  `%d,nail %d,%d,2026-03-01T08:00:%02dZ`,
 }
 
-// BenchmarkRead brings rows from Kafka into a network of one validator, signed and agreed, and lets
-// kcat read the same topic:
+// BenchmarkRead measures ingestion from Kafka into a network of one validator, including signing
+// and consensus. For comparison, kcat reads the same topic.
 //
 //	go test ./edge/kafka -run xxx -bench Read -benchtime 1000000x
 func BenchmarkRead(b *testing.B) {
@@ -97,7 +97,7 @@ func benchmarkRead(b *testing.B, format, text string) {
 	compare(b, k.Address, topic)
 }
 
-// compare lets kcat read a topic to its end.
+// compare reads a topic to its end with kcat.
 func compare(b *testing.B, address, topic string) {
 	kcat, err := exec.LookPath("kcat")
 	if err != nil {

@@ -2,15 +2,15 @@ package kafka
 
 import "time"
 
-// MaxUnpacked makes the limit of a batch smaller.
-func MaxUnpacked(bytes int) (back func()) {
-	before := maxUnpacked
-	maxUnpacked = bytes
-	return func() { maxUnpacked = before }
+// SetMaxDecompressed lowers the size limit of a batch until restore is called.
+func SetMaxDecompressed(bytes int) (restore func()) {
+	before := maxDecompressed
+	maxDecompressed = bytes
+	return func() { maxDecompressed = before }
 }
 
-// Refresh makes clients look sooner whether a topic has changed.
-func Refresh(every time.Duration) (back func()) {
+// SetMetadataAge shortens the metadata refresh interval until restore is called.
+func SetMetadataAge(every time.Duration) (restore func()) {
 	before := metadataAge
 	metadataAge = every
 	return func() { metadataAge = before }

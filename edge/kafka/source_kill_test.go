@@ -18,19 +18,19 @@ import (
 	"weir/node/nodetest"
 )
 
-// 200 kills take some minutes:
+// A run with 200 kills takes several minutes:
 //
 //	go test ./edge/kafka -run Kill -kills 200 -timeout 30m
 var kills = flag.Int("kills", 3, "how often tests kill the gateway, the node or the broker")
 
 func TestMain(m *testing.M) {
 	nodetest.Child()
-	queuetest.Child(kafka.OpenSource)
+	queuetest.RunIfChild(kafka.OpenSource)
 	sinkChild()
 	os.Exit(m.Run())
 }
 
-// fill writes numbers in a transaction, behind one that is aborted.
+// fill writes numbers in a transaction, preceded by an aborted transaction.
 func fill(t *testing.T, c *kgo.Client, topic string, from, to int) {
 	t.Helper()
 	for _, end := range []kgo.TransactionEndTry{kgo.TryAbort, kgo.TryCommit} {
@@ -54,7 +54,8 @@ func fill(t *testing.T, c *kgo.Client, topic string, from, to int) {
 	}
 }
 
-// TestKill kills whatever has a part in it while numbered rows come in, and finds each once.
+// TestKill kills each participant while numbered rows are ingested, and checks that each row
+// arrives exactly once.
 func TestKill(t *testing.T) {
 	k := queuetest.StartKafka(t)
 	k.Topic(t, "rows", 2, nil)
@@ -79,13 +80,13 @@ func TestKill(t *testing.T) {
 	if err := ask("CREATE STREAM got (n bigint)"); err != nil {
 		t.Fatal(err)
 	}
-	test := queuetest.Kills{
+	test := queuetest.KillTest{
 		Count: *kills, Want: min(10_000**kills, 100_000), Others: []queuetest.Killable{n, k},
 		Gateway: &queuetest.Gateway{
 			From: "kafka:" + k.Address + "/rows", Relation: "got", Node: n.URL(), Key: key, Batch: 100,
 		},
 		Fill: func(from, to int) { fill(t, c, "rows", from, to) },
-		Look: func() (rows, distinct int) {
+		CountRows: func() (rows, distinct int) {
 			if err := ask("SELECT count(*), count(DISTINCT n) FROM got", &rows, &distinct); err != nil {
 				t.Fatal(err)
 			}

@@ -9,13 +9,15 @@ import (
 )
 
 const (
-	// tellEvery is how often Kafka hears how far the topic is read, as from its own clients.
-	tellEvery = 5 * time.Second
-	// lastWord is how long the end of a source may wait for that.
-	lastWord = 2 * time.Second
+	// offsetCommitInterval is the minimum interval between offset commits. It equals the default of
+	// Kafka's own clients.
+	offsetCommitInterval = 5 * time.Second
+	// offsetCommitTimeout limits an offset commit, and thus the delay that the last one adds to
+	// closing the source.
+	offsetCommitTimeout = 2 * time.Second
 )
 
-// committed notes how far a partition is in the network.
+// committed records that a partition has been committed to the network up to offset next.
 func (t *topic) committed(partition int32, next int64) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -26,8 +28,9 @@ func (t *topic) committed(partition int32, next int64) {
 	}
 }
 
-// tell commits offsets to Kafka, so that its tools see the lag. Nothing here reads them.
-func (t *topic) tell(ctx context.Context) {
+// reportOffsets commits offsets to the consumer group, so that Kafka's tools can show the lag. The
+// source never reads them back.
+func (t *topic) reportOffsets(ctx context.Context) {
 	failed := false
 	for ended := false; !ended; {
 		select {
@@ -35,18 +38,18 @@ func (t *topic) tell(ctx context.Context) {
 			ended = true
 		case <-t.wake:
 		}
-		limited, cancel := context.WithTimeout(context.WithoutCancel(ctx), lastWord)
+		limited, cancel := context.WithTimeout(context.WithoutCancel(ctx), offsetCommitTimeout)
 		err := t.commit(limited)
 		cancel()
 		if err != nil && !failed && !ended {
-			t.log("Kafka does not take the offsets of group %s, and its tools see no lag: %v", t.group,
+			t.log("cannot commit the offsets of group %s, so Kafka's tools cannot show the lag: %v", t.group,
 				err)
 		}
 		failed = err != nil
 		if !ended {
 			select {
 			case <-ctx.Done():
-			case <-time.After(tellEvery):
+			case <-time.After(offsetCommitInterval):
 			}
 		}
 	}
@@ -54,28 +57,28 @@ func (t *topic) tell(ctx context.Context) {
 
 func (t *topic) commit(ctx context.Context) error {
 	t.mu.Lock()
-	places := maps.Clone(t.offsets)
+	pending := maps.Clone(t.offsets)
 	clear(t.offsets)
 	t.mu.Unlock()
-	if len(places) == 0 {
+	if len(pending) == 0 {
 		return nil
 	}
 	var offsets kadm.Offsets
-	for partition, next := range places {
+	for partition, next := range pending {
 		offsets.AddOffset(t.Topic, partition, next, -1)
 	}
 	err := kadm.NewClient(t.client).CommitAllOffsets(ctx, t.group, offsets)
 	if err != nil {
-		t.keep(places)
+		t.requeue(pending)
 	}
 	return err
 }
 
-// keep keeps offsets that Kafka has not taken for the next time.
-func (t *topic) keep(places map[int32]int64) {
+// requeue saves offsets whose commit failed for the next attempt.
+func (t *topic) requeue(pending map[int32]int64) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	for partition, next := range places {
+	for partition, next := range pending {
 		t.offsets[partition] = max(next, t.offsets[partition])
 	}
 	select {

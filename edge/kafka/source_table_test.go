@@ -14,7 +14,8 @@ import (
 	"weir/node/nodetest"
 )
 
-// TestTable: the last message of a key is its row, and a null value deletes it.
+// TestTable checks that the last message for a key determines its row, and that a tombstone deletes
+// the row.
 func TestTable(t *testing.T) {
 	k := queuetest.StartKafka(t)
 	k.Topic(t, "stock", 1, nil)
@@ -26,7 +27,7 @@ func TestTable(t *testing.T) {
 		{"1", `{"id": 1, "pieces": 4}`},
 		{"2", ""},
 		{`{"id": 3}`, ""},
-		{"4", ""}, // was never there
+		{"4", ""}, // deletes a key that never existed
 		{"5", `{"id": 5, "pieces": 1}`},
 	} {
 		one := &kgo.Record{Topic: "stock", Key: []byte(m.key), Value: []byte(m.value)}
@@ -61,7 +62,7 @@ func TestTable(t *testing.T) {
 			}
 		},
 	}
-	_ = g.Serve(ctx, kafka.OpenSource) // it ends with ctx
+	_ = g.Serve(ctx, kafka.OpenSource) // returns when ctx is done
 	var got string
 	err = db.QueryRow(t.Context(), "SELECT string_agg(id || '=' || pieces, ' ' ORDER BY id) "+
 		"FROM stock").Scan(&got)

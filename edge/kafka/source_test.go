@@ -41,7 +41,7 @@ func open(t *testing.T, address string) (parts []source.Part, log *strings.Build
 	return parts, log
 }
 
-// read reads up to an error or count records, and returns them as one text.
+// read reads count records or until an error occurs, and returns them as one string.
 func read(t *testing.T, r ingest.Reader, count int) (text string, next int64, err error) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
@@ -92,8 +92,8 @@ type sales struct {
 	mark    []byte
 }
 
-// opened returns a reader of the first partition at a place.
-func (s *sales) opened(t *testing.T, next int64, options string) (ingest.Reader, *strings.Builder) {
+// openAt returns a reader of the first partition, at position next.
+func (s *sales) openAt(t *testing.T, next int64, options string) (ingest.Reader, *strings.Builder) {
 	t.Helper()
 	parts, log := open(t, s.address+options)
 	var mark []byte
@@ -106,8 +106,8 @@ func (s *sales) opened(t *testing.T, next int64, options string) (ingest.Reader,
 	return parts[0].Reader, log
 }
 
-// refuses expects an error with all these words.
-func refuses(t *testing.T, r ingest.Reader, words ...string) {
+// expectError checks that reading fails with an error that contains all the given words.
+func expectError(t *testing.T, r ingest.Reader, words ...string) {
 	t.Helper()
 	text, _, err := read(t, r, 100)
 	for _, w := range words {
@@ -117,9 +117,10 @@ func refuses(t *testing.T, r ingest.Reader, words ...string) {
 	}
 }
 
-// TestReader reads what a real broker has, through all that may become of a topic.
+// TestReader reads from a real broker while the topic undergoes each change that a reader must
+// handle.
 func TestReader(t *testing.T) {
-	defer kafka.Refresh(100 * time.Millisecond)()
+	defer kafka.SetMetadataAge(100 * time.Millisecond)()
 	k := queuetest.StartKafka(t)
 	c := k.Client(t, kgo.RecordPartitioner(kgo.ManualPartitioner()))
 	s := &sales{
@@ -137,7 +138,7 @@ func TestReader(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	r, _ := s.opened(t, 0, "")
+	r, _ := s.openAt(t, 0, "")
 	text, next, err := read(t, r, 4)
 	if want := "k=1 k=null k=3 k=commit true "; text != want || err != nil || next != 6 {
 		t.Fatalf("%q up to %d, want %q up to 6: %v", text, next, want, err)
@@ -150,12 +151,12 @@ func TestReader(t *testing.T) {
 	t.Run("login", s.login)
 	t.Run("lag", s.lag)
 	t.Run("deleted", s.deleted)
-	t.Run("beyond", s.beyond)
-	t.Run("grown", s.grown)
-	t.Run("anew", s.anew)
+	t.Run("beyond", s.truncated)
+	t.Run("grown", s.newPartition)
+	t.Run("anew", s.recreated)
 }
 
-// login: with TLS and a password the topic is the same, and without the right one it is closed.
+// login checks that the topic can be read with TLS and a password, and not with a wrong password.
 func (s *sales) login(t *testing.T) {
 	user := kadm.UpsertSCRAM{
 		User: "weir", Mechanism: kadm.ScramSha512, Iterations: 4096, Password: "other",
@@ -201,7 +202,7 @@ func (s *sales) login(t *testing.T) {
 	}
 }
 
-// lag: Kafka hears how far the topic is read.
+// lag checks that offsets are committed to the consumer group.
 func (s *sales) lag(t *testing.T) {
 	for end := time.Now().Add(20 * time.Second); ; time.Sleep(20 * time.Millisecond) {
 		offsets, err := s.admin.FetchOffsets(t.Context(), "weir-till")
@@ -214,7 +215,7 @@ func (s *sales) lag(t *testing.T) {
 	}
 }
 
-// deleted: reading ends where records are gone that were not read, or notes the gap.
+// deleted checks that the reader stops, or records a gap, when unread records have been deleted.
 func (s *sales) deleted(t *testing.T) {
 	produce(t, s.client, "sales", "5", "6", "7", "8")
 	offsets := kadm.Offsets{}
@@ -222,9 +223,9 @@ func (s *sales) deleted(t *testing.T) {
 	if _, err := s.admin.DeleteRecords(t.Context(), offsets); err != nil {
 		t.Fatal(err)
 	}
-	r, _ := s.opened(t, s.next, "")
-	refuses(t, r, "offsets 6 to 8", "the first that exists is 9")
-	r, log := s.opened(t, s.next, "?accept-gap")
+	r, _ := s.openAt(t, s.next, "")
+	expectError(t, r, "offsets 6 to 8", "the first that exists is 9")
+	r, log := s.openAt(t, s.next, "?accept-gap")
 	text, next, err := read(t, r, 3)
 	if want := "[3 gone] k=7 k=8 "; text != want || next != 11 || err != nil {
 		t.Errorf("%q up to %d, want %q: %v", text, next, want, err)
@@ -232,54 +233,55 @@ func (s *sales) deleted(t *testing.T) {
 	if !strings.Contains(log.String(), "going on at 9") {
 		t.Errorf("the log has %q", log)
 	}
-	r, _ = s.opened(t, 0, "?since=2020-01-01T00:00:00Z")
+	r, _ = s.openAt(t, 0, "?since=2020-01-01T00:00:00Z")
 	if text, _, err := read(t, r, 2); text != "k=7 k=8 " || err != nil {
 		t.Errorf("since 2020 there are %q: %v", text, err)
 	}
 }
 
-// beyond: a broker that has less than was read has lost it.
-func (s *sales) beyond(t *testing.T) {
-	r, _ := s.opened(t, 1000, "")
-	refuses(t, r, "offsets 11 to 999", "after they were read")
-	r, _ = s.opened(t, 1000, "?accept-gap")
+// truncated checks that a log that ends before the position is reported as data loss.
+func (s *sales) truncated(t *testing.T) {
+	r, _ := s.openAt(t, 1000, "")
+	expectError(t, r, "offsets 11 to 999", "after they were read")
+	r, _ = s.openAt(t, 1000, "?accept-gap")
 	if text, next, err := read(t, r, 1); text != "[0 gone] " || next != 11 || err != nil {
 		t.Errorf("%q up to %d: %v", text, next, err)
 	}
 }
 
-// grown: all partitions wait until a new one has a producer.
-func (s *sales) grown(t *testing.T) {
-	r, _ := s.opened(t, 11, "")
+// newPartition checks that all partitions stop until a new one has a producer.
+func (s *sales) newPartition(t *testing.T) {
+	r, _ := s.openAt(t, 11, "")
 	if _, err := s.admin.CreatePartitions(t.Context(), 1, "sales"); err != nil {
 		t.Fatal(err)
 	}
-	refuses(t, r, "new partition 1", `GRANT for producer "till-1"`)
+	expectError(t, r, "new partition 1", `GRANT for producer "till-1"`)
 	if parts, _ := open(t, s.address); len(parts) != 2 || parts[1].Name != "1" {
 		t.Errorf("there are %+v", parts)
 	}
 }
 
-// anew: a topic of the same name is another source.
-func (s *sales) anew(t *testing.T) {
-	r, _ := s.opened(t, 11, "")
+// recreated checks that a new topic with the same name is a different source.
+func (s *sales) recreated(t *testing.T) {
+	r, _ := s.openAt(t, 11, "")
 	if _, err := s.admin.DeleteTopic(t.Context(), "sales"); err != nil {
 		t.Fatal(err)
 	}
 	s.Topic(t, "sales", 2, nil)
-	refuses(t, r, "deleted and made anew")
-	if r, _ = s.opened(t, 0, ""); r.Source() == s.source {
+	expectError(t, r, "deleted and made anew")
+	if r, _ = s.openAt(t, 0, ""); r.Source() == s.source {
 		t.Errorf("both are called %s", s.source)
 	}
 }
 
-// TestUnpacked: a batch that is too long once unpacked is named, and can be passed over.
-func TestUnpacked(t *testing.T) {
+// TestOversizedBatch checks that a batch that is too large after decompression is reported and can
+// be skipped.
+func TestOversizedBatch(t *testing.T) {
 	k := queuetest.StartKafka(t)
 	k.Topic(t, "packed", 1, nil)
 	c := k.Client(t, kgo.ProducerBatchCompression(kgo.GzipCompression()))
 	produce(t, c, "packed", strings.Repeat("v", 1000), "next")
-	const size = 1010 // of the first batch: its value, the key, and eight numbers
+	const size = 1010 // size of the first batch: its value, the key and eight numbers
 	for _, one := range []struct {
 		limit         int
 		options, want string
@@ -288,7 +290,7 @@ func TestUnpacked(t *testing.T) {
 		{size - 1, "", "add the option accept-gap to go on at 1"},
 		{size - 1, "?accept-gap", "[1 gone] k=next "},
 	} {
-		back := kafka.MaxUnpacked(one.limit)
+		back := kafka.SetMaxDecompressed(one.limit)
 		parts, _ := open(t, "kafka:"+k.Address+"/packed"+one.options)
 		if err := parts[0].Reader.Seek(t.Context(), 0, nil); err != nil {
 			t.Fatal(err)

@@ -18,33 +18,34 @@ import (
 	"weir/internal/backoff"
 )
 
-// metadataAge is how soon a new partition is noticed.
-var metadataAge = time.Minute // tests have less time
+// metadataAge is the interval between metadata refreshes, and thus the delay until a new partition
+// is noticed.
+var metadataAge = time.Minute // a variable so that tests can shorten it
 
-// topic is what the readers of its partitions share.
+// topic holds the state that the readers of a topic's partitions share.
 type topic struct {
 	*Address
-	name      string // of the source
-	group     string // under which Kafka hears how far it is read
+	name      string // name of the source
+	group     string // consumer group to which offsets are reported
 	since     time.Time
 	acceptGap bool
 	log       func(format string, args ...any)
 	refresh   time.Duration
 
-	client     *kgo.Client // for questions; nil until find
+	client     *kgo.Client // for metadata and offset commits; nil until find
 	id         kadm.TopicID
 	partitions int32
 	readers    []*reader
-	told       sync.WaitGroup
+	reporter   sync.WaitGroup
 	stop       context.CancelFunc
 
-	mu      sync.Mutex
-	silent  bool            // no broker answers
-	offsets map[int32]int64 // behind what is in the network, since Kafka heard of it
-	wake    chan struct{}   // has one if there are offsets
+	mu          sync.Mutex
+	unreachable bool            // the last connection attempt failed
+	offsets     map[int32]int64 // committed to the network but not yet reported
+	wake        chan struct{}   // signalled when offsets is not empty
 }
 
-// find asks the cluster for the topic's partitions, and waits for one that does not answer.
+// find asks the cluster for the topic's partitions, and retries until it responds.
 func (t *topic) find(ctx context.Context) ([]source.Part, error) {
 	var err error
 	if t.client, err = t.connect(); err != nil {
@@ -60,11 +61,11 @@ func (t *topic) find(ctx context.Context) ([]source.Part, error) {
 		case ctx.Err() != nil:
 			return nil, ctx.Err()
 		case err == nil && len(m.Topics[t.Topic].Partitions) > 0:
-			return t.parts(m), nil
+			return t.newPartitions(m), nil
 		case errors.Is(err, kerr.UnknownTopicOrPartition):
 			return nil, fmt.Errorf("topic %q does not exist in Kafka", t.Topic)
-		case err != nil && refused(err):
-			return nil, t.denied(err)
+		case err != nil && isRefusal(err):
+			return nil, t.refusalError(err)
 		}
 		if err := wait.Wait(ctx); err != nil {
 			return nil, err
@@ -72,11 +73,11 @@ func (t *topic) find(ctx context.Context) ([]source.Part, error) {
 	}
 }
 
-// parts makes a reader for each partition.
-func (t *topic) parts(m kadm.Metadata) []source.Part {
+// newPartitions creates a reader for each partition, and starts reporting offsets.
+func (t *topic) newPartitions(m kadm.Metadata) []source.Part {
 	details := m.Topics[t.Topic]
-	id := base64.RawURLEncoding.EncodeToString(details.ID[:]) // as Kafka's tools write it
-	if details.ID == (kadm.TopicID{}) {                       // Kafka before 2.8
+	id := base64.RawURLEncoding.EncodeToString(details.ID[:]) // the format of Kafka's tools
+	if details.ID == (kadm.TopicID{}) {                       // Kafka before 2.8 has no topic IDs
 		id = t.Topic
 	}
 	t.id, t.partitions = details.ID, int32(len(details.Partitions))
@@ -91,18 +92,19 @@ func (t *topic) parts(m kadm.Metadata) []source.Part {
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	t.stop = cancel
-	t.told.Go(func() { t.tell(ctx) })
+	t.reporter.Go(func() { t.reportOffsets(ctx) })
 	return parts
 }
 
-// connect makes a client. It connects when it is asked something.
+// connect creates a client, which dials on its first request.
 func (t *topic) connect(opts ...kgo.Opt) (*kgo.Client, error) {
 	opts = append(opts, kgo.WithHooks(t), kgo.MetadataMaxAge(t.refresh),
 		kgo.MetadataMinAge(min(t.refresh, time.Second)))
 	return kgo.NewClient(append(t.Options(), opts...)...)
 }
 
-// OnBrokerConnect implements kgo.HookBrokerConnect: clients go on trying without a word.
+// OnBrokerConnect implements kgo.HookBrokerConnect. It logs connection failures, which the client
+// would otherwise retry silently.
 func (t *topic) OnBrokerConnect(b kgo.BrokerMetadata, _ time.Duration, _ net.Conn, err error) {
 	if errors.Is(err, context.Canceled) || errors.Is(err, kgo.ErrClientClosed) {
 		return
@@ -110,17 +112,17 @@ func (t *topic) OnBrokerConnect(b kgo.BrokerMetadata, _ time.Duration, _ net.Con
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	switch {
-	case err != nil && !t.silent:
+	case err != nil && !t.unreachable:
 		t.log("cannot reach Kafka's broker %s, trying again: %v",
 			net.JoinHostPort(b.Host, strconv.Itoa(int(b.Port))), err)
-	case err == nil && t.silent:
+	case err == nil && t.unreachable:
 		t.log("Kafka can be reached again")
 	}
-	t.silent = err != nil
+	t.unreachable = err != nil
 }
 
-// refused reports whether an error is Kafka's answer, which waiting does not change.
-func refused(err error) bool {
+// isRefusal reports whether err is a refusal by Kafka that a retry cannot fix.
+func isRefusal(err error) bool {
 	for _, e := range []error{
 		kerr.TopicAuthorizationFailed, kerr.ClusterAuthorizationFailed, kerr.SaslAuthenticationFailed,
 		kerr.UnsupportedSaslMechanism, kerr.IllegalSaslState, kerr.InvalidTopicException,
@@ -132,24 +134,24 @@ func refused(err error) bool {
 	return false
 }
 
-// denied says what to do about a refusal.
-func (t *topic) denied(err error) error {
+// refusalError adds advice to a refusal.
+func (t *topic) refusalError(err error) error {
 	if errors.Is(err, kerr.TopicAuthorizationFailed) {
-		return fmt.Errorf("topic %q is closed to this user: grant it READ and DESCRIBE in Kafka",
+		return fmt.Errorf("this user may not read topic %q: grant it READ and DESCRIBE in Kafka",
 			t.Topic)
 	}
 	return fmt.Errorf("login for topic %q: %w; check the options sasl, user and password-file",
 		t.Topic, err)
 }
 
-// close ends all readers.
+// close stops reporting offsets and closes all clients.
 func (t *topic) close() error {
 	if t.stop != nil {
 		t.stop()
-		t.told.Wait()
+		t.reporter.Wait()
 	}
 	for _, r := range t.readers {
-		r.leave()
+		r.disconnect()
 	}
 	if t.client != nil {
 		t.client.Close()

@@ -1,9 +1,10 @@
-// Package queuetest runs the brokers of message queues for tests: Kafka and RocketMQ, from the jars
-// that scripts/peers installs.
+// Package queuetest runs Kafka and RocketMQ brokers for tests, from the jars that scripts/peers
+// installs.
 //
-//	StartKafka(t) ─> *Kafka: its address. Kill ends it as a power cut does, Start runs it again.
-//	Kills.Run(t)  ─> kills a gateway, the node or the broker at random moments, and counts rows.
+// StartKafka and StartRocketMQ return a broker that can be killed and restarted. KillTest kills a
+// gateway, the node or the broker at random moments, and checks that every row arrives exactly
+// once.
 //
-// A test is skipped where Java or the jars are missing. The tests of a package share a broker,
-// which ends with their process, however that ends.
+// A test is skipped if Java or the jars are missing. The tests of a package share one broker, which
+// must never outlive the test process, however that process ends.
 package queuetest

@@ -21,23 +21,24 @@ import (
 	"weir/edge/source"
 )
 
-// childVar has a Gateway: the process runs it.
+// childVar is the environment variable that passes a Gateway, as JSON, to the child process.
 const childVar = "WEIR_QUEUETEST_GATEWAY"
 
-// Gateway is a process that brings one source into a stream or a table of a network.
+// Gateway is a process that ingests one source into a stream or table.
 type Gateway struct {
 	From, Relation, Node string
 	Key                  *client.Key
 	Batch                int
-	Frame                string // json, unless it is set
-	// Committed hears of positions, of a Gateway that runs in the test's process.
+	Frame                string // defaults to json
+	// Committed is called with each committed position, if the Gateway runs in the test's process.
 	Committed func(client.Position) `json:"-"`
 	cmd       *exec.Cmd
 }
 
-// Child is the first call in TestMain of packages that use a Gateway: there the program of the
-// tests is the gateway's too. It returns in that of the tests.
-func Child(open source.Open) {
+// RunIfChild runs the gateway and exits if this process was started by Gateway.Start, and returns
+// immediately otherwise. Packages that use a Gateway must call it first in TestMain, because the
+// test binary doubles as the gateway.
+func RunIfChild(open source.Open) {
 	text := os.Getenv(childVar)
 	if text == "" {
 		return
@@ -51,7 +52,7 @@ func Child(open source.Open) {
 	os.Exit(1)
 }
 
-// Start runs the process.
+// Start starts the child process.
 func (g *Gateway) Start(t testing.TB) {
 	t.Helper()
 	text, err := json.Marshal(g)
@@ -66,7 +67,7 @@ func (g *Gateway) Start(t testing.TB) {
 	}
 }
 
-// Kill ends the process with SIGKILL.
+// Kill kills the child process with SIGKILL.
 func (g *Gateway) Kill() {
 	if g.cmd != nil {
 		_ = g.cmd.Process.Kill()
@@ -75,7 +76,7 @@ func (g *Gateway) Kill() {
 	}
 }
 
-// Serve pumps each part of the source until ctx ends.
+// Serve ingests every partition of the source until ctx is done.
 func (g *Gateway) Serve(ctx context.Context, open source.Open) error {
 	s := &settings.Source{Name: "s", From: g.From, To: []string{"." + g.Relation}}
 	at, err := settings.Parse(g.From)

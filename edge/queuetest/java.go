@@ -13,28 +13,30 @@ import (
 	"weir/internal/longtest"
 )
 
-// peers is where scripts/peers puts jars.
-const peers = "/opt/weir-peers"
+// peersDir is the directory in which scripts/peers installs the jars.
+const peersDir = "/opt/weir-peers"
 
-// starting is how long a broker may take to answer: two busy cores have taken more than one minute.
-const starting = 3 * time.Minute
+// startTimeout is how long a broker may take to start. On two busy cores it has taken more than a
+// minute.
+const startTimeout = 3 * time.Minute
 
-// classes returns the jars of a peer, and skips the test where there are none.
-func classes(t testing.TB, peer string) string {
+// classpath returns the class path of a broker, and skips the test if it is not installed.
+func classpath(t testing.TB, peer string) string {
 	t.Helper()
 	longtest.Require(t, "runs a broker")
 	if _, err := exec.LookPath("java"); err != nil {
 		t.Skip("brokers need Java: ", err)
 	}
-	dir := filepath.Join(peers, peer)
+	dir := filepath.Join(peersDir, peer)
 	if jars, _ := filepath.Glob(filepath.Join(dir, "*.jar")); len(jars) == 0 {
 		t.Skipf("%s has no jars: scripts/peers installs them", dir)
 	}
 	return filepath.Join(dir, "*")
 }
 
-// java is a program that runs until kill. A shell stands between: when the pipe to it ends, with
-// the test's process, it kills the program and deletes its folder.
+// java is a Java process that runs until kill is called. It is supervised by a shell whose standard
+// input is a pipe from the test. When the test process exits and the pipe closes, the shell kills
+// the Java process and deletes its directory.
 type java struct {
 	cmd *exec.Cmd
 	in  io.WriteCloser
@@ -43,7 +45,7 @@ type java struct {
 
 const guard = `dir=$1; shift; "$@" & read -r keep; kill -9 $!; wait; [ "$keep" ] || rm -rf "$dir"`
 
-// run starts a program of Java, and returns when something listens at its address.
+// run starts a Java program, and waits until it listens on address.
 func run(t testing.TB, dir, address string, args ...string) *java {
 	t.Helper()
 	log := filepath.Join(dir, "log")
@@ -63,7 +65,7 @@ func run(t testing.TB, dir, address string, args ...string) *java {
 	if err := j.cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
-	for end := time.Now().Add(starting); ; time.Sleep(20 * time.Millisecond) {
+	for end := time.Now().Add(startTimeout); ; time.Sleep(20 * time.Millisecond) {
 		c, err := net.Dial("tcp", address)
 		if err == nil {
 			_ = c.Close()
@@ -77,7 +79,7 @@ func run(t testing.TB, dir, address string, args ...string) *java {
 	}
 }
 
-// kill ends the program with SIGKILL, and waits for that. Its folder stays.
+// kill kills the process with SIGKILL and waits for it to exit. Its directory is preserved.
 func (j *java) kill() {
 	_, _ = io.WriteString(j.in, "keep\n")
 	_ = j.in.Close()
@@ -85,27 +87,26 @@ func (j *java) kill() {
 	_ = j.log.Close()
 }
 
-// The ports of brokers lie below those that systems hand out to connections, and above those of
-// package nodetest.
+// Brokers use ports below the ephemeral range and above those of package nodetest.
 const (
-	firstPort = 12_000
-	lastPort  = 12_999
-	block     = 5 // a lock and four ports
+	firstPort     = 12_000
+	lastPort      = 12_999
+	portRangeSize = 5 // one lock port and four usable ports
 )
 
-// locks are held by this process.
+// locks holds the listeners that reserve port ranges for this process.
 var locks []net.Listener
 
-// ports returns the first of four free ports in a row, which no other process gets meanwhile.
+// ports reserves four consecutive free ports against other test processes, and returns the first.
 func ports(t testing.TB) int {
 	t.Helper()
-	for base := firstPort; base+block <= lastPort+1; base += block {
+	for base := firstPort; base+portRangeSize <= lastPort+1; base += portRangeSize {
 		lock, err := net.Listen("tcp", loopback(base))
 		if err != nil {
 			continue
 		}
 		free := true
-		for port := base + 1; port < base+block; port++ {
+		for port := base + 1; port < base+portRangeSize; port++ {
 			l, err := net.Listen("tcp", loopback(port))
 			if free = free && err == nil; err == nil {
 				_ = l.Close()
@@ -117,7 +118,7 @@ func ports(t testing.TB) int {
 		}
 		_ = lock.Close()
 	}
-	t.Fatalf("no %d free ports in a row from %d to %d", block, firstPort, lastPort)
+	t.Fatalf("no %d free ports in a row from %d to %d", portRangeSize, firstPort, lastPort)
 	return 0
 }
 

@@ -24,23 +24,24 @@ import (
 // Kafka is a cluster of one broker.
 type Kafka struct {
 	Address string // HOST:PORT
-	Secure  string // the same with TLS and SASL: user weir, password secret
-	CA      string // the file with the certificate for it
+	Secure  string // address with TLS and SASL: user weir, password secret
+	CA      string // path of the certificate for Secure
 	dir     string
 	classes string
 	java    *java
 }
 
-// cluster is that of all tests of a package: a broker takes seconds to start.
+// cluster is shared by all tests of a package, because a broker takes seconds to start.
 var cluster *Kafka
 
-// StartKafka runs a broker, which goes on until the last test of the package has ended.
+// StartKafka returns the shared broker, starting it on first use. It runs until the test process
+// exits.
 func StartKafka(t testing.TB) *Kafka {
 	t.Helper()
 	if cluster != nil {
 		return cluster
 	}
-	k := &Kafka{classes: classes(t, "kafka")}
+	k := &Kafka{classes: classpath(t, "kafka")}
 	var err error
 	if k.dir, err = os.MkdirTemp("", "kafka"); err != nil {
 		t.Fatal(err)
@@ -49,8 +50,8 @@ func StartKafka(t testing.TB) *Kafka {
 	k.Address, k.Secure = loopback(port), loopback(port+2)
 	k.CA = filepath.Join(k.dir, "secure.pem")
 	k.write(t, "secure.pem", certificate(t))
-	// The last lines let a broker that was killed come back at once: a new one is refused for as long
-	// as the session of the old one lasts.
+	// The last settings let a killed broker restart quickly. A new instance is refused until the
+	// session of the old one has expired.
 	settings := fmt.Sprintf(`process.roles=broker,controller
 node.id=1
 controller.quorum.voters=1@127.0.0.1:%d
@@ -75,14 +76,14 @@ broker.heartbeat.interval.ms=200
 broker.session.timeout.ms=2000
 `, port+1, port, filepath.Join(k.dir, "data"), port+2, k.CA, "org.apache.kafka.common.security")
 	k.write(t, "server.properties", settings)
-	// What Kafka's own tool writes, without the second that another start of Java takes.
+	// Write the file that Kafka's storage tool would create, which saves a second of JVM startup.
 	k.write(t, "data/meta.properties", fmt.Sprintf(
 		"version=1\nnode.id=1\ncluster.id=%s\ndirectory.id=%s\n", uuid(), uuid()))
 	k.Start(t)
-	// Clusters of this release have transactions of the second version, which a broker that was not
-	// formatted does not take by itself.
+	// Clusters of this release use transaction protocol version 2, but a broker that was not formatted
+	// by the tool does not enable it.
 	c := k.Client(t)
-	ctx, cancel := context.WithTimeout(t.Context(), starting)
+	ctx, cancel := context.WithTimeout(t.Context(), startTimeout)
 	defer cancel()
 	_, err = kadm.NewClient(c).UpdateFeatures(ctx, false, kadm.FeatureUpdate{
 		Feature: "transaction.version", MaxVersionLevel: 2,
@@ -94,7 +95,8 @@ broker.session.timeout.ms=2000
 	return k
 }
 
-// certificate makes a key and a certificate for this machine, in PEM format.
+// certificate generates a key and a self-signed certificate for the loopback address, in PEM
+// format.
 func certificate(t testing.TB) string {
 	t.Helper()
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
@@ -118,7 +120,8 @@ func certificate(t testing.TB) string {
 		string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: signed}))
 }
 
-// uuid returns 128 random bits as Kafka writes them. Some that begin with zeros are reserved.
+// uuid returns a random 128-bit ID in Kafka's format. It avoids leading zeros, because some such
+// IDs are reserved.
 func uuid() string {
 	id := make([]byte, 16)
 	_, _ = rand.Read(id)
@@ -137,14 +140,14 @@ func (k *Kafka) write(t testing.TB, name, text string) {
 	}
 }
 
-// Start runs the broker again after Kill.
+// Start restarts the broker after Kill.
 func (k *Kafka) Start(t testing.TB) {
 	t.Helper()
 	k.java = run(t, k.dir, k.Address, "-Xmx400m", "-cp", k.classes,
 		"kafka.Kafka", filepath.Join(k.dir, "server.properties"))
 }
 
-// Kill ends the broker as a power cut does, except that the system keeps what it wrote.
+// Kill kills the broker with SIGKILL. Unlike a power failure, this preserves unsynced writes.
 func (k *Kafka) Kill() {
 	if k.java != nil {
 		k.java.kill()
@@ -152,7 +155,7 @@ func (k *Kafka) Kill() {
 	}
 }
 
-// Client returns a client of the cluster, which ends with the test.
+// Client returns a client that is closed when the test ends.
 func (k *Kafka) Client(t testing.TB, opts ...kgo.Opt) *kgo.Client {
 	t.Helper()
 	c, err := kgo.NewClient(append([]kgo.Opt{
@@ -165,14 +168,14 @@ func (k *Kafka) Client(t testing.TB, opts ...kgo.Opt) *kgo.Client {
 	return c
 }
 
-// Topic makes a topic.
+// Topic creates a topic.
 func (k *Kafka) Topic(t testing.TB, name string, partitions int32, settings map[string]string) {
 	t.Helper()
 	values := map[string]*string{}
 	for key, value := range settings {
 		values[key] = &value
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), starting)
+	ctx, cancel := context.WithTimeout(t.Context(), startTimeout)
 	defer cancel()
 	_, err := kadm.NewClient(k.Client(t)).CreateTopic(ctx, partitions, 1, values, name)
 	if err != nil {

@@ -9,25 +9,26 @@ import (
 	"time"
 )
 
-// RocketMQ is a name server with one broker, named a.
+// RocketMQ is a name server with one broker, which is named "a".
 type RocketMQ struct {
-	Address string // of the name server
+	Address string // address of the name server
 	Broker  string // address of the broker
 	dir     string
 	classes string
-	server  *java // kept, or the pipe to it would be closed
+	server  *java // referenced so that its pipe is not closed by a finaliser
 	broker  *java
 }
 
 var rocketmq *RocketMQ
 
-// StartRocketMQ runs both, which go on until the last test of the package has ended.
+// StartRocketMQ returns the shared name server and broker, starting them on first use. They run
+// until the test process exits.
 func StartRocketMQ(t testing.TB) *RocketMQ {
 	t.Helper()
 	if rocketmq != nil {
 		return rocketmq
 	}
-	r := &RocketMQ{classes: classes(t, "rocketmq")}
+	r := &RocketMQ{classes: classpath(t, "rocketmq")}
 	var err error
 	if r.dir, err = os.MkdirTemp("", "rocketmq"); err != nil {
 		t.Fatal(err)
@@ -36,7 +37,7 @@ func StartRocketMQ(t testing.TB) *RocketMQ {
 	r.Address, r.Broker = loopback(port), loopback(port+3)
 	for name, text := range map[string]string{
 		"server/settings": fmt.Sprintf("listenPort=%d\n", port),
-		// A broker takes the port two below its own, too.
+		// A broker also listens two ports below listenPort.
 		"broker/settings": fmt.Sprintf(`brokerClusterName=test
 brokerName=a
 brokerId=0
@@ -64,8 +65,8 @@ timerWheelEnable=false
 	return r
 }
 
-// run runs a part, and returns when it says that it has started: a broker listens before it tells
-// the name server of its topics.
+// run starts the name server or the broker, and waits until it logs a successful start. An open
+// port is not enough, because a broker listens before it registers its topics with the name server.
 func (r *RocketMQ) run(t testing.TB, part, address, main string) *java {
 	t.Helper()
 	dir := filepath.Join(r.dir, part)
@@ -74,10 +75,10 @@ func (r *RocketMQ) run(t testing.TB, part, address, main string) *java {
 		return bytes.Count(text, []byte("boot success"))
 	}
 	before := started()
-	// With TLS it would first look for a key of its own, for seconds.
+	// With TLS enabled, startup would spend seconds obtaining a key.
 	j := run(t, dir, address, "-Xmx400m", "-Duser.home="+dir, "-Drocketmq.home.dir="+dir,
 		"-Dtls.server.mode=disabled", "-cp", r.classes, main, "-c", filepath.Join(dir, "settings"))
-	for end := time.Now().Add(starting); started() == before; time.Sleep(20 * time.Millisecond) {
+	for end := time.Now().Add(startTimeout); started() == before; time.Sleep(20 * time.Millisecond) {
 		if time.Now().After(end) {
 			t.Fatalf("%s does not start", main)
 		}
@@ -85,13 +86,13 @@ func (r *RocketMQ) run(t testing.TB, part, address, main string) *java {
 	return j
 }
 
-// Start runs the broker again after Kill.
+// Start restarts the broker after Kill.
 func (r *RocketMQ) Start(t testing.TB) {
 	t.Helper()
 	r.broker = r.run(t, "broker", r.Broker, "org.apache.rocketmq.broker.BrokerStartup")
 }
 
-// Kill ends the broker as a power cut does, except that the system keeps what it wrote.
+// Kill kills the broker with SIGKILL. Unlike a power failure, this preserves unsynced writes.
 func (r *RocketMQ) Kill() {
 	if r.broker != nil {
 		r.broker.kill()

@@ -1,5 +1,5 @@
-// Package record is what passes from sources to the network: messages, frames and lines with the
-// place behind them, and gaps where something is missing.
+// Package record defines the values that sources produce: records (messages, frames and lines) with
+// their positions, and gaps where input is missing.
 //
-// It has no behaviour beyond that of its values, and knows neither sources nor relations.
+// It contains only data types, and must never depend on sources or relations.
 package record

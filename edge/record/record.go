@@ -5,40 +5,42 @@ import (
 	"time"
 )
 
-// Record is one message, frame or line of a source, or a gap between two. Its bytes belong to the
-// reader that gave it, until it is asked for more.
+// Record is one message, frame or line of a source, or a gap between two. Its byte slices belong to
+// the reader that returned it, and are valid until the next read.
 type Record struct {
-	// Next is the place behind the record: reading that goes on there gives the next one.
+	// Next is the source position after the record. Reading from there returns the next record.
 	Next int64
-	// At is when it was received, or what a queue says. Unsure: the clock was not set then.
-	At     time.Time
-	Unsure bool
-	Gap    *Gap   // set where something is missing; all below is empty then
-	Key    []byte // of a queue
-	Body   []byte // nil: a queue's null value, which stands for a deletion
-	// Client is who has sent the bytes through a line, empty for the device; ToDevice is their
-	// direction. Only records of recorded lines have them.
+	// At is the time of receipt, or the timestamp of a queue message. ClockUnverified is true if the
+	// clock was not known to be correct at that time.
+	At              time.Time
+	ClockUnverified bool
+	Gap             *Gap   // set if this is a gap; the fields below are then empty
+	Key             []byte // key of a queue message
+	Body            []byte // nil for a tombstone (a queue message with a null value)
+	// Client and ToDevice are set only for recorded serial traffic. Client identifies the sender and
+	// is empty for the device. ToDevice is the direction.
 	Client   string
 	ToDevice bool
 }
 
-// Gap is a stretch of a source that did not come in.
+// Gap is an interval in which input was or may have been lost.
 type Gap struct {
 	Since, Until time.Time
-	Missing      int64 // records, 0 if their number is not known
+	Missing      int64 // number of lost records, or 0 if unknown
 	Cause        string
 }
 
-// ErrHeader is the error of a record that names the columns: it is no row, and nothing is missing.
+// ErrHeader reports that a record is a header line with the column names. It is skipped without
+// becoming a row or a dead letter.
 var ErrHeader = errors.New("a header that names the columns, not a row")
 
-// Bad is a record that is no row of the relation.
-type Bad struct {
-	Column string // empty if the whole record is meant
+// DecodeError explains why a record cannot become a row of the relation.
+type DecodeError struct {
+	Column string // empty if the error concerns the entire record
 	Reason string
 }
 
-func (b *Bad) Error() string {
+func (b *DecodeError) Error() string {
 	if b.Column == "" {
 		return b.Reason
 	}

@@ -1,7 +1,7 @@
 package rfc2217
 
-// Options is what the two ends of a connection have agreed on. They speak Binary, GoAhead and
-// ComPort, and refuse all else.
+// Options holds the state of Telnet option negotiation on a connection. It accepts Binary, GoAhead
+// and ComPort, and refuses all other options.
 type Options struct {
 	we, they       [ComPort + 1]bool
 	asked, askedOf [ComPort + 1]bool
@@ -9,7 +9,7 @@ type Options struct {
 
 func known(option byte) bool { return option == Binary || option == GoAhead || option == ComPort }
 
-// AppendBegin appends what either end says first.
+// AppendBegin appends the opening negotiation, which is the same for both ends.
 func (o *Options) AppendBegin(to []byte) []byte {
 	for _, option := range []byte{Binary, GoAhead, ComPort} {
 		o.asked[option], o.askedOf[option] = true, true
@@ -18,11 +18,11 @@ func (o *Options) AppendBegin(to []byte) []byte {
 	return to
 }
 
-// Port says whether both ends know the commands for a port.
+// Port reports whether the ComPort option has been agreed in either direction.
 func (o *Options) Port() bool { return o.we[ComPort] || o.they[ComPort] }
 
-// AppendReply appends the answer to a word on an option, if there is one: what answers a question
-// is not answered, or the ends would go on for ever.
+// AppendReply appends the reply to an option negotiation, if one is due. A reply to our own request
+// is not answered, because the two ends would otherwise loop forever.
 func (o *Options) AppendReply(to []byte, e Event) []byte {
 	yes, no, on, asked := byte(Will), byte(Wont), &o.we, &o.asked
 	if e.Verb == Will || e.Verb == Wont {

@@ -258,7 +258,7 @@ func (s *server) mask(e Event) {
 
 // watch tells the program when control lines change and errors occur.
 func (s *server) watch(ctx context.Context) {
-	tick := time.NewTicker(look)
+	tick := time.NewTicker(pollInterval)
 	defer tick.Stop()
 	before, _ := s.line.Errors()
 	for {

@@ -224,7 +224,7 @@ func (r *Reader) dropped(until int64) record.Record {
 	if since.IsZero() {
 		since = now
 	}
-	gap := record.Record{Next: until, At: now, Unsure: !sure, Gap: &record.Gap{
+	gap := record.Record{Next: until, At: now, ClockUnverified: !sure, Gap: &record.Gap{
 		Since: since, Until: now, Missing: until - r.next,
 		Cause: "the network did not take them before the spool needed their room",
 	}}

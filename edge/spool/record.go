@@ -46,7 +46,7 @@ func pack(r *record.Record, to []byte) (kind byte, body []byte, ok bool) {
 func unpack(e *entry, c *Clock) (record.Record, error) {
 	r := record.Record{Next: e.number + 1}
 	at, sure := c.At(e.at)
-	r.At, r.Unsure = at, !sure
+	r.At, r.ClockUnverified = at, !sure
 	if e.kind == kindGap {
 		g, err := unpackGap(e.body)
 		if err != nil {

@@ -463,7 +463,7 @@ func TestThreeDaysOffline(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, rec := range records {
-			if want := began.Add(time.Duration(rows) * every); !rec.At.Equal(want) || rec.Unsure {
+			if want := began.Add(time.Duration(rows) * every); !rec.At.Equal(want) || rec.ClockUnverified {
 				t.Fatalf("record %d came at %v, not %v", rows, rec.At, want)
 			}
 			rows++

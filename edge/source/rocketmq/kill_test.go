@@ -25,7 +25,7 @@ var kills = flag.Int("kills", 0, "how often TestKill kills the gateway, the node
 
 func TestMain(m *testing.M) {
 	nodetest.Child()
-	queuetest.Child(rocketmq.Open)
+	queuetest.RunIfChild(rocketmq.Open)
 	os.Exit(m.Run())
 }
 
@@ -58,7 +58,7 @@ func TestKill(t *testing.T) {
 		}
 	}
 	ask("CREATE STREAM got (n bigint)")
-	test := queuetest.Kills{
+	test := queuetest.KillTest{
 		Count: *kills, Want: 100_000, Others: []queuetest.Killable{n, p},
 		Gateway: &queuetest.Gateway{
 			From: "rocketmq:" + p.Address + "/rows", Relation: "got", Node: n.URL(), Key: key, Batch: 100,
@@ -74,7 +74,7 @@ func TestKill(t *testing.T) {
 				p.sendAll(t, all...)
 			}
 		},
-		Look: func() (rows, distinct int) {
+		CountRows: func() (rows, distinct int) {
 			ask("SELECT count(*), count(DISTINCT n) FROM got", &rows, &distinct)
 			return rows, distinct
 		},

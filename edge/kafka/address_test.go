@@ -27,7 +27,7 @@ func parse(t *testing.T, text string) (*kafka.Address, error) {
 	return a, a.Done("flag")
 }
 
-// TestParse: what an address says, and what it is refused for.
+// TestParse checks the parsing of valid addresses and the errors for invalid ones.
 func TestParse(t *testing.T) {
 	password := filepath.Join(t.TempDir(), "password")
 	if err := os.WriteFile(password, []byte("secret\n"), 0o600); err != nil {

@@ -20,8 +20,8 @@ import (
 	"weir/stream/value"
 )
 
-// numbers is a source of the numbers below count. Its places are twice the number of records before
-// them, and each tenth record is no number, but a header now and then, or too long.
+// numbers is a source of the numbers below count. A position is twice the number of records before
+// it. Every tenth record is not a valid number; some of those are headers or too long.
 type numbers struct{ at, count int64 }
 
 func (s *numbers) Source() string    { return "numbers" }
@@ -57,7 +57,7 @@ func (s *numbers) Read(ctx context.Context, most int) (out []record.Record, err 
 
 type number struct{}
 
-func (number) Row(r *record.Record, row []value.Datum) error {
+func (number) Decode(r *record.Record, row []value.Datum) error {
 	n, err := strconv.ParseInt(string(r.Body), 10, 64)
 	if string(r.Body) == "n" {
 		return record.ErrHeader
@@ -66,14 +66,14 @@ func (number) Row(r *record.Record, row []value.Datum) error {
 		n, row[1], err = -1, value.NewText(string(r.Body)), nil
 	}
 	if err != nil {
-		return &record.Bad{Column: "n", Reason: "is no number"}
+		return &record.DecodeError{Column: "n", Reason: "is no number"}
 	}
 	row[0] = value.NewInt8(n)
 	return nil
 }
 
-// TestPumpKilledAnywhere ends a pump twenty times with bodies under way, as a kill does.
-func TestPumpKilledAnywhere(t *testing.T) {
+// TestKilledAnywhere stops ingestion twenty times with transactions in flight, as a crash would.
+func TestKilledAnywhere(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs a validator")
 	}
@@ -123,14 +123,14 @@ func TestPumpKilledAnywhere(t *testing.T) {
 	var rows, distinct int
 	err = conn.QueryRow(t.Context(), "SELECT count(*), count(DISTINCT n) FROM got").
 		Scan(&rows, &distinct)
-	const want = count*9/10 + 1 // one of the long ones
+	const want = count*9/10 + 1 // includes one of the long records
 	if err != nil || rows != want || distinct != rows {
 		t.Errorf("%d rows, %d distinct, want %d: %v", rows, distinct, want, err)
 	}
 }
 
-// changes is a source whose records change a few rows again and again. One in a thousand has a
-// value that the table refuses.
+// changes is a source whose records repeatedly update a few rows. One record in a thousand has a
+// value that the table rejects.
 type changes struct{ numbers }
 
 func (s *changes) Read(ctx context.Context, most int) (out []record.Record, err error) {
@@ -152,7 +152,7 @@ func (s *changes) Read(ctx context.Context, most int) (out []record.Record, err 
 
 type pair struct{}
 
-func (pair) Row(r *record.Record, row []value.Datum) error {
+func (pair) Decode(r *record.Record, row []value.Datum) error {
 	for i, text := range [][]byte{r.Key, r.Body} {
 		if row[i] = value.NullDatum; text != nil {
 			n, err := strconv.ParseInt(string(text), 10, 64)
@@ -165,7 +165,7 @@ func (pair) Row(r *record.Record, row []value.Datum) error {
 	return nil
 }
 
-// lastChanges is what a table has behind the first changes.
+// lastChanges returns the contents of the table after the first count changes.
 func lastChanges(count int64) map[int64]int64 {
 	want := map[int64]int64{}
 	for at := range count {
@@ -180,9 +180,9 @@ func lastChanges(count int64) map[int64]int64 {
 	return want
 }
 
-// TestPumpTable changes a table, is ended now and then, and leaves what the last changes say. What
-// the table refuses goes aside, and holds nothing up.
-func TestPumpTable(t *testing.T) {
+// TestTable applies changes to a table across several interruptions, and checks that the last
+// change to each key wins. Rejected rows must become dead letters without blocking the others.
+func TestTable(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs a validator")
 	}

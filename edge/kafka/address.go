@@ -19,13 +19,14 @@ import (
 	"weir/edge/settings"
 )
 
-// defaultPort is the one of Kafka's own examples.
+// defaultPort is Kafka's conventional broker port.
 const defaultPort = "9092"
 
-// maxTopic is how long Kafka lets the name of a topic be.
+// maxTopic is the maximum length of a topic name in Kafka.
 const maxTopic = 249
 
-// Address is a topic of a cluster, and how to log in.
+// Address identifies a topic in a cluster, and holds the TLS and SASL settings for connecting to
+// it.
 type Address struct {
 	Brokers []string // HOST:PORT
 	Topic   string
@@ -34,8 +35,8 @@ type Address struct {
 	rest    url.Values
 }
 
-// Parse reads BROKER,.../TOPIC and the options that say how to log in. Those that it does not know
-// are for Option, and Done refuses what is left.
+// Parse parses BROKER,.../TOPIC and the TLS and SASL options. The caller consumes its own options
+// with Option and Flag, and then calls Done to reject any that remain.
 func Parse(at settings.Address) (*Address, error) {
 	brokers, topic, ok := strings.Cut(at.Target, "/")
 	if !ok || brokers == "" || topic == "" {
@@ -59,45 +60,45 @@ func Parse(at settings.Address) (*Address, error) {
 		}
 		a.Brokers = append(a.Brokers, b)
 	}
-	if err := a.secure(); err != nil {
+	if err := a.parseTLS(); err != nil {
 		return nil, err
 	}
-	return a, a.logIn()
+	return a, a.parseSASL()
 }
 
-// withPort checks the address of a broker, and adds the port that Kafka has by default.
+// withPort validates a broker address, and adds the default port if it has none.
 func withPort(broker string) (string, error) {
 	host, port, err := net.SplitHostPort(broker)
 	if err != nil {
 		host, port = strings.Trim(broker, "[]"), defaultPort
 	}
 	if host == "" || port == "" || err != nil && strings.Count(broker, ":") == 1 {
-		return "", fmt.Errorf("%q is no address of a broker: write HOST:PORT", broker)
+		return "", fmt.Errorf("%q is not a broker address: write HOST:PORT", broker)
 	}
 	return net.JoinHostPort(host, port), nil
 }
 
-// checkTopic refuses what Kafka would.
+// checkTopic rejects topic names that Kafka would reject.
 func checkTopic(topic string) error {
 	bad := strings.IndexFunc(topic, func(r rune) bool {
 		return (r < 'a' || r > 'z') && (r < 'A' || r > 'Z') && (r < '0' || r > '9') &&
 			!strings.ContainsRune("._-", r)
 	})
 	if bad >= 0 || len(topic) > maxTopic || topic == "." || topic == ".." {
-		return fmt.Errorf("%q is no name of a topic: it may have up to %d letters, digits, and . _ -",
+		return fmt.Errorf("%q is not a valid topic name: it may have up to %d letters, digits, and . _ -",
 			topic, maxTopic)
 	}
 	return nil
 }
 
-// Option takes an option of the caller's, empty if it is not set.
+// Option consumes an option and returns its value, or "" if it is not set.
 func (a *Address) Option(name string) string {
 	value := a.rest.Get(name)
 	delete(a.rest, name)
 	return value
 }
 
-// Flag takes an option that is on where it stands alone.
+// Flag consumes a boolean option. An option without a value is true.
 func (a *Address) Flag(name string) (bool, error) {
 	set := a.rest.Has(name)
 	switch value := a.Option(name); {
@@ -110,7 +111,8 @@ func (a *Address) Flag(name string) (bool, error) {
 	}
 }
 
-// Done refuses options that nobody has taken.
+// Done returns an error if an option has not been consumed. known lists the caller's options for
+// the error message.
 func (a *Address) Done(known ...string) error {
 	for name := range a.rest {
 		known = append(known, "tls", "ca", "cert", "key", "sasl", "user", "password-file")
@@ -120,8 +122,8 @@ func (a *Address) Done(known ...string) error {
 	return nil
 }
 
-// secure reads the options of TLS.
-func (a *Address) secure() error {
+// parseTLS consumes the TLS options.
+func (a *Address) parseTLS() error {
 	on, err := a.Flag("tls")
 	if err != nil {
 		return err
@@ -145,7 +147,7 @@ func (a *Address) secure() error {
 		}
 	}
 	if (cert == "") != (key == "") {
-		return errors.New("options cert and key go together")
+		return errors.New("options cert and key must be used together")
 	}
 	if cert != "" {
 		pair, err := tls.LoadX509KeyPair(cert, key)
@@ -157,8 +159,9 @@ func (a *Address) secure() error {
 	return nil
 }
 
-// logIn reads the options of SASL. A password has a file of its own: settings are shown and copied.
-func (a *Address) logIn() error {
+// parseSASL consumes the SASL options. The password must be in a separate file, because settings
+// are displayed and copied.
+func (a *Address) parseSASL() error {
 	mechanism, user, file := a.Option("sasl"), a.Option("user"), a.Option("password-file")
 	if a.rest.Has("password") {
 		return errors.New("there is no option password: write it to a file and name that with " +
@@ -192,7 +195,7 @@ func (a *Address) logIn() error {
 	return nil
 }
 
-// Options are what every client of the cluster needs.
+// Options returns the options that every client of the cluster needs.
 func (a *Address) Options() []kgo.Opt {
 	opts := []kgo.Opt{
 		kgo.SeedBrokers(a.Brokers...), kgo.ClientID("weir"), kgo.DisableClientMetrics(),

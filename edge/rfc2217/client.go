@@ -16,21 +16,21 @@ import (
 const (
 	dialWait   = 10 * time.Second
 	answerWait = 5 * time.Second
-	// unread is how much waits for a reader before the connection does.
-	unread = 64 << 10
+	// maxUnread is the number of buffered bytes above which reading from the connection pauses.
+	maxUnread = 64 << 10
 )
 
-// remote is a port of another machine.
+// remote is a serial port on another machine. It implements serialport.Port.
 type remote struct {
 	conn    net.Conn
 	address string
 
-	writing sync.Mutex
-	out     []byte
-	half    bool // the last write ended within an escaped byte
+	writing   sync.Mutex
+	out       []byte
+	midEscape bool // the last write stopped in the middle of an escaped byte
 
 	mu      sync.Mutex
-	turn    *sync.Cond
+	changed *sync.Cond
 	data    []byte
 	err     error
 	options Options
@@ -39,7 +39,7 @@ type remote struct {
 	errors  serialport.Errors
 }
 
-// Dial opens a port of another machine, as it is set there.
+// Dial connects to a serial port on another machine, without changing its settings.
 func Dial(ctx context.Context, address string) (serialport.Port, error) {
 	dialer := net.Dialer{Timeout: dialWait}
 	conn, err := dialer.DialContext(ctx, "tcp", address)
@@ -47,11 +47,11 @@ func Dial(ctx context.Context, address string) (serialport.Port, error) {
 		return nil, err
 	}
 	r := &remote{conn: conn, address: address, answers: map[Code][]byte{}}
-	r.turn = sync.NewCond(&r.mu)
+	r.changed = sync.NewCond(&r.mu)
 	go r.run()
 	err = r.send(r.options.AppendBegin)
 	if err == nil && !r.await(func() bool { return r.options.Port() }) {
-		err = fmt.Errorf("%s does not answer by RFC 2217: is it a port for plain TCP?", address)
+		err = fmt.Errorf("%s does not speak RFC 2217: is it a plain TCP port?", address)
 	}
 	if err == nil {
 		err = r.send(func(b []byte) []byte {
@@ -68,20 +68,21 @@ func Dial(ctx context.Context, address string) (serialport.Port, error) {
 	return r, nil
 }
 
-// await waits for something that the other end says.
+// await waits up to answerWait for a message from the server to make met true, and reports whether
+// it did.
 func (r *remote) await(met func() bool) bool {
 	late := false
 	timer := time.AfterFunc(answerWait, func() {
 		r.mu.Lock()
 		defer r.mu.Unlock()
 		late = true
-		r.turn.Broadcast()
+		r.changed.Broadcast()
 	})
 	defer timer.Stop()
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for !met() && !late && r.err == nil {
-		r.turn.Wait()
+		r.changed.Wait()
 	}
 	return met()
 }
@@ -98,15 +99,15 @@ func (r *remote) run() {
 			case e.Data != nil:
 				r.data = append(r.data, e.Data...)
 			case e.Command:
-				r.heard(e)
+				r.handleCommand(e)
 			default:
 				reply = r.options.AppendReply(reply, e)
 			}
 		})
 		r.err = err
-		r.turn.Broadcast()
-		for len(r.data) > unread && r.err == nil {
-			r.turn.Wait()
+		r.changed.Broadcast()
+		for len(r.data) > maxUnread && r.err == nil {
+			r.changed.Wait()
 		}
 		if r.err != nil {
 			r.mu.Unlock()
@@ -114,13 +115,13 @@ func (r *remote) run() {
 		}
 		r.mu.Unlock()
 		if len(reply) > 0 {
-			_ = r.send(func(b []byte) []byte { return append(b, reply...) }) // the next read fails too
+			_ = r.send(func(b []byte) []byte { return append(b, reply...) }) // the next read will fail too
 		}
 	}
 }
 
-// heard takes an answer or a notice.
-func (r *remote) heard(e Event) {
+// handleCommand processes a reply or a notification from the server.
+func (r *remote) handleCommand(e Event) {
 	if len(e.Value) == 0 || e.Code < Answer {
 		return
 	}
@@ -149,32 +150,33 @@ func (r *remote) Read(p []byte) (int, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for len(r.data) == 0 && r.err == nil {
-		r.turn.Wait()
+		r.changed.Wait()
 	}
 	if len(r.data) == 0 {
 		return 0, fmt.Errorf("the connection to %s ended: %w", r.address, r.err)
 	}
 	n := copy(p, r.data)
 	r.data = r.data[n:]
-	r.turn.Broadcast()
+	r.changed.Broadcast()
 	return n, nil
 }
 
 func (r *remote) send(add func([]byte) []byte) error {
 	r.writing.Lock()
 	defer r.writing.Unlock()
-	_, err := r.put(add(r.out[:0]))
+	_, err := r.writeEncoded(add(r.out[:0]))
 	return err
 }
 
-// put writes bytes as they are sent, behind what an earlier write has begun.
-func (r *remote) put(b []byte) (int, error) {
+// writeEncoded writes bytes that are already encoded, after completing an escape that an earlier
+// write left unfinished.
+func (r *remote) writeEncoded(b []byte) (int, error) {
 	r.out = b
-	if r.half {
+	if r.midEscape {
 		if _, err := r.conn.Write([]byte{255}); err != nil {
 			return 0, err
 		}
-		r.half = false
+		r.midEscape = false
 	}
 	if len(b) == 0 {
 		return 0, nil
@@ -185,13 +187,13 @@ func (r *remote) put(b []byte) (int, error) {
 func (r *remote) Write(p []byte) (n int, err error) {
 	r.writing.Lock()
 	defer r.writing.Unlock()
-	sent, err := r.put(AppendData(r.out[:0], p))
+	sent, err := r.writeEncoded(AppendData(r.out[:0], p))
 	if err == nil {
 		return len(p), nil
 	}
 	for ; n < len(p) && sent > 0; n++ {
 		if sent--; p[n] == 255 {
-			r.half = sent == 0
+			r.midEscape = sent == 0
 			sent--
 		}
 	}
@@ -200,8 +202,8 @@ func (r *remote) Write(p []byte) (n int, err error) {
 
 func (r *remote) SetWriteDeadline(t time.Time) error { return r.conn.SetWriteDeadline(t) }
 
-// ask sends a command and waits until it is answered as it was sent.
-func (r *remote) ask(what string, code Code, value ...byte) error {
+// request sends a command, and waits for the server to confirm the same value.
+func (r *remote) request(what string, code Code, value ...byte) error {
 	r.mu.Lock()
 	delete(r.answers, code)
 	r.mu.Unlock()
@@ -210,12 +212,13 @@ func (r *remote) ask(what string, code Code, value ...byte) error {
 		return err
 	}
 	if !r.await(func() bool { return r.answers[code] != nil }) {
-		return fmt.Errorf("%s does not answer when it is to set %s", r.address, what)
+		return fmt.Errorf("%s does not respond to the request to set %s", r.address, what)
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if got := r.answers[code]; string(got) != string(value) {
-		return fmt.Errorf("%s refuses to set %s: it may be used by others, or its port cannot", r.address,
+		return fmt.Errorf("%s refuses to set %s: the port may be in use by others, or may not support it",
+			r.address,
 			what)
 	}
 	return nil
@@ -232,7 +235,7 @@ func (r *remote) SetMode(m serialport.Mode) error {
 		{fmt.Sprintf("%d stop bits", m.Stop), SetStop},
 		{"flow control", SetControl},
 	} {
-		if err := r.ask(s.what, s.code, setting(m, s.code)...); err != nil {
+		if err := r.request(s.what, s.code, setting(m, s.code)...); err != nil {
 			return err
 		}
 	}
@@ -248,9 +251,9 @@ func (r *remote) Set(s serialport.Signal, on bool) error {
 		serialport.DTR: DTROff, serialport.RTS: RTSOff, serialport.Break: BreakOff,
 	}[s]
 	if on {
-		v-- // each is behind its opposite
+		v-- // each "on" code is one less than its "off" code
 	}
-	return r.ask(names[s], SetControl, v)
+	return r.request(names[s], SetControl, v)
 }
 
 func (r *remote) Inputs() (serialport.Inputs, error) {
@@ -271,7 +274,7 @@ func (r *remote) Purge(received, written bool) error {
 		what = 1
 		r.mu.Lock()
 		r.data = nil
-		r.turn.Broadcast()
+		r.changed.Broadcast()
 		r.mu.Unlock()
 	}
 	if written {
@@ -287,7 +290,7 @@ func (r *remote) Close() error {
 	if r.err == nil {
 		r.err = io.ErrClosedPipe
 	}
-	r.turn.Broadcast()
+	r.changed.Broadcast()
 	if errors.Is(err, os.ErrClosed) || errors.Is(err, net.ErrClosed) {
 		return nil
 	}

@@ -8,10 +8,11 @@ import (
 	"weir/edge/serialport"
 )
 
-// look is how often control lines and errors are looked at, which no driver tells of by itself.
-const look = 100 * time.Millisecond
+// pollInterval is how often control lines and error counters are polled. Drivers do not report
+// changes to them.
+const pollInterval = 100 * time.Millisecond
 
-// parities are in the order of their numbers, from 1.
+// parities lists the parities in the order of their RFC 2217 codes, which start at 1.
 const parities = "noems"
 
 func parityCode(p serialport.Parity) byte { return byte(1 + strings.IndexByte(parities, byte(p))) }
@@ -28,7 +29,8 @@ func flowCode(f serialport.Flow) byte {
 	return FlowNone
 }
 
-// withSetting changes a mode by a command. What it does not know leaves the mode as it is.
+// withSetting returns the mode that results from applying a command. Unknown commands and values
+// leave it unchanged.
 func withSetting(m serialport.Mode, e Event) serialport.Mode {
 	if len(e.Value) == 0 {
 		return m
@@ -56,7 +58,7 @@ func withSetting(m serialport.Mode, e Event) serialport.Mode {
 	return m
 }
 
-// setting is the value by which a mode answers a command.
+// setting returns the encoded value of the setting in m that code refers to.
 func setting(m serialport.Mode, code Code) []byte {
 	switch code {
 	case SetBaud:

@@ -1,0 +1,345 @@
+package ingest
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"time"
+
+	"weir/client"
+	"weir/edge/record"
+	"weir/internal/backoff"
+	"weir/stream/row"
+	"weir/stream/value"
+)
+
+const (
+	// DefaultWait is the default time for which rows are collected into a batch.
+	DefaultWait = time.Second
+	// inFlightTimeout is how long rows submitted by a previous process may still be committed.
+	inFlightTimeout = 30 * time.Second
+	// idlePositionDelay is how long a new position waits for a row to accompany it, before it is
+	// written on its own.
+	idlePositionDelay = 10 * time.Second
+	// maxBatchBytes is the total record size at which a batch is sent. It bounds memory use when
+	// records are large.
+	maxBatchBytes = 1 << 20
+	// rowSizeCheckThreshold is the record size from which the row is checked against the network's
+	// size limit. It is far below that limit, because ten bytes of JSON can decode to a hundred bytes
+	// of an array.
+	rowSizeCheckThreshold = 4 << 10
+)
+
+// Reader reads the records of a source that can be replayed from any position.
+type Reader interface {
+	// Source returns an ID for the data being read. Different data has a different ID, even at the
+	// same address.
+	Source() string
+	// Seek moves to position next, where 0 is the beginning. mark is the value that Mark returned for
+	// that position.
+	Seek(ctx context.Context, next int64, mark []byte) error
+	// Read returns between one and limit records, and blocks until one is available or ctx is done. It
+	// returns io.EOF at the end of the source.
+	Read(ctx context.Context, limit int) ([]record.Record, error)
+	// Mark returns a fingerprint of the source at a position, with which Seek can check that the data
+	// is still the same. It may be nil.
+	Mark(next int64) []byte
+	// Committed notifies the reader that all records before position next have been committed.
+	Committed(next int64)
+}
+
+// Decoder turns records into rows.
+type Shape interface {
+	// Decode fills row with one value per column. For a tombstone, it fills only the key. It returns a
+	// *record.DecodeError if the record is invalid, and record.ErrHeader if the record is a header to
+	// be skipped.
+	Decode(r *record.Record, row []value.Datum) error
+}
+
+// Config specifies where and how Run writes records.
+type Config struct {
+	Client *client.Client
+	// Writer identifies the relation and the producer. No other process may write as the same
+	// producer.
+	Writer client.WriterConfig
+	Shape  func(*client.Schema) (Shape, error)
+	Wait   time.Duration // how long rows are collected into a batch; 0 means DefaultWait
+	Batch  int           // maximum rows per batch; 0 means client.DefaultBatchRows
+	// DeadLetter stores a record that could not become a row. After a restart, it may be called again
+	// for the same record.
+	Aside func(r *record.Record, cause error) error
+	// SyncDeadLetters, if set, makes all dead letters durable. It is called before a position beyond
+	// them is signed.
+	SyncDeadLetters func() error
+	// Gap records a gap. After a restart, it may be called again for the same gap.
+	Gap func(ctx context.Context, r *record.Record) error
+	// Committed, if set, is called with each committed position, after Reader.Committed.
+	Committed func(at client.Position)
+}
+
+// ErrProducerInUse reports that another process is writing as the same producer.
+var ErrProducerInUse = errors.New("the producer is in use elsewhere")
+
+// Run ingests the records of a source until the source ends, ctx is done or an error occurs that
+// Run cannot recover from.
+func Run(ctx context.Context, from Reader, cfg Config) error {
+	if cfg.Wait == 0 {
+		cfg.Wait = DefaultWait
+	}
+	if cfg.Batch == 0 {
+		cfg.Batch = client.DefaultBatchRows
+	}
+	p := &ingester{Config: cfg, from: from}
+	p.Writer.Committed = func(at client.Position) {
+		from.Committed(at.Next)
+		if cfg.Committed != nil {
+			cfg.Committed(at)
+		}
+	}
+	wait := backoff.New()
+	for {
+		err := p.attempt(ctx)
+		if p.narrow(err, p.Batch) {
+			continue
+		}
+		if !client.Moved(err) {
+			return err
+		}
+		// Transactions of a killed predecessor may be committed after this process has read the position,
+		// and even after its own first transactions. A conflict therefore indicates another writer only
+		// once inFlightTimeout has passed.
+		if time.Since(p.began) > inFlightTimeout {
+			return fmt.Errorf("%w: another program is writing to %s as producer %s of role %s: if this "+
+				"gateway was copied, give the copy a name and a key of its own (%w)", ErrProducerInUse,
+				cfg.Writer.Relation, cfg.Writer.Writer, cfg.Writer.Role, err)
+		}
+		if err := wait.Wait(ctx); err != nil {
+			return err
+		}
+	}
+}
+
+// ingester holds a writer and the batch that is being collected for it.
+type ingester struct {
+	Config
+	from     Reader
+	began    time.Time // when the position was first read from the network
+	w        *client.Writer
+	decoder  Shape
+	row      []value.Datum
+	ops      []row.Op // operation of each row; nil for a stream
+	cols     []*value.Vec
+	nexts    []int64 // source position after each row in cols
+	bytes    int     // total size of the records in cols
+	first    time.Time
+	position client.Position // position after the last submitted row
+	next     int64           // position after the last record read
+	readAt   time.Time       // when the oldest record not covered by a position was read
+	unsynced bool            // dead letters were added since the last sync
+	rejectionSearch
+}
+
+func (p *ingester) attempt(ctx context.Context) (err error) {
+	if p.w, err = p.Client.NewWriter(ctx, p.Writer); err != nil {
+		return err
+	}
+	defer p.w.Close()
+	if err := p.resume(ctx); err != nil {
+		return err
+	}
+	schema := p.w.Schema()
+	if p.decoder, err = p.Shape(schema); err != nil {
+		return err
+	}
+	p.row, p.cols, p.nexts = make([]value.Datum, len(schema.Types)), schema.NewColumns(p.Batch), nil
+	p.ops = nil
+	reading, stop := p.cancelOnFailure(ctx)
+	defer stop()
+	for {
+		records, err := p.readMore(reading)
+		if err != nil && !errors.Is(err, io.EOF) {
+			return cmp.Or(p.w.Flush(), err) // a writer failure cancels the read, so report it first
+		}
+		for i := range records {
+			if err := p.add(ctx, &records[i]); err != nil {
+				return err
+			}
+		}
+		ended := errors.Is(err, io.EOF)
+		if err := p.maybeSend(ended); err != nil {
+			return err
+		}
+		if ended {
+			return p.w.Flush()
+		}
+	}
+}
+
+// resume reads the committed position from the network, and seeks the reader to it.
+func (p *ingester) resume(ctx context.Context) error {
+	positions, untracked, err := p.w.Positions()
+	if errors.Is(err, client.ErrNoPositions) {
+		return errors.New("the network runs protocol version 1, which does not track positions: " +
+			"sources require version 2")
+	}
+	if err != nil {
+		return err
+	}
+	if untracked != nil {
+		return fmt.Errorf("producer %s of role %s has written %d rows to %s without a source position: "+
+			"give this source a producer of its own", p.Writer.Writer, p.Writer.Role,
+			untracked.Rows, p.Writer.Relation)
+	}
+	p.position = client.Position{Source: p.from.Source()}
+	for _, at := range positions {
+		if at.Source == p.position.Source {
+			p.position = at
+		}
+	}
+	if p.began.IsZero() {
+		p.began = time.Now()
+	}
+	p.next, p.readAt, p.bytes = p.position.Next, time.Time{}, 0
+	return p.from.Seek(ctx, p.position.Next, p.position.Mark)
+}
+
+// readMore reads records, blocking no longer than the pending rows or position may wait. It returns
+// no records and no error when it is time to write them.
+func (p *ingester) readMore(ctx context.Context) ([]record.Record, error) {
+	until := time.Time{}
+	switch {
+	case len(p.nexts) > 0:
+		until = p.first.Add(p.Wait)
+	case !p.readAt.IsZero():
+		until = p.readAt.Add(idlePositionDelay)
+	}
+	waiting, cancel := ctx, context.CancelFunc(func() {})
+	if !until.IsZero() {
+		waiting, cancel = context.WithDeadline(ctx, until)
+	}
+	defer cancel()
+	records, err := p.from.Read(waiting, p.w.Fitting(p.batchLimit(p.Batch))-len(p.nexts))
+	if err != nil && waiting.Err() != nil {
+		err = ctx.Err()
+	}
+	return records, err
+}
+
+// cancelOnFailure returns a context that is cancelled when the writer fails. Without it, a source
+// that is silent for hours would hide the failure.
+func (p *ingester) cancelOnFailure(ctx context.Context) (context.Context, context.CancelFunc) {
+	reading, stop := context.WithCancel(ctx)
+	failed := p.w.Failed()
+	go func() {
+		select {
+		case <-failed:
+			stop()
+		case <-reading.Done():
+		}
+	}()
+	return reading, stop
+}
+
+// add appends a record's row to the batch, or handles the record as a gap, header or dead letter.
+func (p *ingester) add(ctx context.Context, r *record.Record) error {
+	p.next = r.Next
+	if p.readAt.IsZero() {
+		p.readAt = time.Now()
+	}
+	if r.Gap != nil {
+		return p.Gap(ctx, r)
+	}
+	err := p.decoder.Decode(r, p.row)
+	if err == nil && len(r.Body)+len(r.Key) >= rowSizeCheckThreshold {
+		// A row that does not fit in a transaction would block all later rows.
+		if long := row.CheckRowSize(len(row.AppendRowDatums(nil, p.row))); long != nil {
+			err = &record.DecodeError{Reason: long.Msg}
+		}
+	}
+	if errors.Is(err, record.ErrHeader) {
+		return nil
+	}
+	if err == nil {
+		err = p.takeRejection()
+	}
+	if err != nil {
+		if bad := (*record.DecodeError)(nil); !errors.As(err, &bad) {
+			return err
+		}
+		p.unsynced = true
+		return p.Aside(r, err)
+	}
+	for i, c := range p.cols {
+		c.AppendDatum(p.row[i])
+	}
+	if p.w.Schema().IsTable() {
+		op := p.w.Put()
+		if r.Body == nil {
+			op = row.OpDelete
+		}
+		p.ops = append(p.ops, op)
+	}
+	if len(p.nexts) == 0 {
+		p.first = time.Now()
+	}
+	p.nexts = append(p.nexts, r.Next)
+	p.bytes += len(r.Body)
+	if p.bytes >= maxBatchBytes {
+		return p.send()
+	}
+	return nil
+}
+
+// maybeSend sends the batch if it is full, has waited long enough, or the source has ended. If
+// records were read but produced no rows, it eventually writes the position alone.
+func (p *ingester) maybeSend(ended bool) error {
+	rows := len(p.nexts)
+	switch {
+	case rows > 0 && (ended || rows >= p.w.Fitting(p.batchLimit(p.Batch)) ||
+		time.Since(p.first) >= p.Wait):
+		return p.send()
+	case rows == 0 && !p.readAt.IsZero() && (ended || time.Since(p.readAt) >= idlePositionDelay):
+		if err := p.syncPending(); err != nil {
+			return err
+		}
+		p.position.Next, p.position.Mark, p.readAt = p.next, p.from.Mark(p.next), time.Time{}
+		return p.w.WritePosition(p.position)
+	}
+	return nil
+}
+
+// send passes the batch to the writer. The final position also covers any trailing records that
+// produced no row.
+func (p *ingester) send() error {
+	if err := p.syncPending(); err != nil {
+		return err
+	}
+	p.nexts[len(p.nexts)-1] = p.next
+	before := p.position.Rows
+	err := p.w.ChangeAt(p.ops, p.cols, func(n int) (client.Position, error) {
+		p.position.Next, p.position.Rows = p.nexts[n-1], before+int64(n)
+		p.position.Mark = p.from.Mark(p.position.Next)
+		return p.position, nil
+	})
+	for _, c := range p.cols {
+		c.Reset()
+	}
+	p.nexts, p.ops, p.bytes, p.readAt = p.nexts[:0], p.ops[:0], 0, time.Time{}
+	if err == nil && p.limit > 0 { // wait, so that a rejection can be attributed to this batch
+		if err = p.w.Flush(); err == nil {
+			p.limit *= 2
+		}
+	}
+	return err
+}
+
+// syncPending makes any new dead letters durable.
+func (p *ingester) syncPending() error {
+	if !p.unsynced || p.SyncDeadLetters == nil {
+		return nil
+	}
+	p.unsynced = false
+	return p.SyncDeadLetters()
+}
