@@ -2,7 +2,7 @@ package rfc2217
 
 import "bytes"
 
-// The bytes of Telnet.
+// Telnet command bytes.
 const (
 	se   = 240
 	sb   = 250
@@ -13,23 +13,23 @@ const (
 	iac  = 255
 )
 
-// The options that are spoken.
+// The supported Telnet options.
 const (
 	Binary  = 0
 	GoAhead = 3 // suppress go-ahead
 	ComPort = 44
 )
 
-// Code is a command for a port. The answer of the port's side has Answer added.
+// Code identifies a COM port command. The server replies with the code plus Answer.
 type Code byte
 
-// The commands.
+// The COM port commands.
 const (
 	Signature Code = iota
-	SetBaud        // 4 bytes; 0 asks
-	SetBits        // 5 to 8; 0 asks
-	SetParity      // 1 none, 2 odd, 3 even, 4 mark, 5 space; 0 asks
-	SetStop        // 1, 2, or 3 for 1.5; 0 asks
+	SetBaud        // 4 bytes; 0 queries
+	SetBits        // 5 to 8; 0 queries
+	SetParity      // 1 none, 2 odd, 3 even, 4 mark, 5 space; 0 queries
+	SetStop        // 1, 2, or 3 for 1.5; 0 queries
 	SetControl
 	NotifyLine
 	NotifyModem
@@ -37,7 +37,7 @@ const (
 	Resume
 	LineMask
 	ModemMask
-	Purge // 1 received, 2 written, 3 both
+	Purge // 1 receive buffer, 2 transmit buffer, 3 both
 
 	Answer Code = 100
 )
@@ -63,7 +63,8 @@ const (
 	InFlowRTS
 )
 
-// The bits of NotifyLine and NotifyModem. Those of the modem's changes are four bits lower.
+// The bits of NotifyLine and NotifyModem. The delta bit of each modem signal is four bits below its
+// state bit.
 const (
 	LineOverrun = 1 << 1
 	LineParity  = 1 << 2
@@ -76,30 +77,31 @@ const (
 	ModemCD  = 1 << 7
 )
 
-// MaxCommand is how long a command may be. The longest that has a use is a signature.
+// MaxCommand is the maximum length of a command in bytes. The longest useful command is a
+// signature.
 const MaxCommand = 256
 
-// Event is what a Decoder has found: data, an option that is asked for, or a command.
+// Event is one item that a Decoder has parsed: data, an option negotiation or a command.
 type Event struct {
-	Data []byte // valid until the Decoder is called again
+	Data []byte // valid until the next call to Decode
 
 	Verb   byte // Will, Wont, Do or Dont
 	Option byte
 
 	Command bool
 	Code    Code
-	Value   []byte // valid until the Decoder is called again
+	Value   []byte // valid until the next call to Decode
 }
 
-// Decoder takes the bytes of a connection apart, however they arrive in pieces. The zero Decoder is
-// at the beginning of one.
+// Decoder parses the bytes of a connection, however they are divided into chunks. The zero value is
+// ready for a new connection.
 type Decoder struct {
-	state state
-	verb  byte
-	sub   []byte
-	long  bool // the command is longer than MaxCommand, and passed over
-	exact bool // the peer sends bytes, no text in which a NUL follows a CR
-	cr    bool
+	state   state
+	verb    byte
+	sub     []byte
+	tooLong bool // the command exceeds MaxCommand and is being skipped
+	binary  bool // binary mode: the peer does not insert NUL after CR
+	cr      bool
 }
 
 type state byte
@@ -112,24 +114,24 @@ const (
 	subCommand
 )
 
-// Decode hands on what is in p.
-func (d *Decoder) Decode(p []byte, give func(Event)) {
+// Decode parses p, and calls emit for each event.
+func (d *Decoder) Decode(p []byte, emit func(Event)) {
 	for len(p) > 0 {
 		if d.state == data {
-			p = d.data(p, give)
+			p = d.data(p, emit)
 			continue
 		}
-		d.take(p[0], give)
-		if d.state == data && p[0] == iac && d.verb == iac { // an escaped one
-			give(Event{Data: p[:1]})
+		d.commandByte(p[0], emit)
+		if d.state == data && p[0] == iac && d.verb == iac { // an escaped IAC is a data byte
+			emit(Event{Data: p[:1]})
 			d.verb, d.cr = 0, false
 		}
 		p = p[1:]
 	}
 }
 
-// data gives the bytes up to the next command, and returns the rest.
-func (d *Decoder) data(p []byte, give func(Event)) []byte {
+// data emits the data bytes up to the next command, and returns the remaining input.
+func (d *Decoder) data(p []byte, emit func(Event)) []byte {
 	if d.cr && p[0] == 0 {
 		p = p[1:]
 	}
@@ -138,13 +140,13 @@ func (d *Decoder) data(p []byte, give func(Event)) []byte {
 	if n < 0 {
 		n = len(p)
 	}
-	if !d.exact {
+	if !d.binary {
 		if i := bytes.IndexByte(p[:n], '\r'); i >= 0 {
 			n, d.cr = i+1, true
 		}
 	}
 	if n > 0 {
-		give(Event{Data: p[:n]})
+		emit(Event{Data: p[:n]})
 	}
 	if n < len(p) && p[n] == iac && !d.cr {
 		d.state = command
@@ -153,23 +155,23 @@ func (d *Decoder) data(p []byte, give func(Event)) []byte {
 	return p[n:]
 }
 
-// take is the next byte of a command.
-func (d *Decoder) take(b byte, give func(Event)) {
+// commandByte consumes the next byte of a command.
+func (d *Decoder) commandByte(b byte, emit func(Event)) {
 	switch d.state {
 	case command:
 		d.state, d.verb = data, b
 		switch {
 		case b == sb:
-			d.state, d.sub, d.long = sub, d.sub[:0], false
+			d.state, d.sub, d.tooLong = sub, d.sub[:0], false
 		case b >= Will && b <= Dont:
 			d.state = option
 		}
 	case option:
 		if b == Binary || b == ComPort {
-			d.exact = d.exact && d.verb != Wont || d.verb == Will
+			d.binary = d.binary && d.verb != Wont || d.verb == Will
 		}
 		d.state = data
-		give(Event{Verb: d.verb, Option: b})
+		emit(Event{Verb: d.verb, Option: b})
 	case sub:
 		if b == iac {
 			d.state = subCommand
@@ -182,20 +184,20 @@ func (d *Decoder) take(b byte, give func(Event)) {
 			d.add(b)
 			return
 		}
-		d.state = data // se, or a peer that has lost its way
-		if b == se && !d.long && len(d.sub) >= 2 && d.sub[0] == ComPort {
-			give(Event{Command: true, Code: Code(d.sub[1]), Value: d.sub[2:]})
+		d.state = data // SE, or a protocol violation by the peer
+		if b == se && !d.tooLong && len(d.sub) >= 2 && d.sub[0] == ComPort {
+			emit(Event{Command: true, Code: Code(d.sub[1]), Value: d.sub[2:]})
 		}
 	}
 }
 
 func (d *Decoder) add(b byte) {
-	if d.long = d.long || len(d.sub) == MaxCommand; !d.long {
+	if d.tooLong = d.tooLong || len(d.sub) == MaxCommand; !d.tooLong {
 		d.sub = append(d.sub, b)
 	}
 }
 
-// AppendData appends data as they are sent.
+// AppendData appends p with IAC bytes escaped.
 func AppendData(to, p []byte) []byte {
 	for {
 		n := bytes.IndexByte(p, iac)
@@ -207,10 +209,10 @@ func AppendData(to, p []byte) []byte {
 	}
 }
 
-// AppendOption appends a word on an option.
+// AppendOption appends an option negotiation.
 func AppendOption(to []byte, verb, option byte) []byte { return append(to, iac, verb, option) }
 
-// AppendCommand appends a command for a port, or an answer.
+// AppendCommand appends a COM port command or reply.
 func AppendCommand(to []byte, code Code, value ...byte) []byte {
 	to = append(to, iac, sb, ComPort, byte(code))
 	return append(AppendData(to, value), iac, se)

@@ -6,7 +6,8 @@ import (
 	"testing"
 )
 
-// decoded is what a Decoder finds in bytes that come in pieces of some length.
+// decoded feeds p to a Decoder in chunks of the given size, and returns the data and a description
+// of the other events.
 func decoded(p []byte, piece int) (data []byte, rest string) {
 	var d Decoder
 	for len(p) > 0 {
@@ -47,7 +48,7 @@ func TestDecode(t *testing.T) {
 	}
 }
 
-// TestText is what a Telnet client sends that knows nothing of ports.
+// TestText decodes the output of a plain Telnet client that does not support RFC 2217.
 func TestText(t *testing.T) {
 	for piece := 1; piece < 5; piece++ {
 		data, _ := decoded([]byte("a\r\x00b\r\nc\r\xff\xffd"), piece)
@@ -57,7 +58,8 @@ func TestText(t *testing.T) {
 	}
 }
 
-// TestMaxCommand takes a command of the greatest length, and passes over one that is longer.
+// TestMaxCommand checks that a command of the maximum length is accepted and a longer one is
+// skipped.
 func TestMaxCommand(t *testing.T) {
 	for n, want := range map[int]string{
 		MaxCommand - 2: fmt.Sprintf("at 0: command 0 %x\n", make([]byte, MaxCommand-2)),
@@ -69,8 +71,8 @@ func TestMaxCommand(t *testing.T) {
 	}
 }
 
-// TestAgree has two ends agree, each having begun, and then fall silent.
-func TestAgree(t *testing.T) {
+// TestNegotiation checks that negotiation terminates when both ends initiate it.
+func TestNegotiation(t *testing.T) {
 	var a, b Options
 	toB, toA := a.AppendBegin(nil), b.AppendBegin(nil)
 	for range 3 {
@@ -90,7 +92,7 @@ func TestAgree(t *testing.T) {
 	}
 }
 
-// FuzzDecode gives the same however the bytes come in pieces.
+// FuzzDecode checks that the result does not depend on how the input is chunked.
 func FuzzDecode(f *testing.F) {
 	f.Add([]byte("a\r\x00b"), byte(1))
 	f.Add(AppendCommand([]byte{iac, Will, ComPort}, SetParity, 1, 255), byte(2))

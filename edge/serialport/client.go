@@ -10,82 +10,86 @@ import (
 )
 
 const (
-	// MaxWaiting is how many bytes wait for a client at most.
-	MaxWaiting = 256 << 10
-	// MaxPacket is how many bytes a client gets at once at most.
+	// MaxBuffered is the maximum number of unread bytes buffered for a client.
+	MaxBuffered = 256 << 10
+	// MaxPacket is the maximum size of a packet in bytes.
 	MaxPacket = 32 << 10
-	// A packet ends when nothing has come for two characters, within these bounds.
-	packetChars           = 2
-	leastQuiet, mostQuiet = time.Millisecond, 20 * time.Millisecond
-	// A line that nobody else uses leaves bytes with the driver for so long, or so many characters.
-	sourceRest, restChars = 30 * time.Millisecond, 1024
-	newBuffer             = 4096
+	// By default, a packet ends after a silence of packetChars character times, clamped to the range
+	// from minQuiet to maxQuiet.
+	packetChars        = 2
+	minQuiet, maxQuiet = time.Millisecond, 20 * time.Millisecond
+	// If only sources use a line, it sleeps between reads so that bytes accumulate in the driver. The
+	// delay is at most maxReadDelay and at most readDelayChars character times.
+	maxReadDelay, readDelayChars = 30 * time.Millisecond, 1024
+	minBufferSize                = 4096
 )
 
-// AtOnce is Options.Quiet of a client that gets bytes as they come.
-const AtOnce = time.Duration(-1)
+// Immediate is the value of Options.Quiet that delivers bytes as soon as they arrive.
+const Immediate = time.Duration(-1)
 
-// Options say how a client gets what the device sends.
+// Options specifies how the device's output is divided into packets for a client.
 type Options struct {
-	// Quiet is how long nothing has to come before a packet is given; 0 means two characters, from 1
-	// to 20 ms.
-	Quiet time.Duration
-	Most  int // bytes of a packet; 0 means MaxPacket
-	// End is the last character of packets.
+	// Quiet is the silence that ends a packet. Zero means two character times, clamped to between 1
+	// and 20 ms.
+	Quiet   time.Duration
+	MaxSize int // maximum packet size in bytes; 0 means MaxPacket
+	// End is a byte that terminates a packet, if HasEnd is set.
 	End    byte
 	HasEnd bool
-	// Own leaves out what answers others, if they take turns.
-	Own bool
-	// Source is for a program that makes records: it is told what is missing, and loses bytes where
-	// others are cut off.
+	// OwnResponses omits the responses to other clients' requests. It applies only to the Turns
+	// policy.
+	OwnResponses bool
+	// Source marks a client that produces records. It receives gaps, and when its buffer overflows it
+	// loses bytes instead of being disconnected.
 	Source bool
 }
 
-// Packet is what a device has sent, or a gap.
+// Packet is a chunk of the device's output, or a gap.
 type Packet struct {
 	Data []byte
-	At   time.Time // when its first byte came
-	// Quiet says that nothing followed for a while. Such a packet may be empty.
+	At   time.Time // arrival time of the first byte
+	// Quiet reports that a silence followed the packet. Such a packet may be empty.
 	Quiet bool
 	Gap   *record.Gap
-	// Torn says that bytes are missing at this place. Else they came badly a while ago.
-	Torn bool
+	// Discontinuity reports that bytes are missing at exactly this point. A gap without it reports
+	// receive errors at some earlier point.
+	Discontinuity bool
 }
 
-// Client is one of those who use a line. One goroutine may read and one write.
+// Client is one user of a line. One goroutine may read from it while another writes.
 type Client struct {
 	name string
 	line *Line
 	opt  Options
-	wake chan struct{} // has one if there is something to look at
+	wake chan struct{} // signalled when Next should re-examine the buffer
 	done chan struct{}
 
-	// Under the line's mutex:
-	buf         []byte // never written again where it was given
-	searched    int    // bytes of buf that have no End
-	first, last time.Time
-	gaps        []gapAt
-	pacing      bool // Next looks again by itself
-	owes        bool // nobody was told yet that it is quiet
-	full        bool
-	pressure    pressure
-	lost        int
-	lostSince   time.Time
-	err         error
-	set, broke  bool // it has changed the mode, and holds the line in a break
+	// The remaining fields are guarded by the line's mutex.
+	buf                  []byte // bytes returned in a packet are never overwritten
+	searched             int    // length of the prefix of buf known not to contain End
+	first, last          time.Time
+	gaps                 []gapAt
+	timerArmed           bool // Next has a timer running and need not be woken
+	silencePending       bool // a silence has yet to be reported
+	full                 bool
+	pressure             pressure
+	lost                 int
+	lostSince            time.Time
+	err                  error
+	changedMode, inBreak bool // the client changed the mode; it is asserting a break
 }
 
-// gapAt is a gap behind so many bytes of a buffer.
+// gapAt is a gap at an offset in a client's buffer.
 type gapAt struct {
-	at   int
-	gap  record.Gap
-	torn bool
+	at            int
+	gap           record.Gap
+	discontinuity bool
 }
 
-// Join adds a client.
+// Join adds a client to the line.
 func (l *Line) Join(name string, opt Options) *Client {
-	if opt.Most == 0 {
-		opt.Most = MaxPacket
+	if opt.MaxSize == 0 {
+		opt.MaxSize = MaxPacket
 	}
 	c := &Client{
 		name: name, line: l, opt: opt,
@@ -94,32 +98,32 @@ func (l *Line) Join(name string, opt Options) *Client {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.clients = append(l.clients, c)
-	l.setRest()
+	l.updateReadDelay()
 	return c
 }
 
-// setRest finds out whether somebody is in a hurry.
-func (l *Line) setRest() {
-	l.rest = min(sourceRest, restChars*l.mode.Char())
+// updateReadDelay recomputes the delay between reads. It is zero if any client needs low latency.
+func (l *Line) updateReadDelay() {
+	l.readDelay = min(maxReadDelay, readDelayChars*l.mode.Char())
 	if l.cfg.RecordFirst {
-		l.rest = 0
+		l.readDelay = 0
 	}
 	for _, c := range l.clients {
 		if !c.opt.Source {
-			l.rest = 0
-		} else if c.opt.Quiet > 0 { // or its own pauses would look like those of the device
-			l.rest = min(l.rest, c.opt.Quiet/4)
+			l.readDelay = 0
+		} else if c.opt.Quiet > 0 { // the delay must not be mistaken for device silence
+			l.readDelay = min(l.readDelay, c.opt.Quiet/4)
 		}
 	}
 }
 
-// Name is who a client is, for logs and records.
+// Name returns the name that identifies the client in logs and recordings.
 func (c *Client) Name() string { return c.name }
 
-// Done is closed when the client has left or was cut off.
+// Done returns a channel that is closed when the client is closed or disconnected.
 func (c *Client) Done() <-chan struct{} { return c.done }
 
-// Close leaves the line. What the client has changed on the port is as before.
+// Close removes the client from the line, and reverts its changes to the mode and any break.
 func (c *Client) Close() {
 	l := c.line
 	l.mu.Lock()
@@ -134,22 +138,22 @@ func (l *Line) remove(c *Client, cause error) {
 	c.err = cause
 	close(c.done)
 	l.clients = slices.DeleteFunc(l.clients, func(o *Client) bool { return o == c })
-	l.setRest()
+	l.updateReadDelay()
 	if l.turn.holder == c && l.turn.busy && l.port != nil {
-		_ = l.port.SetWriteDeadline(time.Now()) // it waits for a device that takes nothing
+		_ = l.port.SetWriteDeadline(time.Now()) // interrupt a write that is blocked on the device
 	}
 	l.wake()
-	if c.set || c.broke {
+	if c.changedMode || c.inBreak {
 		go l.restore(c)
 	}
 }
 
-// leaveOut removes those who did not read.
-func (l *Line) leaveOut() {
+// dropSlowClients disconnects the clients whose buffers have overflowed.
+func (l *Line) dropSlowClients() {
 	for i := 0; i < len(l.clients); i++ {
 		if c := l.clients[i]; c.full {
-			// The line does not wait for the log either.
-			go l.cfg.Log("%s has left %d bytes unread and was cut off", c.name, len(c.buf))
+			// Logging must not block the line either.
+			go l.cfg.Log("%s has left %d bytes unread and was disconnected", c.name, len(c.buf))
 			l.status.CutOff++
 			l.remove(c, ErrClosed)
 			i--
@@ -157,9 +161,9 @@ func (l *Line) leaveOut() {
 	}
 }
 
-// push gives a client bytes. It never waits.
+// push appends received bytes to the client's buffer. It never blocks.
 func (c *Client) push(at time.Time, data []byte) {
-	if len(c.buf)+len(data) > MaxWaiting {
+	if len(c.buf)+len(data) > MaxBuffered {
 		if !c.opt.Source {
 			c.full = true
 			return
@@ -179,20 +183,20 @@ func (c *Client) push(at time.Time, data []byte) {
 		c.first = at
 	}
 	if need := len(c.buf) + len(data); need > cap(c.buf) {
-		c.buf = append(make([]byte, 0, max(newBuffer, 2*need)), c.buf...)
+		c.buf = append(make([]byte, 0, max(minBufferSize, 2*need)), c.buf...)
 	}
 	c.buf, c.last = append(c.buf, data...), at
-	if !c.pacing || len(c.buf) >= c.opt.Most || c.opt.HasEnd {
-		c.stir()
+	if !c.timerArmed || len(c.buf) >= c.opt.MaxSize || c.opt.HasEnd {
+		c.notify()
 	}
 }
 
-func (c *Client) gap(g record.Gap, torn bool) {
-	c.gaps = append(c.gaps, gapAt{len(c.buf), g, torn})
-	c.stir()
+func (c *Client) gap(g record.Gap, discontinuity bool) {
+	c.gaps = append(c.gaps, gapAt{len(c.buf), g, discontinuity})
+	c.notify()
 }
 
-func (c *Client) stir() {
+func (c *Client) notify() {
 	select {
 	case c.wake <- struct{}{}:
 	default:
@@ -203,17 +207,17 @@ func (c *Client) quiet() time.Duration {
 	if c.opt.Quiet != 0 {
 		return c.opt.Quiet
 	}
-	return min(max(packetChars*c.line.mode.Char(), leastQuiet), mostQuiet)
+	return min(max(packetChars*c.line.mode.Char(), minQuiet), maxQuiet)
 }
 
-// Next waits for the next packet. Its bytes stay as they are.
+// Next waits for the next packet. The packet's bytes remain valid indefinitely.
 func (c *Client) Next(ctx context.Context) (Packet, error) {
 	var timer *time.Timer
 	for {
 		c.line.mu.Lock()
 		p, wait, ok := c.packet(time.Now())
 		err := c.err
-		c.pacing = wait > 0
+		c.timerArmed = wait > 0
 		c.line.mu.Unlock()
 		switch {
 		case err != nil:
@@ -241,27 +245,28 @@ func (c *Client) Next(ctx context.Context) (Packet, error) {
 	}
 }
 
-// packet takes what is to be given now, or says how long that may take, 0 if nobody knows.
+// packet returns the next packet if one is ready. Otherwise wait is the time until one may be, or 0
+// if that depends on new input.
 func (c *Client) packet(now time.Time) (p Packet, wait time.Duration, ok bool) {
 	quiet, all := c.quiet(), len(c.buf)
 	if len(c.gaps) > 0 {
 		if all = c.gaps[0].at; all == 0 {
-			p = Packet{At: now, Gap: &c.gaps[0].gap, Torn: c.gaps[0].torn}
+			p = Packet{At: now, Gap: &c.gaps[0].gap, Discontinuity: c.gaps[0].discontinuity}
 			c.gaps = c.gaps[1:]
 			return p, 0, true
 		}
 	}
-	still := now.Sub(c.last) >= quiet && len(c.gaps) == 0
+	silent := now.Sub(c.last) >= quiet && len(c.gaps) == 0
 	if all == 0 {
-		if !c.owes || still {
+		if !c.silencePending || silent {
 			p = Packet{At: now, Quiet: true}
-			ok, c.owes = c.owes, false
+			ok, c.silencePending = c.silencePending, false
 			return p, 0, ok
 		}
 		return p, quiet - now.Sub(c.last), false
 	}
-	n := min(all, c.opt.Most)
-	ended := n == c.opt.Most || len(c.gaps) > 0 || quiet < 0
+	n := min(all, c.opt.MaxSize)
+	ended := n == c.opt.MaxSize || len(c.gaps) > 0 || quiet < 0
 	if c.opt.HasEnd {
 		if i := bytes.IndexByte(c.buf[c.searched:n], c.opt.End); i >= 0 {
 			n, ended = c.searched+i+1, true
@@ -269,13 +274,13 @@ func (c *Client) packet(now time.Time) (p Packet, wait time.Duration, ok bool) {
 			c.searched = n
 		}
 	}
-	if !ended && !still {
+	if !ended && !silent {
 		return p, quiet - now.Sub(c.last), false
 	}
-	p = Packet{Data: c.buf[:n:n], At: c.first, Quiet: still && n == all && quiet > 0}
-	c.owes = c.opt.Source && quiet > 0 && !p.Quiet
+	p = Packet{Data: c.buf[:n:n], At: c.first, Quiet: silent && n == all && quiet > 0}
+	c.silencePending = c.opt.Source && quiet > 0 && !p.Quiet
 	c.buf, c.searched, c.first = c.buf[n:], 0, c.last
-	c.line.relieved(&c.pressure, len(c.buf), MaxWaiting)
+	c.line.signalSpace(&c.pressure, len(c.buf), MaxBuffered)
 	for i := range c.gaps {
 		c.gaps[i].at -= n
 	}

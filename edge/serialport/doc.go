@@ -1,15 +1,17 @@
-// Package serialport lets many clients use one serial port, each at its own pace.
+// Package serialport multiplexes one serial port among many clients, each of which reads at its own
+// pace.
 //
-//	        Run opens, reads and closes              Write: who has the turn
-//	Port ------> received --+--> Client --> socket, frames <----.
-//	  ^                     +--> Client --> socket              |
-//	  |                     '--> recorder: every byte, both ways|
-//	  '---------------------------------------------------------'
+// A Line owns the port. Line.Run opens and reads it, and copies the received bytes into the buffer
+// of each Client. An optional recorder captures the traffic in both directions. A port that
+// disappears is reopened. This works even if the adapter is plugged into another socket, provided
+// that its name is in /dev/serial/by-id.
 //
-// The line never waits for a client: one that does not read has 256 KiB and is then cut off. A
-// client that writes holds the line until it is answered, so requests are never torn into each
-// other. A port that is gone is opened anew, also when it was plugged in elsewhere, if its name is
-// one of /dev/serial/by-id.
+// A slow client must never stall the line. It gets a buffer of 256 KiB and a short grace period,
+// and is then disconnected.
 //
-// It knows ports by an interface, and no sockets: edge/serialserver has those.
+// Writes are arbitrated by a Policy. By default, a client that writes holds the line until the
+// device has responded, so that requests are never interleaved.
+//
+// The package accesses ports through the Port interface, and OpenTTY opens local ones. It must
+// never use sockets; network endpoints belong in package serialserver.
 package serialport

@@ -12,84 +12,86 @@ import (
 )
 
 const (
-	// leastGap tells messages apart: USB adapters hold bytes for up to 16 ms.
-	leastGap = 20 * time.Millisecond
-	// checkEvery is how often the errors of a port are counted while it receives.
-	checkEvery = time.Second
-	// readSize is what a read takes at most.
+	// minResponseGap is the shortest default silence that ends a response. USB adapters buffer bytes
+	// for up to 16 ms.
+	minResponseGap = 20 * time.Millisecond
+	// errorCheckInterval is how often the port's error counters are read while data arrives.
+	errorCheckInterval = time.Second
+	// readSize is the maximum size of one read from the port.
 	readSize = 4096
-	// lastWords is how long the device may take for what it is sent at the beginning and the end.
-	lastWords = time.Second
-	// steady is how long a port has to be open before it is tried again at once when it is gone.
-	steady = 10 * time.Second
-	// maxFlaps is how often in a row the log tells that it was there for less.
+	// sendTimeout is how long the device may take to accept OnOpen or OnClose, in addition to the
+	// transmission time.
+	sendTimeout = time.Second
+	// stableAfter is how long a port must stay open for the reopening backoff to be reset.
+	stableAfter = 10 * time.Second
+	// maxFlaps is the number of consecutive openings shorter than stableAfter that are logged.
 	maxFlaps = 3
 )
 
-// Config is a line.
+// Config configures a Line.
 type Config struct {
-	// Open opens the port, and opens it anew after it was gone.
+	// Open opens the port. It is called again whenever the port has been lost.
 	Open func(context.Context, Mode) (Port, error)
 	Mode Mode
-	// Write says which clients may write; empty means Turns.
+	// Write determines which clients may write. Empty means Turns.
 	Write Policy
-	// Gap is how long nothing comes after an answer; 0 means 3.5 characters, at least 20 ms.
+	// Gap is the silence that ends a response. Zero means 3.5 character times, but at least 20 ms.
 	Gap time.Duration
 	// OnOpen and OnClose are sent to the device after the port is opened and before it is closed.
 	OnOpen, OnClose []byte
-	// Record takes every byte, both ways. With RecordFirst, bytes pass on only when it has them on
-	// disk; without, it never holds them up.
-	Record      Keeper
+	// Record receives all traffic in both directions. With RecordFirst, bytes are forwarded only once
+	// they are durable. Without it, recording never delays them.
+	Record      RecordStore
 	RecordFirst bool
 	Log         func(format string, args ...any)
 }
 
-// Keeper keeps records on disk.
-type Keeper interface {
-	// Add takes a record. An error means that there is no room for it.
+// RecordStore stores records on disk.
+type RecordStore interface {
+	// Add appends a record. An error means that there is no space for it.
 	Add(r record.Record) error
-	// Sync returns when all that was added is on disk.
+	// Sync makes all added records durable.
 	Sync() error
 }
 
-// Line is a port that many clients use.
+// Line shares a serial port among clients.
 type Line struct {
 	cfg      Config
 	recorder *recorder // nil if nothing is recorded
-	relief   chan struct{}
+	drained  chan struct{}
 
-	mu      sync.Mutex
-	port    Port // nil while it is gone
-	mode    Mode
-	clients []*Client // the oldest first
-	rest    time.Duration
-	turn    turn
-	status  Status
-	opening time.Time
-	told    string // why the port is absent, as the log has it
-	flaps   int    // how often the port was there for less than steady in a row
-	errors  Errors // of the port, as last counted
-	checked time.Time
+	mu          sync.Mutex
+	port        Port // nil while the port is disconnected
+	mode        Mode
+	clients     []*Client // oldest first
+	readDelay   time.Duration
+	turn        turn
+	status      Status
+	opening     time.Time
+	loggedCause string // last logged reason why the port is unavailable
+	flaps       int    // consecutive openings shorter than stableAfter
+	errors      Errors // error counters of the port at the last check
+	checked     time.Time
 }
 
-// Status is how a line is doing.
+// Status holds the state and counters of a line.
 type Status struct {
 	Open             bool
-	Since            time.Time // when it was opened or lost
-	Cause            string    // why it is not open
+	Since            time.Time // when the port was opened or lost
+	Cause            string    // why the port is not open
 	Mode             Mode
 	Received, Sent   int64 // bytes
 	Errors           Errors
 	Clients, CutOff  int
-	Lost, Unrecorded int64 // bytes that a source or the recorder had no room for
+	Lost, Unrecorded int64 // bytes dropped by a source and by the recorder for lack of space
 }
 
-// New makes a line. Clients may join before it runs.
+// New returns a line. Clients may join it before Run is called.
 func New(cfg Config) *Line {
 	if cfg.Write == "" {
 		cfg.Write = Turns
 	}
-	l := &Line{cfg: cfg, mode: cfg.Mode, relief: make(chan struct{}, 1)}
+	l := &Line{cfg: cfg, mode: cfg.Mode, drained: make(chan struct{}, 1)}
 	l.status.Since, l.status.Cause = time.Now(), "it was not opened yet"
 	if cfg.Record != nil {
 		l.recorder = newRecorder(l)
@@ -98,10 +100,10 @@ func New(cfg Config) *Line {
 	return l
 }
 
-// Run opens the port and reads it until ctx ends.
+// Run opens and reads the port, reopening it as needed, until ctx is done.
 func (l *Line) Run(ctx context.Context) error {
 	if l.recorder != nil {
-		// It ends last: what is said in farewell is recorded too.
+		// The recorder stops last, so that OnClose is recorded too.
 		until, end := context.WithCancel(context.WithoutCancel(ctx))
 		var recording sync.WaitGroup
 		recording.Go(func() { l.recorder.run(until) })
@@ -114,25 +116,25 @@ func (l *Line) Run(ctx context.Context) error {
 		if err == nil {
 			began := time.Now()
 			err = l.use(ctx, port)
-			if time.Since(began) > steady {
+			if time.Since(began) > stableAfter {
 				wait.Reset()
 			}
 		}
 		if ctx.Err() == nil {
-			l.absent(err)
-			_ = wait.Wait(ctx) // the loop sees that it has ended
+			l.markDisconnected(err)
+			_ = wait.Wait(ctx) // the loop condition handles cancellation
 		}
 	}
 	return ctx.Err()
 }
 
-// use reads a port until it is gone or ctx ends.
+// use reads a port until it fails or ctx is done, and then closes it.
 func (l *Line) use(ctx context.Context, port Port) error {
 	l.opened(port)
 	closed := make(chan struct{})
 	stop := context.AfterFunc(ctx, func() {
 		defer close(closed)
-		l.farewell(port)
+		l.shutDown(port)
 	})
 	err := l.read(port)
 	if !stop() {
@@ -143,7 +145,7 @@ func (l *Line) use(ctx context.Context, port Port) error {
 }
 
 func (l *Line) opened(port Port) {
-	count, _ := port.Errors() // virtual ports have none
+	count, _ := port.Errors() // virtual ports have no counters
 	l.send(port, l.cfg.OnOpen)
 	l.mu.Lock()
 	since, first := l.status.Since, l.opening.IsZero()
@@ -151,32 +153,32 @@ func (l *Line) opened(port Port) {
 	l.errors, l.checked = count, l.opening
 	l.status.Open, l.status.Since, l.status.Cause = true, l.opening, ""
 	if !first {
-		l.missing(record.Gap{Since: since, Until: l.opening, Cause: "the port was not there"}, true)
+		l.reportGap(record.Gap{Since: since, Until: l.opening, Cause: "the port was not there"}, true)
 	}
 	l.wake()
-	tell := l.flaps < maxFlaps
-	l.told = ""
+	shouldLog := l.flaps < maxFlaps
+	l.loggedCause = ""
 	l.mu.Unlock()
-	if tell {
+	if shouldLog {
 		l.cfg.Log("open with %s", l.Mode())
 	}
 }
 
-// send writes to the device while no client can.
+// send writes directly to the device. It must be called only while no client can write.
 func (l *Line) send(port Port, data []byte) {
 	if len(data) == 0 {
 		return
 	}
-	took := lastWords + time.Duration(len(data))*l.Mode().Char()
+	took := sendTimeout + time.Duration(len(data))*l.Mode().Char()
 	_ = port.SetWriteDeadline(time.Now().Add(took))
 	if _, err := l.put(port, "", data); err != nil {
-		l.cfg.Log("the device did not take %q: %v", data, err)
+		l.cfg.Log("the device did not accept %q: %v", data, err)
 	}
 	_ = port.SetWriteDeadline(time.Time{})
 }
 
-// farewell closes the port when the line ends.
-func (l *Line) farewell(port Port) {
+// shutDown sends OnClose and closes the port.
+func (l *Line) shutDown(port Port) {
 	l.mu.Lock()
 	l.port = nil
 	if l.turn.busy {
@@ -186,40 +188,42 @@ func (l *Line) farewell(port Port) {
 	l.mu.Unlock()
 	if len(l.cfg.OnClose) > 0 {
 		l.send(port, l.cfg.OnClose)
-		time.Sleep(time.Duration(len(l.cfg.OnClose)) * l.Mode().Char()) // until it is on the wire
+		// wait until it has been transmitted
+		time.Sleep(time.Duration(len(l.cfg.OnClose)) * l.Mode().Char())
 	}
-	_ = port.Close() // it is not needed any longer
+	_ = port.Close() // nothing can be done about an error
 }
 
-// absent notes why there is no port, and has the log tell it once.
-func (l *Line) absent(err error) {
+// markDisconnected records why the port is unavailable, and logs each reason once.
+func (l *Line) markDisconnected(err error) {
 	l.mu.Lock()
 	text, then := err.Error(), "trying again"
 	if l.status.Open {
 		text = "the port is gone: " + text
-		if l.flaps++; time.Since(l.status.Since) > steady {
+		if l.flaps++; time.Since(l.status.Since) > stableAfter {
 			l.flaps = 0
 		}
 		if l.flaps == maxFlaps {
-			then = "it comes and goes, and is told of again when it has stayed for " + steady.String()
+			then = "the port keeps disconnecting; logging resumes once it has stayed open for " +
+				stableAfter.String()
 		}
 		l.status.Since = time.Now()
 	}
 	l.port, l.status.Open, l.status.Cause = nil, false, err.Error()
 	l.wake()
-	tell := l.told != text && l.flaps <= maxFlaps
-	l.told = text
+	shouldLog := l.loggedCause != text && l.flaps <= maxFlaps
+	l.loggedCause = text
 	l.mu.Unlock()
-	if tell {
+	if shouldLog {
 		l.cfg.Log("%s: %s", text, then)
 	}
 }
 
-// read hands on what comes until the port is gone.
+// read distributes the port's input until a read fails.
 func (l *Line) read(port Port) error {
 	buf := make([]byte, readSize)
 	l.mu.Lock()
-	l.opening = time.Now() // the last thing before, or silence would seem to be longer than it was
+	l.opening = time.Now() // set just before reading, so that the initial silence is not overestimated
 	l.mu.Unlock()
 	for {
 		n, err := port.Read(buf)
@@ -229,13 +233,13 @@ func (l *Line) read(port Port) error {
 		if err != nil {
 			return err
 		}
-		l.relieve()
-		// Where nobody is in a hurry, a few reads take what would else be one for each character.
+		l.awaitSpace()
+		// If no client needs low latency, sleep so that one read returns many characters instead of one.
 		l.mu.Lock()
-		rest := l.rest
+		delay := l.readDelay
 		l.mu.Unlock()
-		if rest > 0 {
-			time.Sleep(rest)
+		if delay > 0 {
+			time.Sleep(delay)
 		}
 	}
 }
@@ -244,7 +248,7 @@ func (l *Line) received(port Port, data []byte) {
 	now := time.Now()
 	var count Errors
 	l.mu.Lock()
-	check := now.Sub(l.checked) >= checkEvery
+	check := now.Sub(l.checked) >= errorCheckInterval
 	l.mu.Unlock()
 	if check {
 		count, _ = port.Errors()
@@ -253,22 +257,22 @@ func (l *Line) received(port Port, data []byte) {
 	defer l.mu.Unlock()
 	l.status.Received += int64(len(data))
 	if check {
-		l.count(count, now)
+		l.countErrors(count, now)
 	}
 	if l.recorder != nil {
 		l.recorder.add(now, "", false, data)
 		if l.cfg.RecordFirst {
-			return // the recorder hands it on
+			return // the recorder forwards the bytes once they are durable
 		}
 	}
-	l.hand(now, data)
+	l.broadcast(now, data)
 }
 
-// count notes what the port has received badly since it was asked last.
-func (l *Line) count(now Errors, at time.Time) {
+// countErrors reports the receive errors since the previous check as a gap.
+func (l *Line) countErrors(now Errors, at time.Time) {
 	bad := now.since(l.errors)
-	if n := bad.bad(); n > 0 {
-		l.missing(record.Gap{
+	if n := bad.total(); n > 0 {
+		l.reportGap(record.Gap{
 			Since: l.checked, Until: at, Cause: fmt.Sprintf("%d characters came badly: %d overruns, "+
 				"%d parity errors, %d framing errors", n, bad.Overrun, bad.Parity, bad.Framing),
 		}, false)
@@ -276,59 +280,59 @@ func (l *Line) count(now Errors, at time.Time) {
 	l.errors, l.checked = now, at
 }
 
-// hand gives bytes of the device to the clients.
-func (l *Line) hand(at time.Time, data []byte) {
-	asker := l.heard(at)
+// broadcast delivers bytes from the device to the clients.
+func (l *Line) broadcast(at time.Time, data []byte) {
+	requester := l.noteResponse(at)
 	for _, c := range l.clients {
-		if !c.opt.Own || asker == nil || asker == c {
+		if !c.opt.OwnResponses || requester == nil || requester == c {
 			c.push(at, data)
 		}
 	}
-	l.leaveOut()
+	l.dropSlowClients()
 }
 
-// missing tells sources that something is missing, or the recorder if there is none.
-func (l *Line) missing(g record.Gap, torn bool) {
-	told := l.recorder == nil
+// reportGap reports a gap to the source clients, or to the recorder if there are none.
+func (l *Line) reportGap(g record.Gap, discontinuity bool) {
+	reported := l.recorder == nil
 	for _, c := range l.clients {
 		if c.opt.Source {
-			c.gap(g, torn)
-			told = true
+			c.gap(g, discontinuity)
+			reported = true
 		}
 	}
-	if !told {
-		l.recorder.missing(g)
+	if !reported {
+		l.recorder.addGap(g)
 	}
 }
 
-// Mode is how characters look on the wire now.
+// Mode returns the current speed and character format.
 func (l *Line) Mode() Mode {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.mode
 }
 
-// Opened is since when the port is read.
+// Opened returns the time at which reading from the port began.
 func (l *Line) Opened() time.Time {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.opening
 }
 
-// Inputs are the control lines that the device sets.
+// Inputs returns the state of the control lines that the device drives.
 func (l *Line) Inputs() (Inputs, error) {
 	port := l.current()
 	if port == nil {
-		return Inputs{}, ErrAbsent
+		return Inputs{}, ErrDisconnected
 	}
 	return port.Inputs()
 }
 
-// Errors counts what the port has received badly.
+// Errors returns the port's receive error counters.
 func (l *Line) Errors() (Errors, error) {
 	port := l.current()
 	if port == nil {
-		return Errors{}, ErrAbsent
+		return Errors{}, ErrDisconnected
 	}
 	return port.Errors()
 }
@@ -339,7 +343,7 @@ func (l *Line) current() Port {
 	return l.port
 }
 
-// Status says how the line is doing.
+// Status returns the line's current state and counters.
 func (l *Line) Status() Status {
 	count, err := l.Errors()
 	l.mu.Lock()

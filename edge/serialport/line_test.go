@@ -16,7 +16,7 @@ import (
 	"weir/edge/serialport/porttest"
 )
 
-// start runs a line with a fake port in a bubble.
+// start runs a line on a simulated port. It must be called in a synctest bubble.
 func start(t *testing.T, cfg serialport.Config) (*serialport.Line, porttest.Device) {
 	t.Helper()
 	if cfg.Mode == (serialport.Mode{}) {
@@ -43,8 +43,8 @@ func start(t *testing.T, cfg serialport.Config) (*serialport.Line, porttest.Devi
 	return l, port.Device()
 }
 
-// until reads packets until they have n bytes.
-func until(t *testing.T, c *serialport.Client, n int) []byte {
+// readBytes reads packets until it has n bytes.
+func readBytes(t *testing.T, c *serialport.Client, n int) []byte {
 	t.Helper()
 	var got []byte
 	for len(got) < n {
@@ -65,7 +65,7 @@ func numbered(n int) []byte {
 	return b
 }
 
-// TestSpeeds sends all byte values both ways and looks how long it takes.
+// TestSpeeds sends all byte values in both directions, and checks the transmission time.
 func TestSpeeds(t *testing.T) {
 	for _, speed := range []int{300, 9600, 115_200, 230_400} {
 		t.Run(fmt.Sprint(speed), func(t *testing.T) {
@@ -77,14 +77,14 @@ func TestSpeeds(t *testing.T) {
 				want := numbered(2048)
 				began := time.Now()
 				go device.Write(want)
-				if got := until(t, a, len(want)); !bytes.Equal(got, want) {
+				if got := readBytes(t, a, len(want)); !bytes.Equal(got, want) {
 					t.Error("a got other bytes")
 				}
 				took, least := time.Since(began), time.Duration(len(want))*m.Char()
 				if took < least || took > least+25*time.Millisecond {
 					t.Errorf("took %v, want %v and a short pause", took, least)
 				}
-				if got := until(t, b, len(want)); !bytes.Equal(got, want) {
+				if got := readBytes(t, b, len(want)); !bytes.Equal(got, want) {
 					t.Error("b got other bytes")
 				}
 				go a.Write(want)
@@ -97,7 +97,7 @@ func TestSpeeds(t *testing.T) {
 	}
 }
 
-// TestTurns has two clients write a request in two parts each, at once.
+// TestTurns checks that two concurrent requests, each written in two parts, are not interleaved.
 func TestTurns(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l, device := start(t, serialport.Config{})
@@ -132,11 +132,11 @@ func TestTurns(t *testing.T) {
 	})
 }
 
-// TestTurnEnds says when the next client may write.
+// TestTurnEnds checks when the next client may write.
 func TestTurnEnds(t *testing.T) {
 	for _, c := range []struct {
 		name   string
-		answer time.Duration // after the request; 0: none
+		answer time.Duration // delay after the request; 0 for no response
 		want   time.Duration
 	}{
 		{"answered", 50 * time.Millisecond, 50*time.Millisecond + 20*time.Millisecond},
@@ -161,16 +161,16 @@ func TestTurnEnds(t *testing.T) {
 	}
 }
 
-// TestPauseBeforeRequest has a client that knows that it has the whole answer. Devices take a
-// request only after a pause of 3.5 characters.
+// TestPauseBeforeRequest checks that the pause of 3.5 character times, which devices require before
+// a request, is observed after Release.
 func TestPauseBeforeRequest(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l, device := start(t, serialport.Config{})
-		a, b := l.Join("a", serialport.Options{Quiet: serialport.AtOnce}),
+		a, b := l.Join("a", serialport.Options{Quiet: serialport.Immediate}),
 			l.Join("b", serialport.Options{})
 		a.Write([]byte("?"))
 		go device.Write([]byte("!"))
-		until(t, a, 1)
+		readBytes(t, a, 1)
 		a.Release()
 		began, char := time.Now(), l.Mode().Char()
 		b.Write([]byte("?"))
@@ -180,8 +180,8 @@ func TestPauseBeforeRequest(t *testing.T) {
 	})
 }
 
-// TestLongRequest has a request that is longer than a driver holds: the next client writes a second
-// after its last byte is on the wire.
+// TestLongRequest writes a request that exceeds the driver's buffer. The next client may write one
+// second after its last byte is transmitted.
 func TestLongRequest(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l, device := start(t, serialport.Config{})
@@ -197,7 +197,8 @@ func TestLongRequest(t *testing.T) {
 	})
 }
 
-// TestSetWhileWriting has one client write and set the port at once, while another has the turn.
+// TestSetWhileWriting has one client write and configure the port concurrently while another holds
+// the line.
 func TestSetWhileWriting(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l, device := start(t, serialport.Config{})
@@ -227,7 +228,7 @@ func TestSetWhileWriting(t *testing.T) {
 	})
 }
 
-// TestBusyClient has one client ask without a pause: another gets its turn all the same.
+// TestBusyClient checks that a client that sends requests continuously does not starve another.
 func TestBusyClient(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l, device := start(t, serialport.Config{})
@@ -250,7 +251,7 @@ func TestBusyClient(t *testing.T) {
 				default:
 				}
 				a.Write([]byte("a"))
-				until(t, a, 1)
+				readBytes(t, a, 1)
 			}
 		})
 		time.Sleep(time.Second)
@@ -270,8 +271,8 @@ func TestPolicies(t *testing.T) {
 	}{
 		{serialport.Turns, nil, nil},
 		{serialport.All, nil, nil},
-		{serialport.First, nil, serialport.ErrListens},
-		{serialport.Nobody, serialport.ErrListens, serialport.ErrListens},
+		{serialport.First, nil, serialport.ErrReadOnly},
+		{serialport.ReadOnly, serialport.ErrReadOnly, serialport.ErrReadOnly},
 	} {
 		t.Run(string(c.policy), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -293,8 +294,8 @@ func TestPolicies(t *testing.T) {
 	}
 }
 
-// TestSlowClient has one client that does not read. It may leave MaxWaiting bytes and not one more,
-// and the others do not notice.
+// TestSlowClient checks that a client may leave exactly MaxBuffered bytes unread, and that other
+// clients are unaffected.
 func TestSlowClient(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		m := serialport.DefaultMode
@@ -303,23 +304,23 @@ func TestSlowClient(t *testing.T) {
 		slow, good := l.Join("slow", serialport.Options{}), l.Join("good", serialport.Options{})
 		source := l.Join("source", serialport.Options{Source: true})
 		began := time.Now()
-		go device.Write(numbered(serialport.MaxWaiting))
-		until(t, good, serialport.MaxWaiting)
+		go device.Write(numbered(serialport.MaxBuffered))
+		readBytes(t, good, serialport.MaxBuffered)
 		select {
 		case <-slow.Done():
 			t.Error("cut off too early")
 		default:
 		}
 		device.Write([]byte("!"))
-		until(t, good, 1)
+		readBytes(t, good, 1)
 		if _, err := slow.Next(t.Context()); !errors.Is(err, serialport.ErrClosed) {
 			t.Errorf("the slow client got %v", err)
 		}
-		took, least := time.Since(began), serialport.MaxWaiting*m.Char()
+		took, least := time.Since(began), serialport.MaxBuffered*m.Char()
 		if took > least+100*time.Millisecond {
 			t.Errorf("the good client needed %v, want %v", took, least)
 		}
-		if n := len(until(t, source, serialport.MaxWaiting)); n != serialport.MaxWaiting {
+		if n := len(readBytes(t, source, serialport.MaxBuffered)); n != serialport.MaxBuffered {
 			t.Errorf("the source got %d bytes", n)
 		}
 		device.Write([]byte("?"))
@@ -332,7 +333,8 @@ func TestSlowClient(t *testing.T) {
 	})
 }
 
-// TestFlowControl has a device pause the line: a client that writes waits, until it leaves.
+// TestFlowControl checks that a write blocks while the device pauses the line, until the client is
+// closed.
 func TestFlowControl(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		m := serialport.Mode{
@@ -364,7 +366,7 @@ func TestFlowControl(t *testing.T) {
 	})
 }
 
-// TestPackets cuts by a pause, a length and a character.
+// TestPackets checks that packets end at a silence, a size limit and a terminator.
 func TestPackets(t *testing.T) {
 	for _, c := range []struct {
 		name string
@@ -372,7 +374,7 @@ func TestPackets(t *testing.T) {
 		want string
 	}{
 		{"pause", serialport.Options{}, "[one;tw] [o;three]"},
-		{"length", serialport.Options{Most: 4}, "[one;] [tw] [o;th] [ree]"},
+		{"length", serialport.Options{MaxSize: 4}, "[one;] [tw] [o;th] [ree]"},
 		{
 			"character",
 			serialport.Options{End: ';', HasEnd: true, Quiet: time.Second},
@@ -405,11 +407,12 @@ func TestPackets(t *testing.T) {
 	}
 }
 
-// TestOwnAnswers has two clients that hear what is for them, and what the device says by itself.
-func TestOwnAnswers(t *testing.T) {
+// TestOwnResponses checks that each client receives its own responses and all unsolicited output.
+func TestOwnResponses(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l, device := start(t, serialport.Config{})
-		a, b := l.Join("a", serialport.Options{Own: true}), l.Join("b", serialport.Options{Own: true})
+		a, b := l.Join("a", serialport.Options{OwnResponses: true}),
+			l.Join("b", serialport.Options{OwnResponses: true})
 		for _, c := range []*serialport.Client{a, b} {
 			c.Write([]byte("?"))
 			device.Write([]byte("for " + c.Name() + " "))
@@ -419,15 +422,15 @@ func TestOwnAnswers(t *testing.T) {
 		device.Write([]byte("for all"))
 		for _, c := range []*serialport.Client{a, b} {
 			want := "for " + c.Name() + " for all"
-			if got := until(t, c, len(want)); string(got) != want {
+			if got := readBytes(t, c, len(want)); string(got) != want {
 				t.Errorf("%s got %q", c.Name(), got)
 			}
 		}
 	})
 }
 
-// TestSourceQuiet has a device speak for two seconds: a source does not take the pauses between
-// reads for pauses of the device.
+// TestSourceQuiet checks that a source does not mistake the delay between reads for silence while a
+// device transmits for two seconds.
 func TestSourceQuiet(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l, device := start(t, serialport.Config{})
@@ -445,7 +448,7 @@ func TestSourceQuiet(t *testing.T) {
 	})
 }
 
-// TestReplug takes a port away and puts it back.
+// TestReplug disconnects and reconnects a port.
 func TestReplug(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ports := make(chan *porttest.Port, 1)
@@ -468,7 +471,7 @@ func TestReplug(t *testing.T) {
 		}
 		port.Device().Unplug()
 		time.Sleep(time.Minute)
-		if _, err := c.Write([]byte("x")); !errors.Is(err, serialport.ErrAbsent) {
+		if _, err := c.Write([]byte("x")); !errors.Is(err, serialport.ErrDisconnected) {
 			t.Errorf("writing to an absent port: %v", err)
 		}
 		if s := l.Status(); s.Open || s.Cause != "there is no port" {
@@ -482,13 +485,13 @@ func TestReplug(t *testing.T) {
 			t.Errorf("got %+v, want a gap of a minute: %v", p, err)
 		}
 		go port.Device().Write([]byte("again"))
-		if got := until(t, c, 5); string(got) != "again" {
+		if got := readBytes(t, c, 5); string(got) != "again" {
 			t.Errorf("got %q", got)
 		}
 	})
 }
 
-// TestFlapping has a port fail whenever it is read: the log does not fill with that.
+// TestFlapping checks that a port that fails on every read does not flood the log.
 func TestFlapping(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var logged []string
@@ -514,12 +517,12 @@ func TestFlapping(t *testing.T) {
 	})
 }
 
-// TestErrors tells sources what came badly.
+// TestErrors checks that receive errors are reported to sources.
 func TestErrors(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l, device := start(t, serialport.Config{})
 		source := l.Join("source", serialport.Options{Source: true})
-		device.Disturb(serialport.Errors{Parity: 2, Overrun: 1})
+		device.InjectErrors(serialport.Errors{Parity: 2, Overrun: 1})
 		time.Sleep(2 * time.Second)
 		device.Write([]byte("x"))
 		p, err := source.Next(t.Context())
@@ -530,15 +533,15 @@ func TestErrors(t *testing.T) {
 	})
 }
 
-// kept is a list of records.
-type kept struct {
+// memoryStore is a RecordStore in memory.
+type memoryStore struct {
 	mu     sync.Mutex
 	all    []record.Record
 	synced int
 	full   bool
 }
 
-func (k *kept) Add(r record.Record) error {
+func (k *memoryStore) Add(r record.Record) error {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if k.full {
@@ -549,7 +552,7 @@ func (k *kept) Add(r record.Record) error {
 	return nil
 }
 
-func (k *kept) Sync() error {
+func (k *memoryStore) Sync() error {
 	time.Sleep(time.Millisecond)
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -557,7 +560,7 @@ func (k *kept) Sync() error {
 	return nil
 }
 
-func (k *kept) text() (out string) {
+func (k *memoryStore) text() (out string) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	for _, r := range k.all {
@@ -570,12 +573,12 @@ func (k *kept) text() (out string) {
 	return out
 }
 
-// TestRecord writes down a conversation, cut at its pauses.
+// TestRecord checks that recorded traffic is split at pauses.
 func TestRecord(t *testing.T) {
 	for _, first := range []bool{false, true} {
 		t.Run(fmt.Sprint(first), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				k := &kept{}
+				k := &memoryStore{}
 				l, device := start(t, serialport.Config{Record: k, RecordFirst: first})
 				c := l.Join("c", serialport.Options{})
 				for _, say := range []string{"one", "two"} {
@@ -584,7 +587,7 @@ func TestRecord(t *testing.T) {
 					io.ReadFull(device, got)
 					device.Write([]byte(say + "!"))
 					if first {
-						until(t, c, 4)
+						readBytes(t, c, 4)
 						if k.mu.Lock(); k.synced != len(k.all) {
 							t.Error("bytes have passed that are not on disk")
 						}
@@ -600,10 +603,11 @@ func TestRecord(t *testing.T) {
 	}
 }
 
-// TestRecordOfAbsentPort has a port come back that is only recorded: that is a gap of the record.
+// TestRecordOfAbsentPort checks that a disconnection is a gap in the recording if the line has no
+// source.
 func TestRecordOfAbsentPort(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		k, port := &kept{}, (*porttest.Port)(nil)
+		k, port := &memoryStore{}, (*porttest.Port)(nil)
 		open := func(context.Context, serialport.Mode) (serialport.Port, error) {
 			port = porttest.New(serialport.DefaultMode)
 			t.Cleanup(func() { port.Close() })
@@ -620,10 +624,10 @@ func TestRecordOfAbsentPort(t *testing.T) {
 	})
 }
 
-// TestRecordFull passes nothing on while there is no room for it, if records come first.
+// TestRecordFull checks that with RecordFirst nothing is forwarded while the store is full.
 func TestRecordFull(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		k := &kept{full: true}
+		k := &memoryStore{full: true}
 		l, device := start(t, serialport.Config{Record: k, RecordFirst: true})
 		c := l.Join("c", serialport.Options{})
 		if _, err := c.Write([]byte("x")); err == nil {
@@ -638,14 +642,14 @@ func TestRecordFull(t *testing.T) {
 		k.mu.Lock()
 		k.full = false
 		k.mu.Unlock()
-		if got := until(t, c, 1); string(got) != "y" {
+		if got := readBytes(t, c, 1); string(got) != "y" {
 			t.Errorf("got %q", got)
 		}
 	})
 }
 
-// TestModeIsBack has a client change the speed and leave.
-func TestModeIsBack(t *testing.T) {
+// TestModeRestored checks that the speed is restored when the client that changed it leaves.
+func TestModeRestored(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l, device := start(t, serialport.Config{})
 		c := l.Join("c", serialport.Options{})

@@ -7,10 +7,10 @@ import (
 	"time"
 )
 
-// Parity is the bit that guards a character.
+// Parity is the kind of parity bit in each character.
 type Parity byte
 
-// The parities, as in 8n1.
+// The parities, named by their letter in a format such as 8n1.
 const (
 	None  Parity = 'n'
 	Odd   Parity = 'o'
@@ -19,7 +19,7 @@ const (
 	Space Parity = 's'
 )
 
-// Flow is how the ends of a line tell each other to pause.
+// Flow is a kind of flow control.
 type Flow string
 
 // The kinds of flow control.
@@ -29,37 +29,38 @@ const (
 	XONXOFF Flow = "xonxoff"
 )
 
-// The speeds that are taken, in baud. What a port can do is for its driver to say.
+// The range of accepted speeds in baud. A port's driver may support fewer.
 const (
 	MinSpeed = 50
 	MaxSpeed = 4_000_000
 )
 
-// Mode is how characters look on the wire.
+// Mode is the speed, character format and flow control of a line.
 type Mode struct {
 	Speed  int // baud
 	Bits   int // 5 to 8
 	Parity Parity
-	Stop   int // bits, 1 or 2
+	Stop   int // stop bits, 1 or 2
 	Flow   Flow
 }
 
 // DefaultMode is 9600,8n1.
 var DefaultMode = Mode{Speed: 9600, Bits: 8, Parity: None, Stop: 1}
 
-// ParseMode reads a mode such as 9600, 9600,7e1 or 115200,8n1,rtscts.
+// ParseMode parses a mode such as 9600, 9600,7e1 or 115200,8n1,rtscts.
 func ParseMode(text string) (Mode, error) {
 	m := DefaultMode
 	speed, rest, more := strings.Cut(strings.ToLower(text), ",")
 	frame, flow, _ := strings.Cut(rest, ",")
 	var err error
 	if m.Speed, err = strconv.Atoi(speed); err != nil {
-		return m, fmt.Errorf("%q is no speed and format of a serial line: write it as 9600,8n1", text)
+		return m, fmt.Errorf("%q is not a valid serial speed and format: write it as 9600,8n1", text)
 	}
 	if more {
 		if len(frame) != 3 {
-			return m, fmt.Errorf("%q is no format of characters: write data bits, parity and stop bits "+
-				"as 8n1 or 7e1", frame)
+			return m,
+				fmt.Errorf("%q is not a valid character format: write data bits, parity and stop bits "+
+					"as 8n1 or 7e1", frame)
 		}
 		m.Bits, m.Parity, m.Stop = int(frame[0]-'0'), Parity(frame[1]), int(frame[2]-'0')
 		m.Flow = Flow(flow)
@@ -67,19 +68,20 @@ func ParseMode(text string) (Mode, error) {
 	return m, m.Check()
 }
 
-// Check returns what is wrong with a mode.
+// Check returns an error if the mode is invalid.
 func (m Mode) Check() error {
 	switch {
 	case m.Speed < MinSpeed || m.Speed > MaxSpeed:
-		return fmt.Errorf("a speed of %d baud: it has to be from %d to %d", m.Speed, MinSpeed, MaxSpeed)
+		return fmt.Errorf("a speed of %d baud: it must be from %d to %d", m.Speed, MinSpeed, MaxSpeed)
 	case m.Bits < 5 || m.Bits > 8:
-		return fmt.Errorf("%d data bits: characters have 5 to 8", m.Bits)
+		return fmt.Errorf("%d data bits: it must be from 5 to 8", m.Bits)
 	case !strings.Contains("noems", string(rune(m.Parity))):
-		return fmt.Errorf("parity %q: it is n, o, e, m or s (none, odd, even, mark, space)", m.Parity)
+		return fmt.Errorf("parity %q: it must be n, o, e, m or s (none, odd, even, mark, space)",
+			m.Parity)
 	case m.Stop != 1 && m.Stop != 2:
-		return fmt.Errorf("%d stop bits: it has to be 1 or 2", m.Stop)
+		return fmt.Errorf("%d stop bits: it must be 1 or 2", m.Stop)
 	case m.Flow != NoFlow && m.Flow != RTSCTS && m.Flow != XONXOFF:
-		return fmt.Errorf("flow control %q: it is rtscts or xonxoff, or left out", m.Flow)
+		return fmt.Errorf("flow control %q: it must be rtscts or xonxoff, or omitted", m.Flow)
 	}
 	return nil
 }
@@ -92,7 +94,7 @@ func (m Mode) String() string {
 	return text
 }
 
-// Char is how long a character takes, with its start, parity and stop bits.
+// Char returns the transmission time of one character, including its start, parity and stop bits.
 func (m Mode) Char() time.Duration {
 	bits := 1 + m.Bits + m.Stop
 	if m.Parity != None {

@@ -2,28 +2,28 @@ package serialport
 
 import "fmt"
 
-// Policy says which clients may write to a line.
+// Policy determines which clients may write to a line.
 type Policy string
 
-// The policies.
+// The write policies.
 const (
-	// Turns lets one client after the other write: each has the line until it is answered.
+	// Turns lets one client write at a time. It holds the line until the device has responded.
 	Turns Policy = "turns"
-	// First lets the client write that is there longest.
+	// First lets only the longest-connected client write.
 	First Policy = "first"
-	// All lets clients write as they like: what one sends may be torn by another.
+	// All lets any client write at any time, so requests may be interleaved.
 	All Policy = "all"
-	// Nobody lets all listen only.
-	Nobody Policy = "none"
+	// ReadOnly lets no client write.
+	ReadOnly Policy = "none"
 )
 
-// ParsePolicy reads a policy; empty means Turns.
+// ParsePolicy parses a policy. An empty text means Turns.
 func ParsePolicy(text string) (Policy, error) {
 	switch p := Policy(text); p {
 	case "":
 		return Turns, nil
-	case Turns, First, All, Nobody:
+	case Turns, First, All, ReadOnly:
 		return p, nil
 	}
-	return "", fmt.Errorf("write = %q: it is turns, first, all or none", text)
+	return "", fmt.Errorf("write = %q: it must be turns, first, all or none", text)
 }

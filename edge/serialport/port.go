@@ -5,27 +5,28 @@ import (
 	"time"
 )
 
-// Port is a serial port, or what stands for one. One goroutine reads, one writes, and others may
-// set it meanwhile. What a port does not have, such as the control lines of a virtual one, is
-// errors.ErrUnsupported.
+// Port is a physical, virtual or remote serial port. One goroutine may read and another write while
+// others change its settings. Operations that a port lacks, such as the control lines of a virtual
+// port, return errors.ErrUnsupported.
 type Port interface {
-	// Read waits for at least one byte. It fails when the port is gone or closed.
+	// Read blocks until at least one byte is available. It fails if the port is disconnected or
+	// closed.
 	Read(p []byte) (int, error)
-	// Write returns when the driver has all bytes: they may still be on their way.
+	// Write returns once the driver has accepted all bytes, which may not have been transmitted yet.
 	Write(p []byte) (int, error)
-	// SetWriteDeadline ends a Write that waits at that time; the zero time ends none.
+	// SetWriteDeadline makes a blocked Write fail at time t. The zero time means no deadline.
 	SetWriteDeadline(t time.Time) error
 	SetMode(m Mode) error
 	Set(s Signal, on bool) error
-	// Inputs are the control lines that the device sets.
+	// Inputs returns the state of the control lines that the device drives.
 	Inputs() (Inputs, error)
-	// Purge throws away what was received and not read, and what was written and not sent.
+	// Purge discards unread input, unsent output or both.
 	Purge(received, written bool) error
 	Errors() (Errors, error)
 	Close() error
 }
 
-// Signal is what a port can switch besides sending characters.
+// Signal is an output control line or the break condition.
 type Signal int
 
 // The signals.
@@ -35,14 +36,14 @@ const (
 	Break
 )
 
-// Inputs are the control lines that a device sets.
+// Inputs is the state of the control lines that a device drives.
 type Inputs struct{ CTS, DSR, RI, CD bool }
 
-// Errors counts what a port has received badly since the machine started.
+// Errors holds the receive error counters of a port, which count from system boot.
 type Errors struct {
-	Overrun int // characters that were lost because nobody took them
+	Overrun int // characters lost because they were not read in time
 	Parity  int
-	Framing int // without a stop bit: mostly the wrong speed
+	Framing int // missing stop bit, usually caused by a wrong speed
 	Breaks  int
 }
 
@@ -52,14 +53,14 @@ func (e Errors) since(old Errors) Errors {
 	}
 }
 
-// bad is how many characters are missing or wrong.
-func (e Errors) bad() int { return e.Overrun + e.Parity + e.Framing }
+// total returns the number of lost or corrupted characters.
+func (e Errors) total() int { return e.Overrun + e.Parity + e.Framing }
 
-// ErrAbsent says that the port is not there now.
-var ErrAbsent = errors.New("the port is not there")
+// ErrDisconnected reports that the port is currently unavailable.
+var ErrDisconnected = errors.New("the port is disconnected")
 
-// ErrListens says that a client may only listen.
-var ErrListens = errors.New("this client may only listen")
+// ErrReadOnly reports that the write policy does not allow this client to write.
+var ErrReadOnly = errors.New("this client may only listen")
 
-// ErrClosed says that a client has left or was cut off.
+// ErrClosed reports that the client was closed or disconnected.
 var ErrClosed = errors.New("the client has left the line")

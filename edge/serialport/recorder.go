@@ -11,35 +11,35 @@ import (
 )
 
 const (
-	// MaxRecord is how many bytes a record of a line has at most.
+	// MaxRecord is the maximum size of one record of recorded traffic, in bytes.
 	MaxRecord = 4096
-	// MaxUnrecorded is how many bytes wait for the recorder at most.
+	// MaxUnrecorded is the maximum number of bytes queued in the recorder.
 	MaxUnrecorded = 1 << 20
-	// recordGap ends a record. It is longer than a line leaves bytes with the driver.
+	// recordGap is the silence that ends a record. It must exceed maxReadDelay.
 	recordGap = 50 * time.Millisecond
-	// recordRest is how long a record may wait for more at most, where no client waits for it: to look
-	// after each pause would cost more than all else.
-	recordRest = 250 * time.Millisecond
+	// recordFlushDelay is how long the recorder sleeps while a record may still grow, unless clients
+	// are waiting for it. Waking after every possible silence would dominate the CPU cost.
+	recordFlushDelay = 250 * time.Millisecond
 )
 
-// recorder makes records of every byte, both ways: one for all that came from the same side without
-// a pause.
+// recorder turns the traffic of a line into records. Each record holds bytes that one sender sent
+// without a pause.
 type recorder struct {
 	line *Line
 	wake chan struct{}
 
-	pressure pressure // under the line's mutex
+	pressure pressure // guarded by the line's mutex
 
-	mu        sync.Mutex
-	queue     []*passed
-	size      int
-	lost      int
-	lostSince time.Time
-	pacing    bool
+	mu         sync.Mutex
+	queue      []*chunk
+	size       int
+	lost       int
+	lostSince  time.Time
+	timerArmed bool
 }
 
-// passed are bytes that have passed, or a gap.
-type passed struct {
+// chunk is a queued run of bytes from one sender, or a gap.
+type chunk struct {
 	first, last time.Time
 	client      string
 	toDevice    bool
@@ -47,7 +47,7 @@ type passed struct {
 	gap         *record.Gap
 }
 
-func (p *passed) record() record.Record {
+func (p *chunk) record() record.Record {
 	return record.Record{
 		At: p.first, Client: p.client, ToDevice: p.toDevice, Body: p.data, Gap: p.gap,
 	}
@@ -55,15 +55,16 @@ func (p *passed) record() record.Record {
 
 func newRecorder(l *Line) *recorder { return &recorder{line: l, wake: make(chan struct{}, 1)} }
 
-// quiet is the pause that ends a record. The line's mutex is held.
+// quiet returns the silence that ends a record. The line's mutex must be held.
 func (r *recorder) quiet() time.Duration {
-	if r.line.cfg.RecordFirst { // clients are waiting
-		return min(max(packetChars*r.line.mode.Char(), leastQuiet), mostQuiet)
+	if r.line.cfg.RecordFirst { // clients are waiting for the bytes
+		return min(max(packetChars*r.line.mode.Char(), minQuiet), maxQuiet)
 	}
 	return max(recordGap, r.line.gap())
 }
 
-// add never waits. The line's mutex is held.
+// add queues bytes, or counts them as lost if the queue is full. It never blocks. The line's mutex
+// must be held.
 func (r *recorder) add(at time.Time, client string, toDevice bool, data []byte) {
 	quiet := r.quiet()
 	r.mu.Lock()
@@ -77,44 +78,45 @@ func (r *recorder) add(at time.Time, client string, toDevice bool, data []byte) 
 	}
 	r.size += len(data)
 	for len(data) > 0 {
-		var p *passed
+		var p *chunk
 		if n := len(r.queue); n > 0 {
 			p = r.queue[n-1]
 		}
 		if p == nil || p.gap != nil || p.client != client || p.toDevice != toDevice ||
 			len(p.data) == MaxRecord || at.Sub(p.last) >= quiet {
-			p = &passed{first: at, client: client, toDevice: toDevice}
+			p = &chunk{first: at, client: client, toDevice: toDevice}
 			r.queue = append(r.queue, p)
 		}
 		n := min(len(data), MaxRecord-len(p.data))
 		p.data, p.last, data = append(p.data, data[:n]...), at, data[n:]
 	}
-	if !r.pacing || len(r.queue) > 1 {
-		r.stir()
+	if !r.timerArmed || len(r.queue) > 1 {
+		r.notify()
 	}
 }
 
-func (r *recorder) stir() {
+func (r *recorder) notify() {
 	select {
 	case r.wake <- struct{}{}:
 	default:
 	}
 }
 
-// missing notes that bytes are missing. The line's mutex is held.
-func (r *recorder) missing(g record.Gap) {
+// addGap queues a gap. The line's mutex must be held.
+func (r *recorder) addGap(g record.Gap) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if n := len(r.queue); n > 0 && r.queue[n-1].gap != nil && r.queue[n-1].gap.Cause == g.Cause {
-		r.queue[n-1].gap.Until = g.Until // the disk may be away for days
+		r.queue[n-1].gap.Until = g.Until // merge gaps, since the disk may be unavailable for days
 		return
 	}
-	r.queue = append(r.queue, &passed{first: g.Until, gap: &g})
-	r.stir()
+	r.queue = append(r.queue, &chunk{first: g.Until, gap: &g})
+	r.notify()
 }
 
-// sending hears what a client sends before the device gets it.
-func (r *recorder) sending(client string, data []byte) error {
+// recordOutput records bytes before they are written to the device. With RecordFirst, it waits
+// until they are durable.
+func (r *recorder) recordOutput(client string, data []byte) error {
 	if !r.line.cfg.RecordFirst {
 		r.line.mu.Lock()
 		defer r.line.mu.Unlock()
@@ -133,27 +135,27 @@ func (r *recorder) sending(client string, data []byte) error {
 	return r.line.cfg.Record.Sync()
 }
 
-// run writes records until ctx ends, and then what is left.
+// run stores records until ctx is done, and then drains the queue.
 func (r *recorder) run(ctx context.Context) {
 	for {
 		p, err := r.next(ctx)
 		if p == nil && err != nil {
 			return
 		}
-		r.keep(ctx, p)
+		r.store(ctx, p)
 	}
 }
 
-// next waits for bytes that nothing is added to any more. When ctx has ended, it returns what is
-// left, and then nil.
-func (r *recorder) next(ctx context.Context) (*passed, error) {
+// next waits for a chunk that can no longer grow. Once ctx is done, it returns the remaining chunks
+// and then nil.
+func (r *recorder) next(ctx context.Context) (*chunk, error) {
 	for {
 		r.line.mu.Lock()
 		quiet := r.quiet()
 		r.line.mu.Unlock()
 		p, wait := r.take(quiet, ctx.Err() != nil)
 		r.line.mu.Lock()
-		r.line.relieved(&r.pressure, r.waiting(), MaxUnrecorded)
+		r.line.signalSpace(&r.pressure, r.queuedBytes(), MaxUnrecorded)
 		r.line.mu.Unlock()
 		if p != nil || ctx.Err() != nil {
 			return p, ctx.Err()
@@ -170,24 +172,24 @@ func (r *recorder) next(ctx context.Context) (*passed, error) {
 	}
 }
 
-func (r *recorder) waiting() int {
+func (r *recorder) queuedBytes() int {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.size
 }
 
-func (r *recorder) take(quiet time.Duration, ended bool) (*passed, time.Duration) {
+func (r *recorder) take(quiet time.Duration, ended bool) (*chunk, time.Duration) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.pacing = false
+	r.timerArmed = false
 	if len(r.queue) == 0 {
 		return nil, 0
 	}
 	p := r.queue[0]
 	left := quiet - time.Since(p.last)
 	if len(r.queue) == 1 && len(p.data) < MaxRecord && left > 0 && !ended {
-		if r.pacing = true; !r.line.cfg.RecordFirst {
-			left = recordRest
+		if r.timerArmed = true; !r.line.cfg.RecordFirst {
+			left = recordFlushDelay
 		}
 		return nil, left
 	}
@@ -196,8 +198,9 @@ func (r *recorder) take(quiet time.Duration, ended bool) (*passed, time.Duration
 	return p, 0
 }
 
-// keep gives a record to who keeps it, and then to the clients if they wait for that.
-func (r *recorder) keep(ctx context.Context, p *passed) {
+// store passes a chunk to the RecordStore. With RecordFirst, it retries until the chunk is durable
+// and then forwards it to the clients.
+func (r *recorder) store(ctx context.Context, p *chunk) {
 	l := r.line
 	wait, added := backoff.New(), false
 	for {
@@ -212,7 +215,7 @@ func (r *recorder) keep(ctx context.Context, p *passed) {
 		if err == nil {
 			break
 		}
-		if !l.cfg.RecordFirst { // who keeps records notes what it had no room for
+		if !l.cfg.RecordFirst { // the store records a gap for what it drops
 			l.mu.Lock()
 			l.status.Unrecorded += int64(len(p.data))
 			l.mu.Unlock()
@@ -222,16 +225,16 @@ func (r *recorder) keep(ctx context.Context, p *passed) {
 			return
 		}
 	}
-	r.noteLost()
+	r.recordOverflow()
 	if l.cfg.RecordFirst && p.gap == nil {
 		l.mu.Lock()
 		defer l.mu.Unlock()
-		l.hand(p.last, p.data)
+		l.broadcast(p.last, p.data)
 	}
 }
 
-// noteLost writes down that the recorder could not follow.
-func (r *recorder) noteLost() {
+// recordOverflow records a gap for the bytes that did not fit in the queue.
+func (r *recorder) recordOverflow() {
 	r.mu.Lock()
 	lost, since := r.lost, r.lostSince
 	r.lost = 0

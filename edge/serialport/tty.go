@@ -9,22 +9,20 @@ import (
 	"go.bug.st/serial"
 )
 
-// FORMER PACKAGE tty opens the serial ports of this machine as ports of edge/serialport.
-//
-// go.bug.st/serial sets speed, format and control lines on every system. It has no flow control, no
-// RS-485, no counters of errors, and a write of it that waits for the device cannot be ended. On
-// Linux the same port is therefore opened a second time, which carries the bytes and does the rest;
-// elsewhere these are refused.
+// Local ports are opened with go.bug.st/serial, which sets the speed, format and control lines on
+// every system. It lacks flow control, RS-485 and error counters, and cannot interrupt a blocked
+// write. On Linux, the port is therefore opened a second time, and that descriptor carries the data
+// and provides the missing features. Other systems refuse them.
 
-// TTYOptions are what only some drivers can do.
+// TTYOptions holds settings that only some drivers support.
 type TTYOptions struct {
-	// RS485 has the driver switch the direction of a line with two wires, and wait Before and After
-	// sending.
+	// RS485 makes the driver switch the direction of a two-wire line, with the delays Before and After
+	// around each transmission.
 	RS485         bool
 	Before, After time.Duration
 }
 
-// port is what all systems have.
+// port implements the operations that are common to all systems.
 type port struct{ serial.Port }
 
 func openPort(path string, m Mode) (port, error) {
@@ -32,7 +30,7 @@ func openPort(path string, m Mode) (port, error) {
 	return port{p}, explain(path, err)
 }
 
-// explain says which port an error is about, and what to do.
+// explain adds the port's name and advice to an error from opening it.
 func explain(path string, err error) error {
 	code := serial.PortErrorCode(-1)
 	if known := (*serial.PortError)(nil); errors.As(err, &known) {
@@ -44,8 +42,9 @@ func explain(path string, err error) error {
 	case errors.Is(err, fs.ErrNotExist) || code == serial.PortNotFound:
 		return fmt.Errorf("there is no port %s", path)
 	case errors.Is(err, fs.ErrPermission) || code == serial.PermissionDenied:
-		return fmt.Errorf("opening %s is not permitted: add this user to the group that owns it, mostly "+
-			"dialout", path)
+		return fmt.Errorf(
+			"opening %s is not permitted: add this user to the group that owns it, usually "+
+				"dialout", path)
 	case code == serial.PortBusy:
 		return fmt.Errorf("another program uses %s", path)
 	}

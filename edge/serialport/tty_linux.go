@@ -10,15 +10,15 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// linuxPort has the port open twice: see the package.
+// linuxPort holds two descriptors for the same port, for the reasons given in tty.go.
 type linuxPort struct {
 	port
 	data *os.File
 }
 
-// OpenTTY opens a port for this program alone.
+// OpenTTY opens a local serial port for exclusive use.
 func OpenTTY(path string, m Mode, o TTYOptions) (Port, error) {
-	// First: the library reserves the port, and then nobody else may open it.
+	// Open the data descriptor first, because the library makes the port exclusive.
 	data, err := os.OpenFile(path, unix.O_RDWR|unix.O_NOCTTY|unix.O_NONBLOCK, 0)
 	if errors.Is(err, unix.EBUSY) {
 		return nil, fmt.Errorf("another program uses %s", path)
@@ -27,7 +27,8 @@ func OpenTTY(path string, m Mode, o TTYOptions) (Port, error) {
 		return nil, explain(path, err)
 	}
 	p := &linuxPort{data: data}
-	// The reservation does not hold against root. This one does, also against pyserial's.
+	// Exclusive mode does not apply to root. An flock does, and it also conflicts with the lock that
+	// pyserial takes.
 	err = p.control(func(fd int) error { return unix.Flock(fd, unix.LOCK_EX|unix.LOCK_NB) })
 	if err != nil {
 		data.Close()
@@ -59,7 +60,7 @@ func (p *linuxPort) control(do func(fd int) error) error {
 	return unsupported(failed)
 }
 
-// unsupported is the error of the interface where a driver does not know a request.
+// unsupported maps the errors for an unknown ioctl to errors.ErrUnsupported.
 func unsupported(err error) error {
 	if errors.Is(err, unix.ENOTTY) || errors.Is(err, unix.EINVAL) || errors.Is(err, unix.ENOSYS) {
 		return errors.ErrUnsupported
@@ -71,7 +72,8 @@ func (p *linuxPort) Read(b []byte) (int, error)         { return p.data.Read(b) 
 func (p *linuxPort) Write(b []byte) (int, error)        { return p.data.Write(b) }
 func (p *linuxPort) SetWriteDeadline(t time.Time) error { return p.data.SetWriteDeadline(t) }
 
-// Close drops what the device does not take: the kernel would wait for it for half a minute.
+// Close discards unsent output first, because the kernel would otherwise wait up to 30 seconds for
+// it to drain.
 func (p *linuxPort) Close() error {
 	flushed := p.Purge(false, true)
 	return errors.Join(p.data.Close(), p.port.Close(), ignoreGone(flushed))

@@ -8,13 +8,13 @@ import (
 	"time"
 )
 
-// otherPort has what the library has.
+// otherPort supports only the features of go.bug.st/serial.
 type otherPort struct{ port }
 
-// Open opens a port for this program alone.
+// OpenTTY opens a local serial port for exclusive use.
 func OpenTTY(path string, m Mode, o TTYOptions) (Port, error) {
 	if m.Flow != NoFlow || o.RS485 {
-		return nil, fmt.Errorf("%s: flow control and RS-485 are switched on Linux only", path)
+		return nil, fmt.Errorf("%s: flow control and RS-485 are supported only on Linux", path)
 	}
 	p, err := openPort(path, m)
 	if err != nil {
@@ -32,7 +32,8 @@ func (p otherPort) SetMode(m Mode) error {
 	return p.Port.SetMode(modeOf(m))
 }
 
-// SetWriteDeadline ends a write by throwing away what it waits for.
+// SetWriteDeadline supports only expired deadlines. It unblocks a write by discarding the unsent
+// output.
 func (p otherPort) SetWriteDeadline(t time.Time) error {
 	if t.IsZero() || time.Now().Before(t) {
 		return nil

@@ -22,10 +22,10 @@ func virtual(t *testing.T) (device *os.File, name string) {
 	return device, slave.Name()
 }
 
-// TestOpen uses a virtual port as far as that goes: it has neither control lines nor counters.
+// TestOpen exercises a pseudo-terminal, which has neither control lines nor error counters.
 func TestOpen(t *testing.T) {
 	device, name := virtual(t)
-	link := filepath.Join(t.TempDir(), "usb-scale") // as /dev/serial/by-id has them
+	link := filepath.Join(t.TempDir(), "usb-scale") // a symlink, as in /dev/serial/by-id
 	if err := os.Symlink(name, link); err != nil {
 		t.Fatal(err)
 	}
@@ -72,7 +72,7 @@ func TestOpen(t *testing.T) {
 	}
 }
 
-// TestWriteEnds has a device that takes nothing.
+// TestWriteEnds checks that a write to a device that accepts nothing can be interrupted.
 func TestWriteEnds(t *testing.T) {
 	_, name := virtual(t)
 	p, err := OpenTTY(name, DefaultMode, TTYOptions{})

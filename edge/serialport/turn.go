@@ -7,42 +7,44 @@ import (
 )
 
 const (
-	// answerWait is how long a device has to begin its answer.
-	answerWait = time.Second
-	// An answer without a pause has so many characters, or takes so long, at most: some devices never
-	// pause.
-	longestAnswer = 4096
-	longestTurn   = 10 * time.Second
-	gapChars      = 3.5
-	// leastPause is how long devices want it to be quiet between an answer and the next request,
+	// responseTimeout is how long a device has to begin its response.
+	responseTimeout = time.Second
+	// Some devices never pause, so a turn ends after maxResponseChars character times or maxTurn,
+	// whichever is longer.
+	maxResponseChars = 4096
+	maxTurn          = 10 * time.Second
+	gapChars         = 3.5
+	// minRequestPause is the silence that devices require between a response and the next request,
 	// however fast the line is.
-	leastPause = 1750 * time.Microsecond
-	// driverBuffer is how many characters a driver has at most that are not sent.
+	minRequestPause = 1750 * time.Microsecond
+	// driverBuffer is the maximum number of unsent characters that a driver buffers.
 	driverBuffer = 4096
 )
 
-// turn is who writes to a line, and until when nobody else does.
+// turn is the state of write arbitration: which client holds the line, and which clients are
+// waiting for it.
 type turn struct {
-	holder   *Client // may have left
-	busy     bool    // holder is writing, or is setting the port
+	holder   *Client // may already be closed
+	busy     bool    // holder is writing to or configuring the port
 	began    time.Time
-	written  time.Time // when the last byte of the request is on the wire, as it seems
+	written  time.Time // estimated time at which the request is fully transmitted
 	answered bool
-	last     time.Time // when the last byte of the answer came
-	queue    []*place
-	changed  chan struct{} // closed when those in the queue have to look again
+	last     time.Time // arrival time of the last byte of the response
+	queue    []*waiter
+	changed  chan struct{} // closed to make the waiters re-examine the state
 }
 
-// place is where a client waits that wants to write. One may have several.
-type place struct{ client *Client }
+// waiter is an entry in the FIFO queue for the line. A client may have several entries.
+type waiter struct{ client *Client }
 
-// heard notes when the device has sent something, and returns whom it answers, nil for nobody.
-func (l *Line) heard(at time.Time) *Client {
-	if l.turn.holder == nil || l.free(at) == 0 {
+// noteResponse records that the device sent bytes, and returns the client whose request they
+// answer, or nil.
+func (l *Line) noteResponse(at time.Time) *Client {
+	if l.turn.holder == nil || l.timeUntilFree(at) == 0 {
 		return nil
 	}
 	if !l.turn.answered {
-		l.wake() // the turn ends sooner
+		l.wake() // the turn may now end sooner
 	}
 	l.turn.answered, l.turn.last = true, at
 	return l.turn.holder
@@ -53,53 +55,54 @@ func (l *Line) wake() {
 	l.turn.changed = make(chan struct{})
 }
 
-// gap is how long nothing comes after an answer.
+// gap returns the silence that ends a response.
 func (l *Line) gap() time.Duration {
 	if l.cfg.Gap > 0 {
 		return l.cfg.Gap
 	}
-	return max(leastGap, time.Duration(gapChars*float64(l.mode.Char())))
+	return max(minResponseGap, time.Duration(gapChars*float64(l.mode.Char())))
 }
 
-// free says how long the turn goes on for others, below 0 if that is for its holder to say.
-func (l *Line) free(now time.Time) time.Duration {
+// timeUntilFree returns the time until another client may write. It is negative while the holder is
+// busy, because the time is then unknown.
+func (l *Line) timeUntilFree(now time.Time) time.Duration {
 	t := &l.turn
 	switch {
 	case t.busy:
 		return -1
 	case l.cfg.Write != Turns:
 		return 0
-	case t.holder == nil: // it was released with the last character of the answer
-		pause := max(leastPause, time.Duration(gapChars*float64(l.mode.Char())))
+	case t.holder == nil: // released right after the last byte of the response
+		pause := max(minRequestPause, time.Duration(gapChars*float64(l.mode.Char())))
 		return max(0, t.last.Add(pause).Sub(now))
 	case !t.answered:
-		return max(0, t.written.Add(answerWait).Sub(now))
+		return max(0, t.written.Add(responseTimeout).Sub(now))
 	}
 	end := t.last
 	if t.written.After(end) {
 		end = t.written
 	}
 	end = end.Add(l.gap())
-	last := t.written.Add(max(longestTurn, longestAnswer*l.mode.Char()))
+	last := t.written.Add(max(maxTurn, maxResponseChars*l.mode.Char()))
 	if end.After(last) {
 		end = last
 	}
 	return max(0, end.Sub(now))
 }
 
-// goesOn says whether what a client writes belongs to the request that it has begun.
-func (l *Line) goesOn(c *Client, now time.Time) bool {
+// continuesRequest reports whether a write by c belongs to the request that c has begun.
+func (l *Line) continuesRequest(c *Client, now time.Time) bool {
 	t := &l.turn
 	if t.holder != c || t.busy || l.cfg.Write != Turns {
 		return false
 	}
-	return !t.answered || now.Sub(t.written) < l.gap() && now.Sub(t.began) < answerWait
+	return !t.answered || now.Sub(t.written) < l.gap() && now.Sub(t.began) < responseTimeout
 }
 
-// may says whether a client is one of those who write.
-func (l *Line) may(c *Client) bool {
+// mayWrite reports whether the write policy allows c to write.
+func (l *Line) mayWrite(c *Client) bool {
 	switch l.cfg.Write {
-	case Nobody:
+	case ReadOnly:
 		return false
 	case First:
 		i := slices.IndexFunc(l.clients, func(c *Client) bool { return !c.opt.Source })
@@ -108,40 +111,40 @@ func (l *Line) may(c *Client) bool {
 	return true
 }
 
-// begin waits until a client may write, and gives it the port. It says whether this goes on with
-// the turn that the client has.
+// begin waits until c may write, and returns the port. more reports whether c is continuing a turn
+// that it already held.
 func (l *Line) begin(c *Client) (_ Port, more bool, _ error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	own := &place{c}
-	l.turn.queue = append(l.turn.queue, own)
+	self := &waiter{c}
+	l.turn.queue = append(l.turn.queue, self)
 	defer func() {
-		l.turn.queue = slices.DeleteFunc(l.turn.queue, func(p *place) bool { return p == own })
+		l.turn.queue = slices.DeleteFunc(l.turn.queue, func(p *waiter) bool { return p == self })
 		l.wake()
 	}()
 	for {
 		now := time.Now()
-		left := l.free(now)
-		goesOn := l.goesOn(c, now)
+		left := l.timeUntilFree(now)
+		continues := l.continuesRequest(c, now)
 		switch {
 		case c.err != nil:
 			return nil, false, c.err
-		case !l.may(c):
-			return nil, false, ErrListens
+		case !l.mayWrite(c):
+			return nil, false, ErrReadOnly
 		case l.port == nil:
-			return nil, false, ErrAbsent
-		case goesOn || left == 0 && l.turn.queue[0] == own:
-			if !goesOn {
+			return nil, false, ErrDisconnected
+		case continues || left == 0 && l.turn.queue[0] == self:
+			if !continues {
 				l.turn.began, l.turn.written = now, now
 			}
 			l.turn.holder, l.turn.busy, l.turn.answered = c, true, false
-			return l.port, goesOn, nil
+			return l.port, continues, nil
 		}
 		l.await(c, left)
 	}
 }
 
-// await lets go of the line until something has changed.
+// await unlocks the line until the arbitration state changes, left elapses or c is closed.
 func (l *Line) await(c *Client, left time.Duration) {
 	changed := l.turn.changed
 	l.mu.Unlock()
@@ -159,7 +162,7 @@ func (l *Line) await(c *Client, left time.Duration) {
 	}
 }
 
-// end is called when bytes are with the driver.
+// end finishes an operation that begin started, once the driver has accepted its sent bytes.
 func (l *Line) end(c *Client, port Port, sent int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -168,8 +171,8 @@ func (l *Line) end(c *Client, port Port, sent int) {
 		l.turn.written = now
 	}
 	l.turn.written = l.turn.written.Add(time.Duration(sent) * char)
-	if most := now.Add(driverBuffer * char); l.turn.written.After(most) {
-		l.turn.written = most
+	if latest := now.Add(driverBuffer * char); l.turn.written.After(latest) {
+		l.turn.written = latest
 	}
 	l.turn.busy = false
 	if c.err != nil {
@@ -178,8 +181,9 @@ func (l *Line) end(c *Client, port Port, sent int) {
 	l.wake()
 }
 
-// Write sends a request, or more of it, when it is the client's turn. It returns when the driver
-// has it, and at once if the port is not there: what was meant for a device then may harm it later.
+// Write waits for the client's turn, and sends a request or a part of one. It returns once the
+// driver has accepted the bytes. If the port is disconnected, it fails immediately, because
+// delivering a stale command later could be harmful.
 func (c *Client) Write(data []byte) (int, error) {
 	port, _, err := c.line.begin(c)
 	if err != nil {
@@ -190,10 +194,10 @@ func (c *Client) Write(data []byte) (int, error) {
 	return n, err
 }
 
-// put writes to the port what the recorder has heard of.
+// put records data and then writes it to the port.
 func (l *Line) put(port Port, client string, data []byte) (int, error) {
 	if l.recorder != nil {
-		if err := l.recorder.sending(client, data); err != nil {
+		if err := l.recorder.recordOutput(client, data); err != nil {
 			return 0, err
 		}
 	}
@@ -201,14 +205,14 @@ func (l *Line) put(port Port, client string, data []byte) (int, error) {
 	l.mu.Lock()
 	l.status.Sent += int64(n)
 	l.mu.Unlock()
-	if err != nil { // reading fails too, and has it opened anew
-		err = fmt.Errorf("%w: %w", ErrAbsent, err)
+	if err != nil { // the read will fail too, which reopens the port
+		err = fmt.Errorf("%w: %w", ErrDisconnected, err)
 	}
 	return n, err
 }
 
-// Release ends a client's turn before the line has been quiet for long: it knows that it has the
-// whole answer.
+// Release ends the client's turn without waiting for silence. A client calls it when it knows that
+// the response is complete.
 func (c *Client) Release() {
 	l := c.line
 	l.mu.Lock()

@@ -11,24 +11,28 @@ import (
 	"sync"
 )
 
-// backlog keeps bytes for a host in a file, in their order, until the host has them.
+// backlog is a FIFO queue, in a file, of the bytes that have not yet been sent to a host. The file
+// has this layout:
 //
-//	u64 place of the first byte that is not sent | u64 place behind the last one, 0: the end | bytes
+//	u64 offset of the first unsent byte | u64 end offset, 0 for the end of the file | bytes
 type backlog struct {
 	mu          sync.Mutex
 	file        *os.File
-	first, next int64 // places in the file
-	most        int64
+	first, next int64 // file offsets
+	maxBytes    int64
 	lost        int64
-	wake        chan struct{} // has one if bytes have come
+	wake        chan struct{} // signalled when bytes are added
 }
 
 const backlogHead = 16
 
-// openBacklog opens what an earlier run has left, or begins anew. Without a folder, the file is
-// gone with the program.
-func openBacklog(dir, name string, most int64) (b *backlog, err error) {
-	b = &backlog{most: most, wake: make(chan struct{}, 1), first: backlogHead, next: backlogHead}
+// openBacklog opens the backlog of an earlier run, or creates an empty one. If dir is empty, it
+// uses a temporary file that disappears with the process.
+func openBacklog(dir, name string, maxBytes int64) (b *backlog, err error) {
+	b = &backlog{
+		maxBytes: maxBytes, wake: make(chan struct{}, 1), first: backlogHead,
+		next: backlogHead,
+	}
 	if dir == "" {
 		if b.file, err = os.CreateTemp("", "weir-line-*"); err == nil {
 			err = os.Remove(b.file.Name())
@@ -63,28 +67,29 @@ func openBacklog(dir, name string, most int64) (b *backlog, err error) {
 			b.first, b.next = int64(first), int64(end)
 		}
 	}
-	if err := b.settle(); err != nil {
+	if err := b.truncate(); err != nil {
 		return nil, errors.Join(err, b.file.Close())
 	}
 	return b, nil
 }
 
-// settle ends the file behind the last byte. The program may be killed at any moment of it.
-func (b *backlog) settle() error {
-	return errors.Join(b.mark(b.next), b.file.Truncate(b.next), b.mark(0))
+// truncate cuts the file off after the last byte. It is safe against the process being killed at
+// any step.
+func (b *backlog) truncate() error {
+	return errors.Join(b.writeHeader(b.next), b.file.Truncate(b.next), b.writeHeader(0))
 }
 
-func (b *backlog) mark(end int64) error {
+func (b *backlog) writeHeader(end int64) error {
 	head := binary.LittleEndian.AppendUint64(nil, uint64(b.first))
 	_, err := b.file.WriteAt(binary.LittleEndian.AppendUint64(head, uint64(end)), 0)
 	return err
 }
 
-// add keeps bytes. When too many wait, the new ones are lost.
+// add appends bytes. If the backlog is full, it drops them and counts them as lost.
 func (b *backlog) add(p []byte) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if b.next-b.first+int64(len(p)) > b.most {
+	if b.next-b.first+int64(len(p)) > b.maxBytes {
 		b.lost += int64(len(p))
 		return nil
 	}
@@ -100,7 +105,7 @@ func (b *backlog) add(p []byte) error {
 	return nil
 }
 
-// await waits until there are bytes to send, or returns false when ctx ends.
+// await waits until there are bytes to send. It returns false if ctx is done first.
 func (b *backlog) await(ctx context.Context) bool {
 	for {
 		b.mu.Lock()
@@ -117,7 +122,7 @@ func (b *backlog) await(ctx context.Context) bool {
 	}
 }
 
-// peek returns the next bytes, none if all are sent.
+// peek copies the next unsent bytes into buf without removing them.
 func (b *backlog) peek(buf []byte) (int, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -132,26 +137,26 @@ func (b *backlog) peek(buf []byte) (int, error) {
 	return got, err
 }
 
-// sent lets go of bytes that peek has returned.
-func (b *backlog) sent(n int) error {
+// consume removes the first n bytes, which peek has returned.
+func (b *backlog) consume(n int) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.first += int64(n)
-	if b.first < b.next && b.first-backlogHead <= b.most {
-		return b.mark(0)
+	if b.first < b.next && b.first-backlogHead <= b.maxBytes {
+		return b.writeHeader(0)
 	}
-	// What is left goes to the front: a host that never has it all would let the file grow for ever.
+	// Compact the file. It would otherwise grow without bound if the host never catches up.
 	left := b.next - b.first
 	_, err := io.Copy(io.NewOffsetWriter(b.file, backlogHead),
 		io.NewSectionReader(b.file, b.first, left))
 	if err != nil {
-		return errors.Join(err, b.mark(0))
+		return errors.Join(err, b.writeHeader(0))
 	}
 	b.first, b.next = backlogHead, backlogHead+left
-	return b.settle()
+	return b.truncate()
 }
 
-// takeLost says how many bytes were lost since it was asked last.
+// takeLost returns and resets the number of lost bytes.
 func (b *backlog) takeLost() int64 {
 	b.mu.Lock()
 	defer b.mu.Unlock()

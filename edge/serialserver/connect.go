@@ -13,20 +13,20 @@ import (
 )
 
 const (
-	// MaxHosts is how many hosts an address names at most.
+	// MaxHosts is the maximum number of hosts in a connect address.
 	MaxHosts = 8
-	// DefaultRetry is the pause between two attempts to reach a host.
+	// DefaultRetry is the default delay between connection attempts.
 	DefaultRetry = time.Second
-	// DefaultWaiting and MaxWaiting are how many MiB wait for a host on disk.
+	// DefaultWaiting and MaxWaiting are the default and maximum size of a host's backlog, in MiB.
 	DefaultWaiting = 16
 	MaxWaiting     = 1 << 20
 	dialWait       = 10 * time.Second
 )
 
-// hosts get what the device sends, each by a connection of its own.
-type hosts struct {
+// connectEndpoint sends the device's output to several hosts, over one outgoing connection each.
+type connectEndpoint struct {
 	addresses []string
-	onData    bool // connect when there is something to send
+	onData    bool // connect only when there is data to send
 	retry     time.Duration
 	idle      time.Duration
 	alive     time.Duration
@@ -34,26 +34,26 @@ type hosts struct {
 	packets   serialport.Options
 }
 
-func parseConnect(at settings.Address, o *settings.SetQuery) Mode {
-	h := &hosts{
+func parseConnect(at settings.Address, o *settings.OptionReader) Endpoint {
+	h := &connectEndpoint{
 		retry: o.Duration("retry", DefaultRetry), idle: o.Duration("idle", 0),
 		alive:   o.Duration("keepalive", DefaultKeepalive),
 		waiting: int64(o.Number("waiting", DefaultWaiting, 1, MaxWaiting)) << 20,
-		packets: packets(o, 0),
+		packets: packetOptions(o, 0),
 	}
 	switch when := o.Text("when"); when {
 	case "", "start":
 	case "data":
 		h.onData = true
 	default:
-		o.Fail("when=%s: it is start or data", when)
+		o.Fail("when=%s: it must be start or data", when)
 	}
-	h.addresses = hostsOf(at.Target, o)
+	h.addresses = parseHosts(at.Target, o)
 	return h
 }
 
-// hostsOf reads host:port,host:port.
-func hostsOf(target string, o *settings.SetQuery) (all []string) {
+// parseHosts parses a comma-separated list of host:port.
+func parseHosts(target string, o *settings.OptionReader) (all []string) {
 	all = settings.Split(target)
 	if len(all) == 0 || len(all) > MaxHosts {
 		o.Fail("%d hosts: name 1 to %d, as host:4001,other:4001", len(all), MaxHosts)
@@ -64,23 +64,23 @@ func hostsOf(target string, o *settings.SetQuery) (all []string) {
 	return all
 }
 
-func (h *hosts) run(ctx context.Context, cfg *Config) error {
+func (h *connectEndpoint) run(ctx context.Context, cfg *Config) error {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	ended := make(chan error, len(h.addresses))
 	for _, address := range h.addresses {
-		go func() { ended <- h.host(ctx, cfg, address) }()
+		go func() { ended <- h.serveHost(ctx, cfg, address) }()
 	}
 	var err error
 	for range h.addresses {
 		err = errors.Join(err, <-ended)
-		stop() // all begin anew together
+		stop() // restart all hosts together
 	}
 	return err
 }
 
-// host sends to one host until ctx ends.
-func (h *hosts) host(ctx context.Context, cfg *Config, address string) error {
+// serveHost sends to one host, reconnecting as needed, until ctx is done.
+func (h *connectEndpoint) serveHost(ctx context.Context, cfg *Config, address string) error {
 	waiting, err := openBacklog(cfg.Dir, cfg.Name+"-"+address, h.waiting)
 	if err != nil {
 		return err
@@ -96,15 +96,15 @@ func (h *hosts) host(ctx context.Context, cfg *Config, address string) error {
 		for {
 			p, err := client.Next(ctx)
 			if err != nil {
-				cancel(err) // such as that the disk was too slow
+				cancel(err) // for example, disconnected because the disk was too slow
 				return
 			}
 			if err := waiting.add(p.Data); err != nil {
-				cfg.Log("keeping bytes for %s: %v", address, err)
+				cfg.Log("buffering data for %s: %v", address, err)
 			}
 		}
 	})
-	said := ""
+	logged := ""
 	for ctx.Err() == nil {
 		if h.onData && !waiting.await(ctx) {
 			break
@@ -113,13 +113,14 @@ func (h *hosts) host(ctx context.Context, cfg *Config, address string) error {
 		if ctx.Err() != nil {
 			break
 		}
-		if err != nil && err.Error() != said {
-			said = err.Error()
-			cfg.Log("%v: what comes waits for %s, which is tried each %v", err, address,
+		if err != nil && err.Error() != logged {
+			logged = err.Error()
+			cfg.Log("%v: buffering data for %s and retrying every %v", err, address,
 				h.retry)
 		}
 		if n := waiting.takeLost(); n > 0 {
-			cfg.Log("%d bytes for %s are lost: %d MiB are waiting already", n, address,
+			cfg.Log("%d bytes for %s are lost: the buffer of %d MiB is full; the option waiting sets its "+
+				"size", n, address,
 				h.waiting>>20)
 		}
 		select {
@@ -130,8 +131,8 @@ func (h *hosts) host(ctx context.Context, cfg *Config, address string) error {
 	return context.Cause(ctx)
 }
 
-// connection connects to a host and talks until that ends.
-func (h *hosts) connection(
+// connection connects to a host, and exchanges data until the connection ends.
+func (h *connectEndpoint) connection(
 	ctx context.Context, cfg *Config, address string, client *serialport.Client, waiting *backlog,
 ) error {
 	dialer := net.Dialer{Timeout: dialWait, KeepAliveConfig: keepalive(h.alive)}
@@ -150,7 +151,7 @@ func (h *hosts) connection(
 		for {
 			n, err := conn.Read(buf)
 			if n > 0 {
-				_, _ = client.Write(buf[:n]) // a line that is absent logs itself
+				_, _ = client.Write(buf[:n]) // the line itself logs a disconnected port
 			}
 			if err != nil {
 				cancel(fmt.Errorf("the connection to %s ended: %w", address, err))
@@ -166,7 +167,7 @@ func (h *hosts) connection(
 		}
 		if n > 0 {
 			sent, err := conn.Write(buf[:n])
-			if err := errors.Join(err, waiting.sent(sent)); err != nil {
+			if err := errors.Join(err, waiting.consume(sent)); err != nil {
 				return err
 			}
 			continue

@@ -1,13 +1,15 @@
-// Package serialserver lets programs and machines use a serial line, in the ways that serial
-// servers have.
+// Package serialserver makes a serial line available to other programs and machines, through the
+// endpoints that serial device servers commonly offer:
 //
-//	tcp:     a server for several programs       connect: bytes go to up to 8 hosts
-//	rfc2217: the same, and they may set the port pair:    another gateway's port, as if by cable
-//	pty:     a virtual port of this machine      udp:     datagrams
-//	modbus:  Modbus TCP for devices that speak Modbus RTU
+//	tcp:      raw bytes for several clients
+//	rfc2217:  the same, and clients can configure the port
+//	pty:      a local virtual port
+//	connect:  outgoing connections to up to 8 hosts
+//	pair:     a virtual cable to another gateway's port
+//	udp:      datagrams
+//	modbus:   a bridge from Modbus TCP to Modbus RTU
 //
-//	addresses --> Parse --> modes --> Run --> clients of a line.Line
-//
-// Each mode is a file. One that fails, such as by a port that another program has, is tried again
-// and stops no other.
+// Parse turns addresses into Endpoints, and Endpoints.Run serves them as clients of a
+// serialport.Line. An endpoint that fails, for example because its TCP port is in use, is retried
+// and must never stop the others.
 package serialserver

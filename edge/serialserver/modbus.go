@@ -14,36 +14,36 @@ import (
 )
 
 const (
-	// DefaultTimeout is how long a Modbus device has to answer.
+	// DefaultTimeout is the default response timeout for a Modbus device.
 	DefaultTimeout = time.Second
-	// broadcast is the unit that all devices obey and none answers.
+	// broadcast is the unit ID that addresses all devices. None of them responds.
 	broadcast = 0
-	// maxPDU is how long a request or an answer is without its frame.
+	// maxPDU is the maximum size of a request or response without its framing.
 	maxPDU     = 253
 	mbapHeader = 7
 
-	noPath     = 0x0A // exceptions of gateways
-	noAnswer   = 0x0B
+	noPath     = 0x0A // gateway exception codes
+	noResponse = 0x0B
 	exceptions = 0x80
 )
 
-// gateway takes requests by Modbus TCP and asks devices by Modbus RTU, one after the other.
-type gateway struct {
+// modbusBridge accepts Modbus TCP requests, and forwards them one at a time as Modbus RTU.
+type modbusBridge struct {
 	server
-	units   []bool // that may be asked; nil: all
+	units   []bool // allowed unit IDs; nil allows all
 	timeout time.Duration
 }
 
-func parseModbus(at settings.Address, o *settings.SetQuery) Mode {
+func parseModbus(at settings.Address, o *settings.OptionReader) Endpoint {
 	if at.Target == "" {
 		at.Target = "502"
 	}
-	g := &gateway{timeout: o.Duration("timeout", DefaultTimeout)}
+	g := &modbusBridge{timeout: o.Duration("timeout", DefaultTimeout)}
 	g.server = server{
-		address: listenAt(at, o), kind: "modbus", talk: g.talkTo,
-		clients: o.Number("clients", DefaultClients, 1, MaxClients), kick: o.Yes("kick"),
+		address: listenAt(at, o), kind: "modbus", handle: g.handleConn,
+		clients: o.Number("clients", DefaultClients, 1, MaxClients), kick: o.Bool("kick"),
 		idle: o.Duration("idle", 0), alive: o.Duration("keepalive", DefaultKeepalive),
-		allow: o.Allowed(), packets: serialport.Options{Own: true, Quiet: serialport.AtOnce},
+		allow: o.Allowed(), packets: serialport.Options{OwnResponses: true, Quiet: serialport.Immediate},
 	}
 	units, err := settings.Units(o.Text("units"))
 	if err != nil {
@@ -58,7 +58,7 @@ func parseModbus(at settings.Address, o *settings.SetQuery) Mode {
 	return g
 }
 
-func (g *gateway) talkTo(
+func (g *modbusBridge) handleConn(
 	ctx context.Context, conn net.Conn, l *serialport.Line, c *serialport.Client,
 ) error {
 	for frame := make([]byte, mbapHeader+maxPDU); ; {
@@ -68,47 +68,48 @@ func (g *gateway) talkTo(
 			}
 			return err
 		}
-		length := int(binary.BigEndian.Uint16(frame[4:])) // of the unit and what follows
+		length := int(binary.BigEndian.Uint16(frame[4:])) // includes the unit ID
 		if binary.BigEndian.Uint16(frame[2:]) != 0 || length < 2 || length > maxPDU+1 {
-			return errors.New("what it sends is no Modbus TCP")
+			return errors.New("the client does not speak Modbus TCP")
 		}
 		request := frame[mbapHeader-1 : mbapHeader-1+length]
 		if _, err := io.ReadFull(conn, request[1:]); err != nil {
 			return err
 		}
-		answer, err := g.ask(ctx, l, c, request)
+		response, err := g.forward(ctx, l, c, request)
 		if err != nil {
 			return err
 		}
-		if answer == nil {
+		if response == nil {
 			continue
 		}
-		binary.BigEndian.PutUint16(frame[4:], uint16(len(answer)))
-		if _, err := conn.Write(append(slices.Clone(frame[:mbapHeader-1]), answer...)); err != nil {
+		binary.BigEndian.PutUint16(frame[4:], uint16(len(response)))
+		if _, err := conn.Write(append(slices.Clone(frame[:mbapHeader-1]), response...)); err != nil {
 			return err
 		}
 	}
 }
 
-// ask sends a request, a unit and what it is to do, and returns the answer in the same form.
-func (g *gateway) ask(
+// forward sends a request, which consists of a unit ID and a PDU, and returns the response in the
+// same form. It returns nil for a broadcast.
+func (g *modbusBridge) forward(
 	ctx context.Context, l *serialport.Line, c *serialport.Client, request []byte,
 ) ([]byte, error) {
 	unit, function := request[0], request[1]
 	if g.units != nil && !g.units[unit] {
 		return []byte{unit, function | exceptions, noPath}, nil
 	}
-	if err := drop(ctx, c); err != nil {
+	if err := discardStale(ctx, c); err != nil {
 		return nil, err
 	}
 	_, err := c.Write(binary.LittleEndian.AppendUint16(slices.Clone(request), crc(request)))
-	if errors.Is(err, serialport.ErrAbsent) || errors.Is(err, serialport.ErrListens) {
+	if errors.Is(err, serialport.ErrDisconnected) || errors.Is(err, serialport.ErrReadOnly) {
 		return []byte{unit, function | exceptions, noPath}, nil
 	}
 	if err != nil || unit == broadcast {
 		return nil, err
 	}
-	// The characters of the request and of the longest answer are still to come.
+	// Allow for the transmission of the request and of the longest possible response.
 	wait := g.timeout + time.Duration(len(request)+maxPDU)*l.Mode().Char()
 	waiting, cancel := context.WithTimeout(ctx, wait)
 	defer cancel()
@@ -116,28 +117,28 @@ func (g *gateway) ask(
 	for {
 		p, err := c.Next(waiting)
 		if err != nil && ctx.Err() == nil && waiting.Err() != nil {
-			return []byte{unit, function | exceptions, noAnswer}, nil
+			return []byte{unit, function | exceptions, noResponse}, nil
 		}
 		if err != nil {
 			return nil, err
 		}
 		got = append(got, p.Data...)
-		if answer := answerIn(got, unit, function); answer != nil {
+		if response := findResponse(got, unit, function); response != nil {
 			c.Release()
-			return answer, nil
+			return response, nil
 		}
 		if len(got) > 2*(maxPDU+3) {
-			got = got[len(got)-(maxPDU+3):] // noise before the answer
+			got = got[len(got)-(maxPDU+3):] // discard noise that precedes the response
 		}
 	}
 }
 
-// drop passes over what a device has sent too late.
-func drop(ctx context.Context, c *serialport.Client) error {
-	over, cancel := context.WithCancel(ctx)
+// discardStale discards buffered input, such as a late response to an earlier request.
+func discardStale(ctx context.Context, c *serialport.Client) error {
+	cancelled, cancel := context.WithCancel(ctx)
 	cancel()
 	for {
-		if _, err := c.Next(over); errors.Is(err, context.Canceled) {
+		if _, err := c.Next(cancelled); errors.Is(err, context.Canceled) {
 			return ctx.Err()
 		} else if err != nil {
 			return err
@@ -145,28 +146,29 @@ func drop(ctx context.Context, c *serialport.Client) error {
 	}
 }
 
-// answerIn finds the answer of a device behind whatever else the line has brought, such as the echo
-// of the request.
-func answerIn(got []byte, unit, function byte) []byte {
+// findResponse finds a device's response after any other bytes, such as an echo of the request, and
+// returns it without its CRC.
+func findResponse(got []byte, unit, function byte) []byte {
 	for ; len(got) >= 5; got = got[1:] {
 		if got[0] != unit || got[1]&^exceptions != function {
 			continue
 		}
-		if n := answerLength(got); n > 0 {
-			if len(got) >= n && right(got[:n]) {
+		if n := responseLength(got); n > 0 {
+			if len(got) >= n && validCRC(got[:n]) {
 				return got[:n-2]
 			}
 			continue
 		}
-		if right(got) { // a function of its maker: all there is
+		if validCRC(got) { // unknown length, as for a vendor function: use all the bytes
 			return got[:len(got)-2]
 		}
 	}
 	return nil
 }
 
-// answerLength is how long an answer is with its checksum, 0 if its function does not say.
-func answerLength(got []byte) int {
+// responseLength returns the length of a response including its CRC, or 0 if the function code does
+// not determine it.
+func responseLength(got []byte) int {
 	switch function := got[1]; {
 	case function&exceptions != 0:
 		return 5
@@ -182,12 +184,12 @@ func answerLength(got []byte) int {
 	return 0
 }
 
-func right(frame []byte) bool {
+func validCRC(frame []byte) bool {
 	n := len(frame) - 2
 	return binary.LittleEndian.Uint16(frame[n:]) == crc(frame[:n])
 }
 
-// crc is the checksum of Modbus RTU.
+// crc computes the CRC-16 of Modbus RTU.
 func crc(data []byte) uint16 {
 	sum := uint16(0xFFFF)
 	for _, b := range data {

@@ -16,14 +16,14 @@ import (
 	"weir/edge/serialport/porttest"
 )
 
-// meter is a Modbus RTU device with unit 7, whose register n has the value 100+n. It knows
-// functions 3 and 6 and registers 0 to 99, and begins each answer with some noise.
+// meter simulates a Modbus RTU device with unit ID 7, in which register n has the value 100+n. It
+// supports functions 3 and 6 and registers 0 to 99, and precedes each response with noise.
 func meter(device porttest.Device) {
 	for request := make([]byte, 8); ; {
 		if _, err := io.ReadFull(device, request); err != nil {
 			return
 		}
-		if !right(request) || request[0] != 7 {
+		if !validCRC(request) || request[0] != 7 {
 			continue
 		}
 		answer := []byte{7, 3, 2, 0, 100 + request[3]}
@@ -54,7 +54,7 @@ func modbusClient(t *testing.T, url string) *modbus.ModbusClient {
 	return c
 }
 
-// TestModbus has four programs ask a device at once.
+// TestModbus has four clients query a device concurrently.
 func TestModbus(t *testing.T) {
 	t.Parallel()
 	port, open := fake(serialport.Mode{Speed: 115_200, Bits: 8, Parity: serialport.Even, Stop: 1})
@@ -64,7 +64,7 @@ func TestModbus(t *testing.T) {
 	var asking sync.WaitGroup
 	for program := range uint16(4) {
 		url := "tcp://" + r.at["modbus"]
-		if program == 3 { // it speaks Modbus RTU itself, and shares the line
+		if program == 3 { // this client shares the line and speaks Modbus RTU directly
 			url = "rtuovertcp://" + r.at["tcp"]
 		}
 		c := modbusClient(t, url)
@@ -98,14 +98,14 @@ func TestModbus(t *testing.T) {
 	}
 }
 
-// TestChecksum is the example of the Modbus specification over serial lines.
+// TestChecksum checks the example in the specification of Modbus over serial lines.
 func TestChecksum(t *testing.T) {
 	if got := crc([]byte{0x02, 0x07}); got != 0x1241 {
 		t.Errorf("%#x", got)
 	}
 }
 
-// TestNoModbus ends connections that speak something else.
+// TestNoModbus checks that connections that speak another protocol are closed.
 func TestNoModbus(t *testing.T) {
 	t.Parallel()
 	_, open := fake(serialport.DefaultMode)
@@ -118,8 +118,8 @@ func TestNoModbus(t *testing.T) {
 	}
 }
 
-// TestAnswerIn finds answers of unit 7 to function 3, whatever the line brings before.
-func TestAnswerIn(t *testing.T) {
+// TestFindResponse finds responses of unit 7 to function 3, whatever bytes precede them.
+func TestFindResponse(t *testing.T) {
 	framed := func(b ...byte) []byte { return binary.LittleEndian.AppendUint16(b, crc(b)) }
 	answer, request := framed(7, 3, 2, 0, 9), framed(7, 3, 0, 1, 0, 1)
 	for _, c := range []struct {
@@ -135,7 +135,7 @@ func TestAnswerIn(t *testing.T) {
 		{"of another unit", framed(8, 3, 2, 0, 9), nil},
 		{"damaged", append([]byte{7, 3, 2, 0, 8}, answer[5:]...), nil},
 	} {
-		if got := answerIn(c.got, 7, 3); !bytes.Equal(got, c.want) {
+		if got := findResponse(c.got, 7, 3); !bytes.Equal(got, c.want) {
 			t.Errorf("%s: %x, want %x", c.name, got, c.want)
 		}
 	}

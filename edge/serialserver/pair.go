@@ -11,17 +11,19 @@ import (
 )
 
 const (
-	// look is how often the control lines at both ends are looked at, which no driver tells of by
-	// itself.
-	look = 100 * time.Millisecond
-	// breakTime is how long a break lasts that is passed on.
+	// pollInterval is how often the control lines at both ends are polled. Drivers do not report
+	// changes to them.
+	pollInterval = 100 * time.Millisecond
+	// breakTime is the duration of a forwarded break.
 	breakTime = 250 * time.Millisecond
 )
 
-// pair connects a line with that of another gateway, as if there were a cable between the devices.
+// pair connects the line to that of another gateway, as if a cable joined the two devices.
 type pair struct{ address string }
 
-func parsePair(at settings.Address, o *settings.SetQuery) Mode { return &pair{o.Host(at.Target)} }
+func parsePair(at settings.Address, o *settings.OptionReader) Endpoint {
+	return &pair{o.Host(at.Target)}
+}
 
 func (p *pair) run(ctx context.Context, cfg *Config) error {
 	far, err := rfc2217.Dial(ctx, p.address)
@@ -52,7 +54,7 @@ func (p *pair) run(ctx context.Context, cfg *Config) error {
 		for {
 			n, err := far.Read(buf)
 			if n > 0 {
-				err = errors.Join(err, rfc2217.Tolerable(client.Write(buf[:n])))
+				err = errors.Join(err, rfc2217.FatalWriteError(client.Write(buf[:n])))
 			}
 			if err != nil {
 				cancel(err)
@@ -60,40 +62,40 @@ func (p *pair) run(ctx context.Context, cfg *Config) error {
 			}
 		}
 	}()
-	cancel(p.follow(ctx, cfg.Line, client, far))
+	cancel(p.mirrorControls(ctx, cfg.Line, client, far))
 	return context.Cause(ctx)
 }
 
-// end is one end of the cable.
-type end struct {
+// cableEnd is one end of the virtual cable.
+type cableEnd struct {
 	inputs func() (serialport.Inputs, error)
 	errors func() (serialport.Errors, error)
 	set    func(serialport.Signal, bool) error
 
-	in     serialport.Inputs
-	passed bool // the other end has them
-	breaks int
+	in        serialport.Inputs
+	forwarded bool // in has been forwarded to the other end
+	breaks    int
 }
 
-// follow sets at each end what the device at the other sets: DTR is seen as DSR and RTS as CTS. A
-// speed that a program has changed here holds there too.
-func (p *pair) follow(
+// mirrorControls forwards the control lines of each device to the other, where DTR appears as DSR
+// and RTS as CTS. It also applies local mode changes to the remote port.
+func (p *pair) mirrorControls(
 	ctx context.Context, l *serialport.Line, c *serialport.Client, far serialport.Port,
 ) error {
-	near := end{inputs: l.Inputs, errors: l.Errors, set: c.Set}
-	other := end{inputs: far.Inputs, errors: far.Errors, set: far.Set}
+	near := cableEnd{inputs: l.Inputs, errors: l.Errors, set: c.Set}
+	other := cableEnd{inputs: far.Inputs, errors: far.Errors, set: far.Set}
 	mode, opened := l.Mode(), l.Opened()
-	for _, e := range []*end{&near, &other} {
-		count, _ := e.errors() // a port without counters passes no breaks on
+	for _, e := range []*cableEnd{&near, &other} {
+		count, _ := e.errors() // a port without counters forwards no breaks
 		e.breaks = count.Breaks
 	}
-	tick := time.NewTicker(look)
+	tick := time.NewTicker(pollInterval)
 	defer tick.Stop()
 	for {
-		if now := l.Opened(); now != opened { // a port that was opened anew knows nothing
-			opened, other.passed = now, false
+		if now := l.Opened(); now != opened { // a reopened port has lost its control line state
+			opened, other.forwarded = now, false
 		}
-		if err := errors.Join(near.pass(&other), other.pass(&near)); err != nil {
+		if err := errors.Join(near.forward(&other), other.forward(&near)); err != nil {
 			return err
 		}
 		if now := l.Mode(); now != mode {
@@ -110,15 +112,15 @@ func (p *pair) follow(
 	}
 }
 
-// pass sets at the other end what has changed at this one.
-func (e *end) pass(to *end) error {
+// forward applies this end's changes to the other end.
+func (e *cableEnd) forward(to *cableEnd) error {
 	in, err := e.inputs()
 	if err != nil {
-		return lasting(err)
+		return fatalPairError(err)
 	}
-	if !e.passed || in != e.in {
+	if !e.forwarded || in != e.in {
 		err = errors.Join(to.set(serialport.DTR, in.DSR), to.set(serialport.RTS, in.CTS))
-		e.in, e.passed = in, err == nil || errors.Is(err, errors.ErrUnsupported)
+		e.in, e.forwarded = in, err == nil || errors.Is(err, errors.ErrUnsupported)
 	}
 	if count, failed := e.errors(); failed == nil && count.Breaks > e.breaks {
 		e.breaks = count.Breaks
@@ -126,17 +128,17 @@ func (e *end) pass(to *end) error {
 		time.Sleep(breakTime)
 		err = errors.Join(err, to.set(serialport.Break, false))
 	}
-	return lasting(err)
+	return fatalPairError(err)
 }
 
-// lasting is an error that ends a pair: none if a port has no such lines, is away or may not be
-// set.
-func lasting(err error) error {
-	for _, passing := range []error{
-		errors.ErrUnsupported, serialport.ErrAbsent,
-		serialport.ErrListens,
+// fatalPairError returns err unless it only means that a port lacks control lines, is disconnected
+// or is read-only.
+func fatalPairError(err error) error {
+	for _, tolerated := range []error{
+		errors.ErrUnsupported, serialport.ErrDisconnected,
+		serialport.ErrReadOnly,
 	} {
-		if errors.Is(err, passing) {
+		if errors.Is(err, tolerated) {
 			return nil
 		}
 	}

@@ -17,7 +17,7 @@ import (
 	"weir/edge/serialport"
 )
 
-// program is a peer that is installed, see scripts/peers.
+// program returns the path of a third-party program that scripts/peers installs.
 func program(t *testing.T, name string) string {
 	t.Helper()
 	path, err := exec.LookPath(name)
@@ -27,7 +27,7 @@ func program(t *testing.T, name string) string {
 	return path
 }
 
-// pyserial runs a script of testdata.
+// pyserial runs a Python script from testdata.
 func pyserial(t *testing.T, script string, args ...string) {
 	t.Helper()
 	for _, python := range []string{"python3", "/usr/bin/python3"} {
@@ -45,7 +45,7 @@ func pyserial(t *testing.T, script string, args ...string) {
 	t.Skip("pyserial is not installed")
 }
 
-// echo answers with what it gets.
+// echo writes back everything that it reads.
 func echo(device io.ReadWriter) {
 	for buf := make([]byte, 4096); ; {
 		n, err := device.Read(buf)
@@ -56,7 +56,7 @@ func echo(device io.ReadWriter) {
 	}
 }
 
-// background runs a peer until the test ends.
+// background runs a program until stop is called or the test ends.
 func background(t *testing.T, name string, args ...string) (stop func()) {
 	t.Helper()
 	cmd := exec.Command(name, args...)
@@ -82,7 +82,7 @@ func background(t *testing.T, name string, args ...string) (stop func()) {
 	return stop
 }
 
-// freePort is one that nobody has now.
+// freePort returns a port that is currently unused.
 func freePort(t *testing.T, network string) string {
 	t.Helper()
 	if network == "udp" {
@@ -156,7 +156,7 @@ func TestGensiot(t *testing.T) {
 	_ = cmd.Wait()
 }
 
-// startSer2net has it connect what its accepter takes.
+// startSer2net runs ser2net with the given accepter and connector.
 func startSer2net(t *testing.T, program, accepter, connector string) {
 	t.Helper()
 	config := fmt.Sprintf("connection: &c\n  accepter: %s\n  connector: %s\n", accepter, connector)
@@ -167,10 +167,10 @@ func startSer2net(t *testing.T, program, accepter, connector string) {
 	background(t, program, "-n", "-c", file)
 }
 
-// gensio is how gensio writes an address.
+// gensio converts host:port to gensio's address syntax.
 func gensio(at string) string { return "tcp," + strings.Replace(at, ":", ",", 1) }
 
-// TestSer2netClient has ser2net use a port that we serve.
+// TestSer2netClient connects ser2net to a port that this package serves.
 func TestSer2netClient(t *testing.T) {
 	t.Parallel()
 	ser2net := program(t, "ser2net")
@@ -223,7 +223,8 @@ func TestSer2net(t *testing.T) {
 	same(t, "the client", far, all)
 }
 
-// TestConnect has a socat listen, end, and listen again: it gets all, also what came meanwhile.
+// TestConnect restarts a listening socat, and checks that it also receives the data sent while it
+// was down.
 func TestConnect(t *testing.T) {
 	t.Parallel()
 	socat := program(t, "socat")
@@ -239,7 +240,7 @@ func TestConnect(t *testing.T) {
 	want := ""
 	for i, text := range []string{"first ", "second ", "third "} {
 		want += text
-		device.Write([]byte(text)) // nobody listens yet
+		device.Write([]byte(text)) // the host is not listening yet
 		file := filepath.Join(dir, fmt.Sprint(i))
 		stop := background(t, socat, "-u", "TCP-LISTEN:"+number+",bind=127.0.0.1,reuseaddr",
 			"CREATE:"+file)
@@ -252,8 +253,9 @@ func TestConnect(t *testing.T) {
 	}
 }
 
-// TestWaitingSurvives ends a gateway while a host is away: the next one sends what was left.
-func TestWaitingSurvives(t *testing.T) {
+// TestBacklogSurvivesRestart stops a gateway while a host is unreachable, and checks that the next
+// run sends the backlog.
+func TestBacklogSurvivesRestart(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	b, err := openBacklog(dir, "scale-host:4001", 10)
@@ -272,7 +274,7 @@ func TestWaitingSurvives(t *testing.T) {
 		want string
 	}{{0, "0123456789"}, {4, "456789"}, {6, ""}} {
 		if c.sent > 0 {
-			if err := b.sent(c.sent); err != nil {
+			if err := b.consume(c.sent); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -290,8 +292,8 @@ func TestWaitingSurvives(t *testing.T) {
 	}
 }
 
-// TestWaitingStaysSmall has a host that never gets all: the file does not grow.
-func TestWaitingStaysSmall(t *testing.T) {
+// TestBacklogStaysSmall checks that the file does not grow when a host never catches up.
+func TestBacklogStaysSmall(t *testing.T) {
 	t.Parallel()
 	b, err := openBacklog("", "", 10)
 	if err != nil {
@@ -308,7 +310,7 @@ func TestWaitingStaysSmall(t *testing.T) {
 			continue
 		}
 		n, err := b.peek(buf)
-		if got += string(buf[:n]); err != nil || b.sent(n) != nil {
+		if got += string(buf[:n]); err != nil || b.consume(n) != nil {
 			t.Fatal(err)
 		}
 		if info, err := b.file.Stat(); err != nil || info.Size() > backlogHead+2*10+3 {
@@ -326,7 +328,7 @@ func canceled() context.Context {
 	return ctx
 }
 
-// TestUDP has socat send a request, and get the answer.
+// TestUDP sends a request with socat and checks the response.
 func TestUDP(t *testing.T) {
 	t.Parallel()
 	socat := program(t, "socat")
@@ -353,7 +355,7 @@ func TestUDP(t *testing.T) {
 	}
 }
 
-// TestVirtualPort has programs use a virtual port, one after the other.
+// TestVirtualPort has several programs use a virtual port in succession.
 func TestVirtualPort(t *testing.T) {
 	t.Parallel()
 	port, open := fake(serialport.DefaultMode)

@@ -7,26 +7,26 @@ import (
 	"weir/edge/settings"
 )
 
-// terminal is a virtual port. Its name is a link that stays where it is.
+// terminal is a virtual port: a pseudo-terminal behind a symbolic link with a stable path.
 type terminal struct {
 	link string
-	mode uint32 // who may use it
+	mode uint32 // file permissions
 }
 
-// DefaultPermissions let the owner and the group use a virtual port.
+// DefaultPermissions allows the owner and the group to use a virtual port.
 const DefaultPermissions = "660"
 
-func parsePTY(at settings.Address, o *settings.SetQuery) Mode {
+func parsePTY(at settings.Address, o *settings.OptionReader) Endpoint {
 	text := o.Text("mode")
 	if text == "" {
 		text = DefaultPermissions
 	}
 	mode, err := strconv.ParseUint(text, 8, 9)
 	if err != nil {
-		o.Fail("mode=%s: it is who may read and write, such as 660 or 666", text)
+		o.Fail("mode=%s: it must be octal file permissions, such as 660 or 666", text)
 	}
 	if !filepath.IsAbs(at.Target) {
-		o.Fail("%q: a virtual port needs its whole name, such as /run/weir/scale1", at.Target)
+		o.Fail("%q: a virtual port needs an absolute path, such as /run/weir/scale1", at.Target)
 	}
 	return &terminal{link: at.Target, mode: uint32(mode)}
 }

@@ -17,8 +17,9 @@ import (
 	"weir/edge/serialport"
 )
 
-// run makes the port and serves one program after the other. The kernel tells when one opens it, so
-// what a device says meanwhile does not wait in it, and the line is as it was when one has closed.
+// run creates the pseudo-terminal and serves one program at a time. It uses inotify to join the
+// line only while a program has the port open. Device output therefore does not accumulate in
+// between, and the line's settings are restored when the program closes the port.
 func (t *terminal) run(ctx context.Context, cfg *Config) error {
 	master, slave, err := pty.Open()
 	if err != nil {
@@ -46,11 +47,11 @@ func (t *terminal) run(ctx context.Context, cfg *Config) error {
 	defer context.AfterFunc(ctx, func() { master.Close(); opened.Close() })()
 	for events := make([]byte, 4096); ; {
 		if isOpen(master) {
-			err := t.program(ctx, cfg, master)
-			if !errors.Is(err, unix.EIO) { // that is: the program has closed it
+			err := t.serveProgram(ctx, cfg, master)
+			if !errors.Is(err, unix.EIO) { // EIO means that the program closed the port
 				return err
 			}
-			if err := t.tidy(name, cfg.Line.Mode()); err != nil {
+			if err := t.reset(name, cfg.Line.Mode()); err != nil {
 				return err
 			}
 		}
@@ -60,7 +61,7 @@ func (t *terminal) run(ctx context.Context, cfg *Config) error {
 	}
 }
 
-// isOpen says whether a program has the port open.
+// isOpen reports whether a program has the slave side open.
 func isOpen(master *os.File) bool {
 	var hungUp bool
 	err := control(master, func(fd int) error {
@@ -72,8 +73,8 @@ func isOpen(master *os.File) bool {
 	return err == nil && !hungUp
 }
 
-// tidy drops what a program has not read and set, before the next one comes.
-func (t *terminal) tidy(name string, m serialport.Mode) error {
+// reset discards the unread data and settings that the previous program left.
+func (t *terminal) reset(name string, m serialport.Mode) error {
 	slave, err := os.OpenFile(name, unix.O_RDWR|unix.O_NOCTTY|unix.O_NONBLOCK, 0)
 	if err != nil {
 		return err
@@ -83,8 +84,8 @@ func (t *terminal) tidy(name string, m serialport.Mode) error {
 	return errors.Join(control(slave, flush), prepare(slave, m))
 }
 
-// program serves the program that has the port open, until it closes it.
-func (t *terminal) program(ctx context.Context, cfg *Config, master *os.File) error {
+// serveProgram serves the program that has the port open, until it closes the port.
+func (t *terminal) serveProgram(ctx context.Context, cfg *Config, master *os.File) error {
 	client := cfg.Line.Join("pty "+t.link, serialport.Options{})
 	var writing, watching sync.WaitGroup
 	writing.Go(func() {
@@ -119,7 +120,7 @@ func (t *terminal) program(ctx context.Context, cfg *Config, master *os.File) er
 	return err
 }
 
-// read hands on what a program sends and sets.
+// read forwards the program's data and settings to the line.
 func (t *terminal) read(cfg *Config, client *serialport.Client, master *os.File) error {
 	for buf := make([]byte, 4096); ; {
 		n, err := master.Read(buf)
@@ -127,9 +128,9 @@ func (t *terminal) read(cfg *Config, client *serialport.Client, master *os.File)
 		case err != nil:
 			return err
 		case n > 0 && buf[0]&unix.TIOCPKT_IOCTL != 0:
-			err = t.follow(cfg, client, master)
+			err = t.applySpeed(cfg, client, master)
 		case n > 1 && buf[0] == unix.TIOCPKT_DATA:
-			err = rfc2217.Tolerable(client.Write(buf[1:n]))
+			err = rfc2217.FatalWriteError(client.Write(buf[1:n]))
 		}
 		if err != nil {
 			return err
@@ -137,9 +138,9 @@ func (t *terminal) read(cfg *Config, client *serialport.Client, master *os.File)
 	}
 }
 
-// follow sets the line to the speed that the program has set. The other settings do not arrive:
-// Linux holds virtual ports at 8 bits without parity.
-func (t *terminal) follow(cfg *Config, client *serialport.Client, master *os.File) error {
+// applySpeed sets the line to the speed that the program has chosen. Other settings cannot be
+// forwarded, because Linux fixes pseudo-terminals at 8 bits without parity.
+func (t *terminal) applySpeed(cfg *Config, client *serialport.Client, master *os.File) error {
 	mode := cfg.Line.Mode()
 	err := control(master, func(fd int) error {
 		settings, err := unix.IoctlGetTermios(fd, unix.TCGETS2)
@@ -167,7 +168,8 @@ func control(f *os.File, do func(fd int) error) error {
 	return errors.Join(err, failed)
 }
 
-// prepare makes a terminal a line for bytes, and has the kernel tell of changes to its settings.
+// prepare puts a terminal in raw mode, and sets EXTPROC so that the kernel reports changes to its
+// settings.
 func prepare(slave *os.File, m serialport.Mode) error {
 	return control(slave, func(fd int) error {
 		t, err := unix.IoctlGetTermios(fd, unix.TCGETS2)
@@ -182,7 +184,7 @@ func prepare(slave *os.File, m serialport.Mode) error {
 	})
 }
 
-// watchOpen gives something to read when a file is opened.
+// watchOpen returns an inotify descriptor that becomes readable when the named file is opened.
 func watchOpen(name string) (*os.File, error) {
 	fd, err := unix.InotifyInit1(unix.IN_CLOEXEC | unix.IN_NONBLOCK)
 	if err != nil {
@@ -196,19 +198,20 @@ func watchOpen(name string) (*os.File, error) {
 	return f, nil
 }
 
-// replaceLink makes link name a port. It replaces an older link, and nothing else.
+// replaceLink atomically points link at name. It replaces only an existing symbolic link, never
+// another kind of file.
 func replaceLink(name, link string) error {
 	info, err := os.Lstat(link)
 	if err == nil && info.Mode()&fs.ModeSymlink == 0 {
-		return fmt.Errorf("%s is there already, and is no link to a virtual port", link)
+		return fmt.Errorf("%s already exists and is not a link to a virtual port", link)
 	}
 	if err := os.MkdirAll(filepath.Dir(link), 0o755); err != nil {
 		return err
 	}
-	made := link + ".new"
-	_ = os.Remove(made) // an earlier run may have ended here
-	if err := os.Symlink(name, made); err != nil {
+	tmp := link + ".new"
+	_ = os.Remove(tmp) // may be left over from a crash
+	if err := os.Symlink(name, tmp); err != nil {
 		return err
 	}
-	return os.Rename(made, link)
+	return os.Rename(tmp, link)
 }

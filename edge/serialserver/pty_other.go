@@ -8,5 +8,5 @@ import (
 )
 
 func (t *terminal) run(context.Context, *Config) error {
-	return errors.New("virtual ports are made on Linux only: serve rfc2217 here")
+	return errors.New("virtual ports are supported only on Linux: serve rfc2217 instead")
 }

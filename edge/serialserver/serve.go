@@ -12,14 +12,14 @@ import (
 	"weir/internal/backoff"
 )
 
-// Config is what modes serve.
+// Config holds the line that endpoints serve, and their environment.
 type Config struct {
 	Line *serialport.Line
-	Name string // of the source
-	Dir  string // keeps what waits for hosts when the gateway ends; empty: it is lost
+	Name string // name of the source
+	Dir  string // stores backlogs across restarts; if empty, they are lost
 	Log  func(format string, args ...any)
 
-	listening func(kind string, at net.Addr) // of tests, which take any port
+	listening func(kind string, at net.Addr) // hook for tests that listen on port 0
 }
 
 func (c *Config) listens(kind string, at net.Addr) {
@@ -28,21 +28,21 @@ func (c *Config) listens(kind string, at net.Addr) {
 	}
 }
 
-// Mode is a way to use a line.
-type Mode interface {
-	// run serves until ctx ends or something fails.
+// Endpoint is one way of accessing a line.
+type Endpoint interface {
+	// run serves until ctx is done or an error occurs.
 	run(ctx context.Context, cfg *Config) error
 }
 
-// Modes are what an address list asks for.
-type Modes []addressed
+// Endpoints is a parsed list of serve addresses.
+type Endpoints []namedEndpoint
 
-type addressed struct {
-	Mode
+type namedEndpoint struct {
+	Endpoint
 	address string
 }
 
-var kinds = map[string]func(at settings.Address, o *settings.SetQuery) Mode{
+var kinds = map[string]func(at settings.Address, o *settings.OptionReader) Endpoint{
 	"tcp":     parseTCP,
 	"rfc2217": parseRFC2217,
 	"pty":     parsePTY,
@@ -52,9 +52,9 @@ var kinds = map[string]func(at settings.Address, o *settings.SetQuery) Mode{
 	"modbus":  parseModbus,
 }
 
-// Parse reads the addresses of Source.Serve. It opens nothing.
-func Parse(addresses []string) (Modes, error) {
-	var all Modes
+// Parse parses the addresses in a source's serve setting. It opens nothing.
+func Parse(addresses []string) (Endpoints, error) {
+	var all Endpoints
 	for _, text := range addresses {
 		at, err := settings.Parse(text)
 		if err != nil {
@@ -65,49 +65,49 @@ func Parse(addresses []string) (Modes, error) {
 			return nil, fmt.Errorf("serve %q: a line is served by tcp, rfc2217, pty, udp, connect, pair "+
 				"or modbus", text)
 		}
-		o := settings.QueryOf(at)
-		mode := parse(at, o)
+		o := settings.NewOptionReader(at)
+		endpoint := parse(at, o)
 		if err := o.End(); err != nil {
 			return nil, fmt.Errorf("serve %q: %w", text, err)
 		}
-		all = append(all, addressed{mode, text})
+		all = append(all, namedEndpoint{endpoint, text})
 	}
 	return all, nil
 }
 
-// steady is how long a mode has to run before it is tried again at once.
-const steady = 10 * time.Second
+// stableAfter is how long an endpoint must run for its backoff to be reset.
+const stableAfter = 10 * time.Second
 
-// Run serves until ctx ends.
-func (m Modes) Run(ctx context.Context, cfg Config) {
+// Run serves all endpoints until ctx is done, and restarts those that fail.
+func (m Endpoints) Run(ctx context.Context, cfg Config) {
 	var running sync.WaitGroup
-	for _, mode := range m {
+	for _, endpoint := range m {
 		running.Go(func() {
 			wait, last := backoff.New(), ""
 			for ctx.Err() == nil {
 				began := time.Now()
-				err := mode.run(ctx, &cfg)
+				err := endpoint.run(ctx, &cfg)
 				if ctx.Err() != nil {
 					return
 				}
-				if time.Since(began) > steady {
+				if time.Since(began) > stableAfter {
 					wait.Reset()
 					last = ""
 				}
 				if err != nil && err.Error() != last {
 					last = err.Error()
-					cfg.Log("%s: %v: trying again", mode.address, err)
+					cfg.Log("%s: %v: trying again", endpoint.address, err)
 				}
-				_ = wait.Wait(ctx) // the loop sees that it has ended
+				_ = wait.Wait(ctx) // the loop condition handles cancellation
 			}
 		})
 	}
 	running.Wait()
 }
 
-// listenAt is an address to listen at: this machine alone unless it says otherwise, because serial
-// lines know no passwords.
-func listenAt(at settings.Address, o *settings.SetQuery) string {
+// listenAt returns the address to listen on. It defaults to loopback, because a serial line has no
+// authentication.
+func listenAt(at settings.Address, o *settings.OptionReader) string {
 	address, err := at.Listen()
 	if err != nil {
 		o.Fail("%w", err)
@@ -115,25 +115,25 @@ func listenAt(at settings.Address, o *settings.SetQuery) string {
 	return address
 }
 
-// packets are the options by which a client gets what the device sends.
-func packets(o *settings.SetQuery, most int) (p serialport.Options) {
-	p.Most = o.Number("size", most, 1, serialport.MaxPacket)
+// packetOptions parses the options that divide the device's output into packets.
+func packetOptions(o *settings.OptionReader, defaultSize int) (p serialport.Options) {
+	p.MaxSize = o.Number("size", defaultSize, 1, serialport.MaxPacket)
 	if text := o.Text("gap"); text == "0" {
-		p.Quiet = serialport.AtOnce
+		p.Quiet = serialport.Immediate
 	} else {
 		p.Quiet = o.Duration("gap", 0)
 	}
 	if end := o.Text("end"); len(end) > 1 {
-		o.Fail("end=%q: it is one character, such as %%0D", end)
+		o.Fail("end=%q: it must be one character, such as %%0D", end)
 	} else if end != "" {
 		p.End, p.HasEnd = end[0], true
 	}
 	switch answers := o.Text("answers"); answers {
 	case "", "all":
 	case "own":
-		p.Own = true
+		p.OwnResponses = true
 	default:
-		o.Fail("answers=%s: it is all or own", answers)
+		o.Fail("answers=%s: it must be all or own", answers)
 	}
 	return p
 }

@@ -21,11 +21,11 @@ import (
 	"weir/edge/serialport/porttest"
 )
 
-// rig is a line that is served, and where.
+// rig is a served line and the addresses of its endpoints.
 type rig struct {
 	t    *testing.T
 	line *serialport.Line
-	at   map[string]string // by kind
+	at   map[string]string // listening address by endpoint kind
 	logs *logs
 }
 
@@ -40,7 +40,7 @@ func (l *logs) has(text string) bool {
 	return strings.Contains(l.text.String(), text)
 }
 
-// run serves a line at the addresses, and waits until they are open.
+// run serves a line at the given addresses, and waits until they are listening.
 func run(t *testing.T, cfg serialport.Config, addresses ...string) *rig {
 	t.Helper()
 	modes, err := Parse(addresses)
@@ -114,7 +114,7 @@ func (r *rig) dial(kind string) net.Conn {
 	return conn
 }
 
-// virtualPort is a port that has no pace: device is what is at its other end.
+// virtualPort creates a pseudo-terminal, which no baud rate limits. device is its master side.
 func virtualPort(t *testing.T) (device *os.File, name string) {
 	t.Helper()
 	device, slave, err := pty.Open()
@@ -122,14 +122,14 @@ func virtualPort(t *testing.T) (device *os.File, name string) {
 		t.Skip("no virtual ports here: ", err)
 	}
 	t.Cleanup(func() { device.Close(); slave.Close() })
-	_ = device.SetDeadline(time.Now().Add(time.Minute)) // a test that waits for what is lost fails
+	_ = device.SetDeadline(time.Now().Add(time.Minute)) // fail instead of hanging if data is lost
 	return device, slave.Name()
 }
 
-// opener is line.Config.Open.
+// opener is the type of serialport.Config.Open.
 type opener = func(context.Context, serialport.Mode) (serialport.Port, error)
 
-// cable is a virtual port that a line can open.
+// cable creates a virtual port and the function with which a line opens it.
 func cable(t *testing.T) (device *os.File, open opener) {
 	t.Helper()
 	device, name := virtualPort(t)
@@ -154,8 +154,8 @@ func same(t *testing.T, who string, from io.Reader, want []byte) {
 	}
 }
 
-// TestTCPThreeClients has three programs on one port, of which one never reads. All byte values
-// pass both ways, and the other two get all of 4 MB.
+// TestTCPThreeClients connects three clients, one of which never reads. All byte values must pass
+// in both directions, and the other two clients must receive all 4 MB.
 func TestTCPThreeClients(t *testing.T) {
 	t.Parallel()
 	device, open := cable(t)
@@ -177,8 +177,8 @@ func TestTCPThreeClients(t *testing.T) {
 	reading.Wait()
 }
 
-// TestRequestsWhole has two programs write 1,280 bytes at once, ten times.
-func TestRequestsWhole(t *testing.T) {
+// TestRequestsNotInterleaved has two clients write 1,280 bytes concurrently, ten times.
+func TestRequestsNotInterleaved(t *testing.T) {
 	t.Parallel()
 	device, open := cable(t)
 	m := serialport.DefaultMode
@@ -194,7 +194,7 @@ func TestRequestsWhole(t *testing.T) {
 				if _, err := conn.Write(bytes.Repeat([]byte(who), size)); err != nil {
 					t.Error(err)
 				}
-				for answer[0] = 0; answer[0] != who[0]; { // that of the other comes too
+				for answer[0] = 0; answer[0] != who[0]; { // skip the responses to the other client
 					if _, err := conn.Read(answer); err != nil {
 						t.Error(err)
 						return
@@ -221,8 +221,8 @@ func TestPair(t *testing.T) {
 	t.Parallel()
 	deviceA, openA := cable(t)
 	deviceB, openB := cable(t)
-	// Virtual ports have no pace. The slower they seem to be, the longer a line waits for clients,
-	// also on a busy machine.
+	// Virtual ports ignore the baud rate. A low nominal speed gives clients a longer grace period,
+	// which a busy machine needs.
 	slow := serialport.Mode{Speed: 300, Bits: 8, Parity: serialport.None, Stop: 1}
 	a := run(t, serialport.Config{Open: openA, Mode: slow}, "rfc2217:0")
 	b := run(t, serialport.Config{Open: openB, Mode: slow}, "pair:"+a.at["rfc2217"])
@@ -240,13 +240,13 @@ func TestPair(t *testing.T) {
 	}
 }
 
-// fake is a line with a port that has control lines.
+// fake returns a simulated port, which has control lines, and its opener.
 func fake(m serialport.Mode) (*porttest.Port, opener) {
 	port := porttest.New(m)
 	return port, func(context.Context, serialport.Mode) (serialport.Port, error) { return port, nil }
 }
 
-// TestPairControls passes DTR, RTS, breaks and a new speed from one end to the other.
+// TestPairControls checks that DTR, RTS, breaks and speed changes reach the other end.
 func TestPairControls(t *testing.T) {
 	t.Parallel()
 	portA, openA := fake(serialport.DefaultMode)
@@ -280,8 +280,9 @@ func TestPairControls(t *testing.T) {
 	})
 }
 
-// TestPlaces has as many clients as may be, one more, and a new one for the oldest.
-func TestPlaces(t *testing.T) {
+// TestClientLimit checks that a client beyond the limit is refused, or with kick replaces the
+// oldest.
+func TestClientLimit(t *testing.T) {
 	t.Parallel()
 	_, open := fake(serialport.DefaultMode)
 	r := run(t, serialport.Config{Open: open}, "tcp:0?clients=2")
@@ -306,7 +307,7 @@ func TestPlaces(t *testing.T) {
 	r.clients(1)
 }
 
-// TestHalfClosed answers a program that sends one request and no more.
+// TestHalfClosed checks that a client that half-closes after its request still gets the response.
 func TestHalfClosed(t *testing.T) {
 	t.Parallel()
 	port, open := fake(serialport.DefaultMode)
@@ -321,13 +322,13 @@ func TestHalfClosed(t *testing.T) {
 	}
 }
 
-func TestIdleAndStrangers(t *testing.T) {
+func TestIdleAndAllow(t *testing.T) {
 	t.Parallel()
 	port, open := fake(serialport.DefaultMode)
 	r := run(t, serialport.Config{Open: open}, "tcp:0?idle=1s&on_open=hi&on_close=bye")
 	conn := r.dial("tcp")
 	same(t, "the device", port.Device(), []byte("hi"))
-	for range 5 { // what the device says counts too
+	for range 5 { // device output also counts as traffic
 		time.Sleep(250 * time.Millisecond)
 		port.Device().Write([]byte("x"))
 	}
@@ -377,7 +378,7 @@ func TestParse(t *testing.T) {
 	}
 }
 
-// TestPluggedInElsewhere takes a port away and has its name stand for another one, as udev does.
+// TestPluggedInElsewhere removes a port and points its name at another one, as udev does.
 func TestPluggedInElsewhere(t *testing.T) {
 	t.Parallel()
 	link := filepath.Join(t.TempDir(), "usb-scale-if00")

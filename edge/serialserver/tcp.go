@@ -17,16 +17,18 @@ import (
 )
 
 const (
-	// DefaultClients and MaxClients are how many use an address at once.
+	// DefaultClients and MaxClients are the default and maximum number of concurrent clients of an
+	// endpoint.
 	DefaultClients = 8
 	MaxClients     = 64
-	// DefaultKeepalive is how long a silent connection is trusted: a dead one holds a place.
+	// DefaultKeepalive is the default idle time before a keepalive probe. Without probes, a dead
+	// connection would occupy a client slot.
 	DefaultKeepalive = time.Minute
-	// answered is how long a client that sends no more may wait for the last answer.
-	answered = time.Second
+	// halfCloseLinger is how long a half-closed connection stays open for the last response.
+	halfCloseLinger = time.Second
 )
 
-// server lets programs use a line by TCP.
+// server is an endpoint that accepts TCP connections.
 type server struct {
 	address string
 	clients int
@@ -37,34 +39,36 @@ type server struct {
 	packets serialport.Options
 	onOpen  []byte
 	onClose []byte
-	kind    string // as records and logs name it
-	talk    func(ctx context.Context, conn net.Conn, l *serialport.Line, c *serialport.Client) error
+	kind    string // endpoint kind, for recordings and logs
+	handle  func(ctx context.Context, conn net.Conn, l *serialport.Line, c *serialport.Client) error
 
 	mu    sync.Mutex
-	conns []*connection // the oldest first
+	conns []*connection // oldest first
 }
 
 type connection struct {
 	net.Conn
-	client  *serialport.Client
-	leaving bool // it only waits for its last answer
+	client     *serialport.Client
+	halfClosed bool // half-closed and waiting for its last response
 }
 
-func parseTCP(at settings.Address, o *settings.SetQuery) Mode {
+func parseTCP(at settings.Address, o *settings.OptionReader) Endpoint {
 	return &server{
-		address: listenAt(at, o), kind: "tcp", talk: plain,
-		clients: o.Number("clients", DefaultClients, 1, MaxClients), kick: o.Yes("kick"),
+		address: listenAt(at, o), kind: "tcp", handle: relayRaw,
+		clients: o.Number("clients", DefaultClients, 1, MaxClients), kick: o.Bool("kick"),
 		idle: o.Duration("idle", 0), alive: o.Duration("keepalive", DefaultKeepalive),
-		allow: o.Allowed(), packets: packets(o, 0),
+		allow: o.Allowed(), packets: packetOptions(o, 0),
 		onOpen: []byte(o.Text("on_open")), onClose: []byte(o.Text("on_close")),
 	}
 }
 
-func parseRFC2217(at settings.Address, o *settings.SetQuery) Mode {
+func parseRFC2217(at settings.Address, o *settings.OptionReader) Endpoint {
 	s := parseTCP(at, o).(*server)
 	s.kind = "rfc2217"
-	s.talk = func(ctx context.Context, conn net.Conn, l *serialport.Line, c *serialport.Client) error {
-		return rfc2217.ServePeer(ctx, conn, l, c)
+	s.handle = func(ctx context.Context, conn net.Conn, l *serialport.Line,
+		c *serialport.Client,
+	) error {
+		return rfc2217.Serve(ctx, conn, l, c)
 	}
 	return s
 }
@@ -76,8 +80,8 @@ func (s *server) run(ctx context.Context, cfg *Config) error {
 		return err
 	}
 	cfg.listens(s.kind, listener.Addr())
-	var talking sync.WaitGroup
-	defer talking.Wait()
+	var handlers sync.WaitGroup
+	defer handlers.Wait()
 	defer context.AfterFunc(ctx, func() { listener.Close() })()
 	defer listener.Close()
 	for {
@@ -86,18 +90,19 @@ func (s *server) run(ctx context.Context, cfg *Config) error {
 			return err
 		}
 		from := conn.RemoteAddr().String()
-		if at, err := netip.ParseAddrPort(from); err != nil || !s.allow.Has(at.Addr()) {
+		if at, err := netip.ParseAddrPort(from); err != nil || !s.allow.Allows(at.Addr()) {
 			cfg.Log("refused %s, which is not one of the allowed addresses", from)
 			conn.Close()
 			continue
 		}
-		c := s.take(cfg, conn)
+		c := s.admit(cfg, conn)
 		if c == nil {
-			cfg.Log("refused %s: %d clients are connected, as many as may be", from, s.clients)
+			cfg.Log("refused %s: %d clients are connected, the limit set by the option clients", from,
+				s.clients)
 			conn.Close()
 			continue
 		}
-		talking.Go(func() { s.connected(ctx, cfg, c) })
+		handlers.Go(func() { s.serveConn(ctx, cfg, c) })
 	}
 }
 
@@ -105,12 +110,13 @@ func keepalive(after time.Duration) net.KeepAliveConfig {
 	return net.KeepAliveConfig{Enable: after > 0, Idle: after, Interval: 10 * time.Second, Count: 3}
 }
 
-// take gives a connection a place, if there is one or the oldest has to leave.
-func (s *server) take(cfg *Config, conn net.Conn) *connection {
+// admit assigns a client slot to a connection. If all are taken, it evicts a half-closed connection
+// or, with kick, the oldest one. It returns nil if no slot is available.
+func (s *server) admit(cfg *Config, conn net.Conn) *connection {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if len(s.conns) >= s.clients {
-		i := slices.IndexFunc(s.conns, func(c *connection) bool { return c.leaving })
+		i := slices.IndexFunc(s.conns, func(c *connection) bool { return c.halfClosed })
 		if i < 0 && s.kick {
 			i = 0
 		}
@@ -127,7 +133,7 @@ func (s *server) take(cfg *Config, conn net.Conn) *connection {
 	return c
 }
 
-func (s *server) connected(ctx context.Context, cfg *Config, c *connection) {
+func (s *server) serveConn(ctx context.Context, cfg *Config, c *connection) {
 	defer func() {
 		s.mu.Lock()
 		defer s.mu.Unlock()
@@ -138,37 +144,37 @@ func (s *server) connected(ctx context.Context, cfg *Config, c *connection) {
 	stop := context.AfterFunc(ctx, c.client.Close)
 	defer stop()
 	go func() {
-		<-c.client.Done() // it has left, was cut off or has to leave
+		<-c.client.Done() // closed, too slow or evicted
 		c.Close()
 	}()
-	say := func(what []byte) {
-		if len(what) > 0 {
-			_, _ = c.client.Write(what) // a port that is absent logs itself
+	send := func(data []byte) {
+		if len(data) > 0 {
+			_, _ = c.client.Write(data) // the line itself logs a disconnected port
 		}
 	}
-	say(s.onOpen)
-	err := s.talk(ctx, &idleConn{c.Conn, s.idle}, cfg.Line, c.client)
-	if errors.Is(err, errEnded) {
+	send(s.onOpen)
+	err := s.handle(ctx, &idleConn{c.Conn, s.idle}, cfg.Line, c.client)
+	if errors.Is(err, errHalfClosed) {
 		s.mu.Lock()
-		c.leaving = true
+		c.halfClosed = true
 		s.mu.Unlock()
 		select {
-		case <-time.After(answered):
+		case <-time.After(halfCloseLinger):
 		case <-c.client.Done():
 		}
 	}
-	say(s.onClose)
+	send(s.onClose)
 	switch {
 	case errors.Is(err, os.ErrDeadlineExceeded):
 		cfg.Log("%s was idle for %v and is disconnected", c.client.Name(), s.idle)
-	case ctx.Err() == nil && err != nil && !errors.Is(err, errEnded) &&
+	case ctx.Err() == nil && err != nil && !errors.Is(err, errHalfClosed) &&
 		!errors.Is(err, net.ErrClosed) && !errors.Is(err, serialport.ErrClosed):
 		cfg.Log("%s: %v", c.client.Name(), err)
 	}
 }
 
-// plain hands bytes on as they are.
-func plain(ctx context.Context, conn net.Conn, _ *serialport.Line, c *serialport.Client) error {
+// relayRaw copies bytes unchanged in both directions.
+func relayRaw(ctx context.Context, conn net.Conn, _ *serialport.Line, c *serialport.Client) error {
 	go func() {
 		for {
 			p, err := c.Next(ctx)
@@ -176,7 +182,7 @@ func plain(ctx context.Context, conn net.Conn, _ *serialport.Line, c *serialport
 				_, err = conn.Write(p.Data)
 			}
 			if err != nil {
-				c.Close() // who reads may be waiting for the line
+				c.Close() // unblock the loop below, which may be waiting for the line
 				return
 			}
 		}
@@ -185,12 +191,12 @@ func plain(ctx context.Context, conn net.Conn, _ *serialport.Line, c *serialport
 	for {
 		n, err := conn.Read(buf)
 		if n > 0 {
-			if err := rfc2217.Tolerable(c.Write(buf[:n])); err != nil {
+			if err := rfc2217.FatalWriteError(c.Write(buf[:n])); err != nil {
 				return err
 			}
 		}
 		if errors.Is(err, io.EOF) {
-			return errEnded
+			return errHalfClosed
 		}
 		if err != nil {
 			return err
@@ -198,10 +204,10 @@ func plain(ctx context.Context, conn net.Conn, _ *serialport.Line, c *serialport
 	}
 }
 
-// idleConn ends a connection on which nothing passes for a while, in either direction.
+// idleConn fails reads once there has been no traffic in either direction for the idle time.
 type idleConn struct {
 	net.Conn
-	idle time.Duration // 0: for ever
+	idle time.Duration // 0 disables the timeout
 }
 
 func (c *idleConn) Read(p []byte) (int, error) {
@@ -220,5 +226,5 @@ func (c *idleConn) extend() {
 	}
 }
 
-// errEnded says that a program sends no more. It may still read.
-var errEnded = errors.New("the program has ended the connection")
+// errHalfClosed reports that the peer has stopped sending. It may still be reading.
+var errHalfClosed = errors.New("the program has ended the connection")

@@ -11,22 +11,23 @@ import (
 	"weir/edge/settings"
 )
 
-// DefaultDatagram is what fits an Ethernet frame.
+// DefaultDatagram is the largest UDP payload that fits in an Ethernet frame.
 const DefaultDatagram = 1472
 
-// datagrams sends each packet of the device as a datagram, and takes each datagram as a request.
-type datagrams struct {
+// udpEndpoint sends each packet from the device as a datagram, and treats each incoming datagram as
+// a request.
+type udpEndpoint struct {
 	address string
 	to      []string
-	reply   bool // also to who has sent last
+	reply   bool // also send to the most recent sender
 	allow   settings.Networks
 	packets serialport.Options
 }
 
-func parseUDP(at settings.Address, o *settings.SetQuery) Mode {
-	u := &datagrams{
-		address: listenAt(at, o), to: o.List("to"), reply: o.Yes("reply"), allow: o.Allowed(),
-		packets: packets(o, DefaultDatagram),
+func parseUDP(at settings.Address, o *settings.OptionReader) Endpoint {
+	u := &udpEndpoint{
+		address: listenAt(at, o), to: o.List("to"), reply: o.Bool("reply"), allow: o.Allowed(),
+		packets: packetOptions(o, DefaultDatagram),
 	}
 	for _, host := range u.to {
 		o.Host(host)
@@ -34,7 +35,7 @@ func parseUDP(at settings.Address, o *settings.SetQuery) Mode {
 	return u
 }
 
-func (u *datagrams) run(ctx context.Context, cfg *Config) error {
+func (u *udpEndpoint) run(ctx context.Context, cfg *Config) error {
 	var targets []netip.AddrPort
 	for _, host := range u.to {
 		at, err := net.ResolveUDPAddr("udp", host)
@@ -65,13 +66,13 @@ func (u *datagrams) run(ctx context.Context, cfg *Config) error {
 				return
 			}
 			mu.Lock()
-			asker := last
+			sender := last
 			mu.Unlock()
 			for _, at := range targets {
-				_, _ = conn.WriteToUDPAddrPort(p.Data, at) // nobody need be there
+				_, _ = conn.WriteToUDPAddrPort(p.Data, at) // the target need not be listening
 			}
-			if u.reply && asker.IsValid() {
-				_, _ = conn.WriteToUDPAddrPort(p.Data, asker)
+			if u.reply && sender.IsValid() {
+				_, _ = conn.WriteToUDPAddrPort(p.Data, sender)
 			}
 		}
 	}()
@@ -81,12 +82,12 @@ func (u *datagrams) run(ctx context.Context, cfg *Config) error {
 		if errors.Is(err, net.ErrClosed) {
 			return err
 		}
-		if err != nil || !u.allow.Has(from.Addr()) {
-			continue // a target that is not there, or a stranger
+		if err != nil || !u.allow.Allows(from.Addr()) {
+			continue // an unreachable target, or a sender that is not allowed
 		}
 		mu.Lock()
 		last = from
 		mu.Unlock()
-		_, _ = client.Write(buf[:n]) // a datagram that finds no device is lost, as others are
+		_, _ = client.Write(buf[:n]) // dropped if the port is unavailable, as UDP permits
 	}
 }

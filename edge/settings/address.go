@@ -9,15 +9,16 @@ import (
 	"strings"
 )
 
-// Address is KIND:TARGET?OPTIONS, such as serial:/dev/ttyUSB0?9600,8n1 or kafka:broker:9092/till.
+// Address is a parsed KIND:TARGET?OPTIONS, such as serial:/dev/ttyUSB0?9600,8n1 or
+// kafka:broker:9092/till.
 type Address struct {
 	Kind, Target string
-	// Options are those behind the question mark. Whoever opens the address takes those that it
-	// knows, and refuses the rest: see Only.
+	// Options holds the options after the question mark. The code that opens the address must reject
+	// those that it does not know; see Only.
 	Options url.Values
 }
 
-// Parse reads an address.
+// Parse parses an address.
 func Parse(text string) (a Address, err error) {
 	kind, rest, ok := strings.Cut(text, ":")
 	if !ok || kind == "" {
@@ -26,14 +27,14 @@ func Parse(text string) (a Address, err error) {
 	}
 	target, options, _ := strings.Cut(rest, "?")
 	a = Address{Kind: kind, Target: strings.TrimPrefix(target, "//")}
-	// A plus is one, and no space as in forms: AT+CSQ, plant/+/kwh.
+	// Unlike in HTML forms, a plus sign is literal, as in AT+CSQ or plant/+/kwh.
 	if a.Options, err = url.ParseQuery(strings.ReplaceAll(options, "+", "%2B")); err != nil {
 		return a, fmt.Errorf("options of %q: %w", text, err)
 	}
 	return a, nil
 }
 
-// Only refuses all options but those.
+// Only returns an error if the address has an option that is not in known.
 func (a *Address) Only(known ...string) error {
 	for name := range a.Options {
 		if slices.Contains(known, name) {
@@ -47,8 +48,8 @@ func (a *Address) Only(known ...string) error {
 	return nil
 }
 
-// Listen is the target as an address to listen at. Without a host it is this machine alone: to
-// others a port has to be opened by name, as 0.0.0.0:4001.
+// Listen returns the target as an address to listen on. The host defaults to loopback, so that a
+// port is exposed to other machines only explicitly, as in 0.0.0.0:4001.
 func (a *Address) Listen() (string, error) {
 	host, port, err := net.SplitHostPort(a.Target)
 	if err != nil {

@@ -1,7 +1,9 @@
-// Package settings reads what a gateway does: a TOML file, or one line of a command.
+// Package settings parses the configuration of a gateway, from a TOML file or a command line.
 //
-//	edge.toml            --> Read  --> Settings: networks, sources, sinks
-//	serial:/dev/ttyS0?.. --> Parse --> Address: kind, target, options
+// Read parses edge.toml into Settings, which describe networks, sources and sinks. Parse splits an
+// address such as serial:/dev/ttyS0?9600,8n1 into its kind, target and options, and OptionReader
+// reads typed options.
 //
-// What it does not know is an error that names the line. It opens nothing.
+// An unknown key is an error that names its line. The package must never open a device, port or
+// connection.
 package settings

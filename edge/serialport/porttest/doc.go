@@ -1,5 +1,5 @@
-// Package porttest has a serial port that is not there: characters take their time on it, and
-// it has the control lines, buffers and errors that virtual ports of Linux lack.
+// Package porttest simulates a serial port. It models the transmission time of characters, and the
+// control lines, buffers and errors that Linux pseudo-terminals lack.
 //
-// In a bubble of testing/synctest an hour at 300 baud takes no time.
+// In a testing/synctest bubble, an hour at 300 baud passes instantly.
 package porttest

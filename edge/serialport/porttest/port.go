@@ -9,12 +9,13 @@ import (
 	"weir/edge/serialport"
 )
 
-// driverBuffer is what a driver holds in each direction, as Linux does.
+// driverBuffer is the size of the simulated driver's buffer in each direction, the same as in
+// Linux.
 const driverBuffer = 4096
 
-// Port is a serial port for a line, with a device at its other end.
+// Port is a simulated serialport.Port with a Device at its other end.
 type Port struct {
-	out, in *wire // to the device, from it
+	out, in *wire // to and from the device
 
 	mu      sync.Mutex
 	mode    serialport.Mode
@@ -23,7 +24,7 @@ type Port struct {
 	errors  serialport.Errors
 }
 
-// New plugs a device into a port.
+// New returns a port with a connected device.
 func New(m serialport.Mode) *Port {
 	p := &Port{
 		out: newWire(), in: newWire(),
@@ -34,17 +35,17 @@ func New(m serialport.Mode) *Port {
 	return p
 }
 
-// Device is the other end of a port.
+// Device is the device's end of a Port.
 type Device struct{ p *Port }
 
-// Device returns the other end.
+// Device returns the device's end of the port.
 func (p *Port) Device() Device { return Device{p} }
 
 func (d Device) Read(b []byte) (int, error)  { return d.p.out.receive(b) }
 func (d Device) Write(b []byte) (int, error) { return d.p.in.send(b) }
 
-// SetInputs switches the control lines that the port sees. Without CTS a port with flow control
-// sends nothing.
+// SetInputs sets the control lines that the port sees. With RTS/CTS flow control, the port
+// transmits nothing while CTS is off.
 func (d Device) SetInputs(in serialport.Inputs) {
 	d.p.mu.Lock()
 	defer d.p.mu.Unlock()
@@ -52,25 +53,25 @@ func (d Device) SetInputs(in serialport.Inputs) {
 	d.p.out.hold(!in.CTS && d.p.mode.Flow == serialport.RTSCTS)
 }
 
-// Signal says whether the port has a signal on.
+// Signal reports whether the port is asserting a signal.
 func (d Device) Signal(s serialport.Signal) bool {
 	d.p.mu.Lock()
 	defer d.p.mu.Unlock()
 	return d.p.signals[s]
 }
 
-// Mode is what the port is set to.
+// Mode returns the port's current mode.
 func (d Device) Mode() serialport.Mode {
 	d.p.mu.Lock()
 	defer d.p.mu.Unlock()
 	return d.p.mode
 }
 
-// Break holds the line long enough to be no character.
-func (d Device) Break() { d.Disturb(serialport.Errors{Breaks: 1}) }
+// Break sends a break to the port.
+func (d Device) Break() { d.InjectErrors(serialport.Errors{Breaks: 1}) }
 
-// Disturb adds to what the port has received badly.
-func (d Device) Disturb(e serialport.Errors) {
+// InjectErrors adds e to the port's receive error counters.
+func (d Device) InjectErrors(e serialport.Errors) {
 	d.p.mu.Lock()
 	defer d.p.mu.Unlock()
 	d.p.errors.Overrun += e.Overrun
@@ -79,19 +80,19 @@ func (d Device) Disturb(e serialport.Errors) {
 	d.p.errors.Breaks += e.Breaks
 }
 
-// Unplug takes the port away.
+// Unplug disconnects the port.
 func (d Device) Unplug() { d.p.Close() }
 
 func (p *Port) Read(b []byte) (int, error)  { return p.in.receive(b) }
 func (p *Port) Write(b []byte) (int, error) { return p.out.send(b) }
 
-// SetWriteDeadline implements line.Port for deadlines that are over.
+// SetWriteDeadline implements serialport.Port, but only for deadlines that have already expired.
 func (p *Port) SetWriteDeadline(t time.Time) error {
 	p.out.expire(!t.IsZero() && !time.Now().Before(t))
 	return nil
 }
 
-// SetMode implements line.Port.
+// SetMode implements serialport.Port.
 func (p *Port) SetMode(m serialport.Mode) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -102,7 +103,7 @@ func (p *Port) SetMode(m serialport.Mode) error {
 	return nil
 }
 
-// Set implements line.Port.
+// Set implements serialport.Port.
 func (p *Port) Set(s serialport.Signal, on bool) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -110,14 +111,14 @@ func (p *Port) Set(s serialport.Signal, on bool) error {
 	return nil
 }
 
-// Inputs implements line.Port.
+// Inputs implements serialport.Port.
 func (p *Port) Inputs() (serialport.Inputs, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.inputs, nil
 }
 
-// Purge implements line.Port.
+// Purge implements serialport.Port.
 func (p *Port) Purge(received, written bool) error {
 	if received {
 		p.in.purge(false)
@@ -128,7 +129,7 @@ func (p *Port) Purge(received, written bool) error {
 	return nil
 }
 
-// Errors implements line.Port.
+// Errors implements serialport.Port.
 func (p *Port) Errors() (serialport.Errors, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -137,19 +138,19 @@ func (p *Port) Errors() (serialport.Errors, error) {
 	return e, nil
 }
 
-// Close implements line.Port.
+// Close implements serialport.Port.
 func (p *Port) Close() error {
 	p.out.close()
 	p.in.close()
 	return nil
 }
 
-// wire carries characters in one direction, at their pace.
+// wire carries characters in one direction at the line's speed.
 type wire struct {
 	mu                    sync.Mutex
-	turn                  *sync.Cond
+	changed               *sync.Cond
 	char                  time.Duration
-	waiting, there        []byte
+	waiting, delivered    []byte
 	held, expired, closed bool
 	lost                  int
 	ended                 chan struct{}
@@ -157,7 +158,7 @@ type wire struct {
 
 func newWire() *wire {
 	w := &wire{ended: make(chan struct{})}
-	w.turn = sync.NewCond(&w.mu)
+	w.changed = sync.NewCond(&w.mu)
 	go w.run()
 	return w
 }
@@ -168,7 +169,7 @@ func (w *wire) run() {
 	defer w.mu.Unlock()
 	for next := time.Now(); ; {
 		for !w.closed && (len(w.waiting) == 0 || w.held) {
-			w.turn.Wait()
+			w.changed.Wait()
 		}
 		if w.closed {
 			return
@@ -182,11 +183,11 @@ func (w *wire) run() {
 		time.Sleep(time.Until(next))
 		w.mu.Lock()
 		n = min(n, len(w.waiting)) // some may have been purged
-		fit := min(n, driverBuffer-len(w.there))
-		w.there = append(w.there, w.waiting[:fit]...)
+		fit := min(n, driverBuffer-len(w.delivered))
+		w.delivered = append(w.delivered, w.waiting[:fit]...)
 		w.lost += n - fit
 		w.waiting = w.waiting[n:]
-		w.turn.Broadcast()
+		w.changed.Broadcast()
 	}
 }
 
@@ -195,7 +196,7 @@ func (w *wire) send(b []byte) (n int, err error) {
 	defer w.mu.Unlock()
 	for n < len(b) {
 		for !w.closed && !w.expired && len(w.waiting) >= driverBuffer {
-			w.turn.Wait()
+			w.changed.Wait()
 		}
 		if w.closed {
 			return n, io.ErrClosedPipe
@@ -206,7 +207,7 @@ func (w *wire) send(b []byte) (n int, err error) {
 		fit := min(len(b)-n, driverBuffer-len(w.waiting))
 		w.waiting = append(w.waiting, b[n:n+fit]...)
 		n += fit
-		w.turn.Broadcast()
+		w.changed.Broadcast()
 	}
 	return n, nil
 }
@@ -214,23 +215,23 @@ func (w *wire) send(b []byte) (n int, err error) {
 func (w *wire) receive(b []byte) (int, error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	for len(w.there) == 0 && !w.closed {
-		w.turn.Wait()
+	for len(w.delivered) == 0 && !w.closed {
+		w.changed.Wait()
 	}
-	if len(w.there) == 0 {
+	if len(w.delivered) == 0 {
 		return 0, io.EOF
 	}
-	n := copy(b, w.there)
-	w.there = w.there[n:]
+	n := copy(b, w.delivered)
+	w.delivered = w.delivered[n:]
 	return n, nil
 }
 
-// change does something to a wire and lets those look who wait for it.
+// change modifies the wire under its mutex, and wakes all waiters.
 func (w *wire) change(do func()) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	do()
-	w.turn.Broadcast()
+	w.changed.Broadcast()
 }
 
 func (w *wire) pace(char time.Duration) { w.change(func() { w.char = char }) }
@@ -247,7 +248,7 @@ func (w *wire) purge(unsent bool) {
 		if unsent {
 			w.waiting = nil
 		} else {
-			w.there = nil
+			w.delivered = nil
 		}
 	})
 }

@@ -36,7 +36,7 @@ func (p *port) join(l *serialport.Line, to source.Receiver) (cut func(context.Co
 	cutter := p.rule.NewSplitter(l.Mode().Char(), f.take)
 	quiet := cutter.IdleTimeout()
 	if quiet == 0 {
-		quiet = serialport.AtOnce
+		quiet = serialport.Immediate
 	}
 	c := l.Join("weir", serialport.Options{Source: true, Quiet: quiet})
 	return func(ctx context.Context) error {
@@ -68,7 +68,7 @@ func (f *frames) packet(cutter *frame.Splitter, p serialport.Packet) {
 	cutter.Add(p.Data)
 	switch {
 	case p.Gap != nil:
-		if p.Torn {
+		if p.Discontinuity {
 			cutter.End(true)
 			f.unsure = true
 		}

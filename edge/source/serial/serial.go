@@ -20,7 +20,7 @@ type port struct {
 	reads bool // there is a relation for what the device says
 	line  serialport.Config
 	rule  frame.Rule
-	modes serialserver.Modes
+	modes serialserver.Endpoints
 	dir   string
 	log   func(format string, args ...any)
 
@@ -58,7 +58,7 @@ func Open(
 
 // parse reads the port and its options.
 func parse(at settings.Address) (serialport.Config, error) {
-	o := settings.QueryOf(at)
+	o := settings.NewOptionReader(at)
 	cfg := serialport.Config{
 		Mode: mode(at, o), Gap: o.Duration("gap", 0),
 		OnOpen: []byte(o.Text("on_open")), OnClose: []byte(o.Text("on_close")),
@@ -71,7 +71,7 @@ func parse(at settings.Address) (serialport.Config, error) {
 		return cfg, o.End()
 	}
 	hardware := serialport.TTYOptions{
-		RS485:  o.Yes("rs485"),
+		RS485:  o.Bool("rs485"),
 		Before: o.Duration("rs485_before", 0), After: o.Duration("rs485_after", 0),
 	}
 	if !filepath.IsAbs(at.Target) {
@@ -84,7 +84,7 @@ func parse(at settings.Address) (serialport.Config, error) {
 }
 
 // mode takes the one option that has no name, such as 9600,8n1.
-func mode(at settings.Address, o *settings.SetQuery) serialport.Mode {
+func mode(at settings.Address, o *settings.OptionReader) serialport.Mode {
 	m := serialport.DefaultMode
 	for name, values := range at.Options {
 		if name == "" || name[0] < '0' || name[0] > '9' || values[0] != "" {

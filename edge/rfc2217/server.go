@@ -10,17 +10,11 @@ import (
 	"weir/edge/serialport"
 )
 
-// FORMER PACKAGE peer has both ends of a connection by RFC 2217.
-//
-//	Serve: program --> connection --> a client of a line, which it may set
-//	Dial:  a port of another machine --> connection --> a port for a line
-//
-// Any of the two stands the other end being ser2net, pyserial or gensio.
-
-// signature is what a port's side answers to who asks what it is.
+// signature is the server's reply to a signature request.
 const signature = "weir"
 
-// server is a connection to a program.
+// server is the server end of one connection. Both it and the client end interoperate with ser2net,
+// pyserial and gensio.
 type server struct {
 	conn   io.ReadWriter
 	client *serialport.Client
@@ -29,23 +23,23 @@ type server struct {
 	writing sync.Mutex
 	out     []byte
 
-	options  Options
-	signals  map[serialport.Signal]bool // as the program has set them
-	flowing  chan struct{}              // has one while the program takes data
-	mu       sync.Mutex
-	lineMask byte
-	modem    byte // mask of what it hears of the control lines
-	told     byte // what it was told of them last
-	noticed  bool // it was told
+	options   Options
+	signals   map[serialport.Signal]bool // output signals as the peer last set them
+	flowing   chan struct{}              // holds a token unless the peer has suspended the data flow
+	mu        sync.Mutex
+	lineMask  byte
+	modemMask byte // modem state bits that the peer wants to be notified of
+	lastModem byte // modem state at the last poll
+	modemSent bool // the initial modem state has been sent
 }
 
-// ServePeer lets a program use a line as a client until the connection or ctx ends. Who calls it
-// closes the connection.
-func ServePeer(
+// Serve runs the server end of RFC 2217 on conn, and lets the peer use the line as client c until
+// the connection ends or ctx is done. The caller must close conn.
+func Serve(
 	ctx context.Context, conn io.ReadWriter, l *serialport.Line, c *serialport.Client,
 ) error {
 	s := &server{
-		conn: conn, client: c, line: l, modem: 255, flowing: make(chan struct{}, 1),
+		conn: conn, client: c, line: l, modemMask: 255, flowing: make(chan struct{}, 1),
 		signals: map[serialport.Signal]bool{serialport.DTR: true, serialport.RTS: true},
 	}
 	s.flowing <- struct{}{}
@@ -69,7 +63,7 @@ func ignoreEnd(err error) error {
 	return err
 }
 
-// send writes what add appends, whole.
+// send writes the bytes that add appends, without interleaving them with other writes.
 func (s *server) send(add func([]byte) []byte) error {
 	s.writing.Lock()
 	defer s.writing.Unlock()
@@ -100,17 +94,17 @@ func (s *server) fromLine(ctx context.Context) error {
 	}
 }
 
-// toLine takes what the program sends.
+// toLine reads data and commands from the peer and applies them to the line.
 func (s *server) toLine() error {
 	var d Decoder
 	buf := make([]byte, 4096)
 	for {
 		n, err := s.conn.Read(buf)
 		var failed error
-		var request []byte // one write for what came at once, or it would be torn at each 255
+		var request []byte // coalesces data that the decoder splits at each escaped 255
 		flush := func() {
 			if len(request) > 0 && failed == nil {
-				failed = Tolerable(s.client.Write(request))
+				failed = FatalWriteError(s.client.Write(request))
 			}
 			request = request[:0]
 		}
@@ -137,10 +131,10 @@ func (s *server) toLine() error {
 	}
 }
 
-// Tolerable is the error of a write to a line that ends a connection: none if the port is absent
-// or the client may only listen.
-func Tolerable(_ int, err error) error {
-	if errors.Is(err, serialport.ErrAbsent) || errors.Is(err, serialport.ErrListens) {
+// FatalWriteError filters the result of writing to a line. It returns nil if the port is
+// disconnected or the client is read-only, because neither should end the connection.
+func FatalWriteError(_ int, err error) error {
+	if errors.Is(err, serialport.ErrDisconnected) || errors.Is(err, serialport.ErrReadOnly) {
 		return nil
 	}
 	return err
@@ -179,7 +173,8 @@ func (s *server) command(e Event) error {
 		s.mask(e)
 	case Purge:
 		if len(value) == 1 {
-			_ = s.client.Purge(value[0]&1 != 0, value[0]&2 != 0) // who may not is answered all the same
+			// acknowledged even if the client may not purge
+			_ = s.client.Purge(value[0]&1 != 0, value[0]&2 != 0)
 		}
 	default:
 		return nil
@@ -193,13 +188,14 @@ func (s *server) answer(code Code, value []byte) error {
 	})
 }
 
-// mode changes the mode if the port can and the program may, and answers what holds then.
+// mode applies a setting if the port supports it and the client may change it, and returns the
+// value now in effect.
 func (s *server) mode(e Event) []byte {
 	_ = s.client.SetMode(withSetting(s.line.Mode(), e))
 	return setting(s.line.Mode(), e.Code)
 }
 
-// control switches what SetControl names, and answers how it stands.
+// control applies a SetControl command, and returns the resulting state.
 func (s *server) control(e Event) []byte {
 	if len(e.Value) != 1 {
 		return nil
@@ -217,7 +213,8 @@ func (s *server) control(e Event) []byte {
 			continue
 		}
 		if v != c.ask {
-			// A virtual port has no such lines: programs that switch them shall work all the same.
+			// A virtual port has no control lines. Report success, so that programs that switch them still
+			// work.
 			err := s.client.Set(c.signal, v == c.on)
 			if err == nil || errors.Is(err, errors.ErrUnsupported) {
 				s.signals[c.signal] = v == c.on
@@ -228,13 +225,14 @@ func (s *server) control(e Event) []byte {
 		}
 		return []byte{c.off}
 	}
-	if v >= AskInFlow { // the same in both directions
+	if v >= AskInFlow { // inbound flow control equals outbound
 		return []byte{s.mode(Event{Code: SetControl})[0] + AskInFlow}
 	}
 	return s.mode(e)
 }
 
-// inputs are the control lines; a port without them looks as if its device were ready.
+// inputs returns the state of the control lines. A port without them is reported as having a ready
+// device.
 func (s *server) inputs() serialport.Inputs {
 	in, err := s.line.Inputs()
 	if errors.Is(err, errors.ErrUnsupported) {
@@ -252,11 +250,11 @@ func (s *server) mask(e Event) {
 	if e.Code == LineMask {
 		s.lineMask = e.Value[0]
 	} else {
-		s.modem = e.Value[0]
+		s.modemMask = e.Value[0]
 	}
 }
 
-// watch tells the program when control lines change and errors occur.
+// watch notifies the peer of control line changes and line errors.
 func (s *server) watch(ctx context.Context) {
 	tick := time.NewTicker(pollInterval)
 	defer tick.Stop()
@@ -271,27 +269,27 @@ func (s *server) watch(ctx context.Context) {
 		if err != nil {
 			now = before
 		}
-		if s.tellModem() != nil || s.tellLine(before, now) != nil {
-			return // who reads notices too
+		if s.notifyModem() != nil || s.notifyLine(before, now) != nil {
+			return // toLine will notice the failure too
 		}
 		before = now
 	}
 }
 
-func (s *server) tellModem() error {
+func (s *server) notifyModem() error {
 	now := modemBits(s.inputs())
 	s.mu.Lock()
-	changed := now ^ s.told
-	tell := !s.noticed || changed&s.modem != 0
-	s.told, s.noticed = now, true
+	changed := now ^ s.lastModem
+	notify := !s.modemSent || changed&s.modemMask != 0
+	s.lastModem, s.modemSent = now, true
 	s.mu.Unlock()
-	if !tell {
+	if !notify {
 		return nil
 	}
 	return s.answer(NotifyModem, []byte{now | changed>>4})
 }
 
-func (s *server) tellLine(before, now serialport.Errors) error {
+func (s *server) notifyLine(before, now serialport.Errors) error {
 	var state byte
 	for bit, more := range map[byte]bool{
 		LineOverrun: now.Overrun > before.Overrun, LineParity: now.Parity > before.Parity,
