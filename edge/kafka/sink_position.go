@@ -47,7 +47,7 @@ func (t *target) runKey() string { return t.positionKey() + "/run" }
 func (t *target) probeKey() string { return t.positionKey() + "/look" }
 
 // Position fences previous producers of this sink, and then reads the stored position.
-func (t *target) Place(ctx context.Context) (sink.Place, error) {
+func (t *target) Position(ctx context.Context) (sink.Place, error) {
 	t.disconnect()
 	ctx, cancel := context.WithTimeoutCause(ctx, brokerTimeout, errNoResponse)
 	defer cancel()
@@ -112,7 +112,7 @@ func (t *target) checkNotFenced(ctx context.Context) error {
 	}
 	_, last, err := t.readPosition(ctx, marker)
 	if err == nil && !strings.HasPrefix(last, t.id+"/") {
-		return sink.Refuse("another program writes to topic %q as sink %q: stop one of them", t.Topic,
+		return sink.Permanent("another program writes to topic %q as sink %q: stop one of them", t.Topic,
 			t.name)
 	}
 	return err
@@ -197,7 +197,8 @@ func (t *target) readPosition(
 			case t.positionKey():
 				at = storedPosition{}
 				if err := json.Unmarshal(r.Value, &at); err != nil {
-					return at, "", sink.Refuse("topic %s has an invalid position at offset %d: %w", positionsTopic,
+					return at, "", sink.Permanent("topic %s has an invalid position at offset %d: %w",
+						positionsTopic,
 						r.Offset,
 						err)
 				}

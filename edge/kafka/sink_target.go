@@ -43,8 +43,8 @@ type target struct {
 var _ sink.Target = (*target)(nil)
 
 // CommitPolicy commits long before the transaction timeout, splitting large blocks if necessary.
-func (t *target) Group() sink.Group {
-	return sink.Group{Rows: 50_000, Wait: transactionTimeout / 20, Parts: true}
+func (t *target) CommitPolicy() sink.CommitPolicy {
+	return sink.CommitPolicy{Rows: 50_000, Wait: transactionTimeout / 20, SplitBlocks: true}
 }
 
 // Begin creates the topic if it does not exist, with compaction if the relation has a key.
@@ -80,7 +80,7 @@ func (l *jsonEncoder) begin(columns []api.RelationColumn) (err error) {
 	l.row.Values = make([]*string, len(columns))
 	l.Writer, err = format.New("ndjson", &l.buf, columns, format.Options{})
 	if err != nil {
-		return sink.Refuse("%w", err)
+		return sink.Permanent("%w", err)
 	}
 	return nil
 }
@@ -168,8 +168,9 @@ func (t *target) sent(r *kgo.Record, err error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if errors.Is(err, kerr.MessageTooLarge) {
-		err = sink.Refuse("the row %.200s has %d bytes, more than topic %q accepts: raise its setting "+
-			"max.message.bytes", r.Key, len(r.Value), r.Topic)
+		err = sink.Permanent(
+			"the row %.200s has %d bytes, more than topic %q accepts: raise its setting "+
+				"max.message.bytes", r.Key, len(r.Value), r.Topic)
 	}
 	if t.failed == nil {
 		t.failed = err
@@ -226,7 +227,7 @@ func (t *target) classify(err error) error {
 		kerr.InvalidTransactionTimeout,
 	} {
 		if errors.Is(err, permanent) {
-			return sink.Refuse(
+			return sink.Permanent(
 				"Kafka denies this user access to topic %q: %w; it needs WRITE and CREATE for "+
 					"the topic and %s, READ for the latter, and WRITE for the transactional id %q", t.Topic,
 				err, positionsTopic, "weir-"+t.positionKey())

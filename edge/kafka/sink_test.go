@@ -134,7 +134,7 @@ func TestRecords(t *testing.T) {
  {"id":4,"v":"last"} height=7 index=5 diff=-1`,
 	} {
 		to := openSink(t, k, topic)
-		if at, err := to.Place(t.Context()); err != nil || at != (sink.Place{}) {
+		if at, err := to.Position(t.Context()); err != nil || at != (sink.Place{}) {
 			t.Fatal(at, err)
 		}
 		one := *rel
@@ -153,7 +153,7 @@ func TestRecords(t *testing.T) {
 		if strings.Join(got, "\n") != want {
 			t.Errorf("%s\nwant\n%s", strings.Join(got, "\n"), want)
 		}
-		if at, err := to.Place(t.Context()); err != nil || at != (sink.Place{Height: 7, Index: 5}) {
+		if at, err := to.Position(t.Context()); err != nil || at != (sink.Place{Height: 7, Index: 5}) {
 			t.Errorf("the place is %v: %v", at, err)
 		}
 	}
@@ -176,7 +176,7 @@ func TestLargeRow(t *testing.T) {
 				{Diff: 1, Row: texts("1", strings.Repeat("v", size))},
 			},
 		}}
-		if _, err := to.Place(t.Context()); err != nil {
+		if _, err := to.Position(t.Context()); err != nil {
 			t.Fatal(err)
 		}
 		if err := errors.Join(to.Begin(t.Context(), rel), to.Write(t.Context(), row)); err != nil {
@@ -206,7 +206,7 @@ func TestTwoPrograms(t *testing.T) {
 	k := queuetest.StartKafka(t)
 	rel := &api.Relation{Name: "r", Columns: []api.RelationColumn{{Name: "id", Type: "bigint"}}}
 	old := openSink(t, k, "two")
-	if _, err := old.Place(t.Context()); err != nil {
+	if _, err := old.Position(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	row := &sink.Part{Changes: &api.Changes{
@@ -216,13 +216,13 @@ func TestTwoPrograms(t *testing.T) {
 		t.Fatal(err)
 	}
 	young := openSink(t, k, "two")
-	if at, err := young.Place(t.Context()); err != nil || at.Height != 0 {
+	if at, err := young.Position(t.Context()); err != nil || at.Height != 0 {
 		t.Fatal(at, err)
 	}
 	if err := old.Commit(t.Context(), sink.Place{Height: 2}); err == nil {
 		t.Error("a fenced program commits")
 	}
-	_, err := old.Place(t.Context())
+	_, err := old.Position(t.Context())
 	if err == nil || !strings.Contains(err.Error(), "another program writes") {
 		t.Error(err)
 	}

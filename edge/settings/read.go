@@ -14,11 +14,12 @@ import (
 	"github.com/pelletier/go-toml/v2"
 )
 
-// Read reads a file, fills in what it leaves out, and checks it. An error names the line.
+// Read parses a configuration file, applies defaults and validates the result. Syntax errors and
+// unknown keys are reported with their line.
 func Read(path string) (*Settings, error) {
 	text, err := os.ReadFile(path)
 	if err != nil {
-		return nil, err // it names the file
+		return nil, err // the error already names the file
 	}
 	s, err := Decode(text)
 	if err != nil {
@@ -27,31 +28,31 @@ func Read(path string) (*Settings, error) {
 	return s, nil
 }
 
-// Decode reads the text of a file.
+// Decode is like Read, but takes the contents of the file.
 func Decode(text []byte) (*Settings, error) {
 	s := new(Settings)
 	d := toml.NewDecoder(bytes.NewReader(text))
 	d.DisallowUnknownFields()
 	err := d.Decode(s)
 	var unknown *toml.StrictMissingError
-	var wrong *toml.DecodeError
+	var syntax *toml.DecodeError
 	switch {
 	case errors.As(err, &unknown) && len(unknown.Errors) > 0:
 		e := &unknown.Errors[0]
 		line, _ := e.Position()
-		return nil, fmt.Errorf("line %d: %q is no key here", line, strings.Join(e.Key(), "."))
-	case errors.As(err, &wrong):
-		line, _ := wrong.Position()
-		return nil, fmt.Errorf("line %d: %s", line, strings.TrimPrefix(wrong.Error(), "toml: "))
+		return nil, fmt.Errorf("line %d: %q is not a known key", line, strings.Join(e.Key(), "."))
+	case errors.As(err, &syntax):
+		line, _ := syntax.Position()
+		return nil, fmt.Errorf("line %d: %s", line, strings.TrimPrefix(syntax.Error(), "toml: "))
 	case err != nil:
 		return nil, err
 	}
-	s.complete()
+	s.applyDefaults()
 	return s, s.Check()
 }
 
-// complete fills in the defaults.
-func (s *Settings) complete() {
+// applyDefaults fills in the settings that were omitted.
+func (s *Settings) applyDefaults() {
 	if s.Spool.Max == 0 {
 		s.Spool.Max = DefaultMax
 	}
@@ -82,10 +83,10 @@ func (s *Settings) complete() {
 	}
 }
 
-// names are those of sources, which are names of producers and of folders too.
-var names = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9_-]{0,31}$`)
+// validName matches the valid names of sources, which also serve as producer and directory names.
+var validName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9_-]{0,31}$`)
 
-// Check says what is missing or contradicts itself.
+// Check returns an error if settings are missing or inconsistent.
 func (s *Settings) Check() error {
 	if len(s.Source) == 0 && len(s.Sink) == 0 {
 		return errors.New("there is no [[source]] and no [[sink]], so there is nothing to do")
@@ -101,8 +102,8 @@ func (s *Settings) Check() error {
 	seen := map[string]bool{}
 	for i := range s.Source {
 		in := &s.Source[i]
-		if !names.MatchString(in.Name) {
-			return fmt.Errorf("the name of a source has 1 to 32 letters, digits, - and _, and is not %q",
+		if !validName.MatchString(in.Name) {
+			return fmt.Errorf("the name of a source must have 1 to 32 letters, digits, - and _, not %q",
 				in.Name)
 		}
 		if seen[in.Name] {
@@ -127,7 +128,7 @@ func (s *Settings) Check() error {
 
 func (s *Settings) checkSource(in *Source) error {
 	if in.From == "" {
-		return errors.New(`it does not say where it comes from: add from = "tcp:127.0.0.1:4001"`)
+		return errors.New(`the source has no address: add from = "tcp:127.0.0.1:4001"`)
 	}
 	if _, err := Parse(in.From); err != nil {
 		return err
@@ -140,7 +141,7 @@ func (s *Settings) checkSource(in *Source) error {
 			in.OnConflict)
 	}
 	if len(in.To) == 0 && in.Record == "" && len(in.Serve) == 0 {
-		return errors.New(`it goes nowhere: add to = ["NETWORK.RELATION"]`)
+		return errors.New(`the source has no target: add to = ["NETWORK.RELATION"]`)
 	}
 	for _, to := range slices.Concat(in.To, optional(in.Record), optional(in.Gaps)) {
 		if err := s.checkRelation(to); err != nil {
@@ -150,8 +151,8 @@ func (s *Settings) checkSource(in *Source) error {
 	return s.checkGaps(in)
 }
 
-// checkGaps refuses gaps for a network that gets no rows of the source: its gaps are in the log
-// alone.
+// checkGaps rejects a gaps stream in a network that receives no rows from the source. Such a stream
+// would stay empty, and the gaps would only be logged.
 func (s *Settings) checkGaps(in *Source) error {
 	network, _ := s.Relation(in.Gaps)
 	rows := append(slices.Clone(in.To), optional(in.Record)...)
@@ -161,8 +162,8 @@ func (s *Settings) checkGaps(in *Source) error {
 	}) {
 		return nil
 	}
-	return fmt.Errorf("gaps = %q is in network %q, which gets no rows of the source: name a relation "+
-		"beside those", in.Gaps, network)
+	return fmt.Errorf("gaps = %q is in network %q, which receives no rows from the source: name a "+
+		"relation in one of its target networks", in.Gaps, network)
 }
 
 func optional(text string) []string {
@@ -177,13 +178,13 @@ func (s *Settings) checkRelation(to string) error {
 		return errors.New("a relation has no name")
 	}
 	if network, _ := s.Relation(to); network == "" && len(s.Network) > 1 {
-		return fmt.Errorf("%q does not say in which network it is: write %s.%s", to,
+		return fmt.Errorf("%q does not name its network: write %s.%s", to,
 			slices.Min(slices.Collect(maps.Keys(s.Network))), to)
 	}
 	return nil
 }
 
-// Relation splits NETWORK.RELATION. Where there is one network, it need not be named.
+// Relation splits NETWORK.RELATION. If there is only one network, its name may be omitted.
 func (s *Settings) Relation(to string) (network, relation string) {
 	if n, r, ok := strings.Cut(to, "."); ok {
 		if _, known := s.Network[n]; known && n != "" {
@@ -198,9 +199,10 @@ func (s *Settings) Relation(to string) (network, relation string) {
 	return "", to
 }
 
-// Line is a gateway of one source, as a command line names it.
+// SingleSource returns the settings for a gateway with one source that is given on the command
+// line.
 func Line(network Network, in Source) (*Settings, error) {
 	s := &Settings{Network: map[string]Network{"": network}, Source: []Source{in}}
-	s.complete()
+	s.applyDefaults()
 	return s, s.Check()
 }

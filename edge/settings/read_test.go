@@ -49,7 +49,7 @@ func TestDecode(t *testing.T) {
 	}
 }
 
-// TestRefused: each mistake has one sentence that names it.
+// TestRefused checks that each invalid configuration yields a specific error message.
 func TestRefused(t *testing.T) {
 	const source = "[[source]]\nname = \"a\"\nfrom = \"tcp:1\"\nto = [\"r\"]\n"
 	for text, want := range map[string]string{

@@ -8,104 +8,106 @@ import (
 )
 
 const (
-	// DefaultSpool is where spools are, below the home.
+	// DefaultSpool is the default spool directory, relative to the home.
 	DefaultSpool = "spool"
-	// DefaultMax is how much all spools may take.
+	// DefaultMax is the default limit on the total size of all spools.
 	DefaultMax = Size(1 << 30)
-	// DefaultClockWait is how long rows wait for a clock that is right.
+	// DefaultClockWait is the default for how long rows wait for a correct clock.
 	DefaultClockWait = Duration(10 * time.Minute)
-	// DefaultWait is how long a row waits for others that are sent with it.
+	// DefaultWait is the default time for which rows are collected into a batch.
 	DefaultWait = Duration(time.Second)
-	// DefaultRole is whose producers write.
+	// DefaultRole is the default role that sources write as.
 	DefaultRole = "weir"
-	// DefaultNode is where a node on this machine answers.
+	// DefaultNode is the URL of a node on the local machine.
 	DefaultNode = "http://127.0.0.1:9348"
 )
 
-// Settings are a file edge.toml.
+// Settings is the content of an edge.toml file.
 type Settings struct {
 	Spool Spool `toml:"spool"`
-	// ClockWait is how long rows wait until the clock is right. They say that it was not, then.
+	// ClockWait is how long rows are held back while the clock is not known to be correct. After that,
+	// they are submitted with clock_ok = false.
 	ClockWait Duration           `toml:"clock_wait"`
 	Network   map[string]Network `toml:"network"`
 	Source    []Source           `toml:"source"`
 	Sink      []Sink             `toml:"sink"`
 }
 
-// Spool is where a gateway keeps what it cannot read again.
+// Spool configures the storage for input that cannot be replayed.
 type Spool struct {
-	Dir string `toml:"dir"` // empty: DefaultSpool in the home
-	Max Size   `toml:"max"` // of all sources together
+	Dir string `toml:"dir"` // empty means DefaultSpool in the home
+	Max Size   `toml:"max"` // total for all sources
 }
 
-// Network is a network to write to or read from.
+// Network is a Weir network that the gateway writes to or reads from.
 type Network struct {
 	Nodes []string `toml:"nodes"`
 	Role  string   `toml:"role"`
-	Keys  string   `toml:"keys"` // a folder; empty: that of the home
-	// Required networks hold what they have not yet got. Others lose it when the spool needs room.
+	Keys  string   `toml:"keys"` // key directory; empty means that of the home
+	// Required makes the spool retain records until this network has received them. Otherwise they are
+	// discarded when the spool needs space.
 	Required *bool `toml:"required"`
-	// TLSCA is a PEM file of the certificates to trust at https:// URLs.
+	// TLSCA is a PEM file with the certificates to trust for https:// URLs.
 	TLSCA string `toml:"tls_ca"`
-	// TokenFile holds a token of weir token create.
+	// TokenFile is a file with an access token from weir token create.
 	TokenFile string `toml:"token_file"`
 }
 
-// What becomes of a row whose key a table has.
+// The values of Source.OnConflict.
 const (
 	OnConflictReplace = "replace"
 	OnConflictRefuse  = "refuse"
 )
 
-// Source says what comes in from where, and what becomes of it.
+// Source configures one source: its address, its decoder and its targets.
 type Source struct {
-	Name string `toml:"name"` // also that of its producer
-	Key  string `toml:"key"`  // the name of the key that signs; empty: Name
+	Name string `toml:"name"` // also the producer name
+	Key  string `toml:"key"`  // name of the signing key; empty means Name
 	From string `toml:"from"` // an Address
-	// Frame says where a record ends and what its fields are: see edge/frame.
+	// Frame specifies the framing and the record format; see package frame.
 	Frame string `toml:"frame"`
-	Match string `toml:"match"` // an expression whose named groups are columns
-	// Registers are the values that devices are asked for, where they have to be.
+	Match string `toml:"match"` // regular expression whose named groups fill columns
+	// Registers lists the values to read from a polled device.
 	Registers []Register `toml:"registers"`
 	Time      string     `toml:"time"` // "received", or a column
-	ID        string     `toml:"id"`   // a column that numbers messages: repeated ones are known
+	ID        string     `toml:"id"`   // column that identifies a message, for deduplication
 	To        []string   `toml:"to"`   // NETWORK.RELATION
-	// OnConflict says what a row does whose key a table has: OnConflictReplace, or OnConflictRefuse:
-	// it goes aside.
+	// OnConflict determines what happens to a row whose key already exists in a table. With
+	// OnConflictReplace it replaces the old row, and with OnConflictRefuse it becomes a dead letter.
 	OnConflict string `toml:"on_conflict"`
-	// Create makes the tables that the network lacks, for a source that is a database.
+	// Create makes a database source create the tables that the network lacks.
 	Create bool      `toml:"create"`
-	Gaps   string    `toml:"gaps"` // the relation that gets a row for each gap
-	Wait   *Duration `toml:"wait"` // how long a row waits for others; nil: DefaultWait
-	// Serve lets others use the line, at these addresses.
+	Gaps   string    `toml:"gaps"` // stream that receives one row per gap
+	Wait   *Duration `toml:"wait"` // batching delay; nil means DefaultWait
+	// Serve lists the endpoints through which other programs can use the serial line.
 	Serve  []string `toml:"serve"`
-	Write  string   `toml:"write"`  // who may write to the line: turns, first, all, none
-	Record string   `toml:"record"` // the relation that gets every byte, both ways
-	// RecordFirst passes bytes on only when they are on disk.
+	Write  string   `toml:"write"`  // write policy of the line: turns, first, all or none
+	Record string   `toml:"record"` // stream that receives all traffic in both directions
+	// RecordFirst forwards bytes only once they have been recorded durably.
 	RecordFirst bool `toml:"record_first"`
 }
 
-// Sink says where changes go.
+// Sink configures the export of a relation's changes to a target.
 type Sink struct {
 	Name string `toml:"name"`
 	From string `toml:"from"` // NETWORK.RELATION
 	To   string `toml:"to"`   // an Address
 }
 
-// Duration is a time.Duration as people write it: "1s".
+// Duration is a time.Duration that is written as text, such as "1s".
 type Duration time.Duration
 
 // UnmarshalText implements encoding.TextUnmarshaler.
 func (d *Duration) UnmarshalText(text []byte) error {
 	got, err := time.ParseDuration(string(text))
 	if err != nil || got < 0 {
-		return fmt.Errorf("%q is no length of time: write it as 500ms, 10s or 5m", text)
+		return fmt.Errorf("%q is not a duration: write it as 500ms, 10s or 5m", text)
 	}
 	*d = Duration(got)
 	return nil
 }
 
-// check refuses a plain number, which TOML would take for nanoseconds.
+// check rejects a number without a unit, which the TOML decoder would read as nanoseconds.
 func (d Duration) check(key string) error {
 	if d > 0 && time.Duration(d) < time.Millisecond {
 		return fmt.Errorf("%s = %d has no unit: write %s = \"%ds\"", key, int64(d), key, int64(d))
@@ -113,7 +115,7 @@ func (d Duration) check(key string) error {
 	return nil
 }
 
-// Size is a number of bytes as people write it: "1GiB".
+// Size is a number of bytes that is written as text, such as "1GiB".
 type Size int64
 
 // UnmarshalText implements encoding.TextUnmarshaler.
@@ -140,7 +142,7 @@ func (s *Size) UnmarshalText(text []byte) error {
 	}
 	n, err := strconv.ParseInt(strings.TrimSpace(number), 10, 64)
 	if err != nil || n < 0 || n > (1<<62)/unit {
-		return fmt.Errorf("%q is no size: write it as 512MiB or 1GiB", text)
+		return fmt.Errorf("%q is not a size: write it as 512MiB or 1GiB", text)
 	}
 	*s = Size(n * unit)
 	return nil

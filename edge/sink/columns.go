@@ -2,7 +2,7 @@ package sink
 
 import "weir/client/api"
 
-// columns are those of a feed, as a relation has them.
+// columns converts the columns of a changefeed to those of a relation.
 func columns(of []api.Column) []api.RelationColumn {
 	out := make([]api.RelationColumn, len(of))
 	for i, c := range of {
@@ -11,8 +11,9 @@ func columns(of []api.Column) []api.RelationColumn {
 	return out
 }
 
-// described is a relation with the columns of a feed, which may have begun when it had others.
-func described(now *api.Relation, feed []api.Column) *api.Relation {
+// withFeedColumns returns the relation's definition with the columns of a changefeed, which may
+// start at a height at which the relation had different ones.
+func withFeedColumns(now *api.Relation, feed []api.Column) *api.Relation {
 	out := *now
 	out.Columns, out.Key = columns(feed), nil
 	at := map[string]int{}

@@ -1,14 +1,12 @@
-// Package sink brings the changes of relations to files, databases, queues and programs.
+// Package sink delivers the changefeed of a relation to files, databases, queues and webhooks.
 //
-//	GET /v1/changes --> client/changes --> Run --> Target: rows and the place behind them
-//	       ^                                              |
-//	       '------------ goes on here <--- Place <--------'
+// Run asks a Target for its Position, follows the changefeed from there, and writes the changes to
+// the target together with the new position. The kinds of target are implemented in the subpackages
+// and in package kafka.
 //
-// The place stands at the target, in the same transaction as the rows or in the name of their
-// file. So a sink keeps nothing of its own, and may be killed anywhere. Where a target cannot do
-// that, its package says what it promises instead.
+// The position is stored in the target, in the same transaction as the rows or in the name of their
+// file. A sink therefore has no state of its own and can be killed at any point. If a target cannot
+// store the position atomically, its package documents the weaker guarantee.
 //
-// Each kind of target is a package below this one.
-//
-// Invariant: between two commits a target has all changes up to a place and none behind it.
+// Between commits, a target must contain all changes up to its position and none after it.
 package sink

@@ -8,8 +8,9 @@ import (
 	"weir/client/changes"
 )
 
-// origin names what a feed of a network follows, such as usage of plant 3f2a9c0d41e8b57a. The
-// number begins the hash of the genesis file: networks that are made again have their old name.
+// origin identifies the relation or query and the network of a changefeed, as in "usage of plant
+// 3f2a9c0d41e8b57a". The suffix is the start of the genesis hash, which distinguishes a recreated
+// network from its predecessor of the same name.
 func origin(of *api.Status, f changes.Feed) string {
 	what := f.Relation
 	if what == "" {
@@ -18,11 +19,11 @@ func origin(of *api.Status, f changes.Feed) string {
 	return fmt.Sprintf("%s of %s %.16s", what, of.ChainID, of.GenesisHash)
 }
 
-// same refuses a target that has changes of something else.
-func (p Place) same(of string) error {
+// checkOrigin rejects a target that holds changes from a different origin.
+func (p Place) checkOrigin(of string) error {
 	if p.Height == 0 || p.Of == "" || p.Of == of {
 		return nil
 	}
-	return Refuse("the target has changes of %s, up to block %d, and these are of %s: give them a "+
+	return Permanent("the target has changes of %s, up to block %d, and these are of %s: give them a "+
 		"target of their own", p.Of, p.Height, of)
 }

@@ -9,67 +9,66 @@ import (
 	"strings"
 )
 
-// FORMER PACKAGE kept keeps the place of a sink in a file, for targets that cannot. One process has
-// the file at a time, so two programs never write as one sink.
+// PositionFile stores the position of a sink whose target cannot store it. The file is locked, so
+// that two processes never run the same sink. It has two lines, the position and its origin:
 //
-//	.usage.place: height,index
-//	              usage of plant 3f2a9c0d41e8b57a
-
-// File has a place.
-type File struct {
+//	120,4
+//	usage of plant 3f2a9c0d41e8b57a
+type PositionFile struct {
 	f  *os.File
-	of string // there
+	of string // the origin stored in the file
 }
 
-// placeBytes is how long the first line is. The second one says what the place is of.
-const placeBytes = 40
+// positionWidth is the fixed length of the file's first line.
+const positionWidth = 40
 
-// OpenPosition opens the file, or makes one without a place.
-func OpenPosition(name string) (*File, error) {
+// OpenPositionFile opens and locks a position file, creating an empty one if necessary.
+func OpenPositionFile(name string) (*PositionFile, error) {
 	f, err := os.OpenFile(name, os.O_CREATE|os.O_RDWR, 0o644)
 	if err != nil {
-		return nil, Refuse("%w", err)
+		return nil, Permanent("%w", err)
 	}
-	if err := hold(f); err != nil {
+	if err := lockFile(f); err != nil {
 		return nil, errors.Join(err, f.Close())
 	}
-	return &File{f: f}, nil
+	return &PositionFile{f: f}, nil
 }
 
-// Place returns what Keep has kept last.
-func (f *File) Place() (Place, error) {
+// Load returns the position that was saved last, or the zero Position.
+func (f *PositionFile) Load() (Place, error) {
 	text, err := io.ReadAll(io.NewSectionReader(f.f, 0, math.MaxInt64))
 	if err != nil {
 		return Place{}, err
 	}
-	place := strings.Trim(string(text[:min(placeBytes, len(text))]), " \n\x00")
-	if place == "" {
+	line := strings.Trim(string(text[:min(positionWidth, len(text))]), " \n\x00")
+	if line == "" {
 		return Place{}, nil
 	}
-	at, err := ParsePlace(place)
+	at, err := ParsePlace(line)
 	if err != nil {
-		return at, Refuse("%s: %w", f.f.Name(), err)
+		return at, Permanent("%s: %w", f.f.Name(), err)
 	}
-	if len(text) > placeBytes {
-		at.Of = strings.TrimSpace(string(text[placeBytes:]))
+	if len(text) > positionWidth {
+		at.Of = strings.TrimSpace(string(text[positionWidth:]))
 	}
 	f.of = at.Of
 	return at, nil
 }
 
-// Keep keeps a place. The text has a fixed length within one sector: a crash leaves the old one or
-// the new one. What it is of comes first, and does not change: there is no place without it.
-func (f *File) Keep(at Place) error {
+// Save stores a position durably. The position has a fixed length and is within one sector, so a
+// crash leaves either the old or the new value. The origin never changes, and is synced first so
+// that a position never exists without it.
+func (f *PositionFile) Save(at Place) error {
 	if f.of != at.Of {
-		_, err := f.f.WriteAt([]byte(at.Of+"\n"), placeBytes+1)
+		_, err := f.f.WriteAt([]byte(at.Of+"\n"), positionWidth+1)
 		if err := errors.Join(err, f.f.Sync()); err != nil {
 			return err
 		}
 		f.of = at.Of
 	}
-	_, err := f.f.WriteAt(fmt.Appendf(nil, "%-*s\n", placeBytes, at), 0)
+	_, err := f.f.WriteAt(fmt.Appendf(nil, "%-*s\n", positionWidth, at), 0)
 	return errors.Join(err, f.f.Sync())
 }
 
-// Close lets go of the file.
-func (f *File) Close() error { return f.f.Close() }
+// Close closes the file and releases the lock.
+func (f *PositionFile) Close() error { return f.f.Close() }

@@ -4,8 +4,8 @@ package sink
 
 import "os"
 
-// hold does nothing where files cannot be locked.
-func hold(*os.File) error { return nil }
+// lockFile does nothing on systems without flock.
+func lockFile(*os.PositionFile) error { return nil }
 
-// SyncFolder does nothing where folders are not written by hand.
+// SyncFolder does nothing on systems where directories are not synced explicitly.
 func SyncFolder(string) error { return nil }

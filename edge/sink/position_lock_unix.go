@@ -9,11 +9,11 @@ import (
 	"syscall"
 )
 
-// hold takes a file for this process, until it closes it or ends.
-func hold(f *os.File) error {
+// lockFile takes an exclusive lock on f, which lasts until f is closed or the process exits.
+func lockFile(f *os.File) error {
 	err := syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB)
 	if errors.Is(err, syscall.EWOULDBLOCK) {
-		return Refuse("another program runs this sink: %s is locked", f.Name())
+		return Permanent("another program runs this sink: %s is locked", f.Name())
 	}
 	if err != nil {
 		return fmt.Errorf("lock %s: %w", f.Name(), err)
@@ -21,7 +21,7 @@ func hold(f *os.File) error {
 	return nil
 }
 
-// SyncFolder makes new names last.
+// SyncFolder syncs a directory, which makes new and renamed entries durable.
 func SyncFolder(name string) error {
 	d, err := os.Open(name)
 	if err != nil {

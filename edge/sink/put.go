@@ -9,20 +9,20 @@ import (
 	"weir/client/changes"
 )
 
-// Put brings the answer of a query as of f.UpTo, in one piece, to a target that has no place yet.
-// It is for queries that no feed has, such as joins.
+// Put writes the result of a query as of f.UpTo to an empty target, in a single commit. It is for
+// queries that a changefeed does not support, such as joins.
 func Put(ctx context.Context, c *client.Client, f changes.Feed, to Target, o Options) error {
-	o.fill()
+	o.applyDefaults()
 	now, err := c.Status(ctx)
 	if err != nil {
 		return err
 	}
-	at, err := to.Place(ctx)
+	at, err := to.Position(ctx)
 	if err != nil {
 		return err
 	}
 	if at.Height > 0 {
-		return Refuse("the target has rows as of block %d: begin a new one", at.Height)
+		return Permanent("the target already has rows as of block %d: use a new target", at.Height)
 	}
 	query := f.Query
 	if query == "" {
@@ -40,7 +40,7 @@ func Put(ctx context.Context, c *client.Client, f changes.Feed, to Target, o Opt
 		e.Changes = append(e.Changes, api.RowChange{Diff: 1, Row: row})
 	}
 	at.Of = origin(now, f)
-	if p := at.pass(e); len(e.Changes) > 0 {
+	if p := at.advance(e); len(e.Changes) > 0 {
 		if err := to.Write(ctx, p); err != nil {
 			return err
 		}

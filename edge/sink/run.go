@@ -14,19 +14,19 @@ import (
 	"weir/internal/backoff"
 )
 
-// Options are how Run goes about it.
+// Options configures Run.
 type Options struct {
-	// Patient goes on after failures that waiting may mend; else the first one is returned.
+	// Retry makes Run retry after transient errors. Otherwise it returns the first error.
 	Patient bool
-	// Log takes a sentence for the operator, such as why a patient sink waits.
+	// Log receives messages for the operator, such as the reason for a retry.
 	Log func(format string, args ...any)
-	// Written hears of what the target has taken, and not yet for good.
+	// Written is called for each chunk that has been written but not yet committed.
 	Written func(p *Part)
-	// Committed hears of each place that the target has, and of the changes that came with it.
+	// Committed is called after each commit, with the new position and the number of changes.
 	Committed func(at Place, changes int64)
 }
 
-func (o *Options) fill() {
+func (o *Options) applyDefaults() {
 	if o.Log == nil {
 		o.Log = func(string, ...any) {}
 	}
@@ -38,34 +38,35 @@ func (o *Options) fill() {
 	}
 }
 
-// Run brings the changes of a relation or query to a target, from the target's place on. A target
-// that has none begins with the rows as of a height: that of f.From, else the newest. Run returns
-// nil when it has come to f.UpTo.
+// Run delivers the changes of a relation or query to a target, starting at the target's position.
+// An empty target first receives a snapshot of the rows, as of f.From or else the latest height.
+// Run returns nil once it has reached f.UpTo.
 //
-// A target that has changes of another relation or network is refused.
+// A target that holds changes from another relation or network is rejected.
 //
-// Where the target's place has left what nodes keep, or the relation is another one now, a Replacer
-// gets all rows anew; other sinks end with an error that says so.
+// If the nodes have pruned the changes after the target's position, or the relation has been
+// recreated, a Replacer is reloaded with all rows. For other targets, Run returns an error that
+// explains this.
 func Run(
 	ctx context.Context, c *client.Client, f changes.Feed, to Target, o Options,
 ) error {
-	o.fill()
+	o.applyDefaults()
 	r := &run{Options: o, client: c, feed: f, target: to, wait: backoff.New()}
-	told := ""
+	logged := ""
 	for {
 		err := r.attempt(ctx)
-		var no *refusal
+		var refused *permanentError
 		switch {
 		case err == nil || ctx.Err() != nil:
 			return errors.Join(err, ctx.Err())
-		case errors.Is(err, errAnew):
+		case errors.Is(err, errRestart):
 			continue
-		case errors.As(err, &no) || !o.Patient:
+		case errors.As(err, &refused) || !o.Patient:
 			return err
 		}
-		if text := err.Error(); text != told { // once, however long it lasts
+		if text := err.Error(); text != logged { // log a recurring error only once
 			o.Log("%s; trying again", text)
-			told = text
+			logged = text
 		}
 		if err := r.wait.Wait(ctx); err != nil {
 			return err
@@ -73,10 +74,10 @@ func Run(
 	}
 }
 
-// errAnew ends an attempt after which the next one begins in another way.
-var errAnew = errors.New("begin anew")
+// errRestart ends an attempt so that the next one starts immediately, with new columns or a reload.
+var errRestart = errors.New("restart the changefeed")
 
-// run is a feed on its way to a target.
+// run is the state of one call to Run.
 type run struct {
 	Options
 	client *client.Client
@@ -84,38 +85,38 @@ type run struct {
 	target Target
 	wait   *backoff.Pause
 
-	anew bool // the target's rows are to be replaced
+	reload bool // the target's rows must be replaced
 
 	events    <-chan *api.Changes
-	at        Place // behind what was written
+	at        Place // position after the last written change
 	committed Place
-	written   int64 // changes behind committed
-	whole     bool  // the next commit has to have all rows of a height
-	group     Group
-	due       <-chan time.Time // when what is written has to be committed
+	written   int64 // changes written since the last commit
+	replacing bool  // the next commit must contain the entire snapshot
+	policy    CommitPolicy
+	due       <-chan time.Time // fires when the written changes must be committed
 }
 
-// attempt goes on from the target's place until something fails.
+// attempt delivers changes from the target's position until the changefeed ends or an error occurs.
 func (r *run) attempt(ctx context.Context) (err error) {
-	if r.committed, err = r.target.Place(ctx); err != nil {
+	if r.committed, err = r.target.Position(ctx); err != nil {
 		return err
 	}
 	f := r.feed
-	if f.Network, err = r.same(ctx); err != nil {
+	if f.Network, err = r.checkOrigin(ctx); err != nil {
 		return err
 	}
-	r.at, r.written, r.due, r.group = r.committed, 0, nil, r.target.Group()
-	r.anew, r.whole = r.anew || r.whole, false
-	if r.anew {
+	r.at, r.written, r.due, r.policy = r.committed, 0, nil, r.target.CommitPolicy()
+	r.reload, r.replacing = r.reload || r.replacing, false
+	if r.reload {
 		r.at, f.From = Place{Of: r.at.Of}, changes.Place{Height: f.UpTo, Snapshot: true}
 	} else if r.at.Height > 0 || f.From.Height == 0 {
-		f.From = r.at.feed()
+		f.From = r.at.feedStart()
 	}
 	if f.UpTo > 0 && r.at.Index == 0 && r.at.Height >= f.UpTo {
 		return nil
 	}
 	following, cancel := context.WithCancel(ctx)
-	events, ended := make(chan *api.Changes, ahead), make(chan error, 1)
+	events, ended := make(chan *api.Changes, prefetchEvents), make(chan error, 1)
 	r.events = events
 	go func() {
 		ended <- changes.Follow(following, r.client, f, func(e *api.Changes) error {
@@ -128,34 +129,35 @@ func (r *run) attempt(ctx context.Context) (err error) {
 		})
 		close(events)
 	}()
-	err = r.take(ctx)
+	err = r.consume(ctx)
 	cancel()
-	for range events { // until the follower has ended
+	for range events { // wait for the goroutine to exit
 	}
 	if err != nil {
 		return err
 	}
-	return r.ended(ctx, <-ended)
+	return r.handleFeedEnd(ctx, <-ended)
 }
 
-// same sees to it that the target's changes and those of the feed are of one relation, and returns
-// the hash of its network.
-func (r *run) same(ctx context.Context) (api.Hex, error) {
+// checkOrigin checks that the target's changes have the same origin as the changefeed, and returns
+// the network's genesis hash.
+func (r *run) checkOrigin(ctx context.Context) (api.Hex, error) {
 	now, err := r.client.Status(ctx)
 	if err != nil {
 		return nil, err
 	}
 	of := origin(now, r.feed)
-	err = r.committed.same(of)
+	err = r.committed.checkOrigin(of)
 	r.committed.Of = of
 	return now.GenesisHash, err
 }
 
-// ahead is how many events are read while the target is busy. A node makes them of about 64 KiB.
-const ahead = 8
+// prefetchEvents is the number of events that are buffered while the target is busy. A node sends
+// events of about 64 KiB.
+const prefetchEvents = 8
 
-// take writes events as they come, and commits. It returns nil when there are no more.
-func (r *run) take(ctx context.Context) error {
+// consume writes and commits events as they arrive. It returns nil when the changefeed ends.
+func (r *run) consume(ctx context.Context) error {
 	for {
 		select {
 		case e, more := <-r.events:
@@ -167,7 +169,7 @@ func (r *run) take(ctx context.Context) error {
 			}
 		case <-r.due:
 			r.due = nil
-			if r.at.Index == 0 || r.group.Parts && !r.whole {
+			if r.at.Index == 0 || r.policy.SplitBlocks && !r.replacing {
 				if err := r.commit(ctx); err != nil {
 					return err
 				}
@@ -176,7 +178,7 @@ func (r *run) take(ctx context.Context) error {
 	}
 }
 
-// write writes an event, and commits if that is enough.
+// write writes an event, and commits if the target's CommitPolicy calls for it.
 func (r *run) write(ctx context.Context, e *api.Changes) error {
 	if e.Columns != nil {
 		return r.begin(ctx, e)
@@ -185,71 +187,71 @@ func (r *run) write(ctx context.Context, e *api.Changes) error {
 		r.Log("%s", strings.Join(e.Warnings, " "))
 		return nil
 	}
-	p := r.at.pass(e)
+	p := r.at.advance(e)
 	if len(e.Changes) > 0 {
 		if err := r.target.Write(ctx, p); err != nil {
 			return err
 		}
-		if r.written == 0 && r.group.Wait > 0 {
-			r.due = time.After(r.group.Wait)
+		if r.written == 0 && r.policy.Wait > 0 {
+			r.due = time.After(r.policy.Wait)
 		}
 		r.written += int64(len(e.Changes))
 		r.Written(p)
 	}
-	switch within := r.at.Index != 0; {
-	case within && (r.whole || !r.group.Parts):
+	switch midBlock := r.at.Index != 0; {
+	case midBlock && (r.replacing || !r.policy.SplitBlocks):
 		return nil
-	case r.written > 0 && r.group.Rows > 0 && r.written >= r.group.Rows,
-		!within && r.written > 0 && r.ripe(),
-		!within && r.whole, e.Snapshot && e.Whole,
-		!within && r.feed.UpTo > 0 && r.at.Height >= r.feed.UpTo,
-		!within && r.written == 0 && r.at.Height >= r.committed.Height+moved:
+	case r.written > 0 && r.policy.Rows > 0 && r.written >= r.policy.Rows,
+		!midBlock && r.written > 0 && r.commitDue(),
+		!midBlock && r.replacing, e.Snapshot && e.Whole,
+		!midBlock && r.feed.UpTo > 0 && r.at.Height >= r.feed.UpTo,
+		!midBlock && r.written == 0 && r.at.Height >= r.committed.Height+idleCommitBlocks:
 		return r.commit(ctx)
 	}
 	return nil
 }
 
-// ripe tells whether the whole blocks that were written are to be committed.
-func (r *run) ripe() bool {
+// commitDue reports whether the complete blocks written so far should be committed.
+func (r *run) commitDue() bool {
 	switch {
-	case r.group.Eager && len(r.events) == 0, r.group.Full != nil && r.group.Full():
+	case r.policy.Eager && len(r.events) == 0, r.policy.Full != nil && r.policy.Full():
 		return true
-	case r.group.Wait > 0:
-		return r.due == nil // the time is over
+	case r.policy.Wait > 0:
+		return r.due == nil // the timer has fired
 	}
-	return !r.group.Eager
+	return !r.policy.Eager
 }
 
-// moved is after how many heights without a change a target gets a new place. The old one would
-// leave what nodes keep some day.
-const moved = 100
+// idleCommitBlocks is the number of blocks without changes after which the position is committed
+// anyway. Otherwise the nodes would eventually prune past the stored position.
+const idleCommitBlocks = 100
 
-// begin makes the target ready for the columns of a feed.
+// begin prepares the target for the columns of the changefeed.
 func (r *run) begin(ctx context.Context, e *api.Changes) error {
 	rel := &api.Relation{Name: r.feed.Relation}
 	if r.feed.Relation != "" {
 		now, err := r.client.Relation(ctx, r.feed.Relation)
-		if no, ok := errors.AsType[*api.Error](err); ok && no.SQLState == "42P01" {
-			return r.lost(ctx, no) // it is still there at the target's place
+		if refused, ok := errors.AsType[*api.Error](err); ok && refused.SQLState == "42P01" {
+			return r.handleCannotResume(ctx, refused) // dropped after the target's position
 		}
 		if err != nil {
 			return err
 		}
-		rel = described(now, e.Columns)
+		rel = withFeedColumns(now, e.Columns)
 	} else {
 		rel.Columns = columns(e.Columns)
 	}
 	if err := r.target.Begin(ctx, rel); err != nil {
 		return err
 	}
-	if !r.anew {
+	if !r.reload {
 		return nil
 	}
-	r.anew, r.whole = false, true
+	r.reload, r.replacing = false, true
 	return r.target.(Replacer).Replace(ctx)
 }
 
-// commit commits what is written.
+// commit commits the written changes with the current position.
 func (r *run) commit(ctx context.Context) error {
 	if r.at == r.committed {
 		return nil
@@ -259,42 +261,46 @@ func (r *run) commit(ctx context.Context) error {
 	}
 	r.wait.Reset()
 	r.Committed(r.at, r.written)
-	r.committed, r.written, r.whole, r.due = r.at, 0, false, nil
+	r.committed, r.written, r.replacing, r.due = r.at, 0, false, nil
 	return nil
 }
 
-// ended judges the end of a feed: what is whole is committed, whatever comes then.
-func (r *run) ended(ctx context.Context, err error) error {
+// handleFeedEnd commits what can be committed, regardless of err, and then classifies the error
+// that ended the changefeed.
+func (r *run) handleFeedEnd(ctx context.Context, err error) error {
 	if ctx.Err() != nil {
 		return ctx.Err()
 	}
-	if !r.whole && r.written > 0 && (r.at.Index == 0 || r.group.Parts) {
+	if !r.replacing && r.written > 0 && (r.at.Index == 0 || r.policy.SplitBlocks) {
 		if err := r.commit(ctx); err != nil {
 			return err
 		}
 	}
-	var no *api.Error
+	var refused *api.Error
 	switch {
 	case errors.Is(err, changes.ErrColumns):
-		return errAnew
-	case !errors.As(err, &no):
+		return errRestart
+	case !errors.As(err, &refused):
 		return err
-	case no.Status != http.StatusGone && no.SQLState != "55000" && no.SQLState != "42P01":
-		return &refusal{err}
+	case refused.Status != http.StatusGone && refused.SQLState != "55000" &&
+		refused.SQLState != "42P01":
+		return &permanentError{err}
 	}
-	return r.lost(ctx, no)
+	return r.handleCannotResume(ctx, refused)
 }
 
-// lost says what becomes of a sink whose feed no node can go on with.
-func (r *run) lost(ctx context.Context, why *api.Error) error {
+// handleCannotResume decides what to do when no node can resume the changefeed: retry, reload the
+// target or fail permanently.
+func (r *run) handleCannotResume(ctx context.Context, why *api.Error) error {
 	short := *why
-	short.Hint = "" // it is for people who follow by hand
+	short.Hint = "" // the hint is meant for interactive subscribers
 	why = &short
-	if r.committed.Height == 0 || r.anew || r.whole { // there was no place to go on from
+	if r.committed.Height == 0 || r.reload || r.replacing {
+		// the changefeed was not resuming from a position
 		if why.SQLState == "42P01" {
-			return &refusal{why}
+			return &permanentError{why}
 		}
-		return why // such as a view that is still being filled
+		return why // for example, a view whose backfill is still running
 	}
 	now, err := r.client.Status(ctx)
 	if err != nil {
@@ -306,15 +312,15 @@ func (r *run) lost(ctx context.Context, why *api.Error) error {
 	}
 	if r.feed.Relation != "" {
 		if _, err := r.client.Relation(ctx, r.feed.Relation); err != nil {
-			return &refusal{fmt.Errorf("%w; the target keeps what it has up to block %d", why,
+			return &permanentError{fmt.Errorf("%w; the target keeps what it has up to block %d", why,
 				r.committed.Height)}
 		}
 	}
 	if _, able := r.target.(Replacer); !able {
-		return Refuse("%w; all changes up to block %d are there, and none can follow: begin anew, with "+
-			"a new target", why, r.committed.Height)
+		return Permanent("%w; the target has all changes up to block %d and cannot resume: export to a "+
+			"new target", why, r.committed.Height)
 	}
-	r.Log("%v; the target gets all rows anew", why)
-	r.anew = true
-	return errAnew
+	r.Log("%v; reloading the target with all rows", why)
+	r.reload = true
+	return errRestart
 }

@@ -21,9 +21,9 @@ import (
 	"weir/node/subscribe/feedtest"
 )
 
-// memory is a target that has its place in the same step as its rows.
+// memory is an in-memory target that commits its position atomically with its rows.
 type memory struct {
-	group sink.Group
+	group sink.CommitPolicy
 	fails func() bool
 
 	place, there sink.Place
@@ -39,7 +39,7 @@ func (m *memory) fail() error {
 	return nil
 }
 
-func (m *memory) Place(context.Context) (sink.Place, error) {
+func (m *memory) Position(context.Context) (sink.Place, error) {
 	m.next, m.there = maps.Clone(m.rows), m.place
 	if m.next == nil {
 		m.next = map[string]int64{}
@@ -55,7 +55,7 @@ func (m *memory) Begin(_ context.Context, rel *api.Relation) error {
 func (m *memory) Write(_ context.Context, p *sink.Part) error {
 	for i, c := range p.Changes.Changes {
 		if p.Index(i) == 0 || (p.Index(i) < 0) != p.Snapshot {
-			return sink.Refuse("index %d", p.Index(i))
+			return sink.Permanent("index %d", p.Index(i))
 		}
 		key := *c.Row[0] + "=" + *c.Row[1]
 		if m.next[key] += c.Diff; m.next[key] == 0 {
@@ -69,17 +69,17 @@ func (m *memory) Commit(_ context.Context, at sink.Place) error {
 	if err := m.fail(); err != nil {
 		return err
 	}
-	if at.Index != 0 && !m.group.Parts {
-		return sink.Refuse("a part of block %d", at.Height)
+	if at.Index != 0 && !m.group.SplitBlocks {
+		return sink.Permanent("a part of block %d", at.Height)
 	}
 	m.rows, m.place = maps.Clone(m.next), at
 	return nil
 }
 
-func (m *memory) Group() sink.Group { return m.group }
-func (m *memory) Close() error      { return nil }
+func (m *memory) CommitPolicy() sink.CommitPolicy { return m.group }
+func (m *memory) Close() error                    { return nil }
 
-// replaceable is a memory that can be replaced.
+// replaceable is a memory that implements sink.Replacer.
 type replaceable struct{ memory }
 
 func (m *replaceable) Replace(context.Context) error {
@@ -89,13 +89,14 @@ func (m *replaceable) Replace(context.Context) error {
 
 const ddl = "CREATE TABLE t (id bigint PRIMARY KEY, v text)"
 
-// TestRun: through failures and ends at any point a target has the relation exactly.
+// TestRun checks that a target ends up equal to the relation despite failures and stops at any
+// point.
 func TestRun(t *testing.T) {
-	for name, group := range map[string]sink.Group{
+	for name, group := range map[string]sink.CommitPolicy{
 		"blocks":  {},
 		"groups":  {Rows: 20, Wait: 5 * time.Millisecond},
-		"parts":   {Rows: 3, Wait: time.Hour, Parts: true},
-		"by time": {Wait: time.Millisecond, Parts: true},
+		"parts":   {Rows: 3, Wait: time.Hour, SplitBlocks: true},
+		"by time": {Wait: time.Millisecond, SplitBlocks: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := rand.New(rand.NewPCG(7, 8))
@@ -108,7 +109,7 @@ func TestRun(t *testing.T) {
 				for range 1 + r.IntN(4) {
 					last = n.Block(t, "", rows.Change(r)...)
 				}
-				for range 3 { // ends anywhere
+				for range 3 { // stop at arbitrary points
 					ctx, kill := context.WithTimeout(t.Context(), time.Duration(r.IntN(4))*time.Millisecond)
 					err := sink.Run(ctx, c, changes.Feed{Relation: "t"}, m, sink.Options{Patient: true})
 					if !errors.Is(err, context.DeadlineExceeded) {
@@ -131,9 +132,9 @@ func TestRun(t *testing.T) {
 	}
 }
 
-// TestLost: what nodes no longer keep is fetched anew where the target can be replaced, and else
-// named.
-func TestLost(t *testing.T) {
+// TestPruned checks that pruned changes cause a reload of a Replacer, and an explanatory error for
+// other targets.
+func TestPruned(t *testing.T) {
 	r := rand.New(rand.NewPCG(9, 10))
 	n := feedtest.New(t, ddl)
 	rows, c := sinktest.NewRows(), sinktest.Client(t, n)
@@ -172,9 +173,9 @@ func TestLost(t *testing.T) {
 	}
 }
 
-// TestNetworkMadeAnew: a node comes back with another network while a sink follows it. What that
-// has at the same heights is not mixed with what is there.
-func TestNetworkMadeAnew(t *testing.T) {
+// TestNetworkRecreated restarts a node with a different network while a sink follows it, and checks
+// that changes from the two networks are not mixed.
+func TestNetworkRecreated(t *testing.T) {
 	old, anew := feedtest.New(t, ddl), feedtest.New(t, ddl)
 	last := old.Block(t, "", sinktest.Many(3)...)
 	for range 5 {
@@ -208,13 +209,13 @@ func TestNetworkMadeAnew(t *testing.T) {
 	}
 }
 
-// TestPlace: a place is read as it is written.
-func TestPlace(t *testing.T) {
+// TestPosition checks that formatting and parsing a position round-trips.
+func TestPosition(t *testing.T) {
 	for _, p := range []sink.Place{
 		{Height: 120},
 		{Height: 120, Index: 4},
 		{Height: 1, Index: -9},
-		{Height: 5, Index: sink.Begun},
+		{Height: 5, Index: sink.SnapshotStarted},
 	} {
 		if got, err := sink.ParsePlace(p.String()); err != nil || got != p {
 			t.Errorf("%v: %v, %v", p, got, err)

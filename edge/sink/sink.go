@@ -10,73 +10,78 @@ import (
 	"weir/edge/settings"
 )
 
-// Target is where changes go. One goroutine calls it.
+// Target is the destination of a sink. It is used by a single goroutine.
 //
-// Errors are taken for something that waiting may mend, such as a server that does not answer, but
-// for those that Refuse makes. After any error, Place is called next.
+// Errors are considered transient, like an unresponsive server, unless they were created by
+// Permanent. After any error, the next call is to Position.
 type Target interface {
-	// Place returns up to where the target has changes, the zero Place if it has none. It connects, if
-	// need be, and forgets what was written and not committed.
-	Place(ctx context.Context) (Place, error)
-	// Begin makes the target ready for rows with the columns of a relation, behind its place.
+	// Position returns the position up to which the target has committed changes, or the zero Position
+	// if it has none. It connects if necessary, and discards uncommitted writes.
+	Position(ctx context.Context) (Place, error)
+	// Begin prepares the target to receive rows with the columns of rel, after its position.
 	Begin(ctx context.Context, rel *api.Relation) error
-	// Write takes changes, in order. They are valid until Commit returns.
+	// Write writes changes in order. The chunk remains valid until Commit returns.
 	Write(ctx context.Context, p *Part) error
-	// Commit puts all that was written there for good, in one step with the place behind it.
+	// Commit makes all written changes durable, atomically with the position after them.
 	Commit(ctx context.Context, at Place) error
-	// Group says how much Run gives to a commit.
-	Group() Group
+	// CommitPolicy tells Run when to commit.
+	CommitPolicy() CommitPolicy
 	Close() error
 }
 
-// Replacer is a target that can exchange all that it has in one step.
+// Replacer is a target whose entire contents can be replaced atomically.
 type Replacer interface {
-	// Replace is called behind Begin: what is there goes, in one step with the first Commit after it.
-	// Until then all rows as of a height are written.
+	// Replace is called after Begin. It deletes the existing rows atomically with the next Commit.
+	// Before that commit, Run writes a complete snapshot.
 	Replace(ctx context.Context) error
 }
 
-// Open opens a target for the operator's name of a sink. It refuses options that it does not know,
-// and does not wait for a server that does not answer yet: that is for Place.
+// Open opens a target for the sink with the given name. It must reject unknown options. It must not
+// wait for an unresponsive server; connecting is left to Target.Position.
 type Open func(ctx context.Context, name string, at settings.Address, env Env) (Target, error)
 
-// Env is what the program gives to a target.
+// Env is the environment that the program provides to a target.
 type Env struct {
-	// Dir is a folder for places and keys of targets that cannot keep them.
+	// Dir is a directory for positions and keys that the target cannot store itself.
 	Dir string
-	// Log takes one sentence for the operator.
+	// Log receives messages for the operator.
 	Log func(format string, args ...any)
 }
 
-// Place is up to where a target has changes: two numbers for tables, lines and names of files. All
-// nodes have the same changes in the same order, so it means the same at each.
+// Position identifies a point in a changefeed by two numbers, which can be stored in a table, a
+// line of output or a file name. It means the same on every node, because all nodes deliver the
+// same changes in the same order.
 type Place struct {
 	Height int64
-	// Index is 0 if all of Height is there. If not, it is that of the last change that is.
+	// Index is 0 if all changes of Height have been delivered. Otherwise it is the index of the last
+	// delivered change.
 	Index int64
-	// Of says what the changes are of: a relation of a network. Targets keep it with the numbers, so
-	// that changes of two are never mixed. It is empty where nobody has kept it.
+	// Of is the origin of the changes: a relation and its network. Targets store it with the numbers,
+	// so that changes from two origins are never mixed. It is empty if it was not stored.
 	Of string
 }
 
-// Begun is the Index of a target that is to have the rows as of Height first, and of which it has
-// none for sure. One that cannot take rows back has to keep it before it gets any: else the next
-// run would begin with those of a later height, and nobody would hear what went in between.
-const Begun = math.MinInt64
+// SnapshotStarted is the Index of a target that is receiving the snapshot at Height but has not
+// confirmed any of its rows. A target that cannot roll back must store this position before it
+// sends a row. Otherwise the next run would start from a later snapshot, and rows deleted in
+// between would never be retracted.
+const SnapshotStarted = math.MinInt64
 
-// Part is a part of what a block has changed, or of the rows with which it all begins.
+// Chunk is a part of a block's changes, or of the initial snapshot.
 type Part struct {
 	*api.Changes
-	// before is how many changes of this height have come before these.
+	// before is the number of changes at this height that precede the chunk.
 	before int64
 	of     string
 }
 
-// Behind is the place behind a change.
-func (p *Part) Behind(i int) Place { return Place{Height: p.Height, Index: p.Index(i), Of: p.of} }
+// PositionAfter returns the position after change i.
+func (p *Part) PositionAfter(i int) Place {
+	return Place{Height: p.Height, Index: p.Index(i), Of: p.of}
+}
 
-// Index numbers a change within its height: from 1 upwards, or from -1 downwards if it is a row
-// that was there when all began.
+// Index returns the index of change i within its height. Changes count up from 1, and snapshot rows
+// count down from -1.
 func (p *Part) Index(i int) int64 {
 	if n := p.before + int64(i) + 1; !p.Snapshot {
 		return n
@@ -84,18 +89,21 @@ func (p *Part) Index(i int) int64 {
 	return -(p.before + int64(i) + 1)
 }
 
-// Group says how much goes into a commit. A block is whole in one, if there are no Parts.
-type Group struct {
-	Rows  int64         // a commit comes when so many changes are written
-	Wait  time.Duration // or so long after the first of them; 0: with each block
-	Parts bool          // a commit may end within a height, also of the rows with which it all begins
-	Eager bool          // a commit comes as soon as no further change is waiting
-	Full  func() bool   // asked behind each block whether a commit has to come; nil: no
+// CommitPolicy specifies how many changes go into one commit. A block is never split across commits
+// unless SplitBlocks is set.
+type CommitPolicy struct {
+	Rows        int64         // commit once this many changes are written
+	Wait        time.Duration // or this long after the first; 0 commits every block
+	SplitBlocks bool          // a commit may end within a block or the snapshot
+	Eager       bool          // commit as soon as no further change is waiting
+	Full        func() bool   // if set, called after each block; true forces a commit
 }
 
-// Refuse makes an error that waiting does not mend, and that ends a sink.
-func Refuse(format string, args ...any) error { return &refusal{fmt.Errorf(format, args...)} }
+// Permanent formats an error that a retry cannot fix. It stops the sink.
+func Permanent(format string, args ...any) error {
+	return &permanentError{fmt.Errorf(format, args...)}
+}
 
-type refusal struct{ error }
+type permanentError struct{ error }
 
-func (r *refusal) Unwrap() error { return r.error }
+func (r *permanentError) Unwrap() error { return r.error }

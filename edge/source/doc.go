@@ -1,18 +1,24 @@
-// Package source says what a kind of source has to do, so that a gateway can run it. Each kind is a
-// package below this one.
+// Package source defines the interface between the gateway and its sources. It also implements the
+// simple kinds (file, stdin, tcp, udp and http) and the polling loop for devices. The other kinds
+// are in the subpackages and in package kafka.
 //
-//	Address --> Open --> Opened --> Parts, Find: can be read again    --> pump
-//	                          '---> Receive: what comes is gone --> spool --> pump
+// An Open function returns an Instance, which works in one of three ways:
 //
-// A new kind plugs in with three lines:
+//   - A replayable source has Partitions or Find. Package ingest reads it directly.
+//   - A source that cannot be replayed has Receive. Its records go to a spool, which package ingest
+//     reads.
+//   - A database source has Replicate, and writes to the network itself.
 //
-//  1. a package edge/source/KIND with a function Open of type source.Open;
-//  2. its line in internal/lint/layers.txt;
-//  3. its name in cmd/weir/edge/kinds.go; in cmd/weir/kinds.go instead if it needs a large library,
-//     which the small program weir-edge then goes without.
+// Open is also called by weir edge check, and once for each target relation of a replayable source.
+// It must never open a device, port or connection. A source that cannot be replayed is received
+// once for all its relations. A source that reads a byte stream splits it according to its frame
+// setting. Records are decoded only after the spool, so that input received while the decoder
+// settings were wrong is not lost.
 //
-// Open is called for weir edge check too, and for each relation that a source with Parts goes to:
-// it opens no device, no port and no connection. What comes once is received once for all
-// relations. A kind of source that cuts bytes takes Env.Frame for it; rows are made behind the
-// spool, so that what was received while the settings were wrong is not lost.
+// # Adding a kind of source
+//
+//   - Create a package edge/source/KIND with a function Open of type source.Open.
+//   - Add the package to internal/lint/layers.txt.
+//   - Register the kind in cmd/weir/edge/kinds.go. If it needs a large library, register it in
+//     cmd/weir/kinds.go instead, which keeps it out of the small binary weir-edge.
 package source

@@ -13,14 +13,11 @@ import (
 	"weir/edge/settings"
 )
 
-// FORMER PACKAGE file is the source file: the lines of a log that goes on growing, also when a
-// program turns to a new file. It needs no spool, since the file can be read again.
+// OpenFile implements Open for addresses such as file:/var/log/scale.log. The source tails a
+// growing log file, across log rotation. It needs no spool, because the file can be read again.
 //
-//	file:/var/log/scale.log --> client/fileio --> records --> pump
-//
-// Whole files with a header, such as CSV from Excel, are for weir load, which has --follow too.
-
-// OpenFile implements source.Open.
+// Complete files with a header, such as CSV from Excel, are better served by weir load, which also
+// has --follow.
 func OpenFile(
 	_ context.Context, s *settings.Source, at settings.Address, _ Env,
 ) (*Opened, error) {
@@ -35,36 +32,37 @@ func OpenFile(
 		return nil, err
 	}
 	if rule.Framing != frame.Line {
-		return nil, errors.New("the records of a file are lines: leave out how to cut them")
+		return nil,
+			errors.New("the records of a file are lines: remove the framing from the frame setting")
 	}
 	path, err := filepath.Abs(at.Target)
 	if err != nil {
 		return nil, err
 	}
-	l := &log{path: path}
+	l := &logReader{path: path}
 	return &Opened{Parts: []Part{{Reader: l}}, Close: l.close}, nil
 }
 
-// log is a file as a pump reads it.
-type log struct {
-	path  string
-	lines *fileio.Lines // nil until Seek
-	in    atomic.Int64  // the place up to which all is in the network
+// logReader implements ingest.Reader for a log file.
+type logReader struct {
+	path      string
+	lines     *fileio.Lines // nil until Seek
+	committed atomic.Int64  // position up to which records are committed
 }
 
-func (l *log) Source() string { return "file:" + l.path }
+func (l *logReader) Source() string { return "file:" + l.path }
 
-func (l *log) Seek(ctx context.Context, next int64, mark []byte) error {
+func (l *logReader) Seek(ctx context.Context, next int64, mark []byte) error {
 	if l.lines == nil {
 		l.lines = fileio.Open(l.path)
 	}
-	l.in.Store(next)
+	l.committed.Store(next)
 	return l.lines.Seek(ctx, next, mark)
 }
 
-func (l *log) Read(ctx context.Context, most int) ([]record.Record, error) {
-	l.lines.Committed(l.in.Load())
-	lines, err := l.lines.Read(ctx, most)
+func (l *logReader) Read(ctx context.Context, limit int) ([]record.Record, error) {
+	l.lines.Committed(l.committed.Load())
+	lines, err := l.lines.Read(ctx, limit)
 	now := time.Now()
 	out := make([]record.Record, 0, len(lines))
 	for _, line := range lines {
@@ -81,10 +79,10 @@ func (l *log) Read(ctx context.Context, most int) ([]record.Record, error) {
 	return out, err
 }
 
-func (l *log) Mark(next int64) []byte { return l.lines.Mark(next) }
-func (l *log) Committed(next int64)   { l.in.Store(next) }
+func (l *logReader) Mark(next int64) []byte { return l.lines.Mark(next) }
+func (l *logReader) Committed(next int64)   { l.committed.Store(next) }
 
-func (l *log) close() error {
+func (l *logReader) close() error {
 	if l.lines == nil {
 		return nil
 	}

@@ -10,93 +10,90 @@ import (
 	"weir/edge/record"
 )
 
-// FORMER PACKAGE poll asks devices for their values at fixed times.
-//
-//	Config.Every --> Ask: a record of JSON for each device --> source.Receiver
-//	                  '-- fails --> a gap, one for as long as it lasts
-//
-// Times are those of the clock: every 15 minutes is at 10:00, 10:15 and so on, and not as it was
-// started. A device that is slow is asked again at the next time that has not passed.
-
 const (
-	// defaultEvery is how often a device is asked.
-	defaultEvery = time.Minute
-	// leastEvery is how often it can be.
-	leastEvery = 100 * time.Millisecond
-	// longGap is how long a gap may grow before it is written down, though it still lasts.
-	longGap = time.Hour
+	// defaultPollInterval is the default interval between polls.
+	defaultPollInterval = time.Minute
+	// minPollInterval is the shortest allowed interval between polls.
+	minPollInterval = 100 * time.Millisecond
+	// maxOpenGap is the duration after which an ongoing gap is recorded although it has not ended.
+	maxOpenGap = time.Hour
 )
 
-// Every reads how often a device is asked.
-func Every(text string) (time.Duration, error) {
+// ParsePollInterval parses the option every.
+func ParsePollInterval(text string) (time.Duration, error) {
 	if text == "" {
-		return defaultEvery, nil
+		return defaultPollInterval, nil
 	}
 	d, err := time.ParseDuration(text)
-	if err != nil || d < leastEvery {
+	if err != nil || d < minPollInterval {
 		return 0, fmt.Errorf("every must be a time of at least %v, such as 10s or 15m, not %q",
-			leastEvery, text)
+			minPollInterval, text)
 	}
 	return d, nil
 }
 
-// PollConfig says what to ask, and when.
+// PollConfig specifies what RunPoll polls, and how often.
 type PollConfig struct {
 	Every time.Duration
-	// Ask asks once, each device that there is. What has answered is given also where others fail.
-	Ask func(ctx context.Context) ([][]byte, error)
-	Log func(format string, args ...any)
+	// Poll polls every device once, and returns one JSON record per device that responded. It may
+	// return both records and an error.
+	Poll func(ctx context.Context) ([][]byte, error)
+	Log  func(format string, args ...any)
 }
 
-// RunPoll asks until ctx ends.
+// RunPoll polls devices at fixed times until ctx is done, and passes their records to a Receiver.
+//
+// The times are aligned to the clock rather than to the start: an interval of 15 minutes polls at
+// 10:00, 10:15 and so on. After a slow poll, the next one is at the first such time that has not
+// passed. Failed polls become gaps, and consecutive failures after the first are merged.
 func RunPoll(ctx context.Context, to Receiver, cfg PollConfig) error {
-	var gap *record.Gap // what is missing and not yet written down
-	told := ""
+	var gap *record.Gap // missed polls that are not recorded yet
+	logged := ""
 	write := func() error {
 		if gap == nil {
 			return nil
 		}
 		g := gap
 		gap = nil
-		return add(to, record.Record{Gap: g})
+		return addOrDrop(to, record.Record{Gap: g})
 	}
 	for {
-		at, err := next(ctx, cfg.Every)
+		at, err := awaitNextPoll(ctx, cfg.Every)
 		if err != nil {
 			return write()
 		}
-		answers, err := cfg.Ask(ctx)
+		answers, err := cfg.Poll(ctx)
 		if ctx.Err() != nil {
 			return write()
 		}
 		if err == nil {
-			if told != "" {
+			if logged != "" {
 				cfg.Log("the device answers again")
 			}
-			told = ""
+			logged = ""
 			if err := write(); err != nil {
 				return err
 			}
 		}
 		for _, body := range answers {
-			if err := add(to, record.Record{Body: body}); err != nil {
+			if err := addOrDrop(to, record.Record{Body: body}); err != nil {
 				return err
 			}
 		}
 		if err == nil {
 			continue
 		}
-		first, text := told == "", strings.ReplaceAll(err.Error(), "\n", "; ")
-		if text != told {
+		first, text := logged == "", strings.ReplaceAll(err.Error(), "\n", "; ")
+		if text != logged {
 			cfg.Log("%s", text)
-			told = text
+			logged = text
 		}
 		if gap == nil {
 			gap = &record.Gap{Since: at}
 		}
 		gap.Until, gap.Cause = at, text
 		gap.Missing++
-		if first || at.Sub(gap.Since) >= longGap { // the first at once, so that it is seen
+		if first || at.Sub(gap.Since) >= maxOpenGap { // make the first failure visible immediately
 			if err := write(); err != nil {
 				return err
 			}
@@ -104,19 +101,19 @@ func RunPoll(ctx context.Context, to Receiver, cfg PollConfig) error {
 	}
 }
 
-// add leaves out what there is no room for: the spool counts it.
-func add(to Receiver, r record.Record) error {
+// addOrDrop adds a record, and ignores a full spool, which counts the dropped records itself.
+func addOrDrop(to Receiver, r record.Record) error {
 	if err := to.Add(r); !errors.Is(err, ErrFull) {
 		return err
 	}
 	return nil
 }
 
-// next waits for the next time.
-func next(ctx context.Context, every time.Duration) (time.Time, error) {
+// awaitNextPoll sleeps until the next multiple of the interval, and returns that time.
+func awaitNextPoll(ctx context.Context, every time.Duration) (time.Time, error) {
 	now := time.Now()
 	wait := now.Truncate(every).Add(every).Sub(now)
-	at := now.Add(wait) // which stays right when the clock is set
+	at := now.Add(wait) // keeps the monotonic reading, in case the clock is set
 	timer := time.NewTimer(wait)
 	defer timer.Stop()
 	select {
@@ -127,10 +124,10 @@ func next(ctx context.Context, every time.Duration) (time.Time, error) {
 	}
 }
 
-// Object writes an object of JSON. Values are texts of numbers; others are strings.
+// Object builds a JSON object of numbers and strings.
 type Object struct{ text []byte }
 
-// Number adds a number; an empty one is null.
+// Number adds a number that is given as text. An empty text becomes null.
 func (o *Object) Number(name, text string) {
 	if text == "" {
 		text = "null"
@@ -139,7 +136,7 @@ func (o *Object) Number(name, text string) {
 	o.text = append(o.text, text...)
 }
 
-// Text adds a text.
+// Text adds a string.
 func (o *Object) Text(name, text string) {
 	o.name(name)
 	o.text = appendText(o.text, text)
@@ -150,7 +147,7 @@ func (o *Object) name(name string) {
 	o.text = append(appendText(o.text, name), ':')
 }
 
-// Bytes returns the object.
+// Bytes returns the encoded object.
 func (o *Object) Bytes() []byte {
 	if len(o.text) == 0 {
 		return []byte("{}")
@@ -159,7 +156,7 @@ func (o *Object) Bytes() []byte {
 	return append(o.text, '}')
 }
 
-// appendText writes a string of JSON. What is no character becomes U+FFFD.
+// appendText appends a JSON string. Invalid UTF-8 becomes U+FFFD.
 func appendText(to []byte, text string) []byte {
 	to = append(to, '"')
 	for _, r := range text {
@@ -176,7 +173,8 @@ func appendText(to []byte, text string) []byte {
 	return append(to, '"')
 }
 
-// Scaled writes digits with their point moved: -2 makes 1234 12.34.
+// Scaled multiplies a decimal integer by 10 to the power of scale, without rounding. A scale of -2
+// turns 1234 into 12.34.
 func Scaled(digits string, scale int) string {
 	sign := ""
 	if digits != "" && digits[0] == '-' {

@@ -5,10 +5,10 @@ import (
 	"weir/edge/settings"
 )
 
-// Mode takes the mode of a serial line from the options of an address, such as 9600,8n1: it is the
-// one that begins with a digit.
-func Mode(at *settings.Address, usual serialport.Mode) (m serialport.Mode, err error) {
-	m = usual
+// SerialMode removes the serial mode, such as 9600,8n1, from the options of an address and parses
+// it. The mode is the option that starts with a digit. If there is none, it returns def.
+func SerialMode(at *settings.Address, def serialport.Mode) (m serialport.Mode, err error) {
+	m = def
 	for name := range at.Options {
 		if name == "" || name[0] < '0' || name[0] > '9' {
 			continue

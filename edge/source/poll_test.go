@@ -24,23 +24,26 @@ func testGaps(t *testing.T) {
 	defer stop()
 	var got kept
 	n := 0
-	err := RunPoll(ctx, &got, PollConfig{Every: leastEvery, Log: t.Logf, Ask: func(context.Context) (
-		[][]byte, error,
-	) {
-		n++
-		switch {
-		case n > 6:
-			stop()
-		case n > 1 && n < 6:
-			return nil, errors.New("no answer")
-		}
-		return [][]byte{{'{', '}'}}, nil
-	}})
+	err := RunPoll(ctx, &got, PollConfig{
+		Every: minPollInterval, Log: t.Logf,
+		Poll: func(context.Context) (
+			[][]byte, error,
+		) {
+			n++
+			switch {
+			case n > 6:
+				stop()
+			case n > 1 && n < 6:
+				return nil, errors.New("no answer")
+			}
+			return [][]byte{{'{', '}'}}, nil
+		},
+	})
 	if err != nil || len(got) != 4 {
 		t.Fatalf("got %+v: %v", got, err)
 	}
 	if got[0].Gap != nil || got[1].Gap == nil || got[1].Gap.Missing != 1 || got[2].Gap == nil ||
-		got[2].Gap.Missing != 3 || got[2].Gap.Until.Sub(got[2].Gap.Since) < 3*leastEvery/2 ||
+		got[2].Gap.Missing != 3 || got[2].Gap.Until.Sub(got[2].Gap.Since) < 3*minPollInterval/2 ||
 		got[3].Gap != nil {
 		t.Errorf("got %+v", got)
 	}
@@ -48,9 +51,9 @@ func testGaps(t *testing.T) {
 
 func TestEvery(t *testing.T) {
 	for text, want := range map[string]time.Duration{
-		"": defaultEvery, "100ms": leastEvery, "99ms": 0, "15m": 15 * time.Minute, "x": 0,
+		"": defaultPollInterval, "100ms": minPollInterval, "99ms": 0, "15m": 15 * time.Minute, "x": 0,
 	} {
-		if got, err := Every(text); got != want || (err != nil) != (want == 0) {
+		if got, err := ParsePollInterval(text); got != want || (err != nil) != (want == 0) {
 			t.Errorf("%q: %v, %v", text, got, err)
 		}
 	}

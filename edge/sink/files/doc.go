@@ -1,14 +1,15 @@
-// Package files writes changes to files: a folder of them, one file, or lines that go on.
+// Package files implements the sink targets that write files:
 //
-//	Folder: whole blocks --> usage-0000000121.parquet.tmp --> usage-0000000121-0000000180.parquet
-//	File:   the rows as of a height, put in the place of what was there
-//	Lines:  each line with the place behind it
+//   - Folder writes complete blocks to a series of files in a directory.
+//   - File atomically replaces a single file with the rows as of one height.
+//   - Lines writes a continuous stream of lines, each of which carries its position.
 //
-// A folder has each change exactly once. The name of a file says which blocks it has, so the names
-// are the sink's place; ten digits keep them in order. A file appears by its renaming, when it is
-// whole and on disk. Files that were taken away are not written again: a small file keeps the place
-// too.
+// A Folder contains each change exactly once. A file is written as usage-0000000121.parquet.tmp,
+// and is renamed to usage-0000000121-0000000180.parquet once it is complete and synced. The names
+// specify the blocks that the files contain, so they serve as the sink's position; ten digits make
+// them sort in order. The position is also stored in a small file, so that files that were moved
+// away are not written again.
 //
-// Rows of a stream only come, so its files have just these. Those of tables and views begin with
-// weir_height, weir_index and weir_diff, 1 or -1.
+// A stream only gains rows, so its files contain just those. Files of tables and views start with
+// the columns weir_height, weir_index and weir_diff (1 or -1).
 package files

@@ -12,34 +12,35 @@ import (
 	"weir/edge/sink/format"
 )
 
-// File is a sink of rows as of a height, which end it.
+// File is a target that receives a single snapshot of the rows.
 type File struct {
 	Format string
 	format.Options
-	// Name is the file that they replace, in one step; empty: they go to Out. Pipes and devices are
-	// written, and not replaced.
+	// Name is the file to replace atomically. If it is empty, the rows go to Out. Pipes and devices
+	// are written to instead of being replaced.
 	Name string
 	Out  io.Writer
 
 	file *os.File
-	pipe bool // file is one, or a device
+	pipe bool // file is a pipe or a device
 	w    format.Writer
 }
 
-// Place implements sink.Target.
-func (f *File) Place(context.Context) (sink.Place, error) {
+// Position implements sink.Target.
+func (f *File) Position(context.Context) (sink.Place, error) {
 	switch {
 	case f.w == nil:
 		return sink.Place{}, nil
 	case f.Name == "" || f.pipe:
-		return sink.Place{}, sink.Refuse("some rows are written and the others are lost: begin anew")
+		return sink.Place{},
+			sink.Permanent("the output is incomplete and cannot be resumed: run the export again")
 	}
 	f.w = nil
 	return sink.Place{}, f.Close()
 }
 
-// Group implements sink.Target.
-func (f *File) Group() sink.Group { return sink.Group{} }
+// CommitPolicy implements sink.Target.
+func (f *File) CommitPolicy() sink.CommitPolicy { return sink.CommitPolicy{} }
 
 // Begin implements sink.Target.
 func (f *File) Begin(_ context.Context, rel *api.Relation) error {
@@ -55,7 +56,7 @@ func (f *File) Begin(_ context.Context, rel *api.Relation) error {
 	return err
 }
 
-// open opens the file that is written.
+// open opens the pipe or device, or creates a temporary file next to f.Name.
 func (f *File) open() (err error) {
 	mode := os.FileMode(0o644)
 	if old, err := os.Stat(f.Name); err == nil {
@@ -64,7 +65,7 @@ func (f *File) open() (err error) {
 			f.file, err = os.OpenFile(f.Name, os.O_WRONLY, 0)
 			return err
 		}
-		if f.Name, err = filepath.EvalSymlinks(f.Name); err != nil { // the link stays
+		if f.Name, err = filepath.EvalSymlinks(f.Name); err != nil { // replace the link's target
 			return err
 		}
 	}

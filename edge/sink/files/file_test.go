@@ -14,7 +14,8 @@ import (
 	"weir/node/subscribe/feedtest"
 )
 
-// TestFile: a file is replaced whole and keeps its mode; a pipe stays one; failures leave nothing.
+// TestFile checks that a file is replaced atomically and keeps its mode, that a pipe is not
+// replaced, and that a failure leaves no temporary file.
 func TestFile(t *testing.T) {
 	n, dir := feedtest.New(t, ddl), t.TempDir()
 	last, c := n.Block(t, "", sinktest.Many(1)...), sinktest.Client(t, n)

@@ -19,30 +19,31 @@ import (
 )
 
 const (
-	// DefaultSize is about how long a file gets before the next one begins. A block is whole in one.
+	// DefaultSize is the approximate file size at which a new file is started. A block is never split
+	// across files.
 	DefaultSize = 64 << 20
-	// DefaultEvery is after how long the changes that came appear as a file.
+	// DefaultEvery is the default time after which pending changes are published as a file.
 	DefaultEvery = time.Minute
 )
 
-// Folder is a sink into a folder.
+// Folder is a target that writes a series of files to a directory.
 type Folder struct {
 	Dir    string
-	Name   string // with which the names of files begin
+	Name   string // prefix of the file names
 	Format string
 	format.Options
 	Size  int64
 	Every time.Duration
 
-	kept  *sink.File
-	at    sink.Place // up to which height there are files
-	rel   *api.Relation
-	file  *os.File // that is being written; nil: none
-	sized sized
-	w     format.Writer
+	positionFile *sink.PositionFile
+	at           sink.Place // position after the last finished file
+	rel          *api.Relation
+	file         *os.File // the file being written, or nil
+	counter      countingWriter
+	w            format.Writer
 }
 
-// Open implements sink.Open: files:DIR?format=parquet&size=64MiB&every=1m.
+// Open implements sink.Open for files:DIR?format=parquet&size=64MiB&every=1m.
 func Open(_ context.Context, name string, at settings.Address, _ sink.Env) (sink.Target, error) {
 	f := &Folder{Dir: at.Target, Name: name, Format: "parquet"}
 	if at.Target == "" {
@@ -70,7 +71,7 @@ func Open(_ context.Context, name string, at settings.Address, _ sink.Env) (sink
 	return f, f.Check()
 }
 
-// ParseSize reads a number of bytes, such as 64MiB.
+// ParseSize parses a size such as 64MiB.
 func ParseSize(text string) (int64, error) {
 	for i, unit := range []string{"KiB", "MiB", "GiB"} {
 		if n, ok := strings.CutSuffix(text, unit); ok {
@@ -84,12 +85,12 @@ func ParseSize(text string) (int64, error) {
 	return 0, errors.New("write a size as 512KiB, 64MiB or 1GiB")
 }
 
-// nameable are names that files can begin with everywhere.
-var nameable = regexp.MustCompile(`^[\pL\pN_][\pL\pN_. -]*$`)
+// portableName matches the file name prefixes that are valid on all systems.
+var portableName = regexp.MustCompile(`^[\pL\pN_][\pL\pN_. -]*$`)
 
-// Check refuses what cannot be, and fills in what was left out.
+// Check validates the settings and fills in defaults.
 func (f *Folder) Check() error {
-	if !nameable.MatchString(f.Name) {
+	if !portableName.MatchString(f.Name) {
 		return fmt.Errorf("files cannot be named after %q: give the sink another name", f.Name)
 	}
 	if f.Size == 0 {
@@ -105,51 +106,52 @@ type discard struct{}
 
 func (discard) Write(b []byte) (int, error) { return len(b), nil }
 
-// Group implements sink.Target.
-func (f *Folder) Group() sink.Group {
-	return sink.Group{Wait: f.Every, Full: func() bool {
-		return f.sized.n+f.w.Pending() >= f.Size
+// CommitPolicy implements sink.Target.
+func (f *Folder) CommitPolicy() sink.CommitPolicy {
+	return sink.CommitPolicy{Wait: f.Every, Full: func() bool {
+		return f.counter.n+f.w.Pending() >= f.Size
 	}}
 }
 
-// Place implements sink.Target.
-func (f *Folder) Place(context.Context) (sink.Place, error) {
-	f.drop()
+// Position implements sink.Target.
+func (f *Folder) Position(context.Context) (sink.Place, error) {
+	f.abort()
 	if err := os.MkdirAll(f.Dir, 0o755); err != nil {
-		return sink.Place{}, sink.Refuse("%w", err)
+		return sink.Place{}, sink.Permanent("%w", err)
 	}
-	if f.kept == nil {
-		file, err := sink.OpenPosition(filepath.Join(f.Dir, "."+f.Name+".place"))
+	if f.positionFile == nil {
+		file, err := sink.OpenPositionFile(filepath.Join(f.Dir, "."+f.Name+".place"))
 		if err != nil {
 			return sink.Place{}, err
 		}
-		f.kept = file
+		f.positionFile = file
 	}
 	var err error
-	if f.at, err = f.kept.Place(); err != nil {
+	if f.at, err = f.positionFile.Load(); err != nil {
 		return f.at, err
 	}
 	files, err := os.ReadDir(f.Dir)
 	if err != nil {
 		return sink.Place{}, err
 	}
-	for _, one := range files {
-		if err := f.see(one); err != nil {
+	for _, entry := range files {
+		if err := f.recoverEntry(entry); err != nil {
 			return sink.Place{}, err
 		}
 	}
 	return f.at, nil
 }
 
-// see takes the place from a file's name, and deletes what was not finished.
-func (f *Folder) see(one fs.DirEntry) error {
-	rest, ours := strings.CutPrefix(one.Name(), f.Name+"-")
-	if !ours || !one.Type().IsRegular() {
+// recoverEntry advances the position according to the name of a finished file, or deletes an
+// unfinished one.
+func (f *Folder) recoverEntry(entry fs.DirEntry) error {
+	rest, ours := strings.CutPrefix(entry.Name(), f.Name+"-")
+	if !ours || !entry.Type().IsRegular() {
 		return nil
 	}
-	if begun, ok := strings.CutSuffix(rest, ".tmp"); ok {
-		if name, _, _ := strings.Cut(begun, "."); digits(name) {
-			return os.Remove(filepath.Join(f.Dir, one.Name()))
+	if tmp, ok := strings.CutSuffix(rest, ".tmp"); ok {
+		if name, _, _ := strings.Cut(tmp, "."); digits(name) {
+			return os.Remove(filepath.Join(f.Dir, entry.Name()))
 		}
 		return nil
 	}
@@ -158,7 +160,7 @@ func (f *Folder) see(one fs.DirEntry) error {
 	if ok && digits(from) && digits(to) {
 		height, err := strconv.ParseInt(to, 10, 64)
 		if err != nil {
-			return sink.Refuse("the name of %s has no height", filepath.Join(f.Dir, one.Name()))
+			return sink.Permanent("the name of %s has no height", filepath.Join(f.Dir, entry.Name()))
 		}
 		f.at.Height = max(f.at.Height, height)
 	}
@@ -175,7 +177,7 @@ func (f *Folder) Begin(_ context.Context, rel *api.Relation) error {
 	f.Changes = rel.Kind != "stream" || rel.Corrections
 	_, err := format.New(f.Format, discard{}, rel.Columns, f.Options)
 	if err != nil {
-		return sink.Refuse("%w", err)
+		return sink.Permanent("%w", err)
 	}
 	return nil
 }
@@ -185,7 +187,7 @@ func (f *Folder) Write(_ context.Context, p *sink.Part) error {
 	if f.file == nil {
 		from := f.at.Height + 1
 		if from == 1 {
-			from = 0 // the rows as of a height are what all blocks up to it have made
+			from = 0 // the snapshot is the result of all blocks up to its height
 		}
 		name := fmt.Sprintf("%s-%010d.%s.tmp", f.Name, from, f.Format)
 		file, err := os.Create(filepath.Join(f.Dir, name))
@@ -193,8 +195,8 @@ func (f *Folder) Write(_ context.Context, p *sink.Part) error {
 			return err
 		}
 		f.file = file
-		f.sized = sized{to: file}
-		if f.w, err = format.New(f.Format, &f.sized, f.rel.Columns, f.Options); err != nil {
+		f.counter = countingWriter{to: file}
+		if f.w, err = format.New(f.Format, &f.counter, f.rel.Columns, f.Options); err != nil {
 			return err
 		}
 	}
@@ -207,9 +209,9 @@ func (f *Folder) Commit(_ context.Context, at sink.Place) error {
 		if err := errors.Join(f.w.Close(), f.file.Sync(), f.file.Close()); err != nil {
 			return err
 		}
-		begun := f.file.Name()
-		name := strings.TrimSuffix(begun, "."+f.Format+".tmp")
-		if err := os.Rename(begun, fmt.Sprintf("%s-%010d.%s", name, at.Height, f.Format)); err != nil {
+		tmp := f.file.Name()
+		name := strings.TrimSuffix(tmp, "."+f.Format+".tmp")
+		if err := os.Rename(tmp, fmt.Sprintf("%s-%010d.%s", name, at.Height, f.Format)); err != nil {
 			return err
 		}
 		f.file = nil
@@ -218,25 +220,25 @@ func (f *Folder) Commit(_ context.Context, at sink.Place) error {
 		}
 	}
 	f.at = at
-	return f.kept.Keep(at) // for the time when no file says it any more
+	return f.positionFile.Save(at) // in case the files are moved away
 }
 
-// drop forgets a file that is not finished.
-func (f *Folder) drop() {
+// abort discards the unfinished file.
+func (f *Folder) abort() {
 	if f.file != nil {
 		_ = f.file.Close()
-		_ = os.Remove(f.file.Name()) // else Place deletes it
+		_ = os.Remove(f.file.Name()) // if this fails, Position deletes it
 		f.file = nil
 	}
 }
 
 // Close implements sink.Target.
 func (f *Folder) Close() error {
-	f.drop()
-	if f.kept == nil {
+	f.abort()
+	if f.positionFile == nil {
 		return nil
 	}
-	err := f.kept.Close()
-	f.kept = nil
+	err := f.positionFile.Close()
+	f.positionFile = nil
 	return err
 }

@@ -24,7 +24,7 @@ func TestMain(m *testing.M) { sinktest.Main(m, files.Open) }
 
 const ddl = "CREATE TABLE t (id bigint PRIMARY KEY, v text)"
 
-// count adds up the changes of a folder, and checks that the names of its files follow one another.
+// count sums the changes in a directory, and checks that the files cover consecutive blocks.
 func count(t *testing.T, dir string) (rows map[string]int64, height int64) {
 	t.Helper()
 	names, err := filepath.Glob(filepath.Join(dir, "t-*"))
@@ -64,8 +64,8 @@ func count(t *testing.T, dir string) (rows map[string]int64, height int64) {
 	return rows, height
 }
 
-// TestKills: a folder has each change once, wherever the program is killed, and also if its files
-// are taken away meanwhile.
+// TestKills checks that a directory receives each change exactly once, wherever the process is
+// killed and even if files are moved away.
 func TestKills(t *testing.T) {
 	n, rows, dir := feedtest.New(t, ddl), sinktest.NewRows(), t.TempDir()
 	last := sinktest.Kills(t, n, rows, "files:"+dir+"?format=csv&every=15ms", "", 15)
@@ -77,7 +77,7 @@ func TestKills(t *testing.T) {
 	}
 	f := &files.Folder{Dir: dir, Name: "t", Format: "csv"}
 	defer f.Close()
-	if at, err := f.Place(t.Context()); err != nil || at.Height > last {
+	if at, err := f.Position(t.Context()); err != nil || at.Height > last {
 		t.Errorf("at %v, want %d, %v", at, last, err)
 	}
 	all, _ := filepath.Glob(filepath.Join(dir, "t-*"))
@@ -89,21 +89,22 @@ func TestKills(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if at, err := f.Place(t.Context()); err != nil || at.Height != last {
+	if at, err := f.Position(t.Context()); err != nil || at.Height != last {
 		t.Errorf("without files it is at %v, want %d, %v", at, last, err)
 	}
 	other := &files.Folder{Dir: dir, Name: "t", Format: "csv"}
-	if _, err := other.Place(t.Context()); err == nil || !strings.Contains(err.Error(), "is locked") {
+	if _, err := other.Position(t.Context()); err == nil ||
+		!strings.Contains(err.Error(), "is locked") {
 		t.Errorf("two programs write into one folder: %v", err)
 	}
 }
 
-// TestForeign: a folder is of one relation.
+// TestForeign checks that a directory accepts changes from only one relation.
 func TestForeign(t *testing.T) {
 	sinktest.Foreign(t, files.Open, "files:"+t.TempDir()+"?format=csv", "")
 }
 
-// TestSize: a file ends with the block that makes it large enough.
+// TestSize checks that a file ends with the block that takes it to the size limit.
 func TestSize(t *testing.T) {
 	n, rows, dir := feedtest.New(t, ddl), sinktest.NewRows(), t.TempDir()
 	c, r := sinktest.Client(t, n), rand.New(rand.NewPCG(1, 2))
@@ -111,7 +112,7 @@ func TestSize(t *testing.T) {
 	for range 4 {
 		last = n.Block(t, "", rows.Change(r)...)
 	}
-	for size, want := range map[int64]int{1: 1 + 3, 1 << 20: 1 + 1} { // the first is the snapshot
+	for size, want := range map[int64]int{1: 1 + 3, 1 << 20: 1 + 1} { // the first file is the snapshot
 		sub := filepath.Join(dir, fmt.Sprint(size))
 		f := &files.Folder{Dir: sub, Name: "t", Format: "csv", Size: size, Every: time.Hour}
 		from := changes.Feed{Relation: "t", UpTo: last, From: changes.Place{Height: 2, Snapshot: true}}
@@ -131,7 +132,7 @@ func TestSize(t *testing.T) {
 	}
 }
 
-// TestOptions: what cannot be is refused before anything runs.
+// TestOptions checks that invalid options are rejected before the sink runs.
 func TestOptions(t *testing.T) {
 	for address, want := range map[string]string{
 		"files:/x":                          "",

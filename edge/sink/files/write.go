@@ -7,13 +7,14 @@ import (
 	"weir/edge/sink/format"
 )
 
-// write writes the changes of a part. Rows that go have no place where only rows stand.
+// write writes the changes of a chunk. If changes is false, the output has no weir_diff column and
+// a deletion is an error.
 func write(w format.Writer, p *sink.Part, changes bool) error {
 	r := format.Row{Height: p.Height}
 	for i := range p.Changes.Changes {
 		c := &p.Changes.Changes[i]
 		if c.Diff < 0 && !changes {
-			return sink.Refuse("rows of the stream were removed at height %d: begin a new folder",
+			return sink.Permanent("rows of the stream were removed at height %d: export to a new directory",
 				p.Height)
 		}
 		r.Index, r.Diff, r.Values = p.Index(i), c.Diff, c.Row
@@ -24,13 +25,13 @@ func write(w format.Writer, p *sink.Part, changes bool) error {
 	return nil
 }
 
-// sized counts what is written.
-type sized struct {
+// countingWriter counts the bytes written through it.
+type countingWriter struct {
 	to io.Writer
 	n  int64
 }
 
-func (s *sized) Write(b []byte) (int, error) {
+func (s *countingWriter) Write(b []byte) (int, error) {
 	n, err := s.to.Write(b)
 	s.n += int64(n)
 	return n, err

@@ -10,20 +10,20 @@ import (
 	"weir/stream/value"
 )
 
-// csv writes lines as COPY does: NULL is an empty field, and an empty text has quotes.
+// csv writes CSV as COPY does: NULL is an empty field, and an empty string is quoted.
 type csv struct {
 	Options
 	to     io.Writer
 	buf    []byte
 	types  []value.Type
-	quoted string // what makes a field need quotes
+	quoted string // characters that require quoting
 }
 
 func newCSV(
 	w io.Writer, columns []api.RelationColumn, types []value.Type, o Options,
 ) (*csv, error) {
 	f := &csv{Options: o, to: w, types: types, quoted: string(o.Separator) + "\"\r\n"}
-	if o.Headless {
+	if o.NoHeader {
 		return f, nil
 	}
 	if o.BOM {
@@ -80,14 +80,14 @@ func (f *csv) Write(r *Row) error {
 		}
 	}
 	f.buf = append(f.buf, '\n')
-	if len(f.buf) < full {
+	if len(f.buf) < flushThreshold {
 		return nil
 	}
 	return f.Flush()
 }
 
-// text appends a field. One that a spreadsheet would take for a formula or a number, such as 007,
-// has quotes at least: some can be told to leave those as they are.
+// text appends a text field. It quotes values that a spreadsheet would take for a formula or a
+// number, such as 007, because some spreadsheets can be set to leave quoted fields unchanged.
 func (f *csv) text(text string) {
 	formula := text != "" && strings.IndexByte("=+-@\t\r", text[0]) >= 0
 	if text != "" && !formula && text[0]-'0' > 9 && text[0] != ' ' && text[len(text)-1] != ' ' &&

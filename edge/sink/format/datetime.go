@@ -2,9 +2,10 @@ package format
 
 import "weir/stream/value"
 
-// datetime reads a timestamp as SQL prints most of them: 2026-03-04 05:06:07, then perhaps a
-// fraction and +00. It is many times as fast as value.Parse, which reads the others.
-func datetime(text string) (micros int64, ok bool) {
+// parseTimestamp parses the usual SQL output form of a timestamp: 2026-03-04 05:06:07, with an
+// optional fraction and +00. It is a fast path, many times faster than value.Parse, which handles
+// all other forms.
+func parseTimestamp(text string) (micros int64, ok bool) {
 	const form = "0000-00-00 00:00:00"
 	if len(text) < len(form) {
 		return 0, false
@@ -40,7 +41,7 @@ func datetime(text string) (micros int64, ok bool) {
 		}
 	}
 	if rest != "" && rest != "+00" {
-		return 0, false // BC, for one
+		return 0, false // for example, BC
 	}
 	days := value.DaysFromCivil(parts[0], int(parts[1]), int(parts[2]))
 	seconds := (parts[3]*60+parts[4])*60 + parts[5]

@@ -9,8 +9,8 @@ import (
 	"weir/stream/value/valuetest"
 )
 
-// TestDatetime: a timestamp is read as value.Parse reads it, or left to that.
-func TestDatetime(t *testing.T) {
+// TestParseTimestamp checks that the fast path either agrees with value.Parse or declines.
+func TestParseTimestamp(t *testing.T) {
 	read := 0
 	rapid.Check(t, func(t *rapid.T) {
 		kind := rapid.SampledFrom([]value.Kind{value.Timestamp, value.TimestampTZ}).Draw(t, "kind")
@@ -18,7 +18,7 @@ func TestDatetime(t *testing.T) {
 		if d.IsNull() {
 			return
 		}
-		if got, ok := datetime(value.Format(d)); ok {
+		if got, ok := parseTimestamp(value.Format(d)); ok {
 			if read++; got != d.I {
 				t.Errorf("%s is %d, want %d", value.Format(d), got, d.I)
 			}

@@ -1,9 +1,9 @@
-// Package format writes rows as CSV, NDJSON or Parquet, so that weir load reads the same rows
-// again.
+// Package format writes rows as CSV, NDJSON or Parquet, such that weir load reproduces the same
+// rows. A Writer takes values in their SQL text form.
 //
-//	texts as SQL prints them --> Writer --> bytes
+// The formats are lossless: numeric keeps all its digits, and NULL is distinct from an empty
+// string.
 //
-// Nothing of a value is lost: numeric keeps its digits, and NULL is told from an empty text.
-//
-// It opens no files, and adds no time or name: equal rows are equal bytes.
+// The package must never open a file or embed a timestamp or file name, so equal rows always
+// produce equal bytes.
 package format

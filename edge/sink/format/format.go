@@ -11,60 +11,60 @@ import (
 	"weir/stream/value"
 )
 
-// The names of the columns that tell where a row is from.
+// The names of the columns that identify a change.
 const (
 	Height = "weir_height"
 	Index  = "weir_index"
 	Diff   = "weir_diff"
 )
 
-// Row is a change of a row.
+// Row is an inserted or deleted row with its position.
 type Row struct {
 	Height, Index, Diff int64
-	Values              []*string // as SQL prints them; nil is NULL
+	Values              []*string // SQL text form; nil is NULL
 }
 
-// Writer writes the rows of a file.
+// Writer writes rows in one file format.
 type Writer interface {
 	Write(r *Row) error
-	// Flush hands on all that can stand alone.
+	// Flush writes out the buffered rows.
 	Flush() error
-	// Pending is about how many bytes are yet to come of the rows that were written.
+	// Pending estimates the number of bytes that the buffered rows will occupy.
 	Pending() int64
-	// Close writes what belongs behind the last row. It does not close the file.
+	// Close flushes and writes the format's trailer. It does not close the underlying writer.
 	Close() error
 }
 
-// Options are what people may choose.
+// Options configures a Writer.
 type Options struct {
-	// Changes puts the height, the index and the sign of each change before its row.
+	// Changes prefixes each row with the height, index and sign of its change.
 	Changes bool
-	// Headless leaves out the line with the names of the columns.
-	Headless bool
-	// Below belong to CSV.
+	// NoHeader omits the line with the column names.
+	NoHeader bool
+	// The remaining options apply only to CSV.
 
-	Separator rune // 0: a comma
-	Decimal   rune // 0: a point
-	BOM       bool // a byte-order mark, by which Excel knows UTF-8
-	// ExcelSafe puts an apostrophe before texts that a spreadsheet would take for a formula.
+	Separator rune // 0 means a comma
+	Decimal   rune // 0 means a point
+	BOM       bool // write a byte-order mark, so that Excel recognises UTF-8
+	// ExcelSafe prefixes an apostrophe to text that a spreadsheet would evaluate as a formula.
 	ExcelSafe bool
 }
 
-// Names are the formats that New knows, which are also the ends of files' names.
+// Names returns the formats that New supports. They are also the file extensions.
 func Names() []string { return []string{"csv", "ndjson", "parquet"} }
 
-// Of returns the format that the name of a file stands for, or "".
+// Of returns the format that a file name's extension implies, or "".
 func Of(name string) string {
-	switch end := strings.ToLower(strings.TrimPrefix(path.Ext(name), ".")); end {
+	switch ext := strings.ToLower(strings.TrimPrefix(path.Ext(name), ".")); ext {
 	case "csv", "ndjson", "parquet":
-		return end
+		return ext
 	case "jsonl":
 		return "ndjson"
 	}
 	return ""
 }
 
-// New begins a file.
+// New returns a Writer that writes a new file in the given format to w.
 func New(format string, w io.Writer, columns []api.RelationColumn, o Options) (Writer, error) {
 	if err := o.Check(format); err != nil {
 		return nil, err
@@ -90,7 +90,7 @@ func New(format string, w io.Writer, columns []api.RelationColumn, o Options) (W
 	return newParquet(w, columns, types, o)
 }
 
-// Check refuses what a format cannot be, and fills in what was left out.
+// Check validates the options for a format and fills in defaults.
 func (o *Options) Check(format string) error {
 	if o.Separator == 0 {
 		o.Separator = ','
@@ -100,7 +100,7 @@ func (o *Options) Check(format string) error {
 	}
 	switch {
 	case format != "csv" && format != "ndjson" && format != "parquet":
-		return fmt.Errorf("%q is no format: choose csv, ndjson or parquet", format)
+		return fmt.Errorf("%q is not a supported format: choose csv, ndjson or parquet", format)
 	case format != "csv" && (o.BOM || o.ExcelSafe || o.Separator != ',' || o.Decimal != '.'):
 		return fmt.Errorf("a byte-order mark, a separator, a decimal mark and apostrophes belong to "+
 			"CSV, not to %s", format)
@@ -114,5 +114,5 @@ func (o *Options) Check(format string) error {
 	return nil
 }
 
-// full is how many bytes wait before they are handed on.
-const full = 64 << 10
+// flushThreshold is the number of buffered bytes that triggers a flush.
+const flushThreshold = 64 << 10

@@ -19,7 +19,7 @@ import (
 	"weir/stream/value/valuetest"
 )
 
-// texts are values as a node sends them.
+// texts formats values as a node sends them.
 func texts(row []value.Datum) []*string {
 	out := make([]*string, len(row))
 	for i, d := range row {
@@ -48,7 +48,7 @@ func TestRoundTrip(t *testing.T) {
 		for i := range rows {
 			for _, ty := range types {
 				d := valuetest.Datum(t, ty, "value")
-				if !d.IsNull() { // jsonb is drawn as no statement makes it
+				if !d.IsNull() { // random jsonb is not in the form that SQL would produce
 					var err *value.Error
 					if d, err = value.Parse(value.Format(d), ty); err != nil {
 						d = value.NullDatum
@@ -88,7 +88,7 @@ func TestRoundTrip(t *testing.T) {
 				for c, d := range r {
 					if kind == "ndjson" && (types[c].Kind == value.JSONB || types[c].Elem == value.JSONB) &&
 						strings.Contains(value.Format(d), "null") {
-						continue // which stands for NULL there
+						continue // a JSON null represents NULL in this format
 					}
 					if value.Format(d) != value.Format(got[i][c]) || d.IsNull() != got[i][c].IsNull() {
 						t.Fatalf("%s, %s: %q became %q\n%s", kind, types[c], value.Format(d),
@@ -116,12 +116,12 @@ func read(t *rapid.T, s client.Source, schema *client.Schema) (rows [][]value.Da
 	return rows
 }
 
-// all are a column of each type, with values that other programs read.
+// all has a column of each type, with values for other programs to read.
 var all = []struct {
 	sql    string
 	values []string
-	duck   string   // the type that DuckDB sees
-	shown  []string // what it prints; nil: values
+	duck   string   // the type that DuckDB reports
+	shown  []string // DuckDB's output; nil if it equals values
 }{
 	{
 		"boolean",
@@ -241,10 +241,10 @@ var all = []struct {
 	},
 }
 
-// TestParquetPeers: DuckDB and pyarrow see the types and values that SQL has.
+// TestParquetPeers checks that DuckDB and pyarrow read the expected types and values.
 func TestParquetPeers(t *testing.T) {
 	python(t, "from importlib.util import find_spec as has\n"+
-		"assert has('duckdb') and has('pyarrow')") // importing them takes seconds
+		"assert has('duckdb') and has('pyarrow')") // importing the modules would take seconds
 	var columns []api.RelationColumn
 	rows := [3]format.Row{}
 	want := ""
@@ -304,7 +304,7 @@ for i, c in enumerate(t.columns):
 	}
 }
 
-// python runs a script, or skips the test where it fails to find its modules.
+// python runs a script, and skips the test if its modules are not installed.
 func python(t *testing.T, script string, args ...string) string {
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), "python3", append([]string{"-c", script}, args...)...)

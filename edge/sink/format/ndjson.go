@@ -9,14 +9,14 @@ import (
 	"weir/stream/value"
 )
 
-// ndjson writes an object for each row. Numbers keep every digit, jsonb stands as it is, and arrays
-// are arrays.
+// ndjson writes one JSON object per row. Numbers keep all their digits, jsonb is embedded
+// unchanged, and arrays become JSON arrays.
 type ndjson struct {
 	Options
 	to    io.Writer
 	buf   []byte
 	types []value.Type
-	names []string // with what stands before the value
+	names []string // encoded member names, with their comma and colon
 }
 
 func newNDJSON(w io.Writer, columns []api.RelationColumn, types []value.Type, o Options) *ndjson {
@@ -66,13 +66,13 @@ func (f *ndjson) Write(r *Row) error {
 		f.buf = append(f.buf, ']')
 	}
 	f.buf = append(f.buf, "}\n"...)
-	if len(f.buf) < full {
+	if len(f.buf) < flushThreshold {
 		return nil
 	}
 	return f.Flush()
 }
 
-// appendValue appends a value that is no array.
+// appendValue appends a scalar value.
 func appendValue(to []byte, text string, kind value.Kind) []byte {
 	switch kind {
 	case value.Bool:
@@ -80,20 +80,20 @@ func appendValue(to []byte, text string, kind value.Kind) []byte {
 	case value.Int2, value.Int4, value.Int8, value.Numeric, value.JSONB:
 		return append(to, text...)
 	case value.Float4, value.Float8:
-		if last := text[len(text)-1]; last >= '0' && last <= '9' { // no NaN, no Infinity
+		if last := text[len(text)-1]; last >= '0' && last <= '9' { // NaN and Infinity must be quoted
 			return append(to, text...)
 		}
 	}
 	return appendJSON(to, text)
 }
 
-// appendJSON appends a text in quotes.
+// appendJSON appends text as a JSON string.
 func appendJSON(to []byte, text string) []byte {
 	for i := range len(text) {
 		if c := text[i]; c < ' ' || c >= 0x7f || c == '"' || c == '\\' {
 			b, err := json.Marshal(text)
 			if err != nil {
-				panic(err) // a text always encodes
+				panic(err) // encoding a string cannot fail
 			}
 			return append(to, b...)
 		}

@@ -14,37 +14,38 @@ import (
 )
 
 const (
-	// groupRows is how many rows a row group has; other programs read one at a time.
+	// groupRows is the number of rows in a row group, the unit in which readers process a file.
 	groupRows = 122_880
-	// groupBytes is how long the texts of a row group may be together: memory holds one.
+	// groupBytes limits the total size of a row group's values in text form. One row group is held in
+	// memory.
 	groupBytes = 64 << 20
-	// chunkRows is how many rows are handed to a column at a time.
+	// chunkRows is the number of rows passed to the column writers at a time.
 	chunkRows = 1024
-	// dictionary is up to how many bytes the different texts of a column are kept once each.
-	dictionary = 1 << 20
-	// packed is about how many times smaller than texts a row group is on disk.
-	packed = 4
+	// maxDictionaryBytes is the size up to which a column's distinct strings are dictionary-encoded.
+	maxDictionaryBytes = 1 << 20
+	// compressionRatio estimates how much smaller a row group is on disk than in text form.
+	compressionRatio = 4
 )
 
-// table writes Parquet.
-type table struct {
+// parquetWriter writes Parquet.
+type parquetWriter struct {
 	Options
 	w     *parquet.GenericWriter[any]
 	cols  []column
-	rows  int // in the chunk
-	group int // rows in the row group
-	bytes int // of texts there
+	rows  int // rows in the current chunk
+	group int // rows in the current row group
+	bytes int // size of the current row group in text form
 }
 
-// column gathers the values of a chunk. Texts stand in arena.
+// column buffers the values of one column for the current chunk. Strings are stored in arena.
 type column struct {
 	t      value.Type
-	long   bool // stored as an INT64 of the digits that SQL prints
+	long   bool // stored as an INT64 of the unscaled digits
 	values []parquet.Value
 	arena  []byte
 }
 
-// root keeps the order of columns, where parquet.Group sorts them.
+// root is a schema root that preserves the column order. parquet.Group sorts columns by name.
 type root struct {
 	parquet.Group
 	fields []parquet.Field
@@ -52,7 +53,7 @@ type root struct {
 
 func (r *root) Fields() []parquet.Field { return r.fields }
 
-// GoType is asked for by readers into Go's structs, of which there are none.
+// GoType is needed only for reading into Go structs, which never happens here.
 func (r *root) GoType() reflect.Type { return reflect.TypeFor[struct{}]() }
 
 type field struct {
@@ -65,8 +66,8 @@ func (f *field) Value(row reflect.Value) (v reflect.Value) { return v }
 
 func newParquet(
 	w io.Writer, columns []api.RelationColumn, types []value.Type, o Options,
-) (*table, error) {
-	f := &table{Options: o}
+) (*parquetWriter, error) {
+	f := &parquetWriter{Options: o}
 	schema := &root{Group: parquet.Group{}}
 	add := func(name string, t value.Type, n parquet.Node) {
 		schema.Group[name] = n
@@ -89,13 +90,13 @@ func newParquet(
 		}
 	}
 	f.w = parquet.NewGenericWriter[any](w, parquet.NewSchema("rows", schema),
-		parquet.Compression(&parquet.Snappy), parquet.DictionaryMaxBytes(dictionary),
+		parquet.Compression(&parquet.Snappy), parquet.DictionaryMaxBytes(maxDictionaryBytes),
 		parquet.CreatedBy("weir", "", ""))
 	return f, nil
 }
 
-// leaf is how a type is stored. What Parquet has no type for is the text that SQL prints, and so is
-// a numeric without a scale, whose values each have their own.
+// leaf returns the Parquet type for an SQL type. Types without an equivalent are stored in their
+// SQL text form. So is a numeric without a declared scale, because each value has its own.
 func leaf(t value.Type) parquet.Node {
 	switch t.Kind {
 	case value.Bool:
@@ -138,7 +139,7 @@ func leaf(t value.Type) parquet.Node {
 	return parquet.Encoded(parquet.String(), &parquet.RLEDictionary)
 }
 
-func (f *table) Write(r *Row) error {
+func (f *parquetWriter) Write(r *Row) error {
 	cols := f.cols
 	if f.Changes {
 		for i, n := range [...]int64{r.Height, r.Index, r.Diff} {
@@ -158,7 +159,7 @@ func (f *table) Write(r *Row) error {
 			c.values = append(c.values, c.bytes(*v).Level(0, 1, at))
 			continue
 		case value.Timestamp, value.TimestampTZ:
-			if micros, ok := datetime(*v); ok {
+			if micros, ok := parseTimestamp(*v); ok {
 				c.values = append(c.values, parquet.Int64Value(micros).Level(0, 1, at))
 				continue
 			}
@@ -182,13 +183,14 @@ func (f *table) Write(r *Row) error {
 	if f.rows++; f.rows < chunkRows && f.bytes < groupBytes {
 		return nil
 	}
-	if err := f.chunk(); err != nil || f.group < groupRows && f.bytes < groupBytes {
+	if err := f.writeChunk(); err != nil || f.group < groupRows && f.bytes < groupBytes {
 		return err
 	}
 	return f.Flush()
 }
 
-// unscaled reads up to 18 digits without their point: numeric(10,2) always prints two behind it.
+// unscaled parses a number of up to 18 characters, ignoring its decimal point. This works because a
+// type such as numeric(10,2) always prints the same number of decimals.
 func unscaled(text string) (n int64, ok bool) {
 	if len(text) > 18 {
 		return 0, false
@@ -205,7 +207,8 @@ func unscaled(text string) (n int64, ok bool) {
 	return n, true
 }
 
-// list appends an array: its levels say where it begins, and what is NULL.
+// list appends an array. The repetition and definition levels encode where it starts and which
+// elements are NULL.
 func (c *column) list(d value.Datum, at int) {
 	elems, t := value.ArrayElems(d), c.t.ElemType()
 	if len(elems) == 0 {
@@ -220,9 +223,9 @@ func (c *column) list(d value.Datum, at int) {
 	}
 }
 
-// value makes a value of a type; text is how SQL prints it, or empty.
+// value converts d to a Parquet value. text is its SQL text form, or empty if that is not at hand.
 func (c *column) value(d value.Datum, t value.Type, text string) parquet.Value {
-	if sign := int64(d.Infinite()); sign != 0 { // as DuckDB writes and reads them
+	if sign := int64(d.Infinite()); sign != 0 { // the representation that DuckDB uses
 		if d.I = sign * math.MaxInt64; t.Kind == value.Date {
 			d.I = sign * math.MaxInt32
 		}
@@ -262,15 +265,15 @@ func (c *column) value(d value.Datum, t value.Type, text string) parquet.Value {
 	return c.bytes(text)
 }
 
-// bytes copies a text to where it stays until the chunk is written.
+// bytes copies text into the arena, where it stays until the chunk is written.
 func (c *column) bytes(text string) parquet.Value {
 	from := len(c.arena)
 	c.arena = append(c.arena, text...)
 	return parquet.ByteArrayValue(c.arena[from:len(c.arena):len(c.arena)])
 }
 
-// chunk hands what was gathered to the columns.
-func (f *table) chunk() error {
+// writeChunk passes the buffered values to the column writers.
+func (f *parquetWriter) writeChunk() error {
 	for i, w := range f.w.ColumnWriters() {
 		c := &f.cols[i]
 		if _, err := w.WriteRowValues(c.values); err != nil {
@@ -283,23 +286,23 @@ func (f *table) chunk() error {
 	return nil
 }
 
-// Flush ends a row group.
-func (f *table) Flush() error {
+// Flush ends the current row group.
+func (f *parquetWriter) Flush() error {
 	if f.group == 0 {
 		return nil
 	}
-	if err := f.chunk(); err != nil {
+	if err := f.writeChunk(); err != nil {
 		return err
 	}
 	f.group, f.bytes = 0, 0
 	return f.w.Flush()
 }
 
-func (f *table) Close() error {
+func (f *parquetWriter) Close() error {
 	if err := f.Flush(); err != nil {
 		return err
 	}
 	return f.w.Close()
 }
 
-func (f *table) Pending() int64 { return int64(f.bytes / packed) }
+func (f *parquetWriter) Pending() int64 { return int64(f.bytes / compressionRatio) }

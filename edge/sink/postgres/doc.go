@@ -1,12 +1,13 @@
-// Package postgres keeps a relation in a table of PostgreSQL, exactly.
+// Package postgres implements the sink that keeps a PostgreSQL table equal to a relation. Its
+// address has this form:
 //
 //	postgres://user@host/db?table=usage
 //
-//	BEGIN; lock the sink's row of weir_position; rows; the place behind them; COMMIT
+// Each transaction locks the sink's row in weir_position, applies the changes and updates the
+// position. The row is locked before anything is read or written, so two processes can never write
+// as the same sink: the second one finds an unexpected position and stops. Deletions and upserts
+// identify rows by the relation's key.
 //
-// The row is locked before anything is read or written, so two programs never write as one sink:
-// the second one finds another place than it expected, and stops. What is deleted is found by the
-// relation's key, and what comes is put in its place.
-//
-// The table has a height of the network whole, unless rows= bounds what a transaction may have.
+// The table always reflects a complete block, unless the option rows limits the size of a
+// transaction.
 package postgres

@@ -14,7 +14,7 @@ import (
 	"weir/edge/sink"
 )
 
-// Open implements sink.Open. What is no option of the sink is one of the connection.
+// Open implements sink.Open. Options that the sink does not know are connection parameters.
 func Open(_ context.Context, name string, at settings.Address, _ sink.Env) (sink.Target, error) {
 	t := &Target{name: name}
 	rest := url.Values{}
@@ -40,8 +40,8 @@ func Open(_ context.Context, name string, at settings.Address, _ sink.Env) (sink
 	}
 	config, err := pgx.ParseConfig(address)
 	if err != nil {
-		return nil, errors.New("this is no address of a PostgreSQL server: write it as " +
-			"postgres://user@host:5432/database?table=usage; PGPASSWORD or ~/.pgpass have the password")
+		return nil, errors.New("invalid address of a PostgreSQL server: write it as " +
+			"postgres://user@host:5432/database?table=usage; put the password in PGPASSWORD or ~/.pgpass")
 	}
 	config.RuntimeParams["application_name"] = "weir " + name
 	config.RuntimeParams["timezone"] = "UTC"

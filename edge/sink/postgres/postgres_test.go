@@ -25,13 +25,13 @@ func TestMain(m *testing.M) { sinktest.Main(m, postgres.Open) }
 
 const ddl = "CREATE TABLE t (id bigint PRIMARY KEY, v text)"
 
-// address is that of the server of a connection, as a sink is given it.
+// address returns the sink address for the server that c is connected to.
 func address(c *pgconn.PgConn, options string) string {
 	host, _, _ := strings.Cut(c.Conn().RemoteAddr().String(), "/.s.PGSQL")
 	return "postgres://weir@/postgres?host=" + url.QueryEscape(host) + options
 }
 
-// rows are the texts of a query's rows, with how often each is there.
+// rows runs a query, and returns the multiplicity of each row by its text.
 func rows(t *testing.T, c *pgconn.PgConn, sql string) map[string]int64 {
 	t.Helper()
 	got, err := c.Exec(t.Context(), sql).ReadAll()
@@ -45,7 +45,7 @@ func rows(t *testing.T, c *pgconn.PgConn, sql string) map[string]int64 {
 	return out
 }
 
-// TestPostgres tests against one server.
+// TestPostgres runs all subtests against one server.
 func TestPostgres(t *testing.T) {
 	c := server.Start(t)
 	for name, test := range map[string]func(*testing.T, *pgconn.PgConn){
@@ -57,7 +57,7 @@ func TestPostgres(t *testing.T) {
 	}
 }
 
-// kills: the table is the relation exactly, wherever the program is killed.
+// kills checks that the table equals the relation wherever the sink is killed.
 func kills(t *testing.T, c *pgconn.PgConn) {
 	for name, options := range map[string]string{"blocks": "", "parts": "&rows=3"} {
 		t.Run(name, func(t *testing.T) {
@@ -76,12 +76,12 @@ func kills(t *testing.T, c *pgconn.PgConn) {
 	}
 }
 
-// foreign: a table is of one relation.
+// foreign checks that a table accepts changes from only one relation.
 func foreign(t *testing.T, c *pgconn.PgConn) {
 	sinktest.Foreign(t, postgres.Open, address(c, ""), "")
 }
 
-// quiet: while nothing changes, the sink holds no transaction, which would hinder VACUUM.
+// quiet checks that an idle sink holds no transaction open, which would hinder VACUUM.
 func quiet(t *testing.T, c *pgconn.PgConn) {
 	rel := &api.Relation{Name: "t", Key: []int{0}, Columns: []api.RelationColumn{
 		{Name: "id", Type: "bigint", NotNull: true}, {Name: "v", Type: "text"},
@@ -95,7 +95,7 @@ func quiet(t *testing.T, c *pgconn.PgConn) {
 	}
 }
 
-// each is a value of a type.
+// each has a sample value of every type.
 var each = []struct{ sql, value string }{
 	{"bigint", "-5"},
 	{"boolean", "t"},
@@ -112,7 +112,7 @@ var each = []struct{ sql, value string }{
 	{"text[]", `{a,NULL,"b c"}`},
 }
 
-// types: each type arrives as itself; keys can be NULL.
+// types checks that every type round-trips, and that keys may be NULL.
 func types(t *testing.T, c *pgconn.PgConn) {
 	rel := &api.Relation{Name: `Odd "one`, Kind: "view", Key: []int{0, 1}}
 	var row, other []*string
@@ -135,7 +135,7 @@ func types(t *testing.T, c *pgconn.PgConn) {
 			t.Fatal(err)
 		}
 	}
-	if _, err := to.Place(t.Context()); err != nil {
+	if _, err := to.Position(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	if err := to.Begin(t.Context(), rel); err != nil {
@@ -176,7 +176,7 @@ func texts(row []*string) (text string) {
 	return text
 }
 
-// refusals: what waiting does not mend ends a sink with a sentence.
+// refusals checks that permanent errors stop the sink with a clear message.
 func refusals(t *testing.T, c *pgconn.PgConn) {
 	n, all, r := feedtest.New(t, ddl), sinktest.NewRows(), rand.New(rand.NewPCG(3, 4))
 	client := sinktest.Client(t, n)
@@ -211,21 +211,21 @@ func refusals(t *testing.T, c *pgconn.PgConn) {
 	}
 }
 
-// open opens the sink t, and finds its place.
+// open opens a sink named t and reads its position.
 func open(t *testing.T, c *pgconn.PgConn) sink.Target {
 	t.Helper()
 	to, err := sinktest.Open(t.Context(), postgres.Open, address(c, ""), "")
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { _ = to.Close() }) // its connection may have been ended
-	if _, err := to.Place(t.Context()); err != nil {
+	t.Cleanup(func() { _ = to.Close() }) // the connection may have been terminated
+	if _, err := to.Position(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	return to
 }
 
-// enums: texts go into a column that the table has as an enum.
+// enums checks that text can be written to an enum column.
 func enums(t *testing.T, c *pgconn.PgConn) {
 	rows(t, c, "CREATE TYPE state AS ENUM ('new', 'paid'); "+
 		"CREATE TABLE t (id bigint, s state, PRIMARY KEY (id, s))")
@@ -252,7 +252,8 @@ func enums(t *testing.T, c *pgconn.PgConn) {
 	}
 }
 
-// twoPrograms: of two with one name, the second one to write finds another place, and stops.
+// twoPrograms checks that the second of two sinks with the same name finds an unexpected position
+// and stops.
 func twoPrograms(t *testing.T, c *pgconn.PgConn) {
 	a, b := open(t, c), open(t, c)
 	if err := a.Commit(t.Context(), sink.Place{Height: 7}); err != nil {
@@ -264,7 +265,7 @@ func twoPrograms(t *testing.T, c *pgconn.PgConn) {
 	}
 }
 
-// restart: the server ends the sink's connection; the sink goes on.
+// restart checks that the sink continues after the server terminates its connection.
 func restart(t *testing.T, c *pgconn.PgConn) {
 	n, all, r := feedtest.New(t, ddl), sinktest.NewRows(), rand.New(rand.NewPCG(3, 4))
 	client, last := sinktest.Client(t, n), n.Block(t, "", all.Change(r)...)

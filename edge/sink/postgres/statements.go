@@ -9,15 +9,15 @@ import (
 	"weir/client/api"
 )
 
-// statements are those of a table. Values come as arrays of texts, one for each column.
+// statements holds the SQL for one target table. Values are passed as one text array per column.
 type statements struct {
-	table  string
-	key    []int // none: rows only come
-	create string
-	copy   string
-	insert string // takes the place of rows with the same key
-	remove string // by keys without NULL
-	seek   string // by any keys
+	table          string
+	key            []int // empty if the table is append-only
+	create         string
+	copy           string
+	insert         string // upsert by key
+	remove         string // delete by keys that contain no NULL
+	removeNullable string // delete by keys that may contain NULL
 }
 
 func newStatements(table string, rel *api.Relation, key []int) statements {
@@ -38,17 +38,17 @@ func newStatements(table string, rel *api.Relation, key []int) statements {
 		return s
 	}
 	var keys, keyArgs, equal, same []string
-	whole := true
+	notNull := true
 	for n, i := range key {
 		keys = append(keys, names[i])
 		keyArgs = append(keyArgs, fmt.Sprintf("$%d::text[]", n+1))
 		equal = append(equal, fmt.Sprintf("t.%s = k%d::%s", names[i], n, rel.Columns[i].Type))
 		same = append(same, fmt.Sprintf("t.%s IS NOT DISTINCT FROM k%d::%s", names[i], n,
 			rel.Columns[i].Type))
-		whole = whole && rel.Columns[i].NotNull
+		notNull = notNull && rel.Columns[i].NotNull
 	}
-	unique := "UNIQUE NULLS NOT DISTINCT" // keys of views can be NULL
-	if whole {
+	unique := "UNIQUE NULLS NOT DISTINCT" // a view's key may contain NULL
+	if notNull {
 		unique = "PRIMARY KEY"
 	}
 	by := strings.Join(keys, ", ")
@@ -61,11 +61,11 @@ func newStatements(table string, rel *api.Relation, key []int) statements {
 	old := numbered("k", len(key))
 	from := strings.Join(keyArgs, ", ")
 	s.remove = fmt.Sprintf(remove, table, from, old, strings.Join(equal, " AND "))
-	s.seek = fmt.Sprintf(remove, table, from, old, strings.Join(same, " AND "))
+	s.removeNullable = fmt.Sprintf(remove, table, from, old, strings.Join(same, " AND "))
 	return s
 }
 
-// numbered are the names c0, c1 and so on.
+// numbered returns a list of n numbered names, such as "c0, c1".
 func numbered(name string, n int) string {
 	out := make([]string, n)
 	for i := range out {

@@ -17,16 +17,16 @@ import (
 	"weir/edge/sink"
 )
 
-// Target is a sink into a table.
+// Target is a sink.Target that writes to a PostgreSQL table.
 type Target struct {
 	name   string
 	config *pgx.ConnConfig
-	table  []string // empty: that of the relation's name
-	key    []string // columns; empty: the relation's key
+	table  []string // empty means the relation's name
+	key    []string // key columns; empty means the relation's key
 	rows   int64
 
 	conn *pgx.Conn
-	tx   pgx.Tx // nil: nothing has been written
+	tx   pgx.Tx // nil if no transaction is open
 	at   sink.Place
 	rel  *api.Relation
 	sql  statements
@@ -35,40 +35,41 @@ type Target struct {
 
 var _ sink.Replacer = (*Target)(nil)
 
-// busyRows is up to how many changes a transaction takes while more are waiting.
+// busyRows is the number of changes after which a transaction commits although more are waiting.
 const busyRows = 50_000
 
-// Group implements sink.Target.
-func (t *Target) Group() sink.Group {
+// CommitPolicy implements sink.Target.
+func (t *Target) CommitPolicy() sink.CommitPolicy {
 	if t.rows > 0 {
-		return sink.Group{Rows: t.rows, Eager: true, Parts: true}
+		return sink.CommitPolicy{Rows: t.rows, Eager: true, SplitBlocks: true}
 	}
-	return sink.Group{Rows: busyRows, Eager: true}
+	return sink.CommitPolicy{Rows: busyRows, Eager: true}
 }
 
-// Place implements sink.Target.
-func (t *Target) Place(ctx context.Context) (sink.Place, error) {
-	t.drop(ctx)
+// Position implements sink.Target.
+func (t *Target) Position(ctx context.Context) (sink.Place, error) {
+	t.rollback(ctx)
 	if t.conn == nil {
 		conn, err := pgx.ConnectConfig(ctx, t.config)
-		if no, ok := errors.AsType[*net.OpError](err); ok { // once, not for each way of connecting
-			return sink.Place{}, fmt.Errorf("no answer from PostgreSQL: %w", no)
+		if netErr, ok := errors.AsType[*net.OpError](err); ok {
+			// report one error, not one per connection attempt
+			return sink.Place{}, fmt.Errorf("no answer from PostgreSQL: %w", netErr)
 		}
 		if err != nil {
-			return sink.Place{}, judged(err)
+			return sink.Place{}, classify(err)
 		}
 		t.conn = conn
 	}
 	t.at = sink.Place{}
 	err := pgx.BeginFunc(ctx, t.conn, func(tx pgx.Tx) error {
-		// Sinks that begin together must not make the table together.
+		// The advisory lock keeps sinks that start together from racing to create the table.
 		const make = `SELECT pg_advisory_xact_lock(hashtext('weir_position'));
 			CREATE TABLE IF NOT EXISTS weir_position (
 				sink text PRIMARY KEY, height bigint NOT NULL, index bigint NOT NULL,
 				relation text NOT NULL)`
-		var there bool
-		err := tx.QueryRow(ctx, "SELECT to_regclass('weir_position') IS NOT NULL").Scan(&there)
-		if err == nil && !there {
+		var exists bool
+		err := tx.QueryRow(ctx, "SELECT to_regclass('weir_position') IS NOT NULL").Scan(&exists)
+		if err == nil && !exists {
 			_, err = tx.Exec(ctx, make, pgx.QueryExecModeSimpleProtocol)
 		}
 		if err != nil {
@@ -79,48 +80,50 @@ func (t *Target) Place(ctx context.Context) (sink.Place, error) {
 		if err != nil {
 			return err
 		}
-		t.at, err = t.locked(ctx, tx)
+		t.at, err = t.lockPosition(ctx, tx)
 		return err
 	})
-	return t.at, judged(err)
+	return t.at, classify(err)
 }
 
-// locked locks the sink's row and returns the place there. It waits for the transaction of a
-// program that was killed.
-func (t *Target) locked(ctx context.Context, tx pgx.Tx) (at sink.Place, err error) {
+// lockPosition locks the sink's row and returns its position. This waits for any transaction that a
+// killed predecessor left open.
+func (t *Target) lockPosition(ctx context.Context, tx pgx.Tx) (at sink.Place, err error) {
 	const lock = "SELECT height, index, relation FROM weir_position WHERE sink = $1 FOR UPDATE"
 	err = tx.QueryRow(ctx, lock, t.name).Scan(&at.Height, &at.Index, &at.Of)
 	return at, err
 }
 
-// begin begins a transaction, if there is none.
+// begin starts a transaction unless one is open, and checks that the stored position is unchanged.
 func (t *Target) begin(ctx context.Context) error {
 	if t.tx != nil {
 		return nil
 	}
 	tx, err := t.conn.Begin(ctx)
 	if err != nil {
-		return judged(err)
+		return classify(err)
 	}
 	t.tx = tx
-	now, err := t.locked(ctx, tx)
+	now, err := t.lockPosition(ctx, tx)
 	if err != nil {
-		return judged(err)
+		return classify(err)
 	}
 	if now != t.at {
-		return sink.Refuse("another program writes as the sink %q: it has come to %v, and this one to "+
-			"%v; give one of them another name", t.name, now, t.at)
+		return sink.Permanent(
+			"another program writes as the sink %q: its position is %v, and this one's is "+
+				"%v; give one of them another name", t.name, now, t.at)
 	}
 	return nil
 }
 
-// Begin implements sink.Target. It makes the table if there is none, and tries its statements.
+// Begin implements sink.Target. It creates the table if necessary, and checks that its statements
+// work on it.
 func (t *Target) Begin(ctx context.Context, rel *api.Relation) error {
 	t.rel = rel
 	table := t.table
 	if len(table) == 0 {
 		if rel.Name == "" {
-			return sink.Refuse("name the table for the rows of a query: ?table=usage")
+			return sink.Permanent("name the table for the rows of a query: ?table=usage")
 		}
 		table = []string{rel.Name}
 	}
@@ -132,39 +135,41 @@ func (t *Target) Begin(ctx context.Context, rel *api.Relation) error {
 	if err := t.begin(ctx); err != nil {
 		return err
 	}
-	var there bool
-	err = t.tx.QueryRow(ctx, "SELECT to_regclass($1) IS NOT NULL", t.sql.table).Scan(&there)
+	var exists bool
+	err = t.tx.QueryRow(ctx, "SELECT to_regclass($1) IS NOT NULL", t.sql.table).Scan(&exists)
 	if err != nil {
-		return judged(err)
+		return classify(err)
 	}
-	if !there {
+	if !exists {
 		if _, err := t.tx.Exec(ctx, t.sql.create); err != nil {
-			return judged(err)
+			return classify(err)
 		}
-	} else if err := t.enums(ctx, key); err != nil {
-		return judged(err)
+	} else if err := t.castEnums(ctx, key); err != nil {
+		return classify(err)
 	}
 	if t.at.Height == 0 {
-		var some bool
-		err := t.tx.QueryRow(ctx, "SELECT EXISTS (SELECT FROM "+t.sql.table+")").Scan(&some)
+		var hasRows bool
+		err := t.tx.QueryRow(ctx, "SELECT EXISTS (SELECT FROM "+t.sql.table+")").Scan(&hasRows)
 		if err != nil {
-			return judged(err)
+			return classify(err)
 		}
-		if some {
-			return sink.Refuse("table %s has rows already, and weir_position has no place of the sink %q: "+
-				"empty the table, or name another one with ?table=", t.sql.table, t.name)
+		if hasRows {
+			return sink.Permanent(
+				"table %s has rows already, and weir_position has no position for the sink %q: "+
+					"empty the table, or name another one with ?table=", t.sql.table, t.name)
 		}
 	}
-	if err := t.apply(ctx, nil, nil); err != nil { // whether it has these columns and this key
+	if err := t.apply(ctx, nil, nil); err != nil { // a trial run checks the columns and the key
 		return err
 	}
 	tx := t.tx
 	t.tx = nil
-	return judged(tx.Commit(ctx)) // the first change may be long in coming
+	return classify(tx.Commit(ctx)) // the first change may not arrive for a long time
 }
 
-// enums casts texts to the enums that a table has for them, as only it knows the names.
-func (t *Target) enums(ctx context.Context, key []int) error {
+// castEnums adds casts for text columns that are enums in the target table. Only the target knows
+// the names of those types.
+func (t *Target) castEnums(ctx context.Context, key []int) error {
 	rows, err := t.tx.Query(ctx, "SELECT attname::text, format_type(atttypid, NULL) "+
 		"FROM pg_attribute JOIN pg_type ON pg_type.oid = atttypid "+
 		"WHERE attrelid = to_regclass($1) AND typtype = 'e' AND NOT attisdropped", t.sql.table)
@@ -186,7 +191,7 @@ func (t *Target) enums(ctx context.Context, key []int) error {
 	return err
 }
 
-// keyOf returns the columns by which rows are found, none for a stream that only grows.
+// keyOf returns the columns that identify a row, or nil for an append-only stream.
 func (t *Target) keyOf(rel *api.Relation) (key []int, err error) {
 	if rel.Kind == "stream" && !rel.Corrections {
 		return nil, nil
@@ -199,7 +204,7 @@ func (t *Target) keyOf(rel *api.Relation) (key []int, err error) {
 			}
 		}
 		if at < 0 {
-			return nil, sink.Refuse("key=%s: there is no such column", name)
+			return nil, sink.Permanent("key=%s: there is no such column", name)
 		}
 		key = append(key, at)
 	}
@@ -207,8 +212,8 @@ func (t *Target) keyOf(rel *api.Relation) (key []int, err error) {
 		key = rel.Key
 	}
 	if len(key) == 0 {
-		return nil, sink.Refuse("rows of %q have no key, by which PostgreSQL would find those that "+
-			"change: name the columns that tell them apart with ?key=meter,day", rel.Name)
+		return nil, sink.Permanent("rows of %q have no key, which PostgreSQL needs to apply changes: "+
+			"name the columns that identify a row with ?key=meter,day", rel.Name)
 	}
 	return key, nil
 }
@@ -219,7 +224,7 @@ func (t *Target) Replace(ctx context.Context) error {
 		return err
 	}
 	_, err := t.tx.Exec(ctx, "DELETE FROM "+t.sql.table)
-	return judged(err)
+	return classify(err)
 }
 
 // Commit implements sink.Target.
@@ -233,14 +238,14 @@ func (t *Target) Commit(ctx context.Context, at sink.Place) error {
 		err = t.tx.Commit(ctx)
 	}
 	if err != nil {
-		return judged(err)
+		return classify(err)
 	}
 	t.tx, t.at = nil, at
 	return nil
 }
 
-// drop forgets a transaction, and a connection that may not be what it was.
-func (t *Target) drop(ctx context.Context) {
+// rollback aborts the open transaction, and forgets the connection if it has been closed.
+func (t *Target) rollback(ctx context.Context) {
 	if t.tx != nil {
 		_ = t.tx.Rollback(ctx)
 		t.tx = nil
@@ -258,14 +263,14 @@ func (t *Target) Close() error {
 	return t.conn.Close(context.Background())
 }
 
-// judged makes a refusal of an error that comes again however long one waits.
-func judged(err error) error {
+// classify marks the PostgreSQL errors that a retry cannot fix as permanent.
+func classify(err error) error {
 	var pg *pgconn.PgError
 	if !errors.As(err, &pg) {
 		return err
 	}
 	switch pg.Code[:2] {
-	case "08", "25", "40", "53", "55", "57", "58", "XX": // connections, locks, resources, restarts
+	case "08", "25", "40", "53", "55", "57", "58", "XX": // connections, locks, resources and restarts
 		return err
 	}
 	text := strings.TrimSuffix(pg.Message, ".")
@@ -273,7 +278,7 @@ func judged(err error) error {
 		text += " (" + pg.Detail + ")"
 	}
 	if strings.ContainsFunc(text, func(r rune) bool { return !unicode.IsPrint(r) }) {
-		text = strconv.Quote(text) // it can have values of rows, which must not steer a terminal
+		text = strconv.Quote(text) // row values must not inject terminal escapes
 	}
-	return sink.Refuse("PostgreSQL says: %w", fmt.Errorf("%s (SQLSTATE %s)", text, pg.Code))
+	return sink.Permanent("PostgreSQL says: %w", fmt.Errorf("%s (SQLSTATE %s)", text, pg.Code))
 }

@@ -18,25 +18,25 @@ func (t *Target) Write(ctx context.Context, p *sink.Part) error {
 	if p.Snapshot || len(t.sql.key) == 0 {
 		return t.append(ctx, p.Height, all)
 	}
-	// Of each key the last change counts. An old row comes before the one that takes its place.
+	// Only the last change to each key matters. In an update, the old row precedes the new one.
 	last := make(map[string]int, len(all))
 	var key []byte
 	for i := range all {
 		key = t.appendKey(key[:0], all[i].Row)
 		last[string(key)] = i
 	}
-	var gone, come []int
+	var deletes, upserts []int
 	for i := range all {
 		key = t.appendKey(key[:0], all[i].Row)
 		switch {
 		case last[string(key)] != i:
 		case all[i].Diff < 0:
-			gone = append(gone, i)
+			deletes = append(deletes, i)
 		default:
-			come = append(come, i)
+			upserts = append(upserts, i)
 		}
 	}
-	return t.apply(ctx, rowsOf(all, gone), rowsOf(all, come))
+	return t.apply(ctx, rowsOf(all, deletes), rowsOf(all, upserts))
 }
 
 func rowsOf(all []api.RowChange, which []int) [][]*string {
@@ -47,7 +47,7 @@ func rowsOf(all []api.RowChange, which []int) [][]*string {
 	return out
 }
 
-// appendKey appends what tells a row apart from others.
+// appendKey appends an unambiguous encoding of the row's key.
 func (t *Target) appendKey(to []byte, row []*string) []byte {
 	for _, k := range t.sql.key {
 		if row[k] == nil {
@@ -60,17 +60,17 @@ func (t *Target) appendKey(to []byte, row []*string) []byte {
 	return to
 }
 
-// apply deletes rows by their keys, and puts others into the table.
-func (t *Target) apply(ctx context.Context, gone, come [][]*string) error {
+// apply deletes rows by key and then upserts others.
+func (t *Target) apply(ctx context.Context, deletes, upserts [][]*string) error {
 	if len(t.sql.key) == 0 {
 		return nil
 	}
-	var whole, part [][]*string // keys without and with NULL
-	for _, row := range gone {
-		key, to := make([]*string, len(t.sql.key)), &whole
+	var plainKeys, nullKeys [][]*string // keys without and with NULL
+	for _, row := range deletes {
+		key, to := make([]*string, len(t.sql.key)), &plainKeys
 		for i, k := range t.sql.key {
 			if key[i] = row[k]; key[i] == nil {
-				to = &part
+				to = &nullKeys
 			}
 		}
 		*to = append(*to, key)
@@ -79,11 +79,11 @@ func (t *Target) apply(ctx context.Context, gone, come [][]*string) error {
 		sql    string
 		rows   [][]*string
 		width  int
-		always bool // tried without rows too: the server checks columns and key
+		always bool // run even without rows, so that the server checks the statement
 	}{
-		{t.sql.remove, whole, len(t.sql.key), false},
-		{t.sql.seek, part, len(t.sql.key), false},
-		{t.sql.insert, come, len(t.rel.Columns), gone == nil && come == nil},
+		{t.sql.remove, plainKeys, len(t.sql.key), false},
+		{t.sql.removeNullable, nullKeys, len(t.sql.key), false},
+		{t.sql.insert, upserts, len(t.rel.Columns), deletes == nil && upserts == nil},
 	} {
 		if len(s.rows) == 0 && !s.always {
 			continue
@@ -97,18 +97,19 @@ func (t *Target) apply(ctx context.Context, gone, come [][]*string) error {
 			args[c] = texts
 		}
 		if _, err := t.tx.Exec(ctx, s.sql, args...); err != nil {
-			return judged(err)
+			return classify(err)
 		}
 	}
 	return nil
 }
 
-// append copies rows that have no equals in the table.
+// append loads rows with COPY. They must not conflict with existing rows.
 func (t *Target) append(ctx context.Context, height int64, all []api.RowChange) error {
 	t.copy = t.copy[:0]
 	for i := range all {
 		if all[i].Diff < 0 {
-			return sink.Refuse("rows of the stream were removed at height %d: begin a new table", height)
+			return sink.Permanent("rows of the stream were removed at height %d: export to a new table",
+				height)
 		}
 		for c, v := range all[i].Row {
 			if c > 0 {
@@ -119,10 +120,10 @@ func (t *Target) append(ctx context.Context, height int64, all []api.RowChange) 
 		t.copy = append(t.copy, '\n')
 	}
 	_, err := t.tx.Conn().PgConn().CopyFrom(ctx, bytes.NewReader(t.copy), t.sql.copy)
-	return judged(err)
+	return classify(err)
 }
 
-// appendCopy appends a value as the text format of COPY has it.
+// appendCopy appends a value in the text format of COPY.
 func appendCopy(to []byte, v *string) []byte {
 	if v == nil {
 		return append(to, `\N`...)

@@ -1,3 +1,3 @@
-// Package sinktest is what tests of sinks share: rows that change, and the doors of a network to
-// follow them.
+// Package sinktest provides helpers for testing sinks: randomly changing rows, an HTTP server for
+// their changefeed, and crash tests.
 package sinktest

@@ -9,8 +9,8 @@ import (
 	"weir/node/subscribe/feedtest"
 )
 
-// Foreign checks that a target which has changes gets none of another network, nor of another
-// relation, also after a restart.
+// Foreign checks that a non-empty target rejects changes from another network or relation, even
+// after a restart.
 func Foreign(t *testing.T, open sink.Open, address, dir string) {
 	t.Helper()
 	const ddl = "CREATE TABLE t (id bigint PRIMARY KEY, v text)"

@@ -17,7 +17,7 @@ import (
 	"weir/node/subscribe/feedtest"
 )
 
-// What a killed process is told.
+// Environment variables that configure the sink's child process.
 const (
 	nodeVariable = "WEIR_SINK_TEST_NODE"
 	toVariable   = "WEIR_SINK_TEST_TO"
@@ -25,7 +25,8 @@ const (
 	dirVariable  = "WEIR_SINK_TEST_DIR"
 )
 
-// Main is a TestMain: it makes the test binary a sink that Kills starts.
+// Main implements TestMain. It runs the test binary as a sink if Kills started it, and runs the
+// tests otherwise.
 func Main(m *testing.M, open sink.Open) {
 	if os.Getenv(nodeVariable) == "" {
 		os.Exit(m.Run())
@@ -60,7 +61,7 @@ func serve(open sink.Open) error {
 	return to.Close()
 }
 
-// Open opens a target as the sink "t", by its address.
+// Open opens the target at an address as the sink named "t".
 func Open(ctx context.Context, open sink.Open, address, dir string) (sink.Target, error) {
 	at, err := settings.Parse(address)
 	if err != nil {
@@ -69,12 +70,12 @@ func Open(ctx context.Context, open sink.Open, address, dir string) (sink.Target
 	return open(ctx, "t", at, sink.Env{Dir: dir, Log: func(string, ...any) {}})
 }
 
-// patience is how long a busy machine may take for a step.
-const patience = 2 * time.Minute
+// stepTimeout is how long one step may take on a busy machine.
+const stepTimeout = 2 * time.Minute
 
-// Kills runs a sink of the table t while the table changes, kills it again and again, and then lets
-// it come to the end. Every other time it first waits for a commit, so that there are some however
-// slow the machine is. It returns the last height.
+// Kills repeatedly starts and kills a sink of the table t while the table changes, then lets it
+// catch up, and returns the final height. Before every other kill it waits for a commit, so that
+// some occur however slow the machine is.
 func Kills(t *testing.T, n *feedtest.Network, rows *Rows, address, dir string, times int) int64 {
 	t.Helper()
 	r := rand.New(rand.NewPCG(11, 12))
@@ -103,29 +104,29 @@ func Kills(t *testing.T, n *feedtest.Network, rows *Rows, address, dir string, t
 	for kill := range times {
 		_, before := n.Feeds()
 		cmd := start(0)
-		deadline := time.Now().Add(patience)
-		for now := before; now == before; _, now = n.Feeds() { // it has to begin
+		deadline := time.Now().Add(stepTimeout)
+		for now := before; now == before; _, now = n.Feeds() { // wait for the sink to subscribe
 			if time.Now().After(deadline) {
 				_ = cmd.Process.Kill()
 				t.Fatal("the sink does not begin")
 			}
 			time.Sleep(time.Millisecond)
 		}
-		came := 0
+		changed := 0
 		for range r.IntN(4) {
 			all := rows.Change(r)
-			last, came = n.Block(t, "", all...), came+len(all)
+			last, changed = n.Block(t, "", all...), changed+len(all)
 			time.Sleep(time.Duration(r.IntN(20)) * time.Millisecond)
 		}
-		if kill%2 == 0 && came > 0 {
-			_ = commits.SetReadDeadline(time.Now().Add(patience))
+		if kill%2 == 0 && changed > 0 {
+			_ = commits.SetReadDeadline(time.Now().Add(stepTimeout))
 			if _, err := commits.Read(make([]byte, 4096)); err != nil {
 				t.Error("the sink does not commit: ", err)
 			}
 		}
 		_ = cmd.Process.Kill()
 		_ = cmd.Wait()
-		_ = commits.SetReadDeadline(time.Now().Add(time.Millisecond)) // what is there belongs to this one
+		_ = commits.SetReadDeadline(time.Now().Add(time.Millisecond)) // drain the killed process's output
 		_, _ = commits.Read(make([]byte, 4096))
 	}
 	if err := start(last).Wait(); err != nil {

@@ -18,13 +18,13 @@ import (
 	"weir/stream/value"
 )
 
-// Rows are those of a table t (id bigint PRIMARY KEY, v text).
-type Rows struct{ there map[int64]string }
+// Rows models the contents of a table t (id bigint PRIMARY KEY, v text).
+type Rows struct{ values map[int64]string }
 
-// NewRows returns no rows.
+// NewRows returns an empty model.
 func NewRows() *Rows { return &Rows{map[int64]string{}} }
 
-// Change draws up to twelve changes that fit together.
+// Change applies random inserts, updates and deletes to the model, and returns them.
 func (rows *Rows) Change(r *rand.Rand) (all []feedtest.Change) {
 	row := func(weight, id int64, v string) feedtest.Change {
 		d := []value.Datum{value.NewInt8(id), value.NewText(v)}
@@ -34,30 +34,30 @@ func (rows *Rows) Change(r *rand.Rand) (all []feedtest.Change) {
 		if r.IntN(5) > 0 {
 			continue
 		}
-		old, there := rows.there[id]
-		if there {
+		old, exists := rows.values[id]
+		if exists {
 			all = append(all, row(-1, id, old))
-			delete(rows.there, id)
+			delete(rows.values, id)
 		}
-		if !there || r.IntN(3) > 0 {
+		if !exists || r.IntN(3) > 0 {
 			v := fmt.Sprint("v", r.IntN(1000))
 			all = append(all, row(1, id, v))
-			rows.there[id] = v
+			rows.values[id] = v
 		}
 	}
 	return all
 }
 
-// Count is how often each row is there, by its text id=v.
+// Count returns the multiplicity of each row, by its text id=v.
 func (rows *Rows) Count() map[string]int64 {
 	out := map[string]int64{}
-	for id, v := range rows.there {
+	for id, v := range rows.values {
 		out[fmt.Sprintf("%d=%s", id, v)] = 1
 	}
 	return out
 }
 
-// backend answers what a sink asks a node for, beside changes.
+// backend serves the requests of a sink other than the changefeed.
 type backend struct {
 	httpapi.Backend
 	n *feedtest.Network
@@ -90,7 +90,7 @@ func (b *backend) Relation(ctx context.Context, name string) (*api.Relation, err
 	return out, nil
 }
 
-// Handler is the HTTP API of a network.
+// Handler returns the HTTP API of a network.
 func Handler(n *feedtest.Network) http.Handler {
 	d := subscribe.Door{Sessions: &session.Sessions{Node: n}, Source: n}
 	return httpapi.New(&backend{n: n}, httpapi.Options{Routes: []httpapi.Route{d.Route()}})
@@ -104,7 +104,7 @@ func Serve(t testing.TB, n *feedtest.Network) string {
 	return srv.URL
 }
 
-// Client returns a client of a network, which serves until the test ends.
+// Client serves a network until the test ends, and returns a client for it.
 func Client(t testing.TB, n *feedtest.Network) *client.Client {
 	t.Helper()
 	c, err := client.New(Serve(t, n))
@@ -115,7 +115,7 @@ func Client(t testing.TB, n *feedtest.Network) *client.Client {
 	return c
 }
 
-// Many are so many new rows.
+// Many returns count inserts.
 func Many(count int) (all []feedtest.Change) {
 	for id := range int64(count) {
 		d := []value.Datum{value.NewInt8(id), value.NewText("v")}

@@ -10,18 +10,18 @@ import (
 	"weir/edge/sink/format"
 )
 
-// body is a request that is being gathered:
+// body builds the body of a request:
 //
 //	{"sink":"bills","relation":"bills","height":120,"changes":[
 //	{"index":1,"diff":1,"row":{"meter":"m1","total":3.20}}]}
 type body struct {
 	head    string
 	buf     bytes.Buffer
-	rows    format.Writer // into buf
+	rows    format.Writer // writes to buf
 	changes int
 
-	first int64      // index
-	last  sink.Place // behind the last change
+	first int64      // index of the first change
+	last  sink.Place // position after the last change
 }
 
 func (b *body) begin(name string, rel *api.Relation) (err error) {
@@ -29,7 +29,7 @@ func (b *body) begin(name string, rel *api.Relation) (err error) {
 	b.head = fmt.Sprintf(`{"sink":%s,"relation":%s,"height":`, quoted(name), quoted(rel.Name))
 	b.rows, err = format.New("ndjson", &b.buf, rel.Columns, format.Options{})
 	if err != nil {
-		return sink.Refuse("%w", err)
+		return sink.Permanent("%w", err)
 	}
 	return nil
 }
@@ -37,15 +37,15 @@ func (b *body) begin(name string, rel *api.Relation) (err error) {
 func quoted(text string) []byte {
 	out, err := json.Marshal(text)
 	if err != nil {
-		panic(err) // a text always encodes
+		panic(err) // encoding a string cannot fail
 	}
 	return out
 }
 
-// add adds the change i of a part.
+// add appends change i of a chunk.
 func (b *body) add(p *sink.Part, i int) error {
 	c := &p.Changes.Changes[i]
-	b.last = p.Behind(i)
+	b.last = p.PositionAfter(i)
 	if b.changes == 0 {
 		b.first = b.last.Index
 		fmt.Fprintf(&b.buf, "%s%d,\"changes\":[", b.head, p.Height)
@@ -60,14 +60,14 @@ func (b *body) add(p *sink.Part, i int) error {
 	if err := b.rows.Flush(); err != nil {
 		return err
 	}
-	b.buf.Truncate(b.buf.Len() - 1) // the line end
+	b.buf.Truncate(b.buf.Len() - 1) // remove the newline
 	b.buf.WriteByte('}')
 	return nil
 }
 
 func (b *body) size() int { return b.buf.Len() }
 
-// bytes are the whole request.
+// bytes returns the complete body.
 func (b *body) bytes() []byte {
 	return append(bytes.Clone(b.buf.Bytes()), "]}\n"...)
 }

@@ -1,12 +1,14 @@
-// Package webhook posts changes to a program of somebody else, signed.
+// Package webhook implements the sink that posts changes to an HTTP endpoint in signed requests.
 //
-//	changes --> requests of up to 100 --> POST, in order --> 2xx --> the place, in a file
-//	                                       '- anything else: again, or the sink stops
+// Requests contain up to 100 changes and are sent one at a time. After a 2xx response, the position
+// is saved in a file. Any other outcome causes a retry or stops the sink; a change must never be
+// skipped.
 //
-// Each change arrives at least once, and in order: an answer can get lost, so a request may come
-// again. It is the same then, to the byte, and has the same Idempotency-Key: what a request has
-// depends on the changes alone. Nothing is ever passed over.
+// Delivery is at least once and in order. A response can be lost, so a request may be repeated. The
+// repeat has an identical body and the same Idempotency-Key, because the content of a request
+// depends only on the changes.
 //
-// Headers and signature are those of standardwebhooks.com, with an Ed25519 key (v1a). The address
-// is the operator's, from his file: never from SQL or data. Redirects are not followed.
+// The headers and the signature follow standardwebhooks.com, with an Ed25519 key (v1a). The URL
+// comes only from the operator's configuration, never from SQL or data, and redirects are not
+// followed.
 package webhook

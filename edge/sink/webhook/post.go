@@ -14,29 +14,29 @@ import (
 	"weir/edge/sink"
 )
 
-// The pauses between attempts are doubled from the first to the last.
+// The delay between attempts doubles from minBackoff up to maxBackoff.
 const (
-	firstPause = 250 * time.Millisecond
-	lastPause  = time.Minute
+	minBackoff = 250 * time.Millisecond
+	maxBackoff = time.Minute
 )
 
-// post sends a request again and again until it is taken. An answer that says that the request is
-// wrong ends the sink: it would be so again.
+// post retries a request until it is accepted. A response that rejects the request itself stops the
+// sink, because a retry would be rejected too.
 func (t *Target) post(ctx context.Context, id string, body []byte) error {
-	told := ""
-	for pause := firstPause; ; pause = min(2*pause, lastPause) {
+	logged := ""
+	for pause := minBackoff; ; pause = min(2*pause, maxBackoff) {
 		wait, err := t.try(ctx, id, body)
 		if err == nil || ctx.Err() != nil {
 			return errors.Join(err, ctx.Err())
 		}
-		var no *wrong
-		if errors.As(err, &no) {
-			return sink.Refuse("%w to the changes %s: the sink has stopped there, and passes nothing over",
+		var rejected *rejection
+		if errors.As(err, &rejected) {
+			return sink.Permanent("%w for request %s: the sink has stopped there and skips nothing",
 				err, id)
 		}
-		if text := err.Error(); text != told {
-			t.log("%s to the changes %s; trying again", text, id)
-			told = text
+		if text := err.Error(); text != logged {
+			t.log("%s for request %s; trying again", text, id)
+			logged = text
 		}
 		timer := time.NewTimer(max(pause, wait))
 		select {
@@ -48,14 +48,14 @@ func (t *Target) post(ctx context.Context, id string, body []byte) error {
 	}
 }
 
-// wrong is an answer that comes again however long one waits.
-type wrong struct{ error }
+// rejection is a failure that a retry cannot fix.
+type rejection struct{ error }
 
-// try sends a request once. wait is how long the receiver asks to be left alone.
+// try sends a request once. wait is the delay that the receiver asked for with Retry-After.
 func (t *Target) try(ctx context.Context, id string, body []byte) (wait time.Duration, err error) {
 	r, err := http.NewRequestWithContext(ctx, http.MethodPost, t.address, bytes.NewReader(body))
 	if err != nil {
-		return 0, &wrong{err}
+		return 0, &rejection{err}
 	}
 	seconds := t.now().Unix()
 	r.Header = http.Header{
@@ -66,7 +66,7 @@ func (t *Target) try(ctx context.Context, id string, body []byte) (wait time.Dur
 		"Webhook-Signature": {signature(t.key.Private, id, seconds, body)},
 		"Webhook-Timestamp": {strconv.FormatInt(seconds, 10)},
 	}
-	host := r.URL.Host // what stands behind it may be a secret
+	host := r.URL.Host // the path and query may contain a secret
 	res, err := t.http.Do(r)
 	if err != nil {
 		if of, ok := errors.AsType[*url.Error](err); ok {
@@ -75,19 +75,20 @@ func (t *Target) try(ctx context.Context, id string, body []byte) (wait time.Dur
 		return 0, fmt.Errorf("no answer from %s: %w", host, err)
 	}
 	defer res.Body.Close()
-	text, _ := io.ReadAll(io.LimitReader(res.Body, 4<<10)) // what is missing of it is not needed
+	text, _ := io.ReadAll(io.LimitReader(res.Body, 4<<10)) // a partial body is enough for the message
 	switch code := res.StatusCode; {
 	case code >= 200 && code < 300:
 		return 0, nil
 	case code >= 300 && code < 400:
-		return 0, &wrong{fmt.Errorf("%s answered %s, and redirects are not followed: write the final "+
-			"address", host, res.Status)}
+		return 0,
+			&rejection{fmt.Errorf("%s answered %s, and redirects are not followed: write the final "+
+				"address", host, res.Status)}
 	case code >= 500, code == http.StatusRequestTimeout, code == http.StatusTooEarly,
 		code == http.StatusTooManyRequests:
 		if after, err := strconv.Atoi(res.Header.Get("Retry-After")); err == nil {
-			wait = min(time.Duration(min(max(after, 0), 3600))*time.Second, lastPause)
+			wait = min(time.Duration(min(max(after, 0), 3600))*time.Second, maxBackoff)
 		}
 		return wait, fmt.Errorf("%s answered %s", host, res.Status)
 	}
-	return 0, &wrong{fmt.Errorf("%s answered %s %s", host, res.Status, short(text))}
+	return 0, &rejection{fmt.Errorf("%s answered %s %s", host, res.Status, excerpt(text))}
 }

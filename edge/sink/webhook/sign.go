@@ -13,16 +13,16 @@ import (
 	"weir/internal/atomicfile"
 )
 
-// signer returns the key of a sink, and makes one for a new sink. Its public half is NAME.pem
-// beside it, for whoever checks signatures.
-func signer(dir, name string) (*keys.Key, error) {
+// loadOrCreateKey returns the signing key of a sink, creating it on first use. It writes the public
+// key to NAME.pem in the same directory, for receivers to verify signatures with.
+func loadOrCreateKey(dir, name string) (*keys.Key, error) {
 	in := keys.KeysIn(dir)
-	there, err := in.List()
+	existing, err := in.List()
 	if err != nil {
 		return nil, err
 	}
 	get := in.Create
-	if slices.Contains(there, name) {
+	if slices.Contains(existing, name) {
 		get = in.Load
 	}
 	key, err := get(name)
@@ -37,7 +37,7 @@ func signer(dir, name string) (*keys.Key, error) {
 	return key, atomicfile.File(filepath.Join(dir, name+".pem"), text)
 }
 
-// signature is that of a request, as Standard Webhooks has it for Ed25519.
+// signature returns the Standard Webhooks signature of a request, using Ed25519.
 func signature(key ed25519.PrivateKey, id string, seconds int64, body []byte) string {
 	text := append(fmt.Appendf(nil, "%s.%d.", id, seconds), body...)
 	return "v1a," + base64.StdEncoding.EncodeToString(ed25519.Sign(key, text))

@@ -17,15 +17,15 @@ import (
 )
 
 const (
-	// RequestChanges is how many changes a request has at most.
+	// RequestChanges is the maximum number of changes in a request.
 	RequestChanges = 100
-	// RequestBytes is from how many bytes on a request gets no further change.
+	// RequestBytes is the body size at which no more changes are added to a request.
 	RequestBytes = 256 << 10
-	// RequestWait is how long a request may take.
+	// RequestWait is the timeout of a request.
 	RequestWait = 30 * time.Second
 )
 
-// Target is a sink into a program that takes requests.
+// Target is a sink.Target that posts changes to an HTTP endpoint.
 type Target struct {
 	name, address string
 	dir           string
@@ -33,13 +33,13 @@ type Target struct {
 	http          *http.Client
 	now           func() time.Time
 
-	key  *keys.Key
-	kept *sink.File
-	body body
+	key          *keys.Key
+	positionFile *sink.PositionFile
+	body         body
 }
 
-// Open implements sink.Open: webhook:https://example.org/changes. Its options are those of the
-// address, which goes out as it is.
+// Open implements sink.Open for addresses such as webhook:https://example.org/changes. The sink has
+// no options of its own; the query string is part of the URL.
 func Open(_ context.Context, name string, at settings.Address, env sink.Env) (sink.Target, error) {
 	address := at.Target
 	if len(at.Options) > 0 {
@@ -47,11 +47,11 @@ func Open(_ context.Context, name string, at settings.Address, env sink.Env) (si
 	}
 	u, err := url.Parse(address)
 	if err != nil || u.Scheme != "https" && u.Scheme != "http" || u.Host == "" {
-		return nil, fmt.Errorf("%q is no address to post to: write it as "+
+		return nil, fmt.Errorf("%q is not a webhook URL: write it as "+
 			"webhook:https://example.org/changes", at.Target)
 	}
 	if env.Dir == "" {
-		return nil, fmt.Errorf("a webhook needs a folder for its key and its place")
+		return nil, fmt.Errorf("a webhook needs a directory for its key and its position")
 	}
 	return &Target{
 		name: name, address: address, dir: env.Dir, log: env.Log, now: time.Now,
@@ -64,27 +64,27 @@ func Open(_ context.Context, name string, at settings.Address, env sink.Env) (si
 	}, nil
 }
 
-// Group implements sink.Target.
-func (t *Target) Group() sink.Group { return sink.Group{} }
+// CommitPolicy implements sink.Target.
+func (t *Target) CommitPolicy() sink.CommitPolicy { return sink.CommitPolicy{} }
 
-// Place implements sink.Target.
-func (t *Target) Place(context.Context) (at sink.Place, err error) {
+// Position implements sink.Target.
+func (t *Target) Position(context.Context) (at sink.Place, err error) {
 	if t.key == nil {
 		if err := os.MkdirAll(t.dir, 0o700); err != nil {
-			return at, sink.Refuse("%w", err)
+			return at, sink.Permanent("%w", err)
 		}
-		if t.key, err = signer(t.dir, t.name); err != nil {
-			return at, sink.Refuse("%w", err)
+		if t.key, err = loadOrCreateKey(t.dir, t.name); err != nil {
+			return at, sink.Permanent("%w", err)
 		}
 	}
-	if t.kept == nil {
-		file, err := sink.OpenPosition(filepath.Join(t.dir, t.name+".place"))
+	if t.positionFile == nil {
+		file, err := sink.OpenPositionFile(filepath.Join(t.dir, t.name+".place"))
 		if err != nil {
 			return at, err
 		}
-		t.kept = file
+		t.positionFile = file
 	}
-	return t.kept.Place()
+	return t.positionFile.Load()
 }
 
 // Begin implements sink.Target.
@@ -96,7 +96,7 @@ func (t *Target) Begin(_ context.Context, rel *api.Relation) error {
 func (t *Target) Write(ctx context.Context, p *sink.Part) error {
 	for i := range p.Changes.Changes {
 		if err := t.body.add(p, i); err != nil {
-			return sink.Refuse("%w", err)
+			return sink.Permanent("%w", err)
 		}
 		if t.body.changes == RequestChanges || t.body.size() >= RequestBytes {
 			if err := t.send(ctx); err != nil {
@@ -114,15 +114,15 @@ func (t *Target) Commit(ctx context.Context, at sink.Place) error {
 			return err
 		}
 	}
-	return t.kept.Keep(at)
+	return t.positionFile.Save(at)
 }
 
-// send posts what was gathered until it is taken, and keeps the place behind it.
+// send posts the pending changes until they are accepted, and then saves the position after them.
 func (t *Target) send(ctx context.Context) error {
 	if t.body.first == -1 {
 		begun := t.body.last
-		begun.Index = sink.Begun
-		if err := t.kept.Keep(begun); err != nil {
+		begun.Index = sink.SnapshotStarted
+		if err := t.positionFile.Save(begun); err != nil {
 			return err
 		}
 	}
@@ -131,22 +131,22 @@ func (t *Target) send(ctx context.Context) error {
 		return err
 	}
 	t.body.reset()
-	return t.kept.Keep(t.body.last)
+	return t.positionFile.Save(t.body.last)
 }
 
 // Close implements sink.Target.
 func (t *Target) Close() error {
 	t.http.CloseIdleConnections()
-	if t.kept == nil {
+	if t.positionFile == nil {
 		return nil
 	}
-	err := t.kept.Close()
-	t.kept = nil
+	err := t.positionFile.Close()
+	t.positionFile = nil
 	return err
 }
 
-// short is the beginning of what somebody answered, for people.
-func short(text []byte) string {
+// excerpt quotes the start of a response body for an error message.
+func excerpt(text []byte) string {
 	line := strings.ToValidUTF8(string(text), "\ufffd")
 	if len(line) > 200 {
 		line = strings.ToValidUTF8(line[:200], "") + "..."

@@ -33,7 +33,7 @@ func TestMain(m *testing.M) { sinktest.Main(m, webhook.Open) }
 
 const ddl = "CREATE TABLE t (id bigint PRIMARY KEY, v text)"
 
-// request is what a receiver reads.
+// request is the decoded body of a request.
 type request struct {
 	Sink, Relation string
 	Height         int64
@@ -46,15 +46,15 @@ type request struct {
 	}
 }
 
-// receiver takes requests, and forgets to say so now and then.
+// receiver accepts requests, but occasionally fails to acknowledge one.
 type receiver struct {
 	t      *testing.T
-	dir    string // has the public key
+	dir    string // contains the public key
 	r      *rand.Rand
 	mu     sync.Mutex
-	seen   map[string]string // bodies by their ids
+	seen   map[string]string // request bodies by ID
 	rows   map[string]int64
-	order  []string // places of changes, as they first came
+	order  []string // positions of the changes, in order of first arrival
 	again  int
 	failed int
 }
@@ -73,13 +73,13 @@ func (s *receiver) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	s.take(r.Header.Get("Idempotency-Key"), body)
-	if s.r.IntN(5) == 0 { // it has taken them, but the answer is lost
+	if s.r.IntN(5) == 0 { // simulate a lost response to an accepted request
 		s.failed++
 		panic(http.ErrAbortHandler)
 	}
 }
 
-// check checks a signature as docs/guides/export.md says.
+// check verifies a signature as docs/guides/export.md describes.
 func (s *receiver) check(r *http.Request, body []byte) {
 	text, err := os.ReadFile(filepath.Join(s.dir, "t.pem"))
 	if err != nil {
@@ -128,7 +128,8 @@ func (s *receiver) take(id string, body []byte) {
 	}
 }
 
-// TestKills: every change comes at least once, in order. What comes again is the same.
+// TestKills checks that every change arrives at least once and in order, and that repeated requests
+// are identical.
 func TestKills(t *testing.T) {
 	n, rows := feedtest.New(t, ddl), sinktest.NewRows()
 	s := &receiver{
@@ -151,8 +152,8 @@ func TestKills(t *testing.T) {
 	}
 }
 
-// TestFirstAnswerIsLost: a sink that ends before it hears that its first rows were taken sends the
-// same ones again, though the table has changed.
+// TestFirstAnswerIsLost checks that a sink that stops before its first request is acknowledged
+// resends the same rows, even though the table has changed.
 func TestFirstAnswerIsLost(t *testing.T) {
 	n, dir := feedtest.New(t, ddl), t.TempDir()
 	n.Block(t, "", sinktest.Many(2)...)
@@ -183,15 +184,16 @@ func TestFirstAnswerIsLost(t *testing.T) {
 	}
 }
 
-// TestForeign: a receiver gets the changes of one relation.
+// TestForeign checks that a webhook accepts changes from only one relation.
 func TestForeign(t *testing.T) {
 	srv := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
 	defer srv.Close()
 	sinktest.Foreign(t, webhook.Open, "webhook:"+srv.URL, t.TempDir())
 }
 
-// TestCut: a request has RequestChanges changes at most, however they came.
-func TestCut(t *testing.T) {
+// TestRequestChanges checks that a request has at most RequestChanges changes, however they were
+// chunked.
+func TestRequestChanges(t *testing.T) {
 	for _, count := range []int{webhook.RequestChanges, webhook.RequestChanges + 1} {
 		n := feedtest.New(t, ddl)
 		n.PieceRows = 7
@@ -231,7 +233,7 @@ func run(
 	return sink.Run(ctx, sinktest.Client(t, n), f, to, sink.Options{Patient: true})
 }
 
-// TestSize: a request that has RequestBytes gets no further change.
+// TestSize checks that no change is added to a request that has reached RequestBytes.
 func TestSize(t *testing.T) {
 	for less, want := range map[int]string{0: "[1 1 1]", 200: "[2 1]"} {
 		n := feedtest.New(t, ddl)
@@ -261,7 +263,8 @@ func TestSize(t *testing.T) {
 	}
 }
 
-// TestRefusals: what is wrong stays so; the sink stops there and says what was answered.
+// TestRefusals checks that a rejected request stops the sink with an error that quotes the
+// response.
 func TestRefusals(t *testing.T) {
 	n := feedtest.New(t, ddl)
 	last := n.Block(t, "", sinktest.Many(2)...)
@@ -291,7 +294,8 @@ func TestRefusals(t *testing.T) {
 	}
 }
 
-// TestPage: who checks signatures as docs/guides/export.md says accepts a request, and no other.
+// TestPage checks that the verifier in docs/guides/export.md accepts a genuine request and rejects
+// an altered one.
 func TestPage(t *testing.T) {
 	if exec.CommandContext(t.Context(), "python3", "-c", "import cryptography").Run() != nil {
 		t.Skip("python3 with the package cryptography is wanted")

@@ -35,13 +35,13 @@ func Open(
 ) (*source.Opened, error) {
 	m := &meter{registers: s.Registers, log: env.Log, device: at.Options.Get("device")}
 	var err error
-	if m.mode, err = source.Mode(&at, usual); err != nil {
+	if m.mode, err = source.SerialMode(&at, usual); err != nil {
 		return nil, err
 	}
 	if err := at.Only("every", "device", "300,7e1"); err != nil {
 		return nil, err
 	}
-	every, err := source.Every(at.Options.Get("every"))
+	every, err := source.ParsePollInterval(at.Options.Get("every"))
 	if err != nil {
 		return nil, err
 	}
@@ -74,7 +74,7 @@ func Open(
 		}
 	}
 	return &source.Opened{Receive: func(ctx context.Context, to source.Receiver) error {
-		return source.RunPoll(ctx, to, source.PollConfig{Every: every, Ask: m.ask, Log: env.Log})
+		return source.RunPoll(ctx, to, source.PollConfig{Every: every, Poll: m.ask, Log: env.Log})
 	}}, nil
 }
 

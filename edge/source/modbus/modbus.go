@@ -49,7 +49,7 @@ func Open(
 	}
 	return &source.Opened{
 		Receive: func(ctx context.Context, to source.Receiver) error {
-			return source.RunPoll(ctx, to, source.PollConfig{Every: every, Ask: d.ask, Log: env.Log})
+			return source.RunPoll(ctx, to, source.PollConfig{Every: every, Poll: d.ask, Log: env.Log})
 		},
 		Close: d.close,
 	}, nil
@@ -82,7 +82,7 @@ func newDevice(s *settings.Source, at settings.Address) (*device, time.Duration,
 	if serial { // the library counts from the first character of the request to the last of the answer
 		conf.Timeout += longest * 12 * time.Second / time.Duration(conf.Speed)
 	}
-	every, err := source.Every(at.Options.Get("every"))
+	every, err := source.ParsePollInterval(at.Options.Get("every"))
 	if err != nil {
 		return nil, 0, err
 	}
@@ -105,7 +105,7 @@ func newDevice(s *settings.Source, at settings.Address) (*device, time.Duration,
 
 // onLine takes the mode of a serial line from the options.
 func onLine(conf *modbus.ClientConfiguration, at *settings.Address) error {
-	m, err := source.Mode(at, serialport.DefaultMode)
+	m, err := source.SerialMode(at, serialport.DefaultMode)
 	if err != nil {
 		return err
 	}

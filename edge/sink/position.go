@@ -9,7 +9,7 @@ import (
 	"weir/client/changes"
 )
 
-// String writes a place as ParsePlace reads it: 120, or 120,4.
+// String formats a position as ParsePosition expects it, such as 120 or 120,4.
 func (p Place) String() string {
 	if p.Index == 0 {
 		return strconv.FormatInt(p.Height, 10)
@@ -17,7 +17,7 @@ func (p Place) String() string {
 	return fmt.Sprintf("%d,%d", p.Height, p.Index)
 }
 
-// ParsePlace reads HEIGHT or HEIGHT,INDEX.
+// ParsePosition parses HEIGHT or HEIGHT,INDEX.
 func ParsePlace(text string) (p Place, err error) {
 	height, index, within := strings.Cut(text, ",")
 	p.Height, err = strconv.ParseInt(height, 10, 64)
@@ -25,17 +25,18 @@ func ParsePlace(text string) (p Place, err error) {
 		p.Index, err = strconv.ParseInt(index, 10, 64)
 	}
 	if err != nil || p.Height < 1 {
-		return Place{}, fmt.Errorf("%q is no place: write a height, or height and index as 120,4", text)
+		return Place{},
+			fmt.Errorf("%q is not a position: write a height, or a height and an index such as 120,4", text)
 	}
 	return p, nil
 }
 
-// feed is where to follow from.
-func (p Place) feed() changes.Place {
+// feedStart returns the changefeed position that resumes after p.
+func (p Place) feedStart() changes.Place {
 	switch {
 	case p.Height == 0:
 		return changes.Place{Snapshot: true}
-	case p.Index == Begun:
+	case p.Index == SnapshotStarted:
 		return changes.Place{Height: p.Height, Snapshot: true}
 	case p.Index < 0:
 		return changes.Place{Height: p.Height, Snapshot: true, Rows: -p.Index}
@@ -45,10 +46,10 @@ func (p Place) feed() changes.Place {
 	return changes.Place{Height: p.Height}
 }
 
-// pass makes a part of an event, and moves on behind it.
-func (p *Place) pass(e *api.Changes) *Part {
+// advance moves p past a changefeed event, and returns the event as a Chunk.
+func (p *Place) advance(e *api.Changes) *Part {
 	part := &Part{Changes: e, of: p.Of}
-	if p.Height == e.Height && p.Index != Begun {
+	if p.Height == e.Height && p.Index != SnapshotStarted {
 		part.before = max(p.Index, -p.Index)
 	}
 	p.Height, p.Index = e.Height, part.before+int64(len(e.Changes))
