@@ -30,7 +30,7 @@ func (g *Gateway) Enrol(ctx context.Context) ([]Enrolled, error) {
 		if err != nil {
 			return nil, fmt.Errorf("source %q: %w", in.settings.Name, err)
 		}
-		parts := o.Parts
+		parts := o.Partitions
 		if o.Find != nil {
 			parts, err = o.Find(ctx)
 		}

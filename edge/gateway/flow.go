@@ -131,7 +131,7 @@ func (f *flow) withGrantHint(ctx context.Context, err error) error {
 	role, producers := f.in.g.Settings.Network[f.network].Role, []string{f.producer}
 	sql := grantStreamSQL(role, f.relation, producers)
 	switch {
-	case f.in.source.Follow != nil:
+	case f.in.source.Replicate != nil:
 		sql = grantTableSQL(role, f.in.tables()...)
 	case f.in.g.isTable(ctx, f.network, f.relation):
 		sql = grantTableSQL(role, f.relation)
@@ -148,7 +148,7 @@ func (f *flow) withGrantHint(ctx context.Context, err error) error {
 
 // check verifies that the relation exists and that the decoder settings match its columns.
 func (f *flow) check(ctx context.Context) error {
-	if f.in.source.Follow != nil {
+	if f.in.source.Replicate != nil {
 		return nil // the source may create its tables
 	}
 	rel, err := f.in.g.clients[f.network].Relation(ctx, f.relation)
@@ -189,7 +189,7 @@ func (f *flow) attempt(ctx context.Context) error {
 			}
 		},
 	}
-	if f.in.source.Follow != nil {
+	if f.in.source.Replicate != nil {
 		return f.replicate(ctx, writer)
 	}
 	return ingest.Run(ctx, f.reader, ingest.Config{

@@ -133,14 +133,14 @@ func (in *input) open(ctx context.Context) (err error) {
 	if in.source, err = open(ctx, s, at, env); err != nil {
 		return err
 	}
-	if err := checkReplicationSettings(s, in.source.Follow != nil); err != nil {
+	if err := checkReplicationSettings(s, in.source.Replicate != nil); err != nil {
 		return err
 	}
-	if in.source.Follow != nil {
+	if in.source.Replicate != nil {
 		return in.addReplicationFlow()
 	}
 	if in.source.Receive != nil && len(s.To) > 0 {
-		if in.spool, err = in.newSpool(s.Name, in.source.Repeats, !in.source.Repeats); err != nil {
+		if in.spool, err = in.newSpool(s.Name, in.source.Redelivers, !in.source.Redelivers); err != nil {
 			return err
 		}
 	}
@@ -164,7 +164,7 @@ func (in *input) open(ctx context.Context) (err error) {
 
 // find discovers the partitions of a replayable source, and adds a flow for each.
 func (in *input) find(ctx context.Context, r replay) (flows []*flow, err error) {
-	parts := r.source.Parts
+	parts := r.source.Partitions
 	if r.source.Find != nil {
 		if parts, err = r.source.Find(ctx); err != nil {
 			return nil, err

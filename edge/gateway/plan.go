@@ -56,17 +56,17 @@ func (g *Gateway) Plan(ctx context.Context) (*Plan, error) {
 		}
 		of := PlannedSource{
 			Name: s.Name, From: s.From, Frame: s.Frame, Promise: promiseOnce, To: s.To, Gaps: s.Gaps,
-			Record: s.Record, Serve: s.Serve, Producers: in.producers(o.Parts),
+			Record: s.Record, Serve: s.Serve, Producers: in.producers(o.Partitions),
 		}
 		if o.Find != nil {
 			of.Producers = []string{s.Name + "-N"}
 		}
 		switch {
-		case o.Follow != nil:
+		case o.Replicate != nil:
 			of.Promise = promiseTables
 		case o.Receive == nil:
 			of.Promise = promiseReplayable
-		case o.Repeats:
+		case o.Redelivers:
 			of.Promise = promiseRedelivered
 		}
 		p.Sources = append(p.Sources, of)
@@ -87,11 +87,11 @@ func (in *input) openDryRun(ctx context.Context) (*source.Opened, error) {
 		return nil, err
 	}
 	o, err := open(ctx, in.settings, at,
-		source.Env{Log: in.log, Record: in.dryRunRecorder(), Trial: true})
+		source.Env{Log: in.log, Record: in.dryRunRecorder(), DryRun: true})
 	if err != nil {
 		return nil, err
 	}
-	in.replicates = o.Follow != nil
+	in.replicates = o.Replicate != nil
 	return o, checkReplicationSettings(in.settings, in.replicates)
 }
 
@@ -105,7 +105,7 @@ func (in *input) dryRunRecorder() source.Receiver {
 }
 
 // producers returns the sorted producer names under which the source writes.
-func (in *input) producers(parts []source.Part) (names []string) {
+func (in *input) producers(parts []source.Partition) (names []string) {
 	for _, p := range parts {
 		names = append(names, producer(in.settings.Name, p.Name))
 	}

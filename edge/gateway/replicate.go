@@ -41,7 +41,7 @@ func (in *input) tables() []string {
 // itself.
 func (f *flow) replicate(ctx context.Context, writer client.WriterConfig) error {
 	writer.Relation, writer.Acknowledged = "", nil
-	return f.in.source.Follow(ctx, source.Into{
+	return f.in.source.Replicate(ctx, source.Destination{
 		Client: f.in.g.clients[f.network], Writer: writer, Relations: f.in.tables(),
 		Create: f.in.settings.Create, Wait: f.in.wait(),
 		Committed: func(rows int) {

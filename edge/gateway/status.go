@@ -64,8 +64,8 @@ func (g *Gateway) Status() Status {
 	seconds := max(1, time.Since(g.began).Seconds())
 	for _, in := range g.inputs {
 		of := SourceStatus{Name: in.settings.Name, From: in.settings.From}
-		if in.source != nil && in.source.Notes != nil {
-			of.Notes = in.source.Notes()
+		if in.source != nil && in.source.Counters != nil {
+			of.Notes = in.source.Counters()
 		}
 		in.mu.Lock()
 		flows := slices.Clone(in.flows)

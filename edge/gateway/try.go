@@ -84,7 +84,7 @@ func (t *dryRun) open(ctx context.Context) (err error) {
 	if t.opened, err = t.in.openDryRun(ctx); err != nil {
 		return err
 	}
-	if t.opened.Follow != nil {
+	if t.opened.Replicate != nil {
 		return errors.New("the rows of a database are copied as they are: there is nothing to try")
 	}
 	for _, to := range t.in.settings.To {
@@ -127,7 +127,7 @@ func (t *dryRun) run(ctx context.Context) (err error) {
 }
 
 func (t *dryRun) readAll(ctx context.Context) (err error) {
-	parts := t.opened.Parts
+	parts := t.opened.Partitions
 	if t.opened.Find != nil {
 		if parts, err = t.opened.Find(ctx); err != nil {
 			return err

@@ -20,7 +20,7 @@ import (
 )
 
 // open opens a source named till.
-func open(t *testing.T, address string) (parts []source.Part, log *strings.Builder) {
+func open(t *testing.T, address string) (parts []source.Partition, log *strings.Builder) {
 	t.Helper()
 	log = &strings.Builder{}
 	at, err := settings.Parse(address)

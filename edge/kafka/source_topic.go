@@ -46,7 +46,7 @@ type topic struct {
 }
 
 // find asks the cluster for the topic's partitions, and retries until it responds.
-func (t *topic) find(ctx context.Context) ([]source.Part, error) {
+func (t *topic) find(ctx context.Context) ([]source.Partition, error) {
 	var err error
 	if t.client, err = t.connect(); err != nil {
 		return nil, err
@@ -74,21 +74,21 @@ func (t *topic) find(ctx context.Context) ([]source.Part, error) {
 }
 
 // newPartitions creates a reader for each partition, and starts reporting offsets.
-func (t *topic) newPartitions(m kadm.Metadata) []source.Part {
+func (t *topic) newPartitions(m kadm.Metadata) []source.Partition {
 	details := m.Topics[t.Topic]
 	id := base64.RawURLEncoding.EncodeToString(details.ID[:]) // the format of Kafka's tools
 	if details.ID == (kadm.TopicID{}) {                       // Kafka before 2.8 has no topic IDs
 		id = t.Topic
 	}
 	t.id, t.partitions = details.ID, int32(len(details.Partitions))
-	var parts []source.Part
+	var parts []source.Partition
 	for _, p := range details.Partitions.Sorted() {
 		r := &reader{
 			topic: t, partition: p.Partition,
 			source: fmt.Sprintf("%s/%s/%d", m.Cluster, id, p.Partition),
 		}
 		t.readers = append(t.readers, r)
-		parts = append(parts, source.Part{Name: strconv.Itoa(int(p.Partition)), Reader: r})
+		parts = append(parts, source.Partition{Name: strconv.Itoa(int(p.Partition)), Reader: r})
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	t.stop = cancel

@@ -91,7 +91,7 @@ func (g *Gateway) Serve(ctx context.Context, open source.Open) error {
 		return err
 	}
 	defer func() { _ = o.Close() }()
-	if o.Parts, err = o.Find(ctx); err != nil {
+	if o.Partitions, err = o.Find(ctx); err != nil {
 		return err
 	}
 	c, err := client.New(g.Node)
@@ -104,7 +104,7 @@ func (g *Gateway) Serve(ctx context.Context, open source.Open) error {
 		return err
 	}
 	var running sync.WaitGroup
-	for _, p := range o.Parts {
+	for _, p := range o.Partitions {
 		running.Go(func() {
 			for ctx.Err() == nil {
 				err := ingest.Run(ctx, p.Reader, ingest.Config{

@@ -40,7 +40,7 @@ func OpenFile(
 		return nil, err
 	}
 	l := &logReader{path: path}
-	return &Opened{Parts: []Part{{Reader: l}}, Close: l.close}, nil
+	return &Opened{Partitions: []Partition{{Reader: l}}, Close: l.close}, nil
 }
 
 // logReader implements ingest.Reader for a log file.

@@ -11,18 +11,18 @@ import (
 	"weir/edge/record"
 )
 
-type kept []record.Record
+type recordList []record.Record
 
-func (k *kept) Add(r record.Record) error { *k = append(*k, r); return nil }
-func (k *kept) Sync() error               { return nil }
+func (k *recordList) Add(r record.Record) error { *k = append(*k, r); return nil }
+func (k *recordList) Sync() error               { return nil }
 
-// Each missed time is in a gap, and a long failure is one gap behind its first.
+// Every missed poll is covered by a gap, and all failures after the first are merged into one.
 func TestGaps(t *testing.T) { synctest.Test(t, testGaps) }
 
 func testGaps(t *testing.T) {
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
-	var got kept
+	var got recordList
 	n := 0
 	err := RunPoll(ctx, &got, PollConfig{
 		Every: minPollInterval, Log: t.Logf,
@@ -49,7 +49,7 @@ func testGaps(t *testing.T) {
 	}
 }
 
-func TestEvery(t *testing.T) {
+func TestParsePollInterval(t *testing.T) {
 	for text, want := range map[string]time.Duration{
 		"": defaultPollInterval, "100ms": minPollInterval, "99ms": 0, "15m": 15 * time.Minute, "x": 0,
 	} {

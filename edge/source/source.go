@@ -11,84 +11,87 @@ import (
 	"weir/edge/settings"
 )
 
-// Open makes a source ready. It refuses options that it does not know, and touches neither devices
-// nor servers: that is for Read and Receive.
+// Open validates a source's settings and returns an Instance. It must reject unknown options. It
+// must not access a device or server; that is left to the functions of the Instance.
 type Open func(
 	ctx context.Context, s *settings.Source, at settings.Address, env Env,
 ) (*Opened, error)
 
-// Env is what a gateway gives to a source.
+// Env is the environment that the gateway provides to a source.
 type Env struct {
-	// Log takes one sentence for the operator.
+	// Log receives messages for the operator.
 	Log func(format string, args ...any)
-	// Record takes every byte that passes a line, both ways, with the client and the direction. It is
-	// nil if the settings name no relation for them.
+	// Record receives all traffic of a serial line, with its sender and direction. It is nil unless
+	// the source has a record setting.
 	Record Receiver
-	// Dir is a folder of the source's own for what it has to keep, made when there is something.
+	// Dir is a directory for the source's private state. The source creates it when needed.
 	Dir string
-	// Trial says that rows are only shown: nothing is kept, here and with senders.
-	Trial bool
+	// DryRun means that rows are only displayed. The source must not store anything, or make senders
+	// do so.
+	DryRun bool
 }
 
-// Into is where a source writes that keeps several tables as they are elsewhere.
-type Into struct {
+// Destination specifies where a replication source writes.
+type Destination struct {
 	Client *client.Client
-	Writer client.WriterConfig // without a relation
-	// Relations are the tables, by the names that both sides have; "*" is all of them.
+	Writer client.WriterConfig // Relation is not set
+	// Relations lists the tables, which have the same names on both sides. "*" selects all tables.
 	Relations []string
-	Create    bool          // tables that the network lacks
-	Wait      time.Duration // longest time that a change waits for others
-	// Committed hears how many changes have come in.
+	Create    bool          // create the tables that the network lacks
+	Wait      time.Duration // how long changes are collected into a batch
+	// Committed is called with the number of changes in each commit.
 	Committed func(rows int)
 }
 
-// Opened is a source that can run. It has Parts, Find, Receive or Follow.
+// Instance is a source that is ready to run. One of Partitions, Find, Receive and Replicate is set.
 type Opened struct {
-	Parts []Part
-	// Find asks a server for the parts that it has, such as the partitions of a topic. It waits for
-	// one that does not answer, until ctx ends, and says so in the log.
-	Find func(ctx context.Context) ([]Part, error)
-	// Receive gives what comes to a spool until ctx ends, and goes on by itself after a failure that
-	// waiting may mend. It returns nil at the end of a source that has one, such as a pipe.
+	Partitions []Partition
+	// Find asks a server for the source's partitions. If the server does not respond, it logs that and
+	// retries until ctx is done.
+	Find func(ctx context.Context) ([]Partition, error)
+	// Receive passes incoming records to a Receiver until ctx is done, and recovers from transient
+	// failures by itself. It returns nil at the end of a finite source, such as a pipe.
 	Receive func(ctx context.Context, to Receiver) error
-	// Follow brings changes of several tables in, transactions whole, until ctx ends or something
-	// fails. It can be called again.
-	Follow func(ctx context.Context, into Into) error
-	// Repeats says that senders keep what Add has refused and send it again. What other sources
-	// cannot add is lost, and the spool notes the gap.
-	Repeats bool
-	// Notes are counts for weir edge status, such as the parity errors of a line; may be nil.
-	Notes func() map[string]int64
-	Close func() error // may be nil
+	// Replicate applies the changes of several tables, preserving their transactions, until ctx is
+	// done or an error occurs. It may be called again afterwards.
+	Replicate func(ctx context.Context, into Destination) error
+	// Redelivers reports that senders retain a record that Add has refused, and send it again. For
+	// other sources such a record is lost, and the spool records a gap.
+	Redelivers bool
+	// Counters returns statistics for weir edge status, such as the parity errors of a serial line. It
+	// may be nil.
+	Counters func() map[string]int64
+	Close    func() error // may be nil
 }
 
-// Part is a part of a source that can be read again, such as a partition of a topic. Each has a
-// producer of its own: their times differ, and a stream waits for the slowest.
-type Part struct {
-	Name   string // behind the source's name in that of the producer; empty if there is one part
+// Partition is an independently ordered part of a replayable source, such as a Kafka partition.
+// Each has its own producer, because their timestamps advance independently and the stream's
+// watermark must wait for the slowest.
+type Partition struct {
+	Name   string // suffix of the producer name; empty if there is only one partition
 	Reader ingest.Reader
 }
 
-// ErrFull is what Add returns while there is no room.
+// ErrFull is returned by Receiver.Add while the spool has no space.
 var ErrFull = errors.New("the spool is full")
 
-// Receiver keeps records on disk: whatever a source gives cannot be had again. Several goroutines
-// may call it.
+// Receiver durably stores the records of a source that cannot be replayed. It is safe for
+// concurrent use.
 type Receiver interface {
-	// Add takes a record, whose bytes it copies, and sets its place and, if At is zero, its time. It
-	// is on disk within 100 ms. ErrFull means that there is no room for it.
+	// Add copies and appends a record. It assigns the position, and the time if At is zero. The record
+	// becomes durable within 100 ms. Add returns ErrFull if there is no space for it.
 	Add(r record.Record) error
-	// Sync returns when all that was added is on disk: then a sender may be told that it is.
+	// Sync waits until all added records are durable. Only then may a sender be acknowledged.
 	Sync() error
 }
 
-// AddAll adds the records of one message, all or none where the receiver can: a sender repeats the
-// whole message, and what was taken of it would be there twice.
+// AddAll adds the records of one message, atomically if the receiver supports that. A sender
+// retries the entire message, so a partial add would produce duplicates.
 func AddAll(to Receiver, records []record.Record) error {
-	if whole, ok := to.(interface {
+	if batcher, ok := to.(interface {
 		AddAll(records []record.Record) error
 	}); ok {
-		return whole.AddAll(records)
+		return batcher.AddAll(records)
 	}
 	for _, r := range records {
 		if err := to.Add(r); err != nil {

@@ -10,12 +10,10 @@ import (
 	"weir/edge/settings"
 )
 
-// FORMER PACKAGE stdin is the source stdin: what a program writes into a pipe, or somebody types.
+// FromReader returns the Open function of the stdin: source, which reads from in.
 //
-// Nobody can be asked to say it again: what was read and not yet on disk is lost with the power.
-// The gateway ends when its input has ended and all of it is in the network.
-
-// From makes a source of an input.
+// A pipe or terminal cannot be replayed, so a power failure loses data that was read but not yet
+// synced. The source ends with its input, and the gateway exits once all records are committed.
 func From(in io.Reader) Open {
 	return func(
 		_ context.Context, s *settings.Source, at settings.Address, _ Env,
@@ -24,7 +22,7 @@ func From(in io.Reader) Open {
 			return nil, err
 		}
 		if at.Target != "" {
-			return nil, errors.New("stdin: has nothing behind the colon; for a file write file:" +
+			return nil, errors.New("stdin: takes nothing after the colon; for a file write file:" +
 				at.Target)
 		}
 		rule, err := frame.Parse(s.Frame)
@@ -32,9 +30,9 @@ func From(in io.Reader) Open {
 			return nil, err
 		}
 		receive := func(ctx context.Context, to Receiver) error {
-			// A read from a terminal does not end with ctx, so it is left behind.
+			// Cancelling ctx cannot interrupt a read from a terminal, so the goroutine is abandoned.
 			ended := make(chan error, 1)
-			go func() { ended <- pass(ctx, in, to, streamConfig{Rule: rule, Hold: true}) }()
+			go func() { ended <- receiveStream(ctx, in, to, streamConfig{Rule: rule, Block: true}) }()
 			select {
 			case err := <-ended:
 				if errors.Is(err, os.ErrClosed) {
@@ -45,6 +43,6 @@ func From(in io.Reader) Open {
 				return nil
 			}
 		}
-		return &Opened{Receive: receive, Repeats: true}, nil
+		return &Opened{Receive: receive, Redelivers: true}, nil
 	}
 }

@@ -10,92 +10,89 @@ import (
 	"weir/edge/frame"
 )
 
-// FORMER PACKAGE stream brings bytes that come in a row, from a pipe or a connection, to a
-// receiver.
-//
-//	Read --> frame.Cutter --> records --> source.Receiver
-//	   '--- quiet for a while: a frame may end there
+// readSize is the size of the buffer for reading a byte stream.
+const readSize = 32 << 10
 
-// pieceSize is how many bytes are read at once.
-const pieceSize = 32 << 10
-
-// streamConfig says how bytes become records.
+// streamConfig specifies how a byte stream becomes records.
 type streamConfig struct {
 	Rule frame.Rule
-	// Char is how long a character takes on a line, 0 where there is none.
+	// Char is the transmission time of one character, or 0 if there is no baud rate.
 	Char time.Duration
-	// Taken, if set, is called when all whole records of what was read were added, with their number.
-	Taken func(records int) error
-	// Breaks says that a stream may end in the middle of a record, as connections do: what has no end
-	// is no record then. With Taken its sender was not told that it is kept, and sends it again.
-	Breaks bool
-	// Hold reads on only when there is room for what was read: the sender has to wait.
-	Hold bool
+	// Ack, if set, is called after the complete records of each read have been added, with their
+	// number.
+	Ack func(records int) error
+	// MayTruncate means that the stream can end in the middle of a record, as a connection can. An
+	// unterminated last record is then incomplete. With Ack it is dropped without a gap, because its
+	// sender was not acknowledged and will resend it.
+	MayTruncate bool
+	// Block stops reading while the spool is full, which applies backpressure to the sender.
+	Block bool
 }
 
-// fullWait is how long a stream that is held waits before it tries again.
-const fullWait = time.Second
+// fullRetryDelay is the delay before a blocked stream tries to add a record again.
+const fullRetryDelay = time.Second
 
-// quieter can tell that nothing comes.
-type quieter interface{ SetReadDeadline(t time.Time) error }
+// deadlineReader is a reader on which silence can be detected with a deadline.
+type deadlineReader interface{ SetReadDeadline(t time.Time) error }
 
-// pass adds the records of a stream until it ends. That is nil; what else ends it is an error.
-func pass(ctx context.Context, in io.Reader, to Receiver, cfg streamConfig) error {
+// receiveStream splits a byte stream, such as a pipe or a connection, into records and adds them to
+// a Receiver. It returns nil at EOF.
+func receiveStream(ctx context.Context, in io.Reader, to Receiver, cfg streamConfig) error {
 	records, failed, broken := 0, error(nil), false
-	cut := cfg.Rule.NewSplitter(cfg.Char, func(f frame.Frame) {
-		if failed != nil || broken && cfg.Taken != nil {
+	splitter := cfg.Rule.NewSplitter(cfg.Char, func(f frame.Frame) {
+		if failed != nil || broken && cfg.Ack != nil {
 			return
 		}
 		r := f.Record(time.Time{})
 		err := to.Add(r)
-		for errors.Is(err, ErrFull) && cfg.Hold {
+		for errors.Is(err, ErrFull) && cfg.Block {
 			select {
-			case <-time.After(fullWait):
+			case <-time.After(fullRetryDelay):
 				err = to.Add(r)
 			case <-ctx.Done():
 				err = ctx.Err()
 			}
 		}
 		if errors.Is(err, ErrFull) {
-			err = nil // the spool counts what is lost
+			err = nil // the spool counts dropped records
 		}
 		if failed = err; err == nil {
 			records++
 		}
 	})
-	settle := func() error {
-		if failed != nil || records == 0 || cfg.Taken == nil {
+	acknowledge := func() error {
+		if failed != nil || records == 0 || cfg.Ack == nil {
 			return failed
 		}
 		n := records
 		records = 0
-		return cfg.Taken(n)
+		return cfg.Ack(n)
 	}
-	line, _ := in.(quieter)
-	piece := make([]byte, pieceSize)
+	timed, _ := in.(deadlineReader)
+	buf := make([]byte, readSize)
 	for {
-		if line != nil && cut.IdleTimeout() > 0 {
-			if line.SetReadDeadline(time.Now().Add(cut.IdleTimeout())) != nil {
-				line = nil // a file, which is never quiet
+		if timed != nil && splitter.IdleTimeout() > 0 {
+			if timed.SetReadDeadline(time.Now().Add(splitter.IdleTimeout())) != nil {
+				timed = nil // a regular file, which is never silent
 			}
 		}
-		n, err := in.Read(piece)
-		cut.Add(piece[:n])
+		n, err := in.Read(buf)
+		splitter.Add(buf[:n])
 		switch {
 		case err == nil:
-		case errors.Is(err, os.ErrDeadlineExceeded) && cut.IdleTimeout() > 0:
-			cut.Idle()
+		case errors.Is(err, os.ErrDeadlineExceeded) && splitter.IdleTimeout() > 0:
+			splitter.Idle()
 			err = nil
 		default:
 			ended := errors.Is(err, io.EOF)
-			broken = cfg.Breaks && (!ended || cfg.Rule.Framing != frame.Idle)
-			cut.End(broken)
+			broken = cfg.MayTruncate && (!ended || cfg.Rule.Framing != frame.Idle)
+			splitter.End(broken)
 			if ended {
 				err = nil
 			}
-			return errors.Join(err, settle())
+			return errors.Join(err, acknowledge())
 		}
-		if err := settle(); err != nil {
+		if err := acknowledge(); err != nil {
 			return err
 		}
 	}

@@ -15,27 +15,18 @@ import (
 	"weir/internal/backoff"
 )
 
-// FORMER PACKAGE tcp is the source tcp: devices connect to the gateway, or the gateway to a device.
-//
-//	tcp:4001?ack=%06            others connect here, and hear of each record that it is on disk
-//	tcp:10.0.0.7:4001?connect   a device that waits for a connection
-//
-// With ack nothing is lost: a sender keeps a record until it has its receipt. Without it, what was
-// under way when the gateway or the connection ended is lost. While the spool is full nothing is
-// read, so that senders have to wait.
-
 const (
-	// maxClients is how many may be connected at once. Others wait for a place.
+	// maxClients is the maximum number of concurrent connections. Further ones wait.
 	maxClients = 256
-	// alive is after how long a silent peer is asked whether it is still there.
-	alive = time.Minute
-	// ackWait is how long a sender may leave its receipts unread.
+	// keepalive is the idle time before a TCP keepalive probe is sent.
+	keepalive = time.Minute
+	// ackWait is the timeout for writing acknowledgements to a sender that does not read them.
 	ackWait = 10 * time.Second
-	// dialWait is how long a device may take to answer.
+	// dialWait is the timeout for connecting to a device.
 	dialWait = 10 * time.Second
 )
 
-// tcp is a source. Its counts are for the status.
+// tcp is the tcp: source. Its counters appear in the gateway's status.
 type tcp struct {
 	env       Env
 	rule      frame.Rule
@@ -45,7 +36,14 @@ type tcp struct {
 	broken    atomic.Int64
 }
 
-// OpenTCP implements source.Open.
+// OpenTCP implements Open for TCP, in either direction:
+//
+//	tcp:4001?ack=%06            listen, and acknowledge each record once it is durable
+//	tcp:10.0.0.7:4001?connect   connect to a listening device
+//
+// With ack no record is lost, because the sender retains it until it is acknowledged. Without ack,
+// data in transit is lost when the gateway or the connection ends. While the spool is full, the
+// source stops reading, which makes senders wait.
 func OpenTCP(
 	_ context.Context, s *settings.Source, at settings.Address, env Env,
 ) (*Opened, error) {
@@ -62,20 +60,20 @@ func OpenTCP(
 		receive = t.listen
 		t.address, err = at.Listen()
 	} else if _, _, e := net.SplitHostPort(at.Target); e != nil {
-		err = fmt.Errorf("%q is no address to connect to: write it as tcp:10.0.0.7:4001?connect",
+		err = fmt.Errorf("%q is not an address to connect to: write it as tcp:10.0.0.7:4001?connect",
 			at.Target)
 	}
 	if err != nil {
 		return nil, err
 	}
-	return &Opened{Receive: receive, Repeats: true, Notes: func() map[string]int64 {
+	return &Opened{Receive: receive, Redelivers: true, Counters: func() map[string]int64 {
 		return map[string]int64{"connected": t.connected.Load(), "broken": t.broken.Load()}
 	}}, nil
 }
 
-// listen serves all who connect until ctx ends.
+// listen accepts and serves connections until ctx is done.
 func (t *tcp) listen(ctx context.Context, to Receiver) error {
-	config := net.ListenConfig{KeepAlive: alive}
+	config := net.ListenConfig{KeepAlive: keepalive}
 	l, err := config.Listen(ctx, "tcp", t.address)
 	if err != nil {
 		return err
@@ -84,16 +82,16 @@ func (t *tcp) listen(ctx context.Context, to Receiver) error {
 	defer l.Close()
 	var clients sync.WaitGroup
 	defer clients.Wait()
-	places := make(chan struct{}, maxClients)
+	slots := make(chan struct{}, maxClients)
 	wait := backoff.New()
 	for {
-		places <- struct{}{}
+		slots <- struct{}{}
 		conn, err := l.Accept()
 		if ctx.Err() != nil {
 			return nil
 		}
-		if err != nil { // such as too many open files
-			<-places
+		if err != nil { // for example, too many open files
+			<-slots
 			t.env.Log("accept a connection: %v", err)
 			if wait.Wait(ctx) != nil {
 				return nil
@@ -102,41 +100,41 @@ func (t *tcp) listen(ctx context.Context, to Receiver) error {
 		}
 		wait.Reset()
 		clients.Go(func() {
-			defer func() { <-places }()
+			defer func() { <-slots }()
 			t.serve(ctx, conn, to)
 		})
 	}
 }
 
-// connect keeps a connection to a device.
+// connect maintains a connection to a device, reconnecting with backoff.
 func (t *tcp) connect(ctx context.Context, to Receiver) error {
-	dialer, wait, told := net.Dialer{Timeout: dialWait, KeepAlive: alive}, backoff.New(), ""
+	dialer, wait, logged := net.Dialer{Timeout: dialWait, KeepAlive: keepalive}, backoff.New(), ""
 	for ctx.Err() == nil {
 		conn, err := dialer.DialContext(ctx, "tcp", t.address)
 		if err == nil {
 			began := time.Now()
 			t.serve(ctx, conn, to)
-			if time.Since(began) > alive {
-				wait, told = backoff.New(), ""
+			if time.Since(began) > keepalive {
+				wait, logged = backoff.New(), ""
 			}
-		} else if text := err.Error(); text != told && ctx.Err() == nil {
+		} else if text := err.Error(); text != logged && ctx.Err() == nil {
 			t.env.Log("%s; trying again", text)
-			told = text
+			logged = text
 		}
-		_ = wait.Wait(ctx) // the loop looks at ctx
+		_ = wait.Wait(ctx) // the loop condition handles cancellation
 	}
 	return nil
 }
 
-// serve takes what one peer sends.
+// serve receives the records of one connection.
 func (t *tcp) serve(ctx context.Context, conn net.Conn, to Receiver) {
 	t.connected.Add(1)
 	defer t.connected.Add(-1)
 	defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
 	defer conn.Close()
-	cfg := streamConfig{Rule: t.rule, Breaks: true, Hold: true}
+	cfg := streamConfig{Rule: t.rule, MayTruncate: true, Block: true}
 	if len(t.ack) > 0 {
-		cfg.Taken = func(records int) error {
+		cfg.Ack = func(records int) error {
 			if err := to.Sync(); err != nil {
 				return err
 			}
@@ -147,7 +145,7 @@ func (t *tcp) serve(ctx context.Context, conn net.Conn, to Receiver) {
 			return err
 		}
 	}
-	err := pass(ctx, conn, to, cfg)
+	err := receiveStream(ctx, conn, to, cfg)
 	if err != nil && ctx.Err() == nil && !errors.Is(err, net.ErrClosed) {
 		t.broken.Add(1)
 		t.env.Log("the connection of %s ended: %v", conn.RemoteAddr(), err)

@@ -11,17 +11,16 @@ import (
 	"weir/internal/backoff"
 )
 
-// FORMER PACKAGE udp is the source udp: each datagram is a record, or has several lines if the
-// frame says line.
+// udpBufferSize is the requested size of the socket's receive buffer, which holds datagrams while
+// the gateway is busy.
+const udpBufferSize = 4 << 20
+
+// OpenUDP implements Open for UDP. Each datagram is one record, or several if the frame setting
+// specifies a framing such as line.
 //
-// Nothing tells a sender whether a datagram has arrived. What the system has no room for, and what
-// comes while the gateway does not run, is lost without a trace; what finds the spool full is a
-// gap.
-
-// waiting is how many bytes the system is asked to keep while the gateway is busy.
-const waiting = 4 << 20
-
-// OpenUDP implements source.Open.
+// Senders are never acknowledged. Datagrams that overflow the receive buffer, or arrive while the
+// gateway is stopped, are lost without a trace. Those dropped because the spool is full are
+// recorded as a gap.
 func OpenUDP(
 	_ context.Context, s *settings.Source, at settings.Address, env Env,
 ) (*Opened, error) {
@@ -32,7 +31,7 @@ func OpenUDP(
 	if err != nil {
 		return nil, err
 	}
-	messages, err := NewMessages(s.Frame)
+	messages, err := NewMessageSplitter(s.Frame)
 	if err != nil {
 		return nil, err
 	}
@@ -43,20 +42,20 @@ func OpenUDP(
 		}
 		defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
 		defer conn.Close()
-		if err := conn.(*net.UDPConn).SetReadBuffer(waiting); err != nil {
-			env.Log("the system keeps few datagrams: %v", err)
+		if err := conn.(*net.UDPConn).SetReadBuffer(udpBufferSize); err != nil {
+			env.Log("cannot enlarge the receive buffer for datagrams: %v", err)
 		}
-		return receive(ctx, conn, to, messages, env)
+		return receiveDatagrams(ctx, conn, to, messages, env)
 	}}, nil
 }
 
-func receive(
-	ctx context.Context, conn net.PacketConn, to Receiver, messages Messages,
+func receiveDatagrams(
+	ctx context.Context, conn net.PacketConn, to Receiver, messages MessageSplitter,
 	env Env,
 ) error {
-	wait, piece := backoff.New(), make([]byte, frame.MaxFrame)
+	wait, buf := backoff.New(), make([]byte, frame.MaxFrame)
 	for {
-		n, _, err := conn.ReadFrom(piece)
+		n, _, err := conn.ReadFrom(buf)
 		if ctx.Err() != nil {
 			return nil
 		}
@@ -69,7 +68,7 @@ func receive(
 		}
 		wait.Reset()
 		var failed error
-		messages.Each(piece[:n], func(f frame.Frame) {
+		messages.Each(buf[:n], func(f frame.Frame) {
 			if err := to.Add(f.Record(time.Time{})); err != nil && !errors.Is(err, ErrFull) {
 				failed = err
 			}

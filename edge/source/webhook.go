@@ -21,93 +21,89 @@ import (
 	"weir/edge/settings"
 )
 
-// FORMER PACKAGE webhook is the source http: programs post messages, and are answered when those
-// are on disk.
-//
-//	http:8080?token=FILE            others say the token: Authorization: Bearer ...
-//	http:0.0.0.0:8080?hmac=FILE     others sign the body with a shared secret, as GitHub does
-//
-//	body --> gzip undone --> an object, an array, lines, a form --> records --> spool, all or none
-//
-//	204  it is on disk                      401  the token or the signature is wrong
-//	503  the spool is full: send it again   413  it is too long
-//
-// A sender that has lost its answer sends the message again. That gives a second row, unless the
-// settings name the column that numbers messages: id = "column".
-
 const (
-	// MaxBody is how long a message may be.
+	// MaxBody is the maximum size of a request body in bytes.
 	MaxBody = maxMessage
-	// maxSenders is how many messages are taken at once. Others wait for a place.
+	// maxSenders is the maximum number of requests that are processed concurrently. Further ones wait.
 	maxSenders = 64
-	// headerWait and bodyWait are how long a sender may take.
+	// headerWait and bodyWait are the timeouts for reading a request.
 	headerWait = 10 * time.Second
 	bodyWait   = 30 * time.Second
 	idleWait   = time.Minute
 	maxHeader  = 16 << 10
-	// leastSecret is how short a token or secret may be.
-	leastSecret = 16
+	// minSecretLength is the minimum length of a token or HMAC secret.
+	minSecretLength = 16
 )
 
-// hook is a source.
-type hook struct {
+// httpSource is the http: source.
+type httpSource struct {
 	env      Env
 	rule     frame.Rule
-	messages Messages
+	messages MessageSplitter
 	address  string
 	token    []byte
-	secret   []byte // of signatures
-	header   string // that has them
+	secret   []byte // HMAC key
+	header   string // name of the header that carries the signature
 	cert     string
 	key      string
-	places   chan struct{}
+	slots    chan struct{}
 	refused  atomic.Int64
 }
 
-// OpenWebhook implements source.Open.
+// OpenWebhook implements Open for the http: source, to which clients post messages:
+//
+//	http:8080?token=FILE          clients send Authorization: Bearer TOKEN
+//	http:0.0.0.0:8080?hmac=FILE   clients sign the body with a shared secret, as GitHub does
+//
+// The body, which may be gzipped, holds an object, an array, lines or a form. Its records are
+// spooled atomically. The response is 204 once they are durable, 401 for a wrong token or
+// signature, 413 if the body is too large, and 503 if the spool is full.
+//
+// A client that misses the response sends the message again. This produces a duplicate row, unless
+// the id setting names a column that identifies messages.
 func OpenWebhook(
 	_ context.Context, s *settings.Source, at settings.Address, env Env,
 ) (*Opened, error) {
-	h, err := newHook(s, at, env)
+	h, err := newHTTPSource(s, at, env)
 	if err != nil {
 		return nil, err
 	}
-	return &Opened{Receive: h.receive, Repeats: true, Notes: func() map[string]int64 {
+	return &Opened{Receive: h.receive, Redelivers: true, Counters: func() map[string]int64 {
 		return map[string]int64{"refused": h.refused.Load()}
 	}}, nil
 }
 
-func newHook(s *settings.Source, at settings.Address, env Env) (*hook, error) {
+func newHTTPSource(s *settings.Source, at settings.Address, env Env) (*httpSource, error) {
 	if err := at.Only("token", "hmac", "header", "cert", "key", "open"); err != nil {
 		return nil, err
 	}
-	h := &hook{
+	h := &httpSource{
 		env: env, header: at.Options.Get("header"), cert: at.Options.Get("cert"),
-		key: at.Options.Get("key"), places: make(chan struct{}, maxSenders),
+		key: at.Options.Get("key"), slots: make(chan struct{}, maxSenders),
 	}
 	var err error
 	if h.rule, err = frame.Parse(s.Frame); err != nil {
 		return nil, err
 	}
-	if h.messages, err = NewMessages(s.Frame); err != nil {
+	if h.messages, err = NewMessageSplitter(s.Frame); err != nil {
 		return nil, err
 	}
 	if h.address, err = at.Listen(); err != nil {
 		return nil, err
 	}
-	if h.token, err = secret(at.Options.Get("token")); err != nil {
+	if h.token, err = readSecret(at.Options.Get("token")); err != nil {
 		return nil, err
 	}
-	if h.secret, err = secret(at.Options.Get("hmac")); err != nil {
+	if h.secret, err = readSecret(at.Options.Get("hmac")); err != nil {
 		return nil, err
 	}
 	if h.header == "" {
 		h.header = "X-Hub-Signature-256"
 	}
 	if (h.cert == "") != (h.key == "") {
-		return nil, errors.New("cert and key belong together")
+		return nil, errors.New("options cert and key must be used together")
 	}
-	host, _, _ := net.SplitHostPort(h.address) // Listen has joined it
+	host, _, _ := net.SplitHostPort(h.address) // cannot fail: Listen built the address
 	ip := net.ParseIP(host)
 	if h.token == nil && h.secret == nil && !at.Options.Has("open") && host != "localhost" &&
 		(ip == nil || !ip.IsLoopback()) {
@@ -117,25 +113,25 @@ func newHook(s *settings.Source, at settings.Address, env Env) (*hook, error) {
 	return h, nil
 }
 
-// secret reads a file with one, nil if none is named.
-func secret(file string) ([]byte, error) {
+// readSecret reads a token or secret from a file. It returns nil if the file name is empty.
+func readSecret(file string) ([]byte, error) {
 	if file == "" {
 		return nil, nil
 	}
 	text, err := os.ReadFile(file)
 	if err != nil {
-		return nil, err // it names the file
+		return nil, err // the error already names the file
 	}
 	s := []byte(strings.TrimSpace(string(text)))
-	if len(s) < leastSecret {
+	if len(s) < minSecretLength {
 		return nil, fmt.Errorf("the secret in %s has %d characters, and needs %d", file, len(s),
-			leastSecret)
+			minSecretLength)
 	}
 	return s, nil
 }
 
-// receive serves until ctx ends.
-func (h *hook) receive(ctx context.Context, to Receiver) error {
+// receive serves HTTP until ctx is done.
+func (h *httpSource) receive(ctx context.Context, to Receiver) error {
 	l, err := new(net.ListenConfig).Listen(ctx, "tcp", h.address)
 	if err != nil {
 		return err
@@ -143,7 +139,7 @@ func (h *hook) receive(ctx context.Context, to Receiver) error {
 	server := &http.Server{
 		ReadHeaderTimeout: headerWait, ReadTimeout: bodyWait, WriteTimeout: 2 * bodyWait,
 		IdleTimeout: idleWait, MaxHeaderBytes: maxHeader,
-		Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { h.take(w, r, to) }),
+		Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { h.handle(w, r, to) }),
 	}
 	defer context.AfterFunc(ctx, func() { _ = server.Close() })()
 	if h.cert != "" {
@@ -157,32 +153,32 @@ func (h *hook) receive(ctx context.Context, to Receiver) error {
 	return err
 }
 
-// take takes one message.
-func (h *hook) take(w http.ResponseWriter, r *http.Request, to Receiver) {
+// handle handles one request.
+func (h *httpSource) handle(w http.ResponseWriter, r *http.Request, to Receiver) {
 	refuse := func(status int, why string) {
 		h.refused.Add(1)
 		http.Error(w, why, status)
 	}
 	if r.Method != http.MethodPost && r.Method != http.MethodPut {
 		w.Header().Set("Allow", "POST, PUT")
-		refuse(http.StatusMethodNotAllowed, "messages are posted")
+		refuse(http.StatusMethodNotAllowed, "send messages with POST or PUT")
 		return
 	}
-	said := []byte(strings.TrimPrefix(r.Header.Get("Authorization"), "Bearer "))
-	if h.token != nil && subtle.ConstantTimeCompare(said, h.token) != 1 {
+	token := []byte(strings.TrimPrefix(r.Header.Get("Authorization"), "Bearer "))
+	if h.token != nil && subtle.ConstantTimeCompare(token, h.token) != 1 {
 		w.Header().Set("WWW-Authenticate", "Bearer")
 		refuse(http.StatusUnauthorized, "the token is missing or wrong")
 		return
 	}
 	select {
-	case h.places <- struct{}{}:
-		defer func() { <-h.places }()
+	case h.slots <- struct{}{}:
+		defer func() { <-h.slots }()
 	case <-r.Context().Done():
 		return
 	}
 	records, err := h.read(w, r)
-	if no := (*refusal)(nil); errors.As(err, &no) {
-		refuse(no.status, no.why)
+	if refused := (*refusal)(nil); errors.As(err, &refused) {
+		refuse(refused.status, refused.why)
 		return
 	}
 	if err = AddAll(to, records); err == nil {
@@ -190,36 +186,38 @@ func (h *hook) take(w http.ResponseWriter, r *http.Request, to Receiver) {
 	}
 	if err != nil {
 		if !errors.Is(err, ErrFull) {
-			h.env.Log("keep a message: %v", err)
+			h.env.Log("spool a message: %v", err)
 		}
 		w.Header().Set("Retry-After", "10")
-		refuse(http.StatusServiceUnavailable, "there is no room at present: send it again later")
+		refuse(http.StatusServiceUnavailable,
+			"the message cannot be stored at present: send it again later")
 		return
 	}
-	w.WriteHeader(http.StatusNoContent) // now that it is on disk
+	w.WriteHeader(http.StatusNoContent) // the records are durable
 }
 
-// read reads the records of a message. Its errors are refusals.
-func (h *hook) read(w http.ResponseWriter, r *http.Request) ([]record.Record, error) {
+// read reads and verifies a request's body, and splits it into records. Every error is a *refusal.
+func (h *httpSource) read(w http.ResponseWriter, r *http.Request) ([]record.Record, error) {
 	sent, err := io.ReadAll(http.MaxBytesReader(w, r.Body, MaxBody))
-	var long *http.MaxBytesError
+	var tooLarge *http.MaxBytesError
 	switch {
-	case errors.As(err, &long):
-		return nil, errLong
-	case err != nil: // the sender was too slow, or has gone
-		return nil, &refusal{http.StatusRequestTimeout, "the message did not come in time"}
-	case !h.signed(r.Header.Get(h.header), sent):
+	case errors.As(err, &tooLarge):
+		return nil, errTooLarge
+	case err != nil: // the sender was too slow or has disconnected
+		return nil, &refusal{http.StatusRequestTimeout, "the message did not arrive in time"}
+	case !h.validSignature(r.Header.Get(h.header), sent):
 		return nil, &refusal{http.StatusUnauthorized, "the signature is missing or wrong"}
 	}
-	body, err := unpack(r.Header.Get("Content-Encoding"), sent)
+	body, err := decompress(r.Header.Get("Content-Encoding"), sent)
 	if err != nil {
 		return nil, err
 	}
 	return h.split(r.Header.Get("Content-Type"), body)
 }
 
-// signed checks a signature in hexadecimal digits, with sha256= before them or not.
-func (h *hook) signed(text string, body []byte) bool {
+// validSignature verifies a hexadecimal HMAC-SHA256 of the body, which may have the prefix sha256=.
+// It always succeeds if the source has no secret.
+func (h *httpSource) validSignature(text string, body []byte) bool {
 	if h.secret == nil {
 		return true
 	}

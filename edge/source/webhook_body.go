@@ -17,10 +17,10 @@ import (
 	"weir/edge/record"
 )
 
-// maxRecords is how many records a message may have.
+// maxRecords is the maximum number of records in a message.
 const maxRecords = 10_000
 
-// refusal is why a message is not taken, and the status that says so.
+// refusal is the reason for rejecting a request, with its HTTP status.
 type refusal struct {
 	status int
 	why    string
@@ -28,12 +28,12 @@ type refusal struct {
 
 func (r *refusal) Error() string { return r.why }
 
-var errLong = &refusal{
-	http.StatusRequestEntityTooLarge, fmt.Sprintf("a message has at most %d bytes", MaxBody),
+var errTooLarge = &refusal{
+	http.StatusRequestEntityTooLarge, fmt.Sprintf("a message may have at most %d bytes", MaxBody),
 }
 
-// unpack undoes Content-Encoding. A short message that is long then is refused like a long one.
-func unpack(coding string, sent []byte) ([]byte, error) {
+// decompress reverses the Content-Encoding. The size limit also applies to the decompressed body.
+func decompress(coding string, sent []byte) ([]byte, error) {
 	switch strings.ToLower(coding) {
 	case "", "identity":
 		return sent, nil
@@ -41,61 +41,61 @@ func unpack(coding string, sent []byte) ([]byte, error) {
 	default:
 		return nil, &refusal{
 			http.StatusUnsupportedMediaType,
-			fmt.Sprintf("messages may be packed with gzip, not with %q", coding),
+			fmt.Sprintf("messages may be compressed with gzip, not with %q", coding),
 		}
 	}
 	in, err := gzip.NewReader(bytes.NewReader(sent))
 	if err != nil {
-		return nil, &refusal{http.StatusBadRequest, "the message is not packed with gzip"}
+		return nil, &refusal{http.StatusBadRequest, "the message is not compressed with gzip"}
 	}
 	body, err := io.ReadAll(io.LimitReader(in, MaxBody+1))
 	switch {
 	case len(body) > MaxBody:
-		return nil, errLong
+		return nil, errTooLarge
 	case err != nil:
-		return nil, &refusal{http.StatusBadRequest, "the message is damaged: gzip cannot unpack it"}
+		return nil, &refusal{http.StatusBadRequest, "the message is damaged: gzip cannot decompress it"}
 	}
 	return body, nil
 }
 
-// split makes the records of a message.
-func (h *hook) split(kind string, body []byte) (out []record.Record, err error) {
+// split splits a message into records.
+func (h *httpSource) split(contentType string, body []byte) (out []record.Record, err error) {
 	if h.rule.Fields == frame.JSON {
-		if strings.HasPrefix(strings.ToLower(kind), "multipart/") {
+		if strings.HasPrefix(strings.ToLower(contentType), "multipart/") {
 			return nil, &refusal{
 				http.StatusUnsupportedMediaType,
-				"a message in parts is not taken: post JSON, or a form as curl -d sends it",
+				"multipart messages are not supported: post JSON, or a form as curl -d sends it",
 			}
 		}
-		for _, text := range objects(kind, body) {
+		for _, text := range objects(contentType, body) {
 			out = append(out, record.Record{Body: text})
 		}
 	} else {
 		h.messages.Each(body, func(f frame.Frame) {
-			f.Body = bytes.Clone(f.Body) // it is valid until the next one
+			f.Body = bytes.Clone(f.Body) // valid only until the next frame
 			out = append(out, f.Record(time.Time{}))
 		})
 	}
 	if len(out) > maxRecords {
 		return nil, &refusal{
 			http.StatusRequestEntityTooLarge,
-			fmt.Sprintf("a message has at most %d records, not %d", maxRecords, len(out)),
+			fmt.Sprintf("a message may have at most %d records, not %d", maxRecords, len(out)),
 		}
 	}
 	return out, nil
 }
 
-// objects are those of a message: JSON values one after another, the elements of arrays among them,
-// or the fields of a form. Where lines are broken, the others count. What is none of these stays
-// whole, and goes aside with its cause.
-func objects(kind string, body []byte) [][]byte {
+// objects extracts the JSON records of a message: a sequence of values, with arrays flattened, or
+// the fields of a form. If some lines are malformed, each line is a record, so that the valid ones
+// are still used. Any other body is returned as a single record, which becomes a dead letter.
+func objects(contentType string, body []byte) [][]byte {
 	body = bytes.TrimSpace(body)
-	if len(body) > 0 && body[0] != '{' && body[0] != '[' { // curl -d says that JSON is a form
-		if fields := form(kind, body); fields != nil {
+	if len(body) > 0 && body[0] != '{' && body[0] != '[' { // curl -d labels JSON as a form
+		if fields := formToJSON(contentType, body); fields != nil {
 			return [][]byte{fields}
 		}
 	}
-	if all, ok := values(body); ok {
+	if all, ok := jsonValues(body); ok {
 		return all
 	}
 	if first, _, _ := bytes.Cut(body, []byte("\n")); !json.Valid(first) {
@@ -110,8 +110,9 @@ func objects(kind string, body []byte) [][]byte {
 	return out
 }
 
-// values reads JSON values, and reports whether there is nothing else.
-func values(body []byte) (out [][]byte, ok bool) {
+// jsonValues parses a sequence of JSON values, flattening top-level arrays. ok is false if the body
+// contains anything else.
+func jsonValues(body []byte) (out [][]byte, ok bool) {
 	for in := json.NewDecoder(bytes.NewReader(body)); ; {
 		var next json.RawMessage
 		if err := in.Decode(&next); err != nil {
@@ -131,10 +132,11 @@ func values(body []byte) (out [][]byte, ok bool) {
 	}
 }
 
-// form is an object with the fields of a form, nil if the message is none. A field that is there
-// several times is an array.
-func form(kind string, body []byte) []byte {
-	if kind, _, _ := mime.ParseMediaType(kind); kind != "application/x-www-form-urlencoded" {
+// formToJSON converts a URL-encoded form to a JSON object, in which a repeated field becomes an
+// array. It returns nil if the message is not a form.
+func formToJSON(contentType string, body []byte) []byte {
+	if contentType, _, _ := mime.ParseMediaType(
+		contentType); contentType != "application/x-www-form-urlencoded" {
 		return nil
 	}
 	fields, err := url.ParseQuery(string(body))

@@ -14,7 +14,7 @@ import (
 	"weir/edge/settings"
 )
 
-// disk is a receiver with room for so many messages.
+// disk is a Receiver with space for a limited number of messages.
 type disk struct {
 	records []string
 	room    int
@@ -33,7 +33,7 @@ func (d *disk) AddAll(records []record.Record) error {
 	return nil
 }
 
-func packed(text string) string {
+func gzipped(text string) string {
 	var b bytes.Buffer
 	w := gzip.NewWriter(&b)
 	_, _ = w.Write([]byte(text)) // never fails
@@ -41,14 +41,14 @@ func packed(text string) string {
 	return b.String()
 }
 
-// post sends a message to a source with a frame.
+// post sends a message to a source with the given frame setting, and returns the HTTP status.
 func post(t *testing.T, frame, kind, coding, body string, to Receiver) int {
 	t.Helper()
 	at, err := settings.Parse("http:8080")
 	if err != nil {
 		t.Fatal(err)
 	}
-	h, err := newHook(&settings.Source{Frame: frame}, at, Env{})
+	h, err := newHTTPSource(&settings.Source{Frame: frame}, at, Env{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -56,11 +56,11 @@ func post(t *testing.T, frame, kind, coding, body string, to Receiver) int {
 	r.Header.Set("Content-Type", kind)
 	r.Header.Set("Content-Encoding", coding)
 	w := httptest.NewRecorder()
-	h.take(w, r, to)
+	h.handle(w, r, to)
 	return w.Code
 }
 
-// TestMessages: the rows of a message are those that its sender means.
+// TestMessages checks how each kind of body is split into records.
 func TestMessages(t *testing.T) {
 	const any, form = "application/json", "application/x-www-form-urlencoded"
 	long := strings.Repeat("x", MaxBody)
@@ -87,10 +87,10 @@ func TestMessages(t *testing.T) {
 		{"a form with files", "json", "multipart/form-data; boundary=x", "", "--x--", 415, nil},
 		{"text", "", "text/plain", "", "a\nb\n", 204, []string{"a\nb"}},
 		{"text in lines", "line", "text/plain", "", "a\nb\n", 204, []string{"a", "b"}},
-		{"packed", "json", any, "gzip", packed(`{"a":1}`), 204, []string{`{"a":1}`}},
-		{"packed and long", "", any, "GZIP", packed(long), 204, []string{long}},
-		{"packed and too long", "", any, "gzip", packed(long + "x"), 413, nil},
-		{"cut off", "", any, "gzip", packed("text")[:20], 400, nil},
+		{"packed", "json", any, "gzip", gzipped(`{"a":1}`), 204, []string{`{"a":1}`}},
+		{"packed and long", "", any, "GZIP", gzipped(long), 204, []string{long}},
+		{"packed and too long", "", any, "gzip", gzipped(long + "x"), 413, nil},
+		{"cut off", "", any, "gzip", gzipped("text")[:20], 400, nil},
 		{"not packed", "", any, "gzip", "text", 400, nil},
 		{"packed otherwise", "", any, "br", "text", 415, nil},
 		{"too many", "json", any, "", array(maxRecords + 1), 413, nil},

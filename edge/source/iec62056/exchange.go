@@ -9,10 +9,10 @@ import (
 )
 
 const (
-	// MaxReadout is the longest data of a meter in bytes.
+	// MaxReadout is the maximum size of a readout in bytes.
 	MaxReadout = 64 << 10
-	// silence is how long a meter may say nothing before it is taken for gone. The standard gives it
-	// 1.5 s to react.
+	// silence is how long a meter may be silent before the readout fails. The standard allows it 1.5 s
+	// to react.
 	silence = 3 * time.Second
 )
 
@@ -23,28 +23,28 @@ const (
 	ack = 0x06
 )
 
-// speeds are those that a meter can propose, from the character 0.
+// speeds lists the baud rates that a meter can propose, for the characters 0, 1 and so on.
 var speeds = []int{300, 600, 1200, 2400, 4800, 9600, 19200}
 
-// Wire is a line to a meter.
+// Wire is a connection to a meter.
 type Wire interface {
-	// Send returns when all has left the line.
+	// Send returns once all bytes have been transmitted.
 	Send(data []byte) error
-	// Speed changes that of the line.
+	// Speed changes the baud rate.
 	Speed(baud int) error
-	// Receive returns what has come by the time that done is true for it, and fails after a silence.
+	// Receive accumulates bytes until done returns true for them. It fails after the given silence.
 	Receive(done func(data []byte) bool, silence time.Duration) ([]byte, error)
 }
 
-// Value is one of a meter.
+// Value is one value in a readout.
 type Value struct {
-	Code string // of OBIS, as the meter writes it: 1.8.0 or 1-0:1.8.0*255
-	Text string // what stands in the first brackets, without its unit
+	Code string // OBIS code as the meter writes it: 1.8.0 or 1-0:1.8.0*255
+	Text string // content of the first parentheses, without the unit
 	Unit string
 }
 
-// Exchange reads a meter out. device is its number, which may be empty where only one is on the
-// line. The line begins with the speed first.
+// Exchange performs a readout, starting at the baud rate first. device is the meter's address, and
+// may be empty if it is the only meter on the line.
 func Exchange(w Wire, device string, first int) ([]Value, error) {
 	if err := errors.Join(w.Speed(first), w.Send([]byte("/?"+device+"!\r\n"))); err != nil {
 		return nil, err
@@ -63,7 +63,8 @@ func Exchange(w Wire, device string, first int) ([]Value, error) {
 		if err := w.Speed(speeds[speed-'0']); err != nil {
 			return nil, err
 		}
-	} else if speed >= 'A' && speed <= 'F' { // mode B changes by itself
+	} else if speed >= 'A' && speed <= 'F' {
+		// in mode B, the meter switches without an acknowledgement
 		if err := w.Speed(speeds[speed-'A'+1]); err != nil {
 			return nil, err
 		}
@@ -72,17 +73,17 @@ func Exchange(w Wire, device string, first int) ([]Value, error) {
 		if len(rest) > 0 {
 			more = append(rest[:len(rest):len(rest)], more...)
 		}
-		_, whole := block(more)
-		return whole
+		_, complete := dataBlock(more)
+		return complete
 	}, silence)
 	if err != nil {
 		return nil, fmt.Errorf("the data of the meter ends early: %w", err)
 	}
-	return readout(append(rest, data...))
+	return parseReadout(append(rest, data...))
 }
 
-// identification finds the line in which a meter identifies itself. Optical heads also give back
-// what was sent.
+// identification returns the meter's identification line, or "" if it is not complete. It skips the
+// echo of the request that optical heads produce.
 func identification(data []byte) string {
 	for line := range strings.Lines(string(data)) {
 		at := strings.IndexByte(line, '/')
@@ -96,8 +97,8 @@ func identification(data []byte) string {
 	return ""
 }
 
-// block cuts what stands between STX and the check character.
-func block(data []byte) (text []byte, whole bool) {
+// dataBlock returns the bytes after STX, up to and including the block check character.
+func dataBlock(data []byte) (text []byte, complete bool) {
 	from := bytes.IndexByte(data, stx)
 	if from < 0 {
 		return nil, false
@@ -110,10 +111,10 @@ func block(data []byte) (text []byte, whole bool) {
 	return text[:to+2], true
 }
 
-// readout checks a block and reads its values.
-func readout(data []byte) (values []Value, err error) {
-	text, whole := block(data)
-	if !whole {
+// parseReadout verifies the block check character, and parses the values.
+func parseReadout(data []byte) (values []Value, err error) {
+	text, complete := dataBlock(data)
+	if !complete {
 		return nil, errors.New("the data of the meter has no end")
 	}
 	sum := byte(0)
@@ -121,7 +122,7 @@ func readout(data []byte) (values []Value, err error) {
 		sum ^= b
 	}
 	if got := text[len(text)-1]; got != sum {
-		return nil, fmt.Errorf("the data was disturbed on the line: its check character is %#02x, not "+
+		return nil, fmt.Errorf("the data was corrupted on the line: its check character is %#02x, not "+
 			"%#02x", got, sum)
 	}
 	for line := range strings.Lines(string(text[:len(text)-2])) {
@@ -130,10 +131,10 @@ func readout(data []byte) (values []Value, err error) {
 			code, rest, ok := strings.Cut(line, "(")
 			inner, more, closed := strings.Cut(rest, ")")
 			if !ok || !closed {
-				return nil, fmt.Errorf("the meter gives %.40q, which is no value", line)
+				return nil, fmt.Errorf("the meter sent %.40q, which is not a value", line)
 			}
 			value, unit, _ := strings.Cut(inner, "*")
-			if code != "" { // a further value of the same code begins with its bracket
+			if code != "" { // further values of the same code have no code before them
 				values = append(values, Value{code, value, unit})
 			}
 			line = more
@@ -142,9 +143,9 @@ func readout(data []byte) (values []Value, err error) {
 	return values, nil
 }
 
-// is reports whether a value has a code, which may leave out the medium and the channel in front
-// and the period behind.
-func (v *Value) is(code string) bool {
+// matches reports whether the value has the given OBIS code, which may omit the medium and channel
+// prefix and the suffix *255.
+func (v *Value) matches(code string) bool {
 	if v.Code == code {
 		return true
 	}

@@ -13,20 +13,21 @@ import (
 	"weir/edge/source"
 )
 
-// tries is how often a meter is read out before it counts as missed: light disturbs optical heads.
-const tries = 2
+// maxAttempts is the number of readouts tried before a poll counts as missed. Ambient light can
+// disturb an optical head.
+const maxAttempts = 2
 
-// usual is how a meter listens at first.
-var usual = serialport.Mode{Speed: 300, Bits: 7, Parity: serialport.Even, Stop: 1}
+// initialMode is the mode in which a meter expects the first request.
+var initialMode = serialport.Mode{Speed: 300, Bits: 7, Parity: serialport.Even, Stop: 1}
 
-// meter is what is asked.
+// meter is a meter to be polled.
 type meter struct {
 	open      func(ctx context.Context) (serialport.Port, error)
 	mode      serialport.Mode
 	device    string
 	registers []settings.Register
 	log       func(format string, args ...any)
-	missing   string // codes that the meter does not have, as told last
+	missing   string // codes that the meter lacks, as last logged
 }
 
 // Open implements source.Open.
@@ -35,7 +36,7 @@ func Open(
 ) (*source.Opened, error) {
 	m := &meter{registers: s.Registers, log: env.Log, device: at.Options.Get("device")}
 	var err error
-	if m.mode, err = source.SerialMode(&at, usual); err != nil {
+	if m.mode, err = source.SerialMode(&at, initialMode); err != nil {
 		return nil, err
 	}
 	if err := at.Only("every", "device", "300,7e1"); err != nil {
@@ -55,7 +56,7 @@ func Open(
 	}
 	for _, r := range s.Registers {
 		if r.Name == "" || r.Code == "" {
-			return nil, fmt.Errorf("register %q needs a name, that of its column, and a code such as "+
+			return nil, fmt.Errorf("register %q needs the name of its column and a code such as "+
 				"1.8.0", r.Name+r.Code)
 		}
 	}
@@ -64,7 +65,7 @@ func Open(
 	}
 	if !strings.HasPrefix(at.Target, "/") {
 		if _, _, err := net.SplitHostPort(at.Target); err != nil {
-			return nil, fmt.Errorf("%q is no port: write it as iec62056:/dev/ttyUSB0, or "+
+			return nil, fmt.Errorf("%q is not a port: write it as iec62056:/dev/ttyUSB0, or "+
 				"iec62056:10.0.0.7:4002 for one that is served by RFC 2217", at.Target)
 		}
 		m.open = func(ctx context.Context) (serialport.Port,
@@ -74,12 +75,12 @@ func Open(
 		}
 	}
 	return &source.Opened{Receive: func(ctx context.Context, to source.Receiver) error {
-		return source.RunPoll(ctx, to, source.PollConfig{Every: every, Poll: m.ask, Log: env.Log})
+		return source.RunPoll(ctx, to, source.PollConfig{Every: every, Poll: m.poll, Log: env.Log})
 	}}, nil
 }
 
-// ask reads the meter out. The port is open for as long as that takes.
-func (m *meter) ask(ctx context.Context) ([][]byte, error) {
+// poll performs a readout. The port is open only for its duration.
+func (m *meter) poll(ctx context.Context) ([][]byte, error) {
 	port, err := m.open(ctx)
 	if err != nil {
 		return nil, err
@@ -88,7 +89,7 @@ func (m *meter) ask(ctx context.Context) ([][]byte, error) {
 	defer context.AfterFunc(ctx, func() { _ = port.Close() })()
 	defer func() { _ = w.close() }()
 	var values []Value
-	for range tries {
+	for range maxAttempts {
 		if values, err = Exchange(w, m.device, m.mode.Speed); err == nil || ctx.Err() != nil {
 			break
 		}
@@ -100,13 +101,13 @@ func (m *meter) ask(ctx context.Context) ([][]byte, error) {
 	return [][]byte{body}, err
 }
 
-// pick finds the registers among the values of a meter.
+// pick builds a JSON record of the configured registers from a readout.
 func (m *meter) pick(values []Value) ([]byte, error) {
 	var o source.Object
 	var missing []string
 	for _, r := range m.registers {
 		i := 0
-		for i < len(values) && !values[i].is(r.Code) {
+		for i < len(values) && !values[i].matches(r.Code) {
 			i++
 		}
 		switch {

@@ -16,7 +16,7 @@ import (
 const data = "0.0.0(12345678)\r\n1-0:1.8.0*255(001234.56*kWh)\r\n" +
 	"1.6.1(03.21*kW)(26-01-31 10:15)\r\n0.9.1(101500)\r\n!\r\n"
 
-// framed puts data between its control characters.
+// framed wraps data in STX, ETX and the block check character.
 func framed(data string) []byte {
 	text := append([]byte(data), etx)
 	sum := byte(0)
@@ -26,7 +26,7 @@ func framed(data string) []byte {
 	return append(append([]byte{stx}, text...), sum)
 }
 
-// fake is a meter at the other end of a port. The first answer of each is spoilt noise times.
+// fake simulates a meter on a port. Its first noise readouts are corrupted.
 func fake(t *testing.T, p *porttest.Port, ident string, noise int, echo bool) {
 	d := p.Device()
 	var heard []byte
@@ -53,7 +53,7 @@ func fake(t *testing.T, p *porttest.Port, ident string, noise int, echo bool) {
 				noise--
 			}
 		case bytes.HasSuffix(heard, []byte("\x06050\r\n")):
-			for d.Mode().Speed != 9600 { // a meter waits, too
+			for d.Mode().Speed != 9600 { // a real meter also waits for the switch
 				time.Sleep(time.Millisecond)
 			}
 			_, _ = d.Write(answer)
@@ -77,10 +77,10 @@ func TestMeters(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			p := porttest.New(usual)
+			p := porttest.New(initialMode)
 			go fake(t, p, c.ident, c.noise, c.echo)
 			m := &meter{
-				open: func(context.Context) (serialport.Port, error) { return p, nil }, mode: usual,
+				open: func(context.Context) (serialport.Port, error) { return p, nil }, mode: initialMode,
 				log: t.Logf,
 				registers: []settings.Register{
 					{Name: "kwh", Code: "1.8.0"},
@@ -88,7 +88,7 @@ func TestMeters(t *testing.T) {
 					{Name: "none", Code: "2.8.0"},
 				},
 			}
-			got, err := m.ask(t.Context())
+			got, err := m.poll(t.Context())
 			want := `[{"kwh":"001234.56","watts":"03.21e3","none":null}]`
 			if err != nil || fmt.Sprintf("%s", got) != want {
 				t.Errorf("got %s, want %s: %v", got, want, err)
@@ -97,7 +97,7 @@ func TestMeters(t *testing.T) {
 	}
 }
 
-// A device that never ends costs bounded memory.
+// Memory use is bounded even if a device never stops sending.
 func TestLongestReadout(t *testing.T) {
 	for n, ok := range map[int]bool{MaxReadout: true, MaxReadout + 1: false} {
 		fast := serialport.Mode{Speed: serialport.MaxSpeed, Bits: 8, Parity: serialport.None, Stop: 1}
@@ -115,7 +115,7 @@ func TestLongestReadout(t *testing.T) {
 }
 
 func TestReadout(t *testing.T) {
-	values, err := readout(framed(data))
+	values, err := parseReadout(framed(data))
 	if err != nil || len(values) != 4 || values[1] != (Value{"1-0:1.8.0*255", "001234.56", "kWh"}) {
 		t.Errorf("got %v: %v", values, err)
 	}
@@ -123,17 +123,17 @@ func TestReadout(t *testing.T) {
 		"1.8.0\r\n!": "no value",
 		"1.8.0(1":    "no value",
 	} {
-		if _, err := readout(framed(in)); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := parseReadout(framed(in)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: got %v, want %s", in, err, want)
 		}
 	}
 	spoilt := framed(data)
 	spoilt[9] ^= 1
-	if _, err := readout(spoilt); err == nil || !strings.Contains(err.Error(), "disturbed") {
+	if _, err := parseReadout(spoilt); err == nil || !strings.Contains(err.Error(), "disturbed") {
 		t.Errorf("a disturbed readout: %v", err)
 	}
 	v := Value{Code: "1-0:1.8.0*255"}
-	if !v.is("1.8.0") || !v.is("1-0:1.8.0*255") || v.is("1.8.1") || v.is("8.0") {
+	if !v.matches("1.8.0") || !v.matches("1-0:1.8.0*255") || v.matches("1.8.1") || v.matches("8.0") {
 		t.Error("codes are not told apart")
 	}
 }
@@ -142,8 +142,8 @@ func FuzzReadout(f *testing.F) {
 	f.Add(framed(data))
 	f.Add([]byte("/ISK5MT\r\n"))
 	f.Fuzz(func(t *testing.T, in []byte) {
-		_, _ = readout(in)
-		_, _ = readout(framed(string(in)))
+		_, _ = parseReadout(in)
+		_, _ = parseReadout(framed(string(in)))
 		if id := identification(in); id != "" && !bytes.Contains(in, []byte(id)) {
 			t.Errorf("%q identifies itself as %q", in, id)
 		}

@@ -8,23 +8,23 @@ import (
 	"weir/edge/serialport"
 )
 
-// portWire is a meter at a port.
+// portWire implements Wire on a serial port.
 type portWire struct {
-	port serialport.Port
-	mode serialport.Mode
-	came chan []byte // closed when the port fails
-	err  error       // why, set before
+	port     serialport.Port
+	mode     serialport.Mode
+	received chan []byte // closed when the port fails
+	err      error       // why the port failed; set before received is closed
 }
 
 func newWire(port serialport.Port, m serialport.Mode) *portWire {
-	w := &portWire{port: port, mode: m, came: make(chan []byte, 64)}
+	w := &portWire{port: port, mode: m, received: make(chan []byte, 64)}
 	go func() {
-		defer close(w.came)
+		defer close(w.received)
 		for {
-			piece := make([]byte, 256)
-			n, err := port.Read(piece)
+			chunk := make([]byte, 256)
+			n, err := port.Read(chunk)
 			if n > 0 {
-				w.came <- piece[:n]
+				w.received <- chunk[:n]
 			}
 			if err != nil {
 				w.err = err
@@ -35,19 +35,19 @@ func newWire(port serialport.Port, m serialport.Mode) *portWire {
 	return w
 }
 
-// close ends the reading, too.
+// close closes the port and waits for the reading goroutine to exit.
 func (w *portWire) close() error {
 	err := w.port.Close()
-	for range w.came { //nolint:revive // until the reader has seen it
+	for range w.received { //nolint:revive // until the reader has seen it
 	}
 	return err
 }
 
-// Send waits until the characters have left: the driver takes them at once, and a change of speed
-// would garble them.
+// Send waits until the bytes have been transmitted. The driver accepts them immediately, and a
+// change of speed before then would garble them.
 func (w *portWire) Send(data []byte) error {
-	for len(w.came) > 0 { // what comes unasked is no answer
-		<-w.came
+	for len(w.received) > 0 { // discard input that precedes the request
+		<-w.received
 	}
 	if _, err := w.port.Write(data); err != nil {
 		return fmt.Errorf("write to the meter: %w", err)
@@ -64,24 +64,24 @@ func (w *portWire) Speed(baud int) error {
 	return nil
 }
 
-var errSilent = errors.New("nothing came for a while")
+var errSilent = errors.New("timed out waiting for data")
 
 func (w *portWire) Receive(done func([]byte) bool, silence time.Duration) (data []byte, err error) {
 	timer := time.NewTimer(silence)
 	defer timer.Stop()
 	for {
 		if len(data) > MaxReadout {
-			return nil, fmt.Errorf("more than %d bytes came", MaxReadout)
+			return nil, fmt.Errorf("the readout has more than %d bytes", MaxReadout)
 		}
 		if done(data) {
 			return data, nil
 		}
 		select {
-		case piece, open := <-w.came:
+		case chunk, open := <-w.received:
 			if !open {
 				return nil, fmt.Errorf("read from the meter: %w", w.err)
 			}
-			data = append(data, piece...)
+			data = append(data, chunk...)
 			timer.Reset(silence)
 		case <-timer.C:
 			return data, errSilent

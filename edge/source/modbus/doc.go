@@ -1,11 +1,10 @@
-// Package modbus is the source modbus: devices that are asked for their registers, over a serial
-// line or a network.
+// Package modbus implements the modbus: source, which polls the registers of devices over a serial
+// line or TCP.
 //
-//	settings.Register --> plan: few requests --> device --> words --> values by name
+// The configured registers are planned into as few requests as possible: adjacent ones are read
+// together, even across small holes. If a device rejects the addresses in a hole, each contiguous
+// range is read separately from then on.
 //
-// Neighbouring registers are read together, also over small holes. A device that refuses registers
-// between those that it has is asked for each stretch alone from then on.
-//
-// On a serial line that others use too, ask through the Modbus gateway of that line: see package
-// serve. The port itself belongs to one program.
+// The source needs exclusive use of a serial port. To share the line with other programs, poll it
+// through the Modbus bridge of package serialserver.
 package modbus

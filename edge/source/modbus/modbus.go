@@ -18,25 +18,25 @@ import (
 )
 
 const (
-	// DefaultPort is that of Modbus over TCP.
+	// DefaultPort is the standard port of Modbus TCP.
 	DefaultPort = "502"
-	// networkTimeout is how long an answer may take by a network: behind a gateway, requests of others
-	// come first, and one to a device that is not there takes more than a second.
+	// networkTimeout is the default response timeout over TCP. A Modbus gateway may first serve other
+	// clients' requests, and one to an absent device takes more than a second.
 	networkTimeout = 3 * time.Second
 	lineTimeout    = 300 * time.Millisecond
-	// longest is how many characters a request and its answer have at most.
-	longest = 8 + 5 + 2*MaxWords
+	// maxExchangeChars is the maximum combined length of a request and its response, in characters.
+	maxExchangeChars = 8 + 5 + 2*MaxWords
 )
 
-// device is what is asked.
+// device is a Modbus connection and the units to poll through it.
 type device struct {
 	client    *modbus.ModbusClient
 	open      bool
 	units     []uint8
 	registers []register
 	plan      []request
-	split     bool      // no request reads over a hole
-	silent    [256]bool // units that did not answer when they were asked last
+	split     bool      // requests no longer read across holes
+	silent    [256]bool // units that did not respond to their last poll
 }
 
 // Open implements source.Open.
@@ -49,7 +49,7 @@ func Open(
 	}
 	return &source.Opened{
 		Receive: func(ctx context.Context, to source.Receiver) error {
-			return source.RunPoll(ctx, to, source.PollConfig{Every: every, Poll: d.ask, Log: env.Log})
+			return source.RunPoll(ctx, to, source.PollConfig{Every: every, Poll: d.poll, Log: env.Log})
 		},
 		Close: d.close,
 	}, nil
@@ -64,7 +64,7 @@ func newDevice(s *settings.Source, at settings.Address) (*device, time.Duration,
 	var err error
 	if serial {
 		options = []string{"unit", "every", "timeout", "9600,8n1"}
-		err = onLine(&conf, &at)
+		err = configureSerial(&conf, &at)
 	} else if _, _, e := net.SplitHostPort(at.Target); e != nil {
 		conf.URL += ":" + DefaultPort
 	}
@@ -79,8 +79,8 @@ func newDevice(s *settings.Source, at settings.Address) (*device, time.Duration,
 			return nil, 0, fmt.Errorf("timeout must be a time such as 500ms, not %q", text)
 		}
 	}
-	if serial { // the library counts from the first character of the request to the last of the answer
-		conf.Timeout += longest * 12 * time.Second / time.Duration(conf.Speed)
+	if serial { // the library's timeout includes both transmissions
+		conf.Timeout += maxExchangeChars * 12 * time.Second / time.Duration(conf.Speed)
 	}
 	every, err := source.ParsePollInterval(at.Options.Get("every"))
 	if err != nil {
@@ -93,18 +93,18 @@ func newDevice(s *settings.Source, at settings.Address) (*device, time.Duration,
 	if d.units == nil {
 		d.units = []uint8{1}
 	}
-	if d.registers, err = read(s.Registers); err != nil {
+	if d.registers, err = parseRegisters(s.Registers); err != nil {
 		return nil, 0, err
 	}
 	d.plan = plan(d.registers, maxHole)
 	if d.client, err = modbus.NewClient(&conf); err != nil {
-		return nil, 0, fmt.Errorf("%q is no address of a Modbus device: %w", at.Target, err)
+		return nil, 0, fmt.Errorf("%q is not the address of a Modbus device: %w", at.Target, err)
 	}
 	return d, every, nil
 }
 
-// onLine takes the mode of a serial line from the options.
-func onLine(conf *modbus.ClientConfiguration, at *settings.Address) error {
+// configureSerial applies the serial mode in the address options to conf.
+func configureSerial(conf *modbus.ClientConfiguration, at *settings.Address) error {
 	m, err := source.SerialMode(at, serialport.DefaultMode)
 	if err != nil {
 		return err
@@ -115,8 +115,9 @@ func onLine(conf *modbus.ClientConfiguration, at *settings.Address) error {
 	}
 	p, ok := parity[m.Parity]
 	if !ok || m.Flow != serialport.NoFlow {
-		return fmt.Errorf("%s is no mode of Modbus: its parity is none, even or odd, without flow "+
-			"control", m)
+		return fmt.Errorf(
+			"%s is not a valid mode for Modbus: the parity must be none, even or odd, without flow "+
+				"control", m)
 	}
 	conf.URL, conf.Timeout = "rtu://"+at.Target, lineTimeout
 	conf.Speed, conf.DataBits, conf.StopBits = uint(m.Speed), uint(m.Bits), uint(m.Stop)

@@ -18,7 +18,7 @@ import (
 	"weir/edge/source"
 )
 
-// meter is a device. It lacks holding registers 110 and above, but for 113 and 114.
+// meter simulates a device. It lacks the holding registers from 110 upwards, except 113 and 114.
 type meter struct {
 	mu       sync.Mutex
 	requests int
@@ -69,11 +69,11 @@ var registers = []settings.Register{
 const want = `{"kwh":1234.56,"swapped":123456,"i":-0.001,"f":12.5,"none":null,` +
 	`"far":11114908140,"in":0}`
 
-// kept is a receiver that says what came.
-type kept chan record.Record
+// recordChan is a receiver that sends each record to a channel.
+type recordChan chan record.Record
 
-func (k kept) Add(r record.Record) error { k <- r; return nil }
-func (k kept) Sync() error               { return nil }
+func (k recordChan) Add(r record.Record) error { k <- r; return nil }
+func (k recordChan) Sync() error               { return nil }
 
 func serve(t *testing.T, at string, m *meter) *modbus.ModbusServer {
 	t.Helper()
@@ -87,7 +87,7 @@ func serve(t *testing.T, at string, m *meter) *modbus.ModbusServer {
 	return s
 }
 
-// A device on a network is asked, is missed while it is away, and is asked again.
+// A TCP device is polled, produces a gap while it is down, and is polled again.
 func TestNetwork(t *testing.T) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -106,7 +106,7 @@ func TestNetwork(t *testing.T) {
 		t.Fatal(err)
 	}
 	ctx, stop := context.WithCancel(t.Context())
-	records, ended := make(kept), make(chan error, 1)
+	records, ended := make(recordChan), make(chan error, 1)
 	go func() { ended <- o.Receive(ctx, records) }()
 	for range 2 {
 		if r := <-records; string(r.Body) != want {
@@ -114,7 +114,8 @@ func TestNetwork(t *testing.T) {
 		}
 	}
 	m.mu.Lock()
-	// One over the hole, which is refused, then one before it and one behind; then these two.
+	// One rejected request across the hole, then one on each side of it; later polls use only those
+	// two.
 	if m.requests > 6 {
 		t.Errorf("%d requests for holding registers, want few", m.requests)
 	}
@@ -146,7 +147,7 @@ func TestNetwork(t *testing.T) {
 	_ = server.Stop()
 }
 
-// TestIdleConnection has a device that ends connections which are idle: no answer is missed.
+// TestIdleConnection checks that no poll is missed if the device closes idle connections.
 func TestIdleConnection(t *testing.T) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -171,14 +172,15 @@ func TestIdleConnection(t *testing.T) {
 	}
 	defer d.close()
 	for range 3 {
-		if _, err := d.ask(t.Context()); err != nil {
+		if _, err := d.poll(t.Context()); err != nil {
 			t.Error(err)
 		}
 		time.Sleep(100 * time.Millisecond)
 	}
 }
 
-// TestDisturbedLine has the first request of all get no answer, and then one that is never there.
+// TestDisturbedLine has the very first request go unanswered, and then polls a unit that never
+// responds.
 func TestDisturbedLine(t *testing.T) {
 	far, near, err := pty.Open()
 	if err != nil {
@@ -205,7 +207,7 @@ func TestDisturbedLine(t *testing.T) {
 	}
 	defer d.close()
 	for range 2 {
-		answers, err := d.ask(t.Context())
+		answers, err := d.poll(t.Context())
 		if len(answers) != 1 || err == nil || strings.Contains(err.Error(), "unit 1:") {
 			t.Errorf("got %s: %v", answers, err)
 		}
@@ -219,7 +221,8 @@ func TestDisturbedLine(t *testing.T) {
 	}
 }
 
-// TestSlowLine has an answer that takes longer than a device may: 50 registers at 2,400 baud.
+// TestSlowLine reads 50 registers at 2,400 baud, where the transmission takes longer than the
+// response timeout.
 func TestSlowLine(t *testing.T) {
 	far, near, err := pty.Open()
 	if err != nil {
@@ -243,12 +246,12 @@ func TestSlowLine(t *testing.T) {
 	}
 	defer d.close()
 	d.plan = plan(d.registers, 50)
-	if _, err := d.once(1); err != nil {
+	if _, err := d.tryUnit(1); err != nil {
 		t.Error(err)
 	}
 }
 
-// A device on a serial line is asked by RTU.
+// A device on a serial line is polled with Modbus RTU.
 func TestSerialLine(t *testing.T) {
 	far, near, err := pty.Open()
 	if err != nil {
@@ -279,7 +282,7 @@ func TestSerialLine(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer d.close()
-	answers, err := d.ask(t.Context())
+	answers, err := d.poll(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -315,7 +318,7 @@ func crc(data []byte) uint16 {
 }
 
 func TestPlan(t *testing.T) {
-	all, err := read([]settings.Register{
+	all, err := parseRegisters([]settings.Register{
 		{Name: "a", At: 40001, Type: "u64"},
 		{Name: "b", At: 40126},
 		{Name: "c", At: 40013, Type: "u16"},
@@ -335,7 +338,7 @@ func TestPlan(t *testing.T) {
 	for i := range MaxWords + 1 {
 		many = append(many, settings.Register{Name: "r", At: 40001 + i})
 	}
-	if all, err = read(many); err != nil {
+	if all, err = parseRegisters(many); err != nil {
 		t.Fatal(err)
 	}
 	if p := plan(all, maxHole); len(p) != 2 || p[0].words != MaxWords {
@@ -343,7 +346,7 @@ func TestPlan(t *testing.T) {
 	}
 }
 
-func TestSettingsThatAreWrong(t *testing.T) {
+func TestInvalidSettings(t *testing.T) {
 	ok := settings.Register{Name: "a", At: 40001}
 	for _, c := range []struct {
 		address string

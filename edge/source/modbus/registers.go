@@ -14,27 +14,27 @@ import (
 )
 
 const (
-	// MaxWords is how many registers the protocol reads at once.
+	// MaxWords is the maximum number of registers in one Modbus request.
 	MaxWords = 125
-	// maxHole is over how many registers that nobody wants a request reads on.
+	// maxHole is the maximum number of consecutive unwanted registers that a request reads across.
 	maxHole = 8
 )
 
-// register is one that is understood.
+// register is a validated settings.Register.
 type register struct {
 	settings.Register
 	input bool   // an input register, not a holding register
-	from  uint16 // on the wire
+	from  uint16 // zero-based protocol address
 	words int
 }
 
-// types are how a value is written, with its registers.
-var types = map[string]int{
+// typeWords maps each value type to the number of registers that it occupies.
+var typeWords = map[string]int{
 	"u16": 1, "i16": 1, "u32": 2, "i32": 2, "f32": 2, "u64": 4, "i64": 4, "f64": 4,
 }
 
-// read understands the registers of settings.
-func read(all []settings.Register) ([]register, error) {
+// parseRegisters validates the configured registers.
+func parseRegisters(all []settings.Register) ([]register, error) {
 	if len(all) == 0 {
 		return nil, errors.New(`modbus needs registers, such as registers = [{name = "kwh", ` +
 			`at = 40001, type = "u32"}]`)
@@ -42,7 +42,7 @@ func read(all []settings.Register) ([]register, error) {
 	var out []register
 	for _, s := range all {
 		r := register{Register: s}
-		if err := r.read(); err != nil {
+		if err := r.parse(); err != nil {
 			return nil, fmt.Errorf("register %q: %w", s.Name, err)
 		}
 		out = append(out, r)
@@ -50,17 +50,17 @@ func read(all []settings.Register) ([]register, error) {
 	return out, nil
 }
 
-func (r *register) read() error {
+func (r *register) parse() error {
 	if r.Type == "" {
 		r.Type = "u16"
 	}
 	if r.Order == "" {
 		r.Order = "abcd"
 	}
-	r.words = types[r.Type]
+	r.words = typeWords[r.Type]
 	switch {
 	case r.Name == "":
-		return errors.New("it needs a name, that of its column")
+		return errors.New("it needs the name of its column")
 	case r.words == 0:
 		return fmt.Errorf("type must be u16, i16, u32, i32, u64, i64, f32 or f64, not %q", r.Type)
 	case !slices.Contains([]string{"abcd", "cdab", "badc", "dcba"}, r.Order):
@@ -68,7 +68,7 @@ func (r *register) read() error {
 	case r.Scale < -18 || r.Scale > 18:
 		return fmt.Errorf("scale must be from -18 to 18, not %d", r.Scale)
 	case r.Scale != 0 && r.Type[0] == 'f':
-		return errors.New("scale is for whole numbers: let a view multiply this one")
+		return errors.New("scale is for whole numbers: multiply a float in a view instead")
 	}
 	at := r.At
 	switch {
@@ -95,15 +95,15 @@ func (r *register) read() error {
 	return nil
 }
 
-// request reads neighbouring registers.
+// request reads a range of adjacent registers.
 type request struct {
-	input bool
-	from  uint16
-	words int
-	has   []int // which registers are in it
+	input     bool
+	from      uint16
+	words     int
+	registers []int // indexes of the configured registers in the range
 }
 
-// plan makes few requests, over holes of at most hole registers.
+// plan coalesces registers into few requests, reading across holes of at most hole registers.
 func plan(all []register, hole int) (out []request) {
 	order := make([]int, len(all))
 	for i := range order {
@@ -122,7 +122,7 @@ func plan(all []register, hole int) (out []request) {
 			q := &out[n]
 			words := max(q.words, int(r.from)+r.words-int(q.from))
 			if int(r.from)-int(q.from)-q.words <= hole && words <= MaxWords {
-				q.words, q.has = words, append(q.has, i)
+				q.words, q.registers = words, append(q.registers, i)
 				continue
 			}
 		}
@@ -131,7 +131,7 @@ func plan(all []register, hole int) (out []request) {
 	return out
 }
 
-// value reads the text of a value, empty for a number that is none.
+// value decodes the register's words as a decimal text. It returns "" for NaN and infinity.
 func (r *register) value(words []uint16) string {
 	words = slices.Clone(words[:r.words])
 	if r.Order == "cdab" || r.Order == "dcba" {

@@ -1,11 +1,10 @@
-// Package mqtt is the source mqtt: the messages of topics, from a broker that speaks MQTT 5.
+// Package mqtt implements the mqtt: source, which subscribes to topics on an MQTT 5 broker.
 //
-//	broker --> message --> source.Receiver: on disk --> receipt --> broker
+// A message is acknowledged only after it is durable in the spool. With QoS 1 and 2 none is lost,
+// because the broker retains the session and all unacknowledged messages while the gateway is down.
+// A message whose acknowledgement was lost is redelivered, and the duplicate is discarded if the id
+// setting names a column that identifies it. With QoS 0, delivery is at most once.
 //
-// With QoS 1 and 2 nothing is lost: the broker keeps what has no receipt, and the session, also
-// while the gateway is away. A message whose receipt was lost comes again. If its number is a
-// column that the settings name as id, it stays one row. With QoS 0 a message comes once or not at
-// all.
-//
-// MQTT 3.1.1 is not spoken: the library has MQTT 5 alone, which brokers have had since 2019.
+// MQTT 3.1.1 is not supported. The client library implements only MQTT 5, which brokers have
+// supported since 2019.
 package mqtt

@@ -17,24 +17,25 @@ import (
 )
 
 const (
-	// DefaultKeep is how long the broker keeps messages for a gateway that is away.
+	// DefaultKeep is the default session expiry: how long the broker retains messages for a
+	// disconnected gateway.
 	DefaultKeep = 7 * 24 * time.Hour
-	// MaxTopics is how many topics a source can have.
+	// MaxTopics is the maximum number of topics per source.
 	MaxTopics = 64
 )
 
-// broker is what a source reads from.
+// broker holds the connection settings and subscriptions of a source.
 type broker struct {
 	address  string
 	host     string
 	topics   []string
 	qos      byte
-	client   string // by which the broker knows the session
+	client   string // client ID, which identifies the session
 	keep     time.Duration
 	user     string
 	password []byte
-	tls      *tls.Config // nil for none
-	messages source.Messages
+	tls      *tls.Config // nil without TLS
+	messages source.MessageSplitter
 	log      func(format string, args ...any)
 }
 
@@ -46,13 +47,13 @@ func Open(
 	if err != nil {
 		return nil, err
 	}
-	if b.log = env.Log; env.Trial { // the gateway may be running, and shall get all
+	if b.log = env.Log; env.DryRun { // do not take over the session of a running gateway
 		b.client, b.qos, b.keep = b.client+"-try", 0, 0
 	}
-	return &source.Opened{Receive: b.receive, Repeats: b.qos > 0}, nil
+	return &source.Opened{Receive: b.receive, Redelivers: b.qos > 0}, nil
 }
 
-// options are those of an address.
+// options lists the valid address options.
 var options = []string{
 	"qos", "topic", "client", "keep", "user", "password_file", "tls", "ca", "cert", "key",
 }
@@ -98,14 +99,14 @@ func newBroker(s *settings.Source, at settings.Address) (*broker, error) {
 		b.password = []byte(strings.TrimRight(string(text), "\r\n"))
 	}
 	var err error
-	if b.messages, err = source.NewMessages(s.Frame); err != nil {
+	if b.messages, err = source.NewMessageSplitter(s.Frame); err != nil {
 		return nil, err
 	}
-	return b, b.secure(at)
+	return b, b.parseTLS(at)
 }
 
-// secure reads the options of TLS, and completes the address.
-func (b *broker) secure(at settings.Address) error {
+// parseTLS reads the TLS options, and adds the default port to the address.
+func (b *broker) parseTLS(at settings.Address) error {
 	ca, cert := at.Options.Get("ca"), at.Options.Get("cert")
 	port := "1883"
 	if at.Options.Has("tls") || ca != "" || cert != "" {
@@ -114,7 +115,7 @@ func (b *broker) secure(at settings.Address) error {
 	if ca != "" {
 		text, err := os.ReadFile(ca)
 		if err != nil {
-			return fmt.Errorf("read the authority: %w", err)
+			return fmt.Errorf("read the CA certificate: %w", err)
 		}
 		b.tls.RootCAs = x509.NewCertPool()
 		if !b.tls.RootCAs.AppendCertsFromPEM(text) {
@@ -139,11 +140,11 @@ func (b *broker) secure(at settings.Address) error {
 	return nil
 }
 
-// receive connects for as long as ctx lasts.
+// receive receives messages, reconnecting with backoff, until ctx is done.
 func (b *broker) receive(ctx context.Context, to source.Receiver) error {
 	s := newSession(b, to)
 	defer s.close()
-	wait, told := backoff.New(), ""
+	wait, logged := backoff.New(), ""
 	for {
 		up, err := s.run(ctx)
 		if ctx.Err() != nil {
@@ -153,11 +154,11 @@ func (b *broker) receive(ctx context.Context, to source.Receiver) error {
 			return fatal.err
 		}
 		if up {
-			wait, told = backoff.New(), ""
+			wait, logged = backoff.New(), ""
 		}
-		if text := err.Error(); text != told { // once, however long it lasts
+		if text := err.Error(); text != logged { // log a recurring error only once
 			b.log("%s: %s; connecting again", b.address, text)
-			told = text
+			logged = text
 		}
 		if wait.Wait(ctx) != nil {
 			return nil
@@ -165,7 +166,8 @@ func (b *broker) receive(ctx context.Context, to source.Receiver) error {
 	}
 }
 
-// receiverError is an error of the disk, and not of the broker.
+// receiverError wraps an error from the spool. Unlike an error from the broker, it stops the
+// source.
 type receiverError struct{ err error }
 
 func (e *receiverError) Error() string { return e.err.Error() }

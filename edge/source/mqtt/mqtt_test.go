@@ -36,7 +36,7 @@ type mosquitto struct {
 	cmd          *exec.Cmd
 }
 
-// newBrokerProcess starts one, which skips the test where it is not installed.
+// newBrokerProcess starts Mosquitto, and skips the test if it is not installed.
 func newBrokerProcess(t *testing.T, extra string) *mosquitto {
 	t.Helper()
 	path, err := exec.LookPath("mosquitto")
@@ -97,7 +97,8 @@ func (m *mosquitto) stop() {
 	}
 }
 
-// publish sends numbered messages and waits for the receipt of each. It goes on after a restart.
+// publish sends numbered messages and waits for each acknowledgement. It continues after a broker
+// restart.
 func publish(ctx context.Context, address string, qos byte, count int) error {
 	var c *paho.Client
 	for i := 0; i < count; {
@@ -134,13 +135,13 @@ func publish(ctx context.Context, address string, qos byte, count int) error {
 	return c.Disconnect(&paho.Disconnect{})
 }
 
-// disk keeps what was synced. The rest is lost with a gateway that is killed.
+// disk is a receiver that loses unsynced records in a simulated crash.
 type disk struct {
 	mu      sync.Mutex
 	pending []string
 	kept    map[string]int
 	syncs   int
-	full    int // how often there is no room at first
+	full    int // number of initial calls to Add that return ErrFull
 }
 
 func (d *disk) Add(r record.Record) error {
@@ -179,7 +180,7 @@ func (d *disk) has() int {
 	return len(d.kept)
 }
 
-// Nothing is lost while the gateway is killed and the broker restarted.
+// No message is lost while the gateway is killed and the broker is restarted.
 func TestNothingIsLost(t *testing.T) {
 	for _, qos := range []byte{1, 2} {
 		t.Run(fmt.Sprintf("QoS %d", qos), func(t *testing.T) {
@@ -211,7 +212,7 @@ func TestNothingIsLost(t *testing.T) {
 				}
 				d.crash()
 			}
-			// The session begins before the first message.
+			// Establish the session before the first message is published.
 			run(func() bool { return subscribed(m) })
 			sent := make(chan error, 1)
 			go func() { sent <- publish(t.Context(), m.address, qos, count) }()
@@ -233,22 +234,22 @@ func TestNothingIsLost(t *testing.T) {
 	}
 }
 
-// shown is a receiver that only shows what comes.
-type shown chan string
+// dryRunReceiver passes records to a channel and stores nothing.
+type dryRunReceiver chan string
 
-func (s shown) Add(r record.Record) error { s <- string(r.Body); return nil }
-func (s shown) Sync() error               { return errors.New("nothing is kept") }
+func (s dryRunReceiver) Add(r record.Record) error { s <- string(r.Body); return nil }
+func (s dryRunReceiver) Sync() error               { return errors.New("nothing is kept") }
 
-// TestTrial shows all messages, and leaves them to the gateway that runs meanwhile.
-func TestTrial(t *testing.T) {
+// TestDryRun checks that a dry run sees all messages without taking them from a running gateway.
+func TestDryRun(t *testing.T) {
 	m := newBrokerProcess(t, "allow_anonymous true")
 	at, err := settings.Parse("mqtt:" + m.address + "/plant/+/kwh")
 	if err != nil {
 		t.Fatal(err)
 	}
-	d, seen := &disk{kept: map[string]int{}}, make(shown, 10)
+	d, seen := &disk{kept: map[string]int{}}, make(dryRunReceiver, 10)
 	for to, env := range map[source.Receiver]source.Env{
-		d: {Log: t.Logf}, seen: {Log: t.Logf, Trial: true},
+		d: {Log: t.Logf}, seen: {Log: t.Logf, DryRun: true},
 	} {
 		o, err := Open(t.Context(), &settings.Source{Name: "plant"}, at, env)
 		if err != nil {
@@ -256,7 +257,7 @@ func TestTrial(t *testing.T) {
 		}
 		go func() { _ = o.Receive(t.Context(), to) }()
 	}
-	for n := 0; n < 3; { // the first may come before a subscription
+	for n := 0; n < 3; { // the first messages may precede the subscription
 		if err := publish(t.Context(), m.address, 1, 1); err != nil {
 			t.Fatal(err)
 		}
@@ -277,7 +278,7 @@ func subscribed(m *mosquitto) bool {
 	return strings.Contains(string(text), "plant/+/kwh")
 }
 
-// passwords is a file with that of the user meter.
+// passwords creates a password file for the user meter.
 func passwords(t *testing.T) string {
 	path := filepath.Join(t.TempDir(), "passwords")
 	out, err := exec.Command("mosquitto_passwd", "-b", "-c", path, "meter", "correct horse").
@@ -288,7 +289,7 @@ func passwords(t *testing.T) string {
 	return path
 }
 
-// A wrong password is told in a sentence, and a broker with TLS is reached by its authority.
+// A wrong password yields a clear message, and a TLS broker is verified with its CA certificate.
 func TestSecured(t *testing.T) {
 	dir := t.TempDir()
 	ca := certificate(t, dir)
@@ -311,7 +312,7 @@ func TestSecured(t *testing.T) {
 		b.log = t.Logf
 		s := newSession(b, &disk{kept: map[string]int{}})
 		var up bool
-		// A connection that lasts ends with the time, which may be too short on a busy machine.
+		// A successful connection ends only with the timeout, which may be too short on a busy machine.
 		for wait := 300 * time.Millisecond; wait < 30*time.Second && !up; wait *= 3 {
 			ctx, cancel := context.WithTimeout(t.Context(), wait)
 			up, err = s.run(ctx)
@@ -327,7 +328,7 @@ func TestSecured(t *testing.T) {
 	}
 }
 
-// certificate makes one for 127.0.0.1 that is its own authority.
+// certificate creates a self-signed certificate for 127.0.0.1.
 func certificate(t *testing.T, dir string) string {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
@@ -356,7 +357,7 @@ func certificate(t *testing.T, dir string) string {
 	return filepath.Join(dir, "cert.pem")
 }
 
-func TestSettingsThatAreWrong(t *testing.T) {
+func TestInvalidSettings(t *testing.T) {
 	for address, want := range map[string]string{
 		"mqtt:b":                     "0 topics",
 		"mqtt:/t":                    "no broker",

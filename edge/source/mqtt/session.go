@@ -18,18 +18,18 @@ import (
 )
 
 const (
-	// unsettled is how many messages may be under way without a receipt.
-	unsettled = 1000
-	// keepAlive is how often a silent line is tried, in seconds.
+	// receiveMaximum is the maximum number of unacknowledged messages in flight.
+	receiveMaximum = 1000
+	// keepAlive is the MQTT keep-alive interval in seconds.
 	keepAlive = 30
 	dialWait  = 10 * time.Second
-	// receipts is how often they are sent.
-	receipts = 5 * time.Millisecond
-	fullWait = time.Second
+	// ackInterval is how often the client sends pending acknowledgements.
+	ackInterval    = 5 * time.Millisecond
+	fullRetryDelay = time.Second
 )
 
-// session is what lasts from one connection to the next. It knows which messages have come, so that
-// those of QoS 2 come once.
+// session is the state that outlives a connection. It tracks received messages, so that QoS 2
+// delivers each exactly once.
 type session struct {
 	*broker
 	to    source.Receiver
@@ -42,7 +42,7 @@ func newSession(b *broker, to source.Receiver) *session {
 
 func (s *session) close() { _ = s.state.Close() }
 
-// run is one connection. up says that the broker has let us in.
+// run handles one connection. up reports whether the broker accepted it and its subscriptions.
 func (s *session) run(ctx context.Context) (up bool, err error) {
 	conn, err := s.dial(ctx)
 	if err != nil {
@@ -51,26 +51,26 @@ func (s *session) run(ctx context.Context) (up bool, err error) {
 	defer conn.Close()
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	queue := make(chan *paho.Publish, unsettled)
-	var taking sync.Mutex // held while a message is taken
+	queue := make(chan *paho.Publish, receiveMaximum)
+	var storing sync.Mutex // held while a message is being spooled
 	c := paho.NewClient(paho.ClientConfig{
 		Conn: packets.NewThreadSafeConn(conn), Session: s.state,
-		EnableManualAcknowledgment: true, SendAcksInterval: receipts,
+		EnableManualAcknowledgment: true, SendAcksInterval: ackInterval,
 		OnClientError: func(err error) { cancel(fmt.Errorf("the connection broke: %w", err)) },
 		OnServerDisconnect: func(d *paho.Disconnect) {
 			cancel(fmt.Errorf("the broker ended the connection: %s", reason(d.ReasonCode)))
 		},
 		OnPublishReceived: []func(paho.PublishReceived) (bool, error){
 			func(p paho.PublishReceived) (bool, error) {
-				taking.Lock()
-				defer taking.Unlock()
+				storing.Lock()
+				defer storing.Unlock()
 				if ctx.Err() != nil {
-					return true, nil // it comes again
+					return true, nil // the broker will redeliver it
 				}
-				if err := s.keep(ctx, p.Packet); err != nil {
+				if err := s.store(ctx, p.Packet); err != nil {
 					cancel(err)
 				} else if p.Packet.QoS > 0 {
-					queue <- p.Packet // has room for all that may be without a receipt
+					queue <- p.Packet // never blocks: sized for receiveMaximum
 				}
 				return true, nil
 			},
@@ -79,12 +79,12 @@ func (s *session) run(ctx context.Context) (up bool, err error) {
 	if err := s.begin(ctx, c); err != nil {
 		return false, err
 	}
-	s.settle(ctx, cancel, c, queue)
-	taking.Lock() // what was taken last gets its receipt, or it would come again
-	if s.receipt(c, queue) == nil {
-		time.Sleep(10 * receipts)
+	s.ackLoop(ctx, cancel, c, queue)
+	storing.Lock() // acknowledge the last messages, or they would be redelivered
+	if s.syncAndAck(c, queue) == nil {
+		time.Sleep(10 * ackInterval)
 	}
-	taking.Unlock()
+	storing.Unlock()
 	_ = c.Disconnect(&paho.Disconnect{})
 	<-c.Done()
 	return true, context.Cause(ctx)
@@ -100,12 +100,12 @@ func (s *session) dial(ctx context.Context) (net.Conn, error) {
 	return (&tls.Dialer{NetDialer: dialer, Config: conf}).DialContext(ctx, "tcp", s.address)
 }
 
-// begin takes up the session and subscribes.
+// begin connects, resuming the session, and subscribes.
 func (s *session) begin(ctx context.Context, c *paho.Client) error {
-	expiry, most := uint32(min(s.broker.keep/time.Second, 1<<32-1)), uint16(unsettled)
+	expiry, maxInFlight := uint32(min(s.broker.keep/time.Second, 1<<32-1)), uint16(receiveMaximum)
 	connect := &paho.Connect{
 		ClientID: s.client, KeepAlive: keepAlive, CleanStart: s.qos == 0,
-		Properties: &paho.ConnectProperties{SessionExpiryInterval: &expiry, ReceiveMaximum: &most},
+		Properties: &paho.ConnectProperties{SessionExpiryInterval: &expiry, ReceiveMaximum: &maxInFlight},
 	}
 	if s.user != "" {
 		connect.UsernameFlag, connect.Username = true, s.user
@@ -122,7 +122,7 @@ func (s *session) begin(ctx context.Context, c *paho.Client) error {
 	subscribe := &paho.Subscribe{}
 	for _, t := range s.topics {
 		subscribe.Subscriptions = append(subscribe.Subscriptions, paho.SubscribeOptions{
-			Topic: t, QoS: s.qos, RetainHandling: 1, // what is retained comes with the first subscription
+			Topic: t, QoS: s.qos, RetainHandling: 1, // send retained messages only for a new subscription
 		})
 	}
 	ack, err := c.Subscribe(ctx, subscribe)
@@ -141,12 +141,12 @@ func (s *session) begin(ctx context.Context, c *paho.Client) error {
 	return err
 }
 
-// reason says what a code of the protocol means.
+// reason describes an MQTT reason code.
 func reason(code byte) string {
 	text := map[byte]string{
 		0x84: "it does not speak MQTT 5", 0x85: "the client's name is not valid",
 		0x86: "the user or the password is wrong", 0x87: "not authorized", 0x88: "it is unavailable",
-		0x89: "it is busy", 0x8a: "banned", 0x8b: "it shuts down",
+		0x89: "it is busy", 0x8a: "banned", 0x8b: "it is shutting down",
 		0x8e: "another program has connected by the same name: give each its own with client=NAME",
 		0x8f: "the filter is not valid", 0x97: "over quota",
 		0x9e: "no shared subscriptions", 0xa2: "no wildcards",
@@ -157,8 +157,9 @@ func reason(code byte) string {
 	return text
 }
 
-// keep gives the records of a message to the receiver, and waits for room.
-func (s *session) keep(ctx context.Context, p *paho.Publish) (err error) {
+// store passes the records of a message to the receiver. With QoS 1 or 2, it waits while the spool
+// is full.
+func (s *session) store(ctx context.Context, p *paho.Publish) (err error) {
 	s.messages.Each(p.Payload, func(f frame.Frame) {
 		if err != nil {
 			return
@@ -168,14 +169,14 @@ func (s *session) keep(ctx context.Context, p *paho.Publish) (err error) {
 		err = s.to.Add(r)
 		for errors.Is(err, source.ErrFull) && p.QoS > 0 {
 			select {
-			case <-time.After(fullWait):
+			case <-time.After(fullRetryDelay):
 				err = s.to.Add(r)
 			case <-ctx.Done():
 				err = ctx.Err()
 			}
 		}
 		if errors.Is(err, source.ErrFull) {
-			err = nil // the spool counts what is lost
+			err = nil // the spool counts dropped records
 		}
 	})
 	if err != nil && ctx.Err() == nil {
@@ -184,14 +185,14 @@ func (s *session) keep(ctx context.Context, p *paho.Publish) (err error) {
 	return err
 }
 
-// settle gives receipts until ctx ends.
-func (s *session) settle(
+// ackLoop acknowledges spooled messages until ctx is done.
+func (s *session) ackLoop(
 	ctx context.Context, cancel context.CancelCauseFunc, c *paho.Client, queue chan *paho.Publish,
 ) {
 	for {
 		select {
 		case p := <-queue:
-			if err := s.receipt(c, queue, p); err != nil {
+			if err := s.syncAndAck(c, queue, p); err != nil {
 				cancel(err)
 			}
 		case <-ctx.Done():
@@ -200,9 +201,11 @@ func (s *session) settle(
 	}
 }
 
-// receipt gives those for all that is in the queue, behind what was taken from it, when it is on
-// disk.
-func (s *session) receipt(c *paho.Client, queue <-chan *paho.Publish, all ...*paho.Publish) error {
+// syncAndAck syncs the spool, and then acknowledges the messages in all, followed by those in the
+// queue. One sync thus covers many messages (group commit).
+func (s *session) syncAndAck(
+	c *paho.Client, queue <-chan *paho.Publish, all ...*paho.Publish,
+) error {
 	for len(queue) > 0 {
 		all = append(all, <-queue)
 	}
@@ -211,7 +214,7 @@ func (s *session) receipt(c *paho.Client, queue <-chan *paho.Publish, all ...*pa
 	}
 	for _, p := range all {
 		if err := c.Ack(p); err != nil {
-			return fmt.Errorf("give a receipt: %w", err)
+			return fmt.Errorf("acknowledge a message: %w", err)
 		}
 	}
 	return nil

@@ -14,38 +14,40 @@ import (
 )
 
 const (
-	// fullBody and fullRows are how many changes a body has before it is sent. One more message fits
-	// it.
-	fullBody = 400 << 10
-	fullRows = client.MaxBatchRows - 2
-	// placeBytes is what each table adds to a body, with the place that moves.
-	placeBytes = 600
-	// MaxTables is how many tables a source can follow: one transaction may change all of them.
+	// maxBatchBytes and maxBatchRows are the sizes beyond which a Weir transaction is sent. They leave
+	// space for the changes of one more replication message.
+	maxBatchBytes = 400 << 10
+	maxBatchRows  = client.MaxBatchRows - 2
+	// positionBytes is the overhead that each table adds to a Weir transaction, including its
+	// position.
+	positionBytes = 600
+	// MaxTables is the maximum number of tables per source. It is limited because a single transaction
+	// may change all of them.
 	MaxTables = 500
 )
 
-// change is what becomes of one row.
+// change is an upsert or deletion of one row.
 type change struct {
 	t    *table
 	op   row.Op
 	vals []value.Datum
-	// missing are columns that the database has not sent, because they did not change. base is the
-	// row before; only its key, unless it is whole.
-	missing []int
-	base    []value.Datum
-	whole   bool
+	// missing lists the columns that the database omitted because they are unchanged TOAST values.
+	// base is the previous row. Only its key is valid unless baseComplete is set.
+	missing      []int
+	base         []value.Datum
+	baseComplete bool
 }
 
-// part is a list of changes, and the tables whose places move with them.
-type part struct {
+// changeSet is a list of changes, and the tables whose positions advance with them.
+type changeSet struct {
 	changes []change
 	bytes   int
 	touched []*table
 }
 
-func (p *part) add(c change) {
+func (p *changeSet) add(c change) {
 	p.changes = append(p.changes, c)
-	for _, v := range c.vals { // no encoding of a value is longer
+	for _, v := range c.vals { // an upper bound for any encoding of the value
 		p.bytes += len(v.S) + 9
 		switch v.Kind {
 		case value.Numeric, value.Interval:
@@ -55,31 +57,32 @@ func (p *part) add(c change) {
 	p.touch(c.t)
 }
 
-func (p *part) touch(t *table) {
+func (p *changeSet) touch(t *table) {
 	if !slices.Contains(p.touched, t) {
 		p.touched = append(p.touched, t)
-		p.bytes += placeBytes
+		p.bytes += positionBytes
 	}
 }
 
-// full reports whether a body should have no more than two parts.
-func full(a, b *part) bool {
-	return a.bytes+b.bytes > fullBody || len(a.changes)+len(b.changes) > fullRows
+// full reports whether two change sets together exceed the limits of a Weir transaction.
+func full(a, b *changeSet) bool {
+	return a.bytes+b.bytes > maxBatchBytes || len(a.changes)+len(b.changes) > maxBatchRows
 }
 
-// batch is what was read and is not in: whole transactions, and the one at hand.
+// batch holds the changes that have been read but not committed to the network: those of complete
+// PostgreSQL transactions (done), and those of the current one (open).
 type batch struct {
-	done  part
-	open  part
-	first time.Time     // when the first of done came
-	end   pglogrepl.LSN // of the last transaction of done
-	final pglogrepl.LSN // by which the transaction at hand is known
-	in    pglogrepl.LSN // up to which all is in the network
-	// height is the block that has all that was sent.
+	done      changeSet
+	open      changeSet
+	first     time.Time     // when the first transaction in done arrived
+	end       pglogrepl.LSN // end of the last transaction in done
+	final     pglogrepl.LSN // commit LSN of the current transaction; 0 if there is none
+	confirmed pglogrepl.LSN // LSN up to which all changes are in the network
+	// height is the block in which the last write was committed.
 	height int64
 }
 
-// begin begins a transaction.
+// begin handles the start of a PostgreSQL transaction.
 func (s *session) begin(final pglogrepl.LSN) {
 	s.final = final
 	for _, t := range s.tables {
@@ -87,8 +90,9 @@ func (s *session) begin(final pglogrepl.LSN) {
 	}
 }
 
-// passes reports whether a change of the transaction at hand is in already.
-func (s *session) passes(t *table) bool {
+// alreadyApplied reports whether the next change to t in the current transaction is already in the
+// network, and if so counts it.
+func (s *session) alreadyApplied(t *table) bool {
 	if int64(s.final) < t.place.Next {
 		return true
 	}
@@ -99,32 +103,32 @@ func (s *session) passes(t *table) bool {
 	return false
 }
 
-// pass is called behind the last change of a message. Only there a transaction that is too long
-// for a body may be cut.
-func (s *session) pass(ctx context.Context, t *table) error {
+// endMessage is called after the last change of a replication message. It counts the message, so
+// that a transaction that is too large can be split there.
+func (s *session) endMessage(ctx context.Context, t *table) error {
 	t.passed++
-	return s.cut(ctx)
+	return s.flushIfFull(ctx)
 }
 
-// cut makes room: what is whole goes first, and then the beginning of a transaction that is too
-// long.
-func (s *session) cut(ctx context.Context) error {
+// flushIfFull keeps the batch within its limits. It first sends the complete transactions, and
+// then, if the current one is too large by itself, its changes so far.
+func (s *session) flushIfFull(ctx context.Context) error {
 	if len(s.done.touched) > 0 && full(&s.done, &s.open) {
 		if err := s.send(ctx); err != nil {
 			return err
 		}
 	}
-	if !full(&s.open, &part{}) {
+	if !full(&s.open, &changeSet{}) {
 		return nil
 	}
 	touched := s.open.touched
 	err := s.write(ctx, &s.open, func(t *table) (int64, int64) { return t.place.Next, t.passed })
-	// Their places move again with the end of the transaction.
-	s.open = part{touched: touched, bytes: placeBytes * len(touched)}
+	// These tables' positions must advance again when the transaction ends.
+	s.open = changeSet{touched: touched, bytes: positionBytes * len(touched)}
 	return err
 }
 
-// commit ends the transaction at hand.
+// commit handles the end of the current PostgreSQL transaction.
 func (s *session) commit(ctx context.Context, end pglogrepl.LSN) error {
 	if len(s.open.touched) > 0 && len(s.done.touched) > 0 && full(&s.done, &s.open) {
 		if err := s.send(ctx); err != nil {
@@ -135,40 +139,41 @@ func (s *session) commit(ctx context.Context, end pglogrepl.LSN) error {
 		s.first = time.Now()
 	}
 	s.done.changes = append(s.done.changes, s.open.changes...)
-	s.done.bytes += s.open.bytes // too much for tables that both have
+	s.done.bytes += s.open.bytes // overestimates for tables that are in both sets
 	for _, t := range s.open.touched {
 		s.done.touch(t)
 	}
-	s.open, s.end = part{}, end
+	s.open, s.end = changeSet{}, end
 	if len(s.done.touched) == 0 {
-		s.in = end
+		s.confirmed = end
 	}
 	return nil
 }
 
-// send brings the whole transactions in.
+// send commits the complete transactions to the network.
 func (s *session) send(ctx context.Context) error {
 	if len(s.done.touched) == 0 {
 		return nil
 	}
 	err := s.write(ctx, &s.done, func(*table) (int64, int64) { return int64(s.end), 0 })
 	if err == nil {
-		s.done, s.in = part{}, s.end
+		s.done, s.confirmed = changeSet{}, s.end
 	}
 	return err
 }
 
-// write sends one body, with the place of each table that it touches.
+// write commits a change set in one Weir transaction, with the new position of each table that it
+// touches.
 func (s *session) write(
-	ctx context.Context, p *part, place func(t *table) (next, passed int64),
+	ctx context.Context, p *changeSet, position func(t *table) (next, applied int64),
 ) error {
-	if err := s.complete(ctx, p.changes); err != nil {
+	if err := s.fillUnchanged(ctx, p.changes); err != nil {
 		return err
 	}
 	parts, index := make([]client.Together, len(p.touched)), map[*table]int{}
 	for i, t := range p.touched {
 		at := t.place
-		at.Next, at.Rows = place(t)
+		at.Next, at.Rows = position(t)
 		parts[i] = client.Together{Writer: t.w, At: at}
 		index[t] = i
 	}
@@ -184,17 +189,17 @@ func (s *session) write(
 	}
 	receipt, err := client.ChangeTogether(parts)
 	if err != nil {
-		return fmt.Errorf("change %s: %w", names(p.touched), err)
+		return fmt.Errorf("change %s: %w", describeTables(p.touched), err)
 	}
 	for i, t := range p.touched {
 		t.place = parts[i].At
 	}
 	s.height = max(s.height, receipt.Height)
-	s.into.Committed(len(p.changes))
+	s.dest.Committed(len(p.changes))
 	return nil
 }
 
-func names(tables []*table) string {
+func describeTables(tables []*table) string {
 	text := "table " + tables[0].name
 	if len(tables) > 1 {
 		text += fmt.Sprintf(" and %d more", len(tables)-1)

@@ -16,7 +16,7 @@ import (
 	"weir/stream/value"
 )
 
-// copy brings the rows of all tables in that are not copied yet, as of one moment.
+// copy copies all tables that have not been copied yet, from a single snapshot.
 func (s *session) copy(ctx context.Context) error {
 	tables := slices.DeleteFunc(slices.Clone(s.tables), (*table).copied)
 	if len(tables) == 0 {
@@ -26,7 +26,7 @@ func (s *session) copy(ctx context.Context) error {
 	if err != nil {
 		return explain(err)
 	}
-	defer conn.Close(context.WithoutCancel(ctx)) // ends the slot, too
+	defer conn.Close(context.WithoutCancel(ctx)) // also drops the temporary slot
 	if _, err := query(ctx, conn, "BEGIN READ ONLY ISOLATION LEVEL REPEATABLE READ"); err != nil {
 		return err
 	}
@@ -37,7 +37,7 @@ func (s *session) copy(ctx context.Context) error {
 	}
 	lsn, err := pglogrepl.ParseLSN(at.ConsistentPoint)
 	if err != nil {
-		return fmt.Errorf("read the place of the snapshot: %w", err)
+		return fmt.Errorf("read the LSN of the snapshot: %w", err)
 	}
 	for _, t := range tables {
 		if err := s.copyTable(ctx, conn, t, lsn); err != nil {
@@ -47,15 +47,16 @@ func (s *session) copy(ctx context.Context) error {
 	return nil
 }
 
-// copyTable brings the rows of a table in. Where there are rows already, it compares.
+// copyTable copies one table. If the network's table already has rows, it writes only the
+// differences.
 func (s *session) copyTable(
 	ctx context.Context, conn *pgconn.PgConn, t *table, lsn pglogrepl.LSN,
 ) error {
-	there, err := s.newer(ctx, t.w.Height(), "SELECT 1 FROM "+relationSQL(t.name)+" LIMIT 1")
+	existing, err := s.queryAtLeast(ctx, t.w.Height(), "SELECT 1 FROM "+relationSQL(t.name)+" LIMIT 1")
 	if err != nil {
 		return err
 	}
-	compare := len(there.Rows) > 0
+	compare := len(existing.Rows) > 0
 	if compare && !t.known && !s.recopy {
 		return errors.New("the network's table has rows that did not come from here. To replace them " +
 			"by those of the database, and delete what it does not have, add the option recopy to the " +
@@ -72,9 +73,9 @@ func (s *session) copyTable(
 	if err := t.w.WritePosition(t.place); err != nil {
 		return err
 	}
-	to := &copied{t: t, cols: t.schema.NewColumns(client.DefaultBatchRows)}
+	to := &copier{t: t, cols: t.schema.NewColumns(client.DefaultBatchRows)}
 	if compare {
-		to.old = &stored{s: s, t: t}
+		to.old = &tableCursor{s: s, t: t}
 	}
 	results := conn.Exec(ctx, t.snapshotQuery(compare))
 	defer results.Close()
@@ -104,12 +105,13 @@ func (s *session) copyTable(
 		return err
 	}
 	t.known = true
-	s.into.Committed(to.changed)
+	s.dest.Committed(to.changed)
 	s.log("copied table %s: %d rows, %d changes", t.name, to.rows, to.changed)
 	return nil
 }
 
-// snapshotQuery reads the rows, in the order that the network has them if they are compared.
+// snapshotQuery returns the query that reads the table's rows. If ordered is set, they are sorted
+// in the network's key order.
 func (t *table) snapshotQuery(ordered bool) string {
 	names := make([]string, len(t.columns))
 	for i, c := range t.columns {
@@ -137,11 +139,12 @@ func (t *table) snapshotQuery(ordered bool) string {
 	return sql + " ORDER BY " + strings.Join(by, ", ")
 }
 
-// copied takes the rows of a table and writes those that differ from what is there.
-type copied struct {
+// copier receives the rows of a snapshot, and writes those that differ from the network's table. It
+// finds them with a merge join on the key.
+type copier struct {
 	t       *table
-	old     *stored // nil: there is nothing
-	last    []byte  // key of the last row
+	old     *tableCursor // nil if the network's table is empty
+	last    []byte       // key of the previous row
 	ops     []row.Op
 	cols    []*value.Vec
 	bytes   int
@@ -149,15 +152,15 @@ type copied struct {
 	changed int
 }
 
-// put takes the next row.
-func (c *copied) put(ctx context.Context, vals []value.Datum) error {
+// put processes the next row of the snapshot.
+func (c *copier) put(ctx context.Context, vals []value.Datum) error {
 	c.rows++
 	if c.old == nil {
 		return c.change(row.OpUpsert, vals)
 	}
 	key := c.t.key(vals)
 	if c.last != nil && bytes.Compare(key, c.last) <= 0 {
-		return fmt.Errorf("the database sorts keys in another way than the network, at %s: delete the "+
+		return fmt.Errorf("the database sorts keys differently from the network, at %s: delete the "+
 			"rows of the network's table, and they are copied without comparing", c.t.keyText(vals))
 	}
 	c.last = key
@@ -187,8 +190,8 @@ func (c *copied) put(ctx context.Context, vals []value.Datum) error {
 	}
 }
 
-// end deletes what is left of the old rows, and writes the rest.
-func (c *copied) end(ctx context.Context) error {
+// end deletes the remaining old rows, and writes the last batch.
+func (c *copier) end(ctx context.Context) error {
 	for c.old != nil {
 		old, err := c.old.peek(ctx)
 		if err != nil {
@@ -205,20 +208,20 @@ func (c *copied) end(ctx context.Context) error {
 	return c.write()
 }
 
-func (c *copied) change(op row.Op, vals []value.Datum) error {
+func (c *copier) change(op row.Op, vals []value.Datum) error {
 	c.ops = append(c.ops, op)
 	for i, col := range c.cols {
 		col.AppendDatum(vals[i])
 		c.bytes += len(vals[i].S)
 	}
 	c.changed++
-	if len(c.ops) < c.t.w.Fitting(client.DefaultBatchRows) && c.bytes < fullBody {
+	if len(c.ops) < c.t.w.Fitting(client.DefaultBatchRows) && c.bytes < maxBatchBytes {
 		return nil
 	}
 	return c.write()
 }
 
-func (c *copied) write() error {
+func (c *copier) write() error {
 	if len(c.ops) == 0 {
 		return nil
 	}

@@ -9,7 +9,7 @@ import (
 	"weir/stream/value"
 )
 
-// createTable is the statement that makes the table of the network.
+// createTable returns the statement that creates the table in the network.
 func (t *table) createTable() string {
 	var lines, key []string
 	for _, c := range t.columns {
@@ -30,8 +30,10 @@ func (t *table) createTable() string {
 		strings.Join(lines, ", "), strings.Join(key, ", "))
 }
 
-// weirType is the type that holds all values of one of PostgreSQL: itself where the network has it.
-// What it has not, such as inet and enumerations, is text as PostgreSQL writes it.
+// weirType returns a Weir type that holds all values of a PostgreSQL type. A type that Weir
+// supports, including inet, maps to itself, without its modifier if Weir does not accept that. oid
+// maps to bigint. All other types, such as enums and ranges, map to text in PostgreSQL's output
+// format.
 func weirType(name string) string {
 	if elem, ok := strings.CutSuffix(name, "[]"); ok {
 		return weirType(elem) + "[]"
@@ -40,8 +42,8 @@ func weirType(name string) string {
 		return name
 	}
 	bare, rest, _ := strings.Cut(name, "(")
-	if _, behind, ok := strings.Cut(rest, ")"); ok { // timestamp(3) without time zone
-		bare += behind
+	if _, suffix, ok := strings.Cut(rest, ")"); ok { // as in timestamp(3) without time zone
+		bare += suffix
 	}
 	switch bare = strings.TrimSpace(bare); {
 	case bare == "oid":

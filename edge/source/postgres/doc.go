@@ -1,22 +1,28 @@
-// Package postgres keeps tables of a running PostgreSQL database in a network, exactly.
+// Package postgres implements the postgres: source, which replicates tables of a running PostgreSQL
+// database into a network by logical replication (change data capture).
 //
-//	postgres://user@host/shop --> find: its tables, and those of the network
-//	                                |
-//	     a snapshot of each table --> copy ----> changes, and how far the table is
-//	     the slot, from there on  --> follow --> one body for whole transactions
+// The source finds the tables on both sides, copies each from a snapshot, and then streams the
+// changes from a replication slot. It batches complete PostgreSQL transactions into Weir
+// transactions, and splits only those that are too large for one.
 //
-// Each table has a place of its own, in the body that changes it: the end of the last transaction
-// that is in, and how many changes of the next one are. So what the server sends again is known by
-// its place, and a table can join later: its snapshot is newer than the slot, and changes up to it
-// are passed over.
+// # Positions
 //
-// One body is under way at a time. The next one may have other tables, and nothing else would keep
-// the two in order. A program that was killed may leave a body under way too: the first transaction
-// in it is also the first one that is read again, and its lane takes one of them.
+// Each table has its own position, which is stored in the Weir transaction that changes the table.
+// It consists of the end LSN of the last applied PostgreSQL transaction, and the number of changes
+// already applied from the next one. Changes that the server sends again are recognised by position
+// and skipped. This also lets a table join later: its snapshot is newer than the slot, and changes
+// up to the snapshot are skipped.
 //
-// A copy that was cut short begins anew with a newer snapshot. Both sides are read in the order of
-// their keys then, and only differences are sent.
+// Only one Weir transaction is in flight at a time. The next one may involve other tables, and thus
+// other lanes, so nothing else would keep the two in order. A killed process may also leave one in
+// flight. Its first PostgreSQL transaction is the first one that the new process reads again, so
+// the two share a lane, which accepts only one of them.
 //
-// It must never publish a table on which PostgreSQL would then refuse UPDATE and DELETE, which it
-// does where the table or one of its partitions has no usable replica identity.
+// An interrupted copy restarts from a newer snapshot. Both sides are then read in key order and
+// merged, and only the differences are written.
+//
+// # Replica identity
+//
+// The source must never publish a table on which PostgreSQL would then refuse UPDATE and DELETE.
+// That happens if the table or one of its partitions has no usable replica identity.
 package postgres

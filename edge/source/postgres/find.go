@@ -12,7 +12,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 )
 
-// columnsQuery lists the columns of all tables that can be followed, in order.
+// columnsQuery lists the columns of all tables that can be replicated, ordered by table and column.
 const columnsQuery = `SELECT c.oid, n.nspname, c.relname, c.relkind = 'p', c.relreplident = 'f',
   a.attname, format_type(coalesce(nullif(t.typbasetype, 0), a.atttypid),
     CASE WHEN t.typtype = 'd' THEN t.typtypmod ELSE a.atttypmod END),
@@ -35,11 +35,11 @@ func query(ctx context.Context, c *pgconn.PgConn, sql string) ([][][]byte, error
 	return results[len(results)-1].Rows, nil
 }
 
-// find lists the tables to follow.
-func (f *follower) find(
-	ctx context.Context, ask *pgconn.PgConn, names []string,
+// find returns the tables to replicate.
+func (f *replicator) find(
+	ctx context.Context, conn *pgconn.PgConn, names []string,
 ) ([]*table, error) {
-	rows, err := query(ctx, ask, columnsQuery)
+	rows, err := query(ctx, conn, columnsQuery)
 	if err != nil {
 		return nil, fmt.Errorf("list the tables: %w", err)
 	}
@@ -66,20 +66,21 @@ func (f *follower) find(
 		})
 	}
 	if f.publication != "" {
-		if all, err = f.published(ctx, ask, all); err != nil {
+		if all, err = f.published(ctx, conn, all); err != nil {
 			return nil, err
 		}
 		return f.choose(all, names, nil)
 	}
-	unsafe, err := unpublishable(ctx, ask, "true")
+	unsafe, err := unpublishable(ctx, conn, "true")
 	if err != nil {
 		return nil, err
 	}
 	return f.choose(all, names, unsafe)
 }
 
-// choose takes the tables that have the names. unsafe is the result of unpublishable.
-func (f *follower) choose(
+// choose selects the named tables, and checks that they can be replicated. unsafe is the result of
+// unpublishable.
+func (f *replicator) choose(
 	all []*table, names []string, unsafe map[uint32]string,
 ) ([]*table, error) {
 	keyed := func(t *table) bool {
@@ -119,11 +120,12 @@ func (f *follower) choose(
 	return out, nil
 }
 
-// published keeps of the tables what a publication has of them.
-func (f *follower) published(
-	ctx context.Context, ask *pgconn.PgConn, all []*table,
+// published restricts the tables and their columns to those in the user's publication, and applies
+// its row filters.
+func (f *replicator) published(
+	ctx context.Context, conn *pgconn.PgConn, all []*table,
 ) ([]*table, error) {
-	rows, err := query(ctx, ask, "SELECT schemaname, tablename, to_jsonb(p) "+
+	rows, err := query(ctx, conn, "SELECT schemaname, tablename, to_jsonb(p) "+
 		"FROM pg_publication_tables p WHERE pubname = "+literal(f.publication))
 	if err != nil {
 		return nil, fmt.Errorf("read the publication: %w", err)
@@ -133,11 +135,11 @@ func (f *follower) published(
 	}
 	var out []*table
 	for _, r := range rows {
-		var has struct { // since PostgreSQL 15
+		var details struct { // available since PostgreSQL 15
 			Names  []string `json:"attnames"`
 			Filter string   `json:"rowfilter"`
 		}
-		if err := json.Unmarshal(r[2], &has); err != nil {
+		if err := json.Unmarshal(r[2], &details); err != nil {
 			return nil, fmt.Errorf("read the publication: %w", err)
 		}
 		sql := ident(string(r[0])) + "." + ident(string(r[1]))
@@ -148,10 +150,10 @@ func (f *follower) published(
 				ident(f.publication))
 		}
 		t := all[i]
-		t.filter = has.Filter
-		if has.Names != nil {
+		t.filter = details.Filter
+		if details.Names != nil {
 			t.columns = slices.DeleteFunc(t.columns, func(c column) bool {
-				return !slices.Contains(has.Names, c.name)
+				return !slices.Contains(details.Names, c.name)
 			})
 		}
 		out = append(out, t)
@@ -159,7 +161,8 @@ func (f *follower) published(
 	return out, nil
 }
 
-// plain is a name of small letters, digits and underscores, as slots have them.
-func plain(name string) string {
+// slotSafe converts a source name to lower-case letters, digits and underscores, as slot names
+// require.
+func slotSafe(name string) string {
 	return strings.ReplaceAll(strings.ToLower(name), "-", "_")
 }

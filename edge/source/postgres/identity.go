@@ -54,12 +54,13 @@ func unpublishable(ctx context.Context, c *pgconn.PgConn, where string) (map[uin
 type identity struct {
 	relation   string
 	kind       string // pg_class.relreplident
-	indexed    bool   // it has a valid index
+	indexed    bool   // the identity has a valid index
 	deferrable bool
-	generated  bool // it includes a generated column that the server would have to publish
+	generated  bool // includes a generated column that would have to be published
 }
 
-// fault says why PostgreSQL cannot publish changes with this identity, "" if it can.
+// fault returns the reason why PostgreSQL cannot publish changes with this identity, or "" if it
+// can.
 func (id identity) fault() string {
 	alter := "ALTER TABLE " + id.relation + " REPLICA IDENTITY "
 	switch {

@@ -11,21 +11,21 @@ import (
 	"weir/edge/source"
 )
 
-// follower is a database as settings name it.
-type follower struct {
-	name        string // of the source
+// replicator holds the settings of a postgres: source.
+type replicator struct {
+	name        string // name of the source
 	config      *pgconn.Config
-	publication string // that somebody else keeps; empty: one of its own
-	recopy      bool   // tables are compared where their changes are not to be had
+	publication string // the user's publication; empty if the source manages its own
+	recopy      bool   // compare tables whose changes are unavailable
 	log         func(format string, args ...any)
-	leftOut     map[string]bool // tables of which that was told
+	leftOut     map[string]bool // skipped tables that have already been logged
 }
 
-// Open implements source.Open. What is no option of the source is one of the connection.
+// Open implements source.Open. Options that the source does not know are connection parameters.
 func Open(
 	_ context.Context, s *settings.Source, at settings.Address, env source.Env,
 ) (*source.Opened, error) {
-	f := &follower{name: s.Name, log: env.Log, leftOut: map[string]bool{}}
+	f := &replicator{name: s.Name, log: env.Log, leftOut: map[string]bool{}}
 	rest := url.Values{}
 	for key, values := range at.Options {
 		switch v := values[len(values)-1]; key {
@@ -43,8 +43,8 @@ func Open(
 	}
 	var err error
 	if f.config, err = pgconn.ParseConfig(address); err != nil {
-		return nil, errors.New("this is no address of a PostgreSQL database: write it as " +
-			"postgres://user@host:5432/database; PGPASSWORD or ~/.pgpass have the password")
+		return nil, errors.New("invalid address of a PostgreSQL database: write it as " +
+			"postgres://user@host:5432/database; put the password in PGPASSWORD or ~/.pgpass")
 	}
 	for name, value := range map[string]string{
 		"application_name": "weir " + s.Name, "client_encoding": "UTF8", "timezone": "UTC",
@@ -53,11 +53,11 @@ func Open(
 	} {
 		f.config.RuntimeParams[name] = value
 	}
-	return &source.Opened{Follow: f.run}, nil
+	return &source.Opened{Replicate: f.run}, nil
 }
 
-// connect opens a connection; one for replication knows simple queries alone.
-func (f *follower) connect(ctx context.Context, replication bool) (*pgconn.PgConn, error) {
+// connect opens a connection. A replication connection supports only the simple query protocol.
+func (f *replicator) connect(ctx context.Context, replication bool) (*pgconn.PgConn, error) {
 	config := f.config.Copy()
 	if replication {
 		config.RuntimeParams["replication"] = "database"

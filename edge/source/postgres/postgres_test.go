@@ -27,7 +27,7 @@ type world struct {
 	server *server.Server
 	db     *pgconn.PgConn
 	weir   *pgx.Conn
-	into   source.Into
+	into   source.Destination
 
 	mu      sync.Mutex
 	log     []string
@@ -52,7 +52,7 @@ func newWorld(t *testing.T) *world {
 		t.Fatal(err)
 	}
 	t.Cleanup(c.Close)
-	w.into = source.Into{
+	w.into = source.Destination{
 		Client: c, Writer: client.WriterConfig{Key: key, Role: "weir", Writer: "shop"},
 		Relations: []string{"*"}, Create: true, Wait: time.Millisecond, Committed: func(rows int) {
 			w.mu.Lock()
@@ -89,7 +89,7 @@ func (w *world) follow(ctx context.Context, options string) error {
 		return err
 	}
 	for {
-		err := o.Follow(ctx, w.into)
+		err := o.Replicate(ctx, w.into)
 		if ctx.Err() != nil || err != nil && strings.Contains(options, "once") {
 			return err
 		}

@@ -13,15 +13,17 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 )
 
-// checkEach is how often a running source checks the replica identities of what it publishes.
-const checkEach = 2 * time.Second
+// identityCheckInterval is how often a running source checks the replica identities of its
+// published tables.
+const identityCheckInterval = 2 * time.Second
 
-// ownPublication is the name of the publication that the source keeps unless it is given one.
-func (f *follower) ownPublication() string { return "weir_" + plain(f.name) }
+// ownPublication returns the name of the publication that the source manages, unless the user
+// supplies one.
+func (f *replicator) ownPublication() string { return "weir_" + slotSafe(f.name) }
 
 // members returns the tables of the source's own publication by OID, nil if it does not exist.
-func (f *follower) members(ctx context.Context, ask *pgconn.PgConn) (map[uint32]string, error) {
-	rows, err := query(ctx, ask, `SELECT c.oid, quote_ident(n.nspname) || '.' || quote_ident(c.relname)
+func (f *replicator) members(ctx context.Context, conn *pgconn.PgConn) (map[uint32]string, error) {
+	rows, err := query(ctx, conn, `SELECT c.oid, quote_ident(n.nspname) || '.' || quote_ident(c.relname)
 FROM pg_publication p LEFT JOIN pg_publication_rel r ON r.prpubid = p.oid
   LEFT JOIN pg_class c ON c.oid = r.prrelid LEFT JOIN pg_namespace n ON n.oid = c.relnamespace
 WHERE p.pubname = `+literal(f.ownPublication()))
@@ -33,30 +35,31 @@ WHERE p.pubname = `+literal(f.ownPublication()))
 	}
 	out := map[uint32]string{}
 	for _, r := range rows {
-		if oid, err := strconv.ParseUint(string(r[0]), 10, 32); err == nil { // NULL: it has no tables
+		if oid, err := strconv.ParseUint(string(r[0]), 10, 32); err == nil {
+			// the OID is NULL if the publication is empty
 			out[uint32(oid)] = string(r[1])
 		}
 	}
 	return out, nil
 }
 
-// publish makes the publication name exactly the followed tables, without their inheritance
+// publish makes the publication contain exactly the replicated tables, without their inheritance
 // children, and returns its name.
-func (s *session) publish(ctx context.Context, ask *pgconn.PgConn) (string, error) {
-	if s.follower.publication != "" {
-		return s.follower.publication, nil
+func (s *session) publish(ctx context.Context, conn *pgconn.PgConn) (string, error) {
+	if s.replicator.publication != "" {
+		return s.replicator.publication, nil
 	}
 	name := s.ownPublication()
-	has, err := s.members(ctx, ask)
+	members, err := s.members(ctx, conn)
 	if err != nil {
 		return "", err
 	}
-	same, list := len(has) == len(s.tables), make([]string, len(s.tables))
+	same, list := len(members) == len(s.tables), make([]string, len(s.tables))
 	for i, t := range s.tables {
 		list[i] = "ONLY " + t.sql
-		if has[t.oid] == "" {
+		if members[t.oid] == "" {
 			same = false
-			if err := s.forgetCopy(ctx, ask, t); err != nil {
+			if err := s.forgetCopy(ctx, conn, t); err != nil {
 				return "", err
 			}
 		}
@@ -64,21 +67,21 @@ func (s *session) publish(ctx context.Context, ask *pgconn.PgConn) (string, erro
 	switch {
 	case same:
 		return name, nil
-	case has == nil:
-		return name, asOwner(ctx, ask, "CREATE PUBLICATION "+ident(name)+" FOR TABLE "+
+	case members == nil:
+		return name, asOwner(ctx, conn, "CREATE PUBLICATION "+ident(name)+" FOR TABLE "+
 			strings.Join(list, ", ")+" WITH (publish_via_partition_root = true)")
 	}
-	return name, asOwner(ctx, ask,
+	return name, asOwner(ctx, conn,
 		"ALTER PUBLICATION "+ident(name)+" SET TABLE "+strings.Join(list, ", "))
 }
 
-// forgetCopy records that a table which returns to the publication must be compared again: the slot
-// has none of its changes from the time between. Without a slot, openSlot decides.
-func (s *session) forgetCopy(ctx context.Context, ask *pgconn.PgConn, t *table) error {
+// forgetCopy records that a table that returns to the publication must be compared again, because
+// the slot lacks its changes from the meantime. If there is no slot, openSlot handles the table.
+func (s *session) forgetCopy(ctx context.Context, conn *pgconn.PgConn, t *table) error {
 	if !t.copied() {
 		return nil
 	}
-	slots, err := query(ctx, ask, "SELECT 1 FROM pg_replication_slots WHERE slot_name = "+
+	slots, err := query(ctx, conn, "SELECT 1 FROM pg_replication_slots WHERE slot_name = "+
 		literal(s.slot))
 	if err != nil || len(slots) == 0 {
 		return err
@@ -92,44 +95,44 @@ func (s *session) forgetCopy(ctx context.Context, ask *pgconn.PgConn, t *table) 
 
 // withdraw drops the tables that are unpublishable from the source's own publication, so that the
 // application can change them again. It reports whether there were any.
-func (f *follower) withdraw(ctx context.Context, ask *pgconn.PgConn) (bool, error) {
+func (f *replicator) withdraw(ctx context.Context, conn *pgconn.PgConn) (bool, error) {
 	if f.publication != "" {
 		return false, nil
 	}
-	unsafe, err := unpublishable(ctx, ask, "c.oid IN (SELECT prrelid FROM pg_publication_rel r "+
+	unsafe, err := unpublishable(ctx, conn, "c.oid IN (SELECT prrelid FROM pg_publication_rel r "+
 		"JOIN pg_publication p ON p.oid = r.prpubid WHERE pubname = "+literal(f.ownPublication())+")")
 	if err != nil || len(unsafe) == 0 {
 		return false, err
 	}
-	has, err := f.members(ctx, ask)
+	members, err := f.members(ctx, conn)
 	if err != nil {
 		return false, err
 	}
 	for _, oid := range slices.Sorted(maps.Keys(unsafe)) {
-		if has[oid] == "" { // dropped meanwhile
+		if members[oid] == "" { // dropped meanwhile
 			continue
 		}
-		err := asOwner(ctx, ask,
-			"ALTER PUBLICATION "+ident(f.ownPublication())+" DROP TABLE ONLY "+has[oid])
+		err := asOwner(ctx, conn,
+			"ALTER PUBLICATION "+ident(f.ownPublication())+" DROP TABLE ONLY "+members[oid])
 		if err != nil {
-			return false, fmt.Errorf("table %s must leave the publication, since %s: %w", has[oid],
+			return false, fmt.Errorf("table %s must leave the publication, since %s: %w", members[oid],
 				unsafe[oid], err)
 		}
-		f.log("table %s is no longer published, since %s", has[oid], unsafe[oid])
+		f.log("table %s is no longer published, since %s", members[oid], unsafe[oid])
 	}
 	return true, nil
 }
 
-// watch withdraws tables that lose their replica identity while the source runs, by ALTER TABLE or
-// a new partition. It returns when the source has to start again.
-func (f *follower) watch(ctx context.Context, ask *pgconn.PgConn) error {
+// watch withdraws tables that lose their replica identity while the source runs, through ALTER
+// TABLE or a new partition. It returns when the source must restart.
+func (f *replicator) watch(ctx context.Context, conn *pgconn.PgConn) error {
 	for {
 		select {
 		case <-ctx.Done():
 			return context.Cause(ctx)
-		case <-time.After(checkEach):
+		case <-time.After(identityCheckInterval):
 		}
-		if changed, err := f.withdraw(ctx, ask); err != nil {
+		if changed, err := f.withdraw(ctx, conn); err != nil {
 			return err
 		} else if changed {
 			return errors.New("a table has lost its replica identity, and has left the publication")
@@ -138,8 +141,8 @@ func (f *follower) watch(ctx context.Context, ask *pgconn.PgConn) error {
 }
 
 // asOwner runs a statement that only the owner of the tables may run.
-func asOwner(ctx context.Context, ask *pgconn.PgConn, sql string) error {
-	if _, err := query(ctx, ask, sql); err != nil {
+func asOwner(ctx context.Context, conn *pgconn.PgConn, sql string) error {
+	if _, err := query(ctx, conn, sql); err != nil {
 		return fmt.Errorf("%w. The owner of the tables has to run: %s", err, sql)
 	}
 	return nil

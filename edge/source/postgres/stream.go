@@ -15,12 +15,12 @@ import (
 	"weir/stream/value"
 )
 
-// statusEach is how often the server hears how far all is in; it ends a silent connection after a
-// minute.
-const statusEach = 10 * time.Second
+// statusInterval is how often the confirmed LSN is reported to the server, which closes a
+// connection that is silent for a minute.
+const statusInterval = 10 * time.Second
 
-// follow reads changes from the slot until something fails.
-func (s *session) follow(ctx context.Context, conn *pgconn.PgConn) error {
+// stream applies changes from the slot until an error occurs.
+func (s *session) stream(ctx context.Context, conn *pgconn.PgConn) error {
 	err := pglogrepl.StartReplication(ctx, conn, s.slot, 0, pglogrepl.StartReplicationOptions{
 		Mode: pglogrepl.LogicalReplication,
 		PluginArgs: []string{
@@ -30,23 +30,23 @@ func (s *session) follow(ctx context.Context, conn *pgconn.PgConn) error {
 	if err != nil {
 		return fmt.Errorf("read slot %s: %w", s.slot, explain(err))
 	}
-	for told := time.Now(); ; {
-		if len(s.done.touched) > 0 && time.Since(s.first) >= s.into.Wait {
+	for lastStatus := time.Now(); ; {
+		if len(s.done.touched) > 0 && time.Since(s.first) >= s.dest.Wait {
 			if err := s.send(ctx); err != nil {
 				return err
 			}
-			told = time.Time{}
+			lastStatus = time.Time{}
 		}
-		if time.Since(told) >= statusEach {
-			told = time.Now()
+		if time.Since(lastStatus) >= statusInterval {
+			lastStatus = time.Now()
 			err := pglogrepl.SendStandbyStatusUpdate(ctx, conn,
-				pglogrepl.StandbyStatusUpdate{WALWritePosition: s.in})
+				pglogrepl.StandbyStatusUpdate{WALWritePosition: s.confirmed})
 			if err != nil {
 				return err
 			}
 		}
-		until := told.Add(statusEach)
-		if at := s.first.Add(s.into.Wait); len(s.done.touched) > 0 && at.Before(until) {
+		until := lastStatus.Add(statusInterval)
+		if at := s.first.Add(s.dest.Wait); len(s.done.touched) > 0 && at.Before(until) {
 			until = at
 		}
 		data, err := receive(ctx, conn, until)
@@ -57,18 +57,18 @@ func (s *session) follow(ctx context.Context, conn *pgconn.PgConn) error {
 			continue
 		}
 		if data[0] == pglogrepl.PrimaryKeepaliveMessageByteID {
-			if err := s.alive(data[1:], &told); err != nil {
+			if err := s.handleKeepalive(data[1:], &lastStatus); err != nil {
 				return err
 			}
 			continue
 		}
-		if err := s.message(ctx, data[1:]); err != nil {
+		if err := s.handleMessage(ctx, data[1:]); err != nil {
 			return err
 		}
 	}
 }
 
-// receive returns the next message, none if there is none until a time.
+// receive returns the payload of the next message, or nil if none arrives before the deadline.
 func receive(ctx context.Context, conn *pgconn.PgConn, until time.Time) ([]byte, error) {
 	waiting, cancel := context.WithDeadline(ctx, until)
 	defer cancel()
@@ -92,24 +92,24 @@ func receive(ctx context.Context, conn *pgconn.PgConn, until time.Time) ([]byte,
 	return nil, nil
 }
 
-// alive takes in how far the server has read its log. If nothing is under way, all up to there is
-// in: it may delete it.
-func (s *session) alive(data []byte, told *time.Time) error {
+// handleKeepalive processes a keepalive message. If no changes are pending, it confirms the
+// server's WAL position, so that the server can recycle the WAL up to there.
+func (s *session) handleKeepalive(data []byte, lastStatus *time.Time) error {
 	m, err := pglogrepl.ParsePrimaryKeepaliveMessage(data)
 	if err != nil {
 		return err
 	}
 	if len(s.done.touched) == 0 && s.final == 0 {
-		s.in = max(s.in, m.ServerWALEnd)
+		s.confirmed = max(s.confirmed, m.ServerWALEnd)
 	}
 	if m.ReplyRequested {
-		*told = time.Time{}
+		*lastStatus = time.Time{}
 	}
 	return nil
 }
 
-// message takes a message of the log.
-func (s *session) message(ctx context.Context, data []byte) error {
+// handleMessage processes one logical replication message.
+func (s *session) handleMessage(ctx context.Context, data []byte) error {
 	x, err := pglogrepl.ParseXLogData(data)
 	if err != nil {
 		return err
@@ -129,8 +129,8 @@ func (s *session) message(ctx context.Context, data []byte) error {
 	case *pglogrepl.InsertMessage:
 		err = s.put(ctx, m.RelationID, m.Tuple, nil, false)
 	case *pglogrepl.UpdateMessage:
-		whole := m.OldTupleType == pglogrepl.UpdateMessageTupleTypeOld
-		err = s.put(ctx, m.RelationID, m.NewTuple, m.OldTuple, whole)
+		oldComplete := m.OldTupleType == pglogrepl.UpdateMessageTupleTypeOld
+		err = s.put(ctx, m.RelationID, m.NewTuple, m.OldTuple, oldComplete)
 	case *pglogrepl.DeleteMessage:
 		err = s.remove(ctx, m.RelationID, m.OldTuple)
 	case *pglogrepl.TruncateMessage:
@@ -143,7 +143,7 @@ func (s *session) message(ctx context.Context, data []byte) error {
 	return err
 }
 
-// table returns the one that the database knows by a number, nil if it is not followed.
+// table returns the table with the given OID, or nil if it is not replicated.
 func (s *session) table(id uint32) *table {
 	i := slices.IndexFunc(s.tables, func(t *table) bool { return t.oid == id })
 	if i < 0 {
@@ -152,13 +152,13 @@ func (s *session) table(id uint32) *table {
 	return s.tables[i]
 }
 
-// relation takes in what columns the changes that follow have.
+// relation processes a Relation message, which describes the columns of the changes that follow.
 func (s *session) relation(m *pglogrepl.RelationMessage) error {
 	t := s.table(m.RelationID)
 	if t == nil {
 		name := ident(m.Namespace) + "." + ident(m.RelationName)
 		if slices.ContainsFunc(s.tables, func(t *table) bool { return t.sql == name }) {
-			return fmt.Errorf("table %s was dropped and made anew: it is copied again", name)
+			return fmt.Errorf("table %s was dropped and recreated: it will be copied again", name)
 		}
 		return nil
 	}
@@ -169,17 +169,17 @@ func (s *session) relation(m *pglogrepl.RelationMessage) error {
 	return t.match(columns)
 }
 
-// put takes a row that is new, or changed. old is the one before if its key has changed: whole, or
-// its key alone.
+// put processes an insert or update. old is the previous row if the server sent it, as it does when
+// the key changes. It holds only the key, unless oldComplete is set.
 func (s *session) put(
-	ctx context.Context, id uint32, tuple, old *pglogrepl.TupleData, whole bool,
+	ctx context.Context, id uint32, tuple, old *pglogrepl.TupleData, oldComplete bool,
 ) error {
 	t := s.table(id)
-	if t == nil || s.passes(t) {
+	if t == nil || s.alreadyApplied(t) {
 		return nil
 	}
 	values := old
-	if !whole {
+	if !oldComplete {
 		values = nil
 	}
 	vals, missing, err := t.tuple(tuple, values)
@@ -201,12 +201,12 @@ func (s *session) put(
 	if old != nil && t.id(base) != t.id(vals) {
 		s.open.add(change{t: t, op: row.OpDelete, vals: base})
 	}
-	return s.pass(ctx, t)
+	return s.endMessage(ctx, t)
 }
 
 func (s *session) remove(ctx context.Context, id uint32, old *pglogrepl.TupleData) error {
 	t := s.table(id)
-	if t == nil || s.passes(t) {
+	if t == nil || s.alreadyApplied(t) {
 		return nil
 	}
 	vals, _, err := t.tuple(old, nil)
@@ -214,10 +214,10 @@ func (s *session) remove(ctx context.Context, id uint32, old *pglogrepl.TupleDat
 		return err
 	}
 	s.open.add(change{t: t, op: row.OpDelete, vals: t.onlyKey(vals)})
-	return s.pass(ctx, t)
+	return s.endMessage(ctx, t)
 }
 
-// onlyKey is a row without the columns that say nothing of a deletion.
+// onlyKey returns a copy of a row in which all but the key columns are NULL.
 func (t *table) onlyKey(vals []value.Datum) []value.Datum {
 	out := make([]value.Datum, len(vals))
 	for _, k := range t.schema.Relation.Key {
@@ -226,10 +226,11 @@ func (t *table) onlyKey(vals []value.Datum) []value.Datum {
 	return out
 }
 
-// truncate deletes all rows that the network has, and those that the transaction has added.
+// truncate deletes all rows of a table, both those in the network and those that the current
+// transaction has added.
 func (s *session) truncate(ctx context.Context, id uint32) error {
 	t := s.table(id)
-	if t == nil || s.passes(t) {
+	if t == nil || s.alreadyApplied(t) {
 		return nil
 	}
 	if err := s.send(ctx); err != nil {
@@ -239,24 +240,24 @@ func (s *session) truncate(ctx context.Context, id uint32) error {
 		if c.t == t && c.op != row.OpDelete {
 			s.open.add(change{t: t, op: row.OpDelete, vals: t.onlyKey(c.vals)})
 		}
-		if err := s.cut(ctx); err != nil {
+		if err := s.flushIfFull(ctx); err != nil {
 			return err
 		}
 	}
-	there := &stored{s: s, t: t}
+	existing := &tableCursor{s: s, t: t}
 	for {
-		vals, err := there.peek(ctx)
+		vals, err := existing.peek(ctx)
 		if err != nil {
 			return err
 		}
 		if vals == nil {
 			break
 		}
-		there.next()
+		existing.next()
 		s.open.add(change{t: t, op: row.OpDelete, vals: t.onlyKey(vals)})
-		if err := s.cut(ctx); err != nil {
+		if err := s.flushIfFull(ctx); err != nil {
 			return err
 		}
 	}
-	return s.pass(ctx, t)
+	return s.endMessage(ctx, t)
 }

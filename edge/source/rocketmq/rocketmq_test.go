@@ -73,7 +73,7 @@ func (p *peer) sendAll(t *testing.T, all ...*primitive.Message) {
 	}
 }
 
-func open(t *testing.T, address string) (parts []source.Part, log *strings.Builder) {
+func open(t *testing.T, address string) (parts []source.Partition, log *strings.Builder) {
 	t.Helper()
 	log = &strings.Builder{}
 	at, err := settings.Parse(address)

@@ -117,7 +117,7 @@ func (r *route) master(broker string) string {
 }
 
 // find asks for the topic's queues, and waits for a server that does not answer.
-func (t *topic) find(ctx context.Context) ([]source.Part, error) {
+func (t *topic) find(ctx context.Context) ([]source.Partition, error) {
 	wait := backoff.New()
 	for {
 		r, err := t.lookUp(ctx)
@@ -138,11 +138,11 @@ func (t *topic) find(ctx context.Context) ([]source.Part, error) {
 	}
 }
 
-func (t *topic) parts(all []queueID) (parts []source.Part) {
+func (t *topic) parts(all []queueID) (parts []source.Partition) {
 	for _, id := range all {
 		q := &queue{topic: t, id: id}
 		t.queues = append(t.queues, q)
-		parts = append(parts, source.Part{Name: id.part(), Reader: q})
+		parts = append(parts, source.Partition{Name: id.part(), Reader: q})
 	}
 	return parts
 }

@@ -53,7 +53,7 @@ func Open(
 		p.line.Record = env.Record
 	}
 	p.line.Log = env.Log
-	return &source.Opened{Receive: p.receive, Notes: p.notes}, nil
+	return &source.Opened{Receive: p.receive, Counters: p.notes}, nil
 }
 
 // parse reads the port and its options.

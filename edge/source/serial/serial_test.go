@@ -102,7 +102,7 @@ func TestSerial(t *testing.T) {
 				conn, _ = net.Dial("tcp", at)
 			}
 			defer conn.Close()
-			for o.Notes()["open"] == 0 {
+			for o.Counters()["open"] == 0 {
 				time.Sleep(time.Millisecond)
 			}
 			time.Sleep(2 * silence) // or what comes would be half a line
@@ -118,7 +118,7 @@ func TestSerial(t *testing.T) {
 			if err := <-ended; err != nil {
 				t.Error(err)
 			}
-			if n := o.Notes(); n["bytes_received"] != 10 || n["bytes_sent"] != 3 || n["speed"] != 115200 {
+			if n := o.Counters(); n["bytes_received"] != 10 || n["bytes_sent"] != 3 || n["speed"] != 115200 {
 				t.Errorf("notes %v", n)
 			}
 		})

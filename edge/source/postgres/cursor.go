@@ -8,21 +8,21 @@ import (
 	"weir/stream/value"
 )
 
-// page is how many rows of the network are read at once.
-const page = 1000
+// pageSize is the number of rows read from the network per query.
+const pageSize = 1000
 
-// stored are the rows that the network's table has, in the order of their keys. What is written
-// meanwhile stands before them.
-type stored struct {
+// tableCursor iterates over the rows of the network's table in key order, using keyset pagination.
+// Rows that the caller writes meanwhile have smaller keys, so the cursor does not see them.
+type tableCursor struct {
 	s    *session
 	t    *table
 	rows [][]value.Datum
-	last []value.Datum // row behind which the next page begins, nil at first
+	last []value.Datum // last row of the previous page; nil at the start
 	end  bool
 }
 
-// peek returns the next row, nil at the end.
-func (r *stored) peek(ctx context.Context) ([]value.Datum, error) {
+// peek returns the next row without consuming it, or nil at the end.
+func (r *tableCursor) peek(ctx context.Context) ([]value.Datum, error) {
 	for len(r.rows) == 0 && !r.end {
 		if err := r.read(ctx); err != nil {
 			return nil, err
@@ -34,37 +34,38 @@ func (r *stored) peek(ctx context.Context) ([]value.Datum, error) {
 	return r.rows[0], nil
 }
 
-func (r *stored) next() { r.rows = r.rows[1:] }
+func (r *tableCursor) next() { r.rows = r.rows[1:] }
 
-func (r *stored) read(ctx context.Context) error {
+func (r *tableCursor) read(ctx context.Context) error {
 	by := make([]string, len(r.t.schema.Relation.Key))
 	for i, k := range r.t.schema.Relation.Key {
 		by[i] = ident(r.t.schema.Relation.Columns[k].Name)
 	}
 	where := ""
 	if r.last != nil {
-		where = " WHERE " + r.t.behind(r.last)
+		where = " WHERE " + r.t.keyAfter(r.last)
 	}
 	rows, err := r.t.read(ctx, r.s, fmt.Sprintf("%s ORDER BY %s LIMIT %d", where,
-		strings.Join(by, ", "), page))
+		strings.Join(by, ", "), pageSize))
 	if err != nil {
 		return fmt.Errorf("read the network's table: %w", err)
 	}
-	r.rows, r.end = rows, len(rows) < page
+	r.rows, r.end = rows, len(rows) < pageSize
 	if len(rows) > 0 {
 		r.last = rows[len(rows)-1]
 	}
 	return nil
 }
 
-// read reads whole rows of the network's table.
+// read selects all columns from the network's table. rest holds the clauses after FROM.
 func (t *table) read(ctx context.Context, s *session, rest string) ([][]value.Datum, error) {
 	names := make([]string, len(t.schema.Types))
 	for i, c := range t.schema.Relation.Columns {
 		names[i] = ident(c.Name)
 	}
-	res, err := s.newer(ctx, max(s.height, t.w.Height()), "SELECT "+strings.Join(names, ", ")+" FROM "+
-		relationSQL(t.name)+rest)
+	res, err := s.queryAtLeast(ctx, max(s.height, t.w.Height()),
+		"SELECT "+strings.Join(names, ", ")+" FROM "+
+			relationSQL(t.name)+rest)
 	if err != nil {
 		return nil, err
 	}
@@ -83,8 +84,8 @@ func (t *table) read(ctx context.Context, s *session, rest string) ([][]value.Da
 	return out, nil
 }
 
-// behind is the condition for rows whose key is greater than that of a row.
-func (t *table) behind(vals []value.Datum) string {
+// keyAfter returns an SQL condition for the rows whose key is greater than that of vals.
+func (t *table) keyAfter(vals []value.Datum) string {
 	key := t.schema.Relation.Key
 	name := func(i int) string { return ident(t.schema.Relation.Columns[key[i]].Name) }
 	var any []string
@@ -98,12 +99,12 @@ func (t *table) behind(vals []value.Datum) string {
 	if len(any) == 1 {
 		return any[0]
 	}
-	// The first condition alone says where reading begins.
+	// The redundant first condition lets the scan start at the right key.
 	return name(0) + " >= " + t.constant(key[0], vals) + " AND (" + strings.Join(any, " OR ") + ")"
 }
 
-// at is the condition for the row with the key of a row.
-func (t *table) at(vals []value.Datum) string {
+// keyEquals returns an SQL condition for the row with the same key as vals.
+func (t *table) keyEquals(vals []value.Datum) string {
 	var all []string
 	for _, k := range t.schema.Relation.Key {
 		all = append(all, ident(t.schema.Relation.Columns[k].Name)+" = "+t.constant(k, vals))

@@ -11,13 +11,13 @@ import (
 	"weir/edge/source"
 )
 
-// ask reads the registers of each unit.
-func (d *device) ask(ctx context.Context) (answers [][]byte, err error) {
+// poll reads the registers of every unit, and returns one JSON record per unit that responded.
+func (d *device) poll(ctx context.Context) (answers [][]byte, err error) {
 	for _, unit := range d.units {
 		if ctx.Err() != nil {
 			return answers, ctx.Err()
 		}
-		values, failed := d.unit(ctx, unit)
+		values, failed := d.pollUnit(ctx, unit)
 		if failed != nil {
 			if len(d.units) > 1 {
 				failed = fmt.Errorf("unit %d: %w", unit, failed)
@@ -37,18 +37,18 @@ func (d *device) ask(ctx context.Context) (answers [][]byte, err error) {
 	return answers, err
 }
 
-// unit reads those of one. One that has answered before is asked twice: lines are disturbed, and
-// many devices end a connection that was idle.
-func (d *device) unit(ctx context.Context, unit uint8) ([]string, error) {
-	values, err := d.once(unit)
-	if silent(err) && !d.silent[unit] && ctx.Err() == nil {
-		values, err = d.once(unit)
+// pollUnit reads the registers of one unit. It retries once if the unit responded to the previous
+// poll, because lines are noisy and many devices close idle connections.
+func (d *device) pollUnit(ctx context.Context, unit uint8) ([]string, error) {
+	values, err := d.tryUnit(unit)
+	if noResponse(err) && !d.silent[unit] && ctx.Err() == nil {
+		values, err = d.tryUnit(unit)
 	}
-	d.silent[unit] = silent(err)
+	d.silent[unit] = noResponse(err)
 	return values, err
 }
 
-func (d *device) once(unit uint8) ([]string, error) {
+func (d *device) tryUnit(unit uint8) ([]string, error) {
 	if !d.open {
 		if err := d.client.Open(); err != nil {
 			return nil, fmt.Errorf("open the line: %w", err)
@@ -58,38 +58,39 @@ func (d *device) once(unit uint8) ([]string, error) {
 	if err := d.client.SetUnitId(unit); err != nil {
 		return nil, err
 	}
-	values, err := d.registersOf()
+	values, err := d.readRegisters()
 	if errors.Is(err, modbus.ErrIllegalDataAddress) && !d.split {
-		// There may be registers between ours that the device does not have.
+		// The device may lack the registers in the holes, so stop reading across them.
 		d.split, d.plan = true, plan(d.registers, 0)
-		values, err = d.registersOf()
+		values, err = d.readRegisters()
 	}
-	if err != nil && !answered(err) {
-		_ = d.close() // what the line still has is no answer to the next request
+	if err != nil && !isException(err) {
+		_ = d.close() // a late response must not be taken for the next one
 	}
 	return values, err
 }
 
-// silent reports whether an error is that the device has said nothing, or nothing whole.
-func silent(err error) bool {
-	return err != nil && (!answered(err) || errors.Is(err, modbus.ErrGWTargetFailedToRespond))
+// noResponse reports whether err means that the device sent no complete response.
+func noResponse(err error) bool {
+	return err != nil && (!isException(err) || errors.Is(err, modbus.ErrGWTargetFailedToRespond))
 }
 
-// answered reports whether an error is what a device has said, or a gateway before it.
-func answered(err error) bool {
-	for _, said := range []error{
+// isException reports whether err is an exception response from the device or from a Modbus
+// gateway.
+func isException(err error) bool {
+	for _, exception := range []error{
 		modbus.ErrIllegalFunction, modbus.ErrIllegalDataAddress, modbus.ErrIllegalDataValue,
 		modbus.ErrServerDeviceFailure, modbus.ErrAcknowledge, modbus.ErrServerDeviceBusy,
 		modbus.ErrMemoryParityError, modbus.ErrGWPathUnavailable, modbus.ErrGWTargetFailedToRespond,
 	} {
-		if errors.Is(err, said) {
+		if errors.Is(err, exception) {
 			return true
 		}
 	}
 	return false
 }
 
-func (d *device) registersOf() ([]string, error) {
+func (d *device) readRegisters() ([]string, error) {
 	values := make([]string, len(d.registers))
 	for _, q := range d.plan {
 		kind, name := modbus.HOLDING_REGISTER, "holding"
@@ -100,7 +101,7 @@ func (d *device) registersOf() ([]string, error) {
 		if err != nil {
 			return nil, fmt.Errorf("read %d %s registers from %d: %w", q.words, name, q.from, err)
 		}
-		for _, i := range q.has {
+		for _, i := range q.registers {
 			r := &d.registers[i]
 			values[i] = r.value(words[r.from-q.from:])
 		}

@@ -11,25 +11,26 @@ import (
 	"weir/stream/value"
 )
 
-// asked is how many rows the network is asked for at once.
-const asked = 8
+// fetchConcurrency is the number of rows that are fetched from the network concurrently.
+const fetchConcurrency = 8
 
-// complete fills in the values that the database has not sent, because an update left them as they
-// were. They are in the row before, which stands among the changes or in the network.
-func (s *session) complete(ctx context.Context, changes []change) error {
+// fillUnchanged fills in the TOAST values that the database omitted because an update did not
+// change them. It takes them from the previous version of the row, which is either an earlier
+// change or in the network.
+func (s *session) fillUnchanged(ctx context.Context, changes []change) error {
 	if !slices.ContainsFunc(changes, func(c change) bool { return c.missing != nil }) {
 		return nil
 	}
 	seen := map[string]bool{}
-	var open []*change
+	var toFetch []*change
 	for i := range changes {
 		c := &changes[i]
 		if c.missing != nil && !seen[c.t.id(c.base)] {
-			open = append(open, c)
+			toFetch = append(toFetch, c)
 		}
 		seen[c.t.id(c.vals)] = true
 	}
-	if err := s.fetch(ctx, open); err != nil {
+	if err := s.fetch(ctx, toFetch); err != nil {
 		return err
 	}
 	latest := map[string][]value.Datum{}
@@ -37,7 +38,7 @@ func (s *session) complete(ctx context.Context, changes []change) error {
 		c := &changes[i]
 		if c.missing != nil {
 			base := c.base
-			if !c.whole {
+			if !c.baseComplete {
 				base = latest[c.t.id(c.base)]
 			}
 			for _, column := range c.missing {
@@ -54,17 +55,17 @@ func (s *session) complete(ctx context.Context, changes []change) error {
 	return nil
 }
 
-// id tells rows of all tables apart.
+// id returns a string that identifies a row across all tables.
 func (t *table) id(vals []value.Datum) string { return t.name + "\x00" + string(t.key(vals)) }
 
-// fetch reads the rows before some changes from the network.
+// fetch reads the previous row of each change from the network.
 func (s *session) fetch(ctx context.Context, changes []*change) error {
 	var running sync.WaitGroup
-	errs := make([]error, asked)
-	for worker := range asked {
+	errs := make([]error, fetchConcurrency)
+	for worker := range fetchConcurrency {
 		running.Go(func() {
-			for i := worker; i < len(changes) && errs[worker] == nil; i += asked {
-				errs[worker] = s.before(ctx, changes[i])
+			for i := worker; i < len(changes) && errs[worker] == nil; i += fetchConcurrency {
+				errs[worker] = s.fetchBase(ctx, changes[i])
 			}
 		})
 	}
@@ -72,17 +73,18 @@ func (s *session) fetch(ctx context.Context, changes []*change) error {
 	return errors.Join(errs...)
 }
 
-// before reads the row that a change has found.
-func (s *session) before(ctx context.Context, c *change) error {
-	rows, err := c.t.read(ctx, s, " WHERE "+c.t.at(c.base))
+// fetchBase reads the row that a change modifies, and stores it in c.base.
+func (s *session) fetchBase(ctx context.Context, c *change) error {
+	rows, err := c.t.read(ctx, s, " WHERE "+c.t.keyEquals(c.base))
 	if err != nil {
 		return fmt.Errorf("read the network's table %s: %w", c.t.name, err)
 	}
 	if len(rows) == 0 {
 		return fmt.Errorf("the database has changed the row of table %s with key %s, which the network "+
-			"lacks: somebody else has deleted it there. Run TRUNCATE %s there, and the table is copied anew",
+			"lacks: somebody else has deleted it there. Run TRUNCATE %s there, and the table will be "+
+			"copied again",
 			c.t.name, c.t.keyText(c.base), relationSQL(c.t.name))
 	}
-	c.base, c.whole = rows[0], true
+	c.base, c.baseComplete = rows[0], true
 	return nil
 }

@@ -18,11 +18,11 @@ import (
 	"weir/edge/source"
 )
 
-// session follows the database until something fails.
+// session is the state of one replication run, which lasts until an error occurs.
 type session struct {
-	*follower
-	into        source.Into
-	system      string // of the database
+	*replicator
+	dest        source.Destination
+	system      string // system identifier of the database cluster
 	database    string
 	slot        string
 	publication string
@@ -30,15 +30,15 @@ type session struct {
 	batch
 }
 
-// run copies what is not in, and follows the rest.
-func (f *follower) run(ctx context.Context, into source.Into) error {
-	s := &session{follower: f, into: into}
-	ask, err := f.connect(ctx, false)
+// run copies the tables that are not copied yet, and then streams changes.
+func (f *replicator) run(ctx context.Context, dest source.Destination) error {
+	s := &session{replicator: f, dest: dest}
+	conn, err := f.connect(ctx, false)
 	if err != nil {
 		return err
 	}
-	defer ask.Close(context.WithoutCancel(ctx))
-	if _, err := f.withdraw(ctx, ask); err != nil { // first: it must not wait for the network
+	defer conn.Close(context.WithoutCancel(ctx))
+	if _, err := f.withdraw(ctx, conn); err != nil { // first, because it must not wait for the network
 		return err
 	}
 	changes, err := f.connect(ctx, true)
@@ -46,10 +46,10 @@ func (f *follower) run(ctx context.Context, into source.Into) error {
 		return explain(err)
 	}
 	defer changes.Close(context.WithoutCancel(ctx))
-	if err := s.identify(ctx, ask, changes); err != nil {
+	if err := s.identify(ctx, conn, changes); err != nil {
 		return err
 	}
-	if s.tables, err = f.find(ctx, ask, into.Relations); err != nil {
+	if s.tables, err = f.find(ctx, conn, dest.Relations); err != nil {
 		return err
 	}
 	switch n := len(s.tables); {
@@ -62,35 +62,36 @@ func (f *follower) run(ctx context.Context, into source.Into) error {
 	defer func() {
 		for _, t := range s.tables {
 			if t.w != nil {
-				_ = t.w.Close() // what it has not written is read again
+				_ = t.w.Close() // unwritten changes will be read again
 			}
 		}
 	}()
 	for _, t := range s.tables {
-		if err := s.enter(ctx, t); err != nil {
+		if err := s.openTable(ctx, t); err != nil {
 			return err
 		}
 	}
-	if s.publication, err = s.publish(ctx, ask); err != nil {
+	if s.publication, err = s.publish(ctx, conn); err != nil {
 		return err
 	}
-	if err := s.openSlot(ctx, ask, changes); err != nil {
+	if err := s.openSlot(ctx, conn, changes); err != nil {
 		return err
 	}
 	watched, stop := context.WithCancelCause(ctx)
 	var watching sync.WaitGroup
-	watching.Go(func() { stop(f.watch(watched, ask)) })
+	watching.Go(func() { stop(f.watch(watched, conn)) })
 	defer watching.Wait()
 	defer stop(nil)
 	if err = s.copy(watched); err == nil {
-		err = s.follow(watched, changes)
+		err = s.stream(watched, changes)
 	}
 	return cmp.Or(context.Cause(watched), err)
 }
 
-// identify names the database and the slot. Another network has a slot of its own.
-func (s *session) identify(ctx context.Context, ask, changes *pgconn.PgConn) error {
-	rows, err := query(ctx, ask, "SHOW wal_level")
+// identify determines the identity of the database and the name of the slot. The name includes the
+// genesis hash, so that each network has its own slot.
+func (s *session) identify(ctx context.Context, conn, changes *pgconn.PgConn) error {
+	rows, err := query(ctx, conn, "SHOW wal_level")
 	if err != nil {
 		return err
 	}
@@ -102,20 +103,21 @@ func (s *session) identify(ctx context.Context, ask, changes *pgconn.PgConn) err
 	if err != nil {
 		return explain(err)
 	}
-	status, err := s.into.Client.Status(ctx)
+	status, err := s.dest.Client.Status(ctx)
 	if err != nil {
 		return err
 	}
 	s.system, s.database = id.SystemID, id.DBName
-	s.slot = fmt.Sprintf("weir_%s_%.8s", plain(s.name), status.GenesisHash)
+	s.slot = fmt.Sprintf("weir_%s_%.8s", slotSafe(s.name), status.GenesisHash)
 	return nil
 }
 
-// enter finds the table of the network, and how far it is.
-func (s *session) enter(ctx context.Context, t *table) error {
-	_, err := s.into.Client.Relation(ctx, t.name)
-	if no := (*api.Error)(nil); errors.As(err, &no) && no.Status == http.StatusNotFound {
-		if !s.into.Create {
+// openTable finds or creates the table in the network, opens a writer for it, and loads its
+// position.
+func (s *session) openTable(ctx context.Context, t *table) error {
+	_, err := s.dest.Client.Relation(ctx, t.name)
+	if apiErr := (*api.Error)(nil); errors.As(err, &apiErr) && apiErr.Status == http.StatusNotFound {
+		if !s.dest.Create {
 			return fmt.Errorf("the network has no table %s: use --create, or create = true in the file, or "+
 				"run %s", t.name, t.createTable())
 		}
@@ -124,30 +126,30 @@ func (s *session) enter(ctx context.Context, t *table) error {
 	if err != nil {
 		return err
 	}
-	cfg := s.into.Writer
+	cfg := s.dest.Writer
 	cfg.Relation, cfg.Replace = t.name, true
-	if t.w, err = s.into.Client.NewWriter(ctx, cfg); err != nil {
+	if t.w, err = s.dest.Client.NewWriter(ctx, cfg); err != nil {
 		return err
 	}
 	t.schema = t.w.Schema()
 	if err := t.checkKey(); err != nil {
 		return err
 	}
-	places, unplaced, err := t.w.Positions()
+	positions, untracked, err := t.w.Positions()
 	switch {
 	case errors.Is(err, client.ErrNoPositions):
 		return errors.New("the network runs protocol version 1, which does not track positions: " +
 			"sources require version 2")
 	case err != nil:
 		return err
-	case unplaced != nil:
-		return fmt.Errorf("producer %s of role %s has written rows to %s without saying where they come "+
-			"from: give this source a producer of its own", cfg.Writer, cfg.Role, t.name)
+	case untracked != nil:
+		return fmt.Errorf("producer %s of role %s has written rows to %s without a source position: "+
+			"give this source a producer of its own", cfg.Writer, cfg.Role, t.name)
 	}
 	t.place = client.Position{
 		Source: fmt.Sprintf("postgres:%s/%s/%s", s.system, s.database, t.name), Mark: t.mark(),
 	}
-	for _, p := range places {
+	for _, p := range positions {
 		if p.Source == t.place.Source {
 			t.place, t.known = p, true
 		}
@@ -156,7 +158,7 @@ func (s *session) enter(ctx context.Context, t *table) error {
 }
 
 func (s *session) create(ctx context.Context, t *table) error {
-	signer, err := s.into.Client.NewSigner(ctx, s.into.Writer.Key, s.into.Writer.Role)
+	signer, err := s.dest.Client.NewSigner(ctx, s.dest.Writer.Key, s.dest.Writer.Role)
 	if err != nil {
 		return err
 	}
@@ -166,17 +168,18 @@ func (s *session) create(ctx context.Context, t *table) error {
 	}
 	for _, sql := range run {
 		if _, err := signer.Exec(ctx, sql); err != nil {
-			return fmt.Errorf("%w. This was to be run: %s", err, sql)
+			return fmt.Errorf("%w. The statement was: %s", err, sql)
 		}
 	}
 	s.log("created table %s", t.name)
 	return nil
 }
 
-// openSlot finds the slot by which the server keeps what is to be read, or makes it. Without it
-// changes are lost that no table has.
-func (s *session) openSlot(ctx context.Context, ask, changes *pgconn.PgConn) error {
-	rows, err := query(ctx, ask, "SELECT wal_status = 'lost' FROM pg_replication_slots "+
+// openSlot ensures that the replication slot exists, which makes the server retain the WAL that is
+// still to be read. If the slot is gone, tables that were already copied have missed changes, which
+// is an error unless recopy is set.
+func (s *session) openSlot(ctx context.Context, conn, changes *pgconn.PgConn) error {
+	rows, err := query(ctx, conn, "SELECT wal_status = 'lost' FROM pg_replication_slots "+
 		"WHERE slot_name = "+literal(s.slot))
 	if err != nil {
 		return fmt.Errorf("read the slots: %w", err)
@@ -190,8 +193,8 @@ func (s *session) openSlot(ctx context.Context, ask, changes *pgconn.PgConn) err
 		}
 		if !s.recopy {
 			return fmt.Errorf("the server no longer has the changes since %s: its replication slot %s is "+
-				"gone. Add the option recopy to the address: the tables are compared then, and what differs "+
-				"is brought in", pglogrepl.LSN(t.place.Next), s.slot)
+				"gone. Add the option recopy to the address: it compares the tables and applies the "+
+				"differences", pglogrepl.LSN(t.place.Next), s.slot)
 		}
 		t.place.Next = 0
 	}
@@ -201,13 +204,13 @@ func (s *session) openSlot(ctx context.Context, ask, changes *pgconn.PgConn) err
 			return fmt.Errorf("drop the slot that has lost its changes: %w", err)
 		}
 	}
-	s.log("making replication slot %s, which waits for transactions that are open", s.slot)
+	s.log("creating replication slot %s, which waits for open transactions to end", s.slot)
 	_, err = pglogrepl.CreateReplicationSlot(ctx, changes, s.slot, "pgoutput",
 		pglogrepl.CreateReplicationSlotOptions{SnapshotAction: "NOEXPORT_SNAPSHOT"})
 	return explain(err)
 }
 
-// explain adds to an error of the server what its administrator can do.
+// explain adds advice for the administrator to an error from the server.
 func explain(err error) error {
 	var e *pgconn.PgError
 	if !errors.As(err, &e) {
@@ -215,19 +218,19 @@ func explain(err error) error {
 	}
 	switch {
 	case e.Code == "42501" || e.Code == "28000":
-		return fmt.Errorf("%w. Replication takes a role with the right to it: ALTER ROLE ... REPLICATION",
+		return fmt.Errorf("%w. The role needs the REPLICATION attribute: ALTER ROLE ... REPLICATION",
 			err)
 	case e.Code == "53400" || e.Code == "53300":
-		return fmt.Errorf("%w. A source takes one replication slot, and another one while it copies: "+
+		return fmt.Errorf("%w. A source uses one replication slot, and another one while it copies: "+
 			"see max_replication_slots and max_wal_senders", err)
 	}
 	return err
 }
 
-// newer waits for a node that has what was written.
-func (s *session) newer(ctx context.Context, height int64, sql string) (*api.Result, error) {
-	for end := time.Now().Add(behind); ; {
-		res, err := s.into.Client.Query(ctx, sql)
+// queryAtLeast runs a query, and retries until the result reflects at least the given height.
+func (s *session) queryAtLeast(ctx context.Context, height int64, sql string) (*api.Result, error) {
+	for end := time.Now().Add(catchUpTimeout); ; {
+		res, err := s.dest.Client.Query(ctx, sql)
 		if err != nil || res.Height >= height {
 			return res, err
 		}
@@ -242,5 +245,5 @@ func (s *session) newer(ctx context.Context, height int64, sql string) (*api.Res
 	}
 }
 
-// behind is how long nodes may take to get to a block that another one has.
-const behind = 30 * time.Second
+// catchUpTimeout is how long a node may take to reach a block that another node has committed.
+const catchUpTimeout = 30 * time.Second

@@ -6,9 +6,9 @@ import (
 	"weir/edge/frame"
 )
 
-// TestLongMessage: a message that is too long is a gap, and stops no source.
+// TestLongMessage checks that an oversized message becomes a gap and does not stop the source.
 func TestLongMessage(t *testing.T) {
-	m, err := NewMessages("json")
+	m, err := NewMessageSplitter("json")
 	if err != nil {
 		t.Fatal(err)
 	}
