@@ -34,7 +34,7 @@ func (g *Gateway) watchClock(ctx context.Context) {
 		}
 		if err == nil {
 			wait = clockCheckInterval
-			if err := g.clock.Right(); err != nil {
+			if err := g.clock.Confirm(); err != nil {
 				g.Log("%v", err)
 			}
 			if holding {

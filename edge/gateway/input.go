@@ -102,9 +102,9 @@ func (in *input) wait() time.Duration { return max(1, time.Duration(*in.settings
 // records a gap for the time during which the gateway was not running.
 func (in *input) newSpool(name string, redelivers, recordDowntime bool) (*spool.Spool, error) {
 	return spool.Open(spool.Options{
-		Dir: in.spoolDir(name), Clock: in.g.clock, Room: in.g.capacity, Repeats: redelivers,
-		Off:      recordDowntime,
-		Remember: in.settings.ID != "", Log: in.log, Wait: in.wait(),
+		Dir: in.spoolDir(name), Clock: in.g.clock, Room: in.g.capacity, Redelivers: redelivers,
+		RecordDowntime: recordDowntime,
+		Deduplicate:    in.settings.ID != "", Log: in.log, Wait: in.wait(),
 	})
 }
 

@@ -13,54 +13,50 @@ import (
 	"weir/internal/atomicfile"
 )
 
-// FORMER PACKAGE clock says when something was received, also on a machine whose clock was wrong
-// then.
-//
-//	received --> Now --> Stamp: boot, time since the boot, wall clock --> spool
-//	                                                                       |
-//	row <-- time and whether it is sure <-- At <---------------------------'
-//
-// A board without a battery begins in 1970 and learns the time minutes later. The time since its
-// boot is right all along. So both are kept, and the time of a row is worked out when it is sent:
-// by then the wall clock has been set. What is known of each boot stands in a file, since rows may
-// leave many boots later.
-
-// maxBoots is how many boots are remembered. Rows of older ones have the wall clock of their time.
+// maxBoots is the number of boots that are remembered. Records from older boots keep their original
+// wall-clock time.
 const maxBoots = 256
 
-// moved is by how much a boot's start has to move before the file is written again.
-const moved = 10 * time.Millisecond
+// bootTimeTolerance is how much the computed start of a boot must change before the file is
+// rewritten.
+const bootTimeTolerance = 10 * time.Millisecond
 
-// Stamp is a moment as a machine sees it that may not know the time.
+// Stamp is a point in time on a machine whose wall clock may be wrong.
 type Stamp struct {
-	Boot uint64 // names the boot
-	Mono int64  // nanoseconds since then, those asleep too
-	Wall int64  // what the wall clock says, in nanoseconds since 1970
+	Boot uint64 // boot ID
+	Mono int64  // nanoseconds since boot, including time suspended
+	Wall int64  // wall-clock time in Unix nanoseconds
 }
 
-// Earlier is the stamp of a moment before s.
+// Earlier returns the stamp d before s.
 func (s Stamp) Earlier(d time.Duration) Stamp {
 	s.Mono, s.Wall = s.Mono-int64(d), s.Wall-int64(d)
 	return s
 }
 
-// boot is when a boot began by a wall clock that was right.
+// boot records when a boot started, according to a correct wall clock.
 type boot struct {
 	Boot  uint64 `json:"boot"`
-	Began int64  `json:"began"` // nanoseconds since 1970
+	Began int64  `json:"began"` // Unix nanoseconds
 }
 
-// Clock is that of this machine, with what is known of its earlier boots.
+// Clock determines when records were received, even if the wall clock was wrong at the time.
+//
+// A board without a battery-backed clock boots in 1970 and learns the time minutes later, but its
+// time since boot is always correct. Each record therefore stores both in a Stamp, and its
+// timestamp is computed when it is submitted, by which time the wall clock has been set. The start
+// time of each boot is saved in a file, because records may be submitted many boots later.
 type Clock struct {
-	// Now returns the present moment. Tests set it.
+	// Now returns the current stamp. Tests replace it.
 	Now func() Stamp
 
 	path  string
 	mu    sync.Mutex
-	boots []boot // the oldest first
+	boots []boot // oldest first
 }
 
-// OpenClock returns a clock that keeps what it knows in a file, in memory alone if path is empty.
+// OpenClock returns a clock that saves its boot times in the file at path, or only in memory if
+// path is empty.
 func OpenClock(path string) (*Clock, error) {
 	c := &Clock{Now: now, path: path}
 	if path == "" {
@@ -71,23 +67,23 @@ func OpenClock(path string) (*Clock, error) {
 		return c, nil
 	}
 	if err != nil {
-		return nil, fmt.Errorf("read what is known of the clock: %w", err)
+		return nil, fmt.Errorf("read the clock file: %w", err)
 	}
 	if json.Unmarshal(text, &c.boots) != nil {
-		c.boots = nil // rows then say that their time is not sure
+		c.boots = nil // the times of earlier boots are then unverified
 	}
 	return c, nil
 }
 
-// Right says that the wall clock is right at present.
-func (c *Clock) Right() error {
+// Confirm records that the wall clock is currently correct.
+func (c *Clock) Confirm() error {
 	s := c.Now()
 	began := s.Wall - s.Mono
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	n := len(c.boots)
 	known := n > 0 && c.boots[n-1].Boot == s.Boot
-	if known && time.Duration(began-c.boots[n-1].Began).Abs() < moved {
+	if known && time.Duration(began-c.boots[n-1].Began).Abs() < bootTimeTolerance {
 		return nil
 	}
 	if !known {
@@ -106,14 +102,14 @@ func (c *Clock) Right() error {
 		err = atomicfile.File(c.path, text)
 	}
 	if err != nil {
-		return fmt.Errorf("keep what is known of the clock: %w", err)
+		return fmt.Errorf("write the clock file: %w", err)
 	}
 	return nil
 }
 
-// At returns the time of a stamp. Unless it is sure, the wall clock was never known to be right in
+// At returns the time of a stamp. verified is false if the wall clock was never confirmed during
 // that boot.
-func (c *Clock) At(s Stamp) (at time.Time, sure bool) {
+func (c *Clock) At(s Stamp) (at time.Time, verified bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for i := len(c.boots) - 1; i >= 0; i-- {

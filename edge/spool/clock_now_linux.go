@@ -11,7 +11,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// thisBoot names the boot, or this process where the system does not.
+// thisBoot returns a hash of the kernel's boot ID, or a random ID for this process if that is
+// unavailable.
 var thisBoot = sync.OnceValue(func() uint64 {
 	id, err := os.ReadFile("/proc/sys/kernel/random/boot_id")
 	if err != nil {
@@ -22,31 +23,31 @@ var thisBoot = sync.OnceValue(func() uint64 {
 	return h.Sum64()
 })
 
-// asked is a moment at which the system said how long ago the boot was.
-type asked struct {
+// bootSample is a reading of CLOCK_BOOTTIME and the time at which it was taken.
+type bootSample struct {
 	at   time.Time
 	mono int64
 }
 
-// last saves the question, which takes longer than all else that a record needs.
-var last atomic.Pointer[asked]
+// lastSample caches the system call, which costs more than everything else that a record needs.
+var lastSample atomic.Pointer[bootSample]
 
 func now() Stamp {
-	t, a := time.Now(), last.Load()
-	if a == nil || !a.counts(t) {
+	t, a := time.Now(), lastSample.Load()
+	if a == nil || !a.validAt(t) {
 		var boot unix.Timespec
 		if unix.ClockGettime(unix.CLOCK_BOOTTIME, &boot) != nil {
 			boot = unix.Timespec{}
 		}
-		a = &asked{t, boot.Nano()}
-		last.Store(a)
+		a = &bootSample{t, boot.Nano()}
+		lastSample.Store(a)
 	}
 	return Stamp{Boot: thisBoot(), Mono: a.mono + int64(t.Sub(a.at)), Wall: t.UnixNano()}
 }
 
-// counts reports whether the time since then is known. Go's does not go on while the machine
-// sleeps, but the wall clock does.
-func (a *asked) counts(t time.Time) bool {
+// validAt reports whether the sample can be extrapolated to t. It cannot after a suspend, during
+// which Go's monotonic clock stops while the wall clock continues.
+func (a *bootSample) validAt(t time.Time) bool {
 	since := t.Sub(a.at)
 	slept := time.Duration(t.UnixNano()-a.at.UnixNano()) - since
 	return since >= 0 && since < time.Second && slept.Abs() < time.Millisecond
@@ -55,7 +56,7 @@ func (a *asked) counts(t time.Time) bool {
 // staUnsync is the bit STA_UNSYNC of adjtimex.
 const staUnsync = 0x40
 
-// Synchronised reports whether the system says that its clock follows a time server.
+// Synchronised reports whether the kernel considers its clock synchronised with a time server.
 func Synchronised() bool {
 	var t unix.Timex
 	_, err := unix.Adjtimex(&t)

@@ -5,10 +5,12 @@ import (
 	"time"
 )
 
-// TestAsleep: while the machine sleeps Go's clock stands still, and records are not dated by it.
+// TestAsleep checks that records are not dated by Go's monotonic clock after a suspend, during
+// which it stops.
 func TestAsleep(t *testing.T) {
 	began := time.Now()
-	woken := time.Unix(0, began.UnixNano()) // has no monotonic reading: only the wall clock goes on
+	// no monotonic reading, as if only the wall clock had advanced
+	woken := time.Unix(0, began.UnixNano())
 	for _, c := range []struct {
 		name      string
 		asked, at time.Time
@@ -19,7 +21,7 @@ func TestAsleep(t *testing.T) {
 		{"before that", began, began.Add(-1), false},
 		{"woken", began, woken.Add(time.Hour), false},
 	} {
-		if got := (&asked{at: c.asked}).counts(c.at); got != c.want {
+		if got := (&bootSample{at: c.asked}).validAt(c.at); got != c.want {
 			t.Errorf("%s: %v", c.name, got)
 		}
 	}

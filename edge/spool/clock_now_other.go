@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// The boot cannot be named here, so each process counts as one.
+// No boot ID is available on these systems, so each process counts as a boot.
 var thisBoot, began = rand.Uint64(), time.Now()
 
 func now() Stamp {
@@ -15,5 +15,6 @@ func now() Stamp {
 	return Stamp{Boot: thisBoot, Mono: int64(t.Sub(began)), Wall: t.UnixNano()}
 }
 
-// Synchronised reports that the clock is right: these are no boards without a battery.
+// Synchronised always returns true, because these systems are assumed to have a battery-backed
+// clock.
 func Synchronised() bool { return true }

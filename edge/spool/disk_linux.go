@@ -7,10 +7,10 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// datasync brings a file's bytes to the disk.
+// datasync makes a file's data durable.
 func datasync(f *os.File) error { return unix.Fdatasync(int(f.Fd())) }
 
-// allocate gives a file its size and the room for it.
+// allocate preallocates a file to the given size.
 func allocate(f *os.File, size int64) error {
 	err := unix.Fallocate(int(f.Fd()), 0, 0, size)
 	if errors.Is(err, unix.EOPNOTSUPP) || errors.Is(err, unix.ENOSYS) {
@@ -19,7 +19,7 @@ func allocate(f *os.File, size int64) error {
 	return err
 }
 
-// space is how many bytes a disk has left, and how many it has.
+// space returns the free and total bytes of the file system that contains dir.
 func space(dir string) (free, total int64) {
 	var st unix.Statfs_t
 	if unix.Statfs(dir, &st) != nil {
@@ -28,7 +28,7 @@ func space(dir string) (free, total int64) {
 	return int64(st.Bavail) * int64(st.Bsize), int64(st.Blocks) * int64(st.Bsize)
 }
 
-// syncDir brings the names in a folder to the disk.
+// syncDir makes the entries of a directory durable.
 func syncDir(dir string) error {
 	d, err := os.Open(dir)
 	if err != nil {

@@ -1,19 +1,26 @@
-// Package spool keeps on disk what a source gives once, until the networks have it.
+// Package spool implements a durable queue for input that cannot be replayed. It retains each
+// record until the networks have committed it.
 //
-//	source --> Add --> segments on disk --> Reader --> pump --> network
-//	            |                             one for each relation
-//	            '--> Sync: then a sender may be told that it is kept
+// A source appends records with Add, and calls Sync before it acknowledges them. They are stored in
+// a write-ahead log of segment files, which one Reader per target relation passes to package
+// ingest.
 //
-// It keeps frames, not rows: a wrong mapping can be put right before anything is signed. How far a
-// reader is stands in the network alone. A segment is deleted when all readers have passed it;
-// those of networks that are not required hold it only while there is room.
+// The spool stores raw records rather than rows, so wrong decoder settings can be corrected before
+// anything is signed. A reader's position is stored only in the network. A segment is deleted once
+// all readers have passed it. Readers for networks that are not required retain it only while there
+// is space.
 //
-// What was added is written and synced together, each 100 ms or when somebody waits for it. The
-// power may go at any moment: what Sync has answered for is there afterwards, and a record that was
-// being written is cut off. Each record says how many before it were not yet on disk. So a record
-// that is broken although a later one knew it to be on disk was damaged since, and nothing is cut
-// off then.
+// # Durability
 //
-// A file that could not be synced is not synced again: the system may have forgotten what it could
-// not write, and would say that all is well. What it lacks is written from memory into another one.
+// The spool uses group commit: it writes and syncs pending records every 100 ms, or as soon as a
+// caller of Sync is waiting. After a power failure at any moment, every record that Sync has
+// confirmed is intact, and a torn write at the end is truncated.
+//
+// Each entry stores how many of its predecessors were not yet durable when it was added. This
+// distinguishes corruption from a torn write. If an invalid entry is followed by one that knew it
+// to be durable, it was damaged afterwards, and recovery must never truncate it.
+//
+// A file whose sync has failed must never be synced again, because the kernel may have dropped the
+// dirty pages and would then report success. The unsynced records are rewritten from memory to a
+// new segment.
 package spool

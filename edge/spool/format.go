@@ -7,22 +7,27 @@ import (
 	"math"
 )
 
-// The header of an entry, little-endian:
+// headerSize is the size of an entry's header, which has these little-endian fields:
 //
-//	u32 length of the body, u32 crc32c of all that follows and of the length, u64 number,
-//	u32 entries before it that were not on disk, u64 boot, i64 ns since the boot, i64 wall clock,
-//	u8 kind
+//	u32 length of the body
+//	u32 CRC-32C of the length and of everything after this field
+//	u64 entry number
+//	u32 number of preceding entries that were not yet durable
+//	u64 boot ID
+//	i64 nanoseconds since boot
+//	i64 wall-clock time
+//	u8  kind and flags
 const headerSize = 45
 
-// MaxBody is how long a record may be, with its key and client.
+// MaxBody is the maximum size of a record in bytes, including its key and client.
 const MaxBody = 8 << 20
 
-// The kinds of entries. Records may have several of the flags.
+// The kinds of entries, and the flags that a record may combine with its kind.
 const (
 	kindRecord   = 1
 	kindGap      = 2
 	flagToDevice = 0x10
-	flagNull     = 0x20 // a null value, no empty one
+	flagNull     = 0x20 // the body is null rather than empty
 	flagClient   = 0x40
 	flagKey      = 0x80
 	flags        = flagToDevice | flagNull | flagClient | flagKey
@@ -31,21 +36,21 @@ const (
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
 var (
-	errShort  = errors.New("the bytes end within an entry")
-	errBroken = errors.New("these bytes are no entry")
+	errShort   = errors.New("truncated entry")
+	errCorrupt = errors.New("invalid entry")
 )
 
-// entry is a record as it is on disk.
+// entry is a record or gap as it is stored on disk.
 type entry struct {
 	number   int64
-	unsynced uint32 // how many entries before it were not known to be on disk
+	unsynced uint32 // number of preceding entries not known to be durable
 	at       Stamp
 	kind     byte
 	body     []byte
 	sum      uint32
 }
 
-// append adds the entry to b.
+// append appends the encoded entry to b.
 func (e *entry) append(b []byte) []byte {
 	start := len(b)
 	b = binary.LittleEndian.AppendUint32(b, uint32(len(e.body)))
@@ -61,12 +66,13 @@ func (e *entry) append(b []byte) []byte {
 	return b
 }
 
-// checksum is that of an entry's bytes.
+// checksum computes the CRC of an encoded entry, skipping the checksum field.
 func checksum(b []byte) uint32 {
 	return crc32.Update(crc32.Checksum(b[:4], castagnoli), castagnoli, b[8:])
 }
 
-// decode reads the entry at the beginning of b, whose bytes it shares, and returns its size.
+// decode decodes the entry at the start of b, and returns its encoded size. The entry's body points
+// into b.
 func decode(b []byte) (e entry, size int, err error) {
 	if len(b) < headerSize {
 		return e, 0, errShort
@@ -74,7 +80,7 @@ func decode(b []byte) (e entry, size int, err error) {
 	length := binary.LittleEndian.Uint32(b)
 	number := binary.LittleEndian.Uint64(b[8:])
 	if length > MaxBody || number > math.MaxInt64-1 {
-		return e, 0, errBroken
+		return e, 0, errCorrupt
 	}
 	size = headerSize + int(length)
 	if len(b) < size {
@@ -89,7 +95,7 @@ func decode(b []byte) (e entry, size int, err error) {
 		kind: b[44], body: b[headerSize:size], sum: binary.LittleEndian.Uint32(b[4:]),
 	}
 	if k := e.kind &^ flags; k != kindRecord && e.kind != kindGap || checksum(b[:size]) != e.sum {
-		return entry{}, 0, errBroken
+		return entry{}, 0, errCorrupt
 	}
 	return e, size, nil
 }

@@ -2,5 +2,6 @@
 
 package spool
 
-// lock does nothing here: a port or a producer that is used twice tells.
+// lock does nothing on these systems. A second gateway is detected only when it uses the same port
+// or producer.
 func lock(string) (release func(), err error) { return func() {}, nil }

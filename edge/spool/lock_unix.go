@@ -9,7 +9,8 @@ import (
 	"syscall"
 )
 
-// lock keeps other processes from a spool until it is released, or this one has ended.
+// lock takes an exclusive lock on a spool directory, which lasts until release is called or the
+// process exits.
 func lock(dir string) (release func(), err error) {
 	f, err := os.OpenFile(filepath.Join(dir, "lock"), os.O_RDWR|os.O_CREATE, 0o600)
 	if err != nil {

@@ -14,42 +14,42 @@ import (
 	"weir/edge/record"
 )
 
-// readSize is how many bytes are read at once. Longer entries take as much as they need.
+// readSize is the size of a read from a segment. The buffer grows for larger entries.
 const readSize = 256 << 10
 
-// Reader reads a spool for one relation. It implements pump.Reader.
+// Reader reads a spool for one relation. It implements ingest.Reader.
 type Reader struct {
-	s        *Spool
-	required bool
-	next     int64
-	in       int64 // first number of the segment that off is in, -1 if that has to be found
-	off      int64
-	buf      []byte
-	at       time.Time // of the last record
-	passed   int64     // of the spool: all before it are in the network
+	s            *Spool
+	required     bool
+	next         int64
+	segmentFirst int64 // first entry number of the segment that off refers to, or -1
+	off          int64
+	buf          []byte
+	at           time.Time // time of the last record read
+	committed    int64     // all earlier entries are committed; guarded by the spool's mutex
 
 	mu   sync.Mutex
-	from int64    // number of the first of sums
-	sums []uint32 // of the entries that were read and not yet passed
+	from int64    // entry number of sums[0]
+	sums []uint32 // checksums of the entries read but not yet committed
 }
 
-// NewReader returns a reader at the beginning. The spool keeps what it has not passed; if it is not
-// required, only while there is room.
+// NewReader returns a reader at the start of the spool. The spool retains entries until the reader
+// has committed them or, if it is not required, until their space is needed.
 func (s *Spool) NewReader(required bool) *Reader {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	r := &Reader{s: s, required: required, in: -1, passed: s.next}
+	r := &Reader{s: s, required: required, segmentFirst: -1, committed: s.next}
 	if len(s.segments) > 0 {
-		r.passed = s.segments[0].first // until Seek knows better
+		r.committed = s.segments[0].first // until Seek supplies the position
 	}
 	s.readers = append(s.readers, r)
 	return r
 }
 
-// Source implements pump.Reader.
+// Source implements ingest.Reader.
 func (r *Reader) Source() string { return "spool:" + r.s.id }
 
-// Seek implements pump.Reader.
+// Seek implements ingest.Reader.
 func (r *Reader) Seek(_ context.Context, next int64, mark []byte) error {
 	s := r.s
 	s.mu.Lock()
@@ -67,25 +67,27 @@ func (r *Reader) Seek(_ context.Context, next int64, mark []byte) error {
 		}
 	}
 	if next == 0 && len(s.segments) > 0 {
-		next = s.segments[0].first // what a relation was never meant to get is no gap
+		next = s.segments[0].first // records from before a relation was added are not a gap
 	}
-	r.next, r.in, r.passed, r.at = next, -1, next, time.Time{}
+	r.next, r.segmentFirst, r.committed, r.at = next, -1, next, time.Time{}
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.from, r.sums = next, nil
 	return nil
 }
 
-// ErrForeign says that the network has records of another spool with the same name.
+// ErrForeign reports that the network's position belongs to a different spool with the same ID,
+// such as a clone or the original of a backup.
 var ErrForeign = errors.New("the spool is not the one that was read")
 
 func (r *Reader) foreign(next int64) error {
-	return fmt.Errorf("%w: the network has %d records of %s, which are not those that are there. "+
+	return fmt.Errorf("%w: the network has %d records of %s, which differ from those in the spool. "+
 		"If this gateway was copied, give the copy a name and a key of its own; if it was restored "+
-		"from a backup, move the folder away to begin a new spool", ErrForeign, next, r.s.Dir)
+		"from a backup, move the directory away to start a new spool", ErrForeign, next, r.s.Dir)
 }
 
-// sumOf reads the checksum of a record. That of one whose place a gap has taken is not known.
+// sumOf reads the checksum of an entry. known is false if the entry is a gap or has been replaced
+// by one.
 func (s *Spool) sumOf(number int64) (sum uint32, known bool, err error) {
 	i := s.find(number)
 	_, err = s.scan(i, func(e *entry, _ int64) {
@@ -96,7 +98,7 @@ func (s *Spool) sumOf(number int64) (sum uint32, known bool, err error) {
 	return sum, known, err
 }
 
-// find returns the segment that has a number.
+// find returns the index of the segment that contains an entry number.
 func (s *Spool) find(number int64) int {
 	i, found := slices.BinarySearchFunc(s.segments, number, func(g *segment, n int64) int {
 		return cmp.Compare(g.first, n)
@@ -107,28 +109,29 @@ func (s *Spool) find(number int64) int {
 	return i
 }
 
-// Read implements pump.Reader.
-func (r *Reader) Read(ctx context.Context, most int) ([]record.Record, error) {
+// Read implements ingest.Reader.
+func (r *Reader) Read(ctx context.Context, limit int) ([]record.Record, error) {
 	for {
 		r.s.mu.Lock()
-		durable, ended, news := r.s.durable, r.s.ended, r.s.news
+		durable, ended, changed := r.s.durable, r.s.ended, r.s.durableChanged
 		r.s.mu.Unlock()
 		if r.next < durable {
-			return r.read(most)
+			return r.read(limit)
 		}
 		if ended {
 			return nil, io.EOF
 		}
 		select {
-		case <-news:
+		case <-changed:
 		case <-ctx.Done():
 			return nil, ctx.Err()
 		}
 	}
 }
 
-// place is the file in which reading goes on, and the number before which it ends there.
-func (r *Reader) place() (path string, first, until int64) {
+// locate returns the path and first entry number of the segment to read next, and the number at
+// which its durable entries end. The path is empty if the next entry has been deleted.
+func (r *Reader) locate() (path string, first, until int64) {
 	s := r.s
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -146,22 +149,22 @@ func (r *Reader) place() (path string, first, until int64) {
 	return s.segments[i].path, s.segments[i].first, until
 }
 
-// read reads entries that are on disk.
-func (r *Reader) read(most int) (out []record.Record, err error) {
-	path, first, until := r.place()
+// read reads durable entries.
+func (r *Reader) read(limit int) (out []record.Record, err error) {
+	path, first, until := r.locate()
 	if path == "" {
 		return []record.Record{r.dropped(until)}, nil
 	}
 	f, err := os.Open(path)
 	if errors.Is(err, os.ErrNotExist) {
-		return r.read(most) // it was deleted meanwhile
+		return r.read(limit) // the segment has just been deleted
 	}
 	if err != nil {
 		return nil, fmt.Errorf("read the spool: %w", err)
 	}
 	defer f.Close()
-	if r.in != first {
-		r.in, r.off = first, 0
+	if r.segmentFirst != first {
+		r.segmentFirst, r.off = first, 0
 	}
 	r.buf = slices.Grow(r.buf[:0], readSize)
 	for len(out) == 0 && r.next < until {
@@ -169,18 +172,19 @@ func (r *Reader) read(most int) (out []record.Record, err error) {
 		if err != nil && !errors.Is(err, io.EOF) {
 			return nil, fmt.Errorf("read the spool: %w", err)
 		}
-		if out, err = r.take(r.buf[:n], until, most); err != nil {
+		if out, err = r.decodeEntries(r.buf[:n], until, limit); err != nil {
 			return nil, err
 		}
 	}
 	return out, nil
 }
 
-// take reads the entries of b that are asked for. It passes over those before the reader's place.
-func (r *Reader) take(b []byte, until int64, most int) (out []record.Record, err error) {
+// decodeEntries decodes up to limit entries of b with numbers below until. It skips those before
+// the reader's position.
+func (r *Reader) decodeEntries(b []byte, until int64, limit int) (out []record.Record, err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	for at := 0; len(out) < most && r.next < until; {
+	for at := 0; len(out) < limit && r.next < until; {
 		e, size, err := decode(b[at:])
 		if errors.Is(err, errShort) && at > 0 {
 			return out, nil
@@ -190,10 +194,10 @@ func (r *Reader) take(b []byte, until int64, most int) (out []record.Record, err
 			return nil, nil
 		}
 		if err == nil && e.number > r.next && !follows(&e, r.next) {
-			err = errBroken
+			err = errCorrupt
 		}
 		if err != nil && len(out) > 0 {
-			return out, nil // what is before it can go
+			return out, nil // return the valid entries first
 		}
 		if err != nil {
 			return nil, fmt.Errorf("%w: record %d of %s cannot be read: see weir edge spool check",
@@ -217,14 +221,15 @@ func (r *Reader) take(b []byte, until int64, most int) (out []record.Record, err
 	return out, nil
 }
 
-// dropped is the gap before a number, for who was too slow.
+// dropped skips to entry until, and returns a gap for the entries that were deleted before this
+// reader got to them.
 func (r *Reader) dropped(until int64) record.Record {
-	now, sure := r.s.Clock.At(r.s.Clock.Now())
+	now, verified := r.s.Clock.At(r.s.Clock.Now())
 	since := r.at
 	if since.IsZero() {
 		since = now
 	}
-	gap := record.Record{Next: until, At: now, ClockUnverified: !sure, Gap: &record.Gap{
+	gap := record.Record{Next: until, At: now, ClockUnverified: !verified, Gap: &record.Gap{
 		Since: since, Until: now, Missing: until - r.next,
 		Cause: "the network did not take them before the spool needed their room",
 	}}
@@ -234,12 +239,12 @@ func (r *Reader) dropped(until int64) record.Record {
 	return gap
 }
 
-// markSize is the length of a mark: the checksum of the entry before a place.
+// markSize is the length of a mark, which is the checksum of the entry before a position.
 const markSize = 4
 
 func pack32(n uint32) []byte { return []byte{byte(n), byte(n >> 8), byte(n >> 16), byte(n >> 24)} }
 
-// Mark implements pump.Reader.
+// Mark implements ingest.Reader.
 func (r *Reader) Mark(next int64) []byte {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -250,7 +255,7 @@ func (r *Reader) Mark(next int64) []byte {
 	return pack32(r.sums[i])
 }
 
-// Committed implements pump.Reader.
+// Committed implements ingest.Reader.
 func (r *Reader) Committed(next int64) {
 	r.mu.Lock()
 	if n := min(next-r.from, int64(len(r.sums))); n > 0 {
@@ -260,16 +265,16 @@ func (r *Reader) Committed(next int64) {
 	s := r.s
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	r.passed = max(r.passed, next)
+	r.committed = max(r.committed, next)
 	s.trim(false)
 	if s.lost.missing > 0 && !s.ended {
-		s.settle()
+		s.flushGap()
 	}
 }
 
-// Backlog is how many records wait for the network.
+// Backlog returns the number of records that have not been committed yet.
 func (r *Reader) Backlog() int64 {
 	r.s.mu.Lock()
 	defer r.s.mu.Unlock()
-	return r.s.next - r.passed
+	return r.s.next - r.committed
 }

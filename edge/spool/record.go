@@ -8,17 +8,17 @@ import (
 	"weir/edge/record"
 )
 
-// gap is a stretch that is missing, by the clocks of its time.
+// gap is the stored form of a record.Gap, with its times as stamps.
 type gap struct {
 	since, until Stamp
 	missing      int64
 	cause        string
 }
 
-// maxPrefix is how many bytes say how long the client and the key are.
+// maxPrefix is the total size of the length prefixes of the client and the key.
 const maxPrefix = 3
 
-// pack makes the kind and the body of a record's entry.
+// pack encodes a record as the kind and body of an entry. ok is false if the record is too large.
 func pack(r *record.Record, to []byte) (kind byte, body []byte, ok bool) {
 	kind, body = kindRecord, to
 	if len(r.Client) > math.MaxUint8 || len(r.Key) > math.MaxUint16 {
@@ -42,7 +42,7 @@ func pack(r *record.Record, to []byte) (kind byte, body []byte, ok bool) {
 	return kind, body, len(body) <= MaxBody
 }
 
-// unpack is the record of an entry, whose bytes it shares.
+// unpack decodes the record in an entry. The record shares the entry's bytes.
 func unpack(e *entry, c *Clock) (record.Record, error) {
 	r := record.Record{Next: e.number + 1}
 	at, sure := c.At(e.at)
@@ -61,13 +61,13 @@ func unpack(e *entry, c *Clock) (record.Record, error) {
 	r.ToDevice = e.kind&flagToDevice != 0
 	if e.kind&flagClient != 0 {
 		if len(b) < 1 || len(b) < 1+int(b[0]) {
-			return r, errBroken
+			return r, errCorrupt
 		}
 		r.Client, b = string(b[1:1+int(b[0])]), b[1+int(b[0]):]
 	}
 	if e.kind&flagKey != 0 {
 		if len(b) < 2 || len(b) < 2+int(binary.LittleEndian.Uint16(b)) {
-			return r, errBroken
+			return r, errCorrupt
 		}
 		n := 2 + int(binary.LittleEndian.Uint16(b))
 		r.Key, b = b[2:n:n], b[n:]
@@ -78,7 +78,7 @@ func unpack(e *entry, c *Clock) (record.Record, error) {
 	return r, nil
 }
 
-// maxCause is how long the text of a gap may be.
+// maxCause is the maximum stored length of a gap's cause, in bytes.
 const maxCause = 1000
 
 func (g *gap) append(b []byte) []byte {
@@ -94,7 +94,7 @@ func (g *gap) append(b []byte) []byte {
 func unpackGap(b []byte) (g gap, err error) {
 	const fixed = 7 * 8
 	if len(b) < fixed {
-		return g, errBroken
+		return g, errCorrupt
 	}
 	var n [7]uint64
 	for i := range n {
@@ -106,8 +106,8 @@ func unpackGap(b []byte) (g gap, err error) {
 	return g, nil
 }
 
-// stamp is that of a record: of now, or of when its source says that it came. The wall clock may
-// have been set since, by decades.
+// stamp returns the stamp for time at, or for now if at is zero. It uses the monotonic time elapsed
+// since at, because the wall clock may have jumped by decades in between.
 func stamp(c *Clock, at time.Time) Stamp {
 	s := c.Now()
 	if at.IsZero() {

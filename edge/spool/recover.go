@@ -19,10 +19,11 @@ import (
 	"weir/internal/atomicfile"
 )
 
-// ErrDamaged says that a spool has lost what was on disk.
+// ErrDamaged reports that records that were durable can no longer be read.
 var ErrDamaged = errors.New("the spool is damaged")
 
-// recover finds out where a spool stands, and cuts off what was being written when the power went.
+// recover restores the spool's state from its files, and truncates a write that a power failure has
+// torn.
 func (s *Spool) recover() error {
 	if err := s.identify(); err != nil {
 		return err
@@ -32,7 +33,7 @@ func (s *Spool) recover() error {
 	}
 	at, err := s.lost.open(filepath.Join(s.Dir, "lost"))
 	if err != nil {
-		return fmt.Errorf("read what the spool has lost: %w", err)
+		return fmt.Errorf("read the pending gap of the spool: %w", err)
 	}
 	if len(s.segments) == 0 {
 		s.next = at
@@ -43,11 +44,11 @@ func (s *Spool) recover() error {
 		s.lost.gap = gap{}
 	}
 	s.durable = s.next
-	return s.readSeen()
+	return s.loadSeen()
 }
 
-// identify reads the name of the spool, or gives it one. A spool that was begun anew is another
-// source to the networks.
+// identify reads the spool's ID, or creates one. A new spool has a new ID, so the networks treat it
+// as a different source.
 func (s *Spool) identify() error {
 	path := filepath.Join(s.Dir, "id")
 	text, err := os.ReadFile(path)
@@ -56,13 +57,13 @@ func (s *Spool) identify() error {
 		err = atomicfile.File(path, text)
 	}
 	if err != nil {
-		return fmt.Errorf("name the spool: %w", err)
+		return fmt.Errorf("read or create the ID of the spool: %w", err)
 	}
 	s.id = strings.TrimSpace(string(text))
 	return nil
 }
 
-// list finds the segments.
+// list loads the list of segments.
 func (s *Spool) list() error {
 	files, err := os.ReadDir(s.Dir)
 	if err != nil {
@@ -81,13 +82,13 @@ func (s *Spool) list() error {
 		s.segments = append(s.segments, &segment{
 			first: first, size: info.Size(), path: filepath.Join(s.Dir, f.Name()),
 		})
-		s.Room.give(-info.Size())
+		s.Room.release(-info.Size())
 	}
 	slices.SortFunc(s.segments, func(a, b *segment) int { return cmp.Compare(a.first, b.first) })
 	return nil
 }
 
-// findEnd finds the last entry, and opens its segment for what comes.
+// findEnd finds the last valid entry, and opens its segment for appending.
 func (s *Spool) findEnd() error {
 	for {
 		i := len(s.segments) - 1
@@ -100,7 +101,7 @@ func (s *Spool) findEnd() error {
 			s.end = end
 			break
 		}
-		if !s.drop(i) { // made, and not written to when the power went
+		if !s.drop(i) { // created but not yet written before the crash
 			return errors.New("the spool has an empty file that cannot be deleted")
 		}
 	}
@@ -110,19 +111,19 @@ func (s *Spool) findEnd() error {
 		return fmt.Errorf("open the spool: %w", err)
 	}
 	g.file = f
-	clean, err := zeroBehind(f, s.end)
+	clean, err := zeroFrom(f, s.end)
 	if err == nil && !clean {
-		// Old bytes behind the end could look like the next entry one day.
+		// Stale bytes after the end could later be mistaken for the next entry.
 		err = errors.Join(f.Truncate(s.end), allocate(f, g.size), f.Sync())
 	}
 	if err != nil {
-		return fmt.Errorf("cut off the end of the spool: %w", err)
+		return fmt.Errorf("truncate the spool: %w", err)
 	}
 	return nil
 }
 
-// zeroBehind reports whether a file has nothing behind a place.
-func zeroBehind(f *os.File, from int64) (bool, error) {
+// zeroFrom reports whether a file contains only zeros from the given offset on.
+func zeroFrom(f *os.File, from int64) (bool, error) {
 	r := bufio.NewReaderSize(io.NewSectionReader(f, from, 1<<62), 1<<16)
 	for {
 		b, err := r.Peek(1 << 16)
@@ -135,11 +136,11 @@ func zeroBehind(f *os.File, from int64) (bool, error) {
 		if err != nil {
 			return true, nil
 		}
-		_, _ = r.Discard(len(b)) // they are in the buffer
+		_, _ = r.Discard(len(b)) // cannot fail: the bytes are buffered
 	}
 }
 
-// scan calls visit for each entry of a segment, and returns the place behind the last one.
+// scan calls visit for each entry of segment i, and returns the offset after the last one.
 func (s *Spool) scan(i int, visit func(e *entry, off int64)) (end int64, err error) {
 	g := s.segments[i]
 	until := int64(-1)
@@ -153,7 +154,7 @@ func (s *Spool) scan(i int, visit func(e *entry, off int64)) (end int64, err err
 	for number := g.first; number != until; {
 		e, size, err := decode(text[end:])
 		if err != nil || !follows(&e, number) {
-			if until < 0 && !known(text[end:], number) {
+			if until < 0 && !knownDurable(text[end:], number) {
 				return end, nil
 			}
 			return end, fmt.Errorf("%w: record %d of %s cannot be read: see weir edge spool check",
@@ -165,26 +166,27 @@ func (s *Spool) scan(i int, visit func(e *entry, off int64)) (end int64, err err
 	return end, nil
 }
 
-// follows reports whether an entry may stand where a number is expected. A gap may stand for
-// several.
+// follows reports whether e is valid where the given entry number is expected. One gap entry may
+// replace several entries.
 func follows(e *entry, number int64) bool {
 	return e.number == number || e.kind == kindGap && e.number > number
 }
 
-// known reports whether an entry in b knew that of a number to be on disk.
-func known(b []byte, number int64) bool {
-	most := int64(len(b)/headerSize) + 1
+// knownDurable reports whether some entry in b proves that the entry with the given number had been
+// durable.
+func knownDurable(b []byte, number int64) bool {
+	maxEntries := int64(len(b)/headerSize) + 1
 	for ; len(b) >= headerSize; b = b[1:] {
 		if b[0]|b[1]|b[2]|b[3]|b[4]|b[5]|b[6]|b[7] == 0 {
-			// Most of a file is empty: go to where an entry could begin.
+			// Most of a preallocated file is zeros, so skip to where an entry could start.
 			n := len(b) - len(bytes.TrimLeft(b, "\x00"))
 			if b = b[max(n-7, 0):]; len(b) < headerSize {
 				return false
 			}
 		}
-		// Most numbers are none, which is known before any sum is made.
+		// Reject implausible entry numbers before computing a checksum.
 		later := int64(binary.LittleEndian.Uint64(b[8:])) - number
-		if later <= 0 || later > most {
+		if later <= 0 || later > maxEntries {
 			continue
 		}
 		e, _, err := decode(b)

@@ -7,86 +7,90 @@ import (
 )
 
 const (
-	// DefaultMax is how much all spools of a gateway may take.
+	// DefaultMax is the default limit on the total size of a gateway's spools.
 	DefaultMax = 1 << 30
-	// DefaultSegment is the size of a file.
+	// DefaultSegment is the default size of a segment file.
 	DefaultSegment = 16 << 20
-	// keptShare of a disk stays free, but no more than keptMost: on a large one a tenth is a lot.
-	keptShare = 10 // 1/10
-	keptMost  = 1 << 30
+	// Spools leave 1/reserveDivisor of the disk free, but at most maxReserve bytes, because a tenth of
+	// a large disk would be excessive.
+	reserveDivisor = 10
+	maxReserve     = 1 << 30
 )
 
-// Room is what the spools of a gateway may take together.
+// Capacity is the disk space that the spools of a gateway share.
 type Room struct {
 	Max     int64
-	Segment int64 // size of a file; longer ones are made where a record needs it
+	Segment int64 // size of a segment file, unless a record needs more
 
 	mu   sync.Mutex
 	used int64
 }
 
-// take reserves bytes below a folder, or says why there are none.
-func (r *Room) take(dir string, size int64) error {
+// reserve reserves size bytes in dir, or returns the reason why it cannot.
+func (r *Room) reserve(dir string, size int64) error {
 	free, total := space(dir)
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.used+size > r.Max {
-		return fmt.Errorf("it may take %d bytes", r.Max)
+		return fmt.Errorf("it has reached its limit of %d bytes; to raise it, set max under spool in "+
+			"the configuration file", r.Max)
 	}
-	if total > 0 && free-size < min(total/keptShare, keptMost) {
+	if total > 0 && free-size < min(total/reserveDivisor, maxReserve) {
 		return fmt.Errorf("the disk of %s has only %d bytes left", dir, free)
 	}
 	r.used += size
 	return nil
 }
 
-// give returns bytes; negative ones are taken without being asked for.
-func (r *Room) give(size int64) {
+// release frees reserved bytes. A negative size reserves bytes without checking the limit.
+func (r *Room) release(size int64) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.used -= size
 }
 
-// Used is how many bytes the spools take.
+// Used returns the number of bytes that the spools occupy.
 func (r *Room) Used() int64 {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.used
 }
 
-// segment is a file of entries. It ends before the first one of the next segment.
+// segment is a file of entries. Its valid entries end before the first entry number of the next
+// segment.
 type segment struct {
 	first int64
 	size  int64
 	path  string
-	file  *os.File // nil if nothing is written to it
+	file  *os.File // nil if the segment is not open for writing
 }
 
 func (g *segment) close() {
 	if g.file != nil {
-		_ = g.file.Close() // all that counts is synced
+		_ = g.file.Close() // all confirmed data has been synced
 		g.file = nil
 	}
 }
 
 func (s *Spool) last() *segment { return s.segments[len(s.segments)-1] }
 
-// grow begins another segment, with room for size bytes, and reports whether it could. Until it
-// can, nothing smaller goes into the last one either: what is lost is one stretch.
+// grow starts a new segment with space for size bytes, and reports whether it succeeded. After a
+// failure, the last segment accepts no smaller entries either, so that the dropped records form one
+// contiguous gap.
 func (s *Spool) grow(first, size int64) bool {
 	s.trim(false)
 	if n := len(s.segments); n > 0 && s.last().first == first && !s.drop(n-1) {
-		return false // it has no entry, and too little room for the next
+		return false // the last segment is empty but too small, and must be replaced
 	}
 	size = max(size, s.Room.Segment)
-	err := s.Room.take(s.Dir, size)
+	err := s.Room.reserve(s.Dir, size)
 	if err != nil {
 		s.trim(true)
-		err = s.Room.take(s.Dir, size)
+		err = s.Room.reserve(s.Dir, size)
 	}
 	if err == nil {
 		if err = s.create(first, size); err != nil {
-			s.Room.give(size)
+			s.Room.release(size)
 		}
 	}
 	if err == nil {
@@ -103,7 +107,7 @@ func (s *Spool) grow(first, size int64) bool {
 	return false
 }
 
-// create makes the file of a segment, all of it, so that writing there needs no room later.
+// create creates and preallocates a segment file, so that later writes cannot run out of space.
 func (s *Spool) create(first, size int64) error {
 	g := &segment{first: first, size: size, path: s.name(first)}
 	f, err := os.OpenFile(g.path, os.O_RDWR|os.O_CREATE|os.O_EXCL, 0o600)
@@ -126,7 +130,7 @@ func (s *Spool) create(first, size int64) error {
 	return nil
 }
 
-// drop deletes the i-th segment. It reports whether it could.
+// drop deletes segment i, and reports whether it succeeded.
 func (s *Spool) drop(i int) bool {
 	g := s.segments[i]
 	g.close()
@@ -134,50 +138,51 @@ func (s *Spool) drop(i int) bool {
 		s.Log("a file of the spool cannot be deleted: %v", err)
 		return false
 	}
-	s.Room.give(g.size)
+	s.Room.release(g.size)
 	s.segments = append(s.segments[:i:i], s.segments[i+1:]...)
 	return true
 }
 
-// trim deletes the segments that all readers have passed. For room, those of networks that are not
-// required do not count.
-func (s *Spool) trim(forRoom bool) {
+// trim deletes the segments that all readers have committed. With needSpace, it may ignore readers
+// that are not required.
+func (s *Spool) trim(needSpace bool) {
 	if len(s.readers) == 0 {
 		return
 	}
-	passed := s.passed(forRoom)
-	for len(s.segments) > 1 && s.segments[1].first <= passed {
-		if s.keepSeen(); !s.drop(0) {
+	committed := s.minCommitted(needSpace)
+	for len(s.segments) > 1 && s.segments[1].first <= committed {
+		if s.saveSeen(); !s.drop(0) {
 			return
 		}
 	}
-	if forRoom && passed == s.next { // it is full, and holds up all that comes
-		s.empty()
+	if needSpace && committed == s.next { // the last segment is full and blocks new records
+		s.dropLast()
 	}
 }
 
-// passed is the number before which no reader needs an entry. For room, those of networks that are
-// not required do not count.
-func (s *Spool) passed(forRoom bool) int64 {
-	passed, required := s.next, false
+// minCommitted returns the entry number before which no reader needs any entry. With needSpace, it
+// ignores the readers that are not required, unless no reader is required.
+func (s *Spool) minCommitted(needSpace bool) int64 {
+	committed, required := s.next, false
 	for _, r := range s.readers {
 		required = required || r.required
 	}
 	for _, r := range s.readers {
-		if r.required || !forRoom || !required {
-			passed = min(passed, r.passed)
+		if r.required || !needSpace || !required {
+			committed = min(committed, r.committed)
 		}
 	}
-	return passed
+	return committed
 }
 
-// empty deletes the last segment. Its numbers are kept.
-func (s *Spool) empty() {
+// dropLast deletes the only remaining segment. It first saves the next entry number and the message
+// IDs.
+func (s *Spool) dropLast() {
 	if len(s.segments) != 1 || s.durable != s.next || s.writing {
 		return
 	}
 	e := entry{number: s.next, kind: kindGap, at: s.Clock.Now(), body: s.lost.gap.append(nil)}
-	if s.keepSeen(); s.lost.write(e.append(nil)) == nil {
+	if s.saveSeen(); s.lost.write(e.append(nil)) == nil {
 		s.drop(0)
 	}
 }

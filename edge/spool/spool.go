@@ -13,78 +13,78 @@ import (
 )
 
 const (
-	// groupWait is how long a record waits at most before it is written to disk.
-	groupWait = 100 * time.Millisecond
-	// maxWaiting is how many bytes wait for the disk before a source has to.
-	maxWaiting = 4 << 20
-	// retryWait is how long a disk that has failed is left alone.
+	// groupCommitDelay is the maximum time that a record waits before it is written to disk.
+	groupCommitDelay = 100 * time.Millisecond
+	// maxUnsynced is the number of unsynced bytes above which Add blocks.
+	maxUnsynced = 4 << 20
+	// retryWait is the delay before a failed write is retried.
 	retryWait = time.Second
 )
 
-// Options say where a spool is and whom it serves.
+// Options configures a Spool.
 type Options struct {
 	Dir   string
 	Clock *Clock
 	Room  *Room // shared by all spools of a gateway
-	// Repeats says that senders repeat what Add refuses. Else it is lost, and a gap says so.
-	Repeats bool
-	// Off says that the time in which the gateway was off is a gap.
-	Off bool
-	// Wait is how long a record waits for others to be written with it, at most the usual 100 ms; 0
-	// means those.
+	// Redelivers means that senders resend a record that Add refuses. Otherwise the record is lost,
+	// and a gap is recorded.
+	Redelivers bool
+	// RecordDowntime records a gap for the time during which the gateway was not running.
+	RecordDowntime bool
+	// Wait is the group commit delay. Zero means 100 ms, which is also the maximum.
 	Wait time.Duration
-	// Remember passes over records whose key was seen among the last Remembered ones.
-	Remember bool
-	Log      func(format string, args ...any)
+	// Deduplicate discards a record whose key is among the last DedupWindow keys.
+	Deduplicate bool
+	Log         func(format string, args ...any)
 }
 
-// Spool keeps the records of one source. It implements source.Receiver.
+// Spool is the durable queue of one source. It implements source.Receiver.
 type Spool struct {
 	Options
 	id string
 
-	mu       sync.Mutex
-	written  *sync.Cond    // bytes were written, or could not be
-	news     chan struct{} // closed and replaced when there is more on disk
-	dirty    chan struct{} // something waits for the disk
-	done     chan struct{}
-	unlock   func()
-	ended    bool // nothing will be added any more
-	closed   bool
-	segments []*segment
-	next     int64 // number of the next entry
-	durable  int64 // all entries before it are on disk
-	end      int64 // where the next entry goes in the last segment
-	chunks   []chunk
-	waiting  int // bytes in chunks and in what is being written
-	writing  bool
-	failed   error // of the last write, nil once one succeeds
-	full     bool  // there was no room for a segment
-	lost     lost
-	alive    *os.File // has the last moment at which the spool was there
-	seen     *seen
-	readers  []*Reader
-	datasync func(*os.File) error // tests fail it
-	body     []byte               // of the entry that is added
-	commits  sync.WaitGroup
+	mu             sync.Mutex
+	written        *sync.Cond    // signalled when a write succeeds or fails
+	durableChanged chan struct{} // closed and replaced when more entries are durable
+	dirty          chan struct{} // signalled when there is something to write
+	done           chan struct{}
+	unlock         func()
+	ended          bool // no more records will be added
+	closed         bool
+	segments       []*segment
+	next           int64 // number of the next entry
+	durable        int64 // all entries before this number are durable
+	end            int64 // offset of the next entry in the last segment
+	chunks         []chunk
+	unsyncedBytes  int // bytes in chunks and in the write in progress
+	writing        bool
+	failed         error // error of the last write; nil after a success
+	full           bool  // the last attempt to create a segment failed
+	lost           pendingGap
+	heartbeatFile  *os.File // stores the time of the last heartbeat
+	seen           *dedupSet
+	readers        []*Reader
+	datasync       func(*os.File) error // replaced by tests to inject failures
+	body           []byte               // scratch buffer for the body of a new entry
+	commits        sync.WaitGroup
 }
 
-// chunk is what goes to one place of one segment.
+// chunk is a pending write of contiguous bytes to one segment.
 type chunk struct {
 	to  *segment
 	off int64
 	buf []byte
 }
 
-// Open opens the spool of a folder, or begins one there.
+// Open opens the spool in a directory, creating it if necessary.
 func Open(o Options) (*Spool, error) {
 	s := &Spool{
-		Options: o, news: make(chan struct{}), dirty: make(chan struct{}, 1),
+		Options: o, durableChanged: make(chan struct{}), dirty: make(chan struct{}, 1),
 		done: make(chan struct{}), datasync: datasync,
 	}
 	s.written = sync.NewCond(&s.mu)
 	if err := os.MkdirAll(o.Dir, 0o700); err != nil {
-		return nil, fmt.Errorf("make the spool: %w", err)
+		return nil, fmt.Errorf("create the spool: %w", err)
 	}
 	var err error
 	if s.unlock, err = lock(o.Dir); err != nil {
@@ -97,21 +97,22 @@ func Open(o Options) (*Spool, error) {
 		s.unlock()
 		return nil, err
 	}
-	s.commits.Go(s.commit)
+	s.commits.Go(s.commitLoop)
 	return s, nil
 }
 
-// Add implements source.Receiver. It waits while much has to be written.
+// Add implements source.Receiver. It blocks while more than maxUnsynced bytes are waiting to be
+// written.
 func (s *Spool) Add(r record.Record) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if err := s.await(); err != nil {
 		return err
 	}
-	return s.add(&r, s.waiting <= maxWaiting && s.settle())
+	return s.add(&r, s.unsyncedBytes <= maxUnsynced && s.flushGap())
 }
 
-// AddAll adds all records or none: see source.AddAll.
+// AddAll adds either all records or none; see source.AddAll.
 func (s *Spool) AddAll(records []record.Record) (err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -123,18 +124,19 @@ func (s *Spool) AddAll(records []record.Record) (err error) {
 		r := &records[i]
 		size += int64(headerSize + maxPrefix + len(r.Client) + len(r.Key) + len(r.Body))
 	}
-	room := s.waiting <= maxWaiting && s.settle() && s.fits(size)
+	hasSpace := s.unsyncedBytes <= maxUnsynced && s.flushGap() && s.ensureSpace(size)
 	for i := range records {
-		if e := s.add(&records[i], room); e != nil {
+		if e := s.add(&records[i], hasSpace); e != nil {
 			err = e
 		}
 	}
 	return err
 }
 
-// await waits while much has to be written.
+// await blocks while more than maxUnsynced bytes are waiting to be written, unless writing has
+// failed.
 func (s *Spool) await() error {
-	for s.waiting > maxWaiting && s.failed == nil && !s.ended {
+	for s.unsyncedBytes > maxUnsynced && s.failed == nil && !s.ended {
 		s.written.Wait()
 	}
 	if s.ended {
@@ -143,9 +145,9 @@ func (s *Spool) await() error {
 	return nil
 }
 
-// add adds a record if there is room.
-func (s *Spool) add(r *record.Record, room bool) error {
-	if s.Remember && r.Key != nil && s.seen.has(r.Key) {
+// add adds a record, or returns source.ErrFull if there is no space.
+func (s *Spool) add(r *record.Record, hasSpace bool) error {
+	if s.Deduplicate && r.Key != nil && s.seen.has(r.Key) {
 		return nil
 	}
 	e := entry{at: stamp(s.Clock, r.At), kind: kindGap}
@@ -158,17 +160,18 @@ func (s *Spool) add(r *record.Record, room bool) error {
 	} else {
 		var ok bool
 		if e.kind, e.body, ok = pack(r, s.body[:0]); !ok {
-			return fmt.Errorf("a record has %d bytes, and a spool keeps %d", len(r.Body), MaxBody)
+			return fmt.Errorf("a record has %d bytes, but the spool's fixed limit is %d", len(r.Body),
+				MaxBody)
 		}
 	}
 	s.body = e.body[:0]
-	if !room || !s.put(&e) {
-		if !s.Repeats {
-			s.lose(&e, max(1, missing(r)))
+	if !hasSpace || !s.put(&e) {
+		if !s.Redelivers {
+			s.recordLoss(&e, max(1, missing(r)))
 		}
 		return source.ErrFull
 	}
-	if s.Remember && r.Key != nil {
+	if s.Deduplicate && r.Key != nil {
 		s.seen.add(r.Key)
 	}
 	return nil
@@ -181,10 +184,11 @@ func missing(r *record.Record) int64 {
 	return r.Gap.Missing
 }
 
-// put numbers an entry and leaves it to be written. It reports whether there is room.
+// put assigns the entry its number and queues it for writing. It returns false if there is no
+// space.
 func (s *Spool) put(e *entry) bool {
 	size := int64(headerSize + len(e.body))
-	if !s.fits(size) {
+	if !s.ensureSpace(size) {
 		return false
 	}
 	e.number, e.unsynced = s.next, uint32(s.next-s.durable)
@@ -195,13 +199,14 @@ func (s *Spool) put(e *entry) bool {
 	at.buf = e.append(at.buf)
 	s.next++
 	s.end += size
-	s.waiting += int(size)
+	s.unsyncedBytes += int(size)
 	s.wake()
 	return true
 }
 
-// fits makes sure that the last segment has room for size bytes more.
-func (s *Spool) fits(size int64) bool {
+// ensureSpace ensures that the last segment has space for size more bytes, and reports whether it
+// does.
+func (s *Spool) ensureSpace(size int64) bool {
 	return len(s.segments) > 0 && s.end+size <= s.last().size || s.grow(s.next, size)
 }
 
@@ -212,8 +217,7 @@ func (s *Spool) wake() {
 	}
 }
 
-// Sync implements source.Receiver. Who calls it while another sync is under way shares the next
-// one.
+// Sync implements source.Receiver. Callers that arrive during a sync share the next one.
 func (s *Spool) Sync() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -232,19 +236,19 @@ func (s *Spool) Sync() error {
 	return nil
 }
 
-// commit writes what was added, together.
-func (s *Spool) commit() {
-	alive := time.NewTicker(aliveEvery)
-	defer alive.Stop()
-	group := groupWait
+// commitLoop performs group commits in the background, and writes the heartbeat.
+func (s *Spool) commitLoop() {
+	ticker := time.NewTicker(heartbeatInterval)
+	defer ticker.Stop()
+	group := groupCommitDelay
 	if s.Wait > 0 {
 		group = min(group, s.Wait)
 	}
 	for wait := group; ; {
 		select {
 		case <-s.dirty:
-		case <-alive.C:
-			s.live()
+		case <-ticker.C:
+			s.heartbeat()
 			continue
 		case <-s.done:
 			return
@@ -262,13 +266,14 @@ func (s *Spool) commit() {
 	}
 }
 
-// flush writes all that waits, and syncs it. It holds the lock but for the time of that.
+// flush writes and syncs all pending entries. The caller must hold s.mu, which flush releases
+// during the I/O.
 func (s *Spool) flush() error {
-	if s.failed != nil && !s.relay() {
+	if s.failed != nil && !s.relocate() {
 		s.written.Broadcast()
 		return s.failed
 	}
-	chunks, upTo, note := s.chunks, s.next, s.lost.note()
+	chunks, upTo, note := s.chunks, s.next, s.lost.checkpoint()
 	s.chunks, s.writing = nil, true
 	s.mu.Unlock()
 	err := s.write(chunks)
@@ -280,27 +285,27 @@ func (s *Spool) flush() error {
 	s.written.Broadcast()
 	if err != nil {
 		if s.failed == nil {
-			s.Log("the spool could not be written and goes on in another file: %v", err)
+			s.Log("the spool could not be written and continues in another file: %v", err)
 		}
 		s.chunks, s.failed = append(chunks, s.chunks...), fmt.Errorf("write the spool: %w", err)
 		return s.failed
 	}
 	for _, c := range chunks {
-		s.waiting -= len(c.buf)
+		s.unsyncedBytes -= len(c.buf)
 	}
 	s.failed, s.durable = nil, upTo
-	s.tell()
+	s.notifyReaders()
 	return nil
 }
 
-// tell wakes the readers.
-func (s *Spool) tell() {
-	close(s.news)
-	s.news = make(chan struct{})
+// notifyReaders wakes the readers that are waiting for new entries.
+func (s *Spool) notifyReaders() {
+	close(s.durableChanged)
+	s.durableChanged = make(chan struct{})
 }
 
-// write writes chunks and syncs their files, in order: an entry is not on disk before those that it
-// follows.
+// write writes and syncs chunks in order, so that a later segment never becomes durable before an
+// earlier one.
 func (s *Spool) write(chunks []chunk) error {
 	for _, c := range chunks {
 		if _, err := c.to.file.WriteAt(c.buf, c.off); err != nil {
@@ -313,9 +318,9 @@ func (s *Spool) write(chunks []chunk) error {
 	return nil
 }
 
-// relay puts all that is not on disk into a new segment, since the files that could not be synced
-// are not to be trusted. It reports whether there is one.
-func (s *Spool) relay() bool {
+// relocate moves all unsynced entries to a new segment, because a file whose sync has failed cannot
+// be trusted. It reports whether it succeeded.
+func (s *Spool) relocate() bool {
 	var all []byte
 	for _, c := range s.chunks {
 		all = append(all, c.buf...)
@@ -332,20 +337,20 @@ func (s *Spool) relay() bool {
 	return true
 }
 
-// End says that nothing more will be added: readers come to an end.
+// End syncs the spool and marks the end of its input, so that readers eventually return io.EOF.
 func (s *Spool) End() error {
 	err := s.Sync()
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if !s.ended {
 		s.ended = true
-		s.tell()
+		s.notifyReaders()
 		s.written.Broadcast()
 	}
 	return err
 }
 
-// Close writes what was added and closes the files. A second one does nothing.
+// Close syncs the spool and closes its files. It is idempotent.
 func (s *Spool) Close() error {
 	s.mu.Lock()
 	closed := s.closed
@@ -359,22 +364,22 @@ func (s *Spool) Close() error {
 	s.commits.Wait()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if err == nil && len(s.readers) > 0 && s.passed(false) == s.next {
-		s.empty() // else a relation that is new to the next gateway would get it all again
+	if err == nil && len(s.readers) > 0 && s.minCommitted(false) == s.next {
+		s.dropLast() // or a relation added before the next start would get all these records
 	}
 	if err == nil && len(s.segments) > 0 && s.end > 0 && s.last().file != nil {
-		// The room that was kept for more is given back. The next start begins another file.
+		// Release the unused preallocated space. The next start creates a new segment.
 		err = s.last().file.Truncate(min(s.end, s.last().size))
 	}
 	for _, g := range s.segments {
 		g.close()
 	}
-	s.live()
+	s.heartbeat()
 	s.unlock()
-	return errors.Join(err, s.lost.file.Close(), s.alive.Close())
+	return errors.Join(err, s.lost.file.Close(), s.heartbeatFile.Close())
 }
 
-// name is the file of a segment.
+// name returns the path of the segment that starts at entry first.
 func (s *Spool) name(first int64) string {
 	return filepath.Join(s.Dir, fmt.Sprintf("%019d.spool", first))
 }

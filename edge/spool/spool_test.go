@@ -17,7 +17,7 @@ import (
 	"weir/edge/source"
 )
 
-// begin opens a spool with small files.
+// begin opens a spool with small segments.
 func begin(t testing.TB, dir string, change ...func(*Options)) *Spool {
 	t.Helper()
 	c, err := OpenClock("")
@@ -35,7 +35,7 @@ func begin(t testing.TB, dir string, change ...func(*Options)) *Spool {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
-		_ = s.Close() // it may have been closed
+		_ = s.Close() // may already be closed
 	})
 	return s
 }
@@ -47,7 +47,7 @@ func add(t testing.TB, s *Spool, body string) {
 	}
 }
 
-// all reads what is there, as texts and gaps.
+// all reads all available records and gaps.
 func all(t testing.TB, r *Reader) (out []string, missing int64) {
 	t.Helper()
 	for {
@@ -70,8 +70,7 @@ func all(t testing.TB, r *Reader) (out []string, missing int64) {
 	}
 }
 
-// disk is what a disk has of files when the power goes: all that was synced, and any sectors of the
-// rest.
+// disk simulates what survives a power failure: all synced data, and arbitrary sectors of the rest.
 type disk struct {
 	dir    string
 	synced map[string][]byte
@@ -79,9 +78,9 @@ type disk struct {
 
 const sector = 512
 
-// cut copies the files as they are after a power cut. Each sector that was not synced is there with
-// a probability of share.
-func (d *disk) cut(t testing.TB, to string, share float64, draw *rand.Rand) {
+// cut copies the files as a power failure would leave them. Each unsynced sector survives with
+// probability share.
+func (d *disk) cut(t testing.TB, to string, share float64, rng *rand.Rand) {
 	t.Helper()
 	files, err := os.ReadDir(d.dir)
 	if err != nil {
@@ -96,7 +95,7 @@ func (d *disk) cut(t testing.TB, to string, share float64, draw *rand.Rand) {
 			old := make([]byte, len(now))
 			copy(old, d.synced[f.Name()])
 			for at := 0; at < len(now); at += sector {
-				if end := min(at+sector, len(now)); draw.Float64() >= share {
+				if end := min(at+sector, len(now)); rng.Float64() >= share {
 					copy(now[at:end], old[at:end])
 				}
 			}
@@ -107,10 +106,10 @@ func (d *disk) cut(t testing.TB, to string, share float64, draw *rand.Rand) {
 	}
 }
 
-// TestPowerCut cuts the power at every write: what a sender was told of is there, and nothing that
-// was never sent.
+// TestPowerCut simulates a power failure at every write. Every acknowledged record must survive,
+// and no record may appear that was never added.
 func TestPowerCut(t *testing.T) {
-	dir, draw := t.TempDir(), rand.New(rand.NewPCG(1, 1))
+	dir, rng := t.TempDir(), rand.New(rand.NewPCG(1, 1))
 	s := begin(t, dir)
 	d := &disk{dir, map[string][]byte{}}
 	var sent []string
@@ -118,7 +117,7 @@ func TestPowerCut(t *testing.T) {
 	s.datasync = func(f *os.File) error {
 		for _, share := range []float64{0, 0.5, 0.9, 1} {
 			to := t.TempDir()
-			d.cut(t, to, share, draw)
+			d.cut(t, to, share, rng)
 			again := begin(t, to)
 			got, _ := all(t, again.NewReader(true))
 			if len(got) < told || len(got) > len(sent) {
@@ -129,7 +128,7 @@ func TestPowerCut(t *testing.T) {
 					t.Fatalf("record %d is another one", i)
 				}
 			}
-			// What comes next stands behind what is there, also after another power cut.
+			// New records follow the recovered ones, even after another power failure.
 			add(t, again, "next")
 			if err := again.Close(); err != nil {
 				t.Fatal(err)
@@ -148,8 +147,8 @@ func TestPowerCut(t *testing.T) {
 		return nil
 	}
 	for i := range 14 {
-		for range 1 + draw.IntN(3) {
-			body := fmt.Sprintf("%d %s", i, bytes.Repeat([]byte("x"), draw.IntN(2000)))
+		for range 1 + rng.IntN(3) {
+			body := fmt.Sprintf("%d %s", i, bytes.Repeat([]byte("x"), rng.IntN(2000)))
 			sent = append(sent, body)
 			add(t, s, body)
 		}
@@ -163,8 +162,9 @@ func TestPowerCut(t *testing.T) {
 	}
 }
 
-// TestDamageIsNoPowerCut: what was on disk and is broken since is not cut off with all behind it.
-func TestDamageIsNoPowerCut(t *testing.T) {
+// TestDamageIsNotTruncated checks that a durable entry that was corrupted later is not truncated,
+// along with its successors, as if it were a torn write.
+func TestDamageIsNotTruncated(t *testing.T) {
 	dir := t.TempDir()
 	s := begin(t, dir)
 	for i := range 3 {
@@ -181,7 +181,7 @@ func TestDamageIsNoPowerCut(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	text[headerSize+9+10] ^= 1 // of the second record
+	text[headerSize+9+10] ^= 1 // corrupts the second record
 	if err := os.WriteFile(path, text, 0o600); err != nil {
 		t.Fatal(err)
 	}
@@ -206,7 +206,8 @@ func TestDamageIsNoPowerCut(t *testing.T) {
 	}
 }
 
-// TestFailedSync: a file that could not be synced is left, and all is written to another one.
+// TestFailedSync checks that a file whose sync failed is abandoned, and its entries are rewritten
+// to another.
 func TestFailedSync(t *testing.T) {
 	dir := t.TempDir()
 	s := begin(t, dir)
@@ -238,11 +239,12 @@ func TestFailedSync(t *testing.T) {
 	}
 }
 
-// TestWholeMessage: of a message that does not fit nothing is kept, since it is sent again.
-func TestWholeMessage(t *testing.T) {
+// TestAddAllIsAtomic checks that no part of a message that does not fit is stored, since the sender
+// will resend it.
+func TestAddAllIsAtomic(t *testing.T) {
 	const size = 4096
 	s := begin(t, t.TempDir(), func(o *Options) {
-		o.Room, o.Repeats = &Room{Max: size, Segment: size}, true
+		o.Room, o.Redelivers = &Room{Max: size, Segment: size}, true
 	})
 	rows := func(n int) []record.Record {
 		return slices.Repeat([]record.Record{{Body: make([]byte, 256-headerSize-maxPrefix)}}, n)
@@ -260,7 +262,7 @@ func TestWholeMessage(t *testing.T) {
 	}
 }
 
-// TestFull fills a spool to the last byte, and with one more.
+// TestFull fills a spool to its last byte, and then adds one more.
 func TestFull(t *testing.T) {
 	const size, body = 4096, 1024 - headerSize
 	dir := t.TempDir()
@@ -281,7 +283,7 @@ func TestFull(t *testing.T) {
 	if err := s.Add(record.Record{Body: []byte("small")}); !errors.Is(err, source.ErrFull) {
 		t.Fatal("there is room for a small one", err)
 	}
-	// The power goes, and what was lost is still known.
+	// The pending gap must survive a restart.
 	if err := s.Close(); err != nil {
 		t.Fatal(err)
 	}
@@ -301,7 +303,7 @@ func TestFull(t *testing.T) {
 	}
 }
 
-// TestReaders: one network that is not required does not stop the others.
+// TestReaders checks that a network that is not required does not block the others.
 func TestReaders(t *testing.T) {
 	const size = 4096
 	s := begin(t, t.TempDir(), func(o *Options) { o.Room = &Room{Max: 3 * size, Segment: size} })
@@ -325,8 +327,8 @@ func TestReaders(t *testing.T) {
 	}
 }
 
-// TestForeignPosition: a spool that was restored from a backup is not taken for the one that was
-// read.
+// TestForeignPosition checks that a spool restored from a backup is not mistaken for the one that
+// was read.
 func TestForeignPosition(t *testing.T) {
 	s := begin(t, t.TempDir())
 	for i := range 4 {
@@ -349,11 +351,11 @@ func TestForeignPosition(t *testing.T) {
 	}
 }
 
-// TestRemember: a message that comes again is there once, also when its segment has gone and after
-// a restart.
-func TestRemember(t *testing.T) {
+// TestDeduplicate checks that a repeated message is stored once, even after its segment is deleted
+// and after a restart.
+func TestDeduplicate(t *testing.T) {
 	dir := t.TempDir()
-	keyed := func(o *Options) { o.Remember, o.Room = true, &Room{Max: 1 << 20, Segment: 4096} }
+	keyed := func(o *Options) { o.Deduplicate, o.Room = true, &Room{Max: 1 << 20, Segment: 4096} }
 	s := begin(t, dir, keyed)
 	r := s.NewReader(true)
 	message := func(i int) record.Record {
@@ -385,13 +387,14 @@ func TestRemember(t *testing.T) {
 	}
 }
 
-// TestOff: what came while the gateway was off is a gap, where that is asked for.
-func TestOff(t *testing.T) {
+// TestDowntime checks that RecordDowntime records a gap for the time during which the gateway was
+// stopped.
+func TestDowntime(t *testing.T) {
 	for _, asked := range []bool{false, true} {
 		dir, now := t.TempDir(), Stamp{Boot: 1, Wall: time.Now().UnixNano()}
 		open := func() *Spool {
 			return begin(t, dir, func(o *Options) {
-				o.Off, o.Clock.Now = asked, func() Stamp { return now }
+				o.RecordDowntime, o.Clock.Now = asked, func() Stamp { return now }
 			})
 		}
 		s, off := open(), now
@@ -425,9 +428,9 @@ func TestOff(t *testing.T) {
 	}
 }
 
-// TestThreeDaysOffline: a board that begins in 1970 receives for three days without a network, and
-// learns the time at the end. The rows have the right times, and with the gap they are all that
-// came.
+// TestThreeDaysOffline simulates a board that boots in 1970, receives for three days without a
+// network, and learns the time only at the end. The rows must have correct times and, together with
+// the gap, account for all input.
 func TestThreeDaysOffline(t *testing.T) {
 	const every, count = time.Minute, 72 * 60
 	dir := t.TempDir()
@@ -450,7 +453,7 @@ func TestThreeDaysOffline(t *testing.T) {
 	}
 	end := time.Date(2026, 3, 4, 5, 6, 7, 0, time.UTC)
 	now.Wall = end.UnixNano()
-	if err := c.Right(); err != nil {
+	if err := c.Confirm(); err != nil {
 		t.Fatal(err)
 	}
 	if err := s.Sync(); err != nil {
@@ -483,7 +486,8 @@ func TestThreeDaysOffline(t *testing.T) {
 		!g.Until.Equal(end.Add(-every)) {
 		t.Errorf("%d rows and %+v", rows, g)
 	}
-	// A later boot that never learns the time says so, and still knows that of the one before.
+	// A later boot that never learns the time is unverified, and still knows the start of the previous
+	// boot.
 	later := Stamp{Boot: 2, Mono: 1, Wall: 1}
 	if c, err = OpenClock(filepath.Join(dir, "clock.json")); err != nil {
 		t.Fatal(err)

@@ -86,18 +86,18 @@ type batch struct {
 func (s *session) begin(final pglogrepl.LSN) {
 	s.final = final
 	for _, t := range s.tables {
-		t.passed = 0
+		t.seen = 0
 	}
 }
 
 // alreadyApplied reports whether the next change to t in the current transaction is already in the
 // network, and if so counts it.
 func (s *session) alreadyApplied(t *table) bool {
-	if int64(s.final) < t.place.Next {
+	if int64(s.final) < t.position.Next {
 		return true
 	}
-	if t.passed < t.place.Rows {
-		t.passed++
+	if t.seen < t.position.Rows {
+		t.seen++
 		return true
 	}
 	return false
@@ -106,7 +106,7 @@ func (s *session) alreadyApplied(t *table) bool {
 // endMessage is called after the last change of a replication message. It counts the message, so
 // that a transaction that is too large can be split there.
 func (s *session) endMessage(ctx context.Context, t *table) error {
-	t.passed++
+	t.seen++
 	return s.flushIfFull(ctx)
 }
 
@@ -122,7 +122,7 @@ func (s *session) flushIfFull(ctx context.Context) error {
 		return nil
 	}
 	touched := s.open.touched
-	err := s.write(ctx, &s.open, func(t *table) (int64, int64) { return t.place.Next, t.passed })
+	err := s.write(ctx, &s.open, func(t *table) (int64, int64) { return t.position.Next, t.seen })
 	// These tables' positions must advance again when the transaction ends.
 	s.open = changeSet{touched: touched, bytes: positionBytes * len(touched)}
 	return err
@@ -172,7 +172,7 @@ func (s *session) write(
 	}
 	parts, index := make([]client.Together, len(p.touched)), map[*table]int{}
 	for i, t := range p.touched {
-		at := t.place
+		at := t.position
 		at.Next, at.Rows = position(t)
 		parts[i] = client.Together{Writer: t.w, At: at}
 		index[t] = i
@@ -192,7 +192,7 @@ func (s *session) write(
 		return fmt.Errorf("change %s: %w", describeTables(p.touched), err)
 	}
 	for i, t := range p.touched {
-		t.place = parts[i].At
+		t.position = parts[i].At
 	}
 	s.height = max(s.height, receipt.Height)
 	s.dest.Committed(len(p.changes))

@@ -57,7 +57,7 @@ func (s *session) copyTable(
 		return err
 	}
 	compare := len(existing.Rows) > 0
-	if compare && !t.known && !s.recopy {
+	if compare && !t.hasPosition && !s.recopy {
 		return errors.New("the network's table has rows that did not come from here. To replace them " +
 			"by those of the database, and delete what it does not have, add the option recopy to the " +
 			"address")
@@ -69,8 +69,8 @@ func (s *session) copyTable(
 	if err := t.match(names); err != nil {
 		return err
 	}
-	t.place.Next, t.place.Rows, t.place.Mark = 0, 0, t.mark()
-	if err := t.w.WritePosition(t.place); err != nil {
+	t.position.Next, t.position.Rows, t.position.Mark = 0, 0, t.mark()
+	if err := t.w.WritePosition(t.position); err != nil {
 		return err
 	}
 	to := &copier{t: t, cols: t.schema.NewColumns(client.DefaultBatchRows)}
@@ -97,14 +97,14 @@ func (s *session) copyTable(
 	if err := to.end(ctx); err != nil {
 		return err
 	}
-	t.place.Next, t.place.Rows = int64(lsn), 0
-	if err := t.w.WritePosition(t.place); err != nil {
+	t.position.Next, t.position.Rows = int64(lsn), 0
+	if err := t.w.WritePosition(t.position); err != nil {
 		return err
 	}
 	if err := t.w.Flush(); err != nil {
 		return err
 	}
-	t.known = true
+	t.hasPosition = true
 	s.dest.Committed(to.changed)
 	s.log("copied table %s: %d rows, %d changes", t.name, to.rows, to.changed)
 	return nil
@@ -118,7 +118,7 @@ func (t *table) snapshotQuery(ordered bool) string {
 		names[i] = ident(c.name)
 	}
 	sql := "SELECT " + strings.Join(names, ", ") + " FROM "
-	if !t.parted {
+	if !t.partitioned {
 		sql += "ONLY "
 	}
 	sql += t.sql
@@ -225,7 +225,8 @@ func (c *copier) write() error {
 	if len(c.ops) == 0 {
 		return nil
 	}
-	err := c.t.w.ChangeAt(c.ops, c.cols, func(int) (client.Position, error) { return c.t.place, nil })
+	err := c.t.w.ChangeAt(c.ops, c.cols,
+		func(int) (client.Position, error) { return c.t.position, nil })
 	for _, col := range c.cols {
 		col.Reset()
 	}

@@ -53,7 +53,7 @@ func (f *replicator) find(
 		if len(all) == 0 || all[len(all)-1].oid != uint32(oid) {
 			t := &table{
 				name: string(r[2]), sql: ident(string(r[1])) + "." + ident(string(r[2])), oid: uint32(oid),
-				parted: string(r[3]) == "t", full: string(r[4]) == "t",
+				partitioned: string(r[3]) == "t", fullIdentity: string(r[4]) == "t",
 			}
 			if schema := string(r[1]); schema != "public" {
 				t.name = schema + "." + t.name
@@ -84,7 +84,7 @@ func (f *replicator) choose(
 	all []*table, names []string, unsafe map[uint32]string,
 ) ([]*table, error) {
 	keyed := func(t *table) bool {
-		return t.full || slices.ContainsFunc(t.columns, func(c column) bool { return c.key >= 0 })
+		return t.fullIdentity || slices.ContainsFunc(t.columns, func(c column) bool { return c.key >= 0 })
 	}
 	if slices.Contains(names, "*") {
 		return slices.DeleteFunc(all, func(t *table) bool {

@@ -7,7 +7,8 @@ import (
 	"time"
 )
 
-// withoutIdentity are tables t on which PostgreSQL refuses UPDATE and DELETE if they are published.
+// withoutIdentity defines tables t on which PostgreSQL refuses UPDATE and DELETE once they are
+// published.
 var withoutIdentity = map[string]string{
 	"deferrable": "CREATE TABLE t (id int PRIMARY KEY DEFERRABLE, v int)",
 	"nothing":    "CREATE TABLE t (id int PRIMARY KEY, v int); ALTER TABLE t REPLICA IDENTITY NOTHING",
@@ -20,18 +21,19 @@ var withoutIdentity = map[string]string{
 		CREATE TABLE q PARTITION OF p DEFAULT; ALTER TABLE q REPLICA IDENTITY NOTHING`,
 }
 
-// running follows the database until the test ends.
-func (w *world) running() {
+// running replicates the database until the test ends.
+func (w *fixture) running() {
 	ctx, stop := context.WithCancel(w.Context())
 	ended := make(chan error, 1)
 	go func() { ended <- w.follow(ctx, "") }()
 	w.Cleanup(func() { stop(); <-ended })
 }
 
-// TestApplicationKeepsWriting: a table without a usable replica identity is refused by name and
-// left out of "*". The application can still change it, and inheritance children too.
+// TestApplicationKeepsWriting checks that a table without a usable replica identity is an error if
+// named, and is skipped by "*". The application must still be able to change it and its inheritance
+// children.
 func TestApplicationKeepsWriting(t *testing.T) {
-	w := newWorld(t)
+	w := newFixture(t)
 	w.exec(`CREATE TABLE parent (id int PRIMARY KEY, v int); CREATE TABLE child () INHERITS (parent);
 		INSERT INTO parent VALUES (1, 1); INSERT INTO child VALUES (2, 2);
 		CREATE TABLE whole (id int PRIMARY KEY DEFERRABLE, v int); INSERT INTO whole VALUES (1, 1);
@@ -47,18 +49,18 @@ func TestApplicationKeepsWriting(t *testing.T) {
 	}
 	w.into.Relations = []string{"*"}
 	w.running()
-	w.same("SELECT * FROM parent WHERE id = 1", "SELECT * FROM whole")
+	w.awaitEqual("SELECT * FROM parent WHERE id = 1", "SELECT * FROM whole")
 	for name := range withoutIdentity {
 		w.exec("UPDATE s_" + name + ".t SET v = 2; DELETE FROM s_" + name + ".t")
 	}
 	w.exec("UPDATE parent SET v = 3; DELETE FROM child; UPDATE whole SET v = 3")
-	w.same("SELECT * FROM parent", "SELECT * FROM whole")
+	w.awaitEqual("SELECT * FROM parent", "SELECT * FROM whole")
 }
 
-// TestHarmfulPublicationIsRepaired: a table that an earlier release published is withdrawn, even if
-// the source then refuses to run.
+// TestHarmfulPublicationIsRepaired checks that a table that an earlier release published is
+// withdrawn, even if the source then refuses to run.
 func TestHarmfulPublicationIsRepaired(t *testing.T) {
-	w := newWorld(t)
+	w := newFixture(t)
 	w.exec(withoutIdentity["deferrable"] + `; INSERT INTO t VALUES (1, 1);
 		CREATE TABLE parent (id int PRIMARY KEY, v int); CREATE TABLE child () INHERITS (parent);
 		CREATE PUBLICATION weir_shop_1 FOR TABLE t, parent WITH (publish_via_partition_root = true)`)
@@ -69,23 +71,23 @@ func TestHarmfulPublicationIsRepaired(t *testing.T) {
 	w.exec("UPDATE t SET v = 2; DELETE FROM child")
 }
 
-// TestIdentityLostAndRestored: a table that loses its identity is withdrawn while the source runs.
-// When it comes back, it gets the changes that were not published.
+// TestIdentityLostAndRestored checks that a table that loses its identity is withdrawn while the
+// source runs, and catches up on the unpublished changes when it returns.
 func TestIdentityLostAndRestored(t *testing.T) {
-	w := newWorld(t)
+	w := newFixture(t)
 	w.exec("CREATE TABLE t (id int PRIMARY KEY, v int); INSERT INTO t VALUES (1, 1), (2, 2)")
 	w.into.Relations = []string{"t"}
 	w.running()
-	w.same("SELECT * FROM t ORDER BY id")
+	w.awaitEqual("SELECT * FROM t ORDER BY id")
 	w.exec("INSERT INTO t VALUES (3, 3)")
-	w.same("SELECT * FROM t ORDER BY id")
+	w.awaitEqual("SELECT * FROM t ORDER BY id")
 	w.exec("ALTER TABLE t REPLICA IDENTITY NOTHING")
-	for end := time.Now().Add(patience); w.database("TABLE pg_publication_rel") != ""; {
+	for end := time.Now().Add(testTimeout); w.database("TABLE pg_publication_rel") != ""; {
 		if time.Sleep(20 * time.Millisecond); time.Now().After(end) {
 			t.Fatal("the table is still published")
 		}
 	}
 	w.exec("UPDATE t SET v = 7 WHERE id = 1; DELETE FROM t WHERE id = 2")
 	w.exec("ALTER TABLE t REPLICA IDENTITY DEFAULT")
-	w.same("SELECT * FROM t ORDER BY id")
+	w.awaitEqual("SELECT * FROM t ORDER BY id")
 }

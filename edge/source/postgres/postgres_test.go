@@ -21,8 +21,8 @@ import (
 	server "weir/stream/streamtest/postgres"
 )
 
-// world is a database, and a network that follows it.
-type world struct {
+// fixture is a database and a network that replicates it.
+type fixture struct {
 	*testing.T
 	server *server.Server
 	db     *pgconn.PgConn
@@ -34,9 +34,9 @@ type world struct {
 	changes int
 }
 
-func newWorld(t *testing.T) *world {
+func newFixture(t *testing.T) *fixture {
 	t.Helper()
-	w := &world{T: t, server: server.StartServer(t, "wal_level=logical", "fsync=off")}
+	w := &fixture{T: t, server: server.StartServer(t, "wal_level=logical", "fsync=off")}
 	w.db = w.server.Connect(t, "postgres")
 	key, err := client.GenerateKey("shop")
 	if err != nil {
@@ -64,15 +64,15 @@ func newWorld(t *testing.T) *world {
 }
 
 // exec runs statements in the database.
-func (w *world) exec(sql string) {
+func (w *fixture) exec(sql string) {
 	w.Helper()
 	if _, err := w.db.Exec(context.Background(), sql).ReadAll(); err != nil {
 		w.Fatalf("%s: %v", sql, err)
 	}
 }
 
-// follow follows until ctx ends.
-func (w *world) follow(ctx context.Context, options string) error {
+// follow replicates until ctx is done.
+func (w *fixture) follow(ctx context.Context, options string) error {
 	address := "postgres://weir@/postgres?host=" + url.QueryEscape(w.server.Dir) + options
 	at, err := settings.Parse(address)
 	if err != nil {
@@ -100,7 +100,7 @@ func (w *world) follow(ctx context.Context, options string) error {
 	}
 }
 
-// lines are the rows of a query, or why there are none.
+// lines returns the rows of a query as text, or the error message.
 func lines(c *pgconn.PgConn, sql string) string {
 	results, err := c.Exec(context.Background(), sql).ReadAll()
 	if err != nil {
@@ -119,17 +119,17 @@ func lines(c *pgconn.PgConn, sql string) string {
 	return strings.Join(out, "\n")
 }
 
-func (w *world) database(sql string) string { return lines(w.db, sql) }
-func (w *world) network(sql string) string  { return lines(w.weir.PgConn(), sql) }
+func (w *fixture) database(sql string) string { return lines(w.db, sql) }
+func (w *fixture) network(sql string) string  { return lines(w.weir.PgConn(), sql) }
 
-// patience ends a test that hangs.
-const patience = 2 * time.Minute
+// testTimeout ends a test that hangs.
+const testTimeout = 2 * time.Minute
 
-// same waits until queries give the same on both sides.
-func (w *world) same(queries ...string) {
+// awaitEqual waits until the queries return the same rows on both sides.
+func (w *fixture) awaitEqual(queries ...string) {
 	w.Helper()
 	for _, sql := range queries {
-		for end := time.Now().Add(patience); ; time.Sleep(20 * time.Millisecond) {
+		for end := time.Now().Add(testTimeout); ; time.Sleep(20 * time.Millisecond) {
 			want, got := w.database(sql), w.network(sql)
 			if want == got {
 				break
@@ -172,22 +172,22 @@ var all = []string{
 	"SELECT * FROM other.t ORDER BY id",
 }
 
-// TestFollow: each kind of change comes in, of each kind of table.
-func TestFollow(t *testing.T) {
-	w := newWorld(t)
+// TestReplicate checks every kind of change on every kind of table.
+func TestReplicate(t *testing.T) {
+	w := newFixture(t)
 	w.exec(everything)
 	ctx, stop := context.WithCancel(t.Context())
 	ended := make(chan error, 1)
 	go func() { ended <- w.follow(ctx, "") }()
 	defer func() { stop(); <-ended }()
-	w.same(all...)
-	w.same(`SELECT * FROM "Pair" ORDER BY 2, a`)
+	w.awaitEqual(all...)
+	w.awaitEqual(`SELECT * FROM "Pair" ORDER BY 2, a`)
 	long := strings.Repeat("0123456789abcdef", 500)
 	w.exec("ALTER TABLE every ALTER t SET STORAGE EXTERNAL")
 	for _, sql := range []string{
 		"UPDATE every SET t = '" + long + "' WHERE id = 1",
-		"UPDATE every SET i2 = 5 WHERE id = 1", // its long text is not sent
-		"UPDATE every SET id = 3 WHERE id = 1", // nor here, where the key changes
+		"UPDATE every SET i2 = 5 WHERE id = 1", // the TOAST value is not sent
+		"UPDATE every SET id = 3 WHERE id = 1", // nor is it sent here, where the key changes
 		"BEGIN; UPDATE every SET i2 = 6; UPDATE every SET i8 = 7; DELETE FROM every WHERE id = 2; COMMIT",
 		`UPDATE "Pair" SET "B c" = "B c" + 100 WHERE "B c" > 20`,
 		"INSERT INTO parts VALUES ('2026-02-05', 2, 'y')",
@@ -199,31 +199,31 @@ func TestFollow(t *testing.T) {
 		`TRUNCATE "Pair"`,
 	} {
 		w.exec(sql)
-		w.same(all...)
+		w.awaitEqual(all...)
 	}
 	w.exec("ALTER TABLE other.t ADD COLUMN more int DEFAULT 5; UPDATE other.t SET v = 'more'; " +
 		"INSERT INTO other.t VALUES (gen_random_uuid(), 'v', 6)")
-	for !w.told(`run ALTER TABLE "other"."t" ADD COLUMN "more" integer there`) {
+	for !w.hasLogged(`run ALTER TABLE "other"."t" ADD COLUMN "more" integer there`) {
 		time.Sleep(20 * time.Millisecond)
 	}
 	_, err := w.weir.Exec(t.Context(), "ALTER TABLE other.t ADD COLUMN more int DEFAULT 5")
 	if err != nil {
 		t.Fatal(err)
 	}
-	w.same(all...)
+	w.awaitEqual(all...)
 }
 
-// told reports whether the log has some words.
-func (w *world) told(words string) bool {
+// hasLogged reports whether the log contains the given text.
+func (w *fixture) hasLogged(words string) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return strings.Contains(strings.Join(w.log, "\n"), words)
 }
 
-// TestKills: both sides and the gateway are killed again and again, while transactions move pieces
-// from one table to another. They are whole wherever somebody looks, and nothing is lost.
+// TestKills repeatedly kills the database, the network and the gateway while transactions transfer
+// amounts between two tables. Transactions must always appear atomic, and none may be lost.
 func TestKills(t *testing.T) {
-	w := newWorld(t)
+	w := newFixture(t)
 	w.exec(`CREATE TABLE stock (id int PRIMARY KEY, pieces int, note text);
 		CREATE TABLE sold (id int PRIMARY KEY, pieces int);
 		INSERT INTO stock SELECT i, 1000, repeat('long', 1000) FROM generate_series(1, 20) i;
@@ -235,7 +235,7 @@ func TestKills(t *testing.T) {
 		ended := make(chan error, 1)
 		go func() { ended <- w.follow(ctx, "") }()
 		if round == 1 {
-			w.same("SELECT * FROM stock ORDER BY id", "SELECT * FROM sold ORDER BY id")
+			w.awaitEqual("SELECT * FROM stock ORDER BY id", "SELECT * FROM sold ORDER BY id")
 		}
 		for range draw.IntN(60) {
 			from, to := draw.IntN(20)+1, draw.IntN(20)+1
@@ -256,15 +256,15 @@ func TestKills(t *testing.T) {
 	ctx, stop := context.WithCancel(t.Context())
 	ended := make(chan error, 1)
 	go func() { ended <- w.follow(ctx, "") }()
-	w.same("SELECT * FROM stock ORDER BY id", "SELECT * FROM sold ORDER BY id")
+	w.awaitEqual("SELECT * FROM stock ORDER BY id", "SELECT * FROM sold ORDER BY id")
 	stop()
 	<-ended
 }
 
-// TestLost: a slot that is gone is told, and tables are then compared. Rows that came from
-// elsewhere are not overwritten unasked, and a table can join later.
-func TestLost(t *testing.T) {
-	w := newWorld(t)
+// TestLostSlot checks that a lost slot is reported and that recopy then compares the tables.
+// Foreign rows must not be overwritten without recopy, and a table can join later.
+func TestLostSlot(t *testing.T) {
+	w := newFixture(t)
 	w.exec(`CREATE TABLE a (k text, n int, v text, PRIMARY KEY (k, n));
 		INSERT INTO a SELECT chr(65 + i % 26) || i % 7, i, i FROM generate_series(1, 3000) i;
 		CREATE TABLE b (id int PRIMARY KEY, v text); INSERT INTO b VALUES (1, 'x')`)
@@ -277,7 +277,7 @@ func TestLost(t *testing.T) {
 		stop()
 		<-ended
 		for w.database("SELECT count(*) FROM pg_replication_slots WHERE active") != "|0" {
-			time.Sleep(10 * time.Millisecond) // the server ends its side
+			time.Sleep(10 * time.Millisecond) // wait for the server to release the slot
 		}
 	}
 	refuses := func(want string) {
@@ -288,10 +288,10 @@ func TestLost(t *testing.T) {
 		}
 	}
 	w.into.Relations = []string{"a"}
-	during("", func() { w.same(a) })
+	during("", func() { w.awaitEqual(a) })
 	w.exec("UPDATE a SET v = 'changed' WHERE n = 7; INSERT INTO b VALUES (2, 'y')")
 	w.into.Relations = []string{"b", "a"}
-	during("", func() { w.same(a, b) })
+	during("", func() { w.awaitEqual(a, b) })
 
 	w.exec(`SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots;
 		DELETE FROM a WHERE n % 10 = 0; UPDATE a SET v = v || '!' WHERE n % 100 = 1;
@@ -299,9 +299,9 @@ func TestLost(t *testing.T) {
 	refuses("Add the option recopy to the address")
 	before, want := w.rows(), 300+30+3+2
 	during("&recopy", func() {
-		w.same(a, b)
-		for end := time.Now().Add(patience); w.rows() < before+want && time.Now().Before(end); {
-			time.Sleep(time.Millisecond) // rows can be read before their commit is answered
+		w.awaitEqual(a, b)
+		for end := time.Now().Add(testTimeout); w.rows() < before+want && time.Now().Before(end); {
+			time.Sleep(time.Millisecond) // rows are visible before their commit is acknowledged
 		}
 	})
 	if changes := w.rows() - before; changes != want {
@@ -319,8 +319,8 @@ func TestLost(t *testing.T) {
 	refuses(`the database has no table "d"`)
 }
 
-// rows is how many changes have come in.
-func (w *world) rows() int {
+// rows returns the number of committed changes.
+func (w *fixture) rows() int {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.changes

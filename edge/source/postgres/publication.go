@@ -86,8 +86,8 @@ func (s *session) forgetCopy(ctx context.Context, conn *pgconn.PgConn, t *table)
 	if err != nil || len(slots) == 0 {
 		return err
 	}
-	t.place.Next, t.place.Rows = 0, 0
-	if err := t.w.WritePosition(t.place); err != nil {
+	t.position.Next, t.position.Rows = 0, 0
+	if err := t.w.WritePosition(t.position); err != nil {
 		return err
 	}
 	return t.w.Flush()

@@ -146,12 +146,12 @@ func (s *session) openTable(ctx context.Context, t *table) error {
 		return fmt.Errorf("producer %s of role %s has written rows to %s without a source position: "+
 			"give this source a producer of its own", cfg.Writer, cfg.Role, t.name)
 	}
-	t.place = client.Position{
+	t.position = client.Position{
 		Source: fmt.Sprintf("postgres:%s/%s/%s", s.system, s.database, t.name), Mark: t.mark(),
 	}
 	for _, p := range positions {
-		if p.Source == t.place.Source {
-			t.place, t.known = p, true
+		if p.Source == t.position.Source {
+			t.position, t.hasPosition = p, true
 		}
 	}
 	return nil
@@ -194,9 +194,9 @@ func (s *session) openSlot(ctx context.Context, conn, changes *pgconn.PgConn) er
 		if !s.recopy {
 			return fmt.Errorf("the server no longer has the changes since %s: its replication slot %s is "+
 				"gone. Add the option recopy to the address: it compares the tables and applies the "+
-				"differences", pglogrepl.LSN(t.place.Next), s.slot)
+				"differences", pglogrepl.LSN(t.position.Next), s.slot)
 		}
-		t.place.Next = 0
+		t.position.Next = 0
 	}
 	if len(rows) > 0 {
 		if err := pglogrepl.DropReplicationSlot(ctx, changes, s.slot,

@@ -187,7 +187,7 @@ func (s *session) put(
 		return err
 	}
 	if missing == nil {
-		if err := t.fits(vals); err != nil {
+		if err := t.checkSize(vals); err != nil {
 			return err
 		}
 	}

@@ -14,44 +14,44 @@ import (
 	"weir/stream/value"
 )
 
-// column is one of the database.
+// column is a column of a PostgreSQL table.
 type column struct {
 	name, typ string
 	notNull   bool
-	key       int // its place in the primary key, from 0; -1: it is not in it
+	key       int // index in the primary key, or -1 if it is not a key column
 }
 
-// table is one of the database, and the one of the network that follows it.
+// table is a PostgreSQL table and its replica in the network.
 type table struct {
-	name    string // with its schema, unless that is public
-	sql     string // as SQL has it
-	oid     uint32
-	parted  bool // its rows are in partitions
-	full    bool // what is deleted comes with all its columns
-	columns []column
-	filter  string // of the publication
+	name         string // qualified by the schema, unless that is public
+	sql          string // quoted and qualified name
+	oid          uint32
+	partitioned  bool // the table is partitioned
+	fullIdentity bool // REPLICA IDENTITY FULL
+	columns      []column
+	filter       string // row filter of the publication
 
-	w      *client.Writer
-	schema *client.Schema
-	place  client.Position // what is in
-	known  bool            // place is from the network
-	passed int64           // changes of the transaction at hand, up to the last one
-	from   []int           // for each column of a message that of the table in the network
+	w           *client.Writer
+	schema      *client.Schema
+	position    client.Position // position committed to the network
+	hasPosition bool            // the network has a position for this table
+	seen        int64           // messages of the current transaction seen so far
+	columnMap   []int           // network column for each column of a message
 }
 
-// mark is by what a table is known again: one that was dropped and made anew has another number.
+// mark returns the table's OID as a position mark. A recreated table has a different OID.
 func (t *table) mark() []byte { return binary.BigEndian.AppendUint32(nil, t.oid) }
 
-// copied reports whether the table was copied whole.
+// copied reports whether the initial copy of the table is complete.
 func (t *table) copied() bool {
-	return t.known && t.place.Next > 0 && slices.Equal(t.place.Mark, t.mark())
+	return t.hasPosition && t.position.Next > 0 && slices.Equal(t.position.Mark, t.mark())
 }
 
-// match finds the columns of a list in the table of the network.
+// match maps the named PostgreSQL columns to the columns of the network's table.
 func (t *table) match(names []string) error {
-	t.from = make([]int, len(names))
+	t.columnMap = make([]int, len(names))
 	for i, name := range names {
-		if t.from[i] = t.schema.Column(name); t.from[i] < 0 {
+		if t.columnMap[i] = t.schema.Column(name); t.columnMap[i] < 0 {
 			typ := "text"
 			for _, c := range t.columns {
 				if c.name == name {
@@ -64,7 +64,7 @@ func (t *table) match(names []string) error {
 		}
 	}
 	for _, k := range t.schema.Relation.Key {
-		if !slices.Contains(t.from, k) {
+		if !slices.Contains(t.columnMap, k) {
 			return fmt.Errorf("column %q is in the key of the network's table %s, but the database does "+
 				"not send it", t.schema.Relation.Columns[k].Name, t.name)
 		}
@@ -72,7 +72,8 @@ func (t *table) match(names []string) error {
 	return nil
 }
 
-// checkKey refuses a key that does not tell rows apart by what the database says of deleted ones.
+// checkKey checks that the network's table has a primary key whose columns PostgreSQL sends for
+// deleted rows.
 func (t *table) checkKey() error {
 	if t.schema.Relation.Kind != "table" || len(t.schema.Relation.Key) == 0 {
 		return fmt.Errorf("%s of the network must be a table whose CREATE TABLE has the primary key",
@@ -80,7 +81,7 @@ func (t *table) checkKey() error {
 	}
 	for _, k := range t.schema.Relation.Key {
 		name := t.schema.Relation.Columns[k].Name
-		if !t.full && !slices.ContainsFunc(t.columns, func(c column) bool {
+		if !t.fullIdentity && !slices.ContainsFunc(t.columns, func(c column) bool {
 			return c.name == name && c.key >= 0
 		}) {
 			return fmt.Errorf("column %q is in the key of the network's table %s, but not in that of the "+
@@ -91,7 +92,7 @@ func (t *table) checkKey() error {
 	return nil
 }
 
-// datum reads a value as the database writes it, nil for NULL.
+// datum parses a value in PostgreSQL's text format. A nil text is NULL.
 func (t *table) datum(at int, text []byte) (value.Datum, error) {
 	if text == nil {
 		return value.NullDatum, nil
@@ -105,20 +106,20 @@ func (t *table) datum(at int, text []byte) (value.Datum, error) {
 	return d, nil
 }
 
-// row reads a row of texts.
+// row parses a row in PostgreSQL's text format.
 func (t *table) row(texts [][]byte) ([]value.Datum, error) {
 	vals := make([]value.Datum, len(t.schema.Types))
 	for i, text := range texts {
 		var err error
-		if vals[t.from[i]], err = t.datum(t.from[i], text); err != nil {
+		if vals[t.columnMap[i]], err = t.datum(t.columnMap[i], text); err != nil {
 			return nil, err
 		}
 	}
-	return vals, t.fits(vals)
+	return vals, t.checkSize(vals)
 }
 
-// fits refuses a row that is longer than the network takes.
-func (t *table) fits(vals []value.Datum) error {
+// checkSize rejects a row that exceeds the network's size limit.
+func (t *table) checkSize(vals []value.Datum) error {
 	if long := row.CheckRowSize(len(row.AppendRowDatums(nil, vals))); long != nil {
 		return fmt.Errorf("the row of table %s with key %s: %s: leave a column out by a publication of "+
 			"your own, CREATE PUBLICATION p FOR TABLE %s (id, ...), and the option publication=p", t.name,
@@ -135,7 +136,7 @@ func (t *table) keyText(vals []value.Datum) string {
 	return fmt.Sprintf("%.100q", strings.Join(parts, ", "))
 }
 
-// key is that of a row as the network orders rows by it.
+// key returns the encoded key of a row, which sorts in the network's key order.
 func (t *table) key(vals []value.Datum) []byte {
 	parts := make([]value.Datum, len(t.schema.Relation.Key))
 	for i, k := range t.schema.Relation.Key {
@@ -144,13 +145,13 @@ func (t *table) key(vals []value.Datum) []byte {
 	return row.AppendKeyDatums(nil, parts)
 }
 
-// tuple reads a row of a message. missing are the columns whose values did not change, so that the
-// database has not sent them; old may have them.
+// tuple parses a row of a replication message. missing lists the unchanged TOAST columns that
+// PostgreSQL omitted and that old does not supply either.
 func (t *table) tuple(tuple, old *pglogrepl.TupleData) (
 	vals []value.Datum, missing []int, err error,
 ) {
-	if len(tuple.Columns) != len(t.from) {
-		return nil, nil, fmt.Errorf("table %s has %d columns, but a row has %d", t.name, len(t.from),
+	if len(tuple.Columns) != len(t.columnMap) {
+		return nil, nil, fmt.Errorf("table %s has %d columns, but a row has %d", t.name, len(t.columnMap),
 			len(tuple.Columns))
 	}
 	vals = make([]value.Datum, len(t.schema.Types))
@@ -161,9 +162,9 @@ func (t *table) tuple(tuple, old *pglogrepl.TupleData) (
 		switch c.DataType {
 		case pglogrepl.TupleDataTypeNull:
 		case pglogrepl.TupleDataTypeToast:
-			missing = append(missing, t.from[i])
+			missing = append(missing, t.columnMap[i])
 		default:
-			if vals[t.from[i]], err = t.datum(t.from[i], c.Data); err != nil {
+			if vals[t.columnMap[i]], err = t.datum(t.columnMap[i], c.Data); err != nil {
 				return nil, nil, err
 			}
 		}
@@ -171,10 +172,10 @@ func (t *table) tuple(tuple, old *pglogrepl.TupleData) (
 	return vals, missing, nil
 }
 
-// ident writes a name as SQL has it anywhere.
+// ident quotes an SQL identifier.
 func ident(name string) string { return `"` + strings.ReplaceAll(name, `"`, `""`) + `"` }
 
-// relationSQL is a table of the network, by its name with or without a schema.
+// relationSQL quotes the name of a table in the network, which may be qualified by a schema.
 func relationSQL(name string) string {
 	parts := strings.SplitN(name, ".", 2)
 	for i := range parts {

@@ -44,7 +44,7 @@ func (s *session) fillUnchanged(ctx context.Context, changes []change) error {
 			for _, column := range c.missing {
 				c.vals[column] = base[column]
 			}
-			if err := c.t.fits(c.vals); err != nil {
+			if err := c.t.checkSize(c.vals); err != nil {
 				return err
 			}
 		}

@@ -1,15 +1,16 @@
-// Package rocketmq reads the topics of RocketMQ, each message once.
+// Package rocketmq implements the rocketmq: source, which reads each message of a topic exactly
+// once.
 //
-//	name server --> Find --> a reader for each queue --> pump: rows, and the place behind them
-//	broker --> pull, up to 32 messages at a time --^
+// The source asks a name server for the topic's queues, and pulls from each queue's broker. Every
+// queue has its own connection, and a goroutine that prefetches a bounded number of responses.
 //
-// It speaks the little of RocketMQ's protocol that reading needs: where a topic is, pulling from an
-// offset, and the least and the greatest one. Apache's client for Go takes positions into its own
-// hands, holds a call beyond the end of its context, and trusts the lengths that it is sent.
+// The package implements the small part of RocketMQ's protocol that reading needs: looking up a
+// route, pulling from an offset, and querying the minimum and maximum offsets. It does not use
+// Apache's Go client, which manages offsets itself, blocks after its context is done, and trusts
+// the lengths that it receives.
 //
-// A place is the offset behind a message, of the source "cluster/broker/topic/queue". RocketMQ has
-// no id for a topic that was made anew. So a mark stands beside the place: when and where the
-// broker stored the last message that was read. Where it has another one, reading ends and says so.
-//
-// Each queue has a connection and a goroutine that reads ahead, by a bounded number of answers.
+// A position is the offset after a message, under the source ID "cluster/broker/topic/queue".
+// RocketMQ has no topic ID that would reveal a recreated topic. The position therefore carries a
+// mark: the store timestamp and commit log offset of the last message read. If the broker has a
+// different message there, the reader stops with an error.
 package rocketmq

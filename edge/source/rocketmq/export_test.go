@@ -6,18 +6,18 @@ import (
 	"time"
 )
 
-// Refresh makes readers look sooner whether a topic has changed.
-func Refresh(every time.Duration) (back func()) {
+// SetRouteAge shortens the interval between route lookups until restore is called.
+func SetRouteAge(every time.Duration) (restore func()) {
 	before := routeAge
 	routeAge = every
 	return func() { routeAge = before }
 }
 
-// createTopic is the code of a request.
+// createTopic is the request code that creates or updates a topic.
 const createTopic = 17
 
-// CreateTopic makes a topic on a broker, or gives it more queues, and waits until the name server
-// knows.
+// CreateTopic creates a topic on a broker or adds queues to it, and waits until the name server has
+// the new route.
 func CreateTopic(ctx context.Context, server, broker, name string, queues int) error {
 	c, err := dial(ctx, broker, nil)
 	if err != nil {
@@ -25,11 +25,11 @@ func CreateTopic(ctx context.Context, server, broker, name string, queues int) e
 	}
 	defer c.Close()
 	number := strconv.Itoa(queues)
-	h, _, err := c.ask(ctx, patience, createTopic, map[string]string{
+	h, _, err := c.roundTrip(ctx, requestTimeout, createTopic, map[string]string{
 		"topic": name, "defaultTopic": "TBW102", "readQueueNums": number, "writeQueueNums": number,
 		"perm": "6", "topicFilterType": "SINGLE_TAG", "topicSysFlag": "0", "order": "false",
 	})
-	if err == nil && h.Code != okay {
+	if err == nil && h.Code != success {
 		err = &refusal{h.Code, h.Remark}
 	}
 	t := &topic{servers: []string{server}, name: name}

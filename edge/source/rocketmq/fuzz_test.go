@@ -12,17 +12,17 @@ import (
 	"github.com/pierrec/lz4/v4"
 )
 
-// sample is a message as a broker sends it.
+// sample encodes a message as a broker sends it.
 func sample(magic uint32, flags int32, body string) []byte {
 	b := binary.BigEndian.AppendUint32(make([]byte, 4), magic)
 	b = append(b, make([]byte, 12)...)
-	b = binary.BigEndian.AppendUint64(b, 41) // offset
-	b = binary.BigEndian.AppendUint64(b, 7)  // place
+	b = binary.BigEndian.AppendUint64(b, 41) // queue offset
+	b = binary.BigEndian.AppendUint64(b, 7)  // commit log offset
 	b = binary.BigEndian.AppendUint32(b, uint32(flags))
 	b = binary.BigEndian.AppendUint64(b, 1000)
-	b = append(b, make([]byte, host(flags, bornV6))...)
+	b = append(b, make([]byte, hostSize(flags, bornV6))...)
 	b = binary.BigEndian.AppendUint64(b, 2000)
-	b = append(b, make([]byte, host(flags, storedV6)+12)...)
+	b = append(b, make([]byte, hostSize(flags, storedV6)+12)...)
 	b = binary.BigEndian.AppendUint32(b, uint32(len(body)))
 	b = append(b, body...)
 	if magic == magic2 {
@@ -33,14 +33,15 @@ func sample(magic uint32, flags int32, body string) []byte {
 	return b
 }
 
-// TestCut reads both versions, with addresses of both lengths, and nothing beyond a torn message.
-func TestCut(t *testing.T) {
+// TestParseMessage parses both message versions with IPv4 and IPv6 addresses, and rejects truncated
+// messages.
+func TestParseMessage(t *testing.T) {
 	for _, magic := range []uint32{magic1, magic2} {
 		for _, flags := range []int32{0, bornV6, bornV6 | storedV6} {
 			one := sample(magic, flags, "body")
-			r, s, rest, err := cut(append(bytes.Clone(one), "next"...))
+			r, s, rest, err := parseMessage(append(bytes.Clone(one), "next"...))
 			if err != nil || r.Next != 42 || string(r.Body) != "body" || string(r.Key) != "k" ||
-				r.At.UnixMilli() != 1000 || s != (stored{2000, 7}) || string(rest) != "next" {
+				r.At.UnixMilli() != 1000 || s != (storeID{2000, 7}) || string(rest) != "next" {
 				t.Errorf("%x, %d: %+v %+v %q: %v", magic, flags, r, s, rest, err)
 			}
 			for n := range one {
@@ -48,7 +49,7 @@ func TestCut(t *testing.T) {
 				if n >= 4 {
 					binary.BigEndian.PutUint32(torn, uint32(n))
 				}
-				if _, _, _, err := cut(torn); err == nil {
+				if _, _, _, err := parseMessage(torn); err == nil {
 					t.Errorf("%d of %d bytes are a message", n, len(one))
 				}
 			}
@@ -56,15 +57,15 @@ func TestCut(t *testing.T) {
 	}
 }
 
-// FuzzCut: whatever a server sends, it is a message or an error.
-func FuzzCut(f *testing.F) {
+// FuzzParseMessage checks that any input yields a message or an error.
+func FuzzParseMessage(f *testing.F) {
 	f.Add(sample(magic1, 0, "a"))
 	f.Add(sample(magic2, bornV6|compressed, "b"))
 	f.Add(sample(magic1, compressed|1<<compression, "c"))
 	f.Add(sample(magic1, compressed|2<<compression, "d"))
 	f.Fuzz(func(t *testing.T, data []byte) {
 		for len(data) > 0 {
-			_, _, rest, err := cut(data)
+			_, _, rest, err := parseMessage(data)
 			if err != nil {
 				return
 			}
@@ -76,7 +77,7 @@ func FuzzCut(f *testing.F) {
 	})
 }
 
-// FuzzFrame: whatever a server sends, it is an answer or an error.
+// FuzzFrame checks that any input yields a response or an error.
 func FuzzFrame(f *testing.F) {
 	f.Add([]byte("\x00\x00\x00\x06\x00\x00\x00\x02{}"))
 	f.Add([]byte("\xff\xff\xff\xff\x00\x00\x00\x02{}"))
@@ -88,7 +89,7 @@ func FuzzFrame(f *testing.F) {
 	})
 }
 
-// TestLimits: what is too long once unpacked, or as an answer, is refused before it takes memory.
+// TestLimits checks that oversized messages and responses are rejected before they use much memory.
 func TestLimits(t *testing.T) {
 	pack := func(size int) []byte {
 		var out bytes.Buffer
@@ -108,10 +109,10 @@ func TestLimits(t *testing.T) {
 		}
 		return out.Bytes()
 	}
-	if out, err := unpack(pack(maxMessage), 0); err != nil || len(out) != maxMessage {
+	if out, err := decompress(pack(maxMessage), 0); err != nil || len(out) != maxMessage {
 		t.Errorf("%d bytes: %v", len(out), err)
 	}
-	if _, err := unpack(pack(maxMessage+1), 0); err == nil {
+	if _, err := decompress(pack(maxMessage+1), 0); err == nil {
 		t.Error("a message may be longer than the limit")
 	}
 	for size, want := range map[uint32]bool{maxFrame: false, maxFrame + 1: true} {
@@ -123,8 +124,8 @@ func TestLimits(t *testing.T) {
 	}
 }
 
-// TestPacked reads what other clients compress with.
-func TestPacked(t *testing.T) {
+// TestCompressed checks the compression algorithms that other clients use.
+func TestCompressed(t *testing.T) {
 	var frame bytes.Buffer
 	l := lz4.NewWriter(&frame)
 	if _, err := l.Write([]byte("text")); err != nil {
@@ -140,16 +141,16 @@ func TestPacked(t *testing.T) {
 	for algorithm, packed := range map[int32][]byte{
 		1: frame.Bytes(), 2: z.EncodeAll([]byte("text"), nil),
 	} {
-		r, _, _, err := cut(sample(magic1, compressed|algorithm<<compression, string(packed)))
+		r, _, _, err := parseMessage(sample(magic1, compressed|algorithm<<compression, string(packed)))
 		if err != nil || string(r.Body) != "text" {
 			t.Errorf("%d: %q, %v", algorithm, r.Body, err)
 		}
 	}
 }
 
-// TestDamagedMessage: whoever writes to a topic cannot stop its reader.
+// TestDamagedMessage checks that a producer cannot stop the reader with a corrupt message.
 func TestDamagedMessage(t *testing.T) {
-	r, _, rest, err := cut(sample(magic1, compressed, "no zlib"))
+	r, _, rest, err := parseMessage(sample(magic1, compressed, "no zlib"))
 	if err != nil || len(rest) != 0 || r.Gap == nil || r.Gap.Missing != 1 || r.Body != nil {
 		t.Errorf("%+v, %v", r, err)
 	}

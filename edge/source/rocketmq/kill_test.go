@@ -18,7 +18,7 @@ import (
 	"weir/node/nodetest"
 )
 
-// Kills take a minute or more:
+// A run with many kills takes a minute or more:
 //
 //	go test ./edge/source/rocketmq -run TestKill -kills 200 -timeout 30m
 var kills = flag.Int("kills", 0, "how often TestKill kills the gateway, the node or the broker")
@@ -29,7 +29,8 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// TestKill kills whatever has a part in it while numbered rows come in, and finds each once.
+// TestKill kills each participant while numbered rows are ingested, and checks that each row
+// arrives exactly once.
 func TestKill(t *testing.T) {
 	if *kills == 0 {
 		t.Skip("runs with -kills 200")

@@ -15,42 +15,45 @@ import (
 	"weir/edge/record"
 )
 
-// maxMessage is how long a compressed message may be once unpacked: what a broker takes by default.
+// maxMessage is the maximum size of a message after decompression. It equals a broker's default
+// size limit.
 const maxMessage = 4 << 20
 
-// Flags of a message.
+// The system flags of a message.
 const (
 	compressed  = 1 << 0
 	bornV6      = 1 << 4
 	storedV6    = 1 << 5
 	batched     = 1 << 7
-	compression = 8 // the shift of three bits that name the algorithm
+	compression = 8 // shift of the three bits that select the algorithm
 )
 
-// The second version has two bytes for the length of the topic's name.
+// The magic numbers of the two message versions. Version 2 uses two bytes for the length of the
+// topic name.
 const magic1, magic2 = 0xdaa320a7, 0xdaa320ab
 
-// stored is when and where a broker has stored a message: no other one has the same.
-type stored struct{ at, place int64 }
+// storeID is the time and the commit log offset at which a broker stored a message. It is unique to
+// that message.
+type storeID struct{ at, logOffset int64 }
 
-// bytes is a mark.
-func (s stored) bytes() []byte {
+// bytes encodes the ID as a position mark.
+func (s storeID) bytes() []byte {
 	return binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(nil, uint64(s.at)),
-		uint64(s.place))
+		uint64(s.logOffset))
 }
 
-// errTorn is a message that ends before its end.
-var errTorn = errors.New("a message of the answer is not whole")
+// errTruncated reports a message that is shorter than its fields require.
+var errTruncated = errors.New("a message in the response is truncated")
 
-// fields cuts a message into its fields. Behind the end, all are zero and torn is set.
-type fields struct {
-	data []byte
-	torn bool
+// fieldReader reads the fields of a message. Reading past the end yields zeros and sets truncated.
+type fieldReader struct {
+	data      []byte
+	truncated bool
 }
 
-func (f *fields) next(n int) []byte {
+func (f *fieldReader) next(n int) []byte {
 	if n < 0 || n > len(f.data) {
-		f.torn, f.data = true, nil
+		f.truncated, f.data = true, nil
 		return make([]byte, min(max(n, 0), 16))
 	}
 	out := f.data[:n:n]
@@ -58,32 +61,33 @@ func (f *fields) next(n int) []byte {
 	return out
 }
 
-func (f *fields) int32() int32 { return int32(binary.BigEndian.Uint32(f.next(4))) }
-func (f *fields) int64() int64 { return int64(binary.BigEndian.Uint64(f.next(8))) }
+func (f *fieldReader) int32() int32 { return int32(binary.BigEndian.Uint32(f.next(4))) }
+func (f *fieldReader) int64() int64 { return int64(binary.BigEndian.Uint64(f.next(8))) }
 
-// cut takes the first message of an answer. Its bytes are the answer's, unless it was packed.
-func cut(data []byte) (r record.Record, s stored, rest []byte, err error) {
+// parseMessage parses the first message of a pull response. The record points into data, unless the
+// message was compressed.
+func parseMessage(data []byte) (r record.Record, s storeID, rest []byte, err error) {
 	if len(data) < 8 {
-		return r, s, nil, errTorn
+		return r, s, nil, errTruncated
 	}
 	size := binary.BigEndian.Uint32(data)
 	if size < 8 || uint64(size) > uint64(len(data)) {
-		return r, s, nil, errTorn
+		return r, s, nil, errTruncated
 	}
-	f := &fields{data: data[4:size]}
+	f := &fieldReader{data: data[4:size]}
 	magic := uint32(f.int32())
 	if magic != magic1 && magic != magic2 {
 		return r, s, nil, fmt.Errorf("a message has the unknown version %x", magic)
 	}
-	f.next(12) // sum, queue, flag of the sender
+	f.next(12) // CRC, queue ID and sender's flag
 	r.Next = f.int64() + 1
-	s.place = f.int64()
+	s.logOffset = f.int64()
 	flags := f.int32()
 	r.At = time.UnixMilli(f.int64())
-	f.next(host(flags, bornV6))
+	f.next(hostSize(flags, bornV6))
 	s.at = f.int64()
-	f.next(host(flags, storedV6))
-	f.next(12) // how often it was given back, its place in a transaction
+	f.next(hostSize(flags, storedV6))
+	f.next(12) // reconsume count and transaction offset
 	r.Body = f.next(int(f.int32()))
 	if magic == magic1 {
 		f.next(int(f.next(1)[0]))
@@ -92,14 +96,14 @@ func cut(data []byte) (r record.Record, s stored, rest []byte, err error) {
 	}
 	r.Key = property(f.next(int(binary.BigEndian.Uint16(f.next(2)))), "KEYS")
 	switch {
-	case f.torn:
-		return r, s, nil, errTorn
+	case f.truncated:
+		return r, s, nil, errTruncated
 	case flags&batched != 0:
-		return r, s, nil, errors.New("the topic keeps batches of messages whole (BatchCQ), which " +
+		return r, s, nil, errors.New("the topic stores batches of messages unsplit (BatchCQ), which " +
 			"cannot be read")
 	case flags&compressed != 0:
-		body, err := unpack(r.Body, flags>>compression&7)
-		if err != nil { // whoever may write to the topic must not be able to stop its reader
+		body, err := decompress(r.Body, flags>>compression&7)
+		if err != nil { // a producer must not be able to stop the reader
 			r.Key, r.Gap = nil, &record.Gap{
 				Since: r.At, Until: r.At, Missing: 1, Cause: fmt.Sprintf("offset %d: %v", r.Next-1, err),
 			}
@@ -109,15 +113,16 @@ func cut(data []byte) (r record.Record, s stored, rest []byte, err error) {
 	return r, s, data[size:], nil
 }
 
-// host is how long an address with its port is.
-func host(flags int32, v6 int32) int {
+// hostSize returns the encoded size of an address and port.
+func hostSize(flags int32, v6 int32) int {
 	if flags&v6 != 0 {
 		return 20
 	}
 	return 8
 }
 
-// property finds one of the properties, which have a byte 1 behind the name and 2 behind the value.
+// property returns the value of a message property. Each name is terminated by the byte 1, and each
+// value by the byte 2.
 func property(all []byte, name string) []byte {
 	for len(all) > 0 {
 		var one []byte
@@ -129,8 +134,8 @@ func property(all []byte, name string) []byte {
 	return nil
 }
 
-// unpack unpacks a message, up to maxMessage.
-func unpack(data []byte, algorithm int32) (out []byte, err error) {
+// decompress decompresses a message body of up to maxMessage bytes.
+func decompress(data []byte, algorithm int32) (out []byte, err error) {
 	var in io.Reader
 	switch algorithm {
 	case 1:

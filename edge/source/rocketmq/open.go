@@ -13,7 +13,7 @@ import (
 	"weir/edge/source"
 )
 
-// defaultPort is that of a name server.
+// defaultPort is the default port of a name server.
 const defaultPort = "9876"
 
 // Open implements source.Open for rocketmq:NAMESERVER,.../TOPIC.
@@ -25,7 +25,7 @@ func Open(
 		return nil, err
 	}
 	servers, name, _ := strings.Cut(at.Target, "/")
-	if servers == "" || name == "" || strings.ContainsFunc(name, odd) {
+	if servers == "" || name == "" || strings.ContainsFunc(name, invalidInTopic) {
 		return nil, fmt.Errorf("%q names no topic: write rocketmq:nameserver1:9876/topic", at.Target)
 	}
 	t := &topic{
@@ -57,19 +57,20 @@ func Open(
 	return &source.Opened{Find: t.find, Close: t.close}, err
 }
 
-// odd are the characters that no name of a topic has.
-func odd(r rune) bool {
+// invalidInTopic reports whether r is not allowed in a topic name.
+func invalidInTopic(r rune) bool {
 	return (r < 'a' || r > 'z') && (r < 'A' || r > 'Z') && (r < '0' || r > '9') &&
 		!strings.ContainsRune("%|_-", r)
 }
 
-// readLogin reads a secret from its file: settings are shown and copied.
+// readLogin reads the credentials. The secret must be in a separate file, because settings are
+// displayed and copied.
 func readLogin(key, file string) (*login, error) {
 	if key == "" && file == "" {
 		return nil, nil
 	}
 	if key == "" || file == "" {
-		return nil, errors.New("options access-key and secret-file go together")
+		return nil, errors.New("options access-key and secret-file must be used together")
 	}
 	text, err := os.ReadFile(file)
 	if err != nil {

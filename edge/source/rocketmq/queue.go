@@ -16,37 +16,38 @@ import (
 )
 
 const (
-	// pullMost is how many messages are asked for. Brokers give 32 at most, unless they are set up
-	// otherwise.
-	pullMost = 1024
-	// ahead is how many answers are read before they are asked for, each of 256 KiB as a rule.
-	ahead = 16
-	// hold is how long a broker waits for a message before it answers that there is none.
-	hold = 15 * time.Second
+	// maxPullMessages is the number of messages requested per pull. By default, brokers return at most
+	// 32.
+	maxPullMessages = 1024
+	// prefetchResponses is the number of responses that are prefetched. Each is typically up to 256
+	// KiB.
+	prefetchResponses = 16
+	// longPollTimeout is how long a broker holds a pull while there is no new message.
+	longPollTimeout = 15 * time.Second
 )
 
-// queue reads a queue. It implements pump.Reader.
+// queue reads one queue. It implements ingest.Reader.
 type queue struct {
 	*topic
-	id   queueID
-	in   atomic.Int64 // all before it is in the network
-	out  []record.Record
-	left answer // that Read has not given yet
+	id        queueID
+	committed atomic.Int64 // offset up to which messages are committed to the network
+	out       []record.Record
+	pending   pullResult // rest of the current response, not yet returned by Read
 
-	answers chan answer
+	results chan pullResult
 	stop    context.CancelFunc
 	running sync.WaitGroup
-	marks   []mark // of what was given, oldest first
+	marks   []mark // marks of the returned records, oldest first
 }
 
-// mark is by what the message before a place is known again.
+// mark identifies the message before position next.
 type mark struct {
 	next int64
-	stored
+	storeID
 }
 
-// answer has messages, or why there are none any more.
-type answer struct {
+// pullResult holds prefetched messages, or the error that ended prefetching.
+type pullResult struct {
 	records []record.Record
 	marks   []mark
 	err     error
@@ -60,7 +61,7 @@ func (q *queue) Source() string {
 	return name
 }
 
-// Mark is what the broker says about the last message before a place.
+// Mark returns the store ID of the last message before position next.
 func (q *queue) Mark(next int64) []byte {
 	i, found := slices.BinarySearchFunc(q.marks, next, func(m mark, next int64) int {
 		return int(min(max(m.next-next, -1), 1))
@@ -69,32 +70,32 @@ func (q *queue) Mark(next int64) []byte {
 		return nil
 	}
 	q.marks = q.marks[i:]
-	if q.marks[0].stored == (stored{}) { // of a gap
+	if q.marks[0].storeID == (storeID{}) { // a gap has no mark
 		return nil
 	}
 	return q.marks[0].bytes()
 }
 
-func (q *queue) Committed(next int64) { q.in.Store(next) }
+func (q *queue) Committed(next int64) { q.committed.Store(next) }
 
-// Seek begins to read ahead from a place.
+// Seek starts prefetching from position next.
 func (q *queue) Seek(_ context.Context, next int64, mark []byte) error {
-	q.leave()
+	q.stopPrefetch()
 	ctx, cancel := context.WithCancel(context.Background())
-	answers := make(chan answer, ahead)
-	q.stop, q.answers, q.marks, q.left = cancel, answers, nil, answer{}
-	p := &puller{queue: q, next: next, mark: mark, to: answers}
+	results := make(chan pullResult, prefetchResponses)
+	q.stop, q.results, q.marks, q.pending = cancel, results, nil, pullResult{}
+	p := &puller{queue: q, next: next, mark: mark, to: results}
 	q.running.Go(func() {
 		err := p.run(ctx)
 		select {
-		case answers <- answer{err: err}:
+		case results <- pullResult{err: err}:
 		case <-ctx.Done():
 		}
 	})
 	return nil
 }
 
-func (q *queue) leave() {
+func (q *queue) stopPrefetch() {
 	if q.stop != nil {
 		q.stop()
 		q.running.Wait()
@@ -102,23 +103,23 @@ func (q *queue) leave() {
 	}
 }
 
-// Read returns the messages that have been read ahead, or waits for one.
-func (q *queue) Read(ctx context.Context, most int) ([]record.Record, error) {
+// Read returns prefetched messages, or waits for one.
+func (q *queue) Read(ctx context.Context, limit int) ([]record.Record, error) {
 	q.out = q.out[:0]
-	for len(q.out) < most {
-		if len(q.left.records) == 0 {
-			if q.left.err != nil && len(q.out) == 0 {
-				return nil, q.left.err
+	for len(q.out) < limit {
+		if len(q.pending.records) == 0 {
+			if q.pending.err != nil && len(q.out) == 0 {
+				return nil, q.pending.err
 			}
-			if q.left.err != nil || !q.more(ctx) {
+			if q.pending.err != nil || !q.nextResult(ctx) {
 				break
 			}
 			continue
 		}
-		n := min(most-len(q.out), len(q.left.records))
-		q.out = append(q.out, q.left.records[:n]...)
-		q.marks = append(q.marks, q.left.marks[:n]...)
-		q.left.records, q.left.marks = q.left.records[n:], q.left.marks[n:]
+		n := min(limit-len(q.out), len(q.pending.records))
+		q.out = append(q.out, q.pending.records[:n]...)
+		q.marks = append(q.marks, q.pending.marks[:n]...)
+		q.pending.records, q.pending.marks = q.pending.records[n:], q.pending.marks[n:]
 	}
 	if len(q.out) == 0 {
 		return nil, ctx.Err()
@@ -126,62 +127,65 @@ func (q *queue) Read(ctx context.Context, most int) ([]record.Record, error) {
 	return q.out, nil
 }
 
-// more takes the next answer. It waits only if there is nothing to return yet.
-func (q *queue) more(ctx context.Context) bool {
+// nextResult moves on to the next prefetched result. It blocks only if Read has nothing to return
+// yet.
+func (q *queue) nextResult(ctx context.Context) bool {
 	if len(q.out) > 0 {
 		select {
-		case q.left = <-q.answers:
+		case q.pending = <-q.results:
 			return true
 		default:
 			return false
 		}
 	}
 	select {
-	case q.left = <-q.answers:
+	case q.pending = <-q.results:
 		return true
 	case <-ctx.Done():
 		return false
 	}
 }
 
-// puller reads a queue ahead.
+// puller prefetches the messages of a queue.
 type puller struct {
 	*queue
-	next   int64
-	mark   []byte // of the message before next, until it was compared
-	to     chan<- answer
-	conn   *conn
-	looked time.Time // when the route was asked for
+	next     int64
+	mark     []byte // mark of the message before next; nil once verified
+	to       chan<- pullResult
+	conn     *conn
+	routedAt time.Time // when the route was last looked up
 }
 
-// run pulls until ctx ends, or something fails that waiting does not mend.
+// run pulls until ctx is done or a permanent error occurs.
 func (p *puller) run(ctx context.Context) error {
 	wait := backoff.New()
 	defer p.hangUp()
 	for {
 		err := p.pull(ctx)
-		var no *final
+		var typed *permanentError
 		switch {
 		case ctx.Err() != nil:
 			return ctx.Err()
-		case errors.As(err, &no):
-			return no.error
+		case errors.As(err, &typed):
+			return typed.error
 		case err == nil:
 			wait.Reset()
 			continue
 		}
 		p.hangUp()
-		p.tell(err)
+		p.logState(err)
 		if err := wait.Wait(ctx); err != nil {
 			return err
 		}
 	}
 }
 
-// final is an error that waiting does not mend.
-type final struct{ error }
+// permanentError is an error that a retry cannot fix.
+type permanentError struct{ error }
 
-func finally(format string, args ...any) error { return &final{fmt.Errorf(format, args...)} }
+func permanent(format string, args ...any) error {
+	return &permanentError{fmt.Errorf(format, args...)}
+}
 
 func (p *puller) hangUp() {
 	if p.conn != nil {
@@ -190,18 +194,18 @@ func (p *puller) hangUp() {
 	}
 }
 
-// connect finds the queue's master, and where to begin.
+// connect refreshes the route, and connects to the queue's master if necessary.
 func (p *puller) connect(ctx context.Context) error {
 	r, err := p.lookUp(ctx)
-	if no := (*refusal)(nil); errors.As(err, &no) && no.code == topicMissing {
-		return fmt.Errorf("no broker has topic %q now", p.name) // so it is while a broker starts
+	if typed := (*refusal)(nil); errors.As(err, &typed) && typed.code == topicMissing {
+		return fmt.Errorf("no broker has topic %q now", p.name) // transient while a broker starts
 	}
 	if err != nil {
 		return err
 	}
-	p.looked = time.Now()
-	if err := p.grown(r); err != nil {
-		return &final{err}
+	p.routedAt = time.Now()
+	if err := p.checkNewQueues(r); err != nil {
+		return &permanentError{err}
 	}
 	address := r.master(p.id.broker)
 	if address == "" {
@@ -214,33 +218,34 @@ func (p *puller) connect(ctx context.Context) error {
 	if p.conn, err = dial(ctx, address, p.login); err != nil {
 		return err
 	}
-	p.tell(nil)
+	p.logState(nil)
 	return p.begin(ctx)
 }
 
-// begin finds the first offset, or makes sure that the last message is the one that was read.
+// begin determines the first offset or, when resuming, verifies that the previous message matches
+// the mark.
 func (p *puller) begin(ctx context.Context) (err error) {
 	switch {
 	case p.next == 0 && !p.since.IsZero():
 		p.next, err = p.offset(ctx, searchOffset, p.since.UnixMilli())
 		return err
 	case p.next == 0:
-		p.next, err = p.offset(ctx, least, 0)
+		p.next, err = p.offset(ctx, getMinOffset, 0)
 		return err
 	case len(p.mark) == 0:
 		return nil
 	}
 	h, body, err := p.request(ctx, p.next-1, 1, 0)
-	if err != nil || h.Code != okay {
-		return err // it was deleted: what comes next says whether anything is missing
+	if err != nil || h.Code != success {
+		return err // deleted; the next pull reveals whether there is a gap
 	}
-	r, s, _, err := cut(body)
+	r, s, _, err := parseMessage(body)
 	if err != nil {
-		return &final{err}
+		return &permanentError{err}
 	}
 	if r.Next == p.next && !bytes.Equal(s.bytes(), p.mark) {
-		return finally("queue %d of topic %q on broker %s has another message at offset %d than the "+
-			"one that was read: the topic was made anew, or the broker restored; to read it from its "+
+		return permanent("queue %d of topic %q on broker %s has another message at offset %d than the "+
+			"one that was read: the topic was recreated, or the broker restored; to read it from its "+
 			"beginning as another source, add the option anew=1, or another word than last time",
 			p.id.number, p.name, p.id.broker, p.next-1)
 	}
@@ -248,84 +253,85 @@ func (p *puller) begin(ctx context.Context) (err error) {
 	return nil
 }
 
-// offset asks for one of the queue's offsets.
+// offset queries an offset of the queue. which is the request code.
 func (p *puller) offset(ctx context.Context, which int, since int64) (int64, error) {
-	h, _, err := p.conn.ask(ctx, patience, which, map[string]string{
+	h, _, err := p.conn.roundTrip(ctx, requestTimeout, which, map[string]string{
 		"topic": p.name, "queueId": strconv.Itoa(p.id.number),
 		"timestamp": strconv.FormatInt(since, 10),
 	})
 	if err != nil {
 		return 0, err
 	}
-	if h.Code != okay {
+	if h.Code != success {
 		return 0, &refusal{h.Code, h.Remark}
 	}
 	return strconv.ParseInt(h.Fields["offset"], 10, 64)
 }
 
-// What a broker is to do with a pull.
+// The flags of a pull request.
 const (
-	noteOffset    = 1
-	waitFor       = 2
-	bySubcription = 4 // the request says what it is for: the broker need not know the group
+	flagCommitOffset = 1
+	flagSuspend      = 2
+	flagSubscription = 4 // includes the subscription, so the broker need not know the group
 )
 
-// request pulls messages. The broker hears how far the queue is in, for its tools.
+// request sends a pull request. It also reports the committed offset, for the broker's monitoring
+// tools.
 func (p *puller) request(
-	ctx context.Context, from int64, most int, wait time.Duration,
+	ctx context.Context, from int64, limit int, wait time.Duration,
 ) (*header, []byte, error) {
-	flags, in := bySubcription, p.in.Load()
+	flags, in := flagSubscription, p.committed.Load()
 	if in > 0 {
-		flags |= noteOffset
+		flags |= flagCommitOffset
 	}
 	if wait > 0 {
-		flags |= waitFor
+		flags |= flagSuspend
 	}
 	number := func(n int64) string { return strconv.FormatInt(n, 10) }
-	return p.conn.ask(ctx, wait+patience, pullMessages, map[string]string{
+	return p.conn.roundTrip(ctx, wait+requestTimeout, pullMessages, map[string]string{
 		"consumerGroup": p.group, "topic": p.name, "queueId": strconv.Itoa(p.id.number),
-		"queueOffset": number(from), "maxMsgNums": strconv.Itoa(most), "sysFlag": strconv.Itoa(flags),
+		"queueOffset": number(from), "maxMsgNums": strconv.Itoa(limit), "sysFlag": strconv.Itoa(flags),
 		"commitOffset": number(in), "suspendTimeoutMillis": number(wait.Milliseconds()),
 		"subscription": "*", "subVersion": "0", "expressionType": "TAG",
 	})
 }
 
-// pull asks for the next messages, and gives them on.
+// pull fetches the next messages and passes them to the reader.
 func (p *puller) pull(ctx context.Context) error {
-	if p.conn == nil || time.Since(p.looked) > routeAge {
+	if p.conn == nil || time.Since(p.routedAt) > routeAge {
 		if err := p.connect(ctx); err != nil {
 			return err
 		}
 	}
-	h, body, err := p.request(ctx, p.next, pullMost, min(hold, routeAge))
+	h, body, err := p.request(ctx, p.next, maxPullMessages, min(longPollTimeout, routeAge))
 	if err != nil {
 		return err
 	}
 	switch h.Code {
-	case okay:
-		return p.give(ctx, body)
+	case success:
+		return p.deliver(ctx, body)
 	case nothingNew:
 		return nil
-	case askAgain:
+	case retryImmediately:
 		before := p.next
-		if err := p.outside(ctx); err != nil || p.next > before {
+		if err := p.handleOutOfRange(ctx); err != nil || p.next > before {
 			return err
 		}
 		return errors.New("the broker is deleting messages")
-	case offsetOutside:
-		return p.outside(ctx)
+	case offsetOutOfRange:
+		return p.handleOutOfRange(ctx)
 	}
 	return &refusal{h.Code, h.Remark}
 }
 
-// give gives the messages of an answer on.
-func (p *puller) give(ctx context.Context, body []byte) error {
-	var a answer
+// deliver parses the messages of a response and passes them to the reader.
+func (p *puller) deliver(ctx context.Context, body []byte) error {
+	var a pullResult
 	size := 0
 	for len(body) > 0 {
-		r, s, rest, err := cut(body)
+		r, s, rest, err := parseMessage(body)
 		if err != nil {
-			return finally("read queue %d of topic %q on broker %s at offset %d: %w", p.id.number, p.name,
+			return permanent("read queue %d of topic %q on broker %s at offset %d: %w", p.id.number, p.name,
 				p.id.broker, p.next, err)
 		}
 		body = rest
@@ -334,20 +340,21 @@ func (p *puller) give(ctx context.Context, body []byte) error {
 		}
 		p.next = r.Next
 		a.records, a.marks = append(a.records, r), append(a.marks, mark{r.Next, s})
-		if size += len(r.Body); size >= maxMessage { // unpacked: few bytes may have become many
-			if err := p.hand(ctx, a); err != nil {
+		if size += len(r.Body); size >= maxMessage {
+			// bound memory, since decompression can expand a small response
+			if err := p.send(ctx, a); err != nil {
 				return err
 			}
-			a, size = answer{}, 0
+			a, size = pullResult{}, 0
 		}
 	}
 	if len(a.records) == 0 {
 		return nil
 	}
-	return p.hand(ctx, a)
+	return p.send(ctx, a)
 }
 
-func (p *puller) hand(ctx context.Context, a answer) error {
+func (p *puller) send(ctx context.Context, a pullResult) error {
 	select {
 	case p.to <- a:
 		return nil
@@ -356,13 +363,13 @@ func (p *puller) hand(ctx context.Context, a answer) error {
 	}
 }
 
-// outside is a place that the queue does not have.
-func (p *puller) outside(ctx context.Context) error {
-	from, err := p.offset(ctx, least, 0)
+// handleOutOfRange handles a position that is outside the queue's range of offsets.
+func (p *puller) handleOutOfRange(ctx context.Context) error {
+	from, err := p.offset(ctx, getMinOffset, 0)
 	if err != nil {
 		return err
 	}
-	to, err := p.offset(ctx, greatest, 0)
+	to, err := p.offset(ctx, getMaxOffset, 0)
 	if err != nil {
 		return err
 	}
@@ -380,12 +387,12 @@ func (p *puller) outside(ctx context.Context) error {
 		return nil
 	}
 	if !p.acceptGap {
-		return finally("%s: add the option accept-gap to go on at %d and note the gap", cause, next)
+		return permanent("%s: add the option accept-gap to continue at %d and record a gap", cause, next)
 	}
-	p.log("%s; going on at %d", cause, next)
+	p.log("%s; continuing at %d", cause, next)
 	now := time.Now()
 	p.next = next
-	return p.hand(ctx, answer{marks: []mark{{next, stored{}}}, records: []record.Record{{
+	return p.send(ctx, pullResult{marks: []mark{{next, storeID{}}}, records: []record.Record{{
 		Next: next, At: now, Gap: &record.Gap{Since: now, Until: now, Missing: missing, Cause: cause},
 	}}})
 }

@@ -18,7 +18,7 @@ import (
 	"weir/edge/source/rocketmq"
 )
 
-// peer is Apache's own client for Go.
+// peer wraps Apache's Go client.
 type peer struct {
 	*queuetest.RocketMQ
 	producer interface {
@@ -58,8 +58,8 @@ func (p *peer) send(t *testing.T, topic string, queue int, bodies ...string) {
 	}
 }
 
-// sendAll sends messages to the queue of the first one. It takes a moment until the name server
-// knows a new topic.
+// sendAll sends messages to the queue of the first one. It allows for the delay until the name
+// server knows a new topic.
 func (p *peer) sendAll(t *testing.T, all ...*primitive.Message) {
 	t.Helper()
 	for end := time.Now().Add(20 * time.Second); ; time.Sleep(50 * time.Millisecond) {
@@ -94,7 +94,7 @@ func open(t *testing.T, address string) (parts []source.Partition, log *strings.
 	return parts, log
 }
 
-// read reads up to an error or count records, and returns them as one text.
+// read reads count records or until an error occurs, and returns them as one string.
 func read(t *testing.T, r ingest.Reader, count int) (text string, next int64, err error) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
@@ -118,9 +118,9 @@ func read(t *testing.T, r ingest.Reader, count int) (text string, next int64, er
 	return text, next, nil
 }
 
-// TestReader reads what a real broker has.
+// TestReader reads from a real broker.
 func TestReader(t *testing.T) {
-	defer rocketmq.Refresh(200 * time.Millisecond)()
+	defer rocketmq.SetRouteAge(200 * time.Millisecond)()
 	p := connect(t, queuetest.StartRocketMQ(t))
 	p.topic(t, "sales", 2)
 	long := strings.Repeat("packed ", 1000) // the producer compresses it
@@ -143,7 +143,7 @@ func TestReader(t *testing.T) {
 		t.Fatalf("%q up to %d, want %q: %v", text, next, want, err)
 	}
 	mark := r.Mark(next)
-	// A read that nothing comes for ends with its context, and loses nothing.
+	// A read without new messages ends with its context, and loses nothing.
 	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
 	defer cancel()
 	if got, err := r.Read(ctx, 10); err == nil {

@@ -15,15 +15,16 @@ import (
 	"weir/internal/backoff"
 )
 
-// routeAge is how soon a new queue is noticed, and a broker that has moved.
-var routeAge = 30 * time.Second // tests have less time
+// routeAge is the interval between route lookups, and thus the delay until a new queue or a moved
+// broker is noticed.
+var routeAge = 30 * time.Second // a variable so that tests can shorten it
 
-// topic is what the readers of its queues share.
+// topic holds the state that the readers of a topic's queues share.
 type topic struct {
 	servers   []string
 	name      string
-	source    string // the name of the source
-	group     string // under which brokers hear how far it is read
+	source    string // name of the source
+	group     string // consumer group to which offsets are reported
 	anew      string
 	acceptGap bool
 	since     time.Time
@@ -32,16 +33,16 @@ type topic struct {
 
 	queues []*queue
 
-	mu     sync.Mutex
-	silent string // the last failure that was told
+	mu      sync.Mutex
+	failure string // the logged failure; empty while the topic is readable
 }
 
-// route says which brokers have a topic.
+// route is a name server's list of the brokers and queues of a topic.
 type route struct {
 	Brokers []struct {
 		Cluster   string            `json:"cluster"`
 		Name      string            `json:"brokerName"`
-		Addresses map[string]string `json:"brokerAddrs"` // by number: 0 is the master
+		Addresses map[string]string `json:"brokerAddrs"` // by broker ID; 0 is the master
 	} `json:"brokerDatas"`
 	Queues []struct {
 		Broker string `json:"brokerName"`
@@ -50,19 +51,19 @@ type route struct {
 	} `json:"queueDatas"`
 }
 
-// readable is the bit of Perm that lets clients read.
+// readable is the read permission bit of Perm.
 const readable = 4
 
-// queueID names a queue.
+// queueID identifies a queue.
 type queueID struct {
 	cluster, broker string
 	number          int
 }
 
-// numbered are keys that older servers write without quotes.
-var numbered = regexp.MustCompile(`([{,])(\d+):`)
+// unquotedKey matches the numeric JSON keys that older servers write without quotes.
+var unquotedKey = regexp.MustCompile(`([{,])(\d+):`)
 
-// lookUp asks the name servers in turn, until one answers.
+// lookUp asks the name servers for the route in turn, until one responds.
 func (t *topic) lookUp(ctx context.Context) (*route, error) {
 	var failed error
 	for _, server := range t.servers {
@@ -71,7 +72,7 @@ func (t *topic) lookUp(ctx context.Context) (*route, error) {
 			failed = errors.Join(failed, err)
 			continue
 		}
-		h, body, err := c.ask(ctx, patience, routeOfTopic, map[string]string{
+		h, body, err := c.roundTrip(ctx, requestTimeout, routeOfTopic, map[string]string{
 			"topic": t.name, "acceptStandardJsonOnly": "true",
 		})
 		_ = c.Close()
@@ -79,19 +80,19 @@ func (t *topic) lookUp(ctx context.Context) (*route, error) {
 		case err != nil:
 			failed = errors.Join(failed, fmt.Errorf("name server %s: %w", server, err))
 			continue
-		case h.Code != okay:
+		case h.Code != success:
 			return nil, &refusal{h.Code, h.Remark}
 		}
 		r := new(route)
 		if json.Unmarshal(body, r) != nil {
-			err = json.Unmarshal(numbered.ReplaceAll(body, []byte(`$1"$2":`)), r)
+			err = json.Unmarshal(unquotedKey.ReplaceAll(body, []byte(`$1"$2":`)), r)
 		}
 		return r, err
 	}
 	return nil, failed
 }
 
-// all are the queues that can be read.
+// all returns the readable queues.
 func (r *route) all() (all []queueID) {
 	for _, q := range r.Queues {
 		for _, b := range r.Brokers {
@@ -106,7 +107,7 @@ func (r *route) all() (all []queueID) {
 	return all
 }
 
-// master is the address of the broker that has all messages. The others may be behind.
+// master returns the address of a broker's master. Only the master is sure to have all messages.
 func (r *route) master(broker string) string {
 	for _, b := range r.Brokers {
 		if b.Name == broker {
@@ -116,71 +117,71 @@ func (r *route) master(broker string) string {
 	return ""
 }
 
-// find asks for the topic's queues, and waits for a server that does not answer.
+// find looks up the topic's queues, and retries until a name server responds.
 func (t *topic) find(ctx context.Context) ([]source.Partition, error) {
 	wait := backoff.New()
 	for {
 		r, err := t.lookUp(ctx)
-		var no *refusal
+		var refused *refusal
 		switch {
-		case errors.As(err, &no) && no.code == topicMissing:
+		case errors.As(err, &refused) && refused.code == topicMissing:
 			return nil, fmt.Errorf("topic %q does not exist in RocketMQ", t.name)
-		case errors.As(err, &no):
-			return nil, no
+		case errors.As(err, &refused):
+			return nil, refused
 		case err == nil && len(r.all()) > 0:
-			t.tell(nil)
-			return t.parts(r.all()), nil
+			t.logState(nil)
+			return t.newPartitions(r.all()), nil
 		}
-		t.tell(err)
+		t.logState(err)
 		if err := wait.Wait(ctx); err != nil {
 			return nil, err
 		}
 	}
 }
 
-func (t *topic) parts(all []queueID) (parts []source.Partition) {
+func (t *topic) newPartitions(all []queueID) (parts []source.Partition) {
 	for _, id := range all {
 		q := &queue{topic: t, id: id}
 		t.queues = append(t.queues, q)
-		parts = append(parts, source.Partition{Name: id.part(), Reader: q})
+		parts = append(parts, source.Partition{Name: id.partitionName(), Reader: q})
 	}
 	return parts
 }
 
-// part is the name of the queue's producer, behind that of the source.
-func (id queueID) part() string { return id.broker + "-" + strconv.Itoa(id.number) }
+// partitionName returns the suffix of the queue's producer name.
+func (id queueID) partitionName() string { return id.broker + "-" + strconv.Itoa(id.number) }
 
-// tell logs a failure once, however often it comes, and its end.
-func (t *topic) tell(err error) {
+// logState logs the first of a series of failures and, when err is nil, the recovery.
+func (t *topic) logState(err error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	switch text := fmt.Sprint(err); {
-	case err == nil && t.silent != "":
-		t.silent = ""
+	case err == nil && t.failure != "":
+		t.failure = ""
 		t.log("topic %q can be read again", t.name)
-	case err != nil && t.silent == "":
-		t.silent = text
+	case err != nil && t.failure == "":
+		t.failure = text
 		t.log("topic %q cannot be read, trying again: %v", t.name, err)
 	}
 }
 
-// grown returns an error if the topic has a queue that nobody reads. Its rows would come later than
-// those of the others, so that all wait until it has a producer.
-func (t *topic) grown(r *route) error {
+// checkNewQueues returns an error if the topic has a queue without a reader. All queues stop until
+// it has a producer, because its rows would otherwise be late.
+func (t *topic) checkNewQueues(r *route) error {
 	for _, id := range r.all() {
 		if slices.ContainsFunc(t.queues, func(q *queue) bool { return q.id == id }) {
 			continue
 		}
 		return fmt.Errorf("topic %q has a new queue %d on broker %s, whose rows need a producer of "+
-			"their own: weir edge enrol prints the GRANT for producer %q; run it, then start the source "+
-			"again", t.name, id.number, id.broker, t.source+"-"+id.part())
+			"their own: weir edge enrol prints the GRANT for producer %q; run it, then restart the source",
+			t.name, id.number, id.broker, t.source+"-"+id.partitionName())
 	}
 	return nil
 }
 
 func (t *topic) close() error {
 	for _, q := range t.queues {
-		q.leave()
+		q.stopPrefetch()
 	}
 	return nil
 }

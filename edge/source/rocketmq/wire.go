@@ -17,35 +17,35 @@ import (
 	"time"
 )
 
-// Requests, by their codes.
+// Request codes, the response flag, and response codes.
 const (
-	pullMessages  = 11
-	searchOffset  = 29 // the first one that is not older than a time
-	greatest      = 30 // the offset that the next message will get
-	least         = 31
-	routeOfTopic  = 105
-	answerFlag    = 1
-	okay          = 0
-	topicMissing  = 17
-	nothingNew    = 19
-	askAgain      = 20
-	offsetOutside = 21
+	pullMessages     = 11
+	searchOffset     = 29 // first offset not older than a timestamp
+	getMaxOffset     = 30 // offset that the next message will get
+	getMinOffset     = 31
+	routeOfTopic     = 105
+	responseFlag     = 1
+	success          = 0
+	topicMissing     = 17
+	nothingNew       = 19
+	retryImmediately = 20
+	offsetOutOfRange = 21
 )
 
 const (
-	// maxFrame is the longest answer that is read.
+	// maxFrame is the maximum size of a response in bytes.
 	maxFrame = 64 << 20
-	// patience is how long a server may take to answer a question.
-	patience = 10 * time.Second
+	// requestTimeout is how long a server may take to respond.
+	requestTimeout = 10 * time.Second
 )
 
-// login is what signs requests.
+// login holds the credentials that sign requests.
 type login struct {
 	key    string
 	secret []byte
 }
 
-// sign signs the fields of a request.
+// sign adds the access key and an HMAC-SHA1 signature to the fields of a request.
 func (l *login) sign(fields map[string]string) {
 	fields["AccessKey"] = l.key
 	mac := hmac.New(sha1.New, l.secret)
@@ -55,7 +55,7 @@ func (l *login) sign(fields map[string]string) {
 	fields["Signature"] = base64.StdEncoding.EncodeToString(mac.Sum(nil))
 }
 
-// header is that of a request or an answer.
+// header is the header of a request or response.
 type header struct {
 	Code     int               `json:"code"`
 	Language string            `json:"language"`
@@ -66,7 +66,7 @@ type header struct {
 	Fields   map[string]string `json:"extFields,omitempty"`
 }
 
-// refusal is an answer that is not what was asked for.
+// refusal is a response with an unexpected code.
 type refusal struct {
 	code   int
 	remark string
@@ -76,7 +76,7 @@ func (r *refusal) Error() string {
 	return fmt.Sprintf("RocketMQ answers %q (%d)", r.remark, r.code)
 }
 
-// conn is a connection that has one request under way at most.
+// conn is a connection with at most one request in flight.
 type conn struct {
 	net.Conn
 	in    *bufio.Reader
@@ -85,7 +85,7 @@ type conn struct {
 }
 
 func dial(ctx context.Context, address string, l *login) (*conn, error) {
-	d := net.Dialer{Timeout: patience}
+	d := net.Dialer{Timeout: requestTimeout}
 	c, err := d.DialContext(ctx, "tcp", address)
 	if err != nil {
 		return nil, err
@@ -93,8 +93,8 @@ func dial(ctx context.Context, address string, l *login) (*conn, error) {
 	return &conn{Conn: c, in: bufio.NewReader(c), login: l}, nil
 }
 
-// ask sends a request and returns its answer. After an error the connection is of no use any more.
-func (c *conn) ask(
+// roundTrip sends a request and returns its response. After an error, the connection is unusable.
+func (c *conn) roundTrip(
 	ctx context.Context, wait time.Duration, code int, fields map[string]string,
 ) (*header, []byte, error) {
 	if err := c.SetDeadline(time.Now().Add(wait)); err != nil {
@@ -118,13 +118,13 @@ func (c *conn) ask(
 	}
 	for {
 		h, body, err := readFrame(c.in)
-		if err != nil || h.Flag&answerFlag != 0 && h.Opaque == c.last {
+		if err != nil || h.Flag&responseFlag != 0 && h.Opaque == c.last {
 			return h, body, err
 		}
 	}
 }
 
-// readFrame reads a header and what follows it.
+// readFrame reads one frame, and returns its header and body.
 func readFrame(in io.Reader) (*header, []byte, error) {
 	var lengths [8]byte
 	if _, err := io.ReadFull(in, lengths[:]); err != nil {
@@ -133,13 +133,15 @@ func readFrame(in io.Reader) (*header, []byte, error) {
 	all := binary.BigEndian.Uint32(lengths[:])
 	format, size := lengths[4], binary.BigEndian.Uint32(lengths[4:])&0xffffff
 	if all > maxFrame || all < 4 || size > all-4 {
-		return nil, nil, fmt.Errorf("an answer has %d bytes and a header of %d: this is no RocketMQ",
-			all, size)
+		return nil, nil,
+			fmt.Errorf("an answer has %d bytes and a header of %d: this is not a RocketMQ server",
+				all, size)
 	}
 	if format != 0 {
 		return nil, nil, errors.New("the server writes headers in a format that was not asked for")
 	}
-	frame, err := io.ReadAll(io.LimitReader(in, int64(all-4))) // no more memory than is sent
+	// allocates only as much as is actually sent
+	frame, err := io.ReadAll(io.LimitReader(in, int64(all-4)))
 	if err != nil {
 		return nil, nil, err
 	}

@@ -1,9 +1,10 @@
-// Package serial is the sources serial and rfc2217: a port of this machine or of another.
+// Package serial implements the serial: and rfc2217: sources, which read a local or a remote serial
+// port.
 //
-//	port --> line.Line --+--> frames --> Receiver
-//	           |         '--> every byte, both ways --> Env.Record
-//	           '<--> serve: programs and machines that use the line as well
+// The source runs a serialport.Line. One client of the line splits the device's output into
+// records, and the endpoints of package serialserver share the line with other programs. All
+// traffic can also be recorded through the Record receiver of source.Env.
 //
-// What a device says while the port is away or the machine off is lost: each time the port comes
-// back, and when characters came badly, there is a gap.
+// Anything that the device sends while the port is disconnected or the machine is off is lost. A
+// gap is recorded whenever the port is reopened, and when the driver reports receive errors.
 package serial

@@ -12,7 +12,8 @@ import (
 	"weir/edge/source/modbus"
 )
 
-// TestDocs opens what docs/guides/serial.md shows, and looks for options that it does not know.
+// TestDocs opens the sources in docs/guides/serial.md, and checks that the options on that page
+// exist.
 func TestDocs(t *testing.T) {
 	page, err := os.ReadFile("../../../docs/guides/serial.md")
 	if err != nil {
@@ -33,7 +34,7 @@ func TestDocs(t *testing.T) {
 			t.Fatal(err)
 		}
 		open := map[string]source.Open{"serial": Open, "modbus": modbus.Open}[at.Kind]
-		env := source.Env{Log: t.Logf, Record: &kept{}}
+		env := source.Env{Log: t.Logf, Record: &fakeSpool{}}
 		if _, err := open(t.Context(), &s.Source[i], at, env); err != nil {
 			t.Error(err)
 		}

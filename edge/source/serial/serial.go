@@ -14,21 +14,21 @@ import (
 	"weir/edge/source"
 )
 
-// port is a source.
+// port is a serial: or rfc2217: source.
 type port struct {
-	name  string
-	reads bool // there is a relation for what the device says
-	line  serialport.Config
-	rule  frame.Rule
-	modes serialserver.Endpoints
-	dir   string
-	log   func(format string, args ...any)
+	name      string
+	reads     bool // the source has a target relation
+	line      serialport.Config
+	rule      frame.Rule
+	endpoints serialserver.Endpoints
+	dir       string
+	log       func(format string, args ...any)
 
 	mu      sync.Mutex
 	running *serialport.Line
 }
 
-// Open makes a line ready, with all that serves it.
+// Open implements source.Open. It prepares the line and its endpoints.
 func Open(
 	_ context.Context, s *settings.Source, at settings.Address, env source.Env,
 ) (*source.Opened, error) {
@@ -43,7 +43,7 @@ func Open(
 	if p.line.Write, err = serialport.ParsePolicy(s.Write); err != nil {
 		return nil, err
 	}
-	if p.modes, err = serialserver.Parse(s.Serve); err != nil {
+	if p.endpoints, err = serialserver.Parse(s.Serve); err != nil {
 		return nil, err
 	}
 	if p.line.RecordFirst = s.RecordFirst; s.RecordFirst && s.Record == "" {
@@ -53,10 +53,10 @@ func Open(
 		p.line.Record = env.Record
 	}
 	p.line.Log = env.Log
-	return &source.Opened{Receive: p.receive, Counters: p.notes}, nil
+	return &source.Opened{Receive: p.receive, Counters: p.counters}, nil
 }
 
-// parse reads the port and its options.
+// parse converts the address of a port to the configuration of a line.
 func parse(at settings.Address) (serialport.Config, error) {
 	o := settings.NewOptionReader(at)
 	cfg := serialport.Config{
@@ -75,7 +75,7 @@ func parse(at settings.Address) (serialport.Config, error) {
 		Before: o.Duration("rs485_before", 0), After: o.Duration("rs485_after", 0),
 	}
 	if !filepath.IsAbs(at.Target) {
-		o.Fail("%q is no port: name it as /dev/serial/by-id/... or /dev/ttyS0", at.Target)
+		o.Fail("%q is not a port: name it as /dev/serial/by-id/... or /dev/ttyS0", at.Target)
 	}
 	cfg.Open = func(_ context.Context, m serialport.Mode) (serialport.Port, error) {
 		return serialport.OpenTTY(at.Target, m, hardware)
@@ -83,7 +83,7 @@ func parse(at settings.Address) (serialport.Config, error) {
 	return cfg, o.End()
 }
 
-// mode takes the one option that has no name, such as 9600,8n1.
+// mode reads the option without a name, such as 9600,8n1.
 func mode(at settings.Address, o *settings.OptionReader) serialport.Mode {
 	m := serialport.DefaultMode
 	for name, values := range at.Options {
@@ -100,17 +100,17 @@ func mode(at settings.Address, o *settings.OptionReader) serialport.Mode {
 }
 
 func dial(ctx context.Context, address string, m serialport.Mode) (serialport.Port, error) {
-	far, err := rfc2217.Dial(ctx, address)
+	remote, err := rfc2217.Dial(ctx, address)
 	if err != nil {
 		return nil, err
 	}
-	if err := far.SetMode(m); err != nil {
-		return nil, errors.Join(err, far.Close())
+	if err := remote.SetMode(m); err != nil {
+		return nil, errors.Join(err, remote.Close())
 	}
-	return far, nil
+	return remote, nil
 }
 
-// receive runs the line until ctx ends.
+// receive runs the line and its endpoints until ctx is done.
 func (p *port) receive(ctx context.Context, to source.Receiver) error {
 	l := serialport.New(p.line)
 	p.mu.Lock()
@@ -120,13 +120,13 @@ func (p *port) receive(ctx context.Context, to source.Receiver) error {
 	defer cancel(nil)
 	var running sync.WaitGroup
 	running.Go(func() {
-		p.modes.Run(ctx, serialserver.Config{Line: l, Name: p.name, Dir: p.dir, Log: p.log})
+		p.endpoints.Run(ctx, serialserver.Config{Line: l, Name: p.name, Dir: p.dir, Log: p.log})
 	})
 	if p.reads {
-		cut := p.join(l, to)
-		running.Go(func() { cancel(cut(ctx)) })
+		run := p.join(l, to)
+		running.Go(func() { cancel(run(ctx)) })
 	}
-	_ = l.Run(ctx) // that ctx has ended
+	_ = l.Run(ctx) // returns only ctx's error
 	running.Wait()
 	if err := context.Cause(ctx); !errors.Is(err, context.Canceled) {
 		return err
@@ -134,8 +134,8 @@ func (p *port) receive(ctx context.Context, to source.Receiver) error {
 	return nil
 }
 
-// notes are what weir edge status says of the line.
-func (p *port) notes() map[string]int64 {
+// counters returns the line's statistics for weir edge status.
+func (p *port) counters() map[string]int64 {
 	p.mu.Lock()
 	l := p.running
 	p.mu.Unlock()

@@ -17,13 +17,13 @@ import (
 	"weir/edge/source"
 )
 
-// kept is what a spool would have.
-type kept struct {
+// fakeSpool is a receiver that keeps records in memory.
+type fakeSpool struct {
 	mu  sync.Mutex
 	all []record.Record
 }
 
-func (k *kept) Add(r record.Record) error {
+func (k *fakeSpool) Add(r record.Record) error {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	r.Body = bytes.Clone(r.Body)
@@ -31,9 +31,9 @@ func (k *kept) Add(r record.Record) error {
 	return nil
 }
 
-func (k *kept) Sync() error { return nil }
+func (k *fakeSpool) Sync() error { return nil }
 
-func (k *kept) String() string {
+func (k *fakeSpool) String() string {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	var out []string
@@ -70,7 +70,7 @@ func await(t *testing.T, what fmt.Stringer, want string) {
 	}
 }
 
-// TestSerial reads lines of a device that a program asks, and records both.
+// TestSerial reads lines from a device that another program queries, and records both directions.
 func TestSerial(t *testing.T) {
 	for _, first := range []bool{false, true} {
 		t.Run(fmt.Sprint(first), func(t *testing.T) {
@@ -86,7 +86,7 @@ func TestSerial(t *testing.T) {
 			}
 			at := listener.Addr().String()
 			listener.Close()
-			lines, traffic := &kept{}, &kept{}
+			lines, traffic := &fakeSpool{}, &fakeSpool{}
 			o, err := open(t, settings.Source{
 				Name: "scale1", From: "serial:" + slave.Name() + "?115200,8n1", Frame: "line",
 				Serve: []string{"tcp:" + at}, Record: "plant.log", RecordFirst: first,
@@ -105,7 +105,7 @@ func TestSerial(t *testing.T) {
 			for o.Counters()["open"] == 0 {
 				time.Sleep(time.Millisecond)
 			}
-			time.Sleep(2 * silence) // or what comes would be half a line
+			time.Sleep(2 * silence) // otherwise the first line would count as incomplete
 			conn.Write([]byte("W\r\n"))
 			buf := make([]byte, 100)
 			if n, err := device.Read(buf); err != nil || string(buf[:n]) != "W\r\n" {
@@ -141,7 +141,8 @@ func TestOpenRefuses(t *testing.T) {
 	}
 }
 
-// TestOpenedInTheMiddle has no row of 2.5 kg when the port is opened behind the 1 of 12.5 kg.
+// TestOpenedInTheMiddle checks that opening the port after the 1 of "12.5 kg" does not yield a row
+// of 2.5 kg.
 func TestOpenedInTheMiddle(t *testing.T) {
 	device, slave, err := pty.Open()
 	if err != nil {
@@ -150,7 +151,7 @@ func TestOpenedInTheMiddle(t *testing.T) {
 	defer device.Close()
 	defer slave.Close()
 	device.Write([]byte("2.5 kg\n12.5 kg\n"))
-	lines := &kept{}
+	lines := &fakeSpool{}
 	o, err := open(t, settings.Source{From: "serial:" + slave.Name()}, nil)
 	if err != nil {
 		t.Fatal(err)

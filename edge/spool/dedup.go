@@ -11,17 +11,17 @@ import (
 	"weir/internal/atomicfile"
 )
 
-// Remembered is how many message numbers a spool knows again.
-const Remembered = 100_000
+// DedupWindow is the number of recent message IDs that a spool remembers for deduplication.
+const DedupWindow = 100_000
 
-// sumSize is how much of the hash of a message number is kept.
+// sumSize is the length to which the SHA-256 hash of a message ID is truncated.
 const sumSize = 16
 
-// seen are the hashes of the last keys, in a ring.
-type seen struct {
+// dedupSet holds the hashes of the most recent message IDs, and evicts them in FIFO order.
+type dedupSet struct {
 	known map[[sumSize]byte]struct{}
 	ring  [][sumSize]byte
-	at    int // the oldest, once the ring is full
+	at    int // index of the oldest hash, once the ring is full
 }
 
 func sumOf(key []byte) (out [sumSize]byte) {
@@ -30,32 +30,33 @@ func sumOf(key []byte) (out [sumSize]byte) {
 	return out
 }
 
-func (s *seen) has(key []byte) bool {
+func (s *dedupSet) has(key []byte) bool {
 	_, ok := s.known[sumOf(key)]
 	return ok
 }
 
-func (s *seen) add(key []byte) { s.addSum(sumOf(key)) }
+func (s *dedupSet) add(key []byte) { s.addSum(sumOf(key)) }
 
-func (s *seen) addSum(sum [sumSize]byte) {
+func (s *dedupSet) addSum(sum [sumSize]byte) {
 	if _, ok := s.known[sum]; ok {
 		return
 	}
 	s.known[sum] = struct{}{}
-	if len(s.ring) < Remembered {
+	if len(s.ring) < DedupWindow {
 		s.ring = append(s.ring, sum)
 		return
 	}
 	delete(s.known, s.ring[s.at])
 	s.ring[s.at] = sum
-	s.at = (s.at + 1) % Remembered
+	s.at = (s.at + 1) % DedupWindow
 }
 
 func (s *Spool) seenPath() string { return filepath.Join(s.Dir, "seen") }
 
-// keepSeen writes the hashes down before a segment goes, whose keys would be forgotten otherwise.
-func (s *Spool) keepSeen() {
-	if !s.Remember {
+// saveSeen saves the hashes to a file. It is called before a segment is deleted, since its IDs
+// could not be recovered afterwards.
+func (s *Spool) saveSeen() {
+	if !s.Deduplicate {
 		return
 	}
 	text := make([]byte, 0, len(s.seen.ring)*sumSize)
@@ -63,19 +64,19 @@ func (s *Spool) keepSeen() {
 		text = append(text, s.seen.ring[(s.seen.at+i)%len(s.seen.ring)][:]...)
 	}
 	if err := atomicfile.File(s.seenPath(), text); err != nil {
-		s.Log("the numbers of messages cannot be kept, and are forgotten with the next start: %v", err)
+		s.Log("cannot save the message IDs, so duplicates may go undetected after a restart: %v", err)
 	}
 }
 
-// readSeen reads them, and the keys of all segments.
-func (s *Spool) readSeen() error {
-	if !s.Remember {
+// loadSeen rebuilds the set from the saved hashes and the IDs in all segments.
+func (s *Spool) loadSeen() error {
+	if !s.Deduplicate {
 		return nil
 	}
-	s.seen = &seen{known: map[[sumSize]byte]struct{}{}}
+	s.seen = &dedupSet{known: map[[sumSize]byte]struct{}{}}
 	text, err := os.ReadFile(s.seenPath())
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("read the numbers of messages: %w", err)
+		return fmt.Errorf("read the saved message IDs: %w", err)
 	}
 	for ; len(text) >= sumSize; text = text[sumSize:] {
 		s.seen.addSum([sumSize]byte(text))
