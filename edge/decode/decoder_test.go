@@ -75,7 +75,10 @@ var rows = []struct{ rule, match, time, columns, in, want string }{
 		"line", `^(?P<kwh>[0-9.]+) kWh( (?P<item>\w+))?$`, "", meter, "1.5 kWh",
 		"2026-01-31 10:00:00+00|1.50|null",
 	},
-	{"line", `^(?P<kwh>\d+)$`, "", meter, "x", "! the text is not what match describes"},
+	{
+		"line", `^(?P<kwh>\d+)$`, "", meter, "x",
+		"! the text does not match the regular expression in match",
+	},
 	{
 		"line decimal=,", `^(?P<kwh>[0-9.,]+)$`, "", meter, "1.250,5",
 		"2026-01-31 10:00:00+00|1250.50|null",
@@ -92,15 +95,15 @@ var rows = []struct{ rule, match, time, columns, in, want string }{
 	},
 	{"json epoch=s", "", "", meter, `{"at":1772600767}`, "2026-03-04 05:06:07+00|null|null"},
 	{
-		"json", "", "", meter, `{"at":"2026-03-04 05:06:07"}`, `! column at: "2026-03-04 05:06:07" has ` +
-			"two readings: add zone=, such as zone=Europe/Berlin or zone=UTC to the frame",
+		"json", "", "", meter, `{"at":"2026-03-04 05:06:07"}`, `! column at: "2026-03-04 05:06:07" is ` +
+			"ambiguous: add zone=, such as zone=Europe/Berlin or zone=UTC to the frame",
 	},
 	{
 		"json", "", "", meter, `{"kwh":"1,250"}`,
-		`! column kwh: "1,250" has two readings: add decimal=. or decimal=, to the frame`,
+		`! column kwh: "1,250" is ambiguous: add decimal=. or decimal=, to the frame`,
 	},
 	{
-		"json", "", "", "d date", `{"d":"03/04/2026"}`, `! column d: "03/04/2026" has two readings: ` +
+		"json", "", "", "d date", `{"d":"03/04/2026"}`, `! column d: "03/04/2026" is ambiguous: ` +
 			"add dates=dmy, dates=mdy or dates=ymd to the frame",
 	},
 	{"json decimal=,", "", "", "a numeric, b numeric", `{"a":1.250,"b":"1.250"}`, "1.250|1250"},
@@ -112,7 +115,7 @@ var rows = []struct{ rule, match, time, columns, in, want string }{
 	},
 	{
 		"json", "", "", "n bigint", `{"n":1,"note":2}`,
-		"! column note: r: no such column; to pass it over, add ignore=note to the frame",
+		"! column note: r: no such column; to ignore the field, add ignore=note to the frame",
 	},
 	{"json ignore=note", "", "", "n bigint", `{"n":1,"note":{"a":[1,"]}"]}}`, "1"},
 	{"json ignore=*", "", "", "n bigint", `{"a":[{}],"n":1,"b":""}`, "1"},
@@ -179,7 +182,7 @@ func TestSettingsThatDoNotFit(t *testing.T) {
 		{"text", "(", "", "a text", "match: error parsing regexp"},
 		{"text", "(a)", "", "a text", "match names no column"},
 		{"text", "(?P<b>a)", "", "a text", "r: no such column"},
-		{"json", "(?P<a>a)", "", "a text", "match is for frames of text"},
+		{"json", "(?P<a>a)", "", "a text", "match applies only to text frames"},
 		{"csv columns=a,a", "", "", "a text", "column a appears twice"},
 		{"csv columns=b", "", "", "a text", "no such column"},
 		{"json key=b", "", "", "a text", `r has no column "b"`},

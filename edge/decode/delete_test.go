@@ -24,7 +24,7 @@ func TestTombstone(t *testing.T) {
 		{"json", one, []int{0}, "", `! column id: invalid input syntax for type bigint: ""`},
 		{
 			"json", one, nil, "12",
-			"! a null value stands for a deletion, but the table has no primary key",
+			"! a null value means a deletion, but the table has no primary key",
 		},
 		{"json", two, []int{0, 1}, `{"id":1,"shop":"a"}`, "a|1|null"},
 		{

@@ -40,7 +40,7 @@ func TestSignedRecords(t *testing.T) {
 			"it was altered, or another meter signed it"},
 		{strings.Replace(ebee, `"MS":"0`, `"MS":"1`, 1), `! no public key of meter "100033022620": ` +
 			"add it to the file of keys"},
-		{"OCMF|{}", `! no record of the form OCMF|{...}|{...}: "OCMF|{}"`},
+		{"OCMF|{}", `! not a record of the form OCMF|{...}|{...}: "OCMF|{}"`},
 	} {
 		if got := row(t, s, record.Record{Body: []byte(c.in)}, 6); got != c.want {
 			t.Errorf("%s:\n got %s\nwant %s", c.in, got, c.want)
@@ -48,7 +48,7 @@ func TestSignedRecords(t *testing.T) {
 	}
 	for columns, want := range map[string]string{
 		"meter text":             "needs a column record",
-		"record text, price int": "fills no column price",
+		"record text, price int": "cannot fill column price",
 	} {
 		columns = strings.ReplaceAll(columns, " int", " integer")
 		if _, err := build(t, "ocmf", settings.Source{}, columns); err == nil ||

@@ -105,7 +105,7 @@ func TestRules(t *testing.T) {
 		"line at=2":         "belong to length",
 		"text separator=;":  "belong to csv",
 		"idle=0c":           "idle must be",
-		"line idle=5ms":     "idle stands alone",
+		"line idle=5ms":     "idle can be used alone",
 		"fixed=4 idle=5ms":  "",
 		"lines":             `"lines" is unknown`,
 		`delim=\q`:          "unknown escape",

@@ -230,7 +230,7 @@ func (s *sales) deleted(t *testing.T) {
 	if want := "[3 gone] k=7 k=8 "; text != want || next != 11 || err != nil {
 		t.Errorf("%q up to %d, want %q: %v", text, next, want, err)
 	}
-	if !strings.Contains(log.String(), "going on at 9") {
+	if !strings.Contains(log.String(), "continuing at 9") {
 		t.Errorf("the log has %q", log)
 	}
 	r, _ = s.openAt(t, 0, "?since=2020-01-01T00:00:00Z")
@@ -268,7 +268,7 @@ func (s *sales) recreated(t *testing.T) {
 		t.Fatal(err)
 	}
 	s.Topic(t, "sales", 2, nil)
-	expectError(t, r, "deleted and made anew")
+	expectError(t, r, "deleted and recreated")
 	if r, _ = s.openAt(t, 0, ""); r.Source() == s.source {
 		t.Errorf("both are called %s", s.source)
 	}
@@ -287,7 +287,7 @@ func TestOversizedBatch(t *testing.T) {
 		options, want string
 	}{
 		{size, "", "k=" + strings.Repeat("v", 1000) + " k=next "},
-		{size - 1, "", "add the option accept-gap to go on at 1"},
+		{size - 1, "", "add the option accept-gap to continue at 1"},
 		{size - 1, "?accept-gap", "[1 gone] k=next "},
 	} {
 		back := kafka.SetMaxDecompressed(one.limit)

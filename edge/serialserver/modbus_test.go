@@ -113,7 +113,7 @@ func TestNoModbus(t *testing.T) {
 	conn := r.dial("modbus")
 	conn.Write([]byte("GET / HTTP/1.1\r\n\r\n"))
 	if _, err := io.ReadAll(conn); err != nil && !errors.Is(err, net.ErrClosed) &&
-		!r.logs.has("what it sends is no Modbus TCP") {
+		!r.logs.has("does not speak Modbus TCP") {
 		t.Errorf("the connection goes on: %v", err)
 	}
 }

@@ -7,7 +7,7 @@ import (
 	"weir/edge/settings"
 )
 
-// terminal is a virtual port: a pseudo-terminal behind a symbolic link with a stable path.
+// terminal is a virtual port: a pseudo-terminal and a symbolic link to it with a stable path.
 type terminal struct {
 	link string
 	mode uint32 // file permissions

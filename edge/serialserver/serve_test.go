@@ -367,8 +367,8 @@ func TestParse(t *testing.T) {
 		"tcp:4001?size=32769": "from 1 to 32768",
 		"connect:a:1,b:2,c:3,d:4,e:5,f:6,g:7,h:8,i:9": "9 hosts: name 1 to 8",
 		"connect::4001":                "no address",
-		"pty:scale":                    "whole name",
-		"pty:/run/x?mode=abc":          "who may read",
+		"pty:scale":                    "absolute path",
+		"pty:/run/x?mode=abc":          "file permissions",
 		"modbus:502?units=9-5":         "numbers from 0 to 255",
 		"tcp:4001?clients=1&clients=2": "twice",
 	} {

@@ -54,21 +54,21 @@ func TestRefused(t *testing.T) {
 	const source = "[[source]]\nname = \"a\"\nfrom = \"tcp:1\"\nto = [\"r\"]\n"
 	for text, want := range map[string]string{
 		"":                             "nothing to do",
-		source + "fram = \"line\"\n":   `line 5: "source.fram" is no key`,
-		source + "wait = \"soon\"\n":   `line 5: "soon" is no length of time`,
+		source + "fram = \"line\"\n":   `line 5: "source.fram" is not a known key`,
+		source + "wait = \"soon\"\n":   `line 5: "soon" is not a duration`,
 		source + "wait = 5\n":          "wait = 5 has no unit",
 		source + source:                `two sources have the name "a"`,
 		"[[source]\n":                  "line 1",
-		"spool = {max = \"much\"}\n":   `"much" is no size`,
+		"spool = {max = \"much\"}\n":   `"much" is not a size`,
 		source + "gaps = \"\"\nto = 1": "line 6",
 		"[[source]]\nname = \"a b\"\n": `is not "a b"`,
 		"[[source]]\nname = \"" + strings.Repeat("a", 33) + "\"\n":          "1 to 32 letters",
-		"[[source]]\nname = \"a\"\n":                                        "does not say where",
-		"[[source]]\nname = \"a\"\nfrom = \"tcp:1\"\n":                      "goes nowhere",
+		"[[source]]\nname = \"a\"\n":                                        "has no address",
+		"[[source]]\nname = \"a\"\nfrom = \"tcp:1\"\n":                      "has no target",
 		"[network.a]\n" + source:                                            `network "a" has no nodes`,
 		"[network.a]\nnodes=[\"x\"]\n[network.b]\nnodes=[\"y\"]\n" + source: "write a.r",
 		"[network.a]\nnodes=[\"x\"]\n[network.b]\nnodes=[\"y\"]\n[[source]]\nname = \"a\"\n" +
-			"from = \"tcp:1\"\nto = [\"a.r\"]\ngaps = \"b.g\"\n": `network "b", which gets no rows`,
+			"from = \"tcp:1\"\nto = [\"a.r\"]\ngaps = \"b.g\"\n": `network "b", which receives no rows`,
 	} {
 		if _, err := Decode([]byte(text)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q\ngives %v, not %q", text, err, want)

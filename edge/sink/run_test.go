@@ -153,7 +153,7 @@ func TestPruned(t *testing.T) {
 	if err := run(able, last); err != nil || !maps.Equal(able.rows, rows.Count()) {
 		t.Errorf("%v\n%v\n%v", err, able.rows, rows.Count())
 	}
-	const want = "all changes up to block 2 are there, and none can follow"
+	const want = "has all changes up to block 2 and cannot resume"
 	if err := run(plain, last); err == nil || !strings.Contains(err.Error(), want) {
 		t.Error(err)
 	}

@@ -138,7 +138,7 @@ func TestOptions(t *testing.T) {
 		"files:/x":                          "",
 		"files:/x?format=ndjson&size=1KiB":  "",
 		"files:":                            "name the folder",
-		"files:/x?format=xml":               `"xml" is no format`,
+		"files:/x?format=xml":               `"xml" is not a supported format`,
 		"files:/x?size=0MiB":                "write a size as",
 		"files:/x?size=5":                   "write a size as",
 		"files:/x?every=0s":                 "it must be more than 0",

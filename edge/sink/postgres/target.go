@@ -159,7 +159,7 @@ func (t *Target) Begin(ctx context.Context, rel *api.Relation) error {
 					"empty the table, or name another one with ?table=", t.sql.table, t.name)
 		}
 	}
-	if err := t.apply(ctx, nil, nil); err != nil { // a trial run checks the columns and the key
+	if err := t.apply(ctx, nil, nil); err != nil { // an empty write checks the columns and the key
 		return err
 	}
 	tx := t.tx

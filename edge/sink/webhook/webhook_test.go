@@ -282,10 +282,10 @@ func TestRefusals(t *testing.T) {
 	defer srv.Close()
 	for address, want := range map[string]string{
 		"webhook:" + srv.URL: `answered 404 Not Found "no \x1b such hook\n" ` +
-			`to the changes t-2--1`,
+			`for request t-2--1`,
 		"webhook:" + srv.URL + "/moved": "redirects are not followed",
-		"webhook:ftp://x":               "is no address to post to",
-		"webhook:/x":                    "is no address to post to",
+		"webhook:ftp://x":               "is not a webhook URL",
+		"webhook:/x":                    "is not a webhook URL",
 	} {
 		err := run(t.Context(), t, n, address, t.TempDir(), last)
 		if err == nil || !strings.Contains(err.Error(), want) {

@@ -129,7 +129,7 @@ func TestReadout(t *testing.T) {
 	}
 	spoilt := framed(data)
 	spoilt[9] ^= 1
-	if _, err := parseReadout(spoilt); err == nil || !strings.Contains(err.Error(), "disturbed") {
+	if _, err := parseReadout(spoilt); err == nil || !strings.Contains(err.Error(), "corrupted") {
 		t.Errorf("a disturbed readout: %v", err)
 	}
 	v := Value{Code: "1-0:1.8.0*255"}

@@ -359,7 +359,7 @@ func TestInvalidSettings(t *testing.T) {
 		{"modbus:h?timeout=0s", ok, "a time such as 500ms"},
 		{"modbus:/dev/x?9600,8n1,rtscts", ok, "without flow control"},
 		{"modbus:h", settings.Register{Name: "a", At: 7}, "such as 40001"},
-		{"modbus:h", settings.Register{At: 40001}, "needs a name"},
+		{"modbus:h", settings.Register{At: 40001}, "needs the name"},
 		{"modbus:h", settings.Register{Name: "a", At: 465536, Type: "u32"}, "end at 65535"},
 		{"modbus:h", settings.Register{Name: "a", At: 40001, Type: "u8"}, "type must be"},
 		{"modbus:h", settings.Register{Name: "a", At: 40001, Order: "acbd"}, "order must be"},

@@ -365,7 +365,7 @@ func TestInvalidSettings(t *testing.T) {
 		"mqtt:b/t?keep=x":            "keep must be",
 		"mqtt:b/t?password=x":        `no option "password"`,
 		"mqtt:b/t?password_file=/no": "read the password",
-		"mqtt:b/t?ca=/no":            "read the authority",
+		"mqtt:b/t?ca=/no":            "read the CA certificate",
 	} {
 		at, err := settings.Parse(address)
 		if err != nil {

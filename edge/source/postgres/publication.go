@@ -23,7 +23,8 @@ func (f *replicator) ownPublication() string { return "weir_" + slotSafe(f.name)
 
 // members returns the tables of the source's own publication by OID, nil if it does not exist.
 func (f *replicator) members(ctx context.Context, conn *pgconn.PgConn) (map[uint32]string, error) {
-	rows, err := query(ctx, conn, `SELECT c.oid, quote_ident(n.nspname) || '.' || quote_ident(c.relname)
+	rows, err := query(ctx, conn, `SELECT c.oid,
+  quote_ident(n.nspname) || '.' || quote_ident(c.relname)
 FROM pg_publication p LEFT JOIN pg_publication_rel r ON r.prpubid = p.oid
   LEFT JOIN pg_class c ON c.oid = r.prrelid LEFT JOIN pg_namespace n ON n.oid = c.relnamespace
 WHERE p.pubname = `+literal(f.ownPublication()))

@@ -128,7 +128,7 @@ func TestSerial(t *testing.T) {
 func TestOpenRefuses(t *testing.T) {
 	for want, s := range map[string]settings.Source{
 		"/dev/serial/by-id":         {From: "serial:ttyUSB0"},
-		"no speed and format":       {From: "serial:/dev/ttyS0?9600bd"},
+		"serial speed and format":   {From: "serial:/dev/ttyS0?9600bd"},
 		`no option "speed"`:         {From: "serial:/dev/ttyS0?speed=9600"},
 		"turns, first, all or none": {From: "serial:/dev/ttyS0", Write: "some"},
 		"record_first needs record": {From: "serial:/dev/ttyS0", RecordFirst: true},
