@@ -7,14 +7,16 @@ import (
 	"weir/stream/value"
 )
 
-// Bound says that a row whose value in a column of integers or times lies outside an interval
-// neither passes the filters above its scan nor raises an error in them. It says nothing of NULL.
+// Bound is a range restriction that the filters above a scan place on an integer or time column. A
+// row whose value is outside the interval neither passes those filters nor raises an error in them,
+// so the scan can skip it. A Bound implies nothing about NULL values.
 type Bound struct {
-	Column int // of the scan
+	Column int // index into the scan's columns
 	Interval
 }
 
-// Bounds returns what the filters say about the first scan of a relation.
+// Bounds returns the range restrictions on the first scan of a relation in the plan. They are the
+// input to predicate pushdown: the scan compares them with its zone maps.
 func Bounds(n plan.Node, relation uint32) (out []Bound) {
 	seen := false
 	walk(n, nil, func(scan *plan.Scan, above []plan.Node) {

@@ -9,17 +9,18 @@ import (
 	"weir/stream/value"
 )
 
-// Probe is an access of which a join needs only the rows whose columns have the values of a row on
-// its other side. Who knows that side can read these rows alone: the plan gives the same over them
-// as over the whole relation, errors too.
+// Probe describes a scan that can be restricted by a semi-join reduction: a join needs only those
+// rows of the scan whose Columns match a row on the join's other side. A caller that has evaluated
+// the other side can fetch just these rows. The plan produces the same results and errors over them
+// as over the entire relation.
 type Probe struct {
-	Access  int       // its place in Of
-	Columns []int     // of the scan
-	By      plan.Node // the other side
+	Access  int       // index into the result of Of
+	Columns []int     // indexes into the scan's columns
+	By      plan.Node // the other side of the join
 	Keys    []int     // columns of By, one for each of Columns
 }
 
-// Values is the query for the values on the other side, in the order of Columns.
+// Values returns a plan that computes the join keys of the other side, in the order of Columns.
 func (p *Probe) Values() plan.Node {
 	out := &plan.Project{Input: p.By}
 	for _, k := range p.Keys {
@@ -30,8 +31,9 @@ func (p *Probe) Values() plan.Node {
 	return out
 }
 
-// Probes lists them from left to right. A side whose rows come out without a match, as the left one
-// of a LEFT JOIN, is needed whole.
+// Probes returns the probes of a plan from left to right. A join input whose unmatched rows appear
+// in the output, such as the left side of a LEFT JOIN, must be read in full and gets no probe from
+// that join.
 func Probes(n plan.Node) []Probe {
 	var p prober
 	p.visit(n, nil)
@@ -39,43 +41,43 @@ func Probes(n plan.Node) []Probe {
 }
 
 type prober struct {
-	scans int // stored ones, so far
-	loops int // recursive queries around: what is in one cannot be known before
+	scans int // stored scans visited so far
+	loops int // depth of enclosing recursive queries, whose rows are not known in advance
 	out   []Probe
 }
 
-// wish says that of a node only rows are needed in which some columns have values of By. Those that
-// are left out only lead to rows that a join above drops.
-type wish struct {
+// keyFilter records that a node's rows are needed only if their columns match the keys of some row
+// of the plan by. A join further up drops every row that derives from the others.
+type keyFilter struct {
 	columns []int
 	by      plan.Node
 	keys    []int
 }
 
-func (p *prober) visit(n plan.Node, wishes []wish) {
+func (p *prober) visit(n plan.Node, filters []keyFilter) {
 	if slices.ContainsFunc(n.Scalars(), func(e expr.Expr) bool { return !safe(e) }) {
-		wishes = nil // a row that is left out might have raised an error
+		filters = nil // a skipped row might have raised an error
 	}
 	switch n := n.(type) {
 	case *plan.Scan:
 		if !n.Stored {
 			return
 		}
-		for _, w := range wishes {
+		for _, w := range filters {
 			p.out = append(p.out, Probe{p.scans, w.columns, w.by, w.keys})
 		}
 		p.scans++
 	case *plan.Filter:
-		p.visit(n.Input, wishes)
+		p.visit(n.Input, filters)
 	case *plan.Project:
-		p.visit(n.Input, carry(wishes, func(c int) int {
+		p.visit(n.Input, remapFilters(filters, func(c int) int {
 			if at, ok := n.Exprs[c].(expr.Column); ok {
 				return at.Index
 			}
 			return -1
 		}))
 	case *plan.Join:
-		p.join(n, wishes)
+		p.join(n, filters)
 	default:
 		_, loop := n.(*plan.Recursive)
 		if loop {
@@ -90,33 +92,35 @@ func (p *prober) visit(n plan.Node, wishes []wish) {
 	}
 }
 
-// join hands on what is wished of its rows, and wishes of each side what the other one has. A side
-// whose match was left out has NULLs instead, which fulfil no wish either.
-func (p *prober) join(n *plan.Join, wishes []wish) {
+// join pushes the filters from above down to the join's inputs, and adds a filter on each input by
+// the keys of the other. If filtering removes the match of an outer row, the row is padded with
+// NULLs, which do not pass any filter either.
+func (p *prober) join(n *plan.Join, filters []keyFilter) {
 	width := len(n.Left.Schema())
-	left := carry(wishes, func(c int) int {
+	left := remapFilters(filters, func(c int) int {
 		if c < width {
 			return c
 		}
 		return -1
 	})
-	right := carry(wishes, func(c int) int { return c - width })
+	right := remapFilters(filters, func(c int) int { return c - width })
 	if len(n.LeftKeys) > 0 && p.loops == 0 {
 		if n.Kind == plan.InnerJoin || n.Kind == plan.SemiJoin {
-			left = append(left, wish{n.LeftKeys, n.Right, n.RightKeys})
+			left = append(left, keyFilter{n.LeftKeys, n.Right, n.RightKeys})
 		}
 		if n.Kind != plan.FullJoin {
-			right = append(right, wish{n.RightKeys, n.Left, n.LeftKeys})
+			right = append(right, keyFilter{n.RightKeys, n.Left, n.LeftKeys})
 		}
 	}
 	p.visit(n.Left, left)
 	p.visit(n.Right, right)
 }
 
-// carry says the same of an input, as far as it has the columns; at is below 0 for others.
-func carry(wishes []wish, at func(column int) int) (out []wish) {
-	for _, w := range wishes {
-		in := wish{by: w.by}
+// remapFilters translates filters to the columns of an input, dropping the columns that the input
+// lacks. The function at returns a negative index for those.
+func remapFilters(filters []keyFilter, at func(column int) int) (out []keyFilter) {
+	for _, w := range filters {
+		in := keyFilter{by: w.by}
 		for i, c := range w.columns {
 			if c = at(c); c >= 0 {
 				in.columns, in.keys = append(in.columns, c), append(in.keys, w.keys[i])
@@ -129,7 +133,8 @@ func carry(wishes []wish, at func(column int) int) (out []wish) {
 	return out
 }
 
-// Having is the access to the rows of which some columns have these values. None of them is NULL.
+// Having returns the access restricted to the rows whose given columns equal the given values. No
+// value may be NULL.
 func (a Access) Having(columns []int, values []value.Datum) Access {
 	a.found, a.first = slices.Clone(a.found), nil
 	for i, c := range columns {

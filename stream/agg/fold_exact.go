@@ -12,7 +12,8 @@ var (
 	_ = foldWith(jsonObjectAgg, aggregates.JSONObjectAgg)
 )
 
-// sumOnce computes an additive function from the rows that a DISTINCT call leaves.
+// sumOnce returns a Fold that computes an additive aggregate over rows that DISTINCT has already
+// deduplicated.
 func sumOnce(additive aggregates.ID) Fold {
 	return func(c Call, cols []*value.Vec, weights []int64) (value.Datum, *value.Error) {
 		sum := NewAccumulator(Call{Func: additive, Extra: -1, Filter: -1, Type: c.Type},
@@ -26,7 +27,7 @@ func sumOnce(additive aggregates.ID) Fold {
 	}
 }
 
-// jsonAgg makes a json array.
+// jsonAgg builds a json array.
 func jsonAgg(_ Call, cols []*value.Vec, weights []int64) (value.Datum, *value.Error) {
 	return joinJSON("[", "]", weights, func(i int) (part []byte, separator string, _ *value.Error) {
 		d := cols[0].Datum(i)
@@ -37,7 +38,7 @@ func jsonAgg(_ Call, cols []*value.Vec, weights []int64) (value.Datum, *value.Er
 	})
 }
 
-// jsonObjectAgg makes a json object, which keeps duplicate keys.
+// jsonObjectAgg builds a json object. Unlike jsonb, it preserves duplicate keys.
 func jsonObjectAgg(_ Call, cols []*value.Vec, weights []int64) (value.Datum, *value.Error) {
 	return joinJSON("{ ", " }", weights, func(i int) ([]byte, string, *value.Error) {
 		if cols[0].IsNull(i) {
@@ -48,7 +49,8 @@ func jsonObjectAgg(_ Call, cols []*value.Vec, weights []int64) (value.Datum, *va
 	})
 }
 
-// joinJSON writes the part of each row as often as its weight says; NULL if there are no rows.
+// joinJSON concatenates the fragments of all rows between opening and closing, repeating each
+// according to its weight. It returns NULL if there are no rows.
 func joinJSON(
 	opening, closing string, weights []int64,
 	partOf func(i int) (part []byte, separator string, err *value.Error),

@@ -14,12 +14,13 @@ var _ = keep(&state{
 	make: func(value.Type) Linear { return &grouped[cubes, *cubes]{} },
 }, aggregates.Skewness)
 
-// cubeZero is the unit of sums of cubes, as productZero is that of products.
+// cubeZero is the bit position that represents 1 in a sum of cubes, as productZero is in a sum of
+// products.
 const cubeZero = sumZero + productZero
 
-// cubes is the state of skewness: the exact sums of x, x^2 and x^3.
+// cubes is the state of the skewness aggregate: the exact sums of x, x^2 and x^3.
 type cubes struct {
-	count, odd         int64 // odd: values that are not finite
+	count, odd         int64 // odd counts the non-finite values
 	sum, squared, cube limbs
 }
 
@@ -73,9 +74,10 @@ func (s *cubes) load(b []byte) []byte {
 	return b
 }
 
-// result is c / b^(3/2) with b = n*sum(x^2) - sum(x)^2 and c = n^2*sum(x^3) - 3n*sum(x)*sum(x^2) +
-// 2*sum(x)^3, as the root of its square: rounded once before the root and once by it. It is NULL if
-// the values do not vary.
+// result computes c / b^(3/2), where b = n*sum(x^2) - sum(x)^2 and c = n^2*sum(x^3) -
+// 3n*sum(x)*sum(x^2) + 2*sum(x)^3. It takes the square root of the exact square of that quotient,
+// so it rounds only twice: once before the root and once in it. The result is NULL if all values
+// are equal.
 func (s *cubes) result(_ aggregates.ID, t value.Type) (value.Datum, *value.Error) {
 	if s.odd != 0 {
 		return value.NewFloat(t.Kind, math.NaN()), nil

@@ -8,29 +8,29 @@ import (
 	"weir/stream/value"
 )
 
-// Stack computes an additive or extreme function of one argument over values that are pushed and
-// popped, such as the rows of a backtracking pattern search. Its results are those of an
-// Accumulator, but no operation takes longer as the stack grows.
+// Stack computes an additive or extreme aggregate of one argument over values that are pushed and
+// popped, such as the rows of a backtracking pattern search. It produces the same results as an
+// Accumulator, and the cost of an operation does not depend on the depth of the stack.
 type Stack struct {
 	call   Call
-	acc    *Accumulator // of the values that count; of the best one alone for an extreme function
+	acc    *Accumulator // holds the contributing values; for an extreme aggregate, only the best one
 	order  Order
-	arg    []*value.Vec // one column of one row
+	arg    []*value.Vec // scratch space: one column with one row
 	values []stackEntry
-	seen   map[string]int // how often each value is in the stack, for DISTINCT
+	seen   map[string]int // occurrences of each value in the stack, for DISTINCT
 	key    []byte
 	other  []byte
 }
 
 type stackEntry struct {
 	value *value.Datum
-	best  *value.Datum // the extreme of the values up to this one; nil if all are NULL
+	best  *value.Datum // the extreme of the values up to and including this one; nil if all are NULL
 }
 
-// NewStack returns an empty stack for a call over rows with types in. The call has no FILTER, no
-// ORDER BY and no second argument.
+// NewStack returns an empty stack for a call whose input rows have the types in. The call must have
+// no FILTER, no ORDER BY and no second argument.
 func NewStack(c Call, in []value.Type) *Stack {
-	arg := value.Of(value.Bool) // count(*) has none
+	arg := value.Of(value.Bool) // a placeholder for count(*), which has no argument
 	if c.Arg >= 0 {
 		arg, c.Arg = in[c.Arg], 0
 	}
@@ -46,7 +46,7 @@ func NewStack(c Call, in []value.Type) *Stack {
 	return s
 }
 
-// Push adds a value, which must not change while it is in the stack.
+// Push adds a value. The caller must not modify it while it is on the stack.
 func (s *Stack) Push(d *value.Datum) {
 	top := stackEntry{value: d}
 	if !s.extreme() {
@@ -77,7 +77,8 @@ func (s *Stack) Result() (value.Datum, *value.Error) {
 	return s.acc.Result()
 }
 
-// Extra is the size of the value that the next Push or Result reads besides its argument.
+// Extra returns the size in bytes of the current extreme, which the next Push or Result reads in
+// addition to its argument.
 func (s *Stack) Extra() int {
 	if best := s.best(); best != nil {
 		return len(best.S)
@@ -103,7 +104,7 @@ func (s *Stack) better(d, than *value.Datum) bool {
 	return bytes.Compare(s.key, s.other) < 0
 }
 
-// add adds a value to an additive function, or with weight -1 takes it out.
+// add adds a value to an additive aggregate, or removes it if weight is -1.
 func (s *Stack) add(d *value.Datum, weight int) {
 	switch {
 	case s.call.Arg < 0:

@@ -9,8 +9,8 @@ import (
 
 var _ = foldWith(timeWeighted, aggregates.TimeWeighted)
 
-// timeWeighted sums each value times the microseconds until the next one, exactly, and divides
-// once.
+// timeWeighted computes time_weighted_avg. It weights each value by the microseconds until the next
+// one, sums the products exactly, and divides once at the end.
 func timeWeighted(c Call, cols []*value.Vec, weights []int64) (value.Datum, *value.Error) {
 	if len(weights) == 0 {
 		return value.Datum{}, nil

@@ -2,32 +2,34 @@ package batch
 
 import "math"
 
-// Budget is how much a statement may still do: rows read or made, as Work counts them. A nil one
-// has no end.
+// Budget is the work that a statement may still do, in rows read or produced as Batch.Work counts
+// them. A nil Budget is unlimited.
 type Budget struct {
 	Left int64
-	// Spent: more was asked for than there was.
+	// Spent is set once a charge has exceeded the budget.
 	Spent bool
-	// Metered enables the budget of bytes, and the charges that protocol version 3 added.
+	// Metered enables the byte budget and the other charges that protocol version 3 added.
 	Metered bool
-	// Bytes is how many bytes may still be read, computed or written.
+	// Bytes is the number of bytes that may still be read, computed or written.
 	Bytes int64
-	// Abort makes Charge panic with Exhausted instead of returning false, which stops any loop.
+	// Abort makes Charge panic with Exhausted instead of returning false, so that even a loop that
+	// ignores the result is stopped.
 	Abort bool
 }
 
-// Exhausted is the panic that ends a computation whose budget is used up.
+// Exhausted is the panic value that aborts a computation whose budget is used up.
 type Exhausted struct{}
 
 // Prices under a metered budget.
 const (
-	// UnitBytes is how many bytes a transaction may use for each unit of work that it has.
+	// UnitBytes is the number of bytes that a transaction may use per unit of its work budget.
 	UnitBytes = 256
-	// KeptWeight is how many times a stored byte counts: it is copied, hashed and written to disk.
+	// StoredByteWeight is the factor by which a stored byte is charged, since it is copied, hashed and
+	// written to disk.
 	KeptWeight = 4
 )
 
-// Meter gives the budget its bytes, in proportion to the work that it has left.
+// Meter enables metering, and sets the byte budget in proportion to the remaining work.
 func (b *Budget) Meter() *Budget {
 	b.Metered, b.Bytes = true, UnitBytes*min(b.Left, math.MaxInt64/UnitBytes)
 	return b
@@ -36,8 +38,8 @@ func (b *Budget) Meter() *Budget {
 // Meters reports whether Charge has any effect.
 func (b *Budget) Meters() bool { return b != nil && b.Metered }
 
-// Charge takes work and bytes from a metered budget, and reports whether there was as much. Other
-// budgets are not charged.
+// Charge deducts work and bytes from a metered budget and reports whether the budget sufficed. An
+// unmetered budget is not charged.
 func (b *Budget) Charge(work, bytes int64) bool {
 	if !b.Meters() {
 		return true
@@ -51,7 +53,8 @@ func (b *Budget) Charge(work, bytes int64) bool {
 	return !b.Spent
 }
 
-// Remaining is how many units are left if the bytes used are paid for in units too.
+// Remaining returns the remaining work, or the remaining bytes converted to units of work if that
+// is less.
 func (b *Budget) Remaining() int64 {
 	if b.Metered {
 		return min(b.Left, b.Bytes/UnitBytes)
@@ -59,7 +62,7 @@ func (b *Budget) Remaining() int64 {
 	return b.Left
 }
 
-// Take takes n from the budget, and reports whether there was as much.
+// Take deducts n units of work and reports whether the budget sufficed.
 func (b *Budget) Take(n int64) bool {
 	if b == nil {
 		return true
@@ -73,10 +76,11 @@ func (b *Budget) Take(n int64) bool {
 	return !b.Spent
 }
 
-// Gone reports whether more was asked for than there was.
+// Gone reports whether a charge has exceeded the budget.
 func (b *Budget) Gone() bool { return b != nil && b.Spent }
 
-// Within is the lesser of a limit and what is left. 0 stands for no limit, so it gives at least 1.
+// Within returns the lesser of limit and the remaining work. A limit of 0 means unlimited, so a
+// non-nil budget returns at least 1.
 func (b *Budget) Within(limit int64) int64 {
 	switch {
 	case b == nil:

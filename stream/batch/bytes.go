@@ -2,11 +2,12 @@ package batch
 
 import "weir/stream/value"
 
-// The sizes in this file are agreed: they follow from types and values, not from how a column
-// happens to be stored. Size, in contrast, estimates memory.
+// The sizes in this file are used for metering, so all validators must agree on them. They depend
+// only on types and values, not on how a column happens to be stored. Batch.Size, in contrast,
+// estimates actual memory use.
 
-// FixedBytes is the size of a row of some types, without the contents of its texts, documents and
-// arrays.
+// FixedBytes returns the metered size of a row with the given types, excluding the contents of its
+// texts, documents and arrays.
 func FixedBytes(types []value.Type) (n int64) {
 	for _, t := range types {
 		n += fixedBytes(t)
@@ -24,7 +25,7 @@ func fixedBytes(t value.Type) int64 {
 	return 8
 }
 
-// MeteredBytes is the size of all rows. A nil batch has none.
+// MeteredBytes returns the metered size of all rows, or 0 for a nil batch.
 func (b *Batch) MeteredBytes() (n int64) {
 	if b == nil || b.Len == 0 {
 		return 0
@@ -38,7 +39,8 @@ func (b *Batch) MeteredBytes() (n int64) {
 	return n
 }
 
-// GatheredBytes is the size of the selected rows of some columns; a row may be selected many times.
+// GatheredBytes returns the metered size of the rows sel of the given columns. A row counts each
+// time it is selected.
 func GatheredBytes(cols []*value.Vec, sel []int32) (n int64) {
 	for _, c := range cols {
 		n += int64(len(sel)) * fixedBytes(c.Type)

@@ -6,8 +6,8 @@ import (
 	"weir/stream/value"
 )
 
-// TestWideRowsAreMoreWork: a row counts once more for each full KiB of its texts together, however
-// rows are parted into batches.
+// TestWideRowsAreMoreWork checks that a row costs one more unit for each full KiB of its texts
+// combined, regardless of how rows are split into batches.
 func TestWideRowsAreMoreWork(t *testing.T) {
 	b := &Batch{Cols: []*value.Vec{
 		value.NewVec(value.Of(value.Int8), 0), value.NewVec(value.Of(value.Text), 0),

@@ -4,31 +4,33 @@ import (
 	"weir/internal/canon"
 )
 
-// optionBindings holds the bindings of a definition.
+// optionBindings is the option that stores the bindings of a definition.
 const optionBindings = "weir.bindings"
 
-// Class says what kind of object a name means. The numbers are part of encoded definitions.
+// Class is the kind of object to which a name refers. The values are part of the encoding of
+// definitions.
 type Class uint8
 
-// The classes of names.
+// The classes of objects.
 const (
 	ClassRelation Class = 1
 	ClassFunction Class = 2
 	ClassType     Class = 3
 )
 
-// Binding records what a name in the text of a definition meant when the text was written. With
-// its bindings a text keeps its meaning after renames, and under any search path.
+// Binding records the object to which a name in a definition's SQL text resolved when the
+// definition was created. Bindings preserve the meaning of the text after renames and under any
+// search path.
 type Binding struct {
 	Class        Class
-	Schema, Name string // as written
+	Schema, Name string // as written in the text
 	ID           uint32
-	// Columns are the names that the columns of a relation had, by their numbers.
+	// Columns are the names that the relation's columns had at that time, indexed by column number.
 	Columns []string
 }
 
-// Bindings returns those that WithBindings has stored, and false if it was not called: the
-// definition is from before protocol version 3.
+// Bindings returns the bindings stored by WithBindings. ok is false if none were stored, which
+// means that the definition predates protocol version 3.
 func (o Options) Bindings() (list []Binding, ok bool) {
 	text := o.Get(optionBindings)
 	if text == "" {
@@ -45,7 +47,7 @@ func (o Options) Bindings() (list []Binding, ok bool) {
 	return list, rd.Close() == nil
 }
 
-// WithBindings returns a copy that has some bindings.
+// WithBindings returns a copy of the options that contains the given bindings.
 func (o Options) WithBindings(list []Binding) Options {
 	out := canon.AppendUvarint(nil, uint64(len(list)))
 	for _, b := range list {

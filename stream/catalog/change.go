@@ -7,12 +7,12 @@ import (
 	"weir/internal/invariant"
 )
 
-// droppedPrefix begins the name of a column that was dropped: nobody can write it in SQL, or takes
-// it for one of his own.
+// droppedPrefix is the prefix of the name of a dropped column. It is chosen so that it cannot be
+// mistaken for a user's column.
 const droppedPrefix = "........pg.dropped."
 
-// DropColumn takes a column away from r, which is being defined. It stays in the rows and keeps its
-// number; new rows have NULL there.
+// DropColumn drops column i from r, a definition that is still under construction. The column keeps
+// its number and remains in stored rows. New rows have NULL in it.
 func (r *Relation) DropColumn(i int) {
 	c := r.Columns[i]
 	r.Columns[i] = Column{
@@ -24,9 +24,9 @@ func (r *Relation) DropColumn(i int) {
 // Dropped reports whether a column was dropped.
 func (c *Column) Dropped() bool { return c.Hidden && strings.HasPrefix(c.Name, droppedPrefix) }
 
-// Change puts r in the place of the relation with its id, which may have had another name or been
-// in another schema, with all that belongs to it. It returns them, r first. The errors are those
-// of names, as of CheckNew.
+// Change replaces the relation that has r's id with r, which may have a different name or schema,
+// and updates its derived relations and indexes accordingly. It returns r followed by the derived
+// relations. It fails with the same name errors as CheckNew.
 func (c *Catalog) Change(r *Relation) ([]*Relation, error) {
 	old := c.byID[r.ID]
 	invariant.Check(old != nil && old.Kind == r.Kind, "relation %d cannot change", r.ID)
@@ -66,7 +66,7 @@ func (c *Catalog) Change(r *Relation) ([]*Relation, error) {
 	return out, nil
 }
 
-// RenameIndex gives an index another name.
+// RenameIndex renames an index.
 func (c *Catalog) RenameIndex(id uint32, name string) error {
 	x := *c.indexes[id]
 	if err := CheckRelationName(name); err != nil {

@@ -108,7 +108,7 @@ func AppendDefinition(b []byte, r *Relation) []byte {
 	b = canon.AppendUvarint(b, uint64(r.Retention.Micros))
 	b = canon.AppendUvarint(b, r.Retention.Bytes)
 	end := len(b)
-	if b = appendStored(b, r); !slices.ContainsFunc(b[end:], func(x byte) bool { return x != 0 }) {
+	if b = appendFormat4(b, r); !slices.ContainsFunc(b[end:], func(x byte) bool { return x != 0 }) {
 		return b[:end]
 	}
 	b[format] = definitionStored
@@ -180,7 +180,7 @@ func DecodeDefinition(b []byte) (*Relation, error) {
 	r.PlanCodec, r.Functions = uint32(rd.Int(1<<32-1)), uint32(rd.Int(1<<32-1))
 	r.Retention = Retention{Micros: int64(rd.Int(math.MaxInt64)), Bytes: rd.Uvarint()}
 	if format == definitionStored {
-		readStored(rd, r)
+		readFormat4(rd, r)
 	}
 	if err := rd.Close(); err != nil {
 		return nil, err

@@ -7,23 +7,24 @@ import (
 	"weir/internal/canon"
 )
 
-// Commented says what a comment of a relation is on.
-type Commented uint8
+// CommentTarget is the kind of object to which a comment is attached.
+type CommentTarget uint8
 
-// What comments are on.
+// The targets of comments.
 const (
-	OnRelation   Commented = 0
-	OnColumn     Commented = 1 // Number is its place
-	OnIndex      Commented = 2 // Number is its id
-	OnConstraint Commented = 3 // Name is its name
+	OnRelation   CommentTarget = 0
+	OnColumn     CommentTarget = 1 // Number is the column number
+	OnIndex      CommentTarget = 2 // Number is the index id
+	OnConstraint CommentTarget = 3 // Name is the constraint name
 )
 
-// MaxCommentBytes is how long a comment can be; longer is 54000.
+// MaxCommentBytes is the maximum length of a comment. A longer one is rejected with SQLSTATE 54000.
 const MaxCommentBytes = 4096
 
-// Comment is a text for people on a relation or on something that belongs to it.
+// Comment is the text that COMMENT ON attaches to a relation or to one of its columns, indexes or
+// constraints.
 type Comment struct {
-	On     Commented
+	On     CommentTarget
 	Number uint32
 	Name   string
 	Text   string
@@ -34,10 +35,11 @@ func (c Comment) compare(o Comment) int {
 		cmp.Compare(c.On, o.On), cmp.Compare(c.Number, o.Number), cmp.Compare(c.Name, o.Name))
 }
 
-// Comments are those of a relation, in the order of what they are on.
+// Comments are the comments of a relation, sorted by target.
 type Comments []Comment
 
-// With returns the comments with c in the place of the one on the same thing; "" removes it.
+// With returns a copy in which c replaces any comment on the same object. An empty text removes the
+// comment.
 func (all Comments) With(c Comment) Comments {
 	i, found := slices.BinarySearchFunc(all, c, Comment.compare)
 	list := slices.Clone(all)
@@ -50,8 +52,8 @@ func (all Comments) With(c Comment) Comments {
 	return list
 }
 
-// On is the text on something, "" if there is none.
-func (all Comments) On(on Commented, number uint32, name string) string {
+// On returns the comment on an object, or "" if there is none.
+func (all Comments) On(on CommentTarget, number uint32, name string) string {
 	at := Comment{On: on, Number: number, Name: name}
 	i, found := slices.BinarySearchFunc(all, at, Comment.compare)
 	if !found {
@@ -60,7 +62,8 @@ func (all Comments) On(on Commented, number uint32, name string) string {
 	return all[i].Text
 }
 
-// Append appends the comments: what each is on, number u32, name, text.
+// Append appends the encoding of the comments to b. Each consists of target, number (u32), name and
+// text.
 func (all Comments) Append(b []byte) []byte {
 	b = canon.AppendUvarint(b, uint64(len(all)))
 	for _, c := range all {
@@ -70,10 +73,10 @@ func (all Comments) Append(b []byte) []byte {
 	return b
 }
 
-// ReadComments reads what Append writes.
+// ReadComments decodes the output of Comments.Append.
 func ReadComments(rd *canon.Reader) (all Comments) {
 	for range rd.Count() {
-		c := Comment{On: Commented(rd.Byte()), Number: rd.U32(), Name: rd.String(), Text: rd.String()}
+		c := Comment{On: CommentTarget(rd.Byte()), Number: rd.U32(), Name: rd.String(), Text: rd.String()}
 		if n := len(all); c.On > OnConstraint || c.Text == "" ||
 			n > 0 && all[n-1].compare(c) >= 0 {
 			rd.Fail(canon.ErrValue)

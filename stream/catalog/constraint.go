@@ -8,24 +8,28 @@ import (
 	"weir/stream/value"
 )
 
-// MaxReferences is how many foreign keys a table may have; else 54000. Unique constraints count as
-// indexes.
+// MaxReferences is the maximum number of foreign keys of a table; exceeding it is SQLSTATE 54000.
+// Unique constraints count towards the limit on indexes instead.
 const MaxReferences = 64
 
-// Strange is the first column of a foreign key of r whose values are no keys of the parent's, by
-// the types that both have; -1: there is none.
+// Strange returns the position in foreign key f of the first column whose type does not
+// match that of the referenced column in parent, or -1 if all match. Integer types of different
+// widths match.
 func (r *Relation) Strange(f *Reference, parent *Relation) int {
-	whole := func(k value.Kind) bool { return k == value.Int2 || k == value.Int4 || k == value.Int8 }
+	isInteger := func(k value.Kind) bool {
+		return k == value.Int2 || k == value.Int4 ||
+			k == value.Int8
+	}
 	for i, c := range f.Columns {
 		x, y := r.Columns[c].Type.Kind, parent.Columns[f.To[i]].Type.Kind
-		if x != y && !(whole(x) && whole(y)) {
+		if x != y && !(isInteger(x) && isInteger(y)) {
 			return i
 		}
 	}
 	return -1
 }
 
-// TakesConstraint reports whether a name is free for a constraint of r.
+// TakesConstraint reports whether name is available for a new constraint of r.
 func (r *Relation) TakesConstraint(name string) bool {
 	key, _ := r.PrimaryKey()
 	return name != key &&
@@ -34,7 +38,8 @@ func (r *Relation) TakesConstraint(name string) bool {
 		!slices.ContainsFunc(r.References, func(f Reference) bool { return f.Name == name })
 }
 
-// UniqueBy is the constraint of an index of r, nil if that is an index like any other.
+// UniqueBy returns the unique constraint that owns the given index of r, or nil if it is an
+// ordinary index.
 func (r *Relation) UniqueBy(index uint32) *Unique {
 	for i := range r.Uniques {
 		if r.Uniques[i].ID == index {
@@ -44,7 +49,7 @@ func (r *Relation) UniqueBy(index uint32) *Unique {
 	return nil
 }
 
-// Reference is the foreign key of r with an id, nil if there is none.
+// Reference returns the foreign key of r with the given id, or nil if there is none.
 func (r *Relation) Reference(id uint32) *Reference {
 	for i := range r.References {
 		if r.References[i].ID == id {
@@ -54,8 +59,8 @@ func (r *Relation) Reference(id uint32) *Reference {
 	return nil
 }
 
-// ReferredBy lists the tables that have foreign keys to a table, in ascending order of ids; itself
-// too, if it has one.
+// ReferredBy returns the tables that have foreign keys to the given table, in ascending order of
+// ids. This includes the table itself if it is self-referencing.
 func (c *Catalog) ReferredBy(id uint32) []*Relation {
 	var out []*Relation
 	for _, child := range c.referred[id] {
@@ -64,7 +69,8 @@ func (c *Catalog) ReferredBy(id uint32) []*Relation {
 	return out
 }
 
-// refer notes which tables a definition refers to that takes the place of another; nil: none.
+// refer updates the reverse index of foreign keys when the definition now replaces the definition
+// old. Either may be nil.
 func (c *Catalog) refer(old, now *Relation) {
 	if old != nil {
 		for _, f := range old.References {
@@ -86,12 +92,13 @@ func (c *Catalog) refer(old, now *Relation) {
 	}
 }
 
-// Constrain gives the new constraints of a table, which is in c, their ids, and makes the indexes
-// of the unique ones, which it returns. The errors are those of CheckNewIndex, and 54000.
+// Constrain assigns ids to the new constraints of r, which must already be in c. It creates the
+// indexes of the new unique constraints and returns them. It fails with the errors of
+// CheckNewIndex, or with SQLSTATE 54000 if there are too many foreign keys.
 func (c *Catalog) Constrain(r *Relation) (made []*Index, err error) {
 	if len(r.References) > MaxReferences {
 		return nil, &Error{SQLState: "54000", Message: fmt.Sprintf(
-			"%q has more foreign keys than a table can have, %d", r.Name, MaxReferences)}
+			"table %q exceeds the protocol's limit of %d foreign keys", r.Name, MaxReferences)}
 	}
 	for i := range r.Uniques {
 		u := &r.Uniques[i]
@@ -116,7 +123,7 @@ func (c *Catalog) Constrain(r *Relation) (made []*Index, err error) {
 	for i := range r.References {
 		f := &r.References[i]
 		if f.ID == 0 {
-			f.ID = c.take(r.Schema)
+			f.ID = c.allocateID(r.Schema)
 		}
 		if f.Parent == 0 {
 			f.Parent = r.ID
@@ -126,19 +133,19 @@ func (c *Catalog) Constrain(r *Relation) (made []*Index, err error) {
 	return made, nil
 }
 
-// appendConstraints appends the constraints of a table: name of the primary key, uniques,
-// references.
+// appendConstraints encodes the constraints of a table: the name of the primary key, the unique
+// constraints and the foreign keys.
 func appendConstraints(b []byte, r *Relation) []byte {
 	b = AppendUniques(canon.AppendString(b, r.KeyName), r.Uniques)
 	return AppendReferences(b, r.References)
 }
 
-// readConstraints reads what appendConstraints writes.
+// readConstraints decodes the output of appendConstraints.
 func readConstraints(rd *canon.Reader, r *Relation) {
-	own := max(len(r.Columns)-1, 0)
+	lastColumn := max(len(r.Columns)-1, 0)
 	r.KeyName = rd.String()
-	r.Uniques = ReadUniques(rd, own)
-	r.References = ReadReferences(rd, own, MaxColumns)
+	r.Uniques = ReadUniques(rd, lastColumn)
+	r.References = ReadReferences(rd, lastColumn, MaxColumns)
 	if r.Kind != Table && (r.KeyName != "" || len(r.Uniques)+len(r.References) > 0) {
 		rd.Fail(canon.ErrValue)
 	}

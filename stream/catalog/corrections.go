@@ -5,8 +5,9 @@ import "weir/stream/value"
 // OptionCorrections is "true" for a stream whose owner can retract rows.
 const OptionCorrections = "corrections"
 
-// Columns of <stream>_corrections. The hidden columns of the retracted row come first, and its
-// offset is the key. After these comes one for each watermark, then the columns of the stream.
+// Columns of <stream>_corrections. The hidden columns of the retracted row come first, and the
+// row's offset is the key. The columns listed here follow, with CorrectedWatermark repeated for
+// each watermark, and then the columns of the stream.
 const (
 	CorrectedAt = NumHidden + iota
 	CorrectedHeight
@@ -17,11 +18,12 @@ const (
 	CorrectedWatermark
 )
 
-// Corrected reports whether r is a stream whose rows can be retracted. Its log keeps them; queries
-// and views subtract what <stream>_corrections lists.
+// Corrected reports whether r is a stream whose rows can be retracted. Retracted rows remain in its
+// log; queries and views subtract the rows listed in <stream>_corrections.
 func (r *Relation) Corrected() bool { return r.Options.Get(OptionCorrections) != "" }
 
-// CorrectionsOf returns the corrections of a stream, nil if it cannot have any.
+// CorrectionsOf returns the relation <stream>_corrections of a stream, or nil if the stream does
+// not allow corrections.
 func (c *Catalog) CorrectionsOf(r *Relation) *Relation {
 	if !r.Corrected() {
 		return nil
@@ -29,8 +31,9 @@ func (c *Catalog) CorrectionsOf(r *Relation) *Relation {
 	return c.byName[Name{r.Schema, r.Name + CorrectionsSuffix}]
 }
 
-// correctionsOf has one row for each retracted row of a stream: that row, the transaction that
-// retracted it, and the watermarks that the retraction missed, as <stream>_late has them.
+// correctionsOf builds the definition of <stream>_corrections. That relation has one row for each
+// retracted row of the stream, containing the row itself, the transaction that retracted it, and
+// the watermarks that the retraction missed, in the same form as in <stream>_late.
 func correctionsOf(s *Relation) *Relation {
 	cols := append(hiddenColumns(),
 		Column{Name: "weir_retracted_at", Type: value.Of(value.TimestampTZ), NotNull: true},
@@ -47,11 +50,13 @@ func correctionsOf(s *Relation) *Relation {
 	return derivedOf(s, Corrections, CorrectionsSuffix, cols, []int{HiddenOffset}, true)
 }
 
-// CorrectionColumns is how many columns the corrections of a stream have before the stream's.
+// CorrectionColumns returns the number of columns in <stream>_corrections that precede the stream's
+// columns.
 func (r *Relation) CorrectionColumns() int { return CorrectedWatermark + len(r.Watermarks) }
 
-// RetractedColumns maps the row space of <stream>_late, which begins with that of the stream, to
-// the columns of the corrections. All are as of a schema version.
+// RetractedColumns maps each column in the row space of <stream>_late, which begins with the row
+// space of the stream, to the corresponding column of <stream>_corrections. Columns added after the
+// given schema version are omitted.
 func (r *Relation) RetractedColumns(version uint32) (out []int) {
 	for i, c := range r.Columns {
 		if c.Since <= version {
@@ -67,8 +72,8 @@ func (r *Relation) RetractedColumns(version uint32) (out []int) {
 	return out
 }
 
-// CorrectionOf is the record that retracts a row, which is in the row space of the stream. marks
-// are the stream's watermarks, nil if it has none yet.
+// CorrectionOf builds the correction record that retracts row, which is in the row space of the
+// stream. marks holds the stream's current watermarks, or is nil if it has none yet.
 func (r *Relation) CorrectionOf(row []value.Datum, by Stamp, marks []int64) []value.Datum {
 	width := len(r.Columns)
 	out := make([]value.Datum, r.CorrectionColumns()+width)

@@ -8,22 +8,23 @@ import (
 	"weir/stream/value"
 )
 
-// An enum is a relation without rows whose columns are its labels, in their order: so it has a
-// name, a schema and an owner, and statements stage it like any other. Its name stands beside
-// those of relations, not among them.
+// An enum is represented as a relation without rows whose columns are its labels, in order. It
+// therefore has a name, a schema and an owner, and enters a write set like any other relation. Enum
+// names have a namespace separate from that of relations.
 //
-// Columns of its type hold the labels as text. A type names its enum by Number.
+// Columns of an enum type store the labels as text. A value.Type refers to its enum by
+// Relation.Number.
 
-// typePrefix begins the names of types among those of relations.
+// typePrefix is prepended to the name of an enum to keep it apart from the names of relations.
 const typePrefix = "\x00"
 
-// MaxLabels is how many labels an enum can have; more are 54000.
+// MaxLabels is the maximum number of labels of an enum; exceeding it is SQLSTATE 54000.
 const MaxLabels = MaxColumns
 
-// MaxEnums is how many enums a network can have; more are 54000.
+// MaxEnums is the maximum number of enums in a network; exceeding it is SQLSTATE 54000.
 const MaxEnums = value.MaxEnum
 
-// Labels are those of an enum, in their order.
+// Labels returns the labels of an enum in order.
 func (r *Relation) Labels() []string {
 	out := make([]string, len(r.Columns))
 	for i, c := range r.Columns {
@@ -32,12 +33,12 @@ func (r *Relation) Labels() []string {
 	return out
 }
 
-// Type is the type of an enum's columns.
+// Type returns the column type that an enum defines.
 func (r *Relation) Type() value.Type { return value.Enum(int(r.Number)) }
 
-// TypeNamed returns the enum of a name along the search path, nil if there is none.
+// TypeNamed looks up an enum by name in the search path. It returns nil if there is none.
 func (c *Catalog) TypeNamed(name string) *Relation {
-	for _, schema := range c.along() {
+	for _, schema := range c.searchPath() {
 		if r := c.byName[Name{schema, typePrefix + name}]; r != nil {
 			return r
 		}
@@ -55,7 +56,7 @@ func (c *Catalog) Types() (out []*Relation) {
 	return out
 }
 
-// TypeNumbered returns the enum that a type names.
+// TypeNumbered returns the enum with the given number, or nil if there is none.
 func (c *Catalog) TypeNumbered(number int) *Relation {
 	for _, r := range c.Types() {
 		if int(r.Number) == number {
@@ -65,7 +66,7 @@ func (c *Catalog) TypeNumbered(number int) *Relation {
 	return nil
 }
 
-// NumberType gives a new enum the first number that no other has.
+// NumberType assigns the lowest unused enum number to the new enum r.
 func (c *Catalog) NumberType(r *Relation) error {
 	taken := map[uint32]bool{}
 	for _, t := range c.Types() {
@@ -81,7 +82,7 @@ func (c *Catalog) NumberType(r *Relation) error {
 	return nil
 }
 
-// TypedBy returns the relations that have columns of an enum, or of arrays of it.
+// TypedBy returns the relations that have a column of the given enum type or of an array of it.
 func (c *Catalog) TypedBy(enum *Relation) (out []*Relation) {
 	invariant.Check(enum.Kind == Enum, "relation %d is no type", enum.ID)
 	for _, r := range c.All() {
@@ -98,7 +99,7 @@ func (c *Catalog) TypedBy(enum *Relation) (out []*Relation) {
 	return out
 }
 
-// All returns every relation in ascending order of ids.
+// All returns all relations, excluding enums, in ascending order of ids.
 func (c *Catalog) All() []*Relation {
 	return slices.DeleteFunc(c.everything(), func(r *Relation) bool { return r.Kind == Enum })
 }

@@ -1,7 +1,8 @@
 package catalog
 
-// OptionExactValues is set for materialized views that store the values of their key as the query
-// gives them. Views from before protocol version 3 store the canonical one of equal values.
+// OptionExactValues is set for materialized views that store their key values exactly as the query
+// produces them. Views created before protocol version 3 store the canonical representative of
+// equal values instead.
 const OptionExactValues = "weir.exact_values"
 
 // ExactValues reports whether a materialized view has OptionExactValues.

@@ -175,7 +175,7 @@ func (c *Catalog) AddHistory(table *Relation) (*Relation, error) {
 	if err := c.checkDerived(h, table); err != nil {
 		return nil, err
 	}
-	h.ID, h.Of = c.take(table.Schema), table.ID
+	h.ID, h.Of = c.allocateID(table.Schema), table.ID
 	c.byID[h.ID], c.byName[h.Named()] = h, h
 	return h, nil
 }

@@ -105,7 +105,7 @@ func (c *Catalog) CreateIndex(x *Index) error {
 	if s := c.successors[SuccessorOf(x.Of)]; s != nil {
 		x.Of = s.ID
 	}
-	x.ID = c.take(r.Schema)
+	x.ID = c.allocateID(r.Schema)
 	c.putIndex(x, r.Schema)
 	return nil
 }

@@ -4,8 +4,8 @@ import (
 	"slices"
 )
 
-// Inherit gives what roles own to another one, and returns the definitions that changed, in
-// ascending order of ids.
+// Inherit transfers everything owned by the roles in from to heir. It returns the changed
+// definitions in ascending order of ids.
 func (c *Catalog) Inherit(from []string, heir string) (
 	relations []*Relation, functions []*Function,
 ) {

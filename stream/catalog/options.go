@@ -10,8 +10,8 @@ import (
 // Option is a named attribute of a relation, like an entry of PostgreSQL's reloptions.
 type Option struct{ Name, Value string }
 
-// Options are ascending by name, and no value is empty. Definitions are shared between catalog
-// versions, so a list is never changed in place.
+// Options is a list of options sorted by name. No value is empty. Definitions are shared between
+// catalog versions, so a list is never modified in place.
 type Options []Option
 
 func (o Options) search(name string) (int, bool) {
@@ -28,7 +28,8 @@ func (o Options) Get(name string) string {
 	return ""
 }
 
-// With returns a copy in which an option has a value. The empty value removes the option.
+// With returns a copy in which the named option has the given value. An empty value removes the
+// option.
 func (o Options) With(name, value string) Options {
 	i, found := o.search(name)
 	out := append(Options(nil), o[:i]...)

@@ -2,11 +2,11 @@ package catalog
 
 import "weir/internal/canon"
 
-// Action is what a foreign key does to rows whose parent goes or gets another key. The letters are
-// those of pg_constraint.
+// Action is the referential action that a foreign key takes when the referenced row is deleted or
+// its key is updated. The letters are those of pg_constraint.
 type Action byte
 
-// The actions.
+// The referential actions.
 const (
 	NoAction   Action = 'a'
 	Restrict   Action = 'r'
@@ -15,23 +15,24 @@ const (
 	SetDefault Action = 'd'
 )
 
-// Reference is a foreign key: rows of its table name rows of a parent, by unique columns of that.
+// Reference is a foreign key: each row of its table refers to a row of the parent table through a
+// unique key of the parent.
 type Reference struct {
-	ID       uint32 // names the entries by which children are found, as that of Unique
-	Name     string // unique in the table
-	Columns  []int  // of the table
+	ID       uint32 // identifies the entries used to find referencing rows, like Unique.ID
+	Name     string // unique within the table
+	Columns  []int  // the referencing columns
 	Parent   uint32
-	To       []int // columns of the parent, in the order of Columns
+	To       []int // the referenced columns of the parent, in the order of Columns
 	OnDelete Action
 	OnUpdate Action
-	Set      []int // ON DELETE SET NULL or SET DEFAULT (columns); empty: all
-	Full     bool  // MATCH FULL: all columns are NULL or none
+	Set      []int // columns named in ON DELETE SET NULL or SET DEFAULT; empty means all
+	Full     bool  // MATCH FULL: either all columns are NULL or none is
 	Timing   Timing
 }
 
-// AppendReferences appends foreign keys:
+// AppendReferences appends the encoding of foreign keys to b:
 //
-//	id u32, name, columns, parent u32, its columns, on delete, on update, set columns, full, timing
+//	id u32, name, columns, parent u32, parent columns, on delete, on update, set columns, full, timing
 func AppendReferences(b []byte, list []Reference) []byte {
 	b = canon.AppendUvarint(b, uint64(len(list)))
 	for _, f := range list {
@@ -48,14 +49,14 @@ func AppendReferences(b []byte, list []Reference) []byte {
 	return b
 }
 
-// ReadReferences reads what AppendReferences writes, of a table whose last column is own, to
-// parents whose last column is at most theirs.
-func ReadReferences(rd *canon.Reader, own, theirs int) (out []Reference) {
+// ReadReferences decodes the output of AppendReferences. lastColumn and lastParentColumn are the
+// greatest valid column numbers of the table and of its parents.
+func ReadReferences(rd *canon.Reader, lastColumn, lastParentColumn int) (out []Reference) {
 	for range rd.Count() {
-		f := Reference{ID: rd.U32(), Name: rd.String(), Columns: readColumns(rd, own)}
-		f.Parent, f.To = rd.U32(), readColumns(rd, theirs)
+		f := Reference{ID: rd.U32(), Name: rd.String(), Columns: readColumns(rd, lastColumn)}
+		f.Parent, f.To = rd.U32(), readColumns(rd, lastParentColumn)
 		f.OnDelete, f.OnUpdate = Action(rd.Byte()), Action(rd.Byte())
-		f.Set, f.Full, f.Timing = readColumns(rd, own), rd.Bool(), Timing(rd.Byte())
+		f.Set, f.Full, f.Timing = readColumns(rd, lastColumn), rd.Bool(), Timing(rd.Byte())
 		if f.Timing > InitiallyDelayed || len(f.Columns) == 0 || len(f.Columns) != len(f.To) {
 			rd.Fail(canon.ErrValue)
 		}

@@ -6,11 +6,12 @@ import (
 	"weir/stream/value"
 )
 
-// RowNumberColumn is the hidden key of a table without a key of its own: the number that each row
-// gets when it is inserted, in the order of the inserts.
+// RowNumberColumn is the name of the hidden key column of a table that was created without a
+// primary key. Rows are numbered in insertion order.
 const RowNumberColumn = "weir_rowid"
 
-// NumberRows makes the number of a row the key of r, which is being defined.
+// NumberRows adds the hidden row number column to r, a definition under construction, and makes it
+// the key.
 func (r *Relation) NumberRows() {
 	r.Key = []int{len(r.Columns)}
 	r.Columns = append(r.Columns, Column{
@@ -18,8 +19,8 @@ func (r *Relation) NumberRows() {
 	})
 }
 
-// RowNumber is the column with the numbers of rows, -1 in a table with a key of its own and in all
-// that is no table. Columns that came later stand behind it.
+// RowNumber returns the index of the hidden row number column, or -1 if r is not a table or is
+// keyed by its primary key. Columns added later follow the row number column.
 func (r *Relation) RowNumber() int {
 	if r.Kind == Table && len(r.Key) == 1 && r.Columns[r.Key[0]].Hidden {
 		return r.Key[0]
@@ -27,7 +28,7 @@ func (r *Relation) RowNumber() int {
 	return -1
 }
 
-// ShownColumns are the columns that SELECT * shows, and that rows of clients have.
+// ShownColumns returns the columns that SELECT * returns and that clients supply in their rows.
 func (r *Relation) ShownColumns() []int {
 	out := make([]int, 0, len(r.Columns))
 	for i, c := range r.Columns {
@@ -38,8 +39,8 @@ func (r *Relation) ShownColumns() []int {
 	return out
 }
 
-// PrimaryKey is the PRIMARY KEY of a table: its name and columns; none: "". It need not be the key
-// by which the rows are kept.
+// PrimaryKey returns the name and columns of a table's PRIMARY KEY, or "" if it has none. This is
+// not necessarily the key by which the rows are stored.
 func (r *Relation) PrimaryKey() (name string, columns []int) {
 	if r.Kind != Table {
 		return "", nil
@@ -53,8 +54,9 @@ func (r *Relation) PrimaryKey() (name string, columns []int) {
 	return "", nil
 }
 
-// ShownKey are the columns by which readers tell rows apart: those of the PRIMARY KEY where that
-// came later than the table. They may be hidden.
+// ShownKey returns the columns by which readers identify rows. This is the storage key, except in
+// a table that is stored by row number, where it is the PRIMARY KEY if one was added later. The
+// columns may be hidden.
 func (r *Relation) ShownKey() []int {
 	if r.RowNumber() < 0 {
 		return r.Key

@@ -10,39 +10,42 @@ import (
 	"weir/internal/invariant"
 )
 
-// LeafSchema is the one leaf of a schema. Its id comes from the counter of relations.
+// LeafSchema is the kind of the single leaf that stores a schema. Schemas take their ids from the
+// same counter as relations.
 const LeafSchema LeafKind = 7
 
-// Public is the id of the schema public. Every network has it, and it has no leaf.
+// Public is the id of the schema public, which exists in every network and has no leaf.
 const Public = 0
 
-// PublicName is its name.
+// PublicName is the name of the schema public.
 const PublicName = "public"
 
-// MaxSchemas is how many schemas a network can have beside public; else 54000.
+// MaxSchemas is the maximum number of schemas in a network, not counting public; exceeding it is
+// SQLSTATE 54000.
 const MaxSchemas = 1024
 
 const schemaFormat = 1
 
-// Schema is a namespace: relations, indexes and functions of different schemas can have one name.
+// Schema is a namespace for relations, indexes and functions.
 type Schema struct {
 	ID    uint32
-	Name  string // unique
-	Owner string // role
+	Name  string // unique in the network
+	Owner string // name of a role
 }
 
-// Name is what a relation or an index is called. An index is in the schema of its relation.
+// Name is the schema-qualified name of a relation or an index. An index is in the schema of its
+// relation.
 type Name struct {
 	Schema uint32
 	Name   string
 }
 
-// Compare orders names by their schemas.
+// Compare orders names by schema id, then by name.
 func (n Name) Compare(o Name) int {
 	return cmp.Or(cmp.Compare(n.Schema, o.Schema), cmp.Compare(n.Name, o.Name))
 }
 
-// Named returns the name of r.
+// Named returns the qualified name of r.
 func (r *Relation) Named() Name {
 	if r.Kind == Enum {
 		return Name{r.Schema, typePrefix + r.Name}
@@ -50,10 +53,10 @@ func (r *Relation) Named() Name {
 	return Name{r.Schema, r.Name}
 }
 
-// Named returns the name of f. Overloads have the same.
+// Named returns the qualified name of f, which it shares with its overloads.
 func (f *Function) Named() Name { return Name{f.Schema, f.Name} }
 
-// Schemas returns the schemas beside public in ascending order of ids.
+// Schemas returns all schemas other than public in ascending order of ids.
 func (c *Catalog) Schemas() []*Schema {
 	out := make([]*Schema, 0, len(c.schemas))
 	for _, id := range sortedIDs(c, c.schemas) {
@@ -62,13 +65,14 @@ func (c *Catalog) Schemas() []*Schema {
 	return out
 }
 
-// HasSchemas reports whether there are schemas beside public.
+// HasSchemas reports whether there are any schemas other than public.
 func (c *Catalog) HasSchemas() bool { return len(c.schemas) > 0 }
 
-// SchemaByID returns the schema of an id, nil if there is none; public has no definition.
+// SchemaByID returns the schema with the given id, or nil if there is none. It returns nil for
+// public, which has no definition.
 func (c *Catalog) SchemaByID(id uint32) *Schema { return c.schemas[id] }
 
-// SchemaNamed returns the id of the schema with a name.
+// SchemaNamed returns the id of the schema with the given name.
 func (c *Catalog) SchemaNamed(name string) (id uint32, ok bool) {
 	if name == PublicName {
 		return Public, true
@@ -80,7 +84,7 @@ func (c *Catalog) SchemaNamed(name string) (id uint32, ok bool) {
 	return id, ok
 }
 
-// SchemaName is the name of the schema with an id.
+// SchemaName returns the name of the schema with the given id.
 func (c *Catalog) SchemaName(id uint32) string {
 	if s := c.schemas[id]; s != nil {
 		return s.Name
@@ -91,8 +95,8 @@ func (c *Catalog) SchemaName(id uint32) string {
 	return PublicName
 }
 
-// CheckNewSchema judges whether a schema could be created: its name (42602, 42622, 42939, 42P06),
-// one more (54000).
+// CheckNewSchema checks whether a schema could be created. It validates the name (42602, 42622,
+// 42939, 42P06) and the limit on the number of schemas (54000).
 func (c *Catalog) CheckNewSchema(name string) error {
 	if err := checkName("schema", name); err != nil {
 		return err
@@ -109,14 +113,15 @@ func (c *Catalog) CheckNewSchema(name string) error {
 	case len(c.schemas) >= MaxSchemas:
 		return &Error{
 			SQLState: "54000",
-			Message:  fmt.Sprintf("the network has as many schemas as it can have, %d", MaxSchemas),
+			Message:  fmt.Sprintf("the network has reached the protocol's limit of %d schemas", MaxSchemas),
 			Hint:     "Drop one first.",
 		}
 	}
 	return nil
 }
 
-// CreateSchema adds s under an id of its own. The errors are those of CheckNewSchema.
+// CreateSchema assigns an id to s and adds it to the catalog. It fails with the errors of
+// CheckNewSchema.
 func (c *Catalog) CreateSchema(s *Schema) error {
 	if err := c.CheckNewSchema(s.Name); err != nil {
 		return err
@@ -127,15 +132,15 @@ func (c *Catalog) CreateSchema(s *Schema) error {
 	return nil
 }
 
-// ReplaceSchema puts another definition in the place of the one with its id, which has its name.
+// ReplaceSchema replaces the definition that has the id of s. The name must be unchanged.
 func (c *Catalog) ReplaceSchema(s *Schema) {
 	old := c.schemas[s.ID]
 	invariant.Check(old != nil && old.Name == s.Name, "schema %d cannot be replaced", s.ID)
 	c.schemas[s.ID] = s
 }
 
-// InSchema returns what a schema has: its relations without those that belong to others, and its
-// functions, in ascending order of ids.
+// InSchema returns the relations and functions in a schema, in ascending order of ids. Derived
+// relations are omitted.
 func (c *Catalog) InSchema(id uint32) (relations []*Relation, functions []*Function) {
 	for _, r := range c.everything() {
 		if r.Schema == id && r.Of == 0 {
@@ -159,13 +164,14 @@ func (c *Catalog) DropSchema(id uint32) {
 	delete(c.schemas, id)
 }
 
-// AppendSchema appends the leaf of s: format, id u32, name, owner.
+// AppendSchema appends the leaf of s to b: format, id (u32), name and owner.
 func AppendSchema(b []byte, s *Schema) []byte {
 	b = canon.AppendU32(append(b, schemaFormat), s.ID)
 	return canon.AppendString(canon.AppendString(b, s.Name), s.Owner)
 }
 
-// DecodeSchema reads the leaf of a schema. It accepts only what AppendSchema writes.
+// DecodeSchema decodes the leaf of a schema. It accepts only the canonical encoding that
+// AppendSchema produces.
 func DecodeSchema(b []byte) (*Schema, error) {
 	rd := canon.NewReader(b)
 	if rd.Byte() != schemaFormat {
@@ -181,7 +187,7 @@ func DecodeSchema(b []byte) (*Schema, error) {
 	return s, nil
 }
 
-// loadSchemas adds schemas as they stand in the ledger.
+// loadSchemas adds the schemas that were read from the ledger.
 func (c *Catalog) loadSchemas(schemas []*Schema) error {
 	for _, s := range schemas {
 		if _, taken := c.SchemaNamed(s.Name); taken || c.schemas[s.ID] != nil || s.ID >= c.next {
@@ -192,5 +198,5 @@ func (c *Catalog) loadSchemas(schemas []*Schema) error {
 	return nil
 }
 
-// hasSchema reports whether there is a schema of an id.
+// hasSchema reports whether a schema with the given id exists.
 func (c *Catalog) hasSchema(id uint32) bool { return id == Public || c.schemas[id] != nil }

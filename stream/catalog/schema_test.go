@@ -17,7 +17,7 @@ func tableIn(schema uint32, name string) *Relation {
 	}
 }
 
-// A network has public and up to MaxSchemas others.
+// TestMaxSchemas checks that a network can have up to MaxSchemas schemas in addition to public.
 func TestMaxSchemas(t *testing.T) {
 	c := New()
 	for i := range MaxSchemas {
@@ -36,8 +36,8 @@ func TestMaxSchemas(t *testing.T) {
 	}
 }
 
-// TestNamesOfSchemas: two schemas can have one name, what belongs to a relation is in its schema,
-// and all of it comes back from the leaves.
+// TestNamesOfSchemas checks that two schemas can contain the same name, that derived objects are in
+// the schema of their relation, and that all of this survives a round trip through the leaves.
 func TestNamesOfSchemas(t *testing.T) {
 	c := New()
 	s := &Schema{Name: "alpha", Owner: "a"}
@@ -87,8 +87,9 @@ func TestNamesOfSchemas(t *testing.T) {
 	}
 }
 
-// TestPaths: a name means what the first schema of the path has under it, and nothing if that is an
-// index. Every schema before it is told to lack the name.
+// TestPaths checks that a name resolves in the first schema of the search path that contains it,
+// and to no relation if that object is an index. The name must be reported as missing in every
+// earlier schema.
 func TestPaths(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		c := New()
@@ -96,7 +97,7 @@ func TestPaths(t *testing.T) {
 		for _, s := range schemas[1:] {
 			_ = c.CreateSchema(&Schema{Name: s})
 		}
-		has := map[string]string{} // schema -> what it has of the name x
+		has := map[string]string{} // maps a schema to the kind of its object named x
 		for _, s := range schemas {
 			id, _ := c.SchemaNamed(s)
 			switch has[s] = rapid.SampledFrom([]string{"", "table", "index"}).Draw(t, s); has[s] {

@@ -6,13 +6,13 @@ import (
 	"weir/internal/canon"
 )
 
-// Static reports whether a relation has no rows of its own and runs nowhere: a plain view, a
-// sequence or a type.
+// Static reports whether r is a plain view, a sequence or an enum. These store no rows and are not
+// maintained by the engine.
 func (r *Relation) Static() bool {
 	return r.Kind == PlainView || r.Kind == Numbers || r.Kind == Enum
 }
 
-// Owned are the sequences that columns of a table own, in ascending order of ids.
+// Owned returns the sequences owned by the columns of a table, in ascending order of ids.
 func (c *Catalog) Owned(table uint32) (out []*Relation) {
 	c.scan(len(c.byID))
 	//weir:unordered the result is sorted below
@@ -25,7 +25,7 @@ func (c *Catalog) Owned(table uint32) (out []*Relation) {
 	return out
 }
 
-// OwnedBy is the sequence that a column owns, nil if there is none.
+// OwnedBy returns the sequence owned by a column, or nil if there is none.
 func (c *Catalog) OwnedBy(table uint32, column int) *Relation {
 	for _, r := range c.Owned(table) {
 		if r.Sequence.Column == column {
@@ -35,11 +35,12 @@ func (c *Catalog) OwnedBy(table uint32, column int) *Relation {
 	return nil
 }
 
-// wayComputed is the way of a column that is computed, beside those of part.Identity.
-const wayComputed = 3
+// generatedStored marks a stored generated column in the encoding. The lower values are those of
+// Identity.
+const generatedStored = 3
 
-// appendSequence appends which columns are generated and how (column, way), and of a sequence what
-// it says.
+// appendSequence encodes which columns are generated and how, followed by the sequence parameters
+// if r is a sequence.
 func appendSequence(b []byte, r *Relation) []byte {
 	n := 0
 	for _, c := range r.Columns {
@@ -49,12 +50,12 @@ func appendSequence(b []byte, r *Relation) []byte {
 	}
 	b = canon.AppendUvarint(b, uint64(n))
 	for i, c := range r.Columns {
-		way := byte(c.Identity)
+		how := byte(c.Identity)
 		if c.Computed {
-			way = wayComputed
+			how = generatedStored
 		}
-		if way != 0 {
-			b = append(canon.AppendUvarint(b, uint64(i)), way)
+		if how != 0 {
+			b = append(canon.AppendUvarint(b, uint64(i)), how)
 		}
 	}
 	if r.Sequence == nil {
@@ -65,14 +66,14 @@ func appendSequence(b []byte, r *Relation) []byte {
 
 func readSequence(rd *canon.Reader, r *Relation) {
 	for range rd.Count() {
-		i, way := rd.Int(max(len(r.Columns)-1, 0)), rd.Byte()
-		if way == 0 || way > wayComputed || i >= len(r.Columns) ||
-			way == wayComputed && len(r.Columns[i].Default) == 0 {
+		i, how := rd.Int(max(len(r.Columns)-1, 0)), rd.Byte()
+		if how == 0 || how > generatedStored || i >= len(r.Columns) ||
+			how == generatedStored && len(r.Columns[i].Default) == 0 {
 			rd.Fail(canon.ErrValue)
 			return
 		}
-		if r.Columns[i].Computed = way == wayComputed; !r.Columns[i].Computed {
-			r.Columns[i].Identity = Identity(way)
+		if r.Columns[i].Computed = how == generatedStored; !r.Columns[i].Computed {
+			r.Columns[i].Identity = Identity(how)
 		}
 	}
 	if r.Kind != Numbers {

@@ -25,7 +25,7 @@ type Catalog struct {
 	successors map[uint32]*Relation // of views, by their own ids: see SuccessorOf
 	referred   map[uint32][]uint32  // tables with foreign keys to a table, ascending
 
-	view // how names are looked up
+	resolver // how names are looked up
 }
 
 // New returns an empty catalog.
@@ -48,7 +48,7 @@ func (c *Catalog) Clone() *Catalog {
 		schemas: maps.Clone(c.schemas), schemaIDs: maps.Clone(c.schemaIDs),
 		functions: maps.Clone(c.functions), indexes: maps.Clone(c.indexes),
 		indexNames: maps.Clone(c.indexNames), successors: maps.Clone(c.successors),
-		referred: maps.Clone(c.referred), view: c.view,
+		referred: maps.Clone(c.referred), resolver: c.resolver,
 	}
 }
 
@@ -212,7 +212,7 @@ func (c *Catalog) add(r *Relation) []*Relation {
 		if n.Version == 0 {
 			n.Version = 1
 		}
-		n.ID = c.take(r.Schema)
+		n.ID = c.allocateID(r.Schema)
 		if i > 0 {
 			n.Of = r.ID
 		}

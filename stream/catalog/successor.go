@@ -8,29 +8,32 @@ import (
 	"weir/internal/invariant"
 )
 
-// A view that gets another query goes on to answer by the old one while the rows of the new one are
-// made. Until then the new definition is a relation beside it, its successor. Every view that reads
-// the view has a successor too:
+// When the query of a view is replaced, the view continues to serve reads with its old query while
+// the new one is backfilled. Until the swap, the new definition is a shadow relation called the
+// view's successor. Every view that reads the view gets a successor too:
 //
-//	v          answers    SuccessorOf(v)          is being filled
-//	v_errors              SuccessorOf(v_errors)
-//	w          reads v    SuccessorOf(w)          reads SuccessorOf(v)
+//	v          serves reads    SuccessorOf(v)          is being backfilled
+//	v_errors                   SuccessorOf(v_errors)
+//	w          reads v         SuccessorOf(w)          reads SuccessorOf(v)
 //
-// Successors have no names. Their inputs are written as they will be: w's has v among them.
+// Successors cannot be looked up by name. Their inputs are recorded as they will be after the swap,
+// so the successor of w lists v as an input.
 //
-// Invariant: what reads a view with a successor, today or by its next definition, has one too.
+// Invariant: if a view has a successor, then so does every view that reads it, whether by its
+// current or its next definition.
 
-// successorBit marks the id of a successor. Where a network has given out ids that have it already,
-// no view gets a successor.
+// successorBit is set in the id of a successor. In a network whose ordinary ids have reached this
+// bit, no view can get a successor.
 const successorBit = 1 << 31
 
-// SuccessorOf is the id of what succeeds a view or its error relation.
+// SuccessorOf returns the id of the successor of a view or of an error relation.
 func SuccessorOf(id uint32) uint32 { return id | successorBit }
 
-// Succeeds is the id of what a relation succeeds, or its own if it is no successor.
+// Succeeds returns the id of the relation that a successor will replace. For any other relation it
+// returns id unchanged.
 func Succeeds(id uint32) uint32 { return id &^ successorBit }
 
-// IDsLeft is how many ids can be given out yet.
+// IDsLeft returns the number of ids that can still be allocated.
 func (c *Catalog) IDsLeft() uint32 {
 	if len(c.successors) > 0 {
 		return successorBit - c.next
@@ -38,10 +41,11 @@ func (c *Catalog) IDsLeft() uint32 {
 	return math.MaxUint32 - c.next
 }
 
-// CanSucceed reports whether views can have successors, and n relations be created beside them.
+// CanSucceed reports whether enough ids remain below successorBit to use successors and create n
+// more relations.
 func (c *Catalog) CanSucceed(n uint32) bool { return c.next <= successorBit-n }
 
-// successor is r, the next definition of a view or of its error relation, as a relation beside it.
+// successor converts r, the next definition of a view or of its error relation, into a successor.
 func successor(r *Relation) *Relation {
 	s := *r
 	s.ID, s.Of = SuccessorOf(r.ID), SuccessorOf(r.Of)
@@ -51,8 +55,8 @@ func successor(r *Relation) *Relation {
 	return &s
 }
 
-// inPlace is a successor as it is once it has taken its place.
-func inPlace(s *Relation) *Relation {
+// promoted returns the definition that successor s will have after the swap.
+func promoted(s *Relation) *Relation {
 	r := *s
 	r.ID, r.Of = Succeeds(s.ID), Succeeds(s.Of)
 	if s.Kind == Successor {
@@ -61,8 +65,8 @@ func inPlace(s *Relation) *Relation {
 	return &r
 }
 
-// Next returns the catalog as it is once all successors have taken their places, c itself if there
-// are none. Definitions are bound over it, queries over c.
+// Next returns the catalog as it will be once all successors have been swapped in, or c itself if
+// there are none. Definitions are bound against that catalog, and queries against c.
 func (c *Catalog) Next() *Catalog {
 	if len(c.successors) == 0 {
 		return c
@@ -70,14 +74,14 @@ func (c *Catalog) Next() *Catalog {
 	next := c.Clone()
 	next.successors = map[uint32]*Relation{}
 	for _, s := range c.allSuccessors() {
-		r := inPlace(s)
+		r := promoted(s)
 		next.byID[r.ID], next.byName[r.Named()] = r, r
 		next.moveIndexes(s.ID)
 	}
 	return next
 }
 
-// moveIndexes puts the indexes of a successor in the place of those of its view.
+// moveIndexes replaces the indexes of a view with those of its successor, whose id is given.
 func (c *Catalog) moveIndexes(id uint32) {
 	to := Succeeds(id)
 	for _, x := range c.Indexes(to) {
@@ -90,10 +94,11 @@ func (c *Catalog) moveIndexes(id uint32) {
 	}
 }
 
-// Succeed notes r, the next definition of a view, as its successor, and successors of all views
-// that read it. It returns them, each followed by its error relation, inputs before those that read
-// them. They take the places of earlier successors. The indexes of the views have successors too,
-// with ids of their own. Like other changes of a catalog it is for a clone.
+// Succeed records r, the next definition of a view, as the view's successor, and creates successors
+// for all views that read it. These replace any earlier successors. It returns them in dependency
+// order, inputs first, each followed by its error relation. The indexes of the views are copied to
+// the successors under new ids. Like every mutation, Succeed must be called on a clone of the
+// catalog.
 func (c *Catalog) Succeed(r *Relation) []*Relation {
 	next := c.Next()
 	if next == c {
@@ -121,14 +126,14 @@ func (c *Catalog) Succeed(r *Relation) []*Relation {
 	return out
 }
 
-// ReadsNext reports whether a view reads one that has a successor.
+// ReadsNext reports whether any input of r has a successor.
 func (c *Catalog) ReadsNext(r *Relation) bool {
 	return slices.ContainsFunc(r.Inputs, func(in uint32) bool {
 		return c.successors[SuccessorOf(in)] != nil
 	})
 }
 
-// Successors returns the successors of views, each after those that it reads.
+// Successors returns the successors of views in dependency order, inputs first.
 func (c *Catalog) Successors() (out []*Relation) {
 	if len(c.successors) == 0 {
 		return nil
@@ -142,8 +147,8 @@ func (c *Catalog) Successors() (out []*Relation) {
 	return out
 }
 
-// Replacements returns the successors of views in groups that take their places together, as they
-// or their views read one another.
+// Replacements partitions the successors of views into groups that must be swapped in atomically,
+// because the successors or their views read one another.
 func (c *Catalog) Replacements() (out [][]*Relation) {
 	for _, s := range c.Successors() {
 		group := []*Relation{s}
@@ -159,31 +164,32 @@ func (c *Catalog) Replacements() (out [][]*Relation) {
 	return out
 }
 
-// joined reports whether a successor reads an earlier one, or one of their views the other.
+// joined reports whether successor s reads the earlier successor o, or whether either of their
+// views reads the other.
 func (c *Catalog) joined(s, o *Relation) bool {
-	isS := func(in uint32) bool { return in == s.Of || c.byID[in].Of == s.Of } // or its errors
+	isS := func(in uint32) bool { return in == s.Of || c.byID[in].Of == s.Of } // or its error relation
 	isO := func(in uint32) bool { return in == o.Of || c.byID[in].Of == o.Of }
 	return slices.ContainsFunc(slices.Concat(s.Inputs, c.byID[s.Of].Inputs), isO) ||
 		slices.ContainsFunc(c.byID[o.Of].Inputs, isS)
 }
 
-// Promote puts a successor and its error relation in the places of what they succeed. It returns
-// them as they are from now on, the view first.
+// Promote swaps in a successor and its error relation for the relations that they replace. It
+// returns the resulting definitions, the view first.
 func (c *Catalog) Promote(s *Relation) []*Relation {
 	var out []*Relation
 	for _, n := range append([]*Relation{s}, c.Derived(s.ID)...) {
 		invariant.Check(c.successors[n.ID] == n, "relation %d is no successor", n.ID)
 		c.moveIndexes(n.ID)
 		delete(c.successors, n.ID)
-		r := inPlace(n)
+		r := promoted(n)
 		c.byID[r.ID], c.byName[r.Named()] = r, r
 		out = append(out, r)
 	}
 	return out
 }
 
-// dropSuccessor removes the successor of a view that is dropped, and returns it with its error
-// relation.
+// dropSuccessor removes the successor of a view that is being dropped. It returns the successor and
+// its error relation.
 func (c *Catalog) dropSuccessor(id uint32) []*Relation {
 	s := c.successors[SuccessorOf(id)]
 	if s == nil {
@@ -199,7 +205,8 @@ func (c *Catalog) dropSuccessor(id uint32) []*Relation {
 	return out
 }
 
-// allSuccessors are those of views and of error relations, in ascending order of ids.
+// allSuccessors returns the successors of both views and error relations, in ascending order of
+// ids.
 func (c *Catalog) allSuccessors() []*Relation {
 	out := make([]*Relation, 0, len(c.successors))
 	for _, id := range sortedIDs(c, c.successors) {
@@ -208,10 +215,10 @@ func (c *Catalog) allSuccessors() []*Relation {
 	return out
 }
 
-// checkSuccessors judges successors as they stand in the ledger.
+// checkSuccessors validates the successors that were read from the ledger.
 func (c *Catalog) checkSuccessors() error {
 	for _, s := range c.allSuccessors() {
-		n := inPlace(s)
+		n := promoted(s)
 		if r := c.byID[n.ID]; r == nil || r.Named() != n.Named() || n.Kind != r.Kind || n.Of != r.Of {
 			return fmt.Errorf("catalog: successor %d (%q) succeeds no view", n.ID, s.Name)
 		}

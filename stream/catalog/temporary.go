@@ -6,27 +6,27 @@ import (
 	"weir/internal/invariant"
 )
 
-// Temporary is the schema of the temporary relations of a session, which no network has. It comes
-// first for every search path. Ids of what is in it are greater than this one, and smaller than
-// those of successors.
+// Temporary is the id of the schema that holds a session's temporary relations. It is never part of
+// the replicated state, and is searched before every search path. The ids of its objects are
+// greater than Temporary and less than the ids of successors.
 const Temporary = 1 << 30
 
-// TemporaryName is what programs call it.
+// TemporaryName is the SQL name of the temporary schema.
 const TemporaryName = "pg_temp"
 
-// IsTemporary reports whether an id is that of a temporary relation, or of its schema.
+// IsTemporary reports whether id belongs to a temporary relation or to the temporary schema.
 func IsTemporary(id uint32) bool { return id >= Temporary && id < successorBit }
 
-// Temporaries are the temporary relations of a session with their indexes. They pass from one
-// catalog to the next.
+// Temporaries holds the temporary relations of a session and their indexes, so that they can be
+// carried over from one catalog version to the next.
 type Temporaries struct {
-	Relations []*Relation // in ascending order of ids
-	Indexes   []*Index
-	given     uint32 // ids so far
+	Relations    []*Relation // in ascending order of ids
+	Indexes      []*Index
+	temporaryIDs uint32 // number of temporary ids allocated so far
 }
 
-// take gives out the next id for something in a schema.
-func (c *Catalog) take(schema uint32) uint32 {
+// allocateID returns the next id for an object in the given schema.
+func (c *Catalog) allocateID(schema uint32) uint32 {
 	if schema == Temporary {
 		c.given++
 		invariant.Check(IsTemporary(Temporary+c.given), "a session has no more ids")
@@ -36,12 +36,13 @@ func (c *Catalog) take(schema uint32) uint32 {
 	return c.next - 1
 }
 
-// HasTemporaries reports whether c has had temporary relations.
+// HasTemporaries reports whether a temporary relation was ever created in c, even if it has since
+// been dropped.
 func (c *Catalog) HasTemporaries() bool { return c.given > 0 }
 
-// Temporaries returns those of c.
+// Temporaries returns the temporary relations and indexes of c.
 func (c *Catalog) Temporaries() Temporaries {
-	out := Temporaries{given: c.given}
+	out := Temporaries{temporaryIDs: c.given}
 	for _, id := range sortedIDs(c, c.byID) {
 		if IsTemporary(id) {
 			out.Relations = append(out.Relations, c.byID[id])
@@ -51,10 +52,10 @@ func (c *Catalog) Temporaries() Temporaries {
 	return out
 }
 
-// Adopt adds the temporary relations of a session to c, which has none. One that reads what c has
-// no more is left out, with those that read it.
+// Adopt adds the temporary relations of a session to c, which must have none. A relation that
+// depends on one that no longer exists in c is omitted, as are its own dependents.
 func (c *Catalog) Adopt(t Temporaries) {
-	c.given = t.given
+	c.given = t.temporaryIDs
 	for _, r := range t.Relations {
 		if !slices.ContainsFunc(append(slices.Clone(r.Inputs), r.Uses...), c.lacks) {
 			c.byID[r.ID], c.byName[r.Named()] = r, r

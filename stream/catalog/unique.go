@@ -2,43 +2,44 @@ package catalog
 
 import "weir/internal/canon"
 
-// FORMER PACKAGE part has what the definition of a relation says beside its columns: unique
-// constraints, foreign keys, numbers of sequences, comments.
-//
-// They are plain values with their canonical encoding, which stands in the definition leaf. It must
-// not know relations: a catalog judges whether they fit.
+// Unique constraints, foreign keys, sequence parameters and comments are plain values whose
+// canonical encoding is part of their relation's definition leaf. They do not validate themselves
+// against the relation; the Catalog does that.
 
-// Timing says when a constraint is judged.
+// Timing specifies when a constraint is checked.
 type Timing uint8
 
-// The timings.
+// The constraint timings.
 const (
 	Immediate        Timing = 0 // at the end of each statement
-	Deferrable       Timing = 1 // the same, unless SET CONSTRAINTS says otherwise
-	InitiallyDelayed Timing = 2 // at the end of the transaction, unless SET CONSTRAINTS says otherwise
+	Deferrable       Timing = 1 // like Immediate, unless SET CONSTRAINTS defers it
+	InitiallyDelayed Timing = 2 // at commit, unless SET CONSTRAINTS makes it immediate
 )
 
-// Unique says that no two rows of a table are equal in some columns. Rows with NULL there differ
-// from all others.
+// Unique is a unique constraint: no two rows of a table may be equal in Columns. By default, a row
+// with NULL in any of them is distinct from all others.
 type Unique struct {
-	// ID is that of its index, which has its name, and which queries read like any other. Beside
-	// the storage id of the table it names the entries by which the constraint is judged.
+	// ID is the id of the constraint's index, which has the same name and which queries can use like
+	// any other index. Together with the table's storage id, it also identifies the entries that are
+	// used to check the constraint.
 	ID      uint32
 	Name    string
 	Columns []int
 	Timing  Timing
 
-	Primary          bool // PRIMARY KEY of a table that is kept by the numbers of its rows
+	Primary          bool // the PRIMARY KEY of a table that is stored by row number
 	NullsNotDistinct bool
-	Index            bool // made by CREATE UNIQUE INDEX, and no constraint
-	// Where says which rows it concerns: an expression over the columns of the table; nil: all.
+	Index            bool // created by CREATE UNIQUE INDEX, so not a constraint in SQL's sense
+	// Where is the predicate of a partial index, encoded as an expression over the table's columns. If
+	// it is nil, the constraint covers all rows.
 	Where []byte
-	// Entries names the entries in the place of ID: the rows came as a load, before their table had
-	// them. 0: the ID does.
+	// Entries, if not 0, identifies the constraint's entries instead of ID. It is set when the entries
+	// were built by a bulk load before the rows were attached to the table.
 	Entries uint32
 }
 
-// Unit is the number that names the entries of the constraint beside the storage of its table.
+// Unit returns the number that, together with the table's storage id, identifies the constraint's
+// entries.
 func (u *Unique) Unit() uint32 {
 	if u.Entries != 0 {
 		return u.Entries
@@ -46,10 +47,10 @@ func (u *Unique) Unit() uint32 {
 	return u.ID
 }
 
-// AppendUniques appends unique constraints:
+// AppendUniques appends the encoding of unique constraints to b:
 //
 //	id u32, name, columns, timing, bits (1 primary, 2 NULLs not distinct, 4 an index,
-//	8 the number of its entries follows, 16 its condition follows)
+//	8 Entries follows, 16 Where follows)
 func AppendUniques(b []byte, list []Unique) []byte {
 	b = canon.AppendUvarint(b, uint64(len(list)))
 	for _, u := range list {
@@ -66,10 +67,11 @@ func AppendUniques(b []byte, list []Unique) []byte {
 	return b
 }
 
-// ReadUniques reads what AppendUniques writes, of a table whose last column is own.
-func ReadUniques(rd *canon.Reader, own int) (out []Unique) {
+// ReadUniques decodes the output of AppendUniques. lastColumn is the greatest valid column number
+// of the table.
+func ReadUniques(rd *canon.Reader, lastColumn int) (out []Unique) {
 	for range rd.Count() {
-		u := Unique{ID: rd.U32(), Name: rd.String(), Columns: readColumns(rd, own)}
+		u := Unique{ID: rd.U32(), Name: rd.String(), Columns: readColumns(rd, lastColumn)}
 		u.Timing = Timing(rd.Byte())
 		b := rd.Byte()
 		u.Primary, u.NullsNotDistinct, u.Index = b&1 != 0, b&2 != 0, b&4 != 0

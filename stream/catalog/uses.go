@@ -4,10 +4,12 @@ import (
 	"weir/internal/canon"
 )
 
-// Users returns everything that a relation cannot be dropped without: the views that read it, as
-// Dependents, and those whose text names it. A plain view has no inputs: nothing moves it. What its
-// query reads stands in Uses, and so do the plain views in the query of a materialized one, whose
-// inputs are what they read.
+// Users returns all relations that would have to be dropped along with the given one: the views
+// that read it, as in Dependents, and those whose SQL text names it.
+//
+// A plain view has no Inputs, because it is not maintained; the relations that its query reads are
+// in Uses. A materialized view lists the plain views that it names in Uses, and the relations that
+// those read in Inputs.
 func (c *Catalog) Users(id uint32) []*Relation {
 	return c.below(id, func(r *Relation) []uint32 {
 		return append(r.Inputs[:len(r.Inputs):len(r.Inputs)], r.Uses...)

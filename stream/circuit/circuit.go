@@ -91,9 +91,9 @@ func (c *Circuit) Step(
 	var w Work
 	outs := make([]operator.Delta, len(c.Nodes))
 	in := make([]operator.Delta, 0, 4)
-	sizes := held(nil)
+	sizes := columnRefs(nil)
 	if ctx.Watch != nil {
-		sizes = held{}
+		sizes = columnRefs{}
 	}
 	for i, node := range c.Nodes {
 		in = in[:0]

@@ -10,9 +10,9 @@ func (c *compiler) retract(n *plan.Retract) (built, error) {
 	if err != nil {
 		return in, err
 	}
-	gone, err := c.node(n.Retracted)
+	retracted, err := c.node(n.Retracted)
 	if err != nil {
-		return gone, err
+		return retracted, err
 	}
-	return c.add(operator.NewRetract(in.types), 0, in.timed, in.at, gone.at), nil
+	return c.add(operator.NewRetract(in.types), 0, in.timed, in.at, retracted.at), nil
 }

@@ -9,12 +9,12 @@ import (
 )
 
 const (
-	checkPasses   = 6        // checking a plan is worth so many passes over it
-	compilePasses = 12       // compiling a tree is worth so many passes over it
-	operatorTicks = 8 * Unit // an operator with its empty states
+	checkPasses   = 6        // cost of checking a plan, in passes over it
+	compilePasses = 12       // cost of compiling a tree, in passes over it
+	operatorTicks = 8 * Unit // cost of creating an operator and its empty states
 )
 
-// Decode decodes the plan of a view in the catalog and charges for that.
+// Decode decodes the stored plan of a view and charges for doing so.
 func (m *Meter) Decode(code []byte) plan.Node {
 	m.Pay(len(code) / 2)
 	n, err := plan.DecodeIf(code, m.PayCheck)
@@ -42,7 +42,7 @@ func (m *Meter) PayCompile(n plan.Node) {
 	})
 }
 
-// PayDerive charges for deriving the properties of the input of each node that has state.
+// PayDerive charges for deriving the plan properties of the input of each stateful node.
 func (m *Meter) PayDerive(n plan.Node) {
 	if !m.On() {
 		return
@@ -57,7 +57,7 @@ func (m *Meter) PayDerive(n plan.Node) {
 	})
 }
 
-// PayPatterns charges for compiling the regular expressions and JSON paths that are constants in an
+// PayPatterns charges for compiling the constant regular expressions and JSON paths in an
 // expression.
 func (m *Meter) PayPatterns(e expr.Expr) {
 	if !m.On() {
@@ -84,8 +84,9 @@ func patternWork(e expr.Expr) int64 {
 	return 0
 }
 
-// Interpreted is what expr.EvalRow takes for an expression beyond the work that its calls declare,
-// in 64ths of a unit. It compiles constant patterns each time.
+// Interpreted returns the overhead of evaluating e with expr.EvalRow, in 64ths of a unit of work,
+// beyond the work that its calls declare. This includes compiling constant patterns, which EvalRow
+// does on every evaluation.
 func Interpreted(e expr.Expr) (work int64) {
 	expr.Walk(e, func(e expr.Expr) bool {
 		if work += 2 + int64(len(e.Type().Fields)); len(expr.Children(e)) > 0 {

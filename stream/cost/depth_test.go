@@ -14,9 +14,10 @@ import (
 
 var deepest = flag.Bool("cost.deepest", false, "bind the deepest trees, in 1 GB of memory")
 
-// TestTreeDepthAtItsEdge uses a column called "or", at which the count of nesting starts over.
+// TestTreeDepthAtItsEdge tests the limit on parse tree depth. It uses a column named "or", which
+// resets the lexical estimate of nesting.
 func TestTreeDepthAtItsEdge(t *testing.T) {
-	const around = 5 // statement, select list, target; list of names, name
+	const around = 5 // enclosing levels: statement, select list, target, name list, name
 	text := func(depth int) string { return "SELECT t.or" + strings.Repeat("+t.or", depth-around-1) }
 	if _, err := sql.Parse(text(parse.MaxTreeDepth)); err != nil {
 		t.Error(err)
@@ -29,8 +30,9 @@ func TestTreeDepthAtItsEdge(t *testing.T) {
 	}
 }
 
-// TestDeepestTreesFitTheStack: blocks without metered planning have no MaxTreeDepth, so binding
-// must survive whatever fits into a text. A stack overflow ends the test binary.
+// TestDeepestTreesFitTheStack checks that the binder survives the deepest tree that fits in an SQL
+// text, because blocks without metered planning do not enforce MaxTreeDepth. A stack overflow would
+// kill the test binary.
 func TestDeepestTreesFitTheStack(t *testing.T) {
 	if !*deepest {
 		t.Skip("needs -cost.deepest")
@@ -46,7 +48,7 @@ func TestDeepestTreesFitTheStack(t *testing.T) {
 		toks, _ := parse.Tokens(strings.Replace(form, "@", "", 1))
 		n := min(parse.MaxTextBytes/(len(form)-1), parse.MaxTokens/len(toks)) - 20
 		o := sql.Options{Meter: cost.Off, Programs: true}
-		// The innermost name is unknown, so that binding descends and then fails at once.
+		// The innermost name is undefined, so the binder descends all the way and then fails immediately.
 		raws, err := sql.ParseAs("SELECT "+nest(n, form, "missing ")+" FROM d", o)
 		if err == nil {
 			_, err = sql.Bind(raws[0], cat, o)
@@ -62,8 +64,8 @@ func tooComplex(err error) bool {
 	return ok && e.SQLState == "54001"
 }
 
-// TestStoredExpressionsDecodeAgain: the condition of a unique index that was too deep to decode
-// stopped every validator.
+// TestStoredExpressionsDecodeAgain is a regression test: a unique index with a predicate too deep
+// to decode used to halt every validator.
 func TestStoredExpressionsDecodeAgain(t *testing.T) {
 	cat := newCatalog(t)
 	planned(t, cat, "CREATE FUNCTION f(x boolean) RETURNS boolean RETURN "+strings.Repeat("NOT ", 100)+

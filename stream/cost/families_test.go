@@ -6,14 +6,14 @@ import (
 	"strings"
 )
 
-// family is a statement that grows with n. Definitions that it needs come before it.
+// family generates a statement whose size grows with n, preceded by the definitions that it needs.
 type family struct {
 	name string
 	text func(n int) []string
-	deep bool // n is a depth; else a length
+	deep bool // n is a nesting depth rather than a length
 }
 
-// list joins n items, in which # is the number of each.
+// list joins n copies of item, replacing # with the number of each copy.
 func list(n int, item, separator string) string {
 	items := make([]string, n)
 	for i := range items {
@@ -22,7 +22,8 @@ func list(n int, item, separator string) string {
 	return strings.Join(items, separator)
 }
 
-// nest puts a form around a core n times: @ is the level below, # the number of the level.
+// nest wraps core in form n times. In form, @ stands for the next inner level and # for the number
+// of the level.
 func nest(n int, form, core string) string {
 	before, after, _ := strings.Cut(form, "@")
 	closing := make([]string, n)
@@ -32,7 +33,7 @@ func nest(n int, form, core string) string {
 	return list(n, before, "") + core + strings.Join(closing, "")
 }
 
-// long is a statement in which each «item|separator» is a list of n items.
+// long returns a family in which each «item|separator» expands to a list of n items.
 func long(name string, texts ...string) family {
 	return family{name: name, text: func(n int) (out []string) {
 		for _, text := range texts {
@@ -48,15 +49,15 @@ func long(name string, texts ...string) family {
 	}}
 }
 
-// deep is a statement in which @ is a form nested n times.
+// deep returns a family in which @ expands to form nested n times.
 func deep(name, text, form, core string) family {
 	return family{name, func(n int) []string {
 		return []string{strings.Replace(text, "@", nest(n, form, core), 1)}
 	}, true}
 }
 
-// chain is n definitions, each with its own number for # and that of the one before for @, and a
-// statement over the last one.
+// chain returns a family of n definitions followed by a statement that uses the last one. In each
+// definition, # is its own number and @ is that of its predecessor.
 func chain(name, first, next, last string) family {
 	return family{name, func(n int) []string {
 		out := []string{first}

@@ -25,14 +25,14 @@ var (
 	timed  = flag.Bool("cost.timed", false, "also bound the processor time of a unit")
 )
 
-// What a unit of work may take.
+// The resources that one unit of work may consume.
 const (
 	unitBytes = 500
 	unitTime  = 2 * time.Microsecond
-	slack     = 2000 // units, for tables that are made on first use
+	slack     = 2000 // in units, for lookup tables that are built on first use
 )
 
-// outcome is what planning a statement took.
+// outcome records the resources used to plan a statement.
 type outcome struct {
 	work, bytes int64
 	time        time.Duration
@@ -40,7 +40,8 @@ type outcome struct {
 	exhausted   bool
 }
 
-// planned parses, binds and compiles a text as a transaction does, and defines what it creates.
+// planned parses, binds and compiles text as a transaction would, and adds the objects that it
+// creates to cat.
 func planned(t testing.TB, cat *catalog.Catalog, text string, units int64) (out outcome) {
 	o := sql.Options{
 		Role: "r", PlanCodec: 2, LateRows: true, Members: true, Schemas: true, Programs: true,
@@ -112,8 +113,9 @@ func newCatalog(t testing.TB) *catalog.Catalog {
 	return cat
 }
 
-// TestWorkBoundsMemory grows each family until its budget or the limit of a text stops it. What
-// planning allocates must stay in proportion to what it charges, whether it succeeds or not.
+// TestWorkBoundsMemory grows each family until it hits the budget or the limit on SQL text size.
+// The memory that planning allocates must stay proportional to the work charged, whether or not
+// planning succeeds.
 func TestWorkBoundsMemory(t *testing.T) {
 	base := newCatalog(t)
 	for i, f := range families {
@@ -133,7 +135,7 @@ func TestWorkBoundsMemory(t *testing.T) {
 	}
 }
 
-// grows plans some statements and reports whether larger ones are worth trying.
+// grows plans the statements and reports whether larger ones are worth trying.
 func grows(t *testing.T, cat *catalog.Catalog, texts []string, n int) bool {
 	for i, text := range texts {
 		if len(text) > parse.MaxTextBytes {
@@ -162,7 +164,8 @@ func TestNestedSubqueriesTakeLittleWork(t *testing.T) {
 	}
 }
 
-// TestBudgetAtItsEdge: a statement that takes n units is planned with n and refused with n-1.
+// TestBudgetAtItsEdge checks that a statement that needs n units is planned with a budget of n and
+// rejected with n-1.
 func TestBudgetAtItsEdge(t *testing.T) {
 	const text = "SELECT a, count(*) FROM t WHERE id IN (SELECT c0 FROM w) GROUP BY a"
 	cat := newCatalog(t)
@@ -176,7 +179,7 @@ func TestBudgetAtItsEdge(t *testing.T) {
 	}
 }
 
-// TestDefaultBudget: a caller that names no budget has MaxWork, and none has more.
+// TestDefaultBudget checks that MaxWork is both the default and the maximum budget.
 func TestDefaultBudget(t *testing.T) {
 	text := "SELECT " + nest(40, "b BETWEEN SYMMETRIC (@) AND b", "b") + " FROM t"
 	_, err := sql.Query(text, newCatalog(t), sql.Options{})
@@ -194,8 +197,8 @@ func TestDefaultBudget(t *testing.T) {
 	m.Pay(1)
 }
 
-// TestEverydayStatementsNeedNoDeclaration: they fit three times into the 1,000 units of a
-// transaction that declares no work.
+// TestEverydayStatementsNeedNoDeclaration checks that typical statements need at most a third of
+// the 1,000 units available to a transaction that declares no work.
 func TestEverydayStatementsNeedNoDeclaration(t *testing.T) {
 	cat := newCatalog(t)
 	for _, text := range []string{
@@ -213,8 +216,9 @@ func TestEverydayStatementsNeedNoDeclaration(t *testing.T) {
 	}
 }
 
-// TestWhatDoublesIsRefused: trees of exponential size exhaust any budget, and are not built.
-func TestWhatDoublesIsRefused(t *testing.T) {
+// TestExponentialTreesAreRefused checks that trees of exponential size exhaust any budget before
+// they are built.
+func TestExponentialTreesAreRefused(t *testing.T) {
 	cat := newCatalog(t)
 	for _, text := range []string{
 		"SELECT * FROM " + nest(50, "(SELECT b AND b AS b FROM @) q", outer) + " WHERE b",

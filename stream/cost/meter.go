@@ -2,27 +2,28 @@ package cost
 
 import "fmt"
 
-// Unit is the number of ticks in a unit of work. A tick is about what it takes to visit or copy one
-// node of an expression: 60 ns and 30 allocated bytes at most.
+// Unit is the number of ticks in a unit of work. A tick is roughly the cost of visiting or copying
+// one expression node: at most 60 ns and 30 allocated bytes.
 const Unit = 16
 
-// MaxWork is how many units of work planning one statement may take; else 54001.
+// MaxWork is the maximum work for planning one statement; exceeding it is SQLSTATE 54001.
 const MaxWork = 2_000_000
 
-// Meter is a budget of work. One that is nil or Off charges nothing and measures nothing.
+// Meter is a work budget for planning. A nil Meter, like Off, neither charges nor measures
+// anything.
 type Meter struct {
 	limit, used int64 // in ticks
 	off         bool
 }
 
-// Off is the meter of statements that protocol versions without metered planning execute.
+// Off is the meter for statements executed under protocol versions that do not meter planning.
 var Off = &Meter{off: true}
 
-// New returns a budget of so many units, MaxWork at most.
+// New returns a meter with a budget of the given number of units, capped at MaxWork.
 func New(units int64) *Meter { return &Meter{limit: min(units, MaxWork) * Unit} }
 
-// Exhausted is what a meter panics with when its budget is gone. Planning changes nothing, so its
-// entry points recover and refuse the statement.
+// Exhausted is the value with which a meter panics when its budget is used up. Planning has no side
+// effects, so its entry points can recover and reject the statement.
 type Exhausted struct{ Units int64 }
 
 // Error implements error.
@@ -30,7 +31,7 @@ func (e Exhausted) Error() string {
 	return fmt.Sprintf("the statement needs more than %d units of work to plan", e.Units)
 }
 
-// Run calls a function that charges the meter. The error is Exhausted.
+// Run calls do, which charges the meter, and returns an Exhausted error if the budget runs out.
 func (m *Meter) Run(do func()) (err error) {
 	defer func() {
 		switch p := recover().(type) {
@@ -45,10 +46,10 @@ func (m *Meter) Run(do func()) (err error) {
 	return nil
 }
 
-// On reports whether the meter counts.
+// On reports whether the meter is enabled.
 func (m *Meter) On() bool { return m != nil && !m.off }
 
-// Pay charges ticks.
+// Pay charges the given number of ticks. It panics with Exhausted if they exceed the budget.
 func (m *Meter) Pay(ticks int) {
 	if !m.On() {
 		return
@@ -58,16 +59,16 @@ func (m *Meter) Pay(ticks int) {
 	}
 }
 
-// PaySearch charges for comparing with n small items, such as names or column numbers.
+// PaySearch charges for a linear search of n small items, such as names or column numbers.
 func (m *Meter) PaySearch(n int) { m.Pay(n / 16) }
 
 // PayScan charges for sorting and searching n entries of the catalog.
 func (m *Meter) PayScan(n int) { m.Pay(3 * n) }
 
-// Gone reports whether more was charged than the budget has.
+// Gone reports whether the charges have exceeded the budget.
 func (m *Meter) Gone() bool { return m.On() && m.used > m.limit }
 
-// Used is the work that was charged, in units, up to the budget.
+// Used returns the work charged so far in units, capped at the budget.
 func (m *Meter) Used() int64 {
 	if !m.On() {
 		return 0

@@ -6,14 +6,14 @@ import (
 	"weir/stream/value"
 )
 
-// What the parts of trees count, in ticks for one pass. A node of an expression counts one.
+// Costs of one pass over the parts of a tree. An expression node costs one tick.
 const (
-	nodeTicks     = 3  // a node of a plan
-	constantBytes = 64 // bytes of a constant that count one
-	typeBytes     = 4  // bytes of a record type, which each use decodes
+	nodeTicks     = 3  // ticks per plan node
+	constantBytes = 64 // bytes of a constant per tick
+	typeBytes     = 4  // bytes of a record type per tick; each use decodes the type
 )
 
-// PayExpr charges for one pass over each expression at its expanded size; nil ones are free.
+// PayExpr charges for one pass over each expression at its expanded size. Nil expressions are free.
 func (m *Meter) PayExpr(es ...expr.Expr) {
 	if !m.On() {
 		return
@@ -41,15 +41,15 @@ func ownTicks(e expr.Expr) int {
 	return ticks
 }
 
-// PayPlan charges for one pass over a plan at its expanded size, in which every node is asked for
-// its schema. The plan need not have been checked.
+// PayPlan charges for one pass over a plan at its expanded size, including a call of Schema on
+// every node. The plan need not have passed plan.Check.
 func (m *Meter) PayPlan(n plan.Node) {
 	if m.On() {
 		m.payNode(n)
 	}
 }
 
-// Times runs pay and charges n times what it does.
+// Times calls pay once and multiplies its charges by n.
 func (m *Meter) Times(n int, pay func()) {
 	if m.On() {
 		before := m.used
@@ -58,7 +58,7 @@ func (m *Meter) Times(n int, pay func()) {
 	}
 }
 
-// schema describes the result of Node.Schema: its length, and the ticks that computing it takes.
+// schema describes the result of Node.Schema: its width, and the cost in ticks of computing it.
 type schema struct{ width, ticks int }
 
 func (m *Meter) payNode(n plan.Node) schema {
@@ -105,7 +105,7 @@ func schemaOf(n plan.Node, first, last schema) schema {
 	return schema{first.width, first.ticks + 1}
 }
 
-// payLists charges for what a node has besides its expressions and columns.
+// payLists charges for the lists in a node other than its expressions and output columns.
 func (m *Meter) payLists(n plan.Node) {
 	switch n := n.(type) {
 	case *plan.Values:

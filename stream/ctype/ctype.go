@@ -28,7 +28,7 @@ const (
 	Alnum = Alpha | Digit
 )
 
-// The layout of ctype.bin, a two-stage table; gen describes it.
+// The layout of ctype.bin, a two-stage lookup table that is described in gen.
 const (
 	blockSize  = 256
 	numBlocks  = (utf8.MaxRune + 1) / blockSize
@@ -40,13 +40,14 @@ const (
 //go:embed ctype.bin
 var packed string
 
-// record describes a character: its classes, and the distances to its lower and upper case.
+// record describes a character: its classes, and the offsets from its code point to its lower-case
+// and upper-case forms.
 type record struct {
 	class        Class
 	lower, upper rune
 }
 
-// records is an immutable constant.
+// records is never modified after initialisation.
 var records = func() (all [numRecords]record) {
 	for i := range all {
 		b := []byte(packed[numBlocks+i*recordSize:][:recordSize])
@@ -62,16 +63,16 @@ func lookup(r rune) *record {
 	return &records[packed[blocksAt+block*blockSize+int(r%blockSize)]]
 }
 
-// Is reports whether r, from 0 to utf8.MaxRune, is in one of the classes of c.
+// Is reports whether r belongs to any class in c. r must be between 0 and utf8.MaxRune.
 func Is(r rune, c Class) bool { return lookup(r).class&c != 0 }
 
-// ToLower returns the lower case of r, or r.
+// ToLower returns the lower-case form of r, or r itself if it has none.
 func ToLower(r rune) rune { return r + lookup(r).lower }
 
-// ToUpper returns the upper case of r, or r.
+// ToUpper returns the upper-case form of r, or r itself if it has none.
 func ToUpper(r rune) rune { return r + lookup(r).upper }
 
-// AppendMapped appends s with each character replaced by what mapping makes of it.
+// AppendMapped appends s to dst, applying mapping to each character.
 func AppendMapped(dst []byte, s string, mapping func(rune) rune) []byte {
 	for _, r := range s {
 		dst = utf8.AppendRune(dst, mapping(r))
@@ -79,11 +80,11 @@ func AppendMapped(dst []byte, s string, mapping func(rune) rune) []byte {
 	return dst
 }
 
-// lastCased is above every character that has another case.
+// lastCased is greater than every code point that has a case mapping.
 const lastCased = 0x1FFFF
 
-// OneWay lists the characters with a case that does not map back to them, such as the Kelvin sign
-// and the long s. Callers must not change it.
+// OneWay lists the characters whose case mapping does not round-trip, such as the Kelvin sign and
+// the long s. Callers must not modify it.
 var OneWay = func() (all []rune) {
 	for r := range rune(lastCased) {
 		if c := lookup(r); c.lower != 0 && ToUpper(r+c.lower) != r ||

@@ -7,8 +7,8 @@ import (
 	"unicode/utf8"
 )
 
-// TestTablesArePinned: stored plans depend on the tables. Package regex compares them with
-// PostgreSQL.
+// TestTablesArePinned guards against changes to the tables, on which stored plans depend. The tests
+// of package regex compare the tables with PostgreSQL.
 func TestTablesArePinned(t *testing.T) {
 	const want = "8be97fb7ac44e2f97a265dc7b1471273d17f419e340d105bae22a94192ff9c8e"
 	if got := fmt.Sprintf("%x", sha256.Sum256([]byte(packed))); got != want {

@@ -9,25 +9,24 @@ import (
 	"weir/stream/value"
 )
 
-// Answer is the answer of a one-shot query in columns, which take a small part of the memory of
-// Rows.
+// Answer is the result of an ad hoc query in columnar form, which needs far less memory than Rows.
 type Answer struct {
 	Types []value.Type
 	Names []string
-	// Visible are the columns that SELECT * shows; the others are hidden.
+	// Visible lists the columns that SELECT * returns. The others are hidden.
 	Visible []int
-	// Order are the rows of the answer as places in the columns, each as often as it counts: in the
-	// order of Sort, or by the whole visible row if the query does not order.
+	// Order lists the result rows as indexes into the columns, each repeated according to its weight.
+	// The order is that of the plan's Sort node, or by all visible columns if there is none.
 	Order []int32
-	cols  *batch.Batch // nil if there is no row
-	// Errors and Fault are as in Rows.
+	cols  *batch.Batch // nil if there are no rows
+	// Errors and Fault have the same meaning as in Rows.
 	Errors int64
 	Fault  *value.Error
 	// Executor is the executor that computed the answer.
 	Executor Executor
 }
 
-// AnswerOf is the answer that has these rows, each once and in their order.
+// AnswerOf returns an Answer that contains each of the given rows once, in order.
 func AnswerOf(fields []plan.Field, rows *batch.Batch) *Answer {
 	a := &Answer{
 		Types: plan.Types(fields), Names: make([]string, len(fields)), Visible: plan.Visible(fields),
@@ -41,10 +40,10 @@ func AnswerOf(fields []plan.Field, rows *batch.Batch) *Answer {
 	return a
 }
 
-// Len is the number of rows.
+// Len returns the number of rows.
 func (a *Answer) Len() int { return len(a.Order) }
 
-// Size is about how much memory the answer takes.
+// Size estimates the memory used by the answer.
 func (a *Answer) Size() int64 {
 	if a.cols == nil {
 		return 0
@@ -52,7 +51,8 @@ func (a *Answer) Size() int64 {
 	return a.cols.Size() + 4*int64(len(a.Order))
 }
 
-// RowsBytes is the agreed size of the result of Rows, which takes DatumBytes for each value.
+// RowsBytes returns the metered size of the result of Rows, which includes DatumBytes for each
+// value.
 func (a *Answer) RowsBytes() int64 {
 	if a.cols == nil {
 		return 0
@@ -60,7 +60,7 @@ func (a *Answer) RowsBytes() int64 {
 	return batch.GatheredBytes(a.cols.Cols, a.Order) + DatumBytes*int64(len(a.Order)*len(a.Types))
 }
 
-// DatumBytes is what a value counts that is held on its own rather than in a column.
+// DatumBytes is the metered overhead of a value that is held as a Datum rather than in a column.
 const DatumBytes = 80
 
 // Batch returns the visible columns of rows lo..hi-1 of the answer.
@@ -68,14 +68,14 @@ func (a *Answer) Batch(lo, hi int) *batch.Batch {
 	if a.cols == nil {
 		return &batch.Batch{}
 	}
-	shown := &batch.Batch{Len: a.cols.Len, AppendOnly: true}
+	visible := &batch.Batch{Len: a.cols.Len, AppendOnly: true}
 	for _, i := range a.Visible {
-		shown.Cols = append(shown.Cols, a.cols.Cols[i])
+		visible.Cols = append(visible.Cols, a.cols.Cols[i])
 	}
-	return shown.Select(a.Order[lo:hi])
+	return visible.Select(a.Order[lo:hi])
 }
 
-// Rows gives the rows one by one.
+// Rows converts the answer to row form.
 func (a *Answer) Rows() *Rows {
 	r := &Rows{
 		Types: a.Types, Names: a.Names, Visible: a.Visible, Errors: a.Errors, Fault: a.Fault,
@@ -89,17 +89,19 @@ func (a *Answer) Rows() *Rows {
 	return r
 }
 
-// fewRows is the greatest LIMIT under which equal rows are not merged first.
-const fewRows = 1000
+// smallLimit is the largest LIMIT or OFFSET for which rows are sorted without first consolidating
+// duplicates.
+const smallLimit = 1000
 
-// collect orders and cuts the rows of the answer, and lets the others go.
+// collect applies ORDER BY, OFFSET and LIMIT to b and stores the result in a. If most rows are
+// discarded, it copies the rest so that b can be freed.
 func (a *Answer) collect(ctx *operator.Context, b *batch.Batch, sort *plan.Sort) error {
 	if b == nil {
 		return nil
 	}
 	ctx.CheckInterrupt()
-	// The first few are found among equal rows as well, unless some of these cancel.
-	few := sort != nil && !sort.Ties && sort.Limit >= 0 && max(sort.Limit, sort.Offset) <= fewRows
+	// A small top-n does not need duplicates consolidated, unless some rows cancel each other out.
+	few := sort != nil && !sort.Ties && sort.Limit >= 0 && max(sort.Limit, sort.Offset) <= smallLimit
 	if !few || slices.ContainsFunc(b.Weights, func(w int64) bool { return w <= 0 }) {
 		b = b.Consolidate()
 	}
@@ -112,15 +114,15 @@ func (a *Answer) collect(ctx *operator.Context, b *batch.Batch, sort *plan.Sort)
 	return nil
 }
 
-// pick finds the rows of the answer in their order.
+// pick fills a.Order with the indexes of the result rows.
 func (a *Answer) pick(ctx *operator.Context, b *batch.Batch, sort *plan.Sort) error {
 	if sort == nil {
 		sort = &plan.Sort{Limit: -1}
 	}
-	skip, last := sort.Offset, int32(0) // last: the row last taken
+	skip, last := sort.Offset, int32(0) // last is the most recently selected row
 	for _, i := range ordered(ctx, b, sort, a.Visible) {
 		copies := b.Weight(int(i))
-		if sort.Limit != 0 { // a row may count billions of times
+		if sort.Limit != 0 { // skip in bulk, since a weight can be in the billions
 			skipped := max(0, min(skip, copies))
 			skip, copies = skip-skipped, copies-skipped
 		}

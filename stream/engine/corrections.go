@@ -18,9 +18,10 @@ func retracts(p plan.Node) (found bool) {
 	return found
 }
 
-// readInput is readOn for the backfill of a view, which has read some rows in this piece already. A
-// view that subtracts corrections takes them only after the pieces with the rows of its logs, and
-// not those of rows that their stream has forgotten.
+// readInput reads the next rows of one input for a view's backfill. read is the number of rows that
+// the current chunk has already read. A view that subtracts corrections reads them only in chunks
+// after those that read the stream's logs, and skips the corrections of rows that have expired from
+// the stream.
 func (e *Engine) readInput(v *view, in uint32, env Env, limit, read int) (
 	*batch.Batch, cursor, error,
 ) {
@@ -35,7 +36,7 @@ func (e *Engine) readInput(v *view, in uint32, env Env, limit, read int) (
 	if unread {
 		limit = 0
 	} else if read > 0 {
-		limit = 1 // only to see whether there are any
+		limit = 1 // only to find out whether any corrections exist
 	}
 	rows, c, err := e.readOn(r, from, env, limit)
 	switch {

@@ -74,7 +74,7 @@ func (e *Engine) chooseExecutor(q *candidate, env *Env, first Executor) Executor
 	case first <= Vectorized && env.Sweep != nil && e.hasLargeScan(q, env) &&
 		env.Sweep.Supports(q.plan):
 		return Vectorized
-	case first <= ChunkedCircuit && e.hasDominantScan(q, env) && q.prog.Partwise() &&
+	case first <= ChunkedCircuit && e.hasDominantScan(q, env) && q.prog.Chunkable() &&
 		!plan.Draws(q.plan):
 		return ChunkedCircuit
 	}

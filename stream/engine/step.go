@@ -132,7 +132,7 @@ func (e *Engine) stepLevel(views []*view, seg Segment, plan *schedule, res *Resu
 			return v.scans.adapt(id, r, d)
 		}
 	}
-	e.runAhead(all, seg, plan)
+	e.speculate(all, seg, plan)
 	for i := range all {
 		if all[i].source != nil {
 			e.inTurn(&all[i], seg)
@@ -151,7 +151,7 @@ func (e *Engine) inTurn(a *attempt, seg Segment) {
 		tooMuch = left + 1
 	}
 	switch {
-	case a.ran && a.holds(seg, left):
+	case a.ran && a.valid(seg, left):
 		if seg.Freeing != nil {
 			*seg.Freeing += a.left - a.freeing
 		}

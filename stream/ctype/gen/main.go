@@ -14,7 +14,7 @@ import (
 	"unicode/utf8"
 )
 
-// classes are in the order of their bits.
+// classes lists the character classes in bit order.
 var classes = []string{"upper", "lower", "alpha", "digit", "space", "punct", "graph", "print"}
 
 type record struct {
@@ -83,9 +83,9 @@ func pack(all []record) ([]byte, error) {
 	for part := range slices.Chunk(all, 256) {
 		var block []byte
 		for _, r := range part {
-			block = append(block, number(&records, r))
+			block = append(block, intern(&records, r))
 		}
-		out = append(out, number(&blocks, string(block)))
+		out = append(out, intern(&blocks, string(block)))
 	}
 	if len(records) > 256 || len(blocks) > 256 {
 		return nil, errors.New("more than 256 records or blocks")
@@ -97,8 +97,8 @@ func pack(all []record) ([]byte, error) {
 	return append(out, strings.Join(blocks, "")...), nil
 }
 
-// number returns the place of x in a list, to which it is added if it is new.
-func number[T comparable](list *[]T, x T) byte {
+// intern returns the index of x in list, appending x if it is not yet present.
+func intern[T comparable](list *[]T, x T) byte {
 	i := slices.Index(*list, x)
 	if i < 0 {
 		i, *list = len(*list), append(*list, x)

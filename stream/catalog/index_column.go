@@ -2,15 +2,15 @@ package catalog
 
 import "weir/internal/canon"
 
-// PartIndexColumn is a column of an index with its order.
+// PartIndexColumn is a column of an index together with its sort order.
 type PartIndexColumn struct {
-	Column     int // of the relation
+	Column     int // column number in the relation
 	Desc       bool
 	NullsFirst bool
 }
 
-// AppendIndexColumns appends columns of an index: how many, then column and order of each (1
-// descending, 2 NULLs first).
+// AppendIndexColumns encodes the columns of an index: their count, then the column number and order
+// bits of each (1 descending, 2 NULLs first).
 func AppendIndexColumns(b []byte, list []PartIndexColumn) []byte {
 	b = canon.AppendUvarint(b, uint64(len(list)))
 	for _, c := range list {
@@ -27,16 +27,16 @@ func AppendIndexColumns(b []byte, list []PartIndexColumn) []byte {
 	return b
 }
 
-// ReadIndexColumns reads what AppendIndexColumns writes: 1 to most of them, of a relation whose
-// last column is own.
-func ReadIndexColumns(rd *canon.Reader, most, own int) (out []PartIndexColumn) {
+// ReadIndexColumns decodes the output of AppendIndexColumns. It requires between 1 and maxCount
+// columns, with numbers no greater than lastColumn.
+func ReadIndexColumns(rd *canon.Reader, maxCount, lastColumn int) (out []PartIndexColumn) {
 	n := rd.Count()
-	if n < 1 || n > most {
+	if n < 1 || n > maxCount {
 		rd.Fail(canon.ErrValue)
 		return nil
 	}
 	for range n {
-		c := PartIndexColumn{Column: rd.Int(own)}
+		c := PartIndexColumn{Column: rd.Int(lastColumn)}
 		order := rd.Byte()
 		c.Desc, c.NullsFirst = order&1 != 0, order&2 != 0
 		out = append(out, c)

@@ -5,10 +5,10 @@ import (
 	"slices"
 )
 
-// Keyed narrows accesses of plans that read only a part of a relation's key, such as
-// SELECT a FROM v WHERE k1 = 5 with the key (k1, k2): the first columns of the key that are read
-// bound the range as they would with all others. key gives the columns of a relation's key. It
-// reports whether a range is narrower now.
+// Keyed narrows the key ranges of scans that read only part of a relation's key, such
+// as SELECT a FROM v WHERE k1 = 5 with the key (k1, k2). The leading key columns that the scan
+// reads bound the range just as they would if it read the entire key. The function key returns the
+// key columns of a relation. Keyed reports whether any range became narrower.
 func Keyed(all []Access, key func(relation uint32) []int) (narrower bool) {
 	for i := range all {
 		a := &all[i]

@@ -14,11 +14,12 @@ import (
 	"weir/stream/value"
 )
 
-// A plan that reads a part of a key is bounded by what it reads of its first columns: the key of
-// every row that passes the filters lies within.
-func TestKeyedIsSound(t *testing.T) {
+// TestKeyPrefixIsSound checks that, when a plan reads only part of a key, the narrowed range still
+// contains the key of every row that passes the filters.
+func TestKeyPrefixIsSound(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		key := rapid.SampledFrom([][]int{{0, 1, 3}, {3, 0}, {2, 1, 0, 3}}).Draw(t, "key") // 3 is not read
+		// column 3 is not read
+		key := rapid.SampledFrom([][]int{{0, 1, 3}, {3, 0}, {2, 1, 0, 3}}).Draw(t, "key")
 		pred := &expr.And{Args: rapid.SliceOfN(rapid.Custom(drawConjunct), 1, 4).Draw(t, "and")}
 		all := access.Of(&plan.Filter{Input: scan(), Pred: pred})
 		whole := all[0]

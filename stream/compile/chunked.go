@@ -7,13 +7,14 @@ import (
 	"weir/stream/operator/join"
 )
 
-// Partwise reports whether a circuit of Once may take any one of its relations in several steps,
-// with all rows of the others in each. Its outputs then add up to the answer.
+// Chunkable reports whether a one-shot circuit, built by Once, supports chunked execution: any one
+// of its relations may be fed in several steps, each with all rows of the other relations, and the
+// outputs of the steps add up to the result.
 //
-// That is so if one aggregate sums up what filters, projections and inner joins make of relations
-// that are read once each. The aggregate must keep no more than a row for each group: else each
-// step would read whole groups again.
-func (p *Program) Partwise() bool {
+// This holds if the plan is a single aggregate over filters, projections and inner joins that read
+// each relation once. The aggregate must store at most one entry per group, since otherwise every
+// step would reread entire groups.
+func (p *Program) Chunkable() bool {
 	nodes := p.Circuit.Nodes
 	n := nodes[len(nodes)-1]
 	for rowwise(n) {
@@ -31,7 +32,8 @@ func rowwise(n circuit.Node) bool {
 	return false
 }
 
-// linear reports whether a node keeps nothing, and reads no relation that was seen.
+// linear reports whether the subtree at the given node is stateless and reads no relation in seen.
+// It adds the relations that it reads to seen.
 func linear(nodes []circuit.Node, at int, seen map[uint32]bool) bool {
 	n := nodes[at]
 	if _, ok := n.Op.(*operator.Source); ok && !seen[n.Relation] {

@@ -6,8 +6,9 @@ import (
 	"weir/stream/fn/aggregates"
 )
 
-// TestEveryFunctionIsKept: what package aggregates declares, this one computes.
-func TestEveryFunctionIsKept(t *testing.T) {
+// TestEveryFunctionIsImplemented checks that this package implements every function that package
+// aggregates declares.
+func TestEveryFunctionIsImplemented(t *testing.T) {
 	for _, f := range aggregates.All() {
 		additive, ordered := states[f.ID] != nil, folds[f.ID] != nil
 		if additive != (f.Family == aggregates.Additive) || ordered != (f.Family == aggregates.Ordered) {

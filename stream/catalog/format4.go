@@ -6,14 +6,14 @@ import (
 	"weir/internal/canon"
 )
 
-// The bits of a definition.
+// Flag bits of an encoded definition.
 const (
-	bitShowsLate = 1 // a stream shows its late rows
+	bitShowsLate = 1 // the stream's rows include its late rows
 	bitOptions   = 8 // options follow all other fields
 )
 
-// appendStored appends what a definition of format 4 has behind the fields of format 3.
-func appendStored(b []byte, r *Relation) []byte {
+// appendFormat4 encodes the fields that format 4 of a definition adds after those of format 3.
+func appendFormat4(b []byte, r *Relation) []byte {
 	b = binary.BigEndian.AppendUint64(b, r.Storage)
 	b = canon.AppendU32(b, r.Schema)
 	var bits byte
@@ -30,8 +30,8 @@ func appendStored(b []byte, r *Relation) []byte {
 	return b
 }
 
-// readStored reads what appendStored writes.
-func readStored(rd *canon.Reader, r *Relation) {
+// readFormat4 decodes the output of appendFormat4.
+func readFormat4(rd *canon.Reader, r *Relation) {
 	if b := rd.Take(8); len(b) == 8 {
 		r.Storage = binary.BigEndian.Uint64(b)
 	}

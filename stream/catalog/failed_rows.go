@@ -8,15 +8,15 @@ import (
 
 // Options of materialized views.
 const (
-	// OptionOnError is OnErrorFail if reading the view is an error while rows are missing from it.
+	// OptionOnError is OnErrorFail if reading the view must fail while any of its rows have failed.
 	OptionOnError = "on_error"
 	OnErrorFail   = "fail"
-	// OptionLongKeys is set if the view stores rows with keys of any length. It belongs to the
-	// definition, not to the protocol version: a view from before an upgrade has its long rows in its
-	// error relation, and must retract them from there.
+	// OptionLongKeys is set if the view stores rows with keys of any length. This is a property of the
+	// definition rather than of the protocol version, because a view created before an upgrade has its
+	// oversized rows in its error relation and must retract them from there.
 	OptionLongKeys = "weir.long_keys"
 	// OptionInputViews lists the inputs that are materialized views, so that the verifier of a proof
-	// knows whose error counts to ask for.
+	// knows which error counts the proof must include.
 	OptionInputViews = "weir.input_views"
 )
 
@@ -32,7 +32,7 @@ func (r *Relation) InputViews() (ids []uint32) {
 	return ids
 }
 
-// NoteInputViews sets OptionInputViews of a view that is being defined.
+// NoteInputViews sets OptionInputViews on a view definition that is under construction.
 func (c *Catalog) NoteInputViews(r *Relation) {
 	var ids []string
 	for _, id := range r.Inputs {
@@ -43,24 +43,26 @@ func (c *Catalog) NoteInputViews(r *Relation) {
 	r.Options = r.Options.With(OptionInputViews, strings.Join(ids, " "))
 }
 
-// SQLSTATEs of reading a view from which failed rows are missing.
+// SQLSTATEs reported when reading a view from which failed rows are missing.
 const (
-	StateFailedRows      = "01F01" // the warning
-	StateFailedRowsError = "22000" // under on_error = 'fail'
+	StateFailedRows      = "01F01" // as a warning
+	StateFailedRowsError = "22000" // as an error, under on_error = 'fail'
 )
 
-// Failure says that a materialized view has left out rows that failed.
+// Failure describes a materialized view that omits rows because their evaluation failed.
 type Failure struct {
 	View *Relation
 	Rows uint64
-	// Read is the view that a query reads: View, or one above it.
+	// Read is the view that the query reads: View itself, or a view that depends on it.
 	Read *Relation
-	// Strict is a view from Read down to View that has on_error = 'fail'; nil if none has.
+	// Strict is a view with on_error = 'fail' on the dependency path from Read to View, or nil if
+	// there is none.
 	Strict *Relation
 }
 
-// Failures lists the views with failed rows among some relations and the views below them, each
-// once. lookup returns a definition with its error count, or nil for a relation to pass over.
+// Failures returns the views with failed rows among the relations in read and their transitive
+// inputs, each view once. lookup returns a relation's definition and error count, or a nil
+// definition if the relation should be skipped.
 func Failures(read []uint32, lookup func(id uint32) (*Relation, uint64)) []Failure {
 	w := failureWalk{lookup: lookup}
 	for _, id := range read {
@@ -75,10 +77,11 @@ type failureWalk struct {
 	seen   map[uint32]visited
 }
 
-// visited is a view that a walk has passed. It is passed once more if a strict view leads to it.
+// visited records that the walk has reached a view. A view is visited a second time if it is later
+// reached through a strict view.
 type visited struct {
 	strict bool
-	at     int // in found, if it has failed rows
+	at     int // index into found, if the view has failed rows
 }
 
 func (w *failureWalk) visit(id uint32, read, strict *Relation) {
@@ -111,7 +114,7 @@ func (w *failureWalk) visit(id uint32, read, strict *Relation) {
 	}
 }
 
-// Message says what is missing.
+// Message returns the text of the warning or error.
 func (f Failure) Message() string {
 	rows := fmt.Sprintf("%d rows that failed", f.Rows)
 	if f.Rows == 1 {
@@ -124,7 +127,8 @@ func (f Failure) Message() string {
 		f.View.Name, rows)
 }
 
-// Hint says where the rows are. schema is the name of the view's schema, or empty.
+// Hint returns a hint that names the relation containing the failed rows. schema is the name of the
+// view's schema, or empty.
 func (f Failure) Hint(schema string) string {
 	name := strconv.Quote(f.View.Name + ErrorsSuffix)
 	if schema != "" && schema != PublicName {

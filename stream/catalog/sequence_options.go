@@ -7,35 +7,36 @@ import (
 	"weir/stream/value"
 )
 
-// Sequence is what the definition of a sequence says. Where it stands is no part of it.
+// Sequence holds the parameters of a sequence. Its current value is not part of the definition.
 type Sequence struct {
-	Type      value.Kind // int2, int4 or int8: what its numbers fit in
+	Type      value.Kind // int2, int4 or int8
 	Start     int64
-	Increment int64 // not 0
+	Increment int64 // never 0
 	Min, Max  int64
 	Cycle     bool
-	// Table and Column have the column that owns it, with which it goes; 0: none does.
+	// Table and Column identify the owning column, with which the sequence is dropped. Table is 0 if
+	// there is no owner.
 	Table  uint32
 	Column int
 }
 
-// Identity says that a column is GENERATED AS IDENTITY: its default is the next number of the
-// sequence that it owns.
+// Identity specifies whether a column is GENERATED AS IDENTITY. The default of such a column is the
+// next value of the sequence that it owns.
 type Identity uint8
 
-// The ways.
+// The kinds of identity column.
 const (
 	NoIdentity        Identity = 0
-	IdentityAlways    Identity = 1 // values are refused but with OVERRIDING SYSTEM VALUE
+	IdentityAlways    Identity = 1 // explicit values require OVERRIDING SYSTEM VALUE
 	IdentityByDefault Identity = 2
 )
 
-// NewSequence is a sequence of numbers of a type, as one without options is.
+// NewSequence returns a sequence of type t with the default options.
 func NewSequence(t value.Kind) *Sequence {
 	return &Sequence{Type: t, Start: 1, Increment: 1, Min: 1, Max: GreatestOf(t)}
 }
 
-// GreatestOf is the greatest number of an integer type; the least one is -1 less it.
+// MaxOfType returns the maximum of an integer type. The minimum is -MaxOfType(t) - 1.
 func GreatestOf(t value.Kind) int64 {
 	switch t {
 	case value.Int2:
@@ -46,8 +47,8 @@ func GreatestOf(t value.Kind) int64 {
 	return math.MaxInt64
 }
 
-// As returns the sequence with another type. Bounds that were those of the old type, or that do not
-// fit, become those of the new one.
+// As returns a copy of the sequence with type t. Bounds that were the limits of the old type, or
+// that do not fit in the new one, become the limits of the new type.
 func (s *Sequence) As(t value.Kind) *Sequence {
 	next, old, limit := *s, GreatestOf(s.Type), GreatestOf(t)
 	next.Type = t
@@ -60,7 +61,7 @@ func (s *Sequence) As(t value.Kind) *Sequence {
 	return &next
 }
 
-// After is the number behind n, of a sequence that does not begin again; ok is false at its end.
+// After returns the value that follows n, ignoring CYCLE. ok is false if the sequence is exhausted.
 func (s *Sequence) After(n int64) (next int64, ok bool) {
 	next = n + s.Increment
 	if s.Increment > 0 {
@@ -69,7 +70,7 @@ func (s *Sequence) After(n int64) (next int64, ok bool) {
 	return next, next < n && next >= s.Min
 }
 
-// First is where a sequence begins again.
+// First returns the value at which a cycling sequence restarts.
 func (s *Sequence) First() int64 {
 	if s.Increment > 0 {
 		return s.Min
@@ -77,7 +78,8 @@ func (s *Sequence) First() int64 {
 	return s.Max
 }
 
-// Append appends what s says: type, start, increment, min and max zigzag, cycle, table u32, column.
+// Append appends the encoding of s to b: type; start, increment, minimum and maximum as zigzag
+// varints; cycle; table (u32); column.
 func (s *Sequence) Append(b []byte) []byte {
 	b = append(b, byte(s.Type))
 	for _, v := range []int64{s.Start, s.Increment, s.Min, s.Max} {
@@ -87,7 +89,7 @@ func (s *Sequence) Append(b []byte) []byte {
 	return canon.AppendUvarint(b, uint64(s.Column))
 }
 
-// ReadSequence reads what Append writes; last is the last column that a table can have.
+// ReadSequence decodes the output of Sequence.Append. last is the greatest valid column number.
 func ReadSequence(rd *canon.Reader, last int) *Sequence {
 	s := &Sequence{Type: value.Kind(rd.Byte())}
 	for _, v := range []*int64{&s.Start, &s.Increment, &s.Min, &s.Max} {

@@ -2,7 +2,8 @@ package catalog
 
 import "strings"
 
-// Dotted cuts a name like public."Trips" into its parts, as SQL reads them; nil: it is none.
+// Dotted splits a name such as public."Trips" into its parts, following SQL's rules for
+// identifiers. It returns nil if text is not a valid name.
 func Dotted(text string) (parts []string) {
 	for rest := strings.TrimSpace(text); ; rest = rest[1:] {
 		part, after, ok := identifier(rest)
@@ -19,7 +20,8 @@ func Dotted(text string) (parts []string) {
 	}
 }
 
-// Listed cuts a list of names, "$user", public, into its names; nil: it is none.
+// Listed splits a comma-separated list of identifiers such as `"$user", public`. It returns
+// nil if text is not a valid list.
 func Listed(text string) (names []string) {
 	for rest := strings.TrimSpace(text); ; rest = strings.TrimSpace(rest[1:]) {
 		name, after, ok := identifier(rest)
@@ -36,7 +38,8 @@ func Listed(text string) (names []string) {
 	}
 }
 
-// identifier reads a name at the beginning of a text, in lower case unless it is quoted.
+// identifier parses the identifier at the start of text, folding it to lower case unless it is
+// quoted.
 func identifier(text string) (name, rest string, ok bool) {
 	if !strings.HasPrefix(text, `"`) {
 		end := strings.IndexAny(text, `.," `+"\t\n")

@@ -1,0 +1,111 @@
+package engine
+
+import (
+	"weir/stream/operator"
+	"weir/stream/state"
+)
+
+// Views at the same level of the dependency graph do not read each other, but they share two
+// allowances that the protocol hands out in order of view id: work, and the number of state entries
+// that may be freed. To run them in parallel, the engine uses speculative execution and gives each
+// view a share of both allowances. A run that stays well within its shares is identical to the run
+// that the view would make under any larger allowance, so its result is kept. Any other run is
+// discarded and repeated in the view's turn. The results therefore equal those of serial execution,
+// and at most half an allowance is wasted.
+
+const (
+	// speculateMinRows is the number of input rows from which a view's step is worth running on
+	// another processor.
+	speculateMinRows = 64
+	// speculateWorkDivisor limits speculative runs to this fraction of the remaining work.
+	speculateWorkDivisor = 2
+	// speculateMinFreeing is the smallest share of the freeing allowance with which a view runs
+	// speculatively.
+	speculateMinFreeing = 8
+)
+
+// attempt is one view's run of a step, which may be speculative.
+type attempt struct {
+	view         *view
+	source       func(uint32) operator.Delta
+	rows, errors state.Reader // the view's stored rows and errors
+
+	ran     bool
+	work    int64 // the view's share of the work budget
+	freeing int64 // the view's share of the freeing allowance
+	left    int64 // remainder of freeing after the run
+	out     outcome
+	fault   any // a panic caused by a local fault, to be re-raised in the caller of Step
+}
+
+// speculate runs the attempts speculatively in parallel, if that is likely to pay off.
+func (e *Engine) speculate(all []attempt, seg Segment, plan *schedule) {
+	run := seg.Runner
+	if run == nil {
+		run = e.cfg.Runner
+	}
+	busy := e.speculationCandidates(all, plan, seg.Runner != nil)
+	if _, isSerial := run.(serial); isSerial || len(busy) < 2 {
+		return
+	}
+	for _, a := range busy {
+		if seg.Budget != nil {
+			a.work = max(0, seg.Budget.Left(a.view.id)) / int64(speculateWorkDivisor*len(busy))
+		}
+		if seg.Freeing != nil {
+			a.freeing = *seg.Freeing / int64(len(busy))
+			if a.left = a.freeing; a.freeing < speculateMinFreeing {
+				return
+			}
+		}
+	}
+	run.Run(len(busy), func(i int) {
+		a, private, workLimit := busy[i], seg, int64(0)
+		defer func() { a.fault = recover() }()
+		if seg.Freeing != nil {
+			private.Freeing = &a.left
+		}
+		if seg.Budget != nil {
+			workLimit = a.work + 1
+		}
+		a.out, a.ran = e.guard(a, private, workLimit), true
+	})
+	for _, a := range busy {
+		if a.fault != nil {
+			panic(a.fault)
+		}
+	}
+}
+
+// speculationCandidates returns the attempts that can run speculatively. If onlyLarge is set, it
+// omits those with fewer than speculateMinRows input rows.
+func (e *Engine) speculationCandidates(
+	all []attempt, plan *schedule, onlyLarge bool,
+) (out []*attempt) {
+	for i := range all {
+		v, rows := all[i].view, 0
+		if all[i].source == nil || v.fill != nil {
+			continue
+		}
+		for _, id := range v.prog.Inputs {
+			if b := plan.rows(v, e.input(v, id).def.ID); b != nil {
+				rows += b.Len
+			}
+		}
+		if !onlyLarge || rows >= speculateMinRows {
+			out = append(out, &all[i])
+		}
+	}
+	return out
+}
+
+// valid reports whether a speculative run did exactly what the view would do now, with the given
+// amount of work left. An operator that is cut short by the freeing allowance stops within a few
+// entries of it, so a run that used less than half of its share was not cut short.
+func (a *attempt) valid(seg Segment, left int64) bool {
+	if seg.Budget == nil && seg.Freeing == nil {
+		return true
+	}
+	return a.out.failed == "" && a.work <= left &&
+		(seg.Freeing == nil || a.freeing <= *seg.Freeing && 2*a.out.forgot < a.freeing)
+}
