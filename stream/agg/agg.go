@@ -56,7 +56,7 @@ func FoldOf(id aggregates.ID) Fold { return folds[id] }
 
 // DistinctMatters reports whether the call has to see each value once.
 func (c Call) DistinctMatters() bool {
-	return c.Distinct && c.Arg >= 0 && !c.Func.Def().OnceIsEnough
+	return c.Distinct && c.Arg >= 0 && !c.Func.Def().IgnoresDuplicates
 }
 
 // SumsRows reports whether the call is count(*) over all rows of the group.

@@ -78,8 +78,8 @@ func patternWork(e expr.Expr) int64 {
 	if !ok || pattern.D.S == "" {
 		return 0
 	}
-	if f, _ := library.Find(call.Fn); f != nil && f.Work.Anew > 0 {
-		return f.Work.Anew + fn.PatternWork(pattern.D.S)
+	if f, _ := library.Find(call.Fn); f != nil && f.Work.Recompile > 0 {
+		return f.Work.Recompile + fn.PatternWork(pattern.D.S)
 	}
 	return 0
 }

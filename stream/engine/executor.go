@@ -19,7 +19,7 @@ type Executor uint8
 const (
 	// PointLookup reads one row by its key, or by an integer column of a stream (package point).
 	PointLookup Executor = iota + 1
-	// Vectorized evaluates scans, joins, aggregates and top-N in one pass (package sweep).
+	// Vectorized evaluates scans, joins, aggregates and top-N in one pass (package vectorized).
 	Vectorized
 	// ChunkedCircuit feeds the largest input of an aggregate to the circuit in cache-sized chunks.
 	ChunkedCircuit
@@ -38,21 +38,21 @@ func (x Executor) String() string {
 func (x Executor) MinRows() int {
 	switch x {
 	case Vectorized:
-		return partRows
+		return minChunkRows
 	case ChunkedCircuit:
-		return 2 * partRows
+		return 2 * minChunkRows
 	}
 	return 0
 }
 
 // chunkRows is the minimum number of rows in a chunk.
-func (env *Env) chunkRows() int { return cmp.Or(env.PartRows, partRows) }
+func (env *Env) chunkRows() int { return cmp.Or(env.PartRows, minChunkRows) }
 
 // candidate is a query for which an executor is being chosen.
 type candidate struct {
 	plan   plan.Node
-	prog   *compile.Program  // nil: not compiled
-	in     map[uint32]*input // nil: the inputs have not been read, and are assumed to be large
+	prog   *compile.Program  // nil if the plan has not been compiled
+	in     map[uint32]*input // nil if the inputs have not been read; they are then assumed to be large
 	lookup point.Query       // set when PointLookup is chosen
 }
 

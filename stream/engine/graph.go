@@ -7,28 +7,29 @@ import (
 	"weir/stream/catalog"
 )
 
-// graph is what a step needs to know of all definitions. It is derived from them alone, and cached
-// until one changes, so that the time of a step does not grow with the number of idle views.
+// graph is the dependency graph of all views. It is derived from the definitions alone and cached
+// until one of them changes, so that the cost of a step does not grow with the number of idle
+// views.
 type graph struct {
-	views     []*view // inputs before dependents: by level, then id
-	timed     []*view // those that time alone can change
+	views     []*view // in topological order: by level, then by id
+	timed     []*view // views that can change merely because time passes
 	histories []*relation
-	// columns are those of each relation that some view reads; nil stands for all.
+	// columns marks, for each relation, the columns that some view reads. A nil slice means all.
 	columns map[uint32][]bool
-	readers map[uint32]*readers  // by relation
-	frozen  map[uint32]*relation // a copy of Engine.rels that nobody changes; nil until Frozen asks
+	readers map[uint32]*readers  // by relation id
+	frozen  map[uint32]*relation // an immutable copy of Engine.rels, built on demand by Frozen
 	read    map[uint32]bool      // see Reads
 }
 
 // readers are the views that read one relation.
 type readers struct {
 	all      []*view
-	marked   []*view // those that read a column with a watermark
-	unrouted []*view // those that get every row
+	marked   []*view // views that read a watermarked column
+	unrouted []*view // views that receive every row
 	routers  []*router
 }
 
-// graph returns the cached graph, or builds it.
+// graph returns the dependency graph, building it if it is not cached.
 func (e *Engine) graph() *graph {
 	if e.cached != nil {
 		return e.cached
@@ -82,8 +83,9 @@ func (g *graph) addReader(relation uint32, v *view, use inputUse) {
 	r.routers[at].add(v, use.route)
 }
 
-// views returns all views, inputs before dependents. The slice must not be changed.
+// views returns all views in topological order. The caller must not modify the slice.
 func (e *Engine) views() []*view { return e.graph().views }
 
-// Reads reports whether some view, in whatever state, reads a relation or one that belongs to it.
+// Reads reports whether any view, including a suspended one, reads the given relation or one of its
+// derived relations.
 func (e *Engine) Reads(relation uint32) bool { return e.graph().read[relation] }

@@ -15,23 +15,24 @@ import (
 	"weir/stream/plan"
 )
 
-// Linear is a query of one relation that keeps no state, so that it turns changes of the relation
-// into changes of its own answer. It belongs to one reader.
+// Linear is a stateless query over one relation, which maps changes of the relation directly to
+// changes of the query's result. It is not safe for concurrent use.
 type Linear struct {
 	prog    *compile.Program
 	scan    *plan.Scan
 	visible []int
 }
 
-// NewLinear compiles a query. One that joins, groups, orders, reads several relations or depends on
-// the time at which it is asked is refused like a plan that cannot run: see IsUnsupported.
+// NewLinear compiles a stateless query. It rejects a query that joins, groups, sorts, reads several
+// relations or calls now(), with an error for which IsUnsupported is true.
 func NewLinear(p plan.Node) (*Linear, error) {
 	p = plan.Uncorrected(unordered(p))
 	l, at := &Linear{}, p
 	for l.scan == nil {
 		for _, e := range at.Scalars() {
 			if readsNow(e) {
-				return nil, &compile.Unsupported{Message: "what now() gives changes without any block"}
+				return nil,
+					&compile.Unsupported{Message: "the query calls now(), so its result changes with time"}
 			}
 		}
 		switch in := at.Children(); {
@@ -40,7 +41,7 @@ func NewLinear(p plan.Node) (*Linear, error) {
 		default:
 			scan, ok := at.(*plan.Scan)
 			if !ok {
-				return nil, &compile.Unsupported{Message: "the query does not read one relation alone"}
+				return nil, &compile.Unsupported{Message: "the query must read exactly one relation"}
 			}
 			l.scan = scan
 		}
@@ -56,8 +57,8 @@ func NewLinear(p plan.Node) (*Linear, error) {
 	return l, nil
 }
 
-// unordered takes off an order that the query only implies, such as that of the rows of a table
-// without a key: changes have an order of their own.
+// unordered removes a Sort that the query only implies, such as the insertion order of a table
+// without a primary key. Changes are delivered in their own order.
 func unordered(p plan.Node) plan.Node {
 	s, ok := p.(*plan.Sort)
 	if ok && (s.Implied ||
@@ -76,14 +77,15 @@ func readsNow(e expr.Expr) (found bool) {
 	return found
 }
 
-// Relation is what the query reads.
+// Relation returns the id of the relation that the query reads.
 func (l *Linear) Relation() uint32 { return l.scan.Relation }
 
-// Step turns rows of the relation, in the row space of one of its definitions, into the visible
-// columns of the answer. Rows stay in order; those of a query that makes several rows of one have
-// no ordinals. Of env it needs the bounds alone.
+// Step maps rows of the relation, given in the row space of the definition def, to the visible
+// columns of the result. It preserves the order of rows, and adds no ordinals if the query expands
+// one row into several. Only the limits in env are used.
 //
-// Errors: the first scalar error of a row that comes, as SELECT would fail with; ErrTooManyRows.
+// Like SELECT, Step fails with the first scalar error of an inserted row. It can also fail with
+// ErrTooManyRows.
 func (l *Linear) Step(def *catalog.Relation, rows *batch.Batch, env Env) (
 	out *batch.Batch, err error,
 ) {
@@ -100,7 +102,7 @@ func (l *Linear) Step(def *catalog.Relation, rows *batch.Batch, env Env) (
 			}
 		case invariant.Fault:
 			panic(r)
-		default: // nobody else depends on it
+		default: // the panic affects only this query
 			out, err = nil, fmt.Errorf("the query met an internal error: %v", r)
 		}
 	}()

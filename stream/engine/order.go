@@ -11,11 +11,11 @@ import (
 	"weir/stream/row"
 )
 
-// interruptEvery is after how many comparisons, or rows read, a query asks whether it goes on.
+// interruptEvery is the number of comparisons, or of rows read, between checks for cancellation.
 const interruptEvery = 1 << 14
 
-// ordered lists the rows of a consolidated batch in the order of the answer, as far as the answer
-// goes: with LIMIT it finds the first ones without sorting the others.
+// ordered returns the indexes of the rows of a consolidated batch in result order. With a LIMIT it
+// selects the leading rows with a heap and sorts only those.
 func ordered(ctx *operator.Context, b *batch.Batch, sort *plan.Sort, visible []int) []int32 {
 	compared := 0
 	compare := func(x, y int32) int {
@@ -29,7 +29,7 @@ func ordered(ctx *operator.Context, b *batch.Batch, sort *plan.Sort, visible []i
 	if sort.Limit < 0 || need < 0 || need >= int64(b.Len) {
 		rows = upTo(b.Len)
 	} else {
-		rows = first(b.Len, int(need), byFirstKey(b, sort.Keys, compare))
+		rows = smallestK(b.Len, int(need), byFirstKey(b, sort.Keys, compare))
 		if sort.Ties && need > 0 {
 			rows = withPeers(b, sort.Keys, slices.MaxFunc(rows, compare))
 		}
@@ -38,7 +38,8 @@ func ordered(ctx *operator.Context, b *batch.Batch, sort *plan.Sort, visible []i
 	return rows
 }
 
-// byFirstKey is compare, which it calls only where integers of the first sort key are equal.
+// byFirstKey wraps compare with a fast path for a first sort key that is an integer without NULLs.
+// It then calls compare only to break ties.
 func byFirstKey(
 	b *batch.Batch, keys []plan.SortKey, compare func(x, y int32) int,
 ) func(x, y int32) int {
@@ -65,7 +66,7 @@ func upTo(n int) []int32 {
 	return out
 }
 
-// withPeers lists the rows that do not come behind one by the sort keys alone.
+// withPeers returns the rows that sort before the row last or tie with it on the sort keys.
 func withPeers(b *batch.Batch, keys []plan.SortKey, last int32) (out []int32) {
 	for i := range b.Len {
 		if comparePeers(b, keys, i, int(last)) <= 0 {
@@ -75,12 +76,12 @@ func withPeers(b *batch.Batch, keys []plan.SortKey, last int32) (out []int32) {
 	return out
 }
 
-// first finds the k least of n rows, in no order.
-func first(n, k int, compare func(x, y int32) int) []int32 {
+// smallestK returns the k smallest of n rows, in no particular order.
+func smallestK(n, k int, compare func(x, y int32) int) []int32 {
 	if k == 0 {
 		return nil
 	}
-	h := &greatestFirst{upTo(k), compare}
+	h := &maxHeap{upTo(k), compare}
 	heap.Init(h)
 	for i := int32(k); i < int32(n); i++ {
 		if compare(i, h.rows[0]) < 0 {
@@ -91,19 +92,20 @@ func first(n, k int, compare func(x, y int32) int) []int32 {
 	return h.rows
 }
 
-// greatestFirst is a heap of rows with the greatest at the top.
-type greatestFirst struct {
+// maxHeap is a heap of row indexes with the greatest row at the top.
+type maxHeap struct {
 	rows    []int32
 	compare func(x, y int32) int
 }
 
-func (h *greatestFirst) Len() int           { return len(h.rows) }
-func (h *greatestFirst) Less(i, j int) bool { return h.compare(h.rows[i], h.rows[j]) > 0 }
-func (h *greatestFirst) Swap(i, j int)      { h.rows[i], h.rows[j] = h.rows[j], h.rows[i] }
-func (h *greatestFirst) Push(any)           {} // its size stays
-func (h *greatestFirst) Pop() any           { return nil }
+func (h *maxHeap) Len() int           { return len(h.rows) }
+func (h *maxHeap) Less(i, j int) bool { return h.compare(h.rows[i], h.rows[j]) > 0 }
+func (h *maxHeap) Swap(i, j int)      { h.rows[i], h.rows[j] = h.rows[j], h.rows[i] }
+func (h *maxHeap) Push(any)           {} // unused: the heap has a fixed size
+func (h *maxHeap) Pop() any           { return nil }
 
-// compareRows orders by the sort keys, ties by the whole visible row, then by the row's encoding.
+// compareRows orders rows by the sort keys, breaking ties by all visible columns and then by the
+// row encoding.
 func compareRows(b *batch.Batch, keys []plan.SortKey, visible []int, x, y int) int {
 	if c := comparePeers(b, keys, x, y); c != 0 {
 		return c
@@ -119,7 +121,7 @@ func compareRows(b *batch.Batch, keys []plan.SortKey, visible []int, x, y int) i
 	return bytes.Compare(row.AppendRow(nil, b.Cols, x), row.AppendRow(nil, b.Cols, y))
 }
 
-// comparePeers orders by the sort keys alone.
+// comparePeers orders rows by the sort keys only.
 func comparePeers(b *batch.Batch, keys []plan.SortKey, x, y int) int {
 	for _, k := range keys {
 		c := b.Cols[k.Col]

@@ -11,8 +11,8 @@ import (
 	"weir/stream/value"
 )
 
-// TestLimitGivesTheFirstRows: what LIMIT finds without sorting is what sorting puts first, with an
-// offset, ties and all.
+// TestLimitGivesTheFirstRows checks that top-n selection returns the same rows as a full sort,
+// including with OFFSET and WITH TIES.
 func TestLimitGivesTheFirstRows(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 2))
 	for range 500 {

@@ -154,15 +154,15 @@ func (e *Engine) evaluate(ctx *operator.Context, q *candidate, env *Env) (*batch
 	for executor := PointLookup; ; {
 		switch executor = e.chooseExecutor(q, env, executor+1); executor {
 		case Vectorized:
-			if rows, ok := env.sweep(ctx, q.plan, in); ok {
+			if rows, ok := env.runVectorized(ctx, q.plan, in); ok {
 				return emptyOr(rows), executor
 			}
 		case ChunkedCircuit:
 			large, others := largest(ids, in, env.chunkRows())
-			whole(ctx, ids, in, large)
-			return partwise(ctx, q.prog.Circuit, in, large, others, env.chunkRows()), executor
+			materialize(ctx, ids, in, large)
+			return runChunked(ctx, q.prog.Circuit, in, large, others, env.chunkRows()), executor
 		default:
-			whole(ctx, ids, in, 0)
+			materialize(ctx, ids, in, 0)
 			out, _ := q.prog.Circuit.Step(ctx, func(id uint32) operator.Delta { return in[id].delta })
 			return out.Rows, executor
 		}
@@ -188,7 +188,7 @@ func (e *Engine) inputs(ctx *operator.Context, p plan.Node, prog *compile.Progra
 			return nil, ErrUnknown
 		}
 		if env.columnar(r, scans[id], paths) {
-			read, err := readPieces(ctx, p, r, paths, spans, env, budget)
+			read, err := scanChunks(ctx, p, r, paths, spans, env, budget)
 			if err != nil {
 				return nil, err
 			}

@@ -12,26 +12,28 @@ import (
 	"weir/stream/value"
 )
 
-// Many views often read one relation, each for its own tenant or device: WHERE tenant = 7. A router
-// is a predicate index over such views. It looks up each changed row once and hands it only to the
-// views whose constant it has; the filter of each view still runs.
+// It is common for many views to read one relation, each selecting its own tenant or device with a
+// filter such as WHERE tenant = 7. A router is a predicate index over such views. It looks up each
+// changed row once and delivers it only to the views whose constant it matches. Each view still
+// evaluates its own filter.
 
-// route says that a view needs only the rows of an input that have one value in a column.
+// route records that a view needs only those rows of an input that have a given value in one
+// column.
 type route struct {
-	column int    // of the input's row space
+	column int    // index into the input's row space
 	key    string // the value, encoded as a key
-	// nulls: the filter has further conditions. NULL does not cut an AND short, so they are evaluated
-	// for a row with NULL in the column, and may fail.
+	// nulls is set if the filter has further conditions. NULL does not short-circuit an AND, so those
+	// are evaluated for a row that has NULL in the column, and may raise an error.
 	nulls bool
 }
 
-// inputUse is how a view reads one of its inputs.
+// inputUse describes how a view reads one of its inputs.
 type inputUse struct {
-	route *route // nil: it needs every row
-	marks bool   // it reads a column that carries a watermark
+	route *route // nil if the view needs every row
+	marks bool   // the view reads a watermarked column
 }
 
-// usesOf analyses the scans of a plan.
+// usesOf returns how a plan reads each relation that it scans.
 func usesOf(p plan.Node) map[uint32]inputUse {
 	out := map[uint32]inputUse{}
 	var walk func(n, parent plan.Node)
@@ -54,7 +56,8 @@ func usesOf(p plan.Node) map[uint32]inputUse {
 	return out
 }
 
-// routeOf finds column = constant as the first condition of a filter directly above a scan.
+// routeOf returns a route if the scan is directly below a filter whose first condition is column =
+// constant, and nil otherwise.
 func routeOf(scan *plan.Scan, parent plan.Node) *route {
 	filter, ok := parent.(*plan.Filter)
 	if !ok {
@@ -78,13 +81,13 @@ func routeOf(scan *plan.Scan, parent plan.Node) *route {
 	return nil
 }
 
-// routable are the kinds whose values are equal exactly if their keys are.
+// routable lists the kinds whose values are equal if and only if their key encodings are.
 var routable = []value.Kind{
 	value.Bool, value.Int2, value.Int4, value.Int8, value.Date, value.Text, value.UUID,
 }
 
-// stable drops a route over a column whose place can change: the hidden columns of a log move when
-// a column is added.
+// stable removes the route if the position of its column can change. The hidden columns of a log
+// shift when a column is added.
 func (u inputUse) stable(def *catalog.Relation, version uint32) inputUse {
 	if r := u.route; r != nil && def.Log() &&
 		(def.Kind == catalog.Rejected || def.Kind == catalog.Late || r.column >= len(def.Columns) ||
@@ -94,11 +97,11 @@ func (u inputUse) stable(def *catalog.Relation, version uint32) inputUse {
 	return u
 }
 
-// router has the views that select by one column of a relation.
+// router indexes the views that filter on one column of a relation.
 type router struct {
 	column int
-	views  map[string][]*view // by key
-	nulls  []*view            // see route.nulls
+	views  map[string][]*view // by the key encoding of their constant
+	nulls  []*view            // views whose route has nulls set
 }
 
 func (r *router) add(v *view, to *route) {
@@ -107,7 +110,8 @@ func (r *router) add(v *view, to *route) {
 	}
 }
 
-// split calls deliver once for each view that needs some of the rows, with those rows.
+// split partitions rows by the router's column and calls deliver for each view that needs some of
+// them.
 func (r *router) split(rows *batch.Batch, deliver func(*view, *batch.Batch)) {
 	col := rows.Cols[r.column]
 	var keys []string
@@ -145,7 +149,7 @@ func (r *router) split(rows *batch.Batch, deliver func(*view, *batch.Batch)) {
 	}
 }
 
-// selectRead is Batch.Select for a batch whose unread columns are nil.
+// selectRead is like Batch.Select for a batch in which the columns that no view reads are nil.
 func selectRead(rows *batch.Batch, sel []int32) *batch.Batch {
 	bare := *rows
 	bare.Cols = nil

@@ -10,33 +10,35 @@ import (
 	"weir/stream/window"
 )
 
-// Prices of the work of views. All but the first hold in metered steps, where they make a unit take
-// about as long whatever it is spent on.
+// Prices of the work that views do. All but SinkWork apply only to metered steps. They are
+// calibrated so that a unit takes roughly the same time whatever it is spent on.
 const (
-	// SinkWork is how many units a row counts that a view writes, where calls count: it is hashed.
+	// SinkWork is the work for hashing a row that a view writes. It applies if function calls are
+	// metered.
 	SinkWork = 4
-	// ViewUnitBytes is how many bytes a view may use for each unit of work that it has.
+	// ViewUnitBytes is the number of bytes that a view may use per unit of its work budget.
 	ViewUnitBytes = 64
-	// ViewCallWeight is how many units of a view one unit of function calls counts as.
+	// ViewCallWeight is the work that a view is charged for one unit of function calls.
 	ViewCallWeight = 3
-	// StoreWork is what a row counts beside SinkWork for each tree that stores it.
+	// StoreWork is the work per row, in addition to SinkWork, for each Merkle tree that stores it.
 	StoreWork = 6
-	// StepWork is the work of running a view at all.
+	// StepWork is the fixed work of running a view in a step.
 	StepWork = 16
-	// TreeWork is the work of changing a tree at all: a path to its root is copied.
+	// TreeWork is the fixed work of modifying a Merkle tree, which copies a path to its root.
 	TreeWork = 32
 )
 
-// outcome is what running one view gave: a result, or the reason of its failure.
+// outcome is the result of running one view, or the reason why it failed.
 type outcome struct {
 	res      ViewResult
-	forgot   int64 // entries of state
+	freed    int64 // number of state entries freed
 	failed   string
 	panicked *invariant.Panic // set with ReasonInternal
 }
 
-// contain is deferred around the work of one view. A failure is this view's alone, and the same at
-// every validator: what a circuit does follows from rows and plan. Only storage faults pass.
+// contain recovers a panic in the work of one view and records it as that view's failure. It must
+// be deferred. Every validator sees the same failure, because a circuit's behaviour depends only on
+// its plan and input rows. Storage faults are local to the node and are re-raised.
 func (o *outcome) contain() {
 	switch r := recover().(type) {
 	case nil:
@@ -47,13 +49,15 @@ func (o *outcome) contain() {
 	}
 }
 
-// guard runs a view's circuit and sinks. tooMuch is as in operator.Context.
+// guard runs a view's circuit and sinks, converting panics into failures. tooMuch is the value for
+// operator.Context.TooMuch.
 func (e *Engine) guard(a *attempt, seg Segment, tooMuch int64) (o outcome) {
 	defer o.contain()
 	return e.run(a, seg, tooMuch)
 }
 
-// begin moves the rows of a view that are due, and returns them with the context of its step.
+// begin creates the operator context for a view's step and drains the rows that have become due
+// through the passage of time. It returns both.
 func (e *Engine) begin(v *view, seg Segment, tooMuch int64) (*operator.Context, []*batch.Batch) {
 	ctx := &operator.Context{
 		Env:    fn.Env{Now: seg.BlockTime, Meter: fn.NewMeter(seg.CallWork, math.MaxInt64)},
@@ -80,7 +84,7 @@ func (e *Engine) begin(v *view, seg Segment, tooMuch int64) (*operator.Context, 
 	return ctx, moved
 }
 
-// run steps a view's circuit and nets its outputs against the stored relations.
+// run steps a view's circuit and computes the net changes to the view's stored rows and errors.
 func (e *Engine) run(a *attempt, seg Segment, tooMuch int64) outcome {
 	v := a.view
 	ctx, moved := e.begin(v, seg, tooMuch)
@@ -99,7 +103,7 @@ func (e *Engine) run(a *attempt, seg Segment, tooMuch int64) outcome {
 		chargeStore(ctx, ctx.Errors.Rows(), 1)
 	}
 	if ctx.Env.Meter != nil {
-		ctx.Afford(SinkWork * sunk) // before they are written
+		ctx.Afford(SinkWork * sunk) // check the budget before writing
 	}
 	cost := ctx.Work() + SinkWork*sunk
 	w := v.sink.Write(rows, a.rows, ctx.Errors)
@@ -118,15 +122,17 @@ func (e *Engine) run(a *attempt, seg Segment, tooMuch int64) outcome {
 	if m.Cost = m.Rows; seg.Metered {
 		m.Cost = max(cost, ctx.Cost.Bytes/ViewUnitBytes)
 	}
-	return outcome{forgot: ctx.Forgotten, res: ViewResult{
+	return outcome{freed: ctx.Forgotten, res: ViewResult{
 		ID: v.id, Changes: w.Changes, Delta: w.Delta,
 		ErrorsID: v.errors, ErrorChanges: ew.Changes, ErrorDelta: ew.Delta,
-		ErrorCount: ew.Weight, LeftOut: int64(len(ctx.LeftOut)), Marks: keepMarks(out.Marks), Meter: m,
+		ErrorCount: ew.Weight, LeftOut: int64(len(ctx.LeftOut)), Marks: nonEmptyMarks(out.Marks),
+		Meter:      m,
 		OverBudget: m.Rows > e.cfg.Limits.StepRows, Filling: v.fill != nil,
 	}}
 }
 
-// chargeStore charges for writing rows to some trees: that of a relation, and those of its indexes.
+// chargeStore charges for writing rows to the given number of trees: the relation's own and those
+// of its indexes.
 func chargeStore(ctx *operator.Context, rows *batch.Batch, trees int64) {
 	if rows != nil {
 		ctx.Charge(trees*(TreeWork+StoreWork*int64(rows.Len)), trees*batch.KeptWeight*rows.MeteredBytes())
@@ -140,8 +146,8 @@ func (s *Segment) indexes(view uint32) int64 {
 	return int64(s.Indexes(view))
 }
 
-// keepMarks drops marks that say nothing.
-func keepMarks(m []int64) []int64 {
+// nonEmptyMarks returns m, or nil if no column in it has a watermark.
+func nonEmptyMarks(m []int64) []int64 {
 	for _, w := range m {
 		if w != window.None {
 			return m

@@ -8,26 +8,27 @@ import (
 	"weir/stream/batch"
 )
 
-// schedule decides which views a step runs, level by level, and which rows each of them gets.
+// schedule decides which views run in a step, level by level, and which rows each receives.
 //
-// With Segment.SkipIdle a view runs only if rows reach it, a watermark that it reads moves, some of
-// its rows are due, or an input fails. No other step could change its rows.
+// With Segment.SkipIdle, a view runs only if it receives rows, a watermark that it reads advances,
+// some of its rows are due, or one of its inputs fails. Nothing else can change its rows.
 type schedule struct {
 	e       *Engine
-	all     bool                    // every view runs
-	deltas  map[uint32]*batch.Batch // by relation
+	all     bool                    // run every view, even idle ones
+	deltas  map[uint32]*batch.Batch // by relation id
 	routed  map[delivery]*batch.Batch
 	waiting []*view
 	woken   map[*view]bool
 }
 
-// delivery names an input of a view.
+// delivery identifies one input of one view.
 type delivery struct {
 	to       *view
 	relation uint32
 }
 
-// schedule begins a step over the deltas of base relations, whose new marks are in e.next.
+// schedule creates the schedule for a step from the deltas of the base relations. Their new
+// watermarks must already be in e.next.
 func (e *Engine) schedule(seg Segment, deltas map[uint32]*batch.Batch) *schedule {
 	s := &schedule{e: e, all: !seg.SkipIdle, deltas: deltas}
 	if s.all {
@@ -51,7 +52,8 @@ func (e *Engine) schedule(seg Segment, deltas map[uint32]*batch.Batch) *schedule
 	return s
 }
 
-// next returns the views of the lowest level that has not run, by id; none at the end.
+// next returns the waiting views of the lowest level in order of id. The result is empty when the
+// step is complete.
 func (s *schedule) next() []*view {
 	if !s.all {
 		slices.SortFunc(s.waiting, func(a, b *view) int {
@@ -75,7 +77,8 @@ func (s *schedule) wake(views ...*view) {
 	}
 }
 
-// changed records the delta of a relation, nil if only its marks may have moved.
+// changed records the delta of a relation and wakes its readers. rows is nil if only the relation's
+// watermarks may have advanced.
 func (s *schedule) changed(id uint32, rows *batch.Batch) {
 	s.deltas[id] = rows
 	r := s.e.graph().readers[id]
@@ -103,7 +106,7 @@ func (s *schedule) deliver(v *view, id uint32, rows *batch.Batch) {
 	}
 }
 
-// failed wakes the readers of a view that was suspended, so that they are suspended in turn.
+// failed wakes the readers of a view that was just suspended, so that they are suspended too.
 func (s *schedule) failed(v *view) {
 	for _, id := range []uint32{v.id, v.errors} {
 		if r := s.e.graph().readers[id]; r != nil && !s.all {
@@ -112,7 +115,7 @@ func (s *schedule) failed(v *view) {
 	}
 }
 
-// rows are the changes of a relation that a view gets.
+// rows returns the part of a relation's delta that view v receives.
 func (s *schedule) rows(v *view, relation uint32) *batch.Batch {
 	if s.all {
 		return s.deltas[relation]

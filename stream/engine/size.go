@@ -8,7 +8,8 @@ import (
 	"weir/stream/state"
 )
 
-// StateEntries is how many entries the operators of a view keep: see state.Entries.
+// StateEntries returns the number of entries in a view's operator state, as counted by
+// state.Entries.
 func (e *Engine) StateEntries(id uint32) uint64 {
 	r := e.rels[id]
 	if r == nil || r.view == nil {
@@ -17,11 +18,11 @@ func (e *Engine) StateEntries(id uint32) uint64 {
 	return state.Entries(r.view.prog.Circuit.States())
 }
 
-// SavedEntries returns the StateEntries of the views that kept any at the last Saved.
+// SavedEntries returns StateEntries as of the last call of Saved, for each view that had any state.
 func (e *Engine) SavedEntries() map[uint32]uint64 { return maps.Clone(e.entries) }
 
-// TooLong returns the views that keep an entry which no checkpoint holds, in the order of steps.
-// No step may be under way.
+// TooLong returns, in topological order, the views whose operator state has an entry that is too
+// large for a checkpoint. It must not be called during a step.
 func (e *Engine) TooLong() (views []uint32) {
 	for _, v := range e.changedViews() {
 		long, maxKey := false, state.MaxKey
@@ -38,22 +39,24 @@ func (e *Engine) TooLong() (views []uint32) {
 	return views
 }
 
-// Weigh notes which operators are large now: until the next call, rows that enter them count as
-// more work (circuit.LargeState). Without a call none is.
+// Weigh records which operators currently have large state (see circuit.LargeState). Until the next
+// call, rows that enter those operators cost more work. Before the first call, no operator counts
+// as large.
 func (e *Engine) Weigh() {
 	for _, v := range e.views() {
 		v.prog.Circuit.Weigh()
 	}
 }
 
-// WeighChanged is Weigh for the views that have changed since Saved.
+// WeighChanged is like Weigh, but only for the views that have changed since the last call of
+// Saved.
 func (e *Engine) WeighChanged() {
 	for _, v := range e.changedViews() {
 		v.prog.Circuit.Weigh()
 	}
 }
 
-// changedViews are the views among Changed, in the order of steps.
+// changedViews returns the views among the relations that Changed reports, in topological order.
 func (e *Engine) changedViews() (out []*view) {
 	for _, id := range e.Changed() {
 		if r := e.rels[id]; r != nil && r.view != nil {
@@ -64,9 +67,9 @@ func (e *Engine) changedViews() (out []*view) {
 	return out
 }
 
-// Operators visits the states of the operators of all views, empty ones too, for whoever decides
-// which of their chunks are in memory. No step may be under way. After chunks have left, SavedAll
-// must be called.
+// Operators calls visit for every operator state of every view, including empty ones, so that the
+// buffer pool can decide which chunks stay in memory. It must not be called during a step. If any
+// chunk is evicted, the caller must then call SavedAll.
 func (e *Engine) Operators(visit func(StreamID, *state.Runs)) {
 	for _, v := range e.views() {
 		for i, s := range v.prog.Circuit.States() {
@@ -75,8 +78,8 @@ func (e *Engine) Operators(visit func(StreamID, *state.Runs)) {
 	}
 }
 
-// Lateness is by how many microseconds rows may be late that a view takes back, 0 if it takes none
-// back.
+// Lateness returns a view's allowed lateness in microseconds, or 0 if its plan has no Lateness
+// node.
 func (e *Engine) Lateness(id uint32) (micros int64) {
 	if r := e.rels[id]; r != nil && r.view != nil {
 		plan.Walk(r.view.plan, func(n plan.Node) {
@@ -88,8 +91,7 @@ func (e *Engine) Lateness(id uint32) (micros int64) {
 	return micros
 }
 
-// CountsLate reports whether a view counts the late rows that it leaves out: see
-// ViewResult.LeftOut.
+// CountsLate reports whether a view counts the late rows that it excludes (see ViewResult.LeftOut).
 func (e *Engine) CountsLate(id uint32) bool {
 	r := e.rels[id]
 	return r != nil && r.view != nil && r.view.admits

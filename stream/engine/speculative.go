@@ -107,5 +107,5 @@ func (a *attempt) valid(seg Segment, left int64) bool {
 		return true
 	}
 	return a.out.failed == "" && a.work <= left &&
-		(seg.Freeing == nil || a.freeing <= *seg.Freeing && 2*a.out.forgot < a.freeing)
+		(seg.Freeing == nil || a.freeing <= *seg.Freeing && 2*a.out.freed < a.freeing)
 }

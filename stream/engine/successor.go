@@ -8,11 +8,12 @@ import (
 	"weir/stream/catalog"
 )
 
-// ReasonReplaced is why a view stands still that no longer answers while its successor is filled.
+// ReasonReplaced is the suspension reason of a view that has stopped serving reads while its
+// successor is backfilled.
 const ReasonReplaced = "REPLACED"
 
-// input is what a view reads under an id of its plan: a successor reads the successors of what it
-// will read (catalog.SuccessorOf).
+// input returns the relation that view v reads for an id in its plan. If v is a successor, it reads
+// the successor of that relation, if there is one (see catalog.SuccessorOf).
 func (e *Engine) input(v *view, id uint32) *relation {
 	if v.next {
 		if r := e.rels[catalog.SuccessorOf(id)]; r != nil {
@@ -22,9 +23,9 @@ func (e *Engine) input(v *view, id uint32) *relation {
 	return e.rels[id]
 }
 
-// Promote puts successors with all that they have made in the places of their views. It takes the
-// definitions that hold from now on, those of views and of their error relations, all that belong
-// together at once. What those views had saved must be forgotten before: see Unsave.
+// Promote swaps in successors, with their operator state, for the views that they replace. defs are
+// the new definitions of the views and their error relations, and must comprise an entire
+// replacement group. The caller must first discard the saved state of the old views with Unsave.
 func (e *Engine) Promote(defs []*catalog.Relation) error {
 	if e.busy {
 		return ErrOpen
@@ -50,7 +51,7 @@ func (e *Engine) Promote(defs []*catalog.Relation) error {
 	return nil
 }
 
-// moveSaved gives what is saved of successors that have taken their places its new id.
+// moveSaved re-registers the saved state of promoted successors under their new ids.
 func (e *Engine) moveSaved() {
 	e.detachSaved()
 	for _, id := range slices.Sorted(maps.Keys(e.saved)) {
@@ -61,7 +62,8 @@ func (e *Engine) moveSaved() {
 	}
 }
 
-// relevel finds the levels of all views anew: what a view reads may have come to stand higher.
+// relevel recomputes the levels of all views, because a promoted input may now be at a higher
+// level.
 func (e *Engine) relevel() {
 	ids := slices.Sorted(maps.Keys(e.rels))
 	for range ids {
@@ -77,11 +79,11 @@ func (e *Engine) relevel() {
 			return
 		}
 	}
-	invariant.Check(len(ids) == 0, "engine: views read each other in a circle")
+	invariant.Check(len(ids) == 0, "engine: view dependencies form a cycle")
 }
 
-// Unsave forgets what was saved of a relation, and returns the streams that it had: whoever keeps
-// them under a name that nothing will have again drops them.
+// Unsave discards the record of a relation's saved state, and returns the ids of those states. The
+// caller should delete them if they are stored under a name that will never be used again.
 func (e *Engine) Unsave(id uint32) []StreamID {
 	var out []StreamID
 	for _, s := range e.saved[id] {

@@ -8,26 +8,26 @@ import (
 	"weir/stream/value"
 )
 
-// FORMER PACKAGE behind runs queries that draw: see fn.Draws.
+// This file evaluates queries that call volatile functions such as nextval and random (see
+// fn.VolatileSource).
 //
-// Operators are free to compute an expression as often as they like, and in any order. What draws
-// must be computed once for each row, in the order of the rows. So it is computed behind them: the
-// query below runs first, its rows get their values here, and the rest of the query runs over the
-// outcome.
-//
-// It knows neither state nor sessions: a Host runs what draws nothing.
+// Operators may evaluate an expression any number of times and in any order, but a volatile
+// function must be called exactly once for each row, in row order. Volatile expressions are
+// therefore evaluated outside the circuit: the subplan below them is run and materialized, the
+// expressions are evaluated row by row, and the rest of the plan runs over the result.
 
-// Host runs plans that draw nothing, and has what expressions draw from.
+// VolatileEvaluator evaluates plans that call volatile functions. It has no access to stored state
+// or sessions: Run evaluates the non-volatile subplans, and Env supplies the volatile values.
 type Host struct {
-	// Run gives all rows of a plan, the columns that are hidden behind the others.
+	// Run returns all rows of a non-volatile plan, with hidden columns after the visible ones.
 	Run func(p plan.Node) (*Rows, error)
 	Env expr.Env
-	// Once has the rows of each plan.Once that has run. The plans of one statement share it; it may
-	// be nil if there is only one.
+	// Once caches the rows of each plan.Once node that has been evaluated. The plans of one statement
+	// must share it. It may be nil if the statement has only one plan.
 	Once map[int][][]value.Datum
 }
 
-// Answer runs a plan, and gives all of its rows, the columns that are hidden behind the others.
+// Answer evaluates a plan and returns all its rows, with hidden columns after the visible ones.
 func (h *Host) Answer(p plan.Node) (*Rows, error) {
 	if !plan.Draws(p) {
 		return h.Run(p)
@@ -38,30 +38,32 @@ func (h *Host) Answer(p plan.Node) (*Rows, error) {
 		order = *top
 	}
 	last, ok := order.Input.(*plan.Project)
-	drawn := func(k plan.SortKey) bool { return expr.Draws(last.Exprs[k.Col]) }
-	if !ok || !slices.ContainsFunc(last.Exprs, expr.Draws) || slices.ContainsFunc(order.Keys, drawn) {
-		p, err := h.settled(p)
+	isVolatile := func(k plan.SortKey) bool { return expr.Draws(last.Exprs[k.Col]) }
+	if !ok || !slices.ContainsFunc(last.Exprs, expr.Draws) ||
+		slices.ContainsFunc(order.Keys, isVolatile) {
+		p, err := h.materializeVolatile(p)
 		if err != nil {
 			return nil, err
 		}
 		return h.Run(p)
 	}
-	input, err := h.settled(last.Input)
+	input, err := h.materializeVolatile(last.Input)
 	if err != nil {
 		return nil, err
 	}
-	below, es := split(last, input)
+	below, es := splitVolatile(last, input)
 	order.Input = below
 	rows, err := h.Run(&order)
 	if err != nil {
 		return nil, err
 	}
-	return h.drawRows(last, es, rows)
+	return h.projectVolatile(last, es, rows)
 }
 
-// split is a projection without what draws, with the columns behind it that this reads; es are its
-// expressions over those.
-func split(p *plan.Project, input plan.Node) (below *plan.Project, es []expr.Expr) {
+// splitVolatile splits a projection in two. below computes the non-volatile expressions, followed
+// by the input columns that the volatile ones read. es are the original expressions, rewritten over
+// the output of below.
+func splitVolatile(p *plan.Project, input plan.Node) (below *plan.Project, es []expr.Expr) {
 	below = &plan.Project{Input: input, Names: slices.Clone(p.Names)}
 	var read []int
 	for _, e := range p.Exprs {
@@ -91,8 +93,9 @@ func split(p *plan.Project, input plan.Node) (below *plan.Project, es []expr.Exp
 	return below, es
 }
 
-// drawRows computes the rows of a projection, those that are hidden behind the others.
-func (h *Host) drawRows(
+// projectVolatile evaluates es, the expressions of projection p, for each row in order. It puts
+// hidden columns after the visible ones.
+func (h *Host) projectVolatile(
 	p *plan.Project, es []expr.Expr, in *Rows,
 ) (*Rows, error) {
 	fields := p.Schema()
@@ -114,15 +117,16 @@ func (h *Host) drawRows(
 	}
 	for i, r := range in.Rows {
 		var err error
-		if out.Rows[i], err = evaluated(picked, r, h.Env); err != nil {
+		if out.Rows[i], err = evalAll(picked, r, h.Env); err != nil {
 			return nil, err
 		}
 	}
 	return out, nil
 }
 
-// settled puts rows in the place of each projection and each filter of a plan that draws.
-func (h *Host) settled(p plan.Node) (plan.Node, error) {
+// materializeVolatile replaces each volatile projection and filter in a plan with a Values node
+// that contains its rows.
+func (h *Host) materializeVolatile(p plan.Node) (plan.Node, error) {
 	if !plan.Draws(p) {
 		return p, nil
 	}
@@ -132,7 +136,7 @@ func (h *Host) settled(p plan.Node) (plan.Node, error) {
 	children := slices.Clone(p.Children())
 	for i, c := range children {
 		var err error
-		if children[i], err = h.settled(c); err != nil {
+		if children[i], err = h.materializeVolatile(c); err != nil {
 			return nil, err
 		}
 	}
@@ -151,16 +155,16 @@ func (h *Host) settled(p plan.Node) (plan.Node, error) {
 			es = append(es, expr.Column{Index: i, T: f.Type})
 		}
 	default:
-		return nil, value.Errorf("0A000", "what differs from call to call is not supported here")
+		return nil, value.Errorf("0A000", "volatile functions are not supported here")
 	}
-	in, err := h.Run(shown(children[0]))
+	in, err := h.Run(unhide(children[0]))
 	if err != nil {
 		return nil, err
 	}
 	out := &plan.Values{Fields: fields}
 	for _, r := range in.Rows {
 		if pred != nil {
-			d, err := evaluated([]expr.Expr{pred}, r, h.Env)
+			d, err := evalAll([]expr.Expr{pred}, r, h.Env)
 			if err != nil {
 				return nil, err
 			}
@@ -168,7 +172,7 @@ func (h *Host) settled(p plan.Node) (plan.Node, error) {
 				continue
 			}
 		}
-		row, err := evaluated(es, r, h.Env)
+		row, err := evalAll(es, r, h.Env)
 		if err != nil {
 			return nil, err
 		}
@@ -177,15 +181,15 @@ func (h *Host) settled(p plan.Node) (plan.Node, error) {
 	return out, nil
 }
 
-// once evaluates a subquery the first time that it is read.
+// once evaluates a subquery on first use and returns the cached rows afterwards.
 func (h *Host) once(n *plan.Once) (plan.Node, error) {
 	rows, ok := h.Once[n.Number]
 	if !ok {
-		p, err := h.settled(n.Input)
+		p, err := h.materializeVolatile(n.Input)
 		if err != nil {
 			return nil, err
 		}
-		out, err := h.Run(shown(p))
+		out, err := h.Run(unhide(p))
 		if err != nil {
 			return nil, err
 		}
@@ -197,10 +201,11 @@ func (h *Host) once(n *plan.Once) (plan.Node, error) {
 	return &plan.Values{Fields: n.Schema(), Rows: rows}, nil
 }
 
-// shown shows all columns of a plan, in their places. A Sort stays on top.
-func shown(p plan.Node) plan.Node {
+// unhide makes all columns of a plan visible, so that they keep their positions. A Sort remains the
+// root.
+func unhide(p plan.Node) plan.Node {
 	if s, ok := p.(*plan.Sort); ok {
-		return s.With([]plan.Node{shown(s.Input)})
+		return s.With([]plan.Node{unhide(s.Input)})
 	}
 	out := &plan.Project{Input: p}
 	for i, f := range p.Schema() {
@@ -210,8 +215,8 @@ func shown(p plan.Node) plan.Node {
 	return out
 }
 
-// evaluated are the values of expressions over a row.
-func evaluated(list []expr.Expr, row []value.Datum, env expr.Env) ([]value.Datum, error) {
+// evalAll evaluates a list of expressions over one row.
+func evalAll(list []expr.Expr, row []value.Datum, env expr.Env) ([]value.Datum, error) {
 	out := make([]value.Datum, len(list))
 	for i, e := range list {
 		d, fault := expr.EvalRow(e, row, env)

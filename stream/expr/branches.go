@@ -5,33 +5,34 @@ import (
 	"weir/stream/value"
 )
 
-// rest are the positions of a node's result that are still undecided.
-type rest struct {
-	sel []int32 // of the node
+// undecided tracks the positions in a node's result whose value has not been determined yet.
+type undecided struct {
+	sel []int32 // the node's selection vector
 	at  []int32
-	all bool // none is decided
+	all bool // no position has been decided yet
 }
 
-func newRest(sel []int32, n int) rest {
+func newUndecided(sel []int32, n int) undecided {
 	at := make([]int32, n)
 	for i := range at {
 		at[i] = int32(i)
 	}
-	return rest{sel: sel, at: at, all: true}
+	return undecided{sel: sel, at: at, all: true}
 }
 
-// rows are the rows of the batch at the positions; nil, as in eval, stands for all.
-func (u *rest) rows() []int32 {
+// rows returns the selection vector of the undecided positions. As in eval, nil means all rows.
+func (u *undecided) rows() []int32 {
 	if u.all {
 		return u.sel
 	}
 	return rowsAt(u.sel, u.at)
 }
 
-// keep leaves the first n positions, to which the caller has moved those that stay.
-func (u *rest) keep(n int) { u.all, u.at = u.all && n == len(u.at), u.at[:n] }
+// keep truncates the list to its first n positions. The caller has already moved the positions that
+// remain undecided to the front.
+func (u *undecided) keep(n int) { u.all, u.at = u.all && n == len(u.at), u.at[:n] }
 
-// rowsAt returns the rows of the batch at positions of sel.
+// rowsAt maps positions in the selection vector sel to rows of the batch.
 func rowsAt(sel []int32, at []int32) []int32 {
 	rows := make([]int32, len(at))
 	for k, i := range at {
@@ -40,7 +41,8 @@ func rowsAt(sel []int32, at []int32) []int32 {
 	return rows
 }
 
-// logicNode is AND (decides 0) or OR (decides 1).
+// logicNode evaluates AND or OR with short-circuiting. decides is the operand value that determines
+// the result: 0 for AND and 1 for OR.
 type logicNode struct {
 	args    []node
 	decides int64
@@ -48,11 +50,11 @@ type logicNode struct {
 
 func (l *logicNode) eval(r *run, sel []int32, n int) fn.Operand {
 	r.count(sel, n, len(l.args))
-	out, u := value.NewVecLen(value.Of(value.Bool), n), newRest(sel, n)
+	out, u := value.NewVecLen(value.Of(value.Bool), n), newUndecided(sel, n)
 	for i := range out.Ints {
 		out.Ints[i] = 1 - l.decides
 	}
-	var null []bool // nil: none so far
+	var null []bool // allocated on first use
 	for _, a := range l.args {
 		if len(u.at) == 0 {
 			break
@@ -60,7 +62,7 @@ func (l *logicNode) eval(r *run, sel []int32, n int) fn.Operand {
 		rows := u.rows()
 		o, kept := a.eval(r, rows, len(u.at)), 0
 		if null == nil && len(r.errs) == 0 && !o.Vec.HasNulls() {
-			for k, i := range u.at { // without a branch, which could not be predicted
+			for k, i := range u.at { // branch-free, since the outcome is unpredictable
 				open := 0
 				if o.Vec.Ints[k&o.Mask] != l.decides {
 					open = 1
@@ -101,8 +103,8 @@ func (l *logicNode) eval(r *run, sel []int32, n int) fn.Operand {
 // picker assembles a column whose rows come from several operands.
 type picker struct {
 	from []fn.Operand
-	src  []int32 // per position: index of from, -1: NULL
-	at   []int32 // and the row of it
+	src  []int32 // for each position, an index into from, or -1 for NULL
+	at   []int32 // for each position, the row within that operand
 }
 
 func newPicker(n int) *picker {
@@ -113,7 +115,7 @@ func newPicker(n int) *picker {
 	return p
 }
 
-// take says that position i takes value k of the operand added last.
+// take assigns value k of the most recently added operand to position i.
 func (p *picker) take(i int32, k int) {
 	p.src[i] = int32(len(p.from) - 1)
 	p.at[i] = int32(k & p.from[len(p.from)-1].Mask)
@@ -131,7 +133,7 @@ func (p *picker) column(t value.Type) fn.Operand {
 	return fn.Column(out)
 }
 
-// caseNode evaluates each branch for the rows that take it.
+// caseNode evaluates each branch of a CASE only for the rows that take it.
 type caseNode struct {
 	whens, thens []node
 	otherwise    node
@@ -140,7 +142,7 @@ type caseNode struct {
 
 func (c *caseNode) eval(r *run, sel []int32, n int) fn.Operand {
 	r.count(sel, n, len(c.whens))
-	p, u, taken := newPicker(n), newRest(sel, n), make([]int32, n)
+	p, u, taken := newPicker(n), newUndecided(sel, n), make([]int32, n)
 	branch := func(taken []int32, then node) {
 		if len(taken) == 0 {
 			return
@@ -174,7 +176,7 @@ func (c *caseNode) eval(r *run, sel []int32, n int) fn.Operand {
 	return p.column(c.t)
 }
 
-// coalesceNode evaluates each argument for the rows that are NULL so far.
+// coalesceNode evaluates each argument of COALESCE only for the rows that are still NULL.
 type coalesceNode struct {
 	args []node
 	t    value.Type
@@ -182,7 +184,7 @@ type coalesceNode struct {
 
 func (c *coalesceNode) eval(r *run, sel []int32, n int) fn.Operand {
 	r.count(sel, n, len(c.args))
-	p, u := newPicker(n), newRest(sel, n)
+	p, u := newPicker(n), newUndecided(sel, n)
 	for _, a := range c.args {
 		if len(u.at) == 0 {
 			break

@@ -10,8 +10,9 @@ import (
 	"weir/stream/fn/library"
 )
 
-// TestDeclaredWork holds what calls cost against the specification. Nodes agree on it, and a
-// kernel, which seems to change only speed, changes it for a function that counts bytes.
+// TestDeclaredWork compares the declared cost of each function with the specification. Nodes must
+// agree on these costs. Adding a kernel looks like a pure optimisation, but changes the cost of a
+// function that is charged by bytes.
 func TestDeclaredWork(t *testing.T) {
 	text, err := os.ReadFile("../../docs/spec/vectors/work.txt")
 	if err != nil {
@@ -35,10 +36,10 @@ func TestDeclaredWork(t *testing.T) {
 	}
 }
 
-// workWords is the work of a function in the words of work.txt.
+// workWords formats the cost of a function as in work.txt.
 func workWords(f *fn.Form) string {
 	var words []string
-	for i, n := range []int64{f.Work.Call, f.Work.Anew, f.Work.Bytes, f.Work.Product} {
+	for i, n := range []int64{f.Work.Call, f.Work.Recompile, f.Work.Bytes, f.Work.Product} {
 		if n != 0 {
 			words = append(words, fmt.Sprint([]string{"call", "anew", "bytes", "product"}[i], "=", n))
 		}

@@ -162,7 +162,7 @@ func functionLine(f library.Function) string {
 		if e.Over != "" {
 			call += " over `" + e.Over + "`"
 		}
-		examples = append(examples, call+" → `"+strings.ReplaceAll(e.Gives, "\n", between)+"`")
+		examples = append(examples, call+" → `"+strings.ReplaceAll(e.Want, "\n", between)+"`")
 	}
 	return tableLine(strings.Join(calls, "<br>"), doc, strings.Join(examples, "<br>"))
 }

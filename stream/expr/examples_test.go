@@ -18,7 +18,8 @@ import (
 	"weir/stream/value"
 )
 
-// exampleText evaluates an example: rows are lines, and columns have | between them.
+// exampleText evaluates an example and formats the result with one line per row and | between
+// columns.
 func exampleText(query string) (string, error) {
 	raws, err := sql.Parse(query)
 	if err != nil {
@@ -48,7 +49,7 @@ func exampleText(query string) (string, error) {
 	return strings.Join(lines, "\n"), nil
 }
 
-// postgresText is exampleText there.
+// postgresText is like exampleText, but runs the query on PostgreSQL.
 func postgresText(c *pgconn.PgConn, query string) (string, error) {
 	results, err := c.Exec(context.Background(), query).ReadAll()
 	if err != nil {
@@ -68,7 +69,7 @@ func postgresText(c *pgconn.PgConn, query string) (string, error) {
 	return strings.Join(lines, "\n"), nil
 }
 
-// sameLines compares texts; the rows of a query come in any order.
+// sameLines reports whether two texts have the same lines in any order.
 func sameLines(a, b string) bool {
 	x, y := strings.Split(a, "\n"), strings.Split(b, "\n")
 	slices.Sort(x)
@@ -76,21 +77,23 @@ func sameLines(a, b string) bool {
 	return slices.Equal(x, y)
 }
 
-// TestExamples: every function says what it does, and its examples give what they say.
+// TestExamples checks that every function is documented and that its examples return the documented
+// results.
 func TestExamples(t *testing.T) {
 	for _, f := range library.Catalog() {
 		if f.Doc == "" || len(f.Examples) == 0 {
 			t.Errorf("%s: its declaration has no sentence or no example", f.Name)
 		}
 		for _, e := range f.Examples {
-			if got, err := exampleText(f.Query(e)); err != nil || !sameLines(got, e.Gives) {
-				t.Errorf("%s: %s gives %q (%v), not %q", f.Name, e.Call, got, err, e.Gives)
+			if got, err := exampleText(f.Query(e)); err != nil || !sameLines(got, e.Want) {
+				t.Errorf("%s: %s gives %q (%v), not %q", f.Name, e.Call, got, err, e.Want)
 			}
 		}
 	}
 }
 
-// TestPostgresExamples: PostgreSQL gives the same, unless the declaration says how it differs.
+// TestPostgresExamples checks that PostgreSQL returns the same results, except where the
+// declaration documents a difference.
 func TestPostgresExamples(t *testing.T) {
 	c := postgres.Start(t)
 	for _, f := range library.Catalog() {
@@ -100,11 +103,11 @@ func TestPostgresExamples(t *testing.T) {
 		differs := false
 		for _, e := range f.Examples {
 			got, err := postgresText(c, f.Query(e))
-			if err == nil && sameLines(got, e.Gives) {
+			if err == nil && sameLines(got, e.Want) {
 				continue
 			}
 			if differs = true; f.Differs == "" {
-				t.Errorf("%s: %s gives %q (%v) in PostgreSQL, not %q", f.Name, e.Call, got, err, e.Gives)
+				t.Errorf("%s: %s gives %q (%v) in PostgreSQL, not %q", f.Name, e.Call, got, err, e.Want)
 			}
 		}
 		if !differs && f.Differs != "" {

@@ -6,14 +6,15 @@ import (
 	"weir/stream/value"
 )
 
-// NewLet evaluates a volatile operand once, for a body that reads it in several places as
-// LetValue(id, ...). It is a call of (id, operand, body), so code that walks or encodes expressions
-// needs no case for it. No Let in the body may have the same id.
+// NewLet returns an expression that evaluates a volatile operand once, for a body that refers to it
+// in several places through LetValue(id, ...). It is represented as a call with the arguments (id,
+// operand, body), so code that walks or encodes expressions needs no special case. No Let nested in
+// the body may have the same id.
 func NewLet(id int64, operand, body Expr) Expr {
 	return &Call{Fn: volatile.Let, Args: []Expr{letID(id), operand, body}, T: body.Type()}
 }
 
-// LetValue is the value of the operand of the enclosing Let with an id.
+// LetValue returns a reference to the operand of the enclosing Let with the given id.
 func LetValue(id int64, t value.Type) Expr {
 	return &Call{Fn: volatile.LetValue, Args: []Expr{letID(id)}, T: t}
 }
@@ -31,7 +32,7 @@ func MaxLetID(e Expr) (id int64) {
 
 func letID(id int64) Expr { return Const{D: value.NewInt8(id), T: value.Of(value.Int8)} }
 
-// letBody returns the body of a Let with something in the place of its operand.
+// letBody returns the body of a Let with operand substituted for its LetValue references.
 func letBody(let *Call, operand Expr) Expr {
 	return Rewrite(let.Args[2], func(e Expr) Expr {
 		c, ok := e.(*Call)
@@ -47,7 +48,7 @@ func evalLet(let *Call, row []value.Datum, env fn.Env) (value.Datum, *value.Erro
 	if err != nil {
 		return value.NullDatum, err
 	}
-	Walk(let.Args[2], func(Expr) bool { // the substitution visits even branches that are not taken
+	Walk(let.Args[2], func(Expr) bool { // substitution also visits branches that are not taken
 		env.Meter.Calls(1)
 		return true
 	})

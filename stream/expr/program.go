@@ -43,7 +43,7 @@ func (p *Program) Eval(b *batch.Batch, env fn.Env) (*value.Vec, []fn.RowError) {
 		return b.Cols[p.col], nil
 	}
 	if b.Len > Piece && (p.texts || env.Interrupt != nil) {
-		return p.evalPieces(b, env)
+		return p.evalChunked(b, env)
 	}
 	r := &run{b: b, env: env}
 	out := p.root.eval(r, nil, b.Len).Column(b.Len)
@@ -88,7 +88,7 @@ type run struct {
 	errs   []fn.RowError
 	failed value.Bitmap
 	costly int // calls whose work followed from their arguments
-	known  [maxShared]known
+	known  [maxShared]cachedResult
 }
 
 // fail records the first error of a row.

@@ -16,11 +16,12 @@ import (
 
 var resolutionDetails = flag.String("resolution-details", "", "write every resolution to a file")
 
-// TestResolutions: what each name means for each tuple of up to three types of arguments is what
-// it meant when views were first stored. The golden file has a line for each name and number of
-// arguments of that time: how many tuples resolve, and a hash of all outcomes. It never changes;
-// functions that came later are not in it. To see which tuples differ, write all outcomes with
-// -resolution-details on both sides and compare the files.
+// TestResolutions checks that overload resolution, for every function name and every tuple of up to
+// three argument types, has not changed since views were first stored. The golden file has one line
+// for each name and argument count that existed then, with the number of tuples that resolve and a
+// hash of all outcomes. It must never change, and does not cover functions added later. To find out
+// which tuples differ, run both versions with -resolution-details and compare the files that they
+// write.
 func TestResolutions(t *testing.T) {
 	var details *bufio.Writer
 	if *resolutionDetails != "" {
@@ -48,8 +49,8 @@ func TestResolutions(t *testing.T) {
 	}
 }
 
-// argumentTypes are untyped literals, every kind, every array, and a record; in triples arrays of
-// int4 and text stand for all arrays.
+// argumentTypes returns the types to try: untyped literals, every kind, every array and a record.
+// For triples, arrays of int4 and text represent all arrays.
 func argumentTypes(n int) []value.Type {
 	out := []value.Type{{}}
 	for k := value.Bool; k < value.Array; k++ {

@@ -5,7 +5,7 @@ import (
 	"weir/stream/value"
 )
 
-// Calls reports whether e calls a function.
+// Calls reports whether e calls the function f.
 func Calls(e Expr, f Func) (found bool) {
 	Walk(e, func(e Expr) bool {
 		c, ok := e.(*Call)
@@ -18,7 +18,7 @@ func Calls(e Expr, f Func) (found bool) {
 // ReadsRole reports whether a stored expression calls current_user.
 func ReadsRole(e Expr) bool { return Calls(e, library.CurrentUser) }
 
-// WithRole returns e with a role in the place of current_user.
+// WithRole returns e with each call of current_user replaced by the given role name.
 func WithRole(e Expr, role string) Expr {
 	return Rewrite(e, func(e Expr) Expr {
 		if c, ok := e.(*Call); ok && c.Fn == library.CurrentUser {

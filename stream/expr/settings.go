@@ -2,7 +2,8 @@ package expr
 
 import "weir/stream/fn/library"
 
-// WithoutSettings returns the call that e is the local form of, or e if it is none.
+// WithoutSettings returns the ordinary form of e if it is a "local." call, which takes session
+// settings as its last argument. Otherwise it returns e.
 func (e *Call) WithoutSettings() *Call {
 	base, ok := library.BaseOf(e.Fn)
 	if !ok || len(e.Args) == 0 {
@@ -11,7 +12,7 @@ func (e *Call) WithoutSettings() *Call {
 	return &Call{Fn: base, Args: e.Args[: len(e.Args)-1 : len(e.Args)-1], T: e.T}
 }
 
-// WithoutSettings returns e with the ordinary forms of all its calls.
+// WithoutSettings returns e with every "local." call replaced by its ordinary form.
 func WithoutSettings(e Expr) Expr {
 	return Rewrite(e, func(e Expr) Expr {
 		if c, ok := e.(*Call); ok {

@@ -2,20 +2,21 @@ package expr
 
 import "weir/stream/fn"
 
-// CASE x WHEN, BETWEEN and IN repeat x in their plans, and people repeat calls themselves. Such a
-// call is computed once for a row. Work is agreed on as if it were made each time, so a result is
-// used again only where that work is known without the call: where it is the number of calls.
+// This file implements common subexpression elimination. CASE x WHEN, BETWEEN and IN repeat x in
+// their plans, and users repeat calls too. Such a call is computed once per row. Metering must
+// still charge for every occurrence, so a result is reused only if its cost is known without making
+// the call, that is, if the cost is just the number of calls.
 
-// Bounds of what is shared. They change speed and memory only.
+// Limits on sharing. They affect only speed and memory.
 const (
-	maxShared      = 8 // different calls of one expression
-	maxSharedNodes = 8 // of a call with its arguments
+	maxShared      = 8 // distinct shared calls per expression
+	maxSharedNodes = 8 // nodes in a shared call, including its arguments
 )
 
-// compiler turns an expression into nodes.
+// compiler turns an expression into a tree of evaluation nodes.
 type compiler struct {
-	times map[string]int // how often a call that can be shared occurs, by its encoding
-	slots map[string]int // in run.known
+	times map[string]int // occurrences of each shareable call, by its encoding
+	slots map[string]int // index into run.known, by encoding
 	key   []byte
 }
 
@@ -30,8 +31,8 @@ func newCompiler(e Expr) *compiler {
 	return c
 }
 
-// shareable is how many calls e makes for each row, with its encoding in c.key; 0 if it is large,
-// has branches, or is not the same each time.
+// shareable returns the number of calls that e makes per row, and leaves the encoding of e in
+// c.key. It returns 0 if e is too large, has branches or is volatile.
 func (c *compiler) shareable(e *Call) (calls int64) {
 	nodes := 0
 	Walk(e, func(part Expr) bool {
@@ -52,7 +53,7 @@ func (c *compiler) shareable(e *Call) (calls int64) {
 	return calls
 }
 
-// share returns the node of a call, which remembers its results if the call is repeated.
+// share returns n, wrapped in a node that caches its results if the call is repeated.
 func (c *compiler) share(e *Call, n *callNode) node {
 	if len(c.times) == 0 {
 		return n
@@ -75,11 +76,11 @@ func (c *compiler) share(e *Call, n *callNode) node {
 type sharedNode struct {
 	call  *callNode
 	slot  int
-	calls int64 // for each row
+	calls int64 // calls per row
 }
 
-// known is the result of a call for some rows.
-type known struct {
+// cachedResult is the result of a shared call for the rows in sel.
+type cachedResult struct {
 	fn.Operand
 	sel []int32
 }
@@ -95,13 +96,13 @@ func (s *sharedNode) eval(r *run, sel []int32, n int) fn.Operand {
 	before := r.costly
 	o := s.call.eval(r, sel, n)
 	if o.Mask != 0 && len(r.errs) == 0 && r.costly == before && (k.Vec == nil || n >= k.Vec.Len()) {
-		*k = known{o, sel}
+		*k = cachedResult{o, sel}
 	}
 	return o
 }
 
-// at returns the results for some rows, if all are known.
-func (k *known) at(sel []int32, n int) (_ fn.Operand, ok bool) {
+// at returns the cached results for the given rows. ok is false unless all of them are cached.
+func (k *cachedResult) at(sel []int32, n int) (_ fn.Operand, ok bool) {
 	switch {
 	case k.sel == nil && n == k.Vec.Len():
 		return k.Operand, true
@@ -110,8 +111,8 @@ func (k *known) at(sel []int32, n int) (_ fn.Operand, ok bool) {
 	case n > len(k.sel):
 		return fn.Operand{}, false
 	}
-	places, at := make([]int32, n), 0
-	for i := range places {
+	positions, at := make([]int32, n), 0
+	for i := range positions {
 		row := int32(rowAt(sel, i))
 		for at < len(k.sel) && k.sel[at] < row {
 			at++
@@ -119,10 +120,10 @@ func (k *known) at(sel []int32, n int) (_ fn.Operand, ok bool) {
 		if at == len(k.sel) || k.sel[at] != row {
 			return fn.Operand{}, false
 		}
-		places[i] = int32(at)
+		positions[i] = int32(at)
 	}
 	if n == len(k.sel) {
 		return k.Operand, true
 	}
-	return fn.Column(k.Vec.Gather(places)), true
+	return fn.Column(k.Vec.Gather(positions)), true
 }

@@ -11,7 +11,7 @@ import (
 	"weir/stream/value"
 )
 
-// repeating draws conditions over a text that make the same few calls again and again.
+// repeating generates a random condition over a text that repeats the same few calls.
 func repeating(r *rand.Rand, depth int) Expr {
 	text, boolean := value.Of(value.Text), value.Of(value.Bool)
 	call := func(id Func, args ...Expr) Expr {
@@ -33,8 +33,8 @@ func repeating(r *rand.Rand, depth int) Expr {
 	}[r.IntN(4)]
 }
 
-// TestSharedCallsKeepResultsAndWork: also where rows fail, texts are long enough to cost work of
-// their own, and the work is used up in the midst.
+// TestSharedCallsKeepResultsAndWork checks that sharing calls changes neither results nor metering,
+// even if rows fail, texts are long enough to be charged for, or the budget runs out part-way.
 func TestSharedCallsKeepResultsAndWork(t *testing.T) {
 	r := rand.New(rand.NewPCG(5, 6))
 	shared := 0

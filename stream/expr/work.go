@@ -5,18 +5,18 @@ import (
 	"weir/stream/value"
 )
 
-// Work of calls is counted where Env has a Meter, row by row in Eval and EvalRow alike: a call
-// counts for each row that it is made for, though Eval may make one for many, and for no row that
-// has failed before.
+// If Env has a Meter, Eval and EvalRow charge identically for calls. A call is charged once for
+// each row to which it applies, even if Eval makes a single call for many rows. It is not charged
+// for rows that have already failed.
 
-// count counts a node with so many operands for the rows that have not failed.
+// count charges for a node with the given number of operands, for each row that has not failed.
 func (r *run) count(sel []int32, n, operands int) {
 	if r.env.Meter != nil {
 		r.env.Meter.Calls(int64(r.alive(sel, n)) * int64(operands))
 	}
 }
 
-// alive is how many of the rows have not failed.
+// alive returns the number of selected rows that have not failed.
 func (r *run) alive(sel []int32, n int) int {
 	alive := n
 	if len(r.errs) > 0 {
@@ -29,7 +29,7 @@ func (r *run) alive(sel []int32, n int) int {
 	return alive
 }
 
-// stop fails all rows: the work that there was for calls is used up.
+// stop fails all selected rows because the work budget for calls is exhausted.
 func (c *callNode) stop(r *run, sel []int32, n int) fn.Operand {
 	for i := range n {
 		r.fail(rowAt(sel, i), c.fn, fn.ErrWork)
@@ -37,8 +37,8 @@ func (c *callNode) stop(r *run, sel []int32, n int) fn.Operand {
 	return fn.Single(allNull(c.t, 1))
 }
 
-// metered is loop for a function that declares its work. The call of a constant, one for all rows,
-// costs what it would for each.
+// metered is the variant of loop for a function that declares its work. A call with constant
+// arguments is made once, but charged for every row.
 func (c *callNode) metered(
 	r *run, sel []int32, n int, args []fn.Operand, x *fn.Context, constant bool,
 ) fn.Operand {
@@ -67,14 +67,15 @@ func (c *callNode) metered(
 	return fn.Operand{Vec: out, Mask: maskOf(constant)}
 }
 
-// sized reports whether the calls cost no more than the bytes of their arguments, which can be
-// charged for all rows at once, and whether these are too few to cost anything.
+// sized reports in ok whether the cost of the calls depends only on the size of their arguments, so
+// that all rows can be charged at once. free reports whether the arguments are too short to cost
+// anything.
 func (c *callNode) sized(r *run, args []fn.Operand) (free, ok bool) {
 	if !c.f.ByArguments() {
 		return false, false
 	}
-	var room [4]int
-	longest := room[:0]
+	var buf [4]int
+	longest := buf[:0]
 	for _, a := range args {
 		most := uint32(0)
 		if v := a.Vec; v.Type.Kind.Class() == value.ClassBytes && v.Len() > 0 {
@@ -90,14 +91,14 @@ func (c *callNode) sized(r *run, args []fn.Operand) (free, ok bool) {
 	return units == 0, ok && (units == 0 || len(r.errs) == 0 && units <= r.env.Meter.Most)
 }
 
-// charge counts the bytes of calls that were made for many rows at once.
+// charge charges for the argument bytes of calls that were evaluated for many rows at once.
 func (c *callNode) charge(r *run, n int, args []fn.Operand) {
 next:
 	for i := range n {
 		size := int64(0)
 		for _, a := range args {
 			if a.IsNull(i) && !c.f.Nullable {
-				continue next // there was no call
+				continue next // a strict function is not called with NULL
 			}
 			if a.Vec.Type.Kind.Class() == value.ClassBytes {
 				size += int64(len(a.Text(i)))
@@ -107,10 +108,10 @@ next:
 	}
 }
 
-// workOf is what every call costs.
+// workOf returns the fixed cost of each call of f with the given arguments.
 func workOf(f *fn.Form, args []Expr) int64 {
 	constant := true
-	if f.Work.Anew > 0 && len(args) > 1 {
+	if f.Work.Recompile > 0 && len(args) > 1 {
 		_, constant = args[1].(Const)
 	}
 	return f.FixedWork(constant)

@@ -10,7 +10,7 @@ import (
 	"weir/stream/value"
 )
 
-// workCall is a call of a function of the library.
+// workCall builds a call of a library function.
 func workCall(t *testing.T, id expr.Func, args ...expr.Expr) expr.Expr {
 	t.Helper()
 	_, ret, ok := expr.Lookup(id)
@@ -20,8 +20,8 @@ func workCall(t *testing.T, id expr.Func, args ...expr.Expr) expr.Expr {
 	return &expr.Call{Fn: id, Args: args, T: ret}
 }
 
-// TestLongArguments: both evaluators count the same work of calls whose arguments are long, and
-// refuse the same ones.
+// TestLongArguments checks that both evaluators charge the same work for calls with long arguments,
+// and reject the same calls.
 func TestLongArguments(t *testing.T) {
 	text, doc := value.Of(value.Text), value.Of(value.JSONB)
 	input := []value.Type{text, doc, value.Of(value.Float8)}
@@ -61,8 +61,8 @@ func TestLongArguments(t *testing.T) {
 	}
 }
 
-// TestCallWork: a call is an error once it takes more units than one may, a regular expression in
-// the midst of matching, and all calls are once the work of all is used up.
+// TestCallWork checks that a call fails when it exceeds the per-call limit, even in the middle of a
+// regular expression match, and that all calls fail once the total budget is exhausted.
 func TestCallWork(t *testing.T) {
 	text := value.Of(value.Text)
 	col := expr.Column{Index: 0, T: text}

@@ -1,6 +1,6 @@
 package fn
 
-// MapASCII flips the case of the bytes from lo to hi.
+// MapASCII toggles the case of the ASCII letters of s that are between lo and hi.
 func MapASCII(s string, lo, hi byte) string { return string(AppendASCII(nil, s, lo, hi)) }
 
 func AppendASCII[T string | []byte](dst []byte, s T, lo, hi byte) []byte {
@@ -14,7 +14,7 @@ func AppendASCII[T string | []byte](dst []byte, s T, lo, hi byte) []byte {
 	return dst
 }
 
-// RuneLen is the length in bytes of the first character of valid UTF-8.
+// RuneLen returns the length in bytes of the first character of s, which must be valid UTF-8.
 func RuneLen[S BytesOrString](s S) int {
 	n := 1
 	for n < len(s) && s[n]&0xC0 == 0x80 {
@@ -25,7 +25,8 @@ func RuneLen[S BytesOrString](s S) int {
 
 type BytesOrString interface{ ~string | ~[]byte }
 
-// AppendOrdinal writes the end of the number s: st, nd, rd or th, in the case of suffix.
+// AppendOrdinal appends the English ordinal suffix (st, nd, rd or th) for the number s. It uses
+// upper case if suffix is "TH", and appends nothing if suffix is empty.
 func AppendOrdinal[T string | []byte](dst []byte, s T, suffix string) []byte {
 	if suffix == "" || len(s) == 0 {
 		return dst

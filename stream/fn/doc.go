@@ -1,9 +1,12 @@
-// Package fn says what a function of SQL is: which arguments it takes, what it gives, how it is
-// computed for one row and for a column of them.
+// Package fn defines how SQL functions are declared. A Form is one overload of a scalar function:
+// its argument and result types, its implementation for one row and optionally for a column of
+// rows, its cost, and its documentation. A SetForm is the same for a set-returning function. A
+// Meter charges for calls.
 //
-// Functions stand in the rooms below: numbers, times, texts, and nested for arrays, records and
-// JSON.
-// Package library puts them into one table and picks the one that a call means; package expr
-// evaluates them. A function reads nothing but its arguments and its Context: no clock, no locale,
-// no zone of a machine.
+// The functions themselves are in the subpackages numbers, times, texts, nested (arrays, records
+// and JSON) and volatile. Package library collects them in one table and resolves overloads, and
+// package expr evaluates calls.
+//
+// A function must depend only on its arguments and its Context. It must never read the machine's
+// clock, locale or time zone.
 package fn

@@ -4,7 +4,7 @@ import (
 	"weir/stream/value"
 )
 
-// ArrayResult makes an array of bounded length and size.
+// ArrayResult builds an array, enforcing the limits on its length and size.
 func ArrayResult(elem Shape, elems []value.Datum) (value.Datum, *value.Error) {
 	if len(elems) > value.MaxArrayLen {
 		return value.NullDatum, value.ErrArrayTooLong
@@ -16,7 +16,8 @@ func ArrayResult(elem Shape, elems []value.Datum) (value.Datum, *value.Error) {
 	return d, nil
 }
 
-// ShapedResult is ArrayResult with dimensions, whose lengths multiply to the number of elements.
+// ShapedResult is like ArrayResult for an array with explicit dimensions. The product of their
+// lengths must equal the number of elements.
 func ShapedResult(elem Shape, dims []value.Dim, elems []value.Datum) (value.Datum, *value.Error) {
 	if len(elems) > value.MaxArrayLen {
 		return value.NullDatum, value.ErrArrayTooLong
@@ -28,15 +29,15 @@ func ShapedResult(elem Shape, dims []value.Dim, elems []value.Datum) (value.Datu
 	return d, nil
 }
 
-// MaxTextResult bounds the bytes of a text or bytea that a function builds (54000 beyond): it is
-// the limit of a row, which the value could not enter anyway.
+// MaxTextResult is the maximum size in bytes of a text or bytea that a function returns; exceeding
+// it is SQLSTATE 54000. It equals the row size limit, so a larger value could not be stored anyway.
 const MaxTextResult = 64 << 10
 
 var ErrTextResult = &value.Error{
 	SQLState: value.StateTooLarge, Msg: "a text may not be longer than 65536 bytes",
 }
 
-// TextResult makes a text of bounded length.
+// TextResult builds a text value, enforcing MaxTextResult.
 func TextResult(s string) (value.Datum, *value.Error) {
 	if len(s) > MaxTextResult {
 		return value.NullDatum, ErrTextResult
@@ -46,7 +47,8 @@ func TextResult(s string) (value.Datum, *value.Error) {
 
 func Int32Of(v int64) (int32, bool) { return int32(v), int64(int32(v)) == v }
 
-// MaxTimeFormat bounds the bytes of a format of times and numbers (54000 beyond).
+// MaxTimeFormat is the maximum length in bytes of a format string for times or numbers; exceeding
+// it is SQLSTATE 54000.
 const MaxTimeFormat = 1024
 
 var ErrTimeFormat = value.Errorf(value.StateTooLarge, "a format is longer than %d bytes",

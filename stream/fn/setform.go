@@ -4,7 +4,7 @@ import (
 	"weir/stream/value"
 )
 
-// OneColumn says that a function gives one column of a type.
+// OneColumn returns a SetForm.Columns function for a single column of type t.
 func OneColumn(name string, t value.Type) func([]value.Type) []SetColumn {
 	return func([]value.Type) []SetColumn { return []SetColumn{{name, t}} }
 }
@@ -17,39 +17,43 @@ func EmitAll(ds []value.Datum, emit func([]value.Datum)) *value.Error {
 	return nil
 }
 
-// ErrSetRows is the refusal of a set that is too large.
-var ErrSetRows = value.Errorf(value.StateTooLarge, "a set-returning function gives at most %d rows",
+// ErrSetRows is returned when a call exceeds MaxSetRows.
+var ErrSetRows = value.Errorf(value.StateTooLarge,
+	"a set-returning function can return at most %d rows",
 	MaxSetRows)
 
-// SetFunc names one overload of a set-returning function for ever, as Func does for scalar ones.
+// SetFunc is the permanent name of one overload of a set-returning function, like Func for a scalar
+// function.
 type SetFunc string
 
-// MaxSetRows bounds the rows that one call of a set-returning function gives; else 54000.
+// MaxSetRows is the maximum number of rows that one call of a set-returning function may return;
+// exceeding it is SQLSTATE 54000.
 const MaxSetRows = 100_000
 
-// SetForm is one overload. A NULL argument gives no rows, unless it is nullable.
+// SetForm is one overload of a set-returning function. Unless it is Nullable, it returns no rows if
+// any argument is NULL.
 type SetForm struct {
 	About
 	Name string
 	Args []Shape
-	// Nullable: called with NULLs.
+	// Nullable is set if the function is called even with NULL arguments.
 	Nullable bool
-	// Hidden: found by its SetFunc, not by its name.
+	// Hidden is set if the overload can be looked up only by its SetFunc, not by its SQL name.
 	Hidden bool
-	// Columns gives the columns of the result for argument types that match args.
+	// Columns returns the output columns for argument types that match Args.
 	Columns func(args []value.Type) []SetColumn
-	// Rows calls emit for each row, in order; the slice is emit's to keep.
+	// Rows calls emit for each output row in order. emit may retain the slice.
 	Rows func(x *Context, args []value.Datum, emit func([]value.Datum)) *value.Error
 	Work Work
 }
 
-// SetColumn is one column that a set-returning function gives.
+// SetColumn is an output column of a set-returning function.
 type SetColumn struct {
 	Name string
 	Type value.Type
 }
 
-// ID names the overload.
+// ID returns the permanent name of the overload.
 func (f *SetForm) ID() SetFunc {
 	return SetFunc((&Form{Name: f.Name, Args: f.Args}).ID(f.Args))
 }

@@ -7,8 +7,8 @@ import (
 	"weir/stream/value"
 )
 
-// Shape is what the library knows of a type: a kind, or ArrayBit over the kind of an array's
-// elements. It has no modifier.
+// Shape is a type without its modifier, which is all that overload resolution considers. It is a
+// kind, or for an array the kind of its elements with ArrayBit set.
 type Shape = value.Kind
 
 // ArrayBit marks the shape of an array.
@@ -38,13 +38,13 @@ func PlainType(s Shape) value.Type {
 	return value.Of(s)
 }
 
-// validShape reports whether s is a kind, not an array's, or an array of one that is no record.
+// validShape reports whether s is a scalar kind, a record, or an array of a scalar kind.
 func validShape(s Shape) bool {
 	k := ElemOf(s)
 	return k.Valid() && (k < value.Array || s == value.Record)
 }
 
-// appendShape writes the kind's short name, or that of the elements and [].
+// appendShape appends the short name of a kind, followed by [] for an array.
 func appendShape(b []byte, s Shape) []byte {
 	b = append(b, ElemOf(s).String()...)
 	if IsArray(s) {
@@ -63,7 +63,7 @@ func ShapeByName(name string) (Shape, bool) {
 	return k, ok && validShape(k)
 }
 
-// ScalarKinds are the kinds other than array, in ascending order.
+// ScalarKinds returns all kinds other than array and record, in ascending order.
 func ScalarKinds() []Shape {
 	var out []Shape
 	for k := value.Bool; k < value.Array; k++ {
@@ -72,7 +72,7 @@ func ScalarKinds() []Shape {
 	return out
 }
 
-// AllShapes are the scalar kinds, then the arrays of each.
+// AllShapes returns the scalar kinds, followed by the array of each.
 func AllShapes() []Shape {
 	out := ScalarKinds()
 	for _, k := range ScalarKinds() {
@@ -81,5 +81,5 @@ func AllShapes() []Shape {
 	return out
 }
 
-// AllKinds are the shapes that values may have: AllShapes, then records.
+// AllKinds returns every shape that a value can have: AllShapes, followed by record.
 func AllKinds() []Shape { return slices.Concat(AllShapes(), []Shape{value.Record}) }

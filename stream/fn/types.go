@@ -7,66 +7,70 @@ import (
 	"weir/stream/value"
 )
 
-// Func names one overload of the function library for ever: a plan stores it. Names are
-// "<name>(<kind>,...)" such as "add(int4,int4)", "cast(text):int4", "date_trunc(text,timestamp)".
+// Func is the permanent name of one overload in the function library, as stored in plans. It has
+// the form "<name>(<kind>,...)", for example "add(int4,int4)", "cast(text):int4" or
+// "date_trunc(text,timestamp)".
 type Func string
 
-// Context is what a scalar function sees beside its arguments.
+// Context is the per-call-site state that a function receives in addition to its arguments.
 type Context struct {
 	Env  Env
-	Type value.Type     // result type, whose modifier casts apply
-	In   []value.Type   // types of the arguments, of functions that are typed
-	re   *regex.Matcher // the last one of this call, kept from row to row
-	// Kept is what a function made of KeptFor, one of its arguments, when it was last called: the
-	// next rows mostly have the same. Nil before the first row.
-	Kept    any
-	KeptFor string
-	// Steps are what a function counts whose Work says so; those of Matcher come by themselves.
+	Type value.Type     // the result type; casts apply its modifier
+	In   []value.Type   // the argument types, if the function has NeedsTypes set
+	re   *regex.Matcher // the most recently used matcher, reused across rows
+	// Cache holds whatever the function derived from the argument CacheKey in its last call, such as a
+	// parsed format, since consecutive rows usually have the same argument. It is nil before the first
+	// row.
+	Cache    any
+	CacheKey string
+	// Steps counts the steps of the current call, for a function with Work.Steps. The steps of a
+	// Matcher are added automatically.
 	Steps int
 }
 
-// Scalar computes one value. Strict functions never see NULL.
+// Scalar computes a function for one row. A strict function is never called with NULL.
 type Scalar func(x *Context, a []value.Datum) (value.Datum, *value.Error)
 
-// Form is one overload of the library.
+// Form is one overload of a scalar function.
 type Form struct {
-	*About // nil: nothing is said
+	*About // nil if another overload carries the documentation
 	Topic  Topic
 	Name   string
 	Args   []Shape
 	Result Shape
-	// Variadic: the last of args may repeat.
+	// Variadic is set if the last of Args may be repeated.
 	Variadic bool
-	// anyKind: arguments from the last of args on may have any kind.
+	// anyKind is set if the variadic arguments may have any kind.
 	anyKind bool
-	// Nullable: called with NULLs; otherwise a NULL argument makes the result NULL.
+	// Nullable is set if the function is called even with NULL arguments. Otherwise it is strict: a
+	// NULL argument makes the result NULL.
 	Nullable bool
-	// Hidden: found by Func, not by Resolve.
+	// Hidden is set if the overload can be looked up only by its Func, not by its SQL name.
 	Hidden bool
-	// Total: never raises an error.
+	// Total is set if the function never raises an error.
 	Total bool
-	// Draws: each call gives something else, see Draws.
+	// Volatile is set if the result differs from call to call (see VolatileSource).
 	Draws bool
-	// Ambient: the result depends on Env beside the arguments, so a call is never a constant.
+	// Ambient is set if the result also depends on the Env, so that a call is never constant.
 	Ambient bool
-	// Alike: arrays are not cast to fit, as PostgreSQL's anyarray demands.
-	Alike bool
-	// NeedsTypes: called with the types of its arguments.
+	// ExactArrays is set if array arguments are not implicitly cast, as with PostgreSQL's anyarray.
+	ExactArrays bool
+	// NeedsTypes is set if the function needs its argument types in Context.In.
 	NeedsTypes bool
 	Scalar     Scalar
-	Kernel     Kernel // nil: the scalar in a loop
-	// Appender computes a function of byte columns, see runAppender; nil: none.
+	Kernel     Kernel // the vectorized implementation; if nil, Scalar is called in a loop
+	// Appender, if set, is the vectorized implementation for a variable-length result.
 	Appender Appender
-	// Prepare specialises the scalar to arguments that are constant, nil where they are not;
-	// its result, or nil, stands for scalar in a compiled program.
+	// Prepare specialises the function for constant arguments; consts has nil for each argument that
+	// is not constant. A non-nil result replaces Scalar in a compiled program.
 	Prepare func(consts []*value.Datum) Scalar
 	Work    Work
 }
 
-// ID returns the Func that names f applied to kinds.
+// ID returns the permanent name of f when it is called with the given argument kinds.
 func (f *Form) ID(kinds []Shape) Func {
-	var room [64]byte
-	b := append(append(room[:0], f.Name...), '(')
+	var buf [64]byte
+	b := append(append(buf[:0], f.Name...), '(')
 	for i, k := range kinds {
 		if i > 0 {
 			b = append(b, ',')
@@ -80,7 +84,7 @@ func (f *Form) ID(kinds []Shape) Func {
 	return Func(b)
 }
 
-// Accepts reports whether f takes exactly kinds.
+// Accepts reports whether f takes exactly the given argument kinds, without casts.
 func (f *Form) Accepts(kinds []Shape) bool {
 	if !f.Variadic {
 		return slices.Equal(f.Args, kinds)
@@ -102,18 +106,18 @@ func (f *Form) TakesAny(i int) bool { return f.anyKind && i >= len(f.Args)-1 }
 // Arg returns the kind of argument i.
 func (f *Form) Arg(i int) Shape { return f.Args[min(i, len(f.Args)-1)] }
 
-// Define is shorthand for tables of functions.
+// Define returns a strict function with the given name, result, implementation and arguments.
 func Define(name string, ret Shape, fn Scalar, args ...Shape) *Form {
 	return &Form{Name: name, Args: args, Result: ret, Scalar: fn}
 }
 
-// Fast attaches a kernel.
+// Fast sets the kernel of f.
 func (f *Form) Fast(k Kernel) *Form {
 	f.Kernel = k
 	return f
 }
 
-// Callable marks f as called with NULLs.
+// Callable marks f as not strict, so that it is called with NULL arguments.
 func (f *Form) Callable() *Form {
 	f.Nullable = true
 	return f
@@ -125,31 +129,31 @@ func (f *Form) Repeating() *Form {
 	return f
 }
 
-// Wild marks the last argument as variadic and of any kind.
-func (f *Form) Wild() *Form {
+// AnyKind marks the last argument as variadic and of any kind.
+func (f *Form) AnyKind() *Form {
 	f.anyKind = true
 	return f.Repeating()
 }
 
-// Matching marks f as taking arrays of just the kinds that it names.
+// Matching marks f as accepting only arrays of exactly the declared kinds.
 func (f *Form) Matching() *Form {
-	f.Alike = true
+	f.ExactArrays = true
 	return f
 }
 
-// Prepared lets f make use of constant arguments once a program.
+// Prepared sets f.Prepare, which processes constant arguments once per compiled program.
 func (f *Form) Prepared(fn func(consts []*value.Datum) Scalar) *Form {
 	f.Prepare = fn
 	return f
 }
 
-// Building attaches an appender.
+// Building sets the appender of f.
 func (f *Form) Building(a Appender) *Form {
 	f.Appender = a
 	return f
 }
 
-// Typed makes f see the types of its arguments.
+// Typed makes the argument types available to f in Context.In.
 func (f *Form) Typed() *Form {
 	f.NeedsTypes = true
 	return f
@@ -161,8 +165,9 @@ func (f *Form) Safe() *Form {
 	return f
 }
 
-// Kernel computes a function for many rows. out holds c.rows zero values with the NULLs of
-// strict arguments already set; fixed-width results are written by index, at NULLs too.
+// Kernel computes a function for a batch of rows. On entry, c.Out holds c.Rows zero values, with
+// NULL already set wherever a strict argument is NULL. The kernel writes fixed-width results by
+// index, and may also write to the NULL positions.
 type Kernel func(c *KernelCall)
 
 type KernelCall struct {
@@ -173,35 +178,36 @@ type KernelCall struct {
 	Fail func(i int, err *value.Error)
 }
 
-// Appender computes value i of a byte column for a strict function: it appends the value to dst.
-// Where the value is NULL it returns a nil slice. It sees only rows whose arguments are not NULL.
+// Appender computes row i of a strict function with a variable-length result and appends it to dst.
+// It returns a nil slice if the result is NULL. It is called only for rows without NULL arguments.
 type Appender func(x *Context, dst []byte, args []Operand, i int) ([]byte, *value.Error)
 
-// Env is what an expression may know beside its row.
+// Env is the environment in which an expression is evaluated.
 type Env struct {
-	Now   int64  // block time: microseconds since 1970-01-01 UTC
-	Role  string // that signs the write; "": there is none
-	Meter *Meter // of the work of calls; nil: nobody counts
-	Draws Draws  // what functions draw from; nil: they may not
-	// Watermarks: the times are watermarks, which may lie outside the range of their type. None of
-	// them means infinity.
+	Now   int64  // block time, in microseconds since 1970-01-01 UTC
+	Role  string // the role that signs the write, or "" if there is none
+	Meter *Meter // charged for calls; nil if they are not metered
+	Draws Draws  // nil if volatile functions are not allowed
+	// Watermarks is set if the time arguments are watermarks. These may be outside the range of their
+	// type, and no value represents infinity.
 	Watermarks bool
-	// Interrupt is called every few thousand rows of a query that may be ended, and panics to end it;
-	// nil for all others.
+	// Interrupt is called every few thousand rows and cancels the query by panicking. It is nil if the
+	// query cannot be cancelled.
 	Interrupt func()
 }
 
-// RowError is the scalar error of one row.
+// RowError is the scalar error raised by one row.
 type RowError struct {
 	Row int
-	Fn  Func // that raised it
+	Fn  Func // the function that raised the error
 	Err *value.Error
 }
 
-// Operand is a column of results, or one value for all rows: value i is vec[i & mask].
+// Operand is either a column of values or a single value that applies to all rows. Value i is at
+// index i & Mask of Vec.
 type Operand struct {
 	Vec  *value.Vec
-	Mask int // -1: a column; 0: one value
+	Mask int // -1 for a column, 0 for a single value
 }
 
 func Column(v *value.Vec) Operand { return Operand{v, -1} }
@@ -210,7 +216,7 @@ func Single(v *value.Vec) Operand { return Operand{v, 0} }
 
 func (o Operand) IsNull(i int) bool { return o.Vec.IsNull(i & o.Mask) }
 
-// Column spreads a single value over n rows.
+// Column returns the operand as a column of n rows, broadcasting a single value.
 func (o Operand) Column(n int) *value.Vec {
 	if o.Mask != 0 {
 		return o.Vec
@@ -232,36 +238,36 @@ func Malformed(format string, args ...any) *value.Error {
 	return value.Errorf(value.StateMismatch, "malformed expression: "+format, args...)
 }
 
-// MaxArgs is the largest number of arguments of one call, And, Or, Case or Coalesce.
+// MaxArgs is the maximum number of arguments of a call, AND, OR, CASE or COALESCE.
 const MaxArgs = 100
 
-// Text returns the bytes of value i of a byte column.
+// Text returns the bytes of value i of a variable-length operand.
 func (o Operand) Text(i int) []byte { return o.Vec.Text(i & o.Mask) }
 
-// Texts makes strings of the values of a byte column: parts of one string, so that a batch costs
-// one allocation and not one a row.
+// Texts converts the values of a variable-length column to strings. They are all substrings of one
+// string, so a batch needs one allocation rather than one per row.
 type Texts struct {
-	whole string
-	from  uint32
+	all  string
+	from uint32
 }
 
 func TextsOf(v *value.Vec) (t Texts) {
 	if n := v.Len(); n > 0 && v.Type.Kind.Class() == value.ClassBytes {
 		t.from = v.Offs[0]
-		t.whole = string(v.Bytes[t.from:v.Offs[n]])
+		t.all = string(v.Bytes[t.from:v.Offs[n]])
 	}
 	return t
 }
 
-// Datum is value i of the column v that t is of.
+// Datum returns value i of v, the column from which t was created.
 func (t Texts) Datum(v *value.Vec, i int) value.Datum {
-	if t.whole == "" || v.IsNull(i) {
+	if t.all == "" || v.IsNull(i) {
 		return v.Datum(i)
 	}
-	return value.Datum{Kind: v.Type.Kind, S: t.whole[v.Offs[i]-t.from : v.Offs[i+1]-t.from]}
+	return value.Datum{Kind: v.Type.Kind, S: t.all[v.Offs[i]-t.from : v.Offs[i+1]-t.from]}
 }
 
-// Matcher returns the matcher of a pattern, the one before if it is the same.
+// Matcher returns a matcher for re, reusing the previous one if the pattern is the same.
 func (x *Context) Matcher(re *regex.Regexp) *regex.Matcher {
 	if x.re == nil || x.re.Regexp() != re {
 		if x.re != nil {

@@ -2,17 +2,18 @@ package fn
 
 import "strings"
 
-// Stored plans name functions for ever, so a function that gives another result in a later protocol
-// version is a new form: a variant, whose name is a prefix and the name of the original. SQL cannot
-// call a variant; the binder picks it where the version has the feature.
+// Stored plans refer to functions by permanent names, so a function whose results change in a later
+// protocol version must be a new overload. Such a variant is named by one of these prefixes
+// followed by the original name. SQL cannot call a variant directly; the binder selects it if the
+// protocol version has the feature.
 const (
-	UnicodeVariant = "unicode." // letters and their case are those of Unicode
-	ExactVariant   = "exact."   // jsonb keeps trailing zeros, and edge cases are PostgreSQL's
-	JSONVariant    = "json."    // arguments and results are json, which keeps its text
-	CollateVariant = "collate." // by the rules of a language; never in what validators compute
+	UnicodeVariant = "unicode." // uses Unicode's letters and case mappings
+	ExactVariant   = "exact."   // jsonb preserves trailing zeros, and edge cases follow PostgreSQL
+	JSONVariant    = "json."    // takes and returns json, which preserves its text
+	CollateVariant = "collate." // uses a language's collation; never evaluated by validators
 )
 
-// Variants hides forms and gives their names a prefix.
+// Variants turns forms into variants by prefixing their names and hiding them.
 func Variants(prefix string, forms []*Form) []*Form {
 	for _, f := range forms {
 		f.Name, f.Hidden, f.About = prefix+f.Name, true, nil
@@ -20,7 +21,7 @@ func Variants(prefix string, forms []*Form) []*Form {
 	return forms
 }
 
-// SetVariants is Variants for set-returning functions.
+// SetVariants is like Variants for set-returning functions.
 func SetVariants(prefix string, forms []*SetForm) []*SetForm {
 	for _, f := range forms {
 		f.Name, f.Hidden, f.About = prefix+f.Name, true, About{}
@@ -28,7 +29,7 @@ func SetVariants(prefix string, forms []*SetForm) []*SetForm {
 	return forms
 }
 
-// Original returns the name of a function without the prefix of a variant.
+// Original returns a function name without its variant prefix.
 func Original(name string) string {
 	for _, prefix := range [...]string{UnicodeVariant, ExactVariant, JSONVariant, CollateVariant} {
 		name = strings.TrimPrefix(name, prefix)

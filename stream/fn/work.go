@@ -8,28 +8,30 @@ import (
 	"weir/stream/value"
 )
 
-// Work is what each call of a function costs beside its row, in units of about a microsecond. Most
-// functions declare none: a call of theirs is a small part of a unit, see Meter.Calls.
+// Work declares the cost of calling a function, in units of roughly a microsecond. Most functions
+// declare none, and their calls cost a small fraction of a unit (see Meter.Calls).
 type Work struct {
-	Call int64 // of a call
-	// Anew is more for a call whose second argument, a pattern, is no constant: it is read anew.
-	Anew int64
-	// Bytes is for how many bytes of arguments and result together there is one more; 0: for none.
-	// The result does not count where a kernel or an appender makes it: it is no longer.
+	Call int64 // fixed cost per call
+	// Recompile is the additional cost per call if the second argument, a pattern, is not constant and
+	// must be compiled for each row.
+	Recompile int64
+	// Bytes, if not 0, adds one unit for every Bytes bytes of arguments and result combined. A result
+	// produced by a kernel or an appender is not counted, since it is no longer than the arguments.
 	Bytes int64
-	// Product is for which product of the lengths of the first two arguments there is one more.
+	// Product, if not 0, adds the product of the lengths of the first two arguments divided by
+	// Product.
 	Product int64
-	// Steps says that calls count steps of their own, see Context.Steps.
+	// Steps is set if the function counts its own steps in Context.Steps.
 	Steps bool
 }
 
 const (
-	stepsUnit = 50 // steps of a pattern or a path that are a unit
-	callsUnit = 64 // calls of functions that declare nothing
-	callBytes = 4  // bytes of results that are a call, on a detailed meter
+	stepsUnit = 50 // steps of a pattern or JSON path per unit
+	callsUnit = 64 // calls per unit, for functions that declare no work
+	callBytes = 4  // result bytes that count as one call on a detailed meter
 )
 
-// Units is the Work of calls that all cost about the same.
+// Units returns a Work with a fixed cost of n units per call.
 func Units(n int64) Work { return Work{Call: n} }
 
 // Costs declares the work of f.
@@ -38,8 +40,8 @@ func (f *Form) Costs(w Work) *Form {
 	return f
 }
 
-// Costing declares the work of functions of texts, documents and arrays, but for those that have
-// declared theirs.
+// Costing declares w as the work of each function in family that takes or returns a variable-length
+// value and has not declared its own.
 func Costing(w Work, family []*Form) []*Form {
 	for _, f := range family {
 		if f.Work == (Work{}) && (long(f.Result) || slices.ContainsFunc(f.Args, long)) {
@@ -49,36 +51,37 @@ func Costing(w Work, family []*Form) []*Form {
 	return family
 }
 
-// long reports whether values of a shape can be long.
+// long reports whether values of a shape have variable length.
 func long(s Shape) bool {
 	return IsArray(s) || s.Class() == value.ClassBytes && s != value.UUID
 }
 
-// Meter counts the work of calls while they are made. What it comes to follows from rows and
-// expressions alone: each row counts as if it were evaluated on its own, whatever an engine saves.
-// A nil Meter counts nothing.
+// Meter counts the work of function calls as they are made. The total depends only on the rows and
+// expressions: each row is charged as if it were evaluated on its own, whatever optimisations the
+// evaluator applies. A nil Meter counts nothing.
 type Meter struct {
-	Most  int64 // units of one call; beyond them the call is an error
-	Left  int64 // units of all; below 0 they are used up, and every call is an error
-	Units int64 // that were spent
-	calls int64 // that are no unit yet
-	// Patterns: a pattern that is read anew also costs PatternWork.
+	Most  int64 // limit per call, in units; a call that exceeds it fails
+	Left  int64 // remaining units; once this is negative, every call fails
+	Units int64 // units spent so far
+	calls int64 // calls that do not yet add up to a unit
+	// Patterns is set if compiling a non-constant pattern is also charged PatternWork.
 	Patterns bool
 
-	// Detailed weighs calls by their types, and counts the bytes that they make.
+	// Detailed is set if calls are weighted by their types and charged for the bytes that they
+	// produce.
 	Detailed  bool
-	surcharge int64 // calls that this has added
+	surcharge int64 // calls added because of Detailed
 
-	// Interrupt is that of Env, called every few milliseconds of work; nil for most.
+	// Interrupt, if set, is like Env.Interrupt, but is called after every few milliseconds of work.
 	Interrupt func()
-	since     int64 // units since it was called
+	since     int64 // units since the last call of Interrupt
 }
 
-// interruptUnits are those after which a Meter calls Interrupt.
+// interruptUnits is the number of units between calls of Meter.Interrupt.
 const interruptUnits = 10_000
 
-// NewMeter returns the meter of calls of which one may take most units, and all of them all; nil,
-// if none may take any, for calls that nobody counts.
+// NewMeter returns a meter that allows most units for any one call and all units in total. If most
+// is 0, it returns nil, which disables metering.
 func NewMeter(most, all int64) *Meter {
 	if most == 0 {
 		return nil
@@ -94,13 +97,13 @@ func (m *Meter) WithPatterns(on bool) *Meter {
 	return m
 }
 
-// Errors of calls that are too much work.
+// Errors for exceeding the per-call limit and the total budget.
 var (
 	ErrCallWork = value.Errorf(value.StateTooLarge, "a call of a function takes too much work")
 	ErrWork     = value.Errorf(value.StateTooLarge, "the calls of functions take too much work")
 )
 
-// Spend counts units.
+// Spend charges the given number of units.
 func (m *Meter) Spend(units int64) {
 	m.Units += units
 	m.Left -= units
@@ -112,7 +115,7 @@ func (m *Meter) Spend(units int64) {
 	}
 }
 
-// Calls counts n calls, which are some units.
+// Calls charges for n calls of functions that declare no work.
 func (m *Meter) Calls(n int64) {
 	if m != nil {
 		m.calls += n
@@ -121,10 +124,10 @@ func (m *Meter) Calls(n int64) {
 	}
 }
 
-// IsDetailed reports whether Surcharge and Made count anything.
+// IsDetailed reports whether Surcharge and Made have any effect.
 func (m *Meter) IsDetailed() bool { return m != nil && m.Detailed }
 
-// Surcharge counts n more calls on a detailed meter.
+// Surcharge charges for n additional calls if the meter is detailed.
 func (m *Meter) Surcharge(n int64) {
 	if m.IsDetailed() {
 		m.surcharge += n
@@ -132,23 +135,25 @@ func (m *Meter) Surcharge(n int64) {
 	}
 }
 
-// Made counts the bytes of results on a detailed meter.
+// Made charges for the size of results if the meter is detailed.
 func (m *Meter) Made(bytes int64) { m.Surcharge(bytes / callBytes) }
 
-// Plain is Units without what a detailed meter has added.
+// Plain returns Units without the surcharges of a detailed meter.
 func (m *Meter) Plain() int64 { return max(0, m.Units-m.surcharge/callsUnit) }
 
-// Affords reports whether n calls more leave the meter short of Out.
+// Affords reports whether n more calls fit in the remaining budget.
 func (m *Meter) Affords(n int64) bool { return m == nil || (m.calls+n)/callsUnit <= m.Left }
 
-// Out reports whether more was spent than there was.
+// Out reports whether the budget has been exceeded.
 func (m *Meter) Out() bool { return m != nil && m.Left < 0 }
 
-// steps are those that the next call may take: with them it is over one of the limits.
+// steps returns the number of steps at which the next call exceeds the per-call limit or the
+// remaining budget.
 func (m *Meter) steps() int { return int(min(m.Most, m.Left, math.MaxInt32)+1) * stepsUnit }
 
-// Metered calls a function for one row under the Meter of x and returns what that cost, which is
-// the caller's to spend. fixed is FixedWork, call the function's Scalar or what it prepared.
+// Metered calls f for one row within the limits of the meter in x. It returns the cost, which the
+// caller must then Spend. fixed is the result of FixedWork, and call is f.Scalar or the result of
+// f.Prepare.
 func (f *Form) Metered(x *Context, call Scalar, a []value.Datum, fixed int64) (
 	d value.Datum, units int64, err *value.Error,
 ) {
@@ -161,13 +166,13 @@ func (f *Form) Metered(x *Context, call Scalar, a []value.Datum, fixed int64) (
 		units += PatternWork(a[1].S)
 	}
 	if units += fixed; units > m.Most {
-		return value.NullDatum, units, ErrCallWork // which takes no time
+		return value.NullDatum, units, ErrCallWork // fail without doing the work
 	}
 	x.begin()
 	if d, err = call(x, a); err != nil {
 		d = value.NullDatum
 	}
-	if f.Work.Bytes > 0 && !f.Quick() {
+	if f.Work.Bytes > 0 && !f.Vectorized() {
 		units += int64(size+len(d.S))/f.Work.Bytes - int64(size)/f.Work.Bytes
 	}
 	if units += x.took(); units > m.Most {
@@ -176,19 +181,21 @@ func (f *Form) Metered(x *Context, call Scalar, a []value.Datum, fixed int64) (
 	return d, units, err
 }
 
-// Quick reports whether a kernel or an appender computes f for many rows at once. For a function
-// that declares Bytes this is agreed on: docs/spec/vectors/work.txt holds it.
-func (f *Form) Quick() bool { return f.Kernel != nil || f.Appender != nil }
+// Vectorized reports whether f has a kernel or an appender. For a function that declares
+// Work.Bytes, this affects its cost and is therefore part of the protocol (see
+// docs/spec/vectors/work.txt).
+func (f *Form) Vectorized() bool { return f.Kernel != nil || f.Appender != nil }
 
-// ByArguments reports whether the bytes of a call are those of its arguments alone.
+// ByArguments reports whether a call is charged only for the bytes of its arguments, not of its
+// result.
 func (f *Form) ByArguments() bool {
-	return f.Quick() || !IsArray(f.Result) && f.Result.Class() != value.ClassBytes
+	return f.Vectorized() || !IsArray(f.Result) && f.Result.Class() != value.ClassBytes
 }
 
-// Sized reports whether calls with arguments of at most these sizes cost no more than their bytes,
-// and how much that is for one at most.
+// Sized reports whether calls whose arguments have at most the given sizes are charged only for
+// their bytes. If so, units is the maximum cost of one call.
 func (w *Work) Sized(sizes []int) (units int64, ok bool) {
-	if w.Call+w.Anew > 0 || w.Steps || w.Bytes == 0 ||
+	if w.Call+w.Recompile > 0 || w.Steps || w.Bytes == 0 ||
 		w.Product > 0 && int64(sizes[0])*int64(sizes[1]) >= w.Product {
 		return 0, false
 	}
@@ -199,7 +206,7 @@ func (w *Work) Sized(sizes []int) (units int64, ok bool) {
 	return all / w.Bytes, true
 }
 
-// of is what the sizes of arguments cost, and their sum.
+// of returns the total size of the arguments and the cost that results from their sizes.
 func (w *Work) of(a []value.Datum) (size int, units int64) {
 	for i := range a {
 		size += len(a[i].S)
@@ -213,7 +220,7 @@ func (w *Work) of(a []value.Datum) (size int, units int64) {
 	return size, units
 }
 
-// Metered calls a function for one row and spends what that costs.
+// Metered calls f for one row and charges the meter in x.
 func (f *SetForm) Metered(x *Context, a []value.Datum, emit func([]value.Datum)) *value.Error {
 	m := x.Env.Meter
 	if m.Out() {
@@ -223,8 +230,8 @@ func (f *SetForm) Metered(x *Context, a []value.Datum, emit func([]value.Datum))
 	err := f.Rows(x, a, emit)
 	_, units := f.Work.of(a)
 	units += f.Work.Call + x.took()
-	if m.Patterns && f.Work.Anew > 0 {
-		units += f.Work.Anew + PatternWork(a[1].S)
+	if m.Patterns && f.Work.Recompile > 0 {
+		units += f.Work.Recompile + PatternWork(a[1].S)
 	}
 	if m.Spend(units); units > m.Most {
 		return ErrCallWork
@@ -232,7 +239,7 @@ func (f *SetForm) Metered(x *Context, a []value.Datum, emit func([]value.Datum))
 	return err
 }
 
-// begin begins to count the steps of a call.
+// begin resets the step count for a new call.
 func (x *Context) begin() {
 	x.Steps = 0
 	if x.re != nil {
@@ -240,23 +247,23 @@ func (x *Context) begin() {
 	}
 }
 
-// Inner counts the call of f with some arguments that a function makes: ErrCallWork once these are
-// too much work.
+// Inner charges for a nested call of f that the current function makes. It returns ErrCallWork once
+// the limit is exceeded.
 func (x *Context) Inner(f *Form, a []value.Datum) *value.Error {
 	if x.Env.Meter == nil || f.Work == (Work{}) {
 		return nil
 	}
 	_, units := f.Work.of(a)
-	if x.Env.Meter.Patterns && f.Work.Anew > 0 {
+	if x.Env.Meter.Patterns && f.Work.Recompile > 0 {
 		units += PatternWork(a[1].S)
 	}
-	if x.Steps += stepsUnit * int(units+f.Work.Call+f.Work.Anew); x.Steps > x.Env.Meter.steps() {
+	if x.Steps += stepsUnit * int(units+f.Work.Call+f.Work.Recompile); x.Steps > x.Env.Meter.steps() {
 		return ErrCallWork
 	}
 	return nil
 }
 
-// took is what the steps of a call cost.
+// took returns the cost in units of the current call's steps.
 func (x *Context) took() int64 {
 	if x.re != nil {
 		x.Steps += x.re.Spent()
@@ -264,20 +271,21 @@ func (x *Context) took() int64 {
 	return int64(x.Steps / stepsUnit)
 }
 
-// FixedWork is what every call costs; constant says whether the second argument is a constant.
+// FixedWork returns the cost of a call that does not depend on the argument values. constant
+// specifies whether the second argument is a constant.
 func (f *Form) FixedWork(constant bool) int64 {
 	if constant {
 		return f.Work.Call
 	}
-	return f.Work.Call + f.Work.Anew
+	return f.Work.Call + f.Work.Recompile
 }
 
-// PatternWork is what compiling a regular expression or a JSON path costs beyond Work.Anew, in
-// units. It is an upper estimate from the text alone: a count in braces repeats one character, or
-// after a parenthesis all that stands before it.
+// PatternWork returns the cost in units of compiling a regular expression or a JSON path, in
+// addition to Work.Recompile. It is an upper estimate based on the text alone. It assumes that a
+// count in braces repeats one character or, after a closing parenthesis, everything before it.
 func PatternWork(pattern string) int64 {
 	pattern = pattern[:min(len(pattern), regex.MaxPattern)]
-	size := int64(0) // of the program
+	size := int64(0) // estimated size of the compiled program
 	for i := 0; i < len(pattern) && size < regex.MaxProgram; i++ {
 		group := i > 0 && pattern[i-1] != ']' && (pattern[i-1] == ')' || pattern[i-1] <= ' ')
 		switch {
@@ -291,7 +299,7 @@ func PatternWork(pattern string) int64 {
 	return int64(len(pattern)) + min(size, regex.MaxProgram)/4
 }
 
-// countAt is the greatest of the numbers that a text begins with, up to 255.
+// countAt returns the greatest number in the comma-separated list at the start of s, capped at 255.
 func countAt(s string) (most int64) {
 	n := int64(0)
 	for i := 0; i < len(s) && (s[i] == ',' || s[i] >= '0' && s[i] <= '9'); i++ {

@@ -42,7 +42,7 @@ func taking(c plan.AggCall, rows []Row) (out []Row) {
 
 // inOrder sorts the rows of a call as it says, then by its arguments; DISTINCT keeps one of equal
 // ones.
-func inOrder(c plan.AggCall, in []plan.Field, rows []Row) (out []aggregates.Given) {
+func inOrder(c plan.AggCall, in []plan.Field, rows []Row) (out []aggregates.Input) {
 	var cols []int
 	for _, col := range []int{c.Arg, c.Extra} {
 		if col >= 0 {
@@ -73,7 +73,7 @@ func inOrder(c plan.AggCall, in []plan.Field, rows []Row) (out []aggregates.Give
 		if distinct && i > 0 && compareRows(nil, cols, sorted[i-1], r) == 0 {
 			continue
 		}
-		g := aggregates.Given{Weight: r.Weight}
+		g := aggregates.Input{Weight: r.Weight}
 		if distinct {
 			g.Weight = 1
 		}

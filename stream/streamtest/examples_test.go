@@ -21,8 +21,8 @@ func TestExamplesOverRows(t *testing.T) {
 		}
 		for _, e := range f.Examples {
 			text := f.Query(e)
-			if got := answerTo(t, text); got != e.Gives {
-				t.Errorf("%s gives %s, not %s", text, got, e.Gives)
+			if got := answerTo(t, text); got != e.Want {
+				t.Errorf("%s gives %s, not %s", text, got, e.Want)
 			}
 		}
 	}

@@ -90,7 +90,7 @@ type call struct {
 func newCall(c plan.AggCall, in []value.Type, grouped bool) *call {
 	return &call{
 		AggCall: c, totals: newTotals(c, in), grouped: grouped,
-		distinct: c.Distinct && c.Arg >= 0 && !c.Func.Def().OnceIsEnough,
+		distinct: c.Distinct && c.Arg >= 0 && !c.Func.Def().IgnoresDuplicates,
 	}
 }
 

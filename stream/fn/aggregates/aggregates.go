@@ -5,86 +5,89 @@ import (
 	"weir/stream/value"
 )
 
-// ID is the number of an aggregate function, which plans store: it is frozen.
+// ID is the number of an aggregate function. Plans store it, so it must never change.
 type ID uint8
 
-// Function is all that is declared of an aggregate function.
+// Function is the declaration of an aggregate function.
 type Function struct {
 	fn.About
 	Name string
 	ID   ID
-	// Internal: plans have it, SQL cannot call it.
+	// Internal is set if the function occurs in plans but cannot be called from SQL.
 	Internal bool
-	// Forms are tried in order; where several take the arguments by implicit casts, an earlier one
-	// is preferred.
+	// Forms are the overloads. If several accept the arguments through implicit casts, the earliest is
+	// preferred.
 	Forms []Form
-	// WithinGroup: called WITHIN GROUP (ORDER BY x). The last argument of a form is x.
+	// WithinGroup is set for an ordered-set aggregate, which is called with WITHIN GROUP (ORDER BY x).
+	// The last argument of each form is x.
 	WithinGroup bool
 	Family      Family
-	// Last: of an extreme function, takes the last row of its order, not the first.
+	// Last is set if an extreme function returns the last row in its order rather than the first.
 	Last bool
-	// ByValue: of an extreme function, the order is that of the argument, whatever ORDER BY says.
+	// ByValue is set if an extreme function orders rows by its argument, ignoring ORDER BY.
 	ByValue bool
-	// ByExtra: the order is that of the second argument, whatever ORDER BY says, and rows where it is
-	// NULL take no part.
+	// ByExtra is set if the function orders rows by its second argument, ignoring ORDER BY, and skips
+	// rows in which that argument is NULL.
 	ByExtra bool
-	// Nulls: rows whose argument is NULL take part.
+	// Nulls is set if rows with a NULL argument are included.
 	Nulls bool
-	// OnceIsEnough: DISTINCT changes nothing.
-	OnceIsEnough bool
-	// Total: it never raises an error.
+	// IgnoresDuplicates is set if DISTINCT has no effect on the result.
+	IgnoresDuplicates bool
+	// Total is set if the function never raises an error.
 	Total bool
-	// SeesOrder: the result depends on the order of rows that are equal in their ORDER BY.
+	// OrderSensitive is set if the result depends on the order of rows that tie in ORDER BY.
 	SeesOrder bool
-	// Mergeable: applied to its own results over parts of the rows, it gives the result over all.
+	// Mergeable is set if applying the function to its own partial results yields the result over all
+	// rows.
 	Mergeable bool
-	// Naive computes the function as plainly as can be, for the oracle and for verifiers; the engine
-	// computes it in package agg, and the two share nothing. There is a row, but for count.
-	Naive func(c Call, rows []Given) (value.Datum, *value.Error)
+	// Naive is the reference implementation, which the oracle and proof verification use. It shares no
+	// code with the incremental implementation in package agg. Except for count, rows is never empty.
+	Naive func(c Call, rows []Input) (value.Datum, *value.Error)
 }
 
-// Form is one way to call a function. Any among Args takes every type.
+// Form is one overload of an aggregate function. Any in Args matches every type.
 type Form struct {
 	Args   []value.Kind
-	Result value.Kind // Any: the type of the argument, of the ordered one WITHIN GROUP
+	Result value.Kind // Any means the type of the argument (for WITHIN GROUP, the ordered one)
 	Array  bool       // the result is an array of the argument's type
 }
 
-// Any stands for every type.
+// Any matches every type.
 const Any = value.Null
 
-// Family is how a function is kept up to date.
+// Family determines how a function is maintained incrementally.
 type Family uint8
 
 // The families.
 const (
-	// Additive functions are functions of sums over rows: a retraction subtracts.
+	// Additive functions are computed from sums over rows, so a retraction is a subtraction.
 	Additive Family = iota
-	// Extreme functions are the first or the last row in an order.
+	// Extreme functions return the first or last row in some order.
 	Extreme
-	// Ordered functions read all rows of a group in an order.
+	// Ordered functions read all rows of a group in order.
 	Ordered
 )
 
-// Call is what Naive is told of a call.
+// Call describes a call to a Naive implementation.
 type Call struct {
-	Arg  value.Type // of the argument
-	Type value.Type // of the result
+	Arg  value.Type // type of the argument
+	Type value.Type // type of the result
 }
 
-// Given is a row as a call sees it: its arguments, and how often it is there.
-type Given struct {
+// Input is one input row of a call: its arguments and its multiplicity.
+type Input struct {
 	Arg, Extra value.Datum
 	Weight     int64
 }
 
-// The functions by number and by name, filled while the program starts and never changed.
+// The functions by number and by name. Both are filled during initialisation and never modified
+// afterwards.
 var (
 	table [256]*Function
 	names = map[string]*Function{}
 )
 
-// declare adds a function to the table; each file of this package declares its own.
+// declare registers a function. Each file in this package declares its own functions.
 func declare(f Function) ID {
 	if f.ID == 0 || table[f.ID] != nil {
 		panic("aggregate function " + f.Name + " has no number of its own")
@@ -101,10 +104,10 @@ func declare(f Function) ID {
 	return f.ID
 }
 
-// ByName returns the function that SQL calls by a name, nil if there is none.
+// ByName returns the function with the given SQL name, or nil if there is none.
 func ByName(name string) *Function { return names[name] }
 
-// All returns every function in the order of numbers.
+// All returns all functions in order of ID.
 func All() []*Function {
 	var out []*Function
 	for _, f := range table {
@@ -115,7 +118,7 @@ func All() []*Function {
 	return out
 }
 
-// Def returns the declaration of the function, nil if there is no such number.
+// Def returns the declaration of the function, or nil if the ID is unknown.
 func (id ID) Def() *Function { return table[id] }
 
 // String returns the name of the function.
@@ -126,12 +129,12 @@ func (id ID) String() string {
 	return "?"
 }
 
-// Two reports whether calls have a second argument beside the first.
+// Two reports whether the function takes two arguments.
 func (f *Function) Two() bool { return len(f.Forms) > 0 && len(f.Forms[0].Args) == 2 }
 
 func kinds(list ...value.Kind) []value.Kind { return list }
 
-// each makes a form for each kind, whose result has that kind.
+// each returns one form for each kind, with that kind as both argument and result.
 func each(list ...value.Kind) []Form {
 	out := make([]Form, len(list))
 	for i, k := range list {
@@ -140,7 +143,8 @@ func each(list ...value.Kind) []Form {
 	return out
 }
 
-// numbers are the forms of functions that give a numeric for exact numbers and a float for others.
+// numbers returns the forms of a function that returns numeric for exact arguments and float8 for
+// floats.
 func numbers() []Form {
 	var out []Form
 	for _, k := range kinds(value.Int2, value.Int4, value.Int8, value.Numeric) {
@@ -150,7 +154,7 @@ func numbers() []Form {
 		Form{Args: kinds(value.Float8), Result: value.Float8})
 }
 
-func total(rows []Given) (n int64) {
+func total(rows []Input) (n int64) {
 	for _, g := range rows {
 		n += g.Weight
 	}

@@ -12,9 +12,9 @@ import (
 
 var _ = declare(Function{
 	About: fn.About{
-		Doc: "An array of the values, NULLs included.",
+		Doc: "Collects all input values, including NULLs, into an array.",
 		Examples: []fn.Example{
-			{Call: "array_agg(x ORDER BY x)", Gives: "{1,2,NULL}", Over: "(2), (NULL), (1)"},
+			{Call: "array_agg(x ORDER BY x)", Want: "{1,2,NULL}", Over: "(2), (NULL), (1)"},
 		},
 	},
 	Name: "array_agg", ID: ArrayAgg, Family: Ordered, Nulls: true, SeesOrder: true,
@@ -22,10 +22,10 @@ var _ = declare(Function{
 	Naive: listed,
 })
 
-func listed(c Call, list []Given) (value.Datum, *value.Error) {
+func listed(c Call, list []Input) (value.Datum, *value.Error) {
 	var out []value.Datum
 	size := 0
-	repeated(list, func(g Given) bool {
+	repeated(list, func(g Input) bool {
 		out = append(out, g.Arg)
 		size += len(row.AppendRowDatums(nil, []value.Datum{g.Arg}))
 		return size <= maxResult && len(out) <= value.MaxArrayLen
@@ -39,17 +39,19 @@ func listed(c Call, list []Given) (value.Datum, *value.Error) {
 	return value.NewArray(c.Arg, out), nil
 }
 
-// listedArrays reads the text of an array of the arrays' texts.
+// listedArrays aggregates arrays into an array of one more dimension, by joining their text forms
+// and parsing the result.
 func listedArrays(c Call, list []value.Datum) (value.Datum, *value.Error) {
 	text, size := "{", 0
 	for i, d := range list {
 		switch {
 		case d.IsNull():
-			return value.Datum{}, value.Errorf("22004", "a NULL among the arrays")
+			return value.Datum{}, value.Errorf("22004", "cannot accumulate null arrays")
 		case value.ArrayLen(d) == 0:
-			return value.Datum{}, value.Errorf("2202E", "an empty one among the arrays")
+			return value.Datum{}, value.Errorf("2202E", "cannot accumulate empty arrays")
 		case !slices.Equal(value.ArrayDims(d), value.ArrayDims(list[0])):
-			return value.Datum{}, value.Errorf("2202E", "the arrays differ in shape")
+			return value.Datum{}, value.Errorf("2202E",
+				"cannot accumulate arrays of different dimensionality")
 		}
 		if size += value.ArrayLen(d); size > value.MaxArrayLen {
 			return value.Datum{}, tooLarge()

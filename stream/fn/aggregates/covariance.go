@@ -13,11 +13,11 @@ var (
 		About: fn.About{
 			Doc: "The population covariance of two values.",
 			Examples: []fn.Example{
-				{Call: "covar_pop(y, x)", Gives: "1.3333333333333333", Over: "(1, 1), (2, 3), (3, 5)"},
+				{Call: "covar_pop(y, x)", Want: "1.3333333333333333", Over: "(1, 1), (2, 3), (3, 5)"},
 			},
 		},
 		Name: "covar_pop", ID: CovarPop, Forms: pairs(),
-		Naive: func(c Call, rows []Given) (value.Datum, *value.Error) {
+		Naive: func(c Call, rows []Input) (value.Datum, *value.Error) {
 			return together(c, rows, false, false)
 		},
 	})
@@ -25,11 +25,11 @@ var (
 		About: fn.About{
 			Doc: "The sample covariance of two values.",
 			Examples: []fn.Example{
-				{Call: "covar_samp(y, x)", Gives: "2", Over: "(1, 1), (2, 3), (3, 5)"},
+				{Call: "covar_samp(y, x)", Want: "2", Over: "(1, 1), (2, 3), (3, 5)"},
 			},
 		},
 		Name: "covar_samp", ID: CovarSamp, Forms: pairs(),
-		Naive: func(c Call, rows []Given) (value.Datum, *value.Error) {
+		Naive: func(c Call, rows []Input) (value.Datum, *value.Error) {
 			return together(c, rows, true, false)
 		},
 	})
@@ -37,11 +37,11 @@ var (
 		About: fn.About{
 			Doc: "How closely two values follow a line: the correlation, from -1 to 1.",
 			Examples: []fn.Example{
-				{Call: "corr(y, x)", Gives: "1", Over: "(1, 1), (2, 3), (3, 5)"},
+				{Call: "corr(y, x)", Want: "1", Over: "(1, 1), (2, 3), (3, 5)"},
 			},
 		},
 		Name: "corr", ID: Corr, Forms: pairs(),
-		Naive: func(c Call, rows []Given) (value.Datum, *value.Error) {
+		Naive: func(c Call, rows []Input) (value.Datum, *value.Error) {
 			return together(c, rows, false, true)
 		},
 	})
@@ -52,19 +52,19 @@ func pairs() []Form {
 }
 
 // together is covariance and correlation.
-func together(c Call, list []Given, sample, relative bool) (value.Datum, *value.Error) {
+func together(c Call, list []Input, sample, relative bool) (value.Datum, *value.Error) {
 	n := total(list)
 	if sample && n == 1 {
 		return value.Datum{}, nil
 	}
-	var ys, xs []Given // each with itself, where finite
+	var ys, xs []Input // each with itself, where finite
 	oddY, oddX := false, false
 	for _, g := range list {
 		oddY, oddX = oddY || !isFinite(g.Arg), oddX || !isFinite(g.Extra)
-		ys = append(ys, Given{g.Arg, g.Arg, g.Weight})
-		xs = append(xs, Given{g.Extra, g.Extra, g.Weight})
+		ys = append(ys, Input{g.Arg, g.Arg, g.Weight})
+		xs = append(xs, Input{g.Extra, g.Extra, g.Weight})
 	}
-	constant := func(odd bool, list []Given) bool {
+	constant := func(odd bool, list []Input) bool {
 		return !odd && comoment(list, n).Sign() == 0
 	}
 	switch {

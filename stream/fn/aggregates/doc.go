@@ -1,10 +1,11 @@
-// Package aggregates declares the aggregate functions: what each is called, takes and gives, how
-// its groups are kept, and how it is computed as plainly as can be.
+// Package aggregates declares the aggregate functions: their names and types, the family that
+// determines how their state is maintained, and a naive reference implementation of each. The
+// binder, the planner and its rewrite rules, the oracle, the documentation and the tests all use
+// these declarations.
 //
-// A new function is a file here and one in package agg, which keeps its running state for the
-// engine under the same number. Binder, plans, rewritings, oracle, pages and tests read the
-// declaration.
+// To add a function, declare it in a file here, and implement its incremental state under the same
+// ID in package agg.
 //
-// The plain computation is what the oracle and verifiers use, so it shares nothing with package
-// agg.
+// The oracle and proof verification use the naive implementations, so these must not share code
+// with package agg.
 package aggregates

@@ -10,16 +10,16 @@ var (
 	// the one with the least row encoding among the rows that are in the group.
 	Representative = declare(Function{
 		Name: "representative", ID: 45, Internal: true, Family: Extreme, ByValue: true,
-		OnceIsEnough: true, Total: true, Forms: []Form{{Args: kinds(Any)}}, Naive: firstNaive,
+		IgnoresDuplicates: true, Total: true, Forms: []Form{{Args: kinds(Any)}}, Naive: firstNaive,
 	})
 	// SumDistinct and AvgDistinct add up one of each set of equal values, chosen in the same way.
 	SumDistinct = declare(Function{
 		Name: "sum", ID: 46, Internal: true, Family: Ordered, Forms: each(value.Numeric, value.Interval),
-		Naive: func(c Call, rows []Given) (value.Datum, *value.Error) { return sumNaive(c, rows, false) },
+		Naive: func(c Call, rows []Input) (value.Datum, *value.Error) { return sumNaive(c, rows, false) },
 	})
 	AvgDistinct = declare(Function{
 		Name: "avg", ID: 47, Internal: true, Family: Ordered, Forms: each(value.Numeric, value.Interval),
-		Naive: func(c Call, rows []Given) (value.Datum, *value.Error) { return sumNaive(c, rows, true) },
+		Naive: func(c Call, rows []Input) (value.Datum, *value.Error) { return sumNaive(c, rows, true) },
 	})
 	// JSONAgg makes a json array. Its second argument stands before each later value but NULL.
 	JSONAgg = declare(Function{
@@ -33,9 +33,9 @@ var (
 	})
 )
 
-func jsonArrayNaive(c Call, rows []Given) (value.Datum, *value.Error) {
+func jsonArrayNaive(c Call, rows []Input) (value.Datum, *value.Error) {
 	var text []byte
-	repeated(rows, func(g Given) bool {
+	repeated(rows, func(g Input) bool {
 		switch {
 		case text == nil:
 		case g.Arg.IsNull():
@@ -49,9 +49,9 @@ func jsonArrayNaive(c Call, rows []Given) (value.Datum, *value.Error) {
 	return jsonTextNaive("[" + string(text) + "]")
 }
 
-func jsonObjectNaive(c Call, rows []Given) (_ value.Datum, err *value.Error) {
+func jsonObjectNaive(c Call, rows []Input) (_ value.Datum, err *value.Error) {
 	var text []byte
-	repeated(rows, func(g Given) bool {
+	repeated(rows, func(g Input) bool {
 		if g.Arg.IsNull() {
 			err = value.Errorf(value.StateBadParameter, "NULL as a key")
 			return false

@@ -9,38 +9,39 @@ var (
 	_ = declare(Function{
 		About: fn.About{
 			Doc:      "The least value.",
-			Examples: []fn.Example{{Call: "min(x)", Gives: "1", Over: "(3), (1), (2)"}},
+			Examples: []fn.Example{{Call: "min(x)", Want: "1", Over: "(3), (1), (2)"}},
 		},
-		Name: "min", ID: Min, Family: Extreme, ByValue: true, OnceIsEnough: true, Total: true,
+		Name: "min", ID: Min, Family: Extreme, ByValue: true, IgnoresDuplicates: true, Total: true,
 		Mergeable: true, Forms: ordered(), Naive: firstNaive,
 	})
 	_ = declare(Function{
 		About: fn.About{
 			Doc:      "The greatest value.",
-			Examples: []fn.Example{{Call: "max(x)", Gives: "3", Over: "(3), (1), (2)"}},
+			Examples: []fn.Example{{Call: "max(x)", Want: "3", Over: "(3), (1), (2)"}},
 		},
-		Name: "max", ID: Max, Family: Extreme, Last: true, ByValue: true, OnceIsEnough: true,
+		Name: "max", ID: Max, Family: Extreme, Last: true, ByValue: true, IgnoresDuplicates: true,
 		Total: true, Mergeable: true, Forms: ordered(), Naive: lastNaive,
 	})
 	_ = declare(Function{
 		About: fn.About{
 			Doc: "The value of the first row in the order, NULL included.", Own: true,
 			Examples: []fn.Example{
-				{Call: "first_value(x ORDER BY y)", Gives: "b", Over: "('a', 2), ('b', 1)"},
+				{Call: "first_value(x ORDER BY y)", Want: "b", Over: "('a', 2), ('b', 1)"},
 			},
 		},
-		Name: "first_value", ID: FirstValue, Family: Extreme, Nulls: true, OnceIsEnough: true,
+		Name: "first_value", ID: FirstValue, Family: Extreme, Nulls: true, IgnoresDuplicates: true,
 		SeesOrder: true, Forms: []Form{{Args: kinds(Any)}}, Naive: firstNaive,
 	})
 	_ = declare(Function{
 		About: fn.About{
 			Doc: "The value of the last row in the order, NULL included.", Own: true,
 			Examples: []fn.Example{
-				{Call: "last_value(x ORDER BY y)", Gives: "a", Over: "('a', 2), ('b', 1)"},
+				{Call: "last_value(x ORDER BY y)", Want: "a", Over: "('a', 2), ('b', 1)"},
 			},
 		},
-		Name: "last_value", ID: LastValue, Family: Extreme, Last: true, Nulls: true, OnceIsEnough: true,
-		SeesOrder: true, Forms: []Form{{Args: kinds(Any)}}, Naive: lastNaive,
+		Name: "last_value", ID: LastValue, Family: Extreme, Last: true, Nulls: true,
+		IgnoresDuplicates: true,
+		SeesOrder:         true, Forms: []Form{{Args: kinds(Any)}}, Naive: lastNaive,
 	})
 )
 
@@ -49,30 +50,31 @@ var (
 	_ = declare(Function{
 		About: fn.About{
 			Doc: "One of the values: the least, so that all nodes give the same.", Own: true, Later: true,
-			Examples: []fn.Example{{Call: "any_value(x)", Gives: "1", Over: "(3), (1), (NULL)"}},
+			Examples: []fn.Example{{Call: "any_value(x)", Want: "1", Over: "(3), (1), (NULL)"}},
 		},
-		Name: "any_value", ID: AnyValue, Family: Extreme, ByValue: true, OnceIsEnough: true, Total: true,
+		Name: "any_value", ID: AnyValue, Family: Extreme, ByValue: true, IgnoresDuplicates: true,
+		Total:     true,
 		Mergeable: true, Forms: []Form{{Args: kinds(Any)}}, Naive: firstNaive,
 	})
 	_ = declare(Function{
 		About: fn.About{
 			Doc: "The first argument where the second is least.", Own: true, Later: true,
 			Examples: []fn.Example{
-				{Call: "min_by(x, y)", Gives: "b", Over: "('a', 2), ('b', 1), ('c', NULL)"},
+				{Call: "min_by(x, y)", Want: "b", Over: "('a', 2), ('b', 1), ('c', NULL)"},
 			},
 		},
-		Name: "min_by", ID: MinBy, Family: Extreme, ByExtra: true, Nulls: true, OnceIsEnough: true,
+		Name: "min_by", ID: MinBy, Family: Extreme, ByExtra: true, Nulls: true, IgnoresDuplicates: true,
 		Total: true, Forms: []Form{{Args: kinds(Any, Any)}}, Naive: firstNaive,
 	})
 	_ = declare(Function{
 		About: fn.About{
 			Doc: "The first argument where the second is greatest.", Own: true, Later: true,
 			Examples: []fn.Example{
-				{Call: "max_by(x, y)", Gives: "a", Over: "('a', 2), ('b', 1), ('c', NULL)"},
+				{Call: "max_by(x, y)", Want: "a", Over: "('a', 2), ('b', 1), ('c', NULL)"},
 			},
 		},
 		Name: "max_by", ID: MaxBy, Family: Extreme, Last: true, ByExtra: true, Nulls: true,
-		OnceIsEnough: true, Total: true, Forms: []Form{{Args: kinds(Any, Any)}}, Naive: lastNaive,
+		IgnoresDuplicates: true, Total: true, Forms: []Form{{Args: kinds(Any, Any)}}, Naive: lastNaive,
 	})
 )
 
@@ -87,8 +89,8 @@ func ordered() []Form {
 	return out
 }
 
-func firstNaive(_ Call, rows []Given) (value.Datum, *value.Error) { return rows[0].Arg, nil }
+func firstNaive(_ Call, rows []Input) (value.Datum, *value.Error) { return rows[0].Arg, nil }
 
-func lastNaive(_ Call, rows []Given) (value.Datum, *value.Error) {
+func lastNaive(_ Call, rows []Input) (value.Datum, *value.Error) {
 	return rows[len(rows)-1].Arg, nil
 }

@@ -14,31 +14,31 @@ var (
 		About: fn.About{
 			Doc: "A JSON array of the values, NULLs included.",
 			Examples: []fn.Example{
-				{Call: "jsonb_agg(x ORDER BY x)", Gives: "[1, 2, null]", Over: "(2), (NULL), (1)"},
+				{Call: "jsonb_agg(x ORDER BY x)", Want: "[1, 2, null]", Over: "(2), (NULL), (1)"},
 			},
 		},
 		Name: "jsonb_agg", ID: JSONBAgg, Family: Ordered, Nulls: true, SeesOrder: true,
 		Forms: []Form{{Args: kinds(Any), Result: value.JSONB}},
-		Naive: func(_ Call, rows []Given) (value.Datum, *value.Error) { return jsonNaive(rows, false) },
+		Naive: func(_ Call, rows []Input) (value.Datum, *value.Error) { return jsonNaive(rows, false) },
 	})
 	_ = declare(Function{
 		About: fn.About{
 			Doc: "A JSON object of keys and values; the last value of a key counts.",
 			Examples: []fn.Example{
-				{Call: "jsonb_object_agg(x, y)", Gives: `{"a": 1, "b": 2}`, Over: "('a', 1), ('b', 2)"},
+				{Call: "jsonb_object_agg(x, y)", Want: `{"a": 1, "b": 2}`, Over: "('a', 1), ('b', 2)"},
 			},
 		},
 		Name: "jsonb_object_agg", ID: JSONBObjectAgg, Family: Ordered, Nulls: true, SeesOrder: true,
 		Forms: []Form{{Args: kinds(Any, Any), Result: value.JSONB}},
-		Naive: func(_ Call, rows []Given) (value.Datum, *value.Error) { return jsonNaive(rows, true) },
+		Naive: func(_ Call, rows []Input) (value.Datum, *value.Error) { return jsonNaive(rows, true) },
 	})
 )
 
-func jsonNaive(list []Given, object bool) (value.Datum, *value.Error) {
+func jsonNaive(list []Input, object bool) (value.Datum, *value.Error) {
 	var members []string
 	size := 0
 	noKey, parse := false, value.ParseWideJSON
-	repeated(list, func(g Given) bool {
+	repeated(list, func(g Input) bool {
 		one := jsonOf(g.Arg)
 		if object {
 			noKey = noKey || g.Arg.IsNull()

@@ -9,7 +9,7 @@ var _ = declare(Function{
 	About: fn.About{
 		Doc: "The most frequent value, the least of several.",
 		Examples: []fn.Example{
-			{Call: "mode() WITHIN GROUP (ORDER BY x)", Gives: "2", Over: "(1), (2), (2), (3)"},
+			{Call: "mode() WITHIN GROUP (ORDER BY x)", Want: "2", Over: "(1), (2), (2), (3)"},
 		},
 	},
 	Name: "mode", ID: Mode, Family: Ordered, WithinGroup: true,
@@ -17,7 +17,7 @@ var _ = declare(Function{
 	Naive: mostFrequent,
 })
 
-func mostFrequent(_ Call, list []Given) (value.Datum, *value.Error) {
+func mostFrequent(_ Call, list []Input) (value.Datum, *value.Error) {
 	best, most := value.Datum{}, int64(0)
 	for i := range list {
 		n := int64(0)

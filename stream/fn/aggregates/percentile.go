@@ -13,7 +13,7 @@ var (
 			Doc: "The value at a fraction of the values, in order; it may lie between two of them.",
 			Examples: []fn.Example{
 				{
-					Call: "percentile_cont(0.5) WITHIN GROUP (ORDER BY x)", Gives: "2.5",
+					Call: "percentile_cont(0.5) WITHIN GROUP (ORDER BY x)", Want: "2.5",
 					Over: "(1), (2), (3), (4)",
 				},
 			},
@@ -23,7 +23,7 @@ var (
 			{Args: kinds(value.Float8, value.Float8), Result: value.Float8},
 			{Args: kinds(value.Float8, value.Interval), Result: value.Interval},
 		},
-		Naive: func(c Call, rows []Given) (value.Datum, *value.Error) {
+		Naive: func(c Call, rows []Input) (value.Datum, *value.Error) {
 			return percentile(c, rows, true)
 		},
 	})
@@ -32,21 +32,21 @@ var (
 			Doc: "The first value, in order, at or after a fraction of the values.",
 			Examples: []fn.Example{
 				{
-					Call: "percentile_disc(0.5) WITHIN GROUP (ORDER BY x)", Gives: "2",
+					Call: "percentile_disc(0.5) WITHIN GROUP (ORDER BY x)", Want: "2",
 					Over: "(1), (2), (3), (4)",
 				},
 			},
 		},
 		Name: "percentile_disc", ID: PercentileDisc, Family: Ordered, WithinGroup: true,
 		Forms: []Form{{Args: kinds(value.Float8, Any)}},
-		Naive: func(c Call, rows []Given) (value.Datum, *value.Error) {
+		Naive: func(c Call, rows []Input) (value.Datum, *value.Error) {
 			return percentile(c, rows, false)
 		},
 	})
 )
 
 // percentile takes the fraction of the first row.
-func percentile(c Call, list []Given, between bool) (value.Datum, *value.Error) {
+func percentile(c Call, list []Input, between bool) (value.Datum, *value.Error) {
 	count := total(list)
 	if list[0].Extra.IsNull() {
 		return value.Datum{}, nil

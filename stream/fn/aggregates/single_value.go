@@ -8,7 +8,7 @@ import (
 var _ = declare(Function{
 	Name: "single_value", ID: SingleValue, Internal: true, Family: Ordered, Nulls: true,
 	Forms: []Form{{Args: kinds(Any)}},
-	Naive: func(_ Call, rows []Given) (value.Datum, *value.Error) {
+	Naive: func(_ Call, rows []Input) (value.Datum, *value.Error) {
 		if total(rows) > 1 {
 			return value.Datum{}, value.Errorf("21000", "more than one row")
 		}

@@ -13,11 +13,11 @@ var _ = declare(Function{
 		Doc: "How far the values lean to one side: the third moment around the mean, in units of the " +
 			"population standard deviation.", Own: true, Later: true,
 		Examples: []fn.Example{
-			{Call: "skewness(x)", Gives: "1.1547005383792515", Over: "(1), (1), (1), (5)"},
+			{Call: "skewness(x)", Want: "1.1547005383792515", Over: "(1), (1), (1), (5)"},
 		},
 	},
 	Name: "skewness", ID: Skewness, Forms: []Form{{Args: kinds(value.Float8), Result: value.Float8}},
-	Naive: func(c Call, rows []Given) (value.Datum, *value.Error) {
+	Naive: func(c Call, rows []Input) (value.Datum, *value.Error) {
 		n := total(rows)
 		mean := new(big.Rat)
 		for _, g := range rows {

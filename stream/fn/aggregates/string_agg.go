@@ -11,7 +11,7 @@ var _ = declare(Function{
 	About: fn.About{
 		Doc: "The values one after the other, with a delimiter between them.",
 		Examples: []fn.Example{
-			{Call: "string_agg(x, ', ' ORDER BY x)", Gives: "a, b", Over: "('b'), ('a')"},
+			{Call: "string_agg(x, ', ' ORDER BY x)", Want: "a, b", Over: "('b'), ('a')"},
 		},
 	},
 	Name: "string_agg", ID: StringAgg, Family: Ordered, SeesOrder: true,
@@ -22,10 +22,10 @@ var _ = declare(Function{
 	Naive: joined,
 })
 
-func joined(c Call, list []Given) (value.Datum, *value.Error) {
+func joined(c Call, list []Input) (value.Datum, *value.Error) {
 	var out strings.Builder
 	first := true
-	repeated(list, func(g Given) bool {
+	repeated(list, func(g Input) bool {
 		if !first {
 			out.WriteString(g.Extra.S)
 		}

@@ -12,7 +12,7 @@ var (
 	_ = declare(Function{
 		About: fn.About{
 			Doc:      "The sum of the values.",
-			Examples: []fn.Example{{Call: "sum(x)", Gives: "6.5", Over: "(1.5), (2), (3)"}},
+			Examples: []fn.Example{{Call: "sum(x)", Want: "6.5", Over: "(1.5), (2), (3)"}},
 		},
 		Name: "sum", ID: Sum,
 		Forms: []Form{
@@ -24,23 +24,23 @@ var (
 			{Args: kinds(value.Float8), Result: value.Float8},
 			{Args: kinds(value.Interval), Result: value.Interval},
 		},
-		Naive: func(c Call, rows []Given) (value.Datum, *value.Error) { return sumNaive(c, rows, false) },
+		Naive: func(c Call, rows []Input) (value.Datum, *value.Error) { return sumNaive(c, rows, false) },
 	})
 	_ = declare(Function{
 		About: fn.About{
 			Doc: "The arithmetic mean of the values.",
 			Examples: []fn.Example{
-				{Call: "avg(x)", Gives: "2.5000000000000000", Over: "(1), (2), (3), (4)"},
+				{Call: "avg(x)", Want: "2.5000000000000000", Over: "(1), (2), (3), (4)"},
 			},
 		},
 		Name: "avg", ID: Avg,
 		Forms: append(numbers(), Form{Args: kinds(value.Interval), Result: value.Interval}),
-		Naive: func(c Call, rows []Given) (value.Datum, *value.Error) { return sumNaive(c, rows, true) },
+		Naive: func(c Call, rows []Input) (value.Datum, *value.Error) { return sumNaive(c, rows, true) },
 	})
 )
 
 // sumNaive adds up exactly, and rounds at the end.
-func sumNaive(c Call, list []Given, mean bool) (value.Datum, *value.Error) {
+func sumNaive(c Call, list []Input, mean bool) (value.Datum, *value.Error) {
 	count := total(list)
 	switch c.Arg.Kind {
 	case value.Float4, value.Float8:
@@ -67,7 +67,7 @@ func sumNaive(c Call, list []Given, mean bool) (value.Datum, *value.Error) {
 }
 
 // sumFloats adds what is finite as rationals.
-func sumFloats(c Call, list []Given, mean bool) (value.Datum, *value.Error) {
+func sumFloats(c Call, list []Input, mean bool) (value.Datum, *value.Error) {
 	sum, odd := new(big.Rat), 0.0
 	for _, g := range list {
 		if isFinite(g.Arg) {
@@ -93,7 +93,7 @@ func sumFloats(c Call, list []Given, mean bool) (value.Datum, *value.Error) {
 	return value.NewFloat(c.Type.Kind, x), nil
 }
 
-func sumIntervals(list []Given, mean bool) (value.Datum, *value.Error) {
+func sumIntervals(list []Input, mean bool) (value.Datum, *value.Error) {
 	var parts [3]big.Int
 	for _, g := range list {
 		v := g.Arg.V

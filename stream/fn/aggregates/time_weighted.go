@@ -14,7 +14,7 @@ var _ = declare(Function{
 			"next one's. The last one counts only if all have the same time.", Own: true, Later: true,
 		Examples: []fn.Example{
 			{
-				Call: "time_weighted_avg(x, y::timestamptz)", Gives: "12.5",
+				Call: "time_weighted_avg(x, y::timestamptz)", Want: "12.5",
 				Over: "(10, '2024-03-01 10:00+00'), (20, '2024-03-01 10:45+00'), (0, '2024-03-01 11:00+00')",
 			},
 		},
@@ -24,7 +24,7 @@ var _ = declare(Function{
 		{Args: kinds(value.Float8, value.TimestampTZ), Result: value.Float8},
 		{Args: kinds(value.Float8, value.Timestamp), Result: value.Float8},
 	},
-	Naive: func(c Call, rows []Given) (value.Datum, *value.Error) {
+	Naive: func(c Call, rows []Input) (value.Datum, *value.Error) {
 		last := rows[len(rows)-1]
 		all := last.Extra.I - rows[0].Extra.I
 		if all == 0 {

@@ -13,11 +13,11 @@ var (
 		About: fn.About{
 			Doc: "The population standard deviation of the values.",
 			Examples: []fn.Example{
-				{Call: "stddev_pop(x)", Gives: "1.2472191289246471", Over: "(1), (2), (4)"},
+				{Call: "stddev_pop(x)", Want: "1.2472191289246471", Over: "(1), (2), (4)"},
 			},
 		},
 		Name: "stddev_pop", ID: StddevPop, Forms: numbers(),
-		Naive: func(c Call, rows []Given) (value.Datum, *value.Error) {
+		Naive: func(c Call, rows []Input) (value.Datum, *value.Error) {
 			return spread(c, rows, false, true)
 		},
 	})
@@ -25,21 +25,21 @@ var (
 		About: fn.About{
 			Doc: "The sample standard deviation of the values.", Aliases: []string{"stddev"},
 			Examples: []fn.Example{
-				{Call: "stddev_samp(x)", Gives: "1.5275252316519467", Over: "(1), (2), (4)"},
+				{Call: "stddev_samp(x)", Want: "1.5275252316519467", Over: "(1), (2), (4)"},
 			},
 		},
 		Name: "stddev_samp", ID: StddevSamp, Forms: numbers(),
-		Naive: func(c Call, rows []Given) (value.Datum, *value.Error) {
+		Naive: func(c Call, rows []Input) (value.Datum, *value.Error) {
 			return spread(c, rows, true, true)
 		},
 	})
 	_ = declare(Function{
 		About: fn.About{
 			Doc:      "The population variance of the values.",
-			Examples: []fn.Example{{Call: "var_pop(x)", Gives: "1.5555555555555556", Over: "(1), (2), (4)"}},
+			Examples: []fn.Example{{Call: "var_pop(x)", Want: "1.5555555555555556", Over: "(1), (2), (4)"}},
 		},
 		Name: "var_pop", ID: VarPop, Forms: numbers(),
-		Naive: func(c Call, rows []Given) (value.Datum, *value.Error) {
+		Naive: func(c Call, rows []Input) (value.Datum, *value.Error) {
 			return spread(c, rows, false, false)
 		},
 	})
@@ -47,30 +47,30 @@ var (
 		About: fn.About{
 			Doc: "The sample variance of the values.", Aliases: []string{"variance"},
 			Examples: []fn.Example{
-				{Call: "var_samp(x)", Gives: "2.3333333333333333", Over: "(1), (2), (4)"},
+				{Call: "var_samp(x)", Want: "2.3333333333333333", Over: "(1), (2), (4)"},
 			},
 		},
 		Name: "var_samp", ID: VarSamp, Forms: numbers(),
-		Naive: func(c Call, rows []Given) (value.Datum, *value.Error) {
+		Naive: func(c Call, rows []Input) (value.Datum, *value.Error) {
 			return spread(c, rows, true, false)
 		},
 	})
 )
 
 // spread is (n * sum(x*x) - sum(x)^2) / (n * n or n * (n-1)), or its root.
-func spread(c Call, list []Given, sample, deviation bool) (value.Datum, *value.Error) {
+func spread(c Call, list []Input, sample, deviation bool) (value.Datum, *value.Error) {
 	n := total(list)
 	if sample && n == 1 {
 		return value.Datum{}, nil
 	}
 	scale := 0
-	var xs []Given
+	var xs []Input
 	for _, g := range list {
 		if !isFinite(g.Arg) {
 			return value.NewFloat(c.Type.Kind, math.NaN()), nil
 		}
 		scale = max(scale, int(g.Arg.D.Scale))
-		xs = append(xs, Given{Arg: g.Arg, Extra: g.Arg, Weight: g.Weight})
+		xs = append(xs, Input{Arg: g.Arg, Extra: g.Arg, Weight: g.Weight})
 	}
 	num, den := comoment(xs, n), denominator(n, sample)
 	v := new(big.Rat).Quo(num, den)
@@ -101,7 +101,7 @@ func spread(c Call, list []Given, sample, deviation bool) (value.Datum, *value.E
 }
 
 // comoment is n * sum(x*y) - sum(x) * sum(y).
-func comoment(list []Given, n int64) *big.Rat {
+func comoment(list []Input, n int64) *big.Rat {
 	x, y, xy := new(big.Rat), new(big.Rat), new(big.Rat)
 	for _, g := range list {
 		a, b := rational(g.Arg), rational(g.Extra)

@@ -21,7 +21,7 @@ const line = "(3, 1), (5, 2), (7, 3)"
 func regression(name, doc, gives string, result value.Kind) Written {
 	return Written{
 		About: fn.About{
-			Doc: doc, Examples: []fn.Example{{Call: name + "(x, y)", Gives: gives, Over: line}},
+			Doc: doc, Examples: []fn.Example{{Call: name + "(x, y)", Want: gives, Over: line}},
 		},
 		Name:  name,
 		Forms: []Form{{Args: kinds(value.Float8, value.Float8), Result: result}},
@@ -38,7 +38,7 @@ func placed(name, doc, gives string, result value.Kind) Written {
 		About: fn.About{
 			Doc: doc, Later: true,
 			Examples: []fn.Example{
-				{Call: name + "(3) WITHIN GROUP (ORDER BY x)", Gives: gives, Over: ranks},
+				{Call: name + "(3) WITHIN GROUP (ORDER BY x)", Want: gives, Over: ranks},
 			},
 		},
 		Name: name, WithinGroup: true,
@@ -53,7 +53,7 @@ var Others = []Written{
 		About: fn.About{
 			Doc: "The exact number of different values, as `count(DISTINCT x)` gives it.", Own: true,
 			Examples: []fn.Example{
-				{Call: "approx_count_distinct(x)", Gives: "2", Over: "(1), (2), (2)"},
+				{Call: "approx_count_distinct(x)", Want: "2", Over: "(1), (2), (2)"},
 			},
 		},
 		Name: "approx_count_distinct", Forms: []Form{{Args: kinds(Any), Result: value.Int8}},
@@ -65,7 +65,7 @@ var Others = []Written{
 				"that differs by more.", Own: true, Later: true,
 			Examples: []fn.Example{
 				{
-					Call: "approx_percentile(0.5, 0.01) WITHIN GROUP (ORDER BY x)", Gives: "2",
+					Call: "approx_percentile(0.5, 0.01) WITHIN GROUP (ORDER BY x)", Want: "2",
 					Over: ranks,
 				},
 			},

@@ -16,7 +16,7 @@ func boolFunctions() []*fn.Form {
 			c.Out.Ints[i] = 1 ^ o.Vec.Ints[i&o.Mask]
 		}
 	}).As("NOT %s").
-		Says("Negates a condition; NULL stays NULL.", "NOT 1 > 2", "t")
+		Describe("Negates a condition; NULL stays NULL.", "NOT 1 > 2", "t")
 	fs := []*fn.Form{not}
 	test := func(name string, is func(d value.Datum) bool) *fn.Form {
 		f := fn.Define(name, b, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
@@ -26,24 +26,24 @@ func boolFunctions() []*fn.Form {
 		return f
 	}
 	test("is_true", func(d value.Datum) bool { return d.Bool() }).As("%s IS TRUE").
-		Says("Tests whether a condition is true, and not false or NULL.", "(1 > NULL) IS TRUE", "f")
+		Describe("Tests whether a condition is true, and not false or NULL.", "(1 > NULL) IS TRUE", "f")
 	test("is_not_true", func(d value.Datum) bool { return !d.Bool() }).As("%s IS NOT TRUE").
-		Says("Tests whether a condition is false or NULL.", "(1 > NULL) IS NOT TRUE", "t")
+		Describe("Tests whether a condition is false or NULL.", "(1 > NULL) IS NOT TRUE", "t")
 	test("is_false", func(d value.Datum) bool { return !d.IsNull() && !d.Bool() }).As("%s IS FALSE").
-		Says("Tests whether a condition is false, and not true or NULL.", "(1 > NULL) IS FALSE", "f")
+		Describe("Tests whether a condition is false, and not true or NULL.", "(1 > NULL) IS FALSE", "f")
 	test("is_not_false", func(d value.Datum) bool { return d.IsNull() || d.Bool() }).
 		As("%s IS NOT FALSE").
-		Says("Tests whether a condition is true or NULL.", "(1 > NULL) IS NOT FALSE", "t")
+		Describe("Tests whether a condition is true or NULL.", "(1 > NULL) IS NOT FALSE", "t")
 	test("is_unknown", func(d value.Datum) bool { return d.IsNull() }).As("%s IS UNKNOWN").
-		Says("Tests whether a condition is NULL.", "(1 > NULL) IS UNKNOWN", "t")
+		Describe("Tests whether a condition is NULL.", "(1 > NULL) IS UNKNOWN", "t")
 	test("is_not_unknown", func(d value.Datum) bool { return !d.IsNull() }).As("%s IS NOT UNKNOWN").
-		Says("Tests whether a condition is true or false.", "(1 > NULL) IS NOT UNKNOWN", "f")
+		Describe("Tests whether a condition is true or false.", "(1 > NULL) IS NOT UNKNOWN", "f")
 	for _, k := range fn.AllKinds() {
 		fs = append(fs,
 			nullTest("is_null", k, true).As("%s IS NULL").
-				Says("Tests whether a value is NULL.", "nullif(1, 1) IS NULL", "t"),
+				Describe("Tests whether a value is NULL.", "nullif(1, 1) IS NULL", "t"),
 			nullTest("is_not_null", k, false).As("%s IS NOT NULL").
-				Says("Tests whether a value is not NULL.", "nullif(1, 1) IS NOT NULL", "f"))
+				Describe("Tests whether a value is not NULL.", "nullif(1, 1) IS NOT NULL", "f"))
 	}
 	return fs
 }
@@ -73,20 +73,20 @@ func countFunctions() []*fn.Form {
 					}
 				}
 				return value.NewInt4(n), nil
-			}, value.Text).Callable().Wild().Safe()
+			}, value.Text).Callable().AnyKind().Safe()
 	}
 	fs := []*fn.Form{
 		count("num_nulls", true).
-			Says("Counts the arguments that are NULL.", "num_nulls(1, NULL, 2)", "1"),
+			Describe("Counts the arguments that are NULL.", "num_nulls(1, NULL, 2)", "1"),
 		count("num_nonnulls", false).
-			Says("Counts the arguments that are not NULL.", "num_nonnulls(1, NULL, 2)", "2"),
+			Describe("Counts the arguments that are not NULL.", "num_nonnulls(1, NULL, 2)", "2"),
 	}
 	for _, k := range fn.AllKinds() {
 		name := value.NewText(fn.PlainType(k).String())
 		fs = append(fs, fn.Define("pg_typeof", value.Text,
 			func(*fn.Context, []value.Datum) (value.Datum, *value.Error) { return name, nil },
 			k).Callable().Safe().
-			Says("Gives the name of a value's type.", "pg_typeof(33)", "integer"))
+			Describe("Gives the name of a value's type.", "pg_typeof(33)", "integer"))
 	}
 	return fs
 }

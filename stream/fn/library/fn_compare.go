@@ -14,32 +14,32 @@ func compareFunctions() []*fn.Form {
 	var fs []*fn.Form
 	for _, k := range fn.AllKinds() {
 		fs = append(fs,
-			comparison("eq", k, [3]bool{false, true, false}).Between("=").
-				Says("Tests whether two values are equal.", "1 = 1.0", "t"),
-			comparison("ne", k, [3]bool{true, false, true}).Between("<>", "!=").
-				Says("Tests whether two values are not equal.", "1 <> 2", "t").
-				Shows("1 != 1", "f"),
-			comparison("lt", k, [3]bool{true, false, false}).Between("<").
-				Says("Tests whether the first value is less than the second.", "1 < 2", "t"),
-			comparison("le", k, [3]bool{true, true, false}).Between("<=").
-				Says("Tests whether the first value is less than the second or equal to it.",
+			comparison("eq", k, [3]bool{false, true, false}).Infix("=").
+				Describe("Tests whether two values are equal.", "1 = 1.0", "t"),
+			comparison("ne", k, [3]bool{true, false, true}).Infix("<>", "!=").
+				Describe("Tests whether two values are not equal.", "1 <> 2", "t").
+				Example("1 != 1", "f"),
+			comparison("lt", k, [3]bool{true, false, false}).Infix("<").
+				Describe("Tests whether the first value is less than the second.", "1 < 2", "t"),
+			comparison("le", k, [3]bool{true, true, false}).Infix("<=").
+				Describe("Tests whether the first value is less than the second or equal to it.",
 					"'abc' <= 'abd'", "t"),
-			comparison("gt", k, [3]bool{false, false, true}).Between(">").
-				Says("Tests whether the first value is greater than the second.",
+			comparison("gt", k, [3]bool{false, false, true}).Infix(">").
+				Describe("Tests whether the first value is greater than the second.",
 					"ARRAY[1, 3] > ARRAY[1, 2]", "t"),
-			comparison("ge", k, [3]bool{false, true, true}).Between(">=").
-				Says("Tests whether the first value is greater than the second or equal to it.",
+			comparison("ge", k, [3]bool{false, true, true}).Infix(">=").
+				Describe("Tests whether the first value is greater than the second or equal to it.",
 					"date '2024-02-29' >= date '2024-03-01'", "f"),
 			distinctTest("is_distinct", k, true).As("%s IS DISTINCT FROM %s").
-				Says("Tests whether two values differ, where NULL is a value like others.",
+				Describe("Tests whether two values differ, where NULL is a value like others.",
 					"1 IS DISTINCT FROM NULL", "t"),
 			distinctTest("is_not_distinct", k, false).As("%s IS NOT DISTINCT FROM %s").
-				Says("Tests whether two values are equal, where NULL is a value like others.",
+				Describe("Tests whether two values are equal, where NULL is a value like others.",
 					"1 IS NOT DISTINCT FROM NULL", "f"),
 			extreme("greatest", k, 1).
-				Says("Gives the largest argument that is not NULL.", "greatest(1, 4, NULL, 3)", "4"),
+				Describe("Gives the largest argument that is not NULL.", "greatest(1, 4, NULL, 3)", "4"),
 			extreme("least", k, -1).
-				Says("Gives the smallest argument that is not NULL.", "least(1, 4, NULL, 3)", "1"))
+				Describe("Gives the smallest argument that is not NULL.", "least(1, 4, NULL, 3)", "1"))
 	}
 	return fs
 }

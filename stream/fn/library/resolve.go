@@ -252,7 +252,7 @@ func reachable(all []*fn.Form, kinds []fn.Shape) []*fn.Form {
 		ok := true
 		for i, k := range kinds {
 			ok = ok && (k == value.Null || k == f.Arg(i) || f.TakesAny(i) ||
-				castable(k, f.Arg(i), implicitCast) && !(f.Alike && fn.IsArray(k)))
+				castable(k, f.Arg(i), implicitCast) && !(f.ExactArrays && fn.IsArray(k)))
 		}
 		if ok {
 			out = append(out, f)

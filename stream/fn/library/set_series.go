@@ -21,18 +21,19 @@ func seriesFunctions() []*fn.SetForm {
 	for _, f := range closed {
 		switch f.Args[0] {
 		case value.Int4, value.Int8:
-			f.Says("Gives the numbers or times from the first argument to the second as rows, in steps of "+
-				"the third, else of 1.", "generate_series(2, 4)", "2\n3\n4").
-				Shows("generate_series(5, 1, -2)", "5\n3\n1")
+			f.Describe(
+				"Gives the numbers or times from the first argument to the second as rows, in steps of "+
+					"the third, else of 1.", "generate_series(2, 4)", "2\n3\n4").
+				Example("generate_series(5, 1, -2)", "5\n3\n1")
 		case value.Timestamp, value.TimestampTZ:
-			f.Shows("generate_series(timestamp '2024-03-01', '2024-03-02', '1 day')",
+			f.Example("generate_series(timestamp '2024-03-01', '2024-03-02', '1 day')",
 				"2024-03-01 00:00:00\n2024-03-02 00:00:00")
 		}
 	}
 	open := series{name: "range", open: true}.forms()
 	for _, f := range open {
 		f.Own, f.Later = true, true
-		f.Says("Gives what `generate_series` does, but stops before the second argument.",
+		f.Describe("Gives what `generate_series` does, but stops before the second argument.",
 			"range(2, 4)", "2\n3")
 	}
 	return append(closed, open...)

@@ -31,7 +31,7 @@ func newSetTable(families ...[]*fn.SetForm) *setTable {
 			}
 			t.forms = append(t.forms, f)
 			shadow := fn.Define(f.Name, value.Bool, nil, f.Args...)
-			shadow.Alike = true
+			shadow.ExactArrays = true
 			if f.Later {
 				shadow.Since2()
 			}

@@ -42,15 +42,16 @@ func arrayMakers(k fn.Shape) []*fn.Form {
 		fn.Define("array", ak, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			return fn.ArrayResult(k, a)
 		}, k).Callable().Repeating().Operator("ARRAY[]").OnlyOperator().
-			Says("Makes an array of its elements.", "ARRAY[1, 2, 3 + 4]", "{1,2,7}"),
+			Describe("Makes an array of its elements.", "ARRAY[1, 2, 3 + 4]", "{1,2,7}"),
 		fn.Define("array_append", ak, appended, ak, k).Callable().
-			Says("Appends an element to an array.", "array_append(ARRAY[1, 2], 3)", "{1,2,3}"),
+			Describe("Appends an element to an array.", "array_append(ARRAY[1, 2], 3)", "{1,2,3}"),
 		fn.Define("array_prepend", ak, prepended, k, ak).Callable().
-			Says("Puts an element before those of an array.", "array_prepend(1, ARRAY[2, 3])", "{1,2,3}"),
+			Describe("Puts an element before those of an array.", "array_prepend(1, ARRAY[2, 3])",
+				"{1,2,3}"),
 		fn.Define("array_cat", ak, joined, ak, ak).Callable().
-			Says("Joins two arrays.", "array_cat(ARRAY[1, 2], ARRAY[3, 4])", "{1,2,3,4}"),
+			Describe("Joins two arrays.", "array_cat(ARRAY[1, 2], ARRAY[3, 4])", "{1,2,3,4}"),
 		fn.Define("concat_op", ak, appended, ak, k).Callable().
-			Shows("ARRAY[1, 2] || 3", "{1,2,3}"),
+			Example("ARRAY[1, 2] || 3", "{1,2,3}"),
 		fn.Define("concat_op", ak, prepended, k, ak).Callable(),
 		fn.Define("concat_op", ak, joined, ak, ak).Callable(),
 	}
@@ -70,25 +71,25 @@ func arrayMeasures(k fn.Shape) []*fn.Form {
 	}
 	return []*fn.Form{
 		perDimension("array_length", func(d value.Dim) int64 { return int64(d.Len) }).
-			Says("Counts the positions in a dimension; NULL if there is no such dimension.",
+			Describe("Counts the positions in a dimension; NULL if there is no such dimension.",
 				"array_length(ARRAY[1, 2, 3], 1)", "3"),
 		perDimension("array_upper", func(d value.Dim) int64 { return int64(d.Lower) + int64(d.Len) - 1 }).
-			Says("Gives the position of the last element in a dimension.",
+			Describe("Gives the position of the last element in a dimension.",
 				"array_upper(ARRAY[1, 8, 3], 1)", "3"),
 		perDimension("array_lower", func(d value.Dim) int64 { return int64(d.Lower) }).
-			Says("Gives the position of the first element in a dimension.",
+			Describe("Gives the position of the first element in a dimension.",
 				"array_lower(ARRAY[1, 8, 3], 1)", "1"),
 		fn.Define("cardinality", i4, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			return value.NewInt(i4, int64(value.ArrayLen(a[0]))), nil
 		}, ak).Safe().
-			Says("Counts the elements.", "cardinality(ARRAY[1, 2, 3])", "3"),
+			Describe("Counts the elements.", "cardinality(ARRAY[1, 2, 3])", "3"),
 		fn.Define("array_ndims", i4, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			if n := len(value.ArrayDims(a[0])); n > 0 {
 				return value.NewInt(i4, int64(n)), nil
 			}
 			return value.NullDatum, nil
 		}, ak).Safe().
-			Says("Counts the dimensions; NULL for an empty array.",
+			Describe("Counts the dimensions; NULL for an empty array.",
 				"array_ndims(ARRAY[1, 2, 3])", "1"),
 	}
 }
@@ -100,12 +101,12 @@ func arrayParts(k fn.Shape) []*fn.Form {
 		fn.Define("array_get", k, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			return at(a[0], a[1:]), nil
 		}, ak, i4).Safe().Operator("[]").OnlyOperator().
-			Says("Gives the element at a position, counted from 1, or NULL if there is none.",
+			Describe("Gives the element at a position, counted from 1, or NULL if there is none.",
 				"(ARRAY['a', 'b', 'c'])[2]", "b"),
 		fn.Define("array_slice", ak, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			return slice(k, a[0], a[1:])
 		}, ak, i4, i4).Safe().Operator("[:]").OnlyOperator().
-			Says("Gives the elements from one position up to another.",
+			Describe("Gives the elements from one position up to another.",
 				"(ARRAY['a', 'b', 'c'])[2:3]", "{b,c}"),
 		fn.Define("trim_array", ak, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			have, n := int64(0), a[1].I
@@ -122,7 +123,7 @@ func arrayParts(k fn.Shape) []*fn.Form {
 				value.NewInt(i4, int64(lowerOf(dims))), value.NewInt(i4, last),
 			}[:2*min(len(dims), 1)])
 		}, ak, i4).
-			Says("Removes a number of elements from the end.",
+			Describe("Removes a number of elements from the end.",
 				"trim_array(ARRAY[1, 2, 3, 4, 5, 6], 2)", "{1,2,3,4}"),
 	}
 }
@@ -174,7 +175,7 @@ func arrayPositions(k fn.Shape) []*fn.Form {
 	}
 	return []*fn.Form{
 		fn.Define("array_position", i4, position, ak, k).Callable().Safe().
-			Says("Gives the position of the first element that equals a value, from a position on.",
+			Describe("Gives the position of the first element that equals a value, from a position on.",
 				"array_position(ARRAY['sun', 'mon', 'tue'], 'mon')", "2"),
 		fn.Define("array_position", i4, position, ak, k, i4).Callable(),
 		fn.Define("array_positions", fn.ArrayOf(i4),
@@ -194,7 +195,7 @@ func arrayPositions(k fn.Shape) []*fn.Form {
 				}
 				return fn.ArrayResult(i4, at)
 			}, ak, k).Callable().
-			Says("Gives the positions of all elements that equal a value.",
+			Describe("Gives the positions of all elements that equal a value.",
 				"array_positions(ARRAY['A', 'A', 'B', 'A'], 'A')", "{1,2,4}"),
 	}
 }
@@ -214,7 +215,8 @@ func arrayReplacers(k fn.Shape) []*fn.Form {
 				return value.Equal(e, a[1])
 			}))
 		}, ak, k).Callable().
-			Says("Removes all elements that equal a value.", "array_remove(ARRAY[1, 2, 3, 2], 2)", "{1,3}"),
+			Describe("Removes all elements that equal a value.", "array_remove(ARRAY[1, 2, 3, 2], 2)",
+				"{1,3}"),
 		fn.Define("array_replace", ak, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			if a[0].IsNull() {
 				return value.NullDatum, nil
@@ -227,7 +229,7 @@ func arrayReplacers(k fn.Shape) []*fn.Form {
 			}
 			return fn.ShapedResult(k, dimsOf(a[0]), elems)
 		}, ak, k, k).Callable().
-			Says("Replaces all elements that equal a value by another.",
+			Describe("Replaces all elements that equal a value by another.",
 				"array_replace(ARRAY[1, 2, 5, 4], 5, 3)", "{1,2,3,4}"),
 	}
 }
@@ -240,7 +242,7 @@ func arraySets(k fn.Shape) []*fn.Form {
 			func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 				return value.NewBool(containsAll(elemsOf(a[0]), elemsOf(a[1]))), nil
 			}, ak, ak).Safe().Matching().
-			Shows("ARRAY[1, 4, 3] @> ARRAY[3, 1]", "t"),
+			Example("ARRAY[1, 4, 3] @> ARRAY[3, 1]", "t"),
 		fn.Define("contained", value.Bool,
 			func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 				return value.NewBool(containsAll(elemsOf(a[1]), elemsOf(a[0]))), nil
@@ -249,8 +251,8 @@ func arraySets(k fn.Shape) []*fn.Form {
 			func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 				in := memberTest(elemsOf(a[0]))
 				return value.NewBool(slices.ContainsFunc(elemsOf(a[1]), in)), nil
-			}, ak, ak).Safe().Matching().Between("&&").OnlyOperator().
-			Says("Tests whether two arrays have an element in common.",
+			}, ak, ak).Safe().Matching().Infix("&&").OnlyOperator().
+			Describe("Tests whether two arrays have an element in common.",
 				"ARRAY[1, 4, 3] && ARRAY[2, 1]", "t"),
 	}
 }

@@ -27,16 +27,16 @@ func shapeMakers(k fn.Shape) []*fn.Form {
 		fn.Define("array_nest", ak, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			return nest(k, a)
 		}, ak).Callable().Repeating().Operator("ARRAY[][]").OnlyOperator().
-			Says("Makes an array of arrays of one shape.", "ARRAY[[1, 2], [3, 4]]", "{{1,2},{3,4}}"),
+			Describe("Makes an array of arrays of one shape.", "ARRAY[[1, 2], [3, 4]]", "{{1,2},{3,4}}"),
 		fn.Define("array_at", k, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			return at(a[0], a[1:]), nil
 		}, ak, i4, i4).Repeating().Safe().Operator("[][]").OnlyOperator().
-			Says("Gives the element at a position in each dimension.",
+			Describe("Gives the element at a position in each dimension.",
 				"('{{a,b},{c,d}}'::text[])[2][1]", "c"),
 		fn.Define("array_part", ak, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			return slice(k, a[0], a[1:])
 		}, ak, i4, i4, i4, i4).Repeating().Safe().Operator("[:][:]").OnlyOperator().
-			Says("Gives the elements between two positions in each dimension.",
+			Describe("Gives the elements between two positions in each dimension.",
 				"('{{a,b},{c,d}}'::text[])[1:2][2:2]", "{{b},{d}}"),
 		fn.Define("array_dims", value.Text,
 			func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
@@ -51,7 +51,7 @@ func shapeMakers(k fn.Shape) []*fn.Form {
 				}
 				return value.NewText(string(b)), nil
 			}, ak).Safe().
-			Says("Gives the first and the last position of each dimension.",
+			Describe("Gives the first and the last position of each dimension.",
 				"array_dims(ARRAY[[1, 2, 3], [4, 5, 6]])", "[1:2][1:3]"),
 	}
 }
@@ -64,9 +64,10 @@ func filled(k fn.Shape) []*fn.Form {
 		fs = append(fs, fn.Define("array_fill", ak,
 			func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) { return fill(k, a) },
 			args...).Callable().
-			Says("Makes an array of one value, whose second argument has the length of each dimension, and "+
-				"a third one the first positions.", "array_fill(7, ARRAY[2, 3])", "{{7,7,7},{7,7,7}}").
-			Shows("array_fill(7, ARRAY[3], ARRAY[2])", "[2:4]={7,7,7}"))
+			Describe(
+				"Makes an array of one value, whose second argument has the length of each dimension, and "+
+					"a third one the first positions.", "array_fill(7, ARRAY[2, 3])", "{{7,7,7},{7,7,7}}").
+			Example("array_fill(7, ARRAY[3], ARRAY[2])", "[2:4]={7,7,7}"))
 	}
 	return fs
 }

@@ -13,9 +13,10 @@ func arrayTexts() []*fn.Form {
 	fs := []*fn.Form{
 		fn.Define("string_to_array", fn.ArrayOf(t), splitScalar, t, t).Callable(),
 		fn.Define("string_to_array", fn.ArrayOf(t), splitScalar, t, t, t).Callable().
-			Says("Splits a text at a separator into an array; parts that equal a third argument are NULL.",
+			Describe(
+				"Splits a text at a separator into an array; parts that equal a third argument are NULL.",
 				"string_to_array('xx~~yy~~zz', '~~')", "{xx,yy,zz}").
-			Shows("string_to_array('xx~~yy~~zz', '~~', 'yy')", "{xx,NULL,zz}"),
+			Example("string_to_array('xx~~yy~~zz', '~~', 'yy')", "{xx,NULL,zz}"),
 	}
 	for _, k := range fn.ScalarKinds() {
 		fs = append(fs,
@@ -33,10 +34,11 @@ func arrayTexts() []*fn.Form {
 					}
 					return arrayToString(a[0], a[1].S, &a[2].S)
 				}, fn.ArrayOf(k), t, t).Callable().Matching().
-				Says("Writes the elements with a separator between them; NULLs are left out, or written as a "+
-					"third argument.",
+				Describe(
+					"Writes the elements with a separator between them; NULLs are left out, or written as a "+
+						"third argument.",
 					"array_to_string(ARRAY[1, 2, NULL, 5], ',')", "1,2,5").
-				Shows("array_to_string(ARRAY[1, 2, NULL, 5], ',', '*')", "1,2,*,5"))
+				Example("array_to_string(ARRAY[1, 2, NULL, 5], ',', '*')", "1,2,*,5"))
 	}
 	return fs
 }

@@ -39,8 +39,8 @@ func (f *jsonAccessors) functions() []*fn.Form {
 		fn.Define(f.member, f.result, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			found, ok := value.ReadJSON(a[0].S).Member(a[1].S)
 			return jsonAs(found, ok, asText)
-		}, j, t).Safe().Building(jsonField(asText)).Costs(fn.Work{Bytes: 256}).Between(f.arrow).
-			Says("Gets the member of an object with a key, or the element of an array at a position "+
+		}, j, t).Safe().Building(jsonField(asText)).Costs(fn.Work{Bytes: 256}).Infix(f.arrow).
+			Describe("Gets the member of an object with a key, or the element of an array at a position "+
 				"from 0, or from -1 at its end"+as, `'{"a": "foo"}'::jsonb `+f.arrow+` 'a'`, f.foo),
 		fn.Define(f.member, f.result, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			tree := value.ReadJSON(a[0].S)
@@ -50,16 +50,16 @@ func (f *jsonAccessors) functions() []*fn.Form {
 			found, ok := jsonElement(tree, a[1].I)
 			return jsonAs(found, ok, asText)
 		}, j, i4).Safe().
-			Shows(`'["bar", "foo"]'::jsonb `+f.arrow+` 1`, f.foo),
+			Example(`'["bar", "foo"]'::jsonb `+f.arrow+` 1`, f.foo),
 		fn.Define(f.path, f.result, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			return follow(a, value.ArrayElems(a[1]))
-		}, j, ta).Safe().Between(f.hash).OnlyOperator().
-			Says("Gets what stands at a path of keys and positions"+as,
+		}, j, ta).Safe().Infix(f.hash).OnlyOperator().
+			Describe("Gets what stands at a path of keys and positions"+as,
 				`'{"a": {"b": ["bar", "foo"]}}'::jsonb `+f.hash+` '{a,b,1}'`, f.foo),
 		fn.Define(f.extract, f.result, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			return follow(a, a[1:])
 		}, j, t).Repeating().Safe().
-			Says("Gets what stands at a path, each step of which is an argument"+as,
+			Describe("Gets what stands at a path, each step of which is an argument"+as,
 				f.extract+`('{"a": {"b": "foo"}}', 'a', 'b')`, f.foo),
 	}
 }
@@ -102,24 +102,24 @@ func jsonTests() []*fn.Form {
 	return []*fn.Form{
 		fn.Define("contains", b, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			return contains(a[0], a[1])
-		}, j, j).Safe().Costs(pairsWork).Between("@>").OnlyOperator().
-			Says("Tests whether the first array or jsonb contains the second.",
+		}, j, j).Safe().Costs(pairsWork).Infix("@>").OnlyOperator().
+			Describe("Tests whether the first array or jsonb contains the second.",
 				`'{"a": 1, "b": 2}'::jsonb @> '{"b": 2}'::jsonb`, "t"),
 		fn.Define("contained", b, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			return contains(a[1], a[0])
-		}, j, j).Safe().Costs(pairsWork).Between("<@").OnlyOperator().
-			Says("Tests whether the second array or jsonb contains the first.",
+		}, j, j).Safe().Costs(pairsWork).Infix("<@").OnlyOperator().
+			Describe("Tests whether the second array or jsonb contains the first.",
 				"ARRAY[2, 7] <@ ARRAY[1, 7, 4, 2, 6]", "t"),
 		fn.Define("jsonb_exists", b, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			return value.NewBool(jsonExists(value.ReadJSON(a[0].S), a[1].S)), nil
-		}, j, t).Safe().Between("?").
-			Says("Tests whether a text is a key of an object or an element of an array.",
+		}, j, t).Safe().Infix("?").
+			Describe("Tests whether a text is a key of an object or an element of an array.",
 				`'{"a": 1, "b": 2}'::jsonb ? 'b'`, "t"),
-		anyKey("jsonb_exists_any", true).Between("?|").
-			Says("Tests whether one of some texts is a key or an element.",
+		anyKey("jsonb_exists_any", true).Infix("?|").
+			Describe("Tests whether one of some texts is a key or an element.",
 				`'{"a": 1, "b": 2}'::jsonb ?| ARRAY['b', 'd']`, "t"),
-		anyKey("jsonb_exists_all", false).Between("?&").
-			Says("Tests whether all of some texts are keys or elements.",
+		anyKey("jsonb_exists_all", false).Infix("?&").
+			Describe("Tests whether all of some texts are keys or elements.",
 				`'["a", "b", "c"]'::jsonb ?& ARRAY['a', 'b']`, "t"),
 	}
 }
@@ -134,11 +134,11 @@ func jsonChanges() []*fn.Form {
 	j, t, i4, ta := value.JSONB, value.Text, value.Int4, fn.ArrayOf(value.Text)
 	fs := []*fn.Form{
 		fn.Define("concat_op", j, concatJSON, j, j).
-			Shows(`'{"a": 1}'::jsonb || '{"b": 2}'::jsonb`, `{"a": 1, "b": 2}`),
+			Example(`'{"a": 1}'::jsonb || '{"b": 2}'::jsonb`, `{"a": 1, "b": 2}`),
 		fn.Define("sub", j, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			return deleteKeys(a[0], a[1:])
 		}, j, t).
-			Shows(`'{"a": 1, "b": 2}'::jsonb - 'a'`, `{"b": 2}`),
+			Example(`'{"a": 1, "b": 2}'::jsonb - 'a'`, `{"b": 2}`),
 		fn.Define("sub", j, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			return deleteKeys(a[0], value.ArrayElems(a[1]))
 		}, j, ta).Costs(pairsWork),
@@ -146,13 +146,13 @@ func jsonChanges() []*fn.Form {
 		fn.Define("jsonb_delete_path", j,
 			func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 				return editJSON(a[0], "delete", &pathEdit{change: pathDelete, path: value.ArrayElems(a[1])})
-			}, j, ta).Between("#-").
-			Says("Removes what stands at a path.", `'["a", {"b": 1}]'::jsonb #- '{1,b}'`, `["a", {}]`),
+			}, j, ta).Infix("#-").
+			Describe("Removes what stands at a path.", `'["a", {"b": 1}]'::jsonb #- '{1,b}'`, `["a", {}]`),
 		fn.Define("jsonb_strip_nulls", j,
 			func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 				return jsonResult(stripNulls(value.ReadJSON(a[0].S)))
 			}, j).
-			Says("Removes the members of objects that are null, at all levels.",
+			Describe("Removes the members of objects that are null, at all levels.",
 				`jsonb_strip_nulls('[{"f1": 1, "f2": null}, 2, null, 3]')`, `[{"f1": 1}, 2, null, 3]`),
 	}
 	for _, more := range [][]fn.Shape{nil, {value.Bool}} {
@@ -164,10 +164,11 @@ func jsonChanges() []*fn.Form {
 					create: create,
 				})
 			}, append([]fn.Shape{j, ta, j}, more...)...).
-				Says("Replaces what stands at a path, and adds it if it is missing unless a fourth argument "+
-					"is false.",
+				Describe(
+					"Replaces what stands at a path, and adds it if it is missing unless a fourth argument "+
+						"is false.",
 					`jsonb_set('{"a": [1, 2]}', '{a,0}', '9')`, `{"a": [9, 2]}`).
-				Shows(`jsonb_set('{"a": 1}', '{b}', '2')`, `{"a": 1, "b": 2}`),
+				Example(`jsonb_set('{"a": 1}', '{b}', '2')`, `{"a": 1, "b": 2}`),
 			fn.Define("jsonb_insert", j, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 				after := len(a) == 4 && a[3].Bool()
 				return editJSON(a[0], "set", &pathEdit{
@@ -175,10 +176,11 @@ func jsonChanges() []*fn.Form {
 					after: after,
 				})
 			}, append([]fn.Shape{j, ta, j}, more...)...).
-				Says("Inserts a value at a path, before the element there or behind it if a fourth argument "+
-					"is true.",
+				Describe(
+					"Inserts a value at a path, before the element there or behind it if a fourth argument "+
+						"is true.",
 					`jsonb_insert('{"a": [0, 1, 2]}', '{a,1}', '"new"')`, `{"a": [0, "new", 1, 2]}`).
-				Shows(`jsonb_insert('{"a": [0, 1, 2]}', '{a,1}', '"new"', true)`, `{"a": [0, 1, "new", 2]}`))
+				Example(`jsonb_insert('{"a": [0, 1, 2]}', '{a,1}', '"new"', true)`, `{"a": [0, 1, "new", 2]}`))
 	}
 	return fs
 }
@@ -190,12 +192,12 @@ func jsonMeasures() []*fn.Form {
 		fn.Define("jsonb_pretty", t, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			return fn.TextResult(string(appendPretty(nil, value.ReadJSON(a[0].S), 0)))
 		}, j).
-			Says("Writes a jsonb over several lines, indented.",
+			Describe("Writes a jsonb over several lines, indented.",
 				`jsonb_pretty('{"a": 1}')`, "{\n    \"a\": 1\n}"),
 		fn.Define("jsonb_typeof", t, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			return value.NewText(jsonTypeName(value.ReadJSON(a[0].S))), nil
 		}, j).Safe().
-			Says("Gives the type of a jsonb: object, array, string, number, boolean or null.",
+			Describe("Gives the type of a jsonb: object, array, string, number, boolean or null.",
 				"jsonb_typeof('-123.4')", "number"),
 		fn.Define("jsonb_array_length", i4,
 			func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
@@ -208,7 +210,7 @@ func jsonMeasures() []*fn.Form {
 				}
 				return value.NewInt4(int32(len(tree.Elems))), nil
 			}, j).
-			Says("Counts the elements of an array.", `jsonb_array_length('[1, 2, {"f1": 1}]')`, "3"),
+			Describe("Counts the elements of an array.", `jsonb_array_length('[1, 2, {"f1": 1}]')`, "3"),
 	}
 }
 

@@ -12,20 +12,20 @@ func jsonBuilders() []*fn.Form {
 	j, t := value.JSONB, value.Text
 	fs := []*fn.Form{
 		fn.Define("jsonb_build_array", j, buildArray).Callable(),
-		fn.Define("jsonb_build_array", j, buildArray, t).Callable().Wild().
-			Says("Makes an array of the arguments.",
+		fn.Define("jsonb_build_array", j, buildArray, t).Callable().AnyKind().
+			Describe("Makes an array of the arguments.",
 				"jsonb_build_array(1, 2, 'foo', NULL)", `[1, 2, "foo", null]`),
 		fn.Define("jsonb_build_object", j, buildObject).Callable(),
-		fn.Define("jsonb_build_object", j, buildObject, t).Callable().Wild().
-			Says("Makes an object of arguments that are keys and values by turns.",
+		fn.Define("jsonb_build_object", j, buildObject, t).Callable().AnyKind().
+			Describe("Makes an object of arguments that are keys and values by turns.",
 				"jsonb_build_object('foo', 1, 'bar', ARRAY[1, 2])", `{"bar": [1, 2], "foo": 1}`),
 		fn.Define("jsonb_object", j, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			return pairsObject(value.ArrayElems(a[0]))
 		}, fn.ArrayOf(t)).
-			Says("Makes an object of an array of keys and values by turns, or of an array of each; the "+
+			Describe("Makes an object of an array of keys and values by turns, or of an array of each; the "+
 				"values become strings.",
 				"jsonb_object('{a,1,b,def}')", `{"a": "1", "b": "def"}`).
-			Shows("jsonb_object('{a,b}', '{1,2}')", `{"a": "1", "b": "2"}`),
+			Example("jsonb_object('{a,b}', '{1,2}')", `{"a": "1", "b": "2"}`),
 		fn.Define("jsonb_object", j, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			keys, vals := value.ArrayElems(a[0]), value.ArrayElems(a[1])
 			if len(keys) != len(vals) {
@@ -45,9 +45,9 @@ func jsonBuilders() []*fn.Form {
 			fn.Define("to_jsonb", j, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 				return jsonResult(JSONOf(a[0]))
 			}, k).
-				Says("Converts a value to jsonb; arrays become arrays and records objects.",
+				Describe("Converts a value to jsonb; arrays become arrays and records objects.",
 					"to_jsonb(ARRAY[1, 2])", "[1, 2]").
-				Shows(`to_jsonb('Fred said "Hi."'::text)`, `"Fred said \"Hi.\""`))
+				Example(`to_jsonb('Fred said "Hi."'::text)`, `"Fred said \"Hi.\""`))
 	}
 	return fs
 }

@@ -18,10 +18,10 @@ func laxFunctions() []*fn.Form {
 	var fs []*fn.Form
 	for n := 3; n <= len(args); n++ {
 		fs = append(fs, fn.Define("jsonb_set_lax", j, setLax, args[:n]...).Callable().Since2().
-			Says("Does what `jsonb_set` does. A fifth argument says what NULL means as the new value: "+
+			Describe("Does what `jsonb_set` does. A fifth argument says what NULL means as the new value: "+
 				"`use_json_null`, `delete_key`, `return_target` or `raise_exception`.",
 				`jsonb_set_lax('{"a": 1}', '{a}', NULL)`, `{"a": null}`).
-			Shows(`jsonb_set_lax('{"a": 1, "b": 2}', '{b}', NULL, true, 'delete_key')`, `{"a": 1}`))
+			Example(`jsonb_set_lax('{"a": 1, "b": 2}', '{b}', NULL, true, 'delete_key')`, `{"a": 1}`))
 	}
 	return fs
 }

@@ -90,30 +90,30 @@ func (d pathDialect) function(
 func jsonPathFunctions(d pathDialect) []*fn.Form {
 	j, t, b := value.JSONB, value.Text, value.Bool
 	fs := []*fn.Form{
-		d.function("jsonb_path_exists_opr", b, true, pathExists, j, t).Between("@?").
-			Says("Tests whether an SQL/JSON path finds anything; NULL if that fails for the "+
+		d.function("jsonb_path_exists_opr", b, true, pathExists, j, t).Infix("@?").
+			Describe("Tests whether an SQL/JSON path finds anything; NULL if that fails for the "+
 				"document.",
 				`'{"a": [1, 2, 3]}'::jsonb @? '$.a[*] ? (@ > 2)'`, "t"),
-		d.function("jsonb_path_match_opr", b, true, pathMatch, j, t).Between("@@").
-			Says("Gives the result of a condition that is an SQL/JSON path; NULL if that fails for "+
+		d.function("jsonb_path_match_opr", b, true, pathMatch, j, t).Infix("@@").
+			Describe("Gives the result of a condition that is an SQL/JSON path; NULL if that fails for "+
 				"the document.",
 				`'{"a": [1, 2, 3]}'::jsonb @@ '$.a[*] > 2'`, "t"),
 	}
 	for _, args := range [][]fn.Shape{{j, t}, {j, t, j}, {j, t, j, b}} {
 		fs = append(fs,
 			d.function("jsonb_path_exists", b, false, pathExists, args...).
-				Says("Tests whether an SQL/JSON path finds anything; variables of the path are a third "+
+				Describe("Tests whether an SQL/JSON path finds anything; variables of the path are a third "+
 					"argument.",
 					`jsonb_path_exists('{"a": [1, 2, 3]}', '$.a[*] ? (@ > $min)', '{"min": 2}')`, "t"),
 			d.function("jsonb_path_match", b, false, pathMatch, args...).
-				Says("Gives the result of a condition that is an SQL/JSON path; its variables are a third "+
+				Describe("Gives the result of a condition that is an SQL/JSON path; its variables are a third "+
 					"argument.",
 					`jsonb_path_match('{"a": [1, 2, 3]}', 'exists($.a[*] ? (@ > $min))', '{"min": 2}')`, "t"),
 			d.function("jsonb_path_query_array", j, false, pathArray, args...).
-				Says("Gives all that an SQL/JSON path finds as an array.",
+				Describe("Gives all that an SQL/JSON path finds as an array.",
 					`jsonb_path_query_array('{"a": [1, 2, 3]}', '$.a[*] ? (@ >= 2)')`, "[2, 3]"),
 			d.function("jsonb_path_query_first", j, false, pathFirst, args...).
-				Says("Gives the first thing that an SQL/JSON path finds, or NULL.",
+				Describe("Gives the first thing that an SQL/JSON path finds, or NULL.",
 					`jsonb_path_query_first('{"a": [1, 2, 3]}', '$.a[*] ? (@ >= 2)')`, "2"))
 	}
 	return fs
@@ -212,11 +212,11 @@ func jsonPathSets(d pathDialect) []*fn.SetForm {
 				return nil
 			},
 		}
-		fs = append(fs, query.Says("Gives each thing that an SQL/JSON path finds as a row.",
+		fs = append(fs, query.Describe("Gives each thing that an SQL/JSON path finds as a row.",
 			`jsonb_path_query('{"a": [1, 2, 3]}', '$.a[*] ? (@ >= 2)')`, "2\n3"))
 	}
 	return fs
 }
 
 // pathWork is that of functions of a path.
-var pathWork = fn.Work{Anew: 5, Bytes: readJSON, Steps: true}
+var pathWork = fn.Work{Recompile: 5, Bytes: readJSON, Steps: true}

@@ -197,9 +197,9 @@ func jsonTextBuilders() []*fn.Form {
 	t, ta := value.Text, fn.ArrayOf(value.Text)
 	forms := []*fn.Form{
 		fn.Define("json_build_array", t, buildTextArray),
-		fn.Define("json_build_array", t, buildTextArray, t).Callable().Wild().Typed(),
+		fn.Define("json_build_array", t, buildTextArray, t).Callable().AnyKind().Typed(),
 		fn.Define("json_build_object", t, buildTextObject),
-		fn.Define("json_build_object", t, buildTextObject, t).Callable().Wild().Typed(),
+		fn.Define("json_build_object", t, buildTextObject, t).Callable().AnyKind().Typed(),
 		fn.Define("json_object", t, textObjectOfArrays, ta),
 		fn.Define("json_object", t, textObjectOfArrays, ta, ta),
 	}

@@ -22,12 +22,12 @@ func rowFunctions() []*fn.Form {
 	}
 	return []*fn.Form{
 		test("row_is_null", false).As("%s IS NULL").In(fn.TopicComparisons).
-			Says("Tests whether all fields of a record are NULL.", "ROW(NULL, NULL) IS NULL", "t"),
+			Describe("Tests whether all fields of a record are NULL.", "ROW(NULL, NULL) IS NULL", "t"),
 		test("row_is_not_null", true).As("%s IS NOT NULL").In(fn.TopicComparisons).
-			Says("Tests whether no field of a record is NULL.", "ROW(1, NULL) IS NOT NULL", "f"),
+			Describe("Tests whether no field of a record is NULL.", "ROW(1, NULL) IS NOT NULL", "f"),
 		fn.Define("to_jsonb", value.JSONB, toJSON, value.Record).Typed(),
 		fn.Define("row_to_json", value.JSONB, toJSON, value.Record).Typed().
-			Says("Converts a record to an object of its fields.",
+			Describe("Converts a record to an object of its fields.",
 				"row_to_json(ROW(1, 'foo'))", `{"f1": 1, "f2": "foo"}`).
 			Unlike("without blanks"),
 	}

@@ -24,7 +24,7 @@ func arraySetFunctions() []*fn.SetForm {
 		f := fn.SetForm{
 			Name: "string_to_table", Args: args, Nullable: true, Columns: column, Rows: split,
 		}
-		fs = append(fs, f.Says(
+		fs = append(fs, f.Describe(
 			"Splits a text at a separator into rows; parts that equal a third argument are NULL.",
 			"string_to_table('xx~~yy~~zz', '~~', 'yy')", "xx\nNULL\nzz"))
 	}
@@ -39,7 +39,7 @@ func arraySetFunctions() []*fn.SetForm {
 			},
 		}
 		fs = append(fs, subscripts(k),
-			unnest.Says("Gives the elements of an array as rows.", "unnest(ARRAY['a', 'b'])", "a\nb"))
+			unnest.Describe("Gives the elements of an array as rows.", "unnest(ARRAY['a', 'b'])", "a\nb"))
 	}
 	return fs
 }
@@ -61,6 +61,6 @@ func subscripts(k fn.Shape) *fn.SetForm {
 			return nil
 		},
 	}
-	return f.Says("Gives the positions of an array's elements as rows.",
+	return f.Describe("Gives the positions of an array's elements as rows.",
 		"generate_subscripts(ARRAY['a', 'b', 'c'], 1)", "1\n2\n3")
 }

@@ -43,9 +43,10 @@ func jsonSets() []*fn.SetForm {
 			},
 		}
 		fs = append(fs,
-			elements.Says("Gives the elements of an array as rows of "+ret.String()+".",
+			elements.Describe("Gives the elements of an array as rows of "+ret.String()+".",
 				elements.Name+`('["foo", "bar"]')`, foo+"\n"+bar),
-			each.Says("Gives the members of an object as rows of key and value, which is "+ret.String()+".",
+			each.Describe("Gives the members of an object as rows of key and value, which is "+ret.String()+
+				".",
 				"SELECT * FROM "+each.Name+`('{"a": "foo", "b": "bar"}')`, "a|"+foo+"\nb|"+bar))
 	}
 	keys := fn.SetForm{
@@ -65,7 +66,7 @@ func jsonSets() []*fn.SetForm {
 			return nil
 		},
 	}
-	return append(fs, keys.Says("Gives the keys of an object as rows.",
+	return append(fs, keys.Describe("Gives the keys of an object as rows.",
 		`jsonb_object_keys('{"f1": "abc", "f2": 1}')`, "f1\nf2"))
 }
 

@@ -12,40 +12,41 @@ func angleFunctions() []*fn.Form {
 	f8 := value.Float8
 	return []*fn.Form{
 		ofAngle("sin", value.FloatSin).Costs(fn.Units(70)).
-			Says("Gives the sine of an angle in radians.", "sin(1)", "0.8414709848078965"),
+			Describe("Gives the sine of an angle in radians.", "sin(1)", "0.8414709848078965"),
 		ofAngle("cos", value.FloatCos).Costs(fn.Units(70)).
-			Says("Gives the cosine of an angle in radians.", "cos(1)", "0.5403023058681398"),
+			Describe("Gives the cosine of an angle in radians.", "cos(1)", "0.5403023058681398"),
 		ofAngle("tan", value.FloatTan).Costs(fn.Units(100)).
-			Says("Gives the tangent of an angle in radians.", "tan(1)", "1.5574077246549023"),
+			Describe("Gives the tangent of an angle in radians.", "tan(1)", "1.5574077246549023"),
 		ofAngle("cot", value.FloatCot).Costs(fn.Units(100)).
-			Says("Gives the cotangent of an angle in radians.", "cot(0.5)", "1.830487721712452"),
+			Describe("Gives the cotangent of an angle in radians.", "cot(0.5)", "1.830487721712452"),
 		ofAngle("asin", value.FloatAsin).Costs(fn.Units(100)).
-			Says("Gives the inverse sine, an angle in radians.", "asin(1)", "1.5707963267948966"),
+			Describe("Gives the inverse sine, an angle in radians.", "asin(1)", "1.5707963267948966"),
 		ofAngle("acos", value.FloatAcos).Costs(fn.Units(100)).
-			Says("Gives the inverse cosine, an angle in radians.", "acos(1)", "0"),
+			Describe("Gives the inverse cosine, an angle in radians.", "acos(1)", "0"),
 		ofAngle("atan", value.FloatAtan).Costs(fn.Units(100)).
-			Says("Gives the inverse tangent, an angle in radians.", "atan(1)", "0.7853981633974483"),
+			Describe("Gives the inverse tangent, an angle in radians.", "atan(1)", "0.7853981633974483"),
 		fn.Define("atan2", f8, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			v, err := value.FloatAtan2(a[0].F, a[1].F)
 			return value.NewFloat(f8, v), err
 		}, f8, f8).Costs(fn.Units(100)).
-			Says("Gives the angle in radians from the x axis to the point (x, y), for the arguments y and "+
-				"x.",
+			Describe(
+				"Gives the angle in radians from the x axis to the point (x, y), for the arguments y and "+
+					"x.",
 				"atan2(1, 0)", "1.5707963267948966"),
 		fn.Define("pi", f8, func(*fn.Context, []value.Datum) (value.Datum, *value.Error) {
 			return value.NewFloat(f8, math.Pi), nil
 		}).Safe().
-			Says("Gives the number π.", "pi()", "3.141592653589793"),
+			Describe("Gives the number π.", "pi()", "3.141592653589793"),
 		fn.Define("degrees", f8, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			f := a[0].F
 			return floatResult(f8, float64(f/degree), f, 0, f != 0 && !math.IsInf(f, 0))
 		}, f8).
-			Says("Converts radians to degrees.", "degrees(0.5)", "28.64788975654116"),
+			Describe("Converts radians to degrees.", "degrees(0.5)", "28.64788975654116"),
 		fn.Define("radians", f8, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			f := a[0].F
 			return floatResult(f8, float64(f*degree), f, 0, false)
 		}, f8).
-			Says("Converts degrees to radians.", "radians(45.0)", "0.7853981633974483"),
+			Describe("Converts degrees to radians.", "radians(45.0)", "0.7853981633974483"),
 		floatBucket(),
 	}
 }

@@ -27,7 +27,7 @@ func floatFunctions() []*fn.Form {
 	return append(fs,
 		floatUnary("ceil", f8, math.Ceil), floatUnary("floor", f8, math.Floor),
 		floatUnary("trunc", f8, math.Trunc), floatUnary("round", f8, math.RoundToEven).
-			Shows("round(2.5::float8)", "2"),
+			Example("round(2.5::float8)", "2"),
 		floatUnary("sign", f8, func(a float64) float64 {
 			switch {
 			case a > 0:

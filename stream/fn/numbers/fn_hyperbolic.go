@@ -19,37 +19,38 @@ func laterAngles() []*fn.Form {
 	f8 := value.Float8
 	fs := []*fn.Form{
 		ofAngle("sind", value.FloatSind).
-			Says("Gives the sine of an angle in degrees.", "sind(30)", "0.5"),
+			Describe("Gives the sine of an angle in degrees.", "sind(30)", "0.5"),
 		ofAngle("cosd", value.FloatCosd).
-			Says("Gives the cosine of an angle in degrees.", "cosd(60)", "0.5"),
+			Describe("Gives the cosine of an angle in degrees.", "cosd(60)", "0.5"),
 		ofAngle("tand", value.FloatTand).
-			Says("Gives the tangent of an angle in degrees.", "tand(45)", "1"),
+			Describe("Gives the tangent of an angle in degrees.", "tand(45)", "1"),
 		ofAngle("cotd", value.FloatCotd).
-			Says("Gives the cotangent of an angle in degrees.", "cotd(45)", "1"),
+			Describe("Gives the cotangent of an angle in degrees.", "cotd(45)", "1"),
 		ofAngle("asind", value.FloatAsind).
-			Says("Gives the inverse sine, an angle in degrees.", "asind(0.5)", "30"),
+			Describe("Gives the inverse sine, an angle in degrees.", "asind(0.5)", "30"),
 		ofAngle("acosd", value.FloatAcosd).
-			Says("Gives the inverse cosine, an angle in degrees.", "acosd(0.5)", "60"),
+			Describe("Gives the inverse cosine, an angle in degrees.", "acosd(0.5)", "60"),
 		ofAngle("atand", value.FloatAtand).
-			Says("Gives the inverse tangent, an angle in degrees.", "atand(1)", "45"),
+			Describe("Gives the inverse tangent, an angle in degrees.", "atand(1)", "45"),
 		fn.Define("atan2d", f8, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			v, err := value.FloatAtan2d(a[0].F, a[1].F)
 			return value.NewFloat(f8, v), err
 		}, f8, f8).
-			Says("Gives the angle in degrees from the x axis to the point (x, y), for the arguments y and "+
-				"x.", "atan2d(1, 0)", "90"),
+			Describe(
+				"Gives the angle in degrees from the x axis to the point (x, y), for the arguments y and "+
+					"x.", "atan2d(1, 0)", "90"),
 		ofAngle("sinh", value.FloatSinh).
-			Says("Gives the hyperbolic sine.", "sinh(1)", "1.1752011936438014"),
+			Describe("Gives the hyperbolic sine.", "sinh(1)", "1.1752011936438014"),
 		ofAngle("cosh", value.FloatCosh).
-			Says("Gives the hyperbolic cosine.", "cosh(0)", "1"),
+			Describe("Gives the hyperbolic cosine.", "cosh(0)", "1"),
 		ofAngle("tanh", value.FloatTanh).
-			Says("Gives the hyperbolic tangent.", "tanh(1)", "0.7615941559557649"),
+			Describe("Gives the hyperbolic tangent.", "tanh(1)", "0.7615941559557649"),
 		ofAngle("asinh", value.FloatAsinh).
-			Says("Gives the inverse hyperbolic sine.", "asinh(1)", "0.881373587019543"),
+			Describe("Gives the inverse hyperbolic sine.", "asinh(1)", "0.881373587019543"),
 		ofAngle("acosh", value.FloatAcosh).
-			Says("Gives the inverse hyperbolic cosine.", "acosh(1)", "0"),
+			Describe("Gives the inverse hyperbolic cosine.", "acosh(1)", "0"),
 		ofAngle("atanh", value.FloatAtanh).
-			Says("Gives the inverse hyperbolic tangent.", "atanh(1)", "Infinity"),
+			Describe("Gives the inverse hyperbolic tangent.", "atanh(1)", "Infinity"),
 	}
 	for _, f := range fs {
 		f.Costs(fn.Units(150)).Since2()

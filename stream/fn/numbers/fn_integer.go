@@ -53,36 +53,37 @@ func integerFunctions() []*fn.Form {
 	var fs []*fn.Form
 	for _, k := range []value.Kind{value.Int2, value.Int4, value.Int8} {
 		fs = append(fs,
-			intBinary("add", k, AddInt, addKernel(k)).Between("+").OnlyOperator().
-				Says("Adds numbers or intervals, and moves a date or a time by days or by an interval.",
+			intBinary("add", k, AddInt, addKernel(k)).Infix("+").OnlyOperator().
+				Describe("Adds numbers or intervals, and moves a date or a time by days or by an interval.",
 					"2 + 3", "5"),
-			intBinary("sub", k, subInt, subKernel(k)).Between("-").OnlyOperator().
-				Says("Subtracts numbers, intervals, dates and times, and removes keys and elements from a "+
+			intBinary("sub", k, subInt, subKernel(k)).Infix("-").OnlyOperator().
+				Describe("Subtracts numbers, intervals, dates and times, and removes keys and elements from a "+
 					"jsonb.",
 					"2 - 3", "-1"),
-			intBinary("mul", k, mulInt, nil).Between("*").OnlyOperator().
-				Says("Multiplies numbers, or an interval by a number.", "2 * 3.5", "7.0"),
-			intDivision("div", k, divInt).Between("/").OnlyOperator().
-				Says("Divides a number or an interval by a number; a quotient of integers is cut towards "+
+			intBinary("mul", k, mulInt, nil).Infix("*").OnlyOperator().
+				Describe("Multiplies numbers, or an interval by a number.", "2 * 3.5", "7.0"),
+			intDivision("div", k, divInt).Infix("/").OnlyOperator().
+				Describe("Divides a number or an interval by a number; a quotient of integers is cut towards "+
 					"zero.",
 					"7 / 2", "3"),
-			intDivision("mod", k, modInt).Between("%").
-				Says("Gives the remainder of a division, which has the sign of the dividend.", "7 % 4", "3").
-				Shows("-7 % 4", "-3"),
+			intDivision("mod", k, modInt).Infix("%").
+				Describe("Gives the remainder of a division, which has the sign of the dividend.", "7 % 4",
+					"3").
+				Example("-7 % 4", "-3"),
 			intUnary("neg", k, func(a int64) (int64, bool) { return subInt(0, a) }).
-				Before("-").OnlyOperator().
-				Says("Changes the sign of a number or an interval.", "-(2 + 3)", "-5"),
+				Prefix("-").OnlyOperator().
+				Describe("Changes the sign of a number or an interval.", "-(2 + 3)", "-5"),
 			intUnary("pos", k, func(a int64) (int64, bool) { return a, true }).Safe().
-				Before("+").OnlyOperator().
-				Says("Gives a number as it is.", "+ 3.5", "3.5"),
+				Prefix("+").OnlyOperator().
+				Describe("Gives a number as it is.", "+ 3.5", "3.5"),
 			intUnary("abs", k, func(a int64) (int64, bool) {
 				if a < 0 {
 					return subInt(0, a)
 				}
 				return a, true
 			}).Operator("@").
-				Says("Gives the absolute value.", "abs(-17.4)", "17.4").
-				Shows("@ -5", "5"),
+				Describe("Gives the absolute value.", "abs(-17.4)", "17.4").
+				Example("@ -5", "5"),
 		)
 	}
 	return fs

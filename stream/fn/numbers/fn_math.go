@@ -31,30 +31,30 @@ func mathFunctions() []*fn.Form {
 		return value.DecimalFromInt64(10).Log(d)
 	}
 	decimal("sqrt", value.Decimal.Sqrt).Costs(fn.Units(7)).Operator("|/").
-		Says("Gives the square root.", "sqrt(2)", "1.4142135623730951").
-		Shows("|/ 25", "5")
+		Describe("Gives the square root.", "sqrt(2)", "1.4142135623730951").
+		Example("|/ 25", "5")
 	decimal("exp", value.Decimal.Exp).Costs(fn.Units(25)).
-		Says("Gives e raised to a power.", "exp(1.0)", "2.7182818284590452")
+		Describe("Gives e raised to a power.", "exp(1.0)", "2.7182818284590452")
 	decimal("ln", value.Decimal.Ln).Costs(fn.Units(60)).
-		Says("Gives the natural logarithm.", "ln(2.0)", "0.6931471805599453")
+		Describe("Gives the natural logarithm.", "ln(2.0)", "0.6931471805599453")
 	decimal("log", log10).Costs(fn.Units(100))
 	decimal("log10", log10).Costs(fn.Units(100)).
-		Says("Gives the logarithm to base 10.", "log10(1000)", "3")
+		Describe("Gives the logarithm to base 10.", "log10(1000)", "3")
 	float("sqrt", value.FloatSqrt).Costs(fn.Units(7))
 	float("cbrt", value.FloatCbrt).Costs(fn.Units(80)).Operator("||/").
-		Says("Gives the cube root.", "cbrt(64)", "4").
-		Shows("||/ 64.0", "4")
+		Describe("Gives the cube root.", "cbrt(64)", "4").
+		Example("||/ 64.0", "4")
 	float("exp", value.FloatExp).Costs(fn.Units(25))
 	float("ln", value.FloatLn).Costs(fn.Units(60))
 	float("log", value.FloatLog10).Costs(fn.Units(100))
 	float("log10", value.FloatLog10).Costs(fn.Units(100))
 	return append(fs,
 		numericBinary("log", value.Decimal.Log).Costs(fn.Units(100)).
-			Says("Gives the logarithm to base 10, or to the base that stands first.", "log(100)", "2").
-			Shows("log(2.0, 64.0)", "6.0000000000000000"),
+			Describe("Gives the logarithm to base 10, or to the base that stands first.", "log(100)", "2").
+			Example("log(2.0, 64.0)", "6.0000000000000000"),
 		numericBinary("power", value.Decimal.Power).Costs(fn.Units(150)).Also("pow").Operator("^").
-			Says("Raises the first number to the power of the second.", "power(9, 3)", "729").
-			Shows("2 ^ 0.5", "1.4142135623730950"),
+			Describe("Raises the first number to the power of the second.", "power(9, 3)", "729").
+			Example("2 ^ 0.5", "1.4142135623730950"),
 		fn.Define("power", f8, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			f, err := value.FloatPower(a[0].F, a[1].F)
 			return value.NewFloat(f8, f), err
@@ -63,16 +63,16 @@ func mathFunctions() []*fn.Form {
 			func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 				return value.NewInt4(int32(a[0].D.MinScale())), nil
 			}, n).Safe().
-			Says("Counts the decimal digits that the fractional part needs.", "min_scale(8.4100)", "2"),
+			Describe("Counts the decimal digits that the fractional part needs.", "min_scale(8.4100)", "2"),
 		fn.Define("factorial", n, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			d, err := value.Factorial(a[0].I)
 			return value.NewDecimal(d), err
 		}, value.Int8).
-			Says("Gives the product of the integers from 1 up to a number.", "factorial(5)", "120"),
+			Describe("Gives the product of the integers from 1 up to a number.", "factorial(5)", "120"),
 		numericBinary("gcd", value.Decimal.GCD).Costs(fn.Units(5)).
-			Says("Gives the greatest common divisor.", "gcd(1071, 462)", "21"),
+			Describe("Gives the greatest common divisor.", "gcd(1071, 462)", "21"),
 		numericBinary("lcm", value.Decimal.LCM).Costs(fn.Units(7)).
-			Says("Gives the least common multiple.", "lcm(1071, 462)", "23562"),
+			Describe("Gives the least common multiple.", "lcm(1071, 462)", "23562"),
 		bucketFunction(),
 	)
 }
@@ -92,7 +92,7 @@ func bucketFunction() *fn.Form {
 			}
 			return IntResult(value.Int4, a[0].D.Bucket(a[1].D, a[2].D, a[3].I), true)
 		}, n, n, n, value.Int4).
-		Says("Gives the number of the bucket that a value falls into, among equal ones between two "+
+		Describe("Gives the number of the bucket that a value falls into, among equal ones between two "+
 			"bounds or those that begin at the elements of an array.",
 			"width_bucket(5.35, 0.024, 10.06, 5)", "3")
 }
@@ -122,7 +122,7 @@ func bucketsOf() []*fn.Form {
 				}
 				return value.NewInt4(int32(lo)), nil
 			}, k, fn.ArrayOf(k)).
-			Shows("width_bucket(7, ARRAY[1, 5, 10])", "2"))
+			Example("width_bucket(7, ARRAY[1, 5, 10])", "2"))
 	}
 	return fs
 }
@@ -134,32 +134,32 @@ func bitFunctions() []*fn.Form {
 		width := map[fn.Shape]uint{value.Int2: 16, value.Int4: 32, value.Int8: 64}[k]
 		cut := func(v int64) (int64, bool) { return v << (64 - width) >> (64 - width), true }
 		total := func(name, symbol string, op intOp) *fn.Form {
-			f := intBinary(name, k, op, nil).Safe().Between(symbol).OnlyOperator()
+			f := intBinary(name, k, op, nil).Safe().Infix(symbol).OnlyOperator()
 			fs = append(fs, f)
 			return f
 		}
 		total("bit_and_op", "&", func(a, b int64) (int64, bool) { return a & b, true }).
-			Says("Gives the bits that both integers have.", "91 & 15", "11")
+			Describe("Gives the bits that both integers have.", "91 & 15", "11")
 		total("bit_or_op", "|", func(a, b int64) (int64, bool) { return a | b, true }).
-			Says("Gives the bits that one of two integers has, or both.", "32 | 3", "35")
+			Describe("Gives the bits that one of two integers has, or both.", "32 | 3", "35")
 		total("bit_xor_op", "#", func(a, b int64) (int64, bool) { return a ^ b, true }).
-			Says("Gives the bits that only one of two integers has.", "17 # 5", "20")
+			Describe("Gives the bits that only one of two integers has.", "17 # 5", "20")
 		fs = append(fs, intUnary("bit_not_op", k, func(a int64) (int64, bool) { return ^a, true }).Safe().
-			Before("~").OnlyOperator().
-			Says("Inverts the bits of an integer.", "~1", "-2"))
+			Prefix("~").OnlyOperator().
+			Describe("Inverts the bits of an integer.", "~1", "-2"))
 		shift := func(name, symbol string, op func(v int64, by uint) int64) *fn.Form {
 			f := fn.Define(name, k, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 				by := uint(a[1].I) & (max(width, 32) - 1) // as the processor of PostgreSQL's reference
 				v, _ := cut(op(a[0].I, by))
 				return value.NewInt(k, v), nil
-			}, k, value.Int4).Safe().Between(symbol).OnlyOperator()
+			}, k, value.Int4).Safe().Infix(symbol).OnlyOperator()
 			fs = append(fs, f)
 			return f
 		}
 		shift("shift_left", "<<", func(v int64, by uint) int64 { return v << by }).
-			Says("Shifts the bits of an integer to the left.", "1 << 4", "16")
+			Describe("Shifts the bits of an integer to the left.", "1 << 4", "16")
 		shift("shift_right", ">>", func(v int64, by uint) int64 { return v >> by }).
-			Says("Shifts the bits of an integer to the right and keeps its sign.", "-8 >> 2", "-2")
+			Describe("Shifts the bits of an integer to the right and keeps its sign.", "-8 >> 2", "-2")
 		if k != value.Int2 {
 			fs = append(fs, intBinary("gcd", k, gcdInt, nil), intBinary("lcm", k, lcmInt, nil))
 		}

@@ -24,47 +24,48 @@ func numericFunctions() []*fn.Form {
 		numericBinary("sub", value.Decimal.Sub),
 		numericBinary("mul", value.Decimal.Mul),
 		numericBinary("div", value.Decimal.Div).
-			Shows("7 / 2.0", "3.5000000000000000"),
+			Example("7 / 2.0", "3.5000000000000000"),
 		numericBinary("mod", value.Decimal.Mod).Costs(fn.Units(5)),
 		numericBinary("quotient", value.Decimal.Quotient).Also("div").OnlyOperator().
-			Says("Divides two numbers and cuts the quotient towards zero to an integer.", "div(9, 4)", "2"),
+			Describe("Divides two numbers and cuts the quotient towards zero to an integer.", "div(9, 4)",
+				"2"),
 		unary("neg", total(value.Decimal.Neg)).Safe(),
 		unary("pos", total(func(d value.Decimal) value.Decimal { return d })).Safe(),
 		unary("abs", total(value.Decimal.Abs)).Safe(),
 		unary("sign", total(func(d value.Decimal) value.Decimal {
 			return value.DecimalFromInt64(int64(d.Sign()))
 		})).Safe().
-			Says("Gives -1, 0 or 1, for a number below, equal to or above zero.", "sign(-8.4)", "-1"),
+			Describe("Gives -1, 0 or 1, for a number below, equal to or above zero.", "sign(-8.4)", "-1"),
 		unary("ceil", value.Decimal.Ceil).Also("ceiling").
-			Says("Rounds up to an integer.", "ceil(42.2)", "43").
-			Shows("ceil(-42.8)", "-42"),
+			Describe("Rounds up to an integer.", "ceil(42.2)", "43").
+			Example("ceil(-42.8)", "-42"),
 		unary("floor", value.Decimal.Floor).
-			Says("Rounds down to an integer.", "floor(42.8)", "42").
-			Shows("floor(-42.8)", "-43"),
+			Describe("Rounds down to an integer.", "floor(42.8)", "42").
+			Example("floor(-42.8)", "-43"),
 		unary("round", func(d value.Decimal) (value.Decimal, *value.Error) { return d.Round(0) }),
 		unary("trunc", func(d value.Decimal) (value.Decimal, *value.Error) { return d.Trunc(0) }),
 		fn.Define("round", n, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			d, err := a[0].D.Round(clampScale(a[1].I))
 			return value.NewDecimal(d), err
 		}, n, i4).
-			Says("Rounds to the nearest integer, or to a number of decimal places; halves are rounded "+
+			Describe("Rounds to the nearest integer, or to a number of decimal places; halves are rounded "+
 				"away from zero, those of floats to the even number.",
 				"round(42.4382, 2)", "42.44").
-			Shows("round(2.5)", "3"),
+			Example("round(2.5)", "3"),
 		fn.Define("trunc", n, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			d, err := a[0].D.Trunc(clampScale(a[1].I))
 			return value.NewDecimal(d), err
 		}, n, i4).
-			Says("Cuts a number towards zero to an integer, or to a number of decimal places.",
+			Describe("Cuts a number towards zero to an integer, or to a number of decimal places.",
 				"trunc(-42.8)", "-42").
-			Shows("trunc(42.4382, 2)", "42.43"),
+			Example("trunc(42.4382, 2)", "42.43"),
 		fn.Define("scale", i4, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			return value.NewInt(i4, int64(a[0].D.Scale)), nil
 		}, n).Safe().
-			Says("Counts the decimal digits of the fractional part, as they are stored.",
+			Describe("Counts the decimal digits of the fractional part, as they are stored.",
 				"scale(8.4100)", "4"),
 		unary("trim_scale", total(value.Decimal.Trim)).Safe().
-			Says("Removes zeros at the end of the fractional part.", "trim_scale(8.4100)", "8.41"),
+			Describe("Removes zeros at the end of the fractional part.", "trim_scale(8.4100)", "8.41"),
 	}
 }
 

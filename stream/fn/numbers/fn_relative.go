@@ -31,7 +31,7 @@ func roundRelative() *fn.Form {
 			}
 			return value.NewFloat(f8, r), nil
 		}, f8, f8).Since2().
-		Says("Rounds a number by at most a part of itself, so that few different numbers are left.",
+		Describe("Rounds a number by at most a part of itself, so that few different numbers are left.",
 			"round_relative(12345.678, 0.01)", "12288")
 	f.Own = true
 	return f

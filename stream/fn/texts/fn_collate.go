@@ -29,10 +29,10 @@ func HasCollation(name string) bool { return openCollation != nil && openCollati
 func collateFunctions() []*fn.Form {
 	define := func(name string, result fn.Shape, apply func(Collation, string) string) *fn.Form {
 		return fn.Define(name, result, func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-			if (x.Kept == nil || x.KeptFor != a[1].S) && openCollation != nil {
-				x.Kept, x.KeptFor = openCollation(a[1].S), a[1].S
+			if (x.Cache == nil || x.CacheKey != a[1].S) && openCollation != nil {
+				x.Cache, x.CacheKey = openCollation(a[1].S), a[1].S
 			}
-			c, ok := x.Kept.(Collation)
+			c, ok := x.Cache.(Collation)
 			if !ok {
 				return value.NullDatum, value.Errorf(value.StateUnsupported,
 					"collation %q is not available in this program", a[1].S)

@@ -28,7 +28,7 @@ func digestFunctions() []*fn.Form {
 				sum := md5.Sum([]byte(a[0].S))
 				return value.NewText(hexText(sum[:])), nil
 			}, k).Safe().
-			Says("Gives the MD5 hash in hexadecimal.", "md5('abc')", "900150983cd24fb0d6963f7d28e17f72"))
+			Describe("Gives the MD5 hash in hexadecimal.", "md5('abc')", "900150983cd24fb0d6963f7d28e17f72"))
 	}
 	digest := func(name string, sum func(b []byte) []byte) *fn.Form {
 		return fn.Define(name, value.Bytea,
@@ -38,15 +38,15 @@ func digestFunctions() []*fn.Form {
 	}
 	return fn.Costing(fn.Work{Bytes: 256}, append(fs,
 		digest("sha224", func(b []byte) []byte { s := sha256.Sum224(b); return s[:] }).
-			Says("Gives the SHA-224 hash of a bytea.",
+			Describe("Gives the SHA-224 hash of a bytea.",
 				"sha224('abc')", `\x23097d223405d8228642a477bda255b32aadbce4bda0b3f7e36c9da7`),
 		digest("sha256", func(b []byte) []byte { s := sha256.Sum256(b); return s[:] }).
-			Says("Gives the SHA-256 hash of a bytea.",
+			Describe("Gives the SHA-256 hash of a bytea.",
 				"sha256('abc')", `\xba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad`),
 		digest("sha384", func(b []byte) []byte { s := sha512.Sum384(b); return s[:] }).
-			Says("Gives the SHA-384 hash of a bytea.",
+			Describe("Gives the SHA-384 hash of a bytea.",
 				"left(encode(sha384('abc'), 'hex'), 16)", "cb00753f45a35e8b"),
 		digest("sha512", func(b []byte) []byte { s := sha512.Sum512(b); return s[:] }).
-			Says("Gives the SHA-512 hash of a bytea.",
+			Describe("Gives the SHA-512 hash of a bytea.",
 				"left(encode(sha512('abc'), 'hex'), 16)", "ddaf35a193617aba")))
 }

@@ -14,10 +14,10 @@ import (
 func textFormats() []*fn.Form {
 	return []*fn.Form{
 		fn.Define("format", value.Text, formatText, value.Text).Callable(),
-		fn.Define("format", value.Text, formatText, value.Text, value.Text).Callable().Wild().
-			Says("Writes arguments into a text: %s as they are, %I as names and %L as literals of SQL.",
+		fn.Define("format", value.Text, formatText, value.Text, value.Text).Callable().AnyKind().
+			Describe("Writes arguments into a text: %s as they are, %I as names and %L as literals of SQL.",
 				"format('Hello %s, %1$s', 'World')", "Hello World, World").
-			Shows("format('INSERT INTO %I VALUES (%L)', 'Foo bar', 'O''Reilly')",
+			Example("format('INSERT INTO %I VALUES (%L)', 'Foo bar', 'O''Reilly')",
 				`INSERT INTO "Foo bar" VALUES ('O''Reilly')`),
 	}
 }
@@ -219,21 +219,21 @@ func (f *formatter) pad(s string, width int64, left bool) {
 func quoteFunctions() []*fn.Form {
 	t := value.Text
 	fs := []*fn.Form{textMap("quote_ident", QuoteIdent).
-		Says("Writes a text as a name of SQL, in quotes if it needs them.",
+		Describe("Writes a text as a name of SQL, in quotes if it needs them.",
 			"quote_ident('Foo bar')", `"Foo bar"`)}
 	for _, k := range fn.AllKinds() {
 		fs = append(fs,
 			fn.Define("quote_literal", t, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 				return fn.TextResult(quoteLiteral(TextOf(a[0])))
 			}, k).
-				Says("Writes a value as a literal of SQL.", "quote_literal('O''Reilly')", "'O''Reilly'"),
+				Describe("Writes a value as a literal of SQL.", "quote_literal('O''Reilly')", "'O''Reilly'"),
 			fn.Define("quote_nullable", t, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 				if a[0].IsNull() {
 					return value.NewText("NULL"), nil
 				}
 				return fn.TextResult(quoteLiteral(TextOf(a[0])))
 			}, k).Callable().
-				Says("Writes a value as a literal of SQL, and NULL as the word.",
+				Describe("Writes a value as a literal of SQL, and NULL as the word.",
 					"quote_nullable(NULL)", "NULL"))
 	}
 	return fs

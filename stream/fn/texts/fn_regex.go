@@ -15,27 +15,28 @@ func regexOperators(by compiler) []*fn.Form {
 			func(m *regex.Matcher, _ bool, a []value.Datum) (value.Datum, *value.Error) {
 				ok, err := m.Match(a[0].S)
 				return value.NewBool(ok == want), err
-			}, t, t).Between(symbol)
+			}, t, t).Infix(symbol)
 	}
 	return []*fn.Form{
 		match("textregexeq", "~", "", true).
-			Says("Tests whether a text matches a regular expression.", "'thomas' ~ 't.*ma'", "t"),
+			Describe("Tests whether a text matches a regular expression.", "'thomas' ~ 't.*ma'", "t"),
 		match("textregexne", "!~", "", false).
-			Says("Tests whether a text does not match a regular expression.", "'thomas' !~ 't.*max'", "t"),
+			Describe("Tests whether a text does not match a regular expression.", "'thomas' !~ 't.*max'",
+				"t"),
 		match("texticregexeq", "~*", "i", true).
-			Says("Tests whether a text matches a regular expression, without regard to case.",
+			Describe("Tests whether a text matches a regular expression, without regard to case.",
 				"'thomas' ~* 'T.*ma'", "t"),
 		match("texticregexne", "!~*", "i", false).
-			Says("Tests whether a text does not match a regular expression, without regard to case.",
+			Describe("Tests whether a text does not match a regular expression, without regard to case.",
 				"'thomas' !~* 'T.*ma'", "f"),
 		fn.Define("similar_to_escape", t,
 			func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 				s, err := regex.FromSimilar(a[0].S, `\`)
 				return value.NewText(s), err
 			}, t).
-			Says("Turns a pattern of SIMILAR TO into a regular expression.",
+			Describe("Turns a pattern of SIMILAR TO into a regular expression.",
 				"'abc' SIMILAR TO '(a|x)b%'", "t").
-			Shows("similar_to_escape('a%')", "^(?:a.*)$"),
+			Example("similar_to_escape('a%')", "^(?:a.*)$"),
 		fn.Define("similar_to_escape", t,
 			func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 				s, err := regex.FromSimilar(a[0].S, a[1].S)
@@ -73,20 +74,21 @@ func regexFunctions(by compiler) []*fn.Form {
 	}
 	return []*fn.Form{
 		regexFunction(plain("regexp_match"), fn.ArrayOf(t), match, t, t).
-			Says("Gives the groups of the first match of a regular expression, or the match if it has no "+
-				"groups.",
+			Describe(
+				"Gives the groups of the first match of a regular expression, or the match if it has no "+
+					"groups.",
 				"regexp_match('foobarbequebaz', '(bar)(beque)')", "{bar,beque}"),
 		regexFunction(flagged("regexp_match"), fn.ArrayOf(t), match, t, t, t),
 		regexFunction(plain("regexp_like"), value.Bool, like, t, t),
 		regexFunction(flagged("regexp_like"), value.Bool, like, t, t, t).
-			Says("Tests whether a text matches a regular expression, with flags.",
+			Describe("Tests whether a text matches a regular expression, with flags.",
 				"regexp_like('Hello World', 'world$', 'i')", "t"),
 		regexFunction(plain("regexp_split_to_array"), fn.ArrayOf(t), split, t, t).
-			Says("Splits a text at the matches of a regular expression.",
+			Describe("Splits a text at the matches of a regular expression.",
 				`regexp_split_to_array('hello world', '\s+')`, "{hello,world}"),
 		regexFunction(flagged("regexp_split_to_array"), fn.ArrayOf(t), split, t, t, t),
 		regexFunction(plain("substring"), t, substringMatch, t, t).
-			Shows("substring('Thomas' FROM '...$')", "mas"),
+			Example("substring('Thomas' FROM '...$')", "mas"),
 		substringSimilar(by),
 	}
 }
@@ -123,8 +125,8 @@ func substringSimilar(by compiler) *fn.Form {
 			return value.NullDatum, err
 		}
 		return call(x, a, text)
-	}, t, t, t).Costs(fn.Work{Call: patternWork.Anew, Steps: true}).
-		Shows(`substring('Thomas' SIMILAR '%#"o_a#"_' ESCAPE '#')`, "oma")
+	}, t, t, t).Costs(fn.Work{Call: patternWork.Recompile, Steps: true}).
+		Example(`substring('Thomas' SIMILAR '%#"o_a#"_' ESCAPE '#')`, "oma")
 }
 
 func splitRegex(m *regex.Matcher, s string) ([]value.Datum, *value.Error) {
@@ -171,10 +173,10 @@ func regexSets(by compiler) []*fn.SetForm {
 			Columns: fn.OneColumn(split.name, value.Of(t)),
 		}
 		fs = append(fs,
-			each.Says("Gives the groups of the first match of a regular expression as a row; with the "+
+			each.Describe("Gives the groups of the first match of a regular expression as a row; with the "+
 				"flag g, of every match.",
 				"regexp_matches('foobarbequebaz', 'ba.', 'g')", "{bar}\n{baz}"),
-			parts.Says("Splits a text at the matches of a regular expression into rows.",
+			parts.Describe("Splits a text at the matches of a regular expression into rows.",
 				`regexp_split_to_table('hello world', '\s+')`, "hello\nworld"))
 	}
 	return fs

@@ -60,19 +60,20 @@ func regexPositions(by compiler) []*fn.Form {
 		return fs[len(fs)-1]
 	}
 	add("regexp_count", i4, regexCount, []fn.Shape{t, t, i4, t}, 3, checkPositions(2, 0, 0, 0, 0)).
-		Says("Counts the matches of a regular expression, from a position on.",
+		Describe("Counts the matches of a regular expression, from a position on.",
 			`regexp_count('123456789012', '\d\d\d', 2)`, "3")
 	add("regexp_instr", i4, regexInstr, []fn.Shape{t, t, i4, i4, i4, t, i4}, 5,
 		checkPositions(2, 3, 4, 6, 1)).
-		Says("Gives the position of a match of a regular expression, or of a group in it; 0 if there "+
-			"is none.",
+		Describe(
+			"Gives the position of a match of a regular expression, or of a group in it; 0 if there "+
+				"is none.",
 			"regexp_instr('ABCDEF', 'c(.)(..)', 1, 1, 0, 'i')", "3").
-		Shows("regexp_instr('ABCDEF', 'c(.)(..)', 1, 1, 0, 'i', 2)", "5")
+		Example("regexp_instr('ABCDEF', 'c(.)(..)', 1, 1, 0, 'i', 2)", "5")
 	add("regexp_substr", t, regexSubstr, []fn.Shape{t, t, i4, i4, t, i4}, 4,
 		checkPositions(2, 3, 0, 5, 1)).
-		Says("Gives the text of a match of a regular expression, or of a group in it.",
+		Describe("Gives the text of a match of a regular expression, or of a group in it.",
 			"regexp_substr('ABCDEF', 'c(.)(..)', 1, 1, 'i')", "CDEF").
-		Shows("regexp_substr('ABCDEF', 'c(.)(..)', 1, 1, 'i', 2)", "EF")
+		Example("regexp_substr('ABCDEF', 'c(.)(..)', 1, 1, 'i', 2)", "EF")
 	return append(fs, regexReplacers(by)...)
 }
 
@@ -90,10 +91,10 @@ func regexReplacers(by compiler) []*fn.Form {
 	}
 	o.flags = 3
 	return append(fs, regexFunction(o, t, regexReplace, t, t, t, t).
-		Says("Replaces the first match of a regular expression, all of them with the flag g, or the "+
+		Describe("Replaces the first match of a regular expression, all of them with the flag g, or the "+
 			"one with a number.",
 			"regexp_replace('Thomas', '.[mN]a.', 'M')", "ThM").
-		Shows(`regexp_replace('foobarbaz', 'b(..)', 'X\1Y', 'g')`, "fooXarYXazY"))
+		Example(`regexp_replace('foobarbaz', 'b(..)', 'X\1Y', 'g')`, "fooXarYXazY"))
 }
 
 // intAt is integer argument i, or what it is if it is missing.

@@ -22,21 +22,21 @@ func textFunctions() []*fn.Form {
 	t, i4 := value.Text, value.Int4
 	fs := []*fn.Form{
 		measure("length", value.Text, utf8.RuneCount).Also("char_length", "character_length").
-			Says("Counts the characters of a text or the bytes of a bytea.", "length('josé')", "4"),
+			Describe("Counts the characters of a text or the bytes of a bytea.", "length('josé')", "4"),
 		measure("octet_length", value.Text, func(b []byte) int { return len(b) }).
-			Says("Counts the bytes of a text or bytea.", "octet_length('josé')", "5"),
+			Describe("Counts the bytes of a text or bytea.", "octet_length('josé')", "5"),
 		measure("length", value.Bytea, func(b []byte) int { return len(b) }),
 		measure("octet_length", value.Bytea, func(b []byte) int { return len(b) }),
 		caseMap("lower", 'A', 'Z').
-			Says("Writes the letters in lower case.", "lower('TOM')", "tom"),
+			Describe("Writes the letters in lower case.", "lower('TOM')", "tom"),
 		caseMap("upper", 'a', 'z').
-			Says("Writes the letters in upper case.", "upper('tom')", "TOM"),
+			Describe("Writes the letters in upper case.", "upper('tom')", "TOM"),
 		textMap("reverse", reverse).
-			Says("Gives the characters in the opposite order.", "reverse('abcde')", "edcba"),
+			Describe("Gives the characters in the opposite order.", "reverse('abcde')", "edcba"),
 		fn.Define("substring", t, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			return value.NewText(substring(a[0].S, a[1].I, maxEnd)), nil
 		}, t, i4).Safe().Also("substr").
-			Says("Gives the part of a text or bytea from a position on, or the part of a text that a "+
+			Describe("Gives the part of a text or bytea from a position on, or the part of a text that a "+
 				"pattern matches.",
 				"substring('Thomas' FROM 2 FOR 3)", "hom"),
 		fn.Define("substring", t, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
@@ -47,13 +47,13 @@ func textFunctions() []*fn.Form {
 			n := fromEnd(a[0].S, a[1].I)
 			return value.NewText(a[0].S[:runeOffset(a[0].S, n)]), nil
 		}, t, i4).Safe().
-			Says("Gives the first characters of a text, or all but the last ones for a negative number.",
+			Describe("Gives the first characters of a text, or all but the last ones for a negative number.",
 				"left('abcde', 2)", "ab").
-			Shows("left('abcde', -2)", "abc"),
+			Example("left('abcde', -2)", "abc"),
 		fn.Define("right", t, right, t, i4).Safe().
-			Says("Gives the last characters of a text, or all but the first ones for a negative number.",
+			Describe("Gives the last characters of a text, or all but the first ones for a negative number.",
 				"right('abcde', 2)", "de").
-			Shows("right('abcde', -2)", "cde"),
+			Example("right('abcde', -2)", "cde"),
 	}
 	fs = append(fs, byteaFunctions()...)
 	return append(fs, searchFunctions()...)
@@ -178,24 +178,25 @@ func searchFunctions() []*fn.Form {
 			}
 			return value.NewInt(i4, int64(max(at, 0))), nil
 		}, t, t).Safe().Also("strpos").
-			Says("Gives the position of a text or bytea in another, counted from 1, or 0 if it is not "+
+			Describe("Gives the position of a text or bytea in another, counted from 1, or 0 if it is not "+
 				"there.",
 				"position('om' IN 'Thomas')", "3").
-			Shows("strpos('Thomas', 'om')", "3"),
+			Example("strpos('Thomas', 'om')", "3"),
 		fn.Define("starts_with", value.Bool,
 			func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 				return value.NewBool(strings.HasPrefix(a[0].S, a[1].S)), nil
 			}, t, t).Safe().Operator("^@").
-			Says("Tests whether a text begins with another.", "starts_with('alphabet', 'alph')", "t").
-			Shows("'alphabet' ^@ 'alph'", "t"),
+			Describe("Tests whether a text begins with another.", "starts_with('alphabet', 'alph')", "t").
+			Example("'alphabet' ^@ 'alph'", "t"),
 		fn.Define("split_part", t, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			s, err := splitPart(a[0].S, a[1].S, a[2].I)
 			return value.NewText(s), err
 		}, t, t, i4).Building(appendPart).
-			Says("Splits a text at a separator and gives the part with a number, counted from the end if "+
-				"it is negative.",
+			Describe(
+				"Splits a text at a separator and gives the part with a number, counted from the end if "+
+					"it is negative.",
 				"split_part('abc,def,ghi', ',', 2)", "def").
-			Shows("split_part('abc,def,ghi', ',', -1)", "ghi"),
+			Example("split_part('abc,def,ghi', ',', -1)", "ghi"),
 	}
 }
 

@@ -14,15 +14,15 @@ func textBuilders() []*fn.Form {
 	fs := []*fn.Form{
 		fn.Define("concat_op", t, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			return fn.TextResult(a[0].S + a[1].S)
-		}, t, t).Between("||").OnlyOperator().
-			Says("Joins two texts, bytea, arrays or jsonb; beside a text a value is written as text, "+
+		}, t, t).Infix("||").OnlyOperator().
+			Describe("Joins two texts, bytea, arrays or jsonb; beside a text a value is written as text, "+
 				"unless it is an array.",
 				"'Post' || 'greSQL'", "PostgreSQL").
-			Shows("'Value: ' || 42", "Value: 42"),
+			Example("'Value: ' || 42", "Value: 42"),
 		fn.Define("replace", t, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			return replace(a[0].S, a[1].S, a[2].S)
 		}, t, t, t).
-			Says("Replaces each occurrence of a text in another.",
+			Describe("Replaces each occurrence of a text in another.",
 				"replace('abcdefabcdef', 'cd', 'XX')", "abXXefabXXef"),
 		fn.Define("repeat", t, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			n := max(a[1].I, 0)
@@ -31,19 +31,19 @@ func textBuilders() []*fn.Form {
 			}
 			return value.NewText(strings.Repeat(a[0].S, int(min(n, fn.MaxTextResult)))), nil
 		}, t, i4).
-			Says("Repeats a text a number of times.", "repeat('Pg', 4)", "PgPgPgPg"),
+			Describe("Repeats a text a number of times.", "repeat('Pg', 4)", "PgPgPgPg"),
 		fn.Define("concat", t, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			return joined("", a)
-		}, t).Callable().Wild().
-			Says("Joins the texts of all arguments; NULLs are left out.",
+		}, t).Callable().AnyKind().
+			Describe("Joins the texts of all arguments; NULLs are left out.",
 				"concat('abcde', 2, NULL, 22)", "abcde222"),
 		fn.Define("concat_ws", t, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			if a[0].IsNull() {
 				return value.NullDatum, nil
 			}
 			return joined(a[0].S, a[1:])
-		}, t, t).Callable().Wild().
-			Says("Joins the texts of all arguments but the first, which stands between them; NULLs are "+
+		}, t, t).Callable().AnyKind().
+			Describe("Joins the texts of all arguments but the first, which stands between them; NULLs are "+
 				"left out.",
 				"concat_ws(',', 'abcde', 2, NULL, 22)", "abcde,2,22"),
 	}
@@ -58,11 +58,12 @@ func textBuilders() []*fn.Form {
 		return fs[len(fs)-1]
 	}
 	padding("lpad", true).
-		Says("Fills a text on the left up to a length, with blanks or another text, or cuts it to that "+
-			"length.",
+		Describe(
+			"Fills a text on the left up to a length, with blanks or another text, or cuts it to that "+
+				"length.",
 			"lpad('hi', 5, 'xy')", "xyxhi")
 	padding("rpad", false).
-		Says("Fills a text on the right up to a length, with blanks or another text, or cuts it to "+
+		Describe("Fills a text on the right up to a length, with blanks or another text, or cuts it to "+
 			"that length.",
 			"rpad('hi', 5, 'xy')", "hixyx")
 	return append(fs, trims()...)
@@ -83,14 +84,14 @@ func trims() []*fn.Form {
 		return fs[len(fs)-1]
 	}
 	trim("btrim", strings.Trim).
-		Says("Removes the characters of a set, else blanks, from both ends.",
+		Describe("Removes the characters of a set, else blanks, from both ends.",
 			"btrim('xyxtrimyyx', 'xyz')", "trim").
-		Shows("trim('  both ')", "both")
+		Example("trim('  both ')", "both")
 	trim("ltrim", strings.TrimLeft).
-		Says("Removes the characters of a set, else blanks, from the start.",
+		Describe("Removes the characters of a set, else blanks, from the start.",
 			"ltrim('zzzytest', 'xyz')", "test")
 	trim("rtrim", strings.TrimRight).
-		Says("Removes the characters of a set, else blanks, from the end.",
+		Describe("Removes the characters of a set, else blanks, from the end.",
 			"rtrim('testxxzx', 'xyz')", "test")
 	return fs
 }

@@ -17,7 +17,8 @@ var caseWork = fn.Work{Bytes: 96}
 func unicodeFunctions() []*fn.Form {
 	compile := compiler(regex.CompileUnicode)
 	forms := slices.Concat(
-		slices.DeleteFunc(regexOperators(compile), func(f *fn.Form) bool { return f.Work.Anew == 0 }),
+		slices.DeleteFunc(regexOperators(compile),
+			func(f *fn.Form) bool { return f.Work.Recompile == 0 }),
 		regexFunctions(compile), regexPositions(compile),
 		fn.Costing(caseWork, []*fn.Form{
 			unicodeCase("lower", 'A', 'Z', ctype.ToLower), unicodeCase("upper", 'a', 'z', ctype.ToUpper),

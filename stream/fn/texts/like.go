@@ -41,18 +41,19 @@ func likeFunctions() []*fn.Form {
 	folded := func(text, pattern string) matched { return matchLike(text, pattern, true) }
 	return []*fn.Form{
 		likePlain("like", false, false).Operator("~~").As("%s LIKE %s").
-			Says("Tests whether a text matches a pattern, in which % stands for any characters and _ for "+
-				"one.",
+			Describe(
+				"Tests whether a text matches a pattern, in which % stands for any characters and _ for "+
+					"one.",
 				"'abc' LIKE 'a%'", "t"),
 		likePlain("not_like", false, true).Operator("!~~").As("%s NOT LIKE %s").
-			Says("Tests whether a text does not match a pattern of LIKE.", "'abc' NOT LIKE 'a_'", "t"),
+			Describe("Tests whether a text does not match a pattern of LIKE.", "'abc' NOT LIKE 'a_'", "t"),
 		likePlain("ilike", true, false).Operator("~~*").As("%s ILIKE %s").
-			Says("Tests whether a text matches a pattern of LIKE, without regard to case.",
+			Describe("Tests whether a text matches a pattern of LIKE, without regard to case.",
 				"'ABC' ILIKE 'a%'", "t"),
 		likePlain("not_ilike", true, true).Operator("!~~*").As("%s NOT ILIKE %s").
-			Says("Tests whether a text does not match a pattern of ILIKE.", "'ABC' NOT ILIKE 'b%'", "t"),
+			Describe("Tests whether a text does not match a pattern of ILIKE.", "'ABC' NOT ILIKE 'b%'", "t"),
 		likeEscaped("like", false, exact).
-			Shows("'50%' LIKE '%#%' ESCAPE '#'", "t"),
+			Example("'50%' LIKE '%#%' ESCAPE '#'", "t"),
 		likeEscaped("not_like", true, exact),
 		likeEscaped("ilike", false, folded), likeEscaped("not_ilike", true, folded),
 	}

@@ -135,4 +135,4 @@ func groupTexts(s string, loc []int) []value.Datum {
 }
 
 // patternWork is that of functions of a pattern. Anew is for reading a pattern of usual size.
-var patternWork = fn.Work{Anew: 20, Steps: true}
+var patternWork = fn.Work{Recompile: 20, Steps: true}

@@ -18,14 +18,14 @@ func calendarFunctions() []*fn.Form {
 				d, err := value.Extract(a[0].S, a[1])
 				return value.NewDecimal(d), err
 			}, value.Text, k).Fast(extractAll).
-				Says("Gets a field of a date, a time or an interval as a numeric.",
+				Describe("Gets a field of a date, a time or an interval as a numeric.",
 					"extract(hour FROM timestamp '2001-02-16 20:38:40')", "20").
-				Shows("extract(epoch FROM interval '1 day 2 hours')", "93600.000000"),
+				Example("extract(epoch FROM interval '1 day 2 hours')", "93600.000000"),
 			fn.Define("date_part", value.Float8,
 				func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 					return datePart(a[0].S, a[1])
 				}, value.Text, k).
-				Says("Gets a field of a date, a time or an interval as a float8.",
+				Describe("Gets a field of a date, a time or an interval as a float8.",
 					"date_part('hour', timestamp '2001-02-16 20:38:40')", "20"))
 	}
 	for _, k := range []value.Kind{value.Timestamp, value.TimestampTZ} {
@@ -74,7 +74,7 @@ func truncFunction(k value.Kind) *fn.Form {
 			}
 		}
 	}).
-		Says("Cuts a timestamp or an interval to a unit such as the hour, in a time zone if one is "+
+		Describe("Cuts a timestamp or an interval to a unit such as the hour, in a time zone if one is "+
 			"given.",
 			"date_trunc('hour', timestamp '2001-02-16 20:38:40')", "2001-02-16 20:00:00")
 }
@@ -93,7 +93,7 @@ func binFunction(k value.Kind) *fn.Form {
 			}
 		}
 	}).
-		Says("Gives the start of the period that a timestamp falls into, for periods of one length "+
+		Describe("Gives the start of the period that a timestamp falls into, for periods of one length "+
 			"from an origin on.",
 			"date_bin('15 minutes', timestamp '2020-02-11 15:44:17', timestamp '2001-01-01')",
 			"2020-02-11 15:30:00")
@@ -108,14 +108,14 @@ func makers() []*fn.Form {
 				v, err := value.MakeDate(a[0].I, a[1].I, a[2].I)
 				return value.NewDate(v), err
 			}, i4, i4, i4).
-			Says("Makes a date of year, month and day; a negative year is BC.",
+			Describe("Makes a date of year, month and day; a negative year is BC.",
 				"make_date(2013, 7, 15)", "2013-07-15"),
 		fn.Define("make_time", value.Time,
 			func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 				v, err := value.MakeTime(a[0].I, a[1].I, a[2].F)
 				return value.NewInt(value.Time, v), err
 			}, i4, i4, f8).
-			Says("Makes a time of hour, minute and seconds.", "make_time(8, 15, 23.5)", "08:15:23.5"),
+			Describe("Makes a time of hour, minute and seconds.", "make_time(8, 15, 23.5)", "08:15:23.5"),
 		fn.Define("make_timestamp", value.Timestamp,
 			func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 				day, err := value.MakeDate(a[0].I, a[1].I, a[2].I)
@@ -129,14 +129,14 @@ func makers() []*fn.Form {
 				v, err := value.TimestampFromParts(day, inDay)
 				return value.NewTimestamp(v), err
 			}, i4, i4, i4, i4, i4, f8).
-			Says("Makes a timestamp of year, month, day, hour, minute and seconds.",
+			Describe("Makes a timestamp of year, month, day, hour, minute and seconds.",
 				"make_timestamp(2013, 7, 15, 8, 15, 23.5)", "2013-07-15 08:15:23.5"),
 		fn.Define("to_timestamp", value.TimestampTZ,
 			func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 				v, err := value.TimestampFromEpoch(a[0].F)
 				return value.NewTimestampTZ(v), err
 			}, f8).
-			Shows("to_timestamp(1284352323)", "2010-09-13 04:32:03+00"),
+			Example("to_timestamp(1284352323)", "2010-09-13 04:32:03+00"),
 	}
 }
 

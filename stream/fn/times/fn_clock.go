@@ -16,7 +16,7 @@ func clockFunctions() []*fn.Form {
 			func(x *fn.Context, _ []value.Datum) (value.Datum, *value.Error) {
 				return value.NewTimestampTZ(x.Env.Now), nil
 			}).Safe().Also("current_timestamp", "transaction_timestamp").
-			Says("Gives the time of the block, where PostgreSQL has that of the transaction.",
+			Describe("Gives the time of the block, where PostgreSQL has that of the transaction.",
 				"now() = current_timestamp", "t"),
 	}
 }

@@ -34,17 +34,17 @@ func intervalFunctions() []*fn.Form {
 	return []*fn.Form{
 		binary("add", value.IntervalValue.Add), binary("sub", value.IntervalValue.Sub),
 		unary("neg", value.IntervalValue.Neg).
-			Shows("- interval '1 day'", "-1 days"),
+			Example("- interval '1 day'", "-1 days"),
 		fn.Define("mul", iv, scale(0, 1, value.IntervalValue.Mul), iv, f8).
-			Shows("interval '1 hour' * 1.5", "01:30:00"),
+			Example("interval '1 hour' * 1.5", "01:30:00"),
 		fn.Define("mul", iv, scale(1, 0, value.IntervalValue.Mul), f8, iv),
 		fn.Define("div", iv, scale(0, 1, value.IntervalValue.Div), iv, f8).
-			Shows("interval '1 hour' / 4", "00:15:00"),
+			Example("interval '1 hour' / 4", "00:15:00"),
 		unary("justify_hours", value.IntervalValue.JustifyHours).
-			Says("Turns each 24 hours of an interval into a day.",
+			Describe("Turns each 24 hours of an interval into a day.",
 				"justify_hours(interval '27 hours')", "1 day 03:00:00"),
 		unary("justify_days", value.IntervalValue.JustifyDays).
-			Says("Turns each 30 days of an interval into a month.",
+			Describe("Turns each 30 days of an interval into a month.",
 				"justify_days(interval '35 days')", "1 mon 5 days"),
 	}
 }

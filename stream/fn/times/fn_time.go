@@ -42,10 +42,10 @@ func shiftFunctions(k value.Kind) []*fn.Form {
 	}
 	return []*fn.Form{
 		shift("add", 0, 1, value.AddInterval, k, iv).
-			Shows("timestamp '2024-01-31 10:00' + interval '1 month'", "2024-02-29 10:00:00"),
+			Example("timestamp '2024-01-31 10:00' + interval '1 month'", "2024-02-29 10:00:00"),
 		shift("add", 1, 0, value.AddInterval, iv, k),
 		shift("sub", 0, 1, value.SubInterval, k, iv).
-			Shows("timestamp '2024-03-01 10:00' - interval '1 day'", "2024-02-29 10:00:00"),
+			Example("timestamp '2024-03-01 10:00' - interval '1 day'", "2024-02-29 10:00:00"),
 	}
 }
 
@@ -76,13 +76,13 @@ func dateOperators() []*fn.Form {
 	}
 	return []*fn.Form{
 		fn.Define("add", d, days(0, 1, 1), d, i4).
-			Shows("date '2024-01-31' + 1", "2024-02-01"),
+			Example("date '2024-01-31' + 1", "2024-02-01"),
 		fn.Define("add", d, days(1, 0, 1), i4, d),
 		fn.Define("sub", d, days(0, 1, -1), d, i4),
 		fn.Define("sub", i4, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			return numbers.IntResult(i4, a[0].I-a[1].I, true)
 		}, d, d).Safe().
-			Shows("date '2024-03-01' - date '2024-02-01'", "29"),
+			Example("date '2024-03-01' - date '2024-02-01'", "29"),
 		fn.Define("add", ts, shift(0, 1, value.AddInterval), d, value.Interval),
 		fn.Define("add", ts, shift(1, 0, value.AddInterval), value.Interval, d),
 		fn.Define("sub", ts, shift(0, 1, value.SubInterval), d, value.Interval),

@@ -17,8 +17,9 @@ func timeMore() []*fn.Form {
 				v, err := a[0].V.JustifyInterval()
 				return value.NewInterval(v), err
 			}, iv).
-			Says("Turns hours of an interval into days and days into months, and gives all its parts one "+
-				"sign.",
+			Describe(
+				"Turns hours of an interval into days and days into months, and gives all its parts one "+
+					"sign.",
 				"justify_interval(interval '1 mon -1 hour')", "29 days 23:00:00"),
 	}
 	for _, k := range []fn.Shape{value.Date, value.Timestamp, value.TimestampTZ, iv} {
@@ -26,7 +27,7 @@ func timeMore() []*fn.Form {
 			func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 				return value.NewBool(a[0].Infinite() == 0), nil
 			}, k).Safe().
-			Says("Tests whether a date, a timestamp or an interval is finite; every interval is.",
+			Describe("Tests whether a date, a timestamp or an interval is finite; every interval is.",
 				"isfinite(date '2001-02-16')", "t"))
 	}
 	for _, k := range []fn.Shape{value.Timestamp, value.TimestampTZ} {
@@ -34,19 +35,19 @@ func timeMore() []*fn.Form {
 			fn.Define("age", iv, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 				return value.NewInterval(value.Age(a[0].I, a[1].I)), nil
 			}, k, k).Safe().
-				Says("Subtracts two timestamps and gives years, months and days.",
+				Describe("Subtracts two timestamps and gives years, months and days.",
 					"age(timestamp '2024-04-10', timestamp '1997-06-13')", "26 years 9 mons 27 days"))
 	}
 	fs = append(fs, makeIntervals()...)
 	i4, f8 := value.Int4, value.Float8
 	fs = append(fs,
 		fn.Define("make_timestamptz", value.TimestampTZ, makeTimestampTZ, i4, i4, i4, i4, i4, f8).
-			Says("Makes a timestamptz of year, month, day, hour, minute and seconds, in the session's "+
+			Describe("Makes a timestamptz of year, month, day, hour, minute and seconds, in the session's "+
 				"time zone or in another.",
 				"make_timestamptz(2013, 7, 15, 8, 15, 23.5)", "2013-07-15 08:15:23.5+00"),
 		fn.Define("make_timestamptz", value.TimestampTZ, makeTimestampTZ, i4, i4, i4, i4, i4, f8,
 			value.Text).Since2().
-			Shows("make_timestamptz(2013, 7, 15, 8, 15, 23.5, 'Europe/Berlin')",
+			Example("make_timestamptz(2013, 7, 15, 8, 15, 23.5, 'Europe/Berlin')",
 				"2013-07-15 06:15:23.5+00"))
 	return append(append(fs, zoneFunctions()...), overlapsFunctions()...)
 }
@@ -83,9 +84,9 @@ func makeIntervals() []*fn.Form {
 	var fs []*fn.Form
 	for n := range len(args) + 1 {
 		fs = append(fs, fn.Define("make_interval", value.Interval, makeInterval, args[:n]...).
-			Says("Makes an interval of years, months, weeks, days, hours, minutes and seconds.",
+			Describe("Makes an interval of years, months, weeks, days, hours, minutes and seconds.",
 				"make_interval(days => 10)", "10 days").
-			Shows("make_interval(0, 1, 0, 10)", "1 mon 10 days"))
+			Example("make_interval(0, 1, 0, 10)", "1 mon 10 days"))
 	}
 	return fs
 }
@@ -125,8 +126,9 @@ func overlapsFunctions() []*fn.Form {
 			{k, value.Interval, k, k},
 		} {
 			fs = append(fs, fn.Define("overlaps", value.Bool, overlapsScalar, args...).Callable().
-				Says("Tests whether two periods have a time in common; each is given by its ends, or by its "+
-					"start and its length.",
+				Describe(
+					"Tests whether two periods have a time in common; each is given by its ends, or by its "+
+						"start and its length.",
 					"(date '2001-02-16', date '2001-12-21') OVERLAPS (date '2001-10-30', date '2002-10-30')",
 					"t"))
 		}

@@ -97,10 +97,10 @@ func zoneFunctions() []*fn.Form {
 				}
 				return shift(a[1].I, z)
 			}, t, k).
-				Says("Converts a timestamptz to the local time of a zone, and a timestamp, which is local "+
+				Describe("Converts a timestamptz to the local time of a zone, and a timestamp, which is local "+
 					"time there, to a timestamptz.",
 					"timestamptz '2024-07-01 12:00+00' AT TIME ZONE 'Europe/Berlin'", "2024-07-01 14:00:00").
-				Shows("timezone('Europe/Berlin', timestamp '2024-07-01 14:00')", "2024-07-01 12:00:00+00"),
+				Example("timezone('Europe/Berlin', timestamp '2024-07-01 14:00')", "2024-07-01 12:00:00+00"),
 			fn.Define("timezone", to, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 				v := a[0].V
 				if v.Months != 0 || v.Days != 0 {
@@ -111,7 +111,7 @@ func zoneFunctions() []*fn.Form {
 			}, value.Interval, k))
 	}
 	return append(fs, fn.Define("date_trunc", tz, truncInZone, t, tz, t).
-		Shows("date_trunc('day', timestamptz '2001-02-16 20:38:40+00', 'Australia/Sydney')",
+		Example("date_trunc('day', timestamptz '2001-02-16 20:38:40+00', 'Australia/Sydney')",
 			"2001-02-16 13:00:00+00"))
 }
 

@@ -197,11 +197,11 @@ func appendTime[T string | []byte](x *fn.Context, dst []byte, format T, f *field
 	if len(format) > fn.MaxTimeFormat {
 		return nil, fn.ErrTimeFormat
 	}
-	kept, ok := x.Kept.(*keptFormat)
-	if !ok || string(format) != x.KeptFor {
-		x.KeptFor = string(format)
-		kept = newKeptFormat(x.KeptFor)
-		x.Kept = kept
+	kept, ok := x.Cache.(*keptFormat)
+	if !ok || string(format) != x.CacheKey {
+		x.CacheKey = string(format)
+		kept = newKeptFormat(x.CacheKey)
+		x.Cache = kept
 	}
 	parts, from := kept.parts, len(dst)
 	for i := range parts {
@@ -451,7 +451,7 @@ func timeFormats() []*fn.Form {
 	interval := func(d *value.Datum) fields { return intervalFields(d.V) }
 	return append(timeReaders(),
 		timeFormat(value.Timestamp, timestamp).
-			Shows("to_char(timestamp '2024-02-29 17:05', 'DD Mon YYYY HH24:MI')", "29 Feb 2024 17:05"),
+			Example("to_char(timestamp '2024-02-29 17:05', 'DD Mon YYYY HH24:MI')", "29 Feb 2024 17:05"),
 		timeFormat(value.TimestampTZ, timestamp),
 		timeFormat(value.Interval, interval))
 }
@@ -476,7 +476,7 @@ func timeFormat(k fn.Shape, take func(d *value.Datum) fields) *fn.Form {
 			d := times.Vec.Datum(i & times.Mask)
 			f := take(&d)
 			out, err := appendTime(x, dst, format.Text(i), &f)
-			if kept, ok := x.Kept.(*keptFormat); ok && out != nil {
+			if kept, ok := x.Cache.(*keptFormat); ok && out != nil {
 				kept.from, kept.last = d.I-(d.I%kept.grain+kept.grain)%kept.grain, out[len(dst):]
 			}
 			return out, err
@@ -510,7 +510,7 @@ func newKeptFormat(format string) *keptFormat {
 // sameText is the text of time i if the format gave it for the time before, as it mostly has for
 // the rows of a stream.
 func sameText(x *fn.Context, times fn.Operand, i int) []byte {
-	k, ok := x.Kept.(*keptFormat)
+	k, ok := x.Cache.(*keptFormat)
 	if t := times.Vec.Ints[i&times.Mask]; ok && t >= k.from && uint64(t-k.from) < uint64(k.grain) {
 		return k.last
 	}

@@ -85,7 +85,7 @@ func draw(
 			return value.NullDatum, err
 		}
 		return d, nil
-	}, args...).Drawing()
+	}, args...).MarkVolatile()
 }
 
 func unsupported(name string) *value.Error {

@@ -46,7 +46,7 @@ const sample = "('a', 10), ('b', 20), ('c', 20)"
 // about has the results of the sample's rows one after the other.
 func about(doc, call, gives string) fn.About {
 	gives = strings.ReplaceAll(gives, ", ", "\n")
-	return fn.About{Doc: doc, Examples: []fn.Example{{Call: call, Gives: gives, Over: sample}}}
+	return fn.About{Doc: doc, Examples: []fn.Example{{Call: call, Want: gives, Over: sample}}}
 }
 
 // shifted are the value, how many rows away it stands, and what there is where no row is.

@@ -5,14 +5,14 @@ import (
 	"weir/stream/value"
 )
 
-// What a call counts as under a detailed meter, in plain calls. The weights follow from types
-// alone, so that a faster implementation of a function changes no result.
+// The weight of a call under a detailed meter, as a number of plain calls. Weights depend only on
+// types, so that optimising the implementation of a function cannot change metering.
 const (
-	weightMachine = 1  // booleans, integers and floats in and out
-	weightTest    = 4  // a boolean from other types: comparisons, LIKE
-	weightScalar  = 12 // times, intervals, parsing; and any call that is evaluated for a single row
-	weightLong    = 32 // makes a text, a document, an array or a numeric
-	weightBatch   = 32 // once for a batch, however few rows it has
+	weightMachine = 1  // only booleans, integers and floats
+	weightTest    = 4  // a boolean computed from other types: comparisons, LIKE
+	weightScalar  = 12 // times, intervals, parsing; also any call evaluated for a single row
+	weightLong    = 32 // returns a text, document, array or numeric
+	weightBatch   = 32 // charged once per batch, regardless of its size
 )
 
 func weightOf(e *Call) int64 {
@@ -40,8 +40,9 @@ func machine(k value.Kind) bool {
 	return false
 }
 
-// longNode charges a detailed meter for the texts, documents or arrays that a node makes. A long
-// constant in a branch is copied for each row, without any call.
+// longNode wraps a node that produces texts, documents or arrays, and charges a detailed meter for
+// their size. This also covers a long constant in a branch, which is copied for each row without
+// any function call.
 type longNode struct {
 	node
 	t value.Type

@@ -8,25 +8,25 @@ import (
 	"weir/stream/value"
 )
 
-// Functions have rooms of their own, stream/fn and those below it. What follows are the names that
-// programs written against earlier releases use.
+// Functions are defined in stream/fn and its subpackages. The aliases in this file exist for
+// programs written against earlier releases.
 
 type (
-	// Env is what an expression may know beside its row.
+	// Env is the environment in which an expression is evaluated.
 	Env = fn.Env
-	// Meter counts the work of calls.
+	// Meter counts the work of function calls.
 	Meter = fn.Meter
-	// Func names one overload of a function for ever.
+	// Func is the permanent name of one overload of a function.
 	Func = fn.Func
-	// RowError is the scalar error of one row.
+	// RowError is the scalar error raised by one row.
 	RowError = fn.RowError
-	// SetFunc names one overload of a set-returning function for ever.
+	// SetFunc is the permanent name of one overload of a set-returning function.
 	SetFunc = fn.SetFunc
-	// SetColumn is one column that a set-returning function gives.
+	// SetColumn is an output column of a set-returning function.
 	SetColumn = fn.SetColumn
 )
 
-// Limits and names of the library.
+// Limits and names defined by the function library.
 const (
 	LibraryVersion = library.Version
 	MaxArgs        = fn.MaxArgs

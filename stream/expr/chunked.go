@@ -6,11 +6,12 @@ import (
 	"weir/stream/value"
 )
 
-// Piece is how many rows an expression that makes texts is evaluated for at once. Each row may need
-// 64 KiB for every step of the expression, also where the result is a number.
+// Piece is the maximum number of rows for which an expression with variable-length intermediate
+// results is evaluated at once. This bounds memory: each row may need 64 KiB for each
+// subexpression, even if the final result is a number.
 const Piece = 2048
 
-// makesTexts reports whether an expression computes texts, documents or arrays on its way.
+// makesTexts reports whether e or any of its subexpressions computes a text, document or array.
 func makesTexts(e Expr) (makes bool) {
 	Walk(e, func(e Expr) bool {
 		switch e.(type) {
@@ -23,11 +24,12 @@ func makesTexts(e Expr) (makes bool) {
 	return makes
 }
 
-// MakesTexts reports whether the program computes texts, documents or arrays on its way.
+// MakesTexts reports whether the program computes texts, documents or arrays, even as intermediate
+// results.
 func (p *Program) MakesTexts() bool { return p.texts }
 
-// evalPieces is Eval, some rows at a time.
-func (p *Program) evalPieces(b *batch.Batch, env fn.Env) (*value.Vec, []fn.RowError) {
+// evalChunked is like Eval, but processes Piece rows at a time.
+func (p *Program) evalChunked(b *batch.Batch, env fn.Env) (*value.Vec, []fn.RowError) {
 	out, errs := value.NewVec(p.t, b.Len), []fn.RowError(nil)
 	for lo := 0; lo < b.Len; lo += Piece {
 		if env.Interrupt != nil {

@@ -12,29 +12,33 @@ import (
 	"weir/stream/zonemap"
 )
 
-// Pieces reads some columns of a relation's row space, some thousand rows at a time, until visit
-// says no.
+// Pieces is the interface for columnar scans. It reads the columns need of a relation's row space
+// in chunks of a few thousand rows, until visit returns false.
 type Pieces interface {
-	// Stored visits the rows with lo <= key < hi.
+	// Stored visits the rows of a table or view with lo <= key < hi.
 	Stored(relation uint32, lo, hi []byte, need []int, visit func(zonemap.Piece) bool)
-	// Logged visits the rows at some offsets, and perhaps some around them.
+	// Logged visits the rows of a log whose offsets are in the interval at. It may include some
+	// neighbouring rows.
 	Logged(relation uint32, at access.Interval, need []int, visit func(zonemap.Piece) bool) error
 }
 
-// Sweep is a faster way through Pieces for the usual queries.
+// Sweep is the interface of the vectorized executor, which evaluates common queries directly over
+// the chunks that Pieces reads.
 type Sweep interface {
-	// Supports reports whether Rows can evaluate a plan. Rows is called for no other.
+	// Supports reports whether Rows can evaluate a plan. Rows is called only for supported plans.
 	Supports(p plan.Node) bool
-	// Rows gives the rows of a plan below its Sort, or those that the Sort can pick, from what was
-	// read of each relation. It says no to whatever the circuit might not answer without an error.
+	// Rows evaluates a plan, excluding its final Sort, over the scans that read returns. It may omit
+	// rows that the Sort's limit would discard. It declines, by returning false, if the circuit might
+	// raise an error for the same query.
 	Rows(ctx *operator.Context, p plan.Node, read func(relation uint32) *zonemap.Reading) (
 		rows *batch.Batch, ok bool)
-	// Filter returns what lists the rows that pass a predicate which cannot fail, or nil.
+	// Filter returns a function that selects the rows that pass pred, which must not be able to fail.
+	// It returns nil if there is no fast path for pred.
 	Filter(pred expr.Expr) func(*batch.Batch) []int32
 }
 
-// sweep runs the vectorized executor.
-func (env *Env) sweep(
+// runVectorized runs the vectorized executor.
+func (env *Env) runVectorized(
 	ctx *operator.Context, p plan.Node, in map[uint32]*input,
 ) (*batch.Batch, bool) {
 	return env.Sweep.Rows(ctx, p, func(id uint32) *zonemap.Reading {
@@ -45,7 +49,7 @@ func (env *Env) sweep(
 	})
 }
 
-// Decode reads the rows of a stored relation with lo <= key < hi.
+// Decode reads the rows of a table or view with lo <= key < hi into a batch.
 func (e *Engine) Decode(relation uint32, from state.Reader, lo, hi []byte) *batch.Batch {
 	r := e.rels[relation]
 	b := batch.NewBuilder(r.types, 0)
@@ -60,8 +64,9 @@ func (e *Engine) Decode(relation uint32, from state.Reader, lo, hi []byte) *batc
 	return rows
 }
 
-// columnar reports whether a query reads a relation in column batches through Env.Pieces. It reads
-// row by row through an index, up to a LIMIT, under an older schema version, and when profiled.
+// columnar reports whether a query reads a relation in column batches through Env.Pieces. The
+// relation is read row by row instead if the query uses an index, stops at a LIMIT, refers to an
+// older schema version, or is being profiled.
 func (env *Env) columnar(r *relation, version uint32, paths []access.Path) bool {
 	if env.Pieces == nil || env.observe != nil || columnsSince(r.def, version) != nil {
 		return false
@@ -73,8 +78,9 @@ func (env *Env) columnar(r *relation, version uint32, paths []access.Path) bool 
 	return !slices.ContainsFunc(paths, func(p access.Path) bool { return p.Index != nil || p.First() })
 }
 
-// readPieces reads a relation through Env.Pieces.
-func readPieces(
+// scanChunks reads a relation through Env.Pieces, with predicate pushdown: chunks whose zone maps
+// rule out the query's filters are skipped.
+func scanChunks(
 	ctx *operator.Context, p plan.Node, r *relation, paths []access.Path, spans []access.Span, env Env,
 	budget int64,
 ) (_ *zonemap.Reading, err error) {
