@@ -7,7 +7,7 @@ import (
 	"weir/stream/value"
 )
 
-// rational is the exact value of a number that is finite.
+// rational returns the exact value of a finite number.
 func rational(d value.Datum) *big.Rat {
 	switch d.Kind.Class() {
 	case value.ClassFloat:
@@ -28,8 +28,8 @@ func times(r *big.Rat, n int64) *big.Rat { return new(big.Rat).Mul(r, new(big.Ra
 
 func power(n int) *big.Int { return new(big.Int).Exp(big.NewInt(10), big.NewInt(int64(n)), nil) }
 
-// divisionScale is how many digits PostgreSQL gives behind the point of num / den, where num has
-// the given display scale and den is a whole number.
+// divisionScale returns the number of fractional digits that PostgreSQL computes for num / den,
+// where num has the given display scale and den is an integer.
 func divisionScale(num *big.Rat, scale int, den *big.Rat) int {
 	weight, first := leading(num)
 	denWeight, denFirst := leading(den)
@@ -40,7 +40,8 @@ func divisionScale(num *big.Rat, scale int, den *big.Rat) int {
 	return min(max(16-4*weight, scale, 0), 1000)
 }
 
-// leading finds w with 10000^w <= |x| < 10000^(w+1), and the digit there in base 10000.
+// leading returns the weight w with 10000^w <= |x| < 10000^(w+1), and the leading digit of x in
+// base 10000.
 func leading(x *big.Rat) (weight, digit int) {
 	if x.Sign() == 0 {
 		return 0, 0
@@ -55,7 +56,7 @@ func leading(x *big.Rat) (weight, digit int) {
 	return weight, int(new(big.Int).Quo(x.Num(), x.Denom()).Int64())
 }
 
-// roundedAt is x in units of 10^-scale, rounded half away from zero.
+// roundedAt returns x in units of 10^-scale, rounded half away from zero.
 func roundedAt(x *big.Rat, scale int) *big.Int {
 	n := new(big.Int).Mul(new(big.Int).Abs(x.Num()), power(scale))
 	n.Add(n.Mul(n, big.NewInt(2)), x.Denom())
@@ -66,12 +67,13 @@ func roundedAt(x *big.Rat, scale int) *big.Int {
 	return n
 }
 
-// cutNumber is a numeric of x with a display scale, or with as much of it as 38 digits leave.
-func cutNumber(x *big.Rat, scale int) (value.Datum, *value.Error) {
-	return cutBy(scale, func(to int) *big.Int { return roundedAt(x, to) })
+// toNumeric converts x to a numeric with the given display scale, reducing the scale if the result
+// would exceed 38 digits.
+func toNumeric(x *big.Rat, scale int) (value.Datum, *value.Error) {
+	return fitScale(scale, func(to int) *big.Int { return roundedAt(x, to) })
 }
 
-func cutBy(scale int, at func(scale int) *big.Int) (value.Datum, *value.Error) {
+func fitScale(scale int, at func(scale int) *big.Int) (value.Datum, *value.Error) {
 	for to := min(scale, value.MaxPrecision); to >= 0; to-- {
 		m := at(to)
 		if new(big.Int).Abs(m).Cmp(power(value.MaxPrecision)) >= 0 {

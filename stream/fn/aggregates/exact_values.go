@@ -4,15 +4,18 @@ import (
 	"weir/stream/value"
 )
 
-// Functions of protocol version 3 that keep values as they were written. The binder picks them.
+// Functions added in protocol version 3 that preserve the representation of their inputs. The
+// binder selects them; SQL cannot call them directly.
 var (
-	// Representative is the value of a grouping column. Of equal values such as 1.0 and 1.00 it gives
-	// the one with the least row encoding among the rows that are in the group.
+	// Representative returns the value of a grouping column. If the rows of a group have equal values
+	// in different representations, such as 1.0 and 1.00, it returns the one with the smallest row
+	// encoding.
 	Representative = declare(Function{
 		Name: "representative", ID: 45, Internal: true, Family: Extreme, ByValue: true,
 		IgnoresDuplicates: true, Total: true, Forms: []Form{{Args: kinds(Any)}}, Naive: firstNaive,
 	})
-	// SumDistinct and AvgDistinct add up one of each set of equal values, chosen in the same way.
+	// SumDistinct and AvgDistinct aggregate one representative of each set of equal values, chosen in
+	// the same way.
 	SumDistinct = declare(Function{
 		Name: "sum", ID: 46, Internal: true, Family: Ordered, Forms: each(value.Numeric, value.Interval),
 		Naive: func(c Call, rows []Input) (value.Datum, *value.Error) { return sumNaive(c, rows, false) },
@@ -21,12 +24,13 @@ var (
 		Name: "avg", ID: 47, Internal: true, Family: Ordered, Forms: each(value.Numeric, value.Interval),
 		Naive: func(c Call, rows []Input) (value.Datum, *value.Error) { return sumNaive(c, rows, true) },
 	})
-	// JSONAgg makes a json array. Its second argument stands before each later value but NULL.
+	// JSONAgg builds a json array. Its second argument is the separator that precedes each non-NULL
+	// value after the first.
 	JSONAgg = declare(Function{
 		Name: "json_agg", ID: 48, Internal: true, Family: Ordered, Nulls: true, SeesOrder: true,
 		Forms: []Form{{Args: kinds(Any, value.Text), Result: value.Text}}, Naive: jsonArrayNaive,
 	})
-	// JSONObjectAgg makes a json object of keys and of values that are json.
+	// JSONObjectAgg builds a json object from keys and json values.
 	JSONObjectAgg = declare(Function{
 		Name: "json_object_agg", ID: 49, Internal: true, Family: Ordered, Nulls: true, SeesOrder: true,
 		Forms: []Form{{Args: kinds(Any, value.Text), Result: value.Text}}, Naive: jsonObjectNaive,

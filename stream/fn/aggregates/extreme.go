@@ -8,7 +8,7 @@ import (
 var (
 	_ = declare(Function{
 		About: fn.About{
-			Doc:      "The least value.",
+			Doc:      "Computes the minimum of the non-NULL input values.",
 			Examples: []fn.Example{{Call: "min(x)", Want: "1", Over: "(3), (1), (2)"}},
 		},
 		Name: "min", ID: Min, Family: Extreme, ByValue: true, IgnoresDuplicates: true, Total: true,
@@ -16,7 +16,7 @@ var (
 	})
 	_ = declare(Function{
 		About: fn.About{
-			Doc:      "The greatest value.",
+			Doc:      "Computes the maximum of the non-NULL input values.",
 			Examples: []fn.Example{{Call: "max(x)", Want: "3", Over: "(3), (1), (2)"}},
 		},
 		Name: "max", ID: Max, Family: Extreme, Last: true, ByValue: true, IgnoresDuplicates: true,
@@ -24,7 +24,7 @@ var (
 	})
 	_ = declare(Function{
 		About: fn.About{
-			Doc: "The value of the first row in the order, NULL included.", Own: true,
+			Doc: "Returns the value of the first row in the given order, even if it is NULL.", Own: true,
 			Examples: []fn.Example{
 				{Call: "first_value(x ORDER BY y)", Want: "b", Over: "('a', 2), ('b', 1)"},
 			},
@@ -34,7 +34,7 @@ var (
 	})
 	_ = declare(Function{
 		About: fn.About{
-			Doc: "The value of the last row in the order, NULL included.", Own: true,
+			Doc: "Returns the value of the last row in the given order, even if it is NULL.", Own: true,
 			Examples: []fn.Example{
 				{Call: "last_value(x ORDER BY y)", Want: "a", Over: "('a', 2), ('b', 1)"},
 			},
@@ -45,11 +45,12 @@ var (
 	})
 )
 
-// What version 1 of the agreed rules does not know.
+// Functions added in protocol version 2.
 var (
 	_ = declare(Function{
 		About: fn.About{
-			Doc: "One of the values: the least, so that all nodes give the same.", Own: true, Later: true,
+			Doc: "Returns one of the input values. It is always the smallest, so that all nodes agree.",
+			Own: true, Later: true,
 			Examples: []fn.Example{{Call: "any_value(x)", Want: "1", Over: "(3), (1), (NULL)"}},
 		},
 		Name: "any_value", ID: AnyValue, Family: Extreme, ByValue: true, IgnoresDuplicates: true,
@@ -58,7 +59,8 @@ var (
 	})
 	_ = declare(Function{
 		About: fn.About{
-			Doc: "The first argument where the second is least.", Own: true, Later: true,
+			Doc: "Returns the first argument from the row in which the second is smallest.", Own: true,
+			Later: true,
 			Examples: []fn.Example{
 				{Call: "min_by(x, y)", Want: "b", Over: "('a', 2), ('b', 1), ('c', NULL)"},
 			},
@@ -68,7 +70,8 @@ var (
 	})
 	_ = declare(Function{
 		About: fn.About{
-			Doc: "The first argument where the second is greatest.", Own: true, Later: true,
+			Doc: "Returns the first argument from the row in which the second is greatest.", Own: true,
+			Later: true,
 			Examples: []fn.Example{
 				{Call: "max_by(x, y)", Want: "a", Over: "('a', 2), ('b', 1), ('c', NULL)"},
 			},
@@ -78,7 +81,7 @@ var (
 	})
 )
 
-// ordered are the forms of min and max.
+// ordered returns the forms of min and max.
 func ordered() []Form {
 	var out []Form
 	for _, k := range kinds(value.Text, value.Int2, value.Int4, value.Int8, value.Numeric,

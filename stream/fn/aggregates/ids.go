@@ -1,7 +1,8 @@
 package aggregates
 
-// The functions that code names: rewritings, subqueries and the engine treat some of them in ways
-// of their own. A function that nobody names needs nothing here but its number in its declaration.
+// The IDs of the functions to which other code refers, because rewrite rules, subqueries or the
+// engine treat them specially. Other functions need no constant here, only a number in their
+// declaration.
 const (
 	CountStar      ID = 1 // count(*)
 	Count          ID = 2

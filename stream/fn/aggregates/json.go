@@ -12,7 +12,7 @@ import (
 var (
 	_ = declare(Function{
 		About: fn.About{
-			Doc: "A JSON array of the values, NULLs included.",
+			Doc: "Collects all input values, including NULLs, into a JSON array.",
 			Examples: []fn.Example{
 				{Call: "jsonb_agg(x ORDER BY x)", Want: "[1, 2, null]", Over: "(2), (NULL), (1)"},
 			},
@@ -23,7 +23,7 @@ var (
 	})
 	_ = declare(Function{
 		About: fn.About{
-			Doc: "A JSON object of keys and values; the last value of a key counts.",
+			Doc: "Collects key/value pairs into a JSON object. For a duplicate key, the last value wins.",
 			Examples: []fn.Example{
 				{Call: "jsonb_object_agg(x, y)", Want: `{"a": 1, "b": 2}`, Over: "('a', 1), ('b', 2)"},
 			},
@@ -49,7 +49,7 @@ func jsonNaive(list []Input, object bool) (value.Datum, *value.Error) {
 		}
 		if g.Arg.Kind.Class() == value.ClassFloat && !object ||
 			object && g.Extra.Kind.Class() == value.ClassFloat {
-			parse = value.ParseJSON // which rounds
+			parse = value.ParseJSON // this parser rounds numbers
 		}
 		if g.Arg.Kind == value.JSONB && !object || g.Extra.Kind == value.JSONB {
 			parse = value.ParseExactJSON
@@ -75,7 +75,7 @@ func jsonNaive(list []Input, object bool) (value.Datum, *value.Error) {
 	return value.NewBytes(value.JSONB, []byte(s)), nil
 }
 
-// jsonOf is a value as JSON.
+// jsonOf returns the JSON text of a value.
 func jsonOf(d value.Datum) string {
 	text := "null"
 	if !d.IsNull() {
@@ -95,7 +95,7 @@ func jsonOf(d value.Datum) string {
 	return jsonString(text)
 }
 
-// jsonString escapes more than it has to.
+// jsonString quotes s as a JSON string. For simplicity, it escapes every ASCII character.
 func jsonString(s string) string {
 	var b strings.Builder
 	for _, r := range s {

@@ -7,7 +7,7 @@ import (
 
 var _ = declare(Function{
 	About: fn.About{
-		Doc: "The most frequent value, the least of several.",
+		Doc: "Computes the most frequent value, choosing the smallest if there is a tie.",
 		Examples: []fn.Example{
 			{Call: "mode() WITHIN GROUP (ORDER BY x)", Want: "2", Over: "(1), (2), (2), (3)"},
 		},

@@ -10,7 +10,7 @@ import (
 var (
 	_ = declare(Function{
 		About: fn.About{
-			Doc: "The value at a fraction of the values, in order; it may lie between two of them.",
+			Doc: "Computes the continuous percentile, interpolating between adjacent values if needed.",
 			Examples: []fn.Example{
 				{
 					Call: "percentile_cont(0.5) WITHIN GROUP (ORDER BY x)", Want: "2.5",
@@ -29,7 +29,7 @@ var (
 	})
 	_ = declare(Function{
 		About: fn.About{
-			Doc: "The first value, in order, at or after a fraction of the values.",
+			Doc: "Computes the discrete percentile: the first value whose position reaches the fraction.",
 			Examples: []fn.Example{
 				{
 					Call: "percentile_disc(0.5) WITHIN GROUP (ORDER BY x)", Want: "2",
@@ -45,8 +45,9 @@ var (
 	})
 )
 
-// percentile takes the fraction of the first row.
-func percentile(c Call, list []Input, between bool) (value.Datum, *value.Error) {
+// percentile computes a continuous percentile if interpolate is set, and a discrete one otherwise.
+// It takes the fraction from the first row.
+func percentile(c Call, list []Input, interpolate bool) (value.Datum, *value.Error) {
 	count := total(list)
 	if list[0].Extra.IsNull() {
 		return value.Datum{}, nil
@@ -55,8 +56,8 @@ func percentile(c Call, list []Input, between bool) (value.Datum, *value.Error) 
 	if !(p >= 0 && p <= 1) {
 		return value.Datum{}, value.Errorf(value.StateOutOfRange, "percentile out of range")
 	}
-	at := func(place float64) value.Datum { // counted from 0
-		n := int64(place)
+	at := func(pos float64) value.Datum { // zero-based
+		n := int64(pos)
 		for _, g := range list {
 			if n -= g.Weight; n < 0 {
 				return g.Arg
@@ -64,28 +65,28 @@ func percentile(c Call, list []Input, between bool) (value.Datum, *value.Error) 
 		}
 		return list[len(list)-1].Arg
 	}
-	if !between {
-		place := math.Ceil(float64(p * float64(count)))
-		return at(float64(max(place, 1) - 1)), nil
+	if !interpolate {
+		pos := math.Ceil(float64(p * float64(count)))
+		return at(float64(max(pos, 1) - 1)), nil
 	}
-	place := float64(p * float64(count-1))
-	lo, hi := at(math.Floor(place)), at(math.Ceil(place))
-	part := float64(place - math.Floor(place))
+	pos := float64(p * float64(count-1))
+	lo, hi := at(math.Floor(pos)), at(math.Ceil(pos))
+	part := float64(pos - math.Floor(pos))
 	switch {
 	case part == 0:
 		return lo, nil
 	case lo.Kind == value.Interval:
-		way, err := hi.V.Sub(lo.V)
+		delta, err := hi.V.Sub(lo.V)
 		if err != nil {
 			return value.Datum{}, err
 		}
-		if way, err = way.Mul(part); err != nil {
+		if delta, err = delta.Mul(part); err != nil {
 			return value.Datum{}, err
 		}
-		if way, err = way.Add(lo.V); err != nil {
+		if delta, err = delta.Add(lo.V); err != nil {
 			return value.Datum{}, err
 		}
-		return value.NewInterval(way), nil
+		return value.NewInterval(delta), nil
 	}
 	step := float64(part * float64(hi.F-lo.F))
 	return value.NewFloat(c.Type.Kind, float64(lo.F+step)), nil

@@ -4,7 +4,8 @@ import (
 	"weir/stream/value"
 )
 
-// single_value is what a scalar subquery gives: the value of the only row.
+// single_value implements a scalar subquery: it returns the value of the only row, and fails if
+// there are several.
 var _ = declare(Function{
 	Name: "single_value", ID: SingleValue, Internal: true, Family: Ordered, Nulls: true,
 	Forms: []Form{{Args: kinds(Any)}},

@@ -10,7 +10,7 @@ import (
 
 var _ = declare(Function{
 	About: fn.About{
-		Doc: "How far the values lean to one side: the third moment around the mean, in units of the " +
+		Doc: "Computes the skewness: the third central moment, divided by the cube of the " +
 			"population standard deviation.", Own: true, Later: true,
 		Examples: []fn.Example{
 			{Call: "skewness(x)", Want: "1.1547005383792515", Over: "(1), (1), (1), (5)"},
@@ -37,7 +37,7 @@ var _ = declare(Function{
 		if square.Sign() == 0 {
 			return value.Datum{}, nil
 		}
-		// cube/n over the root of (square/n)^3: the root of n * cube^2 / square^3
+		// (cube/n) / sqrt((square/n)^3), computed as sqrt(n * cube^2 / square^3).
 		below := new(big.Rat).Mul(square, new(big.Rat).Mul(square, square))
 		r := times(new(big.Rat).Mul(cube, cube), n)
 		x, _ := r.Quo(r, below).Float64()

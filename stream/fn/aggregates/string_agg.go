@@ -9,7 +9,7 @@ import (
 
 var _ = declare(Function{
 	About: fn.About{
-		Doc: "The values one after the other, with a delimiter between them.",
+		Doc: "Concatenates the non-NULL input values, separated by a delimiter.",
 		Examples: []fn.Example{
 			{Call: "string_agg(x, ', ' ORDER BY x)", Want: "a, b", Over: "('b'), ('a')"},
 		},

@@ -11,7 +11,7 @@ import (
 var (
 	_ = declare(Function{
 		About: fn.About{
-			Doc:      "The sum of the values.",
+			Doc:      "Computes the sum of the non-NULL input values.",
 			Examples: []fn.Example{{Call: "sum(x)", Want: "6.5", Over: "(1.5), (2), (3)"}},
 		},
 		Name: "sum", ID: Sum,
@@ -28,7 +28,7 @@ var (
 	})
 	_ = declare(Function{
 		About: fn.About{
-			Doc: "The arithmetic mean of the values.",
+			Doc: "Computes the arithmetic mean of the non-NULL input values.",
 			Examples: []fn.Example{
 				{Call: "avg(x)", Want: "2.5000000000000000", Over: "(1), (2), (3), (4)"},
 			},
@@ -39,7 +39,7 @@ var (
 	})
 )
 
-// sumNaive adds up exactly, and rounds at the end.
+// sumNaive computes the exact sum or mean, and rounds once at the end.
 func sumNaive(c Call, list []Input, mean bool) (value.Datum, *value.Error) {
 	count := total(list)
 	switch c.Arg.Kind {
@@ -60,24 +60,25 @@ func sumNaive(c Call, list []Input, mean bool) (value.Datum, *value.Error) {
 		}
 		return value.NewInt8(sum.Num().Int64()), nil
 	case !mean:
-		return cutNumber(sum, scale)
+		return toNumeric(sum, scale)
 	}
 	n := new(big.Rat).SetInt64(count)
-	return cutNumber(new(big.Rat).Quo(sum, n), divisionScale(sum, scale, n))
+	return toNumeric(new(big.Rat).Quo(sum, n), divisionScale(sum, scale, n))
 }
 
-// sumFloats adds what is finite as rationals.
+// sumFloats sums the finite values exactly, as rationals. NaNs and infinities are summed separately
+// and take precedence.
 func sumFloats(c Call, list []Input, mean bool) (value.Datum, *value.Error) {
-	sum, odd := new(big.Rat), 0.0
+	sum, nonFinite := new(big.Rat), 0.0
 	for _, g := range list {
 		if isFinite(g.Arg) {
 			sum.Add(sum, times(rational(g.Arg), g.Weight))
 		} else {
-			odd = float64(odd + g.Arg.F)
+			nonFinite = float64(nonFinite + g.Arg.F)
 		}
 	}
-	if odd != 0 {
-		return value.NewFloat(c.Type.Kind, odd), nil
+	if nonFinite != 0 {
+		return value.NewFloat(c.Type.Kind, nonFinite), nil
 	}
 	x, _ := sum.Float64()
 	if c.Type.Kind == value.Float4 {

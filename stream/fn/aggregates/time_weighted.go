@@ -10,8 +10,9 @@ import (
 
 var _ = declare(Function{
 	About: fn.About{
-		Doc: "The mean of a value over time: each holds from its time, the second argument, until the " +
-			"next one's. The last one counts only if all have the same time.", Own: true, Later: true,
+		Doc: "Computes the mean of the values, weighting each by the interval from its time (the " +
+			"second " + "argument) to the " +
+			"next row's. The last value counts only if all rows have the same time.", Own: true, Later: true,
 		Examples: []fn.Example{
 			{
 				Call: "time_weighted_avg(x, y::timestamptz)", Want: "12.5",
@@ -30,7 +31,7 @@ var _ = declare(Function{
 		if all == 0 {
 			return last.Arg, nil
 		}
-		sum, odd := new(big.Rat), 0.0
+		sum, nonFinite := new(big.Rat), 0.0
 		for i, g := range rows[:len(rows)-1] {
 			held := rows[i+1].Extra.I - g.Extra.I
 			switch {
@@ -38,11 +39,11 @@ var _ = declare(Function{
 			case isFinite(g.Arg):
 				sum.Add(sum, times(rational(g.Arg), held))
 			default:
-				odd = float64(odd + g.Arg.F)
+				nonFinite = float64(nonFinite + g.Arg.F)
 			}
 		}
-		if odd != 0 {
-			return value.NewFloat(c.Type.Kind, odd), nil
+		if nonFinite != 0 {
+			return value.NewFloat(c.Type.Kind, nonFinite), nil
 		}
 		x, _ := sum.Quo(sum, new(big.Rat).SetInt64(all)).Float64()
 		if math.IsInf(x, 0) {

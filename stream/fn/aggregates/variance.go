@@ -11,54 +11,55 @@ import (
 var (
 	_ = declare(Function{
 		About: fn.About{
-			Doc: "The population standard deviation of the values.",
+			Doc: "Computes the population standard deviation of the input values.",
 			Examples: []fn.Example{
 				{Call: "stddev_pop(x)", Want: "1.2472191289246471", Over: "(1), (2), (4)"},
 			},
 		},
 		Name: "stddev_pop", ID: StddevPop, Forms: numbers(),
 		Naive: func(c Call, rows []Input) (value.Datum, *value.Error) {
-			return spread(c, rows, false, true)
+			return variance(c, rows, false, true)
 		},
 	})
 	_ = declare(Function{
 		About: fn.About{
-			Doc: "The sample standard deviation of the values.", Aliases: []string{"stddev"},
+			Doc: "Computes the sample standard deviation of the input values.", Aliases: []string{"stddev"},
 			Examples: []fn.Example{
 				{Call: "stddev_samp(x)", Want: "1.5275252316519467", Over: "(1), (2), (4)"},
 			},
 		},
 		Name: "stddev_samp", ID: StddevSamp, Forms: numbers(),
 		Naive: func(c Call, rows []Input) (value.Datum, *value.Error) {
-			return spread(c, rows, true, true)
+			return variance(c, rows, true, true)
 		},
 	})
 	_ = declare(Function{
 		About: fn.About{
-			Doc:      "The population variance of the values.",
+			Doc:      "Computes the population variance of the input values.",
 			Examples: []fn.Example{{Call: "var_pop(x)", Want: "1.5555555555555556", Over: "(1), (2), (4)"}},
 		},
 		Name: "var_pop", ID: VarPop, Forms: numbers(),
 		Naive: func(c Call, rows []Input) (value.Datum, *value.Error) {
-			return spread(c, rows, false, false)
+			return variance(c, rows, false, false)
 		},
 	})
 	_ = declare(Function{
 		About: fn.About{
-			Doc: "The sample variance of the values.", Aliases: []string{"variance"},
+			Doc: "Computes the sample variance of the input values.", Aliases: []string{"variance"},
 			Examples: []fn.Example{
 				{Call: "var_samp(x)", Want: "2.3333333333333333", Over: "(1), (2), (4)"},
 			},
 		},
 		Name: "var_samp", ID: VarSamp, Forms: numbers(),
 		Naive: func(c Call, rows []Input) (value.Datum, *value.Error) {
-			return spread(c, rows, true, false)
+			return variance(c, rows, true, false)
 		},
 	})
 )
 
-// spread is (n * sum(x*x) - sum(x)^2) / (n * n or n * (n-1)), or its root.
-func spread(c Call, list []Input, sample, deviation bool) (value.Datum, *value.Error) {
+// variance computes (n * sum(x*x) - sum(x)^2) / d, where d is n * n for a population and n * (n-1)
+// for a sample. If deviation is set, it returns the square root.
+func variance(c Call, list []Input, sample, deviation bool) (value.Datum, *value.Error) {
 	n := total(list)
 	if sample && n == 1 {
 		return value.Datum{}, nil
@@ -89,18 +90,18 @@ func spread(c Call, list []Input, sample, deviation bool) (value.Datum, *value.E
 	}
 	at := divisionScale(num, 2*scale, den)
 	if !deviation {
-		return cutNumber(v, at)
+		return toNumeric(v, at)
 	}
 	v.SetFrac(roundedAt(v, at), power(at))
-	return cutBy(at, func(to int) *big.Int {
-		up := v.Num() // 4 * v * 10^(2*to), cut
+	return fitScale(at, func(to int) *big.Int {
+		up := v.Num() // floor(4 * v * 10^(2*to))
 		up = new(big.Int).Mul(up, new(big.Int).Mul(big.NewInt(4), power(2*to)))
 		up.Quo(up, v.Denom())
 		return up.Rsh(up.Add(up.Sqrt(up), big.NewInt(1)), 1)
 	})
 }
 
-// comoment is n * sum(x*y) - sum(x) * sum(y).
+// comoment returns n * sum(x*y) - sum(x) * sum(y).
 func comoment(list []Input, n int64) *big.Rat {
 	x, y, xy := new(big.Rat), new(big.Rat), new(big.Rat)
 	for _, g := range list {

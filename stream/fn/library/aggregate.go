@@ -7,10 +7,11 @@ import (
 	"weir/stream/value"
 )
 
-// ApproxCount is count(DISTINCT x): approximate counts are exact here.
+// ApproxCount is the name of approx_count_distinct, which is evaluated exactly as count(DISTINCT
+// x).
 const ApproxCount = "approx_count_distinct"
 
-// AggregateNamed returns the aggregate function that SQL calls by a name, nil if there is none.
+// AggregateNamed returns the aggregate function with the given SQL name, or nil if there is none.
 func AggregateNamed(name string) *aggregates.Function {
 	if name == ApproxCount {
 		name = "count"
@@ -18,33 +19,34 @@ func AggregateNamed(name string) *aggregates.Function {
 	return aggregates.ByName(name)
 }
 
-// AggregateCall is what an aggregate function does for arguments of given types.
+// AggregateCall is the result of resolving a call of an aggregate function.
 type AggregateCall struct {
 	Func   aggregates.ID
-	Casts  []value.Type // what each argument must be cast to
+	Casts  []value.Type // the type to which each argument must be cast
 	Result value.Type
 }
 
-// ResolveAggregate picks the form of a function for arguments; those of kind Null are literals
-// without a type. Under WITHIN GROUP the ordered argument comes last. The error is 42883, or 42725
-// if only literals were given.
+// ResolveAggregate selects the overload of an aggregate function for the given argument types.
+// Untyped literals have the kind Null. With WITHIN GROUP, the ordered argument is last. It fails
+// with SQLSTATE 42883 if no overload matches, or with 42725 if all arguments are untyped and the
+// call is ambiguous.
 func ResolveAggregate(name string, args []value.Type) (AggregateCall, *value.Error) {
 	f := AggregateNamed(name)
 	if f == nil {
 		return AggregateCall{}, NoFunction(name, args)
 	}
-	if name == ApproxCount { // as errors name it
+	if name == ApproxCount { // errors report it as count
 		name = f.Name
 	}
-	return fitted(f, name, args)
+	return resolveAggregate(f, name, args)
 }
 
-// FitAggregate is ResolveAggregate for a function that is known.
+// FitAggregate is like ResolveAggregate for a function that has already been looked up.
 func FitAggregate(f *aggregates.Function, args []value.Type) (AggregateCall, *value.Error) {
-	return fitted(f, f.Name, args)
+	return resolveAggregate(f, f.Name, args)
 }
 
-func fitted(
+func resolveAggregate(
 	f *aggregates.Function, name string, args []value.Type,
 ) (AggregateCall, *value.Error) {
 	var best *aggregates.Form
@@ -63,12 +65,13 @@ func fitted(
 		return AggregateCall{}, NoFunction(name, args)
 	case exact == 0 && found > 1 && best.Args[0] != value.Text && allUntyped(args):
 		return AggregateCall{}, value.Errorf(value.StateAmbiguous, "function %s is not unique",
-			called(name, args))
+			formatCall(name, args))
 	}
 	return aggregateCall(f, best, args)
 }
 
-// fits counts the arguments that are just right; -1: the form cannot take them.
+// fits returns the number of arguments that match want exactly, or -1 if they do not match even
+// with implicit casts.
 func fits(want []value.Kind, args []value.Type) int {
 	if len(args) != len(want) {
 		return -1
@@ -98,12 +101,12 @@ func aggregateCall(
 			call.Casts[i] = value.Of(want)
 		}
 	}
-	like := call.Casts[0] // the argument whose type an open result takes
+	like := call.Casts[0] // the argument that determines a polymorphic result type
 	if f.WithinGroup {
 		like = call.Casts[len(args)-1]
 	}
 	switch {
-	case form.Array && like.Kind == value.Array: // of one dimension more
+	case form.Array && like.Kind == value.Array: // the result has one more dimension
 		call.Result = like
 	case form.Array && like.Kind == value.Record:
 		return call, value.Errorf(value.StateUnsupported, "arrays of rows are not supported")
@@ -126,13 +129,13 @@ func allUntyped(args []value.Type) bool {
 	return true
 }
 
-// NoFunction is the refusal of a call that no function takes.
+// NoFunction returns the error for a call that matches no function.
 func NoFunction(name string, args []value.Type) *value.Error {
-	return value.Errorf(value.StateUndefined, "function %s does not exist", called(name, args))
+	return value.Errorf(value.StateUndefined, "function %s does not exist", formatCall(name, args))
 }
 
-// called writes a call for messages.
-func called(name string, args []value.Type) string {
+// formatCall formats a call for error messages.
+func formatCall(name string, args []value.Type) string {
 	list := make([]string, len(args))
 	for i, a := range args {
 		list[i] = a.String()

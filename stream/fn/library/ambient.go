@@ -5,14 +5,14 @@ import (
 	"weir/stream/value"
 )
 
-// Functions that the binder finds by their IDs alone.
+// Hidden functions, to which the binder refers by ID.
 const (
-	// CurrentUser is Env.Role. Only stored expressions and plans call it: a statement has its role
-	// as a constant.
+	// CurrentUser returns Env.Role. Only stored expressions and plans call it; in an ordinary
+	// statement, the role is a constant.
 	CurrentUser fn.Func = "current_user()"
-	// HistoryCovers(t, since, table) is true, or fails if t lies before since.
+	// HistoryCovers(t, since, table) returns true, or fails if t is before since.
 	HistoryCovers fn.Func = "history_covers(timestamptz,timestamptz,int8)"
-	// HistoryReached(t) is true, or fails if t lies after the block time.
+	// HistoryReached(t) returns true, or fails if t is after the block time.
 	HistoryReached fn.Func = "history_reached(timestamptz)"
 )
 

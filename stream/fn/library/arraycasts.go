@@ -8,14 +8,14 @@ import (
 	"weir/stream/value"
 )
 
-// allCasts are the casts of values and of arrays.
+// allCasts returns the casts of scalars and of arrays.
 func allCasts() []*fn.Form {
 	casts := slices.Concat(castFunctions(), textCastFunctions(), floatCastFunctions(),
 		timeCastFunctions(), jsonCastFunctions(), declaredCasts())
 	return append(casts, arrayCasts(times.WithInfinity(casts))...)
 }
 
-// arrayCasts cast arrays element by element, wherever the elements can be cast.
+// arrayCasts returns an element-wise array cast for each of the given scalar casts.
 func arrayCasts(casts []*fn.Form) []*fn.Form {
 	elems := make(map[[2]fn.Shape]fn.Scalar, len(casts))
 	for _, f := range casts {

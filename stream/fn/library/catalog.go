@@ -11,7 +11,7 @@ import (
 	"weir/stream/value"
 )
 
-// Kind is what a function is over.
+// Kind distinguishes scalar, set-returning, aggregate and window functions.
 type Kind string
 
 // The kinds of functions.
@@ -22,28 +22,27 @@ const (
 	Window    Kind = "window"
 )
 
-// Signature is one overload for people and catalogs. Kind Null stands for every type, and an array
-// of
-// Null for an array of it.
+// Signature describes one overload for documentation and system catalogs. The kind Null stands for
+// any type, and an array of Null for an array of that type.
 type Signature struct {
 	Args     []value.Type
 	Result   value.Type
-	Columns  []fn.SetColumn // of a set-returning function
-	Variadic bool           // the last argument may repeat
-	Wild     bool           // and each time have any type
-	Ordered  bool           // the last argument stands in WITHIN GROUP (ORDER BY ...)
+	Columns  []fn.SetColumn // the output columns of a set-returning function
+	Variadic bool           // the last argument may be repeated
+	Wild     bool           // each repetition may have a different type
+	Ordered  bool           // the last argument is given in WITHIN GROUP (ORDER BY ...)
 }
 
-// Function is all that is declared of a name.
+// Function describes all overloads of one function name.
 type Function struct {
 	Name  string
 	Kind  Kind
-	Topic fn.Topic // of a scalar function
+	Topic fn.Topic // set only for a scalar function
 	Forms []Signature
 	fn.About
 }
 
-// Query is the query of an example.
+// Query returns an SQL query that evaluates an example.
 func (f Function) Query(e fn.Example) string {
 	switch {
 	case strings.HasPrefix(e.Call, "SELECT "):
@@ -62,8 +61,8 @@ func (f Function) Query(e fn.Example) string {
 	return q
 }
 
-// Catalog returns every function that SQL can call, in ascending order of names and then of kinds:
-// pages, pg_proc and tests read it.
+// Catalog returns every function that SQL can call, sorted by name and then by kind. The function
+// reference, pg_proc and tests are generated from it.
 func Catalog() []Function {
 	var out []Function
 	//weir:unordered the result is sorted below
@@ -91,15 +90,15 @@ func Catalog() []Function {
 		out[i].Forms = append(out[i].Forms, s)
 		out[i].About = merged(out[i].About, form.About)
 	}
-	out = append(out, overRows()...)
+	out = append(out, aggregatesAndWindows()...)
 	slices.SortFunc(out, func(a, b Function) int {
 		return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.Kind, b.Kind))
 	})
 	return out
 }
 
-// overRows are the functions over groups and windows.
-func overRows() []Function {
+// aggregatesAndWindows returns the aggregate and window functions.
+func aggregatesAndWindows() []Function {
 	var out []Function
 	for _, f := range aggregates.All() {
 		if f.Internal {
@@ -113,7 +112,7 @@ func overRows() []Function {
 		}
 		out = append(out, entry)
 	}
-	for _, f := range aggregates.Others {
+	for _, f := range aggregates.Expansions {
 		entry := Function{Name: f.Name, Kind: Aggregate, About: f.About}
 		for _, form := range f.Forms {
 			s := aggregateForm(form)
@@ -133,7 +132,8 @@ func overRows() []Function {
 	return out
 }
 
-// aggregateForm is a form as Signature has it, where kind Null stands for every type.
+// aggregateForm converts an aggregate's form to a Signature, in which the kind Null stands for any
+// type.
 func aggregateForm(f aggregates.Form) Signature {
 	s := Signature{Result: value.Of(f.Result)}
 	if f.Array {
@@ -145,15 +145,16 @@ func aggregateForm(f aggregates.Form) Signature {
 	return s
 }
 
-// merged is what one form says, and what others of its name said before.
+// merged adds the documentation b of one overload to a, which was collected from the earlier
+// overloads of the same name.
 func merged(a, b fn.About) fn.About {
 	first, then := a.Examples, b.Examples
-	if a.Doc == "" && b.Doc != "" { // the example of the sentence comes first
+	if a.Doc == "" && b.Doc != "" { // the example that accompanies the description comes first
 		a.Doc = b.Doc
 		first, then = then, first
 	}
 	a.Examples = slices.Clone(first)
-	for _, e := range then { // forms of several kinds share theirs
+	for _, e := range then { // overloads for different kinds repeat the same examples
 		if !slices.Contains(first, e) {
 			a.Examples = append(a.Examples, e)
 		}

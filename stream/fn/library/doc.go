@@ -1,7 +1,9 @@
-// Package library has all functions in one table, and picks the one that a call means.
+// Package library collects all SQL functions in one table and performs overload resolution.
 //
-// In go a name or an operator and the types of its arguments, out come the overload, the types that
-// the arguments must be cast to, and the type of the result, as PostgreSQL chooses them. Casts are
-// functions as well. The table is frozen under Version: an ID names one overload for ever, for
-// stored plans say it.
+// Given a function name or operator and the argument types, Resolve returns the overload, the types
+// to which the arguments must be cast, and the result type, following PostgreSQL's rules. Casts are
+// functions too.
+//
+// Stored plans refer to overloads by ID, so the meaning of an ID must never change within a library
+// Version.
 package library

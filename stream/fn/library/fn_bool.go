@@ -5,7 +5,7 @@ import (
 	"weir/stream/value"
 )
 
-// boolFunctions are NOT and the IS tests.
+// boolFunctions returns NOT and the IS tests.
 func boolFunctions() []*fn.Form {
 	b := value.Bool
 	not := fn.Define("not", b, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
@@ -61,7 +61,7 @@ func nullTest(name string, k value.Kind, want bool) *fn.Form {
 	})
 }
 
-// countFunctions are num_nulls, num_nonnulls and pg_typeof.
+// countFunctions returns num_nulls, num_nonnulls and pg_typeof.
 func countFunctions() []*fn.Form {
 	count := func(name string, null bool) *fn.Form {
 		return fn.Define(name, value.Int4,
@@ -86,7 +86,7 @@ func countFunctions() []*fn.Form {
 		fs = append(fs, fn.Define("pg_typeof", value.Text,
 			func(*fn.Context, []value.Datum) (value.Datum, *value.Error) { return name, nil },
 			k).Callable().Safe().
-			Describe("Gives the name of a value's type.", "pg_typeof(33)", "integer"))
+			Describe("Returns the name of the argument's data type.", "pg_typeof(33)", "integer"))
 	}
 	return fs
 }

@@ -7,8 +7,7 @@ import (
 	"weir/stream/fn/numbers"
 )
 
-// castFunctions are the casts among integers, numeric and boolean, from date to the timestamps
-// and between these, and of every kind to text.
+// castToNumeric is the kernel for casts from integers to numeric.
 func castToNumeric(c *fn.KernelCall) {
 	a, t := c.Args[0], c.Ctx.Type
 	for i := range c.Out.Decs {
@@ -23,6 +22,8 @@ func castToNumeric(c *fn.KernelCall) {
 	}
 }
 
+// castFunctions returns the casts among integers, numeric and boolean, those among date and the
+// timestamp types, and those from every kind to text.
 func castFunctions() []*fn.Form {
 	var fs []*fn.Form
 	add := func(from, to value.Kind, call fn.Scalar) *fn.Form {
@@ -73,7 +74,7 @@ func castFunctions() []*fn.Form {
 		case value.Text:
 		case value.Record:
 			add(k, value.Text, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-				return fn.TextResult(value.Format(a[0])) // quotes may double it
+				return fn.TextResult(value.Format(a[0])) // quoting can double the length
 			})
 		default:
 			add(k, value.Text, castToText)
@@ -82,7 +83,7 @@ func castFunctions() []*fn.Form {
 	return fs
 }
 
-// castToText writes the output form; boolean alone is spelled out.
+// castToText returns a value's output form, except that a boolean is spelled out as true or false.
 func castToText(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 	if a[0].Kind == value.Bool {
 		return value.NewText([2]string{"false", "true"}[a[0].I]), nil

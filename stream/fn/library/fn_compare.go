@@ -8,8 +8,8 @@ import (
 	"weir/stream/value"
 )
 
-// compareFunctions are the six comparisons, IS [NOT] DISTINCT FROM, greatest and least of every
-// kind.
+// compareFunctions returns, for every kind, the six comparisons, IS [NOT] DISTINCT FROM, greatest
+// and least.
 func compareFunctions() []*fn.Form {
 	var fs []*fn.Form
 	for _, k := range fn.AllKinds() {
@@ -22,29 +22,30 @@ func compareFunctions() []*fn.Form {
 			comparison("lt", k, [3]bool{true, false, false}).Infix("<").
 				Describe("Tests whether the first value is less than the second.", "1 < 2", "t"),
 			comparison("le", k, [3]bool{true, true, false}).Infix("<=").
-				Describe("Tests whether the first value is less than the second or equal to it.",
+				Describe("Tests whether the first value is less than or equal to the second.",
 					"'abc' <= 'abd'", "t"),
 			comparison("gt", k, [3]bool{false, false, true}).Infix(">").
 				Describe("Tests whether the first value is greater than the second.",
 					"ARRAY[1, 3] > ARRAY[1, 2]", "t"),
 			comparison("ge", k, [3]bool{false, true, true}).Infix(">=").
-				Describe("Tests whether the first value is greater than the second or equal to it.",
+				Describe("Tests whether the first value is greater than or equal to the second.",
 					"date '2024-02-29' >= date '2024-03-01'", "f"),
 			distinctTest("is_distinct", k, true).As("%s IS DISTINCT FROM %s").
-				Describe("Tests whether two values differ, where NULL is a value like others.",
+				Describe("Tests whether two values differ, treating NULL as a comparable value.",
 					"1 IS DISTINCT FROM NULL", "t"),
 			distinctTest("is_not_distinct", k, false).As("%s IS NOT DISTINCT FROM %s").
-				Describe("Tests whether two values are equal, where NULL is a value like others.",
+				Describe("Tests whether two values are equal, treating NULL as a comparable value.",
 					"1 IS NOT DISTINCT FROM NULL", "f"),
 			extreme("greatest", k, 1).
-				Describe("Gives the largest argument that is not NULL.", "greatest(1, 4, NULL, 3)", "4"),
+				Describe("Returns the largest argument that is not NULL.", "greatest(1, 4, NULL, 3)", "4"),
 			extreme("least", k, -1).
-				Describe("Gives the smallest argument that is not NULL.", "least(1, 4, NULL, 3)", "1"))
+				Describe("Returns the smallest argument that is not NULL.", "least(1, 4, NULL, 3)", "1"))
 	}
 	return fs
 }
 
-// comparison answers with ok: for a below, equal to and above b. SQL has it as an operator alone.
+// comparison defines a comparison operator. ok holds its results for the cases a < b, a = b and a >
+// b.
 func comparison(name string, k value.Kind, ok [3]bool) *fn.Form {
 	f := fn.Define(name, value.Bool, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 		return value.NewBool(ok[value.Compare(a[0], a[1])+1]), nil
@@ -68,7 +69,7 @@ func comparison(name string, k value.Kind, ok [3]bool) *fn.Form {
 			a, b := c.Args[0], c.Args[1]
 			for i := range c.Rows {
 				x, y, r := a.Vec.Text(i&a.Mask), b.Vec.Text(i&b.Mask), 1
-				if ok[0] != ok[2] || len(x) == len(y) { // else it is enough that they differ
+				if ok[0] != ok[2] || len(x) == len(y) { // for = and <>, different lengths decide the result
 					r = bytes.Compare(x, y)
 				}
 				c.Out.Ints[i] = truth[r+1]
@@ -78,8 +79,8 @@ func comparison(name string, k value.Kind, ok [3]bool) *fn.Form {
 	return f
 }
 
-// compareDecimals compares coefficients where scales are equal. A constant is first brought to the
-// scale of the first row, which is mostly that of all.
+// compareDecimals returns a kernel that compares coefficients directly if the scales are equal. A
+// constant is first rescaled to match the first row, since all rows usually have the same scale.
 func compareDecimals(truth [3]int64) fn.Kernel {
 	return func(c *fn.KernelCall) {
 		a, b := c.Args[0], c.Args[1]
@@ -104,7 +105,8 @@ func compareDecimals(truth [3]int64) fn.Kernel {
 	}
 }
 
-// compareInts spells out the two hottest shapes; the rest goes through the truth table.
+// compareInts returns the kernel for an integer comparison. The two most common, = and <, have
+// specialised loops; the others use the truth table.
 func compareInts(name string, truth [3]int64) fn.Kernel {
 	switch name {
 	case "eq":
@@ -151,7 +153,8 @@ func distinctTest(name string, k value.Kind, want bool) *fn.Form {
 		}, k, k).Callable().Safe().Matching()
 }
 
-// extreme is GREATEST (sign 1) or LEAST (-1): NULLs are ignored, the first of equals wins.
+// extreme defines GREATEST (sign 1) or LEAST (sign -1). NULLs are ignored, and the first of equal
+// values wins.
 func extreme(name string, k value.Kind, sign int) *fn.Form {
 	return fn.Define(name, k, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 		best := value.NullDatum

@@ -14,30 +14,31 @@ import (
 	"weir/stream/value"
 )
 
-// Version is the version of the function library that plans are bound to. It grows when
-// a function's result changes for some input.
+// Version is the version of the function library to which plans are bound. It must be incremented
+// if a function's result changes for any input.
 const Version = 0
 
-// table is the library, built once and never changed.
+// table indexes the functions of the library. It is immutable once built.
 type table struct {
 	byID     map[fn.Func]*fn.Form
 	byName   map[string][]*fn.Form
-	variants map[string][]*fn.Form // by their names, which SQL cannot call
+	variants map[string][]*fn.Form // by prefixed name; not callable from SQL
 	spelling
 }
 
-// library is an immutable constant.
+// library is never modified after initialisation.
 var library = newTable(
 	fn.Under(fn.TopicComparisons, boolFunctions(), countFunctions(), compareFunctions()),
 	numbers.Functions(), times.Functions(), texts.Functions(), nested.Functions(),
 	allCasts(), volatile.Functions(), ambientFunctions(), settingsFunctions(),
 )
 
-// Find returns the overload that an ID names, with the kinds of its arguments; nil: there is none.
+// Find returns the overload with the given ID and the kinds of its arguments, or nil if there is
+// none.
 func Find(id fn.Func) (*fn.Form, []fn.Shape) { return library.find(id) }
 
-// Exact returns the function that gives what PostgreSQL does, for one that has a known fault and
-// keeps it for plans that name it; id for any other.
+// Exact maps a function that has a known defect, retained for the sake of stored plans, to the
+// corrected function that matches PostgreSQL. It returns any other ID unchanged.
 func Exact(id fn.Func) fn.Func { return nested.Wide(id) }
 
 func newTable(families ...[]*fn.Form) *table {
@@ -65,7 +66,8 @@ func newTable(families ...[]*fn.Form) *table {
 	return t
 }
 
-// find returns the overload that id names, with the kinds of its arguments.
+// find returns the overload with the given ID and the kinds of its arguments. It constructs local,
+// ANY/ALL and VARIADIC forms on demand.
 func (t *table) find(id fn.Func) (*fn.Form, []fn.Shape) {
 	if f := t.byID[id]; f != nil {
 		return f, f.Args
@@ -108,8 +110,8 @@ func (t *table) named(name string) []*fn.Form {
 	return t.variants[name]
 }
 
-// Lookup reports the argument and result types of id, without modifiers; ok is false for an
-// unknown function.
+// Lookup returns the argument and result types of id, without modifiers. ok is false if the
+// function is unknown.
 func Lookup(id fn.Func) (args []value.Type, ret value.Type, ok bool) {
 	f, shapes := library.find(id)
 	if f == nil {
@@ -121,8 +123,8 @@ func Lookup(id fn.Func) (args []value.Type, ret value.Type, ok bool) {
 	return args, fn.PlainType(f.Result), true
 }
 
-// Functions returns every Func of the library in ascending order, variadic ones in their
-// shortest form: for documentation and tests.
+// Functions returns the IDs of all overloads in ascending order, for documentation and tests.
+// Variadic functions appear in their shortest form.
 func Functions() []fn.Func {
 	var out []fn.Func
 	//weir:unordered the result is sorted below

@@ -9,14 +9,16 @@ import (
 	"weir/stream/value"
 )
 
-// A function that depends on session settings computes with the defaults. Its local form takes the
-// settings as one more argument, a text of value.Settings.String. For example,
-// "local.cast(timestamptz,text):date" is "cast(timestamptz):date" in the zone that the text names.
+// A function that depends on session settings uses the default settings. Its local form takes the
+// settings as an additional last argument, formatted by value.Settings.String. For example,
+// "local.cast(timestamptz,text):date" is "cast(timestamptz):date" evaluated in the time zone given
+// by that argument.
 
 const localPrefix = "local."
 
-// SettingsFunc stands for the settings in stored expressions that follow the session which uses
-// them, such as defaults. The binder replaces it; evaluated as it is, it gives the defaults.
+// SettingsFunc is a placeholder for the settings argument in stored expressions, such as column
+// defaults, that use the settings of the session that evaluates them. The binder replaces it. If it
+// is evaluated unreplaced, it returns the default settings.
 const SettingsFunc fn.Func = "session_settings()"
 
 func settingsFunctions() []*fn.Form {
@@ -26,12 +28,12 @@ func settingsFunctions() []*fn.Form {
 	return []*fn.Form{f.Safe()}
 }
 
-// LocalOf names the local form of a function or a set-returning function.
+// LocalOf returns the ID of the local form of a scalar or set-returning function.
 func LocalOf[ID fn.Func | fn.SetFunc](id ID) ID {
 	return ID(localPrefix + strings.Replace(string(id), ")", ",text)", 1))
 }
 
-// BaseOf is the inverse of LocalOf; ok is false if id names no local form.
+// BaseOf is the inverse of LocalOf. ok is false if id is not a local form.
 func BaseOf[ID fn.Func | fn.SetFunc](id ID) (base ID, ok bool) {
 	rest, ok := strings.CutPrefix(string(id), localPrefix)
 	if !ok {
@@ -44,15 +46,15 @@ func BaseOf[ID fn.Func | fn.SetFunc](id ID) (base ID, ok bool) {
 	return ID(head + ")" + tail), true
 }
 
-// Dependence says how a call depends on the settings.
+// Dependence describes how a call depends on session settings.
 type Dependence struct {
 	Aspects value.Aspects
-	// Infinity: only the local form gives infinite dates and timestamps.
+	// Infinity is set if only the local form can return infinite dates and timestamps.
 	Infinity bool
 }
 
-// DependenceOf tells how a call of a function with arguments and a result of some types depends on
-// the settings. It is zero for a function without a local form.
+// DependenceOf returns how a call with the given argument and result types depends on session
+// settings. The result is zero if the function has no local form.
 func DependenceOf(id fn.Func, args []value.Type, result value.Type) (d Dependence) {
 	if !slices.ContainsFunc(args, writesBySettings) && result.InputAspects() == 0 {
 		return d
@@ -108,7 +110,7 @@ func writesJSON(f *fn.Form) bool {
 	return strings.Contains(f.Name, "json") && (f.Result == value.JSONB || f.Result == value.Text)
 }
 
-// inZone is times.InZone, also for casts of arrays.
+// inZone is like times.InZone, but also handles casts of arrays.
 func (t *table) inZone(id fn.Func, f *fn.Form) times.Local {
 	if f.Name != fn.CastName || !fn.IsArray(f.Args[0]) || !fn.IsArray(f.Result) {
 		return times.InZone(id, f)
@@ -128,7 +130,7 @@ func overElements(local times.Local, to fn.Shape) times.Local {
 	}
 }
 
-// localScalar computes the local form of f; nil if it has none.
+// localScalar returns the implementation of the local form of f, or nil if f has none.
 func (t *table) localScalar(id fn.Func, f *fn.Form) times.Local {
 	if local := t.inZone(id, f); local != nil {
 		return local
@@ -163,10 +165,11 @@ func readLocal(s value.Settings, x *fn.Context, a []value.Datum) (value.Datum, *
 	return s.Parse(a[0].S, x.Type)
 }
 
-// localBytes is for how many bytes of arguments and result a local form counts a unit of work.
+// localBytes is the number of bytes of arguments and result for which a local form is charged one
+// unit of work.
 const localBytes = 32
 
-// local makes the local form of a function.
+// local constructs the local form of a function.
 func (t *table) local(id fn.Func) (*fn.Form, []fn.Shape) {
 	base, kinds := t.find(id)
 	if base == nil || len(kinds) == 0 {
@@ -205,7 +208,7 @@ func (t *table) local(id fn.Func) (*fn.Form, []fn.Shape) {
 	}), f.Args
 }
 
-// localSeries are the local forms of the series of timestamptz values.
+// localSeries returns the local forms of the series functions over timestamptz.
 func localSeries() (out []*fn.SetForm) {
 	for _, f := range seriesFunctions() {
 		if f.Args[0] == value.TimestampTZ {

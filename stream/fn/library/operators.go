@@ -7,12 +7,12 @@ import (
 	"weir/stream/fn"
 )
 
-// spelling is how SQL names and writes the functions of a table, as their declarations say.
+// spelling maps between functions and their SQL syntax, as collected from their declarations.
 type spelling struct {
-	operators map[string]string // symbols to names; unary ones carry a prefix
-	aliases   map[string]string // other names
-	unnamed   map[string]bool   // names that SQL spells as operators and not as functions
-	written   map[string]string // names to what Written returns
+	operators map[string]string // function name by symbol; unary symbols have a prefix
+	aliases   map[string]string // function name by alias
+	unnamed   map[string]bool   // functions that are available only as operators
+	written   map[string]string // the result of Written, by function name
 }
 
 func newSpelling() spelling {
@@ -22,7 +22,7 @@ func newSpelling() spelling {
 	}
 }
 
-// learn adds what one form says of its name.
+// learn records the syntax that an overload declares.
 func (s *spelling) learn(f *fn.Form) {
 	if f.About == nil {
 		return
@@ -47,12 +47,11 @@ func (s *spelling) learn(f *fn.Form) {
 	}
 }
 
-// Written returns how SQL writes a function of the library, each operand being a %s: "%s IS NULL".
-// It is "" for those that are written as calls.
+// Written returns the SQL syntax of a function with %s for each operand, such as "%s IS NULL". It
+// returns "" for a function that uses ordinary call syntax.
 func Written(name string) string { return library.written[name] }
 
-// Symbol returns the operator that SQL writes between the operands of a function of the library,
-// "" if there is none.
+// Symbol returns the infix operator of a function, or "" if it has none.
 func Symbol(name string) string {
 	rest, before := strings.CutPrefix(Written(name), "%s ")
 	symbol, between := strings.CutSuffix(rest, " %s")

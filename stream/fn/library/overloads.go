@@ -7,8 +7,8 @@ import (
 	"weir/stream/value"
 )
 
-// Overloads are the forms of a function in short: what is there for every type is said once, with
-// kind Null in its place.
+// Overloads returns the signatures of a function in condensed form. Overloads that exist for every
+// type are collapsed into one, with the kind Null in place of that type.
 func (f Function) Overloads() []Signature {
 	var out []Signature
 	for _, s := range f.Forms {
@@ -30,7 +30,7 @@ func (f Function) Overloads() []Signature {
 	return out
 }
 
-// hasAll reports whether there is a form for each kind in the place of Null.
+// hasAll reports whether f has an overload for each scalar kind substituted for Null in open.
 func (f Function) hasAll(open Signature) bool {
 	for _, k := range fn.ScalarKinds() {
 		if !slices.ContainsFunc(f.Forms, replaced(open, value.Null, k, false).equal) {
@@ -40,8 +40,8 @@ func (f Function) hasAll(open Signature) bool {
 	return true
 }
 
-// replaced puts one kind in the place of another; elements: only where it is that of an array's
-// elements.
+// replaced returns s with the kind from replaced by to. If elements is set, only the element kinds
+// of arrays are replaced.
 func replaced(s Signature, from, to value.Kind, elements bool) Signature {
 	change := func(t value.Type) value.Type {
 		switch {

@@ -9,21 +9,21 @@ import (
 
 var errZeroStep = value.Errorf(value.StateBadParameter, "step size cannot equal zero")
 
-// series is a function that counts from one value to another.
+// series is a function that counts from a start value to an end value.
 type series struct {
 	name string
-	open bool // it stops before the other value
+	open bool // the end value is excluded
 }
 
-// seriesFunctions are generate_series, and range, which RisingWave's users write.
+// seriesFunctions returns generate_series, and range for compatibility with RisingWave.
 func seriesFunctions() []*fn.SetForm {
 	closed := series{name: "generate_series"}.forms()
 	for _, f := range closed {
 		switch f.Args[0] {
 		case value.Int4, value.Int8:
 			f.Describe(
-				"Gives the numbers or times from the first argument to the second as rows, in steps of "+
-					"the third, else of 1.", "generate_series(2, 4)", "2\n3\n4").
+				"Generates a series of numbers or times from the first argument to the second, in steps of "+
+					"the third (1 by default).", "generate_series(2, 4)", "2\n3\n4").
 				Example("generate_series(5, 1, -2)", "5\n3\n1")
 		case value.Timestamp, value.TimestampTZ:
 			f.Example("generate_series(timestamp '2024-03-01', '2024-03-02', '1 day')",
@@ -33,7 +33,7 @@ func seriesFunctions() []*fn.SetForm {
 	open := series{name: "range", open: true}.forms()
 	for _, f := range open {
 		f.Own, f.Later = true, true
-		f.Describe("Gives what `generate_series` does, but stops before the second argument.",
+		f.Describe("Generates a series like `generate_series`, but excludes the end value.",
 			"range(2, 4)", "2\n3")
 	}
 	return append(closed, open...)
@@ -61,12 +61,13 @@ func (s series) forms() []*fn.SetForm {
 	return out
 }
 
-// has reports whether a value is there that compares so with the last one, by a step of this sign.
+// has reports whether a value belongs to the series, given its comparison with the end value and
+// the sign of the step.
 func (s series) has(compared, sign int) bool {
 	return compared*sign < 0 || compared == 0 && !s.open
 }
 
-// ints counts from the first argument to the second by the third, 1 if there is none.
+// ints counts from the first argument to the second in steps of the third, which defaults to 1.
 func (s series) ints(_ *fn.Context, a []value.Datum, emit func([]value.Datum)) *value.Error {
 	step := int64(1)
 	if len(a) == 3 {
@@ -82,7 +83,7 @@ func (s series) ints(_ *fn.Context, a []value.Datum, emit func([]value.Datum)) *
 		}
 		emit([]value.Datum{value.NewInt(a[0].Kind, x)})
 		next := x + step
-		if (next > x) != (step > 0) { // past the range of a bigint
+		if (next > x) != (step > 0) { // bigint overflow
 			break
 		}
 		x = next

@@ -10,13 +10,13 @@ import (
 	"weir/stream/value"
 )
 
-// setLibrary is an immutable constant.
+// setLibrary is never modified after initialisation.
 var setLibrary = newSetTable(seriesFunctions(), texts.Sets(), nested.Sets())
 
 type setTable struct {
 	forms []*fn.SetForm
 	byID  map[fn.SetFunc]*fn.SetForm
-	// scalars are the same names and arguments as functions, for Resolve's rules.
+	// scalars has a dummy scalar function for each overload, so that Resolve's rules can be reused.
 	scalars *table
 }
 
@@ -39,22 +39,22 @@ func newSetTable(families ...[]*fn.SetForm) *setTable {
 		}
 	}
 	t.scalars = newTable(shadows)
-	for _, f := range localSeries() { // found by their ids alone
+	for _, f := range localSeries() { // these can be looked up only by ID
 		t.byID[f.ID()] = f
 	}
 	return t
 }
 
-// IsSet reports whether name is that of a set-returning function.
+// IsSet reports whether name is a set-returning function.
 func IsSet(name string) bool { return len(setLibrary.scalars.byName[name]) > 0 }
 
-// FormerSet reports whether version 1 of the agreed rules knows a set-returning function of a name.
+// IsSetInVersion1 reports whether name is a set-returning function in protocol version 1.
 func FormerSet(name string) bool {
 	return IsSet(name) && setLibrary.scalars.byName[name][0].Former()
 }
 
-// ResolveSet picks the overload of a set-returning function, as Resolve does. columns are those
-// that it gives.
+// ResolveSet selects the overload of a set-returning function by the same rules as Resolve, and
+// returns its output columns.
 func ResolveSet(name string, args []value.Type) (
 	id fn.SetFunc, casts []value.Type, columns []fn.SetColumn, err error,
 ) {
@@ -76,11 +76,12 @@ func ResolveSet(name string, args []value.Type) (
 	return id, casts, setLibrary.byID[id].Columns(casts), nil
 }
 
-// SetFunctions returns every SetFunc in ascending order: for documentation and tests.
+// SetFunctions returns the IDs of all set-returning overloads in ascending order, for documentation
+// and tests.
 func SetFunctions() []fn.SetFunc { return slices.Sorted(maps.Keys(setLibrary.byID)) }
 
-// CheckSet reports whether a set-returning function takes arguments of these types and gives
-// columns of those.
+// CheckSet returns an error unless the set-returning function has the given argument and output
+// column types.
 func CheckSet(id fn.SetFunc, args, columns []value.Type) error {
 	f := setLibrary.byID[id]
 	if f == nil || len(args) != len(f.Args) {
@@ -103,8 +104,9 @@ func CheckSet(id fn.SetFunc, args, columns []value.Type) error {
 	return nil
 }
 
-// EvalSet calls a set-returning function and emits its rows in order. More than MaxSetRows are an
-// error, and no row of a call that fails counts. x may serve the next row too.
+// EvalSet calls a set-returning function and emits its rows in order. It fails if there are more
+// than MaxSetRows. If it fails, the caller must discard the rows already emitted. x may be reused
+// for the next input row.
 func EvalSet(
 	x *fn.Context, id fn.SetFunc, args []value.Datum, emit func([]value.Datum),
 ) *value.Error {

@@ -8,18 +8,19 @@ import (
 	"weir/stream/value"
 )
 
-// VariadicPrefix begins the functions that take the elements of an array as their last arguments:
+// VariadicPrefix marks a function that takes its variadic arguments as an array:
 // "variadic.concat_ws(text,int4[])" is concat_ws(text, VARIADIC int4[]).
 const VariadicPrefix = "variadic."
 
-// ResolveVariadic picks the function for f(x, VARIADIC array), as Resolve does.
+// ResolveVariadic is like Resolve for a call of the form f(x, VARIADIC array).
 func ResolveVariadic(name string, args []value.Type) (
 	id fn.Func, casts []value.Type, result value.Type, err error,
 ) {
 	return ResolveVariadicVariant("", name, args)
 }
 
-// ResolveVariadicVariant is ResolveVariadic among the variants that have a prefix.
+// ResolveVariadicVariant is like ResolveVariadic, but selects among the variants with the given
+// prefix.
 func ResolveVariadicVariant(prefix, name string, args []value.Type) (
 	id fn.Func, casts []value.Type, result value.Type, err error,
 ) {
@@ -50,15 +51,16 @@ func ResolveVariadicVariant(prefix, name string, args []value.Type) (
 	return (&fn.Form{Name: VariadicPrefix + own}).ID(shapes), casts, result, nil
 }
 
-// takesElements reports whether PostgreSQL lets a function have VARIADIC: greatest and least are no
-// functions there.
+// takesElements reports whether PostgreSQL allows VARIADIC in calls of a function. It does not for
+// greatest and least, which it treats as syntax rather than functions.
 func takesElements(forms []*fn.Form) bool {
 	return slices.ContainsFunc(forms, func(f *fn.Form) bool {
 		return f.Variadic && (f.Hidden || !f.Unnamed) && f.Name != "greatest" && f.Name != "least"
 	})
 }
 
-// ofElements makes the function that gives another one the elements of an array.
+// ofElements constructs the VARIADIC form of a function, which expands its array argument and calls
+// the base function.
 func (t *table) ofElements(name string, shapes []fn.Shape) *fn.Form {
 	of, ok := strings.CutPrefix(name, VariadicPrefix)
 	last := len(shapes) - 1
@@ -84,7 +86,7 @@ func elementsScalar(base *fn.Form) fn.Scalar {
 		switch {
 		case !a[last].IsNull():
 			args = append(args, value.ArrayElems(a[last])...)
-		case base.Name != "format": // for which there are no arguments then
+		case base.Name != "format": // format treats a NULL array as no arguments
 			return value.NullDatum, nil
 		}
 		if !base.Nullable && slices.ContainsFunc(args, value.Datum.IsNull) {

@@ -7,8 +7,8 @@ import (
 	"weir/stream/value"
 )
 
-// Variant returns the variant of a function that has a prefix, or id if there is no such variant.
-// That of x op ANY (array) applies the variant of op.
+// Variant returns the variant of a function with the given prefix, or id if there is none. The
+// variant of x op ANY (array) applies the variant of op.
 func Variant(prefix string, id fn.Func) fn.Func {
 	to := prefix + string(id)
 	for _, over := range [...]string{AnyPrefix, AllPrefix} {
@@ -24,7 +24,7 @@ func Variant(prefix string, id fn.Func) fn.Func {
 	return id
 }
 
-// ResolveVariant is Resolve among the variants that have a prefix.
+// ResolveVariant is like Resolve, but selects among the variants with the given prefix.
 func ResolveVariant(prefix, name string, args []value.Type) (
 	id fn.Func, casts []value.Type, result value.Type, err error,
 ) {
@@ -36,7 +36,7 @@ func (t *table) has(id fn.Func) bool {
 	return f != nil
 }
 
-// SetVariant is Variant for set-returning functions.
+// SetVariant is like Variant for set-returning functions.
 func SetVariant(prefix string, id fn.SetFunc) fn.SetFunc {
 	if to := fn.SetFunc(prefix) + id; setLibrary.byID[to] != nil {
 		return to
@@ -44,7 +44,7 @@ func SetVariant(prefix string, id fn.SetFunc) fn.SetFunc {
 	return id
 }
 
-// SetColumns returns the columns that a set-returning function gives.
+// SetColumns returns the output columns of a set-returning function.
 func SetColumns(id fn.SetFunc) []fn.SetColumn {
 	f := setLibrary.byID[id]
 	args := make([]value.Type, len(f.Args))

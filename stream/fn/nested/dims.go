@@ -12,7 +12,7 @@ var (
 		"multidimensional arrays must have array expressions with matching dimensions")
 )
 
-// dimsOf returns the dimensions of an array, none for NULL.
+// dimsOf returns the dimensions of an array, or nil for NULL.
 func dimsOf(d value.Datum) []value.Dim {
 	if d.IsNull() {
 		return nil
@@ -20,7 +20,7 @@ func dimsOf(d value.Datum) []value.Dim {
 	return value.ArrayDims(d)
 }
 
-// lowerOf is where the first dimension begins.
+// lowerOf returns the lower bound of the first dimension.
 func lowerOf(dims []value.Dim) int32 {
 	if len(dims) == 0 {
 		return 1
@@ -28,9 +28,9 @@ func lowerOf(dims []value.Dim) int32 {
 	return dims[0].Lower
 }
 
-// lengthened is an array of one dimension, or none, that gets other elements and keeps its first
-// position.
-func lengthened(k fn.Shape, from value.Datum, elems []value.Datum) (value.Datum, *value.Error) {
+// withElems returns an array of elems with the same lower bound as from, which must be empty or
+// one-dimensional.
+func withElems(k fn.Shape, from value.Datum, elems []value.Datum) (value.Datum, *value.Error) {
 	dims := dimsOf(from)
 	if len(dims) > 1 {
 		return value.NullDatum, errNotFlat
@@ -38,8 +38,8 @@ func lengthened(k fn.Shape, from value.Datum, elems []value.Datum) (value.Datum,
 	return fn.ShapedResult(k, []value.Dim{{Len: len(elems), Lower: lowerOf(dims)}}, elems)
 }
 
-// concatenated joins two arrays as array_cat of PostgreSQL's array_userfuncs.c: along their first
-// dimension, or one as an element of the other.
+// concatenated joins two arrays like array_cat in PostgreSQL's array_userfuncs.c: along their first
+// dimension, or with one as an element of the other.
 func concatenated(k fn.Shape, a, b value.Datum) (value.Datum, *value.Error) {
 	x, y := dimsOf(a), dimsOf(b)
 	switch {
@@ -70,8 +70,8 @@ func concatenated(k fn.Shape, a, b value.Datum) (value.Datum, *value.Error) {
 	return fn.ShapedResult(k, dims, append(elemsOf(a), elemsOf(b)...))
 }
 
-// nest makes an array whose elements are arrays of one shape; what is NULL or empty makes all
-// empty.
+// nest builds an array whose elements are the given arrays, which must have identical dimensions.
+// If they are all NULL or empty, the result is empty.
 func nest(k fn.Shape, parts []value.Datum) (value.Datum, *value.Error) {
 	inner := dimsOf(parts[0])
 	elems := make([]value.Datum, 0, len(parts)*2)
@@ -97,7 +97,8 @@ func nest(k fn.Shape, parts []value.Datum) (value.Datum, *value.Error) {
 	return fn.ShapedResult(k, append([]value.Dim{{Len: len(parts), Lower: 1}}, inner...), elems)
 }
 
-// at returns the element at as many positions as there are dimensions, NULL if there is none.
+// at returns the element with the given subscripts, one for each dimension, or NULL if there is
+// none.
 func at(d value.Datum, positions []value.Datum) value.Datum {
 	dims := value.ArrayDims(d)
 	if len(dims) != len(positions) {
@@ -114,8 +115,9 @@ func at(d value.Datum, positions []value.Datum) value.Datum {
 	return value.ArrayElems(d)[i]
 }
 
-// slice cuts out of each dimension what lies between two positions, in turn; dimensions without any
-// stay whole. The result starts at 1.
+// slice returns a slice of an array. ends holds a lower and an upper subscript for each of the
+// leading dimensions; the remaining dimensions are included in full. The lower bounds of the result
+// are 1.
 func slice(k fn.Shape, d value.Datum, ends []value.Datum) (value.Datum, *value.Error) {
 	dims := value.ArrayDims(d)
 	if len(dims) == 0 || len(ends) > 2*len(dims) {
@@ -134,17 +136,18 @@ func slice(k fn.Shape, d value.Datum, ends []value.Datum) (value.Datum, *value.E
 		first[i] = int(lo - int64(dim.Lower))
 		out[i] = value.Dim{Len: int(hi - lo + 1), Lower: 1}
 	}
-	return fn.ShapedResult(k, out, cutOut(nil, value.ArrayElems(d), dims, out, first))
+	return fn.ShapedResult(k, out, appendSlice(nil, value.ArrayElems(d), dims, out, first))
 }
 
-// cutOut appends the elements of a part of an array.
-func cutOut(dst, elems []value.Datum, dims, part []value.Dim, first []int) []value.Datum {
+// appendSlice appends the elements of the sub-array that has the dimensions part and starts at the
+// offsets first.
+func appendSlice(dst, elems []value.Datum, dims, part []value.Dim, first []int) []value.Datum {
 	if len(dims) == 1 {
 		return append(dst, elems[first[0]:first[0]+part[0].Len]...)
 	}
 	size := len(elems) / dims[0].Len
 	for i := first[0]; i < first[0]+part[0].Len; i++ {
-		dst = cutOut(dst, elems[i*size:(i+1)*size], dims[1:], part[1:], first[1:])
+		dst = appendSlice(dst, elems[i*size:(i+1)*size], dims[1:], part[1:], first[1:])
 	}
 	return dst
 }

@@ -1,4 +1,3 @@
-// Package nested has the functions of values that hold others: arrays, records and JSON.
-//
-// In go arguments, out come values or errors of values, both those of PostgreSQL 15.
+// Package nested implements the SQL functions for composite values: arrays, records and JSON. Their
+// results and errors follow PostgreSQL 15.
 package nested

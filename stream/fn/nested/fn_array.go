@@ -7,7 +7,7 @@ import (
 	"weir/stream/value"
 )
 
-// elemsOf returns the elements of an array, none for NULL.
+// elemsOf returns the elements of an array, or nil for NULL.
 func elemsOf(d value.Datum) []value.Datum {
 	if d.IsNull() {
 		return nil
@@ -15,7 +15,8 @@ func elemsOf(d value.Datum) []value.Datum {
 	return value.ArrayElems(d)
 }
 
-// arrayFunctions make arrays, measure and change them; one overload for each kind of elements.
+// arrayFunctions returns the functions that construct, inspect and slice arrays, with one overload
+// for each element kind.
 func arrayFunctions() []*fn.Form {
 	var fs []*fn.Form
 	for _, k := range fn.ScalarKinds() {
@@ -26,14 +27,15 @@ func arrayFunctions() []*fn.Form {
 	return fs
 }
 
-// arrayMakers are ARRAY[...] and the functions and operators that join arrays and elements.
+// arrayMakers returns ARRAY[...] and the functions and operators that concatenate arrays and
+// elements.
 func arrayMakers(k fn.Shape) []*fn.Form {
 	ak := fn.ArrayOf(k)
 	appended := func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-		return lengthened(k, a[0], append(elemsOf(a[0]), a[1]))
+		return withElems(k, a[0], append(elemsOf(a[0]), a[1]))
 	}
 	prepended := func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-		return lengthened(k, a[1], append([]value.Datum{a[0]}, elemsOf(a[1])...))
+		return withElems(k, a[1], append([]value.Datum{a[0]}, elemsOf(a[1])...))
 	}
 	joined := func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 		return concatenated(k, a[0], a[1])
@@ -42,14 +44,14 @@ func arrayMakers(k fn.Shape) []*fn.Form {
 		fn.Define("array", ak, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			return fn.ArrayResult(k, a)
 		}, k).Callable().Repeating().Operator("ARRAY[]").OnlyOperator().
-			Describe("Makes an array of its elements.", "ARRAY[1, 2, 3 + 4]", "{1,2,7}"),
+			Describe("Constructs an array from its elements.", "ARRAY[1, 2, 3 + 4]", "{1,2,7}"),
 		fn.Define("array_append", ak, appended, ak, k).Callable().
 			Describe("Appends an element to an array.", "array_append(ARRAY[1, 2], 3)", "{1,2,3}"),
 		fn.Define("array_prepend", ak, prepended, k, ak).Callable().
-			Describe("Puts an element before those of an array.", "array_prepend(1, ARRAY[2, 3])",
+			Describe("Prepends an element to an array.", "array_prepend(1, ARRAY[2, 3])",
 				"{1,2,3}"),
 		fn.Define("array_cat", ak, joined, ak, ak).Callable().
-			Describe("Joins two arrays.", "array_cat(ARRAY[1, 2], ARRAY[3, 4])", "{1,2,3,4}"),
+			Describe("Concatenates two arrays.", "array_cat(ARRAY[1, 2], ARRAY[3, 4])", "{1,2,3,4}"),
 		fn.Define("concat_op", ak, appended, ak, k).Callable().
 			Example("ARRAY[1, 2] || 3", "{1,2,3}"),
 		fn.Define("concat_op", ak, prepended, k, ak).Callable(),
@@ -57,7 +59,7 @@ func arrayMakers(k fn.Shape) []*fn.Form {
 	}
 }
 
-// arrayMeasures are the functions of an array's shape. An empty array has no dimension.
+// arrayMeasures returns the functions that report an array's dimensions. An empty array has none.
 func arrayMeasures(k fn.Shape) []*fn.Form {
 	ak, i4 := fn.ArrayOf(k), value.Int4
 	perDimension := func(name string, of func(d value.Dim) int64) *fn.Form {
@@ -71,42 +73,42 @@ func arrayMeasures(k fn.Shape) []*fn.Form {
 	}
 	return []*fn.Form{
 		perDimension("array_length", func(d value.Dim) int64 { return int64(d.Len) }).
-			Describe("Counts the positions in a dimension; NULL if there is no such dimension.",
+			Describe("Returns the length of a dimension, or NULL if there is no such dimension.",
 				"array_length(ARRAY[1, 2, 3], 1)", "3"),
 		perDimension("array_upper", func(d value.Dim) int64 { return int64(d.Lower) + int64(d.Len) - 1 }).
-			Describe("Gives the position of the last element in a dimension.",
+			Describe("Returns the upper bound of a dimension.",
 				"array_upper(ARRAY[1, 8, 3], 1)", "3"),
 		perDimension("array_lower", func(d value.Dim) int64 { return int64(d.Lower) }).
-			Describe("Gives the position of the first element in a dimension.",
+			Describe("Returns the lower bound of a dimension.",
 				"array_lower(ARRAY[1, 8, 3], 1)", "1"),
 		fn.Define("cardinality", i4, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			return value.NewInt(i4, int64(value.ArrayLen(a[0]))), nil
 		}, ak).Safe().
-			Describe("Counts the elements.", "cardinality(ARRAY[1, 2, 3])", "3"),
+			Describe("Returns the total number of elements.", "cardinality(ARRAY[1, 2, 3])", "3"),
 		fn.Define("array_ndims", i4, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			if n := len(value.ArrayDims(a[0])); n > 0 {
 				return value.NewInt(i4, int64(n)), nil
 			}
 			return value.NullDatum, nil
 		}, ak).Safe().
-			Describe("Counts the dimensions; NULL for an empty array.",
+			Describe("Returns the number of dimensions, or NULL for an empty array.",
 				"array_ndims(ARRAY[1, 2, 3])", "1"),
 	}
 }
 
-// arrayParts are subscripts, slices and trim_array.
+// arrayParts returns subscripting, slicing and trim_array.
 func arrayParts(k fn.Shape) []*fn.Form {
 	ak, i4 := fn.ArrayOf(k), value.Int4
 	return []*fn.Form{
 		fn.Define("array_get", k, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			return at(a[0], a[1:]), nil
 		}, ak, i4).Safe().Operator("[]").OnlyOperator().
-			Describe("Gives the element at a position, counted from 1, or NULL if there is none.",
+			Describe("Returns the element at a subscript, counted from 1, or NULL if there is none.",
 				"(ARRAY['a', 'b', 'c'])[2]", "b"),
 		fn.Define("array_slice", ak, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			return slice(k, a[0], a[1:])
 		}, ak, i4, i4).Safe().Operator("[:]").OnlyOperator().
-			Describe("Gives the elements from one position up to another.",
+			Describe("Returns the slice between two subscripts, inclusive.",
 				"(ARRAY['a', 'b', 'c'])[2:3]", "{b,c}"),
 		fn.Define("trim_array", ak, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			have, n := int64(0), a[1].I
@@ -123,12 +125,12 @@ func arrayParts(k fn.Shape) []*fn.Form {
 				value.NewInt(i4, int64(lowerOf(dims))), value.NewInt(i4, last),
 			}[:2*min(len(dims), 1)])
 		}, ak, i4).
-			Describe("Removes a number of elements from the end.",
+			Describe("Removes the given number of elements from the end of an array.",
 				"trim_array(ARRAY[1, 2, 3, 4, 5, 6], 2)", "{1,2,3,4}"),
 	}
 }
 
-// arraySearches look for elements.
+// arraySearches returns the functions that search for elements.
 func arraySearches() []*fn.Form {
 	var fs []*fn.Form
 	for _, k := range fn.ScalarKinds() {
@@ -175,7 +177,8 @@ func arrayPositions(k fn.Shape) []*fn.Form {
 	}
 	return []*fn.Form{
 		fn.Define("array_position", i4, position, ak, k).Callable().Safe().
-			Describe("Gives the position of the first element that equals a value, from a position on.",
+			Describe(
+				"Returns the subscript of the first occurrence of a value, optionally from a given start.",
 				"array_position(ARRAY['sun', 'mon', 'tue'], 'mon')", "2"),
 		fn.Define("array_position", i4, position, ak, k, i4).Callable(),
 		fn.Define("array_positions", fn.ArrayOf(i4),
@@ -195,7 +198,7 @@ func arrayPositions(k fn.Shape) []*fn.Form {
 				}
 				return fn.ArrayResult(i4, at)
 			}, ak, k).Callable().
-			Describe("Gives the positions of all elements that equal a value.",
+			Describe("Returns the subscripts of all occurrences of a value.",
 				"array_positions(ARRAY['A', 'A', 'B', 'A'], 'A')", "{1,2,4}"),
 	}
 }
@@ -211,7 +214,7 @@ func arrayReplacers(k fn.Shape) []*fn.Form {
 			if len(dims) > 1 {
 				return value.NullDatum, errNoRemoval
 			}
-			return lengthened(k, a[0], slices.DeleteFunc(elemsOf(a[0]), func(e value.Datum) bool {
+			return withElems(k, a[0], slices.DeleteFunc(elemsOf(a[0]), func(e value.Datum) bool {
 				return value.Equal(e, a[1])
 			}))
 		}, ak, k).Callable().
@@ -229,12 +232,12 @@ func arrayReplacers(k fn.Shape) []*fn.Form {
 			}
 			return fn.ShapedResult(k, dimsOf(a[0]), elems)
 		}, ak, k, k).Callable().
-			Describe("Replaces all elements that equal a value by another.",
+			Describe("Replaces all elements that equal the second argument with the third.",
 				"array_replace(ARRAY[1, 2, 5, 4], 5, 3)", "{1,2,3,4}"),
 	}
 }
 
-// arraySets are @>, <@ and &&: NULL elements match nothing.
+// arraySets returns the operators @>, <@ and &&. NULL elements match nothing.
 func arraySets(k fn.Shape) []*fn.Form {
 	ak := fn.ArrayOf(k)
 	return []*fn.Form{
@@ -267,7 +270,8 @@ func containsAll(have, want []value.Datum) bool {
 	return true
 }
 
-// memberTest sorts the elements once; NULL is a member of nothing.
+// memberTest sorts elems and returns a membership test that uses binary search. NULL is never a
+// member.
 func memberTest(elems []value.Datum) func(value.Datum) bool {
 	sorted := slices.DeleteFunc(elems, value.Datum.IsNull)
 	slices.SortStableFunc(sorted, value.Compare)

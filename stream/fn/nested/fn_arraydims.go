@@ -8,7 +8,7 @@ import (
 	"weir/stream/value"
 )
 
-// arrayShapes are the functions that only arrays of several dimensions need.
+// arrayShapes returns the functions for multidimensional arrays.
 func arrayShapes() []*fn.Form {
 	var fs []*fn.Form
 	for _, k := range fn.ScalarKinds() {
@@ -27,16 +27,17 @@ func shapeMakers(k fn.Shape) []*fn.Form {
 		fn.Define("array_nest", ak, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			return nest(k, a)
 		}, ak).Callable().Repeating().Operator("ARRAY[][]").OnlyOperator().
-			Describe("Makes an array of arrays of one shape.", "ARRAY[[1, 2], [3, 4]]", "{{1,2},{3,4}}"),
+			Describe("Constructs a multidimensional array from arrays with matching dimensions.",
+				"ARRAY[[1, 2], [3, 4]]", "{{1,2},{3,4}}"),
 		fn.Define("array_at", k, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			return at(a[0], a[1:]), nil
 		}, ak, i4, i4).Repeating().Safe().Operator("[][]").OnlyOperator().
-			Describe("Gives the element at a position in each dimension.",
+			Describe("Returns the element with the given subscript in each dimension.",
 				"('{{a,b},{c,d}}'::text[])[2][1]", "c"),
 		fn.Define("array_part", ak, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			return slice(k, a[0], a[1:])
 		}, ak, i4, i4, i4, i4).Repeating().Safe().Operator("[:][:]").OnlyOperator().
-			Describe("Gives the elements between two positions in each dimension.",
+			Describe("Returns the slice between two subscripts in each dimension.",
 				"('{{a,b},{c,d}}'::text[])[1:2][2:2]", "{{b},{d}}"),
 		fn.Define("array_dims", value.Text,
 			func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
@@ -51,12 +52,12 @@ func shapeMakers(k fn.Shape) []*fn.Form {
 				}
 				return value.NewText(string(b)), nil
 			}, ak).Safe().
-			Describe("Gives the first and the last position of each dimension.",
+			Describe("Returns the lower and upper bound of each dimension as text.",
 				"array_dims(ARRAY[[1, 2, 3], [4, 5, 6]])", "[1:2][1:3]"),
 	}
 }
 
-// filled is array_fill(value, lengths [, first positions]).
+// filled returns the overloads of array_fill(value, lengths [, lower bounds]).
 func filled(k fn.Shape) []*fn.Form {
 	ak, ints := fn.ArrayOf(k), fn.ArrayOf(value.Int4)
 	var fs []*fn.Form
@@ -65,8 +66,9 @@ func filled(k fn.Shape) []*fn.Form {
 			func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) { return fill(k, a) },
 			args...).Callable().
 			Describe(
-				"Makes an array of one value, whose second argument has the length of each dimension, and "+
-					"a third one the first positions.", "array_fill(7, ARRAY[2, 3])", "{{7,7,7},{7,7,7}}").
+				"Returns an array filled with copies of a value. The second argument lists the lengths of "+
+					"the dimensions, and the optional third their lower bounds.", "array_fill(7, ARRAY[2, 3])",
+				"{{7,7,7},{7,7,7}}").
 			Example("array_fill(7, ARRAY[3], ARRAY[2])", "[2:4]={7,7,7}"))
 	}
 	return fs

@@ -7,14 +7,14 @@ import (
 	"weir/stream/value"
 )
 
-// arrayTexts are the functions between arrays and texts.
+// arrayTexts returns the functions that convert between arrays and text.
 func arrayTexts() []*fn.Form {
 	t := value.Text
 	fs := []*fn.Form{
 		fn.Define("string_to_array", fn.ArrayOf(t), splitScalar, t, t).Callable(),
 		fn.Define("string_to_array", fn.ArrayOf(t), splitScalar, t, t, t).Callable().
 			Describe(
-				"Splits a text at a separator into an array; parts that equal a third argument are NULL.",
+				"Splits a string at a delimiter into an array. Fields equal to the third argument become NULL.",
 				"string_to_array('xx~~yy~~zz', '~~')", "{xx,yy,zz}").
 			Example("string_to_array('xx~~yy~~zz', '~~', 'yy')", "{xx,NULL,zz}"),
 	}
@@ -35,7 +35,7 @@ func arrayTexts() []*fn.Form {
 					return arrayToString(a[0], a[1].S, &a[2].S)
 				}, fn.ArrayOf(k), t, t).Callable().Matching().
 				Describe(
-					"Writes the elements with a separator between them; NULLs are left out, or written as a "+
+					"Concatenates the elements, separated by a delimiter. NULLs are omitted, or replaced by the "+
 						"third argument.",
 					"array_to_string(ARRAY[1, 2, NULL, 5], ',')", "1,2,5").
 				Example("array_to_string(ARRAY[1, 2, NULL, 5], ',', '*')", "1,2,*,5"))
@@ -43,7 +43,8 @@ func arrayTexts() []*fn.Form {
 	return fs
 }
 
-// arrayToString joins the output forms of the elements; NULLs are left out, or written as null.
+// arrayToString joins the output forms of the elements. NULL elements are written as *null, or
+// omitted if null is nil.
 func arrayToString(d value.Datum, sep string, null *string) (value.Datum, *value.Error) {
 	var b []byte
 	first := true
@@ -78,8 +79,8 @@ func splitScalar(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 	return fn.ArrayResult(value.Text, elems)
 }
 
-// splitText is string_to_array and string_to_table: a text, the separator (NULL: every
-// character) and perhaps the text that means NULL.
+// splitText implements string_to_array and string_to_table. The arguments are the text, the
+// separator (NULL splits into characters), and optionally the string that represents NULL.
 func splitText(a []value.Datum) ([]value.Datum, *value.Error) {
 	if a[0].S == "" {
 		return nil, nil

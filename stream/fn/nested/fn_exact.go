@@ -5,15 +5,15 @@ import (
 	"weir/stream/value"
 )
 
-// Pack and Unpack carry a record through operators that treat equal values as one: in the bytea
-// that Pack makes, 1.0 and 1.00 differ.
+// Pack and Unpack convert a record to a bytea and back, so that it can pass through operators that
+// merge equal values. In packed form, 1.0 and 1.00 are different.
 const (
 	Pack   fn.Func = fn.ExactVariant + "pack(record)"
 	Unpack fn.Func = fn.ExactVariant + "unpack(bytea)"
 )
 
-// exactFunctions are the variants that keep the trailing zeros of numbers in a jsonb. Functions
-// that only move numbers from one jsonb to another need none.
+// exactFunctions returns the variants that preserve the trailing zeros of numbers in jsonb.
+// Functions that only copy numbers from one jsonb value to another need no variant.
 func exactFunctions() []*fn.Form {
 	j := value.JSONB
 	parse := func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
@@ -32,7 +32,7 @@ func exactFunctions() []*fn.Form {
 	return fn.Variants(fn.ExactVariant, forms)
 }
 
-// convertWork is that of writing JSON and parsing it again.
+// convertWork is the cost of formatting JSON and parsing it again.
 var convertWork = fn.Work{Bytes: readJSON / 2}
 
 func exactJSONB(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
@@ -50,7 +50,7 @@ func pack(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 	return value.Datum{Kind: value.Bytea, S: a[0].S}, nil
 }
 
-// unpack gives NULL for bytes that pack has not made, which only a forged plan can pass.
+// unpack returns NULL for bytes that pack did not produce. Only a forged plan can pass such bytes.
 func unpack(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 	if !value.ValidRecord(x.Type, []byte(a[0].S)) {
 		return value.NullDatum, nil

@@ -5,7 +5,7 @@ import (
 	"weir/stream/value"
 )
 
-// textCastFunctions read every kind from text with its input function.
+// textCastFunctions returns the casts from text, which call the input function of the target kind.
 func textCastFunctions() []*fn.Form {
 	var m castMaker
 	for _, k := range fn.AllShapes() {
@@ -19,7 +19,8 @@ func textCastFunctions() []*fn.Form {
 	return m.fs
 }
 
-// declaredCasts make values fit types that are declared: with a length, with fewer digits, json.
+// declaredCasts returns the casts that coerce a value to a type modifier, such as a maximum length,
+// a precision or json.
 func declaredCasts() []*fn.Form {
 	var m castMaker
 	fit := func(cut bool) fn.Scalar {
@@ -37,14 +38,14 @@ func declaredCasts() []*fn.Form {
 	return append(m.fs, cut)
 }
 
-// CutName is the name of the cast to a text of limited length that an expression asks for: it cuts,
-// where an assignment fails.
+// CutName is the name of the explicit cast to a text of limited length. It truncates a value that
+// an assignment would reject.
 const CutName = "cut_text"
 
-// CutID names it.
+// CutID is the ID of the function CutName.
 var CutID = (&fn.Form{Name: CutName}).ID([]fn.Shape{value.Text})
 
-// CastID names the cast of a kind to itself, which makes values fit a declared type.
+// CastID returns the ID of the cast from a kind to itself, which applies a type modifier.
 func CastID(k value.Kind) fn.Func { return fn.CastID(k, k) }
 
 func castToFloat8(c *fn.KernelCall) {
@@ -54,7 +55,7 @@ func castToFloat8(c *fn.KernelCall) {
 	}
 }
 
-// floatCastFunctions are the casts between floats and the other numbers.
+// floatCastFunctions returns the casts between floats and the other numeric types.
 func floatCastFunctions() []*fn.Form {
 	var m castMaker
 	for _, fl := range []value.Kind{value.Float4, value.Float8} {
@@ -99,7 +100,7 @@ func floatCastFunctions() []*fn.Form {
 	return m.fs
 }
 
-// timeCastFunctions are the casts to and from time of day.
+// timeCastFunctions returns the casts to and from time of day.
 func timeCastFunctions() []*fn.Form {
 	var m castMaker
 	for _, from := range []value.Kind{value.Timestamp, value.TimestampTZ} {
