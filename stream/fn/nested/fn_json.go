@@ -8,7 +8,7 @@ import (
 	"weir/stream/value"
 )
 
-// jsonAccess are the operators and functions that find parts of a jsonb.
+// jsonAccess returns the operators and functions that extract or test parts of a jsonb value.
 func jsonAccess() []*fn.Form {
 	json := jsonAccessors{
 		member: "jsonb_object_field", arrow: "->", path: "jsonb_path_get", hash: "#>",
@@ -21,11 +21,12 @@ func jsonAccess() []*fn.Form {
 	return slices.Concat(json.functions(), text.functions(), jsonTests())
 }
 
-// jsonAccessors name the functions that find a part and give it as jsonb, or as text.
+// jsonAccessors holds the names of one set of extraction functions: those that return jsonb, or
+// those that return text.
 type jsonAccessors struct {
 	member, arrow, path, hash, extract string
 	result                             fn.Shape
-	foo                                string // the string foo as a result
+	foo                                string // how the JSON string "foo" appears in example results
 }
 
 func (f *jsonAccessors) functions() []*fn.Form {
@@ -40,11 +41,12 @@ func (f *jsonAccessors) functions() []*fn.Form {
 			found, ok := value.ReadJSON(a[0].S).Member(a[1].S)
 			return jsonAs(found, ok, asText)
 		}, j, t).Safe().Building(jsonField(asText)).Costs(fn.Work{Bytes: 256}).Infix(f.arrow).
-			Describe("Gets the member of an object with a key, or the element of an array at a position "+
-				"from 0, or from -1 at its end"+as, `'{"a": "foo"}'::jsonb `+f.arrow+` 'a'`, f.foo),
+			Describe("Extracts an object field by key, or an array element by index (counted "+
+				"from 0; negative indexes count from the end)"+as, `'{"a": "foo"}'::jsonb `+f.arrow+` 'a'`,
+				f.foo),
 		fn.Define(f.member, f.result, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			tree := value.ReadJSON(a[0].S)
-			if tree.Kind < value.JSONArray { // a scalar document is an array of itself
+			if tree.Kind < value.JSONArray { // a scalar is treated as a one-element array
 				return jsonAs(tree, a[1].I == 0 || a[1].I == -1, asText)
 			}
 			found, ok := jsonElement(tree, a[1].I)
@@ -54,17 +56,18 @@ func (f *jsonAccessors) functions() []*fn.Form {
 		fn.Define(f.path, f.result, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			return follow(a, value.ArrayElems(a[1]))
 		}, j, ta).Safe().Infix(f.hash).OnlyOperator().
-			Describe("Gets what stands at a path of keys and positions"+as,
+			Describe("Extracts the value at a path of keys and array indexes"+as,
 				`'{"a": {"b": ["bar", "foo"]}}'::jsonb `+f.hash+` '{a,b,1}'`, f.foo),
 		fn.Define(f.extract, f.result, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			return follow(a, a[1:])
 		}, j, t).Repeating().Safe().
-			Describe("Gets what stands at a path, each step of which is an argument"+as,
+			Describe("Extracts the value at a path whose elements are separate arguments"+as,
 				f.extract+`('{"a": {"b": "foo"}}', 'a', 'b')`, f.foo),
 	}
 }
 
-// jsonField finds a member without a tree of the rest.
+// jsonField returns an appender that extracts an object member without parsing the rest of the
+// document into a tree.
 func jsonField(asText bool) fn.Appender {
 	return func(_ *fn.Context, dst []byte, args []fn.Operand, i int) ([]byte, *value.Error) {
 		raw := value.JSONMember(args[0].Text(i), args[1].Text(i))
@@ -82,7 +85,7 @@ func jsonField(asText bool) fn.Appender {
 	}
 }
 
-// jsonTests answer with a boolean.
+// jsonTests returns the containment and existence operators.
 func jsonTests() []*fn.Form {
 	j, t, b := value.JSONB, value.Text, value.Bool
 	contains := func(a, b value.Datum) (value.Datum, *value.Error) {
@@ -113,23 +116,23 @@ func jsonTests() []*fn.Form {
 		fn.Define("jsonb_exists", b, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			return value.NewBool(jsonExists(value.ReadJSON(a[0].S), a[1].S)), nil
 		}, j, t).Safe().Infix("?").
-			Describe("Tests whether a text is a key of an object or an element of an array.",
+			Describe("Tests whether a string exists as a top-level key or array element.",
 				`'{"a": 1, "b": 2}'::jsonb ? 'b'`, "t"),
 		anyKey("jsonb_exists_any", true).Infix("?|").
-			Describe("Tests whether one of some texts is a key or an element.",
+			Describe("Tests whether any of the strings exists as a top-level key or array element.",
 				`'{"a": 1, "b": 2}'::jsonb ?| ARRAY['b', 'd']`, "t"),
 		anyKey("jsonb_exists_all", false).Infix("?&").
-			Describe("Tests whether all of some texts are keys or elements.",
+			Describe("Tests whether all of the strings exist as top-level keys or array elements.",
 				`'["a", "b", "c"]'::jsonb ?& ARRAY['a', 'b']`, "t"),
 	}
 }
 
-// badJSON is the refusal of a jsonb of the wrong kind.
+// badJSON returns the error for a jsonb argument of the wrong kind.
 func badJSON(msg string) *value.Error {
 	return &value.Error{SQLState: value.StateBadParameter, Msg: msg}
 }
 
-// jsonChanges are the operators and functions that make a jsonb of others.
+// jsonChanges returns the operators and functions that modify or combine jsonb values.
 func jsonChanges() []*fn.Form {
 	j, t, i4, ta := value.JSONB, value.Text, value.Int4, fn.ArrayOf(value.Text)
 	fs := []*fn.Form{
@@ -147,12 +150,13 @@ func jsonChanges() []*fn.Form {
 			func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 				return editJSON(a[0], "delete", &pathEdit{change: pathDelete, path: value.ArrayElems(a[1])})
 			}, j, ta).Infix("#-").
-			Describe("Removes what stands at a path.", `'["a", {"b": 1}]'::jsonb #- '{1,b}'`, `["a", {}]`),
+			Describe("Deletes the field or array element at a path.", `'["a", {"b": 1}]'::jsonb #- '{1,b}'`,
+				`["a", {}]`),
 		fn.Define("jsonb_strip_nulls", j,
 			func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 				return jsonResult(stripNulls(value.ReadJSON(a[0].S)))
 			}, j).
-			Describe("Removes the members of objects that are null, at all levels.",
+			Describe("Deletes all object fields that have null values, recursively.",
 				`jsonb_strip_nulls('[{"f1": 1, "f2": null}, 2, null, 3]')`, `[{"f1": 1}, 2, null, 3]`),
 	}
 	for _, more := range [][]fn.Shape{nil, {value.Bool}} {
@@ -165,7 +169,7 @@ func jsonChanges() []*fn.Form {
 				})
 			}, append([]fn.Shape{j, ta, j}, more...)...).
 				Describe(
-					"Replaces what stands at a path, and adds it if it is missing unless a fourth argument "+
+					"Replaces the value at a path. A missing item is added unless the fourth argument "+
 						"is false.",
 					`jsonb_set('{"a": [1, 2]}', '{a,0}', '9')`, `{"a": [9, 2]}`).
 				Example(`jsonb_set('{"a": 1}', '{b}', '2')`, `{"a": 1, "b": 2}`),
@@ -177,7 +181,7 @@ func jsonChanges() []*fn.Form {
 				})
 			}, append([]fn.Shape{j, ta, j}, more...)...).
 				Describe(
-					"Inserts a value at a path, before the element there or behind it if a fourth argument "+
+					"Inserts a value before the element at a path, or after it if the fourth argument "+
 						"is true.",
 					`jsonb_insert('{"a": [0, 1, 2]}', '{a,1}', '"new"')`, `{"a": [0, "new", 1, 2]}`).
 				Example(`jsonb_insert('{"a": [0, 1, 2]}', '{a,1}', '"new"', true)`, `{"a": [0, 1, "new", 2]}`))
@@ -185,19 +189,19 @@ func jsonChanges() []*fn.Form {
 	return fs
 }
 
-// jsonMeasures tell something of a jsonb.
+// jsonMeasures returns jsonb_pretty, jsonb_typeof and jsonb_array_length.
 func jsonMeasures() []*fn.Form {
 	j, t, i4 := value.JSONB, value.Text, value.Int4
 	return []*fn.Form{
 		fn.Define("jsonb_pretty", t, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			return fn.TextResult(string(appendPretty(nil, value.ReadJSON(a[0].S), 0)))
 		}, j).
-			Describe("Writes a jsonb over several lines, indented.",
+			Describe("Converts a jsonb value to pretty-printed, indented text.",
 				`jsonb_pretty('{"a": 1}')`, "{\n    \"a\": 1\n}"),
 		fn.Define("jsonb_typeof", t, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			return value.NewText(jsonTypeName(value.ReadJSON(a[0].S))), nil
 		}, j).Safe().
-			Describe("Gives the type of a jsonb: object, array, string, number, boolean or null.",
+			Describe("Returns the type of a jsonb value: object, array, string, number, boolean or null.",
 				"jsonb_typeof('-123.4')", "number"),
 		fn.Define("jsonb_array_length", i4,
 			func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
@@ -210,7 +214,8 @@ func jsonMeasures() []*fn.Form {
 				}
 				return value.NewInt4(int32(len(tree.Elems))), nil
 			}, j).
-			Describe("Counts the elements of an array.", `jsonb_array_length('[1, 2, {"f1": 1}]')`, "3"),
+			Describe("Returns the number of elements in a JSON array.",
+				`jsonb_array_length('[1, 2, {"f1": 1}]')`, "3"),
 	}
 }
 
@@ -221,7 +226,7 @@ func jsonTypeName(j value.JSON) string {
 	return JSONKindNames[j.Kind]
 }
 
-// concatJSON joins two objects or, as arrays, anything else.
+// concatJSON merges two objects. Any other operands are concatenated as arrays.
 func concatJSON(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 	x, y := value.ReadJSON(a[0].S), value.ReadJSON(a[1].S)
 	if x.Kind == value.JSONObject && y.Kind == value.JSONObject {
@@ -236,7 +241,7 @@ func concatJSON(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 	return jsonResult(value.JSON{Kind: value.JSONArray, Elems: append(list(x), list(y)...)})
 }
 
-// deleteKeys removes keys of an object and strings of an array.
+// deleteKeys removes the given keys from an object, or the matching strings from an array.
 func deleteKeys(d value.Datum, keys []value.Datum) (value.Datum, *value.Error) {
 	j := value.ReadJSON(d.S)
 	if j.Kind < value.JSONArray {
@@ -268,7 +273,7 @@ func deleteElement(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 	return jsonResult(jsonWithout(j, func(i int) bool { return int64(i) == at }))
 }
 
-// editJSON applies a change at a path; verb names it in errors.
+// editJSON applies an edit at a path. verb selects the error message.
 func editJSON(d value.Datum, verb string, p *pathEdit) (value.Datum, *value.Error) {
 	j := value.ReadJSON(d.S)
 	if j.Kind < value.JSONArray {
@@ -299,7 +304,7 @@ func stripNulls(j value.JSON) value.JSON {
 	return out
 }
 
-// appendPretty indents by four spaces.
+// appendPretty appends j in multi-line form, indented by four spaces per level.
 func appendPretty(dst []byte, j value.JSON, level int) []byte {
 	if j.Kind < value.JSONArray {
 		return j.AppendText(dst)
@@ -314,7 +319,7 @@ func appendPretty(dst []byte, j value.JSON, level int) []byte {
 	}
 	for i, e := range j.Elems {
 		if len(dst) > 2*fn.MaxTextResult {
-			break // refused anyway
+			break // the result will be rejected as too long
 		}
 		if i > 0 {
 			dst = append(dst, ',')

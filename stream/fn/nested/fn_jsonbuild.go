@@ -7,23 +7,23 @@ import (
 	"weir/stream/fn/texts"
 )
 
-// jsonBuilders make jsonb of other values.
+// jsonBuilders returns the functions that build jsonb from SQL values.
 func jsonBuilders() []*fn.Form {
 	j, t := value.JSONB, value.Text
 	fs := []*fn.Form{
 		fn.Define("jsonb_build_array", j, buildArray).Callable(),
 		fn.Define("jsonb_build_array", j, buildArray, t).Callable().AnyKind().
-			Describe("Makes an array of the arguments.",
+			Describe("Builds a JSON array from its arguments.",
 				"jsonb_build_array(1, 2, 'foo', NULL)", `[1, 2, "foo", null]`),
 		fn.Define("jsonb_build_object", j, buildObject).Callable(),
 		fn.Define("jsonb_build_object", j, buildObject, t).Callable().AnyKind().
-			Describe("Makes an object of arguments that are keys and values by turns.",
+			Describe("Builds a JSON object from alternating keys and values.",
 				"jsonb_build_object('foo', 1, 'bar', ARRAY[1, 2])", `{"bar": [1, 2], "foo": 1}`),
 		fn.Define("jsonb_object", j, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			return pairsObject(value.ArrayElems(a[0]))
 		}, fn.ArrayOf(t)).
-			Describe("Makes an object of an array of keys and values by turns, or of an array of each; the "+
-				"values become strings.",
+			Describe("Builds a JSON object from an array of alternating keys and values, or from separate "+
+				"arrays of keys and values. The values become strings.",
 				"jsonb_object('{a,1,b,def}')", `{"a": "1", "b": "def"}`).
 			Example("jsonb_object('{a,b}', '{1,2}')", `{"a": "1", "b": "2"}`),
 		fn.Define("jsonb_object", j, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
@@ -45,7 +45,7 @@ func jsonBuilders() []*fn.Form {
 			fn.Define("to_jsonb", j, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 				return jsonResult(JSONOf(a[0]))
 			}, k).
-				Describe("Converts a value to jsonb; arrays become arrays and records objects.",
+				Describe("Converts a value to jsonb; arrays become JSON arrays, and records become objects.",
 					"to_jsonb(ARRAY[1, 2])", "[1, 2]").
 				Example(`to_jsonb('Fred said "Hi."'::text)`, `"Fred said \"Hi.\""`))
 	}
@@ -86,7 +86,7 @@ func buildObject(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 	return jsonResult(value.NewJSONObject(keys, elems))
 }
 
-// pairsObject makes an object of texts: key, value, key, value, ...
+// pairsObject builds an object from alternating keys and values, all of them texts.
 func pairsObject(pairs []value.Datum) (value.Datum, *value.Error) {
 	if len(pairs)%2 != 0 {
 		return value.NullDatum, &value.Error{

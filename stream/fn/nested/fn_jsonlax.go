@@ -11,15 +11,16 @@ var (
 		`"delete_key", "return_target", "use_json_null", or "raise_exception"`)
 )
 
-// laxFunctions are jsonb_set_lax, which is told what a NULL means.
+// laxFunctions returns jsonb_set_lax, which lets the caller choose how a NULL new value is treated.
 func laxFunctions() []*fn.Form {
 	j := value.JSONB
 	args := []fn.Shape{j, fn.ArrayOf(value.Text), j, value.Bool, value.Text}
 	var fs []*fn.Form
 	for n := 3; n <= len(args); n++ {
 		fs = append(fs, fn.Define("jsonb_set_lax", j, setLax, args[:n]...).Callable().Since2().
-			Describe("Does what `jsonb_set` does. A fifth argument says what NULL means as the new value: "+
-				"`use_json_null`, `delete_key`, `return_target` or `raise_exception`.",
+			Describe(
+				"Behaves like `jsonb_set`. The fifth argument specifies how to treat a NULL new value: "+
+					"`use_json_null`, `delete_key`, `return_target` or `raise_exception`.",
 				`jsonb_set_lax('{"a": 1}', '{a}', NULL)`, `{"a": null}`).
 			Example(`jsonb_set_lax('{"a": 1, "b": 2}', '{b}', NULL, true, 'delete_key')`, `{"a": 1}`))
 	}

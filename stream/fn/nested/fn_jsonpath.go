@@ -6,41 +6,43 @@ import (
 	"weir/stream/value"
 )
 
-// pathCall is a call of a function of paths: document, path, variables and silence.
+// pathCall holds the arguments of an SQL/JSON path function: the document, the path, its variables,
+// and whether errors are suppressed.
 type pathCall struct {
 	path   *jsonpath.Path
 	root   value.JSON
 	vars   value.JSON
 	silent bool
 	scaled bool // see pathDialect
-	steps  *int // of the call's Context
+	steps  *int // the step counter in the call's Context
 }
 
-// pathDialect is how a protocol version reads paths and writes their results.
+// pathDialect describes how a protocol version parses paths and formats their results.
 type pathDialect struct {
 	parse func(text string) (*jsonpath.Path, *value.Error)
-	// scaled: numbers that a path computes keep their trailing zeros.
+	// scaled is set if numbers that a path computes keep their trailing zeros.
 	scaled bool
 }
 
 var (
-	formerPaths = pathDialect{parse: jsonpath.Parse}
+	legacyPaths = pathDialect{parse: jsonpath.Parse}
 	exactPaths  = pathDialect{parse: jsonpath.ParseUnicode, scaled: true}
 )
 
-// pathScalar computes a function of a path.
+// pathScalar implements a scalar SQL/JSON path function.
 type pathScalar func(c pathCall) (value.Datum, *value.Error)
 
-// call takes arguments apart; silent is for those that do not say.
+// call unpacks the arguments of a path function. silent is the default if there is no argument for
+// it.
 func (d pathDialect) call(x *fn.Context, p *jsonpath.Path, a []value.Datum, silent bool) pathCall {
 	c := pathCall{path: p, root: value.ReadJSON(a[0].S), silent: silent, steps: &x.Steps}
 	c.scaled = d.scaled
-	if !silent { // the operators, which have no variables, take them for null
+	if !silent { // the operators have no variables and treat references to them as null
 		c.vars = value.JSON{Kind: value.JSONObject}
 	}
 	if len(a) > 2 {
 		if c.vars = value.ReadJSON(a[2].S); c.vars.Kind == value.JSONNull {
-			c.vars.Kind = value.JSONBool // no object: refused
+			c.vars.Kind = value.JSONBool // any non-object, so that it is rejected
 		}
 	}
 	if len(a) > 3 {
@@ -49,19 +51,20 @@ func (d pathDialect) call(x *fn.Context, p *jsonpath.Path, a []value.Datum, sile
 	return c
 }
 
-// query returns the items of a path, without error if the call is silent.
+// query returns the items that the path selects. If the call is silent, non-fatal errors are
+// suppressed.
 func (c pathCall) query() ([]value.JSON, *value.Error) {
 	list, fatal, err := c.path.Query(c.root, c.vars, c.steps)
 	if c.silent && !fatal {
 		err = nil
 	}
-	for i := range list { // what a path computes is an item, never a part of one
+	for i := range list { // computed numbers are always top-level items
 		list[i].Scaled = c.scaled || list[i].Scaled
 	}
 	return list, err
 }
 
-// function defines a function of a path; a constant path is read once a program.
+// function defines an SQL/JSON path function. A constant path is parsed once per compiled program.
 func (d pathDialect) function(
 	name string, ret fn.Shape, silent bool, call pathScalar, args ...fn.Shape,
 ) *fn.Form {
@@ -86,34 +89,34 @@ func (d pathDialect) function(
 	})
 }
 
-// jsonPathFunctions are the scalar functions of SQL/JSON paths. A path is a text.
+// jsonPathFunctions returns the scalar SQL/JSON path functions. Paths are passed as text.
 func jsonPathFunctions(d pathDialect) []*fn.Form {
 	j, t, b := value.JSONB, value.Text, value.Bool
 	fs := []*fn.Form{
 		d.function("jsonb_path_exists_opr", b, true, pathExists, j, t).Infix("@?").
-			Describe("Tests whether an SQL/JSON path finds anything; NULL if that fails for the "+
+			Describe("Tests whether an SQL/JSON path returns any item; NULL if the path fails on the "+
 				"document.",
 				`'{"a": [1, 2, 3]}'::jsonb @? '$.a[*] ? (@ > 2)'`, "t"),
 		d.function("jsonb_path_match_opr", b, true, pathMatch, j, t).Infix("@@").
-			Describe("Gives the result of a condition that is an SQL/JSON path; NULL if that fails for "+
+			Describe("Returns the result of an SQL/JSON path predicate; NULL if the path fails on "+
 				"the document.",
 				`'{"a": [1, 2, 3]}'::jsonb @@ '$.a[*] > 2'`, "t"),
 	}
 	for _, args := range [][]fn.Shape{{j, t}, {j, t, j}, {j, t, j, b}} {
 		fs = append(fs,
 			d.function("jsonb_path_exists", b, false, pathExists, args...).
-				Describe("Tests whether an SQL/JSON path finds anything; variables of the path are a third "+
+				Describe("Tests whether an SQL/JSON path returns any item. Variables are passed in the third "+
 					"argument.",
 					`jsonb_path_exists('{"a": [1, 2, 3]}', '$.a[*] ? (@ > $min)', '{"min": 2}')`, "t"),
 			d.function("jsonb_path_match", b, false, pathMatch, args...).
-				Describe("Gives the result of a condition that is an SQL/JSON path; its variables are a third "+
+				Describe("Returns the result of an SQL/JSON path predicate. Variables are passed in the third "+
 					"argument.",
 					`jsonb_path_match('{"a": [1, 2, 3]}', 'exists($.a[*] ? (@ > $min))', '{"min": 2}')`, "t"),
 			d.function("jsonb_path_query_array", j, false, pathArray, args...).
-				Describe("Gives all that an SQL/JSON path finds as an array.",
+				Describe("Returns all items that an SQL/JSON path selects, as a JSON array.",
 					`jsonb_path_query_array('{"a": [1, 2, 3]}', '$.a[*] ? (@ >= 2)')`, "[2, 3]"),
 			d.function("jsonb_path_query_first", j, false, pathFirst, args...).
-				Describe("Gives the first thing that an SQL/JSON path finds, or NULL.",
+				Describe("Returns the first item that an SQL/JSON path selects, or NULL if there is none.",
 					`jsonb_path_query_first('{"a": [1, 2, 3]}', '$.a[*] ? (@ >= 2)')`, "2"))
 	}
 	return fs
@@ -167,10 +170,10 @@ func pathFirst(c pathCall) (value.Datum, *value.Error) {
 	return pathResult(list[0])
 }
 
-// pathResult makes a jsonb of at most MaxTextResult bytes.
+// pathResult builds a jsonb value of at most MaxTextResult bytes.
 func pathResult(j value.JSON) (value.Datum, *value.Error) {
 	size := 0
-	for _, e := range j.Elems { // before a text of many copies is built
+	for _, e := range j.Elems { // check first, since the elements may be many copies of a large value
 		if size += len(e.AppendText(nil)); size > fn.MaxTextResult {
 			return value.NullDatum, value.ErrRequestedTooLong
 		}
@@ -182,7 +185,7 @@ func pathResult(j value.JSON) (value.Datum, *value.Error) {
 	return d, err
 }
 
-// jsonPathSets is jsonb_path_query.
+// jsonPathSets returns the overloads of jsonb_path_query.
 func jsonPathSets(d pathDialect) []*fn.SetForm {
 	j, t, b := value.JSONB, value.Text, value.Bool
 	var fs []*fn.SetForm
@@ -212,11 +215,11 @@ func jsonPathSets(d pathDialect) []*fn.SetForm {
 				return nil
 			},
 		}
-		fs = append(fs, query.Describe("Gives each thing that an SQL/JSON path finds as a row.",
+		fs = append(fs, query.Describe("Returns one row for each item that an SQL/JSON path selects.",
 			`jsonb_path_query('{"a": [1, 2, 3]}', '$.a[*] ? (@ >= 2)')`, "2\n3"))
 	}
 	return fs
 }
 
-// pathWork is that of functions of a path.
+// pathWork is the cost of the SQL/JSON path functions.
 var pathWork = fn.Work{Recompile: 5, Bytes: readJSON, Steps: true}

@@ -8,9 +8,9 @@ import (
 	"weir/stream/value"
 )
 
-// jsonTextFunctions are the functions of the type json, which is a text to the library. They keep
-// the text of every part and write what PostgreSQL's json.c does. Those behind operators have the
-// names of their counterparts for jsonb.
+// jsonTextFunctions returns the functions of the type json, which the library treats as text. They
+// preserve the original text of every part, and format their output like PostgreSQL's json.c. Those
+// that implement operators have the same names as their jsonb counterparts.
 func jsonTextFunctions() []*fn.Form {
 	t, i4, ta := value.Text, value.Int4, fn.ArrayOf(value.Text)
 	forms := []*fn.Form{
@@ -40,7 +40,7 @@ func jsonTextFunctions() []*fn.Form {
 	return fn.Variants(fn.JSONVariant, slices.Concat(forms, jsonTextBuilders()))
 }
 
-// jsonKindOf returns the kind of a document without white space before it.
+// jsonKindOf returns the kind of a document, which must not have leading white space.
 func jsonKindOf(doc string) value.JSONKind {
 	if doc == "" {
 		return value.JSONNull
@@ -60,7 +60,8 @@ func jsonKindOf(doc string) value.JSONKind {
 	return value.JSONNumber
 }
 
-// jsonPart is a part of a document as json, or as text; "" stands for one that is missing.
+// jsonPart converts part of a document to a json or text value. An empty part means that it is
+// missing, and yields NULL.
 func jsonPart(part string, asText bool) value.Datum {
 	switch kind := jsonKindOf(part); {
 	case part == "", asText && kind == value.JSONNull:
@@ -71,7 +72,7 @@ func jsonPart(part string, asText bool) value.Datum {
 	return value.NewText(part)
 }
 
-// textMember returns the last member with a key.
+// textMember returns the last member with the given key, or "" if there is none.
 func textMember(doc, key string) (found string) {
 	if jsonKindOf(doc) == value.JSONObject {
 		for k, text := range value.JSONParts(doc) {
@@ -90,7 +91,8 @@ func countParts(doc string) (n int64) {
 	return n
 }
 
-// textElement returns element i of an array; negative ones count from the end.
+// textElement returns element i of an array, or "" if there is none. Negative indexes count from
+// the end.
 func textElement(doc string, i int64) string {
 	if jsonKindOf(doc) != value.JSONArray {
 		return ""
@@ -128,7 +130,8 @@ func jsonTextType(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 	return value.NewText(jsonTypeName(value.JSON{Kind: kind})), nil
 }
 
-// container returns a document of a kind without the white space around it, or 22023.
+// container returns the document without surrounding white space if it has the wanted kind, and
+// SQLSTATE 22023 otherwise.
 func container(d value.Datum, want value.JSONKind, function string) (string, *value.Error) {
 	doc, got := value.TrimJSONSpace(d.S), "a scalar"
 	switch kind := jsonKindOf(doc); {
@@ -145,9 +148,9 @@ func jsonTextLength(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) 
 	return value.NewInt(value.Int4, countParts(doc)), err
 }
 
-// jsonRecordField is a column of json_to_record: as JSON if the third argument is true, else as
-// text. JSON's null is NULL in both. The fourth is the n of varchar(n), or 0: a longer text is an
-// error, where the cast that follows would cut it.
+// jsonRecordField computes one column of json_to_record: as json if the third argument is true, and
+// otherwise as text. A JSON null yields NULL in both cases. The fourth argument is the n of
+// varchar(n), or 0. A longer text is rejected here, because the subsequent cast would truncate it.
 func jsonRecordField(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 	doc, err := container(a[0], value.JSONObject, "populate_composite")
 	if part := textMember(doc, a[1].S); jsonKindOf(part) != value.JSONNull {
@@ -164,7 +167,8 @@ func jsonTextStripNulls(_ *fn.Context, a []value.Datum) (value.Datum, *value.Err
 	return fn.TextResult(string(appendWithoutNulls(nil, value.TrimJSONSpace(a[0].S), 0)))
 }
 
-// appendWithoutNulls also drops white space and writes strings anew, as PostgreSQL does.
+// appendWithoutNulls implements json_strip_nulls. Like PostgreSQL, it also removes white space and
+// re-escapes strings.
 func appendWithoutNulls(dst []byte, doc string, depth int) []byte {
 	kind, brackets := jsonKindOf(doc), "[]"
 	switch {
@@ -192,7 +196,7 @@ func appendWithoutNulls(dst []byte, doc string, depth int) []byte {
 	return append(dst, brackets[1])
 }
 
-// jsonTextBuilders make json of other values.
+// jsonTextBuilders returns the functions that build json from SQL values.
 func jsonTextBuilders() []*fn.Form {
 	t, ta := value.Text, fn.ArrayOf(value.Text)
 	forms := []*fn.Form{
@@ -216,7 +220,8 @@ func jsonTextBuilders() []*fn.Form {
 	return forms
 }
 
-// toJSON writes a value as json; if a second argument is true, with a line for each part.
+// toJSON converts a value to json. If the second argument is true, it puts each top-level element
+// on its own line.
 func toJSON(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 	separator := ","
 	if len(a) > 1 && a[1].Bool() {
@@ -225,7 +230,7 @@ func toJSON(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 	return jsonTextResult(value.AppendJSONWith(nil, x.In[0], a[0], separator))
 }
 
-// jsonTextResult makes a json of bounded size and depth.
+// jsonTextResult builds a json value, enforcing the limits on size and depth.
 func jsonTextResult(text []byte) (value.Datum, *value.Error) {
 	if err := value.CheckJSONDepth(text); err != nil {
 		return value.NullDatum, err
@@ -253,7 +258,7 @@ func buildTextObject(x *fn.Context, a []value.Datum) (value.Datum, *value.Error)
 	})
 }
 
-// textObject makes an object of keys and values by turns.
+// textObject builds a json object from alternating keys and values.
 func textObject(
 	pairs []value.Datum, typeOf func(i int) value.Type, nullKey func(i int) *value.Error,
 ) (_ value.Datum, err *value.Error) {
@@ -273,7 +278,8 @@ func textObject(
 	return jsonTextResult(append(out, '}'))
 }
 
-// textObjectOfArrays is json_object: of an array of keys and values by turns, or of one of each.
+// textObjectOfArrays implements json_object, for one array of alternating keys and values or for
+// separate arrays of each.
 func textObjectOfArrays(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 	pairs := value.ArrayElems(a[0])
 	if len(a) == 2 {
@@ -295,7 +301,7 @@ func textObjectOfArrays(_ *fn.Context, a []value.Datum) (value.Datum, *value.Err
 		func(int) *value.Error { return value.Errorf("22004", "null value not allowed for object key") })
 }
 
-// jsonTextSets are the set-returning functions of json.
+// jsonTextSets returns the set-returning functions of json.
 func jsonTextSets() []*fn.SetForm {
 	text := value.Of(value.Text)
 	key := fn.SetColumn{Name: "key", Type: text}

@@ -5,11 +5,11 @@ import (
 	"weir/stream/value"
 )
 
-// Version 1 of the rules rounds numbers for a jsonb that no numeric has room for, and writes too
-// great ones as strings, and reads arrays of one dimension only. These functions do as PostgreSQL
-// does; Wide says in place of which.
+// Protocol version 1 rounds jsonb numbers that have too many digits for a numeric, stores those
+// that are too large as strings, and parses only one-dimensional arrays. The functions in this file
+// behave like PostgreSQL instead. Wide maps the old functions to them.
 
-// wideFunctions are found by their ids alone.
+// wideFunctions returns the replacement functions, which can be looked up only by ID.
 func wideFunctions() []*fn.Form {
 	j := value.JSONB
 	fs := []*fn.Form{
@@ -38,7 +38,7 @@ func wideFunctions() []*fn.Form {
 	return fs
 }
 
-// readArrayOf is the name of the cast from text to arrays of any dimensions.
+// readArrayOf returns the name of the cast from text to an array with any number of dimensions.
 func readArrayOf(k fn.Shape) string { return "read_array_" + k.String() }
 
 func floatShapes() []fn.Shape {
@@ -47,7 +47,8 @@ func floatShapes() []fn.Shape {
 	}
 }
 
-// Wide returns the function that keeps all numbers, for one that does not; id for any other.
+// Wide returns the replacement for a function that has one of these limitations, and any other ID
+// unchanged.
 func Wide(id fn.Func) fn.Func {
 	if to, ok := wideInstead[id]; ok {
 		return to

@@ -7,34 +7,37 @@ import (
 	"weir/stream/value"
 )
 
-// Functions are the functions of arrays, records and JSON. Most read all of their arguments.
+// Functions returns the scalar functions of arrays, records and JSON. Most of them read their
+// arguments in full, so by default they are charged by size.
 func Functions() []*fn.Form {
 	return slices.Concat(
 		fn.Costing(fn.Work{Bytes: readJSON}, fn.Under(fn.TopicJSON,
 			rowFunctions(), jsonAccess(), jsonChanges(), laxFunctions(), jsonMeasures(), jsonBuilders(),
-			wideFunctions(), jsonPathFunctions(formerPaths), exactFunctions(), jsonTextFunctions())),
+			wideFunctions(), jsonPathFunctions(legacyPaths), exactFunctions(), jsonTextFunctions())),
 		fn.Costing(fn.Work{Bytes: readArray},
 			fn.Under(fn.TopicArrays, arrayFunctions(), arraySearches(), arrayTexts(),
 				arrayShapes())),
 	)
 }
 
-// How many bytes of documents and of arrays are read, or made, in a microsecond.
+// The number of bytes of a document or an array that can be read or written in a microsecond.
 const (
 	readJSON  = 32
 	readArray = 64
 )
 
-// Sets are those that give rows.
+// Sets returns the set-returning functions.
 func Sets() []*fn.SetForm {
-	return slices.Concat(arraySetFunctions(), jsonSets(), jsonPathSets(formerPaths),
+	return slices.Concat(arraySetFunctions(), jsonSets(), jsonPathSets(legacyPaths),
 		fn.SetVariants(fn.ExactVariant, jsonPathSets(exactPaths)), jsonTextSets())
 }
 
-// pairsWork is that of functions that may compare each part of one argument with each of another.
+// pairsWork is the cost of functions that may compare each part of one argument with each part of
+// another.
 var pairsWork = fn.Work{Bytes: readJSON, Product: 500}
 
-// elementWork is that of functions that compare elements of arrays: documents are read each time.
+// elementWork returns the cost of functions that compare array elements. jsonb elements cost more,
+// because each comparison parses them.
 func elementWork(k fn.Shape) fn.Work {
 	if k == value.JSONB {
 		return fn.Work{Bytes: 4, Product: 60}

@@ -5,8 +5,8 @@ import (
 	"weir/stream/value"
 )
 
-// rowFunctions are those of records alone: IS NULL and IS NOT NULL look at the fields, and JSON
-// needs their names.
+// rowFunctions returns the functions that are specific to records: IS NULL and IS NOT NULL, which
+// test the fields, and the conversions to JSON, which need the field names.
 func rowFunctions() []*fn.Form {
 	test := func(name string, want bool) *fn.Form {
 		return fn.Define(name, value.Bool,
@@ -27,13 +27,14 @@ func rowFunctions() []*fn.Form {
 			Describe("Tests whether no field of a record is NULL.", "ROW(1, NULL) IS NOT NULL", "f"),
 		fn.Define("to_jsonb", value.JSONB, toJSON, value.Record).Typed(),
 		fn.Define("row_to_json", value.JSONB, toJSON, value.Record).Typed().
-			Describe("Converts a record to an object of its fields.",
+			Describe("Converts a record to a JSON object.",
 				"row_to_json(ROW(1, 'foo'))", `{"f1": 1, "f2": "foo"}`).
-			Unlike("without blanks"),
+			Unlike("without spaces"),
 	}
 }
 
-// JSONOfRecord is an object of the fields by their names; the last of a name counts.
+// JSONOfRecord converts a record to a JSON object keyed by field name. If names repeat, the last
+// field wins.
 func JSONOfRecord(t value.Type, d value.Datum) value.JSON { return jsonOfRecord(t, d, false) }
 
 func jsonOfRecord(t value.Type, d value.Datum, wide bool) value.JSON {
@@ -43,7 +44,7 @@ func jsonOfRecord(t value.Type, d value.Datum, wide bool) value.JSON {
 	for f := range t.EachField() {
 		j := jsonOf(values[i], wide)
 		if f.Type.IsJSON() && !values[i].IsNull() {
-			text, _ := value.ParseWideJSON(values[i].S) // which it is
+			text, _ := value.ParseWideJSON(values[i].S) // a json value is always valid
 			j = value.ReadJSON(text)
 		}
 		if f.Type.Kind == value.Record && !values[i].IsNull() {

@@ -5,7 +5,7 @@ import (
 	"weir/stream/value"
 )
 
-// arraySetFunctions are unnest and string_to_table.
+// arraySetFunctions returns unnest, generate_subscripts and string_to_table.
 func arraySetFunctions() []*fn.SetForm {
 	t := value.Text
 	split := func(_ *fn.Context, a []value.Datum, emit func([]value.Datum)) *value.Error {
@@ -25,7 +25,7 @@ func arraySetFunctions() []*fn.SetForm {
 			Name: "string_to_table", Args: args, Nullable: true, Columns: column, Rows: split,
 		}
 		fs = append(fs, f.Describe(
-			"Splits a text at a separator into rows; parts that equal a third argument are NULL.",
+			"Splits a string at a delimiter into rows. Fields equal to the third argument become NULL.",
 			"string_to_table('xx~~yy~~zz', '~~', 'yy')", "xx\nNULL\nzz"))
 	}
 	for _, k := range fn.ScalarKinds() {
@@ -39,12 +39,12 @@ func arraySetFunctions() []*fn.SetForm {
 			},
 		}
 		fs = append(fs, subscripts(k),
-			unnest.Describe("Gives the elements of an array as rows.", "unnest(ARRAY['a', 'b'])", "a\nb"))
+			unnest.Describe("Expands an array into a set of rows.", "unnest(ARRAY['a', 'b'])", "a\nb"))
 	}
 	return fs
 }
 
-// subscripts is generate_subscripts(array, dimension).
+// subscripts returns generate_subscripts(array, dimension).
 func subscripts(k fn.Shape) *fn.SetForm {
 	f := fn.SetForm{
 		Name: "generate_subscripts", Args: []fn.Shape{fn.ArrayOf(k), value.Int4},
@@ -61,6 +61,6 @@ func subscripts(k fn.Shape) *fn.SetForm {
 			return nil
 		},
 	}
-	return f.Describe("Gives the positions of an array's elements as rows.",
+	return f.Describe("Generates the valid subscripts of a dimension of an array.",
 		"generate_subscripts(ARRAY['a', 'b', 'c'], 1)", "1\n2\n3")
 }

@@ -6,7 +6,7 @@ import (
 	"weir/stream/fn"
 )
 
-// jsonSets are the set-returning functions of jsonb.
+// jsonSets returns the set-returning functions of jsonb.
 func jsonSets() []*fn.SetForm {
 	j, t := value.JSONB, value.Text
 	var fs []*fn.SetForm
@@ -43,10 +43,9 @@ func jsonSets() []*fn.SetForm {
 			},
 		}
 		fs = append(fs,
-			elements.Describe("Gives the elements of an array as rows of "+ret.String()+".",
+			elements.Describe("Expands a JSON array into a set of "+ret.String()+" values.",
 				elements.Name+`('["foo", "bar"]')`, foo+"\n"+bar),
-			each.Describe("Gives the members of an object as rows of key and value, which is "+ret.String()+
-				".",
+			each.Describe("Expands a JSON object into rows of a key and a "+ret.String()+" value.",
 				"SELECT * FROM "+each.Name+`('{"a": "foo", "b": "bar"}')`, "a|"+foo+"\nb|"+bar))
 	}
 	keys := fn.SetForm{
@@ -66,7 +65,7 @@ func jsonSets() []*fn.SetForm {
 			return nil
 		},
 	}
-	return append(fs, keys.Describe("Gives the keys of an object as rows.",
+	return append(fs, keys.Describe("Returns the set of keys of a JSON object.",
 		`jsonb_object_keys('{"f1": "abc", "f2": 1}')`, "f1\nf2"))
 }
 

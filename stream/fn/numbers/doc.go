@@ -1,4 +1,3 @@
-// Package numbers has the functions of integers, numerics and floats, and to_char and to_number.
-//
-// In go arguments, out come values or errors of values, both those of PostgreSQL 15.
+// Package numbers implements the SQL functions for integers, numerics and floats, including to_char
+// and to_number. Their results and errors follow PostgreSQL 15.
 package numbers

@@ -8,7 +8,7 @@ import (
 	"weir/stream/value"
 )
 
-// intOp computes one integer result; ok is false beyond 64 bits.
+// intOp is a binary integer operation. ok is false if the result overflows 64 bits.
 type intOp func(a, b int64) (r int64, ok bool)
 
 func AddInt(a, b int64) (int64, bool) {
@@ -33,7 +33,7 @@ func mulInt(a, b int64) (int64, bool) {
 	return int64(lo), h == int64(lo)>>63
 }
 
-// divInt truncates toward zero; b is not 0.
+// divInt divides, truncating towards zero. b must not be 0.
 func divInt(a, b int64) (int64, bool) {
 	if a == math.MinInt64 && b == -1 {
 		return 0, false
@@ -48,48 +48,48 @@ func modInt(a, b int64) (int64, bool) {
 	return a % b, true
 }
 
-// integerFunctions are the operators and functions of int2, int4 and int8.
+// integerFunctions returns the operators and functions of int2, int4 and int8.
 func integerFunctions() []*fn.Form {
 	var fs []*fn.Form
 	for _, k := range []value.Kind{value.Int2, value.Int4, value.Int8} {
 		fs = append(fs,
 			intBinary("add", k, AddInt, addKernel(k)).Infix("+").OnlyOperator().
-				Describe("Adds numbers or intervals, and moves a date or a time by days or by an interval.",
+				Describe("Adds numbers or intervals, or adds days or an interval to a date or time.",
 					"2 + 3", "5"),
 			intBinary("sub", k, subInt, subKernel(k)).Infix("-").OnlyOperator().
-				Describe("Subtracts numbers, intervals, dates and times, and removes keys and elements from a "+
-					"jsonb.",
+				Describe("Subtracts numbers, intervals, dates or times, or deletes keys or elements from a "+
+					"jsonb value.",
 					"2 - 3", "-1"),
 			intBinary("mul", k, mulInt, nil).Infix("*").OnlyOperator().
 				Describe("Multiplies numbers, or an interval by a number.", "2 * 3.5", "7.0"),
 			intDivision("div", k, divInt).Infix("/").OnlyOperator().
-				Describe("Divides a number or an interval by a number; a quotient of integers is cut towards "+
+				Describe("Divides a number or an interval by a number. Integer division truncates towards "+
 					"zero.",
 					"7 / 2", "3"),
 			intDivision("mod", k, modInt).Infix("%").
-				Describe("Gives the remainder of a division, which has the sign of the dividend.", "7 % 4",
+				Describe("Returns the remainder of a division, which has the sign of the dividend.", "7 % 4",
 					"3").
 				Example("-7 % 4", "-3"),
 			intUnary("neg", k, func(a int64) (int64, bool) { return subInt(0, a) }).
 				Prefix("-").OnlyOperator().
-				Describe("Changes the sign of a number or an interval.", "-(2 + 3)", "-5"),
+				Describe("Negates a number or an interval.", "-(2 + 3)", "-5"),
 			intUnary("pos", k, func(a int64) (int64, bool) { return a, true }).Safe().
 				Prefix("+").OnlyOperator().
-				Describe("Gives a number as it is.", "+ 3.5", "3.5"),
+				Describe("Returns its argument unchanged.", "+ 3.5", "3.5"),
 			intUnary("abs", k, func(a int64) (int64, bool) {
 				if a < 0 {
 					return subInt(0, a)
 				}
 				return a, true
 			}).Operator("@").
-				Describe("Gives the absolute value.", "abs(-17.4)", "17.4").
+				Describe("Returns the absolute value.", "abs(-17.4)", "17.4").
 				Example("@ -5", "5"),
 		)
 	}
 	return fs
 }
 
-// IntResult range-checks for the kind.
+// IntResult returns v as an integer of kind k, or a range error if ok is false or v does not fit.
 func IntResult(k value.Kind, v int64, ok bool) (value.Datum, *value.Error) {
 	lo, hi := k.IntRange()
 	if !ok || v < lo || v > hi {
@@ -170,7 +170,7 @@ func intDivision(name string, k value.Kind, op intOp) *fn.Form {
 		for i := range out {
 			q := y[i&b.Mask]
 			if q == 0 {
-				c.Fail(i, value.ErrDivisionByZero) // ignored where the row is NULL
+				c.Fail(i, value.ErrDivisionByZero) // ignored if the row is NULL
 				continue
 			}
 			v, ok := op(x[i&a.Mask], q)

@@ -5,7 +5,7 @@ import (
 	"weir/stream/value"
 )
 
-// mathFunctions are powers, roots, logarithms and their like, of numeric and float8.
+// mathFunctions returns powers, roots, logarithms and related functions of numeric and float8.
 func mathFunctions() []*fn.Form {
 	n, f8 := value.Numeric, value.Float8
 	type decimalOp func(value.Decimal) (value.Decimal, *value.Error)
@@ -31,18 +31,18 @@ func mathFunctions() []*fn.Form {
 		return value.DecimalFromInt64(10).Log(d)
 	}
 	decimal("sqrt", value.Decimal.Sqrt).Costs(fn.Units(7)).Operator("|/").
-		Describe("Gives the square root.", "sqrt(2)", "1.4142135623730951").
+		Describe("Returns the square root.", "sqrt(2)", "1.4142135623730951").
 		Example("|/ 25", "5")
 	decimal("exp", value.Decimal.Exp).Costs(fn.Units(25)).
-		Describe("Gives e raised to a power.", "exp(1.0)", "2.7182818284590452")
+		Describe("Returns e raised to a power.", "exp(1.0)", "2.7182818284590452")
 	decimal("ln", value.Decimal.Ln).Costs(fn.Units(60)).
-		Describe("Gives the natural logarithm.", "ln(2.0)", "0.6931471805599453")
+		Describe("Returns the natural logarithm.", "ln(2.0)", "0.6931471805599453")
 	decimal("log", log10).Costs(fn.Units(100))
 	decimal("log10", log10).Costs(fn.Units(100)).
-		Describe("Gives the logarithm to base 10.", "log10(1000)", "3")
+		Describe("Returns the logarithm to base 10.", "log10(1000)", "3")
 	float("sqrt", value.FloatSqrt).Costs(fn.Units(7))
 	float("cbrt", value.FloatCbrt).Costs(fn.Units(80)).Operator("||/").
-		Describe("Gives the cube root.", "cbrt(64)", "4").
+		Describe("Returns the cube root.", "cbrt(64)", "4").
 		Example("||/ 64.0", "4")
 	float("exp", value.FloatExp).Costs(fn.Units(25))
 	float("ln", value.FloatLn).Costs(fn.Units(60))
@@ -50,7 +50,8 @@ func mathFunctions() []*fn.Form {
 	float("log10", value.FloatLog10).Costs(fn.Units(100))
 	return append(fs,
 		numericBinary("log", value.Decimal.Log).Costs(fn.Units(100)).
-			Describe("Gives the logarithm to base 10, or to the base that stands first.", "log(100)", "2").
+			Describe("Returns the logarithm to base 10, or to the base given as the first of two arguments.",
+				"log(100)", "2").
 			Example("log(2.0, 64.0)", "6.0000000000000000"),
 		numericBinary("power", value.Decimal.Power).Costs(fn.Units(150)).Also("pow").Operator("^").
 			Describe("Raises the first number to the power of the second.", "power(9, 3)", "729").
@@ -63,21 +64,22 @@ func mathFunctions() []*fn.Form {
 			func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 				return value.NewInt4(int32(a[0].D.MinScale())), nil
 			}, n).Safe().
-			Describe("Counts the decimal digits that the fractional part needs.", "min_scale(8.4100)", "2"),
+			Describe("Returns the minimum scale needed to represent the value exactly.", "min_scale(8.4100)",
+				"2"),
 		fn.Define("factorial", n, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			d, err := value.Factorial(a[0].I)
 			return value.NewDecimal(d), err
 		}, value.Int8).
-			Describe("Gives the product of the integers from 1 up to a number.", "factorial(5)", "120"),
+			Describe("Returns the factorial.", "factorial(5)", "120"),
 		numericBinary("gcd", value.Decimal.GCD).Costs(fn.Units(5)).
-			Describe("Gives the greatest common divisor.", "gcd(1071, 462)", "21"),
+			Describe("Returns the greatest common divisor.", "gcd(1071, 462)", "21"),
 		numericBinary("lcm", value.Decimal.LCM).Costs(fn.Units(7)).
-			Describe("Gives the least common multiple.", "lcm(1071, 462)", "23562"),
+			Describe("Returns the least common multiple.", "lcm(1071, 462)", "23562"),
 		bucketFunction(),
 	)
 }
 
-// errBucket is invalid_argument_for_width_bucket_function.
+// errBucket returns an invalid_argument_for_width_bucket_function error.
 func errBucket(msg string) *value.Error { return &value.Error{SQLState: "2201G", Msg: msg} }
 
 func bucketFunction() *fn.Form {
@@ -92,12 +94,13 @@ func bucketFunction() *fn.Form {
 			}
 			return IntResult(value.Int4, a[0].D.Bucket(a[1].D, a[2].D, a[3].I), true)
 		}, n, n, n, value.Int4).
-		Describe("Gives the number of the bucket that a value falls into, among equal ones between two "+
-			"bounds or those that begin at the elements of an array.",
+		Describe("Returns the number of the bucket in which a value falls, given equal-width buckets "+
+			"between two bounds or an array of the buckets' lower bounds.",
 			"width_bucket(5.35, 0.024, 10.06, 5)", "3")
 }
 
-// bucketsOf are width_bucket(value, thresholds): the number of thresholds not above the value.
+// bucketsOf returns width_bucket(value, thresholds), which counts the thresholds that are not
+// greater than the value.
 func bucketsOf() []*fn.Form {
 	var fs []*fn.Form
 	for _, k := range fn.ScalarKinds() {
@@ -127,7 +130,7 @@ func bucketsOf() []*fn.Form {
 	return fs
 }
 
-// bitFunctions are the operators on the bits of integers, and gcd and lcm.
+// bitFunctions returns the bitwise operators, and gcd and lcm of integers.
 func bitFunctions() []*fn.Form {
 	var fs []*fn.Form
 	for _, k := range []fn.Shape{value.Int2, value.Int4, value.Int8} {
@@ -139,17 +142,18 @@ func bitFunctions() []*fn.Form {
 			return f
 		}
 		total("bit_and_op", "&", func(a, b int64) (int64, bool) { return a & b, true }).
-			Describe("Gives the bits that both integers have.", "91 & 15", "11")
+			Describe("Computes the bitwise AND.", "91 & 15", "11")
 		total("bit_or_op", "|", func(a, b int64) (int64, bool) { return a | b, true }).
-			Describe("Gives the bits that one of two integers has, or both.", "32 | 3", "35")
+			Describe("Computes the bitwise OR.", "32 | 3", "35")
 		total("bit_xor_op", "#", func(a, b int64) (int64, bool) { return a ^ b, true }).
-			Describe("Gives the bits that only one of two integers has.", "17 # 5", "20")
+			Describe("Computes the bitwise exclusive OR.", "17 # 5", "20")
 		fs = append(fs, intUnary("bit_not_op", k, func(a int64) (int64, bool) { return ^a, true }).Safe().
 			Prefix("~").OnlyOperator().
 			Describe("Inverts the bits of an integer.", "~1", "-2"))
 		shift := func(name, symbol string, op func(v int64, by uint) int64) *fn.Form {
 			f := fn.Define(name, k, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-				by := uint(a[1].I) & (max(width, 32) - 1) // as the processor of PostgreSQL's reference
+				// mask the count like the CPU on which the reference PostgreSQL runs
+				by := uint(a[1].I) & (max(width, 32) - 1)
 				v, _ := cut(op(a[0].I, by))
 				return value.NewInt(k, v), nil
 			}, k, value.Int4).Safe().Infix(symbol).OnlyOperator()
@@ -159,7 +163,7 @@ func bitFunctions() []*fn.Form {
 		shift("shift_left", "<<", func(v int64, by uint) int64 { return v << by }).
 			Describe("Shifts the bits of an integer to the left.", "1 << 4", "16")
 		shift("shift_right", ">>", func(v int64, by uint) int64 { return v >> by }).
-			Describe("Shifts the bits of an integer to the right and keeps its sign.", "-8 >> 2", "-2")
+			Describe("Shifts the bits of an integer to the right, preserving its sign.", "-8 >> 2", "-2")
 		if k != value.Int2 {
 			fs = append(fs, intBinary("gcd", k, gcdInt, nil), intBinary("lcm", k, lcmInt, nil))
 		}

@@ -6,7 +6,7 @@ import (
 	"weir/stream/fn"
 )
 
-// numericFunctions are the operators and functions of numeric.
+// numericFunctions returns the operators and functions of numeric.
 func numericFunctions() []*fn.Form {
 	n, i4 := value.Numeric, value.Int4
 	unary := func(name string, op func(d value.Decimal) (value.Decimal, *value.Error)) *fn.Form {
@@ -27,7 +27,7 @@ func numericFunctions() []*fn.Form {
 			Example("7 / 2.0", "3.5000000000000000"),
 		numericBinary("mod", value.Decimal.Mod).Costs(fn.Units(5)),
 		numericBinary("quotient", value.Decimal.Quotient).Also("div").OnlyOperator().
-			Describe("Divides two numbers and cuts the quotient towards zero to an integer.", "div(9, 4)",
+			Describe("Returns the integer quotient, truncated towards zero.", "div(9, 4)",
 				"2"),
 		unary("neg", total(value.Decimal.Neg)).Safe(),
 		unary("pos", total(func(d value.Decimal) value.Decimal { return d })).Safe(),
@@ -35,7 +35,7 @@ func numericFunctions() []*fn.Form {
 		unary("sign", total(func(d value.Decimal) value.Decimal {
 			return value.DecimalFromInt64(int64(d.Sign()))
 		})).Safe().
-			Describe("Gives -1, 0 or 1, for a number below, equal to or above zero.", "sign(-8.4)", "-1"),
+			Describe("Returns the sign of the argument: -1, 0 or 1.", "sign(-8.4)", "-1"),
 		unary("ceil", value.Decimal.Ceil).Also("ceiling").
 			Describe("Rounds up to an integer.", "ceil(42.2)", "43").
 			Example("ceil(-42.8)", "-42"),
@@ -48,24 +48,24 @@ func numericFunctions() []*fn.Form {
 			d, err := a[0].D.Round(clampScale(a[1].I))
 			return value.NewDecimal(d), err
 		}, n, i4).
-			Describe("Rounds to the nearest integer, or to a number of decimal places; halves are rounded "+
-				"away from zero, those of floats to the even number.",
+			Describe("Rounds to the nearest integer, or to the given number of decimal places. Ties round "+
+				"away from zero, or to even for floats.",
 				"round(42.4382, 2)", "42.44").
 			Example("round(2.5)", "3"),
 		fn.Define("trunc", n, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			d, err := a[0].D.Trunc(clampScale(a[1].I))
 			return value.NewDecimal(d), err
 		}, n, i4).
-			Describe("Cuts a number towards zero to an integer, or to a number of decimal places.",
+			Describe("Truncates towards zero to an integer, or to the given number of decimal places.",
 				"trunc(-42.8)", "-42").
 			Example("trunc(42.4382, 2)", "42.43"),
 		fn.Define("scale", i4, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			return value.NewInt(i4, int64(a[0].D.Scale)), nil
 		}, n).Safe().
-			Describe("Counts the decimal digits of the fractional part, as they are stored.",
+			Describe("Returns the scale: the number of digits in the fractional part.",
 				"scale(8.4100)", "4"),
 		unary("trim_scale", total(value.Decimal.Trim)).Safe().
-			Describe("Removes zeros at the end of the fractional part.", "trim_scale(8.4100)", "8.41"),
+			Describe("Reduces the scale by removing trailing zeros.", "trim_scale(8.4100)", "8.41"),
 	}
 }
 

@@ -6,12 +6,12 @@ import (
 	"weir/stream/fn"
 )
 
-// Functions are the functions of numbers.
+// Functions returns all functions in this package.
 func Functions() []*fn.Form {
 	return slices.Concat(
 		fn.Under(fn.TopicNumbers,
 			integerFunctions(), numericFunctions(), floatFunctions(),
-			mathFunctions(), angleFunctions(), laterAngles(),
+			mathFunctions(), angleFunctions(), degreeAndHyperbolicFunctions(),
 			[]*fn.Form{roundRelative()}, bucketsOf(), bitFunctions()),
 		fn.Under(fn.TopicFormats, numberFormats()),
 	)

@@ -1,6 +1,6 @@
-// Package texts has the functions of texts and bytes: searching, LIKE, regular expressions,
-// formats, encodings and digests.
+// Package texts implements the SQL functions for text and bytea: searching, LIKE, regular
+// expressions, formatting, encodings and digests. Their results and errors follow PostgreSQL 15.
 //
-// In go arguments, out come values or errors of values, both those of PostgreSQL 15. Case mapping
-// and classes of characters are those of ASCII, on every machine.
+// Case mappings and character classes never depend on the machine's locale. The base functions use
+// those of ASCII, and their Unicode variants use the tables of package ctype.
 package texts

@@ -5,27 +5,28 @@ import (
 	"weir/stream/value"
 )
 
-// Collation is the order and the case mapping of a language. It serves one goroutine.
+// Collation provides the sort order and case mappings of a language. It is not safe for concurrent
+// use.
 type Collation interface {
-	// Key returns bytes that order as the collation orders texts. They have no zero byte.
+	// Key returns a sort key whose byte order is the collation order. It contains no zero byte.
 	Key(s string) []byte
 	Lower(s string) string
 	Upper(s string) string
 	Title(s string) string
 }
 
-// openCollation is set while the program starts, or never.
+// openCollation is set at most once, during initialisation.
 var openCollation func(name string) Collation
 
-// RegisterCollations provides the collations of languages; open returns nil for an unknown name.
-// The engine has none of its own, since their tables come from a library and are no part of the
-// protocol. Only the binder of an ad hoc query calls the functions that use them.
+// RegisterCollations makes language collations available. open returns nil for an unknown name. The
+// engine has no collations of its own, because their tables come from an external library and are
+// not part of the protocol. Only ad hoc queries are bound to the functions that use them.
 func RegisterCollations(open func(name string) Collation) { openCollation = open }
 
-// HasCollation reports whether this program has the collation of a language.
+// HasCollation reports whether the named collation is available in this binary.
 func HasCollation(name string) bool { return openCollation != nil && openCollation(name) != nil }
 
-// collateFunctions take a text and the name of a collation.
+// collateFunctions returns the variants that take a text and the name of a collation.
 func collateFunctions() []*fn.Form {
 	define := func(name string, result fn.Shape, apply func(Collation, string) string) *fn.Form {
 		return fn.Define(name, result, func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {

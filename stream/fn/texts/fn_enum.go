@@ -9,17 +9,17 @@ import (
 
 // The functions that the binder uses for enums.
 const (
-	// EnumLabel is a cast to an enum.
+	// EnumLabel implements a cast to an enum.
 	EnumLabel fn.Func = "enum_label(text,text[],text)"
-	// EnumRanks replaces the elements of an array by their positions among the labels.
+	// EnumRanks replaces each element of an array with its position among the labels.
 	EnumRanks fn.Func = "enum_ranks(text[],text[])"
-	// EnumLabels stands for the labels of the enum with a number in the plan of a plain view. Each
-	// use of the view replaces it by the labels of that time.
+	// EnumLabels is a placeholder, in the plan of a plain view, for the labels of the enum with the
+	// given number. Each use of the view replaces it with the enum's current labels.
 	EnumLabels fn.Func = "enum_labels(int4)"
 )
 
-// labels are the functions behind casts and comparisons of enums.
-func labels() []*fn.Form {
+// enumFunctions returns the functions that implement casts and comparisons of enums.
+func enumFunctions() []*fn.Form {
 	list := fn.ArrayOf(value.Text)
 	forms := []*fn.Form{
 		fn.Define("enum_label", value.Text, enumLabel, value.Text, list, value.Text),
@@ -54,7 +54,8 @@ func enumLabels(*fn.Context, []value.Datum) (value.Datum, *value.Error) {
 	return value.NullDatum, value.Errorf(value.StateUnsupported, "labels are not known here")
 }
 
-// enumLabel is a text that is one of the labels of an enum, whose name is the last argument.
+// enumLabel returns its first argument if that is one of the labels in the second. The third
+// argument is the name of the enum, for the error message.
 func enumLabel(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 	if slices.ContainsFunc(value.ArrayElems(a[1]), func(d value.Datum) bool { return d.S == a[0].S }) {
 		return a[0], nil

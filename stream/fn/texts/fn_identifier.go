@@ -7,7 +7,8 @@ import (
 	"weir/stream/value"
 )
 
-// identifiers are functions that only the catalogs of a node offer: views do not know them.
+// identifiers returns parse_ident, which is available only in queries of a node's system catalogs
+// and not in views.
 func identifiers() []*fn.Form {
 	one := fn.Define("parse_ident", fn.ArrayOf(value.Text), parseIdent, value.Text)
 	two := fn.Define("parse_ident", fn.ArrayOf(value.Text), parseIdent, value.Text, value.Bool)
@@ -15,8 +16,8 @@ func identifiers() []*fn.Form {
 	return []*fn.Form{one, two}
 }
 
-// parseIdent cuts a name like public."Trips" into its parts, as SQL reads them. A second argument
-// that is false allows more text behind it.
+// parseIdent splits a qualified name such as public."Trips" into its identifiers. Trailing text is
+// allowed if the second argument is false.
 func parseIdent(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 	rest, parts := skipSpace(a[0].S), []value.Datum(nil)
 	for {
@@ -42,7 +43,7 @@ func notIdentifier(s string) *value.Error {
 
 func skipSpace(s string) string { return strings.TrimLeft(s, " \t\n\r\f") }
 
-// identifier reads the identifier at the beginning of s, "" if there is none.
+// identifier parses the identifier at the start of s. name is "" if there is none.
 func identifier(s string) (name, rest string) {
 	if s != "" && s[0] == '"' {
 		for at := 1; at < len(s); at++ {
@@ -67,8 +68,8 @@ func letter(c byte) bool {
 	return c == '_' || c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= 0x80
 }
 
-// asciiLower leaves other letters as they are, as PostgreSQL does where a character has several
-// bytes.
+// asciiLower folds only ASCII letters to lower case, as PostgreSQL does for identifiers in
+// multibyte encodings.
 func asciiLower(s string) string {
 	return strings.Map(func(r rune) rune {
 		if r >= 'A' && r <= 'Z' {

@@ -10,18 +10,18 @@ import (
 	"weir/stream/value"
 )
 
-// A sort key is a bytea that orders as PostgreSQL orders a value that is stored as text. It ends
-// with a zero byte and that text, which breaks ties.
+// A sort key is a bytea whose byte order is PostgreSQL's order for a text-backed value. It ends
+// with a zero byte followed by the text, which breaks ties.
 const (
-	// SortKey gives that of an inet, a cidr or a timetz.
+	// SortKey returns the sort key of an inet, cidr or timetz value.
 	SortKey fn.Func = fn.ExactVariant + "sort_key(text)"
-	// CollationKey gives that of a text under the collation of a name.
+	// CollationKey returns the sort key of a text under the named collation.
 	CollationKey fn.Func = fn.CollateVariant + "collation_key(text,text)"
-	// SortedText gives the text of a sort key.
+	// SortedText extracts the text from a sort key.
 	SortedText fn.Func = fn.ExactVariant + "sorted_text(bytea)"
 )
 
-// NetworkText is the cast of an inet to text.
+// NetworkText is the cast from inet to text.
 const NetworkText fn.Func = fn.ExactVariant + "cast(text)"
 
 func networkText(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
@@ -38,13 +38,13 @@ func withText(key []byte, text string) string { return string(append(key, 0)) + 
 
 func sortedText(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 	text := a[0].S[strings.LastIndexByte(a[0].S, 0)+1:]
-	if value.CheckText(text) != nil { // only a forged plan passes other bytes
+	if value.CheckText(text) != nil { // only a forged plan can pass invalid text
 		return value.NullDatum, nil
 	}
 	return value.NewText(text), nil
 }
 
-// exactFunctions are the variants that give PostgreSQL's result in an edge case.
+// exactFunctions returns the variants that match PostgreSQL in edge cases.
 func exactFunctions() []*fn.Form {
 	t := value.Text
 	return fn.Variants(fn.ExactVariant, []*fn.Form{
@@ -64,7 +64,8 @@ func sortKey(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 	if x.In[0].Spelling() != texttype.TimeTZ {
 		return value.Datum{Kind: value.Bytea, S: withText(texttype.NetworkKey(a[0].S), a[0].S)}, nil
 	}
-	// By the time in UTC, then from east to west. The offset makes both numbers positive.
+	// Order by the time in UTC, then by zone from east to west. The offset makes both numbers
+	// positive.
 	const offset = 1 << 40
 	micros, east, _ := value.ParseTimeTZ(a[0].S)
 	key := binary.BigEndian.AppendUint64(nil, uint64(offset+micros-east*1_000_000))

@@ -6,7 +6,7 @@ import (
 	"weir/stream/value"
 )
 
-// regexOperators are ~, ~*, !~ and !~*, and what SIMILAR TO is made of.
+// regexOperators returns ~, ~*, !~ and !~*, and similar_to_escape, which implements SIMILAR TO.
 func regexOperators(by compiler) []*fn.Form {
 	t := value.Text
 	match := func(name, symbol, flags string, want bool) *fn.Form {
@@ -19,22 +19,22 @@ func regexOperators(by compiler) []*fn.Form {
 	}
 	return []*fn.Form{
 		match("textregexeq", "~", "", true).
-			Describe("Tests whether a text matches a regular expression.", "'thomas' ~ 't.*ma'", "t"),
+			Describe("Tests whether a string matches a regular expression.", "'thomas' ~ 't.*ma'", "t"),
 		match("textregexne", "!~", "", false).
-			Describe("Tests whether a text does not match a regular expression.", "'thomas' !~ 't.*max'",
+			Describe("Tests whether a string does not match a regular expression.", "'thomas' !~ 't.*max'",
 				"t"),
 		match("texticregexeq", "~*", "i", true).
-			Describe("Tests whether a text matches a regular expression, without regard to case.",
+			Describe("Tests whether a string matches a regular expression, case-insensitively.",
 				"'thomas' ~* 'T.*ma'", "t"),
 		match("texticregexne", "!~*", "i", false).
-			Describe("Tests whether a text does not match a regular expression, without regard to case.",
+			Describe("Tests whether a string does not match a regular expression, case-insensitively.",
 				"'thomas' !~* 'T.*ma'", "f"),
 		fn.Define("similar_to_escape", t,
 			func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 				s, err := regex.FromSimilar(a[0].S, `\`)
 				return value.NewText(s), err
 			}, t).
-			Describe("Turns a pattern of SIMILAR TO into a regular expression.",
+			Describe("Converts a SIMILAR TO pattern to a regular expression.",
 				"'abc' SIMILAR TO '(a|x)b%'", "t").
 			Example("similar_to_escape('a%')", "^(?:a.*)$"),
 		fn.Define("similar_to_escape", t,
@@ -45,7 +45,7 @@ func regexOperators(by compiler) []*fn.Form {
 	}
 }
 
-// regexFunctions take texts apart with patterns.
+// regexFunctions returns the functions that match, extract and split with regular expressions.
 func regexFunctions(by compiler) []*fn.Form {
 	t := value.Text
 	plain := func(name string) regexOptions {
@@ -75,16 +75,16 @@ func regexFunctions(by compiler) []*fn.Form {
 	return []*fn.Form{
 		regexFunction(plain("regexp_match"), fn.ArrayOf(t), match, t, t).
 			Describe(
-				"Gives the groups of the first match of a regular expression, or the match if it has no "+
+				"Returns the captured substrings of the first match, or the entire match if there are no "+
 					"groups.",
 				"regexp_match('foobarbequebaz', '(bar)(beque)')", "{bar,beque}"),
 		regexFunction(flagged("regexp_match"), fn.ArrayOf(t), match, t, t, t),
 		regexFunction(plain("regexp_like"), value.Bool, like, t, t),
 		regexFunction(flagged("regexp_like"), value.Bool, like, t, t, t).
-			Describe("Tests whether a text matches a regular expression, with flags.",
+			Describe("Tests whether a string matches a regular expression, with optional flags.",
 				"regexp_like('Hello World', 'world$', 'i')", "t"),
 		regexFunction(plain("regexp_split_to_array"), fn.ArrayOf(t), split, t, t).
-			Describe("Splits a text at the matches of a regular expression.",
+			Describe("Splits a string into an array, using a regular expression as the delimiter.",
 				`regexp_split_to_array('hello world', '\s+')`, "{hello,world}"),
 		regexFunction(flagged("regexp_split_to_array"), fn.ArrayOf(t), split, t, t, t),
 		regexFunction(plain("substring"), t, substringMatch, t, t).
@@ -93,7 +93,8 @@ func regexFunctions(by compiler) []*fn.Form {
 	}
 }
 
-// substringMatch is substring(s from pattern): the first group, or the match if there is none.
+// substringMatch implements substring(s FROM pattern). It returns the first capture group, or the
+// entire match if the pattern has no groups.
 func substringMatch(m *regex.Matcher, _ bool, a []value.Datum) (value.Datum, *value.Error) {
 	loc, err := m.Find(a[0].S, 0)
 	if err != nil || loc == nil {
@@ -108,7 +109,7 @@ func substringMatch(m *regex.Matcher, _ bool, a []value.Datum) (value.Datum, *va
 	return value.NewText(a[0].S[loc[2]:loc[3]]), nil
 }
 
-// substringSimilar is substring(s similar pattern escape e).
+// substringSimilar returns substring(s SIMILAR pattern ESCAPE e).
 func substringSimilar(by compiler) *fn.Form {
 	t := value.Text
 	o := regexOptions{by: by, pattern: 1, flags: -1, name: "substring"}
@@ -143,7 +144,7 @@ func splitRegex(m *regex.Matcher, s string) ([]value.Datum, *value.Error) {
 	return append(parts, value.NewText(s[last:])), err
 }
 
-// regexSets are regexp_matches and regexp_split_to_table.
+// regexSets returns regexp_matches and regexp_split_to_table.
 func regexSets(by compiler) []*fn.SetForm {
 	t := value.Text
 	matches := regexOptions{by: by, pattern: 1, flags: -1, global: true, name: "regexp_matches"}
@@ -173,16 +174,16 @@ func regexSets(by compiler) []*fn.SetForm {
 			Columns: fn.OneColumn(split.name, value.Of(t)),
 		}
 		fs = append(fs,
-			each.Describe("Gives the groups of the first match of a regular expression as a row; with the "+
-				"flag g, of every match.",
+			each.Describe("Returns a row with the captured substrings of the first match, or with the "+
+				"g flag, one row for each match.",
 				"regexp_matches('foobarbequebaz', 'ba.', 'g')", "{bar}\n{baz}"),
-			parts.Describe("Splits a text at the matches of a regular expression into rows.",
+			parts.Describe("Splits a string into rows, using a regular expression as the delimiter.",
 				`regexp_split_to_table('hello world', '\s+')`, "hello\nworld"))
 	}
 	return fs
 }
 
-// flagsAt are the flags in the third argument, if there is one.
+// flagsAt returns the flags in the optional third argument.
 func flagsAt(a []value.Datum) string {
 	if len(a) > 2 {
 		return a[2].S

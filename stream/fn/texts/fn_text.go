@@ -8,7 +8,7 @@ import (
 	"weir/stream/value"
 )
 
-// textMap is a function from text to text.
+// textMap defines a function from text to text.
 func textMap(name string, op func(string) string) *fn.Form {
 	return fn.Define(name, value.Text,
 		func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
@@ -16,28 +16,29 @@ func textMap(name string, op func(string) string) *fn.Form {
 		}, value.Text)
 }
 
-// textFunctions measure, cut and change texts. Characters are code points; case is that of ASCII,
-// as under the C collation.
+// textFunctions returns the basic functions for length, substrings and case. Characters are code
+// points, and case mapping covers only ASCII, as in the C collation.
 func textFunctions() []*fn.Form {
 	t, i4 := value.Text, value.Int4
 	fs := []*fn.Form{
 		measure("length", value.Text, utf8.RuneCount).Also("char_length", "character_length").
-			Describe("Counts the characters of a text or the bytes of a bytea.", "length('josé')", "4"),
+			Describe("Returns the number of characters in a string, or of bytes in a bytea.",
+				"length('josé')", "4"),
 		measure("octet_length", value.Text, func(b []byte) int { return len(b) }).
-			Describe("Counts the bytes of a text or bytea.", "octet_length('josé')", "5"),
+			Describe("Returns the number of bytes in a string or bytea.", "octet_length('josé')", "5"),
 		measure("length", value.Bytea, func(b []byte) int { return len(b) }),
 		measure("octet_length", value.Bytea, func(b []byte) int { return len(b) }),
 		caseMap("lower", 'A', 'Z').
-			Describe("Writes the letters in lower case.", "lower('TOM')", "tom"),
+			Describe("Converts a string to lower case.", "lower('TOM')", "tom"),
 		caseMap("upper", 'a', 'z').
-			Describe("Writes the letters in upper case.", "upper('tom')", "TOM"),
+			Describe("Converts a string to upper case.", "upper('tom')", "TOM"),
 		textMap("reverse", reverse).
-			Describe("Gives the characters in the opposite order.", "reverse('abcde')", "edcba"),
+			Describe("Reverses the order of the characters in a string.", "reverse('abcde')", "edcba"),
 		fn.Define("substring", t, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			return value.NewText(substring(a[0].S, a[1].I, maxEnd)), nil
 		}, t, i4).Safe().Also("substr").
-			Describe("Gives the part of a text or bytea from a position on, or the part of a text that a "+
-				"pattern matches.",
+			Describe("Extracts the substring of a string or bytea at a given position, or the substring "+
+				"that matches a pattern.",
 				"substring('Thomas' FROM 2 FOR 3)", "hom"),
 		fn.Define("substring", t, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			end, err := substringEnd(a[1].I, a[2].I)
@@ -47,11 +48,11 @@ func textFunctions() []*fn.Form {
 			n := fromEnd(a[0].S, a[1].I)
 			return value.NewText(a[0].S[:runeOffset(a[0].S, n)]), nil
 		}, t, i4).Safe().
-			Describe("Gives the first characters of a text, or all but the last ones for a negative number.",
+			Describe("Returns the first n characters, or all but the last -n if n is negative.",
 				"left('abcde', 2)", "ab").
 			Example("left('abcde', -2)", "abc"),
 		fn.Define("right", t, right, t, i4).Safe().
-			Describe("Gives the last characters of a text, or all but the first ones for a negative number.",
+			Describe("Returns the last n characters, or all but the first -n if n is negative.",
 				"right('abcde', 2)", "de").
 			Example("right('abcde', -2)", "cde"),
 	}
@@ -66,7 +67,7 @@ func right(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 	return value.NewText(a[0].S[runeOffset(a[0].S, fromEnd(a[0].S, -a[1].I)):]), nil
 }
 
-// measure counts something of a text or bytea.
+// measure defines a function that returns a count, such as the length, for a text or bytea.
 func measure(name string, k value.Kind, count func([]byte) int) *fn.Form {
 	return fn.Define(name, value.Int4,
 		func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
@@ -79,7 +80,8 @@ func measure(name string, k value.Kind, count func([]byte) int) *fn.Form {
 	})
 }
 
-// caseMap flips the case of the bytes from lo to hi. A text keeps its length.
+// caseMap defines a function that toggles the case of the ASCII letters from lo to hi. The result
+// has the same length as the input.
 func caseMap(name string, lo, hi byte) *fn.Form {
 	return textMap(name, func(s string) string { return fn.MapASCII(s, lo, hi) }).Building(
 		func(_ *fn.Context, dst []byte, args []fn.Operand, i int) ([]byte, *value.Error) {
@@ -103,7 +105,7 @@ func reverse(s string) string {
 	return string(b)
 }
 
-// runeOffset is the byte offset of character n, or the length of s.
+// runeOffset returns the byte offset of character n, or len(s) if s is shorter.
 func runeOffset(s string, n int64) int {
 	at := 0
 	for ; n > 0 && at < len(s); n-- {
@@ -112,7 +114,8 @@ func runeOffset(s string, n int64) int {
 	return at
 }
 
-// fromEnd resolves a count that, when negative, counts from the end: how many characters stay.
+// fromEnd converts a count that may be negative, meaning all but the last -n characters, to the
+// length of a prefix of s.
 func fromEnd(s string, n int64) int64 {
 	if n < 0 {
 		return max(n+int64(utf8.RuneCountInString(s)), 0)
@@ -120,10 +123,11 @@ func fromEnd(s string, n int64) int64 {
 	return n
 }
 
-// maxEnd is an end behind every text.
+// maxEnd is a position beyond the end of any text.
 const maxEnd = 1 << 40
 
-// substringEnd returns the character behind a substring; 22011 for a negative length.
+// substringEnd returns the position just past the end of a substring. It fails with SQLSTATE 22011
+// if length is negative.
 func substringEnd(start, length int64) (int64, *value.Error) {
 	if length < 0 {
 		return 0, &value.Error{
@@ -133,7 +137,7 @@ func substringEnd(start, length int64) (int64, *value.Error) {
 	return start + length, nil
 }
 
-// substring returns the characters from start (1 is the first) up to, without, end.
+// substring returns the characters in the half-open range [start, end), counted from 1.
 func substring(s string, start, end int64) string {
 	start = max(start, 1)
 	if end <= start {
@@ -167,7 +171,7 @@ func byteaFunctions() []*fn.Form {
 	}
 }
 
-// searchFunctions look for a text within another.
+// searchFunctions returns the functions that search for one text within another.
 func searchFunctions() []*fn.Form {
 	t, i4 := value.Text, value.Int4
 	return []*fn.Form{
@@ -178,29 +182,30 @@ func searchFunctions() []*fn.Form {
 			}
 			return value.NewInt(i4, int64(max(at, 0))), nil
 		}, t, t).Safe().Also("strpos").
-			Describe("Gives the position of a text or bytea in another, counted from 1, or 0 if it is not "+
-				"there.",
+			Describe("Returns the position of a substring in a string or bytea, counted from 1, or 0 if it "+
+				"is not present.",
 				"position('om' IN 'Thomas')", "3").
 			Example("strpos('Thomas', 'om')", "3"),
 		fn.Define("starts_with", value.Bool,
 			func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 				return value.NewBool(strings.HasPrefix(a[0].S, a[1].S)), nil
 			}, t, t).Safe().Operator("^@").
-			Describe("Tests whether a text begins with another.", "starts_with('alphabet', 'alph')", "t").
+			Describe("Tests whether a string starts with a prefix.", "starts_with('alphabet', 'alph')", "t").
 			Example("'alphabet' ^@ 'alph'", "t"),
 		fn.Define("split_part", t, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			s, err := splitPart(a[0].S, a[1].S, a[2].I)
 			return value.NewText(s), err
 		}, t, t, i4).Building(appendPart).
 			Describe(
-				"Splits a text at a separator and gives the part with a number, counted from the end if "+
-					"it is negative.",
+				"Splits a string at a delimiter and returns the nth field, counting from the end if "+
+					"n is negative.",
 				"split_part('abc,def,ghi', ',', 2)", "def").
 			Example("split_part('abc,def,ghi', ',', -1)", "ghi"),
 	}
 }
 
-// appendPart is split_part. Fields are short, so a separator of one byte is sought without a call.
+// appendPart is the appender for split_part. Fields are usually short, so it finds a one-byte
+// separator with an inline loop rather than a function call.
 func appendPart(_ *fn.Context, dst []byte, args []fn.Operand, i int) ([]byte, *value.Error) {
 	s, sep, n := args[0].Text(i), args[1].Text(i), args[2].Vec.Ints[i&args[2].Mask]
 	if len(sep) != 1 || n <= 0 {
@@ -223,7 +228,7 @@ func appendPart(_ *fn.Context, dst []byte, args []fn.Operand, i int) ([]byte, *v
 	return dst, nil
 }
 
-// splitPart returns field n (from 1; negative: from the end) of s cut at sep.
+// splitPart splits s at sep and returns field n, counted from 1, or from the end if n is negative.
 func splitPart(s, sep string, n int64) (string, *value.Error) {
 	switch {
 	case n == 0:

@@ -8,21 +8,22 @@ import (
 	"weir/stream/value"
 )
 
-// textBuilders make texts that may be longer than their arguments.
+// textBuilders returns the functions whose result may be longer than their arguments, and the trim
+// functions.
 func textBuilders() []*fn.Form {
 	t, i4 := value.Text, value.Int4
 	fs := []*fn.Form{
 		fn.Define("concat_op", t, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			return fn.TextResult(a[0].S + a[1].S)
 		}, t, t).Infix("||").OnlyOperator().
-			Describe("Joins two texts, bytea, arrays or jsonb; beside a text a value is written as text, "+
-				"unless it is an array.",
+			Describe("Concatenates strings, bytea, arrays or jsonb. If one operand is a string, the other "+
+				"is converted to text unless it is an array.",
 				"'Post' || 'greSQL'", "PostgreSQL").
 			Example("'Value: ' || 42", "Value: 42"),
 		fn.Define("replace", t, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			return replace(a[0].S, a[1].S, a[2].S)
 		}, t, t, t).
-			Describe("Replaces each occurrence of a text in another.",
+			Describe("Replaces all occurrences of a substring.",
 				"replace('abcdefabcdef', 'cd', 'XX')", "abXXefabXXef"),
 		fn.Define("repeat", t, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			n := max(a[1].I, 0)
@@ -31,11 +32,11 @@ func textBuilders() []*fn.Form {
 			}
 			return value.NewText(strings.Repeat(a[0].S, int(min(n, fn.MaxTextResult)))), nil
 		}, t, i4).
-			Describe("Repeats a text a number of times.", "repeat('Pg', 4)", "PgPgPgPg"),
+			Describe("Repeats a string the given number of times.", "repeat('Pg', 4)", "PgPgPgPg"),
 		fn.Define("concat", t, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			return joined("", a)
 		}, t).Callable().AnyKind().
-			Describe("Joins the texts of all arguments; NULLs are left out.",
+			Describe("Concatenates the text representations of all arguments, ignoring NULLs.",
 				"concat('abcde', 2, NULL, 22)", "abcde222"),
 		fn.Define("concat_ws", t, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			if a[0].IsNull() {
@@ -43,8 +44,8 @@ func textBuilders() []*fn.Form {
 			}
 			return joined(a[0].S, a[1:])
 		}, t, t).Callable().AnyKind().
-			Describe("Joins the texts of all arguments but the first, which stands between them; NULLs are "+
-				"left out.",
+			Describe("Concatenates all but the first argument, which is the separator. NULLs are "+
+				"ignored.",
 				"concat_ws(',', 'abcde', 2, NULL, 22)", "abcde,2,22"),
 	}
 	padding := func(name string, left bool) *fn.Form {
@@ -59,17 +60,17 @@ func textBuilders() []*fn.Form {
 	}
 	padding("lpad", true).
 		Describe(
-			"Fills a text on the left up to a length, with blanks or another text, or cuts it to that "+
+			"Pads a string on the left to a length, with spaces by default, or truncates it to that "+
 				"length.",
 			"lpad('hi', 5, 'xy')", "xyxhi")
 	padding("rpad", false).
-		Describe("Fills a text on the right up to a length, with blanks or another text, or cuts it to "+
+		Describe("Pads a string on the right to a length, with spaces by default, or truncates it to "+
 			"that length.",
 			"rpad('hi', 5, 'xy')", "hixyx")
 	return append(fs, trims()...)
 }
 
-// trims cut characters off the ends.
+// trims returns btrim, ltrim and rtrim.
 func trims() []*fn.Form {
 	t := value.Text
 	var fs []*fn.Form
@@ -84,19 +85,19 @@ func trims() []*fn.Form {
 		return fs[len(fs)-1]
 	}
 	trim("btrim", strings.Trim).
-		Describe("Removes the characters of a set, else blanks, from both ends.",
+		Describe("Removes the given characters (spaces by default) from both ends.",
 			"btrim('xyxtrimyyx', 'xyz')", "trim").
 		Example("trim('  both ')", "both")
 	trim("ltrim", strings.TrimLeft).
-		Describe("Removes the characters of a set, else blanks, from the start.",
+		Describe("Removes the given characters (spaces by default) from the start.",
 			"ltrim('zzzytest', 'xyz')", "test")
 	trim("rtrim", strings.TrimRight).
-		Describe("Removes the characters of a set, else blanks, from the end.",
+		Describe("Removes the given characters (spaces by default) from the end.",
 			"rtrim('testxxzx', 'xyz')", "test")
 	return fs
 }
 
-// joined writes the values that are not NULL in their output form, sep between them.
+// joined concatenates the output forms of the non-NULL values, separated by sep.
 func joined(sep string, a []value.Datum) (value.Datum, *value.Error) {
 	var b []byte
 	first := true
@@ -125,7 +126,7 @@ func replace(s, from, to string) (value.Datum, *value.Error) {
 	return value.NewText(strings.ReplaceAll(s, from, to)), nil
 }
 
-// pad fills s with fill to n characters, or cuts it to n.
+// pad extends s to n characters with fill, or truncates it to n characters.
 func pad(s string, n int64, fill string, left bool) (value.Datum, *value.Error) {
 	n = max(n, 0)
 	have := int64(utf8.RuneCountInString(s))
@@ -136,12 +137,12 @@ func pad(s string, n int64, fill string, left bool) (value.Datum, *value.Error) 
 		return value.NullDatum, fn.ErrTextResult
 	}
 	need := n - have
-	whole := need / int64(utf8.RuneCountInString(fill))
+	repeats := need / int64(utf8.RuneCountInString(fill))
 	rest := fill[:runeOffset(fill, need%int64(utf8.RuneCountInString(fill)))]
-	if int64(len(s))+whole*int64(len(fill))+int64(len(rest)) > fn.MaxTextResult {
+	if int64(len(s))+repeats*int64(len(fill))+int64(len(rest)) > fn.MaxTextResult {
 		return value.NullDatum, fn.ErrTextResult
 	}
-	padding := strings.Repeat(fill, int(whole)) + rest
+	padding := strings.Repeat(fill, int(repeats)) + rest
 	if left {
 		return value.NewText(padding + s), nil
 	}

@@ -10,10 +10,11 @@ import (
 	"weir/stream/value"
 )
 
-// caseWork is that of functions that look up each character in the Unicode tables.
+// caseWork is the cost of functions that look up each character in the Unicode tables.
 var caseWork = fn.Work{Bytes: 96}
 
-// unicodeFunctions are the variants of all functions that depend on what a letter is.
+// unicodeFunctions returns the Unicode variants of all functions that depend on character classes
+// or case.
 func unicodeFunctions() []*fn.Form {
 	compile := compiler(regex.CompileUnicode)
 	forms := slices.Concat(
@@ -40,7 +41,8 @@ func isASCII[S fn.BytesOrString](s S) bool {
 	return true
 }
 
-// unicodeCase maps each character; lo to hi are the ASCII letters that mapping changes.
+// unicodeCase defines a case conversion. lo to hi are the ASCII letters that mapping changes, for
+// the ASCII fast path.
 func unicodeCase(name string, lo, hi byte, mapping func(rune) rune) *fn.Form {
 	return textMap(name, func(s string) string {
 		return string(ctype.AppendMapped(nil, s, mapping))
@@ -58,7 +60,8 @@ func unicodeCase(name string, lo, hi byte, mapping func(rune) rune) *fn.Form {
 	})
 }
 
-// unicodeInitcap writes the first of each run of letters and digits in upper case, others in lower.
+// unicodeInitcap converts the first character of each alphanumeric run to upper case and the rest
+// to lower case.
 func unicodeInitcap(s string) string {
 	inside := false
 	return string(ctype.AppendMapped(nil, s, func(r rune) rune {
@@ -83,12 +86,13 @@ func unicodeILike(name string, not bool) *fn.Form {
 		}, value.Text, value.Text)
 }
 
-// matchLowered matches the lower case of a text against that of a pattern, as PostgreSQL does.
+// matchLowered implements ILIKE as PostgreSQL does, by converting both the text and the pattern to
+// lower case.
 func matchLowered(text, pattern string) matched {
 	return matchLike(lowerBeyondASCII(text), lowerBeyondASCII(pattern), true)
 }
 
-// lowerBeyondASCII leaves an ASCII text as it is, since matchLike folds those letters itself.
+// lowerBeyondASCII converts s to lower case unless it is pure ASCII, which matchLike folds itself.
 func lowerBeyondASCII(s string) string {
 	if isASCII(s) {
 		return s

@@ -1,6 +1,4 @@
-// Package times has the functions of dates, times and intervals: arithmetic, parts, zones and
-// formats.
-//
-// In go arguments, out come values or errors of values, both those of PostgreSQL 15. Zones come
-// from package zone, never from the machine.
+// Package times implements the SQL functions for dates, times and intervals: arithmetic, field
+// extraction, time zones and formatting. Their results and errors follow PostgreSQL 15. Time zone
+// rules come from package zone and must never be read from the machine.
 package times
