@@ -10,37 +10,38 @@ import (
 	"weir/stream/window"
 )
 
-// AdmitSpec describes an Admit; plan.Admit explains the fields.
+// AdmitSpec configures an Admit operator. The fields are described in plan.Admit.
 type AdmitSpec struct {
-	Stream           uint32 // identifies the log that offsets refer to
+	Stream           uint32 // the stream to whose log the offsets refer
 	TimeCol          int
 	Micros           int64
 	Bucket, Earliest expr.Expr
 }
 
-// LateRow identifies a change of a stream that a view has left out.
+// LateRow identifies a late row, or its retraction, that a view has excluded.
 type LateRow struct {
 	Stream    uint32
 	Offset    int64
 	Retracted bool
 }
 
-// Admit adds to a stream's on-time rows the late ones whose window was open when they arrived, and
-// records the others in Context.LeftOut.
+// Admit emits the on-time rows of a stream, plus those late rows whose window was still open when
+// they arrived. It records the other late rows in Context.LeftOut.
 type Admit struct {
 	stateless
 	spec  AdmitSpec
 	types []value.Type
-	width int   // columns of the on-time input
-	calls int64 // function calls in Bucket
-	// starts remembers recent results of a pure function, so it affects neither rows nor work.
+	width int   // number of columns in the on-time input
+	calls int64 // number of function calls in Bucket
+	// starts caches recent bucket starts. It memoises a pure function and affects neither results nor
+	// metering.
 	starts map[int64]int64
 }
 
-// searchWork is the work of finding the start of a bucket, for each function call in Bucket.
+// searchWork is the work of finding the start of a bucket, per function call in Bucket.
 const searchWork = 16
 
-// NewAdmit returns the operator; types are those of its output.
+// NewAdmit returns an Admit operator with the given output types.
 func NewAdmit(spec AdmitSpec, types []value.Type) *Admit {
 	a := &Admit{spec: spec, types: types, width: len(types), starts: map[int64]int64{}}
 	if spec.Earliest != nil {
@@ -94,7 +95,7 @@ func (a *Admit) outMarks(ctx *Context, in Delta) []int64 {
 		return nil
 	}
 	out := slices.Repeat([]int64{window.None}, len(a.types))
-	if w = a.allowing(w); a.spec.Earliest != nil {
+	if w = a.withLateness(w); a.spec.Earliest != nil {
 		out[a.width] = w
 	} else {
 		out[a.spec.TimeCol] = a.start(ctx, a.spec.Bucket, w)
@@ -102,19 +103,19 @@ func (a *Admit) outMarks(ctx *Context, in Delta) []int64 {
 	return out
 }
 
-// allowing subtracts the allowed lateness from a watermark.
-func (a *Admit) allowing(w int64) int64 {
+// withLateness subtracts the allowed lateness from a watermark.
+func (a *Admit) withLateness(w int64) int64 {
 	return max(window.Before(w, a.spec.Micros), value.MinTimestamp)
 }
 
-// admitted selects the late rows that some window still takes.
+// admitted selects the late rows for which at least one window is still open.
 func (a *Admit) admitted(ctx *Context, b *batch.Batch) *batch.Batch {
 	if b == nil {
 		return nil
 	}
 	missed, offsets := b.Cols[a.width], b.Cols[a.width+1].Ints
 	var sel []int32
-	var whole, partly int64 // the least times for which all windows are open, and some
+	var allOpen, someOpen int64 // the earliest times for which all windows, and some windows, are open
 	last := int64(window.None)
 	for i := range b.Len {
 		inAll, inSome := false, false
@@ -123,14 +124,14 @@ func (a *Admit) admitted(ctx *Context, b *batch.Batch) *batch.Batch {
 		case missed.IsNull(i):
 			inAll, inSome = true, true
 		default:
-			if w := a.allowing(missed.Ints[i]); w != last {
-				last, whole = w, a.start(ctx, a.spec.Bucket, w)
-				if partly = whole; a.spec.Earliest != nil {
-					partly = a.start(ctx, a.spec.Earliest, w)
+			if w := a.withLateness(missed.Ints[i]); w != last {
+				last, allOpen = w, a.start(ctx, a.spec.Bucket, w)
+				if someOpen = allOpen; a.spec.Earliest != nil {
+					someOpen = a.start(ctx, a.spec.Earliest, w)
 				}
 			}
 			t := b.Cols[a.spec.TimeCol].Ints[i]
-			inAll, inSome = t >= whole, t >= partly
+			inAll, inSome = t >= allOpen, t >= someOpen
 		}
 		if inSome {
 			sel = append(sel, int32(i))
@@ -156,19 +157,21 @@ func (a *Admit) admitted(ctx *Context, b *batch.Batch) *batch.Batch {
 	}
 }
 
-// delayed makes the two columns that late rows get for overlapping windows.
+// delayed computes the two extra columns of late rows for overlapping windows: the effective time
+// and the row's own bucket.
 func (a *Admit) delayed(ctx *Context, b *batch.Batch) []*value.Vec {
 	ctx.Charge(a.calls*int64(b.Len), 0)
 	effective, own := value.NewVec(a.types[a.width], b.Len), value.NewVec(a.types[a.width+1], b.Len)
 	missed := b.Cols[a.width]
 	for i, t := range b.Cols[a.spec.TimeCol].Ints[:b.Len] {
-		if !missed.IsNull(i) && t < a.allowing(missed.Ints[i]) {
+		if !missed.IsNull(i) && t < a.withLateness(missed.Ints[i]) {
 			if bucket, ok := a.eval(a.spec.Bucket, t); ok {
-				effective.AppendInt(a.allowing(missed.Ints[i]))
+				effective.AppendInt(a.withLateness(missed.Ints[i]))
 				own.AppendInt(bucket)
 				continue
 			}
-			t = a.allowing(missed.Ints[i]) // the same expression fails further up, and says why
+			// a downstream operator evaluates the same expression and reports the error
+			t = a.withLateness(missed.Ints[i])
 		}
 		effective.AppendInt(t)
 		own.AppendNull()
@@ -176,7 +179,8 @@ func (a *Admit) delayed(ctx *Context, b *batch.Batch) []*value.Vec {
 	return []*value.Vec{effective, own}
 }
 
-// start returns the least time whose bucket is at least f(w); w if there are no buckets.
+// start returns the earliest time whose bucket is at least f(w), capped at w. If f is nil, it
+// returns w.
 func (a *Admit) start(ctx *Context, f expr.Expr, w int64) int64 {
 	if f == nil {
 		return w

@@ -7,8 +7,9 @@ import (
 	"weir/stream/fn"
 )
 
-// TestRowsThatAreReadAgainAreWork: eight of them are a unit, as is one of a KiB, and the row with
-// which the work is too much is the last. Nothing counts where calls do not.
+// TestRowsThatAreReadAgainAreWork checks that rereading eight rows, or one row of a KiB, costs one
+// unit, and that the step is aborted at the row that exceeds the budget. Nothing is charged if
+// calls are not metered.
 func TestRowsThatAreReadAgainAreWork(t *testing.T) {
 	again := func(rows, bytes int, m *fn.Meter) (stopped bool) {
 		defer func() { _, stopped = recover().(TooManyRows) }()

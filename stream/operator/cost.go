@@ -5,16 +5,17 @@ import (
 	"weir/stream/value"
 )
 
-// Cost is the part of a step's work that counting rows misses. The zero value counts nothing, which
-// is how protocol versions 1 and 2, and queries outside of blocks, run.
+// Cost meters the work and bytes of a step that row counts do not capture. The zero value disables
+// it, which is the case in protocol versions 1 and 2 and for queries outside blocks.
 type Cost struct {
-	// MaxBytes is how many bytes the step may use; 0 turns the count off.
+	// MaxBytes is the step's byte budget. If it is 0, nothing is counted.
 	MaxBytes int64
-	// CallWeight is how many units of work one unit of function calls counts as.
+	// CallWeight is the work charged for one unit of function calls.
 	CallWeight int64
 
 	Work, Bytes int64 // used so far
-	// Exceeded: the step was stopped for its work or its bytes. TooLarge: for MaxOperatorBytes.
+	// Exceeded is set if the step was aborted for exceeding its work or byte budget, and TooLarge if
+	// it exceeded MaxOperatorBytes.
 	Exceeded, TooLarge bool
 }
 
@@ -28,8 +29,9 @@ const (
 // Metered reports whether the step counts its Cost.
 func (c *Context) Metered() bool { return c.Cost.MaxBytes > 0 }
 
-// Reserve panics with TooManyRows if the step cannot afford so many more bytes. Operators call it
-// before they allocate an output that can be far larger than their input.
+// Reserve panics with TooManyRows if the step cannot afford the given number of additional bytes.
+// It charges nothing. Operators call it before allocating an output that may be far larger than
+// their input.
 func (c *Context) Reserve(bytes int64) {
 	if c.Metered() && (bytes > MaxOperatorBytes || c.Cost.Bytes+bytes > c.Cost.MaxBytes) {
 		c.Cost.TooLarge = bytes > MaxOperatorBytes
@@ -38,7 +40,7 @@ func (c *Context) Reserve(bytes int64) {
 	}
 }
 
-// ReserveGather is Reserve for a copy of the selected rows of some columns.
+// ReserveGather calls Reserve for a copy of the selected rows of the given columns.
 func (c *Context) ReserveGather(cols []*value.Vec, sel []int32) {
 	if c.Metered() {
 		c.Reserve(batch.GatheredBytes(cols, sel))

@@ -7,16 +7,16 @@ import (
 	"weir/stream/state"
 )
 
-// Keyed is a delta in the order of its join keys: entry k has the bytes of a key of the run.
+// Keyed is a delta sorted by join key. Each entry is encoded as a key of the operator's state.
 type Keyed struct {
-	Batch   *batch.Batch
-	Entries *Entries
-	Cuts    []uint32 // per entry: where its bucket and join key end
-	Order   []int32  // netted entries, ascending
-	Apart   []int32  // rows that match nothing because of a NULL
+	Batch       *batch.Batch
+	Entries     *Entries
+	Cuts        []uint32 // for each entry, the length of its bucket and join key
+	Order       []int32  // the consolidated entries in ascending order
+	NullKeyRows []int32  // rows that cannot match because their key has a NULL
 }
 
-// AddTo adds the sorted, netted entries to a run and returns the net writes.
+// AddTo adds the weights of the consolidated entries to a state, and returns the resulting writes.
 func (k Keyed) AddTo(r *state.Runs) []state.Change {
 	writes := make([]state.Change, len(k.Order))
 	for i, at := range k.Order {
@@ -36,20 +36,21 @@ func (k Keyed) AddTo(r *state.Runs) []state.Change {
 	return writes
 }
 
-// Group is the bucket and join key of an entry.
+// Group returns the prefix of an entry that consists of its bucket and join key.
 func (k Keyed) Group(at int32) []byte { return k.Entries.Key(at)[:k.Cuts[at]] }
 
-// Announce tells a version that the groups of the entries will be sought in it.
+// Announce prefetches the state chunks that are needed to look up the entries' groups in v.
 func (k Keyed) Announce(v state.Version) {
 	v.Announce(len(k.Order), func(i int) []byte { return k.Group(k.Order[i]) })
 }
 
-// AnnounceEntries is Announce for whoever seeks near the entries, not where their groups begin.
+// AnnounceEntries is like Announce for callers that seek to the entries themselves rather than to
+// the start of their groups.
 func (k Keyed) AnnounceEntries(v state.Version) {
 	v.Announce(len(k.Order), func(i int) []byte { return k.Entries.Key(k.Order[i]) })
 }
 
-// Keys returns the keys of the netted entries.
+// Keys returns the keys of the consolidated entries.
 func (k Keyed) Keys() [][]byte {
 	keys := make([][]byte, len(k.Order))
 	for i, at := range k.Order {

@@ -10,8 +10,8 @@ import (
 	"weir/stream/value"
 )
 
-// TestProjectInPieces makes texts of more rows than a piece has: columns that pass, those that are
-// computed and the weights stay side by side, also where a row fails.
+// TestProjectInPieces computes texts for more than expr.Piece rows. Passed-through columns,
+// computed columns and weights must stay aligned, even if a row fails.
 func TestProjectInPieces(t *testing.T) {
 	big, text := value.Of(value.Int8), value.Of(value.Text)
 	cast := func(e expr.Expr, to value.Type) expr.Expr {

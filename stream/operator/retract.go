@@ -2,7 +2,7 @@ package operator
 
 import "weir/stream/value"
 
-// Retract is its first input minus its second one, with the marks of the first.
+// Retract subtracts its second input from its first, and passes on the watermarks of the first.
 type Retract struct {
 	stateless
 	union Union

@@ -103,7 +103,7 @@ func (s *Sink) Write(b *batch.Batch, stored state.Reader, errs *Errors) Written 
 	m := s.memory(b.Len, size)
 	e := &m.entries
 	s.entries(e, b, errs, widest)
-	if w, ok := m.appended(b, stored); ok {
+	if w, ok := m.tryAppend(b, stored); ok {
 		return w
 	}
 	groups, keys := e.Grouped()

@@ -12,8 +12,8 @@ import (
 	"weir/stream/value"
 )
 
-// TestSinkAddsInAnyOrder writes rows behind, before and among those that are stored, in order or
-// not, each once or twice: whichever way the sink takes, its delta is their sum in key order.
+// TestSinkAddsInAnyOrder writes rows after, before and between the stored ones, sorted or unsorted,
+// once or twice each. Whichever code path the sink takes, its delta must be their sum in key order.
 func TestSinkAddsInAnyOrder(t *testing.T) {
 	types := []value.Type{value.Of(value.Int8), value.Of(value.Int8)}
 	rapid.Check(t, func(t *rapid.T) {
@@ -47,8 +47,8 @@ func TestSinkAddsInAnyOrder(t *testing.T) {
 	})
 }
 
-// TestSinkKeepsOnlyWhatItNeeds: changes last unless the sink may reuse them, and it keeps no memory
-// of a large step through small or empty ones.
+// TestSinkKeepsOnlyWhatItNeeds checks that returned changes stay valid unless the sink is allowed
+// to reuse them, and that the memory of a large step is released by later small or empty steps.
 func TestSinkKeepsOnlyWhatItNeeds(t *testing.T) {
 	sink := NewSink(nil, []value.Type{value.Of(value.Int8)})
 	write := func(from, n int) []state.Change {

@@ -10,9 +10,10 @@ import (
 	"weir/stream/state"
 )
 
-// appended writes a delta that only adds rows whose keys ascend where the relation has none, as the
-// rows of a stream do: without sorting, grouping and probing. ok is false for any other.
-func (m *sinkMemory) appended(b *batch.Batch, stored state.Reader) (_ Written, ok bool) {
+// tryAppend is the fast path for a delta that only inserts rows, with ascending keys, into a key
+// range in which the relation has no rows. This is typical for rows from a stream, and needs no
+// sorting, grouping or probing. ok is false for any other delta.
+func (m *sinkMemory) tryAppend(b *batch.Batch, stored state.Reader) (_ Written, ok bool) {
 	e := &m.entries
 	n := int32(e.Len())
 	if n == 0 || int(n) != b.Len {

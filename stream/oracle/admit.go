@@ -9,8 +9,9 @@ import (
 	"weir/stream/window"
 )
 
-// admit has the on-time rows, and each late row whose bucket is not before that of the watermark
-// which it missed, or of the first window that contains that watermark.
+// admit returns the on-time rows, plus each late row whose bucket is not earlier than that of the
+// watermark it missed or, for overlapping windows, than the first window that contains that
+// watermark.
 func (e *evaluator) admit(n *plan.Admit) ([]Row, []int64) {
 	rows, m := e.node(n.OnTime)
 	late, _ := e.node(n.Late)

@@ -6,12 +6,12 @@ import (
 	"weir/stream/plan"
 )
 
-// retract has the rows of the input, and those that were retracted with negative weights.
+// retract returns the rows of the input, followed by the retracted rows with negated weights.
 func (e *evaluator) retract(n *plan.Retract) ([]Row, []int64) {
 	rows, marks := e.node(n.Input)
-	gone, _ := e.node(n.Retracted)
+	retracted, _ := e.node(n.Retracted)
 	rows = slices.Clone(rows)
-	for _, r := range gone {
+	for _, r := range retracted {
 		r.Weight = -r.Weight
 		rows = append(rows, r)
 	}

@@ -9,25 +9,26 @@ import (
 	"weir/stream/value"
 )
 
-// Admit adds to the on-time rows of a stream those late rows whose window was still open when they
-// arrived, and counts the others as left out. The decision depends only on what the stream's log
-// records, so a view that is filled later takes the same rows.
+// Admit outputs the on-time rows of a stream, plus those late rows whose window was still open when
+// they arrived. It counts the other late rows as excluded. The decision depends only on what the
+// stream's log records, so a view that is backfilled later admits the same rows.
 //
-// Late has the columns of OnTime, then the watermark of TimeCol that the row missed (NULL if it
-// missed only others), then its offset. Let W be that watermark less Micros. A late row is admitted
-// if its time is at least the start of W's bucket, which is the least t with Bucket(t) >=
-// Bucket(W). The watermark of the output is lowered in the same way, so no row comes below it, and
-// Bucket of it is unchanged: windows close when they would have.
+// Late has the columns of OnTime, followed by the watermark of TimeCol that the row missed (NULL if
+// it missed only other watermarks) and the row's offset. Let W be that watermark minus Micros. A
+// late row is admitted if its time is at least the start of W's bucket, which is the smallest t
+// with Bucket(t) >= Bucket(W). The output watermark is lowered in the same way, so no output row is
+// below it. Its bucket is unchanged, so windows close at the same time as they otherwise would.
 //
-// With Earliest, windows overlap and a row can be late for only some of them. It is admitted if
-// Bucket(time) >= Earliest(W), and the output has two more columns: the effective time, which is
-// at least W and carries the watermark, and Bucket(time) where that differs from the row's time.
+// If Earliest is set, windows overlap and a row can be late for only some of them. It is admitted
+// if Bucket(time) >= Earliest(W). The output then has two more columns: the effective time, which
+// is at least W and carries the watermark, and Bucket(time) if the effective time differs from the
+// row's time.
 type Admit struct {
 	OnTime, Late Node
-	TimeCol      int   // -1: no late row is admitted, and all watermarks pass
+	TimeCol      int   // if -1, no late row is admitted and all watermarks pass through
 	Micros       int64 // allowed lateness
-	// Bucket and Earliest are non-decreasing functions of one column, a time. Earliest is the start
-	// of the first window that contains it. Without Bucket each time is its own bucket.
+	// Bucket and Earliest are non-decreasing functions of a single time column. Earliest returns the
+	// start of the first window that contains the time. If Bucket is nil, each time is its own bucket.
 	Bucket, Earliest expr.Expr
 }
 
@@ -51,13 +52,14 @@ func (n *Admit) With(in []Node) Node {
 	return &c
 }
 
-// Scalars implements Node. Bucket and Earliest are not over the columns of the inputs.
+// Scalars implements Node. It omits Bucket and Earliest, which do not refer to the input columns.
 func (n *Admit) Scalars() []expr.Expr { return nil }
 
 // WithScalars implements Node.
 func (n *Admit) WithScalars([]expr.Expr) Node { return n }
 
-// props: both inputs are distinct rows of one log, so the key of one is a key of both.
+// props derives the node's properties. The inputs are disjoint rows of the same log, so a key of
+// one is also a key of their union.
 func (n *Admit) props(in []Props) Props {
 	p := Props{Key: in[0].Key, AppendOnly: in[0].AppendOnly && in[1].AppendOnly, Frozen: in[0].Frozen}
 	if n.TimeCol < 0 {
@@ -93,7 +95,7 @@ func (n *Admit) check() error {
 			continue
 		}
 		if !timeKind(e.Type()) {
-			return errors.New("bucket is no time")
+			return errors.New("bucket is not a time")
 		}
 		if err := checkExpr(e, []value.Type{in[n.TimeCol].Type}); err != nil {
 			return err

@@ -6,7 +6,8 @@ import (
 	"weir/stream/fn"
 )
 
-// calendarFunctions take times apart and put them together.
+// calendarFunctions returns the functions that extract fields from times, truncate them, and
+// construct them.
 func calendarFunctions() []*fn.Form {
 	n, iv := value.Numeric, value.Interval
 	var fs []*fn.Form
@@ -18,14 +19,14 @@ func calendarFunctions() []*fn.Form {
 				d, err := value.Extract(a[0].S, a[1])
 				return value.NewDecimal(d), err
 			}, value.Text, k).Fast(extractAll).
-				Describe("Gets a field of a date, a time or an interval as a numeric.",
+				Describe("Returns a field of a date, time, timestamp or interval as a numeric.",
 					"extract(hour FROM timestamp '2001-02-16 20:38:40')", "20").
 				Example("extract(epoch FROM interval '1 day 2 hours')", "93600.000000"),
 			fn.Define("date_part", value.Float8,
 				func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 					return datePart(a[0].S, a[1])
 				}, value.Text, k).
-				Describe("Gets a field of a date, a time or an interval as a float8.",
+				Describe("Returns a field of a date, time, timestamp or interval as a float8.",
 					"date_part('hour', timestamp '2001-02-16 20:38:40')", "20"))
 	}
 	for _, k := range []value.Kind{value.Timestamp, value.TimestampTZ} {
@@ -39,7 +40,7 @@ func calendarFunctions() []*fn.Form {
 	return append(fs, makers()...)
 }
 
-// datePart is date_part, which sees a date as its midnight and answers in float8.
+// datePart implements date_part, which treats a date as its midnight and returns float8.
 func datePart(field string, d value.Datum) (value.Datum, *value.Error) {
 	if d.Kind == value.Date {
 		t, err := value.TimestampFromParts(d.I, 0)
@@ -74,8 +75,8 @@ func truncFunction(k value.Kind) *fn.Form {
 			}
 		}
 	}).
-		Describe("Cuts a timestamp or an interval to a unit such as the hour, in a time zone if one is "+
-			"given.",
+		Describe("Truncates a timestamp or interval to a precision such as the hour, optionally in a "+
+			"given time zone.",
 			"date_trunc('hour', timestamp '2001-02-16 20:38:40')", "2001-02-16 20:00:00")
 }
 
@@ -93,13 +94,13 @@ func binFunction(k value.Kind) *fn.Form {
 			}
 		}
 	}).
-		Describe("Gives the start of the period that a timestamp falls into, for periods of one length "+
-			"from an origin on.",
+		Describe("Returns the start of the bin that contains a timestamp, for bins of a given length "+
+			"aligned with an origin.",
 			"date_bin('15 minutes', timestamp '2020-02-11 15:44:17', timestamp '2001-01-01')",
 			"2020-02-11 15:30:00")
 }
 
-// makers build times from numbers.
+// makers returns the functions that construct dates and times from numbers.
 func makers() []*fn.Form {
 	i4, f8 := value.Int4, value.Float8
 	return []*fn.Form{
@@ -108,14 +109,15 @@ func makers() []*fn.Form {
 				v, err := value.MakeDate(a[0].I, a[1].I, a[2].I)
 				return value.NewDate(v), err
 			}, i4, i4, i4).
-			Describe("Makes a date of year, month and day; a negative year is BC.",
+			Describe("Creates a date from year, month and day. A negative year means BC.",
 				"make_date(2013, 7, 15)", "2013-07-15"),
 		fn.Define("make_time", value.Time,
 			func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 				v, err := value.MakeTime(a[0].I, a[1].I, a[2].F)
 				return value.NewInt(value.Time, v), err
 			}, i4, i4, f8).
-			Describe("Makes a time of hour, minute and seconds.", "make_time(8, 15, 23.5)", "08:15:23.5"),
+			Describe("Creates a time from hour, minute and seconds.", "make_time(8, 15, 23.5)",
+				"08:15:23.5"),
 		fn.Define("make_timestamp", value.Timestamp,
 			func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 				day, err := value.MakeDate(a[0].I, a[1].I, a[2].I)
@@ -129,7 +131,7 @@ func makers() []*fn.Form {
 				v, err := value.TimestampFromParts(day, inDay)
 				return value.NewTimestamp(v), err
 			}, i4, i4, i4, i4, i4, f8).
-			Describe("Makes a timestamp of year, month, day, hour, minute and seconds.",
+			Describe("Creates a timestamp from year, month, day, hour, minute and seconds.",
 				"make_timestamp(2013, 7, 15, 8, 15, 23.5)", "2013-07-15 08:15:23.5"),
 		fn.Define("to_timestamp", value.TimestampTZ,
 			func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
@@ -140,7 +142,7 @@ func makers() []*fn.Form {
 	}
 }
 
-// extractAll is extract for many rows, which looks a constant field up once.
+// extractAll is the kernel for extract. It looks up a constant field name only once.
 func extractAll(c *fn.KernelCall) {
 	names, of := c.Args[0], c.Args[1]
 	var field value.DateField

@@ -8,7 +8,7 @@ import (
 
 type intervalOp func(a, b value.IntervalValue) (value.IntervalValue, *value.Error)
 
-// intervalFunctions are the arithmetic of intervals and the functions that justify them.
+// intervalFunctions returns the interval operators, justify_hours and justify_days.
 func intervalFunctions() []*fn.Form {
 	iv, f8 := value.Interval, value.Float8
 	unary := func(name string, op func(value.IntervalValue) (value.IntervalValue, *value.Error),
@@ -41,10 +41,10 @@ func intervalFunctions() []*fn.Form {
 		fn.Define("div", iv, scale(0, 1, value.IntervalValue.Div), iv, f8).
 			Example("interval '1 hour' / 4", "00:15:00"),
 		unary("justify_hours", value.IntervalValue.JustifyHours).
-			Describe("Turns each 24 hours of an interval into a day.",
+			Describe("Adjusts an interval, converting 24-hour periods to days.",
 				"justify_hours(interval '27 hours')", "1 day 03:00:00"),
 		unary("justify_days", value.IntervalValue.JustifyDays).
-			Describe("Turns each 30 days of an interval into a month.",
+			Describe("Adjusts an interval, converting 30-day periods to months.",
 				"justify_days(interval '35 days')", "1 mon 5 days"),
 	}
 }

@@ -7,7 +7,7 @@ import (
 	"weir/stream/fn/numbers"
 )
 
-// timeFunctions are the operators between dates, times, timestamps and intervals.
+// timeFunctions returns the operators on dates, times, timestamps and intervals.
 func timeFunctions() []*fn.Form {
 	fs := dateOperators()
 	for _, k := range []value.Kind{value.Timestamp, value.TimestampTZ} {
@@ -20,7 +20,7 @@ func timeFunctions() []*fn.Form {
 	return append(fs, clockOperators()...)
 }
 
-// shiftFunctions move a timestamp by an interval.
+// shiftFunctions returns the operators that add an interval to a timestamp or subtract it.
 func shiftFunctions(k value.Kind) []*fn.Form {
 	iv := value.Interval
 	shift := func(name string, at, by int, op func(int64, value.IntervalValue) (int64, *value.Error),
@@ -49,7 +49,8 @@ func shiftFunctions(k value.Kind) []*fn.Form {
 	}
 }
 
-// dateOperators: a date moves by days (int4), and by an interval or a time to a timestamp.
+// dateOperators returns the operators on dates. Adding days (int4) yields a date, and adding an
+// interval or a time yields a timestamp.
 func dateOperators() []*fn.Form {
 	d, i4, ts := value.Date, value.Int4, value.Timestamp
 	days := func(at, by int, sign int64) fn.Scalar {
@@ -90,7 +91,7 @@ func dateOperators() []*fn.Form {
 	}
 }
 
-// clockOperators are those of time of day, which turns over at midnight.
+// clockOperators returns the operators on time of day, which wraps around at midnight.
 func clockOperators() []*fn.Form {
 	t, iv := value.Time, value.Interval
 	move := func(at, by int, op func(int64, value.IntervalValue) int64) fn.Scalar {

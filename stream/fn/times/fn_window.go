@@ -5,8 +5,8 @@ import (
 	"weir/stream/value"
 )
 
-// Names of the functions that TUMBLE uses for windows of days and months. Both take the size, the
-// time and the offset, and for a timestamptz perhaps a zone.
+// Names of the functions that TUMBLE uses for calendar windows of days or months. Both take the
+// size, the time and the offset, and for a timestamptz optionally a time zone.
 const (
 	WindowStart = "window_start"
 	WindowEnd   = "window_end"
@@ -38,28 +38,31 @@ func windowFunctions() (out []*fn.Form) {
 	return out
 }
 
-// windowLocal is WindowStart (0) or WindowEnd (1) in the session's zone.
+// windowLocal returns the local form of WindowStart (next = 0) or WindowEnd (next = 1), which uses
+// the session's time zone.
 func windowLocal(next int64) Local {
 	return func(s value.Settings, _ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 		return timeZone{zone: s.Zone()}.window(a, next)
 	}
 }
 
-// InOrder names the identity that marks an expression over local days for plan.Carries.
+// InOrder is the name of an identity function that marks an expression over local days as
+// propagating watermarks (see plan.Carries).
 const InOrder = "in_order"
 
-// maxWindowDays bounds the size and the offset of a calendar window, so that none overflows.
+// maxWindowDays limits the size and the offset of a calendar window, to prevent overflow.
 const maxWindowDays = 1_000_000
 
-// calendar numbers windows of whole days or whole months from 1970-01-01, moved by an offset.
+// calendar numbers the windows of whole days or months consecutively from 1970-01-01 plus an
+// offset.
 type calendar struct {
 	timeZone
-	days, months int64 // the size; one of them is 0
+	days, months int64 // the window size; one of the two is 0
 	offset       value.IntervalValue
 }
 
-// window returns the start of the window that contains a time, or of the next. The arguments are
-// those of WindowStart.
+// window returns the start of the window that contains a time if next is 0, or of the following
+// window if next is 1. a holds the arguments of WindowStart.
 func (z timeZone) window(a []value.Datum, next int64) (value.Datum, *value.Error) {
 	size, t := a[0].V, a[1].I
 	c := calendar{z, int64(size.Days), int64(size.Months), a[2].V}
@@ -67,7 +70,7 @@ func (z timeZone) window(a []value.Datum, next int64) (value.Datum, *value.Error
 		return value.NullDatum, err
 	}
 	if t < value.MinTimestamp || t > value.MaxTimestamp {
-		return a[1], nil // an infinite time
+		return a[1], nil // infinity
 	}
 	days, _ := value.SplitTimestamp(t + z.at(t) - c.offset.Micros%value.MicrosPerDay)
 	days -= int64(c.offset.Days) + c.offset.Micros/value.MicrosPerDay
@@ -76,7 +79,8 @@ func (z timeZone) window(a []value.Datum, next int64) (value.Datum, *value.Error
 		year, month, _ := value.CivilFromDays(days)
 		k = ((year-1970)*12 + int64(month-1) - int64(c.offset.Months)) / c.months
 	}
-	// That is at most one window off. Instants decide, not local times, which can go backwards.
+	// The estimate k is off by at most one window. Correct it by comparing instants rather than local
+	// times, which can go backwards.
 	for k++; ; k-- {
 		start, err := c.start(k)
 		switch {
@@ -91,7 +95,7 @@ func (z timeZone) window(a []value.Datum, next int64) (value.Datum, *value.Error
 	}
 }
 
-// start is the first instant of window k.
+// start returns the first instant of window k.
 func (c calendar) start(k int64) (int64, *value.Error) {
 	days := k * c.days
 	if c.months > 0 {
@@ -106,15 +110,15 @@ func (c calendar) start(k int64) (int64, *value.Error) {
 	if err != nil {
 		return 0, err
 	}
-	// A local time that comes twice counts the first time; one that is skipped, as AT TIME ZONE has
-	// it.
+	// An ambiguous local time resolves to its first occurrence. A skipped one resolves as in AT TIME
+	// ZONE.
 	if before := c.at(local - value.MicrosPerDay); c.at(local-before) == before {
 		return moved(local, -before)
 	}
 	return moved(local, -c.local(local))
 }
 
-// CheckZone validates the zone of a calendar window.
+// CheckZone validates the time zone of a calendar window.
 func CheckZone(name string) *value.Error {
 	_, err := timeZoneOf(name)
 	return err

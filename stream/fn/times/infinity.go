@@ -8,9 +8,9 @@ import (
 	"weir/stream/value"
 )
 
-// WithInfinity makes the functions and casts of dates and timestamps handle infinite arguments, and
-// returns them. Their own code sees finite values only. Stored plans keep their meaning, since
-// protocol versions 1 and 2 have no infinite values.
+// WithInfinity wraps the functions and casts of dates and timestamps so that they handle infinite
+// arguments, and returns them. The wrapped implementations see only finite values. This does not
+// change the meaning of stored plans, since protocol versions 1 and 2 have no infinite values.
 func WithInfinity(forms []*fn.Form) []*fn.Form {
 	for _, f := range forms {
 		if rule := infinityRule(f); rule != nil && slices.ContainsFunc(f.Args, dated) {
@@ -24,7 +24,7 @@ func dated(k fn.Shape) bool {
 	return k == value.Date || k == value.Timestamp || k == value.TimestampTZ
 }
 
-// infinite is the sign of the first infinite argument, 0 if there is none.
+// infinite returns the sign of the first infinite argument, or 0 if there is none.
 func infinite(a []value.Datum) int {
 	for i := range a {
 		if sign := a[i].Infinite(); sign != 0 {
@@ -34,8 +34,8 @@ func infinite(a []value.Datum) int {
 	return 0
 }
 
-// infinityRule computes f where an argument is infinite, as PostgreSQL 15 does; nil if f needs no
-// help.
+// infinityRule returns the implementation of f for infinite arguments, following PostgreSQL 15. It
+// returns nil if f needs no special handling.
 func infinityRule(f *fn.Form) fn.Scalar {
 	switch {
 	case f.Name == "to_char" || f.Name == fn.CastName && f.Result == value.Time:
@@ -66,7 +66,8 @@ func infinityRule(f *fn.Form) fn.Scalar {
 	return nil
 }
 
-// infiniteField is infinite for the fields that only grow, and NULL for those that repeat.
+// infiniteField extracts a field from an infinite time. The result is infinite for monotonically
+// increasing fields, and NULL for cyclic ones.
 func infiniteField(name string, d value.Datum, result value.Kind) (value.Datum, *value.Error) {
 	finite := value.NewInt(d.Kind, 0)
 	if result == value.Float8 && d.Kind == value.Date {
@@ -78,12 +79,12 @@ func infiniteField(name string, d value.Datum, result value.Kind) (value.Datum, 
 	}
 	if result == value.Numeric {
 		return value.NullDatum, value.Errorf(value.StateUnsupported,
-			"the %s of an infinite time is no numeric value: use date_part or isfinite", name)
+			"the %s of an infinite time cannot be represented as numeric: use date_part or isfinite", name)
 	}
 	return value.NewFloat(result, math.Inf(d.Infinite())), nil
 }
 
-// guard puts a rule for infinite arguments in front of every way in which f is computed.
+// guard wraps the scalar, kernel and appender of f so that infinite arguments are handled by rule.
 func guard(f *fn.Form, rule fn.Scalar) {
 	scalar, kernel, appender := f.Scalar, f.Kernel, f.Appender
 	f.Scalar = func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
@@ -111,7 +112,8 @@ func guard(f *fn.Form, rule fn.Scalar) {
 	}
 }
 
-// rowByRow does the work of a kernel whose results are integers or numerics.
+// rowByRow emulates a kernel by calling scalar for each row. The results must be integers or
+// numerics.
 func rowByRow(c *fn.KernelCall, scalar fn.Scalar) {
 	a := make([]value.Datum, len(c.Args))
 	for i := range c.Rows {

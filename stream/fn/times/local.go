@@ -7,11 +7,11 @@ import (
 	"weir/stream/value"
 )
 
-// Local computes a function under the settings of a session.
+// Local is the implementation of a function that depends on session settings.
 type Local func(s value.Settings, x *fn.Context, a []value.Datum) (value.Datum, *value.Error)
 
-// InZone returns how a function or cast is computed in the session's time zone; nil if it does not
-// depend on the zone. utc is its ordinary form, which also handles infinite arguments.
+// InZone returns the implementation of a function or cast in the session's time zone, or nil if it
+// does not depend on the zone. utc is the ordinary form, to which infinite arguments are delegated.
 func InZone(id fn.Func, utc *fn.Form) Local {
 	local := inZone[id]
 	if local == nil {
@@ -25,7 +25,7 @@ func InZone(id fn.Func, utc *fn.Form) Local {
 	}
 }
 
-// inZone is an immutable constant.
+// inZone is never modified after initialisation.
 var inZone = map[fn.Func]Local{
 	"cast(date):timestamptz":      fromLocal,
 	"cast(timestamp):timestamptz": fromLocal,
@@ -167,7 +167,7 @@ func overlapsLocal(s value.Settings, x *fn.Context, a []value.Datum) (value.Datu
 	return overlapsScalar(x, p[:])
 }
 
-// FromEpoch is to_timestamp of a float that may be infinite.
+// FromEpoch implements to_timestamp for a float that may be infinite.
 func FromEpoch(_ value.Settings, _ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 	if math.IsInf(a[0].F, 0) {
 		return value.NewInfinite(value.TimestampTZ, int(math.Copysign(1, a[0].F))), nil

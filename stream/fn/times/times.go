@@ -6,11 +6,11 @@ import (
 	"weir/stream/fn"
 )
 
-// Functions are the functions of times, dates and intervals.
+// Functions returns all functions in this package.
 func Functions() []*fn.Form {
 	return append(WithInfinity(fn.Costing(fn.Work{Bytes: 128}, slices.Concat(
 		fn.Under(fn.TopicTimes,
-			clockFunctions(), timeFunctions(), intervalFunctions(), calendarFunctions(), timeMore()),
+			clockFunctions(), timeFunctions(), intervalFunctions(), calendarFunctions(), miscFunctions()),
 		fn.Under(fn.TopicFormats, timeFormats()),
 	))), fn.Under(fn.TopicTimes, windowFunctions())...)
 }

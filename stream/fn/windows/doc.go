@@ -1,7 +1,7 @@
-// Package windows declares the window functions that are no aggregates: what each is called, takes
-// and gives.
+// Package windows declares the names and types of the window functions other than aggregates. The
+// binder, the planner and its rewrite rules, the documentation and the tests all use these
+// declarations.
 //
-// Binder, plans, rewritings, pages and tests read the declarations. The engine computes the
-// functions in stream/operator/windowfunc, the oracle apart from it. Aggregate functions over a
-// frame are those of package aggregates.
+// Package windowfunc implements the functions for the engine, and the oracle has an independent
+// implementation. Aggregates over a window frame are declared in package aggregates.
 package windows

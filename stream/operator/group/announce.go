@@ -2,9 +2,9 @@ package group
 
 import "weir/stream/state"
 
-// announce tells the runs which groups their calls will read: where each begins, and for a call
-// that wants the last row also where it ends. What the version before the step gets, the one after
-// it has without another read.
+// announce prefetches the state chunks that the calls will read for the given groups: the start of
+// each group, and also its end for a call that needs the last row. Chunks loaded for the state
+// version before the step are shared with the version after it.
 func (a *Aggregate) announce(groups [][]byte) {
 	for c, from := range a.from {
 		if from.kind != fromEnd && from.kind != fromRun {

@@ -1,6 +1,7 @@
-// Package group keeps aggregates over groups.
+// Package group implements incremental GROUP BY aggregation.
 //
-// In goes a delta of rows, out comes -result(before) +result(after) for each group that it touched.
-// Sums are integrated; what needs the rows themselves keeps (group, order, value) -> weight. What a
-// function adds up, and how, is said by package agg.
+// For each group that an input delta touches, the operator retracts the old result and inserts the
+// new one. Additive aggregates are maintained as running sums. Aggregates that need the rows
+// themselves store a sorted multiset, (group, order, value) -> weight. The accumulators of the
+// individual functions are in package agg.
 package group

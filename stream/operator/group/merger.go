@@ -7,19 +7,22 @@ import (
 	"weir/stream/value"
 )
 
-// Merger is a Keeper of which two can become one, as when sessions meet.
+// Merger is an accumulator that can be combined with another one, as is needed when two sessions
+// merge.
 type Merger interface {
 	Keeper
-	// AddTimes takes row i in so many times, at least once.
+	// AddTimes adds row i the given number of times, which must be at least 1.
 	AddTimes(cols []*value.Vec, i int, times int64)
-	// Merge takes in all rows of another Merger of the same call.
+	// Merge adds all rows of another Merger for the same call.
 	Merge(other Merger)
 }
 
-// mergedDigits is the greatest precision of numerics of which no count of rows overflows the sum.
+// mergedDigits is the greatest numeric precision for which a sum cannot overflow, however many rows
+// it has.
 const mergedDigits = 18
 
-// NewMerger returns the Merger of a call whose result cannot fail; nil for any other.
+// NewMerger returns a Merger for a call, or nil if the call cannot be merged or its result can
+// fail.
 func NewMerger(c Call, in []value.Type) Merger {
 	if c.Distinct || len(c.OrderBy) > 0 {
 		return nil

@@ -210,7 +210,7 @@ func (j *Asof) free(ctx *operator.Context, w int64) {
 	groups = slices.CompactFunc(groups, bytes.Equal)
 	f := freeing{
 		spec: j.spec, left: j.left.rows.Version(), right: j.right.rows.Version(),
-		most: ctx.MayForget(),
+		most: ctx.FreeAllowance(),
 	}
 	f.left.AnnounceKeys(groups)
 	f.right.AnnounceKeys(groups)
@@ -224,7 +224,7 @@ func (j *Asof) free(ctx *operator.Context, w int64) {
 	}
 	j.left.rows.Apply(f.leftGone)
 	j.right.rows.Apply(f.rightGone)
-	ctx.Forgot(len(f.leftGone) + len(f.rightGone))
+	ctx.CountFreed(len(f.leftGone) + len(f.rightGone))
 	ctx.Free(&j.expiry, end)
 }
 

@@ -1,12 +1,15 @@
-// Package join meets rows of two inputs: joins by equality, by bands of time and to the nearest row
-// before, what has no match, and the set operations.
+// Package join implements the incremental operators that have two inputs: equi-joins, band joins on
+// time, as-of joins, their outer, semi and anti forms, and the set operations.
 //
-// In go two deltas a and b, out comes, with A and B the sums of all earlier ones,
+// The joins are symmetric: each side's rows are stored, sorted by join key. With a and b the input
+// deltas, A and B the sums of all earlier deltas, and ' marking a value after the step, the output
+// deltas are:
 //
-//	join       d(A*B) = a*(B+b) + A*b
-//	outer join and a row alone while the other side has no match for it: a*Z' + A*(Z'-Z)
-//	half join  a*S' + A*(S'-S), with S = 1 for the keys that the right side has, or has not
-//	judged     where a condition or a band judges pairs: matches counted per row
-//	as-of join a*match' + the left rows before each change * (match'-match)
-//	set op     (left weight, right weight) per row
+//	inner join  d(A*B) = a*(B+b) + A*b
+//	outer join  also a*Z' + A*(Z'-Z), where Z = 1 for keys without a match on the other side
+//	semi, anti  a*S' + A*(S'-S), where S = 1 for keys that the right side has (semi) or lacks (anti)
+//	as-of join  a*match' + (left rows affected by each change) * (match'-match)
+//
+// If an outer, semi or anti join has a residual condition or a band, matches are counted per row
+// instead of per key. Set operations store a left and a right weight for each row.
 package join

@@ -10,8 +10,9 @@ import (
 	"weir/stream/window"
 )
 
-// TestABucketGoesInParts: a day of rows that ends at once is forgotten in parts, which is what the
-// block writes down, and nothing joins with what waits.
+// TestABucketGoesInParts checks that a day's worth of rows that expires at once is freed over
+// several steps, which bounds what each block writes, and that rows waiting to be freed no longer
+// join.
 func TestABucketGoesInParts(t *testing.T) {
 	const rows, part, day = 1_000_000, 300_000, int64(86_400_000_000)
 	types := []value.Type{value.Of(value.Int8), value.Of(value.Timestamp)}
@@ -30,7 +31,7 @@ func TestABucketGoesInParts(t *testing.T) {
 	j.Step(ctx, []operator.Delta{{Rows: left, Marks: at(0)}, {Marks: at(0)}})
 	j.left.rows.Accept()
 	for want := rows; want > 0; {
-		freeing = part - 1 // and one for the row that this step writes
+		freeing = part - 1 // reserve one entry for the row that this step writes
 		before, start := j.left.rows.Accepted(), cputime.Now()
 		one := batch.FromRows(types, [][]value.Datum{
 			{value.NewInt8(rows - 1), value.NewTimestamp(3 * day)},

@@ -47,7 +47,7 @@ func (s *side) sort(ctx *operator.Context, b *batch.Batch) operator.Keyed {
 	key, rows := row.NewEncoder(keys), row.NewEncoder(b.Cols)
 	for i := range b.Len {
 		if anyNull(keys, i) || times != nil && times.IsNull(i) {
-			k.Apart = append(k.Apart, int32(i))
+			k.NullKeyRows = append(k.NullKeyRows, int32(i))
 			continue
 		}
 		start := len(k.Entries.Arena)

@@ -82,7 +82,7 @@ func (j *OuterJoin) Step(ctx *operator.Context, in []operator.Delta) operator.De
 
 // addApart lists the rows of a delta that match nothing because of a NULL.
 func (l *loners) addApart(d operator.Keyed) {
-	for _, i := range d.Apart {
+	for _, i := range d.NullKeyRows {
 		l.add(i, d.Batch.Weight(int(i)))
 	}
 }

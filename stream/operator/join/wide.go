@@ -6,8 +6,9 @@ import (
 	"weir/stream/value"
 )
 
-// boundWide judges how wide pairs of rows are before there are copies of them: one row of 60 KB may
-// be in a million pairs. own and other are the rows of each pair.
+// boundWide checks the total size of the joined rows against the limits before they are copied,
+// since a single 60 KB row may occur in a million pairs. own and other are the left and right row
+// indexes of the pairs.
 func boundWide(
 	ctx *operator.Context, left []*value.Vec, own []int32, right []*value.Vec, other []int32,
 ) {

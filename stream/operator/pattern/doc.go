@@ -1,6 +1,7 @@
-// Package pattern finds what rows make together in time: sessions, and matches of MATCH_RECOGNIZE.
+// Package pattern implements the operators that group rows by their sequence in time: session
+// windows and MATCH_RECOGNIZE.
 //
-// In goes a delta of rows, out comes the old and the new form of what it touched: a row that comes
-// late joins two sessions, or makes another match. What lies below the mark can no longer change,
-// and is freed.
+// For each session or match that an input delta affects, an operator retracts the old result and
+// inserts the new one. For example, an out-of-order row may merge two sessions or create a new
+// match. Results below the watermark can no longer change, so their state is freed.
 package pattern

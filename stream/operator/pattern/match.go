@@ -13,14 +13,19 @@ import (
 	"weir/stream/value"
 )
 
-// Match is MATCH_RECOGNIZE. State 0: partition ++ row -> weight, for the rows whose matches are
-// not final. State 1: partition -> matches that are final, if they are numbered, and how many of
-// the kept rows, the first ones, only serve PREV; no entry for none. State 2: time ++ partition,
-// when a partition has something to settle: the watermark has passed the time of its first open
-// row by more than Within, or rows that nothing reads wait to be forgotten.
+// Match implements MATCH_RECOGNIZE. Each partition that a delta touches is searched before and
+// after applying the delta, and the difference is emitted. Rows whose matches the watermark has
+// made final are then dropped from the state; those matches are never retracted.
 //
-// A partition that the delta touches is searched before and after, and the difference goes out.
-// Then what the watermark makes final is dropped: its matches stay out for good.
+// It has three states:
+//
+//   - State 0 maps partition ++ row to a weight, for the rows whose matches are not yet final.
+//   - State 1 maps a partition to the number of its final matches (if matches are numbered) and the
+//     number of leading stored rows that are retained only for PREV. There is no entry if both are
+//     0.
+//   - State 2 has the keys time ++ partition, and schedules partitions for finalisation. A
+//     partition is due when the watermark has passed the time of its first open row by more than
+//     Within, or when it has obsolete rows that are waiting to be freed.
 type Match struct {
 	op        int
 	spec      *MatchSpec
@@ -28,12 +33,12 @@ type Match struct {
 	in, types []value.Type
 	timed     bool
 	rows      state.Runs
-	settled   state.Runs
+	finalized state.Runs
 	due       state.Runs
 }
 
-// NewMatch returns the operator. timed says that the time column can carry a mark; without a
-// bound in time nothing is ever final.
+// NewMatch returns a Match operator. timed specifies whether the time column is watermarked.
+// Without that and a WITHIN bound, no match ever becomes final.
 func NewMatch(op int, spec *MatchSpec, partition []int, in, types []value.Type, timed bool) *Match {
 	spec.prepare()
 	return &Match{
@@ -50,7 +55,7 @@ func (m *Match) Types() []value.Type { return m.types }
 
 // States implements Operator.
 func (m *Match) States() []state.Operator {
-	return []state.Operator{&m.rows, &m.settled, &m.due}
+	return []state.Operator{&m.rows, &m.finalized, &m.due}
 }
 
 // Step implements Operator.
@@ -65,7 +70,7 @@ func (m *Match) Step(ctx *operator.Context, in []operator.Delta) operator.Delta 
 		m.search(s, out, k, m.rows.Version(), 1)
 	}
 	if m.timed {
-		m.settle(s, keys, in[0].Mark(m.spec.TimeCol))
+		m.finalize(s, keys, in[0].Mark(m.spec.TimeCol))
 	}
 	if out.Len() == 0 {
 		return operator.Delta{}
@@ -73,13 +78,13 @@ func (m *Match) Step(ctx *operator.Context, in []operator.Delta) operator.Delta 
 	return operator.Delta{Rows: operator.RowsOrNil(out.Batch().Consolidate())}
 }
 
-// announce tells the states that partitions will be read, in this order.
+// announce prefetches the state of the given partitions, which will be read in this order.
 func (m *Match) announce(keys [][]byte) {
 	m.rows.Version().AnnounceKeys(keys)
-	m.settled.Version().AnnounceKeys(keys)
+	m.finalized.Version().AnnounceKeys(keys)
 }
 
-// absorb adds the delta and returns the keys of the partitions that it touches, in order.
+// absorb adds a delta to the state and returns the sorted keys of the partitions that it touches.
 func (m *Match) absorb(ctx *operator.Context, b *batch.Batch) (keys [][]byte) {
 	if b == nil {
 		return nil
@@ -110,8 +115,11 @@ func (m *Match) absorb(ctx *operator.Context, b *batch.Batch) (keys [][]byte) {
 	return keys
 }
 
-// kept reads the rows of a partition in order; a row of weight w stands w times.
-func (m *Match) kept(ctx *operator.Context, key []byte, v state.Version) (rows [][]value.Datum) {
+// storedRows returns the stored rows of a partition in order. A row of weight w is repeated w
+// times.
+func (m *Match) storedRows(
+	ctx *operator.Context, key []byte, v state.Version,
+) (rows [][]value.Datum) {
 	v.ScanPrefix(key, func(k, w []byte) bool {
 		ctx.Again(len(k))
 		vals, err := row.DecodeRow(m.in, k[len(key):])
@@ -134,9 +142,10 @@ func (m *Match) kept(ctx *operator.Context, key []byte, v state.Version) (rows [
 	return rows
 }
 
-// final reads what is settled of a partition: the number of matches, and of leading rows.
+// final returns a partition's entry in state 1: the number of final matches and the number of
+// leading rows.
 func (m *Match) final(key []byte) (matches, leading int) {
-	m.settled.Version().ProbeSorted([][]byte{key}, func(_ int, v []byte) {
+	m.finalized.Version().ProbeSorted([][]byte{key}, func(_ int, v []byte) {
 		if v != nil {
 			a, n := binary.Uvarint(v)
 			b, _ := binary.Uvarint(v[n:])
@@ -146,12 +155,13 @@ func (m *Match) final(key []byte) (matches, leading int) {
 	return matches, leading
 }
 
-// search puts out the matches of a partition and the errors on the way.
+// search emits the matches of a partition, and any errors that the search raises, with the given
+// weight.
 func (m *Match) search(
 	s *matchSearch, out *batch.Builder, key []byte, v state.Version, weight int64,
 ) {
 	ctx := s.ctx
-	rows := m.kept(ctx, key, v)
+	rows := m.storedRows(ctx, key, v)
 	if len(rows) == 0 {
 		return
 	}
@@ -172,8 +182,8 @@ func (m *Match) search(
 	}
 }
 
-// measure puts out the match that was found last: one row, measured at its end, or each of its
-// rows, measured there.
+// measure emits the most recently found match: either one row with the measures evaluated at the
+// end of the match, or for ALL ROWS PER MATCH each row with the measures evaluated at that row.
 func (m *Match) measure(
 	ctx *operator.Context, out *batch.Builder, s *matchSearch, number int, weight int64,
 ) {
@@ -193,7 +203,8 @@ func (m *Match) measure(
 	}
 }
 
-// measureRow puts out a row of a match with its measures. If one fails, the row is an error.
+// measureRow emits one output row with its measures. If a measure fails, the row goes to the error
+// relation instead.
 func (m *Match) measureRow(
 	ctx *operator.Context, out *batch.Builder, of, navs []value.Datum, weight int64,
 ) {

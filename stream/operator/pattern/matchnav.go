@@ -6,37 +6,40 @@ import (
 	"weir/stream/value"
 )
 
-// matched is the match so far, which grows and shrinks at its end, and what navigations read of it.
-// Reading one takes the same time however long the match is.
-type matched struct {
+// partialMatch is the current candidate match, which grows and shrinks at its end, together with
+// the data that navigations read. The cost of evaluating a navigation does not depend on the length
+// of the match.
+type partialMatch struct {
 	ctx     *operator.Context
 	spec    *MatchSpec
 	in      []value.Type
-	rows    [][]value.Datum // of the partition
-	start   int             // the first row of the match
-	symbols []uint8         // of its rows
-	// sets has the rows of the match for each symbol and subset that navigations read, by its number
-	// plus 1.
+	rows    [][]value.Datum // the rows of the partition
+	start   int             // index of the first row of the match
+	symbols []uint8         // the symbol assigned to each row of the match
+	// sets lists the rows of the match for each symbol and subset that a navigation reads. It is
+	// indexed by symbol number plus 1.
 	sets       [][]matchedRow
 	pushes     int64
-	aggregates []*aggregate  // by navigation; nil until it is read
-	values     []value.Datum // by navigation, as last read
+	aggregates []*aggregate  // indexed by navigation; nil until first read
+	values     []value.Datum // the most recently read value of each navigation
 }
 
-// matchedRow is a row of a match. No other push has its number, so if a set has a row under the
-// same number as before, then the rows before it are the same too.
+// matchedRow is a row of a match together with the unique sequence number of the push that added
+// it. If a set still has the same sequence number at some position, then all earlier positions are
+// unchanged too.
 type matchedRow struct {
 	row  int
 	push int64
 }
 
-// aggregate follows the rows of a set whenever it is read.
+// aggregate is the state of an aggregate navigation. It catches up with its set of rows lazily,
+// whenever it is read.
 type aggregate struct {
 	*agg.Stack
-	pushes []int64 // of the rows in the stack
+	pushes []int64 // sequence numbers of the rows on the stack
 }
 
-func (m *matched) reset(rows [][]value.Datum) {
+func (m *partialMatch) reset(rows [][]value.Datum) {
 	if m.sets == nil {
 		charge(m.ctx, valueWork*int64(len(m.spec.Navs)))
 		m.sets = make([][]matchedRow, 1+len(m.spec.Symbols)+len(m.spec.Subsets))
@@ -48,7 +51,7 @@ func (m *matched) reset(rows [][]value.Datum) {
 }
 
 // push adds the next row to the match.
-func (m *matched) push(symbol int) {
+func (m *partialMatch) push(symbol int) {
 	sets := m.spec.tracked[symbol]
 	charge(m.ctx, setWork*int64(len(sets)))
 	m.pushes++
@@ -58,8 +61,8 @@ func (m *matched) push(symbol int) {
 	m.symbols = append(m.symbols, uint8(symbol))
 }
 
-// truncate keeps the first n rows of the match.
-func (m *matched) truncate(n int) {
+// truncate shortens the match to its first n rows.
+func (m *partialMatch) truncate(n int) {
 	for _, symbol := range m.symbols[n:] {
 		for _, set := range m.spec.tracked[symbol] {
 			m.sets[set] = m.sets[set][:len(m.sets[set])-1]
@@ -68,8 +71,8 @@ func (m *matched) truncate(n int) {
 	m.symbols = m.symbols[:n]
 }
 
-// read brings the values of some navigations up to date; number is that of the match.
-func (m *matched) read(navs []int, number int) {
+// read updates the values of the given navigations. number is the MATCH_NUMBER.
+func (m *partialMatch) read(navs []int, number int) {
 	charge(m.ctx, navWork*int64(len(navs)))
 	for _, i := range navs {
 		switch v := &m.spec.Navs[i]; v.Kind {
@@ -85,7 +88,7 @@ func (m *matched) read(navs []int, number int) {
 	}
 }
 
-func (m *matched) navigate(v *MatchNav) value.Datum {
+func (m *partialMatch) navigate(v *MatchNav) value.Datum {
 	set, i := m.sets[v.Symbol+1], v.Offset
 	if v.Kind == MatchLast {
 		i = len(set) - 1 - v.Offset
@@ -99,9 +102,9 @@ func (m *matched) navigate(v *MatchNav) value.Datum {
 	return value.NullDatum
 }
 
-// aggregate computes navigation i from the rows that have left and joined its set since the last
-// time. An aggregate that fails is NULL.
-func (m *matched) aggregate(i int) value.Datum {
+// aggregate computes navigation i incrementally, from the rows that have left and joined its set
+// since it was last read. An aggregate that fails yields NULL.
+func (m *partialMatch) aggregate(i int) value.Datum {
 	v := &m.spec.Navs[i]
 	set := m.sets[v.Symbol+1]
 	if v.Call.SumsRows() {

@@ -8,29 +8,29 @@ import (
 	"weir/stream/value"
 )
 
-// MaxSearchDepth bounds the memory of a search: how many continuations, and how many alternatives,
-// it may hold at once. A step adds at most one of each, so a search within the steps that a view or
-// a transaction may take never reaches it.
+// MaxSearchDepth bounds the memory of a search by limiting both its continuation stack and its
+// stack of choice points. Each search step adds at most one entry to each, so a search that stays
+// within the step limit of a view or transaction never reaches this limit.
 const MaxSearchDepth = 1 << 21
 
-// matchSearch looks for matches in the rows of one partition at a time, in the order that the
-// pattern prefers. It backtracks over explicit stacks. Every step counts against the bound of the
-// context, since patterns can be made that take exponential time.
+// matchSearch finds matches in the rows of one partition at a time, in the pattern's order of
+// preference. It is a backtracking matcher with explicit stacks. Some patterns take exponential
+// time, so every step counts towards the context's row limit.
 type matchSearch struct {
-	matched
-	conts    []position // what follows once a part has matched; they link to each other
-	choices  []choice   // alternatives that are left to try, the preferred one last
-	mostHeld int        // entries of both stacks together, in this step
+	partialMatch
+	conts    []position // continuations: where to resume once a subpattern has matched; a linked list
+	choices  []choice   // untried alternatives, with the preferred one last
+	mostHeld int        // high-water mark of both stacks combined, in this step
 	steps    int
 	errs     []matchError
 	known    map[matchErrorKey]bool
 }
 
-// position is a place in a pattern.
+// position is a point in the execution of a pattern.
 type position struct {
 	p    *MatchPattern
-	n    int32 // parts of p that have matched or, of alternatives, have been tried
-	then int32 // what follows p: an index of conts, or accept
+	n    int32 // parts of p matched so far or, for an alternation, tried so far
+	then int32 // the continuation of p: an index into conts, or accept
 	do   action
 }
 
@@ -40,20 +40,21 @@ const accept = -1
 type action uint8
 
 const (
-	enter   action = iota // begin to match p; this is a step
-	advance               // go on in p after n parts
+	enter   action = iota // start matching p; counts as one step
+	advance               // continue in p after n parts
 	descend               // match the next part of p
 	leave                 // p has matched
-	fail                  // go back to the last choice
+	fail                  // backtrack to the last choice point
 )
 
-// choice is a position to go back to, with the lengths of the match and of conts at that time.
+// choice is a choice point: a position to backtrack to, with the lengths that the match and conts
+// had when it was recorded.
 type choice struct {
 	position
 	rows, conts int32
 }
 
-// matchError is a definition that failed on a row.
+// matchError records that a DEFINE condition raised an error for a row.
 type matchError struct {
 	row         int
 	name, state string
@@ -62,16 +63,17 @@ type matchError struct {
 type matchErrorKey struct{ row, symbol int }
 
 func newMatchSearch(ctx *operator.Context, spec *MatchSpec, in []value.Type) *matchSearch {
-	return &matchSearch{matched: matched{ctx: ctx, spec: spec, in: in}}
+	return &matchSearch{partialMatch: partialMatch{ctx: ctx, spec: spec, in: in}}
 }
 
-// begin turns to the rows of another partition.
+// begin starts a search over the rows of a new partition.
 func (s *matchSearch) begin(rows [][]value.Datum) {
 	s.reset(rows)
 	s.steps, s.errs, s.known = 0, nil, nil
 }
 
-// from finds the match that starts at a row and returns the row after it, -1 if there is none.
+// from finds the match that begins at row start. It returns the index of the row after the match,
+// or -1 if there is no match.
 func (s *matchSearch) from(start int) int {
 	s.truncate(0)
 	s.start, s.conts, s.choices = start, s.conts[:0], s.choices[:0]
@@ -113,13 +115,14 @@ func (s *matchSearch) enter(p *MatchPattern) action {
 	return fail
 }
 
-// advance decides between matching another part and leaving, and keeps the other way as a choice.
+// advance chooses between matching another part and leaving the pattern, and records the
+// alternative as a choice point.
 func (s *matchSearch) advance(at position) action {
 	p, n := at.p, int(at.n)
 	switch {
 	case p.Kind == MatchAlt:
 		if at.n++; int(at.n) < len(p.Parts) {
-			s.keep(at, advance)
+			s.pushChoice(at, advance)
 		}
 		return descend
 	case p.Kind == MatchConcat && n == len(p.Parts), p.Kind == MatchRepeat && n == p.Max:
@@ -127,10 +130,10 @@ func (s *matchSearch) advance(at position) action {
 	case p.Kind == MatchConcat, n < p.Min:
 		return descend
 	case p.Reluctant:
-		s.keep(at, descend)
+		s.pushChoice(at, descend)
 		return leave
 	}
-	s.keep(at, leave)
+	s.pushChoice(at, leave)
 	return descend
 }
 
@@ -148,13 +151,14 @@ func (s *matchSearch) descend(at position) position {
 	return position{p: part, then: int32(len(s.conts) - 1)}
 }
 
-func (s *matchSearch) keep(at position, do action) {
+func (s *matchSearch) pushChoice(at position, do action) {
 	s.choices = reserve(s, s.choices)
 	at.do = do
 	s.choices = append(s.choices, choice{at, int32(len(s.symbols)), int32(len(s.conts))})
 }
 
-// reserve allocates one more entry of a stack, or ends the search.
+// reserve makes room for one more entry on a stack, or aborts the search if the stack is at its
+// limit.
 func reserve[T any](s *matchSearch, stack []T) []T {
 	if len(stack) >= MaxSearchDepth {
 		panic(operator.TooManyRows{})
@@ -163,14 +167,15 @@ func reserve[T any](s *matchSearch, stack []T) []T {
 		s.mostHeld++
 		charge(s.ctx, holdWork)
 	}
-	if len(stack) == cap(stack) { // append grows large slices by a quarter, and copies them too often
+	if len(stack) == cap(stack) {
+		// double: append grows large slices by only a quarter, which copies too often
 		stack = slices.Grow(stack, len(stack)+1)
 	}
 	return stack
 }
 
-// take takes the next row as a symbol if its definition and the bound in time allow that. If not,
-// the row may stay in the match until the search goes back.
+// take assigns symbol to the next row, and reports whether the symbol's definition and the WITHIN
+// bound allow that. On failure, the row may remain in the match until the search backtracks.
 func (s *matchSearch) take(symbol int) bool {
 	next := s.start + len(s.symbols)
 	if next >= len(s.rows) {
@@ -197,7 +202,8 @@ func (s *matchSearch) take(symbol int) bool {
 	return err == nil && d.Bool()
 }
 
-// next is where the search goes on after a match from at to the row before end.
+// next returns the row at which the search resumes after a match of the rows [at, end), according
+// to AFTER MATCH SKIP.
 func (s *matchSearch) next(at, end int) int {
 	switch s.spec.Skip {
 	case MatchToNext:
@@ -209,7 +215,7 @@ func (s *matchSearch) next(at, end int) int {
 				to = at + i
 			}
 		}
-		return max(to, at+1) // a skip to where the match began would never end
+		return max(to, at+1) // skipping to the start of the match would loop forever
 	}
 	return end
 }

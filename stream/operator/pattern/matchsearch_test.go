@@ -8,7 +8,8 @@ import (
 	"weir/stream/value"
 )
 
-// TestSearchDepthAtItsEdge: A{n} holds a continuation for each of its rounds.
+// TestSearchDepthAtItsEdge tests MaxSearchDepth with the pattern A{n}, which holds one continuation
+// per repetition.
 func TestSearchDepthAtItsEdge(t *testing.T) {
 	rows := make([][]value.Datum, MaxSearchDepth+1)
 	end := func(rounds int) (end int, refused any) {

@@ -9,13 +9,13 @@ import (
 	"weir/stream/value"
 )
 
-// The numbers of these kinds are those of plans.
+// The values of these types equal their counterparts in package plan.
 type (
-	// MatchPatternKind is a form of a pattern.
+	// MatchPatternKind is the kind of a pattern node.
 	MatchPatternKind uint8
-	// MatchNavKind says which row a navigation reads.
+	// MatchNavKind specifies what a navigation reads.
 	MatchNavKind uint8
-	// MatchSkip says where a search goes on after a match.
+	// MatchSkip specifies where the search resumes after a match.
 	MatchSkip uint8
 )
 
@@ -47,8 +47,8 @@ type MatchPattern struct {
 	Reluctant bool
 }
 
-// MatchNav is a value read from the rows of a match. Call is that of MatchAggregate, over the rows
-// of its symbol.
+// MatchNav is a navigation: a value that is read from the rows of a match. For MatchAggregate, Call
+// is the aggregate over the rows of Symbol.
 type MatchNav struct {
 	Kind                       MatchNavKind
 	Symbol, Col, Offset, Shift int
@@ -56,37 +56,38 @@ type MatchNav struct {
 	Call                       agg.Call
 }
 
-// MatchSpec is what a search needs to know; its fields are those of the plan's node.
+// MatchSpec configures a Match operator. Its fields correspond to those of plan.Match.
 type MatchSpec struct {
 	TimeCol  int
-	Visible  []int // columns that break ties of the time
+	Visible  []int // columns that break ties between equal times
 	Symbols  []string
 	Pattern  *MatchPattern
 	Navs     []MatchNav
 	Defines  []expr.Expr
 	Measures []expr.Expr
-	Names    []string // of the measures
+	Names    []string // names of the measures
 	Within   int64
 	Skip     MatchSkip
 	SkipTo   int
 	AllRows  bool
-	Lead     []int   // input columns before the measures
-	Rest     []int   // and behind them
-	Subsets  [][]int // of symbols; as symbols they are numbered behind Symbols
-	// Work is what one evaluation of an expression costs beyond its calls of functions, in 64ths of
-	// a unit.
+	Lead     []int   // input columns that precede the measures in the output
+	Rest     []int   // input columns that follow the measures
+	Subsets  [][]int // sets of symbols, numbered consecutively after Symbols
+	// Work returns the cost of one evaluation of an expression, excluding its function calls, in 64ths
+	// of a unit.
 	Work func(expr.Expr) int64
 
 	// The fields below are derived by prepare.
-	defines  []evaluation // by symbol
-	measures evaluation   // all of them
-	tracked  [][]int      // by symbol: the symbols and subsets, plus 1, whose rows navigations read
-	numbered bool         // the matches of a partition are counted
-	behind   int          // how many rows before a match PREV can read
-	ahead    int          // how many rows after it NEXT can read
+	defines    []evaluation // indexed by symbol
+	measures   evaluation   // all measures combined
+	tracked    [][]int      // for each symbol, the indexes into partialMatch.sets that its rows join
+	numbered   bool         // MATCH_NUMBER is used
+	lookBehind int          // how many rows before a match PREV can read
+	lookAhead  int          // how many rows after a match NEXT can read
 }
 
-// evaluation says which navigations some expressions read, and what evaluating them costs.
+// evaluation lists the navigations that some expressions read, and the cost of evaluating the
+// expressions.
 type evaluation struct {
 	navs []int
 	work int64
@@ -104,7 +105,7 @@ func (s *MatchSpec) prepare() {
 	read := make([]bool, 1+len(s.Symbols)+len(s.Subsets))
 	for _, v := range s.Navs {
 		s.numbered = s.numbered || v.Kind == MatchNumber
-		s.behind, s.ahead = max(s.behind, -v.Shift), max(s.ahead, v.Shift)
+		s.lookBehind, s.lookAhead = max(s.lookBehind, -v.Shift), max(s.lookAhead, v.Shift)
 		read[v.Symbol+1] = true
 	}
 	for set, isRead := range read {
@@ -126,7 +127,8 @@ func (s *MatchSpec) evaluationOf(es ...expr.Expr) (out evaluation) {
 	return out
 }
 
-// covers reports whether a row of a symbol is one of what is asked for: -1 is any symbol.
+// covers reports whether symbol belongs to asked, which is a symbol, a subset, or -1 for any
+// symbol.
 func (s *MatchSpec) covers(asked, symbol int) bool {
 	if asked >= len(s.Symbols) {
 		return slices.Contains(s.Subsets[asked-len(s.Symbols)], symbol)
@@ -134,7 +136,7 @@ func (s *MatchSpec) covers(asked, symbol int) bool {
 	return asked < 0 || asked == symbol
 }
 
-// compare orders rows by time, then by the whole visible row.
+// compare orders rows by time, then by all visible columns.
 func (s *MatchSpec) compare(a, b []value.Datum) int {
 	if x, y := a[s.TimeCol].I, b[s.TimeCol].I; x != y {
 		if x < y {
@@ -150,7 +152,8 @@ func (s *MatchSpec) compare(a, b []value.Datum) int {
 	return 0
 }
 
-// defineName names a definition in the error relation.
+// defineName returns the name under which errors in a symbol's definition appear in the error
+// relation.
 func (s *MatchSpec) defineName(symbol int) string {
 	if symbol < len(s.Symbols) {
 		return s.Symbols[symbol]

@@ -5,24 +5,24 @@ import (
 	"weir/stream/value"
 )
 
-// What MATCH_RECOGNIZE counts with Context.MeteredPatterns, in 64ths of a unit of work. Validators
-// must agree on these numbers.
+// The costs of MATCH_RECOGNIZE if Context.MeteredPatterns is set, in 64ths of a unit of work. They
+// are part of the protocol.
 const (
-	moveWork         = 1   // a move of the search within the pattern
-	holdWork         = 16  // the stacks of the search grow beyond their greatest size so far
-	setWork          = 2   // a row joins a symbol or subset that navigations read
-	navWork          = 2   // a navigation is read
-	newAggregateWork = 512 // an aggregate is read for the first time in a step
-	updateWork       = 12  // a row joins or leaves an aggregate
+	moveWork         = 1   // one transition of the search within the pattern
+	holdWork         = 16  // growing the search stacks beyond their previous maximum
+	setWork          = 2   // adding a row to a symbol or subset that navigations read
+	navWork          = 2   // reading a navigation
+	newAggregateWork = 512 // reading an aggregate for the first time in a step
+	updateWork       = 12  // adding a row to an aggregate or removing one
 	distinctWork     = 32  // the same with DISTINCT
-	resultWork       = 64  // an aggregate is computed
-	compareWork      = 4   // two rows are compared to sort a partition
-	rowWork          = 32  // a row of a partition is read, or a row of a match is made
-	valueWork        = 12  // each value of such a row
-	errorWork        = 256 // a row goes to the error relation
+	resultWork       = 64  // computing the result of an aggregate
+	compareWork      = 4   // comparing two rows while sorting a partition
+	rowWork          = 32  // reading a row of a partition, or building an output row
+	valueWork        = 12  // each value in such a row
+	errorWork        = 256 // adding a row to the error relation
 )
 
-// bytesWork is the work of copying or encoding values of n bytes.
+// bytesWork returns the work of copying or encoding n bytes of values.
 func bytesWork(n int) int64 { return int64(n + n/2) }
 
 func sizeOf(row []value.Datum) (n int) {
@@ -32,7 +32,7 @@ func sizeOf(row []value.Datum) (n int) {
 	return n
 }
 
-// charge counts work, and ends the step if that is more than it may do.
+// charge counts work, and aborts the step if its budget is exceeded.
 func charge(ctx *operator.Context, work int64) {
 	if ctx.MeteredPatterns {
 		ctx.Env.Meter.Calls(work)

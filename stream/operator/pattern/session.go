@@ -155,7 +155,7 @@ func (s *Session) outMarks(ctx *operator.Context, in operator.Delta) []int64 {
 		out[i] = window.None
 	}
 	if w := in.Mark(s.time); s.timed && w != window.None {
-		start, n := s.leastStart(ctx, w), len(s.in)
+		start, n := s.earliestStart(ctx, w), len(s.in)
 		out[s.time], out[n], out[n+1] = start, start, w+1
 	}
 	for _, c := range s.parts {

@@ -12,11 +12,11 @@ import (
 	"weir/stream/window"
 )
 
-// sessionStarts is the run of starts. Closed sessions may wait there to be forgotten, before the
-// first open one.
+// sessionStarts is the state that indexes sessions by start time. Closed sessions that are waiting
+// to be freed may precede the first open one.
 type sessionStarts struct {
 	state.Runs
-	passed int64 // no open session starts before it; only saves time
+	passed int64 // no open session starts before this time; only an optimisation
 }
 
 // Discard implements state.Operator.
@@ -31,7 +31,7 @@ func (s *sessionStarts) Load(next func() (key, value []byte, ok bool)) error {
 	return s.Runs.Load(next)
 }
 
-// has reports whether a session is there.
+// has reports whether the index contains the given session.
 func (s *sessionStarts) has(start, part []byte) bool {
 	key, cur := slices.Concat(start, part), s.Version().Cursor()
 	cur.Seek(key)
@@ -39,8 +39,8 @@ func (s *sessionStarts) has(start, part []byte) bool {
 	return bytes.Equal(got, key)
 }
 
-// leastStart is the least start of a session that is open at mark w, at most w.
-func (s *Session) leastStart(ctx *operator.Context, w int64) int64 {
+// earliestStart returns the earliest start of any session that is open at watermark w, capped at w.
+func (s *Session) earliestStart(ctx *operator.Context, w int64) int64 {
 	cur := s.starts.Version().Cursor()
 	if ctx.Freeing != nil && s.starts.passed != 0 {
 		cur.Seek(appendTime(nil, s.in[s.time].Kind, s.starts.passed))
@@ -60,8 +60,9 @@ func (s *Session) leastStart(ctx *operator.Context, w int64) int64 {
 	return least
 }
 
-// isOpen reports whether a session of starts is open at mark w. One of version 1 has its end
-// elsewhere, unless no row can come to its partition.
+// isOpen reports whether a session in the start index is open at watermark w. Entries written by
+// protocol version 1 do not contain the end, so it is looked up in the open sessions. It is missing
+// there only if the partition can receive no more rows.
 func (s *Session) isOpen(key, end []byte, w int64) bool {
 	if bytes.Equal(end, operator.Present) {
 		at := slices.Concat(key[operator.TimeBytes:], key[:operator.TimeBytes])
@@ -70,8 +71,9 @@ func (s *Session) isOpen(key, end []byte, w int64) bool {
 	return end != nil && operator.KeyTime(end) > w
 }
 
-// free drops what no later row can touch: partitions below the mark of their first column, and
-// sessions that are closed, ends last, since they lead to the others.
+// free deletes the state that no future row can affect: partitions whose first column is below its
+// watermark, and closed sessions. The index by end time is deleted last, because it is used to find
+// the other entries.
 func (s *Session) free(ctx *operator.Context, in operator.Delta) {
 	if s.first {
 		if w := in.Mark(s.parts[0]); w != window.None {
@@ -97,19 +99,20 @@ func (s *Session) free(ctx *operator.Context, in operator.Delta) {
 	}
 }
 
-// drop frees sessions, each given as partition ++ start, in order: as much of them as may go.
+// drop frees the given sessions, up to the freeing allowance. closed holds their keys, partition ++
+// start, in ascending order.
 func (s *Session) drop(ctx *operator.Context, closed [][]byte) {
-	var gone, rows, starts operator.ChangeList
+	var sessions, rows, starts operator.ChangeList
 	s.rows.Version().AnnounceKeys(closed)
 	cur := s.rows.Version().Cursor()
 	ends := make([]int64, len(closed))
 	s.open.Version().ProbeSorted(closed, func(i int, end []byte) {
-		if ends[i] = math.MinInt64; end != nil { // else freed with its partition
+		if ends[i] = math.MinInt64; end != nil { // otherwise it was freed with its partition
 			ends[i] = operator.KeyTime(end)
 		}
 	})
-	most := ctx.MayForget()
-	left := most
+	allowance := ctx.FreeAllowance()
+	left := allowance
 	for i := 0; i < len(closed) && left > 0; i++ {
 		key := closed[i]
 		part := key[:len(key)-operator.TimeBytes]
@@ -123,7 +126,7 @@ func (s *Session) drop(ctx *operator.Context, closed [][]byte) {
 		}
 		known := ends[i] != math.MinInt64
 		if left > 0 && known {
-			gone.Remove(key)
+			sessions.Remove(key)
 			left--
 		}
 		if left > 0 && (known || s.starts.has(key[len(part):], part)) {
@@ -132,7 +135,7 @@ func (s *Session) drop(ctx *operator.Context, closed [][]byte) {
 		}
 	}
 	s.rows.Apply(rows.Sorted())
-	s.open.Apply(gone.Sorted())
+	s.open.Apply(sessions.Sorted())
 	s.starts.Apply(starts.Sorted())
-	ctx.Forgot(most - left)
+	ctx.CountFreed(allowance - left)
 }

@@ -11,21 +11,23 @@ import (
 	"weir/stream/window"
 )
 
-// SessionGroups is a Session over rows that only come, with the aggregate that groups by session in
-// it. It keeps no rows: a session has a partial result of each call behind its end, and sessions
-// that meet merge them. So a row costs the same however long its session is, and -old +new goes out
-// for each session, not for each of its rows.
+// SessionGroups fuses a Session over an append-only input with the aggregate that groups by
+// session. It stores no rows. Instead, each session stores a partial result for each call after its
+// end time, and sessions that merge combine their partial results. The cost of a row is therefore
+// independent of the length of its session, and the operator emits one retraction and one insertion
+// per session rather than per row.
 //
-// States are those of Session without its rows.
+// It has the states of a Session, except for the one that holds rows.
 type SessionGroups struct {
 	sessions *Session
-	groupBy  []int // columns of Session's output: of the partition, window_start, window_end
+	groupBy  []int // columns of Session's output: partition columns, window_start or window_end
 	types    []value.Type
-	now, old []group.Merger // of the session that is being made, of one that it takes in
+	now, old []group.Merger // accumulators of the session being built, and of one being merged into it
 }
 
-// NewSessionGroups returns the operator; nil if a call cannot be merged, or equal values of a
-// partition can differ. Calls read columns of the input.
+// NewSessionGroups returns the fused operator. It returns nil if a call cannot be merged, or if
+// equal values of a partition column can differ in representation. The arguments of the calls must
+// be columns of the session's input.
 func NewSessionGroups(s *Session, groupBy []int, calls []group.Call) *SessionGroups {
 	g := &SessionGroups{sessions: s, groupBy: groupBy}
 	for _, c := range groupBy {
@@ -86,7 +88,7 @@ func (g *SessionGroups) Step(ctx *operator.Context, in []operator.Delta) operato
 	return out
 }
 
-// groupWalk goes through a delta in the order of partitions and times.
+// groupWalk iterates over a delta in order of partition and time.
 type groupWalk struct {
 	*SessionGroups
 	ctx        *operator.Context
@@ -95,11 +97,11 @@ type groupWalk struct {
 	out        *batch.Builder
 	writes     sessionWrites
 	arena      []byte
-	start, end int64 // of the session that is being made
+	start, end int64 // bounds of the session being built
 }
 
-// cluster makes the session of entry i, out of all rows and sessions that it reaches, and returns
-// the first entry behind it.
+// cluster builds the session that contains entry i, by merging all new rows and stored sessions
+// that are connected to it. It returns the index of the first entry after that session.
 func (w *groupWalk) cluster(i int) int {
 	s, b, first := w.sessions, w.d.Batch, w.d.Order[i]
 	key, row := w.d.Entries.Key(first), int(w.d.Entries.Rows[first])
@@ -111,12 +113,12 @@ func (w *groupWalk) cluster(i int) int {
 	w.open.Seek(key)
 	if before := w.open; before.Back() {
 		if k, v, ok := before.Under(part); ok && operator.KeyTime(v) > w.start {
-			w.take(part, k, v, row)
+			w.absorb(part, k, v, row)
 		}
 	}
 	for {
 		if k, v, ok := w.open.Under(part); ok && operator.KeyTime(k[len(part):]) < w.end {
-			w.take(part, k, v, row)
+			w.absorb(part, k, v, row)
 			w.open.Next()
 			continue
 		}
@@ -144,8 +146,9 @@ func (w *groupWalk) cluster(i int) int {
 	return i
 }
 
-// take takes a stored session into the one that is being made; row is one of its partition.
-func (w *groupWalk) take(part, key, stored []byte, row int) {
+// absorb merges a stored session into the one being built. row is any input row of the same
+// partition.
+func (w *groupWalk) absorb(part, key, stored []byte, row int) {
 	start, end := operator.KeyTime(key[len(part):]), operator.KeyTime(stored)
 	w.start, w.end = min(w.start, start), max(w.end, end)
 	rest := stored[operator.TimeBytes:]
@@ -171,7 +174,7 @@ func (w *groupWalk) emit(calls []group.Merger, row int, start, end, weight int64
 	}
 	for i, m := range calls {
 		d, err := m.Result()
-		if err != nil { // by weights that no number of rows reaches
+		if err != nil { // overflow needs weights larger than any possible row count
 			panic(operator.TooManyRows{})
 		}
 		w.out.Cols[len(w.groupBy)+i].AppendDatum(d)

@@ -1,7 +1,7 @@
-// Package windowfunc computes what depends on the order of rows: window functions, and the first
-// rows of each partition.
+// Package windowfunc implements the operators that depend on the order of rows within a partition:
+// window functions and top-n.
 //
-// In goes a delta of rows, out comes what differs: the neighbourhood of a change is computed with
-// and without it. Rows are kept in runs sorted by partition and order; time frees what no later row
-// can reach.
+// Rows are stored sorted by partition and order. For each change in the input delta, an operator
+// evaluates the affected neighbourhood of rows before and after the change, and emits the
+// difference. As the watermark advances, rows that no future row's frame can reach are freed.
 package windowfunc

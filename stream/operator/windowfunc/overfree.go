@@ -76,12 +76,12 @@ func (o *Over) free(ctx *operator.Context, w int64) {
 	parts = slices.CompactFunc(parts, bytes.Equal)
 	o.rows.Version().AnnounceKeys(parts)
 	var writes []state.Change
-	most := ctx.MayForget()
+	most := ctx.FreeAllowance()
 	for _, p := range parts {
 		writes = o.freeIn(writes, most, p, bound[1:], operator.MarkKey(kind, w)[1:])
 	}
 	o.rows.Apply(writes)
-	ctx.Forgot(len(writes))
+	ctx.CountFreed(len(writes))
 	ctx.Free(&o.times, end)
 }
 

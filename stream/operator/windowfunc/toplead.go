@@ -9,9 +9,10 @@ import (
 	"weir/stream/operator"
 )
 
-// lay encodes a delta. If rows only come, one that has enough others before it in the same delta
-// can neither pass nor be kept: it is left out before its texts are copied, which changes no
-// output, write or work of the walk.
+// lay encodes and sorts a delta. If the input is append-only, a row that is preceded by enough
+// other rows of the same delta can be neither emitted nor stored, so it is pruned before its
+// variable-length values are copied. Pruning does not change the step's output, writes or metered
+// work.
 func (t *TopN) lay(ctx *operator.Context, b *batch.Batch) *laid {
 	if !t.spec.AppendOnly || t.rest || t.bound == math.MaxInt64 ||
 		slices.ContainsFunc(b.Weights, func(w int64) bool { return w <= 0 }) {
@@ -42,8 +43,9 @@ func (t *TopN) lay(ctx *operator.Context, b *batch.Batch) *laid {
 	return l
 }
 
-// leading returns the rows that fewer than bound others are ahead of, in order, and where each
-// group of peers ends among them. The keys of all end before their ties; its order is used up.
+// leading returns, in order, the rows that have fewer than t.bound rows (for dense_rank, peer
+// groups) ahead of them, and the end offset of each peer group among these. The keys in all must
+// not include the tie-breaking columns. leading overwrites all.order.
 func (t *TopN) leading(all *laid) (rows, ends []int32) {
 	rows, ends = all.order[:0], make([]int32, 0, len(all.order))
 	for i := 0; i < len(all.order); {

@@ -11,7 +11,8 @@ import (
 	"weir/stream/value"
 )
 
-// TestLeftOutRowsChangeNothing: output, state and work are those of a walk over all rows.
+// TestLeftOutRowsChangeNothing checks that pruning leaves output, state and work the same as
+// processing all rows.
 func TestLeftOutRowsChangeNothing(t *testing.T) {
 	r := rand.New(rand.NewPCG(3, 4))
 	types := []value.Type{value.Of(value.Int8), value.Of(value.Int8), value.Of(value.Int8)}

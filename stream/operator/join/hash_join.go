@@ -9,14 +9,15 @@ import (
 	"weir/stream/value"
 )
 
-// Once is an inner join by equal keys of what comes in one step. It keeps nothing: the shorter side
-// is hashed, and the other one passes by. Equal keys must be identical values.
+// Once is a stateless hash join for inner equi-joins whose inputs arrive in a single step, as in an
+// ad hoc query. It builds a hash table on the smaller side and probes it with the other. It
+// requires key types for which equal values are identical.
 type Once struct {
-	*Join // describes it, and never steps
+	*Join // provides the operator's metadata; never stepped
 	spec  JoinSpec
 }
 
-// NewOnce returns the operator; nil if the join needs more than it does.
+// NewOnce returns a hash join, or nil if the join needs features that Once lacks.
 func NewOnce(s JoinSpec) *Once {
 	if len(s.LeftKeys) == 0 || s.Residual != nil || s.Band != nil || s.Timed > 0 {
 		return nil
@@ -36,7 +37,7 @@ func (j *Once) Step(ctx *operator.Context, in []operator.Delta) operator.Delta {
 	if l == nil || r == nil {
 		return operator.Delta{}
 	}
-	if l.Weights != nil && r.Weights != nil { // whose products Join judges
+	if l.Weights != nil && r.Weights != nil { // Join checks the products of weights for overflow
 		return NewJoin(j.spec).Step(ctx, in)
 	}
 	var left, right []int32
@@ -46,11 +47,11 @@ func (j *Once) Step(ctx *operator.Context, in []operator.Delta) operator.Delta {
 		return NewJoin(j.spec).Step(ctx, in)
 	}
 	if l.Len < r.Len {
-		left, right, ok = equalKeys(ctx, lk, rk)
+		left, right, ok = hashJoin(ctx, lk, rk)
 	} else {
-		right, left, ok = equalKeys(ctx, rk, lk)
+		right, left, ok = hashJoin(ctx, rk, lk)
 	}
-	if !ok { // the hashes collide too often
+	if !ok { // too many hash collisions
 		return NewJoin(j.spec).Step(ctx, in)
 	}
 	out, other := selected(l, left), selected(r, right)
@@ -62,7 +63,8 @@ func (j *Once) Step(ctx *operator.Context, in []operator.Delta) operator.Delta {
 	return operator.Delta{Rows: operator.RowsOrNil(&out)}
 }
 
-// selected is Select without a copy where each row has met one other, as by a foreign key.
+// selected is like Batch.Select, but avoids the copy if every row is selected once and in order, as
+// in a join on a foreign key.
 func selected(b *batch.Batch, rows []int32) batch.Batch {
 	all := len(rows) == b.Len
 	for i := 0; all && i < len(rows); i++ {
@@ -74,13 +76,14 @@ func selected(b *batch.Batch, rows []int32) batch.Batch {
 	return *b.Select(rows)
 }
 
-// missesMax is how many rows with other keys a row meets in its chain, on average, before hashing
-// is given up.
+// missesMax is the average number of mismatches per row in hash chains at which the hash join gives
+// up.
 const missesMax = 16
 
-// equalKeys lists the pairs of rows with equal keys, none of them NULL.
-func equalKeys(ctx *operator.Context, short, long *batch.Batch) (of, to []int32, ok bool) {
-	if of, to, ok = nearKeys(ctx, short, long); ok {
+// hashJoin returns the index pairs of the rows of short and long whose keys are equal and not NULL.
+// ok is false if there are too many collisions.
+func hashJoin(ctx *operator.Context, short, long *batch.Batch) (of, to []int32, ok bool) {
+	if of, to, ok = denseJoin(ctx, short, long); ok {
 		return of, to, true
 	}
 	mask := uint64(1)<<bits.Len(uint(2*short.Len)) - 1
@@ -105,9 +108,9 @@ func equalKeys(ctx *operator.Context, short, long *batch.Batch) (of, to []int32,
 	return of, to, true
 }
 
-// nearKeys is equalKeys for one column of integers that lie so close together that each has a slot
-// of its own, as ids mostly do.
-func nearKeys(ctx *operator.Context, short, long *batch.Batch) (of, to []int32, ok bool) {
+// denseJoin is like hashJoin for a single integer key whose values are dense enough to index an
+// array directly, as ids usually are.
+func denseJoin(ctx *operator.Context, short, long *batch.Batch) (of, to []int32, ok bool) {
 	a, b := short.Cols[0], long.Cols[0]
 	if len(short.Cols) > 1 || a.Ints == nil || b.Ints == nil || a.Nulls != nil || b.Nulls != nil {
 		return nil, nil, false
@@ -130,7 +133,7 @@ func nearKeys(ctx *operator.Context, short, long *batch.Batch) (of, to []int32, 
 		for k := heads[x-least] - 1; k >= 0; k = next[k] - 1 {
 			of, to = append(of, k), append(to, int32(i))
 		}
-		if len(of) > long.Len { // up to there, the rows that came in are as many
+		if len(of) > long.Len { // up to this size, the output is no larger than the input
 			ctx.Bound(len(of))
 		}
 	}

@@ -12,8 +12,9 @@ import (
 	"weir/stream/window"
 )
 
-// settle drops what is final in the partitions touched and in those that are due.
-func (m *Match) settle(s *matchSearch, touched [][]byte, mark int64) {
+// finalize drops the rows whose matches are final, in the partitions that the step touched and in
+// those that are due.
+func (m *Match) finalize(s *matchSearch, touched [][]byte, mark int64) {
 	ctx := s.ctx
 	keys := slices.Clone(touched)
 	kind := m.in[m.spec.TimeCol].Kind
@@ -31,7 +32,7 @@ func (m *Match) settle(s *matchSearch, touched [][]byte, mark int64) {
 	m.announce(keys)
 	var due []state.Change
 	for _, k := range keys {
-		if again, some := m.settleOne(s, k, mark); some {
+		if again, some := m.finalizePartition(s, k, mark); some {
 			at := operator.MarkKey(kind, again)
 			due = append(due, state.Change{Key: append(at, k...), Value: []byte{}})
 		}
@@ -43,19 +44,20 @@ func (m *Match) settle(s *matchSearch, touched [][]byte, mark int64) {
 	write(ctx, &m.due, due)
 }
 
-// write makes writes that only serve to forget: no more may go because of them.
+// write applies bookkeeping writes that exist only for freeing state. They count against the
+// freeing allowance.
 func write(ctx *operator.Context, r *state.Runs, changes []state.Change) {
 	r.Apply(changes)
 	ctx.Wrote(changes)
-	ctx.Forgot(len(changes))
+	ctx.CountFreed(len(changes))
 }
 
-// settleOne drops the rows of a partition whose matches are final, except those that PREV of a
-// later row may read. It returns the time that the mark must pass before there is more to settle,
-// if that is known.
-func (m *Match) settleOne(s *matchSearch, key []byte, mark int64) (again int64, some bool) {
+// finalizePartition drops the rows of a partition whose matches are final, except those that PREV
+// may still read from a later row. It returns the time that the watermark must pass before more can
+// be finalised, if that is known.
+func (m *Match) finalizePartition(s *matchSearch, key []byte, mark int64) (again int64, some bool) {
 	ctx := s.ctx
-	rows := m.kept(ctx, key, m.rows.Version())
+	rows := m.storedRows(ctx, key, m.rows.Version())
 	matches, leading := m.final(key)
 	open, found := leading, matches
 	s.begin(rows)
@@ -71,10 +73,10 @@ func (m *Match) settleOne(s *matchSearch, key []byte, mark int64) (again int64, 
 		}
 	}
 	time := m.spec.TimeCol
-	if len(s.errs) > 0 { // the search after would report the same errors again: nothing is dropped
+	if len(s.errs) > 0 { // drop nothing, or the next search would report the same errors again
 		return max(rows[leading][time].I, mark) + m.spec.Within, true
 	}
-	if open != leading || found != matches || open > m.spec.behind {
+	if open != leading || found != matches || open > m.spec.lookBehind {
 		if left, some := m.drop(ctx, key, rows, open, found); some {
 			return rows[left][time].I, true
 		}
@@ -88,44 +90,44 @@ func (m *Match) settleOne(s *matchSearch, key []byte, mark int64) (again int64, 
 	return m.spec.finalAt(rows, open)
 }
 
-// drop keeps the rows from open on, as many before them as PREV reaches, and those that must wait
-// to be forgotten, of which it returns the first.
+// drop deletes the rows before open, except those within reach of PREV and those that exceed the
+// freeing allowance. If some rows must wait to be freed, it returns the index of the first of them.
 func (m *Match) drop(
 	ctx *operator.Context, key []byte, rows [][]value.Datum, open, found int,
 ) (left int, some bool) {
 	if !m.spec.numbered {
 		found = 0
 	}
-	from := max(open-m.spec.behind, 0)
-	gone := from
-	if open == from && found == 0 { // the partition is as one that nothing was seen of
+	from := max(open-m.spec.lookBehind, 0)
+	freed := from
+	if open == from && found == 0 { // the partition reverts to having no entry in state 1
 		if _, leading := m.final(key); leading > 0 {
-			gone++
+			freed++
 		}
 	}
-	if most := ctx.MayForget(); gone > most {
-		from, some = min(from-1, most), true
-		gone = from
+	if allowance := ctx.FreeAllowance(); freed > allowance {
+		from, some = min(from-1, allowance), true
+		freed = from
 	}
-	ctx.Forgot(gone)
+	ctx.CountFreed(freed)
 	m.rows.Apply(without(key, rows, from))
 	change := []state.Change{{Key: key}}
 	if found > 0 || open > from {
 		mark := binary.AppendUvarint(nil, uint64(found))
 		change[0].Value = binary.AppendUvarint(mark, uint64(open-from))
 	}
-	write(ctx, &m.settled, change)
+	write(ctx, &m.finalized, change)
 	return from, some
 }
 
-// without lists the writes that take the first rows of a partition out of the state.
+// without returns the writes that remove rows[:first] of a partition from the state.
 func without(key []byte, rows [][]value.Datum, first int) (writes []state.Change) {
 	for i, r := range rows {
 		k := append(bytes.Clone(key), row.AppendRowDatums(nil, r)...)
 		n := len(writes)
 		if n == 0 || !bytes.Equal(writes[n-1].Key, k) {
 			if i >= first {
-				break // it stays as it is, and so do all behind it
+				break // this row and all later ones are unchanged
 			}
 			writes = append(writes, state.Change{Key: k})
 			n++
@@ -139,7 +141,7 @@ func without(key []byte, rows [][]value.Datum, first int) (writes []state.Change
 	return writes
 }
 
-// final reports whether no later row can change what a search from row at finds.
+// final reports whether no future row can change the result of a search that starts at row at.
 func (s *MatchSpec) final(rows [][]value.Datum, at int, mark int64) bool {
 	if at >= len(rows) || rows[at][s.TimeCol].I+s.Within >= mark {
 		return false
@@ -148,12 +150,13 @@ func (s *MatchSpec) final(rows [][]value.Datum, at int, mark int64) bool {
 	return known && time < mark
 }
 
-// finalAt is the time that the mark must pass before no later row can change what a search from row
-// at finds: all rows within the bound in time are below the mark then, and so are those that NEXT
-// reads behind them. It is not known before the latter are there.
+// finalAt returns the time that the watermark must pass before no future row can change the result
+// of a search that starts at row at. By then, all rows within the WITHIN bound are below the
+// watermark, as are the following rows that NEXT reads. The time is not known until those following
+// rows have arrived.
 func (s *MatchSpec) finalAt(rows [][]value.Datum, at int) (time int64, known bool) {
 	time = rows[at][s.TimeCol].I + s.Within
-	if s.ahead == 0 {
+	if s.lookAhead == 0 {
 		return time, true
 	}
 	within, _ := slices.BinarySearchFunc(rows[at:], time, func(r []value.Datum, time int64) int {
@@ -162,7 +165,7 @@ func (s *MatchSpec) finalAt(rows [][]value.Datum, at int) (time int64, known boo
 		}
 		return -1
 	})
-	last := at + within + s.ahead - 1
+	last := at + within + s.lookAhead - 1
 	if last >= len(rows) {
 		return 0, false
 	}

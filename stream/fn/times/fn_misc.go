@@ -8,8 +8,8 @@ import (
 	"weir/stream/value"
 )
 
-// timeMore are functions of times that take no format.
-func timeMore() []*fn.Form {
+// miscFunctions returns the remaining time functions that take no format string.
+func miscFunctions() []*fn.Form {
 	iv := value.Interval
 	fs := []*fn.Form{
 		fn.Define("justify_interval", iv,
@@ -18,7 +18,8 @@ func timeMore() []*fn.Form {
 				return value.NewInterval(v), err
 			}, iv).
 			Describe(
-				"Turns hours of an interval into days and days into months, and gives all its parts one "+
+				"Adjusts an interval like `justify_hours` and `justify_days`, so that all fields have the "+
+					"same "+
 					"sign.",
 				"justify_interval(interval '1 mon -1 hour')", "29 days 23:00:00"),
 	}
@@ -27,7 +28,7 @@ func timeMore() []*fn.Form {
 			func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 				return value.NewBool(a[0].Infinite() == 0), nil
 			}, k).Safe().
-			Describe("Tests whether a date, a timestamp or an interval is finite; every interval is.",
+			Describe("Tests whether a date, timestamp or interval is finite. Intervals always are.",
 				"isfinite(date '2001-02-16')", "t"))
 	}
 	for _, k := range []fn.Shape{value.Timestamp, value.TimestampTZ} {
@@ -35,15 +36,15 @@ func timeMore() []*fn.Form {
 			fn.Define("age", iv, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 				return value.NewInterval(value.Age(a[0].I, a[1].I)), nil
 			}, k, k).Safe().
-				Describe("Subtracts two timestamps and gives years, months and days.",
+				Describe("Subtracts two timestamps, returning an interval in years, months and days.",
 					"age(timestamp '2024-04-10', timestamp '1997-06-13')", "26 years 9 mons 27 days"))
 	}
 	fs = append(fs, makeIntervals()...)
 	i4, f8 := value.Int4, value.Float8
 	fs = append(fs,
 		fn.Define("make_timestamptz", value.TimestampTZ, makeTimestampTZ, i4, i4, i4, i4, i4, f8).
-			Describe("Makes a timestamptz of year, month, day, hour, minute and seconds, in the session's "+
-				"time zone or in another.",
+			Describe("Creates a timestamptz from year, month, day, hour, minute and seconds, in the given "+
+				"time zone or by default that of the session.",
 				"make_timestamptz(2013, 7, 15, 8, 15, 23.5)", "2013-07-15 08:15:23.5+00"),
 		fn.Define("make_timestamptz", value.TimestampTZ, makeTimestampTZ, i4, i4, i4, i4, i4, f8,
 			value.Text).Since2().
@@ -69,22 +70,23 @@ func makeTimestampTZ(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error)
 	if err != nil {
 		return value.NullDatum, err
 	}
-	if name := a[6].S; name[0] == '+' || name[0] == '-' { // of ISO 8601 here, positive to the east
+	if name := a[6].S; name[0] == '+' || name[0] == '-' {
+		// numeric offsets follow ISO 8601 here: positive is east
 		z.offset = -z.offset
 	}
 	v, err = moved(v, -z.local(v))
 	return value.NewTimestampTZ(v), err
 }
 
-// makeIntervals is make_interval(years, months, weeks, days, hours, mins, secs), any of which may
-// be left out from the end.
+// makeIntervals returns the overloads of make_interval(years, months, weeks, days, hours, mins,
+// secs), in which trailing arguments may be omitted.
 func makeIntervals() []*fn.Form {
 	i4 := value.Int4
 	args := []fn.Shape{i4, i4, i4, i4, i4, i4, value.Float8}
 	var fs []*fn.Form
 	for n := range len(args) + 1 {
 		fs = append(fs, fn.Define("make_interval", value.Interval, makeInterval, args[:n]...).
-			Describe("Makes an interval of years, months, weeks, days, hours, minutes and seconds.",
+			Describe("Creates an interval from years, months, weeks, days, hours, minutes and seconds.",
 				"make_interval(days => 10)", "10 days").
 			Example("make_interval(0, 1, 0, 10)", "1 mon 10 days"))
 	}
@@ -107,7 +109,7 @@ func makeInterval(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 	}
 	months, ok1 := fn.Int32Of(p[0]*12 + p[1])
 	days, ok2 := fn.Int32Of(p[2]*7 + p[3])
-	clock := p[4]*value.MicrosPerHour + p[5]*value.MicrosPerMinute // below 2^63
+	clock := p[4]*value.MicrosPerHour + p[5]*value.MicrosPerMinute // cannot overflow
 	micros, ok3 := numbers.AddInt(clock, int64(us))
 	if !ok1 || !ok2 || !ok3 {
 		return value.NullDatum, value.ErrIntervalRange
@@ -115,7 +117,8 @@ func makeInterval(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 	return value.NewInterval(value.IntervalValue{Months: months, Days: days, Micros: micros}), nil
 }
 
-// overlapsFunctions are (start, end) OVERLAPS (start, end); an end may be an interval.
+// overlapsFunctions returns the overloads of (start, end) OVERLAPS (start, end), in which an end
+// may be given as an interval.
 func overlapsFunctions() []*fn.Form {
 	var fs []*fn.Form
 	for _, k := range []fn.Shape{value.Timestamp, value.TimestampTZ, value.Time} {
@@ -127,8 +130,8 @@ func overlapsFunctions() []*fn.Form {
 		} {
 			fs = append(fs, fn.Define("overlaps", value.Bool, overlapsScalar, args...).Callable().
 				Describe(
-					"Tests whether two periods have a time in common; each is given by its ends, or by its "+
-						"start and its length.",
+					"Tests whether two periods overlap. Each is specified by its endpoints, or by its "+
+						"start and length.",
 					"(date '2001-02-16', date '2001-12-21') OVERLAPS (date '2001-10-30', date '2002-10-30')",
 					"t"))
 		}
@@ -168,12 +171,12 @@ func overlapsScalar(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) 
 			p[i], p[i+1] = e, s
 		}
 	}
-	return overlapPlaces(p[0], p[1], p[2], p[3]), nil
+	return periodsOverlap(p[0], p[1], p[2], p[3]), nil
 }
 
-// overlapPlaces decides for starts that are not NULL. Source: overlaps_timestamp of PostgreSQL's
-// timestamp.c.
-func overlapPlaces(s1, e1, s2, e2 value.Datum) value.Datum {
+// periodsOverlap evaluates OVERLAPS for periods whose starts are not NULL. It follows
+// overlaps_timestamp in PostgreSQL's timestamp.c.
+func periodsOverlap(s1, e1, s2, e2 value.Datum) value.Datum {
 	if s1.I < s2.I {
 		s1, e1, s2, e2 = s2, e2, s1, e1
 	}

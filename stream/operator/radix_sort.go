@@ -2,12 +2,13 @@ package operator
 
 import "math/bits"
 
-// radixFrom is from how many items on they are sorted by radix.
+// radixFrom is the minimum number of items for which radix sort is used instead of insertion sort.
 const radixFrom = 40
 
-// sortByHead sorts items by their heads, and keeps the order of equal ones. Heads that differ in
-// few bytes are sorted from the lowest of these on. Others are split by their highest bits first:
-// within a part most of the remaining bytes are equal, as when a window's end follows its start.
+// sortByHead is a stable radix sort of items by their 64-bit key prefixes. If the prefixes differ
+// in only a few bytes, it uses LSD radix sort on those bytes. Otherwise it partitions by the most
+// significant differing bits and recurses (MSD). Within a partition most of the remaining bytes
+// tend to be equal, for example when a window's end follows its start in the key.
 func sortByHead(items, tmp []item) {
 	if len(items) < radixFrom {
 		sortByInsertion(items)
@@ -21,8 +22,8 @@ func sortByHead(items, tmp []item) {
 	if falls == 0 {
 		return
 	}
-	var room [8]uint
-	shifts := room[:0]
+	var buf [8]uint
+	shifts := buf[:0]
 	for rest := differs; rest != 0; {
 		low := uint(bits.TrailingZeros64(rest))
 		shifts, rest = append(shifts, low), rest&^(0xFF<<low)
@@ -30,7 +31,7 @@ func sortByHead(items, tmp []item) {
 	if len(shifts) <= 2 || len(shifts) == 3 && len(items) > 256 {
 		from, to := items, tmp
 		for _, shift := range shifts {
-			spread(from, to, shift, new([256]uint32))
+			countingSort(from, to, shift, new([256]uint32))
 			from, to = to, from
 		}
 		if len(shifts)&1 != 0 {
@@ -39,7 +40,7 @@ func sortByHead(items, tmp []item) {
 		return
 	}
 	var ends [256]uint32
-	spread(items, tmp, uint(bits.Len64(differs)-8), &ends)
+	countingSort(items, tmp, uint(bits.Len64(differs)-8), &ends)
 	copy(items, tmp)
 	from := uint32(0)
 	for _, to := range &ends {
@@ -50,9 +51,9 @@ func sortByHead(items, tmp []item) {
 	}
 }
 
-// spread copies items in the order of eight bits of their heads. ends, zeros before, is where each
-// value of these ends.
-func spread(from, to []item, shift uint, ends *[256]uint32) {
+// countingSort copies items from from to to, ordered by the eight bits of their heads at shift.
+// ends must be zero on entry, and receives the end offset of each bucket.
+func countingSort(from, to []item, shift uint, ends *[256]uint32) {
 	shift &= 63
 	for i := range from {
 		ends[byte(from[i].head>>shift)]++
