@@ -2,10 +2,10 @@ package plan
 
 import "weir/stream/fn/aggregates"
 
-// AggFunc is an aggregate function, which package aggregates declares.
+// AggFunc identifies an aggregate function that is declared in package aggregates.
 type AggFunc = aggregates.ID
 
-// The aggregate functions that code names.
+// The aggregate functions to which other code refers.
 const (
 	CountStar      = aggregates.CountStar
 	Count          = aggregates.Count

@@ -11,13 +11,14 @@ import (
 	"weir/stream/value"
 )
 
-// Given stands for rows that are there only once a statement runs: those that another part of it
-// gives. Fill puts them in its place. No plan that is kept has one.
+// Given is a placeholder for rows that another part of the same statement produces, and that
+// therefore exist only when the statement runs. Fill replaces it with those rows. It never occurs
+// in a stored plan.
 type Given struct {
-	Number int // of the part
+	Number int // identifies the part of the statement
 	Fields []Field
-	Key    []int // columns of which no two rows have the same values; nil: none are known
-	// Numbered: the last of the fields is the position of the row, which Fill adds.
+	Key    []int // columns that are unique; nil if none are known
+	// Numbered is set if the last field is the row's position, which Fill adds.
 	Numbered bool
 }
 
@@ -42,7 +43,7 @@ func (n *Given) props([]Props) Props {
 
 func (n *Given) check() error {
 	if n.Number < 0 {
-		return errors.New("rows of no part")
+		return errors.New("negative statement part number")
 	}
 	return allInRange(n.Key, len(n.Fields))
 }
@@ -51,13 +52,13 @@ func (n *Given) describe() string {
 	return fmt.Sprintf("Given %d [%s]", n.Number, strings.Join(names(n.Fields), ", "))
 }
 
-// encode tells nodes apart; nothing reads it.
+// encode is used only to compare nodes. The encoding is never decoded.
 func (n *Given) encode(b []byte) []byte {
 	b = canon.AppendUvarint(append(b, tagGiven), uint64(n.Number))
 	return appendInts(appendFields(b, n.Fields), n.Key)
 }
 
-// GivenBy returns the numbers of the parts whose rows a plan reads, ascending, each once.
+// GivenBy returns the distinct numbers of the Given nodes in a plan, in ascending order.
 func GivenBy(n Node) (out []int) {
 	Walk(n, func(n Node) {
 		if g, ok := n.(*Given); ok {
@@ -68,7 +69,7 @@ func GivenBy(n Node) (out []int) {
 	return slices.Compact(out)
 }
 
-// Fill puts rows in the place of each Given.
+// Fill replaces each Given node with a Values node that contains its rows.
 func Fill(n Node, rows func(number int) [][]value.Datum) Node {
 	if g, ok := n.(*Given); ok {
 		out := &Values{Fields: g.Fields, Rows: rows(g.Number)}

@@ -8,12 +8,12 @@ import (
 	"weir/stream/value"
 )
 
-// Local time goes backwards when clocks are set back, so it carries no watermark. Its days do, and
-// so does the instant at which such a day begins. Plans of protocol versions 1 and 2 must not gain
-// watermarks, so Carries knows this only below a call of times.InOrder.
+// Local time goes backwards when clocks are set back, so it cannot carry a watermark. The local day
+// can, as can the instant at which a local day begins. Plans of protocol versions 1 and 2 must not
+// gain watermarks, so Carries applies this rule only within a call of times.InOrder.
 
-// InOrder marks an expression that carries a watermark by way of local days. It returns any other
-// expression as it is.
+// InOrder wraps e in a call of times.InOrder if it carries a watermark only through local days. It
+// returns any other expression unchanged.
 func InOrder(e expr.Expr) expr.Expr {
 	if !timeKind(e.Type()) || Carries(e) >= 0 || carries(e, true) < 0 {
 		return e
@@ -26,8 +26,8 @@ var kindNames = map[value.Kind]string{
 	value.Date: "date", value.Timestamp: "timestamp", value.TimestampTZ: "timestamptz",
 }
 
-// localDaysOf returns the instant whose local day e is, or the local midnight whose instant it is;
-// nil if it is neither.
+// localDaysOf returns the operand of e if e computes the local day of an instant, or the instant of
+// a local midnight. Otherwise it returns nil.
 func localDaysOf(e *expr.Call) expr.Expr {
 	if local, ok := WholeDays(e); ok {
 		if instant, ok := converted(local); ok && instant.Type().Kind == value.TimestampTZ {
@@ -42,7 +42,8 @@ func localDaysOf(e *expr.Call) expr.Expr {
 	return nil
 }
 
-// WholeDays returns the time that an expression truncates to a day or more, or casts to date.
+// WholeDays returns the operand of e if e truncates a time to a day or a larger unit, or casts it
+// to date.
 func WholeDays(e expr.Expr) (of expr.Expr, ok bool) {
 	call, name := baseCall(e)
 	switch {
@@ -54,7 +55,7 @@ func WholeDays(e expr.Expr) (of expr.Expr, ok bool) {
 	return nil, false
 }
 
-// converted returns the time that an expression converts to or from a constant zone.
+// converted returns the operand of e if e converts a time to or from a constant time zone.
 func converted(e expr.Expr) (of expr.Expr, ok bool) {
 	call, name := baseCall(e)
 	switch {
@@ -66,8 +67,8 @@ func converted(e expr.Expr) (of expr.Expr, ok bool) {
 	return nil, false
 }
 
-// baseCall returns a call without its settings, and the name of its function; "" for any other
-// expression.
+// baseCall returns the call e without its settings argument, and the name of its function. The name
+// is "" if e is not a call.
 func baseCall(e expr.Expr) (*expr.Call, string) {
 	call, ok := e.(*expr.Call)
 	if !ok {

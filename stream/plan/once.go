@@ -8,9 +8,9 @@ import (
 	"weir/stream/expr"
 )
 
-// Once marks a subquery with volatile functions that a statement evaluates only once: all nodes
-// with the same Number give the same rows. Rewriting moves nothing into or out of it. Package
-// behind replaces it by its rows before the plan runs.
+// Once marks a subquery with volatile functions that a statement must evaluate only once: all nodes
+// with the same Number return the same rows. Rewrite rules move nothing into or out of it. The
+// engine replaces it with its rows before running the plan.
 type Once struct {
 	Input  Node
 	Number int

@@ -2,9 +2,10 @@ package plan
 
 import "weir/stream/expr"
 
-// Retract subtracts from the rows of a log those that corrections have retracted, without keeping
-// any. Each row of Retracted is a copy of one that Input has had in an earlier step, so only views
-// use it; a query, which may find a correction without its row, uses an anti join.
+// Retract subtracts the rows that corrections have retracted from the rows of a log, without
+// storing any state. It requires each row of Retracted to be a copy of a row that Input produced in
+// an earlier step, so only views use it. An ad hoc query, which may encounter a correction without
+// its row, uses an anti join instead.
 type Retract struct{ Input, Retracted Node }
 
 // Schema implements Node.
@@ -22,7 +23,8 @@ func (n *Retract) Scalars() []expr.Expr { return nil }
 // WithScalars implements Node.
 func (n *Retract) WithScalars([]expr.Expr) Node { return n }
 
-// props: Retracted has no row below a watermark of Input.
+// props derives the node's properties. Input's watermarks remain valid, because Retracted has no
+// rows below them.
 func (n *Retract) props(in []Props) Props { return Props{Key: in[0].Key, Frozen: in[0].Frozen} }
 
 func (n *Retract) check() error { return sameTypes(n.Input, n.Retracted) }
@@ -37,11 +39,12 @@ func (r *reader) retract(depth int) Node {
 	return n
 }
 
-// Retractable reports whether a scan, as the binder makes it, reads the log of a stream with
-// corrections. A plan that runs has none: the binder subtracts the corrections in the end.
+// Retractable reports whether a scan reads the log of a stream with corrections, without
+// subtracting them yet. Such scans exist only during binding, whose last step subtracts the
+// corrections.
 func (n *Scan) Retractable() bool { return !n.Stored && !n.AppendOnly }
 
-// ReadsRetractable reports whether a plan has a scan that is Retractable.
+// ReadsRetractable reports whether a plan contains a Retractable scan.
 func ReadsRetractable(n Node) (found bool) {
 	Walk(n, func(n Node) {
 		s, ok := n.(*Scan)
@@ -50,8 +53,8 @@ func ReadsRetractable(n Node) (found bool) {
 	return found
 }
 
-// Transform returns a plan in which f has replaced each node, inputs first. What does not change is
-// shared with n.
+// Transform rewrites a plan bottom-up, replacing each node with the result of f. Unchanged subtrees
+// are shared with n.
 func Transform(n Node, f func(Node) Node) Node {
 	old := n.Children()
 	var kids []Node
@@ -69,8 +72,8 @@ func Transform(n Node, f func(Node) Node) Node {
 	return f(n)
 }
 
-// Uncorrected returns a query without the anti joins by which the binder has taken retracted rows
-// away. A feed runs that over the rows of a stream as they come and go.
+// Uncorrected returns a query without the anti joins that the binder added to remove retracted
+// rows. A changefeed runs the result over a stream's insertions and retractions.
 func Uncorrected(n Node) Node {
 	return Transform(n, func(n Node) Node {
 		if j, ok := n.(*Join); ok && j.Corrects() {
@@ -80,7 +83,7 @@ func Uncorrected(n Node) Node {
 	})
 }
 
-// Corrects reports whether a join is one by which the binder takes retracted rows away.
+// Corrects reports whether the binder added this join to remove retracted rows.
 func (n *Join) Corrects() bool {
 	right := n.Right
 	if f, ok := right.(*Filter); ok {

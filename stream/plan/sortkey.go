@@ -5,8 +5,8 @@ import (
 	"weir/stream/value"
 )
 
-// HasSortKey reports whether a type is stored as text but not ordered as that text is, or is an
-// array or record that contains such a type. Enums are not counted: see HasEnum.
+// HasSortKey reports whether a type is stored as text but is not ordered by the bytes of that text,
+// or is an array or record that contains such a type. Enums are excluded; see HasEnum.
 func HasSortKey(t value.Type) bool {
 	switch t.Kind {
 	case value.Array:
@@ -22,5 +22,5 @@ func HasSortKey(t value.Type) bool {
 	return t.Collation() > value.CollationC || t.Read() && s != texttype.MACAddr && s != texttype.Bits
 }
 
-// HasRank reports whether values of a type are sorted by something that is computed from them.
+// HasRank reports whether values of a type are sorted by a computed key rather than directly.
 func HasRank(t value.Type) bool { return HasEnum(t) || HasSortKey(t) }

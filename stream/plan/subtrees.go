@@ -2,8 +2,8 @@ package plan
 
 import "weir/internal/canon"
 
-// Subtrees numbers the subtrees of plans, so that two have the same number exactly if their
-// encodings are equal (hash consing). It encodes each node once, where calling Encode on every
+// Subtrees numbers the subtrees of plans so that two have the same number if and only if their
+// encodings are equal (hash consing). It encodes each node once, whereas calling Encode on every
 // subtree would take quadratic time. The zero value is ready to use.
 type Subtrees struct {
 	known   map[Node]subtree
@@ -13,7 +13,7 @@ type Subtrees struct {
 
 type subtree struct{ number, selves int }
 
-// Number returns the number of a subtree, from 1, and whether the subtree is Closed.
+// Number returns the number of a subtree, starting from 1, and whether the subtree is Closed.
 func (s *Subtrees) Number(n Node) (number int, closed bool) {
 	t := s.subtree(n)
 	return t.number, t.selves == 0

@@ -5,28 +5,30 @@ import (
 	"slices"
 )
 
-// PlainView is a plain view whose query was put in place. Its owner reads what stands in it.
+// PlainView identifies a plain view that has been inlined into a plan. The relations in its query
+// are read with the privileges of its owner.
 type PlainView struct {
 	ID    uint32
 	Owner string
 }
 
-// Reading is a relation or a plain view that a plan reads, and who does.
+// Reading is a read privilege that a plan requires: a relation or plain view, and the role that
+// must be allowed to read it.
 type Reading struct {
 	Relation uint32
-	By       string // the owner of the plain view in which it stands; "": whoever asks
+	By       string // the owner of the enclosing plain view, or "" for the current user
 }
 
-// Readings returns what rights a plan needs, each once, in ascending order.
+// Readings returns the distinct read privileges that a plan requires, in ascending order.
 func Readings(n Node) []Reading { return readings(n, true) }
 
-// UnmergedReadings is Readings without those of KeepReadings. Blocks of protocol version 2 check
-// only these.
+// UnmergedReadings is like Readings, but omits those that KeepReadings added. Blocks of protocol
+// version 2 check only these.
 func UnmergedReadings(n Node) []Reading { return readings(n, false) }
 
-// KeepReadings makes a rewritten plan need all rights that it needed before. Rewriting merges equal
-// subtrees, and equality ignores Scan.Through: a direct scan of a table can be replaced by one that
-// runs with the rights of a view's owner.
+// KeepReadings makes a rewritten plan require all privileges that it required before rewriting.
+// This is needed because rewriting merges equal subtrees, and equality ignores Scan.Through, so a
+// direct scan of a table may be replaced by one that runs with the privileges of a view's owner.
 func KeepReadings(before []Reading, n Node) {
 	var holder *Scan
 	Walk(n, func(n Node) {

@@ -7,9 +7,9 @@ import (
 	"weir/stream/value"
 )
 
-// orderedInZone returns the ordinary form of a call that computes in a time zone, if the zone keeps
-// the order of its results; else the call. Where clocks are set back, only days, truncated times
-// and the bounds of windows stay in order.
+// orderedInZone returns the ordinary form of a call that is evaluated in a time zone, provided that
+// the zone preserves the order of its results. Otherwise it returns the call unchanged. In a zone
+// that sets its clocks back, only dates, truncated times and window bounds remain ordered.
 func orderedInZone(e *expr.Call) *expr.Call {
 	base := e.WithoutSettings()
 	if base == e || e.T.Kind == value.Date || base.Args[0].Type().Kind == value.Date ||

@@ -1,7 +1,12 @@
-// Package point answers a query of one row without a circuit.
+// Package point implements the point lookup, the executor that answers a single-row query without
+// building a circuit.
 //
-//	plan ─► the key that its filter fixes ─► the stored row, if there is one ──┬─► its columns
-//	     └► in a stream, an integer ─► the few pieces whose ranges have that ──┘
+// Of recognises a plan that only filters a scan by equalities and projects columns. In a table or
+// view, the equalities must fix the entire key, and the row is fetched by that key. In a stream,
+// they must include an integer or time column, and Search scans only the chunks whose zone maps
+// include the value.
 //
-// What it must never do: give another answer than the circuit; be asked by a block.
+// A lookup declines if it cannot be sure of the result, and the query then falls back to another
+// executor. It must never return a different result from the circuit, and must never be used while
+// executing a block.
 package point

@@ -12,29 +12,29 @@ import (
 	"weir/stream/value"
 )
 
-// Query asks for columns of the row in which some columns have given values. Among them are all of
-// the key or, in a stream, an integer or a time.
+// Query is a point lookup: it selects columns of the row in which certain columns equal constants.
+// Those columns include the entire key or, for a stream, an integer or time column.
 type Query struct {
 	Scan *plan.Scan
 
 	root    plan.Node
-	columns []int // of the row space
+	columns []int // the output columns, as indexes into the row space
 	equal   []equality
-	key     []byte   // of a stored relation
-	sought  equality // of a stream: by which pieces are passed over
+	key     []byte   // the key to fetch, for a table or view
+	sought  equality // for a stream, the equality that is checked against zone maps
 }
 
-// equality is a column of the scan and its value, which is not NULL.
+// equality requires a column of the scan to equal a non-NULL value.
 type equality struct {
 	column int
 	value  value.Datum
 }
 
-// Of returns what a plan asks for, if that is a Query.
+// Of converts a plan to a Query. ok is false if the plan is not a point lookup.
 func Of(p plan.Node) (q Query, ok bool) {
 	q.root = p
 	if sort, ok := p.(*plan.Sort); ok && sort.Limit != 0 && sort.Offset == 0 {
-		p = sort.Input // one row is in any order
+		p = sort.Input // a single row needs no sorting
 	}
 	project, _ := p.(*plan.Project)
 	if project != nil {
@@ -45,7 +45,7 @@ func Of(p plan.Node) (q Query, ok bool) {
 		return q, false
 	}
 	q.Scan, ok = filter.Input.(*plan.Scan)
-	if !ok || !q.note(filter.Pred) || !q.narrow() {
+	if !ok || !q.addEqualities(filter.Pred) || !q.chooseAccessPath() {
 		return q, false
 	}
 	if project == nil {
@@ -63,10 +63,11 @@ func Of(p plan.Node) (q Query, ok bool) {
 	return q, true
 }
 
-// note takes the equalities of a condition, and reports whether it has nothing else.
-func (q *Query) note(e expr.Expr) bool {
+// addEqualities records the equalities in a conjunction, and reports whether it consists only of
+// equalities.
+func (q *Query) addEqualities(e expr.Expr) bool {
 	if and, ok := e.(*expr.And); ok {
-		return !slices.ContainsFunc(and.Args, func(a expr.Expr) bool { return !q.note(a) })
+		return !slices.ContainsFunc(and.Args, func(a expr.Expr) bool { return !q.addEqualities(a) })
 	}
 	call, ok := e.(*expr.Call)
 	if !ok || !strings.HasPrefix(string(call.Fn), "eq(") {
@@ -77,7 +78,7 @@ func (q *Query) note(e expr.Expr) bool {
 	if !isColumn || !isConst || c.D.Kind != column.T.Kind {
 		return false
 	}
-	// Whether values with parts are equal can be unknown, and takes work that is counted.
+	// Comparing composite values can yield NULL, and its work is metered.
 	if k := c.D.Kind; k == value.Array || k == value.Record || k == value.JSONB {
 		return false
 	}
@@ -85,8 +86,9 @@ func (q *Query) note(e expr.Expr) bool {
 	return true
 }
 
-// narrow finds what leads to the row, and reports whether anything does.
-func (q *Query) narrow() bool {
+// chooseAccessPath builds the key, or picks the column to search a stream by. It reports whether
+// that is possible.
+func (q *Query) chooseAccessPath() bool {
 	if !q.Scan.Stored {
 		for _, q.sought = range q.equal {
 			if q.sought.value.Kind.Class() == value.ClassInt {
@@ -107,7 +109,7 @@ func (q *Query) narrow() bool {
 	return len(q.Scan.Key) > 0
 }
 
-// passes reports whether a row in the row space has all the values.
+// passes reports whether row i of b, which is in the row space, satisfies all equalities.
 func (q *Query) passes(b *batch.Batch, i int) bool {
 	return !slices.ContainsFunc(q.equal, func(e equality) bool {
 		return !value.Equal(b.Cols[q.Scan.Columns[e.column]].Datum(i), e.value)

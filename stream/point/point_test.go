@@ -44,7 +44,8 @@ func filled(t *testing.T) *machine.Machine {
 	return m
 }
 
-// Each text is asked with values that rows have, and with some that none has.
+// TestPointEqualsCircuit runs each query both with values that occur in the data and with values
+// that do not.
 func TestPointEqualsCircuit(t *testing.T) {
 	m := filled(t)
 	for text, direct := range map[string]bool{

@@ -8,7 +8,8 @@ import (
 	"weir/stream/zonemap"
 )
 
-// searchRows is how many rows are looked through at most: a search cannot be canceled.
+// searchRows is the maximum number of rows that a search examines. It is small because a search
+// cannot be cancelled.
 const searchRows = 32 << 10
 
 // Log reads the column batches of a stream. It is the part of engine.Pieces that Search needs.
@@ -16,9 +17,9 @@ type Log interface {
 	Logged(relation uint32, at access.Interval, need []int, visit func(zonemap.Piece) bool) error
 }
 
-// Search finds the row among the pieces of a stream, which must have the version of the scan. It is
-// nil if the stream has more than most rows or cannot be read, if several rows pass, and if the
-// ranges of the pieces leave too many to look through.
+// Search looks for the row in the chunks of a stream, which must have the schema version of the
+// scan. It declines, by returning nil, if the stream has more than most rows or cannot be read, if
+// several rows match, or if the zone maps leave too many rows to examine.
 func (q Query) Search(from Log, most int64) *batch.Batch {
 	column, x := q.Scan.Columns[q.sought.column], q.sought.value.I
 	found, left, unsure := &batch.Batch{}, searchRows, false

@@ -15,7 +15,8 @@ import (
 	"weir/stream/zonemap"
 )
 
-// log is a stream e in pieces. Its ids ascend; n is 0 and 9 at the ends of each piece, else NULL.
+// log is a stream named e, split into chunks. Its ids ascend. Column n is 0 in the first row of
+// each chunk, 9 in the last, and NULL elsewhere.
 type log struct {
 	*machine.Machine
 	pieces []zonemap.Piece
@@ -53,7 +54,8 @@ func (l *log) Logged(_ uint32, _ access.Interval, _ []int, visit func(zonemap.Pi
 	return l.err
 }
 
-// searched reports whether a search answers a text, which it must do as the circuit does.
+// searched reports whether Search answers a query. If it does, the result must equal that of the
+// circuit.
 func (l *log) searched(t *testing.T, text string, most int64) bool {
 	t.Helper()
 	p, err := l.Bind(text)

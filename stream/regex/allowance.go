@@ -1,26 +1,27 @@
 package regex
 
-// What takes as long as a step, some 20 ns, and is none: see Spent.
+// Costs of work other than matching steps, converted to steps of about 20 ns each (see Spent).
 const (
-	callSteps    = 5   // of a call, whatever it meets
-	skippedBytes = 8   // that no match can start with
-	scannedBytes = 256 // in search of a plain text
+	callSteps    = 5   // fixed steps per call
+	skippedBytes = 8   // bytes per step when skipping positions at which no match can start
+	scannedBytes = 256 // bytes per step when searching for a literal
 )
 
-// allowance is what the calls since the last Allow may take together, and have taken.
+// allowance is the step budget shared by all calls since the last Allow, and the amount used.
 type allowance struct{ allowed, spent int }
 
-// Allow lets the next calls take n steps together; beyond them they fail like a call that takes
-// more than MaxSteps, which is all that binds a matcher that was never told so.
+// Allow gives the following calls a combined budget of n steps. A call that exceeds it fails in the
+// same way as one that exceeds MaxSteps, which is the only limit if Allow is never called.
 func (m *Matcher) Allow(n int) {
 	m.allowance = allowance{allowed: n}
 	m.steps = 0
 }
 
-// Spent is what the calls since the last Allow took, in steps: also what Steps leaves out.
+// Spent returns the cost in steps of the calls since the last Allow, including the work that Steps
+// omits.
 func (m *Matcher) Spent() int { return m.spent + m.steps }
 
-// begin begins a call.
+// begin prepares the matcher for a new call.
 func (m *Matcher) begin(text string) {
 	m.spent += m.steps + callSteps
 	m.text, m.steps, m.most = text, 0, MaxSteps
@@ -29,5 +30,5 @@ func (m *Matcher) begin(text string) {
 	}
 }
 
-// scanned counts bytes in which a plain text was sought.
+// scanned charges for searching n bytes for a literal.
 func (m *Matcher) scanned(n int) { m.spent += n / scannedBytes }

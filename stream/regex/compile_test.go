@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// TestNestedRepetitionsCompileInLinearTime: each level used to double the tree, or multiply the
-// rounds that write no instruction.
+// TestNestedRepetitionsCompileInLinearTime is a regression test: each level of nesting used to
+// double the tree, or multiply the iterations that emit no instruction.
 func TestNestedRepetitionsCompileInLinearTime(t *testing.T) {
 	nested := func(core, end string) string {
 		return strings.Repeat("(", 90) + core + strings.Repeat(end, 90)

@@ -81,7 +81,7 @@ func (m *Matcher) Find(text string, from int) (loc []int, err *value.Error) {
 		m.loc = append(m.loc[:0], from+i, from+i+len(m.re.literal))
 		return m.loc, nil
 	}
-	if loc, ok := m.findStraight(from); ok {
+	if loc, ok := m.findOnePass(from); ok {
 		return loc, nil
 	}
 	begin, err := m.leftmost(from, false)

@@ -98,7 +98,7 @@ func compilePattern(p *parser, flags string) (*Regexp, *value.Error) {
 	if re.first != nil {
 		re.few = re.first.few()
 	}
-	re.strides, re.straightUpTo = straightOf(root), MaxSteps/8/(len(re.prog)+1)/(len(re.prog)+1)
+	re.strides, re.straightUpTo = onePassStrides(root), MaxSteps/8/(len(re.prog)+1)/(len(re.prog)+1)
 	return re, nil
 }
 

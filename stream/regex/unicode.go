@@ -6,14 +6,14 @@ import (
 	"weir/stream/ctype"
 )
 
-// unicodeSet decides which characters beyond ASCII belong to a class that depends on the Unicode
-// tables. The tables are consulted while matching: written out as ranges, each \w would make
-// compiling cost hundreds of times as much as its text.
+// unicodeSet is the non-ASCII part of a character class that depends on the Unicode tables. The
+// tables are consulted during matching, because expanding them into ranges would make each \w
+// hundreds of times more expensive to compile than its length suggests.
 type unicodeSet struct {
-	listed  class         // characters that are members themselves
+	listed  class         // characters that are listed explicitly
 	folded  class         // characters whose other cases are members
-	named   ctype.Class   // classes whose characters are members
-	outside []ctype.Class // classes whose complements are: \W, \S
+	named   ctype.Class   // named classes that are included
+	outside []ctype.Class // named classes whose complements are included: \W, \S
 	negated bool
 }
 
@@ -30,11 +30,11 @@ func (u *unicodeSet) has(r rune) bool {
 	return in != u.negated
 }
 
-// beyondASCII are the ranges of a class that has a unicodeSet. They are an upper bound, which is
-// all that the optimizations need.
+// beyondASCII returns the ranges of a class that has a unicodeSet. They are only a superset of its
+// members, which is all that the optimisations need.
 func beyondASCII() []span { return []span{{utf8.RuneSelf, utf8.MaxRune}} }
 
-// tables returns the unicodeSet of a class that is being built.
+// tables returns the unicodeSet of a class under construction, creating it if necessary.
 func (c *class) tables() *unicodeSet {
 	if c.unicode == nil {
 		c.unicode = &unicodeSet{}
@@ -42,7 +42,7 @@ func (c *class) tables() *unicodeSet {
 	return c.unicode
 }
 
-// addTables adds what a named class has beyond ASCII.
+// addTables adds the non-ASCII members of a named class.
 func (c *class) addTables(named *unicodeSet) {
 	u := c.tables()
 	if !named.negated {
@@ -57,15 +57,15 @@ func (c *class) addTables(named *unicodeSet) {
 	u.outside = append(u.outside, named.named)
 }
 
-// addCases adds the lower and the upper case of a character, as allcases of PostgreSQL's
-// regc_locale.c does. A title-case letter is neither.
+// addCases adds the lower-case and upper-case forms of a character, like allcases in PostgreSQL's
+// regc_locale.c. A title-case letter is neither of these.
 func (c *class) addCases(r rune) {
 	for _, r := range [...]rune{ctype.ToLower(r), ctype.ToUpper(r)} {
 		c.add(r, r)
 	}
 }
 
-// addFoldedRange adds a range with the other cases of its characters.
+// addFoldedRange adds a range of characters together with their other cases.
 func (c *class) addFoldedRange(lo, hi rune) {
 	var part class
 	part.add(lo, hi)
@@ -81,7 +81,7 @@ func (c *class) addFoldedRange(lo, hi rune) {
 	}
 }
 
-// seal moves the settled ranges of a class into its unicodeSet, if it has one.
+// seal moves the normalised ranges of a class into its unicodeSet, if it has one.
 func (c *class) seal() {
 	if u := c.unicode; u != nil {
 		u.folded.settle()
@@ -95,7 +95,8 @@ var unicodeClasses = map[string]ctype.Class{
 	"print": ctype.Print,
 }
 
-// namedClass is [:name:]. As in PostgreSQL, digit, xdigit and blank have only ASCII characters.
+// namedClass returns the class [:name:]. As in PostgreSQL, digit, xdigit and blank contain only
+// ASCII characters.
 func (p *parser) namedClass(name string) (class, bool) {
 	if p.unicode && p.o.fold && (name == "upper" || name == "lower") {
 		name = "alpha"
@@ -112,18 +113,18 @@ func (p *parser) namedClass(name string) (class, bool) {
 	return c, ok
 }
 
-// wordAround reports whether the characters before and after a place belong to words.
+// wordAround reports whether the characters before and after pos are word characters.
 func (m *Matcher) wordAround(pos int) (before, after bool) {
 	if !m.re.unicode {
 		return pos > 0 && isWord(m.text[pos-1]), pos < len(m.text) && isWord(m.text[pos])
 	}
-	// At the ends of the text these are U+FFFD, which is no letter.
+	// At either end of the text, decoding yields U+FFFD, which is not a letter.
 	last, _ := utf8.DecodeLastRuneInString(m.text[:pos])
 	next, _ := utf8.DecodeRuneInString(m.text[pos:])
 	return last == '_' || ctype.Is(last, ctype.Alnum), next == '_' || ctype.Is(next, ctype.Alnum)
 }
 
-// atUnicodeSpace reports whether white space beyond ASCII comes next in the pattern.
+// atUnicodeSpace reports whether the next character of the pattern is Unicode white space.
 func (p *parser) atUnicodeSpace() bool {
 	r, _ := utf8.DecodeRuneInString(p.s[p.pos:])
 	return p.unicode && ctype.Is(r, ctype.Space)

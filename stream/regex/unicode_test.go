@@ -10,7 +10,8 @@ import (
 	"weir/stream/streamtest/postgres"
 )
 
-// TestEveryCharacterEqualsPostgres compares case and classes in the planes that have characters.
+// TestEveryCharacterEqualsPostgres compares case mappings and classes with PostgreSQL for all
+// Unicode planes that have assigned characters.
 func TestEveryCharacterEqualsPostgres(t *testing.T) {
 	pg := postgres.Start(t)
 	patterns := strings.Fields(`[[:upper:]] [[:lower:]] [[:alpha:]] [[:alnum:]] [[:punct:]] [[:graph:]]
@@ -31,7 +32,7 @@ func TestEveryCharacterEqualsPostgres(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if all[0].Rows[0][0][0] == 't' { // a character of Unicode 15
+	if all[0].Rows[0][0][0] == 't' { // the server knows a character added in Unicode 15
 		t.Skip("the C library of this machine has a later version of Unicode than " + ctype.Version)
 	}
 	for _, row := range all[1].Rows {

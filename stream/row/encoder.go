@@ -7,8 +7,8 @@ import (
 	"weir/stream/value"
 )
 
-// Bounds are what no row of some columns exceeds, and all of them together, as AppendRow encodes
-// them. They follow from the longest value of each column, without a look at the rows.
+// Bounds returns upper bounds on the size of one row, and of all n rows, in the encoding of
+// AppendRow. They are derived from each column's longest value, without encoding any row.
 func Bounds(cols []*value.Vec, n int) (one, all int) {
 	fixed := (len(cols) + 7) / 8
 	for _, c := range cols {
@@ -29,7 +29,7 @@ func Bounds(cols []*value.Vec, n int) (one, all int) {
 		case value.ClassFloat:
 			fixed += 8
 		default:
-			fixed += 2 * binary.MaxVarintLen64 // a numeric, an interval
+			fixed += 2 * binary.MaxVarintLen64 // numeric or interval
 		}
 	}
 	return one + fixed, all + n*fixed
@@ -37,7 +37,7 @@ func Bounds(cols []*value.Vec, n int) (one, all int) {
 
 func zigzag(v int64) uint64 { return uint64(v)<<1 ^ uint64(v>>63) }
 
-// varintShapes gives, for each bit length up to 56, the length of the varint and its continuation
+// varintShapes holds, for each bit length up to 56, the length of the varint and its continuation
 // bits.
 var varintShapes = func() (t [65]struct{ more, n uint64 }) {
 	for i := range uint64(57) {
@@ -47,25 +47,26 @@ var varintShapes = func() (t [65]struct{ more, n uint64 }) {
 	return t
 }()
 
-// spread28 gives each seven bits of a number below 2^28 a byte.
+// spread28 spreads a number below 2^28 over four bytes, with seven bits in each.
 func spread28(v uint32) uint64 {
 	v += v &^ 0x7F
 	v += v &^ 0x7FFF
 	return uint64(v + v&^0x7FFFFF)
 }
 
-// Encoder appends rows of the same columns as AppendRow does, and their keys as AppendKeyColumn
-// does, to memory of which nothing behind them is in use. It looks at the types once, and writes
-// whole words where there is room, without a branch for each byte.
+// Encoder is a faster equivalent of AppendRow and AppendKeyColumn for many rows of the same
+// columns. It inspects the types only once, and writes whole words where capacity allows instead of
+// branching on each byte. It may therefore overwrite the spare capacity of the destination, which
+// must not be in use.
 type Encoder struct {
 	cols   []*value.Vec
 	fields []field
 }
 
-// field is a column, with what its commonest values need close at hand.
+// field is a column, with direct references to the slices that the fast paths read.
 type field struct {
 	form  form
-	wide  bool // an integer of 8 bytes in keys, without NULLs
+	wide  bool // an integer without NULLs that takes 8 bytes in a key
 	nulls value.Bitmap
 	ints  []int64
 	offs  []uint32
@@ -73,7 +74,7 @@ type field struct {
 	*value.Vec
 }
 
-// form is a way to write a column.
+// form selects the fast path for a column.
 type form uint8
 
 const (
@@ -83,7 +84,7 @@ const (
 	formDecimal
 )
 
-// NewEncoder returns the encoder of the rows of some columns.
+// NewEncoder returns an Encoder for the given columns.
 func NewEncoder(cols []*value.Vec) *Encoder {
 	e := &Encoder{cols: cols, fields: make([]field, len(cols))}
 	for j, c := range cols {
@@ -101,7 +102,7 @@ func NewEncoder(cols []*value.Vec) *Encoder {
 	return e
 }
 
-// shortText is up to how many bytes a text is copied as one block of that size.
+// shortText is the maximum length of a text that is copied as one fixed-size block.
 const shortText = 32
 
 // Append appends row i.
@@ -125,11 +126,12 @@ func (e *Encoder) Append(dst []byte, i int) []byte {
 	}
 }
 
-// appendCommon writes values from column j on, up to the first that is NULL, long, of a rare type,
-// or without room. It calls nothing, so that all it needs stays in registers.
+// appendCommon writes the values of row i from column j onwards. It stops at the first one that is
+// NULL, is long, has an uncommon type or does not fit in buf. It makes no calls, so that its
+// variables stay in registers.
 func (e *Encoder) appendCommon(buf []byte, at, j, i int) (end, next int) {
-	const room = 1 + shortText
-	for ; uint(j) < uint(len(e.fields)) && at+room <= len(buf); j++ {
+	const maxWrite = 1 + shortText
+	for ; uint(j) < uint(len(e.fields)) && at+maxWrite <= len(buf); j++ {
 		f, v := &e.fields[j], uint64(0)
 		if f.nulls != nil && f.nulls.Get(i) {
 			break
@@ -141,7 +143,7 @@ func (e *Encoder) appendCommon(buf []byte, at, j, i int) (end, next int) {
 			if n > shortText || from+shortText > len(f.bytes) {
 				break
 			}
-			to := (*[room]byte)(buf[at : at+room : at+room])
+			to := (*[maxWrite]byte)(buf[at : at+maxWrite : at+maxWrite])
 			text := (*[shortText]byte)(f.bytes[from : from+shortText : from+shortText])
 			to[0], at = byte(n), at+1+n
 			*(*[16]byte)(to[1:]) = [16]byte(text[:])
@@ -171,7 +173,7 @@ func (e *Encoder) appendCommon(buf []byte, at, j, i int) (end, next int) {
 	return at, j
 }
 
-// AppendKey appends what the columns of row i make of a key, without KeyTag.
+// AppendKey appends the key encoding of row i, without KeyTag.
 func (e *Encoder) AppendKey(dst []byte, i int) []byte {
 	for j := range e.fields {
 		f, at := &e.fields[j], len(dst)

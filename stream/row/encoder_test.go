@@ -12,8 +12,8 @@ import (
 	"weir/stream/value/valuetest"
 )
 
-// TestEncoderEqualsAppendRow: rows and keys are the same however much room there is behind them,
-// and whatever stands there.
+// TestEncoderEqualsAppendRow checks that rows and keys are encoded identically regardless of the
+// size and contents of the destination's spare capacity.
 func TestEncoderEqualsAppendRow(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		types := append(valuetest.Types(t, 10), value.Of(value.Text), value.Of(value.Int8))

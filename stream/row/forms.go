@@ -7,7 +7,7 @@ import (
 	"weir/stream/value"
 )
 
-// IsCanonical reports whether d is what Canonical returns for it.
+// IsCanonical reports whether Canonical would return d unchanged.
 func IsCanonical(t value.Type, d value.Datum) bool {
 	switch d.Kind {
 	case value.Float4, value.Float8:
@@ -24,9 +24,10 @@ func IsCanonical(t value.Type, d value.Datum) bool {
 	return true
 }
 
-// AppendForm tells equal rows apart in the key of a view that has no key but its whole row. For a
-// value that is not canonical it appends the number of its column and the value as a row has it. It
-// is called for each column in turn, after the last part of the key.
+// AppendForm extends the key of a view that is keyed by its entire row, so that equal values with
+// different representations get different keys. If d is not canonical, it appends the column number
+// and the row encoding of d. It is called for each column in turn, after the key columns have been
+// appended.
 func AppendForm(key []byte, column int, t value.Type, d value.Datum) []byte {
 	if IsCanonical(t, d) {
 		return key

@@ -6,16 +6,17 @@ import (
 	"weir/stream/value"
 )
 
-// Numbers of a jsonb that no numeric has room for have the key of a numeric with more digits. An
-// exponent that a numeric cannot have takes two more bytes: above its greatest first byte, or
-// behind its least one and a byte that no digits begin with.
+// A jsonb number that does not fit in a numeric is encoded in a key like a numeric with more
+// digits. An exponent outside the range of numeric takes two additional bytes. For a large
+// exponent, they follow a first byte above that of any numeric. For a small one, they follow the
+// smallest first byte and a marker that cannot begin a digit sequence.
 const (
-	wideExp     = 76 // first byte less 0x81: 0.d1d2.. * 10^39 and more
+	wideExp     = 76 // first byte minus 0x81 for magnitudes of 0.d1d2.. * 10^39 and above
 	tinyMark    = 0x01
 	wideExpBias = 1 << 14
 )
 
-// appendKeyWide appends such a number.
+// appendKeyWide appends the key encoding of a jsonb number that does not fit in a numeric.
 func appendKeyWide(dst []byte, j value.JSON) []byte {
 	neg, digits, exp := j.Digits()
 	at := len(dst)
@@ -43,7 +44,7 @@ func appendKeyWide(dst []byte, j value.JSON) []byte {
 	return dst
 }
 
-// keyNumber reads the key of a number of a jsonb.
+// keyNumber decodes a jsonb number from a key.
 func (r *reader) keyNumber() value.JSON {
 	head := r.byte()
 	if head == decZero {
@@ -68,7 +69,7 @@ func (r *reader) keyNumber() value.JSON {
 		r.require(c <= 100 && len(digits) <= value.MaxWideJSON)
 		digits = append(digits, '0'+(c-1)/10, '0'+(c-1)%10)
 	}
-	if n := len(digits); n > 0 && digits[n-1] == '0' { // the last pair holds one digit
+	if n := len(digits); n > 0 && digits[n-1] == '0' { // the last pair was padded
 		digits = digits[:n-1]
 	}
 	j, ok := value.JSONDigits(flip != 0, string(digits), exp)

@@ -9,8 +9,8 @@ import (
 	"weir/stream/value"
 )
 
-// TestNumbersOfJSONHaveOrderedKeys: keys of numbers have their order and come back, whether a
-// numeric has room for them or not.
+// TestNumbersOfJSONHaveOrderedKeys checks that the keys of jsonb numbers preserve their order and
+// round-trip, whether or not the numbers fit in a numeric.
 func TestNumbersOfJSONHaveOrderedKeys(t *testing.T) {
 	number := rapid.StringMatching(`-?(0|[1-9][0-9]{0,40})(\.[0-9]{1,40})?(e-?[0-9]{1,2})?`)
 	types := []value.Type{value.Of(value.JSONB)}

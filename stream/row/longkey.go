@@ -2,20 +2,21 @@ package row
 
 import "crypto/sha256"
 
-// Limits of the rows of materialized views with long keys, in bytes of their encodings.
+// Limits on the encoded size in bytes of the rows of materialized views with long keys.
 const (
-	// MaxViewRowBytes has room for a join of five of the widest rows. A page of such rows still fits
-	// into one chunk of a snapshot.
+	// MaxViewRowBytes allows a join of five maximum-size rows. A page of such rows still fits in one
+	// snapshot chunk.
 	MaxViewRowBytes = 384 << 10
-	// KeyPrefixBytes is how much of a key a tree stores. No key of a table or a history is as long.
+	// KeyPrefixBytes is the length of the key prefix that a tree stores. The keys of tables and
+	// histories are always shorter.
 	KeyPrefixBytes = 2 << 10
-	// MaxStoredKeyBytes is the length of the longest result of StoredKey.
+	// MaxStoredKeyBytes is the maximum length of the result of StoredKey.
 	MaxStoredKeyBytes = KeyPrefixBytes + sha256.Size
 )
 
-// StoredKey returns the key under which a tree stores the row of a key: the key itself, or the
-// prefix of a long one followed by its SHA-256. Stored keys sort as their keys do, except among
-// those with the same prefix. It overwrites the end of a long key.
+// StoredKey returns the key under which a tree stores a row: the key itself or, for a long key, its
+// prefix followed by its SHA-256. Stored keys sort like the original keys, except among those with
+// the same prefix. StoredKey overwrites the tail of a long key in place.
 func StoredKey(key []byte) []byte {
 	if len(key) <= KeyPrefixBytes {
 		return key

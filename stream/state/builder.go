@@ -175,8 +175,8 @@ func (b *builder) shareLinks(br *branch, from, to int) {
 	for i := from; i < to; i++ {
 		l := &br.links[i]
 		if b.wants() {
-			if l.away() {
-				b.old.shelf.bring([]absent{{br: br, chunk: i}})
+			if l.evicted() {
+				b.old.shelf.load([]missingChunk{{br: br, chunk: i}})
 			}
 			b.copy(&l.chunk, spot{}, l.last())
 			continue

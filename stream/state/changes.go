@@ -43,7 +43,7 @@ func (c *Cursor) skipShared(d *Cursor) bool {
 	a, b := c.v.at(c.at), d.v.at(d.at)
 	if a == nil || b == nil || !a.base.is(b.base) || !a.patch.is(b.patch) ||
 		c.pos != d.pos || c.pos != a.start() ||
-		a.away() && !bytes.Equal(c.v.low(c.at), d.v.low(d.at)) {
+		a.evicted() && !bytes.Equal(c.v.low(c.at), d.v.low(d.at)) {
 		return false
 	}
 	if c.at.chunk == 0 && d.at.chunk == 0 {

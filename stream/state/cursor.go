@@ -51,8 +51,8 @@ func (c *Cursor) Entry() (key, value []byte) {
 	if l == nil {
 		return nil, nil
 	}
-	if l.away() {
-		c.v.readOn(c.at)
+	if l.evicted() {
+		c.v.readAhead(c.at)
 	}
 	return l.entry(c.pos)
 }
@@ -60,8 +60,8 @@ func (c *Cursor) Entry() (key, value []byte) {
 // Next moves one entry on.
 func (c *Cursor) Next() {
 	if l := c.v.at(c.at); l != nil {
-		if l.away() {
-			c.v.readOn(c.at)
+		if l.evicted() {
+			c.v.readAhead(c.at)
 		}
 		c.move(l, l.next(c.pos))
 	}

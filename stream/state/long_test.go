@@ -2,7 +2,8 @@ package state
 
 import "testing"
 
-// TestTooLong: at n and n+1, among other entries and behind them. What is gone does not count.
+// TestTooLong tests the limits at n and n+1 bytes, for entries between and after others. Deleted
+// entries must not count.
 func TestTooLong(t *testing.T) {
 	for _, c := range []struct {
 		key, value int

@@ -2,32 +2,33 @@ package state
 
 import "bytes"
 
-// tally is the usage of one Runs, kept from block to block. A look at each branch would take longer
-// than all else in a block once there are tens of thousands; so it compares two roots, pointer by
-// pointer, and looks at the branches in which they differ.
+// tally tracks the memory usage of one Runs incrementally from block to block. With tens of
+// thousands of branches, examining each one would dominate the time of a block. Instead, tally
+// compares the old and new roots pointer by pointer and examines only the branches that differ.
 type tally struct {
-	branches  []*branch // that are counted: each has its census taken
-	turn, lag uint8     // by which held is counted
-	usage     Usage     // without reads
-	bytes     int       // of keys and values
+	branches  []*branch // the branches that are currently counted
+	turn, lag uint8     // the checkpoint counter and lag for which pinned chunks were counted
+	usage     Usage     // excluding Reads
+	bytes     int       // size of keys and values
 }
 
-// census is the usage of the chunks of a branch.
+// census is the memory usage of the chunks of one branch.
 type census struct {
-	here, held, away int32 // in units of censusUnit
-	taken            bool
+	resident, pinned, evicted int32 // in units of censusUnit
+	counted                   bool
 }
 
-// censusUnit lets 32 bits count a branch of the longest entries.
+// censusUnit is the granularity of a census in bytes, chosen so that 32 bits suffice for a branch
+// of maximum-size entries.
 const censusUnit = 16
 
-// follow makes it the tally of another root.
+// follow updates the tally to describe a new root.
 func (t *tally) follow(now []*branch, turn, lag uint8) {
 	old := t.branches
-	if t.turn != turn || t.lag != lag { // twice for each checkpoint
+	if t.turn != turn || t.lag != lag { // happens twice per checkpoint
 		t.turn, t.lag = turn, lag
 		for _, br := range old {
-			if br.census.here > 0 {
+			if br.census.resident > 0 {
 				t.drop(br)
 				t.take(br)
 			}
@@ -50,7 +51,7 @@ func (t *tally) follow(now []*branch, turn, lag uint8) {
 	}
 }
 
-// sameBranches is how many branches both roots begin with.
+// sameBranches returns the length of the common prefix of two roots.
 func sameBranches(a, b []*branch) int {
 	n := min(len(a), len(b))
 	if n > 0 && &a[0] == &b[0] {
@@ -67,42 +68,42 @@ func sameBranches(a, b []*branch) int {
 
 func (br *branch) memory() int { return branchMemory + linkMemory*len(br.links) + len(br.lows) }
 
-// take counts a branch.
+// take adds a branch to the tally.
 func (t *tally) take(br *branch) {
-	br.census = census{taken: true}
+	br.census = census{counted: true}
 	t.usage.Memory += br.memory()
 	for i := range br.links {
 		t.count(br, &br.links[i], 1)
 	}
 }
 
-// drop takes a branch out of the count.
+// drop removes a branch from the tally.
 func (t *tally) drop(br *branch) {
 	c := br.census
-	t.add(br, census{here: -c.here, held: -c.held, away: -c.away})
+	t.add(br, census{resident: -c.resident, pinned: -c.pinned, evicted: -c.evicted})
 	t.usage.Memory, t.bytes, br.census = t.usage.Memory-br.memory(), t.bytes-br.bytes, census{}
 }
 
-// count counts a chunk once more, or with -1 once less, if its branch is counted.
+// count adds a chunk to the tally (sign 1) or removes it (sign -1), if its branch is being counted.
 func (t *tally) count(br *branch, l *link, sign int) {
-	if !br.census.taken {
+	if !br.census.counted {
 		return
 	}
 	t.bytes += sign * int(l.bytes)
 	switch n := int32(sign * ((l.size().memory() + censusUnit - 1) / censusUnit)); {
-	case l.away():
-		t.add(br, census{away: n})
-	case l.held(t.turn, t.lag):
-		t.add(br, census{here: n, held: n})
+	case l.evicted():
+		t.add(br, census{evicted: n})
+	case l.pinned(t.turn, t.lag):
+		t.add(br, census{resident: n, pinned: n})
 	default:
-		t.add(br, census{here: n})
+		t.add(br, census{resident: n})
 	}
 }
 
 func (t *tally) add(br *branch, by census) {
 	c, u := &br.census, &t.usage
-	c.here, c.held, c.away = c.here+by.here, c.held+by.held, c.away+by.away
-	u.Memory += censusUnit * int(by.here)
-	u.Held += censusUnit * int(by.held)
-	u.Away += censusUnit * int(by.away)
+	c.resident, c.pinned, c.evicted = c.resident+by.resident, c.pinned+by.pinned, c.evicted+by.evicted
+	u.Memory += censusUnit * int(by.resident)
+	u.Held += censusUnit * int(by.pinned)
+	u.Away += censusUnit * int(by.evicted)
 }

@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// BenchmarkBlockOverLargeState is a block that adds 25 entries behind a state that is away: what it
-// takes beyond the smallest is what the directory costs.
+// BenchmarkBlockOverLargeState measures a block that appends 25 entries to a fully evicted state.
+// The time in excess of the smallest case is the cost of the chunk index.
 func BenchmarkBlockOverLargeState(b *testing.B) {
 	const leafEntries = 192
 	for _, gib := range []int{1, 30} {

@@ -12,8 +12,8 @@ import (
 	"weir/stream/value"
 )
 
-// TestExamplesOverRows: functions over groups and windows give what their examples say, by the
-// engine and by the oracle.
+// TestExamplesOverRows checks that the examples of aggregate and window functions return their
+// documented results, in both the engine and the oracle.
 func TestExamplesOverRows(t *testing.T) {
 	for _, f := range library.Catalog() {
 		if f.Kind != library.Aggregate && f.Kind != library.Window {
@@ -28,7 +28,7 @@ func TestExamplesOverRows(t *testing.T) {
 	}
 }
 
-// answerTo is the first column of a query over no relations.
+// answerTo returns the first column of a query that reads no relations.
 func answerTo(t *testing.T, text string) string {
 	t.Helper()
 	raws, err := sql.Parse(text)

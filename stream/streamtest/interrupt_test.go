@@ -12,7 +12,7 @@ import (
 	"weir/stream/value"
 )
 
-// interrupted are queries of which each spends its time in another loop.
+// interrupted lists queries that each spend their time in a different loop.
 var interrupted = []string{
 	"SELECT * FROM t",
 	"SELECT id FROM t ORDER BY k % 1000, id DESC",
@@ -29,7 +29,7 @@ var interrupted = []string{
 	"SELECT id FROM t EXCEPT SELECT k FROM t",
 }
 
-// manyRows are the entries of rows (id, k, v, txt), in the order of id.
+// manyRows returns the entries of n rows (id, k, v, txt) in order of id.
 func manyRows(n int) (all []state.Change) {
 	for i := range n {
 		r := []value.Datum{
@@ -47,9 +47,8 @@ func manyRows(n int) (all []state.Change) {
 	return all
 }
 
-// TestQueryEndsWhenAsked: a query asks at least once for every 8,192 rows that it reads, wherever
-// it
-// spends its time, and ends with what it is told.
+// TestQueryEndsWhenAsked checks that a query polls for cancellation at least once per 8,192 rows
+// read, whichever loop it is in, and fails with the error that the poll returns.
 func TestQueryEndsWhenAsked(t *testing.T) {
 	const rows = 20_000
 	s := newScenario()

@@ -5,15 +5,15 @@ import (
 	"weir/stream/plan"
 )
 
-// maxReach bounds the rows that any part of a drawn view may have: the oracle compares each row of
-// a window with all others.
+// maxReach limits the number of rows in any subplan of a generated view, because the oracle takes
+// quadratic time for window functions.
 const maxReach = 4000
 
-// maxSeries is how far a drawn number lies from 0, unless it is so great that a series up to it is
-// refused.
+// maxSeries limits the magnitude of a generated number, except for numbers so large that
+// generate_series rejects them.
 const maxSeries = 20
 
-// notLong makes a number small that a series could count to in many rows.
+// notLong reduces a number that would make generate_series return many rows.
 func notLong(v int64) int64 {
 	if v > -setfn.MaxSetRows && v < setfn.MaxSetRows {
 		return v % maxSeries
@@ -21,14 +21,14 @@ func notLong(v int64) int64 {
 	return v
 }
 
-// cut leaves out the last steps of a history while its views may have more than maxReach rows.
+// cut removes steps from the end of a history until its views cannot exceed maxReach rows.
 func (h *history) cut() {
 	for len(h.steps) > 1 && h.reach() > maxReach {
 		h.steps = h.steps[:len(h.steps)-1]
 	}
 }
 
-// reach is the most rows that any part of a view may have after all steps.
+// reach returns an upper bound on the rows of any subplan of any view after all steps.
 func (h *history) reach() (most int) {
 	rows := map[uint32]int{}
 	for _, s := range h.steps {
@@ -42,8 +42,8 @@ func (h *history) reach() (most int) {
 	return most
 }
 
-// reach is the most rows that a plan may have over relations of so many rows. most grows to that of
-// its greatest part.
+// reach returns an upper bound on the rows of a plan, given the row count of each relation. It
+// raises *most to the bound of its largest subplan.
 func reach(n plan.Node, rows map[uint32]int, most *int) int {
 	sum, product := 0, 1
 	for _, c := range n.Children() {

@@ -12,8 +12,9 @@ import (
 	"weir/stream/plan"
 )
 
-// TestSessionGroupsEqualOracle: one operator for sessions and their aggregate gives the rows of the
-// two, also when windows close, when state is freed bit by bit, and after a restart.
+// TestSessionGroupsEqualOracle checks that the fused session and aggregate operator produces the
+// same rows as the two separate nodes, including when windows close, when state is freed gradually,
+// and after a restart.
 func TestSessionGroupsEqualOracle(t *testing.T) {
 	check(t, 4, func(t *rapid.T) {
 		in := scan(events)

@@ -1,6 +1,6 @@
-// Package texttype reads the types of PostgreSQL that Weir keeps as text: addresses of networks and
-// figures. Each text that means a value becomes the one that PostgreSQL writes, so equal values are
-// equal texts.
+// Package texttype parses the text-backed types, the PostgreSQL types that Weir stores as text:
+// network addresses, geometric types and bit strings. It normalises each valid input to the text
+// that PostgreSQL would output, so that equal values have equal texts.
 //
-// In: text. Out: text. It computes nothing with the values.
+// It only parses, formats and orders values, and implements no operations on them.
 package texttype

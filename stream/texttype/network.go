@@ -5,18 +5,19 @@ import (
 	"strings"
 )
 
-// network reads an inet, or a cidr, which has no bits behind its prefix and always shows that.
-func network(text string, whole bool) (string, bool) {
+// network normalises an inet or, if cidr is set, a cidr. A cidr must have no bits set after its
+// prefix, and is always written with its prefix length.
+func network(text string, cidr bool) (string, bool) {
 	host, prefix, given := strings.Cut(text, "/")
 	size, n := 32, 0
 	var address []byte
 	ok := false
 	if strings.Contains(host, ":") {
 		size = 128
-		address, ok = six(host)
+		address, ok = parseIPv6(host)
 		n = 128
 	} else {
-		address, n, ok = four(host, given, whole)
+		address, n, ok = parseIPv4(host, given, cidr)
 	}
 	if !ok {
 		return "", false
@@ -26,26 +27,27 @@ func network(text string, whole bool) (string, bool) {
 			return "", false
 		}
 	}
-	if whole && bitsBehind(address, n) {
+	if cidr && hasHostBits(address, n) {
 		return "", false
 	}
-	written := writeFour(address)
+	written := formatIPv4(address)
 	if size == 128 {
-		written = writeSix(address)
+		written = formatIPv6(address)
 	}
-	if whole || n < size {
+	if cidr || n < size {
 		written += "/" + strconv.Itoa(n)
 	}
 	return written, true
 }
 
-// Address is an address that is written as Network writes it, and its prefix.
+// Address parses an address in the format that Network produces, and returns it with its prefix
+// length.
 func Address(written string) (address []byte, prefix int) {
 	host, bits, given := strings.Cut(written, "/")
 	if strings.Contains(host, ":") {
-		address, _ = six(host)
+		address, _ = parseIPv6(host)
 	} else {
-		address, _, _ = four(host, true, false)
+		address, _, _ = parseIPv4(host, true, false)
 	}
 	if prefix = 8 * len(address); given {
 		prefix, _ = decimal(bits, 3, prefix)
@@ -53,8 +55,8 @@ func Address(written string) (address []byte, prefix int) {
 	return address, prefix
 }
 
-// NetworkKey returns bytes that order as PostgreSQL orders an inet or a cidr: by the version, by
-// the bits of the prefix, a shorter one first, and then by the whole address.
+// NetworkKey returns a sort key that matches PostgreSQL's order for inet and cidr: by IP version,
+// then by the bits of the prefix with shorter prefixes first, then by the entire address.
 func NetworkKey(written string) []byte {
 	address, prefix := Address(written)
 	key := []byte{byte(len(address))}
@@ -64,19 +66,19 @@ func NetworkKey(written string) []byte {
 	return append(append(key, 0), address...)
 }
 
-// Network writes an address of 4 or 16 bytes with its prefix.
+// Network formats an address of 4 or 16 bytes with its prefix length.
 func Network(address []byte, prefix int) (string, bool) {
 	if len(address) != 4 && len(address) != 16 || prefix > 8*len(address) {
 		return "", false
 	}
-	write := writeFour
+	write := formatIPv4
 	if len(address) == 16 {
-		write = writeSix
+		write = formatIPv6
 	}
 	return write(address) + "/" + strconv.Itoa(prefix), true
 }
 
-// decimal reads a number of at most so many digits, up to most.
+// decimal parses a number that has at most the given number of digits and is no greater than most.
 func decimal(text string, digits, most int) (int, bool) {
 	if text == "" || len(text) > digits || strings.Trim(text, "0123456789") != "" {
 		return 0, false
@@ -85,11 +87,12 @@ func decimal(text string, digits, most int) (int, bool) {
 	return n, err == nil && n <= most
 }
 
-// four reads an address of version 4 with the prefix that it means by itself. Bytes at its end can
-// be missing if there is a prefix, or in a cidr, whose prefix is then that of its class.
-func four(text string, given, whole bool) (address []byte, prefix int, ok bool) {
+// parseIPv4 parses an IPv4 address and returns it with its default prefix length. Trailing bytes
+// may be omitted if a prefix is given or the type is cidr. The default prefix of a cidr follows
+// from its address class.
+func parseIPv4(text string, given, cidr bool) (address []byte, prefix int, ok bool) {
 	parts := strings.Split(text, ".")
-	if len(parts) > 4 || len(parts) < 4 && !given && !whole {
+	if len(parts) > 4 || len(parts) < 4 && !given && !cidr {
 		return nil, 0, false
 	}
 	address = make([]byte, 4)
@@ -100,7 +103,7 @@ func four(text string, given, whole bool) (address []byte, prefix int, ok bool) 
 		}
 		address[i] = byte(n)
 	}
-	if !whole {
+	if !cidr {
 		return address, 32, true
 	}
 	prefix = 8
@@ -116,7 +119,7 @@ func four(text string, given, whole bool) (address []byte, prefix int, ok bool) 
 	return address, max(prefix, 8*len(parts)), true
 }
 
-func writeFour(address []byte) string {
+func formatIPv4(address []byte) string {
 	out := strconv.Itoa(int(address[0]))
 	for _, b := range address[1:4] {
 		out += "." + strconv.Itoa(int(b))
@@ -124,22 +127,23 @@ func writeFour(address []byte) string {
 	return out
 }
 
-// six reads an address of version 6.
-func six(text string) ([]byte, bool) {
+// parseIPv6 parses an IPv6 address.
+func parseIPv6(text string) ([]byte, bool) {
 	head, tail, open := strings.Cut(text, "::")
 	before, ok := groups(head, !open)
 	if !ok || !open {
 		return before, ok && len(before) == 16
 	}
-	behind, ok := groups(tail, true)
-	missing := 16 - len(before) - len(behind)
+	after, ok := groups(tail, true)
+	missing := 16 - len(before) - len(after)
 	if !ok || missing < 2 || strings.Contains(tail, "::") {
 		return nil, false
 	}
-	return append(append(before, make([]byte, missing)...), behind...), true
+	return append(append(before, make([]byte, missing)...), after...), true
 }
 
-// groups reads groups of four digits; the last may be an address of version 4.
+// groups parses colon-separated groups of up to four hexadecimal digits. If last is set, the final
+// group may be an IPv4 address.
 func groups(text string, last bool) (out []byte, ok bool) {
 	if text == "" {
 		return nil, true
@@ -147,7 +151,7 @@ func groups(text string, last bool) (out []byte, ok bool) {
 	parts := strings.Split(text, ":")
 	for i, part := range parts {
 		if last && i == len(parts)-1 && strings.Contains(part, ".") {
-			address, _, ok := four(part, false, false)
+			address, _, ok := parseIPv4(part, false, false)
 			return append(out, address...), ok
 		}
 		n, err := strconv.ParseUint(part, 16, 16)
@@ -159,9 +163,9 @@ func groups(text string, last bool) (out []byte, ok bool) {
 	return out, len(out) <= 16
 }
 
-// writeSix writes the longest run of zeros as two colons, and addresses of version 4 that are kept
-// in one of version 6 as such.
-func writeSix(address []byte) string {
+// formatIPv6 formats an IPv6 address, abbreviating the longest run of zeros as "::" and writing an
+// embedded IPv4 address in dotted form.
+func formatIPv6(address []byte) string {
 	words := make([]string, 8)
 	for i := range words {
 		words[i] = strconv.FormatUint(uint64(address[2*i])<<8|uint64(address[2*i+1]), 16)
@@ -183,7 +187,7 @@ func writeSix(address []byte) string {
 		if length == 5 {
 			out += "ffff:"
 		}
-		return out + writeFour(address[12:])
+		return out + formatIPv4(address[12:])
 	}
 	if length == 1 {
 		return strings.Join(words, ":")
@@ -191,8 +195,8 @@ func writeSix(address []byte) string {
 	return strings.Join(words[:from], ":") + "::" + strings.Join(words[from+length:], ":")
 }
 
-// bitsBehind reports whether a bit behind a prefix is set.
-func bitsBehind(address []byte, prefix int) bool {
+// hasHostBits reports whether any bit after the prefix is set.
+func hasHostBits(address []byte, prefix int) bool {
 	for i, b := range address {
 		if left := prefix - 8*i; left < 8 && b<<max(left, 0) != 0 {
 			return true
@@ -201,16 +205,16 @@ func bitsBehind(address []byte, prefix int) bool {
 	return false
 }
 
-// hardware reads a macaddr: twelve digits in groups, or six numbers.
-func hardware(text string) (string, bool) {
+// macAddress normalises a macaddr, given as twelve hexadecimal digits in groups or as six numbers.
+func macAddress(text string) (string, bool) {
 	text = strings.ToLower(strings.TrimSpace(text))
 	var digits string
-	for _, apart := range []string{":", "-", "."} {
-		parts := strings.Split(text, apart)
+	for _, separator := range []string{":", "-", "."} {
+		parts := strings.Split(text, separator)
 		if len(parts) == 1 {
 			continue
 		}
-		if len(parts) == 6 && apart != "." {
+		if len(parts) == 6 && separator != "." {
 			for i, part := range parts {
 				if len(part) == 1 {
 					parts[i] = "0" + part
@@ -223,7 +227,7 @@ func hardware(text string) (string, bool) {
 				return "", false
 			}
 		}
-		if len(parts) > 6 || len(parts) == 4 || apart == "." && len(parts) != 3 {
+		if len(parts) > 6 || len(parts) == 4 || separator == "." && len(parts) != 3 {
 			return "", false
 		}
 		digits = strings.Join(parts, "")
@@ -242,7 +246,7 @@ func hardware(text string) (string, bool) {
 	return out, true
 }
 
-// bits reads a string of bits, which may be written in hexadecimal digits behind an x.
+// bits normalises a bit string. It may be written in hexadecimal after an x.
 func bits(text string) (string, bool) {
 	if text == "" {
 		return "", true

@@ -9,26 +9,28 @@ import (
 	"weir/internal/invariant"
 )
 
-// An array may have several dimensions, and start at another position than 1. As in PostgreSQL its
-// type says nothing of that: one column holds arrays of all shapes. Functions that do not care
-// about the shape see the elements in one row, the last subscript changing fastest.
+// An array may have several dimensions, and lower bounds other than 1. As in PostgreSQL, these are
+// not part of its type, so one column can hold arrays of any shape. Functions that ignore the shape
+// see the elements as a flat list in row-major order.
 
-// MaxDims bounds the dimensions of an array.
+// MaxDims is the maximum number of dimensions of an array.
 const MaxDims = 6
 
-// Dim is one dimension of an array: how many positions it has, and the first of them.
+// Dim is one dimension of an array: its length and its lower bound.
 type Dim struct {
 	Len   int
 	Lower int32
 }
 
-// shaped marks the kind of the elements in the bytes of an array that says its dimensions.
+// shaped is set in the element kind byte of an encoded array that has explicit dimensions.
 const shaped = 0x40
 
-// NewShapedArray is NewArray with dimensions, of which the lengths multiply to the number of
-// elements. Between the kind and the count of elements, of which the kind has 64 added, its bytes
-// say the number of dimensions, and of each the length and the lower bound, as varints. An array
-// that NewArray can make has the bytes that NewArray gives it.
+// NewShapedArray is like NewArray with explicit dimensions. The product of their lengths must equal
+// the number of elements.
+//
+// In the encoding, the element kind has the bit shaped set. It is followed by the number of
+// dimensions and the length and lower bound of each, as varints, and then by the element count. An
+// array that NewArray can represent is encoded exactly as by NewArray.
 func NewShapedArray(elem Type, dims []Dim, elems []Datum) Datum {
 	if len(elems) == 0 || len(dims) == 1 && dims[0].Lower == 1 {
 		return NewArray(elem, elems)
@@ -44,7 +46,7 @@ func NewShapedArray(elem Type, dims []Dim, elems []Datum) Datum {
 	return Datum{Kind: Array, S: string(head) + NewArray(elem, elems).S[1:]}
 }
 
-// ArrayDims returns the dimensions of an array, none if it is empty.
+// ArrayDims returns the dimensions of an array, or nil if it is empty.
 func ArrayDims(d Datum) []Dim {
 	if d.S[0]&shaped == 0 {
 		if n := ArrayLen(d); n > 0 {
@@ -57,10 +59,10 @@ func ArrayDims(d Datum) []Dim {
 	return dims
 }
 
-// IsShaped reports whether an array has another shape than one dimension from 1 on.
+// IsShaped reports whether an array has several dimensions or a lower bound other than 1.
 func IsShaped(d Datum) bool { return d.S[0]&shaped != 0 }
 
-// readDims reads the dimensions of a shaped array.
+// readDims decodes the dimensions of a shaped array.
 func readDims(s string) (dims []Dim, rest string, ok bool) {
 	r := elemReader{s: s}
 	n := r.uvarint()
@@ -86,7 +88,7 @@ func readDims(s string) (dims []Dim, rest string, ok bool) {
 	return dims, r.s, true
 }
 
-// sizeOf is how many elements dimensions have.
+// sizeOf returns the number of elements in an array with the given dimensions.
 func sizeOf(dims []Dim) int {
 	n := 1
 	for _, d := range dims {
@@ -95,8 +97,8 @@ func sizeOf(dims []Dim) int {
 	return n
 }
 
-// compareShapes orders arrays of equal elements, as array_cmp of PostgreSQL's arrayfuncs.c does,
-// but that the lower bounds count too.
+// compareShapes orders arrays that have equal elements. It follows array_cmp in PostgreSQL's
+// arrayfuncs.c, except that lower bounds are also significant.
 func compareShapes(a, b Datum) int {
 	if !IsShaped(a) || !IsShaped(b) {
 		return cmp.Compare(a.S[0]&shaped, b.S[0]&shaped)
@@ -112,7 +114,7 @@ func compareShapes(a, b Datum) int {
 	return order
 }
 
-// appendBounds appends [2:4][1:2]= if a dimension does not start at 1.
+// appendBounds appends a prefix such as [2:4][1:2]= if any lower bound is not 1.
 func appendBounds(dst []byte, dims []Dim) []byte {
 	start := len(dst)
 	other := false
@@ -128,7 +130,7 @@ func appendBounds(dst []byte, dims []Dim) []byte {
 	return append(dst, '=')
 }
 
-// parseShaped reads an array of any dimensions, its elements by read.
+// parseShaped parses an array with any number of dimensions, using read to parse the elements.
 func parseShaped(text string, t Type, read func(string, Type) (Datum, *Error)) (Datum, *Error) {
 	p := shapeParser{arrayParser: arrayParser{text: text}}
 	bounds, err := p.bounds()
@@ -162,16 +164,16 @@ func parseShaped(text string, t Type, read func(string, Type) (Datum, *Error)) (
 	return NewShapedArray(t.ElemType(), p.dims, elems), nil
 }
 
-// shapeParser reads braces within braces.
+// shapeParser parses an array literal with nested braces.
 type shapeParser struct {
 	arrayParser
 	texts []string
 	nulls []bool
 	dims  []Dim
-	deep  int // the level at which elements stand; 0: not known yet
+	deep  int // the nesting level of the elements; 0 if not yet known
 }
 
-// bounds reads [2:4][1:2]= in front of an array; nil: there are none.
+// bounds parses an optional prefix such as [2:4][1:2]=. It returns nil if there is none.
 func (p *shapeParser) bounds() (out []Dim, err *Error) {
 	for p.space(); p.peek() == '['; p.space() {
 		end := strings.IndexByte(p.text[p.pos:], ']')
@@ -214,7 +216,8 @@ func tooManyDims(n int) *Error {
 		MaxDims)
 }
 
-// level reads what stands between two braces: elements, or arrays of one shape.
+// level parses the contents of one pair of braces: either elements, or sub-arrays of the same
+// shape.
 func (p *shapeParser) level(depth int) *Error {
 	if depth == MaxDims {
 		return tooManyDims(depth + 1)
@@ -254,7 +257,7 @@ func (p *shapeParser) level(depth int) *Error {
 	return nil
 }
 
-// leaf reads an element, which all stand at one level.
+// leaf parses an element. All elements must be at the same nesting level.
 func (p *shapeParser) leaf(level int) *Error {
 	if p.deep == 0 {
 		p.deep = level

@@ -8,20 +8,20 @@ import (
 	"weir/stream/texttype"
 )
 
-// Types as programs declare them: varchar(n) and char(n) are texts of limited length, json is a
-// text that keeps its spelling, and times can have fewer digits. Such a type is its kind with a
-// modifier in the two bytes that numeric has for precision and scale.
+// A declared type is a kind with a type modifier: varchar(n) and char(n) are texts of limited
+// length, json is a text that is stored verbatim, and time types can have a reduced precision. The
+// modifier occupies the two bytes that numeric uses for precision and scale:
 //
 //	text   0 text; 1..MaxLength varchar(n); charBit varchar; charBit + n char(n); jsonText json;
-//	       jsonText + n enum n, from MaxEnum on a type that is kept as text (spelled.go, varbit.go),
-//	       or has a collation
-//	times  0 all six digits; n + 1 of them for a precision of n
+//	       jsonText + n enum n; above MaxEnum, a text-backed type (spelled.go, varbit.go)
+//	       or a collation
+//	times  0 for all six fractional digits; n + 1 for a precision of n
 //
-// A char(n) is kept without the blanks at its end, which mean nothing in PostgreSQL either: only
-// who shows one fills it up (Padded).
+// A char(n) is stored without trailing spaces, which are insignificant in PostgreSQL too. They are
+// added only on output (see Type.Padded).
 
-// MaxLength is the greatest length of varchar and char that is kept: a text of more characters is
-// longer than a row may be, or nearly so. Beyond it varchar is text.
+// MaxLength is the greatest length of varchar and char that a type records. A longer value would
+// approach or exceed the row size limit, so a longer varchar is treated as text.
 const MaxLength = 1<<14 - 1
 
 const (
@@ -51,11 +51,11 @@ func JSONText() Type { return withModifier(Text, jsonText) }
 // MaxEnum is the greatest number of an enum.
 const MaxEnum = 1<<15 - 1 - 1<<8
 
-// Enum returns the type of the enum that a catalog has under a number, from 1 to MaxEnum. Its
+// Enum returns the type of the enum with catalog number n, which is between 1 and MaxEnum. Its
 // values are its labels.
 func Enum(n int) Type { return withModifier(Text, jsonText|n) }
 
-// EnumNumber returns the number of an enum, 0 for other types.
+// EnumNumber returns the number of an enum type, or 0 for other types.
 func (t Type) EnumNumber() int {
 	if t.Kind != Text || t.modifier() <= jsonText || t.modifier() > jsonText+MaxEnum {
 		return 0
@@ -63,7 +63,7 @@ func (t Type) EnumNumber() int {
 	return t.modifier() &^ jsonText
 }
 
-// Rounded returns a type of times or intervals with a number of digits behind the seconds.
+// Rounded returns a time or interval type with the given number of fractional digits of a second.
 func Rounded(k Kind, digits int) Type {
 	if digits >= 6 {
 		return Of(k)
@@ -71,8 +71,8 @@ func Rounded(k Kind, digits int) Type {
 	return withModifier(k, digits+1)
 }
 
-// Declared reports whether a value of the kind must be made to fit the type. Arrays are not
-// declared, their elements are.
+// Declared reports whether t has a modifier to which values of its kind must be coerced. It is
+// false for arrays, whose modifier applies to their elements.
 func (t Type) Declared() bool {
 	switch t.Kind {
 	case Text, Time, Timestamp, TimestampTZ, Interval:
@@ -84,7 +84,7 @@ func (t Type) Declared() bool {
 // IsJSON reports whether t is json.
 func (t Type) IsJSON() bool { return t.Kind == Text && t.modifier() == jsonText }
 
-// Length returns the n of varchar(n) and of char(n), which is padded; 0 for other types.
+// Length returns the n of varchar(n) or char(n), or 0 for other types. padded is true for char(n).
 func (t Type) Length() (n int, padded bool) {
 	if t.Kind != Text || t.modifier() >= jsonText || t.modifier() == charBit {
 		return 0, false
@@ -92,7 +92,7 @@ func (t Type) Length() (n int, padded bool) {
 	return t.modifier() &^ charBit, t.modifier()&charBit != 0
 }
 
-// Digits returns how many digits behind the seconds a type of times has.
+// Digits returns the number of fractional digits of a second in a time or interval type.
 func (t Type) Digits() int {
 	if t.Declared() && t.Kind != Text {
 		return t.modifier() - 1
@@ -100,7 +100,8 @@ func (t Type) Digits() int {
 	return 6
 }
 
-// Loose is the type without a length or a number of digits: what a literal beside it may have.
+// Loose returns t without its length or precision. This is the type given to a literal that is used
+// together with a value of type t.
 func (t Type) Loose() Type {
 	if t.Declared() && !t.Read() {
 		return Of(t.Kind)
@@ -108,7 +109,7 @@ func (t Type) Loose() Type {
 	return t
 }
 
-// declaredName is what format_type writes, "" for types that are not declared.
+// declaredName returns the name that format_type prints, or "" if t is not a declared type.
 func (t Type) declaredName() string {
 	if !t.Declared() {
 		return ""
@@ -125,7 +126,7 @@ func (t Type) declaredName() string {
 		}
 		return s.String()
 	}
-	if t.EnumNumber() > 0 || t.Collation() > 0 { // the name of an enum is known where its labels are
+	if t.EnumNumber() > 0 || t.Collation() > 0 { // only the catalog knows the name of an enum
 		return "text"
 	}
 	if n, padded := t.Length(); n > 0 {
@@ -177,7 +178,7 @@ func DeclaredNamed(name string) (Type, bool) {
 	return t, t.declaredName() == name
 }
 
-// validModifier reports whether the modifier of a type that is declared means something.
+// validModifier reports whether the modifier of a declared type is valid.
 func (t Type) validModifier() bool {
 	if t.Kind != Text {
 		return t.modifier() <= 6
@@ -188,8 +189,9 @@ func (t Type) validModifier() bool {
 	return true
 }
 
-// Fit makes a value of the kind fit a declared type. A text that is too long is 22001, but for
-// blanks at its end, or cut if cut is set, as PostgreSQL casts; times are rounded.
+// Fit coerces a value to the declared type t. Times are rounded. A text that is too long is
+// truncated if cut is set, as in an explicit cast in PostgreSQL, or if the excess consists of
+// spaces. Otherwise it fails with SQLSTATE 22001.
 func (t Type) Fit(d Datum, cut bool) (Datum, *Error) {
 	switch {
 	case !t.Declared() || d.IsNull() || t.EnumNumber() > 0 || t.Collation() > 0 || d.Infinite() != 0,
@@ -241,7 +243,7 @@ func (t Type) fitText(d Datum, cut bool) (Datum, *Error) {
 	return d, nil
 }
 
-// roundedTo rounds half away from zero, as AdjustTimestampForTypmod of PostgreSQL's timestamp.c.
+// roundedTo rounds half away from zero, like AdjustTimestampForTypmod in PostgreSQL's timestamp.c.
 func roundedTo(us int64, digits int) int64 {
 	unit := int64(1)
 	for range 6 - digits {
@@ -258,7 +260,7 @@ func roundedTo(us int64, digits int) int64 {
 	return us
 }
 
-// Padded appends a text of type t with the blanks that char(n) shows.
+// Padded appends text to dst, padding it with spaces if t is char(n).
 func (t Type) Padded(dst, text []byte) []byte {
 	dst = append(dst, text...)
 	if n, padded := t.Length(); padded {

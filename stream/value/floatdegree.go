@@ -5,10 +5,10 @@ import (
 	"math/big"
 )
 
-// Angles in degrees are reduced exactly, so that sine, cosine and tangent of quarters of a circle
-// are exact.
+// Argument reduction for angles in degrees is exact, so the sine, cosine and tangent of multiples
+// of 90 degrees are exact too.
 
-// quarters returns a finite f as quarters of a circle and the rest, in degrees and fixed point.
+// quarters splits a finite angle f into its quadrant and the remainder in degrees, in fixed point.
 func quarters(f float64) (n int, rest *big.Int) {
 	x := new(big.Float).SetPrec(2 * fracBits).SetFloat64(math.Mod(f, 360))
 	x.SetMantExp(x, fracBits)
@@ -38,7 +38,8 @@ func sinCosDegrees(f float64) (sin, cos *big.Int) {
 	return sin, cos
 }
 
-// ofDegrees gives a function of sine and cosine the argument f; 22003 for infinities.
+// ofDegrees applies op to the sine and cosine of f degrees. It fails with SQLSTATE 22003 if f is
+// infinite.
 func ofDegrees(f float64, op func(sin, cos *big.Int) float64) (float64, *Error) {
 	if math.IsInf(f, 0) {
 		return 0, errFloatInput
@@ -50,7 +51,7 @@ func ofDegrees(f float64, op func(sin, cos *big.Int) float64) (float64, *Error) 
 	return op(sin, cos), nil
 }
 
-// FloatSind returns the sine of f degrees; 22003 for infinities.
+// FloatSind returns the sine of f degrees. It fails with SQLSTATE 22003 if f is infinite.
 func FloatSind(f float64) (float64, *Error) {
 	if f != 0 && math.Abs(f) < tinyAngle {
 		return float64(f * (math.Pi / 180)), nil
@@ -58,13 +59,13 @@ func FloatSind(f float64) (float64, *Error) {
 	return ofDegrees(f, func(sin, _ *big.Int) float64 { return fixedFloat(sin, 0) })
 }
 
-// FloatCosd returns the cosine of f degrees; 22003 for infinities.
+// FloatCosd returns the cosine of f degrees. It fails with SQLSTATE 22003 if f is infinite.
 func FloatCosd(f float64) (float64, *Error) {
 	return ofDegrees(f, func(_, cos *big.Int) float64 { return fixedFloat(cos, 0) })
 }
 
-// FloatTand returns the tangent of f degrees, an infinity where there is none; 22003 for
-// infinities.
+// FloatTand returns the tangent of f degrees, or an infinity at a pole. It fails with SQLSTATE
+// 22003 if f is infinite.
 func FloatTand(f float64) (float64, *Error) {
 	if f != 0 && math.Abs(f) < tinyAngle {
 		return float64(f * (math.Pi / 180)), nil
@@ -72,8 +73,8 @@ func FloatTand(f float64) (float64, *Error) {
 	return ofDegrees(f, func(sin, cos *big.Int) float64 { return quotient(sin, cos) })
 }
 
-// FloatCotd returns the cotangent of f degrees, an infinity where there is none; 22003 for
-// infinities.
+// FloatCotd returns the cotangent of f degrees, or an infinity at a pole. It fails with SQLSTATE
+// 22003 if f is infinite.
 func FloatCotd(f float64) (float64, *Error) {
 	if f != 0 && math.Abs(f) < tinyAngle {
 		return float64(1 / float64(f*(math.Pi/180))), nil
@@ -81,7 +82,7 @@ func FloatCotd(f float64) (float64, *Error) {
 	return ofDegrees(f, func(sin, cos *big.Int) float64 { return quotient(cos, sin) })
 }
 
-// quotient is p/q. Where q is 0 it is an infinity with the sign of p.
+// quotient returns p/q, or an infinity with the sign of p if q is 0.
 func quotient(p, q *big.Int) float64 {
 	if q.Sign() == 0 {
 		return math.Inf(p.Sign())
@@ -89,13 +90,13 @@ func quotient(p, q *big.Int) float64 {
 	return fixedFloat(new(big.Int).Quo(new(big.Int).Lsh(p, fracBits), q), 0)
 }
 
-// inDegrees converts an angle in radians, in fixed point.
+// inDegrees converts a fixed-point angle from radians to degrees.
 func inDegrees(angle *big.Int) float64 {
 	angle.Mul(angle, big.NewInt(180)).Lsh(angle, fracBits)
 	return fixedFloat(angle.Quo(angle, new(big.Int).Rsh(fixedPi, piBits-fracBits)), 0)
 }
 
-// FloatAsind returns the arc sine in degrees; 22003 outside of [-1, 1].
+// FloatAsind returns the arc sine in degrees. It fails with SQLSTATE 22003 outside [-1, 1].
 func FloatAsind(f float64) (float64, *Error) {
 	switch {
 	case f != f:
@@ -108,7 +109,7 @@ func FloatAsind(f float64) (float64, *Error) {
 	return math.Copysign(inDegrees(fixedAtan(floatFixed(math.Abs(f)), complement(f))), f), nil
 }
 
-// FloatAcosd returns the arc cosine in degrees; 22003 outside of [-1, 1].
+// FloatAcosd returns the arc cosine in degrees. It fails with SQLSTATE 22003 outside [-1, 1].
 func FloatAcosd(f float64) (float64, *Error) {
 	if f != f {
 		return f, nil
@@ -133,7 +134,7 @@ func FloatAtan2d(y, x float64) (float64, *Error) {
 		return float64(angle * (180 / math.Pi)), err
 	}
 	a, b := math.Abs(y), math.Abs(x)
-	switch { // infinities stand for large and for equal numbers
+	switch { // replace infinities with finite values that give the same angle
 	case math.IsInf(a, 0) && math.IsInf(b, 0):
 		a, b = 1, 1
 	case math.IsInf(a, 0):

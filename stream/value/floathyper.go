@@ -5,7 +5,7 @@ import (
 	"math/big"
 )
 
-// farHyper is the magnitude from which on e^f is out of the range of a float8 by far.
+// farHyper is a magnitude of f beyond which e^f is far outside the range of float8.
 const farHyper = 1000
 
 // expPair returns e^f and e^-f in fixed point, for |f| up to farHyper.
@@ -19,7 +19,7 @@ func expPair(f float64) (up, down *big.Int) {
 	return up, down
 }
 
-// FloatSinh returns the hyperbolic sine, an infinity where it is too large.
+// FloatSinh returns the hyperbolic sine, or an infinity on overflow.
 func FloatSinh(f float64) (float64, *Error) {
 	switch {
 	case f != f || math.Abs(f) < tinyAngle:
@@ -31,7 +31,7 @@ func FloatSinh(f float64) (float64, *Error) {
 	return fixedFloat(up.Sub(up, down), -1), nil
 }
 
-// FloatCosh returns the hyperbolic cosine, an infinity where it is too large.
+// FloatCosh returns the hyperbolic cosine, or infinity on overflow.
 func FloatCosh(f float64) (float64, *Error) {
 	switch {
 	case f != f:
@@ -56,7 +56,7 @@ func FloatTanh(f float64) (float64, *Error) {
 	return quotient(up.Sub(up, down), sum), nil
 }
 
-// fixedOf returns f, finite, in fixed point.
+// fixedOf converts a finite f to fixed point.
 func fixedOf(f float64) *big.Int {
 	p, e := floatFraction(f)
 	if e += fracBits; e >= 0 {
@@ -81,7 +81,7 @@ func FloatAsinh(f float64) (float64, *Error) {
 	return math.Copysign(lnWithRoot(math.Abs(f), 1), f), nil
 }
 
-// FloatAcosh returns the inverse hyperbolic cosine; 22003 below 1.
+// FloatAcosh returns the inverse hyperbolic cosine. It fails with SQLSTATE 22003 below 1.
 func FloatAcosh(f float64) (float64, *Error) {
 	if f < 1 {
 		return 0, errFloatInput
@@ -92,7 +92,7 @@ func FloatAcosh(f float64) (float64, *Error) {
 	return lnWithRoot(f, -1), nil
 }
 
-// FloatAtanh returns the inverse hyperbolic tangent; 22003 outside of [-1, 1].
+// FloatAtanh returns the inverse hyperbolic tangent. It fails with SQLSTATE 22003 outside [-1, 1].
 func FloatAtanh(f float64) (float64, *Error) {
 	switch {
 	case f < -1 || f > 1:

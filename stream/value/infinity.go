@@ -2,11 +2,11 @@ package value
 
 import "slices"
 
-// Dates and timestamps have -infinity and infinity. They are the integers just outside the finite
-// range, so they compare, hash and encode like any other value. Protocol versions 1 and 2 have
-// neither: Parse refuses them, and Settings.Parse reads them.
+// Dates and timestamps can be -infinity or infinity. These are represented by the integers just
+// outside the finite range, so they compare, hash and encode like any other value. Protocol
+// versions 1 and 2 do not have them: Parse rejects them, and only Settings.Parse accepts them.
 
-// ErrInfinite refuses to write an infinite value on a network of version 1 or 2.
+// ErrInfinite is the error for writing an infinite value on a network of protocol version 1 or 2.
 var ErrInfinite = &Error{
 	StateUnsupported, "writing infinite dates and timestamps needs protocol version 3",
 }
@@ -14,7 +14,7 @@ var ErrInfinite = &Error{
 // hasInfinity reports whether a kind has infinite values.
 func (k Kind) hasInfinity() bool { return k == Date || k == Timestamp || k == TimestampTZ }
 
-// StoredRange is IntRange together with the infinities of the kind.
+// StoredRange is like IntRange, but includes the infinities of the kind.
 func (k Kind) StoredRange() (lo, hi int64) {
 	if lo, hi = k.IntRange(); k.hasInfinity() {
 		return lo - 1, hi + 1
@@ -22,7 +22,7 @@ func (k Kind) StoredRange() (lo, hi int64) {
 	return lo, hi
 }
 
-// NewInfinite makes infinity of a date or timestamp kind, or -infinity for a negative sign.
+// NewInfinite returns infinity for a date or timestamp kind, or -infinity if sign is negative.
 func NewInfinite(k Kind, sign int) Datum {
 	lo, hi := k.StoredRange()
 	if sign < 0 {
@@ -31,7 +31,7 @@ func NewInfinite(k Kind, sign int) Datum {
 	return NewInt(k, hi)
 }
 
-// Infinite is 1 for infinity of a date or timestamp, -1 for -infinity, and 0 for all other values.
+// Infinite returns 1 if d is an infinite date or timestamp, -1 if it is -infinity, and 0 otherwise.
 func (d Datum) Infinite() int {
 	if !d.Kind.hasInfinity() {
 		return 0
@@ -45,7 +45,7 @@ func (d Datum) Infinite() int {
 	return 0
 }
 
-// HasInfinite reports whether a value is an infinite date or timestamp, or an array with one.
+// HasInfinite reports whether d is an infinite date or timestamp, or an array that contains one.
 func (d Datum) HasInfinite() bool {
 	if d.Kind == Array && ArrayElem(d).hasInfinity() {
 		return slices.ContainsFunc(ArrayElems(d), Datum.HasInfinite)
@@ -53,7 +53,7 @@ func (d Datum) HasInfinite() bool {
 	return d.Infinite() != 0
 }
 
-// HasInfinite reports whether any value of the column has an infinite date or timestamp.
+// HasInfinite reports whether any value in the column is or contains an infinite date or timestamp.
 func (v *Vec) HasInfinite() bool {
 	switch t := v.Type; {
 	case t.Kind.hasInfinity():

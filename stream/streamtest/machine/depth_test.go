@@ -11,7 +11,7 @@ import (
 	"weir/stream/value"
 )
 
-// refusal is the error of binding or evaluating a query, "" if it has none.
+// refusal returns the error from binding or evaluating a query, or "" if there is none.
 func refusal(query string) string {
 	m := machine.New(engine.Limits{})
 	p, err := m.Bind(query)
@@ -28,8 +28,8 @@ func refusal(query string) string {
 	return ""
 }
 
-// TestBuiltJSONHasALimitedDepth: no way to make a document one level deeper passes MaxJSONDepth, so
-// repeated updates cannot build one that functions recurse through without end.
+// TestBuiltJSONHasALimitedDepth checks that every way of nesting a document enforces MaxJSONDepth.
+// Otherwise repeated updates could build a document that causes unbounded recursion.
 func TestBuiltJSONHasALimitedDepth(t *testing.T) {
 	for _, deeper := range []string{
 		"jsonb_build_array(j)", "jsonb_build_object('k', j)", "jsonb_set('[1]', '{0}', j)",

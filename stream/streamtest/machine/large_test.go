@@ -12,7 +12,7 @@ import (
 	"weir/stream/value"
 )
 
-// farEntries is a store of entries whose keys no row has: ff, then a number.
+// farEntries is a store whose keys, the byte ff followed by a number, collide with no row's key.
 type farEntries struct{}
 
 func farKey(i uint64) []byte { return binary.BigEndian.AppendUint64([]byte{0xFF}, i) }
@@ -25,8 +25,8 @@ func (farEntries) Read(wants []state.Want, visit func(want int, key, value []byt
 	}
 }
 
-// TestRowsIntoLargeState: a row that enters an operator with more than circuit.LargeState entries
-// counts as eight, by the entries that it had when it was last weighed.
+// TestRowsIntoLargeState checks that a row costs eight units when it enters an operator that had
+// more than circuit.LargeState entries at the last call of Weigh.
 func TestRowsIntoLargeState(t *testing.T) {
 	m := machine.New(engine.Limits{})
 	err := m.Exec("CREATE TABLE t (k bigint PRIMARY KEY);" +
@@ -46,8 +46,8 @@ func TestRowsIntoLargeState(t *testing.T) {
 		weigh bool
 		large int64
 	}{
-		{true, 0},  // n entries
-		{false, 0}, // one more, but not weighed
+		{true, 0},  // exactly at the limit
+		{false, 0}, // over the limit, but Weigh has not been called
 		{true, circuit.LargeWork},
 	} {
 		if c.weigh {

@@ -14,14 +14,16 @@ import (
 	"weir/stream/streamtest/machine"
 )
 
-// search is MATCH_RECOGNIZE over so many rows, whose s has so many bytes.
+// search describes a MATCH_RECOGNIZE query, the number of its input rows and the length of their
+// column s.
 type search struct {
 	name        string
 	rows, bytes int
 	clauses     string
 }
 
-// run returns the rows of the matches and the work of the search, which may be so many units.
+// run executes the search with a budget of the given number of units, and returns the number of
+// output rows and the work used.
 func (s search) run(t *testing.T, units int64) (rows int, work int64, err error) {
 	m := machine.New(engine.Limits{})
 	p, err := m.Bind(fmt.Sprintf(`WITH t AS (SELECT timestamp '2026-01-01' + g * interval '1 s'
@@ -41,7 +43,8 @@ func (s search) run(t *testing.T, units int64) (rows int, work int64, err error)
 	bytes := int64(after.TotalAlloc - before.TotalAlloc)
 	t.Logf("%d units, %d bytes and %v each", calls.Units, bytes/calls.Units,
 		took/time.Duration(calls.Units))
-	if input := 8 * int64(s.rows); bytes > 500*(calls.Units+input) { // operators below count apart
+	if input := 8 * int64(s.rows); bytes > 500*(calls.Units+input) {
+		// upstream operators are metered separately
 		t.Errorf("%d units of work took %d bytes", calls.Units, bytes)
 	}
 	if err == nil {
@@ -58,7 +61,8 @@ func each(n int, format, separator string) string {
 	return strings.Join(list, separator)
 }
 
-// TestSearchStopsWithItsBudget: whatever makes a search long is work, and stops it in the middle.
+// TestSearchStopsWithItsBudget checks that every cause of a long search is metered, and that the
+// search is aborted part-way when the budget runs out.
 func TestSearchStopsWithItsBudget(t *testing.T) {
 	const (
 		budget = 200_000
@@ -90,7 +94,8 @@ func TestSearchStopsWithItsBudget(t *testing.T) {
 	}
 }
 
-// TestAggregatesAreIncremental: each attempt of A+ B takes linear work, not quadratic.
+// TestAggregatesAreIncremental checks that each attempt to match A+ B takes linear rather than
+// quadratic work.
 func TestAggregatesAreIncremental(t *testing.T) {
 	s := search{clauses: "MEASURES count(*) AS m PATTERN (A+ B) DEFINE A AS avg(A.v) > 0, B AS v < 0"}
 	s.rows = 600
@@ -99,7 +104,8 @@ func TestAggregatesAreIncremental(t *testing.T) {
 	}
 }
 
-// TestLongMatchNeedsNoStack: 1.5 million steps overflowed the stack of a recursive search.
+// TestLongMatchNeedsNoStack is a regression test: 1.5 million steps overflowed the stack when the
+// search was recursive.
 func TestLongMatchNeedsNoStack(t *testing.T) {
 	s := search{rows: 99_000, clauses: "MEASURES count(*) AS m PATTERN (" + strings.Repeat("(", 14) +
 		"A" + strings.Repeat("){1,2}?", 13) + ")+ B) DEFINE B AS true"}
@@ -108,9 +114,9 @@ func TestLongMatchNeedsNoStack(t *testing.T) {
 	}
 }
 
-// TestPatternsThatAreReadAnewCostTheirSize: a regular expression that comes with each row is
-// compiled for each, which takes the longer the more it repeats.
-func TestPatternsThatAreReadAnewCostTheirSize(t *testing.T) {
+// TestRecompiledPatternsCostTheirSize checks that a non-constant regular expression, which is
+// compiled for each row, is charged in proportion to its repetition counts.
+func TestRecompiledPatternsCostTheirSize(t *testing.T) {
 	for _, pattern := range []string{
 		"'(y{99}){99}'", "repeat('y{255}', 39)", "'(?x)(y{99}) (?#){99}'", "repeat('[^é]?', 165)",
 		"repeat('(', 12) || 'y' || repeat(')+', 12)", "'([' || repeat('éю', 200) || ']?){255}'",

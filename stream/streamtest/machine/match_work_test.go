@@ -15,7 +15,7 @@ import (
 	"weir/stream/streamtest/machine"
 )
 
-// randomPattern draws a pattern that cannot match no rows.
+// randomPattern generates a random pattern that cannot produce an empty match.
 func randomPattern(r *rand.Rand, depth int) string {
 	one := func(list ...string) string { return list[r.IntN(len(list))] }
 	if depth == 0 {
@@ -26,7 +26,8 @@ func randomPattern(r *rand.Rand, depth int) string {
 		x+" ("+y+")"+one("*", "*?", "?", "??"), "("+x+")"+one("*", "*?", "{,2}")+" "+y)
 }
 
-// randomMatch draws a query over rows whose equal values have different representations.
+// randomMatch generates a random query over rows in which equal values have different
+// representations.
 func randomMatch(r *rand.Rand) string {
 	one := func(list ...string) string { return list[r.IntN(len(list))] }
 	var rows []string
@@ -54,8 +55,8 @@ func randomMatch(r *rand.Rand) string {
 		randomPattern(r, 1+r.IntN(3)), condition(), condition(), condition())
 }
 
-// TestRandomPatterns compares random patterns with the oracle. Their rows and their work without
-// MeteredPatterns belong to protocol version 2, so the digest of both must never change.
+// TestRandomPatterns compares random patterns with the oracle. Their results, and their work
+// without MeteredPatterns, are part of protocol version 2, so the digest of both must never change.
 func TestRandomPatterns(t *testing.T) {
 	const frozen = "b9ababf46e329258"
 	r, m, digest := rand.New(rand.NewPCG(1, 2)), machine.New(engine.Limits{}), sha256.New()

@@ -1,6 +1,6 @@
 package texttype
 
-// Type is a type that is kept as text. The numbers stand in catalogs: they are frozen.
+// Type identifies a text-backed type. The values are stored in catalogs and must never change.
 type Type uint8
 
 // The types.
@@ -16,11 +16,11 @@ const (
 	Line
 	Circle
 	Bits   // bit varying
-	TimeTZ // a time of day with its zone
+	TimeTZ // time with time zone
 	last   = TimeTZ
 )
 
-// Number reads a double precision number, and writes it as PostgreSQL does.
+// Number parses a double precision number, and also returns it in PostgreSQL's output format.
 type Number func(text string) (f float64, written string, ok bool)
 
 var types = [last + 1]struct {
@@ -29,7 +29,7 @@ var types = [last + 1]struct {
 }{
 	Inet:    {"inet", func(text string, _ Number) (string, bool) { return network(text, false) }},
 	CIDR:    {"cidr", func(text string, _ Number) (string, bool) { return network(text, true) }},
-	MACAddr: {"macaddr", func(text string, _ Number) (string, bool) { return hardware(text) }},
+	MACAddr: {"macaddr", func(text string, _ Number) (string, bool) { return macAddress(text) }},
 	Point:   {"point", point},
 	LSeg:    {"lseg", segment},
 	Path:    {"path", path},
@@ -38,14 +38,14 @@ var types = [last + 1]struct {
 	Line:    {"line", line},
 	Circle:  {"circle", circle},
 	Bits:    {"bit varying", func(text string, _ Number) (string, bool) { return bits(text) }},
-	// package value reads it, as all times
+	// Parsed by package value, like all time types.
 	TimeTZ: {"time with time zone", func(string, Number) (string, bool) { return "", false }},
 }
 
 // Valid reports whether t is one of the types.
 func (t Type) Valid() bool { return t > 0 && t <= last }
 
-// String is the name of the type.
+// String returns the SQL name of the type.
 func (t Type) String() string {
 	if !t.Valid() {
 		return "text"
@@ -53,7 +53,7 @@ func (t Type) String() string {
 	return types[t].name
 }
 
-// Named is the type of a name.
+// Named returns the type with the given SQL name.
 func Named(name string) (Type, bool) {
 	switch name {
 	case "varbit":
@@ -69,7 +69,8 @@ func Named(name string) (Type, bool) {
 	return 0, false
 }
 
-// Read returns what a text means as PostgreSQL writes it; ok is false if it means nothing.
+// Read parses text and returns it in PostgreSQL's output format. ok is false if it is not a valid
+// value.
 func (t Type) Read(text string, n Number) (written string, ok bool) {
 	return types[t].read(text, n)
 }

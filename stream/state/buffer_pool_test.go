@@ -15,7 +15,7 @@ import (
 	"weir/internal/invariant"
 )
 
-// checkpoint is a Store: what a Runs had at some time.
+// checkpoint is a Store that holds the contents of a Runs at some point in time.
 type checkpoint struct {
 	entries []Change
 	calls   int
@@ -42,7 +42,7 @@ func (c *checkpoint) Read(wants []Want, visit func(want int, key, value []byte))
 	}
 }
 
-// open makes a Runs of which nothing is in memory, in leaves of n entries.
+// open returns a fully evicted Runs with leaves of n entries.
 func (c *checkpoint) open(n int) *Runs {
 	r := &Runs{}
 	r.Open(c, func(yield func(Leaf) bool) {
@@ -58,17 +58,17 @@ func (c *checkpoint) open(n int) *Runs {
 	return r
 }
 
-// chain is a Runs under blocks and checkpoints, beside maps.
+// chain drives a Runs through blocks and checkpoints, and mirrors it in maps.
 type chain struct {
 	r       *Runs
 	store   checkpoint
 	pot     Pot
 	space   int
 	cur     map[string]string
-	packing map[string]string // the last checkpoint, until the store has it
+	packing map[string]string // the last checkpoint, until the store has received it
 }
 
-// step writes, and is accepted or not.
+// step makes random writes, then accepts or discards them.
 func (c *chain) step(t *rapid.T) {
 	accepted := maps.Clone(c.cur)
 	key := func() string { return fmt.Sprintf("%05d", rapid.IntRange(0, c.space).Draw(t, "key")) }
@@ -81,7 +81,7 @@ func (c *chain) step(t *rapid.T) {
 			}
 		}
 		c.r.FreeSome([]byte(bound), most)
-	case 1: // whole chunks go between others, which must not bring them back
+	case 1: // delete entire chunks, which reloading their neighbours must not resurrect
 		var gone []Change
 		from := rapid.IntRange(0, c.space).Draw(t, "from")
 		for i := range rapid.IntRange(1, 700).Draw(t, "gone") {
@@ -106,7 +106,7 @@ func (c *chain) step(t *rapid.T) {
 	c.r.Accept()
 }
 
-// walk reads around a key, forwards and back.
+// walk scans forwards and backwards from a key.
 func (c *chain) walk(t *rapid.T, key string) {
 	keys := slices.Sorted(maps.Keys(c.cur))
 	at, _ := slices.BinarySearch(keys, key)
@@ -133,7 +133,7 @@ func (c *chain) walk(t *rapid.T, key string) {
 	}
 }
 
-// block makes steps, and does what follows a block.
+// block runs some steps, followed by the work that is done between blocks.
 func (c *chain) block(t *rapid.T) {
 	before, was := c.r.Accepted(), maps.Clone(c.cur)
 	for range rapid.IntRange(0, 3).Draw(t, "steps") {
@@ -177,9 +177,9 @@ func (c *chain) block(t *rapid.T) {
 	}
 }
 
-// TestLeavingAgainstMap: whatever leaves, and whichever checkpoint it comes back from, a Runs has
-// the entries of a map.
-func TestLeavingAgainstMap(t *testing.T) {
+// TestEvictionAgainstMap checks that a Runs has the same entries as a map, whichever chunks are
+// evicted and whichever checkpoint they are reloaded from.
+func TestEvictionAgainstMap(t *testing.T) {
 	reads := 0
 	rapid.Check(t, func(t *rapid.T) {
 		c := &chain{r: &Runs{}, cur: map[string]string{}}
@@ -207,7 +207,7 @@ func TestLeavingAgainstMap(t *testing.T) {
 	}
 }
 
-// numbered is a store of n entries, each of which takes 32 bytes in memory.
+// numbered returns a store of n entries, each of which takes 32 bytes of memory.
 func numbered(n int) *checkpoint {
 	c := &checkpoint{}
 	for i := range n {
@@ -216,7 +216,7 @@ func numbered(n int) *checkpoint {
 	return c
 }
 
-// written is a Runs of what a store has, all of which may leave.
+// written returns a Runs with the store's contents, all of which can be evicted.
 func (c *checkpoint) written() *Runs {
 	r := &Runs{}
 	r.Apply(c.entries)
@@ -252,13 +252,14 @@ func TestOneReadForABatch(t *testing.T) {
 		}
 	}
 	c.calls = 0
-	if n := len(content(c.open(100).Version())); n != len(c.entries) || c.calls > 7+500/readOnMax {
+	if n := len(content(c.open(100).Version())); n != len(c.entries) || c.calls > 7+500/maxReadAhead {
 		t.Errorf("a scan of 500 chunks: %d entries in %d reads", n, c.calls)
 	}
 }
 
-// TestPot: what is sought in every block stays, what was written is held, and the rest makes room.
-func TestPot(t *testing.T) {
+// TestBufferPool checks that chunks that every block seeks stay resident, dirty chunks are pinned,
+// and the rest are evicted.
+func TestBufferPool(t *testing.T) {
 	stores := []*checkpoint{numbered(100_000), numbered(100_000)}
 	all := []Kept{{stores[0].written(), stores[0]}, {stores[1].written(), stores[1]}}
 	p := Pot{Limit: 2 << 20}
@@ -281,7 +282,8 @@ func TestPot(t *testing.T) {
 	r := all[1].Runs
 	r.Apply(stores[1].entries)
 	r.Accept()
-	for i, packing := range []bool{false, true} { // before the checkpoint, and while it is packed
+	for i, packing := range []bool{false, true} {
+		// before the checkpoint, and while it is being written
 		if u := p.Settle(all, packing); u.Held < 3_200_000 || u.Memory < u.Held {
 			t.Fatalf("%d: %+v", i, u)
 		}
@@ -308,8 +310,8 @@ func TestSmallStatesStay(t *testing.T) {
 	}
 }
 
-// TestWrongStoreIsAFault: a store that has lost or changed entries stops the node. As any other
-// panic it would suspend the view at this node alone.
+// TestWrongStoreIsAFault checks that a store with lost or altered entries stops the node. Any other
+// kind of panic would suspend the view on this node only.
 func TestWrongStoreIsAFault(t *testing.T) {
 	for name, spoil := range map[string]func(c *checkpoint){
 		"lost":   func(c *checkpoint) { c.entries = slices.Delete(c.entries, 3, 4) },

@@ -11,7 +11,8 @@ func number(text string) (float64, string, bool) {
 	return f, strconv.FormatFloat(f, 'f', -1, 64), err == nil
 }
 
-// TestRead: what PostgreSQL 15 writes; "" for what it refuses.
+// TestRead compares the normalised texts with the output of PostgreSQL 15. An empty string marks an
+// input that PostgreSQL rejects.
 func TestRead(t *testing.T) {
 	for _, line := range strings.Split(strings.TrimSpace(`
 inet | 10.0.0.1/32 | 10.0.0.1
@@ -73,7 +74,7 @@ bit varying | 012 |
 	}
 }
 
-// FuzzRead: what is written is read as itself.
+// FuzzRead checks that normalisation is idempotent.
 func FuzzRead(f *testing.F) {
 	f.Add(uint8(Inet), "::ffff:1.2.3.4/7")
 	f.Add(uint8(Path), "[(1,2),(3,4)]")

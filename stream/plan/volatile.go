@@ -6,8 +6,8 @@ import (
 	"weir/stream/expr"
 )
 
-// Draws reports whether an expression of a plan gives something else each time: see fn.Draws.
-// A Once counts as such, since it is evaluated in the same way.
+// Draws reports whether a plan calls a volatile function (see fn.VolatileSource). A Once node
+// counts as volatile, because it is evaluated in the same way.
 func Draws(p Node) bool {
 	if _, ok := p.(*Once); ok {
 		return true

@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// forgetful has a view for each operator that forgets what a watermark has passed.
+// forgetful has one view for each operator that frees state below the watermark.
 var forgetful = map[string]string{
 	"groups": `SELECT k, window_end, count(DISTINCT n) AS c, max(n) AS m
 		FROM TUMBLE(s, at, INTERVAL '1 minute') GROUP BY k, window_end`,
@@ -28,8 +28,8 @@ var forgetful = map[string]string{
 		DEFINE UP AS UP.n > PREV(UP.n)) m`,
 }
 
-// waiting is a scenario in which a watermark has passed 40 rows of a view, which has forgotten
-// none of them.
+// waiting returns a scenario in which the watermark has passed 40 rows of a view, none of which has
+// been freed yet.
 func waiting(t *testing.T, view string) *scenario {
 	t.Helper()
 	s := newScenario()
@@ -50,8 +50,8 @@ func waiting(t *testing.T, view string) *scenario {
 	return s
 }
 
-// elsewhere makes a step that may forget so many entries and in which nothing comes to the view. It
-// returns how many entries that keeps.
+// elsewhere runs a step with the given freeing allowance in which the view receives no rows. It
+// returns the number of state entries that the view has afterwards.
 func (s *scenario) elsewhere(t *testing.T, id int, freeing int64) (entries int) {
 	t.Helper()
 	s.freeing = &freeing
@@ -66,8 +66,9 @@ func (s *scenario) elsewhere(t *testing.T, id int, freeing int64) (entries int) 
 	return entries
 }
 
-// TestAQuietViewForgetsWhatItMay: rows that are through wait when there are many. No step forgets
-// more than it may, and steps in which nothing comes to the view forget all in the end.
+// TestAQuietViewForgetsWhatItMay checks that a backlog of obsolete entries is freed gradually. No
+// step may exceed its allowance, and steps in which the view receives no rows must eventually free
+// everything.
 func TestAQuietViewForgetsWhatItMay(t *testing.T) {
 	for _, name := range slices.Sorted(maps.Keys(forgetful)) {
 		t.Run(name, func(t *testing.T) {

@@ -6,32 +6,36 @@ import (
 	"unicode/utf8"
 )
 
-// A pattern is straight if each character decides what comes next: it has no alternatives, repeats
-// only single characters, as often as it can, and what follows a repetition cannot go on with it.
-// From one place such a pattern has one way, which finds the match and its groups at once.
+// A pattern is one-pass if the next character always determines how matching continues: the pattern
+// has no alternations, it repeats only single characters, its repetitions are greedy, and whatever
+// follows a repetition cannot start with the repeated characters. From a given position such a
+// pattern can be matched without backtracking, which finds the match and its capture groups in a
+// single scan.
 
-// stride is a part of a straight pattern: a run of characters, an assertion, or a group's edge.
+// stride is an element of a one-pass pattern: a run of characters, an assertion, or a capture group
+// boundary.
 type stride struct {
 	set      *class
 	min, max int
 	assert   *assertion
-	edge     int    // place in the result of Find; 0: none
-	word     string // characters of ASCII that follow each other; instead of a set
+	edge     int    // index into the result of Find; 0 if this is not a boundary
+	word     string // a literal ASCII string, used instead of set
 }
 
-// straightOf returns the strides of a pattern, nil if it is not straight.
-func straightOf(root *node) []stride {
+// onePassStrides returns the strides of a pattern, or nil if it is not one-pass.
+func onePassStrides(root *node) []stride {
 	all, ok := appendStrides(nil, root)
 	if !ok || root.seen&preferShort != 0 {
 		return nil
 	}
-	var open *class // of the last run, if its length is free
+	var open *class // the class of the previous run, if its length is variable
 	for _, s := range all {
 		switch {
 		case s.edge != 0:
 			continue
 		case open == nil:
-		case s.assert != nil && *s.assert != atEnd, s.set != nil && (s.min == 0 || s.set.meets(open)):
+		case s.assert != nil && *s.assert != atEnd, s.set != nil &&
+			(s.min == 0 || s.set.mayOverlap(open)):
 			return nil
 		}
 		if s.set != nil {
@@ -43,7 +47,7 @@ func straightOf(root *node) []stride {
 	return withWords(all)
 }
 
-// withWords joins the strides of single characters that are next to each other.
+// withWords merges adjacent single-character strides into literal strings.
 func withWords(all []stride) []stride {
 	out := all[:0]
 	for _, s := range all {
@@ -61,10 +65,11 @@ func withWords(all []stride) []stride {
 	return out
 }
 
-// fewMost is how many characters few gives.
+// fewMost is the maximum number of characters that few returns.
 const fewMost = 3
 
-// few returns the characters of a class if they are of ASCII and fewMost at most.
+// few returns the characters of a class if they are all ASCII and there are at most fewMost.
+// Otherwise it returns "".
 func (c *class) few() string {
 	if len(c.ranges) > 0 || bits.OnesCount64(c.ascii[0])+bits.OnesCount64(c.ascii[1]) > fewMost {
 		return ""
@@ -100,15 +105,15 @@ func appendStrides(all []stride, n *node) (_ []stride, ok bool) {
 	return all, true
 }
 
-// meets reports whether two classes may have a character in common.
-func (c *class) meets(d *class) bool {
+// mayOverlap reports whether two classes may have a character in common.
+func (c *class) mayOverlap(d *class) bool {
 	return c.ascii[0]&d.ascii[0]|c.ascii[1]&d.ascii[1] != 0 || len(c.ranges) > 0 && len(d.ranges) > 0
 }
 
-// findStraight is Find for a straight pattern. It gives up where trying one place after the other
-// reads the text too often, and where the general search could run out of steps: networks of
-// version 1 agree on that error.
-func (m *Matcher) findStraight(from int) (loc []int, ok bool) {
+// findOnePass implements Find for a one-pass pattern. It gives up if trying successive start
+// positions rereads the text too often. It also gives up if the general matcher could run out of
+// steps, because that error is part of the results that networks of protocol version 1 agree on.
+func (m *Matcher) findOnePass(from int) (loc []int, ok bool) {
 	n := len(m.text) + 1
 	if m.re.strides == nil || n > m.re.straightUpTo {
 		return nil, false
@@ -132,7 +137,7 @@ func (m *Matcher) findStraight(from int) (loc []int, ok bool) {
 	return loc, loc != nil || read <= 4*n
 }
 
-// walk follows the strides from a place, and says how far it came.
+// walk matches the strides from pos, and returns the position that it reached.
 func (m *Matcher) walk(pos int) (end int, found bool) {
 	text := m.text
 	for i := range m.re.strides {

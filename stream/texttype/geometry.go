@@ -2,29 +2,30 @@ package texttype
 
 import "strings"
 
-// reader reads a figure.
+// reader parses a geometric value.
 type reader struct {
 	text   string
 	number Number
 	bad    bool
 }
 
-// skip passes over blanks and, if it stands there, a sign.
-func (r *reader) skip(sign string) bool {
+// skip skips white space and, if it comes next, the given token. It reports whether the token was
+// present.
+func (r *reader) skip(token string) bool {
 	r.text = strings.TrimLeft(r.text, " \t\n\r\v\f")
-	rest, ok := strings.CutPrefix(r.text, sign)
+	rest, ok := strings.CutPrefix(r.text, token)
 	if ok {
 		r.text = strings.TrimLeft(rest, " \t\n\r\v\f")
 	}
 	return ok
 }
 
-// need passes over a sign that must stand there.
-func (r *reader) need(sign string) { r.bad = !r.skip(sign) || r.bad }
+// need skips a required token, and marks the input as bad if it is missing.
+func (r *reader) need(token string) { r.bad = !r.skip(token) || r.bad }
 
 func (r *reader) end() bool { return r.text == "" && !r.bad }
 
-// float is a number with its text.
+// float is a number together with its normalised text.
 type float struct {
 	f    float64
 	text string
@@ -41,7 +42,7 @@ func (r *reader) float() float {
 	return float{f, written}
 }
 
-// pair is a point, with or without parentheses.
+// pair is a point. Its parentheses are optional in the input.
 type pair struct{ x, y float }
 
 func (p pair) String() string { return "(" + p.x.text + "," + p.y.text + ")" }
@@ -56,7 +57,7 @@ func (r *reader) pair() (p pair) {
 	return p
 }
 
-// pairs are points in parentheses, in brackets, or bare.
+// pairs parses a list of points, optionally enclosed in parentheses or brackets.
 func (r *reader) pairs() (all []pair, brackets bool) {
 	brackets = r.skip("[")
 	around := !brackets && strings.HasPrefix(r.text, "(") &&
@@ -104,7 +105,7 @@ func path(text string, n Number) (string, bool) {
 	return "(" + joined(all) + ")", ok
 }
 
-// box has the upper right corner first.
+// box normalises a box so that the upper right corner comes first.
 func box(text string, n Number) (string, bool) {
 	all, brackets, ok := figure(text, n)
 	if !ok || brackets || len(all) != 2 {
@@ -132,7 +133,7 @@ func figure(text string, n Number) ([]pair, bool, bool) {
 	return all, brackets, r.end()
 }
 
-// line reads the coefficients of a line.
+// line parses the coefficients {A,B,C} of a line.
 func line(text string, n Number) (string, bool) {
 	r := &reader{text: text, number: n}
 	r.need("{")

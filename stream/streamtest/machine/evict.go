@@ -7,7 +7,8 @@ import (
 	"weir/stream/state"
 )
 
-// accept ends a step. If the machine is Leaving, the step is a block with a checkpoint.
+// accept commits a step. If m.Leaving is set, it also takes a checkpoint and evicts all operator
+// state.
 func (m *Machine) accept() {
 	if m.Eng.Accept(); !m.Leaving {
 		return
@@ -19,7 +20,7 @@ func (m *Machine) accept() {
 		if s == nil {
 			s = &stored{}
 		}
-		s.reads = new(Reads) // the copy is no step
+		s.reads = new(Reads) // do not count the reads made for the copy
 		var entries []state.Change
 		r.Save(func(key, value []byte) {
 			entries = append(entries, state.Change{Key: key, Value: value})
@@ -34,16 +35,16 @@ func (m *Machine) accept() {
 	m.Eng.SavedAll()
 }
 
-// stored is a copy of an operator's state.
+// stored is a copy of an operator's state that serves as its state.Store.
 type stored struct {
 	state.Runs
 	reads *Reads
 }
 
-// Reads counts what steps of a machine that is Leaving have brought back.
+// Reads counts the reloads of evicted state on a machine with Leaving set.
 type Reads struct {
 	Chunks atomic.Int64
-	Waits  atomic.Int64 // for one or more chunks
+	Waits  atomic.Int64 // calls to the store, each for one or more chunks
 }
 
 // Read implements state.Store.

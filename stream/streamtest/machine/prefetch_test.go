@@ -9,7 +9,7 @@ import (
 	"weir/stream/value"
 )
 
-// walkers are views whose operators walk their state with cursors.
+// walkers lists views whose operators scan their state with cursors.
 var walkers = map[string]string{
 	"min":     "SELECT id / 1000 AS g, min(v) AS m FROM t GROUP BY 1",
 	"max":     "SELECT id / 1000 AS g, max(v) AS m FROM t GROUP BY 1",
@@ -26,9 +26,9 @@ var walkers = map[string]string{
 	"as of": "SELECT s.k, s.v, u.v AS w FROM s ASOF JOIN u ON s.k = u.k AND s.ts >= u.ts",
 }
 
-// TestWalkersAnnounce: a step whose keys lie all over a state that is away waits for its store a
-// few times, and not once for each key.
-func TestWalkersAnnounce(t *testing.T) {
+// TestWalkersPrefetch checks that a step whose keys are spread over an evicted state reads from the
+// store only a few times, rather than once per key.
+func TestWalkersPrefetch(t *testing.T) {
 	const keys, touched, hour = 8000, 40, int64(3_600_000_000)
 	const apart = 2 * keys / touched
 	for name, query := range walkers {
@@ -59,7 +59,7 @@ func TestWalkersAnnounce(t *testing.T) {
 			rows("t", 501, 1000, 9*hour+1)
 			rows("s", 100, apart, 9*hour+1)
 			rows("u", 300, apart, 9*hour+1)
-			mark := machine.Input{Mark: 5 * hour, HasMark: true} // the early rows are forgotten
+			mark := machine.Input{Mark: 5 * hour, HasMark: true} // frees the early rows
 			step(map[string]machine.Input{"s": mark, "u": mark})
 			waits, chunks := m.Reads.Waits.Load()-before, m.Reads.Chunks.Load()
 			if chunks < touched/2 || waits > touched/3 {
@@ -69,7 +69,7 @@ func TestWalkersAnnounce(t *testing.T) {
 	}
 }
 
-// spread makes rows of a key, a time, and the key again; streams have their own columns behind.
+// spread builds rows of a key, a time and the key again, followed by a stream's hidden columns.
 func spread(types []value.Type, from, to, by int, time int64) *batch.Batch {
 	b := &batch.Batch{AppendOnly: true}
 	for _, t := range types {

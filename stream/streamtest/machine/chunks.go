@@ -9,8 +9,8 @@ import (
 	"weir/stream/zonemap"
 )
 
-// InPieces returns an Env under which queries run as those of a node's sessions do. Each row is
-// a piece, so that small relations are taken in parts too.
+// InPieces returns an Env in which queries use columnar scans, as they do in a node's sessions.
+// Each row is a chunk of its own, so that even small relations exercise chunked execution.
 func InPieces(e *engine.Engine, env engine.Env) engine.Env {
 	env.Pieces, env.PartRows = pieces{e, env}, 1
 	return env

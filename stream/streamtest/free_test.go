@@ -11,13 +11,13 @@ import (
 	"pgregory.net/rapid"
 )
 
-// never lets no entry of state be forgotten, however many a step writes.
+// never is a freeing allowance that stays exhausted however many entries a step writes.
 const never = math.MinInt64 / 2
 
-// TestWhatWaitsToBeForgottenChangesNothing runs random histories, with late rows, discards and
-// reloads, in an engine that forgets little of what nothing reads again, or none of it: every view
-// and every mark is as in one that forgets at once, and so is the state in the end.
-func TestWhatWaitsToBeForgottenChangesNothing(t *testing.T) {
+// TestDeferredFreeingChangesNothing runs random histories with late rows, discarded steps and
+// reloads in an engine that frees little or none of its obsolete state. Every view and watermark,
+// and eventually the state too, must equal those of an engine that frees immediately.
+func TestDeferredFreeingChangesNothing(t *testing.T) {
 	check(t, 3, func(t *rapid.T) {
 		h := histories().Draw(t, "history")
 		once, parts := newWorld(h.views), newWorld(h.views)
@@ -45,7 +45,7 @@ func TestWhatWaitsToBeForgottenChangesNothing(t *testing.T) {
 	})
 }
 
-// marksAfter runs a step and returns the marks of all views.
+// marksAfter runs a step and returns the watermarks of all views.
 func marksAfter(w *world, s step) (out string) {
 	res, err := w.step(s)
 	must(err)
@@ -55,7 +55,7 @@ func marksAfter(w *world, s step) (out string) {
 	return out
 }
 
-// keeps is the state of an engine.
+// keeps returns the operator state of an engine as a string.
 func keeps(w *world) string {
 	var b strings.Builder
 	w.eng.Save(func(relation uint32, stream int, key, value []byte) {
@@ -64,8 +64,8 @@ func keeps(w *world) string {
 	return b.String()
 }
 
-// TestScenariosForgetInParts runs the scenarios with an engine that forgets one entry with each
-// step, or none: they show the same, but for the sizes of what is kept.
+// TestScenariosForgetInParts runs the scenarios in an engine that frees at most one entry per step.
+// Their output must be unchanged, except for state sizes.
 func TestScenariosForgetInParts(t *testing.T) {
 	if flag.Lookup("rewrite").Value.String() == "true" {
 		t.Skip("goldens are those of the engine that forgets at once")

@@ -10,14 +10,15 @@ import (
 	"weir/stream/engine"
 )
 
-// pot is work that all views of a step share.
-type pot struct{ left int64 }
+// sharedBudget is a work budget that all views of a step share.
+type sharedBudget struct{ left int64 }
 
-func (p *pot) Left(uint32) int64          { return p.left }
-func (p *pot) Spent(_ uint32, work int64) { p.left -= work }
+func (p *sharedBudget) Left(uint32) int64          { return p.left }
+func (p *sharedBudget) Spent(_ uint32, work int64) { p.left -= work }
 
-// TestViewsSideBySideChangeNothing: under shared allowances that are often too small, views that
-// run side by side write, spend, forget and fail exactly as one after the other.
+// TestViewsSideBySideChangeNothing checks that views that run speculatively in parallel write,
+// spend, free and fail exactly as in serial execution, even if their shared allowances are often
+// too small.
 func TestViewsSideBySideChangeNothing(t *testing.T) {
 	check(t, 4, func(t *rapid.T) {
 		h := histories().Draw(t, "history")
@@ -37,9 +38,9 @@ func TestViewsSideBySideChangeNothing(t *testing.T) {
 	})
 }
 
-// traced runs a step and tells all that validators would agree on.
+// traced runs a step and describes every outcome that validators must agree on.
 func (w *world) traced(s step, work, freeing int64) string {
-	seg, budget := w.segment(s), &pot{work}
+	seg, budget := w.segment(s), &sharedBudget{work}
 	seg.Budget, seg.Freeing, seg.CallWork = budget, &freeing, 10_000
 	res, err := w.eng.Step(seg)
 	must(err)

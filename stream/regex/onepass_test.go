@@ -8,8 +8,9 @@ import (
 	"pgregory.net/rapid"
 )
 
-// TestStraightEqualsGeneral: one pass finds the match and the groups that the general search does.
-func TestStraightEqualsGeneral(t *testing.T) {
+// TestOnePassEqualsGeneral checks that the one-pass matcher finds the same match and groups as the
+// general one.
+func TestOnePassEqualsGeneral(t *testing.T) {
 	atoms := rapid.SampledFrom([]string{"a", "b", "=", "é", ".", "[ab]", "[^a]", "[^=é]", `\d`})
 	counts := rapid.SampledFrom([]string{"", "", "", "*", "+", "?", "{2}", "{1,2}", "*?"})
 	places := rapid.SampledFrom([]string{"", "", "", "", "", "^", "$", `\y`, "()"})
@@ -44,8 +45,9 @@ func TestStraightEqualsGeneral(t *testing.T) {
 	}
 }
 
-// A straight pattern that fails late at every place costs no more than the general search.
-func TestStraightStaysLinear(t *testing.T) {
+// TestOnePassStaysLinear checks that a one-pass pattern that fails late at every position costs no
+// more than the general matcher.
+func TestOnePassStaysLinear(t *testing.T) {
 	re, _ := Compile("([a-z]+)@", "")
 	m, text := re.Matcher(), strings.Repeat("a", 3000)+" b@"
 	if loc, err := m.Find(text, 0); err != nil || !slices.Equal(loc, []int{3001, 3003, 3001, 3002}) {
@@ -56,8 +58,8 @@ func TestStraightStaysLinear(t *testing.T) {
 	}
 }
 
-// TestShortcutsKeepWork: what a search costs is agreed on. Passing over eight bytes at once and
-// comparing words change neither that nor the match.
+// TestShortcutsKeepWork checks that skipping eight bytes at a time and comparing literal strings
+// change neither the match nor its cost, which is part of the protocol.
 func TestShortcutsKeepWork(t *testing.T) {
 	texts := rapid.StringOfN(rapid.SampledFrom([]rune("xxxxxxxxxxé\x00`&?aab=")), 0, 60, -1)
 	rapid.Check(t, func(t *rapid.T) {
