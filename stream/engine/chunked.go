@@ -22,7 +22,7 @@ const (
 // input holds the rows that a query has read from one relation.
 type input struct {
 	delta operator.Delta
-	parts *zonemap.Reading // if set, the rows are still in chunks and delta is empty
+	parts *zonemap.Scanner // if set, the rows are still in chunks and delta is empty
 }
 
 // materialize copies the chunks of every input other than except into a single batch per input.

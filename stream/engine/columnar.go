@@ -30,7 +30,7 @@ type Sweep interface {
 	// Rows evaluates a plan, excluding its final Sort, over the scans that read returns. It may omit
 	// rows that the Sort's limit would discard. It declines, by returning false, if the circuit might
 	// raise an error for the same query.
-	Rows(ctx *operator.Context, p plan.Node, read func(relation uint32) *zonemap.Reading) (
+	Rows(ctx *operator.Context, p plan.Node, read func(relation uint32) *zonemap.Scanner) (
 		rows *batch.Batch, ok bool)
 	// Filter returns a function that selects the rows that pass pred, which must not be able to fail.
 	// It returns nil if there is no fast path for pred.
@@ -41,7 +41,7 @@ type Sweep interface {
 func (env *Env) runVectorized(
 	ctx *operator.Context, p plan.Node, in map[uint32]*input,
 ) (*batch.Batch, bool) {
-	return env.Sweep.Rows(ctx, p, func(id uint32) *zonemap.Reading {
+	return env.Sweep.Rows(ctx, p, func(id uint32) *zonemap.Scanner {
 		if in[id].parts == nil {
 			return zonemap.Of(in[id].delta.Rows)
 		}
@@ -83,10 +83,10 @@ func (env *Env) columnar(r *relation, version uint32, paths []access.Path) bool 
 func scanChunks(
 	ctx *operator.Context, p plan.Node, r *relation, paths []access.Path, spans []access.Span, env Env,
 	budget int64,
-) (_ *zonemap.Reading, err error) {
+) (_ *zonemap.Scanner, err error) {
 	to := zonemap.New(ctx, p, r.def.ID, r.types, budget)
 	if env.Sweep != nil && to.Pred != nil {
-		to.Quick = env.Sweep.Filter(to.Pred)
+		to.FastFilter = env.Sweep.Filter(to.Pred)
 	}
 	if r.def.Stored() {
 		paths, _ = pathsOf(paths, r.def.ID)

@@ -8,14 +8,14 @@ import (
 	"weir/stream/value"
 )
 
-// shapes are texts of arrays in ascending order.
+// shapes lists array literals in ascending order.
 var shapes = []string{
 	"{}", "{1}", "[0:0]={1}", "{{1}}", "{1,2}", "[0:1]={1,2}", "[1:1][0:1]={{1,2}}", "{{1,2}}",
 	"{{1},{2}}", "{1,2,3}", "{{1,2},{3,4}}", "{{{1,2}},{{3,4}}}", "{{1,NULL}}", "{2}",
 }
 
-// TestArrayShapes: arrays of any dimensions are read as they are written, in every encoding, and
-// sort by it as they compare.
+// TestArrayShapes checks that multidimensional arrays round-trip through every encoding, and that
+// their keys sort in comparison order.
 func TestArrayShapes(t *testing.T) {
 	ints := value.ArrayOf(value.Of(value.Int4))
 	var keys [][]byte
@@ -54,8 +54,8 @@ func TestArrayShapes(t *testing.T) {
 	}
 }
 
-// TestBadArrays: what PostgreSQL refuses is refused with its SQLSTATE, and no bytes but canonical
-// ones are an array.
+// TestBadArrays checks that literals that PostgreSQL rejects are rejected with the same SQLSTATE,
+// and that only canonical encodings are valid arrays.
 func TestBadArrays(t *testing.T) {
 	ints := value.ArrayOf(value.Of(value.Int4))
 	for text, state := range map[string]string{

@@ -198,7 +198,7 @@ func (t Type) Fit(d Datum, cut bool) (Datum, *Error) {
 		t == UnboundedVarchar():
 		return d, nil
 	case t.Spelling() > 0:
-		d, err := t.spelled(d)
+		d, err := t.normalize(d)
 		if err != nil {
 			return d, err
 		}

@@ -8,8 +8,9 @@ import (
 	"weir/stream/value"
 )
 
-// TestDeclaredTypes: a type that programs declare is called as PostgreSQL calls it, is read back
-// from that name, and makes values fit: the last column is the SQLSTATE of what does not.
+// TestDeclaredTypes checks that each declared type has PostgreSQL's name, can be parsed from that
+// name, and coerces values correctly. For a value that does not fit, the last column is the
+// expected SQLSTATE.
 func TestDeclaredTypes(t *testing.T) {
 	for _, c := range []struct {
 		of              value.Type

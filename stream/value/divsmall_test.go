@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// TestSmallDivisionEqualsWide: numerics of 64 bits have the quotient and scale that the general
-// code gives. Negative operands always take that.
+// TestSmallDivisionEqualsWide checks that the fast path for 64-bit numerics yields the same
+// quotient and scale as the general code, which negative operands always use.
 func TestSmallDivisionEqualsWide(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
 	draw := func() Decimal {

@@ -7,28 +7,30 @@ import (
 	"strings"
 )
 
-// A number of a jsonb may be one that no numeric has room for, such as most of double precision. It
-// is kept as its digits then, up to MaxWideJSON of them; beyond, it is what a numeric makes of it.
+// MaxWideJSON is the maximum number of digits of a wide number. A wide number is a jsonb number
+// that does not fit in a numeric, as is true of most of the range of double precision. It is stored
+// as its digits. A number with more digits than this is converted as a numeric would be.
 const MaxWideJSON = 400
 
-// numberParts is 0.digits * 10^exp. The digits begin and end with one that is not 0; 0 has none.
+// numberParts represents 0.digits * 10^exp. digits has no leading or trailing zeros, and is empty
+// for the number 0.
 type numberParts struct {
 	neg    bool
 	digits string
 	exp    int
 }
 
-// partsOf reads a number in the grammar of JSON; ok is false if its exponent is beyond all bounds.
+// partsOf parses a JSON number. ok is false if its exponent does not fit in 32 bits.
 func partsOf(text string) (p numberParts, ok bool) {
 	text, p.neg = strings.CutPrefix(text, "-")
 	mantissa, exponent := text, ""
 	if e := strings.IndexAny(text, "eE"); e >= 0 {
 		mantissa, exponent = text[:e], text[e+1:]
 	}
-	whole, fraction, _ := strings.Cut(mantissa, ".")
-	all := whole + fraction
+	integer, fraction, _ := strings.Cut(mantissa, ".")
+	all := integer + fraction
 	p.digits = strings.TrimLeft(all, "0")
-	p.exp = len(whole) - (len(all) - len(p.digits))
+	p.exp = len(integer) - (len(all) - len(p.digits))
 	p.digits = strings.TrimRight(p.digits, "0")
 	if exponent == "" || p.digits == "" {
 		return p, true
@@ -38,13 +40,13 @@ func partsOf(text string) (p numberParts, ok bool) {
 	return p, err == nil
 }
 
-// numeric reports whether a numeric has room for all digits where they stand.
+// numeric reports whether the number fits in a numeric without rounding.
 func (p numberParts) numeric() bool {
 	n := len(p.digits)
 	return n <= MaxPrecision && n-p.exp <= MaxPrecision && p.exp <= MaxPrecision || n == 0
 }
 
-// text writes all digits, without an exponent.
+// text formats the number in full, without an exponent.
 func (p numberParts) text() string {
 	s, n := "", len(p.digits)
 	if p.neg {
@@ -59,7 +61,7 @@ func (p numberParts) text() string {
 	return s + p.digits[:p.exp] + "." + p.digits[p.exp:]
 }
 
-// wide returns the text of a number that no numeric has room for, "" for any other.
+// wide returns the full text of a wide number, or "" for any other number.
 func wide(number string) string {
 	p, ok := partsOf(number)
 	if !ok || p.numeric() || max(len(p.digits), p.exp, len(p.digits)-p.exp) > MaxWideJSON {
@@ -68,7 +70,7 @@ func wide(number string) string {
 	return p.text()
 }
 
-// NewJSONNumber makes a number of its text, as JSON or a float writes it.
+// NewJSONNumber parses a number in JSON or float syntax.
 func NewJSONNumber(text string) (JSON, *Error) {
 	j := JSON{Kind: JSONNumber, Wide: wide(text)}
 	if j.Wide != "" {
@@ -79,8 +81,8 @@ func NewJSONNumber(text string) (JSON, *Error) {
 	return j, err
 }
 
-// JSONDigits makes the number 0.digits * 10^exp. ok is false if the digits, which are characters,
-// begin or end with 0, or are too many.
+// JSONDigits returns the number 0.digits * 10^exp, where digits consists of ASCII digits. ok is
+// false if digits has a leading or trailing zero or the number is too long.
 func JSONDigits(neg bool, digits string, exp int) (j JSON, ok bool) {
 	p := numberParts{neg, digits, exp}
 	n := len(digits)
@@ -97,7 +99,8 @@ func (j JSON) Digits() (neg bool, digits string, exp int) {
 	return p.neg, p.digits, p.exp
 }
 
-// Numeric returns a number as a numeric, which rounds one that is wide; 22003 if it is too great.
+// Numeric converts a number to a numeric, rounding it if it is wide. It fails with SQLSTATE 22003
+// if the number is too large.
 func (j JSON) Numeric() (Decimal, *Error) {
 	if j.Wide == "" {
 		return j.Num, nil
@@ -105,7 +108,7 @@ func (j JSON) Numeric() (Decimal, *Error) {
 	return ParseDecimal(j.Wide)
 }
 
-// CompareNumber orders numbers.
+// CompareNumber compares two JSON numbers.
 func (j JSON) CompareNumber(k JSON) int {
 	if j.Wide == "" && k.Wide == "" {
 		return j.Num.Cmp(k.Num)
@@ -127,8 +130,8 @@ func (j JSON) CompareNumber(k JSON) int {
 	return sign(a) * cmp.Or(cmp.Compare(a.exp, b.exp), strings.Compare(a.digits, b.digits))
 }
 
-// HasWideJSON reports whether a column has a value that version 1 of the rules does not know: a
-// jsonb with a number that is wide, or an array that IsShaped.
+// HasWideJSON reports whether a column contains a value that protocol version 1 does not support: a
+// jsonb with a wide number, or an array for which IsShaped is true.
 func (v *Vec) HasWideJSON() bool {
 	array := v.Type.Kind == Array && v.Type.Elem == JSONB
 	if v.Type.Kind != JSONB && v.Type.Kind != Array {
@@ -150,17 +153,17 @@ func (v *Vec) HasWideJSON() bool {
 	return false
 }
 
-// hasWide reports whether the text of a jsonb has a number that is wide.
+// hasWide reports whether the text of a jsonb value contains a wide number.
 func hasWide(canonical []byte) bool {
 	digits := 0
 	for _, c := range canonical {
 		if digits++; c != '.' && (c < '0' || c > '9') {
 			digits = 0
 		}
-		if digits > MaxPrecision { // or a text has so many
-			former, err := ParseJSON(string(canonical))
+		if digits > MaxPrecision { // the digits may be inside a string, so parse to be sure
+			narrow, err := ParseJSON(string(canonical))
 			wide, _ := ParseWideJSON(string(canonical))
-			return err != nil || former != wide
+			return err != nil || narrow != wide
 		}
 	}
 	return false

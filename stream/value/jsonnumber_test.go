@@ -8,7 +8,8 @@ import (
 	"pgregory.net/rapid"
 )
 
-// TestWideJSONKeepsNumbers reads numbers that no numeric has room for as PostgreSQL writes them.
+// TestWideJSONKeepsNumbers checks that numbers that do not fit in a numeric are preserved and
+// printed as in PostgreSQL.
 func TestWideJSONKeepsNumbers(t *testing.T) {
 	zeros := func(n int) string { return strings.Repeat("0", n) }
 	for text, want := range map[string]string{
@@ -21,7 +22,7 @@ func TestWideJSONKeepsNumbers(t *testing.T) {
 		"0.1" + zeros(50): "0.1",
 		"1234567890123456789012345678901234567890.5": "1234567890123456789012345678901234567890.5",
 	} {
-		if len(want) > MaxWideJSON { // one digit too many: out of range as before
+		if len(want) > MaxWideJSON { // one digit over the limit: out of range, like a numeric
 			if _, err := ParseWideJSON(text); err == nil || err.SQLState != ErrNumericRange.SQLState {
 				t.Errorf("%s: %v", text, err)
 			}
@@ -42,7 +43,7 @@ func TestWideJSONKeepsNumbers(t *testing.T) {
 	}
 }
 
-// TestNumbersCompareAsRationals orders numbers with and without room in a numeric.
+// TestNumbersCompareAsRationals checks the order of both wide and ordinary numbers.
 func TestNumbersCompareAsRationals(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		number := func(name string) (JSON, *big.Rat) {

@@ -2,10 +2,10 @@ package value
 
 import "strings"
 
-// Since protocol version 3 the numbers of a jsonb keep their trailing zeros. They do not count in
-// comparisons and keys, so equal documents can have different texts.
+// From protocol version 3 on, jsonb numbers keep their trailing zeros. Comparisons and keys ignore
+// these zeros, so equal documents can have different texts.
 
-// ParseExact is ParseWide, but the numbers of a jsonb keep their trailing zeros.
+// ParseExact is like ParseWide, but preserves the trailing zeros of jsonb numbers.
 func ParseExact(text string, t Type) (Datum, *Error) {
 	if !t.HoldsJSONB() {
 		return ParseWide(text, t)
@@ -26,7 +26,7 @@ func ParseExact(text string, t Type) (Datum, *Error) {
 	return Datum{Kind: JSONB, S: s}, nil
 }
 
-// HoldsJSONB reports whether t is jsonb, or an array or a record with jsonb in it.
+// HoldsJSONB reports whether t is jsonb, or an array or record that contains jsonb.
 func (t Type) HoldsJSONB() bool {
 	if t.Kind == Record {
 		for f := range t.EachField() {
@@ -38,7 +38,7 @@ func (t Type) HoldsJSONB() bool {
 	return t.Kind == JSONB || t.Elem == JSONB
 }
 
-// HasScaledJSON reports whether d has a jsonb in it with a number that has trailing zeros.
+// HasScaledJSON reports whether d contains a jsonb number with trailing zeros.
 func (d Datum) HasScaledJSON() bool {
 	var parts []Datum
 	switch {
@@ -57,7 +57,7 @@ func (d Datum) HasScaledJSON() bool {
 	return false
 }
 
-// HasScaledJSON reports whether one of the values has such a number.
+// HasScaledJSON reports whether any value in v contains a jsonb number with trailing zeros.
 func (v *Vec) HasScaledJSON() bool {
 	if !v.Type.HoldsJSONB() {
 		return false
@@ -70,7 +70,7 @@ func (v *Vec) HasScaledJSON() bool {
 	return false
 }
 
-// HasScaledJSONAt reports whether value i has such a number.
+// HasScaledJSONAt reports whether value i contains a jsonb number with trailing zeros.
 func (v *Vec) HasScaledJSONAt(i int) bool {
 	if v.Type.Kind == JSONB {
 		return hasTrailingZero(v.Text(i))
@@ -95,8 +95,8 @@ func hasTrailingZero[S string | []byte](doc S) bool {
 	return false
 }
 
-// TrimJSON returns a jsonb, or an array of jsonb, as versions 1 and 2 store it: without trailing
-// zeros. It returns other values as they are.
+// TrimJSON removes trailing zeros from the numbers in a jsonb value or an array of jsonb, which is
+// how protocol versions 1 and 2 store them. It returns other values unchanged.
 func (d Datum) TrimJSON() Datum {
 	switch {
 	case d.Kind == Record || !d.HasScaledJSON():

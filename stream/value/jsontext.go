@@ -7,17 +7,19 @@ import (
 	"strings"
 )
 
-// A value of type json is a text that has been checked to be JSON. The functions here take it apart
-// and put it together without changing the text of its parts.
+// jsonSpace lists the white space characters of JSON.
+//
+// A value of type json is a text that has been validated as JSON. The functions in this file split
+// and assemble such values without changing the text of their parts.
 
 const jsonSpace = " \t\n\r"
 
 // TrimJSONSpace removes the white space around JSON text.
 func TrimJSONSpace(doc string) string { return strings.Trim(doc, jsonSpace) }
 
-// JSONParts yields the members of an object with their keys, or the elements of an array, in the
-// order of the text and with duplicates. Keys are still quoted; those of elements are empty. doc is
-// valid JSON without white space around it. A scalar has no parts.
+// JSONParts iterates over the keys and values of an object, or the elements of an array, in textual
+// order and including duplicates. Keys are still quoted, and are empty for array elements. doc must
+// be valid JSON without surrounding white space. A scalar has no parts.
 func JSONParts(doc string) iter.Seq2[string, string] {
 	return func(yield func(key, text string) bool) {
 		if !enclosed(doc, '{', '}') && !enclosed(doc, '[', ']') {
@@ -39,7 +41,7 @@ func enclosed(s string, first, last byte) bool {
 	return len(s) >= 2 && s[0] == first && s[len(s)-1] == last
 }
 
-// CheckJSONDepth refuses a document that nests deeper than MaxJSONDepth.
+// CheckJSONDepth returns an error if a document is nested deeper than MaxJSONDepth.
 func CheckJSONDepth(doc []byte) *Error {
 	depth := 0
 	for i := 0; i < len(doc); i++ {
@@ -57,7 +59,8 @@ func CheckJSONDepth(doc []byte) *Error {
 	return nil
 }
 
-// stringEnd returns where the string ends whose opening quote is at offset i.
+// stringEnd returns the offset of the closing quote of the string whose opening quote is at offset
+// i.
 func stringEnd[S string | []byte](doc S, i int) int {
 	for i++; i < len(doc) && doc[i] != '"'; i++ {
 		if doc[i] == '\\' {
@@ -67,7 +70,7 @@ func stringEnd[S string | []byte](doc S, i int) int {
 	return i
 }
 
-// cutJSON cuts a text at the first separator outside of strings, arrays and objects.
+// cutJSON splits s at the first separator that is outside any string, array or object.
 func cutJSON(s string, separator byte) (before, after string) {
 	depth := 0
 	for i := 0; i < len(s); i++ {
@@ -85,7 +88,7 @@ func cutJSON(s string, separator byte) (before, after string) {
 	return TrimJSONSpace(s), ""
 }
 
-// UnquoteJSON returns the text of a valid JSON string.
+// UnquoteJSON returns the contents of a valid JSON string.
 func UnquoteJSON(quoted string) string {
 	if enclosed(quoted, '"', '"') && strings.IndexByte(quoted, '\\') < 0 {
 		return quoted[1 : len(quoted)-1]
@@ -96,13 +99,13 @@ func UnquoteJSON(quoted string) string {
 	return ""
 }
 
-// AppendQuotedJSON appends a text as a JSON string.
+// AppendQuotedJSON appends s as a JSON string.
 func AppendQuotedJSON(dst []byte, s string) []byte { return appendJSONString(dst, s) }
 
-// AppendJSON appends what PostgreSQL's to_json writes for a value of type t.
+// AppendJSON appends the output of PostgreSQL's to_json for a value of type t.
 func AppendJSON(dst []byte, t Type, d Datum) []byte { return AppendJSONWith(dst, t, d, ",") }
 
-// AppendJSONWith is AppendJSON with another separator between the outermost parts.
+// AppendJSONWith is like AppendJSON, but puts separator between the top-level elements.
 func AppendJSONWith(dst []byte, t Type, d Datum, separator string) []byte {
 	switch d.Kind {
 	case Null:
@@ -167,7 +170,7 @@ func appendJSONRecord(dst []byte, t Type, values []Datum, separator string) []by
 var errJSONKey = Errorf(StateBadParameter,
 	"key value must be scalar, not array, composite, or json")
 
-// AppendJSONKey appends a value that is not NULL as the key of a member.
+// AppendJSONKey appends a non-NULL value as an object key.
 func AppendJSONKey(dst []byte, t Type, d Datum) ([]byte, *Error) {
 	if t.IsJSON() || d.Kind == JSONB || d.Kind == Array || d.Kind == Record {
 		return nil, errJSONKey

@@ -8,16 +8,16 @@ import (
 	"weir/stream/zone"
 )
 
-// Settings are the session settings that change how values are read, computed and written. The
-// zero value has the defaults: UTC, ISO dates in MDY order, and so on.
+// Settings holds the session settings that affect how values are parsed, computed and formatted.
+// The zero value has the defaults: UTC, ISO dates in MDY order, and so on.
 type Settings struct {
-	zone      *zone.Zone // nil: UTC
+	zone      *zone.Zone // nil means UTC
 	zoneName  string
 	style     dateStyle
 	order     dateOrder
 	intervals intervalStyle
 	escape    bool // bytea_output is escape
-	fewer     int8 // 1 - extra_float_digits, where that is positive
+	fewer     int8 // 1 - extra_float_digits if that is positive, otherwise 0
 }
 
 // The names of the settings.
@@ -29,7 +29,7 @@ const (
 	FloatDigits   = "extra_float_digits"
 )
 
-// SettingNames lists them in the order in which they are written.
+// SettingNames returns the names of the settings in the order in which String writes them.
 func SettingNames() []string {
 	return []string{TimeZone, DateStyle, IntervalStyle, ByteaOutput, FloatDigits}
 }
@@ -66,10 +66,10 @@ var (
 	intervalNames = [...]string{"postgres", "postgres_verbose", "sql_standard", "iso_8601"}
 )
 
-// Zone returns the time zone, nil for UTC.
+// Zone returns the time zone, or nil for UTC.
 func (s Settings) Zone() *zone.Zone { return s.zone }
 
-// Get returns the value of a setting, in a form that Set reads.
+// Get returns the value of a setting in a form that Set accepts.
 func (s Settings) Get(name string) string {
 	switch name {
 	case TimeZone:
@@ -92,8 +92,9 @@ func (s Settings) Get(name string) string {
 	return ""
 }
 
-// Set changes a setting as PostgreSQL's SET does, and returns the value as SHOW spells it. Errors:
-// 22023 for a wrong value, 42704 for a name that is none of SettingNames.
+// Set changes a setting like PostgreSQL's SET, and returns the value as SHOW would print it. It
+// fails with SQLSTATE 22023 for an invalid value, and with 42704 for a name that is not in
+// SettingNames.
 func (s *Settings) Set(name, text string) (shown string, err *Error) {
 	next, ok := *s, false
 	switch word := lowerASCII(text); name {
@@ -125,8 +126,8 @@ func (s *Settings) Set(name, text string) (shown string, err *Error) {
 	return shown, nil
 }
 
-// setZone is check_timezone of PostgreSQL's variable.c. Hours and intervals are positive to the
-// east, unlike the offsets in POSIX rules.
+// setZone follows check_timezone in PostgreSQL's variable.c. Offsets given as hours or intervals
+// are positive east of UTC, unlike those in POSIX rules.
 func (s *Settings) setZone(text string) (shown string, ok bool) {
 	word := lowerASCII(text)
 	if rest, found := strings.CutPrefix(word, "interval"); found {
@@ -151,7 +152,7 @@ func (s *Settings) setZone(text string) (shown string, ok bool) {
 	return shown, true
 }
 
-// offsetRule is the POSIX rule for some seconds east of UTC, such as <+08>-08.
+// offsetRule returns the POSIX rule for a fixed offset in seconds east of UTC, such as <+08>-08.
 func offsetRule(east int64) string {
 	label := string(appendOffset(nil, east))
 	if east > 0 {
@@ -163,7 +164,8 @@ func offsetRule(east int64) string {
 	return "<" + label + ">+" + label[1:]
 }
 
-// setDateStyle is check_datestyle of PostgreSQL's variable.c: what is not named stays.
+// setDateStyle follows check_datestyle in PostgreSQL's variable.c. A style or order that is not
+// specified remains unchanged.
 func (s *Settings) setDateStyle(text string) bool {
 	var styled, ordered, conflict bool
 	style := func(to dateStyle) {
@@ -206,7 +208,7 @@ func (s *Settings) setDateStyle(text string) bool {
 	return !conflict
 }
 
-// Changed lists the names of the settings that do not have their defaults.
+// Changed returns the names of the settings that differ from their defaults.
 func (s Settings) Changed() (names []string) {
 	for _, name := range SettingNames() {
 		if s.Get(name) != (Settings{}).Get(name) {
@@ -216,7 +218,8 @@ func (s Settings) Changed() (names []string) {
 	return names
 }
 
-// String is the form that plans store: name=value for each changed setting, joined by semicolons.
+// String returns the form that is stored in plans: name=value for each changed setting, separated
+// by semicolons.
 func (s Settings) String() string {
 	list := s.Changed()
 	for i, name := range list {
@@ -236,7 +239,7 @@ func ReadSettings(text string) (s Settings, err *Error) {
 	return s, err
 }
 
-// Aspects are the parts of the settings that a computation depends on.
+// Aspects is a bit set of the parts of the settings on which a computation depends.
 type Aspects uint8
 
 // The aspects.
@@ -251,7 +254,8 @@ const (
 	FloatText
 )
 
-// Only returns the settings with defaults for all that does not matter to some aspects.
+// Only returns a copy of s in which every setting that is irrelevant to the given aspects is reset
+// to its default.
 func (s Settings) Only(a Aspects) (out Settings) {
 	styled := a&DateOutput != 0 && s.style != styleISO
 	if s.zone != nil && a&(ZoneOffset|ZoneLabel) != 0 {
@@ -275,7 +279,7 @@ func (s Settings) Only(a Aspects) (out Settings) {
 	return out
 }
 
-// InputAspects are those that reading a value of the type depends on.
+// InputAspects returns the aspects that affect parsing a value of type t.
 func (t Type) InputAspects() Aspects {
 	switch t.Kind {
 	case Date, Timestamp:
@@ -293,7 +297,7 @@ func (t Type) InputAspects() Aspects {
 	return 0
 }
 
-// OutputAspects are those that the text of a value of the type depends on.
+// OutputAspects returns the aspects that affect formatting a value of type t.
 func (t Type) OutputAspects() (a Aspects) {
 	switch t.Kind {
 	case Date, Timestamp:

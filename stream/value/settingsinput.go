@@ -2,7 +2,7 @@ package value
 
 import "strings"
 
-// Parse is ParseExact under the settings. It also reads infinite dates and timestamps.
+// Parse is like ParseExact under the settings s. It also accepts infinite dates and timestamps.
 func (s Settings) Parse(text string, t Type) (Datum, *Error) {
 	if t.InputAspects() == 0 {
 		return ParseExact(text, t)
@@ -37,8 +37,8 @@ func (s Settings) Parse(text string, t Type) (Datum, *Error) {
 	return t.Fit(d, false)
 }
 
-// parseInterval: in the SQL standard a leading minus applies to all fields, unless another one has
-// a sign.
+// parseInterval parses an interval. With the sql_standard style, a leading minus sign applies to
+// all fields unless another field has its own sign.
 func (s Settings) parseInterval(text string) (Datum, *Error) {
 	d, err := parseInterval(text)
 	fields, _ := splitDateTime(text)
@@ -54,8 +54,9 @@ func (s Settings) parseInterval(text string) (Datum, *Error) {
 	return NewInterval(IntervalValue{-d.V.Months, -d.V.Days, -d.V.Micros}), err
 }
 
-// parseTimeTZ gives a time without a zone the offset of the session. PostgreSQL takes that of the
-// current day, which only zones without transitions let us know without a clock.
+// parseTimeTZ parses a timetz, using the session's UTC offset if the text has no zone. PostgreSQL
+// uses the offset of the current day. The engine has no clock, so without a date it can do this
+// only for zones whose offset no longer changes.
 func (s Settings) parseTimeTZ(text string) (Datum, *Error) {
 	fields, ok := splitDateTime(text)
 	p := &dateParser{fields: fields, order: s.order, timeOnly: true}
@@ -83,7 +84,7 @@ func (s Settings) parseTimeTZ(text string) (Datum, *Error) {
 	return TimeTZ().Fit(NewText(string(AppendTimeTZ(nil, p.clock(), p.zone))), false)
 }
 
-// Offset is the seconds that the zone is east of UTC at a finite timestamptz.
+// Offset returns the zone's offset in seconds east of UTC at a finite timestamptz.
 func (s Settings) Offset(t int64) int64 {
 	if s.zone == nil {
 		return 0
@@ -91,7 +92,7 @@ func (s Settings) Offset(t int64) int64 {
 	return int64(s.zone.At(floorDiv(t, MicrosPerSecond)))
 }
 
-// Label is the abbreviation of the zone at a finite timestamptz.
+// Label returns the zone's abbreviation at a finite timestamptz.
 func (s Settings) Label(t int64) string {
 	if s.zone == nil {
 		return "UTC"
@@ -99,10 +100,11 @@ func (s Settings) Label(t int64) string {
 	return s.zone.Label(floorDiv(t, MicrosPerSecond))
 }
 
-// ToLocal is the local time of a finite timestamptz. It may lie just outside the range.
+// ToLocal converts a finite timestamptz to local time. The result may be just outside the range of
+// timestamps.
 func (s Settings) ToLocal(t int64) int64 { return t + s.Offset(t)*MicrosPerSecond }
 
-// FromLocal is the timestamptz of a finite local time.
+// FromLocal converts a finite local time to a timestamptz.
 func (s Settings) FromLocal(t int64) (int64, *Error) {
 	var east int64
 	if s.zone != nil {
@@ -111,8 +113,9 @@ func (s Settings) FromLocal(t int64) (int64, *Error) {
 	return checkTimestamp(Int128FromInt64(t).Sub(mulInt64(east, MicrosPerSecond)))
 }
 
-// AddInterval adds to a finite timestamptz: months and days move the local calendar, the rest is
-// elapsed time. Source: timestamptz_pl_interval of PostgreSQL's timestamp.c.
+// AddInterval adds an interval to a finite timestamptz. Months and days are added in the local
+// calendar, and the rest as elapsed time. It follows timestamptz_pl_interval in PostgreSQL's
+// timestamp.c.
 func (s Settings) AddInterval(t int64, v IntervalValue) (_ int64, err *Error) {
 	if s.zone == nil {
 		return AddInterval(t, v)
@@ -131,7 +134,7 @@ func (s Settings) AddInterval(t int64, v IntervalValue) (_ int64, err *Error) {
 	return AddInterval(t, IntervalValue{Micros: v.Micros})
 }
 
-// Age is Age of two finite timestamptz values, on the local calendar.
+// Age is like the function Age for two finite timestamptz values, but uses the local calendar.
 func (s Settings) Age(a, b int64) IntervalValue {
 	return age(s.ToLocal(a), s.ToLocal(b), a < b)
 }

@@ -6,10 +6,10 @@ import (
 	"strconv"
 )
 
-// Format is Format under the settings.
+// Format is like the function Format under the settings s.
 func (s Settings) Format(d Datum) string { return string(s.AppendText(nil, d)) }
 
-// AppendText is AppendText under the settings.
+// AppendText is like the function AppendText under the settings s.
 func (s Settings) AppendText(dst []byte, d Datum) []byte {
 	switch k := d.Kind; {
 	case s == Settings{} || d.Infinite() != 0:
@@ -31,14 +31,15 @@ func (s Settings) AppendText(dst []byte, d Datum) []byte {
 	return AppendText(dst, d)
 }
 
-// Output replaces each value whose text depends on the settings by that text, also inside arrays
-// and records. Code that knows no settings then writes the result as they demand.
+// Output replaces each value whose output depends on the settings with its formatted text,
+// including inside arrays and records. Code that is unaware of settings then formats the result
+// correctly.
 func (s Settings) Output(d Datum) Datum {
 	return s.replace(d, func(d Datum) Datum { return NewText(s.Format(d)) }, false)
 }
 
-// OutputJSON is Output for conversion to JSON, where dates are always in the form of ISO 8601 and
-// floats stay numbers.
+// OutputJSON is like Output for conversion to JSON, in which dates always use ISO 8601 and floats
+// remain numbers.
 func (s Settings) OutputJSON(d Datum) Datum {
 	s.style, s.order = styleISO, orderMDY
 	return s.replace(d, func(d Datum) Datum {
@@ -60,7 +61,8 @@ func (s Settings) OutputJSON(d Datum) Datum {
 	}, true)
 }
 
-// replace applies f to the values that the settings affect. keepFloats: f gives floats for floats.
+// replace applies f to the values that the settings affect. keepFloats must be set if f maps floats
+// to floats.
 func (s Settings) replace(d Datum, f func(Datum) Datum, keepFloats bool) Datum {
 	affects := func(k Kind) bool { return s.Only(Of(k).OutputAspects()) != Settings{} }
 	var parts []Datum
@@ -87,7 +89,7 @@ func (s Settings) replace(d Datum, f func(Datum) Datum, keepFloats bool) Datum {
 	return NewShapedArray(Of(elem), ArrayDims(d), parts)
 }
 
-// appendDated is EncodeDateOnly and EncodeDateTime of PostgreSQL's datetime.c.
+// appendDated follows EncodeDateOnly and EncodeDateTime in PostgreSQL's datetime.c.
 func (s Settings) appendDated(dst []byte, d Datum) []byte {
 	days, inDay := d.I, int64(0)
 	switch d.Kind {
@@ -129,7 +131,7 @@ func (s Settings) appendDated(dst []byte, d Datum) []byte {
 	return append(dst, era...)
 }
 
-// appendNamedDay writes Sun Mar 01, or Sun 01 Mar.
+// appendNamedDay appends a day in the form "Sun Mar 01" or "Sun 01 Mar".
 func (s Settings) appendNamedDay(dst []byte, days int64, month, day int) []byte {
 	dst = append(dst, "Sun Mon Tue Wed Thu Fri Sat "[4*floorMod(days+4, 7):][:4]...)
 	name := "JanFebMarAprMayJunJulAugSepOctNovDec"[3*(month-1):][:3]
@@ -139,7 +141,7 @@ func (s Settings) appendNamedDay(dst []byte, days int64, month, day int) []byte 
 	return appendPadded(append(append(dst, name...), ' '), int64(day), 2)
 }
 
-// appendEscaped writes the escape form of a bytea.
+// appendEscaped appends a bytea in escape format.
 func appendEscaped(dst []byte, s string) []byte {
 	for i := range len(s) {
 		switch c := s[i]; {
@@ -154,10 +156,10 @@ func appendEscaped(dst []byte, s string) []byte {
 	return dst
 }
 
-// intervalFields are the years, months, days, hours, minutes and microseconds of an interval.
+// intervalFields holds the years, months, days, hours, minutes and microseconds of an interval.
 type intervalFields [6]int64
 
-// appendText is EncodeInterval of PostgreSQL's datetime.c.
+// appendText follows EncodeInterval in PostgreSQL's datetime.c.
 func (style intervalStyle) appendText(dst []byte, v IntervalValue) []byte {
 	f := intervalFields{
 		int64(v.Months / 12), int64(v.Months % 12), int64(v.Days),
@@ -176,7 +178,7 @@ func (style intervalStyle) appendText(dst []byte, v IntervalValue) []byte {
 	return f.appendSQL(dst)
 }
 
-// appendField writes field i times a sign, the microseconds as seconds.
+// appendField appends field i multiplied by sign. Microseconds are written as seconds.
 func (f intervalFields) appendField(dst []byte, i int, sign int64) []byte {
 	n := f[i] * sign
 	if i < 5 {
@@ -201,7 +203,8 @@ func (f intervalFields) appendISO(dst []byte) []byte {
 	return bytes.TrimSuffix(dst, []byte("T"))
 }
 
-// appendVerbose writes all fields relative to the sign of the first, which becomes "ago".
+// appendVerbose appends the postgres_verbose format. All fields are relative to the sign of the
+// first non-zero one, which is written as "ago" if it is negative.
 func (f intervalFields) appendVerbose(dst []byte) []byte {
 	dst = append(dst, '@')
 	sign := int64(0)
@@ -223,15 +226,15 @@ func (f intervalFields) appendVerbose(dst []byte) []byte {
 	return dst
 }
 
-// appendSQL writes a year-month or day-time literal of the standard. Other intervals get all
-// fields, each with a sign.
+// appendSQL appends a standard year-month or day-time literal if possible. Any other interval is
+// written with all fields, each with an explicit sign.
 func (f intervalFields) appendSQL(dst []byte) []byte {
 	var negative, positive bool
 	var abs intervalFields
 	for i, n := range f {
 		negative, positive, abs[i] = negative || n < 0, positive || n > 0, max(n, -n)
 	}
-	months, clock := f[0]|f[1], f[3]|f[4]|f[5] // negative if a field is
+	months, clock := f[0]|f[1], f[3]|f[4]|f[5] // negative if any of the fields is
 	full := negative && positive || months != 0 && f[2]|clock != 0
 	sign := func(n int64) {
 		if n < 0 {

@@ -9,8 +9,8 @@ import (
 	"pgregory.net/rapid"
 )
 
-// TestSmallDecimals holds what is computed in 64 bits against texts and big numbers, on both sides
-// of the sizes up to which it is.
+// TestSmallDecimals compares the 64-bit fast paths with results from text and math/big, on both
+// sides of their size thresholds.
 func TestSmallDecimals(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		edge := rapid.SampledFrom([]int64{0, 1e3, 1e9, 1e17, 1e18, 1 << 53, 1 << 62}).Draw(t, "edge")

@@ -2,21 +2,21 @@ package value
 
 import "weir/stream/texttype"
 
-// TimeTZ returns the type of a time of day with its zone.
+// TimeTZ returns the type time with time zone.
 func TimeTZ() Type { return Spelled(texttype.TimeTZ) }
 
-// ParseTimeTZ reads a time of day with a zone: microseconds, and seconds east of UTC, which is the
-// zone of a text without one.
+// ParseTimeTZ parses a time with time zone into microseconds since midnight and an offset in
+// seconds east of UTC. A text without a zone is in UTC.
 func ParseTimeTZ(text string) (micros, east int64, err *Error) {
 	return readTime(text, TimeTZ())
 }
 
-// AppendTimeTZ is the inverse of ParseTimeTZ, as PostgreSQL writes it.
+// AppendTimeTZ is the inverse of ParseTimeTZ. It uses PostgreSQL's output format.
 func AppendTimeTZ(dst []byte, micros, east int64) []byte {
 	return appendOffset(appendClock(dst, micros), east)
 }
 
-// appendOffset writes seconds east of UTC as +hh[:mm[:ss]].
+// appendOffset appends an offset in seconds east of UTC as +hh[:mm[:ss]].
 func appendOffset(dst []byte, east int64) []byte {
 	sign := byte('+')
 	if east < 0 {

@@ -2,16 +2,17 @@ package value
 
 import "weir/stream/texttype"
 
-// MaxBits is the greatest length of bit varying(n).
+// MaxBits is the maximum n of bit varying(n).
 const MaxBits = 128
 
-// anyBits is the number behind which stand those of bit varying(n).
+// anyBits is the base, among the numbers of text-backed types, to which the n of bit varying(n) is
+// added.
 const anyBits = 1<<8 - 1 - MaxBits
 
-// VarBit returns the type bit varying(n), n from 1 to MaxBits.
+// VarBit returns the type bit varying(n), for n from 1 to MaxBits.
 func VarBit(n int) Type { return withModifier(Text, jsonText|MaxEnum+anyBits+n) }
 
-// Bits returns the n of bit varying(n), 0 for other types.
+// Bits returns the n of bit varying(n), or 0 for other types.
 func (t Type) Bits() int {
 	if t.Kind != Text {
 		return 0
@@ -19,7 +20,7 @@ func (t Type) Bits() int {
 	return max(0, t.modifier()-jsonText-MaxEnum-anyBits)
 }
 
-// fitBits makes bits fit a length.
+// fitBits enforces the length of bit varying(n), truncating the value if cut is set.
 func (t Type) fitBits(d Datum, cut bool) (Datum, *Error) {
 	n := t.Bits()
 	if n == 0 || t.Spelling() != texttype.Bits || len(d.S) <= n {

@@ -8,22 +8,23 @@ import (
 	"weir/stream/value"
 )
 
-func callFits(c plan.AggCall, in []value.Type) bool {
+// callSupported reports whether the executor can evaluate an aggregate call.
+func callSupported(c plan.AggCall, in []value.Type) bool {
 	if c.Func == plan.Min || c.Func == plan.Max || c.Func == plan.SingleValue ||
 		c.Func == aggregates.Representative {
 		return true
 	}
-	// Which of several equal values stands for all is the circuit's to say.
+	// Leave it to the circuit to choose among equal values with different representations.
 	return c.Func.Def().Family == aggregates.Additive &&
 		!(c.Distinct && c.Arg >= 0 && (c.Extra >= 0 || operator.Variable(in[c.Arg])))
 }
 
-// groupBytes is about what a call keeps for a group.
+// groupBytes is the approximate memory that one call uses per group.
 const groupBytes = 24
 
-func (s *sweep) aggregate(n *plan.Aggregate) *batch.Batch {
+func (s *execution) aggregate(n *plan.Aggregate) *batch.Batch {
 	in := plan.Types(n.Input.Schema())
-	keys, held := newNumbering(len(n.GroupBy)), int64(0)
+	keys, held := newDictionary(len(n.GroupBy)), int64(0)
 	out := &batch.Batch{AppendOnly: true}
 	for _, col := range n.GroupBy {
 		out.Cols = append(out.Cols, value.NewVec(in[col], 0))
@@ -34,7 +35,7 @@ func (s *sweep) aggregate(n *plan.Aggregate) *batch.Batch {
 	}
 	s.each(n.Input, func(c *chunk) {
 		of := keys.number(c, n.GroupBy)
-		for i := 0; out.Len < keys.count(); i++ { // new groups have their numbers in order
+		for i := 0; out.Len < keys.count(); i++ { // new groups are numbered in order of appearance
 			if int(of[i]) < out.Len {
 				continue
 			}
@@ -62,7 +63,7 @@ func (s *sweep) aggregate(n *plan.Aggregate) *batch.Batch {
 		for g := range out.Len {
 			s.ctx.Tick()
 			d, err := call.result(g)
-			giveUpIf(err != nil)
+			declineIf(err != nil)
 			v.AppendDatum(d)
 		}
 		out.Cols = append(out.Cols, v)
@@ -72,15 +73,16 @@ func (s *sweep) aggregate(n *plan.Aggregate) *batch.Batch {
 	return out
 }
 
-// call hands its totals the rows that take part.
+// call is one aggregate call. It selects the rows that contribute, and passes them to its
+// accumulator.
 type call struct {
 	plan.AggCall
-	totals
+	accumulator
 	args chunk
 	some selection
 	sel  []int32
 	of   []int32
-	// Of DISTINCT: the values, and the pairs of group and value.
+	// For DISTINCT: the values seen, and the (group, value) pairs seen.
 	distinct, grouped bool
 	values, pairs     table
 	numbers           []int32
@@ -89,14 +91,14 @@ type call struct {
 
 func newCall(c plan.AggCall, in []value.Type, grouped bool) *call {
 	return &call{
-		AggCall: c, totals: newTotals(c, in), grouped: grouped,
+		AggCall: c, accumulator: newAccumulator(c, in), grouped: grouped,
 		distinct: c.Distinct && c.Arg >= 0 && !c.Func.Def().IgnoresDuplicates,
 	}
 }
 
-func (c *call) size() int64 { return c.values.size() + c.pairs.size() + c.totals.size() }
+func (c *call) size() int64 { return c.values.size() + c.pairs.size() + c.accumulator.size() }
 
-// take adds the rows of a chunk to their groups.
+// take adds the rows of a chunk to their groups. of holds the group number of each row.
 func (c *call) take(in *chunk, of []int32, groups int) {
 	c.grow(groups)
 	args, every := &c.args, c.Filter < 0
@@ -106,8 +108,8 @@ func (c *call) take(in *chunk, of []int32, groups int) {
 			args.cols, every = append(args.cols, in.cols[i]), every && in.cols[i].vec.Nulls == nil
 		}
 	}
-	if c.Func == plan.SingleValue { // a NULL is a row too
-		giveUpIf(c.Filter >= 0 || c.Distinct)
+	if c.Func == plan.SingleValue { // a NULL counts as a row too
+		declineIf(c.Filter >= 0 || c.Distinct)
 		every = true
 	}
 	if !every || c.distinct {
@@ -120,8 +122,8 @@ func (c *call) take(in *chunk, of []int32, groups int) {
 	c.add(args.cols, of)
 }
 
-// choose lists in sel the rows that take part: FILTER lets them in, no argument is NULL, and for
-// DISTINCT the value is new to its group.
+// choose sets c.sel to the rows that contribute: those that pass FILTER, have no NULL argument and,
+// for DISTINCT, have a value that is new to their group.
 func (c *call) choose(in *chunk, of []int32) {
 	sel := operator.Resize(c.sel, in.n)
 	for i := range sel {
@@ -153,7 +155,7 @@ func (c *call) choose(in *chunk, of []int32) {
 	}
 }
 
-// keepNew leaves in sel the rows whose value its group has not had.
+// keepNew removes from c.sel the rows whose value has already occurred in their group.
 func (c *call) keepNew(of []int32) {
 	c.numbers, c.of = operator.Resize(c.numbers, len(c.sel)), pick(c.of, of, c.sel)
 	next, n := c.values.count, 0

@@ -11,31 +11,34 @@ import (
 )
 
 const (
-	// chunkRows is the most rows of a chunk. Up to there an expression reads only its own columns.
+	// chunkRows is the maximum number of rows in a chunk. Up to this size, expr.Program.Eval reads
+	// only the columns that the expression refers to.
 	chunkRows = expr.Piece
-	// shortRows is below how many rows pieces are put together first.
+	// shortRows is the size below which input batches are concatenated before processing.
 	shortRows = 128
-	// repeats is how often a row may count on average, in a piece whose rows are written out.
+	// repeats is the maximum average weight in a batch whose rows are expanded to weight 1.
 	repeats = 8
 )
 
-// chunk is at least one row, each of weight 1. It and its lists of rows belong to whoever gives
-// it, who uses them again; its vectors never change.
+// chunk is a non-empty set of rows, each with weight 1. The chunk and its selection vectors belong
+// to the producer, which reuses them after the consumer returns. The column vectors are immutable.
 type chunk struct {
 	n    int
 	cols []column
 }
 
-// column is some values of a vector. They are copied only for who needs them side by side.
+// column is a vector with an optional selection vector. The selected values are copied only if a
+// consumer needs them contiguous.
 type column struct {
 	vec   *value.Vec
-	at    []int32 // nil: all values
-	bytes int64   // its texts are no longer than this together
-	// fixed says that later chunks have the same vector: it is of the hashed side of a join.
+	at    []int32 // the selection vector; nil selects all values
+	bytes int64   // upper bound on the total size of the variable-length values
+	// fixed is set if later chunks refer to the same vector, which belongs to the build side of a
+	// join.
 	fixed bool
 }
 
-func whole(v *value.Vec) column { return column{vec: v, bytes: textBytes(v)} }
+func fullColumn(v *value.Vec) column { return column{vec: v, bytes: textBytes(v)} }
 
 func textBytes(v *value.Vec) int64 {
 	if len(v.Offs) == 0 {
@@ -44,7 +47,7 @@ func textBytes(v *value.Vec) int64 {
 	return int64(v.Offs[v.Len()] - v.Offs[0])
 }
 
-// row is where value i of the column is in its vector.
+// row returns the index in the vector of value i of the column.
 func (c column) row(i int) int {
 	if c.at == nil {
 		return i
@@ -52,7 +55,7 @@ func (c column) row(i int) int {
 	return int(c.at[i])
 }
 
-// flat is the values side by side.
+// flat returns the selected values as a contiguous vector.
 func (c column) flat() *value.Vec {
 	if c.at == nil {
 		return c.vec
@@ -60,7 +63,7 @@ func (c column) flat() *value.Vec {
 	return c.vec.Gather(c.at)
 }
 
-// ints is flat for integers, in memory that is used again.
+// ints is like flat for integers, but reuses buf.
 func (c column) ints(buf *[]int64) []int64 {
 	if c.at == nil {
 		return c.vec.Ints
@@ -69,7 +72,7 @@ func (c column) ints(buf *[]int64) []int64 {
 	return *buf
 }
 
-// pick puts some elements of from into the memory of buf.
+// pick gathers the elements of from at the given indexes, reusing buf.
 func pick[T any](buf, from []T, at []int32) []T {
 	buf = operator.Resize(buf, len(at))
 	for i, k := range at {
@@ -86,13 +89,13 @@ func (c *chunk) batch() *batch.Batch {
 	return b
 }
 
-// selection makes chunks of some rows of others.
+// selection holds reusable buffers for selecting some rows of a chunk.
 type selection struct {
 	chunk
-	lists [][]int32 // per column
+	lists [][]int32 // a selection vector for each column
 }
 
-// of is the rows of a chunk at sel, valid until the next call.
+// of returns the rows sel of a chunk. The result is valid until the next call.
 func (s *selection) of(c *chunk, sel []int32) *chunk {
 	s.n, s.cols = len(sel), append(s.cols[:0], c.cols...)
 	s.lists = operator.Resize(s.lists, len(c.cols))
@@ -110,7 +113,7 @@ func (s *selection) of(c *chunk, sel []int32) *chunk {
 	return &s.chunk
 }
 
-// visit visits the rows of a chunk at sel, which ascends, if there are any.
+// visit calls visit with the rows sel of a chunk, unless sel is empty. sel must be ascending.
 func (s *selection) visit(c *chunk, sel []int32, visit func(*chunk)) {
 	if len(sel) == c.n {
 		visit(c)
@@ -119,9 +122,10 @@ func (s *selection) visit(c *chunk, sel []int32, visit func(*chunk)) {
 	}
 }
 
-// scan takes the last piece first. Rows often ascend with their place, and then the first rows of
-// either order are known after two pieces.
-func (s *sweep) scan(n *plan.Scan, visit func(*chunk)) {
+// scan pushes the rows of a relation to visit. It starts with the last input batch, followed by the
+// first. Values often ascend with row position, so a top-n in either direction then has its final
+// rows after two batches.
+func (s *execution) scan(n *plan.Scan, visit func(*chunk)) {
 	read, c := s.read(n.Relation), &chunk{}
 	cols := make([]int, len(n.Columns))
 	for i, col := range n.Columns {
@@ -133,26 +137,26 @@ func (s *sweep) scan(n *plan.Scan, visit func(*chunk)) {
 		b := read.Parts[(i+len(read.Parts)-1)%len(read.Parts)]
 		if b.Len >= shortRows && b.Weights == nil {
 			s.ctx.CheckInterrupt()
-			cut(b, cols, c, visit)
+			splitChunks(b, cols, c, visit)
 		} else {
 			short, rows = append(short, unweighted(b.Project(cols))), rows+b.Len
 		}
 		if rows >= chunkRows-shortRows || i == len(read.Parts)-1 {
 			s.ctx.CheckInterrupt()
-			cut(batch.Concat(plan.Types(n.Fields), short...), nil, c, visit)
+			splitChunks(batch.Concat(plan.Types(n.Fields), short...), nil, c, visit)
 			short, rows = short[:0], 0
 		}
 	}
 }
 
-// unweighted has each row as often as it counts.
+// unweighted repeats each row according to its weight.
 func unweighted(b *batch.Batch) *batch.Batch {
 	if b.Weights == nil {
 		return b
 	}
 	sel := make([]int32, 0, b.Len)
 	for i, w := range b.Weights {
-		giveUpIf(w < 0 || w > int64(repeats*b.Len-len(sel)))
+		declineIf(w < 0 || w > int64(repeats*b.Len-len(sel)))
 		for range w {
 			sel = append(sel, int32(i))
 		}
@@ -160,8 +164,9 @@ func unweighted(b *batch.Batch) *batch.Batch {
 	return (&batch.Batch{Cols: b.Cols, Len: b.Len, AppendOnly: true}).Select(sel)
 }
 
-// cut visits some columns of a batch, all if cols is nil, in chunks that it puts into c.
-func cut(b *batch.Batch, cols []int, c *chunk, visit func(*chunk)) {
+// splitChunks splits the given columns of a batch (all if cols is nil) into chunks and visits each,
+// reusing c.
+func splitChunks(b *batch.Batch, cols []int, c *chunk, visit func(*chunk)) {
 	if cols != nil {
 		b = b.Project(cols)
 	}
@@ -171,16 +176,16 @@ func cut(b *batch.Batch, cols []int, c *chunk, visit func(*chunk)) {
 			if c.n < b.Len {
 				v = v.Slice(lo, lo+c.n)
 			}
-			c.cols = append(c.cols, whole(v))
+			c.cols = append(c.cols, fullColumn(v))
 		}
 		visit(c)
 	}
 }
 
-// evaluator returns what computes an expression for the rows of a chunk.
-func (s *sweep) evaluator(e expr.Expr) func(*chunk) *value.Vec {
+// evaluator returns a function that evaluates e over a chunk.
+func (s *execution) evaluator(e expr.Expr) func(*chunk) *value.Vec {
 	prog, err := expr.Compile(e)
-	giveUpIf(err != nil)
+	declineIf(err != nil)
 	reads, b := expr.Columns(e), &batch.Batch{}
 	return func(c *chunk) *value.Vec {
 		b.Len, b.Cols = c.n, operator.Resize(b.Cols, len(c.cols))
@@ -188,12 +193,12 @@ func (s *sweep) evaluator(e expr.Expr) func(*chunk) *value.Vec {
 			b.Cols[i] = c.cols[i].flat()
 		}
 		v, errs := prog.Eval(b, s.ctx.Env)
-		giveUpIf(len(errs) > 0)
+		declineIf(len(errs) > 0)
 		return v
 	}
 }
 
-func (s *sweep) project(exprs []expr.Expr, visit func(*chunk)) func(*chunk) {
+func (s *execution) project(exprs []expr.Expr, visit func(*chunk)) func(*chunk) {
 	evals := make([]func(*chunk) *value.Vec, len(exprs))
 	for i, e := range exprs {
 		if _, plain := e.(expr.Column); !plain {
@@ -206,7 +211,7 @@ func (s *sweep) project(exprs []expr.Expr, visit func(*chunk)) func(*chunk) {
 			if evals[i] == nil {
 				out.cols[i] = c.cols[e.(expr.Column).Index]
 			} else {
-				out.cols[i] = whole(evals[i](c))
+				out.cols[i] = fullColumn(evals[i](c))
 			}
 		}
 		out.n = c.n

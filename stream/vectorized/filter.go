@@ -12,12 +12,14 @@ import (
 	"weir/stream/value"
 )
 
-// test judges rows by comparisons of integers and times with constants, under AND and OR. None of
-// these can fail, so it makes all of them for all rows, without a branch to be guessed wrong.
-type test struct {
-	parts []*test // nil: it is one comparison
+// rangeTest is a predicate that consists of comparisons of integer or time columns with constants,
+// combined with AND and OR. None of these can fail, so it evaluates all of them for all rows,
+// without unpredictable branches.
+type rangeTest struct {
+	parts []*rangeTest // nil for a single comparison
 	or    bool
-	// The comparison is true where the column less from is at most width; with not, where it is not.
+	// The comparison is true if column - from <= width, as unsigned numbers. If not is 1, it is
+	// negated.
 	column    int
 	from      int64
 	width     uint64
@@ -25,13 +27,13 @@ type test struct {
 	buf       []int64
 	pass      []uint8
 	sel       []int32
-	nullsSeen bool // by the last run
+	nullsSeen bool // the last run encountered a nullable column
 }
 
-// testOf returns the test of a condition; nil if it is more than a test knows.
-func testOf(e expr.Expr) *test {
+// rangeTestOf converts a condition to a rangeTest. It returns nil if that is not possible.
+func rangeTestOf(e expr.Expr) *rangeTest {
 	var args []expr.Expr
-	t := &test{}
+	t := &rangeTest{}
 	switch e := e.(type) {
 	case *expr.Call:
 		return comparison(e)
@@ -41,7 +43,7 @@ func testOf(e expr.Expr) *test {
 		args, t.or = e.Args, true
 	}
 	for _, a := range args {
-		t.parts = append(t.parts, testOf(a))
+		t.parts = append(t.parts, rangeTestOf(a))
 	}
 	if len(args) == 0 || slices.Contains(t.parts, nil) {
 		return nil
@@ -49,12 +51,12 @@ func testOf(e expr.Expr) *test {
 	return t
 }
 
-// mirrored are the comparisons, each with the one that has its sides swapped.
+// mirrored maps each comparison to its equivalent with the operands swapped.
 var mirrored = map[string]string{
 	"eq": "eq", "ne": "ne", "lt": "gt", "le": "ge", "gt": "lt", "ge": "le",
 }
 
-func comparison(e *expr.Call) *test {
+func comparison(e *expr.Call) *rangeTest {
 	name, _, _ := strings.Cut(string(e.Fn), "(")
 	if mirrored[name] == "" {
 		return nil
@@ -69,7 +71,7 @@ func comparison(e *expr.Call) *test {
 		con.D.Kind != side.Type().Kind {
 		return nil
 	}
-	// Those from first on are not below the constant, those up to last not above it.
+	// first is the smallest integer >= the constant, and last is the greatest integer <= it.
 	first, last := con.D.I, con.D.I
 	if con.D.Kind.Class() != value.ClassInt {
 		var ok bool
@@ -77,7 +79,7 @@ func comparison(e *expr.Call) *test {
 			return nil
 		}
 	}
-	t := &test{column: col.Index}
+	t := &rangeTest{column: col.Index}
 	if name == "ne" || name == "gt" || name == "lt" {
 		t.not = 1
 	}
@@ -87,15 +89,15 @@ func comparison(e *expr.Call) *test {
 	case "ge", "lt":
 		last = math.MaxInt64
 	}
-	if first > last { // no integer equals it
+	if first > last { // no integer equals the constant
 		first, last, t.not = math.MinInt64, math.MaxInt64, t.not^1
 	}
 	t.from, t.width = first, uint64(last-first)
 	return t
 }
 
-// widened is the integer that an expression only casts to a type for which none is too large; else
-// the expression.
+// widened returns the operand of e if e is a cast of an integer that cannot overflow. Otherwise it
+// returns e.
 func widened(e expr.Expr) expr.Expr {
 	c, ok := e.(*expr.Call)
 	if !ok || !strings.HasPrefix(string(c.Fn), "cast(") || len(c.Args) != 1 ||
@@ -108,8 +110,9 @@ func widened(e expr.Expr) expr.Expr {
 	return e
 }
 
-// around finds the least bigint that is not below a numeric or a double precision when it is cast
-// to that, and the greatest that is not above it; not ok if the number is at an end of them.
+// around returns the smallest bigint that is >= d and the greatest that is <= d, when cast to d's
+// type, which is numeric or double precision. ok is false if d is at or beyond the limits of
+// bigint.
 func around(d value.Datum) (first, last int64, ok bool) {
 	compare := func(x int64) int {
 		if d.Kind == value.Numeric {
@@ -121,7 +124,7 @@ func around(d value.Datum) (first, last int64, ok bool) {
 		return 0, 0, false
 	}
 	least := func(reaches int) int64 {
-		lo, hi := int64(math.MinInt64), int64(math.MaxInt64) // lo falls short, hi does not
+		lo, hi := int64(math.MinInt64), int64(math.MaxInt64) // invariant: lo is too small and hi is not
 		for lo+1 < hi {
 			if mid := lo + int64(uint64(hi-lo)/2); compare(mid) >= reaches {
 				hi = mid
@@ -134,8 +137,8 @@ func around(d value.Datum) (first, last int64, ok bool) {
 	return least(0), least(1) - 1, true
 }
 
-// run gives 1 for each row for which the condition is true, and 0 where it is false or NULL.
-func (t *test) run(c *chunk) []uint8 {
+// run returns 1 for each row for which the condition is true, and 0 if it is false or NULL.
+func (t *rangeTest) run(c *chunk) []uint8 {
 	if t.parts == nil {
 		return t.compare(c.cols[t.column], c.n)
 	}
@@ -156,7 +159,7 @@ func (t *test) run(c *chunk) []uint8 {
 	return pass
 }
 
-func (t *test) compare(col column, n int) []uint8 {
+func (t *rangeTest) compare(col column, n int) []uint8 {
 	t.pass = operator.Resize(t.pass, n)
 	pass, from, width, inside := t.pass, t.from, t.width, t.not^1
 	for i, x := range col.ints(&t.buf)[:len(pass)] {
@@ -173,13 +176,13 @@ func (t *test) compare(col column, n int) []uint8 {
 	return pass
 }
 
-// rows lists the rows that pass, valid until the next call.
-func (t *test) rows(c *chunk) []int32 {
+// rows returns the selection vector of the rows that pass. It is valid until the next call.
+func (t *rangeTest) rows(c *chunk) []int32 {
 	t.sel = passing(t.sel, t.run(c))
 	return t.sel
 }
 
-// passing lists the places of the ones among zeros in the memory of buf.
+// passing returns the indexes of the non-zero elements of pass, reusing buf.
 func passing[T uint8 | int64](buf []int32, pass []T) []int32 {
 	sel, n := operator.Resize(buf, len(pass)), 0
 	for i, x := range pass {
@@ -192,7 +195,7 @@ func passing[T uint8 | int64](buf []int32, pass []T) []int32 {
 
 // Filter implements engine.Sweep.
 func (Sweep) Filter(pred expr.Expr) func(*batch.Batch) []int32 {
-	t, c := testOf(pred), &chunk{}
+	t, c := rangeTestOf(pred), &chunk{}
 	if t == nil {
 		return nil
 	}
@@ -205,10 +208,11 @@ func (Sweep) Filter(pred expr.Expr) func(*batch.Batch) []int32 {
 	}
 }
 
-// filter leaves to a test the conditions with which a predicate begins.
-func (s *sweep) filter(pred expr.Expr, visit func(*chunk)) func(*chunk) {
+// filter returns a consumer that filters chunks by pred. It evaluates the leading conjuncts with a
+// rangeTest where possible, and the rest with the general evaluator.
+func (s *execution) filter(pred expr.Expr, visit func(*chunk)) func(*chunk) {
 	if col, ok := notNull(pred); ok {
-		general := s.evaluated(pred, visit)
+		general := s.generalFilter(pred, visit)
 		return func(c *chunk) {
 			if c.cols[col].vec.Nulls == nil {
 				visit(c)
@@ -222,44 +226,44 @@ func (s *sweep) filter(pred expr.Expr, visit func(*chunk)) func(*chunk) {
 		all = and.Args
 	}
 	n := 0
-	for n < len(all) && testOf(all[n]) != nil {
+	for n < len(all) && rangeTestOf(all[n]) != nil {
 		n++
 	}
-	general, rest := s.evaluated(pred, visit), visit
+	general, rest := s.generalFilter(pred, visit), visit
 	switch left := all[n:]; {
 	case n == 0:
 		return general
 	case len(left) == 1:
-		rest = s.evaluated(left[0], visit)
+		rest = s.generalFilter(left[0], visit)
 	case len(left) > 1:
-		rest = s.evaluated(&expr.And{Args: left}, visit)
+		rest = s.generalFilter(&expr.And{Args: left}, visit)
 	}
-	t, some := testOf(&expr.And{Args: all[:n]}), &selection{}
+	t, some := rangeTestOf(&expr.And{Args: all[:n]}), &selection{}
 	return func(c *chunk) {
 		if sel := t.rows(c); t.nullsSeen && n < len(all) {
-			general(c) // AND goes on behind NULL, and what follows may fail
+			general(c) // NULL does not short-circuit AND, and the later conjuncts may fail
 		} else {
 			some.visit(c, sel, rest)
 		}
 	}
 }
 
-// notNull is the column of which a predicate only asks that it has a value.
+// notNull returns the column if pred has the form "column IS NOT NULL".
 func notNull(pred expr.Expr) (column int, ok bool) {
 	c, ok := pred.(*expr.Call)
 	if !ok || !strings.HasPrefix(string(c.Fn), "is_not_null(") {
 		return 0, false
 	}
 	col, ok := c.Args[0].(expr.Column)
-	return col.Index, ok && col.T.Kind != value.Record // which is asked about its fields
+	return col.Index, ok && col.T.Kind != value.Record // for a record, the test applies to its fields
 }
 
-// evaluated filters by any predicate.
-func (s *sweep) evaluated(pred expr.Expr, visit func(*chunk)) func(*chunk) {
+// generalFilter returns a consumer that filters chunks by an arbitrary predicate.
+func (s *execution) generalFilter(pred expr.Expr, visit func(*chunk)) func(*chunk) {
 	eval, some := s.evaluator(pred), &selection{}
 	var sel []int32
 	return func(c *chunk) {
-		sel = passing(sel, eval(c).Ints) // NULL keeps 0 in its slot
+		sel = passing(sel, eval(c).Ints) // the slot of a NULL holds 0
 		some.visit(c, sel, visit)
 	}
 }

@@ -9,7 +9,8 @@ import (
 	"weir/stream/value"
 )
 
-func joinFits(n *plan.Join) bool {
+// joinSupported reports whether the executor can evaluate a join.
+func joinSupported(n *plan.Join) bool {
 	if n.Band != nil || n.Kind == plan.FullJoin || n.Residual != nil && n.Kind != plan.InnerJoin {
 		return false
 	}
@@ -22,56 +23,57 @@ func joinFits(n *plan.Join) bool {
 	return true
 }
 
-// hashed is the side of a join that is kept, while the chunks of the other pass by.
-type hashed struct {
-	*sweep
-	kind  plan.JoinKind
-	left  bool // it is the left side
-	keys  *numbering
-	cols  []column // bytes is that of the longest value
-	alone int32    // of a left join: a row of NULLs, behind the others
+// hashJoin holds the build side of a hash join while the chunks of the probe side stream past.
+type hashJoin struct {
+	*execution
+	kind    plan.JoinKind
+	left    bool // the build side is the left input
+	keys    *dictionary
+	cols    []column // bytes is the length of the longest value
+	nullRow int32    // for a left join, the index of a row of NULLs after the real rows
 	// The rows with key k are rows[starts[k]:starts[k+1]].
 	starts, rows []int32
 	visit        func(*chunk)
 
-	passing, kept []int32 // the pairs in hand
-	some          selection
-	out           chunk
+	probeRows, buildRows []int32 // the buffered pairs: probe rows and build rows
+	some                 selection
+	out                  chunk
 }
 
-// join gives the rows of a join that pass a condition, which may be nil.
-func (s *sweep) join(n *plan.Join, pred expr.Expr, visit func(*chunk)) {
-	h := &hashed{sweep: s, kind: n.Kind, visit: visit}
-	kept, keptKeys, passing, passingKeys := n.Right, n.RightKeys, n.Left, n.LeftKeys
+// join pushes the rows of a join that satisfy pred, which may be nil, to visit.
+func (s *execution) join(n *plan.Join, pred expr.Expr, visit func(*chunk)) {
+	h := &hashJoin{execution: s, kind: n.Kind, visit: visit}
+	build, buildKeys, probe, probeKeys := n.Right, n.RightKeys, n.Left, n.LeftKeys
 	if h.left = n.Kind == plan.InnerJoin && s.size(n.Left) < s.size(n.Right); h.left {
-		kept, keptKeys, passing, passingKeys = passing, passingKeys, kept, keptKeys
+		build, buildKeys, probe, probeKeys = probe, probeKeys, build, buildKeys
 	}
-	rows, at := s.all(kept), len(passing.Schema())
+	rows, at := s.all(build), len(probe.Schema())
 	if h.left {
 		at = 0
 	}
-	// The row of a scalar subquery stands beside all others: conditions take it as constants.
-	single := rows.Len == 1 && len(keptKeys) == 0 && !n.Kind.Half()
+	// The single row of a scalar subquery is joined to every row, so conditions can treat its values
+	// as constants.
+	single := rows.Len == 1 && len(buildKeys) == 0 && !n.Kind.Half()
 	for _, cond := range []expr.Expr{pred, n.Residual} {
 		if cond == nil {
 			continue
 		}
 		if single {
-			cond = s.knowing(cond, at, rows.Row(0))
+			cond = s.substitute(cond, at, rows.Row(0))
 		}
 		h.visit = s.bounded(s.filter(cond, h.visit))
 	}
-	h.build(rows, keptKeys)
-	h.passing, h.kept = make([]int32, chunkRows), make([]int32, chunkRows)
-	s.each(passing, func(c *chunk) {
+	h.build(rows, buildKeys)
+	h.probeRows, h.buildRows = make([]int32, chunkRows), make([]int32, chunkRows)
+	s.each(probe, func(c *chunk) {
 		if single {
-			h.put(c, h.kept[:c.n]) // all zero
+			h.put(c, h.buildRows[:c.n]) // all indexes are 0
 			return
 		}
-		switch of := h.keys.number(c, passingKeys); {
+		switch of := h.keys.number(c, probeKeys); {
 		case n.Kind.Half():
-			h.half(c, of)
-		case len(h.rows) == h.keys.count() && len(passingKeys) > 0:
+			h.semi(c, of)
+		case len(h.rows) == h.keys.count() && len(probeKeys) > 0:
 			h.unique(c, of)
 		default:
 			h.pairs(c, of)
@@ -79,9 +81,9 @@ func (s *sweep) join(n *plan.Join, pred expr.Expr, visit func(*chunk)) {
 	})
 }
 
-// knowing is an expression in which the columns from at on have the values of a row. What fails
-// stays: it is to fail when a row reaches it.
-func (s *sweep) knowing(e expr.Expr, at int, row []value.Datum) expr.Expr {
+// substitute replaces the columns from index at onwards with the values of row, and folds constant
+// calls. A call that fails is left unfolded, so that it fails only if a row reaches it.
+func (s *execution) substitute(e expr.Expr, at int, row []value.Datum) expr.Expr {
 	varies := func(e expr.Expr) bool {
 		_, constant := e.(expr.Const)
 		return !constant
@@ -99,13 +101,13 @@ func (s *sweep) knowing(e expr.Expr, at int, row []value.Datum) expr.Expr {
 	})
 }
 
-func (h *hashed) build(b *batch.Batch, keys []int) {
-	h.keys = newNumbering(len(keys))
+func (h *hashJoin) build(b *batch.Batch, keys []int) {
+	h.keys = newDictionary(len(keys))
 	var of []int32
 	if b.Len > 0 {
 		all := &chunk{n: b.Len}
 		for _, v := range b.Cols {
-			all.cols = append(all.cols, whole(v))
+			all.cols = append(all.cols, fullColumn(v))
 		}
 		of = h.keys.number(all, keys)
 	}
@@ -121,7 +123,7 @@ func (h *hashed) build(b *batch.Batch, keys []int) {
 		h.starts[k]--
 		h.rows[h.starts[k]] = int32(i)
 	}
-	h.alone = int32(b.Len)
+	h.nullRow = int32(b.Len)
 	for _, v := range b.Cols {
 		if h.kind == plan.LeftJoin {
 			more := value.NewVec(v.Type, b.Len+1)
@@ -143,55 +145,57 @@ func longest(v *value.Vec) int64 {
 	return int64(most)
 }
 
-// half passes the rows of a chunk that have a match, or those that have none.
-func (h *hashed) half(c *chunk, of []int32) {
+// semi implements a semi or anti join: it passes on the rows of a chunk that have a match, or those
+// that have none.
+func (h *hashJoin) semi(c *chunk, of []int32) {
 	n, anti := 0, h.kind == plan.AntiJoin
 	for i, k := range of {
-		if h.passing[n] = int32(i); (k == absent || len(h.rows) == 0) == anti {
+		if h.probeRows[n] = int32(i); (k == absent || len(h.rows) == 0) == anti {
 			n++
 		}
 	}
-	h.some.visit(c, h.passing[:n], h.visit)
+	h.some.visit(c, h.probeRows[:n], h.visit)
 }
 
-// unique is pairs where each key has one row, whose place is then the number of the key.
-func (h *hashed) unique(c *chunk, of []int32) {
+// unique is the fast path of pairs for unique build keys, where the number of a key is also the
+// index of its row.
+func (h *hashJoin) unique(c *chunk, of []int32) {
 	switch {
 	case !slices.Contains(of, absent):
 	case h.kind == plan.LeftJoin:
 		for i, k := range of {
 			if k == absent {
-				of[i] = h.alone
+				of[i] = h.nullRow
 			}
 		}
 	default:
 		n := 0
 		for i, k := range of {
-			if h.passing[n], of[n] = int32(i), k; k != absent {
+			if h.probeRows[n], of[n] = int32(i), k; k != absent {
 				n++
 			}
 		}
 		if n == 0 {
 			return
 		}
-		c, of = h.some.of(c, h.passing[:n]), of[:n]
+		c, of = h.some.of(c, h.probeRows[:n]), of[:n]
 	}
 	h.put(c, of)
 }
 
-// pairs puts out each row of a chunk with each of its matches.
-func (h *hashed) pairs(c *chunk, of []int32) {
-	n, alone := 0, []int32{h.alone}
+// pairs emits each row of a chunk with each of its matches.
+func (h *hashJoin) pairs(c *chunk, of []int32) {
+	n, unmatched := 0, []int32{h.nullRow}
 	for i, k := range of {
 		var matches []int32
 		if k != absent {
 			matches = h.rows[h.starts[k]:h.starts[k+1]]
 		}
 		if len(matches) == 0 && h.kind == plan.LeftJoin {
-			matches = alone
+			matches = unmatched
 		}
 		for _, m := range matches {
-			if h.passing[n], h.kept[n], n = int32(i), m, n+1; n == chunkRows {
+			if h.probeRows[n], h.buildRows[n], n = int32(i), m, n+1; n == chunkRows {
 				h.flush(c, n)
 				n = 0
 			}
@@ -202,29 +206,29 @@ func (h *hashed) pairs(c *chunk, of []int32) {
 	}
 }
 
-// flush puts out the n pairs in hand.
-func (h *hashed) flush(c *chunk, n int) {
+// flush emits the n buffered pairs.
+func (h *hashJoin) flush(c *chunk, n int) {
 	h.ctx.CheckInterrupt()
-	c = h.some.of(c, h.passing[:n])
+	c = h.some.of(c, h.probeRows[:n])
 	for i := range c.cols {
-		if col := &c.cols[i]; col.bytes > 0 { // its values may come several times
+		if col := &c.cols[i]; col.bytes > 0 { // values may be repeated, so recompute the size
 			col.bytes = 0
 			for _, at := range col.at {
 				col.bytes += int64(col.vec.Offs[at+1] - col.vec.Offs[at])
 			}
 		}
 	}
-	h.put(c, h.kept[:n])
+	h.put(c, h.buildRows[:n])
 }
 
-// put puts out the rows of a chunk, each beside a row of the kept side.
-func (h *hashed) put(c *chunk, kept []int32) {
+// put emits each row of a chunk together with the corresponding row of the build side.
+func (h *hashJoin) put(c *chunk, build []int32) {
 	cols := h.out.cols[:0]
 	if !h.left {
 		cols = append(cols, c.cols...)
 	}
 	for _, col := range h.cols {
-		col.at, col.bytes = kept, col.bytes*int64(c.n)
+		col.at, col.bytes = build, col.bytes*int64(c.n)
 		cols = append(cols, col)
 	}
 	if h.left {

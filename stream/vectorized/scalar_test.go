@@ -19,7 +19,8 @@ import (
 
 var operators = []string{" < ", " <= ", " = ", " <> ", " >= ", " > "}
 
-// scalarQuery draws a text with scalar subqueries, which may have no row or several, or fail.
+// scalarQuery generates a query with scalar subqueries, which may return no rows or several, or
+// fail.
 func scalarQuery(t *rapid.T) string {
 	one := func(of ...string) string { return rapid.SampledFrom(of).Draw(t, "part") }
 	compared := func() string {
@@ -58,7 +59,7 @@ func TestScalarSubqueriesEqualCircuit(t *testing.T) {
 	}
 }
 
-func TestUsualScalarSubqueriesAreSwept(t *testing.T) {
+func TestUsualScalarSubqueriesAreVectorized(t *testing.T) {
 	w := newWorld(t)
 	w.fill("x", shape{Rows: 3000, Piece: 2500, Keys: 9, Step: 1, Nulls: true})
 	for _, where := range []string{
@@ -74,9 +75,10 @@ func TestUsualScalarSubqueriesAreSwept(t *testing.T) {
 	}
 }
 
-// Integers that are cast for a comparison pass as they do by the expression itself, also at their
-// ends and where several have one double precision.
-func TestIntegersBesideOtherNumbers(t *testing.T) {
+// TestIntegersComparedWithOtherNumbers checks that the fast path for a comparison of a cast integer
+// agrees with the general evaluator, including at the limits of the type and where several integers
+// round to the same double precision value.
+func TestIntegersComparedWithOtherNumbers(t *testing.T) {
 	w := newWorld(t)
 	ints := []int64{
 		math.MinInt64, math.MinInt64 + 1, -3, -2, 0, 2, 3, 1 << 53, 1<<53 + 1, 1<<53 + 2,

@@ -10,30 +10,31 @@ import (
 )
 
 const (
-	// topRows is the greatest LIMIT, and OFFSET, for which rows are dropped as they come.
+	// topRows is the largest LIMIT, and OFFSET, for which rows are discarded during the scan.
 	topRows = 10_000
-	// spareRows is how many rows wait at least before those that are behind are dropped.
+	// spareRows is the minimum number of rows that are buffered between two prunings.
 	spareRows = 64
 )
 
-// top keeps the rows that can be among the first of an order. The engine sorts and cuts them.
+// top buffers the rows that may be among the first n in a sort order. The engine does the final
+// sort and applies the limit.
 type top struct {
 	keys []plan.SortKey
 	need int
 	rows *batch.Batch
-	last int // the row that need rows do not come behind, or absent
-	full int // at so many rows it is found anew
+	last int // the threshold: index of the nth row as of the last pruning, or absent
+	full int // prune again when this many rows are buffered
 	buf  []int64
 }
 
-func (s *sweep) top(sort *plan.Sort) *top {
+func (s *execution) top(sort *plan.Sort) *top {
 	fields := sort.Schema()
 	t := &top{
 		keys: slices.Clone(sort.Keys), need: int(sort.Offset + sort.Limit), last: absent,
 		rows: batch.Concat(plan.Types(fields)),
 	}
 	if t.full = 2*t.need + spareRows; !sort.Ties {
-		for _, col := range plan.Visible(fields) { // as the engine breaks ties
+		for _, col := range plan.Visible(fields) { // break ties in the same way as the engine
 			t.keys = append(t.keys, plan.SortKey{Col: col})
 		}
 	}
@@ -46,17 +47,17 @@ func (s *sweep) top(sort *plan.Sort) *top {
 	return t
 }
 
-// rankFits reports whether the rows of a ranking are the first of one order with all their equals,
-// as those that have the greatest value of a column are.
-func rankFits(n *plan.TopN) bool {
+// rankSupported reports whether a TopN node selects the first rows of a single order with their
+// ties, such as the rows that have the maximum of a column.
+func rankSupported(n *plan.TopN) bool {
 	return n.Kind == plan.Rank && len(n.PartitionBy) == 0 && !n.Numbered && n.Offset == 0 &&
 		n.Limit > 0 && n.Limit <= topRows
 }
 
-func (s *sweep) ranked(n *plan.TopN) *batch.Batch {
+func (s *execution) ranked(n *plan.TopN) *batch.Batch {
 	t := s.top(&plan.Sort{Input: n.Input, Keys: n.Keys, Limit: n.Limit, Ties: true})
 	if t.rows.Len > t.need {
-		t.drop()
+		t.prune()
 	}
 	return t.rows
 }
@@ -71,7 +72,7 @@ func (t *top) take(c *chunk) {
 	for i := 0; i < c.n; i++ {
 		if t.last != absent {
 			if ints != nil {
-				if i += t.behind(ints[i:]); i == c.n {
+				if i += t.skipWorse(ints[i:]); i == c.n {
 					return
 				}
 			}
@@ -83,13 +84,14 @@ func (t *top) take(c *chunk) {
 			t.rows.Cols[k].AppendFrom(col.vec, col.row(i))
 		}
 		if t.rows.Len++; t.rows.Len >= t.full {
-			t.drop()
+			t.prune()
 		}
 	}
 }
 
-// behind is how many rows in a row come behind the last one by the first key, which they have.
-func (t *top) behind(ints []int64) int {
+// skipWorse returns the number of leading values in ints, which belong to the first sort key, that
+// sort after the threshold row.
+func (t *top) skipWorse(ints []int64) int {
 	key, flip := t.keys[0], int64(0)
 	v := t.rows.Cols[key.Col]
 	if v.IsNull(t.last) {
@@ -107,7 +109,7 @@ func (t *top) behind(ints []int64) int {
 	return len(ints)
 }
 
-// compare orders row i of a chunk against the last one.
+// compare compares row i of a chunk with the threshold row.
 func (t *top) compare(c *chunk, i int) int {
 	for _, k := range t.keys {
 		col := &c.cols[k.Col]
@@ -118,7 +120,7 @@ func (t *top) compare(c *chunk, i int) int {
 	return 0
 }
 
-// order orders two values by a key.
+// order compares two values under a sort key.
 func order(k plan.SortKey, v *value.Vec, i int, w *value.Vec, j int) (d int) {
 	switch a, b := v.IsNull(i), w.IsNull(j); {
 	case a && b:
@@ -137,8 +139,8 @@ func order(k plan.SortKey, v *value.Vec, i int, w *value.Vec, j int) (d int) {
 	return d
 }
 
-// drop keeps the rows that are needed, and those equal to the last of them.
-func (t *top) drop() {
+// prune keeps only the first t.need rows and those that tie with the last of them.
+func (t *top) prune() {
 	compare := func(x, y int32) int {
 		for _, k := range t.keys {
 			v := t.rows.Cols[k.Col]

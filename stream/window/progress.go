@@ -2,32 +2,34 @@ package window
 
 import "weir/stream/value"
 
-// This file has the rules of protocol version 3. A row is late only below the stream's watermark,
-// a producer can hold its own back, and the stream's can move without rows.
+// This file implements the event-time rules of protocol version 3. A row is late only if it is
+// below the stream's watermark, a producer can hold back its own watermark, and the stream's
+// watermark can advance without rows.
 
-// MaxSkewMicros is how far a row may be ahead of block time and still count with its own time
-// towards the watermark. Block time trails real clocks by about a block; a row that is further
-// ahead comes from a wrong clock, and counts as block time.
+// MaxSkewMicros is how far a row's time may be ahead of block time and still advance the watermark
+// by its own value. Block time trails real time by about one block. A row that is further ahead is
+// assumed to come from a faulty clock, and counts as block time instead.
 const MaxSkewMicros = 10 * 1_000_000
 
-// followStep is the granularity with which an idle stream follows block time, so that its views
-// run at most once in that time.
+// followStep is the granularity in microseconds with which an idle stream's watermark follows block
+// time. It limits how often the stream's views run.
 const followStep = 1_000_000
 
-// Append is what one batch means for event time.
+// Append describes a batch for the purpose of advancing watermarks.
 type Append struct {
 	Producer   string
-	Times      []*value.Vec // the column of each watermark
+	Times      []*value.Vec // the event-time column of each watermark
 	Rejected   value.Bitmap
 	BlockTime  int64
-	IdleMicros int64 // of the producer
-	// Hold, unless it is 0, is the least time of the rows that the producer has yet to send of the
-	// same statement or file. Its watermark stays at or below that until its next append.
+	IdleMicros int64 // the producer's idle timeout
+	// Hold, if not 0, is the earliest time among the rows of the same statement or file that the
+	// producer has yet to send. The producer's watermark does not pass it until the next append.
 	Hold   int64
 	Closes bool
 }
 
-// Classify is Judge against the streams' watermarks instead of the producer's.
+// Classify determines which rows of a batch are late or must be rejected. It compares them with the
+// stream's watermarks, whereas Judge, the rule of earlier protocol versions, uses the producer's.
 func (w Watermarks) Classify(times []*value.Vec, blockTime, maxAheadMicros int64) Verdict {
 	return w.verdict(times, func(p *Producers, ts *value.Vec) Judgement {
 		j := Judgement{ProducerBefore: p.Used(blockTime), StreamBefore: p.At(blockTime)}
@@ -36,7 +38,8 @@ func (w Watermarks) Classify(times []*value.Vec, blockTime, maxAheadMicros int64
 	})
 }
 
-// Accept is Advance for an append that Classify has seen.
+// Accept advances the watermarks for a batch that Classify has checked. It is the version 3
+// counterpart of Advance.
 func (w Watermarks) Accept(a Append) {
 	for k, p := range w {
 		p.Configure(p.cfg, a.BlockTime)
@@ -53,8 +56,8 @@ func (w Watermarks) Accept(a Append) {
 	}
 }
 
-// Configure gives the stream another delay or idle timeout, and restarts that timeout. The
-// watermark does not move back: a longer delay keeps it where it is until rows catch up.
+// Configure changes the stream's delay or idle timeout, and restarts that timeout. The watermark
+// never moves backwards: after the delay is increased, it stays unchanged until the rows catch up.
 func (p *Producers) Configure(cfg Config, blockTime int64) {
 	p.Raise(p.followed(blockTime))
 	active := int64(None)
@@ -64,16 +67,16 @@ func (p *Producers) Configure(cfg Config, blockTime int64) {
 	p.cfg, p.active, p.moved = cfg, active, p.moved || active != p.active
 }
 
-// Raise moves the stream's watermark to at least w, wherever its producers are.
+// Raise advances the stream's watermark to at least w, regardless of its producers.
 func (p *Producers) Raise(w int64) {
 	if w > p.floor {
 		p.floor, p.moved = w, true
 	}
 }
 
-// followed is the watermark of a stream that has had no append for its idle timeout, None for any
-// other: what a row would give that is as old as the timeout. It is computed, not stored, so that
-// idle streams write nothing.
+// followed returns the watermark of a stream that has had no append for its idle timeout, or None
+// for any other stream. It is the watermark that a row as old as the timeout would produce. It is
+// computed rather than stored, so that idle streams cause no writes.
 func (p *Producers) followed(blockTime int64) int64 {
 	if p.active == None || satSub(blockTime, p.active) < p.cfg.IdleMicros {
 		return None
@@ -84,10 +87,10 @@ func (p *Producers) followed(blockTime int64) int64 {
 // Follows reports whether the watermark follows block time while the stream is idle.
 func (p *Producers) Follows() bool { return p.active != None }
 
-// At is the stream's watermark at a block time, before the cap by that time.
+// At returns the stream's watermark at a block time, without capping it at that time.
 func (p *Producers) At(blockTime int64) int64 { return max(p.Uncapped(), p.followed(blockTime)) }
 
-// At is Producers.At of each watermark.
+// At returns Producers.At for each watermark.
 func (w Watermarks) At(blockTime int64) []int64 {
 	out := make([]int64, len(w))
 	for i, p := range w {
@@ -96,19 +99,19 @@ func (w Watermarks) At(blockTime int64) []int64 {
 	return out
 }
 
-// Progress is where a watermark stands, and what moves it next.
+// Progress describes the current value of a watermark and what it is waiting for.
 type Progress struct {
-	Watermark int64  // as it is used
-	Producer  string // the open producer that is furthest behind, "" if there is none
+	Watermark int64  // the effective value, capped at block time
+	Producer  string // the open producer that is furthest behind, or "" if there is none
 	Follows   bool   // the stream is idle, and the watermark follows block time
 }
 
-// Progress returns that of each watermark at a block time.
+// Progress returns the progress of each watermark at a block time.
 func (w Watermarks) Progress(blockTime int64) []Progress {
 	out := make([]Progress, len(w))
 	for i, p := range w {
 		out[i] = Progress{Watermark: p.Used(blockTime), Follows: p.followed(blockTime) != None}
-		// Producers at the same watermark are in no particular order, which differs between nodes.
+		// Which of several producers with the same watermark is reported can differ between nodes.
 		if len(p.marks) > 0 {
 			out[i].Producer = p.marks[0].of.name
 		}
@@ -116,11 +119,12 @@ func (w Watermarks) Progress(blockTime int64) []Progress {
 	return out
 }
 
-// Before is t less a span, saturating at the ends of int64.
+// Before returns t - micros, saturating at the limits of int64.
 func Before(t, micros int64) int64 { return satSub(t, micros) }
 
-// LeastTime returns the least timestamp at which a non-decreasing function reaches target. Where f
-// fails it has left the range of times, at the nearer end.
+// LeastTime finds, by binary search, the earliest timestamp at which the non-decreasing function f
+// reaches target. A failure of f is taken as an overflow at the nearer end of the range of
+// timestamps.
 func LeastTime(target int64, f func(t int64) (int64, bool)) int64 {
 	lo, hi := int64(value.MinTimestamp), int64(value.MaxTimestamp)
 	for lo < hi {

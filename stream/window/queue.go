@@ -1,40 +1,41 @@
 package window
 
-// member is a known producer with its places in the queues of its stream.
+// member is a known producer together with its entries in the stream's priority queues.
 type member struct {
-	withheld int64 // the watermark that its rows would give without their hold; None: no hold
+	// the watermark that its rows would yield without the hold; None if there is no hold
+	withheld int64
 
 	Producer
 	name        string
-	mark, timer place
+	mark, timer queueEntry
 }
 
-// place is where a producer stands in one queue.
-type place struct {
+// queueEntry is a producer's entry in one priority queue.
+type queueEntry struct {
 	of  *member
 	key int64
-	at  int // its index plus 1; 0: it is not in the queue
+	at  int // index in the queue plus 1, or 0 if it is not queued
 }
 
-// queue is a binary heap of open producers, the least key first. A stream may have any number of
-// producers, so neither an append nor a block may look at all of them.
+// queue is a binary min-heap of open producers. A stream may have any number of producers, so
+// neither an append nor a block may iterate over all of them.
 //
-// How equal keys lie depends on history, and differs after a restart. Nothing agreed may follow
-// from it.
-type queue []*place
+// The order of equal keys depends on history and differs after a restart, so replicated state must
+// never depend on it.
+type queue []*queueEntry
 
-// set gives a place its key, and adds it if it is not there.
-func (q *queue) set(x *place, key int64) {
+// set updates the key of an entry, inserting the entry if it is not queued.
+func (q *queue) set(x *queueEntry, key int64) {
 	if x.at == 0 {
 		*q = append(*q, x)
 		x.at = len(*q)
 	}
 	x.key = key
-	q.settle(x.at - 1)
+	q.fix(x.at - 1)
 }
 
-// remove takes a place out, if it is there.
-func (q *queue) remove(x *place) {
+// remove removes an entry if it is queued.
+func (q *queue) remove(x *queueEntry) {
 	if x.at == 0 {
 		return
 	}
@@ -42,12 +43,12 @@ func (q *queue) remove(x *place) {
 	q.swap(i, last)
 	*q, x.at = (*q)[:last], 0
 	if i < last {
-		q.settle(i)
+		q.fix(i)
 	}
 }
 
-// settle moves the place at an index up or down to where its key belongs.
-func (q queue) settle(i int) {
+// fix restores the heap order by sifting the entry at index i up or down.
+func (q queue) fix(i int) {
 	for ; i > 0 && q[i].key < q[(i-1)/2].key; i = (i - 1) / 2 {
 		q.swap(i, (i-1)/2)
 	}
@@ -67,7 +68,8 @@ func (q queue) swap(i, j int) {
 	q[i].at, q[j].at = i+1, j+1
 }
 
-// upTo appends the producers whose keys are at most key, from an index down; 0 is all.
+// upTo appends the producers whose keys are at most key, in the subtree rooted at index i. Pass 0
+// to search the entire heap.
 func (q queue) upTo(out []*member, key int64, i int) []*member {
 	if i >= len(q) || q[i].key > key {
 		return out

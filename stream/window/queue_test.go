@@ -14,7 +14,7 @@ import (
 	"weir/internal/cputime"
 )
 
-// plain is event time by its definition: it looks at all producers for everything.
+// plain is a reference model of watermarks that iterates over all producers for every operation.
 type plain struct {
 	by     map[string]Producer
 	stream int64
@@ -75,7 +75,7 @@ func (m *plain) tick(now int64) (fired bool) {
 	return fired
 }
 
-// same compares all that goes into the state of a block.
+// same compares everything that becomes part of the replicated state.
 func (m *plain) same(t *rapid.T, p *Producers) {
 	names := slices.Sorted(maps.Keys(m.by))
 	if p.Uncapped() != m.stream || !slices.Equal(p.Names(), names) {
@@ -99,7 +99,7 @@ func (m *plain) same(t *rapid.T, p *Producers) {
 	clear(m.dirty)
 }
 
-// restarted is what a node reads from the entries of p.
+// restarted returns the Producers that a restarted node would load from the entries of p.
 func restarted(t *rapid.T, p *Producers) *Producers {
 	q := New(p.cfg)
 	err := q.LoadStream(p.StreamEntry())
@@ -114,8 +114,8 @@ func restarted(t *rapid.T, p *Producers) *Producers {
 	return q
 }
 
-// TestQueuesChangeNothing compares with the definition after every step, also over restarts and
-// copies, which order the queues in other ways, and at the end of time.
+// TestQueuesChangeNothing compares Producers with the reference model after every step. It includes
+// restarts and copies, which order the heaps differently, and the maximum time.
 func TestQueuesChangeNothing(t *testing.T) {
 	idles := rapid.OneOf(rapid.Int64Range(0, 200), rapid.Just[int64](math.MaxInt64))
 	rapid.Check(t, func(t *rapid.T) {
@@ -149,7 +149,7 @@ func TestQueuesChangeNothing(t *testing.T) {
 			case 11:
 				old := p
 				p = old.Clone()
-				old.Tick(math.MaxInt64) // must not reach the copy
+				old.Tick(math.MaxInt64) // must not affect the copy
 			}
 			m.same(t, p)
 		}
@@ -159,8 +159,9 @@ func TestQueuesChangeNothing(t *testing.T) {
 	})
 }
 
-// TestManyProducers lets 100,000 producers come, append in a block each, and go idle. That takes a
-// fraction of a second, and many minutes if an append or a block looks at all of them.
+// TestManyProducers has 100,000 producers join, append in one block each, and go idle. This takes a
+// fraction of a second, but would take many minutes if an append or a block iterated over all of
+// them.
 func TestManyProducers(t *testing.T) {
 	const n = 100_000
 	p, began := New(Config{}), cputime.Now()

@@ -5,12 +5,12 @@ import (
 	"strings"
 )
 
-// MaxName bounds the bytes of a zone's name or rule, as PostgreSQL's TZ_STRLEN_MAX does.
+// MaxName is the maximum length in bytes of a zone's name or rule, like PostgreSQL's TZ_STRLEN_MAX.
 const MaxName = 255
 
-// Parse reads a value of PostgreSQL's TimeZone setting: a name of the database, or else a POSIX
-// rule such as GMT-08:00 or CET-1CEST,M3.5.0,M10.5.0/3, whose offsets are positive to the west. It
-// returns the name as SHOW spells it; z is nil if the text is neither.
+// Parse parses a value of PostgreSQL's TimeZone setting: either a name in the tz database, or a
+// POSIX rule such as GMT-08:00 or CET-1CEST,M3.5.0,M10.5.0/3, whose offsets are positive west of
+// UTC. It returns the name as SHOW prints it. z is nil if the text is neither.
 func Parse(text string) (name string, z *Zone) {
 	key := lower(text)
 	if z := tables.zones[key]; z != nil {
@@ -32,7 +32,8 @@ func Parse(text string) (name string, z *Zone) {
 	return name, z
 }
 
-// posix reads a rule. Source: tzparse of the tz database's localtime.c. Julian days are left out.
+// posix parses a POSIX rule. It follows tzparse in the tz database's localtime.c, but does not
+// support Julian days.
 type posix struct {
 	rest string
 	bad  bool
@@ -92,7 +93,7 @@ func (p *posix) number(lo, hi int64) int64 {
 	return n
 }
 
-// seconds reads [+-]hh[:mm[:ss]].
+// seconds parses [+-]hh[:mm[:ss]].
 func (p *posix) seconds() int64 {
 	negative := p.skip("-")
 	if !negative {
@@ -110,7 +111,7 @@ func (p *posix) seconds() int64 {
 	return n
 }
 
-// day reads ,Mm.w.d[/time].
+// day parses ,Mm.w.d[/time].
 func (p *posix) day() yearDay {
 	d := yearDay{second: 2 * 3600}
 	p.expect(",M")

@@ -27,7 +27,7 @@ import (
 
 const columns = "(id bigint, k int, n bigint, s text, d numeric, f float8, b boolean)"
 
-// world is three streams, whose pieces a test makes.
+// world is a set of three streams whose chunks the test supplies.
 type world struct {
 	*machine.Machine
 	pieces map[uint32][]*batch.Batch
@@ -58,12 +58,12 @@ func (w *world) Logged(
 	return nil
 }
 
-// shape says what the rows of a relation are like.
+// shape describes the distribution of a relation's rows.
 type shape struct {
 	Rows, Piece, Keys int
-	Step              int64 // between values of n
+	Step              int64 // the distance between values of n
 	Nulls, Weights    bool
-	Scales, Long      bool // equal numbers are written differently; some texts count as several rows
+	Scales, Long      bool // equal numbers have different scales; some texts count as several rows
 	Seed              uint64
 }
 
@@ -119,7 +119,8 @@ func (s shape) row(r *rand.Rand, i, width int) []value.Datum {
 	return row
 }
 
-// query draws a text. Each $ in its parts is a column of one of the relations that it reads.
+// query generates a query. Each $ in its templates becomes a column of one of the relations that it
+// reads.
 func query(t *rapid.T) string {
 	one := func(of ...string) string { return rapid.SampledFrom(of).Draw(t, "part") }
 	some := func(least int, of ...string) []string {
@@ -172,20 +173,21 @@ func query(t *rapid.T) string {
 	return text
 }
 
-// noted is a sweep that tells whether it has answered.
+// noted wraps the executor and records whether it answered the query.
 type noted struct {
 	vectorized.Sweep
 	swept *bool
 }
 
-func (n noted) Rows(ctx *operator.Context, p plan.Node, read func(uint32) *zonemap.Reading) (
+func (n noted) Rows(ctx *operator.Context, p plan.Node, read func(uint32) *zonemap.Scanner) (
 	rows *batch.Batch, _ bool,
 ) {
 	rows, *n.swept = n.Sweep.Rows(ctx, p, read)
 	return rows, *n.swept
 }
 
-// answer is all that a client can see of a query, and whether a sweep gave it.
+// answer returns everything that a client can observe of a query, and whether the vectorized
+// executor answered it.
 func (w *world) answer(p plan.Node, env engine.Env, sweeps bool) (
 	_ *engine.Rows, swept bool, _ error,
 ) {
@@ -200,7 +202,7 @@ func identical(a, b []value.Datum) bool {
 	return string(row.AppendRowDatums(nil, a)) == string(row.AppendRowDatums(nil, b))
 }
 
-// agree asks a sweep and the circuit, and reports whether the sweep has answered.
+// agree compares the vectorized executor with the circuit, and reports whether the former answered.
 func (w *world) agree(t *rapid.T, text string) bool {
 	p, err := w.Bind(text)
 	if err != nil {
@@ -220,8 +222,9 @@ func (w *world) agree(t *rapid.T, text string) bool {
 	return swept
 }
 
-// A sweep gives the rows, the order and the errors of the circuit, also at the limit of rows.
-func TestSweepEqualsCircuit(t *testing.T) {
+// TestVectorizedEqualsCircuit checks that the executor yields the same rows, order and errors as
+// the circuit, including at the row limit.
+func TestVectorizedEqualsCircuit(t *testing.T) {
 	w, asked, answered := newWorld(t), 0, 0
 	rapid.Check(t, func(t *rapid.T) {
 		w.fill("x", shapes(300, 30, 2600, 0).Draw(t, "x"))
@@ -238,8 +241,9 @@ func TestSweepEqualsCircuit(t *testing.T) {
 	}
 }
 
-// What a sweep keeps counts as memory of its query, and the watch can end it.
-func TestSweepIsWatched(t *testing.T) {
+// TestVectorizedIsWatched checks that the executor's state counts towards the query's memory, and
+// that the query can be cancelled.
+func TestVectorizedIsWatched(t *testing.T) {
 	w, tooMuch := newWorld(t), errors.New("too much")
 	w.fill("x", shape{Rows: 20_000, Piece: 2500, Keys: 9, Step: 1})
 	for text, want := range map[string]error{
@@ -268,7 +272,7 @@ func TestSweepIsWatched(t *testing.T) {
 	}
 }
 
-// BenchmarkQueries gives the processor time of queries over a million decoded rows.
+// BenchmarkQueries measures the CPU time of queries over a million decoded rows.
 func BenchmarkQueries(b *testing.B) {
 	w := newWorld(b)
 	w.fill("x", shape{Rows: 1_000_000, Piece: 8192, Keys: 1000, Step: 1 << 33})

@@ -11,18 +11,18 @@ import (
 	"weir/stream/value"
 )
 
-// totals is what a call keeps of its groups.
-type totals interface {
-	// grow makes room for so many groups.
+// accumulator holds the state of one aggregate call for all groups.
+type accumulator interface {
+	// grow extends the state to the given number of groups.
 	grow(groups int)
-	// add adds rows whose arguments are not NULL, each to its group.
+	// add adds each row to its group in of. No argument is NULL.
 	add(args []column, of []int32)
 	result(group int) (value.Datum, *value.Error)
-	// size is its memory beyond groupBytes for each group.
+	// size returns the memory used in excess of groupBytes per group.
 	size() int64
 }
 
-func newTotals(c plan.AggCall, in []value.Type) totals {
+func newAccumulator(c plan.AggCall, in []value.Type) accumulator {
 	extreme := c.Func == plan.Min || c.Func == plan.Max || c.Func == aggregates.Representative
 	switch {
 	case c.Func == plan.CountStar || c.Func == plan.Count:
@@ -34,7 +34,7 @@ func newTotals(c plan.AggCall, in []value.Type) totals {
 	case extreme && in[c.Arg].Kind.Class() == value.ClassInt:
 		t := &intExtremes{kind: c.Type.Kind}
 		if c.Func == plan.Min {
-			t.flip = -1 // the least has the greatest complement
+			t.flip = -1 // the minimum has the greatest bitwise complement
 		}
 		return t
 	case extreme:
@@ -43,7 +43,7 @@ func newTotals(c plan.AggCall, in []value.Type) totals {
 	return &additive{call: compile.AggCall(c), in: in}
 }
 
-// grown is s with n elements, of which the new ones are fresh.
+// grown extends s to n elements, setting the new ones to fresh.
 func grown[T any](s []T, n int, fresh T) []T {
 	for len(s) < n {
 		s = append(s, fresh)
@@ -69,14 +69,14 @@ func (t *counts) add(_ []column, of []int32) {
 
 func (t *counts) result(g int) (value.Datum, *value.Error) { return value.NewInt8(t.n[g]), nil }
 
-// sums is sum and avg of integers.
+// sums computes sum and avg of integers.
 type sums struct {
 	call plan.AggCall
 	of   []sum
 	buf  []int64
 }
 
-// sum has 128 bits, which no number of rows fills.
+// sum is a row count and a 128-bit sum, which cannot overflow.
 type sum struct {
 	n, hi int64
 	lo    uint64
@@ -93,7 +93,7 @@ func (t *sums) size() int64     { return 0 }
 func (t *sums) add(args []column, of []int32) {
 	ints, all := args[0].ints(&t.buf)[:len(of)], t.of
 	if len(all) == 1 {
-		s := all[0] // in registers
+		s := all[0] // a local copy stays in registers
 		for _, x := range ints {
 			s = s.plus(x)
 		}
@@ -111,7 +111,7 @@ func (t *sums) result(g int) (value.Datum, *value.Error) {
 	return agg.SumResult(t.call.Func, t.call.Type, s.n, total, 0)
 }
 
-// intExtremes is min and max of integers and times.
+// intExtremes computes min and max of integers and times.
 type intExtremes struct {
 	kind value.Kind
 	flip int64
@@ -143,11 +143,11 @@ func (t *intExtremes) result(g int) (value.Datum, *value.Error) {
 	return value.NewInt(t.kind, t.of[g].best^t.flip), nil
 }
 
-// extremes is min and max of other types.
+// extremes computes min and max of other types.
 type extremes struct {
 	greatest bool
-	kept     *value.Vec // values that are, or were, the best of a group
-	best     []int32    // per group: a row of kept, or absent
+	kept     *value.Vec // current and former extremes of all groups
+	best     []int32    // for each group, an index into kept, or absent
 }
 
 func (t *extremes) grow(groups int) { t.best = grown(t.best, groups, absent) }
@@ -159,7 +159,7 @@ func (t *extremes) add(args []column, of []int32) {
 		at := args[0].row(i)
 		if best := int(t.best[g]); best != absent {
 			c := v.CompareAt(at, t.kept, best)
-			giveUpIf(c == 0 && !v.Identical(at, t.kept, best)) // 1.0 or 1.00: the circuit says
+			declineIf(c == 0 && !v.Identical(at, t.kept, best)) // the circuit chooses between 1.0 and 1.00
 			if c == 0 || c > 0 != t.greatest {
 				continue
 			}
@@ -185,41 +185,42 @@ func (t *extremes) result(g int) (value.Datum, *value.Error) {
 	return t.kept.Datum(int(t.best[g])), nil
 }
 
-// singles is the value of a scalar subquery, which may be NULL.
+// singles computes the value of a scalar subquery, which may be NULL.
 type singles struct{ extremes }
 
 func (t *singles) add(args []column, of []int32) {
 	for i, g := range of {
-		giveUpIf(t.best[g] != absent) // a second row is an error
+		declineIf(t.best[g] != absent) // a second row is an error
 		t.best[g] = int32(t.kept.Len())
 		t.kept.AppendFrom(args[0].vec, args[0].row(i))
 	}
 }
 
-// additive is every other additive call, by the states of package agg. These cannot grow: when
-// one is full, a larger one takes the rows that follow, and a result adds them all up.
+// additive computes all other additive aggregates with the states of package agg. Those have a
+// fixed capacity, so when one is full, a larger one takes the subsequent rows, and result merges
+// them all.
 type additive struct {
-	call   agg.Call
-	in     []value.Type
-	states []agg.Linear
-	rooms  []int // the groups of each
-	buf    []byte
+	call       agg.Call
+	in         []value.Type
+	states     []agg.Linear
+	capacities []int // the number of groups that each state can hold
+	buf        []byte
 }
 
-// additiveBytes is about what such a state has for a group.
+// additiveBytes is the approximate size of such a state per group.
 const additiveBytes = 64
 
 func (t *additive) grow(groups int) {
-	if n := len(t.rooms); n == 0 || t.rooms[n-1] < groups {
-		state, room := agg.NewLinear(t.call, t.in), groups+groups/2
-		state.Reset(room)
-		t.states, t.rooms = append(t.states, state), append(t.rooms, room)
+	if n := len(t.capacities); n == 0 || t.capacities[n-1] < groups {
+		state, capacity := agg.NewLinear(t.call, t.in), groups+groups/2
+		state.Reset(capacity)
+		t.states, t.capacities = append(t.states, state), append(t.capacities, capacity)
 	}
 }
 
 func (t *additive) size() (n int64) {
-	for _, room := range t.rooms {
-		n += additiveBytes * int64(room)
+	for _, capacity := range t.capacities {
+		n += additiveBytes * int64(capacity)
 	}
 	return n
 }
@@ -236,7 +237,7 @@ func (t *additive) result(g int) (value.Datum, *value.Error) {
 	var last agg.Linear
 	for i, state := range t.states {
 		switch {
-		case g >= t.rooms[i]:
+		case g >= t.capacities[i]:
 			continue
 		case last == nil:
 			state.Load(nil)

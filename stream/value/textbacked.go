@@ -2,10 +2,10 @@ package value
 
 import "weir/stream/texttype"
 
-// Spelled returns the type of texts that are written in one way only.
+// Spelled returns the Type of a text-backed type, whose values are stored as normalised text.
 func Spelled(s texttype.Type) Type { return withModifier(Text, jsonText|MaxEnum+int(s)) }
 
-// Spelling returns how the texts of a type are written, 0 for other types.
+// Spelling returns the text-backed type that t represents, or 0 if it is not one.
 func (t Type) Spelling() texttype.Type {
 	if t.Kind != Text || t.modifier() <= jsonText+MaxEnum || t.Collation() > 0 {
 		return 0
@@ -16,12 +16,13 @@ func (t Type) Spelling() texttype.Type {
 	return texttype.Type(t.modifier() - jsonText - MaxEnum)
 }
 
-// Read reports whether a type reads its values from text: in PostgreSQL a text is none of them
-// before it is cast, and the type is known to clients.
+// Read reports whether t is json or a text-backed type. Although stored as text, these are distinct
+// types in PostgreSQL: a text becomes one only through a cast that parses it, and clients see the
+// type.
 func (t Type) Read() bool { return t.IsJSON() || t.Spelling() > 0 }
 
-// spelled writes a text as its type does.
-func (t Type) spelled(d Datum) (Datum, *Error) {
+// normalize parses d as a value of the text-backed type t and returns its normalised text.
+func (t Type) normalize(d Datum) (Datum, *Error) {
 	if t.Spelling() == texttype.TimeTZ {
 		micros, east, err := ParseTimeTZ(d.S)
 		d.S = string(AppendTimeTZ(nil, micros, east))

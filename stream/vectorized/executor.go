@@ -10,28 +10,28 @@ import (
 	"weir/stream/zonemap"
 )
 
-// sweep is one evaluation.
-type sweep struct {
+// execution is the state of one query evaluation.
+type execution struct {
 	ctx  *operator.Context
-	read func(relation uint32) *zonemap.Reading
+	read func(relation uint32) *zonemap.Scanner
 }
 
-// givingUp is what a sweep panics with when it leaves a query to the circuit.
-type givingUp struct{}
+// declined is the panic value with which an execution leaves its query to the circuit.
+type declined struct{}
 
-func giveUpIf(so bool) {
-	if so {
-		panic(givingUp{})
+func declineIf(cond bool) {
+	if cond {
+		panic(declined{})
 	}
 }
 
-// Sweep implements engine.Sweep.
+// Sweep is the vectorized executor. It implements engine.Sweep.
 type Sweep struct{}
 
 // Supports implements engine.Sweep.
 func (Sweep) Supports(p plan.Node) bool {
 	p, top := splitSort(p)
-	return fits(p) && (top != nil || !rowwise(p)) && !plan.Draws(p)
+	return supported(p) && (top != nil || !rowwise(p)) && !plan.Draws(p)
 }
 
 // splitSort returns the plan below its Sort, and the Sort if its LIMIT is small enough for top-N.
@@ -47,49 +47,49 @@ func splitSort(p plan.Node) (input plan.Node, top *plan.Sort) {
 }
 
 // Rows implements engine.Sweep.
-func (Sweep) Rows(ctx *operator.Context, p plan.Node, read func(relation uint32) *zonemap.Reading) (
+func (Sweep) Rows(ctx *operator.Context, p plan.Node, read func(relation uint32) *zonemap.Scanner) (
 	rows *batch.Batch, ok bool,
 ) {
 	p, top := splitSort(p)
 	held := ctx.Held
 	defer func() {
-		if r := recover(); r == (givingUp{}) {
+		if r := recover(); r == (declined{}) {
 			rows, ok, ctx.Held = nil, false, held
 		} else if r != nil {
 			panic(r)
 		}
 	}()
-	s := &sweep{ctx, read}
+	s := &execution{ctx, read}
 	if top != nil {
 		return s.top(top).rows, true
 	}
 	return s.all(p), true
 }
 
-// fits reports whether a sweep knows all that a plan does.
-func fits(n plan.Node) bool {
+// supported reports whether the executor can evaluate every node of a plan.
+func supported(n plan.Node) bool {
 	switch n := n.(type) {
 	case *plan.Scan, *plan.Filter, *plan.Project:
 	case *plan.Join:
-		if !joinFits(n) {
+		if !joinSupported(n) {
 			return false
 		}
 	case *plan.TopN:
-		if !rankFits(n) {
+		if !rankSupported(n) {
 			return false
 		}
 	case *plan.Aggregate:
 		in := plan.Types(n.Input.Schema())
-		if slices.ContainsFunc(n.Calls, func(c plan.AggCall) bool { return !callFits(c, in) }) {
+		if slices.ContainsFunc(n.Calls, func(c plan.AggCall) bool { return !callSupported(c, in) }) {
 			return false
 		}
 	default:
 		return false
 	}
-	return !slices.ContainsFunc(n.Children(), func(in plan.Node) bool { return !fits(in) })
+	return !slices.ContainsFunc(n.Children(), func(in plan.Node) bool { return !supported(in) })
 }
 
-// rowwise reports whether a plan only filters and projects, which a circuit does as well.
+// rowwise reports whether a plan only filters and projects, which a circuit does just as fast.
 func rowwise(n plan.Node) bool {
 	switch n.(type) {
 	case *plan.Join, *plan.Aggregate, *plan.TopN:
@@ -98,8 +98,8 @@ func rowwise(n plan.Node) bool {
 	return len(n.Children()) == 0 || rowwise(n.Children()[0])
 }
 
-// each gives the rows of a node to visit, a chunk at a time and in any order.
-func (s *sweep) each(n plan.Node, visit func(*chunk)) {
+// each pushes the rows of a node to visit, one chunk at a time and in no particular order.
+func (s *execution) each(n plan.Node, visit func(*chunk)) {
 	visit = s.bounded(visit)
 	switch n := n.(type) {
 	case *plan.Scan:
@@ -115,30 +115,32 @@ func (s *sweep) each(n plan.Node, visit func(*chunk)) {
 	case *plan.Join:
 		s.join(n, nil, visit)
 	case *plan.TopN:
-		cut(s.ranked(n), nil, &chunk{}, visit)
+		splitChunks(s.ranked(n), nil, &chunk{}, visit)
 	case *plan.Aggregate:
 		b := s.aggregate(n)
-		// A circuit that runs in parts puts out the old and the new row of each group.
-		giveUpIf(s.ctx.MaxRows > 0 && 2*s.ctx.Count(b) > s.ctx.MaxRows)
-		cut(b, nil, &chunk{}, visit)
+		// In chunked execution, a circuit emits both the old and the new row of each group, so it would
+		// reach the row limit at half as many groups.
+		declineIf(s.ctx.MaxRows > 0 && 2*s.ctx.Count(b) > s.ctx.MaxRows)
+		splitChunks(b, nil, &chunk{}, visit)
 	}
 }
 
-// bounded gives up where the rows that pass could be more than an operator may put out.
-func (s *sweep) bounded(visit func(*chunk)) func(*chunk) {
+// bounded wraps visit, and declines the query if the rows that pass through could exceed the limit
+// on an operator's output.
+func (s *execution) bounded(visit func(*chunk)) func(*chunk) {
 	var rows, bytes int64
 	return func(c *chunk) {
 		rows += int64(c.n)
 		for i := range c.cols {
 			bytes += c.cols[i].bytes
 		}
-		giveUpIf(s.ctx.MaxRows > 0 && rows+bytes/batch.WorkBytes > s.ctx.MaxRows)
+		declineIf(s.ctx.MaxRows > 0 && rows+bytes/batch.WorkBytes > s.ctx.MaxRows)
 		visit(c)
 	}
 }
 
-// all collects the rows of a node.
-func (s *sweep) all(n plan.Node) *batch.Batch {
+// all materializes the rows of a node.
+func (s *execution) all(n plan.Node) *batch.Batch {
 	var parts []*batch.Batch
 	s.each(n, func(c *chunk) {
 		b := c.batch()
@@ -148,19 +150,20 @@ func (s *sweep) all(n plan.Node) *batch.Batch {
 	return batch.Concat(plan.Types(n.Schema()), parts...)
 }
 
-// hold counts columns as memory of the query.
-func (s *sweep) hold(cols ...*value.Vec) {
+// hold charges columns to the query's memory usage.
+func (s *execution) hold(cols ...*value.Vec) {
 	for _, v := range cols {
 		s.ctx.Held += sizeOf(v)
 	}
 	s.ctx.CheckInterrupt()
 }
 
-// sizeOf is the memory of a column, without the texts of others with which it shares storage.
+// sizeOf returns the memory used by a column, excluding the variable-length data of other columns
+// with which it shares storage.
 func sizeOf(v *value.Vec) int64 { return batch.Bytes(v) - int64(len(v.Bytes)) + textBytes(v) }
 
-// size guesses how many rows a node has.
-func (s *sweep) size(n plan.Node) (rows int) {
+// size estimates the number of rows of a node.
+func (s *execution) size(n plan.Node) (rows int) {
 	switch n := n.(type) {
 	case *plan.Scan:
 		return s.read(n.Relation).Kept

@@ -12,33 +12,37 @@ import (
 )
 
 const (
-	// absent is the number of a key that a closed numbering does not have.
+	// absent is the number returned for a key that is not in a closed dictionary.
 	absent = -1
-	// Integers have a slot each while they lie within nearWidth, or within nearKeys for each key.
-	nearWidth = 1 << 17
-	nearKeys  = 8
-	// Up to fewSlots a table is kept nearly empty: a second probe costs more than its memory does.
+	// Integer keys index an array directly as long as their range is below denseWidth, or below
+	// densePerKey times the number of keys.
+	denseWidth  = 1 << 17
+	densePerKey = 8
+	// A table of up to fewSlots slots has a very low load factor, because a second probe costs more
+	// than the memory.
 	fewSlots = 1 << 14
-	// probeLimit is the average number of probes per row above which hashing is given up.
+	// probeLimit is the average number of probes per row above which the executor declines the query.
 	probeLimit = 32
-	// golden spreads integers over the high bits of a word.
+	// golden is the multiplier for Fibonacci hashing, which spreads integers over the high bits of a
+	// word.
 	golden = 0x9E3779B97F4A7C15
 )
 
-// numbering gives the distinct keys of some columns the numbers from 0, in the order in which they
-// come. Each column is numbered on its own, then the pairs of numbers.
-type numbering struct {
+// dictionary assigns consecutive numbers, starting from 0 and in order of appearance, to the
+// distinct keys in a set of columns. It encodes each column separately, and then combines the
+// numbers pairwise.
+type dictionary struct {
 	cols, pairs []table
 	out, next   []int32
 	both        []int64
 }
 
-func newNumbering(columns int) *numbering {
-	return &numbering{cols: make([]table, columns), pairs: make([]table, max(columns-1, 0))}
+func newDictionary(columns int) *dictionary {
+	return &dictionary{cols: make([]table, columns), pairs: make([]table, max(columns-1, 0))}
 }
 
-// close ends the giving of numbers: from now on new keys are absent, and so is NULL.
-func (t *numbering) close() {
+// close stops assigning numbers. From then on, unknown keys and NULL are reported as absent.
+func (t *dictionary) close() {
 	for i := range t.cols {
 		t.cols[i].closed, t.cols[i].null, t.cols[i].of = true, 0, nil
 	}
@@ -47,8 +51,8 @@ func (t *numbering) close() {
 	}
 }
 
-// count is how many keys there are.
-func (t *numbering) count() int {
+// count returns the number of distinct keys.
+func (t *dictionary) count() int {
 	switch {
 	case len(t.pairs) > 0:
 		return int(t.pairs[len(t.pairs)-1].count)
@@ -58,7 +62,7 @@ func (t *numbering) count() int {
 	return 1
 }
 
-func (t *numbering) size() (n int64) {
+func (t *dictionary) size() (n int64) {
 	for i := range t.cols {
 		n += t.cols[i].size()
 	}
@@ -68,10 +72,11 @@ func (t *numbering) size() (n int64) {
 	return n
 }
 
-// number returns the numbers of the rows of a chunk by some columns, valid until the next call.
-func (t *numbering) number(c *chunk, keys []int) []int32 {
+// number returns the number of each row of a chunk, by the given key columns. The result is valid
+// until the next call.
+func (t *dictionary) number(c *chunk, keys []int) []int32 {
 	if t.out = operator.Resize(t.out, c.n); len(keys) == 0 {
-		return t.out // which has only zeros
+		return t.out // all zeros
 	}
 	t.cols[0].column(c.cols[keys[0]], t.out)
 	for k, key := range keys[1:] {
@@ -83,7 +88,8 @@ func (t *numbering) number(c *chunk, keys []int) []int32 {
 	return t.out
 }
 
-// paired makes one integer of each two numbers. With an absent one it is negative, as no other is.
+// paired packs each pair of numbers into one integer, which is negative if and only if one of them
+// is absent.
 func paired(buf []int64, a, b []int32) []int64 {
 	buf = operator.Resize(buf, len(a))
 	for i := range buf {
@@ -92,22 +98,23 @@ func paired(buf []int64, a, b []int32) []int64 {
 	return buf
 }
 
-// table numbers the values of one column. It keeps each number plus 1, so that 0 is none.
+// table assigns numbers to the values of one column. It stores each number plus 1, so that 0 marks
+// an empty slot.
 type table struct {
 	count  int32
 	closed bool
 	null   int32
-	// near has a slot for each integer from base on: ids mostly lie close together.
-	near []int32
-	base int64
-	// slots have all others, by open addressing.
+	// dense is a direct-mapped array for the integers from base onwards. Ids are usually dense.
+	dense []int32
+	base  int64
+	// slots is an open-addressing hash table with linear probing for all other values.
 	slots  []slot
-	free   int // how many more may be taken
+	free   int // insertions left before the table must grow
 	shift  int
-	probes int      // that may still be made
-	ends   []uint32 // of values that are no integers, by number: where each ends in texts
+	probes int      // remaining probe budget
+	ends   []uint32 // for non-integer values, the end offset in texts, by number
 	texts  []byte
-	// memo has the numbers of the rows of a fixed vector.
+	// memo caches the number of each row of the build-side vector of.
 	of   *value.Vec
 	memo []int32
 
@@ -116,15 +123,15 @@ type table struct {
 }
 
 type slot struct {
-	key    int64 // an integer, or the hash of bytes
+	key    int64 // an integer, or the hash of a byte string
 	number int32
 }
 
 func (t *table) size() int64 {
-	return int64(4*(len(t.near)+len(t.ends)+len(t.memo)) + 16*len(t.slots) + len(t.texts))
+	return int64(4*(len(t.dense)+len(t.ends)+len(t.memo)) + 16*len(t.slots) + len(t.texts))
 }
 
-// column numbers the values of a column.
+// column stores the number of each value of c in out.
 func (t *table) column(c column, out []int32) {
 	v := c.vec
 	plain := v.Type.Kind.Class() == value.ClassInt && v.Nulls == nil
@@ -153,21 +160,21 @@ func (t *table) column(c column, out []int32) {
 
 func (t *table) ints(ints []int64, out []int32) {
 	if t.probes += probeLimit * len(out); t.count == 0 && !t.closed {
-		t.place(slices.Min(ints), slices.Max(ints))
+		t.makeDense(slices.Min(ints), slices.Max(ints))
 	}
-	near, base := t.near, t.base
+	dense, base := t.dense, t.base
 	out = out[:len(ints)]
 	for i, x := range ints {
-		if at := uint64(x - base); at < uint64(len(near)) && near[at] != 0 {
-			out[i] = near[at] - 1
+		if at := uint64(x - base); at < uint64(len(dense)) && dense[at] != 0 {
+			out[i] = dense[at] - 1
 		} else {
 			out[i] = t.int(x)
-			near, base = t.near, t.base
+			dense, base = t.dense, t.base
 		}
 	}
 }
 
-// value numbers value i of a vector.
+// value returns the number of value i of a vector.
 func (t *table) value(v *value.Vec, i int) int32 {
 	switch k := v.Type.Kind; {
 	case v.IsNull(i):
@@ -177,25 +184,26 @@ func (t *table) value(v *value.Vec, i int) int32 {
 	case v.Offs != nil && k < value.JSONB:
 		return t.text(v.Text(i))
 	}
-	t.key = row.AppendKeyColumn(t.key[:0], v, i) // equal values have equal keys
+	t.key = row.AppendKeyColumn(t.key[:0], v, i) // equal values have equal key encodings
 	return t.text(t.key)
 }
 
-// fill returns the number in a place, which gets the next one if it has none.
-func (t *table) fill(place *int32) int32 {
-	if *place == 0 && !t.closed {
+// fill returns the number stored in a slot, assigning the next one if the slot is empty and the
+// table is open.
+func (t *table) fill(entry *int32) int32 {
+	if *entry == 0 && !t.closed {
 		t.count++
-		*place = t.count
+		*entry = t.count
 	}
-	return *place - 1
+	return *entry - 1
 }
 
 func (t *table) int(x int64) int32 {
-	if at := uint64(x - t.base); at < uint64(len(t.near)) {
-		return t.fill(&t.near[at])
+	if at := uint64(x - t.base); at < uint64(len(t.dense)) {
+		return t.fill(&t.dense[at])
 	}
 	if t.free == 0 {
-		if !t.closed && t.place(x, x) {
+		if !t.closed && t.makeDense(x, x) {
 			return t.int(x)
 		}
 		t.grow()
@@ -220,11 +228,11 @@ func (t *table) text(b []byte) int32 {
 			return absent
 		}
 		if s.number == 0 {
-			for len(t.ends) <= int(t.count) { // the start, and NULL, have no bytes
+			for len(t.ends) <= int(t.count) { // empty entries for the initial offset and for NULL
 				t.ends = append(t.ends, uint32(len(t.texts)))
 			}
 			t.texts = append(t.texts, b...)
-			giveUpIf(len(t.texts) >= 1<<31-1)
+			declineIf(len(t.texts) >= 1<<31-1)
 			t.ends = append(t.ends, uint32(len(t.texts)))
 			return t.take(s, h)
 		}
@@ -234,7 +242,8 @@ func (t *table) text(b []byte) int32 {
 	}
 }
 
-// hash reads the end of a text as a whole word too, where value.HashBytes goes byte by byte.
+// hash hashes a byte string. Unlike value.HashBytes, it reads the tail as an overlapping word
+// rather than byte by byte.
 func hash(b []byte) int64 {
 	h, n := uint64(len(b)), len(b)
 	if n < 8 {
@@ -258,11 +267,11 @@ func (t *table) home(key int64) int { return int(mix(uint64(key)) * golden >> (t
 
 func (t *table) next(at int) int {
 	t.probes--
-	giveUpIf(t.probes < 0)
+	declineIf(t.probes < 0)
 	return (at + 1) & (len(t.slots) - 1)
 }
 
-// take gives an empty slot to a key.
+// take assigns an empty slot to a key.
 func (t *table) take(s *slot, key int64) int32 {
 	if !t.closed {
 		s.key = key
@@ -271,10 +280,10 @@ func (t *table) take(s *slot, key int64) int32 {
 	return t.fill(&s.number)
 }
 
-// place gives a near slot to all integers so far and those from least to most, with room for more,
-// unless they lie too far apart.
-func (t *table) place(least, most int64) bool {
-	for i, number := range t.near {
+// makeDense rebuilds the dense array so that it covers all integers seen so far and the range from
+// least to most, with some slack. It returns false if the range would be too sparse.
+func (t *table) makeDense(least, most int64) bool {
+	for i, number := range t.dense {
 		if x := t.base + int64(i); number != 0 {
 			least, most = min(least, x), max(most, x)
 		}
@@ -285,22 +294,22 @@ func (t *table) place(least, most int64) bool {
 		}
 	}
 	width := uint64(most - least)
-	if width >= max(nearWidth, nearKeys*uint64(t.count)) {
+	if width >= max(denseWidth, densePerKey*uint64(t.count)) {
 		return false
 	}
-	room := width/4 + 16
-	near, base := make([]int32, width+2*room), least-int64(room)
-	for i, number := range t.near {
+	slack := width/4 + 16
+	dense, base := make([]int32, width+2*slack), least-int64(slack)
+	for i, number := range t.dense {
 		if number != 0 {
-			near[t.base+int64(i)-base] = number
+			dense[t.base+int64(i)-base] = number
 		}
 	}
 	for _, s := range t.slots {
 		if s.number != 0 {
-			near[s.key-base] = s.number
+			dense[s.key-base] = s.number
 		}
 	}
-	t.near, t.base, t.slots, t.free = near, base, nil, 0
+	t.dense, t.base, t.slots, t.free = dense, base, nil, 0
 	return true
 }
 
