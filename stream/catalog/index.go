@@ -37,13 +37,10 @@ type Index struct {
 	Columns []IndexColumn
 	// Where is the condition with which the index was made, an expression over the columns of the
 	// relation; nil: none. The index has all rows; a unique one judges those that it is true for, and
-	// has it in its part.Unique instead.
+	// has it in its Unique instead.
 	Where  []byte
 	schema uint32 // of the relation
 }
-
-// IndexColumn is a column of an index with its order.
-type IndexColumn = PartIndexColumn
 
 // Indexes returns the indexes of a relation in ascending order of ids; every one for 0, but for
 // those of successors.

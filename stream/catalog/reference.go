@@ -32,7 +32,8 @@ type Reference struct {
 
 // AppendReferences appends the encoding of foreign keys to b:
 //
-//	id u32, name, columns, parent u32, parent columns, on delete, on update, set columns, full, timing
+//	id u32, name, columns, parent u32, parent columns, on delete, on update, set columns,
+//	full, timing
 func AppendReferences(b []byte, list []Reference) []byte {
 	b = canon.AppendUvarint(b, uint64(len(list)))
 	for _, f := range list {

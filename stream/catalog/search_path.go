@@ -78,7 +78,7 @@ func (c *Catalog) Telling(found func(*Relation)) *Catalog {
 	return &out
 }
 
-// Counting returns a view of c that calls scanned with the number of entries examined by each search
+// Counting returns a view of c that calls scanned with the number of entries read by each search
 // that no index serves.
 func (c *Catalog) Counting(scanned func(entries int)) *Catalog {
 	out := *c

@@ -10,6 +10,6 @@
 // over it (Fill), or incrementally (Step), and gives the same rows.
 //
 // The package has no I/O, no clock and no goroutine of its own; independent views run on the
-// caller's Runner, and give what they would one after the other: see ahead.go. It knows nothing of
-// blocks and trees.
+// caller's Runner, and give what they would one after the other: they run speculatively
+// (speculative.go). It knows nothing of blocks and trees.
 package engine

@@ -20,24 +20,27 @@ var rewriteFunctions = flag.Bool("functions", false, "write docs/sql/functions.m
 
 const functionsHead = `# Functions
 
-The operators and functions of SQL, by topic. PostgreSQL 15 gives the same text for each example,
-unless its line says otherwise; t and f are true and false. [differences.md](differences.md) lists
-where results and errors differ.
+This page lists the SQL operators and functions by topic. Unless noted otherwise, PostgreSQL 15
+returns the same result for each example. The results t and f mean true and false.
+[differences.md](differences.md) lists the cases in which results and errors differ.
 
-Types in the first column: *any* can be every type, but is the same type throughout a line, and that
-of the elements of *any[]*. *number* is every type of numbers, *integer* int2, int4 or int8, and
-*timestamp(tz)* timestamp or timestamptz. Arguments in brackets may be left out, and dots mean that
-an argument can be repeated. Casts work as in PostgreSQL, and arrays are cast element by element.
+In the signatures, *any* stands for any type. It is the same type throughout a signature, and is the
+element type of *any[]*. *number* is any numeric type, *integer* is int2, int4 or int8, and
+*timestamp(tz)* is timestamp or timestamptz. Arguments in brackets are optional, and an ellipsis
+marks an argument that can be repeated. Casts work as in PostgreSQL, and arrays are cast element by
+element.
 `
 
 // topicNotes are what the declarations cannot say of a topic.
 var topicNotes = map[fn.Topic]string{
-	fn.TopicComparisons: "`AND`, `OR`, `BETWEEN`, `IN`, `CASE`, `coalesce` and `nullif` work " +
-		"too.\n`x op ANY (array)` and `x op ALL (array)` apply an operator to x and each element.",
-	fn.TopicTimes: "`current_date`, `localtime`, `localtimestamp` and `statement_timestamp()` give " +
-		"the time of\nthe block, as `now()` does.",
-	fn.TopicJSON: "Functions that PostgreSQL has for json and jsonb have both names here, such as\n" +
-		"`json_build_object`, and give jsonb.",
+	fn.TopicComparisons: "`AND`, `OR`, `BETWEEN`, `IN`, `CASE`, `coalesce` and `nullif` are " +
+		"also supported.\n" +
+		"`x op ANY (array)` and `x op ALL (array)` apply an operator to x and each element.",
+	fn.TopicTimes: "Like `now()`, `current_date`, `localtime`, `localtimestamp` and " +
+		"`statement_timestamp()` are based on\nthe block time.",
+	fn.TopicJSON: "Functions that PostgreSQL provides for both json and jsonb are listed under " +
+		"their\n" +
+		"jsonb names. The json names, such as `json_build_object`, are also available.",
 }
 
 // kindTitles are the headings of functions that are not about one row, in their order.
@@ -45,7 +48,7 @@ var kindTitles = []struct {
 	kind  library.Kind
 	title string
 }{
-	{library.Set, "Functions that give rows"},
+	{library.Set, "Set-returning functions"},
 	{library.Aggregate, "Aggregate functions"},
 	{library.Window, "Window functions"},
 }
@@ -86,7 +89,7 @@ func functionsPage(all []library.Function) string {
 		if note != "" {
 			b.WriteString(note + "\n\n")
 		}
-		b.WriteString("| Call | What it does | Example |\n| --- | --- | --- |\n")
+		b.WriteString("| Call | Description | Example |\n| --- | --- | --- |\n")
 		for _, f := range fs {
 			b.WriteString(functionLine(f))
 		}
@@ -100,7 +103,7 @@ func functionsPage(all []library.Function) string {
 		section(k.title, "", func(f library.Function) bool { return f.Kind == k.kind })
 	}
 	b.WriteString("\n## Names in plans\n\n")
-	b.WriteString("Plans have operators by these names, also in evidence files.\n\n")
+	b.WriteString("Plans, including those in proof files, refer to operators by these names.\n\n")
 	b.WriteString("| Operator | Name |\n| --- | --- |\n")
 	for _, f := range all {
 		if calledName(f) == "" {

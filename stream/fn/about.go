@@ -59,7 +59,7 @@ func Under(t Topic, families ...[]*Form) []*Form {
 type About struct {
 	Doc      string    // one sentence, which does not repeat the name
 	Examples []Example // PostgreSQL returns the same results unless Differs is set
-	Differs  string    // how PostgreSQL's results differ, such as "without blanks"
+	Differs  string    // how PostgreSQL's results differ, such as "without spaces"
 	Aliases  []string  // alternative SQL names
 	Symbols  []string  // operators that call the function; "unary -" is a prefix operator
 	// SQL syntax with %s for each operand, such as "%s IS NULL"; empty for call syntax

@@ -39,15 +39,15 @@ func (k Keyed) AddTo(r *state.Runs) []state.Change {
 // Group returns the prefix of an entry that consists of its bucket and join key.
 func (k Keyed) Group(at int32) []byte { return k.Entries.Key(at)[:k.Cuts[at]] }
 
-// Announce prefetches the state chunks that are needed to look up the entries' groups in v.
-func (k Keyed) Announce(v state.Version) {
-	v.Announce(len(k.Order), func(i int) []byte { return k.Group(k.Order[i]) })
+// Prefetch loads the state chunks that are needed to look up the entries' groups in v.
+func (k Keyed) Prefetch(v state.Version) {
+	v.Prefetch(len(k.Order), func(i int) []byte { return k.Group(k.Order[i]) })
 }
 
-// AnnounceEntries is like Announce for callers that seek to the entries themselves rather than to
+// PrefetchEntries is like Prefetch for callers that seek to the entries themselves rather than to
 // the start of their groups.
-func (k Keyed) AnnounceEntries(v state.Version) {
-	v.Announce(len(k.Order), func(i int) []byte { return k.Entries.Key(k.Order[i]) })
+func (k Keyed) PrefetchEntries(v state.Version) {
+	v.Prefetch(len(k.Order), func(i int) []byte { return k.Entries.Key(k.Order[i]) })
 }
 
 // Keys returns the keys of the consolidated entries.

@@ -62,7 +62,7 @@ type link struct {
 	lowEnd      uint32 // where its first key ends in lows
 	entries     uint16
 	turn        uint8 // of its Runs when it was written
-	used        bool  // a key was sought in it since the hand of the pot last came by
+	used        bool  // CLOCK reference bit: a key was sought since the hand last passed
 }
 
 func newLink(c chunk, s size, turn uint8) link {

@@ -81,7 +81,7 @@ func (p *Pot) Settle(states []Kept, packing bool) (all Usage) {
 		r, before := k.Runs, k.Runs.usage
 		if before.Memory+before.Away >= min(SmallState, p.Limit) && r.cur.entries > 0 {
 			if r.cur.shelf == nil {
-				r.cur.shelf = &shelf{store: k.Store}
+				r.cur.shelf = &loader{store: k.Store}
 				r.accepted = r.cur
 				all.Add(r.count(lag).minus(before))
 				before = r.usage

@@ -62,7 +62,7 @@ func (c *checkpoint) open(n int) *Runs {
 type chain struct {
 	r       *Runs
 	store   checkpoint
-	pot     Pot
+	pool    Pot
 	space   int
 	cur     map[string]string
 	packing map[string]string // the last checkpoint, until the store has received it
@@ -162,8 +162,8 @@ func (c *chain) block(t *rapid.T) {
 		c.packing = maps.Clone(c.cur)
 		c.r.Checkpointed()
 	}
-	c.pot.Limit = rapid.SampledFrom([]int{0, 0, 1, 20_000}).Draw(t, "limit")
-	u := c.pot.Settle([]Kept{{c.r, &c.store}}, c.packing != nil)
+	c.pool.Limit = rapid.SampledFrom([]int{0, 0, 1, 20_000}).Draw(t, "limit")
+	u := c.pool.Settle([]Kept{{c.r, &c.store}}, c.packing != nil)
 	if v := c.r.cur; v.shelf != nil {
 		var again tally
 		for _, br := range v.branches {
@@ -172,7 +172,7 @@ func (c *chain) block(t *rapid.T) {
 			again.take(&fresh)
 		}
 		if again.usage.Reads = u.Reads; again.usage != u || again.bytes != v.bytes {
-			t.Fatalf("the pot says %+v and %d bytes, a count %+v", u, v.bytes, again)
+			t.Fatalf("the pool reports %+v and %d bytes, a count %+v", u, v.bytes, again)
 		}
 	}
 }
@@ -238,7 +238,7 @@ func TestOneReadForABatch(t *testing.T) {
 			r.Version().Changes(r.Accepted(), func(_, _ []byte) {})
 		},
 		"cursor": func(r *Runs) {
-			r.Version().Announce(len(keys), func(i int) []byte { return keys[i] })
+			r.Version().Prefetch(len(keys), func(i int) []byte { return keys[i] })
 			cur := r.Version().Cursor()
 			for _, k := range keys {
 				cur.Seek(k)

@@ -10,9 +10,10 @@
 //     canonical sorted entries at a checkpoint: all of them, or the net difference of two
 //     versions. Memory layout is never hashed.
 //
-// What a checkpoint has may leave memory, and comes back from a Store when it is read (away.go);
-// a Pot decides when (pot.go, tally.go). Outside this package that shows in time and in Usage
-// alone.
+// Operator state that a checkpoint contains can be evicted from memory, and is reloaded from a
+// Store when it is next read (reload.go). The buffer pool chooses the chunks to evict with the
+// CLOCK algorithm (buffer_pool.go, tally.go). Outside this package, eviction affects only timing
+// and Usage.
 //
 // There is no per-key Get on either: batches of sorted keys are merged, not looked up.
 package state

@@ -50,7 +50,7 @@ type Leaf struct {
 const maxReadAhead = 64
 
 // loader reloads the evicted chunks of one Runs.
-type shelf struct {
+type loader struct {
 	store    Store
 	reloaded map[string]page // chunks reloaded since the last eviction, by first key
 	reads    uint64          // chunks reloaded since the Runs was created
@@ -77,7 +77,7 @@ func (l *link) evicted() bool { return l.base == nil }
 // Open replaces the state with the contents of a store, described by leaves in ascending order. It
 // reads nothing: all chunks start out evicted.
 func (r *Runs) Open(store Store, leaves iter.Seq[Leaf]) {
-	b := builder{old: Version{shelf: &shelf{store: store}}}
+	b := builder{old: Version{shelf: &loader{store: store}}}
 	for l := range leaves {
 		b.push(newLink(chunk{}, size{l.Entries, l.Bytes, l.Cost}, r.turn), l.Key)
 	}
@@ -148,18 +148,18 @@ func (v Version) fetch(n int, key func(i int) []byte) {
 	v.shelf.load(list)
 }
 
-// Announce prefetches the chunks for n keys that a cursor will seek, which should be in ascending
+// Prefetch loads the chunks for n keys that a cursor will seek, which should be in ascending
 // order. It affects only performance: the chunks are reloaded in one read instead of one at a time.
-func (v Version) Announce(n int, key func(i int) []byte) { v.fetch(n, key) }
+func (v Version) Prefetch(n int, key func(i int) []byte) { v.fetch(n, key) }
 
-// AnnounceKeys is like Announce for a slice of keys.
+// PrefetchKeys is like Prefetch for a slice of keys.
 func (v Version) AnnounceKeys(keys [][]byte) {
 	v.fetch(len(keys), func(i int) []byte { return keys[i] })
 }
 
 // load reloads the given chunks, which must be in ascending order. It reuses chunks that another
 // version has already reloaded.
-func (s *shelf) load(list []missingChunk) {
+func (s *loader) load(list []missingChunk) {
 	list = slices.DeleteFunc(list, func(a missingChunk) bool {
 		p := s.reloaded[string(a.br.low(a.chunk))]
 		if p != nil {
@@ -174,7 +174,7 @@ func (s *shelf) load(list []missingChunk) {
 
 // read reloads chunks from the store. It raises any failure as a local fault of this node. Treating
 // it as a broken invariant would suspend the view here but not on other nodes.
-func (s *shelf) read(list []missingChunk) {
+func (s *loader) read(list []missingChunk) {
 	defer func() {
 		switch p := recover().(type) {
 		case nil:
@@ -212,7 +212,7 @@ func (s *shelf) read(list []missingChunk) {
 }
 
 // install attaches the reloaded entries to the chunk's link.
-func (s *shelf) install(a missingChunk, p page) {
+func (s *loader) install(a missingChunk, p page) {
 	l, bytes := &a.br.links[a.chunk], len(p)-int(p.start(0))
 	s.tally.count(a.br, l, -1)
 	a.br.bytes += bytes - int(l.bytes)

@@ -32,7 +32,7 @@ type Runs struct {
 type Version struct {
 	branches []*branch
 	size
-	shelf *shelf // nil: no chunk has ever left memory
+	shelf *loader // nil if no chunk has ever been evicted
 }
 
 // Version returns the current version, writes that are not accepted included.

@@ -13,7 +13,7 @@ import (
 // modifier occupies the two bytes that numeric uses for precision and scale:
 //
 //	text   0 text; 1..MaxLength varchar(n); charBit varchar; charBit + n char(n); jsonText json;
-//	       jsonText + n enum n; above MaxEnum, a text-backed type (spelled.go, varbit.go)
+//	       jsonText + n enum n; above MaxEnum, a text-backed type (textbacked.go, varbit.go)
 //	       or a collation
 //	times  0 for all six fractional digits; n + 1 for a precision of n
 //

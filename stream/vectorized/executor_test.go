@@ -297,7 +297,7 @@ func BenchmarkQueries(b *testing.B) {
 			b.Fatal(err)
 		}
 		for i, with := range []engine.Sweep{nil, vectorized.Sweep{}} {
-			b.Run([]string{"circuit/", "sweep/"}[i]+text, func(b *testing.B) {
+			b.Run([]string{"circuit/", "vectorized/"}[i]+text, func(b *testing.B) {
 				env := engine.Env{Pieces: w, Sweep: with, Wide: true, CallWork: 1000, MaxRows: 5_000_000}
 				env.Watch = func(int64) error { return nil }
 				began := cputime.Now()

@@ -50,8 +50,7 @@ func mathFunctions() []*fn.Form {
 	float("log10", value.FloatLog10).Costs(fn.Units(100))
 	return append(fs,
 		numericBinary("log", value.Decimal.Log).Costs(fn.Units(100)).
-			Describe("Returns the logarithm to base 10, or to the base given as the first of two arguments.",
-				"log(100)", "2").
+			Describe("Returns the logarithm to base 10, or to the given base.", "log(100)", "2").
 			Example("log(2.0, 64.0)", "6.0000000000000000"),
 		numericBinary("power", value.Decimal.Power).Costs(fn.Units(150)).Also("pow").Operator("^").
 			Describe("Raises the first number to the power of the second.", "power(9, 3)", "729").
@@ -64,8 +63,7 @@ func mathFunctions() []*fn.Form {
 			func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 				return value.NewInt4(int32(a[0].D.MinScale())), nil
 			}, n).Safe().
-			Describe("Returns the minimum scale needed to represent the value exactly.", "min_scale(8.4100)",
-				"2"),
+			Describe("Returns the minimum scale that represents the value.", "min_scale(8.4100)", "2"),
 		fn.Define("factorial", n, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			d, err := value.Factorial(a[0].I)
 			return value.NewDecimal(d), err

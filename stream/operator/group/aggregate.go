@@ -164,7 +164,7 @@ func (a *Aggregate) merge(ctx *operator.Context, b *batch.Batch) *batch.Batch {
 	for i, g := range order {
 		n.keys[i] = a.table.Key(g)
 	}
-	a.announce(n.keys)
+	a.prefetch(n.keys)
 	out := a.emitter(ctx, b, len(order))
 	a.groups.Update(n.keys, func(i int, stored []byte) (value []byte, write bool) {
 		ctx.Tick()

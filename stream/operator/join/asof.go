@@ -123,7 +123,7 @@ type matches struct {
 
 // added gives every row of a left delta its match.
 func (m *matches) added(d asofDelta, now state.Version) {
-	d.announce(now)
+	d.prefetch(now)
 	cur := now.Cursor()
 	var last []byte
 	match := int32(0)
@@ -173,7 +173,7 @@ func (j *Asof) at(cur *state.Cursor, from, group []byte) (key, stored []byte) {
 // moved goes through the moments at which the right side changed, and gives the left rows that
 // were there before, and look at that moment, their new match for the old one.
 func (m *matches) moved(d asofDelta, left, before, after state.Version) {
-	d.announce(left)
+	d.prefetch(left)
 	was, is, gap, rows := before.Cursor(), after.Cursor(), after.Cursor(), left.Cursor()
 	var last []byte // moment done last
 	lastCut := uint32(0)

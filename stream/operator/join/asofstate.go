@@ -86,9 +86,9 @@ func (s *asofSide) appendTime(dst []byte, t value.Datum) []byte {
 	return dst
 }
 
-// announce tells a version of the other side that the moments of the delta will be sought.
-func (d asofDelta) announce(v state.Version) {
-	v.Announce(len(d.order), func(i int) []byte { return d.moment(d.order[i]) })
+// prefetch tells a version of the other side that the moments of the delta will be sought.
+func (d asofDelta) prefetch(v state.Version) {
+	v.Prefetch(len(d.order), func(i int) []byte { return d.moment(d.order[i]) })
 }
 
 func (d asofDelta) writes(v state.Version) []state.Change {

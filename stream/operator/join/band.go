@@ -152,7 +152,7 @@ func (s *side) pass(
 	f *found, d operator.Keyed, own []int64, r timeReach, v state.Version, off int64, visit visitor,
 ) {
 	w := sliding{side: s, f: f, cur: v.Cursor()}
-	v.Announce(len(d.Order), func(i int) []byte {
+	v.Prefetch(len(d.Order), func(i int) []byte {
 		group, t := d.Group(d.Order[i]), own[d.Entries.Rows[d.Order[i]]]
 		if w.start(group); s.bucket != 0 {
 			w.startBucket(floorDiv(t, s.bucket)+off, group)

@@ -55,7 +55,7 @@ func (j *HalfJoin) Step(ctx *operator.Context, in []operator.Delta) operator.Del
 
 // current lists the rows of a left delta that come out now, and returns those to be kept.
 func (j *HalfJoin) current(d operator.Keyed, right state.Version, rows *loners) operator.Keyed {
-	d.Announce(right)
+	d.Prefetch(right)
 	cur := right.Cursor()
 	var last []byte
 	matches := false

@@ -123,7 +123,7 @@ type visitor func(at int32, lo, hi int, first bool)
 
 // meet reads the rows of a version of s that have the key of an entry of d, for every entry.
 func (s *side) meet(f *found, d operator.Keyed, v state.Version, visit visitor) {
-	d.Announce(v)
+	d.Prefetch(v)
 	cur := v.Cursor()
 	var last []byte
 	lo, hi := 0, 0 // rows of f with the last key

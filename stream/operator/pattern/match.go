@@ -62,7 +62,7 @@ func (m *Match) States() []state.Operator {
 func (m *Match) Step(ctx *operator.Context, in []operator.Delta) operator.Delta {
 	before := m.rows.Version()
 	keys := m.absorb(ctx, in[0].Rows)
-	m.announce(keys)
+	m.prefetch(keys)
 	out := batch.NewBuilder(m.types, len(keys))
 	s := newMatchSearch(ctx, m.spec, m.in)
 	for _, k := range keys {
@@ -78,8 +78,8 @@ func (m *Match) Step(ctx *operator.Context, in []operator.Delta) operator.Delta 
 	return operator.Delta{Rows: operator.RowsOrNil(out.Batch().Consolidate())}
 }
 
-// announce prefetches the state of the given partitions, which will be read in this order.
-func (m *Match) announce(keys [][]byte) {
+// prefetch loads the state of the given partitions, which will be read in this order.
+func (m *Match) prefetch(keys [][]byte) {
 	m.rows.Version().AnnounceKeys(keys)
 	m.finalized.Version().AnnounceKeys(keys)
 }

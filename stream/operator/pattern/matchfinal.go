@@ -29,7 +29,7 @@ func (m *Match) finalize(s *matchSearch, touched [][]byte, mark int64) {
 	}
 	slices.SortFunc(keys, bytes.Compare)
 	keys = slices.CompactFunc(keys, bytes.Equal)
-	m.announce(keys)
+	m.prefetch(keys)
 	var due []state.Change
 	for _, k := range keys {
 		if again, some := m.finalizePartition(s, k, mark); some {

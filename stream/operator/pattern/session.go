@@ -98,8 +98,8 @@ func (s *Session) step(ctx *operator.Context, b *batch.Batch) *batch.Batch {
 	if len(d.Order) == 0 {
 		return nil
 	}
-	d.AnnounceEntries(s.open.Version())
-	d.AnnounceEntries(s.rows.Version())
+	d.PrefetchEntries(s.open.Version())
+	d.PrefetchEntries(s.rows.Version())
 	w := sessionWalk{
 		s: s, d: d, ctx: ctx, found: batch.NewBuilder(s.in, len(d.Order)),
 		open: s.open.Version().Cursor(), rows: s.rows.Version().Cursor(),

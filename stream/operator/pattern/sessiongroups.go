@@ -60,7 +60,7 @@ func (g *SessionGroups) Step(ctx *operator.Context, in []operator.Delta) operato
 	var out operator.Delta
 	if b := in[0].Rows; b != nil {
 		d := g.sessions.encode(ctx, b, false)
-		d.AnnounceEntries(g.sessions.open.Version())
+		d.PrefetchEntries(g.sessions.open.Version())
 		w := &groupWalk{
 			SessionGroups: g, ctx: ctx, d: d, open: g.sessions.open.Version().Cursor(),
 			out: batch.NewBuilder(g.types, len(d.Order)/2),

@@ -163,7 +163,7 @@ func (o *Over) Step(ctx *operator.Context, in []operator.Delta) operator.Delta {
 	out := operator.Delta{Marks: orderMarks(&o.spec.Order, o.spec.Timed, len(o.types), in[0].Marks)}
 	if b := in[0].Rows; b != nil {
 		l := o.spec.lay(ctx, b)
-		o.rows.Version().Announce(len(l.order), l.key)
+		o.rows.Version().Prefetch(len(l.order), l.key)
 		w := newOverWalk(ctx, o, l)
 		for i := 0; i < len(l.order); {
 			j := l.partitionEnd(i)

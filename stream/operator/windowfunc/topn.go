@@ -96,7 +96,7 @@ func (t *TopN) Step(ctx *operator.Context, in []operator.Delta) operator.Delta {
 
 // walk merges a delta into the run, and returns the output.
 func (t *TopN) walk(ctx *operator.Context, l *laid) *batch.Batch {
-	t.rows.Version().Announce(len(l.order), l.partition)
+	t.rows.Version().Prefetch(len(l.order), l.partition)
 	w := newTopWalk(ctx, t, l)
 	for i := 0; i < len(l.order); {
 		j := l.partitionEnd(i)

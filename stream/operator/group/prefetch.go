@@ -2,10 +2,10 @@ package group
 
 import "weir/stream/state"
 
-// announce prefetches the state chunks that the calls will read for the given groups: the start of
+// prefetch loads the state chunks that the calls will read for the given groups: the start of
 // each group, and also its end for a call that needs the last row. Chunks loaded for the state
 // version before the step are shared with the version after it.
-func (a *Aggregate) announce(groups [][]byte) {
+func (a *Aggregate) prefetch(groups [][]byte) {
 	for c, from := range a.from {
 		if from.kind != fromEnd && from.kind != fromRun {
 			continue
@@ -13,7 +13,7 @@ func (a *Aggregate) announce(groups [][]byte) {
 		v := a.runs[from.at].before
 		v.AnnounceKeys(groups)
 		if from.kind == fromRun || a.calls[c].Func.Def().Last {
-			v.Announce(len(groups), func(i int) []byte { return state.Successor(groups[i]) })
+			v.Prefetch(len(groups), func(i int) []byte { return state.Successor(groups[i]) })
 		}
 	}
 }
