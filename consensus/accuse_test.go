@@ -14,14 +14,14 @@ import (
 	"github.com/cometbft/cometbft/types"
 )
 
-// judge notes the misbehaviour that blocks have.
-type judge struct {
+// misbehaviourApp records the misbehaviour reported in blocks.
+type misbehaviourApp struct {
 	chainApp
 	mu     sync.Mutex
 	guilty map[string]abci.MisbehaviorType
 }
 
-func (j *judge) FinalizeBlock(ctx context.Context, r *abci.RequestFinalizeBlock) (
+func (j *misbehaviourApp) FinalizeBlock(ctx context.Context, r *abci.RequestFinalizeBlock) (
 	*abci.ResponseFinalizeBlock, error,
 ) {
 	j.mu.Lock()
@@ -32,14 +32,13 @@ func (j *judge) FinalizeBlock(ctx context.Context, r *abci.RequestFinalizeBlock)
 	return j.chainApp.FinalizeBlock(ctx, r)
 }
 
-func (j *judge) count() int {
+func (j *misbehaviourApp) count() int {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	return len(j.guilty)
 }
 
-// forged is a header with another app hash than that of the network, signed by the homes'
-// validators.
+// forged returns a header with a false app hash, signed by the validators of homes.
 func forged(t *testing.T, n *Node, height int64, homes []Home) *types.LightBlock {
 	t.Helper()
 	own, err := n.LightBlock(height)
@@ -71,8 +70,8 @@ func forged(t *testing.T, n *Node, height int64, homes []Home) *types.LightBlock
 	}
 }
 
-// TestAccuse hands in a header that three of four validators have forged: a block has evidence
-// against each of them.
+// TestAccuse reports a header forged by three of four validators, and checks that a block includes
+// evidence against each of them.
 func TestAccuse(t *testing.T) {
 	const nodes, height = 4, 4
 	homes, err := InitNetwork(memoryDir(t), nodes, freePorts(t, nodes), []byte(`{"a":1}`), "accused")
@@ -80,9 +79,9 @@ func TestAccuse(t *testing.T) {
 		t.Fatal(err)
 	}
 	var running []*Node
-	judges := make([]*judge, nodes)
+	judges := make([]*misbehaviourApp, nodes)
 	for i, h := range homes {
-		judges[i] = &judge{guilty: map[string]abci.MisbehaviorType{}}
+		judges[i] = &misbehaviourApp{guilty: map[string]abci.MisbehaviorType{}}
 		n, err := Start(t.Context(), Config{Home: h.Dir, App: judges[i]})
 		if err != nil {
 			t.Fatal(err)

@@ -14,30 +14,33 @@ import (
 	"github.com/cometbft/cometbft/libs/service"
 )
 
-// FORMER PACKAGE alarm finds in CometBFT's log that consensus has failed for good, or cannot write
-// its write-ahead log: CometBFT goes on serving after that and offers no other sign. Lines of its
-// log go in, one error comes out.
+// This file detects, from CometBFT's log, that consensus has failed permanently or cannot write its
+// write-ahead log (WAL). CometBFT keeps serving after such a failure and reports it in no other
+// way. The matched strings are CometBFT's log messages and must be checked whenever CometBFT is
+// upgraded.
 
-// failureMessage is what CometBFT's consensus logs when it has recovered a panic and stopped.
+// failureMessage is logged by CometBFT when its consensus routine has recovered from a panic and
+// stopped.
 const failureMessage = "CONSENSUS FAILURE"
 
-// joinMessage is what its state sync logs when it has given up; the node would stand still.
+// joinMessage is logged by CometBFT when state sync gives up, after which the node would make no
+// progress.
 const joinMessage = "State sync failed"
 
-// Alarm turns the first consensus failure into a closed channel.
+// Alarm records the first consensus failure and signals it by closing a channel.
 type Alarm struct {
 	once   sync.Once
 	failed chan struct{}
 	err    error       // written before failed is closed
-	joined func() bool // tells whether state sync is needed no more
+	joined func() bool // reports whether state sync is no longer needed
 }
 
-// NewAlarm returns an Alarm that ignores the failure of a state sync once joined reports true.
+// NewAlarm returns an Alarm that ignores state sync failures once joined returns true.
 func NewAlarm(joined func() bool) *Alarm {
 	return &Alarm{failed: make(chan struct{}), joined: joined}
 }
 
-// Raise notes why consensus has failed. Only the first reason counts.
+// Raise records why consensus has failed. Only the first call has an effect.
 func (a *Alarm) Raise(err error) {
 	a.once.Do(func() {
 		a.err = err
@@ -45,10 +48,10 @@ func (a *Alarm) Raise(err error) {
 	})
 }
 
-// Failed is closed when consensus has failed for good.
+// Failed returns a channel that is closed when consensus has failed permanently.
 func (a *Alarm) Failed() <-chan struct{} { return a.failed }
 
-// Err is the reason behind Failed, nil before.
+// Err returns the cause of the failure, or nil if consensus has not failed.
 func (a *Alarm) Err() error {
 	select {
 	case <-a.failed:
@@ -58,7 +61,7 @@ func (a *Alarm) Err() error {
 	}
 }
 
-// Logger passes CometBFT's log to slog and watches it for the failure.
+// Logger forwards CometBFT's log to slog and raises the alarm when a message reports a failure.
 type Logger struct {
 	To    *slog.Logger
 	Alarm *Alarm
@@ -70,7 +73,8 @@ var _ cmtlog.Logger = Logger{}
 // Debug implements log.Logger.
 func (l Logger) Debug(msg string, kv ...any) { l.log(slog.LevelDebug, msg, kv) }
 
-// Info implements log.Logger. Some lines come for each block, so they are for debugging.
+// Info implements log.Logger. It logs at debug level, because CometBFT writes several info messages
+// for every block.
 func (l Logger) Info(msg string, kv ...any) { l.log(slog.LevelDebug, msg, kv) }
 
 // Warn implements log.Logger.
@@ -78,7 +82,7 @@ func (l Logger) Warn(msg string, kv ...any) { l.log(slog.LevelWarn, msg, kv) }
 
 // Error implements log.Logger.
 func (l Logger) Error(msg string, kv ...any) {
-	if closed(msg, kv) {
+	if causedByShutdown(msg, kv) {
 		l.log(slog.LevelDebug, msg, kv)
 		return
 	}
@@ -99,8 +103,9 @@ func (l Logger) Error(msg string, kv ...any) {
 	}
 }
 
-// closed reports whether a line says only that something ended because the node was told to stop.
-func closed(msg string, kv []any) bool {
+// causedByShutdown reports whether an error message is an expected consequence of stopping the
+// node.
+func causedByShutdown(msg string, kv []any) bool {
 	switch msg {
 	case "Stopped accept routine, as transport is closed":
 		return true
@@ -113,8 +118,8 @@ func closed(msg string, kv []any) bool {
 	return false
 }
 
-// With implements log.Logger. CometBFT calls it for each vote that it might send, and logs nothing
-// then, so the values are formatted only for a line.
+// With implements log.Logger. CometBFT calls it for every vote that it might send, usually without
+// logging anything, so the values are formatted only when a message is written.
 func (l Logger) With(kv ...any) cmtlog.Logger {
 	l.with = slices.Concat(l.with, kv)
 	return l

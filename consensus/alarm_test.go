@@ -13,7 +13,8 @@ import (
 	"weir/consensus"
 )
 
-// TestStopIsNoError lets a node close its ports, which CometBFT logs as errors.
+// TestStopIsNoError checks that the errors that CometBFT logs when a stopping node closes its ports
+// are suppressed.
 func TestStopIsNoError(t *testing.T) {
 	var out bytes.Buffer
 	log := consensus.Logger{
@@ -31,7 +32,7 @@ func TestStopIsNoError(t *testing.T) {
 	}
 }
 
-func TestWithGoesIntoLines(t *testing.T) {
+func TestLoggerWithAddsAttributes(t *testing.T) {
 	var out strings.Builder
 	log := consensus.Logger{To: slog.New(slog.NewTextHandler(&out, nil))}.With("module", "p2p")
 	log.With("peer", 1).Info("quiet")

@@ -7,24 +7,25 @@ import (
 	"strings"
 )
 
-// walMessages begin the lines that CometBFT logs, and then goes on, when it could not write its
-// write-ahead log. The log's buffered writer keeps its first error, so the validator never signs
-// again, even when the disk has space.
+// walMessages are the prefixes of the messages that CometBFT logs when it fails to write its WAL.
+// CometBFT continues afterwards, but the WAL's buffered writer keeps returning its first error, so
+// the validator never signs again, even after disk space is freed.
 var walMessages = []string{
 	"failed writing to WAL",
 	"Error writing msg to consensus wal",
 	"WriteSync failed to flush consensus wal",
 	"Periodic WAL flush failed",
-	"Group's head may grow without bound", // the file cannot be opened
-	"failed signing vote",                 // which begins by flushing the log
+	"Group's head may grow without bound", // the WAL file cannot be opened
+	"failed signing vote",                 // signing starts by flushing the WAL
 }
 
-// flushMessage is logged before a proposal is signed. It has no error with it.
+// flushMessage is logged when the WAL cannot be flushed before a proposal is signed. It carries no
+// error value.
 const flushMessage = "failed flushing WAL to disk"
 
-// walFailed reports whether a line says that the file system refused a write to the log. Other
-// reasons do not count: a message that is too long for the log comes from a peer, and must not stop
-// the node.
+// walFailed reports whether a message means that the file system failed a write to the WAL. Other
+// causes are ignored: a peer can send a message that is too long for the WAL, and that must not
+// stop the node.
 func walFailed(msg string, reason any) bool {
 	err, _ := reason.(error)
 	_, io := errors.AsType[*fs.PathError](err)

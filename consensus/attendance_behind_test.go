@@ -2,8 +2,8 @@ package consensus
 
 import "testing"
 
-// TestBehindIsNotSynced: a node that was paused goes on by votes, and is not synced before it has
-// the blocks that most others have. What one peer says counts for nothing.
+// TestBehindIsNotSynced checks that a paused node, which catches up through the consensus reactor,
+// does not count as synced until it has the blocks of most peers. A single peer's claim is ignored.
 func TestBehindIsNotSynced(t *testing.T) {
 	for _, c := range []struct {
 		heights []int64
@@ -11,10 +11,10 @@ func TestBehindIsNotSynced(t *testing.T) {
 	}{
 		{nil, false},
 		{[]int64{0, 0, 0}, false},
-		{[]int64{10 + ahead, 10 + ahead, 10 + ahead}, false},
-		{[]int64{11 + ahead, 11 + ahead, 11 + ahead}, true},
+		{[]int64{10 + lagTolerance, 10 + lagTolerance, 10 + lagTolerance}, false},
+		{[]int64{11 + lagTolerance, 11 + lagTolerance, 11 + lagTolerance}, true},
 		{[]int64{11, 1 << 40, 11}, false},
-		{[]int64{11 + ahead, 0, 11 + ahead}, true},
+		{[]int64{11 + lagTolerance, 0, 11 + lagTolerance}, true},
 	} {
 		var peers []peer
 		for _, h := range c.heights {

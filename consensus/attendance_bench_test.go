@@ -5,13 +5,13 @@ import (
 	"time"
 )
 
-// BenchmarkNote is what a block costs.
-func BenchmarkNote(b *testing.B) {
+// BenchmarkRecord measures the cost of attendance tracking per block.
+func BenchmarkRecord(b *testing.B) {
 	book, now := newAttendance(), time.Now()
 	r := block(2, now, "abcd")
 	b.ReportAllocs()
 	for b.Loop() {
 		r.Height++
-		book.note(r, now)
+		book.record(r, now)
 	}
 }

@@ -9,107 +9,110 @@ import (
 	"github.com/cometbft/cometbft/types"
 )
 
-// FORMER PACKAGE attendance knows who of the validators signs blocks, and whether this node keeps
-// up with its peers.
+// Attendance tracking reports which validators are signing blocks and whether this node keeps up
+// with its peers. It has three inputs: the last commit of each executed block, the heights that
+// peers announce, and the votes of the current round. The round is consulted only while no blocks
+// are produced, because there is then no commit to show who is missing.
 //
-//	FinalizeBlock: votes of the last commit --.
-//	the round, if no block comes -------------+-> Report: validators, blocks, peers
-//	heights that peers have announced --------'
-//
-// A block costs one pass over its votes. All else is looked up when somebody asks: nothing polls.
-// While blocks stand still no commit tells who is missing; then the votes of the round do.
-//
-// What it must never do: change what a node decides or votes; wait for a block to be executed.
+// Each block costs one pass over its votes. Everything else is looked up on demand, without
+// polling. Tracking must never affect how the node votes, nor wait for a block to finish executing.
 
-// AttendanceReport is how the network looks from this node.
+// AttendanceReport describes the network as seen from this node.
 type AttendanceReport struct {
-	Height int64         // of the last block, 0: there is none yet
-	Stands time.Duration // for how long no block has come
-	Runs   time.Duration // the same, but not longer than this node runs
-	// Executing is the height of the block that is being executed, 0: none is.
+	Height     int64         // of the last block, or 0 if there is none
+	SinceBlock time.Duration // time since the last block arrived
+	StalledFor time.Duration // the same, capped at this node's uptime
+	// Executing is the height of the block being executed, or 0 if there is none.
 	Executing  int64
 	CatchingUp bool
 	Peers      int
-	// Highest is the last block that some peer has.
+	// Highest is the greatest block height of any peer.
 	Highest int64
-	// Left tells that a peer went on while no block came here, for as long as leftAfter.
-	Left       bool
-	Validators []Validator // those who sign blocks now
+	// LeftBehind is set if this node has received no block for leftAfter although a peer has advanced.
+	LeftBehind bool
+	Validators []Validator // the current validator set
 }
 
-// Validator is one of those who sign blocks.
+// Validator describes the participation of one validator.
 type Validator struct {
 	Address []byte
 	Power   int64
-	Own     bool      // it is this node
-	Signed  int64     // the last height whose block it has signed, 0: none that this node knows
-	At      time.Time // about when
-	// Silent tells that it has missed the last blocks, or the round if no block comes. A node that is
-	// behind, or without peers, cannot tell.
+	Own     bool      // whether it is this node
+	Signed  int64     // the last height that it signed, or 0 if unknown
+	At      time.Time // approximate time of that signature
+	// Silent is set if the validator missed the most recent blocks or, while no blocks are produced,
+	// the current round. It is never set on a node that is behind or has no peers, since such a node
+	// cannot know.
 	Silent bool
 }
 
 const (
-	// silentFor is how long a validator may miss all blocks, by their time, before it is silent, and
-	// silentBlocks how many it must have missed. Blocks do not wait for a slow one.
+	// A validator is silent once it has missed all blocks for silentFor of block time, and at least
+	// silentBlocks blocks. Missing a single block is normal, because consensus does not wait for slow
+	// validators.
 	silentFor    = 5 * time.Second
 	silentBlocks = 3
-	// stoodFor is how long no block must have come for the votes of the round to tell who is there.
-	stoodFor = 3 * time.Second
-	// leftAfter is how long a node may stand still while a peer goes on, which it has known as long.
+	// stalledAfter is the time without a block after which the votes of the current round decide who
+	// is silent.
+	stalledAfter = 3 * time.Second
+	// leftAfter is how long a node may go without a block while a peer advances. The peer must have
+	// been connected for just as long.
 	leftAfter = 2 * time.Minute
 )
 
-// Report looks how things are now.
-func (b *Book) Report() AttendanceReport {
+// Report returns the current state of the network.
+func (b *Attendance) Report() AttendanceReport {
 	now := time.Now()
-	r, c, before := b.standing(now)
+	r, c, before := b.lastBlockReport(now)
 	if c == nil {
 		return r
 	}
 	peers := c.peers()
 	r.Peers, r.Highest = len(peers), highest(peers)
-	r.Left = left(&r, peers, before)
+	r.LeftBehind = leftBehind(&r, peers, before)
 	syncs := c.node.ConsensusReactor().WaitSync()
 	r.CatchingUp = syncs || behind(r.Height, peers)
-	if r.Stands > stoodFor && r.Executing == 0 || len(r.Validators) == 0 {
+	if r.SinceBlock > stalledAfter && r.Executing == 0 || len(r.Validators) == 0 {
 		if rs := c.round(); rs != nil && rs.Validators != nil {
-			r.Validators = ofRound(rs, r.Validators)
+			r.Validators = roundValidators(rs, r.Validators)
 			if !syncs {
-				listen(rs, r.Validators, now)
+				markSilent(rs, r.Validators, now)
 			}
 		}
 	}
-	blind := r.CatchingUp || r.Stands > stoodFor && (r.Peers == 0 || now.Sub(b.started) < silentFor)
+	unreliable := r.CatchingUp ||
+		r.SinceBlock > stalledAfter && (r.Peers == 0 || now.Sub(b.started) < silentFor)
 	for i := range r.Validators {
 		v := &r.Validators[i]
-		v.Own = bytes.Equal(v.Address, c.own)
-		v.Silent = v.Silent && !v.Own && !blind
+		v.Own = bytes.Equal(v.Address, c.address)
+		v.Silent = v.Silent && !v.Own && !unreliable
 	}
-	b.recall(c, r.Validators)
+	b.fillFromStore(c, r.Validators)
 	return r
 }
 
-// standing is what the last block told, and the highest block of a peer then.
-func (b *Book) standing(now time.Time) (AttendanceReport, *chain, int64) {
+// lastBlockReport returns the part of the report that follows from the last block, the running node
+// (nil before Attach), and the highest peer height at the time of that block.
+func (b *Attendance) lastBlockReport(now time.Time) (AttendanceReport, *nodeView, int64) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	r := AttendanceReport{Height: b.height, Stands: max(0, now.Sub(b.came))}
-	r.Runs = min(r.Stands, now.Sub(b.started))
+	r := AttendanceReport{Height: b.height, SinceBlock: max(0, now.Sub(b.arrived))}
+	r.StalledFor = min(r.SinceBlock, now.Sub(b.started))
 	if b.executing {
 		r.Executing = b.height + 1
 	}
-	for _, m := range b.lately {
+	for _, m := range b.validators {
 		r.Validators = append(r.Validators, Validator{
 			Address: m.address, Power: m.power, Signed: m.signed.height, At: m.signed.at,
-			Silent: m.misses(sign{b.height - 1, b.made}),
+			Silent: m.misses(signedAt{b.height - 1, b.blockTime}),
 		})
 	}
-	return r, b.chain, b.highest
+	return r, b.view, b.highest
 }
 
-// misses reports whether a validator has missed the last blocks. One that has just joined has not.
-func (m *mark) misses(last sign) bool {
+// misses reports whether the validator has missed the most recent blocks. Blocks from before it
+// joined the set do not count.
+func (m *validatorRecord) misses(last signedAt) bool {
 	since := m.voted
 	if since.height < m.joined.height {
 		since = m.joined
@@ -117,22 +120,23 @@ func (m *mark) misses(last sign) bool {
 	return last.height-since.height >= silentBlocks && last.at.Sub(since.at) >= silentFor
 }
 
-// left reports whether a peer went on while this node stood. A peer that has just come back counts
-// later: the node may still get its blocks.
-func left(r *AttendanceReport, peers []peer, before int64) bool {
-	if r.Height == 0 || r.Runs < leftAfter { // who fetches a snapshot has no height yet
+// leftBehind reports whether a peer has advanced while this node received no blocks. Recently
+// connected peers are ignored, because the node may be about to fetch their blocks.
+func leftBehind(r *AttendanceReport, peers []peer, before int64) bool {
+	if r.Height == 0 || r.StalledFor < leftAfter { // a node in state sync has no height yet
 		return false
 	}
 	for _, p := range peers {
-		if p.since >= leftAfter && p.height > max(before, r.Height) {
+		if p.connected >= leftAfter && p.height > max(before, r.Height) {
 			return true
 		}
 	}
 	return false
 }
 
-// ofRound are the validators of the block that is being decided, with what is known of them.
-func ofRound(rs *cstypes.RoundState, known []Validator) []Validator {
+// roundValidators returns the validators of the current round, with their last signatures taken
+// from known and from the last commit.
+func roundValidators(rs *cstypes.RoundState, known []Validator) []Validator {
 	list := make([]Validator, len(rs.Validators.Validators))
 	for i, v := range rs.Validators.Validators {
 		list[i] = Validator{Address: v.Address, Power: v.VotingPower}
@@ -145,7 +149,7 @@ func ofRound(rs *cstypes.RoundState, known []Validator) []Validator {
 			continue
 		}
 		at, _ := rs.LastValidators.GetByAddress(v.Address)
-		if at < 0 { // it has just joined; the last commit panics when it is asked for such a one
+		if at < 0 { // it has just joined; GetByIndex would panic
 			continue
 		}
 		if v := rs.LastCommit.GetByIndex(at); v != nil && !v.BlockID.IsZero() {
@@ -155,32 +159,33 @@ func ofRound(rs *cstypes.RoundState, known []Validator) []Validator {
 	return list
 }
 
-// listen says who is silent by the votes for the block that is being decided.
-func listen(rs *cstypes.RoundState, list []Validator, now time.Time) {
-	var waves []*types.VoteSet // newest first
+// markSilent sets Silent from the votes of the current height. It considers the vote sets from the
+// newest back to the first one whose votes have had time to arrive.
+func markSilent(rs *cstypes.RoundState, list []Validator, now time.Time) {
+	var voteSets []*types.VoteSet // newest first
 	for r := rs.Round; r >= 0; r-- {
-		waves = append(waves, rs.Votes.Precommits(r), rs.Votes.Prevotes(r))
+		voteSets = append(voteSets, rs.Votes.Precommits(r), rs.Votes.Prevotes(r))
 	}
-	there := make([]bool, len(list))
-	for i, wave := range waves {
+	voted := make([]bool, len(list))
+	for i, voteSet := range voteSets {
 		var times []time.Time
 		for k := range list {
-			if v := wave.GetByIndex(int32(k)); v != nil {
-				there[k], times = true, append(times, v.Timestamp)
+			if v := voteSet.GetByIndex(int32(k)); v != nil {
+				voted[k], times = true, append(times, v.Timestamp)
 			}
 		}
 		slices.SortFunc(times, time.Time.Compare)
-		if len(times) > 0 && now.Sub(times[len(times)/2]) > settles(rs.Round-int32(i/2)) {
+		if len(times) > 0 && now.Sub(times[len(times)/2]) > voteWait(rs.Round-int32(i/2)) {
 			for k := range list {
-				list[k].Silent = !there[k]
+				list[k].Silent = !voted[k]
 			}
 			return
 		}
 	}
 }
 
-// settles is how long the votes of one kind may take to come. A validator that has got no proposal
-// votes after its time-out, which grows with each round.
-func settles(round int32) time.Duration {
-	return stoodFor + time.Duration(round)*500*time.Millisecond
+// voteWait returns how long the prevotes or precommits of a round may take to arrive. A validator
+// that has received no proposal votes only after its timeout, which grows with each round.
+func voteWait(round int32) time.Duration {
+	return stalledAfter + time.Duration(round)*500*time.Millisecond
 }

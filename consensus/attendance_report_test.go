@@ -13,7 +13,7 @@ import (
 	"github.com/cometbft/cometbft/types"
 )
 
-// block is a block whose last commit has votes of some of four validators.
+// block returns a block whose last commit has votes from a subset of four validators.
 func block(height int64, at time.Time, signed string) *abci.RequestFinalizeBlock {
 	r := &abci.RequestFinalizeBlock{Height: height, Time: at}
 	for _, who := range "abcd" {
@@ -36,14 +36,14 @@ func silent(r AttendanceReport) (who string) {
 	return who
 }
 
-// TestMissedBlocks: a validator is silent that has signed no block for a while. Slow ones miss one
-// at times, and one that has just joined has had no turn.
+// TestMissedBlocks checks that a validator is silent only after it has signed no block for a while.
+// Slow validators occasionally miss a block, and a new one has had no chance to sign.
 func TestMissedBlocks(t *testing.T) {
 	b, now := newAttendance(), time.Now()
 	at := now.Add(-time.Minute)
 	next := func(height int64, signed string, pause time.Duration) {
 		at = at.Add(pause)
-		b.note(block(height, at, signed), now)
+		b.record(block(height, at, signed), now)
 	}
 	next(2, "abcd", time.Second)
 	for h := int64(3); h < 9; h++ {
@@ -64,16 +64,16 @@ func TestMissedBlocks(t *testing.T) {
 	joined.DecidedLastCommit.Votes = append(joined.DecidedLastCommit.Votes, abci.VoteInfo{
 		Validator: abci.Validator{Address: []byte("e")}, BlockIdFlag: cmtproto.BlockIDFlagAbsent,
 	})
-	b.note(joined, now)
+	b.record(joined, now)
 	if r := b.Report(); silent(r) != "" || len(r.Validators) != 5 || r.Validators[0].Signed != 10 {
 		t.Errorf("one has joined: %+v", r)
 	}
 }
 
-// TestFailedBlock leaves the Book at the block that is being executed, which the node never ends.
+// TestFailedBlock checks that a block whose execution failed is still reported as executing.
 func TestFailedBlock(t *testing.T) {
 	b := newAttendance()
-	b.note(block(2, time.Now(), "abcd"), time.Now())
+	b.record(block(2, time.Now(), "abcd"), time.Now())
 	app := b.Watch(failing{}, func(time.Duration) { t.Error("a block was timed that failed") })
 	if _, err := app.FinalizeBlock(t.Context(), block(3, time.Now(), "abcd")); err == nil {
 		t.Fatal("the application has not failed")
@@ -91,8 +91,9 @@ func (failing) FinalizeBlock(context.Context, *abci.RequestFinalizeBlock) (
 	return nil, errors.New("no disk")
 }
 
-// TestLeft: a node is left behind if it has stood while a peer went on that it knows for as long.
-func TestLeft(t *testing.T) {
+// TestLeftBehind checks that a node is left behind only if a long-connected peer advanced while it
+// received no blocks.
+func TestLeftBehind(t *testing.T) {
 	old, fresh := leftAfter, leftAfter-time.Second
 	for _, c := range []struct {
 		what   string
@@ -110,15 +111,16 @@ func TestLeft(t *testing.T) {
 		{"cut off", 100, old, nil, 100, false},
 		{"it fetches a snapshot", 0, old, []peer{{200, old}}, 0, false},
 	} {
-		if got := left(&AttendanceReport{Height: c.height, Runs: c.runs}, c.peers,
+		if got := leftBehind(&AttendanceReport{Height: c.height, StalledFor: c.runs}, c.peers,
 			c.before); got != c.want {
 			t.Errorf("%s: %v", c.what, got)
 		}
 	}
 }
 
-// TestRoundTells: without blocks, the last votes that had time to come tell who is there.
-func TestRoundTells(t *testing.T) {
+// TestSilentInRound checks that, without new blocks, silence is derived from the latest votes that
+// have had time to arrive.
+func TestSilentInRound(t *testing.T) {
 	now := time.Now()
 	set, keys := types.RandValidatorSet(4, 1)
 	votes := cstypes.NewHeightVoteSet("t", 5, set)
@@ -134,8 +136,8 @@ func TestRoundTells(t *testing.T) {
 	}
 	check := func(what string, round int32, want ...bool) {
 		t.Helper()
-		list := ofRound(&cstypes.RoundState{Validators: set}, nil)
-		listen(&cstypes.RoundState{Round: round, Votes: votes, Validators: set}, list, now)
+		list := roundValidators(&cstypes.RoundState{Validators: set}, nil)
+		markSilent(&cstypes.RoundState{Round: round, Votes: votes, Validators: set}, list, now)
 		for i, v := range list {
 			if v.Silent != want[i] {
 				t.Errorf("%s: validator %d: %v", what, i, v.Silent)
@@ -151,9 +153,9 @@ func TestRoundTells(t *testing.T) {
 	check("votes that still come", 1, false, false, true, true)
 }
 
-// TestStandsAfterJoin: the network stands at the first block that a validator is to sign. It has no
-// part in the commit before.
-func TestStandsAfterJoin(t *testing.T) {
+// TestStalledAfterJoin stalls the network at the first block that a new validator must sign, so
+// that the validator is absent from the last commit.
+func TestStalledAfterJoin(t *testing.T) {
 	before, keys := types.RandValidatorSet(3, 1)
 	one, _ := types.RandValidator(false, 1)
 	now := types.NewValidatorSet(append(before.Copy().Validators, one))
@@ -167,7 +169,7 @@ func TestStandsAfterJoin(t *testing.T) {
 		t.Fatal(err)
 	}
 	rs := &cstypes.RoundState{Validators: now, LastValidators: before, LastCommit: last}
-	list := ofRound(rs, nil)
+	list := roundValidators(rs, nil)
 	for _, got := range list {
 		want := int64(0)
 		if string(got.Address) == string(v.ValidatorAddress) {

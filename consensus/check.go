@@ -15,8 +15,8 @@ import (
 	"github.com/pelletier/go-toml/v2"
 )
 
-// CheckHome reads a home's configuration, and looks whether its keys are whole, and nobody else's
-// to read. It describes them.
+// CheckHome verifies that a home's configuration can be read and that its key files are intact and
+// not accessible to other users. It returns a description with the node's id and peer address.
 func CheckHome(home string) (string, error) {
 	c, err := loadSettings(home)
 	if err != nil {
@@ -41,17 +41,17 @@ func CheckHome(home string) (string, error) {
 	return fmt.Sprintf("peer %s at %s", id, c.P2P.ListenAddress), nil
 }
 
-// CheckConfig tells whether a home's config.toml can be read.
+// CheckConfig verifies that a home's config.toml can be read.
 func CheckConfig(home string) error {
 	_, err := loadSettings(home)
 	return err
 }
 
-// ErrSections is a config.toml that was cut short. It can be read, and has defaults for what is
-// lost.
+// ErrSections means that config.toml is truncated. Such a file still parses, and the missing
+// settings silently take their defaults.
 var ErrSections = errors.New("consensus: config.toml is incomplete")
 
-// CheckSections tells whether a config.toml has all sections that homes are made with.
+// CheckSections verifies that config.toml has all the sections that a new home has.
 //
 // Errors: ErrSections.
 func CheckSections(home string) error {
@@ -78,7 +78,7 @@ func CheckSections(home string) error {
 	return nil
 }
 
-// CheckNodeKey tells whether the key by which peers know a node is whole, and returns its id.
+// CheckNodeKey verifies the key that identifies the node to its peers, and returns the node id.
 func CheckNodeKey(home string) (string, error) {
 	c, err := loadSettings(home)
 	if err != nil {
@@ -95,7 +95,8 @@ func CheckNodeKey(home string) (string, error) {
 	return string(key.ID()), nil
 }
 
-// NewNodeKey makes a key by which peers know a node, where there is none, and returns its id.
+// NewNodeKey generates the key that identifies the node to its peers, unless one exists, and
+// returns the node id.
 func NewNodeKey(home string) (string, error) {
 	c, err := loadSettings(home)
 	if err != nil {
@@ -108,12 +109,13 @@ func NewNodeKey(home string) (string, error) {
 	return string(key.ID()), nil
 }
 
-// ErrGenesis is a genesis.json that is not what it was when the node was first started.
+// ErrGenesis means that genesis.json has changed since the node first started.
 var ErrGenesis = errors.New("consensus: genesis.json has changed since the node was first started")
 
-// CheckGenesis compares a home's genesis.json with what the node began with.
+// CheckGenesis compares a home's genesis.json with the copy that CometBFT stored at the first
+// start.
 //
-// Errors: ErrGenesis; those of the state.
+// Errors: ErrGenesis; errors of the state store.
 func (s *Stores) CheckGenesis(home string) error {
 	conf, err := loadSettings(home)
 	if err != nil {
@@ -123,13 +125,13 @@ func (s *Stores) CheckGenesis(home string) error {
 	if err != nil {
 		return fmt.Errorf("%w: %w", ErrGenesis, err)
 	}
-	b, err := s.dbs["state"].Get([]byte("genesisDoc")) // CometBFT's name for it
+	b, err := s.dbs["state"].Get([]byte("genesisDoc")) // the key that CometBFT uses
 	if err != nil || len(b) == 0 {
 		return err
 	}
 	first, err := types.GenesisDocFromJSON(b)
 	if err != nil {
-		return nil // the state is damaged, not the file
+		return nil // the state store is damaged, not the file
 	}
 	var texts [2][]byte
 	for i, doc := range []*types.GenesisDoc{first, now} {

@@ -2,13 +2,14 @@ package consensus
 
 import "fmt"
 
-// Header is what a joining node needs of a height, in CometBFT's encoding.
+// Header holds the light block and consensus parameters that a joining node needs for one height,
+// in CometBFT's encoding.
 type Header struct {
 	LightBlock, Parameters []byte
-	Oldest, Newest         int64 // the blocks that this node has
+	Oldest, Newest         int64 // the range of blocks that this node stores
 }
 
-// Header returns what a joining node needs of a height, 0: of the newest block.
+// Header returns the Header for a height, or for the newest block if height is 0.
 //
 // Errors: ErrNoBlock.
 func (n *Node) Header(height int64) (*Header, error) {

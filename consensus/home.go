@@ -194,7 +194,7 @@ func (h Home) write(peers []string, genesis []byte) error {
 func genesisBytes(
 	chainID string, appState json.RawMessage, vals []types.GenesisValidator,
 ) ([]byte, error) {
-	c := Chain{
+	c := GenesisSpec{
 		ID: chainID, Time: time.Now().Truncate(time.Microsecond), Validators: vals, AppState: appState,
 	}
 	return c.Genesis()

@@ -16,39 +16,38 @@ import (
 	"weir/client/api"
 )
 
-// FORMER PACKAGE inquiry asks a running node how it stands among the others: whom it is connected
-// to, whether it signs blocks, and how its clock goes.
-//
-//	a home -> Ask -> the node's HTTP API -> Standing
-//
-// It changes nothing, and judges nothing: node/maintenance does.
+// Inspect queries a running node over its HTTP API: its peers, whether it signs blocks, and its
+// clock skew. It only collects facts, which package maintenance evaluates.
 
 const (
-	// sample is how many of the last blocks are looked at.
-	sample = 20
-	// nextBlock is how long the next block may take; an idle network makes one a second.
-	nextBlock = 5 * time.Second
-	look      = 50 * time.Millisecond // between two looks for it
+	// inspectBlocks is the number of recent blocks that Inspect examines.
+	inspectBlocks = 20
+	// nextBlockWait is how long Inspect waits for a new block. An idle network produces one per
+	// second.
+	nextBlockWait     = 5 * time.Second
+	blockPollInterval = 50 * time.Millisecond // between polls for that block
 )
 
-// Standing is how a node stands among the others.
-type Standing struct {
+// Inspection describes a running node's participation in the network.
+type Inspection struct {
 	Peers  []api.Peer
-	Power  int64 // of its validator; 0: it is none
-	Blocks int   // that were looked at
-	Signed int   // of these
-	// Elsewhere is a block that has this validator's signature, but that this node has not signed.
-	Elsewhere int64
-	// Clock is how far the clocks of the other validators are ahead; nil: no block came.
+	Power  int64 // voting power, or 0 if the node is not a validator
+	Blocks int   // number of recent blocks examined
+	Signed int   // how many of them carry its signature
+	// SignedElsewhere is the height of a block that carries this validator's signature although this
+	// node did not sign it, or 0.
+	SignedElsewhere int64
+	// Clock is the median by which the other validators' clocks are ahead of this machine's. It is nil
+	// if it could not be measured.
 	Clock *time.Duration
-	// Oldest and Newest are the times of the first and the last stored block.
+	// Oldest and Newest are the block times of the first and the last stored block.
 	Oldest, Newest time.Time
 }
 
-// GetInspect returns the body of a GET request to a node's HTTP API.
-type GetInspect func(ctx context.Context, path string) ([]byte, error)
+// GetFunc sends a GET request to a node's HTTP API and returns the response body.
+type GetFunc func(ctx context.Context, path string) ([]byte, error)
 
-func (get GetInspect) json(ctx context.Context, path string, into any) error {
+func (get GetFunc) json(ctx context.Context, path string, into any) error {
 	body, err := get(ctx, path)
 	if err == nil {
 		err = json.Unmarshal(body, into)
@@ -59,8 +58,8 @@ func (get GetInspect) json(ctx context.Context, path string, into any) error {
 	return nil
 }
 
-// header returns the signed header of a height, 0: of the newest block.
-func (get GetInspect) header(ctx context.Context, height int64) (*types.SignedHeader, error) {
+// header returns the signed header at a height, or the newest one if height is 0.
+func (get GetFunc) header(ctx context.Context, height int64) (*types.SignedHeader, error) {
 	path := api.PathHeaders
 	if height > 0 {
 		path += fmt.Sprintf("?height=%d", height)
@@ -76,8 +75,8 @@ func (get GetInspect) header(ctx context.Context, height int64) (*types.SignedHe
 	return types.SignedHeaderFromProto(block.SignedHeader)
 }
 
-// Ask asks the node of a home. It waits for a block, to compare clocks.
-func Ask(ctx context.Context, home string, get GetInspect) (*Standing, error) {
+// Inspect queries the running node of a home. It waits for a new block in order to compare clocks.
+func Inspect(ctx context.Context, home string, get GetFunc) (*Inspection, error) {
 	conf, err := loadSettings(home)
 	if err != nil {
 		return nil, err
@@ -88,13 +87,13 @@ func Ask(ctx context.Context, home string, get GetInspect) (*Standing, error) {
 	if err != nil {
 		return nil, err
 	}
-	s, own := &Standing{Peers: st.Connections}, types.Address(st.Validator)
+	s, own := &Inspection{Peers: st.Connections}, types.Address(st.Validator)
 	for _, v := range network.Validators {
 		if bytes.Equal(v.Address, own) {
 			s.Power = v.Power
 		}
 	}
-	if st.Header == "" { // it has no block yet
+	if st.Header == "" { // the node has no block yet
 		return s, nil
 	}
 	newest, err := get.header(ctx, 0)
@@ -102,35 +101,37 @@ func Ask(ctx context.Context, home string, get GetInspect) (*Standing, error) {
 		return nil, err
 	}
 	s.Oldest, s.Newest = newest.Time, newest.Time
-	if oldest, err := get.header(ctx, st.OldestBlock); err == nil { // else it was just pruned
+	if oldest, err := get.header(ctx, st.OldestBlock); err == nil {
+		// an error means it was just pruned
 		s.Oldest = oldest.Time
 	}
-	for h := newest.Height; h > max(newest.Height-sample, st.OldestBlock-1, 0); h-- {
+	for h := newest.Height; h > max(newest.Height-inspectBlocks, st.OldestBlock-1, 0); h-- {
 		b, err := get.header(ctx, h)
 		if err != nil {
 			return nil, err
 		}
 		s.Blocks++
-		if signed(b.Commit, own) {
+		if hasSignature(b.Commit, own) {
 			s.Signed++
-			if above(conf.PrivValidatorStateFile(), h) {
-				s.Elsewhere = max(s.Elsewhere, h)
+			if aboveSigningState(conf.PrivValidatorStateFile(), h) {
+				s.SignedElsewhere = max(s.SignedElsewhere, h)
 			}
 		}
 	}
-	s.Clock, err = clock(ctx, get, own, newest.Height)
+	s.Clock, err = clockSkew(ctx, get, own, newest.Height)
 	return s, err
 }
 
-func signed(c *types.Commit, who types.Address) bool {
+func hasSignature(c *types.Commit, who types.Address) bool {
 	return slices.ContainsFunc(c.Signatures, func(s types.CommitSig) bool {
 		return s.BlockIDFlag == types.BlockIDFlagCommit && bytes.Equal(s.ValidatorAddress, who)
 	})
 }
 
-// above reports whether a height is above what a validator has signed here. Its state is written
-// before a vote leaves, and is read after the block.
-func above(stateFile string, height int64) bool {
+// aboveSigningState reports whether height is above the last height in this home's signing state.
+// There is no race: the state is written before a vote is sent, and is read here after the block
+// was committed.
+func aboveSigningState(stateFile string, height int64) bool {
 	var state struct {
 		Height int64 `json:"height,string"`
 	}
@@ -138,18 +139,18 @@ func above(stateFile string, height int64) bool {
 	return err == nil && json.Unmarshal(text, &state) == nil && state.Height < height
 }
 
-// clock compares this machine's clock with the times at which the others voted for a block that has
-// just come.
-func clock(
-	ctx context.Context, get GetInspect, own types.Address, last int64,
+// clockSkew waits for a block above last and compares this machine's clock with the timestamps of
+// the other validators' votes for it.
+func clockSkew(
+	ctx context.Context, get GetFunc, own types.Address, last int64,
 ) (*time.Duration, error) {
-	for end := time.Now().Add(nextBlock); time.Now().Before(end); {
+	for end := time.Now().Add(nextBlockWait); time.Now().Before(end); {
 		b, err := get.header(ctx, 0)
 		if err != nil {
 			return nil, err
 		}
 		if b.Height <= last {
-			time.Sleep(look)
+			time.Sleep(blockPollInterval)
 			continue
 		}
 		now := time.Now()

@@ -15,12 +15,13 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// registering is held while prometheus.DefaultRegisterer is another one.
+// registering is held while prometheus.DefaultRegisterer is temporarily replaced.
 var registering sync.Mutex
 
-// metricsTo returns a provider that gives CometBFT's series to a registry. CometBFT knows only that
-// of the process, where a second node could not register, and would open a port of its own on all
-// interfaces. A node whose config.toml asks for that port keeps it, with the same series.
+// metricsTo returns a provider that registers CometBFT's metrics with the given registry. CometBFT
+// itself uses only the process-wide registry, where a second node could not register, and would
+// open its own port on all interfaces. If config.toml enables that port, the metrics are registered
+// with both.
 func metricsTo(to prometheus.Registerer, c *cfg.InstrumentationConfig) node.MetricsProvider {
 	if to == nil {
 		return node.DefaultMetricsProvider(c)
@@ -37,20 +38,20 @@ func metricsTo(to prometheus.Registerer, c *cfg.InstrumentationConfig) node.Metr
 		defer func() { prometheus.DefaultRegisterer = former }()
 		prometheus.DefaultRegisterer = to
 		if c.Prometheus {
-			prometheus.DefaultRegisterer = &both{to, former}
+			prometheus.DefaultRegisterer = &teeRegisterer{to, former}
 		}
 		return node.DefaultMetricsProvider(&own)(chainID)
 	}
 }
 
-// both registers with two registries.
-type both struct {
+// teeRegisterer registers collectors with two registries.
+type teeRegisterer struct {
 	prometheus.Registerer
 	also prometheus.Registerer
 }
 
 // MustRegister implements prometheus.Registerer.
-func (b *both) MustRegister(list ...prometheus.Collector) {
+func (b *teeRegisterer) MustRegister(list ...prometheus.Collector) {
 	b.Registerer.MustRegister(list...)
 	b.also.MustRegister(list...)
 }

@@ -63,17 +63,17 @@ type Node struct {
 	trust  *history.Store
 	past   *history.Reactor
 	alarm  *Alarm
-	book   *Book
+	book   *Attendance
 	pool   *gossip.Pool
 	index  *readindex.Reactor
 	fetch  fetch
 	copied map[string]cometDB // those of storeNames
 	opened []cmtdb.DB
-	source *headersSource
+	source *headerSource
 	join   *joining // nil: it does not join by state sync
 
-	persistent string  // peers of config.toml
-	rpc        *Server // nil: CometBFT serves its RPC itself
+	persistent string     // peers of config.toml
+	rpc        *rpcServer // nil: CometBFT serves its RPC itself
 }
 
 // Start re-executes the blocks above the application's height, then joins the network. It
@@ -108,20 +108,20 @@ func Start(ctx context.Context, c Config) (_ *Node, err error) {
 		c.Logger = slog.New(slog.DiscardHandler)
 	}
 	log := Logger{To: c.Logger, Alarm: n.alarm}
-	n.source = newHeaders(genesis, conf.StateSync, log, c.Trusted, n.alarm.Raise)
+	n.source = newHeaderSource(genesis, conf.StateSync, log, c.Trusted, n.alarm.Raise)
 	fetched := &fetchApp{Application: c.monitored(), fetch: &n.fetch}
 	app := &versionApp{Application: fetched, node: n}
-	app.of, _ = c.App.(Versioned)
+	app.versioned, _ = c.App.(Versioned)
 	n.index = readindex.New(genesis.ChainID, signs.Key(), indexChain{signs, n})
-	watched := n.book.Watch(n.index.Watch(newTurns(app, n, conf.Consensus)), c.Executed)
+	watched := n.book.Watch(n.index.Watch(newProposerTimeoutApp(app, n, conf.Consensus)), c.Executed)
 	n.pool = gossip.NewPool(watched, conf.Mempool)
 	n.node, err = node.NewNodeWithContext(ctx, conf, signs, key,
 		proxy.NewConnSyncLocalClientCreator(n.pool),
 		func() (*types.GenesisDoc, error) { return genesis, nil },
 		n.provider(&c), metricsTo(c.Metrics, conf.Instrumentation),
-		log, n.fetch.option, n.pastOption, n.gossipOption, n.readIndexOption,
-		node.StateProvider(&stateProvider{headersSource: n.source, node: n}))
-	app.of = nil // CometBFT has read the record for good
+		log, n.fetch.option, n.historyOption, n.gossipOption, n.readIndexOption,
+		node.StateProvider(&syncStateProvider{headerSource: n.source, node: n}))
+	app.versioned = nil // CometBFT has read the record for good
 	if err = errors.Join(err, n.fetch.failed); err != nil {
 		return nil, fmt.Errorf("consensus: build node: %w", err)
 	}
@@ -343,7 +343,7 @@ func (n *Node) Connections() (id string, list []Peer) {
 }
 
 // Attendance knows who signs blocks.
-func (n *Node) Attendance() *Book { return n.book }
+func (n *Node) Attendance() *Attendance { return n.book }
 
 // ErrNoBlock means that this node has no block at a height: pruned, or not yet made.
 var ErrNoBlock = history.ErrNoBlock

@@ -11,11 +11,12 @@ import (
 	"github.com/cometbft/cometbft/p2p/conn"
 )
 
-// identifyWait is how long a node may take to say who it is.
+// identifyWait is the timeout of Identify.
 const identifyWait = 3 * time.Second
 
-// Identify returns the id of the node that answers at HOST:PORT. It shows its key by the handshake
-// with which every connection between nodes begins, and learns nothing of who asks.
+// Identify returns the id of the node that listens at HOST:PORT. It performs the handshake with
+// which every peer connection starts, using a throwaway key, so the remote node does not learn who
+// is asking.
 func Identify(ctx context.Context, address string) (id string, err error) {
 	ctx, cancel := context.WithTimeout(ctx, identifyWait)
 	defer cancel()

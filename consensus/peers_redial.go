@@ -11,37 +11,31 @@ import (
 	"github.com/cometbft/cometbft/p2p"
 )
 
-// FORMER PACKAGE peers connects a node to those that it should know, and asks an address who
-// answers.
-//
-//	addresses (ID@HOST:PORT) -> Redial -> connections of CometBFT's switch
-//	an address -> Identify -> the node's id
-//
-// What it must never do: decide who may connect. The application answers that.
-
-// redialEvery is how long a peer may be away before it is dialled again; as much again is left to
-// chance, so that two nodes do not dial one another at the same moment for ever.
+// redialEvery is the minimum interval between attempts to dial a disconnected peer. Up to the same
+// amount of random jitter is added, so that two nodes do not keep dialling each other at the same
+// moment.
 const redialEvery = 2 * time.Second
 
-// redial dials the peers that are not connected until a channel is closed: the persistent ones of
-// config.toml, and those that members returns, which may be nil. Members may come and go.
+// redial dials disconnected peers until end is closed. The peers are the persistent peers of
+// config.toml and, if members is not nil, those that it returns in each round. redial never decides
+// who may connect; the application does.
 //
-// CometBFT dials the first itself, but it stops when a connection ends just as it begins: its
-// attempt to reconnect then finds that one is still under way. That happens to a node that starts
-// again before its peers have noticed its end, which had no peers until its next start. It also
-// forgets peers whose name cannot be resolved when the node starts.
+// CometBFT dials persistent peers itself, but gives up if a connection closes just as it is
+// established, because its reconnection attempt finds another still in progress. This happens when
+// a node restarts before its peers have noticed that it stopped, and would leave it without peers
+// until its next start. CometBFT also forgets peers whose names do not resolve at startup.
 func redial(
 	sw p2p.Switcher, persistent string, members func() []string, log *slog.Logger,
 	end <-chan struct{},
 ) {
-	told := map[string]bool{} // peers of another network that are in the log
+	warned := map[string]bool{} // peers of another network that were already logged
 	for pause := rand.N(redialEvery); ; pause = redialEvery + rand.N(redialEvery) {
 		select {
 		case <-end:
 			return
 		case <-time.After(pause):
 		}
-		all := list(persistent)
+		all := splitList(persistent)
 		if members != nil {
 			all = append(all, members()...)
 		}
@@ -53,11 +47,11 @@ func redial(
 			}
 			addr, err := p2p.NewNetAddressString(peer)
 			if err == nil {
-				err = sw.DialPeerWithAddress(addr) // the next round tries again
+				err = sw.DialPeerWithAddress(addr) // retried in the next round
 			}
-			no, ok := errors.AsType[p2p.ErrRejected](err)
-			if ok && no.IsIncompatible() && !told[peer] {
-				told[peer] = true
+			rejected, ok := errors.AsType[p2p.ErrRejected](err)
+			if ok && rejected.IsIncompatible() && !warned[peer] {
+				warned[peer] = true
 				log.Warn("a peer has another genesis file: compare the fingerprints of weir doctor",
 					"peer", peer, "err", err)
 			}
@@ -65,7 +59,7 @@ func redial(
 	}
 }
 
-// list returns the entries of a setting that has several, with commas between them.
-func list(text string) []string {
+// splitList splits a comma-separated setting into its entries.
+func splitList(text string) []string {
 	return strings.FieldsFunc(text, func(r rune) bool { return r == ',' || r == ' ' })
 }

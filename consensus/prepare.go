@@ -12,7 +12,7 @@ import (
 	"github.com/cometbft/cometbft/types"
 )
 
-// Prepare makes the keys and config.toml of a node whose network is still to be founded.
+// Prepare creates the keys and config.toml of a node whose network does not exist yet.
 func Prepare(o InitOptions) (Home, error) {
 	h, err := initKeys(o)
 	if err != nil {
@@ -21,7 +21,7 @@ func Prepare(o InitOptions) (Home, error) {
 	return h, writeConfig(h.config)
 }
 
-// Prepared reports whether a home is one that Prepare made, and has no network yet.
+// Prepared reports whether a home was created by Prepare and has no genesis file yet.
 func Prepared(home string) bool {
 	conf, err := loadSettings(home)
 	if err != nil {
@@ -32,9 +32,10 @@ func Prepared(home string) bool {
 	return key == nil && errors.Is(genesis, fs.ErrNotExist)
 }
 
-// Found gives a home that Prepare made its network: the genesis file and the other nodes, as
-// ID@HOST:PORT. It refuses a home that has begun with another genesis file.
-func Found(home string, genesis []byte, others []string) error {
+// SetGenesis completes a home created by Prepare with the genesis file and the other nodes'
+// addresses, as ID@HOST:PORT. It fails if the node has already started with a different genesis
+// file.
+func SetGenesis(home string, genesis []byte, others []string) error {
 	conf, err := loadSettings(home)
 	if err != nil {
 		return err
@@ -45,7 +46,7 @@ func Found(home string, genesis []byte, others []string) error {
 	old, err := os.ReadFile(conf.GenesisFile())
 	_, begun := os.Stat(filepath.Join(conf.DBDir(), "state.db"))
 	if err == nil && begun == nil && string(old) != string(genesis) {
-		return fmt.Errorf("%s has begun with another genesis file: a node stays in its network", home)
+		return fmt.Errorf("%s was started with another genesis file: a node cannot change networks", home)
 	}
 	ids := make([]string, len(others))
 	for i, p := range others {
@@ -62,11 +63,11 @@ func Found(home string, genesis []byte, others []string) error {
 	return nil
 }
 
-// writeConfig writes config.toml. CometBFT panics where it cannot.
+// writeConfig writes config.toml, converting CometBFT's panic on failure into an error.
 func writeConfig(c *cfg.Config) error {
 	path := filepath.Join(c.RootDir, "config", "config.toml")
 	return guarded(func() error { cfg.WriteConfigFile(path, c); return nil })
 }
 
-// EvidenceAge is how long evidence that a validator signed two blocks counts in new networks.
+// EvidenceAge is the maximum age of evidence of double signing in new networks.
 const EvidenceAge = profileEvidenceAge

@@ -12,10 +12,10 @@ import (
 	disk "weir/ledger/store"
 )
 
-// LastHeader returns the newest header that a stopped node has agreed on, from whichever of its
-// stores can be read: height 0 if none can.
+// LastHeader returns the height and hash of the newest committed header of a stopped node, from
+// whichever of its stores is readable. The height is 0 if neither is.
 //
-// Errors: those of a store that somebody holds.
+// Errors: a store is locked by another process.
 func LastHeader(home string) (height int64, hash []byte, err error) {
 	conf, err := loadSettings(home)
 	if err != nil {
@@ -31,8 +31,8 @@ func LastHeader(home string) (height int64, hash []byte, err error) {
 		},
 		"blockstore": func(db cometDB) error {
 			b := blocks.NewBlockStore(db)
-			// The commit of the last block has more than two thirds of the signatures; the block
-			// may have been stored just before the end.
+			// The last block was committed with more than two thirds of the signatures, even if the node
+			// stopped before executing it.
 			if m := b.LoadBlockMeta(b.Height()); m != nil && m.Header.Height > height {
 				height, hash = m.Header.Height, m.BlockID.Hash
 			}
@@ -49,7 +49,7 @@ func LastHeader(home string) (height int64, hash []byte, err error) {
 			}
 			continue
 		}
-		_ = guarded(func() error { return read(db.(cometDB)) }) // damage: the other store may say it
+		_ = guarded(func() error { return read(db.(cometDB)) }) // if this store is damaged, use the other
 		if err := db.Close(); err != nil {
 			return 0, nil, err
 		}
@@ -57,20 +57,20 @@ func LastHeader(home string) (height int64, hash []byte, err error) {
 	return height, hash, nil
 }
 
-// guarded returns what CometBFT throws as an error.
+// guarded calls f and converts a panic in CometBFT into an error.
 func guarded(f func() error) (err error) {
 	defer caught(&err)
 	return f()
 }
 
-// Joins tells whether a home that has no blocks begins by state sync.
-func Joins(home string) bool {
+// StateSyncEnabled reports whether a home without blocks would start with state sync.
+func StateSyncEnabled(home string) bool {
 	conf, err := loadSettings(home)
 	return err == nil && conf.StateSync.Enable
 }
 
-// SetJoin makes the next start of a home that has no blocks begin by state sync, with its settings
-// else as they are.
+// SetJoin configures a home without blocks to start with state sync. It leaves the other settings
+// unchanged and saves the previous file as config.toml.before-join.
 func SetJoin(home string, j *Join) error {
 	conf, err := loadSettings(home)
 	if err != nil {

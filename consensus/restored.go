@@ -8,9 +8,9 @@ import (
 	blocks "github.com/cometbft/cometbft/store"
 )
 
-// noteRestored lets a node that joins by state sync go on if it was stopped when it had restored a
-// snapshot and no block yet. CometBFT takes that for lost blocks, unless the height is noted as
-// that of a restore.
+// noteRestored lets a joining node resume if it was stopped after restoring a snapshot but before
+// storing its first block. CometBFT would conclude that blocks were lost, unless the height is
+// recorded as an offline state sync.
 func noteRestored(states sm.Store, db cmtdb.DB) error {
 	st, err := states.Load()
 	if err != nil || st.LastBlockHeight == 0 || db == nil {
@@ -19,8 +19,9 @@ func noteRestored(states sm.Store, db cmtdb.DB) error {
 	if blocks.NewBlockStore(db).Height() > 0 {
 		return nil
 	}
-	if did, err := states.LoadFinalizeBlockResponse(st.LastBlockHeight); err == nil && did != nil {
-		return nil // it has executed that block, which is lost
+	if results, err := states.LoadFinalizeBlockResponse(st.LastBlockHeight); err == nil &&
+		results != nil {
+		return nil // the node executed this block, so it really is lost
 	}
 	if err := states.SetOfflineStateSyncHeight(st.LastBlockHeight); err != nil {
 		return fmt.Errorf("consensus: restored state: %w", err)

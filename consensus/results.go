@@ -7,9 +7,9 @@ import (
 	sm "github.com/cometbft/cometbft/state"
 )
 
-// Results returns what became of the transactions of a committed block. kept is false where this
-// node has them no more, or has never had them: releases before this one did not store them.
-func (n *Node) Results(h int64) (did []*abci.ExecTxResult, kept bool, err error) {
+// Results returns the results of the transactions in a committed block. kept is false if this node
+// has pruned them, or executed the block under an older release that did not store them.
+func (n *Node) Results(h int64) (results []*abci.ExecTxResult, kept bool, err error) {
 	defer caught(&err)
 	r, err := n.states.LoadFinalizeBlockResponse(h)
 	if _, missing := errors.AsType[sm.ErrNoABCIResponsesForHeight](err); missing {
@@ -22,5 +22,5 @@ func (n *Node) Results(h int64) (did []*abci.ExecTxResult, kept bool, err error)
 	return r.TxResults, true, nil
 }
 
-// CatchingUp reports whether the network has blocks that this node fetches first.
+// CatchingUp reports whether the node is still syncing and has not yet switched to consensus.
 func (n *Node) CatchingUp() bool { return n.node.ConsensusReactor().WaitSync() }

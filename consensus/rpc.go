@@ -14,26 +14,23 @@ import (
 	server "github.com/cometbft/cometbft/rpc/jsonrpc/server"
 )
 
-// FORMER PACKAGE rpc serves the part of CometBFT's RPC that shows no transactions.
-//
-//	[rpc] laddr of config.toml -> Serve -> headers, validators, status, broadcasts
+// This file serves the subset of CometBFT's RPC that reveals no transactions: headers, validators,
+// status and broadcasts.
 //
 // CometBFT's own server has no authentication, and its blocks, results, mempool, events and round
-// state contain every row and statement of the network. A node with access control starts this
-// server in its place, or none. Its routes correspond to those of the HTTP API that need no token.
-//
-// What it must never do: serve a route that is not listed by name, so that a new route of CometBFT
-// is closed by default.
+// state contain every row and statement of the network. A node with access control runs this server
+// instead, or none. Its routes correspond to those of the HTTP API that need no token. They are an
+// explicit allowlist, so any route that CometBFT adds is closed by default.
 
-// Access says how much of CometBFT's RPC a node serves.
+// Access specifies how much of CometBFT's RPC a node serves.
 type Access int
 
 // The levels of Access.
 const (
 	Full       Access = iota // CometBFT's own server
-	Restricted               // the routes that show no transactions
-	// RemoteOnly is Restricted without the addresses that only this machine reaches. An operator opens
-	// other addresses on purpose, for nodes that join.
+	Restricted               // only the routes that reveal no transactions
+	// RemoteOnly is like Restricted, but does not listen on loopback addresses or Unix sockets. Any
+	// other address was opened deliberately by the operator, for joining nodes.
 	RemoteOnly
 )
 
@@ -44,13 +41,13 @@ var restrictedRoutes = []string{
 	"check_tx", "broadcast_tx_async", "broadcast_tx_sync", "broadcast_tx_commit", "broadcast_evidence",
 }
 
-// Server serves the restricted routes.
-type Server struct{ listeners []net.Listener }
+// rpcServer serves the restricted routes.
+type rpcServer struct{ listeners []net.Listener }
 
-// serveRPC listens on a comma-separated list of addresses, as far as access allows.
+// serveRPC listens on those of the comma-separated addresses that access permits.
 func serveRPC(
 	env *core.Environment, addresses string, access Access, c *cfg.RPCConfig, logger log.Logger,
-) (*Server, error) {
+) (*rpcServer, error) {
 	all, routes := env.GetRoutes(), core.RoutesMap{}
 	for _, name := range restrictedRoutes {
 		routes[name] = all[name]
@@ -61,7 +58,7 @@ func serveRPC(
 	limits.MaxRequestBatchSize, limits.MaxBodyBytes = c.MaxRequestBatchSize, c.MaxBodyBytes
 	limits.MaxHeaderBytes = c.MaxHeaderBytes
 	limits.WriteTimeout = max(limits.WriteTimeout, c.TimeoutBroadcastTxCommit+time.Second)
-	s := &Server{}
+	s := &rpcServer{}
 	for address := range strings.SplitSeq(addresses, ",") {
 		if address = strings.TrimSpace(address); address == "" || access == RemoteOnly && local(address) {
 			continue
@@ -71,7 +68,7 @@ func serveRPC(
 			return nil, errors.Join(fmt.Errorf("consensus: RPC: %w", err), s.Close())
 		}
 		s.listeners = append(s.listeners, ln)
-		go func() { // both log why they end
+		go func() { // both functions log their error
 			if c.IsTLSEnabled() {
 				_ = server.ServeTLS(ln, mux, c.CertFile(), c.KeyFile(), logger, limits)
 			} else {
@@ -82,15 +79,16 @@ func serveRPC(
 	return s, nil
 }
 
-// local reports whether only this machine reaches an address such as tcp://127.0.0.1:26657.
+// isLocalAddress reports whether an address such as tcp://127.0.0.1:26657 is reachable only from
+// this machine.
 func local(address string) bool {
 	network, rest, _ := strings.Cut(address, "://")
 	host, _, _ := net.SplitHostPort(rest)
 	return network == "unix" || host == "localhost" || net.ParseIP(host).IsLoopback()
 }
 
-// Close stops listening. A nil Server is closed already.
-func (s *Server) Close() (err error) {
+// Close stops listening. It does nothing on a nil server.
+func (s *rpcServer) Close() (err error) {
 	if s != nil {
 		for _, ln := range s.listeners {
 			err = errors.Join(err, ln.Close())

@@ -5,22 +5,22 @@ import (
 	"strings"
 )
 
-// Peers returns the ids of the nodes that a home's config.toml names.
+// Peers returns the ids of the unconditional and persistent peers in a home's config.toml.
 func Peers(home string) ([]string, error) {
 	conf, err := loadSettings(home)
 	if err != nil {
 		return nil, err
 	}
-	ids := list(conf.P2P.UnconditionalPeerIDs)
-	for _, p := range list(conf.P2P.PersistentPeers) {
+	ids := splitList(conf.P2P.UnconditionalPeerIDs)
+	for _, p := range splitList(conf.P2P.PersistentPeers) {
 		id, _, _ := strings.Cut(p, "@")
 		ids = append(ids, id)
 	}
 	return ids, nil
 }
 
-// CheckPackets tells whether a home's packets are as long as those of its peers. Nodes do not tell
-// one another, and a longer one ends the connection.
+// CheckPackets verifies that a home uses the standard maximum packet size. Nodes do not negotiate
+// the size, and a packet above the receiver's limit closes the connection.
 func CheckPackets(home string) (string, error) {
 	conf, err := loadSettings(home)
 	if err != nil {
@@ -30,5 +30,5 @@ func CheckPackets(home string) (string, error) {
 		return "", fmt.Errorf("max_packet_msg_payload_size in config.toml is %d, but every node must "+
 			"have %d", n, packetBytes)
 	}
-	return fmt.Sprintf("%d bytes, as at all nodes", packetBytes), nil
+	return fmt.Sprintf("%d bytes, as on all nodes", packetBytes), nil
 }

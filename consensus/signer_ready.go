@@ -8,8 +8,9 @@ import (
 	"github.com/cometbft/cometbft/types"
 )
 
-// Ready signs that the validator is ready: a vote on a chain that does not exist, for a block that
-// stands for an organisation. It counts for nothing else, so the signing state stays as it is.
+// Ready signs the statement that the validator is ready. The statement has the form of a precommit
+// on a chain that does not exist, for a block hash that identifies an organisation. It cannot
+// conflict with a real vote, so the signing state is not updated.
 func (s *signer) Ready(chainID string, height int64, block [32]byte) (key, vote []byte, err error) {
 	v := &cmtproto.Vote{
 		Type: cmtproto.PrecommitType, Height: height, Timestamp: time.Unix(0, 0).UTC(),

@@ -19,35 +19,31 @@ import (
 	"github.com/cometbft/cometbft/types"
 )
 
-// FORMER PACKAGE signer reads what a validator has signed, and keeps it from signing beside another
-// home that has the same key.
-//
-//	priv_validator_key.json, priv_validator_state.json, cs.wal -> Signer
-//	Signer, stored blocks -> Guard -> CometBFT's consensus
-//
-// What it must never do: let a validator forget what it has signed.
+// This file verifies and repairs a validator's signing state, from priv_validator_key.json,
+// priv_validator_state.json and the consensus WAL. It must never let a validator forget what it has
+// signed.
 
-// ErrDamaged is a signing state that is not what the validator wrote. A validator that starts with
-// one could sign a height twice.
+// ErrDamaged means that the signing state differs from what the validator wrote. A validator that
+// started with it could sign twice at one height.
 var ErrDamaged = errors.New("consensus: the signing state is damaged")
 
-// signer is a validator's key with its signing state.
+// signer holds a validator's key and signing state.
 type signer struct {
 	key   privval.FilePVKey
 	state privval.FilePVLastSignState
 }
 
-// Steps of a round as the signing state numbers them.
+// Steps of a round, as numbered in the signing state.
 const (
 	stepPropose   = 1
 	stepPrevote   = 2
 	stepPrecommit = 3
 )
 
-// loadSigner reads both files. CometBFT's own reading ends the process where one is damaged, and
-// takes a changed digit for a height.
+// loadSigner reads and verifies the key and the signing state. CometBFT's loader would exit the
+// process on a damaged file, and would not notice a corrupted digit in the height.
 //
-// Errors: ErrDamaged, with which the key can be used.
+// Errors: ErrDamaged, in which case the signer is also returned and its key is usable.
 func loadSigner(c *cfg.Config) (*signer, error) {
 	s := &signer{}
 	path := c.PrivValidatorKeyFile()
@@ -77,14 +73,14 @@ func loadSigner(c *cfg.Config) (*signer, error) {
 	return s, nil
 }
 
-// check compares the height, round and step with what was signed there.
+// check verifies the stored signature and that it is for the stored height, round and step.
 func (s *signer) check() error {
 	l := &s.state
 	if l.Height < 0 || l.Round < 0 || l.Step < 0 || l.Step > stepPrecommit ||
 		(l.Signature == nil) != (l.SignBytes == nil) {
 		return errors.New("it is incomplete")
 	}
-	if l.Signature == nil { // nothing is signed yet, or somebody wrote a height by hand
+	if l.Signature == nil { // nothing signed yet, or the height was set by hand
 		return nil
 	}
 	if !s.key.PrivKey.PubKey().VerifySignature(l.SignBytes, l.Signature) {
@@ -118,17 +114,17 @@ func voteStep(t cmtproto.SignedMsgType) int8 {
 	return stepPrecommit
 }
 
-// A record of the consensus log has a checksum and a length before it.
-const logHead = 8
+// walHeaderSize is the size of the checksum and length that precede each WAL record.
+const walHeaderSize = 8
 
-var logSum = crc32.MakeTable(crc32.Castagnoli)
+var walCRC = crc32.MakeTable(crc32.Castagnoli)
 
-// Address is that of the validator.
+// Address returns the validator's address.
 func (s *signer) Address() types.Address { return s.key.PrivKey.PubKey().Address() }
 
-// Replace writes a signing state in the place of a damaged one.
+// Replace overwrites a damaged signing state with last.
 func (s *signer) Replace(path string, last *privval.FilePVLastSignState) (err error) {
-	defer func() { // Save throws what it cannot write
+	defer func() { // Save panics if the write fails
 		if p := recover(); p != nil {
 			err = fmt.Errorf("consensus: signing state: %v", p)
 		}
@@ -141,14 +137,15 @@ func (s *signer) Replace(path string, last *privval.FilePVLastSignState) (err er
 	return nil
 }
 
-// LastSigned finds the last thing that the validator signed, in the newest file of the consensus
-// log that has one. What a validator signs is there, synced, before any peer gets it.
+// LastSigned returns the last vote or proposal that the validator signed, searching the WAL files
+// from the newest. A validator syncs every signed message to its WAL before it sends the message to
+// a peer.
 func (s *signer) LastSigned(wal, chainID string) (*privval.FilePVLastSignState, error) {
 	files, err := filepath.Glob(wal + ".[0-9]*")
 	if err != nil {
 		return nil, err
 	}
-	slices.Sort(files) // older ones are numbered; the newest has no number
+	slices.Sort(files) // older files are numbered; the newest is not
 	files = append(files, wal)
 	for _, path := range slices.Backward(files) {
 		last, err := s.lastSignedIn(path, chainID)
@@ -160,21 +157,22 @@ func (s *signer) LastSigned(wal, chainID string) (*privval.FilePVLastSignState, 
 			return last, nil
 		}
 	}
-	return &privval.FilePVLastSignState{}, nil // it has signed nothing yet
+	return &privval.FilePVLastSignState{}, nil // the validator has signed nothing yet
 }
 
-// lastSignedIn finds the last thing that the validator signed in one file. Damage before that does
-// no harm; behind it something signed may be lost, unless it is the end that a crash leaves.
+// lastSignedIn returns the last vote or proposal that the validator signed in one WAL file. Damage
+// before that record is harmless. Damage after it could hide a later signature and is an error,
+// unless it is a torn tail left by a crash.
 func (s *signer) lastSignedIn(path, chainID string) (last *privval.FilePVLastSignState, err error) {
 	b, err := os.ReadFile(path)
 	if err != nil {
 		return nil, err
 	}
 	gap, lost := false, false
-	for len(b) > logHead {
-		n := logHead + int64(binary.BigEndian.Uint32(b[4:]))
-		if n == logHead || n > int64(len(b)) ||
-			crc32.Checksum(b[logHead:n], logSum) != binary.BigEndian.Uint32(b) {
+	for len(b) > walHeaderSize {
+		n := walHeaderSize + int64(binary.BigEndian.Uint32(b[4:]))
+		if n == walHeaderSize || n > int64(len(b)) ||
+			crc32.Checksum(b[walHeaderSize:n], walCRC) != binary.BigEndian.Uint32(b) {
 			b, gap = b[1:], true
 			continue
 		}
@@ -197,7 +195,8 @@ func (s *signer) lastSignedIn(path, chainID string) (last *privval.FilePVLastSig
 	return last, nil
 }
 
-// signed returns what the validator signed if a record of the log is about that.
+// signed returns the signing state for a WAL record that holds this validator's vote or proposal,
+// and nil for any other record.
 func (s *signer) signed(m *cs.TimedWALMessage, chainID string) (
 	*privval.FilePVLastSignState, error,
 ) {
@@ -206,7 +205,7 @@ func (s *signer) signed(m *cs.TimedWALMessage, chainID string) (
 		return nil, err
 	}
 	info := p.GetMsgInfo()
-	if info == nil || info.PeerID != "" { // of somebody else
+	if info == nil || info.PeerID != "" { // not this node's message
 		return nil, nil
 	}
 	if v := info.Msg.GetVote(); v != nil && v.Vote != nil {

@@ -7,15 +7,15 @@ import (
 	"github.com/cometbft/cometbft/types"
 )
 
-// Errors of validators.
+// Errors concerning a validator's signatures.
 var (
-	// ErrSigning is a signing state that is not what the validator wrote.
+	// ErrSigning means that the signing state differs from what the validator wrote.
 	ErrSigning = ErrDamaged
-	// ErrSignedElsewhere is a validator whose key signs at another node, too.
+	// ErrSignedElsewhere means that another node signs with this validator's key.
 	ErrSignedElsewhere = errElsewhere
 )
 
-// CheckSigning tells whether a home's validator key and signing state are whole.
+// CheckSigning verifies that a home's validator key and signing state are intact.
 //
 // Errors: ErrSigning.
 func CheckSigning(home string) error {
@@ -27,9 +27,8 @@ func CheckSigning(home string) error {
 	return err
 }
 
-// MendSigning writes a damaged signing state anew from the consensus log of a home whose node is
-// stopped.
-func MendSigning(home string) error {
+// RepairSigning rebuilds a damaged signing state from the consensus WAL. The node must be stopped.
+func RepairSigning(home string) error {
 	c, err := loadSettings(home)
 	if err != nil {
 		return err
@@ -64,7 +63,7 @@ func MendSigning(home string) error {
 	return CheckSigning(home)
 }
 
-// SignReady signs with a home's validator key that it is ready; see signer.Signer.Ready.
+// SignReady signs a statement of readiness with a home's validator key; see signer.Ready.
 func SignReady(home, chainID string, height int64, block [32]byte) (key, vote []byte, err error) {
 	c, err := loadSettings(home)
 	if err != nil {

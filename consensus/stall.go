@@ -13,39 +13,38 @@ import (
 	abci "github.com/cometbft/cometbft/abci/types"
 )
 
-// FORMER PACKAGE stall names in the log the transaction at which a block does not get executed, for
-// the operators of a halted network.
-//
-// A block can fail in three ways, and each gets a line with height, transaction index and hash:
-//
-//   - It panics or returns an error. The line is written as the failure passes.
-//   - It does not end. A timer writes the line, again and again.
-//   - It kills the process: out of memory, stack overflow. Nothing can be written then, so the next
-//     start announces each transaction of the interrupted block before executing it.
-//
-// The package only observes. It never changes the outcome of a block.
-
-// slowBlock is how long a block may execute before it is logged, and the time between such lines.
+// slowBlock is how long a block may execute before it is logged, and the interval at which the
+// message repeats.
 const slowBlock = 10 * time.Second
 
-// Monitor follows the execution of blocks.
+// StallMonitor logs the transaction at which block execution fails, for the operators of a halted
+// network. It only observes, and never changes the outcome of a block.
+//
+// A block can fail in three ways. Each is logged with the height and the transaction's index and
+// hash:
+//
+//   - It panics or returns an error. This is logged as the failure propagates.
+//   - It never finishes. A timer logs this repeatedly.
+//   - It kills the process, by running out of memory or stack. Nothing can be logged then, so the
+//     next start logs each transaction of the interrupted block before executing it.
 type Monitor struct {
 	log         *slog.Logger
 	slow        time.Duration
-	interrupted int64 // height of the block that the last run did not finish; 0: none
+	interrupted int64 // height of the block that the last run did not finish, or 0
 
-	block atomic.Pointer[abci.RequestFinalizeBlock] // nil: none is being executed
-	tx    atomic.Pointer[[]byte]                    // empty: the block is outside its transactions
+	block atomic.Pointer[abci.RequestFinalizeBlock] // the block being executed, or nil
+	tx    atomic.Pointer[[]byte]                    // points to nil outside a transaction
 }
 
-// NewStall returns a monitor that writes to a log.
+// NewStallMonitor returns a StallMonitor that writes to log.
 func NewStall(log *slog.Logger) *Monitor { return &Monitor{log: log, slow: slowBlock} }
 
-// Interrupted tells the monitor, before any block, of a stored block whose execution never ended.
+// Interrupted records the height of a stored block whose execution never finished. It must be
+// called before any block is executed.
 func (m *Monitor) Interrupted(height int64) { m.interrupted = height }
 
-// Executing is called by the application with each transaction before it executes that, and with
-// nil afterwards.
+// Executing is called by the application with each transaction before executing it, and with nil
+// afterwards.
 func (m *Monitor) Executing(raw []byte) {
 	m.tx.Store(&raw)
 	r := m.block.Load()
@@ -58,7 +57,7 @@ func (m *Monitor) Executing(raw []byte) {
 	}
 }
 
-// position describes where a block stands, as attributes of a line.
+// position returns log attributes that identify the block and its current transaction.
 func (m *Monitor) position(r *abci.RequestFinalizeBlock) []any {
 	raw := *m.tx.Load()
 	if raw == nil {
@@ -69,16 +68,16 @@ func (m *Monitor) position(r *abci.RequestFinalizeBlock) []any {
 	return []any{"height", r.Height, "transaction", index, "hash", hash}
 }
 
-// Watch returns the application with a monitor that sees its blocks.
-func (m *Monitor) Watch(app abci.Application) abci.Application { return &stallWatched{app, m} }
+// Watch wraps app so that the monitor observes its blocks.
+func (m *Monitor) Watch(app abci.Application) abci.Application { return &stallApp{app, m} }
 
-type stallWatched struct {
+type stallApp struct {
 	abci.Application
 	*Monitor
 }
 
 // FinalizeBlock implements abci.Application.
-func (w *stallWatched) FinalizeBlock(ctx context.Context, r *abci.RequestFinalizeBlock) (
+func (w *stallApp) FinalizeBlock(ctx context.Context, r *abci.RequestFinalizeBlock) (
 	res *abci.ResponseFinalizeBlock, err error,
 ) {
 	w.tx.Store(new([]byte))
@@ -90,7 +89,7 @@ func (w *stallWatched) FinalizeBlock(ctx context.Context, r *abci.RequestFinaliz
 	ended := make(chan struct{})
 	began := time.Now()
 	timer := time.AfterFunc(w.slow, func() { w.report(r, began, ended) })
-	defer func() { // it does not recover, so a panic keeps its stack
+	defer func() { // no recover here, so a panic keeps its stack trace
 		timer.Stop()
 		close(ended)
 		w.block.Store(nil)
@@ -103,7 +102,7 @@ func (w *stallWatched) FinalizeBlock(ctx context.Context, r *abci.RequestFinaliz
 	return w.Application.FinalizeBlock(ctx, r)
 }
 
-// report logs a slow block until it has ended.
+// report logs a slow block repeatedly until ended is closed.
 func (m *Monitor) report(r *abci.RequestFinalizeBlock, began time.Time, ended <-chan struct{}) {
 	tick := time.NewTicker(m.slow)
 	defer tick.Stop()

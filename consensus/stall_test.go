@@ -12,7 +12,7 @@ import (
 	abci "github.com/cometbft/cometbft/abci/types"
 )
 
-// lines passes on what is logged while somebody listens.
+// lines forwards log output to a channel while a receiver is listening.
 type lines chan string
 
 func (l lines) Write(b []byte) (int, error) {
@@ -23,7 +23,7 @@ func (l lines) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-// faulty runs a function in its second transaction, or after the last one.
+// faulty is an application that calls a function in its second transaction or after the last one.
 type faulty struct {
 	abci.BaseApplication
 	m         *Monitor

@@ -7,24 +7,24 @@ import (
 	abci "github.com/cometbft/cometbft/abci/types"
 )
 
-// Versioned is an application that moves from one version of its rules to the next.
+// Versioned is an application whose protocol version can be upgraded.
 type Versioned interface {
-	// NextVersion is the version of the block after the last one that is committed, 0 before the
-	// first.
+	// NextVersion returns the protocol version of the block after the last committed one, or 0 before
+	// the first block.
 	NextVersion() uint64
 }
 
-// versionApp keeps CometBFT's record of the last block in line with the application.
+// versionApp keeps the protocol version in CometBFT's stored state consistent with the application.
 //
-// A release that does not know a version stops before its first block, and has written down that
-// the next header has the old one. The release that follows it executes the blocks before that
-// again, but CometBFT takes the version from the record, and would refuse the headers of all peers.
-// It reads the record once more when the application has caught up; until then it is put right.
+// A release that does not support a new version stops before that version's first block, and leaves
+// the old version in the stored state. The next release replays the earlier blocks, but CometBFT
+// takes the version from the stored state and would reject the headers of all peers. CometBFT
+// reloads the state once the application has caught up, so versionApp corrects it before then.
 type versionApp struct {
 	abci.Application
-	of     Versioned // nil: the record is not looked at
-	node   *Node
-	height int64
+	versioned Versioned // if nil, the stored state is left alone
+	node      *Node
+	height    int64
 }
 
 // Info implements abci.Application.
@@ -55,16 +55,17 @@ func (a *versionApp) Commit(
 	return res, a.repair(a.height)
 }
 
-// repair puts the record right if the application stands where it does.
+// repair corrects the version in the stored state, provided that this state is at the application's
+// height.
 func (a *versionApp) repair(height int64) error {
-	if a.of == nil || height == 0 || a.node.states == nil {
+	if a.versioned == nil || height == 0 || a.node.states == nil {
 		return nil
 	}
 	st, err := a.node.states.Load()
 	if err != nil {
 		return fmt.Errorf("consensus: state: %w", err)
 	}
-	next := a.of.NextVersion()
+	next := a.versioned.NextVersion()
 	if st.LastBlockHeight != height || st.Version.Consensus.App == next {
 		return nil
 	}

@@ -7,8 +7,7 @@ import (
 	abci "github.com/cometbft/cometbft/abci/types"
 )
 
-// agingApp raises the version of its rules once a block has been committed; an older release of it
-// does not.
+// agingApp upgrades its protocol version after a given block, unless it simulates an older release.
 type agingApp struct {
 	chainApp
 	from int64 // the first block of version 2
@@ -25,10 +24,10 @@ func (a *agingApp) Info(context.Context, *abci.RequestInfo) (*abci.ResponseInfo,
 	return &abci.ResponseInfo{AppVersion: 1}, nil
 }
 
-// TestLateReleaseGoesOn: a node ran a release that does not know the version of the next block, and
-// has written down the old one. With the release that knows it, its next header has the new one, as
-// those of its peers do.
-func TestLateReleaseGoesOn(t *testing.T) {
+// TestLateReleaseResumes runs a release that does not support the next block's version and stores
+// the old one. After the node is upgraded, its next header must carry the new version, like those
+// of its peers.
+func TestLateReleaseResumes(t *testing.T) {
 	home := t.TempDir()
 	if _, err := InitHome(InitOptions{Home: home, ChainID: "t", Port: freePort(t)}); err != nil {
 		t.Fatal(err)

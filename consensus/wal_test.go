@@ -7,8 +7,9 @@ import (
 	"time"
 )
 
-// A validator whose write-ahead log could not be written kept running, and never voted again.
-// CometBFT opens the file anew each second, so the test can put something else in its place.
+// A validator that cannot write its WAL must fail, rather than keep running without ever voting
+// again. CometBFT reopens the file every second, so the test can replace it with something
+// unwritable.
 func TestUnwritableWALIsAFailure(t *testing.T) {
 	for name, target := range map[string]string{"full": "/dev/full", "a directory": t.TempDir()} {
 		t.Run(name, func(t *testing.T) {

@@ -7,12 +7,12 @@ import (
 	"weir/ledger/layout"
 )
 
-// Diff finds in what two ledgers differ, each as of one height that it keeps, up to most entries
-// of each unit; most is at least 1. It compares hashes from the top and goes only where they
-// differ. States of operators are as of the last checkpoint up to the height. It writes nothing.
+// Diff compares two ledgers, each at a retained height, and returns up to limit differing entries
+// per unit. limit must be at least 1. It descends from the roots only where hashes differ, and
+// writes nothing. Operator state is compared as of the last checkpoint at or below each height.
 //
-// Errors: ErrOutside, ErrCorrupt, those of the stores.
-func Diff(a, b *Ledger, heightA, heightB uint64, most int) (found []check.Difference, err error) {
+// Errors: ErrOutside, ErrCorrupt, errors of the stores.
+func Diff(a, b *Ledger, heightA, heightB uint64, limit int) (found []check.Difference, err error) {
 	defer layout.RecoverFault(&err)
 	sideA, err := a.side(heightA)
 	if err != nil {
@@ -22,17 +22,18 @@ func Diff(a, b *Ledger, heightA, heightB uint64, most int) (found []check.Differ
 	if err != nil {
 		return nil, fmt.Errorf("second ledger, height %d: %w", heightB, err)
 	}
-	return check.Diff(sideA, sideB, most)
+	return check.Diff(sideA, sideB, limit)
 }
 
-// side is the ledger as of a height that it keeps whole.
+// side returns one input for Diff: the ledger at a height for which all relations are retained.
 func (l *Ledger) side(height uint64) (check.Side, error) {
 	v, err := l.At(height)
 	if err != nil {
 		return check.Side{}, err
 	}
 	if !v.Keeps(layout.JournalUnit) {
-		return check.Side{}, fmt.Errorf("%w: not all relations have a history that long", ErrOutside)
+		return check.Side{}, fmt.Errorf("%w: the history of some relations does not reach back that far",
+			ErrOutside)
 	}
 	return check.Side{Store: l.kv, Height: height, Version: v}, nil
 }

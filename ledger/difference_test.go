@@ -8,8 +8,8 @@ import (
 	"weir/ledger/proof"
 )
 
-// TestProveDifference proves what changed in a relation between any two heights of a ledger, those
-// included that have to be rebuilt from the store.
+// TestProveDifference proves the changes to a relation between every pair of heights, including
+// heights that must be reconstructed from the store.
 func TestProveDifference(t *testing.T) {
 	l := openWith(t, fsckWorld(t), Options{ReadOnly: true})
 	oldest, err := l.Oldest()
@@ -25,7 +25,7 @@ func TestProveDifference(t *testing.T) {
 		}
 		raw, err := last.ProveDifference(old, u, nil, nil)
 		if errors.Is(err, layout.ErrNoUnit) {
-			continue // the relation was made later
+			continue // the relation was created later
 		}
 		if err != nil {
 			t.Fatal(err)

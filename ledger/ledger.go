@@ -60,7 +60,7 @@ type Ledger struct {
 	stateCache *layout.StateCache
 	// recent has the changes of the blocks above the last durable checkpoint, ascending.
 	recent atomic.Pointer[[]*layout.Changes] // nothing when there is no window
-	pasts  pasts
+	pasts  pastCache
 
 	durable atomic.Pointer[durable] // the last checkpoint; set by who writes the next
 	trimmed uint64                  // the durable height up to which memory was given back
@@ -153,7 +153,7 @@ func (l *Ledger) trim() {
 	if stored.height <= l.trimmed {
 		return
 	}
-	l.pasts.forget(l.trimmed)
+	l.pasts.evict(l.trimmed)
 	l.trimmed = stored.height
 	recent := *l.recent.Load()
 	for len(recent) > 0 && recent[0].Height <= stored.height {

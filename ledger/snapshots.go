@@ -9,10 +9,11 @@ import (
 	"weir/ledger/transfer"
 )
 
-// Exporter returns one that remembers nothing yet.
+// Exporter returns a new snapshot exporter with an empty cache.
 func (l *Ledger) Exporter() *transfer.Exporter { return transfer.NewExporter(l.kv, l.pinned) }
 
-// pinned returns the last durable checkpoint, which will not be pruned until it is released.
+// pinned returns the last durable checkpoint and a release function. The checkpoint is not pruned
+// until it is released.
 func (l *Ledger) pinned() (*transfer.Checkpoint, func(), error) {
 	for {
 		d := l.durable.Load()
@@ -25,7 +26,7 @@ func (l *Ledger) pinned() (*transfer.Checkpoint, func(), error) {
 		if ok && err == nil {
 			return d.stored(), func() { l.pins.add(height, -1) }, nil
 		}
-		l.pins.add(height, -1) // it went before it was pinned; there is a newer one
+		l.pins.add(height, -1) // pruned before it was pinned, so a newer one exists
 		if err != nil {
 			return nil, nil, err
 		}
@@ -39,11 +40,11 @@ func (d *durable) stored() *transfer.Checkpoint {
 	}
 }
 
-// Restore begins to restore a snapshot whose manifest the caller has verified. No block may be
-// open, and none may be begun.
+// Restore starts restoring a snapshot whose manifest the caller has verified. No block may be open,
+// and none may be started afterwards.
 //
-// Errors: snapshot.ErrInvalid when the ledger stands at its height or above, or when the
-// application refuses what it keeps; ErrCorrupt, and those of the store.
+// Errors: snapshot.ErrInvalid if the ledger is at or above the snapshot's height, or if the
+// application rejects the contents; ErrCorrupt; errors of the store.
 func (l *Ledger) Restore(m *snapshot.Manifest, leaves snapshot.Leaves) (*transfer.Restore, error) {
 	invariant.Check(!l.writing, "a block is open")
 	l.writing = true
@@ -54,7 +55,7 @@ func (l *Ledger) Restore(m *snapshot.Manifest, leaves snapshot.Leaves) (*transfe
 		return nil, fmt.Errorf("%w: %w: a snapshot of height %d for a ledger at %d",
 			snapshot.ErrInvalid, snapshot.ErrManifest, m.Height, l.Durable())
 	}
-	if err := cutAbove(l.kv, l.Durable()); err != nil { // of a Restore that was cut short
+	if err := cutAbove(l.kv, l.Durable()); err != nil { // remove the remains of an interrupted Restore
 		return nil, err
 	}
 	return transfer.Begin(m, leaves, l.opener(), l.durable.Load().stored(), l.batchSize)

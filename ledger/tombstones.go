@@ -13,13 +13,13 @@ import (
 // still existed. It is local to the node and not under the app hash.
 type Tombstone struct {
 	Unit    Unit
-	Leaf    uint64 // the first one
+	Leaf    uint64 // index of the first erased leaf
 	Dropped uint64 // height of the block that dropped the log
 	Record  []byte // opaque to the ledger
 }
 
 // SaveTombstones stores tombstones. They become durable with the next checkpoint, and are deleted
-// once no height below Dropped is kept.
+// once no height below Dropped is retained.
 func (l *Ledger) SaveTombstones(list []Tombstone) error {
 	if len(list) == 0 {
 		return nil
@@ -31,9 +31,9 @@ func (l *Ledger) SaveTombstones(list []Tombstone) error {
 	return l.kv.Write(&b, false)
 }
 
-// Tombstones lists the stored tombstones.
+// Tombstones returns the stored tombstones.
 //
-// Errors: ErrCorrupt, those of the store.
+// Errors: ErrCorrupt, errors of the store.
 func (l *Ledger) Tombstones() (list []Tombstone, err error) {
 	lo, hi := []byte{layout.ClassTombstone}, []byte{layout.ClassTombstone + 1}
 	err = l.kv.Scan(lo, hi, func(key, value []byte) error {

@@ -10,39 +10,40 @@ import (
 	"weir/ledger/tree"
 )
 
-// Walk is a tree as of a height, from which one goes on block by block. What a step costs grows
-// with what the block has changed, not with how far back it lies:
+// Walk is a cursor over the history of one tree, which advances block by block. The cost of a step
+// depends on how much the block changed, not on its age, whereas calling At for each height would
+// start from a checkpoint every time.
 //
-//	latest versions   neighbours are compared; they are in memory and share pages
-//	further back      old values are looked up in the tree, then the block's stored changes applied
+//   - Recent versions are in memory and share pages, so a step diffs two adjacent trees.
+//   - For older heights, a step looks up the old values in the tree and then applies the block's
+//     stored changes.
 //
-// Version by version through At would begin at a checkpoint each time.
-//
-// A Walk can be shared, and what is read of it stays the same. It holds back no pruning: when its
-// height leaves the window, a step is ErrOutside, and reading pages that are gone is a Fault.
+// A Walk can be shared between goroutines, and its contents never change. It does not prevent
+// pruning: once its height leaves the retained window, a step returns ErrOutside, and reading a
+// deleted page panics with a Fault.
 type Walk struct {
 	l      *Ledger
 	unit   Unit
 	height uint64
-	tree   *tree.Tree // empty where the unit does not exist
-	hashed bool       // so that it can be compared with others
+	tree   *tree.Tree // empty if the unit does not exist
+	hashed bool       // the tree's hashes are computed, so it can be diffed
 
-	mu   sync.Mutex
-	did  *done // by the next block; nil until it is asked for, or where trees are compared
-	next *Walk
+	mu      sync.Mutex
+	changes *blockChanges // the next block's changes; loaded on demand, unless trees are diffed
+	next    *Walk
 }
 
-// done is what a block did to a tree.
-type done struct {
+// blockChanges holds one block's changes to a tree.
+type blockChanges struct {
 	batches [][]tree.Change
-	net     []tree.Change // all batches as one
+	net     []tree.Change // all batches merged
 	dropped bool
 }
 
-// Walk begins at a height, with the tree of a unit as it was after that block. A unit that does not
-// exist reads as empty.
+// Walk returns a cursor positioned on the tree of unit u as it was after the block at height. A
+// unit that does not exist reads as empty.
 //
-// Errors: ErrOutside; ErrCorrupt and those of the store.
+// Errors: ErrOutside, ErrCorrupt, errors of the store.
 func (l *Ledger) Walk(u Unit, height uint64) (*Walk, error) {
 	v := l.inMemory(height)
 	if v == nil {
@@ -67,7 +68,7 @@ func (l *Ledger) Walk(u Unit, height uint64) (*Walk, error) {
 	return w, nil
 }
 
-// treeOf is a tree of a version, an empty one where the unit does not exist.
+// treeOf returns the tree of a unit in a version, or an empty tree if the unit does not exist.
 func treeOf(v *Version, u Unit) *tree.Tree {
 	if t := v.Tree(u); t != nil {
 		return t
@@ -77,16 +78,16 @@ func treeOf(v *Version, u Unit) *tree.Tree {
 	return t
 }
 
-// Height is where the walk stands.
+// Height returns the cursor's height.
 func (w *Walk) Height() uint64 { return w.height }
 
-// Scan visits the entries from the key lo on until visit returns false.
+// Scan visits the entries with keys from lo upwards, until visit returns false.
 func (w *Walk) Scan(lo []byte, visit func(key, value []byte) bool) { w.tree.Scan(lo, nil, visit) }
 
-// Changes visits what the next block changes, from the key lo on, until visit returns false. A
-// value is nil where there is no such key.
+// Changes visits the next block's changes to keys from lo upwards, until visit returns false. old
+// is nil for an insertion and now is nil for a deletion.
 //
-// Errors: ErrOutside when there is no next block, or it is not kept; ErrCorrupt and those of the
+// Errors: ErrOutside if the next block does not exist or is not retained; ErrCorrupt; errors of the
 // store.
 func (w *Walk) Changes(lo []byte, visit func(key, old, now []byte) bool) error {
 	if v := w.l.inMemory(w.height + 1); v != nil && w.hashed {
@@ -105,10 +106,12 @@ func (w *Walk) Changes(lo []byte, visit func(key, old, now []byte) bool) error {
 	return nil
 }
 
-// probeKeys is how many old values are looked up at a time: whoever visits may stop.
+// probeKeys is the number of old values looked up at a time. It bounds the wasted work if the
+// visitor stops early.
 const probeKeys = 256
 
-// probe visits changes with the values that the tree has of their keys.
+// probe visits changes together with the tree's current values for their keys, skipping those that
+// change nothing.
 func (w *Walk) probe(net []tree.Change, visit func(key, old, now []byte) bool) {
 	var keys, olds [probeKeys][]byte
 	for len(net) > 0 {
@@ -127,9 +130,10 @@ func (w *Walk) probe(net []tree.Change, visit func(key, old, now []byte) bool) {
 	}
 }
 
-// Next goes to the next height. What has to be applied for that is so once, whoever asks.
+// Next returns the cursor at the next height. The block's changes are applied only once, however
+// many callers share w.
 //
-// Errors: as those of Changes.
+// Errors: as for Changes.
 func (w *Walk) Next() (*Walk, error) {
 	if v := w.l.inMemory(w.height + 1); v != nil {
 		return &Walk{l: w.l, unit: w.unit, height: v.height, tree: treeOf(v, w.unit), hashed: true}, nil
@@ -141,13 +145,13 @@ func (w *Walk) Next() (*Walk, error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.next == nil {
-		w.next, err = w.after(d)
+		w.next, err = w.apply(d)
 	}
 	return w.next, err
 }
 
-// after applies what the next block did.
-func (w *Walk) after(d *done) (next *Walk, err error) {
+// apply returns the cursor that results from applying the next block's changes.
+func (w *Walk) apply(d *blockChanges) (next *Walk, err error) {
 	next = &Walk{l: w.l, unit: w.unit, height: w.height + 1, tree: w.tree, hashed: w.hashed}
 	if d.dropped {
 		next.tree, next.hashed = tree.New(), false
@@ -158,15 +162,16 @@ func (w *Walk) after(d *done) (next *Walk, err error) {
 		}
 		next.hashed = false
 	}
-	if err := next.settle(); err != nil {
-		return nil, err // also to whoever asks next
+	if err := next.adoptCheckpoint(); err != nil {
+		return nil, err // not cached, so the next caller fails too
 	}
 	return next, nil
 }
 
-// settle puts the stored tree of a checkpoint in the place of an equal one whose pages cannot leave
-// memory. So what was walked over since the checkpoint before is verified too.
-func (w *Walk) settle() error {
+// adoptCheckpoint replaces the tree with the equal stored tree if the cursor is at a checkpoint,
+// because only stored pages can be evicted from memory. Comparing the two roots also verifies all
+// changes applied since the previous checkpoint.
+func (w *Walk) adoptCheckpoint() error {
 	if w.hashed {
 		return nil
 	}
@@ -187,29 +192,30 @@ func (w *Walk) settle() error {
 		return ErrOutside
 	}
 	if t.Root() != w.tree.Root() {
-		return fmt.Errorf("%w: the changes up to height %d do not lead to unit %x",
+		return fmt.Errorf("%w: the changes up to height %d do not reproduce the root of unit %x",
 			layout.ErrCorrupt, w.height, w.unit[:])
 	}
 	w.tree, w.hashed = t, true
 	return nil
 }
 
-func (w *Walk) load() (*done, error) {
+func (w *Walk) load() (*blockChanges, error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.did == nil {
-		d, err := w.l.done(w.unit, w.height+1)
+	if w.changes == nil {
+		d, err := w.l.readChanges(w.unit, w.height+1)
 		if err != nil {
 			return nil, err
 		}
-		w.did = d
+		w.changes = d
 	}
-	return w.did, nil
+	return w.changes, nil
 }
 
-// done reads what a block did to a tree.
-func (l *Ledger) done(u Unit, height uint64) (*done, error) {
-	p := past{l: l, recent: *l.recent.Load()} // before the store: what leaves it is there by then
+// readChanges reads a block's changes to a tree.
+func (l *Ledger) readChanges(u Unit, height uint64) (*blockChanges, error) {
+	// load before reading the store: changes leave recent only once stored
+	p := past{l: l, recent: *l.recent.Load()}
 	header, ok, err := p.header(height)
 	if err != nil {
 		return nil, err
@@ -225,26 +231,26 @@ func (l *Ledger) done(u Unit, height uint64) (*done, error) {
 		return c.Unit.Compare(u)
 	})
 	if !ok {
-		return &done{}, nil
+		return &blockChanges{}, nil
 	}
 	if set[i].Root == nil {
-		return &done{dropped: true}, nil
+		return &blockChanges{dropped: true}, nil
 	}
 	body, err := p.body(height, u)
 	if err != nil {
 		return nil, err
 	}
-	if body == nil { // deleted since the header was read, or less is kept of the unit
+	if body == nil { // pruned since the header was read, or the unit has a shorter history
 		return nil, ErrOutside
 	}
-	d := &done{}
+	d := &blockChanges{}
 	d.batches, err = layout.DecodeBatches(body)
-	d.net = joined(d.batches)
+	d.net = mergeBatches(d.batches)
 	return d, err
 }
 
-// joined makes one batch of several: the last write of a key counts.
-func joined(batches [][]tree.Change) []tree.Change {
+// mergeBatches merges sorted batches into one, keeping the last write to each key.
+func mergeBatches(batches [][]tree.Change) []tree.Change {
 	if len(batches) < 2 {
 		return slices.Concat(batches...)
 	}
@@ -259,18 +265,18 @@ func joined(batches [][]tree.Change) []tree.Change {
 	return net
 }
 
-// from are the changes from the key lo on.
-func (d *done) from(lo []byte) []tree.Change {
+// from returns the changes to keys from lo upwards.
+func (d *blockChanges) from(lo []byte) []tree.Change {
 	i, _ := slices.BinarySearchFunc(d.net, lo, func(c tree.Change, lo []byte) int {
 		return bytes.Compare(c.Key, lo)
 	})
 	return d.net[i:]
 }
 
-// Wrote visits what the block of a height wrote to the keys of a tree with lo <= key < hi; a nil
-// value is a deletion. It may visit a key that got the value that it had.
+// VisitWrites visits the writes of the block at height to the keys lo <= key < hi of a tree. A nil
+// value is a deletion. It may also visit writes that left the value unchanged.
 //
-// Errors: as those of Walk.Changes.
+// Errors: as for Walk.Changes.
 func (l *Ledger) Wrote(u Unit, height uint64, lo, hi []byte, visit func(key, value []byte)) error {
 	before, v := l.inMemory(height-1), l.inMemory(height)
 	if before != nil && v != nil {
@@ -283,7 +289,7 @@ func (l *Ledger) Wrote(u Unit, height uint64, lo, hi []byte, visit func(key, val
 		})
 		return nil
 	}
-	d, err := l.done(u, height)
+	d, err := l.readChanges(u, height)
 	if err != nil {
 		return err
 	}
@@ -296,18 +302,19 @@ func (l *Ledger) Wrote(u Unit, height uint64, lo, hi []byte, visit func(key, val
 	return nil
 }
 
-// Differences visits how a tree of one version differs from one of another, from the key lo on,
-// until visit returns false.
+// Differences visits the differences between tree a of version old and tree b of version now, for
+// keys from lo upwards, until visit returns false.
 func Differences(old *Version, a Unit, now *Version, b Unit, lo []byte,
 	visit func(key, old, now []byte) bool,
 ) {
 	tree.DiffFrom(treeOf(old, a), treeOf(now, b), lo, visit)
 }
 
-// Near tells whether a height is one of the latest, from which a walk begins at once.
+// IsRecent reports whether the version at height is in memory, so that a Walk can start there
+// without reading the store.
 func (l *Ledger) Near(height uint64) bool { return l.inMemory(height) != nil }
 
-// inMemory returns one of the latest versions, nil for any other height.
+// inMemory returns the version at height if it is one of the recent versions, and nil otherwise.
 func (l *Ledger) inMemory(height uint64) *Version {
 	versions := *l.versions.Load()
 	for i := len(versions) - 1; i >= 0 && versions[i].height >= height; i-- {

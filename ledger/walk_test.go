@@ -13,9 +13,9 @@ import (
 	"weir/ledger/store"
 )
 
-// TestWalk plays random blocks on a ledger that restarts, and walks over each tree from every
-// height: the changes of each block are those of the model, whichever key one begins at, and each
-// height that can be read can be walked from.
+// TestWalk applies random blocks to a ledger with restarts, and walks each tree from every height.
+// Each block's changes must match the model from any starting key, and every readable height must
+// be a valid starting point.
 func TestWalk(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		kv, opts := store.NewMemory(), drawOptions(rt)
@@ -66,15 +66,15 @@ func TestWalk(t *testing.T) {
 				}
 			}
 		}
-		walkOn(rt, early, models, lo)
+		resumeWalk(rt, early, models, lo)
 		for h := 2; h <= last; h++ {
-			checkWrote(rt, l, h, models)
+			checkWrites(rt, l, h, models)
 		}
 	})
 }
 
-// walkOn follows a walk that has stood still while blocks came and went.
-func walkOn(t fataler, w *Walk, models []*model, lo []byte) {
+// resumeWalk continues a walk that was idle while blocks were added and pruned.
+func resumeWalk(t fataler, w *Walk, models []*model, lo []byte) {
 	defer func() {
 		if f, ok := recover().(invariant.Fault); ok && w.l.opts.Window > 50 {
 			t.Fatal("pages of a height that is kept are gone: ", f.Err)
@@ -85,7 +85,7 @@ func walkOn(t fataler, w *Walk, models []*model, lo []byte) {
 	}
 }
 
-// follow goes to the last height.
+// follow advances a walk to the last height.
 func follow(t fataler, w *Walk, u Unit, models []*model, lo []byte) {
 	for ; ; w = must(t, w) {
 		h := int(w.Height())
@@ -133,8 +133,8 @@ func must(t fataler, w *Walk) *Walk {
 	return next
 }
 
-// checkWrote compares what a block is said to have written with the model.
-func checkWrote(t fataler, l *Ledger, h int, models []*model) {
+// checkWrites compares the writes that VisitWrites reports with the model.
+func checkWrites(t fataler, l *Ledger, h int, models []*model) {
 	u, got := NewUnit(1, 1, 0), 0
 	before, after := models[h-1].trees[u], models[h].trees[u]
 	err := l.Wrote(u, uint64(h), []byte("\x10k0100"), []byte("\x10k0500"), func(k, v []byte) {
@@ -167,8 +167,8 @@ func either(a, b map[string]string) map[string]string {
 	return all
 }
 
-// TestWalkDamaged: changes that do not lead to the next checkpoint are an error for everybody who
-// goes on from one place, not for the first alone.
+// TestWalkDamaged checks that changes that do not reproduce the next checkpoint fail for every
+// caller that shares a Walk, not only for the first.
 func TestWalkDamaged(t *testing.T) {
 	kv, m, u := store.NewMemory(), newModel(), NewUnit(1, 1, 0)
 	l := openWith(t, kv, Options{Window: 100, Versions: 1})

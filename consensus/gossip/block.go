@@ -7,81 +7,83 @@ import (
 	abci "github.com/cometbft/cometbft/abci/types"
 )
 
-// decision is a transaction of a block.
+// decision records a transaction of the block being committed.
 type decision struct {
-	print   uint64
-	applied bool // else it may come again
+	fingerprint uint64
+	applied     bool // if not, the transaction may be submitted again
 }
 
-// PrepareProposal implements abci.Application: the application picks from this pool.
+// PrepareProposal implements abci.Application. It passes the application the contents of this pool
+// instead of CometBFT's.
 func (p *Pool) PrepareProposal(ctx context.Context, r *abci.RequestPrepareProposal) (
 	*abci.ResponsePrepareProposal, error,
 ) {
-	own := *r
-	own.Txs = nil
-	for _, e := range p.content() {
-		own.Txs = append(own.Txs, e.raw)
+	req := *r
+	req.Txs = nil
+	for _, e := range p.entries() {
+		req.Txs = append(req.Txs, e.raw)
 	}
-	return p.Application.PrepareProposal(ctx, &own)
+	return p.Application.PrepareProposal(ctx, &req)
 }
 
 // ProcessProposal implements abci.Application.
 func (p *Pool) ProcessProposal(ctx context.Context, r *abci.RequestProcessProposal) (
 	*abci.ResponseProcessProposal, error,
 ) {
-	own := *r
-	own.Txs, _ = p.known(r.Txs)
-	return p.Application.ProcessProposal(ctx, &own)
+	req := *r
+	req.Txs, _ = p.intern(r.Txs)
+	return p.Application.ProcessProposal(ctx, &req)
 }
 
 // FinalizeBlock implements abci.Application.
 func (p *Pool) FinalizeBlock(ctx context.Context, r *abci.RequestFinalizeBlock) (
 	*abci.ResponseFinalizeBlock, error,
 ) {
-	own := *r
+	req := *r
 	var decided []decision
-	own.Txs, decided = p.known(r.Txs)
-	res, err := p.Application.FinalizeBlock(ctx, &own)
+	req.Txs, decided = p.intern(r.Txs)
+	res, err := p.Application.FinalizeBlock(ctx, &req)
 	if err != nil {
 		return nil, err
 	}
-	for i, did := range res.TxResults[:min(len(res.TxResults), len(decided))] {
-		decided[i].applied = did.Code == abci.CodeTypeOK
+	for i, result := range res.TxResults[:min(len(res.TxResults), len(decided))] {
+		decided[i].applied = result.Code == abci.CodeTypeOK
 	}
-	p.door.Lock()
-	defer p.door.Unlock()
+	p.admitMu.Lock()
+	defer p.admitMu.Unlock()
 	p.decided = decided
 	return res, nil
 }
 
-// known returns the transactions of a block with the pool's slices in the place of equal ones: the
-// application knows a slice that it has checked without hashing it again.
-func (p *Pool) known(txs [][]byte) ([][]byte, []decision) {
+// intern returns a block's transactions, replacing each one that is in the pool with the pool's own
+// slice. The application recognises a slice that it has already checked, and need not hash it
+// again.
+func (p *Pool) intern(txs [][]byte) ([][]byte, []decision) {
 	out, decided := slices.Clone(txs), make([]decision, len(txs))
 	for i, raw := range txs {
 		var e *entry
-		if decided[i].print, e = p.find(raw); e != nil {
+		if decided[i].fingerprint, e = p.find(raw); e != nil {
 			out[i] = e.raw
 		}
 	}
 	return out, decided
 }
 
-// Commit implements abci.Application. What the block had leaves the pool, and so does what the
-// application does not accept any more.
+// Commit implements abci.Application. It removes the block's transactions from the pool, rechecks
+// the others, and removes those that the application no longer accepts.
 func (p *Pool) Commit(ctx context.Context, r *abci.RequestCommit) (*abci.ResponseCommit, error) {
-	p.door.Lock()
-	defer p.door.Unlock()
+	p.admitMu.Lock()
+	defer p.admitMu.Unlock()
 	res, err := p.Application.Commit(ctx, r)
 	if err != nil {
 		return nil, err
 	}
-	leaves := make(map[uint64]bool, len(p.decided))
+	remove := make(map[uint64]bool, len(p.decided))
 	for _, d := range p.decided {
-		leaves[d.print] = true
+		remove[d.fingerprint] = true
 	}
-	for _, e := range p.content() {
-		if leaves[e.print] {
+	for _, e := range p.entries() {
+		if remove[e.fingerprint] {
 			continue
 		}
 		still, err := p.Application.CheckTx(ctx,
@@ -89,43 +91,45 @@ func (p *Pool) Commit(ctx context.Context, r *abci.RequestCommit) (*abci.Respons
 		if err != nil {
 			return nil, err
 		}
-		leaves[e.print] = still.Code != abci.CodeTypeOK
+		remove[e.fingerprint] = still.Code != abci.CodeTypeOK
 	}
-	p.advance(leaves)
+	p.advance(remove)
 	p.decided = nil
 	p.retry(ctx)
-	if p.silent() {
-		go p.ring()
+	if p.needsSentinel() {
+		go p.wake()
 	}
 	return res, nil
 }
 
-// advance counts a block, takes out the entries with some prints, and offers those that are late.
-func (p *Pool) advance(leaves map[uint64]bool) {
+// advance counts a committed block, removes the entries whose fingerprints are set in remove, and
+// offers overdue transactions to all peers.
+func (p *Pool) advance(remove map[uint64]bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.blocks++
-	p.asked.age()
-	p.rung = p.rung && p.bell.Size() > 0 // a pool that has just become full drops it without a word
+	p.requested.age()
+	// CometBFT's mempool silently drops the sentinel if it has just become full.
+	p.hasSentinel = p.hasSentinel && p.cometPool.Size() > 0
 	for _, d := range p.decided {
 		if !d.applied {
 			continue
 		}
-		p.gone.add(d.print)
-		if e := p.byPrint[d.print]; e != nil {
-			p.gone.add(e.id.short())
+		p.applied.add(d.fingerprint)
+		if e := p.byFingerprint[d.fingerprint]; e != nil {
+			p.applied.add(e.id.short())
 		}
 	}
 	var late []id
 	p.order = slices.DeleteFunc(p.order, func(e *entry) bool {
-		if leaves[e.print] {
+		if remove[e.fingerprint] {
 			delete(p.byID, e.id)
-			delete(p.byPrint, e.print)
+			delete(p.byFingerprint, e.fingerprint)
 			p.bytes -= int64(len(e.raw))
 		} else if due(p.blocks - e.since) {
 			late = append(late, e.id)
 		}
-		return leaves[e.print]
+		return remove[e.fingerprint]
 	})
 	if len(late) > 0 {
 		for _, l := range p.links {
@@ -134,11 +138,11 @@ func (p *Pool) advance(leaves map[uint64]bool) {
 	}
 }
 
-// lateAfter is the number of blocks after which a transaction that waits is offered to all peers.
+// lateAfter is the number of blocks after which a pending transaction is offered to all peers.
 const lateAfter = 5
 
-// due reports whether a transaction is offered when it has waited for some blocks. The pauses grow:
-// a peer whose pool is full fetches it each time.
+// due reports whether a transaction that has waited for this many blocks should be offered again.
+// The intervals grow, because a peer with a full pool fetches the transaction each time.
 func due(waited int64) bool {
 	return waited == lateAfter || waited == 2*lateAfter || waited%(4*lateAfter) == 0
 }

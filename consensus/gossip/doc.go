@@ -1,18 +1,23 @@
-// Package gossip keeps the transactions that wait for a block, and sends each to each node once.
+// Package gossip implements the mempool and its gossip protocol, which sends each transaction to
+// each node once.
 //
-//	Submit --> Pool --whole--> peers --id--> their peers that the first node does not reach --> ask
-//	            |-- ids of what no block has taken for a while --> all peers --> ask
-//	            `-- PrepareProposal
+// CometBFT's mempool hashes a transaction six times and sends it over every connection, where it is
+// hashed again. Weir therefore keeps transactions in its own Pool. CometBFT's mempool holds only a
+// sentinel: a few bytes that are present while any transaction is pending, and that make CometBFT
+// start a block. Transactions submitted through CometBFT's RPC are in both pools.
 //
-// CometBFT's own pool hashes a transaction six times and sends it over every connection, where it
-// is hashed again. So that pool holds only a bell: a few bytes that are there while a transaction
-// waits, and make CometBFT begin a block. What its RPC hands in is in both pools.
+// # Protocol
 //
-// Nodes tell each other whom they are connected with. A node that gets a transaction offers it at
-// once to the peers that the sender does not have. Whatever else goes wrong (a full pool, a
-// restart, a peer that lies about its connections) is mended by later offers to everybody. Peers
-// of releases without this package get every transaction whole, as CometBFT would send it.
+//   - The node to which a transaction is submitted pushes it in full to its peers.
+//   - Nodes exchange their lists of peers. A node that receives a transaction immediately offers
+//     its id to those of its peers that are not connected to the sender, and they request it if
+//     they lack it.
+//   - The ids of transactions that stay pending for a while are offered to all peers. This recovers
+//     from any other loss, such as a full pool, a restart, or a peer that lies about its
+//     connections.
+//   - Peers that run a release without this protocol receive every transaction in full, as CometBFT
+//     would send it.
 //
-// It knows nothing of what transactions mean, and nothing agreed depends on it. Whatever a peer
-// can make a node keep is bounded by the limits of the pool.
+// The package treats transactions as opaque bytes, and no replicated state depends on it. The
+// memory that a peer can make a node use is bounded by the limits of the pool.
 package gossip

@@ -18,8 +18,8 @@ func numbered(n int) (txs []string) {
 	return txs
 }
 
-// TestEachNodeGetsItOnce: whoever is connected with whom, a transaction reaches all, in order, and
-// without a block.
+// TestEachNodeGetsItOnce checks that, in any topology, transactions reach every node in order and
+// without waiting for a block.
 func TestEachNodeGetsItOnce(t *testing.T) {
 	for name, pairs := range map[string][][2]int{
 		"all with all":    {{0, 1}, {0, 2}, {0, 3}, {1, 2}, {1, 3}, {2, 3}},
@@ -46,8 +46,9 @@ func TestEachNodeGetsItOnce(t *testing.T) {
 	}
 }
 
-// TestTwoWaysBringOneCopy: a node that two peers offer a transaction to asks one of them.
-func TestTwoWaysBringOneCopy(t *testing.T) {
+// TestTwoOffersOneRequest checks that a node requests a transaction from only one of two peers that
+// offer it.
+func TestTwoOffersOneRequest(t *testing.T) {
 	n := plain(t, 4)
 	n.connect([2]int{0, 1}, [2]int{0, 2}, [2]int{1, 3}, [2]int{2, 3})
 	txs := numbered(50)
@@ -62,8 +63,9 @@ func TestTwoWaysBringOneCopy(t *testing.T) {
 	}
 }
 
-// TestNewPeerGetsWhatWaits: and only what it does not have.
-func TestNewPeerGetsWhatWaits(t *testing.T) {
+// TestNewPeerGetsPending checks that a new peer receives exactly the pending transactions that it
+// lacks.
+func TestNewPeerGetsPending(t *testing.T) {
 	n, txs := plain(t, 2), numbered(2*maxIDs+1)
 	n.members[0].submit(txs...)
 	n.members[1].submit(txs[0])
@@ -74,9 +76,10 @@ func TestNewPeerGetsWhatWaits(t *testing.T) {
 	}
 }
 
-// TestEarlierReleases: nodes with CometBFT's own reactor give, take and pass on.
+// TestEarlierReleases checks that nodes with CometBFT's own reactor can send, receive and relay
+// transactions.
 func TestEarlierReleases(t *testing.T) {
-	n := newNetwork(t, formerMember(t), newMember(t, nil), newMember(t, nil), formerMember(t),
+	n := newNetwork(t, legacyMember(t), newMember(t, nil), newMember(t, nil), legacyMember(t),
 		newMember(t, nil))
 	n.members[2].submit("before")
 	n.connect([2]int{0, 1}, [2]int{1, 2}, [2]int{2, 3}, [2]int{3, 4})
@@ -91,7 +94,8 @@ func TestEarlierReleases(t *testing.T) {
 	n.members[0].holds(want...)
 }
 
-// TestPeerThatWasABlockBehind takes with its next block what it had to refuse.
+// TestPeerThatWasABlockBehind checks that a peer accepts a transaction after its next block, having
+// rejected it before.
 func TestPeerThatWasABlockBehind(t *testing.T) {
 	n := plain(t, 2)
 	n.connect([2]int{0, 1})
@@ -108,10 +112,10 @@ func TestPeerThatWasABlockBehind(t *testing.T) {
 	<-behind.theirs.TxsAvailable()
 }
 
-// TestRefusedByPeersIsSentAgain: a transaction that stays in one pool, because the others were
-// full, reaches them later.
+// TestRefusedByPeersIsSentAgain checks that a transaction eventually reaches peers whose pools were
+// full at first.
 func TestRefusedByPeersIsSentAgain(t *testing.T) {
-	for _, peer := range []*member{newMember(t, nil), formerMember(t)} {
+	for _, peer := range []*member{newMember(t, nil), legacyMember(t)} {
 		n := newNetwork(t, newMember(t, nil), peer)
 		n.connect([2]int{0, 1})
 		peer.app.refuses.Store(true)
@@ -124,7 +128,7 @@ func TestRefusedByPeersIsSentAgain(t *testing.T) {
 			if checks := peer.app.checks.Load(); checks != 1+retries {
 				t.Errorf("it was checked %d times", checks)
 			}
-		} else { // CometBFT forgets the transaction after the answer, while it holds this lock
+		} else { // CometBFT forgets the transaction after responding, under this lock
 			peer.theirs.Lock()
 			peer.theirs.Unlock() //lint:ignore SA2001 only the wait counts
 		}
@@ -136,7 +140,7 @@ func TestRefusedByPeersIsSentAgain(t *testing.T) {
 	}
 }
 
-// TestAppliedIsNotFetchedAgain: a peer that is behind offers what a block has had.
+// TestAppliedIsNotFetchedAgain has a lagging peer offer a transaction that was already applied.
 func TestAppliedIsNotFetchedAgain(t *testing.T) {
 	n := plain(t, 2)
 	n.members[0].submit("a", "b")
@@ -149,7 +153,8 @@ func TestAppliedIsNotFetchedAgain(t *testing.T) {
 	}
 }
 
-// TestNodeThatDoesNotBroadcast takes transactions, and its peers do not rely on it.
+// TestNodeThatDoesNotBroadcast checks that such a node receives transactions, and that its peers do
+// not rely on it to forward them.
 func TestNodeThatDoesNotBroadcast(t *testing.T) {
 	quiet := newMember(t, func(c *cfg.MempoolConfig) { c.Broadcast = false })
 	n := newNetwork(t, quiet, newMember(t, nil))
@@ -162,7 +167,8 @@ func TestNodeThatDoesNotBroadcast(t *testing.T) {
 	}
 }
 
-// TestBadListEndsTheConnection, and a kind of a later release does not.
+// TestBadListEndsTheConnection also checks that an unknown kind of message does not close the
+// connection.
 func TestBadListEndsTheConnection(t *testing.T) {
 	n := plain(t, 2)
 	n.connect([2]int{0, 1})
@@ -179,11 +185,12 @@ func TestBadListEndsTheConnection(t *testing.T) {
 	until(t, "the end", func() bool { return n.switches[1].Peers().Size() == 0 })
 }
 
-// TestLimitsOfLists: at n and n+1. What a peer asks for or offers takes no more than the pool.
+// TestLimitsOfLists tests each limit at n and n+1, and checks that a peer's requests and offers are
+// bounded by the pool size.
 func TestLimitsOfLists(t *testing.T) {
 	m := newMember(t, func(c *cfg.MempoolConfig) { c.Size = 10 })
 	m.submit("a")
-	l, held := &link{}, m.pool.content()[0].id
+	l, held := &link{}, m.pool.entries()[0].id
 	for over := range 2 {
 		var unknown strings.Builder
 		for i := range maxIDs + over {
@@ -194,7 +201,7 @@ func TestLimitsOfLists(t *testing.T) {
 			kindHave:  unknown.String(),
 			kindWant:  strings.Repeat(string(held[:]), maxIDs+over),
 		} {
-			if err := m.pool.hear(l, kind, []byte(list)); (err != nil) != (over == 1) {
+			if err := m.pool.handleControl(l, kind, []byte(list)); (err != nil) != (over == 1) {
 				t.Errorf("kind %d, %d over the limit: %v", kind, over, err)
 			}
 		}

@@ -9,23 +9,24 @@ import (
 	ssproto "github.com/cometbft/cometbft/proto/tendermint/statesync"
 )
 
-// againBytes is how much a peer of an earlier release is sent again at a time.
-const againBytes = 4 << 20
+// resendBytes limits how many bytes of overdue transactions are sent to a legacy peer at a time.
+const resendBytes = 4 << 20
 
-// link is what is still to be sent to one peer, so a slow peer holds up nobody else. It has ids and
-// numbers, and keeps no transaction in memory. The pool's mu guards what changes.
+// link is the send queue for one peer, so that a slow peer does not delay the others. It holds only
+// ids and sequence numbers, and so keeps no transaction in memory. Its mutable fields are guarded
+// by the pool's mu.
 type link struct {
 	peer   p2p.Peer
-	former bool // of a release without the control channel
-	news   chan struct{}
+	legacy bool // the peer runs a release without the control channel
+	notify chan struct{}
 
-	before  uint64          // entries up to this number were there before the peer
-	passed  uint64          // entries up to this number are dealt with
-	reaches map[p2p.ID]bool // to whom the peer passes things on
-	untold  bool            // it does not know this node's peers
-	missing []id            // that it has offered, and is to be asked for
-	wanted  []id            // that it has asked for
-	late    []id            // that it is to be offered
+	before    uint64          // entries up to this sequence number predate the connection
+	handled   uint64          // entries up to this sequence number have been handled
+	reaches   map[p2p.ID]bool // the nodes to which the peer forwards transactions
+	sendPeers bool            // this node's list of peers must be sent
+	missing   []id            // offered by the peer, to be requested from it
+	wanted    []id            // requested by the peer
+	late      []id            // overdue, to be offered to the peer
 }
 
 const linkKey = "weir/gossip"
@@ -34,41 +35,42 @@ func linkOf(peer p2p.Peer) *link { return peer.Get(linkKey).(*link) }
 
 func (l *link) wake() {
 	select {
-	case l.news <- struct{}{}:
+	case l.notify <- struct{}{}:
 	default:
 	}
 }
 
-// offer notes transactions that are late, up to a number of them.
-func (l *link) offer(ids []id, most int) {
-	l.late = append(l.late, ids[:min(len(ids), most-len(l.late))]...)
+// offer queues overdue transactions, keeping at most limit in the queue.
+func (l *link) offer(ids []id, limit int) {
+	l.late = append(l.late, ids[:min(len(ids), limit-len(l.late))]...)
 	l.wake()
 }
 
-// errand is what goes to a peer next, in this order.
-type errand struct {
+// outgoing holds the next messages for a peer, in the order in which they are sent.
+type outgoing struct {
 	peers      []byte
 	want, have []id
-	whole      []id
+	txs        []id
 }
 
-// serve sends until the peer is gone. What cannot be sent in time comes again as a late offer.
+// serve sends to a peer until it disconnects. A transaction whose send times out is offered again
+// once it is overdue.
 func (p *Pool) serve(l *link) {
 	defer p.drop(l)
 	for {
 		select {
-		case <-l.news:
+		case <-l.notify:
 		case <-l.peer.Quit():
 			return
 		}
 		e := p.next(l)
 		if e.peers != nil {
-			l.tell(kindPeers, e.peers)
+			l.sendControl(kindPeers, e.peers)
 		}
-		l.list(kindWant, e.want)
-		l.list(kindHave, e.have)
-		for _, i := range e.whole {
-			if raw := p.bytesOf(i); raw != nil { // else a block was quicker
+		l.sendIDs(kindWant, e.want)
+		l.sendIDs(kindHave, e.have)
+		for _, i := range e.txs {
+			if raw := p.bytesOf(i); raw != nil { // nil if it was committed in the meantime
 				l.peer.Send(p2p.Envelope{
 					ChannelID: mempool.MempoolChannel, Message: &protomem.Txs{Txs: [][]byte{raw}},
 				})
@@ -77,16 +79,16 @@ func (p *Pool) serve(l *link) {
 	}
 }
 
-// next takes all that is to be done from a link.
-func (p *Pool) next(l *link) (e errand) {
+// next drains a link's queues.
+func (p *Pool) next(l *link) (e outgoing) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if l.untold {
-		e.peers = p.names()
+	if l.sendPeers {
+		e.peers = p.peerList()
 	}
-	late, fresh := l.late, p.after(l.passed)
-	e.want, e.whole = l.missing, l.wanted
-	l.untold, l.missing, l.wanted, l.late, l.passed = false, nil, nil, nil, p.last
+	late, fresh := l.late, p.after(l.handled)
+	e.want, e.txs = l.missing, l.wanted
+	l.sendPeers, l.missing, l.wanted, l.late, l.handled = false, nil, nil, nil, p.last
 	if !p.conf.Broadcast {
 		return e
 	}
@@ -94,18 +96,18 @@ func (p *Pool) next(l *link) (e errand) {
 	for _, i := range late {
 		switch t := p.byID[i]; {
 		case t == nil:
-		case !l.former:
+		case !l.legacy:
 			e.have = append(e.have, i)
-		case size < againBytes:
-			e.whole, size = append(e.whole, i), size+len(t.raw)
+		case size < resendBytes:
+			e.txs, size = append(e.txs, i), size+len(t.raw)
 		}
 	}
 	for _, t := range fresh {
-		old := t.number <= l.before
+		old := t.seq <= l.before
 		switch {
-		case !old && p.reached(l, t):
-		case l.former || !old && t.from == "":
-			e.whole = append(e.whole, t.id)
+		case !old && p.covered(l, t):
+		case l.legacy || !old && t.from == "":
+			e.txs = append(e.txs, t.id)
 		default:
 			e.have = append(e.have, t.id)
 		}
@@ -113,18 +115,19 @@ func (p *Pool) next(l *link) (e errand) {
 	return e
 }
 
-// reached reports whether the node that has sent a transaction sees to a peer; mu is held.
-func (p *Pool) reached(l *link, t *entry) bool {
+// covered reports whether the link's peer sent t, or will receive it from the node that did. p.mu
+// must be held.
+func (p *Pool) covered(l *link, t *entry) bool {
 	source := p.links[t.from]
 	return source == l || source != nil && source.reaches[l.peer.ID()]
 }
 
-// names is the list of a message of kindPeers; mu is held.
-func (p *Pool) names() []byte {
+// peerList returns the body of a kindPeers message. p.mu must be held.
+func (p *Pool) peerList() []byte {
 	list, n := []byte{}, 0
 	for name := range p.links {
 		if n++; n > maxPeers {
-			break // the others are offered what they have already
+			break // omitted peers merely receive redundant offers
 		}
 		if n > 1 {
 			list = append(list, ',')
@@ -143,17 +146,17 @@ func (p *Pool) bytesOf(i id) []byte {
 	return nil
 }
 
-func (l *link) list(kind uint32, ids []id) {
+func (l *link) sendIDs(kind uint32, ids []id) {
 	for part := range slices.Chunk(ids, maxIDs) {
 		list := make([]byte, 0, len(part)*len(id{}))
 		for _, i := range part {
 			list = append(list, i[:]...)
 		}
-		l.tell(kind, list)
+		l.sendControl(kind, list)
 	}
 }
 
-func (l *link) tell(kind uint32, list []byte) {
+func (l *link) sendControl(kind uint32, list []byte) {
 	l.peer.Send(p2p.Envelope{
 		ChannelID: control, Message: &ssproto.ChunkResponse{Format: kind, Chunk: list},
 	})

@@ -19,14 +19,14 @@ import (
 	"github.com/cometbft/cometbft/types"
 )
 
-// picky accepts all transactions, or none.
-type picky struct {
+// toggleApp accepts either all transactions or none.
+type toggleApp struct {
 	abci.BaseApplication
 	refuses atomic.Bool
 	checks  atomic.Int64
 }
 
-func (a *picky) CheckTx(context.Context, *abci.RequestCheckTx) (*abci.ResponseCheckTx, error) {
+func (a *toggleApp) CheckTx(context.Context, *abci.RequestCheckTx) (*abci.ResponseCheckTx, error) {
 	defer a.checks.Add(1)
 	if a.refuses.Load() {
 		return &abci.ResponseCheckTx{Code: 7, Log: "not now"}, nil
@@ -34,11 +34,12 @@ func (a *picky) CheckTx(context.Context, *abci.RequestCheckTx) (*abci.ResponseCh
 	return &abci.ResponseCheckTx{}, nil
 }
 
-// member is a node without consensus: CometBFT's pool and switch, and blocks by hand.
+// member is a node without consensus. It has CometBFT's mempool and switch, and the test commits
+// its blocks.
 type member struct {
 	t       *testing.T
-	app     *picky
-	pool    *Pool // nil: of an earlier release
+	app     *toggleApp
+	pool    *Pool // nil for a legacy node
 	theirs  *mempool.CListMempool
 	reactor p2p.Reactor
 	height  int64
@@ -48,32 +49,32 @@ type member struct {
 }
 
 func newMember(t *testing.T, change func(*cfg.MempoolConfig)) *member {
-	m, conf := &member{t: t, app: &picky{}}, cfg.DefaultMempoolConfig()
+	m, conf := &member{t: t, app: &toggleApp{}}, cfg.DefaultMempoolConfig()
 	if change != nil {
 		change(conf)
 	}
 	m.pool = NewPool(m.app, conf)
-	m.theirs = theirPool(conf, m.pool)
+	m.theirs = newCometPool(conf, m.pool)
 	m.reactor = &counting{m.pool.Attach(m.theirs), m}
 	return m
 }
 
-// formerMember has CometBFT's pool and reactor, as releases had that knew no other.
-func formerMember(t *testing.T) *member {
-	m, conf := &member{t: t, app: &picky{}}, cfg.DefaultMempoolConfig()
-	m.theirs = theirPool(conf, m.app)
+// legacyMember returns a member with only CometBFT's mempool and reactor, as in earlier releases.
+func legacyMember(t *testing.T) *member {
+	m, conf := &member{t: t, app: &toggleApp{}}, cfg.DefaultMempoolConfig()
+	m.theirs = newCometPool(conf, m.app)
 	m.reactor = &counting{mempool.NewReactor(conf, m.theirs, false), m}
 	return m
 }
 
-func theirPool(conf *cfg.MempoolConfig, app abci.Application) *mempool.CListMempool {
+func newCometPool(conf *cfg.MempoolConfig, app abci.Application) *mempool.CListMempool {
 	conn := proxy.NewAppConnMempool(abcicli.NewLocalClient(nil, app), proxy.NopMetrics())
 	p := mempool.NewCListMempool(conf, conn, 0)
 	p.EnableTxsAvailable()
 	return p
 }
 
-// counting notes the transactions that come whole.
+// counting records the transactions that are received in full.
 type counting struct {
 	p2p.Reactor
 	of *member
@@ -84,7 +85,7 @@ type peerAt int64
 func (h peerAt) GetHeight() int64 { return int64(h) }
 
 func (c *counting) InitPeer(p p2p.Peer) p2p.Peer {
-	p.Set(types.PeerStateKey, peerAt(1<<40)) // CometBFT's reactor waits for it
+	p.Set(types.PeerStateKey, peerAt(1<<40)) // CometBFT's reactor waits for this state
 	return c.Reactor.InitPeer(p)
 }
 
@@ -103,7 +104,7 @@ func (m *member) got() []string {
 	return slices.Clone(m.received)
 }
 
-// network is members with their switches.
+// network is a set of members and their switches.
 type network struct {
 	t        *testing.T
 	members  []*member
@@ -134,7 +135,7 @@ func plain(t *testing.T, size int) *network {
 	return newNetwork(t, members...)
 }
 
-// connect joins pairs of members, and waits until all know whom their peers reach.
+// connect connects pairs of members and waits until they have exchanged their lists of peers.
 func (n *network) connect(pairs ...[2]int) {
 	for _, p := range pairs {
 		p2p.Connect2Switches(n.switches, p[0], p[1])
@@ -171,7 +172,7 @@ func (m *member) submit(txs ...string) {
 	}
 }
 
-// proposes returns what the member would propose.
+// proposes returns the transactions that the member would propose.
 func (m *member) proposes() (txs []string) {
 	raw := m.theirs.ReapMaxTxs(-1).ToSliceOfBytes()
 	if m.pool != nil {
@@ -194,7 +195,7 @@ func (m *member) holds(txs ...string) {
 	until(m.t, "transactions", func() bool { return slices.Equal(m.proposes(), txs) })
 }
 
-// commit makes a block in the way of CometBFT's executor.
+// commit commits a block with the same calls as CometBFT's executor.
 func (m *member) commit(txs ...string) {
 	m.t.Helper()
 	var block types.Txs

@@ -16,94 +16,95 @@ import (
 	"github.com/cometbft/cometbft/p2p"
 )
 
-// id names a transaction among nodes: the SHA-256 of its bytes.
+// id identifies a transaction between nodes. It is the SHA-256 of the transaction's bytes.
 type id [sha256.Size]byte
 
 func (i id) short() uint64 { return binary.LittleEndian.Uint64(i[:]) }
 
-// entry is a transaction in the pool. It does not change.
+// entry is a transaction in the pool. It is immutable once admitted.
 type entry struct {
-	raw    []byte
-	id     id
-	print  uint64 // finds equal bytes at a thirtieth of the cost of the id
-	number uint64 // in the order of arrival, from 1
-	from   p2p.ID // empty: it has entered the network here
-	since  int64  // blocks that the pool had seen when it came
+	raw         []byte
+	id          id
+	fingerprint uint64 // a hash for local lookups, 30 times cheaper than id
+	seq         uint64 // sequence number in order of arrival, from 1
+	from        p2p.ID // the sending peer; empty if submitted to this node
+	since       int64  // the value of Pool.blocks on arrival
 }
 
-// Pool holds what the application has accepted, in the order of arrival. It stands between
-// CometBFT and the application.
+// Pool is the mempool: the transactions that the application has accepted, in order of arrival. It
+// wraps the application and intercepts CometBFT's ABCI calls.
 type Pool struct {
 	abci.Application
-	conf *cfg.MempoolConfig
-	seed maphash.Seed // secret, so that nobody can make two transactions with one print
-	bell mempool.Mempool
+	conf      *cfg.MempoolConfig
+	seed      maphash.Seed // secret, so fingerprint collisions cannot be crafted
+	cometPool mempool.Mempool
 
-	// door is held while the application checks a transaction and while it commits a block, so the
-	// pool has nothing that was checked against an older state. It is taken before mu.
-	door    sync.Mutex
-	decided []decision // of the block that is being committed
-	refused refusals
+	// admitMu is held while the application checks a transaction or commits a block, so the pool never
+	// holds a transaction that was checked only against an older state. It is acquired before mu.
+	admitMu sync.Mutex
+	decided []decision // the transactions of the block being committed
+	toRetry retryQueue
 
-	mu      sync.Mutex
-	order   []*entry
-	byID    map[id]*entry
-	byPrint map[uint64]*entry
-	bytes   int64
-	last    uint64 // number of the newest entry
-	blocks  int64
-	gone    recent // prints and short ids of what blocks have applied
-	asked   recent // short ids for which a peer was asked within the last two blocks
-	rung    bool   // CometBFT's pool has the bell
-	links   map[p2p.ID]*link
+	mu            sync.Mutex
+	order         []*entry
+	byID          map[id]*entry
+	byFingerprint map[uint64]*entry
+	bytes         int64
+	last          uint64 // sequence number of the newest entry
+	blocks        int64
+	applied       recentSet // fingerprints and short ids of applied transactions
+	requested     recentSet // short ids requested from a peer within the last two blocks
+	hasSentinel   bool      // whether the sentinel is in cometPool
+	links         map[p2p.ID]*link
 }
 
-// NewPool returns an empty pool with the limits of config.toml, and sets CometBFT's own pool up for
-// the bell. Attach must be called before the node starts.
+// NewPool returns an empty pool with the limits in c, and modifies c so that CometBFT's mempool can
+// hold the sentinel. Attach must be called before the node starts.
 func NewPool(app abci.Application, c *cfg.MempoolConfig) *Pool {
 	c.Type, c.Recheck, c.CacheSize = cfg.MempoolTypeFlood, true, 0
 	return &Pool{
 		Application: app, conf: c, seed: maphash.MakeSeed(),
-		byID: map[id]*entry{}, byPrint: map[uint64]*entry{}, links: map[p2p.ID]*link{},
-		gone: recent{limit: 4 * c.Size}, asked: recent{limit: c.Size},
+		byID: map[id]*entry{}, byFingerprint: map[uint64]*entry{}, links: map[p2p.ID]*link{},
+		applied: recentSet{limit: 4 * c.Size}, requested: recentSet{limit: c.Size},
 	}
 }
 
-// Submit takes a transaction that enters the network here, and returns the application's verdict.
+// Submit checks a transaction from a local client, adds it to the pool if the application accepts
+// it, and returns the application's response.
 //
-// Errors: mempool.ErrTxInCache if it waits already or was applied, mempool.ErrMempoolIsFull,
+// Errors: mempool.ErrTxInCache if it is already pending or was applied, mempool.ErrMempoolIsFull,
 // mempool.ErrTxTooLarge.
 func (p *Pool) Submit(ctx context.Context, raw []byte) (*abci.ResponseCheckTx, error) {
 	res, err := p.enter(ctx, raw, "")
-	p.ring()
+	p.wake()
 	return res, err
 }
 
-// enter is admit with the door. What a peer has sent in vain is tried again later.
+// enter calls admit under admitMu. A rejected transaction from a peer is queued for retry.
 func (p *Pool) enter(ctx context.Context, raw []byte, from p2p.ID) (*abci.ResponseCheckTx, error) {
 	if len(raw) > p.conf.MaxTxBytes {
 		return nil, mempool.ErrTxTooLarge{Max: p.conf.MaxTxBytes, Actual: len(raw)}
 	}
-	e := &entry{raw: raw, print: maphash.Bytes(p.seed, raw), from: from}
-	p.door.Lock()
-	defer p.door.Unlock()
+	e := &entry{raw: raw, fingerprint: maphash.Bytes(p.seed, raw), from: from}
+	p.admitMu.Lock()
+	defer p.admitMu.Unlock()
 	res, err := p.admit(ctx, e)
 	if from != "" && mayPassLater(res, err) {
-		p.refused.add(refusal{e, retries})
+		p.toRetry.add(retryEntry{e, retries})
 	}
 	return res, err
 }
 
-// admit asks the application, and keeps what it accepts. The door is held.
+// admit runs CheckTx and adds the entry if the application accepts it. p.admitMu must be held.
 func (p *Pool) admit(ctx context.Context, e *entry) (*abci.ResponseCheckTx, error) {
-	if err := p.room(e); err != nil {
+	if err := p.precheck(e); err != nil {
 		return nil, err
 	}
 	res, err := p.Application.CheckTx(ctx, &abci.RequestCheckTx{Tx: e.raw})
 	if err != nil || res.Code != abci.CodeTypeOK {
 		return res, err
 	}
-	if len(res.Data) == len(e.id) { // the application has hashed it anyway
+	if len(res.Data) == len(e.id) { // reuse the hash that the application computed
 		e.id = id(res.Data)
 	} else {
 		e.id = sha256.Sum256(e.raw)
@@ -111,20 +112,20 @@ func (p *Pool) admit(ctx context.Context, e *entry) (*abci.ResponseCheckTx, erro
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.last++
-	e.number, e.since = p.last, p.blocks
+	e.seq, e.since = p.last, p.blocks
 	p.order, p.bytes = append(p.order, e), p.bytes+int64(len(e.raw))
-	p.byID[e.id], p.byPrint[e.print] = e, e
+	p.byID[e.id], p.byFingerprint[e.fingerprint] = e, e
 	for _, l := range p.links {
 		l.wake()
 	}
 	return res, nil
 }
 
-// room refuses what the pool knows, or has no room for.
-func (p *Pool) room(e *entry) error {
+// precheck rejects a duplicate, and any entry that would exceed the pool's limits.
+func (p *Pool) precheck(e *entry) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.byPrint[e.print] != nil || p.gone.has(e.print) {
+	if p.byFingerprint[e.fingerprint] != nil || p.applied.has(e.fingerprint) {
 		return mempool.ErrTxInCache
 	}
 	if len(p.order) >= p.conf.Size || p.bytes+int64(len(e.raw)) > p.conf.MaxTxsBytes {
@@ -135,28 +136,28 @@ func (p *Pool) room(e *entry) error {
 	return nil
 }
 
-// find returns the print of some bytes, and the entry that has them, if there is one.
+// find returns the fingerprint of raw and the entry with those bytes, or nil.
 func (p *Pool) find(raw []byte) (uint64, *entry) {
-	mark := maphash.Bytes(p.seed, raw)
+	fingerprint := maphash.Bytes(p.seed, raw)
 	p.mu.Lock()
-	e := p.byPrint[mark]
+	e := p.byFingerprint[fingerprint]
 	p.mu.Unlock()
 	if e == nil || !bytes.Equal(e.raw, raw) {
-		return mark, nil
+		return fingerprint, nil
 	}
-	return mark, e
+	return fingerprint, e
 }
 
-// after returns the entries that came after a number; mu is held.
+// after returns the entries with a sequence number above number. p.mu must be held.
 func (p *Pool) after(number uint64) []*entry {
 	i, _ := slices.BinarySearchFunc(p.order, number+1, func(e *entry, n uint64) int {
-		return cmp.Compare(e.number, n)
+		return cmp.Compare(e.seq, n)
 	})
 	return p.order[i:]
 }
 
-// content returns all entries.
-func (p *Pool) content() []*entry {
+// entries returns a copy of the list of entries.
+func (p *Pool) entries() []*entry {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return slices.Clone(p.order)

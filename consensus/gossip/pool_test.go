@@ -11,8 +11,8 @@ import (
 	"github.com/cometbft/cometbft/mempool"
 )
 
-// rings reports whether CometBFT is told to begin a block.
-func (m *member) rings() bool {
+// signalled reports whether CometBFT has been signalled to start a block.
+func (m *member) signalled() bool {
 	select {
 	case <-m.theirs.TxsAvailable():
 		return true
@@ -21,12 +21,13 @@ func (m *member) rings() bool {
 	}
 }
 
-// TestBlocksBeginWhileSomethingWaits, and only then.
-func TestBlocksBeginWhileSomethingWaits(t *testing.T) {
+// TestBlocksStartOnlyWhilePending checks that CometBFT starts blocks if and only if a transaction
+// is pending.
+func TestBlocksStartOnlyWhilePending(t *testing.T) {
 	m := newMember(t, nil)
 	step := func(when string, rings bool, txs ...string) {
 		t.Helper()
-		if got := m.rings(); got != rings || !slices.Equal(m.proposes(), txs) {
+		if got := m.signalled(); got != rings || !slices.Equal(m.proposes(), txs) {
 			t.Errorf("%s: it rings: %v, and proposes %v", when, got, m.proposes())
 		}
 	}
@@ -43,13 +44,14 @@ func TestBlocksBeginWhileSomethingWaits(t *testing.T) {
 	m.app.refuses.Store(true)
 	m.commit()
 	step("after it has expired", false)
-	if err := m.theirs.CheckTx(bell, nil, mempool.TxInfo{}); err != nil {
+	if err := m.theirs.CheckTx(sentinel, nil, mempool.TxInfo{}); err != nil {
 		t.Fatal(err)
 	}
 	step("after a client has sent the bell", false)
 }
 
-// TestTransactionByRPC: what CometBFT's own pool takes is proposed once, and leaves both.
+// TestTransactionByRPC checks that a transaction accepted by CometBFT's mempool is proposed once
+// and then leaves both pools.
 func TestTransactionByRPC(t *testing.T) {
 	m := newMember(t, nil)
 	code := func(tx string) (code uint32) {
@@ -60,7 +62,7 @@ func TestTransactionByRPC(t *testing.T) {
 		}
 		return code
 	}
-	if first, again := code("a"), code("a"); first != 0 || again != 0 || !m.rings() {
+	if first, again := code("a"), code("a"); first != 0 || again != 0 || !m.signalled() {
 		t.Fatal("it is not taken")
 	}
 	m.holds("a")
@@ -71,7 +73,7 @@ func TestTransactionByRPC(t *testing.T) {
 	m.holds()
 }
 
-// TestLimitsOfThePool: at n and n+1.
+// TestLimitsOfThePool tests each limit at n and n+1.
 func TestLimitsOfThePool(t *testing.T) {
 	m := newMember(t, func(c *cfg.MempoolConfig) { c.Size, c.MaxTxsBytes, c.MaxTxBytes = 3, 100, 50 })
 	submit := func(first byte, size int) error {
@@ -100,11 +102,11 @@ func TestLimitsOfThePool(t *testing.T) {
 	}
 }
 
-// TestLimitsOfWhatIsTriedAgain: at n and n+1.
-func TestLimitsOfWhatIsTriedAgain(t *testing.T) {
-	for size, want := range map[int]int{1: refusedCount, refusedBytes / 8: 8} {
-		var r refusals
-		one := refusal{&entry{raw: make([]byte, size)}, retries}
+// TestRetryQueueLimits tests each limit at n and n+1.
+func TestRetryQueueLimits(t *testing.T) {
+	for size, want := range map[int]int{1: maxRetryCount, maxRetryBytes / 8: 8} {
+		var r retryQueue
+		one := retryEntry{&entry{raw: make([]byte, size)}, retries}
 		for range want + 1 {
 			r.add(one)
 		}
@@ -114,7 +116,7 @@ func TestLimitsOfWhatIsTriedAgain(t *testing.T) {
 	}
 }
 
-// executing remembers the transactions of a block, and rejects them.
+// executing is an application that records a block's transactions and rejects them.
 type executing struct {
 	abci.BaseApplication
 	txs [][]byte
@@ -127,7 +129,8 @@ func (a *executing) FinalizeBlock(_ context.Context, r *abci.RequestFinalizeBloc
 	return &abci.ResponseFinalizeBlock{TxResults: []*abci.ExecTxResult{{Code: 3}, {Code: 3}}}, nil
 }
 
-// TestBlockGetsTheSlicesOfThePool, and what it has rejected may come again.
+// TestBlockGetsTheSlicesOfThePool also checks that a transaction rejected in a block can be
+// submitted again.
 func TestBlockGetsTheSlicesOfThePool(t *testing.T) {
 	m, app, raw := newMember(t, nil), &executing{}, []byte("a")
 	m.pool.Application = app

@@ -12,45 +12,46 @@ import (
 	ssproto "github.com/cometbft/cometbft/proto/tendermint/statesync"
 )
 
-// ReactorName is that of CometBFT's reactor, whose place this one takes.
+// ReactorName is the name of CometBFT's mempool reactor, which this reactor replaces.
 const ReactorName = "MEMPOOL"
 
-// Transactions go by CometBFT's channel, in its messages. All else goes by this one, in the message
-// by which state sync sends a chunk: its format is the kind, its bytes are a list.
+// control is the channel for everything but transactions, which use CometBFT's mempool channel and
+// messages. Control messages reuse the chunk response of state sync: Format is the kind and Chunk
+// is a list.
 const control = byte(0x58)
 
-// Kinds of messages on the control channel. One that a release does not know is ignored.
+// Kinds of control messages. Unknown kinds are ignored.
 const (
-	kindPeers uint32 = 1 // node ids with commas between: to whom the sender passes things on
+	kindPeers uint32 = 1 // comma-separated ids of the nodes to which the sender forwards
 	kindHave  uint32 = 2 // ids of transactions that the sender has
-	kindWant  uint32 = 3 // ids of transactions that the sender asks for
+	kindWant  uint32 = 3 // ids of transactions that the sender requests
 )
 
-// Limits of a message on the control channel.
+// Limits of a control message.
 const (
 	maxIDs     = 1024
 	maxPeers   = 1024
-	maxControl = 64 << 10 // bytes: room for either
+	maxControl = 64 << 10 // bytes; enough for either list
 )
 
-// Reactor connects a Pool with those of its peers.
+// Reactor exchanges the transactions of a Pool with its peers.
 type Reactor struct {
 	p2p.BaseReactor
-	pool   *Pool
-	former *mempool.Reactor // describes and filters CometBFT's channel; it is never started
+	pool  *Pool
+	comet *mempool.Reactor // describes and filters CometBFT's channel; never started
 }
 
-// Attach gives the pool that of CometBFT, and returns the reactor for CometBFT's switch.
-func (p *Pool) Attach(theirs mempool.Mempool) *Reactor {
-	p.bell = theirs
-	r := &Reactor{pool: p, former: mempool.NewReactor(p.conf, nil, false)}
+// Attach connects the pool to CometBFT's mempool and returns the reactor for CometBFT's switch.
+func (p *Pool) Attach(cometPool mempool.Mempool) *Reactor {
+	p.cometPool = cometPool
+	r := &Reactor{pool: p, comet: mempool.NewReactor(p.conf, nil, false)}
 	r.BaseReactor = *p2p.NewBaseReactor("Gossip", r)
 	return r
 }
 
 // GetChannels implements p2p.Reactor.
 func (r *Reactor) GetChannels() []*p2p.ChannelDescriptor {
-	return append(r.former.GetChannels(), &p2p.ChannelDescriptor{
+	return append(r.comet.GetChannels(), &p2p.ChannelDescriptor{
 		ID: control, Priority: 5, SendQueueCapacity: 4, RecvMessageCapacity: maxControl,
 		MessageType: &ssproto.Message{},
 	})
@@ -58,14 +59,14 @@ func (r *Reactor) GetChannels() []*p2p.ChannelDescriptor {
 
 // FilterMsgBytes implements p2p.MsgBytesFilter.
 func (r *Reactor) FilterMsgBytes(channel byte, from p2p.Peer, message []byte) error {
-	return r.former.FilterMsgBytes(channel, from, message)
+	return r.comet.FilterMsgBytes(channel, from, message)
 }
 
-// InitPeer implements p2p.Reactor. Messages may come before AddPeer.
+// InitPeer implements p2p.Reactor. It creates the link, because messages may arrive before AddPeer.
 func (r *Reactor) InitPeer(peer p2p.Peer) p2p.Peer {
 	info, _ := peer.NodeInfo().(p2p.DefaultNodeInfo)
 	peer.Set(linkKey, &link{
-		peer: peer, former: !info.HasChannel(control), news: make(chan struct{}, 1),
+		peer: peer, legacy: !info.HasChannel(control), notify: make(chan struct{}, 1),
 	})
 	return peer
 }
@@ -77,24 +78,25 @@ func (r *Reactor) AddPeer(peer p2p.Peer) {
 	defer p.mu.Unlock()
 	l.before = p.last
 	p.links[peer.ID()] = l
-	p.tellPeers()
+	p.announcePeers()
 	go p.serve(l)
 }
 
-// drop ends a link. CometBFT may remove a peer before it has added it, so RemovePeer does not.
+// drop removes a link when its send loop ends. RemovePeer is not used for this, because CometBFT
+// may call it before AddPeer.
 func (p *Pool) drop(l *link) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.links[l.peer.ID()] == l {
 		delete(p.links, l.peer.ID())
-		p.tellPeers()
+		p.announcePeers()
 	}
 }
 
-// tellPeers has all peers told who they are; mu is held.
-func (p *Pool) tellPeers() {
+// announcePeers schedules sending the list of peers on every link. p.mu must be held.
+func (p *Pool) announcePeers() {
 	for _, l := range p.links {
-		l.untold = !l.former && p.conf.Broadcast
+		l.sendPeers = !l.legacy && p.conf.Broadcast
 		l.wake()
 	}
 }
@@ -105,13 +107,13 @@ func (r *Reactor) Receive(e p2p.Envelope) {
 	case *protomem.Txs:
 		for _, raw := range m.Txs {
 			if res, err := r.pool.enter(context.Background(), raw, e.Src.ID()); mayPassLater(res, err) {
-				r.Logger.Debug("refused a transaction of a peer", "peer", e.Src.ID(), "why", res.GetLog(),
+				r.Logger.Debug("rejected a transaction from a peer", "peer", e.Src.ID(), "why", res.GetLog(),
 					"err", err)
 			}
 		}
-		r.pool.ring()
+		r.pool.wake()
 	case *ssproto.ChunkResponse:
-		if err := r.pool.hear(linkOf(e.Src), m.Format, m.Chunk); err != nil {
+		if err := r.pool.handleControl(linkOf(e.Src), m.Format, m.Chunk); err != nil {
 			r.Switch.StopPeerForError(e.Src, err)
 		}
 	default:
@@ -119,10 +121,10 @@ func (r *Reactor) Receive(e p2p.Envelope) {
 	}
 }
 
-var errList = errors.New("gossip: the peer has sent a list that is cut off or too long")
+var errList = errors.New("gossip: the peer sent a truncated or oversized list")
 
-// hear takes a message of the control channel.
-func (p *Pool) hear(l *link, kind uint32, list []byte) error {
+// handleControl processes a control message.
+func (p *Pool) handleControl(l *link, kind uint32, list []byte) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	switch kind {
@@ -140,22 +142,22 @@ func (p *Pool) hear(l *link, kind uint32, list []byte) error {
 			return errList
 		}
 		for ; len(list) > 0; list = list[len(id{}):] {
-			p.hearOf(l, kind, id(list))
+			p.handleID(l, kind, id(list))
 		}
 		l.wake()
 	}
 	return nil
 }
 
-// hearOf takes one id of an offer or a request; mu is held.
-func (p *Pool) hearOf(l *link, kind uint32, i id) {
-	held, most := p.byID[i] != nil, p.conf.Size
+// handleID processes one id of an offer or a request. p.mu must be held.
+func (p *Pool) handleID(l *link, kind uint32, i id) {
+	held, limit := p.byID[i] != nil, p.conf.Size
 	switch {
-	case kind == kindWant && held && len(l.wanted) < most && p.conf.Broadcast:
+	case kind == kindWant && held && len(l.wanted) < limit && p.conf.Broadcast:
 		l.wanted = append(l.wanted, i)
-	case kind == kindHave && !held && len(l.missing) < most && len(p.order) < most &&
-		!p.gone.has(i.short()) && !p.asked.has(i.short()):
-		p.asked.add(i.short())
+	case kind == kindHave && !held && len(l.missing) < limit && len(p.order) < limit &&
+		!p.applied.has(i.short()) && !p.requested.has(i.short()):
+		p.requested.add(i.short())
 		l.missing = append(l.missing, i)
 	}
 }

@@ -1,18 +1,19 @@
 package gossip
 
-// recent remembers at least the last limit numbers, and at most twice as many.
-type recent struct {
+// recentSet is a set with two generations. It remembers at least the last limit numbers, and at
+// most twice as many.
+type recentSet struct {
 	limit      int
 	young, old map[uint64]struct{}
 }
 
-func (r *recent) has(n uint64) bool {
+func (r *recentSet) has(n uint64) bool {
 	_, young := r.young[n]
 	_, old := r.old[n]
 	return young || old
 }
 
-func (r *recent) add(n uint64) {
+func (r *recentSet) add(n uint64) {
 	if len(r.young) >= r.limit {
 		r.age()
 	}
@@ -22,5 +23,5 @@ func (r *recent) add(n uint64) {
 	r.young[n] = struct{}{}
 }
 
-// age forgets what was added before its last call.
-func (r *recent) age() { r.old, r.young = r.young, nil }
+// age starts a new generation, which forgets everything added before the previous call.
+func (r *recentSet) age() { r.old, r.young = r.young, nil }

@@ -10,23 +10,23 @@ import (
 	"github.com/cometbft/cometbft/types"
 )
 
-var errDamaged = errors.New("consensus: the changes of validators are damaged")
+var errDamaged = errors.New("consensus: the stored validator set changes are damaged")
 
-// Changes are the changes of the validator set that a node knows. Proofs go through them from
-// genesis on, and nobody can make them again whose blocks were pruned.
+// Changes lists the validator set changes that a node knows. Proofs follow them from genesis, and
+// they cannot be reconstructed once their blocks are pruned.
 type Changes struct {
-	From, To int64    // the blocks whose sets were compared; 0: none
-	Set      []byte   // hash of the set of block To
-	List     []Change // ascending
+	From, To int64    // the range of heights covered, or 0 if none
+	Set      []byte   // hash of the validator set at height To
+	List     []Change // in ascending order of height
 }
 
-// Change is a change of the validator set: its height, and the two headers that prove it.
+// Change is a validator set change: its height, and the encoded pair of headers that proves it.
 type Change struct {
 	Height int64
 	Bytes  []byte
 }
 
-// Changes returns all that is kept.
+// Changes returns all stored changes.
 func (t *Store) Changes() (c *Changes, err error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -44,15 +44,15 @@ func (t *Store) Changes() (c *Changes, err error) {
 	return c, it.Error()
 }
 
-// Verify makes sure that each change is signed by the validators before and after it, and that the
-// sets follow one another.
+// Verify checks that each change is signed by both the old and the new validators, and that
+// consecutive changes link up.
 func (c *Changes) Verify(chainID string) error {
 	if c.From < 0 || c.To < c.From || c.To == 0 && len(c.List) > 0 || c.To > 0 && c.From == 0 {
 		return errDamaged
 	}
 	at, set := c.From, []byte(nil)
-	for _, one := range c.List {
-		t, err := DecodeTransition(one.Bytes)
+	for _, change := range c.List {
+		t, err := DecodeTransition(change.Bytes)
 		if err != nil {
 			return err
 		}
@@ -65,13 +65,13 @@ func (c *Changes) Verify(chainID string) error {
 				return err
 			}
 		}
-		if one.Height <= at || one.Height > c.To || t.First.Height != one.Height ||
-			t.Before.Height != one.Height-1 ||
+		if change.Height <= at || change.Height > c.To || t.First.Height != change.Height ||
+			t.Before.Height != change.Height-1 ||
 			!bytes.Equal(t.Before.NextValidatorsHash, t.First.ValidatorsHash) ||
 			set != nil && !bytes.Equal(set, t.Before.ValidatorsHash) {
 			return errDamaged
 		}
-		at, set = one.Height, t.First.ValidatorsHash
+		at, set = change.Height, t.First.ValidatorsHash
 	}
 	if set != nil && !bytes.Equal(set, c.Set) {
 		return errDamaged
@@ -79,18 +79,19 @@ func (c *Changes) Verify(chainID string) error {
 	return nil
 }
 
-// Add makes changes durable beside those that are kept, or in their place.
+// Add durably stores changes. They are merged with the stored ones if the two ranges of heights
+// overlap, and replace them otherwise.
 func (t *Store) Add(c *Changes) error {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	old, err := t.all(trustTransition)
+	old, err := t.keys(trustTransition)
 	if err != nil {
 		return err
 	}
 	batch := t.db.NewBatch()
 	defer batch.Close()
 	from, to, last := c.From, c.To, c.Set
-	if t.to > 0 && c.From <= t.to && t.from <= c.To { // both know some block
+	if t.to > 0 && c.From <= t.to && t.from <= c.To { // the ranges overlap
 		if from = min(from, t.from); t.to > to {
 			to, last = t.to, t.last
 		}
@@ -101,8 +102,8 @@ func (t *Store) Add(c *Changes) error {
 			return fmt.Errorf("consensus: transitions: %w", err)
 		}
 	}
-	for _, one := range c.List {
-		if err := batch.Set(transitionKey(one.Height), one.Bytes); err != nil {
+	for _, change := range c.List {
+		if err := batch.Set(transitionKey(change.Height), change.Bytes); err != nil {
 			return fmt.Errorf("consensus: transitions: %w", err)
 		}
 	}
@@ -117,8 +118,8 @@ func (t *Store) Add(c *Changes) error {
 	return nil
 }
 
-// all lists the keys of a kind.
-func (t *Store) all(kind byte) (keys [][]byte, err error) {
+// keys returns all keys with the given prefix byte.
+func (t *Store) keys(kind byte) (keys [][]byte, err error) {
 	it, err := t.db.Iterator([]byte{kind}, []byte{kind + 1})
 	if err != nil {
 		return nil, fmt.Errorf("consensus: transitions: %w", err)
@@ -130,13 +131,13 @@ func (t *Store) all(kind byte) (keys [][]byte, err error) {
 	return keys, it.Error()
 }
 
-// Forget removes what is kept of a height and of those above it: the block was taken back, and may
-// be another one when it comes again. The header before it must be stored.
+// Forget removes the data for height and above after a rollback, because different blocks may be
+// committed at those heights. The header at height-1 must be stored.
 func (t *Store) Forget(height int64) error {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.hashes.to >= height {
-		nodes, err := t.all(hashNode) // some may cover it; they are computed again
+		nodes, err := t.keys(hashNode) // some cover the height; all are recomputed on demand
 		if err != nil {
 			return err
 		}

@@ -1,15 +1,13 @@
-// Package history keeps what a node needs of blocks that are gone, and fetches it where it is
-// missing.
+// Package history keeps the data that a node still needs from pruned blocks, and fetches it from
+// peers where it is missing.
 //
-//	each header         -> its hash, for ever: 32 bytes
-//	each change of the  -> two signed headers, for ever
-//	set of validators
-//	headers, commits and sets that evidence of misbehaviour may name -> in CometBFT's own stores,
-//	                       until that evidence is too old
+// Store permanently keeps the 32-byte hash of every header, and two signed headers for every change
+// of the validator set. Proofs of old headers and of validator set changes are built from these.
 //
-// Proofs of old headers and of changes of the set come from the first two (Store). Window fetches
-// the last for a node that begins in the midst of a chain, from its peers, and removes what is too
-// old.
+// Window manages the headers, commits and validator sets that evidence of misbehaviour can refer
+// to. They remain in CometBFT's own stores until such evidence has expired. A node that starts from
+// a snapshot fetches them from its peers through Reactor.
 //
-// What it must never do: keep a header that does not lead to one which the node trusts already.
+// The package must never store a header that is not linked by hashes to a header that the node
+// already trusts.
 package history

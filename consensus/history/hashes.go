@@ -10,24 +10,26 @@ import (
 	"weir/app/headertree"
 )
 
-// Hashes of headers, and roots of subtrees over them, by which a path is found without reading all:
+// Key prefixes for header hashes, and for the cached subtree roots that let Path avoid reading
+// every hash:
 //
-//	g                              -> from u64, to u64: the heights whose hashes are kept
+//	g                              -> from u64, to u64: the heights whose hashes are stored
 //	h | height                     -> hash of the header
-//	n | first | level u8 | index   -> root of a complete subtree of a tree that begins at first
+//	n | first | level u8 | index   -> root of a complete subtree of the tree that starts at first
 const (
 	hashRange = 'g'
 	hashOne   = 'h'
 	hashNode  = 'n'
 )
 
-// stored is every how many levels of the tree the roots of subtrees are kept: one for 256 headers.
-const stored = 8
+// cachedLevelStep is the distance between the tree levels whose subtree roots are stored. The
+// lowest such level has one root per 256 headers.
+const cachedLevelStep = 8
 
-// hashBatch is how many hashes are written at once.
+// hashBatch is the number of hashes per write batch.
 const hashBatch = 10_000
 
-// span is a range of heights, 0 to 0 for none.
+// span is an inclusive range of heights. The zero value is empty.
 type span struct{ from, to int64 }
 
 func hashKey(h int64) []byte {
@@ -48,12 +50,13 @@ func (t *Store) openHashes() error {
 	return nil
 }
 
-// keepHashes keeps the hashes of the headers up to a height, which must be stored.
-func (t *Store) keepHashes(to int64) error {
+// storeHashes extends the stored header hashes up to height to. The headers must be in the block
+// store.
+func (t *Store) storeHashes(to int64) error {
 	for to > t.hashes.to {
 		next := t.hashes
 		if base := t.blocks.Base(); next.to == 0 || next.to < base-1 {
-			next = span{base, base - 1} // the first, or a gap that cannot be filled
+			next = span{base, base - 1} // no hashes yet, or a gap that cannot be filled
 		}
 		from := next.to + 1
 		next.to = min(to, next.to+hashBatch)
@@ -76,7 +79,7 @@ func (t *Store) keepHashes(to int64) error {
 	return nil
 }
 
-// writeHashes writes hashes, and which ones are there afterwards.
+// writeHashes commits the changes made by write together with next, the new range of stored hashes.
 func (t *Store) writeHashes(next span, write func(cmtdb.Batch) error) error {
 	batch := t.db.NewBatch()
 	defer batch.Close()
@@ -95,7 +98,7 @@ func (t *Store) writeHashes(next span, write func(cmtdb.Batch) error) error {
 	return nil
 }
 
-// Hashes returns the heights whose hashes are kept, 0 to 0 for none.
+// Hashes returns the range of heights whose hashes are stored, or 0, 0 if there are none.
 func (t *Store) Hashes() (from, to int64) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -112,21 +115,21 @@ func (t *Store) Hash(h int64) (hash [32]byte, err error) {
 	}
 	if len(b) != len(hash) {
 		from, to := t.Hashes()
-		return hash, fmt.Errorf("%w: height %d; it knows the hashes of headers from %d to %d",
+		return hash, fmt.Errorf("%w: height %d; this node has the header hashes from %d to %d",
 			ErrNoBlock, h, from, to)
 	}
 	return [32]byte(b), nil
 }
 
-// Path proves that a tree over headers has the one at a height. It reads at most some thousand
-// hashes: roots of subtrees are kept once they were computed.
+// Path returns the Merkle path of the header at height h in a header tree. It reads at most a few
+// thousand hashes, because subtree roots are stored once computed.
 //
-// Errors: ErrNoBlock when this node does not have all hashes that this takes.
+// Errors: ErrNoBlock if this node lacks a hash that the path needs.
 func (t *Store) Path(tree *headertree.Tree, h int64) ([]headertree.Hash, error) {
 	if !tree.Has(uint64(h)) {
-		return nil, fmt.Errorf("%w: height %d is not in the tree over headers", ErrNoBlock, h)
+		return nil, fmt.Errorf("%w: height %d is not in the header tree", ErrNoBlock, h)
 	}
-	if err := t.lockedAdvance(int64(tree.First + tree.Size - 1)); err != nil {
+	if err := t.lockAndStoreHashes(int64(tree.First + tree.Size - 1)); err != nil {
 		return nil, err
 	}
 	return tree.Path(uint64(h), func(level int, index uint64) (headertree.Hash, error) {
@@ -134,13 +137,13 @@ func (t *Store) Path(tree *headertree.Tree, h int64) ([]headertree.Hash, error) 
 	})
 }
 
-func (t *Store) lockedAdvance(to int64) error {
+func (t *Store) lockAndStoreHashes(to int64) error {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return t.keepHashes(to)
+	return t.storeHashes(to)
 }
 
-// node is the root of a complete subtree.
+// node returns the root of a complete subtree.
 func (t *Store) node(first uint64, level int, index uint64) (root headertree.Hash, err error) {
 	if level == 0 {
 		hash, err := t.Hash(int64(first + index))
@@ -148,7 +151,7 @@ func (t *Store) node(first uint64, level int, index uint64) (root headertree.Has
 	}
 	key := binary.BigEndian.AppendUint64([]byte{hashNode}, first)
 	key = binary.BigEndian.AppendUint64(append(key, byte(level)), index)
-	if level%stored == 0 {
+	if level%cachedLevelStep == 0 {
 		b, err := t.db.Get(key)
 		if err != nil || len(b) == len(root) {
 			copy(root[:], b)
@@ -163,42 +166,43 @@ func (t *Store) node(first uint64, level int, index uint64) (root headertree.Has
 	if err != nil {
 		return root, err
 	}
-	if root = headertree.Join(left, right); level%stored == 0 {
+	if root = headertree.Join(left, right); level%cachedLevelStep == 0 {
 		err = t.db.Set(key, root[:])
 	}
 	return root, err
 }
 
-// Fill adds the hashes of the headers from a height up to the first one that is kept, if they are
-// those of a tree over headers, which the network has agreed on.
+// Fill prepends the hashes of the headers from the tree's first height up to the first stored hash.
+// It first verifies them against tree, which must come from the replicated state.
 func (t *Store) Fill(tree *headertree.Tree, hashes [][32]byte) error {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	from := int64(tree.First)
 	if t.hashes.from != from+int64(len(hashes)) {
-		return fmt.Errorf("%d hashes do not lead from height %d to %d", len(hashes), from,
+		return fmt.Errorf("%d hashes do not cover the heights from %d to %d", len(hashes), from,
 			t.hashes.from)
 	}
-	if err := t.keepHashes(from + int64(tree.Size) - 1); err != nil {
+	if err := t.storeHashes(from + int64(tree.Size) - 1); err != nil {
 		return err
 	}
-	whole := headertree.Tree{}
+	rebuilt := headertree.Tree{}
 	for h := from; tree.Has(uint64(h)); h++ {
 		if i := h - from; i < int64(len(hashes)) {
-			whole.Add(uint64(h), hashes[i])
+			rebuilt.Add(uint64(h), hashes[i])
 			continue
 		}
 		hash, err := t.db.Get(hashKey(h))
 		if err != nil || len(hash) != 32 {
 			return fmt.Errorf("consensus: hash of header %d: %w", h, errors.Join(err, ErrNoBlock))
 		}
-		whole.Add(uint64(h), [32]byte(hash))
+		rebuilt.Add(uint64(h), [32]byte(hash))
 	}
-	if string(whole.Append(nil)) != string(tree.Append(nil)) {
-		return errors.New("the hashes of older headers are not those of this network")
+	if string(rebuilt.Append(nil)) != string(tree.Append(nil)) {
+		return errors.New("the hashes of older headers do not match this network's header tree")
 	}
 	for i := 0; i < len(hashes); i += hashBatch {
-		part := hashes[max(0, len(hashes)-i-hashBatch) : len(hashes)-i] // downwards, without a gap
+		// newest first, so a crash leaves no gap
+		part := hashes[max(0, len(hashes)-i-hashBatch) : len(hashes)-i]
 		next := span{t.hashes.from - int64(len(part)), t.hashes.to}
 		err := t.writeHashes(next, func(batch cmtdb.Batch) error {
 			for j := range part {

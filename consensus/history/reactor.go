@@ -16,57 +16,58 @@ import (
 	"weir/app/headertree"
 )
 
-// Limits of what peers send each other.
+// Limits of a response.
 const (
-	batchHeaders = 200     // of one answer
-	batchBytes   = 1 << 20 // after which an answer has no further header
-	batchHashes  = 16_384  // of one answer
-	maxAnswer    = 8 << 20 // bytes: a header of 10,000 validators has less
+	batchHeaders = 200     // headers per response
+	batchBytes   = 1 << 20 // no header is added beyond this size
+	batchHashes  = 16_384  // hashes per response
+	maxResponse  = 8 << 20 // bytes; enough for a header with 10,000 validators
 )
 
-// Waits of a node that asks. Tests change patience.
+// Timing of requests.
 const (
-	askTimeout = 10 * time.Second
-	pause      = 300 * time.Millisecond
+	requestTimeout = 10 * time.Second
+	retryInterval  = 300 * time.Millisecond
 )
 
-// patience is how long peers may say that they do not have a header before the node goes on
-// without.
-var patience = 10 * time.Second
+// giveUpAfter is how long all peers may report a header as missing before the node continues
+// without it. It is a variable for tests.
+var giveUpAfter = 10 * time.Second
 
-// channel is that of the reactor. Peers of older releases do not have it, and are not asked.
+// channel is the reactor's p2p channel. Peers that run older releases lack it and are not asked.
 const channel = byte(0x57)
 
-// ReactorName is what the switch calls it.
+// ReactorName is the reactor's name in CometBFT's switch.
 const ReactorName = "HISTORY"
 
-// What a request asks for: its format.
+// Kinds of request, sent in the Format field.
 const (
-	askHeaders uint32 = 1 // light blocks from a height downwards
-	askHashes  uint32 = 2 // hashes of headers from a height upwards
+	formatHeaders uint32 = 1 // light blocks from a height downwards
+	formatHashes  uint32 = 2 // header hashes from a height upwards
 )
 
-// Reactor gives peers the headers that they miss, and asks them. Its messages are those by which
-// state sync sends chunks: a height and a format, and bytes.
+// Reactor serves old headers and header hashes to peers, and fetches them from peers. It reuses the
+// chunk messages of state sync, which carry a height, a format and bytes.
 type Reactor struct {
 	p2p.BaseReactor
 	Chain  string
 	Window *Window
 	Store  *Store
 
-	one     sync.Mutex // asks at a time
-	answers chan answer
-	waits   atomic.Pointer[string]
+	fetchMu    sync.Mutex // allows one fetch at a time
+	responses  chan response
+	waitingFor atomic.Pointer[string]
 }
 
-type answer struct {
+type response struct {
 	from  p2p.ID
 	chunk *ssproto.ChunkResponse
 }
 
-// NewReactor returns a reactor for CometBFT's switch. Window and Store are set before it starts.
+// NewReactor returns a reactor for CometBFT's switch. Window and Store must be set before it
+// starts.
 func NewReactor(chain string) *Reactor {
-	r := &Reactor{Chain: chain, answers: make(chan answer, 1)}
+	r := &Reactor{Chain: chain, responses: make(chan response, 1)}
 	r.BaseReactor = *p2p.NewBaseReactor(ReactorName, r)
 	return r
 }
@@ -74,7 +75,7 @@ func NewReactor(chain string) *Reactor {
 // GetChannels implements p2p.Reactor.
 func (r *Reactor) GetChannels() []*conn.ChannelDescriptor {
 	return []*conn.ChannelDescriptor{{
-		ID: channel, Priority: 1, SendQueueCapacity: 4, RecvMessageCapacity: maxAnswer,
+		ID: channel, Priority: 1, SendQueueCapacity: 4, RecvMessageCapacity: maxResponse,
 		MessageType: &ssproto.Message{},
 	}}
 }
@@ -94,9 +95,9 @@ func (r *Reactor) Receive(e p2p.Envelope) {
 	case *ssproto.ChunkRequest:
 		var chunk []byte
 		switch m.Format {
-		case askHeaders:
+		case formatHeaders:
 			chunk = r.headers(int64(m.Height))
-		case askHashes:
+		case formatHashes:
 			chunk = r.hashes(int64(m.Height))
 		}
 		e.Src.TrySend(p2p.Envelope{ChannelID: channel, Message: &ssproto.ChunkResponse{
@@ -104,23 +105,26 @@ func (r *Reactor) Receive(e p2p.Envelope) {
 		}})
 	case *ssproto.ChunkResponse:
 		select {
-		case r.answers <- answer{e.Src.ID(), m}:
-		default: // nobody has asked
+		case r.responses <- response{e.Src.ID(), m}:
+		default: // unsolicited response
 		}
 	}
 }
 
-// headers is the answer to a peer. What cannot be read is missing.
+// headers returns the response to a request for headers. Unreadable headers are reported as
+// missing.
 func (r *Reactor) headers(from int64) (b []byte) {
-	defer func() { _ = recover() }() // CometBFT throws what it cannot read; this node finds it out
+	// CometBFT panics on unreadable data; a peer's request must not crash the node
+	defer func() { _ = recover() }()
 	b, _ = r.Window.encode(from)
 	return b
 }
 
-// hashes is the answer to a peer: of the headers from a height on, up to the last block.
+// hashes returns the response to a request for header hashes, starting at height from and ending at
+// the last block at the latest.
 func (r *Reactor) hashes(from int64) (b []byte) {
-	defer func() { _ = recover() }() // as above
-	if r.Store.lockedAdvance(r.Window.Blocks.Height()) != nil {
+	defer func() { _ = recover() }() // as in headers
+	if r.Store.lockAndStoreHashes(r.Window.Blocks.Height()) != nil {
 		return nil
 	}
 	for h := from; h < from+batchHashes; h++ {
@@ -133,9 +137,9 @@ func (r *Reactor) hashes(from int64) (b []byte) {
 	return b
 }
 
-// Waits says what the node waits for, empty when it does not.
-func (r *Reactor) Waits() string {
-	if text := r.waits.Load(); text != nil {
+// WaitingFor describes what the node is waiting for, or returns "" if it is not waiting.
+func (r *Reactor) WaitingFor() string {
+	if text := r.waitingFor.Load(); text != nil {
 		return *text
 	}
 	return ""
@@ -143,21 +147,21 @@ func (r *Reactor) Waits() string {
 
 var errMissing = errors.New("the peer does not have it")
 
-// ask asks a peer and waits for its answer.
-func (r *Reactor) ask(
+// request sends a request to a peer and waits for the response.
+func (r *Reactor) request(
 	ctx context.Context, p p2p.Peer, height int64, format uint32,
 ) ([]byte, error) {
-	for len(r.answers) > 0 { // one that came too late
-		<-r.answers
+	for len(r.responses) > 0 { // discard late responses
+		<-r.responses
 	}
 	if !p.Send(p2p.Envelope{ChannelID: channel, Message: &ssproto.ChunkRequest{
 		Height: uint64(height), Format: format,
 	}}) {
 		return nil, errMissing
 	}
-	for end := time.After(askTimeout); ; {
+	for end := time.After(requestTimeout); ; {
 		select {
-		case a := <-r.answers:
+		case a := <-r.responses:
 			if a.from != p.ID() || a.chunk.Height != uint64(height) || a.chunk.Format != format {
 				continue
 			}
@@ -177,48 +181,49 @@ func (r *Reactor) ask(
 
 var errStopped = errors.New("the node is stopping")
 
-// Fill fetches the headers, commits and sets of validators that evidence may name and that are not
-// here. A node without them would stop at a block that carries such evidence.
+// Fill fetches the missing headers, commits and validator sets that evidence can refer to. Without
+// them, the node would halt at a block that contains such evidence.
 //
-// It returns nil too when no peer has them: then nobody can hand such evidence in.
+// It also returns nil if no peer has them, because no node could then submit such evidence.
 func (r *Reactor) Fill(ctx context.Context, st *sm.State) error {
-	r.one.Lock()
-	defer r.one.Unlock()
-	defer r.waits.Store(nil)
-	for without := (time.Time{}); ; {
+	r.fetchMu.Lock()
+	defer r.fetchMu.Unlock()
+	defer r.waitingFor.Store(nil)
+	for missingSince := (time.Time{}); ; {
 		n, err := r.Window.missing(st)
 		if err != nil || n == nil {
 			return err
 		}
-		text := fmt.Sprintf("the headers below %d, which evidence of misbehaviour may name", n.height+1)
-		r.waits.Store(&text)
+		text := fmt.Sprintf("the headers below %d, which evidence of misbehaviour can refer to",
+			n.height+1)
+		r.waitingFor.Store(&text)
 		peers := r.Switch.Peers().Copy()
-		got, lack := false, len(peers) > 0
+		got, allMissing := false, len(peers) > 0
 		for _, p := range peers {
-			chunk, err := r.ask(ctx, p, n.height, askHeaders)
+			chunk, err := r.request(ctx, p, n.height, formatHeaders)
 			if errors.Is(err, errStopped) || ctx.Err() != nil {
 				return err
 			}
 			if err == nil {
-				err = r.take(n, chunk)
+				err = r.storeResponse(n, chunk)
 			}
 			if err == nil {
 				got = true
 				break
 			}
 			if !errors.Is(err, errMissing) {
-				lack = false
-				r.Logger.Error("a peer has sent no good headers", "peer", p.ID(), "height", n.height,
+				allMissing = false
+				r.Logger.Error("failed to fetch valid headers from a peer", "peer", p.ID(), "height", n.height,
 					"err", err)
 			}
 		}
 		switch {
-		case got || !lack:
-			without = time.Time{}
-		case without.IsZero():
-			without = time.Now()
-		case time.Since(without) > patience:
-			r.Logger.Info("no peer has the older headers that evidence may name", "below", n.height+1)
+		case got || !allMissing:
+			missingSince = time.Time{}
+		case missingSince.IsZero():
+			missingSince = time.Now()
+		case time.Since(missingSince) > giveUpAfter:
+			r.Logger.Info("no peer has the older headers that evidence can refer to", "below", n.height+1)
 			return nil
 		}
 		if !got && !r.sleep(ctx) {
@@ -227,17 +232,17 @@ func (r *Reactor) Fill(ctx context.Context, st *sm.State) error {
 	}
 }
 
-func (r *Reactor) take(n *next, chunk []byte) error {
+func (r *Reactor) storeResponse(n *missingHeader, chunk []byte) error {
 	list, err := decode(r.Chain, chunk)
 	if err != nil {
 		return err
 	}
-	return r.Window.keep(n, r.Chain, list)
+	return r.Window.store(n, r.Chain, list)
 }
 
 func (r *Reactor) sleep(ctx context.Context) bool {
 	select {
-	case <-time.After(pause):
+	case <-time.After(retryInterval):
 		return true
 	case <-r.Quit():
 	case <-ctx.Done():
@@ -245,25 +250,25 @@ func (r *Reactor) sleep(ctx context.Context) bool {
 	return false
 }
 
-// FillHashes fetches the hashes of headers that a tree over them has and this node does not.
+// FillHashes fetches the header hashes that are in tree but not stored on this node.
 //
-// Errors: ErrNoBlock when no peer has them.
+// Errors: ErrNoBlock if no peer has them.
 func (r *Reactor) FillHashes(ctx context.Context, tree *headertree.Tree) error {
-	r.one.Lock()
-	defer r.one.Unlock()
+	r.fetchMu.Lock()
+	defer r.fetchMu.Unlock()
 	first := int64(tree.First)
 	known, _ := r.Store.Hashes()
 	if known <= first {
 		return nil
 	}
-	var why []error
+	var errs []error
 	for _, p := range r.Switch.Peers().Copy() {
 		var all [][32]byte
 		var failed error
 		for first+int64(len(all)) < known {
-			chunk, err := r.ask(ctx, p, first+int64(len(all)), askHashes)
+			chunk, err := r.request(ctx, p, first+int64(len(all)), formatHashes)
 			if err == nil && len(chunk)%32 != 0 {
-				err = errors.New("the hashes have the wrong form")
+				err = errors.New("malformed header hashes")
 			}
 			if failed = err; err != nil {
 				break
@@ -278,9 +283,9 @@ func (r *Reactor) FillHashes(ctx context.Context, tree *headertree.Tree) error {
 		if failed == nil {
 			return nil
 		}
-		why = append(why, failed)
+		errs = append(errs, failed)
 	}
-	return fmt.Errorf("%w: this node has no hashes of the headers below %d, and its peers gave it "+
+	return fmt.Errorf("%w: this node has no header hashes below height %d, and its peers supplied"+
 		"none: %v",
-		ErrNoBlock, known, errors.Join(why...))
+		ErrNoBlock, known, errors.Join(errs...))
 }

@@ -82,7 +82,7 @@ func transitionKey(h int64) []byte {
 func (t *Store) Advance(to int64) error {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if err := t.keepHashes(to); err != nil || to <= t.to {
+	if err := t.storeHashes(to); err != nil || to <= t.to {
 		return err
 	}
 	batch := t.db.NewBatch()

@@ -16,45 +16,45 @@ import (
 	"github.com/cometbft/cometbft/types"
 )
 
-// Window is the headers, commits and sets of validators that evidence of misbehaviour may name.
-// They lie in CometBFT's stores, in the form in which it leaves them there when it prunes blocks,
-// and reach below the lowest block.
+// Window manages the headers, commits and validator sets that evidence of misbehaviour can refer
+// to. They extend below the lowest stored block, and are kept in CometBFT's stores in the format
+// that CometBFT itself leaves behind when it prunes blocks.
 type Window struct {
 	Blocks           *blocks.BlockStore
 	States           sm.Store
-	BlockDB, StateDB cmtdb.DB // of the two
-	Trust            cmtdb.DB // has the lowest height of the window
+	BlockDB, StateDB cmtdb.DB // underlying Blocks and States
+	Trust            cmtdb.DB // stores the window's range of heights
 	Initial          int64    // the first height of the chain
 }
 
-// windowKey is where the lowest height of the window is noted.
+// windowKey is the key of the window's range of heights.
 var windowKey = []byte{'w'}
 
-// setEvery is at which heights CometBFT expects whole sets of validators.
+// setEvery is the interval of heights at which CometBFT expects a full validator set to be stored.
 const setEvery = 100_000
 
-// CometBFT's keys.
+// metaKey, commitKey and setKey return the keys that CometBFT uses.
 func metaKey(h int64) []byte   { return fmt.Appendf(nil, "H:%v", h) }
 func commitKey(h int64) []byte { return fmt.Appendf(nil, "C:%v", h) }
 func setKey(h int64) []byte    { return fmt.Appendf(nil, "validatorsKey:%v", h) }
 
-// next is a header that is missing: what the one above it says of it.
-type next struct {
+// missingHeader identifies a missing header by the hashes in its successor.
+type missingHeader struct {
 	height int64
 	id     types.BlockID
-	commit []byte // hash of its commit; nil: CometBFT has that and the set of validators already
+	commit []byte // hash of its commit; nil if CometBFT already has the commit and validator set
 }
 
-// low is the lowest height from which on all headers are here. Where there is no block yet, they
-// are those up to the last one that CometBFT's state names; there may be none, and it is the one
-// after.
+// low returns the lowest height from which all headers are stored without a gap. If there are no
+// blocks yet, the headers end at last, the height of CometBFT's state; if there are no headers
+// either, low returns last+1.
 func (w *Window) low(last int64) (int64, error) {
 	base := w.Blocks.Base()
 	top := base
 	if base == 0 {
 		top = last
 	}
-	noted, until, err := w.noted()
+	noted, until, err := w.loadRange()
 	if err != nil {
 		return 0, err
 	}
@@ -75,13 +75,13 @@ func (w *Window) low(last int64) (int64, error) {
 		meta, low = below, low-1
 	}
 	if low != noted {
-		err = w.note(low, top)
+		err = w.saveRange(low, top)
 	}
 	return low, err
 }
 
-// noted is the range of headers that was here when it was last written down.
-func (w *Window) noted() (low, top int64, err error) {
+// loadRange returns the range of stored headers that saveRange last recorded.
+func (w *Window) loadRange() (low, top int64, err error) {
 	b, err := w.Trust.Get(windowKey)
 	if err != nil || len(b) != 16 {
 		return 0, 0, err
@@ -89,7 +89,7 @@ func (w *Window) noted() (low, top int64, err error) {
 	return int64(binary.BigEndian.Uint64(b)), int64(binary.BigEndian.Uint64(b[8:])), nil
 }
 
-func (w *Window) note(low, top int64) error {
+func (w *Window) saveRange(low, top int64) error {
 	b := binary.BigEndian.AppendUint64(nil, uint64(low))
 	if err := w.Trust.Set(windowKey, binary.BigEndian.AppendUint64(b, uint64(top))); err != nil {
 		return fmt.Errorf("consensus: %w", err)
@@ -97,8 +97,8 @@ func (w *Window) note(low, top int64) error {
 	return nil
 }
 
-// From is the lowest height that evidence may name, or the lowest one that is here: evidence is too
-// old only when both its age in blocks and its age in time are beyond the limits.
+// From returns the lowest stored height that evidence can still refer to. Evidence expires only
+// when its age exceeds the limits both in blocks and in time.
 func (w *Window) From(st *sm.State) (int64, error) {
 	low, err := w.low(st.LastBlockHeight)
 	if err != nil || st.LastBlockHeight < low {
@@ -115,8 +115,8 @@ func expired(st *sm.State, h *types.Header) bool {
 		st.ConsensusParams.Evidence)
 }
 
-// Trim removes what evidence can no longer name of heights whose blocks are gone. CometBFT removes
-// headers only together with their blocks.
+// Trim deletes the headers, commits and validator sets of pruned blocks once evidence can no longer
+// refer to them. CometBFT deletes a header only at the time that it prunes the block.
 func (w *Window) Trim(st *sm.State) error {
 	low, err := w.low(st.LastBlockHeight)
 	if err != nil {
@@ -126,7 +126,7 @@ func (w *Window) Trim(st *sm.State) error {
 	if to = min(to, w.Blocks.Base()); err != nil || to <= low {
 		return err
 	}
-	kept, err := w.pointers(to)
+	kept, err := w.referencedSets(to)
 	if err != nil {
 		return err
 	}
@@ -145,11 +145,12 @@ func (w *Window) Trim(st *sm.State) error {
 	if err := errors.Join(stateDB.Write(), blockDB.Write()); err != nil {
 		return fmt.Errorf("consensus: %w", err)
 	}
-	return w.note(to, w.Blocks.Base())
+	return w.saveRange(to, w.Blocks.Base())
 }
 
-// pointers are the heights whose sets of validators those of a height refer to.
-func (w *Window) pointers(h int64) (map[int64]bool, error) {
+// referencedSets returns the heights of the full validator sets that the record for height h can
+// refer to.
+func (w *Window) referencedSets(h int64) (map[int64]bool, error) {
 	b, err := w.StateDB.Get(setKey(h))
 	var info cmtstate.ValidatorsInfo
 	if err == nil {
@@ -161,16 +162,17 @@ func (w *Window) pointers(h int64) (map[int64]bool, error) {
 	return map[int64]bool{info.LastHeightChanged: true, h - h%setEvery: true}, nil
 }
 
-// missing is the next header below those that are here, nil if evidence cannot name it.
-func (w *Window) missing(st *sm.State) (*next, error) {
+// missing returns the next header to fetch below the stored ones, or nil if evidence cannot refer
+// to it.
+func (w *Window) missing(st *sm.State) (*missingHeader, error) {
 	low, err := w.low(st.LastBlockHeight)
 	if err != nil {
 		return nil, err
 	}
-	n := &next{height: st.LastBlockHeight, id: st.LastBlockID}
+	n := &missingHeader{height: st.LastBlockHeight, id: st.LastBlockID}
 	if meta := w.Blocks.LoadBlockMeta(low); meta != nil {
 		h := &meta.Header
-		if n = (&next{low - 1, h.LastBlockID, h.LastCommitHash}); expired(st, h) {
+		if n = (&missingHeader{low - 1, h.LastBlockID, h.LastCommitHash}); expired(st, h) {
 			return nil, nil
 		}
 	}
@@ -180,15 +182,15 @@ func (w *Window) missing(st *sm.State) (*next, error) {
 	return n, nil
 }
 
-// keep verifies light blocks, from a missing one downwards, and keeps them.
-func (w *Window) keep(n *next, chain string, list []*types.LightBlock) error {
+// store verifies and stores light blocks, which must descend from the missing header n.
+func (w *Window) store(n *missingHeader, chain string, list []*types.LightBlock) error {
 	blockDB, stateDB := w.BlockDB.NewBatch(), w.StateDB.NewBatch()
 	defer blockDB.Close()
 	defer stateDB.Close()
 	if len(list) == 0 {
 		return fmt.Errorf("%w: height %d", ErrNoBlock, n.height)
 	}
-	lowest := list[len(list)-1].Height // of the light blocks with the same set as the one at hand
+	lowest := list[len(list)-1].Height // the lowest height in list with the current validator set
 	for i := len(list) - 1; i >= 0; i-- {
 		if b := list[i]; i == len(list)-1 || !bytes.Equal(b.ValidatorsHash, list[i+1].ValidatorsHash) {
 			lowest = b.Height
@@ -199,7 +201,7 @@ func (w *Window) keep(n *next, chain string, list []*types.LightBlock) error {
 	}
 	at := n
 	for _, b := range list {
-		if err := at.is(chain, b); err != nil {
+		if err := at.verify(chain, b); err != nil {
 			return err
 		}
 		meta := &types.BlockMeta{BlockID: at.id, Header: *b.Header}
@@ -216,20 +218,21 @@ func (w *Window) keep(n *next, chain string, list []*types.LightBlock) error {
 		if err != nil {
 			return fmt.Errorf("consensus: header %d: %w", b.Height, err)
 		}
-		at = &next{b.Height - 1, b.LastBlockID, b.LastCommitHash}
+		at = &missingHeader{b.Height - 1, b.LastBlockID, b.LastCommitHash}
 	}
-	_, top, err := w.noted()
+	_, top, err := w.loadRange()
 	if n.commit == nil {
 		top = n.height
 	}
 	if err = errors.Join(err, stateDB.WriteSync(), blockDB.WriteSync()); err != nil {
 		return fmt.Errorf("consensus: %w", err)
 	}
-	return w.note(at.height+1, top)
+	return w.saveRange(at.height+1, top)
 }
 
-// writeSet writes the validators of a height, or that they are those of a lower one.
-func writeSet(batch cmtdb.Batch, b *types.LightBlock, lowest int64, first *next) error {
+// writeSet writes the validator set of a height, or a reference to a lower height with the same
+// set.
+func writeSet(batch cmtdb.Batch, b *types.LightBlock, lowest int64, first *missingHeader) error {
 	if b.Height == first.height && first.commit == nil {
 		return nil
 	}
@@ -250,18 +253,18 @@ func writeSet(batch cmtdb.Batch, b *types.LightBlock, lowest int64, first *next)
 	return nil
 }
 
-// is verifies that a light block is the missing one. The header above it has the hashes of the
-// header and of the signatures under it. What a commit says beside them, such as its round, is
-// shown by one signature.
-func (n *next) is(chain string, b *types.LightBlock) error {
+// verify checks that b is the missing light block. The successor's header contains the hashes of
+// b's header and of its commit signatures. The other fields of the commit, such as the round, are
+// authenticated by verifying one signature.
+func (n *missingHeader) verify(chain string, b *types.LightBlock) error {
 	wrong := func(what string) error {
-		return fmt.Errorf("the %s of height %d is not the one that the next header names", what, n.height)
+		return fmt.Errorf("the %s of height %d does not match the next header", what, n.height)
 	}
 	if b.Height != n.height || !bytes.Equal(b.Hash(), n.id.Hash) {
 		return wrong("header")
 	}
 	if !bytes.Equal(b.ValidatorSet.Hash(), b.ValidatorsHash) {
-		return wrong("set of validators")
+		return wrong("validator set")
 	}
 	if n.commit == nil {
 		return nil
@@ -284,9 +287,8 @@ func (n *next) is(chain string, b *types.LightBlock) error {
 	return wrong("commit")
 }
 
-// encode appends light blocks from a height downwards: each with its length before it, without its
-// set of validators if that is the one of the light block before. It ends where a header is
-// missing.
+// encode serialises light blocks from a height downwards, stopping at the first missing header.
+// Each is prefixed with its length, and omits its validator set if that equals the previous one.
 func (w *Window) encode(from int64) (b []byte, err error) {
 	var last []byte
 	for h := from; h > 0 && from-h < batchHeaders && len(b) < batchBytes; h-- {
@@ -319,33 +321,33 @@ func (w *Window) encode(from int64) (b []byte, err error) {
 	return b, nil
 }
 
-// decode reads what encode wrote, whoever sent it.
+// decode parses the output of encode. The input is untrusted.
 func decode(chain string, b []byte) (list []*types.LightBlock, err error) {
 	var set *types.ValidatorSet
 	for len(b) > 0 {
 		if len(b) < 4 || uint64(binary.BigEndian.Uint32(b)) > uint64(len(b)-4) ||
 			len(list) == batchHeaders {
-			return nil, errors.New("the headers have the wrong form")
+			return nil, errors.New("malformed headers")
 		}
 		n := 4 + int(binary.BigEndian.Uint32(b))
 		var p cmtproto.LightBlock
 		if err := p.Unmarshal(b[4:n]); err != nil {
-			return nil, fmt.Errorf("the headers have the wrong form: %w", err)
+			return nil, fmt.Errorf("malformed headers: %w", err)
 		}
 		if b = b[n:]; p.ValidatorSet != nil {
 			if set, err = types.ValidatorSetFromProto(p.ValidatorSet); err != nil {
-				return nil, fmt.Errorf("the headers have the wrong form: %w", err)
+				return nil, fmt.Errorf("malformed headers: %w", err)
 			}
 		}
 		if set == nil || p.SignedHeader == nil {
-			return nil, errors.New("the headers have the wrong form")
+			return nil, errors.New("malformed headers")
 		}
 		sh, err := types.SignedHeaderFromProto(p.SignedHeader)
 		if err == nil {
 			err = sh.ValidateBasic(chain)
 		}
 		if err != nil {
-			return nil, fmt.Errorf("a header has the wrong form: %w", err)
+			return nil, fmt.Errorf("malformed header: %w", err)
 		}
 		list = append(list, &types.LightBlock{SignedHeader: sh, ValidatorSet: set})
 	}

@@ -17,16 +17,16 @@ import (
 	"weir/app/headertree"
 )
 
-// line is a chain of headers, each of which names the one before, from height 1 on. Its validators
-// change every 70 heights.
-type line struct {
-	list  []*types.LightBlock // ascending
-	state sm.State            // after the last
+// testChain is a hash-linked chain of headers from height 1. Its validator set changes every 70
+// heights.
+type testChain struct {
+	list  []*types.LightBlock // in ascending order of height
+	state sm.State            // after the last header
 }
 
-func newLine(t testing.TB, length int64) *line {
+func newTestChain(t testing.TB, length int64) *testChain {
 	t.Helper()
-	l := &line{}
+	l := &testChain{}
 	hash := bytes.Repeat([]byte{1}, 32)
 	last, commit := types.BlockID{}, []byte(nil)
 	set := func(h int64) (ed25519.PrivKey, *types.ValidatorSet) {
@@ -68,8 +68,8 @@ func newLine(t testing.TB, length int64) *line {
 	return l
 }
 
-// restored is the window of a node that begins after the line, without a block.
-func (l *line) restored(t testing.TB) *Window {
+// restored returns the window of a node that starts after the end of the chain, without any blocks.
+func (l *testChain) restored(t testing.TB) *Window {
 	t.Helper()
 	w := &Window{
 		BlockDB: cmtdb.NewMemDB(), StateDB: cmtdb.NewMemDB(), Trust: cmtdb.NewMemDB(), Initial: 1,
@@ -85,14 +85,14 @@ func (l *line) restored(t testing.TB) *Window {
 }
 
 // below returns the light blocks from a height downwards.
-func (l *line) below(height int64, most int) (out []*types.LightBlock) {
+func (l *testChain) below(height int64, most int) (out []*types.LightBlock) {
 	for h := height; h > 0 && len(out) < most; h-- {
 		out = append(out, l.list[h-1])
 	}
 	return out
 }
 
-// fill keeps all that is missing, as given.
+// fill stores every missing header, as returned by give.
 func fill(t testing.TB, w *Window, st *sm.State, give func(height int64) []*types.LightBlock) {
 	t.Helper()
 	for {
@@ -103,16 +103,17 @@ func fill(t testing.TB, w *Window, st *sm.State, give func(height int64) []*type
 		if n == nil {
 			return
 		}
-		if err := w.keep(n, "line", give(n.height)); err != nil {
+		if err := w.store(n, "line", give(n.height)); err != nil {
 			t.Fatal(err)
 		}
 	}
 }
 
-// A restored node gets headers, commits and sets as CometBFT leaves them, and gives them to others.
+// A restored node stores headers, commits and validator sets in CometBFT's format, and can serve
+// them to other nodes.
 func TestWindow(t *testing.T) {
 	const length = 450
-	l := newLine(t, length)
+	l := newTestChain(t, length)
 	first, second := l.restored(t), l.restored(t)
 	fill(t, first, &l.state, func(h int64) []*types.LightBlock { return l.below(h, 90) })
 	fill(t, second, &l.state, func(h int64) []*types.LightBlock {
@@ -135,10 +136,10 @@ func TestWindow(t *testing.T) {
 	}
 }
 
-// What is too old for evidence is not asked for, and goes.
+// Headers that are too old for evidence are not requested, and are deleted.
 func TestWindowEnds(t *testing.T) {
 	const length = 300
-	l := newLine(t, length)
+	l := newTestChain(t, length)
 	l.state.ConsensusParams.Evidence.MaxAgeNumBlocks = 100
 	l.state.ConsensusParams.Evidence.MaxAgeDuration = 150 * time.Second
 	w := l.restored(t)
@@ -152,9 +153,9 @@ func TestWindowEnds(t *testing.T) {
 	}
 }
 
-// TestWindowLies gives a node headers that differ in one thing from those that lead to its state.
-func TestWindowLies(t *testing.T) {
-	l, other := newLine(t, 100), newLine(t, 101)
+// TestWindowRejectsForgeries supplies headers that each differ from the genuine ones in one field.
+func TestWindowRejectsForgeries(t *testing.T) {
+	l, other := newTestChain(t, 100), newTestChain(t, 101)
 	for name, lie := range map[string]func(list []*types.LightBlock) []*types.LightBlock{
 		"nothing":        func([]*types.LightBlock) []*types.LightBlock { return nil },
 		"another height": func(l []*types.LightBlock) []*types.LightBlock { return l[1:] },
@@ -195,7 +196,7 @@ func TestWindowLies(t *testing.T) {
 			b := *list[i]
 			list[i] = &b
 		}
-		if err := w.keep(n, "line", lie(list)); err == nil {
+		if err := w.store(n, "line", lie(list)); err == nil {
 			t.Errorf("%s: kept", name)
 		}
 		if again, err := w.missing(&l.state); err != nil || again.height != n.height {
@@ -205,7 +206,7 @@ func TestWindowLies(t *testing.T) {
 }
 
 func FuzzDecodeHeaders(f *testing.F) {
-	l := newLine(f, 5)
+	l := newTestChain(f, 5)
 	w := l.restored(f)
 	fill(f, w, &l.state, func(h int64) []*types.LightBlock { return l.below(h, 9) })
 	b, err := w.encode(4)
@@ -223,11 +224,11 @@ func FuzzDecodeHeaders(f *testing.F) {
 	})
 }
 
-// Hashes that peers give are kept only if they are those of the tree that the network agreed on,
-// and the paths of all headers are right.
+// Hashes from peers are stored only if they match the replicated header tree, and the path of every
+// header is then valid.
 func TestFill(t *testing.T) {
 	const length, known = 700, 600
-	l := newLine(t, length)
+	l := newTestChain(t, length)
 	w := l.restored(t)
 	fill(t, w, &l.state, func(h int64) []*types.LightBlock { return l.below(h, 200) })
 	tree := &headertree.Tree{}
@@ -241,7 +242,7 @@ func TestFill(t *testing.T) {
 		t.Fatal(err)
 	}
 	s.hashes = span{known + 1, known}
-	if err := s.keepHashes(length); err != nil {
+	if err := s.storeHashes(length); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := s.Path(tree, 3); !errors.Is(err, ErrNoBlock) {
@@ -265,10 +266,10 @@ func TestFill(t *testing.T) {
 	}
 }
 
-// A block that was taken back may come again as another one.
+// After a rollback, a different block may be committed at the same height.
 func TestForget(t *testing.T) {
 	const length = 600
-	l := newLine(t, length)
+	l := newTestChain(t, length)
 	w := l.restored(t)
 	fill(t, w, &l.state, func(h int64) []*types.LightBlock { return l.below(h, 200) })
 	s, err := Open(w.Trust, w.Blocks, w.States)
@@ -286,14 +287,14 @@ func TestForget(t *testing.T) {
 	if _, err := s.Path(tree, 1); err != nil {
 		t.Fatal(err)
 	}
-	nodes, err := s.all(hashNode)
+	nodes, err := s.keys(hashNode)
 	if err != nil || len(nodes) == 0 {
 		t.Fatalf("%d subtrees are kept, %v", len(nodes), err)
 	}
 	if err := s.Forget(500); err != nil {
 		t.Fatal(err)
 	}
-	nodes, err = s.all(hashNode)
+	nodes, err = s.keys(hashNode)
 	if from, to := s.Hashes(); err != nil || from != 1 || to != 499 || len(nodes) != 0 {
 		t.Errorf("hashes from %d to %d, %d subtrees, %v", from, to, len(nodes), err)
 	}

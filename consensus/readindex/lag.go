@@ -13,13 +13,13 @@ import (
 const Unknown = time.Duration(math.MaxInt64)
 
 const (
-	// probeWait is how long readers wait for a confirmation before they learn that the node lags.
-	// Later readers do not wait again until the node has been current in between.
+	// probeWait is how long readers wait for a confirmation before they are told that the node lags.
+	// Later readers do not wait until the node has been current again.
 	probeWait = time.Second
-	// startWait takes its place just after the start, when finding the peers and fetching a few blocks
-	// is the usual case.
+	// startWait replaces probeWait just after startup, when the node usually has to find its peers and
+	// fetch a few blocks.
 	startWait = 10 * time.Second
-	// probeLife is how long a probe goes on asking after that.
+	// probeLife is how long a background probe keeps trying after that.
 	probeLife = 10 * time.Second
 )
 
@@ -27,13 +27,13 @@ const (
 type progress struct {
 	started time.Time
 
-	mu      sync.Mutex
-	height  int64         // committed since the start; 0: none
-	moved   chan struct{} // closed and replaced by each Commit
-	online  time.Time     // when the node began to look for its peers
-	current time.Time     // zero: never
-	probing bool          // a confirmation runs in the background
-	patient time.Time     // until when readers wait for probes; zero: none is outstanding
+	mu        sync.Mutex
+	height    int64         // last height committed since startup, or 0
+	moved     chan struct{} // closed and replaced by each Commit
+	online    time.Time     // when the node started looking for peers
+	current   time.Time     // zero if never current
+	probing   bool          // a confirmation is running in the background
+	waitUntil time.Time     // readers wait for probes until then; zero if none is outstanding
 }
 
 func (p *progress) init() { p.started, p.moved = time.Now(), make(chan struct{}) }
@@ -44,7 +44,7 @@ func (p *progress) committed() (height int64, moved <-chan struct{}) {
 	return p.height, p.moved
 }
 
-// noteCurrent records that the state has every block that was decided before a moment.
+// noteCurrent records that the state includes every block decided before at.
 func (p *progress) noteCurrent(at time.Time) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -52,7 +52,7 @@ func (p *progress) noteCurrent(at time.Time) {
 		p.current = at
 	}
 	if time.Since(at) < probeLife {
-		p.patient = time.Time{}
+		p.waitUntil = time.Time{}
 	}
 }
 
@@ -65,7 +65,7 @@ func (p *progress) lag() time.Duration {
 	return time.Since(p.current)
 }
 
-// OnStart implements service.Service. It comes after stored blocks have been executed again.
+// OnStart implements service.Service. It is called after the stored blocks have been replayed.
 func (r *Reactor) OnStart() error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -97,7 +97,7 @@ func (r *Reactor) Lag(ctx context.Context, limit time.Duration) time.Duration {
 	return lag
 }
 
-// alone reports whether this node is the only validator and has no peers. It does not lag then,
+// alone reports whether this node is the only validator and has no peers. Such a node never lags,
 // however long its blocks take.
 func (r *Reactor) alone() bool {
 	if r.Switch.Peers().Size() > 0 {
@@ -108,17 +108,17 @@ func (r *Reactor) alone() bool {
 		next[0].HasAddress(r.key.PubKey().Address())
 }
 
-// startProbe keeps a confirmation going for the readers that do not wait, and returns until when
-// readers do.
+// startProbe returns the deadline until which readers wait for a confirmation. Once that has
+// passed, it keeps a confirmation running in the background instead.
 func (r *Reactor) startProbe() time.Time {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.patient.IsZero() {
-		r.patient = time.Now().Add(probeWait)
-		if first := r.online.Add(startWait); r.current.IsZero() && first.After(r.patient) {
-			r.patient = first
+	if r.waitUntil.IsZero() {
+		r.waitUntil = time.Now().Add(probeWait)
+		if first := r.online.Add(startWait); r.current.IsZero() && first.After(r.waitUntil) {
+			r.waitUntil = first
 		}
-	} else if !r.probing && time.Now().After(r.patient) {
+	} else if !r.probing && time.Now().After(r.waitUntil) {
 		r.probing = true
 		go func() {
 			ctx, cancel := context.WithTimeout(context.Background(), probeLife)
@@ -129,43 +129,45 @@ func (r *Reactor) startProbe() time.Time {
 			r.probing = false
 		}()
 	}
-	return r.patient
+	return r.waitUntil
 }
 
-// Watch returns the application with a reactor that sees its commits.
+// Watch wraps app so that the reactor observes its commits.
 func (r *Reactor) Watch(app abci.Application) abci.Application {
-	return &watched{Application: app, progress: &r.progress}
+	return &progressApp{Application: app, progress: &r.progress}
 }
 
-type watched struct {
+type progressApp struct {
 	abci.Application
-	progress *progress
-	height   int64 // of the block that is being executed
-	made     time.Time
+	progress  *progress
+	height    int64 // of the block being executed
+	blockTime time.Time
 }
 
 // FinalizeBlock implements abci.Application.
-func (w *watched) FinalizeBlock(ctx context.Context, r *abci.RequestFinalizeBlock) (
+func (w *progressApp) FinalizeBlock(ctx context.Context, r *abci.RequestFinalizeBlock) (
 	*abci.ResponseFinalizeBlock, error,
 ) {
-	w.height, w.made = r.Height, r.Time
-	if now := time.Now(); now.Before(w.made) { // the validators' clocks are ahead
-		w.made = now
+	w.height, w.blockTime = r.Height, r.Time
+	if now := time.Now(); now.Before(w.blockTime) { // the validators' clocks are ahead
+		w.blockTime = now
 	}
 	return w.Application.FinalizeBlock(ctx, r)
 }
 
-// Commit implements abci.Application. A block is made after its own time, so whatever was decided
-// before that time is in earlier blocks. Blocks from before the start say nothing about what the
-// network has done while the node was down.
-func (w *watched) Commit(ctx context.Context, r *abci.RequestCommit) (*abci.ResponseCommit, error) {
+// Commit implements abci.Application. A block is created after its block time, so everything
+// decided before that time is in earlier blocks. Blocks from before startup are ignored, because
+// they do not show what the network did while the node was down.
+func (w *progressApp) Commit(
+	ctx context.Context, r *abci.RequestCommit,
+) (*abci.ResponseCommit, error) {
 	res, err := w.Application.Commit(ctx, r)
 	if err != nil {
 		return nil, err
 	}
 	p := w.progress
-	if w.made.After(p.started) {
-		p.noteCurrent(w.made)
+	if w.blockTime.After(p.started) {
+		p.noteCurrent(w.blockTime)
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -8,7 +8,7 @@ import (
 	"github.com/cometbft/cometbft/crypto/ed25519"
 )
 
-// nonce names one request: random bytes for the round, then the number of the attempt.
+// nonce identifies one request: random bytes for the round, followed by the attempt number.
 type nonce [roundBytes + 4]byte
 
 const roundBytes = 16
@@ -16,15 +16,15 @@ const roundBytes = 16
 // vote is a validator's answer to a request.
 type vote struct {
 	nonce     nonce
-	height    int64 // the highest that the validator has precommitted or committed
+	height    int64 // the highest height that the validator has precommitted or committed
 	key       ed25519.PubKey
 	signature []byte
 }
 
 const voteBytes = len(nonce{}) + 8 + ed25519.PubKeySize + ed25519.SignatureSize
 
-// signDomain begins with a zero. Votes and proposals of consensus begin with their length, so no
-// signature of this package is valid for one of them.
+// signDomain is the domain separator. It starts with a zero byte, whereas consensus votes and
+// proposals start with their length, so no signature made here is valid for them.
 const signDomain = "\x00weir read index\x00"
 
 func (v *vote) signBytes(chainID string) []byte {

@@ -15,8 +15,8 @@ const ReactorName = "READINDEX"
 
 const channel = byte(0x59)
 
-// Messages reuse the chunk response of state sync: Format is the kind, Chunk the body, and Index of
-// a request is how many more times it may be relayed.
+// Kinds of message. Messages reuse the chunk response of state sync: Format is the kind and Chunk
+// is the payload. In a request, Index is the number of remaining hops.
 const (
 	kindRequest uint32 = 1
 	kindVote    uint32 = 2
@@ -24,10 +24,10 @@ const (
 
 const (
 	maxHops   = 3    // relays between a node and a validator
-	maxRoutes = 4096 // relayed requests whose votes find their way back
+	maxRoutes = 4096 // relayed requests whose return route is remembered
 )
 
-// Chain is what the reactor needs to know of its node.
+// Chain provides the reactor with its node's consensus state.
 type Chain interface {
 	// Precommitted returns the highest height at which the node may have precommitted a block.
 	Precommitted() int64
@@ -36,7 +36,7 @@ type Chain interface {
 	Stored() (height int64, next [2]*types.ValidatorSet, err error)
 }
 
-// Reactor answers the requests of peers, relays them, and runs this node's own.
+// Reactor answers and relays the requests of peers, and sends this node's own requests.
 type Reactor struct {
 	p2p.BaseReactor
 	chainID string
@@ -48,8 +48,8 @@ type Reactor struct {
 	progress
 
 	routeMu sync.Mutex
-	routes  map[nonce]p2p.ID // where a relayed request came from
-	order   []nonce          // of routes, oldest first
+	routes  map[nonce]p2p.ID // the peer from which each relayed request came
+	order   []nonce          // the keys of routes, oldest first
 }
 
 // New returns a reactor that signs with a validator's key.
@@ -97,14 +97,15 @@ func (r *Reactor) answer(from p2p.Peer, n nonce, hops uint32) {
 	}
 }
 
-// ownVote must read the heights after the nonce was made.
+// ownVote signs this node's answer to a request. For safety, the heights must be read after the
+// nonce was created.
 func (r *Reactor) ownVote(n nonce) (vote, error) {
 	committed, _ := r.committed()
 	return signVote(r.key, r.chainID, n, max(r.chain.Precommitted(), committed))
 }
 
-// remember notes where the votes for a request go, "" for this node. It reports whether the request
-// is new.
+// remember records the peer to which votes for a request are returned, or "" for this node. It
+// reports whether the request is new.
 func (r *Reactor) remember(n nonce, from p2p.ID) bool {
 	r.routeMu.Lock()
 	defer r.routeMu.Unlock()
@@ -129,7 +130,7 @@ func (r *Reactor) route(v vote) {
 	case to == "":
 		select {
 		case r.votes <- v:
-		default: // the round asks again
+		default: // the round will retry
 		}
 	default:
 		if p := r.Switch.Peers().Get(to); p != nil {

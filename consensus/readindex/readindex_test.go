@@ -13,7 +13,7 @@ import (
 	"github.com/cometbft/cometbft/types"
 )
 
-// peer is a node whose heights the test sets. Its reactor talks over CometBFT's real switch.
+// peer is a node whose heights the test controls. Its reactor uses CometBFT's real switch.
 type peer struct {
 	*Reactor
 	set                  *types.ValidatorSet
@@ -39,7 +39,7 @@ func (p *peer) commit(t *testing.T, height int64, made time.Time) {
 	p.stored.Store(height)
 }
 
-// network has four validators and a fifth node that is none, all at height 10.
+// network returns four validators and one other node, all at height 10.
 func network(t *testing.T, linked func(i, j int) bool) []*peer {
 	t.Helper()
 	var peers []*peer
@@ -87,7 +87,7 @@ func wantConfirmed(t *testing.T, p *peer, want bool) {
 func TestConfirmWaitsForABlockThatMayBeDecided(t *testing.T) {
 	peers := network(t, func(int, int) bool { return true })
 	wantConfirmed(t, peers[0], true)
-	peers[1].precommitted.Store(1 << 60) // one faulty validator blocks nobody
+	peers[1].precommitted.Store(1 << 60) // one faulty validator cannot block the others
 	wantConfirmed(t, peers[0], true)
 	peers[2].precommitted.Store(11)
 	wantConfirmed(t, peers[0], false)

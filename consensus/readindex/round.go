@@ -10,22 +10,23 @@ import (
 	"github.com/cometbft/cometbft/types"
 )
 
-// A request without a quorum is repeated after firstRetry, then less and less often.
+// A request that gets no quorum is repeated after firstRetry, with exponential backoff up to
+// maxRetry.
 const (
 	firstRetry = 250 * time.Millisecond
 	maxRetry   = time.Second
 )
 
-// rounds batches callers. One round runs at a time; callers that arrive meanwhile share the next,
-// because the nonce of the running one is older than they are.
+// rounds batches callers of Confirm. One round runs at a time. Callers that arrive during a round
+// share the next one, because the running round's nonce predates their calls.
 type rounds struct {
 	roundMu sync.Mutex
-	next    *round // nil: nobody waits for one
+	next    *round // nil if no caller is waiting for another round
 	running bool
 }
 
 type round struct {
-	waiters   int           // under roundMu
+	waiters   int           // guarded by roundMu
 	abandoned chan struct{} // closed when the last waiter has left
 	confirmed chan struct{}
 }
@@ -85,7 +86,8 @@ func (r *Reactor) runRounds() {
 	}
 }
 
-// run asks until the state is confirmed, or nobody waits any more.
+// run repeats the request until the state is confirmed or all waiters have left, and reports
+// whether it was confirmed.
 func (r *Reactor) run(rd *round) bool {
 	var n nonce
 	_, _ = rand.Read(n[:roundBytes]) // it never fails
@@ -104,7 +106,7 @@ func (r *Reactor) run(rd *round) bool {
 		select {
 		case <-retry.C:
 			binary.BigEndian.PutUint32(n[roundBytes:], attempt)
-			r.ask(n, min(attempt, 1)*maxHops, &t)
+			r.request(n, min(attempt, 1)*maxHops, &t)
 			retry.Reset(pause)
 			attempt, pause = attempt+1, min(2*pause, maxRetry)
 		case v := <-r.votes:
@@ -118,8 +120,8 @@ func (r *Reactor) run(rd *round) bool {
 	}
 }
 
-// ask sends a request, and counts this node's own vote.
-func (r *Reactor) ask(n nonce, hops uint32, t *tally) {
+// request broadcasts a request and counts this node's own vote.
+func (r *Reactor) request(n nonce, hops uint32, t *tally) {
 	r.remember(n, "")
 	r.broadcast(n, hops, "")
 	if v, err := r.ownVote(n); err == nil {
@@ -131,9 +133,9 @@ func (r *Reactor) ask(n nonce, hops uint32, t *tally) {
 type tally struct {
 	chainID    string
 	round      [roundBytes]byte
-	height     int64               // that the application has committed
-	validators *types.ValidatorSet // of the height after it; nil: not known yet
-	heights    map[string]int64    // the lowest that each validator has answered, by address
+	height     int64               // committed by the application
+	validators *types.ValidatorSet // of height+1; nil if not yet known
+	heights    map[string]int64    // the lowest answer of each validator, by address
 }
 
 func (t *tally) load(chain Chain, committed int64) {
@@ -144,7 +146,7 @@ func (t *tally) load(chain Chain, committed int64) {
 	}
 }
 
-// add counts a vote if it is a validator's, for this round.
+// add counts v if it is a validator's correctly signed vote for this round.
 func (t *tally) add(v vote) {
 	address := v.key.Address()
 	if [roundBytes]byte(v.nonce[:]) == t.round && t.validators != nil &&

@@ -1,8 +1,9 @@
-// Package check tells whether a store is whole, and in what two differ.
+// Package check verifies the integrity of a ledger's store and compares two stores.
 //
-// Run reads everything in a store and judges it apart from the ledger that wrote it: ids, hashes,
-// roots, rules of shape, and that what is listed for deletion is in use by none that stays. Diff
-// compares hashes from the top and goes only where they differ.
+// Run reads the entire store and validates it independently of the ledger that wrote it: page ids,
+// hashes, roots and structural rules, and that nothing listed for deletion is still used by a
+// retained checkpoint. Diff compares two stores by descending from the roots only where hashes
+// differ.
 //
-// What it must never do: write.
+// The package must never write to a store.
 package check

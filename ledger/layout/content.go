@@ -7,14 +7,14 @@ import (
 	"weir/ledger/tree"
 )
 
-// Content is a unit with its tree or its log.
+// Content is a unit together with its tree or its log.
 type Content struct {
 	Unit Unit
 	Tree *tree.Tree
 	Log  *eventlog.Log
 }
 
-// Root is the root of the tree or the log.
+// Root returns the Merkle root of the tree or the log.
 func (c *Content) Root() Hash {
 	if c.Tree != nil {
 		return c.Tree.Root()
@@ -22,7 +22,7 @@ func (c *Content) Root() Hash {
 	return c.Log.Root()
 }
 
-// FindContent finds a unit in an ascending list, nil if it is not there.
+// FindContent searches a list that is sorted by unit. It returns nil if u is absent.
 func FindContent(list []Content, u Unit) *Content {
 	i, ok := slices.BinarySearchFunc(list, u, func(c Content, u Unit) int {
 		return c.Unit.Compare(u)

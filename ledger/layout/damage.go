@@ -9,7 +9,8 @@ import (
 	"weir/ledger/tree"
 )
 
-// RecoverFault turns the panic of a store that fails into an error.
+// RecoverFault, when deferred, converts an invariant.Fault panic from a failing store into an
+// error.
 func RecoverFault(err *error) {
 	switch p := recover().(type) {
 	case nil:
@@ -20,7 +21,7 @@ func RecoverFault(err *error) {
 	}
 }
 
-// IsDamage separates bytes that are wrong from a store that does not answer.
+// IsDamage reports whether err is caused by corrupt data, as opposed to an I/O failure.
 func IsDamage(err error) bool {
 	for _, e := range []error{
 		ErrCorrupt, pages.ErrInvalid, tree.ErrPage, tree.ErrBatch, eventlog.ErrRecord,
@@ -32,10 +33,10 @@ func IsDamage(err error) bool {
 	return false
 }
 
-// Errors of reading. Those of changes come from the tree and eventlog packages.
+// Errors returned by reads. Errors for invalid changes come from the tree and eventlog packages.
 var (
-	// ErrNoUnit is a question about a unit that the version does not have.
+	// ErrNoUnit means that the version does not contain the requested unit.
 	ErrNoUnit = errors.New("ledger: no such unit")
-	// ErrCorrupt is in the chain when the store's bytes are not what was written.
+	// ErrCorrupt is wrapped by errors that result from stored bytes differing from those written.
 	ErrCorrupt = errors.New("ledger: the store is damaged")
 )

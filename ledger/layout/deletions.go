@@ -10,10 +10,11 @@ import (
 	"weir/ledger/tree"
 )
 
-// OrphanLists are what only older checkpoints use, by unit.
+// OrphanLists holds, by unit, the keys that a checkpoint no longer uses. They are deleted when the
+// older checkpoints are pruned.
 type OrphanLists map[Unit]*Deletions
 
-// Of is the list of a unit.
+// Of returns the list of a unit, creating it if necessary.
 func (o OrphanLists) Of(u Unit) *Deletions {
 	if o[u] == nil {
 		o[u] = &Deletions{}
@@ -21,26 +22,27 @@ func (o OrphanLists) Of(u Unit) *Deletions {
 	return o[u]
 }
 
-// Page notes a page of a unit; those of states of operators are JournalUnit's.
+// Page adds a page to a unit's list. Pages of operator state are listed under JournalUnit.
 func (o OrphanLists) Page(u Unit, loc tree.Loc) {
 	d := o.Of(u)
 	d.Keys = append(d.Keys, PageKey(loc))
 }
 
-// Set writes the lists of a checkpoint.
+// Set adds the lists to b, as those of the checkpoint at height.
 func (o OrphanLists) Set(b *store.Batch, height uint64) {
 	for _, u := range slices.SortedFunc(maps.Keys(o), Unit.Compare) {
 		b.Set(OrphansKey(height, u), o[u].encode())
 	}
 }
 
-// Deletions lists what only older checkpoints use: single keys, and whole ranges.
+// Deletions lists the keys and key ranges that only older checkpoints use.
 type Deletions struct {
 	Keys   [][]byte
 	Ranges [][2][]byte // from, to
 }
 
-// encode writes the list: length u8, key; or 00, length u8, from, length u8, to.
+// encode serialises the list. A key is: length u8, key. A range is: 00, length u8, from, length u8,
+// to.
 func (d *Deletions) encode() []byte {
 	b := make([]byte, 0, 14*len(d.Keys)+64*len(d.Ranges))
 	for _, k := range d.Keys {
@@ -53,7 +55,7 @@ func (d *Deletions) encode() []byte {
 	return b
 }
 
-// DecodeDeletions reads a list back.
+// DecodeDeletions parses an encoded list.
 //
 // Errors: ErrCorrupt.
 func DecodeDeletions(b []byte) (d Deletions, err error) {
@@ -82,7 +84,7 @@ func DecodeDeletions(b []byte) (d Deletions, err error) {
 	return d, nil
 }
 
-// Log adds all that a log unit has in the store.
+// Log adds the key ranges of all the stored data of a log unit.
 func (d *Deletions) Log(u Unit) {
 	for _, class := range []byte{ClassLeaf, ClassPayload, ClassHashes} {
 		d.Ranges = append(d.Ranges, [2][]byte{

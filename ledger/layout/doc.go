@@ -1,12 +1,11 @@
-// Package layout says how a ledger lies in its store: the keys, the records of checkpoints, what
-// blocks changed, lists of what is to be deleted, the journal of operators' states; and it opens
-// what a record describes.
+// Package layout defines the ledger's on-disk format: the keys, checkpoint records, per-block
+// changes, deletion lists and the journal of operator state.
 //
-//	Record ── Opener.Open ──> Content: a tree or a log; pages and leaves come when they are read
+// Opener.Open turns a checkpoint Record into a Content, a tree or log whose pages and leaves are
+// loaded on demand. Everything read is verified against its hash, and a mismatch is reported as
+// ErrCorrupt. The ledger uses this package to read and write its store, and ledger/check uses it to
+// read a store without a ledger.
 //
-// In go bytes of a store; out come trees, logs and records, verified by their hashes, or
-// ErrCorrupt. The ledger writes by it, and ledger/check reads by it without a ledger.
-//
-// What it must never do: write to a store; decide what is kept; change an encoding that stores
-// have.
+// The package must never commit a write on its own, decide what is retained, or change an encoding
+// that existing stores use.
 package layout

@@ -9,17 +9,18 @@ import (
 	"weir/ledger/store"
 )
 
-// Floor is from which checkpoint on a unit is kept, and below which one nothing is left of it.
+// Floor is the lower bound of a unit's retained history. The unit is readable from checkpoint At
+// onwards, and its data below checkpoint Done has been deleted.
 type Floor struct{ At, Done uint64 }
 
-// Floors are those of the units that have less than the window.
+// Floors holds the lower bounds of the units whose history is shorter than the ledger's window.
 type Floors map[Unit]Floor
 
-// FloorKey names the floor of a unit.
+// FloorKey returns the key of a unit's Floor.
 func FloorKey(u Unit) []byte { return append([]byte{ClassFloor}, u[:]...) }
 
-// Encode writes the floor of a unit: at u64, done u64, the first 8 bytes of the SHA-256 of unit and
-// those.
+// Encode serialises a unit's Floor: At u64, Done u64, and a checksum, which is the first 8 bytes of
+// the SHA-256 of the unit and those two fields.
 func (f Floor) Encode(u Unit) []byte {
 	b := binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(u[:len(u):len(u)], f.At), f.Done)
 	sum := sha256.Sum256(b)
@@ -30,14 +31,14 @@ func decodeFloor(u Unit, b []byte) (Floor, error) {
 	d := recordReader{b: b}
 	f := Floor{d.uint64(), d.uint64()}
 	if !bytes.Equal(f.Encode(u), b) || f.Done > f.At {
-		return Floor{}, fmt.Errorf("%w: the height from which on unit %x is kept", ErrCorrupt, u[:])
+		return Floor{}, fmt.Errorf("%w: the lowest retained height of unit %x", ErrCorrupt, u[:])
 	}
 	return f, nil
 }
 
-// ReadFloors reads the floors of a store.
+// ReadFloors reads all Floor records of a store.
 //
-// Errors: ErrCorrupt, those of the store.
+// Errors: ErrCorrupt, errors of the store.
 func ReadFloors(kv store.KV) (Floors, error) {
 	f := Floors{}
 	err := kv.Scan([]byte{ClassFloor}, []byte{ClassFloor + 1}, func(key, value []byte) (err error) {
@@ -51,7 +52,7 @@ func ReadFloors(kv store.KV) (Floors, error) {
 	return f, err
 }
 
-// Has tells whether a unit is kept as of a checkpoint, or of a height that follows it.
+// Has reports whether a unit is retained at a checkpoint, and so at the heights that follow it.
 func (f Floors) Has(u Unit, checkpoint uint64) bool {
 	if u.IsState() {
 		u = JournalUnit

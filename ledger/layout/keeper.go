@@ -5,17 +5,17 @@ import (
 	"weir/ledger/store"
 )
 
-// StatePage is a page of operator state with its place.
+// StatePage is a page of operator state with its location.
 type StatePage struct {
 	Loc  pages.Loc
 	Body []byte
 }
 
-// StateKeeper serves the pages of one operator's state and writes the new ones.
+// StateKeeper reads and writes the pages of one operator's state.
 type StateKeeper struct {
 	KV      store.KV
-	Cache   *StateCache // nil: none
-	Writer  *PageWriter // nil: it only reads
+	Cache   *StateCache // optional
+	Writer  *PageWriter // nil if read-only
 	Orphans []pages.Loc
 }
 

@@ -10,26 +10,26 @@ import (
 
 // Sizes of the cache that all logs of a ledger share.
 const (
-	cachedBlocks = 512   // of hashes, 8 KiB each
-	cachedHeads  = 16384 // of leaf records
+	cachedBlocks = 512   // blocks of hashes, 8 KiB each
+	cachedHeads  = 16384 // heads of leaf records
 )
 
-// LogCache holds what never changes: full blocks of hashes, and heads of leaf records. A log
-// checks what it is served, so the cache need not.
+// LogCache is an LRU cache of immutable log data: full blocks of hashes and the heads of leaf
+// records. It does not verify them, because the log verifies everything that it reads.
 type LogCache struct {
-	blocks *lru.Cache[indexed, []byte]
-	heads  *lru.Cache[indexed, eventlog.Head]
+	blocks *lru.Cache[logCacheKey, []byte]
+	heads  *lru.Cache[logCacheKey, eventlog.Head]
 }
 
-type indexed struct {
+type logCacheKey struct {
 	unit  Unit
 	index uint64
 }
 
-// NewLogCache is an empty one.
+// NewLogCache returns an empty cache.
 func NewLogCache() *LogCache {
-	blocks, err1 := lru.New[indexed, []byte](cachedBlocks)
-	heads, err2 := lru.New[indexed, eventlog.Head](cachedHeads)
+	blocks, err1 := lru.New[logCacheKey, []byte](cachedBlocks)
+	heads, err2 := lru.New[logCacheKey, eventlog.Head](cachedHeads)
 	invariant.Check(err1 == nil && err2 == nil, "cache sizes: %v %v", err1, err2)
 	return &LogCache{blocks, heads}
 }
@@ -38,19 +38,19 @@ func NewLogCache() *LogCache {
 type LogSource struct {
 	KV    store.KV
 	Unit  Unit
-	cache *LogCache // nil: none
+	cache *LogCache // optional
 }
 
 // Hashes implements eventlog.Source.
 func (s LogSource) Hashes(block uint64, _ int) ([]byte, error) {
 	if s.cache != nil {
-		if b, ok := s.cache.blocks.Get(indexed{s.Unit, block}); ok {
+		if b, ok := s.cache.blocks.Get(logCacheKey{s.Unit, block}); ok {
 			return b, nil
 		}
 	}
 	b, err := Read(s.KV, IndexKey(ClassHashes, s.Unit, block))
 	if err == nil && s.cache != nil && len(b) == eventlog.BlockHashes*len(Hash{}) {
-		s.cache.blocks.Add(indexed{s.Unit, block}, b)
+		s.cache.blocks.Add(logCacheKey{s.Unit, block}, b)
 	}
 	return b, err
 }
@@ -58,7 +58,7 @@ func (s LogSource) Hashes(block uint64, _ int) ([]byte, error) {
 // Head implements eventlog.Source.
 func (s LogSource) Head(index uint64) (eventlog.Head, error) {
 	if s.cache != nil {
-		if h, ok := s.cache.heads.Get(indexed{s.Unit, index}); ok {
+		if h, ok := s.cache.heads.Get(logCacheKey{s.Unit, index}); ok {
 			return h, nil
 		}
 	}
@@ -68,7 +68,7 @@ func (s LogSource) Head(index uint64) (eventlog.Head, error) {
 	}
 	h, err := eventlog.DecodeHead(index, b)
 	if err == nil && s.cache != nil {
-		s.cache.heads.Add(indexed{s.Unit, index}, h)
+		s.cache.heads.Add(logCacheKey{s.Unit, index}, h)
 	}
 	return h, err
 }
@@ -83,7 +83,7 @@ func (s LogSource) Payload(index uint64) ([]byte, error) {
 	return Read(s.KV, IndexKey(ClassPayload, s.Unit, index))
 }
 
-// LogKeeper hands the records and hashes of one log to a writer.
+// LogKeeper writes the records and hashes of one log through Set.
 type LogKeeper struct {
 	Set  func(key, value []byte) error
 	Unit Unit

@@ -41,9 +41,9 @@ type checker struct {
 	ctx     context.Context
 	dir     string
 	id      string
-	members []string            // the other nodes, ID@HOST:PORT
-	node    *client.Client      // of its HTTP API
-	now     *consensus.Standing // nil: the node does not run
+	members []string              // the other nodes, ID@HOST:PORT
+	node    *client.Client        // of its HTTP API
+	now     *consensus.Inspection // nil: the node does not run
 }
 
 // CheckupExamine looks how the node of a home fits into its network.
@@ -72,7 +72,7 @@ func CheckupExamine(ctx context.Context, dir string) (out []Finding) {
 	add("packet size", detail, err)
 	if c.node, err = connect(dir); err == nil {
 		defer c.node.Close()
-		c.now, err = consensus.Ask(ctx, dir, func(ctx context.Context, path string) ([]byte, error) {
+		c.now, err = consensus.Inspect(ctx, dir, func(ctx context.Context, path string) ([]byte, error) {
 			return c.node.Ask(ctx, http.MethodGet, path, nil)
 		})
 	}
@@ -165,9 +165,9 @@ func (c *checker) clock() (string, error) {
 
 func (c *checker) validator() (string, error) {
 	switch s := c.now; {
-	case s.Elsewhere > 0:
+	case s.SignedElsewhere > 0:
 		return "", fmt.Errorf("another node signs with its key: block %d has a signature that this node "+
-			"has not made. Stop one of the two at once", s.Elsewhere)
+			"has not made. Stop one of the two at once", s.SignedElsewhere)
 	case s.Power == 0:
 		return "this node is no validator", nil
 	case s.Signed == 0:

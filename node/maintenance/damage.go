@@ -56,7 +56,7 @@ func Damages(ctx context.Context, dir string, deep bool) ([]Damage, error) {
 		return e.found, nil
 	}
 	if err := consensus.CheckSigning(dir); errors.Is(err, consensus.ErrSigning) {
-		e.add(signingPart, err, func() error { return consensus.MendSigning(dir) })
+		e.add(signingPart, err, func() error { return consensus.RepairSigning(dir) })
 	}
 	err := e.stores("evidence", "trust", "state", home.StoreName, "blockstore")
 	return e.found, err
@@ -185,7 +185,7 @@ func (e *examiner) fit() (err error) {
 		return err
 	}
 	if _, err := os.Stat(filepath.Join(home.Data(e.dir), "blockstore.db")); err != nil {
-		if newest > 0 && !consensus.Joins(e.dir) { // else it has not run yet, or begins anew
+		if newest > 0 && !consensus.StateSyncEnabled(e.dir) { // else it has not run yet, or begins anew
 			e.add("data/blockstore.db", fmt.Errorf("there are no stored blocks, but the ledger is"+
 				" at checkpoint %d", newest), nil)
 		}
@@ -220,7 +220,7 @@ func (e *examiner) fit() (err error) {
 		})
 		return nil
 	}
-	if err := chain.CheckFit(newest); err != nil {
+	if err := chain.CheckConsistent(newest); err != nil {
 		part := "data/state.db"
 		if state, err := chain.StateHeight(); err == nil && state > height {
 			part = "data/blockstore.db" // it has lost its newest blocks

@@ -77,7 +77,7 @@ func refit(dir string) error {
 	if err != nil {
 		return home.Running(dir, err)
 	}
-	height, err := chain.Fit(dir)
+	height, err := chain.Reconcile(dir)
 	if err := errors.Join(err, chain.Close()); err != nil {
 		return err
 	}

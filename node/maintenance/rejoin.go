@@ -26,7 +26,7 @@ func IsHome(dir string) bool {
 func Rejoin(ctx context.Context, dir string, join *consensus.Join) (trusted int64, err error) {
 	err = consensus.CheckSigning(dir)
 	if errors.Is(err, consensus.ErrSigning) {
-		err = consensus.MendSigning(dir)
+		err = consensus.RepairSigning(dir)
 	}
 	if err != nil {
 		return 0, fmt.Errorf("%w\n%s", err, home.SigningWay)

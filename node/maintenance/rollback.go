@@ -44,7 +44,8 @@ func Rollback(dir string, height uint64, hard bool) (r *RollbackReport, err erro
 	if r, err = planRollback(heights, height, chain); err != nil {
 		return nil, err
 	}
-	if err := chain.CheckFit(int64(r.Checkpoint)); err != nil { // the node would not start afterwards
+	if err := chain.CheckConsistent(int64(r.Checkpoint)); err != nil {
+		// the node would not start afterwards
 		return nil, fmt.Errorf("%w\n%s", err, mendWay(dir))
 	}
 	if hard { // CometBFT first: a ledger that is behind it is what a crash leaves

@@ -99,11 +99,11 @@ func ignore(error) error { return nil }
 // without it; it helps no node of a network that stands still.
 func (n *Node) live(w http.ResponseWriter, _ *http.Request) error {
 	r := n.Book.Report()
-	if !r.Left || n.Joining() != "" {
+	if !r.LeftBehind || n.Joining() != "" {
 		return say(w, "")
 	}
 	return say(w, fmt.Sprintf("This node has stood at block %d for %s while its peers went on to %d.",
-		r.Height, duration(r.Runs), r.Highest))
+		r.Height, duration(r.StalledFor), r.Highest))
 }
 
 // ready answers whether clients should use this node now.
@@ -112,7 +112,7 @@ func (n *Node) ready(w http.ResponseWriter, _ *http.Request) error {
 	if err := n.Store(); err != nil {
 		return say(w, "The ledger's store does not write. The log of the node says why.")
 	}
-	if n.Joining() == "" && !r.CatchingUp && r.Height > 0 && r.Stands < standing {
+	if n.Joining() == "" && !r.CatchingUp && r.Height > 0 && r.SinceBlock < standing {
 		return say(w, "")
 	}
 	if why := n.network(&r).Problem; why != "" {

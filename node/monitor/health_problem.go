@@ -16,18 +16,18 @@ const standing = 10 * time.Second
 
 // problem is one sentence about what is wrong, empty if nothing is.
 func problem(r *consensus.AttendanceReport, list []api.Validator) string {
-	stands, alone := r.Stands >= standing, len(r.Validators) == 1 && r.Validators[0].Own
+	stands, alone := r.SinceBlock >= standing, len(r.Validators) == 1 && r.Validators[0].Own
 	switch {
 	case stands && r.Peers == 0 && !alone:
 		return fmt.Sprintf("No block for %s: this node is connected to no other one.",
-			duration(r.Stands))
+			duration(r.SinceBlock))
 	case r.CatchingUp && r.Highest > r.Height:
 		return fmt.Sprintf("This node is catching up: it has block %d of %d.", r.Height, r.Highest)
 	case r.CatchingUp && !stands:
 		return "This node is catching up."
 	case stands && r.Executing > 0:
 		return fmt.Sprintf("No block for %s: this node is still executing block %d.",
-			duration(r.Stands), r.Executing)
+			duration(r.SinceBlock), r.Executing)
 	}
 	who := silent(list)
 	switch {
@@ -36,9 +36,9 @@ func problem(r *consensus.AttendanceReport, list []api.Validator) string {
 	case !stands:
 		return strings.ToUpper(who[:1]) + who[1:] + "."
 	case who == "":
-		return fmt.Sprintf("No block for %s, although no validator is silent.", duration(r.Stands))
+		return fmt.Sprintf("No block for %s, although no validator is silent.", duration(r.SinceBlock))
 	}
-	return fmt.Sprintf("No block for %s: %s.", duration(r.Stands), who)
+	return fmt.Sprintf("No block for %s: %s.", duration(r.SinceBlock), who)
 }
 
 // named is how many validators a sentence names.

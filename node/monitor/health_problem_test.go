@@ -18,21 +18,21 @@ func TestProblem(t *testing.T) {
 		want   string
 	}{
 		{consensus.AttendanceReport{Peers: 3}, "", ""},
-		{consensus.AttendanceReport{Peers: 3, Stands: standing - 1}, "", ""},
+		{consensus.AttendanceReport{Peers: 3, SinceBlock: standing - 1}, "", ""},
 		{
-			consensus.AttendanceReport{Peers: 3, Stands: standing},
+			consensus.AttendanceReport{Peers: 3, SinceBlock: standing},
 			"",
 			"No block for 10 s, although no validator is silent.",
 		},
 		{
-			consensus.AttendanceReport{Peers: 1, Stands: stood},
+			consensus.AttendanceReport{Peers: 1, SinceBlock: stood},
 			"beta delta",
 			"No block for 40 s: 2 of 4 validators are silent: beta, delta.",
 		},
 		{consensus.AttendanceReport{Peers: 2}, "delta", "1 of 4 validators is silent: delta."},
 		{consensus.AttendanceReport{Peers: 2}, "\x1b[2J", `1 of 4 validators is silent: \x1B[2J.`},
 		{
-			consensus.AttendanceReport{Stands: stood},
+			consensus.AttendanceReport{SinceBlock: stood},
 			"",
 			"No block for 40 s: this node is connected to no other one.",
 		},
@@ -42,7 +42,7 @@ func TestProblem(t *testing.T) {
 			"This node is catching up: it has block 812 of 90210.",
 		},
 		{
-			consensus.AttendanceReport{Peers: 3, Stands: stood, Executing: 7},
+			consensus.AttendanceReport{Peers: 3, SinceBlock: stood, Executing: 7},
 			"",
 			"No block for 40 s: this node is still executing block 7.",
 		},

@@ -102,7 +102,7 @@ func (n *Network) Install(dir string) (*Organisation, error) {
 	if own == nil {
 		return nil, fmt.Errorf("%s belongs to none of the organisations: node %s is in no file", dir, id)
 	}
-	if err := consensus.Found(dir, n.Genesis, others); err != nil {
+	if err := consensus.SetGenesis(dir, n.Genesis, others); err != nil {
 		return nil, err
 	}
 	err = os.WriteFile(filepath.Join(dir, authn.MembersFile),

@@ -56,7 +56,7 @@ func FoundingFound(p *Plan, all []*Organisation) (*Network, error) {
 	if err != nil {
 		return nil, err
 	}
-	chain := consensus.Chain{
+	chain := consensus.GenesisSpec{
 		ID: n.ChainID, Time: p.GenesisTime, Version: uint64(p.Version()), AppState: state,
 	}
 	if n.Powers, err = powers(p, all); err != nil {
@@ -64,7 +64,7 @@ func FoundingFound(p *Plan, all []*Organisation) (*Network, error) {
 	}
 	for i, o := range all {
 		chain.Validators = append(chain.Validators,
-			consensus.ProfileValidator(o.Node, o.Validator, n.Powers[i]))
+			consensus.GenesisValidator(o.Node, o.Validator, n.Powers[i]))
 	}
 	if len(n.ChainID) > types.MaxChainIDLen {
 		return nil, fmt.Errorf("the chain id %s has more than %d bytes", n.ChainID, types.MaxChainIDLen)

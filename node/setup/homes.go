@@ -83,7 +83,7 @@ func Join(
 		return "", err
 	}
 	if consensus.Prepared(n.Home) { // by weir org new
-		if err := consensus.Found(n.Home, genesis, peers); err != nil {
+		if err := consensus.SetGenesis(n.Home, genesis, peers); err != nil {
 			return "", err
 		}
 		if err := errors.Join(consensus.SetJoin(n.Home, from), m.Write(n.Home)); err != nil {

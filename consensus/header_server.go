@@ -18,24 +18,24 @@ import (
 	"weir/client/api"
 )
 
-// headersServer is a node that is asked for headers.
-type headersServer interface {
+// headerServer is a remote node from which headers are fetched.
+type headerServer interface {
 	provider.Provider
-	standing(context.Context) (standing, error)
+	status(context.Context) (serverStatus, error)
 	params(ctx context.Context, height int64) (types.ConsensusParams, error)
 }
 
-// standing is what a node says of its blocks.
-type standing struct {
+// serverStatus is the chain id and the range of stored blocks that a server reports.
+type serverStatus struct {
 	chain          string
 	oldest, newest int64
 }
 
-// server returns the node behind an address: host:port and http:// name CometBFT's RPC, https://
-// names the HTTP API of Weir, which members open to one another.
-func (s *headersSource) server(address string) (headersServer, error) {
+// server returns a client for an address. host:port and http:// addresses use CometBFT's RPC.
+// https:// addresses use Weir's HTTP API, which members expose to one another.
+func (s *headerSource) server(address string) (headerServer, error) {
 	if strings.HasPrefix(address, "https://") {
-		return &member{
+		return &apiServer{
 			url: strings.TrimRight(address, "/"), chain: s.genesis.ChainID,
 			http: &http.Client{Transport: &http.Transport{
 				TLSClientConfig: s.trusted, ForceAttemptHTTP2: true, DisableKeepAlives: true,
@@ -49,26 +49,26 @@ func (s *headersSource) server(address string) (headersServer, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &comet{lighthttp.NewWithClient(s.genesis.ChainID, c), c}, nil
+	return &cometServer{lighthttp.NewWithClient(s.genesis.ChainID, c), c}, nil
 }
 
-// comet is CometBFT's RPC.
-type comet struct {
+// cometServer fetches headers over CometBFT's RPC.
+type cometServer struct {
 	provider.Provider
 	rpc *rpc.HTTP
 }
 
-func (c *comet) standing(ctx context.Context) (standing, error) {
+func (c *cometServer) status(ctx context.Context) (serverStatus, error) {
 	st, err := c.rpc.Status(ctx)
 	if err != nil {
-		return standing{}, err
+		return serverStatus{}, err
 	}
-	return standing{
+	return serverStatus{
 		st.NodeInfo.Network, st.SyncInfo.EarliestBlockHeight, st.SyncInfo.LatestBlockHeight,
 	}, nil
 }
 
-func (c *comet) params(ctx context.Context, height int64) (types.ConsensusParams, error) {
+func (c *cometServer) params(ctx context.Context, height int64) (types.ConsensusParams, error) {
 	r, err := c.rpc.ConsensusParams(ctx, &height)
 	if err != nil {
 		return types.ConsensusParams{}, err
@@ -76,26 +76,27 @@ func (c *comet) params(ctx context.Context, height int64) (types.ConsensusParams
 	return r.ConsensusParams, nil
 }
 
-// maxHeader is the longest answer that is read: 10,000 validators have less.
+// maxHeader limits the size of a response. It is enough for 10,000 validators.
 const maxHeader = 8 << 20
 
-// member is the HTTP API of a Weir node.
-type member struct {
+// apiServer fetches headers over the HTTP API of a Weir node.
+type apiServer struct {
 	url, chain string
 	http       *http.Client
 }
 
 // String implements fmt.Stringer, for CometBFT's log.
-func (m *member) String() string { return m.url }
+func (m *apiServer) String() string { return m.url }
 
 // ChainID implements provider.Provider.
-func (m *member) ChainID() string { return m.chain }
+func (m *apiServer) ChainID() string { return m.chain }
 
-// ReportEvidence implements provider.Provider. The members see one another's headers themselves.
-func (m *member) ReportEvidence(context.Context, types.Evidence) error { return nil }
+// ReportEvidence implements provider.Provider. It does nothing, because members see one another's
+// headers directly.
+func (m *apiServer) ReportEvidence(context.Context, types.Evidence) error { return nil }
 
 // LightBlock implements provider.Provider.
-func (m *member) LightBlock(ctx context.Context, height int64) (*types.LightBlock, error) {
+func (m *apiServer) LightBlock(ctx context.Context, height int64) (*types.LightBlock, error) {
 	h, err := m.header(ctx, height)
 	if err != nil {
 		return nil, err
@@ -109,7 +110,7 @@ func (m *member) LightBlock(ctx context.Context, height int64) (*types.LightBloc
 		err = b.ValidateBasic(m.chain)
 	}
 	if err == nil && height > 0 && b.Height != height {
-		err = fmt.Errorf("it is of height %d, not %d", b.Height, height)
+		err = fmt.Errorf("the header has height %d, expected %d", b.Height, height)
 	}
 	if err != nil {
 		return nil, provider.ErrBadLightBlock{Reason: err}
@@ -117,15 +118,15 @@ func (m *member) LightBlock(ctx context.Context, height int64) (*types.LightBloc
 	return b, nil
 }
 
-func (m *member) standing(ctx context.Context) (standing, error) {
+func (m *apiServer) status(ctx context.Context) (serverStatus, error) {
 	h, err := m.header(ctx, 0)
 	if err != nil {
-		return standing{}, err
+		return serverStatus{}, err
 	}
-	return standing{h.ChainID, h.Oldest, h.Newest}, nil
+	return serverStatus{h.ChainID, h.Oldest, h.Newest}, nil
 }
 
-func (m *member) params(ctx context.Context, height int64) (types.ConsensusParams, error) {
+func (m *apiServer) params(ctx context.Context, height int64) (types.ConsensusParams, error) {
 	h, err := m.header(ctx, height)
 	if err != nil {
 		return types.ConsensusParams{}, err
@@ -137,8 +138,9 @@ func (m *member) params(ctx context.Context, height int64) (types.ConsensusParam
 	return types.ConsensusParamsFromProto(p), nil
 }
 
-// header asks for a height, 0: the newest. The light client knows its errors by their values.
-func (m *member) header(ctx context.Context, height int64) (*api.Header, error) {
+// header fetches the header at a height, or the newest if height is 0. It returns the provider's
+// errors unwrapped, because the light client compares them by value.
+func (m *apiServer) header(ctx context.Context, height int64) (*api.Header, error) {
 	url := m.url + api.PathHeaders
 	if height > 0 {
 		url += fmt.Sprintf("?height=%d", height)
@@ -150,7 +152,7 @@ func (m *member) header(ctx context.Context, height int64) (*api.Header, error) 
 	res, err := m.http.Do(req)
 	if err != nil {
 		if height == 0 {
-			return nil, errors.Unwrap(err) // without the URL, which the caller names
+			return nil, errors.Unwrap(err) // drop the URL, which the caller adds
 		}
 		return nil, provider.ErrNoResponse
 	}
@@ -162,15 +164,15 @@ func (m *member) header(ctx context.Context, height int64) (*api.Header, error) 
 	h := new(api.Header)
 	switch {
 	case res.StatusCode == http.StatusNotFound && height > 0:
-		if st, err := m.standing(ctx); err == nil && st.newest < height {
+		if st, err := m.status(ctx); err == nil && st.newest < height {
 			return nil, provider.ErrHeightTooHigh
 		}
 		return nil, provider.ErrLightBlockNotFound
 	case res.StatusCode != http.StatusOK:
-		return nil, fmt.Errorf("%s answers %s", m.url, res.Status)
+		return nil, fmt.Errorf("%s returned %s", m.url, res.Status)
 	}
 	if err := json.Unmarshal(body, h); err != nil {
-		return nil, fmt.Errorf("the answer of %s: %w", m.url, err)
+		return nil, fmt.Errorf("invalid response from %s: %w", m.url, err)
 	}
 	return h, nil
 }

@@ -16,7 +16,7 @@ import (
 	"weir/internal/longtest"
 )
 
-// restoredApp is a chainApp that has a state from the beginning.
+// restoredApp is a chainApp that starts with an existing state.
 type restoredApp struct {
 	chainApp
 	height int64
@@ -26,7 +26,7 @@ func (a *restoredApp) Info(context.Context, *abci.RequestInfo) (*abci.ResponseIn
 	return &abci.ResponseInfo{LastBlockHeight: a.height, LastBlockAppHash: a.hash[:]}, nil
 }
 
-// signedTwice is evidence that the validator of a home signed two blocks of one height.
+// signedTwice returns evidence that the validator of a home signed two blocks at one height.
 func signedTwice(t *testing.T, n *Node, home string, height int64) types.Evidence {
 	t.Helper()
 	key := privval.LoadFilePVEmptyState(filepath.Join(home, "config", "priv_validator_key.json"), "")
@@ -57,7 +57,8 @@ func signedTwice(t *testing.T, n *Node, home string, height int64) types.Evidenc
 	return ev
 }
 
-// restored gives a home the state of another one, as weir restore does: no block before it.
+// restored copies the state of one home to another without any earlier blocks, as weir restore
+// does.
 func restored(t *testing.T, from, to string, app *chainApp) *restoredApp {
 	t.Helper()
 	s, err := OpenStores(from)
@@ -92,8 +93,8 @@ func restored(t *testing.T, from, to string, app *chainApp) *restoredApp {
 	return a
 }
 
-// TestOldEvidence restores a validator from a snapshot. Then a block has evidence of something that
-// happened long before the first block that the validator has: it goes on like the others.
+// TestOldEvidence restores a validator from a snapshot and checks that it accepts a block with
+// evidence from long before its first stored block.
 func TestOldEvidence(t *testing.T) {
 	longtest.Require(t, "waits until evidence has expired")
 	const nodes, old, last = 4, 3, 8

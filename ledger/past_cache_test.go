@@ -9,9 +9,9 @@ import (
 	"weir/ledger/store"
 )
 
-// TestPasts: whatever was asked for before, in which order and by how many, a version of the past
-// is that of its height.
-func TestPasts(t *testing.T) {
+// TestPastCache checks that past versions are correct whatever the order and concurrency of earlier
+// reads.
+func TestPastCache(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		l, m := openWith(rt, store.NewMemory(), Options{Window: 100, Versions: 2}), newModel()
 		models := []*model{m.clone()}
@@ -45,9 +45,9 @@ func TestPasts(t *testing.T) {
 	})
 }
 
-// TestPastsMax: so many versions are kept, the last used ones. Of those that were walked over, only
-// the last is.
-func TestPastsMax(t *testing.T) {
+// TestPastCacheSize checks that the cache keeps the most recently used versions, and only the
+// latest one of a sequential read.
+func TestPastCacheSize(t *testing.T) {
 	l := openWith(t, store.NewMemory(), Options{Window: 1000, Versions: 1})
 	m := newModel()
 	for h := uint64(1); h <= 3*PastsMax; h++ {
@@ -69,10 +69,10 @@ func TestPastsMax(t *testing.T) {
 	if at(1) != first {
 		t.Errorf("%d versions are not kept", PastsMax)
 	}
-	second := at(2) // now the last used but one is 3
-	third := l.pasts.kept[PastsMax-1].Version
+	second := at(2) // 3 is now the second most recently used
+	third := l.pasts.entries[PastsMax-1].Version
 	at(PastsMax + 1)
-	if at(1) != first || at(2) != second || at(3) == third || len(l.pasts.kept) != PastsMax {
+	if at(1) != first || at(2) != second || at(3) == third || len(l.pasts.entries) != PastsMax {
 		t.Errorf("of %d versions, not the one is let go that was used least", PastsMax+1)
 	}
 	v := at(PastsMax + 2)
@@ -85,11 +85,11 @@ func TestPastsMax(t *testing.T) {
 	if at(1) != first || at(v.Height()) != v {
 		t.Error("who goes on takes the room of others")
 	}
-	l.pasts.forget(l.Height() - 1)
-	if len(l.pasts.kept) != PastsMax {
+	l.pasts.evict(l.Height() - 1)
+	if len(l.pasts.entries) != PastsMax {
 		t.Error("versions are let go too early")
 	}
-	if l.pasts.forget(l.Height()); len(l.pasts.kept) != 0 {
+	if l.pasts.evict(l.Height()); len(l.pasts.entries) != 0 {
 		t.Error("versions that nobody uses are kept")
 	}
 }

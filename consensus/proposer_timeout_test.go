@@ -13,8 +13,8 @@ import (
 	"github.com/cometbft/cometbft/types"
 )
 
-// TestProposerWhoIsDown: the turn of a validator who has missed three commits is short, until he
-// votes again; those of all others are as long as ever.
+// TestProposerWhoIsDown checks that a proposer that has missed three commits gets short timeouts
+// until it votes again, and that other proposers are unaffected.
 func TestProposerWhoIsDown(t *testing.T) {
 	doc := &types.GenesisDoc{ChainID: "turns", GenesisTime: time.Unix(1, 0).UTC()}
 	for range 4 {
@@ -32,7 +32,7 @@ func TestProposerWhoIsDown(t *testing.T) {
 	store := sm.NewStore(cmtdb.NewMemDB(), sm.StoreOptions{})
 	c := cfg.DefaultConsensusConfig()
 	c.TimeoutPropose, c.TimeoutPrecommit = 800*time.Millisecond, 80*time.Millisecond
-	a := newTurns(abci.NewBaseApplication(), &Node{states: store}, c)
+	a := newProposerTimeoutApp(abci.NewBaseApplication(), &Node{states: store}, c)
 	down, short := string(st.Validators.Validators[2].Address), 0
 	for h := int64(1); h <= 40; h++ {
 		if err := store.Save(st); err != nil {

@@ -14,7 +14,7 @@ import (
 	"github.com/cometbft/cometbft/types"
 )
 
-// founder runs the only validator of a network whose application has no snapshots.
+// founder starts the sole validator of a network whose application offers no snapshots.
 func founder(t *testing.T) (home Home, rpc string, first []byte) {
 	t.Helper()
 	port := freePort(t)
@@ -35,8 +35,8 @@ func founder(t *testing.T) (home Home, rpc string, first []byte) {
 	return home, strings.TrimPrefix(n.node.Config().RPC.ListenAddress, "tcp://"), lb.Hash()
 }
 
-// TestJoinYoungNetwork lets a node join before the first snapshot: it says that it waits for one,
-// and then takes all blocks.
+// TestJoinYoungNetwork joins a network before its first snapshot. The node reports that it is
+// waiting for one, and then falls back on block sync.
 func TestJoinYoungNetwork(t *testing.T) {
 	defer func(d time.Duration) { joinSnapshot = d }(joinSnapshot)
 	joinSnapshot = 2 * time.Second
@@ -67,8 +67,8 @@ func TestJoinYoungNetwork(t *testing.T) {
 	}
 }
 
-// TestHeadersWait asks a server that comes back after some seconds, and one that has another header
-// than the trusted one.
+// TestHeadersWait uses a server that becomes available after a few seconds, and one whose header
+// differs from the trusted one.
 func TestHeadersWait(t *testing.T) {
 	home, rpc, hash := founder(t)
 	conf, err := loadSettings(home.Dir)
@@ -90,19 +90,19 @@ func TestHeadersWait(t *testing.T) {
 	if err := join.set(conf.StateSync); err != nil {
 		t.Fatal(err)
 	}
-	s := newHeaders(g, conf.StateSync, log.NewNopLogger(), nil, func(err error) { t.Error(err) })
+	s := newHeaderSource(g, conf.StateSync, log.NewNopLogger(), nil, func(err error) { t.Error(err) })
 	defer s.Close()
 	done := make(chan error, 1)
 	go func() { _, err := s.AppHash(t.Context(), 1); done <- err }()
-	for end := time.Now().Add(2 * time.Minute); !strings.Contains(s.Waits(), away); {
+	for end := time.Now().Add(2 * time.Minute); !strings.Contains(s.WaitingFor(), away); {
 		if time.Now().After(end) {
-			t.Fatalf("it waits for %q, and %s does not answer", s.Waits(), away)
+			t.Fatalf("it waits for %q, and %s does not answer", s.WaitingFor(), away)
 		}
 		time.Sleep(10 * time.Millisecond)
 	}
 	forward(t, away, rpc)
-	if err := <-done; err != nil || s.Waits() != "" {
-		t.Errorf("after the server came back: %v, it waits for %q", err, s.Waits())
+	if err := <-done; err != nil || s.WaitingFor() != "" {
+		t.Errorf("after the server came back: %v, it waits for %q", err, s.WaitingFor())
 	}
 
 	join.Hash = make([]byte, joinHashSize)
@@ -110,7 +110,8 @@ func TestHeadersWait(t *testing.T) {
 		t.Fatal(err)
 	}
 	failed := make(chan error, 1)
-	other := newHeaders(g, conf.StateSync, log.NewNopLogger(), nil, func(err error) { failed <- err })
+	other := newHeaderSource(g, conf.StateSync, log.NewNopLogger(), nil,
+		func(err error) { failed <- err })
 	defer other.Close()
 	if _, err := other.AppHash(t.Context(), 1); !errors.Is(err, errTrust) ||
 		!errors.Is(<-failed, errTrust) {
@@ -118,7 +119,7 @@ func TestHeadersWait(t *testing.T) {
 	}
 }
 
-// forward hands the connections of one address on to another.
+// forward proxies connections from one address to another.
 func forward(t *testing.T, from, to string) {
 	t.Helper()
 	l, err := net.Listen("tcp", from)

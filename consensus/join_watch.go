@@ -11,49 +11,51 @@ import (
 	sm "github.com/cometbft/cometbft/state"
 )
 
-// Times of a join.
+// Intervals for supervising a join.
 const (
-	joinLook   = time.Second     // between two looks at how it goes
-	joinSay    = time.Minute     // between two lines of the log that say the same
-	joinStands = 3 * time.Minute // without a chunk, before the offers are taken for new ones
+	joinPollInterval = time.Second     // between progress checks
+	joinLogInterval  = time.Minute     // between identical log messages
+	joinStallTimeout = 3 * time.Minute // without a chunk, before old offers count as new
 )
 
-// joinSnapshot is how long peers have to offer a snapshot before blocks are taken instead. Tests
-// change it.
+// joinSnapshot is how long a joining node waits for a snapshot offer before it falls back on block
+// sync. It is a variable for tests.
 var joinSnapshot = 15 * time.Second
 
-// joining watches the state sync of a node until that has its state.
+// joining supervises a node's state sync until the node has a state.
 type joining struct {
 	*Node
-	headers *headersSource
+	headers *headerSource
 	app     *fetchApp
 	log     *slog.Logger
 	begin   time.Time
 }
 
-// watch says what the join waits for, and takes blocks where no peer has a snapshot.
+// watch logs what the join is waiting for, and falls back on block sync if no peer offers a
+// snapshot.
 func (j *joining) watch() {
-	said, when := "", time.Time{}
+	logged, when := "", time.Time{}
 	for !j.fetch.ended.Load() {
 		select {
 		case <-j.node.Quit():
 			return
-		case <-time.After(joinLook):
+		case <-time.After(joinPollInterval):
 		}
-		if text := j.waits(); text != "" && (text != said || time.Since(when) > joinSay) {
+		if text := j.waitingFor(); text != "" && (text != logged || time.Since(when) > joinLogInterval) {
 			j.log.Warn("joining: waiting for " + text)
-			said, when = text, time.Now()
+			logged, when = text, time.Now()
 		}
-		if j.node.Switch().Peers().Size() == 0 { // nobody could offer one
+		if j.node.Switch().Peers().Size() == 0 { // without peers there can be no offer
 			j.begin = time.Now()
 		}
 		moved := time.Unix(0, j.fetch.moved.Load())
-		if j.fetch.offered.Load() && time.Since(moved) > joinStands && j.headers.Waits() == "" {
+		if j.fetch.offered.Load() && time.Since(moved) > joinStallTimeout &&
+			j.headers.WaitingFor() == "" {
 			j.fetch.round.Add(1)
 			j.fetch.moved.Store(time.Now().UnixNano())
 		}
 		if !j.fetch.offered.Load() && time.Since(j.begin) > joinSnapshot && j.headers.AllBlocks() {
-			if err := j.byBlocks(); err != nil {
+			if err := j.switchToBlockSync(); err != nil {
 				j.alarm.Raise(fmt.Errorf("consensus: joining by blocks: %w", err))
 				return
 			}
@@ -61,15 +63,15 @@ func (j *joining) watch() {
 	}
 }
 
-// waits says what the join waits for, empty when it goes on.
-func (j *joining) waits() string {
-	switch text := j.headers.Waits(); {
+// waitingFor describes what the join is waiting for, or returns "" if it is making progress.
+func (j *joining) waitingFor() string {
+	switch text := j.headers.WaitingFor(); {
 	case text != "":
 		return text
 	case j.fetch.ended.Load():
 		return ""
 	case j.node.Switch().Peers().Size() == 0:
-		return "a peer: none of persistent_peers in config.toml is connected. Do they let this node in?"
+		return "a peer: none of persistent_peers in config.toml is connected. Do they allow this node?"
 	case !j.fetch.offered.Load():
 		return "a snapshot: no peer has one yet"
 	case j.fetch.now.Load() == nil:
@@ -78,27 +80,27 @@ func (j *joining) waits() string {
 	return ""
 }
 
-// joining is how far the join has come, zero when there is none.
+// joining returns the progress of the join, or the zero value if the node is not joining.
 func (n *Node) joining() Joining {
 	j := n.fetch.standing()
 	if n.join != nil {
-		j.Waits = n.join.waits()
+		j.Waits = n.join.waitingFor()
 	}
-	if text := n.past.Waits(); text != "" {
+	if text := n.past.WaitingFor(); text != "" {
 		j.Waits = text
 	}
 	return j
 }
 
-// byBlocks gives up state sync and executes all blocks of the chain, as a node does that never had
-// it set. The application has to be empty.
-func (j *joining) byBlocks() error {
+// switchToBlockSync abandons state sync and executes the chain from genesis, as if state sync had
+// never been enabled. It does nothing unless the application is empty.
+func (j *joining) switchToBlockSync() error {
 	genesis := j.node.GenesisDoc()
 	info, err := j.node.ProxyApp().Query().Info(j.headers.Context(), proxy.RequestInfo)
 	if err != nil || info.LastBlockHeight > 0 || genesis.InitialHeight != 1 {
 		return err
 	}
-	j.app.offer.Lock() // a snapshot that is accepted in this moment wins
+	j.app.offer.Lock() // a snapshot that is accepted concurrently takes precedence
 	taken := j.fetch.now.Load() != nil
 	if !taken {
 		j.fetch.ended.Store(true)

@@ -14,37 +14,38 @@ import (
 	"github.com/cometbft/cometbft/version"
 )
 
-// Errors of stores that do not fit together.
+// Errors for inconsistent stores.
 var (
-	// ErrUnfit is a state that CometBFT would not start with: it has to be that of the last stored
-	// block, or of the one before. Fit mends it.
-	ErrUnfit = errors.New("consensus: data/state.db and data/blockstore.db do not match")
-	// ErrBlocksLost are blocks that are not here any more, and that have to come from elsewhere.
+	// ErrStoreMismatch means that CometBFT would refuse to start, because its state is not that of the
+	// last stored block or of the one before. Reconcile repairs this.
+	ErrStoreMismatch = errors.New("consensus: data/state.db and data/blockstore.db do not match")
+	// ErrBlocksLost means that required blocks are missing and must be obtained from another node or a
+	// backup.
 	ErrBlocksLost = errors.New("consensus: blocks are missing")
 )
 
-// CheckFit tells whether CometBFT can start with these stores and execute the blocks above a height
-// again.
+// CheckConsistent verifies that CometBFT can start with these stores and replay the blocks above a
+// height.
 //
-// Errors: ErrUnfit.
-func (s *Stores) CheckFit(above int64) (err error) {
+// Errors: ErrStoreMismatch.
+func (s *Stores) CheckConsistent(above int64) (err error) {
 	defer caught(&err)
 	last := s.Height()
 	st, err := s.states.Load()
 	if err != nil {
-		return fmt.Errorf("%w: %w", ErrUnfit, err)
+		return fmt.Errorf("%w: %w", ErrStoreMismatch, err)
 	}
 	at := st.LastBlockHeight
 	if at != last && at != last-1 {
 		return fmt.Errorf("%w: the state is from block %d, but the last stored block is %d",
-			ErrUnfit, at, last)
+			ErrStoreMismatch, at, last)
 	}
 	if last == 0 {
 		return nil
 	}
-	if above > at { // the application is one block ahead, whose results CometBFT has to know
+	if above > at { // The application is one block ahead, so CometBFT needs that block's results.
 		if _, err := s.states.LoadLastFinalizeBlockResponse(above); err != nil {
-			return fmt.Errorf("%w: results of block %d: %w", ErrUnfit, above, err)
+			return fmt.Errorf("%w: results of block %d: %w", ErrStoreMismatch, above, err)
 		}
 	}
 	for _, h := range []int64{max(above, s.Base()), at, at + 1, at + 2} {
@@ -52,14 +53,14 @@ func (s *Stores) CheckFit(above int64) (err error) {
 			continue
 		}
 		if _, err := s.states.LoadValidators(h); err != nil {
-			return fmt.Errorf("%w: validators of height %d: %w", ErrUnfit, h, err)
+			return fmt.Errorf("%w: validators of height %d: %w", ErrStoreMismatch, h, err)
 		}
 	}
 	return nil
 }
 
-// CheckBlocks reads the stored blocks above a height, from the last one down, and returns the
-// highest that is missing or not the one that its successor names; 0: none.
+// CheckBlocks reads the stored blocks above a height, newest first. It returns the height of the
+// first block that is missing or does not match the hash in its successor, or 0 if all are intact.
 func (s *Stores) CheckBlocks(above int64) (missing int64, err error) {
 	defer caught(&err)
 	var id types.BlockID
@@ -74,8 +75,8 @@ func (s *Stores) CheckBlocks(above int64) (missing int64, err error) {
 	return 0, nil
 }
 
-// ForgetBlocks makes the lowest stored block the one after a height, as pruning does. The stores
-// have to be opened again.
+// ForgetBlocks raises the base of the block store to height+1, as pruning does. The stores must be
+// reopened afterwards.
 func (s *Stores) ForgetBlocks(height int64) (err error) {
 	defer caught(&err)
 	batch := s.dbs["blockstore"].NewBatch()
@@ -89,27 +90,29 @@ func (s *Stores) ForgetBlocks(height int64) (err error) {
 	return nil
 }
 
-// Fit brings CometBFT's state to the block before the last stored one, so that a start executes
-// that block again, and returns its height. The state follows from the headers, but for changes of
-// the validators that nobody has noted yet: blocks above such a change are removed.
+// Reconcile moves CometBFT's state to the block before the last stored one, so that the next start
+// replays the last block. It returns the height of the new state. The state is derived from the
+// stored headers. If that requires a validator set change that was never recorded, the blocks after
+// the change are removed.
 //
-// Errors: ErrBlocksLost when no other node could bring the blocks that are missing or would go.
-func (s *Stores) Fit(home string) (height int64, err error) {
+// Errors: ErrBlocksLost if no other node could supply the blocks that are missing or would be
+// removed.
+func (s *Stores) Reconcile(home string) (height int64, err error) {
 	defer caught(&err)
 	conf, err := loadSettings(home)
 	if err != nil {
 		return 0, err
 	}
-	who, err := loadSigner(conf)
+	signer, err := loadSigner(conf)
 	if err != nil && !errors.Is(err, ErrSigning) { // only the key is needed
 		return 0, err
 	}
-	st, err := s.known(conf.GenesisFile())
+	st, err := s.loadState(conf.GenesisFile())
 	if err != nil {
 		return 0, err
 	}
 	alone := st.Validators.Size() == 1 &&
-		st.Validators.HasAddress(who.Address())
+		st.Validators.HasAddress(signer.Address())
 	to := s.Height() - 1
 	if st.LastBlockHeight > to+1 {
 		if alone {
@@ -117,7 +120,7 @@ func (s *Stores) Fit(home string) (height int64, err error) {
 				ErrBlocksLost, to+1, st.LastBlockHeight)
 		}
 		if to < st.InitialHeight {
-			_, err = s.first(conf.GenesisFile())
+			_, err = s.genesisState(conf.GenesisFile())
 			return 0, err
 		}
 		if *st, err = (&stores{s.blocks, s.states}).stateAt(to); err != nil {
@@ -127,7 +130,7 @@ func (s *Stores) Fit(home string) (height int64, err error) {
 	}
 	quick := sm.NewStore(unsynced{s.dbs["state"]}, sm.StoreOptions{})
 	for st.LastBlockHeight < to {
-		next, err := s.follow(st)
+		next, err := s.nextState(st)
 		if err != nil {
 			return 0, err
 		}
@@ -150,9 +153,9 @@ func (s *Stores) Fit(home string) (height int64, err error) {
 	return st.LastBlockHeight, s.states.Save(*st)
 }
 
-// known returns the state that is stored, or that of genesis when there is none that can be used
-// and all blocks are here.
-func (s *Stores) known(genesis string) (*sm.State, error) {
+// loadState returns the stored state. If that is unusable, it falls back on the genesis state,
+// which requires all blocks.
+func (s *Stores) loadState(genesis string) (*sm.State, error) {
 	st, err := s.states.Load()
 	if err == nil && st.LastBlockHeight > 0 {
 		if _, err = s.states.LoadValidators(st.LastBlockHeight + 1); err == nil {
@@ -162,11 +165,11 @@ func (s *Stores) known(genesis string) (*sm.State, error) {
 			return &st, nil
 		}
 	}
-	return s.first(genesis)
+	return s.genesisState(genesis)
 }
 
-// first makes the state that the first block is executed on.
-func (s *Stores) first(genesis string) (*sm.State, error) {
+// genesisState builds and stores the state on which the first block is executed.
+func (s *Stores) genesisState(genesis string) (*sm.State, error) {
 	g, err := types.GenesisDocFromFile(genesis)
 	if err != nil {
 		return nil, fmt.Errorf("consensus: genesis: %w", err)
@@ -186,9 +189,10 @@ func (s *Stores) first(genesis string) (*sm.State, error) {
 	return &st, s.states.Save(st)
 }
 
-// follow returns the state after the next block, as executing it did: the header after it has the
-// app hash. It is nil if that block has changed the validators and nobody has noted how.
-func (s *Stores) follow(st *sm.State) (*sm.State, error) {
+// nextState derives the state after the next block without executing it, using the app hash in the
+// following header. It returns nil if the block changed the validator set and the new set was not
+// recorded.
+func (s *Stores) nextState(st *sm.State) (*sm.State, error) {
 	h := max(st.LastBlockHeight+1, st.InitialHeight)
 	block, after := s.blocks.LoadBlockMeta(h), s.blocks.LoadBlockMeta(h+1)
 	if block == nil || after == nil {
@@ -216,7 +220,8 @@ func (s *Stores) follow(st *sm.State) (*sm.State, error) {
 	return &next, nil
 }
 
-// unsynced is a store whose writes wait for a later one to be synced.
+// unsynced wraps a database so that synced writes skip the sync. A later synced write makes them
+// durable.
 type unsynced struct{ cmtdb.DB }
 
 func (u unsynced) SetSync(key, value []byte) error { return u.Set(key, value) }

@@ -11,9 +11,9 @@ import (
 	"weir/internal/longtest"
 )
 
-// TestProductionRestarts stops every validator of a network that looks for signatures of its own
-// keys, and starts all again: nobody is held back by what it has signed itself. One that has signed
-// less than the blocks say does not go on.
+// TestProductionRestarts restarts all validators with the double signing check enabled, and checks
+// that none is blocked by its own signatures. A validator whose signing state is behind its
+// signatures in the blocks must stop.
 func TestProductionRestarts(t *testing.T) {
 	longtest.Require(t, "runs with the timeouts of separate machines")
 	if c, err := profileConfig(Production, t.TempDir(), BasePort); err != nil ||
@@ -32,8 +32,8 @@ func TestProductionRestarts(t *testing.T) {
 		}
 		height := int64(2)
 		for range 2 {
-			// CometBFT dials within three seconds, also when the node has ended by then. In one process
-			// that connection would take the place of the next one.
+			// CometBFT dials within three seconds, even if the node has stopped by then. Within one process,
+			// that stale connection would displace the restarted node's.
 			dialled := time.After(3100 * time.Millisecond)
 			running := startAll(t, homes, apps)
 			waitHeight(t, running[0], height)
@@ -52,7 +52,7 @@ func TestProductionRestarts(t *testing.T) {
 	}
 }
 
-// copiedKey starts a validator whose key has signed blocks at another home.
+// copiedKey starts a validator whose key has signed blocks in another home.
 func copiedKey(t *testing.T, home string) {
 	t.Helper()
 	state := filepath.Join(home, "data", "priv_validator_state.json")
@@ -76,7 +76,7 @@ func copiedKey(t *testing.T, home string) {
 	}
 }
 
-// lookForSignatures sets what the profile production does.
+// lookForSignatures enables the double signing check, as the production profile does.
 func lookForSignatures(t *testing.T, home string) {
 	t.Helper()
 	path := filepath.Join(home, "config", "config.toml")
@@ -106,7 +106,7 @@ func startAll(t *testing.T, homes []Home, apps []*chainApp) (running []*Node) {
 	return running
 }
 
-// stopAll stops nodes and returns the height of the first.
+// stopAll stops the nodes and returns the height of the first one.
 func stopAll(running []*Node) (int64, error) {
 	s, err := running[0].Status()
 	for _, n := range running {

@@ -8,10 +8,11 @@ import (
 	"weir/consensus/readindex"
 )
 
-// ReadIndex tells whether this node has the blocks that the network has decided.
+// ReadIndex returns the reactor that checks whether this node has every block that the network has
+// decided.
 func (n *Node) ReadIndex() *readindex.Reactor { return n.index }
 
-// readIndexOption is a node.Option.
+// readIndexOption is a node.Option that installs the ReadIndex reactor.
 func (n *Node) readIndexOption(of *node.Node) {
 	n.index.SetLogger(of.Logger)
 	node.CustomReactors(map[string]p2p.Reactor{readindex.ReactorName: n.index})(of)
@@ -19,7 +20,7 @@ func (n *Node) readIndexOption(of *node.Node) {
 
 // indexChain implements readindex.Chain.
 type indexChain struct {
-	*guard
+	*doubleSignGuard
 	node *Node
 }
 

@@ -17,27 +17,28 @@ import (
 	"github.com/cometbft/cometbft/version"
 )
 
-// lightRetries is how often the light client asks its first server before it takes another.
+// lightRetries is how often the light client retries its primary server before it switches to
+// another.
 const lightRetries = 5
 
-// headersRestored verifies headers, and makes of them the record with which CometBFT goes on after
-// a snapshot. CometBFT has the same for its own RPC alone.
-type headersRestored struct {
+// headerVerifier verifies headers with a light client and builds from them the state with which
+// CometBFT continues after restoring a snapshot. CometBFT's equivalent works only with its own RPC.
+type headerVerifier struct {
 	light   *light.Client
 	initial int64
-	servers []headersServer
+	servers []headerServer
 }
 
-// begin verifies the trusted header.
-func (s *headersSource) begin(ctx context.Context) (*headersRestored, error) {
-	r := &headersRestored{initial: max(s.genesis.InitialHeight, 1)}
+// newVerifier starts a light client, which fetches and checks the trusted header.
+func (s *headerSource) newVerifier(ctx context.Context) (*headerVerifier, error) {
+	r := &headerVerifier{initial: max(s.genesis.InitialHeight, 1)}
 	var all []provider.Provider
 	for _, address := range s.conf.RPCServers {
-		one, err := s.server(address)
+		server, err := s.server(address)
 		if err != nil {
 			return nil, err
 		}
-		r.servers, all = append(r.servers, one), append(all, one)
+		r.servers, all = append(r.servers, server), append(all, server)
 	}
 	if len(all) < 2 {
 		return nil, errors.New("rpc_servers in config.toml must name two servers")
@@ -53,13 +54,13 @@ func (s *headersSource) begin(ctx context.Context) (*headersRestored, error) {
 	return r, nil
 }
 
-func (r *headersRestored) at(ctx context.Context, height uint64) (*types.LightBlock, error) {
+func (r *headerVerifier) at(ctx context.Context, height uint64) (*types.LightBlock, error) {
 	return r.light.VerifyLightBlockAtHeight(ctx, int64(height), time.Now())
 }
 
-// appHash is the hash after a height, which the next header has. It waits for the one after that,
-// too, or State could not be answered.
-func (r *headersRestored) appHash(ctx context.Context, height uint64) ([]byte, error) {
+// appHash returns the app hash after a height, which is in the next header. It also verifies the
+// header at height+2, because state needs it.
+func (r *headerVerifier) appHash(ctx context.Context, height uint64) ([]byte, error) {
 	b, err := r.at(ctx, height+1)
 	if err != nil {
 		return nil, err
@@ -70,7 +71,7 @@ func (r *headersRestored) appHash(ctx context.Context, height uint64) ([]byte, e
 	return b.AppHash, nil
 }
 
-func (r *headersRestored) commit(ctx context.Context, height uint64) (*types.Commit, error) {
+func (r *headerVerifier) commit(ctx context.Context, height uint64) (*types.Commit, error) {
 	b, err := r.at(ctx, height)
 	if err != nil {
 		return nil, err
@@ -78,9 +79,9 @@ func (r *headersRestored) commit(ctx context.Context, height uint64) (*types.Com
 	return b.Commit, nil
 }
 
-// state is CometBFT's record after a height. A change of the validators by that block holds from
-// the second next.
-func (r *headersRestored) state(ctx context.Context, height uint64) (sm.State, error) {
+// state returns CometBFT's state after a height. It needs three headers, because a validator set
+// change takes effect two blocks later.
+func (r *headerVerifier) state(ctx context.Context, height uint64) (sm.State, error) {
 	var b [3]*types.LightBlock
 	for i := range b {
 		var err error
@@ -104,14 +105,14 @@ func (r *headersRestored) state(ctx context.Context, height uint64) (sm.State, e
 	}, nil
 }
 
-// params are the parameters of consensus of a height, from the first server that has those that the
-// header names.
-func (r *headersRestored) params(
+// params returns the consensus parameters for a light block, from the first server whose answer
+// matches the hash in the header.
+func (r *headerVerifier) params(
 	ctx context.Context, b *types.LightBlock,
 ) (types.ConsensusParams, error) {
 	var failed error
-	for _, one := range r.servers {
-		p, err := one.params(ctx, b.Height)
+	for _, server := range r.servers {
+		p, err := server.params(ctx, b.Height)
 		if err == nil {
 			err = p.ValidateBasic()
 		}

@@ -1,0 +1,54 @@
+package gossip
+
+import (
+	"context"
+	"errors"
+
+	abci "github.com/cometbft/cometbft/abci/types"
+	"github.com/cometbft/cometbft/mempool"
+)
+
+// Limits of the retry queue. A peer that is one block ahead may send a transaction that needs a
+// key, a predecessor or pool space that this node will have only after its next block. No other
+// peer will send that transaction, so it is kept and checked again.
+const (
+	retries       = 2 // one after each block
+	maxRetryCount = 1024
+	maxRetryBytes = 8 << 20
+)
+
+type retryEntry struct {
+	*entry
+	left int // remaining attempts
+}
+
+// retryQueue holds rejected transactions in order of arrival. One that does not fit is dropped, and
+// arrives again with a later offer.
+type retryQueue struct {
+	list  []retryEntry
+	bytes int
+}
+
+func (r *retryQueue) add(one retryEntry) {
+	if one.left > 0 && len(r.list) < maxRetryCount && r.bytes+len(one.raw) <= maxRetryBytes {
+		r.list, r.bytes = append(r.list, one), r.bytes+len(one.raw)
+	}
+}
+
+func mayPassLater(res *abci.ResponseCheckTx, err error) bool {
+	if err != nil {
+		return !errors.Is(err, mempool.ErrTxInCache)
+	}
+	return res.Code != abci.CodeTypeOK
+}
+
+// retry checks the queued transactions again. p.admitMu must be held.
+func (p *Pool) retry(ctx context.Context) {
+	list := p.toRetry.list
+	p.toRetry = retryQueue{}
+	for _, r := range list {
+		if mayPassLater(p.admit(ctx, r.entry)) {
+			p.toRetry.add(retryEntry{r.entry, r.left - 1})
+		}
+	}
+}

@@ -1,0 +1,127 @@
+package consensus
+
+import (
+	"context"
+	"errors"
+
+	"github.com/cometbft/cometbft/blocksync"
+	"github.com/cometbft/cometbft/node"
+	"github.com/cometbft/cometbft/p2p"
+	sm "github.com/cometbft/cometbft/state"
+	"github.com/cometbft/cometbft/types"
+
+	"weir/app/headertree"
+	"weir/consensus/history"
+)
+
+// trustStore is the name of the store that keeps validator set changes and header hashes after
+// their blocks are pruned.
+const trustStore = "trust"
+
+// blockSync is CometBFT's name for its block sync reactor.
+const blockSync = "BLOCKSYNC"
+
+// historyOption is a node.Option that installs the history reactor, through which peers exchange
+// the headers that evidence of misbehaviour can refer to. A node that starts from a snapshot does
+// not take part in consensus until it has those headers.
+func (n *Node) historyOption(of *node.Node) {
+	n.past = history.NewReactor(of.GenesisDoc().ChainID)
+	n.past.SetLogger(of.Logger)
+	all := map[string]p2p.Reactor{history.ReactorName: n.past}
+	if r, ok := of.Switch().Reactor(blockSync); ok {
+		if own, ok := r.(*blocksync.Reactor); ok {
+			all[blockSync] = &delayedBlockSync{own, n}
+		}
+	}
+	node.CustomReactors(all)(of)
+}
+
+func (n *Node) window() *history.Window {
+	return &history.Window{
+		Blocks: n.node.BlockStore(), States: n.states, BlockDB: n.copied["blockstore"],
+		StateDB: n.copied["state"], Trust: n.copied[trustStore],
+		Initial: max(n.node.GenesisDoc().InitialHeight, 1),
+	}
+}
+
+// delayedBlockSync delays block sync until the node has all the headers that evidence in a block
+// can refer to.
+type delayedBlockSync struct {
+	*blocksync.Reactor
+	node *Node
+}
+
+// Start implements service.Service.
+func (r *delayedBlockSync) Start() error {
+	st, err := r.node.states.Load()
+	if err != nil || st.LastBlockHeight == 0 {
+		// a joining node fetches the headers in syncStateProvider.Commit
+		return r.Reactor.Start()
+	}
+	go func() {
+		if r.node.fillHistory(&st) == nil {
+			err = r.Reactor.Start()
+		}
+		if err != nil {
+			r.node.alarm.Raise(err)
+		}
+	}()
+	return nil
+}
+
+// fillHistory fetches the headers that evidence can refer to. An error raises the alarm, unless the
+// node is stopping.
+func (n *Node) fillHistory(st *sm.State) (err error) {
+	defer func() {
+		if err != nil && n.source.Context().Err() == nil {
+			n.alarm.Raise(err)
+		}
+	}()
+	defer caught(&err)
+	return n.past.Fill(n.source.Context(), st)
+}
+
+// syncStateProvider extends headerSource for a joining node. Before the snapshot is restored, it
+// verifies the chain of trust and fetches the headers that evidence can refer to.
+type syncStateProvider struct {
+	*headerSource
+	node  *Node
+	state sm.State // the state from which CometBFT will start
+}
+
+// State implements statesync.StateProvider.
+func (p *syncStateProvider) State(ctx context.Context, height uint64) (st sm.State, err error) {
+	if p.state, err = p.headerSource.State(ctx, height); err != nil {
+		return p.state, err
+	}
+	trusted := p.node.node.Config().StateSync.TrustHeight
+	if err = verifyTrustChain(ctx, p.headerSource, trusted, &p.state); errors.Is(err, errTrust) {
+		p.node.alarm.Raise(err)
+	}
+	return p.state, err
+}
+
+// Commit implements statesync.StateProvider. CometBFT calls it after State.
+func (p *syncStateProvider) Commit(ctx context.Context, height uint64) (*types.Commit, error) {
+	c, err := p.headerSource.Commit(ctx, height)
+	if err == nil && p.state.LastBlockHeight == int64(height) {
+		err = p.node.fillHistory(&p.state)
+	}
+	return c, err
+}
+
+// Path returns the Merkle path of the header at a height in a header tree from the replicated
+// state. A node that joined later first fetches the missing header hashes from its peers.
+//
+// Errors: ErrNoBlock if no peer has them.
+func (n *Node) Path(ctx context.Context, tree *headertree.Tree, height int64) (
+	path []headertree.Hash, err error,
+) {
+	defer caught(&err)
+	if from, _ := n.trust.Hashes(); from > int64(tree.First) {
+		if err := n.past.FillHashes(ctx, tree); err != nil {
+			return nil, err
+		}
+	}
+	return n.trust.Path(tree, height)
+}
