@@ -7,7 +7,7 @@ import (
 	"weir/ledger/layout"
 )
 
-// PastCacheSize is the number of reconstructed past versions that are cached. A read at or after a
+// PastsMax is the number of reconstructed past versions that are cached. A read at or after a
 // cached height starts from that version, so reading consecutive heights costs only each block's
 // changes. Versions that go unused for two checkpoints are evicted.
 const PastsMax = 16

@@ -273,7 +273,7 @@ func (d *blockChanges) from(lo []byte) []tree.Change {
 	return d.net[i:]
 }
 
-// VisitWrites visits the writes of the block at height to the keys lo <= key < hi of a tree. A nil
+// Wrote visits the writes of the block at height to the keys lo <= key < hi of a tree. A nil
 // value is a deletion. It may also visit writes that left the value unchanged.
 //
 // Errors: as for Walk.Changes.
@@ -310,7 +310,7 @@ func Differences(old *Version, a Unit, now *Version, b Unit, lo []byte,
 	tree.DiffFrom(treeOf(old, a), treeOf(now, b), lo, visit)
 }
 
-// IsRecent reports whether the version at height is in memory, so that a Walk can start there
+// Near reports whether the version at height is in memory, so that a Walk can start there
 // without reading the store.
 func (l *Ledger) Near(height uint64) bool { return l.inMemory(height) != nil }
 

@@ -133,7 +133,7 @@ func must(t fataler, w *Walk) *Walk {
 	return next
 }
 
-// checkWrites compares the writes that VisitWrites reports with the model.
+// checkWrites compares the writes that Wrote reports with the model.
 func checkWrites(t fataler, l *Ledger, h int, models []*model) {
 	u, got := NewUnit(1, 1, 0), 0
 	before, after := models[h-1].trees[u], models[h].trees[u]

@@ -112,8 +112,8 @@ func testDifferences(t *testing.T, w *world) {
 	if _, err := n.ask(t, text); err != nil {
 		t.Fatal(err)
 	}
-	for id, e := range n.copies.by {
-		if c := e.Value.(*kept).c; id.unit.Kind() == units.KindRows {
+	for id, e := range n.copies.entries {
+		if c := e.Value.(*cacheEntry).c; id.unit.Kind() == units.KindRows {
 			copiedBefore = ranges.Known{Height: c.at, Root: c.root}
 		}
 	}

@@ -29,7 +29,7 @@ func TestQueriesAndFeedsFollowCorrections(t *testing.T) {
 		t.Fatal(err)
 	}
 	w.run(t, "INSERT INTO s VALUES (6)")
-	f, err := changes{n.Light}.Open(t.Context(), subscribe.Request{
+	f, err := feedSource{n.Light}.Open(t.Context(), subscribe.Request{
 		Query: q.Plan, Catalog: state.Catalog(), After: began, Snapshot: true, UpTo: w.height(t),
 	})
 	if err != nil {

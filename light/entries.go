@@ -8,17 +8,17 @@ import (
 	"weir/ledger/proof"
 )
 
-// sorted are proven entries of one unit, ascending by key: all that it has between bounds.
-type sorted []proof.Entry
+// sortedEntries holds all the proven entries of a unit within some key range, sorted by key.
+type sortedEntries []proof.Entry
 
-func (s sorted) find(key []byte) (int, bool) {
+func (s sortedEntries) find(key []byte) (int, bool) {
 	return slices.BinarySearchFunc(s, key, func(e proof.Entry, key []byte) int {
 		return bytes.Compare(e.Key, key)
 	})
 }
 
 // Probe implements auth.Reader.
-func (s sorted) Probe(key []byte) ([]byte, bool, error) {
+func (s sortedEntries) Probe(key []byte) ([]byte, bool, error) {
 	if i, ok := s.find(key); ok {
 		return s[i].Value, true, nil
 	}
@@ -26,7 +26,7 @@ func (s sorted) Probe(key []byte) ([]byte, bool, error) {
 }
 
 // Keys implements auth.Lister.
-func (s sorted) Keys(prefix []byte) (out [][]byte) {
+func (s sortedEntries) Keys(prefix []byte) (out [][]byte) {
 	i, _ := s.find(prefix)
 	for ; i < len(s) && bytes.HasPrefix(s[i].Key, prefix); i++ {
 		out = append(out, s[i].Key)
@@ -35,7 +35,7 @@ func (s sorted) Keys(prefix []byte) (out [][]byte) {
 }
 
 // Scan implements state.Reader.
-func (s sorted) Scan(lo, hi []byte, visit func(key, value []byte) bool) {
+func (s sortedEntries) Scan(lo, hi []byte, visit func(key, value []byte) bool) {
 	i, _ := s.find(lo)
 	for ; i < len(s) && (hi == nil || bytes.Compare(s[i].Key, hi) < 0); i++ {
 		if !visit(s[i].Key, s[i].Value) {
@@ -44,10 +44,11 @@ func (s sorted) Scan(lo, hi []byte, visit func(key, value []byte) bool) {
 	}
 }
 
-// apply returns the entries after some changes, and about how many bytes they take if they took
-// size before. Keys and values are copied, so that no proof stays in memory for a row of it.
-func (s sorted) apply(changes []proof.Change, size int64) (sorted, int64) {
-	out := make(sorted, 0, len(s)+len(changes))
+// apply returns the entries with changes applied, and their approximate size in bytes given the
+// previous size. It copies keys and values, so that one row does not keep an entire proof in
+// memory.
+func (s sortedEntries) apply(changes []proof.Change, size int64) (sortedEntries, int64) {
+	out := make(sortedEntries, 0, len(s)+len(changes))
 	for _, c := range changes {
 		at, found := s.find(c.Key)
 		out, s = append(out, s[:at]...), s[at:]
@@ -63,35 +64,37 @@ func (s sorted) apply(changes []proof.Change, size int64) (sorted, int64) {
 	return append(out, s...), size
 }
 
-// entrySize is about how many bytes an entry takes.
+// entrySize returns the approximate memory use of an entry in bytes.
 func entrySize(e proof.Entry) int64 { return int64(len(e.Key) + len(e.Value) + 48) }
 
-// cover is what a statement has of one unit: ranges that are complete, and nothing in between.
-type cover []covered
+// rangeSet holds the disjoint, complete key ranges of one unit that a statement has fetched.
+// Nothing is known about the keys between them.
+type rangeSet []keyRange
 
-type covered struct {
+type keyRange struct {
 	lo, hi []byte
-	rows   sorted
+	rows   sortedEntries
 }
 
-// add joins a range to those that are there. Where two overlap, both have the same entries.
-func (c cover) add(lo, hi []byte, rows sorted) cover {
-	one := covered{lo, hi, rows}
-	var out cover
+// add returns the set extended by a range, merged with any ranges that it touches. Overlapping
+// ranges agree on their common entries.
+func (c rangeSet) add(lo, hi []byte, rows sortedEntries) rangeSet {
+	merged := keyRange{lo, hi, rows}
+	var out rangeSet
 	for _, o := range c {
-		if bytes.Compare(o.hi, one.lo) < 0 || bytes.Compare(o.lo, one.hi) > 0 {
+		if bytes.Compare(o.hi, merged.lo) < 0 || bytes.Compare(o.lo, merged.hi) > 0 {
 			out = append(out, o)
 			continue
 		}
-		one = join(o, one)
+		merged = mergeRanges(o, merged)
 	}
-	out = append(out, one)
-	slices.SortFunc(out, func(a, b covered) int { return bytes.Compare(a.lo, b.lo) })
+	out = append(out, merged)
+	slices.SortFunc(out, func(a, b keyRange) int { return bytes.Compare(a.lo, b.lo) })
 	return out
 }
 
-// join makes one range of two that touch.
-func join(a, b covered) covered {
+// mergeRanges merges two ranges that overlap or are adjacent.
+func mergeRanges(a, b keyRange) keyRange {
 	if bytes.Compare(a.lo, b.lo) > 0 {
 		a, b = b, a
 	}
@@ -99,28 +102,28 @@ func join(a, b covered) covered {
 		return a
 	}
 	at, _ := b.rows.find(a.hi)
-	return covered{a.lo, b.hi, append(slices.Clip(a.rows), b.rows[at:]...)}
+	return keyRange{a.lo, b.hi, append(slices.Clip(a.rows), b.rows[at:]...)}
 }
 
-// of is the place of the range that has some keys, -1 if there is none.
-func (c cover) of(lo, hi []byte) int {
-	return slices.IndexFunc(c, func(o covered) bool {
+// index returns the index of the range that contains lo <= key < hi, or -1.
+func (c rangeSet) index(lo, hi []byte) int {
+	return slices.IndexFunc(c, func(o keyRange) bool {
 		return bytes.Compare(o.lo, lo) <= 0 && hi != nil && bytes.Compare(hi, o.hi) <= 0
 	})
 }
 
-func (c cover) has(lo, hi []byte) bool { return c.of(lo, hi) >= 0 }
+func (c rangeSet) has(lo, hi []byte) bool { return c.index(lo, hi) >= 0 }
 
-// Scan implements state.Reader. Who asks for more than was fetched would take a part for the whole:
-// that is a fault of this program.
-func (c cover) Scan(lo, hi []byte, visit func(key, value []byte) bool) {
-	i := c.of(lo, hi)
+// Scan implements state.Reader. It panics on a range that was not fetched, which is a bug: the
+// caller would mistake partial rows for complete ones.
+func (c rangeSet) Scan(lo, hi []byte, visit func(key, value []byte) bool) {
+	i := c.index(lo, hi)
 	invariant.Check(i >= 0, "light: the keys from %x to %x were not fetched", lo, hi)
 	c[i].rows.Scan(lo, hi, visit)
 }
 
 // ProbeSorted implements state.Reader.
-func (c cover) ProbeSorted(keys [][]byte, visit func(i int, value []byte)) {
+func (c rangeSet) ProbeSorted(keys [][]byte, visit func(i int, value []byte)) {
 	for i, key := range keys {
 		var found []byte
 		c.Scan(key, append(bytes.Clone(key), 0), func(_, value []byte) bool {

@@ -12,8 +12,9 @@ import (
 	"weir/stream/plan"
 )
 
-// newestKnown returns what the newest verified header says of the network, however old it is.
-func (s *state) newestKnown(ctx context.Context) (*known, *lightclient.Head, error) {
+// newestMetadata returns the newest verified header, however old it is, and the metadata of its
+// state.
+func (s *state) newestMetadata(ctx context.Context) (*known, *lightclient.Head, error) {
 	head, err := s.l.Follower.Newest(ctx, s.Height(), math.MaxInt64)
 	if err != nil {
 		return nil, nil, refused(err)
@@ -26,10 +27,11 @@ func (s *state) newestKnown(ctx context.Context) (*known, *lightclient.Head, err
 }
 
 // mayHaveLost reports whether rows of a stream may have been erased after this state. An erasure
-// does not change the root of the log, so cached rows would still look current. A stream that was
-// dropped, or has forgotten rows, no longer lists the erasures of those rows.
+// does not change the root of the log, so cached rows would still appear current. The result is
+// also true if the stream has since been dropped or truncated by retention, because it then no
+// longer lists the erasures of those rows.
 func (s *state) mayHaveLost(ctx context.Context, stream uint32) (bool, error) {
-	k, _, err := s.newestKnown(ctx)
+	k, _, err := s.newestMetadata(ctx)
 	then := s.kept[stream]
 	if err != nil || then == nil {
 		return false, err
@@ -42,7 +44,8 @@ func (s *state) mayHaveLost(ctx context.Context, stream uint32) (bool, error) {
 	}), nil
 }
 
-// CheckErased returns 55000 if a plan may have read rows of this state that have been erased since.
+// CheckErased returns SQLSTATE 55000 if a plan may have read rows of this state that have since
+// been erased.
 func (s *state) CheckErased(p plan.Node) error {
 	ctx, cancel := context.WithTimeout(context.Background(), askWait)
 	defer cancel()
@@ -55,7 +58,7 @@ func (s *state) CheckErased(p plan.Node) error {
 		if !def.Log() && !stream.Versioned {
 			continue
 		}
-		k, head, err := s.newestKnown(ctx)
+		k, head, err := s.newestMetadata(ctx)
 		if err != nil {
 			return err
 		}

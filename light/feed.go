@@ -21,18 +21,18 @@ import (
 	"weir/stream/value"
 )
 
-// changes gives the changes of relations as the difference of verified states. They are those
-// between two headers that were followed: on a busy network one a second, so that a row which came
-// and went in between is in neither.
-type changes struct{ l *Light }
+// feedSource produces changefeeds by comparing verified states. Only the states of verified headers
+// are compared, about one per second on a busy network, so a row that is inserted and deleted
+// between two of them never appears.
+type feedSource struct{ l *Light }
 
-var _ subscribe.Source = changes{}
+var _ subscribe.Source = feedSource{}
 
-// pieceRows is how many rows a piece has at most.
+// pieceRows is the maximum number of rows in a subscribe.Piece.
 const pieceRows = 2048
 
 // Open implements subscribe.Source.
-func (c changes) Open(ctx context.Context, r subscribe.Request) (subscribe.Feed, error) {
+func (c feedSource) Open(ctx context.Context, r subscribe.Request) (subscribe.Feed, error) {
 	query, err := engine.NewLinear(r.Query)
 	if why, ok := engine.IsUnsupported(err); ok {
 		return nil, &pgwire.Error{
@@ -43,45 +43,45 @@ func (c changes) Open(ctx context.Context, r subscribe.Request) (subscribe.Feed,
 	if err != nil {
 		return nil, fmt.Errorf("compile the query of a feed: %w", err)
 	}
-	f := &changesOf{l: c.l, r: r, query: query, def: r.Catalog.ByID(query.Relation())}
+	f := &diffFeed{l: c.l, r: r, query: query, def: r.Catalog.ByID(query.Relation())}
 	if f.def == nil {
 		return nil, &pgwire.Error{SQLState: "42P01", Message: "the relation does not exist"}
 	}
-	shown, fields := plan.Visible(r.Query.Schema()), plan.Types(r.Query.Schema())
-	for _, i := range shown {
+	visible, fields := plan.Visible(r.Query.Schema()), plan.Types(r.Query.Schema())
+	for _, i := range visible {
 		f.types = append(f.types, fields[i])
 	}
 	for _, k := range plan.Derive(r.Query).Key {
-		if at := slices.Index(shown, k); at >= 0 {
+		if at := slices.Index(visible, k); at >= 0 {
 			f.key = append(f.key, at)
 		}
 	}
 	return f, f.begin(ctx)
 }
 
-// changesOf is a reader's place.
-type changesOf struct {
+// diffFeed is the changefeed of one subscriber.
+type diffFeed struct {
 	l     *Light
 	r     subscribe.Request
 	query *engine.Linear
 	def   *catalog.Relation
 	types []value.Type
-	key   []int // columns
+	key   []int // indexes of the key columns
 
-	at   int64        // all up to this height has been found
-	rows *batch.Batch // the answer as of it; a stream needs none
-	root proof.Hash   // of the relation's rows then, zero if that is not known
-	of   *known
+	at   int64        // all changes up to this height have been computed
+	rows *batch.Batch // the query's result at that height; nil for a stream
+	root proof.Hash   // root of the relation's rows at that height, or zero if unknown
+	meta *known
 
-	next  *batch.Batch // found, and not given yet
+	next  *batch.Batch // changes computed but not yet delivered
 	ended error
 
 	warner   subscribe.Warner
-	warnings []*pgwire.Error // as of at
+	warnings []*pgwire.Error // as of height at
 }
 
-// begin reads the rows with which the feed begins.
-func (f *changesOf) begin(ctx context.Context) error {
+// begin reads the query's result at the feed's starting height.
+func (f *diffFeed) begin(ctx context.Context) error {
 	s, err := f.l.At(ctx, f.r.After)
 	if err != nil {
 		return err
@@ -104,7 +104,7 @@ func (f *changesOf) begin(ctx context.Context) error {
 }
 
 // Next implements subscribe.Feed.
-func (f *changesOf) Next(ctx context.Context) (*subscribe.Piece, error) {
+func (f *diffFeed) Next(ctx context.Context) (*subscribe.Piece, error) {
 	if f.ended != nil {
 		return nil, f.ended
 	}
@@ -119,31 +119,31 @@ func (f *changesOf) Next(ctx context.Context) (*subscribe.Piece, error) {
 			return nil, err
 		}
 	}
-	some := min(pieceRows, f.next.Len)
-	p := &subscribe.Piece{Height: f.at, Rows: f.next.Slice(0, some), Whole: some == f.next.Len}
+	n := min(pieceRows, f.next.Len)
+	p := &subscribe.Piece{Height: f.at, Rows: f.next.Slice(0, n), Whole: n == f.next.Len}
 	p.Warnings = f.warner.Changed(f.warnings)
-	if f.next = f.next.Slice(some, f.next.Len); p.Whole {
+	if f.next = f.next.Slice(n, f.next.Len); p.Whole {
 		f.next = nil
 	}
 	return p, nil
 }
 
-// step waits for the next verified state, and finds what has changed.
-func (f *changesOf) step(ctx context.Context) error {
+// step waits for the next verified state and computes the changes up to it.
+func (f *diffFeed) step(ctx context.Context) error {
 	head, err := f.l.Next(ctx, f.at)
 	if err != nil {
 		return refused(err)
 	}
 	if f.r.UpTo > 0 && head.State() > f.r.UpTo {
 		if head, err = f.l.Follower.At(ctx, f.r.UpTo); err != nil {
-			return refused(nobody(err))
+			return refused(noNodeError(err))
 		}
 	}
 	s, err := f.l.open(ctx, head)
 	if err != nil {
 		return err
 	}
-	if err := f.goesOn(s); err != nil {
+	if err := f.checkRelation(s); err != nil {
 		return err
 	}
 	if f.def.Log() {
@@ -171,9 +171,9 @@ func (f *changesOf) step(ctx context.Context) error {
 	return nil
 }
 
-// retracted returns, with negative weights, what the query had made of rows up to the reader's
-// place that have been retracted since.
-func (f *changesOf) retracted(ctx context.Context, s *state) (*batch.Batch, error) {
+// retracted returns, with negative weights, the query's output for stream rows that were delivered
+// up to height f.at and have since been retracted by a correction.
+func (f *diffFeed) retracted(ctx context.Context, s *state) (*batch.Batch, error) {
 	stream := s.catalog.ByID(f.def.ID)
 	scan := scope.ScanOf(s.catalog.CorrectionsOf(stream))
 	column := func(c int) expr.Expr { return scope.ColumnAt(c, scan.Fields[c].Type) }
@@ -201,8 +201,8 @@ func (f *changesOf) retracted(ctx context.Context, s *state) (*batch.Batch, erro
 	return rows.Negate(), nil
 }
 
-// goesOn refuses to go on behind the end of a relation.
-func (f *changesOf) goesOn(s *state) error {
+// checkRelation returns an error if the feed's relation has been dropped or replaced in s.
+func (f *diffFeed) checkRelation(s *state) error {
 	now := s.catalog.ByID(f.def.ID)
 	if now == nil {
 		return &pgwire.Error{SQLState: "42P01", Message: fmt.Sprintf(
@@ -212,14 +212,15 @@ func (f *changesOf) goesOn(s *state) error {
 		return &pgwire.Error{
 			SQLState: "55000", Message: fmt.Sprintf(
 				"materialized view %q was replaced by height %d", f.def.Name, s.Height()),
-			Hint: "Begin again with a snapshot: it may have other columns.",
+			Hint: "Subscribe again with a snapshot: the new view may have different columns.",
 		}
 	}
 	return nil
 }
 
-// answer is that of the query in a state: the same batch as before if its relation has not changed.
-func (f *changesOf) answer(ctx context.Context, s *state) (*batch.Batch, error) {
+// answer evaluates the query in state s. If the relation has not changed, it returns the previous
+// batch itself.
+func (f *diffFeed) answer(ctx context.Context, s *state) (*batch.Batch, error) {
 	if rej := entries.NotLive(f.r.Query, s.catalog, s.Status); rej != nil {
 		return nil, session.Refusal(rej)
 	}
@@ -230,10 +231,10 @@ func (f *changesOf) answer(ctx context.Context, s *state) (*batch.Batch, error) 
 	}
 	if !f.def.Log() {
 		root, ok := f.l.roots.get(s.Height(), units.RowsOf(s.catalog.ByID(f.def.ID)))
-		if ok && f.rows != nil && root == f.root && s.known == f.of {
+		if ok && f.rows != nil && root == f.root && s.known == f.meta {
 			return f.rows, nil
 		}
-		f.root, f.of = root, s.known
+		f.root, f.meta = root, s.known
 	}
 	a, err := s.answer(f.r.Query, env, func(int64) error { return context.Cause(ctx) })
 	if err != nil {
@@ -242,10 +243,11 @@ func (f *changesOf) answer(ctx context.Context, s *state) (*batch.Batch, error) 
 	return a.Batch(0, a.Len()), nil
 }
 
-// weighted is the sum of some answers, each row as often as it counts, in the order of the key: the
-// old row before the new one. Rows of streams stay as they are.
-func (f *changesOf) weighted(of ...*batch.Batch) *batch.Batch {
-	sum := batch.Concat(f.types, of...)
+// weighted sums batches into a delta in which every row has weight 1 or -1, repeating rows as
+// necessary. The rows are sorted by key, with retractions before insertions. A stream's rows are
+// neither consolidated nor sorted.
+func (f *diffFeed) weighted(batches ...*batch.Batch) *batch.Batch {
+	sum := batch.Concat(f.types, batches...)
 	if !f.def.Log() {
 		sum = sum.Consolidate()
 	}
@@ -269,7 +271,7 @@ func (f *changesOf) weighted(of ...*batch.Batch) *batch.Batch {
 	return out
 }
 
-func (f *changesOf) compare(rows *batch.Batch, a, b int) int {
+func (f *diffFeed) compare(rows *batch.Batch, a, b int) int {
 	for _, k := range f.key {
 		col := rows.Cols[k]
 		if c := value.CompareNulls(col.Datum(a), col.Datum(b), false); c != 0 {
@@ -280,4 +282,4 @@ func (f *changesOf) compare(rows *batch.Batch, a, b int) int {
 }
 
 // Close implements subscribe.Feed.
-func (f *changesOf) Close() { f.rows, f.next, f.ended = nil, nil, io.EOF }
+func (f *diffFeed) Close() { f.rows, f.next, f.ended = nil, nil, io.EOF }

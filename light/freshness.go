@@ -25,14 +25,15 @@ var _ session.Freshness = freshness{}
 func (f freshness) Lag(ctx context.Context, _ time.Duration) (time.Duration, bool) {
 	head, err := f.Newest(ctx, 0, session.MaxTimeout)
 	if err != nil {
-		return 0, false // the read fails in the same way
+		return 0, false // the read will fail with the same error
 	}
 	lag := time.Since(head.Time())
 	return lag, lag > WarnLag
 }
 
-// Sync implements session.Freshness. A node confirms a height with the validators. It is trusted
-// for that height being the newest; the rows are verified as always.
+// Sync implements session.Freshness. It has a node confirm its height with the validators, and
+// waits for that header. The node is trusted only for the claim that this height is the newest;
+// rows are verified as always.
 func (f freshness) Sync(ctx context.Context) error {
 	var res api.Result
 	err := f.Nodes.Ask(ctx, func(ctx context.Context, n *lightclient.Node) error {

@@ -17,39 +17,37 @@ import (
 	"weir/node/subscribe"
 )
 
-// FORMER PACKAGE door answers the HTTP API of a node from verified states, with the console.
-//
-//	a program, a browser ──> Door ──> session.Sessions, records ──> what is proven
-//	                           └────> a node, for what nobody can prove: shown as its word
-//
-// Files that a node makes are verified before anybody gets them. It holds no state of its own.
-
 // httpState is a verified state.
 type httpState interface {
 	txStatusState
 	Head() *lightclient.Head
 	Rules() protocol.Rules
-	// Ends are the offsets that the next rows of streams will take.
+	// Ends returns the next offset of each stream.
 	Ends(ctx context.Context) (map[uint32]uint64, error)
 }
 
-// door answers the HTTP API of a node from verified states.
-type door struct {
-	Follower *lightclient.Follower
-	Node     session.Node // gives a State each time
-	MaxLag   time.Duration
-	Sessions *session.Sessions
-	Changes  subscribe.Source
-	Version  string
-	PG       int                   // port of the PostgreSQL wire, 0: none
-	Genesis  []byte                // the file that is trusted; nil: a header is
-	Refusal  func(err error) error // what a caller sees of an error of all nodes
+// httpBackend serves a node's HTTP API and console from verified states. It has no state of its
+// own.
+//
+// Queries go through sessions, like those of the PostgreSQL protocol. Proof files are produced by a
+// node and verified here before they are returned. Information that cannot be proven is fetched
+// from a node and attributed to it.
+type httpBackend struct {
+	Follower    *lightclient.Follower
+	Node        session.Node // its states must implement httpState
+	MaxLag      time.Duration
+	Sessions    *session.Sessions
+	Changes     subscribe.Source
+	Version     string
+	PG          int                   // port of the PostgreSQL listener, or 0
+	Genesis     []byte                // the trusted genesis file; nil if the trust root is a header
+	ClientError func(err error) error // converts the failure of all nodes into a client error
 }
 
-var _ httpapi.Backend = (*door)(nil)
+var _ httpapi.Backend = (*httpBackend)(nil)
 
-// Status implements httpapi.Inspector. What only a node of the network knows is left out.
-func (d *door) Status(ctx context.Context) (*api.Status, error) {
+// Status implements httpapi.Inspector. It omits the fields that only a full node knows.
+func (d *httpBackend) Status(ctx context.Context) (*api.Status, error) {
 	s, err := d.newest(ctx)
 	if err != nil {
 		return nil, err
@@ -63,14 +61,14 @@ func (d *door) Status(ctx context.Context) (*api.Status, error) {
 	}, nil
 }
 
-func (d *door) genesis() api.Hex {
+func (d *httpBackend) genesis() api.Hex {
 	if g := d.Follower.Root.Genesis; g != nil {
 		return g.Hash[:]
 	}
 	return nil
 }
 
-func (d *door) newest(ctx context.Context) (httpState, error) {
+func (d *httpBackend) newest(ctx context.Context) (httpState, error) {
 	s, err := d.Node.Newest(ctx, 0)
 	if err != nil {
 		return nil, answers.Error(err)
@@ -79,7 +77,7 @@ func (d *door) newest(ctx context.Context) (httpState, error) {
 }
 
 // AppHash implements httpapi.Inspector.
-func (d *door) AppHash(ctx context.Context, height int64) (*api.AppHash, error) {
+func (d *httpBackend) AppHash(ctx context.Context, height int64) (*api.AppHash, error) {
 	var head *lightclient.Head
 	var err error
 	if height == 0 {
@@ -88,13 +86,13 @@ func (d *door) AppHash(ctx context.Context, height int64) (*api.AppHash, error) 
 		head, err = d.Follower.At(ctx, height)
 	}
 	if err != nil {
-		return nil, answers.Error(d.Refusal(err))
+		return nil, answers.Error(d.ClientError(err))
 	}
 	return &api.AppHash{Height: head.State(), AppHash: head.Header.AppHash}, nil
 }
 
 // Relation implements httpapi.Inspector.
-func (d *door) Relation(ctx context.Context, name string) (*api.Relation, error) {
+func (d *httpBackend) Relation(ctx context.Context, name string) (*api.Relation, error) {
 	s, err := d.newest(ctx)
 	if err != nil {
 		return nil, err
@@ -108,7 +106,7 @@ func (d *door) Relation(ctx context.Context, name string) (*api.Relation, error)
 }
 
 // Query implements httpapi.Querier.
-func (d *door) Query(ctx context.Context, text string) (*api.Result, error) {
+func (d *httpBackend) Query(ctx context.Context, text string) (*api.Result, error) {
 	out, err := answers.Query(ctx, d.Sessions, text)
 	if err != nil {
 		return nil, answers.Error(err)
@@ -117,28 +115,28 @@ func (d *door) Query(ctx context.Context, text string) (*api.Result, error) {
 }
 
 // CheckFresh implements httpapi.FreshnessChecker.
-func (d *door) CheckFresh(ctx context.Context, want httpapi.Freshness) (
+func (d *httpBackend) CheckFresh(ctx context.Context, want httpapi.Freshness) (
 	context.Context, string, error,
 ) {
 	return answers.CheckFresh(ctx, d.Sessions, want)
 }
 
-// Prove implements httpapi.Querier: a node makes the file, and it is verified here before anybody
-// gets it.
-func (d *door) Prove(ctx context.Context, text string) (file []byte, err error) {
+// Prove implements httpapi.Querier. A node produces the proof file, which is verified here before
+// it is returned.
+func (d *httpBackend) Prove(ctx context.Context, text string) (file []byte, err error) {
 	return d.verified(ctx, "evidence", func(ctx context.Context, n *lightclient.Node) ([]byte, error) {
 		return n.Client.Prove(ctx, text)
 	}, func(file []byte) error {
 		rep, err := verify.Verify(file, d.Follower.Root, verify.Options{})
 		if err == nil && rep.SQL != text {
-			err = errors.New("it is the answer to another question")
+			err = errors.New("the proof file is for a different query")
 		}
 		return err
 	})
 }
 
 // Consistency implements httpapi.Querier.
-func (d *door) Consistency(ctx context.Context, stream string, from int64) ([]byte, error) {
+func (d *httpBackend) Consistency(ctx context.Context, stream string, from int64) ([]byte, error) {
 	return d.verified(ctx, "evidence", func(ctx context.Context, n *lightclient.Node) ([]byte, error) {
 		return n.Client.Consistency(ctx, stream, from)
 	}, func(file []byte) error {
@@ -147,33 +145,34 @@ func (d *door) Consistency(ctx context.Context, stream string, from int64) ([]by
 	})
 }
 
-// verified gets a file from the first node whose file holds.
-func (d *door) verified(
+// verified returns the file from the first node whose file passes check.
+func (d *httpBackend) verified(
 	ctx context.Context, about string,
-	get func(ctx context.Context, n *lightclient.Node) ([]byte, error), judge func(file []byte) error,
+	get func(ctx context.Context, n *lightclient.Node) ([]byte, error), check func(file []byte) error,
 ) (file []byte, err error) {
 	err = d.Follower.Nodes.Ask(ctx, func(ctx context.Context, n *lightclient.Node) error {
 		b, err := get(ctx, n)
 		if err != nil {
 			return err
 		}
-		if err := judge(b); err != nil {
+		if err := check(b); err != nil {
 			return &lightclient.Lie{About: about, File: b, Why: err}
 		}
 		file = b
 		return nil
 	})
 	if known, ok := errors.AsType[*api.Error](err); ok {
-		return nil, known // what the node refused
+		return nil, known // pass on the node's own error
 	}
 	if err != nil {
-		return nil, answers.Error(d.Refusal(err))
+		return nil, answers.Error(d.ClientError(err))
 	}
 	return file, nil
 }
 
-// Above implements httpapi.Historian. Whoever asks verifies what comes back.
-func (d *door) Above(ctx context.Context, height, trust int64) (b []byte, err error) {
+// Above implements httpapi.Historian. The response is forwarded unverified, since the client
+// verifies it.
+func (d *httpBackend) Above(ctx context.Context, height, trust int64) (b []byte, err error) {
 	err = d.Follower.Nodes.Ask(ctx, func(ctx context.Context, n *lightclient.Node) (err error) {
 		b, err = n.Client.Above(ctx, height, trust)
 		return err
@@ -182,7 +181,7 @@ func (d *door) Above(ctx context.Context, height, trust int64) (b []byte, err er
 }
 
 // Report implements httpapi.Historian.
-func (d *door) Report(ctx context.Context, attack []byte) (out *api.Reported, err error) {
+func (d *httpBackend) Report(ctx context.Context, attack []byte) (out *api.Reported, err error) {
 	err = d.Follower.Nodes.Ask(ctx, func(ctx context.Context, n *lightclient.Node) (err error) {
 		out, err = n.Client.Report(ctx, attack)
 		return err
@@ -190,9 +189,11 @@ func (d *door) Report(ctx context.Context, attack []byte) (out *api.Reported, er
 	return out, answers.Error(err)
 }
 
-// Follow implements httpapi.Feed with the states that are verified here: on a busy network about
-// one a second.
-func (d *door) Follow(ctx context.Context, after int64, deliver func(api.Block) error) error {
+// Follow implements httpapi.Feed. It delivers only the blocks whose headers are verified here,
+// about one per second on a busy network.
+func (d *httpBackend) Follow(
+	ctx context.Context, after int64, deliver func(api.Block) error,
+) error {
 	if after < 0 {
 		s, err := d.Follower.Newest(ctx, 0, d.MaxLag)
 		if err != nil {
@@ -216,7 +217,7 @@ func (d *door) Follow(ctx context.Context, after int64, deliver func(api.Block) 
 	}
 }
 
-// signers are the validators whose signatures prove a header.
+// signers returns the validators whose signatures prove a header.
 func signers(h *lightclient.Head) (out []api.Hex) {
 	for i := range h.Commit.Signatures {
 		if s := &h.Commit.Signatures[i]; s.Flag == comet.FlagCommit {

@@ -20,7 +20,7 @@ import (
 )
 
 // Routes are the console with what its pages ask, and feeds of changes.
-func (d *door) Routes(log *slog.Logger) []httpapi.Route {
+func (d *httpBackend) Routes(log *slog.Logger) []httpapi.Route {
 	feeds := subscribe.Door{Sessions: d.Sessions, Source: d.Changes, Log: log}
 	return append(httpapi.Routes(web.Files, verify.Files), feeds.Route(),
 		httpapi.Route{Pattern: "GET " + api.PathGenesis, Handle: d.sendGenesis},
@@ -50,7 +50,7 @@ func send(w http.ResponseWriter, v any, err error) error {
 	return nil
 }
 
-func (d *door) sendGenesis(w http.ResponseWriter, _ *http.Request) error {
+func (d *httpBackend) sendGenesis(w http.ResponseWriter, _ *http.Request) error {
 	if d.Genesis == nil {
 		return &api.Error{
 			Status: http.StatusNotFound, SQLState: "42704",
@@ -64,7 +64,7 @@ func (d *door) sendGenesis(w http.ResponseWriter, _ *http.Request) error {
 }
 
 // said asks one node for what cannot be proven. Nobody's answer is no error: the page does without.
-func (d *door) said(ctx context.Context, path string, v any) (by string) {
+func (d *httpBackend) said(ctx context.Context, path string, v any) (by string) {
 	err := d.Follower.Nodes.Ask(ctx, func(ctx context.Context, n *lightclient.Node) error {
 		b, err := n.Client.Ask(ctx, http.MethodGet, path, nil)
 		if err == nil {
@@ -81,7 +81,7 @@ func (d *door) said(ctx context.Context, path string, v any) (by string) {
 
 // relations lists what the verified catalog has, and how far each stream has come. The other
 // numbers are a node's.
-func (d *door) relations(ctx context.Context, brief bool) (*api.Relations, error) {
+func (d *httpBackend) relations(ctx context.Context, brief bool) (*api.Relations, error) {
 	s, err := d.newest(ctx)
 	if err != nil {
 		return nil, err
@@ -114,10 +114,10 @@ func (d *door) relations(ctx context.Context, brief bool) (*api.Relations, error
 }
 
 // network tells who validates, which is verified, and what a node says about them.
-func (d *door) network(ctx context.Context) (*api.Network, error) {
+func (d *httpBackend) network(ctx context.Context) (*api.Network, error) {
 	h, err := d.Follower.Newest(ctx, 0, math.MaxInt64)
 	if err != nil {
-		return nil, answers.Error(d.Refusal(err))
+		return nil, answers.Error(d.ClientError(err))
 	}
 	var theirs api.Network
 	out := &api.Network{

@@ -19,7 +19,7 @@ import (
 //
 // The same bytes apply once, whoever gets them, so that the next node gets them if one is silent. A
 // refusal cannot be proven, and is believed if a second node gives one too, or there is none.
-func (d *door) Submit(ctx context.Context, raw []byte) (*api.Receipt, error) {
+func (d *httpBackend) Submit(ctx context.Context, raw []byte) (*api.Receipt, error) {
 	now, err := d.newest(ctx)
 	if err != nil {
 		return nil, err
@@ -55,7 +55,7 @@ func (d *door) Submit(ctx context.Context, raw []byte) (*api.Receipt, error) {
 	case errors.Is(err, context.DeadlineExceeded), ctx.Err() != nil:
 		return nil, context.DeadlineExceeded
 	}
-	return nil, answers.Error(d.Refusal(err))
+	return nil, answers.Error(d.ClientError(err))
 }
 
 // refusedReceipt is the receipt of what no network takes.
@@ -70,7 +70,7 @@ func refusedReceipt(err error) (*api.Receipt, error) {
 }
 
 // recorded returns what the network has recorded of a transaction by a height.
-func (d *door) recorded(ctx context.Context, t *tx.Tx, height int64) (*api.Receipt, error) {
+func (d *httpBackend) recorded(ctx context.Context, t *tx.Tx, height int64) (*api.Receipt, error) {
 	f, err := TxStatusOf(ctx, d.Node, t, height)
 	if err != nil {
 		return nil, err
@@ -89,7 +89,7 @@ func (d *door) recorded(ctx context.Context, t *tx.Tx, height int64) (*api.Recei
 }
 
 // Lane implements httpapi.Inspector.
-func (d *door) Lane(ctx context.Context, id api.LaneID) (*api.Lane, error) {
+func (d *httpBackend) Lane(ctx context.Context, id api.LaneID) (*api.Lane, error) {
 	s, err := d.newest(ctx)
 	if err != nil {
 		return nil, err

@@ -27,7 +27,7 @@ const joinedWhole = 4096
 // joining fetches the stored relations of a plan. Of those that joins need only in part it gets the
 // first rows at once; if there are more, it waits for the keys on the other side.
 type joining struct {
-	fetching
+	fetcher
 	s      *state
 	p      plan.Node
 	rows   *trees
@@ -39,17 +39,17 @@ type joining struct {
 // reading is a path with what was fetched of it.
 type reading struct {
 	access.Path
-	*want
+	*rangeFetch
 }
 
 // joining prepares the fetch of all paths of a plan.
-func (s *state) joining(p plan.Node, rows *trees) (*joining, []*want) {
+func (s *state) joining(p plan.Node, rows *trees) (*joining, []*rangeFetch) {
 	j := &joining{
-		fetching: fetching{l: s.l, at: s.at}, s: s, p: p, rows: rows,
+		fetcher: fetcher{l: s.l, at: s.at}, s: s, p: p, rows: rows,
 		all: access.Of(p), probes: access.Probes(p),
 	}
 	access.Keyed(j.all, rows.Key)
-	var wants []*want
+	var wants []*rangeFetch
 	for _, path := range engine.Paths(p, rows) {
 		if rows.keptOf(path) != nil {
 			continue
@@ -58,19 +58,19 @@ func (s *state) joining(p plan.Node, rows *trees) (*joining, []*want) {
 		if path.First() && len(s.opened[path.Relation]) == 0 {
 			r.path = &r.Path
 		}
-		r.brief = len(j.probesOf(path)) > 0
-		j.open, wants = append(j.open, r), append(wants, r.want)
+		r.limited = len(j.probesOf(path)) > 0
+		j.open, wants = append(j.open, r), append(wants, r.rangeFetch)
 	}
 	return j, wants
 }
 
-func (s *state) wantPath(path access.Path) *want {
+func (s *state) wantPath(path access.Path) *rangeFetch {
 	def := s.catalog.ByID(path.Relation)
 	u := units.RowsOf(def)
 	if path.Index != nil {
 		u = units.Index(path.Index.ID)
 	}
-	return &want{
+	return &rangeFetch{
 		id: rangeID{unit: u, lo: string(path.Lo), hi: string(path.Hi)}, about: def.Name, def: def,
 	}
 }
@@ -120,8 +120,8 @@ func (j *joining) rest(ctx context.Context, env *engine.Env) error {
 			continue
 		}
 		r := j.open[0] // whole, which may be what another one waits for
-		r.brief = false
-		if err := j.fetch(ctx, []*want{r.want}); err != nil {
+		r.limited = false
+		if err := j.fetch(ctx, []*rangeFetch{r.rangeFetch}); err != nil {
 			return err
 		}
 	}
@@ -140,7 +140,7 @@ func (j *joining) lookUp(ctx context.Context, env *engine.Env) (bool, error) {
 			if paths == nil {
 				continue
 			}
-			var wants []*want
+			var wants []*rangeFetch
 			for _, path := range paths {
 				wants = append(wants, j.s.wantPath(path))
 			}
@@ -199,13 +199,13 @@ func (j *joining) points(
 
 // trees are the rows of stored relations that a statement has fetched.
 type trees struct {
-	relations, indexes map[uint32]cover
+	relations, indexes map[uint32]rangeSet
 	joined             map[uint32]bool // relations that have only the rows that a join needs
 	kept               map[proof.Unit]stored.Reader
 	s                  *state
 }
 
-func (t *trees) add(ctx context.Context, p access.Path, rows sorted) error {
+func (t *trees) add(ctx context.Context, p access.Path, rows sortedEntries) error {
 	rows, err := t.s.openRows(ctx, p.Relation, rows)
 	if p.Index != nil {
 		t.indexes[p.Index.ID] = t.indexes[p.Index.ID].add(p.Lo, p.Hi, rows)
@@ -228,7 +228,7 @@ func (t *trees) has(p access.Path) bool {
 
 // join makes what was fetched of a relation, by its key and by its indexes, stand for all of it.
 func (t *trees) join(def *catalog.Relation) error {
-	var all sorted
+	var all sortedEntries
 	for _, c := range t.relations[def.ID] {
 		all = append(all, c.rows...)
 	}
@@ -253,7 +253,7 @@ func (t *trees) join(def *catalog.Relation) error {
 	slices.SortFunc(all, func(a, b proof.Entry) int { return bytes.Compare(a.Key, b.Key) })
 	all = slices.CompactFunc(all, func(a, b proof.Entry) bool { return bytes.Equal(a.Key, b.Key) })
 	t.joined[def.ID] = true
-	t.relations[def.ID] = cover{{allKeys.lo, allKeys.hi, all}}
+	t.relations[def.ID] = rangeSet{{allKeys.lo, allKeys.hi, all}}
 	return nil
 }
 

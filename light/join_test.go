@@ -74,11 +74,11 @@ func testJoins(t *testing.T, w *world) {
 	lots := units.RowsOf(now.Catalog().Find("lots"))
 	// ask answers from nothing, and tells how many rows of lots by its key that took.
 	ask := func(text string) (got string, rows int) {
-		n.copies = newCopies(CopiesMax)
+		n.copies = newRangeCache(CopiesMax)
 		got = said(n.ask(t, text))
-		for id, e := range n.copies.by {
+		for id, e := range n.copies.entries {
 			if id.unit == lots {
-				rows += len(e.Value.(*kept).c.rows)
+				rows += len(e.Value.(*cacheEntry).c.rows)
 			}
 		}
 		return got, rows

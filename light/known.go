@@ -23,7 +23,7 @@ type known struct {
 	catalog  *catalog.Catalog
 	statuses map[uint32]*catalog.Status
 	indexes  map[uint32][]*catalog.Index // by relation: those that have every row
-	roles    sorted
+	roles    sortedEntries
 	kept     map[uint32]*keptRows // by stream
 	rules    protocol.Rules
 	params   auth.Parameters
@@ -45,11 +45,11 @@ var systemUnits = [...]struct {
 }
 
 // allKeys has every key of a unit.
-var allKeys = covered{lo: []byte{proof.SentinelLow + 1}, hi: []byte{proof.SentinelHigh}}
+var allKeys = keyRange{lo: []byte{proof.SentinelLow + 1}, hi: []byte{proof.SentinelHigh}}
 
 // whole asks for all entries of a unit.
-func whole(u proof.Unit, about string) *want {
-	return &want{
+func whole(u proof.Unit, about string) *rangeFetch {
+	return &rangeFetch{
 		id:    rangeID{unit: u, lo: string(allKeys.lo), hi: string(allKeys.hi)},
 		about: about,
 	}
@@ -57,7 +57,7 @@ func whole(u proof.Unit, about string) *want {
 
 // know returns what the network says of itself at a height.
 func (l *Light) know(ctx context.Context, at *lightclient.Head) (*known, error) {
-	var wants []*want
+	var wants []*rangeFetch
 	for _, u := range systemUnits {
 		wants = append(wants, whole(units.System(u.kind), u.about))
 	}
@@ -85,7 +85,7 @@ func (l *Light) know(ctx context.Context, at *lightclient.Head) (*known, error) 
 	return k, nil
 }
 
-func read(defs, roles, kept sorted, u *unsealer) (*known, error) {
+func read(defs, roles, kept sortedEntries, u *unsealer) (*known, error) {
 	k := &known{
 		roles: roles, kept: map[uint32]*keptRows{}, indexes: map[uint32][]*catalog.Index{},
 		queries: engine.New(engine.Config{}),
@@ -116,7 +116,7 @@ func read(defs, roles, kept sorted, u *unsealer) (*known, error) {
 }
 
 // define reads the catalog, and makes the engine know its relations.
-func (k *known) define(defs sorted, u *unsealer) error {
+func (k *known) define(defs sortedEntries, u *unsealer) error {
 	c, err := entries.ReadCatalog(defs)
 	if err != nil {
 		return err

@@ -25,7 +25,7 @@ type Light struct {
 	judge func(now Verified, r session.Rows) (row int, err error) // nil: the block judges
 	try   Try                                                     // nil: blocks only read
 
-	copies *copies
+	copies *rangeCache
 	roots  roots
 	last   atomic.Pointer[known]
 }
@@ -34,7 +34,7 @@ var _ session.Node = (*Light)(nil)
 
 // New returns a light node over a follower, which its caller runs.
 func New(f *lightclient.Follower, lag time.Duration) *Light {
-	return &Light{Follower: f, MaxLag: lag, copies: newCopies(CopiesMax)}
+	return &Light{Follower: f, MaxLag: lag, copies: newRangeCache(CopiesMax)}
 }
 
 // askWait bounds questions that no statement bounds, such as whether a role exists.
@@ -57,7 +57,7 @@ func (l *Light) Newest(ctx context.Context, height int64) (session.State, error)
 func (l *Light) At(ctx context.Context, height int64) (session.State, error) {
 	head, err := l.Follower.At(lightclient.Hearing(ctx, voiceOf(ctx).hear), height)
 	if err != nil {
-		return nil, refused(nobody(err))
+		return nil, refused(noNodeError(err))
 	}
 	return l.StateAt(ctx, head)
 }

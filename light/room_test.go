@@ -19,9 +19,9 @@ func testRoom(t *testing.T, w *world) {
 	usage := s.Catalog().Find("usage")
 	// fetch gets all rows after so many bytes, and tells how many there are then.
 	fetch := func(before int64) (int64, error) {
-		n.copies = newCopies(CopiesMax)
-		f := &fetching{l: n.Light, at: stateOf(s).at, bytes: before}
-		err := f.fetch(t.Context(), []*want{whole(units.RowsOf(usage), usage.Name)})
+		n.copies = newRangeCache(CopiesMax)
+		f := &fetcher{l: n.Light, at: stateOf(s).at, bytes: before}
+		err := f.fetch(t.Context(), []*rangeFetch{whole(units.RowsOf(usage), usage.Name)})
 		return f.bytes, err
 	}
 	size, err := fetch(0)

@@ -26,10 +26,10 @@ type entriesOf struct {
 
 // Probe implements lane.Reader.
 func (e entriesOf) Probe(key []byte) (value []byte, found bool, err error) {
-	w := &want{about: e.about, id: rangeID{
+	w := &rangeFetch{about: e.about, id: rangeID{
 		unit: units.System(e.kind), lo: string(key), hi: string(append(bytes.Clone(key), 0)),
 	}}
-	if err := e.s.l.fetch(e.ctx, e.s.at, []*want{w}); err != nil {
+	if err := e.s.l.fetch(e.ctx, e.s.at, []*rangeFetch{w}); err != nil {
 		return nil, false, err
 	}
 	return w.got.rows.Probe(key)
@@ -40,15 +40,15 @@ func (e entriesOf) Probe(key []byte) (value []byte, found bool, err error) {
 type Reading struct {
 	Ctx context.Context // of what reads now
 	s   *state
-	fetching
+	fetcher
 }
 
 // Reading begins to read.
 func (v Verified) Reading(ctx context.Context) *Reading {
-	return &Reading{Ctx: ctx, s: v.state, fetching: fetching{l: v.l, at: v.at}}
+	return &Reading{Ctx: ctx, s: v.state, fetcher: fetcher{l: v.l, at: v.at}}
 }
 
-func (r *Reading) get(wants []*want) {
+func (r *Reading) get(wants []*rangeFetch) {
 	ctx := lightclient.Hearing(r.Ctx, r.s.voice.hear)
 	if err := r.fetch(ctx, wants); err != nil {
 		invariant.Raise(err)
@@ -72,7 +72,7 @@ func (r *Reading) Unit(u proof.Unit, def *catalog.Relation) *Rows {
 
 // History has the rows of streams that a query reads.
 func (r *Reading) History(p plan.Node) engine.History {
-	var wants []*want
+	var wants []*rangeFetch
 	for _, span := range access.Spans(p) {
 		w, err := r.s.wantLog(span)
 		if err != nil {
@@ -94,7 +94,7 @@ type Rows struct {
 	unit  proof.Unit
 	def   *catalog.Relation
 	about string
-	have  cover
+	have  rangeSet
 	keys  map[string][]byte // single ones; nil: there is no such row
 }
 
@@ -105,14 +105,14 @@ func (v Verified) Rows(ctx context.Context, def *catalog.Relation) *Rows {
 	return v.Reading(ctx).Unit(units.RowsOf(def), def)
 }
 
-func (r *Rows) want(lo, hi []byte) *want {
-	return &want{
+func (r *Rows) want(lo, hi []byte) *rangeFetch {
+	return &rangeFetch{
 		id: rangeID{unit: r.unit, lo: string(lo), hi: string(hi)}, about: r.about, def: r.def,
 	}
 }
 
 func (r *Rows) covers(lo, hi []byte) bool {
-	return slices.ContainsFunc(r.have, func(o covered) bool {
+	return slices.ContainsFunc(r.have, func(o keyRange) bool {
 		return bytes.Compare(o.lo, lo) <= 0 && bytes.Compare(hi, o.hi) <= 0
 	})
 }
@@ -127,7 +127,7 @@ func (r *Rows) Scan(lo, hi []byte, visit func(key, value []byte) bool) {
 	}
 	if !r.covers(lo, hi) {
 		w := r.want(lo, hi)
-		r.of.get([]*want{w})
+		r.of.get([]*rangeFetch{w})
 		r.have = r.have.add(lo, hi, w.got.rows)
 	}
 	r.have.Scan(lo, hi, visit)
@@ -135,7 +135,7 @@ func (r *Rows) Scan(lo, hi []byte, visit func(key, value []byte) bool) {
 
 // ProbeSorted implements stream/state.Reader. Keys that are fetched together cost one request.
 func (r *Rows) ProbeSorted(keys [][]byte, visit func(i int, value []byte)) {
-	var wants []*want
+	var wants []*rangeFetch
 	for _, key := range keys {
 		behind := append(bytes.Clone(key), 0)
 		if _, ok := r.keys[string(key)]; !ok && !r.covers(key, behind) {

@@ -114,7 +114,7 @@ func Run(ctx context.Context, o Options) error {
 	if o.PG != nil {
 		srv := pgwire.New(pgwire.Config{
 			Backend: commands.Backend{Backend: &subscribe.Backend{
-				Sessions: sessions, Source: changes{l}, Stopping: ctx,
+				Sessions: sessions, Source: feedSource{l}, Stopping: ctx,
 			}},
 			ParseText: answers.ParseText, Version: o.Version, Logger: o.Log,
 		})
@@ -145,10 +145,10 @@ func Run(ctx context.Context, o Options) error {
 }
 
 // door answers the HTTP API.
-func (l *Light) door(sessions *session.Sessions) *door {
-	return &door{
-		Follower: l.Follower, Node: l, MaxLag: l.MaxLag, Sessions: sessions, Changes: changes{l},
-		Refusal: func(err error) error { return refused(nobody(err)) },
+func (l *Light) door(sessions *session.Sessions) *httpBackend {
+	return &httpBackend{
+		Follower: l.Follower, Node: l, MaxLag: l.MaxLag, Sessions: sessions, Changes: feedSource{l},
+		ClientError: func(err error) error { return refused(noNodeError(err)) },
 	}
 }
 

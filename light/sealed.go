@@ -246,7 +246,9 @@ func (u *unsealer) show(
 }
 
 // openRows does for rows of a table what open does for those of a stream.
-func (s *state) openRows(ctx context.Context, table uint32, rows sorted) (sorted, error) {
+func (s *state) openRows(
+	ctx context.Context, table uint32, rows sortedEntries,
+) (sortedEntries, error) {
 	if len(s.opened[table]) == 0 || len(rows) == 0 {
 		return rows, nil
 	}

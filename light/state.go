@@ -216,7 +216,7 @@ func watched(watch func(held int64) error) (context.Context, func()) {
 func (s *state) env(ctx context.Context, p plan.Node) (*engine.Env, error) {
 	ctx = lightclient.Hearing(ctx, s.voice.hear)
 	rows := &trees{
-		relations: map[uint32]cover{}, indexes: map[uint32]cover{}, joined: map[uint32]bool{},
+		relations: map[uint32]rangeSet{}, indexes: map[uint32]rangeSet{}, joined: map[uint32]bool{},
 		kept: map[proof.Unit]stored.Reader{}, s: s,
 	}
 	rows.keptRows(ctx, p)
@@ -230,7 +230,7 @@ func (s *state) env(ctx context.Context, p plan.Node) (*engine.Env, error) {
 		if err != nil {
 			return nil, err
 		}
-		if w.fresh, err = s.mayHaveLost(ctx, w.log.Def.ID); err != nil {
+		if w.skipCache, err = s.mayHaveLost(ctx, w.log.Def.ID); err != nil {
 			return nil, err
 		}
 		wants = append(wants, w)
@@ -256,7 +256,7 @@ func (s *state) env(ctx context.Context, p plan.Node) (*engine.Env, error) {
 }
 
 // history has the rows of streams that were fetched.
-func (s *state) history(ctx context.Context, wants []*want) (*logs, error) {
+func (s *state) history(ctx context.Context, wants []*rangeFetch) (*logs, error) {
 	out := &logs{types: s.catalog.ByID, by: map[uint32][]part{}}
 	for _, w := range wants {
 		if w.log == nil {

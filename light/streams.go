@@ -44,7 +44,7 @@ func (k *keptRows) from() (leaf uint64, offset int64, ok bool) {
 }
 
 // wantLog asks for the rows of a relation that lie in a log within a span.
-func (s *state) wantLog(span access.Span) (*want, error) {
+func (s *state) wantLog(span access.Span) (*rangeFetch, error) {
 	def := s.catalog.ByID(span.Relation)
 	of := def
 	if def.Of != 0 {
@@ -70,17 +70,17 @@ func (s *state) wantLog(span access.Span) (*want, error) {
 			l.offsets = append(l.offsets, all)
 		}
 	}
-	return &want{
+	return &rangeFetch{
 		id: rangeID{unit: units.Log(of.ID), span: span}, about: of.Name, def: def, log: l,
 	}, nil
 }
 
 // begin leaves out of a copy what the stream has lost since. Nothing is asked about a stream that
 // has no rows.
-func (l *stream) begin(w *want) {
+func (l *stream) begin(w *rangeFetch) {
 	first, _, ok := l.kept.from()
 	if !ok {
-		w.got, w.done = copied{bytes: 1}, true
+		w.got, w.done = verifiedRange{bytes: 1}, true
 		return
 	}
 	w.got.log = slices.DeleteFunc(slices.Clone(w.got.log), func(p part) bool {
@@ -92,7 +92,7 @@ func (l *stream) begin(w *want) {
 }
 
 // next returns the offsets that are asked for next; more is false if there are none.
-func (l *stream) next(w *want) (_ access.Interval, more bool) {
+func (l *stream) next(w *rangeFetch) (_ access.Interval, more bool) {
 	for _, n := range l.offsets {
 		if n.From = max(n.From, w.got.next); n.From <= n.To && n.From < l.end {
 			return n, true
@@ -102,19 +102,19 @@ func (l *stream) next(w *want) (_ access.Interval, more bool) {
 }
 
 // question asks for the rows that are missing.
-func (l *stream) question(w *want) ranges.Log {
+func (l *stream) question(w *rangeFetch) ranges.Log {
 	n, _ := l.next(w)
 	q := ranges.Log{Stream: l.Def.ID, Kind: byte(l.kind), Bounds: [6]int64{
 		n.From, n.To, l.span.Height.From, l.span.Height.To, l.span.Time.From, l.span.Time.To,
 	}}
-	if w.got.bytes > 0 && !w.partly {
+	if w.got.bytes > 0 && !w.partial {
 		q.Known = &ranges.Known{Height: w.got.at, Root: w.got.root}
 	}
 	return q
 }
 
 // take verifies rows that follow those that are there.
-func (l *stream) take(w *want, p *ranges.Part, root proof.Hash) error {
+func (l *stream) take(w *rangeFetch, p *ranges.Part, root proof.Hash) error {
 	n, _ := l.next(w)
 	if p.Kind != ranges.Batches || p.Last > n.To || p.Last < n.From {
 		return refusal.New(refusal.Incomplete, "the answer is one to another question")
@@ -130,7 +130,7 @@ func (l *stream) take(w *want, p *ranges.Part, root proof.Hash) error {
 	if err != nil {
 		return refusal.New(refusal.Proof, "%v", err)
 	}
-	c := copied{root: root, bytes: max(w.got.bytes, 1), log: slices.Clip(w.got.log)}
+	c := verifiedRange{root: root, bytes: max(w.got.bytes, 1), log: slices.Clip(w.got.log)}
 	for _, b := range batches { // one that two questions cut through comes twice
 		if k := len(c.log); k == 0 || c.log[k-1].Leaf < b.Leaf {
 			c.log = append(c.log, b)
@@ -143,7 +143,7 @@ func (l *stream) take(w *want, p *ranges.Part, root proof.Hash) error {
 		c.next = p.Last + 1
 	}
 	w.got = c
-	return w.settle()
+	return w.updateDone()
 }
 
 // logs are the rows of streams that a statement has fetched, by relation.

@@ -59,11 +59,11 @@ func (l *Light) FoundBy(ctx context.Context, height int64) (Verified, error) {
 	ctx = l.Hearing(ctx)
 	block, err := l.Follower.At(ctx, height)
 	if err != nil {
-		return Verified{}, refused(nobody(err))
+		return Verified{}, refused(noNodeError(err))
 	}
 	before, err := l.Follower.At(ctx, height-1)
 	if err != nil {
-		return Verified{}, refused(nobody(err))
+		return Verified{}, refused(noNodeError(err))
 	}
 	head := *before
 	head.Now = block.Now
@@ -120,7 +120,7 @@ func (s *state) Ends(ctx context.Context) (map[uint32]uint64, error) {
 func (s *state) ends(ctx context.Context, streams []*catalog.Relation) (map[uint32]uint64, error) {
 	ctx, cancel := context.WithTimeout(ctx, askWait)
 	defer cancel()
-	var wants []*want
+	var wants []*rangeFetch
 	all := access.Interval{From: math.MinInt64, To: math.MaxInt64}
 	for _, def := range streams {
 		w, err := s.wantLog(access.Span{
@@ -133,8 +133,9 @@ func (s *state) ends(ctx context.Context, streams []*catalog.Relation) (map[uint
 		wants = append(wants, w)
 	}
 	if err := s.l.fetch(ctx, s.at, wants); err != nil {
-		wants = slices.DeleteFunc(wants, func(w *want) bool { // one refusal is one of the whole request
-			return s.l.fetch(ctx, s.at, []*want{w}) != nil
+		wants = slices.DeleteFunc(wants, func(w *rangeFetch) bool {
+			// one refusal is one of the whole request
+			return s.l.fetch(ctx, s.at, []*rangeFetch{w}) != nil
 		})
 		if len(wants) == 0 || ctx.Err() != nil {
 			return nil, err
@@ -249,17 +250,17 @@ func (l *Light) Others(ctx context.Context, t *tx.Tx, height int64) (*Others, er
 	}
 	lo, hi := lane.AppliedKeys()
 	u := units.System(units.KindLanes)
-	before := &want{
+	before := &rangeFetch{
 		id: rangeID{unit: u, lo: string(lo), hi: string(append(lo, 0))}, about: aboutRecords,
 	}
-	if err := l.fetch(ctx, from, []*want{before}); err != nil {
+	if err := l.fetch(ctx, from, []*rangeFetch{before}); err != nil {
 		return nil, err
 	}
 	// The difference from no rows is those that came. Copies of others must not see that.
-	w := &want{id: rangeID{unit: u, lo: string(lo), hi: string(hi)}, about: aboutRecords}
-	w.got = copied{root: before.got.root, at: from.State(), end: hi, bytes: 1}
-	alone := &Light{Follower: l.Follower, copies: newCopies(0)}
-	if err := alone.fetch(ctx, to, []*want{w}); err != nil {
+	w := &rangeFetch{id: rangeID{unit: u, lo: string(lo), hi: string(hi)}, about: aboutRecords}
+	w.got = verifiedRange{root: before.got.root, at: from.State(), end: hi, bytes: 1}
+	alone := &Light{Follower: l.Follower, copies: newRangeCache(0)}
+	if err := alone.fetch(ctx, to, []*rangeFetch{w}); err != nil {
 		return nil, err
 	}
 	out := &Others{Lanes: map[uint32]bool{}}

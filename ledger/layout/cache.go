@@ -64,7 +64,7 @@ func (c *Cache) Load(r *tree.Ref) (*tree.Page, error) {
 
 // LoadAll implements tree.ManySource.
 func (c *Cache) LoadAll(refs []*tree.Ref) {
-	sideBySide(len(refs), func(i int) { _, _ = c.Load(refs[i]) })
+	readParallel(len(refs), func(i int) { _, _ = c.Load(refs[i]) })
 }
 
 // AdmitAll takes over pages that have just been stored.

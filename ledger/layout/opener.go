@@ -10,16 +10,16 @@ import (
 	"weir/ledger/tree"
 )
 
-// Opener opens what the checkpoints of a store hold.
+// Opener opens the contents of a store's checkpoints.
 type Opener struct {
 	KV    store.KV
 	Cache *Cache
-	Logs  *LogCache // nil: none
+	Logs  *LogCache // optional
 }
 
-// Record reads the record of a checkpoint.
+// Record reads the record of the checkpoint at height.
 //
-// Errors: ErrCorrupt, those of the store.
+// Errors: ErrCorrupt, errors of the store.
 func (o Opener) Record(height uint64) (*Record, error) {
 	b, err := Read(o.KV, CheckpointKey(height))
 	if err != nil {
@@ -35,9 +35,10 @@ func (o Opener) Record(height uint64) (*Record, error) {
 	return r, nil
 }
 
-// Open opens the trees and logs that a record describes, but for those of which less is kept.
+// Open opens the trees and logs that a record describes, skipping units that are not retained at
+// its height.
 //
-// Errors: ErrCorrupt, those of the store.
+// Errors: ErrCorrupt, errors of the store.
 func (o Opener) Open(r *Record, kept Floors) (top *tree.Top, contents []Content, err error) {
 	changes := make([]tree.TopChange, len(r.Units))
 	for i := range r.Units {
@@ -69,7 +70,7 @@ func (o Opener) Open(r *Record, kept Floors) (top *tree.Top, contents []Content,
 	return top, contents, nil
 }
 
-// openTree opens a tree by its root page, which it loads.
+// openTree opens a tree and loads its root page.
 func (o Opener) openTree(top *tree.Top, u *UnitRecord) (*tree.Tree, error) {
 	id, ok := top.Get(u.Unit.PageIDUnit())
 	if !ok {
@@ -82,16 +83,16 @@ func (o Opener) openTree(top *tree.Top, u *UnitRecord) (*tree.Tree, error) {
 	return tree.Open(root), nil
 }
 
-// OpenLog opens a log by its peaks.
+// OpenLog opens a log from the peaks of its Merkle mountain range.
 func (o Opener) OpenLog(u *UnitRecord) (*eventlog.Log, error) {
 	s := eventlog.State{Size: u.Size, Next: u.Next, Kept: u.Kept}
 	return eventlog.Open(o.LogSource(u.Unit), s, u.Root)
 }
 
-// LogSource reads the records and hashes of a log.
+// LogSource returns a reader for the records and hashes of a log.
 func (o Opener) LogSource(u Unit) LogSource { return LogSource{o.KV, u, o.Logs} }
 
-// Checkpoints lists the heights of all checkpoint records, ascending.
+// Checkpoints returns the heights of all checkpoint records in ascending order.
 func Checkpoints(kv store.KV) (heights []uint64, err error) {
 	lo, hi := []byte{ClassCheckpoint}, []byte{ClassCheckpoint + 1}
 	err = kv.Scan(lo, hi, func(key, _ []byte) error {

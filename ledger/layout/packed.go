@@ -10,24 +10,25 @@ import (
 	"weir/ledger/store"
 )
 
-// Packed is the states of all operators as of a checkpoint, with its journal applied. Its pages are
-// in the store, and stay until two later checkpoints have been packed. Safe for concurrent use.
+// Packed holds the state of all operators at a checkpoint, with the checkpoint's journal applied.
+// Its pages remain in the store until two later checkpoints have been packed. It is safe for
+// concurrent use.
 type Packed struct {
 	Height uint64 // of the checkpoint
 	States map[Unit]*pages.State
-	Keeper StateKeeper // reads their pages
+	Keeper StateKeeper // reads the pages of States
 }
 
-// Read is pages.State.Read for the state of an operator.
+// Read calls pages.State.Read on the state of operator u.
 //
-// Errors: ErrCorrupt, those of the store.
+// Errors: ErrCorrupt, errors of the store.
 func (p *Packed) Read(u Unit, wants []pages.Want, visit func(want int, key, value []byte)) error {
 	return stateError(u, p.state(u).Read(&p.Keeper, wants, visit))
 }
 
-// Scan is pages.State.Scan for the state of an operator.
+// Scan calls pages.State.Scan on the state of operator u.
 //
-// Errors: ErrCorrupt, those of the store.
+// Errors: ErrCorrupt, errors of the store.
 func (p *Packed) Scan(u Unit, visit func(key, value []byte) bool) error {
 	return stateError(u, p.state(u).Scan(&p.Keeper, visit))
 }
@@ -39,7 +40,7 @@ func (p *Packed) state(u Unit) *pages.State {
 	return pages.EmptyState()
 }
 
-// stateError says whose state an error is of, and whether it is damage.
+// stateError adds the operator's unit to err, and marks an invalid page as ErrCorrupt.
 func stateError(u Unit, err error) error {
 	if errors.Is(err, pages.ErrInvalid) {
 		err = fmt.Errorf("%w: %w", ErrCorrupt, err)
@@ -50,18 +51,18 @@ func stateError(u Unit, err error) error {
 	return nil
 }
 
-// Readers is how many pages of one state or tree are read at once. They wait for a disk, so there
-// are more of them than processors.
+// Readers is the maximum number of concurrent page reads for one state or tree. The reads are
+// I/O-bound, so it exceeds the number of processors.
 const Readers = 32
 
-// readerPages is how many pages are worth another reader.
+// readerPages is the number of pages that justifies one more reader goroutine.
 const readerPages = 4
 
 // Each implements pages.ManyKeeper.
-func (*StateKeeper) Each(n int, f func(i int)) { sideBySide(n, f) }
+func (*StateKeeper) Each(n int, f func(i int)) { readParallel(n, f) }
 
-// sideBySide runs f, which reads a page, for 0 to n-1.
-func sideBySide(n int, f func(i int)) {
+// readParallel calls f, which reads a page, for 0 to n-1 on up to Readers goroutines.
+func readParallel(n int, f func(i int)) {
 	var next atomic.Int64
 	work := func() {
 		for i := next.Add(1) - 1; i < int64(n); i = next.Add(1) - 1 {
@@ -71,7 +72,7 @@ func sideBySide(n int, f func(i int)) {
 	var running sync.WaitGroup
 	for range min(Readers, n/readerPages) - 1 {
 		running.Add(1)
-		//weir:goroutine each page is read into a place of its own
+		//weir:goroutine each page is read into its own slot
 		go func() {
 			defer running.Done()
 			work()
@@ -81,9 +82,10 @@ func sideBySide(n int, f func(i int)) {
 	running.Wait()
 }
 
-// PageWriter writes the pages that a packer makes, as it makes them: they would take many times the
-// memory of the changes. They lie above the last record until the next checkpoint names them, so a
-// start removes what a crash leaves. Safe for concurrent use.
+// PageWriter streams pages to the store as the packer produces them, because buffering them would
+// take many times the memory of the changes. Their locations are above the last checkpoint record
+// until the next checkpoint refers to them, so startup removes any that a crash leaves behind. It
+// is safe for concurrent use.
 type PageWriter struct {
 	mu   sync.Mutex
 	bulk store.Bulk
@@ -91,7 +93,7 @@ type PageWriter struct {
 	err  error
 }
 
-// NewPageWriter returns one that gives places of a batch, from the first on.
+// NewPageWriter returns a PageWriter that assigns consecutive locations within the given batch.
 func NewPageWriter(kv store.KV, batch uint64) *PageWriter {
 	return &PageWriter{bulk: kv.Bulk(), next: pages.Loc{Batch: batch}}
 }
@@ -106,9 +108,9 @@ func (w *PageWriter) put(stored []byte) pages.Loc {
 	return loc
 }
 
-// End makes the pages durable and readable, unless the packer has failed.
+// End makes the pages durable and readable. If failed is not nil, it discards them instead.
 //
-// Errors: failed, those of the store.
+// Errors: failed, errors of the store.
 func (w *PageWriter) End(failed error) error {
 	if err := errors.Join(failed, w.err); err != nil {
 		return errors.Join(err, w.bulk.Abort())

@@ -12,35 +12,36 @@ import (
 	"weir/ledger/tree"
 )
 
-// Record is what a checkpoint says about itself: all units with their roots, and what is needed
-// to load them.
+// Record describes a checkpoint: all its units with their roots, and the information needed to load
+// them. It is encoded as follows:
 //
-//	01 | height u64 | time u64 | app hash | count u32 | units | SHA-256 of the rest
-//	unit:   name, root; a tree: level of the root page u8, its location (u64, u32), that of the
-//	        whole copy under a patch, or zeros;
-//	        a log: size, next offset, first kept leaf and its offset u64;
-//	        operator state: entries u64, id and location of the root page
+//	version u8 | height u64 | time u64 | app hash | count u32 | units | SHA-256 of all before
+//	unit:  name, root, and then by kind
+//	       tree:  level of the root page u8, its location (u64, u32), and the location of the
+//	              full page if the root page is a patch, or else zeros
+//	       log:   size, next offset, first retained leaf and its offset, each u64
+//	       operator state:  entries u64, id and location of the root page
 type Record struct {
 	Height  uint64
-	Time    int64 // of the block, as Block.SetTime gave it
+	Time    int64 // block time, as passed to Block.SetTime
 	AppHash Hash
 	Units   []UnitRecord
 }
 
-// UnitRecord is what a record says of a unit.
+// UnitRecord describes one unit of a checkpoint.
 type UnitRecord struct {
 	Unit       Unit
 	Root       Hash
-	Level      uint8 // trees
+	Level      uint8 // for trees
 	Loc        tree.Loc
-	Size, Next uint64 // logs
+	Size, Next uint64 // for logs
 	Kept       eventlog.Kept
-	State      pages.RootRef // operator state
+	State      pages.RootRef // for operator state
 }
 
 const recordVersion = 2
 
-// Unit finds a unit, nil when there is none.
+// Unit returns the record of unit u, or nil if there is none.
 func (r *Record) Unit(u Unit) *UnitRecord {
 	i, ok := slices.BinarySearchFunc(r.Units, u, func(e UnitRecord, u Unit) int {
 		return e.Unit.Compare(u)
@@ -51,7 +52,7 @@ func (r *Record) Unit(u Unit) *UnitRecord {
 	return &r.Units[i]
 }
 
-// Encode writes the record.
+// Encode serialises the record.
 func (r *Record) Encode() []byte {
 	b := binary.BigEndian.AppendUint64([]byte{recordVersion}, r.Height)
 	b = binary.BigEndian.AppendUint64(b, uint64(r.Time))
@@ -78,7 +79,7 @@ func (r *Record) Encode() []byte {
 	return append(b, sum[:]...)
 }
 
-// DecodeRecord reads a stored record.
+// DecodeRecord parses a stored record and verifies its checksum.
 //
 // Errors: ErrCorrupt.
 func DecodeRecord(b []byte) (*Record, error) {
@@ -103,7 +104,7 @@ func DecodeRecord(b []byte) (*Record, error) {
 	return r, nil
 }
 
-// recordReader takes fields from the front of b; bad stays set after the first that is missing.
+// recordReader consumes fields from the front of b. After the first short read, bad stays set.
 type recordReader struct {
 	b   []byte
 	bad bool

@@ -6,7 +6,8 @@ import (
 	"weir/ledger/tree"
 )
 
-// Replay applies the batches of one block. An empty body made the tree.
+// Replay applies one block's stored batches to t and hashes the result. A nil t is an empty tree;
+// an empty body records that the block created the tree.
 func Replay(t *tree.Tree, body []byte) (*tree.Tree, error) {
 	batches, err := DecodeBatches(body)
 	if err != nil {

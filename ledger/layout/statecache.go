@@ -6,10 +6,10 @@ import (
 	"weir/ledger/pages"
 )
 
-// StateCache keeps pages of operator state that were written, since the next checkpoint reads most
-// of them again. It never makes room: checkpoints go through all pages in order, which is the
-// worst that can happen to any rule of who leaves first. A page leaves when its state drops it.
-// Which pages it holds changes nothing but time. A nil one holds none.
+// StateCache caches recently written pages of operator state, because the next checkpoint reads
+// most of them again. It never evicts: checkpoints scan the pages sequentially, which is the worst
+// case for any replacement policy. A page is removed only when its state no longer uses it. The
+// cache affects only performance, and a nil cache holds nothing.
 type StateCache struct {
 	mu     sync.Mutex
 	bodies map[pages.Loc][]byte
@@ -17,15 +17,16 @@ type StateCache struct {
 	budget int
 }
 
-// stateEntryBytes is about what an entry takes beside its body.
+// stateEntryBytes is the approximate overhead of a cache entry.
 const stateEntryBytes = 64
 
-// NewStateCache is an empty one for so many bytes.
+// NewStateCache returns an empty cache limited to budget bytes.
 func NewStateCache(budget int) *StateCache {
 	return &StateCache{bodies: map[pages.Loc][]byte{}, budget: budget}
 }
 
-// get returns the stored bytes of a page, nil if it is not held. They are not to be written to.
+// get returns the stored bytes of a page, or nil if it is not cached. The caller must not modify
+// them.
 func (c *StateCache) get(loc pages.Loc) []byte {
 	if c == nil {
 		return nil
@@ -35,7 +36,7 @@ func (c *StateCache) get(loc pages.Loc) []byte {
 	return c.bodies[loc]
 }
 
-// add holds a page that was just made, if there is room.
+// add caches a newly written page if it fits in the budget.
 func (c *StateCache) add(loc pages.Loc, body []byte) {
 	if c == nil {
 		return
@@ -48,7 +49,7 @@ func (c *StateCache) add(loc pages.Loc, body []byte) {
 	}
 }
 
-// drop forgets a page that its state no longer has.
+// drop removes a page that is no longer in use.
 func (c *StateCache) drop(loc pages.Loc) {
 	if c == nil {
 		return

@@ -9,25 +9,27 @@ import (
 	"sync"
 )
 
-// Want asks for the first Entries entries of a state whose keys are not below From. All of them are
-// below Below, unless that is nil.
+// Want requests the first Entries entries with keys >= From. If Below is not nil, the caller
+// guarantees that all their keys are less than Below.
 type Want = struct {
 	From, Below []byte
 	Entries     int
 }
 
-// readLeaves is how many leaves a Read has in memory at once, beside those of one want.
+// readLeaves is the number of leaves that Read loads at a time. It can be exceeded by the leaves of
+// a single Want.
 const readLeaves = 256
 
-// Read visits the entries of each want, ascending; wants ascend too, and get fewer entries if there
-// are no more. Slices are valid only during the call. The leaves are known before one is read, so
-// they are fetched and verified side by side.
+// Read visits the entries of each Want in key order. wants must be sorted, and a Want gets fewer
+// entries than it requests if the state has no more. The slices passed to visit are valid only
+// during the call. The inner pages identify all the required leaves in advance, so these are
+// fetched and verified in parallel.
 //
-// Errors: ErrInvalid, and those of the keeper.
+// Errors: ErrInvalid, errors of the keeper.
 func (s *State) Read(k ManyKeeper, wants []Want, visit func(want int, key, value []byte)) error {
 	for done := 0; done < len(wants) && s.root.entries > 0; {
 		var refs []*ref
-		var first []int // of each want, its first leaf in refs
+		var first []int // for each Want, the index in refs of its first leaf
 		for done+len(first) < len(wants) && len(refs) < readLeaves {
 			var at int
 			refs, at = s.leavesOf(refs, &wants[done+len(first)])
@@ -53,22 +55,23 @@ func (s *State) Read(k ManyKeeper, wants []Want, visit func(want int, key, value
 	return nil
 }
 
-// fetched is a leaf that was read for a moment, or why it was not.
-type fetched struct {
+// fetchedLeaf is a leaf that is loaded temporarily, or the error from loading it.
+type fetchedLeaf struct {
 	leaf
 	memory []byte
 	err    error
 }
 
-// spare has fetched leaves for their memory: to get it anew, and to collect it, would take a tenth
-// of the time of a read.
-var spare = sync.Pool{New: func() any { return new(fetched) }}
+// leafPool recycles the buffers of fetched leaves. Allocating and collecting them would take a
+// tenth of the time of a read.
+var leafPool = sync.Pool{New: func() any { return new(fetchedLeaf) }}
 
-// fetchLeaves reads and verifies leaves: side by side, or only one if the keeper cannot.
-func fetchLeaves(k Keeper, refs []*ref) []*fetched {
-	leaves := make([]*fetched, len(refs))
+// fetchLeaves reads and verifies leaves in parallel. If k is not a ManyKeeper, it reads only the
+// first.
+func fetchLeaves(k Keeper, refs []*ref) []*fetchedLeaf {
+	leaves := make([]*fetchedLeaf, len(refs))
 	for i := range leaves {
-		leaves[i] = spare.Get().(*fetched)
+		leaves[i] = leafPool.Get().(*fetchedLeaf)
 	}
 	many, ok := k.(ManyKeeper)
 	if !ok {
@@ -84,18 +87,19 @@ func fetchLeaves(k Keeper, refs []*ref) []*fetched {
 	return leaves
 }
 
-// release ends the use of leaves. The memory of one that has a long entry is not kept.
-func release(leaves []*fetched) {
+// release returns leaves to the pool, except those whose buffer has grown to hold a large entry.
+func release(leaves []*fetchedLeaf) {
 	for _, l := range leaves {
 		if l.b = nil; cap(l.memory) <= 2*pageCost {
-			spare.Put(l)
+			leafPool.Put(l)
 		}
 	}
 }
 
-// eachFetched visits all leaves, ascending, until visit returns false. If the keeper can, it reads
-// twice as many at once each time, up to readLeaves: whoever stops early has read few in vain.
-func (s *State) eachFetched(k Keeper, visit func(*fetched) bool) {
+// eachFetched visits all leaves in key order until visit returns false. With a ManyKeeper it
+// doubles the read-ahead after each batch, up to readLeaves, so a scan that stops early wastes few
+// reads.
+func (s *State) eachFetched(k Keeper, visit func(*fetchedLeaf) bool) {
 	var refs []*ref
 	_, many := k.(ManyKeeper)
 	n := 1
@@ -105,7 +109,7 @@ func (s *State) eachFetched(k Keeper, visit func(*fetched) bool) {
 		if refs = refs[:0]; many {
 			n = min(2*n, readLeaves)
 		}
-		return !slices.ContainsFunc(leaves, func(l *fetched) bool { return !visit(l) })
+		return !slices.ContainsFunc(leaves, func(l *fetchedLeaf) bool { return !visit(l) })
 	}
 	all := eachLeaf(&s.root, func(r *ref) bool {
 		refs = append(refs, r)
@@ -116,22 +120,22 @@ func (s *State) eachFetched(k Keeper, visit func(*fetched) bool) {
 	}
 }
 
-// leavesOf adds the leaves that may have entries of a want to those of the wants before, and tells
-// where its first one is.
+// leavesOf appends the leaves that may contain the entries of w to refs, without repeating those of
+// earlier wants. It also returns the index of w's first leaf.
 func (s *State) leavesOf(refs []*ref, w *Want) (_ []*ref, first int) {
-	at, behind := -1, 0 // entries of the leaves behind the first
+	at, counted := -1, 0 // counts the entries known to be at or after w.From
 	eachLeafFrom(&s.root, w.From, func(r *ref) bool {
 		if at < 0 {
 			for at = len(refs); at > 0 && bytes.Compare(refs[at-1].key, r.key) >= 0; {
 				at--
 			}
 			if first = at; bytes.Compare(r.key, w.From) >= 0 {
-				behind = int(r.entries)
+				counted = int(r.entries)
 			}
-		} else if behind >= w.Entries || w.Below != nil && bytes.Compare(r.key, w.Below) >= 0 {
+		} else if counted >= w.Entries || w.Below != nil && bytes.Compare(r.key, w.Below) >= 0 {
 			return false
 		} else {
-			behind += int(r.entries)
+			counted += int(r.entries)
 		}
 		if at == len(refs) {
 			refs = append(refs, r)
@@ -142,7 +146,7 @@ func (s *State) leavesOf(refs []*ref, w *Want) (_ []*ref, first int) {
 	return refs, first
 }
 
-// eachLeafFrom is eachLeaf from the leaf on that has a key or would.
+// eachLeafFrom is like eachLeaf, but starts at the leaf that would contain key.
 func eachLeafFrom(r *ref, key []byte, visit func(*ref) bool) bool {
 	if r.kid == nil {
 		return visit(r)
@@ -157,8 +161,9 @@ func eachLeafFrom(r *ref, key []byte, visit func(*ref) bool) bool {
 	return true
 }
 
-// readAhead reads and verifies the leaves below a page of level 1 that changes fall into, if the
-// keeper does that side by side. What fails is left out: its turn will tell why.
+// readAhead prefetches and verifies the leaves of the level-1 page p that changes affect, if k
+// supports parallel reads. A leaf that fails is omitted; the error is reported when it is read
+// again.
 func readAhead(p *inner, changes []Change, k Keeper) map[int][]byte {
 	many, ok := k.(ManyKeeper)
 	if !ok {
@@ -185,7 +190,7 @@ func readAhead(p *inner, changes []Change, k Keeper) map[int][]byte {
 	return read
 }
 
-// fetchRead is fetch for a leaf that readAhead may have read.
+// fetchRead is like fetch, but uses the bytes from readAhead if there are any.
 func (l *leaf) fetchRead(r *ref, read []byte, k Keeper) error {
 	if read == nil {
 		return l.fetch(r, k)
@@ -193,13 +198,14 @@ func (l *leaf) fetchRead(r *ref, read []byte, k Keeper) error {
 	return l.fit(read, true, r)
 }
 
-// Leaf is what the parent of a leaf says of it: its first key, its entries, and their cost.
+// Leaf is the summary of a leaf page that its parent stores: its first key, its number of entries
+// and their cost.
 type Leaf struct {
 	Key           []byte
 	Entries, Cost int
 }
 
-// Leaves lists the leaves, ascending, and reads none.
+// Leaves returns the summaries of all leaves in key order, without reading any leaf.
 func (s *State) Leaves() iter.Seq[Leaf] {
 	return func(yield func(Leaf) bool) {
 		eachLeaf(&s.root, func(r *ref) bool { return yield(Leaf{r.key, int(r.entries), int(r.cost)}) })

@@ -9,7 +9,7 @@ import (
 	"pgregory.net/rapid"
 )
 
-// counting keeps pages in a map, and counts how often each is fetched.
+// counting is a keeper that stores pages in a map and counts the fetches of each.
 type counting struct {
 	pages   map[Loc][]byte
 	fetched map[Loc]int
@@ -39,8 +39,8 @@ func (s *counting) Each(n int, f func(i int)) {
 	}
 }
 
-// TestRead: wants get their entries wherever they begin and end, over more leaves than are read at
-// once too, and only leaves that may have some of them are read.
+// TestRead checks that each Want gets its entries wherever it starts and ends, also across more
+// than readLeaves leaves, and that only leaves that may contain them are read.
 func TestRead(t *testing.T) {
 	const n = 300 * 192
 	key := func(i int) []byte { return fmt.Appendf(nil, "%06d", i) }
@@ -87,9 +87,10 @@ func TestRead(t *testing.T) {
 	})
 }
 
-// TestOpenAndScanSideBySide: a keeper that reads several pages at once gives the same state and the
-// same entries, a scan that stops has read twice what it saw at most, and damage shows in its turn.
-func TestOpenAndScanSideBySide(t *testing.T) {
+// TestOpenAndScanInParallel checks that a keeper with parallel reads yields the same state and
+// entries, that a scan that stops early reads at most twice what it visited, and that corruption is
+// reported when the scan reaches it.
+func TestOpenAndScanInParallel(t *testing.T) {
 	all := make([]Change, 600*192)
 	for i := range all {
 		all[i] = Change{Key: fmt.Appendf(nil, "%06d", i), Value: []byte{byte(i)}}

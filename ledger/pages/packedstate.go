@@ -197,7 +197,7 @@ func (s *State) Scan(k Keeper, visit func(key, value []byte) bool) error {
 	var last []byte
 	var err error
 	first := true
-	s.eachFetched(k, func(l *fetched) bool {
+	s.eachFetched(k, func(l *fetchedLeaf) bool {
 		if err = l.err; err == nil {
 			err = l.decode(l.b)
 		}

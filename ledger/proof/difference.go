@@ -6,51 +6,55 @@ import (
 	"slices"
 )
 
-// DifferenceMax is the size of the largest difference proof in bytes.
+// DifferenceMax is the maximum size of a difference proof in bytes.
 const DifferenceMax = 16 << 20
 
-// Tags that only the new tree of a difference has.
+// Tags that occur only in the new tree of a difference proof.
 const (
-	tagSame  = 0x05 // inside the bounds: the next subtree that the old tree does not open there
-	tagAgain = 0x06 // outside, or a neighbour: number u8 of what the old tree has there too
+	tagSame  = 0x05 // inside the range: the old tree's next opaque subtree
+	tagAgain = 0x06 // outside the range: u8 index of an outside node of the old tree
 )
 
-// Flags in the first byte of a difference: on which sides it has bounds, and so neighbours.
+// Flags in the first byte of a difference proof. They specify on which sides the range is bounded,
+// and so has a boundary key.
 const (
 	BoundLeft  = 0x01
 	BoundRight = 0x02
 )
 
-// Change is what became of a key between two trees. Old is nil for a key that was added, New for
-// one that was deleted.
+// Change is the difference between two trees at one key. Old is nil for an insertion and New is nil
+// for a deletion.
 type Change struct{ Key, Old, New []byte }
 
-// Difference proves what changed between two trees inside some bounds. It is two pruned trees,
-// opened only where they differ, with the in-order sequences
+// Difference proves all changes between two trees within a key range; see docs/spec/difference.md.
+// It consists of two pruned trees that are expanded only where they differ. Their in-order
+// sequences are
 //
-//	old  opaque*       L  (row | opaque)*  R  opaque*
+//	old  opaque*          L  (row | opaque)*  R  opaque*
 //	new  (opaque|again)*  L  (row | same)*    R  (opaque|again)*
 //
-// in which the n-th same stands for the old tree's n-th opaque node between L and R. So what is
-// not opened there is equal in both, and the rows are all that may differ. On a side without a
-// bound there is no neighbour: the sequence begins, or ends, between L and R.
+// where L and R are the boundaries: the nearest keys outside the range. The n-th "same" node stands
+// for the old tree's n-th opaque node between L and R. All unexpanded subtrees in the range are
+// therefore equal in both trees, and only the rows can differ. On an unbounded side there is no
+// boundary, and the sequence starts or ends inside the range.
 //
-// A decoded Difference has passed the rules that leave one encoding for two trees and their
-// bounds; Verify ties it to roots and bounds.
+// Decoding checks the rules that make the encoding unique for given trees and bounds. Verify then
+// checks the proof against the roots and the bounds.
 type Difference struct {
 	raw      []byte
-	old, new half
+	old, new prunedTree
 	changes  int
 }
 
-// half is one tree of a difference.
-type half struct {
+// prunedTree is one of the two trees of a difference proof.
+type prunedTree struct {
 	root        Hash
-	left, right []byte   // neighbours, nil: no bound
-	rows        []uint32 // where in raw the key of each begins: less memory than the rows take there
+	left, right []byte   // boundary keys; nil if unbounded
+	rows        []uint32 // offset of each row in raw, which is smaller than a decoded row
 }
 
-// DecodeDifference reads a difference proof. It keeps b and returns slices of it.
+// DecodeDifference parses a difference proof. The result retains b, and Verify returns slices of
+// it.
 func DecodeDifference(b []byte) (d *Difference, err error) {
 	if len(b) > DifferenceMax {
 		return nil, invalid("it has more than %d bytes", DifferenceMax)
@@ -62,16 +66,16 @@ func DecodeDifference(b []byte) (d *Difference, err error) {
 	return d, nil
 }
 
-// AppendBinary appends the encoding.
+// AppendBinary appends the encoded proof to b.
 func (d *Difference) AppendBinary(b []byte) ([]byte, error) { return append(b, d.raw...), nil }
 
-// Verify proves that the returned changes, in ascending order of keys, lead from the entries with
-// lo <= key < hi of the tree with the root old to those of the tree with the root new, and that
-// there are no others. A nil lo is the lowest possible user key, a nil hi lies above all of them.
+// Verify checks the proof and returns, in key order, the complete list of changes to the keys lo <=
+// key < hi between the trees with the roots old and new. A nil lo is the lowest user key, and a nil
+// hi is above all user keys.
 //
-// It speaks of two trees. That both are the same relation's, and that this one is still the
-// relation of its name, has to be shown beside it: a dropped or truncated relation leaves a tree
-// behind that never changes again.
+// The proof covers only these two trees. The caller must verify separately that both belong to the
+// same relation, and that the relation's name still refers to this tree: dropping or truncating a
+// relation leaves behind a tree that never changes again.
 func (d *Difference) Verify(old, new Hash, lo, hi []byte) ([]Change, error) {
 	lo, hi, err := userBounds(lo, hi)
 	if err != nil {
@@ -84,7 +88,7 @@ func (d *Difference) Verify(old, new Hash, lo, hi []byte) ([]Change, error) {
 	if d.raw[0] != bounds {
 		return nil, invalid("it has other bounds")
 	}
-	for _, h := range []*half{&d.old, &d.new} {
+	for _, h := range []*prunedTree{&d.old, &d.new} {
 		if err := d.encloses(h, lo, hi); err != nil {
 			return nil, err
 		}
@@ -94,8 +98,9 @@ func (d *Difference) Verify(old, new Hash, lo, hi []byte) ([]Change, error) {
 	return out, err
 }
 
-// DifferenceBounds tells on which sides a difference between two roots has neighbours, as the
-// proof's first byte says it. Between equal roots there are none: nothing changed anywhere.
+// DifferenceBounds returns the first byte of the difference proof for the given roots and range,
+// which specifies the sides that have a boundary. A proof between equal roots has none, because
+// nothing changed anywhere.
 func DifferenceBounds(old, new Hash, lo, hi []byte) (bounds byte) {
 	if old == new {
 		return 0
@@ -109,8 +114,8 @@ func DifferenceBounds(old, new Hash, lo, hi []byte) (bounds byte) {
 	return bounds
 }
 
-// encloses checks that the neighbours of a tree enclose the bounds, and these the rows.
-func (d *Difference) encloses(h *half, lo, hi []byte) error {
+// encloses checks that a tree's boundaries are outside the range and that its rows are inside.
+func (d *Difference) encloses(h *prunedTree, lo, hi []byte) error {
 	switch {
 	case h.left != nil && bytes.Compare(h.left, lo) >= 0:
 		return invalid("the left neighbour is not below the range")
@@ -126,7 +131,7 @@ func (d *Difference) encloses(h *half, lo, hi []byte) error {
 	return nil
 }
 
-// row reads a row whose lengths were checked before.
+// row decodes the row at an offset. Its lengths have already been validated.
 func (d *Difference) row(at uint32) Entry {
 	key, rest := cutField(d.raw[at:])
 	value, _ := cutField(rest)
@@ -139,7 +144,8 @@ func cutField(b []byte) (field, rest []byte) {
 	return b[used:end:end], b[end:]
 }
 
-// merge visits the changes in order. A row that is the same in both trees is no change.
+// merge visits the changes in key order by merging the rows of both trees. A row that is identical
+// in both is an error.
 func (d *Difference) merge(visit func(Change)) error {
 	old, new := d.old.rows, d.new.rows
 	var a, b Entry
@@ -152,7 +158,7 @@ func (d *Difference) merge(visit func(Change)) error {
 		}
 		order := bytes.Compare(a.Key, b.Key)
 		if a.Key == nil || b.Key == nil {
-			order = -order // the side that has ended is behind all keys
+			order = -order // an exhausted side sorts after all keys
 		}
 		c := Change{Key: a.Key}
 		if order <= 0 {
@@ -169,7 +175,7 @@ func (d *Difference) merge(visit func(Change)) error {
 	return nil
 }
 
-// read reads both trees and checks all that does not depend on the question.
+// read parses both trees and performs all checks that do not depend on the roots or the range.
 func (d *Difference) read() error {
 	r := &differenceReader{reader: reader{d.raw}, size: len(d.raw)}
 	bounds, err := r.byte()
@@ -195,33 +201,33 @@ func (d *Difference) read() error {
 	return d.merge(func(Change) { d.changes++ })
 }
 
-// differenceReader reads one tree after the other.
+// differenceReader parses the old tree and then the new one.
 type differenceReader struct {
 	reader
 	size  int
 	isNew bool
-	same  []sameNode    // what the old tree does not open inside the bounds
-	next  int           // in the new tree: the first of them that has not been named yet
-	out   []outsideNode // what the old tree has outside, and its neighbours
+	same  []sameNode    // the old tree's opaque subtrees inside the range
+	next  int           // index in same of the subtree that the next tagSame refers to
+	out   []outsideNode // the old tree's nodes outside the range, including boundaries
 
-	half  *half
-	state int
-	right bool   // there is a right neighbour to come
-	last  []byte // the last key
+	current *prunedTree
+	state   int
+	right   bool   // a right boundary is still expected
+	last    []byte // the previous key
 }
 
 type sameNode struct {
 	hash Hash
-	pair bool // the next one is its sibling in the old tree
+	pair bool // the next sameNode is its sibling in the old tree
 }
 
 type outsideNode struct {
 	hash Hash
-	key  []byte // of a neighbour
+	key  []byte // set for a boundary
 }
 
-func (r *differenceReader) tree(h *half, bounds byte) (err error) {
-	r.half, r.last = h, nil
+func (r *differenceReader) tree(h *prunedTree, bounds byte) (err error) {
+	r.current, r.last = h, nil
 	r.right = bounds&BoundRight != 0
 	r.state = inside
 	if bounds&BoundLeft != 0 {
@@ -236,11 +242,11 @@ func (r *differenceReader) tree(h *half, bounds byte) (err error) {
 	return nil
 }
 
-// What a node is for the one above it.
+// Kinds of node, as reported to the parent.
 const (
-	opened    = iota // something below it is opened
-	notOpened        // one whole subtree inside the bounds
-	leftAside        // one outside of them
+	expanded      = iota // a row, a boundary or an inner node
+	opaqueInside         // an opaque subtree inside the range
+	opaqueOutside        // an opaque subtree outside the range
 )
 
 func (r *differenceReader) node(depth int) (h Hash, kind int, err error) {
@@ -257,20 +263,20 @@ func (r *differenceReader) node(depth int) (h Hash, kind int, err error) {
 	case tag == tagRow:
 		h, err = r.row()
 	case tag == tagBoundary:
-		h, err = r.neighbour()
+		h, err = r.boundary()
 	case tag == tagAgain && r.isNew:
 		return r.again()
 	case tag == tagOpaque && r.state != inside:
-		kind = leftAside
+		kind = opaqueOutside
 		if err = r.hash(&h); err == nil {
-			err = r.aside(outsideNode{hash: h})
+			err = r.outside(outsideNode{hash: h})
 		}
 	case tag == tagOpaque && !r.isNew:
-		kind = notOpened
+		kind = opaqueInside
 		err = r.hash(&h)
 		r.same = append(r.same, sameNode{hash: h})
 	case tag == tagSame && r.isNew && r.state == inside && r.next < len(r.same):
-		kind = notOpened
+		kind = opaqueInside
 		h = r.same[r.next].hash
 		r.next++
 	default:
@@ -279,8 +285,9 @@ func (r *differenceReader) node(depth int) (h Hash, kind int, err error) {
 	return h, kind, err
 }
 
-// inner refuses what a single node above says as well. What is equal in both trees has to be
-// named as one: two neighbours that are siblings in both would be equal together with their parent.
+// inner parses an inner node. To keep the encoding unique, it rejects a node that could have been
+// opaque: one whose children are both opaque and outside the range, or are unchanged siblings in
+// both trees.
 func (r *differenceReader) inner(depth int) (h Hash, kind int, err error) {
 	left, leftKind, err := r.node(depth + 1)
 	if err != nil {
@@ -291,15 +298,15 @@ func (r *differenceReader) inner(depth int) (h Hash, kind int, err error) {
 		return h, 0, err
 	}
 	switch {
-	case leftKind == leftAside && rightKind == leftAside:
+	case leftKind == opaqueOutside && rightKind == opaqueOutside:
 		return h, 0, invalid("inner node without a leaf below it")
-	case leftKind != notOpened || rightKind != notOpened:
+	case leftKind != opaqueInside || rightKind != opaqueInside:
 	case !r.isNew:
 		r.same[len(r.same)-2].pair = true
 	case r.same[r.next-2].pair:
 		return h, 0, invalid("a subtree that did not change is opened")
 	}
-	return InnerHash(&left, &right), opened, nil
+	return InnerHash(&left, &right), expanded, nil
 }
 
 func (r *differenceReader) row() (Hash, error) {
@@ -315,7 +322,7 @@ func (r *differenceReader) row() (Hash, error) {
 	if err != nil {
 		return Hash{}, err
 	}
-	r.half.rows = append(r.half.rows, at)
+	r.current.rows = append(r.current.rows, at)
 	return LeafHash(key, value), r.ascend(key)
 }
 
@@ -327,7 +334,7 @@ func (r *differenceReader) ascend(key []byte) error {
 	return nil
 }
 
-func (r *differenceReader) neighbour() (h Hash, err error) {
+func (r *differenceReader) boundary() (h Hash, err error) {
 	key, err := r.field()
 	if err != nil {
 		return h, err
@@ -337,27 +344,28 @@ func (r *differenceReader) neighbour() (h Hash, err error) {
 		return h, err
 	}
 	h = leafHash(key, &vh)
-	if err := r.aside(outsideNode{h, key}); err != nil {
+	if err := r.outside(outsideNode{h, key}); err != nil {
 		return h, err
 	}
 	return h, r.cross(key)
 }
 
-// cross passes over a boundary: into the range or out of it.
+// cross passes a boundary, entering or leaving the range.
 func (r *differenceReader) cross(key []byte) error {
 	switch {
 	case r.state == beforeLeft:
-		r.state, r.half.left = inside, key
+		r.state, r.current.left = inside, key
 	case r.state == inside && r.right:
-		r.state, r.half.right, r.right = afterRight, key, false
+		r.state, r.current.right, r.right = afterRight, key, false
 	default:
 		return invalid("it has too many boundaries")
 	}
 	return r.ascend(key)
 }
 
-// aside notes what the old tree has outside. What the new one has there too it names by number.
-func (r *differenceReader) aside(n outsideNode) error {
+// outside records a node of the old tree that is outside the range. In the new tree it rejects a
+// repetition of such a node, which must be encoded by its index.
+func (r *differenceReader) outside(n outsideNode) error {
 	if !r.isNew {
 		r.out = append(r.out, n)
 		return nil
@@ -380,18 +388,17 @@ func (r *differenceReader) again() (h Hash, kind int, err error) {
 	}
 	n := &r.out[i]
 	if n.key != nil {
-		return n.hash, opened, r.cross(n.key)
+		return n.hash, expanded, r.cross(n.key)
 	}
 	if r.state == inside {
 		return h, 0, invalid("rows inside the range are missing")
 	}
-	return n.hash, leftAside, nil
+	return n.hash, opaqueOutside, nil
 }
 
-// Same writes, into the new tree, the next subtree that the old one does not open inside the
-// bounds.
+// Same appends to the new tree a reference to the old tree's next opaque subtree inside the range.
 func (w *Builder) Same() { w.b = append(w.b, tagSame) }
 
-// Again writes, into the new tree, what the old one has as number i of its nodes outside of the
-// bounds, neighbours included.
+// Again appends to the new tree a reference to the old tree's i-th node outside the range, counting
+// boundaries.
 func (w *Builder) Again(i int) { w.b = append(w.b, tagAgain, byte(i)) }

@@ -9,7 +9,7 @@ import (
 	"weir/ledger/tree"
 )
 
-// differenceSpecimens are what changed in a tree that got, lost and changed rows.
+// differenceSpecimens returns proofs for a tree in which rows were inserted, deleted and updated.
 func differenceSpecimens(tb testing.TB) (out []specimen) {
 	old := rowsTree(tb, 200)
 	next := mustTree(tb, old, []tree.Change{
@@ -42,8 +42,8 @@ func differenceSpecimens(tb testing.TB) (out []specimen) {
 
 func FuzzDifference(f *testing.F) { fuzz(f, "difference", proof.DecodeDifference) }
 
-// FuzzVerifyDifference asks arbitrary questions of decodable difference proofs: no panic, and no
-// proof under roots that nobody has.
+// FuzzVerifyDifference verifies decodable proofs against arbitrary roots and bounds. Verification
+// must not panic, nor succeed for roots that belong to no tree.
 func FuzzVerifyDifference(f *testing.F) {
 	for _, s := range differenceSpecimens(f) {
 		f.Add(s.raw, []byte("\x10"), []byte("\x11"))

@@ -199,7 +199,7 @@ func TestBackendIsRemembered(t *testing.T) {
 	}
 }
 
-// TestLevelDBWithoutManifest checks that a damaged goleveldb store is not taken for a new one.
+// TestLevelDBWithoutManifest checks that a damaged goleveldb store is not mistaken for a new one.
 func TestLevelDBWithoutManifest(t *testing.T) {
 	dir := t.TempDir()
 	s := mustOpen(t, BackendGoLevelDB, "s", dir, Options{})

@@ -17,7 +17,7 @@ import (
 type Store struct {
 	db      dbm.DB
 	backend Backend
-	monitor monitor // nil if db is none
+	monitor monitor // nil if db does not implement monitor
 
 	emulating sync.Mutex // serialises batches on a database without range deletions
 	failed    atomic.Pointer[error]
@@ -40,7 +40,8 @@ func New(db dbm.DB) *Store {
 	return s
 }
 
-// Backend returns the store's backend, which is empty for a database of the caller's own.
+// Backend returns the store's backend. It is empty for a database that the caller supplied, other
+// than a MemDB.
 func (s *Store) Backend() Backend { return s.backend }
 
 // Failure returns an error that wraps ErrFailed once the store has failed, and nil until then.
@@ -58,7 +59,7 @@ func (s *Store) Failure() error {
 
 // Get implements KV.
 func (s *Store) Get(key []byte) ([]byte, bool, error) {
-	v, ok, err := s.appendValue([]byte{}, key) // an empty value is not nil
+	v, ok, err := s.appendValue([]byte{}, key) // so that an empty value is not nil
 	return slices.Clip(v), ok, err
 }
 
@@ -96,7 +97,7 @@ type Iterator struct{ dbm.Iterator }
 // Iterate returns an iterator over lo <= key < hi, in descending order if back is set. A nil bound
 // means no bound.
 //
-// Errors: ErrFailed, those of the backend.
+// Errors: ErrFailed, errors of the backend.
 func (s *Store) Iterate(lo, hi []byte, back bool) (*Iterator, error) {
 	it, err := s.iterate(lo, hi, back)
 	if err != nil {
@@ -193,8 +194,8 @@ func (s *Store) Write(b *Batch, sync bool) (err error) {
 	return nil
 }
 
-// emulatedBatch makes a rangeBatch of any batch, by deleting the keys of a range one by one. It
-// copies its arguments because a dbm.DB may keep them.
+// emulatedBatch implements rangeBatch on any batch by deleting the keys of a range one by one. It
+// copies its arguments because a dbm.DB may retain them.
 type emulatedBatch struct {
 	dbm.Batch
 	store *Store
@@ -287,7 +288,7 @@ func (s *Store) Hold() (release func()) {
 // CopyTo creates a copy of the store in the directory dir/name.db. To copy several stores as of one
 // instant, Hold them all first.
 //
-// Errors: errors.ErrUnsupported unless CanCopy; those of the backend. The store remains usable.
+// Errors: errors.ErrUnsupported unless CanCopy; errors of the backend. The store remains usable.
 func (s *Store) CopyTo(name, dir string) error {
 	if c, ok := s.db.(copier); ok {
 		return c.CopyTo(name, dir)

@@ -100,7 +100,7 @@ func (l levelDB) Compact(lo, hi []byte) error {
 
 // DiskSize implements compacter.
 func (l levelDB) DiskSize(lo, hi []byte) (uint64, error) {
-	if hi == nil { // SizeOf would take nil for the smallest key
+	if hi == nil { // SizeOf would treat nil as the smallest key
 		it := l.DB().NewIterator(nil, nil)
 		defer it.Release()
 		if !it.Last() {

@@ -34,7 +34,7 @@ func (e *MismatchError) Error() string {
 	return fmt.Sprintf("%s is a %s store and cannot be opened with %s", e.Path, e.Found, e.Requested)
 }
 
-// FS is a file system below a store.
+// FS is the file system on which a store resides.
 type FS = vfs.FS
 
 // Options configure a store. Zero values mean the defaults.
@@ -60,7 +60,7 @@ const Detected Backend = ""
 
 // Open opens or creates the store in the directory dir/name.db.
 //
-// Errors: *MismatchError if another backend wrote the store; ErrDamaged; those of the backend.
+// Errors: *MismatchError if another backend wrote the store; ErrDamaged; errors of the backend.
 func Open(backend Backend, name, dir string, o Options) (*Store, error) {
 	if backend == BackendMemory {
 		return New(dbm.NewMemDB()), nil
@@ -110,10 +110,10 @@ func resolve(files FS, requested Backend, name, dir string) (Backend, error) {
 	return cmp.Or(found, requested, BackendPebble), err
 }
 
-// Detect returns the backend of the stores in dir, or "" if there are none. All of them must have
-// the wanted backend or, if that is Detected, the same one.
+// Detect returns the backend of the stores in dir, or "" if there are none. All of them must use
+// the backend want or, if that is Detected, the same backend.
 //
-// Errors: *MismatchError, those of the file system.
+// Errors: *MismatchError, errors of the file system.
 func Detect(dir string, want Backend) (Backend, error) { return detect(vfs.Default, dir, want) }
 
 func detect(files FS, dir string, want Backend) (all Backend, err error) {
@@ -153,7 +153,7 @@ func identify(files FS, path string) (Backend, error) {
 			return BackendGoLevelDB, nil
 		}
 		if name != lockName {
-			found = BackendPebble // which has no marker: it predates the choice
+			found = BackendPebble // Pebble stores have no marker, since they predate the other backends
 		}
 	}
 	return found, err

@@ -60,7 +60,7 @@ func writeOne(b dbm.Batch, err error, write func() error) error {
 	return errors.Join(err, b.Close())
 }
 
-// check reports why an operation on key cannot be added.
+// check returns an error if an operation on key cannot be added.
 func (b *pebbleBatch) check(key []byte) error {
 	if b.w == nil {
 		return errBatchClosed

@@ -1,12 +1,11 @@
-// Package transfer moves checkpoints between stores as snapshots, whose format ledger/snapshot has.
+// Package transfer copies checkpoints between stores as snapshots, in the format defined by
+// ledger/snapshot.
 //
-//	Exporter: checkpoint ──> manifest, parts
-//	Restore:  manifest, parts, each of them verified ──> checkpoint
+// An Exporter turns a checkpoint into a manifest and parts. A Restore verifies each part and writes
+// the checkpoint alongside the ledger's existing data, reusing identical pages and log leaves. It
+// writes the checkpoint record last, which atomically makes the checkpoint the newest. No stored
+// page is shared between two units, so each unit can free its pages independently.
 //
-// A Restore writes beside what a ledger has, and uses its pages and leaves where they are the same.
-// The record comes last and makes the checkpoint the newest. No stored page is used by two units,
-// so each can give up its own.
-//
-// What it must never do: trust a byte that no hash under the app hash covers; change what an older
-// checkpoint needs.
+// The package must never trust bytes that the app hash does not cover, nor modify data that an
+// older checkpoint needs.
 package transfer

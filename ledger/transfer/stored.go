@@ -6,11 +6,11 @@ import (
 	"weir/ledger/tree"
 )
 
-// Checkpoint is a checkpoint that lies in the store of a ledger.
+// Checkpoint is a checkpoint in a ledger's store.
 type Checkpoint struct {
 	Height   uint64
 	Time     int64
 	Top      *tree.Top
-	Contents []layout.Content      // ascending
-	States   map[Unit]*pages.State // of operators, and their journal
+	Contents []layout.Content      // sorted by unit
+	States   map[Unit]*pages.State // operator states and the journal
 }

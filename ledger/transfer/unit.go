@@ -5,6 +5,6 @@ import "weir/ledger/proof"
 type (
 	// Hash is a SHA-256 digest.
 	Hash = proof.Hash
-	// Unit names what has a root under the app hash.
+	// Unit identifies a Merkle tree, log or operator state under the app hash.
 	Unit = proof.Unit
 )

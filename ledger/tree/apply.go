@@ -21,7 +21,7 @@ func (t *Tree) Apply(batch []Change) (*Tree, error) {
 		return t, err
 	}
 	w := writer{epoch: t.epoch}
-	w.ahead = ahead{root: t.root, n: len(batch), key: func(i int) []byte { return batch[i].Key }}
+	w.ahead = prefetcher{root: t.root, n: len(batch), key: func(i int) []byte { return batch[i].Key }}
 	base := t.root.Page()
 	r, changed := w.rewrite(base, batch)
 	if !changed {
@@ -89,7 +89,7 @@ type writer struct {
 	rows  []row
 	edits []edit
 	epoch uint32
-	ahead ahead
+	ahead prefetcher
 }
 
 // rewrite applies a batch below a page and returns the page's new content. Unchanged children

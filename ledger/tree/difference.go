@@ -8,9 +8,9 @@ import (
 	"weir/ledger/proof"
 )
 
-// ProveDifference returns the encoding of a proof.Difference: what changed from an older tree to
-// this one among the entries with lo <= key < hi; nil bounds are open. Both trees must be hashed.
-// The work is that of what differs, and of the way down each tree to each bound.
+// ProveDifference returns an encoded proof.Difference for the changes from old to t among the keys
+// lo <= key < hi. A nil bound means no bound. Both trees must be hashed. The cost is proportional
+// to the size of the difference, plus one path to each bound in each tree.
 //
 // Errors: ErrBounds, ErrProofTooLarge.
 func (t *Tree) ProveDifference(old *Tree, lo, hi []byte) ([]byte, error) {
@@ -19,8 +19,8 @@ func (t *Tree) ProveDifference(old *Tree, lo, hi []byte) ([]byte, error) {
 		return nil, err
 	}
 	bounds := proof.DifferenceBounds(old.root.hash, t.root.hash, lo, hi)
-	a := newPruning(old, nil, bounds, lo, hi)
-	b := newPruning(t, a, bounds, lo, hi)
+	a := newPruner(old, nil, bounds, lo, hi)
+	b := newPruner(t, a, bounds, lo, hi)
 	for {
 		x := a.next()
 		y := b.next()
@@ -30,33 +30,34 @@ func (t *Tree) ProveDifference(old *Tree, lo, hi []byte) ([]byte, error) {
 		case x == nil && y == nil:
 			return slices.Concat([]byte{bounds}, a.w.Bytes(), b.w.Bytes()), nil
 		case x == nil:
-			b.open()
+			b.expand()
 		case y == nil:
-			a.open()
+			a.expand()
 		case *x.hash() == *y.hash():
 			a.w.Opaque(x.hash())
 			b.w.Same()
 			a.pop()
 			b.pop()
 		default:
-			order := firstToOpen(x, y)
+			order := firstToExpand(x, y)
 			if order <= 0 {
-				a.open()
+				a.expand()
 			}
 			if order >= 0 {
-				b.open()
+				b.expand()
 			}
 		}
 	}
 }
 
-// firstToOpen tells which of two different subtrees has to be opened before the other, lest one
-// that is below both is missed: -1 the old tree's, 1 the new one's, 0 both.
+// firstToExpand decides which of two different subtrees to expand first, so that no subtree common
+// to both is missed. The result is negative for x (in the old tree), positive for y (in the new
+// tree), and 0 for both.
 //
-// The one that begins at a lower key has a row there that the other tree has not. If both begin at
-// one key, a subtree that is below both begins there too, or behind it. Subtrees that begin at one
-// key lie inside one another, and how deep the first entry lies below each tells them apart.
-func firstToOpen(x, y *subtree) int {
+// If one starts at a lower key, it has a row that the other tree lacks, and must be expanded. If
+// both start at the same key, any common subtree starts at or after that key. Subtrees with the
+// same first key are nested, so the one in which the first entry is deeper is expanded first.
+func firstToExpand(x, y *subtree) int {
 	if order := bytes.Compare(x.first(), y.first()); order != 0 {
 		return order
 	}
@@ -83,12 +84,12 @@ func (r *Ref) firstChild() *Ref {
 	return r.Page().kids[0]
 }
 
-// subtree is a node of the binary tree inside a page, with all that is below it.
+// subtree is a node of the binary Merkle tree within a page, together with its descendants.
 type subtree struct {
 	page     *Page
-	level, i uint8 // number i of its level; the entries are level 0
-	// The entries of the page that have the neighbours of the bounds, or are them: -1 and Len if
-	// the page does not have them.
+	level, i uint8 // the i-th node of its level; entries are at level 0
+	// left and right are the indexes of the page's entries that are or contain the boundaries. They
+	// are -1 and Len if the boundary is not below this page.
 	left, right int8
 }
 
@@ -100,7 +101,7 @@ func (n *subtree) hash() *proof.Hash {
 	return &n.page.hashes[at+int(n.i)]
 }
 
-// span returns the entries of the page below the node.
+// span returns the range of the page's entries that the node covers.
 func (n *subtree) span() (first, end int) {
 	return int(n.i) << n.level, min((int(n.i)+1)<<n.level, n.page.Len())
 }
@@ -114,26 +115,26 @@ func (n *subtree) firstChild() *Ref {
 	return n.page.kids[int(n.i)<<n.level]
 }
 
-// pruning writes one of the two trees of a difference, from the first key to the last.
+// pruner writes one of the two pruned trees of a difference proof, in key order.
 type pruning struct {
 	w       proof.Builder
-	todo    []subtree // what is not written yet, the next one last
-	lo, hi  []byte    // neighbours, nil: no bound
+	todo    []subtree // a stack of unwritten subtrees, with the next on top
+	lo, hi  []byte    // boundary keys; nil if unbounded
 	outside []outsideNode
-	old     *pruning // of the new tree
+	old     *pruning // in the new tree's pruner, the old tree's; otherwise nil
 }
 
-// outsideNode is what a tree has outside of the bounds, neighbours included.
+// outsideNode is an opaque subtree outside the range, or a boundary.
 type outsideNode struct {
-	hash      *proof.Hash
-	neighbour bool
+	hash     *proof.Hash
+	boundary bool
 }
 
 func (o outsideNode) equal(p outsideNode) bool {
-	return o.neighbour == p.neighbour && *o.hash == *p.hash
+	return o.boundary == p.boundary && *o.hash == *p.hash
 }
 
-func newPruning(t *Tree, old *pruning, bounds byte, lo, hi []byte) *pruning {
+func newPruner(t *Tree, old *pruning, bounds byte, lo, hi []byte) *pruning {
 	g := &pruning{old: old, todo: make([]subtree, 0, 64)}
 	if bounds&proof.BoundLeft != 0 {
 		g.lo, _ = t.Neighbours(lo)
@@ -145,7 +146,8 @@ func newPruning(t *Tree, old *pruning, bounds byte, lo, hi []byte) *pruning {
 	return g
 }
 
-// root is the topmost node of a page, which may have the neighbours below it.
+// root returns the top node of a page. left and right specify whether the page contains the
+// respective boundary.
 func (g *pruning) root(p *Page, left, right bool) subtree {
 	n := subtree{page: p, level: uint8(bits.Len(uint(p.Len() - 1))), left: -1, right: int8(p.Len())}
 	if left {
@@ -157,7 +159,8 @@ func (g *pruning) root(p *Page, left, right bool) subtree {
 	return n
 }
 
-// push adds a node, or the one below it if it is an odd last one that only moved up.
+// push adds a node to the stack. An unpaired last node is promoted unchanged in the Merkle tree, so
+// push descends to where it originates.
 func (g *pruning) push(n subtree) {
 	for first, end := n.span(); n.level > 0 && end-first <= 1<<(n.level-1); {
 		n.level, n.i = n.level-1, 2*n.i
@@ -171,9 +174,9 @@ func (g *pruning) pop() subtree {
 	return n
 }
 
-// next writes what is outside of the bounds and returns the next subtree inside, nil behind the
-// last one. The new tree waits at its right neighbour for the end of the old one, because it refers
-// to what that has outside.
+// next writes the nodes outside the range and returns the next subtree inside it, or nil if there
+// is none. The new tree pauses at its right boundary until the old tree is complete, because it
+// refers to the old tree's outside nodes.
 func (g *pruning) next() *subtree {
 	for len(g.todo) > 0 {
 		n := &g.todo[len(g.todo)-1]
@@ -183,20 +186,20 @@ func (g *pruning) next() *subtree {
 		case left < first && end <= right:
 			return n
 		case end <= left || right < first:
-			g.aside(outsideNode{hash: n.hash()})
+			g.writeOutside(outsideNode{hash: n.hash()})
 		case n.level > 0 || n.page.level > 0:
-			g.open()
+			g.expand()
 		case first == right && g.old != nil && len(g.old.todo) > 0:
 			return nil
 		default:
-			g.aside(outsideNode{n.hash(), true})
+			g.writeOutside(outsideNode{n.hash(), true})
 		}
 	}
 	return nil
 }
 
-// aside writes the next node, which is outside of the bounds or a neighbour.
-func (g *pruning) aside(o outsideNode) {
+// writeOutside writes the next node, which is outside the range or a boundary.
+func (g *pruning) writeOutside(o outsideNode) {
 	n := g.pop()
 	if g.old != nil {
 		if i := slices.IndexFunc(g.old.outside, o.equal); i >= 0 {
@@ -206,15 +209,15 @@ func (g *pruning) aside(o outsideNode) {
 	} else {
 		g.outside = append(g.outside, o)
 	}
-	if o.neighbour {
+	if o.boundary {
 		g.w.Boundary(n.page.Entry(int(n.i)))
 	} else {
 		g.w.Opaque(o.hash)
 	}
 }
 
-// open writes the next node as a row, or as an inner node, below which it goes on.
-func (g *pruning) open() {
+// expand writes the next node as a row, or as an inner node whose children it pushes.
+func (g *pruning) expand() {
 	n := g.pop()
 	if n.level == 0 && n.page.level == 0 {
 		g.w.Row(n.page.Entry(int(n.i)))

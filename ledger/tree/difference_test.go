@@ -14,7 +14,7 @@ import (
 	"weir/ledger/proof"
 )
 
-// randomBatch draws changes of keys below space; a third deletes.
+// randomBatch returns n random changes to keys below space. A third of them are deletions.
 func randomBatch(r *rand.Rand, n, space int) []Change {
 	batch := map[int]Change{}
 	for range n {
@@ -36,7 +36,7 @@ func randomBatch(r *rand.Rand, n, space int) []Change {
 
 func differenceKey(i int) []byte { return fmt.Appendf(nil, "\x10%06d", i) }
 
-// truth is what Diff finds between two trees inside some bounds.
+// truth returns the changes that Diff finds between two trees within a range.
 func truth(a, b *Tree, lo, hi []byte) (out []proof.Change) {
 	Diff(a, b, func(k, v, w []byte) bool {
 		if bytes.Compare(k, lo) >= 0 && (hi == nil || bytes.Compare(k, hi) < 0) {
@@ -55,7 +55,7 @@ func proven(raw []byte, old, next proof.Hash, lo, hi []byte) ([]proof.Change, er
 	return d.Verify(old, next, lo, hi)
 }
 
-// pair draws two trees, several blocks apart.
+// pair returns two random trees that are several blocks apart.
 func pair(tb testing.TB, r *rand.Rand, space int) (a, b *Tree) {
 	a = mustApply(tb, New(), randomBatch(r, r.Intn(2*space), space))
 	a.Root()
@@ -67,8 +67,8 @@ func pair(tb testing.TB, r *rand.Rand, space int) (a, b *Tree) {
 	return a, b
 }
 
-// TestDifference compares what proofs say with the truth, over random trees, batches and bounds,
-// and mutates each proof: what is still accepted would be another encoding, or another answer.
+// TestDifference compares proofs with Diff over random trees, batches and bounds. It also mutates
+// each proof: an accepted mutant would be a second encoding or a wrong answer.
 func TestDifference(t *testing.T) {
 	r := rand.New(rand.NewSource(1))
 	changes, altered := 0, 0
@@ -76,7 +76,7 @@ func TestDifference(t *testing.T) {
 		space := 1 + r.Intn(1+r.Intn(2000))
 		a, b := pair(t, r, space)
 		if r.Intn(4) == 0 {
-			a, b = b, a // back in time
+			a, b = b, a // from the newer tree to the older
 		}
 		for range 4 {
 			var lo, hi []byte
@@ -112,7 +112,8 @@ func TestDifference(t *testing.T) {
 	t.Logf("%d changes, %d altered proofs refused", changes, altered)
 }
 
-// TestRangeSize compares with the length of the proof, and stops early.
+// TestRangeSize compares the estimate with the length of the proof, and checks that estimation
+// stops early.
 func TestRangeSize(t *testing.T) {
 	r := rand.New(rand.NewSource(2))
 	for range 100 {
@@ -158,41 +159,41 @@ func mutate(r *rand.Rand, raw []byte) []byte {
 	return b
 }
 
-// spoil is ProveDifference by somebody who opens subtrees that are equal, or calls equal what is
-// not.
+// spoil is a dishonest ProveDifference that expands equal subtrees or claims that different ones
+// are equal.
 func spoil(old, next *Tree, lo, hi []byte, open, equal func() bool) []byte {
 	lo, hi, _ = userBounds(lo, hi)
 	bounds := proof.DifferenceBounds(old.Root(), next.Root(), lo, hi)
-	a := newPruning(old, nil, bounds, lo, hi)
-	b := newPruning(next, a, bounds, lo, hi)
+	a := newPruner(old, nil, bounds, lo, hi)
+	b := newPruner(next, a, bounds, lo, hi)
 	for {
 		x, y := a.next(), b.next()
 		switch {
 		case x == nil && y == nil:
 			return slices.Concat([]byte{bounds}, a.w.Bytes(), b.w.Bytes())
 		case x == nil:
-			b.open()
+			b.expand()
 		case y == nil:
-			a.open()
+			a.expand()
 		case *x.hash() == *y.hash() && !open(), *x.hash() != *y.hash() && equal():
 			a.w.Opaque(x.hash())
 			b.w.Same()
 			a.pop()
 			b.pop()
 		default:
-			order := firstToOpen(x, y)
+			order := firstToExpand(x, y)
 			if order <= 0 {
-				a.open()
+				a.expand()
 			}
 			if order >= 0 {
-				b.open()
+				b.expand()
 			}
 		}
 	}
 }
 
-// TestDifferenceHasOneEncoding opens subtrees that did not change, down to any depth: true proofs,
-// but each a second encoding.
+// TestDifferenceHasOneEncoding expands unchanged subtrees to any depth. Such proofs are truthful,
+// but must be rejected as non-canonical.
 func TestDifferenceHasOneEncoding(t *testing.T) {
 	r := rand.New(rand.NewSource(3))
 	second := 0
@@ -221,8 +222,8 @@ func TestDifferenceHasOneEncoding(t *testing.T) {
 
 func never() bool { return false }
 
-// TestDifferenceLies tells the lies that a node might tell a reader who has the old rows, and both
-// roots from headers.
+// TestDifferenceLies tries the forgeries that a node could send to a reader that has the old rows
+// and has verified both roots.
 func TestDifferenceLies(t *testing.T) {
 	r := rand.New(rand.NewSource(4))
 	told := map[string]int{}
@@ -278,8 +279,8 @@ func TestDifferenceLies(t *testing.T) {
 	}
 }
 
-// TestDifferenceMax proves a difference of exactly the greatest size, and not one that is longer by
-// a byte.
+// TestDifferenceMax checks that a proof of exactly the maximum size succeeds, and that one byte
+// more fails.
 func TestDifferenceMax(t *testing.T) {
 	old := New()
 	old.Root()
@@ -362,7 +363,7 @@ func BenchmarkDifference(b *testing.B) {
 	}
 }
 
-// perChange reports processor time, which a busy machine disturbs less than the clock.
+// perChange reports CPU time, which is less sensitive to machine load than wall-clock time.
 func perChange(b *testing.B, start time.Duration, changes int) {
 	used := cputime.Now() - start
 	b.ReportMetric(float64(used.Nanoseconds())/1e3/float64(b.N*changes), "cpu-us/change")

@@ -6,10 +6,11 @@ import (
 	"weir/ledger/proof"
 )
 
-// Parts cuts the keys lo <= key < hi of a hashed tree at the edges of its subtrees of some thousand
-// entries, and visits the ranges in order until visit says no. A range that is all of a subtree
-// comes with its hash, which names its entries in every version; the others with nil.
-func (t *Tree) Parts(lo, hi []byte, visit func(lo, hi []byte, whole *proof.Hash) bool) {
+// Parts splits the range lo <= key < hi of a hashed tree at the boundaries of subtrees with a few
+// thousand entries, and visits the resulting ranges in order until visit returns false. A range
+// that covers an entire subtree is passed with the subtree's hash, which identifies the same
+// entries in every version. For other ranges the hash is nil.
+func (t *Tree) Parts(lo, hi []byte, visit func(lo, hi []byte, hash *proof.Hash) bool) {
 	root := t.root.Page()
 	if root.level < 2 {
 		visit(lo, hi, nil)
@@ -18,12 +19,12 @@ func (t *Tree) Parts(lo, hi []byte, visit func(lo, hi []byte, whole *proof.Hash)
 	root.parts(min(root.level-1, 2), lo, hi, []byte{proof.SentinelHigh, 0}, visit)
 }
 
-// parts visits the subtrees of a level below a page whose keys end before end.
+// parts visits the subtrees at the given level below p. All keys under p are less than end.
 func (p *Page) parts(
-	level int, lo, hi, end []byte, visit func(lo, hi []byte, whole *proof.Hash) bool,
+	level int, lo, hi, end []byte, visit func(lo, hi []byte, hash *proof.Hash) bool,
 ) bool {
 	for i := max(p.floor(0, lo), 0); i < len(p.kids) && bytes.Compare(p.Key(i), hi) < 0; i++ {
-		from, to, whole := p.Key(i), end, &p.kids[i].hash
+		from, to, hash := p.Key(i), end, &p.kids[i].hash
 		if i+1 < len(p.kids) {
 			to = p.Key(i + 1)
 		}
@@ -34,12 +35,12 @@ func (p *Page) parts(
 			continue
 		}
 		if bytes.Compare(from, lo) < 0 {
-			from, whole = lo, nil
+			from, hash = lo, nil
 		}
 		if bytes.Compare(to, hi) > 0 {
-			to, whole = hi, nil
+			to, hash = hi, nil
 		}
-		if !visit(from, to, whole) {
+		if !visit(from, to, hash) {
 			return false
 		}
 	}

@@ -8,8 +8,8 @@ import (
 	"weir/ledger/proof"
 )
 
-// TestParts: parts cover a range without a gap, and a hash stands for the same entries in every
-// version.
+// TestParts checks that the parts cover a range without gaps, and that a hash identifies the same
+// entries in every version.
 func TestParts(t *testing.T) {
 	key := func(i int) []byte { return binary.BigEndian.AppendUint32([]byte{0x10}, uint32(i)) }
 	var batch []Change

@@ -10,11 +10,11 @@ import (
 // ProbeSorted calls visit once per key, in order; keys are strictly ascending. The value is a
 // part of the tree, not to be written to, and nil when the key is absent.
 func (t *Tree) ProbeSorted(keys [][]byte, visit func(i int, value []byte)) {
-	a := ahead{root: t.root, n: len(keys), key: func(i int) []byte { return keys[i] }}
+	a := prefetcher{root: t.root, n: len(keys), key: func(i int) []byte { return keys[i] }}
 	t.root.Page().probe(&a, keys, 0, visit)
 }
 
-func (p *Page) probe(a *ahead, keys [][]byte, first int, visit func(i int, value []byte)) {
+func (p *Page) probe(a *prefetcher, keys [][]byte, first int, visit func(i int, value []byte)) {
 	at := 0
 	for i := 0; i < len(keys); {
 		if p.level == 0 {

@@ -1,6 +1,6 @@
 package tree
 
-// DiffFrom is Diff for the keys from lo on.
+// DiffFrom is like Diff, but only for keys >= lo.
 func DiffFrom(a, b *Tree, lo []byte, visit func(key, a, b []byte) bool) {
 	x, y := newCursor(a), newCursor(b)
 	x.seek(lo)
@@ -8,7 +8,7 @@ func DiffFrom(a, b *Tree, lo []byte, visit func(key, a, b []byte) bool) {
 	diff(x, y, visit)
 }
 
-// seek moves a cursor before the root to the first key that is not below lo.
+// seek positions a new cursor at the first key >= lo.
 func (c *cursor) seek(lo []byte) {
 	for p := c.ref(); p != nil; p = c.ref() {
 		page := p.Page()

@@ -14,12 +14,13 @@ import (
 	"weir/ledger/proof"
 )
 
-// TestJournalNets compares what parts of a journal come to with maps that every part is applied to.
+// TestJournalNets compares the net effect of a journal with maps to which every part has been
+// applied.
 func TestJournalNets(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		type state struct {
 			gone    bool
-			written map[string]string // "" deleted
+			written map[string]string // "" means deleted
 		}
 		want := map[Unit]*state{}
 		var parts [][]pages.Change
@@ -66,7 +67,8 @@ func TestJournalNets(t *testing.T) {
 	})
 }
 
-// FuzzJournalEntry decodes any bytes as an entry of a journal; what it takes encodes to the same.
+// FuzzJournalEntry decodes arbitrary bytes as a journal entry. Any accepted input must encode back
+// to the same bytes.
 func FuzzJournalEntry(f *testing.F) {
 	u := opUnit(3)
 	for _, op := range []OpChanges{
@@ -93,5 +95,5 @@ func FuzzJournalEntry(f *testing.F) {
 	})
 }
 
-// opUnit is the state of an operator.
+// opUnit returns the unit of operator i's state.
 func opUnit(i int) Unit { return proof.NewUnit(0x50, uint64(i), 0) }

@@ -12,31 +12,33 @@ import (
 	"weir/ledger/proof"
 )
 
-// KindJournal is the kind of the journal's unit, a state kind.
+// KindJournal is the unit kind of the journal. It counts as operator state.
 const KindJournal = 0x51
 
-// JournalUnit names the journal.
+// JournalUnit is the unit of the journal, which holds the changes to operator state that are not
+// yet packed into pages.
 var JournalUnit = proof.NewUnit(KindJournal, 0, 0)
 
-// OpChanges are what a block changed in the state of one operator.
+// OpChanges holds a block's changes to the state of one operator.
 type OpChanges struct {
-	Unit Unit // of a state kind
-	// Gone says that the operator has lost all its state; what follows begins with nothing.
+	Unit Unit // must be a unit of operator state
+	// Gone means that the operator's entire state was dropped, so Changes apply to an empty state.
 	Gone bool
-	// Changes are net, ascending by key. Writing what is there, or deleting what is not, is no error.
+	// Changes are the net changes, sorted by key. Rewriting an existing value or deleting a missing
+	// key is allowed.
 	Changes []pages.Change
 }
 
-// Tags of journal entries, behind slice and unit in their keys.
+// Tags of journal entries. In an entry's key, the tag follows the part number and the unit.
 const (
-	journalGone  = 0 // the value is empty
-	journalEntry = 1 // the key follows; the value is a byte, 1, and the entry's, or a 0 alone
+	journalGone  = 0 // the state was dropped; the value is empty
+	journalEntry = 1 // followed by the operator's key; the value is 01 and the new value, or 00
 )
 
-// journalHead is the length of a journal entry's key up to that of the operator's.
+// journalHead is the length of the prefix that precedes the operator's key in a journal key.
 const journalHead = 4 + proof.UnitSize + 1
 
-// JournalPart makes the journal entries of one block.
+// JournalPart holds the journal entries of one block.
 type JournalPart struct {
 	number  uint32
 	Changes []pages.Change
@@ -44,7 +46,8 @@ type JournalPart struct {
 	Bytes   int
 }
 
-// NewJournalPart makes the entries of a block, which is the number-th since the checkpoint.
+// NewJournalPart encodes a block's changes as journal entries. number is the part's sequence number
+// since the last checkpoint, and ops must be sorted by unit.
 func NewJournalPart(number uint32, ops []OpChanges) *JournalPart {
 	n, size := 0, 0
 	for i := range ops {
@@ -85,21 +88,22 @@ func (p *JournalPart) entry(u Unit, c *pages.Change) {
 	p.end(at)
 }
 
-// head begins an entry: its key up to that of the operator's.
+// head starts an entry by writing the prefix of its key.
 func (p *JournalPart) head(u Unit, tag byte) {
 	p.arena = p.arena[len(p.arena):]
 	p.arena = binary.BigEndian.AppendUint32(p.arena, p.number)
 	p.arena = append(append(p.arena, u[:]...), tag)
 }
 
-// end ends an entry whose value begins at a place of the arena.
+// end completes the entry whose value starts at offset at of the arena.
 func (p *JournalPart) end(at int) {
 	to := len(p.arena)
 	p.Changes = appendChange(p.Changes, p.arena[:at:at], p.arena[at:to:to])
 	p.Bytes += to
 }
 
-// appendChange appends field by field: a processor waits long for the copy of a new literal.
+// appendChange appends a change field by field, because copying a freshly built struct literal
+// stalls the processor.
 func appendChange(changes []pages.Change, key, value []byte) []pages.Change {
 	changes = append(changes, pages.Change{})
 	c := &changes[len(changes)-1]
@@ -107,8 +111,9 @@ func appendChange(changes []pages.Change, key, value []byte) []pages.Change {
 	return changes
 }
 
-// JournalEntry tells which operator an entry of the journal is of, and which entry of its state it
-// writes; key is nil for one that says that the operator's state is gone, value nil for a deletion.
+// JournalEntry decodes a journal entry into its operator and the key and value written to that
+// operator's state. opKey is nil if the entry drops the operator's entire state, and opValue is nil
+// for a deletion.
 //
 // Errors: ErrCorrupt.
 func JournalEntry(key, value []byte) (op Unit, opKey, opValue []byte, err error) {
@@ -127,21 +132,22 @@ func JournalEntry(key, value []byte) (op Unit, opKey, opValue []byte, err error)
 	return op, nil, nil, fmt.Errorf("%w: entry of the journal", ErrCorrupt)
 }
 
-// OpNet is what a journal comes to for one operator.
+// OpNet is the net effect of a journal on one operator's state.
 type OpNet struct {
-	Gone    bool           // its pages count no more
-	Changes []pages.Change // net, ascending by key
+	Gone    bool           // the operator's existing pages are obsolete
+	Changes []pages.Change // sorted by key
 
-	runs [][]pages.Change // each ascending, later ones win; see settle
+	runs [][]pages.Change // sorted runs, of which later ones win; see merge
 }
 
-// ReadJournal nets the journal of a checkpoint by operator. Pages are verified.
+// ReadJournal reads a checkpoint's journal, verifying its pages, and returns the net changes by
+// operator.
 //
-// Errors: ErrCorrupt, pages.ErrInvalid, those of the store.
+// Errors: ErrCorrupt, pages.ErrInvalid, errors of the store.
 func ReadJournal(s *pages.State, k pages.Keeper) (map[Unit]*OpNet, error) {
 	var parts [][]pages.Change
 	var arena []byte
-	keep := func(b []byte) []byte {
+	intern := func(b []byte) []byte {
 		if len(b) > cap(arena)-len(arena) {
 			arena = make([]byte, 0, max(1<<20, len(b)))
 		}
@@ -157,7 +163,7 @@ func ReadJournal(s *pages.State, k pages.Keeper) (map[Unit]*OpNet, error) {
 			parts = append(parts, nil)
 		}
 		last := &parts[len(parts)-1]
-		*last = append(*last, pages.Change{Key: keep(key), Value: keep(value)})
+		*last = append(*last, pages.Change{Key: intern(key), Value: intern(value)})
 		return true
 	})
 	if err != nil {
@@ -166,13 +172,14 @@ func ReadJournal(s *pages.State, k pages.Keeper) (map[Unit]*OpNet, error) {
 	return NetJournal(parts)
 }
 
-// NetJournal nets the parts of a journal by operator; each is ascending.
+// NetJournal computes the net changes by operator from the parts of a journal, each of which is
+// sorted.
 //
 // Errors: ErrCorrupt.
 func NetJournal(parts [][]pages.Change) (map[Unit]*OpNet, error) {
 	nets := map[Unit]*OpNet{}
 	for _, part := range parts {
-		var u Unit // of the run that is open
+		var u Unit // the operator of the current run
 		var net *OpNet
 		run := make([]pages.Change, 0, len(part))
 		for i := range part {
@@ -196,7 +203,7 @@ func NetJournal(parts [][]pages.Change) (map[Unit]*OpNet, error) {
 		net.add(run)
 	}
 	for _, u := range slices.SortedFunc(maps.Keys(nets), Unit.Compare) {
-		nets[u].settle()
+		nets[u].merge()
 	}
 	return nets, nil
 }
@@ -207,9 +214,10 @@ func (n *OpNet) add(run []pages.Change) {
 	}
 }
 
-// settle merges the runs two by two, each with the next, until one is left.
-func (n *OpNet) settle() {
-	n.chain()
+// merge merges adjacent runs pairwise, as in a bottom-up merge sort, and leaves the result in
+// Changes.
+func (n *OpNet) merge() {
+	n.concatDisjoint()
 	for len(n.runs) > 1 {
 		half := n.runs[:0]
 		for i := 0; i < len(n.runs); i += 2 {
@@ -226,9 +234,9 @@ func (n *OpNet) settle() {
 	}
 }
 
-// chain makes one run of those that begin behind the end of the one before, as they do where keys
-// grow with time. Merging would copy them once for each doubling.
-func (n *OpNet) chain() {
+// concatDisjoint concatenates consecutive runs in which each starts after the previous one ends, as
+// is typical when keys increase with time. Merging them would copy each entry once per pass.
+func (n *OpNet) concatDisjoint() {
 	rest, out := n.runs, n.runs[:0]
 	for len(rest) > 0 {
 		to := 1
@@ -246,7 +254,7 @@ func (n *OpNet) chain() {
 	n.runs = out
 }
 
-// mergeRuns merges two ascending runs; the later has the last word.
+// mergeRuns merges two sorted runs. For equal keys, the entry from late wins.
 func mergeRuns(early, late []pages.Change) []pages.Change {
 	out := make([]pages.Change, 0, len(early)+len(late))
 	for len(early) > 0 && len(late) > 0 {
