@@ -12,7 +12,7 @@ import (
 	"weir/client/ranges"
 )
 
-// reach waits until a light node has what the node has now.
+// reach waits until the light node has verified the full node's current height.
 func (n *lightNode) reach(t testing.TB, w *world) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
@@ -22,7 +22,7 @@ func (n *lightNode) reach(t testing.TB, w *world) {
 	}
 }
 
-// testChanges: copies follow their relations, whatever changes in them.
+// testChanges checks that cached ranges follow every kind of change to their relations.
 func testChanges(t *testing.T, w *world) {
 	n := w.light(t, w.root, w.url)
 	questions := []string{
@@ -56,10 +56,10 @@ func testChanges(t *testing.T, w *world) {
 	}
 }
 
-// copiedBefore is the table of testDifferences before it changed.
+// copiedBefore is the state of the table in testDifferences before it changed.
 var copiedBefore ranges.Known
 
-// differenceLies are about a copy that moves on to a newer state.
+// differenceLies returns forgeries of the difference proofs that update a cached range.
 func differenceLies() []lie {
 	difference := func(change func(w *world, q *ranges.Request, t *ranges.Tree, p *ranges.Part)) func(
 		*world, *ranges.Request, *ranges.Answer,
@@ -102,7 +102,7 @@ func differenceLies() []lie {
 	}
 }
 
-// testDifferences tells lies to who already has a copy.
+// testDifferences sends forged differences to a light node that has a cached range.
 func testDifferences(t *testing.T, w *world) {
 	w.run(t, "CREATE TABLE copied (id bigint PRIMARY KEY, name text)",
 		"INSERT INTO copied SELECT g, 'row ' || g FROM generate_series(1, 900) g")
@@ -112,13 +112,13 @@ func testDifferences(t *testing.T, w *world) {
 	if _, err := n.ask(t, text); err != nil {
 		t.Fatal(err)
 	}
-	for id, e := range n.copies.entries {
+	for id, e := range n.cache.entries {
 		if c := e.Value.(*cacheEntry).c; id.unit.Kind() == units.KindRows {
 			copiedBefore = ranges.Known{Height: c.at, Root: c.root}
 		}
 	}
 	w.run(t, "UPDATE copied SET name = 'another' WHERE id = 7")
-	n.reach(t, w) // so that whoever comes later begins there
+	n.reach(t, w) // so that later light nodes start from there
 	type pair struct {
 		lie
 		told          atomic.Int32

@@ -14,15 +14,15 @@ import (
 
 // newestMetadata returns the newest verified header, however old it is, and the metadata of its
 // state.
-func (s *state) newestMetadata(ctx context.Context) (*known, *lightclient.Head, error) {
+func (s *state) newestMetadata(ctx context.Context) (*metadata, *lightclient.Head, error) {
 	head, err := s.l.Follower.Newest(ctx, s.Height(), math.MaxInt64)
 	if err != nil {
-		return nil, nil, refused(err)
+		return nil, nil, toSQLError(err)
 	}
 	if head.State() == s.Height() {
-		return s.known, head, nil
+		return s.metadata, head, nil
 	}
-	k, err := s.l.know(ctx, head)
+	k, err := s.l.loadMetadata(ctx, head)
 	return k, head, err
 }
 
@@ -32,11 +32,11 @@ func (s *state) newestMetadata(ctx context.Context) (*known, *lightclient.Head, 
 // longer lists the erasures of those rows.
 func (s *state) mayHaveLost(ctx context.Context, stream uint32) (bool, error) {
 	k, _, err := s.newestMetadata(ctx)
-	then := s.kept[stream]
+	then := s.retained[stream]
 	if err != nil || then == nil {
 		return false, err
 	}
-	now := k.kept[stream]
+	now := k.retained[stream]
 	was, _, _ := then.from()
 	is, _, ok := now.from()
 	return !ok || is != was || slices.ContainsFunc(now.erased, func(e entries.Erased) bool {
@@ -47,7 +47,7 @@ func (s *state) mayHaveLost(ctx context.Context, stream uint32) (bool, error) {
 // CheckErased returns SQLSTATE 55000 if a plan may have read rows of this state that have since
 // been erased.
 func (s *state) CheckErased(p plan.Node) error {
-	ctx, cancel := context.WithTimeout(context.Background(), askWait)
+	ctx, cancel := context.WithTimeout(context.Background(), requestTimeout)
 	defer cancel()
 	for _, id := range plan.Inputs(p) {
 		def := s.catalog.ByID(id)
@@ -65,10 +65,10 @@ func (s *state) CheckErased(p plan.Node) error {
 		if now := k.catalog.ByID(stream.ID); now != nil && now.ErasedHeight() > s.Height() {
 			return replicated.KeyErased(def.Name, s.Height(), now.ErasedHeight())
 		}
-		if k.kept[stream.ID] == nil {
+		if k.retained[stream.ID] == nil {
 			continue
 		}
-		for _, e := range k.kept[stream.ID].erased {
+		for _, e := range k.retained[stream.ID].erased {
 			if e.Height > s.Height() && e.Expired(head.Now.UnixMicro()) &&
 				replicated.ReadsOffsets(p, id, e.Offset, e.Last) {
 				return replicated.ErasedSince(stream.Name, e.Offset, e.Last)

@@ -8,7 +8,7 @@ import (
 	"weir/client/api"
 )
 
-// A light node showed erased rows AS OF an earlier height from its cache.
+// A query AS OF an earlier height must not return erased rows from the cache.
 func TestErasedRowsLeaveTheCache(t *testing.T) {
 	w := newWorld(t)
 	for _, s := range []string{"kept", "dropped"} {

@@ -20,7 +20,7 @@ func (p *planLines) Row(row []value.Datum) error {
 	return nil
 }
 
-// TestExplainNamesTheExecutor checks queries that a full node would give to other executors.
+// TestExplainNamesTheExecutor checks queries for which a full node would choose other executors.
 func TestExplainNamesTheExecutor(t *testing.T) {
 	w := newWorld(t)
 	w.run(t, "CREATE TABLE t (id int PRIMARY KEY)", "INSERT INTO t SELECT generate_series(1, 3000)")

@@ -71,7 +71,7 @@ type diffFeed struct {
 	at   int64        // all changes up to this height have been computed
 	rows *batch.Batch // the query's result at that height; nil for a stream
 	root proof.Hash   // root of the relation's rows at that height, or zero if unknown
-	meta *known
+	meta *metadata
 
 	next  *batch.Batch // changes computed but not yet delivered
 	ended error
@@ -132,11 +132,11 @@ func (f *diffFeed) Next(ctx context.Context) (*subscribe.Piece, error) {
 func (f *diffFeed) step(ctx context.Context) error {
 	head, err := f.l.Next(ctx, f.at)
 	if err != nil {
-		return refused(err)
+		return toSQLError(err)
 	}
 	if f.r.UpTo > 0 && head.State() > f.r.UpTo {
 		if head, err = f.l.Follower.At(ctx, f.r.UpTo); err != nil {
-			return refused(noNodeError(err))
+			return toSQLError(noNodeError(err))
 		}
 	}
 	s, err := f.l.open(ctx, head)
@@ -231,10 +231,10 @@ func (f *diffFeed) answer(ctx context.Context, s *state) (*batch.Batch, error) {
 	}
 	if !f.def.Log() {
 		root, ok := f.l.roots.get(s.Height(), units.RowsOf(s.catalog.ByID(f.def.ID)))
-		if ok && f.rows != nil && root == f.root && s.known == f.meta {
+		if ok && f.rows != nil && root == f.root && s.metadata == f.meta {
 			return f.rows, nil
 		}
-		f.root, f.meta = root, s.known
+		f.root, f.meta = root, s.metadata
 	}
 	a, err := s.answer(f.r.Query, env, func(int64) error { return context.Cause(ctx) })
 	if err != nil {

@@ -32,7 +32,7 @@ type rangeFetch struct {
 	about string            // name for messages, such as "the catalog" or "usage"
 	path  *access.Path      // set if the scan can stop early; nil if all rows are needed
 	def   *catalog.Relation // the relation that path reads
-	log   *stream           // set for a stream
+	log   *streamFetch      // set for a stream
 
 	skipCache bool // bypass the cache
 	limited   bool // stop for now after maxEagerJoinRows rows
@@ -43,7 +43,7 @@ type rangeFetch struct {
 
 // satisfied reports whether no more rows of the range are needed for now.
 func (w *rangeFetch) satisfied() bool {
-	return w.done || w.limited && len(w.got.rows) >= joinedWhole
+	return w.done || w.limited && len(w.got.rows) >= maxEagerJoinRows
 }
 
 // fetch fetches ranges of the state at one header. Cached ranges are reused if their units have not
@@ -89,7 +89,7 @@ func (f *fetcher) fetch(ctx context.Context, wants []*rangeFetch) error {
 func (f *fetcher) begin(w *rangeFetch) error {
 	// A cached log range can only be extended, so one from a later height would include rows that are
 	// too new.
-	old := f.l.copies.get(w.id)
+	old := f.l.cache.get(w.id)
 	if old != nil && !w.skipCache && (w.log == nil || old.at <= f.at.State()) {
 		w.got = *old
 	}
@@ -116,7 +116,7 @@ func (f *fetcher) request(ctx context.Context, open []*rangeFetch) error {
 	var trees, logs []*rangeFetch
 	for _, w := range open {
 		if w.log != nil {
-			q.Logs, logs = append(q.Logs, w.log.question(w)), append(logs, w)
+			q.Logs, logs = append(q.Logs, w.log.request(w)), append(logs, w)
 		} else {
 			q.Trees, trees = append(q.Trees, w.treeRequest()), append(trees, w)
 		}
@@ -212,7 +212,7 @@ func (f *fetcher) accept(a *ranges.Answer, asked []*rangeFetch) (bad string, err
 		f.l.roots.put(w.got.at, w.id.unit, w.got.root)
 		if w.done {
 			c := w.got
-			f.l.copies.put(w.id, &c)
+			f.l.cache.put(w.id, &c)
 		}
 	}
 	return "", nil
@@ -225,7 +225,7 @@ func (w *rangeFetch) treeRequest() ranges.Tree {
 		q.Most = firstRows
 	}
 	if w.limited {
-		q.Most = joinedWhole
+		q.Most = maxEagerJoinRows
 	}
 	switch {
 	case w.partial:
@@ -263,7 +263,7 @@ func (w *rangeFetch) accept(p *ranges.Part, units *proof.Units, hash proof.Hash)
 		return refusal.New(refusal.Proof, "the parts of %s are from two states", w.about)
 	}
 	if w.log != nil {
-		return w.log.take(w, p, root)
+		return w.log.accept(w, p, root)
 	}
 	if p.Kind == ranges.Changes && w.got.end != nil && !w.partial {
 		return w.acceptDifference(p, root)

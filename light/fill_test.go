@@ -11,10 +11,10 @@ import (
 	"weir/stream/catalog"
 )
 
-// filling is a height at which the index of the table many has some of its rows.
+// filling is a height at which the index of the table "many" is partly backfilled.
 var filling int64
 
-// fillIndex makes a table whose index takes two blocks to have all rows.
+// fillIndex creates a table whose index takes two blocks to backfill.
 func fillIndex(t *testing.T, w *world) {
 	w.run(t, "CREATE TABLE many (id bigint PRIMARY KEY, n int)", fmt.Sprintf(
 		"INSERT INTO many SELECT g, g %% 7 FROM generate_series(1, %d) g", backfillRows+1000),
@@ -36,7 +36,7 @@ func fillIndex(t *testing.T, w *world) {
 	}
 }
 
-// fillLies are about an index that does not have all rows yet.
+// fillLies returns forgeries that concern a partly backfilled index.
 func fillLies() []lie {
 	sql := fmt.Sprintf("SELECT count(*) FROM many WHERE n = 3 AS OF HEIGHT %d", filling)
 	return []lie{
@@ -65,7 +65,7 @@ func fillLies() []lie {
 	}
 }
 
-// ofFilling changes what is said of the catalog of the height at which the index is filled.
+// ofFilling alters the response for the catalog at the height of the backfill.
 func ofFilling(change func(w *world, q *ranges.Request, a *ranges.Answer)) func(
 	*world, *ranges.Request, *ranges.Answer,
 ) bool {

@@ -24,7 +24,7 @@ import (
 	"weir/client/verify/comet"
 )
 
-// headers is the URL of a node that changes the headers that it sends.
+// headers returns the URL of a proxy that alters the headers that it sends.
 func (w *world) headers(t *testing.T, change func(way *ranges.Way)) string {
 	t.Helper()
 	to, err := url.Parse(w.url)
@@ -59,7 +59,7 @@ func (w *world) headers(t *testing.T, change func(way *ranges.Way)) string {
 	return srv.URL
 }
 
-// sign makes the validator sign a header, as one does whose key was stolen.
+// sign signs a header with the validator's key, as an attacker who stole the key would.
 func (w *world) sign(s *comet.SignedHeader) {
 	hash := s.Header.Hash()
 	s.Commit.BlockID.Hash = hash[:]
@@ -69,8 +69,8 @@ func (w *world) sign(s *comet.SignedHeader) {
 	}
 }
 
-// testHeaders: a header that does not follow from the trust root is not taken, and another node is
-// asked.
+// testHeaders checks that a header that does not follow from the trust root is rejected, and that
+// another node is asked.
 func testHeaders(t *testing.T, w *world) {
 	const text = "SELECT count(*) FROM usage"
 	want := w.honest(t, text)
@@ -99,7 +99,7 @@ func testHeaders(t *testing.T, w *world) {
 			bad := w.headers(t, change)
 			again := strings.HasPrefix(name, "10")
 			if alone := w.light(t, w.root, bad); !again {
-				alone.patience = 500 * time.Millisecond
+				alone.timeout = 500 * time.Millisecond
 				if got, err := alone.ask(t, text); err == nil {
 					t.Errorf("alone: %s", got)
 				}
@@ -111,7 +111,7 @@ func testHeaders(t *testing.T, w *world) {
 			if got, err := n.ask(t, text); err != nil || got != want {
 				t.Errorf("beside an honest node: %s, %v", got, err)
 			}
-			if again { // it goes on all the same
+			if again { // the light node continues regardless
 				now := w.height(t)
 				ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 				defer cancel()
@@ -126,20 +126,20 @@ func testHeaders(t *testing.T, w *world) {
 		g.Set = append(comet.Set(nil), g.Set...)
 		g.Set[0].Key[0] ^= 1
 		other := w.light(t, comet.Root{Genesis: &g}, w.url)
-		other.patience = 500 * time.Millisecond
+		other.timeout = 500 * time.Millisecond
 		if got, err := other.ask(t, text); err == nil {
 			t.Error(got)
 		}
 	})
 }
 
-// testFork: two signed headers of one height end a light node, and it writes both down.
+// testFork checks that two signed headers at one height stop the light node, which saves both.
 func testFork(t *testing.T, w *world) {
 	forged := w.headers(t, func(way *ranges.Way) {
 		way.Chain.Final.Header.AppHash[0] ^= 1
 		w.sign(&way.Chain.Final)
 	})
-	again := w.headers(t, func(way *ranges.Way) { // 14: a witness that repeats the first node
+	again := w.headers(t, func(way *ranges.Way) { // a witness that repeats the first node
 		way.Chain.Final.Header.AppHash[0] ^= 1
 		w.sign(&way.Chain.Final)
 	})
@@ -165,7 +165,7 @@ func testFork(t *testing.T, w *world) {
 			t.Errorf("it answers: %s", got)
 		}
 	}
-	past := w.headers(t, func(way *ranges.Way) { // of a header that only a statement asks for
+	past := w.headers(t, func(way *ranges.Way) { // a fork at a header that only a statement requests
 		if top := &way.Chain.Final; top.Header.Height <= early {
 			top.Header.AppHash[0] ^= 1
 			w.sign(top)
@@ -185,13 +185,13 @@ func testFork(t *testing.T, w *world) {
 	}
 }
 
-// testTrustPeriod: after more than two weeks one node is not enough to go on from old keys, and the
-// message has the command that is.
+// testTrustPeriod checks that after more than two weeks one node is not enough to continue from old
+// keys, and that the error includes the command that resolves this.
 func testTrustPeriod(t *testing.T, w *world) {
 	g := *w.root.Genesis
 	for days, ok := range map[int64]bool{13: true, 15: false} {
 		g.Time.Seconds = time.Now().Unix() - days*24*3600
-		n := w.light(t, comet.Root{Genesis: &g}, w.url, w.url) // one node, named twice
+		n := w.light(t, comet.Root{Genesis: &g}, w.url, w.url) // the same node, listed twice
 		if got, err := n.ask(t, "SELECT 1"); (err == nil) != ok {
 			t.Errorf("%d days: %s, %v", days, got, err)
 		}

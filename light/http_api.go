@@ -99,7 +99,7 @@ func (d *httpBackend) Relation(ctx context.Context, name string) (*api.Relation,
 	}
 	def := s.Catalog().Find(name)
 	if def == nil {
-		return nil, unknown(name)
+		return nil, unknownRelation(name)
 	}
 	out := answers.Relation(def)
 	return &out, nil

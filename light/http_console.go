@@ -19,7 +19,8 @@ import (
 	"weir/web/verify"
 )
 
-// Routes are the console with what its pages ask, and feeds of changes.
+// Routes returns the routes of the console, of the endpoints that its pages call, and of
+// changefeeds.
 func (d *httpBackend) Routes(log *slog.Logger) []httpapi.Route {
 	feeds := subscribe.Door{Sessions: d.Sessions, Source: d.Changes, Log: log}
 	return append(httpapi.Routes(web.Files, verify.Files), feeds.Route(),
@@ -28,25 +29,25 @@ func (d *httpBackend) Routes(log *slog.Logger) []httpapi.Route {
 			Pattern: "GET " + api.PathRelations,
 			Handle: func(w http.ResponseWriter, r *http.Request) error {
 				out, err := d.relations(r.Context(), r.URL.Query().Get("brief") != "")
-				return send(w, out, err)
+				return sendJSON(w, out, err)
 			},
 		},
 		httpapi.Route{
 			Pattern: "GET " + api.PathNetwork,
 			Handle: func(w http.ResponseWriter, r *http.Request) error {
 				out, err := d.network(r.Context())
-				return send(w, out, err)
+				return sendJSON(w, out, err)
 			},
 		})
 }
 
-func send(w http.ResponseWriter, v any, err error) error {
+func sendJSON(w http.ResponseWriter, v any, err error) error {
 	if err != nil {
 		return err
 	}
 	w.Header().Set("Content-Type", "application/json; charset=utf-8")
 	w.Header().Set("X-Content-Type-Options", "nosniff")
-	_ = json.NewEncoder(w).Encode(v) // a failure means that the caller is gone
+	_ = json.NewEncoder(w).Encode(v) // an error means that the client has disconnected
 	return nil
 }
 
@@ -59,12 +60,13 @@ func (d *httpBackend) sendGenesis(w http.ResponseWriter, _ *http.Request) error 
 		}
 	}
 	w.Header().Set("Content-Type", "application/json")
-	_, _ = w.Write(d.Genesis) // a failure means that the caller is gone
+	_, _ = w.Write(d.Genesis) // an error means that the client has disconnected
 	return nil
 }
 
-// said asks one node for what cannot be proven. Nobody's answer is no error: the page does without.
-func (d *httpBackend) said(ctx context.Context, path string, v any) (by string) {
+// fetchUnverified decodes one node's response to a request for unprovable information into v, and
+// returns that node's URL. If no node responds it returns "", and the page omits the information.
+func (d *httpBackend) fetchUnverified(ctx context.Context, path string, v any) (by string) {
 	err := d.Follower.Nodes.Ask(ctx, func(ctx context.Context, n *lightclient.Node) error {
 		b, err := n.Client.Ask(ctx, http.MethodGet, path, nil)
 		if err == nil {
@@ -79,8 +81,8 @@ func (d *httpBackend) said(ctx context.Context, path string, v any) (by string) 
 	return by
 }
 
-// relations lists what the verified catalog has, and how far each stream has come. The other
-// numbers are a node's.
+// relations lists the relations of the verified catalog, with the verified next offset of each
+// stream. The other statistics are reported by a node and are unverified.
 func (d *httpBackend) relations(ctx context.Context, brief bool) (*api.Relations, error) {
 	s, err := d.newest(ctx)
 	if err != nil {
@@ -90,46 +92,46 @@ func (d *httpBackend) relations(ctx context.Context, brief bool) (*api.Relations
 	if err != nil {
 		return nil, answers.Error(err)
 	}
-	var theirs api.Relations
+	var reported api.Relations
 	out := &api.Relations{Height: s.Height(), BlockTime: s.Head().Now, Relations: []api.Listed{}}
-	out.SaidBy = d.said(ctx, api.PathRelations+"?brief=1", &theirs)
+	out.SaidBy = d.fetchUnverified(ctx, api.PathRelations+"?brief=1", &reported)
 	numbers := map[uint32]*api.Listed{}
-	for i := range theirs.Relations {
-		numbers[theirs.Relations[i].ID] = &theirs.Relations[i]
+	for i := range reported.Relations {
+		numbers[reported.Relations[i].ID] = &reported.Relations[i]
 	}
 	for _, def := range answers.All(s.Catalog()) {
-		one := answers.Listed(s.Catalog(), s.Status, def, brief)
+		listed := answers.Listed(s.Catalog(), s.Status, def, brief)
 		if n := numbers[def.ID]; n != nil {
-			one.Rows, one.Late, one.Rejected = n.Rows, n.Late, n.Rejected
-			one.WaitingFor = lightclient.Plain(n.WaitingFor)
+			listed.Rows, listed.Late, listed.Rejected = n.Rows, n.Late, n.Rejected
+			listed.WaitingFor = lightclient.Plain(n.WaitingFor)
 			for _, w := range n.Watermarks {
 				w.Column = lightclient.Plain(w.Column)
-				one.Watermarks = append(one.Watermarks, w)
+				listed.Watermarks = append(listed.Watermarks, w)
 			}
 		}
-		one.Next = next[def.ID]
-		out.Relations = append(out.Relations, one)
+		listed.Next = next[def.ID]
+		out.Relations = append(out.Relations, listed)
 	}
 	return out, nil
 }
 
-// network tells who validates, which is verified, and what a node says about them.
+// network returns the verified validator set, with a node's unverified report on each validator.
 func (d *httpBackend) network(ctx context.Context) (*api.Network, error) {
 	h, err := d.Follower.Newest(ctx, 0, math.MaxInt64)
 	if err != nil {
 		return nil, answers.Error(d.ClientError(err))
 	}
-	var theirs api.Network
+	var reported api.Network
 	out := &api.Network{
 		ChainID: h.Header.ChainID, Height: h.State(), BlockTime: h.Now, Now: time.Now().UTC(),
 	}
-	out.SaidBy = d.said(ctx, api.PathNetwork, &theirs)
-	out.Problem = lightclient.Plain(theirs.Problem)
+	out.SaidBy = d.fetchUnverified(ctx, api.PathNetwork, &reported)
+	out.Problem = lightclient.Plain(reported.Problem)
 	known := map[string]*api.Validator{}
-	for i := range theirs.Validators {
-		known[string(theirs.Validators[i].Address)] = &theirs.Validators[i]
+	for i := range reported.Validators {
+		known[string(reported.Validators[i].Address)] = &reported.Validators[i]
 	}
-	ahead := out.Now.Sub(theirs.Now) // of this clock
+	ahead := out.Now.Sub(reported.Now) // how far the local clock is ahead of the node's
 	for i := range h.Set {
 		out.Validators = append(out.Validators, validator(&h.Set[i], known, ahead))
 	}

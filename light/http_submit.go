@@ -13,12 +13,13 @@ import (
 	"weir/node/answers"
 )
 
-// Submit implements httpapi.Submitter. A node's word that a transaction is in counts for nothing:
-// the receipt is made of the network's own record of it, which the next header proves. How many of
-// its rows were late is not in there.
+// Submit implements httpapi.Submitter. It does not trust a node's claim that the transaction was
+// committed: it builds the receipt from the network's record of the transaction, which the next
+// header proves. That record does not include the number of late rows.
 //
-// The same bytes apply once, whoever gets them, so that the next node gets them if one is silent. A
-// refusal cannot be proven, and is believed if a second node gives one too, or there is none.
+// A transaction applies at most once, so it is safe to resend it to another node if one does not
+// respond. A rejection cannot be proven. It is accepted if a second node also rejects the
+// transaction, or if there is no other node.
 func (d *httpBackend) Submit(ctx context.Context, raw []byte) (*api.Receipt, error) {
 	now, err := d.newest(ctx)
 	if err != nil {
@@ -26,40 +27,41 @@ func (d *httpBackend) Submit(ctx context.Context, raw []byte) (*api.Receipt, err
 	}
 	t, err := tx.Decode(raw, now.TxLimits())
 	if err != nil {
-		return refusedReceipt(err)
+		return rejectionReceipt(err)
 	}
-	var done, refused *api.Receipt
+	var done, rejected *api.Receipt
 	err = d.Follower.Nodes.Ask(ctx, func(ctx context.Context, n *lightclient.Node) error {
-		said, err := n.Client.Submit(ctx, raw)
-		if said == nil {
+		reported, err := n.Client.Submit(ctx, raw)
+		if reported == nil {
 			return err
 		}
-		if said.Code != 0 && refused == nil {
-			refused = said
+		if reported.Code != 0 && rejected == nil {
+			rejected = reported
 			return err
 		}
-		if said.Code != 0 {
+		if reported.Code != 0 {
 			return nil
 		}
-		done, err = d.recorded(ctx, t, said.Height)
-		return lightclient.Judge(err, "receipts", said.Height, raw)
+		done, err = d.recorded(ctx, t, reported.Height)
+		return lightclient.Judge(err, "receipts", reported.Height, raw)
 	})
 	switch {
 	case done != nil:
 		done.Hash = t.Hash[:]
 		return done, nil
-	case refused != nil:
-		refused.Message, refused.Hint = lightclient.Plain(refused.Message),
-			lightclient.Plain(refused.Hint)
-		return refused, nil
+	case rejected != nil:
+		rejected.Message, rejected.Hint = lightclient.Plain(rejected.Message),
+			lightclient.Plain(rejected.Hint)
+		return rejected, nil
 	case errors.Is(err, context.DeadlineExceeded), ctx.Err() != nil:
 		return nil, context.DeadlineExceeded
 	}
 	return nil, answers.Error(d.ClientError(err))
 }
 
-// refusedReceipt is the receipt of what no network takes.
-func refusedReceipt(err error) (*api.Receipt, error) {
+// rejectionReceipt returns the receipt for a transaction that failed to decode, which every node
+// would reject.
+func rejectionReceipt(err error) (*api.Receipt, error) {
 	rej := tx.AsReject(err)
 	if rej == nil {
 		return nil, err
@@ -69,7 +71,7 @@ func refusedReceipt(err error) (*api.Receipt, error) {
 	}, nil
 }
 
-// recorded returns what the network has recorded of a transaction by a height.
+// recorded builds a receipt from the network's record of a transaction as of height or later.
 func (d *httpBackend) recorded(ctx context.Context, t *tx.Tx, height int64) (*api.Receipt, error) {
 	f, err := TxStatusOf(ctx, d.Node, t, height)
 	if err != nil {
@@ -96,7 +98,7 @@ func (d *httpBackend) Lane(ctx context.Context, id api.LaneID) (*api.Lane, error
 	}
 	def := s.Catalog().Find(id.Relation)
 	if def == nil {
-		return nil, unknown(id.Relation)
+		return nil, unknownRelation(id.Relation)
 	}
 	head, err := lane.Load(s.Lanes(ctx), tx.Lane{
 		Role: id.Role, Writer: id.Writer, Relation: def.ID,
@@ -111,7 +113,7 @@ func (d *httpBackend) Lane(ctx context.Context, id api.LaneID) (*api.Lane, error
 	return out, nil
 }
 
-func unknown(relation string) error {
+func unknownRelation(relation string) error {
 	return &api.Error{
 		Code: tx.CodeUnknownRelation, SQLState: "42P01",
 		Message: fmt.Sprintf("relation %q does not exist", relation), Status: http.StatusNotFound,

@@ -16,45 +16,46 @@ import (
 	"weir/stream/value"
 )
 
-// JoinKeys is how many different keys of one side of a join are looked up on the other side. With
-// more, that is fetched whole.
+// JoinKeys is the maximum number of distinct keys from one side of a join that are looked up on the
+// other side. With more keys, the other side is fetched in full.
 const JoinKeys = 1000
 
-// joinedWhole is up to how many rows a side is fetched before the other one is asked for keys: it
-// may be short.
-const joinedWhole = 4096
+// maxEagerJoinRows is the number of rows of a join input that are fetched before falling back on
+// lookups by key, because the input may turn out to be small.
+const maxEagerJoinRows = 4096
 
-// joining fetches the stored relations of a plan. Of those that joins need only in part it gets the
-// first rows at once; if there are more, it waits for the keys on the other side.
-type joining struct {
+// joinFetcher fetches the stored relations of a plan, using semi-join reduction. For a relation of
+// which a join needs only the matching rows, it first fetches up to maxEagerJoinRows rows. If there
+// are more, it waits for the other side and then looks up that side's keys.
+type joinFetcher struct {
 	fetcher
 	s      *state
 	p      plan.Node
-	rows   *trees
+	rows   *fetchedRows
 	all    []access.Access
 	probes []access.Probe
-	open   []*reading
+	open   []*pathFetch
 }
 
-// reading is a path with what was fetched of it.
-type reading struct {
+// pathFetch is an access path with the state of its fetch.
+type pathFetch struct {
 	access.Path
 	*rangeFetch
 }
 
-// joining prepares the fetch of all paths of a plan.
-func (s *state) joining(p plan.Node, rows *trees) (*joining, []*rangeFetch) {
-	j := &joining{
+// newJoinFetcher prepares the fetches for all access paths of a plan that no replica serves.
+func (s *state) newJoinFetcher(p plan.Node, rows *fetchedRows) (*joinFetcher, []*rangeFetch) {
+	j := &joinFetcher{
 		fetcher: fetcher{l: s.l, at: s.at}, s: s, p: p, rows: rows,
 		all: access.Of(p), probes: access.Probes(p),
 	}
 	access.Keyed(j.all, rows.Key)
 	var wants []*rangeFetch
 	for _, path := range engine.Paths(p, rows) {
-		if rows.keptOf(path) != nil {
+		if rows.replicaOf(path) != nil {
 			continue
 		}
-		r := &reading{path, s.wantPath(path)}
+		r := &pathFetch{path, s.newPathFetch(path)}
 		if path.First() && len(s.opened[path.Relation]) == 0 {
 			r.path = &r.Path
 		}
@@ -64,7 +65,7 @@ func (s *state) joining(p plan.Node, rows *trees) (*joining, []*rangeFetch) {
 	return j, wants
 }
 
-func (s *state) wantPath(path access.Path) *rangeFetch {
+func (s *state) newPathFetch(path access.Path) *rangeFetch {
 	def := s.catalog.ByID(path.Relation)
 	u := units.RowsOf(def)
 	if path.Index != nil {
@@ -75,9 +76,9 @@ func (s *state) wantPath(path access.Path) *rangeFetch {
 	}
 }
 
-// probesOf finds the joins that need only some rows of a path. There are none if two scans read it:
-// each would need others.
-func (j *joining) probesOf(path access.Path) (out []access.Probe) {
+// probesOf returns the joins that need only some rows of a path. It returns none if two scans read
+// the path, because each would need different rows.
+func (j *joinFetcher) probesOf(path access.Path) (out []access.Probe) {
 	scan := -1
 	for i := range j.all {
 		by := j.all[i].By(path.Index)
@@ -97,8 +98,9 @@ func (j *joining) probesOf(path access.Path) (out []access.Probe) {
 	return out
 }
 
-// rest gets what is missing, now that env has all that does not wait for a join.
-func (j *joining) rest(ctx context.Context, env *engine.Env) error {
+// fetchRest fetches the remaining paths. env must already contain all the inputs that do not depend
+// on a join.
+func (j *joinFetcher) fetchRest(ctx context.Context, env *engine.Env) error {
 	for {
 		for _, r := range j.open {
 			if !r.done {
@@ -108,7 +110,7 @@ func (j *joining) rest(ctx context.Context, env *engine.Env) error {
 				return err
 			}
 		}
-		j.open = slices.DeleteFunc(j.open, func(r *reading) bool { return r.done })
+		j.open = slices.DeleteFunc(j.open, func(r *pathFetch) bool { return r.done })
 		if len(j.open) == 0 {
 			return nil
 		}
@@ -119,7 +121,7 @@ func (j *joining) rest(ctx context.Context, env *engine.Env) error {
 		if found {
 			continue
 		}
-		r := j.open[0] // whole, which may be what another one waits for
+		r := j.open[0] // fetch one in full, which may supply the keys for another
 		r.limited = false
 		if err := j.fetch(ctx, []*rangeFetch{r.rangeFetch}); err != nil {
 			return err
@@ -127,13 +129,14 @@ func (j *joining) rest(ctx context.Context, env *engine.Env) error {
 	}
 }
 
-// lookUp fetches the rows of one open path whose keys are known, and reports whether there was one.
-func (j *joining) lookUp(ctx context.Context, env *engine.Env) (bool, error) {
+// lookUp fetches the matching rows of one incomplete path whose join keys are known, and reports
+// whether there was such a path.
+func (j *joinFetcher) lookUp(ctx context.Context, env *engine.Env) (bool, error) {
 	for i, r := range j.open {
-		if slices.ContainsFunc(j.open, func(o *reading) bool {
+		if slices.ContainsFunc(j.open, func(o *pathFetch) bool {
 			return o != r && o.Relation == r.Relation
 		}) {
-			continue // all scans of a relation see the same rows, so only one may wait for a join
+			continue // all scans of a relation share its rows, so only one may be reduced
 		}
 		for _, p := range j.probesOf(r.Path) {
 			paths := j.points(ctx, env, r.Path, p)
@@ -142,7 +145,7 @@ func (j *joining) lookUp(ctx context.Context, env *engine.Env) (bool, error) {
 			}
 			var wants []*rangeFetch
 			for _, path := range paths {
-				wants = append(wants, j.s.wantPath(path))
+				wants = append(wants, j.s.newPathFetch(path))
 			}
 			if err := j.fetch(ctx, wants); err != nil {
 				return false, err
@@ -153,16 +156,16 @@ func (j *joining) lookUp(ctx context.Context, env *engine.Env) (bool, error) {
 				}
 			}
 			j.open = slices.Delete(j.open, i, i+1)
-			return true, j.rows.join(r.def)
+			return true, j.rows.markJoined(r.def)
 		}
 	}
 	return false, nil
 }
 
-// points are the paths to the rows that a join needs: nil if they are not known yet, too many, or
-// no shorter than the whole path.
-func (j *joining) points(
-	ctx context.Context, env *engine.Env, whole access.Path, p access.Probe,
+// points returns one access path for each join key. It returns nil if the keys are not known yet,
+// if there are too many, or if their paths are no narrower than full.
+func (j *joinFetcher) points(
+	ctx context.Context, env *engine.Env, full access.Path, p access.Probe,
 ) []access.Path {
 	for _, needs := range engine.Paths(p.By, j.rows) {
 		if !j.rows.has(needs) {
@@ -171,7 +174,7 @@ func (j *joining) points(
 	}
 	a, err := j.s.answer(p.Values(), env, func(int64) error { return context.Cause(ctx) })
 	if err != nil {
-		return nil // the whole query says what is wrong
+		return nil // the full query will report the error
 	}
 	paths, seen := []access.Path{}, map[string]bool{}
 	for b, i := a.Batch(0, a.Len()), 0; i < b.Len; i++ {
@@ -179,16 +182,16 @@ func (j *joining) points(
 		for k, c := range b.Cols {
 			values[k] = c.Datum(i)
 		}
-		if slices.ContainsFunc(values, value.Datum.IsNull) { // which equals nothing
+		if slices.ContainsFunc(values, value.Datum.IsNull) { // NULL matches nothing
 			continue
 		}
 		at := j.all[p.Access].Having(p.Columns, values)
-		path := at.By(at.Best(j.rows.Indexes(whole.Relation)))
+		path := at.By(at.Best(j.rows.Indexes(full.Relation)))
 		id := string(path.Lo) + string(path.Hi)
 		if seen[id] {
 			continue
 		}
-		wide := path.Index == whole.Index && bytes.Equal(path.Lo, whole.Lo)
+		wide := path.Index == full.Index && bytes.Equal(path.Lo, full.Lo)
 		if seen[id] = true; wide || len(seen) > JoinKeys {
 			return nil
 		}
@@ -197,15 +200,15 @@ func (j *joining) points(
 	return paths
 }
 
-// trees are the rows of stored relations that a statement has fetched.
-type trees struct {
+// fetchedRows holds the rows of the stored relations and indexes that a statement reads.
+type fetchedRows struct {
 	relations, indexes map[uint32]rangeSet
-	joined             map[uint32]bool // relations that have only the rows that a join needs
-	kept               map[proof.Unit]stored.Reader
+	joined             map[uint32]bool // relations that hold only the rows matching a join
+	replicas           map[proof.Unit]stored.Reader
 	s                  *state
 }
 
-func (t *trees) add(ctx context.Context, p access.Path, rows sortedEntries) error {
+func (t *fetchedRows) add(ctx context.Context, p access.Path, rows sortedEntries) error {
 	rows, err := t.s.openRows(ctx, p.Relation, rows)
 	if p.Index != nil {
 		t.indexes[p.Index.ID] = t.indexes[p.Index.ID].add(p.Lo, p.Hi, rows)
@@ -215,9 +218,9 @@ func (t *trees) add(ctx context.Context, p access.Path, rows sortedEntries) erro
 	return err
 }
 
-// has reports whether a path was fetched.
-func (t *trees) has(p access.Path) bool {
-	if t.keptOf(p) != nil {
+// has reports whether the rows of a path are available.
+func (t *fetchedRows) has(p access.Path) bool {
+	if t.replicaOf(p) != nil {
 		return true
 	}
 	if p.Index != nil {
@@ -226,8 +229,9 @@ func (t *trees) has(p access.Path) bool {
 	return t.relations[p.Relation].has(p.Lo, p.Hi)
 }
 
-// join makes what was fetched of a relation, by its key and by its indexes, stand for all of it.
-func (t *trees) join(def *catalog.Relation) error {
+// markJoined merges the rows fetched through a relation's primary key and indexes, and presents
+// them as the entire relation.
+func (t *fetchedRows) markJoined(def *catalog.Relation) error {
 	var all sortedEntries
 	for _, c := range t.relations[def.ID] {
 		all = append(all, c.rows...)
@@ -258,39 +262,40 @@ func (t *trees) join(def *catalog.Relation) error {
 }
 
 // Relation implements stream/state.Relations.
-func (t *trees) Relation(id uint32) stored.Reader {
-	if r := t.keptOf(access.Path{Relation: id}); r != nil {
+func (t *fetchedRows) Relation(id uint32) stored.Reader {
+	if r := t.replicaOf(access.Path{Relation: id}); r != nil {
 		return r
 	}
 	return t.relations[id]
 }
 
 // Key implements engine.Keys.
-func (t *trees) Key(relation uint32) []int { return t.s.catalog.ByID(relation).Key }
+func (t *fetchedRows) Key(relation uint32) []int { return t.s.catalog.ByID(relation).Key }
 
 // Indexes implements engine.Indexes.
-func (t *trees) Indexes(relation uint32) []*catalog.Index {
+func (t *fetchedRows) Indexes(relation uint32) []*catalog.Index {
 	if t.joined[relation] {
 		return nil
 	}
 	all := t.s.Indexes(relation)
-	for _, c := range t.s.opened[relation] { // one by a sealed column has the order of the cells
+	for _, c := range t.s.opened[relation] { // an index on a sealed column is in ciphertext order
 		all = slices.DeleteFunc(slices.Clone(all), func(x *catalog.Index) bool {
 			by := func(o catalog.IndexColumn) bool { return o.Column == c.at }
 			return slices.ContainsFunc(x.Columns, by)
 		})
 	}
-	if t.keptOf(access.Path{Relation: relation}) == nil {
+	if t.replicaOf(access.Path{Relation: relation}) == nil {
 		return all
 	}
-	return slices.DeleteFunc(slices.Clone(all), func(x *catalog.Index) bool { // not there yet
-		return t.kept[units.Index(x.ID)] == nil
+	return slices.DeleteFunc(slices.Clone(all), func(x *catalog.Index) bool {
+		// skip indexes that are not yet replicated
+		return t.replicas[units.Index(x.ID)] == nil
 	})
 }
 
 // Index implements engine.Indexes.
-func (t *trees) Index(id uint32) stored.Reader {
-	if r := t.kept[units.Index(id)]; r != nil {
+func (t *fetchedRows) Index(id uint32) stored.Reader {
+	if r := t.replicas[units.Index(id)]; r != nil {
 		return r
 	}
 	return t.indexes[id]

@@ -11,7 +11,7 @@ import (
 	"weir/client/api"
 )
 
-// joined is a random query with joins over the tables of testJoins.
+// joined returns a random query with joins over the tables of testJoins.
 func joined(r *rand.Rand) string {
 	one := func(choices ...string) string { return choices[r.IntN(len(choices))] }
 	short := one("few", "few", "(SELECT * FROM few WHERE n > 3)",
@@ -43,8 +43,8 @@ func joined(r *rand.Rand) string {
 	return "SELECT count(*), sum(l.id), sum(l.n), sum(s.id), sum(s.at), min(l.m) FROM " + from + where
 }
 
-// said is an answer or why there is none.
-func said(rows string, err error) string {
+// outcome formats a result or an error for comparison.
+func outcome(rows string, err error) string {
 	if e, ok := errors.AsType[*api.Error](err); ok {
 		return e.SQLState + " " + e.Message
 	}
@@ -54,13 +54,14 @@ func said(rows string, err error) string {
 	return rows
 }
 
-// testJoins: queries whose joins fetch one side by the keys of the other have a node's answers.
+// testJoins checks that joins that fetch one side by the other's keys return the same results as a
+// full node.
 func testJoins(t *testing.T, w *world) {
 	w.run(t, "CREATE TABLE lots (id int PRIMARY KEY, n int, m int)",
 		"CREATE TABLE more (id int PRIMARY KEY, n int)",
 		fmt.Sprintf("INSERT INTO lots SELECT g, g %% 97, g %% 5 FROM generate_series(1, %d) g",
-			joinedWhole+500),
-		fmt.Sprintf("INSERT INTO more SELECT g, g FROM generate_series(1, %d) g", joinedWhole+1),
+			maxEagerJoinRows+500),
+		fmt.Sprintf("INSERT INTO more SELECT g, g FROM generate_series(1, %d) g", maxEagerJoinRows+1),
 		"CREATE INDEX lots_n ON lots (n DESC)",
 		"CREATE TABLE few (k int PRIMARY KEY, id int, at int, n int)",
 		"INSERT INTO few SELECT g, g % 40, CASE WHEN g % 9 > 0 THEN g * 61 END, g % 8 "+
@@ -72,11 +73,11 @@ func testJoins(t *testing.T, w *world) {
 		t.Fatal(err)
 	}
 	lots := units.RowsOf(now.Catalog().Find("lots"))
-	// ask answers from nothing, and tells how many rows of lots by its key that took.
+	// ask runs a query with an empty cache, and counts the rows of "lots" fetched by primary key.
 	ask := func(text string) (got string, rows int) {
-		n.copies = newRangeCache(CopiesMax)
-		got = said(n.ask(t, text))
-		for id, e := range n.copies.entries {
+		n.cache = newRangeCache(CopiesMax)
+		got = outcome(n.ask(t, text))
+		for id, e := range n.cache.entries {
 			if id.unit == lots {
 				rows += len(e.Value.(*cacheEntry).c.rows)
 			}
@@ -88,10 +89,10 @@ func testJoins(t *testing.T, w *world) {
 	for range 60 {
 		text := joined(r)
 		got, rows := ask(text)
-		if rows <= joinedWhole {
+		if rows <= maxEagerJoinRows {
 			parts++
 		}
-		if want := said(w.says(t, text)); got != want {
+		if want := outcome(w.nodeResult(t, text)); got != want {
 			t.Errorf("%s:\n%s\nwant\n%s", text, got, want)
 		}
 	}
@@ -102,7 +103,7 @@ func testJoins(t *testing.T, w *world) {
 		text := fmt.Sprintf("SELECT count(l.n) FROM (SELECT id FROM more WHERE id <= %d) s "+
 			"JOIN lots l ON l.id = s.id", keys)
 		got, rows := ask(text)
-		if !strings.HasPrefix(got, fmt.Sprint(keys)) || (rows > joinedWhole) != whole {
+		if !strings.HasPrefix(got, fmt.Sprint(keys)) || (rows > maxEagerJoinRows) != whole {
 			t.Errorf("%d keys: %s with %d rows", keys, got, rows)
 		}
 	}

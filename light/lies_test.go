@@ -21,19 +21,20 @@ import (
 	"weir/stream/catalog"
 )
 
-// lie is one way in which a node can deceive. A proxy before an honest node tells it.
+// lie is one way in which a node can deceive a light node. A proxy in front of an honest node
+// carries it out.
 type lie struct {
-	number int // in the list of the design
+	number int // identifies the case
 	text   string
-	sql    string // the query that it is about
-	// answer changes what the node says to a question; it returns false where there is nothing to lie
-	// about.
+	sql    string // the query to run
+	// answer alters the node's response to a request. It returns false if the lie does not apply to
+	// the request.
 	answer func(w *world, q *ranges.Request, a *ranges.Answer) bool
-	// serve does what no honest server does, instead of answer.
+	// serve, an alternative to answer, misbehaves at the HTTP level.
 	serve func(w http.ResponseWriter, r *http.Request, body []byte)
 }
 
-// proxy passes everything on to the node but what the lie is about.
+// proxy starts a proxy that forwards all requests to the node and applies the lie.
 func (l *lie) proxy(t *testing.T, w *world, told *atomic.Int32) string {
 	t.Helper()
 	to, err := url.Parse(w.url)
@@ -41,7 +42,7 @@ func (l *lie) proxy(t *testing.T, w *world, told *atomic.Int32) string {
 		t.Fatal(err)
 	}
 	pass := httputil.NewSingleHostReverseProxy(to)
-	pass.ErrorLog = log.New(io.Discard, "", 0) // light nodes that go away
+	pass.ErrorLog = log.New(io.Discard, "", 0) // light nodes disconnect abruptly
 	srv := httptest.NewServer(http.HandlerFunc(func(rw http.ResponseWriter, r *http.Request) {
 		if r.URL.Path != api.PathRanges {
 			pass.ServeHTTP(rw, r)
@@ -72,8 +73,8 @@ func (l *lie) proxy(t *testing.T, w *world, told *atomic.Int32) string {
 	return srv.URL
 }
 
-// TestLies: each lie ends in a refusal if nobody else is there, and in the right answer if another
-// node is. No lie gives a wrong row.
+// TestLies checks that each lie results in an error if there is no other node, and in the correct
+// result if there is. No lie may produce a wrong row.
 func TestLies(t *testing.T) {
 	w := newWorld(t)
 	w.run(t, "CREATE TABLE usage (id bigint PRIMARY KEY, name text, n int)",
@@ -132,7 +133,7 @@ func TestLies(t *testing.T) {
 		"writes": testWrites, "changes": testChanges, "differences": testDifferences,
 		"promise": testPromise, "console": testConsole, "token": testToken,
 		"sealed": testSealed, "lane": testLane, "joins": testJoins,
-		"kept": testKept, "room": testRoom,
+		"kept": testReplicas, "room": testFetchLimit,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -141,7 +142,7 @@ func TestLies(t *testing.T) {
 	}
 }
 
-// makeAgain makes a table twice, and remembers what was proven of the first one.
+// makeAgain creates a table twice, and saves a proof of the first table's rows.
 func makeAgain(t *testing.T, w *world) {
 	w.run(t, "CREATE TABLE again (id bigint PRIMARY KEY)", "INSERT INTO again VALUES (1)")
 	record := lie{answer: func(_ *world, q *ranges.Request, a *ranges.Answer) bool {
@@ -159,16 +160,16 @@ func makeAgain(t *testing.T, w *world) {
 		"INSERT INTO again VALUES (2)")
 }
 
-// Heights before some of the changes, and the unit of an index of usage.
+// Heights before some of the changes, and the unit of an index on "usage".
 var (
 	early, running int64
 	byIndex        proof.Unit
-	before         ranges.Answer // the rows of a table that was dropped then and made again
+	before         ranges.Answer // the rows of a table that was later dropped and recreated
 )
 
 const suspended = "SELECT * FROM halted"
 
-// about finds the part that answers a question about a unit.
+// about returns the request and the response part for a unit of the given kind.
 func about(q *ranges.Request, a *ranges.Answer, kind byte) (*ranges.Tree, *ranges.Part) {
 	for i := range a.Parts {
 		if i < len(q.Trees) && q.Trees[i].Unit.Kind() == kind && a.Parts[i].Kind == ranges.Rows {
@@ -178,7 +179,7 @@ func about(q *ranges.Request, a *ranges.Answer, kind byte) (*ranges.Tree, *range
 	return nil, nil
 }
 
-// instead answers with the true proof of another question.
+// instead responds with a valid proof for a different request.
 func instead(kind byte, change func(q *ranges.Request, t *ranges.Tree)) func(
 	*world, *ranges.Request, *ranges.Answer,
 ) bool {
@@ -202,7 +203,7 @@ func instead(kind byte, change func(q *ranges.Request, t *ranges.Tree)) func(
 	}
 }
 
-// entry changes the first entry of a proof whose value has a text, wherever the proof has it.
+// entry alters the first entry of a proof whose value contains the given text.
 func entry(kind byte, has string, change func(key, value []byte) []byte) func(
 	*world, *ranges.Request, *ranges.Answer,
 ) bool {
@@ -225,14 +226,14 @@ func entry(kind byte, has string, change func(key, value []byte) []byte) func(
 	}
 }
 
-// row is an entry as a proof has it.
+// row encodes an entry as in a proof.
 func row(key, value []byte) []byte {
 	var b proof.Builder
 	b.Row(key, value)
 	return b.Bytes()
 }
 
-// hidden is an entry that a proof leaves out: its hash alone.
+// hidden encodes an entry as omitted from a proof, with only its hash.
 func hidden(key, value []byte) []byte {
 	var b proof.Builder
 	h := proof.LeafHash(key, value)
@@ -356,7 +357,7 @@ func rowLies() []lie {
 	}
 }
 
-// pieceLies are about ranges that come in pieces, or to an end that the rows tell.
+// pieceLies returns forgeries of ranges that arrive in pieces, or whose end depends on the rows.
 func pieceLies() []lie {
 	const some = "SELECT id, name, n FROM usage WHERE id BETWEEN 100 AND 120 ORDER BY id"
 	return []lie{
@@ -425,14 +426,14 @@ func pieceLies() []lie {
 	}
 }
 
-// next is a key above another one.
+// next returns a key greater than key.
 func next(key []byte) []byte {
 	out := bytes.Clone(key)
 	out[len(out)-1]++
 	return out
 }
 
-// batches changes how the rows of a stream are told.
+// batches alters a response that contains stream rows.
 func batches(change func(w *world, q *ranges.Request, l *ranges.Log, p *ranges.Part) bool) func(
 	*world, *ranges.Request, *ranges.Answer,
 ) bool {

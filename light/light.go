@@ -14,31 +14,34 @@ import (
 	"weir/node/session"
 )
 
-// Light has the verified states of a network. It implements session.Node.
+// Light provides the verified states of a network. It implements session.Node.
 type Light struct {
 	*lightclient.Follower
-	MaxLag time.Duration // age of the newest header up to which it answers; 0: the default
+	MaxLag time.Duration // maximum age of the newest header; 0 means the default
 
-	unsealer *unsealer // nil: nothing is opened
-	kept     *keeping  // nil: nothing is kept
+	unsealer *unsealer   // nil if no sealed columns are decrypted
+	replicas *replicaSet // nil if there are no local replicas
 
-	judge func(now Verified, r session.Rows) (row int, err error) // nil: the block judges
-	try   Try                                                     // nil: blocks only read
+	// if nil, rows are validated only in the block
+	validate func(now Verified, r session.Rows) (row int, err error)
+	// if nil, explicit transactions can only read
+	try Try
 
-	copies *rangeCache
-	roots  roots
-	last   atomic.Pointer[known]
+	cache *rangeCache
+	roots rootCache
+	last  atomic.Pointer[metadata]
 }
 
 var _ session.Node = (*Light)(nil)
 
-// New returns a light node over a follower, which its caller runs.
+// New returns a light node that takes its headers from f. The caller must run f.
 func New(f *lightclient.Follower, lag time.Duration) *Light {
-	return &Light{Follower: f, MaxLag: lag, copies: newRangeCache(CopiesMax)}
+	return &Light{Follower: f, MaxLag: lag, cache: newRangeCache(CopiesMax)}
 }
 
-// askWait bounds questions that no statement bounds, such as whether a role exists.
-const askWait = 30 * time.Second
+// requestTimeout bounds requests that have no statement deadline, such as checking that a role
+// exists.
+const requestTimeout = 30 * time.Second
 
 // Newest implements session.Node.
 func (l *Light) Newest(ctx context.Context, height int64) (session.State, error) {
@@ -48,23 +51,23 @@ func (l *Light) Newest(ctx context.Context, height int64) (session.State, error)
 	}
 	head, err := l.Follower.Newest(ctx, height, lag)
 	if err != nil {
-		return nil, refused(err)
+		return nil, toSQLError(err)
 	}
 	return l.StateAt(ctx, head)
 }
 
 // At implements session.Node.
 func (l *Light) At(ctx context.Context, height int64) (session.State, error) {
-	head, err := l.Follower.At(lightclient.Hearing(ctx, voiceOf(ctx).hear), height)
+	head, err := l.Follower.At(lightclient.Hearing(ctx, noticesOf(ctx).warn), height)
 	if err != nil {
-		return nil, refused(noNodeError(err))
+		return nil, toSQLError(noNodeError(err))
 	}
 	return l.StateAt(ctx, head)
 }
 
 // HasRole implements session.Node.
 func (l *Light) HasRole(role string) (bool, error) {
-	ctx, cancel := context.WithTimeout(context.Background(), askWait)
+	ctx, cancel := context.WithTimeout(context.Background(), requestTimeout)
 	defer cancel()
 	s, err := l.Newest(ctx, 0)
 	if err != nil {
@@ -80,22 +83,22 @@ func (l *Light) StateAt(ctx context.Context, head *lightclient.Head) (session.St
 		return nil, err
 	}
 	if l.try != nil {
-		return ground{s}, nil
+		return txnState{s}, nil
 	}
 	return s, nil
 }
 
 func (l *Light) open(ctx context.Context, head *lightclient.Head) (*state, error) {
-	v := voiceOf(ctx)
-	k, err := l.know(lightclient.Hearing(ctx, v.hear), head)
+	v := noticesOf(ctx)
+	k, err := l.loadMetadata(lightclient.Hearing(ctx, v.warn), head)
 	if err != nil {
 		return nil, err
 	}
-	return &state{known: k, l: l, at: head, voice: v}, nil
+	return &state{metadata: k, l: l, at: head, notices: v}, nil
 }
 
-// refused is an error as clients of PostgreSQL see it.
-func refused(err error) error {
+// toSQLError converts an API error or a timeout into an error for PostgreSQL clients.
+func toSQLError(err error) error {
 	if e, ok := err.(*api.Error); ok {
 		return &pgwire.Error{SQLState: e.SQLState, Message: e.Message, Hint: e.Hint}
 	}
@@ -108,35 +111,35 @@ func refused(err error) error {
 	return err
 }
 
-// heightsKept is how many heights have their roots remembered.
-const heightsKept = 8
+// rootCacheHeights is the number of heights whose unit roots are cached.
+const rootCacheHeights = 8
 
-// roots are the proven roots of units at the last heights.
-type roots struct {
+// rootCache caches the proven roots of units at the most recent heights.
+type rootCache struct {
 	mu sync.Mutex
 	at map[int64]map[proof.Unit]proof.Hash
 }
 
-func (r *roots) get(height int64, u proof.Unit) (proof.Hash, bool) {
+func (r *rootCache) get(height int64, u proof.Unit) (proof.Hash, bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	h, ok := r.at[height][u]
 	return h, ok
 }
 
-func (r *roots) put(height int64, u proof.Unit, root proof.Hash) {
+func (r *rootCache) put(height int64, u proof.Unit, root proof.Hash) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.at[height] == nil {
 		if r.at == nil {
 			r.at = map[int64]map[proof.Unit]proof.Hash{}
 		}
-		for len(r.at) >= heightsKept {
+		for len(r.at) >= rootCacheHeights {
 			least := height
 			for h := range r.at {
 				least = min(least, h)
 			}
-			if least == height { // older than all that are there
+			if least == height { // older than every cached height
 				return
 			}
 			delete(r.at, least)

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// AS OF HEIGHT showed later rows of a stream if a query had fetched them before.
+// AS OF HEIGHT must not return later rows of a stream that an earlier query has cached.
 func TestEarlierHeightHasNoLaterRows(t *testing.T) {
 	w := newWorld(t)
 	w.run(t, "CREATE STREAM s (n int)", "INSERT INTO s VALUES (1)")

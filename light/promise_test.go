@@ -29,7 +29,7 @@ import (
 	"weir/stream/catalog"
 )
 
-// written is a log that is read while it grows.
+// written is a log that can be read while it is being written.
 type written struct {
 	mu sync.Mutex
 	b  bytes.Buffer
@@ -47,7 +47,8 @@ func (w *written) String() string {
 	return w.b.String()
 }
 
-// serve runs weir light over some nodes as the command does, and returns where its doors are.
+// serve runs a light node over the given nodes as weir light does, and returns its listen
+// addresses.
 func (w *world) serve(
 	t *testing.T, log io.Writer, token string, more func(*Options), urls ...string,
 ) (pg, web string) {
@@ -95,12 +96,13 @@ func psql(t *testing.T, address string, texts ...string) string {
 	for _, text := range texts {
 		args = append(args, "-c", text)
 	}
-	out, _ := exec.CommandContext(t.Context(), program, args...).CombinedOutput() // it says why
+	// the output includes any error
+	out, _ := exec.CommandContext(t.Context(), program, args...).CombinedOutput()
 	return string(out)
 }
 
-// testPromise: psql beside three honest nodes and one that lies shows verified rows. The session
-// and the log name the liar, and what the lie is about.
+// testPromise checks that psql gets verified rows with three honest nodes and one dishonest one.
+// The session and the log must name the dishonest node and the affected relation.
 func testPromise(t *testing.T, w *world) {
 	to, err := url.Parse(w.url)
 	if err != nil {
@@ -136,7 +138,7 @@ func testPromise(t *testing.T, w *world) {
 	}
 }
 
-// testConsole: a light node serves the console and what its pages ask.
+// testConsole checks that a light node serves the console and the endpoints that its pages call.
 func testConsole(t *testing.T, w *world) {
 	w.run(t, "CREATE TABLE watched (id bigint PRIMARY KEY, name text)",
 		"INSERT INTO watched SELECT g, 'a' FROM generate_series(1, 9) g",
@@ -169,7 +171,7 @@ func testConsole(t *testing.T, w *world) {
 		t.Errorf("no page: %s", page)
 	}
 	for deadline := time.Now().Add(2 * time.Minute); time.Now().Before(deadline); {
-		var s api.Status // which waits for the first header
+		var s api.Status // this request waits for the first header
 		if err := json.Unmarshal([]byte(get(web, api.PathStatus)), &s); err != nil || s.Height >= upto {
 			break
 		}
@@ -193,7 +195,8 @@ func testConsole(t *testing.T, w *world) {
 	if err != nil || len(n.Validators) != 1 {
 		t.Errorf("%+v %v", n, err)
 	}
-	// One change of each row, so it does not matter how many blocks a light node takes at once.
+	// Each row changes once, so the result does not depend on how many blocks the light node takes in
+	// one step.
 	path := fmt.Sprintf("%s?relation=watched&after=%d&upto=%d", api.PathChanges, from, upto)
 	if got, want := changed(t, get(web, path)), changed(t, get(w.url, path)); got != want ||
 		strings.Count(got, "\n") != 4 {
@@ -206,7 +209,7 @@ func testConsole(t *testing.T, w *world) {
 	}
 }
 
-// changed are the changes of a feed, a line each.
+// changed formats the changes of a changefeed, one per line.
 func changed(t *testing.T, lines string) (out string) {
 	t.Helper()
 	for line := range strings.Lines(lines) {
@@ -225,7 +228,8 @@ func changed(t *testing.T, lines string) (out string) {
 	return out
 }
 
-// testToken: what a relation's owner has closed is read with the token of who may, and only then.
+// testToken checks that a relation with restricted access can be read only with an authorised
+// token.
 func testToken(t *testing.T, w *world) {
 	w.run(t, "CREATE TABLE closed (id bigint PRIMARY KEY)", "INSERT INTO closed VALUES (7)",
 		"REVOKE SELECT ON closed FROM PUBLIC")
@@ -254,7 +258,8 @@ func testToken(t *testing.T, w *world) {
 	checkDropped(t, w)
 }
 
-// checkDropped: who may not read a stream does not read its past once it is dropped.
+// checkDropped checks that a user who may not read a stream cannot read its past after it is
+// dropped.
 func checkDropped(t *testing.T, w *world) {
 	w.run(t, "CREATE STREAM secrets (id bigint)", "REVOKE SELECT ON secrets FROM PUBLIC",
 		"INSERT INTO secrets VALUES (7)")
@@ -275,7 +280,7 @@ func checkDropped(t *testing.T, w *world) {
 	}
 }
 
-// checkMarks: a token for the stream s reads its watermarks alone.
+// checkMarks checks that a token for the stream s can read only that stream's watermarks.
 func checkMarks(t *testing.T, w *world, token string) {
 	c, err := client.New(w.url)
 	if err == nil {

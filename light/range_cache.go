@@ -29,7 +29,7 @@ type verifiedRange struct {
 	at    int64         // the last height at which root was known to be current
 	rows  sortedEntries // for a tree
 	end   []byte        // for a tree: rows is complete below this key
-	log   []part        // for a stream
+	log   []logBatch    // for a stream
 	next  int64         // for a stream: rows may be missing from this offset on
 	bytes int64
 }

@@ -16,8 +16,9 @@ import (
 	stored "weir/stream/state"
 )
 
-// entriesOf reads a system unit key by key, each proven to be there or not.
-type entriesOf struct {
+// systemReader reads individual keys of a system unit, each with a proof of its presence or
+// absence.
+type systemReader struct {
 	ctx   context.Context
 	s     *state
 	kind  byte
@@ -25,7 +26,7 @@ type entriesOf struct {
 }
 
 // Probe implements lane.Reader.
-func (e entriesOf) Probe(key []byte) (value []byte, found bool, err error) {
+func (e systemReader) Probe(key []byte) (value []byte, found bool, err error) {
 	w := &rangeFetch{about: e.about, id: rangeID{
 		unit: units.System(e.kind), lo: string(key), hi: string(append(bytes.Clone(key), 0)),
 	}}
@@ -35,46 +36,46 @@ func (e entriesOf) Probe(key []byte) (value []byte, found bool, err error) {
 	return w.got.rows.Probe(key)
 }
 
-// Reading fetches what somebody reads of a state, as he reads it: up to StatementMax bytes. Who
-// reads has no way to return an error: one is raised as an invariant.Fault.
-type Reading struct {
-	Ctx context.Context // of what reads now
+// StateReader fetches parts of a state on demand, up to StatementMax bytes in total. The reader
+// interfaces cannot return errors, so a failure panics with an invariant.Fault.
+type StateReader struct {
+	Ctx context.Context // the context of the current statement
 	s   *state
 	fetcher
 }
 
-// Reading begins to read.
-func (v Verified) Reading(ctx context.Context) *Reading {
-	return &Reading{Ctx: ctx, s: v.state, fetcher: fetcher{l: v.l, at: v.at}}
+// NewReader returns a StateReader for the state.
+func (v Verified) NewReader(ctx context.Context) *StateReader {
+	return &StateReader{Ctx: ctx, s: v.state, fetcher: fetcher{l: v.l, at: v.at}}
 }
 
-func (r *Reading) get(wants []*rangeFetch) {
-	ctx := lightclient.Hearing(r.Ctx, r.s.voice.hear)
+func (r *StateReader) get(wants []*rangeFetch) {
+	ctx := lightclient.Hearing(r.Ctx, r.s.notices.warn)
 	if err := r.fetch(ctx, wants); err != nil {
 		invariant.Raise(err)
 	}
 }
 
-// Unit returns a reader of a unit; def is the relation that it belongs to, nil: none.
-func (r *Reading) Unit(u proof.Unit, def *catalog.Relation) *Rows {
-	out := &Rows{of: r, unit: u, def: def, about: "the state", keys: map[string][]byte{}}
+// Unit returns a reader of a unit. def is the relation to which the unit belongs, or nil.
+func (r *StateReader) Unit(u proof.Unit, def *catalog.Relation) *Rows {
+	out := &Rows{reader: r, unit: u, def: def, about: "the state", keys: map[string][]byte{}}
 	if def != nil {
 		out.about = def.Name
 	}
-	for _, whole := range systemUnits { // they are at hand
-		if units.System(whole.kind) == u {
-			out.about = whole.about
+	for _, system := range systemUnits { // these are already cached in full
+		if units.System(system.kind) == u {
+			out.about = system.about
 			out.Scan(nil, nil, func([]byte, []byte) bool { return false })
 		}
 	}
 	return out
 }
 
-// History has the rows of streams that a query reads.
-func (r *Reading) History(p plan.Node) engine.History {
+// History fetches the stream rows that a plan reads.
+func (r *StateReader) History(p plan.Node) engine.History {
 	var wants []*rangeFetch
 	for _, span := range access.Spans(p) {
-		w, err := r.s.wantLog(span)
+		w, err := r.s.newLogFetch(span)
 		if err != nil {
 			invariant.Raise(err)
 		}
@@ -88,24 +89,24 @@ func (r *Reading) History(p plan.Node) engine.History {
 	return out
 }
 
-// Rows reads a unit as a state has it.
+// Rows reads one unit of a state, fetching ranges on demand.
 type Rows struct {
-	of    *Reading
-	unit  proof.Unit
-	def   *catalog.Relation
-	about string
-	have  rangeSet
-	keys  map[string][]byte // single ones; nil: there is no such row
+	reader *StateReader
+	unit   proof.Unit
+	def    *catalog.Relation
+	about  string
+	have   rangeSet
+	keys   map[string][]byte // results of point lookups; a nil value means absent
 }
 
 var _ stored.Reader = (*Rows)(nil)
 
 // Rows returns a reader of a table.
 func (v Verified) Rows(ctx context.Context, def *catalog.Relation) *Rows {
-	return v.Reading(ctx).Unit(units.RowsOf(def), def)
+	return v.NewReader(ctx).Unit(units.RowsOf(def), def)
 }
 
-func (r *Rows) want(lo, hi []byte) *rangeFetch {
+func (r *Rows) newFetch(lo, hi []byte) *rangeFetch {
 	return &rangeFetch{
 		id: rangeID{unit: r.unit, lo: string(lo), hi: string(hi)}, about: r.about, def: r.def,
 	}
@@ -126,25 +127,25 @@ func (r *Rows) Scan(lo, hi []byte, visit func(key, value []byte) bool) {
 		hi = []byte{proof.SentinelHigh}
 	}
 	if !r.covers(lo, hi) {
-		w := r.want(lo, hi)
-		r.of.get([]*rangeFetch{w})
+		w := r.newFetch(lo, hi)
+		r.reader.get([]*rangeFetch{w})
 		r.have = r.have.add(lo, hi, w.got.rows)
 	}
 	r.have.Scan(lo, hi, visit)
 }
 
-// ProbeSorted implements stream/state.Reader. Keys that are fetched together cost one request.
+// ProbeSorted implements stream/state.Reader. It fetches all missing keys in one request.
 func (r *Rows) ProbeSorted(keys [][]byte, visit func(i int, value []byte)) {
 	var wants []*rangeFetch
 	for _, key := range keys {
-		behind := append(bytes.Clone(key), 0)
-		if _, ok := r.keys[string(key)]; !ok && !r.covers(key, behind) {
-			wants = append(wants, r.want(key, behind))
+		end := append(bytes.Clone(key), 0)
+		if _, ok := r.keys[string(key)]; !ok && !r.covers(key, end) {
+			wants = append(wants, r.newFetch(key, end))
 		}
 	}
-	r.of.get(wants)
+	r.reader.get(wants)
 	for _, w := range wants {
-		value, _, _ := w.got.rows.Probe([]byte(w.id.lo)) // of what is there it never fails
+		value, _, _ := w.got.rows.Probe([]byte(w.id.lo)) // probing in memory never fails
 		r.keys[w.id.lo] = value
 	}
 	for i, key := range keys {

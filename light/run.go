@@ -22,33 +22,36 @@ import (
 	"weir/node/subscribe"
 )
 
-// Memory that queries may hold, from their first row until the client has taken the last.
+// Memory limits for one query and for all queries together. A query holds its memory until the
+// client has read its last row.
 const (
 	queryBytes   = 256 << 20
 	queriesBytes = 1 << 30
 )
 
-// Options say what a light node serves.
+// Options configures a light node.
 type Options struct {
 	Follow  lightclient.Options
 	MaxLag  time.Duration // see Light
-	PG      net.Listener  // PostgreSQL wire; nil: not served
-	HTTP    net.Listener  // HTTP API; nil: not served
+	PG      net.Listener  // for the PostgreSQL protocol; nil disables it
+	HTTP    net.Listener  // for the HTTP API; nil disables it
 	Version string
 	Log     *slog.Logger
-	// Genesis is the file that is trusted, for readers who ask for it; nil: a header is.
+	// Genesis is the trusted genesis file, which is served to clients. It is nil if the trust root is
+	// a header.
 	Genesis []byte
-	// Sealed are the columns that Identities open for whoever comes in.
+	// Sealed lists the columns that are decrypted with Identities for every client.
 	Sealed     []Sealed
 	Identities []age.Identity
-	// Sender makes what signs for sessions (see light/write), until ctx ends; nil: they only read.
+	// Sender creates the sender that signs the writes of sessions until ctx is cancelled; see
+	// light/write. If it is nil, sessions are read-only.
 	Sender func(ctx context.Context, l *Light) (session.Sender, error)
-	// Keep are the tables and views of which all rows are kept, in up to KeepBytes of memory.
+	// Keep lists the tables and views to replicate locally, in at most KeepBytes of memory.
 	Keep      []string
 	KeepBytes int64
 }
 
-// open makes the light node that is served.
+// open creates the light node that the options describe.
 func (o *Options) open() (*Light, error) {
 	f, err := lightclient.New(o.Follow)
 	if err != nil {
@@ -66,7 +69,7 @@ func (o *Options) open() (*Light, error) {
 	return l, nil
 }
 
-// close closes the listeners that nobody will serve.
+// close closes the listeners after a failed start.
 func (o *Options) close() {
 	for _, at := range []net.Listener{o.PG, o.HTTP} {
 		if at != nil {
@@ -75,8 +78,8 @@ func (o *Options) close() {
 	}
 }
 
-// Run serves verified states until ctx ends, and returns nil then, or why it could not go on. It
-// closes the listeners.
+// Run serves verified states until ctx is cancelled, in which case it returns nil, or until a fatal
+// error. It closes the listeners.
 func Run(ctx context.Context, o Options) error {
 	l, err := o.open()
 	if err != nil {
@@ -84,7 +87,7 @@ func Run(ctx context.Context, o Options) error {
 		return err
 	}
 	sessions := &session.Sessions{
-		Node: l, Sender: reader{}, ReadOnly: errNoKey, Freshness: freshness{l.Follower},
+		Node: l, Sender: readOnlySender{}, ReadOnly: errNoKey, Freshness: freshness{l.Follower},
 		Queries:  session.Queries{Each: queryBytes, All: queriesBytes},
 		Activity: session.Activity{Log: o.Log, Slow: time.Second},
 	}
@@ -108,8 +111,8 @@ func Run(ctx context.Context, o Options) error {
 		})
 	}
 	start(func() error { return l.Run(ctx) })
-	if l.kept != nil {
-		start(func() error { return l.keepOn(ctx) })
+	if l.replicas != nil {
+		start(func() error { return l.runReplicas(ctx) })
 	}
 	if o.PG != nil {
 		srv := pgwire.New(pgwire.Config{
@@ -118,20 +121,20 @@ func Run(ctx context.Context, o Options) error {
 			}},
 			ParseText: answers.ParseText, Version: o.Version, Logger: o.Log,
 		})
-		start(func() error { return ended(ctx, srv.Serve(o.PG)) })
+		start(func() error { return serveError(ctx, srv.Serve(o.PG)) })
 		context.AfterFunc(ctx, func() {
 			stop, done := context.WithTimeout(context.WithoutCancel(ctx), shutdownWait)
 			defer done()
-			_ = srv.Shutdown(stop) // whoever is still here had the time to end
+			_ = srv.Shutdown(stop) // remaining clients have had their grace period
 		})
 	}
 	if o.HTTP != nil {
-		at := l.door(sessions)
+		at := l.newHTTPBackend(sessions)
 		at.Version, at.Genesis = o.Version, o.Genesis
 		if o.PG != nil {
 			at.PG = o.PG.Addr().(*net.TCPAddr).Port
 		}
-		srv := httpapi.New(at, httpapi.Options{Log: o.Log, Routes: at.Routes(o.Log), Guard: own})
+		srv := httpapi.New(at, httpapi.Options{Log: o.Log, Routes: at.Routes(o.Log), Guard: checkHost})
 		start(func() error { return srv.Serve(ctx, o.HTTP) })
 	}
 	<-ctx.Done()
@@ -139,38 +142,38 @@ func Run(ctx context.Context, o Options) error {
 	sessions.Queries.Wait()
 	close(failures)
 	for err := range failures {
-		return err // the first one ended the others
+		return err // the first failure caused the others
 	}
 	return nil
 }
 
-// door answers the HTTP API.
-func (l *Light) door(sessions *session.Sessions) *httpBackend {
+// newHTTPBackend returns the backend of the HTTP API.
+func (l *Light) newHTTPBackend(sessions *session.Sessions) *httpBackend {
 	return &httpBackend{
 		Follower: l.Follower, Node: l, MaxLag: l.MaxLag, Sessions: sessions, Changes: feedSource{l},
-		ClientError: func(err error) error { return refused(noNodeError(err)) },
+		ClientError: func(err error) error { return toSQLError(noNodeError(err)) },
 	}
 }
 
-// own refuses pages of other sites whose names lead to this machine: see doors.Hosts.
-func own(next http.Handler) http.Handler { return authn.Hosts(nil, next) }
+// checkHost rejects requests for foreign host names, to prevent DNS rebinding; see authn.Hosts.
+func checkHost(next http.Handler) http.Handler { return authn.Hosts(nil, next) }
 
-// shutdownWait is how long clients may take to end after the light node was told to stop.
+// shutdownWait is the grace period for clients when the light node stops.
 const shutdownWait = 3 * time.Second
 
-// ended is why a server ended, unless it was told to.
-func ended(ctx context.Context, err error) error {
+// serveError returns the error of the PostgreSQL server, or nil if it was stopped deliberately.
+func serveError(ctx context.Context, err error) error {
 	if ctx.Err() != nil || errors.Is(err, net.ErrClosed) {
 		return nil
 	}
 	return fmt.Errorf("serve PostgreSQL clients: %w", err)
 }
 
-// reader is the sender of a light node without a key: it sends nothing.
-type reader struct{}
+// readOnlySender is the sender of a light node without a key. It rejects every write.
+type readOnlySender struct{}
 
 // Send implements session.Sender.
-func (reader) Send(context.Context, session.Write) (*session.Outcome, error) {
+func (readOnlySender) Send(context.Context, session.Write) (*session.Outcome, error) {
 	return nil, errNoKey
 }
 
@@ -180,10 +183,10 @@ var errNoKey = &pgwire.Error{
 }
 
 // Number implements session.Sender.
-func (reader) Number(bool) uint64 { return 0 }
+func (readOnlySender) Number(bool) uint64 { return 0 }
 
 // Forget implements session.Sender.
-func (reader) Forget(uint64) {}
+func (readOnlySender) Forget(uint64) {}
 
 // Fate implements session.Sender.
-func (reader) Fate(context.Context, uint64) (string, error) { return "", nil }
+func (readOnlySender) Fate(context.Context, uint64) (string, error) { return "", nil }

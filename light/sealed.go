@@ -20,41 +20,42 @@ import (
 	"weir/stream/value"
 )
 
-// Sealed is a column of a stream or a table whose values are opened once their cells are proven.
+// Sealed identifies a sealed column of a stream or table. Its values are decrypted after their
+// ciphertexts have been proven.
 type Sealed struct {
-	Relation string // as SQL names it
+	Relation string // as written in SQL
 	Column   string
-	As       *value.Type // nil: the type of the first cell that opens
+	As       *value.Type // if nil, the type of the first value that can be decrypted
 }
 
-// learnRows is in how many of a stream's last rows a cell is looked for that opens.
+// learnRows is the number of rows that are sampled to infer the type of a sealed column.
 const learnRows = 1000
 
-// unsealer opens sealed columns. Until it knows the type of one, that stays bytea.
+// unsealer decrypts sealed columns. A column remains bytea until its type is known.
 type unsealer struct {
 	genesis    [32]byte
 	identities []age.Identity
-	plain      *Light            // sees cells as they are
-	reads      *session.Sessions // over plain
+	plain      *Light            // reads ciphertexts without decrypting them
+	reads      *session.Sessions // sessions on plain
 
 	mu      sync.Mutex
 	columns []Sealed
-	openers map[string]*sealed.Opener // by the table that has the keys
-	learned int                       // grows with every type that becomes known
-	tried   int64                     // the last height at which types were looked for
-	said    string                    // why one was not found, as the log has it
+	openers map[string]*sealed.Opener // by the table that holds the key envelopes
+	learned int                       // the number of types inferred so far
+	tried   int64                     // the last height at which inference was attempted
+	logged  string                    // the last inference error that was logged
 }
 
-// Open makes a light node show columns in clear text to whoever asks it.
+// Open makes the light node decrypt the given columns for every client.
 func (l *Light) Open(columns []Sealed, identities []age.Identity) error {
 	if l.Root.Genesis == nil {
-		return fmt.Errorf("sealed columns need the genesis file: a header does not name the network")
+		return fmt.Errorf("sealed columns need the genesis file: a header does not identify the network")
 	}
 	u := &unsealer{
 		genesis: l.Root.Genesis.Hash, identities: identities, columns: slices.Clone(columns),
 		plain: New(l.Follower, l.MaxLag), openers: map[string]*sealed.Opener{},
 	}
-	u.reads = &session.Sessions{Node: u.plain, Sender: reader{}}
+	u.reads = &session.Sessions{Node: u.plain, Sender: readOnlySender{}}
 	for _, c := range columns {
 		table := sealed.TableOf(c.Relation)
 		if u.openers[table] == nil {
@@ -65,7 +66,7 @@ func (l *Light) Open(columns []Sealed, identities []age.Identity) error {
 	return nil
 }
 
-// envelopes reads them, proven, from a table.
+// envelopes returns a function that reads verified key envelopes from a table.
 func (u *unsealer) envelopes(table string) sealed.Envelopes {
 	return func(ctx context.Context, ids []sealed.KeyID) (map[sealed.KeyID][]byte, error) {
 		out := map[sealed.KeyID][]byte{}
@@ -77,7 +78,7 @@ func (u *unsealer) envelopes(table string) sealed.Envelopes {
 			rows, err := u.read(ctx, fmt.Sprintf("SELECT key_id, envelope FROM %s WHERE key_id IN (%s)",
 				table, strings.Join(list, ", ")))
 			if e, ok := session.Refusal(err).(*pgwire.Error); ok && e.SQLState == "42P01" {
-				return out, nil // nobody has sealed anything here
+				return out, nil // no table, so nothing has been sealed
 			}
 			if err != nil {
 				return nil, err
@@ -92,7 +93,7 @@ func (u *unsealer) envelopes(table string) sealed.Envelopes {
 	}
 }
 
-// read answers a query with cells as they are.
+// read runs a query without decrypting any column.
 func (u *unsealer) read(ctx context.Context, text string) (*batch.Batch, error) {
 	q, err := u.reads.Ask(ctx, text)
 	if err != nil {
@@ -106,8 +107,9 @@ func (u *unsealer) read(ctx context.Context, text string) (*batch.Batch, error) 
 	return a.Batch(0, a.Len()), nil
 }
 
-// learn looks for the types that are not known yet, and returns how many became known so far. Where
-// that fails, as for a stream that this user may not read, other relations answer all the same.
+// learn tries to infer the types that are still unknown, and returns the number inferred so far. A
+// failure, such as a stream that this user may not read, is only logged, so that queries on other
+// relations still work.
 func (u *unsealer) learn(ctx context.Context, height int64) (int, error) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
@@ -123,17 +125,17 @@ func (u *unsealer) learn(ctx context.Context, height int64) (int, error) {
 		if ctx.Err() != nil {
 			return 0, context.Cause(ctx)
 		}
-		if err != nil && err.Error() != u.said {
-			u.said = err.Error()
-			u.plain.Log.Warn("a sealed column stays bytea: name its type with --open",
-				"column", c.Relation+"."+c.Column, "why", lightclient.Plain(u.said))
+		if err != nil && err.Error() != u.logged {
+			u.logged = err.Error()
+			u.plain.Log.Warn("a sealed column stays bytea: specify its type with --open",
+				"column", c.Relation+"."+c.Column, "why", lightclient.Plain(u.logged))
 		}
 	}
 	u.tried = height
 	return u.learned, nil
 }
 
-// learnType takes the type of the first cell of a column that opens, if there is one.
+// learnType sets a column's type to that of the first sampled value that can be decrypted, if any.
 func (u *unsealer) learnType(ctx context.Context, c *Sealed, height int64) error {
 	found, err := u.plain.Newest(ctx, height)
 	if err != nil {
@@ -141,7 +143,7 @@ func (u *unsealer) learnType(ctx context.Context, c *Sealed, height int64) error
 	}
 	s := stateOf(found)
 	def := s.catalog.Find(c.Relation)
-	if !opens(def, c.Column) {
+	if !canDecrypt(def, c.Column) {
 		return nil
 	}
 	some, err := s.sample(ctx, def)
@@ -163,7 +165,8 @@ func (u *unsealer) learnType(ctx context.Context, c *Sealed, height int64) error
 
 func quoted(name string) string { return `"` + strings.ReplaceAll(name, `"`, `""`) + `"` }
 
-// sample chooses learnRows rows: the last ones of a stream, the first ones of a table.
+// sample returns an SQL clause that selects learnRows rows: the last of a stream, or the first of a
+// table.
 func (s *state) sample(ctx context.Context, def *catalog.Relation) (string, error) {
 	if def.Kind == catalog.Stream {
 		ends, err := s.ends(ctx, []*catalog.Relation{def})
@@ -176,9 +179,9 @@ func (s *state) sample(ctx context.Context, def *catalog.Relation) (string, erro
 	return fmt.Sprintf("ORDER BY %s LIMIT %d", strings.Join(key, ", "), learnRows), nil
 }
 
-// opens reports whether a column can be shown in clear text. One of a key cannot: its rows are in
-// the order of the cells.
-func opens(def *catalog.Relation, column string) bool {
+// canDecrypt reports whether a column can be presented in plaintext. A key column cannot, because
+// the rows are in ciphertext order.
+func canDecrypt(def *catalog.Relation, column string) bool {
 	if def == nil || def.Kind != catalog.Stream && def.Kind != catalog.Table {
 		return false
 	}
@@ -186,7 +189,7 @@ func opens(def *catalog.Relation, column string) bool {
 	return at >= 0 && !slices.Contains(def.Key, at)
 }
 
-// sealedAt is the place of a column that can have sealed values, -1 if there is none.
+// sealedAt returns the index of the named column if it can hold sealed values, and -1 otherwise.
 func sealedAt(def *catalog.Relation, column string) int {
 	return slices.IndexFunc(def.Columns, func(c catalog.Column) bool {
 		return c.Name == column && c.Type.Kind == value.Bytea && !c.Hidden
@@ -199,26 +202,26 @@ func (u *unsealer) place(def *catalog.Relation, column string) sealed.Place {
 	}
 }
 
-// cells is a column that a state shows in clear text.
-type cells struct {
-	at     int // among the columns of the relation
+// decryptedColumn is a column that a state presents in plaintext.
+type decryptedColumn struct {
+	at     int // index among the relation's columns
 	name   string
 	place  sealed.Place
 	as     value.Type
 	opener *sealed.Opener
 }
 
-// show gives the streams of a catalog the types of their opened columns, and returns the relations
-// as they are stored.
-func (u *unsealer) show(
+// retype changes the decrypted columns in relations to their plaintext types. It returns the
+// original definitions and the decrypted columns, by relation.
+func (u *unsealer) retype(
 	relations []*catalog.Relation, find func(name string) *catalog.Relation,
-) (stored map[uint32]*catalog.Relation, opened map[uint32][]cells) {
+) (stored map[uint32]*catalog.Relation, opened map[uint32][]decryptedColumn) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	stored, opened = map[uint32]*catalog.Relation{}, map[uint32][]cells{}
+	stored, opened = map[uint32]*catalog.Relation{}, map[uint32][]decryptedColumn{}
 	for _, c := range u.columns {
 		of := find(c.Relation)
-		if c.As == nil || !opens(of, c.Column) {
+		if c.As == nil || !canDecrypt(of, c.Column) {
 			continue
 		}
 		place := u.place(of, c.Column)
@@ -237,7 +240,7 @@ func (u *unsealer) show(
 				}
 			}
 			def.Columns[at].Type, def.Columns[at].NotNull = *c.As, false
-			opened[def.ID] = append(opened[def.ID], cells{
+			opened[def.ID] = append(opened[def.ID], decryptedColumn{
 				at, c.Column, place, *c.As, u.openers[sealed.TableOf(c.Relation)],
 			})
 		}
@@ -245,7 +248,7 @@ func (u *unsealer) show(
 	return stored, opened
 }
 
-// openRows does for rows of a table what open does for those of a stream.
+// openRows is like open, but for the rows of a table.
 func (s *state) openRows(
 	ctx context.Context, table uint32, rows sortedEntries,
 ) (sortedEntries, error) {
@@ -263,7 +266,7 @@ func (s *state) openRows(
 		}
 		b.Close(1)
 	}
-	opened, err := s.open(ctx, table, []part{{Rows: b.Batch()}})
+	opened, err := s.open(ctx, table, []logBatch{{Rows: b.Batch()}})
 	if err != nil {
 		return nil, err
 	}
@@ -274,8 +277,9 @@ func (s *state) openRows(
 	return out, nil
 }
 
-// open replaces cells by their values. What does not open is NULL, and the session hears why.
-func (s *state) open(ctx context.Context, relation uint32, parts []part) ([]part, error) {
+// open decrypts the sealed columns in batches of a relation. A value that cannot be decrypted
+// becomes NULL, and the session receives a notice with the reason.
+func (s *state) open(ctx context.Context, relation uint32, parts []logBatch) ([]logBatch, error) {
 	if len(s.opened[relation]) == 0 {
 		return parts, nil
 	}
@@ -295,7 +299,7 @@ func (s *state) open(ctx context.Context, relation uint32, parts []part) ([]part
 			rows.Cols[c.at], parts[i].Rows = values, &rows
 		}
 		if notice := closed.Notice(c.name); notice != "" {
-			s.voice.add(&pgwire.Error{Severity: "NOTICE", SQLState: "00000", Message: notice})
+			s.notices.add(&pgwire.Error{Severity: "NOTICE", SQLState: "00000", Message: notice})
 		}
 	}
 	return parts, nil

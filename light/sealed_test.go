@@ -16,7 +16,8 @@ import (
 	"weir/stream/value"
 )
 
-// testSealed: a sealed column stands in psql as what was sealed, and what is for others is NULL.
+// testSealed checks that psql sees the plaintext of a sealed column, and NULL for values sealed for
+// other readers.
 func testSealed(t *testing.T, w *world) {
 	w.run(t, "CREATE STREAM bills (meter text, price bytea NOT NULL)",
 		"CREATE MATERIALIZED VIEW cells AS SELECT price, count(*) AS n FROM bills GROUP BY price",
@@ -24,7 +25,7 @@ func testSealed(t *testing.T, w *world) {
 		"CREATE INDEX offers_price ON offers (price)", "CREATE INDEX offers_n ON offers (n)",
 		"CREATE TABLE sealed_keys ("+sealed.Columns+")",
 		"CREATE STREAM locked (price bytea)", `INSERT INTO locked VALUES ('\x00')`,
-		"REVOKE SELECT ON locked FROM PUBLIC") // which does not keep others from being read
+		"REVOKE SELECT ON locked FROM PUBLIC") // this must not affect other relations
 	var who [2]*age.X25519Identity
 	as := value.Type{Kind: value.Numeric}
 	for i, price := range []string{"12.50", "8.25"} {
@@ -52,7 +53,8 @@ func testSealed(t *testing.T, w *world) {
 		}
 		w.run(t, fmt.Sprintf(`INSERT INTO sealed_keys VALUES ('\x%s', '\x%x')`, key.ID(), envelope),
 			fmt.Sprintf("INSERT INTO offers VALUES (%d, %s, 5)", i, seal("offers")),
-			fmt.Sprintf("INSERT INTO offers VALUES (%d, %s, 6)", i+5, seal("bills")), // a stolen cell
+			// a ciphertext copied from another table
+			fmt.Sprintf("INSERT INTO offers VALUES (%d, %s, 6)", i+5, seal("bills")),
 			fmt.Sprintf("INSERT INTO bills VALUES ('m%d', %s)", i, seal("bills")))
 		if i == 0 {
 			w.run(t, "ALTER TABLE offers ADD COLUMN more text DEFAULT 'x'")
@@ -88,7 +90,7 @@ func testSealed(t *testing.T, w *world) {
 	}
 }
 
-// checkListed: the console lists a relation, also one that may not be read.
+// checkListed checks that the console lists a relation, even one that may not be read.
 func checkListed(t *testing.T, web, name string) {
 	t.Helper()
 	c, err := client.New(web)

@@ -11,17 +11,17 @@ import (
 	"weir/client/verify/comet"
 )
 
-// court are headers over the states of the real network that two sets of three validators sign, one
-// after the other, whose keys the tests have.
-type court struct {
+// fakeValidators signs headers over the real network's states with two successive sets of three
+// validators, whose keys the tests hold.
+type fakeValidators struct {
 	w             *world
 	keys          map[comet.Address]ed25519.PrivateKey
-	before, after comet.Set // the second takes over behind header 1
-	other         comet.Set // never in charge
+	before, after comet.Set // after takes over following header 1
+	other         comet.Set // never the active set
 }
 
-func newCourt(t *testing.T, w *world) *court {
-	c := &court{w: w, keys: map[comet.Address]ed25519.PrivateKey{}}
+func newFakeValidators(t *testing.T, w *world) *fakeValidators {
+	c := &fakeValidators{w: w, keys: map[comet.Address]ed25519.PrivateKey{}}
 	for _, set := range []*comet.Set{&c.before, &c.after, &c.other} {
 		for range 3 {
 			pub, key, err := ed25519.GenerateKey(nil)
@@ -40,14 +40,14 @@ func newCourt(t *testing.T, w *world) *court {
 	return c
 }
 
-func (c *court) root() comet.Root {
+func (c *fakeValidators) root() comet.Root {
 	g := *c.w.root.Genesis
 	g.Set, g.Hash = c.before, comet.Hash{1}
 	return comet.Root{Genesis: &g}
 }
 
-// sign makes a set sign a header that names it.
-func (c *court) sign(s *comet.SignedHeader, set, next comet.Set) {
+// sign sets a header's validator hashes and signs it with set.
+func (c *fakeValidators) sign(s *comet.SignedHeader, set, next comet.Set) {
 	now, then := set.Hash(), next.Hash()
 	s.Header.ValidatorsHash, s.Header.NextValidatorsHash = now[:], then[:]
 	hash := s.Header.Hash()
@@ -61,14 +61,14 @@ func (c *court) sign(s *comet.SignedHeader, set, next comet.Set) {
 	}
 }
 
-// vote signs what a vote says now.
-func (c *court) vote(s *comet.SignedHeader, i int) {
+// vote re-signs vote i with its current contents.
+func (c *fakeValidators) vote(s *comet.SignedHeader, i int) {
 	v := &s.Commit.Signatures[i]
 	copy(v.Signature[:], ed25519.Sign(c.keys[v.Address], s.Commit.SignBytes(s.Header.ChainID, i)))
 }
 
-// way makes one of this court of a real way.
-func (c *court) way(way *ranges.Way) {
+// way re-signs a real chain of trust with these validators.
+func (c *fakeValidators) way(way *ranges.Way) {
 	chain := &way.Chain
 	if a := chain.Anchor; a != nil {
 		hash := c.after.Hash()
@@ -83,9 +83,9 @@ func (c *court) way(way *ranges.Way) {
 	c.sign(&chain.Final, c.after, c.after)
 }
 
-// testSets: what only a wrong set of validators, or too few of the right one, have signed.
+// testSets checks headers signed by the wrong validator set, or by too few of the right one.
 func testSets(t *testing.T, w *world) {
-	c := newCourt(t, w)
+	c := newFakeValidators(t, w)
 	const text = "SELECT count(*) FROM usage"
 	want := w.honest(t, text)
 	honest := w.headers(t, c.way)
@@ -119,7 +119,7 @@ func testSets(t *testing.T, w *world) {
 				lie(&way.Chain)
 			})
 			alone := w.light(t, c.root(), bad)
-			alone.patience = 500 * time.Millisecond
+			alone.timeout = 500 * time.Millisecond
 			if got, err := alone.ask(t, text); err == nil {
 				t.Errorf("alone: %s", got)
 			}

@@ -22,16 +22,16 @@ import (
 	stored "weir/stream/state"
 )
 
-// QueryRows is how many rows a query may read or make, as at a node.
+// QueryRows limits the rows that a query may read or produce, as on a full node.
 const QueryRows = 5_000_000
 
 // state is a verified state, whose rows are fetched when a query needs them.
 type state struct {
-	*known
-	l     *Light
-	at    *lightclient.Head
-	voice *voice
-	above int64 // of streams, only the rows of blocks above this height
+	*metadata
+	l       *Light
+	at      *lightclient.Head
+	notices *sessionNotices
+	above   int64 // if set, streams show only the rows of blocks above this height
 }
 
 var (
@@ -56,7 +56,8 @@ func (s *state) Indexes(relation uint32) []*catalog.Index { return s.indexes[rel
 // StepLimits implements pgcatalog.State.
 func (s *state) StepLimits() (rows, debt uint64) { return s.params.StepRows, s.params.StepDebt }
 
-// Keeps implements pgcatalog.State. How much state a view keeps is known only where it runs.
+// Keeps implements pgcatalog.State. Only the limit is known, because a light node does not run
+// views.
 func (s *state) Keeps(uint32) (entries, limit, late uint64) { return 0, s.params.ViewEntries, 0 }
 
 // Members implements pgcatalog.Members.
@@ -94,21 +95,23 @@ func (s *state) Path(role string) ([]string, error) {
 	return entries.Path(s.catalog, s.roles, role, nil)
 }
 
-// MayRead implements session.State: the nodes judge who may read.
+// MayRead implements session.State. It allows everything, because the nodes enforce read privileges
+// when rows are fetched.
 func (s *state) MayRead(string, plan.Node) error { return nil }
 
-// Judge implements session.State. The newest state judges, whichever one the session reads.
+// Judge implements session.State. It validates the rows against the newest state, whichever state
+// the session is reading.
 func (s *state) Judge(r session.Rows) (int, error) {
-	if s.l.judge == nil {
+	if s.l.validate == nil {
 		return 0, nil
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), askWait)
+	ctx, cancel := context.WithTimeout(context.Background(), requestTimeout)
 	defer cancel()
 	now, err := s.l.Verified(ctx, s.Height())
 	if err != nil {
 		return 0, err
 	}
-	return s.l.judge(now, r)
+	return s.l.validate(now, r)
 }
 
 // Notices implements session.State.
@@ -122,7 +125,7 @@ func (s *state) Notices(p plan.Node) (out []*pgwire.Error, err error) {
 		if def.Of != 0 {
 			def = s.catalog.ByID(def.Of)
 		}
-		if k := s.kept[def.ID]; k != nil && !seen[def.ID] {
+		if k := s.retained[def.ID]; k != nil && !seen[def.ID] {
 			seen[def.ID] = true
 			if _, from, ok := k.from(); ok && from > 0 {
 				out = append(out, notice(entries.Forgotten(def, uint64(from), fmt.Sprint("offset ", from))))
@@ -132,18 +135,19 @@ func (s *state) Notices(p plan.Node) (out []*pgwire.Error, err error) {
 			}
 		}
 	}
-	out = append(append(out, s.failedRows(p)...), s.voice.say(s.at)...)
+	out = append(append(out, s.failedRows(p)...), s.notices.take(s.at)...)
 	if s.at.Witnesses == 0 {
 		out = append(out, &pgwire.Error{
 			Severity: "WARNING", SQLState: "01000",
 			Message: fmt.Sprintf("no other node has confirmed header %d", s.at.Header.Height),
-			Hint:    "Name nodes of other organisations with --node.",
+			Hint:    "Add nodes of other organisations with --node.",
 		})
 	}
 	return out, nil
 }
 
-// failedRows warns of the views below a plan that have left out rows.
+// failedRows returns a warning for each view read by a plan that has omitted rows because of
+// errors.
 func (s *state) failedRows(p plan.Node) (out []*pgwire.Error) {
 	for _, n := range entries.FailedRows(plan.Inputs(p), s.catalog, s.Status) {
 		out = append(out, notice(n))
@@ -162,7 +166,7 @@ func (s *state) Query(p plan.Node, watch func(held int64) error) (*engine.Answer
 	if rej := entries.NotLive(p, s.catalog, s.Status); rej != nil {
 		return nil, rej
 	}
-	ctx, cancel := watched(watch)
+	ctx, cancel := watchContext(watch)
 	defer cancel()
 	env, err := s.env(ctx, p)
 	if err != nil {
@@ -171,13 +175,13 @@ func (s *state) Query(p plan.Node, watch func(held int64) error) (*engine.Answer
 	return s.answer(p, env, watch)
 }
 
-// Executors implements session.State. The environment of a light node offers no point lookups and
-// no column batches: it has only the rows that were fetched for the query.
+// Executors implements session.State. A light node offers neither point lookups nor column batches,
+// because it has only the rows that were fetched for the query.
 func (s *state) Executors(p plan.Node) []engine.Executor {
 	return s.queries.Executors(p, engine.Env{})
 }
 
-// answer evaluates a plan over what was fetched for it.
+// answer evaluates a plan over the rows that were fetched for it.
 func (s *state) answer(
 	p plan.Node, env *engine.Env, watch func(held int64) error,
 ) (*engine.Answer, error) {
@@ -189,8 +193,9 @@ func (s *state) answer(
 	return a, err
 }
 
-// watched is a context that ends soon after watch says that the query has to.
-func watched(watch func(held int64) error) (context.Context, func()) {
+// watchContext returns a context that is cancelled soon after watch, which it polls, returns an
+// error.
+func watchContext(watch func(held int64) error) (context.Context, func()) {
 	ctx, cancel := context.WithCancelCause(context.Background())
 	if watch == nil {
 		return ctx, func() { cancel(nil) }
@@ -212,21 +217,21 @@ func watched(watch func(held int64) error) (context.Context, func()) {
 	return ctx, func() { cancel(nil) }
 }
 
-// env fetches what a plan needs, and no more.
+// env fetches the rows that a plan needs and returns the environment for evaluating it.
 func (s *state) env(ctx context.Context, p plan.Node) (*engine.Env, error) {
-	ctx = lightclient.Hearing(ctx, s.voice.hear)
-	rows := &trees{
+	ctx = lightclient.Hearing(ctx, s.notices.warn)
+	rows := &fetchedRows{
 		relations: map[uint32]rangeSet{}, indexes: map[uint32]rangeSet{}, joined: map[uint32]bool{},
-		kept: map[proof.Unit]stored.Reader{}, s: s,
+		replicas: map[proof.Unit]stored.Reader{}, s: s,
 	}
-	rows.keptRows(ctx, p)
-	join, wants := s.joining(p, rows)
+	rows.useReplicas(ctx, p)
+	join, wants := s.newJoinFetcher(p, rows)
 	trees := len(wants)
 	for _, span := range access.Spans(p) {
 		if s.above > 0 {
 			span.Height.From = max(span.Height.From, s.above+1)
 		}
-		w, err := s.wantLog(span)
+		w, err := s.newLogFetch(span)
 		if err != nil {
 			return nil, err
 		}
@@ -252,12 +257,12 @@ func (s *state) env(ctx context.Context, p plan.Node) (*engine.Env, error) {
 	if s.rules.CallWork {
 		env.CallWork = int64(s.params.CallWork)
 	}
-	return env, join.rest(ctx, env)
+	return env, join.fetchRest(ctx, env)
 }
 
-// history has the rows of streams that were fetched.
-func (s *state) history(ctx context.Context, wants []*rangeFetch) (*logs, error) {
-	out := &logs{types: s.catalog.ByID, by: map[uint32][]part{}}
+// history collects and decrypts the stream rows of completed fetches.
+func (s *state) history(ctx context.Context, wants []*rangeFetch) (*streamRows, error) {
+	out := &streamRows{types: s.catalog.ByID, by: map[uint32][]logBatch{}}
 	for _, w := range wants {
 		if w.log == nil {
 			continue

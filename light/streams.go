@@ -16,35 +16,35 @@ import (
 	"weir/stream/catalog"
 )
 
-// part is a batch of a stream, as the relation that shows it has its rows.
-type part = logproof.Batch
+// logBatch holds the rows of one log leaf, as they appear in the relation being read.
+type logBatch = logproof.Batch
 
-// stream is what a statement needs of the rows of one stream.
-type stream struct {
+// streamFetch describes the rows of one stream that a statement needs.
+type streamFetch struct {
 	*logrows.Stream
-	kind    catalog.Kind
-	span    access.Span
-	kept    *keptRows
-	offsets []access.Interval // that are within the span and still there, ascending
-	end     int64             // the offset behind the log, once a node has proven it
+	kind     catalog.Kind
+	span     access.Span
+	retained *retention
+	offsets  []access.Interval // the retained, unerased offsets within span, ascending
+	end      int64             // the next offset of the log, once a node has proven it
 }
 
-// keptRows is what a stream has of its rows, by agreement.
-type keptRows struct {
+// retention lists a stream's retained segments and its erasures, from the replicated state.
+type retention struct {
 	segments []entries.Segment
 	erased   []entries.Erased
 }
 
-// from is the first leaf and the first offset that are kept; ok is false if nothing is.
-func (k *keptRows) from() (leaf uint64, offset int64, ok bool) {
+// from returns the first retained leaf and offset. ok is false if nothing is retained.
+func (k *retention) from() (leaf uint64, offset int64, ok bool) {
 	if k == nil || len(k.segments) == 0 {
 		return 0, 0, false
 	}
 	return k.segments[0].First, int64(k.segments[0].Offset), true
 }
 
-// wantLog asks for the rows of a relation that lie in a log within a span.
-func (s *state) wantLog(span access.Span) (*rangeFetch, error) {
+// newLogFetch returns a fetch of the rows within a span of a relation that is stored in a log.
+func (s *state) newLogFetch(span access.Span) (*rangeFetch, error) {
 	def := s.catalog.ByID(span.Relation)
 	of := def
 	if def.Of != 0 {
@@ -57,10 +57,13 @@ func (s *state) wantLog(span access.Span) (*rangeFetch, error) {
 	if err != nil {
 		return nil, err
 	}
-	l := &stream{Stream: rows, kind: def.Shown(), span: span, kept: s.kept[of.ID], end: math.MaxInt64}
-	if _, from, ok := l.kept.from(); ok {
+	l := &streamFetch{
+		Stream: rows, kind: def.Shown(), span: span, retained: s.retained[of.ID],
+		end: math.MaxInt64,
+	}
+	if _, from, ok := l.retained.from(); ok {
 		all := access.Interval{From: max(span.Offset.From, from), To: span.Offset.To}
-		for _, e := range l.kept.erased {
+		for _, e := range l.retained.erased {
 			if to := min(all.To, int64(e.Offset)-1); all.From <= to {
 				l.offsets = append(l.offsets, access.Interval{From: all.From, To: to})
 			}
@@ -75,24 +78,24 @@ func (s *state) wantLog(span access.Span) (*rangeFetch, error) {
 	}, nil
 }
 
-// begin leaves out of a copy what the stream has lost since. Nothing is asked about a stream that
-// has no rows.
-func (l *stream) begin(w *rangeFetch) {
-	first, _, ok := l.kept.from()
+// begin removes from a cached range the batches that have since expired or been erased. It marks
+// the fetch as done if there are no rows to request.
+func (l *streamFetch) begin(w *rangeFetch) {
+	first, _, ok := l.retained.from()
 	if !ok {
 		w.got, w.done = verifiedRange{bytes: 1}, true
 		return
 	}
-	w.got.log = slices.DeleteFunc(slices.Clone(w.got.log), func(p part) bool {
-		return p.Leaf < first || entries.ErasedAt(l.kept.erased, p.Leaf) != nil
+	w.got.log = slices.DeleteFunc(slices.Clone(w.got.log), func(p logBatch) bool {
+		return p.Leaf < first || entries.ErasedAt(l.retained.erased, p.Leaf) != nil
 	})
 	if len(l.offsets) == 0 {
 		w.done = true
 	}
 }
 
-// next returns the offsets that are asked for next; more is false if there are none.
-func (l *stream) next(w *rangeFetch) (_ access.Interval, more bool) {
+// next returns the next interval of offsets to request. more is false if there is none.
+func (l *streamFetch) next(w *rangeFetch) (_ access.Interval, more bool) {
 	for _, n := range l.offsets {
 		if n.From = max(n.From, w.got.next); n.From <= n.To && n.From < l.end {
 			return n, true
@@ -101,8 +104,8 @@ func (l *stream) next(w *rangeFetch) (_ access.Interval, more bool) {
 	return access.Interval{}, false
 }
 
-// question asks for the rows that are missing.
-func (l *stream) question(w *rangeFetch) ranges.Log {
+// request returns the request for the next missing rows.
+func (l *streamFetch) request(w *rangeFetch) ranges.Log {
 	n, _ := l.next(w)
 	q := ranges.Log{Stream: l.Def.ID, Kind: byte(l.kind), Bounds: [6]int64{
 		n.From, n.To, l.span.Height.From, l.span.Height.To, l.span.Time.From, l.span.Time.To,
@@ -113,16 +116,16 @@ func (l *stream) question(w *rangeFetch) ranges.Log {
 	return q
 }
 
-// take verifies rows that follow those that are there.
-func (l *stream) take(w *rangeFetch, p *ranges.Part, root proof.Hash) error {
+// accept verifies the next batches and appends them to those already fetched.
+func (l *streamFetch) accept(w *rangeFetch, p *ranges.Part, root proof.Hash) error {
 	n, _ := l.next(w)
 	if p.Kind != ranges.Batches || p.Last > n.To || p.Last < n.From {
-		return refusal.New(refusal.Incomplete, "the answer is one to another question")
+		return refusal.New(refusal.Incomplete, "the response does not match the request")
 	}
 	q := logproof.Question{Kind: l.kind, Span: l.span}
 	q.Span.Offset = access.Interval{From: n.From, To: p.Last}
-	shown := logproof.Proof{Leaves: p.Proof, Payloads: p.Payloads}
-	batches, err := shown.Verify(root, l.Stream, q)
+	logProof := logproof.Proof{Leaves: p.Proof, Payloads: p.Payloads}
+	batches, err := logProof.Verify(root, l.Stream, q)
 	if err != nil {
 		return refusal.New(refusal.Incomplete, "%v", err)
 	}
@@ -131,7 +134,7 @@ func (l *stream) take(w *rangeFetch, p *ranges.Part, root proof.Hash) error {
 		return refusal.New(refusal.Proof, "%v", err)
 	}
 	c := verifiedRange{root: root, bytes: max(w.got.bytes, 1), log: slices.Clip(w.got.log)}
-	for _, b := range batches { // one that two questions cut through comes twice
+	for _, b := range batches { // a batch that spans two requests arrives twice
 		if k := len(c.log); k == 0 || c.log[k-1].Leaf < b.Leaf {
 			c.log = append(c.log, b)
 			c.bytes += b.Rows.Size()
@@ -146,25 +149,26 @@ func (l *stream) take(w *rangeFetch, p *ranges.Part, root proof.Hash) error {
 	return w.updateDone()
 }
 
-// logs are the rows of streams that a statement has fetched, by relation.
-type logs struct {
+// streamRows holds the stream rows that a statement has fetched, by relation.
+type streamRows struct {
 	types func(relation uint32) *catalog.Relation
-	by    map[uint32][]part
+	by    map[uint32][]logBatch
 }
 
-func (l *logs) add(relation uint32, rows []part) {
+func (l *streamRows) add(relation uint32, rows []logBatch) {
 	all := append(slices.Clip(l.by[relation]), rows...)
-	slices.SortStableFunc(all, func(a, b part) int {
+	slices.SortStableFunc(all, func(a, b logBatch) int {
 		if a.Leaf < b.Leaf {
 			return -1
 		}
 		return int(min(a.Leaf-b.Leaf, 1))
 	})
-	l.by[relation] = slices.CompactFunc(all, func(a, b part) bool { return a.Leaf == b.Leaf })
+	l.by[relation] = slices.CompactFunc(all, func(a, b logBatch) bool { return a.Leaf == b.Leaf })
 }
 
-// Rows implements engine.History: all rows at once, which StatementMax has bounded.
-func (l *logs) Rows(relation uint32, _ int64, _ int) (*batch.Batch, int64, bool, error) {
+// Rows implements engine.History. It returns all rows at once, since StatementMax bounds their
+// size.
+func (l *streamRows) Rows(relation uint32, _ int64, _ int) (*batch.Batch, int64, bool, error) {
 	var parts []*batch.Batch
 	for _, p := range l.by[relation] {
 		parts = append(parts, p.Rows)

@@ -14,7 +14,7 @@ import (
 	"time"
 )
 
-// redirected is where a redirect leads. Nobody must come.
+// redirected is the target of a redirect. It must never receive a request.
 var (
 	redirected *httptest.Server
 	visitors   atomic.Int32
@@ -22,7 +22,7 @@ var (
 
 func TestMain(m *testing.M) {
 	flag.Parse()
-	_ = flag.Set("test.parallel", "8") // most of the time they wait for blocks
+	_ = flag.Set("test.parallel", "8") // the tests mostly wait for blocks
 	redirected = httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {
 		visitors.Add(1)
 	}))
@@ -42,7 +42,7 @@ func pause(ctx context.Context) {
 	}
 }
 
-// packed is little that would become 16 MiB.
+// packed is a small compressed payload that expands to 16 MiB.
 var packed = sync.OnceValue(func() []byte {
 	var b bytes.Buffer
 	z := gzip.NewWriter(&b)

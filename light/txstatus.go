@@ -9,43 +9,39 @@ import (
 	"weir/node/session"
 )
 
-// FORMER PACKAGE fate reads what a network has recorded of a transaction: that it applied, that it
-// was rejected, or why it still may not apply.
-//
-//	a transaction, a height ──> lanes, nonces, rejected bodies ── proven ──> Fate
-//
-// It goes by the records under the app hash alone, and by no word of a node. It sends nothing.
-
-// txStatusState is a state that has the records of transactions.
+// txStatusState is a state that provides the network's records of transactions.
 type txStatusState interface {
 	session.State
 	Lanes(ctx context.Context) lane.Reader
 }
 
-// Fate is what the network has recorded of a transaction.
-type Fate struct {
-	AsOf     int64          // the verified height as of which this is so
-	Applied  int64          // the height of the block that applied it; 0: none did
-	Receipts []lane.Receipt // of its batches, if it applied
-	Rejected int64          // the height of the block that rejected it for good; 0: none did
-	Next     *tx.Reject     // why the next block would not apply it; nil: it may
+// TxStatus is the status of a transaction according to the replicated state: applied, rejected or
+// still pending.
+type TxStatus struct {
+	AsOf     int64          // the verified height at which the status was read
+	Applied  int64          // the height of the block that applied it, or 0
+	Receipts []lane.Receipt // for its batches, if it was applied
+	Rejected int64          // the height of the block that rejected it permanently, or 0
+	Next     *tx.Reject     // why the next block would reject it; nil if it may still apply
 }
 
-// TxStatusOf reads what became of a transaction by a height.
-func TxStatusOf(ctx context.Context, n session.Node, t *tx.Tx, height int64) (*Fate, error) {
+// TxStatusOf returns the status of a transaction as of height or later. It relies only on the
+// proven records of lanes, nonces and rejections, never on a node's claim, and submits nothing.
+func TxStatusOf(ctx context.Context, n session.Node, t *tx.Tx, height int64) (*TxStatus, error) {
 	found, err := n.Newest(ctx, height)
 	if err != nil {
 		return nil, err
 	}
 	last := int64(t.Header.GetValidUntil())
-	if over := found.Height() > last; over && t.Laneless { // the record of a nonce goes then
+	if expired := found.Height() > last; expired && t.Laneless {
+		// a nonce's record is deleted on expiry
 		if found, err = n.At(ctx, last); err != nil {
 			return nil, err
 		}
 	}
 	s, ok := found.(txStatusState)
-	invariant.Check(ok, "a state without records of transactions cannot tell their fate")
-	f, r := &Fate{AsOf: s.Height()}, s.Lanes(ctx)
+	invariant.Check(ok, "the state has no transaction records")
+	f, r := &TxStatus{AsOf: s.Height()}, s.Lanes(ctx)
 	o, err := lane.JudgeBody(r, t, uint64(s.Height()), s.TxLimits())
 	if f.Next = tx.AsReject(err); err != nil && f.Next == nil {
 		return nil, err

@@ -22,10 +22,10 @@ import (
 	stored "weir/stream/state"
 )
 
-// Verified is a verified state, with what it takes to write to the network.
+// Verified is a verified state with the additional methods that writing needs.
 type Verified struct{ *state }
 
-// Verified returns the newest state that is verified, which is that of a height or a later one.
+// Verified returns the newest verified state, which is at height or later.
 func (l *Light) Verified(ctx context.Context, height int64) (Verified, error) {
 	s, err := l.Newest(ctx, height)
 	if err != nil {
@@ -34,7 +34,7 @@ func (l *Light) Verified(ctx context.Context, height int64) (Verified, error) {
 	return Verified{stateOf(s)}, nil
 }
 
-// VerifiedAt returns the state after a block.
+// VerifiedAt returns the state after the block at height.
 func (l *Light) VerifiedAt(ctx context.Context, height int64) (Verified, error) {
 	s, err := l.At(ctx, height)
 	if err != nil {
@@ -43,27 +43,27 @@ func (l *Light) VerifiedAt(ctx context.Context, height int64) (Verified, error) 
 	return Verified{stateOf(s)}, nil
 }
 
-// Timed is the state with another time, which now() gives.
-func (v Verified) Timed(micros int64) Verified {
+// WithTime returns a copy of the state in which now() returns the given time.
+func (v Verified) WithTime(micros int64) Verified {
 	s, head := *v.state, *v.at
 	head.Now = time.UnixMicro(micros)
 	s.at = &head
 	return Verified{&s}
 }
 
-// Engine evaluates queries; no view of it runs.
+// Engine returns the engine for ad hoc queries. It maintains no views.
 func (v Verified) Engine() *engine.Engine { return v.queries }
 
-// FoundBy returns the state that the transactions of a block found, at the time of that block.
-func (l *Light) FoundBy(ctx context.Context, height int64) (Verified, error) {
-	ctx = l.Hearing(ctx)
+// StateBefore returns the state on which the block at height was executed, with that block's time.
+func (l *Light) StateBefore(ctx context.Context, height int64) (Verified, error) {
+	ctx = l.WithWarnings(ctx)
 	block, err := l.Follower.At(ctx, height)
 	if err != nil {
-		return Verified{}, refused(noNodeError(err))
+		return Verified{}, toSQLError(noNodeError(err))
 	}
 	before, err := l.Follower.At(ctx, height-1)
 	if err != nil {
-		return Verified{}, refused(noNodeError(err))
+		return Verified{}, toSQLError(noNodeError(err))
 	}
 	head := *before
 	head.Now = block.Now
@@ -71,42 +71,45 @@ func (l *Light) FoundBy(ctx context.Context, height int64) (Verified, error) {
 	return Verified{s}, err
 }
 
-// Hearing lets the session of ctx hear of the lies that nodes tell it.
-func (l *Light) Hearing(ctx context.Context) context.Context {
-	return lightclient.Hearing(ctx, voiceOf(ctx).hear)
+// WithWarnings returns a context in which invalid responses from nodes are reported as warnings to
+// the session of ctx.
+func (l *Light) WithWarnings(ctx context.Context) context.Context {
+	return lightclient.Hearing(ctx, noticesOf(ctx).warn)
 }
 
-// Say returns what the session has not heard yet: what its answers rest on, and lies.
-func (v Verified) Say() []*pgwire.Error { return v.voice.say(v.at) }
+// TakeNotices returns and clears the session's pending notices: the basis of its results, and
+// warnings about invalid responses.
+func (v Verified) TakeNotices() []*pgwire.Error { return v.notices.take(v.at) }
 
-// Once reports whether the session hears something for the first time.
-func (v Verified) Once(what string) bool { return v.voice.once(what) }
+// Once reports whether this is the session's first call with the given key, so that a notice can be
+// sent only once.
+func (v Verified) Once(key string) bool { return v.notices.once(key) }
 
-// Head is the header that signs the state.
+// Head returns the header that signs the state.
 func (s *state) Head() *lightclient.Head { return s.at }
 
-// Rules are those of the next block.
+// Rules returns the protocol rules for the next block.
 func (s *state) Rules() protocol.Rules { return s.rules }
 
-// Parameters are those of the network.
+// Parameters returns the network's parameters.
 func (s *state) Parameters() auth.Parameters { return s.params }
 
-// Roles reads roles, keys and rights.
+// Roles returns a reader of roles, keys and privileges.
 func (s *state) Roles() auth.Reader { return s.roles }
 
-// Opened reports whether columns of a relation are shown in clear text, not as the network has
-// them.
+// Opened reports whether some columns of a relation are decrypted, and so differ from the
+// replicated state.
 func (s *state) Opened(relation uint32) bool { return s.stored[relation] != nil }
 
 const aboutRecords = "records of transactions"
 
-// Lanes reads what the network has recorded of lanes and transactions.
+// Lanes returns a reader of the network's records of lanes and transactions.
 func (s *state) Lanes(ctx context.Context) lane.Reader {
-	return entriesOf{ctx, s, units.KindLanes, aboutRecords}
+	return systemReader{ctx, s, units.KindLanes, aboutRecords}
 }
 
-// Ends are the offsets that the next rows of streams will take, by stream. Those that the nodes do
-// not let this user read are missing.
+// Ends returns the next offset of each stream. It omits streams that the nodes do not allow this
+// user to read.
 func (s *state) Ends(ctx context.Context) (map[uint32]uint64, error) {
 	var streams []*catalog.Relation
 	for _, def := range s.catalog.All() {
@@ -118,14 +121,14 @@ func (s *state) Ends(ctx context.Context) (map[uint32]uint64, error) {
 }
 
 func (s *state) ends(ctx context.Context, streams []*catalog.Relation) (map[uint32]uint64, error) {
-	ctx, cancel := context.WithTimeout(ctx, askWait)
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	var wants []*rangeFetch
 	all := access.Interval{From: math.MinInt64, To: math.MaxInt64}
 	for _, def := range streams {
-		w, err := s.wantLog(access.Span{
+		w, err := s.newLogFetch(access.Span{
 			Relation: def.ID, Height: all, Time: all,
-			Offset: access.Interval{From: math.MaxInt64 - 1, To: math.MaxInt64}, // behind all rows
+			Offset: access.Interval{From: math.MaxInt64 - 1, To: math.MaxInt64}, // beyond all rows
 		})
 		if err != nil {
 			return nil, err
@@ -134,7 +137,7 @@ func (s *state) ends(ctx context.Context, streams []*catalog.Relation) (map[uint
 	}
 	if err := s.l.fetch(ctx, s.at, wants); err != nil {
 		wants = slices.DeleteFunc(wants, func(w *rangeFetch) bool {
-			// one refusal is one of the whole request
+			// One denied stream fails the entire request, so retry each separately.
 			return s.l.fetch(ctx, s.at, []*rangeFetch{w}) != nil
 		})
 		if len(wants) == 0 || ctx.Err() != nil {
@@ -148,26 +151,29 @@ func (s *state) ends(ctx context.Context, streams []*catalog.Relation) (map[uint
 	return out, nil
 }
 
-// Domain is the network for which transactions are signed.
+// Domain returns the identity of the network for which transactions are signed.
 func (v Verified) Domain(ctx context.Context) (d tx.Domain, err error) {
 	d.ChainID = v.at.Header.ChainID
 	if g := v.l.Root.Genesis; g != nil {
 		d.GenesisHash = g.Hash
 		return d, nil
 	}
-	hash, _, err := entriesOf{ctx, v.state, units.KindMeta, "the meta unit"}.Probe(units.MetaGenesis)
+	hash, _, err := systemReader{
+		ctx, v.state, units.KindMeta,
+		"the meta unit",
+	}.Probe(units.MetaGenesis)
 	copy(d.GenesisHash[:], hash)
 	return d, err
 }
 
-// Answer evaluates a plan, with tables as over has them, by relation. What it fetches of tables in
-// base is there then.
+// Answer evaluates a plan, reading the tables in over from those readers instead of from the state.
+// Rows that it fetches for the tables in base are added to those readers.
 func (v Verified) Answer(
 	ctx context.Context, p plan.Node, over map[uint32]stored.Reader, base map[uint32]*Rows,
 ) (*engine.Answer, error) {
-	s, k := *v.state, *v.known
-	s.known, k.indexes = &k, maps.Clone(k.indexes)
-	for id := range over { // their indexes have not followed
+	s, k := *v.state, *v.metadata
+	s.metadata, k.indexes = &k, maps.Clone(k.indexes)
+	for id := range over { // their indexes do not reflect the overlay
 		delete(k.indexes, id)
 	}
 	env, err := s.env(ctx, p)
@@ -175,7 +181,7 @@ func (v Verified) Answer(
 		return nil, err
 	}
 	for id, r := range base {
-		for _, c := range env.Relations.(*trees).relations[id] {
+		for _, c := range env.Relations.(*fetchedRows).relations[id] {
 			r.have = r.have.add(c.lo, c.hi, c.rows)
 		}
 	}
@@ -196,50 +202,51 @@ func (o overlaid) Relation(id uint32) stored.Reader {
 	return o.Relations.Relation(id)
 }
 
-// Trying lets the statements of a transaction block run before they are sent. It is to be called
-// before the first session.
-func (l *Light) Trying(try Try) { l.try = try }
+// SetTry enables executing the statements of an explicit transaction locally before it is
+// submitted. It must be called before the first session starts.
+func (l *Light) SetTry(try Try) { l.try = try }
 
-// Try begins a transaction block over a state: see session.Ground.
+// Try begins an explicit transaction on a state; see session.Ground.
 type Try func(
 	on Verified, role string, began int64, found bool, own session.Temporary,
 ) (session.Trial, error)
 
-// ground is a state over which blocks can run their statements.
-type ground struct{ *state }
+// txnState is a state on which explicit transactions can execute their statements.
+type txnState struct{ *state }
 
-var _ session.Ground = ground{}
+var _ session.Ground = txnState{}
 
 // Try implements session.Ground.
-func (g ground) Try(role string, began int64, found bool, own session.Temporary) (
+func (g txnState) Try(role string, began int64, found bool, own session.Temporary) (
 	session.Trial, error,
 ) {
 	return g.l.try(Verified(g), role, began, found, own)
 }
 
-// stateOf is the state that a session has.
+// stateOf returns the state underlying a session.State.
 func stateOf(s session.State) *state {
-	if g, ok := s.(ground); ok {
+	if g, ok := s.(txnState); ok {
 		return g.state
 	}
 	return s.(*state)
 }
 
-// Judging lets rows be judged before they are sent. It is to be called before the first session.
-func (l *Light) Judging(judge func(now Verified, r session.Rows) (row int, err error)) {
-	l.judge = judge
+// SetValidator sets the function that validates rows before they are submitted. It must be called
+// before the first session starts.
+func (l *Light) SetValidator(validate func(now Verified, r session.Rows) (row int, err error)) {
+	l.validate = validate
 }
 
-// Others is what a block did beside one transaction.
-type Others struct {
-	Statements int             // bodies with statements
-	Lanes      map[uint32]bool // relations to which lanes have written
+// OtherWrites summarises the effects of a block, apart from one transaction.
+type OtherWrites struct {
+	Statements int             // the number of other transactions with statements
+	Lanes      map[uint32]bool // the relations that lanes wrote to
 }
 
-// Others reads what a block did beside a transaction that it has applied: all bodies that apply
-// leave records.
-func (l *Light) Others(ctx context.Context, t *tx.Tx, height int64) (*Others, error) {
-	ctx = l.Hearing(ctx)
+// OtherWrites returns what else was applied by the block at height, which applied t. The result is
+// complete, because every applied transaction leaves a record.
+func (l *Light) OtherWrites(ctx context.Context, t *tx.Tx, height int64) (*OtherWrites, error) {
+	ctx = l.WithWarnings(ctx)
 	from, err := l.Follower.At(ctx, height-1)
 	if err != nil {
 		return nil, err
@@ -256,14 +263,15 @@ func (l *Light) Others(ctx context.Context, t *tx.Tx, height int64) (*Others, er
 	if err := l.fetch(ctx, from, []*rangeFetch{before}); err != nil {
 		return nil, err
 	}
-	// The difference from no rows is those that came. Copies of others must not see that.
+	// Pretend that the range was empty before the block, so that the difference proof yields just the
+	// block's records. A separate cache keeps this false range from other readers.
 	w := &rangeFetch{id: rangeID{unit: u, lo: string(lo), hi: string(hi)}, about: aboutRecords}
 	w.got = verifiedRange{root: before.got.root, at: from.State(), end: hi, bytes: 1}
-	alone := &Light{Follower: l.Follower, copies: newRangeCache(0)}
-	if err := alone.fetch(ctx, to, []*rangeFetch{w}); err != nil {
+	uncached := &Light{Follower: l.Follower, cache: newRangeCache(0)}
+	if err := uncached.fetch(ctx, to, []*rangeFetch{w}); err != nil {
 		return nil, err
 	}
-	out := &Others{Lanes: map[uint32]bool{}}
+	out := &OtherWrites{Lanes: map[uint32]bool{}}
 	for _, e := range w.got.rows {
 		a, err := lane.ReadApplied(e.Key, e.Value)
 		if err != nil {

@@ -26,16 +26,16 @@ import (
 	"weir/node/session"
 )
 
-// world is a real network of one validator in this process, whose key the tests have.
+// world is a real in-process network of one validator, whose key the tests hold.
 type world struct {
 	url, pg string
 	home    string
 	root    comet.Root
 	key     ed25519.PrivateKey // of the validator
-	gateway ed25519.PrivateKey // of its gateway, which may sign for the role weir
+	gateway ed25519.PrivateKey // the node's gateway key, which may sign for the role weir
 }
 
-// backfillRows is how many rows an index reads in a block until it has all.
+// backfillRows is the number of rows per block with which an index is backfilled.
 const backfillRows = 2000
 
 func newWorld(t testing.TB) *world {
@@ -65,7 +65,7 @@ func (w *world) readKey(t testing.TB) {
 	w.key = file.Key.Value
 }
 
-// run runs statements at the node.
+// run executes statements on the full node.
 func (w *world) run(t testing.TB, texts ...string) {
 	t.Helper()
 	c, err := pgx.Connect(t.Context(), w.pg)
@@ -80,7 +80,7 @@ func (w *world) run(t testing.TB, texts ...string) {
 	}
 }
 
-// height is that of the node's last block.
+// height returns the height of the full node's last block.
 func (w *world) height(t testing.TB) int64 {
 	t.Helper()
 	c, err := client.New(w.url)
@@ -94,7 +94,7 @@ func (w *world) height(t testing.TB) int64 {
 	return st.Height
 }
 
-// relation is what the node says of one.
+// relation returns the full node's description of a relation.
 func (w *world) relation(t testing.TB, name string) *api.Relation {
 	t.Helper()
 	c, err := client.New(w.url)
@@ -108,7 +108,7 @@ func (w *world) relation(t testing.TB, name string) *api.Relation {
 	return r
 }
 
-// prove asks the node for ranges, as a proxy does that wants to lie with true proofs.
+// prove requests ranges from the full node, for a proxy that lies with valid proofs.
 func (w *world) prove(q *ranges.Request) *ranges.Answer {
 	res, err := http.Post(w.url+api.PathRanges, "", strings.NewReader(string(q.Append(nil))))
 	if err != nil {
@@ -132,13 +132,13 @@ type lightNode struct {
 	sessions *session.Sessions
 	dir      string
 	ended    chan error
-	patience time.Duration // for an answer
+	timeout  time.Duration // query timeout
 }
 
-// light runs a light node over some nodes.
+// light starts a light node over the given nodes.
 func (w *world) light(t testing.TB, root comet.Root, urls ...string) *lightNode {
 	t.Helper()
-	n := &lightNode{dir: t.TempDir(), ended: make(chan error, 1), patience: 2 * time.Minute}
+	n := &lightNode{dir: t.TempDir(), ended: make(chan error, 1), timeout: 2 * time.Minute}
 	log := slog.New(slog.DiscardHandler)
 	nodes, err := lightclient.Dial(urls, client.New, n.dir, log)
 	if err != nil {
@@ -150,17 +150,17 @@ func (w *world) light(t testing.TB, root comet.Root, urls ...string) *lightNode 
 		t.Fatal(err)
 	}
 	n.Light = New(f, 0)
-	n.sessions = &session.Sessions{Node: n.Light, Sender: reader{}}
+	n.sessions = &session.Sessions{Node: n.Light, Sender: readOnlySender{}}
 	ctx, cancel := context.WithCancel(context.Background())
 	t.Cleanup(func() { cancel(); <-n.ended })
 	go func() { n.ended <- f.Run(ctx); close(n.ended) }()
 	return n
 }
 
-// ask answers a query as text.
+// ask runs a query and returns its result as text.
 func (n *lightNode) ask(t testing.TB, text string) (string, error) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), n.patience)
+	ctx, cancel := context.WithTimeout(t.Context(), n.timeout)
 	defer cancel()
 	r, err := answers.Query(ctx, n.sessions, text)
 	if err != nil {
@@ -183,8 +183,8 @@ func rows(r *api.Result) (out string) {
 	return out
 }
 
-// says is the node's own answer.
-func (w *world) says(t testing.TB, text string) (string, error) {
+// nodeResult returns the full node's result for a query.
+func (w *world) nodeResult(t testing.TB, text string) (string, error) {
 	t.Helper()
 	c, err := client.New(w.url)
 	if err != nil {
@@ -197,10 +197,10 @@ func (w *world) says(t testing.TB, text string) (string, error) {
 	return rows(r), nil
 }
 
-// honest is the node's own answer, which there must be.
+// honest is like nodeResult, but fails the test on an error.
 func (w *world) honest(t testing.TB, text string) string {
 	t.Helper()
-	out, err := w.says(t, text)
+	out, err := w.nodeResult(t, text)
 	if err != nil {
 		t.Fatal(text, err)
 	}

@@ -20,7 +20,8 @@ import (
 	"weir/stream/value"
 )
 
-// testWrites: what a light node acknowledges is in the network, whatever the first node says.
+// testWrites checks that every write that a light node acknowledges is committed, whatever the
+// first node claims.
 func testWrites(t *testing.T, w *world) {
 	w.run(t, "CREATE TABLE written (id bigint PRIMARY KEY)")
 	to, err := url.Parse(w.url)
@@ -32,7 +33,7 @@ func testWrites(t *testing.T, w *world) {
 			_, _ = rw.Write([]byte(`{"hash":"00","height":3,"code":0}`))
 		},
 		"45 silence after taking it": func(_ http.ResponseWriter, r *http.Request) {
-			_, _ = io.Copy(io.Discard, r.Body) // else the end of the request is not seen
+			_, _ = io.Copy(io.Discard, r.Body) // otherwise the server does not notice the end of the request
 			<-r.Context().Done()
 		},
 		"a refusal of what is good": func(rw http.ResponseWriter, _ *http.Request) {
@@ -51,7 +52,7 @@ func testWrites(t *testing.T, w *world) {
 			}))
 			t.Cleanup(bad.Close)
 			n := w.light(t, w.root, bad.URL, w.url)
-			at := n.door(n.sessions)
+			at := n.newHTTPBackend(n.sessions)
 			srv := httptest.NewServer(httpapi.New(at, httpapi.Options{}))
 			t.Cleanup(srv.Close)
 			c, err := client.New(srv.URL)
@@ -75,7 +76,8 @@ func testWrites(t *testing.T, w *world) {
 	}
 }
 
-// testLane: 44, a node that tells a writer an older place of its lane would make it repeat rows.
+// testLane checks the defence against a node that reports an outdated lane position, which would
+// make a writer repeat rows.
 func testLane(t *testing.T, w *world) {
 	w.run(t, "CREATE STREAM laned (k bigint)")
 	c, err := client.New(w.url)
@@ -109,7 +111,7 @@ func testLane(t *testing.T, w *world) {
 	for _, urls := range [][]string{{bad}, {bad, w.url}} {
 		n := w.light(t, w.root, urls...)
 		n.reach(t, w)
-		at := n.door(n.sessions)
+		at := n.newHTTPBackend(n.sessions)
 		lane, err := at.Lane(t.Context(), id)
 		if alone := len(urls) == 1; alone != (err != nil) || !alone && lane.LastSeq != 2 {
 			t.Errorf("%d nodes: %+v, %v", len(urls), lane, err)

@@ -19,8 +19,8 @@ func (t *Tree) ProveDifference(old *Tree, lo, hi []byte) ([]byte, error) {
 		return nil, err
 	}
 	bounds := proof.DifferenceBounds(old.root.hash, t.root.hash, lo, hi)
-	a := newPruner(old, nil, bounds, lo, hi)
-	b := newPruner(t, a, bounds, lo, hi)
+	a := newDifferenceWriter(old, nil, bounds, lo, hi)
+	b := newDifferenceWriter(t, a, bounds, lo, hi)
 	for {
 		x := a.next()
 		y := b.next()
@@ -115,13 +115,13 @@ func (n *subtree) firstChild() *Ref {
 	return n.page.kids[int(n.i)<<n.level]
 }
 
-// pruner writes one of the two pruned trees of a difference proof, in key order.
-type pruning struct {
+// differenceWriter writes one of the two pruned trees of a difference proof, in key order.
+type differenceWriter struct {
 	w       proof.Builder
 	todo    []subtree // a stack of unwritten subtrees, with the next on top
 	lo, hi  []byte    // boundary keys; nil if unbounded
 	outside []outsideNode
-	old     *pruning // in the new tree's pruner, the old tree's; otherwise nil
+	old     *differenceWriter // set only for the new tree
 }
 
 // outsideNode is an opaque subtree outside the range, or a boundary.
@@ -134,8 +134,10 @@ func (o outsideNode) equal(p outsideNode) bool {
 	return o.boundary == p.boundary && *o.hash == *p.hash
 }
 
-func newPruner(t *Tree, old *pruning, bounds byte, lo, hi []byte) *pruning {
-	g := &pruning{old: old, todo: make([]subtree, 0, 64)}
+func newDifferenceWriter(
+	t *Tree, old *differenceWriter, bounds byte, lo, hi []byte,
+) *differenceWriter {
+	g := &differenceWriter{old: old, todo: make([]subtree, 0, 64)}
 	if bounds&proof.BoundLeft != 0 {
 		g.lo, _ = t.Neighbours(lo)
 	}
@@ -148,7 +150,7 @@ func newPruner(t *Tree, old *pruning, bounds byte, lo, hi []byte) *pruning {
 
 // root returns the top node of a page. left and right specify whether the page contains the
 // respective boundary.
-func (g *pruning) root(p *Page, left, right bool) subtree {
+func (g *differenceWriter) root(p *Page, left, right bool) subtree {
 	n := subtree{page: p, level: uint8(bits.Len(uint(p.Len() - 1))), left: -1, right: int8(p.Len())}
 	if left {
 		n.left = int8(p.floor(0, g.lo))
@@ -161,14 +163,14 @@ func (g *pruning) root(p *Page, left, right bool) subtree {
 
 // push adds a node to the stack. An unpaired last node is promoted unchanged in the Merkle tree, so
 // push descends to where it originates.
-func (g *pruning) push(n subtree) {
+func (g *differenceWriter) push(n subtree) {
 	for first, end := n.span(); n.level > 0 && end-first <= 1<<(n.level-1); {
 		n.level, n.i = n.level-1, 2*n.i
 	}
 	g.todo = append(g.todo, n)
 }
 
-func (g *pruning) pop() subtree {
+func (g *differenceWriter) pop() subtree {
 	n := g.todo[len(g.todo)-1]
 	g.todo = g.todo[:len(g.todo)-1]
 	return n
@@ -177,7 +179,7 @@ func (g *pruning) pop() subtree {
 // next writes the nodes outside the range and returns the next subtree inside it, or nil if there
 // is none. The new tree pauses at its right boundary until the old tree is complete, because it
 // refers to the old tree's outside nodes.
-func (g *pruning) next() *subtree {
+func (g *differenceWriter) next() *subtree {
 	for len(g.todo) > 0 {
 		n := &g.todo[len(g.todo)-1]
 		first, end := n.span()
@@ -199,7 +201,7 @@ func (g *pruning) next() *subtree {
 }
 
 // writeOutside writes the next node, which is outside the range or a boundary.
-func (g *pruning) writeOutside(o outsideNode) {
+func (g *differenceWriter) writeOutside(o outsideNode) {
 	n := g.pop()
 	if g.old != nil {
 		if i := slices.IndexFunc(g.old.outside, o.equal); i >= 0 {
@@ -217,7 +219,7 @@ func (g *pruning) writeOutside(o outsideNode) {
 }
 
 // expand writes the next node as a row, or as an inner node whose children it pushes.
-func (g *pruning) expand() {
+func (g *differenceWriter) expand() {
 	n := g.pop()
 	if n.level == 0 && n.page.level == 0 {
 		g.w.Row(n.page.Entry(int(n.i)))

@@ -164,8 +164,8 @@ func mutate(r *rand.Rand, raw []byte) []byte {
 func spoil(old, next *Tree, lo, hi []byte, open, equal func() bool) []byte {
 	lo, hi, _ = userBounds(lo, hi)
 	bounds := proof.DifferenceBounds(old.Root(), next.Root(), lo, hi)
-	a := newPruner(old, nil, bounds, lo, hi)
-	b := newPruner(next, a, bounds, lo, hi)
+	a := newDifferenceWriter(old, nil, bounds, lo, hi)
+	b := newDifferenceWriter(next, a, bounds, lo, hi)
 	for {
 		x, y := a.next(), b.next()
 		switch {

@@ -73,7 +73,7 @@ func piece(state map[string]string, from, to int) (out []proof.Entry) {
 func TestLines(t *testing.T) {
 	for _, skip := range []int64{0, 1, pieceRows, pieceRows + 2} {
 		var sizes []int
-		l := &lines{skip: skip, deliver: func(rows []api.RowChange, _ bool) error {
+		l := &changeBuffer{skip: skip, deliver: func(rows []api.RowChange, _ bool) error {
 			sizes = append(sizes, len(rows))
 			return nil
 		}}

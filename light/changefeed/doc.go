@@ -1,18 +1,16 @@
-// Package changefeed follows the changes of a relation and trusts no node: each step is proven
-// between two verified headers.
+// Package changefeed follows the changes of a relation without trusting any node. It advances in
+// steps, each of which is proven between two verified headers.
 //
-//	header a ── catalog, rows of v ──.
-//	                                  ├─ difference, or leaves of the log ──> changes, delivered
-//	header b ── catalog, rows of v ──'
+// Like a light node, it uses POST /v1/ranges. For a table or view, a difference proof from the
+// previous root shows that no change is missing, added or altered. If a node cannot supply one,
+// both states are fetched in pieces and compared locally. For a stream, the changes are the new
+// leaves of its log.
 //
-// It speaks POST /v1/ranges, as a light node does: a difference from the root that the rows had
-// proves that no change is missing, added or altered. Where a node has none to give, both states
-// are fetched side by side, piece by piece, and compared here.
+// A difference proof covers a unit, not a name, so the catalog is verified at each height as well.
+// The feed ends if the relation is dropped, replaced or suspended, even though its old unit could
+// still be proven. If a table merely moves to new storage, the feed continues by comparing both
+// states.
 //
-// A difference proves a unit, not a name. So the catalog of each height comes along, verified: a
-// relation that was dropped, replaced or suspended ends the feed, whatever its old rows prove.
-// A table that has got new storage goes on: both states are compared.
-//
-// Invariant: what is delivered for a step depends on its two heights alone, not on the nodes, nor
-// on how often it was interrupted. Whoever comes back with the last whole height goes on there.
+// Invariant: the changes delivered for a step depend only on its two heights, not on the nodes used
+// or on interruptions. A client can therefore resume from the last height that it received in full.
 package changefeed

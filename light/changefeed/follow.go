@@ -18,39 +18,40 @@ import (
 )
 
 const (
-	// Ahead is how many blocks beyond the newest a feed may begin: who comes from another node can
-	// know more than this one.
+	// Ahead is how many blocks beyond the newest known one a feed may start. A client that previously
+	// used another node may be further ahead.
 	Ahead = 1000
-	// EveryMax is the longest step. Nodes prove no difference over a longer one.
+	// EveryMax is the maximum number of blocks in a step. Nodes do not prove differences over more.
 	EveryMax = 1000
 
-	beginTries = 10 // within 6 seconds
+	beginTries = 10 // about 6 seconds in total
 
-	always = time.Duration(math.MaxInt64) // however old a header is, what it proves has happened
+	anyAge = time.Duration(math.MaxInt64) // an old header still proves what happened
 )
 
-// Feed says what to follow.
+// Feed specifies a changefeed.
 type Feed struct {
 	Relation string
-	From     int64  // a height: its changes and those below are not delivered; 0: the newest
-	Header   string // of From, if an earlier run has verified it: see Proof
-	Snapshot bool   // the rows as of From come first
-	Every    int64  // blocks in a step, at most EveryMax; only the net change of a step is proven
-	UpTo     int64  // the feed ends with the last step that goes no further; 0: it goes on
+	From     int64  // deliver the changes above this height; 0 means the newest
+	Header   string // the header for From, if an earlier run verified it; see Proof
+	Snapshot bool   // first deliver the rows as of From
+	Every    int64  // blocks per step, at most EveryMax; only a step's net change is proven
+	UpTo     int64  // end with the last step that does not exceed this height; 0 means never
 }
 
-// Proof says what proves a step.
+// Proof identifies the states between which a step was proven.
 type Proof struct {
-	Since  int64  // the height that the changes lead from; 0: they are all rows
-	Header string // HEIGHT:HASH of the header that signs the state that they lead to
+	Since  int64  // the height before the step; 0 for a snapshot
+	Header string // HEIGHT:HASH of the header that signs the state after the step
 }
 
-// Deliver takes events as those of api.Changes: the first has the columns.
+// Deliver receives the events of a feed. The first event has the columns; see api.Changes.
 type Deliver func(*api.Changes, *Proof) error
 
-// Follow delivers changes, in order, until ctx ends, deliver fails, or UpTo is reached, which is no
-// error. Somebody else runs the follower. It waits for nodes that fail, and ends once all of them
-// have lied. An *api.Error that is not theirs says why a relation cannot be followed further.
+// Follow delivers changes in order until ctx is cancelled, deliver fails, or UpTo is reached, in
+// which case it returns nil. The caller must run f. Follow retries nodes that fail, and gives up
+// once all of them have sent invalid proofs. An *api.Error that did not come from a node explains
+// why the relation cannot be followed further.
 func Follow(ctx context.Context, f *lightclient.Follower, feed Feed, deliver Deliver) error {
 	w := &follower{Light: light.New(f, 0), feed: feed, deliver: deliver}
 	wait := backoff.New()
@@ -59,12 +60,12 @@ func Follow(ctx context.Context, f *lightclient.Follower, feed Feed, deliver Del
 		if err == nil {
 			break
 		}
-		if tries == beginTries || !w.passes(err) || wait.Wait(ctx) != nil {
-			return shown(w.explained(ctx, err))
+		if tries == beginTries || !w.isTransient(err) || wait.Wait(ctx) != nil {
+			return flatten(w.explain(ctx, err))
 		}
 	}
 	wait.Reset()
-	var told time.Time
+	var logged time.Time
 	for {
 		to := w.at.height() + feed.Every
 		if w.scan {
@@ -73,13 +74,13 @@ func Follow(ctx context.Context, f *lightclient.Follower, feed Feed, deliver Del
 		if feed.UpTo > 0 && to > feed.UpTo {
 			return nil
 		}
-		// Its errors say that the follower has ended: there is nothing to wait for.
-		newest, err := f.Newest(ctx, to, always)
+		// An error here means that f has stopped, so retrying is pointless.
+		newest, err := f.Newest(ctx, to, anyAge)
 		if err != nil {
 			return err
 		}
-		some, err := w.run(ctx, newest.State())
-		if err == nil && !some {
+		advanced, err := w.catchUp(ctx, newest.State())
+		if err == nil && !advanced {
 			err = w.step(ctx, to)
 		}
 		switch {
@@ -88,13 +89,13 @@ func Follow(ctx context.Context, f *lightclient.Follower, feed Feed, deliver Del
 			continue
 		case ctx.Err() != nil:
 			return ctx.Err()
-		case !w.passes(err):
-			return shown(w.explained(ctx, err))
+		case !w.isTransient(err):
+			return flatten(w.explain(ctx, err))
 		}
-		if time.Since(told) > time.Minute {
+		if time.Since(logged) > time.Minute {
 			f.Log.Warn(fmt.Sprintf("no proof of block %d yet", to), "why",
-				lightclient.Plain(shown(err).Error()))
-			told = time.Now()
+				lightclient.Plain(flatten(err).Error()))
+			logged = time.Now()
 		}
 		if err := wait.Wait(ctx); err != nil {
 			return err
@@ -102,19 +103,19 @@ func Follow(ctx context.Context, f *lightclient.Follower, feed Feed, deliver Del
 	}
 }
 
-// follower is a place that moves on.
+// follower is the current position of a changefeed.
 type follower struct {
 	*light.Light
 	feed    Feed
 	deliver Deliver
 
-	at    *point
-	scan  bool  // the rows as of at have yet to come
-	given int64 // rows of the next step that were delivered before it failed
-	alone bool  // nodes prove one step at a time
+	at         *position
+	scan       bool  // the snapshot as of at has yet to be delivered
+	delivered  int64 // rows of the next step that were delivered before a failure
+	singleStep bool  // the nodes cannot prove several steps in one response
 }
 
-// begin finds the relation as of the height that the feed begins with.
+// begin resolves the relation at the feed's starting height and delivers the first event.
 func (w *follower) begin(ctx context.Context) error {
 	head, err := w.Follower.Newest(ctx, 0, 0)
 	if err != nil {
@@ -123,18 +124,18 @@ func (w *follower) begin(ctx context.Context) error {
 	if from := w.feed.From; from > 0 {
 		if from > head.State()+Ahead {
 			return &api.Error{SQLState: "55000", Message: fmt.Sprintf(
-				"block %d is yet to come: the newest is %d", from, head.State())}
+				"block %d does not exist yet: the newest is %d", from, head.State())}
 		}
-		if _, err := w.Follower.Newest(ctx, from, always); err != nil {
+		if _, err := w.Follower.Newest(ctx, from, anyAge); err != nil {
 			return err
 		}
 		if head, err = w.Follower.At(ctx, from); err != nil {
 			return err
 		}
 	}
-	if name := named(head); w.feed.Header != "" && w.feed.Header != name {
+	if name := headerID(head); w.feed.Header != "" && w.feed.Header != name {
 		return &api.Error{SQLState: "58000", Message: fmt.Sprintf(
-			"the feed has followed header %s, and this network has %s: it is another one, or has forked",
+			"the feed followed header %s, but this network has %s: it is another network, or has forked",
 			w.feed.Header, name)}
 	}
 	if w.at, err = w.find(ctx, head); err != nil {
@@ -148,19 +149,19 @@ func (w *follower) begin(ctx context.Context) error {
 	return w.deliver(&api.Changes{Height: w.at.height(), Columns: w.at.columns()}, w.proof(w.at))
 }
 
-func named(h *lightclient.Head) string {
+func headerID(h *lightclient.Head) string {
 	return fmt.Sprintf("%d:%s", h.Header.Height, h.Header.Hash())
 }
 
-func (w *follower) proof(to *point) *Proof {
-	p := &Proof{Header: named(to.head)}
+func (w *follower) proof(to *position) *Proof {
+	p := &Proof{Header: headerID(to.head)}
 	if to != w.at {
 		p.Since = w.at.height()
 	}
 	return p
 }
 
-// step delivers what has changed up to a height, and moves there.
+// step delivers the changes up to height and advances to it.
 func (w *follower) step(ctx context.Context, height int64) error {
 	next := w.at
 	if !w.scan {
@@ -172,7 +173,7 @@ func (w *follower) step(ctx context.Context, height int64) error {
 			return err
 		}
 	}
-	return w.give(next, func(out *lines) error {
+	return w.emit(next, func(out *changeBuffer) error {
 		if next.def.Stored() {
 			return w.table(ctx, next, out)
 		}
@@ -180,15 +181,15 @@ func (w *follower) step(ctx context.Context, height int64) error {
 	})
 }
 
-// give delivers what changes finds, and moves on.
-func (w *follower) give(next *point, changes func(*lines) error) error {
+// emit delivers the rows that changes produces and advances to next.
+func (w *follower) emit(next *position, changes func(*changeBuffer) error) error {
 	proof := w.proof(next)
-	out := &lines{skip: w.given, deliver: func(rows []api.RowChange, whole bool) error {
-		e := &api.Changes{Height: next.height(), Snapshot: w.scan, Changes: rows, Whole: whole}
+	out := &changeBuffer{skip: w.delivered, deliver: func(rows []api.RowChange, last bool) error {
+		e := &api.Changes{Height: next.height(), Snapshot: w.scan, Changes: rows, Whole: last}
 		if err := w.deliver(e, proof); err != nil {
-			return &stopped{err}
+			return &deliverError{err}
 		}
-		w.given += int64(len(rows))
+		w.delivered += int64(len(rows))
 		return nil
 	}}
 	if err := changes(out); err != nil {
@@ -197,30 +198,32 @@ func (w *follower) give(next *point, changes func(*lines) error) error {
 	if err := out.flush(true); err != nil {
 		return err
 	}
-	w.at, w.scan, w.given = next, false, 0
+	w.at, w.scan, w.delivered = next, false, 0
 	return nil
 }
 
-// stopped is an error of the caller's.
-type stopped struct{ error }
+// deliverError wraps an error returned by the caller's Deliver function.
+type deliverError struct{ error }
 
-func (s *stopped) Unwrap() error { return s.error }
+func (s *deliverError) Unwrap() error { return s.error }
 
-// nobody reports whether no node is left that has not lied.
-func (w *follower) nobody() bool {
+// allExcluded reports whether every node has been excluded for sending an invalid proof.
+func (w *follower) allExcluded() bool {
 	return !slices.ContainsFunc(w.Nodes.All, (*lightclient.Node).Present)
 }
 
-// passes reports whether a failure may pass: nodes are away or behind, and not all have lied.
-func (w *follower) passes(err error) bool {
-	if w.nobody() {
+// isTransient reports whether a failure is worth retrying: nodes are unavailable or behind, and not
+// all are excluded.
+func (w *follower) isTransient(err error) bool {
+	if w.allExcluded() {
 		return false
 	}
-	if _, ok := errors.AsType[*stopped](err); ok {
+	if _, ok := errors.AsType[*deliverError](err); ok {
 		return false
 	}
 	if e, ok := errors.AsType[*api.Error](err); ok {
-		yet := e.Status == http.StatusNotFound && e.SQLState == "55000" // a block that it will have
+		// the node does not have the block yet
+		yet := e.Status == http.StatusNotFound && e.SQLState == "55000"
 		return yet || e.Status >= http.StatusInternalServerError || e.SQLState == "57P03"
 	}
 	if e, ok := errors.AsType[*pgwire.Error](err); ok {
@@ -229,23 +232,23 @@ func (w *follower) passes(err error) bool {
 	return errors.Is(err, lightclient.ErrNobody)
 }
 
-// explained finds out why nodes refuse the rows of a relation: one that is gone by now is proven to
-// nobody.
-func (w *follower) explained(ctx context.Context, err error) error {
+// explain finds the underlying reason when nodes refuse to prove a relation's rows. In particular,
+// they prove nothing about a relation that has since been dropped.
+func (w *follower) explain(ctx context.Context, err error) error {
 	e, ok := errors.AsType[*api.Error](err)
 	switch {
 	case !ok || e.Status == 0 || w.at == nil:
 		return err
 	case e.SQLState == "22023":
-		return gone(w.at)
+		return prunedError(w.at)
 	case e.SQLState != "42P01":
 		return err
 	}
-	// The node may know it from a block that no header proves yet.
+	// The node may know of the drop from a block that no header proves yet.
 	ctx, cancel := context.WithTimeout(ctx, lightclient.AnswerWait)
 	defer cancel()
 	for above := w.at.height(); ; {
-		head, failed := w.Follower.Newest(ctx, above+1, always)
+		head, failed := w.Follower.Newest(ctx, above+1, anyAge)
 		if failed != nil {
 			return err
 		}
@@ -257,18 +260,18 @@ func (w *follower) explained(ctx context.Context, err error) error {
 	}
 }
 
-func gone(at *point) error {
+func prunedError(at *position) error {
 	return &api.Error{
 		SQLState: "55000",
 		Message: fmt.Sprintf("no node proves the changes of %q above block %d any more", at.def.Name,
 			at.height()),
-		Hint: "Begin again with a snapshot, and a new state file.",
+		Hint: "Start again with a snapshot and a new state file.",
 	}
 }
 
-// shown is an error in one sentence.
-func shown(err error) error {
-	if e, ok := errors.AsType[*stopped](err); ok {
+// flatten converts an error into one with a single message for the caller.
+func flatten(err error) error {
+	if e, ok := errors.AsType[*deliverError](err); ok {
 		return e.error
 	}
 	if e, ok := errors.AsType[*pgwire.Error](err); ok {

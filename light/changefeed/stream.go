@@ -14,15 +14,14 @@ import (
 	"weir/stream/access"
 )
 
-// errGone is the word of a node that it no longer has what was asked for.
+// errGone reports a node's claim that it no longer has the requested rows.
 var errGone = &api.Error{
 	Status: http.StatusGone, SQLState: "22023", Message: "this node no longer has the rows",
 }
 
-// stream gives the rows that a stream has got, in the order of their offsets: the leaves of its log
-// between two heights.
-func (w *follower) stream(ctx context.Context, next *point, out *lines) error {
-	s, err := logrows.New(next.of)
+// stream emits the rows appended to a stream between two heights, in offset order.
+func (w *follower) stream(ctx context.Context, next *position, out *changeBuffer) error {
+	s, err := logrows.New(next.base)
 	if err != nil {
 		return err
 	}
@@ -33,11 +32,11 @@ func (w *follower) stream(ctx context.Context, next *point, out *lines) error {
 	for {
 		var batches []logproof.Batch
 		last := int64(math.MaxInt64)
-		err := w.ask(ctx, next.head, question(q), func(p *part) (err error) {
+		err := w.request(ctx, next.head, logRequest(q), func(p *part) (err error) {
 			switch p.Kind {
 			case ranges.Absent:
 				batches = nil
-				return p.absent(units.Log(next.of.ID))
+				return p.absent(units.Log(next.base.ID))
 			case ranges.Gone:
 				return errGone
 			case ranges.Batches:
@@ -45,7 +44,7 @@ func (w *follower) stream(ctx context.Context, next *point, out *lines) error {
 				batches, err = rowsOf(p, s, q)
 				return err
 			}
-			return refusal.New(refusal.Malformed, "the answer is one to another question")
+			return refusal.New(refusal.Malformed, "the response does not match the request")
 		})
 		if err != nil {
 			return err
@@ -60,19 +59,19 @@ func (w *follower) stream(ctx context.Context, next *point, out *lines) error {
 	}
 }
 
-// since asks for the rows of a stream that are newer than a height.
-func (p *point) since(height int64) logproof.Question {
+// since returns the query for a stream's rows after the given height, up to p's.
+func (p *position) since(height int64) logproof.Question {
 	return logproof.Question{Kind: p.def.Shown(), Span: access.Span{
-		Relation: p.of.ID, Offset: access.Interval{To: math.MaxInt64},
+		Relation: p.base.ID, Offset: access.Interval{To: math.MaxInt64},
 		Height: access.Interval{From: height + 1, To: p.height()},
 		Time:   access.Interval{From: math.MinInt64, To: math.MaxInt64},
 	}}
 }
 
-func (p *point) addRows(batches []logproof.Batch, out *lines) error {
+func (p *position) addRows(batches []logproof.Batch, out *changeBuffer) error {
 	for _, b := range batches {
 		for i := range b.Rows.Len {
-			if err := out.add(1, 1, texts(b.Rows.Cols, p.shown, i)); err != nil {
+			if err := out.add(1, 1, texts(b.Rows.Cols, p.visible, i)); err != nil {
 				return err
 			}
 		}
@@ -80,7 +79,7 @@ func (p *point) addRows(batches []logproof.Batch, out *lines) error {
 	return nil
 }
 
-func question(q logproof.Question) ranges.Request {
+func logRequest(q logproof.Question) ranges.Request {
 	s := &q.Span
 	return ranges.Request{Logs: []ranges.Log{{
 		Stream: s.Relation, Kind: byte(q.Kind), Bounds: [6]int64{
@@ -89,10 +88,10 @@ func question(q logproof.Question) ranges.Request {
 	}}}
 }
 
-// rowsOf verifies the rows up to the offset at which the answer ends.
+// rowsOf verifies and returns the rows up to the offset at which the response ends.
 func rowsOf(p *part, s *logrows.Stream, q logproof.Question) ([]logproof.Batch, error) {
 	if p.Last < q.Span.Offset.From {
-		return nil, refusal.New(refusal.Incomplete, "the rows are not those that were asked for")
+		return nil, refusal.New(refusal.Incomplete, "the rows are not those that were requested")
 	}
 	root, err := p.root(units.Log(s.Def.ID))
 	if err != nil {

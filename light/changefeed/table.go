@@ -30,28 +30,29 @@ type side struct {
 // none is the state before a relation has any row.
 func none() *side { return &side{end: highest} }
 
-func (p *point) side() *side {
-	return &side{head: p.head, unit: units.RowsOf(p.def), root: p.root, there: p.there, end: lowest}
+func (p *position) side() *side {
+	return &side{head: p.head, unit: units.RowsOf(p.def), root: p.root, there: p.hasRoot, end: lowest}
 }
 
 // readRoot gets the root that changes lead from.
-func (w *follower) readRoot(ctx context.Context, p *point) error {
+func (w *follower) readRoot(ctx context.Context, p *position) error {
 	s := p.side()
 	err := w.first(ctx, s)
-	p.root, p.there = s.root, s.there
+	p.root, p.hasRoot = s.root, s.there
 	return err
 }
 
 // first gets the first entry of a state, for its root.
 func (w *follower) first(ctx context.Context, s *side) error {
-	return w.ask(ctx, s.head, one(ranges.Tree{Unit: s.unit, Lo: lowest, Hi: highest, Most: 1}), s.take)
+	return w.request(ctx, s.head, one(ranges.Tree{Unit: s.unit, Lo: lowest, Hi: highest, Most: 1}),
+		s.take)
 }
 
 func one(q ranges.Tree) ranges.Request { return ranges.Request{Trees: []ranges.Tree{q}} }
 
 // table gives the changes of a table or a view, in the order of keys.
-func (w *follower) table(ctx context.Context, next *point, out *lines) error {
-	rows, err := newEntries(w.at, next, out)
+func (w *follower) table(ctx context.Context, next *position, out *changeBuffer) error {
+	rows, err := newEntryDecoder(w.at, next, out)
 	if err != nil {
 		return err
 	}
@@ -66,7 +67,7 @@ func (w *follower) table(ctx context.Context, next *point, out *lines) error {
 	}
 	var changes []proof.Change
 	proven := false
-	err = w.ask(ctx, now.head, one(question), func(p *part) (err error) {
+	err = w.request(ctx, now.head, one(question), func(p *part) (err error) {
 		proven = question.Known != nil && (p.Kind == ranges.Unchanged || p.Kind == ranges.Changes)
 		if !proven {
 			return now.take(p)
@@ -85,7 +86,7 @@ func (w *follower) table(ctx context.Context, next *point, out *lines) error {
 	if !proven {
 		err = w.compare(ctx, old, now, rows.add)
 	}
-	next.root, next.there = now.root, now.there
+	next.root, next.hasRoot = now.root, now.there
 	return err
 }
 
@@ -123,7 +124,7 @@ func (w *follower) compare(
 			if len(s.rows) > 0 || bytes.Equal(s.end, highest) {
 				continue
 			}
-			err := w.ask(ctx, s.head, one(ranges.Tree{Unit: s.unit, Lo: s.end, Hi: highest}), s.take)
+			err := w.request(ctx, s.head, one(ranges.Tree{Unit: s.unit, Lo: s.end, Hi: highest}), s.take)
 			if err != nil {
 				return err
 			}

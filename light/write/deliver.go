@@ -28,14 +28,14 @@ const (
 type answer struct {
 	from int // the node
 	said *api.Receipt
-	fate *light.Fate
+	fate *light.TxStatus
 	err  error
 }
 
 // deliver hands a body to one node after the other, until the network's records say what became of
 // it. The same bytes apply once, whoever gets them. A *tx.Reject is a refusal that is recorded, or
 // says that the body can no longer apply.
-func (s *Sender) deliver(ctx context.Context, b *body) (*light.Fate, error) {
+func (s *Sender) deliver(ctx context.Context, b *body) (*light.TxStatus, error) {
 	all, wait, sent := s.l.Nodes.All, backoff.New(), false
 	for {
 		answers := make(chan answer, len(all))
@@ -126,7 +126,7 @@ func (s *Sender) ask(ctx context.Context, b *body, at int) (a answer) {
 }
 
 // decided reports whether the records say for good what became of a transaction.
-func decided(f *light.Fate) bool {
+func decided(f *light.TxStatus) bool {
 	return f != nil && (f.Applied > 0 || f.Rejected > 0 || f.Next != nil && lost(f.Next))
 }
 
@@ -142,8 +142,8 @@ func lost(rej *tx.Reject) bool {
 
 // verdict turns what is recorded into a success or a refusal. That a body was rejected is proven;
 // why, only the node has said, unless its statements fail here in the same way.
-func (s *Sender) verdict(ctx context.Context, b *body, f *light.Fate, said *api.Receipt) (
-	*light.Fate, error,
+func (s *Sender) verdict(ctx context.Context, b *body, f *light.TxStatus, said *api.Receipt) (
+	*light.TxStatus, error,
 ) {
 	switch {
 	case f.Applied > 0 && said != nil:

@@ -21,7 +21,7 @@ const readWait = 30 * time.Second
 // ground is a verified state as the validators' own code reads it: whatever that asks for is
 // fetched with its proof. What cannot be had is raised, so no statement goes on without it.
 type ground struct {
-	*light.Reading
+	*light.StateReader
 	v     light.Verified
 	units map[ledger.Unit]ledger.Reader
 }
@@ -31,7 +31,7 @@ func (s *Sender) groundOf(
 	ctx context.Context, v light.Verified,
 ) (*ground, optimistic.Ground, error) {
 	x, err := s.rules.state(v)
-	g := &ground{Reading: v.Reading(ctx), v: v, units: map[ledger.Unit]ledger.Reader{}}
+	g := &ground{StateReader: v.NewReader(ctx), v: v, units: map[ledger.Unit]ledger.Reader{}}
 	return g, optimistic.Ground{X: x, Base: g, Height: v.Height(), Now: v.Now()}, err
 }
 

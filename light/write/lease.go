@@ -78,7 +78,7 @@ func stands(ctx context.Context, v light.Verified, id uint32) (c writeset.Counte
 	if def == nil || def.Sequence == nil {
 		return c, fmt.Errorf("sequence %d is gone", id)
 	}
-	v.Reading(ctx).Unit(units.System(units.KindMeta), nil).ProbeSorted(
+	v.NewReader(ctx).Unit(units.System(units.KindMeta), nil).ProbeSorted(
 		[][]byte{units.SequenceKey(id)}, func(_ int, leaf []byte) {
 			c = writeset.Decode(leaf, def.Sequence)
 		})

@@ -18,7 +18,7 @@ import (
 )
 
 // tell tells jobs what the body has done that has applied them.
-func (s *Sender) tell(jobs []*job, b *body, f *light.Fate) {
+func (s *Sender) tell(jobs []*job, b *body, f *light.TxStatus) {
 	from := uint64(0)
 	for _, j := range jobs {
 		behind := from
@@ -32,7 +32,7 @@ func (s *Sender) tell(jobs []*job, b *body, f *light.Fate) {
 }
 
 // outcome is what a job did. Its rows stand behind some others of the same batch.
-func (s *Sender) outcome(j *job, b *body, f *light.Fate, behind uint64) (
+func (s *Sender) outcome(j *job, b *body, f *light.TxStatus, behind uint64) (
 	*session.Outcome, error,
 ) {
 	ctx, cancel := s.context(j)
@@ -48,7 +48,7 @@ func (s *Sender) outcome(j *job, b *body, f *light.Fate, behind uint64) (
 			out.Notices = append(out.Notices, late(ctx, now, r, f.Receipts[i].FirstOffset+behind)...)
 		}
 	}
-	out.Notices = append(out.Notices, now.Say()...)
+	out.Notices = append(out.Notices, now.TakeNotices()...)
 	for _, n := range b.said {
 		out.Notices = append(out.Notices, &pgwire.Error{
 			Severity: tx.Notice{SQLState: n.SQLState}.Severity(),
@@ -82,7 +82,7 @@ func (s *Sender) outcome(j *job, b *body, f *light.Fate, behind uint64) (
 
 // effects are what the statements of a job did. They are sure if no other transaction of their
 // block can have had a say.
-func (s *Sender) effects(ctx context.Context, j *job, b *body, f *light.Fate) (
+func (s *Sender) effects(ctx context.Context, j *job, b *body, f *light.TxStatus) (
 	e *effects, sure bool, err error,
 ) {
 	if j.expected.fixed {
@@ -98,7 +98,7 @@ func (s *Sender) effects(ctx context.Context, j *job, b *body, f *light.Fate) (
 	if !e.tables {
 		return e, false, nil
 	}
-	others, err := s.l.Others(ctx, b.Tx, f.Applied)
+	others, err := s.l.OtherWrites(ctx, b.Tx, f.Applied)
 	if err != nil {
 		return e, false, nil
 	}

@@ -64,7 +64,7 @@ func (s *Sender) foresee(ctx context.Context, w session.Write) (*effects, error)
 // rerun runs the statements of a transaction over the state that its block found. A *tx.Reject is
 // why they fail there.
 func (s *Sender) rerun(ctx context.Context, t *tx.Tx, height int64) (*effects, error) {
-	v, err := s.l.FoundBy(ctx, height)
+	v, err := s.l.StateBefore(ctx, height)
 	if err != nil {
 		return nil, err
 	}

@@ -56,8 +56,8 @@ func New(ctx context.Context, l *light.Light, o Options) (*Sender, error) {
 	}
 	context.AfterFunc(ctx, j.close)
 	s := &Sender{l: l, Options: o, ctx: ctx, journal: j, lanes: map[laneID]*laneSender{}}
-	l.Judging(s.judge)
-	l.Trying(s.try)
+	l.SetValidator(s.judge)
+	l.SetTry(s.try)
 	return s, nil
 }
 
@@ -117,7 +117,7 @@ func (s *Sender) settle(jobs []*job) {
 			return
 		}
 		b, err := s.sign(ctx, jobs, work)
-		var f *light.Fate
+		var f *light.TxStatus
 		if err == nil {
 			f, err = s.deliver(ctx, b)
 		}
@@ -146,7 +146,7 @@ func (s *Sender) settle(jobs []*job) {
 
 // context is that of work for a job, whose session hears of lies. It goes on without the session.
 func (s *Sender) context(j *job) (context.Context, func()) {
-	ctx, cancel := context.WithCancel(s.l.Hearing(context.WithoutCancel(j.ctx)))
+	ctx, cancel := context.WithCancel(s.l.WithWarnings(context.WithoutCancel(j.ctx)))
 	stop := context.AfterFunc(s.ctx, cancel)
 	return ctx, func() { stop(); cancel() }
 }

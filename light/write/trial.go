@@ -40,7 +40,7 @@ func (s *Sender) try(
 	if err != nil {
 		return nil, hinted(err)
 	}
-	return &tried{v.Timed(b.Began()), b, g, s, v}, nil
+	return &tried{v.WithTime(b.Began()), b, g, s, v}, nil
 }
 
 // Try implements session.Ground.

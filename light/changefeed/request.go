@@ -12,29 +12,29 @@ import (
 	"weir/ledger/proof"
 )
 
-// part is the answer to one question, under a header.
+// part is the response for one range, with the app hash against which it is verified.
 type part struct {
 	*ranges.Part
 	units   []byte
 	appHash proof.Hash
 }
 
-// ask has a question answered by a node whose answer holds. A *refusal.Error of check makes the
-// answer a lie.
-func (w *follower) ask(
+// request fetches one range at a header, trying nodes until a response passes check. A
+// *refusal.Error from check marks the node as dishonest.
+func (w *follower) request(
 	ctx context.Context, head *lightclient.Head, q ranges.Request, check func(p *part) error,
 ) error {
 	q.Height = head.State()
-	return w.askAll(ctx, &q, func(a *ranges.Answer) error {
+	return w.requestAll(ctx, &q, func(a *ranges.Answer) error {
 		if len(a.Parts) != 1 {
-			return refusal.New(refusal.Incomplete, "%d of 1 question are answered", len(a.Parts))
+			return refusal.New(refusal.Incomplete, "the response has %d parts for 1 range", len(a.Parts))
 		}
 		return check(&part{&a.Parts[0], a.Units, proof.Hash(head.Header.AppHash)})
 	})
 }
 
-// askAll has a request answered. A *refusal.Error of check makes the answer a lie.
-func (w *follower) askAll(
+// requestAll is like request, for a request with several ranges.
+func (w *follower) requestAll(
 	ctx context.Context, q *ranges.Request, check func(*ranges.Answer) error,
 ) error {
 	body := q.Append(nil)
@@ -51,7 +51,7 @@ func (w *follower) askAll(
 	})
 }
 
-// root is the proven root of a unit.
+// root returns the proven root of a unit.
 func (p *part) root(u proof.Unit) (root proof.Hash, err error) {
 	all, err := proof.DecodeUnits(p.units)
 	if err == nil {
@@ -63,7 +63,7 @@ func (p *part) root(u proof.Unit) (root proof.Hash, err error) {
 	return root, nil
 }
 
-// absent verifies that there is no such unit.
+// absent verifies that the unit does not exist.
 func (p *part) absent(u proof.Unit) error {
 	if err := proof.VerifyAbsent(p.Proof, p.appHash, u); err != nil {
 		return refusal.New(refusal.Proof, "it is not proven that there are no rows: %v", err)

@@ -12,14 +12,14 @@ import (
 	"weir/client/ranges"
 )
 
-// holder starts light nodes that keep the table held.
+// holder starts light nodes that replicate the table "held".
 type holder struct {
 	w    *world
 	url  string
 	dir  string
 	log  written
 	unit atomic.Uint64 // of the table
-	anew atomic.Int32  // answers with its rows, not with what has changed
+	anew atomic.Int32  // counts responses with all rows rather than a difference
 }
 
 func newHolder(t *testing.T, w *world) *holder {
@@ -47,13 +47,13 @@ func (h *holder) start(t *testing.T, most int64) *lightNode {
 	}
 	h.unit.Store(units.RowsOf(s.Catalog().Find("held")).ID())
 	n.Keep([]string{"held", "nothing"}, most, h.dir, slog.New(slog.NewTextHandler(&h.log, nil)))
-	if err := n.kept.follow(t.Context(), n.Light, stateOf(s).at); err != nil {
+	if err := n.replicas.follow(t.Context(), n.Light, stateOf(s).at); err != nil {
 		t.Fatal(err)
 	}
 	return n
 }
 
-// check compares answers with those of the node.
+// check compares query results with those of the full node.
 func (h *holder) check(t *testing.T, n *lightNode) {
 	t.Helper()
 	for _, text := range []string{
@@ -65,9 +65,9 @@ func (h *holder) check(t *testing.T, n *lightNode) {
 	}
 }
 
-// testKept: all rows of a relation that is kept are at hand, also after a start, and are those of a
-// node. What the file of a start says is verified.
-func testKept(t *testing.T, w *world) {
+// testReplicas checks that a replica has the same rows as a full node, also after a restart, and
+// that its file is verified when loaded.
+func testReplicas(t *testing.T, w *world) {
 	w.run(t, "CREATE TABLE held (id int PRIMARY KEY, n int)", "CREATE INDEX held_n ON held (n)",
 		"INSERT INTO held SELECT g, g % 10 FROM generate_series(1, 1000) g")
 	h := newHolder(t, w)

@@ -10,18 +10,19 @@ import (
 	"weir/stream/value"
 )
 
-// pieceRows is how many changes are delivered at once.
+// pieceRows is the maximum number of changes delivered in one event.
 const pieceRows = 2048
 
-// lines collects the changes of a step, but for those that were delivered before.
-type lines struct {
-	deliver func(rows []api.RowChange, whole bool) error
+// changeBuffer batches the changes of a step for delivery, skipping those that an earlier attempt
+// delivered.
+type changeBuffer struct {
+	deliver func(rows []api.RowChange, last bool) error
 	rows    []api.RowChange
 	skip    int64
 }
 
-// add takes a row that has come (diff 1) or gone (-1), as often as it has.
-func (l *lines) add(diff int64, times uint64, row []*string) error {
+// add adds times copies of an inserted (diff 1) or deleted (diff -1) row.
+func (l *changeBuffer) add(diff int64, times uint64, row []*string) error {
 	passed := min(uint64(l.skip), times)
 	l.skip -= int64(passed)
 	for range times - passed {
@@ -35,35 +36,35 @@ func (l *lines) add(diff int64, times uint64, row []*string) error {
 	return nil
 }
 
-func (l *lines) flush(whole bool) error {
+func (l *changeBuffer) flush(last bool) error {
 	rows := l.rows
 	l.rows = nil
-	return l.deliver(rows, whole)
+	return l.deliver(rows, last)
 }
 
-// entries makes lines of the entries of a table or a view.
-type entries struct {
-	out      *lines
-	old, now reader
+// entryDecoder converts changed entries of a table or view into row changes.
+type entryDecoder struct {
+	out      *changeBuffer
+	old, now entryReader
 }
 
-// reader reads the entries of one state.
-type reader struct {
-	shown []int
-	types []value.Type
-	shape *row.Shape // where entries may be of older versions
+// entryReader decodes the entries of one state.
+type entryReader struct {
+	visible []int
+	types   []value.Type
+	shape   *row.Shape // set if entries may have older schema versions
 }
 
-func newEntries(from, to *point, out *lines) (e *entries, err error) {
-	e = &entries{out: out}
-	if e.old, err = newReader(from); err == nil {
-		e.now, err = newReader(to)
+func newEntryDecoder(from, to *position, out *changeBuffer) (e *entryDecoder, err error) {
+	e = &entryDecoder{out: out}
+	if e.old, err = newEntryReader(from); err == nil {
+		e.now, err = newEntryReader(to)
 	}
 	return e, err
 }
 
-func newReader(p *point) (e reader, err error) {
-	e.shown = p.shown
+func newEntryReader(p *position) (e entryReader, err error) {
+	e.visible = p.visible
 	for _, c := range p.def.Columns {
 		e.types = append(e.types, c.Type)
 	}
@@ -73,8 +74,9 @@ func newReader(p *point) (e reader, err error) {
 	return e, err
 }
 
-// add gives the old row of a key before the new one, and neither if they look the same.
-func (e *entries) add(c *proof.Change) error {
+// add emits the old row of a key before the new one, and neither if their visible columns are
+// equal.
+func (e *entryDecoder) add(c *proof.Change) error {
 	minus, old, err := e.old.read(c.Old)
 	if err != nil {
 		return err
@@ -95,7 +97,7 @@ func (e *entries) add(c *proof.Change) error {
 
 func same(a, b *string) bool { return a == b || a != nil && b != nil && *a == *b }
 
-func (e *reader) read(entry []byte) (weight uint64, texts []*string, err error) {
+func (e *entryReader) read(entry []byte) (weight uint64, texts []*string, err error) {
 	if entry == nil {
 		return 0, nil, nil
 	}
@@ -109,7 +111,7 @@ func (e *reader) read(entry []byte) (weight uint64, texts []*string, err error) 
 	if err != nil {
 		return 0, nil, fmt.Errorf("this release cannot read a row that the network has: %w", err)
 	}
-	for _, i := range e.shown {
+	for _, i := range e.visible {
 		texts = append(texts, text(ds[i]))
 	}
 	return weight, texts, nil
@@ -123,10 +125,10 @@ func text(d value.Datum) *string {
 	return &out
 }
 
-// texts is row i of some columns.
-func texts(cols []*value.Vec, shown []int, i int) []*string {
-	out := make([]*string, len(shown))
-	for at, c := range shown {
+// texts formats the visible columns of row i.
+func texts(cols []*value.Vec, visible []int, i int) []*string {
+	out := make([]*string, len(visible))
+	for at, c := range visible {
 		if !cols[c].IsNull(i) {
 			out[at] = text(cols[c].Datum(i))
 		}

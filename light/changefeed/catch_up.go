@@ -17,78 +17,79 @@ import (
 	"weir/ledger/proof"
 )
 
-// Who is behind asks for several blocks at once.
+// A feed that is behind requests several blocks at once.
 const (
-	// RunMax is how many, in one request.
+	// RunMax is the maximum number of blocks in one request.
 	RunMax = 64
-	// HeadersMax is how many of their headers are asked for at a time.
+	// HeadersMax is the maximum number of their headers that are fetched concurrently.
 	HeadersMax = 8
 )
 
-// moved is a step of one block that is proven: where it leads, and what it changes.
-type moved struct {
-	to      *point
+// provenStep is a verified step of one block: its resulting position and its changes.
+type provenStep struct {
+	to      *position
 	changes []proof.Change
 	rows    []logproof.Batch
 }
 
-// run delivers the next blocks that a node proves with one answer, up to a height. There are none
-// if anything is in the way: the first of them is asked for alone then, which finds out what.
-func (w *follower) run(ctx context.Context, upTo int64) (some bool, err error) {
+// catchUp delivers as many blocks, up to upTo, as a node proves in one response, and reports
+// whether there were any. On any obstacle it delivers none. The caller then requests the next block
+// on its own, which reveals the cause.
+func (w *follower) catchUp(ctx context.Context, upTo int64) (advanced bool, err error) {
 	if w.feed.UpTo > 0 {
 		upTo = min(upTo, w.feed.UpTo)
 	}
 	n := min(upTo-w.at.height(), RunMax)
-	if w.alone || w.scan || w.given > 0 || w.feed.Every != 1 || n < 2 {
+	if w.singleStep || w.scan || w.delivered > 0 || w.feed.Every != 1 || n < 2 {
 		return false, nil
 	}
-	all, err := w.ready(ctx, int(n))
+	all, err := w.fetchSteps(ctx, int(n))
 	if e, ok := errors.AsType[*api.Error](err); ok && e.Status == http.StatusBadRequest {
-		w.alone = true // nodes of an earlier release
+		w.singleStep = true // the nodes run an earlier release
 	}
 	if err != nil {
-		if w.nobody() { // all have lied, the last of them here
+		if w.allExcluded() { // the last remaining node was just excluded
 			return false, err
 		}
 		return false, nil
 	}
 	for i := range all {
-		if err := w.give(all[i].to, all[i].add); err != nil {
+		if err := w.emit(all[i].to, all[i].add); err != nil {
 			return true, err
 		}
 	}
 	return len(all) > 0, nil
 }
 
-func (m *moved) add(out *lines) error {
+func (m *provenStep) add(out *changeBuffer) error {
 	if !m.to.def.Stored() {
 		return m.to.addRows(m.rows, out)
 	}
-	rows, err := newEntries(m.to, m.to, out)
+	rows, err := newEntryDecoder(m.to, m.to, out)
 	for i := 0; i < len(m.changes) && err == nil; i++ {
 		err = rows.add(&m.changes[i])
 	}
 	return err
 }
 
-// heads gets the headers that sign the next states.
+// heads fetches the headers that sign the next n states.
 func (w *follower) heads(ctx context.Context, n int) ([]*lightclient.Head, error) {
 	heads, errs := make([]*lightclient.Head, n), make([]error, n)
 	var all sync.WaitGroup
-	room := make(chan struct{}, HeadersMax)
+	slots := make(chan struct{}, HeadersMax)
 	for i := range n {
-		room <- struct{}{}
+		slots <- struct{}{}
 		all.Go(func() {
 			heads[i], errs[i] = w.Follower.At(ctx, w.at.height()+1+int64(i))
-			<-room
+			<-slots
 		})
 	}
 	all.Wait()
 	return heads, errors.Join(errs...)
 }
 
-// ready gets the next steps that a node proves with one answer, verified.
-func (w *follower) ready(ctx context.Context, n int) (all []moved, err error) {
+// fetchSteps fetches and verifies up to n steps in one request.
+func (w *follower) fetchSteps(ctx context.Context, n int) (all []provenStep, err error) {
 	at := w.at
 	if at.catalog == nil {
 		s := &side{head: at.head, unit: units.System(units.KindCatalog), end: lowest}
@@ -108,7 +109,7 @@ func (w *follower) ready(ctx context.Context, n int) (all []moved, err error) {
 		}},
 	}
 	var known *ranges.Known
-	if at.there {
+	if at.hasRoot {
 		known = &ranges.Known{Height: at.height(), Root: at.root}
 	}
 	if at.def.Stored() {
@@ -116,12 +117,12 @@ func (w *follower) ready(ctx context.Context, n int) (all []moved, err error) {
 			Unit: units.RowsOf(at.def), Lo: lowest, Hi: highest, Known: known,
 		})
 	} else {
-		q.Logs = question(at.to(heads[0]).since(at.height())).Logs
+		q.Logs = logRequest(at.to(heads[0]).since(at.height())).Logs
 		q.Logs[0].Known = known
 	}
-	err = w.askAll(ctx, q, func(a *ranges.Answer) error {
+	err = w.requestAll(ctx, q, func(a *ranges.Answer) error {
 		if len(a.Further) >= len(heads) {
-			return refusal.New(refusal.Malformed, "there are more heights than were asked for")
+			return refusal.New(refusal.Malformed, "the response has more heights than were requested")
 		}
 		all = nil
 		at := w.at
@@ -140,15 +141,16 @@ func (w *follower) ready(ctx context.Context, n int) (all []moved, err error) {
 	return all, err
 }
 
-// to is the same relation as of another header.
-func (p *point) to(head *lightclient.Head) *point {
+// to returns a copy of the position at another header.
+func (p *position) to(head *lightclient.Head) *position {
 	next := *p
 	next.head = head
 	return &next
 }
 
-// step verifies what leads to the next state. It is nil if the answer does not say.
-func (p *point) step(head *lightclient.Head, a *ranges.Answer) (*moved, error) {
+// step verifies the step to the next state. It returns nil if the response is insufficient, for
+// example because the catalog has changed.
+func (p *position) step(head *lightclient.Head, a *ranges.Answer) (*provenStep, error) {
 	if len(a.Parts) != 2 || a.Parts[0].Kind == ranges.Gone {
 		return nil, nil
 	}
@@ -160,19 +162,19 @@ func (p *point) step(head *lightclient.Head, a *ranges.Answer) (*moved, error) {
 	if catalog != *p.catalog {
 		return nil, nil
 	}
-	m, rows := &moved{to: p.to(head)}, &part{&a.Parts[1], a.Units, hash}
+	m, rows := &provenStep{to: p.to(head)}, &part{&a.Parts[1], a.Units, hash}
 	if p.def.Stored() {
 		return m.table(p, rows)
 	}
 	return m.stream(p, rows)
 }
 
-func (m *moved) table(from *point, p *part) (_ *moved, err error) {
+func (m *provenStep) table(from *position, p *part) (_ *provenStep, err error) {
 	now := m.to.side()
 	switch {
-	case p.Kind == ranges.Absent && !from.there:
+	case p.Kind == ranges.Absent && !from.hasRoot:
 		return m, p.absent(now.unit)
-	case from.there && (p.Kind == ranges.Unchanged || p.Kind == ranges.Changes):
+	case from.hasRoot && (p.Kind == ranges.Unchanged || p.Kind == ranges.Changes):
 		m.changes, err = now.difference(from.side(), p)
 		m.to.root = now.root
 		return m, err
@@ -180,10 +182,10 @@ func (m *moved) table(from *point, p *part) (_ *moved, err error) {
 	return nil, nil
 }
 
-func (m *moved) stream(from *point, p *part) (_ *moved, err error) {
-	unit := units.Log(from.of.ID)
+func (m *provenStep) stream(from *position, p *part) (_ *provenStep, err error) {
+	unit := units.Log(from.base.ID)
 	if p.Kind == ranges.Absent {
-		m.to.there = false
+		m.to.hasRoot = false
 		return m, p.absent(unit)
 	}
 	if p.Kind != ranges.Unchanged && (p.Kind != ranges.Batches || p.Last != math.MaxInt64) {
@@ -192,14 +194,14 @@ func (m *moved) stream(from *point, p *part) (_ *moved, err error) {
 	if m.to.root, err = p.root(unit); err != nil {
 		return nil, err
 	}
-	m.to.there = true
+	m.to.hasRoot = true
 	if p.Kind == ranges.Unchanged {
-		if !from.there || m.to.root != from.root {
+		if !from.hasRoot || m.to.root != from.root {
 			return nil, refusal.New(refusal.Proof, "there are changes")
 		}
 		return m, nil
 	}
-	s, err := logrows.New(from.of)
+	s, err := logrows.New(from.base)
 	if err == nil {
 		m.rows, err = rowsOf(p, s, m.to.since(from.height()))
 	}

@@ -11,30 +11,30 @@ import (
 	"weir/stream/catalog"
 )
 
-// point is a relation as of a verified header.
-type point struct {
-	head  *lightclient.Head
-	def   *catalog.Relation
-	of    *catalog.Relation // the stream whose log has the rows, or def
-	root  proof.Hash        // of the rows, if they are known to have one
-	there bool              // they have: a relation that never had a row has none
-	shown []int             // the columns of the feed
+// position describes the relation as of a verified header.
+type position struct {
+	head    *lightclient.Head
+	def     *catalog.Relation
+	base    *catalog.Relation // the stream whose log holds the rows, or def itself
+	root    proof.Hash        // root of the rows' unit, if hasRoot
+	hasRoot bool              // false if unknown, or if the relation has never had a row
+	visible []int             // indexes of the feed's columns
 
-	catalog *proof.Hash // the root of what def was read from; nil: not asked for yet
+	catalog *proof.Hash // root of the catalog that def came from; nil until fetched
 }
 
-func (p *point) height() int64 { return p.head.State() }
+func (p *position) height() int64 { return p.head.State() }
 
-func (p *point) columns() (out []api.Column) {
-	for _, i := range p.shown {
+func (p *position) columns() (out []api.Column) {
+	for _, i := range p.visible {
 		c := &p.def.Columns[i]
 		out = append(out, api.Column{Name: c.Name, Type: c.Type.String()})
 	}
 	return out
 }
 
-// find looks a name up.
-func (w *follower) find(ctx context.Context, head *lightclient.Head) (*point, error) {
+// find resolves the feed's relation by name at a header.
+func (w *follower) find(ctx context.Context, head *lightclient.Head) (*position, error) {
 	s, err := w.StateAt(ctx, head)
 	if err != nil {
 		return nil, err
@@ -51,21 +51,22 @@ func (w *follower) find(ctx context.Context, head *lightclient.Head) (*point, er
 			Hint:     "Follow a materialized view over the stream, or SUBSCRIBE to it at a light node.",
 		}
 	}
-	p := &point{head: head, def: def, of: def}
+	p := &position{head: head, def: def, base: def}
 	for i, c := range def.Columns {
 		if !c.Hidden {
-			p.shown = append(p.shown, i)
+			p.visible = append(p.visible, i)
 		}
 	}
 	if def.Of != 0 && def.Log() {
-		p.of = s.Catalog().ByID(def.Of)
+		p.base = s.Catalog().ByID(def.Of)
 	}
 	status, _ := s.Status(def.ID)
-	return p, alive(def, status, fmt.Sprintf("at block %d", head.State()))
+	return p, checkLive(def, status, fmt.Sprintf("at block %d", head.State()))
 }
 
-// alive refuses a view that has no rows to show. Its errors always are there.
-func alive(def *catalog.Relation, s catalog.Status, when string) error {
+// checkLive returns an error for a view that is being backfilled or is suspended. The relation with
+// a view's errors is always readable.
+func checkLive(def *catalog.Relation, s catalog.Status, when string) error {
 	switch {
 	case def.Kind != catalog.View || s.State == catalog.Live:
 		return nil
@@ -73,18 +74,19 @@ func alive(def *catalog.Relation, s catalog.Status, when string) error {
 		return &api.Error{
 			SQLState: "55000",
 			Message:  fmt.Sprintf("materialized view %q was still being filled %s", def.Name, when),
-			Hint:     "Begin again once it answers.",
+			Hint:     "Start again when the backfill has finished.",
 		}
 	}
 	return &api.Error{
 		SQLState: "55000",
 		Message:  fmt.Sprintf("materialized view %q was suspended %s: %s", def.Name, when, s.Reason),
-		Hint:     "Begin again with a snapshot when it has been resumed.",
+		Hint:     "Start again with a snapshot when the view has been resumed.",
 	}
 }
 
-// move finds the relation as of a later header. It must be the same one, with the same columns.
-func (w *follower) move(ctx context.Context, head *lightclient.Head) (*point, error) {
+// move resolves the relation at a later header. It fails unless this is still the same relation,
+// with the same columns.
+func (w *follower) move(ctx context.Context, head *lightclient.Head) (*position, error) {
 	s, err := w.StateAt(ctx, head)
 	if err != nil {
 		return nil, err
@@ -94,38 +96,38 @@ func (w *follower) move(ctx context.Context, head *lightclient.Head) (*point, er
 	if head.State() > w.at.height()+1 {
 		when = fmt.Sprintf("between blocks %d and %d", w.at.height(), head.State())
 	}
-	p := &point{head: head, def: cat.ByID(old.ID), of: w.at.of, shown: w.at.shown}
+	p := &position{head: head, def: cat.ByID(old.ID), base: w.at.base, visible: w.at.visible}
 	switch {
 	case p.def == nil && cat.Find(w.feed.Relation) != nil:
-		return nil, ended("42P01", old, "was dropped and made anew "+when)
+		return nil, relationChanged("42P01", old, "was dropped and recreated"+when)
 	case p.def == nil:
 		return nil, &api.Error{
 			SQLState: "42P01", Message: fmt.Sprintf("relation %q was dropped %s", old.Name, when),
 		}
 	case p.def.Stored() && p.def.Kind != catalog.Table && units.RowsOf(p.def) != units.RowsOf(old):
-		return nil, ended("55000", old, "was replaced "+when)
+		return nil, relationChanged("55000", old, "was replaced "+when)
 	case !w.sameColumns(p.def):
-		return nil, ended("55000", old, "has got other columns "+when)
+		return nil, relationChanged("55000", old, "changed its columns"+when)
 	}
 	if p.def.Log() {
-		if p.of = cat.ByID(p.of.ID); p.of == nil {
-			return nil, ended("42P01", old, "has lost its stream "+when)
+		if p.base = cat.ByID(p.base.ID); p.base == nil {
+			return nil, relationChanged("42P01", old, "lost its stream"+when)
 		}
 	}
 	status, _ := s.Status(p.def.ID)
-	return p, alive(p.def, status, when)
+	return p, checkLive(p.def, status, when)
 }
 
-func ended(state string, def *catalog.Relation, what string) error {
+func relationChanged(state string, def *catalog.Relation, what string) error {
 	return &api.Error{
 		SQLState: state, Message: fmt.Sprintf("relation %q %s", def.Name, what),
-		Hint: "Begin again with a snapshot, and a new state file.",
+		Hint: "Start again with a snapshot and a new state file.",
 	}
 }
 
-// sameColumns reports whether the columns of the feed are where they were. Others may have come.
+// sameColumns reports whether the feed's columns are unchanged. Added columns are allowed.
 func (w *follower) sameColumns(now *catalog.Relation) bool {
-	for _, i := range w.at.shown {
+	for _, i := range w.at.visible {
 		if i >= len(now.Columns) {
 			return false
 		}

@@ -16,50 +16,51 @@ import (
 	"weir/stream/value"
 )
 
-// known is what the network says of itself at one height: relations, roles, parameters, and what
-// streams have kept. It is made of whole units, so nothing of it can be left out.
-type known struct {
-	of       [3]proof.Hash // the roots of the units that it was made of
-	catalog  *catalog.Catalog
-	statuses map[uint32]*catalog.Status
-	indexes  map[uint32][]*catalog.Index // by relation: those that have every row
-	roles    sortedEntries
-	kept     map[uint32]*keptRows // by stream
-	rules    protocol.Rules
-	params   auth.Parameters
-	queries  *engine.Engine // evaluates queries; no view of it runs
+// metadata holds the catalog, roles, parameters and stream retention at one height. It is built
+// from entire units, so a node cannot omit any of it.
+type metadata struct {
+	unitRoots [3]proof.Hash // the roots of systemUnits
+	catalog   *catalog.Catalog
+	statuses  map[uint32]*catalog.Status
+	indexes   map[uint32][]*catalog.Index // by relation; excludes indexes that are being backfilled
+	roles     sortedEntries
+	retained  map[uint32]*retention // by stream
+	rules     protocol.Rules
+	params    auth.Parameters
+	queries   *engine.Engine // for ad hoc queries only; it maintains no views
 
-	learned int                          // of the unsealer
-	stored  map[uint32]*catalog.Relation // those of which columns are opened, as the network has them
-	opened  map[uint32][]cells
+	learned int                          // unsealer.learned when this was built
+	stored  map[uint32]*catalog.Relation // original definitions of relations with decrypted columns
+	opened  map[uint32][]decryptedColumn
 }
 
-// systemUnits are fetched whole.
+// systemUnits are the units that make up the metadata. They are always fetched in full.
 var systemUnits = [...]struct {
 	kind  byte
 	about string
 }{
 	{units.KindCatalog, "the catalog"},
 	{units.KindAuth, "roles"},
-	{units.KindKept, "what streams keep"},
+	{units.KindKept, "stream retention"},
 }
 
-// allKeys has every key of a unit.
+// allKeys is the range of all user keys of a unit.
 var allKeys = keyRange{lo: []byte{proof.SentinelLow + 1}, hi: []byte{proof.SentinelHigh}}
 
-// whole asks for all entries of a unit.
-func whole(u proof.Unit, about string) *rangeFetch {
+// entireUnit returns a fetch of all entries of a unit.
+func entireUnit(u proof.Unit, about string) *rangeFetch {
 	return &rangeFetch{
 		id:    rangeID{unit: u, lo: string(allKeys.lo), hi: string(allKeys.hi)},
 		about: about,
 	}
 }
 
-// know returns what the network says of itself at a height.
-func (l *Light) know(ctx context.Context, at *lightclient.Head) (*known, error) {
+// loadMetadata returns the metadata of the state that a header signs. It reuses the previous result
+// if nothing has changed.
+func (l *Light) loadMetadata(ctx context.Context, at *lightclient.Head) (*metadata, error) {
 	var wants []*rangeFetch
 	for _, u := range systemUnits {
-		wants = append(wants, whole(units.System(u.kind), u.about))
+		wants = append(wants, entireUnit(units.System(u.kind), u.about))
 	}
 	if err := l.fetch(ctx, at, wants); err != nil {
 		return nil, err
@@ -72,22 +73,22 @@ func (l *Light) know(ctx context.Context, at *lightclient.Head) (*known, error) 
 			return nil, err
 		}
 	}
-	if last := l.last.Load(); last != nil && last.of == roots && last.learned == learned {
+	if last := l.last.Load(); last != nil && last.unitRoots == roots && last.learned == learned {
 		return last, nil
 	}
-	k, err := read(wants[0].got.rows, wants[1].got.rows, wants[2].got.rows, l.unsealer)
+	k, err := decodeMetadata(wants[0].got.rows, wants[1].got.rows, wants[2].got.rows, l.unsealer)
 	if err != nil {
-		return nil, fmt.Errorf("light: the state of height %d is not one that this release reads: %w",
+		return nil, fmt.Errorf("light: this release cannot read the state at height %d: %w",
 			at.State(), err)
 	}
-	k.of, k.learned = roots, learned
+	k.unitRoots, k.learned = roots, learned
 	l.last.Store(k)
 	return k, nil
 }
 
-func read(defs, roles, kept sortedEntries, u *unsealer) (*known, error) {
-	k := &known{
-		roles: roles, kept: map[uint32]*keptRows{}, indexes: map[uint32][]*catalog.Index{},
+func decodeMetadata(defs, roles, kept sortedEntries, u *unsealer) (*metadata, error) {
+	k := &metadata{
+		roles: roles, retained: map[uint32]*retention{}, indexes: map[uint32][]*catalog.Index{},
 		queries: engine.New(engine.Config{}),
 	}
 	version, err := auth.LoadProtocol(roles)
@@ -99,13 +100,13 @@ func read(defs, roles, kept sortedEntries, u *unsealer) (*known, error) {
 		return nil, err
 	}
 	err = entries.ReadKept(kept, func(id uint32, s *entries.Segment, e *entries.Erased) error {
-		if k.kept[id] == nil {
-			k.kept[id] = &keptRows{}
+		if k.retained[id] == nil {
+			k.retained[id] = &retention{}
 		}
 		if e != nil {
-			k.kept[id].erased = append(k.kept[id].erased, *e)
+			k.retained[id].erased = append(k.retained[id].erased, *e)
 		} else {
-			k.kept[id].segments = append(k.kept[id].segments, *s)
+			k.retained[id].segments = append(k.retained[id].segments, *s)
 		}
 		return nil
 	})
@@ -115,13 +116,13 @@ func read(defs, roles, kept sortedEntries, u *unsealer) (*known, error) {
 	return k, k.define(defs, u)
 }
 
-// define reads the catalog, and makes the engine know its relations.
-func (k *known) define(defs sortedEntries, u *unsealer) error {
+// define decodes the catalog and defines its relations in the engine.
+func (k *metadata) define(defs sortedEntries, u *unsealer) error {
 	c, err := entries.ReadCatalog(defs)
 	if err != nil {
 		return err
 	}
-	next := uint32(0) // nothing is created here: the next id only has to be above all others
+	next := uint32(0) // nothing is created here, so any id above all others will do
 	for _, r := range c.Relations {
 		r.Plan = c.Plans[r.ID]
 		next = max(next, r.ID)
@@ -142,7 +143,7 @@ func (k *known) define(defs sortedEntries, u *unsealer) error {
 		return err
 	}
 	if u != nil {
-		k.stored, k.opened = u.show(c.Relations, k.catalog.Find)
+		k.stored, k.opened = u.retype(c.Relations, k.catalog.Find)
 		if k.catalog, err = c.Set(next + 1); err != nil {
 			return err
 		}
@@ -151,7 +152,7 @@ func (k *known) define(defs sortedEntries, u *unsealer) error {
 	all, _ := k.catalog.InOrder()
 	for _, def := range all {
 		if def.Static() {
-			continue // it runs nowhere
+			continue // it has no circuit
 		}
 		var p plan.Node
 		if def.Kind == catalog.View {
@@ -166,7 +167,7 @@ func (k *known) define(defs sortedEntries, u *unsealer) error {
 	return nil
 }
 
-// rowTypes are the column types of a relation's row space.
+// rowTypes returns the column types of a relation's row space.
 func rowTypes(def *catalog.Relation) (out []value.Type) {
 	for _, c := range def.RowSpace() {
 		out = append(out, c.Type)

@@ -8,8 +8,8 @@ import (
 	"weir/node/pgwire"
 )
 
-// testRoom: a statement fetches StatementMax bytes, and no byte more.
-func testRoom(t *testing.T, w *world) {
+// testFetchLimit checks that a statement can fetch exactly StatementMax bytes.
+func testFetchLimit(t *testing.T, w *world) {
 	n := w.light(t, w.root, w.url)
 	n.reach(t, w)
 	s, err := n.Newest(t.Context(), 0)
@@ -17,11 +17,11 @@ func testRoom(t *testing.T, w *world) {
 		t.Fatal(err)
 	}
 	usage := s.Catalog().Find("usage")
-	// fetch gets all rows after so many bytes, and tells how many there are then.
+	// fetch fetches all rows with before bytes already counted, and returns the new total.
 	fetch := func(before int64) (int64, error) {
-		n.copies = newRangeCache(CopiesMax)
+		n.cache = newRangeCache(CopiesMax)
 		f := &fetcher{l: n.Light, at: stateOf(s).at, bytes: before}
-		err := f.fetch(t.Context(), []*rangeFetch{whole(units.RowsOf(usage), usage.Name)})
+		err := f.fetch(t.Context(), []*rangeFetch{entireUnit(units.RowsOf(usage), usage.Name)})
 		return f.bytes, err
 	}
 	size, err := fetch(0)
