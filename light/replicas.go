@@ -31,7 +31,7 @@ type replicaSet struct {
 // are stored in a subdirectory of dir.
 func (l *Light) Keep(names []string, maxBytes int64, dir string, log *slog.Logger) {
 	l.replicas = &replicaSet{names: names, missing: map[string]bool{}, Keeper: &replica.Keeper{
-		Nodes: l.Nodes, Dir: filepath.Join(dir, "keep"), Most: maxBytes, Log: log,
+		Nodes: l.Nodes, Dir: filepath.Join(dir, "keep"), MaxBytes: maxBytes, Log: log,
 	}}
 }
 

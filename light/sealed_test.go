@@ -53,8 +53,7 @@ func testSealed(t *testing.T, w *world) {
 		}
 		w.run(t, fmt.Sprintf(`INSERT INTO sealed_keys VALUES ('\x%s', '\x%x')`, key.ID(), envelope),
 			fmt.Sprintf("INSERT INTO offers VALUES (%d, %s, 5)", i, seal("offers")),
-			// a ciphertext copied from another table
-			fmt.Sprintf("INSERT INTO offers VALUES (%d, %s, 6)", i+5, seal("bills")),
+			fmt.Sprintf("INSERT INTO offers VALUES (%d, %s, 6)", i+5, seal("bills")), // wrong table
 			fmt.Sprintf("INSERT INTO bills VALUES ('m%d', %s)", i, seal("bills")))
 		if i == 0 {
 			w.run(t, "ALTER TABLE offers ADD COLUMN more text DEFAULT 'x'")

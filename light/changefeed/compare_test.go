@@ -12,7 +12,8 @@ import (
 	"weir/ledger/proof"
 )
 
-// TestMerge: whatever the pieces in which two states come, the changes lead from one to the other.
+// TestMerge checks that the changes transform one state into the other, however the states are
+// split into pieces.
 func TestMerge(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
 	for range 300 {
@@ -69,8 +70,9 @@ func piece(state map[string]string, from, to int) (out []proof.Entry) {
 	return out
 }
 
-// TestLines: a step that is tried again delivers what had not been delivered, piece by piece.
-func TestLines(t *testing.T) {
+// TestChangeBuffer checks that a retried step delivers exactly the changes that were not delivered
+// before.
+func TestChangeBuffer(t *testing.T) {
 	for _, skip := range []int64{0, 1, pieceRows, pieceRows + 2} {
 		var sizes []int
 		l := &changeBuffer{skip: skip, deliver: func(rows []api.RowChange, _ bool) error {

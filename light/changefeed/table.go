@@ -11,66 +11,68 @@ import (
 	"weir/ledger/proof"
 )
 
-// The bounds of all keys.
+// The bounds of the range of all user keys.
 var (
 	lowest  = []byte{proof.SentinelLow + 1}
 	highest = []byte{proof.SentinelHigh}
 )
 
-// side is one of two states of a relation that are compared: its entries, piece by piece.
+// side is one of two states of a relation that are being compared. Its entries are fetched in
+// pieces.
 type side struct {
-	head  *lightclient.Head
-	unit  proof.Unit
-	root  proof.Hash
-	there bool          // there is such a unit
-	rows  []proof.Entry // not compared yet
-	end   []byte        // everything below it has come
+	head   *lightclient.Head
+	unit   proof.Unit
+	root   proof.Hash
+	exists bool          // whether the unit exists
+	rows   []proof.Entry // fetched but not yet compared
+	end    []byte        // all entries below this key have been fetched
 }
 
-// none is the state before a relation has any row.
-func none() *side { return &side{end: highest} }
+// emptySide returns the state of a relation that has no rows.
+func emptySide() *side { return &side{end: highest} }
 
 func (p *position) side() *side {
-	return &side{head: p.head, unit: units.RowsOf(p.def), root: p.root, there: p.hasRoot, end: lowest}
+	return &side{head: p.head, unit: units.RowsOf(p.def), root: p.root, exists: p.hasRoot, end: lowest}
 }
 
-// readRoot gets the root that changes lead from.
+// readRoot fetches the root at p, from which the next difference starts.
 func (w *follower) readRoot(ctx context.Context, p *position) error {
 	s := p.side()
 	err := w.first(ctx, s)
-	p.root, p.hasRoot = s.root, s.there
+	p.root, p.hasRoot = s.root, s.exists
 	return err
 }
 
-// first gets the first entry of a state, for its root.
+// first fetches the first entry of a state in order to learn its root.
 func (w *follower) first(ctx context.Context, s *side) error {
-	return w.request(ctx, s.head, one(ranges.Tree{Unit: s.unit, Lo: lowest, Hi: highest, Most: 1}),
-		s.take)
+	return w.request(ctx, s.head,
+		treeRequest(ranges.Tree{Unit: s.unit, Lo: lowest, Hi: highest, Most: 1}),
+		s.accept)
 }
 
-func one(q ranges.Tree) ranges.Request { return ranges.Request{Trees: []ranges.Tree{q}} }
+func treeRequest(q ranges.Tree) ranges.Request { return ranges.Request{Trees: []ranges.Tree{q}} }
 
-// table gives the changes of a table or a view, in the order of keys.
+// table emits the changes of a table or view in key order.
 func (w *follower) table(ctx context.Context, next *position, out *changeBuffer) error {
 	rows, err := newEntryDecoder(w.at, next, out)
 	if err != nil {
 		return err
 	}
-	old, now := none(), next.side()
-	question := ranges.Tree{Unit: now.unit, Lo: lowest, Hi: highest}
+	old, now := emptySide(), next.side()
+	req := ranges.Tree{Unit: now.unit, Lo: lowest, Hi: highest}
 	if !w.scan {
-		if old = w.at.side(); !old.there {
-			old = none()
+		if old = w.at.side(); !old.exists {
+			old = emptySide()
 		} else if old.unit == now.unit {
-			question.Known = &ranges.Known{Height: w.at.height(), Root: old.root}
+			req.Known = &ranges.Known{Height: w.at.height(), Root: old.root}
 		}
 	}
 	var changes []proof.Change
 	proven := false
-	err = w.request(ctx, now.head, one(question), func(p *part) (err error) {
-		proven = question.Known != nil && (p.Kind == ranges.Unchanged || p.Kind == ranges.Changes)
+	err = w.request(ctx, now.head, treeRequest(req), func(p *part) (err error) {
+		proven = req.Known != nil && (p.Kind == ranges.Unchanged || p.Kind == ranges.Changes)
 		if !proven {
-			return now.take(p)
+			return now.accept(p)
 		}
 		changes, err = now.difference(old, p)
 		return err
@@ -86,17 +88,17 @@ func (w *follower) table(ctx context.Context, next *position, out *changeBuffer)
 	if !proven {
 		err = w.compare(ctx, old, now, rows.add)
 	}
-	next.root, next.hasRoot = now.root, now.there
+	next.root, next.hasRoot = now.root, now.exists
 	return err
 }
 
-// difference verifies what leads from an old state to this one.
+// difference verifies and returns the changes from old to this state.
 func (s *side) difference(old *side, p *part) ([]proof.Change, error) {
 	root, err := p.root(s.unit)
 	if err != nil {
 		return nil, err
 	}
-	s.root, s.there = root, true
+	s.root, s.exists = root, true
 	if p.Kind == ranges.Unchanged {
 		if root != old.root {
 			return nil, refusal.New(refusal.Proof, "there are changes")
@@ -114,8 +116,9 @@ func (s *side) difference(old *side, p *part) ([]proof.Change, error) {
 	return changes, nil
 }
 
-// compare finds the changes where no node has a difference to give: it is longer than the rows,
-// one of the states never had any, or the table has got new storage, as by TRUNCATE.
+// compare computes the changes by a merge join of both states. It is used when no difference proof
+// is available: the proof would be larger than the rows, one of the states has no unit, or the
+// table has moved to new storage, as after TRUNCATE.
 func (w *follower) compare(
 	ctx context.Context, old, now *side, visit func(*proof.Change) error,
 ) error {
@@ -124,7 +127,8 @@ func (w *follower) compare(
 			if len(s.rows) > 0 || bytes.Equal(s.end, highest) {
 				continue
 			}
-			err := w.request(ctx, s.head, one(ranges.Tree{Unit: s.unit, Lo: s.end, Hi: highest}), s.take)
+			err := w.request(ctx, s.head, treeRequest(ranges.Tree{Unit: s.unit, Lo: s.end, Hi: highest}),
+				s.accept)
 			if err != nil {
 				return err
 			}
@@ -142,7 +146,7 @@ func (w *follower) compare(
 	}
 }
 
-// merge visits the changes of keys below end, and passes over them.
+// merge visits and consumes the changes to keys below end.
 func merge(old, now *side, end []byte, visit func(*proof.Change) error) error {
 	for {
 		a, b := old.first(end), now.first(end)
@@ -174,20 +178,20 @@ func (s *side) first(end []byte) *proof.Entry {
 	return &s.rows[0]
 }
 
-// take verifies the entries that come next.
-func (s *side) take(p *part) error {
+// accept verifies and stores the next piece of entries.
+func (s *side) accept(p *part) error {
 	switch p.Kind {
 	case ranges.Absent:
 		if err := p.absent(s.unit); err != nil {
 			return err
 		}
-		s.there, s.root, s.end = false, proof.Hash{}, highest
+		s.exists, s.root, s.end = false, proof.Hash{}, highest
 		return nil
 	case ranges.Gone:
 		return errGone
 	case ranges.Rows:
 	default:
-		return refusal.New(refusal.Malformed, "the answer is one to another question")
+		return refusal.New(refusal.Malformed, "the response does not match the request")
 	}
 	root, err := p.root(s.unit)
 	if err != nil {
@@ -198,12 +202,12 @@ func (s *side) take(p *part) error {
 		return refusal.New(refusal.Proof, "%v", err)
 	}
 	if bytes.Compare(p.End, highest) > 0 || bytes.Compare(p.End, s.end) <= 0 {
-		return refusal.New(refusal.Incomplete, "the rows are not those that were asked for")
+		return refusal.New(refusal.Incomplete, "the rows are not those that were requested")
 	}
 	rows, err := r.Verify(root, s.end, p.End)
 	if err != nil {
 		return refusal.New(refusal.Incomplete, "%v", err)
 	}
-	s.root, s.there, s.rows, s.end = root, true, rows, p.End
+	s.root, s.exists, s.rows, s.end = root, true, rows, p.End
 	return nil
 }

@@ -1,13 +1,14 @@
-// Package replica has whole relations in memory, as of the newest verified header, and on disk for
-// the next start.
+// Package replica maintains local replicas of entire relations for a light node: in memory as of
+// the newest verified header, and on disk for the next start.
 //
-//	headers ──► Keeper ── which rows changed? ──► POST /v1/ranges, any node
-//	               │                                       │ verified under the header
-//	               ├── Unit: rows in memory ◄──────────────┤
-//	               └── file: the proofs themselves ◄───────┘
+// For each new header, a Keeper requests the changes of every replicated unit from any node with
+// POST /v1/ranges, verifies them against the header, applies them to the rows in memory and appends
+// the proof to the unit's file.
 //
-// A file is a list of proofs, not of rows: reading it verifies every row again, and ends with the
-// root that all of them have. The next header says what has changed since.
+// A file is a log of proofs, not of rows. Loading it verifies every row again and yields the root
+// under which they were proven. A difference proof against the next header then brings the replica
+// up to date.
 //
-// It must never give rows of one height for those of another, nor take a row that no proof has.
+// The package must never return the rows of one height for another, nor accept a row without a
+// proof.
 package replica

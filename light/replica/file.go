@@ -12,27 +12,27 @@ import (
 	"weir/ledger/proof"
 )
 
-// magic begins a file. Then come its records:
+// magic starts a replica file. It is followed by records:
 //
 //	length of the rest u32 │ height i64 │ root 32 │ ranges.Answer with one part
 const magic = "weir/light/replica/1\n"
 
 const recordHead = 8 + len(proof.Hash{})
 
-// file has the proofs that make the rows of one unit.
+// file is the log of proofs from which the rows of one unit are rebuilt.
 type file struct {
 	*os.File
-	first int64 // bytes up to where the rows are whole for the first time
-	size  int64
+	baseSize int64 // size at which the rows were first complete; 0 until then
+	size     int64
 }
 
-// create begins a file anew.
+// create starts a new file under a temporary name.
 func create(name string) (*file, error) {
 	if err := os.MkdirAll(filepath.Dir(name), 0o700); err != nil {
 		return nil, err
 	}
-	own := fmt.Sprintf("%s-%d.new", name, os.Getpid()) // others may keep in the same folder
-	f, err := os.OpenFile(own, os.O_CREATE|os.O_TRUNC|os.O_RDWR, 0o600)
+	temp := fmt.Sprintf("%s-%d.new", name, os.Getpid()) // other processes may share the directory
+	f, err := os.OpenFile(temp, os.O_CREATE|os.O_TRUNC|os.O_RDWR, 0o600)
 	if err != nil {
 		return nil, err
 	}
@@ -40,8 +40,8 @@ func create(name string) (*file, error) {
 	return &file{File: f, size: int64(len(magic))}, err
 }
 
-// open reads a file, and verifies what it has. A record that ends early, or does not hold, ends
-// it: what comes next is written there.
+// open reads and verifies a file. It truncates the file at the first incomplete or invalid record,
+// and positions it for appending.
 func open(name string) (*file, *rows, error) {
 	f, err := os.OpenFile(name, os.O_RDWR, 0)
 	if err != nil {
@@ -51,19 +51,19 @@ func open(name string) (*file, *rows, error) {
 	head := make([]byte, len(magic))
 	if _, err := io.ReadFull(f, head); err != nil || string(head) != magic {
 		f.Close()
-		return nil, nil, fmt.Errorf("%s is not a file of kept rows", name)
+		return nil, nil, fmt.Errorf("%s is not a replica file", name)
 	}
 	out.size = int64(len(magic))
 	for {
-		n, err := record(f, r)
+		n, err := applyRecord(f, r)
 		if err != nil {
 			break
 		}
-		if out.size += n; out.first == 0 && r.whole() {
-			out.first = out.size
+		if out.size += n; out.baseSize == 0 && r.complete() {
+			out.baseSize = out.size
 		}
 	}
-	if !r.whole() {
+	if !r.complete() {
 		f.Close()
 		return nil, nil, fmt.Errorf("%s does not have all rows", name)
 	}
@@ -77,8 +77,8 @@ func open(name string) (*file, *rows, error) {
 	return out, r, nil
 }
 
-// record applies the next record of a file.
-func record(f io.Reader, r *rows) (size int64, err error) {
+// applyRecord reads the next record, verifies it and applies it to r.
+func applyRecord(f io.Reader, r *rows) (size int64, err error) {
 	var length [4]byte
 	if _, err := io.ReadFull(f, length[:]); err != nil {
 		return 0, err
@@ -96,10 +96,10 @@ func record(f io.Reader, r *rows) (size int64, err error) {
 		return 0, io.ErrUnexpectedEOF
 	}
 	height := int64(binary.BigEndian.Uint64(b))
-	return int64(len(length) + n), r.take(&a.Parts[0], proof.Hash(b[8:recordHead]), height)
+	return int64(len(length) + n), r.accept(&a.Parts[0], proof.Hash(b[8:recordHead]), height)
 }
 
-// add writes what the rows have just taken.
+// add appends the proof that r has just accepted.
 func (f *file) add(p *ranges.Part, r *rows) error {
 	b := make([]byte, 4, 4+recordHead+len(p.Proof)+64)
 	b = binary.BigEndian.AppendUint64(b, uint64(r.height))
@@ -113,8 +113,10 @@ func (f *file) add(p *ranges.Part, r *rows) error {
 	return nil
 }
 
-// long reports whether the changes take more room than the rows did: then these are fetched anew.
-func (f *file) long() bool { return f.size-f.first > f.first+minLong }
+// needsRewrite reports whether the logged changes have outgrown the initial rows, so that all rows
+// should be fetched into a new file.
+func (f *file) needsRewrite() bool { return f.size-f.baseSize > f.baseSize+rewriteSlack }
 
-// minLong is up to how many bytes of changes a file has in any case.
-const minLong = 16 << 20
+// rewriteSlack is the number of bytes by which the changes may exceed the initial rows before a
+// file is rewritten.
+const rewriteSlack = 16 << 20

@@ -10,7 +10,8 @@ import (
 	"weir/ledger/tree"
 )
 
-// proofs are the rows 1 to 9 of a tree in two pieces, and what became of them.
+// proofs returns range proofs for the rows 1 to 9 of a tree in two pieces, followed by the proofs
+// of later changes.
 func proofs(t testing.TB) (parts []ranges.Part, roots []proof.Hash) {
 	var first, then []tree.Change
 	for i := byte(1); i < 10; i++ {
@@ -28,7 +29,7 @@ func proofs(t testing.TB) (parts []ranges.Part, roots []proof.Hash) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	roots = append(roots, changed.Root()) // which hashes the tree, as proofs need it
+	roots = append(roots, changed.Root()) // Root hashes the tree, which proving requires
 	prove := func(b []byte, err error) []byte {
 		if err != nil {
 			t.Fatal(err)
@@ -43,7 +44,7 @@ func proofs(t testing.TB) (parts []ranges.Part, roots []proof.Hash) {
 	}, roots
 }
 
-// written makes a file of them.
+// written writes those proofs to a replica file.
 func written(t testing.TB) (name string, last int64) {
 	name = filepath.Join(t.TempDir(), "rows")
 	f, err := create(name)
@@ -55,7 +56,7 @@ func written(t testing.TB) (name string, last int64) {
 	r := &rows{}
 	for i := range parts {
 		last = f.size
-		if err := r.take(&parts[i], roots[i], int64(i+1)); err != nil {
+		if err := r.accept(&parts[i], roots[i], int64(i+1)); err != nil {
 			t.Fatal(i, err)
 		}
 		if err := f.add(&parts[i], r); err != nil {
@@ -68,8 +69,8 @@ func written(t testing.TB) (name string, last int64) {
 	return name, last
 }
 
-// TestFile: a file gives the rows that its proofs have; one that ends early those up to there, and
-// one without all rows none.
+// TestFile checks that a file yields the rows that its proofs establish. A truncated file yields an
+// earlier version, or nothing if the initial rows are incomplete.
 func TestFile(t *testing.T) {
 	name, last := written(t)
 	b, err := os.ReadFile(name)
@@ -104,29 +105,29 @@ func TestFile(t *testing.T) {
 	}
 }
 
-// TestRefused: what is proven under another root, or leaves rows out, changes nothing.
+// TestRefused checks that a proof for another root, or one that omits rows, changes nothing.
 func TestRefused(t *testing.T) {
 	parts, roots := proofs(t)
 	r := &rows{}
 	for i := range parts {
 		for k := range parts {
 			if k == i || i == 2 && k == 0 {
-				continue // which begins anew
+				continue // this case starts a new load
 			}
-			if err := r.take(&parts[k], roots[k], 9); err == nil {
+			if err := r.accept(&parts[k], roots[k], 9); err == nil {
 				t.Errorf("part %d instead of %d is taken", k, i)
 			}
 		}
-		if err := r.take(&parts[i], proof.Hash{1}, 9); err == nil {
+		if err := r.accept(&parts[i], proof.Hash{1}, 9); err == nil {
 			t.Errorf("part %d is taken under another root", i)
 		}
-		if err := r.take(&parts[i], roots[i], 9); err != nil {
+		if err := r.accept(&parts[i], roots[i], 9); err != nil {
 			t.Fatal(i, err)
 		}
 	}
 }
 
-// FuzzFile: no file ends the process, or has rows that no proof has.
+// FuzzFile checks that no file can cause a panic or yield unproven rows.
 func FuzzFile(f *testing.F) {
 	name, _ := written(f)
 	b, err := os.ReadFile(name)

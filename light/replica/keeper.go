@@ -20,47 +20,47 @@ import (
 	"weir/stream/state"
 )
 
-// heights is of how many of the last heights the rows are still there.
-const heights = 8
+// maxViews is the number of recent versions of a unit that remain readable.
+const maxViews = 8
 
-// Keeper has the rows of some units.
+// Keeper maintains the replicas of a set of units.
 type Keeper struct {
-	Nodes *lightclient.Nodes
-	Dir   string // of the files
-	Most  int64  // bytes in memory
-	Log   *slog.Logger
+	Nodes    *lightclient.Nodes
+	Dir      string // for the replica files
+	MaxBytes int64  // memory limit in bytes
+	Log      *slog.Logger
 
 	mu    sync.Mutex
 	units map[proof.Unit]*Unit
 }
 
-// Unit has the rows of one.
+// Unit is the replica of one unit.
 type Unit struct {
 	k     *Keeper
 	unit  proof.Unit
 	about string
 
-	moving  sync.Mutex // held by whoever asks for changes
-	rows    *rows
-	file    *file       // nil: there is none
-	loading atomic.Bool // rows are fetched from the first one on, which takes long
-	full    atomic.Bool // they were too many
-	bytes   atomic.Int64
+	updateMu  sync.Mutex // held while fetching and applying changes
+	rows      *rows
+	file      *file       // nil if the replica is not being persisted
+	loading   atomic.Bool // a full load, which is slow, is in progress
+	abandoned atomic.Bool // abandoned for exceeding the memory limit
+	bytes     atomic.Int64
 
 	mu    sync.Mutex
-	views []View // of the last heights, ascending
+	views []View // recent versions in ascending order of height
 }
 
-// View is the rows of a unit under one root.
+// View is an immutable version of a unit's rows.
 type View struct {
 	state.Version
 	Root     proof.Hash
-	from, to int64 // heights that are known to have this root
+	from, to int64 // the heights at which Root is known to be current
 }
 
-// Keep names the units whose rows are wanted, with what messages call them. Others are forgotten.
-// One goroutine calls it. The lock is not held for files or for a unit that moves: whoever moves
-// one wants it too.
+// Keep sets the units to replicate, with their names for messages, and drops all others. It must be
+// called from one goroutine only. It does not hold k.mu during file I/O or while waiting for a
+// unit, because a unit's update also takes k.mu.
 func (k *Keeper) Keep(wanted map[proof.Unit]string) {
 	k.mu.Lock()
 	old := k.units
@@ -82,12 +82,12 @@ func (k *Keeper) Keep(wanted map[proof.Unit]string) {
 	k.clean()
 }
 
-// clean removes files that only take room: of units that are not kept any more, and what a process
-// has left that was killed.
+// clean removes stale files: those of units that are no longer replicated, and temporary files left
+// by a killed process.
 func (k *Keeper) clean() {
 	files, err := os.ReadDir(k.Dir)
 	if err != nil {
-		return // nothing was kept yet
+		return // the directory does not exist yet
 	}
 	names := map[string]bool{}
 	for u := range k.units {
@@ -96,48 +96,49 @@ func (k *Keeper) clean() {
 	for _, f := range files {
 		info, err := f.Info()
 		if err == nil && !names[f.Name()] && time.Since(info.ModTime()) > time.Hour {
-			_ = os.Remove(filepath.Join(k.Dir, f.Name())) // or the next time
+			_ = os.Remove(filepath.Join(k.Dir, f.Name())) // retried by the next call
 		}
 	}
 }
 
 func (k *Keeper) name(u proof.Unit) string { return filepath.Join(k.Dir, fmt.Sprintf("%x", u[:])) }
 
-// open begins with what the file of a unit has.
+// open returns the replica of a unit, loaded from its file if possible.
 func (k *Keeper) open(unit proof.Unit, about string) *Unit {
 	u := &Unit{k: k, unit: unit, about: about, rows: &rows{}}
 	f, r, err := open(k.name(unit))
 	switch {
 	case errors.Is(err, os.ErrNotExist):
 	case err != nil:
-		k.Log.Warn("kept rows are fetched anew", "of", about, "why", err)
+		k.Log.Warn("cannot load a local replica; fetching its rows again", "of", about, "why", err)
 	default:
 		u.file, u.rows = f, r
 		u.bytes.Store(r.size())
-		u.show()
+		u.publish()
 	}
 	return u
 }
 
 func (u *Unit) forget() {
-	u.moving.Lock()
-	defer u.moving.Unlock()
-	u.drop()
+	u.updateMu.Lock()
+	defer u.updateMu.Unlock()
+	u.closeFile()
 }
 
-// drop goes on without a file.
-func (u *Unit) drop() {
+// closeFile stops persisting the replica, and removes its file if that is incomplete.
+func (u *Unit) closeFile() {
 	if u.file == nil {
 		return
 	}
-	_ = u.file.Close() // it is not needed any more
-	if u.file.first == 0 {
+	_ = u.file.Close() // the file is no longer needed
+	if u.file.baseSize == 0 {
 		_ = os.Remove(u.file.Name())
 	}
 	u.file = nil
 }
 
-// At returns the rows of a unit as of a header; ok is false if they are not there, or not yet.
+// At returns the rows of a unit as of a header, first updating the replica if necessary. ok is
+// false if they are unavailable.
 func (k *Keeper) At(
 	ctx context.Context, head *lightclient.Head, unit proof.Unit,
 ) (v View, ok bool) {
@@ -152,13 +153,13 @@ func (k *Keeper) At(
 		return v, ok
 	}
 	if err := u.Follow(ctx, head); err != nil {
-		return v, false // whoever asks gets the rows that he needs, or hears why not
+		return v, false // the caller fetches the rows itself and reports any error
 	}
 	v, ok, _ = u.at(head.State())
 	return v, ok
 }
 
-// at finds the rows of a height; later reports whether it is above those that are there.
+// at returns the view for a height. later reports whether the height is above all views.
 func (u *Unit) at(height int64) (v View, ok, later bool) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
@@ -171,7 +172,7 @@ func (u *Unit) at(height int64) (v View, ok, later bool) {
 	return v, false, n > 0 && height > u.views[n-1].to
 }
 
-// Follow brings all units to a header.
+// Follow updates all units to a header.
 func (k *Keeper) Follow(ctx context.Context, head *lightclient.Head) error {
 	k.mu.Lock()
 	var all []*Unit
@@ -188,56 +189,58 @@ func (k *Keeper) Follow(ctx context.Context, head *lightclient.Head) error {
 	return failed
 }
 
-// Follow brings a unit to a header.
+// Follow updates the unit to a header.
 func (u *Unit) Follow(ctx context.Context, head *lightclient.Head) error {
-	u.moving.Lock()
-	defer u.moving.Unlock()
-	if u.full.Load() || u.rows.whole() && u.rows.height >= head.State() {
+	u.updateMu.Lock()
+	defer u.updateMu.Unlock()
+	if u.abandoned.Load() || u.rows.complete() && u.rows.height >= head.State() {
 		return nil
 	}
-	if u.file != nil && u.file.long() {
-		u.restart() // the views have the rows that were there
+	if u.file != nil && u.file.needsRewrite() {
+		u.restart() // existing views keep the old rows
 	}
 	defer u.loading.Store(false)
-	for first := true; first || !u.rows.whole(); first = false {
-		u.loading.Store(!u.rows.whole())
-		if err := u.ask(ctx, head); err != nil {
-			if !u.rows.whole() {
-				u.restart() // a later header has another root
+	for first := true; first || !u.rows.complete(); first = false {
+		u.loading.Store(!u.rows.complete())
+		if err := u.fetch(ctx, head); err != nil {
+			if !u.rows.complete() {
+				u.restart() // the load cannot resume under a later header's root
 			}
 			return err
 		}
 		u.bytes.Store(u.rows.size())
-		if u.k.size() > u.k.Most {
+		if u.k.size() > u.k.MaxBytes {
 			u.giveUp()
 			return nil
 		}
 	}
-	u.show()
+	u.publish()
 	return nil
 }
 
-// restart fetches all rows the next time.
+// restart discards the rows, so that the next update fetches all of them.
 func (u *Unit) restart() {
-	u.drop()
+	u.closeFile()
 	u.rows = &rows{}
 	u.bytes.Store(0)
 }
 
-// giveUp leaves the rows to statements, which fetch what they need.
+// giveUp abandons a replica that exceeds the memory limit. Statements then fetch the rows that they
+// need.
 func (u *Unit) giveUp() {
-	u.full.Store(true)
+	u.abandoned.Store(true)
 	u.restart()
-	_ = os.Remove(u.k.name(u.unit)) // if there is one
+	_ = os.Remove(u.k.name(u.unit)) // the file may not exist
 	u.mu.Lock()
 	u.views = nil
 	u.mu.Unlock()
-	u.k.Log.Warn(fmt.Sprintf("%s is not kept: the rows would take more than %d MiB, the limit of "+
-		"--keep-memory", u.about, u.k.Most>>20))
+	u.k.Log.Warn(
+		fmt.Sprintf("%s is not replicated: its rows would take more than %d MiB, the limit of "+
+			"--keep-memory", u.about, u.k.MaxBytes>>20))
 }
 
-// show makes the rows those of their height.
-func (u *Unit) show() {
+// publish makes the current rows readable at their height.
+func (u *Unit) publish() {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	r := u.rows
@@ -246,29 +249,29 @@ func (u *Unit) show() {
 		return
 	}
 	u.views = append(u.views, View{r.runs.Version(), r.root, r.height, r.height})
-	if len(u.views) > heights {
+	if len(u.views) > maxViews {
 		u.views = append([]View(nil), u.views[1:]...)
 	}
 }
 
-// ask gets changes, or the next rows, from any node.
-func (u *Unit) ask(ctx context.Context, head *lightclient.Head) error {
-	q := ranges.Request{Height: head.State(), Trees: []ranges.Tree{u.rows.question(u.unit)}}
+// fetch requests the changes, or the next rows of a full load, from any node.
+func (u *Unit) fetch(ctx context.Context, head *lightclient.Head) error {
+	q := ranges.Request{Height: head.State(), Trees: []ranges.Tree{u.rows.request(u.unit)}}
 	body := q.Append(nil)
 	return u.k.Nodes.Ask(ctx, func(ctx context.Context, n *lightclient.Node) error {
 		b, err := n.Client.Ask(ctx, http.MethodPost, api.PathRanges, body)
 		if err != nil {
 			return err
 		}
-		err = ranges.Check(b, func(a *ranges.Answer) error { return u.take(a, head) })
+		err = ranges.Check(b, func(a *ranges.Answer) error { return u.accept(a, head) })
 		return lightclient.Judge(err, "rows of "+u.about, head.State(), b)
 	})
 }
 
-// take verifies an answer, applies it and writes it down.
-func (u *Unit) take(a *ranges.Answer, head *lightclient.Head) error {
+// accept verifies a response, applies it and appends it to the file.
+func (u *Unit) accept(a *ranges.Answer, head *lightclient.Head) error {
 	if len(a.Parts) != 1 {
-		return refusal.New(refusal.Incomplete, "%d of 1 questions are answered", len(a.Parts))
+		return refusal.New(refusal.Incomplete, "the response has %d parts for 1 range", len(a.Parts))
 	}
 	p := &a.Parts[0]
 	if p.Kind == ranges.Gone || p.Kind == ranges.Absent {
@@ -282,39 +285,39 @@ func (u *Unit) take(a *ranges.Answer, head *lightclient.Head) error {
 	if err != nil {
 		return refusal.New(refusal.Proof, "the root: %v", err)
 	}
-	anew := p.Kind == ranges.Rows && (u.rows.end == nil || u.rows.whole())
-	if err := u.rows.take(p, root, head.State()); err != nil {
+	newFile := p.Kind == ranges.Rows && (u.rows.end == nil || u.rows.complete())
+	if err := u.rows.accept(p, root, head.State()); err != nil {
 		return err
 	}
-	u.write(p, anew)
+	u.write(p, newFile)
 	return nil
 }
 
-// write keeps a proof for the next start. Without a file the rows are fetched anew then.
-func (u *Unit) write(p *ranges.Part, anew bool) {
+// write persists a proof for the next start. If that fails, the replica continues without a file.
+func (u *Unit) write(p *ranges.Part, newFile bool) {
 	if p.Kind == ranges.Unchanged {
 		return
 	}
 	name := u.k.name(u.unit)
 	var err error
-	if anew {
-		u.drop()
+	if newFile {
+		u.closeFile()
 		u.file, err = create(name)
 	}
 	if err == nil && u.file != nil {
 		err = u.file.add(p, u.rows)
 	}
-	if err == nil && u.file != nil && u.file.first == 0 && u.rows.whole() {
-		u.file.first = u.file.size
+	if err == nil && u.file != nil && u.file.baseSize == 0 && u.rows.complete() {
+		u.file.baseSize = u.file.size
 		err = os.Rename(u.file.Name(), name)
 	}
 	if err != nil {
-		u.k.Log.Warn("cannot keep rows for the next start", "of", u.about, "err", err)
-		u.drop()
+		u.k.Log.Warn("cannot save a local replica for the next start", "of", u.about, "err", err)
+		u.closeFile()
 	}
 }
 
-// size is about how much memory all rows take.
+// size returns the approximate memory use of all replicas.
 func (k *Keeper) size() (n int64) {
 	k.mu.Lock()
 	defer k.mu.Unlock()

@@ -19,23 +19,24 @@ import (
 	"weir/stream/value"
 )
 
-// Blocks for which a transaction is signed: as many as come in a minute.
+// A transaction is valid for about as many blocks as are produced in validSeconds, within these
+// bounds.
 const (
-	validSeconds = 60
-	fewestBlocks = 100
-	mostBlocks   = 900 // below the network's 1,000: a node may be behind this state
+	validSeconds   = 60
+	minValidBlocks = 100
+	maxValidBlocks = 900 // below the network's limit of 1,000, since a node may lag behind this state
 )
 
-// body is a signed transaction, with the state that it was signed by.
+// body is a signed transaction with its journal entry and the state against which it was built.
 type body struct {
 	*tx.Tx
 	*entry
-	v    light.Verified
-	said []api.Notice // by a node, once it is applied
+	v       light.Verified
+	notices []api.Notice // unverified notices from a node, once applied
 }
 
-// sign makes one body of some jobs, behind what is in their lanes. What the verified state refuses
-// never leaves this machine.
+// sign builds one transaction from jobs, continuing from the current positions of their lanes, and
+// signs and journals it. A transaction that the verified state would reject is never sent.
 func (s *Sender) sign(ctx context.Context, jobs []*job, work uint64) (*body, error) {
 	v, err := s.l.Verified(ctx, s.wrote.Load())
 	if err != nil {
@@ -43,11 +44,11 @@ func (s *Sender) sign(ctx context.Context, jobs []*job, work uint64) (*body, err
 	}
 	m, err := auth.CheckMember(v.Roles(), s.key(), jobs[0].Role)
 	if err != nil {
-		return nil, hinted(err)
+		return nil, withKeyHint(err)
 	}
 	h := &weirv1.Header{
 		Role: jobs[0].Role, Quota: work, Signer: s.Key.Public(),
-		ValidUntil: uint64(v.Height() + s.speed.blocks(v.Height(), v.Now())),
+		ValidUntil: uint64(v.Height() + s.rate.blocks(v.Height(), v.Now())),
 	}
 	payloads, err := s.operations(ctx, v, m, h, jobs)
 	if err != nil {
@@ -57,7 +58,7 @@ func (s *Sender) sign(ctx context.Context, jobs []*job, work uint64) (*body, err
 	if id == 0 {
 		id = s.ids.Next(h.ValidUntil, 0, 0)
 	} else if last := writepath.ValidUntil(id); last <= uint64(v.Height()) {
-		return nil, writepath.IDExpired(mostBlocks)
+		return nil, writepath.IDExpired(maxValidBlocks)
 	} else {
 		h.ValidUntil = min(h.ValidUntil, last)
 	}
@@ -87,7 +88,7 @@ func (s *Sender) sign(ctx context.Context, jobs []*job, work uint64) (*body, err
 		return nil, err
 	}
 	b := &body{Tx: t, entry: entryOf(id, t), v: v}
-	if err := s.clear(ctx, b); err != nil {
+	if err := s.checkAmbiguous(ctx, b); err != nil {
 		return nil, err
 	}
 	if err := s.journal.add(b.entry); err != nil {
@@ -99,10 +100,11 @@ func (s *Sender) sign(ctx context.Context, jobs []*job, work uint64) (*body, err
 	return b, nil
 }
 
-// clear refuses a batch as long as an earlier one with equal rows may take its place in the lane:
-// one record would stand for both. The journal has those from before a crash, too.
-func (s *Sender) clear(ctx context.Context, b *body) error {
-	for _, e := range s.journal.like(b.entry) {
+// checkAmbiguous rejects a batch while an earlier one with identical rows could still apply at the
+// same lane position, because the network's record would then match both. The journal includes
+// batches from before a crash.
+func (s *Sender) checkAmbiguous(ctx context.Context, b *body) error {
+	for _, e := range s.journal.overlapping(b.entry) {
 		f, err := light.TxStatusOf(ctx, s.l, e.tx(), b.v.Height())
 		if err != nil {
 			return err
@@ -110,20 +112,20 @@ func (s *Sender) clear(ctx context.Context, b *body) error {
 		if f.Rejected == 0 && (f.Next == nil || f.Next.Code != tx.CodeExpired) {
 			return tx.Rejectf(tx.CodeSeqConflict, "an earlier batch with equal rows may yet apply")
 		}
-		s.journal.forget(e)
+		s.journal.markEnded(e)
 	}
 	return nil
 }
 
-// hinted adds what to do to the refusal of a key.
-func hinted(err error) error {
+// withKeyHint adds a hint to a rejection caused by a key that does not belong to the role.
+func withKeyHint(err error) error {
 	if rej := tx.AsReject(err); rej != nil && rej.Code == tx.CodeKeyNotInRole {
 		rej.Hint = "Connect as a role that the key of weir light --key belongs to."
 	}
 	return err
 }
 
-// operations adds to a header what some jobs do, and returns the payloads.
+// operations appends the operations of jobs to a header and returns their payloads.
 func (s *Sender) operations(
 	ctx context.Context, v light.Verified, m auth.Member, h *weirv1.Header, jobs []*job,
 ) (payloads [][]byte, err error) {
@@ -163,38 +165,39 @@ func (s *Sender) operations(
 	return payloads, nil
 }
 
-// errClosed is that of a job that closes a closed lane.
+// errClosed is returned for a job that closes a lane that is already closed.
 var errClosed = errors.New("the lane is closed")
 
-// writable refuses rows that would not be what the user means.
+// writable rejects rows that would not be stored as the user intends.
 func writable(v light.Verified, r session.Rows) error {
 	def := v.Catalog().ByID(r.Relation)
 	if def == nil {
 		return tx.Rejectf(tx.CodeUnknownRelation, "relation %d does not exist", r.Relation)
 	}
 	if v.Opened(r.Relation) {
-		return sealed(def)
+		return sealedError(def)
 	}
 	for _, c := range r.Cols {
 		if !v.Rules().Exact && c.Type.Kind == value.JSONB && c.HasWideJSON() {
-			return tx.RejectSQL("22003", "a number in a jsonb value has more digits than this network takes")
+			return tx.RejectSQL("22003",
+				"a number in a jsonb value has more digits than this network allows")
 		}
 	}
 	return nil
 }
 
-// sealed refuses statements over what this light node shows in clear text: validators have other
-// rows.
-func sealed(def *catalog.Relation) error {
+// sealedError returns the error for a write that involves decrypted columns, whose values differ
+// from those that validators see.
+func sealedError(def *catalog.Relation) error {
 	return &pgwire.Error{
 		SQLState: "0A000",
-		Message:  fmt.Sprintf("%q has sealed columns, which this light node only opens", def.Name),
+		Message:  fmt.Sprintf("%q has sealed columns, which this light node can only read", def.Name),
 		Hint:     "Write them with weir load --seal.",
 	}
 }
 
-// writer is the name under which the key writes for a role: one that no other machine uses, if it
-// may choose.
+// writer returns the writer name that the key uses for a role. If the role allows any name, it is
+// one that is unique to this machine.
 func (s *Sender) writer(m auth.Member) string {
 	if len(m.Writers) == 0 || len(m.Writers) == 1 && m.Writers[0] == auth.AnyWriter {
 		return s.journal.writer
@@ -202,21 +205,21 @@ func (s *Sender) writer(m auth.Member) string {
 	return m.Writers[0]
 }
 
-// speed tells how fast blocks come.
-type speed struct {
+// blockRate estimates how fast blocks are produced.
+type blockRate struct {
 	mu           sync.Mutex
-	height, time int64 // of the first state that a body was signed by
+	height, time int64 // of the state in which the first transaction was signed
 }
 
-// blocks is how many blocks a transaction is signed for.
-func (s *speed) blocks(height, now int64) int64 {
+// blocks returns the number of blocks for which a new transaction is valid.
+func (s *blockRate) blocks(height, now int64) int64 {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.height == 0 {
 		s.height, s.time = height, now
 	}
 	passed := max(now-s.time, 1_000_000)
-	return min(max((height-s.height)*validSeconds*1_000_000/passed, fewestBlocks), mostBlocks)
+	return min(max((height-s.height)*validSeconds*1_000_000/passed, minValidBlocks), maxValidBlocks)
 }
 
 // firstWork returns the work that the first transaction for a job declares.
@@ -228,8 +231,8 @@ func (s *Sender) firstWork(j *job) uint64 {
 	return writepath.InitialWork(&j.Write, v.Rules(), v.TxLimits().Work)
 }
 
-// declareMore reports whether a job can be signed anew with more work, after a body that had
-// declared too little. Else the refusal says so.
+// declareMore raises the declared work after b was rejected for declaring too little, and reports
+// whether the job can be signed again. If it cannot, *err is set to the reason.
 func declareMore(work *uint64, b *body, j *job, err *error) bool {
 	if b == nil {
 		return false
@@ -241,7 +244,7 @@ func declareMore(work *uint64, b *body, j *job, err *error) bool {
 	return rej == nil
 }
 
-// entryOf is what the journal has of a transaction.
+// entryOf returns the journal entry for a transaction.
 func entryOf(id uint64, t *tx.Tx) *entry {
 	e := &entry{
 		ID: id, Nonce: t.Header.GetNonce(), Until: t.Header.GetValidUntil(), Signer: t.Header.GetSigner(),

@@ -16,36 +16,38 @@ import (
 )
 
 const (
-	// silence is how long a node may say nothing before the next one gets the transaction too.
-	silence = 3 * time.Second
-	// proofWait is how long the state may take to come that proves what a node has said.
+	// hedgeDelay is how long to wait for a node's response before sending the transaction to the next
+	// node as well.
+	hedgeDelay = 3 * time.Second
+	// proofWait is how long to wait for the state that proves a node's response.
 	proofWait = 10 * time.Second
-	// looks is in how many states a rejection is looked for that a node tells of.
-	looks = 3
+	// rejectionStates is the number of successive states that are searched for a rejection that a node
+	// has reported.
+	rejectionStates = 3
 )
 
-// answer is what a node has said of a transaction, and what the network has recorded of it.
-type answer struct {
-	from int // the node
-	said *api.Receipt
-	fate *light.TxStatus
-	err  error
+// attempt holds one node's response to a transaction and the network's record of it.
+type attempt struct {
+	from    int // index of the node
+	receipt *api.Receipt
+	status  *light.TxStatus
+	err     error
 }
 
-// deliver hands a body to one node after the other, until the network's records say what became of
-// it. The same bytes apply once, whoever gets them. A *tx.Reject is a refusal that is recorded, or
-// says that the body can no longer apply.
+// deliver sends a transaction to one node after another until the network's records show its
+// outcome. Resending is safe, because a transaction applies at most once. A *tx.Reject means that
+// the rejection is recorded, or that the transaction can no longer apply.
 func (s *Sender) deliver(ctx context.Context, b *body) (*light.TxStatus, error) {
 	all, wait, sent := s.l.Nodes.All, backoff.New(), false
 	for {
-		answers := make(chan answer, len(all))
+		attempts := make(chan attempt, len(all))
 		asked, running, first := 0, 0, int(s.first.Load())
 		next := func() {
 			for asked < len(all) {
 				at := (first + asked) % len(all)
 				if asked++; all[at].Present() {
 					running, sent = running+1, true
-					go func() { answers <- s.ask(ctx, b, at) }()
+					go func() { attempts <- s.submitTo(ctx, b, at) }()
 					return
 				}
 			}
@@ -54,17 +56,17 @@ func (s *Sender) deliver(ctx context.Context, b *body) (*light.TxStatus, error) 
 		var refused *api.Receipt
 		for running > 0 {
 			select {
-			case a := <-answers:
+			case a := <-attempts:
 				running--
-				if a.said != nil && a.said.Code != 0 {
-					refused = a.said
+				if a.receipt != nil && a.receipt.Code != 0 {
+					refused = a.receipt
 				}
-				if decided(a.fate) {
+				if decided(a.status) {
 					s.first.Store(int32(a.from))
-					return s.verdict(ctx, b, a.fate, a.said)
+					return s.resolve(ctx, b, a.status, a.receipt)
 				}
 				next()
-			case <-time.After(silence):
+			case <-time.After(hedgeDelay):
 				next()
 			case <-ctx.Done():
 				return nil, writepath.OutcomeUnknown(b.signedTx(), "")
@@ -77,11 +79,11 @@ func (s *Sender) deliver(ctx context.Context, b *body) (*light.TxStatus, error) 
 		}
 		f, err := light.TxStatusOf(ctx, s.l, b.Tx, 0)
 		if err == nil && decided(f) {
-			return s.verdict(ctx, b, f, refused)
+			return s.resolve(ctx, b, f, refused)
 		}
 		if refused != nil && refused.Code != tx.CodePoolFull && refused.Code != tx.CodeWaitingFull {
 			return nil, writepath.OutcomeUnknown(b.signedTx(), fmt.Sprintf(
-				"No node took it (%s), but the network has not recorded a rejection. ",
+				"No node accepted it (%s), but the network has not recorded a rejection. ",
 				lightclient.Plain(refused.Message)))
 		}
 		if wait.Wait(ctx) != nil {
@@ -90,48 +92,49 @@ func (s *Sender) deliver(ctx context.Context, b *body) (*light.TxStatus, error) 
 	}
 }
 
-// ask lets one node take the body, and looks for the record of what it says.
-func (s *Sender) ask(ctx context.Context, b *body, at int) (a answer) {
+// submitTo submits the transaction to one node and checks its response against the network's
+// records.
+func (s *Sender) submitTo(ctx context.Context, b *body, at int) (a attempt) {
 	a.from = at
 	node := s.l.Nodes.All[at]
 	a.err = s.l.Nodes.Try(ctx, node, func(ctx context.Context, n *lightclient.Node) (err error) {
-		if a.said, err = n.Client.Submit(ctx, b.Raw); a.said != nil {
+		if a.receipt, err = n.Client.Submit(ctx, b.Raw); a.receipt != nil {
 			return nil
 		}
 		return err
 	})
-	if a.said == nil {
+	if a.receipt == nil {
 		return a
 	}
 	ctx, cancel := context.WithTimeout(ctx, proofWait)
 	defer cancel()
-	from, more := a.said.Height, 1
-	if a.said.Code != 0 {
-		from, more = b.v.Height()+1, looks
+	from, more := a.receipt.Height, 1
+	if a.receipt.Code != 0 {
+		from, more = b.v.Height()+1, rejectionStates
 	}
-	for ; more > 0 && !decided(a.fate); more-- {
-		if a.fate, a.err = light.TxStatusOf(ctx, s.l, b.Tx, from); a.err != nil {
+	for ; more > 0 && !decided(a.status); more-- {
+		if a.status, a.err = light.TxStatusOf(ctx, s.l, b.Tx, from); a.err != nil {
 			return a
 		}
-		from = a.fate.AsOf + 1
+		from = a.status.AsOf + 1
 	}
-	if a.said.Code == 0 && a.fate.Applied == 0 {
+	if a.receipt.Code == 0 && a.status.Applied == 0 {
 		lie := &lightclient.Lie{
-			About: "receipts", Height: a.said.Height, File: b.Raw,
-			Why: fmt.Errorf("the network has no record of the transaction at height %d", a.fate.AsOf),
+			About: "receipts", Height: a.receipt.Height, File: b.Raw,
+			Why: fmt.Errorf("the network has no record of the transaction at height %d", a.status.AsOf),
 		}
 		a.err = s.l.Nodes.Try(ctx, node, func(context.Context, *lightclient.Node) error { return lie })
 	}
 	return a
 }
 
-// decided reports whether the records say for good what became of a transaction.
+// decided reports whether a transaction's status is final.
 func decided(f *light.TxStatus) bool {
-	return f != nil && (f.Applied > 0 || f.Rejected > 0 || f.Next != nil && lost(f.Next))
+	return f != nil && (f.Applied > 0 || f.Rejected > 0 || f.Next != nil && permanent(f.Next))
 }
 
-// lost reports whether a refusal by the next block is one by every later block.
-func lost(rej *tx.Reject) bool {
+// permanent reports whether a rejection by the next block implies rejection by every later block.
+func permanent(rej *tx.Reject) bool {
 	switch rej.Code {
 	case tx.CodeExpired, tx.CodeSeqConflict, tx.CodeSeqOverlap, tx.CodeSeqTooOld,
 		tx.CodePreviousMismatch, tx.CodeMixedResend:
@@ -140,26 +143,28 @@ func lost(rej *tx.Reject) bool {
 	return false
 }
 
-// verdict turns what is recorded into a success or a refusal. That a body was rejected is proven;
-// why, only the node has said, unless its statements fail here in the same way.
-func (s *Sender) verdict(ctx context.Context, b *body, f *light.TxStatus, said *api.Receipt) (
+// resolve converts a final status into success or a rejection. The fact of a rejection is proven,
+// but its reason is only the node's claim, unless the statements fail in the same way when they are
+// executed locally.
+func (s *Sender) resolve(ctx context.Context, b *body, f *light.TxStatus, reported *api.Receipt) (
 	*light.TxStatus, error,
 ) {
 	switch {
-	case f.Applied > 0 && said != nil:
-		b.said = said.Notices
+	case f.Applied > 0 && reported != nil:
+		b.notices = reported.Notices
 		return f, nil
 	case f.Applied > 0:
 		return f, nil
 	case f.Rejected == 0:
 		return nil, f.Next
 	}
-	s.journal.forget(b.entry)
+	s.journal.markEnded(b.entry)
 	var why *tx.Reject
-	if said != nil && said.Code != 0 {
+	if reported != nil && reported.Code != 0 {
 		why = &tx.Reject{
-			Code: said.Code, SQLState: plainState(said.SQLState), Message: lightclient.Plain(said.Message),
-			Hint: lightclient.Plain(said.Hint), Expected: said.Expected,
+			Code: reported.Code, SQLState: checkedSQLState(reported.SQLState),
+			Message: lightclient.Plain(reported.Message),
+			Hint:    lightclient.Plain(reported.Hint), Expected: reported.Expected,
 		}
 	}
 	if why != nil && why.Code != tx.CodeSQL && why.Code != tx.CodeAlreadyRejected {
@@ -171,15 +176,15 @@ func (s *Sender) verdict(ctx context.Context, b *body, f *light.TxStatus, said *
 		return nil, rej
 	}
 	if why == nil {
-		why = tx.Rejectf(tx.CodeAlreadyRejected, "block %d has rejected the transaction", f.Rejected)
+		why = tx.Rejectf(tx.CodeAlreadyRejected, "block %d rejected the transaction", f.Rejected)
 	}
 	return nil, why
 }
 
-// plainState is the SQLSTATE that a node has sent, if it is one.
-func plainState(said string) string {
-	if len(said) != 5 || strings.Trim(said, "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ") != "" {
+// checkedSQLState returns the SQLSTATE that a node sent, or 58000 if it is malformed.
+func checkedSQLState(reported string) string {
+	if len(reported) != 5 || strings.Trim(reported, "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ") != "" {
 		return "58000"
 	}
-	return said
+	return reported
 }

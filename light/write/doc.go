@@ -1,19 +1,25 @@
-// Package write signs what sessions of a light node change with the key of its user.
+// Package write signs and submits the writes of a light node's sessions with the user's key. It
+// implements session.Sender, as a full node does, so psql and drivers can write to either in the
+// same way.
 //
-//	session.Write ── lanes, nonce ──> journal ──> signed body ──> one node after the other
-//	      ^                                                              │ what it says
-//	      '── counts, late rows <── the network's own records <── proven ┘
+// # Submitting
 //
-// It implements session.Sender, as the gateway of a node does, so psql and drivers write to a light
-// node as to a node. No word of a node counts: a write is done when the record of it is proven
-// under the app hash, and refused when its rejection is.
+// A write is assigned its lane positions and nonce, signed, recorded in a local journal, and then
+// sent to one node after another. No node's response is trusted. A write succeeds only when the
+// network's record of it is proven under the app hash, and fails when its rejection is.
 //
-// What a program is told of its statements comes before they are sent: the validators' own code
-// runs them over the verified state, and fetches what it reads with its proof. The body says what
-// was shown, so it applies that or nothing. Networks of version 1 do not compare: there a statement
-// runs again over the state that its block found.
+// Each lane has one transaction in flight at a time, and writes that arrive meanwhile are batched
+// into the next. The journal is synced before a transaction is sent. After a crash, a batch
+// therefore cannot be confused with another that has identical rows, and pg_xact_status can still
+// report the transaction's status.
 //
-// Bodies of one lane go one at a time, and take along what has come meanwhile. What is signed is in
-// a journal on disk before it is sent, so that after a crash no batch is taken for another with
-// equal rows, and pg_xact_status still tells its fate. Nothing here is agreed state.
+// # Statement results
+//
+// Results are computed before submission, by running the validators' own execution code over the
+// verified state and fetching each row that it reads with a proof. The transaction carries a digest
+// of these results, so validators either reproduce them or reject it (optimistic concurrency).
+// Protocol version 1 has no such check, so there a statement is executed again over the state that
+// preceded its block.
+//
+// Nothing in this package is replicated state.
 package write

@@ -12,9 +12,9 @@ import (
 // job is a request to the light node's sender.
 type job struct {
 	*writepath.Request[*session.Outcome]
-	ctx      context.Context // of its session
-	closes   bool            // it closes a lane, and has no rows
-	expected *effects        // of its statements on the state before it was sent
+	ctx      context.Context // the context of its session
+	closes   bool            // the job closes a lane and has no rows
+	expected *effects        // effects of its statements on the state before submission
 }
 
 func newJob(ctx context.Context, w session.Write) *job {
@@ -34,8 +34,9 @@ func (j *job) await(stop <-chan struct{}) (*session.Outcome, error) {
 }
 
 var errNotSent = &pgwire.Error{
-	SQLState: "57014", Message: "canceling statement: the network did not take the write in time",
-	Detail: "Nothing was changed.", Hint: "Check with weir status whether the network makes blocks.",
+	SQLState: "57014", Message: "canceling statement: the network did not accept the write in time",
+	Detail: "Nothing was changed.",
+	Hint:   "Check with weir status whether the network is producing blocks.",
 }
 
 // signedTx identifies the transaction of a journal entry.

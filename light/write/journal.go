@@ -21,12 +21,13 @@ import (
 	weirv1 "weir/proto/weir/v1"
 )
 
-// journalEntries is how many transactions the journal keeps; it is written anew at twice as many.
+// journalEntries is the number of transactions that the journal retains. It is compacted when it
+// reaches twice as many.
 const journalEntries = 4096
 
-// entry is what is kept of a transaction: what its records in the network are found by.
+// entry holds the fields of a transaction that are needed to look up its records in the network.
 type entry struct {
-	ID       uint64  `json:"id"` // by which pg_xact_status knows it
+	ID       uint64  `json:"id"` // the ID for pg_xact_status
 	Nonce    uint64  `json:"nonce"`
 	Until    uint64  `json:"until"`
 	Signer   api.Hex `json:"signer"`
@@ -44,7 +45,7 @@ type batch struct {
 	Hash     api.Hex `json:"hash"`
 }
 
-// tx is as much of the transaction as its records are judged by.
+// tx reconstructs as much of the transaction as a status lookup needs.
 func (e *entry) tx() *tx.Tx {
 	t := &tx.Tx{
 		Header:   &weirv1.Header{Signer: e.Signer, Nonce: e.Nonce, ValidUntil: e.Until},
@@ -62,25 +63,26 @@ func (e *entry) tx() *tx.Tx {
 	return t
 }
 
-// journal has the last transactions that were signed here. Each is on disk before it is sent.
+// journal is a write-ahead log of the most recent transactions signed here. Each is synced before
+// it is sent.
 type journal struct {
 	name   string
-	writer string // the name under which this machine writes to lanes
+	writer string // this machine's writer name for lanes
 	lock   io.Closer
 
 	mu      sync.Mutex
 	file    *os.File
 	entries []*entry
-	ended   map[*entry]bool // they can apply no more
-	torn    bool            // the file may end with a part of a line
+	ended   map[*entry]bool // entries that can no longer apply
+	torn    bool            // the file may end with a partial line
 }
 
-// head is the first line of a journal.
-type head struct {
+// journalHeader is the first line of a journal.
+type journalHeader struct {
 	Writer string `json:"writer"`
 }
 
-// openJournal reads the journal of a directory, or begins it.
+// openJournal locks and opens the journal in a directory, creating it if necessary.
 func openJournal(dir string) (*journal, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, err
@@ -98,7 +100,7 @@ func openJournal(dir string) (*journal, error) {
 	return j, nil
 }
 
-// read takes over what is there. A last line that a crash has cut was never sent.
+// read loads the existing journal. It ignores a torn last line, whose transaction was never sent.
 func (j *journal) read() error {
 	b, err := os.ReadFile(j.name)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -111,7 +113,7 @@ func (j *journal) read() error {
 		return err
 	}
 	lines := bytes.SplitAfter(b, []byte("\n"))
-	var h head
+	var h journalHeader
 	if err := json.Unmarshal(lines[0], &h); err != nil || h.Writer == "" {
 		return fmt.Errorf("%s is damaged: remove it if no transaction is under way", j.name)
 	}
@@ -129,7 +131,7 @@ func (j *journal) read() error {
 	return nil
 }
 
-// rewrite writes the file anew with the last entries.
+// rewrite atomically replaces the file with one that holds the most recent entries.
 func (j *journal) rewrite() error {
 	if n := len(j.entries) - journalEntries; n > 0 {
 		for _, e := range j.entries[:n] {
@@ -144,7 +146,7 @@ func (j *journal) rewrite() error {
 	}
 	w := bufio.NewWriter(f)
 	lines := json.NewEncoder(w)
-	err = lines.Encode(head{j.writer})
+	err = lines.Encode(journalHeader{j.writer})
 	for _, e := range j.entries {
 		err = errors.Join(err, lines.Encode(e))
 	}
@@ -155,13 +157,13 @@ func (j *journal) rewrite() error {
 		return errors.Join(err, f.Close())
 	}
 	if j.file != nil {
-		_ = j.file.Close() // all of it is in the new one
+		_ = j.file.Close() // the new file supersedes it
 	}
 	j.file = f
 	return nil
 }
 
-// syncDir makes the names of files in a directory outlive a loss of power.
+// syncDir makes a directory's entries durable.
 func syncDir(dir string) error {
 	d, err := vfs.Default.OpenDir(dir)
 	if err != nil {
@@ -170,7 +172,7 @@ func syncDir(dir string) error {
 	return errors.Join(d.Sync(), d.Close())
 }
 
-// add writes a transaction down, and returns when it is on disk.
+// add appends a transaction and syncs the file.
 func (j *journal) add(e *entry) error {
 	j.mu.Lock()
 	defer j.mu.Unlock()
@@ -182,14 +184,15 @@ func (j *journal) add(e *entry) error {
 		err = errors.Join(json.NewEncoder(j.file).Encode(e), j.file.Sync())
 	}
 	if j.torn = err != nil; j.torn {
-		j.entries = j.entries[:len(j.entries)-1] // it is never sent
-		return fmt.Errorf("write down a transaction before it is sent: %w", err)
+		j.entries = j.entries[:len(j.entries)-1] // the transaction will not be sent
+		return fmt.Errorf("record the transaction in the journal: %w", err)
 	}
 	return nil
 }
 
-// like returns other transactions with a batch that would have the same records.
-func (j *journal) like(e *entry) (out []*entry) {
+// overlapping returns the unfinished transactions that have a batch identical to one of e's, and
+// would therefore leave the same record.
+func (j *journal) overlapping(e *entry) (out []*entry) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	same := func(a, b batch) bool {
@@ -206,15 +209,15 @@ func (j *journal) like(e *entry) (out []*entry) {
 	return out
 }
 
-// forget notes that a transaction can apply no more.
-func (j *journal) forget(e *entry) {
+// markEnded records that a transaction can no longer apply.
+func (j *journal) markEnded(e *entry) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	j.ended[e] = true
 }
 
-// of returns the transactions that a number was given to.
-func (j *journal) of(id uint64) (out []*entry) {
+// byID returns the transactions that were signed with the given ID.
+func (j *journal) byID(id uint64) (out []*entry) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	for _, e := range j.entries {
@@ -228,5 +231,5 @@ func (j *journal) of(id uint64) (out []*entry) {
 func (j *journal) close() {
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	_ = errors.Join(j.file.Close(), j.lock.Close()) // all entries are on disk
+	_ = errors.Join(j.file.Close(), j.lock.Close()) // all entries are already synced
 }

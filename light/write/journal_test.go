@@ -15,8 +15,8 @@ func open(t *testing.T, dir string) *journal {
 	return j
 }
 
-// TestJournal: what was added is there after a crash that cut the last line, under the same name of
-// a writer, and equal batches are found again until they have ended.
+// TestJournal checks that entries and the writer name survive a crash that tears the last line, and
+// that identical batches are found until they are marked as ended.
 func TestJournal(t *testing.T) {
 	dir := t.TempDir()
 	j := open(t, dir)
@@ -37,21 +37,21 @@ func TestJournal(t *testing.T) {
 	}
 	again := open(t, dir)
 	defer again.close()
-	if again.writer != j.writer || len(again.of(1)) != 1 || len(again.of(2)) != 0 {
+	if again.writer != j.writer || len(again.byID(1)) != 1 || len(again.byID(2)) != 0 {
 		t.Errorf("writer %s, want %s; %d entries", again.writer, j.writer, len(again.entries))
 	}
 	next := &entry{ID: 9, Batches: same}
-	if found := again.like(next); len(found) != 2 {
+	if found := again.overlapping(next); len(found) != 2 {
 		t.Errorf("%d equal batches, want 2", len(found))
 	}
-	again.forget(again.of(0)[0])
-	if found := again.like(next); len(found) != 1 {
+	again.markEnded(again.byID(0)[0])
+	if found := again.overlapping(next); len(found) != 1 {
 		t.Errorf("%d equal batches after one has ended, want 1", len(found))
 	}
 }
 
-// TestJournalFullDisk: a transaction that could not be written down is not remembered, and half of
-// its line does not spoil those that come after it.
+// TestJournalFullDisk checks that a transaction that could not be written is discarded, and that
+// its partial line does not corrupt later entries.
 func TestJournalFullDisk(t *testing.T) {
 	dir := t.TempDir()
 	j := open(t, dir)
@@ -59,8 +59,8 @@ func TestJournalFullDisk(t *testing.T) {
 		t.Fatal(err)
 	}
 	_ = j.file.Close()
-	if err := j.add(&entry{ID: 1}); err == nil || len(j.of(1)) != 0 {
-		t.Errorf("it remembers %d transactions that are not on disk, %v", len(j.of(1)), err)
+	if err := j.add(&entry{ID: 1}); err == nil || len(j.byID(1)) != 0 {
+		t.Errorf("it remembers %d transactions that are not on disk, %v", len(j.byID(1)), err)
 	}
 	if err := j.add(&entry{ID: 2}); err != nil {
 		t.Fatal(err)
@@ -68,12 +68,12 @@ func TestJournalFullDisk(t *testing.T) {
 	j.close()
 	again := open(t, dir)
 	defer again.close()
-	if len(again.entries) != 1 || len(again.of(2)) != 1 {
+	if len(again.entries) != 1 || len(again.byID(2)) != 1 {
 		t.Errorf("%d entries, want the second alone", len(again.entries))
 	}
 }
 
-// TestJournalLimit: the journal keeps journalEntries entries once it is written anew.
+// TestJournalLimit checks that a rewrite retains journalEntries entries.
 func TestJournalLimit(t *testing.T) {
 	j := &journal{
 		name: filepath.Join(t.TempDir(), "writes.json"), writer: "w", ended: map[*entry]bool{},

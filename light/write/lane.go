@@ -40,7 +40,7 @@ func (l *laneSender) flush() {
 	if len(jobs) == 0 {
 		return
 	}
-	l.s.settle(jobs)
+	l.s.commit(jobs)
 	if !jobs[0].closes {
 		l.resetIdleTimer()
 	}
@@ -54,14 +54,14 @@ func (s *Sender) sendAlone(j *job) {
 		batchers[i] = s.lane(j.Role, r.Relation).Batcher
 	}
 	defer writepath.LockLanes(batchers)()
-	s.settle([]*job{j})
+	s.commit([]*job{j})
 	for _, r := range j.Rows {
 		s.lane(j.Role, r.Relation).resetIdleTimer()
 	}
 }
 
-// resetIdleTimer schedules the lane to be closed after the period in which a node's gateway becomes
-// idle. Otherwise a user who has left would hold back the stream's watermark.
+// resetIdleTimer schedules the lane to be closed after the idle period that also applies to a full
+// node's sessions. Otherwise a user who has left would hold back the stream's watermark.
 func (l *laneSender) resetIdleTimer() {
 	now, err := l.s.l.Verified(l.s.ctx, 0)
 	if err != nil {

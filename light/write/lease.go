@@ -13,21 +13,22 @@ import (
 	"weir/stream/value"
 )
 
-// leases is how often numbers are leased anew because others drew from the sequence in the same
-// block.
-const leases = 10
+// leaseAttempts limits how often a lease is attempted when other transactions use the sequence in
+// the same block.
+const leaseAttempts = 10
 
-// lease takes numbers from a sequence. Which ones is no node's word: the sequence has moved by just
-// so many in the block that has applied the lease.
+// lease reserves values from a sequence. It does not trust a node about which values it got.
+// Instead it verifies that the sequence advanced by exactly the leased amount in the block that
+// applied the lease.
 func (s *Sender) lease(ctx context.Context, w session.Write) (*session.Outcome, error) {
-	for range leases {
-		out, err := s.take(ctx, w)
+	for range leaseAttempts {
+		out, err := s.submit(ctx, w)
 		if err != nil {
 			return nil, err
 		}
 		n, sure, err := s.leased(ctx, *w.Lease, out.Height)
 		if err != nil {
-			return nil, unsaid(out.Height, err)
+			return nil, unverifiedResult(out.Height, err)
 		}
 		if sure {
 			out.Returned = [][][]value.Datum{{{
@@ -38,14 +39,14 @@ func (s *Sender) lease(ctx context.Context, w session.Write) (*session.Outcome, 
 	}
 	return nil, &pgwire.Error{
 		SQLState: "40001",
-		Message:  fmt.Sprintf("others drew from the sequence in each of %d blocks", leases),
-		Detail:   "A light node takes only numbers that are proven to be nobody else's.",
+		Message:  fmt.Sprintf("other transactions used the sequence in each of %d blocks", leaseAttempts),
+		Detail:   "A light node uses only sequence values that are proven to be reserved for it.",
 		Hint:     "Retry the transaction.",
 	}
 }
 
-// leased are the numbers that a lease has taken in a block. sure is false if the sequence has moved
-// for others too.
+// leased returns the values that a lease reserved in the block at height. sure is false if other
+// transactions also advanced the sequence.
 func (s *Sender) leased(ctx context.Context, l tx.Numbers, height int64) (
 	n tx.Numbers, sure bool, err error,
 ) {
@@ -57,11 +58,11 @@ func (s *Sender) leased(ctx context.Context, l tx.Numbers, height int64) (
 	if err != nil {
 		return n, false, err
 	}
-	from, err := stands(ctx, before, l.Sequence)
+	from, err := sequenceState(ctx, before, l.Sequence)
 	if err != nil {
 		return n, false, err
 	}
-	to, err := stands(ctx, after, l.Sequence)
+	to, err := sequenceState(ctx, after, l.Sequence)
 	if err != nil {
 		return n, false, err
 	}
@@ -71,12 +72,14 @@ func (s *Sender) leased(ctx context.Context, l tx.Numbers, height int64) (
 	return n, n.Count > 0 && from == to, nil
 }
 
-// stands is where a sequence stands.
-func stands(ctx context.Context, v light.Verified, id uint32) (c writeset.Counter, err error) {
-	defer caught(&err)
+// sequenceState returns the state of a sequence.
+func sequenceState(
+	ctx context.Context, v light.Verified, id uint32,
+) (c writeset.Counter, err error) {
+	defer recoverError(&err)
 	def := v.Catalog().ByID(id)
 	if def == nil || def.Sequence == nil {
-		return c, fmt.Errorf("sequence %d is gone", id)
+		return c, fmt.Errorf("sequence %d no longer exists", id)
 	}
 	v.NewReader(ctx).Unit(units.System(units.KindMeta), nil).ProbeSorted(
 		[][]byte{units.SequenceKey(id)}, func(_ int, leaf []byte) {

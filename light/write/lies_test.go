@@ -19,7 +19,7 @@ import (
 	"weir/light/write"
 )
 
-// connect opens a session at a node or a light node.
+// connect opens a session on a full node or a light node.
 func connect(t testing.TB, at, role string) *pgx.Conn {
 	t.Helper()
 	c, err := pgx.Connect(t.Context(), dsn(at, role))
@@ -30,7 +30,7 @@ func connect(t testing.TB, at, role string) *pgx.Conn {
 	return c
 }
 
-// run runs statements, and returns the last tag.
+// run executes statements and returns the last command tag.
 func run(t testing.TB, c *pgx.Conn, texts ...string) (tag string) {
 	t.Helper()
 	for _, text := range texts {
@@ -43,7 +43,7 @@ func run(t testing.TB, c *pgx.Conn, texts ...string) (tag string) {
 	return tag
 }
 
-// one is the only value that a query gives.
+// one returns the single value that a query yields.
 func one(t testing.TB, c *pgx.Conn, text string) (v string) {
 	t.Helper()
 	if err := c.QueryRow(t.Context(), text).Scan(&v); err != nil {
@@ -52,7 +52,7 @@ func one(t testing.TB, c *pgx.Conn, text string) (v string) {
 	return v
 }
 
-// state is the SQLSTATE and the message of a refusal.
+// refusal returns the SQLSTATE and message of an error.
 func refusal(err error) string {
 	if e, ok := errors.AsType[*pgconn.PgError](err); ok {
 		return e.Code + " " + e.Message
@@ -60,7 +60,7 @@ func refusal(err error) string {
 	return fmt.Sprint(err)
 }
 
-// silent is lie 45: the node takes the transaction, passes it on, and says nothing.
+// silent simulates a node that forwards the transaction but never responds.
 func silent(w *world) func(http.ResponseWriter, *http.Request) bool {
 	return func(_ http.ResponseWriter, r *http.Request) bool {
 		if r.URL.Path != api.PathTx {
@@ -76,7 +76,7 @@ func silent(w *world) func(http.ResponseWriter, *http.Request) bool {
 	}
 }
 
-// refuses says no to what is good, and passes it on all the same.
+// refuses simulates a node that reports a rejection but forwards the transaction anyway.
 func refuses(w *world) func(http.ResponseWriter, *http.Request) bool {
 	return func(rw http.ResponseWriter, r *http.Request) bool {
 		if r.URL.Path != api.PathTx {
@@ -92,7 +92,7 @@ func refuses(w *world) func(http.ResponseWriter, *http.Request) bool {
 	}
 }
 
-// repeats is lie 44: the node tells where the lane stood before.
+// repeats simulates a node that reports an outdated lane position.
 func repeats(rw http.ResponseWriter, r *http.Request) bool {
 	if r.URL.Path != api.PathLane {
 		return false
@@ -101,7 +101,8 @@ func repeats(rw http.ResponseWriter, r *http.Request) bool {
 	return true
 }
 
-// testLies: whatever the first node says, each row of psql's user is in once, and he hears that.
+// testLies checks that, whatever the first node claims, each row is committed exactly once and the
+// client is told so.
 func testLies(t *testing.T, w *world) {
 	honest := connect(t, w.pg, "weir")
 	for name, lie := range map[string]func(http.ResponseWriter, *http.Request) bool{
@@ -113,8 +114,8 @@ func testLies(t *testing.T, w *world) {
 			"CREATE TABLE t"+word+" (k int PRIMARY KEY)")
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			n := w.light(t, t.TempDir(), &write.Options{Key: w.user}, w.beside(t, lie)...)
-			for range 2 { // equal rows are rows of their own
+			n := w.light(t, t.TempDir(), &write.Options{Key: w.user}, w.withLiar(t, lie)...)
+			for range 2 { // identical rows are still distinct rows
 				if out := psql(t, n.at, "weir", "INSERT INTO s"+word+" VALUES (1);"); out != "INSERT 0 1\n" {
 					t.Errorf("psql says %s", out)
 				}
@@ -133,7 +134,7 @@ func testLies(t *testing.T, w *world) {
 	}
 }
 
-// testOnlyLiars: without an honest node nothing is called done.
+// testOnlyLiars checks that nothing is acknowledged without an honest node.
 func testOnlyLiars(t *testing.T, w *world) {
 	run(t, connect(t, w.pg, "weir"), "CREATE TABLE tl (k int PRIMARY KEY)")
 	n := w.light(t, t.TempDir(), &write.Options{Key: w.user}, w.proxy(t, forged))
@@ -145,8 +146,8 @@ func testOnlyLiars(t *testing.T, w *world) {
 	}
 }
 
-// testCrash: a transaction that was under way when the light node ended is not taken for a later
-// one with equal rows.
+// testCrash checks that a transaction that was in flight when the light node stopped is not
+// confused with a later one with identical rows.
 func testCrash(t *testing.T, w *world) {
 	run(t, connect(t, w.pg, "weir"), "CREATE STREAM sx (k int)")
 	dir, held := t.TempDir(), make(chan []byte, 1)

@@ -17,13 +17,13 @@ import (
 	"weir/stream/value"
 )
 
-// tell tells jobs what the body has done that has applied them.
-func (s *Sender) tell(jobs []*job, b *body, f *light.TxStatus) {
+// finishJobs completes the jobs of an applied transaction with their outcomes.
+func (s *Sender) finishJobs(jobs []*job, b *body, f *light.TxStatus) {
 	from := uint64(0)
 	for _, j := range jobs {
-		behind := from
+		offset := from
 		go func() {
-			j.Finish(s.outcome(j, b, f, behind))
+			j.Finish(s.outcome(j, b, f, offset))
 		}()
 		if len(j.Rows) > 0 {
 			from += uint64(j.Rows[0].N)
@@ -31,32 +31,33 @@ func (s *Sender) tell(jobs []*job, b *body, f *light.TxStatus) {
 	}
 }
 
-// outcome is what a job did. Its rows stand behind some others of the same batch.
-func (s *Sender) outcome(j *job, b *body, f *light.TxStatus, behind uint64) (
+// outcome returns the outcome of one job. offset is the position of its first row within the batch
+// that it shares with other jobs.
+func (s *Sender) outcome(j *job, b *body, f *light.TxStatus, offset uint64) (
 	*session.Outcome, error,
 ) {
 	ctx, cancel := s.context(j)
 	defer cancel()
 	now, err := s.l.Verified(ctx, f.Applied)
 	if err != nil {
-		return nil, unsaid(f.Applied, err)
+		return nil, unverifiedResult(f.Applied, err)
 	}
 	out := &session.Outcome{Height: f.Applied}
 	for i, r := range j.Rows {
 		out.Changed, out.Returned = append(out.Changed, int64(r.N)), append(out.Returned, nil)
 		if i < len(f.Receipts) && !j.closes {
-			out.Notices = append(out.Notices, late(ctx, now, r, f.Receipts[i].FirstOffset+behind)...)
+			out.Notices = append(out.Notices, lateNotices(ctx, now, r, f.Receipts[i].FirstOffset+offset)...)
 		}
 	}
 	out.Notices = append(out.Notices, now.TakeNotices()...)
-	for _, n := range b.said {
+	for _, n := range b.notices {
 		out.Notices = append(out.Notices, &pgwire.Error{
 			Severity: tx.Notice{SQLState: n.SQLState}.Severity(),
-			SQLState: plainState(n.SQLState), Message: lightclient.Plain(n.Message),
-			Detail: "A node says so; it is not verified.", Hint: lightclient.Plain(n.Hint),
+			SQLState: checkedSQLState(n.SQLState), Message: lightclient.Plain(n.Message),
+			Detail: "A node reported this; it is not verified.", Hint: lightclient.Plain(n.Hint),
 		})
 	}
-	if j.expected == nil { // nobody asks what its statements did
+	if j.expected == nil { // the caller does not need the statements' row counts
 		n := len(j.Statements)
 		out.Changed = append(out.Changed, make([]int64, n)...)
 		out.Returned = append(out.Returned, make([][][]value.Datum, n)...)
@@ -72,7 +73,7 @@ func (s *Sender) outcome(j *job, b *body, f *light.TxStatus, behind uint64) (
 			Message: fmt.Sprintf("other transactions of block %d may have changed what the statement found",
 				f.Applied),
 			Detail: "The number of rows is that of the verified state before the block. " +
-				"This is said once in a session.",
+				"This notice appears once per session.",
 		})
 	}
 	out.Changed = append(out.Changed, e.changed...)
@@ -80,8 +81,8 @@ func (s *Sender) outcome(j *job, b *body, f *light.TxStatus, behind uint64) (
 	return out, nil
 }
 
-// effects are what the statements of a job did. They are sure if no other transaction of their
-// block can have had a say.
+// effects returns the effects of a job's statements. sure is true if no other transaction in the
+// block can have influenced them.
 func (s *Sender) effects(ctx context.Context, j *job, b *body, f *light.TxStatus) (
 	e *effects, sure bool, err error,
 ) {
@@ -91,7 +92,7 @@ func (s *Sender) effects(ctx context.Context, j *job, b *body, f *light.TxStatus
 	e, err = s.rerun(ctx, b.Tx, f.Applied)
 	if err != nil {
 		if j.expected.refused != nil {
-			return nil, false, unsaid(f.Applied, err)
+			return nil, false, unverifiedResult(f.Applied, err)
 		}
 		return j.expected, false, nil
 	}
@@ -109,19 +110,22 @@ func (s *Sender) effects(ctx context.Context, j *job, b *body, f *light.TxStatus
 	return e, sure, nil
 }
 
-// unsaid is the error of a statement that has been done, but whose result is not known.
-func unsaid(height int64, why error) error {
+// unverifiedResult returns the error for a statement that was committed but whose result is
+// unknown.
+func unverifiedResult(height int64, why error) error {
 	return &pgwire.Error{
 		SQLState: "58000",
 		Message:  "the transaction is committed, but its result could not be verified",
-		Detail:   fmt.Sprintf("Block %d has applied it: %v.", height, why),
+		Detail:   fmt.Sprintf("Block %d applied it: %v.", height, why),
 		Hint:     "Do not send it again.",
 	}
 }
 
-// late tells of rows that are in the stream's late rows. What cannot be found out is left out: the
-// rows are committed.
-func late(ctx context.Context, v light.Verified, r session.Rows, first uint64) []*pgwire.Error {
+// lateNotices returns a notice if some of the rows went to the stream's late rows. Errors are
+// ignored, because the rows are already committed.
+func lateNotices(
+	ctx context.Context, v light.Verified, r session.Rows, first uint64,
+) []*pgwire.Error {
 	all, def := v.Catalog().All(), v.Catalog().ByID(r.Relation)
 	i := slices.IndexFunc(all, func(o *catalog.Relation) bool {
 		return o.Kind == catalog.Late && o.Of == r.Relation
@@ -145,11 +149,11 @@ func late(ctx context.Context, v light.Verified, r session.Rows, first uint64) [
 	if err != nil {
 		return nil
 	}
-	said := (&api.Judged{Late: uint64(a.Rows().Rows[0][0].I)}).LateRows(def.Name)
-	if len(said) == 0 {
+	lines := (&api.Judged{Late: uint64(a.Rows().Rows[0][0].I)}).LateRows(def.Name)
+	if len(lines) == 0 {
 		return nil
 	}
 	return []*pgwire.Error{{
-		Severity: "NOTICE", SQLState: "01000", Message: said[0], Detail: strings.Join(said[1:], " "),
+		Severity: "NOTICE", SQLState: "01000", Message: lines[0], Detail: strings.Join(lines[1:], " "),
 	}}
 }

@@ -22,56 +22,57 @@ import (
 	"weir/stream/value"
 )
 
-// Networks of version 1 do not compare what a program was shown. There a statement runs here once
-// more, over the state that its block found.
+// Protocol version 1 has no conflict detection for the results that a client saw. On such networks,
+// this file determines a statement's result by executing it again over the state that preceded its
+// block.
 
-// effects are what the statements of a body change and give back over a state.
+// effects holds the row counts and RETURNING rows of a transaction's statements on one state.
 type effects struct {
 	changed  []int64
 	returned [][][]value.Datum
-	fixed    bool            // by their texts alone, if they apply; then nothing is evaluated
-	reads    map[uint32]bool // else: the relations that have a say
-	tables   bool            // all of these are tables of users, which only transactions change
-	refused  *tx.Reject      // they fail over this state
+	fixed    bool            // determined by the SQL text alone, so nothing is evaluated
+	reads    map[uint32]bool // otherwise, the relations on which they depend
+	tables   bool            // all of those are user tables, which only transactions change
+	refused  *tx.Reject      // set if the statements fail on this state
 }
 
-// text is a statement of a body.
-type text struct {
+// statementText is a statement of a transaction, with its search path.
+type statementText struct {
 	sql  string
 	path []string
 }
 
-// foresee runs the statements of a write over the newest state before it is sent. One of which
-// nobody could say here how many rows it has changed is refused, and changes nothing.
-func (s *Sender) foresee(ctx context.Context, w session.Write) (*effects, error) {
+// predict runs the statements of a write on the newest state before it is sent. If their row counts
+// cannot be determined locally, the write fails without changing anything.
+func (s *Sender) predict(ctx context.Context, w session.Write) (*effects, error) {
 	v, err := s.l.Verified(ctx, s.wrote.Load())
 	if err != nil {
 		return nil, err
 	}
-	texts := make([]text, len(w.Statements))
+	texts := make([]statementText, len(w.Statements))
 	for i, t := range w.Statements {
 		if texts[i].sql = t; i < len(w.Paths) {
 			texts[i].path = w.Paths[i]
 		}
 	}
 	e, err := s.run(ctx, v, w.Role, texts, false)
-	if rej := tx.AsReject(err); rej != nil { // the block decides
+	if rej := tx.AsReject(err); rej != nil { // the block has the final say
 		return &effects{refused: rej}, nil
 	}
 	return e, err
 }
 
-// rerun runs the statements of a transaction over the state that its block found. A *tx.Reject is
-// why they fail there.
+// rerun runs the statements of a transaction on the state that preceded its block. A *tx.Reject is
+// the reason why they fail there.
 func (s *Sender) rerun(ctx context.Context, t *tx.Tx, height int64) (*effects, error) {
 	v, err := s.l.StateBefore(ctx, height)
 	if err != nil {
 		return nil, err
 	}
-	var texts []text
+	var texts []statementText
 	for _, op := range t.Header.GetOperations() {
 		if st := op.GetStatement(); st != nil {
-			texts = append(texts, text{st.GetSql(), st.GetPath()})
+			texts = append(texts, statementText{st.GetSql(), st.GetPath()})
 		}
 	}
 	if v.Rules().Programs {
@@ -80,18 +81,18 @@ func (s *Sender) rerun(ctx context.Context, t *tx.Tx, height int64) (*effects, e
 	return s.run(ctx, v, t.Header.GetRole(), texts, true)
 }
 
-// run runs statements of a role over a state, one after the other. Unless all are wanted, those
-// whose effects are fixed are only counted.
+// run runs a role's statements in order on a state. If all their effects are fixed they are only
+// counted, unless all is set.
 func (s *Sender) run(
-	ctx context.Context, v light.Verified, role string, texts []text, all bool,
+	ctx context.Context, v light.Verified, role string, texts []statementText, all bool,
 ) (e *effects, err error) {
-	defer func() { // a fault of one statement must not end the process
+	defer func() { // a panic in a statement must not crash the process
 		switch p := recover().(type) {
 		case nil:
 		case invariant.Fault:
 			e, err = nil, p.Err
 		default:
-			e, err = nil, fmt.Errorf("the statement breaks its evaluation: %v", p)
+			e, err = nil, fmt.Errorf("internal error while evaluating the statement: %v", p)
 		}
 	}()
 	e = &effects{fixed: !all, tables: true, reads: map[uint32]bool{}}
@@ -118,8 +119,8 @@ func (s *Sender) run(
 	return e, nil
 }
 
-// bind binds a statement as a block does.
-func bind(v light.Verified, role string, t text) (sql.Statement, *tx.Reject) {
+// bind binds a statement as validators do.
+func bind(v light.Verified, role string, t statementText) (sql.Statement, *tx.Reject) {
 	rules, path := v.Rules(), t.path
 	if len(path) == 0 && rules.Schemas {
 		var err error
@@ -132,7 +133,7 @@ func bind(v light.Verified, role string, t text) (sql.Statement, *tx.Reject) {
 	return statement.Bind(t.sql, v.Catalog(), o)
 }
 
-// fixed reports whether a statement that is applied changes as many rows as its text says.
+// fixed reports whether a statement's row count follows from its text, provided that it applies.
 func fixed(stmt sql.Statement) bool {
 	switch st := stmt.(type) {
 	case *sql.Insert:
@@ -143,7 +144,7 @@ func fixed(stmt sql.Statement) bool {
 	return true
 }
 
-// replay runs the statements of one body.
+// replay executes the statements of one transaction.
 type replay struct {
 	*effects
 	ctx  context.Context
@@ -151,11 +152,11 @@ type replay struct {
 	s    *Sender
 	role string
 	env  expr.Env
-	over map[uint32]*replicated.Overlay // tables that statements write to
-	base map[uint32]*light.Rows         // the same, as they were
+	over map[uint32]*replicated.Overlay // the write set, by table
+	base map[uint32]*light.Rows         // the same tables before the transaction
 }
 
-// statement runs one, and returns how many rows it has changed and what it gives back.
+// statement executes one statement and returns its row count and RETURNING rows.
 func (r *replay) statement(stmt sql.Statement) (int64, [][]value.Datum, error) {
 	if st, ok := stmt.(*sql.Insert); ok && r.fixed {
 		return int64(len(st.Rows)), nil, nil
@@ -196,7 +197,7 @@ func (r *replay) statement(stmt sql.Statement) (int64, [][]value.Datum, error) {
 	return w.Rows(), out.Take(), err
 }
 
-// writer writes to a table as the statements so far have left it.
+// writer returns a writer for a table that includes the effects of the earlier statements.
 func (r *replay) writer(id uint32) (*table.Writer, error) {
 	def := r.v.Catalog().ByID(id)
 	if def.Kind != catalog.Table {
@@ -206,7 +207,7 @@ func (r *replay) writer(id uint32) (*table.Writer, error) {
 	if err := writable(r.v, session.Rows{Relation: id}); err != nil {
 		return nil, err
 	}
-	rel, err := r.s.rules.of(r.v, def)
+	rel, err := r.s.rules.get(r.v, def)
 	if err != nil {
 		return nil, err
 	}
@@ -221,7 +222,7 @@ func (r *replay) writer(id uint32) (*table.Writer, error) {
 	return w, nil
 }
 
-// read notes that a relation has a say in the effects.
+// read records that the effects depend on a relation.
 func (r *replay) read(id uint32) {
 	def := r.v.Catalog().ByID(id)
 	r.reads[id] = true
@@ -242,8 +243,8 @@ func (r *replay) insert(w *table.Writer, st *sql.Insert, out *table.Returned) er
 			return err
 		}
 	}
-	r.fetch(st.Target, rows)
-	return refusal(w.InsertRows(rows, st.Conflict, out))
+	r.prefetch(st.Target, rows)
+	return rejectError(w.InsertRows(rows, st.Conflict, out))
 }
 
 func (r *replay) change(
@@ -253,25 +254,25 @@ func (r *replay) change(
 	if err != nil {
 		return err
 	}
-	r.fetch(target, rows)
+	r.prefetch(target, rows)
 	old, rej := w.Found(rows)
 	if rej != nil {
 		return rej
 	}
 	if st, ok := stmt.(*sql.Update); ok {
-		return refusal(w.UpdateRows(old, st.Set, out))
+		return rejectError(w.UpdateRows(old, st.Set, out))
 	}
-	return refusal(w.DeleteRows(old, out))
+	return rejectError(w.DeleteRows(old, out))
 }
 
-func refusal(rej *tx.Reject) error {
+func rejectError(rej *tx.Reject) error {
 	if rej == nil {
 		return nil
 	}
 	return rej
 }
 
-// answer evaluates a query over the tables as they are now; hidden columns go.
+// answer evaluates a query over the tables including the write set, and strips hidden columns.
 func (r *replay) answer(p plan.Node) ([][]value.Datum, error) {
 	for _, id := range plan.Inputs(p) {
 		r.read(id)
@@ -296,8 +297,8 @@ func (r *replay) answer(p plan.Node) ([][]value.Datum, error) {
 	return rows.Rows, nil
 }
 
-// fetch gets what a table has under the keys of some rows, all at once.
-func (r *replay) fetch(id uint32, rows [][]value.Datum) {
+// prefetch fetches a table's existing rows for the keys of rows, in one request.
+func (r *replay) prefetch(id uint32, rows [][]value.Datum) {
 	def := r.v.Catalog().ByID(id)
 	keys := make([][]byte, len(rows))
 	for i, one := range rows {

@@ -16,30 +16,30 @@ import (
 	"weir/node/writepath"
 )
 
-// Options say who signs.
+// Options configures a Sender.
 type Options struct {
 	Key  *client.Key
-	Role string // whose sessions may write; empty: of each role that the key belongs to
-	Dir  string // of the journal
+	Role string // the only role that may write; if empty, any role of the key
+	Dir  string // for the journal
 }
 
-// Sender is New, as a light node calls it.
+// Sender calls New. It has the signature of light.Options.Sender.
 func (o Options) Sender(ctx context.Context, l *light.Light) (session.Sender, error) {
 	return New(ctx, l, o)
 }
 
-// Sender signs what sessions change. It implements session.Sender.
+// Sender signs and submits the writes of sessions. It implements session.Sender.
 type Sender struct {
 	l *light.Light
 	Options
-	ctx     context.Context // ends with the light node
+	ctx     context.Context // cancelled when the light node stops
 	journal *journal
 	ids     writepath.IDGenerator
 	issued  issuedIDs
-	wrote   atomic.Int64 // the height of the last block that has applied a write
-	first   atomic.Int32 // the node that is asked first: the last one whose word was proven
-	speed   speed
-	rules   relations
+	wrote   atomic.Int64 // the height of the last block that applied a write
+	first   atomic.Int32 // the node to try first: the last one whose response was proven
+	rate    blockRate
+	rules   relationCache
 
 	mu    sync.Mutex
 	lanes map[laneID]*laneSender
@@ -47,8 +47,8 @@ type Sender struct {
 
 var _ session.Sender = (*Sender)(nil)
 
-// New returns the sender of a light node, until ctx ends. One process at a time signs from a
-// directory.
+// New returns a light node's sender, which runs until ctx is cancelled. Only one process at a time
+// can use a journal directory.
 func New(ctx context.Context, l *light.Light, o Options) (*Sender, error) {
 	j, err := openJournal(o.Dir)
 	if err != nil {
@@ -56,7 +56,7 @@ func New(ctx context.Context, l *light.Light, o Options) (*Sender, error) {
 	}
 	context.AfterFunc(ctx, j.close)
 	s := &Sender{l: l, Options: o, ctx: ctx, journal: j, lanes: map[laneID]*laneSender{}}
-	l.SetValidator(s.judge)
+	l.SetValidator(s.validate)
 	l.SetTry(s.try)
 	return s, nil
 }
@@ -69,17 +69,17 @@ func (s *Sender) Send(ctx context.Context, w session.Write) (*session.Outcome, e
 	if ctx.Err() != nil {
 		return nil, context.Cause(ctx)
 	}
-	if err := s.signsFor(w.Role); err != nil {
+	if err := s.checkRole(w.Role); err != nil {
 		return nil, err
 	}
 	if w.Lease != nil {
 		return s.lease(ctx, w)
 	}
-	return s.take(ctx, w)
+	return s.submit(ctx, w)
 }
 
-// signsFor refuses the sessions of other roles.
-func (s *Sender) signsFor(role string) error {
+// checkRole rejects the sessions of roles other than the configured one.
+func (s *Sender) checkRole(role string) error {
 	if s.Role == "" || role == s.Role {
 		return nil
 	}
@@ -89,12 +89,12 @@ func (s *Sender) signsFor(role string) error {
 	}
 }
 
-// take sends a write and waits for its verdict.
-func (s *Sender) take(ctx context.Context, w session.Write) (*session.Outcome, error) {
+// submit sends a write and waits for its outcome.
+func (s *Sender) submit(ctx context.Context, w session.Write) (*session.Outcome, error) {
 	j := newJob(ctx, w)
 	if len(w.Statements) > 0 && !w.Uncounted {
 		var err error
-		if j.expected, err = s.foresee(ctx, w); err != nil {
+		if j.expected, err = s.predict(ctx, w); err != nil {
 			return nil, err
 		}
 	}
@@ -106,9 +106,10 @@ func (s *Sender) take(ctx context.Context, w session.Write) (*session.Outcome, e
 	return j.await(s.ctx.Done())
 }
 
-// settle sends writes as one body, and signs another as long as none that was signed can apply any
-// more, until all know what became of them. Nobody else writes to their lanes meanwhile.
-func (s *Sender) settle(jobs []*job) {
+// commit sends jobs as one transaction and completes each of them with its outcome. It signs a new
+// transaction only when the previous one can no longer apply. The caller must have exclusive use of
+// the jobs' lanes.
+func (s *Sender) commit(jobs []*job) {
 	ctx, cancel := s.context(jobs[0])
 	defer cancel()
 	work := s.firstWork(jobs[0])
@@ -123,15 +124,15 @@ func (s *Sender) settle(jobs []*job) {
 		}
 		switch rej := tx.AsReject(err); {
 		case err == nil:
-			s.applied(f.Applied)
-			s.tell(jobs, b, f)
+			s.noteApplied(f.Applied)
+			s.finishJobs(jobs, b, f)
 			return
 		case rej != nil && rej.Code == tx.CodeBlockWork && declareMore(&work, b, jobs[0], &err):
 		case rej != nil && writepath.Retryable(rej):
 			s.nextBlock(ctx)
-		case rej != nil && len(jobs) > 1: // one of them is to blame
+		case rej != nil && len(jobs) > 1: // retry separately to isolate the failing job
 			for _, j := range writepath.RetryAll(jobs) {
-				s.settle([]*job{j})
+				s.commit([]*job{j})
 			}
 			return
 		default:
@@ -144,15 +145,16 @@ func (s *Sender) settle(jobs []*job) {
 	}
 }
 
-// context is that of work for a job, whose session hears of lies. It goes on without the session.
+// context returns the context for work on a job. Warnings go to the job's session, but the work
+// continues if that session ends.
 func (s *Sender) context(j *job) (context.Context, func()) {
 	ctx, cancel := context.WithCancel(s.l.WithWarnings(context.WithoutCancel(j.ctx)))
 	stop := context.AfterFunc(s.ctx, cancel)
 	return ctx, func() { stop(); cancel() }
 }
 
-// applied notes the height of a write: lanes are not read below it.
-func (s *Sender) applied(height int64) {
+// noteApplied records the height of an applied write. Lanes are never read below that height.
+func (s *Sender) noteApplied(height int64) {
 	for old := s.wrote.Load(); height > old; old = s.wrote.Load() {
 		if s.wrote.CompareAndSwap(old, height) {
 			return
@@ -160,11 +162,11 @@ func (s *Sender) applied(height int64) {
 	}
 }
 
-// nextBlock waits for the next verified state, or for a second.
+// nextBlock waits for the next verified state, for at most a second.
 func (s *Sender) nextBlock(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
 	if now, err := s.l.Newest(ctx, 0); err == nil {
-		_, _ = s.l.Newest(ctx, now.Height()+1) // whoever waits for the write has a limit
+		_, _ = s.l.Newest(ctx, now.Height()+1) // the caller of Send has its own deadline
 	}
 }

@@ -55,7 +55,7 @@ func (s *Sender) Number(writes bool) uint64 {
 	if err != nil {
 		return 0
 	}
-	id := s.ids.Next(uint64(now.Height()+mostBlocks), 0, 0)
+	id := s.ids.Next(uint64(now.Height()+maxValidBlocks), 0, 0)
 	s.issued.add(id)
 	if !writes {
 		s.issued.end(id, writepath.Committed)
@@ -66,14 +66,14 @@ func (s *Sender) Number(writes bool) uint64 {
 // Forget implements session.Sender.
 func (s *Sender) Forget(id uint64) { s.issued.end(id, writepath.Aborted) }
 
-// Fate implements session.Sender. It knows the transactions that were signed here, from the records
-// of the network.
+// Fate implements session.Sender. It determines the status of transactions signed here from the
+// network's records.
 func (s *Sender) Fate(ctx context.Context, id uint64) (string, error) {
-	signed := s.journal.of(id)
+	signed := s.journal.byID(id)
 	if len(signed) == 0 {
 		return s.issued.of(id), nil
 	}
-	is := writepath.Aborted
+	status := writepath.Aborted
 	for _, e := range signed {
 		f, err := light.TxStatusOf(ctx, s.l, e.tx(), s.wrote.Load())
 		switch {
@@ -81,11 +81,11 @@ func (s *Sender) Fate(ctx context.Context, id uint64) (string, error) {
 			return "", err
 		case f.Applied > 0:
 			return writepath.Committed, nil
-		case f.Next != nil && f.Next.Code == tx.CodeSeqTooOld: // its record is gone
-			is = ""
-		case !decided(f) && is == writepath.Aborted:
-			is = writepath.InProgress
+		case f.Next != nil && f.Next.Code == tx.CodeSeqTooOld: // its record has been pruned
+			status = ""
+		case !decided(f) && status == writepath.Aborted:
+			status = writepath.InProgress
 		}
 	}
-	return is, nil
+	return status, nil
 }

@@ -27,7 +27,7 @@ import (
 	"weir/node/nodetest"
 )
 
-// world is a real network of one validator in this process, and a user with a key of his own.
+// world is a real in-process network of one validator, and a user with their own key.
 type world struct {
 	url, pg string
 	root    comet.Root
@@ -51,10 +51,10 @@ func newWorld(t testing.TB) *world {
 	return &world{user: user, url: n.URL(), pg: n.PG, root: n.Root(t)}
 }
 
-// dsn is how a role connects to a node or a light node.
+// dsn returns the connection string for a role on a full node or a light node.
 func dsn(at, role string) string { return fmt.Sprintf("postgres://%s@%s/weir", role, at) }
 
-// proxy stands before the node and answers some requests itself.
+// proxy starts a proxy in front of the node that answers some requests itself.
 func (w *world) proxy(t testing.TB, lie func(rw http.ResponseWriter, r *http.Request) bool) string {
 	t.Helper()
 	to, err := url.Parse(w.url)
@@ -72,20 +72,20 @@ func (w *world) proxy(t testing.TB, lie func(rw http.ResponseWriter, r *http.Req
 	return srv.URL
 }
 
-// beside returns the address of a liar and those of three honest nodes.
-func (w *world) beside(
+// withLiar returns the addresses of one dishonest node and three honest ones.
+func (w *world) withLiar(
 	t testing.TB, lie func(rw http.ResponseWriter, r *http.Request) bool,
 ) []string {
 	return []string{w.proxy(t, lie), w.url, w.proxy(t, nil), w.proxy(t, nil)}
 }
 
-// lightNode is one that signs with the key of the user.
+// lightNode is a light node that signs with the user's key.
 type lightNode struct {
-	at   string // of its PostgreSQL door
+	at   string // address of its PostgreSQL listener
 	stop func()
 }
 
-// light runs weir light as the command does.
+// light runs a light node as weir light does.
 func (w *world) light(t testing.TB, dir string, signs *write.Options, urls ...string) *lightNode {
 	t.Helper()
 	log := slog.New(slog.NewTextHandler(io.Discard, nil))
@@ -119,7 +119,7 @@ func (w *world) light(t testing.TB, dir string, signs *write.Options, urls ...st
 	return n
 }
 
-// reach waits until a light node knows what the network knows now.
+// reach waits until a light node has verified the network's current height.
 func (w *world) reach(t testing.TB, at string) {
 	t.Helper()
 	c, err := client.New(w.url)
@@ -152,7 +152,7 @@ var (
 	place = regexp.MustCompile(`psql:<stdin>:\d+: `)
 )
 
-// psql gives psql a script and returns what it prints, errors where they happen.
+// psql runs a script through psql and returns its output, with errors interleaved.
 func psql(t testing.TB, at, role, script string) string {
 	t.Helper()
 	program, err := exec.LookPath("psql")
@@ -163,7 +163,7 @@ func psql(t testing.TB, at, role, script string) string {
 	defer cancel()
 	cmd := exec.CommandContext(ctx, program, "-XAw", "-v", "VERBOSITY=verbose", "-d", dsn(at, role))
 	cmd.Stdin = strings.NewReader(script)
-	out, _ := cmd.CombinedOutput() // it says why
+	out, _ := cmd.CombinedOutput() // the output includes any error
 	text := place.ReplaceAllString(string(out), "")
 	return heights.ReplaceAllString(text, "")
 }

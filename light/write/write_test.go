@@ -10,7 +10,8 @@ import (
 	"weir/light/write"
 )
 
-// scripts are run by a node and by a light node, where @ is another word each time.
+// scripts are run on both a full node and a light node, with a different name substituted for @
+// each time.
 var scripts = []string{
 	`
 CREATE TABLE prices@ (id int PRIMARY KEY, cents int);
@@ -129,7 +130,7 @@ TRUNCATE h@ RESTART IDENTITY CASCADE;
 INSERT INTO h@ (name) VALUES ('c') RETURNING id;`,
 }
 
-// forged is lie 43: a receipt for nothing.
+// forged simulates a node that returns a receipt without forwarding the transaction.
 func forged(rw http.ResponseWriter, r *http.Request) bool {
 	if r.URL.Path != api.PathTx {
 		return false
@@ -138,8 +139,8 @@ func forged(rw http.ResponseWriter, r *http.Request) bool {
 	return true
 }
 
-// TestWrites: psql and a driver write through light nodes with a key, beside honest nodes and
-// liars.
+// TestWrites writes through light nodes with psql and a driver, with both honest and dishonest
+// nodes.
 func TestWrites(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs a validator for some seconds")
@@ -147,7 +148,7 @@ func TestWrites(t *testing.T) {
 	w := newWorld(t)
 	sameAsANode(t, w)
 	for name, test := range map[string]func(t *testing.T, w *world){
-		"lies": testLies, "only liars": testOnlyLiars, "rights": testRights, "programs": testPrograms,
+		"lies": testLies, "only liars": testOnlyLiars, "rights": testRights, "programs": testDriver,
 		"status": testStatus, "idle": testIdle, "crash": testCrash,
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -157,8 +158,8 @@ func TestWrites(t *testing.T) {
 	}
 }
 
-// sameAsANode: psql hears the same from a light node, beside three honest nodes and one that lies,
-// as from a node.
+// sameAsANode checks that psql gets the same output from a full node as from a light node with
+// three honest nodes and a dishonest one.
 func sameAsANode(t *testing.T, w *world) {
 	said := func(at, script, word string) string {
 		return strings.ReplaceAll(psql(t, at, "weir", strings.ReplaceAll(script, "@", word)), word, "@")
@@ -169,10 +170,11 @@ func sameAsANode(t *testing.T, w *world) {
 		all.Go(func() { want[i] = said(w.pg, script, "_qa") })
 	}
 	all.Wait()
-	n := w.light(t, t.TempDir(), &write.Options{Key: w.user}, w.beside(t, forged)...)
-	for i, script := range scripts { // one after the other: no other transaction has a say in counts
+	n := w.light(t, t.TempDir(), &write.Options{Key: w.user}, w.withLiar(t, forged)...)
+	for i, script := range scripts {
+		// sequentially, so that no other transaction affects the row counts
 		got := said(n.at, script, "_qb")
-		if got != want[i] { // on a busy machine a node may be silent too long, and its notices are lost
+		if got != want[i] { // on a busy machine a node may respond too late, and its notices are lost
 			got = said(n.at, script, "_qc")
 		}
 		if got != want[i] {

@@ -2,28 +2,27 @@ package authn
 
 import "context"
 
-// FORMER PACKAGE caller says in whose name a request came through a door, for the rooms behind it.
-//
-//	Authorization: Bearer ... -> node/authn -> With -> context -> Of -> session, feeds, ranges
-//
-// The network has the rights: MayRead asks them, and what the token says beside them.
-
-// Caller is who asks. The zero Caller is nobody, who reads what everybody does.
+// Caller is the authenticated identity of a request. It travels in the request's context to
+// sessions, changefeeds and range proofs. The zero Caller is anonymous, and can read only what is
+// public.
 type Caller struct {
-	Role      string
-	Relations []string // that the caller may read; nil: what the role may
-	Unproven  bool     // who it is stands open, and that is why it has Relations
-	// Still refuses once the caller may no longer come in, for answers that take long; nil: never.
-	Still func() error
+	Role            string
+	Relations       []string // restricts what the caller may read; nil means no restriction
+	Unauthenticated bool     // the caller has no credentials, hence the restriction to Relations
+	// Recheck returns an error once the caller's credentials are no longer valid. Long-running
+	// responses call it repeatedly. It may be nil.
+	Recheck func() error
 }
 
-type key struct{}
+type callerKey struct{}
 
-// with returns a context of a caller's request.
-func with(ctx context.Context, c Caller) context.Context { return context.WithValue(ctx, key{}, c) }
+// withCaller returns a context that carries c.
+func withCaller(ctx context.Context, c Caller) context.Context {
+	return context.WithValue(ctx, callerKey{}, c)
+}
 
-// CallerOf returns the caller of a context, nobody if it has none.
+// CallerOf returns the caller of a context, or the anonymous caller if there is none.
 func CallerOf(ctx context.Context) Caller {
-	c, _ := ctx.Value(key{}).(Caller)
+	c, _ := ctx.Value(callerKey{}).(Caller)
 	return c
 }

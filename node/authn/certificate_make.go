@@ -17,37 +17,29 @@ import (
 	"time"
 )
 
-// FORMER PACKAGE certificate has the TLS side of a node: it makes a self-signed certificate, and
-// serves by the files that weir.toml names, also after they were renewed.
-//
-//	Make -> config/tls.pem, config/tls.key
-//	[tls] of weir.toml -> Server -> *tls.Config
-//
-// A damaged renewal never ends a server: it goes on with what it has, and says so in the log.
-
-// Where a home has its own certificate, as weir.toml names them.
+// Paths of a home's certificate files, relative to the home, as they appear in weir.toml.
 const (
 	CertFile = "config/tls.pem"
 	KeyFile  = "config/tls.key"
-	// MembersFile has the certificates of the other members of the network, and its own.
-	// MembersFile has the certificates of the members' nodes, which a home trusts.
+	// MembersFile holds the trusted certificates of the members' nodes, including this node's own.
 	MembersFile = "config/members.pem"
 )
 
-// validYears is how long a certificate of Make is valid. Members trust it by itself, so a shorter
-// time would only make all of them change files together.
+// validYears is the validity period of a certificate from MakeCertificate. Members pin the
+// certificate itself, so a shorter period would only force all of them to update their files at
+// once.
 const validYears = 20
 
-// MakeCertificate makes a key and a self-signed certificate for a home, and returns the
-// certificate. Whoever trusts it does so whatever name it has; the host is for other programs.
+// MakeCertificate generates a key and a self-signed certificate for a home, and returns the
+// certificate. Weir pins certificates and ignores their names; host is included for other clients.
 func MakeCertificate(home, host string) ([]byte, error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
-		return nil, fmt.Errorf("make a certificate: %w", err)
+		return nil, fmt.Errorf("create a certificate: %w", err)
 	}
 	serial, err := rand.Int(rand.Reader, new(big.Int).Lsh(big.NewInt(1), 127))
 	if err != nil {
-		return nil, fmt.Errorf("make a certificate: %w", err)
+		return nil, fmt.Errorf("create a certificate: %w", err)
 	}
 	now := time.Now().UTC().Truncate(time.Hour)
 	t := &x509.Certificate{
@@ -66,11 +58,11 @@ func MakeCertificate(home, host string) ([]byte, error) {
 	}
 	der, err := x509.CreateCertificate(rand.Reader, t, t, key.Public(), key)
 	if err != nil {
-		return nil, fmt.Errorf("make a certificate: %w", err)
+		return nil, fmt.Errorf("create a certificate: %w", err)
 	}
 	secret, err := x509.MarshalPKCS8PrivateKey(key)
 	if err != nil {
-		return nil, fmt.Errorf("make a certificate: %w", err)
+		return nil, fmt.Errorf("create a certificate: %w", err)
 	}
 	cert := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})
 	err = errors.Join(
@@ -84,7 +76,7 @@ func MakeCertificate(home, host string) ([]byte, error) {
 	return cert, nil
 }
 
-// Fingerprint is SHA-256 of a certificate, as browsers and openssl show it.
+// Fingerprint returns the SHA-256 of a certificate, formatted as browsers and openssl display it.
 func Fingerprint(c *x509.Certificate) string {
 	text := ""
 	for i, b := range sha256.Sum256(c.Raw) {

@@ -13,8 +13,9 @@ import (
 	"weir/internal/tlspin"
 )
 
-// Members trusts the certificates of the members of a home's network, and shows the home's own to
-// those who ask: nil, which trusts whom the machine does, if the home has none of others.
+// Members returns a client TLS configuration that pins the certificates of the network's members
+// and presents the home's own certificate. If the home has no MembersFile it returns nil, which
+// means the system roots.
 func Members(home string) (*tls.Config, error) {
 	path := filepath.Join(home, MembersFile)
 	if !exists(path) {
@@ -32,27 +33,28 @@ func Members(home string) (*tls.Config, error) {
 	return c, nil
 }
 
-// Trust adds certificates, as PEM, to those that a home trusts.
+// Trust adds PEM certificates to those that a home trusts.
 func Trust(home string, certs []byte) error {
 	path := filepath.Join(home, MembersFile)
-	has, err := os.ReadFile(path)
+	existing, err := os.ReadFile(path)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("read the members' certificates: %w", err)
 	}
-	if bytes.Contains(has, bytes.TrimSpace(certs)) {
+	if bytes.Contains(existing, bytes.TrimSpace(certs)) {
 		return nil
 	}
-	if len(has) > 0 && has[len(has)-1] != '\n' {
-		has = append(has, '\n')
+	if len(existing) > 0 && existing[len(existing)-1] != '\n' {
+		existing = append(existing, '\n')
 	}
-	if err := os.WriteFile(path, append(has, certs...), 0o644); err != nil {
+	if err := os.WriteFile(path, append(existing, certs...), 0o644); err != nil {
 		return fmt.Errorf("store the members' certificates: %w", err)
 	}
 	return nil
 }
 
-// Introduce makes a client trust the certificates of a file, and show that of a home, if it has
-// one. An empty file means those that the home trusts, or else whom the machine does.
+// ConfigureClient makes c trust the certificates in file and present the home's certificate, if
+// there is one. If file is empty, c trusts the certificates that the home trusts, or else the
+// system roots.
 func Introduce(c *client.Client, home, file string) error {
 	cert := filepath.Join(home, CertFile)
 	for _, name := range []string{filepath.Join(home, MembersFile), cert} {

@@ -14,13 +14,14 @@ import (
 	"weir/node/config"
 )
 
-// lookEvery is how long a server serves before it looks whether its files have changed.
-const lookEvery = 10 * time.Second
+// reloadInterval is the minimum interval between checks for changed certificate files.
+const reloadInterval = 10 * time.Second
 
-// Server returns the settings of a server by the files that weir.toml names, relative to the home.
-// It reads them again when they change.
+// Server returns a server TLS configuration from the files named in weir.toml, relative to the
+// home. It reloads them when they change. If a renewed certificate is unusable, it logs the error
+// and keeps serving the old one.
 func Server(home string, files config.TLS, log *slog.Logger) (*tls.Config, error) {
-	s := &server{log: log}
+	s := &certReloader{log: log}
 	for _, name := range []string{files.Cert, files.Key, files.ClientCA} {
 		if name != "" && !filepath.IsAbs(name) {
 			name = filepath.Join(home, name)
@@ -31,38 +32,38 @@ func Server(home string, files config.TLS, log *slog.Logger) (*tls.Config, error
 	if err != nil {
 		return nil, err
 	}
-	s.now, s.stamp, s.looked = now, s.stamps(), time.Now()
+	s.now, s.stamp, s.checked = now, s.stamps(), time.Now()
 	return &tls.Config{
 		MinVersion: tls.VersionTLS12, NextProtos: []string{"h2", "http/1.1"},
 		GetConfigForClient: func(*tls.ClientHelloInfo) (*tls.Config, error) { return s.current(), nil },
 	}, nil
 }
 
-// server has what its files said last.
-type server struct {
-	files []string // certificate, key, authorities of clients
+// certReloader holds the last valid configuration loaded from the files.
+type certReloader struct {
+	files []string // certificate, key, client CA
 	log   *slog.Logger
 
-	mu     sync.Mutex
-	now    *tls.Config
-	stamp  string
-	looked time.Time
+	mu      sync.Mutex
+	now     *tls.Config
+	stamp   string
+	checked time.Time
 }
 
-// current returns the settings for a new connection.
-func (s *server) current() *tls.Config {
+// current returns the configuration for a new connection.
+func (s *certReloader) current() *tls.Config {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if time.Since(s.looked) < lookEvery {
+	if time.Since(s.checked) < reloadInterval {
 		return s.now
 	}
-	s.looked = time.Now()
+	s.checked = time.Now()
 	stamp := s.stamps()
 	if stamp == s.stamp {
 		return s.now
 	}
 	next, err := s.read()
-	if err != nil { // the key may not be there yet; the next look tries again
+	if err != nil { // the key may not be written yet; the next check retries
 		s.log.Error("the new certificate cannot be used; serving the old one", "err", err)
 		return s.now
 	}
@@ -71,8 +72,8 @@ func (s *server) current() *tls.Config {
 	return next
 }
 
-// stamps tells the versions of the files apart.
-func (s *server) stamps() (text string) {
+// stamps returns a string of modification times and sizes that changes whenever a file does.
+func (s *certReloader) stamps() (text string) {
 	for _, name := range s.files {
 		if info, err := os.Stat(name); err == nil {
 			text += fmt.Sprintf("%d %d;", info.ModTime().UnixNano(), info.Size())
@@ -81,7 +82,7 @@ func (s *server) stamps() (text string) {
 	return text
 }
 
-func (s *server) read() (*tls.Config, error) {
+func (s *certReloader) read() (*tls.Config, error) {
 	cert, err := tls.LoadX509KeyPair(s.files[0], s.files[1])
 	if err != nil {
 		return nil, fmt.Errorf("the certificate of [tls] in weir.toml: %w", err)

@@ -79,7 +79,7 @@ func TestServer(t *testing.T) {
 		t.Error("a client trusts a certificate that it does not know")
 	}
 
-	s := &server{log: slog.New(slog.DiscardHandler), files: []string{
+	s := &certReloader{log: slog.New(slog.DiscardHandler), files: []string{
 		filepath.Join(home, CertFile), filepath.Join(home, KeyFile), "",
 	}}
 	if s.now, err = s.read(); err != nil {
@@ -99,7 +99,7 @@ func TestServer(t *testing.T) {
 	if s.current() != first {
 		t.Error("the files are read with every connection")
 	}
-	s.looked = time.Time{}
+	s.checked = time.Time{}
 	if s.current() == first {
 		t.Error("a new certificate is not served")
 	}

@@ -14,15 +14,15 @@ import (
 	"time"
 )
 
-// ClientsFile is where a home has the public keys of clients' certificates.
+// ClientsFile maps the public keys of client certificates to roles.
 const ClientsFile = "config/clients"
 
 const clientsHead = "# SHA-256 of a certificate's public key, and its role. " +
 	"Change it with weir clients.\n"
 
-// Client is a public key that stands for a role.
+// Client is a public key that authenticates as a role.
 type Client struct {
-	Key  [sha256.Size]byte // of the public key, as it stands in the certificate
+	Key  [sha256.Size]byte // SHA-256 of the certificate's SubjectPublicKeyInfo
 	Role string
 }
 
@@ -40,19 +40,19 @@ func parseClient(line string) (c Client, err error) {
 
 func (c Client) text() string { return hex.EncodeToString(c.Key[:]) + " " + c.Role }
 
-// keyOf names a certificate by its key, which stays when the certificate is renewed.
+// keyOf identifies a certificate by its public key, which survives renewal.
 func keyOf(c *x509.Certificate) [sha256.Size]byte {
 	return sha256.Sum256(c.RawSubjectPublicKeyInfo)
 }
 
-// Clients lists the keys of a home.
+// Clients returns the client keys of a home.
 func Clients(home string) ([]Client, error) {
 	return readFile(filepath.Join(home, ClientsFile), parseClient)
 }
 
-var clientsOf = credentials[Client]{ClientsFile, clientsHead, parseClient, Client.text}
+var clientsFile = credentials[Client]{ClientsFile, clientsHead, parseClient, Client.text}
 
-// AddClient lets whoever has the key of a certificate come in as a role.
+// AddClient allows the holder of a certificate's private key to authenticate as a role.
 func AddClient(home, role, certificate string) (Client, error) {
 	if err := checkRole(role); err != nil {
 		return Client{}, err
@@ -69,11 +69,11 @@ func AddClient(home, role, certificate string) (Client, error) {
 	if err != nil {
 		return Client{}, fmt.Errorf("%s: %w", certificate, err)
 	}
-	if err := valid(cert); err != nil {
+	if err := checkValidity(cert); err != nil {
 		return Client{}, err
 	}
 	c := Client{keyOf(cert), role}
-	return c, clientsOf.change(home, func(all []Client) ([]Client, error) {
+	return c, clientsFile.change(home, func(all []Client) ([]Client, error) {
 		if !slices.Contains(all, c) {
 			all = append(all, c)
 		}
@@ -81,9 +81,9 @@ func AddClient(home, role, certificate string) (Client, error) {
 	})
 }
 
-// DropClient takes a key away, which is named by the beginning of its digest.
+// DropClient removes the keys whose digest starts with the given prefix.
 func DropClient(home, key string) error {
-	return clientsOf.change(home, func(all []Client) ([]Client, error) {
+	return clientsFile.change(home, func(all []Client) ([]Client, error) {
 		left := slices.DeleteFunc(slices.Clone(all), func(c Client) bool {
 			return len(key) >= MinIDDigits && strings.HasPrefix(c.text(), strings.ToLower(key))
 		})
@@ -94,8 +94,8 @@ func DropClient(home, key string) error {
 	})
 }
 
-// valid refuses a certificate outside of its time.
-func valid(c *x509.Certificate) error {
+// checkValidity returns an error if a certificate has expired or is not yet valid.
+func checkValidity(c *x509.Certificate) error {
 	switch now := time.Now(); {
 	case now.After(c.NotAfter):
 		return fmt.Errorf("the client's certificate expired on %s", c.NotAfter.Format(time.DateOnly))

@@ -1,12 +1,19 @@
-// Package authn decides who may come in to a node: to its PostgreSQL port and to its HTTP API.
+// Package authn authenticates the clients of a node's PostgreSQL port and HTTP API, and manages the
+// node's TLS certificates.
 //
-//	config/passwords  role and verifier ----.
-//	config/clients    public key and role ---+--> Doors --> pgwire.Keeper
-//	config/tokens     digest, role, expiry --'         `--> http.Handler, which leaves a Caller
+// An Authenticator reads three credential files from the home:
 //
-// Every look at a file sees its newest version; one that cannot be read leaves what was read
-// before. Who reads which relation is agreed by the network, and judged where rows are read.
+//	config/passwords  role and SCRAM verifier
+//	config/clients    digest of a client certificate's public key, and role
+//	config/tokens     digest of a bearer token, role and expiry
 //
-// What it must never do: keep a password or a token, write one to the log, or let the answer to a
-// wrong password tell whether the role exists.
+// It authenticates PostgreSQL connections for package pgwire, and wraps the HTTP handler so that
+// each request's context carries a Caller. The files are reloaded whenever they change. If a new
+// version cannot be read, the previous contents stay in effect.
+//
+// Privileges are replicated state, and are checked where rows are read. MayRead combines them with
+// the restrictions of the caller's token.
+//
+// The package must never store or log a password or token, nor let the response to a wrong password
+// reveal whether the role exists.
 package authn

@@ -180,13 +180,13 @@ func TestDropped(t *testing.T) {
 	h := open(t, home).Handler(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		asked = true
 		c := authn.CallerOf(r.Context())
-		if err := c.Still(); c.Role != "alice" || err != nil {
+		if err := c.Recheck(); c.Role != "alice" || err != nil {
 			t.Errorf("the certificate of %q: %v", c.Role, err)
 		}
 		if err := authn.DropClient(home, hex.EncodeToString(made.Key[:])); err != nil {
 			t.Error(err)
 		}
-		if c.Still() == nil {
+		if c.Recheck() == nil {
 			t.Error("a dropped certificate is good for more changes")
 		}
 	}))
@@ -208,13 +208,13 @@ func TestStill(t *testing.T) {
 	h := open(t, home).Handler(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		asked = true
 		c := authn.CallerOf(r.Context())
-		if err := c.Still(); c.Role != "alice" || err != nil {
+		if err := c.Recheck(); c.Role != "alice" || err != nil {
 			t.Errorf("the token of %q: %v", c.Role, err)
 		}
 		if err := authn.RevokeToken(home, made.ID()); err != nil {
 			t.Error(err)
 		}
-		if err := c.Still(); err == nil || !strings.Contains(err.Error(), "does not know the token") {
+		if err := c.Recheck(); err == nil || !strings.Contains(err.Error(), "does not know the token") {
 			t.Errorf("a revoked token: %v", err)
 		}
 	}))

@@ -14,10 +14,10 @@ import (
 	"weir/internal/atomicfile"
 )
 
-// MaxFileBytes is the largest file of passwords, clients or tokens that is read.
+// MaxFileBytes is the maximum size of a file of passwords, clients or tokens.
 const MaxFileBytes = 4 << 20
 
-// file is a file of a home that is read again when it has changed. One that is not there is
+// file caches the entries of a credential file and reloads them when it changes. A missing file is
 // empty.
 type file[T any] struct {
 	path string
@@ -25,18 +25,19 @@ type file[T any] struct {
 	log  *slog.Logger
 
 	mu      sync.Mutex
-	looked  time.Time // when it was read last; zero: never
+	loaded  time.Time // time of the last load; zero if never
 	at      time.Time
 	size    int64
-	wrong   string // why the version that is there cannot be read, empty if it can
+	lastErr string // why the current version is unreadable, or empty
 	entries []T
 }
 
-// retry is after how long a version that cannot be read is tried again: a repaired owner or mode
-// shows neither in its time nor in its size.
-const retry = time.Second
+// retryInterval is the interval at which an unreadable file is retried, because fixing its owner or
+// mode changes neither its modification time nor its size.
+const retryInterval = time.Second
 
-// read returns the entries as they are now. A version that cannot be read changes nothing.
+// read returns the current entries. If the file has become unreadable, it returns the previous
+// ones.
 func (f *file[T]) read() []T {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -45,38 +46,39 @@ func (f *file[T]) read() []T {
 	if info, err := os.Stat(f.path); err == nil {
 		at, size = info.ModTime(), info.Size()
 	}
-	same := !f.looked.IsZero() && at.Equal(f.at) && size == f.size
-	if same && (f.wrong == "" || time.Since(f.looked) < retry) {
+	same := !f.loaded.IsZero() && at.Equal(f.at) && size == f.size
+	if same && (f.lastErr == "" || time.Since(f.loaded) < retryInterval) {
 		return f.entries
 	}
-	f.looked, f.at, f.size = time.Now(), at, size
+	f.loaded, f.at, f.size = time.Now(), at, size
 	entries, err := f.load(f.path)
 	if err != nil {
-		if f.wrong != err.Error() { // else it has been told
-			f.log.Error("a file of credentials cannot be read; what it said before stays", "err", err)
+		if f.lastErr != err.Error() { // log each error only once
+			f.log.Error("cannot read a credential file; its previous contents stay in effect", "err", err)
 		}
-		f.wrong = err.Error()
+		f.lastErr = err.Error()
 		return f.entries
 	}
-	f.wrong, f.entries = "", entries
+	f.lastErr, f.entries = "", entries
 	return entries
 }
 
-// lines makes a file of a line for each entry.
-func lines[T any](home, name string, parse func(string) (T, error), log *slog.Logger) *file[T] {
+// lineFile returns a file with one entry per line.
+func lineFile[T any](home, name string, parse func(string) (T, error), log *slog.Logger) *file[T] {
 	return &file[T]{path: filepath.Join(home, name), log: log, load: func(path string) ([]T, error) {
 		return readFile(path, parse)
 	}}
 }
 
-// readFile reads the entries of a file, a line each; empty ones and those with # are left out.
+// readFile parses a file with one entry per line, skipping blank lines and comments that start with
+// #.
 func readFile[T any](path string, parse func(line string) (T, error)) (out []T, err error) {
 	info, err := os.Stat(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
 	if err == nil && info.Size() > MaxFileBytes {
-		err = fmt.Errorf("it has %d bytes, but may have only %d", info.Size(), MaxFileBytes)
+		err = fmt.Errorf("it has %d bytes, but the fixed limit is %d", info.Size(), MaxFileBytes)
 	}
 	if err == nil && info.Mode().Perm()&0o077 != 0 {
 		err = fmt.Errorf("other users can read it: run chmod 600 %s", path)
@@ -104,15 +106,15 @@ func readFile[T any](path string, parse func(line string) (T, error)) (out []T, 
 	return out, nil
 }
 
-// credentials is a kind of file, as commands change it.
+// credentials describes the format of a credential file, for the commands that edit it.
 type credentials[T any] struct {
 	name, head string
 	parse      func(line string) (T, error)
 	text       func(T) string
 }
 
-// change gives a home's file other entries. Commands that run at once take turns: none undoes what
-// another has done, least of all that somebody is locked out.
+// change edits the entries of a home's file under a lock, so that concurrent commands cannot undo
+// each other's changes, such as a revocation.
 func (c credentials[T]) change(home string, edit func([]T) ([]T, error)) error {
 	path := filepath.Join(home, c.name)
 	unlock, err := atomicfile.Lock(filepath.Dir(path))
@@ -130,7 +132,7 @@ func (c credentials[T]) change(home string, edit func([]T) ([]T, error)) error {
 	return writeFile(path, c.head, all, c.text)
 }
 
-// writeFile puts lines in the place of a file, whole or not at all, for its owner alone.
+// writeFile atomically replaces a file with the given entries, readable only by its owner.
 func writeFile[T any](path, head string, entries []T, text func(T) string) error {
 	var b strings.Builder
 	b.WriteString(head)
@@ -138,7 +140,8 @@ func writeFile[T any](path, head string, entries []T, text func(T) string) error
 		b.WriteString(text(e) + "\n")
 	}
 	if b.Len() > MaxFileBytes {
-		return fmt.Errorf("%s would have %d bytes, but may have only %d", path, b.Len(), MaxFileBytes)
+		return fmt.Errorf("%s would have %d bytes, but the fixed limit is %d", path, b.Len(),
+			MaxFileBytes)
 	}
 	return atomicfile.File(path, []byte(b.String()))
 }

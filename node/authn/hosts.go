@@ -9,17 +9,17 @@ import (
 	"weir/client/api"
 )
 
-// Hosts refuses requests that call the server by a name that is not its own. A page of another
-// site can let its name lead to this machine (DNS rebinding), and is of the same origin then; it
-// cannot change the name under which the browser asks. Addresses are no names, and over TLS the
-// certificate has told the browser already.
+// Hosts rejects requests whose Host header is not one of the server's names, to prevent DNS
+// rebinding. A foreign web page can make its own name resolve to this machine and so pass the
+// same-origin policy, but it cannot change the Host header that the browser sends. IP addresses
+// cannot be rebound, and with TLS the browser has already checked the name against the certificate.
 func Hosts(names []string, next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.TLS == nil && !ownName(r.Host, names) {
-			refuse(w, &api.Error{
+			writeError(w, &api.Error{
 				Status: http.StatusMisdirectedRequest, SQLState: "28000",
-				Message: "this is not the server that the request names",
-				Hint:    "Ask localhost, or add the name to names under [listen] in weir.toml.",
+				Message: "the request's Host header does not name this server",
+				Hint:    "Connect to localhost, or add the name to names under [listen] in weir.toml.",
 			})
 			return
 		}
@@ -27,8 +27,7 @@ func Hosts(names []string, next http.Handler) http.Handler {
 	})
 }
 
-// ownName reports whether a Host header names this machine: by an address, as localhost, or by
-// one of its names.
+// ownName reports whether a Host header is an IP address, localhost or one of names.
 func ownName(host string, names []string) bool {
 	if name, _, err := net.SplitHostPort(host); err == nil {
 		host = name

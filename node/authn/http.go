@@ -14,10 +14,10 @@ import (
 	"weir/client/api"
 )
 
-// openRoutes need no proof of who asks: what they give proves itself, or is signed, or is what a
-// joining member, a producer or a supervisor needs before it has a token.
+// openRoutes need no authentication. Their data is self-proving or signed, or is needed by a
+// joining member, a producer or a supervisor before it has a token.
 var openRoutes = []string{
-	api.PathHeaders, api.PathWay, api.PathAbove, api.PathReport, // blocks
+	api.PathHeaders, api.PathWay, api.PathAbove, api.PathReport, // headers
 	api.PathStatus, api.PathAppHash,
 	api.PathEvents, api.PathGenesis,
 	api.PathNetwork, "/livez", "/readyz", // for supervisors
@@ -25,48 +25,49 @@ var openRoutes = []string{
 	"/", // the console, whose pages ask for a token
 }
 
-// openFiles opens the paths of the console's files.
+// openFiles is the path prefix of the console's static files, which need no authentication.
 const openFiles = "/console/"
 
 func isOpen(path string) bool {
 	return slices.Contains(openRoutes, path) || strings.HasPrefix(path, openFiles)
 }
 
-// openTables are the system tables that anybody may query who reaches the node: who the members
-// are and what they vote on.
+// openTables are the system tables that unauthenticated clients may query. They describe the
+// members and their votes.
 var openTables = []string{
 	"weir_orgs", "weir_keys", "weir_nodes", "weir_validators", "weir_proposals", "weir_votes",
-	"weir_upgrade", // weir doctor asks for it
+	"weir_upgrade", // read by weir doctor
 }
 
-// judged are the routes that judge relation by relation what a caller reads.
-var judged = []string{api.PathQuery, api.PathProve, api.PathChanges, api.PathRanges}
+// scopedRoutes are the routes that check the caller's access relation by relation. Only these, and
+// the open routes, accept a token that is limited to certain relations.
+var scopedRoutes = []string{api.PathQuery, api.PathProve, api.PathChanges, api.PathRanges}
 
-// Handler lets requests in, and leaves in their context in whose name they come.
+// Handler authenticates each request and stores its Caller in the request's context.
 func (d *Doors) Handler(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		c, refusal := d.callerOf(r)
-		if refusal != nil {
-			refuse(w, refusal)
+		c, apiErr := d.callerOf(r)
+		if apiErr != nil {
+			writeError(w, apiErr)
 			return
 		}
-		c.Still = func() error { return d.still(r, c.Role) }
-		next.ServeHTTP(w, r.WithContext(with(r.Context(), c)))
+		c.Recheck = func() error { return d.recheck(r, c.Role) }
+		next.ServeHTTP(w, r.WithContext(withCaller(r.Context(), c)))
 	})
 }
 
-// still refuses a request that came in in the name of a role, and would not any more.
-func (d *Doors) still(r *http.Request, role string) error {
-	switch now, refusal := d.callerOf(r); {
-	case refusal != nil:
-		return refusal
+// recheck returns an error if a request that authenticated as role would no longer do so.
+func (d *Doors) recheck(r *http.Request, role string) error {
+	switch now, apiErr := d.callerOf(r); {
+	case apiErr != nil:
+		return apiErr
 	case role != "" && now.Role != role:
-		return unknown("the client's certificate does not stand for "+role+" any more", "")
+		return unauthorized("the client's certificate no longer authenticates role "+role, "")
 	}
 	return nil
 }
 
-func unknown(message, hint string) *api.Error {
+func unauthorized(message, hint string) *api.Error {
 	return &api.Error{
 		Status: http.StatusUnauthorized, SQLState: "28000", Message: message, Hint: hint,
 	}
@@ -79,58 +80,60 @@ func (d *Doors) callerOf(r *http.Request) (Caller, *api.Error) {
 	roles, err := d.rolesOf(r.TLS)
 	switch {
 	case err != nil:
-		return Caller{}, unknown(err.Error(), "")
+		return Caller{}, unauthorized(err.Error(), "")
 	case len(roles) > 0:
 		return Caller{Role: roles[0]}, nil
 	case d.trusts(remote(r)), d.isMember(r), isOpen(r.URL.Path):
 		return Caller{}, nil
 	case r.URL.Path == api.PathQuery:
-		return Caller{Relations: openTables, Unproven: true}, nil
+		return Caller{Relations: openTables, Unauthenticated: true}, nil
 	}
-	return Caller{}, unknown("this node wants to know who asks: send a token",
-		"The node's operator makes one with weir token create; programs send it as "+
+	return Caller{}, unauthorized("this node requires authentication: send a token",
+		"The node's operator can create one with weir token create. Send it as"+
 			"Authorization: Bearer.")
 }
 
-// bearer is the caller that a token stands for.
+// bearer returns the caller for a bearer token.
 func (d *Doors) bearer(r *http.Request, text string) (Caller, *api.Error) {
 	kind, token, _ := strings.Cut(text, " ")
 	digest, ok := digestOf(strings.TrimSpace(token))
 	if !ok || !strings.EqualFold(kind, "Bearer") {
-		return Caller{}, unknown("the request has no token of this network in Authorization", "")
+		return Caller{}, unauthorized("the Authorization header does not contain a Weir bearer token", "")
 	}
 	for _, t := range d.tokens.read() {
 		if t.Digest != digest {
 			continue
 		}
 		if !t.Expires.IsZero() && time.Now().After(t.Expires) {
-			return Caller{}, unknown("the token "+t.ID()+" expired on "+
+			return Caller{}, unauthorized("the token "+t.ID()+" expired on "+
 				t.Expires.UTC().Format(time.DateTime), "")
 		}
 		if t.Relations != nil && !isOpen(r.URL.Path) &&
-			!slices.Contains(judged, r.URL.Path) {
+			!slices.Contains(scopedRoutes, r.URL.Path) {
 			return Caller{}, &api.Error{
 				Status: http.StatusForbidden, SQLState: "42501",
-				Message: "a token for single relations is good for queries, changes and proofs alone",
+				Message: "a token that is limited to relations allows only queries, changes and proofs",
 			}
 		}
 		return Caller{Role: t.Role, Relations: t.Relations}, nil
 	}
-	return Caller{}, unknown("this node does not know the token",
-		"It was revoked, or is that of another node.")
+	return Caller{}, unauthorized("this node does not know the token",
+		"It was revoked, or belongs to another node.")
 }
 
-// isMember reports whether the node of a member asks, by the certificate that it shows.
+// isMember reports whether the client presented the certificate of a member's node.
 func (d *Doors) isMember(r *http.Request) bool {
-	if r.TLS == nil || len(r.TLS.PeerCertificates) == 0 || valid(r.TLS.PeerCertificates[0]) != nil {
+	if r.TLS == nil || len(r.TLS.PeerCertificates) == 0 ||
+		checkValidity(r.TLS.PeerCertificates[0]) != nil {
 		return false
 	}
-	shown := r.TLS.PeerCertificates[0]
-	return slices.ContainsFunc(d.members.read(), func(m member) bool { return m.cert.Equal(shown) })
+	presented := r.TLS.PeerCertificates[0]
+	return slices.ContainsFunc(d.members.read(),
+		func(m member) bool { return m.cert.Equal(presented) })
 }
 
-// Asks makes a server ask clients for a certificate, which they need not have. It names the
-// members' alone, so that browsers do not offer their owners' own.
+// RequestClientCerts returns a configuration that requests an optional client certificate. It lists
+// only the members' certificates as acceptable, so that browsers do not prompt their users for one.
 func (d *Doors) Asks(c *tls.Config) *tls.Config {
 	if c == nil || c.GetConfigForClient == nil {
 		return c
@@ -152,7 +155,7 @@ func (d *Doors) Asks(c *tls.Config) *tls.Config {
 	return c
 }
 
-// remote is where a request comes from.
+// remote returns the address from which a request came.
 func remote(r *http.Request) net.Addr { return address(r.RemoteAddr) }
 
 type address string
@@ -160,15 +163,15 @@ type address string
 func (address) Network() string  { return "tcp" }
 func (a address) String() string { return string(a) }
 
-func refuse(w http.ResponseWriter, e *api.Error) {
+func writeError(w http.ResponseWriter, e *api.Error) {
 	w.Header().Set("Content-Type", "application/json; charset=utf-8")
 	w.Header().Set("X-Content-Type-Options", "nosniff")
 	if e.Status == http.StatusUnauthorized {
 		w.Header().Set("WWW-Authenticate", "Bearer")
 	}
 	w.WriteHeader(e.Status)
-	_ = json.NewEncoder(w).Encode(e) // a failure means that the caller is gone
+	_ = json.NewEncoder(w).Encode(e) // an error means that the client has disconnected
 }
 
-// Role is the role in whose name a request comes, "" for nobody's.
+// Role returns the role of a request's caller, or "" if it is anonymous.
 func Role(ctx context.Context) string { return CallerOf(ctx).Role }

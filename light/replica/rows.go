@@ -10,23 +10,23 @@ import (
 	"weir/stream/state"
 )
 
-// lowest and highest are the bounds of all keys of a unit.
+// lowest and highest are the bounds of all user keys of a unit.
 var (
 	lowest  = []byte{proof.SentinelLow + 1}
 	highest = []byte{proof.SentinelHigh}
 )
 
-// rows are those of one unit, as proofs have told them.
+// rows holds the proven rows of one unit.
 type rows struct {
 	runs   state.Runs
 	root   proof.Hash
-	height int64  // the last one at which that was known to be the root
-	end    []byte // all keys below it are there
+	height int64  // the last height at which root was known to be current
+	end    []byte // all keys below this one are loaded
 }
 
-func (r *rows) whole() bool { return bytes.Equal(r.end, highest) }
+func (r *rows) complete() bool { return bytes.Equal(r.end, highest) }
 
-// entryBytes is about what an entry takes in memory beside its key and value.
+// entryBytes is the approximate memory overhead of an entry.
 const entryBytes = 32
 
 func (r *rows) size() int64 {
@@ -34,9 +34,9 @@ func (r *rows) size() int64 {
 	return int64(entries)*entryBytes + int64(bytes)
 }
 
-// question asks for the rest of the rows, or for what has changed.
-func (r *rows) question(u proof.Unit) ranges.Tree {
-	if r.whole() {
+// request returns the request for the remaining rows or, once they are complete, for their changes.
+func (r *rows) request(u proof.Unit) ranges.Tree {
+	if r.complete() {
 		return ranges.Tree{
 			Unit: u, Lo: lowest, Hi: highest, Known: &ranges.Known{Height: r.height, Root: r.root},
 		}
@@ -48,35 +48,35 @@ func (r *rows) question(u proof.Unit) ranges.Tree {
 	return ranges.Tree{Unit: u, Lo: lo, Hi: highest}
 }
 
-// take verifies the answer to question under a root, and applies it. After a refusal nothing has
-// changed.
-func (r *rows) take(p *ranges.Part, root proof.Hash, height int64) error {
+// accept verifies the response to request against root and applies it. If verification fails,
+// nothing changes.
+func (r *rows) accept(p *ranges.Part, root proof.Hash, height int64) error {
 	switch p.Kind {
 	case ranges.Unchanged:
-		if !r.whole() || root != r.root {
+		if !r.complete() || root != r.root {
 			return refusal.New(refusal.Proof, "the rows have changed")
 		}
 	case ranges.Changes:
-		if !r.whole() {
-			return refusal.New(refusal.Malformed, "the answer is one to another question")
+		if !r.complete() {
+			return refusal.New(refusal.Malformed, "the response does not match the request")
 		}
-		if err := r.move(p.Proof, root); err != nil {
+		if err := r.applyDifference(p.Proof, root); err != nil {
 			return err
 		}
 	case ranges.Rows:
-		if err := r.more(p, root); err != nil {
+		if err := r.applyRange(p, root); err != nil {
 			return err
 		}
 	default:
-		return refusal.New(refusal.Malformed, "the answer is one to another question")
+		return refusal.New(refusal.Malformed, "the response does not match the request")
 	}
 	r.root, r.height = root, height
 	r.runs.Accept()
 	return nil
 }
 
-// move applies what has changed.
-func (r *rows) move(b []byte, root proof.Hash) error {
+// applyDifference verifies and applies a difference proof.
+func (r *rows) applyDifference(b []byte, root proof.Hash) error {
 	d, err := proof.DecodeDifference(b)
 	if err != nil {
 		return refusal.New(refusal.Proof, "%v", err)
@@ -93,9 +93,9 @@ func (r *rows) move(b []byte, root proof.Hash) error {
 	return nil
 }
 
-// more applies the first rows, or those that follow what is there.
-func (r *rows) more(p *ranges.Part, root proof.Hash) error {
-	lo, first := r.end, r.end == nil || r.whole()
+// applyRange verifies and applies a range proof, which either starts a full load or continues one.
+func (r *rows) applyRange(p *ranges.Part, root proof.Hash) error {
+	lo, first := r.end, r.end == nil || r.complete()
 	if first {
 		lo = lowest
 	} else if root != r.root {
@@ -106,7 +106,7 @@ func (r *rows) more(p *ranges.Part, root proof.Hash) error {
 		return refusal.New(refusal.Proof, "%v", err)
 	}
 	if bytes.Compare(p.End, lo) <= 0 || bytes.Compare(p.End, highest) > 0 {
-		return refusal.New(refusal.Incomplete, "the range goes no further")
+		return refusal.New(refusal.Incomplete, "the range does not advance")
 	}
 	entries, err := proven.Verify(root, lo, p.End)
 	if err != nil {

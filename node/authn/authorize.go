@@ -11,19 +11,20 @@ import (
 	"weir/stream/plan"
 )
 
-// CallerState is agreed state that knows who reads what.
+// CallerState is the part of the replicated state that is needed to check read privileges.
 type CallerState interface {
 	Catalog() *catalog.Catalog
 	Path(role string) ([]string, error)
 	MayRead(role string, p plan.Node) error
 }
 
-// MayRead refuses a plan that the caller of a context may not read: for want of a right, or because
-// the token has relations of its own. It is for doors without connections.
+// MayRead returns an error if the caller of ctx may not read a plan, either because its role lacks
+// a privilege or because its token is limited to other relations. It serves stateless endpoints,
+// which have no session.
 func MayRead(ctx context.Context, state CallerState, p plan.Node) error {
 	c := CallerOf(ctx)
-	if c.Still != nil {
-		if err := c.Still(); err != nil {
+	if c.Recheck != nil {
+		if err := c.Recheck(); err != nil {
 			return err
 		}
 	}
@@ -47,16 +48,16 @@ func MayRead(ctx context.Context, state CallerState, p plan.Node) error {
 	}
 	for _, read := range plan.Readings(p) {
 		if read.By != "" {
-			continue // what a plain view shows is its owner's affair
+			continue // a plain view reads with its owner's privileges
 		}
 		def := cat.ByID(read.Relation)
 		named := def != nil && covers(scope, cat, def)
-		if def != nil && !named && c.Unproven {
-			return nameless("reads " + def.Name)
+		if def != nil && !named && c.Unauthenticated {
+			return authRequired("read " + def.Name)
 		}
 		if def != nil && !named {
 			return &pgwire.Error{
-				SQLState: "42501", Message: "the token does not read " + def.Name,
+				SQLState: "42501", Message: "the token does not allow reading " + def.Name,
 				Hint: "Its relations were chosen with weir token create --relation.",
 			}
 		}
@@ -64,9 +65,9 @@ func MayRead(ctx context.Context, state CallerState, p plan.Node) error {
 	return nil
 }
 
-// MayProve refuses a plan whose proof would show the caller more than it may read. A proof contains
-// stored rows: those below a plain view, before its query has filtered them, and whole batches of a
-// stream, whichever of its relations is asked for.
+// MayProve returns an error if the proof of a plan would reveal more than the caller may read. A
+// proof contains stored rows: the unfiltered inputs of a plain view, and entire batches of a
+// stream, whichever of the stream's relations is queried.
 func MayProve(ctx context.Context, state CallerState, p plan.Node) error {
 	for _, id := range plan.Inputs(p) {
 		def := state.Catalog().ByID(id)
@@ -83,7 +84,8 @@ func MayProve(ctx context.Context, state CallerState, p plan.Node) error {
 	return nil
 }
 
-// MayFetch refuses a caller who may not read all stored rows of a relation, which a proof contains.
+// MayFetch returns an error unless the caller may read all stored rows of a relation, as a proof
+// would reveal them.
 func MayFetch(ctx context.Context, state CallerState, relation uint32) error {
 	err := MayRead(ctx, state, &plan.Scan{Relation: relation})
 	message := ""
@@ -101,23 +103,24 @@ func MayFetch(ctx context.Context, state CallerState, relation uint32) error {
 	}
 }
 
-// Known refuses a caller of whom the node does not know who he is.
+// RequireAuthenticated returns an error if the caller has not presented the credentials that the
+// node requires.
 func Known(ctx context.Context) error {
-	if CallerOf(ctx).Unproven {
-		return nameless("asks for more than the members of the network")
+	if CallerOf(ctx).Unauthenticated {
+		return authRequired("query more than the members of the network")
 	}
 	return nil
 }
 
-func nameless(does string) error {
+func authRequired(action string) error {
 	return &pgwire.Error{
-		SQLState: "28000", Message: "who " + does + " has to say who he is: send a token",
-		Hint: "The node's operator makes one with weir token create.",
+		SQLState: "28000", Message: "authentication is required to " + action + ": send a token",
+		Hint: "The node's operator can create one with weir token create.",
 	}
 }
 
-// covers reports whether the relations of a token include one, or the one that it belongs to, as a
-// history belongs to its table. The errors of a view quote its inputs, so they need those too.
+// covers reports whether a token's scope includes a relation or its parent, such as the table of a
+// history. The errors of a view quote its inputs, so those must be in scope too.
 func covers(scope map[uint32]bool, cat *catalog.Catalog, def *catalog.Relation) bool {
 	if scope[def.ID] || def.Kind != catalog.Errors {
 		return scope[def.ID] || scope[def.Of]

@@ -21,20 +21,20 @@ import (
 	"weir/node/pgwire"
 )
 
-// Doors knows who may come in to the node of a home.
+// Authenticator authenticates the clients of a node, using the credential files in its home.
 type Doors struct {
 	access    *config.Access
-	secret    []byte // of verifiers that nobody has
+	secret    []byte // for the mock verifiers of unknown roles
 	passwords *file[password]
 	clients   *file[Client]
 	tokens    *file[Token]
-	members   *file[member] // whose nodes may ask in nobody's name
+	members   *file[member] // certificates of members' nodes, which may connect anonymously
 }
 
 var _ pgwire.Keeper = (*Doors)(nil)
 
-// Open reads the files of a home. It refuses one that cannot be read. Without access everybody
-// may come in.
+// Open loads the credential files of a home, and fails if one is unreadable. If access is nil, no
+// authentication is required.
 func Open(home string, access *config.Access, log *slog.Logger) (*Doors, error) {
 	_, err1 := readFile(filepath.Join(home, PasswordsFile), parsePassword)
 	_, err2 := Clients(home)
@@ -44,21 +44,21 @@ func Open(home string, access *config.Access, log *slog.Logger) (*Doors, error) 
 	}
 	d := &Doors{
 		access: access, secret: secretOf(home),
-		passwords: lines(home, PasswordsFile, parsePassword, log),
-		clients:   lines(home, ClientsFile, parseClient, log),
-		tokens:    lines(home, TokensFile, parseToken, log),
+		passwords: lineFile(home, PasswordsFile, parsePassword, log),
+		clients:   lineFile(home, ClientsFile, parseClient, log),
+		tokens:    lineFile(home, TokensFile, parseToken, log),
 		members: &file[member]{
 			path: filepath.Join(home, MembersFile), load: loadMembers, log: log,
 		},
 	}
-	d.passwords.read() // so that there is something that stays if the next version is damaged
+	d.passwords.read() // load now, so there is a fallback if the next version is damaged
 	d.clients.read()
 	d.tokens.read()
 	d.members.read()
 	return d, nil
 }
 
-// secretOf is a secret that stays the same when the node starts again.
+// secretOf derives a secret from the node key, so that it is stable across restarts.
 func secretOf(home string) []byte {
 	b, err := os.ReadFile(filepath.Join(home, "config", "node_key.json"))
 	if err != nil {
@@ -70,7 +70,7 @@ func secretOf(home string) []byte {
 	return h.Sum(nil)
 }
 
-// member is the node of one.
+// member is the certificate of a member's node.
 type member struct{ cert *x509.Certificate }
 
 // loadMembers reads the certificates of the members' nodes.
@@ -89,12 +89,12 @@ func loadMembers(path string) (out []member, err error) {
 	return out, err
 }
 
-// trusts reports whether a client has to prove nothing.
+// trusts reports whether a client at addr needs no credentials.
 func (d *Doors) trusts(addr net.Addr) bool {
 	return d.access == nil || d.access.TrustLocal && isLocal(addr)
 }
 
-// isLocal reports whether a client is on this machine.
+// isLocal reports whether a client connects from a loopback address.
 func isLocal(addr net.Addr) bool {
 	if addr == nil {
 		return false
@@ -104,7 +104,7 @@ func isLocal(addr net.Addr) bool {
 	return err == nil && ip != nil && ip.IsLoopback()
 }
 
-func refused(message, hint string) error {
+func authError(message, hint string) error {
 	return &pgwire.Error{SQLState: "28000", Message: message, Hint: hint}
 }
 
@@ -114,18 +114,18 @@ func (d *Doors) Admit(v pgwire.Visitor) (*scram.StoredCredentials, error) {
 		return nil, nil
 	}
 	if v.TLS == nil && !isLocal(v.Addr) {
-		return nil, refused("connections from other machines need TLS",
+		return nil, authError("connections from other machines need TLS",
 			"Connect with sslmode=require, or with sslmode=verify-full and the node's certificate.")
 	}
 	roles, err := d.rolesOf(v.TLS)
 	if err != nil {
-		return nil, refused(err.Error(), "")
+		return nil, authError(err.Error(), "")
 	}
 	if slices.Contains(roles, v.User) {
 		return nil, nil
 	}
 	verifier := nobodys(d.secret, v.User)
-	for _, p := range d.passwords.read() { // to the last, so that all take as long
+	for _, p := range d.passwords.read() { // no early exit, so timing does not reveal the role
 		if p.role == v.User {
 			verifier = &p.StoredCredentials
 		}
@@ -133,7 +133,7 @@ func (d *Doors) Admit(v pgwire.Visitor) (*scram.StoredCredentials, error) {
 	return verifier, nil
 }
 
-// rolesOf are those for which the certificate of a client stands.
+// rolesOf returns the roles that a client's certificate authenticates.
 func (d *Doors) rolesOf(state *tls.ConnectionState) (roles []string, err error) {
 	if state == nil || len(state.PeerCertificates) == 0 {
 		return nil, nil
@@ -146,7 +146,7 @@ func (d *Doors) rolesOf(state *tls.ConnectionState) (roles []string, err error) 
 		}
 	}
 	if len(roles) > 0 {
-		err = valid(cert)
+		err = checkValidity(cert)
 	}
 	return roles, err
 }

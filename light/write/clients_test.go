@@ -15,7 +15,8 @@ import (
 	"weir/light/write"
 )
 
-// testRights: what a key may not do is refused as at a node; without a key nothing is written.
+// testRights checks that privileges are enforced as on a full node, and that nothing is written
+// without a key.
 func testRights(t *testing.T, w *world) {
 	run(t, connect(t, w.pg, "weir"), "CREATE TABLE tr (k int PRIMARY KEY)", "CREATE STREAM sr (k int)",
 		"GRANT SELECT ON tr TO guest")
@@ -39,7 +40,7 @@ func testRights(t *testing.T, w *world) {
 	} {
 		c := connect(t, q.at, q.role)
 		if q.at == reads.at {
-			run(t, c, "BEGIN") // not only at its end
+			run(t, c, "BEGIN") // the error must come before COMMIT
 		}
 		_, err := c.Exec(t.Context(), "INSERT INTO tr VALUES (1)")
 		if refusal(err) != q.want {
@@ -52,8 +53,8 @@ func testRights(t *testing.T, w *world) {
 	}
 }
 
-// testPrograms: batches, blocks and many connections of a driver.
-func testPrograms(t *testing.T, w *world) {
+// testDriver exercises a driver's batches, explicit transactions and concurrent connections.
+func testDriver(t *testing.T, w *world) {
 	n := w.light(t, t.TempDir(), &write.Options{Key: w.user}, w.url)
 	c := connect(t, n.at, "weir")
 	run(t, c, "CREATE TABLE tp (k int PRIMARY KEY, v int)", "CREATE STREAM sp (k int, v int)")
@@ -61,7 +62,7 @@ func testPrograms(t *testing.T, w *world) {
 	b.Queue("INSERT INTO tp VALUES ($1, $2)", 1, 1)
 	b.Queue("INSERT INTO tp VALUES ($1, $2)", 2, 1)
 	b.Queue("UPDATE tp SET v = v + $1", 1)
-	b.Queue("UPDATE tp SET v = 5 WHERE v = $1", 2) // sees what the statement before it did
+	b.Queue("UPDATE tp SET v = 5 WHERE v = $1", 2) // sees the effect of the previous statement
 	b.Queue("DELETE FROM tp WHERE v = $1", 2)
 	b.Queue("INSERT INTO sp VALUES ($1, $2)", 1, 1)
 	sent := c.SendBatch(t.Context(), b)
@@ -95,8 +96,8 @@ func testPrograms(t *testing.T, w *world) {
 	}
 }
 
-// testStatus: pg_xact_status tells what became of a transaction, also after a restart, and another
-// process cannot sign from the same directory meanwhile.
+// testStatus checks that pg_xact_status reports a transaction's status, also after a restart, and
+// that a second process cannot sign from the same directory.
 func testStatus(t *testing.T, w *world) {
 	dir := t.TempDir()
 	n := w.light(t, dir, &write.Options{Key: w.user}, w.url)
@@ -127,7 +128,7 @@ func testStatus(t *testing.T, w *world) {
 	n.stop()
 	n = w.light(t, dir, &write.Options{Key: w.user}, w.url)
 	c = connect(t, n.at, "weir")
-	// The second one was refused before it was sent: no record tells of it.
+	// The second was rejected before it was sent, so there is no record of it.
 	for i, want := range []string{"committed", "not known", "committed"} {
 		got := one(t, c, "SELECT coalesce(pg_xact_status('"+ids[i]+"'), 'not known')")
 		if got != want {
@@ -141,7 +142,7 @@ func testStatus(t *testing.T, w *world) {
 	}
 }
 
-// testIdle: windows do not wait for who has written through a light node and gone away.
+// testIdle checks that a departed writer does not keep windows from closing.
 func testIdle(t *testing.T, w *world) {
 	n := w.light(t, t.TempDir(), &write.Options{Key: w.user}, w.url)
 	c := connect(t, n.at, "weir")
@@ -153,7 +154,7 @@ func testIdle(t *testing.T, w *world) {
 	for end := time.Now().Add(2 * time.Minute); ; time.Sleep(100 * time.Millisecond) {
 		run(t, node, "INSERT INTO si VALUES ('2026-01-01 12:00')")
 		if one(t, node, "SELECT count(*)::text FROM vi") == "1" {
-			run(t, c, "INSERT INTO si VALUES ('2026-01-01 13:00')") // and comes back
+			run(t, c, "INSERT INTO si VALUES ('2026-01-01 13:00')") // the writer returns
 			return
 		}
 		if time.Now().After(end) {

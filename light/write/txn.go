@@ -1,0 +1,101 @@
+package write
+
+import (
+	"context"
+
+	"weir/app/optimistic"
+	"weir/light"
+	"weir/node/session"
+	"weir/node/writepath"
+	"weir/stream/catalog"
+	"weir/stream/engine"
+	"weir/stream/plan"
+)
+
+// txn is a verified state overlaid with the write set of an open transaction.
+type txn struct {
+	light.Verified
+	*writepath.Trial
+	base *verifiedBase
+
+	sender *Sender
+	start  light.Verified // the state at which the transaction began
+}
+
+var _ session.Trial = (*txn)(nil)
+
+// try begins an explicit transaction; see session.Ground.
+func (s *Sender) try(
+	v light.Verified, role string, began int64, found bool, own session.Temporary,
+) (t session.Trial, err error) {
+	defer recoverError(&err)
+	if err := s.checkRole(role); err != nil {
+		return nil, err
+	}
+	g, on, err := s.newBase(s.ctx, v)
+	if err != nil {
+		return nil, err
+	}
+	b, err := writepath.BeginTrial(on, g.guard, s.key(), role, began, found, own)
+	if err != nil {
+		return nil, withKeyHint(err)
+	}
+	return &txn{v.WithTime(b.Began()), b, g, s, v}, nil
+}
+
+// Try implements session.Ground.
+func (t *txn) Try(role string, began int64, found bool, own session.Temporary) (
+	session.Trial, error,
+) {
+	return t.sender.try(t.start, role, began, found, own)
+}
+
+// Stands implements session.Trial. It always returns false, because the transaction's reads were
+// fetched from one state and must be repeated on another.
+func (t *txn) Stands(session.State) bool { return false }
+
+// Catalog implements pgcatalog.State.
+func (t *txn) Catalog() *catalog.Catalog { return t.Txn.Catalog() }
+
+// Query implements session.State. A query that the write set does not affect takes the normal path,
+// which fetches only the rows that it needs.
+func (t *txn) Query(p plan.Node, watch func(held int64) error) (a *engine.Answer, err error) {
+	if !t.Txn.Changed(p) {
+		return t.Verified.Query(p, watch)
+	}
+	defer recoverError(&err)
+	defer t.base.withTimeout()()
+	return t.Txn.Answer(p, watch)
+}
+
+// MayRead implements session.State.
+func (t *txn) MayRead(_ string, p plan.Node) (err error) {
+	defer recoverError(&err)
+	defer t.base.withTimeout()()
+	return t.Txn.MayRead(p)
+}
+
+// retrace runs the statements of a transaction again on the state that preceded its block. A
+// *tx.Reject is the reason why they fail there.
+func (s *Sender) retrace(
+	ctx context.Context, v light.Verified, role string, texts []statementText,
+) (
+	err error,
+) {
+	defer recoverError(&err)
+	g, on, err := s.newBase(ctx, v)
+	if err != nil {
+		return err
+	}
+	defer g.withTimeout()()
+	b, err := optimistic.Begin(on, s.key(), role, 0, false, nil)
+	if err != nil {
+		return err
+	}
+	for _, t := range texts {
+		if _, rej := b.Run(t.sql, t.path, nil); rej != nil {
+			return rej
+		}
+	}
+	return b.Settle()
+}
