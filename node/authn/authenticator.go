@@ -124,7 +124,7 @@ func (d *Doors) Admit(v pgwire.Visitor) (*scram.StoredCredentials, error) {
 	if slices.Contains(roles, v.User) {
 		return nil, nil
 	}
-	verifier := nobodys(d.secret, v.User)
+	verifier := mockVerifier(d.secret, v.User)
 	for _, p := range d.passwords.read() { // no early exit, so timing does not reveal the role
 		if p.role == v.User {
 			verifier = &p.StoredCredentials

@@ -29,7 +29,7 @@ func certificateNewHome(t *testing.T) (home string, cert []byte) {
 	return home, cert
 }
 
-// certificateServe answers over TLS until the test ends.
+// certificateServe runs a TLS server until the test ends.
 func certificateServe(t *testing.T, c *tls.Config) (url string) {
 	t.Helper()
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
@@ -42,8 +42,8 @@ func certificateServe(t *testing.T, c *tls.Config) (url string) {
 	return "https://" + ln.Addr().String()
 }
 
-// certificateAsk tells the protocol of an answer to a client who trusts a certificate and may show
-// one.
+// certificateAsk returns the HTTP protocol of a response to a client that pins a certificate and
+// optionally presents its own.
 func certificateAsk(
 	t *testing.T, url string, trusted []byte, shown ...tls.Certificate,
 ) (string, error) {
@@ -62,8 +62,8 @@ func certificateAsk(
 	return res.Proto, res.Body.Close()
 }
 
-// TestServer serves by a self-signed certificate, which a client trusts by itself, and goes on with
-// a new one when the files change.
+// TestServer serves with a self-signed certificate that the client pins, and checks that the server
+// switches to a new one when the files change.
 func TestServer(t *testing.T) {
 	home, cert := certificateNewHome(t)
 	_, other := certificateNewHome(t)
@@ -105,7 +105,7 @@ func TestServer(t *testing.T) {
 	}
 }
 
-// TestClientCertificates asks for those of an authority.
+// TestClientCertificates requires client certificates from a given CA.
 func TestClientCertificates(t *testing.T) {
 	home, cert := certificateNewHome(t)
 	member, theirs := certificateNewHome(t)

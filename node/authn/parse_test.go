@@ -7,8 +7,9 @@ import (
 	"testing"
 )
 
-// again checks that what was read of a line is read from the file that is written of it, too.
-func again[T any](f *testing.F, parse func(string) (T, error), text func(T) string) {
+// roundTrip checks that an entry parsed from a line is parsed identically from the file written for
+// it.
+func roundTrip[T any](f *testing.F, parse func(string) (T, error), text func(T) string) {
 	f.Fuzz(func(t *testing.T, line string) {
 		path := filepath.Join(t.TempDir(), "file")
 		if err := os.WriteFile(path, []byte(line), 0o600); err != nil {
@@ -37,7 +38,7 @@ func FuzzPasswords(f *testing.F) {
 	} {
 		f.Add(line)
 	}
-	again(f, parsePassword, password.text)
+	roundTrip(f, parsePassword, password.text)
 }
 
 func FuzzClients(f *testing.F) {
@@ -45,7 +46,7 @@ func FuzzClients(f *testing.F) {
 	for _, line := range []string{key + " alice", key, key[1:] + " alice", key + "  an odd name "} {
 		f.Add(line)
 	}
-	again(f, parseClient, Client.text)
+	roundTrip(f, parseClient, Client.text)
 }
 
 func FuzzTokens(f *testing.F) {
@@ -58,5 +59,5 @@ func FuzzTokens(f *testing.F) {
 	} {
 		f.Add(line)
 	}
-	again(f, parseToken, Token.text)
+	roundTrip(f, parseToken, Token.text)
 }

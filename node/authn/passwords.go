@@ -15,13 +15,13 @@ import (
 	"github.com/xdg-go/scram"
 )
 
-// PasswordsFile is where a home has the verifiers of passwords.
+// PasswordsFile holds the SCRAM verifiers of passwords.
 const PasswordsFile = "config/passwords"
 
 const passwordsHead = "# Role and verifier, as in PostgreSQL's pg_authid. " +
 	"Change it with weir passwd.\n"
 
-// Iterations is how often a password is hashed, as PostgreSQL does.
+// Iterations is the SCRAM iteration count. It matches PostgreSQL's default.
 const Iterations = 4096
 
 const (
@@ -35,8 +35,8 @@ type password struct {
 	scram.StoredCredentials
 }
 
-// parsePassword reads a role and a verifier. Between them stand blanks, or a | as psql -At prints
-// it; both may have double quotes, as in the userlist.txt of PgBouncer.
+// parsePassword parses a role and a verifier. They are separated by blanks, or by | as in the
+// output of psql -At. Either may be in double quotes, as in PgBouncer's userlist.txt.
 func parsePassword(line string) (p password, err error) {
 	at := strings.LastIndex(line, scheme)
 	if at < 0 {
@@ -55,7 +55,7 @@ func parsePassword(line string) (p password, err error) {
 	p.ServerKey, bad[2] = base64.StdEncoding.DecodeString(server)
 	if errors.Join(err, bad[0], bad[1], bad[2], checkRole(p.role)) != nil || p.Iters < 1 ||
 		p.Salt == "" || len(p.StoredKey) != sha256.Size || len(p.ServerKey) != sha256.Size {
-		return p, errors.New("this is not a role and a verifier: make one with weir passwd")
+		return p, errors.New("this is not a role and a verifier: create one with weir passwd")
 	}
 	return p, nil
 }
@@ -66,10 +66,10 @@ func (p password) text() string {
 		b64(p.StoredKey), b64(p.ServerKey))
 }
 
-// verifierOf makes the verifier of a password, which cannot be turned back.
+// verifierOf derives a salted SCRAM verifier from a password.
 func verifierOf(role, secret string) (password, error) {
 	client, err := scram.SHA256.NewClient("", secret, "")
-	if err != nil { // what the rules for texts forbid is taken as it is, as PostgreSQL does
+	if err != nil { // like PostgreSQL, use the password as is if SASLprep rejects it
 		client, err = scram.SHA256.NewClientUnprepped("", secret, "")
 	}
 	if err != nil {
@@ -85,8 +85,9 @@ func verifierOf(role, secret string) (password, error) {
 	return password{role, made}, nil
 }
 
-// nobodys is a verifier that no password fits. It is the same whenever somebody asks for a role.
-func nobodys(secret []byte, role string) *scram.StoredCredentials {
+// mockVerifier returns a verifier that no password matches, for a role without one. It is
+// deterministic, so repeated attempts do not reveal that the role is unknown.
+func mockVerifier(secret []byte, role string) *scram.StoredCredentials {
 	part := func(what string) []byte {
 		h := hmac.New(sha256.New, secret)
 		h.Write([]byte(what + "\x00" + role))
@@ -98,7 +99,7 @@ func nobodys(secret []byte, role string) *scram.StoredCredentials {
 	}
 }
 
-// SetPassword gives a role a password in a home, in the place of the one that it had.
+// SetPassword sets or replaces the password of a role in a home.
 func SetPassword(home, role, secret string) error {
 	if secret == "" {
 		return errors.New("a password cannot be empty")
@@ -113,7 +114,7 @@ func SetPassword(home, role, secret string) error {
 	return changePasswords(home, role, &made)
 }
 
-// checkRole refuses names that a line of a file cannot hold.
+// checkRole rejects role names that cannot be stored in a line of a credential file.
 func checkRole(role string) error {
 	if role == "" || strings.ContainsAny(role, "\r\n") || role != strings.Trim(role, "|\"#") ||
 		role != strings.TrimSpace(role) {
@@ -122,7 +123,7 @@ func checkRole(role string) error {
 	return nil
 }
 
-// DropPassword takes the password from a role, and reports whether it had one.
+// DropPassword removes the password of a role and reports whether it had one.
 func DropPassword(home, role string) (bool, error) {
 	all, err := readFile(filepath.Join(home, PasswordsFile), parsePassword)
 	if err != nil || !slices.ContainsFunc(all, func(p password) bool { return p.role == role }) {

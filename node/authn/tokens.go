@@ -14,49 +14,49 @@ import (
 	"time"
 )
 
-// TokensFile is where a home has the digests of tokens.
+// TokensFile holds the digests of bearer tokens.
 const TokensFile = "config/tokens"
 
-const tokensHead = "# A token a line, by its digest. Change it with weir token.\n"
+const tokensHead = "# One token per line, stored as its digest. Change it with weir token.\n"
 
-// TokenPrefix begins every token, so that scanners for secrets find one that has leaked.
+// TokenPrefix starts every token, so that secret scanners can detect a leaked one.
 const TokenPrefix = "weir_"
 
-// MinIDDigits is how much of a digest names a token or a key at least.
+// MinIDDigits is the minimum length of a digest prefix that identifies a token or a key.
 const MinIDDigits = 8
 
 const tokenBytes = 32
 
-// Token is what a node knows of a token: not the token itself.
+// Token is a node's record of a bearer token. It does not contain the token itself.
 type Token struct {
 	Digest    string    `json:"sha256"` // of the token's 32 bytes, in hexadecimal
 	Role      string    `json:"role"`
-	Relations []string  `json:"relations,omitzero"` // that it reads; nil: what the role does
-	Expires   time.Time `json:"expires,omitzero"`   // zero: never
+	Relations []string  `json:"relations,omitzero"` // limits what it may read; nil: no limit
+	Expires   time.Time `json:"expires,omitzero"`   // zero means never
 }
 
-// ID is the short name of a token.
+// ID returns the short identifier of a token.
 func (t Token) ID() string { return t.Digest[:MinIDDigits] }
 
 func parseToken(line string) (t Token, err error) {
 	err = json.Unmarshal([]byte(line), &t)
 	raw, bad := hex.DecodeString(t.Digest)
 	if errors.Join(err, bad) != nil || len(raw) != sha256.Size || t.Role == "" {
-		return t, errors.New("this is not a token: make one with weir token create")
+		return t, errors.New("this is not a token: create one with weir token create")
 	}
-	t.Digest = hex.EncodeToString(raw) // as digestOf writes it
+	t.Digest = hex.EncodeToString(raw) // normalise to the form that digestOf returns
 	return t, nil
 }
 
 func (t Token) text() string {
 	b, err := json.Marshal(t)
 	if err != nil {
-		panic(err) // texts and a time always have a form
+		panic(err) // strings and a time always marshal
 	}
 	return string(b)
 }
 
-// digestOf reads a token as a program sends it.
+// digestOf returns the digest of a token as a client sends it.
 func digestOf(token string) (digest string, ok bool) {
 	text, ok := strings.CutPrefix(token, TokenPrefix)
 	raw, err := base64.RawURLEncoding.DecodeString(text)
@@ -67,27 +67,27 @@ func digestOf(token string) (digest string, ok bool) {
 	return hex.EncodeToString(sum[:]), true
 }
 
-// Tokens lists those of a home.
+// Tokens returns the tokens of a home.
 func Tokens(home string) ([]Token, error) {
 	return readFile(filepath.Join(home, TokensFile), parseToken)
 }
 
-var tokensOf = credentials[Token]{TokensFile, tokensHead, parseToken, Token.text}
+var tokensFile = credentials[Token]{TokensFile, tokensHead, parseToken, Token.text}
 
-// CreateToken makes a token for a role, and returns it: nobody can show it again.
+// CreateToken creates a token for a role and returns its secret, which cannot be recovered later.
 func CreateToken(home string, t Token) (secret string, made Token, err error) {
 	raw := make([]byte, tokenBytes)
 	rand.Read(raw) // never fails
 	secret = TokenPrefix + base64.RawURLEncoding.EncodeToString(raw)
 	t.Digest, _ = digestOf(secret)
-	return secret, t, tokensOf.change(home, func(all []Token) ([]Token, error) {
+	return secret, t, tokensFile.change(home, func(all []Token) ([]Token, error) {
 		return append(all, t), nil
 	})
 }
 
-// RevokeToken ends a token, which is named by the beginning of its digest.
+// RevokeToken removes the tokens whose digest starts with id.
 func RevokeToken(home, id string) error {
-	return tokensOf.change(home, func(all []Token) ([]Token, error) {
+	return tokensFile.change(home, func(all []Token) ([]Token, error) {
 		left := slices.DeleteFunc(slices.Clone(all), func(t Token) bool {
 			return len(id) >= MinIDDigits && strings.HasPrefix(t.Digest, strings.ToLower(id))
 		})

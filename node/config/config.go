@@ -172,7 +172,7 @@ func (c *Config) Text() string {
 	if len(c.Listen.Names) > 0 {
 		set("Names of this machine for the HTTP API, beside localhost.", "names", c.Listen.Names)
 	}
-	c.writeDoors(&b)
+	c.writeAccess(&b)
 	if len(c.Peers.Admit) > 0 {
 		b.WriteString("# Who may connect as a peer.\n[peers]\n")
 		set("Ids of nodes beside those of members.", "admit", c.Peers.Admit)

@@ -8,7 +8,7 @@ import (
 
 const gib = int64(1) << 30
 
-func TestMachine(t *testing.T) {
+func TestSystemMemory(t *testing.T) {
 	const info = "MemTotal:       16777216 kB\nMemFree: 1 kB\n"
 	for name, c := range map[string]struct {
 		files map[string]string
@@ -30,14 +30,14 @@ func TestMachine(t *testing.T) {
 		for file, text := range c.files {
 			root[file] = &fstest.MapFile{Data: []byte(text)}
 		}
-		if got := machine(root); got != c.want {
+		if got := systemMemory(root); got != c.want {
 			t.Errorf("%s: %d bytes, want %d", name, got, c.want)
 		}
 	}
 }
 
 func TestStateBytes(t *testing.T) {
-	const least = 2 * (2*gib + minState) // with which the rule gives minState
+	const least = 2 * (2*gib + minState) // the memory for which the default is minState
 	for _, c := range []struct {
 		mib             int
 		available, want int64
@@ -61,7 +61,7 @@ func TestStateBytes(t *testing.T) {
 }
 
 func TestLimit(t *testing.T) {
-	const set = 300 << 20 // as the runtime does for the variable
+	const set = 300 << 20 // as the runtime does for GOMEMLIMIT
 	defer debug.SetMemoryLimit(debug.SetMemoryLimit(set))
 	t.Setenv("GOMEMLIMIT", "300MiB")
 	if Limit(); debug.SetMemoryLimit(-1) != set || Available() != set {

@@ -5,19 +5,17 @@ import (
 	"time"
 )
 
-// Queries bounds the memory of running queries, whichever door they come through, and says which of
-// them stand in the log.
+// Queries limits the memory of running queries on all endpoints, and configures the slow query log.
 type Queries struct {
-	QueryMiB   int      `toml:"query_mib"`   // of one
-	QueriesMiB int      `toml:"queries_mib"` // of all together
-	Slow       Duration `toml:"slow"`        // a statement that takes as long is logged; 0: none is
+	QueryMiB   int      `toml:"query_mib"`   // limit for one query
+	QueriesMiB int      `toml:"queries_mib"` // limit for all queries together
+	Slow       Duration `toml:"slow"`        // threshold of the slow query log; 0 disables it
 }
 
-// MaxQueriesMiB is the greatest bound of memory.
+// MaxQueriesMiB is the maximum value of either memory limit.
 const MaxQueriesMiB = 1 << 20
 
-// DefaultQueries are the bounds of a node that says nothing about them. A million rows of a few
-// columns take about 100 MiB.
+// DefaultQueries returns the default limits. A million rows with a few columns take about 100 MiB.
 func DefaultQueries() Queries {
 	return Queries{QueryMiB: 1024, QueriesMiB: 2048, Slow: Duration(time.Second)}
 }

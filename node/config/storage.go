@@ -4,7 +4,7 @@ import "fmt"
 
 // Storage selects the storage engine of the ledger and of CometBFT's stores.
 type Storage struct {
-	// Backend is BackendPebble or BackendGoLevelDB. It must match the stores that the home has.
+	// Backend is BackendPebble or BackendGoLevelDB. It must match the home's existing stores.
 	Backend string `toml:"backend"`
 }
 
@@ -15,7 +15,7 @@ const (
 	BackendGoLevelDB = "goleveldb"
 )
 
-// Check reports an unknown backend.
+// Check returns an error for an unknown backend.
 func (s Storage) Check() error {
 	if s.Backend == BackendPebble || s.Backend == BackendGoLevelDB {
 		return nil

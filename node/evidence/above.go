@@ -13,9 +13,10 @@ import (
 	"weir/consensus"
 )
 
-// Above leads from a root to the header of a height, for evidence that was made before: through the
-// tree over all headers in the newest state, once that has it, else by the signatures of
-// validators. The root is genesis, or the header of the height trust if that is not 0.
+// Above proves the header at height from a trust root, so that an existing proof file can be
+// verified against that root. It uses the header tree of the newest state if that includes the
+// header, and otherwise a chain of validator signatures. The trust root is the header at height
+// trust, or genesis if trust is 0.
 //
 // Errors: *api.Error for headers that this node cannot prove.
 func (p *Prover) Above(ctx context.Context, height, trust int64) (b []byte, err error) {
@@ -33,20 +34,20 @@ func (p *Prover) Above(ctx context.Context, height, trust int64) (b []byte, err 
 	}
 	a := &verify.Above{}
 	top := height
-	tree, err := headers(snap)
+	tree, err := headerTree(snap)
 	if err != nil {
 		return nil, err
 	}
 	if tree != nil && tree.Has(uint64(height)) {
 		top = snap.Height() + 1
-		if a.Tree, err = p.prove(ctx, snap, tree, height); err != nil {
+		if a.Tree, err = p.proveHeader(ctx, snap, tree, height); err != nil {
 			return nil, err
 		}
 	}
 	if trust > top {
 		return nil, &api.Error{
 			SQLState: "22023", Message: fmt.Sprintf(
-				"header %d is newer than header %d, in which this evidence ends", trust, top),
+				"header %d is newer than header %d, at which this proof ends", trust, top),
 			Hint: "Trust an older header, or ask again after the next checkpoint.",
 		}
 	}
@@ -54,9 +55,9 @@ func (p *Prover) Above(ctx context.Context, height, trust int64) (b []byte, err 
 		return nil, fmt.Errorf("waiting for header %d: %w", top, err)
 	}
 	if trust > 0 {
-		a.Chain, err = p.trustFrom(trust, top)
+		a.Chain, err = p.chainFrom(trust, top)
 	} else {
-		a.Chain, err = p.trust(top)
+		a.Chain, err = p.chainFromGenesis(top)
 	}
 	if err != nil {
 		return nil, err
@@ -64,8 +65,8 @@ func (p *Prover) Above(ctx context.Context, height, trust int64) (b []byte, err 
 	return a.Append(nil), nil
 }
 
-// headers is the tree over headers in a state, nil if that has none.
-func headers(snap *app.Snapshot) (*headertree.Tree, error) {
+// headerTree returns the header tree of a state, or nil if it has none.
+func headerTree(snap *app.Snapshot) (*headertree.Tree, error) {
 	unit, leaf := units.System(units.KindMeta), []byte(nil)
 	end := append(append([]byte(nil), units.MetaHeaders...), 0)
 	snap.Version.Reader(unit).Scan(units.MetaHeaders, end, func(_, value []byte) bool {
@@ -78,8 +79,8 @@ func headers(snap *app.Snapshot) (*headertree.Tree, error) {
 	return headertree.Decode(leaf)
 }
 
-// prove makes the way from the app hash of a state down to an old header.
-func (p *Prover) prove(
+// proveHeader proves an old header against the app hash of a state.
+func (p *Prover) proveHeader(
 	ctx context.Context, snap *app.Snapshot, tree *headertree.Tree, height int64,
 ) (a verify.Tree, err error) {
 	unit := units.System(units.KindMeta)

@@ -7,13 +7,13 @@ import (
 	"weir/stream/sql"
 )
 
-// proveFunctions proves all functions of the catalog among which the calls of a query were
-// resolved.
+// proveFunctions proves every overload in the catalog that was a candidate for the query's function
+// calls.
 func proveFunctions(e *verify.Evidence, snap *app.Snapshot, st *sql.Select) (err error) {
 	if !st.Functions {
 		return nil
 	}
-	if !snap.Rules().Schemas { // the catalog has no names as keys
+	if !snap.Rules().Schemas { // the catalog is not yet keyed by name
 		return &api.Error{
 			SQLState: "0A000",
 			Message:  "a query that calls a user-defined function cannot be proven under version 1",

@@ -10,42 +10,42 @@ import (
 	"weir/consensus"
 )
 
-// step is a change of the validators: a header before it that names the next ones, and the first
-// header that these signed.
-type step struct {
+// setChange is a validator set change: the last header before it, which names the new set, and the
+// first header that the new set signed.
+type setChange struct {
 	before comet.SignedHeader
 	first  comet.SignedHeader
 	set    comet.Set
-	lasts  bool // the first header names its own validators as the next ones too
+	stable bool // first also names its own set as the next one
 }
 
-func steps(changes []consensus.Transition) ([]step, error) {
-	out := make([]step, len(changes))
+func setChanges(changes []consensus.Transition) ([]setChange, error) {
+	out := make([]setChange, len(changes))
 	for i, t := range changes {
 		set, err := cometSet(t.First.ValidatorSet)
 		if err != nil {
 			return nil, err
 		}
-		out[i] = step{
+		out[i] = setChange{
 			before: cometSigned(t.Before.SignedHeader), first: cometSigned(t.First.SignedHeader), set: set,
-			lasts: bytes.Equal(t.First.ValidatorsHash, t.First.NextValidatorsHash),
+			stable: bytes.Equal(t.First.ValidatorsHash, t.First.NextValidatorsHash),
 		}
 	}
 	return out, nil
 }
 
-// link returns links from a set to the one that signed a header, as few as there can be: each goes
-// as far as more than 2/3 of the set before have signed.
-func link(set comet.Set, list []step, final *types.Header) (links []comet.Link) {
+// link returns the fewest links from set to the set that signed the header final. Each link skips
+// to the furthest header that was signed by more than 2/3 of the previous set's voting power.
+func link(set comet.Set, list []setChange, final *types.Header) (links []comet.Link) {
 	last := lastSigned(list)
 	for len(list) > 0 {
 		if sum := set.Hash(); bytes.Equal(sum[:], final.ValidatorsHash) {
-			return links // the set has come back
+			return links // this set signs final, so later changes cancel out
 		}
-		offset := len(last.of) - len(list)
+		offset := len(last.changes) - len(list)
 		i := last.farthest(set) - offset
 		for ; i > 0; i-- {
-			if s := &list[i]; s.lasts && enough(s.first.Commit.PowerIn(s.set, set), set) {
+			if s := &list[i]; s.stable && hasQuorum(s.first.Commit.PowerIn(s.set, set), set) {
 				break
 			}
 		}
@@ -60,7 +60,7 @@ func link(set comet.Set, list []step, final *types.Header) (links []comet.Link) 
 	return links
 }
 
-func enough(signed int64, set comet.Set) bool {
+func hasQuorum(signed int64, set comet.Set) bool {
 	var total int64
 	for i := range set {
 		total += set[i].Power
@@ -68,14 +68,14 @@ func enough(signed int64, set comet.Set) bool {
 	return signed*3 > total*2
 }
 
-// signing is the last step at which each key has signed.
-type signing struct {
-	of  []step
-	key map[[comet.KeySize]byte]int
+// signerIndex maps each validator key to the index of the last change that it signed.
+type signerIndex struct {
+	changes []setChange
+	key     map[[comet.KeySize]byte]int
 }
 
-func lastSigned(list []step) *signing {
-	s := &signing{list, map[[comet.KeySize]byte]int{}}
+func lastSigned(list []setChange) *signerIndex {
+	s := &signerIndex{list, map[[comet.KeySize]byte]int{}}
 	for i := range list {
 		for j := range list[i].set {
 			c := list[i].first.Commit.Signatures
@@ -87,9 +87,9 @@ func lastSigned(list []step) *signing {
 	return s
 }
 
-// farthest is a step beyond which too few of a set have signed anything. So steps that cannot be
-// reached are not looked at.
-func (s *signing) farthest(set comet.Set) int {
+// farthest returns the index of the last change that more than 2/3 of set could have signed, or -1.
+// Later changes need not be examined.
+func (s *signerIndex) farthest(set comet.Set) int {
 	type seat struct {
 		last  int
 		power int64
@@ -105,7 +105,7 @@ func (s *signing) farthest(set comet.Set) int {
 	slices.SortFunc(seats, func(a, b seat) int { return b.last - a.last })
 	var power int64
 	for _, v := range seats {
-		if power += v.power; enough(power, set) {
+		if power += v.power; hasQuorum(power, set) {
 			return v.last
 		}
 	}

@@ -14,14 +14,14 @@ import (
 	"weir/consensus"
 )
 
-// turnover is a network in which the longest serving validator leaves at every change.
+// turnover is a network in which the longest-serving validator leaves at every change.
 type turnover struct {
 	keys    map[string]ed25519.PrivKey
 	sets    []*types.ValidatorSet
 	changes []consensus.Transition
 }
 
-// block is a light block that everybody in its set has signed.
+// block returns a light block signed by its entire validator set.
 func (n *turnover) block(
 	t testing.TB, height int64, set, next *types.ValidatorSet,
 ) *types.LightBlock {
@@ -76,7 +76,7 @@ func newTurnover(t testing.TB, validators, changes int) *turnover {
 	return n
 }
 
-// chain leads from the first set to a header after all changes.
+// chain returns the chain of trust from the first set to a header after all changes.
 func (n *turnover) chain(t testing.TB, long bool) (*comet.Chain, *comet.Root) {
 	t.Helper()
 	last := n.sets[len(n.sets)-1]
@@ -85,7 +85,7 @@ func (n *turnover) chain(t testing.TB, long bool) (*comet.Chain, *comet.Root) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	list, err := steps(n.changes)
+	list, err := setChanges(n.changes)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -100,8 +100,8 @@ func (n *turnover) chain(t testing.TB, long bool) (*comet.Chain, *comet.Root) {
 	return c, &comet.Root{Genesis: &comet.Genesis{ChainID: "turnover", InitialHeight: 1, Set: first}}
 }
 
-// The fewest links lead through changes: each as far as more than 2/3 of the set before have
-// signed.
+// A chain has the fewest possible links: each skips to the furthest header that more than 2/3 of
+// the previous set signed.
 func TestLinksAreLong(t *testing.T) {
 	for _, c := range []struct{ validators, changes, links int }{
 		{4, 0, 0}, {4, 1, 1}, {4, 9, 9}, {7, 9, 5}, {10, 9, 3}, {21, 12, 2}, {21, 13, 3},
@@ -115,14 +115,14 @@ func TestLinksAreLong(t *testing.T) {
 	}
 }
 
-// A set that comes back needs no link, and neither does what lies between.
+// If the validator set returns to an earlier one, the changes in between need no links.
 func TestLinksToTheSameSet(t *testing.T) {
 	n := newTurnover(t, 4, 3)
 	first, err := cometSet(n.sets[0])
 	if err != nil {
 		t.Fatal(err)
 	}
-	list, err := steps(n.changes)
+	list, err := setChanges(n.changes)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -132,8 +132,8 @@ func TestLinksToTheSameSet(t *testing.T) {
 	}
 }
 
-// TestSizes tells how long the way from genesis is after 1,000 changes of the validators. The
-// documentation has its figures: go test ./node/evidence -run TestSizes -v
+// TestSizes reports the size of the chain from genesis after 1,000 validator set changes. The
+// documentation quotes its figures: go test ./node/evidence -run TestSizes -v
 func TestSizes(t *testing.T) {
 	const changes = 1000
 	for _, validators := range []int{4, 7, 21} {
@@ -156,7 +156,7 @@ func TestSizes(t *testing.T) {
 	}
 }
 
-// What the verifier reads and hands in is the same header to CometBFT as before.
+// A header is unchanged by conversion to the verifier's type and back.
 func TestLightBlock(t *testing.T) {
 	n := newTurnover(t, 4, 0)
 	b := n.block(t, 7, n.sets[0], n.sets[0])

@@ -9,9 +9,9 @@ import (
 	"weir/stream/sql"
 )
 
-// proveNames proves which relations the names of a query mean: the schemas of its search path, of
-// what it reads and of what it calls, and that no relation of one of its names stands earlier in
-// the path. A query over public alone needs none of that.
+// proveNames proves how the names in a query resolve. It proves the schemas of the search path and
+// of the relations and functions used, and that no schema earlier in the path has a relation with
+// the same name. A query that uses only the schema public needs none of this.
 func proveNames(e *verify.Evidence, snap *app.Snapshot, st *sql.Select) error {
 	n := &verify.Names{Path: st.Path}
 	if n.Path == nil {

@@ -19,15 +19,15 @@ import (
 	"weir/stream/sql"
 )
 
-// Prover makes evidence files from committed state and this node's own blocks.
+// Prover creates proof files from committed state and this node's stored blocks.
 type Prover struct {
 	App     *app.App
 	Heights Heights
 	Chain   *consensus.Node
 	Domain  tx.Domain
 	Initial int64    // the first height of the chain
-	Genesis []byte   // its genesis.json
-	Gateway [32]byte // key of the node's gateway
+	Genesis []byte   // the contents of genesis.json
+	Gateway [32]byte // the node's public gateway key
 }
 
 // Heights waits for blocks.
@@ -36,16 +36,16 @@ type Heights interface {
 	Reach(ctx context.Context, height int64) error
 }
 
-// Prove makes the evidence file of a query's answer over committed state. text is what was bound;
-// the file has it, and its reader binds it again. The header that signs a state is the next one,
-// which CometBFT makes by itself after a change.
+// Prove returns the proof file for a query over committed state. text is the SQL from which st was
+// bound; the file includes it, and the verifier binds it again. Prove waits for the next header,
+// which signs the state. CometBFT produces that block unprompted whenever the app hash has changed.
 func (p *Prover) Prove(ctx context.Context, snap *app.Snapshot, st *sql.Select, text string) (
 	file []byte, err error,
 ) {
 	defer app.Recover(&err)
 	if st.Collates {
 		return nil, &api.Error{
-			SQLState: "0A000", Message: "a query with the collation of a language cannot be proven",
+			SQLState: "0A000", Message: "a query with a language-specific collation cannot be proven",
 			Hint: "Prove it without COLLATE.",
 		}
 	}
@@ -58,29 +58,30 @@ func (p *Prover) Prove(ctx context.Context, snap *app.Snapshot, st *sql.Select, 
 		return nil, fmt.Errorf("waiting for the header that signs height %d: %w",
 			snap.Height(), err)
 	}
-	if e.Chain, err = p.trust(snap.Height() + 1); err != nil {
+	if e.Chain, err = p.chainFromGenesis(snap.Height() + 1); err != nil {
 		return nil, err
 	}
 	file, err = verify.Build(e)
 	return file, tooLarge(err)
 }
 
-// tooLarge says of a file that is larger than evidence may be how to get a smaller one.
+// tooLarge converts an error about an oversized proof file into one with a hint for the client.
 func tooLarge(err error) error {
 	if err == nil || !errors.Is(err, app.ErrProofTooLarge) && refusal.CodeOf(err) != refusal.TooLarge {
 		return err
 	}
 	return &api.Error{
 		SQLState: "54000",
-		Message:  fmt.Sprintf("the evidence is larger than %d MiB", verify.MaxFile>>20),
-		Hint: "Ask for fewer rows: restrict the key of a table or view, columns with an index, " +
+		Message: fmt.Sprintf("the proof file is larger than the fixed limit of %d MiB",
+			verify.MaxFile>>20),
+		Hint: "Select fewer rows: restrict the key of a table or view, columns with an index, " +
 			"or weir_offset of a stream.",
 	}
 }
 
-// trust is the chain of headers from genesis to one height: the fewest that lead through the
-// changes of the validators, and the last.
-func (p *Prover) trust(height int64) (comet.Chain, error) {
+// chainFromGenesis returns the chain of trust from genesis to the header at height, with the fewest
+// links through the validator set changes.
+func (p *Prover) chainFromGenesis(height int64) (comet.Chain, error) {
 	var c comet.Chain
 	final, err := p.Chain.LightBlock(height)
 	if err != nil {
@@ -88,8 +89,8 @@ func (p *Prover) trust(height int64) (comet.Chain, error) {
 	}
 	c.Final = cometSigned(final.SignedHeader)
 	changes, err := p.Chain.Transitions(p.Initial, height)
-	if errors.Is(err, consensus.ErrNoBlock) && p.founders(final.ValidatorsHash) {
-		return c, nil // this node joined later, but whom genesis names has signed this header
+	if errors.Is(err, consensus.ErrNoBlock) && p.isGenesisSet(final.ValidatorsHash) {
+		return c, nil // this node joined later, but the genesis validators signed this header
 	}
 	if err != nil {
 		return c, err
@@ -98,13 +99,14 @@ func (p *Prover) trust(height int64) (comet.Chain, error) {
 	if err != nil {
 		return c, err
 	}
-	list, err := steps(changes)
+	list, err := setChanges(changes)
 	c.Links = link(g.Set, list, final.Header)
 	return c, err
 }
 
-// trustFrom is the chain from a header of this node, whose height is not greater.
-func (p *Prover) trustFrom(from, height int64) (comet.Chain, error) {
+// chainFrom returns the chain of trust from the header at from to the one at height. from must not
+// exceed height.
+func (p *Prover) chainFrom(from, height int64) (comet.Chain, error) {
 	var c comet.Chain
 	final, err := p.Chain.LightBlock(height)
 	if err != nil {
@@ -131,13 +133,13 @@ func (p *Prover) trustFrom(from, height int64) (comet.Chain, error) {
 	if err != nil {
 		return c, err
 	}
-	list, err := steps(changes)
+	list, err := setChanges(changes)
 	c.Links = link(set, list, final.Header)
 	return c, err
 }
 
-// founders reports whether a hash is that of the validators that genesis names.
-func (p *Prover) founders(hash []byte) bool {
+// isGenesisSet reports whether hash is the hash of the genesis validator set.
+func (p *Prover) isGenesisSet(hash []byte) bool {
 	g, err := comet.ParseGenesis(p.Genesis)
 	if err != nil {
 		return false
@@ -146,7 +148,7 @@ func (p *Prover) founders(hash []byte) bool {
 	return bytes.Equal(set[:], hash)
 }
 
-// cometSigned converts CometBFT's signed header to the verifier's.
+// cometSigned converts CometBFT's signed header to the verifier's type.
 func cometSigned(s *types.SignedHeader) comet.SignedHeader {
 	return comet.SignedHeader{Header: cometHeader(s.Header), Commit: cometCommit(s.Commit)}
 }

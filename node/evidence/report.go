@@ -16,8 +16,8 @@ import (
 	"weir/consensus"
 )
 
-// Report hands in two contradicting headers, of which at least one is not of this network, and
-// returns the addresses of the validators who signed that one.
+// Report submits two conflicting headers as evidence of misbehaviour. At least one is not part of
+// this chain, and Report returns the addresses of the validators that signed it.
 func (p *Prover) Report(file []byte) (guilty [][]byte, err error) {
 	defer app.Recover(&err)
 	a, err := verify.DecodeAttack(file)
@@ -27,7 +27,7 @@ func (p *Prover) Report(file []byte) (guilty [][]byte, err error) {
 	var refused error
 	for i := range a {
 		if a[i].Header.ChainID != p.Domain.ChainID {
-			return nil, &api.Error{SQLState: "22023", Message: "the headers are of another network"}
+			return nil, &api.Error{SQLState: "22023", Message: "the headers belong to another network"}
 		}
 		names, err := p.Chain.Accuse(lightBlock(&a[i]))
 		if err != nil {
@@ -46,24 +46,24 @@ func (p *Prover) Report(file []byte) (guilty [][]byte, err error) {
 	return guilty, nil
 }
 
-// lightBlock converts the verifier's signed header to CometBFT's.
+// lightBlock converts the verifier's signed header to CometBFT's type.
 func lightBlock(s *comet.Signed) *types.LightBlock {
 	h, c := &s.Header, &s.Commit
 	header := &types.Header{
 		Version: cmtversion.Consensus{Block: h.VersionBlock, App: h.VersionApp}, ChainID: h.ChainID,
-		Height: h.Height, Time: ownTime(h.Time), LastBlockID: ownBlockID(h.LastBlockID),
+		Height: h.Height, Time: timeOf(h.Time), LastBlockID: blockIDOf(h.LastBlockID),
 		LastCommitHash: h.LastCommitHash, DataHash: h.DataHash,
 		ValidatorsHash: h.ValidatorsHash, NextValidatorsHash: h.NextValidatorsHash,
 		ConsensusHash: h.ConsensusHash, AppHash: h.AppHash,
 		LastResultsHash: h.LastResultsHash, EvidenceHash: h.EvidenceHash,
 		ProposerAddress: h.Proposer[:],
 	}
-	commit := &types.Commit{Height: c.Height, Round: c.Round, BlockID: ownBlockID(c.BlockID)}
+	commit := &types.Commit{Height: c.Height, Round: c.Round, BlockID: blockIDOf(c.BlockID)}
 	for i := range c.Signatures {
 		sig := types.CommitSig{BlockIDFlag: types.BlockIDFlag(c.Signatures[i].Flag)}
 		if v := &c.Signatures[i]; v.Flag != comet.FlagAbsent {
 			sig.ValidatorAddress, sig.Signature = v.Address[:], v.Signature[:]
-			sig.Timestamp = ownTime(v.Time)
+			sig.Timestamp = timeOf(v.Time)
 		}
 		commit.Signatures = append(commit.Signatures, sig)
 	}
@@ -77,9 +77,9 @@ func lightBlock(s *comet.Signed) *types.LightBlock {
 	}
 }
 
-func ownTime(t comet.Time) time.Time { return time.Unix(t.Seconds, int64(t.Nanos)).UTC() }
+func timeOf(t comet.Time) time.Time { return time.Unix(t.Seconds, int64(t.Nanos)).UTC() }
 
-func ownBlockID(id comet.BlockID) types.BlockID {
+func blockIDOf(id comet.BlockID) types.BlockID {
 	return types.BlockID{
 		Hash: id.Hash, PartSetHeader: types.PartSetHeader{Total: id.PartsTotal, Hash: id.PartsHash},
 	}

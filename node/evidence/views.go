@@ -8,7 +8,7 @@ import (
 	"weir/stream/catalog"
 )
 
-// proveViews proves the queries of plain views that a text names.
+// proveViews proves the definitions of the plain views that a query refers to.
 func proveViews(e *verify.Evidence, snap *app.Snapshot, views []uint32) error {
 	for _, id := range views {
 		lo, hi := verify.ViewRange(id)
@@ -21,9 +21,9 @@ func proveViews(e *verify.Evidence, snap *app.Snapshot, views []uint32) error {
 	return nil
 }
 
-// proveBelow proves the error counts of the materialized views below those that a plan reads.
-// Verifiers of earlier releases refuse such a file, so one over definitions of versions 1 and 2
-// has them only if rows are missing there.
+// proveBelow proves the error counts of the materialized views on which the views in read depend.
+// Verifiers of earlier releases reject a file with these proofs, so for definitions from protocol
+// versions 1 and 2 they are included only if one of those views has omitted rows.
 func proveBelow(e *verify.Evidence, snap *app.Snapshot, read []uint32) error {
 	var below []uint32
 	needed := false

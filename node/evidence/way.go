@@ -10,9 +10,9 @@ import (
 	"weir/consensus"
 )
 
-// Way leads from genesis, or from the header of the height trust if that is not 0, to the header of
-// another height. Height 0 stands for the newest header above trust. It waits for a header that is
-// about to come, so that who follows the chain need not ask again and again.
+// Way returns the chain of trust to the header at height, starting from the header at height trust,
+// or from genesis if trust is 0. Height 0 selects the newest header above trust. Way waits for a
+// header that does not exist yet, so that clients can follow the chain by long polling.
 //
 // Errors: *api.Error for headers that this node does not have; ctx.Err().
 func (p *Prover) Way(ctx context.Context, height, trust int64) (w *light.Way, err error) {
@@ -26,7 +26,7 @@ func (p *Prover) Way(ctx context.Context, height, trust int64) (w *light.Way, er
 	least := max(trust, p.Initial) + 1 // the first header signs no state
 	if height != 0 && (height < trust || height <= p.Initial) {
 		return nil, &api.Error{
-			SQLState: "22023", Message: fmt.Sprintf("no way leads to header %d", height),
+			SQLState: "22023", Message: fmt.Sprintf("no chain of trust leads to header %d", height),
 		}
 	}
 	if height != 0 {
@@ -44,9 +44,9 @@ func (p *Prover) Way(ctx context.Context, height, trust int64) (w *light.Way, er
 	}
 	w = &light.Way{}
 	if trust > 0 {
-		w.Chain, err = p.trustFrom(trust, height)
+		w.Chain, err = p.chainFrom(trust, height)
 	} else {
-		w.Chain, err = p.trust(height)
+		w.Chain, err = p.chainFromGenesis(height)
 	}
 	if err != nil {
 		return nil, err

@@ -22,7 +22,8 @@ type BlockReport struct {
 	Time     time.Time `json:"time"`
 	Hash     string    `json:"hash"`
 	Protocol uint32    `json:"protocol_version"`
-	// Executed is false for a last block that the network has decided and this node has not finished.
+	// Executed is false if this is the last stored block, and the network has decided it but this node
+	// has not finished executing it.
 	Executed     bool               `json:"executed"`
 	Transactions []BlockTransaction `json:"transactions"`
 }
@@ -36,12 +37,12 @@ type BlockTransaction struct {
 	Signer     string           `json:"signer"`
 	Work       uint64           `json:"declared_work"`
 	Operations []BlockOperation `json:"operations"`
-	Malformed  string           `json:"malformed,omitempty"` // why it does not decode
-	Result     *BlockResult     `json:"result"`              // nil: this node has none
+	Malformed  string           `json:"malformed,omitempty"` // the decoding error
+	Result     *BlockResult     `json:"result"`              // nil if this node has no result
 }
 
-// BlockOperation is an operation of a transaction. Rows are counted, never shown: they may have
-// been erased.
+// BlockOperation is an operation of a transaction. Rows are counted but never shown, because they
+// may have been erased.
 type BlockOperation struct {
 	Kind     string `json:"kind"`
 	SQL      string `json:"sql,omitempty"`
@@ -51,14 +52,14 @@ type BlockOperation struct {
 
 // BlockResult is the outcome of a transaction.
 type BlockResult struct {
-	Code    uint32 `json:"code"` // 0: it was applied
+	Code    uint32 `json:"code"` // 0 if the transaction was applied
 	Message string `json:"message,omitempty"`
 }
 
-// Block reads a stored block of a stopped node, the last one if height is 0. It executes nothing
+// Block reads a stored block of a stopped node, or the last one if height is 0. It executes nothing
 // and does not open the ledger, so it also works on a block that crashes the node.
 //
-// Errors: ErrRunning, those of the stores.
+// Errors: ErrRunning, errors of the stores.
 func Block(dir string, height int64) (r *BlockReport, err error) {
 	chain, err := consensus.OpenStores(dir)
 	if err != nil {
@@ -105,7 +106,7 @@ func describeTx(raw []byte, version uint32) BlockTransaction {
 	out := BlockTransaction{
 		Hash: hex.EncodeToString(hash[:]), Bytes: len(raw), Operations: []BlockOperation{},
 	}
-	// The network's parameters are in the ledger. These limits pass whatever they could.
+	// The network's parameters are in the ledger, so use limits that accept anything that they could.
 	lim := tx.LimitsOf(protocol.For(version))
 	lim.TxBytes, lim.Work = math.MaxInt32, math.MaxInt64
 	lim.BatchRows, lim.RawPayload = math.MaxInt32, math.MaxInt32

@@ -17,25 +17,27 @@ import (
 	"weir/node/home"
 )
 
-// ReadsMin is how many random reads a second a disk must make for state that is not in memory.
+// ReadsMin is the number of random reads per second that a disk must sustain if operator state does
+// not fit in memory.
 const ReadsMin = 5000
 
 const (
 	readTime   = 100 * time.Millisecond
-	readFiles  = 64       // of the store, at most
-	readSample = 16 << 20 // bytes; in place of a smaller store a file of this size is read
+	readFiles  = 64       // maximum number of the store's files to sample
+	readSample = 16 << 20 // bytes; for a smaller store, a temporary file of this size is read
 )
 
-// examineMemory says what the state of views may take, and whether the machine has that.
+// examineMemory reports the memory budget for operator state, and checks that the machine can
+// provide it.
 func examineMemory(dir string) (string, error) {
 	c, err := config.Load(dir)
 	if err != nil {
-		return "not checked: weir.toml is wrong", nil
+		return "not checked: weir.toml is invalid", nil
 	}
-	return judgeMemory(c.Ledger, config.Available())
+	return assessMemory(c.Ledger, config.Available())
 }
 
-func judgeMemory(c config.Ledger, available int64) (string, error) {
+func assessMemory(c config.Ledger, available int64) (string, error) {
 	if err := config.CheckMemory(c, available); err != nil {
 		return "", err
 	}
@@ -50,11 +52,11 @@ func judgeMemory(c config.Ledger, available int64) (string, error) {
 		available>>20, budget, c.CacheMiB), nil
 }
 
-// examineReads measures random reads, as many at once as a step makes.
+// examineReads measures the rate of random reads, at the concurrency that a step of the views uses.
 func examineReads(dir string) (detail string, err error) {
 	c, err := config.Load(dir)
 	if err != nil {
-		return "not checked: weir.toml is wrong", nil
+		return "not checked: weir.toml is invalid", nil
 	}
 	paths, stored := tables(dir)
 	if stored < readSample {
@@ -63,7 +65,7 @@ func examineReads(dir string) (detail string, err error) {
 			return "", failed
 		}
 		defer func() { err = errors.Join(err, f.Close(), os.Remove(f.Name())) }()
-		// Random bytes: some disks do not store zeros.
+		// Write random bytes, because some disks do not store zeros.
 		if _, err := io.CopyN(f, rand.Reader, readSample); err != nil {
 			return "", err
 		}
@@ -74,21 +76,22 @@ func examineReads(dir string) (detail string, err error) {
 	}
 	rate, err := uncached.Rate(paths, layout.Readers, readTime)
 	if errors.Is(err, errors.ErrUnsupported) || errors.Is(err, uncached.ErrEmpty) {
-		return "unknown: nothing can be read past the cache of the system", nil
+		return "unknown: reads cannot bypass the operating system's cache", nil
 	}
 	if err != nil {
 		return "", err
 	}
-	return judgeReads(rate, c.Ledger, stored)
+	return assessReads(rate, c.Ledger, stored)
 }
 
-// tableExtensions are those of the sorted tables of Pebble and of goleveldb.
+// tableExtensions are the file extensions of the sorted tables of Pebble and goleveldb.
 var tableExtensions = []string{".sst", ".ldb"}
 
-// tables returns some tables of the store that are worth reading, and the bytes of all.
+// tables returns a random sample of the store's larger table files, and the total size of all of
+// them.
 func tables(dir string) (some []string, bytes int64) {
 	db := filepath.Join(home.Data(dir), home.StoreName+".db")
-	entries, _ := os.ReadDir(db) // what is wrong with the store is another finding
+	entries, _ := os.ReadDir(db) // store errors are reported by another check
 	for _, i := range mathrand.Perm(len(entries)) {
 		info, err := entries[i].Info()
 		if err != nil || !slices.Contains(tableExtensions, filepath.Ext(info.Name())) {
@@ -101,17 +104,17 @@ func tables(dir string) (some []string, bytes int64) {
 	return some, bytes
 }
 
-// judgeReads: a slow disk does no harm while all state is in memory. The store of a running node
-// cannot be asked for that, so it is a fault only where the operator has set a budget and the store
-// has outgrown it.
-func judgeReads(rate int, c config.Ledger, stored int64) (string, error) {
+// assessReads evaluates a measured read rate. A slow disk is harmless while all operator state is
+// in memory. That cannot be determined from the store of a running node, so a slow disk counts as a
+// problem only if the operator has set a budget and the store has outgrown it.
+func assessReads(rate int, c config.Ledger, stored int64) (string, error) {
 	text := fmt.Sprintf("%d random reads of %d KiB a second", rate, uncached.ReadBytes>>10)
 	switch {
 	case rate >= ReadsMin:
 		return text, nil
 	case c.StateMiB > 0 && stored > int64(c.StateMiB)<<20:
 		return "", fmt.Errorf("%s, but state beyond ledger.state_mib needs %d: raise state_mib, or "+
-			"take a faster disk", text, ReadsMin)
+			"use a faster disk", text, ReadsMin)
 	}
 	return fmt.Sprintf("%s: enough while the state of views fits into memory; beyond, it needs %d",
 		text, ReadsMin), nil

@@ -11,7 +11,7 @@ import (
 	"weir/node/home"
 )
 
-func TestJudgeReads(t *testing.T) {
+func TestAssessReads(t *testing.T) {
 	for _, c := range []struct {
 		rate, mib  int
 		stored     int64
@@ -22,14 +22,14 @@ func TestJudgeReads(t *testing.T) {
 		{ReadsMin - 1, 1, 1 << 20, true, true},
 		{ReadsMin - 1, 0, 1 << 40, true, true},
 	} {
-		text, err := judgeReads(c.rate, config.Ledger{StateMiB: c.mib}, c.stored)
+		text, err := assessReads(c.rate, config.Ledger{StateMiB: c.mib}, c.stored)
 		if c.ok != (err == nil) || c.remark != strings.Contains(text, "enough while") {
 			t.Errorf("%+v: %q, %v", c, text, err)
 		}
 	}
 }
 
-func TestJudgeMemory(t *testing.T) {
+func TestAssessMemory(t *testing.T) {
 	for _, c := range []struct {
 		mib       int
 		available int64
@@ -41,7 +41,7 @@ func TestJudgeMemory(t *testing.T) {
 		{0, config.Unknown, "no limit"},
 		{100, config.Unknown, "unknown; 100 MiB"},
 	} {
-		text, err := judgeMemory(config.Ledger{StateMiB: c.mib, CacheMiB: 1024}, c.available)
+		text, err := assessMemory(config.Ledger{StateMiB: c.mib, CacheMiB: 1024}, c.available)
 		if err != nil {
 			text = err.Error()
 		}
@@ -51,8 +51,8 @@ func TestJudgeMemory(t *testing.T) {
 	}
 }
 
-// TestExamineReads: a home without a store is measured by a file that does not stay, one with a
-// store by its tables.
+// TestExamineReads checks that a home without a store is measured with a temporary file that is
+// removed afterwards, and one with a store with its table files.
 func TestExamineReads(t *testing.T) {
 	dir, c := t.TempDir(), config.Default()
 	db := filepath.Join(home.Data(dir), home.StoreName+".db")

@@ -53,13 +53,13 @@ func Fsck(ctx context.Context, dir, named string, problems int, progress func(do
 	r, err := Check(ctx, dir, problems, progress)
 	if err != nil {
 		if ctx.Err() == nil && !errors.Is(err, home.ErrRunning) && !errors.Is(err, home.ErrEmpty) {
-			err = fmt.Errorf("%w\n%s", err, mendWay(named))
+			err = fmt.Errorf("%w\n%s", err, repairRemedy(named))
 		}
 		return nil, err
 	}
-	e := &examiner{ctx: ctx, dir: dir, named: named, deep: true}
+	e := &examiner{ctx: ctx, dir: dir, displayDir: named, deep: true}
 	if r.Problems > 0 {
-		e.add("data/weir.db", fmt.Errorf("%d problems", r.Problems), e.anew(home.StoreName))
+		e.add("data/weir.db", fmt.Errorf("%d problems", r.Problems), e.rebuilder(home.StoreName))
 	}
 	if err := e.stores("evidence", "trust", "state", "blockstore"); err != nil {
 		return nil, err

@@ -16,43 +16,44 @@ import (
 	"weir/node/home"
 )
 
-// Damage is a part of a home's data that is not as its node left it, and the way back.
+// Damage describes a corrupt or inconsistent part of a home, and how to recover.
 type Damage struct {
-	Part string // below the home
-	What string
-	Way  string
-	mend func() error // nil: what is in the home is not enough
+	Part   string // path relative to the home
+	What   string
+	Remedy string
+	repair func() error // nil if the home's own data is not enough
 }
 
-// String is a sentence for people.
-func (d Damage) String() string { return fmt.Sprintf("%s: %s. %s", d.Part, d.What, d.Way) }
+// String formats the damage and its remedy for the operator.
+func (d Damage) String() string { return fmt.Sprintf("%s: %s. %s", d.Part, d.What, d.Remedy) }
 
-// mendWay and fetchWay are the ways back: from what the home has, and from elsewhere.
-func mendWay(dir string) string {
+// repairRemedy returns the advice for damage that can be repaired from the home's own data.
+// fetchRemedy returns the advice for damage that needs another node or a backup.
+func repairRemedy(dir string) string {
 	return "Repair it: weir doctor --mend --home " + dir
 }
 
-func fetchWay(dir string) string {
+func fetchRemedy(dir string) string {
 	return fmt.Sprintf("Fetch the data from another node: weir join --home %s --rpc "+
 		"https://HOST:9348, or restore a backup: weir restore BACKUP --home %s --replace", dir, dir)
 }
 
-// examiner looks at the data of a stopped node.
+// examiner searches the data of a stopped node for damage.
 type examiner struct {
-	ctx   context.Context
-	dir   string
-	named string // what people call it, where dir is a copy
-	deep  bool   // every byte is read
-	found []Damage
+	ctx        context.Context
+	dir        string
+	displayDir string // the home to name in messages, if dir is a copy
+	deep       bool   // read every byte
+	found      []Damage
 }
 
-// Damages looks for damage in the data of a stopped node. It changes nothing. Unless it is deep it
-// reads only what a start needs first.
+// FindDamage searches the data of a stopped node for damage, without changing anything. Unless deep
+// is set, it reads only what a node needs in order to start.
 //
-// Errors: ErrRunning, that of ctx.
-func Damages(ctx context.Context, dir string, deep bool) ([]Damage, error) {
-	e := &examiner{ctx: ctx, dir: dir, named: dir, deep: deep}
-	if e.settings(); len(e.found) > 0 { // without them no store can be judged
+// Errors: ErrRunning, ctx.Err().
+func FindDamage(ctx context.Context, dir string, deep bool) ([]Damage, error) {
+	e := &examiner{ctx: ctx, dir: dir, displayDir: dir, deep: deep}
+	if e.settings(); len(e.found) > 0 { // the stores cannot be checked without the configuration
 		return e.found, nil
 	}
 	if err := consensus.CheckSigning(dir); errors.Is(err, consensus.ErrSigning) {
@@ -62,7 +63,7 @@ func Damages(ctx context.Context, dir string, deep bool) ([]Damage, error) {
 	return e.found, err
 }
 
-// stores looks at stores, and whether they fit together.
+// stores checks the named stores, and then that they are consistent with each other.
 func (e *examiner) stores(names ...string) error {
 	before := len(e.found)
 	for _, name := range names {
@@ -71,25 +72,26 @@ func (e *examiner) stores(names ...string) error {
 			return errors.Join(err, e.ctx.Err())
 		}
 		if err != nil {
-			e.add("data/"+name+".db", err, e.anew(name))
+			e.add("data/"+name+".db", err, e.rebuilder(name))
 		}
 	}
-	if len(e.found) > before { // the rest is judged when these are mended
+	if len(e.found) > before { // consistency is checked once these are repaired
 		return nil
 	}
-	return e.fit()
+	return e.checkConsistent()
 }
 
-// settings looks at the files of config/. Nothing else in a home says what they said.
+// settings checks the files in config/. Their contents cannot be reconstructed from the rest of the
+// home.
 func (e *examiner) settings() {
 	_, err := config.Load(e.dir)
-	e.setting("weir.toml", err, backWay)
+	e.setting("weir.toml", err, configRemedy)
 	if err = consensus.CheckConfig(e.dir); err != nil {
-		e.setting("config.toml", err, backWay)
+		e.setting("config.toml", err, configRemedy)
 		return
 	}
 	if _, err = consensus.Genesis(e.dir); err != nil {
-		e.setting("genesis.json", err, genesisWay)
+		e.setting("genesis.json", err, genesisRemedy)
 	}
 	if err = consensus.CheckSigning(e.dir); !errors.Is(err, consensus.ErrSigning) {
 		e.setting("priv_validator_key.json", err, "Restore it from your copy of config/. Without "+
@@ -107,35 +109,35 @@ func (e *examiner) settings() {
 	}
 }
 
-const backWay = "Correct it, or restore it from your copy of config/"
+const configRemedy = "Correct it, or restore it from your copy of config/"
 
-// signingPart is what the validator has signed last.
+// signingPart is the path of the validator's signing state.
 const signingPart = "data/priv_validator_state.json"
 
-const genesisWay = "Copy it from another node: all nodes have the same file, byte for byte"
+const genesisRemedy = "Copy it from another node: all nodes have the same file, byte for byte"
 
-func (e *examiner) setting(name string, err error, way string) {
+func (e *examiner) setting(name string, err error, remedy string) {
 	if err != nil {
-		e.found = append(e.found, Damage{Part: "config/" + name, What: reason(err), Way: way})
+		e.found = append(e.found, Damage{Part: "config/" + name, What: reason(err), Remedy: remedy})
 	}
 }
 
-// add notes damage that mend mends, or that only others can.
-func (e *examiner) add(part string, what error, mend func() error) {
-	d := Damage{Part: part, What: reason(what), Way: fetchWay(e.named), mend: mend}
-	if mend != nil {
-		d.Way = mendWay(e.named)
+// add records damage. repair is nil if recovery needs another node or a backup.
+func (e *examiner) add(part string, what error, repair func() error) {
+	d := Damage{Part: part, What: reason(what), Remedy: fetchRemedy(e.displayDir), repair: repair}
+	if repair != nil {
+		d.Remedy = repairRemedy(e.displayDir)
 	}
 	e.found = append(e.found, d)
 }
 
-// reason is an error for people, in one line.
+// reason returns the first line of an error, without its package prefix.
 func reason(err error) string {
 	line, _, _ := strings.Cut(err.Error(), "\n")
 	return strings.TrimPrefix(line, "consensus: ")
 }
 
-// read opens a store and reads what is asked for. A store that is not there is whole.
+// read opens a store and, in a deep check, reads all of it. A missing store is not an error.
 func (e *examiner) read(name string) (err error) {
 	if _, err := os.Stat(filepath.Join(home.Data(e.dir), name+".db")); errors.Is(err, fs.ErrNotExist) {
 		return nil
@@ -161,31 +163,33 @@ func (e *examiner) read(name string) (err error) {
 	return err
 }
 
-// anew returns what makes a store anew, nil for blocks: everything else follows from them.
-func (e *examiner) anew(name string) func() error {
+// rebuilder returns a function that rebuilds a store. It returns nil for the block store, from
+// which all the others are derived.
+func (e *examiner) rebuilder(name string) func() error {
 	switch name {
 	case "blockstore":
 		return nil
 	case home.StoreName:
-		return func() error { return beginLedger(e.dir) }
+		return func() error { return resetLedger(e.dir) }
 	}
 	return func() error {
-		err := aside(e.dir, name+".db")
+		err := quarantine(e.dir, name+".db")
 		if err == nil && name == "state" {
-			err = refit(e.dir)
+			err = reconcile(e.dir)
 		}
 		return err
 	}
 }
 
-// fit tells whether the stores, which can be read, belong to one moment.
-func (e *examiner) fit() (err error) {
+// checkConsistent checks that the stores, all of which are readable, are consistent with each
+// other.
+func (e *examiner) checkConsistent() (err error) {
 	newest, err := newestCheckpoint(e.dir)
 	if err != nil {
 		return err
 	}
 	if _, err := os.Stat(filepath.Join(home.Data(e.dir), "blockstore.db")); err != nil {
-		if newest > 0 && !consensus.StateSyncEnabled(e.dir) { // else it has not run yet, or begins anew
+		if newest > 0 && !consensus.StateSyncEnabled(e.dir) { // otherwise it is new or about to rejoin
 			e.add("data/blockstore.db", fmt.Errorf("there are no stored blocks, but the ledger is"+
 				" at checkpoint %d", newest), nil)
 		}
@@ -197,10 +201,10 @@ func (e *examiner) fit() (err error) {
 	}
 	defer func() { err = errors.Join(err, chain.Close()) }()
 	if err := chain.CheckGenesis(e.dir); errors.Is(err, consensus.ErrGenesis) {
-		e.setting("genesis.json", err, genesisWay)
+		e.setting("genesis.json", err, genesisRemedy)
 		return nil
 	} else if err != nil {
-		e.add("data/state.db", err, e.anew("state"))
+		e.add("data/state.db", err, e.rebuilder("state"))
 		return nil
 	}
 	base, height := chain.Base(), chain.Height()
@@ -216,16 +220,16 @@ func (e *examiner) fit() (err error) {
 	if newest > height {
 		e.add("data/blockstore.db", fmt.Errorf("the last stored block is %d, but the ledger is at"+
 			" checkpoint %d: the newest blocks are lost", height, newest), func() error {
-			return refit(e.dir)
+			return reconcile(e.dir)
 		})
 		return nil
 	}
 	if err := chain.CheckConsistent(newest); err != nil {
 		part := "data/state.db"
 		if state, err := chain.StateHeight(); err == nil && state > height {
-			part = "data/blockstore.db" // it has lost its newest blocks
+			part = "data/blockstore.db" // its newest blocks are missing
 		}
-		e.add(part, err, func() error { return refit(e.dir) })
+		e.add(part, err, func() error { return reconcile(e.dir) })
 		return nil
 	}
 	if !e.deep {
@@ -239,13 +243,13 @@ func (e *examiner) fit() (err error) {
 		e.add("data/blockstore.db", fmt.Errorf("block %d is damaged", missing), nil)
 	case missing > 0:
 		e.add("data/blockstore.db", fmt.Errorf("block %d is damaged", missing), func() error {
-			return forget(e.dir, missing)
+			return forgetBlocks(e.dir, missing)
 		})
 	}
 	return nil
 }
 
-// newestCheckpoint is the height of the ledger's newest checkpoint, 0 when there is none.
+// newestCheckpoint returns the height of the ledger's newest checkpoint, or 0 if there is none.
 func newestCheckpoint(dir string) (height int64, err error) {
 	kv, err := home.OpenStore(dir, store.Options{ReadOnly: true})
 	if errors.Is(err, home.ErrEmpty) {
@@ -262,16 +266,16 @@ func newestCheckpoint(dir string) (height int64, err error) {
 	return int64(heights[len(heights)-1]), nil
 }
 
-// Explain adds to the reason why a node could not start or go on what is damaged in its home, and
-// the way back.
+// Explain extends the error with which a node failed by any damage found in its home, and the
+// remedies.
 func Explain(dir string, err error) error {
 	if err == nil || errors.Is(err, config.ErrNoHome) {
 		return err
 	}
-	found, look := Damages(context.Background(), dir, false)
-	if look != nil || len(found) == 0 {
-		if strings.Contains(err.Error(), store.ErrDamaged.Error()) { // CometBFT keeps no chain of errors
-			return fmt.Errorf("%w\n%s", err, mendWay(dir))
+	found, findErr := FindDamage(context.Background(), dir, false)
+	if findErr != nil || len(found) == 0 {
+		if strings.Contains(err.Error(), store.ErrDamaged.Error()) { // CometBFT does not wrap errors
+			return fmt.Errorf("%w\n%s", err, repairRemedy(dir))
 		}
 		return err
 	}

@@ -1,15 +1,13 @@
-// Package maintenance works on the home of a node that does not run, or on a frozen copy of one
-// that does: it checks the store, compares and prunes it, moves it back, and executes its blocks
-// again.
+// Package maintenance implements the offline commands that operate on the home of a stopped node,
+// or on a frozen copy of a running one. They check, compare, prune, roll back and repair its
+// stores, and replay its blocks. It also implements the checks of weir doctor.
 //
-// Whoever opens a store holds its lock, so a running node is refused, and a node does not start
-// while one of these works.
+//	data/weir.db        the ledger           Check, Differ, Rollback, Audit, Prune
+//	data/blockstore.db  CometBFT's blocks    Rollback, Audit, Prune, Block
+//	data/state.db       CometBFT's state     Rollback, Prune, Block
 //
-//	data/weir.db        the ledger                  Check, Differ, Rollback, Audit, Prune
-//	data/blockstore.db  CometBFT's blocks           Rollback, Audit, Prune, Block
-//	data/state.db       CometBFT's state            Rollback, Prune, Block
+// Opening a store takes its lock. A command therefore fails on a running node, and a node cannot
+// start while a command is running.
 //
-// In go homes and heights; out come reports.
-//
-// What it must never do: write where it only has to read; touch keys.
+// The package must never write to a store that it only needs to read, nor modify a validator's key.
 package maintenance

@@ -15,23 +15,22 @@ import (
 	"weir/node/home"
 )
 
-// Finding is what Examine says of one thing.
+// Finding is the result of one check of weir doctor.
 type Finding struct {
 	Name   string `json:"name"`
 	OK     bool   `json:"ok"`
 	Detail string `json:"detail"`
 }
 
-// What Examine takes for too little or too much.
+// Thresholds of Examine.
 const (
-	SyncMax   = 100 * time.Millisecond // of a write of 4 KiB: a block waits for several
-	FreeMin   = 1 << 30                // bytes of disk
+	SyncMax   = 100 * time.Millisecond // for a synced 4 KiB write; a block needs several
+	FreeMin   = 1 << 30                // bytes of free disk space
 	syncTries = 11
 )
 
-// Examine looks for what keeps a node from running well: its configuration, keys, genesis file,
-// memory, disk, and whether its stores fit together. It changes nothing, and also looks at a
-// running node, whose stores it leaves alone.
+// Examine checks a node's configuration, keys, genesis file, memory and disk, and that its stores
+// are consistent. It changes nothing. It also works on a running node, but then skips the stores.
 func Examine(dir string) []Finding {
 	checks := []struct {
 		name string
@@ -54,7 +53,7 @@ func Examine(dir string) []Finding {
 		}
 		out = append(out, Finding{c.name, err == nil, detail})
 		if errors.Is(err, config.ErrNoHome) {
-			break // the others would only repeat it
+			break // the other checks would report the same
 		}
 	}
 	return out
@@ -72,7 +71,7 @@ func examineConfig(dir string) (string, error) {
 func examineKeys(dir string) (string, error) {
 	text, err := consensus.CheckHome(dir)
 	if errors.Is(err, consensus.ErrSections) {
-		err = fmt.Errorf("%w. %s", err, backWay)
+		err = fmt.Errorf("%w. %s", err, configRemedy)
 	}
 	return text, err
 }
@@ -88,7 +87,7 @@ func examineGenesis(dir string) (string, error) {
 	return fmt.Sprintf("chain %s, hash %x", g.Domain.ChainID, g.Domain.GenesisHash), nil
 }
 
-// examineSync measures how long a small write takes until it is on the disk.
+// examineSync measures the median latency of a small synced write.
 func examineSync(dir string) (detail string, err error) {
 	f, err := os.CreateTemp(home.Data(dir), "doctor")
 	if err != nil {
@@ -130,7 +129,7 @@ func examineSpace(dir string) (string, error) {
 	return fmt.Sprintf("%d MiB are free", free>>20), nil
 }
 
-// examineStores looks for damage in the data of a stopped node.
+// examineStores searches the data of a stopped node for damage.
 func examineStores(dir string) (detail string, err error) {
 	if _, err := os.Stat(filepath.Join(home.Data(dir), home.StoreName+".db")); err != nil {
 		return "the node has not run yet", nil
@@ -140,7 +139,7 @@ func examineStores(dir string) (detail string, err error) {
 			return "", err
 		}
 	}
-	found, err := Damages(context.Background(), dir, false)
+	found, err := FindDamage(context.Background(), dir, false)
 	if errors.Is(err, home.ErrRunning) {
 		return "not checked: the node is running", nil
 	}

@@ -11,18 +11,19 @@ import (
 	"weir/node/home"
 )
 
-// IsHome tells whether a folder is the home of a node, which has a key to keep.
+// IsHome reports whether a directory is an existing home, with a validator key that must be
+// preserved.
 func IsHome(dir string) bool {
 	_, err := os.Stat(filepath.Join(dir, "config", "priv_validator_key.json"))
 	return err == nil
 }
 
-// Rejoin makes a stopped node fetch its data from other nodes at the next start. It keeps its keys,
-// what its validator has signed, and its ledger if every byte of it is right; the rest is put
-// aside, into data/damaged. Without a trusted header it trusts the last one that it has agreed on
-// itself. It returns the height of that.
+// Rejoin configures a stopped node to fetch its data from other nodes at the next start. The node
+// keeps its keys, its signing state and, if a full check passes, its ledger. The rest is moved to
+// data/damaged. If join specifies no trusted header, the node's own last header is used. Rejoin
+// returns the height of the trusted header.
 //
-// Errors: ErrRunning, that of ctx.
+// Errors: ErrRunning, ctx.Err().
 func Rejoin(ctx context.Context, dir string, join *consensus.Join) (trusted int64, err error) {
 	err = consensus.CheckSigning(dir)
 	if errors.Is(err, consensus.ErrSigning) {
@@ -56,7 +57,7 @@ func Rejoin(ctx context.Context, dir string, join *consensus.Join) (trusted int6
 		old = append(old, "trust.db")
 	}
 	for _, name := range old {
-		if err := aside(dir, name); err != nil {
+		if err := quarantine(dir, name); err != nil {
 			return 0, err
 		}
 	}

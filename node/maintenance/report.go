@@ -8,7 +8,7 @@ import (
 	"weir/internal/term"
 )
 
-// Print writes the report for people.
+// Print writes the report in human-readable form.
 func (r *CheckReport) Print(out io.Writer) {
 	for _, l := range []struct {
 		name  string

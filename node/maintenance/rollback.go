@@ -46,7 +46,7 @@ func Rollback(dir string, height uint64, hard bool) (r *RollbackReport, err erro
 	}
 	if err := chain.CheckConsistent(int64(r.Checkpoint)); err != nil {
 		// the node would not start afterwards
-		return nil, fmt.Errorf("%w\n%s", err, mendWay(dir))
+		return nil, fmt.Errorf("%w\n%s", err, repairRemedy(dir))
 	}
 	if hard { // CometBFT first: a ledger that is behind it is what a crash leaves
 		for height > 0 && chain.Height() > int64(height) {

@@ -15,26 +15,26 @@ import (
 	"weir/node/httpapi"
 )
 
-// Member is whose validator has an address.
+// Member names the node and organisation of a validator.
 type Member struct{ Node, Organisation string }
 
-// Node is what is known of a node beside its blocks.
+// Node holds the sources from which a node's health is computed.
 type Node struct {
 	ChainID string
 	Book    interface {
 		Report() consensus.AttendanceReport
 	}
-	// Block is the last one that readers see, 0 before the first.
-	Block func() (height int64, made time.Time)
-	// Members are the validators with a name, by their address.
+	// Block returns the last block that is visible to readers. The height is 0 before the first block.
+	Block func() (height int64, blockTime time.Time)
+	// Members returns the names of validators by address.
 	Members func() map[[20]byte]Member
-	// Joining says what a node does that has no state yet, empty if it has one.
+	// Joining describes the progress of a node that has no state yet, and returns "" once it has one.
 	Joining func() string
-	// Store returns why the ledger's store does not write, nil if it does.
+	// Store returns the error that has stopped the ledger's store, or nil.
 	Store func() error
 }
 
-// Network is how the network looks from the node.
+// Network returns the state of the network as seen from this node.
 func (n *Node) Network() *api.Network {
 	r := n.Book.Report()
 	return n.network(&r)
@@ -44,9 +44,9 @@ func (n *Node) network(r *consensus.AttendanceReport) *api.Network {
 	out := &api.Network{
 		ChainID: n.ChainID, Now: time.Now().UTC(), Validators: []api.Validator{},
 	}
-	var made time.Time
-	if out.Height, made = n.Block(); out.Height > 0 {
-		out.BlockTime = made.UTC()
+	var blockTime time.Time
+	if out.Height, blockTime = n.Block(); out.Height > 0 {
+		out.BlockTime = blockTime.UTC()
 	}
 	names := n.Members()
 	for _, v := range r.Validators {
@@ -72,7 +72,7 @@ func (n *Node) network(r *consensus.AttendanceReport) *api.Network {
 	return out
 }
 
-// Routes are the paths that the node answers about itself, on any of its HTTP ports.
+// Routes returns the health endpoints, which are served on all of the node's HTTP ports.
 func (n *Node) Routes() []httpapi.Route {
 	return []httpapi.Route{
 		{Pattern: "GET " + api.PathNetwork, Handle: n.serveNetwork},
@@ -92,45 +92,47 @@ func (n *Node) serveNetwork(w http.ResponseWriter, _ *http.Request) error {
 	return ignore(err)
 }
 
-// ignore drops the error of a reader who has gone: nothing can be told to him.
+// ignore discards a write error. The client has disconnected, so it cannot be told.
 func ignore(error) error { return nil }
 
-// live answers whether the process does its work. Only a restart helps a node whose peers go on
-// without it; it helps no node of a network that stands still.
+// live serves the liveness probe. It fails only if the peers have advanced without this node, since
+// a restart does not help when the entire network has halted.
 func (n *Node) live(w http.ResponseWriter, _ *http.Request) error {
 	r := n.Book.Report()
 	if !r.LeftBehind || n.Joining() != "" {
-		return say(w, "")
+		return writeProbe(w, "")
 	}
-	return say(w, fmt.Sprintf("This node has stood at block %d for %s while its peers went on to %d.",
-		r.Height, duration(r.StalledFor), r.Highest))
+	return writeProbe(w,
+		fmt.Sprintf("This node has been stuck at block %d for %s while its peers advanced to %d.",
+			r.Height, duration(r.StalledFor), r.Highest))
 }
 
-// ready answers whether clients should use this node now.
+// ready serves the readiness probe.
 func (n *Node) ready(w http.ResponseWriter, _ *http.Request) error {
 	r := n.Book.Report()
 	if err := n.Store(); err != nil {
-		return say(w, "The ledger's store does not write. The log of the node says why.")
+		return writeProbe(w, "The ledger's store cannot write. See the node's log for the cause.")
 	}
-	if n.Joining() == "" && !r.CatchingUp && r.Height > 0 && r.SinceBlock < standing {
-		return say(w, "")
+	if n.Joining() == "" && !r.CatchingUp && r.Height > 0 && r.SinceBlock < haltedAfter {
+		return writeProbe(w, "")
 	}
 	if why := n.network(&r).Problem; why != "" {
-		return say(w, why)
+		return writeProbe(w, why)
 	}
-	return say(w, "This node has no block yet.")
+	return writeProbe(w, "This node has no block yet.")
 }
 
-// say answers a probe: ok, or what is wrong.
-func say(w http.ResponseWriter, wrong string) error {
+// writeProbe responds to a probe with 200 "ok" if problem is empty, and with 503 and the problem
+// otherwise.
+func writeProbe(w http.ResponseWriter, problem string) error {
 	w.Header().Set("Content-Type", "text/plain; charset=utf-8")
 	w.Header().Set("X-Content-Type-Options", "nosniff")
 	w.Header().Set("Cache-Control", "no-store")
-	if wrong == "" {
+	if problem == "" {
 		_, err := fmt.Fprintln(w, "ok")
 		return ignore(err)
 	}
 	w.WriteHeader(http.StatusServiceUnavailable)
-	_, err := fmt.Fprintln(w, wrong)
+	_, err := fmt.Fprintln(w, problem)
 	return ignore(err)
 }

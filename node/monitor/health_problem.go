@@ -10,30 +10,30 @@ import (
 	"weir/internal/term"
 )
 
-// standing is after how long without a block a network stands still: an idle one makes one each
-// second.
-const standing = 10 * time.Second
+// haltedAfter is the time without a block after which the network counts as halted. An idle network
+// produces one block per second.
+const haltedAfter = 10 * time.Second
 
-// problem is one sentence about what is wrong, empty if nothing is.
+// problem returns a one-sentence diagnosis, or "" if nothing is wrong.
 func problem(r *consensus.AttendanceReport, list []api.Validator) string {
-	stands, alone := r.SinceBlock >= standing, len(r.Validators) == 1 && r.Validators[0].Own
+	halted, alone := r.SinceBlock >= haltedAfter, len(r.Validators) == 1 && r.Validators[0].Own
 	switch {
-	case stands && r.Peers == 0 && !alone:
+	case halted && r.Peers == 0 && !alone:
 		return fmt.Sprintf("No block for %s: this node is connected to no other one.",
 			duration(r.SinceBlock))
 	case r.CatchingUp && r.Highest > r.Height:
 		return fmt.Sprintf("This node is catching up: it has block %d of %d.", r.Height, r.Highest)
-	case r.CatchingUp && !stands:
+	case r.CatchingUp && !halted:
 		return "This node is catching up."
-	case stands && r.Executing > 0:
+	case halted && r.Executing > 0:
 		return fmt.Sprintf("No block for %s: this node is still executing block %d.",
 			duration(r.SinceBlock), r.Executing)
 	}
-	who := silent(list)
+	who := describeSilent(list)
 	switch {
-	case !stands && who == "":
+	case !halted && who == "":
 		return ""
-	case !stands:
+	case !halted:
 		return strings.ToUpper(who[:1]) + who[1:] + "."
 	case who == "":
 		return fmt.Sprintf("No block for %s, although no validator is silent.", duration(r.SinceBlock))
@@ -41,11 +41,11 @@ func problem(r *consensus.AttendanceReport, list []api.Validator) string {
 	return fmt.Sprintf("No block for %s: %s.", duration(r.SinceBlock), who)
 }
 
-// named is how many validators a sentence names.
-const named = 5
+// maxNamed is the maximum number of validators that a diagnosis names.
+const maxNamed = 5
 
-// silent says which validators are, empty if none is.
-func silent(list []api.Validator) string {
+// describeSilent describes the silent validators, or returns "" if there are none.
+func describeSilent(list []api.Validator) string {
 	var names []string
 	n := 0
 	for _, v := range list {
@@ -69,8 +69,8 @@ func silent(list []api.Validator) string {
 	if len(names) == 0 {
 		return text
 	}
-	if len(names) > named {
-		names = names[:named]
+	if len(names) > maxNamed {
+		names = names[:maxNamed]
 	}
 	if more := n - len(names); more > 0 {
 		names = append(names, fmt.Sprintf("and %d more", more))
@@ -78,7 +78,7 @@ func silent(list []api.Validator) string {
 	return text + ": " + strings.Join(names, ", ")
 }
 
-// duration writes a time as people say it: 40 s, 12 min, 5 h, 3 days.
+// duration formats a duration in a single coarse unit: 40 s, 12 min, 5 h, 3 days.
 func duration(d time.Duration) string {
 	switch {
 	case d < 2*time.Minute:

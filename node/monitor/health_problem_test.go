@@ -9,18 +9,18 @@ import (
 	"weir/consensus"
 )
 
-// TestProblem has the sentences of docs/operations/monitoring.md, and those of cases beside them.
+// TestProblem checks the diagnoses listed in docs/operations/monitoring.md, and related cases.
 func TestProblem(t *testing.T) {
 	const stood = 40 * time.Second
 	for _, c := range []struct {
 		r      consensus.AttendanceReport
-		silent string // names, with blanks between them
+		silent string // space-separated names
 		want   string
 	}{
 		{consensus.AttendanceReport{Peers: 3}, "", ""},
-		{consensus.AttendanceReport{Peers: 3, SinceBlock: standing - 1}, "", ""},
+		{consensus.AttendanceReport{Peers: 3, SinceBlock: haltedAfter - 1}, "", ""},
 		{
-			consensus.AttendanceReport{Peers: 3, SinceBlock: standing},
+			consensus.AttendanceReport{Peers: 3, SinceBlock: haltedAfter},
 			"",
 			"No block for 10 s, although no validator is silent.",
 		},
@@ -60,17 +60,17 @@ func TestProblem(t *testing.T) {
 	}
 }
 
-// TestNamed: a sentence names so many validators, and counts the others.
+// TestNamed checks that a diagnosis names at most maxNamed validators and counts the rest.
 func TestNamed(t *testing.T) {
 	var list []api.Validator
-	for range named {
+	for range maxNamed {
 		list = append(list, api.Validator{Name: "v", Silent: true})
 	}
 	const all = "validators are silent: v, v, v, v, v"
-	if got := silent(list); got != "5 of 5 "+all {
+	if got := describeSilent(list); got != "5 of 5 "+all {
 		t.Error(got)
 	}
-	if got := silent(append(list, list[0])); got != "6 of 6 "+all+", and 1 more" {
+	if got := describeSilent(append(list, list[0])); got != "6 of 6 "+all+", and 1 more" {
 		t.Error(got)
 	}
 }

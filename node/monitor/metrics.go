@@ -10,54 +10,43 @@ import (
 	"weir/app/tx"
 )
 
-// FORMER PACKAGE metrics has a node's series for Prometheus, and serves them at GET /metrics.
-//
-//	blocks, answers, feeds -> counted where they happen --.
-//	sizes, heights, views  -> read when somebody scrapes --+-> /metrics
-//	CometBFT, Go, the process ----------------------------'
-//
-// Nothing polls, and a block costs some additions. Labels are names of relations and views and
-// words of the source, never roles, SQL or addresses; after maxRelations names the rest is "other".
-//
-// Packages that serve readers say what they count by an interface of their own, which *Feed and
-// *Metrics fulfil: they do not import this one.
-
-// maxRelations is how many relations have series of their own.
+// maxRelations is the number of relations that get their own label value.
 const maxRelations = 500
 
-// other is the label of those beyond them.
+// other is the label value for all further relations.
 const other = "other"
 
-// Metrics are the series of one node. Its methods may be called concurrently, but for Committed.
+// Metrics holds the Prometheus metrics of one node. Its methods are safe for concurrent use, except
+// Committed.
 type Metrics struct {
 	registry *prometheus.Registry
 
-	rows       *prometheus.CounterVec // relation, fate
-	changes    *prometheus.CounterVec // view
-	rejections *prometheus.CounterVec // code
-	panics     *prometheus.CounterVec // in
+	rows       *prometheus.CounterVec // labels: relation, fate
+	changes    *prometheus.CounterVec // label: view
+	rejections *prometheus.CounterVec // label: code
+	panics     *prometheus.CounterVec // label: in
 	execute    prometheus.Histogram
 	submit     prometheus.Histogram
-	queries    *prometheus.CounterVec   // door, outcome
-	query      *prometheus.HistogramVec // door
+	queries    *prometheus.CounterVec   // labels: door (the endpoint), outcome
+	query      *prometheus.HistogramVec // label: door
 	proofs     prometheus.Counter
 	feeds      feeds
 
-	streams map[uint32]*fates // owned by Committed
+	streams map[uint32]*rowCounters // used only by Committed
 	views   map[uint32]prometheus.Counter
 	names   map[string]bool
 }
 
-// fates are the counters of a stream's rows.
-type fates struct{ onTime, late, rejected prometheus.Counter }
+// rowCounters counts the rows of one stream by classification.
+type rowCounters struct{ onTime, late, rejected prometheus.Counter }
 
-// blocks and waits are bounds of histograms: of what takes a moment, and of what waits for a block.
+// Histogram buckets in seconds, for short operations and for those that wait for a block.
 var (
-	blocks = []float64{.0005, .001, .0025, .005, .01, .025, .05, .1, .25, .5, 1, 2.5, 5, 10}
-	waits  = []float64{.01, .025, .05, .1, .25, .5, 1, 2.5, 5, 10, 30}
+	shortBuckets  = []float64{.0005, .001, .0025, .005, .01, .025, .05, .1, .25, .5, 1, 2.5, 5, 10}
+	commitBuckets = []float64{.01, .025, .05, .1, .25, .5, 1, 2.5, 5, 10, 30}
 )
 
-// NewMetrics returns the series of a node. state is asked at each scrape.
+// NewMetrics returns the metrics of a node. It calls state at each scrape.
 func NewMetrics(state func() MetricsState) *Metrics {
 	counters := func(name, help string, labels ...string) *prometheus.CounterVec {
 		return prometheus.NewCounterVec(prometheus.CounterOpts{Name: name, Help: help}, labels)
@@ -68,36 +57,37 @@ func NewMetrics(state func() MetricsState) *Metrics {
 	m := &Metrics{
 		registry: prometheus.NewRegistry(),
 		rows: counters("weir_rows_total",
-			"Rows that came into a stream, by fate: on_time, late or rejected.", "relation", "fate"),
+			"Rows appended to a stream, classified as on_time, late or rejected.", "relation", "fate"),
 		changes: counters("weir_view_changes_total",
-			"Rows of a view that came, changed or went.", "view"),
+			"Rows inserted into, updated in or deleted from a view.", "view"),
 		rejections: counters("weir_rejections_total",
-			"Transactions that this node told its clients to be rejected, by code.", "code"),
+			"Rejections that this node reported to its clients, by code.", "code"),
 		panics: counters("weir_contained_panics_total",
 			"Internal errors that failed a transaction or a view instead of the node.", "in"),
 		execute: prometheus.NewHistogram(histogram("weir_block_execute_seconds",
-			"Time to execute a block.", blocks)),
+			"Time to execute a block.", shortBuckets)),
 		submit: prometheus.NewHistogram(histogram("weir_submit_seconds",
-			"Time from when a client hands in a transaction until a block has decided it.", waits)),
+			"Time from the submission of a transaction to its result in a block.", commitBuckets)),
 		queries: counters("weir_queries_total",
-			"Statements, by door (postgresql, http, proof) and outcome (ok, refused, failed).",
+			"Statements, by endpoint (postgresql, http, proof) and outcome (ok, refused, failed).",
 			"door", "outcome"),
 		query: prometheus.NewHistogramVec(histogram("weir_query_seconds",
-			"Time of statements by door, also of those that write and wait for a block.", blocks),
+			"Duration of statements by endpoint, including the wait for a block.", shortBuckets),
 			[]string{"door"}),
 		proofs: prometheus.NewCounter(prometheus.CounterOpts{
-			Name: "weir_proof_bytes_total", Help: "Bytes of evidence files that were made.",
+			Name: "weir_proof_bytes_total", Help: "Bytes of proof files produced.",
 		}),
-		streams: map[uint32]*fates{}, views: map[uint32]prometheus.Counter{}, names: map[string]bool{},
+		streams: map[uint32]*rowCounters{}, views: map[uint32]prometheus.Counter{},
+		names: map[string]bool{},
 	}
 	m.feeds.init()
 	m.panics.WithLabelValues(tx.InTransaction)
 	m.panics.WithLabelValues(tx.InView)
-	for _, door := range []string{PostgreSQL, HTTP, Proof} { // rates begin at 0, not at the first
+	for _, endpoint := range []string{PostgreSQL, HTTP, Proof} { // export zeros from the start
 		for _, outcome := range []string{"ok", "refused", "failed"} {
-			m.queries.WithLabelValues(door, outcome)
+			m.queries.WithLabelValues(endpoint, outcome)
 		}
-		m.query.WithLabelValues(door)
+		m.query.WithLabelValues(endpoint)
 	}
 	m.registry.MustRegister(m.rows, m.changes, m.rejections, m.execute, m.submit, m.queries, m.query,
 		m.panics, m.proofs, m.feeds.open, m.feeds.ended, &scrape{state, &m.feeds},
@@ -106,10 +96,10 @@ func NewMetrics(state func() MetricsState) *Metrics {
 	return m
 }
 
-// Registry takes further series, such as those of CometBFT.
+// Registry returns the registry, for further metrics such as CometBFT's.
 func (m *Metrics) Registry() prometheus.Registerer { return m.registry }
 
-// Committed counts what a block did. name says what a relation is called.
+// Committed updates the counters for a committed block. name returns the name of a relation.
 func (m *Metrics) Committed(c *tx.Committed, name func(id uint32) string) {
 	for i := range c.Txs {
 		for k := range c.Txs[i].Ops {
@@ -120,7 +110,7 @@ func (m *Metrics) Committed(c *tx.Committed, name func(id uint32) string) {
 			f := m.streams[op.Relation]
 			if f == nil {
 				label := m.label(name(op.Relation))
-				f = &fates{
+				f = &rowCounters{
 					m.rows.WithLabelValues(label, "on_time"), m.rows.WithLabelValues(label, "late"),
 					m.rows.WithLabelValues(label, "rejected"),
 				}
@@ -144,9 +134,9 @@ func (m *Metrics) Committed(c *tx.Committed, name func(id uint32) string) {
 	}
 }
 
-// label is the name of a relation, as long as there are not too many.
+// label returns the label value for a relation: its name, or other once there are too many.
 func (m *Metrics) label(name string) string {
-	name = strings.ToValidUTF8(name, "?") // the library panics at others
+	name = strings.ToValidUTF8(name, "?") // the library panics on invalid UTF-8
 	if !m.names[name] && len(m.names) >= maxRelations {
 		return other
 	}
@@ -154,11 +144,11 @@ func (m *Metrics) label(name string) string {
 	return name
 }
 
-// Executed takes how long a block took.
+// Executed records the execution time of a block.
 func (m *Metrics) Executed(d time.Duration) { m.execute.Observe(d.Seconds()) }
 
-// Submitted takes how long the decision on a transaction took, and the name of the code that
-// rejects it, if one does.
+// Submitted records the time until a transaction was decided, and the name of its rejection code,
+// if any.
 func (m *Metrics) Submitted(d time.Duration, code string) {
 	m.submit.Observe(d.Seconds())
 	if code != "" {
@@ -166,23 +156,24 @@ func (m *Metrics) Submitted(d time.Duration, code string) {
 	}
 }
 
-// The doors of statements.
+// The endpoints through which statements arrive. They are the values of the label "door".
 const (
 	PostgreSQL = "postgresql"
 	HTTP       = "http"
 	Proof      = "proof"
 )
 
-// Asked takes how long a statement took, 0 if it never ran, and how it ended: an SQLSTATE, or
-// empty.
-func (m *Metrics) Asked(door string, d time.Duration, sqlstate string) {
+// Queried records a statement's duration, which is 0 if it never ran, and its SQLSTATE, which is
+// empty on success.
+func (m *Metrics) Asked(endpoint string, d time.Duration, sqlstate string) {
 	if d > 0 {
-		m.query.WithLabelValues(door).Observe(d.Seconds())
+		m.query.WithLabelValues(endpoint).Observe(d.Seconds())
 	}
-	m.queries.WithLabelValues(door, outcome(sqlstate)).Inc()
+	m.queries.WithLabelValues(endpoint, outcome(sqlstate)).Inc()
 }
 
-// outcome tells what the client has to change from what the operator has to look at.
+// outcome classifies an SQLSTATE as a client error ("refused") or one that needs the operator's
+// attention ("failed").
 func outcome(sqlstate string) string {
 	if sqlstate == "" {
 		return "ok"
@@ -194,5 +185,5 @@ func outcome(sqlstate string) string {
 	return "refused"
 }
 
-// Proved takes the size of an evidence file.
+// Proved records the size of a proof file.
 func (m *Metrics) Proved(bytes int) { m.proofs.Add(float64(bytes)) }

@@ -7,10 +7,10 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// feeds are the readers of changes that are being served now.
+// feeds tracks the active changefeed subscriptions.
 type feeds struct {
-	open  *prometheus.GaugeVec   // door
-	ended *prometheus.CounterVec // reason
+	open  *prometheus.GaugeVec   // label: door
+	ended *prometheus.CounterVec // label: reason
 
 	mu  sync.Mutex
 	all map[*Feed]struct{}
@@ -19,56 +19,56 @@ type feeds struct {
 func (f *feeds) init() {
 	f.all = map[*Feed]struct{}{}
 	f.open = prometheus.NewGaugeVec(prometheus.GaugeOpts{
-		Name: "weir_feeds", Help: "Readers of changes that are being served, by door.",
+		Name: "weir_feeds", Help: "Active changefeed subscriptions, by endpoint.",
 	}, []string{"door"})
 	f.ended = prometheus.NewCounterVec(prometheus.CounterOpts{
-		Name: "weir_feed_ended_total", Help: "Readers of changes that have ended, by reason.",
+		Name: "weir_feed_ended_total", Help: "Ended changefeed subscriptions, by reason.",
 	}, []string{"reason"})
 	f.open.WithLabelValues(HTTP)
 	f.open.WithLabelValues(PostgreSQL)
 	f.ended.WithLabelValues("client")
 }
 
-// behind is by how many blocks the last reader is behind a height.
-func (f *feeds) behind(height int64) (most int64) {
+// maxLag returns the number of blocks by which the slowest subscriber is behind height.
+func (f *feeds) maxLag(height int64) (lag int64) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	for one := range f.all {
-		most = max(most, height-one.at.Load())
+		lag = max(lag, height-one.at.Load())
 	}
-	return most
+	return lag
 }
 
-// Feed is one reader of changes.
+// Feed tracks one changefeed subscription.
 type Feed struct {
-	of   *feeds
-	door string
-	at   atomic.Int64
-	once sync.Once
+	feeds    *feeds
+	endpoint string
+	at       atomic.Int64
+	once     sync.Once
 }
 
-// Feed notes that a reader begins above a height.
-func (m *Metrics) Feed(door string, height int64) *Feed {
-	f := &Feed{of: &m.feeds, door: door}
+// Feed registers a subscription that starts after height.
+func (m *Metrics) Feed(endpoint string, height int64) *Feed {
+	f := &Feed{feeds: &m.feeds, endpoint: endpoint}
 	f.at.Store(height)
 	m.feeds.mu.Lock()
 	m.feeds.all[f] = struct{}{}
 	m.feeds.mu.Unlock()
-	m.feeds.open.WithLabelValues(door).Inc()
+	m.feeds.open.WithLabelValues(endpoint).Inc()
 	return f
 }
 
-// At notes that the reader has the changes up to a height.
+// At records that the subscriber has received the changes up to height.
 func (f *Feed) At(height int64) { f.at.Store(height) }
 
-// End notes that the reader is gone. The reason is a word of the source, such as "client", "slow"
-// or "dropped", never text from elsewhere.
+// End records the end of the subscription. reason becomes a label value, so it must be a constant
+// such as "client", "slow" or "dropped".
 func (f *Feed) End(reason string) {
 	f.once.Do(func() {
-		f.of.mu.Lock()
-		delete(f.of.all, f)
-		f.of.mu.Unlock()
-		f.of.open.WithLabelValues(f.door).Dec()
-		f.of.ended.WithLabelValues(reason).Inc()
+		f.feeds.mu.Lock()
+		delete(f.feeds.all, f)
+		f.feeds.mu.Unlock()
+		f.feeds.open.WithLabelValues(f.endpoint).Dec()
+		f.feeds.ended.WithLabelValues(reason).Inc()
 	})
 }

@@ -7,7 +7,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// MetricsState is how a node stands when somebody scrapes.
+// MetricsState holds the values that are read from the node at scrape time.
 type MetricsState struct {
 	Height, Checkpoint int64
 	BlockTime          time.Time // zero before the first block
@@ -18,30 +18,30 @@ type MetricsState struct {
 	ViewState          ViewState
 }
 
-// ViewState is where the state of all views is, in bytes.
+// ViewState describes where the operator state of all views resides. Sizes are in bytes.
 type ViewState struct {
-	Memory, Held, Disk int // Held is a part of Memory
-	Budget             int // 0: no limit
+	Memory, Held, Disk int // Held, the part of Memory pinned until the next checkpoint
+	Budget             int // 0 means no limit
 	Reads              uint64
 	Waited             time.Duration
 }
 
-// Part is a part of the node's data on disk.
+// Part is the disk usage of one part of the node's data.
 type Part struct {
 	Name  string
 	Bytes uint64
 }
 
-// View is a materialized view.
+// View is the status of a materialized view.
 type View struct {
 	Name, State  string
 	Errors, Debt uint64
-	// Lag is the time of the last block less the watermark up to which the view's streams are
-	// complete; nil if they have none.
+	// Lag is the last block time minus the watermark of the view's input streams, or nil if they have
+	// no watermark.
 	Lag *time.Duration
 }
 
-// scrape reads a State when somebody asks.
+// scrape is a prometheus.Collector that reads a MetricsState on demand.
 type scrape struct {
 	state func() MetricsState
 	feeds *feeds
@@ -53,24 +53,25 @@ func desc(name, help string, labels ...string) *prometheus.Desc {
 
 var (
 	height     = desc("weir_height", "Height of the last committed block.")
-	blockTime  = desc("weir_block_time_seconds", "Time of that block, in seconds since 1970.")
-	checkpoint = desc("weir_checkpoint_height", "Height from which a restart executes blocks again.")
-	poolBytes  = desc("weir_pool_bytes", "Bytes of transactions that wait for a block.")
-	cacheLoads = desc("weir_cache_loads_total", "Pages that were read from disk.")
+	blockTime  = desc("weir_block_time_seconds", "Block time of the last block, in Unix seconds.")
+	checkpoint = desc("weir_checkpoint_height", "Height from which a restart would replay blocks.")
+	poolBytes  = desc("weir_pool_bytes", "Bytes of transactions in the mempool.")
+	cacheLoads = desc("weir_cache_loads_total", "Pages read from disk into the page cache.")
 	stateBytes = desc("weir_state_bytes",
-		"State of views: in memory, held there until the next checkpoint, or on disk alone.", "where")
+		"State of views: in memory, held (pinned until the next checkpoint), or only on disk.", "where")
 	stateBudget = desc("weir_state_budget_bytes", "Memory for the state of views; 0: no limit.")
 	stateReads  = desc("weir_state_reads_total", "Chunks of the state of views read from disk.")
 	stateWait   = desc("weir_state_wait_seconds_total", "Time that views have waited for their state.")
-	diskBytes   = desc("weir_disk_bytes", "Disk space that a part of the node's data takes.", "part")
+	diskBytes   = desc("weir_disk_bytes", "Disk usage of the node's data, by part.", "part")
 	feedBehind  = desc("weir_feed_behind_blocks",
-		"Blocks by which the last reader of changes is behind.")
+		"Lag of the slowest changefeed subscriber, in blocks.")
 	viewState = desc("weir_view_state", "1 for the state of a view: live, backfilling or suspended.",
 		"view", "state")
 	viewLag = desc("weir_view_lag_seconds",
-		"Time of the last block less the watermark of the streams that a view reads.", "view")
-	viewErrors = desc("weir_view_errors", "Rows in the errors of a view.", "view")
-	viewDebt   = desc("weir_view_debt_rows", "Rows by which a view is above its budget.", "view")
+		"The last block time minus the watermark of a view's input streams.", "view")
+	viewErrors = desc("weir_view_errors", "Rows in <view>_errors.", "view")
+	viewDebt   = desc("weir_view_debt_rows", "Work by which a view has exceeded its budget, in rows.",
+		"view")
 )
 
 // Describe implements prometheus.Collector.
@@ -95,7 +96,7 @@ func (s *scrape) Collect(out chan<- prometheus.Metric) {
 	}
 	gauge(checkpoint, float64(now.Checkpoint))
 	gauge(poolBytes, float64(now.PoolBytes))
-	gauge(feedBehind, float64(s.feeds.behind(now.Height)))
+	gauge(feedBehind, float64(s.feeds.maxLag(now.Height)))
 	out <- prometheus.MustNewConstMetric(cacheLoads, prometheus.CounterValue, float64(now.CacheLoads))
 	u := now.ViewState
 	gauge(stateBytes, float64(u.Memory-u.Held), "memory")

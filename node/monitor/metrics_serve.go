@@ -13,19 +13,19 @@ import (
 )
 
 const (
-	maxScrapes = 4 // at once
+	maxScrapes = 4 // concurrent scrapes
 	scrapeWait = 10 * time.Second
 )
 
-// Handler answers GET /metrics.
+// Handler returns the handler for GET /metrics.
 func (m *Metrics) Handler() http.Handler {
 	return promhttp.HandlerFor(m.registry, promhttp.HandlerOpts{
 		MaxRequestsInFlight: maxScrapes, Timeout: scrapeWait,
-		ErrorHandling: promhttp.ContinueOnError, // one bad series hides no other
+		ErrorHandling: promhttp.ContinueOnError, // one bad metric must not hide the others
 	})
 }
 
-// ServeMetrics answers requests on ln until ctx ends. It closes ln.
+// ServeMetrics serves requests on ln until ctx is cancelled. It closes ln.
 func ServeMetrics(ctx context.Context, ln net.Listener, h http.Handler, log *slog.Logger) error {
 	srv := &http.Server{
 		Handler: h, ReadHeaderTimeout: 5 * time.Second, ReadTimeout: 5 * time.Second,

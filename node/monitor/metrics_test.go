@@ -7,7 +7,8 @@ import (
 	"weir/app/tx"
 )
 
-// TestMaxRelations: the last relation that has series of its own, and the one after it.
+// TestMaxRelations checks the last relation that gets its own label value, and the first that does
+// not.
 func TestMaxRelations(t *testing.T) {
 	m := NewMetrics(func() MetricsState { return MetricsState{} })
 	var did tx.Committed

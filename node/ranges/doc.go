@@ -1,9 +1,10 @@
-// Package ranges sends light nodes what they verify: headers, and ranges of the state with their
-// proofs (client/ranges, docs/spec/ranges.md).
+// Package ranges serves light nodes with headers and with proven ranges of the state. See
+// client/ranges and docs/spec/ranges.md.
 //
-//	GET  /v1/way     ?height=&trust=  -> the headers from a trusted one to another
-//	POST /v1/ranges                   -> ranges of units and of streams, proven as of one height
+//	GET  /v1/way?height=&trust=  the chain of trust from one header to another
+//	POST /v1/ranges              ranges of units and streams, proven at one height
 //
-// It proves keys and offsets, and never sees a statement. Who may read a relation is asked of the
-// doors, for each relation that a request touches. It reads committed state and changes nothing.
+// It deals only in keys and offsets, and never sees a statement. It checks the caller's read
+// privileges with package authn for every relation that a request touches. It reads committed state
+// and changes nothing.
 package ranges

@@ -15,42 +15,43 @@ import (
 	"weir/ledger"
 )
 
-// Limits of reading the past. It is made again from what blocks have changed, beside the blocks
-// that come, so one caller at a time has it made.
+// Limits for proving past heights. Past states are reconstructed from stored changes, which
+// competes with block execution, so one request is served at a time.
 const (
-	// MaxPast is how many requests about heights that have left memory there may be at a time; more
-	// are refused with 503. It leaves room for those about the newest heights.
+	// MaxPast is the maximum number of concurrent requests for heights that are no longer in memory.
+	// Further ones are refused with 503, which leaves capacity for requests about recent heights.
 	MaxPast = MaxProofs / 2
-	// FurtherTime is how long after its begin an answer goes on to one more height.
+	// FurtherTime is the time after which no further height is added to a response.
 	FurtherTime = 250 * time.Millisecond
 )
 
-// turns let one request after the other work on the past.
-type turns struct {
-	asked atomic.Int32
-	work  sync.Mutex
+// pastQueue serialises the requests for past heights, and bounds the number that wait.
+type pastQueue struct {
+	waiting atomic.Int32
+	work    sync.Mutex
 }
 
-// take waits for a turn, which leave ends.
-func (t *turns) take() error {
-	if t.asked.Add(1) > MaxPast {
-		t.asked.Add(-1)
+// acquire waits for exclusive access. Unless it fails, the caller must call release.
+func (t *pastQueue) acquire() error {
+	if t.waiting.Add(1) > MaxPast {
+		t.waiting.Add(-1)
 		return &api.Error{
 			Status: http.StatusServiceUnavailable, SQLState: "53300",
-			Message: fmt.Sprintf("this node already proves old blocks for %d callers", MaxPast),
-			Hint:    "Try again later, or use another node.",
+			Message: fmt.Sprintf("this node already proves old blocks for %d callers, its fixed limit",
+				MaxPast),
+			Hint: "Try again later, or use another node.",
 		}
 	}
 	t.work.Lock()
 	return nil
 }
 
-func (t *turns) leave() {
+func (t *pastQueue) release() {
 	t.work.Unlock()
-	t.asked.Add(-1)
+	t.waiting.Add(-1)
 }
 
-// oldest is the lowest height that a request needs the state of.
+// oldest returns the lowest height whose state a request needs.
 func oldest(q *ranges.Request) uint64 {
 	least := q.Height
 	for i := range q.Trees {
@@ -61,13 +62,14 @@ func oldest(q *ranges.Request) uint64 {
 	return uint64(least)
 }
 
-// further answers for the heights behind the first, each for what has changed since the one before.
-// It ends before a height that cannot be answered so, with the room of an answer, or with the time.
+// further returns the responses for the heights after the first, each with the changes since its
+// predecessor. It stops at a height that cannot be expressed as changes, or when the response's
+// size or time limit is reached.
 func (p *prover) further(
 	q *ranges.Request, first *ranges.Answer, end time.Time,
 ) (out []ranges.Answer, err error) {
 	last := first
-	for len(out) < int(q.Further) && p.moved(q, last) && time.Now().Before(end) {
+	for len(out) < int(q.Further) && p.isCompleteDelta(q, last) && time.Now().Before(end) {
 		next, err := p.led.After(p.v)
 		if errors.Is(err, ledger.ErrOutside) {
 			return out, nil
@@ -80,7 +82,7 @@ func (p *prover) further(
 		if last, err = p.height(q); err != nil {
 			return nil, err
 		}
-		if p.left -= len(last.Units); p.left < 0 || !p.moved(q, last) {
+		if p.left -= len(last.Units); p.left < 0 || !p.isCompleteDelta(q, last) {
 			return out, nil
 		}
 		out = append(out, *last)
@@ -88,8 +90,8 @@ func (p *prover) further(
 	return out, nil
 }
 
-// moved reports whether an answer says all that has changed at its height.
-func (p *prover) moved(q *ranges.Request, a *ranges.Answer) bool {
+// isCompleteDelta reports whether a response contains all changes at its height.
+func (p *prover) isCompleteDelta(q *ranges.Request, a *ranges.Answer) bool {
 	if len(a.Parts) < len(q.Trees)+len(q.Logs) {
 		return false
 	}
@@ -107,7 +109,7 @@ func (p *prover) moved(q *ranges.Request, a *ranges.Answer) bool {
 	return true
 }
 
-// next asks the same of the next height, by one who knows all of this one.
+// next returns the same request for the next height, from a client that knows the current one.
 func (p *prover) next(q *ranges.Request) *ranges.Request {
 	out := &ranges.Request{Height: q.Height + 1, Further: q.Further}
 	for _, t := range q.Trees {

@@ -27,38 +27,38 @@ func TestOldest(t *testing.T) {
 
 // TestTurns: MaxPast requests about the past work one after the other, and one more is refused.
 func TestTurns(t *testing.T) {
-	var past turns
-	if err := past.take(); err != nil {
+	var past pastQueue
+	if err := past.acquire(); err != nil {
 		t.Fatal(err)
 	}
 	working, done := 0, make(chan error, MaxPast)
 	for range MaxPast - 1 {
 		go func() {
-			err := past.take()
+			err := past.acquire()
 			if err == nil {
 				working++ // in turns: the race detector would see it
-				past.leave()
+				past.release()
 			}
 			done <- err
 		}()
 	}
-	for deadline := time.Now().Add(2 * time.Minute); past.asked.Load() < MaxPast; {
+	for deadline := time.Now().Add(2 * time.Minute); past.waiting.Load() < MaxPast; {
 		if time.Now().After(deadline) {
 			t.Fatal("they do not wait for their turn")
 		}
 		time.Sleep(time.Millisecond)
 	}
-	e, ok := errors.AsType[*api.Error](past.take())
+	e, ok := errors.AsType[*api.Error](past.acquire())
 	if !ok || e.Status != http.StatusServiceUnavailable || e.SQLState != "53300" {
 		t.Errorf("request %d gets %v", MaxPast+1, e)
 	}
-	past.leave()
+	past.release()
 	for range MaxPast - 1 {
 		if err := <-done; err != nil {
 			t.Error(err)
 		}
 	}
-	if working != MaxPast-1 || past.asked.Load() != 0 {
-		t.Errorf("%d have worked, %d are still there", working, past.asked.Load())
+	if working != MaxPast-1 || past.waiting.Load() != 0 {
+		t.Errorf("%d have worked, %d are still there", working, past.waiting.Load())
 	}
 }

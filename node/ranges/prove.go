@@ -43,10 +43,10 @@ func (s *Server) answer(r *http.Request, q *ranges.Request) (*ranges.Answer, err
 		}
 	}
 	if !led.Near(oldest(q)) {
-		if err := s.past.take(); err != nil {
+		if err := s.past.acquire(); err != nil {
 			return nil, err
 		}
-		defer s.past.leave()
+		defer s.past.release()
 	}
 	v, err := led.At(uint64(q.Height))
 	if errors.Is(err, ledger.ErrOutside) {

@@ -39,7 +39,7 @@ type Server struct {
 	// the rights are those of the height that is read.
 	MayRead func(r *http.Request, height int64, relation uint32) error
 
-	past turns
+	past pastQueue
 }
 
 // Routes are the paths that the server answers.

@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// TestCommandsAtOnce: each command's change is there in the end.
+// TestCommandsAtOnce checks that concurrent commands do not lose each other's changes.
 func TestCommandsAtOnce(t *testing.T) {
 	home := t.TempDir()
 	if err := os.MkdirAll(filepath.Join(home, filepath.Dir(TokensFile)), 0o700); err != nil {

@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-func TestDoors(t *testing.T) {
+func TestListeners(t *testing.T) {
 	for _, c := range []struct {
 		text            string
 		warned, refused bool
@@ -19,11 +19,11 @@ func TestDoors(t *testing.T) {
 		{"[listen]\nhttp = '0.0.0.0:9348'\n[tls]", false, true},
 		{"[listen]\nhttp = ':9348'\n[tls]", false, true},
 		{"[listen]\nhttp = 'alpha.example:9348'\n[tls]", false, true},
-		{"[listen]\nhttp = '0.0.0.0:9348'", true, false}, // older than the section
+		{"[listen]\nhttp = '0.0.0.0:9348'", true, false}, // predates the section
 		{"[listen]\nhttp = '0.0.0.0:9348'\n[tls]\ncert = 'a'\nkey = 'b'", true, false},
 		{"[listen]\nhttp = '0.0.0.0:9348'\n[access]\n[tls]\ncert = 'a'\nkey = 'b'", false, false},
 		{"[listen]\nmetrics = '127.0.0.1:9349'\n[access]\n[tls]", false, false},
-		{"[listen]\nmetrics = '0.0.0.0:9349'\n[access]\n[tls]", true, false}, // they name relations
+		{"[listen]\nmetrics = '0.0.0.0:9349'\n[access]\n[tls]", true, false}, // metrics reveal names
 		{"[listen]\nmetrics = ':9349'", true, false},
 		{"[listen]\nhttp = '0.0.0.0:9348'\n[access]", false, true},
 		{"[listen]\npg = '0.0.0.0:9347'", true, false},
@@ -66,7 +66,8 @@ func TestAdmittedPeers(t *testing.T) {
 	}
 }
 
-// TestContainers: the settings that come with a release open locked doors alone.
+// TestContainers checks that the configurations shipped with a release expose only protected
+// listeners.
 func TestContainers(t *testing.T) {
 	docker, err := os.ReadFile("../../packaging/container/weir.toml")
 	if err != nil {

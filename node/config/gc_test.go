@@ -9,7 +9,8 @@ import (
 
 func TestPercent(t *testing.T) {
 	for used, want := range map[uint64]int{
-		0: 4800, leastHeap: 4800, slack / 2: 200, slack: 100, slack + 1: 100, 1 << 40: 100,
+		0: 4800, minHeap: 4800, minHeadroom / 2: 200, minHeadroom: 100, minHeadroom + 1: 100,
+		1 << 40: 100,
 	} {
 		if got := percent(used); got != want {
 			t.Errorf("a heap of %d bytes grows by %d %%, want %d", used, got, want)
@@ -17,9 +18,9 @@ func TestPercent(t *testing.T) {
 	}
 }
 
-// TestSlackFollowsTheHeap lets the heap grow beyond Slack and shrink again: a percentage that
-// stayed would let a large heap take fifty times its size.
-func TestSlackFollowsTheHeap(t *testing.T) {
+// TestHeadroomFollowsTheHeap grows the heap beyond minHeadroom and shrinks it again. A fixed
+// percentage would let a large heap grow to fifty times its size.
+func TestHeadroomFollowsTheHeap(t *testing.T) {
 	t.Setenv("GOGC", "")
 	reaches := func(want func(percent uint64) bool) {
 		t.Helper()
@@ -33,7 +34,7 @@ func TestSlackFollowsTheHeap(t *testing.T) {
 		t.Fatalf("the heap grows by %d %%", now[0].Value.Uint64())
 	}
 	Relax()
-	large := make([]byte, slack)
+	large := make([]byte, minHeadroom)
 	reaches(func(percent uint64) bool { return percent == 100 })
 	runtime.KeepAlive(large)
 	reaches(func(percent uint64) bool { return percent > 1000 })

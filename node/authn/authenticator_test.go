@@ -28,8 +28,8 @@ import (
 	"weir/node/pgwire"
 )
 
-// away is a client on another machine.
-var away = &net.TCPAddr{IP: net.IPv4(192, 0, 2, 7), Port: 5000}
+// remoteAddr is the address of a client on another machine.
+var remoteAddr = &net.TCPAddr{IP: net.IPv4(192, 0, 2, 7), Port: 5000}
 
 func newHome(t *testing.T) string {
 	t.Helper()
@@ -49,8 +49,8 @@ func open(t *testing.T, home string) *authn.Doors {
 	return d
 }
 
-// has puts text in the place of a file, in a way that shows even to a coarse clock.
-func has(t *testing.T, path, text string, mode os.FileMode) {
+// overwrite replaces a file so that the change is detectable even with coarse timestamps.
+func overwrite(t *testing.T, path, text string, mode os.FileMode) {
 	t.Helper()
 	if err := os.WriteFile(path, []byte(text), mode); err != nil {
 		t.Fatal(err)
@@ -60,8 +60,8 @@ func has(t *testing.T, path, text string, mode os.FileMode) {
 	}
 }
 
-// TestFiles: a damaged file, or one that others can read, keeps a node from starting. One that runs
-// goes on with what it knew.
+// TestFiles checks that a damaged file, or one that other users can read, prevents a node from
+// starting. A running node keeps the previous contents.
 func TestFiles(t *testing.T) {
 	home := newHome(t)
 	secret, _, err := authn.CreateToken(home, authn.Token{Role: "alice"})
@@ -78,7 +78,7 @@ func TestFiles(t *testing.T) {
 	}
 	for _, name := range []string{authn.TokensFile, authn.PasswordsFile, authn.ClientsFile} {
 		path := filepath.Join(home, name)
-		before, _ := os.ReadFile(path) // of two there are none
+		before, _ := os.ReadFile(path) // two of the files do not exist
 		for _, c := range []struct {
 			text string
 			mode os.FileMode
@@ -90,7 +90,7 @@ func TestFiles(t *testing.T) {
 			{strings.Repeat("#", authn.MaxFileBytes+1), 0o600, "may have only"},
 			{strings.Repeat("#", authn.MaxFileBytes), 0o600, ""},
 		} {
-			has(t, path, c.text, c.mode)
+			overwrite(t, path, c.text, c.mode)
 			_, err := authn.Open(home, nil, slog.Default())
 			if (err == nil) != (c.want == "") || err != nil && (!strings.Contains(err.Error(), path) ||
 				!strings.Contains(strings.Replace(err.Error(), "there is no verifier", "this", 1),
@@ -101,7 +101,7 @@ func TestFiles(t *testing.T) {
 				t.Errorf("%s with %.20q, mode %o: the token is forgotten", name, c.text, c.mode)
 			}
 		}
-		has(t, path, string(before), 0o600)
+		overwrite(t, path, string(before), 0o600)
 	}
 	if !knows() {
 		t.Error("the node does not know the token again")
@@ -111,8 +111,8 @@ func TestFiles(t *testing.T) {
 	}
 }
 
-// TestRepaired: a file that only its owner may read again is read, although neither its time nor
-// its size has changed; and what is wrong is told once.
+// TestRepaired checks that a file is reloaded after its mode is fixed, although its modification
+// time and size are unchanged, and that the error is logged only once.
 func TestRepaired(t *testing.T) {
 	home := newHome(t)
 	secret, _, err := authn.CreateToken(home, authn.Token{Role: "alice"})
@@ -133,7 +133,7 @@ func TestRepaired(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		has(t, path, string(text), 0o644)
+		overwrite(t, path, string(text), 0o644)
 		r := httptest.NewRequest("GET", "/v1/evidence", nil)
 		r.Header.Set("Authorization", "Bearer "+secret)
 		asks := func(want int) {
@@ -158,8 +158,7 @@ func TestRepaired(t *testing.T) {
 	})
 }
 
-// TestDropped: a certificate that is dropped while its request is answered refuses what comes
-// later.
+// TestDropped checks that dropping a certificate during a request fails the rest of that request.
 func TestDropped(t *testing.T) {
 	home := newHome(t)
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
@@ -171,7 +170,8 @@ func TestDropped(t *testing.T) {
 		t.Fatal(err)
 	}
 	path := filepath.Join(t.TempDir(), "alice.pem")
-	has(t, path, string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: cert.Raw})), 0o600)
+	overwrite(t, path, string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: cert.Raw})),
+		0o600)
 	made, err := authn.AddClient(home, "alice", path)
 	if err != nil {
 		t.Fatal(err)
@@ -197,8 +197,9 @@ func TestDropped(t *testing.T) {
 	}
 }
 
-// TestStill: a token that ends while its request is answered refuses what comes later.
-func TestStill(t *testing.T) {
+// TestRecheck checks that a token that becomes invalid during a request fails the rest of that
+// request.
+func TestRecheck(t *testing.T) {
 	home := newHome(t)
 	secret, made, err := authn.CreateToken(home, authn.Token{Role: "alice"})
 	if err != nil {
@@ -226,7 +227,7 @@ func TestStill(t *testing.T) {
 	}
 }
 
-// TestHosts: only pages of this machine's own names reach an API without TLS.
+// TestHosts checks that, without TLS, only requests for this machine's own names reach the API.
 func TestHosts(t *testing.T) {
 	h := authn.Hosts([]string{"weir.internal"}, http.HandlerFunc(
 		func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusNoContent) }))
@@ -251,7 +252,7 @@ func TestHosts(t *testing.T) {
 	}
 }
 
-// issue makes a certificate that is valid up to some time from now.
+// issue creates a certificate that expires after the given duration.
 func issue(t *testing.T, key *ecdsa.PrivateKey, left time.Duration) tls.Certificate {
 	t.Helper()
 	now := time.Now()
@@ -266,8 +267,8 @@ func issue(t *testing.T, key *ecdsa.PrivateKey, left time.Duration) tls.Certific
 	return tls.Certificate{Certificate: [][]byte{der}, PrivateKey: key}
 }
 
-// TestCertificates: clients come in by the keys of their certificates, as long as those are valid,
-// and the nodes of members by their own.
+// TestCertificates checks that clients authenticate by the keys of their certificates while these
+// are valid, and members' nodes by their pinned certificates.
 func TestCertificates(t *testing.T) {
 	home, member := newHome(t), newHome(t)
 	cert, err := authn.MakeCertificate(home, "weir.example")
@@ -285,13 +286,13 @@ func TestCertificates(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	stranger, _ := ecdsa.GenerateKey(elliptic.P256(), rand.Reader) // or the next call fails
+	stranger, _ := ecdsa.GenerateKey(elliptic.P256(), rand.Reader) // an error would fail the next call
 	good, renewed := issue(t, key, time.Hour), issue(t, key, 2*time.Hour)
 	old := issue(t, key, -time.Hour)
 	path := filepath.Join(t.TempDir(), "alice.pem")
 	add := func(c tls.Certificate, role string) error {
 		block := pem.Block{Type: "CERTIFICATE", Bytes: c.Certificate[0]}
-		has(t, path, string(pem.EncodeToMemory(&block)), 0o600)
+		overwrite(t, path, string(pem.EncodeToMemory(&block)), 0o600)
 		_, err := authn.AddClient(home, role, path)
 		return err
 	}
@@ -315,8 +316,8 @@ func TestCertificates(t *testing.T) {
 	const unknown = "401 this node wants to know who asks"
 	for name, c := range map[string]struct {
 		shown tls.Certificate
-		http  string // what the API says
-		pg    string // what PostgreSQL's port says to alice
+		http  string // expected response of the HTTP API
+		pg    string // expected result for alice on the PostgreSQL port
 	}{
 		"known":        {good, "200 alice", ""},
 		"renewed":      {renewed, "200 alice", ""},
@@ -329,18 +330,19 @@ func TestCertificates(t *testing.T) {
 		if !strings.HasPrefix(got, c.http) || c.http == "200 " && got != c.http {
 			t.Errorf("%s: %s, want %s", name, got, c.http)
 		}
-		if got := knock(t, d, c.shown); !strings.HasPrefix(got, c.pg) || c.pg == "" && got != "" {
+		if got := admitAlice(t, d, c.shown); !strings.HasPrefix(got, c.pg) || c.pg == "" && got != "" {
 			t.Errorf("%s, at PostgreSQL's port: %s, want %s", name, got, c.pg)
 		}
 	}
-	_, err = d.Admit(pgwire.Visitor{User: "alice", Addr: away})
+	_, err = d.Admit(pgwire.Visitor{User: "alice", Addr: remoteAddr})
 	if err == nil || !strings.Contains(err.Error(), "need TLS") {
 		t.Errorf("without TLS from another machine: %v", err)
 	}
 }
 
-// knock asks as alice at PostgreSQL's port: "" lets her in, "password" wants one.
-func knock(t *testing.T, d *authn.Doors, shown tls.Certificate) string {
+// admitAlice connects as alice on the PostgreSQL port. It returns "" if she is admitted, and
+// "password" if one is required.
+func admitAlice(t *testing.T, d *authn.Doors, shown tls.Certificate) string {
 	t.Helper()
 	state := &tls.ConnectionState{}
 	for _, raw := range shown.Certificate {
@@ -350,7 +352,7 @@ func knock(t *testing.T, d *authn.Doors, shown tls.Certificate) string {
 		}
 		state.PeerCertificates = append(state.PeerCertificates, one)
 	}
-	verifier, err := d.Admit(pgwire.Visitor{User: "alice", Addr: away, TLS: state})
+	verifier, err := d.Admit(pgwire.Visitor{User: "alice", Addr: remoteAddr, TLS: state})
 	if e, ok := errors.AsType[*pgwire.Error](err); ok {
 		return e.Message
 	}
@@ -363,7 +365,7 @@ func knock(t *testing.T, d *authn.Doors, shown tls.Certificate) string {
 	return ""
 }
 
-// serve answers over TLS in whose name a request comes.
+// serve runs a TLS server that responds with the role of each request.
 func serve(t *testing.T, home string, d *authn.Doors) (url string) {
 	t.Helper()
 	settings, err := authn.Server(home, config.TLS{
@@ -382,12 +384,12 @@ func serve(t *testing.T, home string, d *authn.Doors) (url string) {
 			_, _ = io.WriteString(w, authn.Role(r.Context()))
 		})),
 	}
-	go func() { _ = srv.Serve(ln) }() // until it is closed
+	go func() { _ = srv.Serve(ln) }() // returns when the listener is closed
 	t.Cleanup(func() { srv.Close() })
 	return "https://" + ln.Addr().String()
 }
 
-// ask asks a route that is not open, as a client who shows a certificate.
+// ask requests a protected route while presenting a certificate.
 func ask(t *testing.T, url string, trusted []byte, shown tls.Certificate) string {
 	t.Helper()
 	roots := x509.NewCertPool()
@@ -395,7 +397,7 @@ func ask(t *testing.T, url string, trusted []byte, shown tls.Certificate) string
 	c := &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{
 		RootCAs: roots,
 		GetClientCertificate: func(*tls.CertificateRequestInfo) (*tls.Certificate, error) {
-			return &shown, nil // whomever the server names
+			return &shown, nil // whichever CAs the server lists
 		},
 	}}}
 	defer c.CloseIdleConnections()

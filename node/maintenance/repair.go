@@ -16,44 +16,44 @@ import (
 	"weir/node/home"
 )
 
-// mendRounds bounds how often Mend looks again: one damage may hide another.
-const mendRounds = 8
+// repairRounds limits how often Repair repeats its search, since one fault can hide another.
+const repairRounds = 8
 
-// Mend reads all data of a stopped node and mends what can be mended from it, and says so. Nothing
-// is deleted: damaged stores are put aside, into data/damaged.
+// Repair reads all the data of a stopped node, repairs whatever can be rebuilt from it, and reports
+// each repair to out. It deletes nothing: damaged stores are moved to data/damaged.
 //
-// Errors: ErrRunning, that of ctx, those of the disk; what is left, with the way back.
+// Errors: ErrRunning, ctx.Err(), I/O errors; any remaining damage, with its remedy.
 func Mend(ctx context.Context, dir string, out io.Writer) error {
-	for range mendRounds {
-		found, err := Damages(ctx, dir, true)
+	for range repairRounds {
+		found, err := FindDamage(ctx, dir, true)
 		if err != nil || len(found) == 0 {
 			return err
 		}
 		var left []error
-		mended := false
+		repaired := false
 		for _, d := range found {
-			if d.mend == nil {
+			if d.repair == nil {
 				left = append(left, errors.New(d.String()))
-			} else if err := d.mend(); err != nil { // others may have what is missing here
-				way := fetchWay(dir)
+			} else if err := d.repair(); err != nil { // another node may have the missing data
+				remedy := fetchRemedy(dir)
 				if d.Part == signingPart {
-					way = home.SigningWay
+					remedy = home.SigningWay
 				}
-				left = append(left, fmt.Errorf("%s: %s; cannot repair it: %w. %s", d.Part, d.What, err, way))
+				left = append(left, fmt.Errorf("%s: %s; cannot repair it: %w. %s", d.Part, d.What, err, remedy))
 			} else {
-				mended = true
+				repaired = true
 				fmt.Fprintf(out, "repaired %s: %s\n", d.Part, term.Printable(d.What))
 			}
 		}
-		if len(left) > 0 && !mended {
+		if len(left) > 0 && !repaired {
 			return errors.Join(left...)
 		}
 	}
 	return fmt.Errorf("%s: new damage appears after each repair: check the disk", dir)
 }
 
-// aside moves a file or folder of a home's data into data/damaged.
-func aside(dir, name string) error {
+// quarantine moves a file or directory from a home's data directory into data/damaged.
+func quarantine(dir, name string) error {
 	from, folder := filepath.Join(home.Data(dir), name), filepath.Join(home.Data(dir), "damaged")
 	if err := os.MkdirAll(folder, 0o700); err != nil {
 		return err
@@ -71,8 +71,8 @@ func aside(dir, name string) error {
 	}
 }
 
-// refit brings CometBFT's state and the ledger back to the stored blocks.
-func refit(dir string) error {
+// reconcile moves CometBFT's state and the ledger back to match the stored blocks.
+func reconcile(dir string) error {
 	chain, err := consensus.OpenStores(dir)
 	if err != nil {
 		return home.Running(dir, err)
@@ -81,12 +81,12 @@ func refit(dir string) error {
 	if err := errors.Join(err, chain.Close()); err != nil {
 		return err
 	}
-	return moveLedger(dir, height)
+	return rewindLedger(dir, height)
 }
 
-// moveLedger moves the ledger to its newest checkpoint up to a height. If there is none, it begins
-// anew, for which all blocks have to be here.
-func moveLedger(dir string, height int64) (err error) {
+// rewindLedger moves the ledger back to its newest checkpoint at or below height. If there is none,
+// it resets the ledger, which requires all blocks.
+func rewindLedger(dir string, height int64) (err error) {
 	newest, err := newestCheckpoint(dir)
 	if err != nil || newest <= height {
 		return err
@@ -105,11 +105,11 @@ func moveLedger(dir string, height int64) (err error) {
 	if err := errors.Join(err, kv.Close()); err != nil {
 		return err
 	}
-	return beginLedger(dir)
+	return resetLedger(dir)
 }
 
-// beginLedger puts the ledger aside, so that the next start executes all blocks.
-func beginLedger(dir string) error {
+// resetLedger quarantines the ledger, so that the next start replays all blocks.
+func resetLedger(dir string) error {
 	g, err := home.ReadGenesis(dir)
 	if err != nil {
 		return err
@@ -125,11 +125,11 @@ func beginLedger(dir string) error {
 	if base > g.Initial {
 		return fmt.Errorf("the blocks below %d are needed to build it again, but are pruned", base)
 	}
-	return aside(dir, home.StoreName+".db")
+	return quarantine(dir, home.StoreName+".db")
 }
 
-// forget makes the blocks up to a height pruned ones.
-func forget(dir string, height int64) error {
+// forgetBlocks marks the blocks up to height as pruned.
+func forgetBlocks(dir string, height int64) error {
 	chain, err := consensus.OpenStores(dir)
 	if err != nil {
 		return home.Running(dir, err)

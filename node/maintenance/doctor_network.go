@@ -22,42 +22,36 @@ import (
 	"weir/node/setup"
 )
 
-// FORMER PACKAGE checkup looks how a node fits into a network of several organisations, for weir
-// doctor.
-//
-//	a home, its peers, its running node -> Examine -> findings for people
-//
-// It changes nothing. A network that weir found has not made has no findings: its nodes run on one
-// machine, or their operators know better.
-
-// What Examine takes for too little or too much.
+// Thresholds of ExamineNetwork.
 const (
-	peersMin = 2           // with one peer, a node stands still when that does
-	clockMax = time.Second // between this clock and those of the others
+	peersMin = 2           // with a single peer, the node stalls whenever that peer does
+	clockMax = time.Second // maximum skew relative to the other validators
 )
 
-// checker has what the checks look at.
-type checker struct {
+// networkChecker holds the inputs of the network checks.
+type networkChecker struct {
 	ctx     context.Context
 	dir     string
 	id      string
-	members []string              // the other nodes, ID@HOST:PORT
-	node    *client.Client        // of its HTTP API
-	now     *consensus.Inspection // nil: the node does not run
+	members []string              // the other nodes, as ID@HOST:PORT
+	node    *client.Client        // client of the node's HTTP API
+	now     *consensus.Inspection // nil if the node is not running
 }
 
-// CheckupExamine looks how the node of a home fits into its network.
+// ExamineNetwork runs the checks of weir doctor that concern a node's place in a network of several
+// organisations. It changes nothing. It returns no findings for a network that was not created by
+// weir found, because such nodes either run on one machine or were configured by hand.
 func CheckupExamine(ctx context.Context, dir string) (out []Finding) {
 	g, err := home.ReadGenesis(dir)
 	if err != nil {
-		return nil // maintenance.Examine has said so
+		return nil // already reported by Examine
 	}
 	members, err := setup.Peers(g.File)
 	if err != nil || len(members) == 0 {
 		return nil
 	}
-	c := &checker{ctx: ctx, dir: dir}
-	c.id, _ = consensus.CheckNodeKey(dir) // a damaged one is a finding of maintenance, too
+	c := &networkChecker{ctx: ctx, dir: dir}
+	c.id, _ = consensus.CheckNodeKey(dir) // Examine reports a damaged key
 	c.members = slices.DeleteFunc(members, func(m string) bool {
 		return strings.HasPrefix(m, c.id+"@")
 	})
@@ -99,9 +93,9 @@ func CheckupExamine(ctx context.Context, dir string) (out []Finding) {
 	return out
 }
 
-// addresses dials every other member. One that cannot be reached is no fault if it is connected: of
-// two nodes one has to be reachable.
-func (c *checker) addresses() (string, error) {
+// addresses dials every other member. An unreachable member is not a problem if it is connected,
+// because only one node of each pair needs to accept connections.
+func (c *networkChecker) addresses() (string, error) {
 	faults := make([]error, len(c.members))
 	var asked sync.WaitGroup
 	for i, m := range c.members {
@@ -123,13 +117,13 @@ func (c *checker) addresses() (string, error) {
 	return fmt.Sprintf("all %d other members answer or are connected", len(c.members)), nil
 }
 
-func (c *checker) connected(id string) bool {
+func (c *networkChecker) connected(id string) bool {
 	return c.now != nil &&
 		slices.ContainsFunc(c.now.Peers, func(p api.Peer) bool { return p.ID == id })
 }
 
-// peers counts the connections, and tells whether others can reach this node.
-func (c *checker) peers() (string, error) {
+// peers checks the number of connections, and reports whether other nodes can reach this one.
+func (c *networkChecker) peers() (string, error) {
 	var dialled []string
 	for _, p := range c.now.Peers {
 		if p.Inbound {
@@ -147,9 +141,9 @@ func (c *checker) peers() (string, error) {
 	return fmt.Sprintf("%d are connected; %s", len(c.now.Peers), reach), nil
 }
 
-func (c *checker) clock() (string, error) {
+func (c *networkChecker) clock() (string, error) {
 	if c.now.Clock == nil {
-		return "not checked: no new block came", nil
+		return "not checked: no new block arrived", nil
 	}
 	off := c.now.Clock.Round(10 * time.Millisecond)
 	if off.Abs() > clockMax {
@@ -163,13 +157,13 @@ func (c *checker) clock() (string, error) {
 	return fmt.Sprintf("it differs by less than %v from those of the other validators", clockMax), nil
 }
 
-func (c *checker) validator() (string, error) {
+func (c *networkChecker) validator() (string, error) {
 	switch s := c.now; {
 	case s.SignedElsewhere > 0:
 		return "", fmt.Errorf("another node signs with its key: block %d has a signature that this node "+
 			"has not made. Stop one of the two at once", s.SignedElsewhere)
 	case s.Power == 0:
-		return "this node is no validator", nil
+		return "this node is not a validator", nil
 	case s.Signed == 0:
 		return "", fmt.Errorf("it has signed none of the last %d blocks", s.Blocks)
 	default:
@@ -178,7 +172,7 @@ func (c *checker) validator() (string, error) {
 	}
 }
 
-// connect returns a client of the HTTP API of a home's node.
+// connect returns a client for the HTTP API of a home's node.
 func connect(dir string) (*client.Client, error) {
 	conf, err := config.Load(dir)
 	if err != nil {
@@ -195,8 +189,8 @@ func connect(dir string) (*client.Client, error) {
 	return cl, nil
 }
 
-// protocol asks the node for planned versions of the rules.
-func (c *checker) protocol() (string, error) {
+// protocol checks that this release supports all scheduled protocol upgrades.
+func (c *networkChecker) protocol() (string, error) {
 	res, err := c.node.Query(c.ctx, "SELECT version, height, coalesce(name, '') FROM weir_upgrade "+
 		"WHERE height > 0 ORDER BY version")
 	if err != nil {
@@ -209,7 +203,7 @@ func (c *checker) protocol() (string, error) {
 		}
 		if version > uint64(protocol.Newest) {
 			return "", fmt.Errorf("version %d is planned for block %s, but this release knows only %d: "+
-				"install the next release before", version, *r[1], protocol.Newest)
+				"install the next release before then", version, *r[1], protocol.Newest)
 		}
 		if err := protocol.Known(uint32(version), protocol.DraftIn(*r[2])); err != nil {
 			return "", fmt.Errorf("from block %s on %w", *r[1], err)
@@ -218,8 +212,9 @@ func (c *checker) protocol() (string, error) {
 	return "this release knows all planned versions", nil
 }
 
-// evidence estimates whether the disk has room for the blocks that evidence may name.
-func (c *checker) evidence() (string, error) {
+// evidence estimates whether the disk has space for the blocks that evidence of misbehaviour can
+// refer to.
+func (c *networkChecker) evidence() (string, error) {
 	free, err := FreeBytes(home.Data(c.dir))
 	if err != nil {
 		return "not checked: " + err.Error(), nil
@@ -230,13 +225,13 @@ func (c *checker) evidence() (string, error) {
 	}
 	age, kept := consensus.EvidenceAge, c.now.Newest.Sub(c.now.Oldest)
 	if kept < time.Minute {
-		return "not checked: the network has only begun", nil
+		return "not checked: the network has only just started", nil
 	}
 	if kept < age {
 		if more := uint64(float64(used) / kept.Hours() * (age - kept).Hours()); more > free {
-			return "", fmt.Errorf("the blocks of %v will take %d MiB more, but only %d MiB are free", age,
+			return "", fmt.Errorf("%v of blocks will take %d MiB more, but only %d MiB are free", age,
 				more>>20, free>>20)
 		}
 	}
-	return fmt.Sprintf("the disk has room for the blocks of %v", age), nil
+	return fmt.Sprintf("the disk has space for %v of blocks", age), nil
 }
