@@ -37,7 +37,7 @@ func (t *pastQueue) acquire() error {
 		t.waiting.Add(-1)
 		return &api.Error{
 			Status: http.StatusServiceUnavailable, SQLState: "53300",
-			Message: fmt.Sprintf("this node already proves old blocks for %d callers, its fixed limit",
+			Message: fmt.Sprintf("this node already has %d requests for old blocks, its fixed limit",
 				MaxPast),
 			Hint: "Try again later, or use another node.",
 		}

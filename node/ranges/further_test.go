@@ -10,7 +10,8 @@ import (
 	"weir/client/ranges"
 )
 
-// TestOldest: a state that a difference may lead from counts as one that the request reads.
+// TestOldest checks that the known state from which a difference may start counts as read by the
+// request.
 func TestOldest(t *testing.T) {
 	const height = 5000
 	for behind, want := range map[int64]uint64{
@@ -25,8 +26,8 @@ func TestOldest(t *testing.T) {
 	}
 }
 
-// TestTurns: MaxPast requests about the past work one after the other, and one more is refused.
-func TestTurns(t *testing.T) {
+// TestPastQueue checks that MaxPast requests run one at a time, and that one more is refused.
+func TestPastQueue(t *testing.T) {
 	var past pastQueue
 	if err := past.acquire(); err != nil {
 		t.Fatal(err)
@@ -36,7 +37,7 @@ func TestTurns(t *testing.T) {
 		go func() {
 			err := past.acquire()
 			if err == nil {
-				working++ // in turns: the race detector would see it
+				working++ // unsynchronised, so the race detector checks exclusion
 				past.release()
 			}
 			done <- err

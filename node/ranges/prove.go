@@ -21,19 +21,19 @@ import (
 	"weir/stream/catalog"
 )
 
-// prover proves parts of one version of the state.
+// prover builds the response to one request, from one version of the state at a time.
 type prover struct {
-	led  *ledger.Ledger
-	v    *ledger.Version
-	now  *app.Snapshot // which knows what was erased since
-	left int           // bytes that the answer may still have
-	some bool          // it has rows already
-	// Of a caller who reads one height after the other:
-	walks  bool            // he wants differences, however short the rows are
-	before *ledger.Version // that of the height before, nil: not read yet
+	led     *ledger.Ledger
+	v       *ledger.Version
+	now     *app.Snapshot // the newest state, which records later erasures
+	left    int           // remaining byte budget of the response
+	hasRows bool          // the response already contains rows
+	// For a client that reads consecutive heights:
+	sequential bool            // send differences even if the rows are shorter
+	before     *ledger.Version // the previous height's version; nil at first
 }
 
-// answer proves what a caller asks for, if he may read it.
+// answer checks the caller's privileges and proves the requested ranges.
 func (s *Server) answer(r *http.Request, q *ranges.Request) (*ranges.Answer, error) {
 	now, led := s.App.Snapshot(), s.App.Ledger()
 	if now == nil || q.Height > now.Height() {
@@ -62,18 +62,19 @@ func (s *Server) answer(r *http.Request, q *ranges.Request) (*ranges.Answer, err
 		return nil, err
 	}
 	end := time.Now().Add(FurtherTime)
-	p := &prover{led: led, v: v, now: now, left: ranges.MaxPiece, walks: q.Further > 0}
+	p := &prover{led: led, v: v, now: now, left: ranges.MaxPiece, sequential: q.Further > 0}
 	a, err := p.height(q)
-	if err == nil && p.walks && !asksForDropped(q, now.Catalog) {
+	if err == nil && p.sequential && !asksForDropped(q, now.Catalog) {
 		a.Further, err = p.further(q, a, end)
 	}
 	return a, err
 }
 
-// height proves as many questions as one answer can have, and the roots of all their units.
+// height proves as many of the requested ranges as fit in one response, and the roots of their
+// units.
 func (p *prover) height(q *ranges.Request) (*ranges.Answer, error) {
 	a := &ranges.Answer{}
-	var there []proof.Unit
+	var present []proof.Unit
 	for i := range q.Trees {
 		if p.left <= 0 {
 			break
@@ -84,7 +85,7 @@ func (p *prover) height(q *ranges.Request) (*ranges.Answer, error) {
 		}
 		a.Parts = append(a.Parts, *part)
 		if part.Kind != ranges.Absent {
-			there = append(there, q.Trees[i].Unit)
+			present = append(present, q.Trees[i].Unit)
 		}
 	}
 	for i := range q.Logs {
@@ -97,18 +98,18 @@ func (p *prover) height(q *ranges.Request) (*ranges.Answer, error) {
 		}
 		a.Parts = append(a.Parts, *part)
 		if part.Kind == ranges.Batches || part.Kind == ranges.Unchanged {
-			there = append(there, units.Log(q.Logs[i].Stream))
+			present = append(present, units.Log(q.Logs[i].Stream))
 		}
 	}
-	if len(there) == 0 {
+	if len(present) == 0 {
 		return a, nil
 	}
 	var err error
-	a.Units, err = p.v.ProveUnits(there...)
+	a.Units, err = p.v.ProveUnits(present...)
 	return a, err
 }
 
-// root is that of a unit; ok is false if there is no such unit.
+// root returns the root of a unit. ok is false if the unit does not exist.
 func (p *prover) root(u proof.Unit) (root proof.Hash, ok bool) {
 	all := p.v.Units()
 	i, ok := slices.BinarySearchFunc(all, u, func(r proof.UnitRoot, u proof.Unit) int {
@@ -120,13 +121,13 @@ func (p *prover) root(u proof.Unit) (root proof.Hash, ok bool) {
 	return root, ok
 }
 
-// absent proves that there is no such unit.
+// absent proves that a unit does not exist.
 func (p *prover) absent(u proof.Unit) (*ranges.Part, error) {
 	b, err := p.v.ProveUnitRange(u[:], append(u[:len(u):len(u)], 0))
 	return &ranges.Part{Kind: ranges.Absent, Proof: b}, err
 }
 
-// tree proves a range of keys, or as much of its begin as fits.
+// tree proves a key range, or as long a prefix of it as fits.
 func (p *prover) tree(q *ranges.Tree) (*ranges.Part, error) {
 	root, ok := p.root(q.Unit)
 	switch {
@@ -135,9 +136,9 @@ func (p *prover) tree(q *ranges.Tree) (*ranges.Part, error) {
 	case q.Known != nil && q.Known.Root == root:
 		return &ranges.Part{Kind: ranges.Unchanged}, nil
 	case q.Unit.IsLog():
-		return nil, refuse("rows of streams are asked for by their offsets")
+		return nil, badRequest("rows of streams must be requested by offset")
 	case bytes.Compare(q.Lo, q.Hi) > 0:
-		return nil, refuse("the keys of a range are out of order")
+		return nil, badRequest("the keys of a range are out of order")
 	case !p.v.Keeps(q.Unit):
 		return &ranges.Part{Kind: ranges.Gone}, nil
 	}
@@ -146,24 +147,24 @@ func (p *prover) tree(q *ranges.Tree) (*ranges.Part, error) {
 	}
 	end, entries := q.Hi, uint32(0)
 	p.v.Reader(q.Unit).Scan(q.Lo, q.Hi, func(key, value []byte) bool {
-		if p.left <= 0 && p.some || q.Most > 0 && entries == q.Most {
+		if p.left <= 0 && p.hasRows || q.Most > 0 && entries == q.Most {
 			end = bytes.Clone(key)
 			return false
 		}
 		entries++
-		p.some = true
+		p.hasRows = true
 		p.left -= len(key) + len(value)
 		return true
 	})
 	b, err := p.v.ProveRange(q.Unit, q.Lo, end)
 	if err != nil {
-		return nil, refuse(err.Error())
+		return nil, badRequest(err.Error())
 	}
 	return &ranges.Part{Kind: ranges.Rows, End: end, Proof: b}, nil
 }
 
-// difference proves what has changed since the state that a caller knows, nil if that is too old or
-// the range anew is shorter.
+// difference proves the changes since the state that the client knows. It returns nil if that state
+// is too old or unavailable, or if sending the entire range would be shorter.
 func (p *prover) difference(q *ranges.Tree) []byte {
 	if q.Known == nil || q.Known.Height < int64(p.v.Height())-MaxBlocks {
 		return nil
@@ -182,7 +183,7 @@ func (p *prover) difference(q *ranges.Tree) []byte {
 	if err != nil || len(b) > ranges.MaxPiece {
 		return nil
 	}
-	if !p.walks {
+	if !p.sequential {
 		if n, err := p.v.RangeSize(q.Unit, q.Lo, q.Hi, len(b)); err != nil || n <= len(b) {
 			return nil
 		}
@@ -191,7 +192,7 @@ func (p *prover) difference(q *ranges.Tree) []byte {
 	return b
 }
 
-// log proves rows of a stream, or as many of the first as fit.
+// log proves the requested rows of a stream, or as long a prefix of them as fits.
 func (p *prover) log(q *ranges.Log) (*ranges.Part, error) {
 	log := p.v.Log(units.Log(q.Stream))
 	if log == nil {
@@ -219,13 +220,13 @@ func (p *prover) log(q *ranges.Log) (*ranges.Part, error) {
 	if err != nil {
 		return nil, err
 	}
-	p.left, p.some = p.left-proven.Size(), true
+	p.left, p.hasRows = p.left-proven.Size(), true
 	return &ranges.Part{
 		Kind: ranges.Batches, Last: last, Proof: proven.Leaves, Payloads: proven.Payloads,
 	}, nil
 }
 
-// gone reports whether rows cannot be proven because they were forgotten or erased.
+// gone reports whether err means that the rows have expired or been erased.
 func gone(err error) bool {
 	var forgotten *logproof.Forgotten
 	var erased *logproof.Erased
@@ -233,7 +234,8 @@ func gone(err error) bool {
 		errors.Is(err, eventlog.ErrForgotten) || errors.Is(err, eventlog.ErrErased)
 }
 
-// erased tells which batches of a stream are erased, also since the height that is read.
+// erased returns a function that looks up the erasure of a stream's batch, including erasures after
+// the height being read.
 func (p *prover) erased(stream uint32) func(leaf uint64) *logproof.Erased {
 	return func(leaf uint64) *logproof.Erased { return p.now.ErasedLeaf(stream, leaf) }
 }

@@ -14,35 +14,35 @@ import (
 	"weir/node/httpapi"
 )
 
-// Limits of what callers cost.
+// Limits on the load that clients can cause.
 const (
-	MaxProofs    = 32  // requests for ranges that are answered at once; more are refused with 503
-	MaxFollowers = 256 // the same for headers, most of which wait for the next block
+	MaxProofs    = 32  // concurrent range requests; more are refused with 503
+	MaxFollowers = 256 // the same for header requests, which mostly wait for a block
 
-	// MaxBlocks is over how many blocks a difference is proven. An old state that has left memory is
-	// made again, as any other of the past is that somebody asks for.
+	// MaxBlocks is the maximum number of blocks that a difference proof may span. If the old state is
+	// no longer in memory, it is reconstructed like any other past state.
 	MaxBlocks = 1000
 
-	wait = 5 * time.Second // for a header that is about to come; then 504
+	headerWait = 5 * time.Second // long poll for a future header; then 504
 )
 
-// Way leads to headers: see evidence.Prover.
+// Way provides chains of trust to headers; see evidence.Prover.
 type Way interface {
 	Way(ctx context.Context, height, trust int64) (*ranges.Way, error)
 }
 
-// Server answers light nodes.
+// Server serves the requests of light nodes.
 type Server struct {
 	App *app.App
 	Way Way
-	// MayRead refuses a caller who has no right to read a relation. Of one that was dropped since,
-	// the rights are those of the height that is read.
+	// MayRead returns an error if the caller lacks the privilege to read a relation. For a relation
+	// that has since been dropped, the privileges at the requested height apply.
 	MayRead func(r *http.Request, height int64, relation uint32) error
 
 	past pastQueue
 }
 
-// Routes are the paths that the server answers.
+// Routes returns the server's HTTP routes.
 func (s *Server) Routes() []httpapi.Route {
 	return []httpapi.Route{
 		{Pattern: "GET " + api.PathWay, Handle: bounded(MaxFollowers, s.way)},
@@ -50,11 +50,11 @@ func (s *Server) Routes() []httpapi.Route {
 	}
 }
 
-// bounded answers some callers at once and refuses others.
-func bounded(most int, answer func(r *http.Request) ([]byte, error)) func(
+// bounded returns a handler that serves at most limit requests concurrently and refuses the rest.
+func bounded(limit int, answer func(r *http.Request) ([]byte, error)) func(
 	http.ResponseWriter, *http.Request,
 ) error {
-	callers := make(chan struct{}, most)
+	callers := make(chan struct{}, limit)
 	return func(w http.ResponseWriter, r *http.Request) error {
 		select {
 		case callers <- struct{}{}:
@@ -62,7 +62,7 @@ func bounded(most int, answer func(r *http.Request) ([]byte, error)) func(
 		default:
 			return &api.Error{
 				Status: http.StatusServiceUnavailable, SQLState: "53300",
-				Message: fmt.Sprintf("this node already proves for %d callers", most),
+				Message: fmt.Sprintf("this node is already serving %d such requests, its fixed limit", limit),
 				Hint:    "Try again later, or use another node.",
 			}
 		}
@@ -72,7 +72,7 @@ func bounded(most int, answer func(r *http.Request) ([]byte, error)) func(
 		}
 		w.Header().Set("Content-Type", "application/octet-stream")
 		w.Header().Set("Content-Length", strconv.Itoa(len(b)))
-		_, _ = w.Write(b) // a failure means that the caller is gone
+		_, _ = w.Write(b) // an error means that the client has disconnected
 		return nil
 	}
 }
@@ -86,10 +86,10 @@ func (s *Server) way(r *http.Request) ([]byte, error) {
 		}
 		var err error
 		if heights[i], err = strconv.ParseInt(text, 10, 64); err != nil || heights[i] < 0 {
-			return nil, refuse(name + " must be a block number")
+			return nil, badRequest(name + " must be a block number")
 		}
 	}
-	ctx, cancel := context.WithTimeout(r.Context(), wait)
+	ctx, cancel := context.WithTimeout(r.Context(), headerWait)
 	defer cancel()
 	way, err := s.Way.Way(ctx, heights[0], heights[1])
 	if err != nil {
@@ -98,7 +98,7 @@ func (s *Server) way(r *http.Request) ([]byte, error) {
 	return way.Append(nil), nil
 }
 
-func refuse(message string) *api.Error {
+func badRequest(message string) *api.Error {
 	return &api.Error{Status: http.StatusBadRequest, SQLState: "22023", Message: message}
 }
 
@@ -106,17 +106,17 @@ func (s *Server) ranges(r *http.Request) (b []byte, err error) {
 	defer app.Recover(&err)
 	body, err := io.ReadAll(io.LimitReader(r.Body, ranges.MaxRequest+1))
 	if err != nil {
-		return nil, refuse("the request ended early")
+		return nil, badRequest("the request ended early")
 	}
 	if len(body) > ranges.MaxRequest {
 		return nil, &api.Error{
 			Status: http.StatusRequestEntityTooLarge, SQLState: "54000",
-			Message: "the request is too long",
+			Message: fmt.Sprintf("the request is too long: the limit is %d bytes", ranges.MaxRequest),
 		}
 	}
 	q, err := ranges.DecodeRequest(body)
 	if err != nil {
-		return nil, refuse(err.Error())
+		return nil, badRequest(err.Error())
 	}
 	a, err := s.answer(r, q)
 	if err != nil {

@@ -11,10 +11,10 @@ import (
 	"weir/client/ranges"
 )
 
-// TestRequestSize: a request of MaxRequest bytes is read, and no longer one.
+// TestRequestSize checks that a request of MaxRequest bytes is read and a longer one is not.
 func TestRequestSize(t *testing.T) {
 	for size, want := range map[int]int{
-		ranges.MaxRequest:     http.StatusBadRequest, // zeros ask for nothing
+		ranges.MaxRequest:     http.StatusBadRequest, // zeros are not a valid request
 		ranges.MaxRequest + 1: http.StatusRequestEntityTooLarge,
 	} {
 		body := strings.NewReader(strings.Repeat("\x00", size))
@@ -25,7 +25,8 @@ func TestRequestSize(t *testing.T) {
 	}
 }
 
-// TestBounded: as many callers as there is room for are answered at once, and one more is refused.
+// TestBounded checks that requests up to the limit are served concurrently, and that one more is
+// refused.
 func TestBounded(t *testing.T) {
 	const most = 3
 	inside, leave := make(chan struct{}), make(chan struct{})

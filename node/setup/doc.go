@@ -1,9 +1,22 @@
-// Package setup makes the homes of nodes, and the genesis file that those of a network share.
+// Package setup creates the homes of nodes and the genesis file that the nodes of a network share.
+// A home contains weir.toml, CometBFT's configuration and the node's own keys.
 //
-//	roles, keys -> Genesis -> the application's part of genesis.json --.
-//	names, ports of nodes ---------------------------------------------+-> Found: a new network
-//	genesis.json, peers, a trusted header -----------------------------> Join: one more node
+// Found creates all the homes of a local network, from the application state that Genesis builds.
+// Join creates the home of an additional node from genesis.json, peers and a trusted header.
 //
-// A home has weir.toml, CometBFT's configuration, and keys of its own. The package writes files
-// where nothing is yet; it starts nothing, and a key never starts over.
+// # Networks of several organisations
+//
+// Organisations that do not trust one another found a network without exchanging private keys:
+//
+//   - NewOrganisation creates a home with all keys, and NAME.org.json with their public halves.
+//   - NewNetwork computes genesis.json from network.toml and all NAME.org.json files. Each
+//     organisation does so independently, and they compare fingerprints.
+//   - Network.Install completes an organisation's home with genesis.json, its peers and their
+//     certificates.
+//
+// The same input files must produce the same genesis bytes in any order. The computation must
+// therefore not depend on a clock, the machine or the network; Network.Unresolved looks up host
+// names, but only to warn.
+//
+// The package never starts a node, and must never overwrite an existing key.
 package setup

@@ -17,19 +17,19 @@ import (
 	"weir/node/config"
 )
 
-// Node is a node whose home is to be made. Its ports are on loopback.
+// Node describes a node whose home is to be created. It listens on loopback addresses.
 type Node struct {
 	Home, Name string
 	PG, HTTP   int
-	Metrics    int  // 0: none are served
-	P2P        int  // CometBFT's; its RPC has the next one
-	Quiet      bool // it logs warnings alone
+	Metrics    int  // 0 disables metrics
+	P2P        int  // CometBFT's peer port; its RPC uses the next port
+	Quiet      bool // log only warnings and errors
 }
 
-// Members are what a node that joins has to know of a network of several organisations.
+// Members holds what a joining node needs to know about a network of several organisations.
 type Members struct {
-	Apart        bool   // their nodes run on machines of their own
-	Certificates []byte // of the nodes that are asked for headers, as PEM; nil: none are pinned
+	Apart        bool   // the nodes run on separate machines
+	Certificates []byte // PEM certificates of the header servers; nil pins none
 }
 
 // configure writes weir.toml.
@@ -49,9 +49,9 @@ func (n *Node) configure() error {
 
 func loopback(port int) string { return net.JoinHostPort("127.0.0.1", strconv.Itoa(port)) }
 
-// Found makes every home of a new network, with one genesis.json, byte for byte the same in all: a
-// single one is dir itself, several are node0, node1 and so on in dir, whose ports are as far apart
-// as consensus.PortStep.
+// Found creates all the homes of a new network, each with an identical genesis.json. A single home
+// is dir itself. Several are node0, node1 and so on within dir, with ports consensus.PortStep
+// apart.
 func Found(dir, chainID string, nodes []Node, appState []byte) error {
 	for i := range nodes {
 		if err := nodes[i].configure(); err != nil {
@@ -63,26 +63,26 @@ func Found(dir, chainID string, nodes []Node, appState []byte) error {
 			Home: dir, Port: nodes[0].P2P, ChainID: chainID, AppState: appState, Name: nodes[0].Name,
 		})
 		if err != nil {
-			return fmt.Errorf("make the home: %w", err)
+			return fmt.Errorf("create the home: %w", err)
 		}
 		return nil
 	}
 	_, err := consensus.InitNetwork(dir, len(nodes), nodes[0].P2P, appState, chainID)
 	if err != nil {
-		return fmt.Errorf("make the homes: %w", err)
+		return fmt.Errorf("create the homes: %w", err)
 	}
 	return nil
 }
 
-// Join makes the home of one more node of a network, whose genesis.json is given byte for byte, and
-// returns how others reach it. It begins by state sync from a trusted header.
+// Join creates the home of an additional node, given the network's exact genesis.json, and returns
+// the node's peer address. The node will start with state sync from a trusted header.
 func Join(
 	n Node, genesis []byte, peers []string, from *consensus.Join, m Members,
 ) (peer string, err error) {
 	if err := checkAddresses(peers, from.RPC); err != nil {
 		return "", err
 	}
-	if consensus.Prepared(n.Home) { // by weir org new
+	if consensus.Prepared(n.Home) { // created by weir org new
 		if err := consensus.SetGenesis(n.Home, genesis, peers); err != nil {
 			return "", err
 		}
@@ -93,7 +93,7 @@ func Join(
 	}
 	if list, _ := os.ReadDir(n.Home); len(list) == 0 {
 		defer func() {
-			if err != nil { // so that the command can be given again
+			if err != nil { // so that the command can be retried
 				err = errors.Join(err, os.RemoveAll(n.Home))
 			}
 		}()
@@ -114,7 +114,7 @@ func Join(
 	if _, err = client.HomeKeys(n.Home).Create(GatewayKey); err != nil {
 		return "", err
 	}
-	if m.Apart { // nobody else reaches it at the address of a local network
+	if m.Apart { // its loopback address is useless to other machines
 		made.Peer = made.NodeID
 	}
 	return made.Peer, m.Write(n.Home)
@@ -129,7 +129,7 @@ func (m *Members) Write(home string) error {
 		return err
 	}
 	own, err := os.ReadFile(filepath.Join(home, authn.CertFile))
-	if errors.Is(err, fs.ErrNotExist) { // its HTTP API is for its own machine
+	if errors.Is(err, fs.ErrNotExist) { // its HTTP API is local only
 		return nil
 	}
 	if err != nil {
@@ -138,7 +138,7 @@ func (m *Members) Write(home string) error {
 	return authn.Trust(home, own)
 }
 
-// checkAddresses checks how peers and the nodes to ask are written.
+// checkAddresses validates the syntax of peer and RPC addresses.
 func checkAddresses(peers, rpc []string) error {
 	for _, p := range peers {
 		id, addr, _ := strings.Cut(p, "@")

@@ -17,33 +17,24 @@ import (
 	"weir/consensus"
 )
 
-// FORMER PACKAGE founding founds a network of organisations that do not trust one another. Nobody
-// sends a private key, and everybody computes the same genesis file.
-//
-//	NewOrganisation -> a home with all keys, NAME.org.json with their public halves
-//	network.toml, all NAME.org.json -> Found -> genesis.json, a fingerprint to compare
-//	Network.Install -> the home of one organisation, with its peers and their certificates
-//
-// The same files give the same bytes in whatever order they come. So nothing here may depend on a
-// clock, on the machine, or on the network: Unresolved asks for names, and only warns.
+// minFaultTolerant is the number of organisations that a network needs to tolerate the failure of
+// one.
+const minFaultTolerant = 4
 
-// enough is how many organisations a network needs to go on without one of them.
-const enough = 4
-
-// Network is a network that is founded.
+// Network is a new network, as computed from a plan and its organisations.
 type Network struct {
 	Plan          *Plan
 	ChainID       string
-	Organisations []*Organisation // by name
-	Powers        []int64         // of each
-	Genesis       []byte          // genesis.json
+	Organisations []*Organisation // sorted by name
+	Powers        []int64         // voting power of each organisation
+	Genesis       []byte          // the contents of genesis.json
 }
 
-// FoundingFound computes the network of a plan. The organisations may come in any order.
+// NewNetwork computes the network of a plan. The order of the organisations does not matter.
 func FoundingFound(p *Plan, all []*Organisation) (*Network, error) {
 	all = slices.Clone(all)
 	slices.SortFunc(all, func(a, b *Organisation) int { return strings.Compare(a.Name, b.Name) })
-	if err := errors.Join(expected(p, all), distinct(all)); err != nil {
+	if err := errors.Join(checkListed(p, all), checkDistinct(all)); err != nil {
 		return nil, err
 	}
 	n := &Network{Plan: p, Organisations: all}
@@ -73,8 +64,9 @@ func FoundingFound(p *Plan, all []*Organisation) (*Network, error) {
 	return n, err
 }
 
-// inputs is the hash of all that was agreed on. Votes sign nothing of the genesis file but the
-// chain id, so that has to differ where anything does.
+// inputs returns the hash of the plan and the organisations, which becomes part of the chain id.
+// Consensus votes sign the chain id but not the genesis file, so the id must differ whenever any
+// input does.
 func (n *Network) inputs() ([32]byte, error) {
 	all := make([]Organisation, len(n.Organisations))
 	for i, o := range n.Organisations {
@@ -82,7 +74,7 @@ func (n *Network) inputs() ([32]byte, error) {
 		all[i].Signature = nil
 	}
 	plan := *n.Plan
-	plan.Organisations = nil // they follow
+	plan.Organisations = nil // listed separately below
 	text, err := json.Marshal(struct {
 		Plan          Plan           `json:"plan"`
 		Organisations []Organisation `json:"organisations"`
@@ -93,7 +85,7 @@ func (n *Network) inputs() ([32]byte, error) {
 	return sha256.Sum256(text), nil
 }
 
-// appState is what the application begins with.
+// appState returns the application's genesis state.
 func (n *Network) appState() (json.RawMessage, error) {
 	g := auth.Genesis{
 		ProtocolVersion: n.Plan.Version(), Parameters: n.Plan.Parameters, Policy: n.Plan.Policy,
@@ -119,10 +111,11 @@ func (n *Network) appState() (json.RawMessage, error) {
 	return text, nil
 }
 
-// Fingerprint is what people compare by voice: 160 bits of the hash of genesis.json.
+// Fingerprint returns the fingerprint of the network's genesis file.
 func (n *Network) Fingerprint() string { return Fingerprint(n.Genesis) }
 
-// Fingerprint is that of a genesis file.
+// Fingerprint returns the first 160 bits of the SHA-256 of a genesis file, in groups that operators
+// can read aloud to compare.
 func Fingerprint(genesis []byte) string {
 	sum := sha256.Sum256(genesis)
 	var groups []string
@@ -132,23 +125,23 @@ func Fingerprint(genesis []byte) string {
 	return strings.Join(groups, " ")
 }
 
-// Warnings are what may be meant so, but seldom is.
+// Warnings describes properties of the network that are valid but probably unintended.
 func (n *Network) Warnings() (list []string) {
 	if n.Plan.Draft != 0 {
 		list = append(list, fmt.Sprintf("protocol version %d is a draft: a later release may refuse "+
 			"this network", n.Plan.Version()))
 	}
-	if have := len(n.Organisations); have < enough {
+	if have := len(n.Organisations); have < minFaultTolerant {
 		list = append(list, fmt.Sprintf("with %d organisations each one can stop the network: %d are "+
-			"needed to go on without one", have, enough))
+			"needed to continue without one", have, minFaultTolerant))
 	}
 	return list
 }
 
-// resolveWait is how long names may take to resolve, all together.
+// resolveWait is the timeout for resolving all host names.
 const resolveWait = 5 * time.Second
 
-// Unresolved lists the addresses whose names this machine cannot resolve.
+// Unresolved returns a warning for each address whose host name this machine cannot resolve.
 func (n *Network) Unresolved(ctx context.Context) (list []string) {
 	ctx, cancel := context.WithTimeout(ctx, resolveWait)
 	defer cancel()
@@ -162,8 +155,8 @@ func (n *Network) Unresolved(ctx context.Context) (list []string) {
 	return list
 }
 
-// expected refuses organisations that the plan does not have, and a plan without some of them.
-func expected(p *Plan, all []*Organisation) error {
+// checkListed checks that the organisations are exactly those that the plan lists.
+func checkListed(p *Plan, all []*Organisation) error {
 	var faults []error
 	want := slices.Sorted(slices.Values(p.Organisations))
 	if len(slices.Compact(slices.Clone(want))) != len(want) {
@@ -182,8 +175,9 @@ func expected(p *Plan, all []*Organisation) error {
 	return errors.Join(faults...)
 }
 
-// distinct refuses what two organisations, or two purposes, have in common.
-func distinct(all []*Organisation) error {
+// checkDistinct checks that no name, address, certificate or key is shared between two
+// organisations or two purposes.
+func checkDistinct(all []*Organisation) error {
 	var faults []error
 	seen := map[string]string{}
 	once := func(what, value, owner string) {
@@ -206,8 +200,8 @@ func distinct(all []*Organisation) error {
 	return errors.Join(faults...)
 }
 
-// Peers are the nodes that a genesis file names with their addresses, as ID@HOST:PORT. One that
-// Found has not made names none.
+// Peers returns the node addresses in a genesis file, as ID@HOST:PORT. Only a genesis file from
+// NewNetwork has any.
 func Peers(genesis []byte) (list []string, err error) {
 	var doc struct {
 		State struct {

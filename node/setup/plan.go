@@ -16,36 +16,39 @@ import (
 	"weir/app/protocol"
 )
 
-// maxNetworkName is the longest name of a network, in bytes: CometBFT takes chain ids of 50.
+// maxNetworkName is the maximum length of a network's name in bytes. It follows from CometBFT's
+// limit of 50 bytes for a chain id.
 const maxNetworkName = 17
 
-// Example is a network.toml with comments.
+// Example is a commented network.toml.
 //
 //go:embed network.toml
 var Example string
 
-// Plan is network.toml: what the organisations agree on before they found a network.
+// Plan holds the contents of network.toml, on which the organisations agree before they found a
+// network.
 type Plan struct {
 	Name          string          `json:"name"`
 	GenesisTime   time.Time       `json:"genesis_time"`
 	Policy        string          `json:"policy"`
 	Organisations []string        `json:"organisations"`
 	Parameters    auth.Parameters `json:"parameters"`
-	// Units are what each organisation stakes, where the policy goes by that.
+	// Units is the stake of each organisation, for the policies that use stake.
 	Units map[string]uint64 `json:"units,omitempty"`
-	// Protocol is the version that the network begins with, and Draft the draft of it. Both are 0
-	// for defaultProtocol, so that the chain id of a plan that names no version never changes.
+	// Protocol is the network's initial protocol version, and Draft is that version's draft number.
+	// Both are 0 for defaultProtocol, so that the chain id of a plan without a version never changes.
 	Protocol uint32 `json:"protocol_version,omitempty"`
 	Draft    uint32 `json:"draft,omitempty"`
 }
 
-// defaultProtocol is the version of a plan that names none, and the first that has organisations.
+// defaultProtocol is the version of a plan that specifies none. It is the first version with
+// organisations.
 const defaultProtocol uint32 = 2
 
-// Version is the protocol version that the network begins with.
+// Version returns the network's initial protocol version.
 func (p *Plan) Version() uint32 { return cmp.Or(p.Protocol, defaultProtocol) }
 
-// ReadPlan reads and checks a network.toml.
+// ReadPlan reads and validates a network.toml.
 func ReadPlan(path string) (*Plan, error) {
 	text, err := readFile(path)
 	if err != nil {
@@ -58,7 +61,7 @@ func ReadPlan(path string) (*Plan, error) {
 	return p, nil
 }
 
-// parsePlan checks all that can be told from network.toml.
+// parsePlan parses network.toml and performs all checks that need no other file.
 func parsePlan(text []byte) (*Plan, error) {
 	var file struct {
 		Name          string         `toml:"name"`
@@ -89,7 +92,7 @@ func parsePlan(text []byte) (*Plan, error) {
 	if file.Protocol != defaultProtocol {
 		p.Protocol, p.Draft = file.Protocol, protocol.DraftOf(file.Protocol)
 	}
-	at, ok := file.GenesisTime.(time.Time) // one without a zone has another type
+	at, ok := file.GenesisTime.(time.Time) // a time without a zone decodes to another type
 	if !ok || at.Unix() <= 0 {
 		return nil, errors.New("genesis_time must be a time with its zone, such as 2027-01-04T09:00:00Z")
 	}
@@ -106,7 +109,8 @@ func parsePlan(text []byte) (*Plan, error) {
 	if err := p.check(); err != nil {
 		return p, err
 	}
-	// Nodes accept an existing genesis of versions 1 and 2 with unsafe values; a new one has none.
+	// Nodes accept unsafe values in an existing genesis file of version 1 or 2, but a new one must not
+	// have any.
 	err = cmp.Or(p.Parameters.Check(), p.Parameters.CheckSafe(protocol.For(p.Version())))
 	if err != nil {
 		return nil, fmt.Errorf("[parameters]: %w", err)
@@ -131,8 +135,8 @@ func (p *Plan) check() error {
 	return p.checkPolicy()
 }
 
-// checkPolicy makes sure that every organisation has units where the policy goes by them, and none
-// elsewhere.
+// checkPolicy checks that every organisation has units if the policy uses stake, and that none has
+// otherwise.
 func (p *Plan) checkPolicy() error {
 	switch p.Policy {
 	case auth.Authority:
@@ -146,11 +150,11 @@ func (p *Plan) checkPolicy() error {
 	}
 	for _, o := range p.Organisations {
 		if p.Units[o] == 0 {
-			return fmt.Errorf("[units] must give %s some: the policy %s goes by them", o, p.Policy)
+			return fmt.Errorf("[units] must give %s a stake: the policy %s requires it", o, p.Policy)
 		}
 	}
 	if len(p.Units) > len(p.Organisations) {
-		return errors.New("[units] names somebody who is not among the organisations")
+		return errors.New("[units] has a name that is not among the organisations")
 	}
 	return nil
 }

@@ -15,15 +15,15 @@ import (
 	"weir/node/authn"
 )
 
-// rewrite is for a change of what new networks begin with.
+// rewrite regenerates the golden file after an intended change to the genesis of new networks.
 var rewrite = flag.Bool("rewrite", false, "write testdata/genesis.json anew")
 
-// organisations reads the files of testdata.
+// organisations reads the organisations' files from testdata.
 func organisations(t *testing.T) (all []*Organisation) {
 	t.Helper()
 	for _, name := range []string{"alpha", "beta", "gamma", "delta"} {
 		o, err := ReadOrganisation(filepath.Join("testdata", name+".org.json"))
-		foundingMust(t, err)
+		mustSucceed(t, err)
 		all = append(all, o)
 	}
 	return all
@@ -32,33 +32,33 @@ func organisations(t *testing.T) (all []*Organisation) {
 func plan(t *testing.T, old, now string) *Plan {
 	t.Helper()
 	p, err := parsePlan([]byte(strings.Replace(Example, old, now, 1)))
-	foundingMust(t, err)
+	mustSucceed(t, err)
 	return p
 }
 
-func foundingMust(t *testing.T, err error) {
+func mustSucceed(t *testing.T, err error) {
 	t.Helper()
 	if err != nil {
 		t.Fatal(err)
 	}
 }
 
-// TestSameBytesEverywhere holds the genesis file to the one that is stored, whatever order the
-// files come in.
+// TestSameBytesEverywhere compares the genesis file with the golden file, for different orders of
+// the input files.
 func TestSameBytesEverywhere(t *testing.T) {
 	all := organisations(t)
 	if *rewrite {
 		n, err := FoundingFound(plan(t, "", ""), all)
-		foundingMust(t, err)
-		foundingMust(t, os.WriteFile("testdata/genesis.json", n.Genesis, 0o644))
+		mustSucceed(t, err)
+		mustSucceed(t, os.WriteFile("testdata/genesis.json", n.Genesis, 0o644))
 	}
 	want, err := os.ReadFile("testdata/genesis.json")
-	foundingMust(t, err)
+	mustSucceed(t, err)
 	for range 4 {
 		all = append(all[1:], all[0])
 		for _, order := range [][]*Organisation{all, {all[2], all[0], all[3], all[1]}} {
 			n, err := FoundingFound(plan(t, "", ""), order)
-			foundingMust(t, err)
+			mustSucceed(t, err)
 			if !bytes.Equal(n.Genesis, want) {
 				t.Fatalf("the genesis file is\n%s\nnot that of testdata", n.Genesis)
 			}
@@ -73,8 +73,8 @@ func TestSameBytesEverywhere(t *testing.T) {
 	}
 }
 
-// TestOtherInputsOtherChain: votes sign the chain id, so it differs wherever anything does. The
-// same moment in another zone is no difference.
+// TestOtherInputsOtherChain checks that the chain id, which votes sign, differs whenever any input
+// does. The same instant in another time zone is not a difference.
 func TestOtherInputsOtherChain(t *testing.T) {
 	all := organisations(t)
 	seen := map[string]string{}
@@ -84,7 +84,7 @@ func TestOtherInputsOtherChain(t *testing.T) {
 		"parameter": plan(t, "# batch_rows = 8192", "batch_rows = 8191"),
 	} {
 		n, err := FoundingFound(p, all)
-		foundingMust(t, err)
+		mustSucceed(t, err)
 		if other, ok := seen[n.ChainID]; ok {
 			t.Errorf("%s and %s have the chain id %s", what, other, n.ChainID)
 		}
@@ -93,20 +93,20 @@ func TestOtherInputsOtherChain(t *testing.T) {
 	moved := *all[0]
 	moved.Address = "alpha.example:26657"
 	n, err := FoundingFound(plan(t, "", ""), append([]*Organisation{&moved}, all[1:]...))
-	foundingMust(t, err)
+	mustSucceed(t, err)
 	if other, ok := seen[n.ChainID]; ok {
 		t.Errorf("another address and %s have the chain id %s", other, n.ChainID)
 	}
 	n, err = FoundingFound(plan(t, "09:00:00Z", "10:00:00+01:00"), all)
-	if foundingMust(t, err); seen[n.ChainID] != "example" {
+	if mustSucceed(t, err); seen[n.ChainID] != "example" {
 		t.Errorf("another zone gives the chain id %s", n.ChainID)
 	}
 }
 
-// TestRefusedFiles changes what is in the files of organisations that found a network.
+// TestRefusedFiles checks that altered organisation files are rejected.
 func TestRefusedFiles(t *testing.T) {
 	_, key, err := ed25519.GenerateKey(nil)
-	foundingMust(t, err)
+	mustSucceed(t, err)
 	for want, change := range map[string]func(all []*Organisation){
 		"same key":         func(all []*Organisation) { all[1].Validator = all[0].Validator },
 		"have the same ad": func(all []*Organisation) { all[1].Address = all[0].Address },
@@ -136,42 +136,43 @@ func TestRefusedFiles(t *testing.T) {
 		o := organisations(t)[0]
 		change(o)
 		o.Admin = auth.Key(key.Public().(ed25519.PublicKey))
-		foundingMust(t, o.sign(key))
+		mustSucceed(t, o.sign(key))
 		text, err := o.Text()
-		foundingMust(t, err)
+		mustSucceed(t, err)
 		_, err = parseOrganisation(text)
 		if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
 			t.Errorf("%v, want an error with %q", err, want)
 		}
 	}
 	text, err := os.ReadFile("testdata/alpha.org.json")
-	foundingMust(t, err)
+	mustSucceed(t, err)
 	text = bytes.Replace(text, []byte("alpha.example"), []byte("omega.example"), 1)
 	if _, err := parseOrganisation(text); err == nil || !strings.Contains(err.Error(), "signature") {
 		t.Errorf("a file that somebody changed: %v", err)
 	}
 	long := filepath.Join(t.TempDir(), "long")
 	for size, fits := range map[int]bool{maxFileBytes: true, maxFileBytes + 1: false} {
-		foundingMust(t, os.WriteFile(long, make([]byte, size), 0o600))
+		mustSucceed(t, os.WriteFile(long, make([]byte, size), 0o600))
 		if _, err := readFile(long); (err == nil) != fits {
 			t.Errorf("a file of %d bytes: %v", size, err)
 		}
 	}
 }
 
-// TestProtocolVersion: naming the default changes nothing, and a draft is founded with a warning.
+// TestProtocolVersion checks that specifying the default version changes nothing, and that a draft
+// version produces a warning.
 func TestProtocolVersion(t *testing.T) {
 	want, err := os.ReadFile("testdata/genesis.json")
-	foundingMust(t, err)
+	mustSucceed(t, err)
 	second, err := FoundingFound(plan(t, "# protocol_version = 2", "protocol_version = 2"),
 		organisations(t))
-	foundingMust(t, err)
+	mustSucceed(t, err)
 	if !bytes.Equal(second.Genesis, want) {
 		t.Errorf("the genesis file is\n%s\nnot that of testdata", second.Genesis)
 	}
 	third, err := FoundingFound(plan(t, "# protocol_version = 2", "protocol_version = 3"),
 		organisations(t))
-	foundingMust(t, err)
+	mustSucceed(t, err)
 	if third.ChainID == second.ChainID || len(third.Warnings()) != 1 ||
 		!bytes.Contains(third.Genesis, []byte(`"protocol_version": 3`)) {
 		t.Errorf("version 3 gives warnings %q and\n%s", third.Warnings(), third.Genesis)
@@ -203,7 +204,8 @@ func TestRefusedPlans(t *testing.T) {
 	}
 }
 
-// TestPowerByStake gives validators what their organisations stake, and nobody a third.
+// TestPowerByStake checks that voting power follows stake, and that no organisation may have a
+// third.
 func TestPowerByStake(t *testing.T) {
 	for _, c := range []struct {
 		units string
@@ -233,22 +235,22 @@ func TestPowerByStake(t *testing.T) {
 	}
 }
 
-// TestInstall makes an organisation's home and founds a network of it alone.
+// TestInstall creates an organisation's home and founds a network with it as the only member.
 func TestInstall(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "omega")
 	o, err := NewOrganisation(dir, "omega", "omega1", "omega.example:26656")
-	foundingMust(t, err)
+	mustSucceed(t, err)
 	if _, err := NewOrganisation(dir, "omega", "omega1", "omega.example:26656"); err == nil {
 		t.Error("keys are made twice in one home")
 	}
 	p := plan(t, `"alpha", "beta", "gamma", "delta"`, `"omega"`)
 	n, err := FoundingFound(p, []*Organisation{o})
-	foundingMust(t, err)
+	mustSucceed(t, err)
 	if len(n.Warnings()) != 1 {
 		t.Errorf("one organisation: warnings %q", n.Warnings())
 	}
 	own, err := n.Install(dir)
-	foundingMust(t, err)
+	mustSucceed(t, err)
 	got, err := os.ReadFile(filepath.Join(dir, "config", "genesis.json"))
 	if err != nil || !bytes.Equal(got, n.Genesis) || own != o || Owner(dir) != "omega" {
 		t.Errorf("installed for %v, whose owner is %q: %v", own, Owner(dir), err)
@@ -258,7 +260,7 @@ func TestInstall(t *testing.T) {
 	}
 	all := organisations(t)
 	others, err := FoundingFound(plan(t, "", ""), slices.Clone(all))
-	foundingMust(t, err)
+	mustSucceed(t, err)
 	if _, err := others.Install(dir); err == nil || !strings.Contains(err.Error(), "belongs to none") {
 		t.Errorf("a network of others: %v", err)
 	}

@@ -18,11 +18,13 @@ import (
 	"weir/node/home"
 )
 
-// AdminKey is the name of the key in a home that votes and changes keys. The node runs without it.
+// AdminKey is the name of the admin key in a home, with which an organisation votes and changes
+// keys. The node does not need it to run.
 const AdminKey = "admin"
 
-// NewOrganisation makes all keys of an organisation in a new home, and returns what the others have
-// to know. Others reach the node at the address, whose port it listens on.
+// NewOrganisation creates a home with all the keys of an organisation, and returns the public
+// information that the other organisations need. address is where they reach the node, which
+// listens on its port.
 func NewOrganisation(dir, name, node, address string) (o *Organisation, err error) {
 	if err = checkName("an organisation", name); err == nil {
 		err = checkName("a node", node)
@@ -34,12 +36,12 @@ func NewOrganisation(dir, name, node, address string) (o *Organisation, err erro
 		return nil, fmt.Errorf("%s is not empty: a new organisation needs a home of its own", dir)
 	}
 	defer func() {
-		if err != nil { // so that the command can be given again
+		if err != nil { // so that the command can be retried
 			err = errors.Join(err, os.RemoveAll(dir))
 		}
 	}()
 	host, port, _ := net.SplitHostPort(address)
-	number, _ := strconv.Atoi(port) // checkAddress has
+	number, _ := strconv.Atoi(port) // validated by checkAddress
 	made, err := consensus.Prepare(consensus.InitOptions{
 		Home: dir, Profile: consensus.Production, Port: number, Name: node,
 	})
@@ -72,7 +74,7 @@ func NewOrganisation(dir, name, node, address string) (o *Organisation, err erro
 	return o, o.sign(admin.Private)
 }
 
-// configure writes weir.toml. The other members reach the HTTP API over TLS.
+// configure writes weir.toml so that the other members can reach the HTTP API over TLS.
 func configure(dir, node string) error {
 	c := config.Default()
 	c.Name = node
@@ -82,12 +84,12 @@ func configure(dir, node string) error {
 	return c.Write(dir)
 }
 
-// Install gives the home of one of the organisations its genesis file, its peers and their
-// certificates, and returns whose home it is.
+// Install writes the genesis file, the peers and their certificates to the home of one of the
+// organisations, and returns that organisation.
 func (n *Network) Install(dir string) (*Organisation, error) {
 	id, err := consensus.CheckNodeKey(dir)
 	if err != nil {
-		return nil, fmt.Errorf("%s is not the home of an organisation, which weir org new makes: %w",
+		return nil, fmt.Errorf("%s is not the home of an organisation, which weir org new creates: %w",
 			dir, err)
 	}
 	var own *Organisation
@@ -113,8 +115,8 @@ func (n *Network) Install(dir string) (*Organisation, error) {
 	return own, nil
 }
 
-// Owner is the organisation to which the node of a home belongs, empty if the home is none of
-// Install's.
+// Owner returns the organisation to which a home's node belongs, or "" if the home was not set up
+// by Install.
 func Owner(dir string) string {
 	c, err := config.Load(dir)
 	if err != nil {

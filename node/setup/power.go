@@ -8,20 +8,20 @@ import (
 	"weir/app/auth"
 )
 
-// power is that of an organisation whose share is an equal one.
-const power = 1000
+// equalPower is the voting power of an organisation with an equal share.
+const equalPower = 1000
 
-// powers are those of the organisations in the first block. Elections go on from there. Nobody gets
-// a third or more, who could stop the network alone; with fewer than four that is so for all, and
-// they are equal.
+// powers returns the organisations' voting powers in the first block; elections take over from
+// there. No organisation may have a third or more, since it could halt the network alone. With
+// fewer than four that is unavoidable, and all get equal power.
 func powers(p *Plan, all []*Organisation) ([]int64, error) {
 	list, total := make([]int64, len(all)), uint64(0)
 	for _, o := range all {
 		total += min(p.Units[o.Name], auth.MaxUnits)
 	}
 	for i, o := range all {
-		list[i] = power
-		if p.Policy == auth.Authority || len(all) < enough {
+		list[i] = equalPower
+		if p.Policy == auth.Authority || len(all) < minFaultTolerant {
 			continue
 		}
 		units := min(p.Units[o.Name], auth.MaxUnits)
@@ -29,14 +29,15 @@ func powers(p *Plan, all []*Organisation) ([]int64, error) {
 			return nil, fmt.Errorf("%s would have %d of %d units: with a third or more it could stop the "+
 				"network alone. Give it fewer", o.Name, units, total)
 		}
-		high, low := bits.Mul64(units, power*uint64(len(all)))
-		share, _ := bits.Div64(high, low, total) // units are fewer than total, so it fits
+		high, low := bits.Mul64(units, equalPower*uint64(len(all)))
+		share, _ := bits.Div64(high, low, total) // units < total, so the quotient fits
 		list[i] = int64(max(share, 1))
 	}
 	return list, nil
 }
 
-// Stoppers is how few organisations together can stop the network: they have a third of the power.
+// MinToHalt returns the smallest number of organisations that together have a third of the voting
+// power, and so can halt the network.
 func (n *Network) Stoppers() int {
 	list, total, have := slices.Clone(n.Powers), int64(0), int64(0)
 	slices.Sort(list)

@@ -22,37 +22,37 @@ import (
 
 // Limits of an organisation's file.
 const (
-	maxNameBytes = 32       // of an organisation, and of its node
-	maxFileBytes = 64 << 10 // of its file, and of network.toml
+	maxNameBytes = 32       // name of an organisation or of its node
+	maxFileBytes = 64 << 10 // its file, and also network.toml
 )
 
-// format is the version of the file.
+// format is the version of the file format.
 const format = 1
 
-// signContext begins what the admin key signs.
+// signContext is the domain separator for the admin key's signature.
 const signContext = "weir organisation\n"
 
-// Organisation is NAME.org.json: what the others have to know of an organisation.
+// Organisation holds the contents of NAME.org.json: an organisation's public keys and address.
 type Organisation struct {
 	Format    int      `json:"format"`
 	Name      string   `json:"organisation"`
-	Admin     auth.Key `json:"admin_key"` // votes and changes keys
+	Admin     auth.Key `json:"admin_key"` // for voting and changing keys
 	Role      auth.Key `json:"role_key"`
 	Gateway   auth.Key `json:"gateway_key"`
 	Validator auth.Key `json:"validator_key"`
-	Node      string   `json:"node"` // its name
+	Node      string   `json:"node"` // the node's name
 	NodeID    string   `json:"node_id"`
-	Address   string   `json:"address"` // where other nodes reach it: HOST:PORT
-	// Certificate is that of the node's HTTP API, as PEM. The others trust it by itself.
+	Address   string   `json:"address"` // HOST:PORT for other nodes
+	// Certificate is the PEM certificate of the node's HTTP API. The other members pin it.
 	Certificate string  `json:"certificate"`
-	Signature   api.Hex `json:"signature,omitempty"` // of the admin key, over all else
+	Signature   api.Hex `json:"signature,omitempty"` // by Admin, over all other fields
 }
 
-// Peer is the node's address with its id.
+// Peer returns the node's address as ID@HOST:PORT.
 func (o *Organisation) Peer() string { return o.NodeID + "@" + o.Address }
 
-// signed is what the admin key signs.
-func (o *Organisation) signed() ([]byte, error) {
+// signBytes returns the bytes that the admin key signs.
+func (o *Organisation) signBytes() ([]byte, error) {
 	bare := *o
 	bare.Signature = nil
 	text, err := json.Marshal(bare)
@@ -62,16 +62,16 @@ func (o *Organisation) signed() ([]byte, error) {
 	return append([]byte(signContext), text...), nil
 }
 
-// sign signs the file.
+// sign sets the signature.
 func (o *Organisation) sign(admin ed25519.PrivateKey) error {
-	text, err := o.signed()
+	text, err := o.signBytes()
 	if err == nil {
 		o.Signature = ed25519.Sign(admin, text)
 	}
 	return err
 }
 
-// Text is the content of the file.
+// Text returns the contents of the file.
 func (o *Organisation) Text() ([]byte, error) {
 	text, err := json.MarshalIndent(o, "", "  ")
 	if err != nil {
@@ -80,7 +80,7 @@ func (o *Organisation) Text() ([]byte, error) {
 	return append(text, '\n'), nil
 }
 
-// ReadOrganisation reads and checks a file.
+// ReadOrganisation reads and validates an organisation's file.
 func ReadOrganisation(path string) (*Organisation, error) {
 	text, err := readFile(path)
 	if err != nil {
@@ -101,18 +101,18 @@ func readFile(path string) ([]byte, error) {
 	defer f.Close()
 	text, err := io.ReadAll(io.LimitReader(f, maxFileBytes+1))
 	if err == nil && len(text) > maxFileBytes {
-		err = fmt.Errorf("%s has more than %d bytes, which no such file has", path, maxFileBytes)
+		err = fmt.Errorf("%s has more than %d bytes, the fixed limit for such a file", path, maxFileBytes)
 	}
 	return text, err
 }
 
-// parseOrganisation checks all that can be told from one file.
+// parseOrganisation parses a file and performs all checks that need no other file.
 func parseOrganisation(text []byte) (*Organisation, error) {
 	o := new(Organisation)
 	d := json.NewDecoder(bytes.NewReader(text))
 	d.DisallowUnknownFields()
 	if err := d.Decode(o); err != nil {
-		return nil, fmt.Errorf("this is no file of weir org new: %w", err)
+		return nil, fmt.Errorf("this is not a file written by weir org new: %w", err)
 	}
 	if o.Format != format {
 		return nil, fmt.Errorf("the file has format %d, but this release reads format %d: use the "+
@@ -121,7 +121,7 @@ func parseOrganisation(text []byte) (*Organisation, error) {
 	if err := o.check(); err != nil {
 		return nil, err
 	}
-	signed, err := o.signed()
+	signed, err := o.signBytes()
 	if err != nil {
 		return nil, err
 	}
@@ -133,10 +133,11 @@ func parseOrganisation(text []byte) (*Organisation, error) {
 	return o, nil
 }
 
-// reserved are names of other things: keys of a home, and roles of the network.
+// reserved lists the names that are already used for keys in a home or for roles of the network.
 var reserved = []string{"admin", "gateway", "network", "public", "postgres", "weir"}
 
-// checkName checks the name of an organisation or node. It becomes a role, a schema and a file.
+// checkName validates the name of an organisation or node, which is also used as a role, schema and
+// file name.
 func checkName(what, name string) error {
 	ok := name != "" && len(name) <= maxNameBytes && name[0] >= 'a' && name[0] <= 'z' &&
 		strings.Trim(name, "abcdefghijklmnopqrstuvwxyz0123456789_") == ""
@@ -153,7 +154,7 @@ func checkName(what, name string) error {
 	return nil
 }
 
-// checkAddress checks where others reach a node.
+// checkAddress validates the address at which other nodes reach a node.
 func checkAddress(address string) error {
 	host, port, err := net.SplitHostPort(address)
 	n, bad := strconv.Atoi(port)
@@ -194,7 +195,7 @@ func (o *Organisation) check() error {
 	return nil
 }
 
-// namedKey is a key with what it is for.
+// namedKey is a key with the name of its purpose.
 type namedKey struct {
 	name string
 	key  auth.Key

@@ -7,7 +7,8 @@ import (
 	"weir/client/ranges"
 )
 
-// TestStreamOf: watermarks are asked for by keys of one stream, whose readers are known.
+// TestStreamOf checks that a request for watermarks must stay within the keys of one stream, so
+// that privileges can be checked.
 func TestStreamOf(t *testing.T) {
 	from, to := units.RelationPrefix(7), units.RelationPrefix(8)
 	below := append([]byte{units.Tag - 1}, from[1:]...)

@@ -14,8 +14,9 @@ import (
 	"weir/stream/catalog"
 )
 
-// mayRead asks for every relation whose rows or watermarks the request wants. The definitions of
-// relations, the roles and the records of transactions are open to whoever may connect.
+// mayRead checks the caller's privileges on every relation whose rows or watermarks are requested.
+// The catalog, the roles and the records of transactions are readable by any client that can
+// connect.
 func (s *Server) mayRead(r *http.Request, q *ranges.Request, cat *catalog.Catalog) error {
 	var wanted []uint32
 	for i := range q.Trees {
@@ -26,7 +27,7 @@ func (s *Server) mayRead(r *http.Request, q *ranges.Request, cat *catalog.Catalo
 		case units.KindProducers:
 			id, ok := streamOf(&q.Trees[i])
 			if !ok {
-				return refuse("watermarks are asked for stream by stream")
+				return badRequest("watermarks must be requested for one stream at a time")
 			}
 			wanted = append(wanted, id)
 		case units.KindRows, units.KindIndex, units.KindJudged:
@@ -34,10 +35,10 @@ func (s *Server) mayRead(r *http.Request, q *ranges.Request, cat *catalog.Catalo
 			if def == nil {
 				def = s.formerTable(cat, u, q.Height)
 			}
-			if def == nil { // dropped since
+			if def == nil { // dropped since that height
 				return &api.Error{
 					Status: http.StatusNotFound, SQLState: "42P01",
-					Message: "these rows are gone: the relation was dropped or made anew",
+					Message: "these rows are gone: the relation was dropped or recreated",
 				}
 			}
 			if err := s.App.Snapshot().KeyErasedAfter(def, q.Height); err != nil {
@@ -45,7 +46,7 @@ func (s *Server) mayRead(r *http.Request, q *ranges.Request, cat *catalog.Catalo
 			}
 			wanted = append(wanted, def.ID)
 		default:
-			return refuse(fmt.Sprintf("units of kind %d are not for readers", u.Kind()))
+			return badRequest(fmt.Sprintf("units of kind %d cannot be requested", u.Kind()))
 		}
 	}
 	for i := range q.Logs {
@@ -59,8 +60,8 @@ func (s *Server) mayRead(r *http.Request, q *ranges.Request, cat *catalog.Catalo
 	return nil
 }
 
-// formerTable is the table whose rows a unit held at a height, before TRUNCATE or a load gave it
-// other storage; nil if that table is not in the catalog any more.
+// formerTable returns the table whose rows a unit held at a height, before TRUNCATE or a load moved
+// it to new storage. It returns nil if that table no longer exists.
 func (s *Server) formerTable(cat *catalog.Catalog, u proof.Unit, height int64) *catalog.Relation {
 	then, err := s.App.SnapshotAt(height)
 	if err != nil {
@@ -72,7 +73,8 @@ func (s *Server) formerTable(cat *catalog.Catalog, u proof.Unit, height int64) *
 	return nil
 }
 
-// streamOf is the stream whose producers a question is about; ok is false if it is about several.
+// streamOf returns the stream whose producers a range covers. ok is false if it covers more than
+// one stream.
 func streamOf(t *ranges.Tree) (id uint32, ok bool) {
 	prefix := len(units.RelationPrefix(0))
 	if len(t.Lo) < prefix {
@@ -83,7 +85,7 @@ func streamOf(t *ranges.Tree) (id uint32, ok bool) {
 		bytes.Compare(t.Hi, units.RelationPrefix(id+1)) <= 0
 }
 
-// relationOf is the relation whose rows a unit holds, or some columns of them.
+// relationOf returns the relation whose rows or index a unit holds, or nil.
 func relationOf(cat *catalog.Catalog, u proof.Unit) *catalog.Relation {
 	all := cat.All()
 	i := slices.IndexFunc(all, func(def *catalog.Relation) bool {
@@ -100,8 +102,8 @@ func relationOf(cat *catalog.Catalog, u proof.Unit) *catalog.Relation {
 	return all[i]
 }
 
-// asksForDropped reports whether a request is about a stream that does not exist any more. Its
-// rights are those of each height that is read, so one check does not cover further heights.
+// asksForDropped reports whether a request refers to a stream that no longer exists. The privileges
+// on such a stream are those of each height read, so one check does not cover further heights.
 func asksForDropped(q *ranges.Request, cat *catalog.Catalog) bool {
 	return slices.ContainsFunc(q.Logs, func(l ranges.Log) bool { return cat.ByID(l.Stream) == nil }) ||
 		slices.ContainsFunc(q.Trees, func(t ranges.Tree) bool {
