@@ -79,10 +79,10 @@ func TestAccuse(t *testing.T) {
 		t.Fatal(err)
 	}
 	var running []*Node
-	judges := make([]*misbehaviourApp, nodes)
+	apps := make([]*misbehaviourApp, nodes)
 	for i, h := range homes {
-		judges[i] = &misbehaviourApp{guilty: map[string]abci.MisbehaviorType{}}
-		n, err := Start(t.Context(), Config{Home: h.Dir, App: judges[i]})
+		apps[i] = &misbehaviourApp{guilty: map[string]abci.MisbehaviorType{}}
+		n, err := Start(t.Context(), Config{Home: h.Dir, App: apps[i]})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -103,14 +103,14 @@ func TestAccuse(t *testing.T) {
 	if err != nil || len(guilty) != 3 {
 		t.Fatalf("%d are guilty, %v", len(guilty), err)
 	}
-	for end := time.Now().Add(2 * time.Minute); judges[3].count() < 3; {
+	for end := time.Now().Add(2 * time.Minute); apps[3].count() < 3; {
 		time.Sleep(50 * time.Millisecond)
 		if time.Now().After(end) {
-			t.Fatalf("blocks have evidence against %d validators", judges[3].count())
+			t.Fatalf("blocks have evidence against %d validators", apps[3].count())
 		}
 	}
 	for _, address := range guilty {
-		if judges[3].guilty[string(address)] != abci.MisbehaviorType_LIGHT_CLIENT_ATTACK {
+		if apps[3].guilty[string(address)] != abci.MisbehaviorType_LIGHT_CLIENT_ATTACK {
 			t.Errorf("no evidence against %X", address)
 		}
 	}

@@ -1,13 +1,30 @@
-// Package consensus wires CometBFT nodes: homes, profiles, stores, start and stop.
+// Package consensus embeds CometBFT. It creates a node's home, opens CometBFT's stores, and starts
+// and stops a node around an abci.Application. It treats transactions as opaque bytes.
 //
-// With the rooms below it, it is the only importer of CometBFT's node, p2p, config, privval and
-// store packages. It knows nothing of transactions' meaning. Its stores pass every synced write
-// through to one pebble per store, because acknowledgement without an application fsync rests on
-// that. In front of CometBFT's state sync it answers for peers what the node has fetched before.
+// This package and its subpackages are the only importers of CometBFT's node, p2p, config, privval
+// and store packages.
 //
-//	config.toml, genesis.json -> Start -> CometBFT node -> abci.Application
-//	                               |-> stores (those of ledger/store)
-//	                               `-> Failed(): the reason why the process has to exit
+// # Additions to CometBFT
 //
-// Invariant: a consensus failure closes Failed(). CometBFT itself would go on serving after it.
+//   - Failure detection. CometBFT keeps serving after its consensus routine has failed. Alarm
+//     detects the failure from CometBFT's log, and StallMonitor logs the transaction at which a
+//     block fails or hangs.
+//   - Liveness. Attendance tracks which validators are signing, a proposer that is down gets
+//     shorter timeouts, and disconnected peers are redialled.
+//   - Double signing protection. The signing state is verified at startup and can be rebuilt from
+//     the write-ahead log, and a validator refuses to sign if another node has used its key.
+//   - Joining. State sync is resumable, retries its header servers, and requires signatures from
+//     two thirds of the voting power at each link of the chain of trust.
+//   - Access control. The RPC server can be restricted to routes that reveal no transactions.
+//   - Reactors. Package gossip replaces the mempool, package history serves the headers of pruned
+//     blocks, and package readindex implements linearizable reads.
+//
+// Stores gives maintenance commands access to the stores of a stopped node.
+//
+// # Invariants
+//
+// Every synced write by CometBFT is a synced write to the underlying ledger/store database. The
+// application relies on this when it acknowledges a block without a sync of its own.
+//
+// A consensus failure closes the channel returned by Node.Failed, and the process must then exit.
 package consensus

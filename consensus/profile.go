@@ -7,14 +7,8 @@ import (
 	cfg "github.com/cometbft/cometbft/config"
 )
 
-// FORMER PACKAGE profile has what homes and networks begin with: every setting of CometBFT, for
-// networks on one machine and for organisations apart, and the genesis file.
-//
-//	a profile's name, ports -> Config -> config.toml
-//	time, chain id, validators, app_state -> Genesis -> genesis.json
-//
-// What it must never do: read a clock or a file. The same validators get the same genesis file on
-// every machine.
+// A profile supplies every CometBFT setting of a new home. Profiles and genesis files must never
+// depend on a clock or on other files, so that equal inputs produce equal bytes on every machine.
 
 // profileName names a set of CometBFT settings.
 type profileName string

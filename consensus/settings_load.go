@@ -13,12 +13,6 @@ import (
 	"github.com/pelletier/go-toml/v2"
 )
 
-// FORMER PACKAGE settings reads CometBFT's config.toml strictly.
-//
-//	config/config.toml -> Load -> CometBFT's configuration
-//
-// What it must never do: take a default for a setting that it does not know.
-
 // loadSettings reads a home's config.toml over CometBFT's defaults and validates the result.
 // Unknown settings are refused: a misspelt one would silently be its default.
 func loadSettings(home string) (*cfg.Config, error) {

@@ -83,7 +83,7 @@ func TestPastCacheSize(t *testing.T) {
 		}
 	}
 	if at(1) != first || at(v.Height()) != v {
-		t.Error("who goes on takes the room of others")
+		t.Error("a sequential read evicted other versions")
 	}
 	l.pasts.evict(l.Height() - 1)
 	if len(l.pasts.entries) != PastsMax {

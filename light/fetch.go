@@ -157,7 +157,7 @@ func noNodeError(err error) error {
 		out.SQLState, out.Hint = e.SQLState, lightclient.Plain(e.Hint)
 	}
 	if ok {
-		out.Detail = "The last node reported:" + lightclient.Plain(e.Message)
+		out.Detail = "The last node reported: " + lightclient.Plain(e.Message)
 	} else {
 		out.Detail = lightclient.Plain(err.Error())
 	}
@@ -178,7 +178,7 @@ func fetchLimitError(asked []*rangeFetch) error {
 		SQLState: "54000",
 		Message: fmt.Sprintf("the statement needs more than %d MiB of rows, the fixed limit of a "+
 			"light node", StatementMax>>20),
-		Hint: "Create a materialized view with the result, or read fewer rows: restrict" +
+		Hint: "Create a materialized view with the result, or read fewer rows: restrict " +
 			narrow + "." + keep,
 	}
 }

@@ -133,7 +133,7 @@ func TestLies(t *testing.T) {
 		"writes": testWrites, "changes": testChanges, "differences": testDifferences,
 		"promise": testPromise, "console": testConsole, "token": testToken,
 		"sealed": testSealed, "lane": testLane, "joins": testJoins,
-		"kept": testReplicas, "room": testFetchLimit,
+		"replicas": testReplicas, "fetch limit": testFetchLimit,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

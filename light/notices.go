@@ -35,7 +35,7 @@ func noticesOf(ctx context.Context) *sessionNotices {
 func (v *sessionNotices) warn(lie *lightclient.Caught) {
 	v.add(&pgwire.Error{
 		Severity: "WARNING", SQLState: "01000", Message: lie.Error(),
-		Detail: "The node is excluded for an hour. Its response is saved in" + lie.Kept + ".",
+		Detail: "The node is excluded for an hour. Its response is saved in " + lie.Kept + ".",
 	})
 }
 

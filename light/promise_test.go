@@ -68,8 +68,8 @@ func (w *world) serve(
 	if more != nil {
 		more(&o)
 	}
-	for _, door := range []*net.Listener{&o.PG, &o.HTTP} {
-		if *door, err = net.Listen("tcp", "127.0.0.1:0"); err != nil {
+	for _, ln := range []*net.Listener{&o.PG, &o.HTTP} {
+		if *ln, err = net.Listen("tcp", "127.0.0.1:0"); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -245,7 +245,7 @@ func testToken(t *testing.T, w *world) {
 	}
 	for token, want := range map[string][2]string{
 		token: {"1000", "7"}, "": {"1000", "permission denied for closed"},
-		single: {"the token does not read usage", "7"},
+		single: {"the token does not allow reading usage", "7"},
 	} {
 		pg, _ := w.serve(t, io.Discard, token, nil, w.url)
 		for i, text := range []string{"SELECT count(*) FROM usage", "SELECT id FROM closed"} {
@@ -291,8 +291,8 @@ func checkMarks(t *testing.T, w *world, token string) {
 	}
 	id := w.relation(t, "s").ID
 	for want, at := range map[string][2]uint32{
-		"": {id, id + 1}, "stream by stream": {0, id + 1},
-		"not read usage": {w.relation(t, "usage").ID, 0},
+		"": {id, id + 1}, "one stream at a time": {0, id + 1},
+		"not allow reading usage": {w.relation(t, "usage").ID, 0},
 	} {
 		if at[1] == 0 {
 			at[1] = at[0] + 1

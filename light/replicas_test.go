@@ -76,7 +76,7 @@ func testReplicas(t *testing.T, w *world) {
 	w.run(t, "UPDATE held SET n = 3 WHERE id = 7", "DELETE FROM held WHERE id = 13")
 	n.reach(t, w)
 	h.check(t, n)
-	if h.anew.Load() != 1 || !strings.Contains(h.log.String(), `\"nothing\" is not kept`) {
+	if h.anew.Load() != 1 || !strings.Contains(h.log.String(), `\"nothing\" is not replicated`) {
 		t.Errorf("rows came %d times; the log: %s", h.anew.Load(), h.log.String())
 	}
 	w.run(t, "UPDATE held SET n = 4 WHERE id = 8")
@@ -99,7 +99,7 @@ func testReplicas(t *testing.T, w *world) {
 		}
 	}
 	h.check(t, h.start(t, 1<<20))
-	if h.anew.Load() != 2 || !strings.Contains(h.log.String(), "fetched anew") {
+	if h.anew.Load() != 2 || !strings.Contains(h.log.String(), "fetching its rows again") {
 		t.Errorf("rows of a damaged file are taken; the log: %s", h.log.String())
 	}
 	before := len(h.log.String())

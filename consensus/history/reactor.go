@@ -285,7 +285,7 @@ func (r *Reactor) FillHashes(ctx context.Context, tree *headertree.Tree) error {
 		}
 		errs = append(errs, failed)
 	}
-	return fmt.Errorf("%w: this node has no header hashes below height %d, and its peers supplied"+
+	return fmt.Errorf("%w: this node has no header hashes below height %d, and its peers supplied "+
 		"none: %v",
 		ErrNoBlock, known, errors.Join(errs...))
 }

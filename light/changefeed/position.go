@@ -99,7 +99,7 @@ func (w *follower) move(ctx context.Context, head *lightclient.Head) (*position,
 	p := &position{head: head, def: cat.ByID(old.ID), base: w.at.base, visible: w.at.visible}
 	switch {
 	case p.def == nil && cat.Find(w.feed.Relation) != nil:
-		return nil, relationChanged("42P01", old, "was dropped and recreated"+when)
+		return nil, relationChanged("42P01", old, "was dropped and recreated "+when)
 	case p.def == nil:
 		return nil, &api.Error{
 			SQLState: "42P01", Message: fmt.Sprintf("relation %q was dropped %s", old.Name, when),
@@ -107,11 +107,11 @@ func (w *follower) move(ctx context.Context, head *lightclient.Head) (*position,
 	case p.def.Stored() && p.def.Kind != catalog.Table && units.RowsOf(p.def) != units.RowsOf(old):
 		return nil, relationChanged("55000", old, "was replaced "+when)
 	case !w.sameColumns(p.def):
-		return nil, relationChanged("55000", old, "changed its columns"+when)
+		return nil, relationChanged("55000", old, "changed its columns "+when)
 	}
 	if p.def.Log() {
 		if p.base = cat.ByID(p.base.ID); p.base == nil {
-			return nil, relationChanged("42P01", old, "lost its stream"+when)
+			return nil, relationChanged("42P01", old, "lost its stream "+when)
 		}
 	}
 	status, _ := s.Status(p.def.ID)

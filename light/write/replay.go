@@ -56,7 +56,7 @@ func (s *Sender) predict(ctx context.Context, w session.Write) (*effects, error)
 		}
 	}
 	e, err := s.run(ctx, v, w.Role, texts, false)
-	if rej := tx.AsReject(err); rej != nil { // the block has the final say
+	if rej := tx.AsReject(err); rej != nil { // the validators decide
 		return &effects{refused: rej}, nil
 	}
 	return e, err

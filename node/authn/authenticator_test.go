@@ -87,7 +87,7 @@ func TestFiles(t *testing.T) {
 			{"\nnonsense\n", 0o600, ", line 2: this"},
 			{"# nothing\n", 0o644, "other users can read it: run chmod 600 " + path},
 			{"# nothing\n", 0o640, "other users can read it"},
-			{strings.Repeat("#", authn.MaxFileBytes+1), 0o600, "may have only"},
+			{strings.Repeat("#", authn.MaxFileBytes+1), 0o600, "the fixed limit is"},
 			{strings.Repeat("#", authn.MaxFileBytes), 0o600, ""},
 		} {
 			overwrite(t, path, c.text, c.mode)
@@ -313,7 +313,7 @@ func TestCertificates(t *testing.T) {
 	d := open(t, home)
 	url := serve(t, home, d)
 	const expired = "the client's certificate expired on"
-	const unknown = "401 this node wants to know who asks"
+	const unknown = "401 this node requires authentication"
 	for name, c := range map[string]struct {
 		shown tls.Certificate
 		http  string // expected response of the HTTP API

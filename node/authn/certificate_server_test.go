@@ -16,7 +16,7 @@ import (
 
 var own = config.TLS{Cert: CertFile, Key: KeyFile}
 
-func certificateNewHome(t *testing.T) (home string, cert []byte) {
+func newCertHome(t *testing.T) (home string, cert []byte) {
 	t.Helper()
 	home = t.TempDir()
 	if err := os.Mkdir(filepath.Join(home, "config"), 0o700); err != nil {
@@ -29,8 +29,8 @@ func certificateNewHome(t *testing.T) (home string, cert []byte) {
 	return home, cert
 }
 
-// certificateServe runs a TLS server until the test ends.
-func certificateServe(t *testing.T, c *tls.Config) (url string) {
+// serveTLS runs a TLS server until the test ends.
+func serveTLS(t *testing.T, c *tls.Config) (url string) {
 	t.Helper()
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -42,9 +42,9 @@ func certificateServe(t *testing.T, c *tls.Config) (url string) {
 	return "https://" + ln.Addr().String()
 }
 
-// certificateAsk returns the HTTP protocol of a response to a client that pins a certificate and
+// requestTLS returns the HTTP protocol of a response to a client that pins a certificate and
 // optionally presents its own.
-func certificateAsk(
+func requestTLS(
 	t *testing.T, url string, trusted []byte, shown ...tls.Certificate,
 ) (string, error) {
 	t.Helper()
@@ -65,17 +65,17 @@ func certificateAsk(
 // TestServer serves with a self-signed certificate that the client pins, and checks that the server
 // switches to a new one when the files change.
 func TestServer(t *testing.T) {
-	home, cert := certificateNewHome(t)
-	_, other := certificateNewHome(t)
+	home, cert := newCertHome(t)
+	_, other := newCertHome(t)
 	c, err := Server(home, own, slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)
 	}
-	url := certificateServe(t, c)
-	if proto, err := certificateAsk(t, url, cert); err != nil || proto != "HTTP/2.0" {
+	url := serveTLS(t, c)
+	if proto, err := requestTLS(t, url, cert); err != nil || proto != "HTTP/2.0" {
 		t.Errorf("with its certificate: %q, %v", proto, err)
 	}
-	if _, err := certificateAsk(t, url, other); err == nil {
+	if _, err := requestTLS(t, url, other); err == nil {
 		t.Error("a client trusts a certificate that it does not know")
 	}
 
@@ -107,8 +107,8 @@ func TestServer(t *testing.T) {
 
 // TestClientCertificates requires client certificates from a given CA.
 func TestClientCertificates(t *testing.T) {
-	home, cert := certificateNewHome(t)
-	member, theirs := certificateNewHome(t)
+	home, cert := newCertHome(t)
+	member, theirs := newCertHome(t)
 	if err := os.WriteFile(filepath.Join(home, "clients.pem"), theirs, 0o600); err != nil {
 		t.Fatal(err)
 	}
@@ -118,15 +118,15 @@ func TestClientCertificates(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	url := certificateServe(t, c)
-	if _, err := certificateAsk(t, url, cert); err == nil {
+	url := serveTLS(t, c)
+	if _, err := requestTLS(t, url, cert); err == nil {
 		t.Error("a client without a certificate is served")
 	}
 	key, err := tls.LoadX509KeyPair(filepath.Join(member, CertFile), filepath.Join(member, KeyFile))
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := certificateAsk(t, url, cert, key); err != nil {
+	if _, err := requestTLS(t, url, cert, key); err != nil {
 		t.Errorf("a client with a certificate: %v", err)
 	}
 	files.ClientCA = "config/tls.key"

@@ -89,7 +89,7 @@ func (d *Doors) callerOf(r *http.Request) (Caller, *api.Error) {
 		return Caller{Relations: openTables, Unauthenticated: true}, nil
 	}
 	return Caller{}, unauthorized("this node requires authentication: send a token",
-		"The node's operator can create one with weir token create. Send it as"+
+		"The node's operator can create one with weir token create. Send it as "+
 			"Authorization: Bearer.")
 }
 

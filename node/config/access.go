@@ -90,7 +90,7 @@ func (c *Config) CheckDoors() (warning string, err error) {
 	case c.Access == nil:
 		lacks, set = "TLS and authentication", set+" and add the section [access]"
 	}
-	text := fmt.Sprintf("%s without %s: %s in weir.toml, and create credentials with weir passwd and"+
+	text := fmt.Sprintf("%s without %s: %s in weir.toml, and create credentials with weir passwd and "+
 		"weir token, or listen on 127.0.0.1", strings.Join(open, " and "), lacks, set)
 	https := c.TLS != nil && !c.Encrypted() && c.Listen.HTTP != "" && !IsLocal(c.Listen.HTTP)
 	if c.Access != nil || https {
@@ -107,7 +107,7 @@ func (c *Config) metricsWarning() string {
 		return ""
 	}
 	return fmt.Sprintf(
-		"anyone who can reach the metrics on %s sees the names of streams and views: let"+
+		"anyone who can reach the metrics on %s sees the names of streams and views: let "+
 			"only Prometheus and health checks reach it, or listen on 127.0.0.1", c.Listen.Metrics)
 }
 
@@ -126,7 +126,7 @@ func (c *Config) writeAccess(b *strings.Builder) {
 	}
 	if c.TLS != nil {
 		b.WriteString(
-			"# TLS for PostgreSQL and HTTP. Files are relative to the home, and reloaded when they" +
+			"# TLS for PostgreSQL and HTTP. Files are relative to the home, and reloaded when they " +
 				"change.\n[tls]\n")
 		writeSetting(b, "Server certificate with any intermediate certificates. Empty: no TLS.", "cert",
 			c.TLS.Cert)

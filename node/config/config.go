@@ -162,49 +162,49 @@ func (c *Config) check() error {
 func (c *Config) Text() string {
 	var b strings.Builder
 	set := func(comment, key string, value any) { writeSetting(&b, comment, key, value) }
-	set("Name of the node, the same as the name of its gateway in genesis.json.", "name", c.Name)
+	set("Name of the node. It must match the name of its gateway key in genesis.json.", "name", c.Name)
 	set("Lowest level to log: debug, info, warn or error.", "log_level", c.LogLevel)
 	b.WriteString("[listen]\n")
 	set("Address for PostgreSQL clients. Empty: off.", "pg", c.Listen.PG)
 	set("Address of the HTTP API. Empty: off.", "http", c.Listen.HTTP)
-	set("Address of metrics for Prometheus, and of health checks. Empty: off.", "metrics",
+	set("Address for Prometheus metrics and health checks. Empty: off.", "metrics",
 		c.Listen.Metrics)
 	if len(c.Listen.Names) > 0 {
-		set("Names of this machine for the HTTP API, beside localhost.", "names", c.Listen.Names)
+		set("Host names that the HTTP API accepts in addition to localhost.", "names", c.Listen.Names)
 	}
 	c.writeAccess(&b)
 	if len(c.Peers.Admit) > 0 {
-		b.WriteString("# Who may connect as a peer.\n[peers]\n")
-		set("Ids of nodes beside those of members.", "admit", c.Peers.Admit)
+		b.WriteString("# Allowlist of peers.\n[peers]\n")
+		set("Ids of nodes that may connect in addition to the members' nodes.", "admit", c.Peers.Admit)
 	}
 	b.WriteString("# Limits for PostgreSQL clients.\n[pg]\n")
 	set("Maximum number of sessions.", "connections", c.PG.Connections)
-	set("Largest message in bytes, such as the text of a query.", "message_bytes", c.PG.MessageBytes)
-	set("Maximum number of prepared statements of a session.", "statements", c.PG.Statements)
-	set("Maximum number of portals (open cursors) of a session.", "portals", c.PG.Portals)
+	set("Maximum size of a message, such as the text of a query, in bytes.", "message_bytes",
+		c.PG.MessageBytes)
+	set("Maximum number of prepared statements per session.", "statements", c.PG.Statements)
+	set("Maximum number of portals (open cursors) per session.", "portals", c.PG.Portals)
 	set("Time limit for starting a session.", "startup_timeout", c.PG.StartupTimeout)
 	set("Time limit for receiving one message.", "message_timeout", c.PG.MessageTimeout)
 	set("Time limit for an idle session. 0s: no limit.", "idle_timeout", c.PG.IdleTimeout)
 	set("Time limit for sending about 64 KiB to a client.", "write_timeout", c.PG.WriteTimeout)
-	b.WriteString("# Memory limits of running queries, and the log of slow ones.\n[queries]\n")
-	set("Memory of one query, in MiB.", "query_mib", c.Queries.QueryMiB)
-	set("Memory of all queries together, in MiB.", "queries_mib", c.Queries.QueriesMiB)
-	set("Log statements that take at least this long. 0s: none.", "slow", c.Queries.Slow)
+	b.WriteString("# Memory limits of running queries, and the slow query log.\n[queries]\n")
+	set("Memory limit for one query, in MiB.", "query_mib", c.Queries.QueryMiB)
+	set("Memory limit for all queries together, in MiB.", "queries_mib", c.Queries.QueriesMiB)
+	set("Log statements that take at least this long. 0s: off.", "slow", c.Queries.Slow)
 	b.WriteString("# The storage engine of the ledger and the blocks.\n[storage]\n")
-	set("pebble or goleveldb. It must match the data that the home already has.", "backend",
+	set("pebble or goleveldb. It must match the home's existing data.", "backend",
 		c.Storage.Backend)
-	b.WriteString("# History that this node keeps, and its page cache.\n[ledger]\n")
-	set("Heights below the last checkpoint that AS OF HEIGHT can read.", "history_blocks",
+	b.WriteString("# History that this node retains, and its memory limits.\n[ledger]\n")
+	set("Number of heights below the last checkpoint that AS OF HEIGHT can read.", "history_blocks",
 		c.Ledger.HistoryBlocks)
-	set("Page cache, in MiB.", "cache_mib", c.Ledger.CacheMiB)
-	set("Memory for the state of views, in MiB; the rest stays on disk. 0: by the machine's memory.",
+	set("Size of the page cache, in MiB.", "cache_mib", c.Ledger.CacheMiB)
+	set("Memory limit for the state of views, in MiB; the rest stays on disk. 0: automatic.",
 		"state_mib", c.Ledger.StateMiB)
-	set("Heights between two snapshots for joining nodes; the same on all nodes. 0: none.",
+	set("Blocks between snapshots for joining nodes. Use the same value on all nodes. 0: off.",
 		"snapshot_blocks", c.Ledger.SnapshotBlocks)
-	set(
-		"Maximum number of copies of this home, for commands that run beside the node.", "frozen_copies",
-		c.Ledger.FrozenCopies)
-	b.WriteString("# Lower history_blocks for single tables and views.\n")
+	set("Maximum number of frozen copies, which maintenance commands read while the node runs.",
+		"frozen_copies", c.Ledger.FrozenCopies)
+	b.WriteString("# A lower history_blocks for individual tables and views.\n")
 	if len(c.Ledger.Relations) == 0 {
 		b.WriteString("# [ledger.relations]\n# positions = 1000\n")
 		return b.String()

@@ -185,7 +185,7 @@ func TestRefusedPlans(t *testing.T) {
 		{`"readings"`, `"` + strings.Repeat("a", maxNetworkName+1) + `"`, "1 to 17 characters"},
 		{"09:00:00Z", "09:00:00", "with its zone"},
 		{`"authority"`, `"lottery"`, "authority, stake or delegated"},
-		{`"authority"`, `"stake"`, "[units] must give alpha some"},
+		{`"authority"`, `"stake"`, "[units] must give alpha a stake"},
 		{"# [units]\n# alpha = 250", "[units]\nalpha = 1", "has no meaning"},
 		{"# batch_rows = 8192", "batch_rows = 0", "batch_rows"},
 		{"# batch_rows = 8192", "batch_row = 1", "batch_row"},
