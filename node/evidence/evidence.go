@@ -64,7 +64,7 @@ func Of(snap *app.Snapshot, st *sql.Select, text string) (*verify.Evidence, erro
 	if e.Units, err = v.ProveUnits(append(units, through...)...); err != nil {
 		return nil, err
 	}
-	if e.Ranges, err = ranges(snap, paths); err != nil {
+	if e.Ranges, err = proveRanges(snap, paths); err != nil {
 		return nil, err
 	}
 	left := verify.MaxFile
@@ -137,8 +137,8 @@ func proveIndexes(e *verify.Evidence, snap *app.Snapshot, paths []access.Path) (
 	return units, nil
 }
 
-// ranges proves every range of rows that a plan reads.
-func ranges(snap *app.Snapshot, paths []access.Path) (out [][]byte, err error) {
+// proveRanges proves every range of rows that a plan reads.
+func proveRanges(snap *app.Snapshot, paths []access.Path) (out [][]byte, err error) {
 	for i := range paths {
 		p := &paths[i]
 		u := app.RowsUnitOf(snap.Catalog.ByID(p.Relation))
