@@ -12,36 +12,37 @@ import (
 	"weir/node/session"
 )
 
-// agreedLocks are the advisory locks that all nodes agree on.
-type agreedLocks struct {
+// replicatedLocks implements advisory locks on top of the replicated state, so that they exclude
+// the sessions of all nodes.
+type replicatedLocks struct {
 	*states
 	send session.Sender
 }
 
-var _ session.Network = agreedLocks{}
+var _ session.Network = replicatedLocks{}
 
-// Space implements advisory.Network.
-func (a agreedLocks) Space(role string) (_ string, err error) {
+// Space implements session.Network.
+func (a replicatedLocks) Space(role string) (_ string, err error) {
 	defer app.Recover(&err)
 	m, err := auth.LoadMembership(a.app.Snapshot().Reader(units.KindAuth), role)
 	return cmp.Or(m.Org, role), err
 }
 
-// Do implements advisory.Network.
-func (a agreedLocks) Do(ctx context.Context, role string, steps []tx.LockStep) ([]bool, error) {
+// Do implements session.Network.
+func (a replicatedLocks) Do(ctx context.Context, role string, steps []tx.LockStep) ([]bool, error) {
 	done, err := a.send.Send(ctx, session.Write{Role: role, Beside: tx.Beside{Locks: steps}})
 	if err != nil {
 		return nil, err
 	}
-	had := make([]bool, len(steps))
+	succeeded := make([]bool, len(steps))
 	for i := range steps {
-		had[i] = done.Changed[i] > 0
+		succeeded[i] = done.Changed[i] > 0
 	}
-	return had, nil
+	return succeeded, nil
 }
 
-// List implements advisory.Network.
-func (a agreedLocks) List(space string) (out []session.Taken, err error) {
+// List implements session.Network.
+func (a replicatedLocks) List(space string) (out []session.Taken, err error) {
 	defer app.Recover(&err)
 	for _, h := range execute.List(a.app.Snapshot().Reader(units.KindLanes), space) {
 		t := session.Taken{Lock: h.Lock}
@@ -53,8 +54,8 @@ func (a agreedLocks) List(space string) (out []session.Taken, err error) {
 	return out, nil
 }
 
-// Freed implements advisory.Network: it looks at each block that comes.
-func (a agreedLocks) Freed(
+// Freed implements session.Network. It checks the lock again after each new block.
+func (a replicatedLocks) Freed(
 	ctx context.Context, space string, l tx.Lock, session uint32,
 ) (err error) {
 	defer app.Recover(&err)

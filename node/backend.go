@@ -35,7 +35,7 @@ type backend struct {
 	sessions *session.Sessions
 	prover   *evidence.Prover
 	sub      *submit.Submitter
-	count    *counts
+	count    *nodeMetrics
 	home     string
 	kv       *store.Store
 	moniker  string
@@ -84,7 +84,7 @@ func (b *backend) Submit(ctx context.Context, raw []byte) (*api.Receipt, error) 
 		if err != nil && !errors.Is(err, eventlog.ErrForgotten) {
 			return nil, err
 		}
-		judged(out, &op, j)
+		addRowCounts(out, &op, j)
 	}
 	switch {
 	case len(r.Ops) == 1:
@@ -226,7 +226,7 @@ func (b *backend) Lane(ctx context.Context, id api.LaneID) (*api.Lane, error) {
 
 // Query implements httpapi.Querier.
 func (b *backend) Query(ctx context.Context, text string) (_ *api.Result, err error) {
-	defer b.count.asked(monitor.HTTP, time.Now(), &err)
+	defer b.count.recordQuery(monitor.HTTP, time.Now(), &err)
 	if b.app.Snapshot() == nil {
 		return nil, notFound("the network has no block yet")
 	}
@@ -240,7 +240,7 @@ func (b *backend) Query(ctx context.Context, text string) (_ *api.Result, err er
 
 // Prove implements httpapi.Querier.
 func (b *backend) Prove(ctx context.Context, text string) (_ []byte, err error) {
-	defer b.count.asked(monitor.Proof, time.Now(), &err)
+	defer b.count.recordQuery(monitor.Proof, time.Now(), &err)
 	q, err := b.sessions.Ask(ctx, text)
 	if err != nil {
 		return nil, apiError(err)

@@ -16,7 +16,7 @@ import (
 	"weir/consensus"
 )
 
-// refusal is what a client sees of an error.
+// refusal formats an error as a client sees it.
 func refusal(err error) string {
 	e, ok := errors.AsType[*pgconn.PgError](err)
 	if !ok {
@@ -31,7 +31,8 @@ func refusal(err error) string {
 	return out
 }
 
-// meterNetwork runs a network of a version of the rules with a stream, whose notices come to told.
+// meterNetwork starts a network of the given protocol version with one stream. The connection's
+// notices are appended to told.
 func meterNetwork(t *testing.T, version uint32, told *[]string) (*network, *pgx.Conn) {
 	t.Helper()
 	if testing.Short() {
@@ -56,7 +57,7 @@ func meterNetwork(t *testing.T, version uint32, told *[]string) (*network, *pgx.
 	return n, c
 }
 
-// wantRows fails unless the stream has so many rows and has rejected none.
+// wantRows fails the test unless the stream has the given number of rows and no rejected ones.
 func wantRows(t *testing.T, c *pgx.Conn, want int) {
 	t.Helper()
 	var rows, rejected int
@@ -68,8 +69,8 @@ func wantRows(t *testing.T, c *pgx.Conn, want int) {
 	}
 }
 
-// TestInsertOfABadRowFailsAndChangesNothing does under every version of the rules what people do
-// who know PostgreSQL: what it refuses is refused in its words, and no row of the statement is in.
+// TestInsertOfABadRowFailsAndChangesNothing checks, for every protocol version, that an INSERT with
+// an invalid row fails with PostgreSQL's message and inserts none of its rows.
 func TestInsertOfABadRowFailsAndChangesNothing(t *testing.T) {
 	for version := protocol.First; version <= protocol.Newest; version++ {
 		t.Run(fmt.Sprint("version ", version), func(t *testing.T) {
@@ -121,8 +122,8 @@ func TestInsertOfABadRowFailsAndChangesNothing(t *testing.T) {
 	}
 }
 
-// TestCopyOfABadRowFailsAndSaysTheLine: one bad row of a COPY keeps all others out, also of one
-// that needs several transactions.
+// TestCopyOfABadRowFailsAndSaysTheLine checks that one invalid row fails the entire COPY, even if
+// the COPY needs several transactions.
 func TestCopyOfABadRowFailsAndSaysTheLine(t *testing.T) {
 	var told []string
 	_, c := meterNetwork(t, protocol.Newest, &told)
@@ -152,7 +153,8 @@ func TestCopyOfABadRowFailsAndSaysTheLine(t *testing.T) {
 	wantRows(t, c, 20_000)
 }
 
-// TestInsertOfLateRowsSaysSo: late rows are no error, and who inserts them learns where they are.
+// TestInsertOfLateRowsSaysSo checks that late rows are not an error, and that a notice tells the
+// client where to find them.
 func TestInsertOfLateRowsSaysSo(t *testing.T) {
 	var told []string
 	n, c := meterNetwork(t, protocol.Newest, &told)
@@ -174,8 +176,8 @@ func TestInsertOfLateRowsSaysSo(t *testing.T) {
 	}
 }
 
-// TestStatementsSendWholeAppends: this node judges rows before it sends them, and the validators
-// are told to take all of them or none, wherever the rules have words for that.
+// TestStatementsSendWholeAppends checks that statements mark their batches as atomic if the
+// protocol version supports it, although the node has already validated the rows.
 func TestStatementsSendWholeAppends(t *testing.T) {
 	for version := protocol.First; version <= protocol.Newest; version++ {
 		var told []string
@@ -213,7 +215,8 @@ func TestStatementsSendWholeAppends(t *testing.T) {
 	}
 }
 
-// TestReceiptsCountRejectedRowsByReason: devices send what they have, and learn what became of it.
+// TestReceiptsCountRejectedRowsByReason checks that the receipt of a device's batch reports how
+// many rows were rejected, and why.
 func TestReceiptsCountRejectedRowsByReason(t *testing.T) {
 	var told []string
 	n, c := meterNetwork(t, protocol.Newest, &told)

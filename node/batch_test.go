@@ -8,9 +8,8 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 )
 
-// TestBatchReadsItsOwnWrites: a statement sees the rows that those before it have written,
-// whichever
-// relation has them.
+// TestBatchReadsItsOwnWrites checks that a statement sees the rows that earlier statements of its
+// batch wrote, in any kind of relation.
 func TestBatchReadsItsOwnWrites(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs a validator for some seconds")
@@ -47,9 +46,8 @@ func TestBatchReadsItsOwnWrites(t *testing.T) {
 	}
 }
 
-// TestBatchIsOneTransaction: what a driver sends up to a Sync changes all its rows or none, and
-// each
-// statement has its own answer.
+// TestBatchIsOneTransaction checks that the statements a driver sends before a Sync apply
+// atomically, and that each gets its own result.
 func TestBatchIsOneTransaction(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs a validator for some seconds")
@@ -98,7 +96,7 @@ func TestBatchIsOneTransaction(t *testing.T) {
 		}
 		return rows.Err()
 	})
-	seen := 0 // by a query of the same batch
+	seen := 0 // rows seen by a query in the same batch
 	all.Queue("SELECT count(*) FROM t WHERE v = 'c'").QueryRow(func(r pgx.Row) error {
 		return r.Scan(&seen)
 	})

@@ -7,14 +7,14 @@ import (
 	"weir/node/subscribe"
 )
 
-// feeds are where all doors of a node get the changes of relations from: readers share what they
-// read.
+// feeds holds the changefeed source, which is created on first use. All endpoints of a node use the
+// same source, so that subscribers share their reads.
 type feeds struct {
 	once   sync.Once
 	source *changefeed.Source
 }
 
-// changes is the source of change feeds.
+// changes returns the node's changefeed source.
 func (n *assembly) changes() subscribe.Source {
 	n.feeds.once.Do(func() { n.feeds.source = changefeed.New(n.app, n.hub) })
 	return n.feeds.source

@@ -16,7 +16,7 @@ import (
 	"weir/stream/streamtest/postgres"
 )
 
-// withEve starts a network that has the role eve beside weir, and returns a connection of each.
+// withEve starts a network with the roles weir and eve, and returns a connection for each.
 func withEve(t *testing.T, version uint32, found ...func(*auth.Genesis)) (
 	n *network, owner, eve *pgconn.PgConn,
 ) {
@@ -38,7 +38,7 @@ func dial(t *testing.T, dsn string) *pgconn.PgConn {
 	return c
 }
 
-// rowsOrError is the rows of a statement, or its error with the detail.
+// rowsOrError returns the rows of a statement, or its error with the detail.
 func rowsOrError(t *testing.T, c *pgconn.PgConn, text string) string {
 	t.Helper()
 	res, err := c.Exec(t.Context(), text).ReadAll()
@@ -51,8 +51,8 @@ func rowsOrError(t *testing.T, c *pgconn.PgConn, text string) string {
 	return fmt.Sprintf("%s", res[len(res)-1].Rows)
 }
 
-// TestValuesAreHiddenAsInPostgreSQL compares what errors and pg_stat_activity tell a role with and
-// without SELECT.
+// TestValuesAreHiddenAsInPostgreSQL compares with PostgreSQL the values that errors and
+// pg_stat_activity reveal to roles with and without SELECT.
 func TestValuesAreHiddenAsInPostgreSQL(t *testing.T) {
 	const schema = `
 		CREATE TABLE p (id int PRIMARY KEY, code text UNIQUE, late int UNIQUE DEFERRABLE);
@@ -86,8 +86,9 @@ func TestValuesAreHiddenAsInPostgreSQL(t *testing.T) {
 	}
 }
 
-// TestNodeKeepsAVotedSuspension: on version 2, whose blocks would restart the view, the node
-// refuses the statements. On version 3 they fail or leave it suspended.
+// TestNodeKeepsAVotedSuspension checks that statements cannot restart a view that a vote has
+// suspended. In protocol version 2 they would, so the node refuses them. In version 3 they fail or
+// leave the view suspended.
 func TestNodeKeepsAVotedSuspension(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs validators for some seconds")
@@ -127,7 +128,7 @@ func TestNodeKeepsAVotedSuspension(t *testing.T) {
 			refused bool
 		}{
 			{"CREATE OR REPLACE " + view, true},
-			{"TRUNCATE t", false}, // of few rows, which the view would get as deletions
+			{"TRUNCATE t", false}, // with few rows, which the view would receive as deletions
 			{"INSERT INTO t SELECT generate_series(1, 60000)", false},
 			{"INSERT INTO t SELECT generate_series(60001, 100001)", false},
 			{"TRUNCATE t", version == protocol.Stable},

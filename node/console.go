@@ -13,14 +13,15 @@ import (
 	"weir/web/verify"
 )
 
-// consoleRoutes are the console and what its pages ask beside the rest of the API.
+// consoleRoutes returns the routes of the web console's files and of the endpoints that only its
+// pages use.
 func (n *assembly) consoleRoutes() []httpapi.Route {
-	var counter counter
+	var counter rowCounter
 	return append(httpapi.Routes(web.Files, verify.Files), httpapi.Route{
 		Pattern: "GET " + api.PathGenesis,
 		Handle: func(w http.ResponseWriter, _ *http.Request) error {
 			w.Header().Set("Content-Type", "application/json")
-			_, _ = w.Write(n.gen.File) // a failure means that the caller is gone
+			_, _ = w.Write(n.gen.File) // a write error means that the client has disconnected
 			return nil
 		},
 	}, httpapi.Route{
@@ -30,14 +31,14 @@ func (n *assembly) consoleRoutes() []httpapi.Route {
 			if s == nil {
 				return notFound("the network has no block yet")
 			}
-			list, err := list(s, &counter, n.marks, r.URL.Query().Get("brief") != "")
+			list, err := listRelations(s, &counter, n.viewWatermarks, r.URL.Query().Get("brief") != "")
 			if err != nil {
 				return err
 			}
 			for i := range list.Relations {
 				one := &list.Relations[i]
 				if len(one.Watermarks) > 0 && n.mayRead(r, s.Height(), one.ID) != nil {
-					one.Watermarks = nil // they are times of its rows
+					one.Watermarks = nil // watermarks reveal values of the rows
 				}
 			}
 			return sendList(w, r, list)
@@ -45,15 +46,16 @@ func (n *assembly) consoleRoutes() []httpapi.Route {
 	})
 }
 
-// marks are the watermarks of a view.
-func (n *assembly) marks(view uint32) []int64 {
+// viewWatermarks returns the current watermarks of a view.
+func (n *assembly) viewWatermarks(view uint32) []int64 {
 	if v := n.app.Running(view); v != nil {
 		return v.Marks
 	}
 	return nil
 }
 
-// sendList sends an answer that may have hundreds of definitions, packed for those who can read it.
+// sendList writes v as JSON. The list may contain hundreds of definitions, so it is compressed if
+// the client accepts gzip.
 func sendList(w http.ResponseWriter, r *http.Request, v any) error {
 	raw, err := json.Marshal(v)
 	if err != nil {
@@ -64,7 +66,7 @@ func sendList(w http.ResponseWriter, r *http.Request, v any) error {
 	h.Set("X-Content-Type-Options", "nosniff")
 	h.Set("Vary", "Accept-Encoding")
 	if !strings.Contains(r.Header.Get("Accept-Encoding"), "gzip") {
-		_, _ = w.Write(raw) // a failure means that the caller is gone
+		_, _ = w.Write(raw) // a write error means that the client has disconnected
 		return nil
 	}
 	h.Set("Content-Encoding", "gzip")

@@ -22,13 +22,12 @@ import (
 	"weir/node/maintenance"
 )
 
-// injury is a kind of damage to the home of a validator that is stopped.
-type injury struct {
-	file string // a pattern below the home; the newest that fits
+// corruption describes one kind of damage to the home of a stopped validator.
+type corruption struct {
+	file string // a glob relative to the home; the newest match is damaged
 	how  func([]byte) []byte
-	// part is what has to be named, and way is how it has to be mended. Without them the node has
-	// to go on by itself.
-	part, way string
+	// The error must name part and suggest remedy. If both are empty, the node must recover by itself.
+	part, remedy string
 }
 
 // Ways to damage a file.
@@ -41,7 +40,8 @@ func flipDigit(b []byte) []byte {
 }
 func half(b []byte) []byte { return b[:len(b)/2] }
 
-// inText cuts the first text in quotes: what is cut between two settings is a file with defaults.
+// inText truncates a file inside its first quoted string. Truncating between two settings would
+// leave a valid file with defaults.
 func inText(b []byte) []byte { return b[:bytes.IndexByte(b, '"')+2] }
 func none([]byte) []byte     { return nil }
 
@@ -52,15 +52,17 @@ const (
 	back  = "estore it from your copy of config/"
 )
 
-// injuries come together by line: one damage may hide another until it is mended.
-var injuries = [][]injury{
+// corruptions lists groups that are applied together. One corruption may hide another until it is
+// repaired.
+var corruptions = [][]corruption{
 	{
 		{"data/blockstore.db/*.log", flipThird, "data/blockstore.db", mend},
 		{"config/node_key.json", half, "config/node_key.json", mend},
 		{"data/evidence.db/MANIFEST-*", flipMiddle, "data/evidence.db", mend},
 	},
 	{
-		// What is lost may be blocks that the node has not used yet. Then it fetches them again.
+		// The lost blocks may be ones that the node has not executed yet, in which case it fetches them
+		// again.
 		{"data/blockstore.db/*.log", half, "", ""},
 		{"config/genesis.json", half, "config/genesis.json", again},
 	},
@@ -105,12 +107,12 @@ var injuries = [][]injury{
 	{{"data/blockstore.db/*.sst", half, "data/blockstore.db", join}},
 }
 
-// TestDamage damages files of a validator in a network that goes on. Whatever keeps it from
-// starting has to name each file and the way back, and following that has to bring the node back to
-// the others, with their app hashes.
+// TestDamage corrupts the files of one validator while the network keeps running. Each startup
+// error must name the file and the remedy. After the remedy is applied, the node must catch up with
+// the others and reach their app hashes.
 func TestDamage(t *testing.T) {
 	longtest.Require(t, "runs four validators for a minute")
-	t.Parallel() // it waits most of the time
+	t.Parallel() // the test mostly waits
 	homes, keys, base := makeHomes(t)
 	v := &victim{copied: t.TempDir(), member: &member{network: network{
 		home: homes[3].Dir, key: keys[3], pg: loopback(base + 32), http: loopback(base + 33),
@@ -141,20 +143,21 @@ func TestDamage(t *testing.T) {
 		}
 	}
 	insert(20)
-	for _, together := range injuries {
+	for _, together := range corruptions {
 		insert(5)
-		// Half of a log has to be several blocks: a node that has lost one makes it again by itself.
+		// Half of the log must span several blocks, because a node that has lost only one recreates it by
+		// itself.
 		waitHeight(t, v.member, heightOf(v.others[0]))
 		if err := v.stop(); err != nil {
 			t.Fatal(err)
 		}
 		begin := time.Now()
 		var files []string
-		for _, i := range together { // while the node still starts
-			v.provide(t, i.file)
+		for _, i := range together { // while the node can still start
+			v.ensureFile(t, i.file)
 		}
 		for _, i := range together {
-			files = append(files, v.injure(t, &i))
+			files = append(files, v.corrupt(t, &i))
 		}
 		v.recover(t, together, files)
 		t.Logf("%5.1f s  %v", time.Since(begin).Seconds(), files)
@@ -165,12 +168,12 @@ func TestDamage(t *testing.T) {
 type victim struct {
 	*member
 	others []*member
-	copied string // its config/ as it was made
+	copied string // a copy of its original config directory
 }
 
-// provide makes sure that there is a file that fits: stores write tables when they are opened
-// again.
-func (v *victim) provide(t *testing.T, pattern string) {
+// ensureFile makes sure that a file matches the pattern. Stores write their sstables when they are
+// reopened.
+func (v *victim) ensureFile(t *testing.T, pattern string) {
 	t.Helper()
 	if len(v.files(t, pattern)) > 0 {
 		return
@@ -180,8 +183,8 @@ func (v *victim) provide(t *testing.T, pattern string) {
 	}
 }
 
-// injure damages the newest file that fits, and returns its name.
-func (v *victim) injure(t *testing.T, i *injury) string {
+// corrupt damages the newest matching file and returns its name.
+func (v *victim) corrupt(t *testing.T, i *corruption) string {
 	t.Helper()
 	files := v.files(t, i.file)
 	if len(files) == 0 {
@@ -189,7 +192,7 @@ func (v *victim) injure(t *testing.T, i *injury) string {
 	}
 	var file string
 	var b []byte
-	for len(b) == 0 && len(files) > 0 { // a store may have begun a log just before its end
+	for len(b) == 0 && len(files) > 0 { // a store may have started a new log just before it stopped
 		file, files = files[len(files)-1], files[:len(files)-1]
 		var err error
 		if b, err = os.ReadFile(file); err != nil {
@@ -202,8 +205,9 @@ func (v *victim) injure(t *testing.T, i *injury) string {
 	return strings.TrimPrefix(file, v.home+"/")
 }
 
-// files are those that fit a pattern, the newest last. Of a store's tables and manifests they are
-// those it consists of: a kill leaves others, half written or replaced, that nothing reads again.
+// files returns the files that match a pattern, oldest first. Of a store's sstables and manifests
+// it returns only the live ones, because a kill leaves partial or obsolete files that are never
+// read again.
 func (v *victim) files(t *testing.T, pattern string) []string {
 	t.Helper()
 	files, err := filepath.Glob(filepath.Join(v.home, pattern))
@@ -237,8 +241,8 @@ func (v *victim) files(t *testing.T, pattern string) []string {
 	return files
 }
 
-// recover starts the node, follows what it says, and starts it again, until it runs.
-func (v *victim) recover(t *testing.T, together []injury, files []string) {
+// recover repeatedly starts the node and applies the remedy that it suggests, until the node runs.
+func (v *victim) recover(t *testing.T, together []corruption, files []string) {
 	t.Helper()
 	var said []string
 	for range len(together) + 2 {
@@ -274,18 +278,18 @@ func (v *victim) recover(t *testing.T, together []injury, files []string) {
 	}
 	for _, i := range together {
 		named := slices.ContainsFunc(strings.Split(strings.Join(said, "\n"), "\n"), func(s string) bool {
-			return strings.HasPrefix(s, i.part+": ") && strings.Contains(s, i.way) ||
-				i.way == mend && strings.HasPrefix(s, "repaired "+i.part+": ") ||
-				i.way == mend && strings.HasPrefix(s, i.part+": ") && strings.Contains(s, join)
+			return strings.HasPrefix(s, i.part+": ") && strings.Contains(s, i.remedy) ||
+				i.remedy == mend && strings.HasPrefix(s, "repaired "+i.part+": ") ||
+				i.remedy == mend && strings.HasPrefix(s, i.part+": ") && strings.Contains(s, join)
 		})
 		if i.part != "" && !named {
-			t.Errorf("%s is never told with %q: %q", i.part, i.way, said)
+			t.Errorf("%s is never told with %q: %q", i.part, i.remedy, said)
 		}
 	}
 }
 
-// follow does what a sentence says, and returns what that prints.
-func (v *victim) follow(t *testing.T, way string, together []injury) string {
+// follow applies a suggested remedy and returns its output.
+func (v *victim) follow(t *testing.T, way string, together []corruption) string {
 	t.Helper()
 	var out strings.Builder
 	switch way {
@@ -302,10 +306,10 @@ func (v *victim) follow(t *testing.T, way string, together []injury) string {
 	default:
 		for _, i := range together {
 			from := v.copied
-			if i.way == again {
+			if i.remedy == again {
 				from = v.others[0].home
 			}
-			if i.way != way {
+			if i.remedy != way {
 				continue
 			}
 			b, err := os.ReadFile(filepath.Join(from, i.part))
@@ -320,8 +324,9 @@ func (v *victim) follow(t *testing.T, way string, together []injury) string {
 	return out.String()
 }
 
-// try starts the node, and returns why it ended, or nil when it has come as far as the others. It
-// is a process of its own, because CometBFT leaves connections open that end with the process.
+// try starts the node. It returns the reason why the node exited, or nil once it has caught up with
+// the others. The node runs in a separate process, because CometBFT leaves connections open until
+// the process exits.
 func (v *victim) try(t *testing.T) error {
 	t.Helper()
 	cmd, said := v.command(), &bytes.Buffer{}
@@ -351,7 +356,7 @@ func (v *victim) try(t *testing.T) error {
 		heightOf(v.member), heightOf(v.others[0]))
 }
 
-// heightOf is the height of a node, 0 while it does not answer.
+// heightOf returns the height of a node, or 0 if it does not respond.
 func heightOf(m *member) int64 {
 	c, err := client.New("http://" + m.http)
 	if err != nil {

@@ -17,32 +17,33 @@ import (
 	"github.com/jackc/pgx/v5/pgproto3"
 )
 
-// What Debezium asks at its first start, as TestDebeziumEngine has recorded it. To record it anew:
+// The requests that Debezium sends when it first starts, as recorded by TestDebeziumEngine. To
+// record them again:
 //
 //	go test ./node -run TestDebezium -debezium 5m -record
 const debeziumRecord = "testdata/replication/debezium.json"
 
 var recording = flag.Bool("record", false, "record what Debezium sends, and what the answers are")
 
-// request is a statement as a client has sent it.
+// request is a statement as the client sent it.
 type request struct {
 	Connection  int
-	Replication bool `json:",omitempty"` // the connection speaks that protocol
-	Simple      bool `json:",omitempty"` // a text without parameters, in the simple protocol
+	Replication bool `json:",omitempty"` // sent on a replication connection
+	Simple      bool `json:",omitempty"` // sent with the simple query protocol
 	SQL         string
 	Args        []string `json:",omitempty"`
 	Answer      string   `json:",omitempty"`
 }
 
-// recorder stands between a client and a node, and writes down what the client sends.
+// recorder is a proxy between a client and a node that records the client's requests.
 type recorder struct {
 	mu     sync.Mutex
 	all    []request
 	opened int
-	over   bool // the client follows changes now
+	over   bool // the client has started streaming changes
 }
 
-// listen takes connections to an address.
+// listen accepts connections and forwards them to the given address.
 func (r *recorder) listen(t *testing.T, to string) (address string) {
 	t.Helper()
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
@@ -110,7 +111,7 @@ func (r *recorder) serve(client net.Conn, to string) {
 
 var snapshotID = regexp.MustCompile(`'h\d+'`)
 
-// add keeps a statement up to the one that follows changes; long ones once.
+// add records a request, unless streaming has started. Long statements are recorded only once.
 func (r *recorder) add(one request) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -138,12 +139,12 @@ func writeRecord(t *testing.T, all []request) {
 	}
 }
 
-// varying matches what is another one each time: positions, snapshots, times, numbers of networks
-// and transactions.
+// varying matches values that differ between runs: positions, snapshots, times, and network and
+// transaction IDs.
 var varying = regexp.MustCompile(
 	`\b[0-9A-F]+/[0-9A-F]+\b|\bh\d+\b|\b\d{4}-\d\d-\d\d \S+|\b\d{9,}\b`)
 
-// TestDebeziumStart sends what Debezium does, and compares the answers.
+// TestDebeziumStart replays Debezium's requests and compares the responses with the recorded ones.
 func TestDebeziumStart(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs a validator for some seconds")
@@ -192,7 +193,7 @@ func TestDebeziumStart(t *testing.T) {
 	}
 }
 
-// ask sends a statement as it was sent.
+// ask replays a request with the protocol that it was recorded with.
 func (a *request) ask(t *testing.T, on *pgconn.PgConn, snapshot string) (string, error) {
 	text := strings.ReplaceAll(a.SQL, "SNAPSHOT'", snapshot+"'")
 	if a.Simple {
@@ -206,7 +207,7 @@ func (a *request) ask(t *testing.T, on *pgconn.PgConn, snapshot string) (string,
 	return shown(r), r.Err
 }
 
-// answer is what a text in the simple protocol gives: the rows of the last statement, or its tag.
+// answer runs a simple query and returns the rows of its last statement, or the command tag.
 func answer(t *testing.T, c *pgconn.PgConn, text string) (string, error) {
 	all, err := c.Exec(t.Context(), text).ReadAll()
 	if err != nil || len(all) == 0 {

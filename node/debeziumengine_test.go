@@ -19,7 +19,7 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// Debezium takes most of a minute, so that TestDebeziumEngine runs when it is asked for:
+// Debezium takes almost a minute, so TestDebeziumEngine runs only on request:
 //
 //	mvn -f node/testdata/replication/debezium dependency:build-classpath
 //	go test ./node -run TestDebeziumEngine -debezium 5m
@@ -27,7 +27,7 @@ var debeziumTime = flag.Duration("debezium", 0, "how long TestDebeziumEngine may
 
 const debeziumFolder = "testdata/replication/debezium"
 
-// stocked makes what Debezium follows: the columns of a table and a view.
+// stocked creates the table and the view that Debezium follows, and returns their columns.
 func stocked(t *testing.T, c *pgx.Conn) map[string][]string {
 	t.Helper()
 	run(t, c, "CREATE TABLE", "CREATE TABLE stock (item text PRIMARY KEY, pieces int)")
@@ -37,7 +37,7 @@ func stocked(t *testing.T, c *pgx.Conn) map[string][]string {
 	return map[string][]string{"stock": {"item", "pieces"}, "total": {"letter", "items", "pieces"}}
 }
 
-// debezium is Debezium's engine in a process of its own, and what its events have added up to.
+// debezium runs Debezium's engine in a separate process and accumulates its events into rows.
 type debezium struct {
 	java    []string
 	columns map[string][]string
@@ -46,11 +46,11 @@ type debezium struct {
 	in      io.WriteCloser
 	out     *bufio.Scanner
 	log     *os.File
-	until   context.Context // when it has to be done
-	kept    bool            // it waits for a line
+	until   context.Context // carries the test's deadline
+	kept    bool            // the engine is waiting for a line of input
 }
 
-// newDebezium skips the test where Java, Maven or the packages are missing.
+// newDebezium skips the test if Java, Maven or the required packages are missing.
 func newDebezium(t *testing.T, address string, columns map[string][]string) *debezium {
 	t.Helper()
 	java, err := exec.LookPath("java")
@@ -140,7 +140,7 @@ func (d *debezium) start(t *testing.T) {
 	d.out.Buffer(nil, 1<<20)
 }
 
-// event is one of Debezium's, without what is the same in all.
+// event is a Debezium change event, without the fields that all events share.
 type event struct {
 	Key   json.RawMessage
 	Value *struct {
@@ -150,7 +150,7 @@ type event struct {
 	}
 }
 
-// batch takes the next events that were kept. One who has ended is started again.
+// batch reads the next batch of acknowledged events. It restarts the engine if it has exited.
 func (d *debezium) batch(t *testing.T) {
 	t.Helper()
 	if d.kept {
@@ -179,10 +179,11 @@ func (d *debezium) batch(t *testing.T) {
 	t.Fatalf("Debezium does not go on from %v", d.rows)
 }
 
-// apply adds an event up. An event that does not go on from the rows was lost or has come twice.
+// apply applies an event to the rows. An event that is inconsistent with them indicates a lost or
+// duplicate event.
 func (d *debezium) apply(t *testing.T, e event) {
 	t.Helper()
-	if e.Value == nil { // behind a delete, for Kafka
+	if e.Value == nil { // the Kafka tombstone that follows a delete
 		return
 	}
 	table, row := e.Value.Source.Table, e.Value.After
@@ -206,7 +207,7 @@ func (d *debezium) apply(t *testing.T, e event) {
 	}
 }
 
-// catchUp takes events until they have added up to what the node has.
+// catchUp reads events until the accumulated rows equal those on the node.
 func (d *debezium) catchUp(t *testing.T, c *pgx.Conn) {
 	t.Helper()
 	want := map[string]string{}
@@ -225,9 +226,9 @@ func (d *debezium) catchUp(t *testing.T, c *pgx.Conn) {
 	}
 }
 
-// TestDebeziumEngine follows a table and a view with Debezium's engine: first the rows that are
-// there, then each change once, through the death of the engine in the middle of a block, and that
-// of the node.
+// TestDebeziumEngine follows a table and a view with Debezium's engine. It must receive the
+// existing rows and then each change exactly once, even if the engine is killed in the middle of a
+// block or the node is killed.
 func TestDebeziumEngine(t *testing.T) {
 	if *debeziumTime == 0 {
 		t.Skip("runs Debezium for a minute: go test ./node -run TestDebeziumEngine -debezium 5m")

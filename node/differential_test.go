@@ -34,7 +34,8 @@ func newestVersion(g *auth.Genesis) {
 	g.ProtocolVersion, g.Parameters = protocol.Newest, auth.ParametersOf(protocol.Newest)
 }
 
-// TestScriptsEqualPostgres runs the programs that once differed, each named for its symptom.
+// TestScriptsEqualPostgres runs the programs whose results once differed from PostgreSQL's. Each is
+// named after its symptom.
 func TestScriptsEqualPostgres(t *testing.T) {
 	reference := referenceDatabase(t)
 	tester := newTester(t, node.ServeWithoutConsensus(t, newestVersion), reference)
@@ -71,7 +72,7 @@ func TestProgramsEqualPostgres(t *testing.T) {
 }
 
 // TestSearchPrograms runs generated programs without consensus, which is several times as fast.
-// With -v it reports what Weir refuses and what was never drawn:
+// With -v it reports the statements that Weir refuses and the constructs that were never generated:
 //
 //	go test ./node -v -timeout 0 -run TestSearchPrograms -sqldiff.statements 1000000
 func TestSearchPrograms(t *testing.T) {
@@ -116,7 +117,7 @@ func TestSearchPrograms(t *testing.T) {
 	t.Log(report)
 }
 
-// referenceDatabase starts PostgreSQL, and returns how to connect to a database that has Weir's
+// referenceDatabase starts PostgreSQL and returns the connection string of a database with Weir's
 // locale.
 func referenceDatabase(t *testing.T) string {
 	server := postgres.StartServer(t, "fsync=off", "synchronous_commit=off", "jit=off",

@@ -6,8 +6,8 @@ import (
 	"testing"
 )
 
-// TestDumpRestores: what pg_dump writes brings tables, their rows, views, types, functions and
-// schemas back, each with its owner.
+// TestDumpRestores checks that the output of pg_dump restores tables with their rows, views, types,
+// functions and schemas, each with its owner.
 func TestDumpRestores(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs a validator for some seconds")

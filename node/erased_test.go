@@ -76,8 +76,8 @@ func executePortal(t *testing.T, c *pgx.Conn, first ...pgproto3.FrontendMessage)
 	}
 }
 
-// Erased rows were shown AS OF an earlier height, to open transactions and cursors, and for a
-// dropped stream also after a restart.
+// Regression test: erased rows were visible AS OF an earlier height and to open transactions and
+// cursors. Those of a dropped stream were visible even after a restart.
 func TestErasedRowsAreUnreadableAtEveryHeight(t *testing.T) {
 	for version := protocol.First; version <= protocol.Newest; version++ {
 		t.Run(fmt.Sprint("version ", version), func(t *testing.T) { testErasedRows(t, version) })
@@ -95,7 +95,7 @@ func testErasedRows(t *testing.T, version uint32) {
 			"INSERT INTO "+s+" VALUES ('secret ada'), ('secret bob')",
 			"INSERT INTO "+s+" VALUES ('eve')")
 	}
-	// The checkpoints of another erasure put the payloads into the store.
+	// The checkpoints that a second erasure causes flush the payloads to the store.
 	execAll(t, c, "CREATE STREAM other (n int)", "INSERT INTO other VALUES (1), (2)")
 	eraseAndWait(t, c, "other")
 	execAll(t, c, "INSERT INTO other VALUES (3)")
@@ -126,7 +126,8 @@ func testErasedRows(t *testing.T, version uint32) {
 		})
 	}
 
-	// The deadline of one dropped stream passes after the DROP; the other erasure is in no state.
+	// The erasure deadline of one dropped stream passes after the DROP. The other erasure never
+	// appears in a committed state.
 	const erase = "ERASE FROM %s WHERE weir_offset BETWEEN 0 AND 1"
 	execAll(t, c, fmt.Sprintf(erase+" WITHIN '1 second'", "dropped"), "DROP STREAM dropped",
 		"BEGIN", fmt.Sprintf(erase, "at_once"), "DROP STREAM at_once", "COMMIT")
@@ -151,7 +152,7 @@ func testErasedRows(t *testing.T, version uint32) {
 	}
 }
 
-// checkErasedAt tries the routes to the rows that a stream had at a height.
+// checkErasedAt tries every way of reading the rows that a stream had at a height.
 func checkErasedAt(t *testing.T, n *network, stream string, height int64) {
 	t.Helper()
 	c := n.connect(t)
@@ -186,7 +187,8 @@ func checkErasedAt(t *testing.T, n *network, stream string, height int64) {
 	}
 }
 
-// The audit stopped at a block whose statement or new view read rows that were erased later.
+// Regression test: the audit stopped at a block in which a statement or a new view read rows that
+// were erased later.
 func TestAuditGetsPastErasure(t *testing.T) {
 	n := makeNetwork(t, func(*parameters) {})
 	n.history = 1000
@@ -196,7 +198,8 @@ func TestAuditGetsPastErasure(t *testing.T) {
 	for _, s := range []string{"first", "a", "b"} {
 		execAll(t, c, "CREATE STREAM "+s+" (who text)", "INSERT INTO "+s+" VALUES ('ada'), ('bob')")
 	}
-	eraseAndWait(t, c, "first") // the audit begins at a checkpoint that has the rows of the others
+	// the audit starts at a checkpoint that contains the other streams' rows
+	eraseAndWait(t, c, "first")
 	execAll(t, c, "INSERT INTO copied SELECT who FROM a")
 	eraseAndWait(t, c, "a")
 	execAll(t, c, "CREATE MATERIALIZED VIEW v AS SELECT count(*) AS n FROM b")
@@ -226,8 +229,8 @@ func TestAuditGetsPastErasure(t *testing.T) {
 	}
 }
 
-// After a restart, a stream that had grown since the last checkpoint and was then dropped gave an
-// internal error at the heights in between.
+// Regression test: if a stream grew after the last checkpoint and was then dropped, reading it at
+// the heights in between returned an internal error after a restart.
 func TestDroppedStreamBetweenCheckpoints(t *testing.T) {
 	n := makeNetwork(t, func(*parameters) {})
 	n.history = 1000

@@ -85,7 +85,8 @@ func TestExplainNamesTheExecutor(t *testing.T) {
 		{"SELECT max_by(k, id) FROM s", "chunked circuit, circuit", "chunked circuit"},
 		{"SELECT id + 1 FROM t", "circuit", "circuit"},
 		{"SELECT count(*) FROM t WHERE k = 3", "circuit", "circuit"}, // read through the index
-		{"SELECT sum(id + k) FROM s", aggregate, "vectorized"},       // which caches the stream
+		// also loads the stream into the cache
+		{"SELECT sum(id + k) FROM s", aggregate, "vectorized"},
 		{"SELECT k FROM s WHERE id = 7", "point lookup, circuit", "point lookup"},
 		// Fallbacks: several rows match, and the scan keeps too few rows.
 		{"SELECT id FROM s WHERE k = 7", "point lookup, circuit", "circuit"},

@@ -22,7 +22,8 @@ import (
 	"weir/node/subscribe"
 )
 
-// lineHook is a log that calls a function for each line with a text, in the goroutine that writes.
+// lineHook is a log handler that calls a function, in the logging goroutine, for each record with a
+// given message.
 type lineHook struct {
 	slog.Handler
 	text string
@@ -38,9 +39,10 @@ func (h lineHook) Handle(_ context.Context, r slog.Record) error {
 	return nil
 }
 
-// TestFailedStartBesideSnapshot: a node whose port is taken says so, although a snapshot is under
-// way and meets the closed store. If its panic gets out, it ends the tests, as it would the node.
-func TestFailedStartBesideSnapshot(t *testing.T) {
+// TestFailedStartDuringSnapshot checks that a node whose port is in use reports that error, even if
+// a background snapshot then runs into the closed store. An unrecovered panic would crash the test
+// binary, as it would crash the node.
+func TestFailedStartDuringSnapshot(t *testing.T) {
 	n := makeNetwork(t, func(p *parameters) { p.CheckpointBlocks = 1 })
 	n.start(t)
 	if _, err := n.connect(t).Exec(t.Context(), "CREATE TABLE t (id int PRIMARY KEY)"); err != nil {
@@ -55,8 +57,8 @@ func TestFailedStartBesideSnapshot(t *testing.T) {
 	}
 	defer taken.Close()
 
-	// A small snapshot is over at once. So its last line of log waits until the node has ended, and
-	// then goes on reading, as the snapshot of a large state does.
+	// A small snapshot finishes immediately. To imitate a large one, its last log call blocks until
+	// the node has stopped and then reads from the store.
 	var a *app.App
 	underWay, ended, survived := make(chan struct{}), make(chan struct{}), make(chan error, 1)
 	long := sync.OnceFunc(func() {
@@ -90,8 +92,8 @@ func TestFailedStartBesideSnapshot(t *testing.T) {
 	}
 }
 
-// awaitNone waits until no goroutine is in a function. One that panics stays there until it has
-// recovered.
+// awaitNone waits until no goroutine is running the named function. A goroutine that panics stays
+// in the function until it has recovered.
 func awaitNone(t *testing.T, function string) {
 	t.Helper()
 	for deadline := time.Now().Add(2 * time.Minute); ; time.Sleep(10 * time.Millisecond) {

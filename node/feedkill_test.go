@@ -18,21 +18,21 @@ import (
 
 var feedKills = flag.Int("feedkills", 6, "how often TestFeedKill kills a reader or the node")
 
-// feedReader adds up what it gets, and comes back with the last whole height. It remembers the sum
-// as of every height that it has heard of.
+// feedReader accumulates the changes that it receives, and resumes from the last complete height
+// after a failure. It records the accumulated rows at every height.
 type feedReader struct {
-	url   string
-	from  int64 // where it begins
-	mu    sync.Mutex
-	rows  map[string]string
-	whole int64 // 0: the rows at the beginning have not come whole
-	sums  map[int64]map[string]string
-	err   error
+	url      string
+	from     int64 // the starting height
+	mu       sync.Mutex
+	rows     map[string]string
+	complete int64 // the last complete height, or 0 until the initial rows are complete
+	sums     map[int64]map[string]string
+	err      error
 }
 
-// run reads until ctx ends, or the node does.
+// run reads until ctx is done or the node stops.
 func (r *feedReader) run(ctx context.Context) {
-	after, snapshot := r.whole, ""
+	after, snapshot := r.complete, ""
 	if after == 0 {
 		after, snapshot = r.from, "&snapshot=1"
 		r.rows = map[string]string{}
@@ -45,10 +45,10 @@ func (r *feedReader) run(ctx context.Context) {
 	}
 	resp, err := http.DefaultClient.Do(req)
 	if err != nil {
-		return // the node is not there
+		return // the node is down
 	}
 	defer resp.Body.Close()
-	rows := maps.Clone(r.rows) // what of a height came before the end does not count
+	rows := maps.Clone(r.rows) // the changes of an incomplete height are discarded
 	for in := json.NewDecoder(resp.Body); ; {
 		var l feedLine
 		if err := in.Decode(&l); err != nil {
@@ -56,7 +56,7 @@ func (r *feedReader) run(ctx context.Context) {
 		}
 		if l.Error != "" {
 			if ctx.Err() == nil {
-				r.err = fmt.Errorf("behind height %d: %s", r.whole, l.Error)
+				r.err = fmt.Errorf("behind height %d: %s", r.complete, l.Error)
 			}
 			return
 		}
@@ -73,16 +73,16 @@ func (r *feedReader) run(ctx context.Context) {
 		}
 		if l.Whole {
 			r.mu.Lock()
-			r.whole, r.rows = l.Height, maps.Clone(rows)
+			r.complete, r.rows = l.Height, maps.Clone(rows)
 			r.sums[l.Height] = r.rows
 			r.mu.Unlock()
 		}
 	}
 }
 
-// TestFeedKill kills readers of a view and their node at random moments while rows come in. Each
-// reader comes back with the last height that it has whole; what it has added up is the view, at
-// every height, and it ends with all that was acknowledged.
+// TestFeedKill kills the subscribers of a view and their node at random moments while rows are
+// written. Each subscriber resumes from its last complete height. Its accumulated rows must equal
+// the view at every height, and must finally include all acknowledged writes.
 func TestFeedKill(t *testing.T) {
 	if testing.Short() {
 		t.Skip("kills processes for some seconds")
@@ -108,7 +108,7 @@ func TestFeedKill(t *testing.T) {
 		reading.Go(func() {
 			for ctx.Err() == nil && r.err == nil {
 				if r.run(ctx); ctx.Err() == nil {
-					time.Sleep(20 * time.Millisecond) // the node starts
+					time.Sleep(20 * time.Millisecond) // wait for the node to start
 				}
 			}
 		})
@@ -156,7 +156,7 @@ func (n *network) follow(t *testing.T, c *pgx.Conn, r *feedReader) {
 	reading.Go(func() { r.run(ctx) })
 	for ctx.Err() == nil {
 		r.mu.Lock()
-		there := r.whole >= last
+		there := r.complete >= last
 		r.mu.Unlock()
 		if there {
 			cancel()
@@ -164,8 +164,8 @@ func (n *network) follow(t *testing.T, c *pgx.Conn, r *feedReader) {
 		time.Sleep(5 * time.Millisecond)
 	}
 	reading.Wait()
-	if r.err != nil || r.whole < last {
-		t.Fatalf("the reader has come to height %d of %d: %v", r.whole, last, r.err)
+	if r.err != nil || r.complete < last {
+		t.Fatalf("the reader has come to height %d of %d: %v", r.complete, last, r.err)
 	}
 }
 

@@ -10,10 +10,11 @@ import (
 	"weir/node/session"
 )
 
-// WarnLag is the lag above which a node warns its readers.
+// WarnLag is the replication lag above which a node adds a warning to query results.
 const WarnLag = 5 * time.Second
 
-// freshness implements session.Freshness by asking the validators.
+// freshness implements session.Freshness with the ReadIndex protocol, which asks the validators for
+// their heights.
 type freshness struct{ index *readindex.Reactor }
 
 // Lag implements session.Freshness.

@@ -14,7 +14,7 @@ import (
 	"weir/stream/value"
 )
 
-// health is what the node says about itself and its network.
+// health returns the sources from which the health checks report on the node and its network.
 func (n *assembly) health() *monitor.Node {
 	return &monitor.Node{
 		ChainID: n.gen.Domain.ChainID, Book: n.chain.Attendance(), Store: n.kv.Failure,
@@ -43,13 +43,14 @@ func (n *assembly) health() *monitor.Node {
 	}
 }
 
-// validators are the agreed ones by address, or those of the genesis file where none are agreed.
+// validators returns the validators by consensus address. It starts with those of the genesis file
+// and adds those of weir_validators, if the protocol version has that table.
 func validators(
 	reads *session.Sessions, founders []members.Founder, s *app.Snapshot,
 ) map[[20]byte]monitor.Member {
 	list := map[[20]byte]monitor.Member{}
 	for _, f := range founders {
-		hash := sha256.Sum256(f.Key[:]) // CometBFT's address of a key is the beginning of its hash
+		hash := sha256.Sum256(f.Key[:]) // a CometBFT address is a prefix of the key's hash
 		list[[20]byte(hash[:20])] = monitor.Member{Node: f.Node}
 	}
 	if s == nil || !s.Rules().Members {

@@ -11,7 +11,8 @@ import (
 	"weir/client/verify"
 )
 
-// Of the transactions that changed a row in one block, a history kept only the last.
+// Regression test: if several transactions in one block changed a row, the history recorded only
+// the last.
 func TestHistoryKeepsEveryCommit(t *testing.T) {
 	n := makeNetworkOf(t, protocol.Newest, func(*parameters) {})
 	n.start(t)

@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// TestFloatsInJSONByVersion: floats keep their value in a jsonb since version 2, and version 1 goes
-// on rounding them, in tables, streams and views.
+// TestFloatsInJSONByVersion checks that floats keep their exact value in jsonb from protocol
+// version 2 on, and that version 1 still rounds them, in tables, streams and views.
 func TestFloatsInJSONByVersion(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs validators for some seconds")

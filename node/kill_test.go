@@ -38,7 +38,7 @@ func TestMain(m *testing.M) {
 			Home: dir, Name: "node0", Gateway: ed25519.NewKeyFromSeed(seed),
 			PG: os.Getenv(childVar + "_PG"), HTTP: os.Getenv(childVar + "_HTTP"),
 			Ledger: config.Ledger{HistoryBlocks: history},
-		}.WithChanges(openDoor(os.Getenv(childVar+"_FEEDS"))))
+		}.WithChanges(serveFeeds(os.Getenv(childVar+"_FEEDS"))))
 		err = maintenance.Explain(dir, err)
 	}
 	fmt.Fprintln(os.Stderr, err)

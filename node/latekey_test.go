@@ -14,8 +14,8 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 )
 
-// TestSubscriptionLateKey has a real PostgreSQL follow a table whose primary key came last, as in a
-// dump, with an enum, through changes of keys, TRUNCATE and ALTER TABLE.
+// TestSubscriptionLateKey subscribes a real PostgreSQL to a table that has an enum column and whose
+// primary key was added last, as in a dump. It covers key updates, TRUNCATE and ALTER TABLE.
 func TestSubscriptionLateKey(t *testing.T) {
 	pg := postgres.Start(t)
 	n := nodetest.Start(t, func(g *auth.Genesis) { g.ProtocolVersion = protocol.Newest })

@@ -20,19 +20,20 @@ import (
 	"weir/node/subscribe"
 )
 
-// listen opens the PostgreSQL wire, the HTTP API, and the port of metrics.
+// listen starts the listeners for the PostgreSQL protocol, the HTTP API and the metrics.
 func (n *assembly) listen(ctx context.Context, start func(string, func() error)) error {
-	keeper, err := authn.Open(n.opts.Home, n.opts.Access, n.opts.Log)
+	authenticator, err := authn.Open(n.opts.Home, n.opts.Access, n.opts.Log)
 	if err != nil {
 		return err
 	}
-	var secured *tls.Config
+	var tlsConfig *tls.Config
 	if n.opts.TLS.Cert != "" {
-		if secured, err = authn.Server(n.opts.Home, n.opts.TLS, n.opts.Log); err != nil {
+		if tlsConfig, err = authn.Server(n.opts.Home, n.opts.TLS, n.opts.Log); err != nil {
 			return err
 		}
 	}
-	// Both ports are open before either answers: a client that has reached one finds the other.
+	// Both ports are opened before either is served, so a client that has reached one can also connect
+	// to the other.
 	pg, err := open(n.opts.PG)
 	if err != nil {
 		return fmt.Errorf("listen for PostgreSQL clients: %w", err)
@@ -46,16 +47,16 @@ func (n *assembly) listen(ctx context.Context, start func(string, func() error))
 	}
 	n.listenMetrics(ctx, start)
 	if pg != nil {
-		n.servePG(ctx, start, pg, keeper, secured)
+		n.servePG(ctx, start, pg, authenticator, tlsConfig)
 	}
 	if web != nil {
-		n.serveHTTP(ctx, start, web, keeper, secured)
+		n.serveHTTP(ctx, start, web, authenticator, tlsConfig)
 	}
 	return nil
 }
 
-// rpcAccess says how much of CometBFT's RPC is served. It cannot tell roles apart, so a node with
-// access control never shows blocks there.
+// rpcAccess returns how much of CometBFT's RPC to serve. The RPC cannot authenticate roles, so a
+// node with access control does not serve blocks there unless open_rpc is set.
 func rpcAccess(a *config.Access) consensus.Access {
 	switch {
 	case a == nil || a.OpenRPC:
@@ -66,7 +67,7 @@ func rpcAccess(a *config.Access) consensus.Access {
 	return consensus.RemoteOnly
 }
 
-// open listens on an address, or returns nil for an empty one.
+// open listens on a TCP address. It returns nil if the address is empty.
 func open(address string) (net.Listener, error) {
 	if address == "" {
 		return nil, nil
@@ -75,10 +76,10 @@ func open(address string) (net.Listener, error) {
 }
 
 func (n *assembly) servePG(ctx context.Context, start func(string, func() error), ln net.Listener,
-	keeper *authn.Doors, secured *tls.Config,
+	authenticator *authn.Doors, tlsConfig *tls.Config,
 ) {
 	srv := pgwire.New(pgwire.Config{
-		Backend: n.wire(ctx), Keeper: keeper, TLS: secured,
+		Backend: n.wire(ctx), Keeper: authenticator, TLS: tlsConfig,
 		ParseText: answers.ParseText, Version: Version, Logger: n.opts.Log,
 		Limits: wireLimits(n.opts.Limits),
 	})
@@ -86,18 +87,18 @@ func (n *assembly) servePG(ctx context.Context, start func(string, func() error)
 	context.AfterFunc(ctx, func() {
 		stop, done := context.WithTimeout(context.WithoutCancel(ctx), shutdownWait)
 		defer done()
-		_ = srv.Shutdown(stop) // whoever is still here had the time to end
+		_ = srv.Shutdown(stop) // remaining clients have had their grace period
 	})
 }
 
 func (n *assembly) serveHTTP(ctx context.Context, start func(string, func() error), ln net.Listener,
-	keeper *authn.Doors, secured *tls.Config,
+	authenticator *authn.Doors, tlsConfig *tls.Config,
 ) {
 	back := n.backend()
 	api := httpapi.Options{
-		Log: n.opts.Log, Routes: n.routes(back), TLS: keeper.Asks(secured),
+		Log: n.opts.Log, Routes: n.routes(back), TLS: authenticator.Asks(tlsConfig),
 		Guard: func(next http.Handler) http.Handler {
-			next = keeper.Handler(next)
+			next = authenticator.Handler(next)
 			if len(n.opts.Names) > 0 || config.IsLocal(n.opts.HTTP) {
 				next = authn.Hosts(n.opts.Names, next)
 			}
@@ -111,16 +112,19 @@ func (n *assembly) serveHTTP(ctx context.Context, start func(string, func() erro
 	start("serve the HTTP API", func() error { return srv.Serve(ctx, ln) })
 }
 
-// routes are the paths that other rooms answer on the HTTP port.
+// routes returns the HTTP routes that other packages implement.
 func (n *assembly) routes(b *backend) []httpapi.Route {
-	changes := subscribe.Door{Sessions: n.sessions, Source: n.counted(monitor.HTTP), Log: n.opts.Log}
+	changes := subscribe.Door{
+		Sessions: n.sessions, Source: n.meteredSource(monitor.HTTP),
+		Log: n.opts.Log,
+	}
 	return append(slices.Concat(
 		n.health().Routes(), n.consoleRoutes(),
 		(&ranges.Server{App: n.app, Way: b.prover, MayRead: n.mayRead}).Routes(),
 	), changes.Route())
 }
 
-// wireLimits are the limits of weir.toml as the PostgreSQL wire has them.
+// wireLimits converts the limits in weir.toml to those of the PostgreSQL server.
 func wireLimits(p config.PG) pgwire.Limits {
 	l := pgwire.Limits{
 		Connections: p.Connections, MessageBytes: p.MessageBytes,
@@ -134,10 +138,11 @@ func wireLimits(p config.PG) pgwire.Limits {
 	return l
 }
 
-// mayRead refuses a caller of the HTTP API who has no right to read a relation as of a height.
+// mayRead returns an error if the caller of an HTTP request may not read a relation at the given
+// height.
 func (n *assembly) mayRead(r *http.Request, height int64, relation uint32) error {
 	s, err := n.sessions.Node.Newest(r.Context(), 0)
-	if err == nil && s.Catalog().ByID(relation) == nil { // only the past knows who read it
+	if err == nil && s.Catalog().ByID(relation) == nil { // dropped: use the privileges at that height
 		s, err = n.sessions.Node.At(r.Context(), height)
 	}
 	if err != nil {

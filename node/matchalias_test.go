@@ -8,7 +8,7 @@ import (
 	"weir/node"
 )
 
-func TestMatchRecognizeBehindAnAliasApplies(t *testing.T) {
+func TestMatchRecognizeAfterAnAliasApplies(t *testing.T) {
 	address := node.ServeWithoutConsensus(t, newestVersion)
 	c, err := pgx.Connect(t.Context(), "postgres://weir@"+address+"/weir")
 	if err != nil {

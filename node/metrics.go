@@ -25,15 +25,15 @@ import (
 	"weir/stream/window"
 )
 
-// listenMetrics opens the port of metrics and health checks. A validator whose port is taken has
-// better things to do than to stop: it goes on without.
+// listenMetrics starts the listener for metrics and health checks. If the port is in use it only
+// logs an error, because that is no reason to stop a validator.
 func (n *assembly) listenMetrics(ctx context.Context, start func(string, func() error)) {
 	if n.opts.Metrics == "" {
 		return
 	}
 	ln, err := net.Listen("tcp", n.opts.Metrics)
 	if err != nil {
-		n.opts.Log.Error("no metrics are served: free the port, or set another one as metrics under "+
+		n.opts.Log.Error("cannot serve metrics: free the port, or change metrics under "+
 			"[listen] in weir.toml", "err", err)
 		return
 	}
@@ -49,8 +49,8 @@ func (n *assembly) listenMetrics(ctx context.Context, start func(string, func() 
 	start("metrics", func() error { return monitor.ServeMetrics(ctx, ln, served, n.opts.Log) })
 }
 
-// measured is how the node stands, for a scrape.
-func (n *assembly) measured() (now monitor.MetricsState) {
+// metricsState collects the current values of the node's gauges for a scrape.
+func (n *assembly) metricsState() (now monitor.MetricsState) {
 	_, now.PoolBytes = n.app.PoolLen()
 	now.Checkpoint = n.app.Durable()
 	now.CacheLoads = n.app.Ledger().Cache().Loads
@@ -80,7 +80,8 @@ func (n *assembly) measured() (now monitor.MetricsState) {
 	return now
 }
 
-// labelOf is a name that no other relation has: with its schema, unless that is public.
+// labelOf returns a unique metric label for a relation: its name, qualified unless its schema is
+// public.
 func labelOf(cat *catalog.Catalog, r *catalog.Relation) string {
 	switch {
 	case r.Schema != catalog.Public:
@@ -91,8 +92,8 @@ func labelOf(cat *catalog.Catalog, r *catalog.Relation) string {
 	return r.Name
 }
 
-// lag is the time of the last block less the lowest watermark of the streams below a view, nil if
-// none has one.
+// lag returns the time of the last block minus the lowest watermark of the streams on which a view
+// depends. It returns nil if none of them has a watermark.
 func lag(s *app.Snapshot, view *catalog.Relation) *time.Duration {
 	lowest, seen := int64(window.None), map[uint32]bool{}
 	var visit func(id uint32)
@@ -119,26 +120,28 @@ func lag(s *app.Snapshot, view *catalog.Relation) *time.Duration {
 	return &d
 }
 
-// counts are the node's metrics. They begin before the node runs, and count from then on.
-type counts struct {
+// nodeMetrics holds the node's metrics. It is created before the node, and starts counting when the
+// node runs.
+type nodeMetrics struct {
 	*monitor.Metrics
-	node atomic.Pointer[assembly] // nil until it runs
+	node atomic.Pointer[assembly] // nil until the node runs
 }
 
-func newCounts() *counts {
-	c := &counts{}
+func newNodeMetrics() *nodeMetrics {
+	c := &nodeMetrics{}
 	c.Metrics = monitor.NewMetrics(func() monitor.MetricsState {
 		if n := c.node.Load(); n != nil {
-			return n.measured()
+			return n.metricsState()
 		}
 		return monitor.MetricsState{}
 	})
 	return c
 }
 
-// committed tells the hub what blocks did, and counts those that come while the node runs: it has
-// counted those that it executes again.
-func (c *counts) committed(h *submit.Hub) func(*app.Committed) {
+// committed returns the callback for committed blocks, which notifies the hub and updates the
+// metrics. Blocks that are replayed during startup are not counted, because they were counted
+// before the restart.
+func (c *nodeMetrics) committed(h *submit.Hub) func(*app.Committed) {
 	return func(did *app.Committed) {
 		h.Committed(did)
 		n := c.node.Load()
@@ -155,25 +158,25 @@ func (c *counts) committed(h *submit.Hub) func(*app.Committed) {
 	}
 }
 
-// statement counts one that came over the PostgreSQL wire.
-func (c *counts) statement(took time.Duration, err error) {
+// statement records a statement received over the PostgreSQL protocol.
+func (c *nodeMetrics) statement(took time.Duration, err error) {
 	c.Asked(monitor.PostgreSQL, took, sqlstate(err))
 }
 
-// asked counts one that came another way.
-func (c *counts) asked(door string, begun time.Time, err *error) {
-	c.Asked(door, time.Since(begun), sqlstate(*err))
+// recordQuery records a query received at another endpoint.
+func (c *nodeMetrics) recordQuery(endpoint string, begun time.Time, err *error) {
+	c.Asked(endpoint, time.Since(begun), sqlstate(*err))
 }
 
-// submitted counts a write of a session.
-func (c *counts) submitted(begun time.Time, err *error) {
+// submitted records a session's write, if it was committed or rejected.
+func (c *nodeMetrics) submitted(begun time.Time, err *error) {
 	if rej := tx.AsReject(*err); rej != nil || *err == nil {
 		c.decided(begun, rej)
 	}
 }
 
-// decided counts a transaction that the network has applied or rejected.
-func (c *counts) decided(begun time.Time, rej *tx.Reject) {
+// decided records a transaction that the network has committed or rejected.
+func (c *nodeMetrics) decided(begun time.Time, rej *tx.Reject) {
 	code := ""
 	if rej != nil {
 		code = rej.Name()
@@ -181,7 +184,7 @@ func (c *counts) decided(begun time.Time, rej *tx.Reject) {
 	c.Submitted(time.Since(begun), code)
 }
 
-// sqlstate is that of an error, empty for none.
+// sqlstate returns the SQLSTATE of err, or "" if err is nil.
 func sqlstate(err error) string {
 	if err == nil {
 		return ""

@@ -11,16 +11,17 @@ import (
 	"testing"
 )
 
-// dashboards are the files whose metrics a node must have.
+// dashboards lists the files that refer to metrics which a node must export.
 var dashboards = []string{
 	"../docs/operations/grafana/weir.json", "../docs/operations/grafana/alerts.yml",
 }
 
-// elsewhere are names that a network of one does not have, and that of a relation.
-var elsewhere = map[string]bool{"cometbft_p2p_peers": true, "weir_views": true}
+// exemptNames lists names in those files that need not be exported: a metric that a single-node
+// network lacks, and the name of a relation.
+var exemptNames = map[string]bool{"cometbft_p2p_peers": true, "weir_views": true}
 
-// TestMetrics: a running node has every metric that the dashboard and the alerts ask for, and
-// counts rows by what became of them. Names that users choose break nothing.
+// TestMetrics checks that a running node exports every metric that the dashboard and the alerts
+// use, that it counts rows by outcome, and that unusual relation names do not break the output.
 func TestMetrics(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs a validator for some seconds")
@@ -63,7 +64,7 @@ func TestMetrics(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	page.Host = "page.example" // whose name leads to this machine
+	page.Host = "page.example" // simulates DNS rebinding
 	if no, err := http.DefaultClient.Do(page); err != nil || no.StatusCode != 421 {
 		t.Errorf("a page of another site reads metrics: %v, %v", no, err)
 	} else {
@@ -88,7 +89,7 @@ func TestMetrics(t *testing.T) {
 	checkAsked(t, text)
 }
 
-// checkAsked looks for every name in the dashboards.
+// checkAsked checks that text contains every metric that the dashboards use.
 func checkAsked(t *testing.T, text string) {
 	names := regexp.MustCompile(`\b(weir|cometbft|go|process)_[a-z0-9_]+\b`)
 	for _, file := range dashboards {
@@ -101,7 +102,7 @@ func checkAsked(t *testing.T, text string) {
 			t.Errorf("%s asks for no metric", file)
 		}
 		for _, name := range asked {
-			if !elsewhere[name] && !strings.Contains(text, "\n"+name+"{") &&
+			if !exemptNames[name] && !strings.Contains(text, "\n"+name+"{") &&
 				!strings.Contains(text, "\n"+name+" ") {
 				t.Errorf("%s asks for %s, which the node does not have", file, name)
 			}
@@ -112,7 +113,7 @@ func checkAsked(t *testing.T, text string) {
 	}
 }
 
-// TestDashboard: panels have numbers of their own and do not cover one another.
+// TestDashboard checks that the panels have unique IDs and do not overlap.
 func TestDashboard(t *testing.T) {
 	text, err := os.ReadFile(dashboards[0])
 	if err != nil {

@@ -5,11 +5,12 @@ import (
 	"weir/node/submit"
 )
 
-// Names that programs of others use, which have moved to packages of their own.
+// These constants are defined in other packages. They remain here because they are part of the
+// released API.
 const (
 	Database           = session.Database
 	KeptBlocks         = submit.KeptBlocks
-	MaxBlockStatements = 16 // on any network; newer rules allow more
+	MaxBlockStatements = 16 // allowed on every network; newer protocol versions allow more
 	MaxCopyIntoTable   = session.MaxCopyIntoTable
 	MaxSavepoints      = session.MaxSavepoints
 	ValidBlocks        = submit.ValidBlocks

@@ -17,7 +17,7 @@ import (
 	"weir/stream/streamtest/postgres"
 )
 
-// answerOrState is the answer of a statement, or its SQLSTATE.
+// answerOrState returns the result of a statement, or its SQLSTATE if it fails.
 func answerOrState(t *testing.T, c *pgconn.PgConn, text string) string {
 	t.Helper()
 	out, err := answer(t, c, text)
@@ -48,7 +48,8 @@ func TestOrderEqualsPostgres(t *testing.T) {
 	}
 }
 
-// expectAll runs pairs of a statement and its outcome; "" is any success.
+// expectAll runs pairs of a statement and its expected outcome. An empty outcome matches any
+// success.
 func expectAll(t *testing.T, c *pgconn.PgConn, pairs ...string) {
 	t.Helper()
 	for i := 0; i < len(pairs); i += 2 {
@@ -103,7 +104,8 @@ func TestEnumParametersKeepTheirType(t *testing.T) {
 	}
 }
 
-// TestProofsKeepOrder: the verifier derives the same order, also by a key that a view leaves out.
+// TestProofsKeepOrder checks that the verifier derives the same row order, even if a view omits the
+// sort key.
 func TestProofsKeepOrder(t *testing.T) {
 	n := nodetest.Start(t)
 	c, err := pgconn.Connect(t.Context(), n.DSN("weir"))
@@ -156,8 +158,8 @@ func TestOrderRefusals(t *testing.T) {
 	)
 }
 
-// TestOlderNetworksRefuseWrongOrder: version 2 reads in the right order, and its sessions refuse
-// only writes that would be wrong.
+// TestOlderNetworksRefuseWrongOrder checks that protocol version 2 reads rows in the right order,
+// and that its sessions refuse only the writes whose result would be wrong.
 func TestOlderNetworksRefuseWrongOrder(t *testing.T) {
 	c, _ := writeRoutes(t, 2)
 	const insert = "INSERT INTO t (name) SELECT * FROM unnest"

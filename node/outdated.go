@@ -7,7 +7,8 @@ import (
 	"weir/app/members"
 )
 
-// checkRules returns an error if the next block goes by rules that this release does not know.
+// checkRules returns an error if the next block requires a protocol version that this release does
+// not support.
 func checkRules(a *app.App) error {
 	s := a.Snapshot()
 	if s == nil { // no block yet

@@ -8,7 +8,7 @@ import (
 	"weir/node"
 )
 
-func TestParametersBesideASequenceCanBePlanned(t *testing.T) {
+func TestParametersWithASequenceCanBePlanned(t *testing.T) {
 	ctx, address := t.Context(), node.ServeWithoutConsensus(t, newestVersion)
 	c, err := pgconn.Connect(ctx, "postgres://weir@"+address+"/weir")
 	if err != nil {

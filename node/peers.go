@@ -18,29 +18,31 @@ import (
 	"weir/stream/value"
 )
 
-// circle knows the nodes of the network's members. CometBFT asks it who may connect, if
-// filter_peers in config.toml is true, and where to find them.
-type circle struct {
+// peerAllowlist wraps the application and knows the nodes of the network's members. It supplies
+// their addresses, and if filter_peers is set in config.toml, CometBFT asks it whether a peer may
+// connect.
+type peerAllowlist struct {
 	*app.App
 	founders []string // ID@HOST:PORT, from the genesis file
-	admitted []string // ids that weir.toml has, and config.toml beside the founders
+	admitted []string // node IDs from weir.toml, and those from config.toml that are not founders
 	log      *slog.Logger
 	mu       sync.Mutex
-	told     map[string]bool // ids of strangers that are in the log
+	logged   map[string]bool // IDs of refused peers that have been logged
 	reads    *session.Sessions
 }
 
-// newCircle reads the members of the genesis file, which hold until there is a first block.
-func newCircle(
+// newPeerAllowlist returns an allowlist that uses the members of the genesis file until the first
+// block is committed.
+func newPeerAllowlist(
 	a *app.App, from session.Node, appState []byte, home string, p config.Peers, log *slog.Logger,
-) (*circle, error) {
+) (*peerAllowlist, error) {
 	configured, err := consensus.Peers(home)
 	if err != nil {
 		return nil, err
 	}
-	c := &circle{
+	c := &peerAllowlist{
 		App: a, admitted: slices.Clone(p.Admit), reads: &session.Sessions{Node: from},
-		log: log, told: map[string]bool{},
+		log: log, logged: map[string]bool{},
 	}
 	var g struct {
 		Gateways []struct {
@@ -55,16 +57,16 @@ func newCircle(
 			c.founders = append(c.founders, gw.Address)
 		}
 	}
-	for _, id := range configured { // a founder who is voted out stands there for ever
-		if !has(c.founders, id) {
+	for _, id := range configured { // config.toml still lists founders that were voted out
+		if !containsNode(c.founders, id) {
 			c.admitted = append(c.admitted, id)
 		}
 	}
 	return c, nil
 }
 
-// addresses are those of the members' nodes, as ID@HOST:PORT.
-func (c *circle) addresses() []string {
+// addresses returns the addresses of the members' nodes, as ID@HOST:PORT.
+func (c *peerAllowlist) addresses() []string {
 	s := c.Snapshot()
 	if s == nil || !s.Rules().Members {
 		return c.founders
@@ -87,36 +89,38 @@ func (c *circle) addresses() []string {
 	return list
 }
 
-// admits reports whether a node may connect. A network whose members have said no address has no
-// list of them: everybody may.
-func (c *circle) admits(id string) bool {
+// admits reports whether a node may connect. If no member has declared an address, there is no
+// allowlist and any node may connect.
+func (c *peerAllowlist) admits(id string) bool {
 	list := c.addresses()
 	return len(list) == 0 && len(c.founders) == 0 || slices.Contains(c.admitted, id) ||
-		has(list, id)
+		containsNode(list, id)
 }
 
-// has reports whether one of the addresses is that of a node.
-func has(addresses []string, id string) bool {
+// containsNode reports whether one of the addresses belongs to the node with the given ID.
+func containsNode(addresses []string, id string) bool {
 	return slices.ContainsFunc(addresses, func(a string) bool { return strings.HasPrefix(a, id+"@") })
 }
 
 const (
-	codeStranger = 1   // refuses a peer
-	maxTold      = 100 // strangers in the log: anyone can make up ids
+	codeUnknownPeer = 1   // the ABCI code that refuses a peer
+	maxLoggedPeers  = 100 // bounds the log, since anyone can generate node IDs
 )
 
-// Query implements abci.Application. CometBFT asks nothing else.
-func (c *circle) Query(_ context.Context, r *abci.RequestQuery) (*abci.ResponseQuery, error) {
+// Query implements abci.Application. CometBFT uses it only to filter peers.
+func (c *peerAllowlist) Query(
+	_ context.Context, r *abci.RequestQuery,
+) (*abci.ResponseQuery, error) {
 	id, ok := strings.CutPrefix(r.Path, "/p2p/filter/id/")
-	if !ok || c.admits(id) { // addresses say nothing: several members may share one
+	if !ok || c.admits(id) { // no filter by address: members may share one
 		return &abci.ResponseQuery{}, nil
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if len(c.told) < maxTold && !c.told[id] {
-		c.told[id] = true
+	if len(c.logged) < maxLoggedPeers && !c.logged[id] {
+		c.logged[id] = true
 		c.log.Warn("refused a node that belongs to no member; [peers] in weir.toml can admit it",
 			"id", id)
 	}
-	return &abci.ResponseQuery{Code: codeStranger, Log: "it belongs to no member"}, nil
+	return &abci.ResponseQuery{Code: codeUnknownPeer, Log: "it belongs to no member"}, nil
 }

@@ -13,9 +13,9 @@ import (
 	"weir/node/config"
 )
 
-// TestStrangers asks who may connect before the first block: founders, and whom the operator
-// admits.
-func TestStrangers(t *testing.T) {
+// TestPeerAllowlist checks which peers may connect before the first block: the founders and those
+// that the operator has configured.
+func TestPeerAllowlist(t *testing.T) {
 	id := func(n int) string { return fmt.Sprintf("%040x", n) }
 	home := t.TempDir()
 	_, err := consensus.InitHome(consensus.InitOptions{
@@ -26,9 +26,10 @@ func TestStrangers(t *testing.T) {
 	}
 	for state, allowed := range map[string]string{
 		`{"gateways": [{"address": "` + id(1) + `@alpha.example:1"}]}`: "1 2 3",
-		`{"gateways": [{"node": "node0"}]}`:                            "1 2 3 4", // it has no list
+		// no addresses, so no allowlist
+		`{"gateways": [{"node": "node0"}]}`: "1 2 3 4",
 	} {
-		c, err := newCircle(new(app.App), nil, []byte(state), home,
+		c, err := newPeerAllowlist(new(app.App), nil, []byte(state), home,
 			config.Peers{Admit: []string{id(2)}}, slog.New(slog.DiscardHandler))
 		if err != nil {
 			t.Fatal(err)

@@ -17,11 +17,11 @@ import (
 	"weir/stream/value"
 )
 
-// TestKilledReadersGoOnExactly: readers that keep nothing on disk write numbers to two streams as
-// the same producer, with 8 bodies under way. They are killed at random moments, sometimes the
-// node is too, and the next ones go on by the position that stands in the network: each number is
-// there once.
-func TestKilledReadersGoOnExactly(t *testing.T) {
+// TestKilledReadersResumeExactlyOnce runs source readers without local state that write numbers to
+// two streams as the same producer, with 8 transactions in flight. The readers, and sometimes the
+// node, are killed at random moments. Their successors resume from the position stored in the
+// network, and each number must appear exactly once.
+func TestKilledReadersResumeExactlyOnce(t *testing.T) {
 	longtest.Require(t, "kills readers and a validator")
 	const seed, numbers = 20261220, 150_000
 	rng := rand.New(rand.NewPCG(seed, 5))
@@ -73,8 +73,8 @@ func TestKilledReadersGoOnExactly(t *testing.T) {
 	}
 }
 
-// count writes the numbers that the position of a stream leaves to write, and dies after some time.
-// Where bodies of a killed reader come in behind it, it reads the position again.
+// count writes the numbers after the stream's stored position, and stops abruptly after some time.
+// If in-flight transactions of a killed reader commit in the meantime, it reads the position again.
 func count(ctx context.Context, n *network, key *client.Key, stream string, batch, numbers int,
 	life time.Duration,
 ) error {

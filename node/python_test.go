@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// TestPythonClients runs a script for each client of testdata/python that this machine has: the
+// TestPythonClients runs the script in testdata/python for each client library that is installed. A
 // script connects, reads a stream, a table and a view, and writes a row.
 func TestPythonClients(t *testing.T) {
 	if testing.Short() {
@@ -59,7 +59,7 @@ func TestPythonClients(t *testing.T) {
 			}
 			defer script.Close()
 			cmd := exec.CommandContext(t.Context(), python, "-", n.url())
-			cmd.Stdin = script // a script has the name of what it imports
+			cmd.Stdin = script // run from its file, a script would shadow the module that it imports
 			if out, err := cmd.CombinedOutput(); err != nil {
 				t.Errorf("%v\n%s", err, out)
 			}

@@ -9,8 +9,8 @@ import (
 	"weir/node/pgwire"
 )
 
-// judged adds to a receipt what became of the rows of one of its Appends.
-func judged(out *api.Receipt, op *app.OpResult, j app.Judged) {
+// addRowCounts adds the numbers of late and rejected rows of one Append operation to a receipt.
+func addRowCounts(out *api.Receipt, op *app.OpResult, j app.Judged) {
 	out.Late, out.Rejected = out.Late+uint64(j.Late), out.Rejected+uint64(j.Rejected)
 	for why, n := range j.Reasons {
 		if out.Reasons == nil {
@@ -24,12 +24,12 @@ func judged(out *api.Receipt, op *app.OpResult, j app.Judged) {
 	}
 }
 
-// judged tells a session of rows of an Append that are not simply in their stream. The rows are
-// committed, so what it cannot find out it leaves out.
-func (s sender) judged(op *app.OpResult) (out []*pgwire.Error) {
+// appendNotices returns the notices that tell a session about the late and rejected rows of an
+// Append. The rows are already committed, so a failure to look them up only omits the notices.
+func (s sender) appendNotices(op *app.OpResult) (out []*pgwire.Error) {
 	snap := s.app.Snapshot()
 	def := snap.Catalog.ByID(op.Relation)
-	if def == nil || op.Rows == 0 { // no Append, or its stream was dropped since
+	if def == nil || op.Rows == 0 { // not an Append, or the stream has been dropped
 		return nil
 	}
 	j, err := snap.Judged(op.Relation, op.FirstOffset, int(op.Rows))
@@ -37,21 +37,22 @@ func (s sender) judged(op *app.OpResult) (out []*pgwire.Error) {
 		return nil
 	}
 	var r api.Receipt
-	judged(&r, op, j)
+	addRowCounts(&r, op, j)
 	var sum api.Judged
 	sum.Add(&r)
-	if said := sum.LateRows(def.Name); len(said) > 0 {
-		out = append(out, aside("NOTICE", said...))
+	if lines := sum.LateRows(def.Name); len(lines) > 0 {
+		out = append(out, newNotice("NOTICE", lines...))
 	}
-	if sum.Rejected > 0 { // by rules under which a body cannot be refused for them
-		out = append(out, aside("WARNING", sum.RejectedRows(def.Name)))
+	if sum.Rejected > 0 { // only in protocol versions without atomic batches
+		out = append(out, newNotice("WARNING", sum.RejectedRows(def.Name)))
 	}
 	return out
 }
 
-// aside is a message, with the detail behind it, about a statement that has been done.
-func aside(severity string, said ...string) *pgwire.Error {
+// newNotice returns a notice about a successful statement. The first line is the message and the
+// others are the detail.
+func newNotice(severity string, lines ...string) *pgwire.Error {
 	return &pgwire.Error{
-		Severity: severity, SQLState: "01000", Message: said[0], Detail: strings.Join(said[1:], " "),
+		Severity: severity, SQLState: "01000", Message: lines[0], Detail: strings.Join(lines[1:], " "),
 	}
 }

@@ -11,12 +11,15 @@ import (
 	"weir/stream/value"
 )
 
-// marks gives the watermarks of a view's columns as the last block left them, nil if it has none.
-type marks func(view uint32) []int64
+// watermarkFunc returns the watermarks of a view's columns after the last block, or nil if it has
+// none.
+type watermarkFunc func(view uint32) []int64
 
-// list lists all relations that queries can read, by name. Without brief they have their
-// definitions too.
-func list(s *app.Snapshot, c *counter, marks marks, brief bool) (*api.Relations, error) {
+// listRelations lists all relations that queries can read, ordered by name. Definitions are
+// included unless brief is set.
+func listRelations(
+	s *app.Snapshot, c *rowCounter, marks watermarkFunc, brief bool,
+) (*api.Relations, error) {
 	left := c.begin()
 	defer c.end()
 	out := &api.Relations{
@@ -24,12 +27,12 @@ func list(s *app.Snapshot, c *counter, marks marks, brief bool) (*api.Relations,
 	}
 	waits := pgcatalog.Waits{Catalog: s.Catalog, Streams: s}
 	for _, def := range answers.All(s.Catalog) {
-		one := listed(s, def, brief)
+		one := describeRelation(s, def, brief)
 		if err := c.count(&one, s, def, left); err != nil {
 			return nil, err
 		}
 		if def.Kind == catalog.View && len(def.Frozen) > 0 {
-			one.Watermarks = viewMarks(def, marks(def.ID))
+			one.Watermarks = visibleWatermarks(def, marks(def.ID))
 		}
 		if one.State == pgcatalog.StateName(catalog.Live) {
 			one.WaitingFor = waits.For(def)
@@ -40,8 +43,8 @@ func list(s *app.Snapshot, c *counter, marks marks, brief bool) (*api.Relations,
 	return out, nil
 }
 
-// listed is a relation without its numbers.
-func listed(s *app.Snapshot, def *catalog.Relation, brief bool) api.Listed {
+// describeRelation returns the list entry of a relation, without its row counts.
+func describeRelation(s *app.Snapshot, def *catalog.Relation, brief bool) api.Listed {
 	one := answers.Listed(s.Catalog, s.Status, def, brief)
 	if one.State != "" {
 		one.Late = s.LeftOut(def.ID)
@@ -49,7 +52,7 @@ func listed(s *app.Snapshot, def *catalog.Relation, brief bool) api.Listed {
 	if def.Kind == catalog.Stream {
 		at := s.Watermarks(def.ID)
 		for i, w := range def.Watermarks {
-			m := mark(def, w.Column, at[i])
+			m := apiWatermark(def, w.Column, at[i])
 			m.Waits = float64(w.DelayMicros) / 1e6
 			one.Watermarks = append(one.Watermarks, m)
 		}
@@ -57,12 +60,12 @@ func listed(s *app.Snapshot, def *catalog.Relation, brief bool) api.Listed {
 	return one
 }
 
-// count adds the numbers of rows, as far as they are known.
-func (c *counter) count(
-	one *api.Listed, s *app.Snapshot, def *catalog.Relation, left *step,
+// count fills in the row counts of an entry, if they are complete.
+func (c *rowCounter) count(
+	one *api.Listed, s *app.Snapshot, def *catalog.Relation, left *countBudget,
 ) error {
 	if def.Stored() {
-		if n, all := c.stored(s.Version, def, left); all {
+		if n, all := c.countTree(s.Version, def, left); all {
 			one.Rows = &n
 		}
 		return nil
@@ -77,7 +80,7 @@ func (c *counter) count(
 		return nil
 	}
 	one.Next = l.Next()
-	j, all, err := c.log(l, app.LogUnit(of), left)
+	j, all, err := c.countLog(l, app.LogUnit(of), left)
 	if err != nil || !all {
 		return err
 	}
@@ -97,17 +100,17 @@ func (c *counter) count(
 	return nil
 }
 
-// viewMarks are the watermarks of a view's visible columns.
-func viewMarks(def *catalog.Relation, at []int64) (out []api.Watermark) {
+// visibleWatermarks returns the watermarks of a view's visible columns.
+func visibleWatermarks(def *catalog.Relation, at []int64) (out []api.Watermark) {
 	for _, i := range def.Frozen {
 		if i < len(at) && i < len(def.Columns) && !def.Columns[i].Hidden {
-			out = append(out, mark(def, i, at[i]))
+			out = append(out, apiWatermark(def, i, at[i]))
 		}
 	}
 	return out
 }
 
-func mark(def *catalog.Relation, column int, at int64) api.Watermark {
+func apiWatermark(def *catalog.Relation, column int, at int64) api.Watermark {
 	m := api.Watermark{Column: def.Columns[column].Name}
 	if at > value.MinTimestamp {
 		if def.Columns[column].Type.Kind == value.Date {

@@ -11,8 +11,8 @@ import (
 	"weir/client/api"
 )
 
-// TestRelations compares the numbers of GET /v1/relations with those that SQL counts, while they
-// change.
+// TestRelations compares the row counts of GET /v1/relations with those that SQL computes, while
+// the relations change.
 func TestRelations(t *testing.T) {
 	n := newNetwork(t)
 	c := n.connect(t)
@@ -77,7 +77,7 @@ func TestRelations(t *testing.T) {
 	}
 }
 
-// relationsList asks for the list.
+// relationsList fetches GET /v1/relations.
 func (n *network) relationsList(t *testing.T, query string) (out api.Relations) {
 	t.Helper()
 	resp, err := http.Get("http://" + n.http + api.PathRelations + query)
@@ -91,7 +91,7 @@ func (n *network) relationsList(t *testing.T, query string) (out api.Relations) 
 	return out
 }
 
-// ask answers a query over HTTP; a refusal is an answer without columns.
+// ask runs a query over HTTP. If the query fails, the result has no columns.
 func (n *network) ask(t *testing.T, sql string) (out api.Result) {
 	t.Helper()
 	out, _ = n.tried(t, sql)
@@ -119,8 +119,9 @@ func (n *network) tried(t *testing.T, sql string) (out api.Result, refused api.E
 	return out, refused
 }
 
-// TestAskedOverHTTP: what needs a session is answered too if it only reads.
-func TestAskedOverHTTP(t *testing.T) {
+// TestSessionStatementsOverHTTP checks that the HTTP API answers read-only statements that need a
+// session.
+func TestSessionStatementsOverHTTP(t *testing.T) {
 	n := newNetwork(t)
 	c := n.connect(t)
 	run(t, c, "CREATE TABLE", "CREATE TABLE t (id bigint PRIMARY KEY, a text)")

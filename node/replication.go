@@ -13,11 +13,12 @@ import (
 	"weir/node/subscribe"
 )
 
-// wire answers the connections of PostgreSQL clients.
+// wire returns the backend for PostgreSQL connections: sessions, wrapped in the layers for
+// subscriptions, logical replication and session-local commands.
 func (n *assembly) wire(stopping context.Context) pgwire.Backend {
 	return commands.Backend{Backend: &replication.Backend{
 		Backend: &subscribe.Backend{
-			Sessions: n.sessions, Source: n.counted(monitor.PostgreSQL), Stopping: stopping,
+			Sessions: n.sessions, Source: n.meteredSource(monitor.PostgreSQL), Stopping: stopping,
 		},
 		Store: n.store, Changes: n.changes(),
 		System: binary.BigEndian.Uint64(n.gen.Domain.GenesisHash[:8]) >> 1,
@@ -28,7 +29,7 @@ func (n *assembly) wire(stopping context.Context) pgwire.Backend {
 	}}
 }
 
-// blockTime is when a block was made, in microseconds since 1970.
+// blockTime returns the timestamp of a block in microseconds since the Unix epoch.
 func (n *assembly) blockTime(height int64) (int64, error) {
 	b, err := n.chain.LightBlock(height)
 	if err != nil {

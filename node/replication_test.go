@@ -12,8 +12,8 @@ import (
 	"time"
 )
 
-// TestPostgresJS follows a table and a view with the npm package postgres, from where node finds
-// packages (NODE_PATH).
+// TestPostgresJS follows a table and a view with the npm package postgres, which Node.js must be
+// able to find through NODE_PATH.
 func TestPostgresJS(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs a validator for some seconds")
@@ -82,7 +82,7 @@ func TestPostgresJS(t *testing.T) {
 	}
 }
 
-// TestRecvlogical writes a slot to a file with PostgreSQL's own program, which goes on where it has
+// TestRecvlogical streams a slot to a file with pg_recvlogical, and checks that it resumes where it
 // stopped.
 func TestRecvlogical(t *testing.T) {
 	if testing.Short() {
@@ -123,7 +123,7 @@ func TestRecvlogical(t *testing.T) {
 			catchUp()
 		}
 	}
-	// A view with another query comes whole, behind a TRUNCATE.
+	// When a view's query is replaced, the slot sends a TRUNCATE and then all rows of the view.
 	run(t, c, "CREATE MATERIALIZED VIEW",
 		"CREATE OR REPLACE MATERIALIZED VIEW v AS SELECT 'piece' || right(item, 1) AS item FROM stock")
 	for n := 0; n < 4; {

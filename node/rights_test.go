@@ -38,11 +38,11 @@ import (
 	"weir/stream/catalog"
 )
 
-// marker is a value that only the role weir may read. It is in no definition.
+// marker is a value that only the role weir may read. It appears in no definition.
 const marker = "MARKER-7f3a"
 
-// secrets puts the marker wherever rows are kept. The role eve may read the views, may delete the
-// parent of a row with the marker, and may insert into secret.
+// secrets stores the marker in every kind of relation. The role eve may read the views, may delete
+// the parent of a row with the marker, and may insert into secret.
 var secrets = []string{
 	"CREATE TABLE parent (id int PRIMARY KEY)",
 	"INSERT INTO parent VALUES (1), (2)",
@@ -71,7 +71,7 @@ var secretRows = []string{
 	"INSERT INTO notes VALUES ('the end')",
 }
 
-// hiding are the relations in which the owner finds the marker.
+// hiding lists the relations in which the owner finds the marker.
 var hiding = []string{
 	"secret", "secret_history", "events", "events_late", "events_on_time", "total_errors",
 }
@@ -85,7 +85,7 @@ func TestNoInterfaceShowsRowsWithoutSelect(t *testing.T) {
 	}
 	for _, version := range []uint32{protocol.Stable, protocol.Drafted} {
 		t.Run(fmt.Sprint("version", version), func(t *testing.T) {
-			w := newWalk(t, version)
+			w := newLeakProbe(t, version)
 			w.statements(t)
 			w.catalogs(t)
 			w.replication(t)
@@ -96,19 +96,19 @@ func TestNoInterfaceShowsRowsWithoutSelect(t *testing.T) {
 	}
 }
 
-// walk is a node with secrets.
-type walk struct {
+// leakProbe is a node that stores the marker, with the means to query all of its interfaces.
+type leakProbe struct {
 	*network
 	owner       *pgx.Conn
 	tokens      map[string]string // by role
-	patterns    []string          // of the HTTP API
+	patterns    []string          // the route patterns of the HTTP API
 	rpc         string
-	before, now int64 // the heights around secretRows
+	before, now int64 // the heights before and after secretRows
 }
 
-func newWalk(t *testing.T, version uint32) *walk {
+func newLeakProbe(t *testing.T, version uint32) *leakProbe {
 	t.Helper()
-	w := &walk{tokens: map[string]string{}}
+	w := &leakProbe{tokens: map[string]string{}}
 	w.network = makeNetworkOf(t, version, func(*parameters) {}, func(g *auth.Genesis) {
 		g.Roles = append(g.Roles, auth.Role{
 			Name: "eve", Rights: []string{"CREATE"}, Gateways: []string{auth.AnyWriter},
@@ -132,7 +132,7 @@ func newWalk(t *testing.T, version uint32) *walk {
 }
 
 // serve runs the node until the test ends.
-func (w *walk) serve(t *testing.T, access *config.Access) {
+func (w *leakProbe) serve(t *testing.T, access *config.Access) {
 	t.Helper()
 	_, port, _ := net.SplitHostPort(w.pg)
 	pg, _ := strconv.Atoi(port)
@@ -164,7 +164,7 @@ func (w *walk) serve(t *testing.T, access *config.Access) {
 	}
 }
 
-func (w *walk) exec(t *testing.T, statements ...string) {
+func (w *leakProbe) exec(t *testing.T, statements ...string) {
 	t.Helper()
 	for _, text := range statements {
 		if _, err := w.owner.Exec(t.Context(), text); err != nil {
@@ -173,7 +173,7 @@ func (w *walk) exec(t *testing.T, statements ...string) {
 	}
 }
 
-// tappedConn keeps what a connection receives.
+// tappedConn records the bytes that a connection receives.
 type tappedConn struct {
 	net.Conn
 	mu  sync.Mutex
@@ -189,7 +189,7 @@ func (r *tappedConn) Read(p []byte) (int, error) {
 }
 
 // session returns all bytes that a connection of a role receives while use runs.
-func (w *walk) session(t *testing.T, role, options string, use func(*pgconn.PgConn)) []byte {
+func (w *leakProbe) session(t *testing.T, role, options string, use func(*pgconn.PgConn)) []byte {
 	t.Helper()
 	dsn := "postgres://" + role + "@" + w.pg + "/weir?sslmode=disable&" + options
 	c, err := pgconn.ParseConfig(dsn)
@@ -212,8 +212,9 @@ func (w *walk) session(t *testing.T, role, options string, use func(*pgconn.PgCo
 	return r.got
 }
 
-// say runs statements, separated by semicolons, one by one and whether or not they fail.
-func (w *walk) say(t *testing.T, role, options, script string) []byte {
+// say runs semicolon-separated statements one by one, ignoring errors, and returns the bytes
+// received.
+func (w *leakProbe) say(t *testing.T, role, options, script string) []byte {
 	t.Helper()
 	return w.session(t, role, options, func(conn *pgconn.PgConn) {
 		for text := range strings.SplitSeq(script, ";") {
@@ -222,8 +223,9 @@ func (w *walk) say(t *testing.T, role, options, script string) []byte {
 	})
 }
 
-// get returns the answer to a GET, or with a body a POST, of a role; "": without a token.
-func (w *walk) get(t *testing.T, role, address string, body []byte) []byte {
+// get returns the response to a GET, or to a POST if there is a body, sent as the given role. An
+// empty role sends no token.
+func (w *leakProbe) get(t *testing.T, role, address string, body []byte) []byte {
 	t.Helper()
 	method := http.MethodGet
 	if body != nil {
@@ -247,7 +249,7 @@ func (w *walk) get(t *testing.T, role, address string, body []byte) []byte {
 		n, err = res.Body.Read(piece)
 		out = append(out, piece[:n]...)
 		if req.URL.Path == api.PathEvents && bytes.Contains(out, fmt.Appendf(nil, "id: %d\n", w.now)) {
-			return out // it would never end
+			return out // the response would never end
 		}
 	}
 	if !errors.Is(err, io.EOF) {
@@ -258,7 +260,7 @@ func (w *walk) get(t *testing.T, role, address string, body []byte) []byte {
 
 var base64Run = regexp.MustCompile(`[A-Za-z0-9+/]{16,}={0,2}`)
 
-// shows reports whether an answer has the marker: as it is, in hexadecimal or in base64.
+// shows reports whether a response contains the marker, in plain text, hexadecimal or base64.
 func shows(answer []byte) bool {
 	for _, run := range base64Run.FindAll(answer, -1) {
 		if raw, _ := base64.StdEncoding.AppendDecode(nil, run); bytes.Contains(raw, []byte(marker)) {
@@ -285,11 +287,11 @@ func nobody(t *testing.T, what string, answer []byte) {
 	}
 }
 
-// merged repeats a part of the view top beside it.
+// merged is a query that reads the view top and also repeats a part of its definition.
 const merged = "SELECT * FROM top UNION ALL " +
 	"SELECT * FROM (SELECT id, v, n::int FROM secret ORDER BY id LIMIT 9) s"
 
-func (w *walk) statements(t *testing.T) {
+func (w *leakProbe) statements(t *testing.T) {
 	t.Helper()
 	scripts := []string{
 		merged, "DELETE FROM parent WHERE id = 1", "BEGIN; DELETE FROM parent WHERE id = 1",
@@ -339,8 +341,8 @@ func (w *walk) statements(t *testing.T) {
 	}
 }
 
-// catalogs reads all relations of the system while the owner's last statement has the marker.
-func (w *walk) catalogs(t *testing.T) {
+// catalogs reads all system catalogs while the owner's last statement contains the marker.
+func (w *leakProbe) catalogs(t *testing.T) {
 	t.Helper()
 	w.exec(t, "SELECT '"+marker+"'")
 	onlyOwner(t, "pg_stat_activity", func(role string) []byte {
@@ -355,7 +357,7 @@ func (w *walk) catalogs(t *testing.T) {
 }
 
 // replication reads each role's slot up to the height of the secrets.
-func (w *walk) replication(t *testing.T) {
+func (w *leakProbe) replication(t *testing.T) {
 	t.Helper()
 	onlyOwner(t, "replication", func(role string) []byte {
 		return w.session(t, role, "replication=database", func(conn *pgconn.PgConn) {
@@ -377,7 +379,8 @@ func (w *walk) replication(t *testing.T) {
 	})
 }
 
-// probe is a request to the HTTP API; the owner gets the marker if it is meant for rows.
+// probe is a request to the HTTP API. If the request is for rows, the owner's response contains the
+// marker.
 type probe struct {
 	target string
 	body   []byte
@@ -394,8 +397,8 @@ func changesPath(query string, after, upTo int64) string {
 		api.PathChanges, url.QueryEscape(query), after, upTo)
 }
 
-// requests has some for each route of the HTTP API.
-func (w *walk) requests(t *testing.T) map[string][]probe {
+// requests returns probes for each route of the HTTP API.
+func (w *leakProbe) requests(t *testing.T) map[string][]probe {
 	t.Helper()
 	height := fmt.Sprint("?height=", w.now)
 	all := map[string][]probe{
@@ -437,7 +440,7 @@ func (w *walk) requests(t *testing.T) map[string][]probe {
 	return all
 }
 
-func (w *walk) relation(t *testing.T, name string) (rel api.Relation) {
+func (w *leakProbe) relation(t *testing.T, name string) (rel api.Relation) {
 	t.Helper()
 	got := w.get(t, "", "http://"+w.http+api.PathRelation+"?name="+name, nil)
 	if err := json.Unmarshal(got, &rel); err != nil || rel.ID == 0 {
@@ -454,8 +457,9 @@ func logRange(stream uint32, height int64, further uint8) []byte {
 	return q.Append(nil)
 }
 
-// rangeRequests asks, as a light node does, for all units that the first relations can have.
-func (w *walk) rangeRequests(t *testing.T) (out []probe) {
+// rangeRequests returns the requests that a light node would send for every possible unit of the
+// first relations.
+func (w *leakProbe) rangeRequests(t *testing.T) (out []probe) {
 	t.Helper()
 	tree := func(u proof.Unit, rows bool) {
 		q := wire.Request{Height: w.now, Trees: []wire.Tree{{Unit: u, Lo: []byte{1}, Hi: []byte{0xff}}}}
@@ -478,7 +482,7 @@ func (w *walk) rangeRequests(t *testing.T) (out []probe) {
 	return out
 }
 
-func (w *walk) routes(t *testing.T) {
+func (w *leakProbe) routes(t *testing.T) {
 	t.Helper()
 	var err error
 	w.tokens["scoped"], _, err = authn.CreateToken(w.home, authn.Token{
@@ -516,8 +520,8 @@ func (w *walk) routes(t *testing.T) {
 	}
 }
 
-// otherPorts asks for the metrics, and each route of CometBFT's RPC about the blocks with secrets.
-func (w *walk) otherPorts(t *testing.T) {
+// otherPorts requests the metrics, and the blocks with secrets from each route of CometBFT's RPC.
+func (w *leakProbe) otherPorts(t *testing.T) {
 	t.Helper()
 	metrics := w.get(t, "", "http://"+w.metrics+"/metrics", nil)
 	if nobody(t, "/metrics", metrics); !bytes.Contains(metrics, []byte("weir_")) {
@@ -531,8 +535,9 @@ func (w *walk) otherPorts(t *testing.T) {
 	}
 }
 
-// feedsOverRedefinedRelations begins to read while eve may, and goes on to rows that came later.
-func (w *walk) feedsOverRedefinedRelations(t *testing.T) {
+// feedsOverRedefinedRelations starts changefeeds while eve may read the relations, and continues
+// them to rows that were written later.
+func (w *leakProbe) feedsOverRedefinedRelations(t *testing.T) {
 	t.Helper()
 	w.exec(t, "CREATE STREAM passing (v text)",
 		"CREATE VIEW narrowed AS SELECT v FROM secret WHERE id > 2",
@@ -566,8 +571,8 @@ func (w *walk) feedsOverRedefinedRelations(t *testing.T) {
 		w.get(t, "eve", "http://"+w.http+api.PathRanges, logRange(stream, from, 255)))
 }
 
-// TestRPCFollowsAccess: CometBFT's RPC shows blocks only without access control or with open_rpc,
-// and does not listen on a machine that the node does not trust.
+// TestRPCFollowsAccess checks that CometBFT's RPC serves blocks only without access control or with
+// open_rpc, and does not listen locally if the node does not trust local connections.
 func TestRPCFollowsAccess(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs validators for some seconds")
@@ -582,7 +587,7 @@ func TestRPCFollowsAccess(t *testing.T) {
 		"locked":            {&config.Access{}, false, false},
 	} {
 		t.Run(name, func(t *testing.T) {
-			w := &walk{network: makeNetwork(t, func(*parameters) {})}
+			w := &leakProbe{network: makeNetwork(t, func(*parameters) {})}
 			w.serve(t, c.access)
 			conn, err := net.Dial("tcp", w.rpc)
 			if (err == nil) != c.listens {
@@ -602,7 +607,7 @@ func TestRPCFollowsAccess(t *testing.T) {
 	}
 }
 
-// systemRelations are the names of all relations of pg_catalog and information_schema.
+// systemRelations returns the names of all relations in pg_catalog and information_schema.
 func systemRelations(t *testing.T) (names []string) {
 	t.Helper()
 	text, err := os.ReadFile("pgcatalog/relations.txt")

@@ -74,7 +74,7 @@ func Run(ctx context.Context, o Options) (err error) {
 	if err := renewTemp(o.Home); err != nil {
 		return err
 	}
-	h, bounds, count := submit.NewHub(), &retention{log: o.Log}, newCounts()
+	h, bounds, count := submit.NewHub(), &retention{log: o.Log}, newNodeMetrics()
 	conf, channels := o.application(open), &session.Channels{}
 	conf.Domain, conf.Founders, conf.Store, conf.Retain = gen.Domain, gen.Founders, kv, bounds.low
 	conf.OnCommit, conf.Wants = told(channels, count.committed(h)), h.Waits
@@ -84,7 +84,7 @@ func Run(ctx context.Context, o Options) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, a.Drain()) }()
-	around, err := newCircle(a, &states{app: a, hub: h}, gen.AppState, o.Home, o.Peers, o.Log)
+	around, err := newPeerAllowlist(a, &states{app: a, hub: h}, gen.AppState, o.Home, o.Peers, o.Log)
 	if err != nil {
 		return err
 	}
@@ -172,7 +172,7 @@ func (n *assembly) openSessions(gate *submit.Gateway) (err error) {
 	n.sessions = sessions(&n.opts, from, to)
 	n.sessions.Freshness = freshness{n.chain.ReadIndex()}
 	n.sessions.Advisory = &session.Locks{
-		Network: agreedLocks{from, to}, Names: &n.sessions.Locks,
+		Network: replicatedLocks{from, to}, Names: &n.sessions.Locks,
 	}
 	n.channels.Of(n.key)
 	n.sessions.Channels = n.channels
@@ -193,7 +193,7 @@ func (o *Options) application(ctx context.Context) app.Config {
 	return app.Config{
 		Log: o.Log, Now: func() int64 { return time.Now().UnixMicro() },
 		Window: o.Ledger.HistoryBlocks, Windows: o.Ledger.Relations, CacheBytes: o.Ledger.CacheMiB << 20,
-		SnapshotBlocks: o.Ledger.SnapshotBlocks, Beside: beside(ctx), Each: home.Each,
+		SnapshotBlocks: o.Ledger.SnapshotBlocks, Beside: backgroundRunner(ctx), Each: home.Each,
 		StateBytes: config.StateBytes(o.Ledger, config.Available()),
 	}
 }
@@ -239,7 +239,7 @@ type assembly struct {
 	hub   *submit.Hub
 	chain *consensus.Node
 	sub   *submit.Submitter
-	count *counts
+	count *nodeMetrics
 
 	channels *session.Channels
 	sessions *session.Sessions // for the PostgreSQL wire, HTTP and proofs

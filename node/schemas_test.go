@@ -13,8 +13,8 @@ import (
 	"weir/client/verify"
 )
 
-// TestSchemasOfOrganisations: two organisations run programs that know nothing of schemas. Each
-// finds its own tables, and evidence says whose they are.
+// TestSchemasOfOrganisations runs clients of two organisations that use unqualified names. Each
+// must find its own tables, and proofs must show which schema was read.
 func TestSchemasOfOrganisations(t *testing.T) {
 	n := makeNetwork(t, func(*parameters) {}, func(g *auth.Genesis) {
 		g.Roles = append(g.Roles, auth.Role{
@@ -53,7 +53,8 @@ func TestSchemasOfOrganisations(t *testing.T) {
 	if err != nil || rel.Name != "events" {
 		t.Errorf("%+v, %v", rel, err)
 	}
-	// The node's gateway acts for both organisations, so that the path is that of the first by name.
+	// The node's gateway key acts for both organisations, so the search path is that of the first in
+	// name order.
 	for query, want := range map[string]string{"TABLE bills": "1", "TABLE weir.bills": "0"} {
 		file, root := n.prove(t, query)
 		v, err := verdict.Under(file, root, verify.Options{})

@@ -25,7 +25,8 @@ import (
 	"weir/node/submit"
 )
 
-// sequencer stands in for consensus: it executes each transaction at once, as a block of its own.
+// sequencer replaces consensus in tests. It executes each transaction immediately, in a separate
+// block.
 type sequencer struct {
 	mu     sync.Mutex
 	app    *app.App
@@ -82,7 +83,7 @@ func ServeWithoutConsensus(t testing.TB, found func(*auth.Genesis)) string {
 	state, err := json.Marshal(genesis)
 	must(err)
 	ctx, hub, domain := t.Context(), submit.NewHub(), tx.Domain{ChainID: "test"}
-	count := newCounts()
+	count := newNodeMetrics()
 	a, err := app.New(app.Config{
 		Domain: domain, Store: store.NewMemory(), OnCommit: count.committed(hub), Wants: hub.Waits,
 		Versions: 1,

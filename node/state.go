@@ -17,13 +17,13 @@ import (
 	"weir/stream/plan"
 )
 
-// states gives sessions the committed states of the application.
+// states provides sessions with read snapshots of the application's committed state.
 type states struct {
 	app *app.App
 	hub *submit.Hub
-	key [32]byte // of the node's gateway
+	key [32]byte // the node's gateway key
 
-	streams *replication.Store // nil: it sends no changes
+	streams *replication.Store // nil if the node does not serve logical replication
 }
 
 var _ session.Node = (*states)(nil)
@@ -59,11 +59,11 @@ func (n *states) HasRole(role string) (ok bool, err error) {
 	return s.HasRole(role)
 }
 
-// state is committed state, and what this node can tell about it.
+// state is a read snapshot, together with the node-local information that sessions can inspect.
 type state struct {
 	*app.Snapshot
 	app *app.App
-	key [32]byte // of the node's gateway
+	key [32]byte // the node's gateway key
 
 	streams *replication.Store
 }
@@ -102,7 +102,8 @@ func (s *state) MayRead(role string, p plan.Node) (err error) {
 // Now implements session.State.
 func (s *state) Now() int64 { return s.TimeMicros }
 
-// Judge implements session.State. The newest state judges, whichever one the session reads.
+// ValidateRows implements session.State. It validates against the newest state, regardless of which
+// state the session reads.
 func (s *state) Judge(r session.Rows) (row int, err error) {
 	row, rej := s.app.Snapshot().Judge(r.Relation, r.Version, r.Cols, r.N)
 	if rej != nil {
@@ -119,7 +120,7 @@ func (s *state) Query(p plan.Node, watch func(held int64) error) (*engine.Answer
 	return s.Snapshot.Answer(p, watch)
 }
 
-// Find implements queries.Finder.
+// Find implements session.Finder.
 func (s *state) Find(p plan.Node) (*engine.Answer, error) {
 	a, err := s.Snapshot.Find(p)
 	if err != nil {
@@ -161,7 +162,8 @@ func (s *state) Erasures() (out []session.Erasure) {
 	return out
 }
 
-// notKept says what a client sees of a question about a height that this node does not have.
+// notKept converts an error about a height that this node does not retain to the error that clients
+// see.
 func notKept(err error) error {
 	if e, ok := errors.AsType[app.ErrOutside](err); ok {
 		return &pgwire.Error{SQLState: "22023", Message: e.Error()}
@@ -169,17 +171,17 @@ func notKept(err error) error {
 	if e, ok := errors.AsType[app.ErrNotKept](err); ok {
 		return &pgwire.Error{
 			SQLState: "22023", Message: e.Error(),
-			Hint: "Ask another node, or keep more from now on: see [ledger.relations] in weir.toml.",
+			Hint: "Query another node, or retain more history: see [ledger.relations] in weir.toml.",
 		}
 	}
 	return err
 }
 
-// sender sends what sessions write through the node's gateway.
+// sender submits the writes of sessions, signed with the node's gateway key.
 type sender struct {
 	app   *app.App
 	gate  *submit.Gateway
-	count *counts
+	count *nodeMetrics
 	hub   *submit.Hub
 }
 
@@ -201,9 +203,9 @@ func (s sender) Send(ctx context.Context, w session.Write) (out *session.Outcome
 			out.Drawn = op.Drawn
 		}
 		out.Notices = append(out.Notices, writepath.Notices(op.Notices)...)
-		out.Notices = append(out.Notices, s.judged(&op)...)
+		out.Notices = append(out.Notices, s.appendNotices(&op)...)
 		if op.Checking != 0 {
-			if err := s.checked(ctx, op.Checking, op.Height); err != nil {
+			if err := s.awaitValidation(ctx, op.Checking, op.Height); err != nil {
 				return nil, err
 			}
 		}
@@ -211,7 +213,7 @@ func (s sender) Send(ctx context.Context, w session.Write) (out *session.Outcome
 	return out, nil
 }
 
-// Stage implements bulk.BulkSender.
+// Stage implements session.BulkSender.
 func (s sender) Stage(ctx context.Context, role string, p *tx.Part, began int64) (
 	height int64, err error,
 ) {
@@ -223,7 +225,7 @@ func (s sender) Stage(ctx context.Context, role string, p *tx.Part, began int64)
 	return done.Ops[0].Height, nil
 }
 
-// Shared implements bulk.BulkSender.
+// Shared implements session.BulkSender.
 func (s sender) Shared() bool { return s.hub.Shared() }
 
 // Number implements session.Sender.

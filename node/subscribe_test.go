@@ -16,7 +16,7 @@ import (
 	"weir/client/changes"
 )
 
-// sums are the rows of a relation as its changes make them, by height.
+// sums accumulates the changes of a relation into its rows at each height.
 type sums struct {
 	now map[string]int64
 	at  map[int64]map[string]int64
@@ -30,10 +30,10 @@ func (s *sums) add(row string, diff int64) {
 	}
 }
 
-func (s *sums) whole(height int64) { s.at[height] = maps.Clone(s.now) }
+func (s *sums) completeHeight(height int64) { s.at[height] = maps.Clone(s.now) }
 
-// TestSubscribe follows a view of a real node while rows are written and the node is stopped and
-// started, over HTTP and by a cursor: at every height the sum of the changes is the view.
+// TestSubscribe follows a view over HTTP and with a cursor while rows are written and the node is
+// restarted. At every height, the sum of the changes must equal the view.
 func TestSubscribe(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs a validator for some seconds")
@@ -62,7 +62,7 @@ func TestSubscribe(t *testing.T) {
 					followed.add(*one.Row[0]+"="+*one.Row[1], one.Diff)
 				}
 				if e.Whole {
-					followed.whole(e.Height)
+					followed.completeHeight(e.Height)
 					reached <- e.Height
 				}
 				return nil
@@ -102,7 +102,7 @@ func TestSubscribe(t *testing.T) {
 	}
 }
 
-// sell adds rows, and takes every third one away again.
+// sell inserts rows and deletes every third one again.
 func sell(t *testing.T, c *pgx.Conn, r *rand.Rand, from, to int) {
 	t.Helper()
 	for i := from; i < to; i++ {
@@ -114,7 +114,7 @@ func sell(t *testing.T, c *pgx.Conn, r *rand.Rand, from, to int) {
 	}
 }
 
-// fetch takes all that is there from the cursor c, a few rows at a time.
+// fetch reads all available rows from the cursor c, a few at a time.
 func fetch(t *testing.T, c *pgx.Conn, into *sums) {
 	t.Helper()
 	for {
@@ -123,7 +123,7 @@ func fetch(t *testing.T, c *pgx.Conn, into *sums) {
 		var item string
 		_, err := pgx.ForEachRow(rows, []any{&height, &diff, &item, &sum}, func() error {
 			if last != 0 && height != last {
-				into.whole(last)
+				into.completeHeight(last)
 			}
 			last = height
 			into.add(fmt.Sprint(item, "=", sum), diff)
@@ -135,7 +135,7 @@ func fetch(t *testing.T, c *pgx.Conn, into *sums) {
 		if last == 0 {
 			return
 		}
-		into.whole(last) // no height has more than 7 rows
+		into.completeHeight(last) // no height has more than 7 rows
 	}
 }
 

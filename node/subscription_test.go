@@ -9,8 +9,8 @@ import (
 	"weir/stream/streamtest/postgres"
 )
 
-// TestSubscription has a real PostgreSQL subscribe to a table and a view, as CREATE SUBSCRIPTION
-// does without options: the rows that are there are copied, and the changes behind them follow.
+// TestSubscription subscribes a real PostgreSQL to a table and a view, using CREATE SUBSCRIPTION
+// without options. The existing rows are copied and later changes are streamed.
 func TestSubscription(t *testing.T) {
 	pg := postgres.Start(t)
 	n := newNetwork(t)
@@ -45,7 +45,7 @@ func TestSubscription(t *testing.T) {
 	}
 	run(t, c, "INSERT 0 2",
 		"INSERT INTO stock VALUES ('nail', 1.5, '2026-01-02 03:04:05Z'), ('screw', 2, NULL)")
-	wait("SELECT srsubstate FROM pg_subscription_rel", "r;r") // both tables follow
+	wait("SELECT srsubstate FROM pg_subscription_rel", "r;r") // both tables are ready
 	run(t, c, "UPDATE 1", "UPDATE stock SET pieces = 7 WHERE item = 'nail'")
 	run(t, c, "DELETE 1", "DELETE FROM stock WHERE item = 'nut'")
 	wait("SELECT * FROM stock ORDER BY item",

@@ -11,8 +11,8 @@ import (
 	"weir/node/submit"
 )
 
-// announce tells the network which rules this node supports whenever a vote has planned others,
-// until ctx ends.
+// announce reports the protocol version that this node supports to the network whenever a vote has
+// scheduled an upgrade. It runs until ctx is done.
 func announce(ctx context.Context, a *app.App, h *submit.Hub, gate *submit.Gateway, node string,
 	log *slog.Logger,
 ) {
@@ -32,7 +32,7 @@ func announce(ctx context.Context, a *app.App, h *submit.Hub, gate *submit.Gatew
 			Role: org, Statements: []string{fmt.Sprintf("CALL supports(%d)", version)},
 		})
 		if err != nil {
-			log.Warn("cannot tell the network which rules this release supports", "err", err)
+			log.Warn("cannot announce the protocol version that this release supports", "err", err)
 		}
 	}
 }

@@ -12,8 +12,9 @@ import (
 	"weir/app/auth"
 )
 
-// TestSessionsOfTwoNodes: messages come to listeners at another node, in one order, and an advisory
-// lock keeps out sessions there, until its own ends with its node.
+// TestSessionsOfTwoNodes checks that notifications reach listeners on another node in the same
+// order, and that an advisory lock excludes sessions on the other node until the holder's node
+// stops.
 func TestSessionsOfTwoNodes(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs two nodes for some seconds")

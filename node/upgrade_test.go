@@ -15,15 +15,15 @@ import (
 	"weir/node/maintenance"
 )
 
-// TestUpgrade moves a real network of version 1 to version 2 while it runs: headers say the version
-// from the height on that the row names, the status too, answers are proven before and after, and
-// the blocks of both versions execute again to the same hashes, also after a rollback.
+// TestUpgrade upgrades a running network from protocol version 1 to 2. The headers and the status
+// must report the new version from the scheduled height on, and results must be provable before and
+// after. The blocks of both versions must replay to the same hashes, also after a rollback.
 func TestUpgrade(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs a validator for some seconds")
 	}
 	n := makeNetworkOf(t, protocol.First, func(p *parameters) { p.CheckpointBlocks = 3 })
-	n.history = 1000 // so that all blocks stay
+	n.history = 1000 // retain all blocks
 	n.start(t)
 	c := n.connect(t)
 	run(t, c, "CREATE TABLE", "CREATE TABLE names (id bigint PRIMARY KEY, name text)")
@@ -84,7 +84,8 @@ func TestUpgrade(t *testing.T) {
 	run(t, n.connect(t), "INSERT 0 1", "INSERT INTO names VALUES (-1, 'after a rollback')")
 }
 
-// ownValidators says whose the validators of a network of version 1 are: it moves only then.
+// ownValidators assigns the validators of a version 1 network to their organisations, which is
+// required for the upgrade.
 func ownValidators(t *testing.T, dir string, c *pgx.Conn) {
 	t.Helper()
 	gen, err := home.ReadGenesis(dir)

@@ -14,8 +14,9 @@ import (
 	"weir/stream/value"
 )
 
-// TestValuesEqualPostgres runs scripts with one statement on each line here and in a PostgreSQL
-// database with the locale C.UTF-8. There, materialized views are plain ones and have no indexes.
+// TestValuesEqualPostgres runs scripts with one statement on each line in Weir and in a PostgreSQL
+// database with the locale C.UTF-8. In PostgreSQL, materialized views are replaced by plain views
+// without indexes.
 func TestValuesEqualPostgres(t *testing.T) {
 	server := postgres.StartServer(t)
 	expectAll(t, server.Connect(t, "postgres"),
@@ -96,7 +97,8 @@ func TestCollationsOfOneStatementAreLimited(t *testing.T) {
 	t.Fatal("the limit was not reached")
 }
 
-// TestJSONTakesOperatorsOfJSONB: these worked when the functions of json gave jsonb.
+// TestJSONTakesOperatorsOfJSONB checks expressions that worked when the json functions returned
+// jsonb, and must keep working.
 func TestJSONTakesOperatorsOfJSONB(t *testing.T) {
 	c, _ := writeRoutes(t, protocol.Newest)
 	expectAll(t, c,
@@ -142,7 +144,8 @@ func TestTrailingZerosArriveByEveryRoute(t *testing.T) {
 	expectAll(t, c, numbersSent, "[1.50]|{2.0}|6")
 }
 
-// TestOlderNetworksKeepTheirValues: version 2 stores what it always did, and reads as version 3.
+// TestOlderNetworksKeepTheirValues checks that protocol version 2 stores the same values as before,
+// and reads them as version 3 does.
 func TestOlderNetworksKeepTheirValues(t *testing.T) {
 	c, _ := writeRoutes(t, 2)
 	sendNumbers(t, c)
@@ -156,8 +159,8 @@ func TestOlderNetworksKeepTheirValues(t *testing.T) {
 		`SELECT w < 'p' COLLATE "de-x-icu" FROM u`, "t")
 }
 
-// TestViewsFollowTheFormsOfTheirRows changes rows with equal values at random. After each change a
-// view must have the very text that its query gives.
+// TestViewsFollowTheFormsOfTheirRows randomly changes rows whose values are equal but are written
+// differently. After each change, a view must return exactly the same text as its query.
 func TestViewsFollowTheFormsOfTheirRows(t *testing.T) {
 	c, _ := writeRoutes(t, protocol.Newest)
 	expectAll(t, c, "CREATE TABLE t (id int PRIMARY KEY, n numeric, i interval, j jsonb)", "")

@@ -19,17 +19,19 @@ import (
 	"weir/node/maintenance"
 )
 
-// version1 is a home that the first release wrote, stopped by a kill, with the statements that made
-// it, questions, the answers they then had, and evidence of one answer.
+// version1 is a directory with a home that the first release wrote before it was killed. It also
+// contains the statements that were run, queries with their results at the time, and the proof of
+// one result.
 const version1 = "testdata/v1"
 
-// TestVersion1 opens a home of version 1: its blocks execute again to the hashes they had, it
-// answers the same, evidence of then verifies, and it goes on, to version 2 too.
+// TestVersion1 opens a home of version 1. Its blocks must replay to the same hashes, queries must
+// return the same results, and the old proof must verify. The network must then continue, and
+// upgrade to version 2.
 func TestVersion1(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs a validator for some seconds")
 	}
-	n := openKept(t, version1)
+	n := openRecordedHome(t, version1)
 	genesis := readFile(t, filepath.Join(n.home, "config", "genesis.json"))
 	root, err := verify.ParseTrust("", genesis)
 	if err != nil {
@@ -42,7 +44,7 @@ func TestVersion1(t *testing.T) {
 
 	n.start(t)
 	c := n.connect(t)
-	asksKept(t, c, version1)
+	checkRecordedQueries(t, c, version1)
 	run(t, c, "CREATE TABLE",
 		"CREATE TABLE protocol_upgrade (version integer PRIMARY KEY, height bigint, note text)")
 	ownValidators(t, n.home, c)
@@ -71,7 +73,7 @@ func TestVersion1(t *testing.T) {
 	}
 	n.start(t)
 	c = n.connect(t)
-	asksKept(t, c, version1)
+	checkRecordedQueries(t, c, version1)
 	run(t, c, "INSERT 0 1", "INSERT INTO meters (meter, city, price) VALUES ('m5', 'Bergen', 1)")
 	var meters int
 	err = c.QueryRow(t.Context(), "SELECT meters FROM city_totals WHERE city = 'Bergen'").Scan(&meters)
@@ -80,11 +82,11 @@ func TestVersion1(t *testing.T) {
 	}
 }
 
-// listening are the two addresses of CometBFT in config.toml.
+// listening matches CometBFT's two listen addresses in config.toml.
 var listening = regexp.MustCompile(`(?m)^laddr = "tcp://127\.0\.0\.1:\d+"`)
 
-// openKept unpacks the home of a folder and gives it ports of its own.
-func openKept(t *testing.T, folder string) *network {
+// openRecordedHome unpacks the home in a testdata directory and assigns it free ports.
+func openRecordedHome(t *testing.T, folder string) *network {
 	t.Helper()
 	n := &network{home: t.TempDir(), history: config.DefaultLedger().HistoryBlocks}
 	r, err := zstd.NewReader(bytes.NewReader(readFile(t, folder, "home.tar.zst")))
@@ -150,8 +152,9 @@ func readFile(t *testing.T, path ...string) []byte {
 	return data
 }
 
-// asksKept asks the questions of a folder and compares the answers.
-func asksKept(t *testing.T, c *pgx.Conn, folder string) {
+// checkRecordedQueries runs the queries in a testdata directory and compares their results with the
+// recorded ones.
+func checkRecordedQueries(t *testing.T, c *pgx.Conn, folder string) {
 	t.Helper()
 	results, err := c.PgConn().Exec(t.Context(), string(readFile(t, folder, "ask.sql"))).ReadAll()
 	if err != nil {

@@ -14,18 +14,19 @@ import (
 	"weir/testnet/recorded"
 )
 
-// version2 is to version 2 what version1 is to the first. Its file make says how it was made.
+// version2 is like version1, for protocol version 2. The file "make" in it describes how it was
+// produced.
 const version2 = "testdata/v2"
 
 var recordTo = flag.String("chain", "", "folder to which TestVersion2 writes the chain of its home")
 
-// TestVersion2 opens a home of version 2: its blocks execute again to the hashes they had, it
-// answers the same, evidence of then verifies, and it goes on.
+// TestVersion2 opens a home of version 2. Its blocks must replay to the same hashes, queries must
+// return the same results, the old proof must verify, and the network must continue.
 func TestVersion2(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs a validator for some seconds")
 	}
-	n := openKept(t, version2)
+	n := openRecordedHome(t, version2)
 	root, err := verify.ParseTrust("", readFile(t, n.home, "config", "genesis.json"))
 	if err != nil {
 		t.Fatal(err)
@@ -41,7 +42,7 @@ func TestVersion2(t *testing.T) {
 	}
 	n.start(t)
 	c := n.connect(t)
-	asksKept(t, c, version2)
+	checkRecordedQueries(t, c, version2)
 	run(t, c, "INSERT 0 1", "INSERT INTO cities (name) VALUES ('Bodø')")
 	run(t, c, "INSERT 0 1", "INSERT INTO meters (meter, city) SELECT 'm4', max(id) FROM cities")
 	var meters int
@@ -58,7 +59,8 @@ func TestVersion2(t *testing.T) {
 	}
 }
 
-// recordHome keeps the blocks of a home: they have what sessions and the loader send.
+// recordHome records the blocks of a home, which contain transactions as sessions and the loader
+// send them.
 func recordHome(t *testing.T, dir string) {
 	must := func(err error) {
 		t.Helper()

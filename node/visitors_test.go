@@ -10,8 +10,9 @@ import (
 	"weir/stream/value"
 )
 
-// TestVisitors: a key that nobody has registered writes for a role that asks for a stamp, by
-// statements and by batches. Its signer learns of the price when it is refused, and pays it.
+// TestVisitors checks that an unregistered key can write statements and batches for an open role
+// that requires a stamp. The signer learns the required proof of work from the rejection, and then
+// supplies it.
 func TestVisitors(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs a validator for some seconds")
@@ -82,7 +83,7 @@ func TestVisitors(t *testing.T) {
 	}
 }
 
-// testMembersCatalog reads what psql's \du and programs ask about roles.
+// testMembersCatalog runs the queries about roles that psql's \du and other clients send.
 func testMembersCatalog(t *testing.T, c *pgx.Conn) {
 	t.Helper()
 	for query, want := range map[string]string{

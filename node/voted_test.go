@@ -9,7 +9,7 @@ import (
 	"weir/client"
 )
 
-// SHOW and pg_settings did not know the parameters of the network.
+// Regression test: SHOW and pg_settings did not include the parameters of the network.
 func TestSettingsShowVotedParameters(t *testing.T) {
 	for version := uint32(2); version <= protocol.Newest; version++ {
 		n := makeNetworkOf(t, version, func(p *parameters) { p.Views = 77 }, func(g *auth.Genesis) {

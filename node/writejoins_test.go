@@ -26,8 +26,8 @@ var writeJoinTables = []string{
 	"INSERT INTO r VALUES (7, 2), (8, 3)",
 }
 
-// writeJoins are FROM lists with the columns oid_ and banned. Protocol versions 1 and 2 would
-// ignore a condition of those that are refused.
+// writeJoins contains FROM lists with the columns oid_ and banned. Those marked as refused have a
+// condition that protocol versions 1 and 2 would ignore.
 var writeJoins = []struct {
 	from    string
 	refused bool
@@ -57,7 +57,8 @@ var writeJoins = []struct {
 	{"(SELECT * FROM o JOIN c USING (cid)) x", false},
 }
 
-// writeJoinForms are statements around a FROM list. The last is unknown to version 1.
+// writeJoinForms contains statement templates that take a FROM list. Version 1 does not support the
+// last one.
 var writeJoinForms = []string{
 	"UPDATE l SET who = CASE WHEN banned THEN 1 WHEN NOT banned THEN 2 ELSE 3 END FROM %s " +
 		"WHERE ord = oid_",
@@ -66,8 +67,8 @@ var writeJoinForms = []string{
 		"INSERT INTO l SELECT id + 10, 0, 0 FROM gone",
 }
 
-// TestWritesKeepJoinConditions: on every protocol version and by every route, UPDATE ... FROM and
-// DELETE ... USING change the rows that PostgreSQL changes, or are refused and change none.
+// TestWritesKeepJoinConditions checks, for every protocol version and route, that UPDATE ... FROM
+// and DELETE ... USING either change the same rows as in PostgreSQL or are refused and change none.
 func TestWritesKeepJoinConditions(t *testing.T) {
 	pg := postgres.Start(t)
 	must := func(c *pgconn.PgConn, texts ...string) (last string) {
@@ -115,7 +116,8 @@ func TestWritesKeepJoinConditions(t *testing.T) {
 	}
 }
 
-// writeRoutes starts a network, and returns a session and the ways in which a statement gets there.
+// writeRoutes starts a network, and returns a session and one function for each way of submitting a
+// statement.
 func writeRoutes(t *testing.T, version uint32) (*pgconn.PgConn, []func(string) error) {
 	key, err := client.GenerateKey("writer")
 	if err != nil {

@@ -1,7 +1,8 @@
-// Package answers gives the HTTP API its answers to queries and questions about relations,
-// whichever process has the state: a validator or a light node.
+// Package answers runs the queries of the HTTP API and describes relations for it. Full nodes and
+// light nodes share it.
 //
 //	text ── session.Sessions ──> rows ──> api.Result
 //
-// It turns what sessions and states give into the shapes of client/api, and decides nothing.
+// It only converts the results of sessions and states to the types of client/api, and must never
+// make decisions of its own.
 package answers

@@ -10,7 +10,7 @@ import (
 	"weir/stream/expr"
 )
 
-// All are the relations that queries can read, by schema and name.
+// All returns the relations that queries can read, ordered by schema and name.
 func All(cat *catalog.Catalog) []*catalog.Relation {
 	out := slices.DeleteFunc(slices.Clone(cat.All()), func(def *catalog.Relation) bool {
 		return def.Kind == catalog.Successor
@@ -21,7 +21,7 @@ func All(cat *catalog.Catalog) []*catalog.Relation {
 	return out
 }
 
-// schema is the name of a relation's schema, empty for public.
+// schema returns the name of a relation's schema, or "" for public.
 func schema(cat *catalog.Catalog, def *catalog.Relation) string {
 	if def.Schema == catalog.Public {
 		return ""
@@ -29,8 +29,8 @@ func schema(cat *catalog.Catalog, def *catalog.Relation) string {
 	return cat.SchemaName(def.Schema)
 }
 
-// Listed is a relation as the catalog has it, without numbers of rows. Without brief it has its
-// definition.
+// Listed returns the list entry of a relation, without row counts. It includes the definition
+// unless brief is set.
 func Listed(
 	cat *catalog.Catalog, status func(view uint32) (catalog.Status, bool), def *catalog.Relation,
 	brief bool,
@@ -52,7 +52,8 @@ func Listed(
 	return one
 }
 
-// parts say what a relation has of the one that it belongs to.
+// parts names the kinds of auxiliary relation, such as <stream>_late, that belong to another
+// relation.
 var parts = map[catalog.Kind]string{
 	catalog.Late: "late", catalog.Rejected: "rejected", catalog.Errors: "errors",
 	catalog.History: "history", catalog.OnTime: "on_time", catalog.Corrections: "corrections",

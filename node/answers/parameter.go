@@ -2,7 +2,7 @@ package answers
 
 import "weir/stream/value"
 
-// ParseText reads a parameter that a client sent as text.
+// ParseText parses a parameter value in text format.
 func ParseText(t value.Type, text string) (value.Datum, error) {
 	d, fault := value.Settings{}.Parse(text, t)
 	if fault != nil {

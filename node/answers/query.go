@@ -12,7 +12,7 @@ import (
 	"weir/node/session"
 )
 
-// Query answers a text that must be one query. Error says what a caller sees of its errors.
+// Query runs text, which must be a single query. Use Error to convert its errors for the client.
 func Query(ctx context.Context, n *session.Sessions, text string) (*api.Result, error) {
 	defer n.Activity.Timed(text)()
 	q, err := n.Ask(ctx, text)
@@ -34,7 +34,8 @@ func Query(ctx context.Context, n *session.Sessions, text string) (*api.Result, 
 	for _, n := range missing {
 		out.Notices = append(out.Notices, n.Message+". "+n.Hint)
 	}
-	rows := a.Batch(0, min(a.Len(), httpapi.DefaultLimits().ResultRows+1)) // the API refuses more
+	// the API refuses longer results
+	rows := a.Batch(0, min(a.Len(), httpapi.DefaultLimits().ResultRows+1))
 	for i := range rows.Len {
 		line := make([]*string, len(rows.Cols))
 		for c, v := range rows.Cols {
@@ -48,7 +49,7 @@ func Query(ctx context.Context, n *session.Sessions, text string) (*api.Result, 
 	return out, nil
 }
 
-// Error turns a refusal into the API's; other errors stay as they are.
+// Error converts a rejection or an SQL error to an *api.Error. It returns other errors unchanged.
 func Error(err error) error {
 	if e := tx.AsReject(err); e != nil {
 		return &api.Error{
@@ -61,7 +62,7 @@ func Error(err error) error {
 			SQLState: e.SQLState, Message: e.Message, Hint: e.Hint, Position: e.Position,
 		}
 		switch e.SQLState {
-		case "53200": // others hold the memory
+		case "53200": // other queries are using the memory
 			out.Status = http.StatusServiceUnavailable
 		case "28000":
 			out.Status = http.StatusUnauthorized

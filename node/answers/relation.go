@@ -7,42 +7,44 @@ import (
 	"weir/stream/catalog"
 )
 
-// Relation is what a writer needs of a relation. The key has only columns that can be seen.
+// Relation returns the description of a relation that a writer needs. It omits hidden columns, and
+// omits the key if that includes a hidden column.
 func Relation(def *catalog.Relation) api.Relation {
 	out := api.Relation{
 		ID: def.ID, Name: def.Name, Kind: Kind(def), Version: def.Version, Key: []int{},
 		Storage: def.StorageID(), Corrections: def.Corrected(),
 	}
-	place := make([]int, len(def.Columns)) // among those that can be seen, or -1
+	position := make([]int, len(def.Columns)) // index among the visible columns, or -1
 	for i, c := range def.Columns {
-		place[i] = -1
+		position[i] = -1
 		if c.Hidden {
 			continue
 		}
-		place[i] = len(out.Columns)
+		position[i] = len(out.Columns)
 		out.Columns = append(out.Columns, api.RelationColumn{
 			Name: c.Name, Type: c.Type.String(), NotNull: c.NotNull,
 		})
-		if last := &out.Columns[place[i]]; c.Computed && def.Kind == catalog.Stream {
-			last.Generated, last.NotNull = hex.EncodeToString(c.Default), false // no file needs to have it
+		if last := &out.Columns[position[i]]; c.Computed && def.Kind == catalog.Stream {
+			// input files may omit the column
+			last.Generated, last.NotNull = hex.EncodeToString(c.Default), false
 		}
 	}
 	for _, w := range def.Watermarks {
 		if def.Kind == catalog.Stream {
-			out.Columns[place[w.Column]].Watermark = true
+			out.Columns[position[w.Column]].Watermark = true
 		}
 	}
 	for _, k := range def.ShownKey() {
-		if k >= len(place) || place[k] < 0 {
-			out.Key = []int{} // a part of a key tells no rows apart
+		if k >= len(position) || position[k] < 0 {
+			out.Key = []int{} // a partial key does not identify rows
 			return out
 		}
-		out.Key = append(out.Key, place[k])
+		out.Key = append(out.Key, position[k])
 	}
 	return out
 }
 
-// Kind is the word for a relation's kind.
+// Kind returns the API's name for the kind of a relation.
 func Kind(def *catalog.Relation) string {
 	switch def.Kind {
 	case catalog.Stream:

@@ -15,18 +15,20 @@ import (
 
 func init() { texts.RegisterCollations(Open) }
 
-// Languages are those that have a collation, as "und" does for the language-neutral order.
+// Languages lists the languages that have a collation. "und" is the language-neutral order.
 var Languages = strings.Fields(`und bg ca cs de de-u-co-phonebk el en es fi fr he hr hu id is it
 	ja ko lt nl pl pt ro ru sk sl sv tr uk vi zh`)
 
-// firstScripts has, for languages whose own script sorts before Latin, its first and last letter.
+// firstScripts maps each language whose script sorts before Latin to the first and last letter of
+// that script.
 var firstScripts = map[string][2]string{
 	"bg": {"а", "Ӏ"}, "ru": {"а", "Ӏ"}, "uk": {"а", "Ӏ"}, "el": {"α", "ϸ"}, "he": {"א", "ת"},
 	"ko": {"ᄀ", "ᇿ"}, "zh": {string(rune(firstPinyin)), string(rune(firstPinyin + 0xFFFD))},
 }
 
-// phonebook spells umlauts as German phone books sort them: as ae, oe and ue with the least of all
-// accents. The library's own rules for that differ from ICU's beside other accents.
+// phonebook rewrites umlauts as German phone books sort them: as ae, oe and ue, with the
+// lowest-sorting accent. The library's own phone book rules differ from ICU's when other accents
+// are present.
 var phonebook = strings.NewReplacer("ä", "a\u0332e", "ö", "o\u0332e", "ü", "u\u0332e",
 	"Ä", "A\u0332E", "Ö", "O\u0332E", "Ü", "U\u0332E")
 
@@ -36,15 +38,16 @@ type collation struct {
 	tag      language.Tag
 	collator *collate.Collator
 	buffer   collate.Buffer
-	// Primary weights: of the letter a, and the range of the script that comes before it, if any.
+	// The primary weight of the letter a, and the range of primary weights of the script that sorts
+	// before Latin, if any.
 	latin, first, last []byte
-	hanFirst           bool // Chinese characters come between that script and Latin
-	// respell, if set, replaces what the library would sort wrongly.
+	hanFirst           bool // Chinese characters sort between that script and Latin
+	// respell, if set, replaces the characters that the library would sort incorrectly.
 	respell func(string) string
 }
 
-// Open returns the collation of a name as PostgreSQL has it, such as "de-x-icu", "de-AT-x-icu" or
-// "de_DE.utf8"; nil if there is none.
+// Open returns the collation with a PostgreSQL name such as "de-x-icu", "de-AT-x-icu" or
+// "de_DE.utf8". It returns nil if there is none.
 func Open(name string) texts.Collation {
 	lang, ok := languageOf(name)
 	if !ok {
@@ -67,10 +70,11 @@ func Open(name string) texts.Collation {
 	return c
 }
 
-// otherRegions have an order that is not that of their language.
+// otherRegions lists the locales whose order differs from that of their language. They are not
+// supported.
 var otherRegions = []string{"fr-CA", "zh-TW", "zh-HK", "zh-MO"}
 
-// languageOf returns the entry of Languages that a name means.
+// languageOf returns the entry of Languages for a collation name.
 func languageOf(name string) (string, bool) {
 	tag, icu := strings.CutSuffix(name, "-x-icu")
 	if !icu {
@@ -96,8 +100,8 @@ func isRegion(s string) bool {
 	return err == nil && r.String() == s
 }
 
-// cutWeight returns the first primary weight of a key of the library, which has two bytes, or three
-// if the first bit is set. It is empty where the primary weights end.
+// cutWeight splits the first primary weight off a sort key of the library. A weight has two bytes,
+// or three if its first bit is set. The result is empty at the end of the primary weights.
 func cutWeight(key []byte) (weight, rest []byte) {
 	switch {
 	case len(key) < 2 || key[0] == 0 && key[1] == 0:
@@ -131,8 +135,9 @@ func (c *collation) Key(s string) []byte {
 	return appendEscaped(out, key)
 }
 
-// group ranks digits and symbols, the first script, Chinese characters and other scripts. The end
-// of the primary weights, an escaped zero, is below them all.
+// group returns the rank of a weight's script. The order is digits and symbols, the language's own
+// script, Chinese characters, and other scripts. The escaped zero that ends the primary weights
+// sorts below all ranks.
 func (c *collation) group(weight []byte) byte {
 	switch {
 	case bytes.Compare(weight, c.latin) < 0:
@@ -140,12 +145,13 @@ func (c *collation) group(weight []byte) byte {
 	case bytes.Compare(weight, c.first) >= 0 && bytes.Compare(weight, c.last) <= 0:
 		return 3
 	case c.hanFirst && (weight[0] >= 0x81 && weight[0] <= 0x84 || weight[0] >= 0x96):
-		return 4 // weights by the code point, and those that a language assigns
+		return 4 // implicit weights derived from the code point, and tailored weights
 	}
 	return 5
 }
 
-// appendEscaped appends bytes without a zero and keeps their order: 0 and 1 become 1 1 and 1 2.
+// appendEscaped appends key in an order-preserving encoding without zero bytes: 0 becomes 1 1, and
+// 1 becomes 1 2.
 func appendEscaped(dst, key []byte) []byte {
 	for _, b := range key {
 		if b <= 1 {

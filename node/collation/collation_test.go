@@ -14,7 +14,7 @@ import (
 
 const common = "abcdehilnorsuvwyzACHIOSUVZäöüßéÄÖÉ 019-_.,'&/()+"
 
-// letters are those of each language beside the common ones.
+// letters lists the letters that each language has in addition to the common ones.
 var letters = map[string]string{
 	"und": "åæøçñğıłžяαא北あ한", "bg": "абвийщъюяАЙЯ", "ca": "àçèíïòú·", "cs": "áčďěíňóřšťúůýžČŘŠŽ",
 	"de": "Üàçñ", "de-u-co-phonebk": "Üàçñ", "el": "αάβιϊίσςωώΑΆΩ", "en": "ñçïæ",
@@ -27,7 +27,7 @@ var letters = map[string]string{
 	"zh": "阿北京上海广州深圳重庆长沙张王李赵刘陈杨黄周吴徐孙马朱胡郭何林高罗郑做一二三沈阳藏文虫",
 }
 
-// TestOrderEqualsICU sorts random words of each language here and in PostgreSQL.
+// TestOrderEqualsICU compares the order of random words in each language with PostgreSQL's.
 func TestOrderEqualsICU(t *testing.T) {
 	pg := postgres.Start(t)
 	for _, lang := range collation.Languages {

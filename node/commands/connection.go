@@ -13,8 +13,7 @@ import (
 	"weir/stream/value"
 )
 
-// Backend gives connections sessions that know these statements beside everything that those of
-// another backend know.
+// Backend wraps another backend and adds this package's statements to its sessions.
 type Backend struct{ pgwire.Backend }
 
 // NewSession implements pgwire.Backend.
@@ -27,17 +26,17 @@ func (b Backend) NewSession(ctx context.Context, p pgwire.StartupParams) (pgwire
 	return &connection{inner: in, host: in.Host(), names: pgwire.ConnectionOf(ctx)}, nil
 }
 
-// inner is the session beneath.
+// inner is the wrapped session.
 type inner interface {
 	pgwire.Session
 	pgwire.Joiner
 	pgwire.Whole
 	Host() session.Host
-	// Follows reports whether a cursor over changes has a name.
+	// Follows reports whether a changefeed cursor with the given name exists.
 	Follows(cursor string) bool
 }
 
-// connection is a session that knows these statements.
+// connection is a session that handles this package's statements.
 type connection struct {
 	inner
 	host  session.Host
@@ -49,21 +48,22 @@ var (
 	_ pgwire.Joiner  = (*connection)(nil)
 )
 
-// words begin the statements of this package.
-var words = []string{
+// firstKeywords lists the keywords with which this package's statements begin.
+var firstKeywords = []string{
 	"prepare", "execute", "deallocate", "declare", "fetch", "move", "close", "lock", "create",
 	"discard", "listen", "unlisten", "notify",
 }
 
-// may reports whether a text may have a statement of this package. It costs next to nothing for
-// the single statements that most texts are.
-func may(text string) bool {
+// mayHaveCommand reports whether text may contain a statement of this package. It is a cheap
+// prefilter that avoids tokenising in the common case of a single ordinary statement.
+func mayHaveCommand(text string) bool {
 	text = strings.TrimLeft(text, " \t\r\n")
 	end := strings.IndexFunc(text, func(r rune) bool { return r|0x20 < 'a' || r|0x20 > 'z' })
 	if end < 0 {
 		end = len(text)
 	}
-	if end == 0 || slices.Contains(words, strings.ToLower(text[:end])) { // 0: a comment, perhaps
+	if end == 0 || slices.Contains(firstKeywords, strings.ToLower(text[:end])) {
+		// 0: possibly a comment
 		return true
 	}
 	at := strings.IndexByte(text, ';')
@@ -72,18 +72,18 @@ func may(text string) bool {
 
 // Parse implements pgwire.Session.
 func (s *connection) Parse(text string) ([]pgwire.Statement, error) {
-	if !may(text) {
+	if !mayHaveCommand(text) {
 		return s.inner.Parse(text)
 	}
 	toks, err := parse.Tokens(text)
 	if err != nil {
-		return s.inner.Parse(text) // which says what is wrong
+		return s.inner.Parse(text) // let the inner session report the error
 	}
 	return subscribe.Share(text, toks, func(one []parse.Token) (pgwire.Statement, error) {
 		r := &reader{subscribe.Reader{Text: text, Tokens: one}}
 		st, err := s.statement(r)
 		if err != nil {
-			return nil, s.host.Run(context.Background(), r.whole(), func(context.Context) error {
+			return nil, s.host.Run(context.Background(), r.statementText(), func(context.Context) error {
 				return err
 			})
 		}
@@ -91,7 +91,7 @@ func (s *connection) Parse(text string) ([]pgwire.Statement, error) {
 	}, s.inner.Parse)
 }
 
-// statement reads a statement of this package, nil for any other.
+// statement parses a statement of this package. It returns nil for any other statement.
 func (s *connection) statement(r *reader) (pgwire.Statement, error) {
 	switch {
 	case r.Word("prepare") && !r.Word("transaction"):
@@ -124,24 +124,25 @@ func (s *connection) statement(r *reader) (pgwire.Statement, error) {
 	return nil, nil
 }
 
-// reader reads one statement of a text.
+// reader is a parser over the tokens of one statement.
 type reader struct{ subscribe.Reader }
 
-// whole is the text of the statement.
-func (r *reader) whole() string { return r.from(0) }
+// statementText returns the text of the statement.
+func (r *reader) statementText() string { return r.textFrom(0) }
 
-// from is the text of the statement from a token on.
-func (r *reader) from(at int) string {
+// textFrom returns the text of the statement, starting at a token.
+func (r *reader) textFrom(at int) string {
 	return r.Text[r.Tokens[at].Start:r.Tokens[len(r.Tokens)-1].End]
 }
 
-// inPlace is the text of the statement from a token on, with every character where it stands.
-func (r *reader) inPlace(at int) string {
+// paddedTextFrom is like textFrom, but replaces the preceding text with spaces so that error
+// positions refer to the original query string.
+func (r *reader) paddedTextFrom(at int) string {
 	before := r.Text[:r.Tokens[at].Start]
-	return strings.Repeat(" ", utf8.RuneCountInString(before)) + r.from(at)
+	return strings.Repeat(" ", utf8.RuneCountInString(before)) + r.textFrom(at)
 }
 
-// end refuses what stands behind a statement.
+// end returns a syntax error if any tokens remain.
 func (r *reader) end() error {
 	if r.Done() {
 		return nil
@@ -149,7 +150,8 @@ func (r *reader) end() error {
 	return r.Syntax()
 }
 
-// parentheses passes over what stands in parentheses, if they open here, and returns that text.
+// parentheses consumes a parenthesised group, if one starts at the current token, and returns the
+// text inside it.
 func (r *reader) parentheses() (inside string, ok bool, err error) {
 	if !r.Sign("(") {
 		return "", false, nil
@@ -171,7 +173,7 @@ func (r *reader) parentheses() (inside string, ok bool, err error) {
 	return "", false, r.Syntax()
 }
 
-// action is a statement without parameters and rows.
+// action is a statement that has no parameters and returns no rows.
 type action struct {
 	s    *connection
 	text string
@@ -195,16 +197,17 @@ func (a *action) Execute(ctx context.Context, _ []value.Datum, out pgwire.RowWri
 	return a.tag, a.s.host.Run(ctx, a.text, func(ctx context.Context) error { return a.do(ctx, out) })
 }
 
-// later is a statement that is prepared with what is known when its turn comes.
-type later func(ctx context.Context, oids []uint32) (pgwire.Prepared, error)
+// lazyStatement is a statement that is resolved when it is prepared rather than when it is parsed,
+// so that it sees the effects of earlier statements in the same query string.
+type lazyStatement func(ctx context.Context, oids []uint32) (pgwire.Prepared, error)
 
 // Prepare implements pgwire.Statement.
-func (l later) Prepare(ctx context.Context, oids []uint32) (pgwire.Prepared, error) {
+func (l lazyStatement) Prepare(ctx context.Context, oids []uint32) (pgwire.Prepared, error) {
 	return l(ctx, oids)
 }
 
-// beneath has the session beneath prepare one statement.
-func (s *connection) beneath(ctx context.Context, text string, oids []uint32) (
+// prepareInner prepares one statement in the wrapped session.
+func (s *connection) prepareInner(ctx context.Context, text string, oids []uint32) (
 	pgwire.Prepared, error,
 ) {
 	all, err := s.inner.Parse(text)

@@ -10,14 +10,14 @@ import (
 	"weir/stream/value"
 )
 
-// holder is a session that can keep the answer of a query.
-type holder interface {
+// materializer is a session that can materialize the result of a query for a cursor.
+type materializer interface {
 	Hold(ctx context.Context, p pgwire.Prepared, args []value.Datum) (
 		*session.Held, []*pgwire.Error, error,
 	)
 }
 
-// declaration is DECLARE, of which the query is prepared.
+// declaration is a DECLARE statement whose query has been prepared.
 type declaration struct {
 	pgwire.Prepared
 	s      *connection
@@ -27,29 +27,29 @@ type declaration struct {
 	scroll bool
 }
 
-// declare reads DECLARE name [options] CURSOR [WITH HOLD] FOR query. SUBSCRIBE is no query: it is
-// left to others.
+// declare parses DECLARE name [options] CURSOR [WITH HOLD] FOR query. It returns nil for a cursor
+// over SUBSCRIBE, which the inner session handles.
 func (s *connection) declare(r *reader) (pgwire.Statement, error) {
 	name, err := r.Name()
 	if err != nil {
 		return nil, err
 	}
-	d := declaration{s: s, text: r.whole(), name: name, scroll: true}
+	d := declaration{s: s, text: r.statementText(), name: name, scroll: true}
 	for {
 		switch {
-		case r.Word("insensitive"), r.Word("asensitive"), r.Word("scroll"): // as every cursor is
+		case r.Word("insensitive"), r.Word("asensitive"), r.Word("scroll"): // true of every cursor
 			continue
 		case r.Word("no", "scroll"):
 			d.scroll = false
 			continue
 		case r.Word("binary"):
-			return nil, refuse(r, r.At-1, "0A000", "BINARY cursors are not supported",
-				"Ask for binary results by the protocol.")
+			return nil, errorAt(r, r.At-1, "0A000", "BINARY cursors are not supported",
+				"Request binary results through the extended query protocol.")
 		}
 		break
 	}
 	if !r.Word("cursor") {
-		return nil, nil // SUBSCRIPTION CURSOR, perhaps
+		return nil, nil // possibly SUBSCRIPTION CURSOR
 	}
 	if d.hold = r.Word("with", "hold"); !d.hold {
 		r.Word("without", "hold")
@@ -63,9 +63,9 @@ func (s *connection) declare(r *reader) (pgwire.Statement, error) {
 	case !slices.Contains([]string{"select", "with", "values", "table", "("}, first.Text):
 		return nil, r.Syntax()
 	}
-	query := r.inPlace(r.At)
-	return later(func(ctx context.Context, oids []uint32) (pgwire.Prepared, error) {
-		p, err := s.beneath(ctx, query, oids)
+	query := r.paddedTextFrom(r.At)
+	return lazyStatement(func(ctx context.Context, oids []uint32) (pgwire.Prepared, error) {
+		p, err := s.prepareInner(ctx, query, oids)
 		if err != nil {
 			return nil, err
 		}
@@ -75,8 +75,8 @@ func (s *connection) declare(r *reader) (pgwire.Statement, error) {
 	}), nil
 }
 
-// refuse is the error of a token.
-func refuse(r *reader, at int, state, message, hint string) error {
+// errorAt returns an error that points at a token.
+func errorAt(r *reader, at int, state, message, hint string) error {
 	e := parse.SyntaxError(r.Text, r.Tokens, at)
 	e.SQLState, e.Message, e.Hint = state, message, hint
 	return e
@@ -104,7 +104,7 @@ func (d *declaration) Execute(ctx context.Context, args []value.Datum, out pgwir
 				Hint: "Use BEGIN first, or declare it WITH HOLD.",
 			}
 		}
-		of, ok := d.s.host.(holder)
+		of, ok := d.s.host.(materializer)
 		if !ok {
 			return &pgwire.Error{SQLState: "0A000", Message: "cursors are not supported here"}
 		}
@@ -127,8 +127,8 @@ func (d *declaration) Execute(ctx context.Context, args []value.Datum, out pgwir
 	})
 }
 
-// cursor is a place in an answer: before the first row at 0, behind the last at one more than
-// there are.
+// cursor is a position in a materialized result. With n rows, position 0 is before the first row
+// and n+1 is after the last.
 type cursor struct {
 	answer  *session.Held
 	columns []pgwire.Column

@@ -1,14 +1,16 @@
-// Package commands has the statements of PostgreSQL that concern a session and its node alone, and
-// that no validator ever reads: PREPARE, EXECUTE and DEALLOCATE, cursors over queries, LOCK TABLE
-// and CREATE EXTENSION.
+// Package commands implements the PostgreSQL statements that affect only a session and its node,
+// and that validators never parse: PREPARE, EXECUTE and DEALLOCATE, cursors over queries, LISTEN
+// and NOTIFY, DISCARD ALL, LOCK TABLE and CREATE EXTENSION.
 //
-//	text ─> its statements ─┬─ of this package ─> the session beneath, for what they query
-//	                        └─ others ─> the session beneath
+// Backend wraps another pgwire.Backend. It splits a query string into statements, handles those
+// listed above, and passes all others to the inner session. The inner session also runs the queries
+// that its own statements contain.
 //
-// Names of statements and cursors are those of the protocol (pgwire.Connection): drivers prepare
-// in one way and forget in the other. Cursors over changes are node/subscribe's.
+// Prepared statements and cursors share their namespaces with those of the wire protocol
+// (pgwire.Connection), because drivers may prepare a statement through the protocol and deallocate
+// it in SQL. Cursors over changefeeds are implemented in node/subscribe.
 //
-// A cursor holds the whole answer of its query as of DECLARE, within the limits of all queries,
-// and moves over it in both directions. It must never read the state again: what its block writes
-// later does not show.
+// A cursor materializes the entire result of its query at DECLARE, subject to the usual query
+// limits, and can scroll in both directions. It must never read the state again, so it does not see
+// later writes of its transaction.
 package commands

@@ -7,31 +7,33 @@ import (
 	"weir/node/pgwire"
 )
 
-// extensions are those whose functions are here without them.
+// extensions lists the extensions that are reported as installed, because their functions are built
+// in. The values are hints.
 var extensions = map[string]string{
 	"plpgsql":   "There is no PL/pgSQL: functions are written in SQL.",
 	"uuid-ossp": "",
 	"pgcrypto":  "",
 }
 
-// absent are those that programs ask for before they know whether they need them.
-var absent = map[string]string{
+// skippedExtensions lists unavailable extensions that clients create whether or not they use them.
+// With IF NOT EXISTS they cause only a warning.
+var skippedExtensions = map[string]string{
 	"citext": "There is no type citext: use lower(x) in queries.",
 }
 
-// extension reads CREATE EXTENSION [IF NOT EXISTS] name ...
+// extension parses CREATE EXTENSION [IF NOT EXISTS] name ...
 func (s *connection) extension(r *reader) (pgwire.Statement, error) {
 	missing := r.Word("if", "not", "exists")
 	name, err := r.Name()
 	if err != nil {
 		return nil, err
 	}
-	for !r.Done() { // WITH, SCHEMA, VERSION, CASCADE: there is one of each
+	for !r.Done() { // ignore WITH, SCHEMA, VERSION and CASCADE
 		r.At++
 	}
 	create := func(_ context.Context, out pgwire.RowWriter) error {
 		hint, known := extensions[name]
-		lacks, not := absent[name]
+		lacks, not := skippedExtensions[name]
 		switch {
 		case known && missing:
 			return out.Notice(&pgwire.Error{
@@ -52,5 +54,5 @@ func (s *connection) extension(r *reader) (pgwire.Statement, error) {
 			SQLState: "0A000", Message: fmt.Sprintf("extension %q is not available", name), Hint: lacks,
 		}
 	}
-	return &action{s, r.whole(), "CREATE EXTENSION", create}, nil
+	return &action{s, r.statementText(), "CREATE EXTENSION", create}, nil
 }

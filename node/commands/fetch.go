@@ -37,24 +37,27 @@ func (s *connection) fetch(r *reader, move bool) (pgwire.Statement, error) {
 		return nil, nil
 	}
 	plain := r.Done()
-	return later(func(ctx context.Context, oids []uint32) (pgwire.Prepared, error) {
+	return lazyStatement(func(ctx context.Context, oids []uint32) (pgwire.Prepared, error) {
 		c, ok := s.names.Cursor(name).(*cursor)
 		switch {
 		case ok && plain:
 		case !move && plain && !s.names.Bound(name) && !s.inner.Follows(name): // it may be declared yet
-			return &fetching{s: s, text: r.whole(), name: name, step: st}, nil
+			return &fetching{s: s, text: r.statementText(), name: name, step: st}, nil
 		case !move:
-			return s.beneath(ctx, r.whole(), oids)
+			return s.prepareInner(ctx, r.statementText(), oids)
 		case plain && st.count > 0 && !st.relative && !st.absolute && s.names.Bound(name):
-			return &skipping{action{s: s, text: r.whole()}, name, st.count}, nil
+			return &skipping{action{s: s, text: r.statementText()}, name, st.count}, nil
 		default:
-			_, err := s.beneath(ctx, "FETCH 0 FROM "+parse.QuoteIdent(name), nil)
+			_, err := s.prepareInner(ctx, "FETCH 0 FROM "+parse.QuoteIdent(name), nil)
 			if err == nil {
-				err = refuse(r, 0, "0A000", "MOVE is not supported for cursors over changes", "Use FETCH.")
+				err = errorAt(r, 0, "0A000", "MOVE is not supported for cursors over changes", "Use FETCH.")
 			}
 			return nil, placeless(err)
 		}
-		return &fetching{s: s, text: r.whole(), name: name, step: st, move: move, columns: c.columns}, nil
+		return &fetching{
+			s: s, text: r.statementText(), name: name, step: st, move: move,
+			columns: c.columns,
+		}, nil
 	}), nil
 }
 
@@ -274,14 +277,17 @@ func (s *connection) close(r *reader) (pgwire.Statement, error) {
 	if err := r.end(); err != nil {
 		return nil, err
 	}
-	return later(func(ctx context.Context, oids []uint32) (pgwire.Prepared, error) {
+	return lazyStatement(func(ctx context.Context, oids []uint32) (pgwire.Prepared, error) {
 		if _, own := s.names.Cursor(name).(*cursor); !whole && own {
-			return &action{s, r.whole(), "CLOSE CURSOR", func(context.Context, pgwire.RowWriter) error {
-				s.names.CloseCursor(name)
-				return nil
-			}}, nil
+			return &action{
+				s, r.statementText(), "CLOSE CURSOR",
+				func(context.Context, pgwire.RowWriter) error {
+					s.names.CloseCursor(name)
+					return nil
+				},
+			}, nil
 		}
-		p, err := s.beneath(ctx, r.whole(), oids)
+		p, err := s.prepareInner(ctx, r.statementText(), oids)
 		if err != nil || !whole {
 			return p, err
 		}

@@ -23,7 +23,7 @@ func (s *connection) listen(r *reader, on bool) (pgwire.Statement, error) {
 	if err := r.end(); err != nil {
 		return nil, err
 	}
-	return &action{s, r.whole(), tag, func(context.Context, pgwire.RowWriter) error {
+	return &action{s, r.statementText(), tag, func(context.Context, pgwire.RowWriter) error {
 		return s.host.Own().Listen(channel, on)
 	}}, nil
 }
@@ -44,7 +44,10 @@ func (s *connection) notify(r *reader) (pgwire.Statement, error) {
 	if err := r.end(); err != nil {
 		return nil, err
 	}
-	return &action{s, r.whole(), "NOTIFY", func(ctx context.Context, _ pgwire.RowWriter) error {
-		return s.host.Own().Host.Notify(ctx, channel, payload)
-	}}, nil
+	return &action{
+		s, r.statementText(), "NOTIFY",
+		func(ctx context.Context, _ pgwire.RowWriter) error {
+			return s.host.Own().Host.Notify(ctx, channel, payload)
+		},
+	}, nil
 }

@@ -51,31 +51,34 @@ func (s *connection) lock(r *reader) (pgwire.Statement, error) {
 		}
 	}
 	r.Word("nowait")
-	return &action{s, r.whole(), "LOCK TABLE", func(ctx context.Context, _ pgwire.RowWriter) error {
-		if s.TxStatus() == pgwire.TxIdle {
-			return &pgwire.Error{
-				SQLState: "25P01", Message: "LOCK TABLE can only be used in transaction blocks",
+	return &action{
+		s, r.statementText(), "LOCK TABLE",
+		func(ctx context.Context, _ pgwire.RowWriter) error {
+			if s.TxStatus() == pgwire.TxIdle {
+				return &pgwire.Error{
+					SQLState: "25P01", Message: "LOCK TABLE can only be used in transaction blocks",
+				}
 			}
-		}
-		for _, name := range names {
-			p, err := s.beneath(ctx, "TABLE "+name, nil)
+			for _, name := range names {
+				p, err := s.prepareInner(ctx, "TABLE "+name, nil)
+				if err == nil {
+					_, err = s.host.Bound(ctx, p, nil) // refuses who may not read it
+				}
+				if err != nil {
+					return placeless(err)
+				}
+			}
+			if mode == 0 {
+				return nil
+			}
+			p, err := s.prepareInner(ctx, "SET TRANSACTION ISOLATION LEVEL SERIALIZABLE", nil)
 			if err == nil {
-				_, err = s.host.Bound(ctx, p, nil) // refuses who may not read it
+				_, err = p.Execute(ctx, nil, new(oneRow))
 			}
 			if err != nil {
-				return placeless(err)
+				return fmt.Errorf("lock: %w", err)
 			}
-		}
-		if mode == 0 {
 			return nil
-		}
-		p, err := s.beneath(ctx, "SET TRANSACTION ISOLATION LEVEL SERIALIZABLE", nil)
-		if err == nil {
-			_, err = p.Execute(ctx, nil, new(oneRow))
-		}
-		if err != nil {
-			return fmt.Errorf("lock: %w", err)
-		}
-		return nil
-	}}, r.end()
+		},
+	}, r.end()
 }

@@ -28,20 +28,23 @@ func (s *connection) prepare(r *reader) (pgwire.Statement, error) {
 	if !r.Word("as") || r.Done() || !slices.Contains(preparable, r.Tokens[r.At].Text) {
 		return nil, r.Syntax()
 	}
-	text := r.inPlace(r.At)
-	return &action{s, r.whole(), "PREPARE", func(ctx context.Context, _ pgwire.RowWriter) error {
-		var oids []uint32
-		if typed {
-			if oids, err = s.typeOIDs(ctx, types); err != nil {
+	text := r.paddedTextFrom(r.At)
+	return &action{
+		s, r.statementText(), "PREPARE",
+		func(ctx context.Context, _ pgwire.RowWriter) error {
+			var oids []uint32
+			if typed {
+				if oids, err = s.typeOIDs(ctx, types); err != nil {
+					return err
+				}
+			}
+			p, err := s.prepareInner(ctx, text, oids)
+			if err != nil {
 				return err
 			}
-		}
-		p, err := s.beneath(ctx, text, oids)
-		if err != nil {
-			return err
-		}
-		return s.names.Prepare(name, r.whole(), p)
-	}}, nil
+			return s.names.Prepare(name, r.statementText(), p)
+		},
+	}, nil
 }
 
 // typeOIDs are those of the types in a list.
@@ -53,7 +56,7 @@ func (s *connection) typeOIDs(ctx context.Context, list string) (out []uint32, e
 	for i := range parts {
 		parts[i] = "NULL::" + parts[i]
 	}
-	p, err := s.beneath(ctx, "SELECT "+strings.Join(parts, ", "), nil)
+	p, err := s.prepareInner(ctx, "SELECT "+strings.Join(parts, ", "), nil)
 	if err != nil {
 		return nil, placeless(err)
 	}
@@ -111,10 +114,10 @@ func (s *connection) execute(r *reader) (pgwire.Statement, error) {
 	if err != nil {
 		return nil, err
 	}
-	return later(func(ctx context.Context, _ []uint32) (pgwire.Prepared, error) {
+	return lazyStatement(func(ctx context.Context, _ []uint32) (pgwire.Prepared, error) {
 		p, err := s.names.Statement(name)
 		if err != nil {
-			return nil, s.host.Run(ctx, r.whole(), func(context.Context) error { return err })
+			return nil, s.host.Run(ctx, r.statementText(), func(context.Context) error { return err })
 		}
 		return &execution{p, s, name, list}, nil
 	}), nil
@@ -167,7 +170,7 @@ func (e *execution) values(ctx context.Context) ([]value.Datum, error) {
 			list[i] = "(" + list[i] + ")::" + t.String()
 		}
 	}
-	p, err := e.s.beneath(ctx, "SELECT "+strings.Join(list, ", "), nil)
+	p, err := e.s.prepareInner(ctx, "SELECT "+strings.Join(list, ", "), nil)
 	if err != nil {
 		return nil, placeless(err)
 	}
@@ -203,7 +206,7 @@ func (s *connection) deallocate(r *reader) (pgwire.Statement, error) {
 	if r.At+1 < len(r.Tokens) {
 		r.Word("prepare")
 	}
-	a := &action{s: s, text: r.whole(), tag: "DEALLOCATE"}
+	a := &action{s: s, text: r.statementText(), tag: "DEALLOCATE"}
 	if r.Word("all") {
 		a.tag = "DEALLOCATE ALL"
 		a.do = func(context.Context, pgwire.RowWriter) error {
@@ -225,8 +228,8 @@ func (s *connection) discard(r *reader) (pgwire.Statement, error) {
 	if err := r.end(); err != nil {
 		return nil, err
 	}
-	return later(func(ctx context.Context, oids []uint32) (pgwire.Prepared, error) {
-		p, err := s.beneath(ctx, r.whole(), oids)
+	return lazyStatement(func(ctx context.Context, oids []uint32) (pgwire.Prepared, error) {
+		p, err := s.prepareInner(ctx, r.statementText(), oids)
 		return &discarding{p, s}, err
 	}), nil
 }

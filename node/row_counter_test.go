@@ -14,13 +14,13 @@ import (
 	"weir/stream/value"
 )
 
-// TestCounted follows a tree through random changes, a few rows at a time: whatever number it says
-// is that of the rows, weights counted.
-func TestCounted(t *testing.T) {
+// TestTreeCount counts a tree through random changes with a small budget. Every reported count must
+// equal the sum of the row weights.
+func TestTreeCount(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		now, weights := tree.New(), map[int64]uint64{}
 		now.Root()
-		c := &relationsCounted{of: now, next: []byte{}}
+		c := &treeCount{tree: now, next: []byte{}}
 		for range rapid.IntRange(1, 12).Draw(t, "blocks") {
 			batch := map[int64]uint64{}
 			for range rapid.IntRange(0, 20).Draw(t, "changes") {
@@ -44,12 +44,12 @@ func TestCounted(t *testing.T) {
 			}
 			now = next
 			now.Root() // Diff compares hashes
-			left := &step{rows: rapid.IntRange(1, 40).Draw(t, "rows")}
+			left := &countBudget{rows: rapid.IntRange(1, 40).Draw(t, "rows")}
 			if c.next != nil && !c.scan(left) {
 				continue
 			}
-			if !c.follow(now, left) {
-				c = &relationsCounted{of: now, next: []byte{}} // as Counter begins again
+			if !c.applyDiff(now, left) {
+				c = &treeCount{tree: now, next: []byte{}} // restart the scan, as rowCounter does
 				continue
 			}
 			want := uint64(0)
@@ -63,10 +63,11 @@ func TestCounted(t *testing.T) {
 	})
 }
 
-// Retention that goes on while a log is counted takes away what it forgets, and begins nothing
-// anew; a request for an older state spoils nothing, and a stream that is dropped is forgotten.
+// Batches that retention removes while a log is being counted are subtracted without restarting the
+// count. A request for an older state does not corrupt the count, and the count of a dropped stream
+// is removed.
 func TestRetention(t *testing.T) {
-	l, c, u := eventlog.New(nil), &counter{}, app.LogUnit(1)
+	l, c, u := eventlog.New(nil), &rowCounter{}, app.LogUnit(1)
 	grow := func(late, rejected int) {
 		t.Helper()
 		lf := leaf.Leaf{
@@ -84,7 +85,7 @@ func TestRetention(t *testing.T) {
 		t.Helper()
 		c.begin()
 		defer c.end()
-		j, all, err := c.log(l, u, &step{batches: batches})
+		j, all, err := c.countLog(l, u, &countBudget{batches: batches})
 		if err != nil || all != want || all && (j.late != late || j.rejected != rejected) {
 			t.Errorf("%+v, %v, %v", j, all, err)
 		}
@@ -114,8 +115,8 @@ func TestRetention(t *testing.T) {
 	}
 }
 
-// One request reads as many rows as its step has, and the next goes on.
-func TestStep(t *testing.T) {
+// A request reads as many rows as its budget allows, and the next request continues from there.
+func TestCountBudget(t *testing.T) {
 	var changes []tree.Change
 	for k := range int64(11) {
 		changes = append(changes, tree.Change{
@@ -128,11 +129,11 @@ func TestStep(t *testing.T) {
 		t.Fatal(err)
 	}
 	for rows, want := range map[int]bool{10: false, 11: true} {
-		c := &relationsCounted{of: all, next: []byte{}}
-		if done := c.scan(&step{rows: rows}); done != want || c.rows != uint64(rows) {
+		c := &treeCount{tree: all, next: []byte{}}
+		if done := c.scan(&countBudget{rows: rows}); done != want || c.rows != uint64(rows) {
 			t.Errorf("a step of %d rows: %v after %d", rows, done, c.rows)
 		}
-		if !want && (!c.scan(&step{rows: 1}) || c.rows != 11) {
+		if !want && (!c.scan(&countBudget{rows: 1}) || c.rows != 11) {
 			t.Errorf("the next step: %d rows", c.rows)
 		}
 	}

@@ -17,14 +17,14 @@ import (
 	"weir/stream/value"
 )
 
-// feedDoor serves the source of a node's change feeds to the test that has spawned the node: a JSON
-// line for each piece.
-type feedDoor struct {
+// feedServer serves a node's changefeeds to the test that spawned the node, as one JSON line for
+// each piece of a feed.
+type feedServer struct {
 	source subscribe.Source
 	states session.Node
 }
 
-// feedLine is a piece, or how a feed has ended.
+// feedLine is a piece of a feed, or the reason why the feed ended.
 type feedLine struct {
 	Height int64
 	Whole  bool
@@ -37,20 +37,20 @@ type feedRow struct {
 	Key, N string
 }
 
-// openDoor serves a source on an address.
-func openDoor(address string) func(subscribe.Source, session.Node) {
+// serveFeeds returns a hook that serves a changefeed source on an address.
+func serveFeeds(address string) func(subscribe.Source, session.Node) {
 	if address == "" {
 		return nil
 	}
 	return func(s subscribe.Source, states session.Node) {
 		go func() {
-			err := http.ListenAndServe(address, feedDoor{s, states})
+			err := http.ListenAndServe(address, feedServer{s, states})
 			_, _ = io.WriteString(os.Stderr, "the door of feeds: "+err.Error()+"\n")
 		}()
 	}
 }
 
-func (d feedDoor) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+func (d feedServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	out := json.NewEncoder(w)
 	if err := d.serve(r.Context(), r.URL.Query(), func(l feedLine) error {
 		err := out.Encode(l)
@@ -61,7 +61,7 @@ func (d feedDoor) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-func (d feedDoor) serve(ctx context.Context, q url.Values, send func(feedLine) error) error {
+func (d feedServer) serve(ctx context.Context, q url.Values, send func(feedLine) error) error {
 	after, _ := strconv.ParseInt(q.Get("after"), 10, 64)
 	state, err := d.states.Newest(ctx, 0)
 	if err != nil {

@@ -7,9 +7,10 @@ import (
 	"weir/node/pgwire"
 )
 
-// checked waits until the rows of a table have been judged by constraints that a write at some
-// height has added, and returns what has taken these away again.
-func (s sender) checked(ctx context.Context, table uint32, height int64) error {
+// awaitValidation waits until the existing rows of a table have been validated against the
+// constraints that were added at the given height. If a row violates them, the constraints are
+// dropped again and the violation is returned.
+func (s sender) awaitValidation(ctx context.Context, table uint32, height int64) error {
 	for {
 		if err := s.hub.Reach(ctx, height); err != nil {
 			return &pgwire.Error{

@@ -23,9 +23,9 @@ import (
 	"weir/node/config"
 )
 
-// TestDoors locks both doors of a node and comes in with psql and over HTTP, as those who may and
-// as those who may not.
-func TestDoors(t *testing.T) {
+// TestAuthentication enables access control and connects with psql and over HTTP, with valid and
+// invalid credentials.
+func TestAuthentication(t *testing.T) {
 	psql, err := exec.LookPath("psql")
 	if err != nil {
 		t.Skip("psql is not installed: ", err)
@@ -39,7 +39,7 @@ func TestDoors(t *testing.T) {
 			" " + more
 		cmd := exec.CommandContext(t.Context(), psql, "-XAtw", "-v", "VERBOSITY=terse", "-c", text, dsn)
 		cmd.Env = append(os.Environ(), "PGPASSWORD="+secret, "HOME="+t.TempDir())
-		out, _ := cmd.CombinedOutput() // what it says tells whether it went well
+		out, _ := cmd.CombinedOutput() // the output shows whether psql succeeded
 		return strings.TrimSpace(string(out))
 	}
 	full := "sslmode=verify-full sslrootcert=" + ca
@@ -59,7 +59,8 @@ func TestDoors(t *testing.T) {
 	for _, c := range []struct{ user, secret, more, text, want string }{
 		{"weir", "Grüße an alle", full + " channel_binding=require", "SELECT 1", "1"},
 		{"weir", "Grüße an alle", "sslmode=require channel_binding=disable", "SELECT 1", "1"},
-		{"weir", "Grüße an alle", "sslmode=disable", "SELECT 1", "1"}, // as it is local
+		// plain text is allowed for local connections
+		{"weir", "Grüße an alle", "sslmode=disable", "SELECT 1", "1"},
 		{"weir", "wrong", "sslmode=require", "SELECT 1", wrong + `"weir"`},
 		{"nobody", "wrong", "sslmode=require", "SELECT 1", wrong + `"nobody"`},
 		{"gamma", "wrong", "sslmode=require", "SELECT 1", wrong + `"gamma"`},
@@ -87,7 +88,7 @@ func TestDoors(t *testing.T) {
 	n.checkTokens(t, ca)
 }
 
-// lockedNetwork runs a node to which weir and beta have passwords.
+// lockedNetwork starts a node on which the roles weir and beta have passwords.
 func lockedNetwork(t *testing.T) *network {
 	t.Helper()
 	n := makeNetwork(t, func(*parameters) {}, func(g *auth.Genesis) {
@@ -109,7 +110,8 @@ func lockedNetwork(t *testing.T) *network {
 	return n
 }
 
-// gamma lets this role in by a certificate, and returns how psql shows it.
+// gamma sets up certificate authentication for the role gamma, and returns the psql options that
+// present the certificate.
 func (n *network) gamma(t *testing.T) string {
 	t.Helper()
 	home := t.TempDir()
@@ -126,7 +128,7 @@ func (n *network) gamma(t *testing.T) string {
 	return "sslmode=require sslcert=" + cert + " sslkey=" + filepath.Join(home, authn.KeyFile)
 }
 
-// checkDirect begins with TLS at once, as PostgreSQL 17 can.
+// checkDirect tests direct TLS negotiation, which PostgreSQL 17 introduced.
 func (n *network) checkDirect(t *testing.T, ca string) {
 	t.Helper()
 	for secret, want := range map[string]string{"b": "", "wrong": "password authentication failed"} {
@@ -146,7 +148,7 @@ func (n *network) checkDirect(t *testing.T, ca string) {
 	}
 }
 
-// lock runs a node that trusts nobody, not even on its own machine.
+// lock runs a node that requires authentication even for local connections.
 func (n *network) lock(t *testing.T) {
 	t.Helper()
 	ctx, cancel := context.WithCancel(context.Background())
@@ -165,7 +167,7 @@ func (n *network) lock(t *testing.T) {
 	})
 }
 
-// checkTokens asks the HTTP API with and without tokens.
+// checkTokens calls the HTTP API with and without tokens.
 func (n *network) checkTokens(t *testing.T, ca string) {
 	t.Helper()
 	token := func(one authn.Token) string {
@@ -231,7 +233,7 @@ func (n *network) checkTokens(t *testing.T, ca string) {
 	}
 }
 
-// ranges are requests for all rows of the two tables, as a light node sends them.
+// ranges returns requests for all rows of the two tables, as a light node sends them.
 func ranges(t *testing.T, url, ca, token string) map[string][]byte {
 	t.Helper()
 	cl, err := client.New(url)

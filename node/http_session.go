@@ -16,15 +16,16 @@ import (
 	"weir/stream/value"
 )
 
-// needSession are the refusals of a statement that is no query over the network's relations. Some
-// of those statements a session can answer: EXPLAIN, SHOW and questions about the system.
-var needSession = []string{"25006", "42P01", "42883", "42703"}
+// sessionSQLStates lists the SQLSTATEs with which a statement fails when it is not a query over the
+// network's relations. A session can answer some of those statements: EXPLAIN, SHOW and queries
+// over the system catalogs.
+var sessionSQLStates = []string{"25006", "42P01", "42883", "42703"}
 
-// inSession answers a statement that was refused as a query, if a session can answer it; else it
-// returns the refusal.
+// inSession retries, in an anonymous session, an HTTP statement that failed as a plain query. If a
+// session cannot answer it either, inSession returns the original error.
 func (b *backend) inSession(ctx context.Context, text string, refused error) (*api.Result, error) {
 	no, ok := errors.AsType[*pgwire.Error](session.Refusal(refused))
-	if !ok || !slices.Contains(needSession, no.SQLState) {
+	if !ok || !slices.Contains(sessionSQLStates, no.SQLState) {
 		return nil, refused
 	}
 	if err := authn.Known(ctx); err != nil {
@@ -52,14 +53,15 @@ func (b *backend) inSession(ctx context.Context, text string, refused error) (*a
 	if e, ok := errors.AsType[*pgwire.Error](err); ok && e.SQLState == no.SQLState {
 		return nil, refused
 	}
-	if err != nil && !errors.Is(err, errEnough) {
+	if err != nil && !errors.Is(err, errTooManyRows) {
 		return nil, err
 	}
 	return out.Result, nil
 }
 
-// systemOnly is a state that shows no row of the network's relations. Who may read those is judged
-// where queries over them are answered, and only there.
+// systemOnly is a state that refuses to read the network's relations, so that only the system
+// catalogs are visible. Read privileges for HTTP callers are checked on the ordinary query path
+// only, and this path must not bypass them.
 type systemOnly struct{ *state }
 
 var _ session.Inspector = (*systemOnly)(nil)
@@ -72,7 +74,8 @@ func (s *systemOnly) Query(p plan.Node, watch func(held int64) error) (*engine.A
 	return s.state.Query(p, watch)
 }
 
-// Find implements queries.Finder. It declines, so that Query can refuse to read the relation.
+// Find implements session.Finder. It declines the point lookup, so that Query can refuse to read
+// the relation.
 func (s *systemOnly) Find(plan.Node) (*engine.Answer, error) { return nil, nil }
 
 // Analyze implements session.Inspector.
@@ -96,10 +99,10 @@ func (s *systemOnly) reads(p plan.Node) error {
 	}
 }
 
-// errEnough ends an answer that the API refuses because of its length.
-var errEnough = errors.New("the answer is too long")
+// errTooManyRows stops a result that has grown longer than the HTTP API accepts.
+var errTooManyRows = errors.New("the answer is too long")
 
-// textRows keeps an answer as text.
+// textRows is a row writer that collects a result in text format.
 type textRows struct{ *api.Result }
 
 var _ pgwire.RowWriter = (*textRows)(nil)
@@ -114,7 +117,7 @@ func (t *textRows) Row(row []value.Datum) error {
 		}
 	}
 	if t.Rows = append(t.Rows, line); len(t.Rows) > httpapi.DefaultLimits().ResultRows {
-		return errEnough
+		return errTooManyRows
 	}
 	return nil
 }

@@ -11,8 +11,8 @@ import (
 	"weir/node/nodetest"
 )
 
-// TestLateConstraintsAreAwaited: ALTER TABLE is done when all rows of a large table have been
-// judged, and fails if one breaks a constraint.
+// TestLateConstraintsAreAwaited checks that ALTER TABLE returns only after all rows of a large
+// table have been validated, and fails if one violates a constraint.
 func TestLateConstraintsAreAwaited(t *testing.T) {
 	n := nodetest.Start(t, func(g *auth.Genesis) { g.ProtocolVersion = protocol.Newest })
 	c, err := pgconn.Connect(t.Context(), n.DSN("weir"))

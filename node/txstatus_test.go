@@ -12,17 +12,18 @@ import (
 	"weir/internal/longtest"
 )
 
-// asked is a transaction whose client knows its number, and may have lost the answer.
-type asked struct {
+// numberedTxn is a transaction whose ID the client knows, but whose result it may not have
+// received.
+type numberedTxn struct {
 	number, row int64
 	answered    bool
 }
 
-// writeUntilLost commits one row after another, each in a block whose number is asked for, until
-// the connection ends, and returns the last ones.
-func writeUntilLost(ctx context.Context, c *pgx.Conn, into string, row int64) (last []asked) {
+// writeUntilLost commits rows one by one until the connection fails, each in an explicit
+// transaction whose ID it requests. It returns the last transactions.
+func writeUntilLost(ctx context.Context, c *pgx.Conn, into string, row int64) (last []numberedTxn) {
 	for ; ; row++ {
-		a := asked{row: row}
+		a := numberedTxn{row: row}
 		tx, err := c.Begin(ctx)
 		if err == nil {
 			err = tx.QueryRow(ctx, "SELECT pg_current_xact_id()").Scan(&a.number)
@@ -44,7 +45,7 @@ func writeUntilLost(ctx context.Context, c *pgx.Conn, into string, row int64) (l
 	}
 }
 
-// outcome asks for a transaction until it is decided.
+// outcome polls the status of a transaction until it is decided.
 func outcome(t *testing.T, c *pgx.Conn, number int64) string {
 	t.Helper()
 	for end := time.Now().Add(2 * time.Minute); time.Now().Before(end); time.Sleep(time.Second / 4) {
@@ -62,20 +63,20 @@ func outcome(t *testing.T, c *pgx.Conn, number int64) string {
 	return "in progress"
 }
 
-// TestAnswersLostInAKillAreFound kills a validator with SIGKILL while sessions commit. Started
-// again, it says of each transaction whose answer was lost what became of it, and so it is; a node
-// that has taken none of them says the same.
+// TestAnswersLostInAKillAreFound kills a validator with SIGKILL while sessions commit. After a
+// restart, the validator must report the true status of each transaction whose result was lost. A
+// node that submitted none of them must report the same.
 func TestAnswersLostInAKillAreFound(t *testing.T) {
 	longtest.Require(t, "waits until transactions have expired")
 	n := makeNetwork(t, func(p *parameters) { p.CheckpointBlocks = 5 })
-	n.history = 10_000 // the node beside it executes all blocks
+	n.history = 10_000 // so that the second node can execute all blocks
 	cmd := n.spawn(t)
 	c := n.reach(t)
 	run(t, c, "CREATE TABLE", "CREATE TABLE booked (id bigint PRIMARY KEY)")
 	run(t, c, "CREATE STREAM", "CREATE STREAM seen (id bigint)")
 	run(t, c, "SELECT 1", "SELECT pg_advisory_lock(1)")
 	const sessions = 12
-	lost := make([][]asked, sessions)
+	lost := make([][]numberedTxn, sessions)
 	var all sync.WaitGroup
 	for i := range lost {
 		own := n.reach(t)
@@ -90,7 +91,7 @@ func TestAnswersLostInAKillAreFound(t *testing.T) {
 	n.spawn(t)
 	c = n.reach(t)
 	run(t, c, "SET", "SET lock_timeout = '30s'")
-	run(t, c, "SELECT 1", "SELECT pg_advisory_lock(1)") // which its session has no more
+	run(t, c, "SELECT 1", "SELECT pg_advisory_lock(1)") // the killed session no longer holds the lock
 	other := n.beside(t, nil, n.peer)
 	other.spawn(t)
 	found, began := map[string]int{}, time.Now()

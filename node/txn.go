@@ -23,7 +23,7 @@ func (s *state) Try(role string, began int64, found bool, own session.Temporary)
 	if err != nil {
 		return nil, err
 	}
-	return &tried{s, t}, nil
+	return &txnState{s, t}, nil
 }
 
 // recovering is the writepath.Guard for a snapshot of this node.
@@ -32,48 +32,49 @@ func recovering(run func() error) (err error) {
 	return run()
 }
 
-// tried is a snapshot of this node overlaid with the write set of an open transaction.
-type tried struct {
+// txnState is a snapshot of this node overlaid with the write set of an open transaction.
+type txnState struct {
 	*state
 	*writepath.Trial
 }
 
-var _ session.Bringer = (*tried)(nil)
+var _ session.Bringer = (*txnState)(nil)
 
-// Find implements queries.Finder. The state below does not have what the block has written.
-func (t *tried) Find(plan.Node) (*engine.Answer, error) { return nil, nil }
+// Find implements session.Finder. It declines, because a point lookup in the underlying snapshot
+// would miss the transaction's own writes.
+func (t *txnState) Find(plan.Node) (*engine.Answer, error) { return nil, nil }
 
 // Stands implements session.Trial.
-func (t *tried) Stands(now session.State) bool {
+func (t *txnState) Stands(now session.State) bool {
 	s, ok := now.(*state)
 	return ok && t.Txn.Stands(s.Snapshot)
 }
 
 // Catalog implements pgcatalog.State.
-func (t *tried) Catalog() *catalog.Catalog { return t.Txn.Catalog() }
+func (t *txnState) Catalog() *catalog.Catalog { return t.Txn.Catalog() }
 
 // Now implements session.State.
-func (t *tried) Now() int64 { return t.Txn.Began() }
+func (t *txnState) Now() int64 { return t.Txn.Began() }
 
 // Query implements session.State.
-func (t *tried) Query(p plan.Node, watch func(held int64) error) (*engine.Answer, error) {
+func (t *txnState) Query(p plan.Node, watch func(held int64) error) (*engine.Answer, error) {
 	return t.Txn.Answer(p, watch)
 }
 
 // Executors implements session.State.
-func (t *tried) Executors(p plan.Node) []engine.Executor { return t.Txn.Executors(p) }
+func (t *txnState) Executors(p plan.Node) []engine.Executor { return t.Txn.Executors(p) }
 
-// MayRead implements session.State. What the block has made is its own.
-func (t *tried) MayRead(_ string, p plan.Node) error { return t.Txn.MayRead(p) }
+// MayRead implements session.State. A transaction may read the relations that it has created.
+func (t *txnState) MayRead(_ string, p plan.Node) error { return t.Txn.MayRead(p) }
 
 // Notices implements session.State.
-func (t *tried) Notices(p plan.Node) ([]*pgwire.Error, error) {
+func (t *txnState) Notices(p plan.Node) ([]*pgwire.Error, error) {
 	list, err := t.Snapshot.NoticesOver(t.Catalog(), p)
 	return writepath.Notices(list), err
 }
 
-// Bring implements block.Bringer.
-func (t *tried) Bring(from session.State, load uint64) (err error) {
+// Bring implements session.Bringer.
+func (t *txnState) Bring(from session.State, load uint64) (err error) {
 	defer app.Recover(&err)
 	if now, ok := from.(*state); ok {
 		t.Txn.Bring(optimistic.On(now.Snapshot), load)
@@ -81,8 +82,8 @@ func (t *tried) Bring(from session.State, load uint64) (err error) {
 	return nil
 }
 
-// Loading implements block.Bringer.
-func (t *tried) Loading(from session.State, load uint64) bool {
+// Loading implements session.Bringer.
+func (t *txnState) Loading(from session.State, load uint64) bool {
 	now, ok := from.(*state)
 	return ok && optimistic.On(now.Snapshot).Loading(load)
 }
