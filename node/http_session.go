@@ -94,7 +94,7 @@ func (s *systemOnly) reads(p plan.Node) error {
 	}
 	return &pgwire.Error{
 		SQLState: "0A000", Message: "this statement needs a session",
-		Hint: "Over HTTP, EXPLAIN does not run a query, and questions about the system read no other " +
+		Hint: "Over HTTP, EXPLAIN does not run a query, and catalog queries cannot read other " +
 			"relations. Run it with psql.",
 	}
 }

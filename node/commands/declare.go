@@ -143,5 +143,5 @@ func (c *cursor) Columns() []pgwire.Column { return c.columns }
 // Close implements pgwire.Cursor.
 func (c *cursor) Close() { c.answer.Free() }
 
-// About implements pgwire.Cursor.
-func (c *cursor) About() (text string, scroll bool) { return c.text, c.scroll }
+// Describe implements pgwire.Cursor.
+func (c *cursor) Describe() (text string, scroll bool) { return c.text, c.scroll }

@@ -12,22 +12,23 @@ import (
 	"weir/stream/value"
 )
 
-// all is the count of ALL.
+// all is the row count that stands for ALL.
 const all = math.MaxInt64
 
-// step is where a FETCH or MOVE goes: count rows on, back if it is negative; or to the row that is
-// count behind the place, or behind the beginning.
-type step struct {
+// direction is the direction clause of FETCH or MOVE. By default it covers the next count rows, or
+// the previous ones if count is negative. With relative or absolute it selects the single row at
+// offset count from the current position or from the start.
+type direction struct {
 	count              int64
 	relative, absolute bool
 }
 
-// fetch reads FETCH and MOVE [direction] [FROM | IN] name. Those of cursors over changes are left
-// to others, which is known when its turn comes.
+// fetch parses FETCH and MOVE [direction] [FROM | IN] name. Changefeed cursors are left to the
+// inner session. The kind of the cursor is only known when the statement is prepared.
 func (s *connection) fetch(r *reader, move bool) (pgwire.Statement, error) {
-	st, err := r.step()
+	st, err := r.direction()
 	if err != nil {
-		return nil, nil // others have directions of their own, or say what is wrong
+		return nil, nil // the inner session has further directions, or reports the error
 	}
 	if !r.Word("from") {
 		r.Word("in")
@@ -41,59 +42,59 @@ func (s *connection) fetch(r *reader, move bool) (pgwire.Statement, error) {
 		c, ok := s.names.Cursor(name).(*cursor)
 		switch {
 		case ok && plain:
-		case !move && plain && !s.names.Bound(name) && !s.inner.Follows(name): // it may be declared yet
-			return &fetching{s: s, text: r.statementText(), name: name, step: st}, nil
+		case !move && plain && !s.names.Bound(name) && !s.inner.Follows(name): // it may still be declared
+			return &fetchStatement{s: s, text: r.statementText(), name: name, direction: st}, nil
 		case !move:
 			return s.prepareInner(ctx, r.statementText(), oids)
 		case plain && st.count > 0 && !st.relative && !st.absolute && s.names.Bound(name):
-			return &skipping{action{s: s, text: r.statementText()}, name, st.count}, nil
+			return &movePortal{action{s: s, text: r.statementText()}, name, st.count}, nil
 		default:
 			_, err := s.prepareInner(ctx, "FETCH 0 FROM "+parse.QuoteIdent(name), nil)
 			if err == nil {
 				err = errorAt(r, 0, "0A000", "MOVE is not supported for cursors over changes", "Use FETCH.")
 			}
-			return nil, placeless(err)
+			return nil, withoutPosition(err)
 		}
-		return &fetching{
-			s: s, text: r.statementText(), name: name, step: st, move: move,
+		return &fetchStatement{
+			s: s, text: r.statementText(), name: name, direction: st, move: move,
 			columns: c.columns,
 		}, nil
 	}), nil
 }
 
-// step reads a direction.
-func (r *reader) step() (step, error) {
-	// A cursor may be called next, all or forward.
+// direction parses a direction clause.
+func (r *reader) direction() (direction, error) {
+	// The last token is the cursor's name, even if it is next, all or forward.
 	if last := r.At+1 >= len(r.Tokens); last {
-		return step{count: 1}, nil
+		return direction{count: 1}, nil
 	}
 	switch {
 	case r.Word("next"):
-		return step{count: 1}, nil
+		return direction{count: 1}, nil
 	case r.Word("prior"):
-		return step{count: -1}, nil
+		return direction{count: -1}, nil
 	case r.Word("first"):
-		return step{count: 1, absolute: true}, nil
+		return direction{count: 1, absolute: true}, nil
 	case r.Word("last"):
-		return step{count: -1, absolute: true}, nil
+		return direction{count: -1, absolute: true}, nil
 	case r.Word("all"):
-		return step{count: all}, nil
+		return direction{count: all}, nil
 	case r.Word("absolute"):
 		n, _, err := r.count()
-		return step{count: n, absolute: true}, err
+		return direction{count: n, absolute: true}, err
 	case r.Word("relative"):
 		n, _, err := r.count()
-		return step{count: n, relative: true}, err
+		return direction{count: n, relative: true}, err
 	case r.Word("backward"):
 		n, _, err := r.count()
-		return step{count: -n}, err
+		return direction{count: -n}, err
 	}
 	r.Word("forward")
 	n, _, err := r.count()
-	return step{count: n}, err
+	return direction{count: n}, err
 }
 
-// count reads a number with its sign, or ALL; 1 if none stands here.
+// count parses a signed number or ALL. It returns 1 if there is neither.
 func (r *reader) count() (n int64, given bool, err error) {
 	if r.Word("all") {
 		return all, true, nil
@@ -118,24 +119,24 @@ func (r *reader) count() (n int64, given bool, err error) {
 	return n, true, nil
 }
 
-// fetching is FETCH or MOVE.
-type fetching struct {
-	s       *connection
-	text    string
-	name    string
-	step    step
-	move    bool
-	columns []pgwire.Column // of the cursor that it was prepared for
+// fetchStatement is a prepared FETCH or MOVE.
+type fetchStatement struct {
+	s         *connection
+	text      string
+	name      string
+	direction direction
+	move      bool
+	columns   []pgwire.Column // the cursor's columns when the statement was prepared
 }
 
 // Params implements pgwire.Prepared.
-func (*fetching) Params() []value.Type { return nil }
+func (*fetchStatement) Params() []value.Type { return nil }
 
 // Renews implements pgwire.Renewed.
-func (*fetching) Renews() {}
+func (*fetchStatement) Renews() {}
 
 // Columns implements pgwire.Prepared.
-func (f *fetching) Columns() []pgwire.Column {
+func (f *fetchStatement) Columns() []pgwire.Column {
 	if f.move {
 		return nil
 	}
@@ -143,7 +144,7 @@ func (f *fetching) Columns() []pgwire.Column {
 }
 
 // Execute implements pgwire.Prepared.
-func (f *fetching) Execute(ctx context.Context, _ []value.Datum, out pgwire.RowWriter) (
+func (f *fetchStatement) Execute(ctx context.Context, _ []value.Datum, out pgwire.RowWriter) (
 	tag string, err error,
 ) {
 	err = f.s.host.Run(ctx, f.text, func(context.Context) error {
@@ -154,10 +155,10 @@ func (f *fetching) Execute(ctx context.Context, _ []value.Datum, out pgwire.RowW
 		if !slices.Equal(c.columns, f.columns) {
 			return &pgwire.Error{
 				SQLState: "0A000", Message: "cached plan must not change result type",
-				Hint: "Prepare the statement again: the cursor was declared anew.",
+				Hint: "The cursor was declared again with different columns. Prepare the statement again.",
 			}
 		}
-		from, n, to := c.span(f.step)
+		from, n, to := c.span(f.direction)
 		if !c.scroll && (to < c.at || n < 0) {
 			return &pgwire.Error{
 				SQLState: "55000", Message: "cursor can only scan forward",
@@ -165,7 +166,7 @@ func (f *fetching) Execute(ctx context.Context, _ []value.Datum, out pgwire.RowW
 			}
 		}
 		if !f.move {
-			if err := c.give(from, n, out); err != nil {
+			if err := c.writeRows(from, n, out); err != nil {
 				return err
 			}
 		}
@@ -179,15 +180,15 @@ func (f *fetching) Execute(ctx context.Context, _ []value.Datum, out pgwire.RowW
 	return tag, err
 }
 
-// skipping is MOVE of a portal that the protocol has bound.
-type skipping struct {
+// movePortal is a MOVE over a portal that was bound through the wire protocol.
+type movePortal struct {
 	action
 	name  string
 	count int64
 }
 
 // Execute implements pgwire.Prepared.
-func (m *skipping) Execute(ctx context.Context, _ []value.Datum, _ pgwire.RowWriter) (
+func (m *movePortal) Execute(ctx context.Context, _ []value.Datum, _ pgwire.RowWriter) (
 	string, error,
 ) {
 	n := 0
@@ -202,9 +203,9 @@ func unknownCursor(name string) error {
 	return &pgwire.Error{SQLState: "34000", Message: fmt.Sprintf("cursor %q does not exist", name)}
 }
 
-// span is which rows a step gives: n from a row on, upwards if n is negative; and the place after
-// it.
-func (c *cursor) span(s step) (from, n, to int) {
+// span returns the rows that a direction selects, and the cursor's position afterwards. The rows
+// are n rows starting at from, going backwards if n is negative.
+func (c *cursor) span(s direction) (from, n, to int) {
 	last := c.answer.Len()
 	within := func(at int64) int { return int(min(max(at, 0), int64(last)+1)) }
 	if s.absolute || s.relative || s.count == 0 {
@@ -235,11 +236,11 @@ func (c *cursor) span(s step) (from, n, to int) {
 	return from, -n, to
 }
 
-// rowsAtOnce is how many rows are made ready for the client at a time.
-const rowsAtOnce = 1024
+// fetchBatchRows is the maximum number of rows in one batch sent to the client.
+const fetchBatchRows = 1024
 
-// give writes n rows from one on, upwards if n is negative.
-func (c *cursor) give(from, n int, out pgwire.RowWriter) error {
+// writeRows writes n rows starting at from, going backwards if n is negative.
+func (c *cursor) writeRows(from, n int, out pgwire.RowWriter) error {
 	if check := c.answer.Check; check != nil {
 		if err := check(); err != nil {
 			return err
@@ -255,7 +256,7 @@ func (c *cursor) give(from, n int, out pgwire.RowWriter) error {
 		from--
 	}
 	for n > 0 {
-		some := min(n, rowsAtOnce)
+		some := min(n, fetchBatchRows)
 		if err := out.Batch(c.answer.Batch(from-1, from-1+some)); err != nil {
 			return err
 		}
@@ -264,11 +265,11 @@ func (c *cursor) give(from, n int, out pgwire.RowWriter) error {
 	return nil
 }
 
-// close reads CLOSE name and CLOSE ALL.
+// close parses CLOSE name and CLOSE ALL.
 func (s *connection) close(r *reader) (pgwire.Statement, error) {
-	whole := r.Word("all")
+	everyCursor := r.Word("all")
 	name := ""
-	if !whole {
+	if !everyCursor {
 		var err error
 		if name, err = r.Name(); err != nil {
 			return nil, err
@@ -278,7 +279,7 @@ func (s *connection) close(r *reader) (pgwire.Statement, error) {
 		return nil, err
 	}
 	return lazyStatement(func(ctx context.Context, oids []uint32) (pgwire.Prepared, error) {
-		if _, own := s.names.Cursor(name).(*cursor); !whole && own {
+		if _, isQueryCursor := s.names.Cursor(name).(*cursor); !everyCursor && isQueryCursor {
 			return &action{
 				s, r.statementText(), "CLOSE CURSOR",
 				func(context.Context, pgwire.RowWriter) error {
@@ -288,21 +289,22 @@ func (s *connection) close(r *reader) (pgwire.Statement, error) {
 			}, nil
 		}
 		p, err := s.prepareInner(ctx, r.statementText(), oids)
-		if err != nil || !whole {
+		if err != nil || !everyCursor {
 			return p, err
 		}
-		return &closingAll{p, s}, nil
+		return &closeAllStatement{p, s}, nil
 	}), nil
 }
 
-// closingAll is CLOSE ALL, which others do for their cursors.
-type closingAll struct {
+// closeAllStatement is CLOSE ALL. It closes this package's cursors after the inner session has
+// closed its own.
+type closeAllStatement struct {
 	pgwire.Prepared
 	s *connection
 }
 
 // Execute implements pgwire.Prepared.
-func (c *closingAll) Execute(ctx context.Context, args []value.Datum, out pgwire.RowWriter) (
+func (c *closeAllStatement) Execute(ctx context.Context, args []value.Datum, out pgwire.RowWriter) (
 	string, error,
 ) {
 	tag, err := c.Prepared.Execute(ctx, args, out)

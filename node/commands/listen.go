@@ -7,7 +7,7 @@ import (
 	"weir/stream/sql/parse"
 )
 
-// listen reads LISTEN channel, and UNLISTEN channel | *.
+// listen parses LISTEN channel and UNLISTEN { channel | * }.
 func (s *connection) listen(r *reader, on bool) (pgwire.Statement, error) {
 	tag, channel := "UNLISTEN", ""
 	if on {
@@ -28,7 +28,7 @@ func (s *connection) listen(r *reader, on bool) (pgwire.Statement, error) {
 	}}, nil
 }
 
-// notify reads NOTIFY channel [, 'payload'].
+// notify parses NOTIFY channel [, 'payload'].
 func (s *connection) notify(r *reader) (pgwire.Statement, error) {
 	channel, err := r.Name()
 	if err != nil {

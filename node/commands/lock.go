@@ -8,7 +8,7 @@ import (
 	"weir/node/pgwire"
 )
 
-// modes are the modes of LOCK TABLE, the weakest first.
+// modes lists the modes of LOCK TABLE, weakest first.
 var modes = [][]string{
 	{"access", "share"},
 	{"row", "share"},
@@ -20,9 +20,10 @@ var modes = [][]string{
 	{"access", "exclusive"},
 }
 
-// lock reads LOCK [TABLE] names [IN mode MODE] [NOWAIT]. A block reads one state from its
-// beginning, which is all that ACCESS SHARE asks for. Stronger modes keep others from writing:
-// here the block becomes SERIALIZABLE, so that COMMIT fails if they have.
+// lock parses LOCK [TABLE] names [IN mode MODE] [NOWAIT]. No table lock is taken. A transaction
+// reads from a snapshot, which already provides what ACCESS SHARE guarantees. The stronger modes
+// would block concurrent writers; instead the transaction becomes SERIALIZABLE, so that COMMIT
+// fails if a concurrent write conflicts with it.
 func (s *connection) lock(r *reader) (pgwire.Statement, error) {
 	r.Word("table")
 	var names []string
@@ -62,10 +63,10 @@ func (s *connection) lock(r *reader) (pgwire.Statement, error) {
 			for _, name := range names {
 				p, err := s.prepareInner(ctx, "TABLE "+name, nil)
 				if err == nil {
-					_, err = s.host.Bound(ctx, p, nil) // refuses who may not read it
+					_, err = s.host.Bound(ctx, p, nil) // checks the SELECT privilege
 				}
 				if err != nil {
-					return placeless(err)
+					return withoutPosition(err)
 				}
 			}
 			if mode == 0 {

@@ -12,10 +12,10 @@ import (
 	"weir/stream/value"
 )
 
-// preparable begin the statements that PREPARE takes; a query can begin with a parenthesis too.
+// preparable lists the first tokens of the statements that PREPARE accepts.
 var preparable = []string{"select", "with", "values", "table", "insert", "update", "delete", "("}
 
-// prepare reads PREPARE name [(types)] AS statement.
+// prepare parses PREPARE name [(types)] AS statement.
 func (s *connection) prepare(r *reader) (pgwire.Statement, error) {
 	name, err := r.Name()
 	if err != nil {
@@ -47,9 +47,9 @@ func (s *connection) prepare(r *reader) (pgwire.Statement, error) {
 	}, nil
 }
 
-// typeOIDs are those of the types in a list.
+// typeOIDs resolves a comma-separated list of type names to OIDs.
 func (s *connection) typeOIDs(ctx context.Context, list string) (out []uint32, err error) {
-	parts, err := listed(list)
+	parts, err := splitList(list)
 	if err != nil {
 		return nil, err
 	}
@@ -58,7 +58,7 @@ func (s *connection) typeOIDs(ctx context.Context, list string) (out []uint32, e
 	}
 	p, err := s.prepareInner(ctx, "SELECT "+strings.Join(parts, ", "), nil)
 	if err != nil {
-		return nil, placeless(err)
+		return nil, withoutPosition(err)
 	}
 	for _, c := range p.Columns() {
 		oid, _ := c.OnWire()
@@ -67,8 +67,8 @@ func (s *connection) typeOIDs(ctx context.Context, list string) (out []uint32, e
 	return out, nil
 }
 
-// listed are the members of a list that commas part.
-func listed(list string) (out []string, err error) {
+// splitList splits a list at the commas that are outside parentheses and brackets.
+func splitList(list string) (out []string, err error) {
 	toks, err := parse.Tokens(list)
 	if err != nil {
 		return nil, err
@@ -91,17 +91,18 @@ func listed(list string) (out []string, err error) {
 	return append(out, list[from:]), nil
 }
 
-// placeless is an error of a text that the client has not written.
-func placeless(err error) error {
+// withoutPosition removes the position from an error that refers to generated SQL rather than to
+// the client's text.
+func withoutPosition(err error) error {
 	if e, ok := err.(*pgwire.Error); ok {
-		own := *e
-		own.Position = 0
-		return &own
+		copied := *e
+		copied.Position = 0
+		return &copied
 	}
 	return err
 }
 
-// execute reads EXECUTE name [(values)].
+// execute parses EXECUTE name [(values)].
 func (s *connection) execute(r *reader) (pgwire.Statement, error) {
 	name, err := r.Name()
 	if err != nil {
@@ -123,12 +124,12 @@ func (s *connection) execute(r *reader) (pgwire.Statement, error) {
 	}), nil
 }
 
-// execution is EXECUTE of a prepared statement.
+// execution is an EXECUTE of a prepared statement.
 type execution struct {
 	pgwire.Prepared
 	s    *connection
 	name string
-	list string // of values
+	list string // the text of the argument list
 }
 
 // Params implements pgwire.Prepared.
@@ -145,13 +146,13 @@ func (e *execution) Execute(ctx context.Context, _ []value.Datum, out pgwire.Row
 	return e.Prepared.Execute(ctx, args, out)
 }
 
-// values are those of the list in the types of the parameters.
+// values evaluates the argument list and casts each value to the type of its parameter.
 func (e *execution) values(ctx context.Context) ([]value.Datum, error) {
 	types := e.Prepared.Params()
 	var list []string
 	var err error
 	if strings.TrimSpace(e.list) != "" {
-		if list, err = listed(e.list); err != nil {
+		if list, err = splitList(e.list); err != nil {
 			return nil, err
 		}
 	}
@@ -172,16 +173,16 @@ func (e *execution) values(ctx context.Context) ([]value.Datum, error) {
 	}
 	p, err := e.s.prepareInner(ctx, "SELECT "+strings.Join(list, ", "), nil)
 	if err != nil {
-		return nil, placeless(err)
+		return nil, withoutPosition(err)
 	}
 	var row oneRow
 	if _, err := p.Execute(ctx, nil, &row); err != nil {
-		return nil, placeless(err)
+		return nil, withoutPosition(err)
 	}
 	return row, nil
 }
 
-// oneRow takes a result of one row.
+// oneRow is a row writer that stores a single-row result.
 type oneRow []value.Datum
 
 // Row implements pgwire.RowWriter.
@@ -201,7 +202,7 @@ func (o *oneRow) Batch(b *batch.Batch) error {
 // Notice implements pgwire.RowWriter.
 func (*oneRow) Notice(*pgwire.Error) error { return nil }
 
-// deallocate reads DEALLOCATE [PREPARE] name and DEALLOCATE ALL.
+// deallocate parses DEALLOCATE [PREPARE] name and DEALLOCATE ALL.
 func (s *connection) deallocate(r *reader) (pgwire.Statement, error) {
 	if r.At+1 < len(r.Tokens) {
 		r.Word("prepare")
@@ -223,24 +224,27 @@ func (s *connection) deallocate(r *reader) (pgwire.Statement, error) {
 	return a, r.end()
 }
 
-// discard forgets all names after DISCARD ALL, which the session does.
+// discard handles DISCARD ALL. The inner session executes it, and then all prepared statements and
+// cursors are dropped.
 func (s *connection) discard(r *reader) (pgwire.Statement, error) {
 	if err := r.end(); err != nil {
 		return nil, err
 	}
 	return lazyStatement(func(ctx context.Context, oids []uint32) (pgwire.Prepared, error) {
 		p, err := s.prepareInner(ctx, r.statementText(), oids)
-		return &discarding{p, s}, err
+		return &discardAllStatement{p, s}, err
 	}), nil
 }
 
-type discarding struct {
+type discardAllStatement struct {
 	pgwire.Prepared
 	s *connection
 }
 
 // Execute implements pgwire.Prepared.
-func (d *discarding) Execute(ctx context.Context, args []value.Datum, out pgwire.RowWriter) (
+func (d *discardAllStatement) Execute(
+	ctx context.Context, args []value.Datum, out pgwire.RowWriter,
+) (
 	string, error,
 ) {
 	tag, err := d.Prepared.Execute(ctx, args, out)

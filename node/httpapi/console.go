@@ -18,36 +18,40 @@ import (
 	"weir/client/api"
 )
 
-// FORMER PACKAGE console serves the pages of web/ over HTTP.
+// This file serves the web console, whose files are in web/.
 //
 //	GET /               the page
-//	GET /console/...    what it needs
+//	GET /console/...    its scripts, styles and other assets
 //
-// Files whose path names their version stay in the browser for a year; all others are asked for
-// again and answered with 304 as long as they are the same. Everything goes out under a
-// Content-Security-Policy that lets the page run its own files, talk to its own node, and no more.
+// Files whose path contains a version may be cached for a year. All others are revalidated with an
+// ETag. A Content-Security-Policy allows the page to load only its own files and to connect only to
+// its own node.
 //
-// The package knows nothing of the network: pages ask the API. Invariant: a path outside of the
-// embedded files is never opened.
+// The pages get all information about the network from the API. A path outside the embedded files
+// is never opened.
 
-// policy lets the page run its own scripts and the verifier, and talk to its own node.
-const policy = "default-src 'none'; script-src 'self' 'wasm-unsafe-eval'; worker-src 'self'; " +
+// consolePolicy is the Content-Security-Policy. It lets the page run its own scripts and the proof
+// verifier, and connect to its own node.
+const consolePolicy = "default-src 'none'; script-src 'self' 'wasm-unsafe-eval'; worker-src " +
+	"'self'; " +
 	"style-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none'; form-action 'none'; " +
 	"frame-ancestors 'none'; require-trusted-types-for 'script'"
 
-// named is a path that names the version of what it holds.
-var named = regexp.MustCompile(`-\d+\.\d+\.\d+/|-[0-9a-f]{16,}\.`)
+// versionedPath matches paths that contain a version number or a content hash.
+var versionedPath = regexp.MustCompile(`-\d+\.\d+\.\d+/|-[0-9a-f]{16,}\.`)
 
-// types are those of the files here; the table of the operating system may have others.
-var types = map[string]string{
+// contentTypes fixes the MIME types of the console's files, because the operating system's table
+// may differ.
+var contentTypes = map[string]string{
 	".html": "text/html; charset=utf-8", ".js": "text/javascript; charset=utf-8",
 	".css": "text/css; charset=utf-8", ".svg": "image/svg+xml", ".wasm": "application/wasm",
 	".json": "application/json",
 }
 
-// Routes serve the files of the console, and under verify/ those of the checker of proofs.
-func Routes(pages, checker fs.FS) []Route {
-	s := &server{pages: pages, checker: checker, ready: map[string]*file{}}
+// Routes returns the routes that serve the console's files, and the proof verifier's files under
+// verify/.
+func Routes(pages, verifier fs.FS) []Route {
+	s := &consoleServer{pages: pages, verifier: verifier, cache: map[string]*consoleFile{}}
 	return []Route{
 		{Pattern: "GET /{$}", Handle: func(w http.ResponseWriter, r *http.Request) error {
 			return s.send(w, r, "index.html")
@@ -63,45 +67,45 @@ func Routes(pages, checker fs.FS) []Route {
 	}
 }
 
-// server keeps the files that were asked for as they go out.
-type server struct {
-	pages, checker fs.FS
+// consoleServer serves the console's files and caches them in compressed and uncompressed form.
+type consoleServer struct {
+	pages, verifier fs.FS
 
 	mu    sync.Mutex
-	ready map[string]*file
+	cache map[string]*consoleFile
 }
 
-// file is a file with its compressed form, nil where that is not shorter.
-type file struct {
-	plain, packed []byte
-	tag           string
+// consoleFile is a cached file. gzipped is nil if compression does not make it smaller.
+type consoleFile struct {
+	plain, gzipped []byte
+	etag           string
 }
 
-func (s *server) send(w http.ResponseWriter, r *http.Request, name string) error {
+func (s *consoleServer) send(w http.ResponseWriter, r *http.Request, name string) error {
 	f, err := s.file(name)
 	if err != nil {
 		return &api.Error{
 			Status: http.StatusNotFound, SQLState: "42704",
-			Message: fmt.Sprintf("the console has no file %q", name), Hint: "It begins at /.",
+			Message: fmt.Sprintf("the console has no file %q", name), Hint: "Open the console at /.",
 		}
 	}
 	h := w.Header()
-	h.Set("Content-Security-Policy", policy)
+	h.Set("Content-Security-Policy", consolePolicy)
 	h.Set("X-Content-Type-Options", "nosniff")
 	h.Set("Referrer-Policy", "no-referrer")
 	h.Set("Cross-Origin-Opener-Policy", "same-origin")
 	h.Set("Cross-Origin-Resource-Policy", "same-origin")
-	h.Set("ETag", f.tag)
+	h.Set("ETag", f.etag)
 	h.Set("Vary", "Accept-Encoding")
 	h.Set("Cache-Control", "no-cache")
-	if named.MatchString(name) {
+	if versionedPath.MatchString(name) {
 		h.Set("Cache-Control", "public, max-age=31536000, immutable")
 	}
-	if strings.Contains(r.Header.Get("If-None-Match"), f.tag) {
+	if strings.Contains(r.Header.Get("If-None-Match"), f.etag) {
 		w.WriteHeader(http.StatusNotModified)
 		return nil
 	}
-	kind := types[path.Ext(name)]
+	kind := contentTypes[path.Ext(name)]
 	if kind == "" {
 		kind = mime.TypeByExtension(path.Ext(name))
 	}
@@ -110,43 +114,43 @@ func (s *server) send(w http.ResponseWriter, r *http.Request, name string) error
 	}
 	h.Set("Content-Type", kind)
 	body := f.plain
-	if f.packed != nil && strings.Contains(r.Header.Get("Accept-Encoding"), "gzip") {
+	if f.gzipped != nil && strings.Contains(r.Header.Get("Accept-Encoding"), "gzip") {
 		h.Set("Content-Encoding", "gzip")
-		body = f.packed
+		body = f.gzipped
 	}
 	h.Set("Content-Length", fmt.Sprint(len(body)))
-	_, _ = w.Write(body) // a failure means that the reader is gone
+	_, _ = w.Write(body) // a write error means that the client has disconnected
 	return nil
 }
 
-// file reads a file when it is first asked for. One that is stored as NAME.gz goes out as NAME.
-func (s *server) file(name string) (*file, error) {
+// file returns a file, loading it on first use. A file that is stored as NAME.gz is served as NAME.
+func (s *consoleServer) file(name string) (*consoleFile, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if f := s.ready[name]; f != nil {
+	if f := s.cache[name]; f != nil {
 		return f, nil
 	}
 	from, at := s.pages, name
 	if of, ok := strings.CutPrefix(name, "verify/"); ok {
-		from, at = s.checker, of
+		from, at = s.verifier, of
 	}
-	f := &file{}
+	f := &consoleFile{}
 	var err error
-	if f.packed, err = fs.ReadFile(from, at+".gz"); err == nil {
-		f.plain, err = unpack(f.packed)
+	if f.gzipped, err = fs.ReadFile(from, at+".gz"); err == nil {
+		f.plain, err = gunzipBytes(f.gzipped)
 	} else if f.plain, err = fs.ReadFile(from, at); err == nil {
-		f.packed, err = pack(f.plain)
+		f.gzipped, err = gzipBytes(f.plain)
 	}
 	if err != nil {
 		return nil, err
 	}
 	sum := sha256.Sum256(f.plain)
-	f.tag = `"` + hex.EncodeToString(sum[:16]) + `"`
-	s.ready[name] = f
+	f.etag = `"` + hex.EncodeToString(sum[:16]) + `"`
+	s.cache[name] = f
 	return f, nil
 }
 
-func unpack(packed []byte) ([]byte, error) {
+func gunzipBytes(packed []byte) ([]byte, error) {
 	r, err := gzip.NewReader(bytes.NewReader(packed))
 	if err != nil {
 		return nil, err
@@ -154,7 +158,7 @@ func unpack(packed []byte) ([]byte, error) {
 	return io.ReadAll(r)
 }
 
-func pack(plain []byte) ([]byte, error) {
+func gzipBytes(plain []byte) ([]byte, error) {
 	var b bytes.Buffer
 	w, err := gzip.NewWriterLevel(&b, gzip.BestCompression)
 	if err != nil {

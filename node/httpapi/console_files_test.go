@@ -13,7 +13,7 @@ import (
 	"weir/node/httpapi"
 )
 
-// handler serves files as httpapi does, for errors only their words.
+// handler serves the console's routes. For an error it writes only the message.
 func handler(pages, checker fstest.MapFS) http.Handler {
 	mux := http.NewServeMux()
 	for _, r := range httpapi.Routes(pages, checker) {

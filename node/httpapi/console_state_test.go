@@ -12,8 +12,8 @@ import (
 	"weir/node/nodetest"
 )
 
-// TestStateOnDisk follows a view whose state outgrows state_mib: it is held until a checkpoint,
-// leaves memory, and is read again.
+// TestStateOnDisk watches a view whose operator state outgrows state_mib. The state is pinned until
+// a checkpoint, then evicted and read back.
 func TestStateOnDisk(t *testing.T) {
 	const checkpoint = 30
 	n := nodetest.StartSmall(t, 1, func(g *auth.Genesis) {
@@ -49,7 +49,8 @@ func TestStateOnDisk(t *testing.T) {
 		run("INSERT INTO paid VALUES (0)")
 	}
 	run("INSERT INTO paid SELECT 2000 * g FROM generate_series(1, 10) g")
-	b.Shows("keeps 24,070 entries", "pairs rows", "% of it on disk only", "reads so far") // no reload
+	// without reloading the page
+	b.Shows("keeps 24,070 entries", "pairs rows", "% of it on disk only", "reads so far")
 	if b.Run(`[...document.querySelectorAll(".circuit g")].every((g) => {
 		const all = g.getBBox(), box = g.querySelector("rect").getBBox();
 		return all.width <= box.width && all.height <= box.height; })`) != true {

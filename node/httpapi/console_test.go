@@ -24,13 +24,13 @@ import (
 	"weir/node/nodetest"
 )
 
-// Names and values that try to be more than text.
+// Names and values that attempt to inject markup.
 const (
 	markup  = `<img src=x onerror=alert(1)>`
 	turning = "report\u202etxt.exe"
 )
 
-// statements fill a network. Statements of the page Overview are tried too: see begin.
+// statements populates a network. The statements on the Overview page are tested too; see begin.
 var statements = []string{
 	`CREATE STREAM flights (at timestamp, origin text, delay int,
 	   WATERMARK FOR at AS at - INTERVAL '1 hour')`,
@@ -44,8 +44,8 @@ var statements = []string{
 	   ('</script><script>alert(2)</script>', '` + strings.Repeat("long ", 12_000) + `')`,
 }
 
-// TestConsole opens every page with the data of a real node, hostile names among them. No page
-// raises an error, opens a dialog or talks to another host.
+// TestConsole opens every page against a real node whose data includes hostile names. No page may
+// raise an error, open a dialog or contact another host.
 func TestConsole(t *testing.T) {
 	n := nodetest.Start(t)
 	home := n.URL()
@@ -91,14 +91,14 @@ func TestConsole(t *testing.T) {
 	}
 }
 
-// open goes to a page of the console.
+// open navigates to a page of the console.
 func open(b *browser.Page, path string) {
 	b.T.Helper()
 	quoted, _ := json.Marshal("#/" + path)
 	b.Run("location.hash = " + string(quoted) + "; 0")
 }
 
-// ask types questions: completed, answered, and refused with the place of the error.
+// ask types queries, and checks completion, results and the position of an error.
 func ask(b *browser.Page) {
 	b.T.Helper()
 	open(b, "ask")
@@ -121,7 +121,7 @@ func ask(b *browser.Page) {
 	b.Until(`document.querySelector("mark")?.textContent === "nme"`)
 }
 
-// prove has an answer proven in the page, and a file of somebody else checked that was changed.
+// prove has the page prove a result, and verify an uploaded proof file that was tampered with.
 func prove(b *browser.Page, genesis string) {
 	b.T.Helper()
 	b.Run(`document.querySelector(".samples button").click()`)
@@ -158,8 +158,8 @@ func prove(b *browser.Page, genesis string) {
 	}
 }
 
-// TestEnter opens the console of a node that wants to know who asks: with a wrong token, with a
-// good one, and after that has ended.
+// TestEnter opens the console of a node that requires authentication: with an invalid token, with a
+// valid one, and after that token is no longer valid.
 func TestEnter(t *testing.T) {
 	n := nodetest.Start(t)
 	secret, made, err := authn.CreateToken(n.Home, authn.Token{Role: "weir"})

@@ -8,21 +8,22 @@ import (
 	"weir/client/api"
 )
 
-// Freshness is how current a caller wants an answer to be: the URL parameters max_lag and
+// Freshness specifies how up to date a result must be. It holds the URL parameters max_lag and
 // linearizable.
 type Freshness struct {
-	MaxLag       string // a time as SET takes it; empty: any lag
+	MaxLag       string // a duration in the syntax of SET; empty allows any lag
 	Linearizable bool
 }
 
-// FreshnessChecker is a Backend that knows how far it lags behind its network.
+// FreshnessChecker is implemented by a Backend that knows how far it lags behind its network.
 type FreshnessChecker interface {
-	// CheckFresh comes before a query. It returns the context for the query and a warning if the node
-	// lags, or an error if the node is not as current as the caller wants.
+	// CheckFresh is called before a query. It returns the context for the query and, if the node lags,
+	// a warning. It returns an error if the node is less up to date than the caller requires.
 	CheckFresh(ctx context.Context, want Freshness) (_ context.Context, warning string, err error)
 }
 
-// checkFresh applies the parameters of a request, and puts the warning into the response's header.
+// checkFresh applies the freshness parameters of a request, and puts any warning in a response
+// header.
 func (s *Server) checkFresh(ctx context.Context, w http.ResponseWriter, r *http.Request) (
 	_ context.Context, err error,
 ) {

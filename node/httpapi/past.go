@@ -9,19 +9,21 @@ import (
 	"weir/client/api"
 )
 
-// maxAttack is the longest file of contradicting headers: evidence of it must fit into a block.
-const maxAttack = 8 << 20
+// maxAttackBytes is the maximum size of a report of conflicting headers. The evidence built from it
+// must fit in a block.
+const maxAttackBytes = 8 << 20
 
-// Historian knows the headers of the chain.
+// Historian provides access to the chain's past headers.
 type Historian interface {
-	// Above leads from genesis, or from the header of height trust if that is not 0, to the header of
-	// another height: what puts an older evidence file under that root.
+	// Above returns the chain of headers that leads to the header at height, from genesis or, if trust
+	// is not 0, from the header at that height. It lets a client verify an older proof file against
+	// its trust root.
 	Above(ctx context.Context, height, trust int64) ([]byte, error)
-	// Report hands in two headers that contradict each other.
+	// Report submits two conflicting headers as evidence of misbehaviour.
 	Report(ctx context.Context, attack []byte) (*api.Reported, error)
 }
 
-// above answers the way to the header ?height= from genesis, or from the header ?trust=.
+// above serves the chain of headers to ?height=, from genesis or from the header ?trust=.
 func (s *Server) above(w http.ResponseWriter, r *http.Request) error {
 	if err := s.queries.enter("queries running"); err != nil {
 		return err
@@ -47,17 +49,17 @@ func (s *Server) above(w http.ResponseWriter, r *http.Request) error {
 	}
 	w.Header().Set("Content-Type", evidenceType)
 	w.Header().Set("Content-Length", fmt.Sprint(len(b)))
-	_, _ = w.Write(b) // a failure means that the caller is gone
+	_, _ = w.Write(b) // a write error means that the client has disconnected
 	return nil
 }
 
-// report takes a file of contradicting headers.
+// report accepts a file of conflicting headers.
 func (s *Server) report(w http.ResponseWriter, r *http.Request) error {
 	if err := s.queries.enter("queries running"); err != nil {
 		return err
 	}
 	defer s.queries.leave()
-	body, err := readBody(w, r, maxAttack, "the file")
+	body, err := readBody(w, r, maxAttackBytes, "the file")
 	if err != nil {
 		return err
 	}

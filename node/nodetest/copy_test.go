@@ -53,7 +53,7 @@ func refused(t *testing.T, err error, state, message, where string) {
 	}
 }
 
-// numbered are rows of two columns, with the numbers from first to last.
+// numbered returns COPY data with two columns, for the numbers from first to last.
 func numbered(first, last int) io.Reader {
 	var b strings.Builder
 	for i := first; i <= last; i++ {
@@ -62,7 +62,7 @@ func numbered(first, last int) io.Reader {
 	return strings.NewReader(b.String())
 }
 
-// TestCopyInParts: more rows than a transaction carries come whole or not at all.
+// TestCopyInParts checks that a COPY with more rows than fit in one transaction is atomic.
 func TestCopyInParts(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs a validator for some seconds")
@@ -77,7 +77,7 @@ func TestCopyInParts(t *testing.T) {
 		return &copier{c, t}
 	}
 	c := connect()
-	const rows = 6000 // more than what becomes INSERTs
+	const rows = 6000 // too many to be sent as INSERT statements
 	c.run("CREATE TABLE a (id int PRIMARY KEY, v text UNIQUE, at timestamptz DEFAULT now())",
 		"CREATE MATERIALIZED VIEW sums AS SELECT count(*) AS n, sum(id) AS ids FROM a")
 	got, err := c.copies("a (id, v)", numbered(1, rows))
@@ -124,12 +124,13 @@ func TestCopyInParts(t *testing.T) {
 		}
 		c.run("ROLLBACK")
 	}
-	c.leaves(connect)
-	c.meets(connect())
+	c.disconnects(connect)
+	c.concurrent(connect())
 }
 
-// A table with foreign keys takes more rows than a statement inserts. Parents are judged when it
-// takes them: those of the same transaction count, those that have gone meanwhile do not.
+// A COPY into a table with foreign keys may have more rows than one statement can insert.
+// References are checked when the rows enter the table: parents from the same transaction count,
+// and parents that were deleted in the meantime do not.
 func TestLargeCopyWithForeignKeys(t *testing.T) {
 	c := large(t)
 	const rows = dml.MaxParents + 1
@@ -163,7 +164,8 @@ func TestLargeCopyWithForeignKeys(t *testing.T) {
 	refused(t, err, "23503", `"child_of_fkey"`, "")
 }
 
-// Tables are made and filled from queries that read or make more rows than validators compute.
+// Tables can be created and filled from queries that read or return more rows than validators would
+// compute.
 func TestLargeSelects(t *testing.T) {
 	c := large(t)
 	const rows = table.StatementRows + 1
@@ -207,7 +209,7 @@ func large(t *testing.T) *copier {
 	return &copier{c, t}
 }
 
-// The ids that one node gives ascend, whether statements stand in blocks or not.
+// The sequence values from one node ascend, both inside and outside explicit transactions.
 func TestIDsAscend(t *testing.T) {
 	c := large(t)
 	c.run("CREATE TABLE t (id serial PRIMARY KEY, v int)",
@@ -218,8 +220,8 @@ func TestIDsAscend(t *testing.T) {
 	c.ask("1,2,3,4,5", "SELECT string_agg(v::text, ',' ORDER BY id) FROM t")
 }
 
-// A block that has failed says so before a statement is looked at.
-func TestFailedBlockComesFirst(t *testing.T) {
+// An aborted transaction reports that it is aborted before a statement is analysed.
+func TestAbortedTransactionErrorComesFirst(t *testing.T) {
 	c := large(t)
 	c.run("BEGIN")
 	_, _ = c.Exec(t.Context(), "SELECT 1/0")
@@ -227,9 +229,9 @@ func TestFailedBlockComesFirst(t *testing.T) {
 	refused(t, err, "25P02", "current transaction is aborted", "")
 }
 
-// leaves copies with clients that go away in the middle, more often than an organisation can have
-// loads under way: nothing stays of any.
-func (c *copier) leaves(connect func() *copier) {
+// disconnects starts COPYs whose clients disconnect midway, more often than the limit on an
+// organisation's concurrent loads. None may leave anything behind.
+func (c *copier) disconnects(connect func() *copier) {
 	c.t.Helper()
 	c.run("CREATE TABLE left_alone (id int PRIMARY KEY, v text)")
 	for range auth.DefaultParameters().OpenLoads + 1 {
@@ -247,7 +249,7 @@ func (c *copier) leaves(connect func() *copier) {
 	for {
 		_, err := c.copies("left_alone", numbered(1, 6000))
 		if e, ok := errors.AsType[*pgconn.PgError](err); ok && e.Code == "53400" {
-			continue // they are being dropped
+			continue // the abandoned loads are still being dropped
 		}
 		if err != nil {
 			c.t.Fatal(err)
@@ -257,9 +259,9 @@ func (c *copier) leaves(connect func() *copier) {
 	c.ask("6000", "SELECT count(*) FROM left_alone")
 }
 
-// meets copies into one table from two sessions at once. The rows of the second are judged beside
-// those of the first.
-func (c *copier) meets(other *copier) {
+// concurrent copies into one table from two sessions at once. The rows of the second are validated
+// against those of the first.
+func (c *copier) concurrent(other *copier) {
 	c.t.Helper()
 	c.run("CREATE TABLE twice (id int PRIMARY KEY, v text)")
 	const rows = 6000

@@ -11,8 +11,8 @@ import (
 	"weir/node/nodetest"
 )
 
-// TestHeavyBatchesWaitForTheirBlock sends batches of which a block has work for one: the others are
-// refused with 53000, and the writer sends them again.
+// TestHeavyBatchesWaitForTheirBlock sends batches so expensive that a block's work budget covers
+// only one. The others are rejected with 53000, and the writer retries them.
 func TestHeavyBatchesWaitForTheirBlock(t *testing.T) {
 	longtest.Require(t, "bounds the time of a load")
 	key, err := client.GenerateKey("heavy")
@@ -28,7 +28,7 @@ func TestHeavyBatchesWaitForTheirBlock(t *testing.T) {
 	}
 	defer c.Close()
 	signer, err := c.NewSigner(t.Context(), key, "weir")
-	if err == nil { // a call of acos is 200 units
+	if err == nil { // a call of acos costs 200 units of work
 		_, err = signer.Exec(t.Context(), "CREATE TABLE t (x float8 CHECK (acos(x) >= 0))")
 	}
 	if err != nil {

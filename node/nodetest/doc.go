@@ -1,9 +1,10 @@
-// Package nodetest runs a network of one validator in the process of a test: consensus, disk, the
-// PostgreSQL wire and the HTTP API, all real.
+// Package nodetest runs a single-validator network for tests, with real consensus, storage,
+// PostgreSQL protocol and HTTP API.
 //
-//	Start(t, ...) ─> *Network: addresses, keys, genesis. It ends with the test.
-//	Spawn(t, ...) ─> *Process: the same in a process of its own, for tests that kill it.
-//	StartExample(...) ─> *Network and a function that stops it, for Example functions.
+//   - Start runs the node in the test's process until the test ends, and returns its addresses,
+//     keys and genesis file.
+//   - Spawn runs the node in a child process, for tests that kill it.
+//   - StartExample is Start for Example functions.
 //
-// go test runs packages side by side, so each network has ports that no other gets: see ports.go.
+// go test runs packages in parallel, so each network reserves its ports; see ports.go.
 package nodetest

@@ -18,8 +18,8 @@ func TestEventTime(t *testing.T) {
 	t.Run("generated columns", func(t *testing.T) { (&copier{c.Conn, t}).generates() })
 }
 
-// copiesBackwards copies 21 days, the newest first, while another session on the same lane inserts
-// rows that are older still.
+// copiesBackwards copies 21 days, newest first, while another session on the same lane inserts even
+// older rows.
 func (c *copier) copiesBackwards() {
 	c.run("CREATE STREAM reading (ts timestamptz, kwh int, WATERMARK FOR ts AS ts)",
 		`CREATE MATERIALIZED VIEW daily AS SELECT ts::date AS day, sum(kwh) AS kwh FROM reading

@@ -24,7 +24,7 @@ const (
 	createTotal    = "CREATE MATERIALIZED VIEW total AS SELECT sum(eur) AS eur FROM owed"
 )
 
-// height is that of the newest block.
+// height returns the height of the newest block.
 func (n *viewNet) height() int64 {
 	n.t.Helper()
 	res, err := n.web.Query(n.t.Context(), "SELECT 1")
@@ -34,7 +34,8 @@ func (n *viewNet) height() int64 {
 	return res.Height
 }
 
-// feedWarnings follows a relation over HTTP from a snapshot to the newest block.
+// feedWarnings follows a relation over HTTP from a snapshot to the newest block, and returns the
+// warnings.
 func (n *viewNet) feedWarnings(relation string, from int64) (warnings []string, err error) {
 	feed := changes.Feed{
 		Relation: relation, From: changes.Place{Height: from, Snapshot: true}, UpTo: n.height(),

@@ -6,7 +6,7 @@ import (
 	"weir/app/auth"
 )
 
-// Signs lets a key sign for the role weir, as any producer.
+// Signs returns a genesis option that lets a key sign for the role weir, as any writer.
 func Signs(key ed25519.PrivateKey) func(*auth.Genesis) {
 	return func(g *auth.Genesis) {
 		g.Roles[0].Keys = append(g.Roles[0].Keys, auth.RoleKey{

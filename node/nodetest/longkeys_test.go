@@ -11,7 +11,7 @@ import (
 	"weir/stream/streamtest/postgres"
 )
 
-// longViews have the columns body and n.
+// longViews lists views with the columns body and n.
 var longViews = []string{
 	"SELECT body, id AS n FROM doc",
 	"SELECT body, count(*) AS n FROM doc GROUP BY body",
@@ -26,8 +26,8 @@ var longViews = []string{
 	"SELECT max(body) AS body, grp AS n FROM doc GROUP BY grp",
 }
 
-// TestLongKeysDropNoRow compares views with keys around every limit with PostgreSQL, through scans,
-// ranges, indexes and proofs.
+// TestLongKeysDropNoRow compares views with PostgreSQL through scans, ranges, indexes and proofs,
+// with key lengths around every limit.
 func TestLongKeysDropNoRow(t *testing.T) {
 	pg := &viewSession{t: t, conn: postgres.Start(t)}
 	n := startViewNet(t, protocol.Newest, func(g *auth.Genesis) { g.Parameters.BackfillRows = 16 })
@@ -48,7 +48,8 @@ func TestLongKeysDropNoRow(t *testing.T) {
 		n.run(fmt.Sprintf("CREATE MATERIALIZED VIEW v%d AS %s", i, q),
 			fmt.Sprintf("CREATE INDEX ON v%d (n)", i),
 			fmt.Sprintf("CREATE MATERIALIZED VIEW above%d AS SELECT n, body FROM v%[1]d", i))
-		both(fmt.Sprintf("UPDATE doc SET body = body || 'z' WHERE id %% 10 = %d", i)) // during the fill
+		// during the backfill
+		both(fmt.Sprintf("UPDATE doc SET body = body || 'z' WHERE id %% 10 = %d", i))
 	}
 	both("DELETE FROM doc WHERE id IN (6, 19, 22)")
 	n.await("SELECT name, state, reason FROM weir_views WHERE state <> 'live' OR errors > 0", "")
@@ -78,14 +79,15 @@ func TestLongKeysDropNoRow(t *testing.T) {
 	n.expect(point, pg.run(point))
 }
 
-// TestWidestRowOfAView: one byte beyond the limit a row is left out, with a warning.
+// TestWidestRowOfAView checks that a row one byte over the limit is omitted, with a warning.
 func TestWidestRowOfAView(t *testing.T) {
 	n := startViewNet(t, protocol.Newest)
 	n.run("CREATE TABLE part (id int PRIMARY KEY, a text, size int)",
 		"CREATE MATERIALIZED VIEW wide AS "+
 			"SELECT a, a a1, a a2, a a3, a a4, a a5, left(a, size) b FROM part",
 		"CREATE MATERIALIZED VIEW ranked AS SELECT *, rank() OVER (ORDER BY b) r FROM wide")
-	fits := rowcodec.MaxViewRowBytes - 1 - 7*3 - 6*60000 // the bits of NULLs, the lengths, six values
+	// minus the NULL bitmap, the lengths and six values
+	fits := rowcodec.MaxViewRowBytes - 1 - 7*3 - 6*60000
 	n.run(fmt.Sprintf("INSERT INTO part SELECT g, repeat('x', 60000), %d + g "+
 		"FROM generate_series(-1, 1) g", fits))
 	n.expect("SELECT length(b) FROM wide ORDER BY 1", fmt.Sprintf("%d;%d", fits-1, fits))

@@ -13,17 +13,17 @@ import (
 	"weir/consensus"
 )
 
-// Network is a network of one validator, in which the role weir may do everything.
+// Network is a single-validator network in which the role weir has all privileges.
 type Network struct {
 	Home    string
-	PG      string             // the address of its PostgreSQL wire
-	HTTP    string             // that of its HTTP API
+	PG      string             // address of the PostgreSQL listener
+	HTTP    string             // address of the HTTP API
 	Gateway ed25519.PrivateKey // signs for sessions
 
-	StateMiB int // memory for the state of views; 0: by the machine's
+	StateMiB int // memory limit for operator state; 0 derives it from the machine
 }
 
-// Start runs a network until the test ends. Each of found changes its genesis.
+// Start runs a network until the test ends. Each function in found modifies its genesis state.
 func Start(t testing.TB, found ...func(*auth.Genesis)) *Network {
 	t.Helper()
 	n := prepare(t, found...)
@@ -31,7 +31,7 @@ func Start(t testing.TB, found ...func(*auth.Genesis)) *Network {
 	return n
 }
 
-// StartSmall is Start with so many MiB of memory for the state of views.
+// StartSmall is like Start, but limits the memory for operator state to stateMiB.
 func StartSmall(t testing.TB, stateMiB int, found ...func(*auth.Genesis)) *Network {
 	t.Helper()
 	n := prepare(t, found...)
@@ -40,7 +40,7 @@ func StartSmall(t testing.TB, stateMiB int, found ...func(*auth.Genesis)) *Netwo
 	return n
 }
 
-// prepare makes the home of a network.
+// prepare creates the home of a network.
 func prepare(t host, found ...func(*auth.Genesis)) *Network {
 	t.Helper()
 	pub, key, err := ed25519.GenerateKey(nil)
@@ -72,7 +72,7 @@ func prepare(t host, found ...func(*auth.Genesis)) *Network {
 	return n
 }
 
-// run runs the node, and returns when it answers.
+// run starts the node and returns once it accepts connections.
 func (n *Network) run(t host) {
 	t.Helper()
 	ctx, cancel := context.WithCancel(context.Background())
@@ -90,16 +90,16 @@ func (n *Network) run(t host) {
 	n.await(t, ended)
 }
 
-// DSN is how a role connects to the PostgreSQL wire.
+// DSN returns the PostgreSQL connection string for a role.
 func (n *Network) DSN(role string) string { return "postgres://" + role + "@" + n.PG + "/weir" }
 
-// URL is that of the HTTP API.
+// URL returns the base URL of the HTTP API.
 func (n *Network) URL() string { return "http://" + n.HTTP }
 
-// GenesisFile is what users of the network trust.
+// GenesisFile returns the path of the genesis file.
 func (n *Network) GenesisFile() string { return filepath.Join(n.Home, "config", "genesis.json") }
 
-// Root is what proofs are checked against.
+// Root returns the trust root against which proofs are verified.
 func (n *Network) Root(t testing.TB) comet.Root {
 	t.Helper()
 	raw, err := os.ReadFile(n.GenesisFile())

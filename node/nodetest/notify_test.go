@@ -16,7 +16,8 @@ import (
 	weirv1 "weir/proto/weir/v1"
 )
 
-// TestSessions: what sessions of one validator do to each other beside their rows.
+// TestSessions tests how sessions on one validator interact through notifications, locks, timeouts
+// and signals.
 func TestSessions(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs a validator for some seconds")
@@ -33,16 +34,17 @@ func TestSessions(t *testing.T) {
 	}
 	do(t, open(t), "CREATE TABLE jobs (id bigint PRIMARY KEY)")
 	for name, test := range map[string]func(*testing.T, func(*testing.T) *pgx.Conn){
-		"notify": testNotify, "locks": testLocks, "locks of blocks": testBlockLocks,
-		"circle": testCircle, "rows": testHeldRows, "time-outs": testTimeouts, "signals": testSignals,
+		"notify": testNotify, "locks": testLocks, "locks of blocks": testTransactionLocks,
+		"circle": testDeadlock, "rows": testLockedRows, "time-outs": testTimeouts, "signals": testSignals,
 	} {
 		t.Run(name, func(t *testing.T) { test(t, open) })
 	}
 	t.Run("lapse", func(t *testing.T) { testLapse(t, n, open(t)) })
 }
 
-// testLapse: a session that has lost a lock writes no more. Its lock is given back in its name, as
-// it would lapse if the node did not reach the network.
+// testLapse checks that a session that has lost an advisory lock can no longer write. The test
+// releases the lock on the session's behalf, to imitate the expiry that follows when a node cannot
+// reach the network.
 func testLapse(t *testing.T, n *Network, c *pgx.Conn) {
 	do(t, c, "SELECT pg_advisory_lock(3)")
 	do(t, c, "INSERT INTO jobs VALUES (30)")
@@ -83,7 +85,7 @@ func do(t *testing.T, c *pgx.Conn, text string, args ...any) {
 	}
 }
 
-// one is the only value of a query.
+// one returns the single value of a query.
 func one[T any](t *testing.T, c *pgx.Conn, text string, args ...any) (v T) {
 	t.Helper()
 	if err := c.QueryRow(t.Context(), text, args...).Scan(&v); err != nil {
@@ -99,8 +101,8 @@ func stateOf(err error) string {
 	return fmt.Sprint(err)
 }
 
-// heard is the next message for a connection that says nothing.
-func heard(t *testing.T, c *pgx.Conn) *pgconn.Notification {
+// nextNotification waits for a notification on an idle connection.
+func nextNotification(t *testing.T, c *pgx.Conn) *pgconn.Notification {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
@@ -117,11 +119,11 @@ func testNotify(t *testing.T, open func(*testing.T) *pgx.Conn) {
 	do(t, b, "LISTEN jobs")
 	do(t, b, "LISTEN \"Other\"")
 	do(t, a, "NOTIFY jobs")
-	if n := heard(t, b); n.Channel != "jobs" || n.Payload != "" || n.PID != pid {
+	if n := nextNotification(t, b); n.Channel != "jobs" || n.Payload != "" || n.PID != pid {
 		t.Errorf("got %+v, want one of %d", n, pid)
 	}
-	// Messages of a block come when its rows can be read, those that are equal once, and none of what
-	// was taken back.
+	// A transaction's notifications arrive once its rows are visible. Duplicates are delivered once,
+	// and those that were rolled back are not delivered.
 	do(t, a, "BEGIN")
 	do(t, a, "SELECT pg_notify('jobs', i::text) FROM generate_series(1, 2) i")
 	do(t, a, "INSERT INTO jobs VALUES (1)")
@@ -132,7 +134,7 @@ func testNotify(t *testing.T, open func(*testing.T) *pgx.Conn) {
 	do(t, a, "NOTIFY \"Other\", 'it''s'")
 	do(t, a, "COMMIT")
 	for _, want := range []string{"jobs 1", "jobs 2", "Other it's"} {
-		if n := heard(t, b); n.Channel+" "+n.Payload != want {
+		if n := nextNotification(t, b); n.Channel+" "+n.Payload != want {
 			t.Errorf("got %+v, want %s", n, want)
 		}
 		if rows := one[int](t, b, "SELECT count(*) FROM jobs WHERE id = 1"); rows != 1 {
@@ -142,7 +144,8 @@ func testNotify(t *testing.T, open func(*testing.T) *pgx.Conn) {
 	do(t, a, "BEGIN")
 	do(t, a, "NOTIFY jobs, 'rolled back'")
 	do(t, a, "ROLLBACK")
-	// Who listens himself has his message with his answer; a block hears what came when it ends.
+	// A session that listens itself receives its notification with the statement's result. A session
+	// in a transaction receives notifications when the transaction ends.
 	do(t, b, "UNLISTEN \"Other\"")
 	do(t, b, "BEGIN")
 	do(t, a, "NOTIFY \"Other\"")
@@ -151,7 +154,7 @@ func testNotify(t *testing.T, open func(*testing.T) *pgx.Conn) {
 	do(t, b, "COMMIT")
 	do(t, b, "NOTIFY jobs, 'own'")
 	for _, want := range []string{"early", "own"} {
-		if n := heard(t, b); n.Payload != want {
+		if n := nextNotification(t, b); n.Payload != want {
 			t.Errorf("got %+v, want %s", n, want)
 		}
 	}
@@ -177,7 +180,7 @@ func testNotify(t *testing.T, open func(*testing.T) *pgx.Conn) {
 	do(t, b, "DISCARD ALL")
 }
 
-// waits returns when a session waits for another one.
+// waits returns once a session is waiting for another one.
 func waits(t *testing.T, by, c *pgx.Conn) {
 	t.Helper()
 	for one[int](t, by, "SELECT cardinality(pg_blocking_pids($1))", int(c.PgConn().PID())) == 0 {
@@ -226,13 +229,14 @@ func testLocks(t *testing.T, open func(*testing.T) *pgx.Conn) {
 		t.Errorf("lock_timeout: %v", err)
 	}
 	do(t, a, "RESET lock_timeout")
-	b.Close(t.Context()) // gives it back
+	b.Close(t.Context()) // releases the lock
 	do(t, a, "SELECT pg_advisory_lock(-7)")
 	do(t, a, "SELECT pg_advisory_unlock_all()")
 }
 
-// testBlockLocks: those of a transaction end with it, whether it has written or not.
-func testBlockLocks(t *testing.T, open func(*testing.T) *pgx.Conn) {
+// testTransactionLocks checks that transaction-level locks end with the transaction, whether or not
+// it has written.
+func testTransactionLocks(t *testing.T, open func(*testing.T) *pgx.Conn) {
 	a, b := open(t), open(t)
 	for _, end := range []string{"COMMIT", "ROLLBACK"} {
 		for _, text := range []string{"SELECT 1", "DELETE FROM jobs"} {
@@ -249,8 +253,8 @@ func testBlockLocks(t *testing.T, open func(*testing.T) *pgx.Conn) {
 	}
 }
 
-// testCircle: a circle is a deadlock, also with rows in it.
-func testCircle(t *testing.T, open func(*testing.T) *pgx.Conn) {
+// testDeadlock checks that a cycle of waits is detected, also if it includes row locks.
+func testDeadlock(t *testing.T, open func(*testing.T) *pgx.Conn) {
 	a, b, done := open(t), open(t), make(chan error)
 	do(t, a, "SELECT pg_advisory_lock(1)")
 	do(t, b, "INSERT INTO jobs VALUES (80)")
@@ -272,9 +276,9 @@ func testCircle(t *testing.T, open func(*testing.T) *pgx.Conn) {
 	}
 }
 
-// testHeldRows: FOR UPDATE looks at what others hold outside of a block, too, and holds nothing
-// then.
-func testHeldRows(t *testing.T, open func(*testing.T) *pgx.Conn) {
+// testLockedRows checks that FOR UPDATE outside an explicit transaction respects the row locks of
+// others, but retains none.
+func testLockedRows(t *testing.T, open func(*testing.T) *pgx.Conn) {
 	a, b, done := open(t), open(t), make(chan int)
 	do(t, a, "CREATE TABLE work (id int PRIMARY KEY, n int)")
 	do(t, a, "INSERT INTO work VALUES (1, 0), (2, 0)")
@@ -308,7 +312,7 @@ func testHeldRows(t *testing.T, open func(*testing.T) *pgx.Conn) {
 		t.Errorf("it gives %d of before the other one committed", n)
 	}
 	do(t, a, "BEGIN")
-	do(t, a, first+"SHARE NOWAIT") // b has let go
+	do(t, a, first+"SHARE NOWAIT") // b has released its lock
 	if n := one[int](t, b, first+"SHARE NOWAIT"); n != 1 {
 		t.Error(n)
 	}
@@ -324,7 +328,7 @@ func testTimeouts(t *testing.T, open func(*testing.T) *pgx.Conn) {
 	do(t, a, "SET idle_in_transaction_session_timeout = 100")
 	do(t, a, "BEGIN")
 	do(t, a, "DELETE FROM jobs WHERE id = 5")
-	do(t, b, "DELETE FROM jobs WHERE id = 5") // as soon as the other session is gone
+	do(t, b, "DELETE FROM jobs WHERE id = 5") // proceeds once the other session has ended
 	if _, err := a.Exec(t.Context(), "COMMIT"); stateOf(err) != "25P03" {
 		t.Errorf("a forgotten block: %v", err)
 	}
@@ -363,7 +367,7 @@ func testSignals(t *testing.T, open func(*testing.T) *pgx.Conn) {
 			t.Errorf("%s: %v", c.signal, err)
 		}
 	}
-	b = open(t) // silent
+	b = open(t) // an idle session
 	do(t, a, "SELECT pg_terminate_backend($1)", int(b.PgConn().PID()))
 	if _, err := b.Exec(t.Context(), "SELECT 1"); stateOf(err) != "57P01" {
 		t.Errorf("a silent session: %v", err)

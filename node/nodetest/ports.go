@@ -5,35 +5,36 @@ import (
 	"net"
 )
 
-// The ports of networks come in blocks from a range that nothing else in the house uses. It lies
-// below the ports that systems hand out to connections.
+// Each network takes a group of consecutive ports from a range that no other package uses. The
+// range is below the ephemeral ports.
 //
-// Packages are tested side by side, and a port that was found free is open to all until its node
-// listens. So each package seeks in a range of its own: edge/queuetest from 12,000, cmd/weir from
-// 13,000, node from 16,000, testnet/scenario from 20,000, whoever calls testnet.FreePorts from
-// 21,000, consensus from 23,000, and the other packages of testnet from 26,100.
+// Packages are tested in parallel, and another process can take a free port before the node listens
+// on it. Each package therefore has its own range: edge/queuetest from 12,000, cmd/weir from
+// 13,000, node from 16,000, testnet/scenario from 20,000, callers of testnet.FreePorts from 21,000,
+// consensus from 23,000, and the other packages of testnet from 26,100.
 const (
-	firstPort = 10_000
-	lastPort  = 11_999
-	block     = 5 // the lock, then those of peers, RPC, PostgreSQL and HTTP
+	firstPort       = 10_000
+	lastPort        = 11_999
+	portsPerNetwork = 5 // the lock, then peers, RPC, PostgreSQL and HTTP
 )
 
-// ports returns the first of four free ports in a row. Until the test ends it listens on the port
-// below them, which keeps every other process from that block, also while the node is starting.
+// ports returns the first of four consecutive free ports. Until the test ends it listens on the
+// preceding port, as a lock that keeps other processes out of the group even while the node is
+// starting.
 func ports(t host) int {
 	t.Helper()
-	for base := firstPort; base+block <= lastPort+1; base += block {
+	for base := firstPort; base+portsPerNetwork <= lastPort+1; base += portsPerNetwork {
 		lock, err := net.Listen("tcp", loopback(base))
 		if err != nil {
 			continue
 		}
-		if free(base+1, block-1) {
+		if free(base+1, portsPerNetwork-1) {
 			t.Cleanup(func() { _ = lock.Close() })
 			return base + 1
 		}
 		_ = lock.Close()
 	}
-	t.Fatalf("no %d free ports in a row from %d to %d", block, firstPort, lastPort)
+	t.Fatalf("no %d free ports in a row from %d to %d", portsPerNetwork, firstPort, lastPort)
 	return 0
 }
 

@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// TestPorts holds the ports of one network while others look for theirs, as tests of several
-// packages do.
+// TestPorts holds the ports of one network while others search for theirs, as happens when several
+// packages are tested.
 func TestPorts(t *testing.T) {
 	seen := map[int]bool{}
 	for range 3 {

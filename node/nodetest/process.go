@@ -16,17 +16,19 @@ import (
 	"weir/node/config"
 )
 
-// childVar has a Network: the process is its node.
+// childVar is the environment variable that passes a Network, as JSON, to the child process that
+// runs its node.
 const childVar = "WEIR_NODETEST_NODE"
 
-// Process is a network whose node runs in a process of its own, which can be killed.
+// Process is a network whose node runs in a child process, so that it can be killed.
 type Process struct {
 	*Network
 	cmd *exec.Cmd
 }
 
-// Child is the first call in TestMain of packages that use Spawn: there the program of the tests is
-// the node's too. It returns in that of the tests.
+// Child must be the first call in TestMain of packages that use Spawn, which runs the test binary
+// again as the node. In the child process, Child runs the node and never returns. In the test
+// process it does nothing.
 func Child() {
 	text := os.Getenv(childVar)
 	if text == "" {
@@ -41,7 +43,7 @@ func Child() {
 	os.Exit(1)
 }
 
-// Spawn is Start with a process of its own.
+// Spawn is like Start, but runs the node in a child process.
 func Spawn(t testing.TB, found ...func(*auth.Genesis)) *Process {
 	t.Helper()
 	p := &Process{Network: prepare(t, found...)}
@@ -50,7 +52,7 @@ func Spawn(t testing.TB, found ...func(*auth.Genesis)) *Process {
 	return p
 }
 
-// Start runs the node again after Kill, and returns when it answers.
+// Start restarts the node after Kill, and returns once it accepts connections.
 func (p *Process) Start(t testing.TB) {
 	t.Helper()
 	text, err := json.Marshal(p.Network)
@@ -66,7 +68,7 @@ func (p *Process) Start(t testing.TB) {
 	p.await(t, nil)
 }
 
-// Kill ends the node with SIGKILL.
+// Kill stops the node with SIGKILL.
 func (p *Process) Kill() {
 	if p.cmd != nil {
 		_ = p.cmd.Process.Kill()
@@ -85,7 +87,8 @@ func (n *Network) serve(ctx context.Context) error {
 	})
 }
 
-// await returns when the node answers. ended has its error if it does not run any more.
+// await waits until the node accepts connections. It fails the test if it receives the node's exit
+// error from ended.
 func (n *Network) await(t host, ended <-chan error) {
 	t.Helper()
 	for deadline := time.Now().Add(2 * time.Minute); ; time.Sleep(20 * time.Millisecond) {

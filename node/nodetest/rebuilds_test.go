@@ -15,8 +15,8 @@ import (
 	"weir/app/table"
 )
 
-// TestRefillKeepsForgottenRows: TRUNCATE and COPY of many rows leave a view over a stream that has
-// forgotten its rows right, or are refused.
+// TestRefillKeepsForgottenRows uses a view over a stream whose rows retention has removed. TRUNCATE
+// and a large COPY must either leave the view correct or be refused.
 func TestRefillKeepsForgottenRows(t *testing.T) {
 	if testing.Short() {
 		t.Skip("writes half a million rows")

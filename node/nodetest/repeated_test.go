@@ -10,14 +10,15 @@ import (
 	"weir/app/auth"
 )
 
-// repeater asks one query again and again: with a literal, prepared, and with a parameter unnamed.
+// repeater runs one query repeatedly in three ways: with a literal, as a named prepared statement,
+// and as an unnamed one with a parameter.
 type repeater struct {
 	*testing.T
 	conn *pgx.Conn
 }
 
-// gets checks the value of the row with an id, or the error instead. The second round finds what
-// the first has kept.
+// gets checks the value of the row with the given id, or the error. The second round hits the plan
+// cache that the first has filled.
 func (r repeater) gets(id int, want string) {
 	r.Helper()
 	const text = "SELECT v FROM t WHERE id = $1"
@@ -49,7 +50,7 @@ func (r repeater) check(mode pgx.QueryExecMode, got string, err error, want stri
 	}
 }
 
-// A query that a session repeats sees each change of rows, rights, definitions and names.
+// A query in the plan cache sees every change of rows, privileges, definitions and names.
 func TestRepeatedQueriesAreNeverStale(t *testing.T) {
 	n := Start(t, func(g *auth.Genesis) {
 		g.Roles = append(g.Roles, auth.Role{

@@ -11,7 +11,7 @@ import (
 	"weir/node/nodetest"
 )
 
-// BenchmarkSelect gives the processor time of short queries, from the client's text to its rows.
+// BenchmarkSelect measures the CPU time of short queries, from the client's text to the rows.
 func BenchmarkSelect(b *testing.B) {
 	conn, err := pgconn.Connect(b.Context(), nodetest.Start(b).DSN("weir"))
 	if err != nil {

@@ -11,14 +11,14 @@ import (
 	"weir/node/nodetest"
 )
 
-// row is what the program was shown of a row that it has inserted.
+// row holds the values that were returned to the client for a row that it inserted.
 type row struct {
 	id int64
 	u  string
 }
 
-// TestSequences: connections that insert at the same time, in transaction blocks and outside, never
-// hinder each other, and what a program was shown of its rows stands in the table.
+// TestSequences checks that concurrent inserts never conflict over a sequence, inside or outside
+// explicit transactions, and that the table contains the values that each client was given.
 func TestSequences(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs a validator for some seconds")
@@ -84,10 +84,11 @@ func TestSequences(t *testing.T) {
 	together(t, c)
 }
 
-// insert adds a row, in a block together with another one that names it.
-func insert(ctx context.Context, c *pgx.Conn, who int, block bool) (got row, err error) {
+// insert adds a row. In an explicit transaction it also adds a second row that references the
+// first.
+func insert(ctx context.Context, c *pgx.Conn, who int, explicit bool) (got row, err error) {
 	const text = "INSERT INTO t (who) VALUES ($1) RETURNING id, u::text"
-	if !block {
+	if !explicit {
 		err = c.QueryRow(ctx, text, who).Scan(&got.id, &got.u)
 		return got, err
 	}
@@ -105,8 +106,8 @@ func insert(ctx context.Context, c *pgx.Conn, who int, block bool) (got row, err
 	return got, tx.Commit(ctx)
 }
 
-// together asks a session what it has drawn, sets a sequence, and uses one in the block that makes
-// it.
+// together reads the session's last sequence values, sets a sequence, and uses one in the
+// transaction that creates it.
 func together(t *testing.T, c *pgx.Conn) {
 	ctx := t.Context()
 	ask := func(text string) (n int64) {

@@ -30,7 +30,7 @@ func settingsScript(t *testing.T, name string) []string {
 		func(line string) bool { return strings.HasPrefix(line, "--") })
 }
 
-// rowsOrState is what a server answers: rows or COPY data, or the SQLSTATE of its error.
+// rowsOrState returns a server's response: rows, COPY data, or the SQLSTATE of the error.
 func rowsOrState(t *testing.T, conn *pgconn.PgConn, text string) string {
 	var copied bytes.Buffer
 	var rows string
@@ -88,7 +88,8 @@ func (n *viewNet) connectWith(params map[string]string) (*viewSession, error) {
 	return &viewSession{t: n.t, conn: conn}, err
 }
 
-// The parameters are those of JDBC's setObject with a LocalDateTime, and of a plain string.
+// The parameters are those that JDBC sends for setObject with a LocalDateTime and for a plain
+// string.
 func TestStartupZoneReadsParametersOnEveryVersion(t *testing.T) {
 	for version := protocol.First; version <= protocol.Newest; version++ {
 		n := startViewNet(t, version)
@@ -173,7 +174,7 @@ func TestViewKeepsItsZone(t *testing.T) {
 	n.expect("SELECT reloptions FROM pg_class WHERE relname = 'days'", "{timezone=Europe/Berlin}")
 }
 
-// At any time of day one of the two zones has another date than UTC.
+// At any time of day, the date in one of the two zones differs from that in UTC.
 func TestViewComparesWithTheLocalDate(t *testing.T) {
 	n := startViewNet(t, protocol.Newest)
 	n.run("CREATE TABLE due (d date PRIMARY KEY, ts timestamp)", "INSERT INTO due "+
@@ -245,7 +246,7 @@ func TestInfinityInBinaryFormat(t *testing.T) {
 	}
 }
 
-func TestInfinityLiesInNoWindow(t *testing.T) {
+func TestInfinityIsInNoWindow(t *testing.T) {
 	n := startViewNet(t, protocol.Newest)
 	n.run("CREATE STREAM s (at timestamptz, WATERMARK FOR at AS at)",
 		"CREATE TABLE t (at timestamptz PRIMARY KEY)",

@@ -16,7 +16,7 @@ import (
 	"weir/node/nodetest"
 )
 
-// viewSession is a connection to Weir or PostgreSQL that remembers its warnings.
+// viewSession is a connection to Weir or PostgreSQL that records the warnings it receives.
 type viewSession struct {
 	t        *testing.T
 	conn     *pgconn.PgConn
@@ -72,7 +72,7 @@ func (s *viewSession) try(text string) (string, error) {
 	return strings.Join(rows, ";"), nil
 }
 
-// run runs each text on its own, and returns the rows of the last.
+// run runs each text as a separate query, and returns the rows of the last.
 func (s *viewSession) run(texts ...string) (rows string) {
 	s.t.Helper()
 	for _, text := range texts {
@@ -91,7 +91,7 @@ func (s *viewSession) expect(text, want string) {
 	}
 }
 
-// await repeats a query until it gives some rows.
+// await repeats a query until it returns the wanted rows.
 func (s *viewSession) await(text, want string) {
 	s.t.Helper()
 	for end := time.Now().Add(time.Minute); ; time.Sleep(50 * time.Millisecond) {
@@ -135,7 +135,7 @@ func (n *viewNet) proven(query string) (*verdict.Verdict, []byte) {
 	return v, file
 }
 
-// viewSQLState is that of an error, "" for none.
+// viewSQLState returns the SQLSTATE of err, or "" if there is none.
 func viewSQLState(err error) string {
 	if e, ok := errors.AsType[*pgconn.PgError](err); ok {
 		return e.Code

@@ -59,20 +59,21 @@ var renames = [][]string{
 	},
 }
 
-// renamesOfVersion3 need what a definition records since then.
+// renamesOfVersion3 lists renames that need information which definitions record only from protocol
+// version 3 on.
 var renamesOfVersion3 = []string{
 	"ALTER VIEW root RENAME net TO amount", "ALTER FUNCTION twice RENAME TO double_it",
 	"CREATE OR REPLACE VIEW root AS SELECT id, tax AS amount, 1 AS extra FROM item",
 	"ALTER FUNCTION four SET SCHEMA other", "CREATE FUNCTION twice(a int) RETURNS int RETURN 0",
 }
 
-// viewContents are the rows of a relation with the names of its columns.
+// viewContents returns a query for the rows of a relation with their column names.
 func viewContents(relation string) string {
 	return fmt.Sprintf("SELECT to_jsonb(x)::text FROM %s x ORDER BY 1", relation)
 }
 
-// TestViewTextFollowsRenames: after each rename the text of every view gives the view's rows, and
-// so does a dump that is restored.
+// TestViewTextFollowsRenames checks that after each rename, the SQL text of every view still
+// produces the view's rows, as does a restored dump.
 func TestViewTextFollowsRenames(t *testing.T) {
 	for version := protocol.Stable; version <= protocol.Newest; version++ {
 		t.Run(strconv.Itoa(int(version)), func(t *testing.T) {
@@ -107,7 +108,8 @@ func TestViewTextFollowsRenames(t *testing.T) {
 						"SELECT id, net_2025 AS net, tax, note FROM price;")
 				}
 			}
-			if !protocol.For(version).CompleteViews { // it knows no dependence on a key that was added
+			if !protocol.For(version).CompleteViews {
+				// older versions do not track dependencies on a key that was added later
 				n.run("DROP VIEW v16", "DROP MATERIALIZED VIEW m16")
 				views = slices.DeleteFunc(views, func(v string) bool { return v[1:] == "16" })
 			}

@@ -9,11 +9,10 @@ import (
 	"weir/stream/value"
 )
 
-// Activity is what a session does now, or did last.
 type Activity = activityActivity
 
-// activity are the rows of pg_stat_activity. A role sees what its own sessions do, and an
-// organisation also what those of its parts do.
+// activity returns the rows of pg_stat_activity. A role sees the details of its own sessions, and
+// an organisation also those of its sub-roles.
 func (t *tables) activity() (out []row) {
 	if t.Sessions == nil {
 		return nil
@@ -26,7 +25,7 @@ func (t *tables) activity() (out []row) {
 		r := a.Row()
 		if !visible[a.Role] {
 			r = a.PublicRow()
-			r["client_port"] = value.NullDatum // a number that is left out would be 0
+			r["client_port"] = value.NullDatum // an omitted number would default to 0
 		}
 		r["datid"], r["datname"], r["usesysid"] = database, t.Database, t.owner(a.Role)
 		out = append(out, r)
@@ -34,7 +33,7 @@ func (t *tables) activity() (out []row) {
 	return out
 }
 
-// blocking is pg_blocking_pids.
+// blocking returns the function pg_blocking_pids.
 func (t *tables) blocking() *catalog.Function {
 	waits := map[string]string{}
 	if t.Sessions != nil {

@@ -8,16 +8,17 @@ import (
 	"weir/stream/fn/library"
 )
 
-// The functions that Weir has itself, as pg_proc lists them beside those of users.
+// This file lists Weir's built-in functions in pg_proc, where they appear with user-defined ones.
 const (
-	firstBuiltin = 1 << 30 // the first oid; PostgreSQL's own are not kept
+	firstBuiltin = 1 << 30 // the first OID; they differ from PostgreSQL's
 	recordType   = 2249
 )
 
-// builtins is what pg_catalog says of the functions: it never changes.
+// builtins holds the catalog entries of the built-in functions. They never change, so they are
+// computed once.
 type builtins struct {
 	procs, aggregates                []row
-	arguments, results, descriptions expr.Expr // by oid
+	arguments, results, descriptions expr.Expr // JSON objects keyed by OID
 }
 
 var builtin = sync.OnceValue(func() builtins {
@@ -32,7 +33,7 @@ var builtin = sync.OnceValue(func() builtins {
 				oid := firstBuiltin + len(b.procs)
 				b.procs = append(b.procs, proc(oid, name, f.Kind, s))
 				id := strconv.Itoa(oid)
-				arguments[id], results[id], docs[id] = Arguments(s), typeResult(s), f.Doc
+				arguments[id], results[id], docs[id] = Arguments(s), resultType(s), f.Doc
 				if f.Kind == library.Aggregate {
 					b.aggregates = append(b.aggregates, aggregate(name, s))
 				}

@@ -8,11 +8,12 @@ import (
 	"weir/stream/value"
 )
 
-// Casts to types that only catalogs have are spelled as functions: a number becomes a name, a name
-// a number. to_regclass and its like are the second kind, and give NULL for what is not there.
+// Casts to types that exist only in PostgreSQL's catalogs, such as regclass, are implemented as
+// functions that map an OID to a name or a name to an OID. to_regclass and its relatives map a name
+// to an OID, and return NULL for an unknown name.
 
-// castsOf are those that look into the catalog.
-func (t *tables) castsOf() []*catalog.Function {
+// catalogCasts returns the casts whose results depend on the catalog.
+func (t *tables) catalogCasts() []*catalog.Function {
 	id, name := argument(0, number), argument(0, text)
 	names, functions := map[string]string{}, map[string]string{}
 	for _, f := range t.Catalog().Functions("") {
@@ -24,22 +25,22 @@ func (t *tables) castsOf() []*catalog.Function {
 	if !t.mentions("regclass") {
 		return out
 	}
-	cat := along(t.Catalog(), t.Path)
+	cat := withSearchPath(t.Catalog(), t.Path)
 	for _, r := range relations {
 		names[strconv.Itoa(tableOIDs[r.ID])] = r.Name
 	}
-	for _, r := range cat.All() { // which may have the same numbers
-		names[strconv.Itoa(int(r.ID))] = shownName(cat, r, r.Name, cat.Visible(r))
+	for _, r := range cat.All() { // these IDs may collide with the OIDs above
+		names[strconv.Itoa(int(r.ID))] = displayName(cat, r, r.Name, cat.Visible(r))
 	}
 	t.eachIndex(func(x index) {
-		names[strconv.Itoa(x.id)] = shownName(cat, x.of, x.name, x.visible(cat))
+		names[strconv.Itoa(x.id)] = displayName(cat, x.of, x.name, x.visible(cat))
 	})
 	relation := t.relationID()
 	return append(out, function("regclass", lookup(names, id), number),
 		function("regclass", relation, text), function("to_regclass", relation, text))
 }
 
-// fixedCasts are the others.
+// fixedCasts returns the casts that do not depend on the catalog.
 func fixedCasts() []*catalog.Function {
 	id, name := argument(0, number), argument(0, text)
 	return []*catalog.Function{
@@ -49,22 +50,22 @@ func fixedCasts() []*catalog.Function {
 		function("bpchar", call("left", name, constant(1, value.Of(small))), text),
 		function("regproc", call("replace", name, textOf("pg_catalog."), textOf("")), text),
 		function("regproc", cast(id, text), number),
-		function("regtype", lookup(names(), id), number),
+		function("regtype", lookup(typeNamesByOID(), id), number),
 		function("regtype", typeID(), text), function("to_regtype", typeID(), text),
 	}
 }
 
-// typeID is the id of the type that the first argument names.
+// typeID returns an expression for the OID of the type named by the first argument.
 func typeID() expr.Expr {
-	return cast(lookup(iDs(), call("lower", argument(0, text))), number)
+	return cast(lookup(typeOIDsByName(), call("lower", argument(0, text))), number)
 }
 
-// relationID is the id of the relation or index that the first argument names as SQL does, or has
-// as its number.
+// relationID returns an expression for the OID of the relation or index that the first argument
+// identifies, by SQL name or by number.
 func (t *tables) relationID() expr.Expr {
-	const dot = "\x01" // which no name has
+	const dot = "\x01" // a separator that occurs in no name
 	ids := map[string]string{}
-	cat := along(t.Catalog(), t.Path)
+	cat := withSearchPath(t.Catalog(), t.Path)
 	add := func(of *catalog.Relation, name string, id int, visible bool) {
 		if ids[schemaOf(cat, of)+dot+name] = strconv.Itoa(id); visible {
 			ids[name] = strconv.Itoa(id)
@@ -84,7 +85,7 @@ func (t *tables) relationID() expr.Expr {
 	return &expr.Case{
 		Whens: []expr.Expr{call("~", written, textOf("^[0-9]+$"))},
 		Thens: []expr.Expr{cast(written, number)},
-		Else:  cast(lookup(ids, call("array_to_string", parts(written), textOf(dot))), number),
+		Else:  cast(lookup(ids, call("array_to_string", parseIdent(written), textOf(dot))), number),
 		T:     value.Of(number),
 	}
 }

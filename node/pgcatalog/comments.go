@@ -6,7 +6,7 @@ import (
 	"weir/stream/value"
 )
 
-// descriptions are pg_description: what is said about things.
+// descriptions returns the rows of pg_description.
 func (t *tables) descriptions() []row {
 	out := []row{{
 		"objoid": schemaPublic, "classoid": classSchema, "description": "standard public schema",
@@ -27,7 +27,8 @@ func (t *tables) descriptions() []row {
 	return out
 }
 
-// comments are those that COMMENT ON has left on a relation and on what belongs to it.
+// comments returns the rows of pg_description for COMMENT ON a relation or on its columns, indexes
+// and constraints.
 func (t *tables) comments(r *catalog.Relation) (out []row) {
 	for _, c := range r.Comments {
 		line := row{
@@ -51,12 +52,12 @@ func (t *tables) comments(r *catalog.Relation) (out []row) {
 	return out
 }
 
-// aboutThings are the functions that give a description.
-func (t *tables) aboutThings() []*catalog.Function {
-	said := map[string]string{} // by id, class and column
+// descriptionFunctions returns obj_description and col_description.
+func (t *tables) descriptionFunctions() []*catalog.Function {
+	byKey := map[string]string{} // keyed by OID, class and column
 	for _, d := range t.descriptions() {
 		column, _ := d["objsubid"].(int)
-		said[digitsOf(d["objoid"].(int), d["classoid"].(int), column)] = d["description"].(string)
+		byKey[digitsOf(d["objoid"].(int), d["classoid"].(int), column)] = d["description"].(string)
 	}
 	key := func(class, column expr.Expr) expr.Expr {
 		join := func(a, b expr.Expr) expr.Expr { return call("||", call("||", a, textOf(":")), b) }
@@ -66,14 +67,14 @@ func (t *tables) aboutThings() []*catalog.Function {
 	for _, r := range relations {
 		class[r.Name] = digitsOf(tableOIDs[r.ID])
 	}
-	whole := lookup(said, key(lookup(class, argument(1, text)), textOf("0")))
+	ofObject := lookup(byKey, key(lookup(class, argument(1, text)), textOf("0")))
 	return []*catalog.Function{
 		function("obj_description", &expr.Case{
 			Whens: []expr.Expr{call("=", argument(1, text), textOf("pg_proc"))},
 			Thens: []expr.Expr{call("->>", builtin().descriptions, cast(argument(0, number), text))},
-			Else:  whole, T: value.Of(text),
+			Else:  ofObject, T: value.Of(text),
 		}, number, text),
 		function("col_description",
-			lookup(said, key(textOf(digitsOf(classTable)), cast(argument(1, small), text))), number, small),
+			lookup(byKey, key(textOf(digitsOf(classTable)), cast(argument(1, small), text))), number, small),
 	}
 }

@@ -6,20 +6,22 @@ import (
 	"weir/stream/value"
 )
 
-// What drivers and their pools call when they connect, and between two users of a connection.
-func forDrivers() []*catalog.Function {
+// driverFunctions returns the functions that drivers and connection pools call when they open or
+// reuse a connection.
+func driverFunctions() []*catalog.Function {
 	name, local := argument(0, text), argument(2, truth)
 	return []*catalog.Function{
-		function("set_config", call("||", call("||", call("||", textOf(mark), cast(local, text)),
-			call("||", textOf(mark), name)),
-			either(call("||", textOf(mark), argument(1, text)), textOf(""))), text, text, truth),
-		function("parse_ident", parts(name), text),
-		function("parse_ident", parts(name, argument(1, truth)), text, truth),
+		function("set_config", call("||", call("||", call("||", textOf(setConfigMark), cast(local, text)),
+			call("||", textOf(setConfigMark), name)),
+			either(call("||", textOf(setConfigMark), argument(1, text)), textOf(""))), text, text, truth),
+		function("parse_ident", parseIdent(name), text),
+		function("parse_ident", parseIdent(name, argument(1, truth)), text, truth),
 	}
 }
 
-// parts calls a function that the library keeps for catalogs.
-func parts(args ...expr.Expr) expr.Expr {
+// parseIdent returns a call of parse_ident, which the function library provides only for catalog
+// queries.
+func parseIdent(args ...expr.Expr) expr.Expr {
 	fn := "parse_ident(text)"
 	if len(args) > 1 {
 		fn = "parse_ident(text,bool)"

@@ -6,33 +6,33 @@ import (
 	"weir/stream/catalog"
 )
 
-// constraint is one of a relation, for pg_constraint and for information_schema.
+// constraint describes a constraint of a relation, for pg_constraint and information_schema.
 type constraint struct {
 	id      int
 	of      *catalog.Relation
 	name    string
-	kind    string // as pg_constraint has it: p, u, f, c
-	columns []int  // those that CHECK mentions
-	index   int    // that serves it
-	check   string // the condition in parentheses
+	kind    string // as in pg_constraint.contype: p, u, f or c
+	columns []int  // the constrained columns, or those that a CHECK mentions
+	index   int    // the OID of the supporting index
+	check   string // the CHECK condition, in parentheses
 
 	deferrable, deferred bool
 
-	parent             *catalog.Relation // of REFERENCES
-	referenced         []int             // its columns
-	onUpdate, onDelete string            // a, r, c, n, d
-	set                []int             // columns that ON DELETE sets; none: all
+	parent             *catalog.Relation // the referenced table of a foreign key
+	referenced         []int             // the referenced columns
+	onUpdate, onDelete string            // action codes: a, r, c, n or d
+	set                []int             // the columns that ON DELETE sets; empty means all
 	full               bool              // MATCH FULL
 
 	nullsEqual bool // NULLS NOT DISTINCT
 }
 
-// constraintsOf is how many constraints a relation can have ids for.
-const constraintsOf = 1 << 8
+// constraintIDsPerRelation is the number of constraint OIDs reserved for each relation.
+const constraintIDsPerRelation = 1 << 8
 
 func (t *tables) eachConstraint(visit func(constraint)) {
 	for _, r := range t.Catalog().All() {
-		n := int(r.ID) * constraintsOf
+		n := int(r.ID) * constraintIDsPerRelation
 		if t.keyed(r) {
 			visit(constraint{
 				id: n, of: r, name: catalog.KeyName(r), kind: "p", columns: r.Key,
@@ -41,7 +41,7 @@ func (t *tables) eachConstraint(visit func(constraint)) {
 		}
 		for i, c := range r.Checks {
 			visit(constraint{
-				id: n + i + 1, of: r, name: c.Name, kind: "c", columns: mentioned(c.Expr), check: c.SQL,
+				id: n + i + 1, of: r, name: c.Name, kind: "c", columns: checkColumns(c.Expr), check: c.SQL,
 			})
 		}
 		for _, u := range r.Uniques {
@@ -49,32 +49,32 @@ func (t *tables) eachConstraint(visit func(constraint)) {
 				continue
 			}
 			c := constraint{
-				id: int(u.ID) * constraintsOf, of: r, name: u.Name, kind: "u", columns: u.Columns,
+				id: int(u.ID) * constraintIDsPerRelation, of: r, name: u.Name, kind: "u", columns: u.Columns,
 				index: int(u.ID), nullsEqual: u.NullsNotDistinct,
 			}
 			if u.Primary {
 				c.kind = "p"
 			}
-			c.judged(u.Timing)
+			c.setTiming(u.Timing)
 			visit(c)
 		}
 		for _, f := range r.References {
 			c := constraint{
-				id: int(f.ID) * constraintsOf, of: r, name: f.Name, kind: "f", columns: f.Columns,
+				id: int(f.ID) * constraintIDsPerRelation, of: r, name: f.Name, kind: "f", columns: f.Columns,
 				parent: t.Catalog().ByID(f.Parent), referenced: f.To, full: f.Full, set: f.Set,
 				onUpdate: string(rune(f.OnUpdate)), onDelete: string(rune(f.OnDelete)),
 			}
-			c.judged(f.Timing)
+			c.setTiming(f.Timing)
 			visit(c)
 		}
 	}
 }
 
-func (c *constraint) judged(at catalog.Timing) {
+func (c *constraint) setTiming(at catalog.Timing) {
 	c.deferrable, c.deferred = at != catalog.Immediate, at == catalog.InitiallyDelayed
 }
 
-// constraints are pg_constraint.
+// constraints returns the rows of pg_constraint.
 func (t *tables) constraints() (out []row) {
 	t.eachConstraint(func(c constraint) {
 		line := row{
@@ -104,7 +104,7 @@ func (t *tables) constraints() (out []row) {
 	return out
 }
 
-// The words for the letters of pg_constraint.
+// The SQL keywords for the one-letter codes of pg_constraint.
 var (
 	constraintKinds = map[string]string{
 		"p": "PRIMARY KEY", "u": "UNIQUE", "f": "FOREIGN KEY", "c": "CHECK",
@@ -114,7 +114,7 @@ var (
 	}
 )
 
-// text is the constraint as ALTER TABLE ... ADD takes it.
+// text returns the constraint in the syntax of ALTER TABLE ... ADD.
 func (c *constraint) text(cat *catalog.Catalog) string {
 	if c.kind == "c" {
 		return "CHECK " + c.check
@@ -125,7 +125,7 @@ func (c *constraint) text(cat *catalog.Catalog) string {
 	}
 	out += Columns(c.of, c.columns)
 	if c.parent != nil {
-		out += " REFERENCES " + shownName(cat, c.parent, c.parent.Name, cat.Visible(c.parent)) +
+		out += " REFERENCES " + displayName(cat, c.parent, c.parent.Name, cat.Visible(c.parent)) +
 			Columns(c.parent, c.referenced)
 		if c.full {
 			out += " MATCH FULL"
@@ -149,16 +149,16 @@ func (c *constraint) text(cat *catalog.Catalog) string {
 	return out
 }
 
-// named begins a row of information_schema about a constraint.
-func (t *tables) named(c *constraint) row {
+// constraintRow returns an information_schema row with the columns that identify a constraint.
+func (t *tables) constraintRow(c *constraint) row {
 	return row{
 		"constraint_catalog": t.Database, "constraint_schema": schemaOf(t.Catalog(), c.of),
 		"constraint_name": c.name,
 	}
 }
 
-// at adds to a row which table it is about.
-func (t *tables) at(line row, r *catalog.Relation) row {
+// withTable adds the columns that identify a table to a row.
+func (t *tables) withTable(line row, r *catalog.Relation) row {
 	line["table_catalog"], line["table_schema"] = t.Database, schemaOf(t.Catalog(), r)
 	line["table_name"] = r.Name
 	return line
@@ -166,7 +166,7 @@ func (t *tables) at(line row, r *catalog.Relation) row {
 
 func (t *tables) infoConstraints() (out []row) {
 	t.eachConstraint(func(c constraint) {
-		line := t.at(t.named(&c), c.of)
+		line := t.withTable(t.constraintRow(&c), c.of)
 		line["constraint_type"], line["enforced"] = constraintKinds[c.kind], "YES"
 		line["is_deferrable"], line["initially_deferred"] = yesNo[c.deferrable], yesNo[c.deferred]
 		if c.kind == "u" {
@@ -185,7 +185,7 @@ func (t *tables) infoKeyColumns() (out []row) {
 			if c.kind == "c" {
 				return
 			}
-			line := t.at(t.named(&c), c.of)
+			line := t.withTable(t.constraintRow(&c), c.of)
 			line["column_name"], line["ordinal_position"] = c.of.Columns[i].Name, n+1
 			if c.parent != nil {
 				line["position_in_unique_constraint"] = n + 1
@@ -199,7 +199,7 @@ func (t *tables) infoKeyColumns() (out []row) {
 func (t *tables) infoChecks() (out []row) {
 	t.eachConstraint(func(c constraint) {
 		if c.kind == "c" {
-			line := t.named(&c)
+			line := t.constraintRow(&c)
 			line["check_clause"] = c.check
 			out = append(out, line)
 		}
@@ -207,8 +207,8 @@ func (t *tables) infoChecks() (out []row) {
 	return out
 }
 
-// infoReferences are referential_constraints, which name the constraint that the parent has on the
-// columns.
+// infoReferences returns the rows of referential_constraints. Each names the unique constraint on
+// the referenced columns.
 func (t *tables) infoReferences() (out []row) {
 	var all []constraint
 	t.eachConstraint(func(c constraint) { all = append(all, c) })
@@ -216,7 +216,7 @@ func (t *tables) infoReferences() (out []row) {
 		if c.parent == nil {
 			continue
 		}
-		line := t.named(&c)
+		line := t.constraintRow(&c)
 		line["match_option"] = map[bool]string{true: "FULL", false: "NONE"}[c.full]
 		line["update_rule"] = referenceActions[c.onUpdate]
 		line["delete_rule"] = referenceActions[c.onDelete]
@@ -240,7 +240,8 @@ func sorted(columns []int) []int {
 	return out
 }
 
-// infoUsage are the columns that constraints speak of: those of the parent for REFERENCES.
+// infoUsage returns the rows of constraint_column_usage. For a foreign key they list the referenced
+// columns.
 func (t *tables) infoUsage() (out []row) {
 	t.eachConstraint(func(c constraint) {
 		of, columns := c.of, c.columns
@@ -248,7 +249,7 @@ func (t *tables) infoUsage() (out []row) {
 			of, columns = c.parent, c.referenced
 		}
 		for _, i := range columns {
-			line := t.at(t.named(&c), of)
+			line := t.withTable(t.constraintRow(&c), of)
 			line["column_name"] = of.Columns[i].Name
 			out = append(out, line)
 		}

@@ -6,7 +6,8 @@ import (
 	"weir/stream/value"
 )
 
-// kindName is weir_kind: what a relation is, by its id and its letter.
+// kindName returns the function weir_kind, which names the kind of a relation given its OID and
+// relkind.
 func (t *tables) kindName() []*catalog.Function {
 	byID := map[string]string{}
 	for _, r := range t.Catalog().All() {

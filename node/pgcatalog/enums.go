@@ -9,7 +9,7 @@ import (
 	"weir/stream/value"
 )
 
-// enumTypes are the rows of pg_type for the types that users have made, and those of their arrays.
+// enumTypes returns the rows of pg_type for user-defined enum types.
 func (t *tables) enumTypes() (out []row) {
 	for _, r := range t.Catalog().Types() {
 		id := int(pgwire.OID(r.Type()))
@@ -24,7 +24,7 @@ func (t *tables) enumTypes() (out []row) {
 	return out
 }
 
-// enums are the rows of pg_enum.
+// enums returns the rows of pg_enum.
 func (t *tables) enums() (out []row) {
 	for _, r := range t.Catalog().Types() {
 		id := int(pgwire.OID(r.Type()))
@@ -37,17 +37,17 @@ func (t *tables) enums() (out []row) {
 	return out
 }
 
-// enumNames adds the types that users have made to those that functions know.
+// enumNames extends regtype, to_regtype or format_type with the user-defined enum types.
 func (t *tables) enumNames(f *catalog.Function) {
-	made := t.Catalog().Types()
-	if len(made) == 0 {
+	userTypes := t.Catalog().Types()
+	if len(userTypes) == 0 {
 		return
 	}
 	byType := f.Name == "regtype" || f.Name == "to_regtype"
 	switch {
 	case byType && f.Args[0].Type.Kind == text:
 		ids := map[string]string{}
-		for _, r := range made {
+		for _, r := range userTypes {
 			id := strconv.Itoa(int(pgwire.OID(r.Type())))
 			ids[r.Name], ids[t.Catalog().SchemaName(r.Schema)+"."+r.Name] = id, id
 		}
@@ -56,9 +56,9 @@ func (t *tables) enumNames(f *catalog.Function) {
 			Args: []expr.Expr{cast(lookup(ids, plain), number), typeID()}, T: value.Of(number),
 		})
 	case byType, f.Name == "format_type":
-		names, cat := names(), along(t.Catalog(), t.Path)
-		for _, r := range made {
-			names[strconv.Itoa(int(pgwire.OID(r.Type())))] = shownName(cat, r, r.Name, cat.Visible(r))
+		names, cat := typeNamesByOID(), withSearchPath(t.Catalog(), t.Path)
+		for _, r := range userTypes {
+			names[strconv.Itoa(int(pgwire.OID(r.Type())))] = displayName(cat, r, r.Name, cat.Visible(r))
 		}
 		body := formatType(names)
 		if byType {
@@ -68,7 +68,7 @@ func (t *tables) enumNames(f *catalog.Function) {
 	}
 }
 
-// enumOf is the enum of a type, nil for other types.
+// enumOf returns the definition of an enum type, or nil for any other type.
 func (t *tables) enumOf(typ value.Type) *catalog.Relation {
 	if n := typ.EnumNumber(); n > 0 {
 		return t.Catalog().TypeNumbered(n)

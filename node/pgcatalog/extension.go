@@ -8,13 +8,13 @@ import (
 	"weir/stream/catalog"
 )
 
-// Relations that the network makes itself look like members of an extension, which is there before
-// any database: pg_dump leaves those out.
+// extension is the OID of a fictitious, preinstalled extension. Relations that the network creates
+// automatically are listed as its members, so that pg_dump omits them.
 const extension = 13800
 
-// made reports whether the network has made a relation itself: its tables, and what belongs to a
-// stream, a view or a table, such as the rows that have failed.
-func made(r *catalog.Relation) bool {
+// autoCreated reports whether the network created a relation automatically. That is true of system
+// tables and of auxiliary relations such as <view>_errors.
+func autoCreated(r *catalog.Relation) bool {
 	switch r.Kind {
 	case catalog.Stream, catalog.Table, catalog.View, catalog.PlainView, catalog.Numbers:
 		return r.System()
@@ -29,10 +29,10 @@ func (t *tables) extensions() []row {
 	}}
 }
 
-// dependencies are pg_depend.
+// dependencies returns the rows of pg_depend.
 func (t *tables) dependencies() (out []row) {
 	for _, r := range t.Catalog().All() {
-		if made(r) {
+		if autoCreated(r) {
 			out = append(out, row{
 				"classid": classTable, "objid": int(r.ID), "refclassid": classExtension,
 				"refobjid": extension, "deptype": "e",
@@ -51,9 +51,9 @@ func (t *tables) dependencies() (out []row) {
 				})
 			}
 		}
-		for n, i := range visible(r) { // pg_dump sets such defaults when the sequence is there
+		for n, i := range visible(r) { // makes pg_dump set the default after creating the sequence
 			c := r.Columns[i]
-			if id := sequence(c.Default); id > 0 && c.Identity == catalog.NoIdentity {
+			if id := defaultSequence(c.Default); id > 0 && c.Identity == catalog.NoIdentity {
 				out = append(out, row{
 					"classid": classDefault, "objid": defaultID(r, n), "refclassid": classTable,
 					"refobjid": int(id), "deptype": "n",
@@ -63,21 +63,22 @@ func (t *tables) dependencies() (out []row) {
 		if r.Kind == catalog.Table {
 			continue
 		}
-		for _, id := range dependenciesOf(r) { // by which pg_dump puts views in order
+		for _, id := range dependenciesOf(r) { // pg_dump orders views by these rows
 			out = append(out, row{
 				"classid": classTable, "objid": int(r.ID), "refclassid": classTable, "refobjid": int(id),
 				"deptype": "n",
 			})
 		}
 	}
-	return slices.Concat(out, t.owned(), t.calls(), t.keysNeeded())
+	return slices.Concat(out, t.sequenceOwners(), t.functionDependencies(), t.keyDependencies())
 }
 
 const classFunction = 1255 // pg_proc
 
-// keysNeeded say in pg_depend which views rest on primary keys, which pg_dump adds last. It takes
-// binding them, so only the query of pg_dump gets these rows.
-func (t *tables) keysNeeded() (out []row) {
+// keyDependencies returns the rows of pg_depend for views that depend on primary keys, which
+// pg_dump adds last. Computing them requires binding every view, so they are returned only for
+// pg_dump's query.
+func (t *tables) keyDependencies() (out []row) {
 	if !strings.Contains(t.Text, "deptype != 'p'") {
 		return nil
 	}
@@ -101,8 +102,9 @@ func (t *tables) keysNeeded() (out []row) {
 	return out
 }
 
-// calls say in pg_depend which functions call others, which pg_dump then creates first.
-func (t *tables) calls() (out []row) {
+// functionDependencies returns the rows of pg_depend for functions that call other functions, so
+// that pg_dump creates the callees first.
+func (t *tables) functionDependencies() (out []row) {
 	for _, f := range t.Catalog().Functions("") {
 		for _, b := range deparse.FunctionBindings(f, t.Catalog()) {
 			if b.Class == catalog.ClassFunction {

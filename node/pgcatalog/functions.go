@@ -25,7 +25,8 @@ const (
 // functions are those of pg_catalog that clients call, as functions that a query takes over like
 // those of users. What depends on the catalog is looked up in a constant object.
 func (t *tables) functions() []*catalog.Function {
-	out := slices.Concat(t.aboutSession(), t.aboutSchemas(), t.aboutTransactions(), t.castsOf(),
+	out := slices.Concat(t.aboutSession(), t.schemaFunctions(), t.transactionFunctions(),
+		t.catalogCasts(),
 		t.Functions)
 	for _, some := range []struct {
 		parts []string // of their names: what they look up takes time to collect
@@ -35,7 +36,7 @@ func (t *tables) functions() []*catalog.Function {
 		{[]string{"has_"}, t.tableRights},
 		{[]string{"_wal_", "pg_get_replica"}, t.positions},
 		{[]string{"acldefault"}, t.defaultAccess},
-		{[]string{"_description"}, t.aboutThings},
+		{[]string{"_description"}, t.descriptionFunctions},
 		{[]string{"weir_kind"}, t.kindName},
 	} {
 		if t.mentions(some.parts...) {
@@ -60,8 +61,8 @@ func (t *tables) mentions(parts ...string) bool {
 // fixed are the functions that are the same for every session and catalog.
 var fixed = sync.OnceValue(func() []*catalog.Function {
 	return slices.Concat([]*catalog.Function{
-		function("format_type", formatType(names()), number, small),
-	}, plainAnswers(), rights(), fixedCasts(), forDrivers())
+		function("format_type", formatType(typeNamesByOID()), number, small),
+	}, plainAnswers(), rights(), fixedCasts(), driverFunctions())
 })
 
 // function makes a function whose columns are its arguments.
@@ -174,7 +175,7 @@ func (t *tables) aboutCatalog() (out []*catalog.Function) {
 			views[strconv.Itoa(int(r.ID))] = t.viewQuery(r)
 		}
 	}
-	cat := along(t.Catalog(), t.Path)
+	cat := withSearchPath(t.Catalog(), t.Path)
 	for _, f := range t.Catalog().Functions("") {
 		if statements[strconv.Itoa(int(f.ID))] = f.SQL; strings.Contains(t.Text, "functiondef") {
 			statements[strconv.Itoa(int(f.ID))] = deparse.Function(f, cat)
@@ -257,7 +258,7 @@ func formatType(types map[string]string) expr.Expr {
 		of(call(">>", modifier, whole(16)))), textOf(",")), of(call("&", modifier, whole(1<<11-1)))),
 		textOf(")"))
 	numeric := constant(int(pgwire.OID(value.Of(value.Numeric))), value.Of(number))
-	whens, thens := modified()
+	whens, thens := typmodCases()
 	return &expr.Case{
 		Whens: append([]expr.Expr{&expr.And{Args: []expr.Expr{
 			call("=", argument(0, number), numeric), call(">", argument(1, small), whole(0)),

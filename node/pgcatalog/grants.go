@@ -8,10 +8,10 @@ import (
 	"weir/stream/catalog"
 )
 
-// lettered are rights, which have a letter each in pg_class.relacl, in PostgreSQL's order.
-var lettered = []string{"INSERT a", "SELECT r", "UPDATE w", "DELETE d", "REFERENCES x", "USAGE U"}
+// aclLetters lists the privileges with their letters in pg_class.relacl, in PostgreSQL's order.
+var aclLetters = []string{"INSERT a", "SELECT r", "UPDATE w", "DELETE d", "REFERENCES x", "USAGE U"}
 
-// grants are those of the network on each relation.
+// grants returns the network's grants by relation ID.
 func (t *tables) grants() map[uint32][]Grant {
 	out := map[uint32][]Grant{}
 	if m, ok := t.State.(Members); ok {
@@ -22,11 +22,11 @@ func (t *tables) grants() map[uint32][]Grant {
 	return out
 }
 
-// accessList is relacl: "alpha=arwd/alpha", and "=r/alpha" for PUBLIC.
+// accessList formats grants as relacl items, such as "alpha=arwd/alpha", or "=r/alpha" for PUBLIC.
 func accessList(grants []Grant, owner string) (out []string) {
 	for _, g := range grants {
 		one := aclName(g.Role) + "="
-		for _, r := range lettered {
+		for _, r := range aclLetters {
 			if right, letter, _ := strings.Cut(r, " "); slices.Contains(g.Rights, right) {
 				one += letter
 			}
@@ -36,10 +36,10 @@ func accessList(grants []Grant, owner string) (out []string) {
 	return out
 }
 
-// defaultAccess is acldefault: a new relation is its owner's to change and everybody's to read. On
-// other things there are no rights of this kind.
+// defaultAccess returns the function acldefault. By default a relation can be changed by its owner
+// and read by everyone. Other objects have no access lists.
 func (t *tables) defaultAccess() []*catalog.Function {
-	const between = "\x01" // which no name has
+	const between = "\x01" // a separator that occurs in no name
 	lists := map[string]string{}
 	for i, name := range t.roles() {
 		for kind, own := range map[string][]string{
@@ -55,12 +55,12 @@ func (t *tables) defaultAccess() []*catalog.Function {
 		call("string_to_array", lookup(lists, key), textOf(between)), text, number)}
 }
 
-// firstAccess is pg_init_privs: the rights on what the network has made itself, which no dump has
-// to restore.
-func (t *tables) firstAccess() (out []row) {
+// initialPrivileges returns the rows of pg_init_privs. They list the privileges on automatically
+// created relations, which a dump need not restore.
+func (t *tables) initialPrivileges() (out []row) {
 	grants := t.grants()
 	for _, r := range t.Catalog().All() {
-		if list := accessList(grants[r.ID], r.Owner); made(r) && len(list) > 0 {
+		if list := accessList(grants[r.ID], r.Owner); autoCreated(r) && len(list) > 0 {
 			out = append(out, row{
 				"objoid": int(r.ID), "classoid": classTable, "privtype": "i", "initprivs": list,
 			})
@@ -69,7 +69,7 @@ func (t *tables) firstAccess() (out []row) {
 	return out
 }
 
-// aclName writes a role as PostgreSQL does in such a list.
+// aclName quotes a role name for an access list as PostgreSQL does.
 func aclName(role string) string {
 	plain := strings.Trim(strings.ToLower(role), "abcdefghijklmnopqrstuvwxyz0123456789_") == ""
 	if plain {
@@ -78,7 +78,8 @@ func aclName(role string) string {
 	return `"` + strings.ReplaceAll(role, `"`, `""`) + `"`
 }
 
-// infoGrants has a row for each right of each role on each relation but sequences.
+// infoGrants returns an information_schema row for each privilege of each role on each relation
+// other than a sequence.
 func (t *tables) infoGrants() (out []row) {
 	grants := t.grants()
 	for _, r := range t.Catalog().All() {

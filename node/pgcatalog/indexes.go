@@ -6,10 +6,10 @@ import (
 	"weir/stream/catalog"
 )
 
-// keyIndex and the id of a table are the id of the index of its primary key.
+// keyIndex plus the ID of a table is the OID of its primary key index.
 const keyIndex = 1 << 31
 
-// index is a primary key or an index.
+// index describes a primary key or a secondary index.
 type index struct {
 	id      int
 	name    string
@@ -19,7 +19,7 @@ type index struct {
 	primary bool
 	unique  bool
 	valid   bool
-	def     *catalog.Index // nil: of a primary key
+	def     *catalog.Index // nil for a primary key
 
 	nullsEqual, deferrable bool
 }
@@ -55,7 +55,7 @@ func (t *tables) eachIndex(visit func(index)) {
 	}
 }
 
-// text is the statement that would create an index.
+// text returns the CREATE INDEX statement for the index.
 func (x *index) text(cat *catalog.Catalog) string {
 	if x.def == nil {
 		return KeyText(cat, x.of)
@@ -63,7 +63,7 @@ func (x *index) text(cat *catalog.Catalog) string {
 	return IndexText(cat, x.of, x.def)
 }
 
-// indexes are pg_index.
+// indexes returns the rows of pg_index.
 func (t *tables) indexes() (out []row) {
 	t.eachIndex(func(x index) {
 		var condition any
@@ -82,7 +82,7 @@ func (t *tables) indexes() (out []row) {
 	return out
 }
 
-// indexRows are pg_indexes.
+// indexRows returns the rows of pg_indexes.
 func (t *tables) indexRows() (out []row) {
 	t.eachIndex(func(x index) {
 		out = append(out, row{
@@ -93,7 +93,7 @@ func (t *tables) indexRows() (out []row) {
 	return out
 }
 
-// indexColumns are the columns of indexes in pg_attribute.
+// indexColumns returns the rows of pg_attribute for the columns of indexes.
 func (t *tables) indexColumns() (out []row) {
 	t.eachIndex(func(x index) {
 		for n, i := range x.columns {
@@ -104,7 +104,8 @@ func (t *tables) indexColumns() (out []row) {
 	return out
 }
 
-// visible reports whether a name without a schema means x. A primary key goes with its table.
+// visible reports whether the index's unqualified name resolves to x. A primary key is visible if
+// its table is.
 func (x *index) visible(cat *catalog.Catalog) bool {
 	if x.id >= keyIndex {
 		return cat.Visible(x.of)

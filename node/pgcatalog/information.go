@@ -76,13 +76,13 @@ func (t *tables) infoColumns() (out []row) {
 				"is_self_referencing": "NO", "is_identity": "NO", "is_generated": "NEVER",
 				"is_updatable": updatable, "identity_cycle": "NO", "dtd_identifier": strconv.Itoa(n + 1),
 			}
-			maps.Copy(line, identities[column{r.ID, i}])
-			if text := DefaultText(along(t.Catalog(), t.Path), r, i); c.Computed {
+			maps.Copy(line, identities[columnRef{r.ID, i}])
+			if text := DefaultText(withSearchPath(t.Catalog(), t.Path), r, i); c.Computed {
 				line["is_generated"], line["generation_expression"] = "ALWAYS", text
 			} else if text != "" {
 				line["column_default"] = text
 			}
-			maps.Copy(line, standard(c.Type))
+			maps.Copy(line, infoSchemaType(c.Type))
 			if e := t.enumOf(c.Type); e != nil {
 				line["data_type"], line["udt_name"] = "USER-DEFINED", e.Name
 				line["udt_schema"] = t.Catalog().SchemaName(e.Schema)

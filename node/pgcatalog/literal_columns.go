@@ -7,8 +7,8 @@ import (
 	"weir/stream/expr"
 )
 
-// mentioned are the columns that the condition of a CHECK mentions, in their order.
-func mentioned(condition []byte) (out []int) {
+// checkColumns returns the columns that an encoded CHECK condition refers to, in ascending order.
+func checkColumns(condition []byte) (out []int) {
 	e, _, err := expr.DecodeExpr(condition)
 	invariant.Check(err == nil, "a condition does not decode: %v", err)
 	expr.Walk(e, func(e expr.Expr) bool {

@@ -8,19 +8,19 @@ import (
 	"weir/stream/value"
 )
 
-// literalNames are what a catalog calls things.
-type literalNames struct {
+// nameResolver maps the IDs of sequences and enum types to their SQL names.
+type nameResolver struct {
 	Sequence func(id uint32) string
 	Enum     func(number int) string
 }
 
-// Default writes the default of a column.
-func Default(e expr.Expr, n literalNames) string {
+// Default formats the default expression of a column as PostgreSQL does.
+func Default(e expr.Expr, n nameResolver) string {
 	if k, ok := e.(expr.Const); ok {
 		return n.constant(k.D, k.T)
 	}
 	call, ok := e.(*expr.Call)
-	if ok && len(call.Args) == 1 && expr.Draws(call.Args[0]) { // to the type of the column
+	if ok && len(call.Args) == 1 && expr.Draws(call.Args[0]) { // strip the cast to the column's type
 		call, ok = call.Args[0].(*expr.Call)
 	}
 	if !ok || call.Fn != volatile.Next {
@@ -30,9 +30,9 @@ func Default(e expr.Expr, n literalNames) string {
 	return "nextval('" + quoted(n.Sequence(uint32(id.D.I))) + "'::regclass)"
 }
 
-// constant writes numbers and truth values bare, and all else as a text with its type, whose length
-// is the column's.
-func (n literalNames) constant(d value.Datum, t value.Type) string {
+// constant formats a constant. Booleans and non-negative numbers are unquoted. Other values are
+// quoted and cast to their type, without the length, which the column determines.
+func (n nameResolver) constant(d value.Datum, t value.Type) string {
 	text := string(value.AppendText(nil, d))
 	length, padded := t.Length()
 	name := t.Loose().String()

@@ -9,13 +9,11 @@ import (
 	"weir/stream/value"
 )
 
-// FORMER PACKAGE written writes expressions of the catalog as PostgreSQL's clients read them:
-// defaults of columns. Programs compare these texts with those of their models, so each is
-// PostgreSQL's own.
-//
-// In: bound expressions, and the names of sequences. Out: text that CREATE TABLE takes.
+// This file formats column defaults, column lists and index conditions as SQL text that CREATE
+// TABLE accepts. Clients such as ORMs compare that text with their models, so it must match
+// PostgreSQL's exactly.
 
-// Columns writes columns of a relation in parentheses.
+// Columns formats a parenthesised list of a relation's columns.
 func Columns(r *catalog.Relation, columns []int) string {
 	names := make([]string, len(columns))
 	for i, c := range columns {
@@ -24,8 +22,8 @@ func Columns(r *catalog.Relation, columns []int) string {
 	return "(" + strings.Join(names, ", ") + ")"
 }
 
-// IndexColumns writes the columns of an index and their order as PostgreSQL does: what goes
-// without saying is left out.
+// IndexColumns formats the columns of an index with their sort options. Like PostgreSQL, it omits
+// default options.
 func IndexColumns(def *catalog.Relation, x *catalog.Index) string {
 	parts := make([]string, len(x.Columns))
 	for i, c := range x.Columns {
@@ -43,7 +41,8 @@ func IndexColumns(def *catalog.Relation, x *catalog.Index) string {
 	return "(" + strings.Join(parts, ", ") + ")"
 }
 
-// Condition writes the condition of an index behind a word, "" if it has none.
+// Condition formats the predicate of a partial index, preceded by word. It returns "" if the index
+// has none.
 func Condition(def *catalog.Relation, x *catalog.Index, word string) string {
 	where := def.Condition(x)
 	if where == nil {
@@ -62,7 +61,7 @@ func Condition(def *catalog.Relation, x *catalog.Index, word string) string {
 	return word + text
 }
 
-// Literal writes a value so that it stands in SQL text for itself.
+// Literal formats a value as a typed SQL literal.
 func Literal(d value.Datum, t value.Type) string {
 	if d.IsNull() {
 		return "NULL"

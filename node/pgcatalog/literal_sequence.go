@@ -6,8 +6,9 @@ import (
 	"weir/stream/fn/volatile"
 )
 
-// sequence is the id of the sequence from which a default takes numbers, 0 if it takes none.
-func sequence(of []byte) (id uint32) {
+// defaultSequence returns the ID of the sequence on which an encoded default calls nextval, or 0 if
+// there is none.
+func defaultSequence(of []byte) (id uint32) {
 	if len(of) == 0 {
 		return 0
 	}

@@ -14,25 +14,25 @@ import (
 // Member is a role of the network.
 type Member struct {
 	Name     string
-	Org      string // the organisation that it is a part of; one has its own name, "": none
+	Org      string // the role's organisation: its own name for an organisation, "" for none
 	Creates  bool
-	Settings []string // of ALTER ROLE, as name=value
+	Settings []string // set by ALTER ROLE, as name=value
 }
 
-// Grant is what a role may do with a relation.
+// Grant lists the privileges of a role on a relation.
 type Grant struct {
 	Relation uint32
-	Role     string   // "": PUBLIC
+	Role     string   // "" means PUBLIC
 	Rights   []string // SELECT, INSERT, UPDATE, DELETE
 }
 
-// Members is a State that knows who may do what.
+// Members is implemented by a State that knows the network's roles and grants.
 type Members interface {
 	Members() []Member
 	Grants() []Grant
 }
 
-// members lists the roles of the network, nil where the state does not know them.
+// members returns the roles of the network, or nil if the state does not know them.
 func (t *tables) members() []Member {
 	if m, ok := t.State.(Members); ok {
 		return m.Members()
@@ -40,7 +40,8 @@ func (t *tables) members() []Member {
 	return nil
 }
 
-// roleRows are the roles: those of the network, and the session's own where nobody knows others.
+// roleRows returns a row for each role of the network, or only for the session's role if the state
+// knows no others.
 func (t *tables) roleRows() (out []row) {
 	all := t.members()
 	out = append(out, row{"oid": databaseOwner, "rolname": "pg_database_owner", "rolconnlimit": -1})
@@ -62,7 +63,7 @@ func (t *tables) roleRows() (out []row) {
 	return out
 }
 
-// memberships say which organisation a role is a part of.
+// memberships returns rows that list each sub-role as a member of its organisation.
 func (t *tables) memberships() (out []row) {
 	for _, m := range t.members() {
 		if m.Org != "" && m.Org != m.Name {
@@ -74,10 +75,10 @@ func (t *tables) memberships() (out []row) {
 	return out
 }
 
-// tableRights answer what a role may do with a relation: what was granted to it or to PUBLIC.
-// Where nobody knows grants, everybody reads.
+// tableRights returns the overloads of has_table_privilege. A role has the privileges granted to it
+// or to PUBLIC. If the state does not know the grants, every role has SELECT.
 func (t *tables) tableRights() (out []*catalog.Function) {
-	const dot = "\x01" // which no name has
+	const dot = "\x01" // a separator that occurs in no name
 	given, users, ids := map[string][]string{}, map[string]string{}, map[string]string{}
 	m, known := t.State.(Members)
 	if known {
@@ -94,7 +95,7 @@ func (t *tables) tableRights() (out []*catalog.Function) {
 	b, err := json.Marshal(given)
 	invariant.Check(err == nil, "pgcatalog: %v", err)
 	list, bad := value.Parse(string(b), value.Of(value.JSONB))
-	if bad != nil { // more than a value can hold: nobody may
+	if bad != nil { // too large for a jsonb value: report no privileges
 		list, _ = value.Parse("{}", value.Of(value.JSONB))
 	}
 	grants := expr.Const{D: list, T: value.Of(value.JSONB)}

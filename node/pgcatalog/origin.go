@@ -5,16 +5,16 @@ import (
 	"weir/stream/plan"
 )
 
-// FORMER PACKAGE origin follows the columns that a query shows to the relations that have them.
-// What a query computes comes from none.
+// This file traces the output columns of a statement to the table columns that they come from, for
+// the wire protocol's RowDescription. Computed columns have no origin.
 
-// Column is a column of a relation; relation 0: it was computed.
+// Column identifies a column of a relation. Relation is 0 for a computed column.
 type Column struct {
 	Relation uint32
 	Place    int
 }
 
-// OriginOf are those of the columns that a query shows.
+// OriginOf returns the source of each visible output column of a plan.
 func OriginOf(n plan.Node) (out []Column) {
 	all := columnsFrom(n)
 	for _, i := range plan.Visible(n.Schema()) {
@@ -23,7 +23,7 @@ func OriginOf(n plan.Node) (out []Column) {
 	return out
 }
 
-// columnsFrom follows columns from the relations that have them.
+// columnsFrom returns the source of each output column of a plan, including hidden ones.
 func columnsFrom(n plan.Node) []Column {
 	out := make([]Column, 0, len(n.Schema()))
 	switch n := n.(type) {
@@ -49,7 +49,7 @@ func columnsFrom(n plan.Node) []Column {
 		if out = append(out, columnsFrom(n.Left)...); !n.Kind.Half() {
 			out = append(out, columnsFrom(n.Right)...)
 		}
-	case *plan.Filter, *plan.Sort, *plan.TopN, *plan.Over, *plan.Flatten: // they add columns at most
+	case *plan.Filter, *plan.Sort, *plan.TopN, *plan.Over, *plan.Flatten: // these only append columns
 		out = append(out, columnsFrom(n.Children()[0])...)
 	}
 	return append(out, make([]Column, len(n.Schema())-len(out))...)

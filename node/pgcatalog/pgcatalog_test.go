@@ -104,7 +104,7 @@ func TestAsked(t *testing.T) {
 		"SELECT format_type(20, -1)":                     true,
 		"INSERT INTO trips VALUES ('2024-01-01', 1, $1)": false,
 	} {
-		if Asked(text) != want {
+		if MayUseSystemCatalog(text) != want {
 			t.Errorf("%s: %v", text, !want)
 		}
 	}
@@ -153,10 +153,10 @@ func TestBeside(t *testing.T) {
 	if _, err := s.Catalog().Create(view); err != nil {
 		t.Fatal(err)
 	}
-	if cat, views := Beside("SELECT id FROM trips", s); cat != s.Catalog() || len(views) > 0 {
+	if cat, views := Overlay("SELECT id FROM trips", s); cat != s.Catalog() || len(views) > 0 {
 		t.Errorf("%d relations for a query of none", len(views))
 	}
-	cat, views := Beside("SELECT name, n FROM WEIR_VIEWS, trips", s)
+	cat, views := Overlay("SELECT name, n FROM WEIR_VIEWS, trips", s)
 	def := cat.Lookup("weir_views")
 	if def == nil || len(views) != 1 || s.Catalog().Lookup("weir_views") != nil {
 		t.Fatalf("%d relations", len(views))

@@ -8,8 +8,8 @@ import (
 	"weir/stream/value"
 )
 
-// viewsAsTables is a setting of sessions: materialized views look like tables. Programs that copy
-// tables before they follow them, as Debezium does, pass over views otherwise.
+// viewsAsTables is a session setting that makes materialized views appear as tables. Without it,
+// clients that copy tables before following their changes, such as Debezium, skip views.
 const viewsAsTables = "weir.views_as_tables"
 
 func (t *tables) viewsAreTables() bool { return t.Settings[viewsAsTables] == "on" }
@@ -20,40 +20,41 @@ func (t *tables) keyed(r *catalog.Relation) bool {
 		r.Kind == catalog.View && t.viewsAreTables() && ReplicaIdentity(r) == IdentityKey
 }
 
-// Replicator is a State of a node that sends changes by logical replication.
+// Replicator is implemented by the State of a node that serves logical replication.
 type Replicator interface {
 	State
 	Replication() *Replication
 }
 
-// Replication is what a node says about it. Positions are text, where PostgreSQL has pg_lsn.
+// Replication describes a node's publications and replication slots. Positions have the type text,
+// where PostgreSQL uses pg_lsn.
 type Replication struct {
-	Position     string // behind the newest block
+	Position     string // the position after the newest block
 	Publications []Publication
 	Slots        []Slot
 }
 
-// Publication is one with the relations that it has now.
+// Publication describes a publication and the relations that it currently includes.
 type Publication struct {
 	Name, Owner string
 	All         bool // FOR ALL TABLES
 	Relations   []*catalog.Relation
 }
 
-// Slot is a place of a reader.
+// Slot describes a replication slot.
 type Slot struct {
 	Name, Kept string
 	Temporary  bool
-	PID        uint32 // that reads it now; 0: nobody
+	PID        uint32 // the session that is reading the slot, or 0
 }
 
-// The replica identities of relations, as relreplident has them.
+// The replica identities of relations, as in pg_class.relreplident.
 const (
-	IdentityKey  = "d" // rows are told by their key
-	IdentityFull = "f" // by all columns, since none that * shows are a key
+	IdentityKey  = "d" // rows are identified by their key
+	IdentityFull = "f" // rows are identified by all columns, because the visible ones have no key
 )
 
-// ReplicaIdentity says how those who follow a relation tell its rows apart.
+// ReplicaIdentity returns how subscribers identify the rows of a relation.
 func ReplicaIdentity(r *catalog.Relation) string {
 	hidden := func(c int) bool { return c >= len(r.Columns) || r.Columns[c].Hidden }
 	if key := r.ShownKey(); len(key) == 0 || slices.ContainsFunc(key, hidden) {
@@ -62,7 +63,8 @@ func ReplicaIdentity(r *catalog.Relation) string {
 	return IdentityKey
 }
 
-// replication returns what the node says, nothing if it sends no changes.
+// replication returns the node's replication state, which is empty if it does not serve
+// replication.
 func (t *tables) replication() *Replication {
 	if r, ok := t.State.(Replicator); ok {
 		return r.Replication()
@@ -70,7 +72,7 @@ func (t *tables) replication() *Replication {
 	return &Replication{}
 }
 
-// publicationID is the oid of a publication, by its place in the list.
+// publicationID returns the OID of the publication with index i.
 func publicationID(i int) int { return firstPublication + i }
 
 func (t *tables) publications() (out []row) {
@@ -129,7 +131,7 @@ func (t *tables) slots() (out []row) {
 	return out
 }
 
-// positions are the functions that say how far the node is.
+// positions returns the functions that report WAL positions, and pg_get_replica_identity_index.
 func (t *tables) positions() (out []*catalog.Function) {
 	now := null(text)
 	if r, ok := t.State.(Replicator); ok {
@@ -140,7 +142,7 @@ func (t *tables) positions() (out []*catalog.Function) {
 	} {
 		out = append(out, function(name, now))
 	}
-	keys := map[string]string{} // the index of its key for each relation whose rows that tells apart
+	keys := map[string]string{} // maps each relation that is identified by its key to the key's index
 	t.eachIndex(func(x index) {
 		if x.primary && ReplicaIdentity(x.of) == IdentityKey {
 			keys[strconv.Itoa(int(x.of.ID))] = strconv.Itoa(x.id)

@@ -7,25 +7,25 @@ import (
 	"strings"
 )
 
-// void is the OID of the type that JDBC gives the places of OUT parameters.
+// JDBC declares the placeholders of OUT parameters with the type void.
 const (
-	void   = 2278
-	asText = 25
+	voidOID = 2278
+	textOID = 25
 )
 
-// WithoutVoid leaves parameters of type void out of a call, as PostgreSQL does: they only stand for
-// what the function gives back. All else stays in its place. oids are the types of the parameters,
-// and come back as text for those.
+// WithoutVoid removes the parameters of type void from a function call, as PostgreSQL does, because
+// they are only placeholders for the results. They are replaced by spaces, so that error positions
+// stay valid. oids lists the parameter types, and is returned with text in place of void.
 func WithoutVoid(text string, oids []uint32) (string, []uint32) {
-	if !slices.Contains(oids, void) {
+	if !slices.Contains(oids, voidOID) {
 		return text, oids
 	}
 	oids = slices.Clone(oids)
 	for i, oid := range oids {
-		if oid != void {
+		if oid != voidOID {
 			continue
 		}
-		oids[i] = asText
+		oids[i] = textOID
 		n := `\$` + strconv.Itoa(i+1) + `\b`
 		out := regexp.MustCompile(n + `\s*,|,\s*` + n + `|` + n)
 		text = out.ReplaceAllStringFunc(text, func(s string) string {

@@ -15,7 +15,7 @@ func TestWithoutVoid(t *testing.T) {
 		{"select * from f($1,$2)", "select * from f($1   )", []uint32{25, 2278}},
 		{"select * from f($1)", "select * from f(  )", []uint32{2278}},
 	} {
-		if got, oids := WithoutVoid(c.text, c.oids); got != c.want || slices.Contains(oids, void) {
+		if got, oids := WithoutVoid(c.text, c.oids); got != c.want || slices.Contains(oids, voidOID) {
 			t.Errorf("%q: %q", c.text, got)
 		}
 	}

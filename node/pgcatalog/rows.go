@@ -48,7 +48,7 @@ func (t *tables) rows() map[string]func() []row {
 		"pg_type": t.types, "pg_index": t.indexes, "pg_indexes": t.indexRows,
 		"pg_cursors": t.cursors, "pg_prepared_statements": t.statements, "pg_constraint": t.constraints,
 		"pg_attrdef": t.defaults, "pg_database": t.databases, "pg_roles": t.roleRows,
-		"pg_auth_members": t.memberships, "pg_init_privs": t.firstAccess,
+		"pg_auth_members": t.memberships, "pg_init_privs": t.initialPrivileges,
 		"pg_description": t.descriptions, "pg_extension": t.extensions, "pg_depend": t.dependencies,
 		"pg_user": t.users, "pg_settings": t.settings, "pg_am": t.methods, "pg_proc": t.procs,
 		"pg_aggregate":   func() []row { return builtin().aggregates },
@@ -192,7 +192,8 @@ func (t *tables) attributes() (out []row) {
 		for n, i := range visible(r) {
 			c := r.Columns[i]
 			a := attribute(int(r.ID), n+1, c.Name, c.Type)
-			a["attnotnull"], a["atthasdef"] = c.NotNull, DefaultText(along(t.Catalog(), t.Path), r, i) != ""
+			a["attnotnull"], a["atthasdef"] = c.NotNull,
+				DefaultText(withSearchPath(t.Catalog(), t.Path), r, i) != ""
 			if c.Computed {
 				a["attgenerated"] = "s"
 			}
@@ -208,7 +209,7 @@ func defaultID(r *catalog.Relation, n int) int { return int(r.ID)*256 + n }
 
 // attribute is a row of pg_attribute.
 func attribute(of, number int, name string, typ value.Type) row {
-	length, byValue := size(typ)
+	length, byValue := typeSize(typ)
 	return row{
 		"attrelid": of, "attname": name, "atttypid": int(pgwire.OID(typ)), "attstattarget": -1,
 		"attlen": length, "attbyval": byValue, "attnum": number,
@@ -219,7 +220,7 @@ func attribute(of, number int, name string, typ value.Type) row {
 
 func (t *tables) types() (out []row) {
 	add := func(typ value.Type, name, category string, elem, array int) row {
-		length, byValue := size(typ)
+		length, byValue := typeSize(typ)
 		kind := "b"
 		if typ.Kind == value.Record {
 			kind = "p"
@@ -230,7 +231,7 @@ func (t *tables) types() (out []row) {
 			"typcategory": category, "typisdefined": true, "typdelim": ",", "typelem": elem,
 			"typarray": array, "typtypmod": -1, "typalign": "i", "typstorage": "p",
 		})
-		stem := stem(name, elem)
+		stem := ioFunctionPrefix(name, elem)
 		for column, does := range map[string]string{
 			"typinput": "in", "typoutput": "out", "typreceive": "recv", "typsend": "send",
 		} {
@@ -241,11 +242,11 @@ func (t *tables) types() (out []row) {
 	for k := value.Bool; k < value.Array; k++ {
 		typ := value.Of(k)
 		array := value.ArrayOf(typ)
-		add(typ, k.String(), category(k), 0, int(pgwire.OID(array)))
+		add(typ, k.String(), typeCategory(k), 0, int(pgwire.OID(array)))
 		add(array, "_"+k.String(), "A", int(pgwire.OID(typ)), 0)
 	}
 	add(value.Of(value.Record), "record", "P", 0, 0)
-	for _, c := range ofCatalogs {
+	for _, c := range catalogOnlyTypes {
 		add(c.Type, c.Name, c.Category, c.Elem, c.Array)["oid"] = int(c.OID)
 	}
 	for _, d := range Declared {
@@ -259,7 +260,7 @@ func (t *tables) types() (out []row) {
 func (t *tables) defaults() (out []row) {
 	for _, r := range t.Catalog().All() {
 		for n, i := range visible(r) {
-			if text := DefaultText(along(t.Catalog(), t.Path), r, i); text != "" {
+			if text := DefaultText(withSearchPath(t.Catalog(), t.Path), r, i); text != "" {
 				out = append(out, row{
 					"oid": defaultID(r, n), "adrelid": int(r.ID), "adnum": n + 1, "adbin": text,
 				})
@@ -332,7 +333,7 @@ func (t *tables) procs() []row {
 			"proowner": t.owner(f.Owner), "prolang": 14, "prokind": "f", "proisstrict": f.Strict,
 			"provolatile": "s", "proparallel": "s", "pronargs": len(f.Args),
 			"prorettype": int(pgwire.OID(f.Result)), "proargtypes": types, "proargnames": names,
-			"prosrc": deparse.FunctionBody(f, along(t.Catalog(), t.Path)),
+			"prosrc": deparse.FunctionBody(f, withSearchPath(t.Catalog(), t.Path)),
 		})
 	}
 	return out

@@ -4,14 +4,14 @@ import "weir/stream/catalog"
 
 const (
 	classRule = 2618    // pg_rewrite
-	ruleOf    = 3 << 30 // and the id of a view are the id of its rule
+	ruleOf    = 3 << 30 // added to the ID of a view to form the OID of its rule
 )
 
-// rules are pg_rewrite: to PostgreSQL a view is a table with a rule. Programs such as dbt learn
-// from it, and pg_depend, what reads what.
+// rules returns the rows of pg_rewrite. PostgreSQL represents a view as a table with a rule, and
+// clients such as dbt derive the dependencies of views from pg_rewrite and pg_depend.
 func (t *tables) rules() (out []row) {
 	for _, r := range t.Catalog().All() {
-		if !made(r) && (r.Kind == catalog.View || r.Kind == catalog.PlainView) {
+		if !autoCreated(r) && (r.Kind == catalog.View || r.Kind == catalog.PlainView) {
 			out = append(out, row{
 				"oid": ruleOf + int(r.ID), "rulename": "_RETURN", "ev_class": int(r.ID), "ev_type": "1",
 				"ev_enabled": "O", "is_instead": true,

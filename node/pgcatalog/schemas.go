@@ -8,7 +8,7 @@ import (
 	"weir/stream/value"
 )
 
-// schemaOf is the schema in which clients see a relation.
+// schemaOf returns the schema in which clients see a relation.
 func schemaOf(cat *catalog.Catalog, r *catalog.Relation) string {
 	if r.System() {
 		return "pg_catalog"
@@ -16,7 +16,7 @@ func schemaOf(cat *catalog.Catalog, r *catalog.Relation) string {
 	return cat.SchemaName(r.Schema)
 }
 
-// schemaID is the id that clients know a schema by.
+// schemaID returns the OID of a schema.
 func schemaID(id uint32) int {
 	if id == catalog.Public {
 		return schemaPublic
@@ -41,26 +41,27 @@ func (t *tables) namespaces() []row {
 	return out
 }
 
-// along is the catalog as the session looks names up.
-func along(cat *catalog.Catalog, path []string) *catalog.Catalog {
+// withSearchPath returns the catalog with the session's search path.
+func withSearchPath(cat *catalog.Catalog, path []string) *catalog.Catalog {
 	if path == nil {
 		return cat
 	}
 	return cat.Along(path)
 }
 
-// shownName is the name of a relation or index of r's schema as the session has to write it.
-func shownName(cat *catalog.Catalog, r *catalog.Relation, name string, visible bool) string {
+// displayName returns the quoted name of a relation or index in r's schema. It is qualified with
+// the schema unless it is visible in the search path.
+func displayName(cat *catalog.Catalog, r *catalog.Relation, name string, visible bool) string {
 	if visible {
 		return expr.QuoteIdent(name)
 	}
 	return expr.QuoteIdent(cat.SchemaName(r.Schema)) + "." + expr.QuoteIdent(name)
 }
 
-// aboutSchemas are the functions that go by the search path.
-func (t *tables) aboutSchemas() []*catalog.Function {
+// schemaFunctions returns the functions that depend on the schemas and the search path.
+func (t *tables) schemaFunctions() []*catalog.Function {
 	texts := value.ArrayOf(value.Of(text))
-	cat := along(t.Catalog(), t.Path)
+	cat := withSearchPath(t.Catalog(), t.Path)
 	names, hidden := []string{}, map[string]string{}
 	for _, id := range cat.Path() {
 		names = append(names, cat.SchemaName(id))
@@ -87,12 +88,12 @@ func (t *tables) aboutSchemas() []*catalog.Function {
 		schemas[id], ids[name] = expr.QuoteIdent(name), id
 	}
 	schemaID := cast(lookup(ids, argument(0, text)), number)
-	own := 0
+	tempSchema := 0
 	if t.Catalog().HasTemporaries() {
-		own = catalog.Temporary
+		tempSchema = catalog.Temporary
 	}
 	return []*catalog.Function{
-		function("pg_my_temp_schema", constant(own, value.Of(number))),
+		function("pg_my_temp_schema", constant(tempSchema, value.Of(number))),
 		function("pg_is_other_temp_schema", constant(false, value.Of(truth)), number),
 		function("current_schema", current),
 		function("current_schemas", &expr.Case{

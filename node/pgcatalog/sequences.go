@@ -10,7 +10,7 @@ import (
 	"weir/stream/value"
 )
 
-// eachSequence visits the sequences.
+// eachSequence calls visit for each sequence.
 func (t *tables) eachSequence(visit func(r *catalog.Relation, s *catalog.Sequence)) {
 	for _, r := range t.Catalog().All() {
 		if r.Sequence != nil {
@@ -19,7 +19,7 @@ func (t *tables) eachSequence(visit func(r *catalog.Relation, s *catalog.Sequenc
 	}
 }
 
-// sequences are the rows of pg_sequence.
+// sequences returns the rows of pg_sequence.
 func (t *tables) sequences() (out []row) {
 	t.eachSequence(func(r *catalog.Relation, s *catalog.Sequence) {
 		out = append(out, row{
@@ -31,7 +31,8 @@ func (t *tables) sequences() (out []row) {
 	return out
 }
 
-// sequenceRows are those of pg_sequences. Where one stands, SELECT last_value FROM it tells.
+// sequenceRows returns the rows of pg_sequences. They omit the current value, which SELECT
+// last_value FROM the sequence returns.
 func (t *tables) sequenceRows() (out []row) {
 	t.eachSequence(func(r *catalog.Relation, s *catalog.Sequence) {
 		out = append(out, row{
@@ -43,17 +44,18 @@ func (t *tables) sequenceRows() (out []row) {
 	return out
 }
 
-// infoSequences are those of information_schema.sequences. All of their numbers are texts.
+// infoSequences returns the rows of information_schema.sequences, in which the parameters of a
+// sequence are text.
 func (t *tables) infoSequences() (out []row) {
 	t.eachSequence(func(r *catalog.Relation, s *catalog.Sequence) {
-		standard := standard(value.Of(s.Type))
+		standard := infoSchemaType(value.Of(s.Type))
 		delete(standard, "udt_name")
 		line := row{
 			"sequence_catalog": t.Database, "sequence_schema": schemaOf(t.Catalog(), r),
 			"sequence_name": r.Name,
 		}
 		maps.Copy(line, standard)
-		for name, v := range numbering(s) {
+		for name, v := range sequenceOptions(s) {
 			line[name] = v
 		}
 		line["cycle_option"] = yes(s.Cycle)
@@ -62,8 +64,8 @@ func (t *tables) infoSequences() (out []row) {
 	return out
 }
 
-// numbering says how a sequence counts, in the words of information_schema.
-func numbering(s *catalog.Sequence) map[string]string {
+// sequenceOptions returns the parameters of a sequence under their information_schema names.
+func sequenceOptions(s *catalog.Sequence) map[string]string {
 	return map[string]string{
 		"start_value": strconv.FormatInt(s.Start, 10), "increment": strconv.FormatInt(s.Increment, 10),
 		"maximum_value": strconv.FormatInt(s.Max, 10), "minimum_value": strconv.FormatInt(s.Min, 10),
@@ -77,22 +79,22 @@ func yes(b bool) string {
 	return "NO"
 }
 
-// column is one of a relation.
-type column struct {
+// columnRef identifies a column of a relation.
+type columnRef struct {
 	of    uint32
-	place int
+	index int
 }
 
-// identities are what information_schema.columns says of identity columns.
-func (t *tables) identities() map[column]row {
-	out := map[column]row{}
+// identities returns the fields of information_schema.columns that describe identity columns.
+func (t *tables) identities() map[columnRef]row {
+	out := map[columnRef]row{}
 	t.eachSequence(func(_ *catalog.Relation, s *catalog.Sequence) {
 		table := t.Catalog().ByID(s.Table)
 		if table == nil || table.Columns[s.Column].Identity == catalog.NoIdentity {
 			return
 		}
-		n := numbering(s)
-		out[column{s.Table, s.Column}] = row{
+		n := sequenceOptions(s)
+		out[columnRef{s.Table, s.Column}] = row{
 			"is_identity":         "YES",
 			"identity_generation": [...]string{"", "ALWAYS", "BY DEFAULT"}[table.Columns[s.Column].Identity],
 			"identity_start":      n["start_value"], "identity_increment": n["increment"],
@@ -103,8 +105,8 @@ func (t *tables) identities() map[column]row {
 	return out
 }
 
-// owned says in pg_depend which columns own sequences.
-func (t *tables) owned() (out []row) {
+// sequenceOwners returns the rows of pg_depend that link sequences to the columns that own them.
+func (t *tables) sequenceOwners() (out []row) {
 	t.eachSequence(func(r *catalog.Relation, s *catalog.Sequence) {
 		table := t.Catalog().ByID(s.Table)
 		if table == nil {
@@ -122,7 +124,8 @@ func (t *tables) owned() (out []row) {
 	return out
 }
 
-// serialSequence is the body of pg_get_serial_sequence, for tables as programs write them.
+// serialSequence returns the body of pg_get_serial_sequence. It accepts the spellings of a table
+// name that clients commonly use.
 func (t *tables) serialSequence() expr.Expr {
 	of := map[string]string{}
 	t.eachSequence(func(r *catalog.Relation, s *catalog.Sequence) {
@@ -135,7 +138,7 @@ func (t *tables) serialSequence() expr.Expr {
 			table.Name, expr.QuoteIdent(table.Name), `"` + table.Name + `"`, schema + "." + table.Name,
 			schema + "." + expr.QuoteIdent(table.Name), `"` + schema + `"."` + table.Name + `"`,
 		} {
-			of[name+" "+table.Columns[s.Column].Name] = shownName(t.Catalog(), r, r.Name, false)
+			of[name+" "+table.Columns[s.Column].Name] = displayName(t.Catalog(), r, r.Name, false)
 		}
 	})
 	key := call("||", call("||", argument(0, text), textOf(" ")), argument(1, text))

@@ -6,31 +6,36 @@ import (
 	"weir/stream/value"
 )
 
-// FORMER PACKAGE setting tells a session which variables a query sets by set_config.
+// This file implements set_config. Expressions have no side effects, so the function only returns
+// an encoded description of the call. The session recognises it in the result, sets the variable,
+// and sends the plain value to the client.
 
-// mark stands before each part of what set_config gives: whether it is local, the name, and
-// the value unless it is NULL. The session sets the variable and shows the value.
-const mark = "\x01"
+// setConfigMark precedes each field of an encoded call: is_local, the name, and the value unless it
+// is NULL.
+const setConfigMark = "\x01"
 
-// Call is a call of set_config. Reset: the variable gets its default.
-type Call struct {
+// SetConfigCall is a decoded call of set_config. Reset means that the variable returns to its
+// default.
+type SetConfigCall struct {
 	Name, Value  string
 	Local, Reset bool
 }
 
-// Sets reports whether a text calls set_config.
-func Sets(text string) bool { return strings.Contains(strings.ToLower(text), "set_config") }
+// CallsSetConfig reports whether text may call set_config.
+func CallsSetConfig(text string) bool {
+	return strings.Contains(strings.ToLower(text), "set_config")
+}
 
-// SetConfigOf reads a value that may be the result of set_config.
-func SetConfigOf(d value.Datum) (s Call, ok bool) {
-	if d.Kind != value.Text || !strings.HasPrefix(d.S, mark) {
+// DecodeSetConfig decodes a value if it is the result of set_config.
+func DecodeSetConfig(d value.Datum) (s SetConfigCall, ok bool) {
+	if d.Kind != value.Text || !strings.HasPrefix(d.S, setConfigMark) {
 		return s, false
 	}
-	parts := strings.SplitN(d.S, mark, 4)
+	parts := strings.SplitN(d.S, setConfigMark, 4)
 	if len(parts) < 3 {
 		return s, false
 	}
-	s = Call{Name: parts[2], Local: parts[1] == "true", Reset: len(parts) == 3}
+	s = SetConfigCall{Name: parts[2], Local: parts[1] == "true", Reset: len(parts) == 3}
 	if !s.Reset {
 		s.Value = parts[3]
 	}

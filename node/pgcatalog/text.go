@@ -55,16 +55,16 @@ func DefaultText(cat *catalog.Catalog, r *catalog.Relation, i int) string {
 		}
 		return expr.Print(e, names)
 	}
-	return Default(e, literalNames{
+	return Default(e, nameResolver{
 		Sequence: func(id uint32) string {
 			if seq := cat.ByID(id); seq != nil {
-				return shownName(cat, seq, seq.Name, cat.Visible(seq))
+				return displayName(cat, seq, seq.Name, cat.Visible(seq))
 			}
 			return ""
 		},
 		Enum: func(n int) string {
 			t := cat.TypeNumbered(n)
-			return shownName(cat, t, t.Name, cat.Visible(t))
+			return displayName(cat, t, t.Name, cat.Visible(t))
 		},
 	})
 }
@@ -75,14 +75,14 @@ func IndexText(cat *catalog.Catalog, def *catalog.Relation, x *catalog.Index) st
 	if def.UniqueBy(x.ID) != nil {
 		create = "CREATE UNIQUE INDEX "
 	}
-	return create + expr.QuoteIdent(x.Name) + " ON " + shownName(cat, def, def.Name, false) +
+	return create + expr.QuoteIdent(x.Name) + " ON " + displayName(cat, def, def.Name, false) +
 		" USING btree " + IndexColumns(def, x) + Condition(def, x, " WHERE ")
 }
 
 // KeyText is the statement that would create the index of a table's primary key.
 func KeyText(cat *catalog.Catalog, def *catalog.Relation) string {
 	return "CREATE UNIQUE INDEX " + expr.QuoteIdent(catalog.KeyName(def)) + " ON " +
-		shownName(cat, def, def.Name, false) + " USING btree " + Columns(def, def.Key)
+		displayName(cat, def, def.Name, false) + " USING btree " + Columns(def, def.Key)
 }
 
 // relkind is that letter for a relation. Programs look for the views that they have made, so the

@@ -11,43 +11,46 @@ import (
 	"weir/stream/value"
 )
 
-// Transactions answer what one statement asks about transactions.
+// Transactions holds the values that the transaction ID functions return in one statement.
 type Transactions struct {
-	Number uint64            // of its own; 0: it has none
-	Fates  map[uint64]string // of those that it names; "": nobody here can know; nil: it asks for none
+	XactID uint64 // the current transaction's ID, or 0 if it has none
+	// Statuses has an entry for each ID that the statement mentions, which is "" if this node cannot
+	// know the status. It is nil if the statement asks for no status.
+	Statuses map[uint64]string
 }
 
-// NumberAsked tells how a text asks for the number of its transaction.
-type NumberAsked int
+// XactIDRequest specifies whether and how a statement asks for its transaction ID.
+type XactIDRequest int
 
-// Ways to ask.
+// The kinds of request: none, pg_current_xact_id_if_assigned, and pg_current_xact_id.
 const (
-	NoNumber NumberAsked = iota
-	NumberIfAssigned
-	Number
+	NoXactID XactIDRequest = iota
+	XactIDIfAssigned
+	AssignXactID
 )
 
 var (
-	asksNumber = regexp.MustCompile(`(?i)\b(?:pg_current_xact_id|txid_current)(_if_assigned)?\b`)
-	asksFate   = regexp.MustCompile(`(?i)\b(?:pg_xact_status|txid_status)\b`)
-	digits     = regexp.MustCompile(`\b[0-9]+\b`)
+	xactIDCall     = regexp.MustCompile(`(?i)\b(?:pg_current_xact_id|txid_current)(_if_assigned)?\b`)
+	xactStatusCall = regexp.MustCompile(`(?i)\b(?:pg_xact_status|txid_status)\b`)
+	digits         = regexp.MustCompile(`\b[0-9]+\b`)
 )
 
-// AsksNumber reports whether and how a text asks for the number of its transaction.
-func AsksNumber(text string) (asks NumberAsked) {
-	for _, m := range asksNumber.FindAllStringSubmatch(text, -1) {
+// RequestsXactID reports whether and how text asks for its transaction ID.
+func RequestsXactID(text string) (asks XactIDRequest) {
+	for _, m := range xactIDCall.FindAllStringSubmatch(text, -1) {
 		if m[1] == "" {
-			return Number
+			return AssignXactID
 		}
-		asks = NumberIfAssigned
+		asks = XactIDIfAssigned
 	}
 	return asks
 }
 
-// AskedFates are the numbers about which a text with its parameters may ask pg_xact_status, not nil
-// if it calls that.
-func AskedFates(text string, args []value.Datum) []uint64 {
-	if !asksFate.MatchString(text) {
+// StatusCandidates returns the transaction IDs that a statement might pass to pg_xact_status: all
+// integers in its text and its parameters. The result is nil only if the statement does not call
+// that function.
+func StatusCandidates(text string, args []value.Datum) []uint64 {
+	if !xactStatusCall.MatchString(text) {
 		return nil
 	}
 	found := digits.FindAllString(text, -1)
@@ -64,39 +67,39 @@ func AskedFates(text string, args []value.Datum) []uint64 {
 	return out
 }
 
-// aboutTransactions are the functions that know them by their numbers, which are of type bigint.
-func (t *tables) aboutTransactions() []*catalog.Function {
-	own := null(number)
-	if t.Number != 0 {
-		own = constant(int(t.Number), value.Of(number))
+// transactionFunctions returns the functions on transaction IDs, which have the type bigint.
+func (t *tables) transactionFunctions() []*catalog.Function {
+	current := null(number)
+	if t.XactID != 0 {
+		current = constant(int(t.XactID), value.Of(number))
 	}
-	fate := t.fateOf()
+	status := t.statusExpr()
 	return []*catalog.Function{
-		function("pg_current_xact_id", own), function("pg_current_xact_id_if_assigned", own),
-		function("txid_current", own), function("txid_current_if_assigned", own),
-		function("pg_xact_status", fate, number), function("txid_status", fate, number),
+		function("pg_current_xact_id", current), function("pg_current_xact_id_if_assigned", current),
+		function("txid_current", current), function("txid_current_if_assigned", current),
+		function("pg_xact_status", status, number), function("txid_status", status, number),
 	}
 }
 
-// fateOf looks a number up among those that the statement names. While it is described, there are
-// none yet.
-func (t *tables) fateOf() expr.Expr {
-	if t.Fates == nil {
+// statusExpr returns the body of pg_xact_status, which looks its argument up in Statuses. Statuses
+// is still nil while a statement is only being described.
+func (t *tables) statusExpr() expr.Expr {
+	if t.Statuses == nil {
 		return null(text)
 	}
-	asked, known := map[string]string{}, map[string]string{}
-	for id, is := range t.Fates {
+	candidates, known := map[string]string{}, map[string]string{}
+	for id, status := range t.Statuses {
 		key := strconv.FormatUint(id, 10)
-		if asked[key] = ""; is != "" {
-			known[key] = is
+		if candidates[key] = ""; status != "" {
+			known[key] = status
 		}
 	}
 	id := argument(0, number)
 	return &expr.Case{
-		Whens: []expr.Expr{call("is_null", id), call("?", object(asked), cast(id, text))},
+		Whens: []expr.Expr{call("is_null", id), call("?", object(candidates), cast(id, text))},
 		Thens: []expr.Expr{null(text), lookup(known, id)}, T: value.Of(text),
-		// The number of a row cannot be asked for here, and NULL would mean that nobody can know. So
-		// it fails: this is no number.
+		// An ID that comes from a row has not been looked up, and NULL would mean that its status is
+		// unknowable. An invalid cast therefore raises an error.
 		Else: cast(cast(call("||", cast(id, text), textOf("?")), number), text),
 	}
 }

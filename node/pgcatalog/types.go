@@ -9,17 +9,18 @@ import (
 	"weir/stream/value"
 )
 
-// FORMER PACKAGE types tells clients of PostgreSQL what Weir's types are there: their names, ids,
-// sizes and families, and the signatures that are made of them.
+// This file describes Weir's types to PostgreSQL clients: their names, OIDs, sizes and categories,
+// and the function signatures that use them.
 
-// What takes or gives every type has PostgreSQL's pseudo-types.
+// The OIDs of PostgreSQL's pseudo-types, which polymorphic functions use.
 const (
 	anyElement     = 2283
 	anyArray       = 2277
 	typeRecordType = 2249
 )
 
-// Declared are the texts that programs declare, as pg_type has them.
+// Declared lists the types that Weir stores as text but that columns can be declared with, as they
+// appear in pg_type.
 var Declared = []struct {
 	Name, SQL, Category string
 	Type                value.Type
@@ -41,8 +42,8 @@ var Declared = []struct {
 	{"timetz", "time with time zone", "D", value.Spelled(texttype.TimeTZ)},
 }
 
-// ofCatalogs are types of columns of catalogs that clients look up in pg_type.
-var ofCatalogs = []struct {
+// catalogOnlyTypes lists the types of catalog columns that clients look up in pg_type.
+var catalogOnlyTypes = []struct {
 	Name, Category string
 	Type           value.Type
 	OID            uint32
@@ -61,7 +62,7 @@ var ofCatalogs = []struct {
 	},
 }
 
-// OID is the id of a type, or of the pseudo-type in its place.
+// OID returns the OID of a type, or of the pseudo-type that represents it.
 func OID(t value.Type) int {
 	switch {
 	case t.Kind == value.Null:
@@ -74,7 +75,7 @@ func OID(t value.Type) int {
 	return int(pgwire.OID(t))
 }
 
-// typeName is the name of a type, or of the pseudo-type in its place.
+// typeName returns the name of a type, or of the pseudo-type that represents it.
 func typeName(t value.Type) string {
 	switch OID(t) {
 	case anyElement:
@@ -87,8 +88,8 @@ func typeName(t value.Type) string {
 	return t.String()
 }
 
-// names has the names of types by id.
-func names() map[string]string {
+// typeNamesByOID returns a map from type OIDs to names.
+func typeNamesByOID() map[string]string {
 	out := map[string]string{}
 	for _, t := range []value.Type{{}, {Kind: value.Array}, value.Of(value.Record)} {
 		out[strconv.Itoa(OID(t))] = typeName(t)
@@ -98,7 +99,7 @@ func names() map[string]string {
 			out[strconv.Itoa(int(pgwire.OID(typ)))] = typ.String()
 		}
 	}
-	for _, c := range ofCatalogs {
+	for _, c := range catalogOnlyTypes {
 		out[strconv.Itoa(int(c.OID))] = c.Name
 	}
 	for _, d := range Declared {
@@ -108,8 +109,8 @@ func names() map[string]string {
 	return out
 }
 
-// iDs has the ids of types by the names that SQL and pg_type give them.
-func iDs() map[string]string {
+// typeOIDsByName returns a map from the SQL and pg_type names of types to their OIDs.
+func typeOIDsByName() map[string]string {
 	out := map[string]string{}
 	add := func(id uint32, names ...string) {
 		for _, name := range names {
@@ -125,7 +126,7 @@ func iDs() map[string]string {
 		add(pgwire.OID(d.Type), d.Name, d.SQL)
 		add(pgwire.OID(value.ArrayOf(d.Type)), "_"+d.Name, d.Name+"[]", d.SQL+"[]")
 	}
-	for _, c := range ofCatalogs {
+	for _, c := range catalogOnlyTypes {
 		add(c.OID, c.Name)
 	}
 	add(pgwire.OID(value.Of(value.Int4)), "int")
@@ -133,8 +134,8 @@ func iDs() map[string]string {
 	return out
 }
 
-// size is the length of a type's values, -1 if they differ, and whether they are passed by value.
-func size(t value.Type) (length int, byValue bool) {
+// typeSize returns typlen, which is -1 for a variable-length type, and typbyval.
+func typeSize(t value.Type) (length int, byValue bool) {
 	switch t.Kind {
 	case value.Bool:
 		return 1, true
@@ -150,8 +151,9 @@ func size(t value.Type) (length int, byValue bool) {
 	return -1, false
 }
 
-// stem begins the names of a type's functions: boolin, date_in, array_in.
-func stem(name string, elem int) string {
+// ioFunctionPrefix returns the prefix of the names of a type's I/O functions, as in boolin, date_in
+// and array_in.
+func ioFunctionPrefix(name string, elem int) string {
 	switch k, _ := value.KindByName(name); {
 	case elem != 0 && strings.HasPrefix(name, "_"):
 		return "array_"
@@ -168,8 +170,8 @@ func stem(name string, elem int) string {
 	return name
 }
 
-// category is PostgreSQL's letter for a family of types.
-func category(k value.Kind) string {
+// typeCategory returns the typcategory letter of a type.
+func typeCategory(k value.Kind) string {
 	switch k {
 	case value.Bool:
 		return "B"

@@ -6,7 +6,7 @@ import (
 	"weir/stream/fn/library"
 )
 
-// Arguments writes what a function takes.
+// Arguments formats the argument list of a function signature.
 func Arguments(s library.Signature) string {
 	names := make([]string, len(s.Args))
 	for i, a := range s.Args {
@@ -22,8 +22,8 @@ func Arguments(s library.Signature) string {
 	return strings.Join(names, ", ")
 }
 
-// typeResult writes what it gives.
-func typeResult(s library.Signature) string {
+// resultType formats the result type of a function signature.
+func resultType(s library.Signature) string {
 	if len(s.Columns) == 0 {
 		return typeName(s.Result)
 	}

@@ -7,8 +7,8 @@ import (
 	"weir/stream/value"
 )
 
-// standard says what a type is in the words of the standard: columns of information_schema.columns.
-func standard(t value.Type) map[string]any {
+// infoSchemaType returns the columns of information_schema.columns that describe a type.
+func infoSchemaType(t value.Type) map[string]any {
 	line := map[string]any{}
 	line["data_type"], _, _ = strings.Cut(t.String(), "(")
 	line["udt_name"] = t.Kind.String()
@@ -32,12 +32,13 @@ func standard(t value.Type) map[string]any {
 	case value.Float4, value.Float8:
 		line["numeric_precision"], line["numeric_precision_radix"] = bits, 2
 	}
-	declared(line, t)
+	addDeclaredType(line, t)
 	return line
 }
 
-// declared says what a declared type is in the words of the standard.
-func declared(line map[string]any, t value.Type) {
+// addDeclaredType adds the length, precision and name of a declared type, such as varchar(n), to
+// those columns.
+func addDeclaredType(line map[string]any, t value.Type) {
 	if !t.Declared() {
 		return
 	}

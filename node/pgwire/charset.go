@@ -10,14 +10,12 @@ import (
 	"weir/stream/value"
 )
 
-// FORMER PACKAGE charset reads and writes texts in the encodings of one byte a character that
-// PostgreSQL knows.
-//
-// Texts come in and go out; what an encoding does not have is an error with PostgreSQL's words.
+// This file converts between UTF-8 and the single-byte encodings that PostgreSQL supports. A
+// character without an equivalent causes the same error as in PostgreSQL.
 
 const stateNoCharacter = "22P05" // untranslatable_character
 
-// charset is an encoding of one byte for each character; nil is UTF-8.
+// charset is a single-byte encoding. A nil *charset means UTF-8.
 type charset struct {
 	name  string // as PostgreSQL prints it
 	table *charmap.Charmap
@@ -61,14 +59,14 @@ var charsets = map[string]*charset{
 	"win1258":     {"WIN1258", charmap.Windows1258},
 }
 
-// find finds an encoding by name, whose case, - and _ count for nothing.
+// findCharset looks up an encoding by name, ignoring case, spaces, hyphens and underscores.
 func find(name string) (c *charset, ok bool) {
 	clean := strings.NewReplacer("-", "", "_", "", " ", "").Replace(strings.ToLower(name))
 	c, ok = charsets[clean]
 	return c, ok
 }
 
-// Decode returns text in UTF-8.
+// Decode converts text to UTF-8.
 func (c *charset) Decode(text []byte) ([]byte, error) {
 	if c == nil {
 		return text, nil
@@ -76,7 +74,8 @@ func (c *charset) Decode(text []byte) ([]byte, error) {
 	out := make([]byte, 0, len(text)+len(text)/8)
 	for _, b := range text {
 		r := c.table.DecodeByte(b)
-		// The tables follow browsers, which read bytes that Windows leaves open as controls.
+		// The tables follow web browsers, which decode the bytes that Windows leaves undefined as control
+		// characters.
 		if r == utf8.RuneError || r >= 0x80 && r < 0xa0 && strings.HasPrefix(c.name, "WIN") {
 			return nil, value.Errorf(stateNoCharacter, "character with byte sequence 0x%02x in "+
 				`encoding "%s" has no equivalent in encoding "UTF8"`, b, c.name)
@@ -86,7 +85,7 @@ func (c *charset) Decode(text []byte) ([]byte, error) {
 	return out, nil
 }
 
-// Encode appends text, which is UTF-8, in the encoding.
+// Encode converts UTF-8 text to the encoding and appends it to dst.
 func (c *charset) Encode(dst, text []byte) ([]byte, error) {
 	for len(text) > 0 {
 		r, n := utf8.DecodeRune(text)

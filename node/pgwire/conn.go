@@ -22,7 +22,7 @@ type conn struct {
 
 	server   *Server
 	net      net.Conn
-	in       *reader
+	in       *clientReader
 	out      *output
 	messages *pgproto3.Backend // decodes only
 	ctx      context.Context   // ends with the connection
@@ -39,20 +39,21 @@ type conn struct {
 	portals    map[string]*portal
 	skipping   bool // an extended message failed: ignore everything up to Sync
 
-	whole      bool       // a transaction for several statements is open
-	waits      []*waiting // calls that become one transaction at the Sync
-	waitsBytes int        // of their parameters
+	whole      bool            // a transaction for several statements is open
+	waits      []*deferredCall // calls that become one transaction at the Sync
+	waitsBytes int             // of their parameters
 
-	since     time.Time                // of the first message for a statement of the extended protocol
-	timeout   func() time.Duration     // of statements; nil: none
-	variables func(name string) string // of the session, see Connection.Reports; nil: none change
-	formats   func() value.Settings    // see Connection.Formats; nil: the defaults
-	told      map[string]string        // what the client knows of them
+	since   time.Time            // of the first message for a statement of the extended protocol
+	timeout func() time.Duration // of statements; nil: none
+	// of the session, see Connection.SetVariableSource; nil: none change
+	variables func(name string) string
+	formats   func() value.Settings // see Connection.SetFormatSource; nil: the defaults
+	told      map[string]string     // what the client knows of them
 
 	next <-chan received // the message behind a statement that speaks both ways; nil: not read yet
 
-	idler Idler // nil: nothing happens while the client is silent
-	quiet bool  // it has the answer to its last message
+	idler IdleHandler // nil: nothing happens while the client is silent
+	quiet bool        // it has the answer to its last message
 
 	mu      sync.Mutex
 	running context.CancelFunc // what a CancelRequest ends; nil between statements
@@ -62,13 +63,13 @@ type conn struct {
 func newConn(s *Server, nc net.Conn) *conn {
 	l := s.config.Limits
 	c := &conn{
-		server: s, net: nc, in: newReadAhead(s.stop, l.Message),
+		server: s, net: nc, in: newClientReader(s.stop, l.Message),
 		out:        &output{conn: nc, timeout: l.Write},
 		statements: map[string]*statement{}, portals: map[string]*portal{},
 	}
 	c.messages = pgproto3.NewBackend(c.in, io.Discard)
 	c.messages.SetMaxBodyLen(l.MessageBytes)
-	ctx := context.WithValue(s.ctx, roomKey{}, &sync.Map{})
+	ctx := context.WithValue(s.ctx, localsKey{}, &sync.Map{})
 	c.ctx, c.end = context.WithCancel(context.WithValue(ctx, connectionKey{}, &Connection{c}))
 	return c
 }
@@ -85,12 +86,12 @@ func (c *conn) run() {
 		time.AfterFunc(lingerTime, func() { raw.Close() })
 	})
 	var reader sync.WaitGroup
-	err := c.secure()
+	err := c.negotiateTLS()
 	if err == nil {
 		reader.Go(func() { c.in.ReadAhead(c.net, c.ctx.Done(), c.end) })
 		err = c.serve()
 	} else {
-		c.in.Nothing()
+		c.in.SkipReadAhead()
 	}
 	c.closePortals()
 	if c.session != nil {
@@ -139,8 +140,8 @@ func (c *conn) serve() error {
 	}
 	for {
 		m, err := c.receive()
-		if errors.Is(err, errEnded) {
-			return c.over()
+		if errors.Is(err, errTerminated) {
+			return c.terminationError()
 		}
 		if err != nil {
 			return receiveError(err)
@@ -151,7 +152,7 @@ func (c *conn) serve() error {
 		if err := c.guarded(m); err != nil {
 			return err
 		}
-		if err := c.over(); err != nil {
+		if err := c.terminationError(); err != nil {
 			return err
 		}
 	}
@@ -204,7 +205,7 @@ func (c *conn) dispatch(m pgproto3.FrontendMessage) error {
 	case *pgproto3.Query:
 		return c.simple(m.String)
 	case *pgproto3.Flush:
-		if err := c.settle(); err != nil {
+		if err := c.runDeferred(); err != nil {
 			c.skipping = true
 			return c.report(err)
 		}
@@ -223,12 +224,12 @@ func (c *conn) dispatch(m pgproto3.FrontendMessage) error {
 
 // extended serves a message of the extended protocol.
 func (c *conn) extended(m pgproto3.FrontendMessage) error {
-	err := c.overdue()
+	err := c.checkStatementTimeout()
 	if err == nil {
 		err = c.extendedMessage(m)
 	}
 	if err != nil {
-		c.forget() // a transaction is all or nothing
+		c.discardDeferred() // a transaction is all or nothing
 		c.skipping = true
 		return c.report(err)
 	}
@@ -260,7 +261,7 @@ func (c *conn) report(err error) error {
 	if errors.As(err, &w) || c.ctx.Err() != nil && c.server.ctx.Err() == nil {
 		return err
 	}
-	if err := c.over(); err != nil {
+	if err := c.terminationError(); err != nil {
 		return err
 	}
 	if c.onError != nil {
@@ -281,7 +282,7 @@ func (c *conn) report(err error) error {
 
 // ready ends an exchange.
 func (c *conn) ready() error {
-	if err := c.tellVariables(); err != nil {
+	if err := c.reportVariables(); err != nil {
 		return err
 	}
 	if err := c.notify(); err != nil {

@@ -11,26 +11,28 @@ import (
 
 type connectionKey struct{}
 
-// Connection is what the statements of a session share with the protocol. PREPARE names statements
-// as Parse does, and DECLARE names cursors as Bind does portals: clients mix both. It belongs to
-// the goroutine that serves the connection; without one it is nil and has nothing.
+// Connection gives a session access to the state of its protocol connection. PREPARE shares a
+// namespace with the Parse message, and DECLARE shares one with the portals of Bind, because
+// clients mix SQL and protocol messages. Only the goroutine that serves the connection may use it.
+// A nil *Connection is valid and behaves as if it were empty.
 type Connection struct{ c *conn }
 
-// ConnectionOf returns the connection of a session or of its statement, by their context.
+// ConnectionOf returns the connection from the context of a session or statement, or nil.
 func ConnectionOf(ctx context.Context) *Connection {
 	c, _ := ctx.Value(connectionKey{}).(*Connection)
 	return c
 }
 
-// OnError registers what happens when the client is sent an error. The wire has errors that no
-// statement sees, such as a parameter that does not parse, and they too abort a transaction.
+// OnError registers a function that is called whenever an error is sent to the client. Some errors,
+// such as an invalid parameter value, arise outside any statement but must still abort the
+// transaction.
 func (n *Connection) OnError(f func()) {
 	if n != nil {
 		n.c.onError = f
 	}
 }
 
-// Statement returns the prepared statement of a name.
+// Statement returns the prepared statement with the given name.
 func (n *Connection) Statement(name string) (Prepared, error) {
 	if n == nil {
 		return nil, errorf(stateNoStatement, "prepared statement %q does not exist", name)
@@ -42,28 +44,28 @@ func (n *Connection) Statement(name string) (Prepared, error) {
 	return s.prepared, nil
 }
 
-// Named is a prepared statement of a connection.
-type Named struct {
+// NamedStatement describes a prepared statement of a connection.
+type NamedStatement struct {
 	Name, Text string
 	Params     []value.Type
-	SQL        bool // PREPARE has named it, not the protocol
+	SQL        bool // created by PREPARE rather than by a Parse message
 	At         time.Time
 }
 
-// Statements are all prepared statements that have a name, by that.
-func (n *Connection) Statements() (out []Named) {
+// Statements returns all named prepared statements, ordered by name.
+func (n *Connection) Statements() (out []NamedStatement) {
 	if n == nil {
 		return nil
 	}
 	for _, name := range slices.Sorted(maps.Keys(n.c.statements)) {
 		if s := n.c.statements[name]; name != "" {
-			out = append(out, Named{name, s.text, s.params, s.sql, s.made})
+			out = append(out, NamedStatement{name, s.text, s.params, s.sql, s.made})
 		}
 	}
 	return out
 }
 
-// Prepare names a statement, of which the text is that of PREPARE.
+// Prepare registers a prepared statement under a name. text is the text of the PREPARE statement.
 func (n *Connection) Prepare(name, text string, p Prepared) error {
 	if n == nil {
 		return errorf(stateUnsupported, "there is no connection that could keep a statement")
@@ -77,7 +79,7 @@ func (n *Connection) Prepare(name, text string, p Prepared) error {
 	return nil
 }
 
-// Deallocate forgets a statement.
+// Deallocate removes a prepared statement.
 func (n *Connection) Deallocate(name string) error {
 	if _, err := n.Statement(name); err != nil {
 		return err
@@ -86,30 +88,31 @@ func (n *Connection) Deallocate(name string) error {
 	return nil
 }
 
-// DeallocateAll forgets all statements.
+// DeallocateAll removes all prepared statements.
 func (n *Connection) DeallocateAll() {
 	if n != nil {
 		clear(n.c.statements)
 	}
 }
 
-// Cursor is a portal that SQL has declared and SQL reads.
+// Cursor is a portal that is created by DECLARE and read by FETCH.
 type Cursor interface {
 	Columns() []Column
-	// About returns the statement that has declared it, and whether it goes backwards too.
-	About() (text string, scroll bool)
+	// Describe returns the text of the DECLARE statement, and whether the cursor is scrollable.
+	Describe() (text string, scroll bool)
 	Close()
 }
 
-// Declared is a cursor of a connection.
-type Declared struct {
+// DeclaredCursor describes a cursor of a connection.
+type DeclaredCursor struct {
 	Cursor
 	Name string
 	Hold bool
 	At   time.Time
 }
 
-// Declare names a cursor. It ends with its transaction; with hold only if that is rolled back.
+// Declare registers a cursor under a name. The cursor is closed at the end of its transaction. With
+// hold, it is closed only if the transaction rolls back.
 func (n *Connection) Declare(name string, c Cursor, hold bool) error {
 	if n == nil {
 		return errorf(stateUnsupported, "there is no connection that could keep a cursor")
@@ -125,7 +128,7 @@ func (n *Connection) Declare(name string, c Cursor, hold bool) error {
 	return nil
 }
 
-// Cursor returns the cursor of a name, nil if there is none.
+// Cursor returns the cursor with the given name, or nil.
 func (n *Connection) Cursor(name string) Cursor {
 	if n == nil || n.c.portals[name] == nil {
 		return nil
@@ -133,21 +136,21 @@ func (n *Connection) Cursor(name string) Cursor {
 	return n.c.portals[name].cursor
 }
 
-// Cursors are all cursors, by name.
-func (n *Connection) Cursors() (out []Declared) {
+// Cursors returns all cursors, ordered by name.
+func (n *Connection) Cursors() (out []DeclaredCursor) {
 	if n == nil {
 		return nil
 	}
 	for _, name := range slices.Sorted(maps.Keys(n.c.portals)) {
 		if p := n.c.portals[name]; p.cursor != nil {
-			out = append(out, Declared{p.cursor, name, p.hold, p.began})
+			out = append(out, DeclaredCursor{p.cursor, name, p.hold, p.began})
 		}
 	}
 	return out
 }
 
-// Skip passes over rows of a portal that the protocol has bound, n at most, 0 for all, as MOVE does
-// for asyncpg, and returns how many there were.
+// Skip discards up to rows rows, or all if rows is 0, from a portal that was created by a Bind
+// message, and returns how many it discarded. asyncpg uses MOVE on such portals.
 func (n *Connection) Skip(name string, rows int) (passed int, err error) {
 	if !n.Bound(name) {
 		return 0, errorf(stateNoPortal, "cursor %q does not exist", name)
@@ -163,7 +166,8 @@ func (n *Connection) Skip(name string, rows int) (passed int, err error) {
 	return p.writer.sent, p.err
 }
 
-// Bound reports whether the protocol has bound a portal of a name, whose statement has rows.
+// Bound reports whether a Bind message has created a portal with the given name for a statement
+// that returns rows.
 func (n *Connection) Bound(name string) bool {
 	if n == nil || n.c.portals[name] == nil {
 		return false
@@ -172,15 +176,15 @@ func (n *Connection) Bound(name string) bool {
 	return p.cursor == nil && p.statement.columns != nil
 }
 
-// CloseCursor ends a cursor.
+// CloseCursor closes a cursor.
 func (n *Connection) CloseCursor(name string) {
 	if n.Cursor(name) != nil {
 		n.c.closePortal(name)
 	}
 }
 
-// Cancel ends what another connection of the server runs now, as a CancelRequest does, and reports
-// whether there is such a connection.
+// Cancel cancels the running statement of another connection, as a CancelRequest does. It reports
+// whether that connection exists.
 func (n *Connection) Cancel(pid uint32) bool {
 	if n == nil {
 		return false
@@ -195,10 +199,10 @@ func (n *Connection) Cancel(pid uint32) bool {
 	return other != nil
 }
 
-// Reports lets the client know of the variables of its session: of reads them, by names in lower
-// case, whenever a statement has ended.
-func (n *Connection) Reports(of func(name string) string) {
+// SetVariableSource registers the function that reads session variables by their lower-case names.
+// It is called after each statement, to report changes to the client in ParameterStatus messages.
+func (n *Connection) SetVariableSource(get func(name string) string) {
 	if n != nil {
-		n.c.variables = of
+		n.c.variables = get
 	}
 }

@@ -7,38 +7,39 @@ import (
 	"github.com/jackc/pgx/v5/pgproto3"
 )
 
-// CopyBoth is implemented by a Prepared that speaks both ways, as replication does, until one side
-// has enough. Such a statement takes the simple protocol.
+// CopyBoth is implemented by a Prepared that streams data in both directions until one side stops,
+// as replication does. Such a statement requires the simple query protocol.
 type CopyBoth interface {
-	// CopyBoth calls begin once it knows that it will speak: a refusal before that is that of any
-	// other statement.
+	// CopyBoth runs the statement, and calls begin to enter copy-both mode. An error before that call
+	// is reported like that of any other statement.
 	CopyBoth(ctx context.Context, begin func() (Peer, error)) (tag string, err error)
 }
 
-// Peer is the client of a statement that speaks both ways. It belongs to one goroutine.
+// Peer is the client in copy-both mode. It must be used by only one goroutine.
 type Peer interface {
-	// Said has the messages of the client; it is closed when he has said his last.
+	// Messages delivers the client's CopyData messages. It is closed after the last one.
 	Said() <-chan []byte
-	// Send sends a message, with others if Flush does not follow. It is not kept.
+	// Send buffers a message until the next Flush. It does not retain data.
 	Send(data []byte) error
 	Flusher
 }
 
-// received is a message that was read ahead of the next statement, or why there is none.
+// received is a message that was read ahead of the next statement, or the error from reading it.
 type received struct {
 	m   pgproto3.FrontendMessage
 	err error
 }
 
-// peer reads on in a goroutine of its own, up to the first message that is no data. That one, and
-// the input with it, are the connection's again: see receive.
+// peer implements Peer. A goroutine reads the client's messages up to the first one that is not
+// CopyData. That message, and ownership of the input, then return to the connection; see
+// conn.receive.
 type peer struct {
-	out  *output
-	said chan []byte
-	over chan struct{} // closed when nobody listens any more
+	out      *output
+	messages chan []byte
+	done     chan struct{} // closed when the statement has finished
 }
 
-// copyBoth has a statement speak with the client.
+// copyBoth runs a statement in copy-both mode.
 func (c *conn) copyBoth(ctx context.Context, p CopyBoth) (string, error) {
 	var with *peer
 	tag, err := p.CopyBoth(ctx, func() (Peer, error) {
@@ -58,19 +59,19 @@ func (c *conn) copyBoth(ctx context.Context, p CopyBoth) (string, error) {
 	if with == nil {
 		return tag, err
 	}
-	close(with.over)
+	close(with.done)
 	if err == nil {
 		err = c.out.send(&pgproto3.CopyDone{})
 	}
-	if err == nil { // that of the COPY; subscriptions of PostgreSQL wait for the statement's too
+	if err == nil { // completes the COPY; PostgreSQL subscribers expect a second tag for the statement
 		err = c.out.send(&pgproto3.CommandComplete{CommandTag: []byte("COPY 0")})
 	}
 	return tag, err
 }
 
-// listen returns the first message that is no data.
+// listen forwards CopyData messages, and returns the first message of another type.
 func (p *peer) listen(c *conn) received {
-	defer close(p.said)
+	defer close(p.messages)
 	for {
 		c.in.Expect()
 		m, err := c.messages.Receive()
@@ -79,30 +80,30 @@ func (p *peer) listen(c *conn) received {
 			return received{m, err}
 		}
 		select {
-		case p.said <- bytes.Clone(data.Data):
-		case <-p.over: // a leftover
+		case p.messages <- bytes.Clone(data.Data):
+		case <-p.done: // discard data that arrives after the end
 		}
 	}
 }
 
-// receive returns the next message of the client.
+// receive returns the client's next message.
 func (c *conn) receive() (pgproto3.FrontendMessage, error) {
 	if c.next != nil {
 		r := <-c.next
 		c.next = nil
 		return r.m, r.err
 	}
-	c.await()
+	c.prepareIdleWait()
 	m, err := c.messages.Receive()
-	c.quiet, c.in.Silence = false, c.silence()
+	c.quiet, c.in.Idle = false, c.defaultIdlePolicy()
 	return m, err
 }
 
-func (p *peer) Said() <-chan []byte    { return p.said }
+func (p *peer) Said() <-chan []byte    { return p.messages }
 func (p *peer) Send(data []byte) error { return p.out.send(&pgproto3.CopyData{Data: data}) }
 func (p *peer) Flush() error           { return p.out.flush() }
 
-// Notice sends a notice between the messages of the copy.
+// Notice sends a notice between CopyData messages.
 func (p *peer) Notice(n *Error) error {
 	return p.out.send((*pgproto3.NoticeResponse)(errorResponse(n, "NOTICE")))
 }

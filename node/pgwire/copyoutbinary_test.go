@@ -9,7 +9,7 @@ import (
 	"weir/stream/value"
 )
 
-// copied are the bytes of the COPY messages that a writer has made.
+// copied returns the payload of the CopyData messages that a writer has produced.
 func copied(t *testing.T, w *resultWriter) (data []byte) {
 	t.Helper()
 	for b := w.out.buf; len(b) > 0; {
@@ -22,8 +22,8 @@ func copied(t *testing.T, w *resultWriter) (data []byte) {
 	return data
 }
 
-// TestBinaryCopyComesBack reads what COPY TO writes in binary format, with and without rows.
-func TestBinaryCopyComesBack(t *testing.T) {
+// TestBinaryCopyRoundTrip reads back the binary output of COPY TO, with and without rows.
+func TestBinaryCopyRoundTrip(t *testing.T) {
 	types := []value.Type{value.Of(value.Int8), value.ArrayOf(value.Of(value.Text))}
 	tags := value.NewArray(value.Of(value.Text), []value.Datum{value.NewText("a"), value.NullDatum})
 	for _, rows := range [][][]value.Datum{

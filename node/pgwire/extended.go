@@ -134,7 +134,7 @@ func (c *conn) renewed(s *statement) (*statement, error) {
 	if _, ok := s.prepared.(Renewed); !ok || s.parsed == nil {
 		return s, nil
 	}
-	if err := c.settle(); err != nil { // what it depends on may wait for the Sync
+	if err := c.runDeferred(); err != nil { // what it depends on may wait for the Sync
 		return nil, err
 	}
 	now := *s
@@ -204,16 +204,16 @@ func (c *conn) execute(m *pgproto3.Execute) error {
 		return errorf(stateWrongState, "portal %q cannot be run", p.name)
 	}
 	limit := int(m.MaxRows)
-	if p.cancel == nil && c.wait(p, limit) {
-		if len(c.waits) >= waitingCalls || c.waitsBytes >= waitingBytes {
-			return c.settle()
+	if p.cancel == nil && c.deferCall(p, limit) {
+		if len(c.waits) >= maxDeferredCalls || c.waitsBytes >= maxDeferredBytes {
+			return c.runDeferred()
 		}
 		return nil
 	}
 	if len(c.waits) > 0 {
-		c.openWhole()
+		c.beginImplicit()
 	}
-	if err := c.settle(); err != nil {
+	if err := c.runDeferred(); err != nil {
 		return err
 	}
 	if in, ok := p.statement.prepared.(CopyIn); ok && in.CopiesIn() > 0 {
@@ -250,8 +250,8 @@ func (c *conn) close(m *pgproto3.Close) error {
 func (c *conn) sync() error {
 	failed := c.skipping
 	c.skipping, c.since = false, time.Time{}
-	err := c.settle()
-	if ended := c.endWhole(failed || err != nil); err == nil {
+	err := c.runDeferred()
+	if ended := c.endImplicit(failed || err != nil); err == nil {
 		err = ended
 	}
 	if err != nil {

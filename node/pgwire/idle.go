@@ -6,33 +6,35 @@ import (
 	"github.com/jackc/pgx/v5/pgproto3"
 )
 
-// Notification is a message of NOTIFY. PID is the session that has sent it, 0 if it is another
-// node's.
+// Notification is a message sent by NOTIFY. PID identifies the sending session, and is 0 if that
+// session is on another node.
 type Notification struct {
 	PID              uint32
 	Channel, Payload string
 }
 
-// Idler says what happens to a connection between two statements.
-type Idler interface {
-	// Patience is how long the client may be silent, 0 for ever, and what ends the connection then.
-	Patience() (time.Duration, *Error)
-	// News has a token when Notifications may have something.
-	News() <-chan struct{}
-	// Notifications are what the client is to be told now. An error ends the connection.
+// IdleHandler controls a connection while it is idle between statements.
+type IdleHandler interface {
+	// IdleTimeout returns how long the client may stay idle, or 0 for no limit, and the error with
+	// which the connection is then terminated.
+	IdleTimeout() (time.Duration, *Error)
+	// Wakeup returns a channel that is signalled when Notifications may have results.
+	Wakeup() <-chan struct{}
+	// Notifications returns the notifications to send to the client now. An error terminates the
+	// connection.
 	Notifications() ([]Notification, error)
 }
 
-// Idles lets a session say what happens while its client is silent.
-func (n *Connection) Idles(as Idler) {
+// SetIdleHandler registers the session's handler for idle periods.
+func (n *Connection) SetIdleHandler(h IdleHandler) {
 	if n != nil {
-		n.c.idler = as
+		n.c.idler = h
 	}
 }
 
-// End ends a connection of the server, as soon as its statement can be canceled, and reports
-// whether there is such a connection.
-func (n *Connection) End(pid uint32, why *Error) bool {
+// Terminate cancels the running statement of a connection of the server and then closes the
+// connection with the given error. It reports whether that connection exists.
+func (n *Connection) Terminate(pid uint32, why *Error) bool {
 	if n == nil {
 		return false
 	}
@@ -46,15 +48,16 @@ func (n *Connection) End(pid uint32, why *Error) bool {
 	other.mu.Lock()
 	if other.ended == nil {
 		other.ended = why
-		other.in.End()
+		other.in.Terminate()
 	}
 	other.mu.Unlock()
 	other.cancelRunning()
 	return true
 }
 
-// over is why somebody has ended the connection, nil if nobody has.
-func (c *conn) over() error {
+// terminationError returns the error that was passed to Terminate, or nil if it has not been
+// called.
+func (c *conn) terminationError() error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.ended == nil {
@@ -63,27 +66,28 @@ func (c *conn) over() error {
 	return c.ended
 }
 
-var tooIdle = fatalf(stateIdle, "terminating connection due to idle-session timeout")
+var errIdleTimeout = fatalf(stateIdle, "terminating connection due to idle-session timeout")
 
-// silence is how long any client may be silent.
-func (c *conn) silence() silence {
-	return silence{Limit: c.server.config.Limits.Idle, Late: tooIdle}
+// defaultIdlePolicy returns the server-wide idle timeout.
+func (c *conn) defaultIdlePolicy() idlePolicy {
+	return idlePolicy{Limit: c.server.config.Limits.Idle, TimeoutErr: errIdleTimeout}
 }
 
-// await prepares for a client that is silent.
-func (c *conn) await() {
+// prepareIdleWait sets the timeout and the notification wakeup that apply while waiting for the
+// next message.
+func (c *conn) prepareIdleWait() {
 	c.in.Expect()
-	s := c.silence()
+	s := c.defaultIdlePolicy()
 	if c.quiet && c.idler != nil {
-		s.News, s.Tell = c.idler.News(), c.notifyNow
-		if d, why := c.idler.Patience(); d > 0 && (s.Limit < 0 || d < s.Limit) {
-			s.Limit, s.Late = d, why
+		s.Wakeup, s.OnWakeup = c.idler.Wakeup(), c.notifyNow
+		if d, why := c.idler.IdleTimeout(); d > 0 && (s.Limit < 0 || d < s.Limit) {
+			s.Limit, s.TimeoutErr = d, why
 		}
 	}
-	c.in.Silence = s
+	c.in.Idle = s
 }
 
-// notify tells a client between two transactions what has come for it.
+// notify sends pending notifications to the client, unless it is in a transaction.
 func (c *conn) notify() error {
 	if c.idler == nil || c.session.TxStatus() != TxIdle {
 		return nil

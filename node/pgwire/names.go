@@ -5,7 +5,7 @@ import (
 	"weir/stream/value"
 )
 
-// What stands in the signatures of this package and is defined by the formats of values.
+// Aliases for the types of package format that appear in this package's API.
 type (
 	Column     = format.Column
 	CopyFormat = format.CopyFormat
@@ -13,7 +13,7 @@ type (
 	ParseText  = format.ParseText
 )
 
-// The types that only catalogs have.
+// The OIDs of the types that occur only in the system catalogs.
 const (
 	OIDOid       = format.OIDOid
 	OIDOids      = format.OIDOids
@@ -29,5 +29,5 @@ const (
 // OID returns the pg_type OID of a type.
 func OID(t value.Type) uint32 { return format.OID(t) }
 
-// TypeModifier is atttypmod of a type.
+// TypeModifier returns the atttypmod of a type.
 func TypeModifier(t value.Type) int32 { return format.TypeModifier(t) }

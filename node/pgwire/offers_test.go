@@ -6,7 +6,8 @@ import (
 	"github.com/jackc/pgx/v5/pgproto3"
 )
 
-// TestAnyMinorVersionIsNegotiated: whoever asks for a newer 3.x gets 3.0 and is told so.
+// TestAnyMinorVersionIsNegotiated checks that a client that requests a newer 3.x is told to use
+// 3.0.
 func TestAnyMinorVersionIsNegotiated(t *testing.T) {
 	addr, _ := serve(t, &memory{}, Limits{})
 	for version, want := range map[uint32]string{
@@ -20,7 +21,8 @@ func TestAnyMinorVersionIsNegotiated(t *testing.T) {
 	}
 }
 
-// TestErrorNamesWhatItIsAbout: programs tell violated constraints apart by these fields.
+// TestErrorNamesWhatItIsAbout checks the error fields by which clients identify a violated
+// constraint.
 func TestErrorNamesWhatItIsAbout(t *testing.T) {
 	m := errorResponse(&Error{
 		SQLState: "23505", Schema: "s", Table: "t", Column: "c", DataType: "d", Constraint: "n",

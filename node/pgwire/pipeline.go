@@ -2,43 +2,44 @@ package pgwire
 
 import "context"
 
-// Bounds of what waits for the end of its message.
+// Limits on the calls that may be deferred until Sync.
 const (
-	waitingCalls = 4096
-	waitingBytes = 4 << 20 // of parameters
+	maxDeferredCalls = 4096
+	maxDeferredBytes = 4 << 20 // total size of their parameters
 )
 
-// waiting is a call of a message that changes rows. All of a message become one transaction at its
-// end, so its answer is not known before.
-type waiting struct {
+// deferredCall is the execution of a write in a pipeline. All writes up to the next Sync become one
+// transaction, so the result is not known until then.
+type deferredCall struct {
 	call      Call
 	columns   []Column
 	formats   []int16
-	described bool // the answer begins with a description of its rows
+	described bool // the result starts with a RowDescription
 
-	at   int    // where in the output the answer belongs
-	next []byte // what stands there behind it, up to the next such place
+	at   int    // offset in the output buffer at which the result belongs
+	next []byte // the output that follows the result, up to the next deferred call
 }
 
-// wait lets the call of a portal wait for the Sync, if it may be one of several that become one
-// transaction. Nothing is sent to the client meanwhile.
-func (c *conn) wait(p *portal, limit int) bool {
+// deferCall defers the execution of a portal until Sync, if it can be combined with others into one
+// transaction. It reports whether it did. No output is sent to the client in the meantime.
+func (c *conn) deferCall(p *portal, limit int) bool {
 	s := p.statement
 	if limit > 0 && s.columns != nil || !c.joins([]Statement{s.parsed}) {
 		return false
 	}
 	p.finished, c.out.held = true, true
-	c.waits = append(c.waits, &waiting{
+	c.waits = append(c.waits, &deferredCall{
 		call: Call{s.prepared, p.args}, columns: s.columns, formats: p.formats, at: len(c.out.buf),
 	})
 	c.waitsBytes += p.bytes
 	return true
 }
 
-// settle runs what waits and puts the answers where they belong.
-func (c *conn) settle() error {
+// runDeferred runs the deferred calls and inserts their results at the right positions in the
+// output.
+func (c *conn) runDeferred() error {
 	all, out := c.waits, c.out.buf
-	c.forget()
+	c.discardDeferred()
 	if len(all) == 0 {
 		return nil
 	}
@@ -47,19 +48,19 @@ func (c *conn) settle() error {
 		all[i].next = append([]byte(nil), out[all[i].at:end]...)
 		end = all[i].at
 	}
-	return c.together(all)
+	return c.runAtomically(all)
 }
 
-// forget drops what waits, with the output behind the first.
-func (c *conn) forget() {
+// discardDeferred drops the deferred calls, and all output after the first of them.
+func (c *conn) discardDeferred() {
 	if len(c.waits) > 0 {
 		c.out.buf = c.out.buf[:c.waits[0].at]
 	}
 	c.waits, c.waitsBytes, c.out.held = nil, 0, false
 }
 
-// together runs calls as one transaction and answers them.
-func (c *conn) together(all []*waiting) error {
+// runAtomically runs calls as one transaction and sends their results.
+func (c *conn) runAtomically(all []*deferredCall) error {
 	ctx, cancel := context.WithCancel(c.ctx)
 	defer cancel()
 	calls := make([]Call, len(all))
@@ -70,13 +71,14 @@ func (c *conn) together(all []*waiting) error {
 	var err error
 	c.cancelable(cancel, func() { answers, err = c.session.(Joiner).Together(ctx, calls) })
 	for i := 0; i < len(answers) && err == nil; i++ {
-		err = c.answer(ctx, all[i], &answers[i])
+		err = c.sendResult(ctx, all[i], &answers[i])
 	}
 	return err
 }
 
-// answer sends what a call has given, and what stands behind it.
-func (c *conn) answer(ctx context.Context, w *waiting, a *Answer) error {
+// sendResult sends the result of a deferred call, followed by the output that was buffered after
+// it.
+func (c *conn) sendResult(ctx context.Context, w *deferredCall, a *Answer) error {
 	out := &resultWriter{
 		ctx: ctx, out: c.out, columns: w.columns, formats: w.formats, settings: c.settings(),
 	}

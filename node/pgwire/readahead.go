@@ -8,60 +8,62 @@ import (
 	"time"
 )
 
-// FORMER PACKAGE ahead reads a client of the PostgreSQL wire while its statement runs, so that the
-// end of the connection is seen then. It bounds how long a client may be silent, and how long a
-// message may take.
+// This file reads from a client while its statement runs, so that a disconnect is noticed
+// immediately. It also enforces the idle timeout and the timeout for receiving one message, and
+// wakes an idle connection to send notifications.
 //
-//	connection ─> ReadAhead, a chunk ahead ─> Read ─> the messages
+//	connection ─> ReadAhead, one chunk ahead ─> Read ─> message decoder
 //
-// A silent client can be told news. It knows nothing of messages but where one begins.
+// It does not parse messages. The caller announces the start of each one with Expect.
 
 const chunkBytes = 8 << 10
 
-// The reasons why waiting for a client ends.
+// The errors that end a wait for the client.
 var (
-	errSlow     = errors.New("message took too long")
-	errStopping = errors.New("server is stopping")
-	errEnded    = errors.New("somebody has ended the connection")
+	errSlow       = errors.New("message took too long")
+	errStopping   = errors.New("server is stopping")
+	errTerminated = errors.New("the connection was terminated")
 )
 
-// reader reads a client one chunk ahead. It holds at most two chunks.
+// clientReader reads one chunk ahead from a client. It holds at most two chunks.
 //
-// The goroutine of ReadAhead owns a buffer until it has sent it; with an unbuffered channel it
-// gets the first one back when the second has been received.
-type reader struct {
-	Silence silence // between messages
+// The ReadAhead goroutine owns a buffer until it has sent it. Because the channel is unbuffered, it
+// may reuse the first buffer once the second has been received.
+type clientReader struct {
+	Idle idlePolicy // applies between messages
 
-	chunks  chan []byte
-	err     error // set before chunks is closed
-	rest    []byte
-	stop    <-chan struct{} // ends waits between messages
-	message time.Duration
-	fresh   bool // no byte of the next message has been waited for
-	timer   *time.Timer
-	ended   chan struct{}
+	chunks          chan []byte
+	err             error // set before chunks is closed
+	rest            []byte
+	stop            <-chan struct{} // interrupts waits between messages
+	messageTimeout  time.Duration
+	betweenMessages bool // the next byte starts a new message
+	timer           *time.Timer
+	ended           chan struct{}
 }
 
-// silence is what happens while a client says nothing.
-type silence struct {
-	Limit time.Duration   // negative: none
-	Late  error           // ends it then
-	News  <-chan struct{} // has a token when there is something to tell; nil: never
-	Tell  func() error    // tells it
+// idlePolicy specifies what happens while the client is idle.
+type idlePolicy struct {
+	Limit      time.Duration   // the idle timeout; negative for none
+	TimeoutErr error           // returned when the timeout expires
+	Wakeup     <-chan struct{} // signalled when there are notifications to send; may be nil
+	OnWakeup   func() error    // sends the notifications
 }
 
-// newReadAhead returns a reader. It gives errStopping between messages when stop is closed, and
-// errSlow for a message that takes longer than a time, negative for any.
-func newReadAhead(stop <-chan struct{}, message time.Duration) *reader {
+// newClientReader returns a clientReader. Its reads return errStopping between messages once stop
+// is closed, and errSlow if one message takes longer than the given duration. A negative duration
+// means no limit.
+func newClientReader(stop <-chan struct{}, message time.Duration) *clientReader {
 	t := time.NewTimer(time.Hour)
 	t.Stop()
-	return &reader{
-		chunks: make(chan []byte), stop: stop, message: message, timer: t, ended: make(chan struct{}),
+	return &clientReader{
+		chunks: make(chan []byte), stop: stop, messageTimeout: message, timer: t,
+		ended: make(chan struct{}),
 	}
 }
 
-// ReadAhead runs until conn fails or is done, and then calls gone.
-func (in *reader) ReadAhead(conn net.Conn, done <-chan struct{}, gone func()) {
+// ReadAhead reads from conn until it fails or done is closed, and then calls gone.
+func (in *clientReader) ReadAhead(conn net.Conn, done <-chan struct{}, gone func()) {
 	defer gone()
 	defer close(in.chunks)
 	buffers := [2][]byte{make([]byte, chunkBytes), make([]byte, chunkBytes)}
@@ -82,27 +84,27 @@ func (in *reader) ReadAhead(conn net.Conn, done <-chan struct{}, gone func()) {
 	}
 }
 
-// Nothing says that there is nothing to read, instead of ReadAhead.
-func (in *reader) Nothing() { close(in.chunks) }
+// SkipReadAhead is called instead of ReadAhead if there is nothing to read.
+func (in *clientReader) SkipReadAhead() { close(in.chunks) }
 
-// Drain reads what the client says until ReadAhead ends.
-func (in *reader) Drain() {
+// Drain discards the client's input until ReadAhead returns.
+func (in *clientReader) Drain() {
 	for range in.chunks {
 	}
 }
 
-// End ends the connection: what waits for the client gets errEnded. It may be called once, from any
+// Terminate makes any wait for the client return errTerminated. It may be called once, from any
 // goroutine.
-func (in *reader) End() { close(in.ended) }
+func (in *clientReader) Terminate() { close(in.ended) }
 
-// Expect says that the next byte begins a message.
-func (in *reader) Expect() { in.fresh = true }
+// Expect announces that the next byte starts a message.
+func (in *clientReader) Expect() { in.betweenMessages = true }
 
-// Unread puts bytes before those that come.
-func (in *reader) Unread(b []byte) { in.rest = slices.Concat(b, in.rest) }
+// Unread pushes bytes back to the front of the input.
+func (in *clientReader) Unread(b []byte) { in.rest = slices.Concat(b, in.rest) }
 
-// Read implements io.Reader with the time limits of messages.
-func (in *reader) Read(p []byte) (int, error) {
+// Read implements io.Reader, subject to the idle and message timeouts.
+func (in *clientReader) Read(p []byte) (int, error) {
 	if len(in.rest) == 0 {
 		if err := in.wait(); err != nil {
 			return 0, err
@@ -113,13 +115,14 @@ func (in *reader) Read(p []byte) (int, error) {
 	return n, nil
 }
 
-func (in *reader) wait() error {
-	limit, late, stop, news := in.message, errSlow, (<-chan struct{})(nil), (<-chan struct{})(nil)
-	if in.fresh {
-		limit, late, stop, news = in.Silence.Limit, in.Silence.Late, in.stop, in.Silence.News
+func (in *clientReader) wait() error {
+	limit, timeoutErr, stop, wakeup := in.messageTimeout, errSlow, (<-chan struct{})(nil),
+		(<-chan struct{})(nil)
+	if in.betweenMessages {
+		limit, timeoutErr, stop, wakeup = in.Idle.Limit, in.Idle.TimeoutErr, in.stop, in.Idle.Wakeup
 	}
 	var expired <-chan time.Time
-	if limit >= 0 && in.fresh {
+	if limit >= 0 && in.betweenMessages {
 		in.timer.Reset(limit)
 	}
 	if limit >= 0 {
@@ -129,27 +132,27 @@ func (in *reader) wait() error {
 		select {
 		case b, ok := <-in.chunks:
 			if !ok {
-				if in.fresh && errors.Is(in.err, io.EOF) {
+				if in.betweenMessages && errors.Is(in.err, io.EOF) {
 					return io.EOF
 				}
 				return in.err
 			}
 			in.rest = b
-		case <-news:
-			if err := in.Silence.Tell(); err != nil {
+		case <-wakeup:
+			if err := in.Idle.OnWakeup(); err != nil {
 				return err
 			}
 		case <-in.ended:
-			return errEnded
+			return errTerminated
 		case <-expired:
-			return late
+			return timeoutErr
 		case <-stop:
 			return errStopping
 		}
 	}
-	if in.fresh {
-		in.fresh = false
-		in.timer.Reset(in.message)
+	if in.betweenMessages {
+		in.betweenMessages = false
+		in.timer.Reset(in.messageTimeout)
 	}
 	return nil
 }

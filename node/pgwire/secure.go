@@ -8,18 +8,18 @@ import (
 	"time"
 )
 
-// What a client begins with that wants encryption, both 8 bytes long: a length and a code.
+// The messages with which a client requests encryption. Each is a 4-byte length and a 4-byte code.
 var (
 	sslRequest = []byte{0, 0, 0, 8, 4, 210, 22, 47}
 	gssRequest = []byte{0, 0, 0, 8, 4, 210, 22, 48}
 )
 
-// tlsHandshake is the first byte of a client that begins with TLS itself.
+// tlsHandshake is the first byte from a client that uses direct TLS negotiation.
 const tlsHandshake = 0x16
 
-// secure answers requests for encryption. It runs before anything reads ahead: what follows the
-// answer belongs to TLS.
-func (c *conn) secure() error {
+// negotiateTLS answers requests for encryption. It must run before read-ahead starts, because the
+// bytes after the answer belong to the TLS handshake.
+func (c *conn) negotiateTLS() error {
 	if err := c.net.SetDeadline(time.Now().Add(c.server.config.Limits.Startup)); err != nil {
 		return err
 	}
@@ -28,7 +28,7 @@ func (c *conn) secure() error {
 	go func() {
 		select {
 		case <-c.server.stop:
-			_ = c.net.SetReadDeadline(time.Now()) // serve says why
+			_ = c.net.SetReadDeadline(time.Now()) // serve reports the reason
 		case <-over:
 		}
 	}()
@@ -41,31 +41,31 @@ func (c *conn) secure() error {
 			more, err = io.ReadFull(raw, first[1:])
 			n += more
 		}
-		asked := first[:n]
+		request := first[:n]
 		switch {
 		case err != nil && !errors.Is(err, io.ErrUnexpectedEOF):
 			return err
-		case n == 1 && asked[0] == tlsHandshake && c.server.config.TLS != nil:
-			return c.encrypt(&begun{Conn: raw, First: asked}, true)
-		case bytes.Equal(asked, sslRequest) && c.server.config.TLS != nil:
+		case n == 1 && request[0] == tlsHandshake && c.server.config.TLS != nil:
+			return c.startTLS(&prefixedConn{Conn: raw, prefix: request}, true)
+		case bytes.Equal(request, sslRequest) && c.server.config.TLS != nil:
 			if _, err := raw.Write([]byte{'S'}); err != nil {
 				return err
 			}
-			return c.encrypt(raw, false)
-		case bytes.Equal(asked, sslRequest), bytes.Equal(asked, gssRequest):
+			return c.startTLS(raw, false)
+		case bytes.Equal(request, sslRequest), bytes.Equal(request, gssRequest):
 			if _, err := raw.Write([]byte{'N'}); err != nil {
 				return err
 			}
 		default:
-			c.in.Unread(asked)
+			c.in.Unread(request)
 			return raw.SetDeadline(time.Time{})
 		}
 	}
 	return fatalf(stateProtocol, "too many encryption requests")
 }
 
-// encrypt goes on over TLS.
-func (c *conn) encrypt(raw net.Conn, direct bool) error {
+// startTLS switches the connection to TLS.
+func (c *conn) startTLS(raw net.Conn, direct bool) error {
 	over, err := tlsServer(c.ctx, raw, c.server.config.TLS, direct)
 	if err != nil {
 		return err

@@ -12,7 +12,7 @@ import (
 func (c *conn) simple(sql string) error {
 	c.closePortal("")
 	delete(c.statements, "")
-	err := c.settle()
+	err := c.runDeferred()
 	if err == nil {
 		err = c.simpleStatements(sql)
 	}
@@ -40,11 +40,11 @@ func (c *conn) simpleStatements(sql string) error {
 		return c.simpleTogether(statements)
 	}
 	if len(statements) > 1 {
-		c.openWhole()
+		c.beginImplicit()
 	}
 	for i, s := range statements {
 		if err := c.simpleStatement(s, i == len(statements)-1); err != nil {
-			_ = c.endWhole(true) // what has failed is the error
+			_ = c.endImplicit(true) // what has failed is the error
 			return err
 		}
 	}
@@ -66,10 +66,10 @@ func (c *conn) simpleTogether(all []Statement) error {
 	if err != nil {
 		return err
 	}
-	return c.together(calls)
+	return c.runAtomically(calls)
 }
 
-func (c *conn) prepareAll(all []Statement) (calls []*waiting, err error) {
+func (c *conn) prepareAll(all []Statement) (calls []*deferredCall, err error) {
 	ctx, cancel := context.WithCancel(c.ctx)
 	defer cancel()
 	c.setRunning(cancel)
@@ -83,7 +83,7 @@ func (c *conn) prepareAll(all []Statement) (calls []*waiting, err error) {
 			return nil, errorf(stateNoParameter, "there is no parameter $1")
 		}
 		columns := p.Columns()
-		calls = append(calls, &waiting{
+		calls = append(calls, &deferredCall{
 			call: Call{Prepared: p}, columns: columns, formats: make([]int16, len(columns)),
 			described: columns != nil,
 		})
@@ -138,7 +138,7 @@ func (c *conn) simpleStatement(s Statement, last bool) error {
 		}
 	})
 	if err == nil && last {
-		err = c.endWhole(false)
+		err = c.endImplicit(false)
 	}
 	if err != nil {
 		return err

@@ -14,7 +14,7 @@ const maxNegotiations = 4
 // startup brings the connection up to its first ReadyForQuery. ok is false when there is
 // nothing to serve, as after a CancelRequest.
 func (c *conn) startup() (ok bool, err error) {
-	newer, err := c.version()
+	newer, err := c.peekVersion()
 	if err != nil {
 		return false, receiveError(err)
 	}
@@ -85,7 +85,8 @@ func (c *conn) negotiate(m *pgproto3.StartupMessage, newer bool) error {
 }
 
 func (c *conn) greet(p StartupParams) error {
-	messages := append([]pgproto3.BackendMessage{&pgproto3.AuthenticationOk{}}, c.greetings(p)...)
+	messages := append([]pgproto3.BackendMessage{&pgproto3.AuthenticationOk{}},
+		c.initialParameters(p)...)
 	messages = append(messages,
 		&pgproto3.BackendKeyData{ProcessID: c.pid, SecretKey: c.secret[:]})
 	for _, m := range messages {

@@ -8,27 +8,24 @@ import (
 	"net"
 )
 
-// FORMER PACKAGE encrypted begins TLS with clients of PostgreSQL's protocol.
-//
-// In: a connection on which a client wants it. Out: the encrypted one, and the certificate shown.
+// alpnProtocol is the ALPN name that clients must offer with direct TLS negotiation, so that a
+// client of another protocol is not mistaken for a PostgreSQL client.
+const alpnProtocol = "postgresql"
 
-// protocol has to be named by clients that begin with TLS itself, so that no other is mistaken for
-// one of them.
-const protocol = "postgresql"
-
-// Conn is an encrypted connection.
-type Conn struct {
+// tlsConn is an encrypted connection.
+type tlsConn struct {
 	*tls.Conn
 	State       tls.ConnectionState
-	Certificate *x509.Certificate // that the server has shown
+	Certificate *x509.Certificate // the certificate that the server presented
 }
 
-// tlsServer goes on over TLS. direct: the client has begun with it, without asking.
+// tlsServer performs the server side of the TLS handshake. direct means that the client started it
+// without an SSLRequest.
 func tlsServer(
 	ctx context.Context, raw net.Conn, settings *tls.Config, direct bool,
-) (*Conn, error) {
+) (*tlsConn, error) {
 	settings = settings.Clone()
-	settings.NextProtos = []string{protocol}
+	settings.NextProtos = []string{alpnProtocol}
 	var served *tls.Config
 	if choose := settings.GetConfigForClient; choose != nil {
 		settings.GetConfigForClient = func(h *tls.ClientHelloInfo) (*tls.Config, error) {
@@ -39,18 +36,18 @@ func tlsServer(
 			served = now.Clone()
 			served.NextProtos = settings.NextProtos
 			if served.ClientAuth == tls.NoClientCert {
-				served.ClientAuth = tls.RequestClientCert // whoever has one may show it
+				served.ClientAuth = tls.RequestClientCert // a client certificate is optional
 			}
 			return served, nil
 		}
 	}
-	c := &Conn{Conn: tls.Server(raw, settings)}
+	c := &tlsConn{Conn: tls.Server(raw, settings)}
 	if err := c.HandshakeContext(ctx); err != nil {
 		return nil, err
 	}
 	c.State = c.ConnectionState()
-	if direct && c.State.NegotiatedProtocol != protocol {
-		return nil, errors.New("a client began with TLS and did not name its protocol")
+	if direct && c.State.NegotiatedProtocol != alpnProtocol {
+		return nil, errors.New("direct TLS connection without the ALPN protocol postgresql")
 	}
 	if served == nil {
 		served = settings
@@ -61,18 +58,18 @@ func tlsServer(
 	return c, nil
 }
 
-// begun is a connection of which the first bytes have been read.
-type begun struct {
+// prefixedConn is a connection whose first bytes have already been read.
+type prefixedConn struct {
 	net.Conn
-	First []byte
+	prefix []byte
 }
 
-// Read gives those first.
-func (b *begun) Read(p []byte) (int, error) {
-	if len(b.First) == 0 {
+// Read returns the prefix before reading from the connection.
+func (b *prefixedConn) Read(p []byte) (int, error) {
+	if len(b.prefix) == 0 {
 		return b.Conn.Read(p)
 	}
-	n := copy(p, b.First)
-	b.First = b.First[n:]
+	n := copy(p, b.prefix)
+	b.prefix = b.prefix[n:]
 	return n, nil
 }

@@ -8,11 +8,12 @@ import (
 	"weir/stream/value"
 )
 
-// variable is one whose value clients are told, at the beginning and after each change.
-type variable struct{ name, begins string }
+// reportedVariable is a variable whose value is sent in a ParameterStatus message at startup and
+// after each change.
+type reportedVariable struct{ name, initial string }
 
-// changing are the variables that a session can change.
-var changing = []variable{
+// reportedVariables lists the reported variables that a session can change.
+var reportedVariables = []reportedVariable{
 	{"application_name", ""},
 	{"client_encoding", "UTF8"},
 	{"DateStyle", "ISO, MDY"},
@@ -22,12 +23,13 @@ var changing = []variable{
 	{"TimeZone", "UTC"},
 }
 
-// tellVariables tells the client what has changed since it was told last.
-func (c *conn) tellVariables() error {
+// reportVariables sends a ParameterStatus message for each variable that has changed since it was
+// last reported.
+func (c *conn) reportVariables() error {
 	if c.variables == nil {
 		return nil
 	}
-	for _, v := range changing {
+	for _, v := range reportedVariables {
 		now := c.variables(strings.ToLower(v.name))
 		if now == c.told[v.name] {
 			continue
@@ -40,40 +42,41 @@ func (c *conn) tellVariables() error {
 	return nil
 }
 
-// greetings are the variables that a client is told first.
-func (c *conn) greetings(p StartupParams) []pgproto3.BackendMessage {
+// initialParameters returns the ParameterStatus messages that are sent at startup.
+func (c *conn) initialParameters(p StartupParams) []pgproto3.BackendMessage {
 	c.told = map[string]string{}
 	var out []pgproto3.BackendMessage
-	say := func(name, is string) {
-		out = append(out, &pgproto3.ParameterStatus{Name: name, Value: is})
+	add := func(name, val string) {
+		out = append(out, &pgproto3.ParameterStatus{Name: name, Value: val})
 	}
-	for _, v := range changing {
-		is := v.begins
+	for _, v := range reportedVariables {
+		val := v.initial
 		if c.variables != nil {
-			is = c.variables(strings.ToLower(v.name))
+			val = c.variables(strings.ToLower(v.name))
 		} else if v.name == "application_name" {
-			is = p.ApplicationName
+			val = p.ApplicationName
 		}
-		c.told[v.name] = is
-		say(v.name, is)
+		c.told[v.name] = val
+		add(v.name, val)
 	}
-	say("in_hot_standby", "off")
-	say("integer_datetimes", "on")
-	say("is_superuser", "off")
-	say("server_encoding", "UTF8")
-	say("server_version", strings.TrimSpace("15.0 (Weir "+c.server.config.Version)+")")
-	say("session_authorization", p.User)
+	add("in_hot_standby", "off")
+	add("integer_datetimes", "on")
+	add("is_superuser", "off")
+	add("server_encoding", "UTF8")
+	add("server_version", strings.TrimSpace("15.0 (Weir "+c.server.config.Version)+")")
+	add("session_authorization", p.User)
 	return out
 }
 
-// Formats makes the connection read and write values as the settings of its session say.
-func (n *Connection) Formats(of func() value.Settings) {
+// SetFormatSource registers the function that returns the session's settings for parsing and
+// formatting values.
+func (n *Connection) SetFormatSource(get func() value.Settings) {
 	if n != nil {
-		n.c.formats = of
+		n.c.formats = get
 	}
 }
 
-// settings are those of the session now.
+// settings returns the session's current settings for parsing and formatting values.
 func (c *conn) settings() value.Settings {
 	if c.formats == nil {
 		return value.Settings{}
@@ -81,7 +84,7 @@ func (c *conn) settings() value.Settings {
 	return c.formats()
 }
 
-// parseText reads a parameter in text format.
+// parseText parses a parameter in text format.
 func (c *conn) parseText(t value.Type, text string) (value.Datum, error) {
 	if c.formats == nil || t.InputAspects() == 0 {
 		return c.server.config.ParseText(t, text)

@@ -42,7 +42,7 @@ func shapeOf(raw *sql.Raw, text string, literals []literal) *shape {
 		return nil
 	}
 	if _, named := q.FromClause.Items[0].(*ast.RangeVar); !named ||
-		!reflect.ValueOf(raw.Clauses).IsZero() || pgcatalog.Asks(text) ||
+		!reflect.ValueOf(raw.Clauses).IsZero() || pgcatalog.Needed(text) ||
 		!strings.HasPrefix(text[min(raw.Offset, len(text)):], raw.Text) {
 		return nil
 	}

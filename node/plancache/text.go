@@ -34,8 +34,8 @@ type Raw struct {
 	literals []literal
 }
 
-// Asks is pgcatalog.Asks. No text with a shape does, whatever words its strings have.
-func (r *Raw) Asks() bool { return r.shape == nil && pgcatalog.Asks(r.Text) }
+// Asks is pgcatalog.Needed. No text with a shape does, whatever words its strings have.
+func (r *Raw) Asks() bool { return r.shape == nil && pgcatalog.Needed(r.Text) }
 
 // ReadOnly is sql.Raw.ReadOnly. Only queries have a shape.
 func (r *Raw) ReadOnly() bool { return r.shape != nil || r.Raw.ReadOnly() }

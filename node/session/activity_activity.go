@@ -49,7 +49,7 @@ func (a *activityActivity) Connected(p pgwire.StartupParams) *Session {
 	now := time.Now()
 	s := &Session{a, pgcatalog.Activity{
 		PID: p.PID, Role: p.User, Application: p.ApplicationName, Client: p.Client, State: "idle",
-		Connected: now, Changed: now,
+		Connected: now, StateChange: now,
 	}}
 	a.sessions[s] = true
 	return s
@@ -78,23 +78,23 @@ func (s *Session) Tell(change func(*pgcatalog.Activity)) {
 func (s *Session) Runs(text string) (done func(status byte)) {
 	text, start := clipped(text), time.Now()
 	s.Tell(func(a *pgcatalog.Activity) {
-		a.State, a.Query, a.Asked, a.Changed = "active", text, start, start
+		a.State, a.Query, a.QueryStart, a.StateChange = "active", text, start, start
 	})
 	return func(status byte) {
 		now := time.Now()
 		s.Tell(func(a *pgcatalog.Activity) {
-			a.Changed = now
+			a.StateChange = now
 			switch status {
 			case pgwire.TxIdle:
-				a.State, a.Began = "idle", time.Time{}
+				a.State, a.TxnStart = "idle", time.Time{}
 				return
 			case pgwire.TxFailed:
 				a.State = "idle in transaction (aborted)"
 			default:
 				a.State = "idle in transaction"
 			}
-			if a.Began.IsZero() {
-				a.Began = start
+			if a.TxnStart.IsZero() {
+				a.TxnStart = start
 			}
 		})
 	}

@@ -160,7 +160,7 @@ func (n *Locks) renewed(ctx context.Context, role string, list []held) {
 	}
 	for i, h := range list {
 		if !had[i] && h.of.holds(h.Lock) {
-			h.of.client.End(h.of.pid, lapsed())
+			h.of.client.Terminate(h.of.pid, lapsed())
 		}
 	}
 }

@@ -51,22 +51,22 @@ func (s *CallSession) Close() {
 	}
 }
 
-var _ pgwire.Idler = (*CallSession)(nil)
+var _ pgwire.IdleHandler = (*CallSession)(nil)
 
-// Patience implements pgwire.Idler.
-func (s *CallSession) Patience() (time.Duration, *pgwire.Error) {
+// IdleTimeout implements pgwire.IdleHandler.
+func (s *CallSession) IdleTimeout() (time.Duration, *pgwire.Error) {
 	return s.Host.Variables().Patience(s.Host.TxStatus() != pgwire.TxIdle)
 }
 
-// News implements pgwire.Idler.
-func (s *CallSession) News() <-chan struct{} {
+// Wakeup implements pgwire.IdleHandler.
+func (s *CallSession) Wakeup() <-chan struct{} {
 	if s.Mail == nil {
 		return nil
 	}
 	return s.Mail.News()
 }
 
-// Notifications implements pgwire.Idler.
+// Notifications implements pgwire.IdleHandler.
 func (s *CallSession) Notifications() ([]pgwire.Notification, error) {
 	if s.Mail == nil {
 		return nil, nil

@@ -202,7 +202,7 @@ func (c *calling) signal(name, arg string) (bool, error) {
 		if a.Role != c.Role {
 			return false, notOurs("process is being terminated")
 		}
-		return c.Client.End(a.PID, &pgwire.Error{
+		return c.Client.Terminate(a.PID, &pgwire.Error{
 			Severity: "FATAL", SQLState: "57P01",
 			Message: "terminating connection due to administrator command",
 		}), nil

@@ -25,7 +25,7 @@ func (s *session) opened() {
 	if s.Channels != nil {
 		s.own.Mail = s.Channels.Open()
 	}
-	s.client.Idles(s.own)
+	s.client.SetIdleHandler(s.own)
 }
 
 // rows runs a query that calls nothing.

@@ -71,10 +71,10 @@ func (n *Sessions) NewSession(ctx context.Context, p pgwire.StartupParams) (pgwi
 	}
 	s.initial = maps.Clone(s.vars)
 	s.block = newTxn(s, s.role, s.pid, &n.Queries, &n.Locks, &n.Blocks)
-	s.client.Reports(func(name string) string { return s.vars[name] })
-	s.client.Formats(s.vars.Formats)
+	s.client.SetVariableSource(func(name string) string { return s.vars[name] })
+	s.client.SetFormatSource(s.vars.Formats)
 	s.client.OnError(s.fail)
-	s.client.Times(func() time.Duration { return s.vars.Duration(statementTimeout) })
+	s.client.SetStatementTimeout(func() time.Duration { return s.vars.Duration(statementTimeout) })
 	s.does = n.Activity.Connected(p)
 	s.opened()
 	return s, nil
@@ -221,7 +221,7 @@ func (s *session) bindOver(
 			return nil, err
 		}
 		source.Transactions, source.Path = asked, o.Path
-		if cat, views := pgcatalog.Beside(raw.Text, source); len(views) > 0 {
+		if cat, views := pgcatalog.Overlay(raw.Text, source); len(views) > 0 {
 			stmt, err := raw.Bind(cat, o)
 			if err != nil {
 				return nil, err

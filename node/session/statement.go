@@ -201,7 +201,7 @@ func (p *prepared) run(ctx context.Context, args []value.Datum, out pgwire.RowWr
 	if err := s.beginResult(p.raw, b, out); err != nil {
 		return "", err
 	}
-	if b.system && pgcatalog.Sets(p.raw.Text) {
+	if b.system && pgcatalog.CallsSetConfig(p.raw.Text) {
 		out = &variablesRows{RowWriter: out, Place: s.changing()}
 	}
 	query, _ := b.stmt.(*sql.Select)

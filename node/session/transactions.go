@@ -18,23 +18,23 @@ const AskedFates = 16
 func (s *session) transactions(ctx context.Context, text string, args []value.Datum) (
 	t pgcatalog.Transactions, err error,
 ) {
-	if !pgcatalog.Asked(text) {
+	if !pgcatalog.MayUseSystemCatalog(text) {
 		return t, nil // it may write the names of these functions into a table
 	}
-	asks := pgcatalog.AsksNumber(text)
+	asks := pgcatalog.RequestsXactID(text)
 	switch {
-	case asks == pgcatalog.NumberIfAssigned && s.number == 0 &&
+	case asks == pgcatalog.XactIDIfAssigned && s.number == 0 &&
 		s.block.Queue.Empty(): // it has none, as in PostgreSQL
-	case asks == pgcatalog.NoNumber:
+	case asks == pgcatalog.NoXactID:
 	case s.status == 0:
-		t.Number = s.Sender.Number(false)
+		t.XactID = s.Sender.Number(false)
 	default:
 		if s.number == 0 {
 			s.number = s.Sender.Number(true)
 		}
-		t.Number = s.number
+		t.XactID = s.number
 	}
-	asked := pgcatalog.AskedFates(text, args)
+	asked := pgcatalog.StatusCandidates(text, args)
 	if asked == nil {
 		return t, nil
 	}
@@ -44,12 +44,12 @@ func (s *session) transactions(ctx context.Context, text string, args []value.Da
 			Message:  fmt.Sprintf("a statement can ask for the status of %d transactions", AskedFates),
 		}
 	}
-	if t.Number != 0 {
-		asked = append(asked, t.Number)
+	if t.XactID != 0 {
+		asked = append(asked, t.XactID)
 	}
-	t.Fates = map[uint64]string{}
+	t.Statuses = map[uint64]string{}
 	for _, id := range asked {
-		if t.Fates[id], err = s.Sender.Fate(ctx, id); err != nil {
+		if t.Statuses[id], err = s.Sender.Fate(ctx, id); err != nil {
 			return t, err
 		}
 	}
@@ -59,7 +59,7 @@ func (s *session) transactions(ctx context.Context, text string, args []value.Da
 // aboutRows explains the error of a query that asks for the transactions whose numbers it finds.
 func aboutRows(text string, err error) error {
 	e, ok := errors.AsType[*value.Error](err)
-	if !ok || e.SQLState != "22P02" || pgcatalog.AskedFates(text, nil) == nil {
+	if !ok || e.SQLState != "22P02" || pgcatalog.StatusCandidates(text, nil) == nil {
 		return err
 	}
 	return &pgwire.Error{

@@ -18,7 +18,7 @@ type variablesRows struct {
 // Row implements pgwire.RowWriter.
 func (w *variablesRows) Row(row []value.Datum) error {
 	for i, d := range row {
-		if set, ok := pgcatalog.SetConfigOf(d); ok {
+		if set, ok := pgcatalog.DecodeSetConfig(d); ok {
 			now, err := w.Place.Assign(&sql.Set{
 				Name: set.Name, Value: set.Value, Reset: set.Reset, Local: set.Local,
 			})

@@ -8,13 +8,13 @@ import (
 	"weir/stream/sql/parse"
 )
 
-// emitClause ends the query of a materialized view, and cannot stand in a subquery.
+// emitClause may end the query of a materialized view, but is not allowed in a subquery.
 const emitClause = " EMIT ON WINDOW CLOSE"
 
-// withColumnNames returns the query of a statement, whose columns have the names that those of the
-// view have now. got is what the statement means, nil if that is not known.
-func (v *view) withColumnNames(statement string, got *bound) string {
-	want := shownColumns(v.def)
+// withColumnNames returns the query of a statement, with its output columns renamed to the view's
+// current column names. got is the bound statement, or nil if it could not be bound.
+func (v *view) withColumnNames(statement string, got *boundView) string {
+	want := visibleColumns(v.def)
 	query := Query(statement)
 	if got == nil || slices.Equal(got.columns, want) {
 		return query
@@ -36,8 +36,8 @@ func (v *view) withColumnNames(statement string, got *bound) string {
 		" (" + strings.Join(want, ", ") + ")" + suffix
 }
 
-// setAliases gives the entries of the first select list other names, and reports whether it has
-// found one entry for each name.
+// setAliases renames the entries of the first select list, and reports whether it found exactly one
+// entry for each name.
 func (t *text) setAliases(have, want []string) bool {
 	ends := t.selectListEnds()
 	if len(ends) != len(want) || len(have) != len(want) {
@@ -49,13 +49,13 @@ func (t *text) setAliases(have, want []string) bool {
 		case t.is(last-1, "as"):
 			t.replace(last, last, alias)
 		default:
-			t.replace(last, last, t.written(last, last)+" AS "+alias)
+			t.replace(last, last, t.original(last, last)+" AS "+alias)
 		}
 	}
 	return true
 }
 
-// clauses are the words that can follow a select list.
+// clauses lists the keywords that can follow a select list.
 var clauses = []string{
 	"from", "where", "group", "having", "window", "order", "limit", "offset", "fetch", "union",
 	"intersect", "except",

@@ -15,13 +15,13 @@ import (
 	"weir/stream/value"
 )
 
-// bound is what a statement that creates a view means.
-type bound struct {
+// boundView is the result of binding a CREATE VIEW statement.
+type boundView struct {
 	plan    plan.Node
-	columns []string // the names that the query gives them
+	columns []string // the query's output column names
 }
 
-// statement binds a statement as that of a new view.
+// statement binds text as the definition of a new view.
 func (v *view) statement(text string, opts sql.Options) (st sql.Statement, err error) {
 	opts.Path, opts.PlanCodec = v.path, plan.NewestCodec
 	opts.Programs, opts.Schemas, opts.Temporary = true, true, true
@@ -46,8 +46,8 @@ func (v *view) statement(text string, opts sql.Options) (st sql.Statement, err e
 	return st, err
 }
 
-// bind returns what a statement means, nil if it is refused.
-func (v *view) bind(text string, bindings []catalog.Binding) *bound {
+// bind binds a CREATE VIEW statement. It returns nil if the statement is invalid.
+func (v *view) bind(text string, bindings []catalog.Binding) *boundView {
 	var def *catalog.Relation
 	switch st, _ := v.statement(text, sql.Options{Bindings: bindings}); st := st.(type) {
 	case *sql.CreateView:
@@ -62,10 +62,10 @@ func (v *view) bind(text string, bindings []catalog.Binding) *bound {
 	if err != nil {
 		return nil
 	}
-	return &bound{p, shownColumns(def)}
+	return &boundView{p, visibleColumns(def)}
 }
 
-func shownColumns(def *catalog.Relation) (names []string) {
+func visibleColumns(def *catalog.Relation) (names []string) {
 	for _, c := range def.Columns {
 		if !c.Hidden {
 			names = append(names, c.Name)
@@ -74,23 +74,23 @@ func shownColumns(def *catalog.Relation) (names []string) {
 	return names
 }
 
-// equals reports whether both statements are valid, and have the same plan but for names.
-func (b *bound) equals(o *bound) bool {
+// equals reports whether both statements are valid and have the same plan, ignoring names.
+func (b *boundView) equals(o *boundView) bool {
 	return b != nil && o != nil && len(b.columns) == len(o.columns) &&
-		sameButNames(reflect.ValueOf(&b.plan), reflect.ValueOf(&o.plan))
+		equalIgnoringNames(reflect.ValueOf(&b.plan), reflect.ValueOf(&o.plan))
 }
 
-// sameButNames is reflect.DeepEqual without the fields that name or hide columns.
-func sameButNames(a, b reflect.Value) bool {
+// equalIgnoringNames is like reflect.DeepEqual, but ignores the fields that name or hide columns.
+func equalIgnoringNames(a, b reflect.Value) bool {
 	if !a.IsValid() || !b.IsValid() || a.Type() != b.Type() {
 		return a.IsValid() == b.IsValid() && !a.IsValid()
 	}
 	switch a.Kind() {
 	case reflect.Pointer, reflect.Interface:
-		return sameButNames(withoutRenaming(a.Elem()), withoutRenaming(b.Elem()))
+		return equalIgnoringNames(withoutRenaming(a.Elem()), withoutRenaming(b.Elem()))
 	case reflect.Slice:
 		for i := range min(a.Len(), b.Len()) {
-			if !sameButNames(a.Index(i), b.Index(i)) {
+			if !equalIgnoringNames(a.Index(i), b.Index(i)) {
 				return false
 			}
 		}
@@ -103,7 +103,7 @@ func sameButNames(a, b reflect.Value) bool {
 		for i := range a.NumField() {
 			switch f := a.Type().Field(i); {
 			case !f.IsExported(), f.Name == "Name", f.Name == "Names", f.Name == "Hide", f.Name == "Hidden":
-			case !sameButNames(a.Field(i), b.Field(i)):
+			case !equalIgnoringNames(a.Field(i), b.Field(i)):
 				return false
 			}
 		}
@@ -114,7 +114,7 @@ func sameButNames(a, b reflect.Value) bool {
 	return reflect.DeepEqual(a.Interface(), b.Interface())
 }
 
-// withoutRenaming passes over projections that only give the columns of their input other names.
+// withoutRenaming skips projections that only rename the columns of their input.
 func withoutRenaming(v reflect.Value) reflect.Value {
 	if !v.IsValid() || v.Type() != reflect.TypeFor[*plan.Project]() {
 		return v
@@ -131,8 +131,8 @@ func withoutRenaming(v reflect.Value) reflect.Value {
 	return withoutRenaming(reflect.ValueOf(p.Input))
 }
 
-// KeysNeeded returns the tables without whose primary keys the query of a view would be refused,
-// since it groups by one and selects other columns.
+// KeysNeeded returns the tables on whose primary keys a view depends, because its query groups by
+// the key and selects other columns.
 func KeysNeeded(def *catalog.Relation, cat *catalog.Catalog) (tables []*catalog.Relation) {
 	if !strings.Contains(strings.ToLower(def.SQL), "group by") {
 		return nil

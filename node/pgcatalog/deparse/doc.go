@@ -1,13 +1,15 @@
-// Package deparse writes definitions of the catalog as PostgreSQL's clients expect them: the query
-// of a view, and the body of a function.
+// Package deparse reconstructs the SQL of view queries and function bodies as PostgreSQL's clients
+// expect it.
 //
-// The catalog keeps a text as it was written, with the bindings of its names (catalog.Binding); for
-// views of protocol versions 1 and 2 they are inferred from the plan. What the package returns is
-// that text with the names of today, so that it means the same if it is run again, as a dump is.
+// The catalog stores a definition as it was written, together with the objects that its names were
+// bound to (catalog.Binding). For views from protocol versions 1 and 2, the bindings are inferred
+// from the plan. This package substitutes the current names into that text, so that it has the same
+// meaning when it is run again, for example from a dump.
 //
-// Columns are renamed in place by a simple model of scopes. The result is bound and compared with
-// the plan of the original text. If they differ, each changed relation is instead shadowed by a
-// WITH query that has its former columns, which needs no model.
+// Columns are first renamed in place, using a simple model of name scopes. The result is bound and
+// its plan is compared with that of the original text. If they differ, each changed relation is
+// instead shadowed by a WITH query that exposes its former columns, which does not depend on the
+// model.
 //
-// A text that does not parse stays as it is.
+// Text that does not parse is returned unchanged.
 package deparse

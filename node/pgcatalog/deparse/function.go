@@ -8,8 +8,8 @@ import (
 	"weir/stream/sql/parse"
 )
 
-// FunctionBody is the body of a function, with the names that what it calls has along a catalog's
-// search path.
+// FunctionBody returns the body of a function, using the current names of the objects that it
+// refers to under the catalog's search path.
 func FunctionBody(f *catalog.Function, cat *catalog.Catalog) string {
 	body := Body(f.SQL)
 	t := newText(body)
@@ -20,7 +20,8 @@ func FunctionBody(f *catalog.Function, cat *catalog.Catalog) string {
 	return t.String()
 }
 
-// FunctionBindings returns what the names in a function mean, recorded or else inferred.
+// FunctionBindings returns the recorded bindings of the names in a function, or infers them if none
+// are recorded.
 func FunctionBindings(f *catalog.Function, cat *catalog.Catalog) []catalog.Binding {
 	bindings, recorded := f.Options.Bindings()
 	if recorded {
@@ -32,7 +33,7 @@ func FunctionBindings(f *catalog.Function, cat *catalog.Catalog) []catalog.Bindi
 	return slices.DeleteFunc(bindings, func(b catalog.Binding) bool { return b.ID == f.ID })
 }
 
-// Function is the statement that would create a function.
+// Function returns the CREATE FUNCTION statement for a function.
 func Function(f *catalog.Function, cat *catalog.Catalog) string {
 	t := newText(f.SQL)
 	if t == nil {
@@ -57,8 +58,8 @@ func Function(f *catalog.Function, cat *catalog.Catalog) string {
 	return t.String()
 }
 
-// Body takes the body out of a CREATE FUNCTION: the text behind AS, or a SELECT of what stands
-// behind RETURN.
+// Body extracts the body from a CREATE FUNCTION statement: the string after AS, or a SELECT of the
+// expression after RETURN.
 func Body(statement string) string {
 	toks, err := parse.Tokens(statement)
 	if err != nil {

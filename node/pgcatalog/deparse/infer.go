@@ -7,9 +7,10 @@ import (
 	"weir/stream/plan"
 )
 
-// inferBindings finds what the names of a view from before protocol version 3 meant. Its plan has
-// the schema version of each relation that it scans, and the names of the columns that it needs.
-// The text of a table or stream has all statements that have altered it.
+// inferBindings reconstructs the bindings of a view that was created before protocol version 3. The
+// view's plan records the schema version of each relation that it scans and the names of the
+// columns that it needs. The SQL text of a table or stream includes every statement that has
+// altered it.
 func (v *view) inferBindings() (out []catalog.Binding) {
 	scans := map[uint32][]*plan.Scan{}
 	if p, err := plan.Decode(v.def.Plan); err == nil {
@@ -35,8 +36,8 @@ func (v *view) inferBindings() (out []catalog.Binding) {
 	return append(out, v.inferCalls(v.start, v.cat)...)
 }
 
-// inferCalls takes the calls in a text, from a token on, to be those of the catalog's functions of
-// their names: of those in the search path, if it has any.
+// inferCalls binds the calls in a text, starting at token from, to the catalog's functions of the
+// same name. It prefers functions in the search path.
 func (t *text) inferCalls(from int, cat *catalog.Catalog) (out []catalog.Binding) {
 	for _, f := range cat.Functions("") {
 		for i := from; i < len(t.toks); i++ {
@@ -57,7 +58,8 @@ func (t *text) inferCalls(from int, cat *catalog.Catalog) (out []catalog.Binding
 	return out
 }
 
-// inferRelation picks, among the relations that the view uses, the one that most likely had a name.
+// inferRelation returns the relation, among those that the view uses, that the source's name most
+// likely referred to.
 func (v *view) inferRelation(s *source, scans map[uint32][]*plan.Scan) (best *catalog.Relation) {
 	var candidates []*catalog.Relation
 	for _, id := range slices.Concat(v.def.Uses, v.def.Inputs) {
@@ -66,7 +68,7 @@ func (v *view) inferRelation(s *source, scans map[uint32][]*plan.Scan) (best *ca
 			continue
 		}
 		if candidates = append(candidates, r); r.Kind == catalog.OnTime || r.Kind == catalog.History {
-			candidates = append(candidates, v.cat.ByID(r.Of)) // the binder has put it in that one's place
+			candidates = append(candidates, v.cat.ByID(r.Of)) // the binder substitutes r for this relation
 		}
 	}
 	most := 0
@@ -95,8 +97,8 @@ func (v *view) inferRelation(s *source, scans map[uint32][]*plan.Scan) (best *ca
 	return best
 }
 
-// scannedVersion is the newest schema version under which the plan reads a relation, 0 if it does
-// not. Older ones are those of plain views in it.
+// scannedVersion returns the newest schema version with which the plan scans a relation, or 0 if it
+// does not scan it. Older versions come from plain views that were expanded into the plan.
 func (v *view) scannedVersion(r *catalog.Relation, scans map[uint32][]*plan.Scan) (version uint32) {
 	for _, d := range append(v.cat.Derived(r.ID), r) {
 		for _, s := range scans[d.ID] {
@@ -138,8 +140,8 @@ func (v *view) namesOf(r *catalog.Relation) (names []string) {
 	return append(names, name)
 }
 
-// inferColumns returns the names that the columns of a relation had. Those that the plan does not
-// need are taken to have had their present ones.
+// inferColumns returns the names that a relation's columns had when the view was created. Columns
+// that the plan does not use are assumed to have had their current names.
 func (v *view) inferColumns(r *catalog.Relation, scans map[uint32][]*plan.Scan) (names []string) {
 	version := v.scannedVersion(r, scans)
 	for _, c := range r.Columns {
@@ -162,7 +164,7 @@ func (v *view) inferColumns(r *catalog.Relation, scans map[uint32][]*plan.Scan) 
 				continue
 			}
 			if other := slices.Index(names, s.Fields[i].Name); other >= 0 {
-				names[other] = "" // that column has got the name since
+				names[other] = "" // that column was given the name later
 			}
 			names[c] = s.Fields[i].Name
 		}

@@ -12,45 +12,45 @@ import (
 // source is a relation in FROM.
 type source struct {
 	schema, name string // as written
-	first, last  int    // its tokens; -1: not found
+	first, last  int    // its token range, or -1 if not found
 	alias        *ast.Alias
-	windowed     bool // it is the argument of TUMBLE or its like
+	windowed     bool // the argument of TUMBLE or another window function
 
-	binding *catalog.Binding  // nil: it is not known what the name meant
-	def     *catalog.Relation // as it is now
+	binding *catalog.Binding  // nil if it is unknown what the name referred to
+	def     *catalog.Relation // the current definition
 }
 
-// level is one SELECT, as far as names are concerned.
-type level struct {
-	outer   *level
+// scope is the name scope of one SELECT.
+type scope struct {
+	outer   *scope
 	ctes    []string
 	sources []*source
-	others  bool // FROM has more than relations, or merges columns
+	others  bool // FROM has items other than relations, or merges columns
 }
 
 // reference is a column reference.
 type reference struct {
 	parts       []string // the last may be "*"
-	first, last int      // its tokens; -1: not found
-	level       *level
-	target      bool // it is an entry of a select list without an alias
+	first, last int      // its token range, or -1 if not found
+	scope       *scope
+	target      bool // a select list entry without an alias
 }
 
-// names are the relations and the column references of a query.
+// names holds the relations and column references of a query.
 type names struct {
 	*text
 	sources    []*source
 	references []reference
-	ctes       []string // of all levels
+	ctes       []string // the WITH queries of all scopes
 }
 
-func (l *level) hasCTE(name string) bool {
+func (l *scope) hasCTE(name string) bool {
 	return l != nil && (slices.Contains(l.ctes, name) || l.outer.hasCTE(name))
 }
 
-// query collects the names of a SELECT and of those in it.
-func (n *names) query(q *ast.SelectStmt, outer *level) {
-	l := &level{outer: outer}
+// query collects the names in a SELECT and its subqueries.
+func (n *names) query(q *ast.SelectStmt, outer *scope) {
+	l := &scope{outer: outer}
 	if q.WithClause != nil {
 		n.with(q.WithClause, l)
 	}
@@ -74,7 +74,7 @@ func (n *names) query(q *ast.SelectStmt, outer *level) {
 			}
 			return node == q
 		case *ast.ColumnRef:
-			if r := (reference{parts: partsOf(node), level: l, target: targets[node]}); !seen[node] {
+			if r := (reference{parts: partsOf(node), scope: l, target: targets[node]}); !seen[node] {
 				r.first, r.last = n.locate(node.Location(), r.parts[len(r.parts)-1])
 				n.references = append(n.references, r)
 			}
@@ -83,9 +83,9 @@ func (n *names) query(q *ast.SelectStmt, outer *level) {
 	})
 }
 
-// with collects the queries of a WITH, each of which sees those before it, or all if it is
-// recursive.
-func (n *names) with(w *ast.WithClause, l *level) {
+// with collects the names in a WITH clause. Each query sees the preceding ones, or all of them if
+// the clause is recursive.
+func (n *names) with(w *ast.WithClause, l *scope) {
 	var list []*ast.CommonTableExpr
 	for _, item := range items(w.Ctes) {
 		if c, ok := item.(*ast.CommonTableExpr); ok {
@@ -94,7 +94,7 @@ func (n *names) with(w *ast.WithClause, l *level) {
 	}
 	n.ctes = append(n.ctes, l.ctes...)
 	for i, c := range list {
-		visible := &level{outer: l.outer, ctes: l.ctes[:i]}
+		visible := &scope{outer: l.outer, ctes: l.ctes[:i]}
 		if w.Recursive {
 			visible.ctes = l.ctes
 		}
@@ -104,9 +104,9 @@ func (n *names) with(w *ast.WithClause, l *level) {
 	}
 }
 
-// fromItem collects the relations of an item of FROM. seen gets the nodes that look like column
-// references and name relations.
-func (n *names) fromItem(item ast.Node, l *level, seen map[ast.Node]bool) {
+// fromItem collects the relations of a FROM item. It adds to seen the nodes that parse as column
+// references but name relations.
+func (n *names) fromItem(item ast.Node, l *scope, seen map[ast.Node]bool) {
 	switch item := item.(type) {
 	case *ast.ParenExpr:
 		n.fromItem(item.Expr, l, seen)
@@ -130,7 +130,7 @@ func (n *names) fromItem(item ast.Node, l *level, seen map[ast.Node]bool) {
 	}
 }
 
-func (n *names) source(s *source, node ast.Node, l *level) {
+func (n *names) source(s *source, node ast.Node, l *scope) {
 	if s.schema == "" && l.hasCTE(s.name) {
 		l.others = true
 		return
@@ -175,7 +175,7 @@ func partsOf(ref *ast.ColumnRef) (parts []string) {
 	return parts
 }
 
-// qualifier is the name by which the columns of a source were qualified.
+// qualifier returns the name that qualifies the source's columns in the original text.
 func (s *source) qualifier() string {
 	if s.alias != nil {
 		return s.alias.AliasName
@@ -183,19 +183,19 @@ func (s *source) qualifier() string {
 	return s.name
 }
 
-// column returns the name that a column had in the query and the one that it has now; "" if it had
-// or has none.
+// column returns the name that column i had in the query and its current name. Either is "" if the
+// column did not exist at that time.
 func (s *source) column(i int) (then, now string) {
 	if s.alias != nil && i < len(items(s.alias.ColNames)) {
 		if name, ok := s.alias.ColNames.Items[i].(*ast.String); ok {
 			return name.SVal, name.SVal
 		}
 	}
-	return s.ownColumn(i)
+	return s.baseColumn(i)
 }
 
-// ownColumn is column without regard to the column list of an alias.
-func (s *source) ownColumn(i int) (then, now string) {
+// baseColumn is like column, but ignores the column list of an alias.
+func (s *source) baseColumn(i int) (then, now string) {
 	if i < len(s.binding.Columns) {
 		then = s.binding.Columns[i]
 	}
@@ -205,7 +205,8 @@ func (s *source) ownColumn(i int) (then, now string) {
 	return then, now
 }
 
-// renamed returns the present name of a column, and false if the source had none of that name.
+// renamed returns the current name of the column that was called name. It returns false if the
+// source had no such column.
 func (s *source) renamed(name string) (string, bool) {
 	for i := range s.columnCount() {
 		if then, now := s.column(i); then == name {
@@ -215,8 +216,8 @@ func (s *source) renamed(name string) (string, bool) {
 	return name, false
 }
 
-// gained reports whether a name is now that of a column which did not have it.
-func (s *source) gained(name string) bool {
+// nameIsNew reports whether name now belongs to a column that did not have it originally.
+func (s *source) nameIsNew(name string) bool {
 	for i := range s.columnCount() {
 		if then, now := s.column(i); now == name && then != name {
 			return true
@@ -228,7 +229,7 @@ func (s *source) gained(name string) bool {
 // changed reports whether columns were added, renamed or dropped.
 func (s *source) changed() bool {
 	for i := range s.columnCount() {
-		if then, now := s.ownColumn(i); then != now {
+		if then, now := s.baseColumn(i); then != now {
 			return true
 		}
 	}
@@ -242,10 +243,11 @@ func (s *source) columnCount() int {
 	return len(s.def.Columns)
 }
 
-// resolve returns the source that a reference means, nil if it is something else or not known.
+// resolve returns the source that a reference refers to, or nil if it refers to something else or
+// cannot be resolved.
 func (r *reference) resolve() *source {
 	name := r.parts[len(r.parts)-1]
-	for l := r.level; l != nil; l = l.outer {
+	for l := r.scope; l != nil; l = l.outer {
 		for _, s := range l.sources {
 			_, has := s.renamed(name)
 			if n := len(r.parts); n > 1 && s.qualifier() == r.parts[n-2] || n == 1 && has {

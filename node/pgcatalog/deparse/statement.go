@@ -2,7 +2,7 @@ package deparse
 
 import "strings"
 
-// Query is the query of a statement that creates a view: what stands behind AS.
+// Query returns the query of a CREATE VIEW statement, which is the text after AS.
 func Query(statement string) string {
 	inQuotes, depth := byte(0), 0
 	for i := 0; i < len(statement); i++ {

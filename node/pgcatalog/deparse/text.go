@@ -9,20 +9,20 @@ import (
 	"weir/stream/sql/parse"
 )
 
-// text is a text whose tokens can be replaced.
+// text is tokenised SQL in which ranges of tokens can be replaced.
 type text struct {
 	source string
 	toks   []parse.Token
-	edits  map[int]edit // by their first tokens
+	edits  map[int]edit // keyed by the index of the first token
 }
 
-// edit replaces the tokens up to last.
+// edit replaces the tokens up to and including last.
 type edit struct {
 	last int
 	with string
 }
 
-// newText returns nil for a text that has no tokens or a bad one.
+// newText tokenises source. It returns nil if there are no tokens or one is invalid.
 func newText(source string) *text {
 	toks, err := parse.Tokens(source)
 	if err != nil || len(toks) == 0 {
@@ -33,12 +33,12 @@ func newText(source string) *text {
 
 func (t *text) replace(first, last int, with string) { t.edits[first] = edit{last, with} }
 
-// written returns some tokens as they are in the source.
-func (t *text) written(first, last int) string {
+// original returns the source text of a range of tokens.
+func (t *text) original(first, last int) string {
 	return t.source[t.toks[first].Start:t.toks[last].End]
 }
 
-// String is the text with its edits.
+// String returns the text with its edits applied.
 func (t *text) String() string {
 	var b strings.Builder
 	at := 0
@@ -51,19 +51,19 @@ func (t *text) String() string {
 	return b.String() + t.source[at:]
 }
 
-// is reports whether token i is a keyword or a sign.
+// is reports whether token i is the given keyword or punctuation.
 func (t *text) is(i int, word string) bool {
 	return i >= 0 && i < len(t.toks) && t.toks[i].Text == word &&
 		(t.toks[i].Kind == parse.Word || t.toks[i].Kind == parse.Sign)
 }
 
-// names reports whether token i is an identifier of some name.
+// names reports whether token i is an identifier with the given name.
 func (t *text) names(i int, name string) bool {
 	return i >= 0 && i < len(t.toks) && t.toks[i].Text == name &&
 		(t.toks[i].Kind == parse.Word || t.toks[i].Kind == parse.Quoted)
 }
 
-// find returns the first token from one on that matches, or -1.
+// find returns the index of the first matching token at or after from, or -1.
 func (t *text) find(from int, match func(i int) bool) int {
 	for i := from; i < len(t.toks); i++ {
 		if match(i) {
@@ -73,7 +73,7 @@ func (t *text) find(from int, match func(i int) bool) int {
 	return -1
 }
 
-// count is how often a name occurs from a token on.
+// count returns how often a name occurs at or after token from.
 func (t *text) count(from int, name string) (n int) {
 	for i := from; i < len(t.toks); i++ {
 		if t.names(i, name) {
@@ -98,8 +98,9 @@ func (t *text) lastPart(i int) int {
 	return i
 }
 
-// locate returns the tokens of the dotted name that ends with a word and is at or next to a byte
-// offset. Locations in syntax trees are not exact. first is -1 if there is no such name.
+// locate returns the token range of the dotted name that ends with word and is at or next to a byte
+// offset. It must search because the locations in syntax trees are not exact. first is -1 if there
+// is no such name.
 func (t *text) locate(offset int, word string) (first, last int) {
 	at, _ := slices.BinarySearchFunc(t.toks, offset, func(k parse.Token, offset int) int {
 		return k.Start - offset
@@ -115,7 +116,8 @@ func (t *text) locate(offset int, word string) (first, last int) {
 	return -1, -1
 }
 
-// renameObjects gives functions, types and sequences their present names, from a token on.
+// renameObjects substitutes the current names of functions, types and sequences, starting at token
+// from.
 func (t *text) renameObjects(from int, bindings []catalog.Binding, cat *catalog.Catalog) {
 	for i := from; i < len(t.toks); i++ {
 		first, schema := t.firstPart(i), ""
@@ -130,21 +132,21 @@ func (t *text) renameObjects(from int, bindings []catalog.Binding, cat *catalog.
 	}
 }
 
-// objectAt returns what to write for some tokens that name the object of a binding, and "" if they
-// do not, or can stay.
+// objectAt returns the replacement for the tokens from first to i if they name the object of a
+// binding. It returns "" if they do not, or if they need no change.
 func (t *text) objectAt(
 	first, i int, schema string, b *catalog.Binding, cat *catalog.Catalog,
 ) string {
 	r, named := cat.ByID(b.ID), t.names(i, b.Name) && schema == b.Schema
 	switch f := cat.FunctionByID(b.ID); {
 	case f != nil && named && t.is(i+1, "("):
-		if !stillMeans(b, f.Name, cat.SchemaName(f.Schema), cat.FunctionLike(f) == f) {
+		if !stillResolves(b, f.Name, cat.SchemaName(f.Schema), cat.FunctionLike(f) == f) {
 			return functionName(f, cat)
 		}
 	case r == nil:
 	case r.Kind == catalog.Enum && named && t.isType(first, i):
 		visible := cat.TypeNamed(r.Name) == r
-		if !stillMeans(b, r.Name, cat.SchemaName(r.Schema), visible) {
+		if !stillResolves(b, r.Name, cat.SchemaName(r.Schema), visible) {
 			return qualified(cat.SchemaName(r.Schema), r.Name, visible)
 		}
 	case r.Kind == catalog.Numbers && t.toks[i].Kind == parse.String && t.is(i-1, "("):
@@ -156,14 +158,15 @@ func (t *text) objectAt(
 	return ""
 }
 
-// isType reports whether some tokens stand where a cast or a literal has its type.
+// isType reports whether a range of tokens is in the type position of a cast or a typed literal.
 func (t *text) isType(first, last int) bool {
 	return t.is(first-1, "::") || t.is(first-1, "as") && t.is(last+1, ")") ||
 		last+1 < len(t.toks) && t.toks[last+1].Kind == parse.String
 }
 
-// stillMeans reports whether a name as it was written finds an object of some name and schema.
-func stillMeans(b *catalog.Binding, name, schema string, visible bool) bool {
+// stillResolves reports whether the name as originally written still resolves to an object with the
+// given name and schema.
+func stillResolves(b *catalog.Binding, name, schema string, visible bool) bool {
 	return b.Name == name && (b.Schema == schema || b.Schema == "" && visible)
 }
 

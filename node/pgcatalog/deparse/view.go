@@ -15,18 +15,19 @@ import (
 	"weir/stream/value"
 )
 
-// view is the statement that created a view, with what its names meant.
+// view is a parsed CREATE VIEW statement with the bindings of its names.
 type view struct {
 	names
 	def      *catalog.Relation
-	cat      *catalog.Catalog // along path
+	cat      *catalog.Catalog // with path as its search path
 	path     []string
 	start    int // the first token of the query
 	bindings []catalog.Binding
 	aliased  bool // the statement has a list of column names
 }
 
-// View returns the query of a view in the names of a catalog, along a search path (nil: public).
+// View returns the query of a view, using the catalog's current names under a search path. A nil
+// path means public.
 func View(def *catalog.Relation, cat *catalog.Catalog, path []string) string {
 	if path != nil {
 		cat = cat.Along(path)
@@ -51,8 +52,8 @@ func View(def *catalog.Relation, cat *catalog.Catalog, path []string) string {
 	return v.withColumnNames(statement, got)
 }
 
-// withExplicitLiterals returns a plain view whose literals, which were read in the time zone or
-// date style of its session, have the same values under all settings.
+// withExplicitLiterals rewrites the literals of a plain view that were parsed with its session's
+// time zone or date style, so that they have the same values under all settings.
 func withExplicitLiterals(
 	def *catalog.Relation, cat *catalog.Catalog, path []string,
 ) *catalog.Relation {
@@ -71,7 +72,8 @@ func withExplicitLiterals(
 	return &out
 }
 
-// readView returns nil if the statement does not parse.
+// readView parses the definition of a view and binds its sources. It returns nil if the statement
+// does not parse.
 func readView(def *catalog.Relation, cat *catalog.Catalog, path []string) *view {
 	v := &view{names: names{text: newText(def.SQL)}, def: def, cat: cat, path: path}
 	raws, err := parse.Parse(def.SQL)
@@ -106,7 +108,7 @@ func readView(def *catalog.Relation, cat *catalog.Catalog, path []string) *view 
 	return v
 }
 
-// renamedInPlace returns the statement with the present names where the former ones stand.
+// renamedInPlace returns the statement with each former name replaced by the current one.
 func (v *view) renamedInPlace() string {
 	clear(v.edits)
 	v.renameObjects(v.start, v.bindings, v.cat)
@@ -116,7 +118,7 @@ func (v *view) renamedInPlace() string {
 		}
 		visible := v.cat.Visible(s.def) && !slices.Contains(v.ctes, s.def.Name)
 		schema := v.cat.SchemaName(s.def.Schema)
-		if !stillMeans(s.binding, s.def.Name, schema, visible || s.def.Name == s.name &&
+		if !stillResolves(s.binding, s.def.Name, schema, visible || s.def.Name == s.name &&
 			v.cat.Visible(s.def)) {
 			v.replace(s.first, s.last, qualified(schema, s.def.Name, visible))
 		}
@@ -131,22 +133,22 @@ func (v *view) renamedInPlace() string {
 	return v.String()
 }
 
-// presentQualifier is what qualifies the columns of a source that was renamed in place.
-func presentQualifier(s *source) string {
+// currentQualifier returns the qualifier for a source's columns after renaming in place.
+func currentQualifier(s *source) string {
 	if s.alias != nil || s.def == nil {
 		return expr.QuoteIdent(s.qualifier())
 	}
 	return expr.QuoteIdent(s.def.Name)
 }
 
-// renamedReference returns what to write for a column reference, "" if it can stay.
+// renamedReference returns the replacement for a column reference, or "" if it needs no change.
 func (v *view) renamedReference(r *reference) string {
 	name, s := r.parts[len(r.parts)-1], r.resolve()
 	if name == "*" && len(r.parts) == 1 {
-		if r.level.others || !slices.ContainsFunc(r.level.sources, (*source).changed) {
+		if r.scope.others || !slices.ContainsFunc(r.scope.sources, (*source).changed) {
 			return ""
 		}
-		return expandedStar(r.level.sources, len(r.level.sources) > 1)
+		return expandedStar(r.scope.sources, len(r.scope.sources) > 1)
 	}
 	if s == nil || s.def == nil {
 		return ""
@@ -157,18 +159,18 @@ func (v *view) renamedReference(r *reference) string {
 	case name == "*" && s.changed():
 		return expandedStar([]*source{s}, true)
 	case name == "*" && moved:
-		return presentQualifier(s) + ".*"
+		return currentQualifier(s) + ".*"
 	}
 	now, _ := s.renamed(name)
 	ambiguous := slices.ContainsFunc(v.sources, func(o *source) bool {
-		return o.def != s.def && (o.gained(now) || now != name && hasColumn(o, now))
+		return o.def != s.def && (o.nameIsNew(now) || now != name && hasColumn(o, now))
 	})
 	if now == "" || now == name && !(moved && len(r.parts) > 1) && !(ambiguous && len(r.parts) == 1) {
 		return ""
 	}
 	out := expr.QuoteIdent(now)
 	if len(r.parts) > 1 || ambiguous {
-		out = presentQualifier(s) + "." + out
+		out = currentQualifier(s) + "." + out
 	}
 	if r.target && now != name {
 		out += " AS " + expr.QuoteIdent(name)
@@ -181,26 +183,27 @@ func hasColumn(s *source, name string) bool {
 	return has
 }
 
-// expandedStar lists the columns that some sources had, under the names that they had.
+// expandedStar returns a select list of the original columns of the sources, under their original
+// names.
 func expandedStar(sources []*source, qualify bool) string {
 	var list []string
 	for _, s := range sources {
 		prefix := ""
 		if qualify {
-			prefix = presentQualifier(s) + "."
+			prefix = currentQualifier(s) + "."
 		}
 		list = append(list, s.selectList(s.column, prefix)...)
 	}
 	return strings.Join(list, ", ")
 }
 
-// selectList selects the columns that * showed.
+// selectList returns the select list entries that * originally expanded to.
 func (s *source) selectList(column func(i int) (then, now string), prefix string) (list []string) {
 	for i := range s.columnCount() {
 		c := &s.def.Columns[i]
 		switch then, now := column(i); {
 		case then == "" || c.Hidden && !c.Dropped():
-		case now == "": // the query does not need it
+		case now == "": // dropped, so the query cannot depend on it
 			list = append(list, "NULL::"+c.Type.String()+" AS "+expr.QuoteIdent(then))
 		case now == then:
 			list = append(list, prefix+expr.QuoteIdent(now))
@@ -211,8 +214,8 @@ func (s *source) selectList(column func(i int) (then, now string), prefix string
 	return list
 }
 
-// shadowed returns the statement with a WITH query for each relation whose columns have changed,
-// which has the former ones.
+// shadowed returns the statement with a WITH query for each relation whose columns have changed.
+// The WITH query exposes the former columns.
 func (v *view) shadowed() string {
 	clear(v.edits)
 	v.renameObjects(v.start, v.bindings, v.cat)
@@ -241,7 +244,7 @@ func (v *view) shadowed() string {
 	}
 	for _, r := range v.references {
 		if len(r.parts) > 2 && r.first >= 0 { // without the schema
-			v.replace(r.first, r.last, v.written(r.last-2, r.last))
+			v.replace(r.first, r.last, v.original(r.last-2, r.last))
 		}
 	}
 	statement := v.String()
@@ -252,10 +255,10 @@ func (v *view) shadowed() string {
 	return statement[:len(statement)-len(query)] + withCTEs(query, strings.Join(ctes, ", "))
 }
 
-// formerColumns is the select list of the WITH query for a source, with the hidden columns that the
-// text names.
+// formerColumns returns the select list of the WITH query for a source, including the hidden
+// columns that the text mentions.
 func (v *view) formerColumns(s *source) []string {
-	list := s.selectList(s.ownColumn, "")
+	list := s.selectList(s.baseColumn, "")
 	for _, c := range s.def.RowSpace() {
 		hidden := c.Hidden || s.def.Events() && slices.Contains(catalog.HiddenNames[:], c.Name)
 		if hidden && v.count(v.start, c.Name) > 0 {
@@ -274,7 +277,7 @@ func unusedName(name string, taken *[]string) string {
 	return out
 }
 
-// withCTEs puts WITH queries before all others of a canonical query.
+// withCTEs inserts WITH queries before any existing ones in a query in canonical form.
 func withCTEs(query, ctes string) string {
 	for _, prefix := range []string{"WITH RECURSIVE ", "WITH "} {
 		if len(query) > len(prefix) && strings.EqualFold(query[:len(prefix)], prefix) {

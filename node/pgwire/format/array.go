@@ -6,15 +6,15 @@ import (
 	"weir/stream/value"
 )
 
-// appendArray appends the binary form of an array: the number of dimensions (none if it is
-// empty), whether it has NULLs, the OID of the elements; of the dimension the length and the
-// first subscript; then each element as its length, -1 for NULL, and its binary form. Source:
-// array_send of PostgreSQL's arrayfuncs.c.
+// appendArray appends the binary form of an array, as array_send in PostgreSQL's arrayfuncs.c does.
+// The header has the number of dimensions (0 for an empty array), a flag for NULLs and the element
+// OID. The length and lower bound of each dimension follow, and then each element as its length (-1
+// for NULL) and its binary form.
 func appendArray(dst []byte, d value.Datum) []byte {
 	return appendDims(dst, value.ArrayElems(d), typeInfos[value.ArrayElem(d)].oid, value.ArrayDims(d))
 }
 
-// appendArrayOf is appendArray with the OID of the elements and the first subscript.
+// appendArrayOf appends a one-dimensional array with the given element OID and lower bound.
 func appendArrayOf(dst []byte, elems []value.Datum, oid, first uint32) []byte {
 	var dims []value.Dim
 	if len(elems) > 0 {
@@ -49,7 +49,7 @@ func appendDims(dst []byte, elems []value.Datum, oid uint32, dims []value.Dim) [
 	return dst
 }
 
-// Parse reads the binary form of a value of type t; what names the parameter in errors.
+// Parse decodes the binary form of a value of type t. what names the value in error messages.
 func Parse(t value.Type, b []byte, what string) (value.Datum, error) {
 	if t.Kind == value.Array {
 		return parseArray(t, b, what)
@@ -65,7 +65,7 @@ func parseArray(t value.Type, b []byte, what string) (value.Datum, error) {
 	word := func() (v uint32) {
 		if len(b) < 4 {
 			b = nil
-			return 0xfffffffe // no length, count or OID
+			return 0xfffffffe // not a valid length, count or OID
 		}
 		v, b = binary.BigEndian.Uint32(b), b[4:]
 		return v

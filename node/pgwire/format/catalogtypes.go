@@ -6,8 +6,9 @@ import (
 	"weir/stream/value"
 )
 
-// The types that only catalogs have, and whose values look other than those of Weir's types. A
-// Column can say one, a parameter an oid; drivers choose by these OIDs how they read them.
+// The OIDs of types that occur only in the system catalogs, and whose values are encoded
+// differently from Weir's types. A Column can have any of them, and a parameter can be an oid.
+// Drivers select their decoders by these OIDs.
 const (
 	OIDOid       uint32 = 26
 	OIDOids      uint32 = 1028
@@ -20,19 +21,19 @@ const (
 	OIDOidVector uint32 = 30
 )
 
-// elements are the types in the arrays and vectors among them.
+// elements maps the array and vector types among them to their element types.
 var elements = map[uint32]uint32{
 	OIDOids: OIDOid, OIDNames: OIDName, OIDChars: OIDChar, OIDOidVector: OIDOid, OIDVector: 21,
 }
 
-// The types of JSON as text, which clients send for jsonb.
+// The OIDs of json and json[], which clients also send for jsonb parameters.
 const (
 	oidJSON  uint32 = 114
 	oidJSONs uint32 = 199
 )
 
-// appendAs appends a value, not NULL, as one of these types. The text of a vector is "1 2", and it
-// starts at 0.
+// appendAs appends a non-NULL value as one of the catalog types. A vector has the text form "1 2"
+// and the lower bound 0.
 func appendAs(dst []byte, as uint32, d value.Datum, format int16) []byte {
 	vector := as == OIDVector || as == OIDOidVector
 	switch {
@@ -54,7 +55,7 @@ func appendAs(dst []byte, as uint32, d value.Datum, format int16) []byte {
 	return dst
 }
 
-// appendElem appends the binary form of an element of an array of the type oid.
+// appendElem appends the binary form of a value or array element of the type oid.
 func appendElem(dst []byte, oid uint32, d value.Datum) []byte {
 	switch {
 	case oid == OIDOid, oid == OIDXid:
@@ -68,7 +69,7 @@ func appendElem(dst []byte, oid uint32, d value.Datum) []byte {
 	return AppendBinary(dst, d)
 }
 
-// parseElem reads one.
+// parseElem decodes the binary form of a value or array element of the type oid.
 func parseElem(k value.Kind, oid uint32, b []byte, what string) (value.Datum, error) {
 	if t, ok := spelledByOID(oid); ok && k == value.Text {
 		return parseSpelled(t, b, what)
@@ -76,7 +77,7 @@ func parseElem(k value.Kind, oid uint32, b []byte, what string) (value.Datum, er
 	switch oid {
 	case OIDOid:
 	default:
-		if oid == oidJSON && k == value.JSONB { // the text alone
+		if oid == oidJSON && k == value.JSONB { // json has no version byte
 			b = append([]byte{jsonbVersion}, b...)
 		}
 		return parseBinary(k, b, what)

@@ -2,22 +2,22 @@ package format
 
 import "weir/stream/value"
 
-// Column is one column of a result. As, if not 0, is the OID of the catalogs' type that the client
-// sees instead of Type.
+// Column describes a column of a result. If As is not 0, it is the OID of the catalog type that the
+// client sees instead of Type.
 type Column struct {
 	Name string
 	Type value.Type
 	As   uint32
 }
 
-// AppendColumn appends a value of a column, not NULL.
+// AppendColumn appends a non-NULL value of a column.
 func AppendColumn(dst []byte, c Column, d value.Datum, format int16) []byte {
 	switch {
 	case format == Binary && c.Type.Spelling() > 0 && d.Kind == value.Text:
 		return appendSpelled(dst, c.Type.Spelling(), d.S)
 	case d.Kind == value.Text && c.Type.Declared():
 		return c.Type.Padded(dst, []byte(d.S))
-	case c.As != 0 && d.Kind == c.Type.Kind: // a header has names
+	case c.As != 0 && d.Kind == c.Type.Kind: // the kinds differ for the column names in a COPY header
 		return appendAs(dst, c.As, d, format)
 	case format == Binary:
 		return appendTyped(dst, c.Type, d)
@@ -25,8 +25,8 @@ func AppendColumn(dst []byte, c Column, d value.Datum, format int16) []byte {
 	return value.AppendText(dst, d)
 }
 
-// AppendVec appends value i of a column, not NULL. Texts go straight from the column's bytes:
-// a Datum would copy them.
+// AppendVec appends the non-NULL value i of a vector. Text is appended directly from the vector's
+// bytes, to avoid the copy that a Datum would make.
 func AppendVec(dst []byte, c *value.Vec, i int, format int16) []byte {
 	k := c.Type.Kind
 	switch {

@@ -6,20 +6,20 @@ import (
 	"weir/stream/value"
 )
 
-// CopyFormat is how the rows of a COPY are written.
+// CopyFormat holds the format options of a COPY.
 type CopyFormat struct {
-	CSV, Header bool     // Header: the first line has the names of the columns
-	Match       []string // the names that the header must have; nil: any
-	Delimiter   byte     // between values
+	CSV, Header bool     // Header: the first line has the column names
+	Match       []string // the column names that the header must have; nil accepts any
+	Delimiter   byte     // separates values
 	Null        string
 	Encoding    string       // as PostgreSQL names it; "" is UTF8
-	Binary      []value.Type // of the columns; nil: the rows are text
+	Binary      []value.Type // the column types for the binary format; nil for text and CSV
 }
 
-// TextCopy is COPY's format where nothing is said.
+// TextCopy is the default format of COPY.
 var TextCopy = CopyFormat{Delimiter: '\t', Null: `\N`}
 
-// ReadCopy returns the rows of COPY data, which are in UTF-8, nil for NULL.
+// ReadCopy parses UTF-8 COPY data into rows of text values, with nil for NULL.
 func ReadCopy(data []byte, f CopyFormat) (rows [][]*string, err error) {
 	if f.Binary != nil {
 		return binaryRows(data, f.Binary)
@@ -53,7 +53,8 @@ func ReadCopy(data []byte, f CopyFormat) (rows [][]*string, err error) {
 	}
 }
 
-// LineOf is the line of COPY data, from 1, in which the last of their first rows ends.
+// LineOf returns the 1-based line number at which the last of rows ends. rows must be a prefix of
+// the COPY data's rows.
 func LineOf(rows [][]*string, f CopyFormat) int {
 	line := len(rows)
 	if f.Header {
@@ -61,7 +62,7 @@ func LineOf(rows [][]*string, f CopyFormat) int {
 	}
 	for _, row := range rows {
 		for _, v := range row {
-			if v != nil && f.CSV { // other texts write a line end as \n
+			if v != nil && f.CSV { // the text format escapes newlines as \n
 				line += strings.Count(*v, "\n")
 			}
 		}

@@ -10,10 +10,10 @@ import (
 
 const (
 	CopySignature  = "PGCOPY\n\xff\r\n\x00"
-	copyHeaderSize = len(CopySignature) + 8 // with the flags and the length of an extension
+	copyHeaderSize = len(CopySignature) + 8 // plus the flags and the length of the header extension
 )
 
-// binaryRows reads COPY's binary format: its values as text, nil for NULL.
+// binaryRows parses COPY's binary format into rows of text values, with nil for NULL.
 func binaryRows(data []byte, types []value.Type) (rows [][]*string, err error) {
 	bad := Errorf(stateBadCopy, "COPY data are not in binary format")
 	if len(data) < copyHeaderSize || !bytes.HasPrefix(data, []byte(CopySignature)) {
@@ -30,7 +30,7 @@ func binaryRows(data []byte, types []value.Type) (rows [][]*string, err error) {
 		switch {
 		case err != nil:
 			return nil, err
-		case end || len(data) == 0: // the end may go without saying
+		case end || len(data) == 0: // the trailer is optional
 			return rows, nil
 		case n == 0:
 			return nil, Errorf(stateBadCopy, "unexpected EOF in COPY data")
@@ -46,8 +46,8 @@ func binaryRows(data []byte, types []value.Type) (rows [][]*string, err error) {
 	}
 }
 
-// binaryRow reads a row and says how many bytes it has, 0 if it is not whole; end: there is none
-// behind it.
+// binaryRow decodes one row into vals and returns its size in bytes, or 0 if data holds only a part
+// of it. end reports that data starts with the trailer.
 func binaryRow(data []byte, types []value.Type, vals []value.Datum) (n int, end bool, err error) {
 	if len(data) < 2 {
 		return 0, false, nil

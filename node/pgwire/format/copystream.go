@@ -8,59 +8,60 @@ import (
 	"weir/stream/value"
 )
 
-// MaxCopyRow bounds what a row of COPY data takes that come piece by piece; else 54000.
+// MaxCopyRow is the maximum size of one row of streamed COPY data. A longer row fails with SQLSTATE
+// 54000.
 const MaxCopyRow = 16 << 20
 
-// CopyStream reads rows out of COPY data that come piece by piece, in UTF-8. It holds no more than
-// a row that is not whole.
+// CopyStream incrementally parses rows from chunks of UTF-8 COPY data. It buffers only an
+// incomplete row.
 type CopyStream struct {
-	Settings value.Settings // under which texts are read
+	Settings value.Settings // the settings with which text values are parsed
 
-	// Line is that of the last row, from 1, which an error is about, too.
+	// Line is the 1-based line number of the last row read, or of the row that caused an error.
 	Line int
 
-	format  CopyFormat
-	types   []value.Type
-	columns []string
-	lines   copyLines
-	tried   int // so many bytes hold no whole row
-	headed  bool
-	ended   bool
-	vals    []value.Datum
+	format     CopyFormat
+	types      []value.Type
+	columns    []string
+	lines      copyLines
+	incomplete int // length of the buffered data when it last held no complete row
+	pastHeader bool
+	ended      bool
+	vals       []value.Datum
 }
 
-// NewCopyStream reads rows of some columns.
+// NewCopyStream returns a parser for rows with the given columns.
 func NewCopyStream(f CopyFormat, columns []string, types []value.Type) *CopyStream {
 	return &CopyStream{
 		format: f, columns: columns, types: types, lines: copyLines{csv: f.CSV},
-		headed: !f.Header && f.Binary == nil, vals: make([]value.Datum, len(types)),
+		pastHeader: !f.Header && f.Binary == nil, vals: make([]value.Datum, len(types)),
 	}
 }
 
-// Read takes the next data, of which the last may be empty, and gives each row that is whole. The
-// values are good until the next one.
+// Read consumes the next chunk and calls row for each complete row. last marks the final chunk,
+// which may be empty. The values are valid only during the call.
 func (s *CopyStream) Read(data []byte, last bool, row func(vals []value.Datum) error) error {
 	s.lines.rest = append(s.lines.rest, data...)
 	for !s.ended {
-		if !last && len(s.lines.rest) < 2*s.tried {
-			return nil // what was looked at in vain is not looked at again for each piece
+		if !last && len(s.lines.rest) < 2*s.incomplete {
+			return nil // wait until the buffer has doubled, to avoid quadratic rescanning
 		}
-		whole, err := s.next(last)
+		complete, err := s.next(last)
 		if err != nil {
 			return err
 		}
-		if !whole {
-			if s.tried = len(s.lines.rest); s.tried > MaxCopyRow {
-				return Errorf("54000", "a row of COPY takes at most %d bytes", MaxCopyRow)
+		if !complete {
+			if s.incomplete = len(s.lines.rest); s.incomplete > MaxCopyRow {
+				return Errorf("54000", "COPY row exceeds the fixed limit of %d bytes", MaxCopyRow)
 			}
 			return nil
 		}
-		s.tried = 0
+		s.incomplete = 0
 		if s.ended {
 			break
 		}
-		if !s.headed {
-			s.headed = true
+		if !s.pastHeader {
+			s.pastHeader = true
 			continue
 		}
 		if err := row(s.vals); err != nil {
@@ -71,8 +72,8 @@ func (s *CopyStream) Read(data []byte, last bool, row func(vals []value.Datum) e
 	return nil
 }
 
-// next reads a row, or the header, if it is whole.
-func (s *CopyStream) next(last bool) (whole bool, err error) {
+// next parses the next row or the header, and reports whether it was complete.
+func (s *CopyStream) next(last bool) (complete bool, err error) {
 	if s.format.Binary != nil {
 		return s.binary(last)
 	}
@@ -88,11 +89,11 @@ func (s *CopyStream) next(last bool) (whole bool, err error) {
 		return false, err
 	case !ok:
 		s.ended = true
-		if !s.headed && s.format.Match != nil {
+		if !s.pastHeader && s.format.Match != nil {
 			err = matchHeader(nil, s.format.Match, s.format.Null)
 		}
 		return true, err
-	case s.headed:
+	case s.pastHeader:
 		return true, s.text(string(line))
 	case s.format.Match == nil:
 		return true, nil
@@ -104,7 +105,7 @@ func (s *CopyStream) next(last bool) (whole bool, err error) {
 	return true, err
 }
 
-// text reads the values of a line.
+// text parses the values of a line in text or CSV format.
 func (s *CopyStream) text(line string) error {
 	if s.format.CSV {
 		defer func() { s.Line += strings.Count(line, "\n") }()
@@ -136,7 +137,7 @@ func (s *CopyStream) text(line string) error {
 	return nil
 }
 
-// set reads a value of a row.
+// set parses value i of the current row.
 func (s *CopyStream) set(i int, text *string, last bool) error {
 	if i >= len(s.types) {
 		return Errorf(stateBadCopy, "extra data after last expected column")
@@ -156,10 +157,10 @@ func (s *CopyStream) set(i int, text *string, last bool) error {
 	return nil
 }
 
-// binary reads a row of the binary format, or the header.
-func (s *CopyStream) binary(last bool) (whole bool, err error) {
+// binary parses the next row or the header in the binary format.
+func (s *CopyStream) binary(last bool) (complete bool, err error) {
 	data, bad := s.lines.rest, Errorf(stateBadCopy, "COPY data are not in binary format")
-	if !s.headed {
+	if !s.pastHeader {
 		n := min(len(data), len(CopySignature))
 		if !bytes.Equal(data[:n], []byte(CopySignature[:n])) || last && len(data) < copyHeaderSize {
 			return false, bad
@@ -186,7 +187,7 @@ func (s *CopyStream) binary(last bool) (whole bool, err error) {
 		s.Line++
 		s.lines.rest = data[n:]
 		return true, nil
-	case end || last && len(data) == 0: // the end may go without saying
+	case end || last && len(data) == 0: // the trailer is optional
 		s.ended = true
 		return true, nil
 	case last:

@@ -7,20 +7,21 @@ import (
 	"weir/stream/value"
 )
 
-// copyLines cuts COPY data into lines. The first line end says how all lines end.
+// copyLines splits COPY data into lines. The first line terminator determines the one that all
+// lines must use.
 type copyLines struct {
 	rest    []byte
 	csv     bool
-	lineEnd string // "" before the first
+	lineEnd string // "" until the first line has been read
 }
 
-// next returns the next line without its end. The data end with a line \. at the latest.
+// next returns the next line without its terminator. A line that consists of \. ends the data.
 func (l *copyLines) next() (line []byte, ok bool, err error) {
 	n, open := lineLength(l.rest, l.csv)
 	return l.take(n, open)
 }
 
-// take takes a line of n bytes; open says whether a quote is at its end.
+// take consumes a line of n bytes. open reports whether the line ends inside quotes.
 func (l *copyLines) take(n int, open bool) (line []byte, ok bool, err error) {
 	switch line = l.rest[:n]; {
 	case len(l.rest) == 0 || string(line) == `\.`:
@@ -31,15 +32,15 @@ func (l *copyLines) take(n int, open bool) (line []byte, ok bool, err error) {
 	return line, true, l.end(n)
 }
 
-// lineLength returns how many bytes the first line has without its end, and whether a quote is open
-// at the end of the data.
+// lineLength returns the length of the first line without its terminator, and whether the data ends
+// inside quotes.
 func lineLength(data []byte, csv bool) (n int, open bool) {
 	for ; n < len(data); n++ {
 		switch c := data[n]; {
 		case c == '"' && csv:
 			open = !open
 		case c == '\\' && !csv:
-			n++ // what follows ends no line
+			n++ // an escaped character does not end the line
 		case open:
 		case c == '\n' || c == '\r':
 			return n, false
@@ -48,7 +49,7 @@ func lineLength(data []byte, csv bool) (n int, open bool) {
 	return len(data), open
 }
 
-// end passes over the line end at a place.
+// end consumes the line terminator at the given offset.
 func (l *copyLines) end(at int) error {
 	l.rest = l.rest[at:]
 	if len(l.rest) == 0 {
@@ -78,7 +79,7 @@ func (l *copyLines) end(at int) error {
 	return err
 }
 
-// copyFields reads the fields of a line.
+// copyFields splits a line into its fields.
 func copyFields(line []byte, f CopyFormat) ([]*string, error) {
 	if f.CSV {
 		return csvFields(line, f), nil
@@ -102,7 +103,7 @@ func copyFields(line []byte, f CopyFormat) ([]*string, error) {
 
 var escapes = map[byte]byte{'b': '\b', 'f': '\f', 'n': '\n', 'r': '\r', 't': '\t', 'v': '\v'}
 
-// textValue reads a value of the text format, nil for NULL.
+// textValue unescapes a value of the text format. It returns nil for NULL.
 func textValue(text []byte, f CopyFormat) (*string, error) {
 	if string(text) == f.Null {
 		return nil, nil
@@ -116,7 +117,7 @@ func textValue(text []byte, f CopyFormat) (*string, error) {
 		if i++; i == len(text) { // PostgreSQL drops a backslash at the end
 			break
 		}
-		c, n := codedByte(text[i:])
+		c, n := numericEscape(text[i:])
 		switch {
 		case n > 0:
 			i, coded = i+n-1, true
@@ -136,8 +137,9 @@ func textValue(text []byte, f CopyFormat) (*string, error) {
 	return &s, nil
 }
 
-// codedByte reads a byte as 101 or x41 give it; n is 0 where neither stands.
-func codedByte(text []byte) (c byte, n int) {
+// numericEscape decodes an octal or hexadecimal escape, such as 101 or x41, that follows a
+// backslash. n is its length, or 0 if there is none.
+func numericEscape(text []byte) (c byte, n int) {
 	base, most := 8, 3
 	digits := text
 	if text[0] == 'x' {
@@ -152,7 +154,7 @@ func codedByte(text []byte) (c byte, n int) {
 	return 0, 0
 }
 
-// csvFields reads the fields of a line whose quotes are closed.
+// csvFields splits a CSV line whose quotes are balanced into its fields.
 func csvFields(line []byte, f CopyFormat) (row []*string) {
 	var b []byte
 	quoted, open := false, false
@@ -177,7 +179,7 @@ func csvFields(line []byte, f CopyFormat) (row []*string) {
 	return row
 }
 
-// matchHeader compares the first line with the columns that it must name.
+// matchHeader checks that the header line has the expected column names.
 func matchHeader(got []*string, want []string, null string) error {
 	if len(got) != len(want) {
 		return Errorf(stateBadCopy, "wrong number of fields in header line: got %d, expected %d",

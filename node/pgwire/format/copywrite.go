@@ -2,7 +2,7 @@ package format
 
 import "bytes"
 
-// AppendCSV writes a value of CSV, in quotes where it would be read as something else.
+// AppendCSV appends a CSV value, quoted if it would otherwise be ambiguous.
 func AppendCSV(dst, text []byte, f CopyFormat, alone bool) []byte {
 	if string(text) != f.Null && !(alone && string(text) == `\.`) &&
 		!bytes.ContainsAny(text, "\"\r\n") && bytes.IndexByte(text, f.Delimiter) < 0 {
@@ -18,7 +18,7 @@ func AppendCSV(dst, text []byte, f CopyFormat, alone bool) []byte {
 	return append(dst, '"')
 }
 
-// AppendCopyText escapes a value as COPY's text format wants it.
+// AppendCopyText appends a value, escaped for COPY's text format.
 func AppendCopyText(dst, text []byte, delimiter byte) []byte {
 	for _, c := range text {
 		switch c {

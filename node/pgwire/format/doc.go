@@ -1,9 +1,9 @@
-// Package format reads and writes values as they stand on PostgreSQL's wire: as text, in the
-// binary form of their types, and as rows of COPY.
+// Package format encodes and decodes values in the formats of PostgreSQL's wire protocol: text,
+// binary, and the rows of COPY.
 //
 //	parameters of a Bind -> ParseParams -> values -> AppendColumn -> DataRow
 //	COPY data -> ReadCopy -> texts; values -> AppendCSV, AppendCopyText -> COPY data
 //
-// It knows no messages and no connection. What cannot be read is an Error with PostgreSQL's
-// SQLSTATE and words.
+// It does not deal with protocol messages or connections. Invalid input results in an Error with
+// PostgreSQL's SQLSTATE and message.
 package format

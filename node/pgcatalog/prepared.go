@@ -4,10 +4,10 @@ import (
 	"weir/node/pgwire"
 )
 
-// cursors are pg_cursors.
+// cursors returns the rows of pg_cursors.
 func (t *tables) cursors() (out []row) {
 	for _, c := range t.Client.Cursors() {
-		text, scroll := c.About()
+		text, scroll := c.Describe()
 		out = append(out, row{
 			"name": c.Name, "statement": text, "is_holdable": c.Hold, "is_scrollable": scroll,
 			"creation_time": c.At,
@@ -16,9 +16,9 @@ func (t *tables) cursors() (out []row) {
 	return out
 }
 
-// statements are pg_prepared_statements.
+// statements returns the rows of pg_prepared_statements.
 func (t *tables) statements() (out []row) {
-	byID := names()
+	byID := typeNamesByOID()
 	for _, s := range t.Client.Statements() {
 		names := []string{}
 		for _, p := range s.Params {

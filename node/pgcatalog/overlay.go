@@ -8,32 +8,32 @@ import (
 	"weir/stream/value"
 )
 
-// View is a relation and its rows.
+// View is a virtual system relation: its definition and a function that computes its rows.
 type View struct {
 	Def  *catalog.Relation
 	Rows func() [][]value.Datum
 }
 
-// Views are relations that stand beside those of a catalog, by id.
+// Views maps relation IDs to the virtual relations that were added to a catalog.
 type Views map[uint32]View
 
-// Asks reports whether Beside has anything for a text.
-func Asks(text string) bool {
+// Needed reports whether Overlay would add anything for a query text.
+func Needed(text string) bool {
 	text = strings.ToLower(text)
 	return strings.Contains(text, viewsName) || strings.Contains(text, historiesName) ||
-		Asked(text)
+		MayUseSystemCatalog(text)
 }
 
-// Beside returns the catalog of a source with what a text may ask about the system, and the rows
-// of that; none if the text asks nothing.
-func Beside(text string, s Source) (*catalog.Catalog, Views) {
+// Overlay returns the source's catalog extended with the system relations and functions that text
+// may refer to, together with those relations. It adds nothing if the text refers to none.
+func Overlay(text string, s Source) (*catalog.Catalog, Views) {
 	text = strings.ToLower(text)
 	s.Text = text
 	cat, out := s.Catalog(), Views{}
 	if strings.Contains(text, viewsName) {
 		def := Relation()
 		streams, _ := s.State.(Watermarked)
-		rows := func() [][]value.Datum { return rows(s, streams) }
+		rows := func() [][]value.Datum { return viewRows(s, streams) }
 		cat, out[def.ID] = cat.With(def), View{def, rows}
 	}
 	if strings.Contains(text, historiesName) {
@@ -41,7 +41,7 @@ func Beside(text string, s Source) (*catalog.Catalog, Views) {
 		rows := func() [][]value.Datum { return historyRows(s.Catalog()) }
 		cat, out[def.ID] = cat.With(def), View{def, rows}
 	}
-	if Asked(text) {
+	if MayUseSystemCatalog(text) {
 		with, all := Over(cat, s)
 		cat = with
 		for _, v := range all {
@@ -51,7 +51,7 @@ func Beside(text string, s Source) (*catalog.Catalog, Views) {
 	return cat, out
 }
 
-// Fill puts the rows where a plan scans the relations.
+// Fill returns a plan in which each scan of a virtual relation is replaced by its rows.
 func (v Views) Fill(n plan.Node) plan.Node {
 	if s, ok := n.(*plan.Scan); ok && v[s.Relation].Def != nil {
 		out := &plan.Values{Fields: s.Fields}

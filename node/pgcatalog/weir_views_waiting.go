@@ -8,30 +8,31 @@ import (
 	"weir/stream/window"
 )
 
-// Watermarked is a State that knows how far the streams have come. That of a light node does not.
+// Watermarked is implemented by a State that knows the progress of the streams' watermarks. The
+// state of a light node does not.
 type Watermarked interface {
-	// Progress has an entry for each watermark of a stream.
+	// Progress returns an entry for each watermark of a stream.
 	Progress(stream uint32) []window.Progress
 }
 
-// Waits finds out what views wait for before they emit more rows: the lowest watermark among the
-// streams that they close windows by, directly or through other views.
+// Waits determines what holds a view back from emitting more rows: the lowest watermark among the
+// streams that close its windows, directly or through other views.
 type Waits struct {
 	Catalog *catalog.Catalog
 	Streams Watermarked
 
-	known map[uint32]*wait // by view
+	known map[uint32]*streamWatermark // memoised by view ID
 }
 
-// wait is one watermark of a stream.
-type wait struct {
+// streamWatermark is one watermark of a stream.
+type streamWatermark struct {
 	window.Progress
 	stream *catalog.Relation
 	column int
 }
 
-// For says in words what a view waits for, "" if it closes no windows. It names no time, since
-// everybody may read it and a watermark is the time of a row.
+// For describes what a view is waiting for, or returns "" if it closes no windows. The description
+// contains no time, because every role may read it and a watermark reveals a value of a row.
 func (w *Waits) For(view *catalog.Relation) string {
 	low := w.lowest(view)
 	if low == nil {
@@ -51,11 +52,11 @@ func (w *Waits) For(view *catalog.Relation) string {
 	return fmt.Sprintf("a later %s: no producer is active", of)
 }
 
-func (w *Waits) lowest(view *catalog.Relation) (low *wait) {
+func (w *Waits) lowest(view *catalog.Relation) (low *streamWatermark) {
 	if low, ok := w.known[view.ID]; ok {
 		return low
 	}
-	consider := func(x *wait) {
+	consider := func(x *streamWatermark) {
 		if x != nil && (low == nil || x.Watermark < low.Watermark) {
 			low = x
 		}
@@ -71,21 +72,21 @@ func (w *Waits) lowest(view *catalog.Relation) (low *wait) {
 				stream = w.Catalog.ByID(in.Of)
 			}
 			for k, p := range w.Streams.Progress(stream.ID) {
-				if c := stream.Watermarks[k].Column; len(stream.Watermarks) == 1 || reads(view, id, c) {
-					consider(&wait{p, stream, c})
+				if c := stream.Watermarks[k].Column; len(stream.Watermarks) == 1 || usesWatermark(view, id, c) {
+					consider(&streamWatermark{p, stream, c})
 				}
 			}
 		}
 	}
 	if w.known == nil {
-		w.known = map[uint32]*wait{}
+		w.known = map[uint32]*streamWatermark{}
 	}
 	w.known[view.ID] = low
 	return low
 }
 
-// reads reports whether a view goes by the watermark on a column of one of its inputs.
-func reads(view *catalog.Relation, input uint32, column int) (found bool) {
+// usesWatermark reports whether a view depends on the watermark of a column of one of its inputs.
+func usesWatermark(view *catalog.Relation, input uint32, column int) (found bool) {
 	p, err := plan.Decode(view.Plan)
 	if err != nil {
 		return false

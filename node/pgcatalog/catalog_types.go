@@ -10,9 +10,9 @@ import (
 	"weir/stream/value"
 )
 
-// Types of columns that Weir does not have. Vectors are arrays whose text is "1 2", which some
-// clients cut themselves; a regproc is the name of a function, and also its number, which is 0 for
-// none.
+// The catalogs have columns of types that Weir lacks. int2vector and oidvector are arrays whose
+// text form is "1 2", which some clients split themselves. A regproc is both the name of a function
+// and its OID, which is 0 for none.
 const (
 	regproc    = "regproc"
 	noFunction = "-"
@@ -28,10 +28,11 @@ var specialTypes = map[string]value.Type{
 	regproc:      value.Of(value.Text),
 }
 
-// seen are the OIDs of the types as which clients see such columns; a regproc is text to them.
-var seen = func() map[string]uint32 {
+// catalogTypeOIDs maps the names of those types to the OIDs that clients see. A regproc is sent as
+// text.
+var catalogTypeOIDs = func() map[string]uint32 {
 	out := map[string]uint32{}
-	for _, c := range ofCatalogs {
+	for _, c := range catalogOnlyTypes {
 		name := c.Name
 		if elem, array := strings.CutPrefix(name, "_"); array {
 			name = elem + "[]"
@@ -41,17 +42,18 @@ var seen = func() map[string]uint32 {
 	return out
 }()
 
-// asArray is a cast that makes an array of a vector, which leaves no trace in a plan.
-var asArray = regexp.MustCompile(`(?i)(?:::|\bas)\s*(?:int2|smallint|oid)\s*\[\s*\]`)
+// vectorToArrayCast matches a cast from a vector to an array. It must be found in the text, because
+// it leaves no trace in the plan.
+var vectorToArrayCast = regexp.MustCompile(`(?i)(?:::|\bas)\s*(?:int2|smallint|oid)\s*\[\s*\]`)
 
-// Vectors returns for each column that a query shows the OID of the catalogs' type that it has,
-// else 0.
+// Vectors returns, for each visible output column of a query, the OID of its catalog-only type, or
+// 0 if it has an ordinary type.
 func Vectors(text string, n plan.Node) (out []uint32) {
-	plain := asArray.MatchString(text)
+	plain := vectorToArrayCast.MatchString(text)
 	for _, o := range OriginOf(n) {
 		as := uint32(0)
 		if types := special[o.Relation]; types != nil {
-			as = seen[types[o.Place]]
+			as = catalogTypeOIDs[types[o.Place]]
 		}
 		if plain && (as == pgwire.OIDVector || as == pgwire.OIDOidVector) {
 			as = 0
@@ -61,11 +63,11 @@ func Vectors(text string, n plan.Node) (out []uint32) {
 	return out
 }
 
-// oidParam is a parameter that a text casts to oid or oid[].
+// oidParam matches a parameter that is cast to oid or oid[].
 var oidParam = regexp.MustCompile(`(?i)\$(\d{1,4})\s*::\s*(?:pg_catalog\.)?oid\b\s*(\[\s*\])?`)
 
-// OidParams returns the OID of the type for each parameter that a text casts to oid or oid[], else
-// 0: clients send them in the form that these types have.
+// OidParams returns the type OID for each parameter that text casts to oid or oid[], and 0 for the
+// others. Clients send those parameters in the wire format of these types.
 func OidParams(text string) (out []uint32) {
 	for _, m := range oidParam.FindAllStringSubmatch(text, -1) {
 		n, _ := strconv.Atoi(m[1])
@@ -82,7 +84,7 @@ func OidParams(text string) (out []uint32) {
 	return out
 }
 
-// noProc is a comparison of a regproc with the number of none.
+// noProc matches a comparison of a regproc column with 0, which means no function.
 var noProc = regexp.MustCompile(
 	`(?i)\b(` + strings.Join(procColumns(), "|") + `)(\s*(?:=|<>|!=)\s*)0\b`)
 

@@ -8,17 +8,18 @@ import (
 	"weir/stream/value"
 )
 
-// modified are the Whens and Thens of format_type for types with a length or with fewer digits: the
-// name has the modifier in parentheses behind its first word, or behind all of them.
-func modified() (whens, thens []expr.Expr) {
-	add := func(t value.Type, least int, shown expr.Expr) {
+// typmodCases returns the WHEN and THEN expressions of format_type for types with a length or
+// precision. The modifier appears in parentheses, after the first word of the type's name or at its
+// end.
+func typmodCases() (whens, thens []expr.Expr) {
+	add := func(t value.Type, least int, modifier expr.Expr) {
 		head, rest, _ := strings.Cut(t.String(), "(")
 		_, tail, _ := strings.Cut(rest, ")")
 		whens = append(whens, &expr.And{Args: []expr.Expr{
 			call("=", argument(0, number), constant(int(pgwire.OID(t)), value.Of(number))),
 			call(">", argument(1, small), constant(least, value.Of(small))),
 		}})
-		thens = append(thens, call("||", call("||", textOf(head+"("), cast(shown, text)),
+		thens = append(thens, call("||", call("||", textOf(head+"("), cast(modifier, text)),
 			textOf(")"+tail)))
 	}
 	length := call("-", argument(1, small), constant(4, value.Of(small)))

@@ -8,33 +8,31 @@ import (
 	"weir/stream/value"
 )
 
-// FORMER PACKAGE views has the relation weir_views: every materialized view with its state.
-
-// viewsName is that of a relation that a node answers queries over from its committed state: every
-// materialized view with its state, why it is suspended, and where it stands with its budget, its
-// state and late rows. It cannot be read by views or statements that change something, nor with
-// proof.
+// viewsName is the name of a virtual relation that a node computes from its committed state. It
+// lists each materialized view with its status, the reason if it is suspended, its budget, the size
+// of its operator state and its late rows. It cannot be read by views, by writes or with a proof.
 const (
 	viewsName = "weir_views"
-	id        = 1
+	viewsID   = 1
 )
 
-// viewsState is what the rows are made of: the catalog of a height, and how its views stand.
+// viewsState is the source of the rows of weir_views: the catalog at some height and the status of
+// its views.
 type viewsState interface {
 	Catalog() *catalog.Catalog
 	Status(relation uint32) (catalog.Status, bool)
-	// StepLimits are the metered rows that a view has in each block, and the debt that suspends it.
+	// StepLimits returns a view's work allowance in each block, and the debt at which it is suspended.
 	StepLimits() (rows, debt uint64)
-	// Keeps is how many entries of state a view keeps, how many any may keep, and how many late rows
-	// it has left out.
+	// Keeps returns the number of operator state entries of a view, the limit on that number, and the
+	// number of late rows that the view has excluded.
 	Keeps(view uint32) (entries, limit, late uint64)
 }
 
-// Relation is its definition.
+// Relation returns the definition of weir_views.
 func Relation() *catalog.Relation {
 	text, number := value.Of(value.Text), value.Of(value.Int8)
 	return &catalog.Relation{
-		ID: id, Name: viewsName, Kind: catalog.Table, Version: 1, Key: []int{0},
+		ID: viewsID, Name: viewsName, Kind: catalog.Table, Version: 1, Key: []int{0},
 		Columns: []catalog.Column{
 			{Name: "name", Type: text, NotNull: true},
 			{Name: "owner", Type: text, NotNull: true},
@@ -53,9 +51,9 @@ func Relation() *catalog.Relation {
 	}
 }
 
-// rows are the rows of weir_views, by name.
-// streams is nil if their watermarks are not known.
-func rows(s viewsState, streams Watermarked) (out [][]value.Datum) {
+// viewRows returns the rows of weir_views, ordered by name. streams is nil if the watermarks are
+// not known.
+func viewRows(s viewsState, streams Watermarked) (out [][]value.Datum) {
 	waits := Waits{Catalog: s.Catalog(), Streams: streams}
 	all := slices.Clone(s.Catalog().All())
 	slices.SortFunc(all, func(a, b *catalog.Relation) int { return strings.Compare(a.Name, b.Name) })
@@ -90,7 +88,7 @@ func rows(s viewsState, streams Watermarked) (out [][]value.Datum) {
 	return out
 }
 
-// nextState is the state of what is to succeed a view, NULL if nothing is.
+// nextState returns the state of the view's pending replacement, or NULL if there is none.
 func nextState(s viewsState, view uint32) value.Datum {
 	st, ok := s.Status(catalog.SuccessorOf(view))
 	if !ok {
@@ -99,7 +97,7 @@ func nextState(s viewsState, view uint32) value.Datum {
 	return value.NewText(strings.TrimSpace(StateName(st.State) + " " + st.Reason))
 }
 
-// StateName is the word for a state.
+// StateName returns the name of a view state.
 func StateName(s catalog.State) string {
 	switch s {
 	case catalog.Live:

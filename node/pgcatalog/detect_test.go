@@ -2,18 +2,18 @@ package pgcatalog
 
 import "testing"
 
-// The hints leave out nothing that the expression finds.
-func TestRewriteAsked(t *testing.T) {
+// The substring prefilter accepts every text that the regular expression matches.
+func TestMayUseSystemCatalog(t *testing.T) {
 	for _, text := range []string{
 		"PG_class", "txid_status(1)", "Information_Schema.tables", "current_date", "session_user", "USER",
 		"version ()", `1:: "char"`, "has_table_privilege", "obj_description", "format_type",
 		"CAST(1 AS regclass)", "to_regtype", "set_config", "parse_ident",
 	} {
-		if !Asked("SELECT " + text) {
+		if !MayUseSystemCatalog("SELECT " + text) {
 			t.Errorf("%s asks nothing", text)
 		}
 	}
-	if Asked("SELECT user_id, region AS a FROM bid_stream") {
+	if MayUseSystemCatalog("SELECT user_id, region AS a FROM bid_stream") {
 		t.Error("plain names ask for the system")
 	}
 }

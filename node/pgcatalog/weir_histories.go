@@ -8,13 +8,14 @@ import (
 	"weir/stream/value"
 )
 
-// historiesName is that of a relation like weir_views, which lists the tables with history.
+// historiesName is the name of a virtual relation, like weir_views, that lists the tables with a
+// history.
 const (
 	historiesName = "weir_histories"
 	historiesID   = 2
 )
 
-// histories is its definition.
+// histories returns the definition of weir_histories.
 func histories() *catalog.Relation {
 	text := value.Of(value.Text)
 	return &catalog.Relation{
@@ -30,7 +31,7 @@ func histories() *catalog.Relation {
 	}
 }
 
-// historyRows are the rows of weir_histories, by schema and name.
+// historyRows returns the rows of weir_histories, ordered by schema and name.
 func historyRows(cat *catalog.Catalog) (out [][]value.Datum) {
 	for _, def := range cat.All() {
 		if !def.Versioned {

@@ -1,0 +1,159 @@
+package pgcatalog
+
+import (
+	"regexp"
+	"strconv"
+	"strings"
+)
+
+// This file rewrites introspection queries into SQL that the binder supports. It handles the SHOW
+// commands of other streaming databases, and SQL constructs that occur only in clients' queries
+// over PostgreSQL's catalogs.
+//
+// The rewriting is purely textual and does not consult the catalog. Most queries are left
+// unchanged.
+
+// commandRewrite maps a command that Weir's grammar lacks to an equivalent query.
+type commandRewrite struct {
+	pattern *regexp.Regexp
+	query   string
+}
+
+// commandRewrites covers the commands of RisingWave, Materialize and Flink. $1 is a name, which may
+// be quoted.
+var commandRewrites = []commandRewrite{
+	{commandPattern(`SHOW\s+TABLES`), `SELECT tablename AS name FROM pg_catalog.pg_tables ` +
+		`WHERE schemaname = 'public' ORDER BY 1`},
+	{
+		commandPattern(`SHOW\s+(?:MATERIALIZED\s+)?VIEWS`),
+		`SELECT matviewname AS name FROM pg_catalog.pg_matviews ORDER BY 1`,
+	},
+	{
+		commandPattern(`SHOW\s+(?:SOURCES|STREAMS)`),
+		`SELECT tablename AS name FROM pg_catalog.pg_tables ` +
+			`WHERE NOT hasindexes ORDER BY 1`,
+	},
+	{
+		commandPattern(`(?:DESCRIBE|DESC|SHOW\s+COLUMNS\s+FROM)\s+` + namePattern),
+		`SELECT a.attname AS name, ` +
+			`format_type(a.atttypid, a.atttypmod) AS type, NOT a.attnotnull AS nullable ` +
+			`FROM pg_catalog.pg_attribute a WHERE a.attrelid = '$1'::regclass ORDER BY a.attnum`,
+	},
+	{
+		commandPattern(`SHOW\s+INDEX(?:ES)?\s+(?:FROM|ON)\s+` + namePattern),
+		`SELECT c.relname AS name, ` +
+			`pg_get_indexdef(i.indexrelid) AS definition FROM pg_catalog.pg_index i JOIN ` +
+			`pg_catalog.pg_class c ON c.oid = i.indexrelid WHERE i.indrelid = '$1'::regclass ORDER BY 1`,
+	},
+	{
+		commandPattern(`SHOW\s+CREATE\s+(?:TABLE|SOURCE|STREAM|VIEW|MATERIALIZED\s+VIEW)\s+` +
+			namePattern),
+		`SELECT '$1' AS name, weir_statement('$1'::regclass) AS create_sql`,
+	},
+}
+
+const namePattern = `((?:public\.)?(?:\w+|"[^"']+"))`
+
+// commandPattern compiles a case-insensitive pattern that must match the entire text.
+func commandPattern(pattern string) *regexp.Regexp {
+	return regexp.MustCompile(`(?i)^\s*` + pattern + `\s*;?\s*$`)
+}
+
+// JDBC looks up primary keys and indexes with _pg_expandarray, which returns records. It is
+// replaced by unnest and generate_subscripts.
+var (
+	expandArrayIndex   = regexp.MustCompile(`\(information_schema\._pg_expandarray\(([\w.]+)\)\)\.n`)
+	expandArrayCall    = regexp.MustCompile(`information_schema\._pg_expandarray\(([\w.]+)\)`)
+	expandArrayElement = regexp.MustCompile(`\((\w+\.KEYS)\)\.x`)
+)
+
+// optionsToTable matches a function that lists the options of objects that Weir lacks. It is
+// replaced by an empty relation.
+var optionsToTable = regexp.MustCompile(`\b(pg_options_to_table)\([\w.]*\)`)
+
+// pg_listening_channels returns rows, whereas the session provides its channels as an array. The
+// result column is named after the function unless the query gives it an alias.
+var (
+	listeningChannels = regexp.MustCompile(
+		`(?i)\b(?:pg_catalog\.)?pg_listening_channels\(\s*\)`)
+	unaliasedListeningChannels = regexp.MustCompile(
+		listeningChannels.String() + `(\s*(?:$|[;,)]|(?:FROM|WHERE|ORDER|LIMIT)\b))`)
+)
+
+// partitionAncestors matches a call in psql's query for triggers. Weir has neither partitions nor
+// triggers.
+var partitionAncestors = regexp.MustCompile(
+	`pg_catalog\.pg_partition_ancestors\([\w.]+\)\s+WITH\s+ORDINALITY`)
+
+// typnameInitial matches a subscript for the first byte of a name, which PostgreSQL treats as an
+// array of bytes.
+var typnameInitial = regexp.MustCompile(`\b(typname)\[0\]`)
+
+// relkindCase matches the expression with which psql's listings name the kind of a relation. Weir
+// has more kinds than relkind has letters.
+var relkindCase = regexp.MustCompile(`(?s)CASE c\.relkind\s+WHEN 'r' THEN .*?\sEND as "Type"`)
+
+// psql's \gdesc query relies on VALUES returning its rows in order, which Weir does not guarantee.
+var (
+	gdesc    = regexp.MustCompile(`^SELECT name AS "[^"]*", pg_catalog\.format_type\(tp, tpm\)`)
+	gdescRow = regexp.MustCompile(`\('(?:[^']|'')*',\s*'\d+'::pg_catalog\.oid,`)
+)
+
+// orderGdescRows numbers the rows of the VALUES list and sorts by those numbers.
+func orderGdescRows(text string) string {
+	n := 0
+	text = gdescRow.ReplaceAllStringFunc(text, func(row string) string {
+		n++
+		return "(" + strconv.Itoa(n) + "," + row[1:]
+	})
+	return strings.Replace(text, " s(name, tp, tpm)", " s(n, name, tp, tpm) ORDER BY n", 1)
+}
+
+// maxCommandLength is the length below which a text is compared with commandRewrites.
+const maxCommandLength = 200
+
+// rewritePlain applies this file's rewrites to a query text. Most texts are returned unchanged.
+func rewritePlain(text string) string {
+	if len(text) < maxCommandLength {
+		for _, p := range commandRewrites {
+			if p.pattern.MatchString(text) {
+				return p.pattern.ReplaceAllString(text, p.query)
+			}
+		}
+	}
+	if gdesc.MatchString(text) {
+		return orderGdescRows(text)
+	}
+	if asyncpgTypeQuery.MatchString(text) {
+		return asyncpgTypeQuery.ReplaceAllString(text, asyncpgTypeReplacement)
+	}
+	if strings.Contains(text, "pg_") { // skip the regular expressions for ordinary queries
+		text = optionsToTable.ReplaceAllString(text, "$1")
+		text = unaliasedListeningChannels.ReplaceAllString(text,
+			"unnest(pg_weir_channels()) AS pg_listening_channels$1")
+		text = listeningChannels.ReplaceAllString(text, "unnest(pg_weir_channels())")
+		text = partitionAncestors.ReplaceAllString(text, "(VALUES (0, 0))")
+		text = relkindCase.ReplaceAllString(text, `weir_kind(c.oid, c.relkind) as "Type"`)
+		text = typnameInitial.ReplaceAllString(text, "left($1, 1)")
+	}
+	if !expandArrayCall.MatchString(text) {
+		return text
+	}
+	text = expandArrayIndex.ReplaceAllString(text, "generate_subscripts($1, 1)")
+	return expandArrayElement.ReplaceAllString(expandArrayCall.ReplaceAllString(text, "unnest($1)"),
+		"$1")
+}
+
+// asyncpg looks up unknown types and all their component types with a recursive query over pg_type.
+// In Weir the only components are array elements, whose types asyncpg knows, so a flat query
+// suffices.
+var (
+	asyncpgTypeQuery = regexp.MustCompile(`(?s)^\s*WITH RECURSIVE typeinfo_tree\(.*?` +
+		`ti\.oid = any\(([^()]*)\).*\stypeinfo_tree\s+ORDER BY\s+depth DESC\s*;?\s*$`)
+	asyncpgTypeReplacement = `SELECT t.oid, n.nspname AS ns, t.typname AS name, t.typtype AS kind, ` +
+		`NULL::int8 AS basetype, t.typelem AS elemtype, ',' AS elemdelim, NULL::int8 AS range_subtype, ` +
+		`NULL::text[] AS attrtypoids, NULL::text[] AS attrnames, 0 AS depth, ` +
+		`NULL::text AS basetype_name, t.typelem::regtype AS elemtype_name, ` +
+		`NULL::text AS range_subtype_name FROM pg_type t JOIN pg_namespace n ON n.oid = t.typnamespace ` +
+		`WHERE t.oid = ANY($1)`
+)

@@ -1,0 +1,34 @@
+package pgwire
+
+import "context"
+
+// ImplicitTxnSession is a Session that can run the statements of one Query message, or all
+// statements up to a Sync, in one implicit transaction, even if some of them read.
+type Whole interface {
+	// BeginImplicit starts the transaction. It returns false if the session is already in a
+	// transaction or does not support implicit ones.
+	Open(ctx context.Context) bool
+	// EndImplicit commits the transaction, or rolls it back if a statement failed. If BEGIN has turned
+	// it into an explicit transaction, it stays open.
+	End(ctx context.Context, failed bool) error
+}
+
+// beginImplicit starts an implicit transaction for several statements.
+func (c *conn) beginImplicit() {
+	if w, ok := c.session.(Whole); ok && !c.whole {
+		c.whole = w.Open(c.ctx)
+	}
+}
+
+// endImplicit ends the transaction that beginImplicit started.
+func (c *conn) endImplicit(failed bool) error {
+	if !c.whole {
+		return nil
+	}
+	c.whole = false
+	ctx, cancel := context.WithCancel(c.ctx)
+	defer cancel()
+	var err error
+	c.cancelable(cancel, func() { err = c.session.(Whole).End(ctx, failed) })
+	return err
+}
